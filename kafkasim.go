@@ -66,6 +66,9 @@ type Options struct {
 // that precision is reached or max_time has elapsed. A failed objective is not an error: its
 // verdict is in the result.
 //
+// Without a "runs" or "precision" key, Run adds runs while an objective is undecided and that is cheap. If a stall,
+// outage or backlog may be open at the end, it continues one run to find out whether that ends.
+//
 // If an objective has the label period=year, Run also simulates a year of random faults, and stores it
 // in the result's Yearly field.
 //
@@ -92,14 +95,15 @@ func Run(ctx context.Context, spec *scenario.Spec, o Options) (*result.Set, erro
 		return set, err
 	}
 	o.Replayer.Results = set
-	if err != nil || o.SkipAnalyses {
+	if err != nil {
 		objectives.Evaluate(set, spec)
 	} else {
 		err = analyses.Add(ctx, spec, set, analyses.Options{
-			Requested: o.Analyses,
-			Simulator: o.AnalysisSimulator,
-			Model:     models.Options{Workers: o.Workers, Version: Version, Cache: o.Cache},
-			Replayer:  o.Replayer,
+			Requested:   o.Analyses,
+			OnlyOwnRuns: o.SkipAnalyses,
+			Simulator:   o.AnalysisSimulator,
+			Model:       models.Options{Workers: o.Workers, Version: Version, Cache: o.Cache},
+			Replayer:    o.Replayer,
 		})
 	}
 	if err != nil {
@@ -114,7 +118,7 @@ func Run(ctx context.Context, spec *scenario.Spec, o Options) (*result.Set, erro
 	if err == nil && o.Exact {
 		err = exact.AddComparison(ctx, spec, set, models.Options{
 			Workers: o.Workers, Progress: o.Progress, Cache: o.Cache,
-		})
+		}, nil)
 	}
 	if err != nil {
 		return set, cmp.Or(ctx.Err(), err)

@@ -6,13 +6,14 @@ import (
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/rerun"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
 // simulateUntilPrecisionReached simulates spec. If the scenario has a "precision" key, it doubles
 // the number of runs until the relative error of the chosen metric is small enough. If max_time
-// elapses first, the result is marked as partial.
+// elapses first, the result is marked as partial. Without that key, it adds runs for undecided objectives.
 func simulateUntilPrecisionReached(
 	ctx context.Context,
 	simulate models.Simulator,
@@ -21,7 +22,7 @@ func simulateUntilPrecisionReached(
 ) (*result.Set, error) {
 	precision := spec.Precision
 	if precision == nil {
-		return simulate(ctx, spec, options)
+		return simulate(ctx, spec, rerun.UntilDecided(spec, options))
 	}
 	deadlineCtx, cancel := context.WithTimeout(ctx, precision.MaxTime)
 	defer cancel()

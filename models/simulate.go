@@ -43,6 +43,8 @@ type Options struct {
 	// model instead starts over, with that many simulations per kind of incident. If
 	// DesiredRunCount is nil, the scenario's number of replications is run.
 	DesiredRunCount func(done *result.Set) int
+	// KeepsSamples lets the flow model continue too, so that the result equals one with that many runs from the start.
+	KeepsSamples bool
 	// EvaluateAlerts evaluates alert rules on what Prometheus would have scraped from a
 	// replication. It is called concurrently. If it is nil, nothing is scraped. The yearly model
 	// has no scrapes.
@@ -70,9 +72,11 @@ func Simulate(ctx context.Context, spec *scenario.Spec, options Options) (*resul
 		return nil, err
 	}
 	ctx, account := work.Open(ctx)
-	for total := spec.Replications; ; {
+	total := spec.Replications
+	for round := 0; ; round++ {
 		set, err := run.runUntilCount(ctx, total)
 		set.Work = account
+		set.AddedRounds = round
 		if err != nil || options.DesiredRunCount == nil {
 			return set, err
 		}
@@ -82,7 +86,7 @@ func Simulate(ctx context.Context, spec *scenario.Spec, options Options) (*resul
 		}
 		total = wanted
 		// Start over with more incident samples, because the new runs would otherwise reuse the old ones.
-		if name == modelname.Flow {
+		if name == modelname.Flow && !options.KeepsSamples {
 			options.SamplesPerIncident = total
 			if run, err = newSimulation(spec, name, options); err != nil {
 				return nil, err

@@ -255,7 +255,10 @@ func (s *session) simulateForCheck(ctx context.Context, run checker.Simulation, 
 	displayed.Name = run.DisplayName
 	options := kafkasim.Options{Plane: run.ModelName, Workers: o.parallelism, Analyses: run.Analyses}
 	set, err := s.simulateForVerdicts(limited, run.Spec, options, s.newProgressDisplay(&displayed, o.quiet),
-		func(o *models.Options) { o.DesiredRunCount = run.NextRunCount })
+		func(o *models.Options) {
+			o.DesiredRunCount = run.NextRunCount
+			o.KeepsSamples = false
+		})
 	switch {
 	case ctx.Err() != nil:
 		return nil, &exitError{exitInterrupted, errors.New("interrupted")}

@@ -17,6 +17,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/reports/replay"
+	"github.com/kafkasim/kafkasim/reports/rerun"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -168,11 +169,11 @@ func (s *session) compareResults(ctx context.Context, names []string, o *compare
 		return err
 	}
 	s.warnOfFewRuns(sides, o)
+	if err := s.simulateSides(ctx, sides, o); err != nil {
+		return err
+	}
 	for i := range sides {
 		side := &sides[i]
-		if err := s.simulateComparisonInput(ctx, side, o); err != nil {
-			return err
-		}
 		if side.spec != nil {
 			side.Files = side.spec.Files
 			if err := s.addComparedAnalyses(ctx, side, sides, o); err != nil {
@@ -219,6 +220,31 @@ func (s *session) warnOfFewRuns(sides []comparisonInput, o *compareOptions) {
 	}
 }
 
+// simulateSides simulates the inputs that are scenarios. If one gets more runs to decide an objective, so does the
+// other, because the comparison pairs them.
+func (s *session) simulateSides(ctx context.Context, sides []comparisonInput, o *compareOptions) error {
+	runs := 0
+	rounds := 0
+	for i := range sides {
+		if err := s.simulateComparisonInput(ctx, &sides[i], o); err != nil {
+			return err
+		}
+		runs = max(runs, sides[i].Set.Replications)
+		rounds = max(rounds, sides[i].Set.AddedRounds)
+	}
+	for i := range sides {
+		if side := &sides[i]; side.mayAddRuns && side.Set.Years == nil && side.Set.Replications < runs {
+			side.mayAddRuns = false
+			side.spec = side.spec.WithRuns(runs)
+			if err := s.simulateComparisonInput(ctx, side, o); err != nil {
+				return err
+			}
+			side.Set.AddedRounds = rounds
+		}
+	}
+	return nil
+}
+
 // simulateComparisonInput simulates one of the inputs of a comparison and stores the result in
 // side. It does nothing if the input is a saved result.
 func (s *session) simulateComparisonInput(ctx context.Context, side *comparisonInput, o *compareOptions) error {
@@ -235,6 +261,11 @@ func (s *session) simulateComparisonInput(ctx context.Context, side *comparisonI
 	}
 	options := s.modelOptions(&runOptions{modelName: o.modelName, parallelism: o.parallelism}, p)
 	options.OnYearlyStudy = replayer.SetYearlyIncidents
+	if side.mayAddRuns {
+		spec := *side.spec
+		spec.MayAddRuns = true // The count was set by alignSeedAndRunCount, and not by the user.
+		options = rerun.UntilDecided(&spec, options)
+	}
 	set, err := s.simulate.WithAlerts(loadAlerts)(ctx, side.spec, options)
 	p.endRuns()
 	if err != nil {

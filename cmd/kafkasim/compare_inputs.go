@@ -16,6 +16,8 @@ import (
 
 // A comparisonInput is one of the two inputs of a comparison: a saved result or a scenario to simulate.
 type comparisonInput struct {
+	mayAddRuns bool // whether the user has left the number of runs open for both inputs
+
 	compare.Input
 	text          scenarioText   // unparsed scenario; unset if the input is a saved result
 	spec          *scenario.Spec // parsed scenario; nil if the input is a saved result
@@ -191,8 +193,11 @@ func (o *compareOptions) alignSeedAndRunCount(sides []comparisonInput) {
 	case !fixed:
 		replications = max(replications, minCompareRuns)
 	}
+	hasRunCount := func(in comparisonInput) bool { return in.Set != nil || !in.spec.MayAddRuns }
+	mayAddRuns := o.runCount == 0 && !slices.ContainsFunc(sides, hasRunCount)
 	for i := range sides {
 		if side := &sides[i]; side.Set == nil {
+			side.mayAddRuns = mayAddRuns
 			// The user's overrides come last, so that they take precedence.
 			side.Overrides = slices.Concat([]string{
 				"seed=" + strconv.FormatUint(*seed, 10), "replications=" + strconv.Itoa(replications),

@@ -13,6 +13,7 @@ import (
 
 	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/reports/compare/vary"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -205,7 +206,38 @@ func (s *session) simulateScenarioVariants(
 			VariedValues: variants[i].variedValues, Spec: spec, Set: set, MonthlyPriceUSD: monthlyClusterPrice(spec),
 		})
 	}
-	return runs, interrupted, nil
+	if interrupted == nil {
+		err = s.equalizeAddedRuns(ctx, runs, o)
+	}
+	return runs, interrupted, err
+}
+
+// equalizeAddedRuns gives all variants the runs that any of them needed to decide an objective, because the comparison
+// pairs their runs.
+func (s *session) equalizeAddedRuns(ctx context.Context, variants []vary.VariantRun, o *compareOptions) error {
+	most := 0
+	for _, v := range variants {
+		if v.Set.AddedRounds > 0 {
+			most = max(most, v.Set.Replications)
+		}
+	}
+	for i := range variants {
+		v := &variants[i]
+		if !v.Spec.MayAddRuns || v.Set.Replications >= most {
+			continue
+		}
+		spec := v.Spec.WithRuns(most)
+		options := kafkasim.Options{Plane: v.Set.Plane, Workers: o.parallelism, SkipAnalyses: true}
+		set, err := s.simulateForVerdicts(ctx, spec, options, s.newProgressDisplay(spec, o.quiet), nil)
+		if err != nil {
+			return wrapIfInterrupted(ctx, fmt.Errorf("%s: %w", spec.Name, err))
+		}
+		set.ShareAnalysesOf(v.Set)
+		set.AddedRounds = v.Set.AddedRounds + 1
+		objectives.Evaluate(set, spec)
+		v.Set = set
+	}
+	return nil
 }
 
 // addAutoscalerSwitchOverrides handles --vary values that switch a consumer group to another kind

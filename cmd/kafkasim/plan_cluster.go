@@ -81,11 +81,7 @@ func (s *session) reportClusterCapacity(ctx context.Context, isFlagSet func(flag
 		scenario.Traffic{Factor: 1},
 	)
 	existing.checkGuessesToday()
-	err = s.reportTodaysCapacity(search, cluster, out, o)
-	if err == nil && cluster.DependsOnGuess() {
-		return silentExitError(exitInconclusive)
-	}
-	return err
+	return s.reportTodaysCapacity(search, cluster, out, o)
 }
 
 // newCluster returns the cluster of a scenario with its load, but without its provider's limits.

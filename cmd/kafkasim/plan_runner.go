@@ -49,6 +49,7 @@ func (s *session) simulateForPlan(
 	}
 	fixed := *spec
 	fixed.Precision = nil
+	fixed.MayAddRuns = false
 	options := kafkasim.Options{Plane: run.ModelName, SkipCause: !run.FindsRootCause, SkipReplay: true}
 	options.SkipAnalyses = true // The planner decides which of its trials need a year.
 	return s.simulateWithProgress(ctx, &fixed, options, display, func(o *models.Options) {

@@ -37,7 +37,7 @@ func (s *session) addExactWindows(ctx context.Context, spec *scenario.Spec, set 
 			advice:      "reduce the producers' rate or the duration of the faults, or remove --exact",
 		})
 	}
-	err := exact.AddGuardedComparison(observed, spec, set, s.modelOptions(o, p), admit)
+	err := exact.AddComparison(observed, spec, set, s.modelOptions(o, p), admit)
 	stop()
 	p.endRuns()
 	if err != nil && ctx.Err() != nil {

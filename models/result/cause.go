@@ -14,6 +14,8 @@ type Subject struct {
 	Statistic wait.Statistic // for a distribution
 	Objective int            // index of the failed objective in Set.Objectives, or -1
 	Run       int            // the explained run, from 1
+	// IsWithinLimit is true if the objective fails only because the figure never stops growing.
+	IsWithinLimit bool
 	// Wait is the wait behind the figure, or nil. For records that were dropped, expired or deleted because of a
 	// stall or lag, it is that stall or lag.
 	Wait *wait.Wait

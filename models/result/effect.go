@@ -43,6 +43,9 @@ type FixEffect struct {
 	// FailsObjective is true if an objective still fails on a metric that this fix or an earlier
 	// fix was meant to improve.
 	FailsObjective bool `json:"fails_objective,omitempty"`
+	// MetObjectives lists the missed objectives that pass when the whole scenario is run with the fix. It is empty
+	// if that was not run.
+	MetObjectives []string `json:"meets,omitempty"`
 	// HidesProblem is true if the figure meets its goal although the problem behind it remains, such as a disk that
 	// fills after the run. Fix.Improvement describes what remains.
 	HidesProblem bool `json:"hides_problem,omitempty"`

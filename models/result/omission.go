@@ -25,14 +25,17 @@ type Omission struct {
 	AppliesOnlyToZero bool `json:"-"`
 }
 
-func (o *Omission) covers(metric string) bool {
+func (o *Omission) covers(metric string) bool { return IsCovered(metric, o.Metrics, o.OnlyFor) }
+
+// IsCovered reports whether a metric is among those that the fields Metrics and OnlyFor of an Omission would select.
+func IsCovered(metric string, metrics, onlyFor []string) bool {
 	name, label := SplitMetricName(metric)
-	if !slices.Contains(o.Metrics, name) {
-		return slices.Contains(o.Metrics, metric)
+	if !slices.Contains(metrics, name) {
+		return slices.Contains(metrics, metric)
 	}
 	key, _, _ := strings.Cut(label, "=")
 	isScoped := (key == "{topic" || key == "{producer" || key == "{group") && !strings.Contains(label, ",")
-	return !isScoped || len(o.OnlyFor) == 0 || slices.Contains(o.OnlyFor, label)
+	return !isScoped || len(onlyFor) == 0 || slices.Contains(onlyFor, label)
 }
 
 // String describes the omission, as in "rebalances: the flow model does not…".

@@ -87,6 +87,7 @@ type (
 
 		Approximations []Approximation `json:"approximations,omitempty"`
 		Omissions      []Omission      `json:"not_computed,omitempty"`
+		Continuation   *Continuation   `json:"open_at_end,omitzero"`
 		Evidence       *Evidence       `json:"evidence,omitempty"`
 
 		Exact []ExactWindow `json:"exact,omitzero"`
@@ -196,6 +197,7 @@ func (f *resultJSON) decodeResult(errs *decodeErrors) *Set {
 		Alerts:        f.Alerts,
 		HardwareGuess: f.HardwareGuess,
 		Omissions:     f.Omissions,
+		Continuation:  f.Continuation,
 		Waits:         f.decodeWaits(),
 
 		wasStoredWithoutKinds: f.WarningKinds == nil,

@@ -51,6 +51,10 @@ type Set struct {
 	// Yearly is the result of the yearly model for the same scenario, if that was requested in
 	// addition. Its Years is set.
 	Yearly *Set
+	// Continuation is nil unless it has been determined what happens after the end of the runs.
+	Continuation *Continuation
+	// AddedRounds counts how often runs were added after a look at the result. JSON does not store it.
+	AddedRounds int
 	// Waits explains each lag, stall or latency that the headline or a failed objective refers to. The
 	// subject of Cause comes first.
 	Waits []wait.Wait
@@ -263,6 +267,7 @@ const (
 	ByRuns                              // the number of runs that met or missed the limit
 	ByExceedingRuns                     // the number of runs that exceeded an upper limit
 	ByProof                             // the settings, whatever the runs show
+	ByOpenEnd                           // what had not ended when the runs did
 )
 
 // verdictBasisNames lists the stored name of each VerdictBasis, indexed by its value.
@@ -271,6 +276,7 @@ var verdictBasisNames = []string{
 	ByRuns:          "runs",
 	ByExceedingRuns: "exceeding_runs",
 	ByProof:         "proof",
+	ByOpenEnd:       "open_end",
 }
 
 // IsMissed reports whether the figures miss the objective, even if that verdict is withheld.

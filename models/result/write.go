@@ -31,6 +31,7 @@ func (s *Set) toJSON() *resultJSON {
 		Replay:               s.Replay,
 		HardwareGuess:        s.HardwareGuess,
 		Omissions:            s.Omissions,
+		Continuation:         s.Continuation,
 		Waits:                s.Waits,
 		Exact:                s.Exact,
 		Paths:                s.Paths,

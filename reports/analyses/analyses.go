@@ -11,6 +11,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/continuation"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/replay"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -21,6 +22,8 @@ import (
 type Options struct {
 	// Requested lists the analyses to run even if no objective needs them.
 	Requested []scenario.Analysis
+	// OnlyOwnRuns skips the further analyses, so the objectives that need one have no data.
+	OnlyOwnRuns bool
 	// Simulator is called for each simulation, with a copy of Model.
 	Simulator models.Simulator
 	Model     models.Options
@@ -47,11 +50,15 @@ func Supported(spec *scenario.Spec, wanted []scenario.Analysis) []scenario.Analy
 	return slices.DeleteFunc(slices.Clone(wanted), func(a scenario.Analysis) bool { return Check(spec, a) != nil })
 }
 
-// Add runs the further analyses of a scenario, stores their results in set, and evaluates all objectives. After an
-// error, the objectives of the unfinished analyses have no data.
+// Add follows what is open at the end of the runs, runs the further analyses, stores their results in set, and evaluates
+// all objectives. After an error, the objectives of the unfinished analyses have no data.
 func Add(ctx context.Context, spec *scenario.Spec, set *result.Set, o Options) error {
 	defer objectives.Evaluate(set, spec)
-	if set.HardwareGuess != nil { // A year of overload takes minutes to simulate, and describes no real cluster.
+	if err := continuation.Add(ctx, spec, set, o.Model.Cache); err != nil {
+		return err
+	}
+	// A year on overloaded default hardware takes minutes to simulate, and describes no real cluster.
+	if o.OnlyOwnRuns || set.HardwareGuess != nil {
 		return nil
 	}
 	for _, analysis := range spec.FurtherAnalyses(o.Requested...) {

@@ -48,18 +48,13 @@ const (
 	maxRuns = 20
 )
 
-// AddComparison stores the result of Compare in set.Exact. If the comparison is interrupted or fails, it adds a warning
-// instead, because the rest of the result is still reported.
-func AddComparison(ctx context.Context, spec *scenario.Spec, set *result.Set, options models.Options) error {
-	return AddGuardedComparison(ctx, spec, set, options, nil)
-}
-
 // A MemoryGuard is called before the batch model starts, with the estimate for the largest window. It returns how many
 // of the workers may run at once, or an error that ends the comparison.
 type MemoryGuard func(bytesPerRun unit.Bytes, workers int) (int, error)
 
-// AddGuardedComparison is AddComparison with a guard, which may be nil.
-func AddGuardedComparison(
+// AddComparison stores the result of Compare in set.Exact. If the comparison is interrupted or fails, it adds a warning
+// instead, because the rest of the result is still reported. guard may be nil.
+func AddComparison(
 	ctx context.Context,
 	spec *scenario.Spec,
 	set *result.Set,

@@ -243,7 +243,7 @@ func TestCancellationStopsComparison(t *testing.T) {
 	defer cancel()
 	spec := parseWith(t, shortPause)
 	set := resultOf(spec, "flow")
-	err := AddComparison(ctx, spec, set, models.Options{Workers: 1, Progress: func(int, int) { cancel() }})
+	err := AddComparison(ctx, spec, set, models.Options{Workers: 1, Progress: func(int, int) { cancel() }}, nil)
 	if !set.HasWarning(diag.ExactUnfinished) {
 		t.Errorf("the warnings are %v, want one about the unfinished comparison", set.Warnings)
 	}

@@ -154,7 +154,7 @@ func (s situation) baseMetric() string { return baseOf(s.subject.Metric) }
 
 // objective returns the failed objective that the subject explains, or nil.
 func (s situation) objective() *scenario.Objective {
-	if s.subject.Objective < 0 {
+	if s.subject.Objective < 0 || s.subject.IsWithinLimit {
 		return nil
 	}
 	return &s.spec.Objectives[s.subject.Objective]

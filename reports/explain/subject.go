@@ -155,6 +155,16 @@ func SubjectOf(spec *scenario.Spec, set *result.Set, metric string) (result.Subj
 // that it depends on. Otherwise the subject is the objective's figure.
 func subjectOfObjective(spec *scenario.Spec, set *result.Set, index int) result.Subject {
 	o := &spec.Objectives[index]
+	if p := set.Continuation.EndlessProblemOf(o.Expression, o.Metric); p != nil &&
+		set.Objectives[index].Basis == result.ByOpenEnd {
+		subject, isMeasured := SubjectOf(spec, set, p.Metric)
+		if !isMeasured { // A loss that begins after the end follows from a stall or lag, which is listed first.
+			subject, _ = SubjectOf(spec, set, set.Continuation.Problems[0].Metric)
+		}
+		subject.Objective = index
+		subject.IsWithinLimit = true
+		return subject
+	}
 	subject := result.Subject{}
 	found := false
 	if o.Alert == nil && !demandsWorseValue(o, &set.Objectives[index]) {

@@ -18,6 +18,8 @@ const maxValidationWork = 2 * work.PerCPUSecond
 // A candidate is a setting together with the targets that need it. Its rungs are numbered from the smallest
 // change to the largest. A target with a shorter ladder stays at its last value.
 type candidate struct {
+	hasPostponed bool // a value has only moved the failure beyond the end of the run
+
 	*setting
 	row       int // index in the table
 	changes   []change

@@ -33,14 +33,21 @@ func (r *round) confirmSmallest(ctx context.Context, c *candidate, probed int) *
 	rung := r.findSmallest(ctx, c, probed)
 	st := r.confirm(ctx, c, rung)
 	lacksMargin := st == nil || (c.trials[probed].grade > helps &&
-		!(st.variant.shortfall(&r.goal.Limit) <= (r.goal.safeBound()+r.goal.Bound)/2))
-	if rung < probed && lacksMargin && r.rerunner.AffordableRuns(maxOverrun) > 0 &&
-		r.rerunner.RunsWithinLimit() >= r.leastConfirmationRuns() {
-		if larger := r.confirm(ctx, c, (rung+probed+1)/2); larger != nil && (st == nil || larger.meetsGoal) {
+		!(st.meetsGoal && st.variant.shortfall(&r.goal.Limit) <= (r.goal.safeBound()+r.goal.Bound)/2))
+	if rung < probed && lacksMargin && r.canConfirmAgain() {
+		rung = (rung + probed + 1) / 2
+		if larger := r.confirm(ctx, c, rung); larger != nil && (st == nil || larger.meetsGoal) {
 			return larger
 		}
 	}
+	if rung < probed && st == nil && c.hasPostponed && r.canConfirmAgain() {
+		return r.confirm(ctx, c, probed)
+	}
 	return st
+}
+
+func (r *round) canConfirmAgain() bool {
+	return r.rerunner.AffordableRuns(maxOverrun) > 0 && r.rerunner.RunsWithinLimit() >= r.leastConfirmationRuns()
 }
 
 // findSmallest narrows down the rungs below probed, rerun.BatchSize of them at a time.
@@ -95,7 +102,7 @@ func (r *round) isAsGood(t, larger *trial) bool {
 	}) {
 		return false
 	}
-	return (t.grade == meets && r.goal.isObjective) || t.gain >= (1-slack)*larger.gain
+	return (t.grade == meets && r.goal.hasObjectiveLimit) || t.gain >= (1-slack)*larger.gain
 }
 
 // confirm simulates a change in further runs. It returns nil if the change does not help in them.
@@ -108,22 +115,31 @@ func (r *round) confirm(ctx context.Context, c *candidate, rung int) *step {
 	if t := c.trials[rung]; r.isQuick == v.isQuick && t != nil && t.run.Set != nil {
 		v.add(r.number, t.run)
 	}
-	if !r.extend(ctx, v, minConfirmationRuns) {
-		return nil
-	}
-	// Further runs narrow the interval, which a proof does not need.
-	if !v.isProvenLossless(r.goal.reported) &&
-		!r.extend(ctx, v, min(maxConfirmationRuns, r.rerunner.SpareRuns()/confirmationShare)) {
+	if !r.runInFull(ctx, v) && !r.runInPart(ctx, v) {
 		return nil
 	}
 	if !r.helpsInFurtherRuns(c, v) {
 		return nil
 	}
-	st := &step{round: r, candidate: c, rung: rung, variant: v, meetsGoal: v.shortfall(&r.goal.Limit) <= r.goal.Bound}
+	if r.onlyPostpones(ctx, v) {
+		c.hasPostponed = true
+		return nil
+	}
+	st := &step{round: r, candidate: c, rung: rung, variant: v, meetsGoal: r.goal.isMetBy(v)}
 	if st.meetsGoal {
 		st.remainder = r.describeRemainder(c, v.spec, v.runs[0])
 	}
 	return st
+}
+
+// runInPart simulates as many runs of a variant as its share of the budget allows, and reports whether that worked.
+func (r *round) runInPart(ctx context.Context, v *variant) bool {
+	if !r.extend(ctx, v, minConfirmationRuns) {
+		return false
+	}
+	// Further runs narrow the interval, which a proof does not need.
+	return v.isProvenLossless(r.goal.reported) ||
+		r.extend(ctx, v, min(maxConfirmationRuns, r.rerunner.SpareRuns()/confirmationShare))
 }
 
 // extend simulates a variant until it has n runs, all of the scenario's, or as many as the limit on work allows. It

@@ -456,70 +456,17 @@ func describeDelayed(m rerun.Measure) string {
 // returns "" unless the fix prevents at least half of the loss.
 func describePreventedLoss(st *step, m rerun.Measure) string {
 	var before, after float64
-	for _, loss := range result.LostRecordMetricNames {
-		count := rerun.MeasureOf(loss, wait.Mean)
-		before, after = before+st.round.from.estimate(count), after+st.variant.estimate(count)
+	var runs float64
+	for i, number := range st.variant.numbers { // A loss in a run that was not repeated has not been prevented.
+		if earlier, isKnown := st.round.from.run(number); isKnown {
+			before += countIn(earlier, result.LostRecordMetricNames...)
+			after += countIn(st.variant.runs[i], result.LostRecordMetricNames...)
+			runs++
+		}
 	}
 	if isLoss(m.Metric) || countsAckedLoss(m) || before == 0 || after > before/2 {
 		return ""
 	}
-	return ". Lost records fall from " + format.RoundedCount(before) + " to " + format.RoundedCount(after) + " per run"
-}
-
-// describeObjectives returns sentences about the objectives that a fix meets although the original scenario does
-// not, about those that it misses, and about missed ones that its runs cannot evaluate.
-func (s *search) describeObjectives(series []*step) (text string) {
-	var met, failing, undecided, broken, untested []string
-	v := series[len(series)-1].variant
-	isComplete := true
-	for i := range s.set.Objectives {
-		o := &s.set.Objectives[i]
-		switch limit, ok := rerun.LimitOf(&s.spec.Objectives[i]); {
-		case !ok || !canEvaluate(series, &limit):
-			isComplete = false
-			if o.IsBeyondLimit() {
-				untested = append(untested, o.Expression)
-			}
-		case v.shortfall(&limit) <= limit.Bound && o.IsBeyondLimit():
-			met = append(met, o.Expression)
-		case v.shortfall(&limit) > limit.Bound && o.Verdict == result.Fail:
-			failing = append(failing, o.Expression)
-		case v.shortfall(&limit) > limit.Bound && (o.IsBeyondLimit() || s.original.shortfall(&limit) > limit.Bound):
-			undecided = append(undecided, o.Expression)
-		case v.shortfall(&limit) > limit.Bound:
-			broken = append(broken, o.Expression)
-		}
-	}
-	if len(met) > 1 && len(failing)+len(undecided)+len(broken) == 0 && isComplete && !v.isQuick {
-		return ". No objective fails in these runs"
-	}
-	if len(met) > 0 {
-		text = ". The fix meets the " + format.Names("objective", met)
-	}
-	if len(undecided) > 0 {
-		text += ". The test runs still miss the limit of the " + format.Names("objective", undecided)
-	}
-	text += describeFailing(failing, "still") + describeFailing(broken, "then")
-	if len(untested) > 0 {
-		text += ". The test runs do not evaluate the " + format.Names("objective", untested)
-	}
-	return text
-}
-
-// canEvaluate reports whether the runs of a fix have the figure that a limit bounds. Quick runs have only a part of
-// the latency, which is enough if a step has reproduced the problem with them.
-func canEvaluate(series []*step, l *rerun.Limit) bool {
-	v := series[len(series)-1].variant
-	isGoal := slices.ContainsFunc(series, func(st *step) bool { return st.round.goal.Measure == l.Measure })
-	return !math.IsNaN(v.shortfall(l)) && (isGoal || !v.lacksLatency(l.Measure))
-}
-
-func describeFailing(expressions []string, adverb string) string {
-	switch len(expressions) {
-	case 0:
-		return ""
-	case 1:
-		return ". The " + format.Names("objective", expressions) + " " + adverb + " fails"
-	}
-	return ". The " + format.Names("objective", expressions) + " " + adverb + " fail"
+	return ". Lost records fall from " + format.RoundedCount(before/runs) + " to " + format.RoundedCount(after/runs) +
+		" per run"
 }

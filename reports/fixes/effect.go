@@ -47,8 +47,8 @@ func (s *search) measureEffect(st *step, m rerun.Measure) *result.FixEffect {
 	e := &result.FixEffect{
 		Metric: m.Name(), Statistic: m.StatisticName(), Runs: len(v.runs), IsProvenLossless: v.isProvenLossless(m),
 		ValueBeforeFix: result.Figure(st.round.from.estimate(m)), ValueAfterFix: result.Figure(v.estimate(m)),
-		FailsObjective: st.round.goal.isObjective && !st.meetsGoal, HidesProblem: st.remainder != "",
-		SideEffects: s.findSideEffects(v, m),
+		FailsObjective: st.round.goal.objective > 0 && !st.meetsGoal, HidesProblem: st.remainder != "",
+		SideEffects: s.findSideEffects(v, m), MetObjectives: s.metObjectives(v),
 	}
 	if m.Metric != e.Metric {
 		e.Subject = m.Metric

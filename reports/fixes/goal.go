@@ -27,7 +27,9 @@ const (
 // A goal is a figure that the search reduces.
 type goal struct {
 	rerun.Limit
-	isObjective bool
+	hasObjectiveLimit bool // whether Limit is that of an objective
+	// objective is the number, from 1, of the objective that reaching the goal should meet, or 0.
+	objective int
 	// isResidue is true for the small part of a loss that an earlier step has left. It is worth only a free change.
 	isResidue bool
 	// reported is the figure in terms of which a fix is described. It differs from the limit's figure for a derived
@@ -40,18 +42,18 @@ func goalOf(spec *scenario.Spec, set *result.Set, subject *result.Subject) *goal
 	own := rerun.MeasureOf(subject.Metric, subject.Statistic)
 	limit, hasLimit := rerun.FailedLimit(spec, subject)
 	switch {
-	case !hasLimit && isDelay(own) && isAllowed(spec, set, own):
+	case !hasLimit && isDelay(own) && !subject.IsWithinLimit && isAllowed(spec, set, own):
 		return nil
 	case !hasLimit:
 		return goalWithoutObjective(rerun.MeasureOf(own.Name(), subject.Statistic), originalVariant(spec, set))
 	case limit.Name() == own.Name():
-		return &goal{Limit: limit, isObjective: true, reported: rerun.MeasureOf(limit.Metric, limit.Statistic)}
+		return &goal{Limit: limit, hasObjectiveLimit: true, reported: rerun.MeasureOf(limit.Metric, limit.Statistic)}
 	}
 	_, labels := result.SplitMetricName(limit.Metric)
 	if _, found := set.Metric(own.Name() + labels); found {
 		own.Metric = own.Name() + labels
 	}
-	return &goal{Limit: limit, isObjective: true, reported: own}
+	return &goal{Limit: limit, hasObjectiveLimit: true, reported: own}
 }
 
 func goalWithoutObjective(m rerun.Measure, v *variant) *goal {
@@ -88,7 +90,7 @@ func countsLosses(name string) bool {
 // safeBound returns the figure that a fix aims for.
 func (g *goal) safeBound() float64 {
 	switch definition := g.Definition(); {
-	case !g.isObjective:
+	case !g.hasObjectiveLimit:
 		return g.Bound
 	case definition.Unit == "ratio" && definition.Direction != scenario.MoreIsBetter:
 		return utilizationMargin * g.Bound
@@ -104,7 +106,7 @@ func (g *goal) isWorse(v, than *variant) bool {
 
 // maxDelay returns the seconds that the goal allows a record to wait.
 func (g *goal) maxDelay() float64 {
-	if g.isObjective && g.Definition().Unit == "s" {
+	if g.hasObjectiveLimit && g.Definition().Unit == "s" {
 		return g.Bound
 	}
 	return math.Inf(1)
@@ -164,7 +166,12 @@ func (s *search) nextGoal(v *variant, met *goal) *goal {
 	for i := range s.set.Objectives {
 		limit, ok := rerun.LimitOf(&s.spec.Objectives[i])
 		if ok && s.set.Objectives[i].IsBeyondLimit() && v.shortfall(&limit) > limit.Bound {
-			return &goal{Limit: limit, isObjective: true, reported: rerun.MeasureOf(limit.Metric, limit.Statistic)}
+			return &goal{
+				Limit:             limit,
+				hasObjectiveLimit: true,
+				objective:         i + 1,
+				reported:          rerun.MeasureOf(limit.Metric, limit.Statistic),
+			}
 		}
 	}
 	for _, loss := range result.LostRecordMetricNames {
@@ -173,7 +180,7 @@ func (s *search) nextGoal(v *variant, met *goal) *goal {
 			return goalWithoutObjective(m, v)
 		}
 	}
-	if m := met.reported; !met.isObjective && countsLosses(m.Name()) && v.estimate(m) > 0 {
+	if m := met.reported; !met.hasObjectiveLimit && countsLosses(m.Name()) && v.estimate(m) > 0 {
 		rest := goalWithoutObjective(m, v)
 		rest.isResidue = true
 		return rest

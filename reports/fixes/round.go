@@ -48,7 +48,7 @@ func (r *round) hasBudget(u urgency) bool {
 	switch {
 	case r.rerunner.RunsWithinLimit() == 0:
 		return false
-	case u != optional && r.goal.isObjective, r.goal.isResidue:
+	case u != optional && r.goal.objective > 0, r.goal.isResidue:
 		return r.rerunner.AffordableRuns(probingShare) > 0
 	}
 	return r.rerunner.SpareRuns() >= runsPerStep
@@ -329,7 +329,7 @@ func (r *round) simulate(ctx context.Context, probes []probe) {
 // leastGain returns the gain from which a change is worth making. A further change needs more, unless an objective
 // still fails.
 func (r *round) leastGain() float64 {
-	if r.goal.isObjective || r.from == r.original {
+	if r.goal.hasObjectiveLimit || r.from == r.original {
 		return minGain
 	}
 	return largeGain

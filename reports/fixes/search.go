@@ -7,7 +7,8 @@
 //     producer that has the problem;
 //  2. simulates the largest value of each in the explained run, cheapest class first, until one meets the goal;
 //  3. finds the smallest value that does nearly as well;
-//  4. confirms it in further runs, which give the reported effect.
+//  4. confirms it in further runs, which give the reported effect. If it is affordable, these are all runs of the
+//     scenario, and only then does a fix claim to meet an objective (verdicts.go).
 //
 // If no single change meets the goal, the next round starts from the best one and its own largest parts. Once the
 // first failed objective is met, further steps address the others. An objective that these steps do not reach gets a
@@ -95,6 +96,9 @@ func (s *search) solve(
 	case g == nil:
 		return Outcome{}, nil
 	}
+	if g.hasObjectiveLimit || subject.IsWithinLimit {
+		g.objective = subject.Objective + 1
+	}
 	first := s.newRound(s.original, g, subject.Run-1, subject)
 	if len(first.candidates) > 0 {
 		if err := s.rerunner.Start(ctx, subject.Run-1); err != nil {
@@ -123,7 +127,11 @@ func (s *search) solveOther(ctx context.Context, subject *result.Subject) (Outco
 		return slices.ContainsFunc(series, func(st *step) bool { return isForLimit(st.round) }) ||
 			(canEvaluate(series, &limit) && series[len(series)-1].variant.shortfall(&limit) <= limit.Bound)
 	}
-	if hasLimit && slices.ContainsFunc(s.chosen, covers) {
+	passes := func(series []*step) bool {
+		full := series[len(series)-1].variant.full
+		return full != nil && full.Objectives[subject.Objective].Verdict == result.Pass
+	}
+	if slices.ContainsFunc(s.chosen, passes) || (hasLimit && slices.ContainsFunc(s.chosen, covers)) {
 		return Outcome{}, nil
 	}
 	if i := slices.IndexFunc(s.rounds, isForLimit); i >= 0 {
@@ -149,7 +157,8 @@ func (s *search) findFurtherFix(ctx context.Context, first *round) [][]*step {
 func (s *search) findAlternatives(ctx context.Context, first *round) [][]*step {
 	series := s.findSeries(ctx, first, required)
 	isComplete := slices.ContainsFunc(series, (*step).isComplete)
-	isInsufficient := !isComplete && (first.goal.isObjective || len(series) == 0 || series[len(series)-1].meetsGoal)
+	isInsufficient := !isComplete &&
+		(first.goal.hasObjectiveLimit || len(series) == 0 || series[len(series)-1].meetsGoal)
 	var other *step
 	switch class := highestClass(series); {
 	case class == result.WeakeningFix:
@@ -184,7 +193,7 @@ func (s *search) findAlternatives(ctx context.Context, first *round) [][]*step {
 func (s *search) findSeries(ctx context.Context, r *round, start urgency) (series []*step) {
 	for urgency := start; ; {
 		st := r.findSafeStep(ctx, urgency)
-		if st == nil && len(series) > 0 && r.goal.isObjective {
+		if st == nil && len(series) > 0 && r.goal.hasObjectiveLimit {
 			st = r.findSolution(ctx, result.WeakeningFix, optional)
 		}
 		if st == nil {
@@ -199,7 +208,7 @@ func (s *search) findSeries(ctx context.Context, r *round, start urgency) (serie
 			return series
 		}
 		urgency = optional
-		if !st.meetsGoal || next.isObjective {
+		if !st.meetsGoal || next.hasObjectiveLimit {
 			urgency = important
 		}
 		var subject *result.Subject

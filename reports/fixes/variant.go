@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/wait"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/rerun"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -25,6 +26,8 @@ type variant struct {
 	// runCount is the number of runs in the original result.
 	runCount int
 	isQuick  bool // whether the runs are quick ones, which have no waits
+	// full is the evaluated result of all runs, or nil if they were too expensive.
+	full *result.Set
 }
 
 func originalVariant(spec *scenario.Spec, set *result.Set) *variant {
@@ -106,14 +109,12 @@ func (v *variant) worstRun(l *rerun.Limit) int {
 	return v.numbers[worst]
 }
 
-// isProvenLossless reports whether a measure counts lost acknowledged records, and no seed can lose any. The
-// calculated bound on the loss must be zero in every run, and the settings must keep it zero. Package objectives
-// uses the same criterion.
+// isProvenLossless reports whether a measure counts lost acknowledged records, and no seed can lose any.
 func (v *variant) isProvenLossless(m rerun.Measure) bool {
 	_, labels := result.SplitMetricName(m.Metric)
-	bound := rerun.Measure{Metric: metricname.LossBoundAcked + labels}
-	return countsAckedLoss(m) && guaranteesNoAckedLoss(v.spec) &&
-		!slices.ContainsFunc(v.runs, func(run rerun.Run) bool { return bound.In(run) != 0 || m.In(run) != 0 })
+	return countsAckedLoss(m) && !slices.ContainsFunc(v.runs, func(run rerun.Run) bool {
+		return m.In(run) != 0 || !objectives.IsProvenLossless(run.Set, v.spec, labels)
+	})
 }
 
 func countsAckedLoss(m rerun.Measure) bool {

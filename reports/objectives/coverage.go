@@ -4,9 +4,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // trafficCoverage holds which producers generated records and which topics were written and read. A
@@ -18,6 +20,8 @@ type trafficCoverage struct {
 	producerGeneratedRecords []bool // whether each producer generated records, by index into Spec.Producers
 	topicReceivedRecords     []bool // whether records were written to each topic, by index into Spec.Topics
 	topicHasConsumers        []bool // whether a consumer group reads each topic, by index into Spec.Topics
+
+	bounds []guarantee.Bound // nil until provenZeroReason needs them
 }
 
 func newTrafficCoverage(set *result.Set, spec *scenario.Spec) trafficCoverage {
@@ -133,7 +137,7 @@ func (c *trafficCoverage) noDataReason(metric string) string {
 				return "forwarded records count under the topic that their producer wrote to; remove the label, " +
 					"or name that topic"
 			}
-			return c.acksZeroNoDataReason(metricName, scope)
+			return ""
 		}
 	}
 	switch {
@@ -149,24 +153,30 @@ func (c *trafficCoverage) noDataReason(metric string) string {
 	return "no records were written"
 }
 
-// acksZeroNoDataReason returns why a metric about lost acknowledged records has no data: all
-// producers that the metric's labels select use acks=0, so no record is ever acknowledged. It
-// returns "" for other metrics, or if any selected producer waits for acknowledgements.
-func (c *trafficCoverage) acksZeroNoDataReason(metricName string, scope metricScope) string {
-	if _, ok := metricValueWithoutAckedLoss(metricName); !ok {
-		return ""
+// unacknowledgedProducers returns a limitation if a metric about lost acknowledged records covers a producer with
+// acks=0, whose losses it does not count.
+func (c *trafficCoverage) unacknowledgedProducers(metric string) []limitation {
+	name, labels := result.SplitMetricName(metric)
+	if _, ok := metricValueWithoutAckedLoss(name); !ok {
+		return nil
 	}
-	producers := c.activeProducersInScope(scope)
+	producers := c.activeProducersInScope(parseMetricScope(labels))
+	var names []string
 	for _, x := range producers {
-		if x.Config.Acks != scenario.AcksNone {
-			return ""
+		if x.Config.Acks == scenario.AcksNone {
+			names = append(names, x.Name)
 		}
 	}
-	// Treat the metric as having data, because the records came from a forwarding consumer group.
-	if len(producers) == 0 {
-		return ""
+	switch len(names) {
+	case 0:
+		return nil
+	case len(producers):
+		const reason = "with acks=0, no record is acknowledged; set the objective on records.lost.unconfirmed instead"
+		return []limitation{{status: notComputed, reason: reason, mayOverstate: true}}
 	}
-	return "with acks=0, no record is acknowledged; set the objective on records.lost.unconfirmed instead"
+	reason := "with acks=0, no record of " + format.Names("producer", names) + " is acknowledged; " +
+		"limit records.lost.unconfirmed, and select the other producers with a label"
+	return []limitation{{status: notComputed, reason: reason}}
 }
 
 // isCountedUpstream reports whether a metric counts the records of producers, but its topic receives

@@ -20,7 +20,8 @@ func newThreeTopicSpec(acks scenario.Acks, faults ...scenario.Fault) *scenario.S
 		return scenario.Topic{Name: name, ReplicationFactor: 3, Config: scenario.TopicConfig{MinInsyncReplicas: 2}}
 	}
 	producer := func(name string, topic int) scenario.Producer {
-		return scenario.Producer{Name: name, Topic: topic, Config: scenario.ProducerConfig{Acks: acks}}
+		rate := scenario.RateCurve{Shape: scenario.ConstantRate, Peak: 1}
+		return scenario.Producer{Name: name, Topic: topic, Rate: rate, Config: scenario.ProducerConfig{Acks: acks}}
 	}
 	return &scenario.Spec{
 		Clusters:  []scenario.Cluster{{Brokers: make([]scenario.Broker, 3), ELR: true}},
@@ -152,7 +153,7 @@ func TestAckedLossHasNoDataWithAcksZero(t *testing.T) {
 	}
 	spec.Producers[0].Config.Acks = scenario.AcksAll
 	if got := evaluateOnRuns(t, result.Simulated, spec, losslessRuns(30, 9, 9, 0),
-		list...); got[0].Verdict != result.Pass || got[1].Verdict != result.Pass {
+		list...); got[0].Verdict != result.NoData || got[1].Verdict != result.Pass {
 		t.Errorf("one producer asks for acknowledgements: %+v", got)
 	}
 }

@@ -17,7 +17,7 @@ type objectiveEvaluator struct {
 	trafficCoverage *trafficCoverage
 	metric          *result.Metric
 	objective       *scenario.Objective
-	approximations  []result.Approximation // those whose factor a verdict must allow for
+	isExpectation   bool // An expectation concerns the simulated runs, and not the real system.
 	// if true, an objective that holds in every run passes, however few runs there are
 	ignoreMinRunCount bool
 }
@@ -264,12 +264,13 @@ func (ev *objectiveEvaluator) evaluateProbability() objectiveOutcome {
 	if e.RunCount == 0 {
 		return objectiveOutcome{reason: nothingObservedReason}
 	}
+	widened := ev.widenForAddedRounds(e)
 	out := objectiveOutcome{
-		verdict: intervalVerdict(e.CI95, o.Op, o.Value), estimate: e,
+		verdict: intervalVerdict(widened.CI95, o.Op, o.Value), estimate: e,
 		reason: fmt.Sprintf("seen in %.0f of %s", e.Value*float64(e.RunCount), format.Count(e.RunCount, "run")),
 	}
 	if out.verdict == result.Inconclusive {
-		out.markNeedsEstimatedRunCount(runsNeededForProbability(e, o.Value))
+		out.markNeedsEstimatedRunCount(runsNeededForProbability(widened, o.Value))
 	}
 	return out
 }
@@ -294,6 +295,7 @@ func (ev *objectiveEvaluator) evaluateByConfidenceInterval(e result.Estimate, mi
 		out.markNeedsMinRunCount(minRuns)
 		return out
 	}
+	e = ev.widenForAddedRounds(e)
 	out.verdict = intervalVerdict(e.CI95, ev.objective.Op, ev.objective.Value)
 	switch {
 	case out.verdict == result.Inconclusive && ev.isExpectedYearlyLoss():

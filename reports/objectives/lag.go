@@ -3,7 +3,6 @@ package objectives
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -20,26 +19,26 @@ func limitsLagOfEachGroup(o *scenario.Objective) bool {
 	return isLag && isTypicalValue && isUpperLimit(o.Op)
 }
 
-// evaluateWorstGroup evaluates the objective on each of the labelled metrics. It returns the outcome with
-// the worst verdict and, among those, the highest value. A group without data counts only if none has data.
-func (ev *objectiveEvaluator) evaluateWorstGroup(groups []result.Metric) result.ObjectiveResult {
-	outcomes := make([]result.ObjectiveResult, len(groups))
+// evaluateWorstGroup evaluates the objective on each of the labelled metrics. It returns the outcome with the worst
+// verdict and, among those, the highest value. A group that had nothing to read counts only if all groups are like that.
+func (ev *objectiveEvaluator) evaluateWorstGroup(groups []result.Metric) objectiveOutcome {
+	outcomes := make([]objectiveOutcome, len(groups))
 	for i := range groups {
-		objective := *ev.objective
+		if ev.trafficCoverage.noDataReason(groups[i].Name) != "" {
+			continue
+		}
 		own := *ev
-		objective.Metric = groups[i].Name
-		own.objective = &objective
-		outcomes[i] = evaluateObjective(&own)
+		own.metric = &groups[i]
+		outcomes[i] = own.evaluateAggregate()
+		outcomes[i].worstGroup, _ = result.LabelValue(groups[i].Name, "group")
 	}
 	severity := []result.Verdict{result.NoData, result.Pass, result.Inconclusive, result.Fail}
-	worst := slices.MaxFunc(outcomes, func(a, b result.ObjectiveResult) int {
-		return cmp.Or(slices.Index(severity, a.Verdict)-slices.Index(severity, b.Verdict),
-			cmp.Compare(a.Observed, b.Observed))
+	worst := slices.MaxFunc(outcomes, func(a, b objectiveOutcome) int {
+		return cmp.Or(slices.Index(severity, a.verdict)-slices.Index(severity, b.verdict),
+			cmp.Compare(a.estimate.Value, b.estimate.Value))
 	})
-	if group, found := result.LabelValue(worst.Metric, "group"); found && worst.Verdict != result.NoData {
-		worst.WorstGroup = group
-		worst.Words = strings.TrimPrefix(worst.Words+"; the worst group is "+group, "; ")
+	if worst.verdict == result.NoData {
+		return objectiveOutcome{reason: cmp.Or(worst.reason, nothingObservedReason)}
 	}
-	worst.Metric = ev.objective.Metric
 	return worst
 }

@@ -11,32 +11,23 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
-// requireMargin makes a pass or a failure inconclusive if the known error of an approximation could
-// overturn it. A factor does not move a figure of 0, so `records.lost.acked == 0` keeps its verdict.
-func (ev *objectiveEvaluator) requireMargin(out objectiveOutcome) objectiveOutcome {
-	if out.verdict != result.Pass && out.verdict != result.Fail {
-		return out
+// margins returns a limitation if the known error of an approximation could overturn a pass or a failure. A factor
+// does not move a figure of 0, so `records.lost.acked == 0` keeps its verdict.
+func (ev *objectiveEvaluator) margins(out objectiveOutcome) []limitation {
+	if !out.isMetSoFar() && out.verdict != result.Fail {
+		return nil
 	}
 	for _, bias := range []result.Bias{result.TooLow, result.TooHigh} {
 		factor := ev.largestFactor(bias)
 		if factor <= 1 {
 			continue
 		}
-		moved := ev.evaluateWithError(bias, factor)
-		if moved.verdict == out.verdict && !ev.couldEqualLimit(out, bias, factor) {
-			continue
-		}
-		state := "met"
-		if out.verdict == result.Fail {
-			state = "missed"
-		}
-		return objectiveOutcome{
-			verdict: result.Inconclusive, withheld: out.verdict, estimate: out.estimate,
-			reason: fmt.Sprintf("%s, but this figure can be too %s by a factor of %g%s",
-				state, bias, factor, ev.batchModelAdvice()),
+		if ev.evaluateWithError(bias, factor).verdict != out.verdict || ev.couldEqualLimit(out, bias, factor) {
+			reason := fmt.Sprintf("this figure can be too %s by a factor of %g%s", bias, factor, ev.batchModelAdvice())
+			return []limitation{{status: guessed, reason: reason, mayOverstate: out.verdict == result.Fail}}
 		}
 	}
-	return out
+	return nil
 }
 
 // batchModelAdvice returns a clause to append to a reason, or "" if the batch model cannot help.
@@ -58,7 +49,7 @@ func (ev *objectiveEvaluator) evaluateWithError(bias result.Bias, factor float64
 	} else {
 		o.Value = ev.moveLimit(o.Value, bias, factor)
 	}
-	return own.adjustForUnfinishedRuns(own.evaluateAggregate())
+	return own.evaluateRuns()
 }
 
 // couldEqualLimit reports whether the value that an objective with == or != names lies between the
@@ -90,8 +81,8 @@ func (ev *objectiveEvaluator) moveLimit(limit float64, bias result.Bias, factor 
 func (ev *objectiveEvaluator) largestFactor(bias result.Bias) (factor float64) {
 	name, _ := result.SplitMetricName(ev.metric.Name)
 	statistics := closestStatistics(ev.objective, ev.metric.Kind)
-	for i := range ev.approximations {
-		a := &ev.approximations[i]
+	for i := range ev.results.Approximations {
+		a := &ev.results.Approximations[i]
 		hasStatistic := len(a.Statistics) == 0 ||
 			slices.ContainsFunc(statistics, func(s string) bool { return slices.Contains(a.Statistics, s) })
 		isDirect := hasStatistic && slices.Contains(a.Metrics, name) &&

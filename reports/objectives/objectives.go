@@ -8,13 +8,9 @@
 //   - A plain `count == value` must hold in every run, and so must any objective that allows a
 //     count to be only 0. A single exception fails it. It passes once the runs rule out that more
 //     than 1 in 10 differ (29 runs), and is inconclusive until then.
-//   - If the closed-form bound proves that no acknowledged record can be lost, any number of runs
-//     is enough (proof.go).
+//   - If a calculated bound proves that a metric is 0, any number of runs is enough (proof.go).
 //   - A maximum or minimum that is already beyond the limit fails even if its interval straddles
 //     the limit, because further runs cannot undo it.
-//   - An activity that was unfinished at the end of a run, such as a reassignment, may take
-//     arbitrarily long. No upper limit passes in that case, and a limit that the elapsed time
-//     exceeds fails.
 //   - Identical values in every run give Student's interval zero width. They are a property of the
 //     scenario rather than an estimate, so a plain objective is evaluated on every run; fewer than
 //     result.MinRunsForQuantileInterval runs are inconclusive at 95 %. Lost acknowledged records are the
@@ -22,9 +18,11 @@
 //     zero-loss rule in package result. To require that no record is ever lost, write
 //     `records.lost.acked == 0`.
 //   - An upper limit on the lag without a label must hold for every consumer group (lag.go).
-//   - A metric that the model does not compute for the scenario has no data (omissions.go).
-//   - If the model can be off by a known factor, a verdict must also hold with the figure moved by
-//     that factor (margin.go).
+//   - If runs were added because of an earlier verdict, the interval is wider (runs_needed.go).
+//
+// These rules assume that the figure is complete. Function decide then applies its status: it may be a lower bound or
+// endless (unfinished.go), not computed (omissions.go, coverage.go), or rest on a guess (guesses.go, margin.go). The
+// status of a metric without labels is the weakest among its topics and clients.
 //
 // Real Kafka is measured in only a few runs. An objective that holds in every measured run passes,
 // and the verdict states the number of runs.
@@ -32,6 +30,8 @@ package objectives
 
 import (
 	"math"
+	"slices"
+	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -74,15 +74,11 @@ func newJudge(whole *result.Set, spec *scenario.Spec, analysis scenario.Analysis
 	ev := objectiveEvaluator{
 		results:           set,
 		ignoreMinRunCount: set.Origin == result.Measured,
-		approximations:    set.Approximations,
-		trafficCoverage:   new(newTrafficCoverage(set, spec)),
+
+		trafficCoverage: new(newTrafficCoverage(set, spec)),
 	}
-	guesses := spec.DecisiveGuesses()
 	return func(o *scenario.Objective) result.ObjectiveResult {
 		verdict := ev.evaluate(o)
-		withholdGuessedPass(&verdict, guesses)
-		withholdOnDefaultHardware(&verdict, set.HardwareGuess)
-		withholdAboveQuota(&verdict, set)
 		addLatencyCaveat(&verdict, o, set, spec)
 		return verdict
 	}
@@ -93,18 +89,14 @@ func newJudge(whole *result.Set, spec *scenario.Spec, analysis scenario.Analysis
 // expectation passes if it holds in every run, however few runs there are, and needs no margin for
 // approximations.
 func EvaluateExpectations(set *result.Set, spec *scenario.Spec) []result.ObjectiveResult {
-	ev := objectiveEvaluator{results: set, ignoreMinRunCount: true, trafficCoverage: new(newTrafficCoverage(set, spec))}
+	ev := objectiveEvaluator{
+		results: set, ignoreMinRunCount: true, isExpectation: true, trafficCoverage: new(newTrafficCoverage(set, spec)),
+	}
 	verdicts := make([]result.ObjectiveResult, len(spec.Expectations))
 	for i := range spec.Expectations {
 		verdicts[i] = ev.evaluate(&spec.Expectations[i])
 	}
 	return verdicts
-}
-
-func (ev *objectiveEvaluator) evaluate(o *scenario.Objective) result.ObjectiveResult {
-	own := *ev
-	own.objective = o
-	return own.withholdLagOfStrandedGroups(evaluateObjective(&own))
 }
 
 // Exit codes of a run with objectives (docs/contract.md).
@@ -130,32 +122,70 @@ func ExitCode(objectives []result.ObjectiveResult) int {
 	return code
 }
 
-func evaluateObjective(ev *objectiveEvaluator) result.ObjectiveResult {
+func (ev *objectiveEvaluator) evaluate(o *scenario.Objective) result.ObjectiveResult {
+	own := *ev
+	own.objective = o
+	own.metric, _ = ev.results.Metric(o.Metric)
+	observed, limitations := own.observe()
+	if !ev.isExpectation {
+		limitations = append(limitations, own.findGuesses()...)
+	}
+	out := decide(o, observed, limitations)
+	r := out.toResult(o, own.unit())
+	if observed.worstGroup != "" && out.verdict != result.NoData {
+		r.WorstGroup = observed.worstGroup
+		r.Words = strings.TrimPrefix(r.Words+"; the worst group is "+r.WorstGroup, "; ")
+	}
+	return r
+}
+
+func (ev *objectiveEvaluator) unit() string {
+	switch {
+	case ev.objective.Alert != nil:
+		return "s"
+	case ev.metric == nil:
+		return ""
+	case ev.objective.Aggregate == scenario.AggregateProbability:
+		return "ratio"
+	}
+	return ev.metric.Unit
+}
+
+// observe returns the outcome that the figure would give if it were complete, and the limitations of the runs.
+func (ev *objectiveEvaluator) observe() (objectiveOutcome, []limitation) {
 	o := ev.objective
 	if o.Alert != nil {
-		return ev.evaluateAlert().toResult(o, "s")
+		return ev.evaluateAlert(), nil
 	}
-	m, found := ev.results.Metric(o.Metric)
-	if !found {
-		return objectiveOutcome{reason: "the result has no metric " + o.Metric}.toResult(o, "")
-	}
-	if groups := ev.results.LabelledMetrics(o.Metric); len(groups) > 1 && limitsLagOfEachGroup(o) {
-		return ev.evaluateWorstGroup(groups)
-	}
-	ev.metric = m
-	unit := m.Unit
-	if o.Aggregate == scenario.AggregateProbability {
-		unit = "ratio"
+	if ev.metric == nil {
+		return objectiveOutcome{reason: "the result has no metric " + o.Metric}, nil
 	}
 	if reason := ev.trafficCoverage.noDataReason(o.Metric); reason != "" {
-		return objectiveOutcome{reason: reason}.toResult(o, unit)
+		return objectiveOutcome{reason: reason}, nil
 	}
+	limitations := ev.trafficCoverage.unacknowledgedProducers(o.Metric)
 	if out, proven := ev.evaluateByProof(); proven {
-		return out.toResult(o, unit)
+		return out, limitations
 	}
-	out := ev.requireMargin(ev.withholdOmitted(ev.adjustForUnfinishedRuns(ev.evaluateAggregate())))
+	out := ev.evaluateRuns()
 	out.runsNeeded = out.totalRunsNeeded(ev.results.Replications)
-	return out.toResult(o, unit)
+	limitations = slices.Concat(limitations, ev.unfinishedActivities(), ev.omissions())
+	if ev.isExpectation {
+		return out, limitations
+	}
+	limitations = append(limitations, ev.openProblems(out)...)
+	if slices.ContainsFunc(limitations, func(l limitation) bool { return l.status == endless }) {
+		return out, limitations // No factor makes the figure finite.
+	}
+	return out, append(limitations, ev.margins(out)...)
+}
+
+// evaluateRuns evaluates the objective on what the runs have measured.
+func (ev *objectiveEvaluator) evaluateRuns() objectiveOutcome {
+	if groups := ev.results.LabelledMetrics(ev.metric.Name); len(groups) > 1 && limitsLagOfEachGroup(ev.objective) {
+		return ev.evaluateWorstGroup(groups)
+	}
+	return ev.includeElapsedTime(ev.evaluateAggregate())
 }
 
 // evaluateAggregate evaluates the objective on the runs, according to its aggregate function.
@@ -189,6 +219,7 @@ type objectiveOutcome struct {
 	basis    result.VerdictBasis
 	// number of runs needed to turn an inconclusive verdict into pass or fail; 0 if unknown or not needed
 	runsNeeded int
+	worstGroup string // see result.ObjectiveResult.WorstGroup
 }
 
 func (out objectiveOutcome) toResult(o *scenario.Objective, unit string) result.ObjectiveResult {

@@ -8,9 +8,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
-// withholdOmitted gives an objective no data if the model does not compute its metric, or a loss from
-// which the metric follows. A failure stands if what was left out could only make it worse.
-func (ev *objectiveEvaluator) withholdOmitted(out objectiveOutcome) objectiveOutcome {
+// omissions returns a limitation if the model does not compute the metric, or a loss from which it follows.
+func (ev *objectiveEvaluator) omissions() []limitation {
 	name, label := result.SplitMetricName(ev.metric.Name)
 	losses := slices.DeleteFunc(slices.Clone(result.LostRecordMetricNames), func(loss string) bool {
 		return !isReducedBy(name, loss) && name != metricname.RecordsDelivered && name != metricname.RegionsLost &&
@@ -25,10 +24,10 @@ func (ev *objectiveEvaluator) withholdOmitted(out objectiveOutcome) objectiveOut
 	if omission == nil && comparesWithZero(ev.objective) {
 		omission = ev.results.FindNegligibleOmission(ev.metric.Name)
 	}
-	if omission == nil || (out.verdict == result.Fail && ev.isTooHarmful(out.estimate.Value)) {
-		return out
+	if omission == nil {
+		return nil
 	}
-	return objectiveOutcome{reason: omission.Reason + ev.batchModelAdvice()}
+	return []limitation{{status: notComputed, reason: omission.Reason + ev.batchModelAdvice()}}
 }
 
 // comparesWithZero reports whether an objective compares its metric with 0.
@@ -41,17 +40,4 @@ func comparesWithZero(o *scenario.Objective) bool {
 
 func isUpperLimit(op scenario.ComparisonOp) bool {
 	return op == scenario.OpLess || op == scenario.OpLessEqual
-}
-
-// isTooHarmful reports whether a failed objective fails because its metric shows too much harm, and not
-// too little.
-func (ev *objectiveEvaluator) isTooHarmful(observed float64) bool {
-	name, _ := result.SplitMetricName(ev.metric.Name)
-	metric, _ := scenario.MetricByName(name)
-	o := ev.objective
-	isTooHigh := isUpperLimit(o.Op) || (o.Op == scenario.OpEqual && observed > o.Value)
-	if o.Aggregate == scenario.AggregateProbability && (isUpperLimit(o.InnerOp) || o.InnerOp == scenario.OpEqual) {
-		isTooHigh = !isTooHigh
-	}
-	return isTooHigh != (metric.Direction == scenario.MoreIsBetter)
 }

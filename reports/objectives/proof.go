@@ -10,26 +10,16 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
-// evaluateByProof evaluates an objective on acknowledged loss without statistics if no fault in the
-// scenario can lose an acknowledged record. It returns false if no such proof applies.
+// evaluateByProof evaluates an objective without statistics if a calculated bound determines its metric. It returns
+// false if there is no such bound.
 func (ev *objectiveEvaluator) evaluateByProof() (objectiveOutcome, bool) {
-	base, labels := result.SplitMetricName(ev.metric.Name)
-	value, ok := metricValueWithoutAckedLoss(base)
-	if !ok || !ev.isProvenLossless(labels) {
+	value, reason := ev.provenValue()
+	if reason == "" {
 		return objectiveOutcome{}, false
 	}
 	o := ev.objective
-	if o.Aggregate == scenario.AggregateProbability {
-		share := 0.0
-		if satisfiesLimit(value, o.InnerOp, o.InnerValue) {
-			share = 1
-		}
-		value = share
-	}
-	out := objectiveOutcome{
-		verdict: result.Fail, basis: result.ByProof,
-		reason: "proven: no fault in this scenario can lose an acknowledged record",
-	}
+	value = figureOfConstant(o, value)
+	out := objectiveOutcome{verdict: result.Fail, basis: result.ByProof, reason: "proven: " + reason}
 	if satisfiesLimit(value, o.Op, o.Value) {
 		out.verdict = result.Pass
 	}
@@ -40,6 +30,41 @@ func (ev *objectiveEvaluator) evaluateByProof() (objectiveOutcome, bool) {
 		}
 	}
 	return out, true
+}
+
+// provenValue returns the value that the metric has with any seed, and why. The reason is "" if there is no proof. A
+// run that contradicts a bound shows that its assumptions do not hold.
+func (ev *objectiveEvaluator) provenValue() (value float64, reason string) {
+	base, labels := result.SplitMetricName(ev.metric.Name)
+	if value, ok := metricValueWithoutAckedLoss(base); ok {
+		if !ev.isProvenLossless(labels) {
+			return 0, ""
+		}
+		return value, "no fault in this scenario can lose an acknowledged record"
+	}
+	if ev.isExpectation || ev.results.Origin == result.Measured || ev.metric.Mean > 0 ||
+		ev.results.Continuation.MissOf(ev.objective.Expression) != nil {
+		return 0, ""
+	}
+	return 0, ev.trafficCoverage.provenZeroReason(base)
+}
+
+// provenZeroReason returns why `kafkasim bounds` gives 0 for a metric, or "" if it does not.
+func (c *trafficCoverage) provenZeroReason(name string) string {
+	if c.bounds == nil && len(c.spec.Clusters) > 0 {
+		c.bounds = guarantee.Bounds(c.spec)
+	}
+	if i := slices.IndexFunc(c.bounds, func(b guarantee.Bound) bool { return b.Metric == name }); i >= 0 {
+		return c.bounds[i].Why
+	}
+	return ""
+}
+
+// IsProvenLossless reports whether no seed can lose an acknowledged record of the topic or producer with the given
+// labels, or of any if they are "".
+func IsProvenLossless(set *result.Set, spec *scenario.Spec, labels string) bool {
+	ev := objectiveEvaluator{results: set, trafficCoverage: new(newTrafficCoverage(set, spec))}
+	return ev.isProvenLossless(labels)
 }
 
 // metricValueWithoutAckedLoss returns the value that a metric has if no acknowledged record is lost. It returns
@@ -66,7 +91,8 @@ func (ev *objectiveEvaluator) isProvenLossless(labels string) bool {
 	bounds := ev.results.Values(m)
 	// An unknown loss bound (NaN) counts as nonzero and so prevents the proof.
 	return len(bounds) > 0 && !slices.ContainsFunc(bounds, func(b float64) bool { return b != 0 }) &&
-		ev.trafficCoverage.guaranteesNoAckedLoss(ev.specWithoutRoomyDisks(), parseMetricScope(labels))
+		(ev.trafficCoverage.guaranteesNoAckedLoss(ev.specWithoutRoomyDisks(), parseMetricScope(labels)) ||
+			ev.trafficCoverage.provenZeroReason(metricname.RecordsLostAcked) != "")
 }
 
 // specWithoutRoomyDisks returns the scenario without its disk sizes if the runs show that no disk fills up.

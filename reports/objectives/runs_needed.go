@@ -175,3 +175,22 @@ func (ev *objectiveEvaluator) minRunsForQuantile(e result.Estimate, q float64) i
 	}
 	return roundUpRunCount(math.Log(0.025) / math.Log(tail))
 }
+
+// widenForAddedRounds returns an estimate whose interval allows for repeated looks at the result. One end of a 95 %
+// interval is wrong with probability 2.5 %. Each added round gets half of the previous probability, so a verdict is
+// wrong with at most 5 %, however many rounds there are (alpha spending; Lan and DeMets, Biometrika 70, 1983). The width
+// grows with the logarithm of that probability for rare events, and more slowly for a mean.
+//
+// A bound that holds until the first event needs no correction, because it passes at one predetermined run count.
+func (ev *objectiveEvaluator) widenForAddedRounds(e result.Estimate) result.Estimate {
+	const tail = 0.025
+	hasNoEvent := ev.usesZeroObservedLossBound() ||
+		(ev.objective.Aggregate == scenario.AggregateProbability && (e.Value == 0 || e.Value == 1))
+	if ev.results.AddedRounds == 0 || hasNoEvent || math.IsInf(e.Value, 0) || ev.trafficCoverage.spec.Precision != nil {
+		return e
+	}
+	factor := math.Log(math.Ldexp(tail, -ev.results.AddedRounds)) / math.Log(tail)
+	e.CI95.Low = max(0, e.Value-float64(factor*(e.Value-e.CI95.Low))) // No metric is negative.
+	e.CI95.High = e.Value + float64(factor*(e.CI95.High-e.Value))
+	return e
+}

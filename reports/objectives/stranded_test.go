@@ -55,7 +55,7 @@ func resultWithStrandedGroup(t *testing.T, isReplaced bool) *result.Set {
 
 func TestObjectivesCoverAStrandedGroupUnlessItIsReplaced(t *testing.T) {
 	t.Parallel()
-	const pass, fail, noData = result.Pass, result.Fail, result.NoData
+	const pass, fail = result.Pass, result.Fail
 	peak := func(metric string, op scenario.ComparisonOp, limit float64) scenario.Objective {
 		return aggregateObjective(scenario.AggregateMax, metric, op, limit)
 	}
@@ -64,12 +64,12 @@ func TestObjectivesCoverAStrandedGroupUnlessItIsReplaced(t *testing.T) {
 		objective        scenario.Objective
 		needed, replaced result.Verdict
 	}{
-		{peak("lag.records", opLess, 10), noData, pass},
-		{peak("lag.records", opEqual, 0), noData, pass},
-		{quantileObjective(0.9, "lag.records", opLess, 10), noData, pass},
-		{probabilityObjective("lag.drain", opLess, 5, opGreater, 0.5), noData, pass},
-		{probabilityObjective("lag.drain", opGreater, 5, opLess, 0.5), noData, pass},
-		{peak("lag.records{group=east}", opLess, 10), noData, noData},
+		{peak("lag.records", opLess, 10), fail, pass},
+		{peak("lag.records", opEqual, 0), fail, pass},
+		{quantileObjective(0.9, "lag.records", opLess, 10), fail, pass},
+		{probabilityObjective("lag.drain", opLess, 5, opGreater, 0.5), fail, pass},
+		{probabilityObjective("lag.drain", opGreater, 5, opLess, 0.5), fail, pass},
+		{peak("lag.records{group=east}", opLess, 10), fail, fail},
 		{peak("lag.records{group=west}", opLess, 10), pass, pass},
 		{peak("lag.drain", opLess, 0.5), fail, fail},
 		{peak("lag.drain", opGreater, 0.5), pass, pass},
@@ -80,7 +80,7 @@ func TestObjectivesCoverAStrandedGroupUnlessItIsReplaced(t *testing.T) {
 	} {
 		for i, want := range []result.Verdict{c.needed, c.replaced} {
 			got := objectives.Evaluate(sets[i], &scenario.Spec{Objectives: []scenario.Objective{c.objective}})[0]
-			blamesGroup := want == noData || (want == fail && strings.HasPrefix(got.Metric, "rto."))
+			blamesGroup := want == fail && (i == 0 || strings.Contains(got.Metric, "east"))
 			if got.Verdict != want || (blamesGroup && !strings.Contains(got.Words, "group east")) {
 				t.Errorf("%+v, replaced: %t: %s (%s), want %s", c.objective, i == 1, got.Verdict, got.Words, want)
 			}

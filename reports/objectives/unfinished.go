@@ -3,7 +3,9 @@ package objectives
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strings"
+	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
@@ -12,93 +14,128 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-const metricUnderReplicatedTime = metricname.UnderReplicatedTime
+// metricsThatDependOnEnd get worse for as long as a stall, an outage or an overload lasts.
+var metricsThatDependOnEnd = []string{
+	metricname.ProduceStall, metricname.ProduceLatency, metricname.ProduceAvailability, metricname.ProduceSuccess,
+	metricname.LeaderlessTime, metricname.LeaderFailover, metricname.UnderReplicatedTime, metricname.UnderMinISRTime,
+	metricname.LagTime, metricname.LagRecords, metricname.LagCommitted, metricname.LagDrain, metricname.RebalancePause,
+	metricname.DeliveryLatency, metricname.WindowsDelay, metricname.ViewAge,
+	metricname.RecordsLostBuffer, metricname.RecordsLostExpired, metricname.RecordsLostUnconfirmed,
+	metricname.RecordsLostRetention, metricname.RecordsInFlightAtEnd,
+	metricname.DurabilityEndToEnd, metricname.DurabilityEndToEndNines,
+	metricname.RequestsLatency, metricname.RequestsAvailability, metricname.RequestsFailed, metricname.RequestsDropped,
+}
 
-// adjustForUnfinishedRuns corrects a verdict for the runs that ended before the timed activity,
-// such as a reassignment, had finished. The verdict passed in is based only on the runs in which
-// the activity finished.
-func (ev *objectiveEvaluator) adjustForUnfinishedRuns(out objectiveOutcome) objectiveOutcome {
+// DependsOnEnd reports whether the figure of an objective's metric can be too good because the runs end too early.
+func DependsOnEnd(metric string) bool {
+	name, _ := result.SplitMetricName(metric)
+	return scenario.IsOfOwnRuns(metric) && slices.Contains(metricsThatDependOnEnd, name)
+}
+
+// openProblems returns the limitations that follow from continuing a run beyond its end.
+func (ev *objectiveEvaluator) openProblems(out objectiveOutcome) (all []limitation) {
+	o := ev.objective
+	c := ev.results.Continuation
+	isBestCase := o.Aggregate == scenario.AggregateMin && !isMoreBetter(o.Metric)
+	if !DependsOnEnd(o.Metric) || isBestCase || holdsAtWorst(o) || ev.results.Years != nil {
+		return nil
+	}
+	if c == nil { // Nothing is known about the time after the end, as in a measurement.
+		if out.verdict == result.Pass && ev.results.MaxOrZero(metricname.RecordsInFlightAtEnd) > 0 {
+			return []limitation{{status: lowerBound, reason: "records were still in flight when the run ended"}}
+		}
+		return nil
+	}
+	if p := c.EndlessProblemOf(o.Expression, o.Metric); p != nil && (p.IsInEveryRun || !ev.toleratesSomeRuns()) {
+		return []limitation{{status: endless, reason: p.Words}}
+	}
+	if miss := c.MissOf(o.Expression); miss != nil {
+		reason := "it reaches " + format.RoundedQuantity(float64(miss.Value), ev.metric.Unit) + " if the load goes on"
+		return []limitation{{status: lowerBound, reason: reason + ev.adviseDuration(miss.Seconds)}}
+	}
+	for i := range c.Problems {
+		switch p := &c.Problems[i]; {
+		case !p.IsWorsening(o.Metric) && !p.IsThreatening(o.Metric):
+		case p.IsEndless:
+			all = append(all, limitation{status: lowerBound, reason: "it may get worse, because " + p.Words})
+		default:
+			all = append(all, limitation{status: lowerBound, reason: p.Words + ev.adviseDuration(c.Seconds)})
+		}
+	}
+	return all
+}
+
+func (ev *objectiveEvaluator) adviseDuration(seconds float64) string {
+	switch d := time.Duration(seconds * float64(time.Second)); {
+	case len(ev.results.About.Random) > 0: // A run of any length can end during a random fault.
+		return "; increase the drain"
+	case d > 3*time.Hour:
+		return fmt.Sprintf("; use --set duration=%.0fh", math.Ceil(d.Hours()))
+	default:
+		return fmt.Sprintf("; use --set duration=%.0fmin", math.Ceil(d.Minutes()))
+	}
+}
+
+// toleratesSomeRuns reports whether the objective can hold although its metric is infinite in some runs.
+func (ev *objectiveEvaluator) toleratesSomeRuns() bool {
+	a := ev.objective.Aggregate
+	return a == scenario.AggregateProbability ||
+		(ev.metric.Kind != result.Distribution && (a == scenario.AggregateMedian || a == scenario.AggregateQuantile))
+}
+
+// unfinishedActivities returns the limitations that the runs themselves report: a timed activity, such as a
+// reassignment, that had not finished, and groups that cannot recover from the loss of their cluster.
+func (ev *objectiveEvaluator) unfinishedActivities() (all []limitation) {
+	about := &ev.results.About
+	if groups := about.GroupsWithEndlessLag(ev.metric.Name); len(groups) > 0 {
+		reason := "group " + groups[0] + " never processes a record again once its cluster is lost"
+		all = append(all, limitation{status: endless, reason: reason})
+	}
+	if ev.metric.Unfinished.Runs == 0 {
+		return all
+	}
+	if groups := about.GroupsWithoutRTO(ev.metric.Name); len(groups) > 0 {
+		reason := "there is no recovery for " + format.Names("group", groups) + " in this run or in any longer one"
+		all = append(all, limitation{status: endless, reason: reason})
+	}
+	reason := ev.describeUnfinishedRuns() + "; " + ev.adviceForUnfinishedRuns()
+	return append(all, limitation{status: lowerBound, reason: reason})
+}
+
+// includeElapsedTime fails an upper limit that an unfinished activity has already exceeded. out covers only the runs in
+// which the activity finished.
+func (ev *objectiveEvaluator) includeElapsedTime(out objectiveOutcome) objectiveOutcome {
 	u := ev.metric.Unfinished
 	o := ev.objective
-	if u.Runs == 0 {
-		return out
-	}
-	plain := o.Aggregate != scenario.AggregateProbability
-	upper := plain && isUpperLimit(o.Op)
-	lower := plain && (o.Op == scenario.OpGreater || o.Op == scenario.OpGreaterEqual)
 	decides := o.Aggregate == scenario.AggregateMax ||
 		(u.Runs == ev.results.Replications && ev.metric.Kind != result.Distribution)
-	reason := fmt.Sprintf("unfinished after %s in %d of %s",
-		ev.formatValue(u.MinElapsedSeconds), u.Runs, format.Count(ev.results.Replications, "run"))
-	// Use other wording, because this metric is a sum over partitions and not an elapsed time.
-	if strings.HasPrefix(ev.metric.Name, metricUnderReplicatedTime) {
-		reason = fmt.Sprintf("at least %s, with replicas still out of sync at the end of %d of %s",
-			ev.formatValue(u.MinElapsedSeconds), u.Runs, format.Count(ev.results.Replications, "run"))
-	}
-	if groups := ev.results.About.GroupsWithoutRTO(ev.metric.Name); len(groups) > 0 && !holdsAtInfinity(o) {
-		estimate := result.Estimate{Value: u.MinElapsedSeconds, CI95: result.UnknownInterval(), RunCount: u.Runs}
-		if !plain {
-			estimate.Value = valueAtInfinity(o)
-		}
-		return objectiveOutcome{
-			verdict: result.Fail, estimate: estimate,
-			reason: "there is no recovery for " + format.Names("group", groups) + " in this run or in any longer one",
-		}
-	}
-	switch {
-	case out.verdict == result.Fail && !lower, out.verdict == result.Pass && lower:
+	isExceeded := o.Aggregate != scenario.AggregateProbability && isUpperLimit(o.Op) &&
+		!satisfiesLimit(u.MinElapsedSeconds, o.Op, o.Value)
+	if u.Runs == 0 || out.verdict == result.Fail || !decides || !isExceeded {
 		return out
-	case upper && decides && !satisfiesLimit(u.MinElapsedSeconds, o.Op, o.Value):
-		return objectiveOutcome{
-			verdict:  result.Fail,
-			estimate: result.Estimate{Value: u.MinElapsedSeconds, CI95: result.UnknownInterval(), RunCount: u.Runs},
-			reason:   reason,
-		}
-	case out.verdict == result.NoData:
-		return objectiveOutcome{reason: reason + "; " + ev.adviceForUnfinishedRuns()}
 	}
 	return objectiveOutcome{
-		verdict: result.Inconclusive, estimate: out.estimate, reason: reason + "; " + ev.adviceForUnfinishedRuns(),
+		verdict:  result.Fail,
+		estimate: result.Estimate{Value: u.MinElapsedSeconds, CI95: result.UnknownInterval(), RunCount: u.Runs},
+		reason:   ev.describeUnfinishedRuns(),
 	}
 }
 
-// valueAtInfinity returns what an objective compares with its limit if its metric is infinite in every run.
-func valueAtInfinity(o *scenario.Objective) float64 {
-	switch {
-	case o.Aggregate != scenario.AggregateProbability:
-		return math.Inf(1)
-	case satisfiesLimit(math.Inf(1), o.InnerOp, o.InnerValue):
-		return 1
+func (ev *objectiveEvaluator) describeUnfinishedRuns() string {
+	u := ev.metric.Unfinished
+	text := "unfinished after %s in %d of %s"
+	if strings.HasPrefix(ev.metric.Name, metricname.UnderReplicatedTime) { // It is a sum over partitions.
+		text = "at least %s, with replicas still out of sync at the end of %d of %s"
 	}
-	return 0
+	return fmt.Sprintf(text, ev.formatValue(u.MinElapsedSeconds), u.Runs, format.Count(ev.results.Replications, "run"))
 }
 
-// holdsAtInfinity reports whether an objective is met by a lag or a recovery that never ends.
-func holdsAtInfinity(o *scenario.Objective) bool {
-	return satisfiesLimit(valueAtInfinity(o), o.Op, o.Value)
-}
-
-// withholdLagOfStrandedGroups gives a limit on lag no data if it covers a group that never reads
-// again. The measured lag ends with the group's cluster, so only a failure stands.
-func (ev *objectiveEvaluator) withholdLagOfStrandedGroups(r result.ObjectiveResult) result.ObjectiveResult {
-	o := ev.objective
-	groups := ev.results.About.GroupsWithEndlessLag(o.Metric)
-	if len(groups) == 0 || o.Alert != nil || r.Verdict == result.Fail || holdsAtInfinity(o) {
-		return r
-	}
-	return objectiveOutcome{
-		reason: "group " + groups[0] + " never processes a record again once its cluster is lost",
-	}.toResult(o, r.Unit)
-}
-
-// adviceForUnfinishedRuns tells the user what to change when an objective has no verdict because
-// runs ended before the timed activity had finished. A longer run does not always help: replication
-// that is slower than the incoming traffic never finishes.
+// adviceForUnfinishedRuns returns what to change if runs ended before the timed activity. A longer run does not always
+// help: replication that is slower than the incoming traffic never finishes.
 func (ev *objectiveEvaluator) adviceForUnfinishedRuns() string {
-	switch groups := ev.results.About.GroupsWithoutRTO(ev.metric.Name); {
-	case len(groups) > 0:
-		return "there is no recovery for " + format.Names("group", groups)
-	case ev.metric.Name != metricname.ReassignTime && !strings.HasPrefix(ev.metric.Name, metricUnderReplicatedTime):
+	switch {
+	case ev.metric.Name != metricname.ReassignTime &&
+		!strings.HasPrefix(ev.metric.Name, metricname.UnderReplicatedTime):
 		return "increase the duration"
 	case ev.results.HasWarning(diag.ThrottleTooLow):
 		return "raise the throttle, which is below the traffic"

@@ -20,7 +20,9 @@ func TestUpperLimitObjectiveDoesNotPassWithUnfinishedRun(t *testing.T) {
 		{scenario.Objective{Aggregate: scenario.AggregateMax, Op: scenario.OpLess, Value: 200}, result.Inconclusive},
 		{scenario.Objective{Aggregate: scenario.AggregateMean, Op: scenario.OpLess, Value: 90}, result.Inconclusive},
 		{
-			scenario.Objective{Aggregate: scenario.AggregateProbability, Op: scenario.OpLess, Value: 0.5},
+			scenario.Objective{
+				Aggregate: scenario.AggregateProbability, Op: scenario.OpLess, Value: 0.5, InnerOp: scenario.OpGreater,
+			},
 			result.Inconclusive,
 		},
 		{scenario.Objective{Aggregate: scenario.AggregateMin, Op: scenario.OpGreater, Value: 10}, result.Pass},
@@ -31,7 +33,9 @@ func TestUpperLimitObjectiveDoesNotPassWithUnfinishedRun(t *testing.T) {
 			metric:    &result.Metric{Unit: "s", Unfinished: result.UnfinishedRuns{Runs: 1, MinElapsedSeconds: 100}},
 		}
 		ev.results.Replications = 10
-		if got := ev.adjustForUnfinishedRuns(objectiveOutcome{verdict: result.Pass}); got.verdict != c.want {
+		got := decide(&c.objective, ev.includeElapsedTime(objectiveOutcome{verdict: result.Pass}),
+			ev.unfinishedActivities())
+		if got.verdict != c.want {
 			t.Errorf("%+v: %s (%s), want %s", c.objective, got.verdict, got.reason, c.want)
 		}
 	}

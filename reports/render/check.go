@@ -160,7 +160,7 @@ func checkStateStyle(s gate.CheckState) style {
 	switch s {
 	case gate.StateOK, gate.StateNew:
 		return styleSuccess
-	case gate.StateInconclusive:
+	case gate.StateInconclusive, gate.StateUnmet:
 		return styleWarning
 	case gate.StateRegressed, gate.StateInvalid:
 		return styleError
@@ -196,7 +196,7 @@ func describeCheckedScenario(c *gate.ScenarioReport) string {
 func formatScenarioCountsByState(r *gate.Report) string {
 	var parts []string
 	for _, state := range []gate.CheckState{
-		gate.StateInvalid, gate.StateRegressed, gate.StateInconclusive, gate.StateNew, gate.StateOK,
+		gate.StateInvalid, gate.StateRegressed, gate.StateInconclusive, gate.StateUnmet, gate.StateNew, gate.StateOK,
 	} {
 		if n := r.CountScenariosInState(state); n > 0 {
 			parts = append(parts, fmt.Sprintf("%d %s", n, state))

@@ -104,7 +104,7 @@ func newJUnitTestCase(c *gate.ScenarioReport) junitTestCase {
 		out.Error = msg
 	case gate.StateInconclusive:
 		out.Skipped = msg
-	case gate.StateOK, gate.StateNew:
+	case gate.StateOK, gate.StateNew, gate.StateUnmet:
 		out.Out = msg.Text
 	}
 	return out

@@ -161,7 +161,12 @@ func catchUpTime(set *result.Set, label string) (time.Duration, bool) {
 	_, isPeakSampled := timeOfPeakValue(set, metricname.LagTime+label)
 	peak, _ := timeOfPeakLag(set, label)
 	at, found := plot.CatchUpTime(set, label)
-	return at, isPeakSampled && found && at >= peak
+	return at, isPeakSampled && found && at >= peak && !hasEndlessLag(set, label)
+}
+
+// hasEndlessLag reports whether the lag of a group peaks only because the load ends.
+func hasEndlessLag(set *result.Set, label string) bool {
+	return set.Continuation.EndlessProblemOf("", metricname.LagTime+label) != nil
 }
 
 // lagShorterThanOutageNote returns a note that explains why consumer lag is much shorter than an

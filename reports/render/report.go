@@ -175,6 +175,9 @@ func describeEvidence(o *result.ObjectiveResult) string {
 		if o.Unit == "records" && o.Observed != math.Round(o.Observed) && !strings.Contains(o.Expression, "(") {
 			text += " on average"
 		}
+		if o.Basis == result.ByOpenEnd {
+			text += " so far"
+		}
 		parts = append(parts, "observed "+text)
 	}
 	// Omit the interval if a proof or the single runs decide the objective.

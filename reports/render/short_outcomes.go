@@ -31,7 +31,8 @@ func outcomeLineBuilders(set *result.Set, findings []finding) []summaryLineBuild
 
 // isInHeadline reports whether the headline of resultVerdict is the first finding, and that is about the given metric.
 func isInHeadline(set *result.Set, findings []finding, metric string) bool {
-	if len(findings) == 0 || !slices.Contains(findings[0].metrics, metric) || set.UnsurvivedFault() != "" {
+	if len(findings) == 0 || !slices.Contains(findings[0].metrics, metric) || set.UnsurvivedFault() != "" ||
+		describeEndlessFailure(set) != "" {
 		return false
 	}
 	if failed := objectivesWithVerdict(set, result.Fail); len(failed) > 0 {
@@ -123,7 +124,11 @@ func listLag(set *result.Set, findings []finding) []summaryLine {
 	var lines []summaryLine
 	if !isInHeadline(set, findings, metricname.LagTime) || findings[0].labels != label || note != "" {
 		group, _ := result.LabelValue(label, "group")
-		text := "peaks at " + format.ApproximateQuantity(lag, "s") + peakLagTimeSuffix(set, label) +
+		verb := "peaks at "
+		if hasEndlessLag(set, label) {
+			verb = "reaches "
+		}
+		text := verb + format.ApproximateQuantity(lag, "s") + peakLagTimeSuffix(set, label) +
 			prefixIfAny(" in group ", group) + mainReasonSuffix(set, metricname.LagTime+label)
 		lines = []summaryLine{{label: "Lag", text: text + note}}
 	} else if at, found := catchUpTime(set, label); found {

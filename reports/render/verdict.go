@@ -25,7 +25,10 @@ func resultVerdict(set *result.Set, findings []finding) verdict {
 		return slices.Contains(f.metrics,
 			metricname.ProduceStall)
 	})
-	if stall >= 0 && set.UnsurvivedFault() != "" {
+	if headline := describeEndlessFailure(set); headline != "" {
+		sentences = append([]string{headline}, findingSentences(findings)...)
+		s = styleError
+	} else if stall >= 0 && set.UnsurvivedFault() != "" {
 		sentences, s = describeUnsurvivedFault(set, findings, stall)
 	} else if failed := objectivesWithVerdict(set, result.Fail); len(failed) > 0 {
 		sentences = describeFailedObjectives(set, failed, findings)
@@ -42,6 +45,22 @@ func resultVerdict(set *result.Set, findings []finding) verdict {
 		sentences = slices.Insert(sentences, 1, coverage)
 	}
 	return verdict{headline: sentences[0], details: strings.Join(sentences[1:], " "), style: s}
+}
+
+// describeEndlessFailure returns a headline if an objective fails on a problem that never ends, and otherwise "".
+func describeEndlessFailure(set *result.Set) string {
+	failed := objectivesWithVerdict(set, result.Fail)
+	for i := range failed {
+		o := &failed[i]
+		start := describeObjectiveCount(len(failed), len(set.Objectives), "fails: ", "fail: ")
+		if p := set.Continuation.EndlessProblemOf(o.Expression, o.Metric); p != nil {
+			return start + p.Words + "."
+		}
+		if o.Basis == result.ByOpenEnd {
+			return start + o.Words + "."
+		}
+	}
+	return ""
 }
 
 // addUnfailedObjectives adds the sentence on objectives of which none failed to the result of describeFindings. It
@@ -127,7 +146,7 @@ func describeUnfailedObjectives(set *result.Set) (string, style) {
 	case inconclusive > 0 && noData > 0:
 		return describeObjectiveCount(inconclusive+noData, total, "", "are inconclusive or have no data."), styleWarning
 	case slices.ContainsFunc(set.Objectives, func(o result.ObjectiveResult) bool {
-		return o.Withheld != result.NoData
+		return o.Withheld != result.NoData || o.Basis == result.ByOpenEnd
 	}):
 		return describeObjectiveCount(inconclusive, total, "is", "are") + " inconclusive.", styleWarning
 	case inconclusive > 0:

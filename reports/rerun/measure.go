@@ -166,7 +166,7 @@ func LimitOf(o *scenario.Objective) (Limit, bool) {
 
 // FailedLimit returns the limit of the objective that a subject fails, if there is one.
 func FailedLimit(spec *scenario.Spec, subject *result.Subject) (Limit, bool) {
-	if subject.Objective < 0 {
+	if subject.Objective < 0 || subject.IsWithinLimit {
 		return Limit{}, false
 	}
 	return LimitOf(&spec.Objectives[subject.Objective])

@@ -17,6 +17,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/progress"
+	"github.com/kafkasim/kafkasim/sim/work"
 )
 
 // BatchSize is the number of runs that a search starts before it looks at their results. It does not depend on
@@ -52,13 +53,15 @@ type Rerunner struct {
 	// Simulate returns a result of one run. It is called concurrently.
 	Simulate func(context.Context, Job) (*result.Set, error)
 	Trials   trials.Runner
+	Cache    *models.Cache // the one that Simulate uses
 
 	spec *scenario.Spec
 	set  *result.Set
 
 	budget
-	quickRuns    map[int]*result.Set // of the unchanged scenario, by run
-	keepsResults bool
+	quickRuns      map[int]*result.Set // of the unchanged scenario, by run
+	keepsResults   bool
+	workOfFullRuns work.Units // see RunInFull
 }
 
 // New returns a Rerunner for a result of the batch or flow model. cache holds the samples of that result.
@@ -79,7 +82,7 @@ func New(spec *scenario.Spec, set *result.Set, cache *models.Cache) *Rerunner {
 		return models.Rerun(ctx, job.Changed, options, job.Run)
 	}
 	return &Rerunner{
-		Simulate: simulate, spec: spec, set: set, budget: budget{limit: maxWork},
+		Simulate: simulate, Cache: cache, spec: spec, set: set, budget: budget{limit: maxWork},
 	}
 }
 

@@ -77,19 +77,21 @@ const (
 // Kinds of warnings about a scenario that code outside the parser inspects. The parser names its other
 // kinds where it raises them.
 const (
-	ThrottleTooLow  Kind = "throttle_too_low"
-	DisksTooSmall   Kind = "disks_too_small"
-	LogsStartEmpty  Kind = "logs_start_empty"
-	RareRandomFault Kind = "rare_random_fault"
-	ZonesNotListed  Kind = "zones_not_listed"
+	ThrottleTooLow     Kind = "throttle_too_low"
+	DisksTooSmall      Kind = "disks_too_small"
+	BurstCreditsRunOut Kind = "burst_credits_run_out"
+	LogsStartEmpty     Kind = "logs_start_empty"
+	RareRandomFault    Kind = "rare_random_fault"
+	ZonesNotListed     Kind = "zones_not_listed"
 )
 
 // Kinds of warnings about a client library.
 const (
 	ClientVersionAssumed Kind = "client_version_assumed"
 	ClientVersionUnknown Kind = "client_version_unknown"
-	ClientVersionDiffers Kind = "client_version_differs" // an earlier release is simulated with the rules of the newest
-	ClientIncompatible   Kind = "client_incompatible"    // Kafka 4 rejects the requests of the client
+	// An earlier release is simulated without one of its defects. Subject is the only metric that this affects, or "".
+	ClientVersionDiffers Kind = "client_version_differs"
+	ClientIncompatible   Kind = "client_incompatible" // Kafka 4 rejects the requests of the client
 	FlushWithoutTimer    Kind = "flush_without_timer"
 )
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // A dialect holds what is needed, beyond a library's rules, to read its settings as users write them
@@ -171,10 +172,11 @@ func buildSaramaDialect() dialect {
 
 func saramaCaveats(c *ClientCatalog, settings []Setting) (all []diag.Warning) {
 	if c.Scope == ProducerScope && c.Version.IsBefore(LibraryVersion{1, 48}) { // CHANGELOG.md, "partition muting"
-		all = append(all,
-			diag.ClientVersionDiffers.Warningf("%s is simulated with one batch per partition in flight, "+
-				"as since version 1.48. "+
-				"The real one sends several, so its retries can also reorder records", c))
+		w := diag.ClientVersionDiffers.Warningf("%s is simulated with one batch per partition in flight, "+
+			"as since version 1.48. "+
+			"The real one sends several, so its retries can also reorder records", c)
+		w.Subject = metricname.RecordsOutOfOrder
+		all = append(all, w)
 	}
 	isPositive := func(name string) bool {
 		n, _ := (&conflictList{settings: settings}).number(name)

@@ -72,7 +72,8 @@ func scenarioSchema(f *rawScenario) mapSchema {
 		},
 		{
 			"runs",
-			"number of runs, each with different random numbers (default: 20, or down to 6 with hundreds of topics)",
+			"number of runs, each with different random numbers (default: 20, more while an objective is undecided, " +
+				"or down to 6 with hundreds of topics)",
 			false,
 			intDecoder(&f.runCount, 1, maxReplications),
 		},

@@ -50,6 +50,7 @@ func (s *resolver) resolve() {
 	spec.Drain = f.drainTimeout.orDefault(time.Minute)
 	spec.Warmup = f.warmup.orDefault(0)
 	spec.Replications = f.runCount.orDefault(scenario.DefaultRuns)
+	spec.MayAddRuns = !f.runCount.isSet()
 	spec.Seed = f.seed.orDefault(1)
 	s.resolveTraffic()
 	if f.warmup.valid && f.duration.valid && spec.Warmup >= spec.Duration {

@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 func (r *parser) producerCatalog(p *scenario.Producer) *kafkaconfig.ClientCatalog {
@@ -41,8 +42,12 @@ func withTransactionCompanions(c *kafkaconfig.ClientCatalog, settings []scenario
 // warnAboutClientLibraries reports each kind of caveat about a client library once, at the first client that has it.
 func (s *resolver) warnAboutClientLibraries() {
 	isReported := map[diag.Kind]bool{}
-	check := func(c *kafkaconfig.ClientCatalog, settings []scenario.Setting, n *node) {
+	check := func(c *kafkaconfig.ClientCatalog, settings []scenario.Setting, client string, n *node) {
 		for _, w := range c.Caveats(settings) {
+			if w.Kind == diag.ClientVersionDiffers {
+				defect := scenario.ClientDefect{Client: client, Metric: w.Subject, Reason: w.Text}
+				s.spec.ClientDefects = append(s.spec.ClientDefects, defect)
+			}
 			if !isReported[w.Kind] {
 				isReported[w.Kind] = true
 				s.warnCaveat(w.Kind, n.Position, "%s", w.Text)
@@ -50,14 +55,15 @@ func (s *resolver) warnAboutClientLibraries() {
 		}
 	}
 	for i := range s.spec.Producers {
-		check(s.producerCatalog(&s.spec.Producers[i]), s.spec.Producers[i].Settings, s.file.producers.val[i].node)
+		p := &s.spec.Producers[i]
+		check(s.producerCatalog(p), p.Settings, metricname.OfProducer(p.Name), s.file.producers.val[i].node)
 	}
 	for i := range s.spec.Groups {
 		g := &s.spec.Groups[i]
 		n := s.file.consumers.val[i].node
 		if g.Writer != nil {
-			check(s.producerCatalog(g.Writer), g.Writer.Settings, n)
+			check(s.producerCatalog(g.Writer), g.Writer.Settings, metricname.OfGroup(g.Name), n)
 		}
-		check(s.groupCatalog(g), g.Settings, n)
+		check(s.groupCatalog(g), g.Settings, metricname.OfGroup(g.Name), n)
 	}
 }

@@ -7,29 +7,35 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // warnAboutIncompatibleClients reports the clients whose requests Kafka 4 rejects (KIP-896), because the
 // models simulate them as if they worked. Clients with the same problem share a caveat.
 func (s *resolver) warnAboutIncompatibleClients() {
 	isReported := map[string]bool{}
-	check := func(c *kafkaconfig.ClientCatalog, otherSettings []scenario.Setting, cluster int, n *node) {
+	check := func(c *kafkaconfig.ClientCatalog, otherSettings []scenario.Setting, cluster int, client string, n *node) {
 		text := describeIncompatibility(c, otherSettings, s.spec.Clusters[cluster].Version)
-		if text != "" && !isReported[text] {
+		if text == "" {
+			return
+		}
+		s.spec.ClientDefects = append(s.spec.ClientDefects, scenario.ClientDefect{Client: client, Reason: text})
+		if !isReported[text] {
 			isReported[text] = true
 			s.warnCaveat(diag.ClientIncompatible, n.Position, "%s", text)
 		}
 	}
 	for i := range s.spec.Producers {
 		p := &s.spec.Producers[i]
-		check(s.producerCatalog(p), p.OtherSettings, s.clusterOfTopic(p.Topic), s.file.producers.val[i].node)
+		check(s.producerCatalog(p), p.OtherSettings, s.clusterOfTopic(p.Topic), metricname.OfProducer(p.Name),
+			s.file.producers.val[i].node)
 	}
 	for i := range s.spec.Groups {
 		g := &s.spec.Groups[i]
 		n := s.file.consumers.val[i].node
-		check(s.groupCatalog(g), g.OtherSettings, g.Cluster, n)
+		check(s.groupCatalog(g), g.OtherSettings, g.Cluster, metricname.OfGroup(g.Name), n)
 		if w := g.Writer; w != nil {
-			check(s.producerCatalog(w), w.OtherSettings, s.clusterOfTopic(w.Topic), n)
+			check(s.producerCatalog(w), w.OtherSettings, s.clusterOfTopic(w.Topic), metricname.OfGroup(g.Name), n)
 		}
 	}
 }

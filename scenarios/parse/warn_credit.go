@@ -4,6 +4,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -33,7 +34,7 @@ func (s *resolver) warnAboutBurstCredit(cluster int, pos position) {
 				continue
 			}
 			minutes := r.credit.Minutes() * float64(r.burst-r.sustained) / (r.requiredRate - float64(r.sustained))
-			s.warn("burst_credits_run_out", pos,
+			s.warn(diag.BurstCreditsRunOut, pos,
 				"the load depends on burst credits: it needs %.0f MB/s of each broker's %s, "+
 					"whose baseline is %.0f MB/s, so the credits run out after about %.0f min; add brokers, "+
 					"or use larger instances",

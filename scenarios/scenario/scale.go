@@ -78,3 +78,11 @@ func (s *Spec) expectedIncidents(f *Fault) float64 {
 	}
 	return count
 }
+
+// WithRuns returns a copy of the scenario that has exactly the given number of runs. It keeps the hash.
+func (s *Spec) WithRuns(runs int) *Spec {
+	fixed := *s
+	fixed.Replications = runs
+	fixed.MayAddRuns = false
+	return &fixed
+}

@@ -25,9 +25,11 @@ type Spec struct {
 	Replications int
 	// ReducedRuns is the number of runs that was chosen instead of DefaultRuns because of the scenario's size, or 0.
 	ReducedRuns int `json:"-"`
-	Seed        uint64
-	Precision   *PrecisionTarget // target confidence interval that adds more runs until it is met; nil if there is none
-	Traffic     *Traffic         `json:",omitempty"` // the factor that the rates already include; nil if there is none
+	// MayAddRuns is true if the user has not set the number of runs, so that an undecided objective can get more.
+	MayAddRuns bool `json:"-"`
+	Seed       uint64
+	Precision  *PrecisionTarget // target confidence interval that adds more runs until it is met; nil if there is none
+	Traffic    *Traffic         `json:",omitempty"` // the factor that the rates already include; nil if there is none
 
 	// the Kafka clusters, at least one; the cluster of the singular YAML key "cluster" is unnamed
 	Clusters     []Cluster
@@ -50,6 +52,15 @@ type Spec struct {
 	Warnings    []Problem `json:"-"` // warnings about input that is valid but probably unintended
 	Guesses     []Guess   `json:"-"` // values that the user's files did not determine
 	Sizes       []Size    `json:"-"` // the sizes of clusters, topics and groups, with their sources
+
+	ClientDefects []ClientDefect `json:"-"`
+}
+
+// A ClientDefect is a known defect of a client's version that the models do not simulate.
+type ClientDefect struct {
+	Client string // the label of the producer or group, such as {producer=shop}
+	Metric string // the only metric that it affects; "" if it affects all that describe the client's records
+	Reason string
 }
 
 // A PrecisionTarget requests more replications (runs with other seeds) until the confidence

@@ -120,3 +120,8 @@ func Report(ctx context.Context, fraction float64) {
 
 // Finish notes that the task of ctx is complete.
 func Finish(ctx context.Context) { Report(ctx, 1) }
+
+// Silence returns a context whose work reports no progress, so that its phases do not end the current one.
+func Silence(ctx context.Context) context.Context {
+	return context.WithValue(ctx, taskKey{}, (*task)(nil))
+}

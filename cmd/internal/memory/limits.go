@@ -49,7 +49,7 @@ func (p *Process) Available() Limit {
 
 // readLimits returns at least one limit. See proc(5) for the files.
 func (p *Process) readLimits() []Limit {
-	limits := []Limit{{Bytes: p.GoLimit, Source: "GOMEMLIMIT"}}
+	var limits []Limit
 	resident, _ := p.readBytes("proc/self/status", "RssAnon:")
 	if free, ok := p.readBytes("proc/meminfo", "MemAvailable:"); ok {
 		limits = append(limits, Limit{free + resident, "free memory", residentReserve})
@@ -68,6 +68,9 @@ func (p *Process) readLimits() []Limit {
 			free := max(0, limit-used-arenaSize)
 			limits = append(limits, Limit{free + p.ReadHeap().Mapped, r.source, addressReserve})
 		}
+	}
+	if len(limits) == 0 { // GOMEMLIMIT is a soft limit, so it only stands in for the real ones.
+		return []Limit{{Bytes: p.GoLimit, Source: "GOMEMLIMIT"}}
 	}
 	return limits
 }

@@ -1,6 +1,8 @@
 package tally
 
 import (
+	"slices"
+
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
@@ -37,4 +39,45 @@ func TopicLabels(spec *scenario.Spec) []string {
 		}
 	}
 	return labels
+}
+
+// RelatedLabels returns the given labels of topics, producers or groups, and those that describe the same records: the
+// topics of each client, the producers of a group's topics, and the groups that read what a producer writes.
+func RelatedLabels(spec *scenario.Spec, labels ...string) []string {
+	isGiven := map[string]bool{}
+	for _, label := range labels {
+		isGiven[label] = true
+	}
+	topicLabels := TopicLabels(spec)
+	isWritten := make([]bool, len(spec.Topics)) // by a given producer
+	isRead := make([]bool, len(spec.Topics))    // by a given group
+	for i := range spec.Producers {
+		for _, t := range spec.Producers[i].TopicIndexes() {
+			isWritten[t] = isWritten[t] || isGiven[metricname.OfProducer(spec.Producers[i].Name)]
+		}
+	}
+	related := slices.Clone(labels)
+	for i := range spec.Groups {
+		label := metricname.OfGroup(spec.Groups[i].Name)
+		for _, t := range spec.Groups[i].Topics {
+			isRead[t] = isRead[t] || isGiven[label]
+			if isWritten[t] || isGiven[topicLabels[t]] {
+				related = append(related, label)
+			}
+		}
+	}
+	for i := range spec.Producers {
+		for _, t := range spec.Producers[i].TopicIndexes() {
+			if isRead[t] || isGiven[topicLabels[t]] {
+				related = append(related, metricname.OfProducer(spec.Producers[i].Name))
+			}
+		}
+	}
+	for t, label := range topicLabels {
+		if isWritten[t] || isRead[t] {
+			related = append(related, label)
+		}
+	}
+	slices.Sort(related)
+	return slices.Compact(related)
 }

@@ -15,7 +15,9 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/analyses"
 	"github.com/kafkasim/kafkasim/reports/capacity"
+	"github.com/kafkasim/kafkasim/reports/continuation"
 	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/reports/rerun"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -176,6 +178,9 @@ func (r *Runner) simulatePeakWithoutBaselines(
 			return nil, err
 		}
 		peak.MarkOmissions(set, spec)
+		if err := continuation.AddForRun(ctx, spec, rerun.Run{Set: set}, run, r.Cache); err != nil {
+			return nil, err
+		}
 		objectives.Evaluate(set, spec)
 		for i := range set.Objectives { // Without baselines, only a group that falls behind has any lag.
 			o := &set.Objectives[i]

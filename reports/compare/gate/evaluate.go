@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"math"
 	"slices"
 	"strings"
 
@@ -39,7 +40,7 @@ type Input struct {
 	SignificanceLevel             float64 // significance level for comparing this scenario's metrics with the baseline
 	// whether to fail if an unchanged scenario gives different results with this kafkasim version
 	FailOnVersionDrift bool
-	ReportOnly         bool   // whether failed objectives are merely reported when there is no baseline
+	IsStandardFault    bool   // whether a fault of --faults standard replaces the scenario's own
 	ViolatedGuarantee  string // description of a guarantee that the simulated runs violated; "" if none
 }
 
@@ -95,10 +96,10 @@ func Evaluate(in *Input) (ScenarioReport, error) {
 // EvaluateWithoutRuns returns the findings that need no simulation: scenario warnings, changed
 // guarantees and notes.
 func EvaluateWithoutRuns(in *Input) ScenarioReport {
-	c := ScenarioReport{Name: in.Current.Spec.Name, Source: in.ScenarioPath}
+	c := ScenarioReport{Name: in.Current.Spec.Name, Source: in.ScenarioPath, IsStandardFault: in.IsStandardFault}
 	for i := range in.Current.Spec.Warnings {
-		// Skip warnings in ReportOnly mode, where they have already been printed.
-		if w := &in.Current.Spec.Warnings[i]; w.Doubt && !in.ReportOnly {
+		// The rows of the standard faults follow one that has the warnings.
+		if w := &in.Current.Spec.Warnings[i]; w.Doubt && !in.IsStandardFault {
 			c.Findings = append(c.Findings, Finding{Severity: SeverityWarning, Message: w.Message, Line: w.Line})
 		}
 	}
@@ -163,14 +164,11 @@ func (c *ScenarioReport) checkObjectives(in *Input) {
 		}
 		if o.Verdict == result.Fail {
 			f.Message = o.Expression + " does not hold"
-			if o.Observed == o.Observed { // Add the observed value unless it is NaN.
+			if !math.IsNaN(o.Observed) && o.Basis != result.ByOpenEnd {
 				f.Message += ": it is " + format.Quantity(o.Observed, o.Unit)
 			}
 		} else {
 			f.Severity = SeverityInconclusive
-		}
-		if in.ReportOnly && in.Baseline == nil {
-			f.Severity = SeverityInfo
 		}
 		if in.Baseline != nil && isPreexistingFailure(in.Baseline.Set.Objectives, o) {
 			f.Severity = SeverityPreexisting

@@ -147,10 +147,10 @@ func TestEvaluateClassifiesChanges(t *testing.T) {
 		{
 			"a standard fault without a baseline",
 			Input{
-				Current:    ScenarioResult{spec, resultWithLosses(t, 9, objectiveResult(none, result.Fail))},
-				ReportOnly: true,
+				Current:         ScenarioResult{spec, resultWithLosses(t, 9, objectiveResult(none, result.Fail))},
+				IsStandardFault: true,
 			},
-			StateNew,
+			StateRegressed,
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -24,6 +24,7 @@ type CheckState uint8
 const (
 	StateOK           CheckState = iota // the scenario is no worse than in the baseline
 	StateNew                            // the scenario is not in the baseline, and passes all checks
+	StateUnmet                          // an objective is not met under a standard fault, as in the baseline
 	StateInconclusive                   // the runs gave too little data to decide whether the scenario passes
 	StateRegressed                      // the scenario fails a check that the baseline passed
 	StateInvalid                        // the file is not a valid scenario
@@ -36,6 +37,8 @@ func (s CheckState) String() string {
 		return "ok"
 	case StateNew:
 		return "new"
+	case StateUnmet:
+		return "unmet"
 	case StateInconclusive:
 		return "unsettled"
 	case StateRegressed:
@@ -91,6 +94,7 @@ type ScenarioReport struct {
 	IsNew                bool
 	IsUnchanged          bool // whether the scenario gives the same results as its baseline version
 	IsInvalid            bool
+	IsStandardFault      bool
 	IsTimedOut           bool                  // whether the time limit expired before there was any run to evaluate
 	HardwareGuess        *result.HardwareGuess // nil unless the default hardware is the bottleneck
 	Coverage             string                // sentences on the failures that a yearly result covers; otherwise ""
@@ -111,6 +115,8 @@ func (c *ScenarioReport) State() CheckState {
 		return StateRegressed
 	case worst == SeverityInconclusive:
 		return StateInconclusive
+	case c.IsStandardFault && c.PassedObjectiveCount < c.TotalObjectiveCount:
+		return StateUnmet
 	case c.IsNew:
 		return StateNew
 	}
@@ -189,7 +195,7 @@ func (r *Report) ExitCode() int {
 			return exitNoRuns
 		}
 		return exitInconclusive
-	case StateOK, StateNew:
+	case StateOK, StateNew, StateUnmet:
 	}
 	return exitOK
 }

@@ -11,9 +11,8 @@ import (
 )
 
 // evaluateStandardFaults simulates a scenario with each fault of the built-in set (--faults
-// standard) and returns one report per fault. A report fails if a guarantee is violated or if the
-// scenario's baseline version performs better. Without a baseline, the metrics are reported but
-// cause no failure.
+// standard) and returns one report per fault. A report fails if a guarantee is violated, if an objective fails that
+// does not in the baseline, or if the scenario's baseline version performs better.
 func (ck *scenarioChecker) evaluateStandardFaults(
 	ctx context.Context,
 	b *Scenario,
@@ -39,7 +38,7 @@ func (ck *scenarioChecker) evaluateStandardFaults(
 			ScenarioPath:      in.ScenarioPath,
 			Current:           gate.ScenarioResult{Spec: c.Spec},
 			SignificanceLevel: ck.significanceLevel / float64(len(cases)),
-			ReportOnly:        true,
+			IsStandardFault:   true,
 			ComparisonScope:   in.ComparisonScope,
 		}
 		input.IsUnchanged = variant.baselineSpec != nil && gate.IsScenarioUnchanged(variant.baselineSpec, c.Spec)

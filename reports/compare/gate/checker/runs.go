@@ -132,6 +132,7 @@ func (ck *scenarioChecker) simulateUntilConclusive(
 		set = last
 		first = last
 	}
+	set.Partial = last.Partial  // An earlier round has not been followed beyond its end.
 	first.ShareAnalysesOf(last) // They run once, after the last round.
 	return set, first, nil
 }

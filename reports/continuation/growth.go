@@ -1,0 +1,118 @@
+package continuation
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/models/result/wait"
+	"github.com/kafkasim/kafkasim/reports/rerun"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+)
+
+// An interval is the time by which one run is longer than another with the same random numbers.
+type interval struct{ before, after sample }
+
+func (in interval) length() time.Duration { return in.after.spec.Duration - in.before.spec.Duration }
+
+func (in interval) growth(metric string) float64 {
+	return in.after.value(metric) - in.before.value(metric)
+}
+
+// isMostOf reports whether a number of seconds is at least half of the interval.
+func (in interval) isMostOf(seconds float64) bool { return seconds >= in.length().Seconds()/2 }
+
+func growsWithTime(in interval, metric string, _ subject) bool { return in.isMostOf(in.growth(metric)) }
+
+// areWritesBlocked also covers producers that give up so quickly that no stall is long.
+func areWritesBlocked(in interval, stall string, topic subject) bool {
+	unavailableSeconds := func(s sample) float64 {
+		share := 1 - s.value(metricname.ProduceAvailability+topic.label)
+		return float64(share * s.spec.Duration.Seconds() * float64(s.spec.Topics[topic.index].Partitions))
+	}
+	isUnavailable := in.isMostOf(unavailableSeconds(in.after) - unavailableSeconds(in.before))
+	return in.isMostOf(in.growth(stall)) ||
+		(isUnavailable && in.after.failedWrites(topic.label) > in.before.failedWrites(topic.label))
+}
+
+// areReadsBlocked covers writes with acks=1 below min.insync.replicas. The high watermark stands still, so they do not
+// count as lag.
+func areReadsBlocked(in interval, underMinISR string, topic subject) bool {
+	if !growsWithTime(in, underMinISR, topic) {
+		return false
+	}
+	lag := 0.0
+	isRead := false
+	for _, g := range subjectsOf(in.after.spec, groups) {
+		if slices.Contains(in.after.spec.Groups[g.index].Topics, topic.index) {
+			isRead = true
+			lag = max(lag, in.growth(metricname.LagRecords+g.label))
+		}
+	}
+	return isRead && in.growth(metricname.RecordsInFlightAtEnd+topic.label) > lag
+}
+
+// isQueueGrowing reports whether the latency of a producer or caller grows, other than at the end of a queue that drains.
+func isQueueGrowing(in interval, latency string, s subject) bool {
+	pending := in.growth(metricname.RecordsInFlightAtEnd+s.label) + in.growth(metricname.RequestsInFlightAtEnd+s.label)
+	return growsInProportion(in, latency, s) &&
+		pending+in.after.failedWrites(s.label) >= in.before.failedWrites(s.label)
+}
+
+// isBacklogAging reports whether a group's lag in seconds is still rising. It can do so while the backlog shrinks.
+func isBacklogAging(in interval, lagTime string, _ subject) bool {
+	const minSlope = 0.1
+	return in.growth(lagTime) > minSlope*in.length().Seconds() &&
+		in.after.lastPoints(lagTime, 0)[0] > in.before.value(lagTime)
+}
+
+// isLagCutByRetention reports whether records keep being deleted unread, and the group is among the slowest.
+func isLagCutByRetention(in interval, lagTime string, group subject) bool {
+	if in.growth(metricname.RecordsLostRetention) <= 0 {
+		return false
+	}
+	labels := tally.TopicLabels(in.after.spec)
+	return in.after.value(lagTime) > in.after.value(metricname.LagTime)/2 &&
+		slices.ContainsFunc(in.after.spec.Groups[group.index].Topics, func(t int) bool {
+			return isLossGrowing(in, metricname.RecordsLostRetention+labels[t], subject{label: labels[t]})
+		})
+}
+
+func isLossGrowing(in interval, metric string, s subject) bool {
+	// Two runs differ by a few percent in the loss of an incident that has ended.
+	const minShareOfTraffic, minShareOfLoss, minCount = 0.001, 0.1, 10
+	traffic := in.growth(metricname.RecordsGenerated+s.label) + in.growth(metricname.RequestsTotal+s.label)
+	return in.growth(metric) > max(minCount, minShareOfTraffic*traffic, minShareOfLoss*in.before.value(metric))
+}
+
+// growsInProportion reports whether the mean and the peak of a wait both grow at least half as fast as they would in
+// proportion to the duration. The peak of a stable queue grows only with its logarithm.
+func growsInProportion(in interval, metric string, _ subject) bool {
+	factor := 1 + in.length().Seconds()/in.before.spec.Duration.Seconds()/2
+	mean := rerun.Measure{Metric: metric, Statistic: wait.Mean}
+	return in.after.value(metric) > max(noticeableDelay, factor*in.before.value(metric)) &&
+		mean.In(in.after.Run) > factor*mean.In(in.before.Run)
+}
+
+// isFallingBehind reports whether a group's backlog grows by more than chance explains, or is stuck. A group that is
+// still being scaled up has not reached its capacity.
+func isFallingBehind(in interval, lagTime string, group subject) bool {
+	if in.growth(metricname.ConsumersMembers+group.label) > 0 {
+		return false
+	}
+	// Comparing the lowest value with the earlier highest ignores a lag that only oscillates.
+	window := min(in.length(), reactionTime(in.before.spec)) / 4
+	rise := func(series string) float64 {
+		return slices.Min(in.after.lastPoints(series, window)) - slices.Max(in.before.lastPoints(series, window))
+	}
+	records := metricname.LagRecords + group.label
+	backlog := in.after.lastPoints(records, 0)[0]
+	age := in.after.lastPoints(lagTime, 0)[0]
+	// By Little's law, backlog / age is the rate of the lagging partitions. A Poisson count has the square root of its
+	// mean as its standard deviation.
+	const deviations = 2
+	noise := deviations * math.Sqrt(backlog/age*in.length().Seconds())
+	isStuck := in.isMostOf(rise(lagTime)) && backlog+noise >= in.before.lastPoints(records, 0)[0]
+	return age > noticeableDelay && (rise(records) > noise || isStuck)
+}

@@ -1,0 +1,7 @@
+scenario: fix-to-zero-still-loses
+duration: 60 s
+cluster: {brokers: 3, controllers: 3}
+topics: [{name: orders, partitions: 6, replication_factor: 3, config: {min.insync.replicas: 2}}]
+producers: [{name: shop, topic: orders, rate: 20/s, record_size: 1 KiB, client: kafka-go}]
+faults: [{at: 15 s, kind: broker_crash, target: broker 1, duration: 20 s}]
+objectives: [records.lost.acked == 0]

@@ -1,0 +1,7 @@
+scenario: lag-grows-forever
+duration: 60 s
+cluster: {brokers: 3, controllers: 3}
+topics: [{name: orders, partitions: 6, replication_factor: 3, config: {min.insync.replicas: 2}}]
+producers: [{name: shop, topic: orders, rate: 20/s, record_size: 1 KiB}]
+consumers: [{group: billing, topics: [orders], members: 2, processing: 120 ms}]
+objectives: [max(lag.time) < 2 min]
