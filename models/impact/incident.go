@@ -38,6 +38,7 @@ type Incident struct {
 	PlacementClasses []PlacementClass // replica placements of the topic's affected partitions
 	// fraction of the topic's partitions led by the affected brokers; 0 if unknown
 	AffectedLeaderFraction float64
+	HasUnaffectedPartition bool // whether a partition of the topic has no replica on an affected broker
 	// PlacementsOfAllTopics holds the placements of all affected partitions with this replication factor. A large
 	// scenario simulates them together, so that its topics can share the sample. It may be nil.
 	PlacementsOfAllTopics []PlacementClass

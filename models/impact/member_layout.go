@@ -30,7 +30,7 @@ func (s *Sampler) setMemberLayout(k *sampleKey) {
 			members = max(members, g.MaxMembers())
 		}
 	}
-	if members > 0 && members < topic.Partitions && k.affectedBrokersShareRack && !k.isRateSensitive {
+	if members > 0 && members < topic.Partitions && k.affectedBrokersShareRack && !k.isRateSensitive && !k.isSteered {
 		k.unaffectedPartitionCount = k.partitionsForLeaderShare(min(len(s.spec.Clusters[topic.Cluster].Brokers),
 			minReducedBrokers))
 	}

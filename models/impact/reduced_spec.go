@@ -430,6 +430,9 @@ func (s *Sampler) reducedProducers(k *sampleKey, rate unit.Rate) []scenario.Prod
 			p.RecordSize.P99 = p.RecordSize.Mean
 			shrinkBatches(p, k.log2PartitionLoad)
 		}
+		if k.isSteered {
+			useOwnPartitioner(p)
+		}
 		total += p.Rate.Peak
 	}
 	for i := range producers {

@@ -26,6 +26,7 @@ type sampleKey struct {
 	unaffectedPartitionCount int  // number of partitions without a replica on an affected broker
 	sharingMemberCount       int  // consumers per group; 0 if each partition has its own
 	isRateSensitive          bool // whether the record rate and the partitioner affect the outcome
+	isSteered                bool // whether only the partitioner does; see applySteering
 	// simulated over real rate per partition, if instances keep their real rate; otherwise 0
 	realRateFraction          float64
 	log2Rate                  int           // base-2 logarithm of the rate in records/s per partition

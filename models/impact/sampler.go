@@ -133,6 +133,9 @@ func (s *Sampler) Outcomes(ctx context.Context, incident Incident, draw int) ([]
 	if err != nil {
 		return nil, err
 	}
+	if err := s.applySteering(ctx, bracket.lowerRateKey, &incident, t, draw, outcomes); err != nil {
+		return nil, err
+	}
 	if bracket.interpolationFraction > 0 {
 		atHighLoad, err := s.outcomesAtRecordRate(ctx, &bracket.higherRateKey, &incident, t, draw)
 		if err != nil {

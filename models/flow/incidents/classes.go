@@ -200,3 +200,10 @@ func (x *incident) replicaFaultsOf(c *topology.Topology, partition int32) []guar
 		return h.StoppedReplicaCount == 0 && !h.IsCompound
 	}))
 }
+
+func countPartitions(classes []partitionClass) (count int) {
+	for i := range classes {
+		count += len(classes[i].partitions)
+	}
+	return count
+}

@@ -62,6 +62,7 @@ func (st *Stage) applyIncidentToTopics(
 			Rack:             x.firstFailedRack(&st.Cluster),
 		}
 		request.PlacementClasses, request.AffectedLeaderFraction = st.affectedPlacementClasses(classes[:n])
+		request.HasUnaffectedPartition = countPartitions(classes[:n]) < st.TopicAt(topic, at).Partitions
 		request.PlacementsOfAllTopics = placements[len(classes[0].placement)]
 		request.PartitionsPerLeader = st.partitionsPerLeader(x, classes[:n])
 		st.applyTopicHistory(&request, x)
