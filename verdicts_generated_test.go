@@ -86,7 +86,8 @@ func TestVerdictsOfGeneratedScenarios(t *testing.T) {
 	effort.SkipIfShort(t)
 	const holds, isKept, isDefinite = "a pass holds five times as long", "a fix keeps its promise", "all verdicts are definite"
 	s := survey.New(t, survey.Range(1, effort.ByTestMode(0, 4, 12)), survey.Gaps{
-		{Seed: 3, Property: isDefinite}: "max(lag.time) < 20 s", // The queue of a busy consumer takes minutes to build up.
+		{Seed: 3, Property: isDefinite}: "max(lag.time) < 20 s",  // The queue of a busy consumer takes minutes to build up.
+		{Seed: 5, Property: isDefinite}: "max(lag.time) < 2 min", // A fault ends after the run.
 	})
 	for _, seed := range s.Seeds {
 		t.Run(strconv.Itoa(seed), func(t *testing.T) {
