@@ -56,6 +56,10 @@ func TestWhatIsOpenAtTheEndDoesNotPass(t *testing.T) {
 	day := func(peak int) string {
 		return fmt.Sprintf("producers.shop.rate={shape: diurnal, peak: %d/s, peak_to_trough: 5, period: 2 min}", peak)
 	}
+	schedule := func(at string) string {
+		return "consumers.billing.autoscaler={kind: schedule, steps: [{at: 0 h, members: 2}, {at: " + at +
+			", members: 6}]}"
+	}
 	steps := func(first, at, second string) string {
 		return fmt.Sprintf("producers.shop.rate={shape: steps, steps: [{at: 0 s, rate: %s}, {at: %s, rate: %s}]}",
 			first, at, second)
@@ -142,6 +146,8 @@ func TestWhatIsOpenAtTheEndDoesNotPass(t *testing.T) {
 			[]string{"faults.0.at=50 s", "faults.0.target=member 1 of billing"},
 		},
 		{"the group is too slow", lag, fail, nil},
+		{"a schedule scales up later", lag, pass, []string{generousLag, schedule("9 h")}},
+		{"a schedule scales up too late", lag, fail, []string{generousLag, schedule("23 h")}},
 		{"the limit is far away", lag, fail, []string{generousLag}},
 		{"the group is busy", lag, pass, []string{"consumers.billing.processing=85 ms"}},
 		{"only the peak is too high", lag, pass, []string{generousLag, day(22)}},

@@ -246,8 +246,9 @@ func TestBlackFridayChangesMeetTheObjectives(t *testing.T) {
 		t.Fatalf("%+v", answer)
 	}
 	for _, c := range answer.Changes {
+		// The file has two runs, but a limit on a maximum needs six to pass.
 		got := executeWithoutSearch(models.Simulate,
-			slices.Concat([]string{"run", path}, peak, setFlags(c.Overrides))...)
+			slices.Concat([]string{"run", path, "--runs", "6"}, peak, setFlags(c.Overrides))...)
 		if !c.IsConfirmed || got.exitCode != exitOK {
 			t.Errorf("%+v: %+v", c, got)
 		}

@@ -83,6 +83,8 @@ type study struct {
 	runsOut  bool           // whether a constant load exhausts a resource
 
 	found result.Continuation
+	// hasSeenRecovery is true if found.Misses covers the whole of every scheduled fault.
+	hasSeenRecovery bool
 }
 
 func (s *study) follow(ctx context.Context) error {
@@ -98,6 +100,7 @@ func (s *study) follow(ctx context.Context) error {
 	isSamePeriod := s.isSteady || (isDisturbed && !hasRandomFaults(spec))
 	if isSamePeriod {
 		s.addMisses(first)
+		s.hasSeenRecovery = recoversAfterEnd(spec) && lastRecovery(spec) < first.after.spec.Duration
 	}
 	ongoing := s.findProblems(first, false)
 	if len(ongoing) == 0 && !s.mayHideGrowth(first) {
@@ -132,7 +135,7 @@ func (s *study) followUntilSettled(ctx context.Context) (model string, err error
 		if err != nil {
 			return model, err
 		}
-		isFinal := !runs[1].isRecovering() && lastChange(s.steady) < settled.Duration
+		isFinal := !slices.ContainsFunc(runs, sample.isRecovering) && lastChange(s.steady) < settled.Duration
 		s.found.Problems = s.findProblems(interval{runs[0], runs[1]}, isFinal)
 		if s.isSteady && model == s.own.Set.Plane {
 			s.addMisses(interval{s.own, runs[1]})

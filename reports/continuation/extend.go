@@ -33,15 +33,18 @@ func ratesOf(spec *scenario.Spec) (rates []*scenario.RateCurve) {
 }
 
 // withSteadyLoad returns a scenario without random faults, in which periodic traffic is replaced by its mean, and no
-// traffic rises or stops after the end. It also reports whether the scenario is unchanged up to its end.
+// traffic rises or stops after the end. It also reports whether the scenario had no random faults and nothing periodic.
 func withSteadyLoad(spec *scenario.Spec) (steady *scenario.Spec, isUnchanged bool) {
 	steady = new(*spec)
 	steady.Faults = slices.DeleteFunc(slices.Clone(spec.Faults), isRandom)
 	steady.Producers = slices.Clone(spec.Producers)
 	steady.Requests = slices.Clone(spec.Requests)
-	isUnchanged = !hasRandomFaults(spec)
+	isScheduled := hasSchedule(spec)
+	isUnchanged = !hasRandomFaults(spec) && !isScheduled
 	for _, rate := range ratesOf(steady) {
-		if period := periodOf(rate, spec.Duration); period > 0 {
+		// A schedule follows the daily curve, so settledSpecs compares whole days instead.
+		keepsCurve := isScheduled && rate.Shape == scenario.DiurnalRate
+		if period := periodOf(rate, spec.Duration); period > 0 && !keepsCurve {
 			rate.Bursts = nil
 			mean := workload.NewCurve(*rate, period).Integral(sim.Time(period)) / period.Seconds()
 			*rate = scenario.RateCurve{Shape: scenario.ConstantRate, Peak: unit.Rate(mean), Weekend: 1}
@@ -105,6 +108,12 @@ func exhaustsResource(spec *scenario.Spec) bool {
 	})
 }
 
+func hasSchedule(spec *scenario.Spec) bool {
+	return slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool {
+		return g.Autoscaler != nil && len(g.Autoscaler.Steps) > 0
+	})
+}
+
 func isRandom(f scenario.Fault) bool { return f.Process != nil }
 
 func hasRandomFaults(spec *scenario.Spec) bool { return slices.ContainsFunc(spec.Faults, isRandom) }
@@ -134,6 +143,11 @@ func settledSpecs(spec *scenario.Spec) (settled, later *scenario.Spec) {
 	at := min(lastChange(spec), spec.Duration+maxWait) + reaction
 	// A short scenario runs five times as long. A long one needs enough points of its coarse time series.
 	further := max(reaction, min(4*spec.Duration, time.Hour), at/4)
+	if hasSchedule(spec) {
+		const day = 24 * time.Hour
+		at += day
+		further = day
+	}
 	return withDuration(spec, at), withDuration(spec, at+further)
 }
 

@@ -95,14 +95,14 @@ func growsInProportion(in interval, metric string, _ subject) bool {
 		mean.In(in.after.Run) > factor*mean.In(in.before.Run)
 }
 
-// isFallingBehind reports whether a group's backlog grows by more than chance explains, or is stuck. A group that is
-// still being scaled up has not reached its capacity.
+// isFallingBehind reports whether a group's backlog grows by more than chance explains, or is stuck.
 func isFallingBehind(in interval, lagTime string, group subject) bool {
-	if in.growth(metricname.ConsumersMembers+group.label) > 0 {
+	if mayStillScaleUp(in, group) {
 		return false
 	}
 	// Comparing the lowest value with the earlier highest ignores a lag that only oscillates.
-	window := min(in.length(), reactionTime(in.before.spec)) / 4
+	const maxWindow = 15 * time.Minute
+	window := min(in.length()/4, reactionTime(in.before.spec)/4, maxWindow)
 	rise := func(series string) float64 {
 		return slices.Min(in.after.lastPoints(series, window)) - slices.Max(in.before.lastPoints(series, window))
 	}
@@ -116,3 +116,28 @@ func isFallingBehind(in interval, lagTime string, group subject) bool {
 	isStuck := in.isMostOf(rise(lagTime)) && backlog+noise >= in.before.lastPoints(records, 0)[0]
 	return age > noticeableDelay && (rise(records) > noise || isStuck)
 }
+
+// mayStillScaleUp reports whether an autoscaled group has not reached its capacity: it is still growing, it has
+// drained a larger backlog before, or its lag has yet to reach a threshold.
+func mayStillScaleUp(in interval, group subject) bool {
+	spec := in.after.spec
+	g := &spec.Groups[group.index]
+	if g.Autoscaler == nil {
+		return false
+	}
+	members := metricname.ConsumersMembers + group.label
+	if in.growth(members) > 0 || in.growth(metricname.LagRecords+group.label) <= 0 {
+		return true
+	}
+	partitions := 0
+	for _, t := range g.Topics {
+		partitions += spec.Topics[t].Partitions
+	}
+	scalesOnLag := slices.ContainsFunc(g.Autoscaler.Metrics(), func(name string) bool {
+		return slices.Contains(lagSignals, name)
+	})
+	return scalesOnLag && !hasFaultAtEnd(spec) && in.after.value(members) < float64(min(g.MaxMembers(), partitions))
+}
+
+// lagSignals are the metrics of autoscalers that grow with a backlog.
+var lagSignals = []string{"lag", "lag_time", "total_lag", "max_lag", "average_lag"}

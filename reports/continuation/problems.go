@@ -200,7 +200,11 @@ func (s *study) findProblems(in interval, isFinal bool) (all []result.Problem) {
 		}
 		p.Words = fmt.Sprintf(clause, format.Names(nouns[kind.of], names))
 		p.Metric = kind.metric + labels[0]
-		p.Worsens = append(p.Worsens, missedRatios(in, kind.lowersRatios)...)
+		if isEndless {
+			p.Worsens = append(p.Worsens, missedRatios(in, kind.lowersRatios)...)
+		} else if !s.hasSeenRecovery {
+			p.Threatens = append(p.Threatens, missedRatios(in, kind.lowersRatios)...)
+		}
 		slices.Sort(p.Worsens)
 		p.Worsens = slices.Compact(p.Worsens)
 		p.OnlyFor = tally.RelatedLabels(spec, labels...)

@@ -68,7 +68,7 @@ func (ev *objectiveEvaluator) openProblems(out objectiveOutcome) (all []limitati
 func (ev *objectiveEvaluator) adviseDuration(seconds float64) string {
 	switch d := time.Duration(seconds * float64(time.Second)); {
 	case len(ev.results.About.Random) > 0: // A run of any length can end during a random fault.
-		return "; increase the drain"
+		return "; a longer duration shows more of the random faults"
 	case d > 3*time.Hour:
 		return fmt.Sprintf("; use --set duration=%.0fh", math.Ceil(d.Hours()))
 	default:
