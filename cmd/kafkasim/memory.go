@@ -104,10 +104,11 @@ func (s *session) admitRuns(d memoryDemand) (workers int, err error) {
 	available := s.process.Available()
 	least := leastPeakFactor * float64(d.bytesPerRun)
 	usual := usualPeakFactor * float64(d.bytesPerRun)
-	estimate := fmt.Sprintf("%s needs an estimated %s to %s of memory per run in the batch model",
-		d.name, format.RoundedBytes(least), format.RoundedBytes(usual))
+	estimate := fmt.Sprintf("an estimated %s to %s of memory per run in the batch model",
+		format.RoundedBytes(least), format.RoundedBytes(usual))
 	if least > float64(available.Bytes) {
-		return 0, fmt.Errorf("%s, but only %s; %s", estimate, available, d.advice)
+		// Commands with several scenarios add the name to the error.
+		return 0, fmt.Errorf("the simulation needs %s, but only %s; %s", estimate, available, d.advice)
 	}
 	workers = workersThatFitInMemory(d.workers, d.bytesPerRun, available.Bytes)
 	if usual*float64(workers) <= memoryNoticeThreshold {
@@ -117,7 +118,7 @@ func (s *session) admitRuns(d memoryDemand) (workers int, err error) {
 		estimate += fmt.Sprintf(", with %d runs at a time (--parallel)", workers)
 	}
 	if _, isRepeated := s.memoryNotices.LoadOrStore(d.name, true); !isRepeated {
-		s.logf("note: %s; to need less, %s", estimate, d.advice)
+		s.logf("note: %s needs %s; to need less, %s", d.name, estimate, d.advice)
 	}
 	return workers, nil
 }

@@ -75,3 +75,14 @@ func TestWatchdogLeavesRoomForTheNextAllocation(t *testing.T) {
 		}
 	}
 }
+
+func TestWatchdogKeepsLowerGOMEMLIMIT(t *testing.T) {
+	t.Parallel()
+	p := fakeProcess(map[string]string{"proc/meminfo": "MemAvailable: 1022976 kB\n"}, &Heap{Live: 200 * unit.MiB})
+	p.GoLimit = 100 * unit.MiB
+	softLimit := p.GoLimit
+	p.SetSoftLimit = func(limit unit.Bytes) { softLimit = limit }
+	if err := (&watchdog{process: p}).sample(); err != nil || softLimit != p.GoLimit {
+		t.Errorf("error %v and a soft limit of %d bytes, want %d", err, softLimit, p.GoLimit)
+	}
+}

@@ -98,7 +98,7 @@ func (w *watchdog) sample() (err error) {
 	heap := w.process.ReadHeap()
 	w.largestStep = min(heap.Objects, max(w.largestStep, heap.Allocated-w.allocated))
 	w.allocated = heap.Allocated
-	softLimit := Unlimited
+	softLimit := w.process.GoLimit
 	for _, limit := range w.limits {
 		reserve := unit.Bytes(limit.reserve * float64(w.largestStep))
 		softLimit = min(softLimit, max(Negligible, limit.Bytes-reserve))
