@@ -70,18 +70,29 @@ func (r *recordScope) recordsAtRisk(e incidentExposure, leaderLoss float64) floa
 	return sum
 }
 
-// recordsSparedByChance returns the records of the scope's largest partition if an incident of kind k
-// took down a random replica set that has none of its partitions. A few samples can easily miss a
+// recordsSparedByChance returns the records of the scope's largest partition whose replicas an incident
+// of kind k can all take down, if this incident hit none of them. A few samples can easily miss a
 // small topic, which does not make that topic safe.
 func (r *recordScope) recordsSparedByChance(k *incidentClass, e incidentExposure) float64 {
-	if r == nil || !k.targetsReplicaSet || r.hasLostReplicaSet(e) {
-		return 0
-	}
 	largest := 0.0
-	for _, t := range r.topics {
+	for _, t := range r.topicsExposedTo(k) {
+		if e.byTopic[t].hasLostReplicaSet {
+			return 0
+		}
 		largest = max(largest, e.byTopic[t].recordsPerPartition)
 	}
 	return largest
+}
+
+// topicsExposedTo returns the scope's topics in which an incident of kind k can take down all replicas of a partition.
+func (r *recordScope) topicsExposedTo(k *incidentClass) []int {
+	switch {
+	case r == nil:
+		return k.exposedTopics
+	case k.targetsReplicaSet:
+		return r.topics
+	}
+	return slices.DeleteFunc(slices.Clone(r.topics), func(t int) bool { return !slices.Contains(k.exposedTopics, t) })
 }
 
 func (r *recordScope) hasLostReplicaSet(e incidentExposure) bool {
@@ -94,7 +105,7 @@ func (r *recordScope) isSafeFrom(k *incidentClass) bool {
 	if k.cannotLoseAckedRecords {
 		return true
 	}
-	if r == nil || !r.usesAcksAll || k.targetsReplicaSet {
+	if r == nil || !r.usesAcksAll || len(r.topicsExposedTo(k)) > 0 {
 		return false
 	}
 	return !slices.ContainsFunc(k.simulatedIncidents, func(x incident) bool {

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"math"
-	"slices"
 	"strings"
 	"time"
 
@@ -33,6 +32,7 @@ func (s *Study) addSingleFailures(ctx context.Context) error {
 		for i := range s.incidentClasses {
 			s.incidentClasses[i].simulatedIncidents = s.BaseStudy.incidentClasses[i].simulatedIncidents
 			s.incidentClasses[i].cannotLoseAckedRecords = s.BaseStudy.incidentClasses[i].cannotLoseAckedRecords
+			s.incidentClasses[i].exposedTopics = s.BaseStudy.incidentClasses[i].exposedTopics
 		}
 	} else if err := s.sampleSingleFailures(ctx, "single failures", s.incidentClasses, s.SamplesPerIncidentClass,
 		false); err != nil {
@@ -79,8 +79,7 @@ func (s *Study) sampleSingleFailures(
 		k := &classes[i]
 		k.simulatedIncidents = all[:sampleCount:sampleCount]
 		all = all[sampleCount:]
-		k.cannotLoseAckedRecords = s.layout.allWritersUseAcksAll() &&
-			!slices.ContainsFunc(k.simulatedIncidents, func(x incident) bool { return !x.leavesReplicaUnaffected })
+		s.layout.assessSingleFailure(k)
 	}
 	return nil
 }

@@ -68,6 +68,8 @@ type incidentClass struct {
 	simulatedIncidents []incident
 	lossBounds         []lossBound // those of example incidents; used if none was simulated
 	targetsReplicaSet  bool        // whether each incident takes down all replicas of a random partition
+	// topics with a partition whose replicas can all go down in one incident, sampled or not; only for single failures
+	exposedTopics []int
 }
 
 // A lossBound limits the records that one incident loses after and before their acknowledgement.
