@@ -96,7 +96,7 @@ Exit codes:
     0  success, and no objective failed
     1  runtime error
     2  invalid flags or arguments
-   98  an objective or a prediction is inconclusive or has no data
+   98  an objective, a prediction or a plan is inconclusive or has no data
    99  an objective or a prediction failed, or a metric regressed
   104  the scenario is invalid
   130  interrupted

@@ -71,7 +71,9 @@ func (s *session) planCommand() *cobra.Command {
 			"Describe the workload with flags or with a scenario.\n\n" +
 			"With --cluster, report the capacity and the cost of an existing cluster instead. " +
 			"Add --traffic to check whether it holds at more traffic, what breaks first, " +
-			"and which changes make it hold.",
+			"and which changes make it hold.\n\n" +
+			"The exit code is 98 if a guess decides the answer to --traffic or --add, even a no. " +
+			"It is also 98 if the simulation of a new plan, --traffic or --ceiling cannot confirm an objective.",
 		Example: "  kafkasim plan --in 200MB/s --groups 2 --retention 3d --survive zone\n" +
 			"  kafkasim plan --in 150..250MB/s --swing 5\n" +
 			"  kafkasim plan --in 200MB/s --provider all --optimize --safety --report a.html\n" +
@@ -117,7 +119,8 @@ func (s *session) planCommand() *cobra.Command {
 		"", "report the capacity of the cluster in scenario `FILE`, how long it will last, "+
 			"and the effect of adding brokers")
 	f.StringVar(&o.addedWorkloadPath, "add", "",
-		"with --cluster, check whether the topics, producers and consumers in `FILE` also fit; exit with 99 if not")
+		"with --cluster, check whether the topics, producers and consumers in `FILE` also fit; "+
+			"exit with 99 if not, and with 98 if a guess decides")
 	f.BoolVar(&o.findsCeiling, "ceiling",
 		false, "with --cluster, find the highest load that meets the objectives with no growing backlog; "+
 			"lowers the default --max-time to 29s")

@@ -51,6 +51,20 @@ func TestPlanWithoutDataDoesNotHold(t *testing.T) {
 	}
 }
 
+func TestPlanThatOnlyLacksRunsHolds(t *testing.T) {
+	t.Parallel()
+	simulate := func(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
+		return healthyDay(spec, 3), nil
+	}
+	got, decoded := executePlan(t, simulate, "plan", "--in", "20MB/s", "--machines", "m7g.large", "--quiet",
+		"--objective", "records.lost.buffer == 0")
+	page := strings.Join(strings.Fields(got.stdout), " ")
+	if got.exitCode != exitOK || !decoded.Plans[0].Simulation.Passed ||
+		!strings.Contains(page, "The plan passed the simulation. It met records.lost.buffer == 0, but") {
+		t.Errorf("%+v", got)
+	}
+}
+
 // simulatorOverloadedBelow returns a fake simulator that reports an overload for clusters with
 // fewer than minBrokers brokers.
 func simulatorOverloadedBelow(minBrokers int) models.Simulator {

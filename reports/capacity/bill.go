@@ -86,8 +86,7 @@ func (b *Bill) advisesResizing() bool {
 
 // HasGuessedConsumers reports whether the only group of a scenario is a placeholder from init or audit.
 func HasGuessedConsumers(spec *scenario.Spec) bool {
-	return len(spec.Groups) == 1 &&
-		slices.ContainsFunc(spec.Guesses, func(g scenario.Guess) bool { return g.Key() == "group" })
+	return len(spec.Groups) == 1 && slices.ContainsFunc(spec.Guesses, isPlaceholderGroup)
 }
 
 // hasGuessedTopicRates reports whether only the total rate of several topics is known.

@@ -119,6 +119,7 @@ func describeCeilingSearch(found *ceiling.Result) []string {
 
 // ceilingCaveats returns sentences on why the real ceiling may be lower.
 func (c *Cluster) ceilingCaveats(found ceiling.Result) (caveats []string) {
+	caveats = describeUntestedGuesses(c.Spec, func(scenario.Guess) bool { return true })
 	if found.UsesFlowModel {
 		caveats = append(caveats,
 			"This load needs the flow model, which may miss the limit of a single thread or connection.")

@@ -39,17 +39,21 @@ func (c *Cluster) ReportOnAddedLoad(
 	}
 	without := before.ResourceUsages(b, n)
 	with := after.Demand.ResourceUsages(b, n)
-	a := &Answer{}
-	setAddedLoadVerdict(a, &fit, describeBrokers(n, c.hardware().Name), name)
-	if first := firstClusterLimit(combined.assess().Limits); fit.Fits && first.Traffic < 1 {
-		a.Verdict = result.Fail
+	hasRoom := combined.HasRoomForLoad()
+	a := &Answer{Verdict: result.Fail}
+	if hasRoom {
+		a.Verdict = result.Pass
+	}
+	describeAddedLoad(a, &fit, describeBrokers(n, c.hardware().Name), name)
+	if fit.Fits && !hasRoom {
+		first := firstClusterLimit(combined.assess().Limits)
 		a.Headline = fmt.Sprintf("the cluster cannot also carry %s.", name)
 		a.Details = "It can carry only " + combined.formatCapacityAt(first) + ", limited by " + first.Name + "."
 		a.Cause, a.Fix = combined.explainLimit(first)
 	} else if !fit.Fits && fit.BottleneckAfter.Resource == plan.Uploads {
 		a.Fix = combined.describeFixFor(&fit.BottleneckAfter)
 	}
-	a.Headline = c.formatYesOrNo(a.Verdict == result.Pass) + a.Headline
+	a.Headline = c.formatYesOrNo(hasRoom) + a.Headline
 	c.explainSharedMachine(a, spec, with)
 	c.withholdGuessedAnswer(a)
 	r := combined.newReport(a)
@@ -77,19 +81,17 @@ func (c *Cluster) HasRoomForLoad() bool {
 		firstClusterLimit(c.assess().Limits).Traffic >= 1
 }
 
-// setAddedLoadVerdict reports whether the added load fits, and otherwise what would make it fit.
-func setAddedLoadVerdict(a *Answer, fit *plan.WorkloadCapacityCheck, brokers, added string) {
+// describeAddedLoad states whether the added load fits the brokers, and otherwise what would make it fit.
+func describeAddedLoad(a *Answer, fit *plan.WorkloadCapacityCheck, brokers, added string) {
 	was := &fit.BottleneckBefore
 	u := &fit.BottleneckAfter
 	a.Details = fmt.Sprintf("The bottleneck is %s, which goes from %s to %s. The limit is %s.", describeBottleneck(u),
 		format.WholePercent(was.Load/u.Capacity), format.WholePercent(u.Utilization()),
 		format.WholePercent(u.MaxUtilization))
 	if fit.Fits {
-		a.Verdict = result.Pass
 		a.Headline = fmt.Sprintf("%s can also carry %s.", brokers, added)
 		return
 	}
-	a.Verdict = result.Fail
 	a.Headline = fmt.Sprintf("%s cannot also carry %s.", brokers, added)
 	if was.Load > u.Capacity*u.MaxUtilization {
 		a.Headline = fmt.Sprintf("the cluster of %s has less headroom than recommended even without %s.",

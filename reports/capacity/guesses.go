@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/plan/guess"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A Calculation reports whether the cluster that some files describe carries its load. It must be safe
@@ -71,4 +72,53 @@ func (c *Cluster) formatYesOrNo(isYes bool) string {
 		return "Probably not: "
 	}
 	return "No: "
+}
+
+func isPlaceholderGroup(g scenario.Guess) bool { return g.Key() == "group" }
+
+// isHardwareProfile reports whether a guess names the hardware. It is no amount, so it has no threshold.
+func isHardwareProfile(g scenario.Guess) bool {
+	return g.Key() == "hardware" || strings.HasSuffix(g.Path, ".hardware.profile")
+}
+
+// isChosenByPlan reports whether the plan for a new cluster replaces a guess.
+func isChosenByPlan(g scenario.Guess) bool {
+	return slices.Contains([]string{"brokers", "racks", "zones", "hardware"}, g.Key()) ||
+		strings.Contains(g.Path, ".hardware.")
+}
+
+// nameGuesses returns the paths of the selected guesses, or the key of those that share one. It omits placeholder
+// groups and shares of a known traffic, which are reported in words.
+func nameGuesses(spec *scenario.Spec, isSelected func(scenario.Guess) bool) (names []string) {
+	var firstOfKey []scenario.Guess
+	counts := map[string]int{}
+	for _, g := range spec.Guesses {
+		if !isSelected(g) || isPlaceholderGroup(g) || strings.HasPrefix(g.Reason, draft.ShareOfKnownTraffic) {
+			continue
+		}
+		if counts[g.Key()] == 0 {
+			firstOfKey = append(firstOfKey, g)
+		}
+		counts[g.Key()]++
+	}
+	for _, g := range firstOfKey {
+		name := g.Path
+		if n := counts[g.Key()]; n > 1 {
+			name = g.Key() + " (" + format.Count(n, "value") + ")"
+		}
+		names = append(names, name)
+	}
+	return names
+}
+
+// describeUntestedGuesses returns a warning that names the selected guesses, or nil if there are none.
+func describeUntestedGuesses(spec *scenario.Spec, isSelected func(scenario.Guess) bool) []string {
+	names := nameGuesses(spec, isSelected)
+	if len(names) == 0 {
+		return nil
+	}
+	return []string{
+		"The result uses a guess of " + format.List(names) + ". " +
+			"Supply real values with --set, or edit the scenario and delete the guess marks.",
+	}
 }

@@ -218,8 +218,7 @@ func (p *Planner) plansJSON() (all []ClusterPlanJSON) {
 		if i < len(p.SimulationOutcomes) {
 			x := &p.SimulationOutcomes[i]
 			entry.Simulation = &SimulationJSON{
-				x.FailureReason == "" && len(p.unsettledObjectives(x)) == 0,
-				x.FailureReason, x.EarlierFailures, x.Results.SpecSHA256,
+				p.isConfirmed(x), x.FailureReason, x.EarlierFailures, x.Results.SpecSHA256,
 			}
 		}
 		all = append(all, entry)

@@ -146,28 +146,20 @@ func (p *PeakPage) exhaustedDefaultResource() string {
 
 // guessedInputs names the unknown inputs that could turn a yes into a no at a value that cannot be calculated.
 func (p *PeakPage) guessedInputs() (names []string) {
-	if p.LoadAssumption != "" && (!p.HasGuessedRates || len(objectivesWithoutLimit(p.Spec)) > 0) {
+	needsSimulation := len(objectivesWithoutLimit(p.Spec)) > 0
+	if p.LoadAssumption != "" && (!p.HasGuessedRates || needsSimulation) {
 		names = append(names, "today's traffic")
 	}
 	if hasGuessedTopicRates(p.Spec) {
 		names = append(names, "the traffic of each topic")
 	}
-	isLagSimulated := p.needsSimulationOfConsumers()
-	if p.HasAssumedGroups || slices.ContainsFunc(p.Spec.Guesses, func(g scenario.Guess) bool {
-		return g.Key() == "group" || (isLagSimulated && (g.Key() == "members" || g.Key() == "processing"))
-	}) {
+	names = append(names, nameGuesses(p.Spec, func(g scenario.Guess) bool {
+		return needsSimulation || isHardwareProfile(g) // A simulation tests only the guessed value.
+	})...)
+	if p.HasAssumedGroups || slices.ContainsFunc(p.Spec.Guesses, isPlaceholderGroup) {
 		names = append(names, "the consumers")
 	}
 	return names
-}
-
-// needsSimulationOfConsumers reports whether slower consumers can miss an objective although they keep up.
-func (p *PeakPage) needsSimulationOfConsumers() bool {
-	unchecked := objectivesWithoutLimit(p.Spec)
-	return slices.ContainsFunc(p.Spec.Objectives, func(o scenario.Objective) bool {
-		isOfConsumers := strings.HasPrefix(o.Metric, "lag.") || strings.HasPrefix(o.Metric, metricname.DeliveryLatency)
-		return isOfConsumers && slices.Contains(unchecked, o.Expression)
-	})
 }
 
 // Report returns the page.
@@ -244,7 +236,7 @@ func (p *PeakPage) details() (sentences []string) {
 		add("The bill is %s.", p.compareWithToday(c))
 	case c.Price.WithPeak > 0:
 		outcome := "it holds"
-		if c.Trial != nil && !p.isConfirmed(c.Trial) {
+		if p.Verdict() == result.Inconclusive || (c.Trial != nil && !c.Trial.Holds()) {
 			outcome = "it probably holds"
 		}
 		add("With the cheapest change, %s, and the bill is %s.", outcome, p.compareWithToday(c))

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/plan"
+	"github.com/kafkasim/kafkasim/models/plan/proof"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -60,7 +61,7 @@ func (p *Planner) title() string {
 // load. The spec may be nil.
 func inputWarnings(spec *scenario.Spec, loadAssumption string) (warnings []string) {
 	if spec != nil {
-		warnings = spec.AmbiguityWarnings()
+		warnings = slices.Concat(spec.AmbiguityWarnings(), describeUntestedGuesses(spec, isHardwareProfile))
 		if HasGuessedConsumers(spec) {
 			warnings = append(
 				slices.Clip(warnings),
@@ -81,7 +82,7 @@ func inputWarnings(spec *scenario.Spec, loadAssumption string) (warnings []strin
 	return warnings
 }
 
-// inputWarnings leaves out the warning about the disks that the plan replaces.
+// inputWarnings also names the guesses. It leaves out the disks and other values that the plan replaces.
 func (p *Planner) inputWarnings() []string {
 	if p.Spec == nil {
 		return inputWarnings(nil, p.LoadAssumption)
@@ -90,7 +91,9 @@ func (p *Planner) inputWarnings() []string {
 	spec.Warnings = slices.DeleteFunc(slices.Clone(spec.Warnings), func(w scenario.Problem) bool {
 		return w.Kind == diag.DisksTooSmall
 	})
-	return inputWarnings(&spec, p.LoadAssumption)
+	spec.Guesses = slices.DeleteFunc(slices.Clone(spec.Guesses), isChosenByPlan)
+	guesses := describeUntestedGuesses(&spec, func(scenario.Guess) bool { return true })
+	return append(inputWarnings(&spec, p.LoadAssumption), guesses...)
 }
 
 // ExceededGroupLimit returns the lowest limit of a consumer group that the load exceeds on the best plan, or nil.
@@ -254,28 +257,52 @@ func (p *Planner) describeEvidence() (result.Verdict, string) {
 		}
 		return result.Pass, "The plan was calculated, not simulated."
 	}
-	unproven := objectiveExpressions(append(p.userObjectives(&p.SimulationOutcomes[0]), p.DurabilityVerdicts...),
-		result.Inconclusive, result.NoData)
+	best := &p.SimulationOutcomes[0]
+	unproven, lackingRuns := p.undecidedObjectives(best)
 	if len(p.DurabilityVerdicts) == 0 {
 		for i := range p.DurabilityObjectives {
 			unproven = append(unproven, p.DurabilityObjectives[i].Expression)
-		}
-	}
-	for _, o := range p.unsettledObjectives(&p.SimulationOutcomes[0]) {
-		if !slices.Contains(unproven, o.Expression) {
-			unproven = append(unproven, o.Expression)
 		}
 	}
 	if len(unproven) > 0 {
 		return result.Inconclusive,
 			"The simulation found no failure, but did not prove " + strings.Join(unproven, " or ") + "."
 	}
+	evidence := "The plan passed the simulation."
 	if p.Spec != nil && p.Spec.Duration < scenario.Day {
-		return result.Pass,
-			"The plan passed a simulation of only " + format.Duration(p.Spec.Duration) + ", with no added failures. " +
-				"To simulate a day with failures, set `duration: 24 h` and remove any `faults`."
+		evidence = "The plan passed a simulation of only " + format.Duration(p.Spec.Duration) +
+			", with no added failures. To simulate a day with failures, set `duration: 24 h` and remove any `faults`."
 	}
-	return result.Pass, "The plan passed the simulation."
+	if len(lackingRuns) > 0 {
+		evidence += " It met " + format.List(lackingRuns) + ", but statistical confidence needs more runs."
+	}
+	return result.Pass, evidence
+}
+
+// undecidedObjectives returns the objectives of a simulated plan that have neither passed nor failed. The unproven
+// ones keep the plan from holding. The others are within their limits, and only lack runs.
+func (p *Planner) undecidedObjectives(x *proof.PlanVerification) (unproven, lackingRuns []string) {
+	unproven = objectiveExpressions(p.unsettledObjectives(x), result.Inconclusive, result.NoData)
+	objectives := p.userObjectives(x)
+	if x == &p.SimulationOutcomes[0] {
+		objectives = append(objectives, p.DurabilityVerdicts...)
+	}
+	for _, o := range objectives {
+		switch {
+		case o.Verdict != result.Inconclusive || slices.Contains(unproven, o.Expression):
+		case o.IsBeyondLimit() || len(p.inheritedGuesses()) > 0:
+			unproven = append(unproven, o.Expression)
+		default:
+			lackingRuns = append(lackingRuns, o.Expression)
+		}
+	}
+	return unproven, lackingRuns
+}
+
+// isConfirmed reports whether a simulated plan holds, on the page and in the JSON.
+func (p *Planner) isConfirmed(x *proof.PlanVerification) bool {
+	unproven, _ := p.undecidedObjectives(x)
+	return x.FailureReason == "" && len(unproven) == 0
 }
 
 // objectiveExpressions returns the objectives that have one of the verdicts.

@@ -36,7 +36,7 @@ func (p *Planner) status() planStatus {
 }
 
 func (p *Planner) describeStatus() string {
-	if p.status() == planPassed && p.HasUnsettledObjectives() {
+	if p.status() == planPassed && !p.isConfirmed(&p.SimulationOutcomes[0]) {
 		return "no failure"
 	}
 	return [...]string{"passes", "not run", "fails"}[p.status()]

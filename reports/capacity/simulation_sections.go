@@ -69,8 +69,7 @@ func (p *Planner) addSimulationTable(s *render.Section) {
 		switch {
 		case x.FailureReason != "":
 			return "fails"
-		case len(objectiveExpressions(p.userObjectives(x), result.Inconclusive, result.NoData)) > 0,
-			len(p.unsettledObjectives(x)) > 0:
+		case !p.isConfirmed(x):
 			return "no failure"
 		}
 		return "passes"
