@@ -2,6 +2,7 @@ package flow
 
 import (
 	"context"
+	"os"
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/large"
@@ -39,24 +40,38 @@ func BenchmarkFullDayRun(b *testing.B) {
 		{"rebalances=200,autoscaler", 1, 1000, 67, []scenario.Override{scaler}},
 	} {
 		b.Run(c.name, func(b *testing.B) {
-			spec, problems := scenarios.Parse("day.yaml",
-				[]byte(large.NetflixDayScenario(c.loadFactor, c.partitions, c.restarts)), c.changes)
-			if len(problems) > 0 {
-				b.Fatal(problems)
-			}
-			r := New(spec).NewRunner(impact.NewSampler(spec, impact.Options{SamplesPerIncident: 12, Workers: 2}))
-			for number := range 2 { // Run both seeds once before timing, to fill the cache of sampled incidents.
-				if _, err := r.Run(context.Background(), number); err != nil {
-					b.Fatal(err)
-				}
-			}
-			number := 0
-			for b.Loop() {
-				if _, err := r.Run(context.Background(), number%2); err != nil {
-					b.Fatal(err)
-				}
-				number++
-			}
+			benchmarkRuns(b, []byte(large.NetflixDayScenario(c.loadFactor, c.partitions, c.restarts)), c.changes)
 		})
+	}
+}
+
+// BenchmarkAutoscaledDayRun measures one run of a day in which a group scales with the load and three
+// random brokers crash, with all incidents already sampled.
+func BenchmarkAutoscaledDayRun(b *testing.B) {
+	text, err := os.ReadFile("testdata/autoscaled-day.yaml")
+	if err != nil {
+		b.Fatal(err)
+	}
+	benchmarkRuns(b, text, nil)
+}
+
+func benchmarkRuns(b *testing.B, text []byte, changes []scenario.Override) {
+	b.Helper()
+	spec, problems := scenarios.Parse("day.yaml", text, changes)
+	if len(problems) > 0 {
+		b.Fatal(problems)
+	}
+	r := New(spec).NewRunner(impact.NewSampler(spec, impact.Options{SamplesPerIncident: 12, Workers: 2}))
+	for number := range 2 { // Run both seeds once before timing, to fill the cache of sampled incidents.
+		if _, err := r.Run(context.Background(), number); err != nil {
+			b.Fatal(err)
+		}
+	}
+	number := 0
+	for b.Loop() {
+		if _, err := r.Run(context.Background(), number%2); err != nil {
+			b.Fatal(err)
+		}
+		number++
 	}
 }

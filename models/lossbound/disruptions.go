@@ -50,7 +50,7 @@ const maxCaseCount = 128
 
 // disruptionCases returns the disruptions of a cluster in time order, once for each combination of
 // targets that its faults may have.
-func (l *layout) disruptionCases(cluster int, outages []Outage) [][]disruption {
+func (l *layout) disruptionCases(cluster int, outages []Outage) []disruptionCase {
 	var faults []*scenario.Fault
 	for i := range l.spec.Faults {
 		if f := &l.spec.Faults[i]; f.Kind.AffectsServers() && f.Process == nil && f.At < l.spec.Duration+l.spec.Drain {
@@ -69,10 +69,12 @@ func (l *layout) disruptionCases(cluster int, outages []Outage) [][]disruption {
 		}
 	}
 	addOutages(cases, cluster, outages)
-	for _, disruptions := range cases {
+	sorted := make([]disruptionCase, len(cases))
+	for i, disruptions := range cases {
 		slices.SortStableFunc(disruptions, func(a, b disruption) int { return cmp.Compare(a.StartAt, b.StartAt) })
+		sorted[i] = newDisruptionCase(disruptions)
 	}
-	return cases
+	return sorted
 }
 
 // mergeChoices reduces the choices of one fault to at most limit. A merged disruption may affect the

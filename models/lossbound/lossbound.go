@@ -2,8 +2,9 @@
 // run could lose with the worst timing. It works from the scenario and the run's replica placement,
 // not from simulated events, so the batch model and the flow model report the same bound.
 //
-// The calculation has three steps:
+// The calculation has four steps:
 //   - disruptions.go finds the brokers that each fault stops, cuts off or slows down.
+//   - classes.go groups the partitions that these faults affect alike.
 //   - windows.go finds the periods in which each partition can acknowledge a record and lose it later.
 //   - lossbound.go counts the records that producers write in those periods.
 package lossbound
@@ -91,7 +92,7 @@ func (r *Run) recordsAtRisk(spec *scenario.Spec, generated []int64) [][]float64 
 		return total
 	}
 	layout := newLayout(spec, r.Seed)
-	casesByCluster := make([][][]disruption, len(spec.Clusters))
+	casesByCluster := make([][]disruptionCase, len(spec.Clusters))
 	for c := range spec.Clusters {
 		casesByCluster[c] = layout.disruptionCases(c, r.Outages)
 	}
@@ -100,8 +101,8 @@ func (r *Run) recordsAtRisk(spec *scenario.Spec, generated []int64) [][]float64 
 			continue
 		}
 		worst := make([]float64, len(writers))
-		for _, disruptions := range layout.casesAffecting(t, casesByCluster[spec.Topics[t].Cluster]) {
-			risk := layout.topicRiskOf(t, disruptions)
+		for _, c := range layout.casesAffecting(t, casesByCluster[spec.Topics[t].Cluster]) {
+			risk := layout.topicRiskOf(t, c)
 			for i := range writers {
 				worst[i] = max(worst[i], r.recordsInWindows(&writers[i], risk))
 			}
@@ -197,33 +198,55 @@ func rateOf(spec *scenario.Spec, producer int, generated int64) *workload.Curve 
 // recordsInWindows returns how many records a writer sends to a topic's partitions while they are
 // at risk.
 func (r *Run) recordsInWindows(w *writer, risk *topicRisk) (records float64) {
-	for p := range risk.episodesByPartition {
-		countedUntil := -scenario.Forever
-		for _, x := range risk.windowsOf(p, w.acks) {
-			written := r.recordsBetween(w.rate, guarantee.TimeWindow{From: max(x.From, countedUntil), To: x.To},
-				x.faultAt)
-			for _, stored := range w.backlogs {
-				if countedUntil <= stored.To && stored.To < x.To { // The relay may still be catching up.
-					written += r.recordsBetween(w.rate,
-						guarantee.TimeWindow{From: stored.From, To: min(stored.To, x.From)}, x.faultAt)
-				}
+	exposuresByClass := make([][]exposure, len(risk.classes))
+	for i := range risk.classes {
+		exposuresByClass[i] = r.exposuresOf(w, risk, &risk.classes[i])
+	}
+	for p, class := range risk.classByPartition {
+		for _, x := range exposuresByClass[class] {
+			share := x.keylessShare
+			if w.keys.Count != 0 {
+				share = r.keyedShare(w, risk, p)
 			}
-			records += float64(w.fraction * r.partitionShare(w, risk, p, x) * written)
-			countedUntil = max(countedUntil, x.To)
+			records += float64(w.fraction * share * x.written)
 		}
 	}
 	return records
 }
 
-// partitionShare returns the fraction of a writer's records that a partition receives in a window.
-// Partitioners send records without keys only to partitions that have a leader.
-func (r *Run) partitionShare(w *writer, risk *topicRisk, partition int, x window) float64 {
+// An exposure is a producer's traffic during one window of a partition.
+type exposure struct {
+	written float64 // records for all partitions, without those that an earlier window includes
+	// keylessShare is the partition's fraction of the records without keys. Partitioners send them only to
+	// partitions that have a leader.
+	keylessShare float64
+}
+
+// exposuresOf returns an exposure for each window of a class.
+func (r *Run) exposuresOf(w *writer, risk *topicRisk, class *partitionClass) []exposure {
+	windows := risk.windowsOf(class, w.acks)
+	exposures := make([]exposure, len(windows))
+	countedUntil := -scenario.Forever
+	for i, x := range windows {
+		written := r.recordsBetween(w.rate, guarantee.TimeWindow{From: max(x.From, countedUntil), To: x.To}, x.faultAt)
+		for _, stored := range w.backlogs {
+			if countedUntil <= stored.To && stored.To < x.To { // The relay may still be catching up.
+				written += r.recordsBetween(w.rate,
+					guarantee.TimeWindow{From: stored.From, To: min(stored.To, x.From)}, x.faultAt)
+			}
+		}
+		online := max(1, risk.topic.Partitions-risk.offlinePartitionCount(x))
+		exposures[i] = exposure{written: written, keylessShare: 1 / float64(online)}
+		countedUntil = max(countedUntil, x.To)
+	}
+	return exposures
+}
+
+// keyedShare returns the fraction of a writer's records that a partition receives if they have keys.
+func (r *Run) keyedShare(w *writer, risk *topicRisk, partition int) float64 {
 	n := risk.topic.Partitions
-	switch {
-	case w.keys.Count == 0:
-		return 1 / float64(max(1, n-risk.offlinePartitionCount(x)))
-	case partition >= n: // A fault adds this partition.
-		n = len(risk.episodesByPartition)
+	if partition >= n { // A fault adds this partition.
+		n = len(risk.classByPartition)
 	}
 	return r.KeyShares.RecordFractionsByPartition(w.keys, n)[partition]
 }

@@ -24,15 +24,16 @@ type episode struct {
 
 // A topicRisk holds the episodes of each partition of a topic.
 type topicRisk struct {
-	topic               scenario.Topic // with the least safe settings that it has during the run
-	cluster             *scenario.Cluster
-	episodesByPartition [][]episode
-	offlinePartitions   map[guarantee.TimeWindow]int // number of partitions that are offline in each period
+	topic             scenario.Topic // with the least safe settings that it has during the run
+	cluster           *scenario.Cluster
+	classes           []partitionClass
+	classByPartition  []int                        // indexes into classes
+	offlinePartitions map[guarantee.TimeWindow]int // number of partitions that are offline in each period
 }
 
 // casesAffecting returns the cases that stop or cut off a replica of a topic. One empty case replaces
 // all others, because only reassignments put records at risk in them.
-func (l *layout) casesAffecting(topic int, cases [][]disruption) [][]disruption {
+func (l *layout) casesAffecting(topic int, cases []disruptionCase) []disruptionCase {
 	hosts := map[node]bool{}
 	for _, p := range l.partitions[topic] {
 		for _, a := range p.assignments {
@@ -44,27 +45,27 @@ func (l *layout) casesAffecting(topic int, cases [][]disruption) [][]disruption 
 	affectsTopic := func(d disruption) bool {
 		return d.effect != slowsDown && slices.ContainsFunc(d.nodes, func(n node) bool { return hosts[n] })
 	}
-	affecting := slices.DeleteFunc(slices.Clone(cases), func(c []disruption) bool {
-		return !slices.ContainsFunc(c, affectsTopic)
+	affecting := slices.DeleteFunc(slices.Clone(cases), func(c disruptionCase) bool {
+		return !slices.ContainsFunc(c.disruptions, affectsTopic)
 	})
 	if len(affecting) < len(cases) {
-		affecting = append(affecting, nil)
+		affecting = append(affecting, disruptionCase{})
 	}
 	return affecting
 }
 
-func (l *layout) topicRiskOf(topic int, disruptions []disruption) *topicRisk {
+func (l *layout) topicRiskOf(topic int, c disruptionCase) *topicRisk {
 	t := guarantee.LeastSafeTopic(l.spec, topic)
 	r := &topicRisk{topic: t, cluster: &l.spec.Clusters[t.Cluster], offlinePartitions: map[guarantee.TimeWindow]int{}}
-	r.episodesByPartition = make([][]episode, 0, len(l.partitions[topic]))
-	for i := range l.partitions[topic] {
-		episodes := r.episodesOf(&l.partitions[topic][i], disruptions)
-		for k := range episodes {
-			if x := episodes[k].offline; x.From < x.To {
-				r.offlinePartitions[x]++
+	r.classes, r.classByPartition = c.classify(l.partitions[topic])
+	for i := range r.classes {
+		class := &r.classes[i]
+		class.episodes = r.episodesOf(class.first, c.disruptions)
+		for k := range class.episodes {
+			if x := class.episodes[k].offline; x.From < x.To {
+				r.offlinePartitions[x] += class.partitionCount
 			}
 		}
-		r.episodesByPartition = append(r.episodesByPartition, episodes)
 	}
 	return r
 }
@@ -201,10 +202,10 @@ type window struct {
 	faultAt time.Duration // start of the last fault that contributes to the loss
 }
 
-// windowsOf returns a partition's windows for records with the given acks, ordered by their start.
-func (r *topicRisk) windowsOf(partition int, acks scenario.Acks) (windows []window) {
-	for i := range r.episodesByPartition[partition] {
-		e := &r.episodesByPartition[partition][i]
+// windowsOf returns the windows of a class for records with the given acks, ordered by their start.
+func (r *topicRisk) windowsOf(class *partitionClass, acks scenario.Acks) (windows []window) {
+	for i := range class.episodes {
+		e := &class.episodes[i]
 		for _, x := range r.riskWindows(e, acks) {
 			windows = append(windows, window{x, e.lastFaultAt})
 		}
