@@ -358,7 +358,8 @@ func (cl *clients) scheduleMetadataRetry(now sim.Time, node nodeID, k *kgoClient
 	wait := producer.ExponentialBackoff(&k.random, scenario.FranzGo, k.retryBackoff, k.retryBackoffMax,
 		k.failedMetadataAttempts)
 	k.failedMetadataAttempts++
-	if k.failedMetadataAttempts > kgoMetadataRetries || now.Add(wait).Sub(k.firstMetadataAttemptAt) > kgoRetryTimeout {
+	if k.failedMetadataAttempts > kgoMetadataRetries ||
+		now.Add(wait).Sub(k.firstMetadataAttemptAt) > clientrules.KgoRetryTimeout {
 		return false
 	}
 	cl.engine.Schedule(now.Add(wait), evMetadataRetry, node, cl.metadataRequestNumbers[node])

@@ -148,7 +148,8 @@ type memberState struct {
 	backoffRandom         rng.Stream
 	nextAutoCommitAt      sim.Time // when the next automatic commit is due
 	// ID of the offset commit that the application waits for, or 0
-	syncCommitID int64
+	syncCommitID       int64
+	syncCommitDeadline sim.Time // when the library stops retrying the commit of a processed poll
 	// ID of the offset commit that a partition revocation waits for, or 0
 	revokeCommitID       int64
 	dropsCommits         bool // whether its commits fail until it gets its next assignment

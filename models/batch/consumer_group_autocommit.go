@@ -1,8 +1,6 @@
 package batch
 
 import (
-	"time"
-
 	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
@@ -30,11 +28,8 @@ type autoCommitState struct {
 	queuedPositions []partitionData // positions of the queued commit; empty if there is none
 }
 
-// Retry limits of franz-go requests (pkg/kgo/config.go: requestRetries, retryTimeout).
-const (
-	kgoRequestRetries = 20
-	kgoRetryTimeout   = 30 * time.Second
-)
+// kgoRequestRetries limits the retries of a franz-go request (pkg/kgo/config.go requestRetries).
+const kgoRequestRetries = 20
 
 // onKgoCommitTimer starts a franz-go automatic commit, or queues it if one is in progress.
 func (cl *clients) onKgoCommitTimer(now sim.Time, i memberID) {
@@ -145,7 +140,7 @@ func (cl *clients) onAutoCommitFailed(now sim.Time, i memberID) {
 	c.requestID = 0
 	wait := producer.ExponentialBackoff(&m.backoffRandom, m.config.Client, config.RetryBackoff, config.RetryBackoffMax,
 		int32(c.attempts-1))
-	if c.attempts > kgoRequestRetries || now.Add(wait).Sub(c.firstAttemptAt) > kgoRetryTimeout {
+	if c.attempts > kgoRequestRetries || now.Add(wait).Sub(c.firstAttemptAt) > clientrules.KgoRetryTimeout {
 		cl.endAutoCommit(now, i)
 		return
 	}

@@ -150,6 +150,10 @@ func (cl *clients) onCommitResult(now sim.Time, i memberID, requestID int64, err
 			cl.onAtMostOnceCommitDone(now, i, err)
 			return
 		}
+		if m.canRetrySyncCommit(now, err) {
+			cl.backOffSyncCommit(now, m)
+			return
+		}
 		m.syncCommitID = 0
 		if m.flush.isEnabled { // The interval begins when the commit ends (StreamThread.maybeCommit).
 			m.nextAutoCommitAt = now.Add(m.config.Config.AutoCommitInterval)

@@ -485,11 +485,8 @@ func (cl *clients) commitAndPollAgain(now sim.Time, i memberID) {
 			return
 		}
 	} else if !cl.applyImpliedCommits(i, true) && m.commitTiming == scenario.CommitAfterEachPoll && m.isCommitDue() {
-		if requestID := cl.commitPositions(now, i, true); requestID != 0 {
-			m.syncCommitID = requestID
-			cl.cluster.setActivity(now, m, committing)
-			return
-		}
+		cl.startSyncCommit(now, i)
+		return
 	}
 	cl.enterPoll(now, i)
 }

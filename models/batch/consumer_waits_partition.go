@@ -141,6 +141,8 @@ func (s *groupCensus) statusOf(k groupPartitionID) partitionStatus {
 	case s.net.processes[m.node].paused, o.isConsumptionStopped, o.fetchOffset == positionUnknown,
 		!hasRecords && s.isCutOff(m):
 		status.blocker = s.whyUnassigned()
+	case m.syncCommitID != 0 && m.coordinator < 0 && !m.isExactlyOnce():
+		status.blocker = wait.CoordinatorFailover
 	case m.syncCommitID != 0 && m.coordinator >= 0 && s.servers.isUnresponsiveTo(m.coordinator, m.node):
 		status.blocker = wait.RequestTimeout
 	case !hasRecords:

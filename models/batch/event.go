@@ -89,6 +89,7 @@ const (
 	// processing (member, poll generation).
 	evCommitBeforeProcessing
 	evCommitRetry           // an offset commit is retried (member, request number)
+	evSyncCommitRetry       // a synchronous commit is retried (member, backoff ID)
 	evGroupRequestRetry     // a group request is retried (member, request number)
 	evOffsetFetchRetry      // an OffsetFetch request is retried (member)
 	evMetadataTimeout       // a metadata request times out (client node, request number)

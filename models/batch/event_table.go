@@ -272,6 +272,7 @@ var eventDispatchRules = [eventKindCount]eventDispatchRule{
 	evFindCoordinatorRetry:    memberTimerRule((*clients).onFindCoordinatorRetry),
 	evCommitTimeout:           memberTimerRule((*clients).onCommitTimeout),
 	evCommitRetry:             memberTimerRule((*clients).onCommitRetry),
+	evSyncCommitRetry:         memberTimerRule((*clients).onSyncCommitRetry),
 	evCommitBeforeProcessing:  memberTimerRule((*clients).onAtMostOnceCommitRetry),
 	evGroupRequestRetry:       memberTimerRule((*clients).onGroupRetry),
 	evOffsetFetchRetry: memberTimerRule(func(cl *clients, now sim.Time, i memberID, _ int64) {

@@ -203,7 +203,7 @@ var unmodelledClientSettings = []UnusedSettingGroup{
 		producerSettings: `metadata.max.idle.ms:long(5000,)=300000+`,
 	},
 	{
-		Explanation: "The simulation does not apply this timeout. " +
+		Explanation: "The simulation always uses the default of this timeout. " +
 			"It changes how long a synchronous commit or an offset lookup " +
 			"blocks the consumer before it fails",
 		consumerSettings: `default.api.timeout.ms:int(0,)=60000`,

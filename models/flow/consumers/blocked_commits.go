@@ -20,6 +20,7 @@ func (st *Stage) scheduleBlockedCommits(g *group) {
 		len(st.Faults.BrokerFaults()) == 0 {
 		return
 	}
+	g.scheduleOffsetsOutages(st.Incidents.OffsetsOutagesOf(g.spec))
 	periods := st.Incidents.CoordinatorPeriods(g.spec)
 	replicas := st.Incidents.OffsetsReplicasOf(g.spec)
 	config := &st.Spec.Clusters[st.Spec.CoordinatorCluster(g.spec)].Config
@@ -35,6 +36,9 @@ func (st *Stage) scheduleBlockedCommits(g *group) {
 		case slices.Contains(b.Brokers, coordinator):
 			delay = g.commitWaitForFailedCoordinator(b, config.SessionTimeout)
 			cause = wait.RequestTimeout
+			if !b.IsSilent() && g.retriesCommits() {
+				cause = wait.CoordinatorFailover
+			}
 		case b.AffectsAnyBroker(replicas):
 			// The commit times out before the controller removes the follower from the ISR.
 			delay = g.commitWaitForFailedFollower(b, config)
@@ -45,14 +49,11 @@ func (st *Stage) scheduleBlockedCommits(g *group) {
 	}
 }
 
-// commitWaitForFailedFollower returns how long a failed follower of the offsets topic holds up a member. A member that
-// commits single records or batches gets hardly any further between its timeouts.
+// commitWaitForFailedFollower returns how long a failed follower of the offsets topic holds up a member. A member
+// either retries its commit, or commits so few records at a time that it hardly advances between its timeouts.
 func (g *group) commitWaitForFailedFollower(b *faults.BrokerFault, config *scenario.BrokerConfig) time.Duration {
 	stall := min(config.SessionTimeout, b.OutOfSyncTime())
-	switch {
-	case !g.rules.ReturnsSingleRecords || stall <= config.OffsetsCommitTimeout:
-		return min(config.OffsetsCommitTimeout, stall)
-	case g.rules.FetchRetry == clientrules.RetryAllFetches && b.IsSilent():
+	if stall > config.OffsetsCommitTimeout && g.rules.FetchRetry == clientrules.RetryAllFetches && b.IsSilent() {
 		// The error stops all fetches, and one is unanswered.
 		return max(stall, min(b.Downtime, g.spec.Config.RequestTimeout))
 	}
@@ -60,7 +61,8 @@ func (g *group) commitWaitForFailedFollower(b *faults.BrokerFault, config *scena
 }
 
 // commitWaitForFailedCoordinator returns how long after a fault of the coordinator a commit fails or completes.
-// It fails at once if the connection closes, and otherwise when the connection's first request times out
+// A retry succeeds after the failover.
+// An attempt fails at once if the connection closes, and otherwise when the connection's first request times out
 // (onCoordinatorLost in models/batch). A machine that returns resets the connection at the next heartbeat,
 // but the consumer protocol sends none while one is unanswered.
 func (g *group) commitWaitForFailedCoordinator(b *faults.BrokerFault, failover time.Duration) time.Duration {
@@ -69,6 +71,8 @@ func (g *group) commitWaitForFailedCoordinator(b *faults.BrokerFault, failover t
 	case g.rules.RejoinsAsNewMember && (!b.IsSilent() || b.Downtime > timeout):
 		// The new coordinator waits for the old member ids.
 		return min(failover, b.OutOfSyncTime()) + min(c.SessionTimeout, c.RebalanceTimeout+c.Library.JoinBackoff)
+	case !b.IsSilent() && g.retriesCommits():
+		return min(failover, b.OutOfSyncTime())
 	case !b.IsSilent():
 		return 0
 	case !b.KeepsRunning() && g.spec.Protocol == scenario.ConsumerProtocol:
@@ -93,5 +97,64 @@ func (g *group) blockNextCommits(until sim.Time, cause wait.Event) {
 		if first < until {
 			g.scheduleFault(&scenario.Fault{Kind: scenario.ConsumerHang, Duration: until.Sub(first)}, int32(i), first)
 		}
+	}
+}
+
+// retriesCommits reports whether the group's library retries a synchronous commit after a coordinator error.
+func (g *group) retriesCommits() bool { return clientrules.SyncCommitTimeout(g.spec) > 0 }
+
+// A commitOutage is a period in which none of a member's synchronous commits can succeed.
+type commitOutage struct {
+	until   sim.Time
+	timeout time.Duration // how long each commit blocks the member
+	cause   wait.Event
+}
+
+// scheduleOffsetsOutages blocks all members while the group's partition of __consumer_offsets accepts no writes.
+func (g *group) scheduleOffsetsOutages(offline, belowMinISR []timespan.Span) {
+	timeout := clientrules.SyncCommitTimeout(g.spec)
+	if g.rules.EndsSessionOnDisconnect || g.rules.HasSessionTimer || g.rules.RunsInBackground {
+		timeout = scenario.Forever // The member gives up its partitions, and cannot rejoin during the outage.
+	}
+	for _, s := range timespan.Subtract(belowMinISR, offline) {
+		g.scheduleCommitOutage(s.From, commitOutage{until: s.To, timeout: timeout, cause: wait.SyncCommit})
+	}
+	for _, s := range offline {
+		g.scheduleCommitOutage(s.From, commitOutage{until: s.To, timeout: timeout, cause: wait.CoordinatorFailover})
+	}
+}
+
+func (g *group) scheduleCommitOutage(at sim.Time, outage commitOutage) {
+	g.scheduleAction(at, func() {
+		for i := range g.members {
+			g.startCommitOutage(int32(i), outage)
+		}
+	})
+	if outage.until != sim.Never {
+		g.scheduleAction(outage.until, func() { g.identical.isStale = true })
+	}
+}
+
+// startCommitOutage blocks a member in its next commit. It then processes one poll per timeout.
+func (g *group) startCommitOutage(i int32, outage commitOutage) {
+	m := &g.members[i]
+	if outage.until > m.commitOutage.until {
+		m.commitOutage = outage
+	}
+	if g.membership.Members[i].Up {
+		g.markLagging(i)
+		m.awaitCommit(g.now)
+		g.identical.isStale = true
+	}
+}
+
+// isInCommitOutage reports whether a synchronous commit at the given time blocks the member.
+func (m *member) isInCommitOutage(at sim.Time) bool { return at < m.commitOutage.until }
+
+// awaitCommit delays the next poll until a commit at the given time succeeds or times out (startSyncCommit in
+// models/batch).
+func (m *member) awaitCommit(at sim.Time) {
+	if m.isInCommitOutage(at) {
+		m.commitReturnsAt = min(at.Add(m.commitOutage.timeout), m.commitOutage.until)
 	}
 }

@@ -9,8 +9,10 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/rebalance"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/models/result/way"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -23,21 +25,28 @@ func (c *groupConnectivity) updateCoordinatorConnection(g *group, member int32) 
 	outage, isCutOff := c.coordinatorOutageAt(member, g.now)
 	switch {
 	case isCutOff && !wasCutOff:
-		g.awaitCommit(member, outage)
+		g.blockCommitsOfCutOffMember(member, outage.To)
 	case wasCutOff && !isCutOff:
 		c.processReassignedPartitions(g, member, previous)
 	}
 	g.membership.SetDisconnected(member, isCutOff, g.now.Sub(g.members[member].lastCommitTime(g, g.now)))
 }
 
-// awaitCommit stops a member that commits after each poll until its first commit in an outage times out.
-// Its later commits fail at once while it looks for the coordinator (commitPositions in models/batch).
-func (g *group) awaitCommit(member int32, outage timespan.Span) {
-	if g.awaitsCommits() && !g.spec.IsShareGroup() && g.membership.Members[member].Up {
-		g.markLagging(member)
-		g.members[member].commitReturnsAt = min(outage.From.Add(g.spec.Config.RequestTimeout), outage.To)
-		g.identical.isStale = true
+// blockCommitsOfCutOffMember blocks the synchronous commits of a member that cannot reach its coordinator.
+// The first commit is sent, and waits for at least the request timeout.
+func (g *group) blockCommitsOfCutOffMember(member int32, until sim.Time) {
+	if !g.awaitsCommits() || g.spec.IsShareGroup() {
+		return
 	}
+	outage := commitOutage{
+		until:   until,
+		timeout: max(g.spec.Config.RequestTimeout, clientrules.SyncCommitTimeout(g.spec)),
+		cause:   wait.RequestTimeout,
+	}
+	if !g.retriesCommits() || g.spec.Delivery == scenario.ExactlyOnce { // Later commits fail at once.
+		outage.until = min(until, g.now.Add(g.spec.Config.RequestTimeout))
+	}
+	g.startCommitOutage(member, outage)
 }
 
 // redeliverAfterCoordinatorOutage adds to the backlog of a lost partition the records that its owner processed

@@ -186,6 +186,7 @@ type member struct {
 	hangsUntil           sim.Time // the member starts no poll before this time (consumer_hang)
 	batchCallEndsAt      sim.Time // the member processes no records before this time (awaitFullBatch)
 	commitReturnsAt      sim.Time // the member starts no poll before this time (awaitCommit)
+	commitOutage         commitOutage
 	// when the member last lost a partition because it could not reach the coordinator
 	lostPartitionsAt         sim.Time
 	lostPartitionsWay        way.Way    // how it last lost a partition without a commit

@@ -100,7 +100,7 @@ func (g *group) areIdentical(a, b int32) bool {
 // dependsOnOwnClient reports whether a member's progress depends on more than its backlog and speed.
 func (g *group) dependsOnOwnClient(i int32) bool {
 	return g.isHung(i) || g.members[i].isNewlySlowed ||
-		max(g.members[i].batchCallEndsAt, g.members[i].commitReturnsAt) > g.now ||
+		max(g.members[i].batchCallEndsAt, g.members[i].commitOutage.until) > g.now ||
 		g.membership.AwaitsPoll(i) || !g.membership.CanCommit(i)
 }
 

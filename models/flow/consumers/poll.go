@@ -39,7 +39,8 @@ func (g *group) advanceMember(i int32, next sim.Time, slice time.Duration) (arri
 	}
 	for at := g.now; at < next; {
 		if at >= arrivedUntil {
-			if at == arrivedUntil && at > g.now && m.pollRecordCount == 0 && m.queuedRecords() <= backlog.Epsilon {
+			if at == arrivedUntil && at > g.now && m.pollRecordCount == 0 && m.queuedRecords() <= backlog.Epsilon &&
+				!m.isInCommitOutage(at) {
 				return arrived
 			}
 			addArrivals(min(next, at.Add(slice-at.Sub(g.now)%slice)))
@@ -78,6 +79,7 @@ func (g *group) endPoll(i int32) bool {
 	g.retries.seekToFailedRecord(g, i)
 	g.finishPoll(i)
 	m := &g.members[i]
+	m.awaitCommit(m.pollEnd)
 	if g.usesBatchCalls() && g.uneven.awaitsFlushes() {
 		m.batchCallEndsAt = m.pollEnd.Add(scenario.BatchCallTimeout)
 	}
@@ -94,7 +96,7 @@ const minPollsToCombine = 8
 // time left. Otherwise it is 1.
 func (g *group) pollsToCombine(member int32, left time.Duration) float64 {
 	m := &g.members[member]
-	if g.isHung(member) || (g.drawn.isPerRecord && g.spec.Processing.Time >= minLongPoll) {
+	if g.isHung(member) || m.isInCommitOutage(g.now) || (g.drawn.isPerRecord && g.spec.Processing.Time >= minLongPoll) {
 		return 1
 	}
 	n := math.Floor(min(g.maxThroughput(m)*left.Seconds(), m.queuedRecords()) / g.maxPollRecords())
@@ -255,7 +257,7 @@ func (g *group) finishPoll(member int32) {
 	m := &g.members[member]
 	m.uncommittedRecords += max(0, m.pollRecordCount-m.revokedRecordCount)
 	commitBy := m.pollEnd
-	canCommit := g.membership.CanCommit(member)
+	canCommit := g.membership.CanCommit(member) && m.pollEnd.Add(m.commitOutage.timeout) >= m.commitOutage.until
 	if missed := g.missedPollTime(m); missed != 0 {
 		commitBy = missed
 		canCommit = g.commitsInBackground()

@@ -300,7 +300,7 @@ func (g *group) runStep(next sim.Time, slice time.Duration) {
 		hasRecords := m.queuedRecords() > backlog.Epsilon || m.pollRecordCount > 0
 		m.isDrainingWriteStall = m.isDrainingWriteStall && hasRecords
 		if (g.drawn.isActive && g.membership.Members[i].Up) || hasRecords ||
-			m.busy.To != 0 || g.membership.Members[i].Paused || g.isHung(i) || m.commitReturnsAt > g.now {
+			m.busy.To != 0 || g.membership.Members[i].Paused || g.isHung(i) || m.isInCommitOutage(g.now) {
 			return false
 		}
 		m.isLagging = false

@@ -120,7 +120,7 @@ func (w *groupWaits) chargeMembers(g *group, next sim.Time) {
 	for _, i := range g.laggingMembers {
 		m := &g.members[i]
 		clock := &w.members[i].clock
-		mayPause := isCutOff || max(m.hangsUntil, m.commitReturnsAt, m.batchCallEndsAt) > g.now ||
+		mayPause := isCutOff || max(m.hangsUntil, m.commitOutage.until, m.batchCallEndsAt) > g.now ||
 			g.missedPollTime(m) != 0 ||
 			g.membership.Members[i].Paused
 		if mayPause && w.chargePause(g, i, isCutOff) {
@@ -160,8 +160,8 @@ func (w *groupWaits) pauseOf(g *group, i int32, isCutOff bool) wait.Event {
 		return wait.StuckMember
 	case isCutOff:
 		return wait.NoReplica
-	case m.commitReturnsAt > g.now:
-		return wait.RequestTimeout
+	case m.isInCommitOutage(g.now):
+		return m.commitOutage.cause
 	case g.isHung(i):
 		return w.blockedCommitCause
 	case m.batchCallEndsAt > g.now:

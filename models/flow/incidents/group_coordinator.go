@@ -110,3 +110,31 @@ func (st *Stage) CoordinatorPeriods(g *scenario.Group) []CoordinatorPeriod {
 	}
 	return periods
 }
+
+// OffsetsOutagesOf returns the periods in which a group's partition of __consumer_offsets has no running replica,
+// and those in which it has fewer than min.insync.replicas. Network partitions are not included.
+func (st *Stage) OffsetsOutagesOf(g *scenario.Group) (offline, belowMinISR []timespan.Span) {
+	c := &st.Spec.Clusters[st.Spec.CoordinatorCluster(g)].Config
+	replicas := st.OffsetsReplicasOf(g)
+	// down[n] holds the periods in which at least n replicas are down.
+	down := make([][]timespan.Span, len(replicas)+1)
+	down[0] = []timespan.Span{{From: 0, To: sim.Never}}
+	for _, broker := range replicas {
+		downtimes := st.downtimesOf(broker)
+		for n := len(replicas); n > 0; n-- {
+			down[n] = timespan.Union(append(down[n], timespan.Intersect(down[n-1], downtimes)...))
+		}
+	}
+	minISR := max(1, scenario.EffectiveMinISR(c.OffsetsMinInsyncReplicas, len(replicas)))
+	return down[len(replicas)], down[len(replicas)-minISR+1]
+}
+
+// downtimesOf returns the periods in which a broker is stopped, paused or recovering its logs.
+func (st *Stage) downtimesOf(broker kafka.BrokerID) (periods []timespan.Span) {
+	for i := range st.Faults.BrokerFaults() {
+		if b := &st.Faults.BrokerFaults()[i]; b.Partition == nil && slices.Contains(b.Brokers, broker) {
+			periods = append(periods, timespan.Span{From: b.At, To: b.LogRecoveryEnd()})
+		}
+	}
+	return timespan.Union(periods)
+}

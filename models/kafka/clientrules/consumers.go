@@ -118,6 +118,29 @@ func AwaitsCommits(g *scenario.Group) bool {
 	return timing == scenario.CommitAfterEachPoll || rules.AwaitsEarlyCommit(timing)
 }
 
+// KgoRetryTimeout is how long franz-go retries a request (pkg/kgo/config.go retryTimeout).
+const KgoRetryTimeout = 30 * time.Second
+
+// javaAPITimeout is the default of default.api.timeout.ms.
+const javaAPITimeout = time.Minute
+
+// SyncCommitTimeout returns how long a group's library retries a synchronous commit while the coordinator is unknown
+// or unavailable. It is 0 for the libraries that end their session instead (Group.EndsSessionOnDisconnect).
+func SyncCommitTimeout(g *scenario.Group) time.Duration {
+	switch g.Client {
+	case scenario.Sarama, scenario.KafkaGo, scenario.KafkaJS:
+		return 0
+	case scenario.FranzGo:
+		return KgoRetryTimeout
+	case scenario.Librdkafka: // rd_kafka_cgrp_defer_offset_commit
+		return g.Config.SessionTimeout
+	case scenario.KafkaPython, scenario.AIOKafka: // commit_offsets_sync and commit_offsets
+		return scenario.Forever
+	case scenario.Java: // ConsumerCoordinator.commitOffsetsSync
+	}
+	return javaAPITimeout
+}
+
 // AwaitsEarlyCommit reports whether a call commits its records and waits for the response before it returns them. An
 // early commit of a single record is always synchronous.
 func (c *Consumer) AwaitsEarlyCommit(timing scenario.CommitMode) bool {
