@@ -111,6 +111,10 @@ func (s *study) follow(ctx context.Context) error {
 	// The flow model cannot clear what the batch model has shown.
 	if isCutOff || (isSamePeriod && model != s.own.Set.Plane) {
 		s.found.Problems = append(s.found.Problems, ongoing...)
+	} else if !s.isSteady && !hasRandomFaults(spec) {
+		// Mean traffic cannot clear an outage that a peak has caused, such as a full disk.
+		s.kinds = slices.DeleteFunc(s.kinds, func(k problemKind) bool { return k.of != topics || k.isHarmless })
+		s.found.Problems = append(s.found.Problems, s.findProblems(first, false)...)
 	}
 	return err
 }

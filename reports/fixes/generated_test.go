@@ -32,8 +32,7 @@ func TestPredictedFixEffectsHoldWithOtherSeeds(t *testing.T) {
 		{Seed: 4, Property: hasProblem}:  noProblem,
 		{Seed: 12, Property: getsFix}:    "records.lost.unconfirmed",
 		{Seed: 13, Property: fixesHold}:  "producers.p3.config.request.timeout.ms=5000",
-		{Seed: 14, Property: fixesHold}:  "consumers.g1.members=6, consumers.g2.processing.threads=4",
-		{Seed: 17, Property: fixesHold}:  "consumers.g1.members=6",
+		{Seed: 14, Property: fixesHold}:  "consumers.g2.processing.threads=4",
 		{Seed: 18, Property: getsFix}:    "produce.stall",
 		{Seed: 19, Property: hasProblem}: noProblem,
 	}
