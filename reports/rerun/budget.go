@@ -90,10 +90,13 @@ func (b *budget) allocate(spec *scenario.Spec, set *result.Set, full *work.Accou
 func (b *budget) limitTotalWork(set *result.Set, original work.Units) {
 	total := maxWorkOfLargePass
 	measuring := maxWork - b.limit
+	least := b.runCost
 	if slices.ContainsFunc(set.Objectives, func(o result.ObjectiveResult) bool { return o.IsMissed() }) {
 		total = maxWorkOfLargeFailure
+		// An answer that is late anyway may take a quarter longer, if that gives it a fix.
+		least = max(least, min(original-total, original/4))
 	}
-	b.limit = min(b.limit, max(b.runCost, total-original-measuring))
+	b.limit = min(b.limit, max(least, total-original-measuring))
 	b.regular = max(1, min(b.regular, b.limit))
 }
 
