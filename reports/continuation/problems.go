@@ -171,47 +171,53 @@ func subjectsOf(spec *scenario.Spec, kind subjectKind) (all []subject) {
 // findProblems returns one problem for each kind that goes on in an interval. isFinal is true if nothing is left that could
 // end them.
 func (s *study) findProblems(in interval, isFinal bool) (all []result.Problem) {
-	spec := s.own.spec
 	for i := range s.kinds {
 		kind := &s.kinds[i]
-		isEndless := isFinal && kind.endless != ""
-		p := result.Problem{IsEndless: isEndless, Worsens: append([]string{kind.metric}, kind.alsoWorsens...)}
-		var names, labels []string
-		for _, x := range subjectsOf(spec, kind.of) {
-			if !kind.goesOn(in, kind.metric+x.label, x) {
-				continue
-			}
-			names = append(names, x.name)
-			labels = append(labels, x.label)
-			// Once writes fail, the buffers have stopped filling, and the runs show how records are lost.
-			if kind.fillsBuffers && in.after.failedWrites(x.label) <= in.before.failedWrites(x.label) {
-				p.Threatens = lossesOfFullBuffers(spec)
-			}
-			if isEndless && kind.metric == metricname.LagTime && hasRetention(spec, &spec.Groups[x.index]) {
-				p.Worsens = append(p.Worsens, metricname.RecordsLostRetention)
-			}
+		if p := s.findProblem(in, kind, isFinal && kind.endless != ""); p != nil {
+			all = append(all, *p)
 		}
-		if len(names) == 0 {
-			continue
-		}
-		clause := kind.ongoing + " when the run ended"
-		if isEndless {
-			clause = kind.endless
-		}
-		p.Words = fmt.Sprintf(clause, format.Names(nouns[kind.of], names))
-		p.Metric = kind.metric + labels[0]
-		if isEndless {
-			p.Worsens = append(p.Worsens, missedRatios(in, kind.lowersRatios)...)
-		} else if !s.hasSeenRecovery {
-			p.Threatens = append(p.Threatens, missedRatios(in, kind.lowersRatios)...)
-		}
-		slices.Sort(p.Worsens)
-		p.Worsens = slices.Compact(p.Worsens)
-		p.OnlyFor = tally.RelatedLabels(spec, labels...)
-		p.IsInEveryRun = s.isSimilarInEveryRun(kind.metric)
-		all = append(all, p)
 	}
 	return all
+}
+
+// findProblem returns nil if no subject has the kind of problem.
+func (s *study) findProblem(in interval, kind *problemKind, isEndless bool) *result.Problem {
+	spec := s.own.spec
+	p := result.Problem{IsEndless: isEndless, Worsens: append([]string{kind.metric}, kind.alsoWorsens...)}
+	var names, labels []string
+	for _, x := range subjectsOf(spec, kind.of) {
+		if !kind.goesOn(in, kind.metric+x.label, x) {
+			continue
+		}
+		names = append(names, x.name)
+		labels = append(labels, x.label)
+		// Once writes fail, the buffers have stopped filling, and the runs show how records are lost.
+		if kind.fillsBuffers && in.after.failedWrites(x.label) <= in.before.failedWrites(x.label) {
+			p.Threatens = lossesOfFullBuffers(spec)
+		}
+		if isEndless && kind.metric == metricname.LagTime && hasRetention(spec, &spec.Groups[x.index]) {
+			p.Worsens = append(p.Worsens, metricname.RecordsLostRetention)
+		}
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	clause := kind.ongoing + " when the run ended"
+	if isEndless {
+		clause = kind.endless
+	}
+	p.Words = fmt.Sprintf(clause, format.Names(nouns[kind.of], names))
+	p.Metric = kind.metric + labels[0]
+	if isEndless {
+		p.Worsens = append(p.Worsens, missedRatios(in, kind.lowersRatios)...)
+	} else if !s.hasSeenRecovery {
+		p.Threatens = append(p.Threatens, missedRatios(in, kind.lowersRatios)...)
+	}
+	slices.Sort(p.Worsens)
+	p.Worsens = slices.Compact(p.Worsens)
+	p.OnlyFor = tally.RelatedLabels(spec, labels...)
+	p.IsInEveryRun = s.isSimilarInEveryRun(kind.metric)
+	return &p
 }
 
 // missedRatios returns the metrics of the objectives on the given ratios that the interval alone would miss. A longer

@@ -49,13 +49,8 @@ func RelatedLabels(spec *scenario.Spec, labels ...string) []string {
 		isGiven[label] = true
 	}
 	topicLabels := TopicLabels(spec)
-	isWritten := make([]bool, len(spec.Topics)) // by a given producer
-	isRead := make([]bool, len(spec.Topics))    // by a given group
-	for i := range spec.Producers {
-		for _, t := range spec.Producers[i].TopicIndexes() {
-			isWritten[t] = isWritten[t] || isGiven[metricname.OfProducer(spec.Producers[i].Name)]
-		}
-	}
+	isWritten := topicsWrittenBy(spec, isGiven)
+	isRead := make([]bool, len(spec.Topics)) // by a given group
 	related := slices.Clone(labels)
 	for i := range spec.Groups {
 		label := metricname.OfGroup(spec.Groups[i].Name)
@@ -67,10 +62,10 @@ func RelatedLabels(spec *scenario.Spec, labels ...string) []string {
 		}
 	}
 	for i := range spec.Producers {
-		for _, t := range spec.Producers[i].TopicIndexes() {
-			if isRead[t] || isGiven[topicLabels[t]] {
-				related = append(related, metricname.OfProducer(spec.Producers[i].Name))
-			}
+		if slices.ContainsFunc(spec.Producers[i].TopicIndexes(), func(t int) bool {
+			return isRead[t] || isGiven[topicLabels[t]]
+		}) {
+			related = append(related, metricname.OfProducer(spec.Producers[i].Name))
 		}
 	}
 	for t, label := range topicLabels {
@@ -80,4 +75,15 @@ func RelatedLabels(spec *scenario.Spec, labels ...string) []string {
 	}
 	slices.Sort(related)
 	return slices.Compact(related)
+}
+
+// topicsWrittenBy reports for each topic whether one of the producers with the given labels writes to it.
+func topicsWrittenBy(spec *scenario.Spec, isGiven map[string]bool) []bool {
+	isWritten := make([]bool, len(spec.Topics))
+	for i := range spec.Producers {
+		for _, t := range spec.Producers[i].TopicIndexes() {
+			isWritten[t] = isWritten[t] || isGiven[metricname.OfProducer(spec.Producers[i].Name)]
+		}
+	}
+	return isWritten
 }
