@@ -50,7 +50,8 @@ func areReadsBlocked(in interval, underMinISR string, topic subject) bool {
 			lag = max(lag, in.growth(metricname.LagRecords+g.label))
 		}
 	}
-	return isRead && in.growth(metricname.RecordsInFlightAtEnd+topic.label) > lag
+	pending := metricname.RecordsInFlightAtEnd + topic.label
+	return isRead && in.growth(pending) > lag && isCountGrowing(in, pending, topic)
 }
 
 // isQueueGrowing reports whether the latency of a producer or caller grows, other than at the end of a queue that drains.
@@ -75,11 +76,12 @@ func isLagCutByRetention(in interval, lagTime string, group subject) bool {
 	labels := tally.TopicLabels(in.after.spec)
 	return in.after.value(lagTime) > in.after.value(metricname.LagTime)/2 &&
 		slices.ContainsFunc(in.after.spec.Groups[group.index].Topics, func(t int) bool {
-			return isLossGrowing(in, metricname.RecordsLostRetention+labels[t], subject{label: labels[t]})
+			return isCountGrowing(in, metricname.RecordsLostRetention+labels[t], subject{label: labels[t]})
 		})
 }
 
-func isLossGrowing(in interval, metric string, s subject) bool {
+// isCountGrowing reports whether a count of lost or waiting records grows by more than chance explains.
+func isCountGrowing(in interval, metric string, s subject) bool {
 	// Two runs differ by a few percent in the loss of an incident that has ended.
 	const minShareOfTraffic, minShareOfLoss, minCount = 0.001, 0.1, 10
 	traffic := in.growth(metricname.RecordsGenerated+s.label) + in.growth(metricname.RequestsTotal+s.label)

@@ -130,7 +130,7 @@ func lossKind(metric string, of subjectKind, lost, outcome string, delays ...str
 		ratios = []string{metricname.RequestsAvailability}
 	}
 	return problemKind{
-		metric: metric, of: of, goesOn: isLossGrowing, alsoWorsens: delays, lowersRatios: ratios,
+		metric: metric, of: of, goesOn: isCountGrowing, alsoWorsens: delays, lowersRatios: ratios,
 		endless: lost + " never stop " + outcome, ongoing: lost + " were still " + outcome,
 	}
 }
@@ -191,8 +191,9 @@ func (s *study) findProblem(in interval, kind *problemKind, isEndless bool) *res
 		}
 		names = append(names, x.name)
 		labels = append(labels, x.label)
-		// Once writes fail, the buffers have stopped filling, and the runs show how records are lost.
-		if kind.fillsBuffers && in.after.failedWrites(x.label) <= in.before.failedWrites(x.label) {
+		// Once writes keep failing, the buffers have stopped filling, and the runs show how records are lost.
+		if kind.fillsBuffers && !isCountGrowing(in, metricname.RecordsLostExpired+x.label, x) &&
+			!isCountGrowing(in, metricname.RecordsLostBuffer+x.label, x) {
 			p.Threatens = lossesOfFullBuffers(spec)
 		}
 		if isEndless && kind.metric == metricname.LagTime && hasRetention(spec, &spec.Groups[x.index]) {
