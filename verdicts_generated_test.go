@@ -66,7 +66,10 @@ func scenarioWithLastingProblems(seed int) (text, model string) {
 		b.Pick("max(lag.time) < 20 s", "max(lag.time) < 2 min", "p99(delivery.latency) < 2 min",
 			fmt.Sprintf("max(lag.records) < %d", 90*rate)),
 		b.Pick("records.lost.acked == 0", "records.lost.expired == 0", "records.lost.buffer == 0"))
-	return b.YAML(), b.Pick(modelname.Auto, modelname.Auto, modelname.Auto, modelname.Auto, modelname.Flow)
+	if b.IntN(5) == 4 {
+		return b.YAML(), modelname.Flow
+	}
+	return b.YAML(), modelname.Auto
 }
 
 // failsClearly reports whether an objective fails on an endless problem, or in at least half of the runs.

@@ -169,7 +169,11 @@ func (ev *objectiveEvaluator) observe() (objectiveOutcome, []limitation) {
 	}
 	out := ev.evaluateRuns()
 	out.runsNeeded = out.totalRunsNeeded(ev.results.Replications)
-	limitations = slices.Concat(limitations, ev.unfinishedActivities(), ev.omissions())
+	limitations = append(limitations, ev.unfinishedActivities()...)
+	if ev.isExpectation && out.verdict == result.Pass && holdsAtWorst(o) {
+		return out, limitations // What the model omits can only add to the expected harm.
+	}
+	limitations = append(limitations, ev.omissions()...)
 	if ev.isExpectation {
 		return out, limitations
 	}
