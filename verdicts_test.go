@@ -173,6 +173,12 @@ func TestWhatIsOpenAtTheEndDoesNotPass(t *testing.T) {
 
 func TestRunsAreAddedOnlyWhileTheyCanDecide(t *testing.T) {
 	t.Parallel()
+	sarama := []string{
+		"producers.shop.client=sarama",
+		"producers.shop.client_version=1.45.0",
+		"faults=[]",
+		"consumers=[{group: g, topics: [orders], members: 1, processing: 1 ms}]",
+	}
 	python := []string{
 		"producers.shop.client=kafka-python",
 		"producers.shop.client_version=2.3.3",
@@ -191,6 +197,8 @@ func TestRunsAreAddedOnlyWhileTheyCanDecide(t *testing.T) {
 		{"zero-cannot-pass", pass, 72, []string{"objectives=[P(records.lost.expired > 0) < 5 %]"}},
 		{"zero-cannot-pass", inconclusive, 20, []string{"objectives=[P(records.lost.expired > 0) < 0.001 %]"}},
 		{"zero-cannot-pass", inconclusive, 20, python},
+		{"zero-cannot-pass", pass, 29, append([]string{"objectives=[records.duplicated.consumed == 0]"}, sarama...)},
+		{"zero-cannot-pass", inconclusive, 20, append([]string{"objectives=[records.out_of_order == 0]"}, sarama...)},
 		{"zero-bound-is-not-used", pass, 20, nil},
 		{"proven-without-acks", noData, 20, nil},
 		{"proven-without-acks", pass, 20, []string{"objectives=['records.lost.acked{producer=mailer} == 0']"}},

@@ -15,6 +15,8 @@ import (
 // A dialect holds what is needed, beyond a library's rules, to read its settings as users write them
 // and to convert them to another library. The models do not depend on it.
 type dialect struct {
+	metricOfDefect string // see ClientCatalog.MetricOfDefect
+
 	displayName string
 	newestMajor int // the major version that is modelled
 	// caveats returns the library's own warnings for ClientCatalog.Caveats. It may be nil.
@@ -144,6 +146,7 @@ func buildSaramaDialect() dialect {
 	never := strconv.Itoa(math.MaxInt32)
 	return dialect{
 		displayName: "Sarama", newestMajor: 1, caveats: saramaCaveats,
+		metricOfDefect: metricname.RecordsOutOfOrder,
 		synonyms: []commonSetting{
 			{"Consumer.Group.Rebalance.Strategy", assignorSetting, "", sameSyntax()},
 			{"Net.TLS.Enable", "security.protocol", "false", tlsOption("true", "false")},
@@ -172,11 +175,10 @@ func buildSaramaDialect() dialect {
 
 func saramaCaveats(c *ClientCatalog, settings []Setting) (all []diag.Warning) {
 	if c.Scope == ProducerScope && c.Version.IsBefore(LibraryVersion{1, 48}) { // CHANGELOG.md, "partition muting"
-		w := diag.ClientVersionDiffers.Warningf("%s is simulated with one batch per partition in flight, "+
-			"as since version 1.48. "+
-			"The real one sends several, so its retries can also reorder records", c)
-		w.Subject = metricname.RecordsOutOfOrder
-		all = append(all, w)
+		all = append(all,
+			diag.ClientVersionDiffers.Warningf("%s is simulated with one batch per partition in flight, "+
+				"as since version 1.48. "+
+				"The real one sends several, so its retries can also reorder records", c))
 	}
 	isPositive := func(name string) bool {
 		n, _ := (&conflictList{settings: settings}).number(name)

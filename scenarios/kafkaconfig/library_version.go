@@ -96,6 +96,10 @@ func (c *ClientCatalog) VersionConflicts(settings []Setting) []diag.Problem {
 	return l.problems
 }
 
+// MetricOfDefect returns the only metric that a caveat of the kind diag.ClientVersionDiffers affects, or "" if it
+// affects all metrics of the client's records.
+func (c *ClientCatalog) MetricOfDefect() string { return c.dialect.metricOfDefect }
+
 // Caveats returns the ways in which a real client with these settings may differ from the simulated one.
 func (c *ClientCatalog) Caveats(settings []Setting) (all []diag.Warning) {
 	if c.Version[0] > c.dialect.newestMajor {

@@ -45,7 +45,7 @@ func (s *resolver) warnAboutClientLibraries() {
 	check := func(c *kafkaconfig.ClientCatalog, settings []scenario.Setting, client string, n *node) {
 		for _, w := range c.Caveats(settings) {
 			if w.Kind == diag.ClientVersionDiffers {
-				defect := scenario.ClientDefect{Client: client, Metric: w.Subject, Reason: w.Text}
+				defect := scenario.ClientDefect{Client: client, Metric: c.MetricOfDefect(), Reason: w.Text}
 				s.spec.ClientDefects = append(s.spec.ClientDefects, defect)
 			}
 			if !isReported[w.Kind] {
