@@ -167,7 +167,7 @@ func (s *study) extendOnce(ctx context.Context) (interval, error) {
 	if s.isSteady {
 		specs[0] = withDuration(s.steady, duration)
 	}
-	const minOwnRuns = 3 // Whoever waits for one slow run also waits for one that is twice as long.
+	const minOwnRuns = 3 // The budget must allow a run that is twice as long as the original.
 	model := s.modelFor(max(s.budget(), minOwnRuns*batch.EstimateTime(spec)), specs...)
 	if model != s.own.Set.Plane {
 		specs = append(specs, spec)

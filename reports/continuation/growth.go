@@ -36,7 +36,7 @@ func areWritesBlocked(in interval, stall string, topic subject) bool {
 		(isUnavailable && in.after.failedWrites(topic.label) > in.before.failedWrites(topic.label))
 }
 
-// areReadsBlocked covers writes with acks=1 below min.insync.replicas. The high watermark stands still, so they do not
+// areReadsBlocked covers writes with acks=1 below min.insync.replicas. The high watermark stalls, so the records do not
 // count as lag.
 func areReadsBlocked(in interval, underMinISR string, topic subject) bool {
 	if !growsWithTime(in, underMinISR, topic) {
