@@ -39,12 +39,16 @@ type Options struct {
 	SkipCause bool
 	// SkipReplay skips recording the replay for the HTML report, which repeats one run.
 	SkipReplay bool
-	// Exact adds a comparison with the batch model around each scheduled fault, like --exact. It
+	// Exact lets the batch model decide around each scheduled fault even if that is slow, like --exact. It
 	// has no effect unless the flow model runs the scenario. Progress counts its runs from 0 again.
 	Exact bool
 
 	// The remaining fields exist for the kafkasim command and may change in any release.
 
+	// IsPlaneAutomatic is true if the command has chosen Plane, and not the user.
+	IsPlaneAutomatic bool
+	// MemoryGuard, if set, is asked before the batch model simulates the faults.
+	MemoryGuard exact.MemoryGuard
 	// SkipSearch keeps the root cause, but skips the runs that test its faults and fixes.
 	SkipSearch bool
 	// Analyses lists further analyses to run even if no objective needs them.
@@ -104,6 +108,7 @@ func Run(ctx context.Context, spec *scenario.Spec, o Options) (*result.Set, erro
 			Simulator:   o.AnalysisSimulator,
 			Model:       models.Options{Workers: o.Workers, Version: Version, Cache: o.Cache},
 			Replayer:    o.Replayer,
+			Windows:     o.windowOptions(),
 		})
 	}
 	if err != nil {
@@ -115,15 +120,22 @@ func Run(ctx context.Context, spec *scenario.Spec, o Options) (*result.Set, erro
 			err = o.Replayer.RecordPlayback(ctx)
 		}
 	}
-	if err == nil && o.Exact {
-		err = exact.AddComparison(ctx, spec, set, models.Options{
-			Workers: o.Workers, Progress: o.Progress, Cache: o.Cache,
-		}, nil)
-	}
 	if err != nil {
 		return set, cmp.Or(ctx.Err(), err)
 	}
 	return set, nil
+}
+
+func (o Options) windowOptions() exact.Options {
+	windows := exact.Options{Guard: o.MemoryGuard, Model: models.Options{Workers: o.Workers, Cache: o.Cache}}
+	switch {
+	case o.Exact:
+		windows.Mode = exact.Always
+		windows.Model.Progress = o.Progress
+	case o.Plane == modelname.Auto || o.IsPlaneAutomatic:
+		windows.Mode = exact.IfAffordable
+	}
+	return windows
 }
 
 func (o Options) withDefaults() Options {

@@ -3,8 +3,11 @@ package models
 import (
 	"cmp"
 	"fmt"
+	"slices"
+	"time"
 
 	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/flow/margins"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
@@ -43,7 +46,7 @@ func ChooseModel(spec *scenario.Spec, requested string) (string, error) {
 	default:
 		return "", fmt.Errorf("--plane %s is not valid; use auto, batch, flow or years", requested)
 	}
-	if batchErr == nil && (isSmall(spec) || isQuickInBatchModel(spec)) {
+	if batchErr == nil && (isSmall(spec) || isQuickInBatchModel(spec)) && !isMostlyQuiet(spec) {
 		return modelname.Batch, nil
 	}
 	return modelname.Flow, flowErr
@@ -85,8 +88,40 @@ func isQuickInBatchModel(spec *scenario.Spec) bool {
 		batch.EstimateMemory(spec) <= maxMemoryOfRun
 }
 
+// isMostlyQuiet reports whether the batch model would spend seconds on a steady, light load between brief faults. The
+// flow model gives the same answer sooner, because the batch model then simulates the faults (reports/exact).
+func isMostlyQuiet(spec *scenario.Spec) bool {
+	const minDuration, maxDisturbedShare, minSeconds = time.Hour, 0.1, 6
+	const maxSecondsOfFaults = 0.2 // The windows then get ten runs or more.
+	disturbed := margins.DisturbedShare(spec)
+	if spec.Duration < minDuration || disturbed > maxDisturbedShare || len(spec.Alerts) > 0 ||
+		spec.HasDiskCapacityLimit() || !hasSteadyLightLoad(spec) {
+		return false
+	}
+	seconds := batch.EstimateTime(spec)
+	return float64(spec.Replications)*seconds >= minSeconds && disturbed*seconds <= maxSecondsOfFaults &&
+		len(margins.UnmeasuredFeatures(spec)) == 0
+}
+
+// hasSteadyLightLoad reports whether the rates are constant, and no group scales or builds up a queue by chance.
+func hasSteadyLightLoad(spec *scenario.Spec) bool {
+	const maxUtilization, maxProcessingTime = 0.5, 100 * time.Millisecond
+	rate := 0.0
+	for i := range spec.Producers {
+		curve := &spec.Producers[i].Rate
+		if curve.Shape != scenario.ConstantRate || len(curve.Bursts) > 0 {
+			return false
+		}
+		rate += float64(curve.Peak)
+	}
+	return !slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool {
+		return g.Autoscaler != nil || g.Processing.Time > maxProcessingTime ||
+			rate*g.Processing.Time.Seconds() > maxUtilization*float64(g.Members)
+	})
+}
+
 // DependsOnRunCount reports whether ChooseModel picks the batch model for a single run of spec, but the flow model
-// for its own or the default number of runs.
+// for its own or the default number of runs. The faults of a small scenario get the batch model either way.
 func DependsOnRunCount(spec *scenario.Spec, requested string) bool {
 	modelOf := func(runs int) string {
 		changed := *spec
@@ -94,7 +129,8 @@ func DependsOnRunCount(spec *scenario.Spec, requested string) bool {
 		model, _ := ChooseModel(&changed, requested) // An error does not depend on the number of runs.
 		return model
 	}
-	return modelOf(max(spec.Replications, scenario.DefaultRuns)) == modelname.Flow && modelOf(1) == modelname.Batch
+	return modelOf(max(spec.Replications, scenario.DefaultRuns)) == modelname.Flow && modelOf(1) == modelname.Batch &&
+		!isSmall(spec)
 }
 
 // ChooseCommonModel returns the model for scenarios whose results will be compared with each other, and with a

@@ -31,7 +31,9 @@ func SimulateRunRange(
 	if err != nil {
 		return nil, err
 	}
-	recorder, err := part.NewRecorder(part.NewRun(prepared.resultHeader(spec, name, options), spec), span)
+	run := part.NewRun(newHeader(spec, name, options, prepared.timeSeriesGrid), spec)
+	run.IsModelFixed = options.Plane == modelname.Flow
+	recorder, err := part.NewRecorder(run, span)
 	if err != nil {
 		return nil, err
 	}

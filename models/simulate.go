@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/evidence"
 	"github.com/kafkasim/kafkasim/models/flow"
+	"github.com/kafkasim/kafkasim/models/flow/margins"
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -112,17 +113,21 @@ func newSimulation(spec *scenario.Spec, name string, options Options) (*simulati
 	if err != nil {
 		return nil, err
 	}
-	builder := result.NewBuilder(model.resultHeader(spec, name, options))
+	builder := result.NewBuilder(newHeader(spec, name, options, model.timeSeriesGrid))
 	builder.AddScenarioWarnings(spec)
 	return &simulation{spec: spec, model: model, options: options, builder: builder}, nil
 }
 
 func newHeader(spec *scenario.Spec, model string, options Options, grid result.Grid) result.Header {
-	return result.Header{
+	h := result.Header{
 		Version: options.Version, Origin: result.Simulated, Plane: model, Scenario: spec.Name,
 		SpecSHA256: spec.SHA256, Seed: spec.Seed, Grid: grid, About: result.NewAbout(spec),
 		Guarantees: guarantee.ForScenario(spec), Paths: guarantee.ForPaths(spec), Evidence: evidence.For(spec),
 	}
+	if model == modelname.Flow {
+		h.Approximations = margins.For(spec)
+	}
+	return h
 }
 
 // runUntilCount runs further replications until total are done, and returns the result of all of them.
@@ -141,7 +146,6 @@ func (s *simulation) runUntilCount(ctx context.Context, total int) (*result.Set,
 // A preparedModel is the batch or flow model, set up for one scenario.
 type preparedModel struct {
 	timeSeriesGrid result.Grid
-	approximations []result.Approximation
 	// sharedWork is the rough fraction of all work that the first runs do for the later ones.
 	sharedWork float64
 	// newRunFunc returns a function that runs a replication by number. Each goroutine needs its
@@ -149,13 +153,6 @@ type preparedModel struct {
 	newRunFunc func() func(ctx context.Context, number int) (result.Replication, error)
 	// sampledIncidents returns the incidents that the flow model has sampled from the batch model.
 	sampledIncidents func() []result.Incident
-}
-
-// resultHeader returns the header of a result of this model.
-func (p *preparedModel) resultHeader(spec *scenario.Spec, name string, options Options) result.Header {
-	h := newHeader(spec, name, options, p.timeSeriesGrid)
-	h.Approximations = p.approximations
-	return h
 }
 
 // sharedWorkOfFlowRuns stands for the samples of healthy operation, which all runs of the flow model use.
@@ -181,7 +178,6 @@ func prepareModel(spec *scenario.Spec, name string, options Options) (preparedMo
 		flowModel := flow.New(spec)
 		return preparedModel{
 			timeSeriesGrid: flowModel.TimeGrid(),
-			approximations: flowModel.Approximations(),
 			sharedWork:     sharedWorkOfFlowRuns,
 			newRunFunc: func() func(context.Context, int) (result.Replication, error) {
 				runner := flowModel.NewRunner(sampler)

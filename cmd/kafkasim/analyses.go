@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/analyses"
+	"github.com/kafkasim/kafkasim/reports/exact"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
@@ -33,11 +34,15 @@ func (s *session) noteUnusedNinesFlag(set *result.Set) {
 
 // analysisOptions returns the options with which a result that does not come from kafkasim.Run gets its further
 // analyses.
-func (s *session) analysisOptions(workers int) analyses.Options {
-	return analyses.Options{
+func (s *session) analysisOptions(workers int, isModelAutomatic bool) analyses.Options {
+	options := analyses.Options{
 		Simulator: s.simulate,
 		Model:     models.Options{Workers: workers, Version: kafkasim.Version, Cache: &s.incidentCache},
 	}
+	if isModelAutomatic {
+		options.Windows = exact.Options{Mode: exact.IfAffordable, Model: options.Model}
+	}
+	return options
 }
 
 // addComparedAnalyses evaluates the objectives of a simulated side of a comparison. It first runs the analyses that
@@ -48,7 +53,7 @@ func (s *session) addComparedAnalyses(
 	sides []comparisonInput,
 	o *compareOptions,
 ) error {
-	options := s.analysisOptions(o.parallelism)
+	options := s.analysisOptions(o.parallelism, o.isModelAutomatic)
 	for i := range sides {
 		if sides[i].spec != nil {
 			options.Requested = append(options.Requested, sides[i].spec.FurtherAnalyses()...)

@@ -22,6 +22,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -254,6 +255,7 @@ func (s *session) simulateForCheck(ctx context.Context, run checker.Simulation, 
 	displayed := *run.Spec
 	displayed.Name = run.DisplayName
 	options := kafkasim.Options{Plane: run.ModelName, Workers: o.parallelism, Analyses: run.Analyses}
+	options.IsPlaneAutomatic = o.modelName == modelname.Auto
 	set, err := s.simulateForVerdicts(limited, run.Spec, options, s.newProgressDisplay(&displayed, o.quiet),
 		func(o *models.Options) {
 			o.DesiredRunCount = run.NextRunCount

@@ -30,5 +30,6 @@ func (s *session) chooseCommonModel(specs []*scenario.Spec, stored string, o *co
 		s.logf("note: using the %s model throughout, because part of the comparison uses it; --plane overrides this",
 			common)
 	}
+	o.isModelAutomatic = o.modelName == modelname.Auto
 	o.modelName = common
 }

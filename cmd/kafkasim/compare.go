@@ -30,6 +30,7 @@ type compareOptions struct {
 	// runs per input (--runs); 0 to use the larger count of the two inputs, at least minCompareRuns
 	runCount          int
 	modelName         string
+	isModelAutomatic  bool // whether modelName was chosen for all sides, without --plane
 	yearsToSimulate   yearsFlag
 	varyFlagValues    []string
 	metricGlobs       []string

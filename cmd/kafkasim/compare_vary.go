@@ -190,7 +190,8 @@ func (s *session) simulateScenarioVariants(
 		spec := variants[i].spec
 		displayed := *variants[i].spec
 		displayed.Name = fmt.Sprintf("%s (%d of %d)", labels[i], i+1, len(variants))
-		set, err := s.simulateForVerdicts(ctx, spec, kafkasim.Options{Plane: o.modelName, Workers: o.parallelism},
+		set, err := s.simulateForVerdicts(ctx, spec,
+			kafkasim.Options{Plane: o.modelName, Workers: o.parallelism, IsPlaneAutomatic: o.isModelAutomatic},
 			s.newProgressDisplay(&displayed, o.quiet), nil)
 		if err != nil {
 			if ctx.Err() == nil || len(runs) < 2 {
@@ -227,7 +228,9 @@ func (s *session) equalizeAddedRuns(ctx context.Context, variants []vary.Variant
 			continue
 		}
 		spec := v.Spec.WithRuns(most)
-		options := kafkasim.Options{Plane: v.Set.Plane, Workers: o.parallelism, SkipAnalyses: true}
+		options := kafkasim.Options{
+			Plane: v.Set.Plane, Workers: o.parallelism, IsPlaneAutomatic: o.isModelAutomatic, SkipAnalyses: true,
+		}
 		set, err := s.simulateForVerdicts(ctx, spec, options, s.newProgressDisplay(spec, o.quiet), nil)
 		if err != nil {
 			return wrapIfInterrupted(ctx, fmt.Errorf("%s: %w", spec.Name, err))

@@ -75,7 +75,7 @@ func (s *session) runMerge(ctx context.Context, names []string, o *runOptions) e
 	replayer := replay.Replayer{
 		Spec: spec, Results: set, ModelName: set.Plane, IncidentCache: &s.incidentCache, SkipSearch: s.skipSearch,
 	}
-	options := s.analysisOptions(runtime.GOMAXPROCS(0))
+	options := s.analysisOptions(runtime.GOMAXPROCS(0), !parts[0].SharedRunInfo.IsModelFixed)
 	options.Replayer = &replayer
 	addAnalyses := func(ctx context.Context) error { return analyses.Add(ctx, spec, set, options) }
 	if err := s.showLaterPhases(ctx, spec, o.quiet, addAnalyses); err != nil {

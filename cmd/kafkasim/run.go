@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,6 +17,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/reports/replay"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/bug"
@@ -53,8 +53,8 @@ func (s *session) runCommand() *cobra.Command {
 			"`durability.acked.nines{period=year} >= 5`. A year of random failures is then simulated too.\n\n" +
 			"Results go to stdout. Progress and errors go to stderr. With --json -, stdout contains only the " +
 			"JSON.\n\n" +
-			"Hours or days of traffic are simulated as rates. To check the figures around each fault by simulating " +
-			"every request, add --exact.\n\n" +
+			"Hours or days of traffic are simulated as rates. Around each fault, every request is simulated " +
+			"too if that is quick, or with --exact.\n\n" +
 			"To split the runs of a scenario across machines, use --part and see `kafkasim help merge`.",
 		Example: "  kafkasim run leader-crash-acks-1\n" +
 			"  kafkasim run mine.yaml --report report.html\n" +
@@ -94,7 +94,7 @@ func (s *session) runCommand() *cobra.Command {
 	o.replayFlags.addFlags(cmd)
 	flags.BoolVar(&o.isExact, "exact", false,
 		"in a long scenario, also simulate every request in the minutes around each scheduled fault, "+
-			"and compare the figures; may take minutes")
+			"and let those figures decide, even if that takes minutes")
 	flags.BoolVar(&o.addsNines, "nines", false,
 		"also simulate a year and report its durability, even if no objective has {period=year}")
 	s.addFullOutputFlag(cmd)
@@ -215,29 +215,36 @@ func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOpt
 	options := kafkasim.Options{
 		Plane: o.modelName, Workers: o.parallelism, Replayer: &replayer, SkipReplay: !o.needsReplay(),
 	}
+	if o.isExact {
+		options.Exact = true
+		options.MemoryGuard = s.exactMemoryGuard(spec)
+	}
 	if !spec.NeedsYearlyModel() {
 		options.Analyses = o.requestedAnalyses()
 	}
 	set, runError := s.simulateWithProgress(ctx, spec, options, s.newProgressDisplay(spec, o.quiet), nil)
 	interrupted := ctx.Err() != nil && errors.Is(runError, ctx.Err())
-	if runError != nil && !interrupted {
+	isReportable := interrupted || (set != nil && set.HasWarning(diag.ExactUnfinished))
+	if runError != nil && !isReportable {
 		return exitRuntimeError, runError
 	}
 	if set == nil || set.Replications == 0 {
 		return exitInterrupted, interruptedBeforeFirstRun(spec)
 	}
-	var additionError error // The result is written even if an addition does not finish.
 	if !interrupted && o.isExact {
-		additionError = s.addExactWindows(ctx, spec, set, &o)
+		s.noteUnusedExactFlag(set)
 	}
 	if !interrupted && o.addsNines {
 		s.noteUnusedNinesFlag(set)
 	}
-	if err := s.writeRunOutputs(set, &o, out); err != nil || additionError != nil {
-		return exitRuntimeError, cmp.Or(err, additionError)
+	if err := s.writeRunOutputs(set, &o, out); err != nil {
+		return exitRuntimeError, err
 	}
 	if interrupted {
 		return exitInterrupted, interruptedAfterRuns(spec, set.Replications)
+	}
+	if runError != nil {
+		return exitRuntimeError, runError
 	}
 	if o.replayFlags.isRequested() {
 		explain := func(ctx context.Context) error { return s.explainAndTrace(ctx, &replayer, &o, out.traceFile) }

@@ -1,9 +1,6 @@
 package main
 
 import (
-	"context"
-	"fmt"
-
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/exact"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -11,40 +8,26 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// addExactWindows adds the comparison of --exact to a result, with a progress display of its own. For a result of
-// another model than the flow model, it reports why there is nothing to compare.
-func (s *session) addExactWindows(ctx context.Context, spec *scenario.Spec, set *result.Set, o *runOptions) error {
+// noteUnusedExactFlag explains why --exact has added nothing to a result, if that is so.
+func (s *session) noteUnusedExactFlag(set *result.Set) {
 	switch set.Plane {
 	case modelname.Batch:
 		s.logf("%s: --exact adds nothing, because the batch model has simulated every request of this scenario",
-			spec.Name)
-		return nil
+			set.Scenario)
 	case modelname.Yearly:
 		s.logf("%s: --exact does not apply to the yearly model; schedule the fault in a scenario of a day instead",
-			spec.Name)
-		return nil
+			set.Scenario)
 	}
-	collectGarbageEagerly()
-	displayed := *spec
-	displayed.Name += " --exact"
-	p := s.newProgressDisplay(&displayed, o.quiet)
-	observed, stop := p.start(ctx)
-	admit := func(bytesPerRun unit.Bytes, workers int) (int, error) {
+}
+
+func (s *session) exactMemoryGuard(spec *scenario.Spec) exact.MemoryGuard {
+	return func(bytesPerRun unit.Bytes, workers int) (int, error) {
+		collectGarbageEagerly()
 		return s.admitRuns(memoryDemand{
-			name:        displayed.Name,
+			name:        spec.Name + " --exact",
 			bytesPerRun: bytesPerRun,
 			workers:     workers,
 			advice:      "reduce the producers' rate or the duration of the faults, or remove --exact",
 		})
 	}
-	err := exact.AddComparison(observed, spec, set, s.modelOptions(o, p), admit)
-	stop()
-	p.endRuns()
-	if err != nil && ctx.Err() != nil {
-		return &exitError{
-			exitInterrupted,
-			fmt.Errorf("%s: interrupted during --exact; the rest of the result is complete", spec.Name),
-		}
-	}
-	return err
 }

@@ -145,26 +145,13 @@ func (s *pipelineStudy) compare() (differences []difference, broken []string) {
 	for i := 0; i < screeningRuns || (i < confirmingRuns && len(differences) > 0); i++ {
 		s.batch = append(s.batch, check(batchRunner.Run(s.t.Context(), i)))
 		s.flow = append(s.flow, check(flowRunner.Run(s.t.Context(), i)))
-		differences, broken = s.differences(flowModel.Approximations())
+		differences = s.differences()
 	}
-	return differences, slices.Concat(broken, unconservedRuns("batch", s.batch), unconservedRuns("flow", s.flow))
+	return differences, slices.Concat(unconservedRuns("batch", s.batch), unconservedRuns("flow", s.flow))
 }
 
-// differences describes the figures that differ, and those of them that no limitation of the flow model covers.
-func (s *pipelineStudy) differences(approximations []result.Approximation) (found []difference, undeclared []string) {
-	var limited []string
-	for _, a := range approximations {
-		limited = append(limited, a.Metrics...)
-	}
-	for _, o := range s.flow[0].Omissions {
-		if !o.AppliesOnlyToZero {
-			limited = append(limited, o.Metrics...)
-		}
-	}
-	isLimited := func(metric string) bool {
-		name, _ := result.SplitMetricName(metric)
-		return slices.Contains(limited, name)
-	}
+// differences describes the figures that differ.
+func (s *pipelineStudy) differences() (found []difference) {
 	for _, f := range pipelineFigures(s.spec) {
 		var inBatch, inFlow []float64
 		for i := range s.batch {
@@ -174,11 +161,8 @@ func (s *pipelineStudy) differences(approximations []result.Approximation) (foun
 			continue
 		}
 		found = append(found, difference{f.name, stat.Mean(inBatch, nil), stat.Mean(inFlow, nil)})
-		if !slices.ContainsFunc(f.metrics, isLimited) {
-			undeclared = append(undeclared, f.name+" differs, but the flow model reports no limitation for it")
-		}
 	}
-	return found, undeclared
+	return found
 }
 
 // unconservedRuns describes the runs in which not every record has exactly one outcome.

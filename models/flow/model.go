@@ -49,8 +49,3 @@ func (m *Model) WithHistory(past, age time.Duration) *Model {
 
 // TimeGrid returns the time grid that all time series share.
 func (m *Model) TimeGrid() result.Grid { return m.precomputed.TimeGrid }
-
-// Approximations lists the metrics that the flow model only estimates roughly in this scenario.
-func (m *Model) Approximations() []result.Approximation {
-	return limitations.Approximations(m.precomputed.DeclaredSpec(), limitations.FactsOf(&m.precomputed))
-}

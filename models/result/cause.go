@@ -14,8 +14,10 @@ type Subject struct {
 	Statistic wait.Statistic // for a distribution
 	Objective int            // index of the failed objective in Set.Objectives, or -1
 	Run       int            // the explained run, from 1
-	// IsWithinLimit is true if the objective fails only because the figure never stops growing.
+	// IsWithinLimit is true if the objective fails only because the figure never stops growing, or only in a window.
 	IsWithinLimit bool
+	// Window is the run from which Wait and Ways come, if that is not one of the result's own.
+	Window *WindowRun
 	// Wait is the wait behind the figure, or nil. For records that were dropped, expired or deleted because of a
 	// stall or lag, it is that stall or lag.
 	Wait *wait.Wait

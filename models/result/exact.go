@@ -44,6 +44,7 @@ const (
 type ExactFigures struct {
 	Flow      Figure       `json:"flow"`
 	Batch     Figure       `json:"batch"`
+	BatchMax  Figure       `json:"batch_max,omitempty"` // of the worst run
 	Statistic string       `json:"statistic,omitempty"` // "max" or "p99" for a distribution
 	Outcome   ExactOutcome `json:"outcome"`
 }

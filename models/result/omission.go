@@ -103,7 +103,7 @@ func (s *Set) SetOmissions(omissions []Omission) {
 		if m.Mean != 0 || slices.Contains(outcomes, name) || !s.isOmittedTotal(m) {
 			continue
 		}
-		m.setConstant(math.NaN(), s.Replications)
+		m.SetValues(slices.Repeat([]float64{math.NaN()}, s.Replications))
 		if k := slices.IndexFunc(s.Ledger, func(e RecordCountSummary) bool { return e.Name == m.Name }); k >= 0 {
 			s.Ledger[k].Mean = math.NaN()
 			s.Ledger[k].Total = math.NaN()
@@ -136,7 +136,7 @@ func (s *Set) WithOmittedCountsAsZero() *Set {
 	clone.Metrics = slices.Clone(s.Metrics)
 	for i := range clone.Metrics {
 		if m := &clone.Metrics[i]; m.Kind == Count && math.IsNaN(m.Mean) && s.isOmittedTotal(m) {
-			m.setConstant(0, s.Replications)
+			m.SetValues(make([]float64, s.Replications))
 		}
 	}
 	return &clone
@@ -146,9 +146,9 @@ func (s *Set) isOmittedTotal(m *Metric) bool {
 	return (m.Kind == Count || m.Kind == Gauge) && s.FindOmission(m.Name) != nil
 }
 
-// setConstant gives a count or gauge the same value in all runs.
-func (m *Metric) setConstant(value float64, runs int) {
-	f := new(metricSummarizer).summarize(slices.Repeat([]float64{value}, runs))
+// SetValues gives a count or gauge a value for each run.
+func (m *Metric) SetValues(values []float64) {
+	f := new(metricSummarizer).summarize(values)
 	m.Samples = f.perRunValues
 	m.Quantiles = f.quantiles
 	m.Mean = f.mean

@@ -90,7 +90,8 @@ type (
 		Continuation   *Continuation   `json:"open_at_end,omitzero"`
 		Evidence       *Evidence       `json:"evidence,omitempty"`
 
-		Exact []ExactWindow `json:"exact,omitzero"`
+		Exact      []ExactWindow `json:"exact,omitzero"`
+		BatchCheck *BatchCheck   `json:"batch_check,omitempty"`
 
 		Paths  []Path      `json:"paths,omitempty"`
 		Yearly *resultJSON `json:"yearly,omitempty"`
@@ -198,6 +199,7 @@ func (f *resultJSON) decodeResult(errs *decodeErrors) *Set {
 		HardwareGuess: f.HardwareGuess,
 		Omissions:     f.Omissions,
 		Continuation:  f.Continuation,
+		BatchCheck:    f.BatchCheck,
 		Waits:         f.decodeWaits(),
 
 		wasStoredWithoutKinds: f.WarningKinds == nil,

@@ -46,8 +46,10 @@ type Set struct {
 	// one run over time, for the player in the HTML report; nil if it was not recorded
 	Replay *playback.Replay
 	// Exact compares the flow model with the batch model around each scheduled fault, in chronological order. It
-	// is nil unless the comparison was requested, and empty if there is no scheduled fault.
+	// is nil unless the comparison was requested or affordable, and empty if there is no scheduled fault.
 	Exact []ExactWindow
+	// BatchCheck is nil if Exact is, and in the files of earlier releases.
+	BatchCheck *BatchCheck
 	// Yearly is the result of the yearly model for the same scenario, if that was requested in
 	// addition. Its Years is set.
 	Yearly *Set
@@ -85,7 +87,7 @@ type Header struct {
 	About      About
 	// properties that follow from the settings, sorted by kind and then weakest first; may be empty
 	Guarantees []Guarantee
-	// Approximations lists the metrics that the flow model is known to estimate only roughly in this scenario.
+	// Approximations lists by how much the figures of the flow model can be too low in this scenario.
 	Approximations []Approximation
 	// Paths is indexed like Spec.Paths. Its counts are meaningless until runs are aggregated. It is missing in the
 	// files of earlier releases.
@@ -256,6 +258,10 @@ type ObjectiveResult struct {
 	// IsMissedByEstimate is true if the verdict is inconclusive although Observed misses the limit.
 	// JSON does not store it.
 	IsMissedByEstimate bool
+	// IsMetByFlowModel is true if the objective fails only in the batch model's windows. Window is then the run that
+	// shows why, unless the flow model has most of the harm too. JSON stores neither.
+	IsMetByFlowModel bool
+	Window           *WindowRun
 }
 
 // A VerdictBasis is the type of evidence that decided an objective.
@@ -268,6 +274,7 @@ const (
 	ByExceedingRuns                     // the number of runs that exceeded an upper limit
 	ByProof                             // the settings, whatever the runs show
 	ByOpenEnd                           // what had not ended when the runs did
+	ByBatchModel                        // the windows of a flow model result
 )
 
 // verdictBasisNames lists the stored name of each VerdictBasis, indexed by its value.
@@ -277,6 +284,7 @@ var verdictBasisNames = []string{
 	ByExceedingRuns: "exceeding_runs",
 	ByProof:         "proof",
 	ByOpenEnd:       "open_end",
+	ByBatchModel:    "batch_model",
 }
 
 // IsMissed reports whether the figures miss the objective, even if that verdict is withheld.

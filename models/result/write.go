@@ -34,6 +34,7 @@ func (s *Set) toJSON() *resultJSON {
 		Continuation:         s.Continuation,
 		Waits:                s.Waits,
 		Exact:                s.Exact,
+		BatchCheck:           s.BatchCheck,
 		Paths:                s.Paths,
 		Evidence:             s.Evidence.toJSON(),
 	}

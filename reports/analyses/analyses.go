@@ -12,6 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/continuation"
+	"github.com/kafkasim/kafkasim/reports/exact"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/replay"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -27,6 +28,8 @@ type Options struct {
 	// Simulator is called for each simulation, with a copy of Model.
 	Simulator models.Simulator
 	Model     models.Options
+	// Windows determines whether the batch model checks the faults in a result of the flow model.
+	Windows exact.Options
 	// Replayer, if set, receives what its FindRootCause needs to explain the failed objectives of the analyses.
 	Replayer *replay.Replayer
 }
@@ -56,6 +59,13 @@ func Add(ctx context.Context, spec *scenario.Spec, set *result.Set, o Options) e
 	defer objectives.Evaluate(set, spec)
 	if err := continuation.Add(ctx, spec, set, o.Model.Cache); err != nil {
 		return err
+	}
+	if err := o.Windows.Add(ctx, spec, set); err != nil {
+		return err
+	}
+	if o.Replayer != nil {
+		o.Replayer.Windows = o.Windows
+		o.Replayer.Windows.Model.Progress = nil
 	}
 	// A year on overloaded default hardware takes minutes to simulate, and describes no real cluster.
 	if o.OnlyOwnRuns || set.HardwareGuess != nil {

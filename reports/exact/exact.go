@@ -1,5 +1,5 @@
 // Package exact checks a result of the flow model against the batch model, in the minutes around each scheduled
-// fault. It implements `kafkasim run --exact`.
+// fault. It does so unasked where that is cheap, and always for `kafkasim run --exact`.
 //
 // Each window is simulated three times for a run, with that run's seed, random faults and targets:
 //
@@ -11,7 +11,8 @@
 //     matches the long run.
 //
 // windows.go chooses the windows, excerpt.go builds their scenarios, state.go compares the state of the long run
-// with that of the control, and figures.go measures and compares the figures.
+// with that of the control, figures.go measures and compares the figures, and whole_run.go combines them for the
+// objectives.
 package exact
 
 import (
@@ -26,6 +27,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
@@ -44,83 +46,132 @@ const (
 	maxWork = 15 * 60 * work.PerCPUSecond
 	// maxMemory limits the runs of the batch model that are in progress at once.
 	maxMemory unit.Bytes = 4 << 30
-	// maxRuns is the flow model's default number of samples of an incident, which further runs would only repeat.
-	maxRuns = 20
+	// maxRuns is the number of runs that shows a count to be 0.
+	maxRuns = 29
+
+	// unaskedWork limits all runs of all windows without --exact, and workToDecide if an objective is undecided.
+	unaskedWork   = 2 * work.PerCPUSecond
+	workToDecide  = 10 * work.PerCPUSecond
+	unaskedMemory = unit.GiB
 )
 
 // A MemoryGuard is called before the batch model starts, with the estimate for the largest window. It returns how many
 // of the workers may run at once, or an error that ends the comparison.
 type MemoryGuard func(bytesPerRun unit.Bytes, workers int) (int, error)
 
-// AddComparison stores the result of Compare in set.Exact. If the comparison is interrupted or fails, it adds a warning
-// instead, because the rest of the result is still reported. guard may be nil.
-func AddComparison(
-	ctx context.Context,
-	spec *scenario.Spec,
-	set *result.Set,
-	options models.Options,
-	guard MemoryGuard,
-) (err error) {
-	if set.Exact, err = Compare(ctx, spec, set, options, guard); err != nil {
-		outcome := "failed"
-		if ctx.Err() != nil && errors.Is(context.Cause(ctx), ctx.Err()) {
-			outcome = "was interrupted"
-		}
-		set.Warnings = append(slices.Clip(set.Warnings), diag.ExactUnfinished.Warningf(
-			"the comparison with the batch model (--exact) %s, so all figures come from the flow model alone", outcome))
-	}
-	return err
+// A Mode determines when the windows are simulated.
+type Mode uint8
+
+// The values of Mode.
+const (
+	Never Mode = iota
+	IfAffordable
+	Always
+)
+
+// Options configure Add.
+type Options struct {
+	Mode  Mode
+	Guard MemoryGuard // may be nil
+	// Model.Progress counts the runs of the batch model, and Model.Plane is ignored.
+	Model models.Options
 }
 
-// Compare returns the comparison for set, which is a result of spec. It returns nil unless set comes from the flow
-// model, and an empty list if spec has no scheduled fault. Options.Progress counts the runs of the batch model, and
-// Options.Plane is ignored. The guard may be nil.
-func Compare(
-	ctx context.Context,
-	spec *scenario.Spec,
-	set *result.Set,
-	options models.Options,
-	guard MemoryGuard,
-) ([]result.ExactWindow, error) {
-	if set.Plane != modelname.Flow {
-		return nil, nil
+// Add sets set.Exact and set.BatchCheck, if set is a result of spec in the flow model. The caller must evaluate the
+// objectives afterwards. After an error, the rest of the result is still valid, and has a warning.
+func (o Options) Add(ctx context.Context, spec *scenario.Spec, set *result.Set) error {
+	if o.Mode == Never || set.Plane != modelname.Flow || set.BatchCheck != nil {
+		return nil
 	}
-	s := &study{spec: spec, options: options, guard: guard}
+	s := &study{spec: spec, set: set, options: o.Model, guard: o.Guard}
+	s.isRequested = o.Mode == Always
+	s.decisive = decisiveMetrics(spec)
 	s.options.Progress = nil
-	s.options.Cache = cmp.Or(options.Cache, &models.Cache{})
-	err := s.chooseWindows(progress.BeginPhase(ctx, "choosing the windows"))
-	if err == nil {
-		err = s.simulateFlowModel(progress.BeginPhase(ctx, "simulating the windows as rates"), set.Replications)
+	s.options.Cache = cmp.Or(o.Model.Cache, &models.Cache{})
+	if !s.isRequested {
+		s.workLimit = affordableWork(spec, set)
+		if set.HardwareGuess != nil || !mayAffordWindow(spec, s.workLimit) {
+			return nil
+		}
 	}
+	err := s.run(ctx, o.Model.Progress)
 	if err == nil {
-		err = s.simulateBatchModel(progress.BeginPhase(ctx, "simulating every request"), options.Progress)
+		return nil
 	}
+	outcome := "failed"
+	if ctx.Err() != nil && errors.Is(context.Cause(ctx), ctx.Err()) {
+		outcome = "was interrupted"
+	}
+	set.Warnings = append(slices.Clip(set.Warnings), diag.ExactUnfinished.Warningf(
+		"the simulation of the faults in the batch model %s, so all figures come from the flow model alone", outcome))
+	return cmp.Or(ctx.Err(), fmt.Errorf("scenario %s: comparing the flow and batch models: %w", spec.Name, err))
+}
+
+// affordableWork returns the limit for windows that nobody has asked for.
+func affordableWork(spec *scenario.Spec, set *result.Set) work.Units {
+	closed := *set
+	closed.Continuation = new(result.Continuation) // No window can settle an open end.
+	for i, o := range objectives.Evaluate(&closed, spec) {
+		if (o.Verdict == result.NoData || o.Withheld == result.Pass) &&
+			objectives.CanWindowsDecide(&spec.Objectives[i]) {
+			return workToDecide
+		}
+	}
+	return unaskedWork
+}
+
+// mayAffordWindow reports whether the shortest possible window of some fault is within a limit. It needs no simulation.
+func mayAffordWindow(spec *scenario.Spec, limit work.Units) bool {
+	return checkSupport(spec) == nil && slices.ContainsFunc(momentsOf(spec), func(m moment) bool {
+		return estimateWork(withLoadOf(spec, shortestSpan(spec, m))) <= limit
+	})
+}
+
+func (s *study) run(ctx context.Context, onProgress func(done, total int)) error {
+	if err := s.chooseWindows(progress.BeginPhase(ctx, "choosing the windows")); err != nil {
+		return err
+	}
+	if err := s.simulateFlowModel(progress.BeginPhase(ctx, "simulating the windows as rates")); err != nil {
+		return err
+	}
+	if err := s.simulateBatchModel(progress.BeginPhase(ctx, "simulating every request"), onProgress); err != nil {
+		return err
+	}
+	figures, err := s.figuresOfWholeRun(progress.Silence(ctx))
 	if err != nil {
-		return nil, cmp.Or(ctx.Err(),
-			fmt.Errorf("scenario %s: comparing the flow and batch models: %w", spec.Name, err))
+		return err
 	}
-	entries := []result.ExactWindow{}
+	s.set.BatchCheck = &result.BatchCheck{IsRequested: s.isRequested, Figures: figures, Work: s.spent}
+	s.set.Exact = []result.ExactWindow{}
 	for _, w := range s.windows {
-		entries = append(entries, w.entries(spec)...)
+		s.set.Exact = append(s.set.Exact, w.entries(s.spec)...)
 	}
-	return entries, nil
+	return nil
 }
 
 // A study holds the state of one comparison.
 type study struct {
-	spec      *scenario.Spec
-	options   models.Options
-	guard     MemoryGuard // may be nil
-	firstRun  *longRun    // determines the windows
-	windows   []*window   // in chronological order
-	batchWork work.Units  // of one run of all windows that are not skipped
-	flowWork  work.Units  // of the same in the flow model
+	spec        *scenario.Spec
+	set         *result.Set
+	options     models.Options
+	guard       MemoryGuard // may be nil
+	isRequested bool
+	workLimit   work.Units       // for all runs, unless isRequested
+	decisive    []comparedMetric // what the objectives limit
+
+	spent     work.Units // estimated
+	firstRun  *longRun   // determines the windows
+	windows   []*window  // in chronological order
+	batchWork work.Units // of one run of all windows that are not skipped
+	flowWork  work.Units // of the same in the flow model
 }
 
 // A trial holds the simulations of one window for one run.
 type trial struct {
-	excerpt              *excerpt
-	flow, control, batch figures // batch is nil if the run is beyond the batch model's budget
+	window                     *window
+	excerpt                    *excerpt
+	flow, control, batch       figures // batch is nil if the run is beyond the batch model's budget
+	controlResult, batchResult *result.Set
 }
 
 // optionsFor returns the options for a single run in a model.
@@ -135,16 +186,23 @@ func (s *study) openWindows() []*window {
 	return slices.DeleteFunc(slices.Clone(s.windows), func(w *window) bool { return w.skip != nil })
 }
 
-// simulateFlowModel adds trials with their flow and control figures to the windows, for up to maxCount runs. A later
-// run in which a window cannot be reproduced is left out in both models, and counted.
-func (s *study) simulateFlowModel(ctx context.Context, maxCount int) error {
+// simulateFlowModel adds trials with their flow and control figures to the windows. A later run in which a window
+// cannot be reproduced is left out in both models, and counted.
+func (s *study) simulateFlowModel(ctx context.Context) error {
 	windows := s.openWindows()
 	if len(windows) == 0 {
 		return nil
 	}
-	count := max(1, min(maxCount, maxRuns, int(usualWork/(s.firstRun.work+s.flowWork))))
+	perRun := s.firstRun.work + s.flowWork
+	affordable := usualWork / max(1, perRun)
+	if !s.isRequested {
+		affordable = s.workLimit / (perRun + s.batchWork)
+	}
+	count := max(1, min(s.set.Replications, maxRuns, int(affordable)))
+	s.spent += work.Units(count) * perRun
 	for _, w := range windows {
 		w.trials = make([]*trial, count)
+		w.metrics = slices.Concat(comparedMetrics, s.decisiveMetricsIn(w.span))
 	}
 	err := forEach(ctx, count, s.options.Workers, func(ctx context.Context, number int) (err error) {
 		run := s.firstRun
@@ -152,7 +210,7 @@ func (s *study) simulateFlowModel(ctx context.Context, maxCount int) error {
 			run, err = s.recordLongRun(ctx, number)
 		}
 		for i := 0; i < len(windows) && err == nil; i++ {
-			windows[i].trials[number], err = s.startTrial(ctx, run, windows[i].span)
+			windows[i].trials[number], err = s.startTrial(ctx, run, windows[i])
 		}
 		return err
 	})
@@ -164,20 +222,20 @@ func (s *study) simulateFlowModel(ctx context.Context, maxCount int) error {
 }
 
 // startTrial simulates a window of a run in the flow model. It returns nil if the state cannot be reproduced.
-func (s *study) startTrial(ctx context.Context, run *longRun, measured span) (*trial, error) {
-	x, skip, err := s.reproduce(ctx, run, measured)
+func (s *study) startTrial(ctx context.Context, run *longRun, w *window) (*trial, error) {
+	x, skip, err := s.reproduce(ctx, run, w.span)
 	if err != nil || skip != nil {
 		return nil, err
 	}
-	t := &trial{excerpt: x}
+	t := &trial{window: w, excerpt: x}
 	options := s.optionsFor(modelname.Flow)
-	t.flow, err = measure(run.spec, measured, func(part *scenario.Spec) (*result.Set, error) {
+	t.flow, _, err = w.measure(run.spec, w.span, func(part *scenario.Spec) (*result.Set, error) {
 		return models.RerunWithSamples(progress.NextPart(ctx), part, s.spec, options, run.number, run.samples)
 	})
 	if err != nil {
 		return nil, err
 	}
-	t.control, err = measure(x.spec, x.measured(), func(part *scenario.Spec) (*result.Set, error) {
+	t.control, t.controlResult, err = w.measure(x.spec, x.measured(), func(part *scenario.Spec) (*result.Set, error) {
 		return models.RerunWithSamples(progress.NextPart(ctx), part, x.spec, options, run.number, x.samples)
 	})
 	return t, err
@@ -191,6 +249,9 @@ func (s *study) simulateBatchModel(ctx context.Context, onProgress func(done, to
 	}
 	if len(trials) == 0 {
 		return ctx.Err()
+	}
+	for _, t := range trials {
+		s.spent += t.excerpt.work
 	}
 	workers, err := s.chooseWorkerCount(len(trials))
 	if err != nil {
@@ -208,11 +269,13 @@ func (s *study) simulateBatchModel(ctx context.Context, onProgress func(done, to
 	}
 	advance(0)
 	return forEach(ctx, len(trials), workers, func(ctx context.Context, i int) (err error) {
-		x := trials[i].excerpt
-		trials[i].batch, err = measure(x.spec, x.measured(), func(part *scenario.Spec) (*result.Set, error) {
-			share := part.Duration.Seconds() / (x.spec.Duration + x.spec.Warmup).Seconds() // The warm-up may run twice.
-			return models.Rerun(progress.Part(ctx, share), part, s.optionsFor(modelname.Batch), x.number)
-		})
+		t := trials[i]
+		x := t.excerpt
+		t.batch, t.batchResult, err = t.window.measure(x.spec, x.measured(),
+			func(part *scenario.Spec) (*result.Set, error) {
+				share := part.Duration.Seconds() / (x.spec.Duration + x.spec.Warmup).Seconds() // The warm-up may run twice.
+				return models.Rerun(progress.Part(ctx, share), part, s.optionsFor(modelname.Batch), x.number)
+			})
 		if err == nil {
 			advance(1)
 		}
@@ -268,6 +331,8 @@ func (s *study) checkSize(x *excerpt) *result.ExactSkip {
 	cpuTime := func(w work.Units) string { return format.RoundedSeconds(float64(w) / float64(work.PerCPUSecond)) }
 	var words string
 	switch memory := batch.EstimateMemory(x.spec); {
+	case !s.isRequested && (s.batchWork+s.flowWork+s.firstRun.work+x.work > s.workLimit || memory > unaskedMemory):
+		words = "One run would take about " + cpuTime(x.work) + " of CPU time, so it needs --exact."
 	case x.work > maxWork:
 		words = fmt.Sprintf(
 			"One run would take about %s of CPU time, and the limit is %s. Scale the scenario down with --set.",

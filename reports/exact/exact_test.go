@@ -52,15 +52,26 @@ func parseWith(t *testing.T, assignments ...string) *scenario.Spec {
 	return spec
 }
 
-// resultOf returns the parts of a result that Compare reads.
+// resultOf returns the parts of a result that a comparison without objectives reads.
 func resultOf(spec *scenario.Spec, model string) *result.Set {
 	return &result.Set{Header: result.Header{Plane: model}, Replications: spec.Replications}
+}
+
+func compare(
+	ctx context.Context,
+	spec *scenario.Spec,
+	set *result.Set,
+	model models.Options,
+	guard MemoryGuard,
+) ([]result.ExactWindow, error) {
+	err := Options{Mode: Always, Model: model, Guard: guard}.Add(ctx, spec, set)
+	return set.Exact, err
 }
 
 func compareWith(t *testing.T, assignments ...string) []result.ExactWindow {
 	t.Helper()
 	spec := parseWith(t, assignments...)
-	windows, err := Compare(t.Context(), spec, resultOf(spec, "flow"), models.Options{Workers: 1}, nil)
+	windows, err := compare(t.Context(), spec, resultOf(spec, "flow"), models.Options{Workers: 1}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -209,7 +220,7 @@ func TestNothingIsComparedWithoutFlowModelOrScheduledFault(t *testing.T) {
 		t.Errorf("without faults, got %#v, want an empty list", windows)
 	}
 	spec := parseWith(t, `faults=[{at: 1 h, kind: broker_crash, target: broker 1}]`)
-	windows, err := Compare(t.Context(), spec, resultOf(spec, "batch"), models.Options{}, nil)
+	windows, err := compare(t.Context(), spec, resultOf(spec, "batch"), models.Options{}, nil)
 	if windows != nil || err != nil {
 		t.Errorf("for the batch model, got %v and %v", windows, err)
 	}
@@ -223,7 +234,7 @@ func TestResultDoesNotDependOnWorkers(t *testing.T) {
 	var texts []string
 	for _, workers := range []int{1, 3} {
 		var progress []int
-		windows, err := Compare(t.Context(), spec, resultOf(spec, "flow"), models.Options{
+		windows, err := compare(t.Context(), spec, resultOf(spec, "flow"), models.Options{
 			Workers: workers, Progress: func(done, _ int) { progress = append(progress, done) },
 		}, nil)
 		text, jsonErr := json.Marshal(windows)
@@ -243,7 +254,8 @@ func TestCancellationStopsComparison(t *testing.T) {
 	defer cancel()
 	spec := parseWith(t, shortPause)
 	set := resultOf(spec, "flow")
-	err := AddComparison(ctx, spec, set, models.Options{Workers: 1, Progress: func(int, int) { cancel() }}, nil)
+	options := Options{Mode: Always, Model: models.Options{Workers: 1, Progress: func(int, int) { cancel() }}}
+	err := options.Add(ctx, spec, set)
 	if !set.HasWarning(diag.ExactUnfinished) {
 		t.Errorf("the warnings are %v, want one about the unfinished comparison", set.Warnings)
 	}
@@ -258,7 +270,7 @@ func TestMemoryGuardEndsComparison(t *testing.T) {
 	spec := parseWith(t, shortPause)
 	tooLarge := errors.New("too large")
 	reject := func(unit.Bytes, int) (int, error) { return 0, tooLarge }
-	_, err := Compare(t.Context(), spec, resultOf(spec, "flow"), models.Options{Workers: 1}, reject)
+	_, err := compare(t.Context(), spec, resultOf(spec, "flow"), models.Options{Workers: 1}, reject)
 	if !errors.Is(err, tooLarge) {
 		t.Errorf("got %v, want the guard's error", err)
 	}

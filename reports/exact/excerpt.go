@@ -132,26 +132,14 @@ func (r *longRun) startOfExcerpt(measured span) time.Duration {
 // newExcerpt returns the excerpt for a window of the run.
 func (r *longRun) newExcerpt(measured span) *excerpt {
 	start := r.startOfExcerpt(measured)
-	spec := new(*r.spec)
 	whole := span{start, measured.to}
+	spec := withLoadOf(r.spec, whole)
 	x := &excerpt{spec: spec, number: r.number, start: start, samples: slices.Clone(r.samples)}
 	for i := range x.samples {
 		x.samples[i].At -= start
 	}
 	spec.Warmup = measured.from - start
-	spec.Duration = measured.to - start
-	spec.Drain = 0
 	spec.Faults, spec.Groups = r.faultsIn(whole), r.groupsIn(whole)
-	spec.Producers = slices.Clone(spec.Producers)
-	spec.Requests = slices.Clone(spec.Requests)
-	for i := range spec.Producers {
-		spec.Producers[i].Rate = rateIn(spec.Producers[i].Rate, whole)
-	}
-	for i := range spec.Requests {
-		q := &spec.Requests[i]
-		q.Rate = rateIn(q.Rate, whole)
-		q.Rollout = rolloutFrom(q.Rollout, start)
-	}
 	if start > 0 {
 		spec.Clusters = slices.Clone(spec.Clusters)
 		for i := range spec.Clusters {
@@ -160,8 +148,33 @@ func (r *longRun) newExcerpt(measured span) *excerpt {
 		spec.Topics = r.topicsAt(start)
 		x.hasMovingReplicas = !r.assignReplicas(spec.Topics, start)
 	}
-	x.work = work.Units(min(batch.EstimateTime(spec)*float64(work.PerCPUSecond), math.MaxInt64/2))
+	x.work = estimateWork(spec)
 	return x
+}
+
+// withLoadOf returns a scenario with the duration and the traffic of a period. Only the last period has a drain.
+func withLoadOf(long *scenario.Spec, period span) *scenario.Spec {
+	spec := new(*long)
+	spec.Duration = period.to - period.from
+	if period.to < long.Duration {
+		spec.Drain = 0
+	}
+	spec.Producers = slices.Clone(spec.Producers)
+	spec.Requests = slices.Clone(spec.Requests)
+	for i := range spec.Producers {
+		spec.Producers[i].Rate = rateIn(spec.Producers[i].Rate, period)
+	}
+	for i := range spec.Requests {
+		q := &spec.Requests[i]
+		q.Rate = rateIn(q.Rate, period)
+		q.Rollout = rolloutFrom(q.Rollout, period.from)
+	}
+	return spec
+}
+
+// estimateWork returns the work of one run in the batch model.
+func estimateWork(spec *scenario.Spec) work.Units {
+	return work.Units(min(batch.EstimateTime(spec)*float64(work.PerCPUSecond), math.MaxInt64/2))
 }
 
 // faultsIn returns the faults that begin during a period or are in effect at its start, with times from that start.

@@ -11,8 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
-// Differences up to these sizes are trivial. The last three are tolerances of the flow model
-// (models/agreement/README.md).
+// Differences up to these sizes are trivial.
 const (
 	trivialCount          = 5 // about what one request in flight holds
 	trivialSeconds        = 1 // the flow model times the steps of an incident to about a second
@@ -33,6 +32,8 @@ type comparedMetric struct {
 	rerun.Measure
 	trivial float64
 	kind    figureKind
+	// weight is what the figure of a window counts in that of the whole run.
+	weight float64
 }
 
 // A figureKind determines how the figure of a window is separated from the time before it.
@@ -85,19 +86,23 @@ type figure struct {
 	isOmitted bool    // the model has left out an effect on the metric
 }
 
-// figures are indexed like comparedMetrics.
+// figures are indexed like window.metrics.
 type figures []figure
 
 // measure returns the figures of a period of a scenario. It ends the run with the period, and makes the time before
 // it the warm-up. A second run that ends at the start of the period provides the counts to subtract.
-func measure(spec *scenario.Spec, period span, simulate func(*scenario.Spec) (*result.Set, error)) (figures, error) {
+func (w *window) measure(
+	spec *scenario.Spec,
+	period span,
+	simulate func(*scenario.Spec) (*result.Set, error),
+) (figures, *result.Set, error) {
 	set, err := simulate(limitedTo(spec, period))
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	var before *result.Set
 	var all figures
-	for _, m := range comparedMetrics {
+	for _, m := range w.metrics {
 		f := figure{math.NaN(), set.FindOmission(m.Metric) != nil}
 		if _, found := set.Metric(m.Metric); found && m.kind == countFigure {
 			f.value = m.InOrZero(rerun.Run{Set: set})
@@ -109,14 +114,14 @@ func measure(spec *scenario.Spec, period span, simulate func(*scenario.Spec) (*r
 			if before == nil {
 				before, err = simulate(limitedTo(spec, span{max(0, period.from-leadTime), period.from}))
 				if err != nil {
-					return nil, err
+					return nil, nil, err
 				}
 			}
 			f.value = m.since(rerun.Run{Set: before}, f.value)
 		}
 		all = append(all, f)
 	}
-	return all, nil
+	return all, set, nil
 }
 
 // since returns the part of a count that arose after the end of a shorter run. For an RPO or RTO, it returns the whole
@@ -136,7 +141,9 @@ func limitedTo(spec *scenario.Spec, period span) *scenario.Spec {
 	part := new(*spec)
 	part.Warmup = period.from
 	part.Duration = period.to
-	part.Drain = 0
+	if period.to < spec.Duration {
+		part.Drain = 0
+	}
 	part.Faults = slices.DeleteFunc(slices.Clone(spec.Faults), func(f scenario.Fault) bool { return f.At >= period.to })
 	return part
 }
@@ -145,21 +152,26 @@ func limitedTo(spec *scenario.Spec, period span) *scenario.Spec {
 func compareFigures(trials []*trial) map[string]result.ExactFigures {
 	byName := map[string]result.ExactFigures{}
 	for i, m := range comparedMetrics {
-		var flow, control, batch []float64
-		isComputed := false
-		for _, t := range trials {
-			flow = append(flow, t.flow[i].value)
-			control = append(control, t.control[i].value)
-			isComputed = isComputed || !t.flow[i].isOmitted
-			if t.batch != nil && !t.batch[i].isOmitted {
-				batch = append(batch, t.batch[i].value)
-			}
-		}
-		if f := m.compare(flow, control, batch, isComputed); f.Flow.Known() || f.Batch.Known() {
+		if f := m.compareTrials(trials, i); f.Flow.Known() || f.Batch.Known() {
 			byName[m.Metric] = f
 		}
 	}
 	return byName
+}
+
+// compareTrials compares the figures with the index i.
+func (m *comparedMetric) compareTrials(trials []*trial, i int) result.ExactFigures {
+	var flow, control, batch []float64
+	isComputed := false
+	for _, t := range trials {
+		flow = append(flow, t.flow[i].value)
+		control = append(control, t.control[i].value)
+		isComputed = isComputed || !t.flow[i].isOmitted
+		if t.batch != nil && !t.batch[i].isOmitted {
+			batch = append(batch, t.batch[i].value)
+		}
+	}
+	return m.compare(flow, control, batch, isComputed)
 }
 
 // compare returns the means of a metric's values in each run, and the outcome of comparing them. The values of flow
@@ -179,6 +191,7 @@ func (m *comparedMetric) compare(
 	if m.Definition().Kind == scenario.DistributionMetric {
 		f.Statistic = m.StatisticName()
 	}
+	f.BatchMax = result.Figure(slices.Max(append(result.DropNaN(batchValues), 0)))
 	if !isComputed {
 		f.Flow = result.UnknownFigure()
 	}
@@ -188,6 +201,7 @@ func (m *comparedMetric) compare(
 	case isApart(flow.mean, flow.mean+deviation.mean, controlFactor,
 		max(m.trivial, noiseErrors*math.Sqrt(deviation.variance/deviation.count))):
 		f.Batch = result.UnknownFigure()
+		f.BatchMax = 0
 		f.Outcome = result.ExactNotReproduced
 	case !f.Flow.Known() || !f.Batch.Known():
 		f.Outcome = result.ExactNotComputed

@@ -53,7 +53,7 @@ faults:
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	windows, err := Compare(t.Context(), spec, resultOf(spec, "flow"), models.Options{Workers: 1}, nil)
+	windows, err := compare(t.Context(), spec, resultOf(spec, "flow"), models.Options{Workers: 1}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

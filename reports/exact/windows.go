@@ -49,6 +49,7 @@ type window struct {
 	moments      []moment
 	isUnfinished bool
 	skip         *result.ExactSkip // nil if the window is simulated
+	metrics      []comparedMetric  // comparedMetrics, followed by study.decisive
 	trials       []*trial
 	omittedRuns  int // runs in which the window cannot be reproduced
 }
@@ -76,14 +77,22 @@ func momentsOf(spec *scenario.Spec) (moments []moment) {
 	return slices.DeleteFunc(moments, func(m moment) bool { return m.at >= spec.Duration })
 }
 
+// shortestSpan returns the window of a moment that has no effect. It begins in the warm-up only if the moment does.
+func shortestSpan(spec *scenario.Spec, m moment) span {
+	from := max(0, m.at-leadTime)
+	if m.at >= spec.Warmup {
+		from = max(from, spec.Warmup)
+	}
+	return span{from, min(m.at+quietTime, spec.Duration)}
+}
+
 // chooseWindows sets the windows from the first run. Moments share a window if one follows before the run has
 // recovered from the other, or if they belong to one short fault.
 func (s *study) chooseWindows(ctx context.Context) (err error) {
 	moments := momentsOf(s.spec)
 	if skip := checkSupport(s.spec); skip != nil || len(moments) == 0 {
 		for _, m := range slices.DeleteFunc(moments, func(m moment) bool { return m.isEnd }) {
-			nominal := span{max(0, m.at-leadTime), min(m.at+quietTime, s.spec.Duration)}
-			s.windows = append(s.windows, &window{span: nominal, moments: []moment{m}, skip: skip})
+			s.windows = append(s.windows, &window{span: shortestSpan(s.spec, m), moments: []moment{m}, skip: skip})
 		}
 		return nil
 	}
@@ -150,7 +159,7 @@ func (s *study) addWindows(ctx context.Context, moments []moment, limit time.Dur
 
 // newWindow returns the window that lasts until the first run has recovered from the moments.
 func (s *study) newWindow(moments []moment, limit, maxRecovery time.Duration) *window {
-	w := &window{span: span{from: max(0, moments[0].at-leadTime)}, moments: moments}
+	w := &window{span: span{from: shortestSpan(s.spec, moments[0]).from}, moments: moments}
 	for _, m := range moments {
 		if to, hasRecovered := s.firstRun.recoveryAfter(m, min(m.at+maxRecovery, limit)); to >= w.to {
 			w.to = to
@@ -174,6 +183,15 @@ func indexAfterLongestGap(moments []moment) (index int) {
 	return index
 }
 
+func (w *window) batchRunCount() (count int) {
+	for _, t := range w.trials {
+		if t.batch != nil {
+			count++
+		}
+	}
+	return count
+}
+
 // entries returns the result of the window for each of its faults.
 func (w *window) entries(spec *scenario.Spec) (entries []result.ExactWindow) {
 	shared := result.ExactWindow{
@@ -181,14 +199,10 @@ func (w *window) entries(spec *scenario.Spec) (entries []result.ExactWindow) {
 		To:           result.Figure(w.to.Seconds()),
 		IsUnfinished: w.isUnfinished && w.skip == nil,
 		FlowRuns:     len(w.trials),
+		BatchRuns:    w.batchRunCount(),
 		OmittedRuns:  w.omittedRuns,
 		Metrics:      compareFigures(w.trials),
 		Skipped:      w.skip,
-	}
-	for _, t := range w.trials {
-		if t.batch != nil {
-			shared.BatchRuns++
-		}
 	}
 	for _, m := range w.moments {
 		if i := slices.IndexFunc(entries, func(e result.ExactWindow) bool { return e.Fault == m.number }); i >= 0 {

@@ -96,6 +96,11 @@ func (s situation) explain() *Explanation {
 	e.rules = d.rules
 	e.causes = d.causes
 	e.startsWithName = d.startsWithName
+	if w := s.subject.Window; w != nil {
+		e.Subject.Run = w.Run
+		e.At += w.Start
+		e.wait = nil // The charts have the time axis of the whole run.
+	}
 	return e
 }
 

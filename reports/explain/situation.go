@@ -19,6 +19,7 @@ type situation struct {
 	spec    *scenario.Spec
 	set     *result.Set
 	subject result.Subject
+	start   time.Duration // of set, in the run of the whole scenario
 
 	wait *wait.Wait // that of the subject; may be nil
 	side wait.Side  // the client that the described event holds up
@@ -38,6 +39,13 @@ type situation struct {
 
 func newSituation(spec *scenario.Spec, set *result.Set, subject result.Subject) situation {
 	s := situation{spec: spec, set: set, subject: subject, wait: subject.Wait}
+	if w := subject.Window; w != nil {
+		s.spec = w.Spec
+		s.set = new(*w.Set)
+		s.set.About = set.About // for the clock
+		s.start = w.Start
+		s.subject.Run = 1
+	}
 	if len(subject.Ways) > 0 {
 		s = s.withWay(subject.Ways[0])
 		if s.hasExhaustedRetries() && s.wait != nil && s.wait.Seconds < MinReportedDelay.Seconds() &&
@@ -216,7 +224,9 @@ func (s situation) formatMetric(metric string, value float64) string {
 	return format.RoundedQuantity(value, m.Unit)
 }
 
-func (s situation) formatTime(at time.Duration) string { return s.set.About.Clock().Format(at) }
+func (s situation) formatTime(at time.Duration) string {
+	return s.set.About.Clock().Format(s.start + at)
+}
 
 // atTime returns a phrase such as " at 62 s" for the first record of the way, or "" in a sample.
 func (s situation) atTime() string {

@@ -36,7 +36,7 @@ func (e *Explanation) CanHaveTimeline() bool {
 		return false
 	}
 	if s.set.Plane == modelname.Batch {
-		return true
+		return s.subject.Window == nil
 	}
 	if s.wait == nil {
 		return wayTable()[s.way.Way].isInSample

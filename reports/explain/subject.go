@@ -88,17 +88,19 @@ func Subjects(spec *scenario.Spec, set *result.Set) (all []result.Subject) {
 // objectivesBeyondLimit returns the indexes of the objectives to explain: the missed ones, followed by the inconclusive
 // ones whose observed value misses the limit. The rest of this package calls all of them failed.
 func objectivesBeyondLimit(set *result.Set) (indexes []int) {
-	var inconclusive []int
+	var inconclusive, inWindows []int
 	for i := range set.Objectives {
 		switch o := &set.Objectives[i]; {
 		case !scenario.IsOfOwnRuns(o.Metric): // The result of its analysis has the cause.
+		case o.Window != nil: // It gets no search for a fix, which starts with the first.
+			inWindows = append(inWindows, i)
 		case o.IsMissed():
 			indexes = append(indexes, i)
 		case o.IsBeyondLimit():
 			inconclusive = append(inconclusive, i)
 		}
 	}
-	return append(indexes, inconclusive...)
+	return slices.Concat(indexes, inWindows, inconclusive)
 }
 
 // minLagToStallRatio is the factor by which the lag must exceed the longest stall to be explained first. A
@@ -165,15 +167,24 @@ func subjectOfObjective(spec *scenario.Spec, set *result.Set, index int) result.
 		subject.IsWithinLimit = true
 		return subject
 	}
+	outcome := &set.Objectives[index]
+	if w := outcome.Window; w != nil {
+		spec, set = w.Spec, w.Set
+	}
 	subject := result.Subject{}
 	found := false
-	if o.Alert == nil && !demandsWorseValue(o, &set.Objectives[index]) {
-		subject, found = measuredSubject(spec, set, o, set.Objectives[index].WorstGroup)
+	if o.Alert == nil && !demandsWorseValue(o, outcome) {
+		subject, found = measuredSubject(spec, set, o, outcome.WorstGroup)
 	}
 	if !found {
 		subject = subjectOfFigure(set, o.Metric)
 	}
 	subject.Objective = index
+	subject.IsWithinLimit = outcome.IsMetByFlowModel
+	if outcome.Window != nil {
+		subject.Window = outcome.Window
+		subject.Run = outcome.Window.Run
+	}
 	return subject
 }
 

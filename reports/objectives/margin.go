@@ -1,113 +1,67 @@
 package objectives
 
 import (
-	"fmt"
-	"math"
 	"slices"
-	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-// margins returns a limitation if the known error of an approximation could overturn a pass or a failure. A factor
-// does not move a figure of 0, so `records.lost.acked == 0` keeps its verdict.
-func (ev *objectiveEvaluator) margins(out objectiveOutcome) []limitation {
-	if !out.isMetSoFar() && out.verdict != result.Fail {
+// margins returns a limitation if the flow model's measured error could overturn a pass.
+func (ev *objectiveEvaluator) margins(h *harmLimit, out objectiveOutcome) []limitation {
+	if !out.isMetSoFar() {
 		return nil
 	}
-	for _, bias := range []result.Bias{result.TooLow, result.TooHigh} {
-		factor := ev.largestFactor(bias)
-		if factor <= 1 {
-			continue
-		}
-		if ev.evaluateWithError(bias, factor).verdict != out.verdict || ev.couldEqualLimit(out, bias, factor) {
-			reason := fmt.Sprintf("this figure can be too %s by a factor of %g%s", bias, factor, ev.batchModelAdvice())
-			return []limitation{{status: guessed, reason: reason, mayOverstate: out.verdict == result.Fail}}
-		}
+	harm := h.harmOf(out.estimate.Value)
+	if ev.objective.Aggregate == scenario.AggregateProbability || ev.metric.Bound {
+		// The worst of the runs that are within the limit would be the first to exceed it.
+		allowed := slices.DeleteFunc(ev.harmOfEachRun(h), func(harm float64) bool { return !h.allows(harm) })
+		harm = slices.Max(append(allowed, 0))
 	}
-	return nil
+	highest := harm
+	for _, metric := range h.metrics {
+		part := harm
+		if len(h.metrics) > 1 {
+			part = ev.results.MeanOrZero(metric)
+		}
+		highest += ev.highestRealFigure(metric, part, true) - part
+	}
+	if h.allows(highest) {
+		return nil
+	}
+	reason := "the flow model's margin reaches " + format.ApproximateQuantity(h.figureOf(highest), ev.metric.Unit)
+	if harm == 0 && ev.metric.Kind == result.Count {
+		reason = "the batch model has not confirmed that it is 0"
+	}
+	return []limitation{{status: guessed, reason: reason + ev.batchModelAdvice()}}
+}
+
+// highestRealFigure applies the margins of the statistics that are closest to the objective's.
+func (ev *objectiveEvaluator) highestRealFigure(metric string, figure float64, withFaults bool) float64 {
+	if name, _ := result.SplitMetricName(metric); figure == 0 && ev.trafficCoverage.provenZeroReason(name) != "" {
+		return 0
+	}
+	highest := figure
+	for _, statistic := range closestStatistics(ev.objective, ev.metric.Kind) {
+		highest = max(highest, ev.results.HighestRealFigure(metric, statistic, figure, withFaults))
+	}
+	return highest
 }
 
 // batchModelAdvice returns a clause to append to a reason, or "" if the batch model cannot help.
 func (ev *objectiveEvaluator) batchModelAdvice() string {
-	if ev.results.Years != nil || len(ev.trafficCoverage.spec.UnsupportedBy(scenario.BatchModel)) > 0 {
+	spec := ev.trafficCoverage.spec
+	if ev.results.Years != nil || len(spec.UnsupportedBy(scenario.BatchModel)) > 0 {
 		return ""
 	}
-	return "; for an exact answer, simulate a few minutes with --plane batch"
-}
-
-// evaluateWithError evaluates the objective as if the figure were off by the factor. Moving the
-// limit in the direction of the bias has the same effect as correcting every observation.
-func (ev *objectiveEvaluator) evaluateWithError(bias result.Bias, factor float64) objectiveOutcome {
-	o := *ev.objective
-	own := *ev
-	own.objective = &o
-	if o.Aggregate == scenario.AggregateProbability {
-		o.InnerValue = ev.moveLimit(o.InnerValue, bias, factor)
-	} else {
-		o.Value = ev.moveLimit(o.Value, bias, factor)
+	isTooLarge := func(w result.ExactWindow) bool { return w.Skipped != nil && w.Skipped.Kind == result.SkipTooLarge }
+	check := ev.results.BatchCheck
+	isUntried := check == nil || (!check.IsRequested && slices.ContainsFunc(ev.results.Exact, isTooLarge))
+	if isUntried && len(spec.Faults) > 0 && len(ev.results.About.Random) == 0 && CanWindowsDecide(ev.objective) {
+		return "; to settle it, use kafkasim run --exact"
 	}
-	return own.evaluateRuns()
-}
-
-// couldEqualLimit reports whether the value that an objective with == or != names lies between the
-// figure and the corrected figure.
-func (ev *objectiveEvaluator) couldEqualLimit(out objectiveOutcome, bias result.Bias, factor float64) bool {
-	o := ev.objective
-	if o.Aggregate == scenario.AggregateProbability || (o.Op != scenario.OpEqual && o.Op != scenario.OpNotEqual) {
-		return false
-	}
-	return (out.estimate.Value-o.Value)*(out.estimate.Value-ev.moveLimit(o.Value, bias, factor)) < 0
-}
-
-// moveLimit returns the figure that the model reports, at worst, if the real figure equals the limit.
-func (ev *objectiveEvaluator) moveLimit(limit float64, bias result.Bias, factor float64) float64 {
-	if bias == result.TooLow {
-		factor = 1 / factor
-	}
-	name, _ := result.SplitMetricName(ev.metric.Name)
-	switch metric, _ := scenario.MetricByName(name); {
-	case metric.Unit == "nines":
-		return limit + math.Log10(factor)
-	case metric.Kind == scenario.RatioMetric && metric.Direction == scenario.MoreIsBetter:
-		return 1 - (1-limit)/factor
-	}
-	return limit * factor
-}
-
-// largestFactor returns the largest known factor by which the objective's figure can have the bias.
-func (ev *objectiveEvaluator) largestFactor(bias result.Bias) (factor float64) {
-	name, _ := result.SplitMetricName(ev.metric.Name)
-	statistics := closestStatistics(ev.objective, ev.metric.Kind)
-	for i := range ev.results.Approximations {
-		a := &ev.results.Approximations[i]
-		hasStatistic := len(a.Statistics) == 0 ||
-			slices.ContainsFunc(statistics, func(s string) bool { return slices.Contains(a.Statistics, s) })
-		isDirect := hasStatistic && slices.Contains(a.Metrics, name) &&
-			(a.Bias == bias || a.Bias == result.TooHighOrLow)
-		isDerived := a.Bias != bias &&
-			slices.ContainsFunc(a.Metrics, func(loss string) bool { return isReducedBy(name, loss) })
-		if isDirect || isDerived {
-			factor = max(factor, a.Factor)
-		}
-	}
-	return factor
-}
-
-// isReducedBy reports whether a metric is a share of records from which a count of lost records is
-// subtracted. The share is too high if the count is too low.
-func isReducedBy(metric, loss string) bool {
-	switch strings.TrimSuffix(metric, ".nines") {
-	case metricname.DurabilityAcked:
-		return loss == metricname.RecordsLostAcked
-	case metricname.DurabilityEndToEnd:
-		return strings.HasPrefix(loss, "records.lost.")
-	case metricname.ProduceSuccess:
-		return loss == metricname.RecordsLostBuffer || loss == metricname.RecordsLostExpired
-	}
-	return false
+	return "; to settle it, run the worst minutes with --plane batch"
 }
 
 // closestStatistics returns the per-run statistics of a metric, such as "p99", that are closest to the

@@ -13,7 +13,7 @@ import (
 )
 
 // Every run stalls for 10 s, has a lag of 10 s and loses 40 of 40,000 acknowledged records. With a
-// factor of 3, the real figures lie between a third of these and three times as much.
+// factor of 3, the real figures are at most three times as high.
 func TestVerdictMustHoldWithFactorOfApproximation(t *testing.T) {
 	t.Parallel()
 	const stall, lag, lost = "produce.stall", "lag.time", "records.lost.acked"
@@ -31,12 +31,9 @@ func TestVerdictMustHoldWithFactorOfApproximation(t *testing.T) {
 		{stall, "", low, plain(stall, opLess, 9), result.Fail},
 		{stall, "", low, plain(stall, opGreater, 9), result.Pass},
 		{stall, "", high, plain(stall, opLess, 11), result.Pass},
-		{stall, "", high, plain(stall, opLess, 4), result.Inconclusive},
 		{stall, "", high, plain(stall, opLess, 3), result.Fail},
-		{stall, "", high, plain(stall, opGreater, 4), result.Inconclusive},
 		{stall, "", either, plain(stall, opLess, 29), result.Inconclusive},
-		{stall, "", either, plain(stall, opLess, 4), result.Inconclusive},
-		{stall, "", low, plain(stall, opEqual, 20), result.Inconclusive},
+		{stall, "", either, plain(stall, opLess, 4), result.Fail},
 		{stall, "", low, probabilityObjective(stall, opGreater, 29, opLess, 0.5), result.Inconclusive},
 		{stall, "", low, probabilityObjective(stall, opGreater, 31, opLess, 0.5), result.Pass},
 		{lag, "", low, plain(stall, opLess, 11), result.Pass},

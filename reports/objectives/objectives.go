@@ -19,6 +19,7 @@
 //     `records.lost.acked == 0`.
 //   - An upper limit on the lag without a label must hold for every consumer group (lag.go).
 //   - If runs were added because of an earlier verdict, the interval is wider (runs_needed.go).
+//   - In a result of the flow model, the batch model decides wherever it has simulated the faults (windows.go).
 //
 // These rules assume that the figure is complete. Function decide then applies its status: it may be a lower bound or
 // endless (unfinished.go), not computed (omissions.go, coverage.go), or rest on a guess (guesses.go, margin.go). The
@@ -173,15 +174,11 @@ func (ev *objectiveEvaluator) observe() (objectiveOutcome, []limitation) {
 	if ev.isExpectation && out.verdict == result.Pass && holdsAtWorst(o) {
 		return out, limitations // What the model omits can only add to the expected harm.
 	}
-	limitations = append(limitations, ev.omissions()...)
 	if ev.isExpectation {
-		return out, limitations
+		return out, append(limitations, ev.omissions()...)
 	}
-	limitations = append(limitations, ev.openProblems(out)...)
-	if slices.ContainsFunc(limitations, func(l limitation) bool { return l.status == endless }) {
-		return out, limitations // No factor makes the figure finite.
-	}
-	return out, append(limitations, ev.margins(out)...)
+	out, ofModel := ev.applyBatchModel(out)
+	return out, slices.Concat(limitations, ofModel, ev.openProblems(out))
 }
 
 // evaluateRuns evaluates the objective on what the runs have measured.
@@ -223,7 +220,11 @@ type objectiveOutcome struct {
 	basis    result.VerdictBasis
 	// number of runs needed to turn an inconclusive verdict into pass or fail; 0 if unknown or not needed
 	runsNeeded int
-	worstGroup string // see result.ObjectiveResult.WorstGroup
+
+	// See result.ObjectiveResult for the following.
+	worstGroup       string
+	isMetByFlowModel bool
+	window           *result.WindowRun
 }
 
 func (out objectiveOutcome) toResult(o *scenario.Objective, unit string) result.ObjectiveResult {
@@ -239,6 +240,9 @@ func (out objectiveOutcome) toResult(o *scenario.Objective, unit string) result.
 		Words:      out.reason,
 		Basis:      out.basis,
 		Needs:      out.runsNeeded,
+
+		IsMetByFlowModel: out.isMetByFlowModel,
+		Window:           out.window,
 	}
 	if out.estimate.RunCount == 0 {
 		r.Observed, r.CI95 = unknownValueAndInterval()

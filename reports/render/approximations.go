@@ -28,7 +28,7 @@ func approximationSection(set *result.Set) section {
 		},
 		section{
 			id:          "approximations",
-			title:       "Approximations",
+			title:       "Margins",
 			isCollapsed: true,
 			blocks:      []block{bullets(styleNormal, approximations...)},
 		},
@@ -41,8 +41,7 @@ func approximationSection(set *result.Set) section {
 	}}
 }
 
-// describeBasis states whether results of one kind were measured or simulated, and which of their
-// figures are approximate.
+// describeBasis states whether results of one kind were measured or simulated, and their margins.
 func describeBasis(sets ...*result.Set) string {
 	origin := "simulated"
 	if sets[0].Origin == result.Measured {
@@ -50,12 +49,7 @@ func describeBasis(sets ...*result.Set) string {
 	} else if sets[0].Years != nil {
 		origin = "estimated from simulated incidents and assumed failure rates"
 	}
-	var merged result.Set
-	for _, set := range sets {
-		merged.Approximations = append(merged.Approximations, set.Approximations...)
-		merged.Objectives = append(merged.Objectives, set.Objectives...)
-	}
-	return "These results were " + origin + "." + prefixIfAny(" ", describeApproximations(&merged))
+	return "These results were " + origin + "." + prefixIfAny(" ", describeApproximations(sets...))
 }
 
 // missingEvidenceFootnote returns the footnote that lists the words of result.ListUnmeasured.
@@ -70,48 +64,32 @@ func describeMissingEvidence(unmeasured []string) string {
 	return "Not checked on real Kafka: " + format.List(unmeasured) + "."
 }
 
-// describeApproximations returns a sentence that lists what the flow model only approximates. Metrics
-// are summarized by subject. One that belongs to no subject is named if an objective uses it.
-func describeApproximations(set *result.Set) string {
-	var approximated []string
-	var names []string // name: subjects as well as metrics
-	for i := range set.Approximations {
-		approximated = append(approximated, set.Approximations[i].Metrics...)
-	}
-	for _, subject := range []struct {
-		name     string
-		prefixes []string
-	}{
-		{"losses", []string{"records.lost.", metricname.RecordsTruncated}},
-		{"write stalls", []string{metricname.ProduceStall}},
-		{"latency", []string{
-			metricname.ProduceLatency, metricname.DeliveryLatency, metricname.RequestsLatency,
-			metricname.RegionsDelay,
-		}},
-		{"consumer lag", []string{metricname.LagTime, metricname.LagRecords, metricname.LagDrain}},
-		{"broker load", []string{"network.", "disk.", metricname.BrokerUtilization}},
+// describeApproximations returns a sentence with the margins of the headline figures, as the largest among the results.
+// The margins of faults do not apply if the batch model has simulated them all.
+func describeApproximations(sets ...*result.Set) string {
+	var clauses []string
+	for _, m := range []struct{ subject, metric, statistic, unit string }{
+		{"losses", metricname.RecordsLostAcked, "value", "records"},
+		{"stalls", metricname.ProduceStall, "value", "s"},
+		{"lag", metricname.LagTime, "max", "s"},
 	} {
-		belongs := func(name string) bool {
-			return slices.ContainsFunc(subject.prefixes, func(prefix string) bool {
-				return strings.HasPrefix(name, prefix)
-			})
+		margin := 0.0
+		for _, set := range sets {
+			if figure := set.MaxOrZero(m.metric); figure > 0 {
+				margin = max(margin, set.HighestRealFigure(m.metric, m.statistic, figure, !hasAllWindows(set))-figure)
+			}
 		}
-		if slices.ContainsFunc(approximated, belongs) {
-			names = append(names, subject.name)
-		}
-		approximated = slices.DeleteFunc(approximated, belongs)
-	}
-	for i := range set.Objectives {
-		name, _ := result.SplitMetricName(set.Objectives[i].Metric)
-		if !slices.Contains(names, name) && slices.Contains(approximated, name) {
-			names = append(names, name)
+		if margin >= 1 {
+			clauses = append(clauses, m.subject+" +"+format.ApproximateQuantity(margin, m.unit))
 		}
 	}
-	if len(names) == 0 && len(approximated) > 0 {
-		names = approximated[:1]
-	}
-	if len(names) == 0 {
+	if len(clauses) == 0 {
 		return ""
 	}
-	return "The figures for " + format.List(names) + " are approximate."
+	return "Margins of the flow model: " + strings.Join(clauses, ", ") + "."
+}
+
+func hasAllWindows(set *result.Set) bool {
+	return len(set.Exact) > 0 && len(set.About.Random) == 0 &&
+		!slices.ContainsFunc(set.Exact, func(w result.ExactWindow) bool { return w.Skipped != nil || w.IsUnfinished })
 }

@@ -16,6 +16,10 @@ func exactSection(set *result.Set) section {
 	if set.Exact == nil {
 		return s
 	}
+	if isUnasked(set) {
+		s.visibility = inFullOutputAndPages
+		s.isCollapsed = true
+	}
 	var windows [][]result.ExactWindow // the entries of the faults that share each window
 	for i := range set.Exact {
 		if w := &set.Exact[i]; i == 0 || w.From != set.Exact[i-1].From || w.To != set.Exact[i-1].To {
@@ -37,6 +41,48 @@ func exactSection(set *result.Set) section {
 			"Noise is a difference within two standard errors.")}})
 	}
 	return s
+}
+
+// isUnasked reports whether a result has windows without --exact.
+func isUnasked(set *result.Set) bool { return set.BatchCheck != nil && !set.BatchCheck.IsRequested }
+
+// summarizeBatchModel returns a line with the figures of the lines above it that the batch model contradicts.
+func summarizeBatchModel(set *result.Set) []summaryLine {
+	var clauses []string
+	for _, name := range append([]string{
+		metricname.ProduceStall,
+		metricname.LagTime,
+		metricname.RecordsDuplicatedProduced,
+		metricname.RecordsDuplicatedConsumed,
+	}, result.LostRecordMetricNames...) {
+		f := worstExactFigures(set, name)
+		if f.Outcome == result.ExactDiffers || (f.Batch > 0 && !(f.Flow > 0)) {
+			m, _ := scenario.MetricByName(name)
+			clauses = append(clauses,
+				name+" reaches "+format.ApproximateQuantity(float64(max(f.Batch, f.BatchMax)), m.Unit))
+		}
+	}
+	if len(clauses) == 0 {
+		return nil
+	}
+	text := "in the batch model, " + format.List(clauses) + " around a fault"
+	return []summaryLine{{label: "But", text: text, style: styleWarning}}
+}
+
+// worstExactFigures returns the figures of the window in which a metric is highest in the batch model.
+func worstExactFigures(set *result.Set, metric string) (worst result.ExactFigures) {
+	for i := range set.Exact {
+		if f := set.Exact[i].Metrics[metric]; f.Outcome != "" && f.Batch >= worst.Batch {
+			worst = f
+		}
+	}
+	return worst
+}
+
+func losesRecordsInWindow(set *result.Set) bool {
+	return slices.ContainsFunc(result.LostRecordMetricNames, func(name string) bool {
+		return worstExactFigures(set, name).Batch > 0
+	})
 }
 
 // exactMetricsWith returns the metrics of a window that have an outcome, in the order of the catalogue.

@@ -48,7 +48,7 @@ var leadingFeatureLineBuilders = []summaryLineBuilder{
 // trailingFeatureLineBuilders is like leadingFeatureLineBuilders, for the last lines.
 var trailingFeatureLineBuilders = []summaryLineBuilder{
 	summarizeProcessingFailures, summarizeLeaderImbalance, summarizeCompaction, summarizeThrottling,
-	summarizeWaitsForNodes, summarizeAlerts, summarizeZoneLossAssumption,
+	summarizeWaitsForNodes, summarizeAlerts, summarizeZoneLossAssumption, summarizeBatchModel,
 }
 
 // buildSummary returns the lines of all builders, or nil if no run finished.

@@ -28,6 +28,9 @@ func resultVerdict(set *result.Set, findings []finding) verdict {
 	if headline := describeEndlessFailure(set); headline != "" {
 		sentences = append([]string{headline}, findingSentences(findings)...)
 		s = styleError
+	} else if headline := describeFailureInWindow(set); headline != "" {
+		sentences = []string{headline}
+		s = styleError
 	} else if stall >= 0 && set.UnsurvivedFault() != "" {
 		sentences, s = describeUnsurvivedFault(set, findings, stall)
 	} else if failed := objectivesWithVerdict(set, result.Fail); len(failed) > 0 {
@@ -58,6 +61,18 @@ func describeEndlessFailure(set *result.Set) string {
 		}
 		if o.Basis == result.ByOpenEnd {
 			return start + o.Words + "."
+		}
+	}
+	return ""
+}
+
+// describeFailureInWindow returns a headline if the batch model's figure fails an objective, and otherwise "".
+func describeFailureInWindow(set *result.Set) string {
+	failed := objectivesWithVerdict(set, result.Fail)
+	for i := range failed {
+		if o := &failed[i]; o.Basis == result.ByBatchModel {
+			return describeObjectiveCount(len(failed), len(set.Objectives), "fails: ", "fail: ") +
+				describeObservedValue(set, o) + "."
 		}
 	}
 	return ""
@@ -146,7 +161,7 @@ func describeUnfailedObjectives(set *result.Set) (string, style) {
 	case inconclusive > 0 && noData > 0:
 		return describeObjectiveCount(inconclusive+noData, total, "", "are inconclusive or have no data."), styleWarning
 	case slices.ContainsFunc(set.Objectives, func(o result.ObjectiveResult) bool {
-		return o.Withheld != result.NoData || o.Basis == result.ByOpenEnd
+		return o.Withheld != result.NoData || o.Basis == result.ByOpenEnd || o.Basis == result.ByBatchModel
 	}):
 		return describeObjectiveCount(inconclusive, total, "is", "are") + " inconclusive.", styleWarning
 	case inconclusive > 0:
@@ -249,6 +264,10 @@ func describeFindings(set *result.Set, findings []finding) ([]string, style) {
 	caveat := slices.IndexFunc(findings, func(f finding) bool { return f.isAboutLoss })
 	if caveat < 0 {
 		caveat = slices.IndexFunc(findings, func(f finding) bool { return f.isAboutOfflineTopics })
+	}
+	if caveat < 0 && losesRecordsInWindow(set) {
+		caveat = len(findings)
+		findings = append(findings, finding{clause: "records are lost in the batch model", style: styleWarning})
 	}
 	o := set.FindOmission(result.LostRecordMetricNames...)
 	if o != nil && set.Years == nil && caveat < 0 && (survived != "" || len(findings) == 0) {

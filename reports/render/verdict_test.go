@@ -280,7 +280,7 @@ func TestFirstScreenStatesOriginAndApproximations(t *testing.T) {
 	measured := zoneLossResult(nil)
 	approximate := zoneLossResult(nil)
 	measured.Origin = result.Measured
-	approximate.Approximations = []result.Approximation{{Metrics: []string{"lag.time"}}}
+	approximate.Approximations = []result.Approximation{{Metrics: []string{"produce.stall"}, Factor: 1.5}}
 	for name, set := range map[string]*result.Set{"measured": measured, "approximate": approximate} {
 		var h htmlWriter
 		resultReport(set).writeFirstScreen(&h)

@@ -113,14 +113,25 @@ func (r *Replayer) measureMissingCauses(ctx context.Context) error {
 	return nil
 }
 
+// adviceForWindow replaces a search, whose runs would use the flow model.
+const adviceForWindow = "only the batch model shows this. To search for a fix, shorten the scenario to the minutes " +
+	"around the fault, and use --plane batch"
+
 // findFaultsAndFixes completes the root cause, and the causes of the other failed objectives, with the faults that
 // matter and with tested fixes. The root cause has priority in their shared budget.
 func (r *Replayer) findFaultsAndFixes(ctx context.Context, causes []*explain.Explanation) error {
 	cause, first, rerunner := r.Results.Cause, &causes[0].Subject, rerun.New(r.Spec, r.Results, r.IncidentCache)
+	rerunner.AddWindows = r.Windows.Add
+	if first.Window != nil {
+		cause.NoFix = &result.NoFix{Advice: adviceForWindow}
+		return nil
+	}
 	var subjects []*result.Subject
 	var others []*result.OtherCause
 	for i, e := range causes[1:] {
-		if e.Subject.Objective >= 0 {
+		if e.Subject.Window != nil {
+			cause.Others[i].NoFix = &result.NoFix{Advice: adviceForWindow}
+		} else if e.Subject.Objective >= 0 {
 			subjects = append(subjects, &e.Subject)
 			others = append(others, &cause.Others[i])
 		}

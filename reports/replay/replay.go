@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
+	"github.com/kafkasim/kafkasim/reports/exact"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/bug"
@@ -28,6 +29,7 @@ type Replayer struct {
 	ModelName     string        // model that produced Results: "auto", "batch", "flow" or "years"
 	IncidentCache *models.Cache // incident simulations that were cached while producing Results
 	SkipSearch    bool          // FindRootCause neither leaves out faults nor searches for fixes
+	Windows       exact.Options // those of Results, with which a fix is confirmed
 
 	lastEventLog *eventlog.Log
 	// of a run that was too large for an event log, after which no other run is tried

@@ -37,8 +37,12 @@ func nextRunCount(spec *scenario.Spec, done *result.Set) int {
 	if len(done.Incidents) > 0 { // Many more runs would only repeat the flow model's samples.
 		affordable = min(affordable, 2*scenario.DefaultRuns)
 	}
+	// The windows of the batch model may lift the flow model's limitations later, and need as many runs.
+	unlimited := done.WithOmittedCountsAsZero()
+	unlimited.Omissions = nil
+	unlimited.Approximations = nil
 	next := runs
-	for _, o := range objectives.Evaluate(done, spec) {
+	for _, o := range objectives.Evaluate(unlimited, spec) {
 		switch {
 		case o.Needs <= runs:
 		case o.Basis == result.ByRuns && o.Needs <= affordable: // The count is exact.
@@ -57,6 +61,9 @@ func nextRunCount(spec *scenario.Spec, done *result.Set) int {
 func (r *Rerunner) RunInFull(ctx context.Context, changed *scenario.Spec, allowance work.Units) *result.Set {
 	runs := changed.Replications
 	cost := work.Units(runs)*max(r.runCost, r.changedCost/r.changedRuns) + r.baselineCost
+	if r.set.BatchCheck != nil && len(changed.Objectives) > 0 {
+		cost += r.set.BatchCheck.Work
+	}
 	if r.workOfFullRuns+cost > allowance || changed.Precision != nil {
 		return nil
 	}
@@ -70,6 +77,12 @@ func (r *Rerunner) RunInFull(ctx context.Context, changed *scenario.Spec, allowa
 		return nil
 	}
 	r.workOfFullRuns += r.meter.Add(set.Work)
+	if r.AddWindows != nil && len(changed.Objectives) > 0 && r.AddWindows(progress.Silence(ctx), changed, set) != nil {
+		return nil
+	}
+	if set.BatchCheck != nil {
+		r.workOfFullRuns += set.BatchCheck.Work
+	}
 	return set
 }
 

@@ -54,6 +54,8 @@ type Rerunner struct {
 	Simulate func(context.Context, Job) (*result.Set, error)
 	Trials   trials.Runner
 	Cache    *models.Cache // the one that Simulate uses
+	// AddWindows, if set, gives a result of RunInFull the windows of the batch model that the command would add.
+	AddWindows func(context.Context, *scenario.Spec, *result.Set) error
 
 	spec *scenario.Spec
 	set  *result.Set

@@ -1,3 +1,8 @@
+// Package limitations lists the effects that the flow model does not compute for a scenario, so that no objective on
+// their metrics passes. Package margins has the errors of the figures that it does compute.
+//
+// The package reads the scenario and the RunFacts of a run, and does not affect any simulated figure.
+// combinations.go warns about features whose interaction is not simulated.
 package limitations
 
 import (
@@ -21,7 +26,7 @@ type omission struct {
 
 // Omissions returns what the flow model does not compute for a scenario. This file lists the effects that are
 // known to be left out, so that even a figure above 0 is only a lower bound. omissions_zeros.go covers the
-// effects that are not known. An effect that is only estimated roughly belongs to Approximations.
+// effects that are not known.
 func Omissions(spec *scenario.Spec, isOverloaded bool) (list []result.Omission) {
 	allMetrics := result.MetricNamesWithPrefix("")
 	if wholeScope(spec).HasFault(classify.DegradesLink) {

@@ -36,34 +36,3 @@ func TestSamplesOfAPauseDoNotRuleOutLossWithAcks1(t *testing.T) {
 		}
 	}
 }
-
-func TestPausesAndHangsRequireAMargin(t *testing.T) {
-	t.Parallel()
-	const pause, hang = "broker_pause, target: broker 1", "consumer_hang, target: member 1 of g"
-	const client, cost = "producers.p.client", "consumers.g.processing.time"
-	for _, c := range []struct {
-		fault, path, value, metric string
-		factor                     float64
-	}{
-		{pause, client, "sarama", metricname.ProduceStall, 2},
-		{pause, client, "aiokafka", metricname.ProduceStall, 2},
-		{pause, client, "java", metricname.ProduceStall, 0},
-		{"broker_crash, target: broker 1", client, "sarama", metricname.ProduceStall, 0},
-		{hang, cost, "0.1 ms", metricname.LagTime, 0},
-		{hang, cost, "1 ms", metricname.LagTime, 1.5}, // The consumers are 30 % utilized.
-		{hang, cost, "3 ms", metricname.LagTime, 2},
-	} {
-		got := 0.0
-		for _, a := range Approximations(hourWithFault(t, c.fault, c.path, c.value), &Facts{
-			PeakInputRateByGroup: []float64{1200},
-		}) {
-			if a.Bias == result.TooLow && slices.Contains(a.Metrics, c.metric) {
-				got = max(got, a.Factor)
-			}
-		}
-		if got != c.factor {
-			t.Errorf("%s with %s: %s can be too low by a factor of %g, want %g",
-				c.fault, c.value, c.metric, got, c.factor)
-		}
-	}
-}

@@ -22,6 +22,7 @@ type Run struct {
 	WarningKinds []diag.Kind     // the kind of each warning; missing in the parts of earlier releases
 	Files        []scenario.File // configuration files that the scenario imports
 	Replications int             // total number of runs on all machines
+	IsModelFixed bool            // whether the user asked for the flow model alone
 }
 
 // NewRun returns the data that all parts of a scenario's simulation share.

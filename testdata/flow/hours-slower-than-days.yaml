@@ -1,0 +1,7 @@
+scenario: hours-slower-than-days
+duration: 4 h
+cluster: {brokers: 3, controllers: 3}
+topics: [{name: orders, partitions: 6, replication_factor: 3, config: {min.insync.replicas: 2}}]
+producers: [{name: shop, topic: orders, rate: 20/s, record_size: 1 KiB}]
+consumers: [{group: billing, topics: [orders], members: 2, processing: 5 ms}]
+faults: [{at: 15 s, kind: broker_crash, target: broker 1, duration: 20 s}]

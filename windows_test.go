@@ -1,0 +1,73 @@
+package kafkasim_test
+
+import (
+	"math"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/kafkasim/kafkasim"
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
+)
+
+func flowCase(name string) string { return filepath.Join("testdata", "flow", name+".yaml") }
+
+// The batch model fails each of these when the healthy time after the fault is left out.
+func TestHealthyDaysDoNotHideAFailure(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{
+		"exact-does-not-decide", "flow-misses-duplicates", "flow-misses-eviction", "flow-misses-restart-lag",
+		"flow-misses-slow-records",
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			effort.SkipIfShort(t)
+			cache := new(models.Cache)
+			set := runWith(t, flowCase(name), kafkasim.Options{SkipSearch: true, Cache: cache})
+			wantVerdicts(t, set, fail)
+			if set.Plane != modelname.Flow || set.Cause.Objective != 1 || set.Cause.Kind == "" {
+				t.Errorf("the %s model gives the cause %+v", set.Plane, set.Cause)
+			}
+			alone := runWith(t, flowCase(name), kafkasim.Options{Plane: modelname.Flow, SkipCause: true, Cache: cache})
+			if alone.Exact != nil || objectives.ExitCode(alone.Objectives) == 0 {
+				t.Errorf("the flow model alone has %d windows and the verdicts %+v", len(alone.Exact), alone.Objectives)
+			}
+		})
+	}
+}
+
+// The broker is fenced after 7 to 9 s, and its clients need another second or two.
+func TestQuietHoursNeedTheBatchModelOnlyAroundTheFault(t *testing.T) {
+	t.Parallel()
+	set := runWith(t, flowCase("hours-slower-than-days"), kafkasim.Options{SkipCause: true},
+		"objectives=[max(produce.stall) < 12 s, p99(lag.time) < 1 s, records.duplicated.consumed == 0]")
+	wantVerdicts(t, set, pass)
+	if set.Plane != modelname.Flow || len(set.Exact) != 1 {
+		t.Errorf("the %s model ran, with %d windows", set.Plane, len(set.Exact))
+	}
+}
+
+// Two windows of about 100 s make up a fifth of the run.
+func TestWindowsGiveTheFiguresOfTheWholeRun(t *testing.T) {
+	t.Parallel()
+	effort.SkipIfShort(t)
+	const pause = "kind: consumer_pause, target: members of billing, duration: 30 s"
+	flags := []string{
+		"duration=16 min", "runs=6", "faults=[{at: 2 min, " + pause + "}, {at: 9 min, " + pause + "}]",
+		"objectives=[max(lag.records) < 1, mean(delivery.latency) < 1 ms]",
+	}
+	path := flowCase("hours-slower-than-days")
+	whole := runWith(t, path, kafkasim.Options{Plane: modelname.Batch, SkipCause: true}, flags...)
+	windows := runWith(t, path, kafkasim.Options{Plane: modelname.Flow, Exact: true, SkipCause: true}, flags...)
+	for i := range whole.Objectives {
+		f := &windows.BatchCheck.Figures[i]
+		got := f.Combine(slices.Max(f.InWindows), f.Outside)
+		// The 600 arrivals of a pause have a standard deviation of 4 %.
+		if want := whole.Objectives[i].Observed; !(math.Abs(got-want) <= 0.15*want) || !f.IsComplete {
+			t.Errorf("got %+v, want %v", f, want)
+		}
+	}
+}
