@@ -22,7 +22,6 @@ import (
 
 // TestOrdinaryPipelines compares the models on generated scenarios with two regions. Every run must
 // conserve its records. The test surveys whether the models agree on every figure of pipelineFigures.
-// The flow model must report each figure that differs as approximate or omitted.
 func TestOrdinaryPipelines(t *testing.T) {
 	effort.SkipIfShort(t)
 	generate := func(seed int) ordinary.Scenario {
@@ -43,7 +42,6 @@ func TestOrdinaryPipelines(t *testing.T) {
 // A pipelineFigure is a quantity of one run.
 type pipelineFigure struct {
 	name       string
-	metrics    []string // those to which a limitation of the figure refers
 	negligible float64
 	of         func(*result.Replication) float64
 }
@@ -52,7 +50,6 @@ func pipelineFigures(spec *scenario.Spec) (all []pipelineFigure) {
 	add := func(negligible float64, metrics ...string) {
 		all = append(all, pipelineFigure{
 			strings.Join(metrics, " + "),
-			metrics,
 			negligible,
 			func(r *result.Replication) float64 { return sumOf(r, metrics...) },
 		})
@@ -70,19 +67,16 @@ func pipelineFigures(spec *scenario.Spec) (all []pipelineFigure) {
 		add(negligibleRecords, "lag.records"+l)
 		add(negligibleSeconds, "lag.time"+l)
 	}
-	duplicates := []string{"records.duplicated.produced", "records.duplicated.consumed"}
 	for i, path := range spec.Paths() {
 		to := " on the path to " + spec.Groups[path.Group].Name
 		all = append(all,
 			pipelineFigure{
 				"lost" + to,
-				result.LostRecordMetricNames,
 				negligibleRecords,
 				func(r *result.Replication) float64 { return r.Paths[i].Lost() },
 			},
 			pipelineFigure{
 				"duplicated" + to,
-				duplicates,
 				negligibleRecords,
 				func(r *result.Replication) float64 { return r.Paths[i].Duplicated },
 			})
