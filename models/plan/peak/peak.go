@@ -159,7 +159,8 @@ func (s *Search) Run() (*Answer, error) {
 	parallel.For(len(s.Others), func(i int) {
 		a.Providers[i] = Alternative{s.Others[i], s.cheapestNewCluster(s.Others[i])}
 	})
-	s.simulateOutagesAndProviders(a)
+	s.simulateOutages(a)
+	s.simulateProviders(a)
 	return a, nil
 }
 

@@ -10,12 +10,12 @@ import (
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/plan/proof"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/trials"
 	"github.com/kafkasim/kafkasim/scenarios/failure"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
-	"github.com/kafkasim/kafkasim/sim/parallel"
 )
 
 const (
@@ -46,24 +46,6 @@ type Outage struct {
 	Trial    *Trial // nil if it was not simulated
 }
 
-// simulatePeak runs the scenario of a cluster at the requested traffic. A group that falls behind fails the trial
-// even without an objective, unless the scenario's faults are the reason.
-func (s *Search) simulatePeak(c *Cluster) (*Trial, error) {
-	overrides := []scenario.Override{s.Traffic.Override()}
-	t, err := s.simulate(c, overrides)
-	if t == nil || t.Failure != "" || t.describeBacklog() == "" {
-		return t, err
-	}
-	healthy := t
-	if len(t.Spec.Faults) > 0 {
-		if healthy, err = s.simulate(c, append(overrides, scenario.Override{Path: "faults", Value: "[]"})); err != nil {
-			return nil, err
-		}
-	}
-	t.Failure = healthy.describeBacklog()
-	return t, nil
-}
-
 // describeBacklog returns a clause on consumers that do not keep up, or "". It skips what an objective judges.
 func (t *Trial) describeBacklog() string {
 	hasObjective := func(label string, names ...string) bool {
@@ -88,19 +70,7 @@ func (t *Trial) describeBacklog() string {
 	return ""
 }
 
-// simulate runs the scenario of a cluster with further overrides.
-func (s *Search) simulate(c *Cluster, overrides []scenario.Override) (*Trial, error) {
-	if s.Simulate == nil {
-		return nil, nil //nolint:nilnil // the answer is only calculated
-	}
-	spec, err := s.Parse(slices.Concat(c.Overrides, overrides)...)
-	if err != nil {
-		return nil, err
-	}
-	set, err := s.Simulate(spec)
-	if err != nil {
-		return nil, err
-	}
+func newTrial(spec *scenario.Spec, set *result.Set) *Trial {
 	t := &Trial{spec, set, proof.DescribeFailure(set)}
 	i := slices.IndexFunc(set.Objectives, func(o result.ObjectiveResult) bool { return o.IsBeyondLimit() })
 	if i >= 0 {
@@ -108,7 +78,7 @@ func (s *Search) simulate(c *Cluster, overrides []scenario.Override) (*Trial, er
 		t.Failure = "the objective " + o.Expression + " is missed (the value is " +
 			format.Quantity(o.Observed, o.Unit) + ")"
 	}
-	return t, nil
+	return t
 }
 
 // MarkOmissions records what a result of models.RerunCountsOnly has not computed: everything that the flow model
@@ -125,51 +95,90 @@ func MarkOmissions(set *result.Set, spec *scenario.Spec) {
 	set.SetOmissions(omissions)
 }
 
-// A job is a simulation, with the place for its outcome.
-type job struct {
-	cluster   *Cluster
-	overrides []scenario.Override // of an outage; nil for the peak itself
-	outcome   **Trial
-}
-
-func (s *Search) runJobs(a *Answer, jobs []job) {
-	errs := make([]error, len(jobs))
-	parallel.For(len(jobs), func(i int) {
-		if j := jobs[i]; j.overrides == nil {
-			*j.outcome, errs[i] = s.simulatePeak(j.cluster)
-		} else {
-			*j.outcome, errs[i] = s.simulate(j.cluster, j.overrides)
+// simulate returns a trial for each list of overrides. It is nil after an error, which a.Err records, or if the answer
+// is only calculated.
+func (s *Search) simulate(a *Answer, variants [][]scenario.Override) []*Trial {
+	all := make([]*Trial, len(variants))
+	if s.Simulate == nil {
+		return all
+	}
+	specs := make([]*scenario.Spec, len(variants))
+	batch := make([]trials.Trial, len(variants))
+	for i, overrides := range variants {
+		batch[i].Simulate = func() (_ *result.Set, err error) {
+			if specs[i], err = s.Parse(overrides...); err != nil {
+				return nil, err
+			}
+			return s.Simulate(specs[i])
 		}
-	})
-	a.Err = cmp.Or(a.Err, cmp.Or(errs...))
+	}
+	for i, o := range new(trials.Runner).Run(batch...) {
+		a.Err = cmp.Or(a.Err, o.Err)
+		if o.Err == nil {
+			all[i] = newTrial(specs[i], o.Set)
+		}
+	}
+	return all
 }
 
-// simulateAll sets the Trial of each cluster.
-func (s *Search) simulateAll(a *Answer, clusters []*Cluster) {
-	var jobs []job
+// simulateAtPeak runs the scenario of each cluster at the requested traffic, with further overrides.
+func (s *Search) simulateAtPeak(a *Answer, clusters []*Cluster, more ...scenario.Override) []*Trial {
+	var variants [][]scenario.Override
 	for _, c := range clusters {
-		jobs = append(jobs, job{c, nil, &c.Trial})
+		variants = append(variants, slices.Concat(c.Overrides, []scenario.Override{s.Traffic.Override()}, more))
 	}
-	s.runJobs(a, jobs)
+	return s.simulate(a, variants)
 }
 
-func (s *Search) simulateOutagesAndProviders(a *Answer) {
-	var jobs []job
-	if c := a.Recommended(); c != nil && c.Brokers() > 1 {
-		a.Outages = []Outage{{State: plan.BrokerLost, Duration: patchDowntime}}
-		if len(c.Spec.Clusters[0].Racks()) > 1 {
-			a.Outages = append(a.Outages, Outage{State: plan.ZoneLost, Duration: plan.ZoneOutageDuration})
-		}
-		for i := range a.Outages {
-			jobs = append(jobs, job{c, s.outageOverrides(c.Spec, &a.Outages[i]), &a.Outages[i].Trial})
+// simulateAll sets the Trial of each cluster. A group that falls behind fails the trial even without an objective,
+// unless the scenario's faults are the reason.
+func (s *Search) simulateAll(a *Answer, clusters []*Cluster) {
+	var lagging []*Cluster
+	for i, t := range s.simulateAtPeak(a, clusters) {
+		clusters[i].Trial = t
+		switch {
+		case t == nil || t.Failure != "":
+		case len(t.Spec.Faults) == 0:
+			t.Failure = t.describeBacklog()
+		case t.describeBacklog() != "":
+			lagging = append(lagging, clusters[i])
 		}
 	}
+	for i, healthy := range s.simulateAtPeak(a, lagging, scenario.Override{Path: "faults", Value: "[]"}) {
+		if healthy == nil {
+			lagging[i].Trial = nil
+		} else {
+			lagging[i].Trial.Failure = healthy.describeBacklog()
+		}
+	}
+}
+
+func (s *Search) simulateOutages(a *Answer) {
+	c := a.Recommended()
+	if c == nil || c.Brokers() <= 1 {
+		return
+	}
+	a.Outages = []Outage{{State: plan.BrokerLost, Duration: patchDowntime}}
+	if len(c.Spec.Clusters[0].Racks()) > 1 {
+		a.Outages = append(a.Outages, Outage{State: plan.ZoneLost, Duration: plan.ZoneOutageDuration})
+	}
+	var variants [][]scenario.Override
+	for i := range a.Outages {
+		variants = append(variants, slices.Concat(c.Overrides, s.outageOverrides(c.Spec, &a.Outages[i])))
+	}
+	for i, t := range s.simulate(a, variants) {
+		a.Outages[i].Trial = t
+	}
+}
+
+func (s *Search) simulateProviders(a *Answer) {
+	var clusters []*Cluster
 	for _, p := range a.Providers {
 		if p.Cluster != nil {
-			jobs = append(jobs, job{p.Cluster, nil, &p.Cluster.Trial})
+			clusters = append(clusters, p.Cluster)
 		}
 	}
-	s.runJobs(a, jobs)
+	s.simulateAll(a, clusters)
 }
 
 // outageOverrides replaces the scenario's faults with the outage, and ends the run and the peak recoveryTime after it.
