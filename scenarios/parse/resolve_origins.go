@@ -1,10 +1,12 @@
 package parse
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -19,10 +21,11 @@ func (r *parser) addUnreadSetting(name, reason string) {
 
 // collectOrigins records which values are guesses, and where the sizes of the setup are written.
 func (s *resolver) collectOrigins() {
-	lines := strings.Split(s.spec.Text, "\n")
 	s.spec.Guesses = s.unreadSettings
-	if strings.Contains(s.spec.Text, scenario.GuessComment) {
-		s.collectGuesses(lines, "", s.root)
+	for _, g := range FindGuesses(s.spec.Text, s.root) {
+		if g.Entry.Line == g.Entry.Value.Line {
+			s.spec.Guesses = append(s.spec.Guesses, g.Guess)
+		}
 	}
 	add := func(owner, name string, value int, nodes ...*node) {
 		size := scenario.Size{Owner: owner, Name: name, Value: value}
@@ -51,24 +54,46 @@ func (s *resolver) collectOrigins() {
 	}
 }
 
-// collectGuesses records each value below n whose line has a comment that marks it as a guess.
-func (s *resolver) collectGuesses(lines []string, path string, n *node) {
+// A MarkedGuess is a value whose line has a comment that marks it as a guess.
+type MarkedGuess struct {
+	scenario.Guess
+
+	Keys  string // Path without the names of list items
+	Entry yamltree.Entry
+	Owner *yamltree.Node // the outermost list item that contains the value, such as its producer; may be nil
+}
+
+// FindGuesses returns the marked values in the tree of a scenario's text.
+func FindGuesses(text string, root *yamltree.Node) []MarkedGuess {
+	if !strings.Contains(text, scenario.GuessComment) {
+		return nil
+	}
+	return collectGuesses(strings.Split(text, "\n"), MarkedGuess{}, root)
+}
+
+// collectGuesses returns the guesses below n. parent has the path of n.
+func collectGuesses(lines []string, parent MarkedGuess, n *node) (all []MarkedGuess) {
 	for i, item := range n.Items {
-		if name := entryName(item); name != "" {
-			s.collectGuesses(lines, path+"."+name, item)
-		} else if item.Kind == mapNode {
-			s.collectGuesses(lines, path+"."+strconv.Itoa(i), item)
+		if item.Kind == mapNode {
+			child := parent
+			child.Path += "." + cmp.Or(entryName(item), strconv.Itoa(i))
+			child.Owner = cmp.Or(parent.Owner, item)
+			all = append(all, collectGuesses(lines, child, item)...)
 		}
 	}
 	for _, e := range n.Entries {
-		child := strings.TrimPrefix(path+"."+e.Key, ".")
+		child := parent
+		child.Path = strings.TrimPrefix(parent.Path+"."+e.Key, ".")
+		child.Keys = strings.TrimPrefix(parent.Keys+"."+e.Key, ".")
+		child.Entry = e
 		pos := e.Value.Position
-		if e.Value.Kind != mapNode && pos.ImportedFrom == "" && pos.Line == e.Line && pos.Line > 0 &&
-			pos.Line <= len(lines) {
+		if e.Value.Kind != mapNode && pos.ImportedFrom == "" && pos.Line > 0 && pos.Line <= len(lines) {
 			if _, reason, isGuess := strings.Cut(lines[pos.Line-1], scenario.GuessComment); isGuess {
-				s.spec.Guesses = append(s.spec.Guesses, scenario.Guess{Path: child, Reason: strings.TrimSpace(reason)})
+				child.Reason = strings.TrimSpace(reason)
+				all = append(all, child)
 			}
 		}
-		s.collectGuesses(lines, child, e.Value)
+		all = append(all, collectGuesses(lines, child, e.Value)...)
 	}
+	return all
 }

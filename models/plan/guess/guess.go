@@ -14,6 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/rewrite"
 	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/parallel"
@@ -95,10 +96,10 @@ func (s *Search) valuesIn(file int) (values []Value) {
 	}
 	root, _ := yamltree.Read([]byte(text), false) // The caller has parsed the file.
 	lines := strings.Split(text, "\n")
-	for _, key := range sections {
-		if n := root.Get(key); n != nil {
-			section := Value{Guess: scenario.Guess{Path: key}, file: file, kind: key, node: n}
-			values = append(values, collectValues(lines, section)...)
+	for _, g := range parse.FindGuesses(text, root) {
+		section, _, _ := strings.Cut(g.Keys, ".")
+		if v, isAmount := newValue(&g, file, lines); isAmount && slices.Contains(sections, section) {
+			values = append(values, v)
 		}
 	}
 	return values

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -46,52 +47,18 @@ type Value struct {
 	unit   string
 }
 
-// collectValues returns the guessed values at or below v.node.
-func collectValues(lines []string, v Value) (values []Value) {
-	n := v.node
-	if n.Kind == yamltree.Scalar && v.read(lines[n.Line-1]) {
-		return []Value{v}
-	}
-	if rate := n.Get("rate"); rate != nil && v.kind == "producers" {
+// newValue reports false if the guess is not an amount. lines is the text of the file.
+func newValue(g *parse.MarkedGuess, file int, lines []string) (Value, bool) {
+	v := Value{Guess: g.Guess, file: file, kind: g.Keys, node: g.Entry.Value}
+	if rate := g.Owner.Get("rate"); rate != nil && strings.HasPrefix(g.Keys, "producers.") {
 		v.RateLine = lines[rate.Line-1]
 	}
-	for i, item := range n.Items {
-		if item.IsMap() {
-			child := v
-			child.node = item
-			child.Path += "." + entryName(item, i)
-			values = append(values, collectValues(lines, child)...)
-		}
-	}
-	for _, e := range n.Entries {
-		child := v
-		child.node = e.Value
-		child.Path += "." + e.Key
-		child.kind += "." + e.Key
-		values = append(values, collectValues(lines, child)...)
-	}
-	return values
-}
-
-func entryName(entry *yamltree.Node, index int) string {
-	for _, key := range []string{"name", "group"} {
-		if name := entry.Get(key); name != nil {
-			return name.Text
-		}
-	}
-	return strconv.Itoa(index)
-}
-
-// read completes the value from its line, and reports whether it is a guessed amount.
-func (v *Value) read(line string) bool {
-	_, reason, isGuess := strings.Cut(line, scenario.GuessComment)
 	text := quantity.StripThousandsSeparators(v.node.Text)
 	digits, _ := quantity.CutLeadingNumber(text)
 	number, err := strconv.ParseFloat(digits, 64)
-	v.Reason = strings.TrimSpace(reason)
 	v.number = number
 	v.unit = text[len(digits):]
-	return isGuess && err == nil && number > 0 && !slices.Contains(fixedKeys, v.Key())
+	return v, err == nil && number > 0 && !slices.Contains(fixedKeys, v.Key())
 }
 
 // plausibleFactors returns the lowest and the highest multiple of the guess that the real value may be.
