@@ -1,5 +1,5 @@
 # Snapshot of the Kafka cluster at kafka1:9093, id Zg1iImslHifgu_HfsADn8w, taken on 2026-12-22 at 21:56 UTC.
-# Some values cannot be read from a cluster. Check those marked as a guess, and replace
+# Some values cannot be read from a cluster. Check each guess, delete its mark, and replace
 # any placeholders. Then simulate the cluster with `kafkasim run`.
 scenario: found
 description: The cluster at kafka1:9093.
@@ -16,7 +16,7 @@ cluster:
     - {rack: "2"}
     - {rack: "3"}
   controllers: 1  # dedicated controllers: 101
-  hardware: container  # a guess: a profile, or a map such as {profile: m5.large-gp3, cores: 4}
+  hardware: container  # guess: a profile, or a map such as {profile: m5.large-gp3, cores: 4}
   features: {eligible_leader_replicas: true}
   config:
     # not modelled: auto.create.topics.enable = false
@@ -66,73 +66,73 @@ topics:
 producers:
   - name: audit
     topic: audit
-    instances: 1        # a guess
+    instances: 1        # guess: Kafka does not list producers
     rate: 57.9/s         # 597 records in 10.314s
     record_size: 51 B  # mean size on disk: compressed, including batch overhead
     compression_ratio: 1  # record_size is already compressed
-    client: java        # a guess: Kafka does not show the library
-    config: {acks: all} # a guess
+    client: java        # guess: Kafka does not show the library
+    config: {acks: all} # guess: Kafka does not show a producer's settings
   - name: clicks
     topic: clicks
-    instances: 1        # a guess
+    instances: 1        # guess: Kafka does not list producers
     rate: 57.2/s         # 590 records in 10.314s
     record_size: 50 B  # mean size on disk: compressed, including batch overhead
     compression_ratio: 1  # record_size is already compressed
-    client: java        # a guess: Kafka does not show the library
-    config: {acks: all} # a guess
+    client: java        # guess: Kafka does not show the library
+    config: {acks: all} # guess: Kafka does not show a producer's settings
   - name: invoices
     topic: invoices
-    instances: 1        # a guess
+    instances: 1        # guess: Kafka does not list producers
     rate: 57.8/s         # 596 records in 10.314s
     record_size: 51 B  # mean size on disk: compressed, including batch overhead
     compression_ratio: 1  # record_size is already compressed
-    client: java        # a guess: Kafka does not show the library
-    config: {acks: all} # a guess
+    client: java        # guess: Kafka does not show the library
+    config: {acks: all} # guess: Kafka does not show a producer's settings
   - name: orders
     topic: orders
-    instances: 1        # a guess
+    instances: 1        # guess: Kafka does not list producers
     rate: 57.2/s         # 590 records in 10.314s
     record_size: 50 B  # mean size on disk: compressed, including batch overhead
     compression_ratio: 1  # record_size is already compressed
-    client: java        # a guess: Kafka does not show the library
-    config: {acks: all} # a guess
+    client: java        # guess: Kafka does not show the library
+    config: {acks: all} # guess: Kafka does not show a producer's settings
   - name: parcels
     topic: parcels
-    instances: 1        # a guess
+    instances: 1        # guess: Kafka does not list producers
     rate: 56.4/s         # 582 records in 10.314s
     record_size: 50 B  # mean size on disk: compressed, including batch overhead
     compression_ratio: 1  # record_size is already compressed
-    client: java        # a guess: Kafka does not show the library
-    config: {acks: all} # a guess
+    client: java        # guess: Kafka does not show the library
+    config: {acks: all} # guess: Kafka does not show a producer's settings
   - name: payments
     topic: payments
-    instances: 1        # a guess
+    instances: 1        # guess: Kafka does not list producers
     rate: 57.9/s         # 597 records in 10.314s
     record_size: 51 B  # mean size on disk: compressed, including batch overhead
     compression_ratio: 1  # record_size is already compressed
-    client: java        # a guess: Kafka does not show the library
-    config: {acks: all} # a guess
+    client: java        # guess: Kafka does not show the library
+    config: {acks: all} # guess: Kafka does not show a producer's settings
 
 consumers:
   - group: billing
     topics: [orders, payments]
     members: 2
     protocol: cooperative
-    processing: {time: 0.5 ms, distribution: exponential}  # a guess: processing time per record
+    processing: {time: 0.5 ms, distribution: exponential}  # guess: processing time per record
     client: franz-go  # inferred from the client ID
     # Its lag is 0 records.
   - group: reports
     topics: [audit, clicks, invoices]
     members: 1
     protocol: cooperative
-    processing: {time: 0.5 ms, distribution: exponential}  # a guess: processing time per record
+    processing: {time: 0.5 ms, distribution: exponential}  # guess: processing time per record
     client: franz-go  # inferred from the client ID
     # Its lag is 0 records.
   - group: shipping
     topics: [parcels]
     members: 1
     protocol: cooperative
-    processing: {time: 0.5 ms, distribution: exponential}  # a guess: processing time per record
+    processing: {time: 0.5 ms, distribution: exponential}  # guess: processing time per record
     client: franz-go  # inferred from the client ID
     # Its lag is 0 records.
 

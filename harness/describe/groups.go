@@ -98,7 +98,7 @@ func clientYAMLLines(g *Group) []string {
 	}
 	libraries, oldest := librariesOf(g)
 	if len(libraries) == 0 || !canBeGroupOf(kafkaconfig.ClientLibraryNamed(libraries[0]), oldest, g) {
-		return []string{"    client: java  # a guess: Kafka does not show the library"}
+		return []string{"    client: java  # guess: Kafka does not show the library"}
 	}
 	lines := []string{"    client: " + libraries[0] + "  # inferred from the client ID"}
 	if len(libraries) > 1 {

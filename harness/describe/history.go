@@ -124,7 +124,7 @@ func (w *scenarioWriter) busiestTopics() []string {
 // processingTimeYAMLLine returns the YAML line for a group's processing time per record, estimated from the
 // group's lag history where possible.
 func (w *scenarioWriter) processingTimeYAMLLine(g *Group, topics []string) string {
-	const guess = "processing: {time: 0.5 ms, distribution: exponential}  # a guess: processing time per record"
+	const guess = "processing: {time: 0.5 ms, distribution: exponential}  # guess: processing time per record"
 	if w.cluster.MetricHistory == nil {
 		return guess
 	}

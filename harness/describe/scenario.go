@@ -75,7 +75,7 @@ func (w *scenarioWriter) writeHeader() {
 	}
 	w.Linef("# Snapshot of the Kafka cluster at %s%s taken on %s.",
 		c.BootstrapAddress, idText, c.FetchedAt.UTC().Format("2006-01-02 at 15:04 UTC"))
-	w.Lines("# Some values cannot be read from a cluster. Check those marked as a guess, and replace")
+	w.Lines("# Some values cannot be read from a cluster. Check each guess, delete its mark, and replace")
 	w.Lines("# any placeholders. Then simulate the cluster with `kafkasim run`.")
 	for _, p := range c.FetchProblems {
 		w.Linef("# Could not read %s.", sanitizeLine(p.Text))
@@ -107,7 +107,7 @@ func (w *scenarioWriter) writeCluster() {
 	w.Linef("  kafka: %q  # %s", version, why)
 	w.writeBrokers()
 	w.writeControllers()
-	w.Lines("  hardware: container  # a guess: a profile, or a map such as {profile: m5.large-gp3, cores: 4}")
+	w.Lines("  hardware: container  # guess: a profile, or a map such as {profile: m5.large-gp3, cores: 4}")
 	switch {
 	case version.IsKafka3(): // Kafka 3.x has no eligible leader replicas.
 	case c.ELRVersion == Unknown:
@@ -165,11 +165,11 @@ func (w *scenarioWriter) hasSequentialIDs() bool {
 func (w *scenarioWriter) writeControllers() {
 	voters := w.cluster.QuorumVoterIDs
 	if w.cluster.zooKeeperSession() != "" {
-		w.Lines("  controllers: 3  # a guess: the number of ZooKeeper servers")
+		w.Lines("  controllers: 3  # guess: the number of ZooKeeper servers")
 		return
 	}
 	if voters == nil {
-		w.Lines("  controllers: 1  # a guess: the number of dedicated controllers, or 0 for combined mode")
+		w.Lines("  controllers: 1  # guess: the number of dedicated controllers, or 0 for combined mode")
 		return
 	}
 	combined := 0
@@ -191,7 +191,7 @@ func (w *scenarioWriter) writeControllers() {
 		w.Linef("  controllers: 0  # combined mode on broker IDs %s; the simulation uses three, spread over the racks",
 			formatIDs(voters))
 	default:
-		w.Linef("  controllers: %d  # a guess: some of the controllers (%s) are also brokers, "+
+		w.Linef("  controllers: %d  # guess: some of the controllers (%s) are also brokers, "+
 			"which a scenario cannot express", len(voters)-combined, formatIDs(voters))
 	}
 }

@@ -333,3 +333,19 @@ func TestScenarioIsValidForArbitraryNames(t *testing.T) {
 		}
 	}
 }
+
+func TestParserRecognizesTheGuesses(t *testing.T) {
+	text, err := typicalCluster().ScenarioYAML()
+	if err != nil {
+		t.Fatal(err)
+	}
+	spec, problems := parse.Scenario("found", text, parse.Options{})
+	if len(problems) > 0 {
+		t.Fatal(problems)
+	}
+	for _, path := range []string{"cluster.hardware", "producers.events.config.acks"} {
+		if _, found := spec.FindGuess(path); !found {
+			t.Errorf("%s is not among the guesses %v", path, spec.Guesses)
+		}
+	}
+}

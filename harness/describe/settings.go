@@ -30,7 +30,7 @@ func (w *scenarioWriter) writeBrokerConfig() {
 	} else {
 		remark := ""
 		if slices.ContainsFunc(w.cluster.Brokers, func(b Broker) bool { return b.SettingsUnknown }) {
-			remark = "  # a guess: Kafka's defaults"
+			remark = "  # guess: Kafka's defaults"
 		}
 		w.Linef("  config: {}%s", remark)
 	}

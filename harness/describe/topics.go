@@ -128,19 +128,19 @@ func (w *scenarioWriter) producerYAMLLines(t *Topic) []string {
 		rate = fmt.Sprintf("rate: %s         # %d records in %v",
 			format.DecimalRate(float64(n)/w.cluster.OffsetSampleInterval.Seconds()), n, w.cluster.OffsetSampleInterval)
 	}
-	size := "record_size: 1 KiB  # a guess"
+	size := "record_size: 1 KiB  # guess: the size could not be measured"
 	if bytes, known := meanRecordSize(t); known {
 		size = fmt.Sprintf("record_size: %d B  # mean size on disk: compressed, including batch overhead", bytes)
 	}
 	return []string{
 		"  - name: " + writer.Name(t.Name),
 		"    topic: " + writer.Name(t.Name),
-		"    instances: 1        # a guess",
+		"    instances: 1        # guess: Kafka does not list producers",
 		"    " + rate,
 		"    " + size,
 		"    compression_ratio: 1  # record_size is already compressed",
-		"    client: java        # a guess: Kafka does not show the library",
-		"    config: {acks: all} # a guess",
+		"    client: java        # guess: Kafka does not show the library",
+		"    config: {acks: all} # guess: Kafka does not show a producer's settings",
 	}
 }
 

@@ -36,7 +36,7 @@ func detectVersion(software string, metadata int16) (version scenario.Version, w
 		}
 		return version, why + metadataNote
 	}
-	return scenario.V43, "a guess: the version could not be detected"
+	return scenario.V43, "guess: the version could not be detected"
 }
 
 var releaseBefore4Pattern = regex.Lazy(`^[0-3]\.`)

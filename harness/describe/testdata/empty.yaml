@@ -1,5 +1,5 @@
 # Snapshot of the Kafka cluster at localhost:9092 taken on 2026-11-21 at 12:30 UTC.
-# Some values cannot be read from a cluster. Check those marked as a guess, and replace
+# Some values cannot be read from a cluster. Check each guess, delete its mark, and replace
 # any placeholders. Then simulate the cluster with `kafkasim run`.
 scenario: found
 description: The cluster at localhost:9092.
@@ -14,7 +14,7 @@ cluster:
   # Brokers are renumbered from 1, in the order of their IDs: 0.
   brokers: 1
   controllers: 0  # combined mode: the brokers are also the controllers
-  hardware: container  # a guess: a profile, or a map such as {profile: m5.large-gp3, cores: 4}
+  hardware: container  # guess: a profile, or a map such as {profile: m5.large-gp3, cores: 4}
   features: {eligible_leader_replicas: false}
   config: {}
 

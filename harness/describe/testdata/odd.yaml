@@ -1,5 +1,5 @@
 # Snapshot of the Kafka cluster at 10.0.0.1:9092 taken on 2026-11-21 at 12:30 UTC.
-# Some values cannot be read from a cluster. Check those marked as a guess, and replace
+# Some values cannot be read from a cluster. Check each guess, delete its mark, and replace
 # any placeholders. Then simulate the cluster with `kafkasim run`.
 # Could not read the controllers: CLUSTER_AUTHORIZATION_FAILED: no way.
 scenario: found
@@ -19,8 +19,8 @@ cluster:
     - {}  # without a rack
     - {rack: b}
     - {}  # without a rack
-  controllers: 1  # a guess: the number of dedicated controllers, or 0 for combined mode
-  hardware: container  # a guess: a profile, or a map such as {profile: m5.large-gp3, cores: 4}
+  controllers: 1  # guess: the number of dedicated controllers, or 0 for combined mode
+  hardware: container  # guess: a profile, or a map such as {profile: m5.large-gp3, cores: 4}
   # features: {eligible_leader_replicas: true}  # unknown; enabled in clusters created with 4.1 or later
   config:
     # not modelled: background.threads = 3
@@ -51,28 +51,28 @@ topics:
 producers:
   - name: "1.of-many"
     topic: "1.of-many"
-    instances: 1        # a guess
+    instances: 1        # guess: Kafka does not list producers
     rate: fill-in       # records per second
     record_size: 300 B  # mean size on disk: compressed, including batch overhead
     compression_ratio: 1  # record_size is already compressed
-    client: java        # a guess: Kafka does not show the library
-    config: {acks: all} # a guess
+    client: java        # guess: Kafka does not show the library
+    config: {acks: all} # guess: Kafka does not show a producer's settings
   - name: moving
     topic: moving
-    instances: 1        # a guess
+    instances: 1        # guess: Kafka does not list producers
     rate: fill-in       # records per second
     record_size: 300 B  # mean size on disk: compressed, including batch overhead
     compression_ratio: 1  # record_size is already compressed
-    client: java        # a guess: Kafka does not show the library
-    config: {acks: all} # a guess
+    client: java        # guess: Kafka does not show the library
+    config: {acks: all} # guess: Kafka does not show a producer's settings
   - name: on-a-dead-one
     topic: on-a-dead-one
-    instances: 1        # a guess
+    instances: 1        # guess: Kafka does not list producers
     rate: fill-in       # records per second
     record_size: 300 B  # mean size on disk: compressed, including batch overhead
     compression_ratio: 1  # record_size is already compressed
-    client: java        # a guess: Kafka does not show the library
-    config: {acks: all} # a guess
+    client: java        # guess: Kafka does not show the library
+    config: {acks: all} # guess: Kafka does not show a producer's settings
 
 consumers:
   # The group's original name is "a b".
@@ -80,7 +80,7 @@ consumers:
     topics: ["1.of-many"]
     members: 1
     protocol: eager  # its assignor is "roundrobin"
-    processing: {time: 0.5 ms, distribution: exponential}  # a guess: processing time per record
+    processing: {time: 0.5 ms, distribution: exponential}  # guess: processing time per record
     client: franz-go  # inferred from the client ID
     config: {group.instance.id: given}  # static membership
     # The group was not stable. Its state was PreparingRebalance.
@@ -89,8 +89,8 @@ consumers:
     topics: ["1.of-many", moving]
     members: 1
     protocol: consumer  # KIP-848
-    processing: {time: 0.5 ms, distribution: exponential}  # a guess: processing time per record
-    client: java  # a guess: Kafka does not show the library
+    processing: {time: 0.5 ms, distribution: exponential}  # guess: processing time per record
+    client: java  # guess: Kafka does not show the library
   # Group "left long ago" has no members, and has read moving; its lag is 77 records.
   # Group "elsewhere" reads none of these topics.
 

@@ -1,5 +1,5 @@
 # Snapshot of the Kafka cluster at kafka.example:9092, id abc, taken on 2026-11-21 at 12:30 UTC.
-# Some values cannot be read from a cluster. Check those marked as a guess, and replace
+# Some values cannot be read from a cluster. Check each guess, delete its mark, and replace
 # any placeholders. Then simulate the cluster with `kafkasim run`.
 scenario: found
 description: The cluster at kafka.example:9092.
@@ -13,7 +13,7 @@ cluster:
   kafka: "4.3"  # inferred from the brokers' API versions; metadata.version is 30 (Kafka 4.3)
   brokers: 3
   controllers: 1  # dedicated controllers: 101
-  hardware: container  # a guess: a profile, or a map such as {profile: m5.large-gp3, cores: 4}
+  hardware: container  # guess: a profile, or a map such as {profile: m5.large-gp3, cores: 4}
   features: {eligible_leader_replicas: true}
   config: {}
 
@@ -27,20 +27,20 @@ topics:
 producers:
   - name: events
     topic: events
-    instances: 1        # a guess
+    instances: 1        # guess: Kafka does not list producers
     rate: 3000/s         # 30000 records in 10s
     record_size: 300 B  # mean size on disk: compressed, including batch overhead
     compression_ratio: 1  # record_size is already compressed
-    client: java        # a guess: Kafka does not show the library
-    config: {acks: all} # a guess
+    client: java        # guess: Kafka does not show the library
+    config: {acks: all} # guess: Kafka does not show a producer's settings
 
 consumers:
   - group: billing
     topics: [events]
     members: 2
     protocol: eager
-    processing: {time: 0.5 ms, distribution: exponential}  # a guess: processing time per record
-    client: java  # a guess: Kafka does not show the library
+    processing: {time: 0.5 ms, distribution: exponential}  # guess: processing time per record
+    client: java  # guess: Kafka does not show the library
     # Its lag is 15 records, 12 of them in events-1.
 
 # Uncomment to inject a fault and set objectives:
