@@ -56,6 +56,18 @@ func TestProviderThatFailsItsSimulationIsNotRecommended(t *testing.T) {
 	}
 }
 
+func TestPlansOfOtherProvidersDoNotHoldWithoutTheirYear(t *testing.T) {
+	t.Parallel()
+	simulate := func(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
+		return healthyDay(spec, 30), nil
+	}
+	_, decoded := executePlan(t, simulate, "plan", "--in", "20MB/s", "--provider", "all", "--quiet",
+		"--objective", "durability.acked.nines >= 5")
+	if second := decoded.Plans[1].Simulation; second.Passed || second.FailureReason != "" {
+		t.Errorf("got %+v, want a plan that neither holds nor fails", second)
+	}
+}
+
 func TestOptimizedPlanIsLastSavingStepAndIsSimulated(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)

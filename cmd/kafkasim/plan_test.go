@@ -378,7 +378,7 @@ func TestDurabilityObjectiveIsVerifiedByYearlyModel(t *testing.T) {
 		{0, exitInterrupted},
 	} {
 		got, decoded := executePlan(t, simulate(c.nines), args...)
-		if got.exitCode != c.code || !decoded.Plans[0].Simulation.Passed {
+		if got.exitCode != c.code || decoded.Plans[0].Simulation.Passed != (c.code == exitOK) {
 			t.Errorf("%g nines: %+v", c.nines, got)
 		}
 		messages.Check(t, fmt.Sprint(c.nines, " nines"), linesMatching(got.stdout, `durability\.acked\.nines|--years`))

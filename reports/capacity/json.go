@@ -218,7 +218,7 @@ func (p *Planner) plansJSON() (all []ClusterPlanJSON) {
 		if i < len(p.SimulationOutcomes) {
 			x := &p.SimulationOutcomes[i]
 			entry.Simulation = &SimulationJSON{
-				p.isConfirmed(x), x.FailureReason, x.EarlierFailures, x.Results.SpecSHA256,
+				p.holds(x), x.FailureReason, x.EarlierFailures, x.Results.SpecSHA256,
 			}
 		}
 		all = append(all, entry)

@@ -299,10 +299,24 @@ func (p *Planner) undecidedObjectives(x *proof.PlanVerification) (unproven, lack
 	return unproven, lackingRuns
 }
 
-// isConfirmed reports whether a simulated plan holds, on the page and in the JSON.
+// isConfirmed reports whether a plan has passed its own simulation, and no objective is unproven.
 func (p *Planner) isConfirmed(x *proof.PlanVerification) bool {
 	unproven, _ := p.undecidedObjectives(x)
 	return x.FailureReason == "" && len(unproven) == 0
+}
+
+// holds reports whether a simulated plan meets all objectives, including those that need a year. A separate year is
+// simulated only for the best plan of the best provider.
+func (p *Planner) holds(x *proof.PlanVerification) bool {
+	isBest := x == &p.SimulationOutcomes[0]
+	switch {
+	case !p.isConfirmed(x), isBest && p.verdict().Verdict != result.Pass:
+		return false
+	case x.Results.Years != nil, isBest && len(p.DurabilityVerdicts) > 0:
+		return true
+	}
+	spec, err := p.SpecForPlan(&x.Plan)
+	return err == nil && len(DurabilityObjectives(spec)) == 0
 }
 
 // objectiveExpressions returns the objectives that have one of the verdicts.
