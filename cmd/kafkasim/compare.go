@@ -13,6 +13,7 @@ import (
 
 	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/analyses"
 	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/reports/render"
@@ -221,27 +222,26 @@ func (s *session) warnOfFewRuns(sides []comparisonInput, o *compareOptions) {
 	}
 }
 
-// simulateSides simulates the inputs that are scenarios. If one gets more runs to decide an objective, so does the
-// other, because the comparison pairs them.
+// simulateSides simulates the inputs that are scenarios.
 func (s *session) simulateSides(ctx context.Context, sides []comparisonInput, o *compareOptions) error {
-	runs := 0
-	rounds := 0
+	var sets []*result.Set
 	for i := range sides {
 		if err := s.simulateComparisonInput(ctx, &sides[i], o); err != nil {
 			return err
 		}
-		runs = max(runs, sides[i].Set.Replications)
-		rounds = max(rounds, sides[i].Set.AddedRounds)
+		sets = append(sets, sides[i].Set)
 	}
-	for i := range sides {
-		if side := &sides[i]; side.mayAddRuns && side.Set.Years == nil && side.Set.Replications < runs {
-			side.mayAddRuns = false
-			side.spec = side.spec.WithRuns(runs)
-			if err := s.simulateComparisonInput(ctx, side, o); err != nil {
-				return err
-			}
-			side.Set.AddedRounds = rounds
+	for _, e := range rerun.EqualizeAddedRuns(sets) {
+		side := &sides[e.Index]
+		if !side.mayAddRuns {
+			continue
 		}
+		side.mayAddRuns = false
+		side.spec = side.spec.WithRuns(e.Runs)
+		if err := s.simulateComparisonInput(ctx, side, o); err != nil {
+			return err
+		}
+		side.Set.AddedRounds = e.AddedRounds
 	}
 	return nil
 }

@@ -12,9 +12,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafkasim/kafkasim"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare/vary"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/render"
+	"github.com/kafkasim/kafkasim/reports/rerun"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -208,26 +210,23 @@ func (s *session) simulateScenarioVariants(
 		})
 	}
 	if interrupted == nil {
-		err = s.equalizeAddedRuns(ctx, runs, o)
+		err = s.extendVariants(ctx, runs, o)
 	}
 	return runs, interrupted, err
 }
 
-// equalizeAddedRuns gives all variants the runs that any of them needed to decide an objective, because the comparison
-// pairs their runs.
-func (s *session) equalizeAddedRuns(ctx context.Context, variants []vary.VariantRun, o *compareOptions) error {
-	most := 0
+// extendVariants repeats the variants that have fewer runs than another one needed.
+func (s *session) extendVariants(ctx context.Context, variants []vary.VariantRun, o *compareOptions) error {
+	var sets []*result.Set
 	for _, v := range variants {
-		if v.Set.AddedRounds > 0 {
-			most = max(most, v.Set.Replications)
-		}
+		sets = append(sets, v.Set)
 	}
-	for i := range variants {
-		v := &variants[i]
-		if !v.Spec.MayAddRuns || v.Set.Replications >= most {
+	for _, e := range rerun.EqualizeAddedRuns(sets) {
+		v := &variants[e.Index]
+		if !v.Spec.MayAddRuns {
 			continue
 		}
-		spec := v.Spec.WithRuns(most)
+		spec := v.Spec.WithRuns(e.Runs)
 		options := kafkasim.Options{
 			Plane: v.Set.Plane, Workers: o.parallelism, IsPlaneAutomatic: o.isModelAutomatic, SkipAnalyses: true,
 		}
@@ -236,7 +235,7 @@ func (s *session) equalizeAddedRuns(ctx context.Context, variants []vary.Variant
 			return wrapIfInterrupted(ctx, fmt.Errorf("%s: %w", spec.Name, err))
 		}
 		set.ShareAnalysesOf(v.Set)
-		set.AddedRounds = v.Set.AddedRounds + 1
+		set.AddedRounds = e.AddedRounds
 		objectives.Evaluate(set, spec)
 		v.Set = set
 	}
