@@ -51,6 +51,7 @@ func wantVerdicts(t *testing.T, set *result.Set, want result.Verdict) {
 func TestWhatIsOpenAtTheEndDoesNotPass(t *testing.T) {
 	t.Parallel()
 	const stall, lag, crash = "stall-never-ends", "lag-grows-forever", "consumers-never-return"
+	const evacuated = "evacuated-without-consumers"
 	const onlyStall, generousLag = "objectives=[max(produce.stall) < 20 min]", "objectives=[max(lag.time) < 10 h]"
 	// The group of lag-grows-forever handles 16.7 records/s. These days end at their peak.
 	day := func(peak int) string {
@@ -145,6 +146,26 @@ func TestWhatIsOpenAtTheEndDoesNotPass(t *testing.T) {
 			pass,
 			[]string{"faults.0.at=50 s", "faults.0.target=member 1 of billing"},
 		},
+		{"the producer leaves its consumers", evacuated, fail, nil},
+		{"the producer leaves only a mirror", evacuated, pass, []string{"consumers.billing.cluster=west"}},
+		{
+			"the consumers follow the producer",
+			evacuated,
+			pass,
+			[]string{
+				"faults=[{at: 30 s, kind: evacuation, target: cluster east, to: cluster west}, " +
+					"{at: 40 s, kind: group_switch, target: members of billing}]",
+			},
+		},
+		{
+			"the producer stays on a standby without consumers",
+			evacuated,
+			fail,
+			[]string{
+				"producers.shop.standby={topic: orders, after: 5 s}",
+				"faults=[{at: 15 s, kind: broker_crash, cluster: east, target: broker 1}]",
+			},
+		},
 		{"the group is too slow", lag, fail, nil},
 		{"a schedule scales up later", lag, pass, []string{generousLag, schedule("9 h")}},
 		{"a schedule scales up too late", lag, fail, []string{generousLag, schedule("23 h")}},
@@ -168,6 +189,24 @@ func TestWhatIsOpenAtTheEndDoesNotPass(t *testing.T) {
 					runWith(t, verdictCase(c.file), kafkasim.Options{Plane: model, SkipCause: true}, flags...), c.want)
 			})
 		}
+	}
+}
+
+// The producer's queue levels off at about a minute. In a few longer runs, it reaches the delivery timeout of 5 min.
+func TestStandingQueueLeavesLossesOpen(t *testing.T) {
+	t.Parallel()
+	effort.SkipIfShort(t)
+	file := verdictCase("queue-near-timeout")
+	options := kafkasim.Options{SkipCause: true}
+	wantVerdicts(t, runWith(t, file, options), inconclusive)
+	wantVerdicts(t, runWith(t, file, options, "producers.p.config.producer_byte_rate=10000"), pass)
+}
+
+func TestBypassedGroupGetsNoSearchForFixes(t *testing.T) {
+	t.Parallel()
+	c := runWith(t, verdictCase("evacuated-without-consumers"), kafkasim.Options{}, "runs=1").Cause
+	if c == nil || c.Without != nil || c.NoFix != nil || len(c.Cures) > 0 {
+		t.Errorf("got the cause %+v, want one without tests of the group's healthy lag", c)
 	}
 }
 

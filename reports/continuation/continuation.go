@@ -42,21 +42,31 @@ const (
 // Add sets set.Continuation, unless it is set or the result is not from the batch or flow model. After an error, the
 // result is marked as partial.
 func Add(ctx context.Context, spec *scenario.Spec, set *result.Set, cache *models.Cache) error {
-	run := worstRun(set)
-	return AddForRun(ctx, spec, rerun.Run{Set: set, Index: run}, run, cache)
+	return add(ctx, spec, set, cache, func() (index, number int) {
+		worst := worstRun(set)
+		return worst, worst
+	})
 }
 
 // AddForRun is like Add, but continues the given run, which has the given number among the scenario's, from 0.
 func AddForRun(ctx context.Context, spec *scenario.Spec, run rerun.Run, number int, cache *models.Cache) error {
-	set := run.Set
+	return add(ctx, spec, run.Set, cache, func() (int, int) { return run.Index, number })
+}
+
+func add(
+	ctx context.Context,
+	spec *scenario.Spec,
+	set *result.Set,
+	cache *models.Cache,
+	selectRun func() (index, number int),
+) error {
 	if set.Continuation != nil || (set.Plane != modelname.Batch && set.Plane != modelname.Flow) {
 		return nil
 	}
-	s := study{own: sample{spec, run}, number: number, cache: cache, kinds: kindsFor(spec)}
-	s.steady, s.isSteady = withSteadyLoad(spec)
-	s.runsOut = s.isSteady && exhaustsResource(spec)
-	if len(s.kinds) > 0 && set.HardwareGuess == nil && (s.runsOut || s.own.mayHaveOpenEnd()) {
-		if err := s.follow(progress.BeginSearch(ctx, "running beyond the end")); err != nil {
+	s := study{own: sample{spec, rerun.Run{Set: set}}, cache: cache, kinds: kindsFor(spec)}
+	if len(s.kinds) > 0 && set.HardwareGuess == nil {
+		s.own.Index, s.number = selectRun()
+		if err := s.followIfOpen(ctx); err != nil {
 			set.Partial = true
 			return err
 		}
@@ -87,6 +97,17 @@ type study struct {
 	hasSeenRecovery bool
 }
 
+func (s *study) followIfOpen(ctx context.Context) error {
+	spec := s.own.spec
+	s.isSteady = isSteady(spec)
+	s.runsOut = s.isSteady && exhaustsResource(spec)
+	if !s.runsOut && !s.own.mayHaveOpenEnd() {
+		return nil
+	}
+	s.steady = withSteadyLoad(spec)
+	return s.follow(progress.BeginSearch(ctx, "running beyond the end"))
+}
+
 func (s *study) follow(ctx context.Context) error {
 	s.found.Run = s.number + 1
 	ctx, s.found.Work = work.Open(ctx)
@@ -102,7 +123,7 @@ func (s *study) follow(ctx context.Context) error {
 		s.addMisses(first)
 		s.hasSeenRecovery = recoversAfterEnd(spec) && lastRecovery(spec) < first.after.spec.Duration
 	}
-	ongoing := s.findProblems(first, false)
+	ongoing, outages := s.findProblems(first, false)
 	if len(ongoing) == 0 && !s.mayHideGrowth(first) {
 		return nil
 	}
@@ -113,8 +134,7 @@ func (s *study) follow(ctx context.Context) error {
 		s.found.Problems = append(s.found.Problems, ongoing...)
 	} else if !s.isSteady && !hasRandomFaults(spec) {
 		// Mean traffic cannot clear an outage that a peak has caused, such as a full disk.
-		s.kinds = slices.DeleteFunc(s.kinds, func(k problemKind) bool { return k.of != topics || k.isHarmless })
-		s.found.Problems = append(s.found.Problems, s.findProblems(first, false)...)
+		s.found.Problems = append(s.found.Problems, outages...)
 	}
 	return err
 }
@@ -140,7 +160,7 @@ func (s *study) followUntilSettled(ctx context.Context) (model string, err error
 			return model, err
 		}
 		isFinal := !slices.ContainsFunc(runs, sample.isRecovering) && lastChange(s.steady) < settled.Duration
-		s.found.Problems = s.findProblems(interval{runs[0], runs[1]}, isFinal)
+		s.found.Problems, _ = s.findProblems(interval{runs[0], runs[1]}, isFinal)
 		if s.isSteady && model == s.own.Set.Plane {
 			s.addMisses(interval{s.own, runs[1]})
 		}
@@ -163,10 +183,11 @@ func (s *study) extendOnce(ctx context.Context) (interval, error) {
 	if s.runsOut {
 		duration = max(duration, 5*spec.Duration)
 	}
-	specs := []*scenario.Spec{withDuration(spec, duration)}
+	extended := spec
 	if s.isSteady {
-		specs[0] = withDuration(s.steady, duration)
+		extended = s.steady
 	}
+	specs := []*scenario.Spec{withDuration(extended, duration)}
 	const minOwnRuns = 3 // The budget must allow a run that is twice as long as the original.
 	model := s.modelFor(max(s.budget(), minOwnRuns*batch.EstimateTime(spec)), specs...)
 	if model != s.own.Set.Plane {

@@ -32,15 +32,20 @@ func ratesOf(spec *scenario.Spec) (rates []*scenario.RateCurve) {
 	return rates
 }
 
+// isSteady reports whether a scenario has no random faults and nothing periodic.
+func isSteady(spec *scenario.Spec) bool {
+	isPeriodic := func(rate *scenario.RateCurve) bool { return periodOf(rate, spec.Duration) > 0 }
+	return !hasRandomFaults(spec) && !hasSchedule(spec) && !slices.ContainsFunc(ratesOf(spec), isPeriodic)
+}
+
 // withSteadyLoad returns a scenario without random faults, in which periodic traffic is replaced by its mean, and no
-// traffic rises or stops after the end. It also reports whether the scenario had no random faults and nothing periodic.
-func withSteadyLoad(spec *scenario.Spec) (steady *scenario.Spec, isUnchanged bool) {
-	steady = new(*spec)
+// traffic rises or stops after the end.
+func withSteadyLoad(spec *scenario.Spec) *scenario.Spec {
+	steady := new(*spec)
 	steady.Faults = slices.DeleteFunc(slices.Clone(spec.Faults), isRandom)
 	steady.Producers = slices.Clone(spec.Producers)
 	steady.Requests = slices.Clone(spec.Requests)
 	isScheduled := hasSchedule(spec)
-	isUnchanged = !hasRandomFaults(spec) && !isScheduled
 	for _, rate := range ratesOf(steady) {
 		// A schedule follows the daily curve, so settledSpecs compares whole days instead.
 		keepsCurve := isScheduled && rate.Shape == scenario.DiurnalRate
@@ -48,7 +53,6 @@ func withSteadyLoad(spec *scenario.Spec) (steady *scenario.Spec, isUnchanged boo
 			rate.Bursts = nil
 			mean := workload.NewCurve(*rate, period).Integral(sim.Time(period)) / period.Seconds()
 			*rate = scenario.RateCurve{Shape: scenario.ConstantRate, Peak: unit.Rate(mean), Weekend: 1}
-			isUnchanged = false
 		}
 		rate.Bursts = slices.DeleteFunc(slices.Clone(rate.Bursts), func(b scenario.Burst) bool {
 			return b.At >= spec.Duration
@@ -59,7 +63,7 @@ func withSteadyLoad(spec *scenario.Spec) (steady *scenario.Spec, isUnchanged boo
 			}
 		}
 	}
-	return steady, isUnchanged
+	return steady
 }
 
 // periodOf returns the time after which traffic repeats, or 0 if it does not. A trace stands for one period, unless

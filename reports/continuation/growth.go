@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/reports/rerun"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
@@ -59,6 +60,71 @@ func isQueueGrowing(in interval, latency string, s subject) bool {
 	pending := in.growth(metricname.RecordsInFlightAtEnd+s.label) + in.growth(metricname.RequestsInFlightAtEnd+s.label)
 	return growsInProportion(in, latency, s) &&
 		pending+in.after.failedWrites(s.label) >= in.before.failedWrites(s.label)
+}
+
+// isWaitNearTimeout reports whether a producer has a standing queue in which records can expire by chance. The wait
+// during a fault that is going to end does not count.
+func isWaitNearTimeout(in interval, latency string, producer subject) bool {
+	// With an exponential tail, one wait in 22,000 exceeds ten times the mean.
+	const peakToMean = 10
+	p := &in.after.spec.Producers[producer.index]
+	acked := metricname.RecordsAcked + producer.label
+	if p.HasOutbox || recoversAfterEnd(in.before.spec) || !isCountGrowing(in, acked, producer) {
+		return false
+	}
+	totalWait := func(s sample) float64 {
+		return float64(rerun.Measure{Metric: latency, Statistic: wait.Mean}.InOrZero(s.Run) * s.value(acked))
+	}
+	mean := (totalWait(in.after)-totalWait(in.before))/in.growth(acked) - p.Config.Linger.Seconds()
+	return mean > max(noticeableDelay, p.Config.DeliveryTimeout.Seconds()/peakToMean)
+}
+
+// isBypassed reports whether a producer has moved from one of a group's topics to a topic that no group reads. Its
+// records then do not count as lag. A mirror to that topic is no longer needed.
+func isBypassed(in interval, _ string, group subject) bool {
+	spec := in.after.spec
+	g := &spec.Groups[group.index]
+	for i := range spec.Producers {
+		p := &spec.Producers[i]
+		if !spec.CanChangeCluster(p) {
+			continue
+		}
+		for _, t := range p.TopicIndexes() {
+			if !slices.Contains(g.Topics, t) {
+				continue
+			}
+			to := in.destinationOf(p, t)
+			if !isConsumed(spec, to) && (g.Forward == nil || *g.Forward != to) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// destinationOf returns the topic to which an evacuation or a failover sends a producer's records for a topic.
+func (in interval) destinationOf(p *scenario.Producer, topic int) int {
+	spec := in.after.spec
+	to := spec.DestinationTopic(p, topic, spec.Duration)
+	// The groups of a lost cluster are stranded, which the result already records.
+	if to != topic || p.Standby == nil || spec.ClusterLostAt(spec.Topics[topic].Cluster) != scenario.Forever {
+		return to
+	}
+	label := tally.TopicLabels(spec)[topic]
+	isUnwritable := in.isMostOf(in.growth(metricname.LeaderlessTime+label)) ||
+		(p.Config.Acks == scenario.AcksAll && in.isMostOf(in.growth(metricname.UnderMinISRTime+label)))
+	if isUnwritable && in.after.value(metricname.RTOProducers) > 0 {
+		return p.Standby.Topic
+	}
+	return topic
+}
+
+// isConsumed reports whether a group reads a topic, from the start or after its failover.
+func isConsumed(spec *scenario.Spec, topic int) bool {
+	return slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool { return slices.Contains(g.Topics, topic) }) ||
+		slices.ContainsFunc(spec.Failovers(), func(f scenario.Failover) bool {
+			return slices.Contains(f.Topics, topic)
+		})
 }
 
 // isBacklogAging reports whether a group's lag in seconds is still rising. It can do so while the backlog shrinks.

@@ -40,6 +40,7 @@ type problemKind struct {
 	alsoWorsens      []string
 	lowersRatios     []string // They tend to a level above 0, which an objective may allow.
 	fillsBuffers     bool
+	levelsOff        bool // The metric stays high, but does not keep growing.
 	// isHarmless is true if the cluster works on, so that the problem matters only to an objective on its metric.
 	isHarmless bool
 }
@@ -50,6 +51,7 @@ var (
 	lagMetrics  = slices.Concat(readDelays, []string{
 		metricname.LagRecords, metricname.LagCommitted, metricname.LagDrain, metricname.RecordsInFlightAtEnd,
 	})
+	lossRatios = []string{metricname.ProduceSuccess, metricname.DurabilityEndToEnd, metricname.DurabilityEndToEndNines}
 )
 
 // problemKinds lists causes before their consequences.
@@ -70,6 +72,11 @@ var problemKinds = []problemKind{
 		ongoing: "consumers could not yet get the new records of %s",
 	},
 	{
+		metric: metricname.LagRecords, of: groups, goesOn: isBypassed, alsoWorsens: readDelays,
+		endless: "the new records for %s are never processed, because they go to a cluster where no group reads them",
+		ongoing: "the new records for %s still went to a cluster where no group reads them",
+	},
+	{
 		metric: metricname.LagTime, of: groups, goesOn: isFallingBehind, alsoWorsens: lagMetrics,
 		endless: "the lag of %s never stops growing", ongoing: "the lag of %s was still growing",
 	},
@@ -88,7 +95,11 @@ var problemKinds = []problemKind{
 	},
 	{
 		metric: metricname.ProduceLatency, of: producers, goesOn: growsInProportion, alsoWorsens: readDelays,
-		ongoing: "the latency of %s had not peaked",
+		ongoing: "the latency of %s had not peaked", fillsBuffers: true,
+	},
+	{
+		metric: metricname.ProduceLatency, of: producers, goesOn: isWaitNearTimeout, fillsBuffers: true,
+		endless: "the backlog of %s never drains", ongoing: "the backlog of %s had not drained", levelsOff: true,
 	},
 	{
 		metric: metricname.RequestsLatency, of: callers, goesOn: isQueueGrowing,
@@ -125,7 +136,7 @@ var problemKinds = []problemKind{
 }
 
 func lossKind(metric string, of subjectKind, lost, outcome string, delays ...string) problemKind {
-	ratios := []string{metricname.ProduceSuccess, metricname.DurabilityEndToEnd, metricname.DurabilityEndToEndNines}
+	ratios := lossRatios
 	if of == callers {
 		ratios = []string{metricname.RequestsAvailability}
 	}
@@ -168,22 +179,30 @@ func subjectsOf(spec *scenario.Spec, kind subjectKind) (all []subject) {
 	return all
 }
 
-// findProblems returns one problem for each kind that goes on in an interval. isFinal is true if nothing is left that could
-// end them.
-func (s *study) findProblems(in interval, isFinal bool) (all []result.Problem) {
+// findProblems returns one problem for each kind that goes on in an interval, and those of them that are outages of
+// topics. isFinal is true if nothing is left that could end them.
+func (s *study) findProblems(in interval, isFinal bool) (all, outages []result.Problem) {
 	for i := range s.kinds {
 		kind := &s.kinds[i]
-		if p := s.findProblem(in, kind, isFinal && kind.endless != ""); p != nil {
-			all = append(all, *p)
+		p := s.findProblem(in, kind, isFinal && kind.endless != "")
+		if p == nil {
+			continue
+		}
+		all = append(all, *p)
+		if kind.of == topics && !kind.isHarmless {
+			outages = append(outages, *p)
 		}
 	}
-	return all
+	return all, outages
 }
 
 // findProblem returns nil if no subject has the kind of problem.
 func (s *study) findProblem(in interval, kind *problemKind, isEndless bool) *result.Problem {
 	spec := s.own.spec
-	p := result.Problem{IsEndless: isEndless, Worsens: append([]string{kind.metric}, kind.alsoWorsens...)}
+	p := result.Problem{IsEndless: isEndless, Worsens: append([]string{}, kind.alsoWorsens...)}
+	if !kind.levelsOff {
+		p.Worsens = append(p.Worsens, kind.metric)
+	}
 	var names, labels []string
 	for _, x := range subjectsOf(spec, kind.of) {
 		if !kind.goesOn(in, kind.metric+x.label, x) {
@@ -242,11 +261,14 @@ func lossesOfFullBuffers(spec *scenario.Spec) (metrics []string) {
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
 		if !p.HasOutbox && p.Config.MaxBlock != scenario.Forever {
-			metrics = append(metrics, metricname.RecordsLostBuffer, metricname.ProduceSuccess)
+			metrics = append(metrics, metricname.RecordsLostBuffer)
 		}
 		if !p.HasOutbox && p.Config.DeliveryTimeout != scenario.Forever {
-			metrics = append(metrics, metricname.RecordsLostExpired, metricname.ProduceSuccess)
+			metrics = append(metrics, metricname.RecordsLostExpired)
 		}
+	}
+	if len(metrics) > 0 {
+		metrics = append(metrics, lossRatios...)
 	}
 	slices.Sort(metrics)
 	return slices.Compact(metrics)

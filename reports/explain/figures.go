@@ -21,6 +21,9 @@ func (s situation) describeFigure() string {
 	if o != nil && o.Alert != nil {
 		return s.describeAlert(o.Alert)
 	}
+	if IsBypassedGroup(&s.subject) {
+		return s.describeBypassedGroup()
+	}
 	m, _ := scenario.MetricByName(s.baseMetric())
 	text := fmt.Sprintf("%s is %s", s.subject.Metric, s.formatMetric(m.Name, s.valueInRun(s.subject.Metric)))
 	if o != nil && demandsWorseValue(o, &s.set.Objectives[s.subject.Objective]) {

@@ -4,9 +4,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -33,6 +35,17 @@ func endsOnStandby(spec *scenario.Spec, lag *wait.Wait) bool {
 	f := switchOf(spec, parseLabels(lag.Metric).group)
 	_, end := lag.Period()
 	return f != nil && end > f.At
+}
+
+// IsBypassedGroup reports whether an objective fails because a group's producers have left for a cluster without
+// consumers. That is the only endless problem whose metric is lag.records. No figure of the runs shows it.
+func IsBypassedGroup(subject *result.Subject) bool {
+	return subject.IsWithinLimit && baseOf(subject.Metric) == metricname.LagRecords
+}
+
+func (s situation) describeBypassedGroup() string {
+	return "group " + parseLabels(s.subject.Metric).group + " stays in the cluster that its producers have left. " +
+		"Move it with a group_switch, or add a group in the other cluster"
 }
 
 // describeBrokenPipeline names a stranded group that keeps a final group from recovering. It

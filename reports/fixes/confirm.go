@@ -121,7 +121,11 @@ func (r *round) confirm(ctx context.Context, c *candidate, rung int) *step {
 	if !r.helpsInFurtherRuns(c, v) {
 		return nil
 	}
-	if r.onlyPostpones(ctx, v) {
+	postpones, err := r.onlyPostpones(ctx, v)
+	if err != nil {
+		return nil // A change that cannot be simulated is not offered.
+	}
+	if postpones {
 		c.hasPostponed = true
 		return nil
 	}

@@ -57,24 +57,24 @@ func (g *goal) isMetBy(v *variant) bool {
 }
 
 // onlyPostpones reports whether a variant is within the limit of the goal's objective only because its runs end.
-func (r *round) onlyPostpones(ctx context.Context, v *variant) bool {
+func (r *round) onlyPostpones(ctx context.Context, v *variant) (bool, error) {
 	if r.goal.objective == 0 {
-		return false
+		return false, nil
 	}
 	o := &r.spec.Objectives[r.goal.objective-1]
 	if !objectives.DependsOnEnd(o.Metric) || (r.goal.hasObjectiveLimit && v.shortfall(&r.goal.Limit) > r.goal.Bound) {
-		return false
+		return false, nil
 	}
 	number := v.worstRun(&r.goal.Limit)
 	run, _ := v.run(number)
 	if run.Set.Continuation == nil {
-		if continuation.AddForRun(progress.Silence(ctx), v.spec, run, number, r.rerunner.Cache) != nil {
-			return true // A change that cannot be simulated is not offered.
+		if err := continuation.AddForRun(progress.Silence(ctx), v.spec, run, number, r.rerunner.Cache); err != nil {
+			return false, err
 		}
 		r.rerunner.ChargeContinuation(run.Set.Continuation)
 	}
 	c := run.Set.Continuation
-	return c.EndlessProblemOf(o.Expression, o.Metric) != nil || c.MissOf(o.Expression) != nil
+	return c.EndlessProblemOf(o.Expression, o.Metric) != nil || c.MissOf(o.Expression) != nil, nil
 }
 
 // metObjectives returns the objectives that the original scenario misses, and that pass in all runs of a variant.

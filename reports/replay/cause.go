@@ -53,7 +53,7 @@ func (r *Replayer) FindRootCause(ctx context.Context) error {
 		set.Cause.Others = append(set.Cause.Others, other.OtherCause())
 	}
 	switch {
-	case r.SkipSearch:
+	case r.SkipSearch, !canTestChanges(causes):
 		return nil
 	case !mayRerun:
 		set.Cause.NoFix = &result.NoFix{IsSkipped: true}
@@ -64,6 +64,13 @@ func (r *Replayer) FindRootCause(ctx context.Context) error {
 		return fmt.Errorf("a run of %s %w", r.Spec.Name, ErrFingerprintMismatch)
 	}
 	return err
+}
+
+// canTestChanges reports whether extra runs can show an effect on the first cause, or on another failed objective.
+func canTestChanges(causes []*explain.Explanation) bool {
+	return slices.ContainsFunc(causes, func(e *explain.Explanation) bool {
+		return (e == causes[0] || e.Subject.Objective >= 0) && !explain.IsBypassedGroup(&e.Subject)
+	})
 }
 
 // The CPU seconds of a run of the batch model up to which a minor problem gets extra runs.
