@@ -42,13 +42,24 @@ var allGuaranteeKinds = []string{
 // Guarantee.Settings omits them at their usual values. For example, it lists retries only if that is 0.
 var unlistedSettingsByKind = map[string][]string{NoDuplicates: {"retries"}, OrderedRetries: {"retries"}}
 
+// baselineRackNoun is the noun for racks in baselines, whatever the scenario calls them.
+const baselineRackNoun = "rack"
+
 // ForScenario returns the guarantees of a scenario's initial setup, sorted by kind and with the
 // weakest of each kind first.
 func ForScenario(spec *scenario.Spec) []Guarantee {
+	return listGuarantees(spec, result.RackNounOf(spec))
+}
+
+// ForBaseline is like ForScenario, with the wording that baselines store.
+func ForBaseline(spec *scenario.Spec) []Guarantee { return listGuarantees(spec, baselineRackNoun) }
+
+func listGuarantees(spec *scenario.Spec, rackNoun string) []Guarantee {
 	l := newGuaranteeListBuilder()
 	clusters := make([]clusterTraits, len(spec.Clusters))
 	for i := range clusters {
 		clusters[i] = clusterTraitsOf(&spec.Clusters[i])
+		clusters[i].rackNoun = rackNoun
 	}
 	topics := make([]topicTraits, len(spec.Topics))
 	names := make([]string, len(spec.Topics))

@@ -16,10 +16,13 @@ type clusterTraits struct {
 	// while the controllers keep their majority, whichever ones fail.
 	maxBrokersDown, maxRacksDown int
 	dedicatedControllerCount     int // number of dedicated controllers in the scenario
+
+	rackNoun string // for descriptions
 }
 
 func clusterTraitsOf(c *scenario.Cluster) clusterTraits {
 	out := clusterTraits{
+		rackNoun:       baselineRackNoun,
 		maxBrokersDown: len(c.Brokers), hasEligibleLeaderReplicas: c.ELR, dedicatedControllerCount: c.Controllers,
 	}
 	if c.Controllers == 0 {

@@ -60,7 +60,8 @@ func ackedReplicasGuarantee(p *producerTraits, t *topicTraits) Guarantee {
 // certain to have.
 func rackLossGuarantee(acked *Guarantee, t *topicTraits, c *clusterTraits) Guarantee {
 	g := Guarantee{
-		Kind: RackLossTolerance, Words: "losing a rack may lose acknowledged records", Settings: acked.Settings,
+		Kind: RackLossTolerance, Words: "losing a " + c.rackNoun + " may lose acknowledged records",
+		Settings: acked.Settings,
 	}
 	if acked.Level < 2 {
 		return g
@@ -69,20 +70,22 @@ func rackLossGuarantee(acked *Guarantee, t *topicTraits, c *clusterTraits) Guara
 	g.Settings = append(slices.Clone(acked.Settings), placementSettings(t, c)...)
 	switch {
 	case len(c.brokersPerRack) == 0:
-		g.Words = noRacksText
+		g.Words = describeMissingRacks(c.rackNoun)
 	case g.Level > 0:
-		g.Words = fmt.Sprintf("acknowledged records survive the permanent loss of %s", format.Count(g.Level, "rack"))
+		g.Words = "acknowledged records survive the permanent loss of " + format.Count(g.Level, c.rackNoun)
 	}
 	return g
 }
 
-const noRacksText = "the brokers have no racks, so all replicas may be in the same rack"
+func describeMissingRacks(noun string) string {
+	return "the brokers have no " + noun + "s, so all replicas may be in the same " + noun
+}
 
 // placementSettings returns the settings that determine which racks hold a topic's replicas.
 func placementSettings(t *topicTraits, c *clusterTraits) []string {
 	switch {
 	case len(c.brokersPerRack) == 0:
-		return []string{"no racks"}
+		return []string{"no " + c.rackNoun + "s"}
 	case t.hasManualAssignment:
 		return []string{"assignment"}
 	}
@@ -119,14 +122,14 @@ func rackOutageGuarantee(p *producerTraits, t *topicTraits, c *clusterTraits) Gu
 	}
 	g.Settings = append(g.Settings, placementSettings(t, c)...)
 	if len(c.brokersPerRack) == 0 {
-		g.Words = noRacksText
+		g.Words = describeMissingRacks(c.rackNoun)
 		return g
 	}
-	return finishOutageGuarantee(g, c.maxRacksDown, "rack", c)
+	return finishOutageGuarantee(g, c.maxRacksDown, c.rackNoun, c)
 }
 
 // finishOutageGuarantee caps the level of g at the number of failures that the controller quorum
-// tolerates, and fills in the description. noun is "broker" or "rack".
+// tolerates, and fills in the description. noun is "broker", "rack" or "zone".
 func finishOutageGuarantee(g Guarantee, quorumTolerance int, noun string, c *clusterTraits) Guarantee {
 	limited := quorumTolerance < g.Level
 	if limited {

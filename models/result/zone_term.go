@@ -21,6 +21,21 @@ func (a *About) RackNoun() string {
 	return storedRackNoun
 }
 
+// RackNounOf is About.RackNoun for a scenario without a result.
+func RackNounOf(spec *scenario.Spec) string {
+	a := About{Text: spec.Text}
+	for _, o := range spec.Overrides {
+		a.Overrides = append(a.Overrides, o.String())
+	}
+	return a.RackNoun()
+}
+
+// RenameRandomFault returns the stored name of a random fault, or of a yearly incident, with the given noun for racks.
+// The stored names always have "rack", because those of incidents select random streams.
+func RenameRandomFault(name, noun string) string {
+	return strings.NewReplacer("rack loss", noun+" loss", "a rack", "a "+noun, "each rack", "each "+noun).Replace(name)
+}
+
 // WithRackNoun returns a copy of the fault whose kind and targets use the given noun for racks.
 func (f *Fault) WithRackNoun(noun string) *Fault {
 	worded := *f

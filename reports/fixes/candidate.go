@@ -255,7 +255,9 @@ func (c *candidate) prepare(from *variant) bool {
 		}
 	}
 	weakening := *c.setting
-	weakening.weakens = "the replicas of a record are spread less evenly over the racks, so losing racks can lose it"
+	racks := result.RackNounOf(from.spec) + "s"
+	weakening.weakens = "the replicas of a record are spread less evenly over the " + racks + ", so losing " + racks +
+		" can lose it"
 	c.setting = &weakening
 	c.class = result.WeakeningFix
 	c.top = riskiest

@@ -127,7 +127,7 @@ func (c *candidate) describe(rung int, before, after *scenario.Spec) (text, trad
 		namedKeys = append(namedKeys, "brokers", "racks")
 		text += ", and add " + format.Count(brokers, "broker")
 		if racks > 0 {
-			text += " in " + format.Count(racks, "new rack")
+			text += " in " + format.Count(racks, "new "+result.RackNounOf(before))
 		}
 		tradeOff += ". You also run and pay for " + format.Count(brokers, "more broker")
 	}

@@ -72,8 +72,11 @@ func (s *study) nameOf(entry int) string {
 // namesOf returns three names of an entry, with increasing detail.
 func (s *study) namesOf(entry int) [3]string {
 	f := &s.spec.Faults[s.entries[entry][0]]
-	facts := result.NewFault(s.spec, f)
+	facts := result.NewFault(s.spec, f).WithRackNoun(s.rackNoun)
 	noun := faultNouns[f.Kind]
+	if f.Kind == scenario.RackLoss {
+		noun = s.rackNoun + " loss"
+	}
 	when := " at " + format.TimeInRun(f.At, s.spec.Duration)
 	switch {
 	case len(s.entries[entry]) > 1:

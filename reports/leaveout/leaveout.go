@@ -48,6 +48,7 @@ type study struct {
 	set      *result.Set
 	subject  *result.Subject
 	entries  [][]int
+	rackNoun string
 	// The parts of the budget that the study may use; see budgetShare.
 	plannedShare, maxShare float64
 
@@ -99,7 +100,7 @@ func FindForOther(
 func newStudy(rerunner *rerun.Rerunner, spec *scenario.Spec, set *result.Set, subject *result.Subject) *study {
 	s := &study{
 		rerunner: rerunner, spec: spec, set: set, subject: subject, entries: rerun.FaultEntries(spec),
-		plannedShare: budgetShare, maxShare: maxBudgetShare,
+		plannedShare: budgetShare, maxShare: maxBudgetShare, rackNoun: set.About.RackNoun(),
 		measure: rerun.MeasureOf(subject.Metric, subject.Statistic), results: map[string]*result.Set{},
 	}
 	s.limit, s.hasLimit = rerun.FailedLimit(spec, subject)

@@ -18,7 +18,8 @@ const maxSummaryFaults = 3
 func describeFaults(about *result.About, first ...int) string {
 	var leading, all []string
 	rackNoun := about.RackNoun()
-	for _, text := range about.DescribeRandomFaults(rackNoun) {
+	for _, text := range about.Random {
+		text = result.RenameRandomFault(text, rackNoun)
 		all = append(all, strings.Replace(text, ": ", ", ", 1))
 	}
 	for i := range about.Faults {

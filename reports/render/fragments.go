@@ -130,5 +130,5 @@ func SuggestedFix(set *result.Set) []result.Fix {
 	if first < 0 {
 		return nil
 	}
-	return set.About.CauseWording().Fixes(fixes[first : lastStepIndex(fixes, first)+1])
+	return fixes[first : lastStepIndex(fixes, first)+1]
 }

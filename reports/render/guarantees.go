@@ -58,7 +58,7 @@ func summarizeGuarantees(all []result.Guarantee, rackNoun string) (met, unmet []
 	// True if a record may exist on only one replica. The rack and power loss guarantees are then omitted.
 	singleReplica := false
 	for i := range all {
-		g := all[i].WithRackNoun(rackNoun)
+		g := &all[i]
 		if i > 0 && all[i-1].Kind == g.Kind {
 			continue
 		}
@@ -97,7 +97,7 @@ func summarizeGuarantees(all []result.Guarantee, rackNoun string) (met, unmet []
 func guaranteeBlocks(set *result.Set, rackNoun string) []block {
 	var met, unmet bulletList
 	for i := range set.Guarantees {
-		g := set.Guarantees[i].WithRackNoun(rackNoun)
+		g := &set.Guarantees[i]
 		text := format.Capitalize(g.Words) + " (" + g.DescribeSettings() + "). This applies to " + g.DescribeScope() +
 			"."
 		if _, holds := g.Summary(rackNoun); holds {

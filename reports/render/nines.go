@@ -34,7 +34,7 @@ func ninesSection(set *result.Set) section {
 			title:       "Root cause",
 			visibility:  inPagesOnly,
 			isCollapsed: true,
-			blocks:      rootCauseBlocks(yearly.WithCauseInScenarioTerms()),
+			blocks:      rootCauseBlocks(yearly),
 		},
 	}
 	return s
@@ -107,7 +107,7 @@ func summarizeYearlyCause(set *result.Set) []summaryLine {
 	if set.Yearly == nil || set.Yearly.Cause == nil {
 		return nil
 	}
-	yearly := set.Yearly.WithCauseInScenarioTerms()
+	yearly := set.Yearly
 	text := "in one simulated incident, " + cmp.Or(yearly.Cause.Why, "the cause is unknown")
 	if causes := describeLargestYearlyCauses(yearly); causes != "" {
 		text += ". Share of the year's losses: " + causes

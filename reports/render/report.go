@@ -44,7 +44,6 @@ func ReportFigures(set *result.Set) []*plot.Figure {
 
 // resultReport builds the report document for a result.
 func resultReport(set *result.Set) *document {
-	set = set.WithCauseInScenarioTerms()
 	findings := collectFindings(set)
 	d := &document{
 		title:             set.Scenario,

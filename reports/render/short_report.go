@@ -11,7 +11,6 @@ import (
 // shortReport builds the document that the terminal shows without --full: the verdict, a line for each outcome, the
 // objectives, and the cause with its best fix. It has every kind of loss and every warning of resultReport.
 func shortReport(set *result.Set) *document {
-	set = set.WithCauseInScenarioTerms()
 	findings := collectFindings(set)
 	d := &document{
 		title:    set.Scenario,

@@ -196,8 +196,8 @@ func TestReportUsesScenarioTermForRacks(t *testing.T) {
 	set := zoneLossResult(map[string]float64{"produce.stall": 9, "records.lost.acked": 5000})
 	set.Cause = &result.Cause{
 		Metric:   "records.lost.acked",
-		Why:      "rack a was lost",
-		Steps:    []result.TimelineEvent{{At: time.Minute, Words: "rack a was lost"}},
+		Why:      "zone a was lost",
+		Steps:    []result.TimelineEvent{{At: time.Minute, Words: "zone a was lost"}},
 		Machines: []result.Machine{{Name: "broker 1", Rack: "a"}},
 		Facts:    result.CauseFacts{NamesOnlyFault: true},
 	}

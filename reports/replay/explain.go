@@ -39,7 +39,7 @@ func (r *Replayer) Explain(ctx context.Context, q ExplainRequest) ([]explain.Ent
 		}
 		e.Fixes = r.fixesOf(set, &subject)
 		heading := fmt.Sprintf("%s, run %d of %d", baseName(subject.Metric), run, r.Results.Replications)
-		entries = append(entries, r.newEntry(e, heading))
+		entries = append(entries, newEntry(e, heading))
 	}
 	if r.errTooLarge != nil {
 		entries = append(entries, remark(fmt.Sprintf("Note: %v.", r.errTooLarge)))
@@ -58,14 +58,7 @@ func (r *Replayer) Explain(ctx context.Context, q ExplainRequest) ([]explain.Ent
 // remark returns an entry without an explanation.
 func remark(lines ...string) explain.Entry { return explain.Entry{Lines: lines} }
 
-// newEntry returns an entry for an explanation in the same terms as the report. It modifies e.
-func (r *Replayer) newEntry(e *explain.Explanation, heading ...string) explain.Entry {
-	wording := r.Results.About.CauseWording()
-	e.Why = wording.Text(e.Why)
-	e.Fixes = wording.Fixes(e.Fixes)
-	for i := range e.Steps {
-		e.Steps[i].Description = wording.Text(e.Steps[i].Description)
-	}
+func newEntry(e *explain.Explanation, heading ...string) explain.Entry {
 	return explain.Entry{Lines: heading, Explanation: e}
 }
 
@@ -127,7 +120,7 @@ func (r *Replayer) explainScaling(ctx context.Context, q ExplainRequest) ([]expl
 		e.Fixes = r.fixesOf(set, &e.Subject)
 	}
 	heading := fmt.Sprintf("%s, run %d of %d", explain.AutoscalerPseudoMetric, n, r.Results.Replications)
-	return []explain.Entry{r.newEntry(e, heading)}, nil
+	return []explain.Entry{newEntry(e, heading)}, nil
 }
 
 // unexplainedMetricHints lists the losses and duplicates that also occurred, with the flag that explains each.

@@ -35,8 +35,8 @@ objectives: [max(produce.stall) < 20 s]
 	for _, event := range recordPlayback(t, r.Spec, "batch").Replay.Main.Events {
 		text.WriteString(event.Text + "\n")
 	}
-	if name := r.Results.Cause.Without.Faults[0].Name; name != "the rack loss" {
-		t.Errorf("the report has changed the stored name of the fault to %q", name)
+	if name := r.Results.Cause.Without.Faults[0].Name; name != "the zone loss" {
+		t.Errorf("the cause calls the fault %q", name)
 	}
 	return text.String()
 }

@@ -95,13 +95,13 @@ func failsObjective(set *result.Set, metric string) bool {
 }
 
 func (r *Replayer) explainIncident(x *models.RecordedIncident, metric string) explain.Entry {
-	cause := metric + ", main cause: " + r.Results.About.CauseWording().Text(x.Cause.Description)
+	cause := metric + ", main cause: " + result.RenameRandomFault(x.Cause.Description, r.Results.About.RackNoun())
 	intro := "One such incident (" + format.Number(x.Cause.ExpectedCountPerRun) + " expected per run):"
 	e := explain.SampledIncident(x.Log, x.Results, metric)
 	if e == nil {
 		return remark(cause, intro, "It did not occur in this incident, because it is rare or takes longer to develop.")
 	}
-	return r.newEntry(e, cause, intro)
+	return newEntry(e, cause, intro)
 }
 
 // explainAddedYear stores the cause of the failed yearly objectives in r.Results.Yearly, if there are any.
@@ -150,10 +150,11 @@ func (r *Replayer) findYearlyRootCause(ctx context.Context) error {
 // addYearlyCause adds the cause of a metric in an incident. If the incident does not show the problem, the cause of
 // a failed objective is the kind of incident.
 func addYearlyCause(set *result.Set, x *models.RecordedIncident, metric string) {
+	incident := result.RenameRandomFault(x.Cause.Description, set.About.RackNoun())
 	cause := &result.Cause{
 		Metric: metric, Subject: metric, Run: 1, Title: "It did not occur in this incident.",
 		Why: fmt.Sprintf("the main cause of %s is “%s”, but only some of these incidents have that effect",
-			metric, x.Cause.Description),
+			metric, incident),
 	}
 	if e := explain.SampledIncident(x.Log, x.Results, metric); e != nil {
 		cause = e.Cause()
@@ -163,7 +164,7 @@ func addYearlyCause(set *result.Set, x *models.RecordedIncident, metric string) 
 	switch {
 	case set.Cause == nil:
 		cause.Where = fmt.Sprintf("The main cause of %s is “%s” (%s per run). One such incident, simulated separately",
-			metric, x.Cause.Description, format.Number(x.Cause.ExpectedCountPerRun))
+			metric, incident, format.Number(x.Cause.ExpectedCountPerRun))
 		set.Cause = cause
 	case cause.Subject != set.Cause.Subject || cause.Kind != set.Cause.Kind:
 		set.Cause.Others = append(set.Cause.Others,

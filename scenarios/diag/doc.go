@@ -10,9 +10,8 @@
 // exceptions in the whole module:
 //
 //   - The stored_wording.go files derive kinds and facts for files that were stored without them.
-//   - Stored sentences always have "rack", and models/result/stored_rack_noun.go converts them. A new phrase about
-//     racks in a cause or fix needs an entry in storedRackPhrases. A sentence that a report builds takes
-//     About.RackNoun.
+//   - The stored names of faults and their targets always have "rack", and models/result/zone_term.go converts
+//     them. Any other sentence takes its noun from About.RackNoun.
 //   - Importers and the harness read the messages of other programs, such as Kafka, Docker and the YAML parser.
 //   - Some stored or generated phrases serve as identifiers. Each is a constant that ARCHITECTURE.md lists.
 //   - scenarios.Questions repeats the "# Question:" lines of the shipped scenarios, to put them in order.

@@ -196,7 +196,7 @@ func ReportDeleted(s StoredScenario) (ScenarioReport, bool) {
 // The baseline file stores these lines for reviewers.
 func GuaranteeLines(spec *scenario.Spec) []string {
 	var lines []string
-	for _, g := range append(guarantee.ForScenario(spec), guarantee.DescribeRetention(spec)...) {
+	for _, g := range append(guarantee.ForBaseline(spec), guarantee.DescribeRetention(spec)...) {
 		lines = append(lines, strings.Join(g.Subjects, ", ")+": "+g.Words)
 	}
 	return lines

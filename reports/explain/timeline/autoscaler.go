@@ -36,7 +36,8 @@ func OfAutoscaler(set *result.Set, group string, at time.Duration) (decisions []
 	}
 	for i, f := range set.About.Faults {
 		if f.At >= from && f.At <= to {
-			steps = append(steps, Step{At: f.At, Description: fmt.Sprintf("%s (fault %d)", f.Words, i+1)})
+			words := f.WithRackNoun(set.About.RackNoun()).Words
+			steps = append(steps, Step{At: f.At, Description: fmt.Sprintf("%s (fault %d)", words, i+1)})
 		}
 	}
 	slices.SortStableFunc(steps, func(a, b Step) int { return cmp.Compare(a.At, b.At) })

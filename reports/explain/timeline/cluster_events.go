@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -394,7 +395,7 @@ func (tl *builder) describeFaultTarget(x *scenario.Target) string {
 	case scenario.TargetActiveController:
 		return "active controller"
 	case scenario.TargetRack:
-		return "rack " + x.Rack
+		return result.RackNounOf(tl.Spec) + " " + x.Rack
 	case scenario.TargetRandomBroker:
 		return "a random broker"
 	case scenario.TargetEachBroker, scenario.TargetCluster:
