@@ -64,10 +64,21 @@ func TestWindowsGiveTheFiguresOfTheWholeRun(t *testing.T) {
 	windows := runWith(t, path, kafkasim.Options{Plane: modelname.Flow, Exact: true, SkipCause: true}, flags...)
 	for i := range whole.Objectives {
 		f := &windows.BatchCheck.Figures[i]
-		got := f.Combine(slices.Max(f.InWindows), f.Outside)
+		got := f.Combine(slices.Max(f.InWindows), f.Outside[0])
 		// The 600 arrivals of a pause have a standard deviation of 4 %.
 		if want := whole.Objectives[i].Observed; !(math.Abs(got-want) <= 0.15*want) || !f.IsComplete {
 			t.Errorf("got %+v, want %v", f, want)
 		}
+	}
+}
+
+// Each record takes 200 ms for 3 h, which is 1.8 % of the week. The windows have only the start and the end of that.
+func TestWindowsDoNotClearALongSlowdown(t *testing.T) {
+	t.Parallel()
+	effort.SkipIfShort(t)
+	set := runWith(t, flowCase("flow-misses-slow-records"), kafkasim.Options{SkipCause: true},
+		"runs=6", "faults.0.duration=3 h", "objectives=[p99(delivery.latency) < 150 ms]")
+	if o := set.Objectives[0]; o.Verdict == pass {
+		t.Errorf("it passes: %+v", o)
 	}
 }

@@ -94,6 +94,13 @@ func isMostlyQuiet(spec *scenario.Spec) bool {
 	const minDuration, maxDisturbedShare, minSeconds = time.Hour, 0.1, 6
 	const maxSecondsOfFaults = 0.2 // The windows then get ten runs or more.
 	disturbed := margins.DisturbedShare(spec)
+	hasQuantile := slices.ContainsFunc(spec.Objectives, func(o scenario.Objective) bool {
+		return o.Aggregate == scenario.AggregateQuantile
+	})
+	isLong := func(f scenario.Fault) bool { return f.Duration > result.MaxFaultInOneWindow }
+	if (hasQuantile && len(spec.Faults) > 1) || slices.ContainsFunc(spec.Faults, isLong) || len(spec.Expectations) > 0 {
+		return false // Windows cannot settle these.
+	}
 	if spec.Duration < minDuration || disturbed > maxDisturbedShare || len(spec.Alerts) > 0 ||
 		spec.HasDiskCapacityLimit() || !hasSteadyLightLoad(spec) {
 		return false
@@ -116,7 +123,7 @@ func hasSteadyLightLoad(spec *scenario.Spec) bool {
 	}
 	return !slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool {
 		return g.Autoscaler != nil || g.Processing.Time > maxProcessingTime ||
-			rate*g.Processing.Time.Seconds() > maxUtilization*float64(g.Members)
+			rate*g.Processing.Time.Seconds() > maxUtilization // One consumer may get all records.
 	})
 }
 

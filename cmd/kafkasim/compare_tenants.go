@@ -33,6 +33,7 @@ func (s *session) compareTenants(ctx context.Context, names []string, o *compare
 	if err != nil {
 		return &exitError{exitInvalidInput, err}
 	}
+	o.isModelAutomatic = o.modelName == modelname.Auto
 	o.modelName = model
 	if model == modelname.Yearly {
 		return usageError(errors.New(

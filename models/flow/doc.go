@@ -38,6 +38,6 @@
 //
 // Package consumers drives the features of groups, which cannot access the fields of a group: rebalance, coldreads,
 // bursts, retention, remotereads, statestore, forwarding and sharegroup. Package limitations lists the
-// approximations and omissions of a result, and flowtest and stagetest support tests. The remaining packages take
+// omissions of a result and margins its errors, and flowtest and stagetest support tests. The remaining packages take
 // neither the Run nor a stage, and work only on their arguments.
 package flow

@@ -5,6 +5,9 @@ import "time"
 // ExactFactor is the ratio between the figures of the flow and batch models above which they differ.
 const ExactFactor = 1.5
 
+// MaxFaultInOneWindow is the longest fault that is simulated from its start to its end.
+const MaxFaultInOneWindow = 15 * time.Minute
+
 // An ExactWindow compares the flow model with the batch model in the minutes around a scheduled fault. Faults that
 // share a window each have an entry with the same times and figures. A long fault has two entries, for its start and
 // its end.

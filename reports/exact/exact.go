@@ -1,5 +1,5 @@
 // Package exact checks a result of the flow model against the batch model, in the minutes around each scheduled
-// fault. It does so unasked where that is cheap, and always for `kafkasim run --exact`.
+// fault. It does so automatically where that is cheap, and always for `kafkasim run --exact`.
 //
 // Each window is simulated three times for a run, with that run's seed, random faults and targets:
 //
@@ -49,10 +49,10 @@ const (
 	// maxRuns is the number of runs that shows a count to be 0.
 	maxRuns = 29
 
-	// unaskedWork limits all runs of all windows without --exact, and workToDecide if an objective is undecided.
-	unaskedWork   = 2 * work.PerCPUSecond
-	workToDecide  = 10 * work.PerCPUSecond
-	unaskedMemory = unit.GiB
+	// automaticWork limits all runs of all windows without --exact, and workIfUndecided if an objective is undecided.
+	automaticWork   = 2 * work.PerCPUSecond
+	workIfUndecided = 10 * work.PerCPUSecond
+	automaticMemory = unit.GiB
 )
 
 // A MemoryGuard is called before the batch model starts, with the estimate for the largest window. It returns how many
@@ -104,20 +104,23 @@ func (o Options) Add(ctx context.Context, spec *scenario.Spec, set *result.Set) 
 	}
 	set.Warnings = append(slices.Clip(set.Warnings), diag.ExactUnfinished.Warningf(
 		"the simulation of the faults in the batch model %s, so all figures come from the flow model alone", outcome))
-	return cmp.Or(ctx.Err(), fmt.Errorf("scenario %s: comparing the flow and batch models: %w", spec.Name, err))
+	if !s.isRequested || ctx.Err() != nil {
+		return ctx.Err()
+	}
+	return fmt.Errorf("scenario %s: comparing the flow and batch models: %w", spec.Name, err)
 }
 
-// affordableWork returns the limit for windows that nobody has asked for.
+// affordableWork returns the limit for windows without --exact.
 func affordableWork(spec *scenario.Spec, set *result.Set) work.Units {
 	closed := *set
 	closed.Continuation = new(result.Continuation) // No window can settle an open end.
 	for i, o := range objectives.Evaluate(&closed, spec) {
 		if (o.Verdict == result.NoData || o.Withheld == result.Pass) &&
 			objectives.CanWindowsDecide(&spec.Objectives[i]) {
-			return workToDecide
+			return workIfUndecided
 		}
 	}
-	return unaskedWork
+	return automaticWork
 }
 
 // mayAffordWindow reports whether the shortest possible window of some fault is within a limit. It needs no simulation.
@@ -331,7 +334,7 @@ func (s *study) checkSize(x *excerpt) *result.ExactSkip {
 	cpuTime := func(w work.Units) string { return format.RoundedSeconds(float64(w) / float64(work.PerCPUSecond)) }
 	var words string
 	switch memory := batch.EstimateMemory(x.spec); {
-	case !s.isRequested && (s.batchWork+s.flowWork+s.firstRun.work+x.work > s.workLimit || memory > unaskedMemory):
+	case !s.isRequested && (s.batchWork+s.flowWork+s.firstRun.work+x.work > s.workLimit || memory > automaticMemory):
 		words = "One run would take about " + cpuTime(x.work) + " of CPU time, so it needs --exact."
 	case x.work > maxWork:
 		words = fmt.Sprintf(

@@ -98,10 +98,10 @@ func (s *study) figuresOfWholeRun(ctx context.Context) (all []result.BatchFigure
 	for i := range s.decisive {
 		m := &s.decisive[i]
 		f, inFlowModel := s.combineWindows(i, runs)
-		f.CoversEachFault = f.CoversEachFault && withoutFaults != nil && s.isQuantileInOneWindow(m)
+		f.CoversEachFault = f.CoversEachFault && withoutFaults != nil && s.coversStatistic(m)
 		if f.CoversEachFault {
-			f.Outside = s.figureOutsideWindows(m, f.IsSum, inFlowModel, withoutFaults)
-			f.IsComplete = s.containsEachFault() && withoutFaults.FindOmission(m.Metric) == nil
+			s.setOutside(&f, m, inFlowModel, withoutFaults)
+			f.IsComplete = len(s.faultsBetweenWindows()) == 0 && withoutFaults.FindOmission(m.Metric) == nil
 		}
 		all = append(all, f)
 	}
@@ -118,6 +118,7 @@ func (s *study) combineWindows(decisive, runs int) (f result.BatchFigure, inFlow
 		Statistic:       m.StatisticName(),
 		IsSum:           m.kind == countFigure || m.Statistic == wait.Mean,
 		InWindows:       make([]float64, runs),
+		Outside:         make([]float64, runs),
 		CoversEachFault: true,
 	}
 	inFlowModel = make([]float64, runs)
@@ -141,7 +142,7 @@ func (s *study) combineWindows(decisive, runs int) (f result.BatchFigure, inFlow
 	return f, inFlowModel
 }
 
-// times returns 0 if there was nothing to observe.
+// times returns the weighted value. A figure without observations counts as 0.
 func (f figure) times(weight float64) float64 {
 	if math.IsNaN(f.value) {
 		return 0
@@ -149,27 +150,20 @@ func (f figure) times(weight float64) float64 {
 	return float64(f.value * weight)
 }
 
-// figureOutsideWindows returns the flow model's figure for the rest of the run. A peak in a window hides that of the
-// rest, for which the run without faults then stands.
-func (s *study) figureOutsideWindows(
-	m *comparedMetric,
-	isSum bool,
-	inWindows []float64,
-	withoutFaults *result.Set,
-) float64 {
-	var peak, sum float64
+// setOutside sets the flow model's figures for the time outside the windows. If a run has its peak in a window, the
+// peak of its other time is not known, and that of a run without faults is used.
+func (s *study) setOutside(f *result.BatchFigure, m *comparedMetric, inWindows []float64, withoutFaults *result.Set) {
+	const samePeak = 1.05 // A repeated part of a run has other time steps, so its peak differs slightly.
 	for run, inside := range inWindows {
-		// A repeated part of a run has other time steps, so its figure differs slightly.
-		if whole := m.InOrZero(rerun.Run{Set: s.set, Index: run}); whole > controlFactor*inside {
-			peak = max(peak, whole)
-			sum += whole - inside
+		switch whole := m.InOrZero(rerun.Run{Set: s.set, Index: run}); {
+		case f.IsSum:
+			f.Outside[run] = max(0, whole-inside)
+		case whole > samePeak*inside:
+			f.Outside[run] = whole
+		default:
+			f.Outside[run] = min(whole, m.InOrZero(rerun.Run{Set: withoutFaults}))
 		}
 	}
-	healthy := m.InOrZero(rerun.Run{Set: withoutFaults})
-	if isSum {
-		return max(sum/float64(len(inWindows)), healthy*(1-s.shareOfWindows(m)))
-	}
-	return max(peak, healthy)
 }
 
 func (s *study) shareOfWindows(m *comparedMetric) (share float64) {
@@ -179,15 +173,14 @@ func (s *study) shareOfWindows(m *comparedMetric) (share float64) {
 	return share
 }
 
-// isQuantileInOneWindow is false if several windows together can raise a quantile further than any of them shows.
-func (s *study) isQuantileInOneWindow(m *comparedMetric) bool {
-	return m.Statistic == wait.Max || m.Statistic == wait.Mean || len(s.windows) == 1 ||
-		s.shareOfWindows(m) <= 1-float64(m.Statistic)
-}
-
-// coversEachFault reports whether every run has every window, up to the recovery or the end of the run.
+// coversEachFault reports whether every run has every window, up to the recovery or the end of the run. A fault
+// that keeps doing harm, such as a slow disk, must end within its window.
 func (s *study) coversEachFault() bool {
-	return len(s.set.About.Random) == 0 && !slices.ContainsFunc(s.windows, func(w *window) bool {
+	isOngoing := func(f *scenario.Fault) bool { return f.Kind.Traits().IsOngoing }
+	if len(s.set.About.Random) > 0 || slices.ContainsFunc(s.faultsBetweenWindows(), isOngoing) {
+		return false
+	}
+	return !slices.ContainsFunc(s.windows, func(w *window) bool {
 		isCutOff := w.to < s.spec.Duration && (w.isUnfinished || slices.ContainsFunc(w.trials, endsWithBacklog))
 		return w.skip != nil || w.omittedRuns > 0 || isCutOff
 	})
@@ -205,11 +198,24 @@ func endsWithBacklog(t *trial) bool {
 	return excess > max(normalSeconds*rate, trivialCount)
 }
 
-// containsEachFault reports whether no fault is in effect between the windows.
-func (s *study) containsEachFault() bool {
-	return !slices.ContainsFunc(s.windows, func(w *window) bool {
-		return w.to < s.spec.Duration && slices.ContainsFunc(w.moments, func(m moment) bool {
-			return m.fault.Kind != scenario.RollingRestart && endOf(m.fault) > w.to
-		})
-	})
+// coversStatistic reports whether the windows show how far the faults move a mean or a quantile. Several windows
+// together can raise a quantile further than each of them.
+func (s *study) coversStatistic(m *comparedMetric) bool {
+	if m.Statistic == wait.Max {
+		return true
+	}
+	return len(s.faultsBetweenWindows()) == 0 &&
+		(m.Statistic == wait.Mean || len(s.windows) == 1 || s.shareOfWindows(m) <= 1-float64(m.Statistic))
+}
+
+// faultsBetweenWindows returns the faults that are still in effect after one of their windows.
+func (s *study) faultsBetweenWindows() (faults []*scenario.Fault) {
+	for _, w := range s.windows {
+		for _, m := range w.moments {
+			if w.to < s.spec.Duration && m.fault.Kind != scenario.RollingRestart && endOf(m.fault) > w.to {
+				faults = append(faults, m.fault)
+			}
+		}
+	}
+	return faults
 }

@@ -23,8 +23,6 @@ const (
 	// shortRecoveryTime replaces maxRecoveryTime if that is too much work. It includes the default
 	// delivery.timeout.ms of 2 min.
 	shortRecoveryTime = 150 * time.Second
-	// maxWholeFault is the longest fault that is simulated from its start to its end.
-	maxWholeFault = 15 * time.Minute
 	// maxWindowLength is the length above which a window is divided.
 	maxWindowLength = 30 * time.Minute
 	// minGapToDivide is the shortest time between two moments that can be in different windows. A shorter window
@@ -104,7 +102,7 @@ func (s *study) chooseWindows(ctx context.Context) (err error) {
 	for i, m := range moments {
 		recovered, _ := s.firstRun.recoveryAfter(m, min(m.at+maxRecoveryTime, s.spec.Duration))
 		reach = max(reach, recovered+leadTime)
-		if end := endOf(m.fault); end-m.fault.At <= maxWholeFault {
+		if end := endOf(m.fault); end-m.fault.At <= result.MaxFaultInOneWindow {
 			reach = max(reach, end)
 		}
 		if i+1 == len(moments) || moments[i+1].at > reach {

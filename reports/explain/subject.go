@@ -92,7 +92,7 @@ func objectivesBeyondLimit(set *result.Set) (indexes []int) {
 	for i := range set.Objectives {
 		switch o := &set.Objectives[i]; {
 		case !scenario.IsOfOwnRuns(o.Metric): // The result of its analysis has the cause.
-		case o.Window != nil: // It gets no search for a fix, which starts with the first.
+		case o.Window != nil: // Objectives for which a fix can be searched come first.
 			inWindows = append(inWindows, i)
 		case o.IsMissed():
 			indexes = append(indexes, i)

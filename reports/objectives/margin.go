@@ -30,7 +30,7 @@ func (ev *objectiveEvaluator) margins(h *harmLimit, out objectiveOutcome) []limi
 	if h.allows(highest) {
 		return nil
 	}
-	reason := "the flow model's margin reaches " + format.ApproximateQuantity(h.figureOf(highest), ev.metric.Unit)
+	reason := "the real value may reach  " + format.ApproximateQuantity(h.figureOf(highest), ev.metric.Unit)
 	if harm == 0 && ev.metric.Kind == result.Count {
 		reason = "the batch model has not confirmed that it is 0"
 	}
@@ -55,13 +55,24 @@ func (ev *objectiveEvaluator) batchModelAdvice() string {
 	if ev.results.Years != nil || len(spec.UnsupportedBy(scenario.BatchModel)) > 0 {
 		return ""
 	}
-	isTooLarge := func(w result.ExactWindow) bool { return w.Skipped != nil && w.Skipped.Kind == result.SkipTooLarge }
+	isCutShort := func(w result.ExactWindow) bool {
+		if w.Skipped != nil {
+			return w.Skipped.Kind == result.SkipTooLarge
+		}
+		return w.BatchRuns < min(ev.results.Replications, minRunsToReplaceFlowModel)
+	}
 	check := ev.results.BatchCheck
-	isUntried := check == nil || (!check.IsRequested && slices.ContainsFunc(ev.results.Exact, isTooLarge))
-	if isUntried && len(spec.Faults) > 0 && len(ev.results.About.Random) == 0 && CanWindowsDecide(ev.objective) {
+	isUntried := check == nil || (!check.IsRequested && slices.ContainsFunc(ev.results.Exact, isCutShort))
+	isOmitted := ev.results.FindOmission(ev.metric.Name) != nil
+	escapesWindows := func(f scenario.Fault) bool {
+		isLong := min(f.Duration, spec.Duration-f.At) > result.MaxFaultInOneWindow
+		return f.Process != nil || (isLong && (isOmitted || f.Kind.Traits().IsOngoing))
+	}
+	if isUntried && len(spec.Faults) > 0 && !slices.ContainsFunc(spec.Faults, escapesWindows) &&
+		CanWindowsDecide(ev.objective) {
 		return "; to settle it, use kafkasim run --exact"
 	}
-	return "; to settle it, run the worst minutes with --plane batch"
+	return "; to settle it, use --plane batch, with a duration of minutes if possible"
 }
 
 // closestStatistics returns the per-run statistics of a metric, such as "p99", that are closest to the

@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -37,6 +38,9 @@ func CanWindowsDecide(o *scenario.Objective) bool {
 	return slices.Contains(SummedGauges, name) || slices.Contains(peakMetrics, name)
 }
 
+// minRunsToReplaceFlowModel is how many automatic runs it takes to lift an omission or overrule a failure.
+const minRunsToReplaceFlowModel = result.MinRunsForQuantileInterval
+
 // batchRuns holds the harm of the runs in which the batch model has simulated the windows.
 type batchRuns struct {
 	harms []float64
@@ -54,7 +58,8 @@ func (ev *objectiveEvaluator) collectBatchRuns(h *harmLimit) *batchRuns {
 	largest := 0.0
 	for i, metric := range h.metrics {
 		f := ev.results.BatchCheck.FigureOf(metric, statistic)
-		if f == nil || len(f.InWindows) == 0 || (i > 0 && len(f.InWindows) != len(b.harms)) {
+		if f == nil || len(f.InWindows) == 0 || len(f.Outside) != len(f.InWindows) ||
+			(i > 0 && len(f.InWindows) != len(b.harms)) {
 			return nil
 		}
 		if i == 0 {
@@ -62,8 +67,8 @@ func (ev *objectiveEvaluator) collectBatchRuns(h *harmLimit) *batchRuns {
 			b.withMargin = make([]float64, len(f.InWindows))
 		}
 		for run, harm := range f.InWindows {
-			b.harms[run] += f.Combine(harm, f.Outside)
-			b.withMargin[run] += f.Combine(harm, ev.highestRealFigure(metric, f.Outside, false))
+			b.harms[run] += f.Combine(harm, f.Outside[run])
+			b.withMargin[run] += f.Combine(harm, ev.highestRealFigure(metric, f.Outside[run], false))
 		}
 		b.coversEachFault = b.coversEachFault && f.CoversEachFault
 		b.isComplete = b.isComplete && f.IsComplete
@@ -129,7 +134,7 @@ func (ev *objectiveEvaluator) applyBatchModel(flow objectiveOutcome) (objectiveO
 		flow.reason = strings.TrimPrefix(flow.reason+"; "+batch.reason, "; ")
 	}
 	switch {
-	case !b.isComplete:
+	case !b.isComplete, len(b.harms) < minRunsToReplaceFlowModel && !ev.results.BatchCheck.IsRequested:
 		return flow, ev.omissions()
 	case flow.isMetSoFar() || !ev.canOverrule(h, b, batch):
 		return flow, nil
@@ -160,7 +165,7 @@ func (ev *objectiveEvaluator) applyViolation(
 	worstInFlow := slices.Max(append(ev.harmOfEachRun(h), 0))
 	least, worst := slices.Min(b.harms), slices.Max(b.harms)
 	// A few runs give no useful interval, but the flow model's runs show how far chance reaches.
-	isBeyondChance := !h.allows(least) && least > worstInFlow
+	isBeyondChance := !h.allows(least) && least > worstInFlow && h.objective.Aggregate != scenario.AggregateProbability
 	switch {
 	case flow.verdict == result.Fail && worst <= similarFactor*worstInFlow:
 		return flow
@@ -175,4 +180,15 @@ func (ev *objectiveEvaluator) applyViolation(
 		batch.window = b.worst
 	}
 	return batch
+}
+
+// EvaluateBeforeWindows returns the verdicts from which to choose the number of runs, without storing them. They ignore
+// the flow model's margins and omissions, which the windows may lift afterwards.
+func EvaluateBeforeWindows(set *result.Set, spec *scenario.Spec) []result.ObjectiveResult {
+	unlimited := set.WithOmittedCountsAsZero()
+	if set.Plane == modelname.Flow {
+		unlimited.Omissions = nil
+		unlimited.Approximations = nil
+	}
+	return Evaluate(unlimited, spec)
 }

@@ -2,6 +2,7 @@ package objectives_test
 
 import (
 	"bytes"
+	"slices"
 	"testing"
 
 	"github.com/kafkasim/kafkasim/models/result"
@@ -19,9 +20,16 @@ func TestBatchModelDecidesInWindows(t *testing.T) {
 	peak := func(limit float64) scenario.Objective {
 		return aggregateObjective(scenario.AggregateMax, stall, opLess, limit)
 	}
-	partial := func(values ...float64) result.BatchFigure { return result.BatchFigure{InWindows: values} }
+	partial := func(values ...float64) result.BatchFigure {
+		return result.BatchFigure{InWindows: values, Outside: make(runs, len(values))}
+	}
 	complete := func(outside float64, values ...float64) result.BatchFigure {
-		return result.BatchFigure{InWindows: values, Outside: outside, CoversEachFault: true, IsComplete: true}
+		return result.BatchFigure{
+			InWindows:       values,
+			Outside:         slices.Repeat(runs{outside}, len(values)),
+			CoversEachFault: true,
+			IsComplete:      true,
+		}
 	}
 	for _, c := range []struct {
 		name      string
@@ -52,7 +60,7 @@ func TestBatchModelDecidesInWindows(t *testing.T) {
 		set := resulttest.NewResultSet(t, h, all...)
 		c.batch.Metric = stall
 		c.batch.Statistic = "max"
-		set.BatchCheck = &result.BatchCheck{Figures: []result.BatchFigure{c.batch}}
+		set.BatchCheck = &result.BatchCheck{IsRequested: true, Figures: []result.BatchFigure{c.batch}}
 		var file bytes.Buffer
 		if err := set.WriteJSON(&file); err != nil {
 			t.Fatal(err)

@@ -91,5 +91,7 @@ func describeApproximations(sets ...*result.Set) string {
 
 func hasAllWindows(set *result.Set) bool {
 	return len(set.Exact) > 0 && len(set.About.Random) == 0 &&
-		!slices.ContainsFunc(set.Exact, func(w result.ExactWindow) bool { return w.Skipped != nil || w.IsUnfinished })
+		!slices.ContainsFunc(set.Exact, func(w result.ExactWindow) bool {
+			return w.Skipped != nil || w.IsUnfinished || w.Covers == result.CoversEnd
+		})
 }

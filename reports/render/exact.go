@@ -16,7 +16,7 @@ func exactSection(set *result.Set) section {
 	if set.Exact == nil {
 		return s
 	}
-	if isUnasked(set) {
+	if hasAutomaticWindows(set) {
 		s.visibility = inFullOutputAndPages
 		s.isCollapsed = true
 	}
@@ -43,8 +43,10 @@ func exactSection(set *result.Set) section {
 	return s
 }
 
-// isUnasked reports whether a result has windows without --exact.
-func isUnasked(set *result.Set) bool { return set.BatchCheck != nil && !set.BatchCheck.IsRequested }
+// hasAutomaticWindows reports whether a result has windows without --exact.
+func hasAutomaticWindows(set *result.Set) bool {
+	return set.BatchCheck != nil && !set.BatchCheck.IsRequested
+}
 
 // summarizeBatchModel returns a line with the figures of the lines above it that the batch model contradicts.
 func summarizeBatchModel(set *result.Set) []summaryLine {
@@ -59,13 +61,13 @@ func summarizeBatchModel(set *result.Set) []summaryLine {
 		if f.Outcome == result.ExactDiffers || (f.Batch > 0 && !(f.Flow > 0)) {
 			m, _ := scenario.MetricByName(name)
 			clauses = append(clauses,
-				name+" reaches "+format.ApproximateQuantity(float64(max(f.Batch, f.BatchMax)), m.Unit))
+				name+" is up to "+format.ApproximateQuantity(float64(max(f.Batch, f.BatchMax)), m.Unit))
 		}
 	}
 	if len(clauses) == 0 {
 		return nil
 	}
-	text := "in the batch model, " + format.List(clauses) + " around a fault"
+	text := "around one fault, " + format.List(clauses) + " in the batch model, which is more exact"
 	return []summaryLine{{label: "But", text: text, style: styleWarning}}
 }
 

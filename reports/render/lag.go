@@ -60,6 +60,9 @@ func summarizePeakLag(set *result.Set) []summaryLine {
 		return nil
 	}
 	if lag < minNoticeableSeconds {
+		if worstExactFigures(set, metricname.LagTime).Outcome == result.ExactDiffers {
+			return nil // summarizeBatchModel has the lag.
+		}
 		if o := set.FindOmission(metricname.LagTime); o != nil {
 			return []summaryLine{{"Consumers", "lag is unknown, because " + o.Reason, styleWarning}}
 		}

@@ -74,6 +74,9 @@ func (r *Replayer) resultOfRun(ctx context.Context, n int) (*result.Set, error) 
 // fixesOf returns the tested fixes of the subject's cause, followed by untested suggestions for other
 // settings.
 func (r *Replayer) fixesOf(set *result.Set, subject *result.Subject) []result.Fix {
+	if subject.Window != nil {
+		return nil
+	}
 	var tested []result.Fix
 	if r.Results.Cause != nil {
 		all := r.Results.Cause.WithOthers()

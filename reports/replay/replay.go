@@ -29,7 +29,7 @@ type Replayer struct {
 	ModelName     string        // model that produced Results: "auto", "batch", "flow" or "years"
 	IncidentCache *models.Cache // incident simulations that were cached while producing Results
 	SkipSearch    bool          // FindRootCause neither leaves out faults nor searches for fixes
-	Windows       exact.Options // those of Results, with which a fix is confirmed
+	Windows       exact.Options // a fix is confirmed with the same windows as Results
 
 	lastEventLog *eventlog.Log
 	// of a run that was too large for an event log, after which no other run is tried

@@ -37,12 +37,8 @@ func nextRunCount(spec *scenario.Spec, done *result.Set) int {
 	if len(done.Incidents) > 0 { // Many more runs would only repeat the flow model's samples.
 		affordable = min(affordable, 2*scenario.DefaultRuns)
 	}
-	// The windows of the batch model may lift the flow model's limitations later, and need as many runs.
-	unlimited := done.WithOmittedCountsAsZero()
-	unlimited.Omissions = nil
-	unlimited.Approximations = nil
 	next := runs
-	for _, o := range objectives.Evaluate(unlimited, spec) {
+	for _, o := range objectives.EvaluateBeforeWindows(done, spec) {
 		switch {
 		case o.Needs <= runs:
 		case o.Basis == result.ByRuns && o.Needs <= affordable: // The count is exact.

@@ -169,7 +169,15 @@ func DisturbedShare(spec *scenario.Spec) float64 {
 		if f.Process != nil || f.Move != nil {
 			return 1
 		}
-		seconds += (max(0, min(f.Duration, spec.Duration-f.At)) + recovery).Seconds()
+		length := f.Duration.Seconds()
+		if f.Kind == scenario.RollingRestart {
+			steps := len(spec.Clusters[f.Target.Cluster].Brokers)
+			if f.Target.Kind == scenario.TargetGroupMember {
+				steps = spec.Groups[f.Target.Group].MaxPods()
+			}
+			length = float64(steps) * (length + f.Pause.Seconds())
+		}
+		seconds += max(0, min(length, (spec.Duration-f.At).Seconds())) + recovery.Seconds()
 	}
 	return min(1, seconds/spec.Duration.Seconds())
 }

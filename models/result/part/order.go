@@ -82,6 +82,8 @@ func (p *PartialResult) describeMismatch(other *PartialResult) string {
 			a.Header.Version, b.Header.Version)
 	case a.Header.Plane != b.Header.Plane:
 		return fmt.Sprintf("they use different models (--plane %s and %s)", a.Header.Plane, b.Header.Plane)
+	case a.IsModelFixed != b.IsModelFixed:
+		return "only one of them was run with --plane flow"
 	case a.Replications != b.Replications:
 		return fmt.Sprintf("they have different run totals (%d and %d); pass the same --runs to every part",
 			a.Replications, b.Replications)

@@ -16,6 +16,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/analyses"
 	"github.com/kafkasim/kafkasim/reports/capacity"
 	"github.com/kafkasim/kafkasim/reports/continuation"
+	"github.com/kafkasim/kafkasim/reports/exact"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/rerun"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
@@ -132,18 +133,23 @@ func (r *Runner) simulateOwnRuns(ctx context.Context, spec *scenario.Spec) (*res
 	if model == modelname.Yearly {
 		return simulate(spec.Replications)
 	}
-	first, err := simulate(1)
+	set, err := simulate(1)
 	if err != nil {
 		return nil, err
 	}
-	perRun := first.Work.Total()
+	perRun := set.Work.Total()
 	if len(spec.Faults) == 0 { // Further runs need no new samples.
-		perRun = first.Work.Own()
+		perRun = set.Work.Own()
 	}
 	if runs := min(spec.Replications, int(maxWorkPerPeakTrial/max(1, perRun))); runs > 1 {
-		return simulate(runs)
+		set, err = simulate(runs)
 	}
-	return first, nil
+	if err != nil || missesObjective(set) {
+		return set, err
+	}
+	err = exact.Options{Mode: exact.IfAffordable, Model: models.Options{Workers: 1, Cache: r.Cache}}.Add(ctx, spec, set)
+	objectives.Evaluate(set, spec)
+	return set, err
 }
 
 // canSkipBaselines reports whether the latency and lag of healthy clients cannot change the verdict of any objective.
