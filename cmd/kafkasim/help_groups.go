@@ -71,7 +71,7 @@ func flagGroups(command string) []helpGroup {
 			{output, "json markdown plots quiet"},
 			{"Suites", "suite count pooled"},
 			{realKafka, "image repeat-disturbed"},
-			{simulation, "hardware runs seed parallel"},
+			{simulation, "hardware runs seed parallel plane"},
 		},
 		"measure": {
 			{common, "report set repetitions full"},

@@ -34,6 +34,7 @@ type verifyOptions struct {
 	measuredRepetitions int
 	maxRetries          int
 	simulatedRunCount   int
+	model               string // the model that predicts: batch or flow
 	kafkaImage          string
 	hardwareProfile     string
 	savedMeasurementDir string // directory of measurements saved by --keep; "" to measure on real Kafka
@@ -107,6 +108,7 @@ func (s *session) verifyCommand() *cobra.Command {
 	flags.IntVar(&o.simulatedRunCount, "replications",
 		0, fmt.Sprintf("simulate `N` runs per scenario (default %d, or %d for a single scenario)",
 			defaultVerifyRunCount, singleScenarioVerifyRunCount))
+	flags.StringVar(&o.model, "plane", modelname.Batch, "the simulation `MODEL` to verify: batch or flow")
 	flags.Uint64Var(&o.seed, "seed", 0, "use `N` as the random seed instead of the scenario's seed")
 	flags.StringVar(&o.kafkaImage, "image", "", "run Kafka from `IMAGE` instead of kafkasim/kafka or apache/kafka")
 	flags.StringVar(&o.hardwareProfile, "hardware", "",
@@ -192,6 +194,8 @@ func (o *verifyOptions) validate() error {
 	case o.measuredRepetitions < 1:
 		return usageError(fmt.Errorf("--repetitions %d is out of range; use 1 or more, and at least %d for a verdict",
 			o.measuredRepetitions, method.MinRepetitions))
+	case o.model != modelname.Batch && o.model != modelname.Flow:
+		return usageError(fmt.Errorf("--plane %s cannot be verified; use batch or flow", o.model))
 	case o.seriesCount < 1:
 		return usageError(fmt.Errorf("--count %d is out of range; use 1 or more", o.seriesCount))
 	case o.maxRetries < 0:
@@ -400,7 +404,7 @@ func (v *predictionVerifier) predict(ctx context.Context, spec *scenario.Spec) (
 	defer p.endRuns()
 	return models.SimulateOnHardwareProfiles(ctx, v.simulate.WithAlerts(loadAlerts), v.hardware.hardwareSamples, spec,
 		v.options.simulatedRunCount, models.Options{
-			Plane:    modelname.Batch,
+			Plane:    v.options.model,
 			Workers:  v.options.parallelism,
 			Version:  kafkasim.Version,
 			Progress: p.setRunProgress,

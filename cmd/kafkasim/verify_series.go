@@ -15,6 +15,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/verify"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
 const (
@@ -174,10 +175,14 @@ func (x *series) hardware(ctx context.Context) (*calibratedHardware, error) {
 	})
 }
 
-// commandFor returns the command line of `kafkasim verify` with the given arguments and the series' hardware.
+// commandFor returns the command line of `kafkasim verify` with the given arguments, and with the series' hardware
+// and model.
 func (x *series) commandFor(args ...string) string {
 	if x.options.hardwareProfile != "" {
 		args = append(args, "--hardware", x.options.hardwareProfile)
+	}
+	if x.options.model != modelname.Batch {
+		args = append(args, "--plane", x.options.model)
 	}
 	for i := range args {
 		args[i] = result.ShellQuote(args[i])

@@ -14,10 +14,12 @@ import (
 	"github.com/kafkasim/kafkasim/harness/verifier"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
+	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/verify"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
 // A fakeSeriesKafka measures as the harness does for a series, with the results of fakeKafkaMeasurement.
@@ -146,5 +148,41 @@ func TestSeriesWritesMissesAndIsScoredAgain(t *testing.T) {
 	}
 	if _, err := os.Stat(miss); !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("the file of a corrected miss remains: %v", err)
+	}
+}
+
+func TestMissOfFlowModelIsReproducedWithFlowModel(t *testing.T) {
+	effort.SkipIfShort(t)
+	dir := t.TempDir()
+	kafka := &fakeSeriesKafka{before: func(string) error { return nil }}
+	executeSeries(t.Context(), 3, kafka, "--keep", dir, "--count", "1", "--plane", modelname.Flow)
+	text := mustReadFile(t, filepath.Join(dir, "misses", "generated-5-01.yaml"))
+	if strings.Count(text, "--plane flow") != 2 {
+		t.Errorf("both commands must select the flow model:\n%s", text)
+	}
+}
+
+func TestVerifyScoresFlowModelOnStoredMeasurement(t *testing.T) {
+	effort.SkipIfShort(t)
+	const dir = repoRoot + "/reports/studies/accuracy/2026-12-30-generated"
+	p := fakeProgram()
+	p.simulate = models.Simulate
+	p.measureOnRealKafka = nil
+	var stdout, stderr bytes.Buffer
+	p.run(t.Context(), []string{
+		"verify", dir + "/generated-20261230-36/scenario.yaml", "--measured", dir, "--plane", modelname.Flow,
+		"--hardware", "container", "--runs", "39", "--json", "-",
+	}, strings.NewReader(""), &stdout, &stderr)
+	t.Log(&stderr)
+	got := parseVerification(t, stdout.String()).Scenarios[0]
+	if got.ModelName != modelname.Flow || got.Summary.MeasuredValueCount == 0 {
+		t.Errorf("the %s model was compared with %d values", got.ModelName, got.Summary.MeasuredValueCount)
+	}
+}
+
+func TestVerifyRejectsYearlyModel(t *testing.T) {
+	got := executeSeries(t.Context(), 9, &fakeSeriesKafka{}, "--plane", modelname.Yearly, "--keep", t.TempDir())
+	if got.exitCode != exitUsage {
+		t.Errorf("%+v", got)
 	}
 }

@@ -110,8 +110,8 @@ func newPlotData(in *ScenarioInput) *PlotData {
 	}
 	for i := range in.Measured.Series {
 		measured := &in.Measured.Series[i]
-		predicted, found := pooledSeries(in.Predicted, measured.Name, grid)
-		if found && hasValues(measured.Mean) && hasValues(predicted.Mean) {
+		predicted := pooledSeries(in.Predicted, measured.Name, grid)
+		if hasValues(measured.Mean) && hasValues(predicted.Mean) {
 			p.TimeSeries = append(p.TimeSeries, SeriesComparison{
 				Name: measured.Name, Predicted: newSeriesWithRange(predicted), Measured: newSeriesWithRange(measured),
 			})
@@ -130,22 +130,16 @@ func hasValues(values []float64) bool {
 	return slices.ContainsFunc(values, func(v float64) bool { return !math.IsNaN(v) })
 }
 
-// pooledSeries merges the time series with the given name from several result sets, which must have
-// the same start time and interval. It returns the mean, weighted by each set's number of runs, and
-// the overall minimum and maximum. The series may differ in length.
-func pooledSeries(sets []*result.Set, name string, grid result.Grid) (*result.SeriesSummary, bool) {
+// pooledSeries merges the time series with the given name from several result sets, at the points of
+// grid. It returns the mean, weighted by each set's number of runs, and the overall minimum and
+// maximum. The series may differ in length.
+func pooledSeries(sets []*result.Set, name string, grid result.Grid) *result.SeriesSummary {
 	n := grid.Count
 	all := &result.SeriesSummary{Name: name, Mean: make([]float64, n), Min: make([]float64, n), Max: make([]float64, n)}
 	weights := make([]float64, n)
 	for _, set := range sets {
-		for k := range set.Series {
-			if set.Series[k].Name != name {
-				continue
-			}
-			if set.Grid.Start != grid.Start || set.Grid.Step != grid.Step {
-				return nil, false
-			}
-			addWeightedSeries(all, &set.Series[k], weights, float64(set.Replications))
+		if s, found := set.SeriesByName(name); found {
+			addWeightedSeries(all, resample(s, set.Grid, grid), weights, float64(set.Replications))
 		}
 	}
 	for i, w := range weights {
@@ -155,7 +149,23 @@ func pooledSeries(sets []*result.Set, name string, grid result.Grid) (*result.Se
 			all.Max[i] = math.NaN()
 		}
 	}
-	return all, true
+	return all
+}
+
+// resample returns the nearest point of s for each point of another grid. Measurements have the batch model's grid,
+// which differs from the flow model's.
+func resample(s *result.SeriesSummary, from, to result.Grid) *result.SeriesSummary {
+	out := &result.SeriesSummary{Name: s.Name}
+	for i := range to.Count {
+		nearest := max(0, int((to.At(i)-from.Start+from.Step/2)/from.Step))
+		if nearest >= len(s.Mean) {
+			break
+		}
+		out.Mean = append(out.Mean, s.Mean[nearest])
+		out.Min = append(out.Min, s.Min[nearest])
+		out.Max = append(out.Max, s.Max[nearest])
+	}
+	return out
 }
 
 // addWeightedSeries adds the weighted series s to the running sums in all, point by point.

@@ -105,3 +105,24 @@ func TestPlotDataHoldsPredictionAndMeasurement(t *testing.T) {
 		t.Errorf("about: %+v", about)
 	}
 }
+
+func TestPlotDataResamplesPredictionWithAnotherGrid(t *testing.T) {
+	t.Parallel()
+	newSet := func(step time.Duration, lag ...float64) *result.Set {
+		h := resulttest.NewExampleHeader()
+		h.Grid = result.Grid{Step: step, Count: len(lag)}
+		return resulttest.NewResultSet(t, h, resulttest.NewRunBuilder().WithRecordCount("delivered", 10).
+			WithRecordCount("acked", 10).WithSeries("lag.records", lag...))
+	}
+	v, err := verify.Compare([]verify.ScenarioInput{{
+		Predicted: []*result.Set{newSet(3*time.Second, 1, 7)},
+		Measured:  newSet(time.Second, 2, 2, 2, 2),
+	}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := v.Scenarios[0].PlotData.TimeSeries
+	if len(got) != 1 || !slices.Equal(got[0].Predicted.Mean, []result.Figure{1, 1, 7, 7}) {
+		t.Errorf("the series are %+v", got)
+	}
+}
