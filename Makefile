@@ -43,7 +43,7 @@ IMAGE ?= $(if $(filter linux/amd64,$(PLATFORMS)),$(shell docker version >/dev/nu
 # Do not try make's built-in rules on every source file.
 MAKEFLAGS += --no-builtin-rules
 .DEFAULT_GOAL := help
-.PHONY: help run build goflags dist check test real long exhaustive measure lint fmt lint-web fmt-web lint-python bench fuzz golden guide kafka-image verify accuracy benchmarks
+.PHONY: help run build goflags dist check test real long exhaustive measure reference score lint fmt lint-web fmt-web lint-python bench fuzz golden guide kafka-image verify accuracy benchmarks
 
 help: ## print this help
 	@echo 'usage: make TARGET'
@@ -118,6 +118,20 @@ measure: ## report the rates of SURVEYS on COUNT (40) fresh seeds
 	KAFKASIM_MEASURE_FROM=$$from KAFKASIM_MEASURE_COUNT=$(COUNT) \
 		$(TEST) -v -timeout 8h -run '$(SURVEYS)' $(SURVEY_PACKAGES) >out/measure.log; code=$$?; \
 	sed -n -e 's/.*: rate: Test/Test/p' -e '/--- FAIL/p' out/measure.log; exit $$code
+
+# The reference scenarios to renew or score, such as 3,200-259. By default, all stored ones.
+SEEDS ?=
+# A folder in which `make score` keeps the scenarios and results. Empty it after changing a model.
+CACHE ?=
+REFERENCE_TEST = $(TEST) -count=1 -timeout 2h ./internal/testsupport/reference -seeds '$(SEEDS)'
+
+reference: ## renew the batch model's figures for the reference scenarios
+	$(REFERENCE_TEST) -run '^TestRenew$$' -renew
+
+score: ## list the flow model's errors on the reference scenarios
+	@mkdir -p out
+	$(REFERENCE_TEST) -run '^TestScore$$' -cache '$(abspath $(CACHE))' -score '$(CURDIR)/out/score.txt'
+	@echo 'The errors are in out/score.txt.'
 
 lint: bin/golangci-lint ## lint the Go code (the first run builds the linter for minutes)
 	$(LINT) run ./...

@@ -1,0 +1,137 @@
+package reference
+
+import (
+	"cmp"
+	"context"
+	"flag"
+	"fmt"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/internal/testsupport/survey"
+	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
+)
+
+var (
+	seedsFlag = flag.String("seeds", "", "the seeds to renew or score, such as 3,200-259 (default: the stored ones)")
+	cacheFlag = flag.String("cache", "", "the directory that keeps the scenarios and results of -score")
+	renewFlag = flag.Bool("renew", false, "simulate the stored figures again")
+	scoreFlag = flag.String("score", "", "the file to write the flow model's errors to")
+)
+
+func forSelectedScenarios(t *testing.T, test func(*testing.T, *Scenario)) {
+	t.Helper()
+	for part := range strings.SplitSeq(cmp.Or(*seedsFlag, fmt.Sprint("0-", StoredCount-1)), ",") {
+		from, to, _ := strings.Cut(part, "-")
+		first, firstErr := strconv.Atoi(from)
+		last, lastErr := strconv.Atoi(cmp.Or(to, from))
+		if firstErr != nil || lastErr != nil || last < first {
+			t.Fatalf("%q is not a seed or a range such as 200-259", part)
+		}
+		for _, seed := range survey.Range(first, last-first+1) {
+			t.Run(strconv.Itoa(seed), func(t *testing.T) { test(t, Generate(seed)) })
+		}
+	}
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestRenew(t *testing.T) {
+	if !*renewFlag {
+		t.Skip("make reference runs it")
+	}
+	forSelectedScenarios(t, func(t *testing.T, s *Scenario) {
+		t.Helper()
+		_, err := Cache{Dir: "."}.renewBatch(t.Context(), s)
+		must(t, err)
+	})
+}
+
+func TestScore(t *testing.T) {
+	if *scoreFlag == "" {
+		t.Skip("make score runs it")
+	}
+	cache := Cache{Dir: *cacheFlag}
+	var all []Comparison
+	forSelectedScenarios(t, func(t *testing.T, s *Scenario) {
+		t.Helper()
+		must(t, cache.write(s.Spec.Name+".yaml", []byte(s.YAML)))
+		compared, err := cache.Compare(t.Context(), s)
+		must(t, err)
+		all = append(all, compared...)
+	})
+	must(t, os.WriteFile(*scoreFlag, []byte(Score(all)), 0o666))
+}
+
+func TestBatchModelSupportsFreshScenarios(t *testing.T) {
+	for _, seed := range survey.Range(StoredCount, 200) {
+		must(t, models.CheckBatchModelSupport(Generate(seed).Spec))
+	}
+}
+
+func TestStoredFiguresBelongToTheScenarios(t *testing.T) {
+	entries, err := decodeEntries(storedEntries)
+	must(t, err)
+	for seed := range StoredCount {
+		if entries[seed].Hash != Generate(seed).hash() {
+			t.Errorf("the scenario of seed %d has changed; run make reference", seed)
+		}
+	}
+}
+
+// The seeds are a broker crash and a consumer crash.
+func TestBothModelsMatchStoredPeaks(t *testing.T) {
+	effort.SkipIfShort(t)
+	for _, seed := range []int{0, 15} {
+		s := Generate(seed)
+		stored, err := Cache{}.Batch(t.Context(), s)
+		must(t, err)
+		for _, model := range []string{modelname.Batch, modelname.Flow} {
+			set, err := s.simulate(t.Context(), model, 1)
+			must(t, err)
+			for _, c := range LargeErrors(compare(s, stored, FiguresOf(set))) {
+				if c.Figure.Statistic == "max" || c.Figure.Metric == metricname.ProduceStall {
+					t.Errorf("the %s model differs from the stored figures: %v", model, c)
+				}
+			}
+		}
+	}
+}
+
+func TestCacheIgnoresFiguresOfAnotherScenario(t *testing.T) {
+	cache := Cache{Dir: t.TempDir()}
+	s := Generate(StoredCount)
+	cancelled, cancel := context.WithCancel(t.Context())
+	cancel() // A simulation now fails at once.
+	for _, hash := range []string{s.hash(), "stale"} {
+		must(t, cache.write(batchFile, fmt.Appendf(nil, `{"seed": %d, "hash": %q}`+"\n", s.Seed, hash)))
+		if _, err := cache.Batch(cancelled, s); (err == nil) != (hash == s.hash()) {
+			t.Errorf("with the hash %s, the error is %v", hash, err)
+		}
+	}
+}
+
+func TestLargeErrors(t *testing.T) {
+	batch := Figures{
+		"max(lag.time)": {20, 40}, "p99(lag.time)": {5}, "max(lag.records)": {1000}, "p50(lag.records)": {100},
+	}
+	flow := Figures{"max(lag.time)": {60}, "p99(lag.time)": {0.1}, "p50(lag.records)": {299}}
+	var got []string
+	for _, c := range LargeErrors(compare(Generate(0), batch, flow)) {
+		got = append(got, fmt.Sprint(c.Figure, c.Factor(), c.IsTooLow()))
+	}
+	if want := []string{"max(lag.records) 10 true", "max(lag.time) 2 false"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
