@@ -79,6 +79,8 @@ type Outcome struct {
 	ConsumerGroupOutcomes []GroupOutcome
 
 	LeaderlessTime, UnderReplicatedTime, UnderMinISRTime, UnavailableTime time.Duration
+	// These delays say when the times above begin, if only a later fault of the incident causes them.
+	LeaderlessDelay, UnderMinISRDelay, UnavailableDelay time.Duration
 
 	ISRShrinkDelay time.Duration // time from the first fault until a replica was removed from the ISR
 	FailoverTime   time.Duration // time until a new leader was registered; 0 if none was needed

@@ -65,23 +65,13 @@ func mergePartitionImpacts(partitions []batch.PartitionImpact, t *compressedTime
 	for i := range partitions {
 		p := &partitions[i]
 		o.ProduceStall = longerInterval(o.ProduceStall, t.writeStallOf(p))
-		o.LeaderlessTime = max(o.LeaderlessTime, t.stateDuration(p, p.Leaderless, func(s batch.PartitionState) bool {
-			return s.Leaderless
-		}))
-		o.UnderReplicatedTime = max(o.UnderReplicatedTime,
-			t.stateDuration(p, p.UnderReplicated, func(s batch.PartitionState) bool { return s.UnderReplicated }))
-		o.UnderMinISRTime = max(o.UnderMinISRTime, t.stateDuration(p, p.UnderMinISR, func(s batch.PartitionState) bool {
-			return s.UnderMinISR
-		}))
-		o.UnavailableTime = max(o.UnavailableTime, t.stateDuration(p, p.Unavailable, func(s batch.PartitionState) bool {
-			return s.Unavailable
-		}))
+		o.includeUnhealthyTimes(p, t)
 		if p.FirstISRShrinkAt > t.warmup {
 			o.ISRShrinkDelay = max(o.ISRShrinkDelay, t.toIncidentTime(p.FirstISRShrinkAt-t.warmup))
 		}
 		if p.FailoverTime > 0 {
 			o.FailoverTime = max(o.FailoverTime,
-				p.FailoverTime+t.skippedTimeInState(p, func(s batch.PartitionState) bool { return s.Leaderless }))
+				p.FailoverTime+t.skippedTimeInState(p, isLeaderless))
 		}
 		acked, truncated := t.extrapolatedLosses(p, rate)
 		o.LostAckedRecords += share * acked
@@ -196,6 +186,42 @@ func (t *compressedTimeline) visibleLagInterval(read *batch.GroupImpact, stall b
 	}
 }
 
+func isLeaderless(s batch.PartitionState) bool      { return s.Leaderless }
+func isUnderReplicated(s batch.PartitionState) bool { return s.UnderReplicated }
+func isUnderMinISR(s batch.PartitionState) bool     { return s.UnderMinISR }
+func isUnavailable(s batch.PartitionState) bool     { return s.Unavailable }
+
+// includeUnhealthyTimes raises the time in each unhealthy state to that of a partition.
+func (o *Outcome) includeUnhealthyTimes(p *batch.PartitionImpact, t *compressedTimeline) {
+	include := func(length, delay *time.Duration, simulated time.Duration, inState func(batch.PartitionState) bool) {
+		if own := t.stateDuration(p, simulated, inState); own > *length {
+			*length = own
+			*delay = t.stateDelay(p, inState)
+		}
+	}
+	include(&o.LeaderlessTime, &o.LeaderlessDelay, p.Leaderless, isLeaderless)
+	include(&o.UnderMinISRTime, &o.UnderMinISRDelay, p.UnderMinISR, isUnderMinISR)
+	include(&o.UnavailableTime, &o.UnavailableDelay, p.Unavailable, isUnavailable)
+	o.UnderReplicatedTime = max(o.UnderReplicatedTime, t.stateDuration(p, p.UnderReplicated, isUnderReplicated))
+}
+
+// stateDelay returns how long a partition is outside a state before it enters it for the last time. Like
+// skippedTimeInState, it judges each wait between fault events by its end.
+func (t *compressedTimeline) stateDelay(
+	p *batch.PartitionImpact,
+	inState func(batch.PartitionState) bool,
+) (delay time.Duration) {
+	outside := time.Duration(0)
+	for i := 1; i < len(p.StatesAtFaultBoundaries); i++ {
+		if inState(p.StatesAtFaultBoundaries[i]) {
+			delay = outside
+		} else if i < len(t.faultEventTimes) {
+			outside += t.toIncidentTime(t.faultEventTimes[i]) - t.toIncidentTime(t.faultEventTimes[i-1])
+		}
+	}
+	return delay
+}
+
 // stateDuration returns how long a partition is in a state during the incident: the simulated
 // duration plus the time that the simulation skipped. It returns scenario.Forever if the partition
 // is still in the state at the end of the run.
@@ -261,6 +287,9 @@ func (o *Outcome) durationFields() []*time.Duration {
 		&o.UnderReplicatedTime,
 		&o.UnderMinISRTime,
 		&o.UnavailableTime,
+		&o.LeaderlessDelay,
+		&o.UnderMinISRDelay,
+		&o.UnavailableDelay,
 		&o.ISRShrinkDelay,
 		&o.FailoverTime,
 	}

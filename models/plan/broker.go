@@ -14,6 +14,7 @@ type BrokerCapacity struct {
 	BaselineCores               float64       // cores in use even without traffic
 	CPUPerMB                    time.Duration // CPU time per 10^6 bytes received or sent
 	TLSCPUPerMB                 time.Duration // additional CPU time per 10^6 encrypted bytes
+	CPUPerRequest               time.Duration
 	CPUPerPartition             time.Duration // CPU time per fetch for each partition of its session
 	NetworkRate                 unit.ByteRate // network bandwidth in each direction
 	DiskWriteRate, DiskReadRate unit.ByteRate // disk throughput when only writing or only reading
@@ -37,6 +38,7 @@ const (
 	// their sources. highestCPUPerMB is derived from Netflix's test data (service-capacity-modeling
 	// dc693073), and includes the cost of small requests.
 	cpuPerMB        = 2500 * time.Microsecond
+	cpuPerRequest   = 60 * time.Microsecond
 	cpuPerPartition = 4 * time.Microsecond
 	highestCPUPerMB = 15 * time.Millisecond
 	baselineCores   = 0.25
@@ -57,7 +59,7 @@ func CapacityOf(h *scenario.Hardware) BrokerCapacity {
 	return BrokerCapacity{
 		Cores: h.Cores, BaselineCores: h.CPUIdle, CPUPerMB: h.CPUPerMB, NetworkRate: h.NetworkBase,
 		DiskWriteRate: h.DiskWrite, DiskReadRate: h.DiskRead, PageCache: h.PageCache,
-		TLSCPUPerMB: scenario.TLSCPUPerMB(h.Speed), CPUPerPartition: h.CPUPerPartition,
+		TLSCPUPerMB: scenario.TLSCPUPerMB(h.Speed), CPUPerPartition: h.CPUPerPartition, CPUPerRequest: h.CPUPerRequest,
 		CPUShared: h.CPUShared, NetworkShared: h.NetworkShared, DiskShared: h.DiskShared,
 	}
 }
@@ -111,6 +113,7 @@ func (m *InstanceType) brokerCapacityWithDisk(disk Disk) BrokerCapacity {
 		PageCache:           m.PageCache,
 		TLSCPUPerMB:         scenario.TLSCPUPerMB(m.RelativeCPUSpeed),
 		CPUPerPartition:     time.Duration(float64(cpuPerPartition) / m.RelativeCPUSpeed),
+		CPUPerRequest:       time.Duration(float64(cpuPerRequest) / m.RelativeCPUSpeed),
 		MaxIngress:          m.MaxIngress,
 		MaxEgress:           m.MaxEgress,
 		MaxReplicas:         m.MaxReplicas,

@@ -49,6 +49,8 @@ type Demand struct {
 	workload *scenario.Spec
 	// CleanerWorkPerByte is the mean work per second of all log cleaners, divided by PeakIngress.
 	CleanerWorkPerByte compaction.Work
+	// smallRequestsPerByte is the number of produce requests that cannot grow, divided by PeakIngress.
+	smallRequestsPerByte float64
 	// Partitions is the partition count, or 0 to let the plan choose it.
 	Partitions         int
 	RecordSize         unit.Bytes    // mean size of a record

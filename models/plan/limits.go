@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/brokerload"
 	"github.com/kafkasim/kafkasim/models/compaction"
 	"github.com/kafkasim/kafkasim/models/flow/load"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
@@ -177,7 +178,7 @@ func (f *limitFinder) addBrokerLimits(b *BrokerCapacity) {
 	h := f.placements[0].Broker(1).Hardware
 	brokers := len(f.Spec.Clusters[0].Brokers)
 	busiest := &f.busiest
-	cleaner := load.Traffic{DiskWrite: f.cleaner.WrittenBytes, DiskRead: f.cleaner.DiskReadBytes}
+	cleaner := brokerload.Traffic{DiskWrite: f.cleaner.WrittenBytes, DiskRead: f.cleaner.DiskReadBytes}
 	for _, x := range []struct {
 		resource                   Resource
 		clients, cleaner, capacity float64
@@ -190,7 +191,7 @@ func (f *limitFinder) addBrokerLimits(b *BrokerCapacity) {
 			cleaner.DiskWriteEquivalent(h),
 			float64(b.DiskWriteRate),
 		},
-		{CPU, busiest.Resources[host.CPU], f.cleaner.CPUSeconds, load.SpareCores(h, brokers)},
+		{CPU, busiest.Resources[host.CPU], f.cleaner.CPUSeconds, brokerload.Sustained(h, brokers)[host.CPU]},
 	} {
 		l := Limit{
 			Kind:       BrokerResource,

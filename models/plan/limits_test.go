@@ -168,3 +168,27 @@ func TestUnknownDiskSizeHasOnePrice(t *testing.T) {
 		t.Errorf("the volumes for a week cost only $%.0f", saved)
 	}
 }
+
+// 1,400 requests/s of 2 ms need 2.8 cores. The tolerance covers their bytes and partitions.
+func TestPlanAndLimitsCountRequestsThatCannotGrow(t *testing.T) {
+	t.Parallel()
+	spec, problems := scenarios.Parse("requests", []byte(`scenario: requests
+duration: 1 h
+cluster: {brokers: 1, hardware: {profile: m5.large, speed: 1, cpu_per_request: 2 ms, cpu_idle: 0}}
+topics: [{name: t, partitions: 4, replication_factor: 1}]
+producers: [{name: p, topic: t, client: kafkajs, instances: 40, record_size: 300 B, rate: 1400/s}]
+`), nil)
+	if len(problems) > 0 {
+		t.Fatal(problems)
+	}
+	var d Demand
+	if err := d.SetLoadFromScenario(spec); err != nil {
+		t.Fatal(err)
+	}
+	b := CapacityOf(spec.Clusters[0].Brokers[0].Hardware)
+	for _, got := range []float64{d.ResourceUsages(&b, 1)[CPU].Utilization(), FindLimits(spec, &b, 0)[0].Used} {
+		if !(math.Abs(got-1.4) < 0.01) {
+			t.Errorf("the utilization of two cores is %.3f, want 1.4", got)
+		}
+	}
+}

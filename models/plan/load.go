@@ -116,6 +116,7 @@ func (d *Demand) SetLoadFromScenario(spec *scenario.Spec) error {
 	d.followerReadShare = partialFollowerReadShare(spec)
 	d.leaderOnlyReadShare = readShareOf(spec, lacksClientRack)
 	d.setConsumerThroughput(spec)
+	d.smallRequestsPerByte = smallRequestRate(spec) / in
 	d.setCleanerLoad(spec)
 	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -116,7 +117,7 @@ func (d *Demand) ResourceUsages(b *BrokerCapacity, n int) []ResourceUsage {
 		all = append(all, ResourceUsage{r, s, load, fixed, limit, most})
 	}
 	cleanerDisk, cleanerCores := d.cleanerLoad(b, n)
-	fixedCores, coresPerByte := d.CPUCost(b, n)
+	fixedCores, _ := d.CPUCost(b, n)
 	for _, s := range states {
 		if s == Rereplicating && b.HasManagedStorage {
 			continue
@@ -125,13 +126,11 @@ func (d *Demand) ResourceUsages(b *BrokerCapacity, n int) []ResourceUsage {
 		if s == CatchingUp && b.pageCacheSeconds(t.DiskWrite) > d.ToleratedConsumerOutage.Seconds() {
 			t.DiskRead = 0
 		}
-		disk := float64(t.DiskWrite) +
-			(float64(t.DiskRead)+d.uploadDiskReads(b, n))*float64(b.DiskWriteRate)/float64(b.DiskReadRate)
-		add(NetworkIn, s, float64(t.NetworkIn), 0, float64(b.NetworkRate))
-		add(NetworkOut, s, float64(t.NetworkOut), 0, float64(b.NetworkRate))
-		add(DiskThroughput, s, disk+cleanerDisk, 0, float64(b.DiskWriteRate))
-		add(CPU, s, cleanerCores+fixedCores+float64(t.NetworkIn+t.NetworkOut)*coresPerByte, fixedCores,
-			float64(b.Cores))
+		demand := d.resourceDemand(b, n, s, t)
+		add(NetworkIn, s, demand[host.NetworkIn], 0, float64(b.NetworkRate))
+		add(NetworkOut, s, demand[host.NetworkOut], 0, float64(b.NetworkRate))
+		add(DiskThroughput, s, demand[host.DiskBusyTime]+cleanerDisk, 0, float64(b.DiskWriteRate))
+		add(CPU, s, cleanerCores+fixedCores+demand[host.CPU], fixedCores, float64(b.Cores))
 	}
 	replicas := float64(d.PartitionCountFor(n)) * d.ReplicationFactor / float64(n)
 	add(PartitionCount, Healthy, replicas, replicas, float64(b.RecommendedReplicas()))

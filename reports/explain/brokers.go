@@ -87,9 +87,10 @@ func (s situation) describeResource(resource wait.Reason) string {
 }
 
 // mainUser returns the user that dominates a resource or its largest kind of traffic. Without one, it returns the sum
-// of the users of that kind. It returns the zero value if the resource has no users.
+// of the users of that kind. It returns the zero value if the resource has no users. Re-replication needs a smaller
+// share, because it comes on top of the usual load.
 func mainUser(users []wait.User, resource wait.Reason) (largest wait.User) {
-	const dominantShare, dominantShareOfKind = 0.5, 2.0 / 3
+	const dominantShare, dominantShareOfKind, catchUpShare = 0.5, 2.0 / 3, 0.2
 	sums := map[wait.UserKind]wait.User{}
 	firsts := map[wait.UserKind]wait.User{}
 	for _, u := range users {
@@ -102,6 +103,9 @@ func mainUser(users []wait.User, resource wait.Reason) (largest wait.User) {
 		if sums[u.Kind].Share > largest.Share {
 			largest = sums[u.Kind]
 		}
+	}
+	if u := firsts[wait.CatchUpTraffic]; u.Share >= catchUpShare {
+		return u
 	}
 	if first := firsts[largest.Kind]; first.Share > min(dominantShare, dominantShareOfKind*largest.Share) {
 		return first

@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 const extraReplica = "each extra replica adds a full copy of the topic's traffic and disk usage"
@@ -299,17 +300,14 @@ func operationSettings() []setting {
 			tradeOff: "the deploy takes longer",
 		},
 		{
-			events:  events{wait.ReplicaCatchUp},
-			reasons: brokerResources,
-			scope:   ofFault,
-			when:    moves,
-			key:     "throttle",
-			unit:    byteRate,
-			current: throttle,
-			ladder: func(t *target, from float64, u valueUnit) []value {
-				return times(0.5, 0.25, 0.1)(t,
-					min(from, float64(min(t.hardware().NetworkBase, t.hardware().DiskWrite))), u)
-			},
+			events:   events{wait.ReplicaCatchUp},
+			reasons:  brokerResources,
+			scope:    ofFault,
+			when:     moves,
+			key:      "throttle",
+			unit:     byteRate,
+			current:  throttle,
+			ladder:   lowerThrottles,
 			action:   "throttle the reassignment to {to}",
 			benefit:  "it leaves bandwidth for clients",
 			tradeOff: "the reassignment takes longer",
@@ -326,6 +324,25 @@ func operationSettings() []setting {
 			tradeOff: "less bandwidth is left for clients",
 		},
 	}
+}
+
+// lowerThrottles is the ladder of a throttle that leaves capacity for clients. A replaced broker also receives its new
+// records through the throttle, and would never catch up without more than their rate.
+func lowerThrottles(t *target, from float64, u valueUnit) []value {
+	writes := 0.0
+	for i, rate := range t.spec.PartitionWriteRatesByTopic(t.fault.At) {
+		if topic := &t.spec.Topics[i]; t.fault.Kind == scenario.ReplaceBroker &&
+			topic.Cluster == t.fault.Target.Cluster {
+			writes += rate * float64(topic.Partitions*topic.ReplicationFactor) /
+				float64(len(t.cluster.InitialBrokers()))
+		}
+	}
+	highest := min(from, float64(min(t.hardware().NetworkBase, t.hardware().DiskWrite)))
+	values := times(0.5, 0.25, 0.1)(t, highest-writes, u)
+	for i := range values {
+		values[i].number = format.RoundSignificant(values[i].number+writes, 3)
+	}
+	return values
 }
 
 // groupSwitchSettings returns the rows for groups that move to another cluster.

@@ -45,7 +45,6 @@ const (
 // Kinds of warnings about the limits of a model.
 const (
 	SocketBuffersIgnored     Kind = "socket_buffers_ignored"
-	CatchUpContention        Kind = "catch_up_contention"
 	FewerRuns                Kind = "fewer_runs" // the default number of runs was reduced
 	TrafficNotApplied        Kind = "traffic_not_applied"
 	FaultDuringDegradation   Kind = "fault_during_degradation"

@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/degradation"
 	"github.com/kafkasim/kafkasim/models/flow/faults"
 	"github.com/kafkasim/kafkasim/models/flow/flowtest"
+	"github.com/kafkasim/kafkasim/models/flow/load"
 	"github.com/kafkasim/kafkasim/models/flow/overload"
 	"github.com/kafkasim/kafkasim/models/flow/producers"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
@@ -43,7 +44,8 @@ func failedRequests(t *testing.T, p *setup.Scenario, stalls ...timespan.Span) in
 	run.Start(t.Context(), p, impact.NewSampler(p.Spec, impact.Options{Workers: 1, SamplesPerIncident: 1}), 0)
 	writers := &producers.Stage{Input: producers.Input{
 		Run: run, Faults: &faults.Stage{Input: faults.Input{Run: run}}, Effects: flowtest.NewLog(run),
-		Degradation: new(degradation.Stage), Overload: &overload.Stage{Input: overload.Input{Run: run}},
+		Degradation: new(degradation.Stage),
+		Overload:    &overload.Stage{Input: overload.Input{Run: run, Load: new(load.Stage)}},
 	}}
 	writers.Start()
 	for _, x := range stalls {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/brokerload"
 	"github.com/kafkasim/kafkasim/models/flow/faults"
 	"github.com/kafkasim/kafkasim/models/flow/load"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
@@ -17,20 +18,20 @@ import (
 
 // A brokerBandwidth tracks the bandwidth of a broker that sends or receives catch-up traffic.
 type brokerBandwidth struct {
-	load.BurstCredit
+	brokerload.BurstCredit
 	hostedPartitions []int32 // partitions on this broker; may include some that were reassigned away
 	// the broker is catching up after a fault, so other replicas are preferred as leader
-	isCatchingUp            bool
-	regularTraffic          load.Traffic // traffic of the in-sync replicas, in bytes/s
-	throttleBytesPerSecond  float64
-	dirtyBytes              float64 // bytes fetched but not yet written to disk
-	spareDiskBytesPerSecond float64 // disk write capacity that regular traffic leaves unused, in bytes/s
+	isCatchingUp           bool
+	regularTraffic         brokerload.Traffic // traffic of the in-sync replicas, in bytes/s
+	throttleBytesPerSecond float64
+	dirtyBytes             float64 // bytes fetched but not yet written to disk
+	diskBytesPerSecond     float64 // disk write capacity that catch-up traffic gets, in bytes/s
 
 	networkInBudget, networkOutBudget, diskReadBudget bandwidthBudget
 	inboundThrottleBudget, outboundThrottleBudget     bandwidthBudget
 	inboundCatchUp, outboundCatchUp                   fetchStats // catch-up traffic in the current step
 	// catch-up bytes that have not yet been added to the broker's reported load
-	unreportedCatchUpBytes load.Traffic
+	unreportedCatchUpBytes brokerload.Traffic
 }
 
 // fetchStats describes the catch-up traffic of one broker in one direction.
@@ -78,14 +79,14 @@ func (cs *clusterSimulator) allocateBandwidth(longest time.Duration) time.Durati
 	for _, b := range cs.brokers {
 		c := &cs.bandwidthByBroker[b]
 		machine := cs.Cluster.Broker(b).Hardware
-		spare := c.SpareCapacity(&c.regularTraffic, machine, seconds)
-		c.networkInBudget.remainingBytesPerSecond = spare.NetworkIn
-		c.networkOutBudget.remainingBytesPerSecond = spare.NetworkOut
-		c.diskReadBudget.remainingBytesPerSecond = c.ReadCapacity(&c.regularTraffic, machine, seconds)
-		c.spareDiskBytesPerSecond = spare.DiskWrite
+		available := c.BacklogCapacity(&c.regularTraffic, machine, seconds)
+		c.networkInBudget.remainingBytesPerSecond = available.NetworkIn
+		c.networkOutBudget.remainingBytesPerSecond = available.NetworkOut
+		c.diskReadBudget.remainingBytesPerSecond = available.DiskRead
+		c.diskBytesPerSecond = available.DiskWrite
 		if cs.dirtyPageHeadroomBytes(b) < 1 {
 			c.networkInBudget.remainingBytesPerSecond = min(c.networkInBudget.remainingBytesPerSecond,
-				c.spareDiskBytesPerSecond)
+				c.diskBytesPerSecond)
 		}
 		c.inboundThrottleBudget.remainingBytesPerSecond = c.throttleBytesPerSecond
 		c.outboundThrottleBudget.remainingBytesPerSecond = c.throttleBytesPerSecond
@@ -124,10 +125,10 @@ func (cs *clusterSimulator) timeUntilFetchRatesChange(longest time.Duration) tim
 		}
 	}
 	for _, b := range cs.brokers {
-		if c := &cs.bandwidthByBroker[b]; c.inboundCatchUp.bytesPerSecond > max(0, c.spareDiskBytesPerSecond) &&
+		if c := &cs.bandwidthByBroker[b]; c.inboundCatchUp.bytesPerSecond > c.diskBytesPerSecond &&
 			cs.dirtyPageHeadroomBytes(b) >= 1 {
 			soonest = min(soonest,
-				cs.dirtyPageHeadroomBytes(b)/(c.inboundCatchUp.bytesPerSecond-c.spareDiskBytesPerSecond))
+				cs.dirtyPageHeadroomBytes(b)/(c.inboundCatchUp.bytesPerSecond-c.diskBytesPerSecond))
 		}
 	}
 	return time.Duration(math.Ceil(soonest * float64(time.Second)))
@@ -229,6 +230,7 @@ func (cs *clusterSimulator) fetcherOf(p int32, l *fetcherPool) *fetcher {
 func (cs *clusterSimulator) applyCatchUpTraffic(step timespan.Span) {
 	seconds := step.To.Sub(step.From).Seconds()
 	read := make([]float64, len(cs.bandwidthByBroker))
+	assigned := make([]brokerload.Traffic, len(cs.bandwidthByBroker))
 	unused := make([]float64, len(cs.bandwidthByBroker))
 	for i := range cs.bandwidthDemands {
 		c := &cs.bandwidthDemands[i]
@@ -243,14 +245,19 @@ func (cs *clusterSimulator) applyCatchUpTraffic(step timespan.Span) {
 		unused[c.broker] += c.fetchBytesPerSecond - extraRate
 		// Subtract new records of an assigned replica, which the regular load already includes.
 		if slices.Contains(cs.replicasByPartition[c.partition], c.broker) {
-			extraRate -= cs.regularLoad.bytesPerSecondByPartition[c.partition]
+			rate := cs.regularLoad.bytesPerSecondByPartition[c.partition]
+			extraRate -= rate
+			assigned[c.sourceBroker].NetworkOut += rate
+			assigned[c.broker].Add(&brokerload.Traffic{NetworkIn: rate, DiskWrite: rate})
 		}
 		from.unreportedCatchUpBytes.NetworkOut += extraRate * seconds
-		to.unreportedCatchUpBytes.Add(&load.Traffic{NetworkIn: extraRate * seconds, DiskWrite: extraRate * seconds})
+		to.unreportedCatchUpBytes.Add(&brokerload.Traffic{
+			NetworkIn: extraRate * seconds, DiskWrite: extraRate * seconds,
+		})
 	}
 	for _, b := range cs.brokers {
 		c := &cs.bandwidthByBroker[b]
-		all := load.Traffic{
+		all := brokerload.Traffic{
 			NetworkIn: c.inboundCatchUp.bytesPerSecond, NetworkOut: c.outboundCatchUp.bytesPerSecond,
 			DiskWrite: c.inboundCatchUp.bytesPerSecond, DiskRead: read[b],
 		}
@@ -258,13 +265,14 @@ func (cs *clusterSimulator) applyCatchUpTraffic(step timespan.Span) {
 		if c.inboundCatchUp.bytesPerSecond > 0 {
 			all.NetworkIn -= unused[b]
 			all.DiskWrite -= unused[b]
-			buffered := max(0, all.NetworkIn-max(0, c.spareDiskBytesPerSecond))
+			buffered := max(0, all.NetworkIn-c.diskBytesPerSecond)
 			c.dirtyBytes += buffered * seconds
 			c.unreportedCatchUpBytes.DiskWrite -= buffered * seconds
 			all.DiskWrite -= buffered
 		} else {
 			c.dirtyBytes = 0
 		}
+		cs.reserveContendedCapacity(b, step, &all, &assigned[b])
 		all.Add(&c.regularTraffic)
 		c.ChargeTraffic(&all, cs.Cluster.Broker(b).Hardware, seconds)
 		c.unreportedCatchUpBytes.DiskRead += read[b] * seconds
@@ -273,6 +281,25 @@ func (cs *clusterSimulator) applyCatchUpTraffic(step timespan.Span) {
 		cs.unreportedTrafficPeriod.From = step.From
 	}
 	cs.unreportedTrafficPeriod.To = step.To
+}
+
+// reserveContendedCapacity records the capacity that a broker's catch-up traffic takes from its clients. assigned is
+// the part of that traffic that package overload counts as regular replication.
+func (cs *clusterSimulator) reserveContendedCapacity(
+	b kafka.BrokerID, step timespan.Span, catchUp, assigned *brokerload.Traffic,
+) {
+	if catchUp.NetworkIn+catchUp.NetworkOut == 0 {
+		return
+	}
+	c := &cs.bandwidthByBroker[b]
+	h := cs.Cluster.Broker(b).Hardware
+	taken := c.Contended(catchUp, &c.regularTraffic, h, step.Length().Seconds())
+	for r, amount := range assigned.Demand(h) {
+		taken[r] = max(0, taken[r]-amount)
+	}
+	if taken != (brokerload.Amounts{}) {
+		cs.Load.Reserve(load.Reservation{Span: step, Broker: b, Amounts: taken})
+	}
 }
 
 // addToFetchStats adds a replica to the fetch statistics of its leader and its follower, and marks its
@@ -297,11 +324,11 @@ func (cs *clusterSimulator) addToFetchStats(c *bandwidthDemand, counts ...*fetch
 func (cs *clusterSimulator) recordCatchUpTraffic() {
 	s := load.Extra{Span: cs.unreportedTrafficPeriod, UsesSpareCapacity: true, User: wait.CatchUpTraffic}
 	for _, b := range cs.brokers {
-		if c := &cs.bandwidthByBroker[b]; c.unreportedCatchUpBytes != (load.Traffic{}) {
+		if c := &cs.bandwidthByBroker[b]; c.unreportedCatchUpBytes != (brokerload.Traffic{}) {
 			s.Brokers = append(s.Brokers, b)
 			s.TrafficByBroker = append(s.TrafficByBroker,
 				*c.unreportedCatchUpBytes.Scaled(1 / s.To.Sub(s.From).Seconds()))
-			c.unreportedCatchUpBytes = load.Traffic{}
+			c.unreportedCatchUpBytes = brokerload.Traffic{}
 		}
 	}
 	cs.unreportedTrafficPeriod = (timespan.Span{})

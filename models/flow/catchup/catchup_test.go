@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/brokerload"
 	"github.com/kafkasim/kafkasim/models/flow/catchup"
 	"github.com/kafkasim/kafkasim/models/flow/cleaners"
 	"github.com/kafkasim/kafkasim/models/flow/disks"
@@ -94,7 +95,7 @@ func TestReturningBrokerCatchUpTime(t *testing.T) {
 				t.Errorf("the catch-up takes %v, want %v", got, c.wantDuration)
 			}
 			reads := slices.ContainsFunc(st.Load.Extra(), func(s load.Extra) bool {
-				return slices.ContainsFunc(s.TrafficByBroker, func(t load.Traffic) bool { return t.DiskRead > 0 })
+				return slices.ContainsFunc(s.TrafficByBroker, func(t brokerload.Traffic) bool { return t.DiskRead > 0 })
 			})
 			if reads != c.wantDiskReads {
 				t.Errorf("leaders read from their disks: %t, want %t", reads, c.wantDiskReads)

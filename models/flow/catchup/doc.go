@@ -11,7 +11,7 @@
 // Only [Stage.Simulate] changes anything. Outside the package, it
 //
 //   - replaces the topology's reassignments and moves its cursor;
-//   - replaces the extra traffic of package load;
+//   - replaces the extra traffic and the reservations of package load;
 //   - amends the broker faults through the methods in faults/amendments.go, with catch-up times, waits for a
 //     controller, and the restarts and replacements that an operator causes;
 //   - warns of brokers that cannot register, and of faults whose target an operator has already stopped.

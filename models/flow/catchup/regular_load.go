@@ -1,8 +1,8 @@
 package catchup
 
 import (
+	"github.com/kafkasim/kafkasim/models/brokerload"
 	"github.com/kafkasim/kafkasim/models/flow/faults"
-	"github.com/kafkasim/kafkasim/models/flow/load"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/sim"
@@ -16,6 +16,7 @@ type clusterLoad struct {
 	logBytesAtStartAndEnd     [2][]float64 // log size by partition, at sampledAt and at validUntil
 	validityNanos             float64      // time from sampledAt to validUntil, in nanoseconds
 	ratesByStream             []float64    // records/s that each producer writes to each topic
+	requestCoresByTopic       []float64    // cores that the leader of one partition spends on produce requests
 	groupCountsByTopic        []int        // number of consuming groups, by topic
 	// fault that keeps each broker down, indexed by broker ID; nil if the broker is up
 	activeFaultByBroker []*faults.BrokerFault
@@ -34,15 +35,20 @@ func (cs *clusterSimulator) measureLoad() {
 	l.bytesPerSecondByPartition = cs.PartitionWriteRates(cs.now)
 	l.activeFaultByBroker = cs.activeFaultsByBrokerAt(cs.now)
 	l.ratesByStream = l.ratesByStream[:0]
+	l.requestCoresByTopic = make([]float64, len(cs.Spec.Topics))
+	h := cs.Cluster.Broker(cs.brokers[0]).Hardware
 	for i := range cs.Streams {
-		l.ratesByStream = append(l.ratesByStream, cs.Streams[i].RateAt(cs.now))
+		s := &cs.Streams[i]
+		l.ratesByStream = append(l.ratesByStream, s.RateAt(cs.now))
+		perRecord := s.Requests.Full(1 / float64(len(cs.brokers))).CPUSecondsPerRecord(h)
+		l.requestCoresByTopic[s.TopicIndex] += l.ratesByStream[i] * perRecord / float64(s.PartitionCount())
 	}
 	if l.groupCountsByTopic == nil {
 		l.groupCountsByTopic = cs.GroupCountsByTopic()
 	}
 	for _, b := range cs.brokers {
 		c := &cs.bandwidthByBroker[b]
-		c.regularTraffic = load.Traffic{}
+		c.regularTraffic = brokerload.Traffic{}
 		c.hostedPartitions = c.hostedPartitions[:0]
 		c.isCatchingUp = false
 	}
@@ -144,14 +150,16 @@ func (cs *clusterSimulator) applyRegularTraffic(p int32, sign float64) {
 	rate := sign * cs.regularLoad.bytesPerSecondByPartition[p]
 	for _, b := range cs.replicasByPartition[p] {
 		if cs.isInSync(p, b) {
-			cs.bandwidthByBroker[b].regularTraffic.Add(&load.Traffic{NetworkIn: rate, DiskWrite: rate})
+			cs.bandwidthByBroker[b].regularTraffic.Add(&brokerload.Traffic{NetworkIn: rate, DiskWrite: rate})
 		}
 	}
 	topic, _ := cs.Cluster.TopicOf(p)
 	cs.bandwidthByBroker[leader].regularTraffic.NetworkOut += rate *
 		float64(inSync-1+cs.regularLoad.groupCountsByTopic[topic])
+	cs.bandwidthByBroker[leader].regularTraffic.RequestCores += float64(sign *
+		cs.regularLoad.requestCoresByTopic[topic])
 	if cs.Load.UploadsPerByte(topic, cs.regularLoad.sampledAt) > 0 {
-		cs.bandwidthByBroker[leader].regularTraffic.Add(&load.Traffic{
+		cs.bandwidthByBroker[leader].regularTraffic.Add(&brokerload.Traffic{
 			NetworkOut: rate, DiskRead: float64(rate * cs.UploadDiskReadShares[topic]),
 		})
 	}

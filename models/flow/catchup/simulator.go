@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/brokerload"
 	"github.com/kafkasim/kafkasim/models/flow/faults"
-	"github.com/kafkasim/kafkasim/models/flow/load"
 	"github.com/kafkasim/kafkasim/models/flow/quorum"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
@@ -61,7 +61,7 @@ func (st *Stage) simulateCluster(clusterIndex int) {
 	cs.laggingByPartition = make([][]*laggingReplica, st.Cluster.PartitionCount())
 	cs.logEmptiedAtByPartition = make([]sim.Time, st.Cluster.PartitionCount())
 	for _, b := range cs.brokers {
-		cs.bandwidthByBroker[b].BurstCredit = load.NewBurstCredit(st.Cluster.Broker(b).Hardware)
+		cs.bandwidthByBroker[b].BurstCredit = brokerload.NewBurstCredit(st.Cluster.Broker(b).Hardware)
 	}
 	cs.run()
 	cs.storeOperatorFaults()

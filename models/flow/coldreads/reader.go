@@ -13,6 +13,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/brokerload"
 	"github.com/kafkasim/kafkasim/models/flow/load"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
@@ -30,8 +31,8 @@ type Reader struct {
 	minLag      time.Duration // smallest lag at which the group may have to read from disk
 	othersReads []load.Extra  // disk reads of other groups that lag further behind
 
-	load             load.MeanBrokerLoad // computed on first use
-	burstCredit      load.BurstCredit    // of one broker
+	load             load.MeanBrokerLoad    // computed on first use
+	burstCredit      brokerload.BurstCredit // of one broker
 	pageCacheHorizon sim.Time
 	isReading        bool // the next read extends the last entry of DiskReadLoads
 }
@@ -54,7 +55,7 @@ func (r *Reader) MayRead(lag time.Duration) bool {
 func (r *Reader) BeginStep(now sim.Time) (pageCacheHorizon sim.Time) {
 	if r.load.Hardware == nil {
 		r.load = r.meanLoadOf(r.broker)
-		r.burstCredit = load.NewBurstCredit(r.load.Hardware)
+		r.burstCredit = brokerload.NewBurstCredit(r.load.Hardware)
 		r.load.DiskReads = r.othersReads
 	}
 	r.pageCacheHorizon = r.load.PageCacheEvictionHorizon(r.pageCacheHorizon, now)
@@ -70,7 +71,7 @@ func (r *Reader) Read(step timespan.Span, wanted float64) (capacity float64) {
 	seconds := step.To.Sub(step.From).Seconds()
 	brokers := float64(len(r.load.Brokers))
 	traffic := r.load.TrafficAt(step.From, len(r.load.Brokers))
-	capacity = brokers * r.burstCredit.ReadCapacity(&traffic, r.load.Hardware, seconds)
+	capacity = brokers * r.burstCredit.BacklogCapacity(&traffic, r.load.Hardware, seconds).DiskRead
 	capacity = max(capacity/2, capacity-brokers*r.load.BytesReadFromDisk(step.From, step.To)/seconds)
 	spare := r.burstCredit.SpareCapacity(&traffic, r.load.Hardware, seconds).DiskRead
 	traffic.DiskRead = min(wanted, capacity) / brokers

@@ -5,16 +5,15 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/brokerload"
 	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/models/flow/incidents"
-	"github.com/kafkasim/kafkasim/models/flow/load"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -144,17 +143,15 @@ func (st *Stage) catchUpAfter(x *Period, lags []replicationLag) {
 // time series and the scrapes.
 func (st *Stage) recordUnderReplication(p int32, from sim.Time, o *impact.Outcome) {
 	topic, _ := st.Cluster.TopicOf(p)
-	times := effects.UnhealthyTimes{UnderReplicated: o.UnderReplicatedTime, UnderMinISR: o.UnderMinISRTime}
 	needsMinISR := func(i int) bool { return st.Streams[i].Config.Acks == scenario.AcksAll }
 	if slices.ContainsFunc(st.StreamIndexesByTopic[topic], needsMinISR) {
-		times.Unavailable = o.UnderMinISRTime
+		st.Effects.RecordUnhealthy(effects.Unavailable, from, o.UnderMinISRTime, p)
 	}
-	st.Effects.AddUnhealthyTimes(topic, times)
 	st.Effects.CountReplicaChanges(topic, effects.ReplicaChanges{
 		ISRShrinks: rounding.ToInt(o.ISRShrinks), ISRExpands: rounding.ToInt(o.ISRExpands),
 	})
-	st.Effects.RecordUnhealthyPartitions(tally.UnderReplicatedSeriesIndex, from, o.UnderReplicatedTime, 1)
-	st.Effects.RecordUnhealthyPartitions(st.SeriesLayout.UnderMinISRSeriesIndex(), from, o.UnderMinISRTime, 1)
+	st.Effects.RecordUnhealthy(effects.UnderReplicated, from, o.UnderReplicatedTime, p)
+	st.Effects.RecordUnhealthy(effects.UnderMinISR, from, o.UnderMinISRTime, p)
 	st.Effects.RecordImpact(p, from, o)
 }
 
@@ -177,9 +174,9 @@ func (st *Stage) followerCatchUpTimes(x *Period, lags []replicationLag) []time.D
 		for i, bytes := range st.hostedBytesPerRecord([]kafka.BrokerID{b}) {
 			written += bytes * st.Streams[i].RateAt(x.To)
 		}
-		credit := load.NewBurstCredit(broker.Hardware)
+		credit := brokerload.NewBurstCredit(broker.Hardware)
 		headroom := host.DirtyHeadroomBytes(broker.Hardware, written)
-		traffic := load.Traffic{NetworkIn: written, NetworkOut: written, DiskWrite: written}
+		traffic := brokerload.Traffic{NetworkIn: written, NetworkOut: written, DiskWrite: written}
 		spare := credit.SpareCapacity(&traffic, broker.Hardware, missing[b]/float64(broker.Hardware.DiskWrite))
 		fetchers := c.Config.ReplicaFetchers * min(len(c.Brokers)-1, len(st.Cluster.PartitionsOn(b)))
 		perFetcher := batch.MaxFetcherThroughput(&c.Brokers[(k+1)%len(c.Brokers)], broker, c.Windows().Replication())

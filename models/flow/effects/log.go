@@ -6,6 +6,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/models/result/way"
@@ -40,7 +41,8 @@ type Log struct {
 	partitionLosses []PartitionLoss
 
 	topicResults       []tally.Topic
-	stallWaitsByTopic  []wait.Recorder // nil until a stall is explained
+	stallWaitsByTopic  []wait.Recorder                        // nil until a stall is explained
+	unhealthySpans     [unhealthyStateCount][][]timespan.Span // by state and partition
 	unhealthyPeriods   []UnhealthyPartitionPeriod
 	uncleanElections   []Elections
 	impactsByPartition [][]PartitionImpact

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/models/flow/flowtest"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -96,5 +97,20 @@ func TestDetachedCopyLeavesItsOriginalUnchanged(t *testing.T) {
 	trial.AddOpenTransaction(effects.OpenTransaction{TopicIndex: 2})
 	if got := log.OpenTransactions(); len(got) != 2 || got[1].TopicIndex != 1 {
 		t.Errorf("the original has the open transactions %+v, want its own second one on topic 1", got)
+	}
+}
+
+func TestOverlappingUnhealthyPeriodsCountOnce(t *testing.T) {
+	t.Parallel()
+	log := newLog(t)
+	for _, from := range []time.Duration{5 * time.Minute, 0, 7 * time.Minute} {
+		log.RecordUnhealthy(effects.Leaderless, sim.Time(from), 10*time.Minute, 0, 1)
+	}
+	inSeries := time.Duration(0)
+	for _, x := range log.UnhealthyPeriods() {
+		inSeries += timespan.Scale(x.To.Sub(x.From), float64(x.PartitionCount))
+	}
+	if got := log.TopicResults()[0].LeaderlessTime; got != 2*17*time.Minute || inSeries != got {
+		t.Errorf("got %v in total and %v in the series, want 17 min for each of two partitions", got, inSeries)
 	}
 }

@@ -3,7 +3,9 @@ package effects
 import (
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -16,7 +18,13 @@ type PartitionImpact struct {
 
 // ElectionTime returns when the partition has a leader again.
 func (p *PartitionImpact) ElectionTime() sim.Time {
-	return p.At.Add(max(p.FailoverTime, p.LeaderlessTime))
+	return p.At.Add(max(p.FailoverTime, p.LeaderlessDelay+p.LeaderlessTime))
+}
+
+// UnderMinISRPeriod returns when the partition is below min.insync.replicas.
+func (p *PartitionImpact) UnderMinISRPeriod() timespan.Span {
+	from := p.At.Add(p.UnderMinISRDelay)
+	return timespan.Span{From: from, To: from.Add(p.UnderMinISRTime)}
 }
 
 // An UnhealthyPartitionPeriod is a period in which a number of partitions are leaderless,
@@ -28,18 +36,57 @@ type UnhealthyPartitionPeriod struct {
 	PartitionCount int
 }
 
-// RecordUnhealthyPartitions adds a number of partitions to a time series for the given period.
-func (log *Log) RecordUnhealthyPartitions(seriesIndex int, from sim.Time, duration time.Duration, partitions int) {
-	x := UnhealthyPartitionPeriod{seriesIndex, from, from.Add(duration), partitions}
-	if n := len(log.unhealthyPeriods); n > 0 && log.unhealthyPeriods[n-1].SeriesIndex == seriesIndex &&
-		log.unhealthyPeriods[n-1].From == from && log.unhealthyPeriods[n-1].To == x.To {
-		log.unhealthyPeriods[n-1].PartitionCount += partitions
-	} else if duration > 0 {
-		log.unhealthyPeriods = append(log.unhealthyPeriods, x)
+// An UnhealthyState is a state of a partition whose time the results add up.
+type UnhealthyState int
+
+// The values of UnhealthyState.
+const (
+	Leaderless UnhealthyState = iota
+	UnderReplicated
+	UnderMinISR
+	Unavailable
+	unhealthyStateCount
+)
+
+// RecordUnhealthy adds a period in which partitions are in a state to the totals and the time series. Faults that are
+// sampled separately can overlap, so it leaves out the time that has already been recorded.
+func (log *Log) RecordUnhealthy(state UnhealthyState, from sim.Time, length time.Duration, partitions ...int32) {
+	if length <= 0 {
+		return
+	}
+	if log.unhealthySpans[state] == nil {
+		log.unhealthySpans[state] = make([][]timespan.Span, log.Cluster.PartitionCount())
+	}
+	period := []timespan.Span{{From: from, To: from.Add(length)}}
+	for _, p := range partitions {
+		topic, _ := log.Cluster.TopicOf(p)
+		recorded := &log.unhealthySpans[state][p]
+		for _, x := range timespan.Subtract(period, *recorded) {
+			log.countUnhealthy(state, &log.topicResults[topic], x)
+		}
+		*recorded = timespan.Union(append(*recorded, period...))
 	}
 }
 
-// UnhealthyPeriods returns the periods that RecordUnhealthyPartitions has added.
+func (log *Log) countUnhealthy(state UnhealthyState, t *tally.Topic, x timespan.Span) {
+	totals := [...]*time.Duration{&t.LeaderlessTime, &t.UnderReplicatedTime, &t.UnderMinISRTime, &t.UnavailableTime}
+	*totals[state] += x.Length()
+	if state == Unavailable { // It has no time series.
+		return
+	}
+	series := [...]int{
+		tally.LeaderlessSeriesIndex, tally.UnderReplicatedSeriesIndex, log.SeriesLayout.UnderMinISRSeriesIndex(),
+	}[state]
+	if n := len(log.unhealthyPeriods); n > 0 {
+		if last := &log.unhealthyPeriods[n-1]; last.SeriesIndex == series && last.From == x.From && last.To == x.To {
+			last.PartitionCount++
+			return
+		}
+	}
+	log.unhealthyPeriods = append(log.unhealthyPeriods, UnhealthyPartitionPeriod{series, x.From, x.To, 1})
+}
+
+// UnhealthyPeriods returns the periods that RecordUnhealthy has added.
 func (log *Log) UnhealthyPeriods() []UnhealthyPartitionPeriod { return log.unhealthyPeriods }
 
 // KeepImpacts makes RecordImpact keep the outcomes, which only scrapes and replays need.

@@ -18,18 +18,6 @@ func (log *Log) CountReplicaChanges(topic int, more ReplicaChanges) {
 	t.ISRExpands += more.ISRExpands
 }
 
-// UnhealthyTimes holds how long partitions spent in each unhealthy state, summed over the partitions.
-type UnhealthyTimes struct{ Leaderless, UnderReplicated, UnderMinISR, Unavailable time.Duration }
-
-// AddUnhealthyTimes adds to the times of a topic.
-func (log *Log) AddUnhealthyTimes(topic int, more UnhealthyTimes) {
-	t := &log.topicResults[topic]
-	t.LeaderlessTime += more.Leaderless
-	t.UnderReplicatedTime += more.UnderReplicated
-	t.UnderMinISRTime += more.UnderMinISR
-	t.UnavailableTime += more.Unavailable
-}
-
 // CountFailovers counts partitions of a topic that got a new leader after the given time.
 func (log *Log) CountFailovers(topic int, after time.Duration, partitions int) {
 	log.topicResults[topic].FailoverTimes.Add(int64(after), uint64(partitions))

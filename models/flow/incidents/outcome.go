@@ -11,7 +11,6 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
-	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -24,8 +23,8 @@ func (st *Stage) applyIncidentOutcome(
 ) {
 	_, last := st.LoadAndRunEnd()
 	slowest := o.UnderReplicatedTime
-	if o.LeaderlessTime >= last.Sub(at) {
-		st.Effects.RaisePendingFailover(class.topicIndex, last.Sub(at))
+	if waited := last.Sub(at) - o.LeaderlessDelay; o.LeaderlessTime >= waited {
+		st.Effects.RaisePendingFailover(class.topicIndex, waited)
 	}
 	st.limitUnhealthyTimesToLoad(at, o)
 	limitStallsToRun(o, last.Sub(at))
@@ -60,10 +59,7 @@ func (st *Stage) applyIncidentOutcome(
 			own := max(slowest-class.timesInSyncBeforeSlowest[i], o.UnderMinISRTime)
 			outcome.UnderReplicatedTime = min(o.UnderReplicatedTime, own)
 		}
-		st.Effects.AddUnhealthyTimes(class.topicIndex, effects.UnhealthyTimes{
-			UnderReplicated: outcome.UnderReplicatedTime,
-		})
-		st.Effects.RecordUnhealthyPartitions(tally.UnderReplicatedSeriesIndex, shrinkAt, outcome.UnderReplicatedTime, 1)
+		st.Effects.RecordUnhealthy(effects.UnderReplicated, shrinkAt, outcome.UnderReplicatedTime, p)
 		st.countLosses(p, class, at, o)
 		st.addReadOutages(p, at, outcome, class.stallCause, draw, st.timeoutSlack(at, class, o, o.ProduceStall))
 	}

@@ -43,8 +43,6 @@ type Stage struct {
 	failovers                  []failover
 	transactionOutages         TransactionOutages
 	longestStallsWithoutQuorum map[int]time.Duration
-
-	countedUntil struct{ leaderless, underMinISR, unavailable countedUntilByPartition }
 }
 
 // Start seeds the random streams of the incidents, and prepares what all incidents use.

@@ -7,11 +7,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/catchup"
-	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
-	"github.com/kafkasim/kafkasim/scenarios/diag"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -95,34 +92,6 @@ func (st *Stage) addContendedProduceLatency(producer int) (records float64, err 
 		}
 	}
 	return records, err
-}
-
-// warnAboutQueuesBehindCatchUp warns about each producer that queued up, or once about all if they are many.
-func (st *Stage) warnAboutQueuesBehindCatchUp() {
-	const maxNamed = 5
-	if all := st.producersBehindCatchUp; len(all) > maxNamed {
-		st.Warn(diag.CatchUpContention.Warning("many producers queue up behind replicas that catch up, " +
-			"so their latency " +
-			"is a lower bound and records may expire; " + st.adviceOnCatchUp(all[0])))
-		return
-	}
-	for _, i := range st.producersBehindCatchUp {
-		st.Warn(diag.CatchUpContention.Warning("producer " + st.Spec.Producers[i].Name +
-			" queues up behind replicas that " +
-			"catch up, so its latency is a lower bound and records may expire; " + st.adviceOnCatchUp(i)))
-	}
-}
-
-// adviceOnCatchUp returns what to do about a producer that queued up. Only reassignments and replacements have a
-// throttle. A broker that returns with its own replicas catches up without one.
-func (st *Stage) adviceOnCatchUp(producer int) string {
-	switch {
-	case (classify.Query{Spec: st.Spec}).HasFault(func(f *scenario.Fault) bool { return f.Move != nil }):
-		return "add or lower throttle: on the fault that moves replicas, or simulate a few minutes with --plane batch"
-	case st.Spec.Clusters[st.Spec.Topics[st.Spec.Producers[producer].Topic].Cluster].HasAutomaticBrokerReplacement():
-		return "add or lower throttle: under the cluster's operator, or simulate a few minutes with --plane batch"
-	}
-	return "to measure the effect, simulate a few minutes with a shorter fault and --plane batch"
 }
 
 // addContendedGroupMetrics adds the delivery latency and lag of a group while its topics competed with

@@ -5,8 +5,8 @@
 // It reads the outcomes of producers and groups, the contention that catch-up traffic caused, the degraded
 // periods, the stalls of forwarding groups in the effects log, and the record streams. It owns the final
 // distributions and lag series, which are copies of the clients' own. Outside itself, it raises the longest
-// write stalls in the effects log, passes baselines to share groups, which count their duplicated and
-// reordered records from them, and warns about producers that queue up behind catch-up traffic.
+// write stalls in the effects log, and passes baselines to share groups, which count their duplicated and
+// reordered records from them.
 //
 // Each file adds one source of latency:
 //
@@ -132,7 +132,6 @@ func (st *Stage) Estimate() error {
 		st.addBurstLag(&st.groups[i])
 		st.groups[i].Compact()
 	}
-	st.warnAboutQueuesBehindCatchUp()
 	st.addBacklogStalls()
 	st.addLinkLatency()
 	for i := range st.groups {

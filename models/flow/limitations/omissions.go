@@ -156,7 +156,7 @@ func overloadOmissions(spec *scenario.Spec) []result.Omission {
 // RunFacts are the events of one run that the flow model detects, but whose effects it does not compute.
 type RunFacts struct {
 	IsOverloaded           bool  // the regular traffic overloaded a broker
-	HasUnsimulatedOverload bool  // catch-up traffic or reads from disk overloaded a broker
+	HasUnsimulatedOverload bool  // reads from disk overloaded a broker
 	HasMissedPeak          bool  // the regular traffic had more peaks above a capacity than were simulated
 	ProducersBehindCatchUp []int // producers that queued up for longer than the sample of a catch-up can measure
 	// ProducersBesideOverload are the producers that used a saturated resource without building up a backlog.
@@ -232,7 +232,7 @@ func RunOmissions(spec *scenario.Spec, run RunFacts) []result.Omission {
 	}
 	if run.HasUnsimulatedOverload {
 		list = append(list, clientOmission(
-			"catch-up traffic or reads from disk overload the brokers, and the effect on clients is not simulated"))
+			"reads from disk overload the brokers, and the effect on clients is not simulated"))
 	}
 	return list
 }

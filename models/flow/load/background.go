@@ -1,6 +1,7 @@
 package load
 
 import (
+	"github.com/kafkasim/kafkasim/models/brokerload"
 	"github.com/kafkasim/kafkasim/models/compaction"
 	"github.com/kafkasim/kafkasim/models/flow/faults"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
@@ -10,9 +11,9 @@ import (
 
 // CleanerTrafficByBroker returns the mean load of each broker's cleaner under the current replica
 // placement, or nil if no topic is cleaned.
-func (st *Stage) CleanerTrafficByBroker(states []faults.BrokerState) (all []Traffic) {
+func (st *Stage) CleanerTrafficByBroker(states []faults.BrokerState) (all []brokerload.Traffic) {
 	for b := 0; st.KeysByTopic != nil && b < st.Cluster.BrokerCount(); b++ {
-		all = append(all, Traffic{})
+		all = append(all, brokerload.Traffic{})
 		if states[b+1] != faults.BrokerDown {
 			all[b] = st.CleanerTraffic(st.Cluster.PartitionsOn(kafka.BrokerID(b + 1)))
 		}
@@ -21,14 +22,14 @@ func (st *Stage) CleanerTrafficByBroker(states []faults.BrokerState) (all []Traf
 }
 
 // CleanerTraffic returns the mean load of cleaning one replica of each of the given partitions.
-func (st *Stage) CleanerTraffic(partitions []int32) Traffic {
+func (st *Stage) CleanerTraffic(partitions []int32) brokerload.Traffic {
 	var sum compaction.Work
 	for _, p := range partitions {
 		if l := st.Cleaners.CleanedLogs()[p]; l != nil {
 			sum.Add(&l.Work, 1/st.Spec.Duration.Seconds())
 		}
 	}
-	return Traffic{DiskWrite: sum.WrittenBytes, DiskRead: sum.DiskReadBytes, CleanerCores: sum.CPUSeconds}
+	return brokerload.Traffic{DiskWrite: sum.WrittenBytes, DiskRead: sum.DiskReadBytes, CleanerCores: sum.CPUSeconds}
 }
 
 // UploadsPerByte returns how many times a leader sends each byte of a topic to the object store.

@@ -1,8 +1,8 @@
 package load
 
 import (
+	"github.com/kafkasim/kafkasim/models/brokerload"
 	"github.com/kafkasim/kafkasim/models/compaction"
-	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/topology"
@@ -10,41 +10,34 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// ResourcesPerBroker is the number of values of host.Resource.
-const ResourcesPerBroker = 4
-
-// SpareCores returns the number of cores that are left for requests on a machine.
-func SpareCores(h *scenario.Hardware, brokersWithSameHardware int) float64 {
-	return max(backlog.Epsilon, float64(h.Cores)-h.BackgroundCPUCores(brokersWithSameHardware))
-}
-
 // ResourceDemand returns how much of each resource a broker needs per record of a stream, given the
-// broker's share of the stream. A producer with a backlog sends one full batch per partition in each
-// request. The fixed cost of fetch requests is left out, because they grow as the broker slows down.
-func ResourceDemand(s *recordstream.Stream, x *BrokerStreamShare, h *scenario.Hardware) [ResourcesPerBroker]float64 {
+// broker's share of the stream. Cores that stay idle for lack of request threads count as needed.
+func ResourceDemand(s *recordstream.Stream, x *BrokerStreamShare, h *scenario.Hardware) brokerload.Amounts {
 	bytes := float64(s.MeanRecordBytes)
 	in := bytes * (x.ReceivedAsLeader + x.receivedAsFollower)
-	out := bytes * x.sentToFollowersAndConsumers
-	requests := x.ReceivedAsLeader / RecordsPerFullRequest(s, x.ReceivedAsLeader)
-	return [ResourcesPerBroker]float64{
-		host.CPU:       float64((in+out)/1e6*h.CPUPerMB.Seconds()) + float64(requests*h.CPUPerRequest.Seconds()),
-		host.NetworkIn: in, host.NetworkOut: out,
-		host.DiskBusyTime: in + bytes*x.readFromDisk*float64(h.DiskWrite)/float64(h.DiskRead),
+	t := brokerload.Traffic{
+		NetworkIn:    in,
+		NetworkOut:   bytes * x.sentToFollowersAndConsumers,
+		DiskWrite:    in,
+		DiskRead:     bytes * x.readFromDisk,
+		RequestCores: x.requestCPU(s, h),
 	}
+	demand := t.Demand(h)
+	demand[host.CPU] = max(demand[host.CPU], t.RequestCores*s.Requests.ThreadFactor(h))
+	return demand
+}
+
+// requestCPU returns the CPU seconds that the broker spends on full requests, per record of the whole stream.
+func (x *BrokerStreamShare) requestCPU(s *recordstream.Stream, h *scenario.Hardware) float64 {
+	if x.ReceivedAsLeader == 0 {
+		return 0
+	}
+	return x.ReceivedAsLeader * s.Requests.Full(x.ReceivedAsLeader).CPUSecondsPerRecord(h)
 }
 
 // ReadDemand returns the part of ResourceDemand that consumers cause.
-func ReadDemand(s *recordstream.Stream, x *BrokerStreamShare, h *scenario.Hardware) [ResourcesPerBroker]float64 {
-	out := float64(s.MeanRecordBytes) * x.sentToConsumers
-	return [ResourcesPerBroker]float64{host.CPU: out / 1e6 * h.CPUPerMB.Seconds(), host.NetworkOut: out}
-}
-
-// RecordsPerFullRequest returns the most records that a request carries to the leader of the given
-// fraction of the stream.
-func RecordsPerFullRequest(s *recordstream.Stream, fraction float64) float64 {
-	perBatch := max(1, float64(s.Config.BatchSize/s.MeanRecordBytes))
-	return max(1,
-		min(perBatch*max(1, fraction*float64(s.PartitionCount())), float64(s.Config.MaxRequestSize/s.MeanRecordBytes)))
+func ReadDemand(s *recordstream.Stream, x *BrokerStreamShare, h *scenario.Hardware) brokerload.Amounts {
+	return ResourceDemand(s, &BrokerStreamShare{sentToFollowersAndConsumers: x.sentToConsumers}, h)
 }
 
 // PeakLoadInBrokers returns how many of a cluster's weakest brokers the sum of the peak rates of the
@@ -57,34 +50,27 @@ func PeakLoadInBrokers(p *setup.Scenario, streams []recordstream.Stream, cluster
 			peaks[i] = s.PeakRate(0, s.RateCurve().End())
 		}
 	}
-	readers := make([]float64, len(p.Spec.Topics))
-	for g := range p.Spec.Groups {
-		for _, t := range p.Spec.Groups[g].Topics {
-			readers[t]++
-		}
-	}
+	readers := p.GroupCountsByTopic()
 	for b := range brokers {
 		h := brokers[b].Hardware
 		if b > 0 && h == brokers[b-1].Hardware {
 			continue
 		}
-		var load [ResourcesPerBroker]float64
+		var demand brokerload.Amounts
 		for i := range streams {
 			s := &streams[i]
 			n := float64(len(brokers))
 			followers := float64(p.Spec.Topics[s.TopicIndex].ReplicationFactor - 1)
 			share := BrokerStreamShare{
 				ReceivedAsLeader: 1 / n, receivedAsFollower: followers / n,
-				sentToFollowersAndConsumers: (followers + readers[s.TopicIndex]) / n,
+				sentToFollowersAndConsumers: (followers + float64(readers[s.TopicIndex])) / n,
 			}
 			addUploadShare(p, &share, s.TopicIndex, 1/n)
 			for r, amount := range ResourceDemand(s, &share, h) {
-				load[r] += float64(peaks[i] * amount * n)
+				demand[r] += float64(peaks[i] * amount * n)
 			}
 		}
-		network := max(load[host.NetworkIn], load[host.NetworkOut]) / float64(h.NetworkBase)
-		busy = max(busy, load[host.CPU]/SpareCores(h, len(brokers)), network,
-			load[host.DiskBusyTime]/float64(h.DiskWrite))
+		busy = max(busy, demand.Utilization(brokerload.Sustained(h, len(brokers))))
 	}
 	return busy / clientShare(p)
 }

@@ -1,9 +1,9 @@
-// Package load computes the network, disk and CPU load of each broker, and the capacity that it leaves.
+// Package load computes the network, disk and CPU load of each broker, with the formulas of package brokerload.
 //
 // The regular load is computed on demand. For that the package reads the record streams, the topology, the broker
 // states and network partitions of package faults, and the work of package cleaners.
 //
-// It owns only the list of [Extra] traffic, which later stages fill with [Stage.AddExtra] and which catchup clears
+// It owns only the lists of [Extra] traffic and of each [Reservation], which later stages fill and which catchup clears
 // before each of its passes. [Stage.SteadyIntervals] replays the leaders and moves the topology's cursor. Nothing
 // else changes the run.
 //
@@ -17,5 +17,4 @@
 //   - peak_demand.go: the same resources summed up for the busiest machine, for capacity plans.
 //   - mean_load.go: the mean load of a cluster's brokers, and what their page cache holds.
 //   - usage.go: whose traffic uses a resource.
-//   - burst_credit.go: the token buckets of a machine, of which each caller keeps its own.
 package load

@@ -3,6 +3,7 @@ package load
 import (
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/brokerload"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/wait"
@@ -14,9 +15,9 @@ import (
 type Extra struct {
 	timespan.Span
 	Brokers        []kafka.BrokerID
-	UniformTraffic Traffic
+	UniformTraffic brokerload.Traffic
 	// if set, replaces UniformTraffic with one entry per broker; negative if replicas fall behind
-	TrafficByBroker []Traffic
+	TrafficByBroker []brokerload.Traffic
 	// on average, this traffic fits into the capacity that regular traffic leaves unused
 	UsesSpareCapacity bool
 	User              wait.UserKind // empty for the reads of a group
@@ -39,7 +40,7 @@ func (l *Extra) SpreadOverWholeSeconds() {
 }
 
 // TrafficOf returns the extra traffic of the i-th broker that carries the load.
-func (l *Extra) TrafficOf(i int) *Traffic {
+func (l *Extra) TrafficOf(i int) *brokerload.Traffic {
 	if l.TrafficByBroker != nil {
 		return &l.TrafficByBroker[i]
 	}
@@ -48,14 +49,14 @@ func (l *Extra) TrafficOf(i int) *Traffic {
 
 // extraTrafficAt returns the total extra load of each broker at the given time, or nil if there is
 // none.
-func (st *Stage) extraTrafficAt(at sim.Time) (all []Traffic, usesSpareCapacity bool) {
+func (st *Stage) extraTrafficAt(at sim.Time) (all []brokerload.Traffic, usesSpareCapacity bool) {
 	for i := range st.extraLoads {
 		s := &st.extraLoads[i]
 		if at < s.From || at >= s.To {
 			continue
 		}
 		if all == nil {
-			all = make([]Traffic, st.Cluster.BrokerCount())
+			all = make([]brokerload.Traffic, st.Cluster.BrokerCount())
 		}
 		usesSpareCapacity = usesSpareCapacity || s.UsesSpareCapacity
 		for k, b := range s.Brokers {

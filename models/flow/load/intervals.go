@@ -3,6 +3,7 @@ package load
 import (
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/brokerload"
 	"github.com/kafkasim/kafkasim/models/flow/faults"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
@@ -20,6 +21,7 @@ type BrokerStreamShare struct {
 	sentToFollowersAndConsumers float64
 	sentToConsumers             float64 // part of sentToFollowersAndConsumers
 	readFromDisk                float64 // for uploads to the object store
+	requestCPUPerByte           float64 // seconds that full requests take for each byte of the whole stream
 }
 
 // A SteadyInterval is a period in which the broker states, the partition leaders and the extra
@@ -30,10 +32,10 @@ type SteadyInterval struct {
 	StreamSharesByBroker [][]BrokerStreamShare
 	// corrections that must be added to StreamSharesByBroker; nil unless the scenario is large
 	shareChangesByBroker [][]ShareChange
-	LeaderCountsByBroker []int     // number of partitions that each broker leads
-	ExtraTrafficByBroker []Traffic // catch-up and disk read traffic of each broker; nil if there is none
-	CleanerTraffic       []Traffic // mean load of each broker's log cleaner; nil if no topic is cleaned
-	UsesSpareCapacity    bool      // some of the extra traffic slows down to fit the broker's spare capacity
+	LeaderCountsByBroker []int                // number of partitions that each broker leads
+	ExtraTrafficByBroker []brokerload.Traffic // catch-up and disk read traffic of each broker; nil if there is none
+	CleanerTraffic       []brokerload.Traffic // mean load of each broker's log cleaner; nil if no topic is cleaned
+	UsesSpareCapacity    bool                 // some of the extra traffic slows down to fit the broker's spare capacity
 
 	CrossZoneCopiesByStream []tally.CrossZoneTraffic // how often each byte of a record stream passes between racks
 }
@@ -83,6 +85,7 @@ func (st *Stage) SteadyIntervals(degraded []timespan.Span) []SteadyInterval {
 			} else {
 				w.StreamSharesByBroker = buffers
 				st.divideTrafficAmongBrokers(&w, states)
+				st.setRequestCosts(&w)
 				st.takeShares(&w, list)
 			}
 			w.CleanerTraffic = st.CleanerTrafficByBroker(states)
@@ -134,6 +137,17 @@ func (st *Stage) divideTrafficAmongBrokers(w *SteadyInterval, states []faults.Br
 			}
 		}
 		isCounted[s.TopicIndex] = true
+	}
+}
+
+// setRequestCosts completes the shares of the leaders, whose requests depend on how many partitions they lead.
+func (st *Stage) setRequestCosts(w *SteadyInterval) {
+	for b, shares := range w.StreamSharesByBroker {
+		for i := range shares {
+			x := &shares[i]
+			s := &st.Streams[x.StreamIndex]
+			x.requestCPUPerByte = x.requestCPU(s, st.Cluster.Brokers()[b].Hardware) / float64(s.MeanRecordBytes)
+		}
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/brokerload"
 	"github.com/kafkasim/kafkasim/models/flow/flowtest"
 	"github.com/kafkasim/kafkasim/models/flow/load"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
@@ -29,8 +30,8 @@ func checkTraffic(t *testing.T, st *load.Stage, want [3][2]float64) {
 	intervals := st.SteadyIntervals(nil)
 	iv := &intervals[slices.IndexFunc(intervals, func(iv load.SteadyInterval) bool { return iv.To > at })]
 	for b := range want {
-		var got load.Traffic
-		got.SetTotal(iv, b, st.SampleLoad(at, at+1, time.Second)[0].BytesPerSecond)
+		var got brokerload.Traffic
+		iv.ReadTotalTraffic(&got, b, st.SampleLoad(at, at+1, time.Second)[0].BytesPerSecond)
 		flowtest.CheckClose(t, fmt.Sprint("the input of broker ", b+1), got.NetworkIn/1e6, want[b][0], exact)
 		flowtest.CheckClose(t, fmt.Sprint("the output of broker ", b+1), got.NetworkOut/1e6, want[b][1], exact)
 	}
@@ -67,7 +68,7 @@ func TestExtraTrafficAppliesOnlyToItsBrokersAndPeriod(t *testing.T) {
 	st := newStage(t)
 	extra := func(from, to time.Duration, b kafka.BrokerID) load.Extra {
 		span := timespan.Span{From: sim.Time(from), To: sim.Time(to)}
-		return load.Extra{Span: span, Brokers: []kafka.BrokerID{b}, UniformTraffic: load.Traffic{NetworkOut: 5e6}}
+		return load.Extra{Span: span, Brokers: []kafka.BrokerID{b}, UniformTraffic: brokerload.Traffic{NetworkOut: 5e6}}
 	}
 	st.AddExtra(extra(0, 10*time.Minute, 1), extra(12*time.Minute, 20*time.Minute, 2))
 	checkTraffic(t, st, [3][2]float64{{30, 20}, {30, 25}, {30, 20}})

@@ -3,6 +3,7 @@ package load
 import (
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/brokerload"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
@@ -90,8 +91,8 @@ func (l *MeanBrokerLoad) sumStreams(duration time.Duration) {
 
 // TrafficAt returns the traffic of one broker at the given time, if leadership is spread over the
 // given number of brokers.
-func (l *MeanBrokerLoad) TrafficAt(at sim.Time, leaders int) Traffic {
-	var t Traffic
+func (l *MeanBrokerLoad) TrafficAt(at sim.Time, leaders int) brokerload.Traffic {
+	var t brokerload.Traffic
 	if l.storedBytes != nil {
 		t.NetworkIn = float64(l.storedBytes.Rate(at)) / float64(len(l.Brokers))
 		t.NetworkOut = float64(l.sentBytes.Rate(at)) / float64(leaders)

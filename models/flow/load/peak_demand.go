@@ -1,16 +1,16 @@
 package load
 
 import (
+	"github.com/kafkasim/kafkasim/models/brokerload"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/topology"
-	"github.com/kafkasim/kafkasim/models/host"
 )
 
 // A PeakDemand is what the clients of a healthy cluster need from a machine per second.
 type PeakDemand struct {
-	Resources                  [ResourcesPerBroker]float64 // as in ResourceDemand
-	FromProducers, ToConsumers float64                     // bytes of one broker, without replica traffic
+	Resources                  brokerload.Amounts // as in ResourceDemand
+	FromProducers, ToConsumers float64            // bytes of one broker, without replica traffic
 }
 
 // Include raises each figure to that of other.
@@ -38,12 +38,7 @@ func PeakDemands(p *setup.Scenario, cluster *topology.Topology, rates []float64)
 		}
 	}
 	h := cluster.Broker(1).Hardware
-	isShared := [ResourcesPerBroker]bool{
-		host.CPU:          h.CPUShared,
-		host.NetworkIn:    h.NetworkShared,
-		host.NetworkOut:   h.NetworkShared,
-		host.DiskBusyTime: h.DiskShared,
-	}
+	isShared := brokerload.Shared(h)
 	demands := make([]PeakDemand, cluster.BrokerCount())
 	shares := make([]BrokerStreamShare, cluster.BrokerCount())
 	for i := range p.Streams {

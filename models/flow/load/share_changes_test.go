@@ -1,6 +1,10 @@
 package load
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/kafkasim/kafkasim/models/brokerload"
+)
 
 func TestShareChangesGiveTheTrafficOfTheCompleteList(t *testing.T) {
 	t.Parallel()
@@ -16,11 +20,13 @@ func TestShareChangesGiveTheTrafficOfTheCompleteList(t *testing.T) {
 	to := []BrokerStreamShare{share(0, 1, 0), share(1, 1, 0), share(3, 0, 0.25), share(4, 1, 1)}
 	changes := appendShareChanges(nil, from, to)
 	bytes := []float64{1, 10, 100, 1000, 10_000}
-	var got, want Traffic
-	got.SetRegular(&SteadyInterval{
+	var got, want brokerload.Traffic
+	changed := SteadyInterval{
 		StreamSharesByBroker: [][]BrokerStreamShare{from}, shareChangesByBroker: [][]ShareChange{changes},
-	}, 0, bytes)
-	want.SetRegular(&SteadyInterval{StreamSharesByBroker: [][]BrokerStreamShare{to}}, 0, bytes)
+	}
+	complete := SteadyInterval{StreamSharesByBroker: [][]BrokerStreamShare{to}}
+	changed.ReadRegularTraffic(&got, 0, bytes)
+	complete.ReadRegularTraffic(&want, 0, bytes)
 	if got != want || len(changes) != 4 {
 		t.Errorf("the changes %+v give %+v, want %+v", changes, got, want)
 	}

@@ -4,52 +4,21 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/models/brokerload"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// Traffic holds the network and disk throughput of a broker, in bytes/s.
-type Traffic struct {
-	NetworkIn, NetworkOut, DiskWrite float64
-	DiskRead                         float64 // disk reads of data that has left the page cache
-	CleanerCores                     float64 // CPU seconds per second of the log cleaner
-}
-
-// Add adds other to t.
-func (t *Traffic) Add(other *Traffic) {
-	t.NetworkIn += other.NetworkIn
-	t.NetworkOut += other.NetworkOut
-	t.DiskWrite += other.DiskWrite
-	t.DiskRead += other.DiskRead
-	t.CleanerCores += other.CleanerCores
-}
-
-// Scaled returns the traffic multiplied by n.
-func (t *Traffic) Scaled(n float64) *Traffic {
-	return &Traffic{t.NetworkIn * n, t.NetworkOut * n, t.DiskWrite * n, t.DiskRead * n, t.CleanerCores * n}
-}
-
-// DiskWriteEquivalent returns the disk load of the traffic, with reads converted to the equivalent
-// bytes written.
-func (t *Traffic) DiskWriteEquivalent(h *scenario.Hardware) float64 {
-	return t.DiskWrite + t.DiskRead*float64(h.DiskWrite)/float64(h.DiskRead)
-}
-
-// CPUUtilization returns the fraction of a machine's cores that one broker with this traffic uses.
-func (t *Traffic) CPUUtilization(h *scenario.Hardware) float64 {
-	return (h.CPUIdle + t.CleanerCores + (t.NetworkIn+t.NetworkOut)/1e6*h.CPUPerMB.Seconds()) / float64(max(1, h.Cores))
-}
-
-// SetRegular sets t to the regular traffic of a broker, given the bytes/s of each record stream. It sums
+// ReadRegularTraffic sets t to the regular traffic of a broker, given the bytes/s of each record stream. It sums
 // in local variables and writes in place, because copying the struct would take 5 % of a run.
-func (t *Traffic) SetRegular(iv *SteadyInterval, broker int, bytes []float64) {
-	var in, out, read float64
+func (iv *SteadyInterval) ReadRegularTraffic(t *brokerload.Traffic, broker int, bytes []float64) {
+	var in, out, read, requests float64
 	shares := iv.StreamSharesByBroker[broker]
 	for i := range shares {
 		x := &shares[i]
 		rate := bytes[x.StreamIndex]
 		in += rate * (x.ReceivedAsLeader + x.receivedAsFollower)
 		out += rate * x.sentToFollowersAndConsumers
+		requests += float64(rate * x.requestCPUPerByte)
 		read += float64(rate * x.readFromDisk)
 	}
 	changes := iv.ShareChangesOf(broker)
@@ -58,21 +27,23 @@ func (t *Traffic) SetRegular(iv *SteadyInterval, broker int, bytes []float64) {
 		rate := x.Sign * bytes[x.StreamIndex]
 		in = max(0, in+float64(rate*(x.ReceivedAsLeader+x.receivedAsFollower)))
 		out = max(0, out+float64(rate*x.sentToFollowersAndConsumers))
+		requests = max(0, requests+float64(rate*x.requestCPUPerByte))
 		read = max(0, read+float64(rate*x.readFromDisk))
 	}
 	t.NetworkIn = in
 	t.NetworkOut = out
 	t.DiskWrite = in
 	t.DiskRead = read
+	t.RequestCores = requests
 	t.CleanerCores = 0
 	if iv.CleanerTraffic != nil {
 		t.Add(&iv.CleanerTraffic[broker])
 	}
 }
 
-// SetTotal sets t to the sum of a broker's regular and extra traffic.
-func (t *Traffic) SetTotal(iv *SteadyInterval, broker int, bytes []float64) {
-	t.SetRegular(iv, broker, bytes)
+// ReadTotalTraffic sets t to the sum of a broker's regular and extra traffic.
+func (iv *SteadyInterval) ReadTotalTraffic(t *brokerload.Traffic, broker int, bytes []float64) {
+	iv.ReadRegularTraffic(t, broker, bytes)
 	if iv.ExtraTrafficByBroker != nil {
 		t.Add(&iv.ExtraTrafficByBroker[broker])
 		t.NetworkIn = max(0, t.NetworkIn)

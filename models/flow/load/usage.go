@@ -1,9 +1,11 @@
 package load
 
 import (
+	"github.com/kafkasim/kafkasim/models/brokerload"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -65,10 +67,10 @@ func (st *Stage) AddBrokerWork(u *Usage, resource wait.Reason, cluster int, peri
 		if t := &st.Spec.Topics[s.TopicIndex]; t.Cluster == cluster {
 			bytes := s.RecordsBetween(period.From, period.To) * float64(s.MeanRecordBytes)
 			replicas := float64(t.ReplicationFactor)
-			written := Traffic{
+			written := brokerload.Traffic{
 				NetworkIn: bytes * replicas, NetworkOut: bytes * (replicas - 1), DiskWrite: bytes * replicas,
 			}
-			u.AddWriter(s, written.bytesThrough(resource, h))
+			u.AddWriter(s, bytesThrough(&written, resource, h))
 		}
 	}
 	for i := range st.extraLoads {
@@ -76,26 +78,26 @@ func (st *Stage) AddBrokerWork(u *Usage, resource wait.Reason, cluster int, peri
 		seconds := min(period.To, l.To).Sub(max(period.From, l.From)).Seconds()
 		for k := 0; seconds > 0 && k < len(l.Brokers); k++ {
 			if st.Cluster.ClusterOf(l.Brokers[k]) == cluster {
-				u.AddOwnWork(l.User, max(0, seconds*l.TrafficOf(k).bytesThrough(resource, h)))
+				u.AddOwnWork(l.User, max(0, seconds*bytesThrough(l.TrafficOf(k), resource, h)))
 			}
 		}
 	}
 	for k := 0; st.KeysByTopic != nil && k < len(brokers); k++ {
 		cleaner := st.CleanerTraffic(st.Cluster.PartitionsOn(brokers[k]))
-		u.AddOwnWork(wait.CleanerTraffic, float64(period.Length().Seconds()*cleaner.bytesThrough(resource, h)))
+		u.AddOwnWork(wait.CleanerTraffic, float64(period.Length().Seconds()*bytesThrough(&cleaner, resource, h)))
 	}
 }
 
 // bytesThrough returns how much of the traffic uses a resource. The CPU time of a cleaner counts as the network traffic
 // that would need as much.
-func (t *Traffic) bytesThrough(resource wait.Reason, h *scenario.Hardware) float64 {
+func bytesThrough(t *brokerload.Traffic, resource wait.Reason, h *scenario.Hardware) float64 {
 	switch {
 	case resource == wait.RemoteStorage:
 		return 0
 	case resource == wait.BrokerDisk:
 		return t.DiskWrite + t.DiskRead
 	case resource == wait.BrokerCPU && h.CPUPerMB > 0:
-		return t.NetworkIn + t.NetworkOut + float64(t.CleanerCores/h.CPUPerMB.Seconds()*float64(unit.MB))
+		return t.Demand(h)[host.CPU] / h.CPUPerMB.Seconds() * float64(unit.MB)
 	}
 	return t.NetworkIn + t.NetworkOut
 }

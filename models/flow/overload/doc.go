@@ -9,7 +9,8 @@
 //
 //   - simulator.go runs the periods and turns each allocation into limits.
 //   - schedule.go chooses the periods, within a budget of work.
-//   - resources.go tracks the capacity, the burst credit and the backlog of each resource.
+//   - resources.go tracks the capacity, the burst credit and the backlog of each resource, and what log cleaners
+//     and replicas that catch up take from it.
 //   - shares.go divides the capacity among the producers by weighted max-min fairness.
 //   - users.go names whose traffic uses a resource for which writes wait.
 //   - report.go names the overloaded resources in warnings and results.

@@ -3,7 +3,7 @@ package overload
 import (
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/flow/load"
+	"github.com/kafkasim/kafkasim/models/brokerload"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -14,7 +14,7 @@ import (
 
 // Stats counts, for each resource, the brokers whose demand exceeds their capacity once any
 // burst credit is used up.
-type Stats [load.ResourcesPerBroker]struct {
+type Stats [brokerload.Resources]struct {
 	brokers        int
 	firstAt        sim.Time
 	hadBurstCredit bool
@@ -54,7 +54,7 @@ func (o *Stats) Warnings(newWarning func(brokers int, resource, onset string) di
 // reportOverloads stores which resources the regular traffic overloaded, and warns about them.
 func (st *Stage) reportOverloads(rs *brokerResources) {
 	var stats Stats
-	st.overloadedResourcesByBroker = make([][load.ResourcesPerBroker]bool, len(rs.indexes))
+	st.overloadedResourcesByBroker = make([][brokerload.Resources]bool, len(rs.indexes))
 	for b := range rs.indexes {
 		for kind, i := range rs.indexes[b] {
 			if r := &rs.all[i]; r.overloadedAt != sim.Never {
@@ -68,7 +68,7 @@ func (st *Stage) reportOverloads(rs *brokerResources) {
 
 // Overloads returns the resources that the regular traffic of the run overloaded.
 func (st *Stage) Overloads() (all []result.Overload) {
-	names := [load.ResourcesPerBroker]string{
+	names := [brokerload.Resources]string{
 		host.CPU: "cpu", host.NetworkIn: "network", host.NetworkOut: "network", host.DiskBusyTime: "disk",
 	}
 	for b, isOverloaded := range st.overloadedResourcesByBroker {

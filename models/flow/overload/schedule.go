@@ -16,7 +16,8 @@ import (
 // A fine schedule has periods of equal length. A coarse one, for a scenario with very many lanes, has periods that grow
 // while the load is steady or within the capacity. They end before a peak that they would otherwise smooth out.
 type schedule struct {
-	rateChanges     []sim.Time // sorted times at which an offered rate changes abruptly
+	rateChanges     []sim.Time      // sorted times at which an offered rate changes abruptly
+	catchUps        []timespan.Span // the current and future periods with reservations
 	isCoarse        bool
 	peakIn          func(timespan.Span) peak
 	longest, length time.Duration // length is that of the last coarse period before it was cut; 0 starts over
@@ -62,6 +63,10 @@ func (o *simulator) newSchedule() schedule {
 	for _, b := range o.backlogs {
 		s.rateChanges = append(s.rateChanges, b.RateChanges()...)
 	}
+	for _, r := range o.resources.reservations {
+		s.catchUps = append(s.catchUps, r.Span)
+	}
+	s.catchUps = timespan.Union(s.catchUps)
 	slices.Sort(s.rateChanges)
 	s.rateChanges = slices.Compact(s.rateChanges)
 	return s
@@ -83,6 +88,7 @@ func (s *schedule) beginInterval(lanes []*leaderLane, duration time.Duration) {
 
 // endOfPeriodFrom returns the end of the next period, which starts at the given time and ends by limit.
 func (s *schedule) endOfPeriodFrom(at, limit sim.Time) sim.Time {
+	limit = min(limit, s.nextCatchUpChange(at))
 	if !s.isCoarse {
 		end := min(limit, at.Add(s.longest))
 		if changes := s.changesBetween(at.Add(s.longest/periodSubdivisions), end); len(changes) > 0 {
@@ -100,6 +106,18 @@ func (s *schedule) endOfPeriodFrom(at, limit sim.Time) sim.Time {
 		s.hasMissedPeak = true
 	}
 	return end
+}
+
+// nextCatchUpChange returns when catch-up traffic next starts or stops taking capacity from clients.
+func (s *schedule) nextCatchUpChange(after sim.Time) sim.Time {
+	for ; len(s.catchUps) > 0; s.catchUps = s.catchUps[1:] {
+		if x := s.catchUps[0]; x.From > after {
+			return x.From
+		} else if x.To > after {
+			return x.To
+		}
+	}
+	return sim.Never
 }
 
 // changesBetween returns the rate changes from one time up to, but not including, another.

@@ -4,6 +4,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/brokerload"
 	"github.com/kafkasim/kafkasim/models/flow/load"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/rounding"
@@ -16,13 +17,13 @@ import (
 // of a connection in order, so the slowest replica of any of its partitions sets the pace of the
 // whole lane.
 type leaderLane struct {
-	writer          *writer
-	start, width    float64 // position and size of the lane, as fractions of the record stream
-	uses            []resourceUse
-	outboundLink    *brokerResource
-	recordsPerRound float64 // records in one full request from each producer instance
-	demand, rate    float64 // records/s that the lane wants to write, and that it may write
-	isSettled       bool    // allocateCapacity has found the lane's rate
+	writer            *writer
+	start, width      float64 // position and size of the lane, as fractions of the record stream
+	uses              []resourceUse
+	cpu, outboundLink *brokerResource
+	recordsPerRound   float64 // records in one full request from each producer instance
+	demand, rate      float64 // records/s that the lane wants to write, and that it may write
+	isSettled         bool    // allocateCapacity has found the lane's rate
 }
 
 // A resourceUse is the amount of a resource that one record of a lane needs.
@@ -91,9 +92,10 @@ func (o *simulator) addLeaderLane(
 	width := shares[leader][0].ReceivedAsLeader
 	l := &leaderLane{
 		writer: w, start: w.ledFraction, width: width, outboundLink: &rs.all[rs.indexes[leader][host.NetworkOut]],
-		recordsPerRound: w.instances * load.RecordsPerFullRequest(s, width),
+		cpu:             &rs.all[rs.indexes[leader][host.CPU]],
+		recordsPerRound: w.instances * s.Requests.Full(width).Records,
 		uses: make([]resourceUse, 0,
-			o.stage.Spec.Topics[s.TopicIndex].ReplicationFactor*load.ResourcesPerBroker),
+			o.stage.Spec.Topics[s.TopicIndex].ReplicationFactor*brokerload.Resources),
 	}
 	for b := range shares {
 		if len(shares[b]) == 0 {

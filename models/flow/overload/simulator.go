@@ -105,17 +105,12 @@ func (o *simulator) runPeriod(x timespan.Span) {
 	const workPerLane = 4 // about 2 µs, most of it in the send queues
 	o.stage.ChargeWork(len(o.lanes), workPerLane)
 	seconds := x.To.Sub(x.From).Seconds()
+	o.resources.reserveForCatchUp(x)
 	o.resources.beginPeriod(seconds)
 	for i := range o.writers {
 		o.setDemand(i, x)
 	}
-	isContended := o.hasBacklog()
-	for i := range o.resources.all {
-		if r := &o.resources.all[i]; r.used > r.capacity*(1+rounding.SaturationTolerance) {
-			r.overloadedAt = min(r.overloadedAt, x.From)
-			isContended = true
-		}
-	}
+	isContended := o.resources.applyOfferedLoad(x) || o.hasBacklog()
 	for client := range o.limits {
 		o.limits[client] = o.limits[client][:0]
 	}
@@ -140,6 +135,21 @@ func (o *simulator) runPeriod(x timespan.Span) {
 	o.chargeAcceptedRecords(seconds)
 	o.limitReads(x)
 	o.resources.endPeriod(seconds)
+}
+
+// applyOfferedLoad advances the request queues through a period, and marks the resources that are too small even
+// without catch-up traffic. It reports whether writes wait for any resource.
+func (rs *brokerResources) applyOfferedLoad(x timespan.Span) (isContended bool) {
+	for i := range rs.all {
+		r := &rs.all[i]
+		r.requestQueue.Advance(x.Length().Seconds(), r.used, r.capacity)
+		limit := r.capacity * (1 + rounding.SaturationTolerance)
+		if r.used > limit+r.catchUp {
+			r.overloadedAt = min(r.overloadedAt, x.From)
+		}
+		isContended = isContended || r.used > limit || !r.requestQueue.IsEmpty()
+	}
+	return isContended
 }
 
 // setDemand computes how many records per second the writer of stream i offers and wants to write
@@ -168,6 +178,7 @@ func (o *simulator) setDemand(i int, x timespan.Span) {
 		l.rate = l.width * min(allowed, w.offered)
 		l.demand = math.Inf(1)
 		l.addLoad(l.rate)
+		l.cpu.requestQueue.Add(s.Requests.LoadOn(l.rate/l.width, l.width, l.cpu.hardware))
 		if !w.isAdaptive {
 			l.demand = float64(l.width*(w.offered+unassigned/seconds)) + w.queue.QueuedIn(l.start, l.width)/seconds
 		}
@@ -206,9 +217,14 @@ func (o *simulator) appendWriteLimits(limits []sendqueue.Limit, i int, x timespa
 			MaxRecordsPerSecond: math.Inf(1), SlowsFetches: l.outboundLink.isSaturated(),
 		}
 		var awaited *brokerResource
-		if w.isLimited || w.heldRecords > 0 {
+		switch {
+		case w.isLimited || w.heldRecords > 0:
 			limit.MaxRecordsPerSecond, awaited = l.maxRate()
-		} else {
+		case !l.cpu.requestQueue.IsEmpty():
+			awaited = l.cpu
+			s := &o.stage.Streams[i]
+			limit.BrokerDelay = min(s.Config.DeliveryTimeout, l.cpu.requestQueue.DelayOf(s.Requests))
+		default:
 			awaited = l.slowestResource()
 			if awaited == nil || o.longestDelay <= 0 {
 				continue

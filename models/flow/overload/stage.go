@@ -3,6 +3,7 @@ package overload
 import (
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/brokerload"
 	"github.com/kafkasim/kafkasim/models/flow/degradation"
 	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/models/flow/faults"
@@ -10,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/host"
 )
 
 // Input holds the run and the earlier stages that a Stage uses.
@@ -24,7 +26,7 @@ type Input struct {
 // A Stage finds the overloaded brokers of one run.
 type Stage struct {
 	Input
-	overloadedResourcesByBroker [][load.ResourcesPerBroker]bool
+	overloadedResourcesByBroker [][brokerload.Resources]bool
 	hasMissedPeak               bool
 	unlimitedProducers          []int
 }
@@ -55,14 +57,14 @@ func (st *Stage) Simulate(newQueues func() []*sendqueue.Queue) []*sendqueue.Queu
 func (st *Stage) findIntervals() (intervals []timespan.Span) {
 	busy := 0.0
 	for c := range st.Spec.Clusters {
-		busy = max(busy, load.PeakLoadInBrokers(st.Scenario, st.Streams, c))
+		busy = max(busy, load.PeakLoadInBrokers(st.Scenario, st.Streams, c)+st.smallRequestLoad(c))
 	}
-	if busy <= 1 {
+	mayBeExceeded := len(st.Load.Reservations()) > 0
+	if busy <= 1 && !mayBeExceeded {
 		return nil
 	}
 	steady := st.Load.SteadyIntervals(st.Degradation.Spans())
 	resources := st.newBrokerResources()
-	mayBeExceeded := false
 	for i := 0; i < len(steady); {
 		w := steady[i]
 		// Join intervals that differ only in their extra loads.
@@ -89,6 +91,19 @@ func (st *Stage) HasMissedPeak() bool { return st.hasMissedPeak }
 
 // OverloadedResourcesByBroker returns, by broker ID - 1, the resources that the regular traffic overloaded.
 // It is nil if the traffic was too low to be simulated.
-func (st *Stage) OverloadedResourcesByBroker() [][load.ResourcesPerBroker]bool {
+func (st *Stage) OverloadedResourcesByBroker() [][brokerload.Resources]bool {
 	return st.overloadedResourcesByBroker
+}
+
+// smallRequestLoad returns how many of a cluster's brokers its small requests keep busy at the peak, in addition to
+// load.PeakLoadInBrokers.
+func (st *Stage) smallRequestLoad(cluster int) (busy float64) {
+	brokers := st.Spec.Clusters[cluster].Brokers
+	h := brokers[0].Hardware
+	for i := range st.Streams {
+		if s := &st.Streams[i]; st.Spec.Topics[s.TopicIndex].Cluster == cluster {
+			busy += s.Requests.LoadOn(s.PeakRate(0, s.RateCurve().End()), 1, h).ExtraCores
+		}
+	}
+	return busy / brokerload.Sustained(h, len(brokers))[host.CPU]
 }

@@ -21,6 +21,7 @@ const (
 type resourceUsage struct {
 	lanes      []laneUse
 	cause      *breakdown.Cause
+	hasCatchUp bool // the cause includes catch-up traffic
 	validUntil sim.Time
 	checkedAt  sim.Time // start of the last period that used the cause
 }
@@ -40,8 +41,10 @@ func (o *simulator) causeOf(r *brokerResource, now sim.Time) *breakdown.Cause {
 		return nil
 	}
 	u := &r.usage
-	if now >= u.validUntil || (now > u.checkedAt && u.shiftSinceCount() > maxShiftOfUse) {
+	isCatchUpNew := r.catchUp > 0 && !u.hasCatchUp
+	if now >= u.validUntil || isCatchUpNew || (now > u.checkedAt && u.shiftSinceCount() > maxShiftOfUse) {
 		u.cause = breakdown.CauseAt(r.event, wait.Path{Broker: o.stage.BrokerNumber(r.broker), Users: o.usersOf(r)})
+		u.hasCatchUp = r.catchUp > 0
 		u.validUntil = now.Add(o.stage.Spec.Duration / userUpdatesPerRun)
 		total := u.total()
 		for i := range u.lanes {
@@ -88,5 +91,6 @@ func (o *simulator) usersOf(r *brokerResource) []wait.User {
 		}
 	}
 	usage.AddOwnWork(wait.CleanerTraffic, r.reserved)
+	usage.AddOwnWork(wait.CatchUpTraffic, r.catchUp)
 	return usage.Users(r.event.Reason())
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/degradation"
 	"github.com/kafkasim/kafkasim/models/flow/faults"
 	"github.com/kafkasim/kafkasim/models/flow/flowtest"
+	"github.com/kafkasim/kafkasim/models/flow/load"
 	"github.com/kafkasim/kafkasim/models/flow/overload"
 	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
@@ -37,7 +38,7 @@ func newStage(t *testing.T, settings ...string) *Stage {
 	resolved.Start()
 	st := &Stage{Input: Input{
 		Run: run, Faults: resolved, Effects: flowtest.NewLog(run), Degradation: new(degradation.Stage),
-		Overload: &overload.Stage{Input: overload.Input{Run: run}},
+		Overload: &overload.Stage{Input: overload.Input{Run: run, Load: new(load.Stage)}},
 	}}
 	st.Start()
 	if err := st.PrepareRates(); err != nil {

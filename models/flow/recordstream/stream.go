@@ -8,6 +8,7 @@ package recordstream
 import (
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/brokerload"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -29,8 +30,9 @@ type Stream struct {
 	SourceStreamIndex int
 
 	Config                 *scenario.ProducerConfig // settings of the clients that write the stream
-	MeanRecordBytes        unit.Bytes               // mean record size on the wire, after compression
-	FractionOfProducerRate float64                  // share of the producer's records that go to this topic
+	Requests               *brokerload.Requests
+	MeanRecordBytes        unit.Bytes // mean record size on the wire, after compression
+	FractionOfProducerRate float64    // share of the producer's records that go to this topic
 	// TypicalRate is the mean records/s that the scenario offers, without bursts and over a whole diurnal period.
 	TypicalRate float64
 
@@ -84,12 +86,23 @@ func New(
 		ProducerIndex: producer, ForwardingGroupIndex: NoIndex, TopicIndex: topic, rateCurve: curve,
 		FractionOfProducerRate: fraction, partitionCount: spec.Topics[topic].Partitions,
 		MeanRecordBytes: CompressedSize(from, &from.Config), Config: &from.Config,
+		Requests:    brokerload.RequestsOf(spec, from, topic, fraction),
 		TypicalRate: fraction * from.Rate.MeanRate(0, spec.Duration),
 	}
 	if from.Keys.Count > 0 {
 		s.recordFractionByPartition = keyShares.RecordFractionsByPartition(from.Keys, s.partitionCount)
 	}
 	return s
+}
+
+// SetWriter gives the stream the client library and the settings of the group that forwards it.
+func (s *Stream) SetWriter(spec *scenario.Spec, writer *scenario.Producer) {
+	p := spec.Producers[s.ProducerIndex]
+	p.Client = writer.Client
+	p.Config = writer.Config
+	s.Config = &writer.Config
+	s.MeanRecordBytes = CompressedSize(&p, s.Config)
+	s.Requests = brokerload.NewRequests(&p, &spec.Clusters[spec.Topics[s.TopicIndex].Cluster], s.partitionCount, 0)
 }
 
 // CompressedSize returns the mean size of a producer's records after compression with the given

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/brokerload"
 	"github.com/kafkasim/kafkasim/models/flow/load"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
@@ -216,7 +217,7 @@ func (r *Reader) Record(next sim.Time, records, arrivals float64) {
 	l := &r.loads[len(r.loads)-1]
 	bytes := float64(records * r.recordBytes)
 	sum := l.UniformTraffic.Scaled(l.To.Sub(l.From).Seconds())
-	step := load.Traffic{NetworkIn: bytes, NetworkOut: (records - arrivals) * r.recordBytes}
+	step := brokerload.Traffic{NetworkIn: bytes, NetworkOut: (records - arrivals) * r.recordBytes}
 	sum.Add(step.Scaled(1 / float64(len(l.Brokers))))
 	l.UniformTraffic = *sum.Scaled(1 / next.Sub(l.From).Seconds())
 	l.To = next

@@ -3,6 +3,7 @@ package results
 import (
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/brokerload"
 	"github.com/kafkasim/kafkasim/models/flow/load"
 	"github.com/kafkasim/kafkasim/models/flow/overload"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
@@ -21,7 +22,9 @@ func (st *Stage) FillBrokerLoad(counts *tally.Counts, intervals []load.SteadyInt
 	machines := make([]machineUsage, len(brokers))
 	for b := range brokers {
 		counts.Brokers[b] = st.newBrokerCounts()
-		machines[b] = machineUsage{hardware: brokers[b].Hardware, burstCredit: load.NewBurstCredit(brokers[b].Hardware)}
+		machines[b] = machineUsage{
+			hardware: brokers[b].Hardware, burstCredit: brokerload.NewBurstCredit(brokers[b].Hardware),
+		}
 		machines[b].firstBrokerOnHost, machines[b].brokersOnHost = st.HostOf(b)
 		if st.Overload.OverloadedResourcesByBroker() != nil {
 			machines[b].wasOverloadedByResource = st.Overload.OverloadedResourcesByBroker()[b]
@@ -41,8 +44,8 @@ func (st *Stage) FillBrokerLoad(counts *tally.Counts, intervals []load.SteadyInt
 			clusterIndex := st.Cluster.ClusterOf(kafka.BrokerID(b + 1))
 			for k := range samples {
 				x := &samples[k]
-				var t load.Traffic
-				t.SetTotal(w, b, x.BytesPerSecond)
+				var t brokerload.Traffic
+				w.ReadTotalTraffic(&t, b, x.BytesPerSecond)
 				addToCounts(&t, &counts.Brokers[b], uint64(x.Seconds+1))
 				var total *hostLoad
 				if loads := hostLoads[machines[b].firstBrokerOnHost]; loads != nil {
@@ -72,7 +75,7 @@ func (st *Stage) newBrokerCounts() tally.Broker {
 	return b
 }
 
-func addToCounts(t *load.Traffic, b *tally.Broker, weight uint64) {
+func addToCounts(t *brokerload.Traffic, b *tally.Broker, weight uint64) {
 	b.NetworkInBytesPerSecond.Add(int64(t.NetworkIn), weight)
 	b.NetworkOutBytesPerSecond.Add(int64(t.NetworkOut), weight)
 	if b.DiskWriteBytesPerSecond != b.NetworkInBytesPerSecond {

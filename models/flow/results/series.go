@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/brokerload"
 	"github.com/kafkasim/kafkasim/models/flow/consumers"
-	"github.com/kafkasim/kafkasim/models/flow/load"
 	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
@@ -190,8 +190,8 @@ func (st *Stage) fillBrokerSeries(series []result.Series) {
 				bytes[i] = st.Streams[i].RateAt(now) * float64(st.Streams[i].MeanRecordBytes)
 			}
 			for b := range layout.BrokerCount() {
-				var t load.Traffic
-				t.SetRegular(&w, b, bytes)
+				var t brokerload.Traffic
+				w.ReadRegularTraffic(&t, b, bytes)
 				index := layout.BrokerSeriesIndex(b, tally.SeriesLeaderCount)
 				series[index].Values[k] = float64(w.LeaderCountsByBroker[b])
 				series[layout.BrokerSeriesIndex(b, tally.SeriesNetworkIn)].Values[k] = t.NetworkIn

@@ -64,7 +64,7 @@ type Input struct {
 type Stage struct {
 	Input
 	intervals              []load.SteadyInterval
-	hasUnsimulatedOverload bool // catch-up traffic or reads from disk overloaded a broker
+	hasUnsimulatedOverload bool // reads from disk overloaded a broker
 }
 
 // Replication returns the complete result of the run with the given number. It requires Latency.Estimate. If

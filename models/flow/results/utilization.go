@@ -1,6 +1,7 @@
 package results
 
 import (
+	"github.com/kafkasim/kafkasim/models/brokerload"
 	"github.com/kafkasim/kafkasim/models/flow/degradation"
 	"github.com/kafkasim/kafkasim/models/flow/load"
 	"github.com/kafkasim/kafkasim/models/flow/overload"
@@ -15,7 +16,7 @@ type machineUsage struct {
 	hardware                *scenario.Hardware
 	firstBrokerOnHost       int // index of the first broker on the same host
 	brokersOnHost           int
-	burstCredit             load.BurstCredit
+	burstCredit             brokerload.BurstCredit
 	slowdown                degradation.MachineSlowdown
 	elapsedSeconds          float64
 	busySecondsByResource   [4]float64 // time for which each resource (CPU, network in, network out, disk) was busy
@@ -26,7 +27,7 @@ type machineUsage struct {
 // addTraffic adds the given seconds of a broker's traffic and returns the utilization of each
 // resource during that time. total is the load of the broker's host, or nil if the broker has the host
 // to itself. As in host.Usage, the utilization of a shared resource includes the work of all brokers.
-func (m *machineUsage) addTraffic(own *load.Traffic, total *hostLoad, requestCores, seconds float64) [4]float64 {
+func (m *machineUsage) addTraffic(own *brokerload.Traffic, total *hostLoad, requestCores, seconds float64) [4]float64 {
 	h := m.hardware
 	t := *own
 	cpu := own.CPUUtilization(m.hardware)
@@ -49,7 +50,7 @@ func (m *machineUsage) addTraffic(own *load.Traffic, total *hostLoad, requestCor
 	use := m.burstCredit.ChargeTraffic(&t, h, seconds)
 	use[host.CPU] = cpu
 	if own.NetworkIn > 0 { // A broker without traffic is down or has no partitions.
-		use[host.CPU] = load.WithRequestCPU(cpu, requestCores/float64(h.Cores))
+		use[host.CPU] = brokerload.WithRequestCPU(cpu, (requestCores-own.RequestCores)/float64(h.Cores))
 	}
 	m.elapsedSeconds += seconds
 	for r, share := range slowdown.Apply(use, h) {
@@ -111,7 +112,7 @@ func recordOverloads(o *overload.Stats, at sim.Time, m *machineUsage, use *[4]fl
 
 // A hostLoad is the total load of the brokers on a shared host at one time.
 type hostLoad struct {
-	traffic      load.Traffic
+	traffic      brokerload.Traffic
 	cpu          float64 // CPU utilization, including slow_cpu faults
 	diskSlowdown float64 // the largest slow_disk factor of any broker; 0 if there is none
 }
@@ -129,9 +130,9 @@ func sumHostLoads(iv *load.SteadyInterval, machines []machineUsage, samples []lo
 			loads[b] = make([]hostLoad, len(samples))
 		}
 		for k := range samples {
-			t := load.Traffic{}
+			t := brokerload.Traffic{}
 			l := &loads[m.firstBrokerOnHost][k]
-			t.SetTotal(iv, b, samples[k].BytesPerSecond)
+			iv.ReadTotalTraffic(&t, b, samples[k].BytesPerSecond)
 			l.traffic.Add(&t)
 			l.cpu += m.slowdown.ApplyToCPU(t.CPUUtilization(m.hardware), m.hardware)
 			l.diskSlowdown = max(l.diskSlowdown, m.slowdown.Disk)

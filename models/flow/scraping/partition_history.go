@@ -88,8 +88,9 @@ func (h *partitionHistory) leaderOrISRChangeTimes() (all []sim.Time) {
 	for i := range h.incidentOutcomes {
 		b := &h.incidentOutcomes[i]
 		for _, after := range []time.Duration{
-			0, h.sessionTimeout, b.FailoverTime, b.LeaderlessTime, b.ISRShrinkDelay,
-			b.ISRShrinkDelay + b.UnderReplicatedTime, b.ISRShrinkDelay + b.UnderMinISRTime,
+			0, h.sessionTimeout, b.FailoverTime, b.ISRShrinkDelay, b.UnderMinISRDelay,
+			b.LeaderlessDelay, b.LeaderlessDelay + h.sessionTimeout, b.LeaderlessDelay + b.LeaderlessTime,
+			b.ISRShrinkDelay + b.UnderReplicatedTime, b.UnderMinISRDelay + b.UnderMinISRTime,
 		} {
 			all = append(all, b.At.Add(after))
 		}
@@ -116,12 +117,12 @@ func (h *partitionHistory) leaderOrISRChangeTimes() (all []sim.Time) {
 func (h *partitionHistory) leaderAt(at sim.Time) float64 {
 	for i := range h.incidentOutcomes {
 		b := &h.incidentOutcomes[i]
-		switch since := at.Sub(b.At); {
+		switch since := at.Sub(b.At) - b.LeaderlessDelay; {
 		case since < 0:
 		case since >= h.sessionTimeout && since < b.LeaderlessTime && b.LeaderlessTime > 2*h.sessionTimeout:
 			return scrape.NoLeader
 		case since < max(b.FailoverTime, b.LeaderlessTime):
-			return h.leaderAt(b.At - 1)
+			return h.leaderAt(b.At.Add(b.LeaderlessDelay) - 1)
 		}
 	}
 	replicas := h.replicasAt(at)
@@ -148,7 +149,7 @@ func (h *partitionHistory) isrSizeAt(at sim.Time) float64 {
 		b := &h.incidentOutcomes[i]
 		switch since := at.Sub(b.At) - b.ISRShrinkDelay; {
 		case since < 0:
-		case since < b.UnderMinISRTime:
+		case b.UnderMinISRPeriod().Contains(at):
 			least, most = 0, min(most, h.minISR-1)
 		case since < b.UnderReplicatedTime:
 			least, most = min(least, h.minISR), min(most, len(replicas)-1)
@@ -180,13 +181,11 @@ func (h *partitionHistory) stallPeriods(
 		b := &h.incidentOutcomes[i]
 		// period of the longest write stall of any producer
 		writes := timespan.Span{From: b.At.Add(b.ProduceStall.From), To: b.At.Add(b.ProduceStall.To)}
-		belowMinISR := timespan.Span{
-			From: b.At.Add(b.ISRShrinkDelay), To: b.At.Add(b.ISRShrinkDelay).Add(b.UnderMinISRTime),
-		}
+		belowMinISR := b.UnderMinISRPeriod()
 		highWatermark = append(highWatermark, writes, belowMinISR)
 		acksAll = append(acksAll, writes, belowMinISR)
 		if hasAcksAll {
-			writes.To = min(writes.To, b.At.Add(max(b.FailoverTime, b.LeaderlessTime)))
+			writes.To = min(writes.To, b.ElectionTime())
 		}
 		others = append(others, writes)
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/brokerload"
 	"github.com/kafkasim/kafkasim/models/flow/load"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/host"
@@ -216,9 +217,9 @@ func (s *Scraper) addThreadMetrics(intervals []load.SteadyInterval) {
 				at := max(s.scrapeTime(k), 0)
 				w := &intervals[slices.IndexFunc(intervals, func(w load.SteadyInterval) bool { return at < w.To })]
 				s.setByteRatesOfBroker(bytes, w, b, at)
-				t := load.Traffic{}
-				credit := load.NewBurstCredit(h)
-				t.SetRegular(w, b, bytes)
+				t := brokerload.Traffic{}
+				credit := brokerload.NewBurstCredit(h)
+				w.ReadRegularTraffic(&t, b, bytes)
 				if w.ExtraTrafficByBroker != nil && !w.UsesSpareCapacity {
 					t.Add(&w.ExtraTrafficByBroker[b])
 				}

@@ -1,14 +1,13 @@
 package setup
 
 import (
-	"math"
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/brokerload"
 	"github.com/kafkasim/kafkasim/models/flow/quota"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
-	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -24,17 +23,8 @@ type Client struct {
 	Backlog       *sendqueue.Outcome // effect of quotas and write limits; nil if they never delay a record
 }
 
-// BufferCapacityRecords returns how many records fit into one client's buffer. The Java client allocates
-// memory in whole batches (BufferPool.java, batch.size) and fills them with compressed records. kgo
-// counts uncompressed records.
-func (cl *Client) BufferCapacityRecords() float64 {
-	c := &cl.Spec.Config
-	size := float64(max(1, cl.Spec.RecordSize.Mean))
-	if clientrules.ProducerOf(cl.Spec.Client).AllocatesBatches && float64(c.BatchSize) > size {
-		return math.Floor(float64(c.BufferMemory)/float64(c.BatchSize)) * RecordsPerFullBatch(cl.Spec)
-	}
-	return min(float64(c.BufferMemory)/size, float64(c.BufferRecords))
-}
+// BufferCapacityRecords returns how many records fit into one client's buffer.
+func (cl *Client) BufferCapacityRecords() float64 { return brokerload.BufferRecords(cl.Spec) }
 
 // RecordsPerFullBatch returns how many records of the mean size fit into one batch of a producer.
 func RecordsPerFullBatch(p *scenario.Producer) float64 {

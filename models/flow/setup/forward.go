@@ -61,8 +61,7 @@ func (p *Scenario) addForwardedStreams() {
 				s.ProducerClientIndex = NoIndex
 				s.ForwardingGroupIndex = g
 				s.SourceStreamIndex = i
-				s.Config = &group.Writer.Config
-				s.MeanRecordBytes = recordstream.CompressedSize(&p.Spec.Producers[s.ProducerIndex], s.Config)
+				s.SetWriter(p.Spec, group.Writer)
 				s.CopyActiveAndDropPeriods(source)
 				s.WriterPeriod = p.forwardingPeriodOf(g, source)
 				p.Streams = append(p.Streams, s)

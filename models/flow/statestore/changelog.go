@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/brokerload"
 	"github.com/kafkasim/kafkasim/models/flow/load"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
@@ -20,7 +21,7 @@ type Changelog struct {
 	topic      int
 	leaders    []kafka.BrokerID
 	updatedAt  sim.Time
-	perLeader  load.Traffic // traffic of one restoring member
+	perLeader  brokerload.Traffic // traffic of one restoring member
 	loads      []load.Extra
 }
 
@@ -63,7 +64,7 @@ func (c *Changelog) sizeAndRate(now sim.Time, maxRate float64, members int) (byt
 	}
 	rate = min(maxRate, spare*leaders/float64(members))
 	c.updatedAt = now
-	c.perLeader = load.Traffic{NetworkOut: rate / leaders, DiskRead: uncached * rate / leaders}
+	c.perLeader = brokerload.Traffic{NetworkOut: rate / leaders, DiskRead: uncached * rate / leaders}
 	return bytes, rate
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/brokerload"
 	"github.com/kafkasim/kafkasim/models/flow/faults"
 	"github.com/kafkasim/kafkasim/models/flow/load"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
@@ -184,7 +185,7 @@ func (u *simulator) runStep(step timespan.Span) {
 
 // extraUploadTraffic returns by how much a broker's uploads exceed the rate of its new records. A backlog
 // gets the baseline capacity that regular traffic leaves, and is read from disk if it has left the page cache.
-func (u *simulator) extraUploadTraffic(id kafka.BrokerID, at sim.Time) load.Traffic {
+func (u *simulator) extraUploadTraffic(id kafka.BrokerID, at sim.Time) brokerload.Traffic {
 	b := &u.brokers[id]
 	rate := b.wanted / max(1, b.threadShare, b.quotaShare)
 	if rate < b.written && rate < b.wanted {
@@ -196,15 +197,15 @@ func (u *simulator) extraUploadTraffic(id kafka.BrokerID, at sim.Time) load.Traf
 	if b.backlogBytes > 0 && rate > 0 {
 		mean := u.Load.MeanLoadOf(id)
 		regular := mean.TrafficAt(at, len(mean.Brokers))
-		credit := load.NewBurstCredit(mean.Hardware)
+		credit := brokerload.NewBurstCredit(mean.Hardware)
 		longTerm := scenario.Day.Seconds()
 		rate = min(rate, b.written+max(0, credit.SpareCapacity(&regular, mean.Hardware, longTerm).NetworkOut))
 		if b.backlogBytes*regular.DiskWrite > b.written*float64(mean.Hardware.PageCache) {
-			rate = min(rate, credit.ReadCapacity(&regular, mean.Hardware, longTerm))
-			return load.Traffic{NetworkOut: rate - b.written, DiskRead: rate - b.usualDiskReads}
+			rate = min(rate, credit.BacklogCapacity(&regular, mean.Hardware, longTerm).DiskRead)
+			return brokerload.Traffic{NetworkOut: rate - b.written, DiskRead: rate - b.usualDiskReads}
 		}
 	}
-	return load.Traffic{
+	return brokerload.Traffic{
 		NetworkOut: rate - b.written, DiskRead: b.usualDiskReads * (rate - b.written) / max(1, b.written),
 	}
 }

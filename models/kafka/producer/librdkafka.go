@@ -81,7 +81,7 @@ func (p *Producer) drainBatchesLibrdkafka(now sim.Time, id kafka.BrokerID, out [
 	led := p.acc.partitionsLedBy(id)
 	d := drainedBatches{first: NoBatch, last: NoBatch}
 	// With max.in.flight at its default of a million, only a full socket holds records back.
-	if b.inFlightBytes+requestHeaderBytes*unit.Bytes(b.inFlightRequestCount) >= p.socketCapacity() {
+	if b.inFlightBytes+requestHeaderBytes*unit.Bytes(b.inFlightRequestCount) >= SocketCapacity(p.config.SendBuffer) {
 		return d, out
 	}
 	for _, from := range [2]int32{b.nextDrainPartition, 0} {

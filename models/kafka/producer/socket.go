@@ -2,6 +2,7 @@ package producer
 
 import (
 	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -20,17 +21,17 @@ const (
 	requestHeaderBytes unit.Bytes = 60
 )
 
-// socketCapacity returns how many bytes of unread requests a connection holds. Linux doubles a
+// SocketCapacity returns how many bytes of unread requests a connection holds. Linux doubles a
 // configured send buffer (socket(7)), and the broker is assumed to have its default receive buffer.
-func (p *Producer) socketCapacity() unit.Bytes {
-	if p.config.SendBuffer <= 0 {
+func SocketCapacity(sendBuffer kafkaconfig.SocketBuffer) unit.Bytes {
+	if sendBuffer <= 0 {
 		return autotunedSocketCapacity
 	}
-	return 2*unit.Bytes(p.config.SendBuffer) + 100*unit.KiB
+	return 2*unit.Bytes(sendBuffer) + 100*unit.KiB
 }
 
 func (p *Producer) isSocketFull(b *brokerConnection) bool {
-	return b.unreadBytes > 0 && b.unreadBytes >= p.socketCapacity()
+	return b.unreadBytes > 0 && b.unreadBytes >= SocketCapacity(p.config.SendBuffer)
 }
 
 // writeToSocket accounts for an acks=0 request. A write that blocks times out like a request without

@@ -189,3 +189,26 @@ producers:
   - {name: orders, topic: events, rate: 200/s, arrivals: poisson, record_size: 200 B, client: java, config: {acks: 1}}
 faults:
   - {at: 5 s, kind: partition, between: [[leader of events-0], [clients]], duration: 16 s}
+---
+# models: flow
+# fix: cluster.hardware.profile=
+# metric: produce.latency
+scenario: survivor
+duration: 6 h
+runs: 6
+cluster: {brokers: 2, hardware: {profile: m5.large, speed: 1, cpu_per_request: 2 ms}}
+topics: [{name: web, partitions: 4, replication_factor: 2}]
+producers: [{name: edge, topic: web, client: librdkafka, instances: 40, record_size: 300 B, rate: 1400/s, config: {acks: 1, batch.num.messages: 1, queue.buffering.max.messages: 500}}]
+faults: [{at: 1 min, kind: broker_crash, target: broker 1}]
+objectives: [produce.success >= 99.9 %]
+---
+# models: flow
+# fix: faults.0.throttle=
+scenario: new-broker
+duration: 4 h
+runs: 6
+cluster: {brokers: 3, zones: 3, logs: full, hardware: {profile: m5.4xlarge, disk_write: 250 MB/s, disk_read: 250 MB/s}, config: {num.replica.fetchers: 4}}
+topics: [{name: events, partitions: 36, replication_factor: 3, config: {min.insync.replicas: 2, retention.ms: 3600000}}]
+producers: [{name: app, topic: events, instances: 12, record_size: 4 KB, rate: 150 MB/s, config: {linger.ms: 20, batch.size: 262144}}]
+faults: [{at: 20 min, kind: replace_broker, target: broker 2, duration: 10 min}]
+objectives: [p99(produce.latency) < 200 ms]
