@@ -43,7 +43,7 @@ IMAGE ?= $(if $(filter linux/amd64,$(PLATFORMS)),$(shell docker version >/dev/nu
 # Do not try make's built-in rules on every source file.
 MAKEFLAGS += --no-builtin-rules
 .DEFAULT_GOAL := help
-.PHONY: help run build goflags dist check test real long exhaustive measure reference score lint fmt lint-web fmt-web lint-python bench fuzz golden guide kafka-image verify accuracy benchmarks
+.PHONY: help run build goflags dist check test real long exhaustive measure reference score margins verdicts lint fmt lint-web fmt-web lint-python bench fuzz golden guide kafka-image verify accuracy benchmarks
 
 help: ## print this help
 	@echo 'usage: make TARGET'
@@ -132,6 +132,12 @@ score: ## list the flow model's errors on the reference scenarios
 	@mkdir -p out
 	$(REFERENCE_TEST) -run '^TestScore$$' -cache '$(abspath $(CACHE))' -score '$(CURDIR)/out/score.txt'
 	@echo 'The errors are in out/score.txt.'
+
+margins: ## derive the flow model's margins from the reference scenarios
+	$(REFERENCE_TEST) -run '^TestWriteMargins$$' -cache '$(abspath $(CACHE))' -margins '$(CURDIR)/models/flow/margins/margins.json'
+
+verdicts: ## count the flow model's verdicts on limits around the batch model's figures
+	$(REFERENCE_TEST) -run '^TestRateOfVerdicts$$' -cache '$(abspath $(CACHE))' -verdicts -v
 
 lint: bin/golangci-lint ## lint the Go code (the first run builds the linter for minutes)
 	$(LINT) run ./...

@@ -30,7 +30,7 @@ func (ev *objectiveEvaluator) margins(h *harmLimit, out objectiveOutcome) []limi
 	if h.allows(highest) {
 		return nil
 	}
-	reason := "the real value may reach  " + format.ApproximateQuantity(h.figureOf(highest), ev.metric.Unit)
+	reason := "the real value may reach " + format.ApproximateQuantity(h.figureOf(highest), ev.metric.Unit)
 	if harm == 0 && ev.metric.Kind == result.Count {
 		reason = "the batch model has not confirmed that it is 0"
 	}

@@ -3,6 +3,7 @@ package reference
 import (
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -76,9 +77,19 @@ func FiguresOf(set *result.Set) Figures {
 			digits = 8
 		}
 		for _, value := range result.DropNaN(m.PerRunValues(f.Statistic)) {
-			rounded, _ := strconv.ParseFloat(strconv.FormatFloat(value, 'g', digits, 64), 64) // It is a valid number.
-			figures[f.String()] = append(figures[f.String()], rounded)
+			figures[f.String()] = append(figures[f.String()], roundToDigits(value, digits))
 		}
 	}
 	return figures
+}
+
+func roundToDigits(value float64, digits int) float64 {
+	rounded, _ := strconv.ParseFloat(strconv.FormatFloat(value, 'g', digits, 64), 64) // It is a valid number.
+	return rounded
+}
+
+// isHeadline reports whether a figure is a loss, a duplicate, a stall or a peak of the lag.
+func isHeadline(f Figure) bool {
+	return strings.HasPrefix(f.Metric, "records.lost.") || strings.HasPrefix(f.Metric, "records.duplicated.") ||
+		f.Metric == metricname.ProduceStall || (strings.HasPrefix(f.Metric, "lag.") && f.Statistic == "max")
 }

@@ -23,15 +23,11 @@ type Comparison struct {
 
 // Compare returns a Comparison for each scored figure that the batch model has a value for.
 func (c Cache) Compare(ctx context.Context, s *Scenario) ([]Comparison, error) {
-	batch, err := c.Batch(ctx, s)
+	p, err := c.Pair(ctx, s)
 	if err != nil {
 		return nil, err
 	}
-	set, err := c.Flow(ctx, s)
-	if err != nil {
-		return nil, err
-	}
-	return compare(s, batch, FiguresOf(set)), nil
+	return compare(s, p.Batch, FiguresOf(p.Flow)), nil
 }
 
 func compare(s *Scenario, batch, flow Figures) (all []Comparison) {

@@ -6,8 +6,8 @@ package margins
 import (
 	_ "embed" // for the table
 	"encoding/json"
-	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -182,11 +182,17 @@ func DisturbedShare(spec *scenario.Spec) float64 {
 	return min(1, seconds/spec.Duration.Seconds())
 }
 
-// MarginOf returns the margin for some measured kinds of fault.
+// KeyOf returns the key in Figure.ByKind for one kind of fault, or for two in sorted order.
+func KeyOf(kinds ...string) string { return strings.Join(kinds, " and ") }
+
+// MarginOf returns the margin for sorted kinds of fault.
 func (f *Figure) MarginOf(kinds []string) Margin {
 	m := f.AnyFault
-	for _, kind := range kinds {
+	for i, kind := range kinds {
 		m = m.Widen(f.ByKind[kind])
+		for _, other := range kinds[i+1:] {
+			m = m.Widen(f.ByKind[KeyOf(kind, other)])
+		}
 	}
 	return m
 }
@@ -203,7 +209,9 @@ func (f *Figure) approximation(
 		Addend: m.Addend * unit, Reason: "Measured for these faults.",
 	}
 	if !isMeasured {
-		a.Factor = f.MarginOf(slices.Sorted(maps.Keys(f.ByKind))).Factor
+		for _, other := range f.ByKind { // order: it takes the maximum
+			a.Factor = max(a.Factor, other.Factor)
+		}
 		a.Reason = "Measured for other faults or features."
 	}
 	definition, _ := scenario.MetricByName(f.Metric)

@@ -1,0 +1,104 @@
+package reference
+
+import (
+	"bytes"
+	"encoding/json"
+	"flag"
+	"math"
+	"os"
+	"slices"
+	"testing"
+
+	"github.com/kafkasim/kafkasim/models/flow/margins"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+)
+
+var (
+	marginsFlag  = flag.String("margins", "", "the file to write the derived margins to")
+	verdictsFlag = flag.Bool("verdicts", false, "report the verdicts on limits around the batch model's figures")
+)
+
+func selectedPairs(t *testing.T) (pairs []Pair) {
+	t.Helper()
+	forSelectedScenarios(t, func(t *testing.T, s *Scenario) {
+		t.Helper()
+		p, err := Cache{Dir: *cacheFlag}.Pair(t.Context(), s)
+		must(t, err)
+		pairs = append(pairs, p)
+	})
+	return pairs
+}
+
+func TestWriteMargins(t *testing.T) {
+	if *marginsFlag == "" {
+		t.Skip("make margins runs it")
+	}
+	text, err := json.Marshal(DeriveMargins(selectedPairs(t)))
+	must(t, err)
+	const figure = `{"metric"`
+	text = bytes.ReplaceAll(text, []byte(figure), []byte("\n"+figure)) // A diff then shows which figures changed.
+	must(t, os.WriteFile(*marginsFlag, append(text, '\n'), 0o666))
+}
+
+// verdictAt judges the flow model, without windows, on a multiple of the batch model's figure. It returns false if that
+// limit is negligibly close to the figure.
+func verdictAt(p Pair, f Figure, multiple float64) (result.ObjectiveResult, bool) {
+	o := scenario.Objective{Metric: f.Metric, Op: scenario.OpLess}
+	truth := mean(p.Batch[f.String()])
+	if f.Statistic == "max" && truth > 0 {
+		o.Aggregate = scenario.AggregateMax
+		truth = slices.Max(p.Batch[f.String()])
+	}
+	o.Value = multiple * truth
+	spec := *p.Scenario.Spec
+	spec.Objectives = []scenario.Objective{o}
+	p.Flow.Approximations = margins.For(&spec)     // A cached result may be older than the margins.
+	p.Flow.Continuation = new(result.Continuation) // Both models are judged up to the same end.
+	return objectives.Evaluate(p.Flow, &spec)[0], math.Abs(o.Value-truth) >= f.Negligible
+}
+
+func TestRateOfVerdicts(t *testing.T) {
+	if !*verdictsFlag {
+		t.Skip("make verdicts runs it")
+	}
+	pairs := selectedPairs(t)
+	for _, multiple := range []float64{1.0 / 3, 2.0 / 3, 3} {
+		counts := map[result.Verdict]int{}
+		for _, p := range pairs {
+			for _, f := range slices.DeleteFunc(slices.Clone(AllFigures), func(f Figure) bool {
+				return !isHeadline(f)
+			}) {
+				o, isCounted := verdictAt(p, f, multiple)
+				if !isCounted {
+					continue
+				}
+				counts[o.Verdict]++
+				if (o.Verdict == result.Pass) != (multiple > 1) {
+					t.Logf("seed %d: %s < %.0f: %s at %.0f; %s",
+						p.Scenario.Seed, f, o.Limit, o.Verdict, o.Observed, o.Words)
+				}
+			}
+		}
+		t.Logf("limits at %.2f times the batch model's figure: %v", multiple, counts)
+	}
+}
+
+func TestMarginsCoverTheirScenarios(t *testing.T) {
+	const crash, stop = 0, 1 // seeds
+	pairOf := func(seed int, flow, batch float64) Pair {
+		m := result.Metric{Name: metricname.ProduceStall}
+		m.SetValues([]float64{flow})
+		return Pair{Generate(seed), Figures{m.Name: {batch}}, &result.Set{Metrics: []result.Metric{m}}}
+	}
+	pairs := append(slices.Repeat([]Pair{pairOf(crash, 10, 10)}, 30), pairOf(crash, 10, 20), pairOf(stop, 1, 41))
+	table := DeriveMargins(pairs)
+	for seed, want := range []float64{crash: 2 * 30, stop: 30 + 40} {
+		set := result.Set{Header: result.Header{Approximations: table.For(Generate(seed).Spec)}}
+		if got := set.HighestRealFigure(metricname.ProduceStall, plainValue, 30, true); got != want {
+			t.Errorf("with the faults of seed %d, a stall of 30 s may be %v s, want %v", seed, got, want)
+		}
+	}
+}
