@@ -19,7 +19,7 @@
 // # The core
 //
 // The core of a group owns the clock, the partitions, the members and their backlogs. While all members keep up,
-// it jumps from one event to the next. Otherwise it advances in steps (step.go).
+// it jumps from one event to the next. Otherwise it advances in steps (step.go, steady_steps.go).
 //
 //   - group.go, streams.go and processing_cost.go: the state, the input and the speed of a group.
 //   - events.go, pause.go, rolling_restart.go and blocked_commits.go: the faults of members.

@@ -116,7 +116,7 @@ func TestLongBrokerOutageNeedsFewSimulationSteps(t *testing.T) {
 	steps := 0
 	for ; len(g.blockedPartitions) > 0; steps++ {
 		step, slice := g.nextStepLength()
-		g.runStep(g.now.Add(step), slice)
+		g.runStep(g.now.Add(step), g.now, slice)
 	}
 	if checks := int(downtime / spec.Clusters[0].Config.RetentionCheckInterval); steps > 4*checks {
 		t.Errorf("%d steps for %d looks", steps, checks)
@@ -204,4 +204,35 @@ func resolveFaultsOf(spec *scenario.Spec) ([]faults.BrokerFault, []diag.Warning)
 	stage := faults.Stage{Input: faults.Input{Run: flowtest.NewRun(spec)}}
 	warnings := stage.ResolveTargets(nil)
 	return stage.BrokerFaults(), warnings
+}
+
+// While a crashed member's partitions wait for an owner, their lag grows evenly. Combined steps must
+// therefore measure the same lag as single ones.
+func TestCombinedStepsKeepTheLag(t *testing.T) {
+	t.Parallel()
+	spec := flowtest.ParseSpec(t, flowtest.OneHourScenario)
+	crash := func() *group {
+		g := formGroup(spec, 1)
+		g.advanceTo(sim.Time(10 * time.Minute))
+		g.membership.CrashMember(0, 0)
+		g.applyOwnershipChanges()
+		return g
+	}
+	combined := crash()
+	single := crash()
+	end := single.now.Add(5 * time.Second)
+	combined.advanceTo(end)
+	for single.now < end {
+		single.advanceTo(single.now.Add(setup.ShortestGroupStep))
+	}
+	if 5*combined.stepCount > single.stepCount {
+		t.Errorf("%d combined steps replace %d single ones", combined.stepCount, single.stepCount)
+	}
+	for _, q := range []float64{0.25, 0.5, 0.99} {
+		got := time.Duration(combined.metrics.LagTime.Quantile(q))
+		want := time.Duration(single.metrics.LagTime.Quantile(q))
+		if !flowtest.IsNear(got, want, 4*setup.ShortestGroupStep) {
+			t.Errorf("quantile %g of the lag is %v, want %v", q, got, want)
+		}
+	}
 }

@@ -92,15 +92,19 @@ type LagPoint struct {
 	MemberCount     int
 }
 
+// nextTimeSeriesPoint returns when the next point is due, or Never if the run has no time series.
+func (gm *groupMetrics) nextTimeSeriesPoint() sim.Time {
+	if gm.timeSeriesInterval == 0 {
+		return sim.Never
+	}
+	return sim.Time(time.Duration(len(gm.lagSeries)) * gm.timeSeriesInterval)
+}
+
 // appendTimeSeriesPoints appends all time series points that are due by until.
 func (gm *groupMetrics) appendTimeSeriesPoints(g *group, until sim.Time, lag float64, age time.Duration) {
 	gm.maxLagSinceLastPoint.LagRecords = max(gm.maxLagSinceLastPoint.LagRecords, lag)
 	gm.maxLagSinceLastPoint.OldestRecordAge = max(gm.maxLagSinceLastPoint.OldestRecordAge, age)
-	for gm.timeSeriesInterval > 0 {
-		at := sim.Time(time.Duration(len(gm.lagSeries)) * gm.timeSeriesInterval)
-		if at > until {
-			break
-		}
+	for at := gm.nextTimeSeriesPoint(); at <= until; at = gm.nextTimeSeriesPoint() {
 		gm.maxLagSinceLastPoint.MemberCount = gm.memberCountAt(at)
 		gm.lagSeries = append(gm.lagSeries, gm.maxLagSinceLastPoint)
 		gm.deliveryProgress.appendTimeSeriesPoint(g, at, until)

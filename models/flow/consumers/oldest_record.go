@@ -50,32 +50,32 @@ func (g *group) withTimeInOutbox(r waitingRecord) waitingRecord {
 func (g *group) oldestRecordAge() time.Duration { return g.oldestRecord().age }
 
 // oldestRecord returns the oldest waiting record. It has the partition of a record only if that is blocked.
-func (g *group) oldestRecord() waitingRecord { return g.oldestRecordUpTo(scenario.Forever) }
+func (g *group) oldestRecord() waitingRecord { return g.oldestRecordAt(g.now, scenario.Forever) }
 
-// oldestRecordUpTo is like oldestRecord, but stops searching at an age of at least limit.
-func (g *group) oldestRecordUpTo(limit time.Duration) waitingRecord {
-	first := g.now
-	r := waitingRecord{at: g.now, partition: backlog.AllPartitions}
+// oldestRecordAt is like oldestRecord for a time within the step. It stops searching at an age of at least limit.
+func (g *group) oldestRecordAt(now sim.Time, limit time.Duration) waitingRecord {
+	first := now
+	r := waitingRecord{at: now, partition: backlog.AllPartitions}
 	for _, i := range g.distinctLaggingMembers() {
-		if g.now.Sub(first) >= limit {
+		if now.Sub(first) >= limit {
 			break
 		}
 		m := &g.members[i]
-		at := min(m.brokerBacklog.OldestTimestamp(g.now), m.fetchBuffer.OldestTimestamp(g.now),
-			backlog.OldestTimestamp(m.currentPollRecords, g.now))
+		at := min(m.brokerBacklog.OldestTimestamp(now), m.fetchBuffer.OldestTimestamp(now),
+			backlog.OldestTimestamp(m.currentPollRecords, now))
 		if at < first && !g.followsCutOff(at) {
 			first = at
 			r.member = i
 		}
 	}
 	for _, p := range g.blockedPartitions {
-		if g.now.Sub(first) >= limit {
+		if now.Sub(first) >= limit {
 			break
 		}
 		x := &g.partitions[p]
 		// As in the batch model, processed records count only once the partition has a new owner that must repeat them.
-		at := backlog.OldestTimestampAmong(x.backlog, g.now, x.ownerIndex != noOwner)
-		if x.recordsVisibleAt <= g.now && !g.hasJustResumed(p) {
+		at := backlog.OldestTimestampAmong(x.backlog, now, x.ownerIndex != noOwner)
+		if x.recordsVisibleAt <= now && !g.hasJustResumed(p) {
 			at = min(at, max(x.blockedSince, x.earliestAppendTime))
 		}
 		if at < first {
@@ -83,7 +83,7 @@ func (g *group) oldestRecordUpTo(limit time.Duration) waitingRecord {
 			r.partition = p
 		}
 	}
-	r.age = g.now.Sub(first)
+	r.age = now.Sub(first)
 	if g.spec.IsShareGroup() {
 		x := g.share.OldestWithLocks(r.age, r.partition)
 		r.age = x.Age

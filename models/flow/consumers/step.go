@@ -51,7 +51,9 @@ func (g *group) advanceTo(end sim.Time) {
 			continue
 		}
 		step, slice := g.nextStepLength()
-		g.runStep(min(end, g.now.Add(g.limitStepToPolls(step)), g.nextMeasurementAroundUnblock()), slice)
+		length := g.limitStepToPolls(g.combineSteadySteps(step))
+		next := min(end, g.now.Add(length), g.nextMeasurementAroundUnblock())
+		g.runStep(next, max(g.now, next.Add(-step)), slice)
 	}
 }
 
@@ -105,7 +107,7 @@ func (g *group) nextStepLength() (step, slice time.Duration) {
 
 // timeSliceUpTo returns the time slice that suits the age of the backlog, at most limit.
 func (g *group) timeSliceUpTo(limit time.Duration) time.Duration {
-	return min(max(g.oldestRecordUpTo(limit*setup.LagAgeToStepRatio).age/setup.LagAgeToStepRatio,
+	return min(max(g.oldestRecordAt(g.now, limit*setup.LagAgeToStepRatio).age/setup.LagAgeToStepRatio,
 		setup.ShortestGroupStep), limit)
 }
 
@@ -258,8 +260,9 @@ func (g *group) areAllArrivalsBelow(records float64) bool {
 	return g.areAllArrivalsBelow(records)
 }
 
-// runStep simulates one step, which ends at next.
-func (g *group) runStep(next sim.Time, slice time.Duration) {
+// runStep simulates one step, which ends at next. The age of the oldest record is measured at measuredAt, which is the
+// start of the step, or of the last of the steps that it combines.
+func (g *group) runStep(next, measuredAt sim.Time, slice time.Duration) {
 	g.keepsUpUntil = 0
 	defer g.sampleForwardBacklog(g.now)
 	for k := range g.streams {
@@ -288,7 +291,7 @@ func (g *group) runStep(next sim.Time, slice time.Duration) {
 	g.retries.endStep(g, next)
 	g.quota.endStep(g, next)
 	g.fetchLimits.endStep(g)
-	g.metrics.recordStep(g, next, got, g.withTimeInOutbox(g.oldestRecord()))
+	g.metrics.recordStep(g, next, got, g.withTimeInOutbox(g.oldestRecordAt(measuredAt, scenario.Forever)))
 	g.applyRetention(g.now, next)
 	g.now = next
 	g.countStep()

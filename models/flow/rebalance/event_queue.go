@@ -1,6 +1,7 @@
 package rebalance
 
 import (
+	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/sim"
@@ -47,6 +48,15 @@ func (q *eventQueue) schedule(at sim.Time, kind sim.Kind, entity sim.Entity, arg
 	}
 	l.events = append(l.events, sim.Event{At: at, Kind: kind, Entity: entity, Arg: arg})
 	q.headTimes[kind] = l.events[l.head].At
+}
+
+// nextTime returns the time of the earliest event, or Never.
+func (q *eventQueue) nextTime() sim.Time {
+	at := slices.Min(q.headTimes[:])
+	if due, ok := q.heap.NextEventTime(); ok {
+		return min(at, due)
+	}
+	return at
 }
 
 // popNext removes the earliest event and advances the clock to its time. If no event is due by

@@ -175,6 +175,15 @@ func (g *Group) NextDeadline() sim.Time {
 	return at
 }
 
+// NextEventTime returns when the group next handles a message, a timer or a deadline, or Never.
+func (g *Group) NextEventTime() sim.Time {
+	at := g.queue.nextTime()
+	if g.isClockSuspended || at == sim.Never {
+		return g.NextDeadline()
+	}
+	return min(at.Add(g.clockOffset), g.NextDeadline())
+}
+
 // RunUntil advances the group to the given simulation time.
 func (g *Group) RunUntil(until sim.Time) {
 	if g.outageEnd > 0 && g.outageEnd <= until {
