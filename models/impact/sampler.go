@@ -31,13 +31,12 @@ type Options struct {
 // Cache holds simulation results, keyed by the reduced scenario that produced them, so that similar
 // scenarios can reuse them. It is safe for concurrent use.
 type Cache struct {
-	sampleSets        memo[*incidentSampleSet]
-	baselines         memo[*Baseline]
-	groupBaselines    memo[*GroupBaseline]
-	degradations      memo[*degradationSample]
-	saturations       memo[baselineRun]
-	idleProbabilities memo[float64]
-	steadyStates      memo[*timelapse.SteadyState]
+	sampleSets     memo[*incidentSampleSet]
+	baselines      memo[*Baseline]
+	groupBaselines memo[*GroupBaseline]
+	degradations   memo[*degradationSample]
+	saturations    memo[baselineRun]
+	steadyStates   memo[*timelapse.SteadyState]
 }
 
 const (
@@ -60,12 +59,11 @@ type Sampler struct {
 	pool                runnerPool
 	// These caches are keyed by the arguments of the Sampler's methods. Their values come from the
 	// shared Cache, where topics with the same settings share one simulation.
-	sampleSetsByRequest        memo[*incidentSampleSet]
-	baselinesByRequest         memo[*Baseline]
-	groupBaselinesByRequest    memo[*GroupBaseline]
-	idleProbabilitiesByRequest memo[float64]
-	usedSamples                incidentSampleTracker
-	transactionState           *Sampler // samples __transaction_state; nil if no producer needs it
+	sampleSetsByRequest     memo[*incidentSampleSet]
+	baselinesByRequest      memo[*Baseline]
+	groupBaselinesByRequest memo[*GroupBaseline]
+	usedSamples             incidentSampleTracker
+	transactionState        *Sampler // samples __transaction_state; nil if no producer needs it
 	*Cache
 }
 

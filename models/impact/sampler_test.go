@@ -180,20 +180,6 @@ func TestSamplersShareCache(t *testing.T) {
 	if simulated > 0 || !reflect.DeepEqual(shared, alone) {
 		t.Errorf("%d runs are simulated again, for %+v; alone %+v", simulated, shared[0].Draws, alone[0].Draws)
 	}
-	idle := func() float64 {
-		simulated = 0
-		probability, err := NewSampler(mustParse(t, lowLoadScenario), Options{
-			Workers: 2, Cache: &cache, Progress: func(string, int, int) { simulated++ },
-		}).IdleProbability(t.Context(), 0, 0, 10, 100)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return probability
-	}
-	if first, again := idle(), idle(); simulated > 0 || first != again {
-		t.Errorf("%d runs at rest are simulated again; members wait for records %g and %g of the time",
-			simulated, first, again)
-	}
 }
 
 // TestCanceledSimulationIsNotCached checks that when the simulation of an incident is canceled, the

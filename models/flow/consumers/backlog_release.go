@@ -19,7 +19,6 @@ type flush struct {
 	records  backlog.Range
 	span     timespan.Span // when the records reach the log
 	hasBegun bool
-	delays   []time.Duration // those of the FlushSchedule that begin together; nil once the flush has begun
 	// withheldShare is the share of the partition's new records that join the flush until it begins.
 	withheldShare float64
 	withheldSince sim.Time
@@ -114,7 +113,7 @@ func (a *unevenArrivals) addFlushes(
 		}
 		start := f.StallEnd.Add(rest[0])
 		share := float64(n) / float64(len(f.Delays))
-		x := flush{records: held, span: timespan.Span{From: start, To: start.Add(duration)}, delays: rest[:n]}
+		x := flush{records: held, span: timespan.Span{From: start, To: start.Add(duration)}}
 		x.records.Count *= share
 		x.records.From = min(held.To, max(held.From, start.Add(-maxAge)))
 		if withholds && len(rest) < len(f.Delays) {
@@ -147,23 +146,11 @@ func (a *unevenArrivals) scheduleFlushes(g *group) {
 	}
 }
 
-// latestFlushStart returns when the last of the flushes before a given time began, or 0 if none has.
-func latestFlushStart(flushes []flush, before sim.Time) (latest sim.Time) {
-	for i := range flushes {
-		if start := flushes[i].span.From; start < before {
-			latest = max(latest, start)
-		}
-	}
-	return latest
-}
-
 // deliverFlushes passes the records that have reached the log by now to their consumers.
 func (a *unevenArrivals) deliverFlushes(g *group) {
 	hasDelivered := false
 	flushTime := time.Duration(0)
-	var starts []sim.Time      // when each instance begins to send to each partition
-	var spread []backlog.Range // records that arrive one batch at a time, or well before the step's last flush
-	latest := latestFlushStart(a.flushes, g.now)
+	var spread []backlog.Range // records that arrive one batch at a time
 	for i := range a.flushes {
 		f := &a.flushes[i]
 		if f.span.From >= g.now {
@@ -171,10 +158,6 @@ func (a *unevenArrivals) deliverFlushes(g *group) {
 		}
 		a.addWithheldRecords(g, f)
 		remainingTime := f.span.To.Sub(f.span.From)
-		for _, d := range f.delays {
-			starts = append(starts, f.span.From.Add(d-f.delays[0]))
-		}
-		f.delays = nil
 		sent := f.records
 		isSpread := remainingTime > setup.ShortestGroupStep || f.hasBegun
 		f.records.Count = 0
@@ -183,10 +166,6 @@ func (a *unevenArrivals) deliverFlushes(g *group) {
 			sent, f.records = f.records.Split(sent.Count * float64(g.now-f.span.From) / float64(f.span.To-f.span.From))
 			f.span.From = g.now
 			f.hasBegun = true
-		}
-		if !isSpread && g.canProcessWithin(&sent, latest.Sub(f.span.From)) {
-			spread = append(spread, sent)
-			continue
 		}
 		// A consumer that keeps up with a flush lags by the records that arrive during one fetch.
 		waiting := max(1, sent.Count*float64(2*g.oneWayNetworkDelay)/float64(setup.ShortestGroupStep))
@@ -204,21 +183,12 @@ func (a *unevenArrivals) deliverFlushes(g *group) {
 	if hasDelivered {
 		g.hasJustUnblockedPartition = true
 		g.metrics.recordLagAfterUnblock(g, flushTime)
-		g.metrics.recordAgeOfFurtherFlushes(g, starts)
 	}
 	// They count as lag only if consumers have not processed them by the end of the step.
 	for _, records := range spread {
 		g.deliver(records)
 	}
 	a.scheduleFlushes(g)
-}
-
-// canProcessWithin reports whether the owner of a readable partition can fetch and process its records in the
-// given time. A batch call waits for further records instead.
-func (g *group) canProcessWithin(records *backlog.Range, d time.Duration) bool {
-	x := &g.partitions[records.Partition]
-	return x.blockedSince == sim.Never && !g.usesBatchCalls() &&
-		records.Count < (d-2*g.oneWayNetworkDelay).Seconds()*g.maxThroughput(&g.members[x.ownerIndex])
 }
 
 // addWithheldRecords adds to a flush that begins now the records that its instances have held back since the

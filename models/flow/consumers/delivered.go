@@ -173,7 +173,7 @@ func countUnprocessed(ranges []backlog.Range) (n float64) {
 // pollFractionDone returns the fraction of the current poll that the member has processed.
 func (m *member) pollFractionDone(now sim.Time, paused bool) float64 {
 	if paused {
-		now = m.pause.since
+		now = m.pausedAt
 	}
 	if m.pollEnd <= m.pollStart {
 		return 1

@@ -115,8 +115,7 @@ type groupSettings struct {
 	oneWayNetworkDelay time.Duration
 	linkRoundTrip      time.Duration // to the group's cluster
 	// partitions of the topic to which the group forwards records with keys, or 0
-	keyedOutputPartitions     int
-	idleWhenPausedProbability float64 // chance that a member is waiting for records when it is paused
+	keyedOutputPartitions int
 	// shortest simulation step while each member's backlog is spread over all its partitions
 	minStepLength time.Duration
 }
@@ -155,8 +154,7 @@ type groupPartition struct {
 	// why the consumer has no valid offset and skips to the log end; None if it does not
 	resetToLatest way.Way
 	// the next owner skips the backlog up to this time; 0 if it skips nothing
-	skipsUntil    sim.Time
-	fetchesToSkip int // number of the owner's next fetches that will omit this partition
+	skipsUntil sim.Time
 }
 
 const noOwner int32 = -1
@@ -182,7 +180,7 @@ type member struct {
 	isLagging            bool
 	isDrainingWriteStall bool // the member lags because producers flush their buffers after a write stall
 	isNewlySlowed        bool // a slowdown that leads to evictions has begun since the member's last poll
-	pause                pauseState
+	pausedAt             sim.Time
 	hangsUntil           sim.Time // the member starts no poll before this time (consumer_hang)
 	batchCallEndsAt      sim.Time // the member processes no records before this time (awaitFullBatch)
 	commitReturnsAt      sim.Time // the member starts no poll before this time (awaitCommit)

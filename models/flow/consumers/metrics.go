@@ -262,33 +262,14 @@ func (gm *groupMetrics) recordLagAfterUnblock(g *group, flushTime time.Duration)
 		return
 	}
 	oldest := g.oldestRecord()
-	gm.raisePreviousAge(g, oldest, timespan.Scale(oldest.age, ageShare))
+	if age := timespan.Scale(oldest.age, ageShare); age > gm.previousStepLag.OldestRecordAge {
+		gm.previousStepLag.OldestRecordAge = age
+		g.waits.noteOldest(g, oldest)
+	}
 	_, lag := g.totalLag(g.now) // Include the partitions whose owners have not found their leaders yet.
 	lag -= total - remaining
 	gm.previousStepLag.LagRecords = max(gm.previousStepLag.LagRecords, lag)
 	gm.lagPeak.Observe(time.Duration(g.now), int64(lag+0.5), g.now <= gm.warmupEnd)
-}
-
-// recordAgeOfFurtherFlushes gives each flush after the first one of a step its own chance to meet the lag
-// measurement. The oldest records of a flush lag until they are fetched and their poll is committed.
-func (gm *groupMetrics) recordAgeOfFurtherFlushes(g *group, starts []sim.Time) {
-	slices.Sort(starts)
-	lagging := time.Duration(0)
-	for i := 1; i < len(starts); i++ {
-		lagging += min(starts[i].Sub(starts[i-1]), 2*g.oneWayNetworkDelay+g.commitLatency())
-	}
-	if lagging > 0 && timespan.Scale(setup.ShortestGroupStep, gm.random.Float64()) < lagging {
-		oldest := g.oldestRecord()
-		gm.raisePreviousAge(g, oldest, oldest.age)
-	}
-}
-
-// raisePreviousAge raises the lag at the end of the previous step to the age of a record in the queue of oldest.
-func (gm *groupMetrics) raisePreviousAge(g *group, oldest waitingRecord, age time.Duration) {
-	if age > gm.previousStepLag.OldestRecordAge {
-		gm.previousStepLag.OldestRecordAge = age
-		g.waits.noteOldest(g, oldest)
-	}
 }
 
 // endRebalancePause ends a partition's rebalance pause, if the partition had no owner.

@@ -6,16 +6,9 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
-	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
-
-// pauseState describes a member whose process is paused.
-type pauseState struct {
-	since              sim.Time
-	wasWaitingForFetch bool // the member had a fetch pending and no records to process
-}
 
 // pauseMember records that a member stops consuming its partitions now.
 func (g *group) pauseMember(member int32) {
@@ -23,9 +16,7 @@ func (g *group) pauseMember(member int32) {
 	g.transactions.leaveOpenUntilEvent(g, member, memberResumes)
 	g.markLagging(member)
 	g.membership.PauseMember(member, g.now.Sub(m.lastCommitTime(g, g.now)))
-	isIdle := g.idleWhenPausedProbability > 0 && m.pollRecordCount == 0 &&
-		g.random.Float64() < g.idleWhenPausedProbability
-	m.pause = pauseState{since: g.now, wasWaitingForFetch: isIdle}
+	m.pausedAt = g.now
 	g.identical.isStale = true
 	for p := range g.partitions {
 		if x := &g.partitions[p]; x.ownerIndex == member {
@@ -39,7 +30,7 @@ func (g *group) pauseMember(member int32) {
 // at a time.
 func (g *group) resumeMember(member int32) {
 	m := &g.members[member]
-	pausedFor := g.now.Sub(m.pause.since)
+	pausedFor := g.now.Sub(m.pausedAt)
 	m.pollStart = m.pollStart.Add(pausedFor)
 	m.pollEnd = m.pollEnd.Add(pausedFor)
 	g.identical.isStale = true
@@ -52,7 +43,6 @@ func (g *group) resumeMember(member int32) {
 		if x.ownerIndex != member || x.blockedSince != sim.Never {
 			continue
 		}
-		x.fetchesToSkip = 0
 		g.metrics.endRebalancePause(x, g.now)
 		share := g.partitionFractionOfMember(int32(p), m)
 		for _, l := range m.brokerBacklog.Ranges() {
@@ -120,9 +110,8 @@ func (g *group) endHang(member int32) {
 func (g *group) isHung(member int32) bool { return g.now < g.members[member].hangsUntil }
 
 // processStaleFetch counts the duplicates that a resumed member processes from partitions that it
-// lost while paused, and returns their processing time. A member with a pending fetch receives the
-// response before it learns of its removal from the group. A Java client handles the removal only
-// between polls. If it finishes a record within retry.backoff.ms, it also has time to fetch the backlog of those
+// lost while paused, and returns their processing time. A Java client handles its removal from the group only
+// between polls. If it finishes a record within retry.backoff.ms, it has time to fetch the backlog of those
 // partitions, beginning with the first broker that responds.
 func (g *group) processStaleFetch(member int32) time.Duration {
 	m := &g.members[member]
@@ -133,45 +122,21 @@ func (g *group) processStaleFetch(member int32) time.Duration {
 	if g.spec.Delivery == scenario.AtMostOnce { // The commit that precedes processing fails for a removed member.
 		return 0
 	}
-	paused := timespan.Span{From: m.pause.since, To: g.now}
-	var limit float64 // per partition
-	switch n := float64(len(owned)); {
-	case g.rules.BacksOffAfterSessionTimeout && g.spec.Protocol != scenario.ConsumerProtocol &&
-		!g.spec.IsShareGroup() &&
-		g.secondsPerRecord(m) < g.spec.Config.RetryBackoff.Seconds():
-		onFirstBroker := max(1, n/float64(g.brokerCount))
-		backlog := onFirstBroker * g.partitionArrivals(&g.partitions[owned[0]], paused)
-		limit = g.recordsDuringBackoff(member, max(1, min(backlog, g.recordsPerStalePoll(onFirstBroker)))) / n
-	case m.pause.wasWaitingForFetch:
-		owned = owned[:1]
-		limit = g.recordsPerStalePoll(1)
-	default:
+	if !g.rules.BacksOffAfterSessionTimeout || g.spec.Protocol == scenario.ConsumerProtocol || g.spec.IsShareGroup() ||
+		g.secondsPerRecord(m) >= g.spec.Config.RetryBackoff.Seconds() {
 		return 0
 	}
+	paused := timespan.Span{From: m.pausedAt, To: g.now}
+	onFirstBroker := max(1, float64(len(owned))/float64(g.brokerCount))
+	waiting := onFirstBroker * g.partitionArrivals(&g.partitions[owned[0]], paused)
+	poll := max(1, min(waiting, g.recordsPerStalePoll(onFirstBroker)))
+	limit := g.recordsDuringBackoff(member, poll) / float64(len(owned)) // per partition
 	records := 0.0
 	for _, p := range owned {
 		x := &g.partitions[p]
 		stale := min(g.partitionArrivals(x, paused), limit)
-		g.countStaleRecords(x, m.lostPartitionsWay, m.pause.since, stale)
+		g.countStaleRecords(x, m.lostPartitionsWay, m.pausedAt, stale)
 		records += stale
 	}
 	return time.Duration(records * g.secondsPerRecord(m) * float64(time.Second))
-}
-
-// idleWhenPausedProbability returns the probability that a member of a group is waiting for a fetch when it
-// is paused. It returns 0 if this cannot affect the results. Only a client that fetches inside poll returns the pending
-// response before it handles its removal from the group; see processStaleFetch.
-func (st *Stage) idleWhenPausedProbability(group int) (float64, error) {
-	g := &st.Spec.Groups[group]
-	i := slices.IndexFunc(st.Spec.Faults, func(f scenario.Fault) bool {
-		hits := f.Target.Kind == scenario.TargetClients ||
-			(f.Target.Kind == scenario.TargetGroupMember && f.Target.Group == group)
-		return f.Kind == scenario.ConsumerPause && hits && f.Duration > g.SessionTimeout()
-	})
-	if i < 0 || g.IsShareGroup() || !clientrules.OfConsumer(g.Client).FetchesOnlyInPoll {
-		return 0, nil
-	}
-	topic := g.Topics[0]
-	return st.Sampler.IdleProbability(st.Ctx, topic, group, st.MeanPartitionRate(topic, sim.Time(st.Spec.Faults[i].At)),
-		st.Producers.PeakPartitionRate(topic))
 }

@@ -39,7 +39,7 @@ func (st *Stage) prepareGroup(index int) error {
 }
 
 // attachFeatures gives the features that depend on other stages their inputs.
-func (st *Stage) attachFeatures(g *group) (err error) {
+func (st *Stage) attachFeatures(g *group) error {
 	if st.newObserver != nil {
 		g.metrics.observer = st.newObserver(g.index, newView(g))
 	}
@@ -60,9 +60,6 @@ func (st *Stage) attachFeatures(g *group) (err error) {
 	g.transactions, g.unsent, g.bursts = st.newOpenTransactions(g), st.newUnsentCopies(g), st.newBursts(g)
 	st.attachCompactedLogs(g)
 	st.attachChangelog(g)
-	if g.idleWhenPausedProbability, err = st.idleWhenPausedProbability(g.index); err != nil {
-		return err
-	}
 	return st.attachServiceLatency(g)
 }
 

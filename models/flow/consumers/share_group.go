@@ -24,8 +24,7 @@ func (g *group) attachShareGroup(run *setup.Run) {
 		return
 	}
 	g.shareSteps = shareSteps{
-		shortest:        min(max(2*setup.ShortestGroupStep, run.Spec.Duration/maxShareSteps), longestGroupStep),
-		firstRecordTime: func(int32) sim.Time { return g.now },
+		shortest: min(max(2*setup.ShortestGroupStep, run.Spec.Duration/maxShareSteps), longestGroupStep),
 	}
 	g.share = sharegroup.New(shareCore{g}, sharegroup.Config{
 		Run:            run,
@@ -72,12 +71,6 @@ func (st *Stage) prepareShareGroup(g *group) {
 		BrokerFaults: st.Faults.BrokerFaults(), Incidents: st.Incidents, WriteStalls: st.Effects.WriteStalls(),
 		PeakPartitionRate: st.Producers.PeakPartitionRate,
 	})...)
-	g.shareSteps.firstRecordTime = func(p int32) sim.Time {
-		x := effects.ReadOutage{From: g.now, RecordsVisibleAt: g.now.Add(g.spec.Config.Share.LockDuration)}
-		st.Incidents.StartAtFirstRecord(&x, g.spec.Topics[g.partitions[p].topicIndex], g.partitions[p].partitionNumber,
-			0)
-		return x.From
-	}
 }
 
 // notifyShareGroup passes an event to the share group, if there is one, before the event changes the member.

@@ -20,9 +20,6 @@ import (
 type shareSteps struct {
 	shortest  time.Duration
 	latencies latencyRun
-	// firstRecordTime draws when a partition receives its next record. It is the current time unless
-	// records are rare.
-	firstRecordTime func(p int32) sim.Time
 }
 
 // A share group's step is an eighth of the age of its backlog, because a fluid queue changes
@@ -116,11 +113,10 @@ func (g *group) applyShareAssignment(v *rebalance.OwnershipChange) {
 	g.applyOffsetReset(v.Partition)
 }
 
-// stallSharedPartition blocks a partition that no member serves. Its lag begins with its next record.
+// stallSharedPartition blocks a partition that no member serves.
 func (g *group) stallSharedPartition(p int32) {
-	if x := &g.partitions[p]; x.blockedSince == sim.Never {
+	if g.partitions[p].blockedSince == sim.Never {
 		g.blockPartition(&effects.ReadOutage{Partition: p})
-		x.blockedSince = g.shareSteps.firstRecordTime(p)
 	}
 }
 

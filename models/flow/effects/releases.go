@@ -39,16 +39,10 @@ type RecordRelease struct {
 // connections to one broker. Other connections recover independently, so their delays lie in between.
 func (f *FlushSchedule) ShiftForLeader(leader kafka.BrokerID) {
 	sampled := slices.Clone(f.Delays)
-	fraction := PhaseOfLeader(leader)
+	_, fraction := math.Modf(float64(leader) * math.Phi) // spread evenly for any number of brokers
 	for i := 1; i < len(sampled)-1; i++ {
 		f.Delays[i] += timespan.Scale(min(sampled[i+1]-sampled[i], sampled[i]-sampled[i-1]), fraction-0.5)
 	}
-}
-
-// PhaseOfLeader returns a fraction below 1. The fractions of any number of brokers are spread evenly.
-func PhaseOfLeader(leader kafka.BrokerID) float64 {
-	_, fraction := math.Modf(float64(leader) * math.Phi)
-	return fraction
 }
 
 // AddPartitionRelease adds the flush of the records that waited for one of a group's partitions.

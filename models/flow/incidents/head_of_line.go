@@ -19,10 +19,9 @@ import (
 
 // A blockedLeader is a broker whose responses wait for a failed follower.
 type blockedLeader struct {
-	stall      impact.TimeInterval // its longest write stall
-	backlog    impact.Backlog      // how producers send the records that waited behind that stall
-	cause      *breakdown.Cause
-	partitions []int // numbers of its stalled partitions
+	stall   impact.TimeInterval // its longest write stall
+	backlog impact.Backlog      // how producers send the records that waited behind that stall
+	cause   *breakdown.Cause
 }
 
 // applyHeadOfLineBlocking stalls acks=all writes to healthy partitions that share a leader with a
@@ -50,8 +49,6 @@ func (st *Stage) applyHeadOfLineBlocking(at sim.Time, classes []partitionClass, 
 				leaders[b] = new(blockedLeader)
 			}
 			leader := leaders[b]
-			_, number := st.Cluster.TopicOf(p)
-			leader.partitions = append(leader.partitions, number)
 			if wait.To > leader.stall.To {
 				leader.stall = wait
 				leader.backlog = outcomes[i].Backlog.WithoutDelays()
@@ -76,11 +73,6 @@ func (st *Stage) stallUnaffectedPartitions(topic int, at sim.Time, leaders []*bl
 			leader := leaders[st.Cluster.LeaderAt(p, at)-1]
 			if leader != nil && leader.stall.To > leader.stall.From && !affected[p] {
 				wait := leader.stall
-				share := 0.0
-				for _, number := range leader.partitions {
-					share += s.RecordFractionOfPartition(number)
-				}
-				wait.From += st.meanUnblockedTime(s, share, timespan.Span{From: at.Add(wait.From), To: at.Add(wait.To)})
 				st.Effects.AddWriteStall(effects.StreamStall{
 					Span:                  timespan.Span{From: at.Add(wait.From), To: at.Add(wait.To)},
 					StallsNewRecordsUntil: at.Add(wait.To),
@@ -94,7 +86,7 @@ func (st *Stage) stallUnaffectedPartitions(topic int, at sim.Time, leaders []*bl
 				})
 				reads := st.ReadStallsForAllGroups(topic, wait)
 				blocked := impact.Outcome{ProduceStall: wait, Backlog: leader.backlog, ConsumerGroupOutcomes: reads}
-				st.addReadOutages(p, at, &blocked, leader.cause, 0, 0)
+				st.addReadOutages(p, at, &blocked, leader.cause, 0)
 			}
 		}
 	}

@@ -4,10 +4,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/breakdown"
 	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/models/flow/faults"
-	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
@@ -33,18 +33,13 @@ func (st *Stage) applyIncidentOutcome(
 	for _, stall := range o.ProduceStalls() {
 		reroute := st.rerouteTimesFor(at, class, o, stall, othersWritable)
 		recovery := stallRecovery{
-			cause: class.stallCause, keepsLeader: class.placement[0] == 0, slack: st.timeoutSlack(at, class, o, stall),
-			outcome: o, incidentStart: at,
-		}
-		if stall == o.ProduceStall {
-			recovery.flushStarts = o.Backlog.FlushStarts
+			cause: class.stallCause, keepsLeader: class.placement[0] == 0, outcome: o, incidentStart: at,
 		}
 		reroute.leaderlessAt = st.advanceForShutdown(class, at.Add(stall.From), reroute.leaderlessAt)
 		if stall == o.ProduceStall {
 			st.addFailedSends(at, class, o, reroute)
 		}
 		for _, p := range class.partitions {
-			recovery.lostUntil = st.leaderMachineLostUntil(p, at.Add(stall.From))
 			recovery.requests = st.pendingRequestsOf(p, at.Add(stall.From), recovery.keepsLeader, o.UnderMinISRTime > 0)
 			gap := timespan.Span{From: at.Add(stall.From), To: at.Add(stall.To)}
 			st.stallPartition(p, gap, reroute, recovery)
@@ -61,7 +56,7 @@ func (st *Stage) applyIncidentOutcome(
 		}
 		st.Effects.RecordUnhealthy(effects.UnderReplicated, shrinkAt, outcome.UnderReplicatedTime, p)
 		st.countLosses(p, class, at, o)
-		st.addReadOutages(p, at, outcome, class.stallCause, draw, st.timeoutSlack(at, class, o, o.ProduceStall))
+		st.addReadOutages(p, at, outcome, class.stallCause, draw)
 	}
 }
 
@@ -114,6 +109,15 @@ func (st *Stage) advanceForShutdown(class *partitionClass, stalledAt, afterSessi
 	return stalledAt.Add(setup.MetadataRefreshDelay)
 }
 
+// A stallRecovery describes how the instances of a producer get past a sampled stall.
+type stallRecovery struct {
+	keepsLeader   bool // whether the leader only waits for a follower
+	requests      effects.PendingRequests
+	cause         *breakdown.Cause
+	outcome       *impact.Outcome // of the incident that has the stall
+	incidentStart sim.Time
+}
+
 // stallPartition records that writes to a partition were not acknowledged during the period gap,
 // and the longest wait of a record. others holds the times at which producers
 // without keys switch to other partitions.
@@ -122,7 +126,7 @@ func (st *Stage) stallPartition(p int32, gap timespan.Span, others partitionRero
 	for _, i := range st.StreamIndexesByTopic[topic] {
 		s := &st.Streams[i]
 		until := gap.To
-		waited := st.longestWaitInGap(s, number, gap, recovery)
+		waited := st.Faults.LongestWaitBetweenCrashes(s, gap)
 		if reroute := others.rerouteTimeFor(&st.Spec.Producers[s.ProducerIndex]); reroute < gap.To {
 			until = reroute
 			if limit := s.Config.DeliveryTimeout; limit != scenario.Forever {
@@ -155,27 +159,8 @@ func (st *Stage) stallPartition(p int32, gap timespan.Span, others partitionRero
 				waited = held
 			}
 		}
-		st.Effects.RaiseLongestStall(s, waited, recovery.causeOfWait(gap, waited))
+		st.Effects.RaiseLongestStall(s, waited, recovery.cause)
 	}
-}
-
-// longestWaitInGap returns the longest wait of a stream's records for a partition that acknowledges
-// no writes during gap.
-func (st *Stage) longestWaitInGap(
-	s *recordstream.Stream,
-	number int,
-	gap timespan.Span,
-	recovery stallRecovery,
-) timespan.Span {
-	waited := st.Faults.LongestWaitBetweenCrashes(s, gap)
-	if waited.Length() > 0 {
-		// The warm-up or a crash shortens the wait.
-		if drawn := st.drawLongestWait(s, number, gap, recovery); waited.Length() >= gap.Length() ||
-			drawn.Length() < waited.Length() {
-			return drawn
-		}
-	}
-	return waited
 }
 
 // pendingRequestsOf returns the unanswered requests for a partition whose stall begins at the given time.
@@ -189,4 +174,16 @@ func (st *Stage) pendingRequestsOf(p int32, at sim.Time, keepsLeader, isBelowMin
 	return effects.PendingRequests{
 		Brokers: len(st.Spec.Clusters[cluster].Brokers) - down, AreResent: keepsLeader && !isBelowMinISR,
 	}
+}
+
+// leaderFaultAt returns the fault of a partition's leader with which a stall begins, or nil.
+func (st *Stage) leaderFaultAt(p int32, stalledAt sim.Time) *faults.BrokerFault {
+	for i := range st.Faults.BrokerFaults() {
+		b := &st.Faults.BrokerFaults()[i]
+		if b.At.Sub(stalledAt).Abs() <= setup.MetadataRefreshDelay &&
+			slices.Contains(b.Brokers, st.Cluster.LeaderAt(p, b.At)) {
+			return b
+		}
+	}
+	return nil
 }

@@ -20,19 +20,12 @@ import (
 func (st *Stage) DelayReads(p int32, period timespan.Span) {
 	topic, _ := st.Cluster.TopicOf(p)
 	reads := st.ReadStallsForAllGroups(topic, impact.TimeInterval{To: period.To.Sub(period.From)})
-	st.addReadOutages(p, period.From, &impact.Outcome{ConsumerGroupOutcomes: reads}, nil, 0, 0)
+	st.addReadOutages(p, period.From, &impact.Outcome{ConsumerGroupOutcomes: reads}, nil, 0)
 }
 
 // addReadOutages records a read outage of a partition for each group that consumes it. cause is that of the
 // outcome's write stalls.
-func (st *Stage) addReadOutages(
-	p int32,
-	at sim.Time,
-	o *impact.Outcome,
-	cause *breakdown.Cause,
-	draw int,
-	slack time.Duration,
-) {
+func (st *Stage) addReadOutages(p int32, at sim.Time, o *impact.Outcome, cause *breakdown.Cause, draw int) {
 	st.Effects.RecordImpact(p, at, o)
 	topic, number := st.Cluster.TopicOf(p)
 	position := 0
@@ -40,16 +33,15 @@ func (st *Stage) addReadOutages(
 		if position == len(o.ConsumerGroupOutcomes) {
 			break
 		}
-		st.addReadOutagesOfGroup(groupReading{g, position, p, index, slack, cause}, at, o, draw)
+		st.addReadOutagesOfGroup(groupReading{g, position, p, index, cause}, at, o, draw)
 		position++
 	}
 }
 
 // A groupReading identifies a partition that a group consumes.
 type groupReading struct {
-	group, position  int           // index into Spec.Groups, and position among the topic's groups
-	partition, index int32         // global index, and index into the group's partitions
-	timeoutSlack     time.Duration // of the outcome's write stall
+	group, position  int   // index into Spec.Groups, and position among the topic's groups
+	partition, index int32 // global index, and index into the group's partitions
 	stallCause       *breakdown.Cause
 }
 
@@ -80,11 +72,7 @@ func (st *Stage) addReadOutagesOfGroup(r groupReading, at sim.Time, o *impact.Ou
 			delays = o.WithoutLateFlushes(delays)
 		}
 		x, ok := st.sampleReadOutage(at, &delays, stall.To)
-		slack := r.timeoutSlack
-		if stall != o.ProduceStall || x.RecordsVisibleAt.Add(setup.MetadataRefreshDelay) < at.Add(stall.To) {
-			slack = 0
-		}
-		if !ok || !st.StartAtFirstRecord(&x, topic, number, slack) {
+		if !ok {
 			continue
 		}
 		x.Partition = r.index

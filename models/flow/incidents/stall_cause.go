@@ -62,15 +62,6 @@ func (st *Stage) causeOfPhase(
 	return event, path
 }
 
-// causeOfWait returns the cause of one producer's wait in a sampled stall. A producer that sends its first request
-// late also waits later for the timeout of that request.
-func (r *stallRecovery) causeOfWait(stall, waited timespan.Span) *breakdown.Cause {
-	if r.cause == nil || waited.To <= stall.To || (r.slack == 0 && r.lostUntil == 0) {
-		return r.cause
-	}
-	return breakdown.Overlay([]breakdown.Stall{{Span: stall, Cause: r.cause}}, wait.RequestTimeout)
-}
-
 // explainHiddenRecords sets the StallCause of a read outage, if a write stall covers most of the time for which its
 // oldest record is hidden.
 func (st *Stage) explainHiddenRecords(x *effects.ReadOutage, writes breakdown.Stall) {

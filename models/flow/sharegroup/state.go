@@ -60,10 +60,9 @@ func findStateOutages(
 				From: b.At, Partition: int32(p), MemberResumeTimes: []effects.ConsumerResumeTime{{At: end}},
 				ResumeCause: cause.On(wait.Consumer), // Members wait for their acknowledgements.
 			}
-			if stall <= 0 || isIdle || !sampled.StartAtFirstRecord(&outage, x.topic, x.number, 0) {
+			if stall <= 0 || isIdle {
 				continue
 			}
-			outage.AppendedRecords = 0 // The first record is processed, and only its acknowledgement waits.
 			out.readOutages = append(out.readOutages, outage)
 			// A new leader cannot load the state, so it delivers no record that could be repeated.
 			keepsLeader := !isStopped(leaderBeforeFault(all, i, own))
