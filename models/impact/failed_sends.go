@@ -110,9 +110,9 @@ func (t *compressedTimeline) extrapolateFailures(
 	return sent
 }
 
-// MaxPartitionsPerConnection limits the partitions of matchConnectionLoad. The cost of a simulation grows with its
+// maxPartitionsPerConnection limits the partitions of matchConnectionLoad. The cost of a simulation grows with its
 // records, and this allows four times the usual number.
-const MaxPartitionsPerConnection = 4 * partitionsPerFailedLeaderPlacement
+const maxPartitionsPerConnection = 4 * partitionsPerFailedLeaderPlacement
 
 // matchConnectionLoad gives one failed leader as many partitions as in the full scenario, if a loss
 // is bounded per connection. With acks=0, a closed connection costs one write. A paused leader that
@@ -133,7 +133,7 @@ func (s *Sampler) matchConnectionLoad(incident *Incident, k *sampleKey) {
 	if k.affectedBrokerCount != 1 || k.partitionsPerLeader != nil || (!losesWrite && !losesRequests) {
 		return
 	}
-	perConnection := min(MaxPartitionsPerConnection, s.ledPartitionCount(incident.TopicIndex))
+	perConnection := min(maxPartitionsPerConnection, s.ledPartitionCount(incident.TopicIndex))
 	partitions := int(math.Round(roundToPowerOfSqrt2(perConnection)))
 	k.partitionsPerLeader = map[PlacementClass]int{k.placementClasses[len(k.placementClasses)-1]: partitions}
 	if losesRequests && k.log2Rate == stallTimingLog2Rate {

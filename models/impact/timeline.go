@@ -219,19 +219,6 @@ func (s *Sampler) brokerSearchTime(incident *Incident) (longest time.Duration) {
 // to weeks. A longer timeout does not expire in a sampled incident.
 const simulatedWaitLimit = 30 * time.Minute
 
-// HasVeryLongTimeout reports whether a timeout of the scenario may outlast simulatedWaitLimit. It
-// compares with half the limit, because a broker's and a client's timeout can follow each other.
-func HasVeryLongTimeout(spec *scenario.Spec) bool {
-	const limit = simulatedWaitLimit / 2
-	return slices.ContainsFunc(spec.Clusters, func(c scenario.Cluster) bool {
-		return guarantee.MaxFollowerLag(&c.Config) > limit
-	}) ||
-		slices.ContainsFunc(spec.Producers, func(p scenario.Producer) bool {
-			return max(p.Config.RequestTimeout, p.Config.MetadataMaxAge) > limit
-		}) ||
-		slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool { return g.Config.RequestTimeout > limit })
-}
-
 // maxISRRejoinTime returns how long a broker that restarts at the given instant can take to rejoin the
 // ISR, or 0 if no broker restarts then. With a shorter simulated wait, the next fault would find it
 // still out of sync.

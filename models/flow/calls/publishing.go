@@ -83,13 +83,3 @@ func ConfigureServiceModel(p *setup.Scenario) {
 		}
 	}
 }
-
-// FeedsServiceCallsThroughRollout reports whether a rollout that can be rolled back publishes to
-// Kafka while some group calls services.
-func FeedsServiceCallsThroughRollout(p *setup.Scenario) bool {
-	return slices.ContainsFunc(p.Spec.Groups, func(g scenario.Group) bool { return len(g.Processing.Calls) > 0 }) &&
-		slices.ContainsFunc(p.Spec.Requests, func(q scenario.RequestSource) bool {
-			return q.Rollout != nil && q.Rollout.Validator != nil &&
-				len(p.Spec.ReachablePublishingServices(q.Rollout.To)) > 0
-		})
-}

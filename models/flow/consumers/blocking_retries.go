@@ -58,17 +58,17 @@ const (
 	maxRetryQueueSteps   = 6_000_000 // steps multiplied by retry queues
 )
 
-// RetryQueueCount returns how many failing records can block a group at the same time.
-func RetryQueueCount(g *scenario.Group, partitions int) int {
+// retryQueueCount returns how many failing records can block a group at the same time.
+func retryQueueCount(g *scenario.Group, partitions int) int {
 	if g.Processing.Failing.BackoffBlocksConsumer() {
 		return g.MaxMembers()
 	}
 	return partitions
 }
 
-// RetryResolution returns how many failures to merge and the shortest step that keep a run within
+// retryResolution returns how many failures to merge and the shortest step that keep a run within
 // maxSimulatedFailures and maxRetryQueueSteps. Each failure blocks one queue for the time blocked.
-func RetryResolution(
+func retryResolution(
 	failures float64,
 	queues int,
 	blocked, run time.Duration,
@@ -81,10 +81,10 @@ func RetryResolution(
 
 func (b *blockingRetries) prepare(g *group) {
 	f := &g.failing
-	b.queues = make([]retryQueue, RetryQueueCount(g.spec, len(g.partitions)))
+	b.queues = make([]retryQueue, retryQueueCount(g.spec, len(g.partitions)))
 	failures := f.policy.Share * g.recordsBetween(0, g.timeline.loadEnd)
 	run := g.timeline.runEnd.Sub(0)
-	b.failuresPerEvent, b.minStepLength = RetryResolution(failures, len(b.queues), f.schedule.Duration, run)
+	b.failuresPerEvent, b.minStepLength = retryResolution(failures, len(b.queues), f.schedule.Duration, run)
 	b.seeksBack = b.failuresPerEvent == 1 && canSimulateSeeks(g.spec, failures, len(g.partitions), run)
 	b.failedRecords = map[int32]failedRecord{}
 	for i := range b.queues {

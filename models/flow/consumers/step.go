@@ -17,10 +17,10 @@ import (
 const (
 	// longestGroupStep is the polling interval of an autoscaler.
 	longestGroupStep = 15 * time.Second
-	// TimeSlicesPerStep is the number of parts into which a step is divided. maxStepWithUniformBacklog limits
+	// timeSlicesPerStep is the number of parts into which a step is divided. maxStepWithUniformBacklog limits
 	// the length of such a step. Both apply only while every lagging member's backlog is spread over all of
 	// its partitions.
-	TimeSlicesPerStep         = 4
+	timeSlicesPerStep         = 4
 	maxStepWithUniformBacklog = 5 * time.Second
 	// maxGroupSteps limits the number of steps for a group that always lags slightly. In a one-year run
 	// it gives steps of 3 s.
@@ -101,8 +101,8 @@ func (g *group) nextStepLength() (step, slice time.Duration) {
 		}) {
 		return slice, slice
 	}
-	step = max(slice, min(TimeSlicesPerStep*slice, maxStepWithUniformBacklog), g.minStepLength)
-	return step, step / TimeSlicesPerStep
+	step = max(slice, min(timeSlicesPerStep*slice, maxStepWithUniformBacklog), g.minStepLength)
+	return step, step / timeSlicesPerStep
 }
 
 // timeSliceUpTo returns the time slice that suits the age of the backlog, at most limit.

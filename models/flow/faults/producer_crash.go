@@ -29,7 +29,7 @@ func (st *Stage) resolveProducerCrashes() {
 	var faults []int
 	losesZone := zones.StopsAnyProducer(st.Spec)
 	for i := range st.Spec.Faults {
-		if f := &st.Spec.Faults[i]; CrashedProducerOf(st.Spec, f) != setup.NoIndex ||
+		if f := &st.Spec.Faults[i]; crashedProducerOf(st.Spec, f) != setup.NoIndex ||
 			(losesZone && (f.Kind == scenario.RackLoss || f.Kind == scenario.MachineLoss)) {
 			faults = append(faults, i)
 		}
@@ -44,7 +44,7 @@ func (st *Stage) resolveProducerCrashes() {
 		restartTimes[p] = make([]sim.Time, st.Spec.Producers[p].Instances)
 	}
 	for _, i := range faults {
-		if CrashedProducerOf(st.Spec, &st.Spec.Faults[i]) == setup.NoIndex {
+		if crashedProducerOf(st.Spec, &st.Spec.Faults[i]) == setup.NoIndex {
 			st.crashProducersInZone(i, restartTimes)
 		} else {
 			st.crashTargetedProducers(i, restartTimes)
@@ -59,7 +59,7 @@ func (st *Stage) resolveProducerCrashes() {
 // in restartTimes.
 func (st *Stage) crashTargetedProducers(i int, restartTimes [][]sim.Time) {
 	f := &st.Spec.Faults[i]
-	producer := CrashedProducerOf(st.Spec, f)
+	producer := crashedProducerOf(st.Spec, f)
 	down := timespan.Span{From: sim.Time(f.At), To: sim.Time(f.At).Add(f.Duration)}
 	c := ProducerCrash{Span: down, StopsService: f.Kind == scenario.ServiceCrash}
 	running := 0
@@ -81,8 +81,8 @@ func (st *Stage) crashTargetedProducers(i int, restartTimes [][]sim.Time) {
 	}
 }
 
-// CrashedProducerOf returns the index of the producer whose instances a fault kills, or NoIndex.
-func CrashedProducerOf(spec *scenario.Spec, f *scenario.Fault) int {
+// crashedProducerOf returns the index of the producer whose instances a fault kills, or NoIndex.
+func crashedProducerOf(spec *scenario.Spec, f *scenario.Fault) int {
 	switch {
 	case f.Kind == scenario.ProducerCrash:
 		return f.Target.Producer

@@ -2,7 +2,6 @@ package producers
 
 import (
 	"math"
-	"slices"
 	"sort"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
@@ -12,7 +11,6 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/flow/topology"
-	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/models/workload"
@@ -138,16 +136,4 @@ func (p *Producer) rejectedRecords(now sim.Time) (n float64) {
 		n += reported
 	}
 	return n
-}
-
-// HasOversizedRecordsThatFailOthers reports whether a rejected record can take other records with
-// it. Most libraries fail the whole batch, and a transaction that contains a failed record is aborted.
-func HasOversizedRecordsThatFailOthers(p *setup.Scenario) bool {
-	return slices.ContainsFunc(p.Streams, func(s recordstream.Stream) bool {
-		x := &p.Spec.Producers[s.ProducerIndex]
-		byClient, total := OversizedFractions(x, x.RecordSize, &p.Spec.Topics[s.TopicIndex])
-		return s.ForwardingGroupIndex == setup.NoIndex && total < 1 &&
-			((total > byClient && !clientrules.ProducerOf(x.Client).SplitsLargeBatches &&
-				x.Config.Library.BatchRecords != 1) || (total > 0 && x.Config.Transactional))
-	})
 }

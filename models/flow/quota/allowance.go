@@ -2,7 +2,6 @@ package quota
 
 import (
 	"math"
-	"slices"
 	"sort"
 	"time"
 
@@ -61,18 +60,6 @@ func (a *Allowance) MinAllowedRate(streams []recordstream.Stream, from, to sim.T
 
 // BurstWindow returns how many seconds' worth of unused quota the client can spend in a burst.
 func (a *Allowance) BurstWindow() time.Duration { return a.burstWindow }
-
-// IsNearLimit reports whether the client's peak rate is more than half of what one of its quotas allows.
-// It reports false for a nil Allowance.
-func (a *Allowance) IsNearLimit(streams []recordstream.Stream) bool {
-	return a != nil && slices.ContainsFunc(a.usages, func(c usage) bool {
-		peak := 0.0
-		for _, i := range c.streamIndexes {
-			peak += streams[i].PeakRate(0, streams[i].RateCurve().End())
-		}
-		return peak > c.maxRecordsPerSecond/2
-	})
-}
 
 // PeakUtilization returns the highest fraction of one of the client's quotas that all its users need at
 // their peak rates. It returns 0 for a nil Allowance.
