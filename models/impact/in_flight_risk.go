@@ -86,3 +86,27 @@ func (g *GroupOutcome) setUnconsumedRecords(unread PendingRecordsDistribution, h
 		}
 	}
 }
+
+// scaleRetriedRequests corrects the duplicates of acks=all requests that wait for a failed follower. A broker reads
+// one request of a connection at a time, so these duplicates grow with the size of a batch, and not with the rate.
+func (s *Sampler) scaleRetriedRequests(incident *Incident, k *sampleKey, outcomes []Outcome) {
+	clients := &s.topicClientsByIndex[incident.TopicIndex]
+	roundTrip := s.spec.Clusters[s.spec.Topics[incident.TopicIndex].Cluster].MedianRTT()
+	instances := float64(clients.producerInstanceCount)
+	realGap := instances / float64(incident.RatePerPartition)
+	sampledGap := instances * clients.simulatedProducerFraction() / float64(k.rate())
+	fillTime := 0.0
+	for i := range clients.distinctProducerConfigs {
+		p := &clients.distinctProducerConfigs[i]
+		if p.Keys.Count == 0 || p.Config.Acks != scenario.AcksAll || p.Config.Idempotence {
+			return
+		}
+		fillTime = max(fillTime, (p.Config.Linger + 2*roundTrip).Seconds())
+	}
+	for i, c := range incident.PlacementClasses {
+		if realGap < sampledGap && (c[0] == 0 || slices.ContainsFunc(incident.Faults, separatesOnlyServers)) {
+			// A batch covers the gap before its first record, and the time until it is sent.
+			outcomes[i].DuplicatedRecords *= (realGap + fillTime) / (sampledGap + fillTime)
+		}
+	}
+}

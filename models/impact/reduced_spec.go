@@ -114,7 +114,8 @@ func (s *Sampler) reducedSpec(k *sampleKey) *scenario.Spec {
 		if slices.ContainsFunc(k.faults, isPartition) {
 			// The flow model simulates the refreshes that lead consumers away from a deposed leader.
 			g.Config.MetadataMaxAge = scenario.Forever
-		} else if clientrules.AwaitsCommits(g) {
+		}
+		if clientrules.AwaitsCommits(g) && !slices.ContainsFunc(k.faults, separatesClients) {
 			commitPeriodically(g) // The flow model blocks commits, because it has the real coordinator.
 		}
 	}
@@ -209,6 +210,15 @@ func (s *Sampler) healthyBrokerCount(k *sampleKey) int {
 }
 
 func isPartition(f scenario.Fault) bool { return f.Kind == scenario.NetworkPartition }
+
+func separatesOnlyServers(f scenario.Fault) bool { return isPartition(f) && !separatesClients(f) }
+
+func separatesClients(f scenario.Fault) bool {
+	return slices.ContainsFunc(slices.Concat(f.Between[:]...), func(t scenario.Target) bool {
+		return t.Kind == scenario.TargetClients || t.Kind == scenario.TargetProducer ||
+			t.Kind == scenario.TargetGroupMember
+	})
+}
 
 // expandWildcardTargets replaces the targets in one side of a network partition that stand for all
 // unaffected brokers, all producers or all consumers of a reduced scenario.

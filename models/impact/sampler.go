@@ -146,6 +146,7 @@ func (s *Sampler) Outcomes(ctx context.Context, incident Incident, draw int) ([]
 	for i := range outcomes {
 		outcomes[i].scaleRecordCounts(bracket.recordCountMultiplier)
 	}
+	s.scaleRetriedRequests(&incident, &bracket.lowerRateKey, outcomes)
 	if bracket.lowerRateKey.isRateSensitive {
 		if err := s.correctDelaysAfterFollowerLoss(ctx, &bracket.evenlySpreadRecordsKey, &incident, t, draw,
 			outcomes); err != nil {

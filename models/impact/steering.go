@@ -20,8 +20,8 @@ func (s *Sampler) steersAroundIncident(incident *Incident) bool {
 		!slices.ContainsFunc(s.topicClientsByIndex[incident.TopicIndex].distinctProducerConfigs, stays)
 }
 
-// applySteering replaces the losses of the outcomes with those of a sample whose producers use their partitioner. The
-// usual sample has keys, so that every partition shows when it stalls and recovers.
+// applySteering replaces the losses of the outcomes with those of a sample whose producers use their partitioner, and
+// removes the stalls that they avoid. The usual sample has keys, so that every partition shows when it stalls.
 func (s *Sampler) applySteering(
 	ctx context.Context,
 	k sampleKey,
@@ -30,10 +30,15 @@ func (s *Sampler) applySteering(
 	draw int,
 	outcomes []Outcome,
 ) error {
-	hasLoss := slices.ContainsFunc(outcomes, func(o Outcome) bool {
-		return o.LostAckedRecords+o.TruncatedRecords+o.LostAcksZeroRecords > 0
+	// An instance knows of a smaller ISR after its next periodic metadata refresh.
+	maxAge := s.topicClientsByIndex[incident.TopicIndex].maxMetadataAge
+	stallsAfterRefresh := func(o Outcome) bool {
+		return o.ISRShrinkDelay > 0 && o.ProduceStall.From-o.ISRShrinkDelay > maxAge
+	}
+	mayChange := slices.ContainsFunc(outcomes, func(o Outcome) bool {
+		return o.LostAckedRecords+o.TruncatedRecords+o.LostAcksZeroRecords > 0 || stallsAfterRefresh(o)
 	})
-	if k.isRateSensitive || !hasLoss || !s.steersAroundIncident(incident) {
+	if k.isRateSensitive || !mayChange || !s.steersAroundIncident(incident) {
 		return nil
 	}
 	k.isSteered = true
@@ -43,6 +48,11 @@ func (s *Sampler) applySteering(
 		outcomes[i].LostAckedRecords = steered[i].LostAckedRecords
 		outcomes[i].TruncatedRecords = steered[i].TruncatedRecords
 		outcomes[i].LostAcksZeroRecords = steered[i].LostAcksZeroRecords
+		if stallsAfterRefresh(outcomes[i]) && steered[i].ProduceStall.duration() == 0 {
+			outcomes[i].ProduceStall = TimeInterval{}
+			outcomes[i].OtherProduceStalls = nil
+			outcomes[i].Backlog = Backlog{}
+		}
 	}
 	return err
 }

@@ -13,14 +13,43 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// scheduleBlockedCommits stalls a group that commits after each poll while a broker fault delays its commits.
-// A consumer does not poll during a synchronous commit, so its healthy partitions lag too.
+// scheduleBlockedCommits applies the broker faults that delay a group's commits. A consumer does not poll during a
+// synchronous commit, so its healthy partitions lag too. With periodic commits, only the committed offsets stall.
 func (st *Stage) scheduleBlockedCommits(g *group) {
-	if !g.awaitsCommits() || g.spec.Delivery == scenario.ExactlyOnce || g.spec.IsShareGroup() ||
-		len(st.Faults.BrokerFaults()) == 0 {
+	hasFaults := len(st.Faults.BrokerFaults()) > 0 || len(st.Faults.NetworkPartitions()) > 0
+	if !hasFaults || g.spec.Delivery == scenario.ExactlyOnce || g.spec.IsShareGroup() {
 		return
 	}
-	g.scheduleOffsetsOutages(st.Incidents.OffsetsOutagesOf(g.spec))
+	offline, belowMinISR := st.Incidents.OffsetsOutagesOf(g.spec)
+	unreplicated := st.Incidents.UnreplicatedCommitsOf(g.spec)
+	delays := st.commitDelaysOf(g)
+	switch {
+	case g.awaitsCommits():
+		g.scheduleOffsetsOutages(offline, belowMinISR)
+		config := &st.Spec.Clusters[st.Spec.CoordinatorCluster(g.spec)].Config
+		timeout := max(config.OffsetsCommitTimeout, clientrules.SyncCommitTimeout(g.spec))
+		for _, s := range unreplicated {
+			g.scheduleCommitOutage(s.From, commitOutage{until: s.To, timeout: timeout, cause: wait.SyncCommit})
+		}
+		for _, d := range delays {
+			g.scheduleAction(d.From, func() { g.blockNextCommits(d.To, d.cause) })
+		}
+	case g.commitsPeriodically():
+		stalls := slices.Concat(belowMinISR, unreplicated)
+		for _, d := range delays {
+			stalls = append(stalls, d.Span)
+		}
+		g.commitTracker.stalls = timespan.Union(stalls)
+	}
+}
+
+// A commitDelay is a period in which commits wait for a failed replica of __consumer_offsets.
+type commitDelay struct {
+	timespan.Span
+	cause wait.Event
+}
+
+func (st *Stage) commitDelaysOf(g *group) (delays []commitDelay) {
 	periods := st.Incidents.CoordinatorPeriods(g.spec)
 	replicas := st.Incidents.OffsetsReplicasOf(g.spec)
 	config := &st.Spec.Clusters[st.Spec.CoordinatorCluster(g.spec)].Config
@@ -44,9 +73,10 @@ func (st *Stage) scheduleBlockedCommits(g *group) {
 			delay = g.commitWaitForFailedFollower(b, config)
 		}
 		if delay > 0 {
-			g.scheduleAction(b.At, func() { g.blockNextCommits(b.At.Add(delay), cause) })
+			delays = append(delays, commitDelay{timespan.Span{From: b.At, To: b.At.Add(delay)}, cause})
 		}
 	}
+	return delays
 }
 
 // commitWaitForFailedFollower returns how long a failed follower of the offsets topic holds up a member. A member
@@ -71,7 +101,7 @@ func (g *group) commitWaitForFailedCoordinator(b *faults.BrokerFault, failover t
 	case g.rules.RejoinsAsNewMember && (!b.IsSilent() || b.Downtime > timeout):
 		// The new coordinator waits for the old member ids.
 		return min(failover, b.OutOfSyncTime()) + min(c.SessionTimeout, c.RebalanceTimeout+c.Library.JoinBackoff)
-	case !b.IsSilent() && g.retriesCommits():
+	case !b.IsSilent() && (g.retriesCommits() || !g.awaitsCommits()):
 		return min(failover, b.OutOfSyncTime())
 	case !b.IsSilent():
 		return 0

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -20,6 +21,45 @@ type commitTracker struct {
 	lastQueryPhase       sim.Time     // offset into the commit interval at the last query
 	// position of the first member that commits later in the interval than lastQueryPhase
 	nextCommitterPosition int
+	stalls                []timespan.Span // periods in which no periodic commit succeeds
+}
+
+// lastSuccessBy returns the latest time, up to the given one, at which a periodic commit could succeed.
+func (c *commitTracker) lastSuccessBy(at sim.Time) sim.Time {
+	for _, s := range c.stalls {
+		if s.From < at && at <= s.To {
+			return s.From
+		}
+	}
+	return at
+}
+
+func (c *commitTracker) isStalled(at sim.Time) bool { return c.lastSuccessBy(at) < at }
+
+// overdueRecords returns how many records have arrived since the group's commits stalled, or 0 outside a stall.
+func (c *commitTracker) overdueRecords(g *group, at sim.Time) float64 {
+	if from := c.lastSuccessBy(at); from < at {
+		return g.recordsBetween(from, at)
+	}
+	return 0
+}
+
+// commitsPeriodically reports whether members commit their processed records on a timer, without waiting.
+func (g *group) commitsPeriodically() bool {
+	return g.commitTiming == scenario.CommitAfterProcessing && g.spec.State == nil &&
+		g.spec.Delivery != scenario.ExactlyOnce
+}
+
+// processedWithoutCommit returns the processed records that add to the baseline's committed lag. lagFreeFraction is
+// the fraction of the load whose members keep up.
+func (g *group) processedWithoutCommit(at sim.Time, lagFreeFraction float64) (records float64) {
+	if !g.commitsPeriodically() {
+		return 0
+	}
+	for _, i := range g.laggingMembers {
+		records += g.members[i].uncommittedRecords
+	}
+	return records + float64(lagFreeFraction*g.commitTracker.overdueRecords(g, at))
 }
 
 // commitSums holds precomputed sums from which the uncommitted records of one record stream are
@@ -60,6 +100,10 @@ func (c *commitTracker) rebuild(g *group) {
 // uncommittedRecords returns how many records of one producer and topic are uncommitted at the
 // given time, assuming that all members keep up.
 func (c *commitTracker) uncommittedRecords(g *group, stream int, at sim.Time) float64 {
+	if from := c.lastSuccessBy(at); from < at {
+		overdue := g.streams[stream].unabortedRecordsBetween(from, at)
+		return c.uncommittedRecords(g, stream, from) + float64(g.readableFractionByStream[stream]*overdue)
+	}
 	if c.membersByCommitPhase == nil || c.needsRebuild {
 		c.rebuild(g)
 	}
@@ -170,6 +214,7 @@ func (g *group) commitInterval() time.Duration {
 // lastCommitTime returns the time of the member's latest periodic commit, assuming that the member
 // keeps up.
 func (m *member) lastCommitTime(g *group, at sim.Time) sim.Time {
+	at = g.commitTracker.lastSuccessBy(at)
 	interval := g.commitInterval()
 	elapsed := at.Sub(m.commitPhase) % interval
 	if elapsed < 0 {

@@ -126,7 +126,9 @@ func (d *drawnArrivals) prepare(g *group, spec *scenario.Spec, seed uint64) {
 	d.settlingTime = max(minSettlingTime, settlingJobCount*min(job, time.Hour), longestWait)
 	d.shortestStep = min(max(job/stepsPerJob, longestWait/stepsPerJob/2, shortestDrawnStepTime), longestGroupStep)
 	d.remainingSteps = maxDrawnMemberSteps / max(1, len(g.members))
-	d.isPermanent = hasQueues && loadEnd.Sub(0)/d.shortestStep <= time.Duration(d.remainingSteps/2)
+	// The records within a run are evenly spaced, so runs never queue if one member can process the whole load.
+	drawsQueues := d.isPerRecord || rate*g.activeMemberCount() >= g.usualThroughput()
+	d.isPermanent = hasQueues && drawsQueues && loadEnd.Sub(0)/d.shortestStep <= time.Duration(d.remainingSteps/2)
 }
 
 func (g *group) activeMemberCount() float64 {
@@ -406,7 +408,7 @@ func (d *drawnArrivals) advanceMember(g *group, i int32, next sim.Time) {
 	for at := g.now; c.Up && !c.Paused && at < next; {
 		receive(at)
 		if m.pollRecordCount == 0 {
-			if at >= m.nextCommitAt && at >= m.busy.To && g.membership.CanCommit(i) {
+			if at >= m.nextCommitAt && at >= m.busy.To && g.membership.CanCommit(i) && !g.commitTracker.isStalled(at) {
 				g.commit(m, at)
 			}
 			if !g.tryPoll(i, at, next) {

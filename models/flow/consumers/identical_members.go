@@ -124,7 +124,7 @@ func (g *group) copyProgress(i int32, t *identicalMembers) {
 	if x.pollRecordCount > 0 {
 		ended = x.pollStart
 	}
-	if ended < m.nextCommitAt {
+	if ended < m.nextCommitAt || g.commitTracker.isStalled(ended) {
 		return
 	}
 	due := m.nextCommitAt

@@ -27,6 +27,7 @@ type groupMetrics struct {
 	pendingLatencies backlog.UniformBuffer // reach DeliveryLatencyByTopic at the end of the run
 	// backlog sizes, by the fraction of the load read without lag: 0, 1/4, ..., 1
 	backlogSizesByLagFreeFraction [5]stats.Sketch
+	uncommittedByLagFreeFraction  [5]stats.Sketch // the same, plus the records of processedWithoutCommit
 	lagPeak                       tally.LagPeakTracker
 	duplicatesByTopic             []float64 // records processed twice, by topic
 	duplicateWaysByTopic          []effects.History
@@ -170,9 +171,23 @@ func (gm *groupMetrics) recordLagFreePeriod(g *group, until sim.Time) {
 		g.queue.draw(g, timespan.Span{From: at, To: next}, level)
 		at = next
 	}
+	gm.recordCommitStalls(g, until)
 	gm.callActivity.record(g, 0, true)
 	gm.lagPeak.Observe(time.Duration(until), 0, until <= gm.warmupEnd)
 	gm.appendTimeSeriesPoints(g, until, 0, 0)
+}
+
+// recordCommitStalls records the committed lag that builds up until the given time, although all members keep up.
+func (gm *groupMetrics) recordCommitStalls(g *group, until sim.Time) {
+	measured := []timespan.Span{{From: max(g.now, gm.warmupEnd), To: until}}
+	for _, s := range timespan.Intersect(g.commitTracker.stalls, measured) {
+		var first, last float64
+		for k := range g.streams {
+			first += g.commitTracker.uncommittedRecords(g, k, s.From)
+			last += g.commitTracker.uncommittedRecords(g, k, s.To)
+		}
+		backlog.AddUniformDistribution(&gm.CommittedLag, time.Duration(first), time.Duration(last), float64(s.Length()))
+	}
 }
 
 // recordStep records the lag at the end of a step in which lagging members received laggingArrivals
@@ -211,6 +226,7 @@ func (gm *groupMetrics) recordStep(g *group, next sim.Time, laggingArrivals floa
 		// The step shows no lag, so the readable partitions have the lag of the baseline.
 		part = 0
 		lagFree = timespan.Scale(d, min(1, readable/all))
+		gm.recordCommitStalls(g, g.now.Add(lagFree))
 	}
 	gm.lagFreeLoadHistogram.Add(all/d.Seconds(), lagFree, usual)
 	d -= lagFree
@@ -218,7 +234,10 @@ func (gm *groupMetrics) recordStep(g *group, next sim.Time, laggingArrivals floa
 		g.waits.noteOldest(g, oldest)
 		return
 	}
-	sizes := &gm.backlogSizesByLagFreeFraction[int(part*float64(len(gm.backlogSizesByLagFreeFraction)-1)+0.5)]
+	bucket := int(part*float64(len(gm.backlogSizesByLagFreeFraction)-1) + 0.5)
+	uncommitted := max(lag, before.LagRecords) + g.processedWithoutCommit(next, part)
+	gm.uncommittedByLagFreeFraction[bucket].Add(rounding.ToInt(uncommitted), uint64(d))
+	sizes := &gm.backlogSizesByLagFreeFraction[bucket]
 	backlog.AddUniformDistribution(sizes, time.Duration(before.LagRecords+0.5), time.Duration(lag+0.5), float64(d))
 	backlog.AddUniformDistribution(&gm.LagTime, before.OldestRecordAge, age, float64(d))
 	g.waits.recordLag(g, before.OldestRecordAge, oldest, d)

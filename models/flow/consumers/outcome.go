@@ -116,10 +116,11 @@ func (o Outcome) AddBacklogSizes(to *LagAndLatencyDistributions, baselines []bas
 		committed += b.DurationNanos * b.MemberCountRatio * mean(b.Baseline.CommittedLag)
 	}
 	sizes := &o.group.metrics.backlogSizesByLagFreeFraction
+	uncommitted := &o.group.metrics.uncommittedByLagFreeFraction
 	for i := range sizes {
 		share := float64(i) / float64(len(sizes)-1)
 		baseline.MergeWithOffset(&to.LagRecords, &sizes[i], share*lag/duration)
-		baseline.MergeWithOffset(&to.CommittedLag, &sizes[i], share*committed/duration)
+		baseline.MergeWithOffset(&to.CommittedLag, &uncommitted[i], share*committed/duration)
 	}
 }
 

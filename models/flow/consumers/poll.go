@@ -241,6 +241,7 @@ func (g *group) finishPoll(member int32) {
 		commitBy = missed
 		canCommit = g.commitsInBackground()
 	}
+	canCommit = canCommit && !g.commitTracker.isStalled(commitBy)
 	m.hasFailedCommit = !canCommit
 	if canCommit && commitBy >= m.nextCommitAt {
 		due := g.commit(m, commitBy)

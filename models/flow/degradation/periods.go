@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/incidents"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
@@ -49,10 +50,8 @@ func (st *Stage) sampleDegradedPeriods(
 		}
 		if !x.AtPeakLoad.HasLaggingFollower() {
 			shrinkAt = sim.Never
-		} else if limit := st.Spec.Clusters[clusterIndex].Config.ReplicaLagTimeMax; shrinkAt == sim.Never {
-			// Leaders check their followers every half of replica.lag.time.max.ms
-			// (ReplicaManager.startup), each with its own phase. This is the mean.
-			shrinkAt = x.From.Add(limit + limit/4)
+		} else if shrinkAt == sim.Never {
+			shrinkAt = x.From.Add(incidents.MeanISRShrinkDelay(&st.Spec.Clusters[clusterIndex].Config))
 		}
 		after := x
 		x.To = min(x.To, shrinkAt)

@@ -96,6 +96,26 @@ func (b *BrokerFault) NeedsCatchUp() bool {
 		(b.Kind != scenario.BrokerPause || b.Downtime >= minPauseForCatchUp || b.ReplacementFault != nil)
 }
 
+// HasFaultDuringCatchUp reports whether a broker of a cluster fails while another one fetches the data that it missed.
+func (st *Stage) HasFaultDuringCatchUp(cluster int) bool {
+	all := st.BrokerFaults()
+	for i := range all {
+		b := &all[i]
+		if !b.NeedsCatchUp() || len(b.Brokers) == 0 || st.Cluster.ClusterOf(b.Brokers[0]) != cluster {
+			continue
+		}
+		isOther := func(x kafka.BrokerID) bool {
+			return st.Cluster.ClusterOf(x) == cluster && !slices.Contains(b.Brokers, x)
+		}
+		for k := i + 1; k < len(all) && all[k].At < b.InSyncAt(); k++ {
+			if all[k].At > b.LogRecoveryEnd() && slices.ContainsFunc(all[k].Brokers, isOther) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // LosesLogs reports whether the brokers return with empty disks.
 func (b *BrokerFault) LosesLogs() bool {
 	return b.ReplacementFault != nil || b.Kind == scenario.DiskLoss

@@ -138,3 +138,46 @@ func (st *Stage) downtimesOf(broker kafka.BrokerID) (periods []timespan.Span) {
 	}
 	return timespan.Union(periods)
 }
+
+// UnreplicatedCommitsOf returns the periods in which network partitions keep a group's commits from being replicated.
+func (st *Stage) UnreplicatedCommitsOf(g *scenario.Group) (periods []timespan.Span) {
+	for _, p := range st.Faults.NetworkPartitions() {
+		if p.ClusterIndex == st.Spec.CoordinatorCluster(g) {
+			periods = append(periods, st.unreplicatedCommitsDuring(p, g)...)
+		}
+	}
+	return timespan.Union(periods)
+}
+
+func (st *Stage) unreplicatedCommitsDuring(p *faults.NetworkPartition, g *scenario.Group) []timespan.Span {
+	c := &st.Spec.Clusters[p.ClusterIndex].Config
+	coordinator := st.CoordinatorAt(g, p.From-1)
+	replicas := st.OffsetsReplicasOf(g)
+	cutOff := slices.DeleteFunc(slices.Clone(replicas), func(b kafka.BrokerID) bool {
+		return !p.Separates(b, coordinator)
+	})
+	inSync := len(replicas) - len(cutOff)
+	isRegistered := func(b kafka.BrokerID) bool { return !slices.Contains(p.FencedBrokers, b) }
+	switch {
+	case len(cutOff) == 0:
+		return nil
+	case isRegistered(coordinator) && inSync < scenario.EffectiveMinISR(c.OffsetsMinInsyncReplicas, len(replicas)):
+		return []timespan.Span{p.Span}
+	case !isRegistered(coordinator) || !slices.ContainsFunc(cutOff, isRegistered):
+		return []timespan.Span{{From: p.From, To: min(p.To, p.FencedAt)}}
+	}
+	untilShrink := p.Capped(MeanISRShrinkDelay(c))
+	periods := []timespan.Span{untilShrink}
+	for _, down := range st.downtimesOf(coordinator) {
+		if inSync == 1 && untilShrink.To < down.From && down.From <= p.To { // No other replica can take over.
+			periods = append(periods, down)
+		}
+	}
+	return periods
+}
+
+// MeanISRShrinkDelay returns how long a leader takes to remove a follower that has fallen behind. Leaders check their
+// followers every half of replica.lag.time.max.ms (ReplicaManager.startup), each with its own phase.
+func MeanISRShrinkDelay(c *scenario.BrokerConfig) time.Duration {
+	return c.ReplicaLagTimeMax + c.ReplicaLagTimeMax/4
+}

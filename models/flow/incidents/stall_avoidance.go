@@ -135,7 +135,8 @@ func (st *Stage) avoidanceOf(x effects.StreamStall, stalls []effects.StreamStall
 	}
 	evenRate := rate / float64(s.PartitionCount())
 	unblockedAt := x.From
-	sentBy := func(seconds float64) float64 { return evenRate * min(seconds, customPartitionerReactionTime.Seconds()) }
+	reaction := st.partitionerReactionTime(&x)
+	sentBy := func(seconds float64) float64 { return evenRate * min(seconds, reaction.Seconds()) }
 	if p.Partitioner == scenario.DefaultPartitioner {
 		q := newStalledQueues(p, s, rate, stalledFraction)
 		q.blockOthers(stalls, timespan.Span{From: x.From, To: until}, stalledFraction)
@@ -151,6 +152,20 @@ func (st *Stage) avoidanceOf(x effects.StreamStall, stalls []effects.StreamStall
 	capacity := st.Clients[s.ProducerIndex].BufferCapacityRecords() / (stalledFraction * float64(s.PartitionCount()))
 	a.phases = growth.phases(expiredUntil, x.From.Add(s.Config.DeliveryTimeout), capacity)
 	return a
+}
+
+// partitionerReactionTime returns for how long a custom partitioner adds records to a stall. It avoids a closed
+// connection at once, so only the batches that linger or are in flight remain.
+func (st *Stage) partitionerReactionTime(x *effects.StreamStall) time.Duration {
+	s := &st.Streams[x.StreamIndex]
+	if x.PartitionNumber == setup.NoIndex {
+		return customPartitionerReactionTime
+	}
+	b := st.leaderFaultAt(int32(st.Cluster.FirstPartition(s.TopicIndex)+x.PartitionNumber), x.From)
+	if b == nil || b.IsSilent() || b.KeepsRunning() {
+		return customPartitionerReactionTime
+	}
+	return s.Config.Linger + 2*st.NetworkDelayByCluster[st.Spec.Topics[s.TopicIndex].Cluster]
 }
 
 // queueGrowth describes the records that one producer instance sends to a stalled partition.

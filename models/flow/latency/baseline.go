@@ -99,7 +99,7 @@ func (st *Stage) addSampledGroupMetrics(g *Group) (err error) {
 	}
 	st.explainBaselines(g, &slowed)
 	st.Consumers.CountBaselineRecords(g.outcome.Index, g.baselines)
-	if g.LagTime.Count() > 0 || len(st.Degradation.Periods()) > 0 {
+	if g.LagTime.Count() > 0 || g.CommittedLag.Count() > 0 || len(st.Degradation.Periods()) > 0 {
 		g.outcome.AddBacklogSizes(&g.LagAndLatencyDistributions, g.baselines)
 		g.addBaselines(&slowed)
 		return nil
@@ -125,7 +125,7 @@ func (g *Group) addBaselines(slowed *slowedShares) {
 	for _, b := range g.baselines {
 		g.LagRecords.MergeScaled(b.Baseline.LagRecords, b.MemberCountRatio, b.DurationNanos*(1-slowed.degradedTime))
 		g.LagTime.MergeScaled(b.Baseline.LagTime, 1, b.DurationNanos*(1-slowed.contendedTime-slowed.degradedTime))
-		g.CommittedLag.MergeScaled(b.Baseline.CommittedLag, b.MemberCountRatio, b.DurationNanos)
+		g.CommittedLag.MergeScaled(b.Baseline.CommittedLag, b.MemberCountRatio, b.DurationNanos*(1-slowed.degradedTime))
 		for k, share := range slowed.recordsByTopic {
 			g.DeliveryLatencyByTopic[k].MergeScaled(b.Baseline.DeliveryLatency, 1, b.RecordCount*(1-share)/topics)
 		}

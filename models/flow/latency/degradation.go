@@ -99,18 +99,20 @@ func (st *Stage) addDegradedLag(x *slowdown, reads *impact.DegradedReads, share 
 	x.group.addDegradedLagRecords(reads, share)
 }
 
-// addDegradedLagRecords adds the lag in records for a share of the lag-free time. It is the healthy
-// lag plus the records that are in flight to consumers.
+// addDegradedLagRecords adds the lag in records and the committed lag for a share of the lag-free time. Each is the
+// healthy lag plus the records that are in flight to consumers.
 func (g *Group) addDegradedLagRecords(reads *impact.DegradedReads, share float64) {
-	var healthy, inFlight, none stats.Sketch
+	var healthy, committed, inFlight, none stats.Sketch
 	for _, b := range g.baselines {
 		healthy.MergeScaled(b.Baseline.LagRecords, b.MemberCountRatio, b.DurationNanos)
+		committed.MergeScaled(b.Baseline.CommittedLag, b.MemberCountRatio, b.DurationNanos)
 	}
 	if reads.LagRecords != nil {
 		inFlight.MergeScaled(reads.LagRecords, reads.LagRecordsScale, float64(reads.LagRecords.Count()))
 	}
 	none.Add(0, 1)
 	baseline.MergeWithQuantileDelay(&g.LagRecords, &healthy, &inFlight, &none, share*float64(healthy.Count()))
+	baseline.MergeWithQuantileDelay(&g.CommittedLag, &committed, &inFlight, &none, share*float64(committed.Count()))
 }
 
 // topicRecordsDuring returns the number of records that a topic receives during a period.

@@ -163,6 +163,24 @@ type RunFacts struct {
 	ProducersBesideOverload []int
 	// LongestStallsWithoutQuorum holds, by producer, its longest wait for an ISR that no controller can shrink.
 	LongestStallsWithoutQuorum map[int]time.Duration
+	// ClustersFailingInCatchUp are the clusters in which a broker failed while another one was catching up.
+	ClustersFailingInCatchUp []int
+}
+
+// catchUpLossOmissions covers acks=1 records whose leader fails while catch-up traffic delays its in-sync followers.
+func catchUpLossOmissions(spec *scenario.Spec, clusters []int) []result.Omission {
+	exposed := slices.DeleteFunc(allIndexesOf(spec.Producers), func(i int) bool {
+		p := &spec.Producers[i]
+		return p.Config.Acks != scenario.AcksLeader || !slices.Contains(clusters, spec.Topics[p.Topic].Cluster)
+	})
+	if len(exposed) == 0 {
+		return nil
+	}
+	return []result.Omission{{
+		Metrics: []string{metricname.RecordsLostAcked, metricname.RecordsTruncated},
+		Reason:  "the flow model does not simulate the failure of a broker whose followers are slowed by a catch-up",
+		OnlyFor: labelsDownstreamOf(spec, exposed),
+	}}
 }
 
 // quorumLossOmissions returns the omissions of a run in which writes stall without a controller.
@@ -204,6 +222,7 @@ func quorumLossOmissions(spec *scenario.Spec, stalls map[int]time.Duration) (lis
 // RunOmissions returns what the flow model did not compute in one run, in addition to Omissions.
 func RunOmissions(spec *scenario.Spec, run RunFacts) []result.Omission {
 	list := quorumLossOmissions(spec, run.LongestStallsWithoutQuorum)
+	list = append(list, catchUpLossOmissions(spec, run.ClustersFailingInCatchUp)...)
 	if run.IsOverloaded {
 		list = append(list, overloadOmissions(spec)...)
 	}

@@ -294,7 +294,7 @@ func (s scopeQuery) consumerZeroRules() []zeroRule {
 			"skipped records",
 			[]string{metricname.RecordsLostSkipped},
 			mildFaults&^when(mayRestartInSwitch, switchToMirror) | lateConsumerFault |
-				when(commitLate, serverOutage|lateOutage),
+				when(commitLate && !s.maySkipAfterTruncation(), serverOutage|lateOutage),
 		},
 		{"deleted records", []string{metricname.RecordsLostRetention}, anyKnownFault &^ earlyConsumerFault},
 		{
@@ -304,6 +304,14 @@ func (s scopeQuery) consumerZeroRules() []zeroRule {
 		},
 		{"records in flight", []string{metricname.RecordsInFlightAtEnd}, when(s.Drain > 0, drain)},
 	}
+}
+
+// maySkipAfterTruncation reports whether a consumer without truncation detection (KIP-320) can follow an unclean
+// election. It keeps its position, and misses the records that the new leader writes below it.
+func (s scopeQuery) maySkipAfterTruncation() bool {
+	canLoseISR := len(s.Faults) > 1 || s.HasFault(func(f *scenario.Fault) bool { return f.Process != nil })
+	return canLoseISR && s.hasTopic(func(t *scenario.Topic) bool { return t.Config.UncleanElection }) &&
+		s.hasGroup(func(g *scenario.Group) bool { return clientrules.OfConsumer(g.Client).IgnoresTruncation })
 }
 
 func hasQuota(g *scenario.Group) bool { return g.Config.Quota.LimitsConsumers() }

@@ -131,5 +131,10 @@ func (st *Stage) omissions() []result.Omission {
 		ProducersBesideOverload:    st.Overload.UnlimitedProducers(),
 		LongestStallsWithoutQuorum: st.Incidents.LongestStallsWithoutQuorum(),
 	}
+	for c := range st.Spec.Clusters {
+		if st.Faults.HasFaultDuringCatchUp(c) {
+			facts.ClustersFailingInCatchUp = append(facts.ClustersFailingInCatchUp, c)
+		}
+	}
 	return append(slices.Clone(st.ScenarioOmissions), limitations.RunOmissions(st.Spec, facts)...)
 }
