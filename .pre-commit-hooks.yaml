@@ -7,6 +7,7 @@
   entry: sh -c 'kafkasim audit --quiet "$@" || [ $? = 98 ]' --
   args: [.]
   pass_filenames: false
+  always_run: true # otherwise, pre-commit skips a commit that only deletes a file
 
 - id: kafkasim-check
   name: kafkasim check

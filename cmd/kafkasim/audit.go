@@ -204,7 +204,7 @@ func (s *session) writeAudit(r *audit.Report, o *auditOptions, outputs map[strin
 		if o.formats.jsonPath == "-" || o.formats.markdownPath == "-" { // GitHub also reads commands from stderr.
 			log = s.stderr
 		}
-		err = errors.Join(err, render.WriteAuditAnnotations(log, r))
+		err = errors.Join(err, render.WriteAuditAnnotations(verbatimWriter{log}, r))
 	}
 	err = errors.Join(err, outputs[o.sarifPath].commitWith(func(w io.Writer) error {
 		return render.WriteAuditSARIF(w, r)

@@ -1,11 +1,15 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -26,11 +30,6 @@ func TestAuditOfRepositories(t *testing.T) {
 	folder := t.TempDir()
 	if err != nil || txtar.Write(archive, folder) != nil {
 		t.Fatal("cannot unpack the repositories:", err)
-	}
-	simulate := func(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
-		set := emptyPartialResult(spec, spec.Replications)
-		set.Partial = false
-		return set, nil
 	}
 	places := expectedPlaces()
 	for path, want := range map[string]struct {
@@ -64,7 +63,8 @@ func TestAuditOfRepositories(t *testing.T) {
 	} {
 		t.Run(path, func(t *testing.T) {
 			t.Parallel()
-			got := executeWithoutSearch(simulate, "audit", filepath.Join(folder, path), "--quiet", "--json", "-")
+			got := executeWithoutSearch(simulateNoMetrics, "audit", filepath.Join(folder, path), "--quiet", "--json",
+				"-")
 			var r audit.Report
 			if err := json.Unmarshal([]byte(got.stdout), &r); err != nil {
 				t.Fatalf("%v: %+v", err, got)
@@ -84,6 +84,79 @@ func TestAuditOfRepositories(t *testing.T) {
 			}
 		})
 	}
+}
+
+func simulateNoMetrics(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
+	set := emptyPartialResult(spec, spec.Replications)
+	set.Partial = false
+	return set, nil
+}
+
+// Each line of the archive's comment has a folder, its exit code, and words that describeAudit must return, or with
+// an exclamation mark must not. The folder * has the files that its siblings share.
+func TestAuditReportsOnlyWhatItKnows(t *testing.T) {
+	effort.SkipIfShort(t)
+	t.Parallel()
+	archive, err := txtar.ParseFile("testdata/repositories/ledger.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	archive.Files = append(archive.Files, txtar.File{
+		Name: "large-traffic-file/traffic.csv", Data: bytes.Repeat([]byte("1000,7000\n"), 1_700_000),
+	})
+	for line := range strings.Lines(string(archive.Comment)) {
+		want := strings.Fields(line)
+		t.Run(want[0], func(t *testing.T) {
+			t.Parallel()
+			folder := unpackRepository(t, archive, want[0])
+			got := executeWithoutSearch(simulateNoMetrics, "audit", folder, "--quiet", "--json", "-", "--patch",
+				filepath.Join(folder, "fixes.patch"))
+			var r audit.Report
+			if err := json.Unmarshal([]byte(got.stdout), &r); err != nil {
+				t.Fatalf("%v: %+v", err, got)
+			}
+			text := describeAudit(&r)
+			if strconv.Itoa(got.exitCode) != want[1] || slices.ContainsFunc(want[2:], func(word string) bool {
+				word, isUnwanted := strings.CutPrefix(word, "!")
+				return strings.Contains(text, word) == isUnwanted
+			}) {
+				t.Errorf("got %d, want %v:\n%s\n%q", got.exitCode, want[1:], text, r.Undecided)
+			}
+		})
+	}
+}
+
+func unpackRepository(t *testing.T, archive *txtar.Archive, name string) (folder string) {
+	t.Helper()
+	folder = t.TempDir()
+	for _, f := range archive.Files {
+		relative, isOwn := strings.CutPrefix(strings.Replace(f.Name, "*", filepath.Base(name), 1), name+"/")
+		if !isOwn {
+			continue
+		}
+		file := filepath.Join(folder, relative)
+		if err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o700), os.WriteFile(file, f.Data, 0o600)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return folder
+}
+
+func describeAudit(r *audit.Report) string {
+	var lines []string
+	for _, f := range r.Findings {
+		lines = append(lines, fmt.Sprintf("%s:%s %s", f.Severity, f.Rule, f.Title))
+		if f.InPatch {
+			lines = append(lines, "patched")
+		}
+	}
+	for _, u := range r.Unread {
+		lines = append(lines, "unread:"+filepath.Base(u.File))
+	}
+	if len(r.Failures) > 0 {
+		lines = append(lines, "simulated")
+	}
+	return strings.Join(lines, "\n")
 }
 
 func summarizeAudit(r *audit.Report) (environments, rules string) {

@@ -298,7 +298,7 @@ func (s *session) writeCheckReport(r *gate.Report, out checkOutputs) error {
 		writeErr = errors.Join(writeErr, format.file.commitWith(func(w io.Writer) error { return format.write(w, r) }))
 	}
 	if s.getenv("GITHUB_ACTIONS") == "true" {
-		writeErr = errors.Join(writeErr, render.WriteGitHubAnnotations(s.stdout, r))
+		writeErr = errors.Join(writeErr, render.WriteGitHubAnnotations(verbatimWriter{s.stdout}, r))
 	}
 	return errors.Join(writeErr, render.WriteCheckReport(s.stdout, r, render.TerminalOptions{
 		Width: s.outputWidth(), UseColour: s.shouldUseColour(),

@@ -185,6 +185,8 @@ func stubGitHubAction(uses string, options any) string {
 		return "true # nothing is kept"
 	case name == "actions/setup-go":
 		return "ls " + with("go-version-file") + " " + with("cache-dependency-path")
+	case name == "github/codeql-action/upload-sarif":
+		return "ls " + with("sarif_file")
 	case name == "actions/upload-artifact":
 		return fmt.Sprintf("mkdir -p 'artifacts/%s' && cp %s 'artifacts/%[1]s'", with("name"), with("path"))
 	case name == "actions/download-artifact":

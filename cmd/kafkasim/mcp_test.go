@@ -122,6 +122,11 @@ func TestMCPListsReadOnlyTools(t *testing.T) {
 			t.Fatalf("got %v and %v, want a read-only tool", tool, err)
 		}
 		names = append(names, tool.Name)
+		for name, argument := range tool.InputSchema.(toolArgs)["properties"].(toolArgs) {
+			if _, isSingle := argument.(toolArgs)["type"].(string); !isSingle {
+				t.Errorf("the argument %s of %s has several types", name, tool.Name)
+			}
+		}
 	}
 	if want := []string{"audit", "lookup", "plan", "run"}; !slices.Equal(names, want) {
 		t.Errorf("the tools are %v, want %v", names, want)

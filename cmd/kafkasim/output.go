@@ -7,21 +7,40 @@ import (
 	"strings"
 	"sync"
 	"syscall"
+
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // A stickyErrorWriter remembers the first error of the underlying writer and writes nothing
 // afterwards. The program checks this error before it exits, so a failed write is never missed.
 type stickyErrorWriter struct {
-	dest         io.Writer
-	status       *statusLine // is erased before each write; may be nil
-	mutex        sync.Mutex
-	err          error
-	isDestClosed bool // true once the pipe or terminal that receives the output has been closed
+	dest          io.Writer
+	status        *statusLine // is erased before each write; may be nil
+	mutex         sync.Mutex
+	err           error
+	isWorkflowLog bool // GitHub Actions reads commands from the output
+	isDestClosed  bool // true once the pipe or terminal that receives the output has been closed
 }
+
+// GitHub's runner ignores the indent of a command, and finds its older syntax anywhere in a line.
+var workflowCommandRegex = regex.Lazy(`((?:^|[\r\n])[\s\v\x{85}\pZ]*:)(:)|(##)(\[)`)
+
+// Write writes p. In a workflow's log, it breaks up any text from a user's files that would be a command.
+func (w *stickyErrorWriter) Write(p []byte) (int, error) {
+	text := p
+	if w.isWorkflowLog {
+		text = workflowCommandRegex().ReplaceAll(p, []byte("$1$3 $2$4"))
+	}
+	n, err := verbatimWriter{w}.Write(text)
+	return min(n, len(p)), err
+}
+
+// A verbatimWriter writes kafkasim's own workflow commands.
+type verbatimWriter struct{ *stickyErrorWriter }
 
 // Write writes p, or returns the first error that occurred earlier. If the pipe has been closed (as
 // by head) or the terminal is gone, further output is discarded without an error.
-func (w *stickyErrorWriter) Write(p []byte) (int, error) {
+func (w verbatimWriter) Write(p []byte) (int, error) {
 	w.status.clear()
 	w.mutex.Lock()
 	defer w.mutex.Unlock()

@@ -74,6 +74,8 @@ func (p program) run(ctx context.Context, args []string, stdin io.Reader, stdout
 		stdout:    &stickyErrorWriter{dest: stdout, status: status},
 		stderr:    &stickyErrorWriter{dest: stderr, status: status},
 	}
+	s.stdout.isWorkflowLog = s.isInGitHubActions()
+	s.stderr.isWorkflowLog = s.isInGitHubActions()
 	s.guardSimulators()
 	s.files.logf = s.logf
 	s.files.protectStdStreams(stdin, stdout, stderr)

@@ -87,10 +87,11 @@ type VolumeType struct {
 	Throughput       unit.ByteRate `yaml:"throughput"` // throughput included in the base price
 	// MaxThroughput is the highest throughput that can be provisioned. Each MiB/s above Throughput
 	// costs PricePerMiB per month.
-	MaxThroughput unit.ByteRate `yaml:"most"`
-	PricePerMiB   float64       `yaml:"price_per_mib"`
-	IOPSPerGiB    float64       `yaml:"iops_per_gib"` // baseline IOPS per GiB; 0 if performance is independent of size
-	CanShrink     bool          `yaml:"shrinks"`      // whether a volume can be made smaller again
+	MaxThroughput        unit.ByteRate `yaml:"most"`
+	PricePerMiB          float64       `yaml:"price_per_mib"`
+	ChargesAllThroughput bool          `yaml:"charges_all"`  // provisioning also charges for the included throughput
+	IOPSPerGiB           float64       `yaml:"iops_per_gib"` // baseline IOPS per GiB; 0 if performance is independent of size
+	CanShrink            bool          `yaml:"shrinks"`      // whether a volume can be made smaller again
 }
 
 // AWSCatalogue returns the built-in catalogue of AWS instance and volume types.

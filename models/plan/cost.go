@@ -91,6 +91,15 @@ func (c *Catalogue) monthlyCost(p *Plan, d *Demand, controllers int) MonthlyCost
 	}
 }
 
+// throughputPrice returns the monthly price of a volume's provisioned throughput.
+func (v *VolumeType) throughputPrice(throughput unit.ByteRate) float64 {
+	charged := max(0, throughput-v.Throughput)
+	if charged > 0 && v.ChargesAllThroughput {
+		charged = throughput
+	}
+	return float64(charged) / float64(unit.MiB) * v.PricePerMiB
+}
+
 // clusterCostLines returns the prices of brokers, storage and controllers, before the negotiated discount.
 func (c *Catalogue) clusterCostLines(p *Plan, d *Demand, controllers int) []CostLineItem {
 	n := float64(p.Brokers)
@@ -100,8 +109,7 @@ func (c *Catalogue) clusterCostLines(p *Plan, d *Demand, controllers int) []Cost
 	}
 	lines := append(make([]CostLineItem, 0, 8), CostLineItem{CostBrokers, n * p.Machine.PricePerHour * paidHours})
 	if v := p.Disk.Volume; v != nil {
-		each := float64(p.Disk.Size)/float64(unit.GiB)*v.PricePerGiBMonth +
-			max(0, float64(p.Disk.Throughput-v.Throughput))/float64(unit.MiB)*v.PricePerMiB
+		each := float64(p.Disk.Size)/float64(unit.GiB)*v.PricePerGiBMonth + v.throughputPrice(p.Disk.Throughput)
 		lines = append(lines, CostLineItem{CostVolumes, n * each})
 	}
 	if c.HasManagedStorage() {

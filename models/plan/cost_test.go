@@ -206,3 +206,16 @@ func TestEveryInstanceTypeIsHardware(t *testing.T) {
 		}
 	}
 }
+
+func TestMSKChargesForAllProvisionedThroughput(t *testing.T) {
+	t.Parallel()
+	volume := &VolumeType{Throughput: 250 << 20, PricePerMiB: 0.08, ChargesAllThroughput: true}
+	for _, c := range []struct {
+		throughput unit.ByteRate
+		want       float64
+	}{{250 << 20, 0}, {300 << 20, 24}} {
+		if got := volume.throughputPrice(c.throughput); !(math.Abs(got-c.want) <= 1e-9) {
+			t.Errorf("%v costs %g, want %g", c.throughput, got, c.want)
+		}
+	}
+}

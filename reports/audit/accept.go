@@ -22,7 +22,6 @@ type AcceptedFinding struct {
 	Finding
 	Reason     string `json:"reason"`
 	AcceptedAt string `json:"accepted_at"` // FILE:LINE of the comment or the entry
-	IsComment  bool   `json:"-"`
 }
 
 // An acceptor applies the ignore comments and the entries of .kafkasim.yaml.
@@ -122,7 +121,7 @@ func (a *acceptor) split(findings []Finding) (remaining []Finding, accepted []Ac
 				part.Title, f.Title = part.title(), f.title()
 			}
 			a.used[e.Location] = true
-			accepted = append(accepted, AcceptedFinding{part, e.Reason, e.String(), slices.Contains(comments, e)})
+			accepted = append(accepted, AcceptedFinding{part, e.Reason, e.String()})
 		}
 		if !isAccepted {
 			remaining = append(remaining, f)

@@ -98,6 +98,8 @@ type Report struct {
 	// PatchAdvice holds what a user must do before or after applying the patch.
 	PatchAdvice []string `json:"patch_advice,omitempty"`
 
+	// Checked counts what production defines, as in "1 cluster and 8 topics". It is "" if there is nothing.
+	Checked string `json:"-"`
 	// ActionNotes holds those of the notes that point to a likely mistake of the user.
 	ActionNotes []string `json:"-"`
 
@@ -188,6 +190,7 @@ func SetupOf(d *draft.Draft, read parse.ReadFile) *Setup {
 func Run(ctx context.Context, setup *Setup, simulate Simulator) (*Report, error) {
 	r := inspect(setup).report()
 	r.addUnknowns(setup.Notes)
+	r.Checked = describeCounts(1, len(setup.Spec.Topics), 0, 0)
 	sims := newSimulations(simulate, false)
 	if err := sims.complete(ctx, []*laboratory{sims.newLaboratory("", setup, r)},
 		func(*Finding) bool { return false }); err != nil {
@@ -233,6 +236,9 @@ func (in *inspector) report() *Report {
 func (r *Report) addUnread(notes []inventory.Note, isProduction bool) {
 	for _, n := range mergeNotes(notes, func(n inventory.Note) bool { return n.IsUnread }) {
 		u := Unread{File: n.File, Reason: strings.TrimPrefix(n.Text, "not read: ")}
+		if n.Advice != "" {
+			u.Reason += ". " + n.Advice
+		}
 		if n.Line > 0 {
 			u.Reason = "line " + strconv.Itoa(n.Line) + ": " + u.Reason
 		}

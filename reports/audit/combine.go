@@ -67,10 +67,48 @@ func (p *Project) Run(ctx context.Context, simulate Simulator) (*Report, error) 
 		r.Assumptions = slices.Concat(r.Assumptions, first.Draft.Assumptions, p.describeUncheckedGroups(),
 			[]string{processingAssumption})
 	}
+	p.addChecked(r)
 	p.applyConfig(r, a)
 	p.addDoubts(r, reports, undecided.texts)
 	r.conclude()
 	return r, nil
+}
+
+// addChecked counts what production defines. A report cannot pass on assumptions alone.
+func (p *Project) addChecked(r *Report) {
+	clusters := 0
+	var topics []string
+	clients := map[string][]string{} // by section of the scenario
+	for _, t := range p.Targets {
+		if t.Kind != environment.Production || t.Err != nil {
+			continue
+		}
+		clusters += len(t.Inventory.Clusters)
+		topics = append(topics, t.Draft.DefinedTopics...)
+		for owner := range t.Draft.ClientLocations { // order: the names are only counted
+			section, name, _ := strings.Cut(owner, ".")
+			clients[section] = append(clients[section], name)
+		}
+	}
+	r.Checked = describeCounts(clusters, len(distinct(topics)), len(distinct(clients["producers"])),
+		len(distinct(clients["consumers"])))
+	if r.Checked == "" && len(p.Overrides) == 0 && len(r.ProductionEnvironments()) > 0 {
+		r.Undecided = append(r.Undecided,
+			"Nothing was checked, because no cluster, topic or client of production was read. "+
+				"Add the folders that define them, or use --from-cluster.")
+	}
+}
+
+// describeCounts lists the counts that are not 0.
+func describeCounts(clusters, topics, producers, groups int) string {
+	var phrases []string
+	nouns := []string{"cluster", "topic", "producer", "consumer group"}
+	for i, count := range []int{clusters, topics, producers, groups} {
+		if count > 0 {
+			phrases = append(phrases, format.Count(count, nouns[i]))
+		}
+	}
+	return format.List(phrases)
 }
 
 // describeUncheckedGroups returns one assumption for all groups in production whose handlers were not followed, if any.
@@ -110,6 +148,7 @@ func (p *Project) auditTargets(ctx context.Context, simulate Simulator, a *accep
 		}
 		open, _ := a.split(r.Findings)
 		r.openNotes = withoutReported(a.withoutAccepted(t.notes(), t), open, a.linesOf)
+		addAdvice(r.openNotes)
 		r.addUnknowns(r.openNotes)
 		if t.state != nil && t.Kind == environment.Production && simulate != nil {
 			t.laboratory = p.sims.newLaboratory(t.Name, t.Setup, r)

@@ -88,7 +88,7 @@ func (in *inspector) newTrial(index int, p *scenario.Producer) trial {
 		tr.voters = safeReplicationFactor
 	}
 	tr.subject = "topic " + cmp.Or(in.Spellings["topics."+t.Name], t.Name)
-	if in.StandIns["topics."+t.Name] || in.Creators["topics."+t.Name] != "" {
+	if in.StandIns["topics."+t.Name] || in.GuessedTopics["topics."+t.Name] || in.Creators["topics."+t.Name] != "" {
 		tr.subject = defaultTopicSubject
 	}
 	for i := range in.Spec.Producers {

@@ -46,6 +46,7 @@ type change struct {
 	owner        string // path for --set of the cluster, topic or client
 	name, value  string
 	oldValue     string
+	isOpaque     bool                  // unknown code reads the value
 	isForBrokers bool                  // it sets the min.insync.replicas that topics inherit
 	at           configfile.Location   // the line that has the old value; the zero value if there is none
 	inCode       inventory.Replacement // the only edit that is made if that line is source code
@@ -191,12 +192,15 @@ func (in *inspector) addAt(f Finding, subject string, at configfile.Location) {
 	if f.noun == "topic" && in.StandIns[path] {
 		subject = in.clusterName()
 		in.describeAsDefault(&f)
+	} else if in.GuessedTopics[path] {
+		in.describeAsDefault(&f)
 	} else if file := in.Creators[path]; file != "" {
 		subject = ""
 		f.noun = ""
 		f.statement = "Topics that " + file + " creates have " + f.statement
 	}
 	for i := range f.changes {
+		f.changes[i].isOpaque = in.isOpaque(&f.changes[i])
 		f.changes[i].oldValue = in.settings[f.changes[i].owner+" "+f.changes[i].name].Value
 	}
 	f.File = at.File
@@ -215,6 +219,16 @@ func (in *inspector) addAt(f Finding, subject string, at configfile.Location) {
 	if in.Address != "" {
 		merged.Commands = append(merged.Commands, in.commandsFor(f.changes)...)
 	}
+}
+
+// isOpaque reports whether unknown code reads the line that a change edits, or one next to which it adds a setting.
+func (in *inspector) isOpaque(c *change) bool {
+	if c.at.Line > 0 {
+		return slices.Contains(in.OpaqueLines, c.at)
+	}
+	return slices.ContainsFunc(c.anchors, func(a configfile.Property) bool {
+		return slices.Contains(in.OpaqueLines, a.Location)
+	})
 }
 
 // describeAsDefault turns the statement about a topic into one about the brokers' defaults.

@@ -102,6 +102,7 @@ const (
 	omittedSecret = "the line may hold a secret, which the diff would show"
 	omittedInCode = "the client does not get the value as a literal, " +
 		"and a constant or variable in code may have other uses"
+	omittedOpaque   = "the application or image reads this value with its own code, so check which values it accepts"
 	omittedNotPlain = "the value is not written there as a plain literal, " +
 		"and there is no similar setting next to which it could be added"
 	omittedNoEffect = "the edit does not remove the finding when the files are read again"
@@ -240,6 +241,10 @@ func (p *patcher) pendingAttempts() (all []attempt) {
 // dropWaitingChanges leaves out the changes of a finding from the first one that must wait.
 func (p *patcher) dropWaitingChanges(a *attempt) {
 	for i := range len(a.finding.changes) - p.dropped[a.fixKey] {
+		if a.finding.changes[i].isOpaque {
+			p.dropFrom(a, i, omittedOpaque)
+			return
+		}
 		if reason := p.states[a.state].deployment.findObstacle(&a.finding.changes[i]); reason != "" {
 			p.dropFrom(a, i, reason)
 			return

@@ -107,16 +107,7 @@ func Load(ctx context.Context, in Input) (*Project, error) {
 	if len(p.Targets) == 0 {
 		return nil, &NothingFoundError{notes}
 	}
-	p.ensureProduction(environments)
 	return p, p.checkOverrides()
-}
-
-// ensureProduction adds a production environment if only tests and examples have clients, but other source code
-// mentions Kafka too.
-func (p *Project) ensureProduction(environments []*environment.Environment) {
-	if e := environments[0].WithProgram(); e != nil && p.Targets[0].Kind != environment.Production {
-		p.Targets = slices.Insert(p.Targets, 0, p.newTarget(e))
-	}
 }
 
 // isRedundant reports whether an environment has nothing about Kafka, or only repeats an earlier one by accident.

@@ -137,23 +137,7 @@ func TestMoreReplicasForAKafkaTopicNeedCruiseControl(t *testing.T) {
 	}
 }
 
-func TestSourceOutsideTestsIsProduction(t *testing.T) {
-	t.Parallel()
-	for name, want := range map[string]int{"src/app.js": 1, "test/app.js": 0} {
-		in := Input{Resolve: func(context.Context, map[string]string) ([]inventory.File, []inventory.Note, error) {
-			return []inventory.File{
-				{Path: "test/k.yaml", Text: topicManifest("t", 1)},
-				{Path: name, Code: &inventory.Code{IsIncidental: true}},
-			}, nil, nil
-		}}
-		r := must(must(Load(t.Context(), in))(t).Run(t.Context(), nil))(t)
-		if got := r.ProductionEnvironments(); len(got) != want {
-			t.Errorf("with %s, production is %v", name, got)
-		}
-	}
-}
-
-func TestPatchWritesANumberForAnUnknownLibrary(t *testing.T) {
+func TestPatchLeavesAVariableWithAnUnknownReader(t *testing.T) {
 	t.Parallel()
 	repository := testRepository{
 		texts: map[string]string{"k.yaml": "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: shop}\n" +
@@ -161,7 +145,7 @@ func TestPatchWritesANumberForAnUnknownLibrary(t *testing.T) {
 			"              value: \"1\"\n"},
 	}
 	p, r := repository.audit(t, nil)
-	if diff, _ := must(p.Patch(t.Context(), r))(t).Diff(); !strings.Contains(string(diff), `value: "-1"`) {
+	if diff, _ := must(p.Patch(t.Context(), r))(t).Diff(); len(diff) > 0 || r.Findings[0].Omission != omittedOpaque {
 		t.Errorf("got %s", diff)
 	}
 }

@@ -79,6 +79,8 @@ func (c client) checkRetryTime(p *scenario.Producer, base trial) {
 	retries, _ := retriesLasting(p, session+session/8)
 	if clientrules.ProducerOf(p.Client).ConnectUsesRetry && p.Config.Retries < retries {
 		c.addRetriesFinding(p, "before a crashed leader is replaced", leaderCrash(), base)
+	} else if p.Client == scenario.Librdkafka && p.Config.Retries < retries && c.origin("retries") != "" {
+		c.addRetriesFinding(p, "if a leader change takes long", leaderCutOff(), base)
 	}
 }
 

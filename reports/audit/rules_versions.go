@@ -3,6 +3,7 @@ package audit
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/dependency"
 	"github.com/kafkasim/kafkasim/internal/scanner/draft"
@@ -18,10 +19,17 @@ const ClientVersionRule = "client-version"
 func (in *inspector) checkClientVersions() {
 	for _, d := range in.dependencies() {
 		rows := d.Library.Incompatibilities(d.Versions.IsBefore, in.cluster.Version == scenario.V40)
+		if len(d.SASLMechanisms) > 0 && !slices.Contains(d.SASLMechanisms, "") && !usesSCRAM(&d) {
+			rows = slices.DeleteFunc(rows, func(row kafkaconfig.Incompatibility) bool { return row.IsForSCRAM })
+		}
 		if len(rows) > 0 && (d.Doubt == "" || len(d.Producers)+len(d.Groups) > 0) {
 			in.addIncompatibility(&d, rows)
 		}
 	}
+}
+
+func usesSCRAM(d *draft.Dependency) bool {
+	return strings.Contains(strings.ToUpper(strings.Join(d.SASLMechanisms, " ")), "SCRAM")
 }
 
 // dependencies returns the libraries in the dependency files, or without such files, those whose version
@@ -66,7 +74,9 @@ func (in *inspector) addIncompatibility(d *draft.Dependency, rows []kafkaconfig.
 	library := d.Library.DisplayName()
 	row := rows[0]
 	name := "The dependency on " + library + " " + d.Versions.String()
-	isCertain := func(row kafkaconfig.Incompatibility) bool { return d.Doubt == "" && row.IsCertain(len(d.Groups) > 0) }
+	isCertain := func(row kafkaconfig.Incompatibility) bool {
+		return d.Doubt == "" && row.IsCertain(len(d.Groups) > 0) && (!row.IsForSCRAM || usesSCRAM(d))
+	}
 	if i := slices.IndexFunc(rows, isCertain); i >= 0 {
 		row = rows[i]
 	}
@@ -77,11 +87,17 @@ func (in *inspector) addIncompatibility(d *draft.Dependency, rows []kafkaconfig.
 		File:      d.File,
 		Line:      d.Line,
 		Subjects:  slices.Compact(slices.Concat(in.spell("producers.", d.Producers), in.spell("consumers.", d.Groups))),
-		Evidence: fmt.Sprintf("Kafka 4 removed old request versions (KIP-896). Before version %s of the client, %s.",
+		Evidence: fmt.Sprintf("Before version %s of the client, %s.",
 			row.FixedIn, row.Problem),
 		Fix: fmt.Sprintf("Upgrade %s to %s or later.", library, rows[len(rows)-1].FixedIn),
 	}
+	if !row.IsForSCRAM {
+		f.Evidence = "Kafka 4 removed old request versions (KIP-896). " + f.Evidence
+	}
 	switch {
+	case row.IsForSCRAM && !usesSCRAM(d):
+		f.Severity = Info
+		f.statement = fmt.Sprintf("%s needs version %s to use SCRAM with Kafka 4", name, row.FixedIn)
 	case in.cluster.Version.IsBefore(scenario.V40):
 		f.Severity = Info
 		f.statement = name + " must be upgraded before the cluster moves to Kafka 4"
@@ -108,7 +124,7 @@ func (in *inspector) addIncompatibility(d *draft.Dependency, rows []kafkaconfig.
 
 // checkRecordFormat finds a client whose settings select the record format of Kafka before 0.11.
 func (c client) checkRecordFormat(otherSettings []scenario.Setting) {
-	s, found := c.Library.FindOldRecordFormat(otherSettings)
+	s, found := c.FindOldRecordFormat(otherSettings)
 	if !found {
 		return
 	}

@@ -87,6 +87,9 @@ func (o *Outcome) describe() string {
 // maxTableSize is the number of topics and clients up to which the whole setup is simulated.
 const maxTableSize = 200
 
+// maxTablePartitions is the same limit for partitions.
+const maxTablePartitions = 10_000
+
 // runOrdinaryFailures simulates the whole setup with the ordinary failures. isOpen reports that they can change the
 // verdict. Unless wantsAll is set, it runs only those that a brief report shows.
 func (l *laboratory) runOrdinaryFailures(ctx context.Context, isOpen, wantsAll bool) {
@@ -143,9 +146,13 @@ func (s *Setup) isGrounded(failure string) bool {
 func (l *laboratory) ordinaryCases(isDecisive bool) (cases []standard.FaultCase, scale float64) {
 	r := l.report
 	spec := l.setup.Spec
-	if len(spec.Topics)+len(spec.Producers)+len(spec.Groups) > maxTableSize {
+	partitions := 0
+	for i := range spec.Topics {
+		partitions += spec.Topics[i].Partitions
+	}
+	if len(spec.Topics)+len(spec.Producers)+len(spec.Groups) > maxTableSize || partitions > maxTablePartitions {
 		r.Notes = append(r.Notes,
-			"the ordinary failures were not simulated with all topics and clients, because there are too many; "+
+			"the ordinary failures were not simulated with all partitions and clients, because there are too many; "+
 				"save the scenario with --write, and run `kafkasim check FILE --faults standard`")
 		return nil, 1
 	}

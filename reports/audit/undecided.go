@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/internal/scanner/auditconfig"
 	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
@@ -94,14 +95,18 @@ func (r *Report) addUnknowns(notes []inventory.Note) {
 	isOpen := func(n inventory.Note) bool {
 		return n.AffectsDurability && (!isCode(n) || !slices.Contains(r.guessedLines, n.Location))
 	}
+	var merged []inventory.Note
 	indexes := map[configfile.Location]int{}
 	for _, n := range mergeNotes(notes, isOpen) {
 		if i, isListed := indexes[n.Location]; isListed && isCode(n) {
-			r.Undecided[i] = strings.TrimSuffix(r.Undecided[i], ".") + "; " + n.Text + "."
+			merged[i].Text += "; " + n.Text
 		} else {
-			indexes[n.Location] = len(r.Undecided)
-			r.Undecided = append(r.Undecided, n.String()+".")
+			indexes[n.Location] = len(merged)
+			merged = append(merged, n)
 		}
+	}
+	for _, n := range merged {
+		r.Undecided = append(r.Undecided, strings.TrimSpace(n.String()+". "+n.Advice))
 	}
 }
 
@@ -154,4 +159,15 @@ func withoutReported(notes []inventory.Note, findings []Finding, lines func(file
 					slices.ContainsFunc(f.Subjects, func(topic string) bool { return slices.Contains(words, topic) })))
 		})
 	})
+}
+
+// addAdvice gives each note that may hide a critical finding a way to settle it.
+func addAdvice(notes []inventory.Note) {
+	for i, n := range notes {
+		if n.IsAboutCommits {
+			notes[i].Advice = "If the code is safe, add the comment `kafkasim:ignore offset-store REASON` there."
+		} else if n.AffectsDurability && n.File != "" {
+			notes[i].Advice = "Correct the file, or check it by hand and exclude it in " + auditconfig.FileName + "."
+		}
+	}
 }

@@ -241,17 +241,18 @@ func auditVerdict(r *audit.Report, groups []audit.Group) verdict {
 	case slices.ContainsFunc(r.Findings, func(f audit.Finding) bool { return f.Rule == audit.DiskSpaceRule }):
 		return verdict{
 			headline: "The disks may fill up at this traffic, which would stop the brokers.",
-			details:  "Until then, no ordinary failure loses acknowledged records.",
+			details:  "There is no critical finding.",
 			style:    styleWarning,
 		}
 	}
+	passed := "No critical finding in " + cmp.Or(r.Checked, "the values of --set")
 	details = strings.TrimSpace(describeScope(r) + " " + details)
 	if slices.ContainsFunc(r.Findings, func(f audit.Finding) bool {
 		return f.Rule == audit.SocketTimeoutRule && f.Severity == audit.Warning
 	}) {
 		// That finding reports the stall.
 		return verdict{
-			headline: "No ordinary failure loses acknowledged records.", details: details, style: styleSuccess,
+			headline: passed + ".", details: details, style: styleSuccess,
 		}
 	}
 	// A failover takes at most a request timeout (30 s) and a broker session timeout (9 s), by default.
@@ -262,14 +263,14 @@ func auditVerdict(r *audit.Report, groups []audit.Group) verdict {
 		}
 	}
 	if longest.Failure != "" {
-		headline := "No ordinary failure loses acknowledged records, but writes can stall for " +
+		headline := passed + ", but writes can stall for " +
 			format.ApproximateQuantity(longest.StallSeconds, "s") + " (" + longest.Failure + ")."
 		const hint = "To find the cause, save the scenario with --write, " +
 			"and run `kafkasim check FILE --faults standard`."
 		return verdict{headline: headline, details: hint + prefixIfAny(" ", details), style: styleWarning}
 	}
 	return verdict{
-		headline: "No ordinary failure loses acknowledged records or stops writes for long.",
+		headline: passed + ".",
 		details:  details,
 		style:    styleSuccess,
 	}

@@ -26,11 +26,10 @@ type sarifRule struct {
 
 // A sarifResult is a result, or without a rule a notification.
 type sarifResult struct {
-	RuleID       string             `json:"ruleId,omitempty"`
-	Level        string             `json:"level"`
-	Message      sarifText          `json:"message"`
-	Locations    []sarifLocation    `json:"locations,omitempty"`
-	Suppressions []sarifSuppression `json:"suppressions,omitempty"`
+	RuleID    string          `json:"ruleId,omitempty"`
+	Level     string          `json:"level"`
+	Message   sarifText       `json:"message"`
+	Locations []sarifLocation `json:"locations,omitempty"`
 }
 
 type sarifLocation struct {
@@ -44,13 +43,8 @@ type sarifLocation struct {
 	} `json:"physicalLocation"`
 }
 
-type sarifSuppression struct {
-	Kind          string `json:"kind"`
-	Justification string `json:"justification"`
-}
-
-// WriteAuditSARIF writes the findings of production as SARIF 2.1.0. Accepted findings are suppressed
-// results, and the unknowns are notifications.
+// WriteAuditSARIF writes the findings of production as SARIF 2.1.0. The unknowns are notifications.
+// Accepted findings are left out, because GitHub ignores suppressions (github/codeql-action issue 1230).
 func WriteAuditSARIF(w io.Writer, r *audit.Report) error {
 	var rules []sarifRule
 	for _, rule := range audit.Rules {
@@ -83,15 +77,6 @@ func sarifResults(r *audit.Report) []sarifResult {
 	results := []sarifResult{}
 	for _, f := range productionFindings(r) {
 		results = append(results, newSARIFResult(f))
-	}
-	for _, a := range distinctAccepted(r) {
-		result := newSARIFResult(&a.Finding)
-		kind := "external"
-		if a.IsComment {
-			kind = "inSource"
-		}
-		result.Suppressions = []sarifSuppression{{kind, a.Reason}}
-		results = append(results, result)
 	}
 	return results
 }

@@ -34,6 +34,7 @@ func (l ClientLibrary) definition() clientDefinition {
 			consumerDefaults: (*ConsumerConfig).applyLibrdkafkaDefaults,
 			finalizeProducer: finalizeLibrdkafkaProducerConfig,
 			finalizeConsumer: finalizeLibrdkafkaConsumerConfig,
+			earlier:          earlierLibrdkafkaDefaults,
 		}
 	case Sarama:
 		return definitionFromTables(l.Name(), saramaProducer, saramaConsumer)

@@ -114,7 +114,21 @@ func ClassifyKafka3Setting(name, value string) (c SettingClassification, ok bool
 // acks and idempotence (KIP-679) and the session timeout (KIP-735), and 4.0 changed linger.ms (KIP-1030).
 var earlierJavaDefaults = [2][]earlierDefaults{
 	{
+		{before: LibraryVersion{2, 1}, settings: "retries=0", only: withoutIdempotence}, // KIP-91
 		{before: LibraryVersion{3}, settings: "acks=1 enable.idempotence=false", only: withoutIdempotence},
+		// These two releases are idempotent only if the setting is written (ProducerConfig.idempotenceEnabled).
+		{
+			since:    LibraryVersion{3},
+			before:   LibraryVersion{3, 0, 1},
+			settings: "enable.idempotence=false",
+			only:     withoutIdempotence,
+		},
+		{
+			since:    LibraryVersion{3, 1},
+			before:   LibraryVersion{3, 1, 1},
+			settings: "enable.idempotence=false",
+			only:     withoutIdempotence,
+		},
 		{before: LibraryVersion{4}, settings: "linger.ms=0"},
 	},
 	{{before: LibraryVersion{3}, settings: "session.timeout.ms=10000"}},

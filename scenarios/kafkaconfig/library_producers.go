@@ -239,6 +239,8 @@ var kafkaJSProducer = &libraryTable[ProducerConfig]{
 		l.addIf(c.Idempotence && (c.Acks != AcksAll || c.Retries == 0), "enable.idempotence",
 			"acks: -1 and at least one retry in an idempotent producer")
 	},
+	// enforceRequestTimeout was off by default.
+	earlier: []earlierDefaults{{before: LibraryVersion{2}, settings: "requestTimeout=2147483647"}},
 }
 
 // pythonProducerSettings lists the settings that kafka-python and aiokafka share.

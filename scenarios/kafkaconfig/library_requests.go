@@ -16,6 +16,7 @@ type Incompatibility struct {
 	// IsForGroups is set if producers work, and IsAvoidable if the application's code can prevent the problem.
 	IsForGroups, IsAvoidable bool
 	IsOnlyIn400              bool // Kafka 4.0.1 restored the request version (KAFKA-19444)
+	IsForSCRAM               bool // other SASL mechanisms work
 }
 
 // incompatibilities holds the table. For each library, the oldest releases come first.
@@ -29,6 +30,13 @@ func buildIncompatibilities() []Incompatibility {
 		{library: Java, FixedIn: version{2, 1}, Problem: "Kafka lists it as not compatible"},
 		// rdkafka_feature.c of 0.9.5, the last release before 0.11.0.
 		{library: Librdkafka, FixedIn: version{0, 11}, Problem: oldFormat},
+		// Tested on Kafka 4.3.1: 1.7.0 fails, and 1.8.2 works.
+		{
+			library: Librdkafka, FixedIn: version{1, 8}, IsForGroups: true,
+			Problem: "a group without committed offsets cannot look up the first offset, and reads nothing",
+		},
+		// Pull request 4895 of librdkafka. Tested on Kafka 4.3.1 with 2.3.0 and 2.6.1.
+		{library: Librdkafka, FixedIn: version{2, 6, 1}, IsForSCRAM: true, Problem: "it cannot log in with SCRAM"},
 		// CHANGELOG.md, 1.27.1: the default of Config.Version became 1.0.0.
 		{
 			library: Sarama, FixedIn: version{1, 27, 1}, IsAvoidable: true,
@@ -79,14 +87,19 @@ func (row *Incompatibility) IsCertain(isGroup bool) bool {
 // BrokerVersionSetting returns the name of the setting with which an application selects the request
 // versions of a Kafka release, or "" if the library always negotiates them.
 func (l ClientLibrary) BrokerVersionSetting() string {
-	return map[ClientLibrary]string{Sarama: "Version", KafkaPython: "api_version"}[l]
+	return map[ClientLibrary]string{Sarama: "Version", KafkaPython: "api_version", AIOKafka: "api_version"}[l]
 }
 
 var oldRecordFormatRegex = regex.Lazy(`^\D*0\D+(8|9|10)(\D|$)`)
 
+// shortVersionRegex matches (0, 11), which Python orders before the (0, 11, 0) that kafka-python's consumer needs.
+var shortVersionRegex = regex.Lazy(`^\D*0\D+11\D*$`)
+
 // FindOldRecordFormat returns the BrokerVersionSetting among settings if it names a release before 0.11,
 // as in V0_10_2_0 or (0, 10). The library then uses the old record format, which Kafka 4 rejects.
-func (l ClientLibrary) FindOldRecordFormat(settings []Setting) (s Setting, found bool) {
-	s, found = FindSetting(settings, l.BrokerVersionSetting())
-	return s, found && oldRecordFormatRegex().MatchString(s.Value)
+func (c *ClientCatalog) FindOldRecordFormat(settings []Setting) (s Setting, found bool) {
+	s, found = FindSetting(settings, c.Library.BrokerVersionSetting())
+	isTooShort := c.Library == KafkaPython && c.Scope == ConsumerScope && c.Version.IsBefore(LibraryVersion{2, 1}) &&
+		shortVersionRegex().MatchString(s.Value)
+	return s, found && (isTooShort || oldRecordFormatRegex().MatchString(s.Value))
 }

@@ -39,6 +39,7 @@ type commonSetting struct {
 
 // earlierDefaults holds the defaults that differ in the versions before a release.
 type earlierDefaults struct {
+	since    LibraryVersion // the first version with these defaults; zero for all earlier ones
 	before   LibraryVersion
 	settings string // NAME=VALUE under Kafka's names, separated by spaces
 	only     producerCondition

@@ -78,7 +78,7 @@ func (l ClientLibrary) earlierDefaultsFor(
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(l.definition().earlier[scope-ProducerScope]), func(e earlierDefaults) bool {
-		return !version.IsBefore(e.before) ||
+		return !version.IsBefore(e.before) || version.IsBefore(e.since) ||
 			(e.only != 0 && (e.only == withIdempotence) != asksForIdempotence(settings))
 	})
 }

@@ -54,6 +54,15 @@ const (
 	dayMillis            = 86_400_000
 )
 
+// earlierLibrdkafkaDefaults lists the defaults of earlier producers and consumers, from the release notes.
+var earlierLibrdkafkaDefaults = [2][]earlierDefaults{
+	{
+		{before: LibraryVersion{1}, settings: "acks=1", only: withoutIdempotence},
+		{before: LibraryVersion{1, 5, 2}, settings: "retries=2", only: withoutIdempotence},
+	},
+	{{since: LibraryVersion{1}, before: LibraryVersion{1, 7}, settings: "session.timeout.ms=10000"}},
+}
+
 func librdkafkaProducerRules(c *ProducerConfig) []SettingRule {
 	java := ruleTemplates(ProducerSettingRules(c))
 	own := &c.Librdkafka

@@ -57,7 +57,7 @@ func (f *applicationFile) checkUnusedProperties(c *ApplicationClient) {
 		}
 		_, setting := f.owner.kafkaSettings.cutSettingSuffix(name)
 		_, version := versions.cutSettingSuffix(name)
-		_, isOld := catalog.Library.FindOldRecordFormat([]kafkaconfig.Setting{
+		_, isOld := catalog.FindOldRecordFormat([]kafkaconfig.Setting{
 			{Name: version, Value: configfile.WithDefaults(p.value)},
 		})
 		switch {

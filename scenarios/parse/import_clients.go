@@ -2,10 +2,13 @@ package parse
 
 import (
 	"cmp"
+	"path"
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/formats/dependency"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
@@ -16,7 +19,11 @@ import (
 type ApplicationClient struct {
 	Channel   string // the framework's name for this client, if the application has several
 	Framework string // "" if the properties have Kafka's own names
+	Section   string // the name of its part of a file that has several clients but no framework
 	Library   LibraryChoice
+	// DefinedLines holds the lines whose keys Kafka or the framework defines, even if another line overrides them.
+	DefinedLines  []configfile.Location
+	SASLMechanism string // "" if it is unknown
 	// ShareGroup is a line which shows that the group is a share group; the zero value otherwise.
 	ShareGroup configfile.Location
 	// Location is a line that configures the client.
@@ -42,6 +49,8 @@ type ClientSetting struct {
 	configfile.Property
 	IsDefault bool   // whether the value is the framework's default
 	Doubt     string // why the value may not be the one in production; "" if it is certain
+	// IsPassedOn reports that the library or a framework parses the value, and not the application's own code.
+	IsPassedOn bool
 }
 
 // ApplicationClients returns the producers or the consumer groups of an application. profile selects
@@ -52,12 +61,28 @@ func ApplicationClients(
 	profile string,
 ) (clients []ApplicationClient) {
 	effective, skipped := configfile.SelectProfile(a.Properties, profile)
-	all := toProperties(effective)
+	for _, section := range splitClientSections(scope, withoutMicronautNames(toProperties(effective), a.Libraries)) {
+		for _, c := range clientsOfProperties(scope, section.properties, a.Libraries, skipped, profile) {
+			c.Section = section.name
+			clients = append(clients, c)
+		}
+	}
+	return clients
+}
+
+// clientsOfProperties returns the clients of one section. skipped holds the properties of the other profiles.
+func clientsOfProperties(
+	scope kafkaconfig.SettingScope,
+	all []property,
+	libraries []dependency.Client,
+	skipped []configfile.Property,
+	profile string,
+) (clients []ApplicationClient) {
 	// An empty value sets nothing. For acks, it may stand for a value that a deployment supplies.
 	set := slices.DeleteFunc(slices.Clone(all), func(p property) bool {
 		return p.value == "" && !strings.HasSuffix(stripSeparators(p.name), "acks")
 	})
-	library := chooseLibrary(set, a.Libraries)
+	library := chooseLibrary(set, libraries)
 	library.doubtSharedName(set)
 	if i := slices.IndexFunc(all, isLibrdkafkaAssignor); i >= 0 && library.Library == 0 && !isJavaApplication(all) {
 		library = librdkafkaShownBy(all[i])
@@ -114,7 +139,9 @@ func (c *ApplicationClient) AddLibraryDefaults(scope kafkaconfig.SettingScope) {
 	doubt := c.Library.acksDoubt()
 	if doubt != "" && scope == kafkaconfig.ProducerScope && !isSet("acks", "") && !isSet("enable.idempotence", "true") {
 		c.Settings = append(c.Settings, ClientSetting{
-			configfile.Property{Name: "acks", Value: c.Library.DefaultAcks().SettingValue()}, true, doubt,
+			Property:  configfile.Property{Name: "acks", Value: c.Library.DefaultAcks().SettingValue()},
+			IsDefault: true,
+			Doubt:     doubt,
 		})
 	}
 }
@@ -190,6 +217,10 @@ func (f *applicationFile) client(channel string) (c ApplicationClient, exists bo
 	c = ApplicationClient{Channel: channel, Library: f.library, Framework: f.classified.framework.name}
 	extracted := f.owner.extractSettings(f.classified)
 	f.linkClient(&c)
+	c.SASLMechanism = f.findSASLMechanism()
+	for _, h := range f.classified.knownProperties {
+		c.DefinedLines = append(c.DefinedLines, h.exported("").Location)
+	}
 	exists = channel != "" || c.Group.Value != "" || c.Framework == kafkaStreamsName ||
 		(len(c.Topics) > 0 && c.Topics[0].Name == ExplicitTopic)
 	for _, h := range f.classified.framework.addDefaults(f.owner.scope, extracted.settings) {
@@ -203,7 +234,8 @@ func (f *applicationFile) client(channel string) (c ApplicationClient, exists bo
 			c.Location = h.exported("").Location
 		}
 		if !f.noteMissingUnit(&c, written, h.kafkaName) {
-			c.addSetting(h, f.owner.modelledSettings)
+			c.addSetting(h, f.owner.modelledSettings,
+				f.isPassedOn(h))
 		}
 	}
 	f.checkUnusedProperties(&c)
@@ -219,6 +251,41 @@ func (f *applicationFile) client(channel string) (c ApplicationClient, exists bo
 	return c, exists
 }
 
+// libraryConstantRegex matches the weak RequiredAcks of Sarama and kafka-go, whose safe value has a known spelling.
+var libraryConstantRegex = regex.Lazy(`(?i)^(sarama\.|kafka\.)?(wait_?for_?local|no_?response|require_?n?one)$`)
+
+// isPassedOn reports whether a framework defines a property, or whether it is spelled as its library spells it.
+func (f *applicationFile) isPassedOn(h settingMatch) bool {
+	isConstant := slices.ContainsFunc(f.all, func(p property) bool {
+		return p.file == h.file && p.line == h.line && libraryConstantRegex().MatchString(p.value)
+	})
+	if isConstant || (f.classified.framework.name != "" && h.precedence >= 0) {
+		return true
+	}
+	section, _ := f.owner.kafkaSettings.cutSettingSuffix(h.name)
+	key := h.name[len(section):]
+	if f.library.Library.HasOwnNames() || configfile.IsEnvVarName(h.name) {
+		return false
+	}
+	return strings.Contains(key, ".") || (section == "" && path.Ext(h.file) == ".properties") ||
+		slices.ContainsFunc(f.all, func(p property) bool {
+			return p.name == section+"bootstrap.servers" || p.name == section+"metadata.broker.list" ||
+				(strings.HasPrefix(p.name, section) && dotNetSettingRegex().MatchString(p.name))
+		})
+}
+
+func (f *applicationFile) findSASLMechanism() string {
+	for _, p := range slices.Backward(f.all) {
+		if strings.Contains(stripSeparators(p.name), "saslmechanism") {
+			f.expand(&p)
+			if !strings.Contains(p.value, "$") {
+				return p.value
+			}
+		}
+	}
+	return ""
+}
+
 // expand replaces the placeholders in a property. If another property supplies the value, the
 // location becomes that of the other property.
 func (f *applicationFile) expand(p *property) {
@@ -232,8 +299,8 @@ func (f *applicationFile) expand(p *property) {
 	})
 }
 
-func (c *ApplicationClient) addSetting(h settingMatch, modelled []string) {
-	setting := ClientSetting{Property: h.exported(h.kafkaName), IsDefault: h.line == 0}
+func (c *ApplicationClient) addSetting(h settingMatch, modelled []string, isPassedOn bool) {
+	setting := ClientSetting{Property: h.exported(h.kafkaName), IsDefault: h.line == 0, IsPassedOn: isPassedOn}
 	switch {
 	case h.kafkaName == membersKey:
 		c.Members = setting.Property
@@ -280,7 +347,10 @@ var (
 	consumerKeyRegex        = regex.Lazy(consumerKeyPattern)
 	kafkaGoConsumerKeyRegex = regex.Lazy(consumerKeyPattern + "|" + kafkaGoConsumerName)
 	topicKeyRegex           = regex.Lazy(`topics?(\.?names?)?$|topics?\.[\w-]+(\.name)?$`)
-	topicOptionKeyRegex     = regex.Lazy(
+	otherSystemKeyRegex     = regex.Lazy(
+		`redis|mqtt|pubsub|rabbit|amqp|pulsar|service.?bus|firebase|\b(sns|nats|jms|fcm)\b`,
+	)
+	topicOptionKeyRegex = regex.Lazy(
 		`storage|schema|history|partition|replica|prefix|regex|pattern|creat|retention|enabled|polic|dlq|dead`,
 	)
 )
@@ -313,6 +383,7 @@ func (f *applicationFile) linkClient(c *ApplicationClient) {
 	for _, p := range f.all {
 		switch name := strings.ToLower(normalizePropertyName(p.name)); {
 		case !topicKeyRegex().MatchString(name) || topicOptionKeyRegex().MatchString(name) || other.MatchString(name):
+		case otherSystemKeyRegex().MatchString(name) && !clue.NamesKafka(name):
 		case own.MatchString(name):
 			c.Topics = append(c.Topics, f.splitTopics(p, ExplicitTopic)...)
 		default:

@@ -124,7 +124,7 @@ func (c *LibraryChoice) acksDoubt() string {
 // unknown or cannot affect a simulation, and both are "" for a Java client of an unknown version.
 func (c *LibraryChoice) ScenarioKeys() (client, version string) {
 	switch v, _ := c.Version(); {
-	case v != kafkaconfig.LibraryVersion{} && (c.Library == kafkaconfig.Java || c.Library.HasOwnNames()):
+	case v != kafkaconfig.LibraryVersion{} && c.Library != 0 && c.Library != kafkaconfig.FranzGo:
 		return c.Library.Name(), v.String()
 	case c.Library == 0 || c.Library == kafkaconfig.Java:
 		return "", ""

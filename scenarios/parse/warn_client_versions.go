@@ -50,14 +50,14 @@ func describeIncompatibility(
 	if kafka.IsKafka3() || !c.Library.HasOwnNames() {
 		return ""
 	}
-	if old, found := c.Library.FindOldRecordFormat(otherSettings); found {
+	if old, found := c.FindOldRecordFormat(otherSettings); found {
 		return fmt.Sprintf("%s does not work with Kafka %s, although the simulation runs: %s=%s selects the old "+
 			"record format (KIP-896). "+
 			"Set %[3]s to the cluster's version", c, kafka, old.Name, old.Value)
 	}
 	isGroup := c.Scope == kafkaconfig.ConsumerScope
 	rows := slices.DeleteFunc(c.Library.Incompatibilities(c.Version.IsBefore, kafka == scenario.V40),
-		func(row kafkaconfig.Incompatibility) bool { return row.IsForGroups && !isGroup })
+		func(row kafkaconfig.Incompatibility) bool { return row.IsForSCRAM || (row.IsForGroups && !isGroup) })
 	if len(rows) == 0 {
 		return ""
 	}

@@ -7,8 +7,10 @@ package assistant
 import (
 	"context"
 	_ "embed" // for Skill
+	"encoding/json"
 	"io"
 	"reflect"
+	"regexp"
 	"time"
 
 	"github.com/modelcontextprotocol/go-sdk/mcp"
@@ -54,7 +56,7 @@ func Serve(ctx context.Context, config Config, stdin io.Reader, stdout io.Writer
 	}
 	m := mcp.NewServer(&mcp.Implementation{Name: "kafkasim", Version: config.Version},
 		&mcp.ServerOptions{Instructions: instructions})
-	m.AddReceivingMiddleware(s.explainRejections, func(next mcp.MethodHandler) mcp.MethodHandler {
+	m.AddReceivingMiddleware(publishSingleTypes, s.explainRejections, func(next mcp.MethodHandler) mcp.MethodHandler {
 		return func(callCtx context.Context, method string, request mcp.Request) (mcp.Result, error) {
 			callCtx, cancel := context.WithTimeoutCause(callCtx, config.TimeLimit, errTimeLimit)
 			defer cancel()
@@ -71,6 +73,29 @@ func Serve(ctx context.Context, config Config, stdin io.Reader, stdout io.Writer
 		return err
 	}
 	return nil
+}
+
+// publishSingleTypes removes null from the types of the listed arguments, because hosts that use Gemini reject a list
+// of types. A call may still pass null.
+func publishSingleTypes(next mcp.MethodHandler) mcp.MethodHandler {
+	nullable := regexp.MustCompile(`\["null",("\w+")\]`)
+	return func(ctx context.Context, method string, request mcp.Request) (mcp.Result, error) {
+		result, err := next(ctx, method, request)
+		list, isList := result.(*mcp.ListToolsResult)
+		if err != nil || !isList {
+			return result, err
+		}
+		for i, tool := range list.Tools {
+			schema, err := json.Marshal(tool.InputSchema)
+			if err != nil {
+				return nil, err
+			}
+			published := *tool
+			published.InputSchema = json.RawMessage(nullable.ReplaceAll(schema, []byte("$1")))
+			list.Tools[i] = &published
+		}
+		return list, nil
+	}
 }
 
 type nopCloser struct{ io.Writer }

@@ -3,6 +3,7 @@ package clue
 import (
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/regex"
@@ -25,6 +26,14 @@ func TwoReplicaSettings(name, text string) []Setting {
 	return withoutUnrelated(name, text, slices.DeleteFunc(all, func(s Setting) bool {
 		return s.Name != ReplicationFactor || s.Value != "2"
 	}))
+}
+
+// StrictMinimums returns the values of min.insync.replicas that leave a topic with some replicas no spare one.
+func StrictMinimums(text string, replicas int) []Setting {
+	return slices.DeleteFunc(Settings(text), func(s Setting) bool {
+		count, _ := strconv.Atoi(s.Value) // It is 0 for an expression.
+		return s.Name != MinISR || count < replicas
+	})
 }
 
 var internalTopicRegex = regex.Lazy(
@@ -68,11 +77,12 @@ func (s Setting) UnreadText() string {
 	what := "a replication factor of 1"
 	if s.Name == Acks {
 		what = "acks=" + AcksOf(s.Value)
+	} else if s.Name == MinISR {
+		what = MinISR + "=" + s.Value
 	} else if s.Value == "2" {
 		what = "a replication factor of 2, with which one failed broker stops writes if min.insync.replicas is 2"
 	}
-	return "this line sets " + what +
-		", but it is unclear what uses it; correct it, or exclude the file in .kafkasim.yaml"
+	return "this line sets " + what + ", but it is unclear what uses it"
 }
 
 const proseExtensions = `md|mdx|markdown|rst|adoc|asciidoc|txt|org|tex|html?|feature|ipynb|puml|drawio|po|csv|tsv|jsonl|log|out|snap|golden|` +

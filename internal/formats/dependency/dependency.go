@@ -34,8 +34,13 @@ func (c *Client) Version() (v kafkaconfig.LibraryVersion, isGuess bool) {
 	if c.Library == kafkaconfig.Java && c.Versions == (Range{}) { // A parent outside the files pins it.
 		return v, false
 	}
+	releases := c.Library.ReleasesWithNewDefaults()
+	// The defaults of librdkafka last changed in 2021, so an open range does not suggest the earlier ones.
+	if c.Library == kafkaconfig.Librdkafka && !c.Versions.IsBefore(releases[len(releases)-1]) {
+		return v, false
+	}
 	v = c.Versions.Min
-	for _, release := range c.Library.ReleasesWithNewDefaults() {
+	for _, release := range releases {
 		if release != c.Versions.Min && c.Versions.contains(release) {
 			v = release
 			isGuess = true

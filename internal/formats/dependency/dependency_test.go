@@ -1,6 +1,7 @@
 package dependency
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -15,6 +16,7 @@ func describeClients(clients []Client) string {
 	for i := range clients {
 		c := &clients[i]
 		v, isGuess := c.Version()
+		v = cmp.Or(v, c.Versions.Min)
 		text := fmt.Sprintf("%s %s %s", c.Library.Name(), v, c.VersionSource)
 		if isGuess {
 			text += " guess"

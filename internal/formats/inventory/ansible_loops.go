@@ -74,7 +74,7 @@ func (r *reader) importLoopedCommand(command Property, tasks []*yamltree.Node, v
 	for _, item := range items {
 		for _, t := range createdTopics(r.readOptions(command, variables, item)) {
 			if t.Name == "" || strings.ContainsAny(t.Name, "${") {
-				r.addCreatedTopic(t, nil)
+				r.addCreatedTopic(t)
 			} else {
 				r.addAnsibleTopic(t, true)
 			}

@@ -15,6 +15,7 @@ type node struct {
 	configfile.Location
 	settings    []Property
 	ineffective []IneffectiveSetting
+	opaque      []configfile.Location // see Cluster.OpaqueLines
 }
 
 func (n node) get(names ...string) Property {
@@ -140,6 +141,7 @@ func (c *Cluster) describeNodes(nodes []node) {
 func (c *Cluster) describeSettings(brokers []node) {
 	first := brokers[0]
 	c.Settings = first.settings
+	c.OpaqueLines = first.opaque
 	c.RackAwareness = firstPresent(c.RackAwareness, first.get("broker.rack"))
 	for _, other := range brokers[1:] {
 		for _, p := range slices.Concat(first.settings, other.settings) {

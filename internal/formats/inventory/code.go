@@ -18,7 +18,7 @@ type Code struct {
 	Hosts   []string // see BrokerHosts
 	// EarlyChannels holds the channels of SmallRye whose records are acknowledged before they are processed.
 	EarlyChannels []Property
-	// IsIncidental reports that the file only mentions Kafka. It may then have Notes, but no clients or topics.
+	// IsIncidental reports that the file only imports a library. It then has Notes, but no clients or topics.
 	IsIncidental bool
 }
 
@@ -40,11 +40,12 @@ type CodeClient struct {
 	Source              SettingsSource
 	Settings            []CodeSetting
 	// Defaults holds the settings in which Framework differs from the library, as NAME=VALUE under Kafka's names.
-	Defaults, Framework string
-	ID, Group, Topics   []Property // all values that they may have
-	IsImplicit          bool       // a framework creates the client from the settings files alone
-	IsHandlerRead       bool       // the order of processing and commit was checked
-	EarlyCommit         EarlyCommit
+	Defaults, Framework          string
+	ID, Group, Topics            []Property // all values that they may have
+	BrokerVersion, SASLMechanism Property   // missing unless the code gives exactly one value
+	IsImplicit                   bool       // a framework creates the client from the settings files alone
+	IsHandlerRead                bool       // the order of processing and commit was checked
+	EarlyCommit                  EarlyCommit
 }
 
 // An EarlyCommit is a line because of which a consumer commits records that it has not processed. The zero value

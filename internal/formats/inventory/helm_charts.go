@@ -45,6 +45,7 @@ type chartKey struct {
 	since, until chartVersion // until is the first version without the key
 	fallback     string       // the chart's default
 	setting      string       // Kafka's name, for roleSetting
+	ignoredSince chartVersion // the first version in which the key no longer reaches Kafka
 	isGenerated  bool         // whether the chart uses the key only if it generates server.properties
 }
 
@@ -132,11 +133,12 @@ func buildBitnamiChart() *knownChart {
 			{path: "*.extraConfigYaml", role: roleSettings, since: chartVersion{29, 2}, until: v32, isGenerated: true},
 			{path: "overrideConfiguration", role: roleSettings, since: v32},
 			{path: "*.overrideConfiguration", role: roleSettings, since: v32},
-			{path: "extraEnvVars", role: roleVariables},
-			{path: "*.extraEnvVars", role: roleVariables, since: v24},
+			// The image skips its variables if it gets a server.properties (bitnami/charts issue 18374).
+			{path: "extraEnvVars", role: roleVariables, ignoredSince: v24, isGenerated: true},
+			{path: "*.extraEnvVars", role: roleVariables, since: v24, ignoredSince: v24},
 			{path: "existingConfigmap", role: roleExternalConfig},
 			{path: "*.existingConfigmap", role: roleExternalConfig, since: v24},
-			{path: "extraEnvVarsCM", role: roleExternalConfig, since: chartVersion{15}},
+			{path: "extraEnvVarsCM", role: roleExternalConfig, since: chartVersion{15}, ignoredSince: v24},
 			{path: "existingSecretConfig", role: roleExternalConfig, since: chartVersion{25, 1, 6}},
 		}),
 	}

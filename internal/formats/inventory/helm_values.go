@@ -235,6 +235,9 @@ func (v *chartValues) configFile() (path string) {
 
 // isApplied reports whether the chart uses a key that has broker settings.
 func (v *chartValues) isApplied(k chartKey) bool {
+	if k.ignoredSince != (chartVersion{}) && !isBefore(v.version, k.ignoredSince) {
+		return false
+	}
 	file := v.configFile()
 	return v.isActive(k) && (file == "" || !k.isGenerated) && (k.role != roleConfigFile || k.path == file)
 }
@@ -357,7 +360,7 @@ func (v *chartValues) findIneffective(c *Cluster) (found []IneffectiveSetting) {
 
 // isUsedByTemplates reports whether a vendored chart uses a key. Its output then shows the effect of the settings.
 func (v *chartValues) isUsedByTemplates(k chartKey) bool {
-	return v.vendored != nil && (v.appliesKey(k.path) ||
+	return v.vendored != nil && (v.appliesKey(k.path) || (k.role == roleVariables && v.hasKey(k.path)) ||
 		(!v.hasKey(k.path) && slices.Contains(v.vendored.UsedKeys, ".Values."+v.spell(k.path))))
 }
 
@@ -388,7 +391,9 @@ func (v *chartValues) checkSetting(k chartKey, p Property) (s IneffectiveSetting
 		return s, false
 	}
 	s = (IneffectiveSetting{Property: p, KafkaName: meant[0].Name, Reason: v.lacksKey(v.spell(k.path))})
-	if v.hasKey(k.path) {
+	if v.hasKey(k.path) && k.role == roleVariables {
+		s.Reason = "the chart supplies a server.properties, so the image ignores this variable"
+	} else if v.hasKey(k.path) {
 		s.Reason = v.spell(v.configFile()) + " replaces the settings that the chart generates"
 	}
 	s.Name = v.spell(k.path)

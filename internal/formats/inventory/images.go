@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
@@ -203,17 +204,18 @@ func guessSetting(variable, usualName string, isKnownImage bool) (name string, i
 // node returns the settings with which the broker starts.
 func (c *brokerContainer) node() node {
 	image, isKnown := c.knownImage()
-	var defaults, variables, aliases []Property
+	var variables, aliases []Property
 	var ignored []IneffectiveSetting
-	if image.hasSampleConfig && !c.mayHaveOwnConfig && len(c.files) == 0 {
-		defaults = settingsAt(
-			c.image.Location,
-			"offsets.topic.replication.factor=1 transaction.state.log.replication.factor=1 "+
-				"transaction.state.log.min.isr=1",
-		)
-	}
 	for _, p := range c.variables {
 		name, isRead := image.settingOf(p.Name)
+		if isRead && c.isReplacedByFile(image, name) {
+			ignored = append(ignored, IneffectiveSetting{
+				Property:  p,
+				KafkaName: name,
+				Reason:    "the image " + image.names + " ignores this variable if server.properties is mounted",
+			})
+			continue
+		}
 		if isKnown && !c.isReferenced(p.Name) {
 			if s, ok := image.explainIgnored(p); ok {
 				ignored = append(ignored, s)
@@ -235,9 +237,32 @@ func (c *brokerContainer) node() node {
 		overrides[i].Value = interpolateCommand(overrides[i].Value, c.variables)
 	}
 	return node{
-		Location: c.Location, settings: brokerSettings(slices.Concat(defaults, c.files, variables, aliases, overrides)),
+		Location:    c.Location,
+		settings:    brokerSettings(slices.Concat(c.sampleSettings(image), c.files, variables, aliases, overrides)),
+		opaque:      c.findOpaqueLines(),
 		ineffective: append(ignored, findMisnamed(slices.Concat(c.files, overrides))...),
 	}
+}
+
+// isReplacedByFile reports whether Bitnami's image skips the variable for a setting, because it has a mounted file
+// (kafka/setup.sh). It still uses a node's identity to format the storage.
+func (c *brokerContainer) isReplacedByFile(image brokerImage, setting string) bool {
+	return image.prefix == bitnamiPrefix && c.mayHaveOwnConfig && len(c.files) > 0 &&
+		kafkaconfig.BrokerScope.DefinesSetting(setting) &&
+		!clue.ContainsAny(setting, "node.id", "process.roles", "controller.quorum.")
+}
+
+// findOpaqueLines returns the lines of the variables that neither a known image nor the command reads.
+func (c *brokerContainer) findOpaqueLines() (lines []configfile.Location) {
+	if _, isKnown := c.knownImage(); isKnown {
+		return nil
+	}
+	for _, p := range c.variables {
+		if kafkaconfig.BrokerScope.DefinesSetting(settingOfVariable(p.Name)) && !c.isReferenced(p.Name) {
+			lines = append(lines, p.Location)
+		}
+	}
+	return lines
 }
 
 // mayUseSampleConfig reports whether an unknown image may start from Kafka's sample server.properties.
@@ -268,4 +293,13 @@ func (c *brokerContainer) logDirs(n node) []string {
 		return nil
 	}
 	return splitList(dirs)
+}
+
+// sampleSettings returns the settings that the broker keeps from Kafka's sample server.properties.
+func (c *brokerContainer) sampleSettings(image brokerImage) []Property {
+	if !image.hasSampleConfig || c.mayHaveOwnConfig || len(c.files) > 0 {
+		return nil
+	}
+	return settingsAt(c.image.Location,
+		"offsets.topic.replication.factor=1 transaction.state.log.replication.factor=1 transaction.state.log.min.isr=1")
 }

@@ -19,7 +19,6 @@ type File struct {
 	Rendering  *Rendering // nil for a file on disk
 	Code       *Code      // what a source file does with Kafka; Text is then empty
 	Use        Use        // of the program that a source file belongs to
-	IsInImage  bool       // a Dockerfile copies this properties file, or lies beside it or its folder
 	Module     string     // the folder of the Terraform module to which a tfvars file is passed with -var-file
 	Workspace  *Workspace // set if the file is not on disk, and only selects an environment of Module
 	// RemoteCharts holds the charts of a Helm release that cannot be rendered. Text may then be empty.
@@ -28,13 +27,10 @@ type File struct {
 	Installers   []Installer
 }
 
-// An Installer is a build or deployment file that refers to a File, or to the entry of its Rendering.
+// An Installer is a build or deployment file that refers to a File.
 type Installer struct {
 	Path    string
 	IsExact bool // it names the file itself, and not a folder or a pattern
-	// Skipped is set if the installer does not deploy the file. It is the folder of a kustomization that the file
-	// uses, and beside which Argo CD or Flux deploys another one.
-	Skipped string
 }
 
 // A RemoteChart is a Helm chart that a release installs, but whose templates are not among the files.
@@ -127,6 +123,8 @@ type Cluster struct {
 	// ChartKeys holds how a chart's values give what they leave unset, by the name of a setting, "brokers" or
 	// "controllers". The value of each is the key, and its location is that of the default.
 	ChartKeys map[string]Property
+	// OpaqueLines holds the variables of an unknown image, which probably become settings.
+	OpaqueLines []configfile.Location
 	// Conflicts holds the settings that have another value on some of the brokers.
 	Conflicts []Property
 	// EphemeralStorage is what shows that the brokers lose their logs when they are replaced.
@@ -204,6 +202,7 @@ type Note struct {
 	Kind              diag.Kind // set if the note repeats a warning about the scenario
 	// IsAboutCommits reports that the note can hide only a commit before the processing.
 	IsAboutCommits bool
+	Advice         string // a sentence on how to settle the note; may be ""
 }
 
 // String returns the note with its location.

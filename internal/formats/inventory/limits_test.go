@@ -104,7 +104,7 @@ func TestTerraformModuleWithTooManyInstancesIsUnread(t *testing.T) {
 
 func TestArrayThatIncludesItselfIsNotExpanded(t *testing.T) {
 	t.Parallel()
-	script := "names=(a b)\n" + strings.Repeat("names=(\"${names[@]}\")\n", 20) +
+	script := "names=(a b)\n" + strings.Repeat("names+=(\"${names[@]}\")\n", 20) +
 		"for t in \"${names[@]}\"; do\n  kafka-topics --create --topic $t --replication-factor 1\ndone\n"
 	found := Read([]File{{Path: "topics.sh", Text: script}})
 	if len(found.Topics) != 1 || !found.Topics[0].IsUnnamed {

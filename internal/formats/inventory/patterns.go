@@ -24,11 +24,10 @@ var (
 		`connect-(distributed|standalone|mirror)|zookeeper-server-start|^(sleep|tail) `)
 )
 
-// Patterns for scripts that create topics.
+// Patterns for the commands that create topics outside a shell script.
 var (
 	topicOptionRegex = regex.Lazy(
 		`--(topic|partitions|replication-factor|config|entity-name|add-config)["']?(?:[\s=,\\]+(?:- +)?)((?:\{\{[^}]*\}\}|[^\s;&\\])+)`,
 	)
-	shellLoopRegex = regex.Lazy(`\bfor\s+(\w+)\s+in\s+((?:[^;\n\\]|\\\n)+)|\b(\w+)=\(([^()]*)\)`)
-	envPairRegex   = regex.Lazy(`name: *["']?(\w+)["']?\s+value: *["']?([^\s"']+)`)
+	envPairRegex = regex.Lazy(`name: *["']?(\w+)["']?\s+value: *["']?([^\s"']+)`)
 )

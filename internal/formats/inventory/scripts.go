@@ -1,12 +1,14 @@
 package inventory
 
 import (
+	"maps"
 	"path"
 	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/formats/shell"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
@@ -18,51 +20,159 @@ func (r *reader) importTopicCommands(f File) {
 	if (!strings.Contains(f.Text, "--create") && !strings.Contains(f.Text, "--add-config")) || r.isProse(f) {
 		return
 	}
-	commands := findTopicCommands(f)
-	if len(commands) == 0 {
-		return
-	}
-	// In a script that is too long, variables stay unresolved.
-	variables, _ := configfile.ReadProperties(f.Text, configfile.Location{})
-	for _, parts := range envPairRegex().FindAllStringSubmatch(f.Text, -1) {
-		variables = append(variables, Property{Name: parts[1], Value: parts[2]})
-	}
-	for i := range variables {
-		variables[i].Value = configfile.Interpolate(strings.Trim(variables[i].Value, `"'`), nil)
-	}
-	variables = withTemplateParameters(f, variables)
-	loops := r.findLoops(f.Text, variables)
+	variables := fileVariables(f)
 	others := len(r.Topics)
-	tasks := r.findLoopTasks(f)
-	for _, command := range commands {
-		if r.importLoopedCommand(command, tasks, variables) {
+	lines := strings.Split(f.Text, "\n")
+	for _, script := range findShellScripts(f, variables) {
+		commands, ok := script.Commands()
+		if !ok || len(r.Topics) > maxLoopTopics {
 			continue
 		}
-		options := r.readOptions(command, variables, nil)
-		name, _ := configfile.Find(options, "entity-name", "topic")
-		if strings.Contains(command.Value, "--create") {
-			for _, t := range createdTopics(options) {
-				r.addCreatedTopic(t, loops)
-			}
-		} else if slices.Contains(strings.Fields(strings.ReplaceAll(command.Value, `"`, " ")), "--delete") {
-			// The topic served as a test.
-			r.Topics = append(r.Topics[:others], slices.DeleteFunc(r.Topics[others:], func(t Topic) bool {
-				return t.Name == name.Value
-			})...)
-		} else if settings, found := configfile.Find(options, "add-config"); found {
-			r.alterations = append(r.alterations, Topic{
-				Name:     name.Value,
-				Location: settings.Location,
-				Settings: splitTopicConfigs(settings.Value, settings.Location),
-			})
+		clear(lines[script.Start.Line-1:][:strings.Count(script.Text, "\n")+1])
+		for _, words := range commands {
+			r.applyTopicCommand(r.optionsOf(words, f.Path), others)
+		}
+	}
+	tasks := r.findLoopTasks(f)
+	for _, command := range findTopicCommands(f.Path, lines) {
+		if !r.importLoopedCommand(command, tasks, variables) {
+			r.applyTopicCommand(r.readOptions(command, variables, nil), others)
 		}
 	}
 }
 
-// findTopicCommands returns the text of each call of kafka-topics or kafka-configs, with its first line.
-// A command may continue over several lines of a script, or be a list of words in YAML.
-func findTopicCommands(f File) (commands []Property) {
+// fileVariables returns the variables that a file assigns anywhere. One with several values is unresolved.
+func fileVariables(f File) (variables []Property) {
+	for line := range strings.Lines(f.Text) {
+		assigned, _ := configfile.ReadProperties(line, configfile.Location{}) // Other lines assign nothing.
+		variables = append(variables, assigned...)
+	}
+	for _, parts := range envPairRegex().FindAllStringSubmatch(f.Text, -1) {
+		variables = append(variables, Property{Name: parts[1], Value: parts[2]})
+	}
+	values := map[string]string{}
+	for _, p := range variables {
+		value := configfile.Interpolate(strings.Trim(p.Value, `"'`), nil)
+		if before, isSet := values[p.Name]; isSet && before != value {
+			value = unresolvedValue
+		}
+		values[p.Name] = value
+	}
+	variables = nil
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		variables = append(variables, Property{Name: name, Value: values[name]})
+	}
+	return withTemplateParameters(f, variables)
+}
+
+var (
+	blockScalarRegex       = regex.Lazy(`^( *)(?:[^#]*:|-) +[|>][-+]?\s*$`)
+	foldedOptionRegex      = regex.Lazy(`([^\\\s])[ \r]*(\n *--)`)
+	containerVariableRegex = regex.Lazy(`\$\(([A-Z_\d]+)\)`)
+)
+
+// findShellScripts returns a whole script, or else the blocks of a YAML file that call Kafka's tools.
+func findShellScripts(f File, variables []Property) (scripts []shell.Script) {
+	add := func(text string, line int, environment []Property) {
+		if !strings.Contains(text, "{{ ") && clue.ContainsAny(text, "--create", "--add-config") {
+			scripts = append(scripts, shell.Script{
+				Text:          text,
+				Start:         configfile.Location{File: f.Path, Line: line},
+				Environment:   environment,
+				KeepsDefaults: true,
+			})
+		}
+	}
+	if path.Ext(f.Path) == ".sh" || path.Ext(f.Path) == ".bash" || strings.HasPrefix(f.Text, "#!") {
+		add(f.Text, 1, nil)
+		return scripts
+	}
 	lines := strings.Split(f.Text, "\n")
+	for i := 0; i < len(lines); i++ {
+		header := blockScalarRegex().FindStringSubmatch(lines[i])
+		first := i + 1
+		for header != nil && i+1 < len(lines) &&
+			(strings.HasPrefix(lines[i+1], header[1]+" ") || strings.TrimSpace(lines[i+1]) == "") {
+			i++
+		}
+		// Compose escapes a variable as $$NAME, and Kubernetes writes $(NAME).
+		text := strings.ReplaceAll(strings.Join(lines[first:i+1], "\n"), "$$", "$")
+		text = containerVariableRegex().ReplaceAllString(text, "$${$1}")
+		if !strings.Contains(text, "{{") {
+			add(foldedOptionRegex().ReplaceAllString(text, `$1 \$2`), first+1, variables)
+		}
+	}
+	return scripts
+}
+
+// optionsOf returns the options of a call of kafka-topics or kafka-configs, and none for any other command.
+func (r *reader) optionsOf(words []shell.Word, file string) (options []Property) {
+	if !slices.ContainsFunc(words, func(w shell.Word) bool {
+		return clue.ContainsAny(w.Text, "kafka-topics", "kafka-configs", "--replication-factor", "--add-config")
+	}) {
+		return nil
+	}
+	for i, word := range words {
+		option, isOption := strings.CutPrefix(word.Text, "--")
+		name, value, hasValue := strings.Cut(option, "=")
+		if !isOption {
+			continue
+		}
+		if !hasValue && i+1 < len(words) {
+			word = words[i+1]
+			value = word.Text
+		}
+		if name == "topic" {
+			word.Origin = configfile.Location{File: file, Line: word.Line}
+		}
+		options = append(options, r.resolveVariables(Property{Name: name, Value: value, Location: word.Origin}, nil))
+	}
+	if _, hasReplicas := configfile.Find(options, "replication-factor", "replica-assignment"); !hasReplicas &&
+		hasUnknownOptions(words) {
+		options = append(options,
+			unresolvedSettings(configfile.Location{File: file, Line: words[0].Line}, "replication-factor")...)
+	}
+	return options
+}
+
+// hasUnknownOptions reports whether a placeholder follows the value of an option.
+func hasUnknownOptions(words []shell.Word) bool {
+	for i := 2; i < len(words); i++ {
+		if strings.HasPrefix(words[i].Text, "$") && !strings.HasPrefix(words[i-1].Text, "--") &&
+			strings.HasPrefix(words[i-2].Text, "--") {
+			return true
+		}
+	}
+	return false
+}
+
+// applyTopicCommand creates, deletes or alters a topic. others is the number of topics from other files.
+func (r *reader) applyTopicCommand(options []Property, others int) {
+	name, _ := configfile.Find(options, "entity-name", "topic")
+	_, creates := configfile.Find(options, "create")
+	_, deletes := configfile.Find(options, "delete")
+	settings, alters := configfile.Find(options, "add-config")
+	switch {
+	case creates:
+		for _, t := range createdTopics(options) {
+			r.addCreatedTopic(t)
+		}
+	case deletes: // The topic served as a test.
+		r.Topics = append(r.Topics[:others], slices.DeleteFunc(r.Topics[others:], func(t Topic) bool {
+			return t.Name == name.Value
+		})...)
+	case alters:
+		r.alterations = append(r.alterations, Topic{
+			Name:     name.Value,
+			Location: settings.Location,
+			Settings: splitTopicConfigs(settings.Value, settings.Location),
+		})
+	}
+}
+
+// findTopicCommands returns the text of each call of kafka-topics or kafka-configs, with its first line.
+// It reads what is not a shell script, such as a Makefile, a template or a list of words in YAML.
+func findTopicCommands(file string, lines []string) (commands []Property) {
 	for i := 0; i < len(lines); i++ {
 		first := strings.TrimSpace(lines[i])
 		isCommand := clue.ContainsAny(first, "kafka-topics", "kafka-configs") ||
@@ -82,7 +192,7 @@ func findTopicCommands(f File) (commands []Property) {
 			}
 		}
 		commands = append(commands, Property{
-			Value: strings.Join(lines[start:i+1], "\n"), Location: configfile.Location{File: f.Path, Line: start + 1},
+			Value: strings.Join(lines[start:i+1], "\n"), Location: configfile.Location{File: file, Line: start + 1},
 		})
 	}
 	return commands
@@ -92,6 +202,11 @@ func findTopicCommands(f File) (commands []Property) {
 // Ansible loop, or nil.
 func (r *reader) readOptions(command Property, variables []Property, item *yamltree.Node) (options []Property) {
 	text := command.Value
+	for _, word := range strings.Fields(text) {
+		if action := strings.Trim(word, `"',[]\`); action == "--create" || action == "--delete" {
+			options = append(options, Property{Name: action[len("--"):]})
+		}
+	}
 	for _, match := range topicOptionRegex().FindAllStringSubmatchIndex(text, -1) {
 		p := Property{
 			Name:     text[match[2]:match[3]],
@@ -116,30 +231,11 @@ func withoutShellQuotes(word string) string {
 	return templateOrQuoteRegex().ReplaceAllString(word, "$1")
 }
 
-// Limits on the loops of scripts, because an array can include itself and many commands can use it.
+// Limits on the topics that loops create.
 const (
 	maxLoopWords  = 2_000
 	maxLoopTopics = 20_000 // the size of the inventory from which no further loop is expanded
 )
-
-// findLoops returns the words over which the loops of a script run, by the name of their variable.
-func (r *reader) findLoops(script string, variables []Property) map[string][]string {
-	lists := map[string][]string{}
-	for _, parts := range shellLoopRegex().FindAllStringSubmatch(script, -1) {
-		name := parts[1] + parts[3]
-		text := strings.NewReplacer(`"`, "", "'", "", `\`, "").Replace(parts[2] + parts[4])
-		if array, isArray := strings.CutSuffix(strings.TrimLeft(strings.TrimSpace(text), "${"), "[@]}"); isArray {
-			lists[name] = append(lists[name], lists[array]...)
-		} else {
-			text = configfile.WithDefaults(interpolateCommand(text, variables))
-			if !strings.ContainsAny(text, "$`#:*{") {
-				lists[name] = append(lists[name], strings.Fields(text)...)
-			}
-		}
-		lists[name] = lists[name][:min(len(lists[name]), maxLoopWords+1)]
-	}
-	return lists
-}
 
 // applyTopicAlterations applies the kafka-configs commands to the topics that the files define.
 func (r *reader) applyTopicAlterations() {
@@ -177,29 +273,25 @@ func createdTopics(options []Property) (topics []Topic) {
 			t.Partitions = p
 		case "replication-factor":
 			t.ReplicationFactor = p
-		default:
+		case "replica-assignment":
+			first, _, _ := strings.Cut(p.Value, ",")
+			t.ReplicationFactor = p
+			if !strings.ContainsAny(first, "${") {
+				t.ReplicationFactor = countAt(strings.Count(first, ":")+1, p.Location)
+			}
+		case "config":
 			t.Settings = append(t.Settings, splitTopicConfigs(p.Value, p.Location)...)
 		}
 	}
 	return append(topics, t)
 }
 
-// addCreatedTopic adds a topic, or one for each word of the loop whose variable is its name.
-func (r *reader) addCreatedTopic(t Topic, loops map[string][]string) {
-	names := []string{configfile.WithDefaults(t.Name)}
-	if strings.ContainsAny(names[0], "${") {
-		names = loops[strings.Trim(t.Name, "${}")]
-		if len(names) > maxLoopWords || len(r.Topics) > maxLoopTopics {
-			names = nil
-		}
-	}
-	if len(names) == 0 {
+func (r *reader) addCreatedTopic(t Topic) {
+	t.Name = configfile.WithDefaults(t.Name)
+	if strings.ContainsAny(t.Name, "${") {
 		r.addUnnamedTopic(t)
-	}
-	for _, t.Name = range names {
-		if t.Name != "" {
-			r.addTopic(t)
-		}
+	} else if t.Name != "" {
+		r.addTopic(t)
 	}
 }
 

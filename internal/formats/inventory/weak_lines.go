@@ -12,7 +12,7 @@ import (
 )
 
 // This file prevents a false pass, whatever the format. Each line that plainly sets a weak value
-// must have been read or overridden. Otherwise it is reported as unread.
+// or starts a broker must have been read or overridden. Otherwise it is reported as unread.
 
 // A ledger records what the importers have read.
 type ledger struct {
@@ -24,6 +24,7 @@ type ledger struct {
 	isScenario     map[string]bool
 	// replicas holds, by value, the places from which a topic or a cluster has its replication factor.
 	replicas map[string][]configfile.Location
+	minimums map[string]bool // the values of min.insync.replicas that a topic or a cluster has
 }
 
 type fileKey struct{ file, key string }
@@ -34,6 +35,7 @@ func newLedger() ledger {
 		lastLine:       map[fileKey]int{},
 		hasChartValues: map[string]bool{},
 		isScenario:     map[string]bool{},
+		minimums:       map[string]bool{},
 		replicas:       map[string][]configfile.Location{},
 	}
 }
@@ -41,6 +43,7 @@ func newLedger() ledger {
 func (l *ledger) recordTopic(t *Topic) {
 	VisitLocations(t, func(at *configfile.Location) { l.isRead[*at] = true })
 	l.recordReplicas(t.ReplicationFactor)
+	l.minimums[t.get(minISRSetting).Value] = true
 }
 
 func (l *ledger) recordReplicas(p Property) {
@@ -59,6 +62,7 @@ func (l *ledger) record(v *Inventory) {
 		VisitLocations(c, func(at *configfile.Location) { l.isRead[*at] = true })
 		p, _ := configfile.Find(c.Settings, defaultReplicasSetting)
 		l.recordReplicas(p)
+		l.minimums[node{settings: c.Settings}.get(minISRSetting).Value] = true
 	}
 	for i := range v.Applications {
 		for _, p := range v.Applications[i].Properties {
@@ -70,7 +74,7 @@ func (l *ledger) record(v *Inventory) {
 	}
 }
 
-// noteWeakLines reports the first weak line of each file that is not accounted for.
+// noteWeakLines reports the weak lines and the brokers that are not accounted for.
 func (r *reader) noteWeakLines() {
 	isNoted := map[configfile.Location]bool{}
 	isConsumed := map[string]bool{}
@@ -88,14 +92,41 @@ func (r *reader) noteWeakLines() {
 			r.isProse(f) {
 			continue
 		}
-		s, found := r.findUnreadLine(f, clue.WeakSettings(f.Path, f.Text), "1", isNoted)
-		if !found && needsThree {
-			s, found = r.findUnreadLine(f, clue.TwoReplicaSettings(f.Path, f.Text), "2", isNoted)
+		r.noteUnreadLines(f, clue.WeakSettings(f.Path, f.Text), "1", isNoted)
+		if needsThree {
+			r.noteUnreadLines(f, clue.TwoReplicaSettings(f.Path, f.Text), "2", isNoted)
 		}
-		if found {
-			r.note(configfile.Location{File: f.Path, Line: s.ValueLine}, true, "%s", s.UnreadText())
-		}
+		r.noteUnreadLines(f, clue.StrictMinimums(f.Text, r.ledger.fewestReplicas()), "", isNoted)
+		r.noteUnreadBrokers(f)
 	}
+}
+
+// fewestReplicas returns the lowest replication factor above 1 that a topic may have.
+func (l *ledger) fewestReplicas() int {
+	if len(l.replicas["2"]) > 0 {
+		return 2
+	}
+	return usualReplicas
+}
+
+var pipelineFileRegex = regex.Lazy(
+	`(?i)(^|/)(\.\w[^/]*\.ya?ml|\.circleci/.*|jenkinsfile|makefile|[\w-]*pipelines\.yml)$`,
+)
+
+// noteUnreadBrokers reports a file that defines or starts brokers, but belongs to no cluster. The importers of
+// Terraform and of charts skip the clusters that are switched off, and a build starts brokers for its tests.
+func (r *reader) noteUnreadBrokers(f File) {
+	line := clue.FindCluster(f.Text)
+	if line == 0 && len(r.Clusters) == 0 {
+		line = clue.FindBrokerStart(f.Text)
+	}
+	if line == 0 || isTerraformFile(f.Path) || r.ledger.hasChartValues[f.Path] || isDocumentation(f) ||
+		pipelineFileRegex().MatchString(f.Path) ||
+		slices.ContainsFunc(r.Clusters, func(c *Cluster) bool { return slices.Contains(c.Files, f.Path) }) ||
+		slices.ContainsFunc(r.Notes, func(n Note) bool { return n.AffectsDurability && n.File == f.Path }) {
+		return
+	}
+	r.note(configfile.Location{File: f.Path, Line: line}, true, clue.UnreadClusterText)
 }
 
 // MayRequireTwoReplicas reports whether the cluster's min.insync.replicas is above 1 or unknown.
@@ -105,16 +136,11 @@ func (c *Cluster) MayRequireTwoReplicas() bool {
 	return (isSet && count != 1) || (!isSet && (c.HasUnknownDefaults || c.Format == ""))
 }
 
-// findUnreadLine returns the first of a file's weak settings that nothing has read. replicas is the value of the
+// noteUnreadLines reports those of a file's weak settings that nothing has read. replicas is the value of the
 // replication factors among them.
-func (r *reader) findUnreadLine(
-	f File,
-	weak []clue.Setting,
-	replicas string,
-	isNoted map[configfile.Location]bool,
-) (_ clue.Setting, found bool) {
+func (r *reader) noteUnreadLines(f File, weak []clue.Setting, replicas string, isNoted map[configfile.Location]bool) {
 	if len(weak) == 0 {
-		return clue.Setting{}, false
+		return
 	}
 	isOverridden := r.overriddenVariables(f)
 	isIndirect := r.explainsReplicas(f, weak, replicas)
@@ -126,12 +152,12 @@ func (r *reader) findUnreadLine(
 		case r.ledger.isRead[at], r.ledger.isRead[keyAt], isNoted[at], isOverridden[s.Key]:
 		case s.Name == clue.Acks && r.ledger.lastLine[fileKey{f.Path, s.Name}] > s.Line && f.Rendering == nil &&
 			isApplicationFile(f.Path):
-		case s.Name == clue.ReplicationFactor && (isIndirect || r.ledger.hasChartValues[f.Path] || isEvaluated[s.Line]):
+		case s.Name != clue.Acks && (isIndirect || r.ledger.hasChartValues[f.Path] || isEvaluated[s.Line]):
+		case s.Name == clue.MinISR && r.suppliesVariables(f.Path) && r.ledger.minimums[s.Value]:
 		default:
-			return s, true
+			r.note(at, true, "%s", s.UnreadText())
 		}
 	}
-	return clue.Setting{}, false
 }
 
 func isApplicationFile(name string) bool {

@@ -145,7 +145,9 @@ func (r *reader) readBrokerWorkload(w *workload) (b brokerWorkload, ok bool) {
 	for _, container := range containers {
 		c, scripts := r.readContainer(w, container)
 		command := wordsOf(container.Get("command"), container.Get("args"))
-		isServer := c.hasSetting("process.roles", "listeners", "advertised.listeners", "inter.broker.listener.name")
+		isServer := c.hasSetting("process.roles", "listeners", "advertised.listeners", "inter.broker.listener.name") ||
+			strings.Contains(command, "kafka-server-start") ||
+			(c.hasSetting("log.dirs") && c.hasSetting("zookeeper.connect"))
 		if container == nil || strings.Contains(container.Get("name").TrimmedText(), "zoo") ||
 			(!isServer && !isBrokerImage(c.image.Value)) {
 			continue

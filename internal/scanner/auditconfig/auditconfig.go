@@ -149,6 +149,7 @@ func (r *reader) environments(n *yamltree.Node) (all []Environment) {
 	}
 	for _, e := range n.Entries {
 		value := configfile.ValueAt(e.Value, "production")
+		value.Value = strings.ToLower(value.Value)
 		if (value.Value != "true" && value.Value != "false") || len(e.Value.Entries) > 1 {
 			r.errorf(e.Position, "environment %q needs only the key production, with true or false, %s", e.Key, example)
 		}

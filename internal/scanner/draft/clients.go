@@ -118,6 +118,11 @@ func (b *builder) addClient(all []client, pathPrefix string, c client) []client 
 	}
 	b.ClientLocations[pathPrefix+c.name] = c.Location
 	b.Frameworks[pathPrefix+c.name] = Framework{c.Framework, c.Channel}
+	for _, s := range c.Settings {
+		if !s.IsPassedOn && s.Line > 0 && !inventory.IsSourceFile(s.File) {
+			b.OpaqueLines = append(b.OpaqueLines, s.Location)
+		}
+	}
 	for _, n := range c.Ignored {
 		b.Notes = inventory.AppendNote(b.Notes, n)
 	}
@@ -129,19 +134,23 @@ func (b *builder) hasClient(owner string) bool {
 	return exists
 }
 
-// checkAcksWasRead reports a weak acks value of an application that none of its producers has.
+// checkAcksWasRead reports each weak acks of an application that none of its producers has or overrides.
 func (b *builder) checkAcksWasRead(a *inventory.Application, producers []parse.ApplicationClient) {
 	effective, _ := configfile.SelectProfile(a.Properties, b.Profile)
-	for _, p := range effective {
+	for i, p := range effective {
 		if !parse.IsWeakAcksProperty(p.Name, p.Value) {
 			continue
 		}
+		isReplaced := isOverridden(p, effective[i+1:]) || expand(p, effective) != configfile.WithDefaults(p.Value) ||
+			slices.ContainsFunc(b.Notes, func(n inventory.Note) bool { return n.Location == p.Location }) ||
+			slices.ContainsFunc(b.Cache.ApplicationClients(kafkaconfig.ProducerScope, a, b.Profile),
+				func(c parse.ApplicationClient) bool {
+					return c.Section == "" && slices.Contains(c.DefinedLines, p.Location)
+				})
 		if !slices.ContainsFunc(producers, func(c parse.ApplicationClient) bool {
-			return slices.ContainsFunc(c.Settings, func(s parse.ClientSetting) bool {
-				return s.Name == "acks" && !s.IsDefault
-			})
+			return ownAcks(&c) != nil && (isReplaced || ownAcks(&c).Location == p.Location)
 		}) {
-			b.note(p.Location, true, "%s is not applied, because it is unclear which producer reads it", p.Name)
+			b.noteUnread(p.Location, p.Name+" is not applied, because it is unclear which producer reads it")
 		}
 	}
 }
@@ -225,6 +234,10 @@ func (b *builder) linkBySettings(c *client) {
 	for _, p := range named {
 		if b.topicIndex(p.Value) < 0 {
 			b.topics = append(b.topics, topic{Topic: inventory.Topic{Name: p.Value, Location: p.Location}})
+			b.GuessedTopics["topics."+p.Value] = true
+		}
+		if p.Name != parse.LikelyTopic {
+			delete(b.GuessedTopics, "topics."+p.Value)
 		}
 		if !slices.Contains(c.topics, p.Value) {
 			c.topics = append(c.topics, p.Value)

@@ -79,7 +79,7 @@ func folderName(file string) string {
 func (s *source) nameInFiles(c *parse.ApplicationClient) (name, spelling string) {
 	name = s.application.Name
 	if len(s.clients) > 1 {
-		name = strings.TrimSuffix(name+"-"+c.Channel, "-")
+		name = strings.TrimSuffix(name+"-"+cmp.Or(c.Channel, c.Section), "-")
 	}
 	if s.application.Name == "application" { // It is only the name of the file.
 		return name, cmp.Or(c.Channel, name)
@@ -199,8 +199,7 @@ func isGeneral(c *parse.ApplicationClient) bool {
 	return c.Channel == "" && (c.Framework == "" || c.Framework == parse.SpringBootName || c.Library.HasFramework())
 }
 
-// settingsOfProgram returns the client that a program's files configure, or nil. The last one with acks wins,
-// because containers come after files.
+// settingsOfProgram returns the client that a program's files configure, or nil.
 func settingsOfProgram(p *inventory.Program, all []source) (found *parse.ApplicationClient) {
 	isForFramework := slices.ContainsFunc(p.Clients, func(code inventory.CodeClient) bool {
 		return code.Source == inventory.SettingsFiles
@@ -209,12 +208,27 @@ func settingsOfProgram(p *inventory.Program, all []source) (found *parse.Applica
 		for k := range s.clients {
 			c := &s.clients[k]
 			if p.IsConfiguredBy(s.application) && (isGeneral(c) || (c.Channel == "" && isForFramework)) &&
-				(found == nil || ownAcks(found) == nil || ownAcks(c) != nil) {
+				(found == nil || takesPrecedence(c, found)) {
 				found = c
 			}
 		}
 	}
 	return found
+}
+
+// takesPrecedence reports whether a client replaces an earlier one. The last one with acks wins, because containers
+// come after files. The code may use any section of a file, so a safe one hides no other.
+func takesPrecedence(c, earlier *parse.ApplicationClient) bool {
+	if c.Section != "" && earlier.Section != "" {
+		return commitsManually(earlier) || (ownAcks(earlier) != nil && !clue.IsWeakAcks(ownAcks(earlier).Value))
+	}
+	return ownAcks(earlier) == nil || ownAcks(c) != nil
+}
+
+func commitsManually(c *parse.ApplicationClient) bool {
+	return slices.ContainsFunc(c.Settings, func(s parse.ClientSetting) bool {
+		return (s.Name == autoCommitSetting || s.Name == offsetStoreSetting) && s.Value == "false"
+	})
 }
 
 // ownAcks returns the acks that a file sets for a client, or nil.

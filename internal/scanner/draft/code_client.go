@@ -53,6 +53,7 @@ func importCodeClient(
 		c.importSetting(&code.Settings[i])
 	}
 	c.importTopicsAndGroup()
+	c.importProtocol()
 	if code.Source != inventory.OnlyCode && files != nil {
 		c.inherit()
 	}
@@ -69,9 +70,7 @@ func importCodeClient(
 	c.AddLibraryDefaults(code.Scope)
 	c.importEarlyCommit()
 	// It may come from a settings file.
-	c.HasEarlyAutoCommit = c.commitsEarly() && !slices.ContainsFunc(c.Settings, func(s parse.ClientSetting) bool {
-		return (s.Name == autoCommitSetting || s.Name == offsetStoreSetting) && s.Value == "false"
-	})
+	c.HasEarlyAutoCommit = c.commitsEarly() && !commitsManually(&c.ApplicationClient)
 	if len(c.unread) > 0 {
 		text := format.List(c.unread) + " of this " + code.Scope.String() + " cannot be determined from the code"
 		c.Ignored = append(c.Ignored, inventory.Note{Location: c.Location, Text: text, IsUnread: true})
@@ -98,6 +97,7 @@ func (c *codeImporter) importSetting(s *inventory.CodeSetting) {
 	case !c.catalog.IsModelled(name):
 	case inFiles != nil && (!isKnown || s.IsOverridable):
 		c.Settings = append(c.Settings, *inFiles)
+		c.FindSetting(name).IsPassedOn = inFiles.IsPassedOn && isKnown
 	case isKnown && len(values) > 0:
 		c.Settings = append(c.Settings, parse.ClientSetting{Property: values[0]})
 	case !isKnown:
@@ -307,5 +307,21 @@ func (c *codeImporter) importTopicsAndGroup() {
 	}
 	if c.Group.Value == "" && c.files != nil {
 		c.Group = c.files.Group
+	}
+}
+
+// importProtocol adds the settings that decide whether the client works with Kafka 4.
+func (c *codeImporter) importProtocol() {
+	version, _ := c.resolver.Resolve(c.code.BrokerVersion) // An unresolved value names no release.
+	version.Name = c.code.Library.BrokerVersionSetting()
+	if _, isOld := c.catalog.FindOldRecordFormat([]kafkaconfig.Setting{
+		{Name: version.Name, Value: version.Value},
+	}); isOld {
+		c.Settings = append(c.Settings, parse.ClientSetting{Property: version})
+	}
+	if mechanism, ok := c.resolver.Resolve(c.code.SASLMechanism); ok && mechanism.Value != "" {
+		c.SASLMechanism = mechanism.Value
+	} else if c.files != nil {
+		c.SASLMechanism = c.files.SASLMechanism
 	}
 }

@@ -55,7 +55,8 @@ type Draft struct {
 	// Parts holds further scenarios with the same cluster, if the topics and clients do not fit into one.
 	Parts []*Draft
 
-	definedTopics, definedProducers, definedGroups int // how many the files define
+	DefinedTopics                   []string // the names of those that the files define
+	definedProducers, definedGroups int      // how many the files define
 }
 
 const defaultNameLine = "scenario: my-cluster"
@@ -105,6 +106,8 @@ func Generate(found *inventory.Inventory, o Options) (*Draft, error) {
 	if len(found.Clusters) > 0 {
 		b.Cluster = found.Clusters[0]
 	}
+	b.GuessedTopics = map[string]bool{}
+	b.OpaqueLines = slices.Clone(b.Cluster.OpaqueLines)
 	b.resolvers = found.Resolvers(o.Profile)
 	b.collectTopics()
 	b.checkReplicationWasRead()
@@ -115,7 +118,9 @@ func Generate(found *inventory.Inventory, o Options) (*Draft, error) {
 		!slices.ContainsFunc(found.Applications, connectsToKafka) {
 		return &b.Draft, ErrNothingFound
 	}
-	b.definedTopics = len(b.topics)
+	for i := range b.topics {
+		b.DefinedTopics = append(b.DefinedTopics, b.topics[i].Name)
+	}
 	b.definedProducers = len(b.producers)
 	b.definedGroups = len(b.groups)
 	b.linkClients()

@@ -12,6 +12,7 @@ import (
 type Dependency struct {
 	dependency.Client
 	Producers, Groups []string // the scenario's clients whose settings belong to the application
+	SASLMechanisms    []string // of those clients; "" for an unknown one
 }
 
 // collectDependencies links the libraries to the clients that use them. Any other application
@@ -21,17 +22,20 @@ func (b *builder) collectDependencies() {
 	var unused []*dependency.Client
 	for i := range b.found.Libraries {
 		library := &b.found.Libraries[i]
+		d := Dependency{Client: *library}
 		namesOfUsers := func(all []client) (names []string) {
 			for k := range all {
 				c := &all[k].Library
 				if c.Library == library.Library &&
 					(c.Location == library.Location || c.VersionSource == library.Location) {
 					names = append(names, all[k].name)
+					d.SASLMechanisms = append(d.SASLMechanisms, all[k].SASLMechanism)
 				}
 			}
 			return names
 		}
-		d := Dependency{*library, namesOfUsers(b.producers), namesOfUsers(b.groups)}
+		d.Producers = namesOfUsers(b.producers)
+		d.Groups = namesOfUsers(b.groups)
 		b.Dependencies = append(b.Dependencies, d)
 		hasSameFile := func(c client) bool { return c.Library.File == library.File }
 		if len(d.Producers)+len(d.Groups) == 0 && library.Doubt == "" &&

@@ -19,6 +19,10 @@ type Provenance struct {
 	// not contain. Any other guess replaces a value that the files set, but that could not be used.
 	StandIns      map[string]bool
 	inventedPaths []string // of the topic and the producer that stand in for all others
+	// GuessedTopics holds the topics that only a key such as EVENTS_TOPIC names, which may be for another system.
+	GuessedTopics map[string]bool
+	// OpaqueLines holds the settings that unknown code parses, so that an edit may break it or have no effect.
+	OpaqueLines []configfile.Location
 	// Creators holds the name of the source file that creates each topic whose own name is computed.
 	Creators map[string]string
 	// Spellings holds the names of topics and clients as the files spell them, if the scenario's differ.

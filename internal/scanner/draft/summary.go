@@ -19,11 +19,11 @@ func (d *Draft) SummaryWith(spec *scenario.Spec) string {
 		_, hasZooKeeper := d.Cluster.FindZooKeeper()
 		cluster = DescribeCluster(spec, hasZooKeeper)
 	}
-	topics := format.Count(d.definedTopics, "topic")
+	topics := format.Count(len(d.DefinedTopics), "topic")
 	named := len(slices.DeleteFunc(slices.Clone(spec.Topics), func(t scenario.Topic) bool {
 		return d.StandIns["topics."+t.Name]
 	}))
-	if d.definedTopics == 0 && named > 0 {
+	if len(d.DefinedTopics) == 0 && named > 0 {
 		topics = format.Count(named, "topic") + " (named by clients)"
 	}
 	return strings.Join([]string{

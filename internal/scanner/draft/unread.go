@@ -13,6 +13,7 @@ import (
 // checkReplicationWasRead reports an application's weak replication factor that no topic has. Such a setting has
 // no standard name, and is probably for topics that the application creates.
 func (b *builder) checkReplicationWasRead() {
+	b.noteUnreadMinimums()
 	b.noteUnreadReplication(1, clue.WeakSettings)
 	if b.Cluster == nil || b.Cluster.MayRequireTwoReplicas() {
 		b.noteUnreadReplication(2, clue.TwoReplicaSettings)
@@ -39,14 +40,8 @@ func (b *builder) noteUnreadReplication(replicas int, find func(name, text strin
 				isBesideTopic(p, effective, isWeakTopic) {
 				continue
 			}
-			value, _ := configfile.ExpandPlaceholders(p.Value, func(name string) (string, bool) {
-				other, found := configfile.Find(effective, name)
-				return other.Value, found
-			})
-			for _, s := range find("", p.Name+"="+value) {
-				b.Notes = inventory.AppendNote(b.Notes, inventory.Note{
-					Location: p.Location, Text: s.UnreadText(), AffectsDurability: true, IsUnread: true,
-				})
+			for _, s := range find("", p.Name+"="+expand(p, effective)) {
+				b.noteUnread(p.Location, s.UnreadText())
 			}
 		}
 	}
@@ -69,4 +64,43 @@ func isOverridden(p inventory.Property, later []inventory.Property) bool {
 	return slices.ContainsFunc(later, func(other inventory.Property) bool {
 		return strings.EqualFold(separators.Replace(other.Name), separators.Replace(p.Name))
 	})
+}
+
+// noteUnreadMinimums reports an application's min.insync.replicas that no topic has, if it can stop writes.
+func (b *builder) noteUnreadMinimums() {
+	replicas := usualNodeCount
+	isRead := map[string]bool{}
+	for i := range b.topics {
+		isRead[minISROf(&b.topics[i].Topic)] = true
+		if count, _ := inventory.Count(b.topics[i].ReplicationFactor); count == 2 {
+			replicas = count
+		}
+	}
+	for i := range b.found.Applications {
+		effective, _ := configfile.SelectProfile(b.found.Applications[i].Properties, b.Profile)
+		for k, p := range effective {
+			if clue.SettingNamed(p.Name) != clue.MinISR || isOverridden(p, effective[k+1:]) {
+				continue
+			}
+			strict := clue.StrictMinimums(p.Name+"="+expand(p, effective), replicas)
+			if len(strict) > 0 && !isRead[strict[0].Value] {
+				b.noteUnread(p.Location, strict[0].UnreadText())
+			}
+		}
+	}
+}
+
+func (b *builder) noteUnread(at configfile.Location, text string) {
+	b.Notes = inventory.AppendNote(b.Notes, inventory.Note{
+		Location: at, Text: text, AffectsDurability: true, IsUnread: true,
+	})
+}
+
+// expand returns the value of a property with the placeholders that other properties fill.
+func expand(p inventory.Property, all []inventory.Property) string {
+	value, _ := configfile.ExpandPlaceholders(p.Value, func(name string) (string, bool) {
+		other, found := configfile.Find(all, name)
+		return other.Value, found
+	})
+	return value
 }

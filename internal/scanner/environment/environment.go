@@ -1,7 +1,7 @@
 // Package environment groups a repository's files into the environments that they define.
 //
 // Each file is either shared or has a label, which comes from the words of its path (label.go, evidence.go), from its
-// content (laptop.go), from the lack of anything that builds or deploys it (tools.go, unused.go, spare.go), from what
+// content (laptop.go), from the lack of anything that builds or deploys it (tools.go, unused.go), from what
 // installs it (installers.go), or from how it differs from other variants of a chart or module (members.go).
 //
 // An environment consists of the files with its label and the shared ones. A labelled
@@ -52,7 +52,6 @@ type Environment struct {
 	group     *group
 	cluster   string // identifies the environment within its group
 	doubt     string // like that of a label, but for all files
-	source    string // see findSource
 	isDecided bool   // the user has said whether it is production
 }
 
@@ -186,20 +185,11 @@ func Discover(ctx context.Context, files []inventory.File, notes []inventory.Not
 	all, err := d.findEnvironments(ctx, files, nil)
 	if isDeployed := reconsiderClusters(all); len(isDeployed) > 0 {
 		all, err = d.findEnvironments(ctx, files, isDeployed)
-	} else {
-		d.spareLabels = d.findSpareClusters(all)
-		if len(d.spareLabels) > 0 {
-			all, err = d.findEnvironments(ctx, files, nil)
-		}
 	}
 	if err != nil {
 		return nil, err
 	}
 	d.finish(all)
-	source := d.findSource(incidental)
-	for _, e := range all {
-		e.source = source
-	}
 	return d.selectEnvironments(all)
 }
 
@@ -209,8 +199,6 @@ type discovery struct {
 	members  []*member
 	notes    []inventory.Note
 	readings []reading
-
-	spareLabels map[string]label // see findSpareClusters
 
 	dependencies dependency.Cache
 }
@@ -240,11 +228,6 @@ func (d *discovery) findEnvironments(
 ) ([]*Environment, error) {
 	d.members = d.labelFiles(files, isDeployed)
 	d.readings = nil
-	for _, m := range d.members {
-		if l, isSpare := d.spareLabels[m.Path]; isSpare {
-			m.label = l
-		}
-	}
 	d.shareProfileFiles()
 	groups := d.findGroups()
 	readers := make([]func() *inventory.Inventory, len(groups))

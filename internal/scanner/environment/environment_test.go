@@ -22,7 +22,7 @@ import (
 //	discover [root=PATH] [name=NAME] [cluster=NAME] [profile=NAME] [production=NAME]
 //	                     prints the environments of the files, with their clusters, topics and acks settings
 //
-// The files in the folder image are part of an image. A question mark follows a kind that rests on weak evidence.
+// A question mark follows a kind that rests on weak evidence.
 func TestScripts(t *testing.T) {
 	t.Parallel()
 	datadriven.Walk(t, "testdata", func(t *testing.T, script string) {
@@ -92,7 +92,6 @@ func parseFiles(archive string) (files []inventory.File) {
 			file.Code = &inventory.Code{Hosts: inventory.BrokerHosts(file.Text)}
 			file.Text = ""
 		}
-		file.IsInImage = strings.HasPrefix(f.Name, "image/")
 		files = append(files, file)
 	}
 	return files

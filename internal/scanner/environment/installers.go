@@ -9,13 +9,13 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/stage"
 )
 
-// labelByInstallers takes the files out of production that only a developer's tools install, and the overlays that
-// Argo CD or Flux passes over. Another repository may still deploy them, so the evidence is always weak.
+// labelByInstallers takes the files out of production that only a developer's tools install.
+// Another repository may still deploy them, so the evidence is always weak.
 func (b *labeller) labelByInstallers(members []*member) {
 	isLaptop := developmentComposeFiles(members)
 	isTool := func(i inventory.Installer) bool { return isLaptop[i.Path] || inventory.IsTiltfile(i.Path) }
 	mayDeploy := func(i inventory.Installer) bool {
-		if i.Skipped != "" || isTool(i) {
+		if isTool(i) {
 			return false
 		}
 		l := b.label(i.Path, settingsFile)
@@ -28,10 +28,7 @@ func (b *labeller) labelByInstallers(members []*member) {
 			continue
 		}
 		isOpen := !m.hasStage && !m.IsNamed && !m.isDeployed && !slices.ContainsFunc(m.Installers, mayDeploy)
-		if i := slices.IndexFunc(m.Installers, skipsEnvironment); isOpen && i >= 0 {
-			folder := m.Installers[i].Skipped
-			m.demote(path.Base(folder), "Argo CD or Flux deploys a folder beside "+folder+", but not that one")
-		} else if isOpen && m.findTool(isTool) != "" {
+		if isOpen && m.findTool(isTool) != "" {
 			forTools = append(forTools, m)
 		} else {
 			hasOwn[path.Ext(m.Path)] = true
@@ -60,12 +57,6 @@ func developmentComposeFiles(members []*member) map[string]bool {
 // Outside production, the two would no longer be audited together.
 func (m *member) isUsedWithNarrower(other *member) bool {
 	return other.kind == Production && other.isAboutKafka && len(other.words) > 1 && other.isNarrowerThan(&m.label)
-}
-
-// skipsEnvironment reports whether an installer passes over a child of a folder such as overlays.
-func skipsEnvironment(i inventory.Installer) bool {
-	return i.Skipped != "" && isEnvironmentsFolder(path.Base(path.Dir(i.Skipped))) &&
-		!isCommonName(path.Base(i.Skipped))
 }
 
 // findTool returns a developer's tool that names the file, or "". A file in src is built into its program anyway.

@@ -32,7 +32,7 @@ func labelLaptopFiles(members []*member) {
 		case !m.isAboutKafka:
 		case inventory.IsScript(m.Path) && !remoteCommandRegex().MatchString(m.Text):
 			scripts = append(scripts, m)
-		case m.isLocalTool(), extension == ".properties" && sampleBrokerRegex().MatchString(m.Text):
+		case extension == ".properties" && sampleBrokerRegex().MatchString(m.Text):
 			m.markAsLaptop()
 		}
 	}
@@ -44,33 +44,6 @@ func labelLaptopFiles(members []*member) {
 	})
 	for _, m := range scripts {
 		m.labelScript(hasLaptop)
-	}
-	labelLocalVariables(members, composeFiles)
-}
-
-var (
-	localBrokersRegex   = regex.Lazy(`(?im)^[^#=\n]*(broker|bootstrap|kafka)[^=\n]*=\W*` + localAddress + `:`)
-	durabilityWordRegex = regex.Lazy(`(?i)acks|commit|offset_?store|replica|idempot|retries|isr`)
-)
-
-// labelLocalVariables marks the .env files with which a developer runs the source code against localhost. One that has
-// a setting for durability stays, because a deployment may replace only its address.
-func labelLocalVariables(members, composeFiles []*member) {
-	if !slices.ContainsFunc(members, func(m *member) bool { return m.Code != nil && m.isShared() }) {
-		return
-	}
-	for _, m := range members {
-		if path.Base(m.Path) != ".env" || !m.isShared() || m.IsNamed ||
-			!localBrokersRegex().MatchString(m.Text) {
-			continue
-		}
-		isForCompose := slices.ContainsFunc(composeFiles, func(c *member) bool {
-			return c.kind == Production && path.Dir(c.Path) == path.Dir(m.Path)
-		})
-		if !isForCompose &&
-			!durabilityWordRegex().MatchString(m.Text) {
-			m.markAsDoubtful("env-files", "localhost is the address in "+m.Path)
-		}
 	}
 }
 
@@ -91,23 +64,6 @@ func (m *member) labelScript(hasLaptop bool) {
 		m.markAsLaptop()
 	}
 }
-
-// isLocalTool reports whether source code is a script or a tool, and has no other address than localhost. The address
-// alone shows nothing, because many services have it as a constant that their settings replace.
-func (m *member) isLocalTool() bool {
-	if m.Code == nil || len(m.Code.Hosts) == 0 ||
-		slices.ContainsFunc(m.Code.Hosts, func(host string) bool { return !isLocalHost(host) }) {
-		return false
-	}
-	return m.doubt != "" || slices.ContainsFunc(stage.Words(m.Path), func(word string) bool {
-		return slices.Contains([]string{"script", "scripts", "tools", "hack", "seed", "loadgen", "debug", "local"},
-			word)
-	})
-}
-
-var localHostRegex = regex.Lazy(`^` + localAddress + `$`)
-
-func isLocalHost(host string) bool { return localHostRegex().MatchString(host) }
 
 var composeServicesRegex = regex.Lazy(`(?m)^["']?services["']?:`)
 

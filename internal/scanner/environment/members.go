@@ -83,7 +83,7 @@ func (b *labeller) labelFiles(files []inventory.File, isDeployed map[string]bool
 	labelTools(members)
 	labelLaptopFiles(members)
 	labelUnusedFiles(members)
-	separateVariants(members, len(b.childCounts) > 0)
+	separateVariants(members)
 	b.labelByInstallers(members)
 	return slices.Concat(members, findWorkspaces(members))
 }
@@ -223,8 +223,7 @@ func bestModule(file string, variables, folders []string, declared map[string]ma
 
 // separateVariants gives different labels to the variants of one chart, kustomization or module that cannot be
 // deployed together, because they define mostly the same resources or variables. Others are different services.
-// If a folder lists the environments, the values files inside a service's chart are not environments either.
-func separateVariants(members []*member, hasEnvironmentsFolder bool) {
+func separateVariants(members []*member) {
 	siblings := map[string][]*member{}
 	for _, m := range members {
 		if m.base() != "" && !m.isLooseDevelopment() && m.configuresKafka() {
@@ -232,9 +231,6 @@ func separateVariants(members []*member, hasEnvironmentsFolder bool) {
 		}
 	}
 	for _, all := range siblings { // order: each member is in one list
-		if hasEnvironmentsFolder && !slices.ContainsFunc(all, (*member).needsOwnEnvironment) {
-			continue
-		}
 		names := make([][]string, len(all))
 		count := map[string]int{}
 		for i, m := range all {
@@ -252,18 +248,6 @@ func separateVariants(members []*member, hasEnvironmentsFolder bool) {
 		}
 		qualifyByDifference(rivals)
 	}
-}
-
-var clusterOrSettingRegex = regex.Lazy(
-	`kind: *"?(Kafka|StatefulSet)|(?i:acks|auto.?commit|replication.?factor|listeners)`,
-)
-
-// needsOwnEnvironment is false for a values file directly in the folder of a chart that has only clients without a weak
-// setting. Several of those can be audited together, because none hides a finding of another.
-func (m *member) needsOwnEnvironment() bool {
-	return !m.isLocalChart() || path.Dir(m.entry()) != m.base() || m.installsKafkaChart() ||
-		len(clue.WeakSettings(m.Path, m.Text)) > 0 ||
-		clusterOrSettingRegex().MatchString(m.Text)
 }
 
 var resourceNameRegex = regex.Lazy(`(?m)^  name: *(\S+)`)

@@ -12,19 +12,19 @@ import (
 )
 
 // addArgoApplication adds a release for each source of an Application that is a chart.
-func (s *search) addArgoApplication(n *yamltree.Node) {
+func (s *search) addArgoApplication(n *yamltree.Node, gaps ...gap) {
 	spec := n.Get("spec")
 	sources := spec.Get("sources").ItemsOrNil()
 	if len(sources) == 0 {
 		sources = []*yamltree.Node{spec.Get("source")}
 	}
 	for _, source := range sources {
-		s.addArgoSource(n, source, nil)
+		s.addArgoSource(n, source, nil, gaps)
 	}
 }
 
 // addArgoSource adds the releases of one source. names holds the values that were inferred for parameters.
-func (s *search) addArgoSource(n, source *yamltree.Node, names []string) {
+func (s *search) addArgoSource(n, source *yamltree.Node, names []string, gaps []gap) {
 	helm := source.Get("helm")
 	destination := n.Get("spec", "destination")
 	b := s.newResourceBuilder("Argo CD", n, helm.Get("releaseName").TrimmedText(),
@@ -35,6 +35,8 @@ func (s *search) addArgoSource(n, source *yamltree.Node, names []string) {
 	if !b.useArgoChart(source) {
 		return
 	}
+	helm = b.withArgoOverrides(source, nameOf(n)).Get("helm")
+	b.gaps = slices.Concat(b.gaps, gaps, gapsOf(source, argoSourceKeys), gapsOf(helm, argoHelmKeys))
 	if isTemplated(b.Name) {
 		b.Name = cmp.Or(b.remote.Name, path.Base(b.Chart))
 	}
@@ -46,7 +48,7 @@ func (s *search) addArgoSource(n, source *yamltree.Node, names []string) {
 	for _, file := range files {
 		bindings := s.findBindings(file.TrimmedText(), b.resolveArgoFile)
 		for _, bound := range bindings {
-			s.addArgoSource(n, bound.expander().ExpandTree(source), slices.Concat(names, bound.names))
+			s.addArgoSource(n, bound.expander().ExpandTree(source), slices.Concat(names, bound.names), gaps)
 		}
 		if len(bindings) == 0 {
 			continue
@@ -58,6 +60,21 @@ func (s *search) addArgoSource(n, source *yamltree.Node, names []string) {
 	}
 	b.addArgoValues(helm, isOptional)
 	b.finish()
+}
+
+// withArgoOverrides returns a source with the files in its chart that override it ("Parameter Overrides").
+func (b *builder) withArgoOverrides(source *yamltree.Node, application string) *yamltree.Node {
+	for _, base := range []string{".argocd-source.yaml", ".argocd-source-" + application + ".yaml"} {
+		if name := path.Join(b.Chart, base); b.Chart != "" && b.search.Exists(name) {
+			override, err := b.search.readMap(name)
+			if err != nil {
+				b.addUnreadFile(b.Location, name, err)
+			}
+			b.Inputs = append(b.Inputs, name)
+			source = override.MergedOver(source)
+		}
+	}
+	return source
 }
 
 func isTemplated(text string) bool { return strings.Contains(text, "{{") }
@@ -102,7 +119,7 @@ func (b *builder) resolveArgoFile(name string) string {
 func (b *builder) addArgoValues(helm *yamltree.Node, isOptional bool) {
 	for _, file := range helm.Get("valueFiles").ItemsOrNil() {
 		switch name := file.TrimmedText(); {
-		case name == "" || name == "values.yaml": // The chart's own file is always used.
+		case name == "" || (name == "values.yaml" && len(b.Layers) == 0): // The chart's own file always comes first.
 		case isOptional && !b.search.Exists(b.resolveArgoFile(name)) && (!isTemplated(name) || isYAML(name)):
 		case isTemplated(name):
 			b.addGap(configfile.LocationOf(file), "the values file depends on a generator that is not a literal list")
@@ -111,9 +128,7 @@ func (b *builder) addArgoValues(helm *yamltree.Node, isOptional bool) {
 		}
 	}
 	b.addInline(cmp.Or(helm.Get("valuesObject"), helm.Get("values")))
-	for _, parameter := range helm.Get("parameters").ItemsOrNil() {
-		b.set(parameter.Get("name").TrimmedText(), parameter.Get("value"), parameter.Get("forceString").HasText("true"))
-	}
+	b.setAll(helm.Get("parameters"), false)
 }
 
 var argoParameterRegex = regex.Lazy(`\{\{\s*\.?([\w.-]+)\s*\}\}`)
@@ -124,6 +139,13 @@ func (s *search) addArgoApplicationSet(n *yamltree.Node) {
 	template := n.Get("spec", "template")
 	if template == nil {
 		return
+	}
+	gaps := gapsOf(n.Get("spec"), argoSetKeys)
+	if patch := n.Get("spec", "templatePatch"); strings.Contains(patch.TrimmedText(), "source") {
+		gaps = append(gaps, unappliedGap("templatePatch", patch))
+	}
+	if generators := n.Get("spec", "generators"); strings.Contains(textOf(generators), "\ntemplate: \n") {
+		gaps = append(gaps, unappliedGap("the template of a generator", generators))
 	}
 	var elements []*yamltree.Node
 	for _, generator := range n.Get("spec", "generators").ItemsOrNil() {
@@ -144,6 +166,6 @@ func (s *search) addArgoApplicationSet(n *yamltree.Node) {
 		}
 		application := expander.ExpandTree(template)
 		application.Position = n.Position
-		s.addArgoApplication(application)
+		s.addArgoApplication(application, gaps...)
 	}
 }

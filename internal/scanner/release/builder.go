@@ -169,6 +169,18 @@ func (b *builder) set(key string, value *yamltree.Node, isString bool) {
 	b.addLayer("", withValue(b.values, keys, &typed))
 }
 
+// setAll adds a list of names and values, in the syntax of Helmfile, Argo CD or Terraform.
+func (b *builder) setAll(list *yamltree.Node, isString bool) {
+	if list.TrimmedText() != "" {
+		b.gaps = append(b.gaps, unappliedGap("a computed list of values", list))
+	}
+	for _, item := range list.ItemsOrNil() {
+		b.checkKeys(item, "name value forceString type")
+		b.set(item.Get("name").TrimmedText(), item.Get("value"),
+			isString || item.Get("forceString").HasText("true") || item.Get("type").HasText("string"))
+	}
+}
+
 // withValue returns the layer that puts a value at a path in base. Layers replace whole lists, so it
 // repeats the other items of each list on the path.
 func withValue(base *yamltree.Node, keys []string, value *yamltree.Node) *yamltree.Node {

@@ -3,6 +3,7 @@ package release
 import (
 	"cmp"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
@@ -17,14 +18,15 @@ func (s *search) addFluxRelease(n *yamltree.Node) {
 	b := s.newResourceBuilder("Flux", n, spec.Get("releaseName").TrimmedText(),
 		cmp.Or(spec.Get("targetNamespace"), n.Get("metadata", "namespace")).TrimmedText())
 	b.useFluxChart(n)
+	b.checkKeys(spec, fluxKeys)
 	references := spec.Get("valuesFrom").ItemsOrNil()
 	for _, reference := range references {
 		if reference == nil || reference.Get("targetPath") != nil {
 			continue
 		}
-		if values := b.referencedValue(reference); values != nil {
+		if values := b.referencedValue(reference, n); values != nil {
 			b.addInline(values)
-		} else if !reference.Get("optional").HasText("true") {
+		} else if !reference.Get("optional").HasText("true") || s.definesResource(reference, n) {
 			b.addGap(configfile.LocationOf(reference), "the values in the %s %s are encrypted or not among the files",
 				cmp.Or(reference.Get("kind").TrimmedText(), "resource"), reference.Get("name").TrimmedText())
 		}
@@ -37,7 +39,7 @@ func (s *search) addFluxRelease(n *yamltree.Node) {
 	for _, reference := range references {
 		if target := reference.Get("targetPath"); target != nil {
 			b.set(target.Text,
-				cmp.Or(b.referencedValue(reference), scalarAt(configfile.LocationOf(target), unknownValue)), false)
+				cmp.Or(b.referencedValue(reference, n), scalarAt(configfile.LocationOf(target), unknownValue)), false)
 		}
 	}
 	b.finish()
@@ -51,7 +53,7 @@ func (b *builder) useFluxChart(release *yamltree.Node) {
 	s := b.search
 	spec := release.Get("spec", "chart", "spec")
 	if reference := release.Get("spec", "chartRef"); reference != nil {
-		source := s.referencedResource(reference).Get("spec")
+		source := s.referencedResource(reference, release).Get("spec")
 		if !reference.Get("kind").HasText("HelmChart") {
 			b.useRemoteChart("", cmp.Or(source.Get("url"), reference.Get("name")).TrimmedText(),
 				cmp.Or(source.Get("ref", "semver"), source.Get("ref", "tag")))
@@ -67,7 +69,8 @@ func (b *builder) useFluxChart(release *yamltree.Node) {
 		return
 	}
 	if source.Get("kind").HasText("HelmRepository") || !b.useLocalChart(s.chartFromRoot(b.Entry, chart)) {
-		repository := cmp.Or(s.referencedResource(source).Get("spec", "url"), source.Get("name"), old.Get("repository"),
+		repository := cmp.Or(s.referencedResource(source, release).Get("spec", "url"), source.Get("name"),
+			old.Get("repository"),
 			old.Get("git"))
 		b.useRemoteChart(repository.TrimmedText(), chart, cmp.Or(spec.Get("version"), old.Get("version")))
 	}
@@ -86,7 +89,7 @@ func (b *builder) useFluxChart(release *yamltree.Node) {
 }
 
 // referencedResource returns the nearest resource that has the kind and name of a reference, or nil.
-func (s *search) referencedResource(reference *yamltree.Node) (nearest *yamltree.Node) {
+func (s *search) referencedResource(reference, release *yamltree.Node) (nearest *yamltree.Node) {
 	const hashLength = 10 // of the suffix that Kustomize's generators add
 	kind := reference.Get("kind").TrimmedText()
 	name := reference.Get("name").TrimmedText()
@@ -99,7 +102,7 @@ func (s *search) referencedResource(reference *yamltree.Node) (nearest *yamltree
 	}
 	for _, n := range candidates {
 		hash, hasPrefix := strings.CutPrefix(nameOf(n), name+"-")
-		isMatch := n.Get("kind").HasText(kind) &&
+		isMatch := n.Get("kind").HasText(kind) && isInNamespace(n, reference, release) &&
 			(nameOf(n) == name || (hasPrefix && len(hash) == hashLength && n.File == reference.File))
 		if isMatch &&
 			(nearest == nil || clue.Nearness(n.File, reference.File) > clue.Nearness(nearest.File, reference.File)) {
@@ -107,6 +110,32 @@ func (s *search) referencedResource(reference *yamltree.Node) (nearest *yamltree
 		}
 	}
 	return nearest
+}
+
+// isInNamespace reports whether a resource may be in the namespace to which a release's reference points.
+func isInNamespace(n, reference, release *yamltree.Node) bool {
+	wanted := cmp.Or(reference.Get("namespace"), release.Get("metadata", "namespace")).TrimmedText()
+	return wanted == "" || wanted == cmp.Or(n.Get("metadata", "namespace").TrimmedText(), wanted)
+}
+
+// definesResource reports whether any file defines the target of a reference, even as a SealedSecret or a generator.
+func (s *search) definesResource(reference, release *yamltree.Node) bool {
+	name := reference.Get("name").TrimmedText()
+	return slices.ContainsFunc(s.names, func(file string) bool {
+		if !isYAML(file) {
+			return false
+		}
+		text, _ := s.Read(file) // The scan and the inventory report both errors.
+		if !strings.Contains(text, name) {
+			return false
+		}
+		documents, _ := s.Parse(file, text)
+		return slices.ContainsFunc(documents, func(n *yamltree.Node) bool {
+			isKind := strings.HasSuffix(n.Get("kind").TrimmedText(), reference.Get("kind").TrimmedText())
+			return (isKind && nameOf(n) == name && isInNamespace(n, reference, release)) ||
+				strings.Contains(textOf(n.Get("secretGenerator")), name)
+		})
+	})
 }
 
 func (s *search) resourcesMentioning(name string) (all []*yamltree.Node) {
@@ -122,8 +151,8 @@ func (s *search) resourcesMentioning(name string) (all []*yamltree.Node) {
 
 // referencedValue returns the text that an entry of valuesFrom refers to, or nil. The encoded data of a
 // Secret is never read.
-func (b *builder) referencedValue(reference *yamltree.Node) *yamltree.Node {
-	n := b.search.referencedResource(reference)
+func (b *builder) referencedValue(reference, release *yamltree.Node) *yamltree.Node {
+	n := b.search.referencedResource(reference, release)
 	field := "data"
 	if reference.Get("kind").HasText("Secret") {
 		field = "stringData"

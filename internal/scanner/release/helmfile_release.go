@@ -41,10 +41,32 @@ func (h *helmfile) addReleases() {
 	}
 }
 
-func (h *helmfile) addRelease(n *yamltree.Node, skipped []gap) {
-	for _, parent := range n.Get("inherit").ItemsOrNil() {
-		n = n.MergedOver(h.root.Get("templates", parent.Get("template").TrimmedText()))
+// withInherited returns a release with the fields of its templates. Their lists come before its own.
+func (h *helmfile) withInherited(n *yamltree.Node) *yamltree.Node {
+	for _, parent := range slices.Backward(n.Get("inherit").ItemsOrNil()) {
+		template := *cmp.Or(h.root.Get("templates", parent.Get("template").TrimmedText()), parent)
+		template.Entries = slices.DeleteFunc(slices.Clone(template.Entries), func(e yamltree.Entry) bool {
+			return slices.Contains(strings.Fields(textOf(parent.Get("except"))), e.Key)
+		})
+		merged := *n.MergedOver(&template)
+		merged.Entries = slices.Clone(merged.Entries)
+		for i, e := range merged.Entries {
+			if inherited := template.Get(e.Key); len(inherited.ItemsOrNil()) > 0 {
+				list := *inherited
+				list.Items = slices.Concat(list.Items, n.Get(e.Key).ItemsOrNil())
+				merged.Entries[i].Value = &list
+			}
+		}
+		if nested := template.Get("inherit"); nested != nil { // The unknown key leaves the release unread.
+			merged.Entries = append(merged.Entries, yamltree.Entry{Key: "inherit in a template", Value: nested})
+		}
+		n = &merged
 	}
+	return n
+}
+
+func (h *helmfile) addRelease(n *yamltree.Node, skipped []gap) {
+	n = h.withInherited(n)
 	own := TemplateRelease{Name: n.Get("name").TrimmedText()}
 	own.Namespace = h.expand(n.Get("namespace"), own).TrimmedText()
 	own.Chart = h.expand(n.Get("chart"), own).TrimmedText()
@@ -59,7 +81,7 @@ func (h *helmfile) addRelease(n *yamltree.Node, skipped []gap) {
 	b := h.search.newBuilder("Helmfile", configfile.LocationOf(n), own.Name, own.Namespace)
 	b.Entry = h.name
 	b.Inputs = slices.Clone(h.inputs)
-	b.gaps = slices.Concat(skipped, h.unread)
+	b.gaps = slices.Concat(skipped, h.unread, gapsOf(n, helmfileKeys), gapsOf(h.root.Get("helmDefaults"), helmfileKeys))
 	if h.environment != defaultEnvironment {
 		b.Names = []string{h.environment}
 	}
@@ -74,9 +96,9 @@ func (h *helmfile) addRelease(n *yamltree.Node, skipped []gap) {
 		n.Get("values").ItemsOrNil(), n.Get("secrets").ItemsOrNil()) {
 		h.addValues(b, item, own, handler != nil && !handler.HasText("Error"))
 	}
-	for _, item := range slices.Concat(h.expand(n.Get("setTemplate"), own).ItemsOrNil(), n.Get("set").ItemsOrNil()) {
-		b.set(item.Get("name").TrimmedText(), item.Get("value"), false)
-	}
+	b.setAll(h.expand(n.Get("setTemplate"), own), false)
+	b.setAll(n.Get("set"), false)
+	b.setAll(n.Get("setString"), true)
 	b.finish()
 	if b.ConcernsKafka {
 		for _, g := range h.missing {

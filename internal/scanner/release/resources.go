@@ -79,7 +79,13 @@ func (s *search) addK3sChart(n *yamltree.Node) {
 	spec := n.Get("spec")
 	b := s.newResourceBuilder("K3s", n, "", spec.Get("targetNamespace").TrimmedText())
 	b.useRemoteChart(spec.Get("repo").TrimmedText(), spec.Get("chart").TrimmedText(), spec.Get("version"))
+	b.checkKeys(spec, k3sKeys)
 	b.addInline(spec.Get("valuesContent"))
+	for _, config := range s.resources["HelmChartConfig"] {
+		if nameOf(config) == nameOf(n) {
+			b.checkKeys(config.Get("spec"), "failurePolicy")
+		}
+	}
 	for _, key := range spec.Get("set").Keys() {
 		b.set(key, spec.Get("set", key), false)
 	}
@@ -106,10 +112,26 @@ func (s *search) findKustomizeReleases(name string) {
 			!b.useLocalChart(path.Join(home, chart+"-"+entry.Get("version").TrimmedText(), chart)) {
 			b.useRemoteChart(entry.Get("repo").TrimmedText(), chart, entry.Get("version"))
 		}
-		b.addFiles(folder, entry.Get("valuesFile"))
-		b.addInline(entry.Get("valuesInline"))
+		b.checkKeys(entry, kustomizeChartKeys)
+		b.addKustomizeValues(folder, entry)
 		b.addFiles(folder, entry.Get("additionalValuesFiles").ItemsOrNil()...)
 		b.finish()
+	}
+}
+
+// addKustomizeValues follows replaceValuesInline in Kustomize's HelmChartInflationGenerator.go.
+func (b *builder) addKustomizeValues(folder string, entry *yamltree.Node) {
+	file := entry.Get("valuesFile")
+	inline := entry.Get("valuesInline")
+	switch mode := entry.Get("valuesMerge"); {
+	case inline == nil || mode == nil || mode.HasText("override"):
+		b.addFiles(folder, file)
+		b.addInline(inline)
+	case mode.HasText("merge") && file != nil:
+		b.addInline(inline)
+		b.addFiles(folder, file)
+	default:
+		b.gaps = append(b.gaps, unappliedGap("valuesMerge", mode))
 	}
 }
 
@@ -145,9 +167,8 @@ func (s *search) findFleetReleases(name string) {
 			b.addInline(options.Get("values"))
 			b.addFiles(folder, options.Get("valuesFiles").ItemsOrNil()...)
 		}
-		if from := helm.Get("valuesFrom"); from != nil {
-			b.addGap(configfile.LocationOf(from), "valuesFrom refers to resources in the cluster")
-		}
+		b.checkKeys(helm, fleetKeys)
+		b.checkKeys(target.MergedOver(n).Get("kustomize"), "")
 		b.finish()
 	}
 }

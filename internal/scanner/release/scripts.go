@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/formats/shell"
 	"github.com/kafkasim/kafkasim/internal/formats/stage"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 	"github.com/kafkasim/kafkasim/internal/regex"
@@ -30,7 +31,7 @@ func (s *search) findScriptReleases() {
 		}
 		// Scanning has reported a file that cannot be read.
 		if text, _ := s.Read(name); strings.Contains(text, "helm ") {
-			for _, words := range commandsOf(name, text) {
+			for _, words := range s.commandsOf(name, text) {
 				if c := parseHelmCommand(words); c != nil {
 					all = append(all, s.expandCommand(c)...)
 				}
@@ -46,47 +47,24 @@ func (s *search) findScriptReleases() {
 	}
 }
 
-var (
-	shellAssignmentRegex     = regex.Lazy(`^\s*(?:export\s+)?(\w+)=["']?([\w./:-]{1,200})["']?\s*$`)
-	commandSubstitutionRegex = regex.Lazy(`\$\([^()]*\)`)
-)
-
-var shellVariableRegex = regex.Lazy(`\$(\w+)|\$\{(\w+)[^{}]*\}`)
-
-// commandsOf returns the words of each command of a script, with its literal variables replaced.
-func commandsOf(file, text string) (commands [][]*yamltree.Node) {
-	variables := map[string]string{}
-	expander := configfile.Expander{Pattern: shellVariableRegex, Budget: configfile.MaxBytes}
-	expander.Lookup = func(match []string) (configfile.Property, bool) {
-		name := match[1] + match[2]
-		return configfile.Property{Name: name, Value: cmp.Or(variables[name], "${"+name+"}")}, true
+// commandsOf returns the words of each call of helm in a script.
+func (s *search) commandsOf(file, text string) (calls [][]*yamltree.Node) {
+	commands, ok := shell.Script{Text: text, Start: configfile.Location{File: file, Line: 1}}.Commands()
+	if !ok {
+		s.noteSkipped(newGap(configfile.Location{File: file}, "the script is invalid or too complex"),
+			s.mayInstallKafka(text))
+		return nil
 	}
-	var words []*yamltree.Node
-	for i, line := range strings.Split(text, "\n") {
-		parts := shellAssignmentRegex().FindStringSubmatch(line)
-		if parts != nil {
-			variables[parts[1]] = parts[2]
-		}
-		line, _, _ = strings.Cut(" "+line, " #")
-		line, continues := strings.CutSuffix(strings.TrimSpace(line), `\`)
-		line = commandSubstitutionRegex().ReplaceAllLiteralString(line, unknownValue)
-		for word := range strings.FieldsSeq(
-			strings.NewReplacer(`"`, "", "'", "", ";", " ; ").Replace(expander.ExpandText(line)),
-		) {
-			if slices.Contains([]string{";", "|", "||", "&&"}, word) {
-				commands = append(commands, words)
-				words = nil
-			} else if len(words) > 0 ||
-				!slices.Contains([]string{"if", "!", "then", "else", "do", "sudo", "exec", "time"}, word) {
-				words = append(words, scalarAt(configfile.Location{File: file, Line: i + 1}, word))
+	for _, command := range commands {
+		var words []*yamltree.Node
+		for _, word := range command {
+			if len(words) > 0 || path.Base(word.Text) == "helm" {
+				words = append(words, scalarAt(word.Origin, word.Text))
 			}
 		}
-		if !continues {
-			commands = append(commands, words)
-			words = nil
-		}
+		calls = append(calls, words)
 	}
-	return commands
+	return calls
 }
 
 // parseHelmCommand returns nil for any other command, and for one that changes nothing.
@@ -112,7 +90,7 @@ func parseHelmCommand(words []*yamltree.Node) *helmCommand {
 		})
 	}
 	const nameIndex = 2 // helm install [NAME] CHART
-	if len(positional) <= nameIndex || positional[0] != "helm" ||
+	if len(positional) <= nameIndex ||
 		(positional[1] != "install" && positional[1] != "upgrade") || flags.Get("--dry-run") != nil {
 		return nil
 	}
@@ -187,6 +165,7 @@ func (s *search) addCommand(c *helmCommand) {
 	}
 	hasVariableFile := b.addFileFlags(c)
 	hasLiteral := b.addSetFlags(c)
+	b.checkKeys(c.flags, helmFlags)
 	switch {
 	case b.Chart != "":
 		b.finishLocalCommand(c, hasLiteral, hasVariableFile)
@@ -254,8 +233,6 @@ func (b *builder) addSetFlags(c *helmCommand) (hasLiteral bool) {
 		case "--set-json", "--set-file":
 			key, _, _ := strings.Cut(flag.Value.Text, "=")
 			b.set(key, scalarAt(at, unknownValue), true)
-		case "--reuse-values":
-			b.addGap(at, "--reuse-values takes values from the cluster")
 		}
 	}
 	return hasLiteral

@@ -2,7 +2,9 @@ package release
 
 import (
 	"cmp"
+	"maps"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/hashicorp/hcl/v2"
@@ -93,25 +95,28 @@ func (s *search) addTerraformRelease(block *hclsyntax.Block, text string, defaul
 			b.addInline(item)
 		}
 	}
-	settings := n.Get("set").ItemsOrNil()
-	for _, inner := range block.Body.Blocks {
-		if inner.Type == "set" {
-			settings = append(settings, scope{}.attributesOf(inner.Body))
-		} else if inner.Type == "dynamic" {
-			b.addGap(at, "the values of a dynamic block are computed by Terraform")
-		}
-	}
-	for _, setting := range settings {
-		b.set(setting.Get("name").TrimmedText(), setting.Get("value"), setting.Get("type").HasText("string"))
-	}
+	b.checkKeys(n, terraformKeys)
+	b.setAll(n.Get("set"), false)
+	b.setAll(n.Get("set_sensitive"), false)
 	b.finish()
 }
 
-// attributesOf returns the attributes of a block as a map whose entries have no particular order.
+// attributesOf returns the attributes of a block as a map. Its inner blocks of one type become a list.
 func (s scope) attributesOf(body *hclsyntax.Body) *yamltree.Node {
 	n := &yamltree.Node{Kind: yamltree.Map}
-	for name, attribute := range body.Attributes { // order: the entries are only looked up by key
-		n.Entries = append(n.Entries, yamltree.Entry{Key: name, Value: s.nodeOf(attribute.Expr)})
+	for _, name := range slices.Sorted(maps.Keys(body.Attributes)) {
+		n.Entries = append(n.Entries, yamltree.Entry{Key: name, Value: s.nodeOf(body.Attributes[name].Expr)})
+	}
+	for _, inner := range body.Blocks {
+		list := n.Get(inner.Type)
+		if list == nil {
+			list = &yamltree.Node{
+				Kind:     yamltree.List,
+				Position: yamltree.Position{File: inner.TypeRange.Filename, Line: inner.TypeRange.Start.Line},
+			}
+			n.Entries = append(n.Entries, yamltree.Entry{Key: inner.Type, Value: list})
+		}
+		list.Items = append(list.Items, s.attributesOf(inner.Body))
 	}
 	return n
 }

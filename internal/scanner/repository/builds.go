@@ -14,8 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
-// This file finds the programs that nothing builds or deploys, although the repository builds images of others, and
-// the settings files that are part of an image.
+// This file finds the programs that nothing builds or deploys, although the repository builds images of others.
 
 // maxBuildFiles limits the work. In a repository with more, every program counts as built.
 const maxBuildFiles = 500
@@ -63,6 +62,8 @@ func (r *Repository) markTools(code []inventory.File) {
 		}
 		code[i].Use = uses[folder]
 	}
+	r.markScripts(code, ".py")
+	r.markScripts(code, ".js", ".mjs", ".cjs", ".ts")
 }
 
 // useOf returns the use of a project, or of a command in a Go module. A Dockerfile above a project may build it without
@@ -131,44 +132,52 @@ func (r *Repository) readBuildFiles() (files []inventory.File, ok bool) {
 	return r.code.builds, r.code.buildError == nil && len(r.code.builds) <= maxBuildFiles
 }
 
-var brokerPropertyRegex = regex.Lazy(`(?m)^\s*(broker\.id|node\.id|log\.dirs?|listeners|process\.roles)\s*=`)
+var entryPointRegex = regex.Lazy(`(?m)^\s*(?:CMD|ENTRYPOINT)\b.*(?:\.(?:py|[mc]?js|ts)\b|\W-m\W|corn\b|npm|yarn)`)
 
-// markImageFiles marks the brokers' properties files that are built into an image. A Dockerfile at the top of the
-// repository counts only for the files that it copies.
-func (r *Repository) markImageFiles(files []inventory.File) {
-	for i := range files {
-		f := &files[i]
-		if path.Ext(f.Path) != ".properties" ||
-			!brokerPropertyRegex().MatchString(f.Text) {
-			continue
+// markScripts marks the files of an interpreted language to which nothing refers that is built or deployed. An image
+// must show its program, by copying only other files or by naming what it starts.
+func (r *Repository) markScripts(code []inventory.File, extensions ...string) {
+	const maxSources = 2000
+	isOther := func(name string) bool { return !slices.Contains(extensions, path.Ext(name)) }
+	builds, ok := r.readBuildFiles()
+	copies := installerIndex{byPath: map[string][]inventory.Installer{}}
+	hasEntryPoint := false
+	for _, f := range builds {
+		if inventory.IsDockerfile(f.Path) {
+			copies.add(f.Path, pathsInBuildFile(f))
+			hasEntryPoint = hasEntryPoint || entryPointRegex().MatchString(f.Text)
 		}
-		builds, _ := r.readBuildFiles() // A file that is not marked stays a cluster.
-		folder := path.Dir(f.Path)
-		f.IsInImage = slices.ContainsFunc(builds, func(build inventory.File) bool {
-			context := path.Dir(build.Path)
-			return inventory.IsDockerfile(build.Path) &&
-				((context != "." && (context == folder || context == path.Dir(folder)) && !r.isTop(context)) ||
-					isCopiedBy(build, f.Path))
-		})
+	}
+	copied := slices.DeleteFunc(slices.Clone(r.names), func(name string) bool {
+		return isOther(name) || len(copies.installersOf(name)) == 0
+	})
+	if !ok || len(copied) == 0 || len(copied) > maxSources {
+		return
+	}
+	for i, f := range code {
+		if !isOther(f.Path) && (hasEntryPoint || !slices.Contains(copied, f.Path)) && !r.isReferenced(f.Path, copied) {
+			code[i].Use = max(f.Use, inventory.NotBuilt)
+		}
 	}
 }
 
-// isTop reports whether all files are below a folder.
-func (r *Repository) isTop(folder string) bool {
-	return !slices.ContainsFunc(r.names, func(name string) bool { return !strings.HasPrefix(name, folder+"/") })
-}
-
-var firstCopySourceRegex = regex.Lazy(`(?im)^\s*(?:COPY|ADD)\s+(?:--\S+\s+)*(\S+)`)
-
-// isCopiedBy reports whether a Dockerfile copies a file by its name. The build context may be any folder above it.
-func isCopiedBy(dockerfile inventory.File, file string) bool {
-	for _, parts := range firstCopySourceRegex().FindAllStringSubmatch(dockerfile.Text, -1) {
-		for context := dockerfile.Path; context != path.Dir(context); {
-			context = path.Dir(context)
-			if path.Join(context, parts[1]) == path.Clean(file) {
-				return true
-			}
-		}
+// isReferenced reports whether a build, a deployment or one of some sources may run or import a file.
+func (r *Repository) isReferenced(file string, sources []string) bool {
+	stem := clue.Stem(file)
+	if slices.Contains([]string{"index", "__init__", "__main__"}, stem) {
+		return slices.Contains(sources, file)
 	}
-	return false
+	reference := regexp.MustCompile(strings.ReplaceAll(
+		`(?m)\b(import|require|from|python3?|node|CMD|ENTRYPOINT|command|args)\b.*\b@\b|[./]@\b|\b@(\.(py|\w?[jt]s)\b|:\w)|^[ -]*@,?$`,
+		"@",
+		regexp.QuoteMeta(stem),
+	))
+	var names []string
+	for _, f := range slices.Concat(r.code.builds, r.files) {
+		names = append(names, f.Path)
+	}
+	return slices.ContainsFunc(append(names, sources...), func(name string) bool {
+		text, _ := r.deployments.onDisk.Read(name) // A file that is too large is data.
+		return name != file && strings.Contains(text, stem) && reference.MatchString(text)
+	})
 }

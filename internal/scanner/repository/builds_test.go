@@ -49,29 +49,3 @@ func TestProgramThatNothingBuildsIsATool(t *testing.T) {
 		}
 	}
 }
-
-func TestBrokerFileOfAnImage(t *testing.T) {
-	t.Parallel()
-	const broker = "images/kafka/config/server.properties"
-	for _, c := range []struct {
-		name, text string
-		want       bool
-	}{
-		{"images/kafka/Dockerfile", "COPY . /opt\n", true},
-		{"docker/Dockerfile", "COPY --chown=1 " + broker + " /etc/\n", true},
-		{"Dockerfile", "COPY . /opt\n", false},
-		{"shop/Dockerfile", "COPY server.properties /etc/\n", false},
-	} {
-		root := writeScannedFiles(t, map[string]string{
-			broker: "broker.id=1\nlog.dirs=/var/kafka\n", "README.md": "", c.name: c.text,
-		})
-		repo, err := Scan(t.Context(), []string{root}, nil, readUpToLimit, func(string) bool { return false })
-		if err != nil {
-			t.Fatal(err)
-		}
-		found, _, err := repo.Resolve(t.Context(), nil)
-		if err != nil || len(found) != 1 || found[0].IsInImage != c.want {
-			t.Errorf("with %s %q: got %v and the error %v", c.name, c.text, found, err)
-		}
-	}
-}

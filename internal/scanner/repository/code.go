@@ -7,7 +7,6 @@ import (
 	"path"
 	"slices"
 
-	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/dependency"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 	"github.com/kafkasim/kafkasim/internal/formats/textfile"
@@ -22,6 +21,7 @@ type codeCache struct {
 	reader  sourcecode.Reader
 	sources []inventory.File // as they are on disk
 	bytes   int
+	others  []sourcecode.Outline // of the files that are not among the sources
 
 	isRead bool
 	edits  map[string]string // of source files, for which found was read
@@ -39,12 +39,22 @@ func (sc *scanner) addCode(ctx context.Context, name string) {
 	f := inventory.File{Path: name, Text: textfile.Decode(source)}
 	switch {
 	case err == nil && !sourcecode.IsRelevant(f):
+		sc.code.others = append(sc.code.others, sourcecode.OutlineOf(f))
 	case err != nil:
 		sc.noteUnread(ctx, name, err)
 	case !isPrintable(name):
 		sc.noteUnread(ctx, name, errUnprintablePath)
 	default:
 		sc.code.sources = append(sc.code.sources, f)
+	}
+}
+
+// addRelatedCode keeps the files that may override a client's settings without mentioning Kafka.
+func (sc *scanner) addRelatedCode(ctx context.Context) {
+	for _, name := range sortedSet(sourcecode.FindRelatedFiles(sc.code.sources, sc.code.others)) {
+		if text, err := sc.load(name); err == nil && isPrintable(name) {
+			sc.keepCode(ctx, inventory.File{Path: name, Text: text})
+		}
 	}
 }
 
@@ -59,21 +69,7 @@ func (sc *scanner) keepCode(ctx context.Context, f inventory.File) {
 	sc.code.bytes += len(f.Text)
 }
 
-// withIncidentalFiles appends the source files that only mention Kafka.
-func withIncidentalFiles(found, sources []inventory.File) []inventory.File {
-	isFound := map[string]bool{}
-	for _, f := range found {
-		isFound[f.Path] = true
-	}
-	for _, f := range sources {
-		if !isFound[f.Path] && clue.ContainsAny(f.Text, "afka", "KAFKA") {
-			found = append(found, inventory.File{Path: f.Path, Code: &inventory.Code{IsIncidental: true}})
-		}
-	}
-	return found
-}
-
-// resolveCode returns the source files that create a client or a topic, or mention Kafka.
+// resolveCode returns the source files that create a client or a topic, or have a note.
 func (r *Repository) resolveCode(ctx context.Context, edits map[string]string) ([]inventory.File, error) {
 	c := &r.code
 	own := map[string]string{}
@@ -94,8 +90,9 @@ func (r *Repository) resolveCode(ctx context.Context, edits map[string]string) (
 		}
 	}
 	found, err := c.reader.Read(ctx, sources, roots)
-	found = withIncidentalFiles(found, sources)
-	r.markTools(found)
+	if len(own) == 0 { // An edit does not change what is built.
+		r.markTools(found)
+	}
 	c.isRead = err == nil
 	c.edits = own
 	c.found = found

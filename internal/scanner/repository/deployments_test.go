@@ -313,7 +313,7 @@ func TestOnlyProductionIsConfirmedAmongManyReleases(t *testing.T) {
 	t.Parallel()
 	for _, size := range []int{1 << 10, maxConfirmedBytes} {
 		jobs := []render.Job{{Files: []render.File{{Text: strings.Repeat("#", size)}}}, {}, {}}
-		limitConfirmation(jobs, []string{"app/values.yaml", "app/values-prod.yaml", "app/values-dev.yaml"})
+		preferProduction(jobs, []string{"app/values.yaml", "app/values-prod.yaml", "app/values-dev.yaml"})
 		if jobs[0].IsUnconfirmed || jobs[1].IsUnconfirmed || jobs[2].IsUnconfirmed != (size == maxConfirmedBytes) {
 			t.Errorf("with %d bytes, unconfirmed: %t, %t, %t",
 				size, jobs[0].IsUnconfirmed, jobs[1].IsUnconfirmed, jobs[2].IsUnconfirmed)

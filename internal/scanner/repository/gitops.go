@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/scanner/release"
 	"github.com/kafkasim/kafkasim/internal/scanner/repository/render"
 )
 
@@ -41,8 +42,16 @@ func (s *resolution) findGitOpsBuilds(files []inventory.File) (builds []build) {
 }
 
 func (b build) hasSameOutput(other build) bool {
-	return b.folder == other.folder && b.overlay.Text == other.overlay.Text && b.variables.Text == other.variables.Text
+	return b.folder == other.folder && b.overlay.Text == other.overlay.Text &&
+		b.variables.Text == other.variables.Text &&
+		len(b.unapplied) == 0
 }
+
+// harmlessBuildKeys lists the keys of Flux and Argo CD that do not change Kafka's settings, or are applied separately.
+const harmlessBuildKeys = `path sourceRef postBuild targetNamespace interval retryInterval timeout prune wait force suspend
+	dependsOn healthChecks healthCheckExprs decryption serviceAccountName kubeConfig commonMetadata deletionPolicy
+	validation ignoreMissingComponents version commonAnnotations commonAnnotationsEnvsubst forceCommonLabels
+	forceCommonAnnotations labelWithoutSelector labelIncludeTemplates`
 
 func (s *resolution) buildsOf(n *yamltree.Node) (builds []build) {
 	spec := n.Get("spec")
@@ -53,6 +62,7 @@ func (s *resolution) buildsOf(n *yamltree.Node) (builds []build) {
 			path.Base(b.folder), path.Base(path.Dir(n.File)), n.Get("metadata", "name").TrimmedText(),
 			spec.Get("targetNamespace").TrimmedText(), spec.Get("destination", "namespace").TrimmedText(),
 		}, func(name string) bool { return name == "" || name == "." })
+		b.unapplied = release.UnknownEntries(fields, strings.Join(keys, " ")+" "+harmlessBuildKeys)
 		b.overlay = render.GenerateFile("(overlay)", selectFields(fields, keys))
 		return b
 	}
@@ -62,7 +72,8 @@ func (s *resolution) buildsOf(n *yamltree.Node) (builds []build) {
 		if postBuild := spec.Get("postBuild"); postBuild != nil {
 			b.variables = render.GenerateFile("(variables)", s.collectVariables(postBuild))
 		}
-		if b.folder != "" && (s.kustomizationIn(b.folder) != "" || b.overlay.Text+b.variables.Path != "") {
+		if b.folder != "" &&
+			(s.kustomizationIn(b.folder) != "" || b.overlay.Text+b.variables.Path != "" || len(b.unapplied) > 0) {
 			builds = append(builds, b)
 		}
 	case group == "argoproj.io" && kind == "Application":

@@ -27,29 +27,18 @@ func (r *Repository) markInstallers(files []inventory.File) {
 		return
 	}
 	all := installerIndex{byPath: map[string][]inventory.Installer{}}
-	isGitOps := map[string]bool{}
 	for _, f := range builds {
 		all.add(f.Path, pathsInBuildFile(f))
 	}
 	for _, f := range r.files {
 		if render.IsGitOpsManifest(f.Text) {
-			isGitOps[f.Path] = true
 			all.add(f.Path, findPaths(f.Text, pathKeyRegex))
 		}
 	}
-	deployers := map[string]string{} // a GitOps file by the folder above each kustomization that it deploys
-	for _, name := range r.names {
-		if !render.IsKustomization(name) {
-			continue
-		}
-		for _, i := range all.find(path.Dir(name)) {
-			if isGitOps[i.Path] {
-				deployers[path.Dir(path.Dir(name))] = i.Path
-			}
-		}
-	}
 	for i := range files {
-		files[i].Installers = all.installersOf(&files[i], deployers)
+		if name := path.Clean(files[i].Path); all.byPath[name] != nil {
+			files[i].Installers = all.installersOf(name)
+		}
 	}
 }
 
@@ -66,7 +55,9 @@ func pathsInBuildFile(f inventory.File) (paths []string) {
 			findPaths(f.Text, folderArgumentRegex)...)
 	}
 	for _, sources := range copySourcesRegex().FindAllStringSubmatch(f.Text, -1) {
-		paths = append(paths, strings.Fields(sources[1])...)
+		paths = append(paths, strings.FieldsFunc(variableRegex().ReplaceAllString(sources[1], "*"), func(c rune) bool {
+			return strings.ContainsRune(" \t[\",", c)
+		})...)
 	}
 	return paths
 }
@@ -114,36 +105,14 @@ func (x *installerIndex) find(name string) []inventory.Installer {
 	return found
 }
 
-// installersOf returns the installers that name a file or a folder above it, and those that skip one of its overlays.
-// It spares the search for a file that is no kustomization and that nothing names.
-func (x *installerIndex) installersOf(f *inventory.File, deployers map[string]string) []inventory.Installer {
-	entry := path.Clean(f.Path)
-	if f.Rendering != nil {
-		entry = f.Rendering.Entry
-	}
-	if x.byPath[entry] == nil && !render.IsKustomization(entry) {
-		return nil
-	}
-	found := x.find(entry)
-	for folder := entry; folder != path.Dir(folder); {
+// installersOf returns the installers that name a file or a folder above it.
+func (x *installerIndex) installersOf(name string) []inventory.Installer {
+	found := x.find(name)
+	for folder := name; folder != path.Dir(folder); {
 		folder = path.Dir(folder)
 		for _, i := range x.find(folder) {
 			found = append(found, inventory.Installer{Path: i.Path})
 		}
 	}
-	if f.Rendering == nil || !render.IsKustomization(entry) {
-		return found
-	}
-	for _, name := range append([]string{entry}, f.Rendering.Inputs...) {
-		folder := path.Dir(name)
-		deployer := deployers[path.Dir(folder)]
-		if deployer != "" && render.IsKustomization(name) && !x.isNamedBy(folder, deployer) {
-			found = append(found, inventory.Installer{Path: deployer, Skipped: folder})
-		}
-	}
 	return found
-}
-
-func (x *installerIndex) isNamedBy(name, installer string) bool {
-	return slices.ContainsFunc(x.find(name), func(i inventory.Installer) bool { return i.Path == installer })
 }

@@ -16,8 +16,6 @@ func TestInstallersLeaveADoubt(t *testing.T) {
 		topic = "apiVersion: kafka.strimzi.io/v1beta2\nkind: KafkaTopic\nmetadata: {name: orders}\n" +
 			"spec: {replicas: 3}\n"
 		client = "bootstrap.servers=kafka:9092\nacks=1\n"
-		argo   = "apiVersion: argoproj.io/v1alpha1\nkind: ApplicationSet\nspec:\n  generators:\n  - git:\n" +
-			"      directories:\n      - path: "
 	)
 	tilt := map[string]string{
 		"Tiltfile": "k8s_yaml(['./brokers/kafka.yaml'])\n", "brokers/kafka.yaml": cluster, "topics/orders.yaml": topic,
@@ -26,13 +24,6 @@ func TestInstallersLeaveADoubt(t *testing.T) {
 		"docker/producer.properties": client, "config/producer.properties": client,
 		"compose.dev.yml": "services:\n  shop:\n    image: shop\n" +
 			"    volumes: [./docker/producer.properties:/app/kafka.properties]\n",
-	}
-	overlays := map[string]string{
-		"kafka/base/kustomization.yaml":           "resources: [kafka.yaml]\n",
-		"kafka/base/kafka.yaml":                   cluster,
-		"apps.yaml":                               argo + "k*/overlays/paris\n",
-		"kafka/overlays/paris/kustomization.yaml": "resources: [../../base]\n",
-		"kafka/overlays/tiny/kustomization.yaml":  "resources: [../../base]\n",
 	}
 	for name, c := range map[string]struct {
 		files      map[string]string
@@ -45,9 +36,6 @@ func TestInstallersLeaveADoubt(t *testing.T) {
 		"Tilt and a site":      {tilt, "prod-eu/orders.yaml", topic, nil},
 		"mount":                {mount, "Dockerfile", "COPY config .\n", []string{"local-files"}},
 		"mount and an image":   {mount, "Dockerfile", "COPY . /app\n", nil},
-		"overlay":              {overlays, "README.md", "", []string{"tiny"}},
-		"overlay and a script": {overlays, "Makefile", "up:\n\tkubectl apply -k kafka/overlays/$(SITE)\n", nil},
-		"overlay and template": {overlays, "all.yaml", argo + "'kafka/overlays/{{ name }}'\n", nil},
 	} {
 		texts := maps.Clone(c.files)
 		texts[c.name] = c.text

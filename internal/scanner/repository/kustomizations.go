@@ -9,7 +9,10 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
+	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
+	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/scanner/environment"
 	"github.com/kafkasim/kafkasim/internal/scanner/repository/render"
 )
 
@@ -24,20 +27,23 @@ type build struct {
 	names         []string // further names of the variant
 	// the fields that Flux or Argo CD adds to the kustomization; it has no text if there are none
 	overlay   render.File
-	variables render.File // of Flux's postBuild; it has no path without one
+	variables render.File      // of Flux's postBuild; it has no path without one
+	unapplied []yamltree.Entry // the other fields, which may change the output
 }
 
 // A plannedBuild is a build that concerns Kafka, with its inputs.
 type plannedBuild struct {
 	build
-	related *buildInputs // without the branches that have nothing to do with Kafka
-	used    *buildInputs // what Kustomize gets
+	related    *buildInputs // without the branches that have nothing to do with Kafka
+	used       *buildInputs // what Kustomize gets
+	isDeferred bool
 }
 
 func (b *plannedBuild) job() render.Job {
 	return render.Job{
-		Files:     b.used.files,
-		Kustomize: &render.KustomizeJob{Folder: b.folder, Overlay: b.overlay.Path, Variables: b.variables.Path},
+		Files:      b.used.files,
+		IsDeferred: b.isDeferred,
+		Kustomize:  &render.KustomizeJob{Folder: b.folder, Overlay: b.overlay.Path, Variables: b.variables.Path},
 	}
 }
 
@@ -51,10 +57,11 @@ func (s *resolution) buildKustomizations(ctx context.Context, nested []inventory
 	r.consumed = slices.DeleteFunc(slices.Clone(s.Below(".")), func(name string) bool {
 		return !s.isKustomization(name)
 	})
+	stageOf := environment.Stages(r.consumed)
 	var builds []plannedBuild
 	var jobs []render.Job
 	for _, b := range s.findBuilds(r.consumed, s.findGitOpsBuilds(slices.Concat(s.files, nested))) {
-		p := plannedBuild{b.build, b.inputs, b.inputs}
+		p := plannedBuild{b.build, b.inputs, b.inputs, stageOf(b.entry).Kind != environment.Production}
 		if !b.inputs.concernsKafka {
 			continue
 		}
@@ -142,6 +149,9 @@ func (s *resolution) collectInputs(b build, isPruned map[string]bool) *buildInpu
 	if b.overlay.Text != "" {
 		k, _ := render.ReadKustomization(b.overlay.Text) // It is generated, and so is valid.
 		in.addReferences(b.overlay, b.folder, k.References)
+	}
+	for _, e := range b.unapplied {
+		in.omitted = append(in.omitted, omission{configfile.LocationOf(e.Value), "not applied: " + e.Key, ifDurability})
 	}
 	if b.variables.Path != "" {
 		in.files = append(in.files, b.variables)

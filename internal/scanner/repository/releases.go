@@ -52,7 +52,7 @@ func (s *resolution) renderCharts(ctx context.Context, releases []release.Releas
 			entries = append(entries, releases[i].Entry)
 		}
 	}
-	limitConfirmation(jobs, entries)
+	preferProduction(jobs, entries)
 	outputs, err := s.renderer.Render(ctx, jobs)
 	if err != nil {
 		return r, err
@@ -71,9 +71,8 @@ func (s *resolution) renderCharts(ctx context.Context, releases []release.Releas
 // confirmation, this much takes well under half of the time for rendering.
 const maxConfirmedBytes = 128 << 20
 
-// limitConfirmation leaves the time for rendering to production, if there are many releases. It judges by
-// their size instead of the clock, so that the result is the same on every machine.
-func limitConfirmation(jobs []render.Job, entries []string) {
+// preferProduction leaves the time for rendering to production.
+func preferProduction(jobs []render.Job, entries []string) {
 	const bytesPerJob = 512 << 10 // for the work that does not depend on the size
 	size := len(jobs) * bytesPerJob
 	for _, job := range jobs {
@@ -81,12 +80,10 @@ func limitConfirmation(jobs []render.Job, entries []string) {
 			size += len(f.Text)
 		}
 	}
-	if size <= maxConfirmedBytes {
-		return
-	}
 	stageOf := environment.Stages(entries)
 	for i := range jobs {
-		jobs[i].IsUnconfirmed = stageOf(entries[i]).Kind != environment.Production
+		jobs[i].IsDeferred = stageOf(entries[i]).Kind != environment.Production
+		jobs[i].IsUnconfirmed = jobs[i].IsDeferred && size > maxConfirmedBytes
 	}
 }
 

@@ -38,7 +38,6 @@ func (r *Repository) Resolve(ctx context.Context, edits map[string]string) ([]in
 	if err != nil {
 		return nil, nil, err
 	}
-	r.markImageFiles(files)
 	if len(edits) == 0 { // An edit does not move a file to another environment.
 		r.markInstallers(files)
 	}

@@ -68,6 +68,7 @@ func Scan(
 			return nil, fmt.Errorf("cannot read the settings: %w%s", err, sc.describeNeighbours(name, err))
 		}
 	}
+	sc.addRelatedCode(ctx)
 	return sc.Repository, ctx.Err()
 }
 
@@ -173,8 +174,7 @@ func (sc *scanner) checkLink(name string) {
 	target, err := sc.disk.Resolve(name)
 	if errors.Is(err, folder.ErrOutside) {
 		sc.note(name,
-			true, "not read: the symlink is absolute or leads outside the server's folder; "+
-				"exclude it in .kafkasim.yaml, or use the command line")
+			true, "not read: the symlink is absolute or leads outside the server's folder; use the command line")
 		return
 	}
 	if err != nil {
@@ -189,8 +189,7 @@ func (sc *scanner) checkLink(name string) {
 	})
 	if info, err := sc.disk.Stat(target); !isScanned && (isSettings || err != nil || info.IsDir()) {
 		sc.note(name,
-			true, "not read: the symlink leads outside the given paths; add its target as a path, "+
-				"or exclude it in .kafkasim.yaml")
+			true, "not read: the symlink leads outside the given paths; add its target as a path")
 	}
 }
 
@@ -240,6 +239,7 @@ func (sc *scanner) readPending(ctx context.Context) {
 		for _, f := range results[i].code.sources {
 			sc.keepCode(ctx, f)
 		}
+		sc.code.others = append(sc.code.others, results[i].code.others...)
 		sc.notes = append(sc.notes, results[i].notes...)
 		for _, f := range results[i].files {
 			if !isTable(f.Path) || sc.admitTable(f) {
@@ -261,6 +261,9 @@ func (sc *scanner) readFile(ctx context.Context, name string, isInGivenFolder bo
 	source, err := sc.read(name, sizeLimit(name))
 	f := inventory.File{Path: name, Text: textfile.Decode(source)}
 	switch {
+	case err != nil && isTable(name) && !isData(ctx, f, isInGivenFolder):
+		sc.note(name, false,
+			"not read: a traffic file must be readable and at most 16 MiB; export it with a longer interval")
 	case err != nil:
 		sc.noteUnread(ctx, name, err)
 	case isBinary(f.Text):
@@ -294,11 +297,10 @@ func (sc *scanner) searchFile(ctx context.Context, name string) {
 	case len(source) > configfile.MaxBytes:
 		if clue.HasWeakSetting(ctx, name, io.MultiReader(bytes.NewReader(source), file)) {
 			sc.note(name, true,
-				"not read: the file is larger than 1 MiB, and sets acks to 0 or 1 or a replication factor of 1; "+
-					"correct it, or exclude it in .kafkasim.yaml")
+				"not read: the file is larger than 1 MiB, and sets acks to 0 or 1 or a replication factor of 1")
 		}
 		return
-	case len(clue.Settings(text)) == 0:
+	case len(clue.Settings(text)) == 0 && clue.FindCluster(text)+clue.FindBrokerStart(text) == 0:
 		return
 	}
 	source, err = sc.read(name, configfile.MaxBytes)
@@ -367,7 +369,7 @@ func (sc *scanner) noteUnread(ctx context.Context, name string, reason error) {
 	}
 	defer func() { _ = f.Close() }() // Ignore the close error, because the file was only read.
 	if info, err := f.Stat(); err == nil && info.Size() > sizeLimit(name) {
-		reason = fmt.Errorf("the file is larger than %d MiB; split it, or exclude it in .kafkasim.yaml",
+		reason = fmt.Errorf("the file is larger than %d MiB; split it",
 			sizeLimit(name)>>20)
 	}
 	if clue.MayHideFinding(ctx, f) {

@@ -64,6 +64,10 @@ func (s *search) add(at site, homes []*syntax.Node, e *evaluator, config value) 
 		Library: at.library.client, Location: locationOf(at.node), IsImplicit: at.traits&implicit != 0,
 	}
 	base.ID = alternatives(e.find(config.bindings, "clientid").value)
+	base.SASLMechanism = soleValue(e.find(config.bindings, "saslmechanism saslmechanisms").value)
+	if name := base.Library.BrokerVersionSetting(); name != "" {
+		base.BrokerVersion = soleValue(e.find(config.bindings, normalize(name)).value)
+	}
 	if greedy := config.last("greedyautocommit"); greedy.node != nil {
 		base.EarlyCommit = greedyCommit(greedy.node)
 	}
@@ -155,6 +159,22 @@ func (s *search) hasInternalTopics(project string) bool {
 		return statefulOperatorRegex().MatchString(f.text) &&
 			s.projectOf(f.path) == project
 	})
+}
+
+// soleValue returns the only value, if there is one. The numbers of a tuple become a version such as 0.10.1.
+func soleValue(v value) configfile.Property {
+	if len(v.texts) == 0 {
+		return configfile.Property{}
+	}
+	p := configfile.Property{Value: v.only(), Location: locationOf(v.texts[0].node)}
+	if tuple := v.texts[0].node.Parent; v.isList && tuple != nil {
+		var numbers []string
+		for _, item := range tuple.Items {
+			numbers = append(numbers, item.Text)
+		}
+		p.Value = strings.Join(numbers, ".")
+	}
+	return p
 }
 
 func alternatives(v value) (all []configfile.Property) {

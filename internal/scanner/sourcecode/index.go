@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
+	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 	"github.com/kafkasim/kafkasim/internal/scanner/sourcecode/syntax"
 )
 
@@ -39,6 +40,7 @@ type source struct {
 	isTest   bool // the file is certainly a test or an example, so it is read last
 
 	words    *wordSet // nil until the first search
+	project  string   // "" until projectOf is called
 	isParsed bool
 	tree     *syntax.File
 	err      error
@@ -50,6 +52,7 @@ type index struct {
 	parseText   func(*source) (*syntax.File, error)
 	sources     []*source
 	byPath      map[string]*source
+	classes     []class
 	roots       []string // the folders that have a dependency file
 
 	containing  map[string][]*source // by word
@@ -82,6 +85,7 @@ func (r *Reader) newIndex(ctx context.Context, sources []*source) *index {
 	}
 	for _, s := range sources {
 		x.byPath[s.path] = s
+		x.classes = append(x.classes, classesOf(inventory.File{Path: s.path, Text: s.text})...)
 	}
 	return x
 }
@@ -112,12 +116,18 @@ func (x *index) tree(s *source) *syntax.File {
 
 // projectOf returns the nearest folder with a dependency file, or the file's folder of tests or examples.
 func (x *index) projectOf(file string) string {
+	s := x.byPath[file]
+	if s.project != "" {
+		return s.project
+	}
 	folder := path.Dir(file)
 	for !slices.Contains(x.roots, folder) && path.Dir(folder) != folder {
 		folder = path.Dir(folder)
 	}
-	isolated := x.byPath[file].isolated
-	return slices.MaxFunc([]string{folder, isolated}, func(a, b string) int { return cmp.Compare(len(a), len(b)) })
+	s.project = slices.MaxFunc([]string{folder, s.isolated}, func(a, b string) int {
+		return cmp.Compare(len(a), len(b))
+	})
+	return s.project
 }
 
 // sourcesWith returns the files that contain a word.
@@ -201,7 +211,7 @@ type rankedSource struct {
 }
 
 func (x *index) rankSources(name, qualifier string, from *source) (all []rankedSource) {
-	const qualifierRank = 1000 // more than any path has folders
+	const qualifierRank = 1000 // more than any scopeRank
 	candidates := x.sourcesWith(name)
 	if !x.spend(len(candidates) * (1 + len(from.text)/bytesPerStep)) {
 		return nil
@@ -210,7 +220,7 @@ func (x *index) rankSources(name, qualifier string, from *source) (all []rankedS
 		if s.language.Platform() != from.language.Platform() || (s.isolated != "" && s.isolated != from.isolated) {
 			continue
 		}
-		rank := clue.Nearness(s.path, from.path)
+		rank := x.scopeRank(s, from)
 		if s != from && isCalled(s.path, qualifier) {
 			rank += qualifierRank
 		} else if (s.language == syntax.Java || s.language == syntax.CSharp) && (s == from || from.mentions(s)) {
@@ -221,6 +231,17 @@ func (x *index) rankSources(name, qualifier string, from *source) (all []rankedS
 	}
 	slices.SortStableFunc(all, func(a, b rankedSource) int { return cmp.Compare(b.rank, a.rank) })
 	return all[:min(len(all), maxFilesPerName)]
+}
+
+// scopeRank counts the scopes that two files share: a project, a package and a file.
+func (x *index) scopeRank(a, b *source) (rank int) {
+	isSamePackage := path.Dir(a.path) == path.Dir(b.path) && a.language == syntax.Go
+	for _, isShared := range []bool{x.projectOf(a.path) == x.projectOf(b.path), isSamePackage, a == b} {
+		if isShared {
+			rank++
+		}
+	}
+	return rank
 }
 
 // isCalled reports whether a normalized qualifier is the name of a file or of its folder.
@@ -239,6 +260,9 @@ func (x *index) functionsOf(call *syntax.Node) []*syntax.Node {
 	}
 	if qualifier == "" || syntax.HasWord("this self cls", qualifier) {
 		found = functionsIn(call.File, call)
+		for _, file := range x.overridingFiles(name, call) {
+			found = append(found, functionsIn(file, call)...)
+		}
 	}
 	if len(found) == 0 {
 		found = x.searchFunctions(call)

@@ -11,7 +11,7 @@ import (
 
 // Names that the client libraries define.
 const (
-	enumTypes = "Acks Acknowledge AutoOffsetReset IsolationLevel CompressionType CompressionTypes " +
+	enumTypes = "SaslMechanism Acks Acknowledge AutoOffsetReset IsolationLevel CompressionType CompressionTypes " +
 		"PartitionAssignmentStrategy"
 	// keyClasses have a constant for each setting. importedKeys are those that matter most, for static imports.
 	keyClasses = "ProducerConfig ConsumerConfig CommonClientConfigs StreamsConfig TopicConfig SslConfigs " +
@@ -31,7 +31,7 @@ const (
 
 var goEnumMemberRegex = regex.Lazy(
 	`^(WaitFor(All|Local)|NoResponse|Require(All|One|None)|Compression(None|GZIP|Snappy|LZ4|ZSTD)|Gzip|Snappy|Lz4|Zstd|` +
-		`Offset(Old|New)est|(First|Last)Offset|ReadUncommitted|ReadCommitted|Disable\w+)$`,
+		`Offset(Old|New)est|(First|Last)Offset|ReadUncommitted|ReadCommitted|Disable\w+|V\d+(_\d+)+)$`,
 )
 
 // A role is what a call does.

@@ -185,7 +185,7 @@ func (s *search) withSubclasses(nodes []*syntax.Node) (all []*syntax.Node) {
 func (s *search) isSharedWith(l *library, f *syntax.File, imported []library) bool {
 	nearness := func(l *library) (best int) {
 		for _, other := range s.sourcesWith(l.sharedBy) {
-			best = max(best, 1+clue.Nearness(other.path, f.Path))
+			best = max(best, 1+s.scopeRank(other, s.byPath[f.Path]))
 		}
 		return best
 	}

@@ -49,7 +49,8 @@ func IsRelevant(f inventory.File) bool {
 	inFolder := strings.ToLower(path.Base(path.Dir(f.Path)) + "/" + path.Base(f.Path))
 	return clue.ContainsAny(inFolder, "conf", "setting", "const", "env", "topic", "propert", "option", "default",
 		"param") ||
-		mentionsClient(f.Text) || mentionsDecisiveSetting(f.Text) || len(weakSettings(f)) > 0
+		mentionsClient(f.Text) || mentionsDecisiveSetting(f.Text) || len(weakSettings(f)) > 0 ||
+		clue.FindCluster(f.Text) > 0
 }
 
 // mentionsClient reports whether code may use a client library.

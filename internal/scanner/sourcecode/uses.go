@@ -1,6 +1,7 @@
 package sourcecode
 
 import (
+	"path"
 	"slices"
 	"strconv"
 
@@ -15,9 +16,9 @@ import (
 // This file completes the clients with what their projects do elsewhere.
 
 // clientsFor returns the clients that a file may use: those that it creates, or else those of its project,
-// or else the nearest ones.
+// or else all.
 func (s *search) clientsFor(f *syntax.File, scope kafkaconfig.SettingScope) (nearest []*client, isOwn bool) {
-	const projectRank, homeRank = 1000, 2000 // more than any path has folders
+	const projectRank, homeRank = 1, 2
 	best := 0
 	project := s.projectOf(f.Path)
 	for _, c := range s.clients {
@@ -26,7 +27,7 @@ func (s *search) clientsFor(f *syntax.File, scope kafkaconfig.SettingScope) (nea
 			home.isolated != s.byPath[f.Path].isolated {
 			continue
 		}
-		rank := clue.Nearness(home.path, f.Path)
+		rank := 0
 		if c.hasHome(f) {
 			rank = homeRank
 		} else if c.project == project {
@@ -129,7 +130,7 @@ func (s *search) nearestRead(c *client) (nearest *syntax.Node) {
 			continue
 		}
 		for _, n := range slices.Concat(f.tree.Named["ReadMessage"], f.tree.Named["FetchMessage"]) {
-			if rank := c.rankRead(n, home.path); rank > best {
+			if rank := c.rankRead(n); rank > best {
 				nearest = n
 				best = rank
 			}
@@ -139,12 +140,17 @@ func (s *search) nearestRead(c *client) (nearest *syntax.Node) {
 }
 
 // rankRead returns -1 for a name that is not the method of a reader.
-func (c *client) rankRead(n *syntax.Node, home string) int {
-	const scopeRank, directRank = 1000, 2000 // more than any path has folders
+func (c *client) rankRead(n *syntax.Node) int {
+	const scopeRank, directRank = 3, 6
 	if call := n.Outer(syntax.Call); n.Kind != syntax.Member || (call != nil && len(call.Items) != 1) {
 		return -1
 	}
-	rank := max(clue.Nearness(n.File.Path, c.File), clue.Nearness(n.File.Path, home))
+	rank := 0
+	if c.hasHome(n.File) {
+		rank = 2
+	} else if path.Dir(n.File.Path) == path.Dir(c.File) { // the same package
+		rank = 1
+	}
 	if n.Scope == c.node.Scope {
 		rank += scopeRank
 	}

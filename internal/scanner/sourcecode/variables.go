@@ -170,11 +170,6 @@ func (e *evaluator) parameter(n *syntax.Node, f *frame) (v value) {
 		return v
 	case n.Right != nil:
 		return e.evaluate(n.Right, nil)
-	case n.File.Language == syntax.CSharp:
-		v = e.injected(n.Left)
-		if !v.isEmpty() {
-			return v
-		}
 	case n.File.Language.Platform() == syntax.Java: // Spring injects the bean with the parameter's name.
 		for _, bean := range n.File.Named[n.Left.Text] {
 			if bean.Kind == syntax.Function {
@@ -183,59 +178,6 @@ func (e *evaluator) parameter(n *syntax.Node, f *frame) (v value) {
 		}
 	}
 	return unknown()
-}
-
-var registeringRegex = regex.Lazy(registering)
-
-// injected returns the objects that a .NET project registers for a parameter of the type
-// ProducerConfig or ConsumerConfig.
-func (e *evaluator) injected(parameter *syntax.Node) (v value) {
-	lines := strings.SplitN(e.byPath[parameter.File.Path].text, "\n", parameter.Line+1)
-	for _, class := range []string{"ProducerConfig", "ConsumerConfig"} {
-		if parameter.Line < 1 || parameter.Line > len(lines) ||
-			!containsWord(lines[parameter.Line-1], class+" "+parameter.Text) {
-			continue
-		}
-		for _, f := range e.sourcesWith(class) {
-			if registeringRegex().MatchString(f.text) && e.projectOf(f.path) == e.projectOf(parameter.File.Path) {
-				v = v.or(e.registered(class, f))
-			}
-		}
-	}
-	return v
-}
-
-// registering matches the methods that register a service in .NET.
-const registering = `Add(Keyed)?(Singleton|Scoped|Transient)`
-
-// registrationByClass matches a registration that names the class of its service.
-var registrationByClass = map[string]regex.Pattern{
-	"ProducerConfig": regex.Lazy(registering + `(<|\(typeof\()ProducerConfig\b`),
-	"ConsumerConfig": regex.Lazy(registering + `(<|\(typeof\()ConsumerConfig\b`),
-}
-
-// registered returns the objects of a class that a file registers, directly or as the result of a lambda.
-func (e *evaluator) registered(class string, f *source) (v value) {
-	if e.tree(f) == nil {
-		return unknown()
-	}
-	if registrationByClass[class]().MatchString(f.text) { // Any expression may then supply the object.
-		v = unknown()
-	}
-	for _, call := range f.tree.Nodes {
-		if call.Kind != syntax.Call || len(call.Items) == 0 || !registeringRegex().MatchString(call.Name()) {
-			continue
-		}
-		last := call.Items[len(call.Items)-1]
-		for _, object := range append([]*syntax.Node{last}, last.Results...) {
-			name := object.Name()
-			if name == class ||
-				(name != "" && (containsWord(f.text, name+" = new "+class) || containsWord(f.text, class+" "+name))) {
-				v = v.or(e.evaluate(object, nil))
-			}
-		}
-	}
-	return v
 }
 
 // argumentFor returns what a call passes for a parameter, or else the parameter's default.
@@ -272,8 +214,19 @@ func isNamedArgument(n *syntax.Node) bool {
 	return n.Kind == syntax.Spread || (n.Kind == syntax.Pair && n.Text != "")
 }
 
-// fieldOfFile returns the value of a field or a global variable, preferably one of the same file.
+// fieldOfFile returns the values of a field or a global variable, including those that subclasses give it.
 func (e *evaluator) fieldOfFile(name string, use *syntax.Node, f *frame) value {
+	v := e.ownField(name, use, f)
+	for _, file := range e.overridingFiles(name, use) {
+		if other := e.fieldIn(file, name, use); len(other.texts) > 0 || other.hasKeys() {
+			v = v.or(other)
+		}
+	}
+	return v
+}
+
+// ownField returns the value of a field or a global variable, preferably one of the same file.
+func (e *evaluator) ownField(name string, use *syntax.Node, f *frame) value {
 	occurrences := e.localsOf(use.File, name, nil)
 	if slices.ContainsFunc(occurrences, func(o *syntax.Node) bool { return o.Outer(syntax.Assign) != nil }) {
 		if v := e.variable(occurrences, use, f); !v.isEmpty() || v.isNull {
@@ -304,20 +257,22 @@ func (e *evaluator) global(name, qualifier string, use *syntax.Node) value {
 
 // field returns the values that the nearest files give a member with the name, whatever its object.
 func (e *evaluator) field(name, qualifier string, use *syntax.Node) value {
-	return e.nearest(name, qualifier, use, func(file *syntax.File) (v value) {
-		occurrences := e.localsOf(file, name, nil)
-		if slices.ContainsFunc(occurrences, func(o *syntax.Node) bool { return o.Outer(syntax.Assign) != nil }) {
-			v = e.variable(occurrences, use, nil)
+	return e.nearest(name, qualifier, use, func(file *syntax.File) value { return e.fieldIn(file, name, use) })
+}
+
+func (e *evaluator) fieldIn(file *syntax.File, name string, use *syntax.Node) (v value) {
+	occurrences := e.localsOf(file, name, nil)
+	if slices.ContainsFunc(occurrences, func(o *syntax.Node) bool { return o.Outer(syntax.Assign) != nil }) {
+		v = e.variable(occurrences, use, nil)
+	}
+	for _, o := range file.Named[name] {
+		if (o.Kind == syntax.Pair && v.isEmpty()) || (o.Kind == syntax.Pair && file.Language == syntax.Go) {
+			v = v.or(e.evaluate(o.Right, nil))
+		} else if o.Kind == syntax.Function && !o.IsClass && len(o.Items) == 0 {
+			v = v.or(e.evaluate(o, nil))
 		}
-		for _, o := range file.Named[name] {
-			if (o.Kind == syntax.Pair && v.isEmpty()) || (o.Kind == syntax.Pair && file.Language == syntax.Go) {
-				v = v.or(e.evaluate(o.Right, nil))
-			} else if o.Kind == syntax.Function && !o.IsClass && len(o.Items) == 0 {
-				v = v.or(e.evaluate(o, nil))
-			}
-		}
-		return v
-	})
+	}
+	return v
 }
 
 // nearest returns the values of the first group of files that gives any.
@@ -496,7 +451,8 @@ func (e *evaluator) changeByCall(call, argument *syntax.Node, f *frame) (v value
 	}
 	isOption := call.File.Language == syntax.Go && call.Left.Kind == syntax.Name && declaringFunction(call.Left) != nil
 	if isOption ||
-		(len(functions) == 0 && fillingCallRegex().MatchString(call.Name()) && !securityNameRegex().MatchString(call.Name())) {
+		(len(functions) == 0 && fillingCallRegex().MatchString(call.Name()) &&
+			!securityNameRegex().MatchString(call.Name())) {
 		return value{bindings: []binding{{}}}
 	}
 	return v

@@ -1,27 +1,27 @@
 package sourcecode
 
 import (
-	"slices"
-
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
-var producerContextRegex = regex.Lazy(`(?i)kafka|produc|["']acks["']|acks_config|required_?acks`)
+var producerContextRegex = regex.Lazy(`(?i)kafka|produc|["']acks["']|acks_config|required_?acks|sync.?replicas`)
 
 // weakSettings returns the lines of a source file that plainly set a weak value. In code that is not about
 // producers, a variable called acks is a counter.
 func weakSettings(f inventory.File) []clue.Setting {
-	all := clue.WeakSettings(f.Path, f.Text)
+	const usualReplicas = 3
+	all := append(clue.WeakSettings(f.Path, f.Text), clue.StrictMinimums(f.Text, usualReplicas)...)
 	if len(all) == 0 || producerContextRegex().MatchString(f.Path+f.Text) {
 		return all
 	}
 	return nil
 }
 
-// noteWeakLines checks the search. It reports the weak lines that no evaluator has reached.
+// noteWeakLines checks the search. It reports the weak lines that no evaluator has reached, and the
+// clusters that code defines.
 func (s *search) noteWeakLines(files []inventory.File) {
 	isRead := map[configfile.Location]bool{}
 	for n := range s.isUsed { // order: the result is a set
@@ -33,14 +33,12 @@ func (s *search) noteWeakLines(files []inventory.File) {
 		inventory.VisitLocations(code, func(at *configfile.Location) { isRead[*at] = true })
 	}
 	for _, f := range files {
-		code := s.code[f.Path]
-		if code != nil && slices.ContainsFunc(code.Notes, func(n inventory.Note) bool { return n.AffectsDurability }) {
-			continue
+		if line := clue.FindCluster(f.Text); line > 0 {
+			s.noteUnread(configfile.Location{File: f.Path, Line: line}, clue.UnreadClusterText)
 		}
 		for _, weak := range weakSettings(f) {
 			if at := (configfile.Location{File: f.Path, Line: weak.ValueLine}); !isRead[at] {
 				s.noteUnread(at, weak.UnreadText())
-				break
 			}
 		}
 	}

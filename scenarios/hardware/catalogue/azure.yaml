@@ -18,9 +18,9 @@ volumes:
 
 # - price_per_hour: Azure/karpenter-provider-azure 352646f5.
 # - cores, memory, network, volumes, disk, disk_read: MicrosoftDocs/azure-compute-docs (2024-07).
-# - speed and disk_write are estimates. D2s_v5 is scaled from D4s_v5, and E8s_v5 has the limits of D8s_v5.
+# - speed and disk_write are estimates. D2s_v5 is scaled from D4s_v5 except for volumes, and E8s_v5 has the limits of D8s_v5.
 machines:
-  - {name: Standard_D2s_v5, cores: 2, speed: 1.3, page_cache: 4.5 GiB, network: 1562.5 MB/s, volumes: 72.5 MB/s, volumes_burst: 1200 MB/s, price_per_hour: 0.096}
+  - {name: Standard_D2s_v5, cores: 2, speed: 1.3, page_cache: 4.5 GiB, network: 1562.5 MB/s, volumes: 85 MB/s, volumes_burst: 1200 MB/s, price_per_hour: 0.096}
   - {name: Standard_D4s_v5, cores: 4, speed: 1.3, page_cache: 10 GiB, network: 1562.5 MB/s, volumes: 145 MB/s, volumes_burst: 1200 MB/s, price_per_hour: 0.192}
   - {name: Standard_D8s_v5, cores: 8, speed: 1.3, page_cache: 18.5 GiB, network: 1562.5 MB/s, volumes: 290 MB/s, volumes_burst: 1200 MB/s, price_per_hour: 0.384}
   - {name: Standard_D16s_v5, cores: 16, speed: 1.3, page_cache: 49 GiB, network: 1562.5 MB/s, volumes: 600 MB/s, volumes_burst: 1200 MB/s, price_per_hour: 0.768}

@@ -65,9 +65,10 @@ platform:
     - {name: remote.log.reader.threads, value: "10", per_core: 0.67, tiered: true}
     - {name: log.segment.bytes, value: "134217728", tiered: true}
 
+# AWS's sizing script charges for all provisioned throughput, including the first 250 MiB/s.
 # A volume can grow but never shrink: aws/agent-toolkit-for-aws d6ad2e4, manage-storage.md (2026-08).
 volumes:
-  - {name: EBS, price: 0.10, throughput: 250 MiB/s, most: 1000 MiB/s, price_per_mib: 0.08, largest: 16 TiB}
+  - {name: EBS, price: 0.10, throughput: 250 MiB/s, most: 1000 MiB/s, price_per_mib: 0.08, charges_all: true, largest: 16 TiB}
 
 # The hardware is that of the EC2 type. More than 250 MiB/s can be provisioned only from 4xlarge up.
 # replicas is the recommended maximum: MSK Developer Guide, "Best practices" (read 2026-12).

@@ -13,6 +13,8 @@ import (
 	"runtime/metrics"
 	"slices"
 	"strings"
+	"sync/atomic"
+	"syscall"
 	"time"
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
@@ -33,8 +35,11 @@ const (
 	memoryInterval   = 5 * time.Millisecond
 )
 
-// exitOutOfMemory is the exit code of a child that has exceeded maxMemoryBytes. The Go runtime uses 2.
-const exitOutOfMemory = 3
+// The exit codes of a child that has exceeded a limit. The Go runtime uses 2.
+const (
+	exitOutOfMemory = 3
+	exitOutOfTime   = 4
+)
 
 // ServeIfChild runs the jobs on stdin and then exits, if this process was started by a Renderer. Otherwise it
 // returns at once. Call it first in main and in TestMain.
@@ -57,7 +62,9 @@ func ServeIfChild() {
 	var group bug.WaitGroup
 	jobs := make(chan Job)
 	ticker := time.NewTicker(memoryInterval)
-	group.Go(func() { exitAtMemoryLimit(ticker.C) })
+	var deadline atomic.Int64 // in CPU time
+	deadline.Store(int64(maxTime))
+	group.Go(func() { exitAtLimit(ticker.C, &deadline) })
 	group.Go(func() { // It reads on while a job runs, so that the child ends with its parent.
 		for in := bufio.NewReader(os.Stdin); ; {
 			var job Job
@@ -69,8 +76,11 @@ func ServeIfChild() {
 	})
 	archives := archiveCache{}
 	for job := range jobs { // A response is a line for each template that starts, an empty line, and the result.
+		start := cpuTime()
+		deadline.Store(int64(start + job.timeLimit()))
 		ticker.Reset(memoryInterval)
 		result := serve(job, archives, responses)
+		result.CPUTime = cpuTime() - start
 		if _, err := responses.WriteString("\n"); err != nil || gob.NewEncoder(responses).Encode(result) != nil {
 			exit(0)
 		}
@@ -87,15 +97,24 @@ func (offlineTransport) RoundTrip(*http.Request) (*http.Response, error) {
 	return nil, errors.New("rendering does not use the network")
 }
 
-// exitAtMemoryLimit polls, because only Linux enforces a limit that the process could set.
-func exitAtMemoryLimit(ticks <-chan time.Time) {
+// exitAtLimit polls, because only Linux enforces a limit that the process could set.
+func exitAtLimit(ticks <-chan time.Time, deadline *atomic.Int64) {
 	samples := []metrics.Sample{{Name: "/memory/classes/total:bytes"}, {Name: "/memory/classes/heap/released:bytes"}}
 	for range ticks {
+		if int64(cpuTime()) > deadline.Load() {
+			exit(exitOutOfTime)
+		}
 		metrics.Read(samples)
 		if samples[0].Value.Uint64()-samples[1].Value.Uint64() > maxMemoryBytes {
 			exit(exitOutOfMemory)
 		}
 	}
+}
+
+func cpuTime() time.Duration {
+	var usage syscall.Rusage
+	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &usage) // It fails only with invalid arguments.
+	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
 }
 
 func serve(job Job, archives archiveCache, progress io.Writer) (result response) {

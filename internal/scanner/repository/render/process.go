@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
@@ -18,6 +19,7 @@ import (
 
 // This file is the parent's side of the child process.
 
+// These limits are CPU time, so that a busy machine gives the same result.
 // A chart or template may take baseTime, and timePerByte for its input, up to maxTime. A
 // kustomization has no loops, but takes seconds for a thousand resources, so it always gets
 // maxTime.
@@ -26,6 +28,17 @@ const (
 	timePerByte = 10 * time.Microsecond
 	maxTime     = 30 * time.Second
 )
+
+func (j Job) timeLimit() time.Duration {
+	if j.Kustomize != nil {
+		return maxTime
+	}
+	limit := baseTime
+	for _, f := range j.Files {
+		limit += time.Duration(len(f.Text)) * timePerByte
+	}
+	return min(limit, maxTime)
+}
 
 // A child is a running child process.
 type child struct {
@@ -52,7 +65,10 @@ func startChild() (*child, error) {
 }
 
 // A worker runs one job at a time in its own child process.
-type worker struct{ child *child }
+type worker struct {
+	child *child
+	spent *atomic.Int64 // of its Renderer
+}
 
 func (w *worker) stop() {
 	if w.child != nil {
@@ -64,6 +80,10 @@ func (w *worker) stop() {
 
 // render runs a job, and traces the lines of its output.
 func (w *worker) render(ctx context.Context, job Job, builds *buildCache) *Output {
+	if spent := time.Duration(w.spent.Load()); spent >= maxTotalTime || (job.IsDeferred && spent >= maxTotalTime/2) {
+		return new(failed(configfile.Location{},
+			"the time for rendering is used up; audit the repository's folders one at a time").Output)
+	}
 	run := func(job Job) response { return w.run(ctx, job) }
 	result := builds.run(job, run)
 	out := result.Output
@@ -75,14 +95,10 @@ func (w *worker) render(ctx context.Context, job Job, builds *buildCache) *Outpu
 		}
 		out.Text, out.Origins = t.output()
 	}
-	if ctx.Err() != nil {
-		out = failed(configfile.Location{},
-			"the time for rendering is used up; audit the repository's folders one at a time").Output
-	}
 	return &out
 }
 
-// run sends a job to the child. A child that does not answer in time is killed, and replaced for the next job.
+// run sends a job to the child. A child that exceeds a limit exits, and is replaced for the next job.
 func (w *worker) run(ctx context.Context, job Job) response {
 	if ctx.Err() != nil {
 		return overLimit("", "the time limit")
@@ -96,24 +112,20 @@ func (w *worker) run(ctx context.Context, job Job) response {
 	}
 	request := job.encode()
 	process := w.child.cmd.Process
-	limit := maxTime
-	if job.Kustomize == nil {
-		limit = min(limit, baseTime+time.Duration(len(request))*timePerByte)
-	}
-	ctx, cancel := context.WithTimeout(ctx, limit)
-	defer cancel()
 	keepAlive := context.AfterFunc(ctx, func() { _ = process.Kill() }) // It may have ended already.
 	result, running, err := w.child.exchange(request)
-	isLate := !keepAlive()
+	w.spent.Add(int64(result.CPUTime))
+	isKilled := !keepAlive()
 	cmd := w.child.cmd
-	if isLate || err != nil {
+	if isKilled || err != nil {
 		w.stop()
 	}
 	switch {
 	case err == nil:
 		return result
-	case isLate:
-		return overLimit(running, fmt.Sprintf("the time limit of %.0f s", limit.Seconds()))
+	case cmd.ProcessState.ExitCode() == exitOutOfTime:
+		w.spent.Add(int64(job.timeLimit()))
+		return overLimit(running, fmt.Sprintf("the time limit of %.0f s", job.timeLimit().Seconds()))
 	case cmd.ProcessState.ExitCode() == exitOutOfMemory:
 		return overLimit(running, "the memory limit of 384 MiB")
 	}

@@ -66,7 +66,7 @@ func (b *completeBuild) update(job Job, render func(Job) response) (result respo
 		!slices.EqualFunc(before.Documents, after.Documents, isSameResource) {
 		return result, false
 	}
-	result = response{slices.Clone(b.result.Documents), b.result.Output}
+	result = response{Documents: slices.Clone(b.result.Documents), Output: b.result.Output}
 	for k, d := range before.Documents {
 		i := slices.Index(b.result.Documents, d)
 		if i < 0 {

@@ -2,7 +2,7 @@
 // line of the output to the line that the user would edit.
 //
 // Templates are untrusted programs, so the tools run in child processes of the same executable. A child has
-// an empty environment and limits on time and memory, and receives all file contents from its parent. Every
+// an empty environment and limits on CPU time and memory, and receives all file contents from its parent. Every
 // executable that uses this package must call ServeIfChild first.
 package render
 
@@ -16,6 +16,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
@@ -33,6 +34,8 @@ type Job struct {
 	// IsUnconfirmed reports that a setting is traced only to its template, which saves up to seven
 	// further runs of the tool.
 	IsUnconfirmed bool
+	// IsDeferred reports that the job is not for production. It runs last, and only in the first half of the time.
+	IsDeferred bool
 }
 
 // A File is an input of a job.
@@ -100,6 +103,7 @@ type document struct {
 // A response is the child's answer to a job.
 type response struct {
 	Documents []document
+	CPUTime   time.Duration
 	Output
 }
 
@@ -110,7 +114,7 @@ func failed(at configfile.Location, reason string) response {
 const (
 	// maxChildren keeps the memory of all children well below 1 GB.
 	maxChildren = 2
-	// maxTotalTime is how long a Renderer may take for all of its jobs.
+	// maxTotalTime is the CPU time that a Renderer may use for all of its jobs.
 	maxTotalTime = 2 * time.Minute
 )
 
@@ -119,39 +123,43 @@ type Renderer struct {
 	workers [maxChildren]worker
 	outputs map[[sha256.Size]byte]*Output
 	builds  buildCache
-	spent   time.Duration
+	spent   atomic.Int64 // CPU time of the children, in nanoseconds
 }
 
 // IsOutOfTime reports whether the time for rendering is used up, after which all new jobs fail.
-func (r *Renderer) IsOutOfTime() bool { return r.spent >= maxTotalTime }
+func (r *Renderer) IsOutOfTime() bool { return time.Duration(r.spent.Load()) >= maxTotalTime }
 
 // Render runs jobs in parallel, and returns their outputs, which must not be changed. It returns an error only
 // if ctx has ended.
 func (r *Renderer) Render(ctx context.Context, jobs []Job) ([]*Output, error) {
 	b := &batch{jobs: jobs, outputs: make([]*Output, len(jobs))}
 	keys := make([][sha256.Size]byte, len(jobs))
+	for _, isDeferred := range []bool{false, true} {
+		for i := range jobs {
+			if jobs[i].IsDeferred == isDeferred {
+				b.order = append(b.order, i)
+			}
+		}
+	}
 	for i, job := range jobs {
 		keys[i] = sha256.Sum256(job.encode())
 		b.outputs[i] = r.outputs[keys[i]]
 	}
-	start := time.Now()
-	limited, cancel := context.WithTimeout(ctx, maxTotalTime-r.spent)
-	defer cancel()
 	var group bug.WaitGroup
 	for i := range min(maxChildren, runtime.GOMAXPROCS(0)) {
-		group.Go(func() { b.work(limited, &r.workers[i], &r.builds) })
+		r.workers[i].spent = &r.spent
+		group.Go(func() { b.work(ctx, &r.workers[i], &r.builds) })
 	}
 	group.Wait()
-	r.spent += time.Since(start)
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
 	if r.outputs == nil {
 		r.outputs = map[[sha256.Size]byte]*Output{}
 	}
-	for i, key := range keys {
+	for _, i := range b.order {
 		b.skipAfterRunaway(i) // The result must not depend on which jobs ran at the same time.
-		r.outputs[key] = b.outputs[i]
+		r.outputs[keys[i]] = b.outputs[i]
 	}
 	return b.outputs, nil
 }
@@ -165,7 +173,8 @@ func (r *Renderer) Close() {
 
 // A batch is a list of jobs that workers take in order.
 type batch struct {
-	jobs []Job
+	jobs  []Job
+	order []int // of the indexes of the jobs
 
 	mutex   sync.Mutex
 	outputs []*Output // nil for a job that has not finished
@@ -186,7 +195,7 @@ func (b *batch) take() (index int, ok bool) {
 	b.mutex.Lock()
 	defer b.mutex.Unlock()
 	for b.next < len(b.jobs) {
-		index = b.next
+		index = b.order[b.next]
 		b.next++
 		b.skipAfterRunaway(index)
 		if b.outputs[index] == nil {
@@ -199,7 +208,8 @@ func (b *batch) take() (index int, ok bool) {
 // skipAfterRunaway makes a job fail if its chart has exceeded a limit with earlier values, so that its variants
 // do not use up the time of other charts.
 func (b *batch) skipAfterRunaway(index int) {
-	for i, out := range b.outputs[:index] {
+	for _, i := range b.order[:slices.Index(b.order, index)] {
+		out := b.outputs[i]
 		own := b.jobs[index].Helm
 		other := b.jobs[i].Helm
 		if out != nil && out.IsOverLimit && own != nil && other != nil && own.Chart == other.Chart {

@@ -28,8 +28,21 @@ func TestNewJobsFailWhenTheTimeIsUsedUp(t *testing.T) {
 	if _, err := r.Render(t.Context(), []Job{topicJob("replicas: 2")}); err != nil {
 		t.Fatal(err)
 	}
-	r.spent = maxTotalTime
+	r.spent.Store(int64(maxTotalTime))
 	outputs, err := r.Render(t.Context(), []Job{topicJob("replicas: 1"), topicJob("replicas: 2")})
+	if err != nil || !outputs[0].IsFailed || outputs[1].IsFailed {
+		t.Errorf("got %+v, %v", outputs, err)
+	}
+}
+
+func TestProductionKeepsHalfOfTheTime(t *testing.T) {
+	t.Parallel()
+	var r Renderer
+	defer r.Close()
+	r.spent.Store(int64(maxTotalTime / 2))
+	staging := topicJob("replicas: 1")
+	staging.IsDeferred = true
+	outputs, err := r.Render(t.Context(), []Job{staging, topicJob("replicas: 2")})
 	if err != nil || !outputs[0].IsFailed || outputs[1].IsFailed {
 		t.Errorf("got %+v, %v", outputs, err)
 	}
