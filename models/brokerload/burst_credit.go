@@ -64,11 +64,11 @@ func (c *BurstCredit) SpareCapacity(t *Traffic, h *scenario.Hardware, seconds fl
 	for r, used := range t.Demand(h) {
 		spare[r] -= used
 	}
-	return spare.maxTraffic(h)
+	return spare.MaxTraffic(h)
 }
 
-// maxTraffic returns the highest rate in each direction for which the amounts suffice.
-func (a Amounts) maxTraffic(h *scenario.Hardware) Traffic {
+// MaxTraffic returns the highest rate in each direction for which the amounts suffice.
+func (a Amounts) MaxTraffic(h *scenario.Hardware) Traffic {
 	cpu := a[host.CPU] / h.CPUPerMB.Seconds() * 1e6
 	return Traffic{
 		NetworkIn:  min(cpu, a[host.NetworkIn]),
@@ -90,7 +90,7 @@ func (c *BurstCredit) BacklogCapacity(t *Traffic, h *scenario.Hardware, seconds 
 	for r, used := range t.Demand(h) {
 		available[r] = max(available[r]-used, backlogShare*available[r])
 	}
-	return available.maxTraffic(h)
+	return available.MaxTraffic(h)
 }
 
 // Contended returns the amounts that catch-up traffic takes from resources that are then too small for the regular

@@ -3,6 +3,7 @@ package catchup
 import (
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/load"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/sim"
@@ -122,5 +123,32 @@ func (cs *clusterSimulator) addContention(
 	c.WeightedReplicaCount += records * float64(traffic.replicaCount)
 	if traffic.throttled {
 		c.ThrottledRecords += records
+	}
+}
+
+// recordCopyWaits records how long new records wait behind the full fetch responses of replicas that catch up: in the
+// fetchers of a follower, and on the link of a leader if the copies saturate it.
+func (cs *clusterSimulator) recordCopyWaits(step timespan.Span) {
+	const fetchesPerWrite = 1.5 // the rest of the fetch in flight, and the one that carries the record
+	cluster := &cs.Spec.Clusters[cs.clusterIndex]
+	waitBehind := func(n *fetchStats) float64 {
+		if n.bytesPerSecond == 0 || n.throttled || cluster.ReReplicationRate() > 0 { // Most fetches carry no copies.
+			return 0
+		}
+		inFlight := min(float64(n.replicaCount)*float64(cluster.Config.ReplicaFetchMaxBytes),
+			float64(n.fetcherCount)*float64(cluster.Config.ReplicaFetchResponseMax))
+		return fetchesPerWrite * inFlight / n.bytesPerSecond
+	}
+	fetchers := float64(max(1, len(cs.brokers)-1) * cluster.Config.ReplicaFetchers)
+	for _, b := range cs.brokers {
+		c := &cs.bandwidthByBroker[b]
+		x := load.CopyWait{Span: step}
+		x.FollowerSeconds = waitBehind(&c.inboundCatchUp) * float64(c.inboundCatchUp.fetcherCount) / fetchers
+		if c.networkOutBudget.remainingBytesPerSecond < 1 {
+			x.LeaderSeconds = waitBehind(&c.outboundCatchUp)
+		}
+		if x.FollowerSeconds+x.LeaderSeconds > 0 {
+			cs.Load.AddCopyWait(b, x)
+		}
 	}
 }

@@ -11,7 +11,7 @@
 // Only [Stage.Simulate] changes anything. Outside the package, it
 //
 //   - replaces the topology's reassignments and moves its cursor;
-//   - replaces the extra traffic and the reservations of package load;
+//   - replaces the extra traffic, the reservations and the copy waits of package load;
 //   - amends the broker faults through the methods in faults/amendments.go, with catch-up times, waits for a
 //     controller, and the restarts and replacements that an operator causes;
 //   - warns of brokers that cannot register, and of faults whose target an operator has already stopped.
@@ -25,4 +25,5 @@
 //   - connectivity.go and tiered.go: waits for a controller, a network partition or the object store.
 //   - operator.go and operator_state.go: the operator's actions, and the state that it observes.
 //   - contention.go and reassignment_details.go: the effect on clients, and what limited each reassignment.
+//   - rejoin_stalls.go: high watermarks that wait for a restarted follower.
 package catchup

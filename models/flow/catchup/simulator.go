@@ -270,6 +270,8 @@ func (cs *clusterSimulator) runStep(step time.Duration) {
 	cs.ChargeWork(len(cs.bandwidthDemands), workPerReplica)
 	cs.applyCatchUpTraffic(during)
 	cs.recordContention(during)
+	cs.recordCopyWaits(during)
+	cs.recordRejoinStalls()
 	cs.recordCopyLimits(step)
 	cs.now = during.To
 	cs.forEachActiveMove(func(j *job, t *partitionMove) {

@@ -27,6 +27,7 @@ type Stage struct {
 	operators []*clusterOperator // by scenario cluster; nil for a cluster without an operator
 	// competition of each topic's records with catch-up traffic; nil if no replica caught up
 	contentionByTopic [][ContentionKindCount]Contention
+	rejoinStalls      []RejoinStall
 	clusterOperations tally.ClusterOperations
 }
 
@@ -42,6 +43,7 @@ func (st *Stage) Simulate() {
 	st.Cluster.ClearReassignments()
 	st.Load.ClearExtra()
 	st.contentionByTopic = nil
+	st.rejoinStalls = nil
 	st.clusterOperations.Reassignments = nil
 	st.clusterOperations.RollingRestarts = nil
 	st.operators = make([]*clusterOperator, len(st.Spec.Clusters))

@@ -24,6 +24,7 @@
 //   - group.go, streams.go and processing_cost.go: the state, the input and the speed of a group.
 //   - events.go, pause.go, rolling_restart.go and blocked_commits.go: the faults of members.
 //   - poll.go, long_polls.go, librdkafka.go, single_records.go and identical_members.go: the polls of lagging members.
+//   - slow_commits.go: synchronous commits on busy brokers.
 //   - ownership.go and commits.go: partitions that move or are blocked, and uncommitted records.
 //   - share_step.go: the steps of a share group, whose backlog belongs to partitions instead of members.
 //   - producer_crash.go, read_replica.go and link.go: outages that depend on crashed producers, followers and links.

@@ -147,7 +147,9 @@ func (fl *fetchLimiter) endStep(g *group) {
 
 // limitMember slows a member down to the given records per second until the step ends.
 func (fl *fetchLimiter) limitMember(g *group, member int32, rate float64, cause wait.State) {
-	if m, seconds := &g.members[member], 1/max(effects.MinGroupRate, rate); seconds > m.throttleSecondsPerRecord {
+	// Fetches continue while a commit waits for busy brokers, so the two times do not add up.
+	seconds := 1/max(effects.MinGroupRate, rate) - g.processingCost.commitWait.Seconds()/g.maxPollRecords()
+	if m := &g.members[member]; seconds > m.throttleSecondsPerRecord {
 		m.throttleSecondsPerRecord = seconds
 		m.fetchLimitCause = cause
 	}

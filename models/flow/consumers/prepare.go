@@ -120,6 +120,7 @@ func (st *Stage) scheduleFaults(g *group) {
 	g.membership.SessionEnd = st.Incidents.SessionEnd
 	g.scheduleMemberFaults(st.Spec)
 	st.scheduleBlockedCommits(g)
+	st.scheduleSlowCommits(g)
 	st.scheduleTaskFlushes(g)
 	st.scheduleReleases(g)
 	g.uneven.scheduleGains(g)

@@ -23,9 +23,10 @@ type processingCost struct {
 	clientOverheadSecondsPerRecord float64 // client library overhead per record
 	maxPollRecords                 float64 // value of the consumer setting max.poll.records
 	commitLatency                  time.Duration
-	commitSecondsPerRecord         float64 // commit latency, amortized per record
-	flushFraction                  float64 // time in the short commits of Kafka Streams, per unit of working time
-	fetchSecondsPerByte            float64 // time that a broker takes to send records over one connection
+	commitWait                     time.Duration // the part of commitLatency that busy brokers cause
+	commitSecondsPerRecord         float64       // commit latency, amortized per record
+	flushFraction                  float64       // time in the short commits of Kafka Streams, per unit of working time
+	fetchSecondsPerByte            float64       // time that a broker takes to send records over one connection
 
 	serviceWaitSecondsPerRecord float64 // current wait for downstream services per record
 	failedCallSecondsPerRecord  float64 // the part of that wait which retries failed calls

@@ -14,6 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/standby"
 	"github.com/kafkasim/kafkasim/models/flow/uploads"
+	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/nodes"
 )
 
@@ -40,6 +41,8 @@ type Stage struct {
 	remoteReaders *remotereads.Pool
 	nodePools     *nodes.NodePools                  // nodes on which group members run
 	newObserver   func(group int, v *View) Observer // nil if the groups are not observed
+	loadIntervals []load.SteadyInterval             // valid once fetchQueues has an entry
+	fetchQueues   map[kafka.BrokerID][]load.QueuePeriod
 }
 
 // NodePools returns the nodes on which the groups' pods have run.
@@ -50,5 +53,6 @@ func (st *Stage) Reset() {
 	st.groups = make([]*group, len(st.Spec.Groups))
 	st.nodePools = nodes.New(st.Spec, 0)
 	st.newObserver = nil
+	st.fetchQueues = map[kafka.BrokerID][]load.QueuePeriod{}
 	st.remoteReaders = st.newRemoteReaders()
 }

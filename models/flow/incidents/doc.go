@@ -32,5 +32,6 @@
 //   - cut_off_clients.go samples again for the clients on other sides of a network partition.
 //   - exactly_once.go and transaction_outages.go stall commits and transactions.
 //   - leadership.go, group_coordinator.go and cluster_outage.go track leaders, coordinators and dead clusters.
+//   - rejoin_stalls.go stalls the clients of leaders that wait for a restarted follower.
 //   - reassignment.go applies the leader changes at the end of reassignments.
 package incidents

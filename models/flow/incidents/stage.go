@@ -76,6 +76,7 @@ func (st *Stage) Simulate() error {
 	if err := st.completeReassignments(); err != nil {
 		return err
 	}
+	st.applyRejoinStalls()
 	st.countPreferredElections()
 	return nil
 }

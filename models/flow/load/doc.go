@@ -3,7 +3,7 @@
 // The regular load is computed on demand. For that the package reads the record streams, the topology, the broker
 // states and network partitions of package faults, and the work of package cleaners.
 //
-// It owns only the lists of [Extra] traffic and of each [Reservation], which later stages fill and which catchup clears
+// It owns only the lists of [Extra], [Reservation] and [CopyWait], which later stages fill and which catchup clears
 // before each of its passes. [Stage.SteadyIntervals] replays the leaders and moves the topology's cursor. Nothing
 // else changes the run.
 //
@@ -16,5 +16,6 @@
 //   - capacity.go: the resources that one record needs, for finding overloads.
 //   - peak_demand.go: the same resources summed up for the busiest machine, for capacity plans.
 //   - mean_load.go: the mean load of a cluster's brokers, and what their page cache holds.
+//   - fetch_queues.go: how long replication waits for a busy leader, and behind replicas that catch up.
 //   - usage.go: whose traffic uses a resource.
 package load

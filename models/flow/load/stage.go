@@ -22,8 +22,9 @@ type Input struct {
 // A Stage holds the extra traffic of one run, and computes the regular traffic on demand.
 type Stage struct {
 	Input
-	extraLoads   []Extra
-	reservations []Reservation
+	extraLoads        []Extra
+	reservations      []Reservation
+	copyWaitsByBroker map[kafka.BrokerID][]CopyWait
 	// summedLoads holds, by cluster, the result of MeanLoadForGroups in a large scenario. It is nil
 	// until that is called.
 	summedLoads []*MeanBrokerLoad
@@ -43,6 +44,7 @@ func (st *Stage) AddExtra(loads ...Extra) {
 func (st *Stage) ClearExtra() {
 	st.extraLoads = nil
 	st.reservations = nil
+	st.copyWaitsByBroker = nil
 }
 
 // A Reservation is the capacity that replicas take from a broker's clients while they catch up.

@@ -17,6 +17,7 @@ import (
 func simulate(limits []Limit, config scenario.ProducerConfig, crashes ...Crash) (*Outcome, float64) {
 	spec := &scenario.Spec{
 		Duration: 100 * time.Second, Topics: []scenario.Topic{{Partitions: 2}},
+		Clusters:  []scenario.Cluster{{Brokers: make([]scenario.Broker, 1)}},
 		Producers: []scenario.Producer{{Instances: 1, Config: config}},
 	}
 	var rate recordstream.CurveBuilder
