@@ -97,8 +97,9 @@ func isMostlyQuiet(spec *scenario.Spec) bool {
 	hasQuantile := slices.ContainsFunc(spec.Objectives, func(o scenario.Objective) bool {
 		return o.Aggregate == scenario.AggregateQuantile
 	})
-	isLong := func(f scenario.Fault) bool { return f.Duration > result.MaxFaultInOneWindow }
-	if (hasQuantile && len(spec.Faults) > 1) || slices.ContainsFunc(spec.Faults, isLong) || len(spec.Expectations) > 0 {
+	outlastsWindow := func(f scenario.Fault) bool { return f.Process != nil || f.Duration > result.MaxFaultInOneWindow }
+	if (hasQuantile && len(spec.Faults) > 1) || slices.ContainsFunc(spec.Faults, outlastsWindow) ||
+		len(spec.Expectations) > 0 {
 		return false // Windows cannot settle these.
 	}
 	if spec.Duration < minDuration || disturbed > maxDisturbedShare || len(spec.Alerts) > 0 ||

@@ -278,7 +278,7 @@ func TestFirstScreenStatesOriginAndApproximations(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	measured := zoneLossResult(nil)
-	approximate := zoneLossResult(nil)
+	approximate := zoneLossResult(map[string]float64{"produce.stall": 10})
 	measured.Origin = result.Measured
 	approximate.Approximations = []result.Approximation{{Metrics: []string{"produce.stall"}, Factor: 1.5}}
 	for name, set := range map[string]*result.Set{"measured": measured, "approximate": approximate} {

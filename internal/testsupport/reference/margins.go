@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/margins"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
@@ -67,9 +68,12 @@ func DeriveMargins(pairs []Pair) *margins.Table {
 	var table margins.Table
 	for _, p := range pairs {
 		table.Kinds = append(table.Kinds, margins.KindsOf(p.Scenario.Spec)...)
+		table.Clients = append(table.Clients, p.Scenario.Spec.Groups[0].Client.Name())
 	}
 	slices.Sort(table.Kinds)
 	table.Kinds = slices.Compact(table.Kinds)
+	slices.Sort(table.Clients)
+	table.Clients = slices.Compact(table.Clients)
 	var allRatios []float64
 	for _, f := range AllFigures {
 		if f.Negligible == 0 && !slices.Contains(margins.UnsampledCounts, f.Metric) {
@@ -87,6 +91,9 @@ func DeriveMargins(pairs []Pair) *margins.Table {
 		}
 		figure := margins.Figure{Metric: f.Metric, Statistic: f.Statistic, ByKind: map[string]margins.Margin{}}
 		figure.AnyFault.Factor = roundUp(max(1, stats.Quantile(ratios, anyFaultShare)))
+		if f.Metric == metricname.LagTime || f.Metric == metricname.DeliveryLatency {
+			figure.AnyFault.Addend = findResolution(observations, f.Negligible)
+		}
 		for _, o := range observations {
 			widenToCover(&figure, o, f.Negligible)
 		}
@@ -97,6 +104,17 @@ func DeriveMargins(pairs []Pair) *margins.Table {
 	}
 	table.Typical = roundUp(stats.Quantile(allRatios, typicalShare))
 	return &table
+}
+
+// findResolution returns by how much the flow model can miss a brief delay of consumers, which it simulates in steps.
+func findResolution(observations []observation, brief float64) float64 {
+	differences := []float64{0}
+	for _, o := range observations {
+		if o.batch < brief {
+			differences = append(differences, o.batch-o.flow)
+		}
+	}
+	return roundUp(max(0, stats.Quantile(differences, anyFaultShare)))
 }
 
 func roundUp(value float64) float64 { return roundToDigits(format.RoundUpSignificant(value, 2), 2) }

@@ -272,7 +272,10 @@ func (cs *clusterSimulator) applyCatchUpTraffic(step timespan.Span) {
 		} else {
 			c.dirtyBytes = 0
 		}
-		cs.reserveContendedCapacity(b, step, &all, &assigned[b])
+		// A broker that has returned leads nothing yet, and its fetchers serve the replicas in the ISR in every round.
+		if assigned[b].NetworkIn == 0 || all.NetworkOut > 0 {
+			cs.reserveContendedCapacity(b, step, &all, &assigned[b])
+		}
 		all.Add(&c.regularTraffic)
 		c.ChargeTraffic(&all, cs.Cluster.Broker(b).Hardware, seconds)
 		c.unreportedCatchUpBytes.DiskRead += read[b] * seconds

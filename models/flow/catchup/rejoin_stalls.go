@@ -64,7 +64,9 @@ func (cs *clusterSimulator) highWatermarkWait(b *faults.BrokerFault, t *partitio
 	}
 	seconds := 0.0
 	for i := range t.replicas {
-		seconds = max(seconds, t.replicas[i].missingBytes/max(1, t.replicas[i].fetchBytesPerSecond))
+		if c := &t.replicas[i]; c.hasStartedFetching || !cs.HasTieredStorage { // It may wait for the object store.
+			seconds = max(seconds, c.missingBytes/max(1, c.fetchBytesPerSecond))
+		}
 	}
 	left := b.At.Add(cs.Spec.Clusters[cs.clusterIndex].Config.ReplicaLagTimeMax).Sub(cs.now)
 	return timespan.Scale(time.Second, min(seconds, left.Seconds()))

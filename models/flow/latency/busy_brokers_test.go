@@ -36,13 +36,6 @@ func TestBusyBrokersCauseLag(t *testing.T) {
 		{"fast commits", nil, 0, 2000},
 		{"commits on a busy link", []string{network, "43 MB/s"}, 300_000, 3_000_000},
 		{"commits behind catch-up", []string{"faults", stop}, 200_000, 2_000_000},
-		// A full response for each partition holds 12,500 records.
-		{
-			"fetches on a saturated link",
-			[]string{network, "35 MB/s", "consumers.g.commit", "after_processing"},
-			4000,
-			13_000,
-		},
 	} {
 		s := stagetest.New(t, largeRequests, c.settings...)
 		s.Faults.ResolveTargets(nil)

@@ -38,7 +38,6 @@ func (st *Stage) addProducerDelay(g *Group) {
 		g.setDeliveryLatency(s.TopicPosition, latency)
 		if seconds := late * g.outcome.SecondsPerRecord(); st.isDelayMeasured(g, delay, seconds) {
 			g.addDelayToLagTime(delay, seconds, origin)
-			st.addQueuedFetches(g, k, s.Stream)
 			g.raiseLagSeries(delay.Samples, sim.Time(st.TimeGrid.Step))
 		}
 	}
@@ -66,7 +65,7 @@ func (g *Group) addDelayToLagTime(delay *recordstream.Delay, processingSeconds f
 	var fast, slow time.Duration
 	for _, x := range delay.Samples {
 		length := x.To.Sub(x.From)
-		if x.SlowFetchFraction > 0 || x.Repeated > 0 {
+		if x.HasSlowFetches || x.Repeated > 0 {
 			slow += length
 			ages.Add(int64(x.Longest), uint64(length))
 		} else {
@@ -81,26 +80,6 @@ func (g *Group) addDelayToLagTime(delay *recordstream.Delay, processingSeconds f
 	delay.AddWaitsTo(g.Waits.LagTime, &ages, float64(ages.Count()), origin)
 	ages.MergeScaled(&g.LagTime, 1, retained)
 	g.LagTime = ages
-}
-
-// addQueuedFetches adds the lag of the group's stream k while its fetch responses queue on saturated links. The
-// responses grow to max.partition.fetch.bytes. Degraded periods are left out, because their lag is sampled.
-func (st *Stage) addQueuedFetches(g *Group, k int, s *recordstream.Stream) {
-	full := float64(s.PartitionCount()) * float64(g.outcome.Spec.Config.PartitionFetchMax) / float64(s.MeanRecordBytes)
-	degraded := st.Degradation.Spans()
-	var queued stats.Sketch
-	for _, x := range s.Delay().Samples {
-		if x.SlowFetchFraction > 0 && !slices.ContainsFunc(degraded, x.Overlaps) {
-			delayed := g.outcome.StreamInputBetween(k, max(0, x.To.Add(-x.Longest)), x.To)
-			queued.Add(int64(x.SlowFetchFraction*min(full, delayed)), uint64(x.Length()))
-		}
-	}
-	if queued.Count() == 0 || queued.Max() <= g.LagRecords.Max() { // The group's own backlog includes these records.
-		return
-	}
-	own := float64(g.LagRecords.Count())
-	queued.MergeScaled(&g.LagRecords, 1, max(own-float64(queued.Count()), own*minRetainedLagWeight))
-	g.LagRecords = queued
 }
 
 // raiseLagSeries raises the age of the oldest record at each time series point to the delay of the

@@ -24,8 +24,9 @@ import (
 type Table struct {
 	// Typical is the factor that applies to all figures, even without a fault.
 	Typical float64 `json:"typical"`
-	// Kinds lists the values of KindsOf that were measured.
+	// Kinds and Clients list the values of KindsOf, and the consumers' libraries, that were measured.
 	Kinds   []string `json:"kinds"`
+	Clients []string `json:"clients"`
 	Figures []Figure `json:"figures"`
 }
 
@@ -143,14 +144,27 @@ func (t *Table) For(spec *scenario.Spec) []result.Approximation {
 	}
 	isMeasured := len(features) == 0 &&
 		!slices.ContainsFunc(kinds, func(kind string) bool { return !slices.Contains(t.Kinds, kind) })
+	hasOtherClient := slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool {
+		return !slices.Contains(t.Clients, g.Client.Name())
+	})
 	unitOf := UnitOf(spec)
 	disturbed := DisturbedShare(spec)
 	for i := range t.Figures {
-		if f := &t.Figures[i]; disturbed >= minDisturbedShare[f.Statistic] {
-			a := f.approximation(spec, kinds, isMeasured, unitOf(f.Metric))
-			if a.Factor > t.Typical || a.Addend > 0 {
-				all = append(all, a)
-			}
+		f := &t.Figures[i]
+		m := f.MarginOf(kinds)
+		reason := "Measured for other faults, clients or features."
+		switch {
+		case hasOtherClient && isOfConsumers(f.Metric): // Its quirks are only in the batch model.
+			m = m.Widen(f.widestMargin(t.Kinds))
+		case !isMeasured:
+			m.Factor = max(m.Factor, f.widestMargin(t.Kinds).Factor)
+		default:
+			reason = "Measured for these faults."
+		}
+		a := f.approximation(spec, kinds, m, unitOf(f.Metric))
+		a.Reason = reason
+		if disturbed >= minDisturbedShare[f.Statistic] && (a.Factor > t.Typical || a.Addend > 0) {
+			all = append(all, a)
 		}
 	}
 	return all
@@ -159,17 +173,20 @@ func (t *Table) For(spec *scenario.Spec) []result.Approximation {
 // minDisturbedShare is the part of a run that faults must last to move a statistic as far as in the reference set.
 var minDisturbedShare = map[string]float64{"p99": 0.01, "mean": 0.1, "p50": 0.5}
 
-// DisturbedShare returns about how much of a run its faults and the recovery from them take, from 0 to 1. It is 1 if
-// the scenario does not determine that.
+// DisturbedShare returns about how much of a run its faults and the recovery from them take, from 0 to 1. It is 1
+// with a reassignment, whose length is not known in advance. A random fault counts once.
 func DisturbedShare(spec *scenario.Spec) float64 {
 	const recovery = 2 * time.Minute
 	seconds := 0.0
 	for i := range spec.Faults {
 		f := &spec.Faults[i]
-		if f.Process != nil || f.Move != nil {
+		if f.Move != nil && f.Process == nil {
 			return 1
 		}
 		length := f.Duration.Seconds()
+		if traits := f.Kind.Traits(); traits.StopsTarget && !traits.IsOngoing { // Others take over its work.
+			length = min(length, recovery.Seconds())
+		}
 		if f.Kind == scenario.RollingRestart {
 			steps := len(spec.Clusters[f.Target.Cluster].Brokers)
 			if f.Target.Kind == scenario.TargetGroupMember {
@@ -197,22 +214,22 @@ func (f *Figure) MarginOf(kinds []string) Margin {
 	return m
 }
 
-func (f *Figure) approximation(
-	spec *scenario.Spec,
-	kinds []string,
-	isMeasured bool,
-	unit float64,
-) result.Approximation {
-	m := f.MarginOf(kinds)
-	a := result.Approximation{
-		Metrics: []string{f.Metric}, Bias: result.TooLow, IsOfFaults: true, Factor: m.Factor,
-		Addend: m.Addend * unit, Reason: "Measured for these faults.",
+// widestMargin returns a margin that covers each of the kinds alone.
+func (f *Figure) widestMargin(kinds []string) (m Margin) {
+	for _, kind := range kinds {
+		m = m.Widen(f.ByKind[kind])
 	}
-	if !isMeasured {
-		for _, other := range f.ByKind { // order: it takes the maximum
-			a.Factor = max(a.Factor, other.Factor)
-		}
-		a.Reason = "Measured for other faults or features."
+	return m
+}
+
+func isOfConsumers(metric string) bool {
+	return strings.HasPrefix(metric, "lag.") || metric == metricname.DeliveryLatency ||
+		metric == metricname.RebalancePause || slices.Contains(UnsampledCounts, metric)
+}
+
+func (f *Figure) approximation(spec *scenario.Spec, kinds []string, m Margin, unit float64) result.Approximation {
+	a := result.Approximation{
+		Metrics: []string{f.Metric}, Bias: result.TooLow, IsOfFaults: true, Factor: m.Factor, Addend: m.Addend * unit,
 	}
 	definition, _ := scenario.MetricByName(f.Metric)
 	if definition.Kind == scenario.DistributionMetric {

@@ -26,10 +26,8 @@ type Delay struct {
 // A DelaySample holds the longest wait of a record that was accepted during a period.
 type DelaySample struct {
 	timespan.Span
-	Longest time.Duration
-	// SlowFetchFraction is the part of the stream whose fetches are slow too, so that some delayed record is always on
-	// its way to a consumer.
-	SlowFetchFraction float64
+	Longest        time.Duration
+	HasSlowFetches bool // fetches are slow too, so some delayed record is always on its way to a consumer
 	// Repeated is the number of records that an outbox relay sends again when the period begins.
 	// They are not in the rate.
 	Repeated float64

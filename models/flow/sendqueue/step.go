@@ -152,9 +152,8 @@ func (q *Queue) acceptRecords(s *Stream, step, created timespan.Span) float64 {
 		if accepted > 0 && max(before, l.delay) > 0 {
 			s.delay.AddRecords(before, l.delay, accepted)
 			sample.Longest = max(sample.Longest, before, l.delay)
-			if l.slowsFetches {
-				sample.SlowFetchFraction += l.width
-			}
+			sample.HasSlowFetches = sample.HasSlowFetches ||
+				l.slowsFetches
 		}
 	}
 	if isMeasured {
