@@ -21,6 +21,9 @@ const (
 	reassignmentMeasurementTime = 12 * time.Second
 )
 
+// BriefCopyTime replaces reassignmentMeasurementTime for a brief copy.
+const BriefCopyTime = reassignmentMeasurementTime / 3
+
 // MaxMeasurableProduceLatency is the highest produce latency that LatencyDuringReassignment can
 // measure. At higher latencies, its simulation ends before the request queue stops growing.
 const MaxMeasurableProduceLatency = reassignmentMeasurementTime * 2 / 3
@@ -34,6 +37,8 @@ type ReassignmentTraffic struct {
 	PartitionCount       int  // total number of partitions being copied
 	SharesReplicaFetcher bool // whether the reassignment uses the same fetcher as newly produced records
 	Throttled            bool // whether the replication throttle limits the rate, which makes the traffic bursty
+	// IsBrief is true if the copy ends within BriefCopyTime, so that queues have less time to grow.
+	IsBrief bool
 }
 
 // rounded returns t with rounded values, so that similar traffic shares one cached simulation.
@@ -90,7 +95,11 @@ func addFillerTopicReassignment(spec *scenario.Spec, traffic ReassignmentTraffic
 	// Fill the topic at half the broker's capacity, so that no backlog builds up.
 	writeRate := min(h.NetworkBase, h.DiskWrite) / 2
 	rate := unit.Rate(writeRate) / unit.Rate(fillerRecordSize)
-	fillTime := writeRate.TransferTime(unit.Bytes(1.25*float64(traffic.Rate)*reassignmentMeasurementTime.Seconds()) +
+	measured := reassignmentMeasurementTime
+	if traffic.IsBrief {
+		measured = BriefCopyTime
+	}
+	fillTime := writeRate.TransferTime(unit.Bytes(1.25*float64(traffic.Rate)*measured.Seconds()) +
 		unit.Bytes(topic.Partitions)*fillerRecordSize)
 	producer := scenario.Producer{
 		Name:        "ballast",
@@ -127,7 +136,7 @@ func addFillerTopicReassignment(spec *scenario.Spec, traffic ReassignmentTraffic
 	}}
 	// Delay measuring, because a follower may back off until the leader sees the reassignment.
 	spec.Warmup = start + c.Config.ReplicaFetchBackoff
-	spec.Duration = spec.Warmup + reassignmentMeasurementTime
+	spec.Duration = spec.Warmup + measured
 }
 
 // delayMeasuredProducers keeps the producers whose latency is measured idle until the given time.

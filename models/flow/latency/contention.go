@@ -57,6 +57,7 @@ func (st *Stage) sampleContentionLatencies(topic int) (all []contentionLatencies
 			PartitionCount:       int(math.Round(c.WeightedReplicaCount / c.AffectedRecords)),
 			SharesReplicaFetcher: kind == catchup.SharedFetcherContention,
 			Throttled:            c.ThrottledRecords > c.AffectedRecords/2,
+			IsBrief:              c.DurationNanos <= float64(impact.BriefCopyTime),
 		}
 		sample, err := st.Sampler.LatencyDuringReassignment(st.Ctx, topic, st.MeanPartitionRate(topic, c.Start),
 			traffic)
