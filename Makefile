@@ -104,7 +104,7 @@ exhaustive: ## run every search in full, and all tests on real Kafka (hours)
 	KAFKASIM_LONG=1 KAFKASIM_EXHAUSTIVE=1 $(TEST) -timeout 8h ./...
 
 # The tests that use internal/testsupport/survey, and their packages.
-SURVEYS ?= TestOrdinary|TestPlantedBottlenecks|TestPredictedFixEffects|TestMergingInRandom|GeneratedClusters|NoFalseZero|VerdictsOfGenerated
+SURVEYS ?= TestOrdinary|TestPlantedBottlenecks|TestPredictedFixEffects|TestMergingInRandom|GeneratedClusters|NoFalseZero|VerdictsOfGenerated|CheckOfNines
 SURVEY_PACKAGES := . ./models/agreement ./models/batch ./models/plan/ceiling ./reports/fixes ./cmd/kafkasim \
 	./internal/testsupport/planted
 # The first seed, by default a new one every time, and the number of seeds. Seeds from 100000 select other clients in

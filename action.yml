@@ -14,6 +14,9 @@ inputs:
   flags:
     description: Extra flags for kafkasim check or kafkasim audit, such as --faults standard
     default: ""
+  fail-on-inconclusive:
+    description: Set to true to fail the step if the result is inconclusive, instead of showing a warning
+    default: "false"
 runs:
   using: composite
   steps:
@@ -67,10 +70,17 @@ runs:
         BASELINE: ${{ inputs.baseline }}
         AUDIT: ${{ inputs.audit }}
         FLAGS: ${{ inputs.flags }}
-      # Exit code 98 (inconclusive) is only a warning, but a check that finishes no run fails.
+        FAIL_ON_INCONCLUSIVE: ${{ inputs.fail-on-inconclusive }}
+      # Exit code 98 (inconclusive) is a warning by default, but a check that finishes no run fails.
       run: |
+        code=0
         if [ -n "$AUDIT" ]; then
-          "$RUNNER_TEMP/kafkasim/kafkasim" audit $AUDIT --markdown "$GITHUB_STEP_SUMMARY" $FLAGS || [ $? = 98 ]
+          "$RUNNER_TEMP/kafkasim/kafkasim" audit $AUDIT --markdown "$GITHUB_STEP_SUMMARY" $FLAGS || code=$?
         else
-          "$RUNNER_TEMP/kafkasim/kafkasim" check $SCENARIOS --baseline "$BASELINE" --summary "$GITHUB_STEP_SUMMARY" --require-runs $FLAGS || [ $? = 98 ]
+          "$RUNNER_TEMP/kafkasim/kafkasim" check $SCENARIOS --baseline "$BASELINE" --summary "$GITHUB_STEP_SUMMARY" --require-runs $FLAGS || code=$?
         fi
+        if [ "$code" = 98 ] && [ "$FAIL_ON_INCONCLUSIVE" != true ]; then
+          echo "::warning title=kafkasim::The result is inconclusive, so it does not rule out a problem. See the job summary."
+          code=0
+        fi
+        (exit "$code")

@@ -3,6 +3,7 @@ package models
 import (
 	"context"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -19,21 +20,11 @@ import (
 	"github.com/kafkasim/kafkasim/sim/progress"
 )
 
-// defaultSamplesPerIncidentClass is how many incidents of each class the yearly model simulates unless more
-// are requested.
+// defaultSamplesPerIncidentClass is the default of years.Options.SamplesPerIncidentClass.
 const defaultSamplesPerIncidentClass = 12
 
-// multiFaultSampleCount is how many times the batch model simulates each incident that has several
-// faults.
-const multiFaultSampleCount = 2
-
-// incidentsPerCoarseSample is how many incidents with one fault share a simulation in the batch model if stalls lose no
-// records. A class whose loss is uncertain all the same is simulated again with the high-precision sampler.
-const incidentsPerCoarseSample = 3
-
-// maxSamplesPerIncidentClass is the number of simulations per kind of incident at which the yearly
-// model stops doubling that number to improve precision.
-const maxSamplesPerIncidentClass = 200
+// shareOfStudy is the progress of a year before its sensitivity analysis, which reuses most of the incidents.
+const shareOfStudy = 0.9
 
 // checkYearlyModelSupport returns an error if the yearly model cannot run spec.
 func checkYearlyModelSupport(spec *scenario.Spec) error {
@@ -83,36 +74,60 @@ func checkYearlyModelSupport(spec *scenario.Spec) error {
 	return nil
 }
 
-// simulateYearlyModel runs the yearly model. It doubles the number of simulations per kind of
-// incident as long as Options.DesiredRunCount requests more runs.
+// simulateYearlyModel runs the yearly model. It adds rounds of incidents as long as Options.DesiredRunCount requests
+// more runs.
 func simulateYearlyModel(ctx context.Context, spec *scenario.Spec, options Options) (*result.Set, error) {
-	for sampleCount := max(defaultSamplesPerIncidentClass, options.SamplesPerIncident); ; sampleCount *= 2 {
-		set, err := simulateYearlyModelWithSamples(ctx, spec, options, sampleCount)
-		if err != nil || options.DesiredRunCount == nil || options.DesiredRunCount(set) <= set.Replications ||
-			sampleCount >= maxSamplesPerIncidentClass {
-			return set, err
-		}
-	}
-}
-
-// simulateYearlyModelWithSamples runs the yearly model with sampleCount simulations per kind of
-// incident, and draws each run's result from those simulations.
-func simulateYearlyModelWithSamples(
-	ctx context.Context,
-	spec *scenario.Spec,
-	options Options,
-	sampleCount int,
-) (*result.Set, error) {
-	const shareOfStudy = 0.9 // The sensitivity analysis reuses most of its incidents.
-	phase := "simulating years"
-	if sampleCount > defaultSamplesPerIncidentClass {
-		phase += " more precisely"
-	}
-	ctx = progress.BeginPhase(ctx, phase)
-	study, err := newYearlyStudy(progress.Part(ctx, shareOfStudy), spec, options, sampleCount, nil)
+	ofPhase := progress.BeginPhase(ctx, "simulating years")
+	study, err := newYearlyStudy(progress.Part(ofPhase, shareOfStudy), spec, options, nil)
 	if err != nil {
 		return nil, err
 	}
+	set, err := resultOfStudy(ofPhase, study, spec, options)
+	for err == nil && options.DesiredRunCount != nil && options.DesiredRunCount(set) > set.Replications {
+		refined, err := set.Years.Sample.Refine(ctx, impreciseMetrics(spec, set))
+		if err != nil {
+			return nil, err
+		}
+		if refined == nil {
+			break
+		}
+		set = refined
+	}
+	return set, err
+}
+
+// impreciseMetrics returns the metrics of the key precision and of the undecided objectives.
+func impreciseMetrics(spec *scenario.Spec, set *result.Set) (metrics []string) {
+	if spec.Precision != nil {
+		metrics = append(metrics, spec.Precision.Metric)
+	}
+	for i := range set.Objectives {
+		if o := &set.Objectives[i]; o.Verdict == result.Inconclusive {
+			_, name := scenario.AnalysisOf(o.Metric)
+			metrics = append(metrics, name)
+		}
+	}
+	return metrics
+}
+
+// An incidentSample implements result.IncidentSample.
+type incidentSample struct {
+	*years.Study
+	spec    *scenario.Spec
+	options Options
+}
+
+func (s *incidentSample) Refine(ctx context.Context, metrics []string) (*result.Set, error) {
+	ctx = progress.BeginPhase(ctx, "simulating years more precisely")
+	study, err := s.Refined(progress.Part(ctx, shareOfStudy), metrics)
+	if study == nil || err != nil {
+		return nil, err
+	}
+	return resultOfStudy(ctx, study, s.spec, s.options)
+}
+
+// resultOfStudy draws each run's result from the incidents of a study.
+func resultOfStudy(ctx context.Context, study *years.Study, spec *scenario.Spec, options Options) (*result.Set, error) {
 	if options.OnYearlyStudy != nil {
 		options.OnYearlyStudy(&YearlyStudy{study})
 	}
@@ -131,10 +146,12 @@ func simulateYearlyModelWithSamples(
 	study.SetExpectedValues(set)
 	set.SetOmissions(study.Omissions())
 	set.Years = study.Report()
+	set.Years.Sample = &incidentSample{study, spec, options}
+	set.AddedRounds = study.AddedRounds
 	MarkHardwareGuess(set, spec)
 	set.Warnings = append(set.Warnings, study.Warnings()...)
 	set.Warnings = append(set.Warnings, unreportedYearlyMetricWarnings(spec)...)
-	return set, addSensitivityAnalysis(progress.Part(ctx, 1-shareOfStudy), set.Years, study, spec, options, sampleCount)
+	return set, addSensitivityAnalysis(progress.Part(ctx, 1-shareOfStudy), set.Years, study, spec, options)
 }
 
 // unreportedYearlyMetricWarnings returns a warning for each feature of a scenario whose results the
@@ -160,29 +177,18 @@ func newYearlyStudy(
 	ctx context.Context,
 	spec *scenario.Spec,
 	options Options,
-	sampleCount int,
 	base *years.Study,
 ) (*years.Study, error) {
-	samplesPerFault := sampleCount
-	isCoarse := years.StallsLoseNoRecords(spec)
-	if isCoarse {
-		samplesPerFault /= incidentsPerCoarseSample
-	}
-	samplerWith := func(sampleCount int) *impact.Sampler {
-		return impact.NewSampler(spec, impact.Options{
-			Workers:              options.Workers,
-			SamplesPerIncident:   sampleCount,
-			Progress:             options.SamplingProgress,
-			Cache:                options.Cache,
-			ExtrapolateHighRates: true,
-			CoarseStalls:         isCoarse,
-		})
-	}
 	return years.New(ctx, spec, years.Options{
-		Sampler:                 samplerWith(samplesPerFault),
-		MultiFaultSampler:       samplerWith(multiFaultSampleCount),
-		HighPrecisionSampler:    samplerWith(years.HighPrecisionSampleFactor * sampleCount),
-		SamplesPerIncidentClass: sampleCount,
+		Sampler: impact.NewSampler(spec, impact.Options{
+			Workers:             options.Workers,
+			SamplesPerIncident:  math.MaxInt32, // Samples are simulated on demand, and no two draws may share one.
+			Progress:            options.SamplingProgress,
+			Cache:               options.Cache,
+			CoarseStalls:        years.StallsLoseNoRecords(spec),
+			AveragesMetadataAge: true,
+		}),
+		SamplesPerIncidentClass: max(defaultSamplesPerIncidentClass, options.SamplesPerIncident),
 		ParallelFor:             parallel.For,
 		BaseStudy:               base,
 		Progress:                options.SamplingProgress,
@@ -196,7 +202,6 @@ func addSensitivityAnalysis(
 	study *years.Study,
 	spec *scenario.Spec,
 	options Options,
-	sampleCount int,
 ) error {
 	if spec.HasFailurePreset() {
 		for _, x := range []struct {
@@ -210,8 +215,7 @@ func addSensitivityAnalysis(
 			other := study
 			if variant := spec.WithFailureRates(x.rates); variant != spec {
 				var err error
-				if other, err = newYearlyStudy(progress.NextPart(ctx), variant, options, sampleCount,
-					study); err != nil {
+				if other, err = newYearlyStudy(progress.NextPart(ctx), variant, options, study); err != nil {
 					return err
 				}
 			}

@@ -17,6 +17,10 @@ spec:
     flags:
       description: Extra flags for kafkasim check, such as --faults standard
       default: ""
+    fail-on-inconclusive:
+      description: Whether an inconclusive check fails the job, instead of passing with a warning
+      type: boolean
+      default: false
 ---
 # The job has no rules, so it runs in the pipelines that the project already has. A rule for merge
 # requests would create a second pipeline, and GitLab would then ignore the project's own tests.
@@ -41,9 +45,13 @@ kafkasim:
         echo "$commit" > .kafkasim/bin/commit
       fi
       rm -rf .kafkasim/source
-    - .kafkasim/bin/kafkasim check $[[ inputs.scenarios ]] --baseline "$[[ inputs.baseline ]]" --junit junit.xml --require-runs $[[ inputs.flags ]]
+    - |
+      code=0
+      .kafkasim/bin/kafkasim check $[[ inputs.scenarios ]] --baseline "$[[ inputs.baseline ]]" --junit junit.xml --require-runs $[[ inputs.flags ]] || code=$?
+      if [ "$code" = 98 ] && [ "$[[ inputs.fail-on-inconclusive ]]" = true ]; then code=1; fi
+      [ "$code" = 0 ] || exit "$code"
   allow_failure:
-    exit_codes: [98] # inconclusive; a check that finishes no run exits with 1
+    exit_codes: [98] # inconclusive, which GitLab shows as a warning; a check that finishes no run exits with 1
   artifacts:
     when: always
     reports:

@@ -17,6 +17,7 @@ import (
 	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/analyses"
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
 	"github.com/kafkasim/kafkasim/reports/compare/gate/checker"
 	"github.com/kafkasim/kafkasim/reports/render"
@@ -34,6 +35,7 @@ type checkOptions struct {
 	junitPath      string
 	summaryPath    string
 	faultSetName   string
+	metricGlobs    []string
 	// if true, only compare the configuration's guarantees with the baseline, without simulating
 	guaranteesOnly     bool
 	failOnVersionDrift bool
@@ -87,12 +89,14 @@ func (s *session) checkCommand() *cobra.Command {
 		"write the result as Markdown to `FILE`, such as \"$GITHUB_STEP_SUMMARY\"; also --summary")
 	flags.StringVar(&o.faultSetName, "faults", "own",
 		"the `FAULTS` to inject: own (each scenario's faults) or standard (a built-in set)")
+	flags.StringArrayVar(&o.metricGlobs, "metric", nil,
+		"of the metrics, only those that match `GLOB` can fail the check, as in 'durability.*'; repeatable")
 	flags.BoolVar(&o.guaranteesOnly, "guarantees", false, "compare only guarantees, without simulating")
 	flags.BoolVar(&o.failOnVersionDrift, "figures", false,
 		"also fail if metrics changed only because of a different kafkasim version")
 	flags.DurationVar(&o.maxTime, "max-time", time.Minute,
 		"add runs until all verdicts are conclusive, for at most `TIME` in total; "+
-			"the default grows by 5m for each scenario with period=year")
+			"the default grows by 5m for each scenario with a year")
 	flags.BoolVar(&o.requiresRuns, "require-runs", false,
 		"exit with 1 instead of 98 if no run at all finishes within --max-time")
 	flags.Uint64Var(&seed, "seed", 0, "use `N` as the random seed instead of each scenario's seed")
@@ -120,6 +124,9 @@ func (o *checkOptions) validate() error {
 	case o.updateBaseline && o.faultSetName == "standard":
 		return usageError(errors.New("--update-baseline cannot be combined with --faults standard, " +
 			"because a baseline stores each scenario's own faults; remove one of them"))
+	}
+	if err := gate.CheckMetricPatterns(o.metricGlobs); err != nil {
+		return usageError(err)
 	}
 	return (&runOptions{modelName: o.modelName, parallelism: o.parallelism}).validate(1)
 }
@@ -236,18 +243,22 @@ func (s *session) checkerOptions(o *checkOptions) *checker.Options {
 		GuaranteesOnly:     o.guaranteesOnly,
 		FailOnVersionDrift: o.failOnVersionDrift,
 		ModelName:          o.modelName,
+		MetricPatterns:     o.metricGlobs,
 		MaxTime:            o.maxTime,
 		TimePerAnalysis:    o.timePerAnalysis,
 		Now:                time.Now,
 		Simulate: func(ctx context.Context, run checker.Simulation) (*result.Set, error) {
 			return s.simulateForCheck(ctx, run, o)
 		},
+		ShowProgress: func(ctx context.Context, spec *scenario.Spec, work func(context.Context) error) error {
+			return wrapIfInterrupted(ctx, s.showLaterPhases(ctx, spec, o.quiet, work))
+		},
 	}
 }
 
 // simulateForCheck runs a simulation with a progress display, and gives its errors their exit codes.
 func (s *session) simulateForCheck(ctx context.Context, run checker.Simulation, o *checkOptions) (*result.Set, error) {
-	if err := checkModelSupport([]*scenario.Spec{run.Spec}, run.ModelName); err != nil {
+	if err := checkOwnRunsSupport([]*scenario.Spec{run.Spec}, run.ModelName); err != nil {
 		return nil, err
 	}
 	limited, cancel := context.WithDeadline(ctx, run.Deadline)
@@ -259,11 +270,14 @@ func (s *session) simulateForCheck(ctx context.Context, run checker.Simulation, 
 	set, err := s.simulateForVerdicts(limited, run.Spec, options, s.newProgressDisplay(&displayed, o.quiet),
 		func(o *models.Options) {
 			o.DesiredRunCount = run.NextRunCount
+			o.SamplesPerIncident = run.SamplesPerIncident
 			o.KeepsSamples = false
 		})
 	switch {
 	case ctx.Err() != nil:
 		return nil, &exitError{exitInterrupted, errors.New("interrupted")}
+	case errors.Is(err, analyses.ErrUnsupported):
+		return nil, &exitError{exitInvalidInput, err}
 	case err != nil && !errors.Is(err, context.DeadlineExceeded):
 		return nil, fmt.Errorf("%s: %w", run.DisplayName, err)
 	}

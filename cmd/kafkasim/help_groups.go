@@ -62,7 +62,7 @@ func flagGroups(command string) []helpGroup {
 		"check": {
 			{common, "baseline update-baseline max-time"},
 			{output, "markdown junit quiet"},
-			{"Checks", "guarantees faults figures require-runs"},
+			{"Checks", "metric guarantees faults figures require-runs"},
 			{changes, "set traffic for alerts"},
 			{simulation, "seed parallel plane"},
 		},

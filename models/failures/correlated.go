@@ -39,7 +39,7 @@ func ExpandFailure(
 	slices.Sort(delays)
 	faults := make([]scenario.Fault, len(targets))
 	for i, target := range targets {
-		faults[i] = concreteFault(random, delays[i], downtime, target)
+		faults[i] = Occurrence(spec, random, delays[i], downtime, target)
 		if config.Emptied > 0 && draws.Bernoulli(config.Emptied) {
 			faults[i].Kind = scenario.DiskLoss
 		}

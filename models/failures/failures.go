@@ -112,23 +112,40 @@ func (p *faultProcess) faultsFromTrace() []scenario.Fault {
 	downtimes := rng.New(p.seed, p.rngStreamNamePrefix, "times away")
 	for _, failure := range p.fault.Process.Failures {
 		if failure.At < p.spec.Duration {
-			all = append(all, concreteFault(p.fault, failure.At, sampleDowntime(&p.fault.Process.Duration, &downtimes),
-				failure.Target))
+			downtime := sampleDowntime(&p.fault.Process.Duration, &downtimes)
+			all = append(all, Occurrence(p.spec, p.fault, failure.At, downtime, failure.Target))
 		}
 	}
 	return all
 }
 
-// concreteFault returns one occurrence of a random fault, with the given start, downtime and
-// target.
-func concreteFault(random *scenario.Fault, at, downtime time.Duration, target scenario.Target) scenario.Fault {
+// Occurrence returns one occurrence of a random fault, with the given start, downtime and target.
+func Occurrence(
+	spec *scenario.Spec, random *scenario.Fault, at, downtime time.Duration, target scenario.Target,
+) scenario.Fault {
 	f := *random
 	f.Process = nil
 	f.IsSampled = true
 	f.At = at
 	f.Duration = downtime
 	f.Target = target
+	if f.Kind == scenario.NetworkPartition {
+		f.Target = scenario.Target{}
+		f.Between = [2][]scenario.Target{{target}, otherServers(spec, target)}
+	}
 	return f
+}
+
+// otherServers returns the other brokers and the dedicated controllers of a broker's cluster. A random partition cuts
+// the broker off from them, but not from the clients, so it keeps acknowledging writes with acks=1.
+func otherServers(spec *scenario.Spec, broker scenario.Target) []scenario.Target {
+	others := slices.DeleteFunc(brokersOf(spec, broker), func(b scenario.Target) bool { return b == broker })
+	for i := range spec.Clusters[broker.Cluster].Controllers {
+		others = append(others, scenario.Target{
+			Kind: scenario.TargetController, Cluster: broker.Cluster, Node: scenario.FirstControllerID + i,
+		})
+	}
+	return others
 }
 
 // failureUnitName returns a unique name for a component that can fail, such as a broker or rack.

@@ -18,8 +18,8 @@ func (r *Runner) FirstIncident(ctx context.Context, number int) (*SampledInciden
 
 // FirstIncidentOfSummarizedRun returns the first incident that Summarize samples for replication number, or
 // nil if no broker fails.
-func (r *Runner) FirstIncidentOfSummarizedRun(ctx context.Context, number int) (*SampledIncident, error) {
-	return r.firstIncident(ctx, number, 1+number)
+func (r *Runner) FirstIncidentOfSummarizedRun(ctx context.Context, number, sample int) (*SampledIncident, error) {
+	return r.firstIncident(ctx, number, 1+sample)
 }
 
 func (r *Runner) firstIncident(ctx context.Context, number, forcedSample int) (*SampledIncident, error) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/models/flow/topology"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -18,6 +19,9 @@ type Summary struct {
 	Counts    *tally.Counts // record counts and stall times of the run, without latencies and broker load
 	Outages   []Outage      // broker outages of the run, sorted by time
 	Overloads []result.Overload
+	// RecordsPerAveragedLoss is the size of the occasional losses that Counts has as their mean, or 0 if there are none.
+	RecordsPerAveragedLoss float64
+	UnroundedLosses        [][]effects.RecordLosses // indexed like Counts.Producers and their ByTopic
 }
 
 // An Outage is a period in which brokers were out of sync: first down, then catching up.
@@ -27,15 +31,17 @@ type Outage struct {
 }
 
 // Summarize is a much faster form of Run that computes only losses and stall times. The batch model
-// provides several sample runs of each incident. Summarize uses them in rotation for the first
-// incident, so that consecutive replications use each sample run once.
-func (r *Runner) Summarize(ctx context.Context, number int) (Summary, error) {
-	s, err := r.simulate(ctx, number, 1+number)
+// provides several sample runs of each incident. The first incident uses the given one, counting from 0.
+func (r *Runner) Summarize(ctx context.Context, number, sample int) (Summary, error) {
+	s, err := r.simulate(ctx, number, 1+sample)
 	if err != nil {
 		return Summary{}, err
 	}
 	s.latency.Collect()
-	return Summary{Counts: s.results.SummaryCounts(), Outages: s.outages(), Overloads: s.overload.Overloads()}, nil
+	return Summary{
+		Counts: s.results.SummaryCounts(), Outages: s.outages(), Overloads: s.overload.Overloads(),
+		RecordsPerAveragedLoss: s.incidents.RecordsPerAveragedLoss(), UnroundedLosses: s.effects.Losses(),
+	}, nil
 }
 
 // SimulateRecordCounts runs one replication and returns only its record counts and stall times, as

@@ -82,7 +82,8 @@ func TestReducedScenarioMatchesFullCluster(t *testing.T) {
 					return o.UnderReplicatedTime.Seconds()
 				})
 				checkMeansAgree(t, class+", records lost", reference[k], sampled[k], func(o *Outcome) float64 {
-					return o.LostAckedRecords + o.UnreplicatedRecords.Mean()
+					unreplicated, _ := o.UnreplicatedRecords.Mean()
+					return o.LostAckedRecords + unreplicated
 				})
 			}
 		})
@@ -147,16 +148,4 @@ func checkMeansAgree(t *testing.T, what string, reference, sampled []Outcome, me
 	} else {
 		t.Logf("%s: %.4g in a slice, %.4g in a whole cluster, within %.2g", what, got, want, allowed)
 	}
-}
-
-// Mean returns the expected number of records.
-func (d *PendingRecordsDistribution) Mean() float64 {
-	sum := 0.0
-	before := 0.0
-	for i, chance := range d.cumulativeProbabilities {
-		chance = min(1, chance*d.probabilityScale)
-		sum += (chance - before) * float64(d.recordCounts[i])
-		before = chance
-	}
-	return sum
 }

@@ -28,6 +28,16 @@ func (d *PendingRecordsDistribution) DrawRecordCount(uniform float64) int64 {
 	return 0
 }
 
+// Mean returns the mean number of records, and the probability that there is any.
+func (d *PendingRecordsDistribution) Mean() (records, probability float64) {
+	for i, unscaled := range d.cumulativeProbabilities {
+		cumulative := min(1, unscaled*d.probabilityScale)
+		records += float64((cumulative - probability) * float64(d.recordCounts[i]))
+		probability = cumulative
+	}
+	return records, probability
+}
+
 // IsEmpty reports whether the number of records is always zero.
 func (d *PendingRecordsDistribution) IsEmpty() bool { return len(d.cumulativeProbabilities) == 0 }
 

@@ -88,9 +88,8 @@ const (
 // outcome depends on the rate. Below the range, losses are proportional to the rate. Above it, they
 // are extrapolated with a power law from the two highest simulated rates.
 const (
-	minLog2Rate            = 3
-	defaultMaxLog2Rate     = 10
-	approximateMaxLog2Rate = 6
+	minLog2Rate        = 3
+	defaultMaxLog2Rate = 10
 )
 
 // A recordRateBracket holds the cache keys of an incident at the two simulated record rates just below
@@ -149,7 +148,7 @@ func (s *Sampler) recordRateBracketFor(incident *Incident, t *compressedTimeline
 		low.placementClasses = sortedUniquePlacements(incident.PlacementClasses)
 	}
 	low.isRateSensitive, low.unaffectedPartitionCount = true, low.healthyPartitionCount(incident.AffectedLeaderFraction)
-	low.log2Rate = s.sampledLog2RateBelow(min(exact, float64(s.maxLog2Rate-s.log2RateStep())))
+	low.log2Rate = s.sampledLog2RateBelow(min(exact, float64(defaultMaxLog2Rate-s.log2RateStep())))
 	high := low
 	high.log2Rate += s.log2RateStep()
 	fraction := (exact - float64(low.log2Rate)) / float64(s.log2RateStep())
@@ -218,7 +217,7 @@ func (s *Sampler) scaleUpShutdown(incident *Incident, k *sampleKey) {
 		k.partitionsPerLeader = map[PlacementClass]int{k.placementClasses[len(k.placementClasses)-1]: partitions}
 		growth *= partitionsPerFailedLeaderPlacement / float64(partitions)
 	}
-	k.log2Rate = min(k.log2Rate+int(math.Round(math.Log2(max(1, growth)))), s.maxLog2Rate)
+	k.log2Rate = min(k.log2Rate+int(math.Round(math.Log2(max(1, growth)))), defaultMaxLog2Rate)
 }
 
 // reducedPartitionsPerLeader scales Incident.PartitionsPerLeader like the producer instances.

@@ -14,18 +14,18 @@ import (
 
 // Options configures a Sampler.
 type Options struct {
-	SamplesPerIncident int // simulations of each incident; 0 means 20; raised to 12 unless ExtrapolateHighRates is set
+	SamplesPerIncident int // simulations of each incident; 0 means 20; raised to 12
 	Workers            int // maximum number of concurrent simulations; at least 1
 	// Progress, if not nil, is called with a description of each simulation that starts. done and
 	// total are 0, because the total is unknown. Calls are never concurrent.
 	Progress func(what string, done, total int)
-	// ExtrapolateHighRates saves time for callers that sample very many incidents. High record
-	// rates are then not simulated, but extrapolated from lower rates with a power law.
-	ExtrapolateHighRates bool
 	// CoarseStalls saves time for callers whose losses do not depend on the length of a stall. Incidents are then
 	// simulated at a quarter of the usual record rate, so a partition gets a record every 0.5 s or more often.
 	CoarseStalls bool
-	Cache        *Cache // simulation results shared with other samplers; may be nil
+	// AveragesMetadataAge is for callers that need only mean losses, and whose network partitions cut one broker off
+	// from all other servers. See stale_metadata.go.
+	AveragesMetadataAge bool
+	Cache               *Cache // simulation results shared with other samplers; may be nil
 }
 
 // Cache holds simulation results, keyed by the reduced scenario that produced them, so that similar
@@ -50,8 +50,8 @@ const (
 type Sampler struct {
 	spec                *scenario.Spec
 	sampleCount         int
-	maxLog2Rate         int // base-2 logarithm of the highest simulated rate, in records/s per partition
 	hasCoarseStalls     bool
+	averagesMetadataAge bool
 	unroundedWaitTimes  map[time.Duration]bool
 	topicClientsByIndex []topicClients      // clients of each topic, indexed like Spec.Topics
 	keptWaits           batch.WaitSelection // of baselines; it is part of their keys in the Cache
@@ -87,20 +87,14 @@ func NewSampler(spec *scenario.Spec, options Options) *Sampler {
 	if cache == nil {
 		cache = &Cache{}
 	}
-	maxLoad := defaultMaxLog2Rate
-	minCount := minSampleCount
-	if options.ExtrapolateHighRates {
-		maxLoad = approximateMaxLog2Rate
-		minCount = 1
-	}
 	s := &Sampler{
 		Cache:               cache,
-		maxLog2Rate:         maxLoad,
 		hasCoarseStalls:     options.CoarseStalls,
+		averagesMetadataAge: options.AveragesMetadataAge,
 		keptWaits:           selectWaits(spec),
 		topicClientsByIndex: clientsByTopic(spec),
 		spec:                spec,
-		sampleCount:         max(minCount, sampleCount),
+		sampleCount:         max(minSampleCount, sampleCount),
 		unroundedWaitTimes:  configuredFaultIntervals(spec),
 		pool: runnerPool{
 			semaphore: make(chan struct{}, max(1, options.Workers)), onProgress: options.Progress,
@@ -153,6 +147,7 @@ func (s *Sampler) Outcomes(ctx context.Context, incident Incident, draw int) ([]
 			return nil, err
 		}
 	}
+	s.applyMeanRefreshes(&incident, outcomes)
 	return outcomes, s.addInFlightRecordRisk(ctx, &incident, outcomes)
 }
 
@@ -245,6 +240,7 @@ func (s *Sampler) getOrSimulateIncident(
 		spec := s.reducedSpec(&k)
 		k.shareMembers(spec)
 		k.applyConfigChanges(spec)
+		s.postponeRefreshes(&k, spec.Producers)
 		s.topicClientsByIndex[k.topicIndex].removeTransactions(spec.Producers)
 		return s.sampleSets.get(ctx, cacheKey(spec), func(context.Context) (*incidentSampleSet, error) {
 			model, err := batch.New(spec)

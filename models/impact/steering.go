@@ -17,6 +17,7 @@ func (s *Sampler) steersAroundIncident(incident *Incident) bool {
 		return p.Keys.Count > 0 || p.Partitioner != scenario.AvoidUnderReplicated
 	}
 	return incident.HasUnaffectedPartition && slices.ContainsFunc(incident.Faults, isPartition) &&
+		!s.averagesRefreshes(incident.TopicIndex, incident.Faults) &&
 		!slices.ContainsFunc(s.topicClientsByIndex[incident.TopicIndex].distinctProducerConfigs, stays)
 }
 

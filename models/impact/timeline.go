@@ -126,7 +126,7 @@ func (s *Sampler) metadataAge(incident *Incident) time.Duration {
 		return p.Config.Acks != scenario.AcksAll
 	})
 	if !slices.ContainsFunc(incident.Faults, isPartition) || !needsRefresh || clients.maxMetadataAge <= 0 ||
-		clients.maxMetadataAge > maxUnroundedWait {
+		clients.maxMetadataAge > maxUnroundedWait || s.averagesRefreshes(incident.TopicIndex, incident.Faults) {
 		return 0
 	}
 	return (incident.ClientAge % clients.maxMetadataAge).Truncate(waitGranularity)
@@ -147,6 +147,10 @@ func (t *compressedTimeline) toIncidentTime(at time.Duration) time.Duration {
 // timeout.
 func (s *Sampler) maxSimulatedWait(incident *Incident) time.Duration {
 	session := s.spec.Clusters[s.spec.Topics[incident.TopicIndex].Cluster].Config.SessionTimeout
+	if s.averagesRefreshes(incident.TopicIndex, incident.Faults) &&
+		!s.topicClientsByIndex[incident.TopicIndex].hasAcksAllProducer() {
+		return 2*session + leaderDiscoveryTime
+	}
 	longest := time.Duration(0)
 	for i := range incident.Faults {
 		switch incident.Faults[i].Kind { //nolint:exhaustive // other faults take as long to recover from as a crash

@@ -21,6 +21,8 @@ type YearlyResult struct {
 	// Covered lists the failures that the scenario's random faults include, and LeftOut the other common ones.
 	Covered, LeftOut    []FailureScope
 	UncountedDuplicates []string // the exactly-once groups, whose duplicates are not counted
+	RateEffects         []RateEffect
+	Sample              IncidentSample // not stored
 }
 
 // A BaselineLatency is the produce latency in seconds at mean load and without faults. It is 0 if
@@ -67,6 +69,7 @@ type (
 		Covered                     []FailureScope        `json:"covered,omitempty"`
 		LeftOut                     []FailureScope        `json:"left_out,omitempty"`
 		UncountedDuplicates         []string              `json:"uncounted_duplicates,omitempty"`
+		RateEffects                 []RateEffect          `json:"rate_effects,omitempty"`
 	}
 	baselineLatencyJSON struct {
 		Median Figure `json:"p50"`
@@ -102,6 +105,7 @@ func (y *YearlyResult) toJSON() *yearlyResultJSON {
 		Covered:                     y.Covered,
 		LeftOut:                     y.LeftOut,
 		UncountedDuplicates:         y.UncountedDuplicates,
+		RateEffects:                 y.RateEffects,
 	}
 	for _, x := range y.Parts {
 		f.LossesByCause = append(f.LossesByCause, lossByCauseJSON{
@@ -135,6 +139,7 @@ func (f *resultJSON) decodeYearlyResult(errs *decodeErrors) *YearlyResult {
 		Covered:             f.YearlyResult.Covered,
 		LeftOut:             f.YearlyResult.LeftOut,
 		UncountedDuplicates: f.YearlyResult.UncountedDuplicates,
+		RateEffects:         f.YearlyResult.RateEffects,
 	}
 	for i := range f.YearlyResult.LossesByCause {
 		in := &f.YearlyResult.LossesByCause[i]

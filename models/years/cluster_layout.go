@@ -31,6 +31,9 @@ func newClusterLayout(spec *scenario.Spec) clusterLayout {
 	}
 }
 
+// inspectedPlacementCount is the length of replicaPlacementsByRun, which is searched for exposed topics.
+const inspectedPlacementCount = 24
+
 // maxLoadPeriod is the longest load curve that is simulated in full.
 const maxLoadPeriod = 14 * 24 * time.Hour
 
@@ -67,6 +70,9 @@ func (l *clusterLayout) oldestRecordAge() time.Duration {
 // replicaPlacementOfRun returns the brokers of each partition in a run. Brokers are numbered consecutively
 // across all clusters.
 func (l *clusterLayout) replicaPlacementOfRun(number int) [][]int {
+	if number < len(l.replicaPlacementsByRun) {
+		return l.replicaPlacementsByRun[number]
+	}
 	placed := flow.NewWithKeyDistributionCache(l.spec, l.partitionShareCache).ReplicaPlacement(number)
 	sets := make([][]int, len(placed))
 	for i, replicas := range placed {
@@ -92,7 +98,7 @@ func (x *incident) affectedBrokers() map[int]bool {
 // incident did not affect.
 func (l *clusterLayout) leavesReplicaUnaffected(x *incident) bool {
 	affected := x.affectedBrokers()
-	for _, replicas := range l.replicaPlacementsByRun[x.runIndex] {
+	for _, replicas := range l.replicaPlacementOfRun(x.runIndex) {
 		if !slices.ContainsFunc(replicas, func(b int) bool { return !affected[b] }) {
 			return false
 		}

@@ -85,6 +85,10 @@ func classifyFailure(f *scenario.Fault, unit scenario.TargetKind, c *scenario.Cl
 		return result.HumanError
 	case f.Kind == scenario.ObjectStoreOutage:
 		return result.ObjectStoreFailure
+	case f.Kind == scenario.NetworkPartition:
+		return result.NetworkFailure
+	case f.Kind == scenario.ProducerCrash:
+		return result.ProducerFailure
 	case !f.Kind.AffectsServers() || unit == scenario.TargetGroupMember:
 		return result.ConsumerFailure
 	case isRegion && !isPreset && (f.Kind == scenario.DiskLoss || p.Emptied == 1):

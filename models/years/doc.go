@@ -12,7 +12,10 @@
 //   - double_failures.go covers overlapping failures that a replica set survives.
 //   - total_loss.go covers the loss of all replicas, using outage sequences from package markov.
 //   - object_store.go covers outages of the object store, and the disks that they fill.
+//   - strata.go divides each class by duration, and selects its incidents.
 //   - sum.go adds up the classes.
+//   - refine.go adds incidents where they reduce the variance most.
+//   - rate_effects.go varies one failure rate at a time.
 //   - draw.go draws the individual runs of the result.
 //   - expected.go sets the metrics of the result to their expected values.
 //   - coverage.go lists the failures that the result covers and leaves out.

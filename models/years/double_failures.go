@@ -1,6 +1,7 @@
 package years
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -13,15 +14,16 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// secondFailureDrawCount is how many second failures are drawn for each single incident. The trials are
+// secondFailureDrawCount is how many second failures are drawn for each class of single failures. The trials are
 // cheap, because they are not simulated.
-const secondFailureDrawCount = 200
+const secondFailureDrawCount = 2400
 
 // A doubleFailure is an incident of two overlapping failures, with its expected number per run.
 type doubleFailure struct {
 	incident
 	expectedCountPerRun                               float64
-	firstIncidentClassIndex, secondIncidentClassIndex int // indexes of the two failures in Study.incidentClasses
+	firstIncidentClassIndex, secondIncidentClassIndex int           // indexes of the two failures in Study.incidentClasses
+	overlap                                           time.Duration // roughly how long both failures last together
 }
 
 // addDoubleFailures adds incidents in which a second failure starts before the brokers of the first
@@ -35,16 +37,18 @@ func (s *Study) addDoubleFailures(ctx context.Context) error {
 		return nil
 	}
 	rates := make([]float64, s.singleFailureClassCount)
-	total := 0.0
+	catchUps := make([]time.Duration, len(rates))
 	for i := range rates {
-		rates[i] = s.incidentClasses[i].expectedCountPerRun / float64(s.layout.spec.Duration)
-		total += rates[i]
+		if k := &s.incidentClasses[i]; s.layout.spec.Faults[k.faultIndexes[0]].Process.Each != "client" {
+			rates[i] = k.expectedCountPerRun / float64(s.layout.spec.Duration)
+			catchUps[i] = s.meanCatchUpTime(k.faultIndexes[0])
+		}
 	}
 	var pairs []doubleFailure
 	frequency := 0.0
 	for i := range rates {
 		for n := range s.incidentClasses[i].simulatedIncidents {
-			found := s.sampleOverlappingFailures(i, n, rates, total)
+			found := s.sampleOverlappingFailures(i, n, rates, catchUps)
 			for _, p := range found {
 				frequency += p.expectedCountPerRun
 			}
@@ -60,16 +64,12 @@ func (s *Study) addDoubleFailures(ctx context.Context) error {
 		expectedCountPerRun:    frequency,
 		frequencyRelativeError: 2 / math.Sqrt(float64(len(pairs))),
 		cannotLoseAckedRecords: s.layout.allWritersUseAcksAll(),
+		strata:                 durationStrata,
 	}
-	err := s.sampleAndAddIncidentClass(ctx, &k, func(n int) []incident {
-		var chosen []incident
-		for _, p := range systematicSample(pairs, func(p *doubleFailure) float64 { return p.expectedCountPerRun }, n,
-			s.layout.spec.Seed) {
-			chosen = append(chosen, p.incident)
-		}
-		return chosen
-	})
-	if err != nil {
+	pairAt := byQuantile(pairs, func(p *doubleFailure) float64 { return p.expectedCountPerRun },
+		func(p *doubleFailure) time.Duration { return p.overlap })
+	k.incidentAt = func(p samplePoint) incident { return pairAt(p.quantile).startingAt(s.layout.startOf(p)) }
+	if err := s.addRareIncidentClass(ctx, k); err != nil {
 		return err
 	}
 	// Subtract each pair from the frequencies of its single failures, to avoid counting them twice.
@@ -93,41 +93,71 @@ func (l *clusterLayout) rejectsWritesWithTwoReplicasDown() bool {
 	})
 }
 
-// sampleOverlappingFailures generates second failures at random times during one simulated single
-// failure. It returns the pairs that affect the same replica set at the same time.
-func (s *Study) sampleOverlappingFailures(first, n int, rates []float64, total float64) []doubleFailure {
-	x := &s.incidentClasses[first].simulatedIncidents[n]
-	if len(x.outages) == 0 {
+// sampleOverlappingFailures generates second failures at random times during one simulated single failure, whose
+// downtime it varies over its stratum. It returns the pairs that affect the same replica set at the same time. rates
+// and catchUps are indexed like the classes.
+func (s *Study) sampleOverlappingFailures(first, n int, rates []float64, catchUps []time.Duration) []doubleFailure {
+	k := &s.incidentClasses[first]
+	simulated := &k.simulatedIncidents[n]
+	if len(simulated.outages) == 0 {
 		return nil
 	}
-	from, to := x.outages[0].From, sim.Time(0)
-	for _, o := range x.outages {
-		to = max(to, o.From.Add(outageDuration(o)))
-	}
-	affected := x.affectedBrokers()
-	placed := slices.DeleteFunc(slices.Clone(s.layout.replicaPlacementsByRun[x.runIndex]), func(replicas []int) bool {
-		return countReplicasOn(replicas, affected) == 0
-	})
+	affected := simulated.affectedBrokers()
+	placed := slices.DeleteFunc(slices.Clone(s.layout.replicaPlacementOfRun(simulated.runIndex)),
+		func(replicas []int) bool { return countReplicasOn(replicas, affected) == 0 })
 	draws := rng.New(s.layout.spec.Seed, fmt.Sprintf("year/fault %d/%d", first, n), "second ones")
-	trialFrequency := s.incidentClasses[first].expectedCountPerRun /
-		float64(len(s.incidentClasses[first].simulatedIncidents)) * float64(to.Sub(from)) * total /
-		secondFailureDrawCount
+	total := sumValues(rates)
+	trials := 1 + secondFailureDrawCount/len(k.simulatedIncidents)
+	frequencyPerNanosecond := k.expectedCountPerRun * k.weights()[n] * total / float64(trials)
 	var found []doubleFailure
-	for range secondFailureDrawCount {
+	for trial := range trials {
+		quantile := k.strata[simulated.stratum].quantileAt((float64(trial) + draws.Float64()) / float64(trials))
+		x, end := simulated.withDowntime(s.layout.downtimeAt(k.faultIndexes[0], quantile))
+		length := end.Sub(x.outages[0].From)
+		at := x.outages[0].From.Add(draws.UniformDuration(0, length))
 		second := pickWeightedRandomIndex(rates, total, &draws)
-		at := from.Add(draws.UniformDuration(0, to.Sub(from)))
-		faults := s.layout.sampleFaultsOfFailure(s.incidentClasses[second].faultIndexes[0], at.Sub(0),
-			draws.IntN(s.SamplesPerIncidentClass), &draws)
+		fault := s.incidentClasses[second].faultIndexes[0]
+		targets := s.layout.targetsOf(fault)
+		target := targets[draws.IntN(len(targets))]
+		faults := s.layout.faultsOfFailure(fault, target, at.Sub(0), draws.Float64InOpenInterval(), &draws)
 		if !s.layout.isSurvivableOverlap(x.outages, faults, at, placed) {
 			continue
 		}
 		combined := slices.Concat(x.faults, faults)
-		slices.SortStableFunc(combined, func(a, b scenario.Fault) int { return int(a.At - b.At) })
+		slices.SortStableFunc(combined, func(a, b scenario.Fault) int { return cmp.Compare(a.At, b.At) })
 		found = append(found, doubleFailure{
-			incident{faults: combined, runIndex: x.runIndex}, trialFrequency, first, second,
+			incident{faults: combined, runIndex: x.runIndex, faultIndexes: []int{k.faultIndexes[0], fault}},
+			frequencyPerNanosecond * float64(length),
+			first,
+			second,
+			min(end.Sub(at), faults[0].Duration+catchUps[second]),
 		})
 	}
 	return found
+}
+
+// withDowntime returns a single failure with another downtime but the same catch-up, and the end of its last outage.
+func (x *incident) withDowntime(downtime time.Duration) (changed incident, end sim.Time) {
+	changed = incident{faults: slices.Clone(x.faults), runIndex: x.runIndex}
+	for i := range changed.faults {
+		changed.faults[i].Duration = downtime
+	}
+	for _, o := range x.outages {
+		o.To = max(o.From, o.To.Add(downtime-x.faults[0].Duration))
+		changed.outages = append(changed.outages, o)
+		end = max(end, o.To)
+	}
+	return changed, end
+}
+
+// startingAt returns an incident that has not been simulated, moved to another time.
+func (x *incident) startingAt(start time.Duration) incident {
+	moved := *x
+	moved.faults = slices.Clone(x.faults)
+	for i := range moved.faults {
+		moved.faults[i].At += start - x.faults[0].At
+	}
+	return moved
 }
 
 // isSurvivableOverlap reports whether faults affect a partition that is already missing a replica,
@@ -148,7 +178,7 @@ func (l *clusterLayout) isSurvivableOverlap(
 		}
 	}
 	for i := range faults {
-		for _, b := range l.brokersOf(&faults[i].Target) {
+		for _, b := range l.brokersOf(faults[i].TargetsOnSide(0)[0]) {
 			affected[b] = !down[b]
 		}
 	}
@@ -189,23 +219,4 @@ func pickWeightedRandomIndex(rates []float64, total float64, draws *rng.Stream) 
 		}
 	}
 	return len(rates) - 1
-}
-
-// systematicSample selects n items, each with a frequency proportional to its weight, so that all
-// selected items count equally.
-func systematicSample[T any](items []T, weight func(*T) float64, n int, seed uint64) []T {
-	total := 0.0
-	for i := range items {
-		total += weight(&items[i])
-	}
-	draws := rng.New(seed, "year", "choice")
-	next := draws.Float64() * total / float64(n)
-	cumulative := 0.0
-	var chosen []T
-	for i := range items {
-		for cumulative += weight(&items[i]); len(chosen) < n && next < cumulative; next += total / float64(n) {
-			chosen = append(chosen, items[i])
-		}
-	}
-	return chosen
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math/rand/v2"
+	"strings"
 
 	"gonum.org/v1/gonum/stat/distuv"
 
@@ -20,23 +21,20 @@ func (s *Study) SampleRunResult(number int) result.Replication {
 	run := make(metricValues, len(s.metrics.columns))
 	copy(run, s.metrics.faultFreeValues)
 	diskUsed := s.metrics.indexOf(metricname.DiskUsed)
+	lostAcked := s.metrics.indexOf(metricname.RecordsLostAcked)
 	firstFullDisk := scenario.Forever
 	for i := range s.incidentClasses {
 		k := &s.incidentClasses[i]
 		draws := rng.New(rng.DeriveSeed(s.layout.spec.Seed, uint64(number)), fmt.Sprintf("year/%d", i),
 			cmp.Or(k.rngStreamName, k.name))
+		weights := k.weights()
 		for range s.sampleIncidentCount(k, &draws) {
-			x := &k.simulatedIncidents[draws.IntN(len(k.simulatedIncidents))]
+			x := &k.simulatedIncidents[pickWeightedRandomIndex(weights, 1, &draws)]
 			if diskUsed >= 0 && x.metricImpacts[diskUsed] >= 1 {
 				firstFullDisk = min(firstFullDisk, draws.UniformDuration(0, s.layout.spec.Duration))
 			}
-			for c := range run {
-				if s.metrics.columns[c].aggregation == aggregateMax {
-					run[c] = max(run[c], x.metricImpacts[c])
-				} else {
-					run[c] += x.metricImpacts[c]
-				}
-			}
+			s.metrics.addIncident(run, x.metricImpacts,
+				drawLossFactor(x.chanceOfLoss(x.metricImpacts[lostAcked]), &draws))
 		}
 	}
 	observed := s.metrics.toObservations(run)
@@ -55,4 +53,30 @@ func (s *Study) sampleIncidentCount(k *incidentClass, draws rand.Source) int {
 		return 0
 	}
 	return int(distuv.Poisson{Lambda: k.expectedCountPerRun, Src: draws}.Rand())
+}
+
+// drawLossFactor returns a random factor with a mean of 1, which turns a mean loss into one with the given chance.
+func drawLossFactor(chance float64, draws *rng.Stream) float64 {
+	switch uniform := draws.Float64(); {
+	case chance == 0:
+		return 1
+	case uniform < chance:
+		return 1 / chance
+	}
+	return 0
+}
+
+// addIncident adds the impacts of an incident to a run. lossFactor applies to its acknowledged records.
+func (t *metricTable) addIncident(run, impacts metricValues, lossFactor float64) {
+	for c, column := range t.columns {
+		switch {
+		case column.aggregation == aggregateMax:
+			run[c] = max(run[c], impacts[c])
+		case lossFactor != 1 && (strings.HasPrefix(column.name, metricname.RecordsLostAcked) ||
+			strings.HasPrefix(column.name, metricname.RecordsTruncated)):
+			run[c] += float64(lossFactor * impacts[c])
+		default:
+			run[c] += impacts[c]
+		}
+	}
 }

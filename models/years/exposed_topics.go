@@ -14,7 +14,8 @@ func (l *clusterLayout) assessSingleFailure(k *incidentClass) {
 	if hasOutages || !hasFaults { // Otherwise, this kind of fault takes no broker down.
 		k.exposedTopics = l.topicsExposedTo(k.faultIndexes[0])
 	}
-	k.cannotLoseAckedRecords = l.allWritersUseAcksAll() && len(k.exposedTopics) == 0 &&
+	sparesLeaders := l.spec.Faults[k.faultIndexes[0]].Kind == scenario.ProducerCrash
+	k.cannotLoseAckedRecords = (sparesLeaders || l.allWritersUseAcksAll()) && len(k.exposedTopics) == 0 &&
 		!slices.ContainsFunc(k.simulatedIncidents, func(x incident) bool { return !x.leavesReplicaUnaffected })
 }
 
@@ -46,16 +47,9 @@ func (l *clusterLayout) topicsExposedTo(fault int) (topics []int) {
 // targets, as failures.ExpandFailure does. Each set is listed under each of its brokers.
 func (l *clusterLayout) failureDomainsByBroker(fault int) map[int][]map[int]bool {
 	process := l.spec.Faults[fault].Process
-	targets := l.possibleTargetsByFault[fault]
-	if process.Law == scenario.TraceFileFaults {
-		targets = nil
-		for i := range process.Failures {
-			targets = append(targets, process.Failures[i].Target)
-		}
-	}
 	domains := map[int][]map[int]bool{}
 	isListed := map[scenario.Target]bool{}
-	for _, t := range targets {
+	for _, t := range l.targetsOf(fault) {
 		if t.Kind == scenario.TargetBroker && process.Together.Brokers > 0 {
 			rack := l.spec.Clusters[t.Cluster].Brokers[t.Node-1].Rack
 			t = scenario.Target{Kind: scenario.TargetRack, Cluster: t.Cluster, Rack: rack}

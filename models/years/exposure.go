@@ -48,7 +48,7 @@ func (l *clusterLayout) lossExposureOf(x *incident) incidentExposure {
 	for _, o := range x.outages {
 		first, last = min(first, o.From), max(last, o.From)
 	}
-	placement := l.replicaPlacementsByRun[x.runIndex]
+	placement := l.replicaPlacementOfRun(x.runIndex)
 	for t, traffic := range l.trafficByTopic {
 		partitions := l.spec.Topics[t].Partitions
 		rate := traffic.peakRate / float64(partitions)

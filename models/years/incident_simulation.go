@@ -2,13 +2,16 @@ package years
 
 import (
 	"context"
+	"math"
 	"sync"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow"
-	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/work"
 )
 
 const (
@@ -30,22 +33,58 @@ type incidentImpact struct {
 	outages                 []flow.Outage
 	leavesReplicaUnaffected bool // whether every partition kept a replica on an unaffected broker
 	exposure                incidentExposure
+	recordsPerAveragedLoss  float64 // see flow.Summary
+}
+
+// chanceOfLoss returns the probability that the incident loses any acknowledged record, if it loses the given number on
+// average.
+func (x *incidentImpact) chanceOfLoss(records float64) float64 {
+	records = max(0, records)
+	return min(records, 1-math.Pow(1-1/max(1, x.recordsPerAveragedLoss), records))
 }
 
 // simulateWithFaults runs the flow model once, for the given duration and with only the given
 // faults. It returns the run's summary and metric values.
 func (s *Study) simulateWithFaults(
 	ctx context.Context,
-	sampler *impact.Sampler,
 	faults []scenario.Fault,
 	duration time.Duration,
-	number int,
+	number, sample int,
 ) (flow.Summary, metricValues, error) {
-	c, err := s.layout.flowModelWithFaults(faults, duration).NewRunner(sampler).Summarize(ctx, number)
+	c, err := s.layout.flowModelWithFaults(faults, duration).NewRunner(s.Sampler).Summarize(ctx, number, sample)
 	if err != nil {
 		return c, nil, err
 	}
-	return c, s.metrics.valuesOf(c.Counts.MetricObservations()), nil
+	values := s.metrics.valuesOf(c.Counts.MetricObservations())
+	remainders := s.layout.roundingRemainders(&c)
+	for i := range values {
+		values[i] += remainders[s.metrics.columns[i].name]
+	}
+	return c, values, nil
+}
+
+// roundingRemainders returns, by metric, what a run's losses lack because they are rounded at random. A crash often
+// loses less than one record on average, so that rounding would be most of its variance.
+func (l *clusterLayout) roundingRemainders(c *flow.Summary) map[string]float64 {
+	remainders := map[string]float64{}
+	topicLabels := tally.TopicLabels(l.spec)
+	for i := range l.spec.Producers {
+		p := &l.spec.Producers[i]
+		for k, topic := range p.TopicIndexes() {
+			add := func(metric string, remainder float64) {
+				if math.Abs(remainder) < 1 { // Otherwise a later stage has recounted the records.
+					remainders[metric] += remainder
+					remainders[metric+metricname.OfProducer(p.Name)] += remainder
+					remainders[metric+topicLabels[topic]] += remainder
+				}
+			}
+			exact := &c.UnroundedLosses[i][k]
+			rounded := &c.Counts.Producers[i].ByTopic[k]
+			add(metricname.RecordsLostAcked, exact.LostAcked-float64(rounded.LostAcked))
+			add(metricname.RecordsTruncated, exact.Truncated-float64(rounded.Truncated))
+		}
+	}
+	return remainders
 }
 
 // flowModelWithFaults returns a flow model of the scenario with the given faults and duration.
@@ -67,18 +106,6 @@ func (x *incident) simulationDuration() time.Duration {
 	return (end + incidentCooldownTime + x.extraRunTime).Round(time.Hour)
 }
 
-// samplerFor returns the sampler that simulates the faults of incident x in the batch model.
-// Incidents with several faults, and those that need high precision, have their own samplers.
-func (s *Study) samplerFor(x *incident) *impact.Sampler {
-	switch {
-	case len(x.faults) > 1:
-		return s.MultiFaultSampler
-	case x.usesHighPrecisionSampler:
-		return s.HighPrecisionSampler
-	}
-	return s.Sampler
-}
-
 // measureImpact simulates an incident and stores its impact relative to a fault-free run of the
 // same length.
 func (s *Study) measureImpact(ctx context.Context, x *incident) error {
@@ -89,9 +116,11 @@ func (s *Study) measureImpact(ctx context.Context, x *incident) error {
 		return nil
 	}
 	s.extendRunForCatchUp(ctx, x)
-	s.extendRunToShareBaseline(x)
 	duration := x.simulationDuration()
-	c, values, err := s.simulateWithFaults(ctx, s.samplerFor(x), x.faults, duration, x.runIndex)
+	charged, account := work.Open(ctx)
+	work.Use(ctx, account)
+	x.work = account
+	c, values, err := s.simulateWithFaults(charged, x.faults, duration, x.runIndex, x.draw())
 	if err != nil {
 		return err
 	}
@@ -104,6 +133,7 @@ func (s *Study) measureImpact(ctx context.Context, x *incident) error {
 	}
 	x.metricImpacts = s.metrics.excessOverBaseline(values, baseline)
 	x.outages = c.Outages
+	x.recordsPerAveragedLoss = c.RecordsPerAveragedLoss
 	x.leavesReplicaUnaffected = s.layout.leavesReplicaUnaffected(x)
 	x.exposure = s.layout.lossExposureOf(x)
 	return nil
@@ -121,7 +151,7 @@ func (s *Study) faultFreeRun(ctx context.Context, duration time.Duration, number
 	if values, ok := cached.(metricValues); ok {
 		return values, nil
 	}
-	_, values, err := s.simulateWithFaults(ctx, s.Sampler, nil, duration, number)
+	_, values, err := s.simulateWithFaults(ctx, nil, duration, number, 0)
 	if err == nil {
 		s.faultFreeRuns.Store(key, values)
 	}
@@ -142,18 +172,6 @@ func (s *Study) extendRunForCatchUp(ctx context.Context, x *incident) {
 		x.extraRunTime = min(inSyncAt(duration+maxCatchUpTime).Sub(0)-duration, maxCatchUpTime-incidentCooldownTime) +
 			incidentCooldownTime
 	}
-}
-
-// extendRunToShareBaseline extends the simulation of an incident if fault-free runs are expensive.
-// The n-th incident of every class starts in the n-th part of the load period. Extending each to
-// the end of its part gives most of them the same duration, so that they share one fault-free run.
-func (s *Study) extendRunToShareBaseline(x *incident) {
-	if !s.lagsWithoutFaults {
-		return
-	}
-	part := max(time.Hour, (s.layout.loadCyclePeriod / time.Duration(s.SamplesPerIncidentClass)).Round(time.Hour))
-	sinceFirstPart := x.simulationDuration() - (incidentWarmupTime + incidentCooldownTime).Round(time.Hour)
-	x.extraRunTime += (part - sinceFirstPart%part) % part
 }
 
 // progressCounter returns a function that reports one more finished incident. The function is safe

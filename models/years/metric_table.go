@@ -4,7 +4,6 @@ import (
 	"context"
 	"math"
 	"strings"
-	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -68,13 +67,9 @@ func aggregationOf(metric *scenario.Metric) aggregation {
 // creates the metric table's columns from the result, and scales the values up to the duration of a
 // whole run.
 func (s *Study) simulateBaseline(ctx context.Context) error {
-	c, _, err := s.simulateWithFaults(ctx, s.Sampler, nil, s.layout.loadCyclePeriod, 0)
+	c, _, err := s.simulateWithFaults(ctx, nil, s.layout.loadCyclePeriod, 0, 0)
 	if err != nil {
 		return err
-	}
-	for i := range c.Counts.Groups { // A summary weights the lag by nanoseconds, and omits lag-free periods.
-		s.lagsWithoutFaults = s.lagsWithoutFaults ||
-			time.Duration(c.Counts.Groups[i].LagTime.Count()) > s.layout.loadCyclePeriod/2
 	}
 	observed := c.Counts.MetricObservations()
 	s.metrics.overloads = c.Overloads

@@ -3,19 +3,13 @@ package years
 import (
 	"context"
 	"slices"
-	"sort"
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-const (
-	// outageQuantileCount is the resolution of the distribution of outage durations. Outages that are
-	// rarer than one in this many are ignored.
-	outageQuantileCount = 1_000_000
-	// maxDiskHeadroom limits the length of the outage that is simulated to find when the disks fill up.
-	maxDiskHeadroom = 30 * scenario.Day
-)
+// maxDiskHeadroom limits the length of the outage that is simulated to find when the disks fill up.
+const maxDiskHeadroom = 30 * scenario.Day
 
 func isObjectStoreOutage(f scenario.Fault) bool { return f.Kind == scenario.ObjectStoreOutage }
 
@@ -47,12 +41,8 @@ func (s *Study) addObjectStoreOutages(ctx context.Context) error {
 			continue
 		}
 		quantile := downtimeQuantile(&f.Process.Duration)
-		durationOf := func(rank int) float64 { return quantile((float64(rank) + 0.5) / outageQuantileCount) }
-		headroom := s.shortestDiskHeadroom(ctx, i,
-			time.Duration(min(float64(maxDiskHeadroom), durationOf(outageQuantileCount-1))))
-		shortShare := float64(sort.Search(outageQuantileCount, func(rank int) bool {
-			return durationOf(rank) > float64(headroom)
-		})) / outageQuantileCount
+		longest := time.Duration(min(float64(maxDiskHeadroom), quantile(1-0.5/quantileCount)))
+		shortShare := shareUpTo(quantile, s.shortestDiskHeadroom(ctx, i, longest))
 		if err := s.addOutageClass(ctx, i, "object store outage", 0, shortShare); err != nil {
 			return err
 		}
@@ -68,29 +58,26 @@ func (s *Study) addOutageClass(ctx context.Context, fault int, name string, from
 	if from == to {
 		return nil
 	}
-	const steps = 10_000 // The longest outages cause most of the loss.
-	k := s.layout.incidentClassOfFault(fault)
-	quantile := downtimeQuantile(&s.layout.spec.Faults[fault].Process.Duration)
+	at := len(s.incidentClasses)
+	s.incidentClasses = append(s.incidentClasses, s.layout.incidentClassOfFault(fault))
+	k := &s.incidentClasses[at]
 	k.name = name
-	k.expectedCountPerRun = k.expectedCountPerRun * (to - from)
-	for n := range s.SamplesPerIncidentClass {
-		duration := meanOfStratum(func(p float64) float64 { return quantile(from + float64(p*(to-from))) }, n, steps)
-		k.simulatedIncidents = append(k.simulatedIncidents,
-			s.sampleOutage(fault, n, min(duration, s.layout.spec.Duration)))
+	k.expectedCountPerRun *= to - from
+	k.incidentAt = func(p samplePoint) incident {
+		return s.sampleOutage(fault, p, s.layout.downtimeAt(fault, from+float64(p.quantile*(to-from))))
 	}
-	if err := s.simulateIncidents(ctx, name, k.simulatedIncidents); err != nil {
+	if err := s.extendSamples(ctx, name, sampleSizes{at: k.proportionalCounts(s.SamplesPerIncidentClass)}); err != nil {
 		return err
 	}
 	k.cannotLoseAckedRecords = s.layout.keepsAckedRecordsInCrashes() ||
 		!slices.ContainsFunc(k.simulatedIncidents, func(x incident) bool { return len(x.outages) > 0 })
-	s.incidentClasses = append(s.incidentClasses, k)
 	return nil
 }
 
-// sampleOutage returns the n-th outage of a fault. All outages use the replica placement of the first
+// sampleOutage returns an outage of a fault. All outages use the replica placement of the first
 // run, which FaultFreeDiskUsage has checked.
-func (s *Study) sampleOutage(fault, n int, duration time.Duration) incident {
-	x := s.layout.sampleSingleFailureIncident(fault, n, s.SamplesPerIncidentClass)
+func (s *Study) sampleOutage(fault int, p samplePoint, duration time.Duration) incident {
+	x := s.layout.singleFailureAt(fault, p)
 	x.runIndex = 0
 	x.faults[0].Duration = duration
 	return x
@@ -104,7 +91,8 @@ func (s *Study) shortestDiskHeadroom(ctx context.Context, fault int, longest tim
 	}
 	headrooms := slices.Repeat([]time.Duration{scenario.Forever}, s.SamplesPerIncidentClass)
 	s.ParallelFor(len(headrooms), func(n int) {
-		x := s.sampleOutage(fault, n, longest)
+		p := samplePoint{ordinal: n, quantile: 0.5, phase: float64(n) / float64(len(headrooms))}
+		x := s.sampleOutage(fault, p, longest)
 		used, fullAt := s.layout.flowModelWithFaults(x.faults, x.simulationDuration()).DiskUsage(ctx, x.runIndex)
 		if used >= 1 {
 			headrooms[n] = fullAt - x.faults[0].At

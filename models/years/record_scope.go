@@ -117,10 +117,10 @@ func (r *recordScope) isSafeFrom(k *incidentClass) bool {
 // meanLossBound returns upper bounds on the scope's records that one incident of kind k loses after
 // and before their acknowledgement, without a simulation.
 func (r *recordScope) meanLossBound(k *incidentClass) (acked, rejected float64) {
-	count := float64(len(k.lossBounds))
 	for _, b := range k.lossBounds {
-		acked += (r.recordsAtRisk(b.exposure, b.leaderLoss) + r.recordsSparedByChance(k, b.exposure)) / count
-		rejected += b.rejected / count
+		acked += float64(b.weight *
+			(r.recordsAtRisk(b.exposure, b.leaderLoss) + r.recordsSparedByChance(k, b.exposure)))
+		rejected += float64(b.weight * b.rejected)
 	}
 	if r != nil {
 		rejected = float64(rejected * r.rejectedShare)

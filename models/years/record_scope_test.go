@@ -50,7 +50,7 @@ consumers: [{group: g, topics: [clicks, orders], members: 1, processing: 0.1 ms}
 		x.outages = []flow.Outage{{Brokers: c.down}}
 		k := &incidentClass{
 			targetsReplicaSet: c.targetsReplicaSet,
-			lossBounds:        []lossBound{{exposure: l.lossExposureOf(&x), leaderLoss: leaderLoss}},
+			lossBounds:        []lossBound{{exposure: l.lossExposureOf(&x), leaderLoss: leaderLoss, weight: 1}},
 		}
 		scope := l.scopeByLabels[c.labels]
 		got, _ := scope.meanLossBound(k)

@@ -45,11 +45,11 @@ func (s *Study) ReplayTypicalIncident(ctx context.Context, metric string) (*Repl
 		}, nil
 	}
 	drawn, err := s.layout.flowModelWithFaults(x.faults,
-		x.simulationDuration()).NewRunner(s.samplerFor(x)).FirstIncidentOfSummarizedRun(ctx, x.runIndex)
+		x.simulationDuration()).NewRunner(s.Sampler).FirstIncidentOfSummarizedRun(ctx, x.runIndex, x.draw())
 	if err != nil || drawn == nil {
 		return nil, err
 	}
-	replay, err := s.samplerFor(x).Replay(ctx, drawn.Incident, drawn.SampleIndex)
+	replay, err := s.Sampler.Replay(ctx, drawn.Incident, drawn.SampleIndex)
 	return &Replay{
 		replay,
 		s.incidentClasses[k].describe("on a smaller cluster with the same hardware"),

@@ -21,6 +21,7 @@ func (s *Study) Report() *result.YearlyResult {
 		Largest:   w.largestIncidentShare,
 	}
 	y.Covered, y.LeftOut = coverageOf(s.layout.spec)
+	y.RateEffects = s.rateEffects()
 	y.UncountedDuplicates = exactlyOnceGroupNames(s.layout.spec)
 	if l := s.produceLatency; l != nil && l.Count() > 0 {
 		y.Latency = result.BaselineLatency{Median: l.Quantile(0.5) / 1e9, P99: l.Quantile(0.99) / 1e9}
@@ -79,7 +80,7 @@ func (s *Study) causeFrequency(cause string) float64 {
 }
 
 // mergeByCause adds up the entries with the same cause and kind of loss. One cause can have several
-// entries, because machines fail both alone and in pairs.
+// entries, because it can hit several clusters.
 func mergeByCause(parts []result.LossByCause) []result.LossByCause {
 	var all []result.LossByCause
 	for _, p := range parts {

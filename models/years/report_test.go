@@ -9,8 +9,8 @@ import (
 )
 
 // TestReportIncludesPossibleButUnobservedLosses checks that crashes which lost nothing in 12
-// samples still get a positive upper bound. It also checks that single and paired machine reboots
-// are merged into one cause, although only the pairs lost records.
+// samples still get a positive upper bound. It also checks that two classes of machine reboots
+// are merged into one cause, although only one lost records.
 func TestReportIncludesPossibleButUnobservedLosses(t *testing.T) {
 	t.Parallel()
 	s := &Study{layout: clusterLayout{spec: &scenario.Spec{Duration: scenario.Year}}}
@@ -23,7 +23,7 @@ func TestReportIncludesPossibleButUnobservedLosses(t *testing.T) {
 	incidents := func(lost float64) []incident {
 		all := make([]incident, 12)
 		for i := range all {
-			all[i].usesHighPrecisionSampler = true
+			all[i].ordinal = i
 			all[i].metricImpacts = make(metricValues, len(s.metrics.columns))
 			all[i].metricImpacts[s.metrics.indexOf(metricname.RecordsLostAcked)] = lost
 		}
@@ -33,6 +33,9 @@ func TestReportIncludesPossibleButUnobservedLosses(t *testing.T) {
 		{name: "a process crashes", expectedCountPerRun: 24, simulatedIncidents: incidents(0)},
 		{name: "a machine reboots", expectedCountPerRun: 4, simulatedIncidents: incidents(0)},
 		{name: "a machine reboots", expectedCountPerRun: 1, simulatedIncidents: incidents(100)},
+	}
+	for i := range s.incidentClasses {
+		s.incidentClasses[i].strata = []stratum{{0, 1}}
 	}
 	parts := s.Report().Parts
 	if len(parts) != 2 {

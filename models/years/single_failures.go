@@ -5,13 +5,12 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"math/rand/v2"
 	"strings"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/failures"
-	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/sim/progress"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -28,82 +27,38 @@ func (s *Study) addSingleFailures(ctx context.Context) error {
 			s.incidentClasses = append(s.incidentClasses, s.layout.incidentClassOfFault(i))
 		}
 	}
+	s.singleFailureClassCount = len(s.incidentClasses)
+	if err := s.sampleSingleFailures(ctx); err != nil {
+		return err
+	}
+	for _, i := range rare {
+		if err := s.addRareIncidentClass(ctx, s.layout.incidentClassOfFault(i)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// sampleSingleFailures gives each class its first incidents, or those of the base study.
+func (s *Study) sampleSingleFailures(ctx context.Context) error {
 	if s.BaseStudy != nil {
 		for i := range s.incidentClasses {
 			s.incidentClasses[i].simulatedIncidents = s.BaseStudy.incidentClasses[i].simulatedIncidents
 			s.incidentClasses[i].cannotLoseAckedRecords = s.BaseStudy.incidentClasses[i].cannotLoseAckedRecords
 			s.incidentClasses[i].exposedTopics = s.BaseStudy.incidentClasses[i].exposedTopics
 		}
-	} else if err := s.sampleSingleFailures(ctx, "single failures", s.incidentClasses, s.SamplesPerIncidentClass,
-		false); err != nil {
-		return err
-	}
-	s.singleFailureClassCount = len(s.incidentClasses)
-	for _, i := range rare {
-		k := s.layout.incidentClassOfFault(i)
-		err := s.sampleAndAddIncidentClass(ctx, &k, func(n int) []incident {
-			chosen := make([]incident, n)
-			for e := range chosen {
-				chosen[e] = s.layout.sampleSingleFailureIncident(i, e, n)
-			}
-			return chosen
-		})
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// sampleSingleFailures simulates sampleCount incidents for each of the given kinds of single
-// failure. If highPrecision is set, it uses Options.HighPrecisionSampler.
-func (s *Study) sampleSingleFailures(
-	ctx context.Context,
-	description string,
-	classes []incidentClass,
-	sampleCount int,
-	highPrecision bool,
-) error {
-	var all []incident
-	for i := range classes {
-		for n := range sampleCount {
-			x := s.layout.sampleSingleFailureIncident(classes[i].faultIndexes[0], n, sampleCount)
-			x.usesHighPrecisionSampler = highPrecision && len(x.faults) == 1
-			all = append(all, x)
-		}
-	}
-	if err := s.simulateIncidents(ctx, description, all); err != nil {
-		return err
-	}
-	for i := range classes {
-		k := &classes[i]
-		k.simulatedIncidents = all[:sampleCount:sampleCount]
-		all = all[sampleCount:]
-		s.layout.assessSingleFailure(k)
-	}
-	return nil
-}
-
-// HighPrecisionSampleFactor is how many times more incidents are simulated for a kind of failure
-// that dominates the uncertainty of the result.
-const HighPrecisionSampleFactor = 2
-
-// resampleUncertainIncidentClasses simulates more incidents for the kinds of single failure that
-// dominate the uncertainty of the result.
-func (s *Study) resampleUncertainIncidentClasses(ctx context.Context) error {
-	if s.BaseStudy != nil {
 		return nil
 	}
-	for i := range s.singleFailureClassCount {
-		if !s.isLossUncertaintyAbove(&s.incidentClasses[i], toleratedLossErrorFraction) {
-			continue
-		}
-		if err := s.sampleSingleFailures(progress.NextPart(ctx), s.incidentClasses[i].name, s.incidentClasses[i:i+1],
-			HighPrecisionSampleFactor*s.SamplesPerIncidentClass, true); err != nil {
-			return err
-		}
+	const manyClasses = 5
+	count := s.SamplesPerIncidentClass
+	if len(s.incidentClasses) >= manyClasses {
+		count /= 2
 	}
-	return nil
+	sizes := sampleSizes{}
+	for i := range s.incidentClasses {
+		sizes[i] = s.incidentClasses[i].proportionalCounts(count)
+	}
+	return s.extendSamples(ctx, "single failures", sizes)
 }
 
 // incidentClassOfFault returns the name and frequency of the incidents in which the random fault
@@ -116,6 +71,8 @@ func (l *clusterLayout) incidentClassOfFault(fault int) incidentClass {
 		isHumanError:        f.Process.Human,
 		targetsReplicaSet:   f.Process.Together.Copies,
 		faultIndexes:        []int{fault},
+		strata:              l.strataOfFault(f),
+		incidentAt:          func(p samplePoint) incident { return l.singleFailureAt(fault, p) },
 	}
 }
 
@@ -125,7 +82,7 @@ func faultIdentifier(f *scenario.Fault) string {
 	kind := strings.ReplaceAll(f.Kind.String(), "_", " ")
 	switch each := f.Process.Each; {
 	case f.Process.Cause != "":
-		return f.Process.Cause
+		return f.Process.ReportedCause()
 	case (each == "rack" || each == "cluster") && f.Kind != scenario.RackLoss:
 		// Such a fault affects many brokers at once.
 		return kind + " in a " + each
@@ -136,6 +93,7 @@ func faultIdentifier(f *scenario.Fault) string {
 		scenario.BrokerCrash: "a broker dies", scenario.BrokerStop: "a broker is stopped",
 		scenario.BrokerPause: "a broker is paused", scenario.MachineLoss: "a broker's machine is lost",
 		scenario.DiskLoss: "a broker loses its disks", scenario.ControllerCrash: "a controller dies",
+		scenario.NetworkPartition: "a broker is cut off", scenario.ProducerCrash: "a producer dies",
 	}[f.Kind], kind)
 }
 
@@ -147,61 +105,40 @@ func (l *clusterLayout) frequencyPerRun(f *scenario.Fault) float64 {
 	return l.spec.FailuresPerYear(f) * float64(l.spec.Duration) / float64(scenario.Year)
 }
 
-// sampleSingleFailureIncident returns the n-th of sampleCount incidents of a random fault. Their start
-// times are spread evenly over the load period, and their downtimes are the means of each third of
-// the downtime distribution.
-func (l *clusterLayout) sampleSingleFailureIncident(fault, n, sampleCount int) incident {
-	draws := rng.New(l.spec.Seed, fmt.Sprintf("year/fault %d/%d", fault, n), "incident")
-	phase := (float64(n) + draws.Float64()) / float64(sampleCount)
-	at := incidentWarmupTime + time.Duration(phase*float64(l.loadCyclePeriod))
-	faults := l.sampleFaultsOfFailure(fault, at, n, &draws)
-	if len(faults) == 1 && faults[0].Target.Kind == scenario.TargetRack && l.stopsClients(fault) {
-		faults[0].Target = l.rackOfSample(fault, n)
+// singleFailureAt returns an incident of a random fault.
+func (l *clusterLayout) singleFailureAt(fault int, p samplePoint) incident {
+	draws := rng.New(l.spec.Seed, fmt.Sprintf("year/incident %d", p.draw()), "targets")
+	x := incident{runIndex: p.draw(), faultIndexes: []int{fault}}
+	if targets := l.targetsOf(fault); len(targets) > 0 {
+		x.faults = l.faultsOfFailure(fault, l.targetInTurn(targets, p), l.startOf(p), p.quantile, &draws)
 	}
-	return incident{faults: faults, runIndex: n}
+	return x
 }
 
-// stopsClients reports whether a fault with random targets takes clients down with their zone.
-func (l *clusterLayout) stopsClients(fault int) bool {
-	f := &l.spec.Faults[fault]
-	return f.Kind == scenario.RackLoss && f.Process.Law != scenario.TraceFileFaults &&
-		(zones.StopsAnyProducer(l.spec) || zones.StopsAnyGroup(l.spec))
+// targetsOf returns the equally likely targets of a random fault.
+func (l *clusterLayout) targetsOf(fault int) (targets []scenario.Target) {
+	process := l.spec.Faults[fault].Process
+	if process.Law != scenario.TraceFileFaults {
+		return l.possibleTargetsByFault[fault]
+	}
+	for i := range process.Failures {
+		targets = append(targets, process.Failures[i].Target)
+	}
+	return targets
 }
 
-// rackOfSample returns the rack that fails in the n-th incident of a fault. The racks take turns,
-// because they differ in their clients and a few random draws could miss the one that matters.
-func (l *clusterLayout) rackOfSample(fault, n int) scenario.Target {
-	racks := l.possibleTargetsByFault[fault]
-	if len(racks)%downtimeStratumCount == 0 { // Shift each round, so that a rack does not always get the same downtime.
-		n += n / len(racks)
-	}
-	first := rng.New(l.spec.Seed, fmt.Sprintf("year/fault %d", fault), "first rack")
-	return racks[(first.IntN(len(racks))+n)%len(racks)]
+// targetInTurn returns the target of an incident. Targets take turns in random order, because racks differ in their
+// clients, and a few independent draws could miss the one that matters.
+func (l *clusterLayout) targetInTurn(targets []scenario.Target, p samplePoint) scenario.Target {
+	draws := rng.New(l.spec.Seed, fmt.Sprintf("year/stratum %d/%d", p.stratum, p.ordinal/len(targets)), "turns")
+	return targets[rand.New(&draws).Perm(len(targets))[p.ordinal%len(targets)]]
 }
 
-// sampleFaultsOfFailure draws one occurrence of a random fault at the given time, and returns the concrete
-// faults that it consists of.
-func (l *clusterLayout) sampleFaultsOfFailure(fault int, at time.Duration, n int, draws *rng.Stream) []scenario.Fault {
-	f := &l.spec.Faults[fault]
-	var faults []scenario.Fault
-	if p := f.Process; p.Law == scenario.TraceFileFaults {
-		if len(p.Failures) == 0 {
-			return nil
-		}
-		one := *f
-		one.Process = nil
-		one.IsSampled = true
-		one.Duration = meanDowntimeOfStratum(&p.Duration, n)
-		one.Target = p.Failures[n%len(p.Failures)].Target
-		faults = []scenario.Fault{one}
-	} else {
-		units := l.possibleTargetsByFault[fault]
-		if len(units) == 0 {
-			return nil
-		}
-		faults = failures.ExpandFailure(l.spec, f, units[draws.IntN(len(units))], meanDowntimeOfStratum(&p.Duration, n),
-			draws)
-	}
+// faultsOfFailure returns the concrete faults of one occurrence of a random fault, with a quantile of its downtime.
+func (l *clusterLayout) faultsOfFailure(
+	fault int, target scenario.Target, at time.Duration, quantile float64, draws *rng.Stream,
+) []scenario.Fault {
+	faults := failures.ExpandFailure(l.spec, &l.spec.Faults[fault], target, l.downtimeAt(fault, quantile), draws)
 	for i := range faults {
 		faults[i].At = at + faults[i].At.Round(faultDelayGranularity)
 	}
@@ -212,24 +149,10 @@ func (l *clusterLayout) sampleFaultsOfFailure(fault int, at time.Duration, n int
 // failure are rounded. Without rounding, no two failures could share cached simulations.
 const faultDelayGranularity = 30 * time.Second
 
-// downtimeStratumCount is how many representative values stand in for a downtime distribution. A
-// small number limits how many distinct incidents are simulated for each fault.
-const downtimeStratumCount = 3
-
-// meanDowntimeOfStratum splits a downtime distribution into downtimeStratumCount equally likely parts and
-// returns the mean of part n modulo downtimeStratumCount.
-func meanDowntimeOfStratum(d *scenario.RandomDuration, n int) time.Duration {
-	const steps = 20
-	return meanOfStratum(downtimeQuantile(d), n, steps)
-}
-
-// meanOfStratum is like meanDowntimeOfStratum for a quantile function, which it evaluates steps times.
-func meanOfStratum(quantile func(p float64) float64, n, steps int) time.Duration {
-	sum := 0.0
-	for i := range steps {
-		sum += quantile((float64(n%downtimeStratumCount) + (float64(i)+0.5)/float64(steps)) / downtimeStratumCount)
-	}
-	return max(1, time.Duration(sum/float64(steps)).Round(time.Second))
+// downtimeAt returns a quantile of a random fault's downtime.
+func (l *clusterLayout) downtimeAt(fault int, quantile float64) time.Duration {
+	nanos := downtimeQuantile(&l.spec.Faults[fault].Process.Duration)(quantile)
+	return max(time.Millisecond, time.Duration(min(nanos, float64(l.spec.Duration))).Round(time.Millisecond))
 }
 
 // downtimeQuantile returns the quantile function of a downtime distribution, in nanoseconds.

@@ -3,28 +3,25 @@ package years
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/progress"
 	"github.com/kafkasim/kafkasim/sim/stats"
+	"github.com/kafkasim/kafkasim/sim/work"
 )
 
 // Options configures a Study.
 type Options struct {
-	Sampler *impact.Sampler // simulates incidents in the batch model on behalf of the flow model
-	// MultiFaultSampler provides the impacts of incidents with several faults. Hardly any two of
-	// them are the same, so simulating many of them once or twice is more informative than
-	// simulating one many times.
-	MultiFaultSampler *impact.Sampler
-	// HighPrecisionSampler provides the impacts of the incidents that dominate the result. It
-	// simulates each incident HighPrecisionSampleFactor times as often as Sampler does.
-	HighPrecisionSampler *impact.Sampler
-	// SamplesPerIncidentClass is how many incidents of each kind are simulated, at least 12.
+	// Sampler simulates incidents in the batch model on behalf of the flow model. Each incident of a class needs a
+	// sample of its own.
+	Sampler *impact.Sampler
+	// SamplesPerIncidentClass is about how many incidents of each kind are simulated at first. A scenario with many
+	// random faults starts with half as many.
 	SamplesPerIncidentClass int
 	// ParallelFor calls do for 0..n-1 with any degree of concurrency, which does not affect the
 	// result.
@@ -40,12 +37,11 @@ type Options struct {
 // incidents into classes, each with a frequency and the impacts of some simulated incidents.
 type Study struct {
 	Options
-	layout         clusterLayout
-	metrics        metricTable
-	produceLatency *stats.Sketch // produce latency without faults, in nanoseconds; nil if not sampled
-	faultFreeRuns  *sync.Map     // cache of faultFreeRun
-	// a group lags most of the time, so the flow model cannot skip fault-free periods
-	lagsWithoutFaults       bool
+	AddedRounds             int // how often the study has been refined
+	layout                  clusterLayout
+	metrics                 metricTable
+	produceLatency          *stats.Sketch // produce latency without faults, in nanoseconds; nil if not sampled
+	faultFreeRuns           *sync.Map     // cache of faultFreeRun
 	incidentClasses         []incidentClass
 	singleFailureClassCount int // number of leading entries of incidentClasses that are single failures
 	replicaSetCount         int // number of distinct replica sets
@@ -64,6 +60,8 @@ type incidentClass struct {
 	frequencyRelativeError  float64 // half-width of the 95 % confidence interval, relative to the frequency
 	frequencyWarning        string  // explanation of why the estimated frequency may be unreliable, or empty
 	faultIndexes            []int   // indexes into Spec.Faults of the faults that cause these incidents
+	strata                  []stratum
+	incidentAt              func(samplePoint) incident
 	// simulated examples; empty if the possible losses are too small to be worth simulating
 	simulatedIncidents []incident
 	lossBounds         []lossBound // those of example incidents; used if none was simulated
@@ -77,14 +75,17 @@ type lossBound struct {
 	exposure   incidentExposure
 	leaderLoss float64 // seconds of traffic that a partition may lose with its leader
 	rejected   float64 // records of all topics
+	weight     float64 // share of its class that the incident represents
 }
 
 // An incident is a set of overlapping faults and their measured impact.
 type incident struct {
-	faults                   []scenario.Fault
-	runIndex                 int           // run number, which selects the partition placement
-	usesHighPrecisionSampler bool          // whether Options.HighPrecisionSampler simulates this incident
-	extraRunTime             time.Duration // extra simulated time, for brokers to catch up or to share a fault-free run
+	samplePoint
+	faults       []scenario.Fault
+	runIndex     int   // run number, which selects the partition placement
+	faultIndexes []int // for each independent failure, the index of its random fault in Spec.Faults
+	work         *work.Account
+	extraRunTime time.Duration // extra simulated time, for brokers to catch up
 	incidentImpact
 }
 
@@ -97,9 +98,8 @@ func New(ctx context.Context, spec *scenario.Spec, options Options) (*Study, err
 		s.layout.possibleTargetsByFault = append(s.layout.possibleTargetsByFault,
 			spec.IndependentFailureTargets(&spec.Faults[i]))
 	}
-	s.layout.replicaPlacementsByRun = make([][][]int, HighPrecisionSampleFactor*options.SamplesPerIncidentClass)
-	for i := range s.layout.replicaPlacementsByRun {
-		s.layout.replicaPlacementsByRun[i] = s.layout.replicaPlacementOfRun(i)
+	for i := range inspectedPlacementCount {
+		s.layout.replicaPlacementsByRun = append(s.layout.replicaPlacementsByRun, s.layout.replicaPlacementOfRun(i))
 	}
 	// The shares of the progress are rough. Only the number of single failures is known in advance.
 	for _, step := range []struct {
@@ -108,11 +108,11 @@ func New(ctx context.Context, spec *scenario.Spec, options Options) (*Study, err
 	}{
 		{s.simulateBaseline, 0.02},
 		{s.sampleProduceLatencyOnce, 0.03},
-		{s.addSingleFailures, 0.45},
+		{s.addSingleFailures, 0.4},
 		{s.addDoubleFailures, 0.1},
-		{s.addAllReplicasLostIncidents, 0.25},
+		{s.addAllReplicasLostIncidents, 0.1},
 		{s.addObjectStoreOutages, 0.05},
-		{s.resampleUncertainIncidentClasses, 0.1},
+		{s.refineLosses, 0.3},
 	} {
 		ofStep := progress.Part(ctx, step.share)
 		if err := cmp.Or(step.run(ofStep), ctx.Err()); err != nil {
@@ -132,7 +132,7 @@ func (s *Study) sampleProduceLatencyOnce(ctx context.Context) error {
 }
 
 // simulateIncidents measures the impact of each incident, in parallel.
-func (s *Study) simulateIncidents(ctx context.Context, description string, incidents []incident) error {
+func (s *Study) simulateIncidents(ctx context.Context, description string, incidents []*incident) error {
 	errs := make([]error, len(incidents))
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -141,7 +141,7 @@ func (s *Study) simulateIncidents(ctx context.Context, description string, incid
 		ofIncident := progress.Part(ctx, 1/float64(len(incidents)))
 		errs[i] = ctx.Err()
 		if errs[i] == nil {
-			errs[i] = s.measureImpact(ofIncident, &incidents[i])
+			errs[i] = s.measureImpact(ofIncident, incidents[i])
 		}
 		if errs[i] != nil {
 			cancel()
@@ -153,76 +153,74 @@ func (s *Study) simulateIncidents(ctx context.Context, description string, incid
 	return impact.FirstError(errs)
 }
 
-const (
-	// initialSampleCount is how many incidents are simulated at first for a kind of incident that
-	// is expensive to simulate.
-	initialSampleCount = 4
-	// A kind of incident is simulated only if it may cause more than negligibleLossFraction of all
-	// losses. More incidents of that kind are simulated while the error of its estimate exceeds
-	// toleratedLossErrorFraction of all losses.
-	negligibleLossFraction, toleratedLossErrorFraction = 0.03, 0.15
-)
+// sampleSizes holds the wanted number of incidents in each stratum, by index into Study.incidentClasses.
+type sampleSizes map[int][]int
 
-// sampleAndAddIncidentClass adds a kind of incident to the study. If its possible losses are
-// negligible, nothing is simulated. Otherwise it simulates initialSampleCount incidents, and
-// doubles the number while the uncertainty is too large.
-func (s *Study) sampleAndAddIncidentClass(
-	ctx context.Context,
-	k *incidentClass,
-	drawIncidents func(n int) []incident,
-) error {
+// extendSamples simulates the incidents that are missing from the given sizes.
+func (s *Study) extendSamples(ctx context.Context, description string, sizes sampleSizes) error {
+	var added []*incident
+	classes := slices.Sorted(maps.Keys(sizes))
+	for _, c := range classes {
+		k := &s.incidentClasses[c]
+		known := len(k.simulatedIncidents)
+		k.simulatedIncidents = slices.Concat(k.simulatedIncidents, s.layout.missingIncidents(k, sizes[c]))
+		for i := known; i < len(k.simulatedIncidents); i++ {
+			added = append(added, &k.simulatedIncidents[i])
+		}
+	}
+	if err := s.simulateIncidents(ctx, description, added); err != nil {
+		return err
+	}
+	for _, c := range classes {
+		if c < s.singleFailureClassCount {
+			s.layout.assessSingleFailure(&s.incidentClasses[c])
+		}
+	}
+	return nil
+}
+
+func (l *clusterLayout) missingIncidents(k *incidentClass, wanted []int) (missing []incident) {
+	for h, known := range k.countsByStratum() {
+		for n := known; n < wanted[h]; n++ {
+			p := l.pointOf(k, h, n)
+			x := k.incidentAt(p)
+			x.samplePoint = p
+			missing = append(missing, x)
+		}
+	}
+	return missing
+}
+
+// negligibleLossFraction is the share of all losses below which a rare kind of incident is not simulated.
+const negligibleLossFraction = 0.03
+
+// addRareIncidentClass adds a kind of incident that is expensive to simulate. It gets the smallest possible sample, or
+// none if its possible losses are negligible.
+func (s *Study) addRareIncidentClass(ctx context.Context, class incidentClass) error {
 	at := len(s.incidentClasses)
-	s.incidentClasses = append(s.incidentClasses, incidentClass{})
+	s.incidentClasses = append(s.incidentClasses, class)
+	k := &s.incidentClasses[at]
 	if s.BaseStudy != nil {
-		i := slices.IndexFunc(s.BaseStudy.incidentClasses, func(o incidentClass) bool { return o.name == k.name })
+		i := slices.IndexFunc(s.BaseStudy.incidentClasses, func(o incidentClass) bool {
+			return o.name == k.name && slices.Equal(o.faultIndexes, k.faultIndexes)
+		})
 		if i >= 0 {
 			k.simulatedIncidents = s.BaseStudy.incidentClasses[i].simulatedIncidents
 			k.lossBounds = s.BaseStudy.incidentClasses[i].lossBounds
-			s.incidentClasses[at] = *k
 			return nil
 		}
 	}
-	for _, x := range drawIncidents(initialSampleCount) {
-		k.lossBounds = append(k.lossBounds, s.layout.lossBoundOf(ctx, x, s.maxSecondsLostPerLeaderFailure()))
+	counts := k.proportionalCounts(0)
+	for _, x := range s.layout.missingIncidents(k, counts) {
+		bound := s.layout.lossBoundOf(ctx, x, s.maxSecondsLostPerLeaderFailure())
+		bound.weight = k.strata[x.stratum].share() / float64(counts[x.stratum])
+		k.lossBounds = append(k.lossBounds, bound)
 	}
-	s.incidentClasses[at] = *k
-	if !s.isLossUncertaintyAbove(k, negligibleLossFraction) {
-		return nil
-	}
-	for n := initialSampleCount; ; n = min(2*n, s.SamplesPerIncidentClass) {
-		k.simulatedIncidents = drawIncidents(n)
-		if err := s.simulateIncidents(progress.NextPart(ctx), k.name, k.simulatedIncidents); err != nil {
-			return err
-		}
-		s.incidentClasses[at] = *k
-		if n >= s.SamplesPerIncidentClass || !s.isLossUncertaintyAbove(k, toleratedLossErrorFraction) {
-			return nil
+	for _, q := range s.metrics.lossMeasures() {
+		_, bound := s.estimateImpact(k, q)
+		if k.expectedCountPerRun*bound > max(s.negligibleRecords(), negligibleLossFraction*s.harmPerRun(q).Mean) {
+			return s.extendSamples(progress.NextPart(ctx), k.name, sampleSizes{at: counts})
 		}
 	}
-}
-
-// negligibleRecordFraction is the fraction of all records below which a loss is ignored; ten nines of
-// durability are enough.
-const negligibleRecordFraction = 1e-10
-
-// isLossUncertaintyAbove reports whether the uncertainty in the records lost to incidents of kind k
-// exceeds the given share of all losses. The uncertainty must also exceed one record, and
-// negligibleRecordFraction of all records.
-func (s *Study) isLossUncertaintyAbove(k *incidentClass, share float64) bool {
-	threshold := max(1, negligibleRecordFraction*s.metrics.faultFreeValueOf(metricname.RecordsGenerated))
-	for _, q := range []impactMeasure{
-		s.metrics.measureOfColumn(s.metrics.indexOf(metricname.RecordsLostAcked)),
-		s.metrics.totalLostRecordsMeasure(""),
-	} {
-		e := s.impactPerIncident(k, q)
-		uncertainty := max(e.high-e.mean, e.mean-e.low)
-		// Assume an uncertainty of at least the mean, because a few samples may agree by chance.
-		if len(k.simulatedIncidents) == initialSampleCount {
-			uncertainty = max(uncertainty, e.mean)
-		}
-		if k.expectedCountPerRun*uncertainty > max(threshold, share*s.expectedPerRun(q).mean) {
-			return true
-		}
-	}
-	return false
+	return nil
 }

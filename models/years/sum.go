@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/stats"
+	"github.com/kafkasim/kafkasim/sim/stats/stratified"
 )
 
 // A meanWithConfidenceInterval is an expected value with its 95 % confidence interval.
@@ -33,52 +34,106 @@ func (t *metricTable) measureOfColumn(i int) impactMeasure {
 	}
 }
 
-// expectedPerRun returns the expected value of the measure q, such as lost records, in one run. It
-// is the value without faults plus, for each kind of incident, the frequency times the impact per
-// incident.
+// lossMeasures returns the lost acknowledged records and all lost records.
+func (t *metricTable) lossMeasures() [2]impactMeasure {
+	return [2]impactMeasure{t.measureOfColumn(t.indexOf(metricname.RecordsLostAcked)), t.totalLostRecordsMeasure("")}
+}
+
+// measureOf returns the measure from which a metric follows, and whether there is one.
+func (t *metricTable) measureOf(metric string) (impactMeasure, bool) {
+	switch base, labels := result.SplitMetricName(metric); base {
+	case metricname.DurabilityAcked, metricname.DurabilityAckedNines, metricname.LossProbability:
+		metric = metricname.RecordsLostAcked + labels
+	case metricname.DurabilityEndToEnd, metricname.DurabilityEndToEndNines, metricname.RecordsDelivered:
+		return t.totalLostRecordsMeasure(labels), t.indexOf(metricname.RecordsLostAcked+labels) >= 0
+	}
+	i := t.indexOf(metric)
+	if i < 0 || t.columns[i].aggregation == aggregateNone || t.columns[i].aggregation == aggregateFaultFree {
+		return impactMeasure{}, false
+	}
+	return t.measureOfColumn(i), true
+}
+
+// Harm implements that method of result.IncidentSample.
+func (s *Study) Harm(metric string) (result.Harm, bool) {
+	q, found := s.metrics.measureOf(metric)
+	if !found {
+		return result.Harm{}, false
+	}
+	return s.harmPerRun(q), true
+}
+
+// harmPerRun estimates the measure q, such as lost records, in one run. It is the value without faults plus, for each
+// kind of incident, the frequency times the impact per incident.
+func (s *Study) harmPerRun(q impactMeasure) result.Harm {
+	harm := result.Harm{Unobserved: map[string]float64{}}
+	harm.Mean = q.valueOf(s.metrics.faultFreeValues)
+	for i := range s.incidentClasses {
+		k := &s.incidentClasses[i]
+		e, bound := s.estimateImpact(k, q)
+		e.SystematicError = e.Mean * k.frequencyRelativeError / normalQuantile
+		harm.Estimate = harm.Plus(k.expectedCountPerRun, e)
+		if bound > 0 {
+			harm.Unobserved[k.name] = math.Hypot(harm.Unobserved[k.name], k.expectedCountPerRun*bound)
+		}
+	}
+	return harm
+}
+
+// expectedPerRun returns harmPerRun with its confidence interval.
 func (s *Study) expectedPerRun(q impactMeasure) meanWithConfidenceInterval {
-	return sumOverIncidentClasses(q.valueOf(s.metrics.faultFreeValues), s.incidentClasses,
-		func(k *incidentClass) meanWithConfidenceInterval { return s.impactPerIncident(k, q) })
+	harm := s.harmPerRun(q)
+	return intervalOf(harm.Estimate, harm.BoundBeyond(result.Harm{}))
+}
+
+// intervalOf returns the confidence interval of an estimate whose upper end also allows for an unobserved loss.
+//
+// Impacts are skewed, so a sample that misses the large ones has both a low mean and a low variance. The upper end is
+// therefore about as far from the mean as the lower end on a logarithmic scale.
+func intervalOf(e stratified.Estimate, unobserved float64) meanWithConfidenceInterval {
+	below := e.Margin(tailProbability)
+	above := below
+	if e.Mean > 0 {
+		above /= max(0.5, 1-below/e.Mean)
+	}
+	return meanWithConfidenceInterval{e.Mean, e.Mean - below, e.Mean + math.Hypot(above, unobserved)}
 }
 
 // frequencyOfImpact returns the expected number of incidents per run for which the measure q, such
 // as lost records, is positive.
 func (s *Study) frequencyOfImpact(q impactMeasure) meanWithConfidenceInterval {
 	scope := s.layout.scopeByLabels[q.metricLabels]
-	return sumOverIncidentClasses(0, s.incidentClasses, func(k *incidentClass) meanWithConfidenceInterval {
-		hits := 0
-		for _, x := range k.simulatedIncidents {
-			if q.valueOf(x.metricImpacts) > 0 {
-				hits++
-			}
-		}
+	return sumOverIncidentClasses(s.incidentClasses, func(k *incidentClass) meanWithConfidenceInterval {
+		share := min(1, k.meanOf(func(x *incident) float64 { return x.chanceOfLoss(q.valueOf(x.metricImpacts)) }))
 		switch {
-		case hits == 0 && ((scope.isSafeFrom(k) && q.isOnlyAckedLoss) || !q.includesAckedLoss):
+		case share == 0 && ((scope.isSafeFrom(k) && q.isOnlyAckedLoss) || !q.includesAckedLoss):
 			return meanWithConfidenceInterval{}
 		case len(k.simulatedIncidents) == 0:
 			return meanWithConfidenceInterval{0, 0, 1}
 		case k.alwaysLosesAckedRecords:
 			return meanWithConfidenceInterval{1, 1, 1}
 		}
-		share := float64(hits) / float64(len(k.simulatedIncidents))
-		n := s.independentSampleCount(k)
+		n := k.trialCount()
 		i := stats.ClopperPearsonInterval(int(math.Round(share*float64(n))), n, confidenceLevel)
 		return meanWithConfidenceInterval{share, i.Low, i.High}
 	})
 }
 
-const confidenceLevel = 0.95
+const (
+	confidenceLevel = 0.95
+	tailProbability = (1 - confidenceLevel) / 2
+	normalQuantile  = 1.96 // of 1 - tailProbability
+)
 
-// sumOverIncidentClasses returns baseline plus the sum of frequency times impact over all kinds of
+// sumOverIncidentClasses returns the sum of frequency times impact over all kinds of
 // incident. The confidence interval is built from the intervals of the terms, because each may be
 // one-sided (the method of variance estimates recovery; Zou and Donner, Construction of confidence
 // limits about effect measures, Statistics in Medicine 27, 2008).
 func sumOverIncidentClasses(
-	baseline float64,
 	classes []incidentClass,
 	impactOf func(*incidentClass) meanWithConfidenceInterval,
 ) meanWithConfidenceInterval {
-	total := baseline
+	total := 0.0
 	below := 0.0
 	above := 0.0
 	for i := range classes {
@@ -96,78 +151,51 @@ func sumOverIncidentClasses(
 	return meanWithConfidenceInterval{total, total - math.Sqrt(below), total + math.Sqrt(above)}
 }
 
-func square(x float64) float64 { return x * x }
+func square(x float64) float64 { return float64(x * x) }
 
-// impactPerIncident estimates the mean value of the measure q for one incident of kind k.
+// impactPerIncident returns the mean value of the measure q for one incident of kind k, with its confidence interval.
 func (s *Study) impactPerIncident(k *incidentClass, q impactMeasure) meanWithConfidenceInterval {
-	scope := s.layout.scopeByLabels[q.metricLabels]
-	switch {
-	case k.cannotLoseAckedRecords && q.isOnlyAckedLoss, len(k.simulatedIncidents) == 0 && !q.countsLostRecords:
-		// Return zero if the loss is ruled out, or if an unsimulated incident has no bound for this metric.
-		return meanWithConfidenceInterval{}
-	case len(k.simulatedIncidents) == 0:
-		acked, rejected := scope.meanLossBound(k)
-		if q.isOnlyAckedLoss {
-			return meanWithConfidenceInterval{0, 0, acked}
-		}
-		return meanWithConfidenceInterval{0, 0, acked + rejected}
-	}
-	values := make([]float64, len(k.simulatedIncidents))
-	for i, x := range k.simulatedIncidents {
-		values[i] = q.valueOf(x.metricImpacts)
-	}
-	if slices.Min(values) == 0 && slices.Max(values) == 0 {
-		if !q.includesAckedLoss || scope.isSafeFrom(k) {
-			return meanWithConfidenceInterval{}
-		}
-		return meanWithConfidenceInterval{
-			0,
-			0,
-			stats.ZeroEventUpperBound(s.independentSampleCount(k), confidenceLevel) *
-				s.maxLostAckedRecordsPerIncident(k, q.metricLabels),
-		}
-	}
-	stride := 1
-	if len(k.faultIndexes) > 0 {
-		stride = downtimeStratumCount
-	}
-	return estimateMean(values, s.independentSampleCount(k), stride)
+	return intervalOf(s.estimateImpact(k, q))
 }
 
-// estimateMean returns the mean of values, with a confidence interval.
-//
-// The argument independent is the number of distinct simulations. Values whose indexes differ by a
-// multiple of it come from the same simulation, so they are first averaged into one group.
-//
-// Groups that are stride apart have the same downtime and consecutive times of day. The variance is
-// estimated only from such pairs of groups, because differences between downtimes are not sampling
-// error (successive differences; Wolter, Introduction to Variance Estimation, 2007, 8.2).
-func estimateMean(values []float64, independent, stride int) meanWithConfidenceInterval {
-	mean := sumValues(values) / float64(len(values))
-	groups := make([]float64, min(independent, len(values)))
-	for i := range groups {
-		n := 0.0
-		for at := i; at < len(values); at += len(groups) {
-			groups[i] += values[at]
-			n++
+// estimateImpact estimates the mean value of the measure q for one incident of kind k. If the class can lose records
+// but has lost none, it returns an upper bound instead.
+func (s *Study) estimateImpact(k *incidentClass, q impactMeasure) (e stratified.Estimate, bound float64) {
+	scope := s.layout.scopeByLabels[q.metricLabels]
+	hasImpact := func(x incident) bool { return q.valueOf(x.metricImpacts) != 0 }
+	switch {
+	case k.cannotLoseAckedRecords && q.isOnlyAckedLoss, len(k.simulatedIncidents) == 0 && !q.countsLostRecords:
+		// The loss is ruled out, or an unsimulated incident has no bound for this metric.
+	case len(k.simulatedIncidents) == 0:
+		acked, rejected := scope.meanLossBound(k)
+		bound = acked
+		if !q.isOnlyAckedLoss {
+			bound += rejected
 		}
-		groups[i] /= n
+	case slices.ContainsFunc(k.simulatedIncidents, hasImpact):
+		for i, h := range k.strata {
+			e = e.Plus(h.share(), k.meanOfStratum(i, q))
+		}
+	case q.includesAckedLoss && !scope.isSafeFrom(k):
+		chance := stats.ZeroEventUpperBound(k.trialCount(), confidenceLevel)
+		bound = chance * s.maxLostAckedRecordsPerIncident(k, q.metricLabels)
 	}
-	pairs := len(groups) - stride
-	if pairs < 1 {
-		return meanWithConfidenceInterval{mean, math.Inf(-1), math.Inf(1)}
+	return e, bound
+}
+
+// meanOfStratum estimates the measure q for one incident of a stratum. It treats the incidents as independent, which
+// overstates the error that comes from their durations and times of day.
+func (k *incidentClass) meanOfStratum(stratum int, q impactMeasure) stratified.Estimate {
+	var sample []stratified.Observation
+	for i := range k.simulatedIncidents {
+		if x := &k.simulatedIncidents[i]; x.stratum == stratum {
+			sample = append(sample, stratified.Observation{Value: q.valueOf(x.metricImpacts), Draw: x.draw()})
+		}
 	}
-	squares := 0.0
-	for i := range pairs {
-		squares += square(groups[i+stride] - groups[i])
+	if len(sample) == 0 {
+		return stratified.Estimate{}
 	}
-	halfWidth := stats.StudentTCriticalValue(pairs, (1-confidenceLevel)/2) *
-		math.Sqrt(squares/2/float64(pairs)/float64(len(groups)))
-	e := meanWithConfidenceInterval{mean, mean - halfWidth, mean + halfWidth}
-	if slices.Min(values) >= 0 {
-		e.low = max(0, e.low)
-	}
-	return e
+	return stratified.MeanOf(sample)
 }
 
 // maxLostAckedRecordsPerIncident returns an upper bound on the acknowledged records that one incident of kind k can
@@ -177,18 +205,15 @@ func estimateMean(values []float64, independent, stride int) meanWithConfidenceI
 func (s *Study) maxLostAckedRecordsPerIncident(k *incidentClass, labels string) float64 {
 	at := s.metrics.indexOf(metricname.LossBoundAcked + labels)
 	scope := s.layout.scopeByLabels[labels]
-	sum := 0.0
 	lossSeconds := s.maxSecondsLostPerLeaderFailure()
-	for i := range k.simulatedIncidents {
-		x := &k.simulatedIncidents[i]
+	return k.meanOf(func(x *incident) float64 {
 		limit := s.metrics.faultFreeValueOf(metricname.RecordsGenerated + labels)
 		if at >= 0 {
 			limit = x.metricImpacts[at]
 		}
 		atRisk := min(limit, scope.recordsAtRisk(x.exposure, lossSeconds))
-		sum += max(1, atRisk+scope.recordsSparedByChance(k, x.exposure))
-	}
-	return sum / float64(len(k.simulatedIncidents))
+		return max(1, atRisk+scope.recordsSparedByChance(k, x.exposure))
+	})
 }
 
 // maxSecondsLostPerLeaderFailure returns the largest loss of acknowledged records that a leader
@@ -205,17 +230,6 @@ func (s *Study) maxSecondsLostPerLeaderFailure() float64 {
 		}
 	}
 	return longest
-}
-
-// independentSampleCount returns an upper bound on how many distinct batch-model simulations were
-// used for the incidents of kind k.
-func (s *Study) independentSampleCount(k *incidentClass) int {
-	if slices.ContainsFunc(k.simulatedIncidents, func(x incident) bool {
-		return len(x.faults) > 1 || x.usesHighPrecisionSampler
-	}) {
-		return len(k.simulatedIncidents)
-	}
-	return min(len(k.simulatedIncidents), s.Sampler.SampleCount())
 }
 
 func sumValues(values []float64) float64 {

@@ -5,85 +5,75 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// TestConfidenceIntervalCoversTrueTotalImpact sums the impact of two kinds of incident. One always
-// has a gamma-distributed impact, and the other has an impact in one case out of four. Of 1,000
-// confidence intervals, 92 to 99 % must contain the true sum; at 95 % coverage the standard error
-// is 0.7 %.
-func TestConfidenceIntervalCoversTrueTotalImpact(t *testing.T) {
-	t.Parallel()
-	const commonFrequency, rareFrequency, sampleCount = 40, 3, 24
-	trueSum := commonFrequency*10.0 + rareFrequency*0.25*100
-	covered := 0
-	for seed := range uint64(1000) {
-		draws := rng.New(seed, "costs", "test")
-		common := make([]float64, sampleCount)
-		rare := make([]float64, sampleCount)
-		for i := range sampleCount {
-			common[i] = 5 * (draws.Exp() + draws.Exp())
-			if draws.Bernoulli(0.25) {
-				rare[i] = 100
-			}
-		}
-		classes := []incidentClass{
-			{name: "usual", expectedCountPerRun: commonFrequency}, {name: "rare", expectedCountPerRun: rareFrequency},
-		}
-		e := sumOverIncidentClasses(0, classes, func(k *incidentClass) meanWithConfidenceInterval {
-			if k.name == "usual" {
-				return estimateMean(common, sampleCount, 1)
-			}
-			return estimateMean(rare, sampleCount, 1)
-		})
-		if e.low <= trueSum && trueSum <= e.high {
-			covered++
-		}
+// sampleWithoutSimulation applies the rules of allocation and stopping to one class with the given losses.
+func sampleWithoutSimulation(seed uint64, loss func(samplePoint) float64) meanWithConfidenceInterval {
+	s := &Study{layout: clusterLayout{spec: &scenario.Spec{Seed: seed}}}
+	s.metrics.columns = []metricColumn{{metricname.RecordsLostBuffer, aggregateSum, 0}}
+	s.metrics.faultFreeValues = metricValues{0}
+	s.incidentClasses = []incidentClass{{expectedCountPerRun: 1, strata: durationStrata}}
+	k := &s.incidentClasses[0]
+	k.incidentAt = func(p samplePoint) (x incident) {
+		x.metricImpacts = metricValues{loss(p)}
+		return x
 	}
-	if covered < 920 || covered > 990 {
-		t.Errorf("%d of 1,000 intervals hold the truth", covered)
+	q := s.metrics.measureOfColumn(0)
+	targets := []precisionTarget{{q, func(mean float64) float64 { return targetRelativeError * mean }}}
+	for counts := k.proportionalCounts(6); ; {
+		k.simulatedIncidents = append(k.simulatedIncidents, s.layout.missingIncidents(k, counts)...)
+		sources := s.sourcesOfExcessError(targets)
+		if len(sources) == 0 {
+			return s.expectedPerRun(q)
+		}
+		counts = s.allocate(sources)[0]
 	}
 }
 
-func TestSystematicSampleFollowsWeights(t *testing.T) {
+// The losses depend on a heavy-tailed duration, on the time of day and on skewed noise. With 200 seeds, a coverage of
+// 95 % has a standard error of 1.5 %, and the mean has one of 0.7 %. Stopping at a precision biases it slightly.
+func TestAdaptiveSampleCoversTrueLoss(t *testing.T) {
+	effort.SkipIfShort(t)
 	t.Parallel()
-	items := []int{0, 1, 2, 3}
-	taken := make([]int, len(items))
-	for seed := range uint64(500) {
-		chosen := systematicSample(items, func(i *int) float64 { return float64(*i) }, 5, seed)
-		if len(chosen) != 5 {
-			t.Fatalf("%d chosen, want 5", len(chosen))
-		}
-		for _, i := range chosen {
-			taken[i]++
-		}
+	const seeds = 200
+	d := scenario.RandomDuration{
+		Distribution: scenario.LognormalDistribution, Median: time.Minute, P99: 15 * time.Minute,
 	}
-	for i, n := range taken {
-		// The weights add up to 6, so item i should get i/6 of the 2,500 picks. Each call of
-		// systematicSample can deviate by at most one pick.
-		if want := 2500 * i / 6; !(math.Abs(float64(n-want)) <= 60) {
-			t.Errorf("thing %d was taken %d times, want about %d", i, n, want)
-		}
-	}
-}
-
-// TestDowntimeStrataPreserveMean checks the few representative downtimes that stand in for a
-// downtime distribution. Their mean must be within 5 % of the distribution's mean, which allows for
-// cutting off a long tail.
-func TestDowntimeStrataPreserveMean(t *testing.T) {
-	t.Parallel()
-	for _, d := range []scenario.RandomDuration{
-		{Distribution: scenario.FixedDistribution, Mean: time.Hour},
-		{Distribution: scenario.ExponentialDistribution, Mean: time.Hour},
-		{Distribution: scenario.LognormalDistribution, Median: 10 * time.Minute, P99: 2 * time.Hour},
+	for name, ofDuration := range map[string]func(float64) float64{ // Each has a mean of 1.
+		"constant":     func(float64) float64 { return 1 },
+		"proportional": func(p float64) float64 { return downtimeQuantile(&d)(p) / d.MeanDowntimeNanos() },
+		"long only":    func(p float64) float64 { return 200 * max(0, p-0.9) },
 	} {
-		sum := time.Duration(0)
-		for n := range downtimeStratumCount {
-			sum += meanDowntimeOfStratum(&d, n)
+		covered := 0
+		mean := 0.0
+		for seed := range uint64(seeds) {
+			draws := rng.New(seed, "losses", "test")
+			e := sampleWithoutSimulation(seed, func(p samplePoint) float64 {
+				return ofDuration(p.quantile) * (1 + math.Cos(2*math.Pi*p.phase)*2/3) * (draws.Exp() + draws.Exp()) / 2
+			})
+			mean += e.mean / seeds
+			if e.low <= 1 && 1 <= e.high {
+				covered++
+			}
 		}
-		if got, want := float64(sum)/downtimeStratumCount, d.MeanDowntimeNanos(); !(math.Abs(got/want-1) <= 0.05) {
-			t.Errorf("%+v: %v on average, want %v", d, time.Duration(got), time.Duration(want))
+		t.Logf("%s: %d of %d intervals contain 1, and the mean is %.3f", name, covered, seeds, mean)
+		if covered < 0.9*seeds || !(math.Abs(mean-1) <= 0.05) {
+			t.Errorf("%s: the estimate is biased, or its interval is too narrow", name)
+		}
+	}
+}
+
+func TestQuantilesFollowFrequenciesAndDurations(t *testing.T) {
+	t.Parallel()
+	at := byQuantile([]int{3, 1, 2}, func(i *int) float64 { return float64(*i) },
+		func(i *int) time.Duration { return time.Duration(*i) })
+	for quantile, want := range map[float64]int{0.16: 1, 0.17: 2, 0.49: 2, 0.51: 3, 1: 3} {
+		if got := *at(quantile); got != want {
+			t.Errorf("quantile %v is %d, want %d", quantile, got, want)
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/failures"
+	"github.com/kafkasim/kafkasim/models/flow"
 	"github.com/kafkasim/kafkasim/models/markov"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -115,14 +116,24 @@ func (s *Study) addLossSequenceIncidents(ctx context.Context, k incidentClass, p
 	for i := range paths {
 		k.expectedCountPerRun += paths[i].LossesPerYear
 	}
-	return s.sampleAndAddIncidentClass(ctx, &k, func(n int) []incident {
-		var chosen []incident
-		for i, path := range systematicSample(paths,
-			func(path *replicaSetLossSequence) float64 { return path.LossesPerYear }, n, s.layout.spec.Seed) {
-			chosen = append(chosen, incident{faults: s.layout.faultsOfLossSequence(&path, (float64(i)+0.5)/float64(n))})
-		}
-		return chosen
-	})
+	pathAt := byQuantile(paths, func(path *replicaSetLossSequence) float64 { return path.LossesPerYear },
+		(*replicaSetLossSequence).overlap)
+	k.strata = durationStrata
+	k.incidentAt = func(p samplePoint) incident {
+		return s.layout.incidentOfLossSequence(pathAt(p.quantile), s.layout.startOf(p))
+	}
+	return s.addRareIncidentClass(ctx, k)
+}
+
+// overlap returns how long all replicas are down or out of sync.
+func (path *replicaSetLossSequence) overlap() time.Duration {
+	lastStart := time.Duration(0)
+	firstEnd := scenario.Forever
+	for _, o := range path.OverlappingOutages {
+		lastStart = max(lastStart, o.Start)
+		firstEnd = min(firstEnd, o.Start+o.Duration)
+	}
+	return firstEnd - lastStart
 }
 
 // alwaysLosesRecords reports whether a sequence of outages is certain to lose records: it destroys
@@ -165,25 +176,19 @@ func losesReplicaData(kind scenario.FaultKind) bool {
 	return kind == scenario.DiskLoss || kind == scenario.MachineLoss || kind == scenario.RackLoss
 }
 
-// faultsOfLossSequence converts a sequence of outages to faults. The phase argument is their start
-// time, as a fraction of the load curve's period.
-func (l *clusterLayout) faultsOfLossSequence(path *replicaSetLossSequence, phase float64) []scenario.Fault {
-	at := incidentWarmupTime + time.Duration(phase*float64(l.loadCyclePeriod))
-	var faults []scenario.Fault
+// incidentOfLossSequence converts a sequence of outages to an incident that starts at the given time.
+func (l *clusterLayout) incidentOfLossSequence(path *replicaSetLossSequence, at time.Duration) (x incident) {
 	for _, b := range path.OverlappingOutages {
 		o := &path.outages[b.OutageIndex]
+		x.faultIndexes = append(x.faultIndexes, o.faultIndex)
 		for _, c := range o.Replicas {
-			f := l.spec.Faults[o.faultIndex]
-			f.Process = nil
-			f.IsSampled = true
+			f := failures.Occurrence(l.spec, &l.spec.Faults[o.faultIndex], at+b.Start-path.OverlappingOutages[0].Start,
+				max(time.Second, b.Duration-o.catchUpTime), l.brokerTarget(path.replicaSet[c]))
 			f.Kind = o.kind
-			f.At = at + b.Start - path.OverlappingOutages[0].Start
-			f.Duration = max(time.Second, b.Duration-o.catchUpTime)
-			f.Target = l.brokerTarget(path.replicaSet[c])
-			faults = append(faults, f)
+			x.faults = append(x.faults, f)
 		}
 	}
-	return faults
+	return x
 }
 
 // replicaSetsByRackSharing returns the distinct replica sets, grouped by their cluster and by which
@@ -242,7 +247,7 @@ func (s *Study) outagesOfFault(fault int, sets [][]int) []replicaSetOutage {
 	p := f.Process
 	replicationFactor := len(sets[0])
 	units := s.layout.possibleTargetsByFault[fault]
-	if len(units) == 0 {
+	if len(units) == 0 || p.Each == "client" {
 		return nil
 	}
 	// The rate is per year of uptime, not per calendar year.
@@ -308,23 +313,19 @@ func (l *clusterLayout) affectedReplicasByKind(faults []scenario.Fault, set []in
 // meanCatchUpTime returns how long replicas stay out of sync after their broker returns, averaged
 // over the single-failure samples of a fault.
 func (s *Study) meanCatchUpTime(fault int) time.Duration {
-	sum := time.Duration(0)
-	n := 0
-	for i := range s.incidentClasses {
-		if !slices.Equal(s.incidentClasses[i].faultIndexes, []int{fault}) {
-			continue
-		}
-		for _, x := range s.incidentClasses[i].simulatedIncidents {
-			for k, o := range x.outages {
-				if k < len(x.faults) {
-					sum += max(0, outageDuration(o)-x.faults[k].Duration)
-					n++
-				}
-			}
-		}
-	}
-	if n == 0 {
+	k := &s.incidentClasses[slices.IndexFunc(s.incidentClasses, func(k incidentClass) bool {
+		return slices.Equal(k.faultIndexes, []int{fault})
+	})]
+	outagesOf := func(x *incident) []flow.Outage { return x.outages[:min(len(x.outages), len(x.faults))] }
+	count := k.meanOf(func(x *incident) float64 { return float64(len(outagesOf(x))) })
+	if count == 0 {
 		return 0
 	}
-	return sum / time.Duration(n)
+	total := k.meanOf(func(x *incident) (sum float64) {
+		for i, o := range outagesOf(x) {
+			sum += float64(max(0, outageDuration(o)-x.faults[i].Duration))
+		}
+		return sum
+	})
+	return time.Duration(total / count)
 }

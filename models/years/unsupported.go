@@ -4,13 +4,13 @@ import "github.com/kafkasim/kafkasim/scenarios/scenario"
 
 // FindUnsupportedFault returns a description and the line number of the first random fault that the
 // yearly model cannot add up. The description is empty if there is none. The model handles brokers
-// that go down, faults of consumers and object store outages. The impact of other faults depends on
+// that go down or are cut off, faults of clients and object store outages. The impact of other faults depends on
 // what else happens at the same time.
 func FindUnsupportedFault(spec *scenario.Spec) (what string, line int) {
 	for i := range spec.Faults {
 		switch f := &spec.Faults[i]; f.Kind { //nolint:exhaustive // the default case rejects all other faults
 		case scenario.ConsumerCrash, scenario.ConsumerStop, scenario.ConsumerPause, scenario.ConsumerHang,
-			scenario.SlowDownstream, scenario.ObjectStoreOutage:
+			scenario.SlowDownstream, scenario.ObjectStoreOutage, scenario.ProducerCrash, scenario.NetworkPartition:
 		case scenario.BrokerCrash, scenario.BrokerStop, scenario.BrokerPause, scenario.MachineLoss, scenario.DiskLoss,
 			scenario.RackLoss:
 			if targetsController(f) {

@@ -17,8 +17,7 @@ type sampleWeightSummary struct {
 
 // minEffectiveSamples is the effective sample size below which a 95 % confidence interval is
 // reported as unreliable. At a size of 4, about 83 % of the intervals contain the true value (see
-// markov.Estimate). The limit is just below 4 because that size is normal: twelve simulated
-// incidents cover three downtimes, and often only the four with one of the downtimes lose records.
+// markov.Estimate).
 const minEffectiveSamples = 3.5
 
 // sampleWeightSummaryOf measures how evenly the simulated incidents contribute to the expected
@@ -33,8 +32,8 @@ func (s *Study) sampleWeightSummaryOf(q impactMeasure) sampleWeightSummary {
 			continue
 		}
 		w.sampleCount += len(k.simulatedIncidents)
-		for _, x := range k.simulatedIncidents {
-			cost := k.expectedCountPerRun / float64(len(k.simulatedIncidents)) * max(0, q.valueOf(x.metricImpacts))
+		for n, weight := range k.weights() {
+			cost := k.expectedCountPerRun * weight * max(0, q.valueOf(k.simulatedIncidents[n].metricImpacts))
 			all += cost
 			squares += square(cost)
 			w.largestIncidentShare = max(w.largestIncidentShare, cost)

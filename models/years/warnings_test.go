@@ -18,8 +18,9 @@ func TestWarnsWhenFewIncidentsDominate(t *testing.T) {
 		k := incidentClass{name: "a broker dies", expectedCountPerRun: 10, simulatedIncidents: make([]incident, 12)}
 		for i := range k.simulatedIncidents {
 			k.simulatedIncidents[i].metricImpacts = metricValues{10}
-			k.simulatedIncidents[i].usesHighPrecisionSampler = true
+			k.simulatedIncidents[i].ordinal = i
 		}
+		k.strata = []stratum{{0, 1}}
 		k.simulatedIncidents[7].metricImpacts = metricValues{largest}
 		return &Study{metrics: metricTable{
 			columns:         []metricColumn{{metricname.RecordsLostAcked, aggregateSum, 0}},

@@ -219,11 +219,3 @@ func StopsAnyProducer(spec *scenario.Spec) bool {
 		return slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool { return StopsProducer(spec, &f, &p) })
 	})
 }
-
-// StopsAnyGroup reports whether any fault of a scenario can take down consumer pods with their
-// zone.
-func StopsAnyGroup(spec *scenario.Spec) bool {
-	return slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool {
-		return slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool { return StopsGroup(spec, &f, &g) })
-	})
-}

@@ -6,6 +6,7 @@ package analyses
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -34,6 +35,9 @@ type Options struct {
 	Replayer *replay.Replayer
 }
 
+// ErrUnsupported is wrapped by the errors of Check.
+var ErrUnsupported = errors.New("cannot simulate")
+
 // Check returns an error if a further analysis of the scenario cannot run.
 func Check(spec *scenario.Spec, requested ...scenario.Analysis) error {
 	for _, analysis := range spec.FurtherAnalyses(requested...) {
@@ -41,7 +45,7 @@ func Check(spec *scenario.Spec, requested ...scenario.Analysis) error {
 		case scenario.OwnRuns:
 		case scenario.OneYear:
 			if _, err := models.ChooseModel(spec.ForAnalysis(analysis), modelname.Yearly); err != nil {
-				return fmt.Errorf("cannot simulate the year for period=year or --nines: %w", err)
+				return fmt.Errorf("%w the year for period=year or --nines: %w", ErrUnsupported, err)
 			}
 		}
 	}

@@ -13,25 +13,26 @@ import (
 // simulateYear returns the result of a year. It has no verdicts, because
 // those are listed in the result of the scenario's own runs.
 //
-// If an objective is undecided, the year is simulated once more with twice as many incidents. If that does not finish,
-// the first result is returned with the error.
+// While an objective is undecided, rounds of incidents are added. If one does not finish, the previous result is
+// returned with the error.
 func simulateYear(ctx context.Context, year *scenario.Spec, o *Options) (*result.Set, error) {
 	options := o.Model
 	options.Plane = modelname.Yearly
 	if o.Replayer != nil {
 		options.OnYearlyStudy = o.Replayer.SetIncidentsOfAddedYear
 	}
-	var first *result.Set
+	const maxAddedRounds = 2
+	var previous *result.Set
 	options.DesiredRunCount = func(done *result.Set) int {
-		if first == nil && slices.ContainsFunc(objectives.Evaluate(done, year), needsMoreSamples) {
-			first = done
+		if done.AddedRounds < maxAddedRounds && slices.ContainsFunc(objectives.Evaluate(done, year), needsMoreSamples) {
+			previous = done
 			return 2 * done.Replications
 		}
 		return done.Replications
 	}
 	set, err := o.Simulator(ctx, year, options)
 	if err != nil {
-		set = first
+		set = previous
 	}
 	if set != nil {
 		set.Objectives = nil

@@ -28,7 +28,7 @@ func (p *resultPair) rowsOfFurtherAnalyses(o *Options) (rows []*rowWithSamples, 
 		return nil, nil
 	}
 	for _, metric := range p.metricsOfFurtherAnalyses() {
-		isSelected := func(pattern string) bool { return matchesPattern(pattern, metric) }
+		isSelected := func(pattern string) bool { return MatchesPattern(pattern, metric) }
 		if len(o.MetricPatterns) > 0 && !slices.ContainsFunc(o.MetricPatterns, isSelected) {
 			continue
 		}

@@ -160,7 +160,7 @@ func (m *selectedMetric) keepMatchingStatistics(patterns []string) {
 	m.statisticNames = slices.DeleteFunc(m.statisticNames, func(statistic string) bool {
 		title := (&Row{Metric: m.name, Statistic: statistic}).Title()
 		return !slices.ContainsFunc(patterns, func(p string) bool {
-			return matchesPattern(p, m.name) || matchesPattern(p, title)
+			return MatchesPattern(p, m.name) || MatchesPattern(p, title)
 		})
 	})
 }
@@ -187,8 +187,8 @@ func firstLabelKey(labels string) string {
 	return key
 }
 
-// matchesPattern reports whether name matches pattern, in which * matches any text.
-func matchesPattern(pattern, name string) bool {
+// MatchesPattern reports whether name matches pattern, in which * matches any text.
+func MatchesPattern(pattern, name string) bool {
 	parts := strings.Split(pattern, "*")
 	if len(parts) == 1 {
 		return pattern == name

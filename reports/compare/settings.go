@@ -20,26 +20,46 @@ type SettingChange struct {
 // A writtenSetting is one scalar in a scenario or in a file that it imports.
 type writtenSetting struct{ path, value string }
 
+var keysShownSeparately = []string{"scenario", "description", "runs", "replications", "seed", "objectives", "expect"}
+
+func withoutKeys(settings []writtenSetting, keys []string) []writtenSetting {
+	return slices.DeleteFunc(settings, func(s writtenSetting) bool {
+		return slices.ContainsFunc(keys, func(key string) bool { return strings.HasPrefix(s.path+".", key+".") })
+	})
+}
+
+// SettingsChangedBetween is like Comparison.ChangedSettings for two versions of a scenario, but includes overrides.
+func SettingsChangedBetween(a, b *scenario.Spec) []SettingChange {
+	read := func(spec *scenario.Spec) []writtenSetting {
+		settings := readYAMLSettings(spec.Text)
+		for _, o := range spec.Overrides {
+			settings = append(settings, writtenSetting{o.Path, o.Value})
+		}
+		return withoutKeys(settings, keysShownSeparately)
+	}
+	return appendFileChanges(diffSettings(read(a), read(b)), a.Files, b.Files)
+}
+
 // changedSettings returns the settings that differ between two scenarios, and between the files that
 // both import. It omits the keys that an override replaces, and those that reports show separately.
 func changedSettings(a, b *Input) (changes []SettingChange) {
-	ignored := []string{"scenario", "description", "runs", "replications", "seed", "objectives", "expect"}
+	ignored := slices.Clone(keysShownSeparately)
 	for _, override := range slices.Concat(a.Overrides, b.Overrides, a.Set.About.Overrides, b.Set.About.Overrides) {
 		key, _, _ := strings.Cut(override, "=")
 		ignored = append(ignored, key)
 	}
-	read := func(in *Input) []writtenSetting {
-		return slices.DeleteFunc(readYAMLSettings(in.Set.About.Text), func(s writtenSetting) bool {
-			return slices.ContainsFunc(ignored, func(key string) bool { return strings.HasPrefix(s.path+".", key+".") })
-		})
-	}
-	changes = diffSettings(read(a), read(b))
-	if len(a.Files) != len(b.Files) { // The files cannot be paired by position.
+	read := func(in *Input) []writtenSetting { return withoutKeys(readYAMLSettings(in.Set.About.Text), ignored) }
+	return appendFileChanges(diffSettings(read(a), read(b)), a.Files, b.Files)
+}
+
+// appendFileChanges adds the changes in imported files, which replace those of the files' names.
+func appendFileChanges(changes []SettingChange, a, b []scenario.File) []SettingChange {
+	if len(a) != len(b) { // The files cannot be paired by position.
 		return changes
 	}
-	for i, fileA := range a.Files {
-		if inFile := diffSettings(readFileSettings(fileA), readFileSettings(b.Files[i])); len(inFile) > 0 {
-			isFileName := func(c SettingChange) bool { return c.A == fileA.Name && c.B == b.Files[i].Name }
+	for i, fileA := range a {
+		if inFile := diffSettings(readFileSettings(fileA), readFileSettings(b[i])); len(inFile) > 0 {
+			isFileName := func(c SettingChange) bool { return c.A == fileA.Name && c.B == b[i].Name }
 			changes = append(slices.DeleteFunc(changes, isFileName), inFile...)
 		}
 	}

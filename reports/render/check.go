@@ -19,7 +19,7 @@ func WriteCheckReport(w io.Writer, r *gate.Report, options TerminalOptions) erro
 
 // maxJobSummaryBytes limits the size of a CI job summary. GitHub Actions accepts 1 MiB per workflow
 // step.
-const maxJobSummaryBytes = 1<<20 - 8192
+const maxJobSummaryBytes = 1<<20 - 32768
 
 // WriteCheckMarkdown writes the result of `kafkasim check` as a CI job summary, with all findings.
 // Scenarios and notes that do not fit in maxJobSummaryBytes are omitted, and only the number of
@@ -67,10 +67,12 @@ func checkNotes(r *gate.Report) []string {
 
 func checkReport(r *gate.Report, outcomes outcomeList, notes []string) *document {
 	return &document{
-		title: "Result of kafkasim check", verdict: checkVerdict(r), lead: []block{outcomes}, sections: []section{
+		title: "Result of kafkasim check", verdict: checkVerdict(r),
+		sections: append(checkedYears(r), []section{
+			{blocks: []block{outcomes}},
 			{blocks: paragraphs(faintParagraph, notes...)},
 			{visibility: inPagesOnly, blocks: []block{paragraph{"Baseline: ", styleFaint, r.BaselinePath}}},
-		},
+		}...),
 	}
 }
 

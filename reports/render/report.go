@@ -39,7 +39,8 @@ func ReportFigures(set *result.Set) []*plot.Figure {
 	if f := dayChart(set); f != nil {
 		overview = append(overview, f)
 	}
-	return slices.Concat(overview, waitCharts(set), plot.ResultTimeCharts(set), plot.ResultDistributions(set))
+	return slices.Concat(overview, waitCharts(set), plot.ResultTimeCharts(set), plot.ResultDistributions(set),
+		rateEffectCharts(set))
 }
 
 // resultReport builds the report document for a result.
@@ -74,6 +75,7 @@ func resultReport(set *result.Set) *document {
 		pathSection(set),
 		ninesSection(set),
 		yearlyModelSection(set),
+		rateEffectSection(set),
 		warningSection(diag.Texts(set.WarningsWithoutCaveats()), nil),
 		{
 			id:         "cause",

@@ -373,3 +373,16 @@ func yearlyModelSection(set *result.Set) section {
 	}
 	return s
 }
+
+// rateEffectSection shows which failure rate decides the nines of a result, or of the year beside it.
+func rateEffectSection(set *result.Set) section {
+	s := section{id: "rates", title: "Which assumption decides the nines", visibility: inPagesOnly}
+	if y := set.YearlyBreakdown(); y != nil && len(y.RateEffects) > 0 {
+		s.blocks = []block{chartGrid{build: func() []*plot.Figure { return rateEffectCharts(set) }}}
+	}
+	return s
+}
+
+func rateEffectCharts(set *result.Set) []*plot.Figure {
+	return plot.RateEffects(cmp.Or(set.Yearly, set))
+}

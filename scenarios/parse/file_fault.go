@@ -308,6 +308,11 @@ type rawFleetFailures struct {
 	machineKind      yamlValue[scenario.MachineKind]
 	failureRateLevel yamlValue[scenario.FailureRateLevel]
 	cluster          yamlValue[string]
+	included         yamlValue[[]yamlValue[scenario.OptionalFailures]]
+}
+
+var optionalFailureChoices = []enumChoice[scenario.OptionalFailures]{
+	{"network", scenario.NetworkFailures}, {"producers", scenario.ProducerFailures},
 }
 
 func fleetSchema(f *rawFleetFailures) mapSchema {
@@ -323,6 +328,14 @@ func fleetSchema(f *rawFleetFailures) mapSchema {
 			"which estimate of the failure rates to use (default: likely)",
 			false,
 			enumDecoder(&f.failureRateLevel, failureRateChoices...),
+		},
+		{
+			"include",
+			"further failures: network cuts brokers off from their cluster, and producers crashes producer instances",
+			false,
+			listDecoder(&f.included, maxListEntries, func(v *yamlValue[scenario.OptionalFailures]) decoder {
+				return enumDecoder(v, optionalFailureChoices...)
+			}),
 		},
 		{"cluster", "the affected cluster (default: all)", false, nameDecoder(&f.cluster)},
 	}}

@@ -30,6 +30,9 @@ func (s *resolver) importFailureTrace(f *rawFault, rule scenario.FaultSyntax, cl
 		s.errorf(f.traceFile.node.Position, "file: %v", err)
 		return nil
 	}
+	if f.kind.val == scenario.NetworkPartition {
+		rule.AllowedTargets = []scenario.TargetKind{scenario.TargetBroker}
+	}
 	failures, assumedStart, err := s.parseFailureTrace(source, f.kind.val, rule, cluster)
 	if err != nil {
 		s.errorf(f.traceFile.node.Position, "file: %s, %v", f.traceFile.val, err)

@@ -129,6 +129,7 @@ func (s *resolver) checkFaultKeys(f *rawFault, n *node, rule scenario.FaultSynta
 		switch {
 		case given == nil && key == "between" && f.target.isSet():
 			// Leave it to resolveFaultTarget to report target: used in place of between:.
+		case key == "between" && f.isRandom() && rule.AllowsBetweenKey: // The key each selects the nodes.
 		case given == nil && key == "to" && kind == scenario.Reassign:
 			s.errorf(n.Position, "to is missing in a reassign; add the destination brokers, such as to: [4, 5, 6]")
 		case given == nil && slices.Contains(rule.RequiredKeys, key):

@@ -48,6 +48,9 @@ func (s *resolver) expandFleetEntry(v *yamlValue[rawFault]) {
 			FailureRateLevel: f.failureRateLevel.orDefault(scenario.LikelyFailureRates),
 			SourceLine:       max(0, v.node.Line),
 		}
+		for _, option := range f.included.val {
+			c.Fleet.Included |= option.val
+		}
 		for _, fault := range s.spec.FailurePresetFaults(i) {
 			s.spec.Faults = append(s.spec.Faults, fault)
 			s.file.faults.val = append(s.file.faults.val, yamlValue[rawFault]{

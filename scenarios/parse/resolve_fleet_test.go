@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"math"
 	"strings"
 	"testing"
 
@@ -63,5 +64,36 @@ func TestWithFailureRatesMatchesRatesKeyInFile(t *testing.T) {
 	slow := high.Clusters[0].ReReplicationRate()
 	if fast != 200e6 || slow != 50e6 {
 		t.Errorf("copies %v at low rates and %v at high ones, want 200 and 50 MB/s", fast, slow)
+	}
+}
+
+func TestFleetIncludesOptionalFailuresAndVariesPairs(t *testing.T) {
+	t.Parallel()
+	const text = `scenario: fleet
+duration: 365 d
+cluster: {brokers: 6, racks: 3}
+topics: [{name: t, partitions: 6, replication_factor: 3}]
+producers: [{name: p, topic: t, instances: 10, rate: 10/s, record_size: 1 KB}]
+faults: [{fleet: aws_ebs`
+	for _, c := range []struct {
+		keys, cause string
+		want        float64
+	}{
+		{"", "a broker cut off", 0},
+		{", include: [network]", "a broker cut off", 6 * 0.01},
+		{", include: [network]", "a producer crash", 0},
+		{", include: [network, producers]", "a producer crash", 10 * 0.6},
+		{"", "a machine reboots in a pair", 6 * 0.25 * 0.02 / 2},
+	} {
+		spec := mustParse(t, text+c.keys+"}]").WithFailureRates(scenario.LowFailureRates)
+		got := 0.0
+		for i := range spec.Faults {
+			if f := &spec.Faults[i]; f.Process.ReportedCause() == c.cause {
+				got += spec.FailuresPerYear(f)
+			}
+		}
+		if !(math.Abs(got-c.want) <= 0.01*c.want) {
+			t.Errorf("%+v: got %v per year at the low rates", c, got)
+		}
 	}
 }

@@ -187,7 +187,9 @@ func buildAllFaultTraits() []FaultTraits {
 			Name:        "partition",
 			Description: "a network partition blocks all traffic between two sets of nodes",
 			Scope:       AffectsNetwork,
-			YAMLSyntax:  FaultSyntax{RequiredKeys: []string{"between"}, AllowsBetweenKey: true},
+			YAMLSyntax: FaultSyntax{
+				RequiredKeys: []string{"between"}, AllowsBetweenKey: true, AllowedFailureUnits: []string{"broker"},
+			},
 		},
 		{
 			Name:        "network_delay",

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -61,6 +62,9 @@ type FaultProcess struct {
 	Cause string `json:",omitempty"`
 	// Human is true if the fault is a human error, against which no replication factor protects.
 	Human bool `json:",omitempty"`
+	// PairingFactor, unless it is 0, corrects PerYear for the share of paired failures at the fleet's rates. It is not
+	// hashed, because it follows from the rates.
+	PairingFactor float64 `json:"-"`
 }
 
 // CorrelatedFailure selects the brokers that go down together in one random failure. They are
@@ -114,7 +118,7 @@ func (p *FaultProcess) MeanUptimeNanos() float64 {
 	case p.Law == LognormalFaults:
 		return lognormalMean(p.Median, p.P99)
 	case p.PerYear > 0:
-		return float64(Year) / p.PerYear
+		return float64(Year) / (p.PerYear * cmp.Or(p.PairingFactor, 1))
 	}
 	return float64(p.MTBF)
 }

@@ -34,6 +34,9 @@ func (s *Spec) DescribeFaultParts(f *Fault) (target, peers, severity string) {
 	if f.Process == nil && len(f.Between[0]) > 0 {
 		return s.describeTargets(f.Between[0]), s.describeTargets(f.Between[1]), describeSeverity(f)
 	}
+	if f.Kind == NetworkPartition {
+		peers = "the rest of the cluster"
+	}
 	if f.Kind == GroupSwitchToMirror {
 		if x, ok := s.FailoverOf(f.Target.Group); ok && s.Faults[x.Fault].Switch == f.Switch {
 			peers = "cluster " + s.Clusters[x.Cluster].Name

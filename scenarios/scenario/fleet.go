@@ -51,8 +51,18 @@ const (
 type FailurePreset struct {
 	MachineKind      MachineKind
 	FailureRateLevel FailureRateLevel
-	SourceLine       int // line number of the fleet key in the scenario file, for messages
+	SourceLine       int              // line number of the fleet key in the scenario file, for messages
+	Included         OptionalFailures `json:",omitempty"`
 }
+
+// OptionalFailures is a set of the failures that a preset has only on request.
+type OptionalFailures uint8
+
+// The members of OptionalFailures.
+const (
+	NetworkFailures OptionalFailures = 1 << iota
+	ProducerFailures
+)
 
 // HasFailurePreset reports whether any cluster takes its random faults from a preset (the fleet
 // key).
@@ -68,7 +78,9 @@ func (s *Spec) WithFailureRates(r FailureRateLevel) *Spec {
 		if c.Fleet.MachineKind == 0 {
 			return FailurePreset{}
 		}
-		return FailurePreset{MachineKind: c.Fleet.MachineKind, FailureRateLevel: r, SourceLine: c.Fleet.SourceLine}
+		preset := c.Fleet
+		preset.FailureRateLevel = r
+		return preset
 	})
 }
 
@@ -146,7 +158,7 @@ func (s *Spec) FailurePresetFaults(cluster int) []Fault {
 	c := &s.Clusters[cluster]
 	var all []Fault
 	for _, row := range failureModes {
-		if !slices.Contains(row.machineKinds, c.Fleet.MachineKind) {
+		if !row.isPartOf(c.Fleet) {
 			continue
 		}
 		for _, f := range row.randomFaults(c) {
@@ -160,6 +172,10 @@ func (s *Spec) FailurePresetFaults(cluster int) []Fault {
 		}
 	}
 	return all
+}
+
+func (m *failureMode) isPartOf(p FailurePreset) bool {
+	return slices.Contains(m.machineKinds, p.MachineKind) && p.Included&m.option == m.option
 }
 
 // randomFaults returns the random faults of a failure mode: one fault, or two if some of the failures are
@@ -191,6 +207,8 @@ func (m *failureMode) randomFaults(c *Cluster) []Fault {
 		// Halve the rate, because each correlated burst contains two failures.
 		severe.PerYear *= correlatedFailureFraction / 2
 		severe.Together = CorrelatedFailure{Brokers: 2, Within: correlatedFailureWindow}
+		typical.PairingFactor = typical.pairingFactorAt(pairedFailureShares[level])
+		severe.PairingFactor = severe.pairingFactorAt(pairedFailureShares[level])
 		return []Fault{{Kind: kind, Process: &typical}, {Kind: kind, Process: &severe}}
 	case m.totalDataLossProbability > 0:
 		typical.PerYear *= 1 - m.totalDataLossProbability
@@ -204,6 +222,9 @@ func (m *failureMode) randomFaults(c *Cluster) []Fault {
 // FailureCauseTitle returns the name under which reports show a cause of failures. The causes of the
 // presets keep their original names in files, because those names are hashed and select random streams.
 func FailureCauseTitle(cause string) string {
+	if single, isPaired := strings.CutSuffix(cause, pairedCauseSuffix); isPaired {
+		return FailureCauseTitle(single) + pairedCauseSuffix
+	}
 	return cmp.Or(map[string]string{
 		"a process crashes":         "a broker crash",
 		"a broker freezes":          "a broker freeze",

@@ -15,6 +15,7 @@ type lowLikelyHighEstimates [3]float64
 // rates and their sources. docs/years.md lists all failure modes and their sources.
 type failureMode struct {
 	machineKinds         []MachineKind
+	option               OptionalFailures // 0 if every preset has the failure
 	causeDescription     string
 	failingComponentType string // type of component that fails independently, such as "broker" or "rack"
 	faultKind            FaultKind
@@ -58,17 +59,19 @@ func annualRatesFromMonthlyRates(low, likely, high float64) lowLikelyHighEstimat
 	return lowLikelyHighEstimates{12 * low, 12 * likely, 12 * high}
 }
 
-// correlatedFailureFraction is the fraction of machine failures that occur in bursts, that is,
-// within correlatedFailureWindow of another failure (Ford et al., OSDI 2010, section 4.1). A burst
-// is modelled as two failures in one rack.
+// correlatedFailureFraction is the likely fraction of machine failures that occur within correlatedFailureWindow of
+// another one in the same rack. It is a judgement. Ford et al. (OSDI 2010, section 4.1) measured it for mostly
+// temporary outages in cells of thousands of nodes, where the second node need not belong to the same Kafka cluster.
 const (
 	correlatedFailureFraction = 0.37
 	correlatedFailureWindow   = 120 * time.Second
 )
 
+var pairedFailureShares = lowLikelyHighEstimates{0.02, correlatedFailureFraction, 0.5}
+
 // failureModes lists every kind of random failure that a failure preset can contain.
 var failureModes = slices.Concat(processFailureModes, machineFailureModes, diskFailureModes, outageFailureModes,
-	operationalFailureModes)
+	operationalFailureModes, optionalFailureModes)
 
 var processFailureModes = []failureMode{
 	{
@@ -281,6 +284,33 @@ var operationalFailureModes = []failureMode{
 		downtime:             downtimeDistribution{10 * time.Minute, 2 * time.Hour},
 		rateEvidenceLevel:    evidenceEstimated,
 		citations:            "at least one public incident ([Honeycomb])",
+	},
+}
+
+var optionalFailureModes = []failureMode{
+	{
+		machineKinds:         AllMachineKinds,
+		option:               NetworkFailures,
+		causeDescription:     "a broker cut off",
+		failingComponentType: "broker",
+		faultKind:            NetworkPartition,
+		failuresPerYear:      lowLikelyHighEstimates{0.01, 0.1, 1},
+		downtime:             downtimeDistribution{time.Minute, 30 * time.Minute},
+		rateEvidenceLevel:    evidenceEstimated,
+		citations: "no published figure for partitions that spare the clients; a new data centre has about four " +
+			"random losses of connectivity a year, of 30 min each ([Dean])",
+	},
+	{
+		machineKinds:         AllMachineKinds,
+		option:               ProducerFailures,
+		causeDescription:     "a producer crash",
+		failingComponentType: "client",
+		faultKind:            ProducerCrash,
+		failuresPerYear:      lowLikelyHighEstimates{0.6, 2.8, 12},
+		// Other instances take over the traffic, so only the records in memory are lost.
+		downtime:          downtimeDistribution{time.Millisecond, time.Millisecond},
+		rateEvidenceLevel: evidenceEstimated,
+		citations:         "servers fail 0.6 ([Dean]) to 2.8 times a year ([Ford]), and applications also crash",
 	},
 }
 

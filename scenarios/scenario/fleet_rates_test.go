@@ -48,7 +48,13 @@ func failureModeMarkdownTable() string {
 	var b strings.Builder
 	b.WriteString("| Failure | Fleet | Times per year | Effect | Downtime | Evidence |\n|---|---|---|---|---|---|\n")
 	for _, r := range failureModes {
-		where := "all"
+		where := map[OptionalFailures]string{
+			0: "all", NetworkFailures: "all, with `network`", ProducerFailures: "all, with `producers`",
+		}[r.option]
+		downtime := formatRoughDuration(r.downtime.median)
+		if r.downtime.p99 > r.downtime.median {
+			downtime = "typically " + downtime + ", rarely " + formatRoughDuration(r.downtime.p99)
+		}
 		if len(r.machineKinds) < len(AllMachineKinds) {
 			var names []string
 			for _, m := range AllMachineKinds {
@@ -58,10 +64,9 @@ func failureModeMarkdownTable() string {
 			}
 			where = strings.Join(names, ", ")
 		}
-		fmt.Fprintf(&b, "| %s | %s | %s per %s | %s | typically %s, rarely %s | %s: %s |\n",
+		fmt.Fprintf(&b, "| %s | %s | %s per %s | %s | %s | %s: %s |\n",
 			FailureCauseTitle(r.causeDescription), where, formatEstimates(r.failuresPerYear, ""),
-			r.failingComponentType, r.describeEffect(), formatRoughDuration(r.downtime.median),
-			formatRoughDuration(r.downtime.p99), r.rateEvidenceLevel, r.citations)
+			r.failingComponentType, r.describeEffect(), downtime, r.rateEvidenceLevel, r.citations)
 	}
 	b.WriteString("\nOutages can also destroy the data of the brokers that go down:\n\n")
 	b.WriteString("| Failure | Fleet | Affected brokers that lose their data in a typical outage | Share of outages " +
@@ -90,7 +95,7 @@ func (m *failureMode) describeEffect() string {
 		effect += " of every broker that has a replica of one partition"
 	}
 	if m.hasCorrelatedBursts {
-		effect += fmt.Sprintf(". In %g %% of cases, two machines fail together", 100*correlatedFailureFraction)
+		effect += ". By our judgement, " + formatEstimates(toPercent(pairedFailureShares), " %") + " fail in pairs"
 	}
 	return effect
 }

@@ -502,6 +502,7 @@ enums:
       kind: {broker: broker_pause, disk: disk_loss, machine: machine_loss, rack: rack_loss, zone: zone_loss, cluster: broker_crash, controller: controller_crash, client: consumer_crash}
   faults.fleet: {each: {faults: {fleet: {fleet: $value}}}}
   faults.rates: {each: {faults: {fleet: {fleet: aws_ebs, rates: $value}}}}
+  faults.include: {each: {faults: {fleet: {fleet: aws_ebs, include: [$value]}}}}
 
 files:
   server.properties: "num.replica.fetchers=2\nreplica.lag.time.max.ms=10000\nleader.imbalance.check.interval.seconds=20\nlog.retention.check.interval.ms=10000\n"

@@ -62,7 +62,7 @@ func (st *Stage) applyIncidentOutcome(
 
 // countLosses counts the records that an outcome loses or duplicates in one partition of a class.
 func (st *Stage) countLosses(p int32, class *partitionClass, at sim.Time, o *impact.Outcome) {
-	tail := float64(o.UnreplicatedRecords.DrawRecordCount(st.random.Float64()))
+	tail := st.unreplicatedRecords(o)
 	lastWrite := at.Add(max(0, o.UnderReplicatedTime-o.LeaderlessTime))
 	ways := waysInRun(o, at)
 	ways.LostAcked = ways.LostAcked.ScaledTo(o.LostAckedRecords)

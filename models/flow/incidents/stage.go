@@ -39,6 +39,7 @@ type Stage struct {
 	rankedIncidents []rankedIncident // empty unless impacts are kept
 
 	fencedBrokerCount          float64
+	tails                      averagedTails
 	clusterOutages             []ClusterOutage
 	failovers                  []failover
 	transactionOutages         TransactionOutages

@@ -52,6 +52,8 @@ func changeFromBaseline(to *scenarioNode) *ScenarioChange {
 		for _, change := range l.guaranteeDiff.Weaker {
 			f := newFailure(describeGuaranteeChange(change))
 			f.settingNames = change.SettingNames()
+			f.isAboutAvailability = change.Kind == guarantee.BrokerOutageTolerance ||
+				change.Kind == guarantee.RackOutageTolerance
 			c.WeakenedGuarantees = append(c.WeakenedGuarantees, f)
 		}
 		for _, change := range l.guaranteeDiff.Stronger {

@@ -42,6 +42,21 @@ type Input struct {
 	FailOnVersionDrift bool
 	IsStandardFault    bool   // whether a fault of --faults standard replaces the scenario's own
 	ViolatedGuarantee  string // description of a guarantee that the simulated runs violated; "" if none
+	// MetricPatterns, unless it is empty, selects the metrics whose regression fails the check.
+	MetricPatterns []string
+	// AddedRounds counts how often the samples of each analysis were extended because of UnsettledLosses.
+	AddedRounds map[scenario.Analysis]int
+}
+
+// Analyses returns the scenario's own runs and its further analyses.
+func (in *Input) Analyses() []scenario.Analysis {
+	return slices.Insert(in.Current.Spec.FurtherAnalyses(), 0, scenario.OwnRuns)
+}
+
+// comparesFigures reports whether there are two versions whose figures can be compared.
+func (in *Input) comparesFigures() bool {
+	return in.Baseline != nil && !in.IsUnchanged && in.ComparisonScope != ScopeNone &&
+		in.Current.Set.HardwareGuess == nil
 }
 
 // IsUnfinished reports whether the time limit cut short the scenario's runs, or a further analysis of either version.
@@ -68,6 +83,7 @@ func Evaluate(in *Input) (ScenarioReport, error) {
 	// A weakened guarantee is a change even if the results are equal, as when compaction is enabled.
 	c.IsUnchanged = in.Baseline != nil && in.IsUnchanged && len(in.WeakenedGuarantees) == 0
 	c.Coverage = in.Current.Set.YearlyBreakdown().DescribeCoverage()
+	c.Year = summarizeYear(in)
 	if in.ViolatedGuarantee != "" {
 		c.Findings = append(c.Findings, Finding{Severity: SeverityFailure, Message: in.ViolatedGuarantee})
 	}
@@ -75,10 +91,10 @@ func Evaluate(in *Input) (ScenarioReport, error) {
 	c.checkObjectives(in)
 	c.checkAlerts(in)
 	switch {
-	case in.Baseline == nil, in.ComparisonScope == ScopeNone, c.HardwareGuess != nil && !in.IsUnchanged:
+	case in.Baseline == nil, in.ComparisonScope == ScopeNone:
 	case in.IsUnchanged:
 		c.checkKafkasimVersionDrift(in)
-	default:
+	case in.comparesFigures():
 		if err := c.compareKeyMetrics(in); err != nil {
 			return c, err
 		}
@@ -103,7 +119,7 @@ func EvaluateWithoutRuns(in *Input) ScenarioReport {
 			c.Findings = append(c.Findings, Finding{Severity: SeverityWarning, Message: w.Message, Line: w.Line})
 		}
 	}
-	c.Findings = append(c.Findings, in.WeakenedGuarantees...)
+	c.Findings = append(c.Findings, in.guaranteeFindings()...)
 	for _, message := range in.Notes {
 		c.Findings = append(c.Findings, Finding{Severity: SeverityNotice, Message: message})
 	}

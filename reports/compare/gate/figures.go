@@ -3,6 +3,7 @@ package gate
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -54,6 +55,8 @@ var keyMetricStatistics = []metricStatistic{
 
 // storedStatistics lists the key statistics, and those that a baseline stores if the scenario has a year.
 var storedStatistics = slices.Concat(keyMetricStatistics, []metricStatistic{
+	{metric: metricname.DurabilityAckedNines},
+	{metric: metricname.DurabilityEndToEndNines},
 	{metric: scenario.OneYear.Label(metricname.DurabilityAckedNines)},
 	{metric: scenario.OneYear.Label(metricname.DurabilityEndToEndNines)},
 })
@@ -94,7 +97,7 @@ func KeyMetricValues(set *result.Set) []KeyMetricValue {
 			continue // The figures of a scenario that is itself a year have no label.
 		}
 		m, found := set.SourceMetric(f.metric)
-		if !found {
+		if !found || (isOwnDurability(f.metric) && (m.Unit == "nines") != (set.Years != nil)) {
 			continue
 		}
 		value := m.Mean
@@ -107,6 +110,12 @@ func KeyMetricValues(set *result.Set) []KeyMetricValue {
 		}
 	}
 	return all
+}
+
+// isOwnDurability reports whether a metric is a durability of the scenario's own runs. A baseline has it in nines if
+// they come from the yearly model, and otherwise in percent. Earlier releases always wrote percent.
+func isOwnDurability(metric string) bool {
+	return strings.HasPrefix(metric, "durability.") && scenario.IsOfOwnRuns(metric)
 }
 
 // quantileOf returns the lowest recorded quantile of m at or above p. It falls back to the highest
@@ -133,6 +142,9 @@ func describeChangedKeyMetrics(before map[string]string, after []KeyMetricValue)
 	var descriptions []string
 	for _, f := range storedStatistics {
 		name := f.title()
+		if isOwnDurability(name) && (before[name] == "" || now[name] == "") {
+			continue
+		}
 		if was, is := cmp.Or(before[name], "0"), cmp.Or(now[name], "0"); was != is {
 			descriptions = append(descriptions, name+" "+was+" → "+is)
 		}

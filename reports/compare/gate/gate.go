@@ -3,7 +3,8 @@
 //
 // A change fails if it weakens a guarantee or reduces retention, removes or loosens an objective,
 // hides a fault from the objectives, breaks an objective that used to pass, or makes a metric
-// significantly worse in paired runs. Optionally, it also fails if a metric differs only because
+// significantly worse in paired runs. It passes only if twice the loss is ruled out.
+// Optionally, it also fails if a metric differs only because
 // the kafkasim version changed.
 //
 // MatchWithBaseline pairs the scenarios with the baseline and performs the comparisons that need no
@@ -71,7 +72,8 @@ type Finding struct {
 	File     string // file that the finding refers to; "" for the scenario file
 	Line     int    // line number in File; 0 if no line applies
 
-	settingNames []string // the Kafka settings that can cause the finding
+	settingNames        []string // the Kafka settings that can cause the finding
+	isAboutAvailability bool     // whether it is a weaker guarantee that writes continue
 }
 
 // Text returns the finding's message for output that has no field for the severity.
@@ -98,6 +100,7 @@ type ScenarioReport struct {
 	IsTimedOut           bool                  // whether the time limit expired before there was any run to evaluate
 	HardwareGuess        *result.HardwareGuess // nil unless the default hardware is the bottleneck
 	Coverage             string                // sentences on the failures that a yearly result covers; otherwise ""
+	Year                 *YearSummary          // nil without a yearly result
 	Findings             []Finding             // findings of the check, sorted by descending severity
 	ElapsedSeconds       float64               // wall-clock duration of the check
 }

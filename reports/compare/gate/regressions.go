@@ -18,13 +18,15 @@ import (
 func (c *ScenarioReport) compareKeyMetrics(in *Input) error {
 	hasNoEffect := len(in.Current.Set.Alerts)+len(in.Baseline.Set.Alerts) == 0 &&
 		len(in.WeakenedGuarantees)+len(in.StrengthenedGuarantees) == 0
-	for _, analysis := range slices.Insert(in.Current.Spec.FurtherAnalyses(), 0, scenario.OwnRuns) {
+	for _, analysis := range in.Analyses() {
 		areEqual, err := c.compareAnalysis(in, analysis)
 		if err != nil {
 			return fmt.Errorf("comparing %s with the baseline: %w", in.Current.Spec.Name, err)
 		}
 		hasNoEffect = hasNoEffect && areEqual
 	}
+	c.addUnsettledLosses(in)
+	c.warnAboutUnusedPatterns(in)
 	if hasNoEffect {
 		c.Findings = append(c.Findings, Finding{
 			Severity: SeverityInfo,
@@ -46,14 +48,10 @@ func (c *ScenarioReport) compareAnalysis(in *Input, analysis scenario.Analysis) 
 		return false, nil
 	}
 	metrics := comparedRowTitles()
-	findingCount := len(c.Findings)
 	if in.ComparisonScope == ScopePerTopic {
 		metrics = perTopicRowPatterns()
 	}
 	if before.Years != nil && after.Years != nil {
-		for _, labels := range comparedLabels(after, in.ComparisonScope) {
-			c.compareYearlyDurability(before, after, labels, analysis)
-		}
 		metrics = slices.DeleteFunc(metrics, isCoveredByYearlyDurability)
 	}
 	comparison, err := compare.Compare(
@@ -61,12 +59,13 @@ func (c *ScenarioReport) compareAnalysis(in *Input, analysis scenario.Analysis) 
 		compare.Input{Set: after.WithOmittedCountsAsZero()},
 		compare.Options{
 			SignificanceLevel: in.SignificanceLevel,
-			MetricPatterns:    metrics,
+			MetricPatterns:    append(metrics, in.patternsOf(analysis)...),
 			FailOnRegression:  true,
 			TolerancePercent:  regressionTolerancePercent,
 			OnlyOwnRuns:       true,
 		},
 	)
+	c.addLossChanges(in, analysis, comparison)
 	if in.ComparisonScope == ScopePerTopic &&
 		(errors.Is(err, compare.ErrNoMetric) || (err == nil && len(comparison.Rows) == 0)) {
 		c.Findings = append(c.Findings, Finding{
@@ -79,28 +78,101 @@ func (c *ScenarioReport) compareAnalysis(in *Input, analysis scenario.Analysis) 
 		return false, err
 	}
 	isDifferent := func(r compare.Row) bool { return r.Verdict != compare.Equal && r.Verdict != compare.NoData }
-	areEqual = len(c.Findings) == findingCount && len(comparison.Rows) > 0 &&
+	areEqual = totalLoss.meanIn(before, "") == totalLoss.meanIn(after, "") && len(comparison.Rows) > 0 &&
 		!slices.ContainsFunc(comparison.Rows, isDifferent)
-	c.addDifferences(comparison, analysis, describePairedRuns(after))
+	c.addDifferences(in, comparison, analysis)
 	return areEqual, nil
+}
+
+// addLossChanges adds the losses that are worse, and the nines that are better. It omits what would only repeat
+// another loss, or a failing row of the comparison, which may be nil.
+func (c *ScenarioReport) addLossChanges(in *Input, analysis scenario.Analysis, comparison *compare.Comparison) {
+	before, after := in.Baseline.Set.OfAnalysis(analysis), in.Current.Set.OfAnalysis(analysis)
+	isYear := hasIncidents(before) && hasIncidents(after)
+	fails := func(r compare.Row) bool {
+		return lossKindOf(r.Metric) != nil && r.IsRegression && !isNegligibleDurabilityDrop(&r) &&
+			in.isRowSelected(analysis, &r)
+	}
+	if !isYear && comparison != nil && slices.ContainsFunc(comparison.Rows, fails) {
+		return
+	}
+	changes := in.compareLosses(analysis)
+	for _, change := range changes {
+		message := in.describeLossChange(analysis, change)
+		switch {
+		case change.repeatsOneOf(changes):
+		case change.verdict == lossWorse:
+			f := Finding{Severity: SeverityFailure, Message: "worse: " + message, Detail: describePairedRuns(after)}
+			if isYear {
+				f.Detail = describeLargestLossIncrease(before.Years, after.Years, change.kind)
+			}
+			c.Findings = append(c.Findings, f)
+		case change.verdict == lossBetter && isYear:
+			c.Findings = append(c.Findings, Finding{Severity: SeverityInfo, Message: "better: " + message})
+		}
+	}
+}
+
+// addUnsettledLosses makes the check inconclusive if a loss is unsettled, unless it fails anyway.
+func (c *ScenarioReport) addUnsettledLosses(in *Input) {
+	if c.State() == StateRegressed {
+		return
+	}
+	for _, analysis := range in.Analyses() {
+		changes := in.compareLosses(analysis)
+		for _, change := range changes {
+			if change.verdict == lossUnsettled && !change.repeatsOneOf(changes) {
+				c.Findings = append(c.Findings, Finding{
+					Severity: SeverityInconclusive,
+					Message:  "possibly worse: " + in.describeLossChange(analysis, change),
+					Detail:   "the samples do not rule out twice the loss; a longer --max-time may settle it",
+				})
+			}
+		}
+	}
+}
+
+// repeatsOneOf reports whether c is a total loss whose acknowledged part has the same verdict.
+func (c *lossChange) repeatsOneOf(changes []lossChange) bool {
+	return c.kind == totalLoss && slices.Contains(changes, lossChange{ackedLoss, c.labels, c.verdict})
+}
+
+func (in *Input) describeLossChange(analysis scenario.Analysis, c lossChange) string {
+	before, after := in.Baseline.Set.OfAnalysis(analysis), in.Current.Set.OfAnalysis(analysis)
+	was, _ := before.Metric(c.kind.nines + c.labels)
+	now, _ := after.Metric(c.kind.nines + c.labels)
+	if after.Years != nil && was != nil && now != nil {
+		return fmt.Sprintf("%s %s → %s", analysis.Label(now.Name), formatNines(was), formatNines(now))
+	}
+	return fmt.Sprintf("%s%s %s → %s", c.kind.title, c.labels,
+		format.Quantity(c.kind.meanIn(before, c.labels), "records"),
+		format.Quantity(c.kind.meanIn(after, c.labels), "records"))
 }
 
 // minReportedImprovement is the relative change below which an improvement is not worth a line.
 const minReportedImprovement = 0.001
 
 // addDifferences adds a finding for each regression in a comparison, and one for all improvements.
-func (c *ScenarioReport) addDifferences(comparison *compare.Comparison, analysis scenario.Analysis, evidence string) {
+func (c *ScenarioReport) addDifferences(in *Input, comparison *compare.Comparison, analysis scenario.Analysis) {
+	before, after := in.Baseline.Set.OfAnalysis(analysis), in.Current.Set.OfAnalysis(analysis)
+	level := in.SignificanceLevel / float64(2*max(1, comparison.TestedRowCount))
 	var better []string
 	for _, r := range comparison.Rows {
+		if (hasIncidents(after) && lossKindOf(r.Metric) != nil) || isExplainedBySample(&r, before, after, level) {
+			continue
+		}
+		worse := Finding{Severity: SeverityFailure, Detail: describePairedRuns(after)}
+		if !in.isRowSelected(analysis, &r) {
+			worse = Finding{Severity: SeverityNotice, Detail: notSelected}
+		}
 		r.Metric = analysis.Label(r.Metric)
 		message := fmt.Sprintf("%s %s → %s", r.Title(),
 			format.Quantity(float64(r.EstimateA.Value), r.Unit), format.Quantity(float64(r.EstimateB.Value), r.Unit))
 		isTiny := math.Abs(float64(r.RelativeChange)) < minReportedImprovement
 		switch {
 		case r.IsRegression && !isNegligibleDurabilityDrop(&r):
-			c.Findings = append(c.Findings, Finding{
-				Severity: SeverityFailure, Message: "worse: " + message, Detail: evidence,
-			})
+			worse.Message = "worse: " + message
+			c.Findings = append(c.Findings, worse)
 		case r.Verdict == compare.Better && r.DuplicateOf == "" && !isTiny:
 			better = append(better, message)
 		}
@@ -129,6 +201,9 @@ const ninesTolerance = 0.1
 func isNegligibleDurabilityDrop(r *compare.Row) bool {
 	if !strings.HasPrefix(r.Metric, "durability.") {
 		return false
+	}
+	if r.Unit == "nines" {
+		return r.EstimateA.Value-r.EstimateB.Value < ninesTolerance
 	}
 	// A durability in nines is −log10 of the fraction of records lost.
 	return math.Log10(1-float64(r.EstimateB.Value))-math.Log10(1-float64(r.EstimateA.Value)) < ninesTolerance

@@ -1,85 +1,90 @@
 package gate
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-// compareYearlyDurability compares the durability, in nines, of two results of the yearly model.
-// The yearly model computes expected losses, so it reveals losses that are too rare to appear in
-// most runs. A regression is reported together with the cause whose losses grew most.
-func (c *ScenarioReport) compareYearlyDurability(before, now *result.Set, labels string, analysis scenario.Analysis) {
-	for _, x := range []struct{ name, lossPrefix string }{
-		{metricname.DurabilityAckedNines + labels, "lost.acked"},
-		{metricname.DurabilityEndToEndNines + labels, "lost."},
+// A YearSummary holds the years of both versions of a scenario, with which the report starts.
+type YearSummary struct {
+	Before, After   *result.Set // Before is nil unless the versions were compared
+	ChangedSettings []compare.SettingChange
+	// Gains and Costs are the metrics of the year that are significantly better and worse.
+	Gains, Costs []string
+}
+
+// summarizeYear returns nil if the scenario has no result of the yearly model.
+func summarizeYear(in *Input) *YearSummary {
+	if in.Current.Set.YearlyBreakdown() == nil {
+		return nil
+	}
+	y := &YearSummary{After: cmp.Or(in.Current.Set.Yearly, in.Current.Set)}
+	if in.comparesFigures() && in.ComparisonScope != ScopePerTopic && in.Baseline.Set.YearlyBreakdown() != nil {
+		y.Before = cmp.Or(in.Baseline.Set.Yearly, in.Baseline.Set)
+		y.ChangedSettings = compare.SettingsChangedBetween(in.Baseline.Spec, in.Current.Spec)
+		y.findTrade(in.SignificanceLevel)
+	}
+	return y
+}
+
+// findTrade sets Gains and Costs.
+func (y *YearSummary) findTrade(level float64) {
+	for _, metric := range []string{
+		metricname.RecordsLostAcked, metricname.RecordsLostBuffer, metricname.RecordsLostExpired,
+		metricname.ProduceAvailability, metricname.ProduceStall,
 	} {
-		was, _ := before.Metric(x.name)
-		is, _ := now.Metric(x.name)
-		if was == nil || is == nil {
-			continue
-		}
-		message := fmt.Sprintf("%s %s → %s", analysis.Label(x.name), formatNines(was), formatNines(is))
 		switch {
-		case hasSignificantlyFewerNines(is, was):
-			c.Findings = append(c.Findings, Finding{
-				Severity: SeverityFailure,
-				Message:  "worse: " + message,
-				Detail:   describeLargestLossIncrease(before.Years, now.Years, x.lossPrefix),
-			})
-			return // Stop at the first finding, because the end-to-end durability would only repeat it.
-		case hasSignificantlyFewerNines(was, is):
-			c.Findings = append(c.Findings, Finding{Severity: SeverityInfo, Message: "better: " + message})
-			return
-		case is.Mean+ninesTolerance < was.Mean:
-			c.Findings = append(c.Findings, Finding{
-				Severity: SeverityInfo,
-				Message:  "possibly worse: " + message,
-				Detail:   describeLargestLossIncrease(before.Years, now.Years, x.lossPrefix),
-			})
-			return
+		case isWorseInIncidents(y.After, y.Before, metric, level):
+			y.Costs = append(y.Costs, metric)
+		case isWorseInIncidents(y.Before, y.After, metric, level):
+			y.Gains = append(y.Gains, metric)
 		}
 	}
 }
 
-// comparedLabels returns the labels of the durabilities that are compared: those of the topics, or none for the total.
-func comparedLabels(set *result.Set, scope ComparisonScope) (all []string) {
-	if scope != ScopePerTopic {
-		return []string{""}
+// isWorseInIncidents reports whether the incidents of year a do significantly more harm to a metric than those of b.
+func isWorseInIncidents(a, b *result.Set, metric string, level float64) bool {
+	if !hasIncidents(a) || !hasIncidents(b) {
+		return false
 	}
-	for _, m := range set.LabelledMetrics(metricname.DurabilityEndToEndNines) {
-		if _, labels := result.SplitMetricName(m.Name); strings.Contains(labels, "topic=") {
-			all = append(all, labels)
-		}
-	}
-	return all
+	inA, _ := a.Years.Sample.Harm(metric)
+	inB, _ := b.Years.Sample.Harm(metric)
+	return exceeds(inA, 1, inB, level)
 }
 
-// hasSignificantlyFewerNines reports whether m has fewer nines than other: its confidence interval
-// lies entirely below other's, and the means differ by more than ninesTolerance.
-func hasSignificantlyFewerNines(m, other *result.Metric) bool {
-	return m.CI95.IsBelow(other.CI95) && m.Mean+ninesTolerance < other.Mean
+// isExplainedBySample reports whether a difference between two years may come from their samples of incidents. The rank
+// test of a row cannot detect that, because all runs of a year are drawn from one sample.
+func isExplainedBySample(r *compare.Row, before, after *result.Set, level float64) bool {
+	if !hasIncidents(after) {
+		return false
+	}
+	_, isSampled := after.Years.Sample.Harm(r.Metric)
+	return isSampled && !isWorseInIncidents(after, before, r.Metric, level) &&
+		!isWorseInIncidents(before, after, r.Metric, level)
 }
 
 func formatNines(m *result.Metric) string {
 	if m.Bound {
-		return "≥ " + format.Quantity(m.Mean, "")
+		return "≥ " + format.RoundedQuantity(m.Mean, "")
 	}
-	return format.Quantity(m.Mean, "")
+	return format.RoundedQuantity(m.Mean, "")
 }
 
-// describeLargestLossIncrease describes the cause whose expected losses grew most, among the kinds of
-// loss that start with lossPrefix.
-func describeLargestLossIncrease(before, now *result.YearlyResult, lossPrefix string) string {
+// describeLargestLossIncrease describes the cause whose expected losses grew most.
+func describeLargestLossIncrease(before, now *result.YearlyResult, kind *lossKind) string {
 	largest := 0.0
 	message := ""
 	for i := range now.Parts {
 		p := &now.Parts[i]
-		if !strings.HasPrefix(p.Lost, lossPrefix) {
+		if !slices.Contains(kind.counts, "records."+p.Lost) {
 			continue
 		}
 		was := 0.0
@@ -91,15 +96,16 @@ func describeLargestLossIncrease(before, now *result.YearlyResult, lossPrefix st
 		if increase := p.Records - was; increase > largest {
 			largest = increase
 			message = fmt.Sprintf("%s: records.%s %s → %s %s",
-				scenario.FailureCauseTitle(p.Cause), p.Lost, format.Quantity(was, ""), format.Quantity(p.Records, ""),
+				scenario.FailureCauseTitle(p.Cause), p.Lost, format.ApproximateQuantity(was, "records"),
+				format.ApproximateQuantity(p.Records, "records"),
 				now.DescribePeriod())
 		}
 	}
 	return message
 }
 
-// isCoveredByYearlyDurability reports whether the named metric is a record count or a durability.
-// compareYearlyDurability already checks these metrics for results of the yearly model.
+// isCoveredByYearlyDurability reports whether a key metric is a record count or a durability. A year compares its
+// nines instead.
 func isCoveredByYearlyDurability(figure string) bool {
 	return strings.HasPrefix(figure, "records.") || strings.HasPrefix(figure, "durability.")
 }

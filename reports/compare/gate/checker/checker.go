@@ -17,7 +17,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Options configure Evaluate. Now and Simulate are required.
+// Options configure Evaluate. Its functions are required.
 type Options struct {
 	HasBaselineFile    bool // only then is a scenario reported as new
 	UpdatesBaseline    bool
@@ -25,22 +25,26 @@ type Options struct {
 	GuaranteesOnly     bool // compare the guarantees with the baseline, without simulating
 	FailOnVersionDrift bool
 	ModelName          string
+	MetricPatterns     []string      // see gate.Input
 	MaxTime            time.Duration // for all scenarios together
-	TimePerAnalysis    time.Duration // added to MaxTime for each further analysis of each scenario, such as its year
+	TimePerAnalysis    time.Duration // added to MaxTime for each year or further analysis of each scenario
 
 	Now func() time.Time
 	// Simulate returns the runs that finish before the deadline, which may be none. A missed deadline is not an error.
 	Simulate func(context.Context, Simulation) (*result.Set, error)
+	// ShowProgress calls work, and may show its progress.
+	ShowProgress func(ctx context.Context, spec *scenario.Spec, work func(context.Context) error) error
 }
 
 // A Simulation is a request to simulate one version of a scenario and to evaluate its objectives.
 type Simulation struct {
-	Spec         *scenario.Spec
-	DisplayName  string
-	ModelName    string
-	Analyses     []scenario.Analysis // to run even if no objective of Spec needs them
-	Deadline     time.Time
-	NextRunCount func(*result.Set) int // see models.Options.DesiredRunCount; may be nil
+	Spec               *scenario.Spec
+	DisplayName        string
+	ModelName          string
+	Analyses           []scenario.Analysis // to run even if no objective of Spec needs them
+	Deadline           time.Time
+	NextRunCount       func(*result.Set) int // see models.Options.DesiredRunCount; may be nil
+	SamplesPerIncident int                   // see models.Options
 }
 
 // A Scenario is a scenario that `kafkasim check` evaluates, together with its version in the
@@ -75,6 +79,9 @@ func Evaluate(
 	maxTime := o.MaxTime
 	for i := range candidates {
 		maxTime += o.TimePerAnalysis * time.Duration(len(candidates[i].Spec.FurtherAnalyses()))
+		if candidates[i].Spec.NeedsYearlyModel() {
+			maxTime += o.TimePerAnalysis
+		}
 	}
 	ck := scenarioChecker{
 		opts:              o,
@@ -130,6 +137,7 @@ func (ck *scenarioChecker) evaluateScenario(
 		Current:            gate.ScenarioResult{Spec: b.Spec},
 		SignificanceLevel:  ck.significanceLevel,
 		FailOnVersionDrift: ck.opts.FailOnVersionDrift,
+		MetricPatterns:     ck.opts.MetricPatterns,
 	}
 	if b.baselineSpec != nil {
 		in.WeakenedGuarantees = b.changeFromBaseline.WeakenedGuarantees

@@ -38,6 +38,7 @@ func (ck *scenarioChecker) evaluateStandardFaults(
 			ScenarioPath:      in.ScenarioPath,
 			Current:           gate.ScenarioResult{Spec: c.Spec},
 			SignificanceLevel: ck.significanceLevel / float64(len(cases)),
+			MetricPatterns:    in.MetricPatterns,
 			IsStandardFault:   true,
 			ComparisonScope:   in.ComparisonScope,
 		}

@@ -29,7 +29,10 @@ func (ck *scenarioChecker) simulateCurrentAndBaseline(ctx context.Context, b *Sc
 	paired := b.baselineSpec != nil && !in.IsUnchanged
 	ck.modelName = ck.chooseModel(b, paired)
 	ck.analyses = b.Spec.FurtherAnalyses()
-	set, first, err := ck.simulateUntilConclusive(ctx, b.Spec, paired)
+	start := ck.opts.Now()
+	// Give this scenario an equal share of the time that is left for all remaining simulations.
+	share := ck.deadline.Sub(start) / time.Duration(ck.remainingEvaluationCount)
+	set, first, err := ck.simulateUntilConclusive(ctx, b.Spec, paired, share)
 	if err != nil {
 		return err
 	}
@@ -45,7 +48,10 @@ func (ck *scenarioChecker) simulateCurrentAndBaseline(ctx context.Context, b *Sc
 		}
 	}
 	in.Baseline = &gate.ScenarioResult{Spec: aligned, Set: withVerdicts(before, aligned)}
-	return nil
+	if ck.opts.UpdatesBaseline || in.IsUnfinished() {
+		return nil
+	}
+	return ck.settleLosses(ctx, in, start.Add(share))
 }
 
 // simulateBaseline simulates the baseline's version of a scenario with the current seed and the
@@ -59,9 +65,10 @@ func (ck *scenarioChecker) simulateBaseline(
 	runs int,
 ) (*result.Set, error) {
 	run := func(spec scenario.Spec) (*result.Set, error) {
-		spec.Seed = b.Spec.Seed
-		spec.Replications = runs
-		return ck.simulateWithDeadline(ctx, &spec, b.Spec.Name+" (baseline)", nil)
+		request := ck.pairedSimulation(spec, b.Spec, runs)
+		request.DisplayName += " (baseline)"
+		request.Analyses = analyses.Supported(&spec, ck.analyses)
+		return ck.simulate(ctx, request)
 	}
 	if !renamed || len(aligned.Alerts) == 0 {
 		return run(*aligned)
@@ -96,11 +103,10 @@ func (ck *scenarioChecker) simulateUntilConclusive(
 	ctx context.Context,
 	spec *scenario.Spec,
 	paired bool,
+	share time.Duration,
 ) (set, first *result.Set, err error) {
 	start := ck.opts.Now()
-	// Give this scenario an equal share of the time that is left for all remaining simulations.
-	share := ck.deadline.Sub(start) / time.Duration(ck.remainingEvaluationCount)
-	// The runs get as much of it as each further analysis of each of the two versions.
+	// The runs get as much of the time as each further analysis of each of the two versions.
 	deadline := start.Add(share / time.Duration(1+2*len(ck.analyses)))
 	nextRunCount := func(done *result.Set) int {
 		objectives.Evaluate(done, spec)
@@ -124,7 +130,9 @@ func (ck *scenarioChecker) simulateUntilConclusive(
 		}
 		return 2 * n
 	}
-	last, err := ck.simulateWithDeadline(ctx, spec, spec.Name, nextRunCount)
+	request := ck.pairedSimulation(*spec, spec, spec.Replications)
+	request.NextRunCount = nextRunCount
+	last, err := ck.simulate(ctx, request)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -148,23 +156,20 @@ func areVerdictsFinal(objectives []result.ObjectiveResult, n int) bool {
 	return true
 }
 
-// simulateWithDeadline simulates spec until it finishes or the checker's deadline passes. If
-// nextRunCount is not nil, it is called with the results so far and returns the total number of
-// runs wanted.
-func (ck *scenarioChecker) simulateWithDeadline(
-	ctx context.Context,
-	spec *scenario.Spec,
-	displayName string,
-	nextRunCount func(*result.Set) int,
-) (*result.Set, error) {
-	set, err := ck.opts.Simulate(ctx, Simulation{
-		Spec:         spec,
-		DisplayName:  displayName,
-		ModelName:    ck.modelName,
-		Analyses:     analyses.Supported(spec, ck.analyses),
-		Deadline:     ck.deadline,
-		NextRunCount: nextRunCount,
-	})
+// pairedSimulation returns the request for a version of a scenario, with the random numbers of the current version.
+func (ck *scenarioChecker) pairedSimulation(version scenario.Spec, current *scenario.Spec, runs int) Simulation {
+	version.Seed = current.Seed
+	version.Replications = runs
+	request := Simulation{Spec: &version, DisplayName: current.Name, ModelName: ck.modelName, Deadline: ck.deadline}
+	if runs > current.Replications { // The flow model has added samples with the runs.
+		request.SamplesPerIncident = runs
+	}
+	return request
+}
+
+// simulate returns errMaxTimeExceeded if no run finishes before the request's deadline.
+func (ck *scenarioChecker) simulate(ctx context.Context, request Simulation) (*result.Set, error) {
+	set, err := ck.opts.Simulate(ctx, request)
 	if err != nil {
 		return nil, err
 	}

@@ -1,0 +1,179 @@
+package years
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"sort"
+	"sync"
+	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/rng"
+)
+
+// A stratum holds the incidents of a class whose durations lie between two quantiles.
+type stratum struct{ from, to float64 }
+
+func (h stratum) share() float64 { return h.to - h.from }
+
+// quantileAt returns the quantile at a fraction of the stratum's width. It limits the longest 0.01 % of the incidents,
+// which would take months to end.
+func (h stratum) quantileAt(fraction float64) float64 {
+	const highest = 0.9999
+	return min(highest, h.from+float64(fraction*h.share()))
+}
+
+// durationStrata separates the usual, the long and the very long incidents.
+var durationStrata = []stratum{{0, 0.7}, {0.7, 0.97}, {0.97, 1}}
+
+// maxStrata is the number of durationStrata after both splits of strataOfFault.
+const maxStrata = 5
+
+// strataOfFault returns the strata of a random fault's downtime. A leader that stays alive loses records only once its
+// session has expired, and a paused one only until its producers' requests time out. That can be a small share of the
+// downtimes, so it gets strata of its own.
+func (l *clusterLayout) strataOfFault(f *scenario.Fault) []stratum {
+	quantile := downtimeQuantile(&f.Process.Duration)
+	if quantile(0.25) == quantile(0.75) {
+		return []stratum{{0, 1}}
+	}
+	if f.Kind != scenario.BrokerPause && f.Kind != scenario.NetworkPartition {
+		return durationStrata
+	}
+	strata := splitStrata(durationStrata, shareUpTo(quantile, l.spec.Clusters[f.Target.Cluster].Config.SessionTimeout))
+	if f.Kind == scenario.NetworkPartition {
+		return strata
+	}
+	requestTimeout := time.Duration(0)
+	for i := range l.spec.Producers {
+		requestTimeout = max(requestTimeout, l.spec.Producers[i].Config.RequestTimeout)
+	}
+	return splitStrata(strata, shareUpTo(quantile, requestTimeout))
+}
+
+// splitStrata returns the strata with a further boundary, unless that would make a very narrow one.
+func splitStrata(strata []stratum, at float64) []stratum {
+	const minShare = 0.001
+	i := slices.IndexFunc(strata, func(h stratum) bool { return h.from+minShare < at && at < h.to-minShare })
+	if i < 0 {
+		return strata
+	}
+	return slices.Concat(strata[:i], []stratum{{strata[i].from, at}, {at, strata[i].to}}, strata[i+1:])
+}
+
+// quantileCount is the resolution of a distribution of downtimes.
+const quantileCount = 1_000_000
+
+// shareUpTo returns the share of the downtimes with a quantile function that do not exceed limit.
+func shareUpTo(quantile func(float64) float64, limit time.Duration) float64 {
+	return float64(sort.Search(quantileCount, func(rank int) bool {
+		return quantile((float64(rank)+0.5)/quantileCount) > float64(limit)
+	})) / quantileCount
+}
+
+// A samplePoint selects one incident of a class. It depends only on the seed and on its place in its stratum, so two
+// versions of a scenario get the same incidents, and classes can share simulations.
+type samplePoint struct {
+	stratum, ordinal int
+	quantile         float64 // of the duration
+	phase            float64 // the start, as a fraction of the load period
+}
+
+// draw returns the number of the point's random numbers and of its run of the batch model. It is unique in its class.
+func (p samplePoint) draw() int { return p.ordinal*maxStrata + p.stratum }
+
+// pointOf returns a point of a stratum. However many are taken, they cover its durations and the times of day evenly.
+func (l *clusterLayout) pointOf(k *incidentClass, stratum, ordinal int) samplePoint {
+	seeds := rng.New(rng.DeriveSeed(l.spec.Seed, uint64(stratum)), "year", "sample points")
+	p := samplePoint{stratum: stratum, ordinal: ordinal}
+	p.phase = scrambledHalton(seeds.Uint64(), 2, ordinal)
+	p.quantile = k.strata[stratum].quantileAt(scrambledHalton(seeds.Uint64(), 3, ordinal))
+	return p
+}
+
+// scrambledHalton returns one coordinate of the n-th point of a Halton sequence with nested random digit shifts. Each
+// point is uniform in (0, 1), so means are unbiased, and they usually vary less than those of independent points (Owen,
+// Practical Quasi-Monte Carlo Integration, 2023, chapter 17).
+func scrambledHalton(seed uint64, base, n int) float64 {
+	x := 0.0
+	width := 1.0
+	for ; width > 1.0/quantileCount; n /= base {
+		digit := n % base
+		shift := int(seed % uint64(base))
+		width /= float64(base)
+		x += float64(width * float64((digit+shift)%base))
+		seed = rng.DeriveSeed(seed, uint64(digit))
+	}
+	return x + float64(width/2)
+}
+
+// startOf returns the time of an incident's first fault.
+func (l *clusterLayout) startOf(p samplePoint) time.Duration {
+	return incidentWarmupTime + time.Duration(p.phase*float64(l.loadCyclePeriod))
+}
+
+// byQuantile returns a function that selects the item at a quantile of the durations, if each item has a frequency.
+// The first call sorts the items.
+func byQuantile[T any](items []T, frequency func(*T) float64, duration func(*T) time.Duration) func(float64) *T {
+	cumulative := sync.OnceValue(func() []float64 {
+		slices.SortFunc(items, func(a, b T) int { return cmp.Compare(duration(&a), duration(&b)) })
+		sums := make([]float64, len(items))
+		sum := 0.0
+		for i := range items {
+			sum += frequency(&items[i])
+			sums[i] = sum
+		}
+		return sums
+	})
+	return func(quantile float64) *T {
+		sums := cumulative()
+		return &items[sort.SearchFloat64s(sums, quantile*sums[len(sums)-1])]
+	}
+}
+
+// countsByStratum returns the number of simulated incidents in each stratum.
+func (k *incidentClass) countsByStratum() []int {
+	counts := make([]int, len(k.strata))
+	for i := range k.simulatedIncidents {
+		counts[k.simulatedIncidents[i].stratum]++
+	}
+	return counts
+}
+
+// weights returns the share of the class that each simulated incident represents.
+func (k *incidentClass) weights() []float64 {
+	counts := k.countsByStratum()
+	weights := make([]float64, len(k.simulatedIncidents))
+	for i := range weights {
+		h := k.simulatedIncidents[i].stratum
+		weights[i] = k.strata[h].share() / float64(counts[h])
+	}
+	return weights
+}
+
+// meanOf returns the weighted mean of a value over the simulated incidents, or 0 if there are none.
+func (k *incidentClass) meanOf(value func(*incident) float64) float64 {
+	mean := 0.0
+	for i, weight := range k.weights() {
+		mean += float64(weight * value(&k.simulatedIncidents[i]))
+	}
+	return mean
+}
+
+// trialCount returns the size of an unstratified sample that covers the class as densely as its sparsest stratum.
+func (k *incidentClass) trialCount() int {
+	if len(k.simulatedIncidents) == 0 {
+		return 0
+	}
+	return int(math.Round(1 / slices.Max(k.weights())))
+}
+
+// proportionalCounts divides about total incidents among the strata. A variance needs two in each.
+func (k *incidentClass) proportionalCounts(total int) []int {
+	counts := make([]int, len(k.strata))
+	for i, h := range k.strata {
+		counts[i] = max(2, int(math.Round(h.share()*float64(total))))
+	}
+	return counts
+}

@@ -1,0 +1,150 @@
+package kafkasim_test
+
+import (
+	"context"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/kafkasim/kafkasim"
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/internal/testsupport/survey"
+	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/compare/gate"
+	"github.com/kafkasim/kafkasim/reports/compare/gate/checker"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+const measuredNines = "durability.end_to_end.nines"
+
+// A ninesCluster is a scenario with a change that costs at least 0.4 nines, and one that only alters the random draws.
+type ninesCluster struct {
+	name, path, harmful, harmless string
+	// knownNines, if set, makes the cluster a regression test. It is the long run's value in the log of make measure.
+	knownNines float64
+}
+
+var ninesClusters = []ninesCluster{
+	{
+		"cut-off",
+		"testdata/nines/cut-off.yaml",
+		"producers.p.config.metadata.max.age.ms=300000",
+		"producers.p.instances=3",
+		5.952,
+	},
+	{"crashes", "testdata/nines/crashes.yaml", "faults.0.mtbf=1000 h", "producers.p.instances=5", 0},
+	{"outages", "testdata/nines/outages.yaml", "faults.0.mtbf=1000 h", "producers.p.instances=3", 0},
+	{"pauses", "testdata/nines/pauses.yaml", "producers.p.partitioner=default", "producers.p.config.linger.ms=21", 0},
+	{
+		"main", "docs/examples/day.yaml", "year.faults.0.rates=high", "producers.playback.config.linger.ms=21", 0,
+	},
+}
+
+// TestCheckOfNines measures the rates that docs/ci.md states. It checks the year of each cluster, without its day.
+func TestCheckOfNines(t *testing.T) {
+	effort.SkipIfShort(t)
+	t.Parallel()
+	for _, c := range ninesClusters {
+		t.Run(c.name, func(t *testing.T) {
+			s := survey.New(t, []int{1}, nil)
+			truth := c.knownNines
+			if s.IsMeasurement {
+				truth = c.ninesOfLongRun(t)
+			} else if truth == 0 {
+				t.Skip("make measure runs it")
+			}
+			for _, seed := range s.Seeds {
+				c.measure(t, s, seed, truth)
+			}
+		})
+	}
+}
+
+func (c *ninesCluster) load(t *testing.T, seed int, changes ...string) *scenario.Spec {
+	t.Helper()
+	spec, err := kafkasim.Load(c.path, append(changes, fmt.Sprint("seed=", seed), "objectives=[]")...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return spec.ExtendedToYears(1)
+}
+
+// ninesOfLongRun returns the nines with an eighth of the usual variance, from a seed that no measurement uses.
+func (c *ninesCluster) ninesOfLongRun(t *testing.T) float64 {
+	t.Helper()
+	set, err := kafkasim.Run(t.Context(), c.load(t, 0), kafkasim.Options{SkipCause: true})
+	for err == nil && set.AddedRounds < 3 {
+		set, err = set.Years.Sample.Refine(t.Context(), []string{measuredNines})
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	m, _ := set.Metric(measuredNines)
+	t.Logf("long run: %.3f nines %.3f", m.Mean, m.CI95)
+	return m.Mean
+}
+
+func (c *ninesCluster) measure(t *testing.T, s *survey.Survey, seed int, truth float64) {
+	t.Helper()
+	expect := func(property string, holds bool) {
+		s.Check(t, seed, property, map[bool]string{false: "it does not hold"}[holds])
+	}
+	b := simulatedBaseline{spec: c.load(t, seed), options: kafkasim.Options{SkipCause: true, Cache: new(models.Cache)}}
+	start := time.Now()
+	var err error
+	if b.set, err = kafkasim.Run(t.Context(), b.spec, b.options); err != nil {
+		t.Fatal(err)
+	}
+	seconds := time.Since(start).Seconds()
+	m, _ := b.set.Metric(measuredNines)
+	expect("the interval contains the true nines", m.CI95.Low <= truth && truth <= m.CI95.High)
+	expect("the interval is within ± 0.1", m.CI95.High-m.CI95.Low <= 0.2)
+
+	// The gate is limited to the nines, so that no other metric can fail in their place.
+	harmful := b.check(t, c.load(t, seed, c.harmful), "durability.*")
+	expect("a harmful change fails", harmful.State() == gate.StateRegressed)
+	expect("a harmful change does not pass", harmful.State() != gate.StateOK)
+	harmless := b.check(t, c.load(t, seed, c.harmless))
+	expect("a harmless change passes", harmless.State() == gate.StateOK)
+
+	s.Count("a year takes at most 30 s", seconds <= 30)
+	s.Count("a check takes at most 45 s", seconds+max(harmful.ElapsedSeconds, harmless.ElapsedSeconds) <= 45)
+	t.Logf("seed %d: %.3f nines %.3f, harmful %.3f, harmless %.3f %v", seed, m.Mean, m.CI95,
+		mustMean(t, harmful.Year.After, measuredNines), mustMean(t, harmless.Year.After, measuredNines),
+		harmless.Findings)
+}
+
+// A simulatedBaseline lets several checks share the result of the unchanged scenario.
+type simulatedBaseline struct {
+	spec    *scenario.Spec
+	set     *result.Set
+	options kafkasim.Options
+}
+
+func (b *simulatedBaseline) check(t *testing.T, changed *scenario.Spec, metrics ...string) *gate.ScenarioReport {
+	t.Helper()
+	candidates := []checker.Scenario{{Spec: changed}}
+	matcher := checker.Matcher{ParseEntry: func(*gate.BaselineEntry) (*scenario.Spec, error) { return b.spec, nil }}
+	if _, err := matcher.Match(new(gate.Baseline).WithEntry(gate.NewEntry("", b.spec, nil, nil)),
+		candidates); err != nil {
+		t.Fatal(err)
+	}
+	options := checker.Options{
+		ModelName: "auto", MetricPatterns: metrics, MaxTime: time.Hour, Now: time.Now,
+		Simulate: func(ctx context.Context, run checker.Simulation) (*result.Set, error) {
+			if run.Spec.SHA256 == b.spec.SHA256 {
+				return b.set, nil
+			}
+			return kafkasim.Run(ctx, run.Spec, b.options)
+		},
+		ShowProgress: func(ctx context.Context, _ *scenario.Spec, work func(context.Context) error) error {
+			return work(ctx)
+		},
+	}
+	var report gate.Report
+	if _, err := checker.Evaluate(t.Context(), candidates, &options, &report); err != nil {
+		t.Fatal(err)
+	}
+	return &report.Scenarios[0]
+}

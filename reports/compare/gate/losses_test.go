@@ -1,0 +1,83 @@
+package gate
+
+import (
+	"testing"
+
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/resulttest"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/rng"
+	"github.com/kafkasim/kafkasim/sim/stats/stratified"
+)
+
+func TestLossMustBeSettled(t *testing.T) {
+	t.Parallel()
+	runsWith := func(losses []float64) ScenarioResult {
+		var runs []*resulttest.RunBuilder
+		for i := range 16 {
+			run := resulttest.NewRunBuilder().WithRecordCount("acked", 10000).WithRecordCount("delivered", 9000)
+			runs = append(runs, run.WithRecordCount("lost.acked", losses[i%len(losses)]))
+		}
+		return ScenarioResult{&scenario.Spec{}, resulttest.NewResultSet(t, resulttest.NewExampleHeader(), runs...)}
+	}
+	rare := []float64{7: 100}
+	for name, c := range map[string]struct {
+		before, after []float64
+		patterns      []string
+		want          CheckState
+	}{
+		"no loss":              {[]float64{0}, []float64{0}, nil, StateOK},
+		"the same rare loss":   {rare, rare, nil, StateOK},
+		"a new rare loss":      {[]float64{0}, rare, nil, StateInconclusive},
+		"noise":                {[]float64{90, 110}, []float64{110, 90}, nil, StateOK},
+		"three times the loss": {[]float64{90, 110}, []float64{300}, nil, StateRegressed},
+		"selected":             {[]float64{90, 110}, []float64{300}, []string{"durability.*"}, StateRegressed},
+		"not selected":         {[]float64{90, 110}, []float64{300}, []string{"lag.*"}, StateOK},
+	} {
+		in := Input{
+			Current:           runsWith(c.after),
+			Baseline:          new(runsWith(c.before)),
+			SignificanceLevel: 0.05,
+			MetricPatterns:    c.patterns,
+		}
+		report, err := Evaluate(&in)
+		needsRuns := len(in.UnsettledLosses(scenario.OwnRuns)) > 0
+		if err != nil || report.State() != c.want || needsRuns != (c.want == StateInconclusive) {
+			t.Errorf("%s: got %v with %v and error %v, want %v", name, report.State(), report.Findings, err, c.want)
+		}
+	}
+}
+
+// The losses are exponential and unpaired, and the sample doubles up to six times. With 1,000 trials, a rate of 5 % has
+// a standard error of 0.7 %, and the limits at the two thresholds allow two of those. Well inside them, about 1 % of
+// the verdicts on such skewed losses are wrong.
+func TestRepeatedLooksKeepErrorRates(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		ratio float64
+		wrong lossVerdict
+		limit int
+	}{{1.26, lossWorse, 64}, {2, lossAcceptable, 64}, {1, lossWorse, 20}, {2.51, lossAcceptable, 10}} {
+		count := 0
+		for seed := range uint64(1000) {
+			draws := rng.New(seed, "losses", "test")
+			var was, now []stratified.Observation
+			verdict := lossUnsettled
+			for round := 0; round <= 6 && verdict == lossUnsettled; round++ {
+				for draw := len(was); draw < 16<<round; draw++ {
+					was = append(was, stratified.Observation{Value: draws.Exp(), Draw: draw})
+					now = append(now, stratified.Observation{Value: c.ratio * draws.Exp(), Draw: draw})
+				}
+				verdict = newLossTest(0.05, round).judge(
+					result.Harm{Estimate: stratified.MeanOf(was)}, result.Harm{Estimate: stratified.MeanOf(now)}, 1,
+					1.26)
+			}
+			if verdict == c.wrong {
+				count++
+			}
+		}
+		if count > c.limit {
+			t.Errorf("ratio %v: %d wrong verdicts in 1,000, want at most %d", c.ratio, count, c.limit)
+		}
+	}
+}

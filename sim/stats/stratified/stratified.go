@@ -1,0 +1,90 @@
+// Package stratified estimates a sum of weighted means from a stratified sample, and the difference between two such
+// sums whose samples share random numbers.
+//
+// Each observation belongs to a numbered draw. Observations of one draw may be correlated, in different strata and in
+// different estimates, whereas draws are independent. The variance is therefore the sum of the squared errors of the
+// draws (the cluster-robust estimator; Cameron and Miller, Journal of Human Resources 50, 2015).
+package stratified
+
+import (
+	"math"
+	"slices"
+
+	"gonum.org/v1/gonum/stat/distuv"
+
+	"github.com/kafkasim/kafkasim/sim/stats"
+)
+
+// An Observation is a sampled value, and the number of the draw that produced it.
+type Observation struct {
+	Value float64
+	Draw  int
+}
+
+// An Estimate is a sum of weighted means. The zero value is an exact 0.
+type Estimate struct {
+	Mean float64
+	// SystematicError is a standard error that more observations do not reduce, and that all estimates share.
+	SystematicError float64
+
+	errorByDraw []float64
+	// Σv and Σv²/(n-1) of the strata's variances, for the degrees of freedom (Satterthwaite, Biometrics Bulletin 2, 1946)
+	varianceSum, varianceSquares float64
+}
+
+// MeanOf returns the mean of one stratum. It needs at least two observations, all of different draws.
+func MeanOf(sample []Observation) Estimate {
+	var e Estimate
+	n := float64(len(sample))
+	drawCount := 0
+	for _, o := range sample {
+		e.Mean += o.Value
+		drawCount = max(drawCount, o.Draw+1)
+	}
+	e.Mean /= n
+	e.errorByDraw = make([]float64, drawCount)
+	for _, o := range sample {
+		e.errorByDraw[o.Draw] = (o.Value - e.Mean) / math.Sqrt(n*(n-1))
+	}
+	e.varianceSum = e.Variance()
+	e.varianceSquares = e.varianceSum * e.varianceSum / (n - 1)
+	return e
+}
+
+// Plus returns e + factor × other.
+func (e Estimate) Plus(factor float64, other Estimate) Estimate {
+	missing := max(0, len(other.errorByDraw)-len(e.errorByDraw))
+	e.errorByDraw = slices.Concat(e.errorByDraw, make([]float64, missing))
+	for draw, x := range other.errorByDraw {
+		e.errorByDraw[draw] += float64(factor * x)
+	}
+	squared := factor * factor
+	e.Mean += float64(factor * other.Mean)
+	e.SystematicError += float64(factor * other.SystematicError)
+	e.varianceSum += float64(squared * other.varianceSum)
+	e.varianceSquares += float64(squared * squared * other.varianceSquares)
+	return e
+}
+
+// Variance returns the sampling variance of the mean.
+func (e Estimate) Variance() float64 {
+	sum := 0.0
+	for _, x := range e.errorByDraw {
+		sum += float64(x * x)
+	}
+	return sum
+}
+
+// SamplingMargin is like Margin, without the systematic error.
+func (e Estimate) SamplingMargin(tail float64) float64 {
+	if e.varianceSquares == 0 {
+		return 0
+	}
+	degreesOfFreedom := max(1, int(math.Round(e.varianceSum*e.varianceSum/e.varianceSquares)))
+	return stats.StudentTCriticalValue(degreesOfFreedom, tail) * math.Sqrt(e.Variance())
+}
+
+// Margin returns the distance from the mean to a one-sided confidence limit that is wrong with probability tail.
+func (e Estimate) Margin(tail float64) float64 {
+	return math.Hypot(e.SamplingMargin(tail), distuv.UnitNormal.Quantile(tail)*e.SystematicError)
+}
