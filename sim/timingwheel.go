@@ -99,7 +99,9 @@ func (w *timingWheel) grow() bool {
 	if index > math.MaxUint16 {
 		return false
 	}
-	w.events = append(w.events, make([]wheelEvent, index+1-len(w.events))...)
+	for len(w.events) <= index {
+		w.events = append(w.events, wheelEvent{})
+	}
 	w.firstFree = wheelIndex(index)
 	return true
 }
