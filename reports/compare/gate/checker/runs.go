@@ -115,7 +115,8 @@ func (ck *scenarioChecker) simulateUntilConclusive(
 			first = done
 		}
 		n := done.Replications
-		if enough := !paired || n >= minPairedRuns; enough && areVerdictsFinal(done.Objectives, n) {
+		if enough := !paired ||
+			n >= minPairedRuns; enough && areVerdictsFinal(objectives.EvaluateBeforeWindows(done, spec), n) {
 			return n
 		}
 		// Estimate how long doubling the number of runs would take: as long as the runs so far. In
