@@ -6,7 +6,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// minRequestQueue is the shortest wait for a CPU that a producer's requests must be able to cause to count.
+// minRequestQueue is the shortest wait for a CPU that is simulated for a producer.
 // Shorter waits are of the order of a healthy broker's latency.
 const minRequestQueue = 20 * time.Millisecond
 

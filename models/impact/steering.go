@@ -16,7 +16,7 @@ func (s *Sampler) steersAroundIncident(incident *Incident) bool {
 	stays := func(p scenario.Producer) bool {
 		return p.Keys.Count > 0 || p.Partitioner != scenario.AvoidUnderReplicated
 	}
-	return incident.HasUnaffectedPartition && slices.ContainsFunc(incident.Faults, isPartition) &&
+	return slices.ContainsFunc(incident.Faults, isPartition) &&
 		!s.averagesRefreshes(incident.TopicIndex, incident.Faults) &&
 		!slices.ContainsFunc(s.topicClientsByIndex[incident.TopicIndex].distinctProducerConfigs, stays)
 }
@@ -43,7 +43,10 @@ func (s *Sampler) applySteering(
 		return nil
 	}
 	k.isSteered = true
-	k.unaffectedPartitionCount = steeringTargetCount
+	// Otherwise the sample shows whether any placement stays fully replicated, as on a broker that is on neither side.
+	if incident.HasUnaffectedPartition {
+		k.unaffectedPartitionCount = steeringTargetCount
+	}
 	steered, err := s.outcomesAtRecordRate(ctx, &k, incident, t, draw)
 	for i := range steered {
 		outcomes[i].LostAckedRecords = steered[i].LostAckedRecords

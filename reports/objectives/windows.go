@@ -161,7 +161,7 @@ func (ev *objectiveEvaluator) applyViolation(
 	b *batchRuns,
 	flow, batch objectiveOutcome,
 ) objectiveOutcome {
-	const similarFactor, explainingShare = 1.25, 0.5
+	const similarFactor, explainingShare = 1.25, 0.25
 	worstInFlow := slices.Max(append(ev.harmOfEachRun(h), 0))
 	least, worst := slices.Min(b.harms), slices.Max(b.harms)
 	// A few runs give no useful interval, but the flow model's runs show how far chance reaches.

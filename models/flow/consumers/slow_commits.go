@@ -76,6 +76,9 @@ func (g *group) commitWaitIn(q *load.QueuePeriod, pollSeconds float64) float64 {
 	recordsPerRound := g.maxPollRecords() * float64(g.spec.ActiveMembers(g.spec.MaxMembers(), len(g.partitions)))
 	low := 0.0
 	high := q.WaitSeconds(0)
+	if high <= minCommitWaitChange*pollSeconds {
+		return high
+	}
 	for range iterations {
 		seconds := (low + high) / 2
 		unread := max(0, rate-recordsPerRound/(pollSeconds+seconds))

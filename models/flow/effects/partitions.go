@@ -61,6 +61,11 @@ func (log *Log) RecordUnhealthy(state UnhealthyState, from sim.Time, length time
 	for _, p := range partitions {
 		topic, _ := log.Cluster.TopicOf(p)
 		recorded := &log.unhealthySpans[state][p]
+		if n := len(*recorded); n == 0 || (*recorded)[n-1].To < from { // Most periods arrive in order.
+			log.countUnhealthy(state, &log.topicResults[topic], period[0])
+			*recorded = append(*recorded, period[0])
+			continue
+		}
 		for _, x := range timespan.Subtract(period, *recorded) {
 			log.countUnhealthy(state, &log.topicResults[topic], x)
 		}

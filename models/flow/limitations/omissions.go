@@ -473,6 +473,14 @@ func (s scopeQuery) consumerOmissions() []omission {
 				"first commit",
 		},
 		{
+			s.hasGroup(func(g *scenario.Group) bool {
+				return g.IsShareGroup() && g.Processing.Time >= classify.LongJob &&
+					g.FullPollTime() >= g.Config.Share.LockDuration
+			}),
+			[]string{metricname.RecordsDuplicatedConsumed, metricname.LagTime, metricname.LagRecords},
+			"the flow model misses most of the backlog of a share group whose long jobs outlast their locks",
+		},
+		{
 			s.hasGroup(isShareGroupWithQuota),
 			[]string{metricname.RecordsLostSkipped},
 			"the flow model does not simulate the deliveries that a share group loses to its quota",

@@ -88,16 +88,23 @@ func (st *Stage) responseSizes(
 	iv *SteadyInterval, b kafka.BrokerID, bytes []float64,
 ) (q brokerload.FetchQueue, led float64) {
 	var sent, weightedRequestBytes float64
-	for _, x := range iv.StreamSharesByBroker[b-1] {
+	add := func(x BrokerStreamShare, sign float64) {
 		s := &st.Streams[x.StreamIndex]
 		rate := bytes[x.StreamIndex]
 		size := float64(s.MeanRecordBytes)
-		led += float64(rate * x.ReceivedAsLeader)
-		sent += float64(rate * x.sentToFollowersAndConsumers)
-		weightedRequestBytes += float64(rate * x.sentToFollowersAndConsumers * s.Requests.Small(rate/size).Records *
+		led += float64(sign * rate * x.ReceivedAsLeader)
+		sent += float64(sign * rate * x.sentToFollowersAndConsumers)
+		weightedRequestBytes += float64(sign * rate * x.sentToFollowersAndConsumers *
+			s.Requests.Small(rate/size).Records *
 			size)
 	}
-	if led == 0 {
+	for _, x := range iv.StreamSharesByBroker[b-1] {
+		add(x, 1)
+	}
+	for _, x := range iv.ShareChangesOf(int(b) - 1) {
+		add(x.BrokerStreamShare, x.Sign)
+	}
+	if led < 1 {
 		return q, 0
 	}
 	c := &st.Spec.Clusters[st.Cluster.ClusterOf(b)]

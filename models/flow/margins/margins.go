@@ -13,16 +13,14 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/evidence"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
-	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A Table is the content of margins.json.
 type Table struct {
-	// Typical is the factor that applies to all figures, even without a fault.
+	// Typical is the factor that applies to each of Figures, even without a fault.
 	Typical float64 `json:"typical"`
 	// Kinds and Clients list the values of KindsOf, and the consumers' libraries, that were measured.
 	Kinds   []string `json:"kinds"`
@@ -104,17 +102,17 @@ func KindsOf(spec *scenario.Spec) (kinds []string) {
 	return slices.Compact(kinds)
 }
 
-// UnitOf returns a function that gives the unit of a metric's addend in a scenario: a second of its mean traffic for
+// UnitOf returns a function that gives the unit of a metric's addend in a scenario: a second of its peak traffic for
 // records, its partitions for a sum over them, and otherwise 1.
 func UnitOf(spec *scenario.Spec) func(metric string) float64 {
 	records := 0.0
 	for i := range spec.Producers {
-		records += workload.NewCurve(spec.Producers[i].Rate, spec.Duration).Integral(sim.Time(spec.Duration))
+		records += spec.Producers[i].Rate.PeakWithoutBursts()
 	}
 	return func(metric string) float64 {
 		switch definition, _ := scenario.MetricByName(metric); {
 		case definition.Unit == "records":
-			return records / spec.Duration.Seconds()
+			return records
 		case metric == metricname.LeaderlessTime, metric == metricname.UnderReplicatedTime,
 			metric == metricname.UnderMinISRTime:
 			return float64(spec.TotalPartitions())
@@ -159,10 +157,13 @@ func (t *Table) For(spec *scenario.Spec) []result.Approximation {
 		case !isMeasured:
 			m.Factor = max(m.Factor, f.widestMargin(t.Kinds).Factor)
 		default:
-			reason = "Measured for these faults."
+			reason = "Measured for each of these faults."
 		}
 		a := f.approximation(spec, kinds, m, unitOf(f.Metric))
 		a.Reason = reason
+		if f.Statistic == "mean" {
+			a.Addend *= disturbed
+		}
 		if disturbed >= minDisturbedShare[f.Statistic] && (a.Factor > t.Typical || a.Addend > 0) {
 			all = append(all, a)
 		}
@@ -171,10 +172,10 @@ func (t *Table) For(spec *scenario.Spec) []result.Approximation {
 }
 
 // minDisturbedShare is the part of a run that faults must last to move a statistic as far as in the reference set.
-var minDisturbedShare = map[string]float64{"p99": 0.01, "mean": 0.1, "p50": 0.5}
+var minDisturbedShare = map[string]float64{"p99": 0.01, "p50": 0.5}
 
 // DisturbedShare returns about how much of a run its faults and the recovery from them take, from 0 to 1. It is 1
-// with a reassignment, whose length is not known in advance. A random fault counts once.
+// with a reassignment, whose length is not known in advance.
 func DisturbedShare(spec *scenario.Spec) float64 {
 	const recovery = 2 * time.Minute
 	seconds := 0.0
@@ -194,7 +195,13 @@ func DisturbedShare(spec *scenario.Spec) float64 {
 			}
 			length = float64(steps) * (length + f.Pause.Seconds())
 		}
-		seconds += max(0, min(length, (spec.Duration-f.At).Seconds())) + recovery.Seconds()
+		count := 1.0
+		if f.Process != nil {
+			count = max(1, spec.FailuresPerYear(f)*float64(spec.Duration)/float64(scenario.Year),
+				float64(len(f.Process.Failures)))
+		}
+		length = max(0, min(length, (spec.Duration-f.At).Seconds()))
+		seconds += float64(count * (length + recovery.Seconds()))
 	}
 	return min(1, seconds/spec.Duration.Seconds())
 }

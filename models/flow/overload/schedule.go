@@ -43,8 +43,7 @@ const (
 	periodGrowth      = 4
 	// flatPeakRatio is the ratio of peak to mean load up to which a period counts as steady.
 	flatPeakRatio = 1.05
-	// maxSmoothedPeakRatio is the same for an overload that is found anyway, once no cut is left. It is half of the
-	// factor that the model declares for the stalls of an overload.
+	// maxSmoothedPeakRatio is the same for an overload that is found anyway, once no cut is left.
 	maxSmoothedPeakRatio = 1.5
 )
 

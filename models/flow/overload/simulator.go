@@ -224,6 +224,10 @@ func (o *simulator) appendWriteLimits(limits []sendqueue.Limit, i int, x timespa
 			awaited = l.cpu
 			s := &o.stage.Streams[i]
 			limit.BrokerDelay = min(s.Config.DeliveryTimeout, l.cpu.requestQueue.DelayOf(s.Requests))
+			if r := l.slowestResource(); r != nil && min(o.longestDelay, r.roundDuration) > limit.BrokerDelay {
+				awaited = r
+				limit.BrokerDelay = min(o.longestDelay, r.roundDuration)
+			}
 		default:
 			awaited = l.slowestResource()
 			if awaited == nil || o.longestDelay <= 0 {
