@@ -70,7 +70,7 @@ func LibraryReleases(library scenario.Client) []LibraryRelease {
 	type version = kafkaconfig.LibraryVersion
 	gzipOnly := []string{"none", "gzip"}
 	return slices.DeleteFunc([]LibraryRelease{
-		{scenario.Librdkafka, version{2, 15}, PythonProgram, nil, version{}, version{}},
+		{scenario.Librdkafka, version{2, 15}, PythonProgram, nil, version{1, 7}, version{}},
 		{scenario.Sarama, version{1, 62}, GoProgram, nil, version{1, 60}, version{}},
 		{scenario.KafkaGo, version{0, 4, 51}, GoProgram, nil, version{0, 4, 50}, version{}},
 		{scenario.KafkaJS, version{2, 2, 4}, NodeProgram, gzipOnly, version{2, 2}, version{}},

@@ -1,6 +1,7 @@
 package verify
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/kafkasim/kafkasim/models/result"
@@ -63,6 +64,55 @@ producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KiB}]
 		changes, found := MatchOverrides(&measured, nil, parse)
 		if !found || parse(changes).Clusters[0].Version != scenario.V40 {
 			t.Errorf("%s: found is %t with the overrides %v, want Kafka 4.0", c.cluster, found, changes)
+		}
+	}
+}
+
+// The hashes were computed before the defaults of these client versions and Azure's figure were corrected.
+func TestMeasurementsMatchAfterClientDefaultsChanged(t *testing.T) {
+	const source = `scenario: s
+duration: 1 s
+warmup: 0 s
+runs: 1
+topics: [{name: t, partitions: 1, replication_factor: 3}, {name: u, partitions: 1, replication_factor: 3}]
+cluster: {brokers: 3, hardware: %s}
+producers:
+  - {name: p, topic: t, rate: 1/s, record_size: 1 KiB, %s}
+  - {name: q, topic: t, rate: 1/s, record_size: 1 KiB, client: franz-go}
+consumers: [{group: g, topics: [t], members: 1, processing: 1 ms, %s}]
+`
+	for _, c := range []struct{ hardware, producer, group, hash string }{
+		{
+			"Standard_D2s_v5", "client: java", "client: java",
+			"e7b1039ff28daecfb3741c95b927be22fba09c46875c635f7d79f784f2efe608",
+		},
+		{
+			"m5.large", "client: java, client_version: 2.0.1", "client: java, client_version: 3.1.0, forward: u",
+			"485a5e347571b8f0bbfa24c767eea0df6b7ee04151e52c6e9a1729aa4bfa3e30",
+		},
+		{
+			"m5.large",
+			"client: java, client_version: 3.0.0, config: {acks: 1}",
+			"client: librdkafka, client_version: 1.4.2",
+			"81c6a52f7884254a2671802917b7a1c315b9a6ca6b6cea1a33fc9efd31580ff1",
+		},
+		{
+			"m5.large", "client: librdkafka, client_version: 0.11.6", "client: librdkafka, client_version: 0.11.6",
+			"e413eddaf9ce4d54b1ca2bf670a361a08fbd4c9724d0bc72e074313f3d96acd9",
+		},
+		{
+			"m5.large", "client: kafkajs, client_version: 1.15.0", "client: java",
+			"88cc0d0daf4fe1a512583b50641afaffb2d92e07adbd31487b7fd6faf5c6fd00",
+		},
+	} {
+		parse := func(overrides []scenario.Override) *scenario.Spec {
+			spec, _ := scenarios.Parse("s.yaml", fmt.Appendf(nil, source, c.hardware, c.producer, c.group), overrides)
+			return spec
+		}
+		var measured result.Set
+		measured.SpecSHA256 = c.hash
+		if _, found := MatchOverrides(&measured, nil, parse); !found {
+			t.Errorf("a measurement no longer matches its scenario: %+v", c)
 		}
 	}
 }

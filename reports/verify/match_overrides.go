@@ -21,17 +21,8 @@ func MatchOverrides(
 		return spec != nil &&
 			(measured.SpecSHA256 == spec.SHA256 || slices.Contains(spec.FormerHashes(), measured.SpecSHA256))
 	}
-	former := [][]scenario.Override{nil}
-	if spec := parse(original); spec != nil {
-		defaults := spec.LegacyDefaultOverrides()
-		versions := spec.LegacyVersionOverrides()
-		former = append(former, defaults, versions, slices.Concat(defaults, versions))
-		if sessions := spec.LegacySessionOverrides(); len(sessions) > 0 {
-			former = append(former, slices.Concat(versions, sessions), slices.Concat(defaults, versions, sessions))
-		}
-	}
 	unseeded := slices.DeleteFunc(slices.Clone(original), func(o scenario.Override) bool { return o.Path == "seed" })
-	for _, defaults := range former {
+	for _, defaults := range listFormerDefaults(parse(original)) {
 		changes := slices.Concat(unseeded, defaults)
 		spec := parse(changes)
 		if spec == nil || (!wasMeasured(spec) && !wasMeasured(parse(slices.Concat(original, defaults)))) {
@@ -44,4 +35,25 @@ func MatchOverrides(
 		return changes, true
 	}
 	return nil, false
+}
+
+// listFormerDefaults returns each combination of former defaults with which a scenario may have been measured,
+// starting with none. spec may be nil.
+func listFormerDefaults(spec *scenario.Spec) [][]scenario.Override {
+	former := [][]scenario.Override{nil}
+	if spec == nil {
+		return former
+	}
+	defaults := spec.LegacyDefaultOverrides()
+	versions := spec.LegacyVersionOverrides()
+	former = append(former, defaults, versions, slices.Concat(defaults, versions))
+	if sessions := spec.LegacySessionOverrides(); len(sessions) > 0 {
+		former = append(former, slices.Concat(versions, sessions), slices.Concat(defaults, versions, sessions))
+	}
+	if clients := spec.LegacyClientOverrides(); len(clients) > 0 {
+		for _, others := range slices.Clone(former) {
+			former = append(former, slices.Concat(others, clients))
+		}
+	}
+	return former
 }

@@ -116,7 +116,7 @@ var earlierJavaDefaults = [2][]earlierDefaults{
 	{
 		{before: LibraryVersion{2, 1}, settings: "retries=0", only: withoutIdempotence}, // KIP-91
 		{before: LibraryVersion{3}, settings: "acks=1 enable.idempotence=false", only: withoutIdempotence},
-		// These two releases are idempotent only if the setting is written (ProducerConfig.idempotenceEnabled).
+		// These two releases are idempotent only if the setting is written (KAFKA-13598).
 		{
 			since:    LibraryVersion{3},
 			before:   LibraryVersion{3, 0, 1},

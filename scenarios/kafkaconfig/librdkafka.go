@@ -60,7 +60,10 @@ var earlierLibrdkafkaDefaults = [2][]earlierDefaults{
 		{before: LibraryVersion{1}, settings: "acks=1", only: withoutIdempotence},
 		{before: LibraryVersion{1, 5, 2}, settings: "retries=2", only: withoutIdempotence},
 	},
-	{{since: LibraryVersion{1}, before: LibraryVersion{1, 7}, settings: "session.timeout.ms=10000"}},
+	{
+		{before: LibraryVersion{1}, settings: "session.timeout.ms=30000"},
+		{since: LibraryVersion{1}, before: LibraryVersion{1, 7}, settings: "session.timeout.ms=10000"},
+	},
 }
 
 func librdkafkaProducerRules(c *ProducerConfig) []SettingRule {

@@ -4,17 +4,90 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
 // FormerHashes returns the hashes that the scenario had in earlier versions: before a pod's threads per
-// core were hashed, with other figures in the cloud profiles, and before TLS was modelled. Measurements
-// of real Kafka from that time carry these hashes, and the changes do not affect a measurement.
-func (s *Spec) FormerHashes() []string {
-	former := s.withoutThreadsPerCore()
-	estimated := former.withHardware(withEstimatedDelays)
-	return []string{
-		estimated.ComputeHash(), estimated.hashWithoutCosts(), former.hashWithoutCosts(), former.ComputeHash(),
+// core were hashed, with other figures in the cloud profiles, before TLS was modelled, and before librdkafka's
+// version was imported. Measurements of real Kafka from that time carry these hashes, and the changes do
+// not affect a measurement.
+func (s *Spec) FormerHashes() (hashes []string) {
+	restored := s.withHardware(withFormerVolumeBandwidth).withFormerForwardDefaults()
+	for _, recent := range []*Spec{restored, restored.withoutLibrdkafkaVersions()} {
+		former := recent.withoutThreadsPerCore()
+		estimated := former.withHardware(withEstimatedDelays)
+		hashes = append(hashes, estimated.ComputeHash(), estimated.hashWithoutCosts(), former.hashWithoutCosts(),
+			former.ComputeHash(), recent.ComputeHash())
 	}
+	return hashes
+}
+
+// withFormerVolumeBandwidth restores the estimate that preceded Azure's figure for one instance type.
+func withFormerVolumeBandwidth(h Hardware, base *Hardware) *Hardware {
+	const estimate = 72.5e6 // bytes per second
+	if base.Name != "Standard_D2s_v5" {
+		return &h
+	}
+	if h.DiskWrite == base.DiskWrite {
+		h.DiskWrite = estimate
+	}
+	if h.DiskRead == base.DiskRead {
+		h.DiskRead = estimate
+	}
+	return &h
+}
+
+// withFormerForwardDefaults does for the producers of groups what LegacyClientOverrides does for other clients.
+// The scenario may have no entry for them that an override could change.
+func (s *Spec) withFormerForwardDefaults() *Spec {
+	changed := *s
+	changed.Groups = slices.Clone(s.Groups)
+	for i := range changed.Groups {
+		if s.Groups[i].Writer == nil {
+			continue
+		}
+		p := *s.Groups[i].Writer
+		replaced := p.Client.LegacyDefaults(p.ClientVersion, p.Settings)
+		if len(replaced) == 0 {
+			continue
+		}
+		settings := slices.DeleteFunc(slices.Clone(p.Settings), func(setting Setting) bool {
+			return kafkaconfig.HasSetting(replaced, setting.Name)
+		})
+		former, _ := kafkaconfig.DecodeProducerConfig(p.Client, settings, p.Options) // The parser has checked them.
+		p.Config.Acks = former.Acks
+		p.Config.Retries = former.Retries
+		p.Config.Idempotence = former.Idempotence
+		p.Config.RequestOverhead = former.RequestOverhead
+		p.Config.Library = former.Library
+		changed.Groups[i].Writer = &p
+	}
+	return &changed
+}
+
+func (s *Spec) withoutLibrdkafkaVersions() *Spec {
+	forget := func(client Client, version *kafkaconfig.LibraryVersion) {
+		if client == Librdkafka {
+			*version = kafkaconfig.LibraryVersion{}
+		}
+	}
+	changed := *s
+	changed.Producers = slices.Clone(s.Producers)
+	changed.Groups = slices.Clone(s.Groups)
+	for i := range changed.Producers {
+		p := &changed.Producers[i]
+		forget(p.Client, &p.ClientVersion)
+	}
+	for i := range changed.Groups {
+		g := &changed.Groups[i]
+		forget(g.Client, &g.ClientVersion)
+		if g.Writer != nil {
+			g.Writer = new(*g.Writer)
+			forget(g.Writer.Client, &g.Writer.ClientVersion)
+		}
+	}
+	return &changed
 }
 
 func (s *Spec) withoutThreadsPerCore() *Spec {

@@ -102,6 +102,25 @@ func (s *Spec) LegacyDefaultOverrides() []Override {
 	return changes
 }
 
+// LegacyClientOverrides returns overrides that restore the defaults with which earlier releases of
+// kafkasim measured old client versions.
+func (s *Spec) LegacyClientOverrides() (changes []Override) {
+	add := func(owner string, settings []Setting) {
+		for _, setting := range settings {
+			changes = append(changes, Override{Path: owner + ".config." + setting.Name, Value: setting.Value})
+		}
+	}
+	for i := range s.Producers {
+		p := &s.Producers[i]
+		add("producers."+p.Name, p.Client.LegacyDefaults(p.ClientVersion, p.Settings))
+	}
+	for i := range s.Groups {
+		g := &s.Groups[i]
+		add("consumers."+strconv.Itoa(i), g.Client.LegacyDefaults(g.ClientVersion, g.Settings))
+	}
+	return changes
+}
+
 // UnsupportedBy returns the features of the scenario that a model does not support, in file order.
 func (s *Spec) UnsupportedBy(model ModelSet) []Problem {
 	var unsupported []Problem
