@@ -84,6 +84,7 @@ func (s *session) logUnpatched(r *audit.Report) {
 		}
 	}
 	if warnings > 0 {
-		s.logWrapped("", "The patch does not fix "+format.Count(warnings, "warning")+". Add --json to see the reasons.")
+		s.logWrapped("",
+			"The patch does not fix "+format.Count(warnings, "warning")+". The reasons are in the --json output.")
 	}
 }

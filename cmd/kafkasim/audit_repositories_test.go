@@ -145,7 +145,7 @@ func unpackRepository(t *testing.T, archive *txtar.Archive, name string) (folder
 func describeAudit(r *audit.Report) string {
 	var lines []string
 	for _, f := range r.Findings {
-		lines = append(lines, fmt.Sprintf("%s:%s %s", f.Severity, f.Rule, f.Title))
+		lines = append(lines, fmt.Sprintf("%s:%s %s line:%d", f.Severity, f.Rule, f.Title, f.Line))
 		if f.InPatch {
 			lines = append(lines, "patched")
 		}

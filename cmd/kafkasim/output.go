@@ -1,6 +1,8 @@
 package main
 
 import (
+	"bytes"
+	"encoding/json"
 	"errors"
 	"io"
 	"os"
@@ -28,7 +30,9 @@ var workflowCommandRegex = regex.Lazy(`((?:^|[\r\n])[\s\v\x{85}\pZ]*:)(:)|(##)(\
 // Write writes p. In a workflow's log, it breaks up any text from a user's files that would be a command.
 func (w *stickyErrorWriter) Write(p []byte) (int, error) {
 	text := p
-	if w.isWorkflowLog {
+	if w.isWorkflowLog && json.Valid(p) { // The escape keeps the data unchanged.
+		text = bytes.ReplaceAll(p, []byte("##["), []byte(`#\u0023[`))
+	} else if w.isWorkflowLog {
 		text = workflowCommandRegex().ReplaceAll(p, []byte("$1$3 $2$4"))
 	}
 	n, err := verbatimWriter{w}.Write(text)

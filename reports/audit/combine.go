@@ -92,7 +92,7 @@ func (p *Project) addChecked(r *Report) {
 	}
 	r.Checked = describeCounts(clusters, len(distinct(topics)), len(distinct(clients["producers"])),
 		len(distinct(clients["consumers"])))
-	if r.Checked == "" && len(p.Overrides) == 0 && len(r.ProductionEnvironments()) > 0 {
+	if r.Checked == "" && len(r.ProductionEnvironments()) > 0 {
 		r.Undecided = append(r.Undecided,
 			"Nothing was checked, because no cluster, topic or client of production was read. "+
 				"Add the folders that define them, or use --from-cluster.")

@@ -97,11 +97,10 @@ const (
 
 // The reasons why a patch lacks a fix.
 const (
-	omittedNoEdit = "a patch only changes values, and this fix needs more"
-	omittedNoGain = "the fix showed no gain in the simulation"
-	omittedSecret = "the line may hold a secret, which the diff would show"
-	omittedInCode = "the client does not get the value as a literal, " +
-		"and a constant or variable in code may have other uses"
+	omittedNoEdit   = "the fix changes the code or the deployment, and a patch only changes values"
+	omittedNoGain   = "the fix showed no gain in the simulation"
+	omittedSecret   = "the line may hold a secret, which the diff would show"
+	omittedInCode   = "in source code, a patch changes only an existing literal that is passed directly to the client"
 	omittedOpaque   = "the application or image reads this value with its own code, so check which values it accepts"
 	omittedNotPlain = "the value is not written there as a plain literal, " +
 		"and there is no similar setting next to which it could be added"

@@ -56,6 +56,16 @@ func (in *inspector) checkSingleBroker() {
 			"s, give each topic 3 replicas, and set min.insync.replicas=2.",
 		AlsoChange: in.describeSingleBrokerSettings(),
 	}, in.clusterName(), in.cluster.OverridePath(), "brokers")
+	if minimum, at := in.brokerSetting(minISRSetting); minimum > 1 {
+		in.addAt(Finding{
+			Severity:  Critical,
+			Rule:      "no-spare-replica",
+			statement: fmt.Sprintf("The cluster has min.insync.replicas=%d, but only one broker", minimum),
+			Evidence: "Depending on its version, Kafka rejects every write with acks=all, " +
+				"or acknowledges it with one replica.",
+			Fix: fmt.Sprintf("Run %d brokers, and give each topic %[1]d replicas.", minimum+1),
+		}, "", at)
+	}
 }
 
 // describeSingleBrokerSettings lists what would still leave a single point of failure if the
@@ -89,7 +99,7 @@ func (in *inspector) describeSingleBrokerSettings() (all []string) {
 		}
 	}
 	if storage := in.Definition.EphemeralStorage; storage.Value != "" {
-		add("the storage to persistent volumes", storage.Location)
+		add("the storage, which needs persistent volumes", storage.Location)
 	}
 	return all
 }
@@ -180,16 +190,13 @@ func (in *inspector) describeBrokerCount() string {
 	return fmt.Sprintf("are only %d brokers", len(in.cluster.Brokers))
 }
 
-// newBrokerShortage returns a finding without a statement. A single broker already has a critical one.
+// newBrokerShortage returns a finding without a statement.
 func (in *inspector) newBrokerShortage(replicas int, consequence string) Finding {
 	f := Finding{
 		Severity: Critical,
 		Rule:     "too-few-brokers",
 		Evidence: consequence + " This cannot be simulated.",
 		Fix:      fmt.Sprintf("Run at least %d brokers.", replicas),
-	}
-	if in.hasOneBroker() {
-		f.Severity = Warning
 	}
 	if len(in.cluster.Brokers) >= safeReplicationFactor {
 		f.Fix = fmt.Sprintf("Lower the replication factor to %d, or run %d brokers.", len(in.cluster.Brokers), replicas)
@@ -198,12 +205,13 @@ func (in *inspector) newBrokerShortage(replicas int, consequence string) Finding
 }
 
 // checkUnusedDefault finds a default of one replica that none of the known topics uses. Any other topic gets it
-// when a client first names that topic.
+// when a client first names that topic, or creates it without a replication factor.
 func (in *inspector) checkUnusedDefault() {
 	owner := in.cluster.OverridePath()
 	autoCreation, _ := configfile.Find(in.Definition.Settings, "auto.create.topics.enable")
+	written, _ := in.brokerSetting(draft.DefaultReplicationSetting)
 	if in.usesDefaultReplication || in.settings[owner+" "+draft.DefaultReplicationSetting].Value != "1" ||
-		autoCreation.Value == "false" || len(in.cluster.Brokers) < safeReplicationFactor {
+		(autoCreation.Value == "false" && written == 0) || len(in.cluster.Brokers) < safeReplicationFactor {
 		return
 	}
 	base := in.newTrial(0, nil)

@@ -77,7 +77,7 @@ func (c client) addEarlyCommit(g *scenario.Group, base trial) {
 			g.Config.AutoCommitInterval.Milliseconds())
 		after = before + ", commit: after_each_poll"
 		failure = consumerCrashDuringRecord()
-		f.statement = c.String() + "'s commit before processing" + consequence +
+		f.statement = "a " + c.String() + " Reader that commits before processing" + consequence +
 			c.unlessCode(" unless the code uses FetchMessage")
 		f.Fix = "Replace ReadMessage with FetchMessage, and call CommitMessages after processing."
 	}

@@ -146,11 +146,8 @@ func (s *Setup) isGrounded(failure string) bool {
 func (l *laboratory) ordinaryCases(isDecisive bool) (cases []standard.FaultCase, scale float64) {
 	r := l.report
 	spec := l.setup.Spec
-	partitions := 0
-	for i := range spec.Topics {
-		partitions += spec.Topics[i].Partitions
-	}
-	if len(spec.Topics)+len(spec.Producers)+len(spec.Groups) > maxTableSize || partitions > maxTablePartitions {
+	if len(spec.Topics)+len(spec.Producers)+len(spec.Groups) > maxTableSize ||
+		spec.TotalPartitions() > maxTablePartitions {
 		r.Notes = append(r.Notes,
 			"the ordinary failures were not simulated with all partitions and clients, because there are too many; "+
 				"save the scenario with --write, and run `kafkasim check FILE --faults standard`")

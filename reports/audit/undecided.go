@@ -84,7 +84,7 @@ func describeGuess(g scenario.Guess) string {
 	if at != "" {
 		subject = at + ": " + g.Key()
 	}
-	return fmt.Sprintf("%s is a guess, because %s. Supply it with --set %s=VALUE.",
+	return fmt.Sprintf("%s is a guess, because %s. Set it in the files, or supply it with --set %s=VALUE.",
 		subject, reason, result.ShellQuote(g.Path))
 }
 
@@ -167,7 +167,7 @@ func addAdvice(notes []inventory.Note) {
 		if n.IsAboutCommits {
 			notes[i].Advice = "If the code is safe, add the comment `kafkasim:ignore offset-store REASON` there."
 		} else if n.AffectsDurability && n.File != "" {
-			notes[i].Advice = "Correct the file, or check it by hand and exclude it in " + auditconfig.FileName + "."
+			notes[i].Advice = "If you have checked the file by hand, exclude it in " + auditconfig.FileName + "."
 		}
 	}
 }

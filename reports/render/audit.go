@@ -228,6 +228,12 @@ func auditVerdict(r *audit.Report, groups []audit.Group) verdict {
 		return verdict{
 			headline: "The audit is inconclusive: the files define no production environment.", style: styleWarning,
 		}
+	case len(r.Undecided) > 0 && r.Checked == "":
+		return verdict{
+			headline: "The audit is inconclusive: no cluster, topic or client of production was read.",
+			details:  details,
+			style:    styleWarning,
+		}
 	case len(r.Undecided) > 0:
 		return verdict{
 			headline: "The audit is inconclusive: there is no critical finding, but some settings are unknown.",
@@ -245,7 +251,7 @@ func auditVerdict(r *audit.Report, groups []audit.Group) verdict {
 			style:    styleWarning,
 		}
 	}
-	passed := "No critical finding in " + cmp.Or(r.Checked, "the values of --set")
+	passed := "No critical finding in " + r.Checked
 	details = strings.TrimSpace(describeScope(r) + " " + details)
 	if slices.ContainsFunc(r.Findings, func(f audit.Finding) bool {
 		return f.Rule == audit.SocketTimeoutRule && f.Severity == audit.Warning

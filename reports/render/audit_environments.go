@@ -50,7 +50,8 @@ func describeScope(r *audit.Report) string {
 	if len(undefined) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("The files define no %s%s, so safe settings are assumed.", format.Alternatives(undefined), where)
+	return fmt.Sprintf("The production files define no %s%s, so safe settings are assumed.",
+		format.Alternatives(undefined), where)
 }
 
 // splitGroups returns the findings that are shown in full, and those that get one line. Without production, the

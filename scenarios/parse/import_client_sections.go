@@ -29,7 +29,8 @@ var producerAddressRegex = regex.Lazy(
 )
 
 // splitClientSections returns one section for each client of an application without a framework, so that the
-// settings of one do not hide the defaults of another. It leaves out sections such as development.
+// settings of one do not hide the defaults of another. Beside a section for production, it leaves out
+// those such as development.
 func splitClientSections(scope kafkaconfig.SettingScope, all []property) (sections []clientSection) {
 	prefixes := findClientPrefixes(all, clientKeyRegexes[scope])
 	if scope == kafkaconfig.ProducerScope {
@@ -44,9 +45,13 @@ func splitClientSections(scope kafkaconfig.SettingScope, all []property) (sectio
 	if len(prefixes) < 2 || detectFramework(scope, all).name != "" {
 		return []clientSection{{properties: all}}
 	}
+	hasProduction := slices.ContainsFunc(prefixes, func(own string) bool {
+		return stage.IsProduction(sectionName(own))
+	})
 	for _, own := range prefixes {
-		name := strings.TrimPrefix(path.Ext("."+strings.TrimSuffix(own, ".")), ".")
-		if s, isStage := stage.Of(name); isStage && s.Kind != stage.Production && s.Strength == stage.Strong {
+		name := sectionName(own)
+		s, isStage := stage.Of(name)
+		if hasProduction && isStage && s.Kind != stage.Production && s.Strength == stage.Strong {
 			continue
 		}
 		sections = append(sections, clientSection{name, slices.DeleteFunc(slices.Clone(all), func(p property) bool {
@@ -57,6 +62,11 @@ func splitClientSections(scope kafkaconfig.SettingScope, all []property) (sectio
 		})})
 	}
 	return sections
+}
+
+// sectionName returns the last element of a prefix.
+func sectionName(prefix string) string {
+	return strings.TrimPrefix(path.Ext("."+strings.TrimSuffix(prefix, ".")), ".")
 }
 
 func sectionKey(p property) string { return strings.ToLower(normalizePropertyName(p.name)) }

@@ -24,6 +24,8 @@ type ApplicationClient struct {
 	// DefinedLines holds the lines whose keys Kafka or the framework defines, even if another line overrides them.
 	DefinedLines  []configfile.Location
 	SASLMechanism string // "" if it is unknown
+	// GuessedTopics holds those of the Topics whose key may be for another system than Kafka.
+	GuessedTopics []configfile.Property
 	// ShareGroup is a line which shows that the group is a share group; the zero value otherwise.
 	ShareGroup configfile.Location
 	// Location is a line that configures the client.
@@ -234,8 +236,7 @@ func (f *applicationFile) client(channel string) (c ApplicationClient, exists bo
 			c.Location = h.exported("").Location
 		}
 		if !f.noteMissingUnit(&c, written, h.kafkaName) {
-			c.addSetting(h, f.owner.modelledSettings,
-				f.isPassedOn(h))
+			c.addSetting(h, f.owner.modelledSettings, f.isPassedOn(h))
 		}
 	}
 	f.checkUnusedProperties(&c)
@@ -251,15 +252,9 @@ func (f *applicationFile) client(channel string) (c ApplicationClient, exists bo
 	return c, exists
 }
 
-// libraryConstantRegex matches the weak RequiredAcks of Sarama and kafka-go, whose safe value has a known spelling.
-var libraryConstantRegex = regex.Lazy(`(?i)^(sarama\.|kafka\.)?(wait_?for_?local|no_?response|require_?n?one)$`)
-
 // isPassedOn reports whether a framework defines a property, or whether it is spelled as its library spells it.
 func (f *applicationFile) isPassedOn(h settingMatch) bool {
-	isConstant := slices.ContainsFunc(f.all, func(p property) bool {
-		return p.file == h.file && p.line == h.line && libraryConstantRegex().MatchString(p.value)
-	})
-	if isConstant || (f.classified.framework.name != "" && h.precedence >= 0) {
+	if f.classified.framework.name != "" && h.precedence >= 0 {
 		return true
 	}
 	section, _ := f.owner.kafkaSettings.cutSettingSuffix(h.name)
@@ -385,7 +380,11 @@ func (f *applicationFile) linkClient(c *ApplicationClient) {
 		case !topicKeyRegex().MatchString(name) || topicOptionKeyRegex().MatchString(name) || other.MatchString(name):
 		case otherSystemKeyRegex().MatchString(name) && !clue.NamesKafka(name):
 		case own.MatchString(name):
-			c.Topics = append(c.Topics, f.splitTopics(p, ExplicitTopic)...)
+			topics := f.splitTopics(p, ExplicitTopic)
+			c.Topics = append(c.Topics, topics...)
+			if !clue.NamesKafka(name) && c.Framework != kafkaConnectName {
+				c.GuessedTopics = append(c.GuessedTopics, topics...)
+			}
 		default:
 			likely = append(likely, f.splitTopics(p, LikelyTopic)...)
 		}

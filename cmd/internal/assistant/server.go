@@ -10,10 +10,11 @@ import (
 	"encoding/json"
 	"io"
 	"reflect"
-	"regexp"
 	"time"
 
 	"github.com/modelcontextprotocol/go-sdk/mcp"
+
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // Skill is the skill file, which explains when to use kafkasim and how to write a scenario.
@@ -75,10 +76,11 @@ func Serve(ctx context.Context, config Config, stdin io.Reader, stdout io.Writer
 	return nil
 }
 
+var nullableTypeRegex = regex.Lazy(`\["null",("\w+")\]`)
+
 // publishSingleTypes removes null from the types of the listed arguments, because hosts that use Gemini reject a list
 // of types. A call may still pass null.
 func publishSingleTypes(next mcp.MethodHandler) mcp.MethodHandler {
-	nullable := regexp.MustCompile(`\["null",("\w+")\]`)
 	return func(ctx context.Context, method string, request mcp.Request) (mcp.Result, error) {
 		result, err := next(ctx, method, request)
 		list, isList := result.(*mcp.ListToolsResult)
@@ -91,7 +93,7 @@ func publishSingleTypes(next mcp.MethodHandler) mcp.MethodHandler {
 				return nil, err
 			}
 			published := *tool
-			published.InputSchema = json.RawMessage(nullable.ReplaceAll(schema, []byte("$1")))
+			published.InputSchema = json.RawMessage(nullableTypeRegex().ReplaceAll(schema, []byte("$1")))
 			list.Tools[i] = &published
 		}
 		return list, nil

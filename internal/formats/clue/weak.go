@@ -28,7 +28,7 @@ func TwoReplicaSettings(name, text string) []Setting {
 	}))
 }
 
-// StrictMinimums returns the values of min.insync.replicas that leave a topic with some replicas no spare one.
+// StrictMinimums returns the values of min.insync.replicas that are at least as high as a replication factor.
 func StrictMinimums(text string, replicas int) []Setting {
 	return slices.DeleteFunc(Settings(text), func(s Setting) bool {
 		count, _ := strconv.Atoi(s.Value) // It is 0 for an expression.

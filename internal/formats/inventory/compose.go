@@ -282,6 +282,7 @@ func (r *reader) readMountedConfig(s *composeService, volumes *yamltree.Node) {
 		}
 		s.files = append(s.files, all...)
 		s.mayHaveOwnConfig = true
+		s.configMounts = append(s.configMounts, target)
 	}
 }
 

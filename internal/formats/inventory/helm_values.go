@@ -9,6 +9,8 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 )
 
+const helmValuesFormat = "Helm values"
+
 // A chartValues is a set of values for one version of a chart in the table.
 type chartValues struct {
 	*knownChart
@@ -116,7 +118,7 @@ func (v *chartValues) versionOfTag() Property {
 
 // importChartValues adds the cluster and the topics that a chart installs.
 func (r *reader) importChartValues(v *chartValues) {
-	c := &Cluster{Name: v.name, Format: "Helm values", Location: v.pin, Version: v.versionOfTag()}
+	c := &Cluster{Name: v.name, Format: helmValuesFormat, Location: v.pin, Version: v.versionOfTag()}
 	if v.isPinned && v.written(roleImageTag).Value == "" {
 		c.Version = Property{Value: v.defaultKafkaVersion(), Location: v.pin}
 	}

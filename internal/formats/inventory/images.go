@@ -162,6 +162,7 @@ type brokerContainer struct {
 	script    string     // the command, and the scripts that are mounted
 	// mayHaveOwnConfig reports that a file may replace the image's server.properties.
 	mayHaveOwnConfig bool
+	configMounts     []string // the paths in the container that may hold such a file
 }
 
 // knownImage returns the description of the image, unless the command bypasses its start script.
@@ -247,7 +248,10 @@ func (c *brokerContainer) node() node {
 // isReplacedByFile reports whether Bitnami's image skips the variable for a setting, because it has a mounted file
 // (kafka/setup.sh). It still uses a node's identity to format the storage.
 func (c *brokerContainer) isReplacedByFile(image brokerImage, setting string) bool {
-	return image.prefix == bitnamiPrefix && c.mayHaveOwnConfig && len(c.files) > 0 &&
+	isMounted := slices.ContainsFunc(c.configMounts, func(target string) bool {
+		return strings.HasPrefix(strings.TrimPrefix(target, "/opt"), "/bitnami/kafka/config")
+	})
+	return image.prefix == bitnamiPrefix && isMounted && len(c.files) > 0 &&
 		kafkaconfig.BrokerScope.DefinesSetting(setting) &&
 		!clue.ContainsAny(setting, "node.id", "process.roles", "controller.quorum.")
 }

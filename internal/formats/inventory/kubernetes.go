@@ -9,6 +9,8 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 )
 
+const confluentFormat = "Confluent for Kubernetes"
+
 func nameOf(resource *yamltree.Node) string { return resource.Get("metadata", "name").TrimmedText() }
 
 // kindOf returns the kind of a resource, qualified by its vendor where kinds are ambiguous.
@@ -140,7 +142,7 @@ func (r *reader) importScaledObject(n *yamltree.Node) {
 func (r *reader) importConfluentCluster(n *yamltree.Node) {
 	spec := n.Get("spec")
 	c := &Cluster{
-		Name: nameOf(n), Format: "Confluent for Kubernetes", Location: configfile.LocationOf(n),
+		Name: nameOf(n), Format: confluentFormat, Location: configfile.LocationOf(n),
 		Brokers:  configfile.ValueAt(spec, "replicas"),
 		Version:  versionOfImage(configfile.ValueAt(spec, "image", "application")),
 		DiskSize: sumOfSizes(configfile.ValueAt(spec, "dataVolumeCapacity")),

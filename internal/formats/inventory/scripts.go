@@ -29,16 +29,79 @@ func (r *reader) importTopicCommands(f File) {
 			continue
 		}
 		clear(lines[script.Start.Line-1:][:strings.Count(script.Text, "\n")+1])
-		for _, words := range commands {
-			r.applyTopicCommand(r.optionsOf(words, f.Path), others)
-		}
+		r.applyScript(commands, f.Path)
 	}
 	tasks := r.findLoopTasks(f)
 	for _, command := range findTopicCommands(f.Path, lines) {
-		if !r.importLoopedCommand(command, tasks, variables) {
-			r.applyTopicCommand(r.readOptions(command, variables, nil), others)
+		if r.importLoopedCommand(command, tasks, variables) {
+			continue
+		}
+		options := r.readOptions(command, variables, nil)
+		r.applyTopicCommand(options)
+		// A playbook runs all of its tasks, but a Makefile does not run all of its targets.
+		if name := deletedTopic(options); name != "" && !IsScript(f.Path) {
+			kept := slices.DeleteFunc(r.Topics[others:], func(t Topic) bool { return t.Name == name })
+			r.Topics = append(r.Topics[:others], kept...)
 		}
 	}
+}
+
+// applyScript applies the commands of a script. A topic that it always deletes again serves as a test.
+func (r *reader) applyScript(commands []shell.Command, file string) {
+	options := make([][]Property, len(commands))
+	deletions := map[string][]int{} // the indexes of the commands, by topic
+	isRead := map[int]bool{}        // by line
+	for i, c := range commands {
+		options[i] = r.optionsOf(c.Words, file)
+		if name := deletedTopic(options[i]); name != "" {
+			deletions[name] = append(deletions[name], i)
+		}
+	}
+	for i, c := range commands {
+		if _, changesTopic := configfile.Find(options[i], "create", "add-config"); !changesTopic {
+			continue
+		}
+		isRead[c.Words[0].Line] = true
+		count := len(r.Topics)
+		r.applyTopicCommand(options[i])
+		kept := slices.DeleteFunc(r.Topics[count:], func(t Topic) bool {
+			return slices.ContainsFunc(deletions[t.Name], func(k int) bool {
+				return k > i && commands[k].AlwaysFollows(c)
+			})
+		})
+		r.Topics = append(r.Topics[:count], kept...)
+	}
+	for _, c := range commands {
+		r.notePassedCommands(c.Words, file, isRead)
+	}
+}
+
+// notePassedCommands reports the words that contain a whole command, unless it was read from one of their lines.
+func (r *reader) notePassedCommands(words []shell.Word, file string, isRead map[int]bool) {
+	for _, word := range words {
+		isUnread := isTopicToolWord(word) && clue.ContainsAny(word.Text, "--create", "--add-config") &&
+			strings.Contains(word.Text, " ")
+		for line := words[0].Line; isUnread && line <= word.LastLine; line++ {
+			isUnread = !isRead[line]
+		}
+		if isUnread {
+			r.note(configfile.Location{File: file, Line: word.Line}, true,
+				"this command for a topic was not read, because the script passes it to another program or a file")
+		}
+	}
+}
+
+// deletedTopic returns the topic that a command deletes, or "".
+func deletedTopic(options []Property) string {
+	if _, found := configfile.Find(options, "delete"); !found {
+		return ""
+	}
+	name, _ := configfile.Find(options, "topic")
+	return name.Value
+}
+
+func isTopicToolWord(w shell.Word) bool {
+	return clue.ContainsAny(w.Text, "kafka-topics", "kafka-configs", "--replication-factor", "--add-config")
 }
 
 // fileVariables returns the variables that a file assigns anywhere. One with several values is unresolved.
@@ -107,9 +170,7 @@ func findShellScripts(f File, variables []Property) (scripts []shell.Script) {
 
 // optionsOf returns the options of a call of kafka-topics or kafka-configs, and none for any other command.
 func (r *reader) optionsOf(words []shell.Word, file string) (options []Property) {
-	if !slices.ContainsFunc(words, func(w shell.Word) bool {
-		return clue.ContainsAny(w.Text, "kafka-topics", "kafka-configs", "--replication-factor", "--add-config")
-	}) {
+	if !slices.ContainsFunc(words, isTopicToolWord) {
 		return nil
 	}
 	for i, word := range words {
@@ -146,21 +207,16 @@ func hasUnknownOptions(words []shell.Word) bool {
 	return false
 }
 
-// applyTopicCommand creates, deletes or alters a topic. others is the number of topics from other files.
-func (r *reader) applyTopicCommand(options []Property, others int) {
+// applyTopicCommand creates or alters a topic.
+func (r *reader) applyTopicCommand(options []Property) {
 	name, _ := configfile.Find(options, "entity-name", "topic")
 	_, creates := configfile.Find(options, "create")
-	_, deletes := configfile.Find(options, "delete")
 	settings, alters := configfile.Find(options, "add-config")
 	switch {
 	case creates:
 		for _, t := range createdTopics(options) {
 			r.addCreatedTopic(t)
 		}
-	case deletes: // The topic served as a test.
-		r.Topics = append(r.Topics[:others], slices.DeleteFunc(r.Topics[others:], func(t Topic) bool {
-			return t.Name == name.Value
-		})...)
 	case alters:
 		r.alterations = append(r.alterations, Topic{
 			Name:     name.Value,

@@ -117,16 +117,23 @@ var pipelineFileRegex = regex.Lazy(
 // Terraform and of charts skip the clusters that are switched off, and a build starts brokers for its tests.
 func (r *reader) noteUnreadBrokers(f File) {
 	line := clue.FindCluster(f.Text)
-	if line == 0 && len(r.Clusters) == 0 {
+	if line == 0 && !slices.ContainsFunc(r.Clusters, (*Cluster).mayBeStartedByScript) {
 		line = clue.FindBrokerStart(f.Text)
 	}
+	at := configfile.Location{File: f.Path, Line: line}
 	if line == 0 || isTerraformFile(f.Path) || r.ledger.hasChartValues[f.Path] || isDocumentation(f) ||
-		pipelineFileRegex().MatchString(f.Path) ||
+		pipelineFileRegex().MatchString(f.Path) || (len(r.Clusters) > 0 && r.ledger.isRead[at]) ||
 		slices.ContainsFunc(r.Clusters, func(c *Cluster) bool { return slices.Contains(c.Files, f.Path) }) ||
 		slices.ContainsFunc(r.Notes, func(n Note) bool { return n.AffectsDurability && n.File == f.Path }) {
 		return
 	}
-	r.note(configfile.Location{File: f.Path, Line: line}, true, clue.UnreadClusterText)
+	r.note(at, true, clue.UnreadClusterText)
+}
+
+// mayBeStartedByScript is false if an operator, a published chart or a provider starts the brokers.
+func (c *Cluster) mayBeStartedByScript() bool {
+	return c.platform.name == "" &&
+		!slices.Contains([]string{Strimzi, FormatMSK, confluentFormat, helmValuesFormat}, c.Format)
 }
 
 // MayRequireTwoReplicas reports whether the cluster's min.insync.replicas is above 1 or unknown.

@@ -172,6 +172,7 @@ func (r *reader) readBrokerWorkload(w *workload) (b brokerWorkload, ok bool) {
 			b.settings = configfile.Override(unresolvedSettings(name.Location, defaultReplicasSetting, minISRSetting),
 				b.settings)
 		}
+		r.importCreateTopics(c.variables)
 		return b, true
 	}
 	return b, false
@@ -197,10 +198,12 @@ func (r *reader) readContainer(w *workload, container *yamltree.Node) (c brokerC
 	c.variables = configfile.Override(c.variables, r.variablesOf(container))
 	c.script, c.overrides = wordsOf(scripts...), r.overrideArguments(scripts...)
 	c.variables = r.withExports(c.variables, scripts...)
-	c.mayHaveOwnConfig = w.missingConfig.Value != "" ||
-		slices.ContainsFunc(container.Get("volumeMounts").Values(), func(mount *yamltree.Node) bool {
-			return isConfigPath(mount.Get("mountPath").TrimmedText())
-		})
+	for _, mount := range container.Get("volumeMounts").Values() {
+		if target := mount.Get("mountPath").TrimmedText(); isConfigPath(target) {
+			c.configMounts = append(c.configMounts, target)
+		}
+	}
+	c.mayHaveOwnConfig = w.missingConfig.Value != "" || len(c.configMounts) > 0
 	for _, e := range entriesAt(w.pod, "initContainers/*") {
 		scripts = append(scripts, e.Value.Get("command"), e.Value.Get("args"))
 	}

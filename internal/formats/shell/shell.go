@@ -3,6 +3,7 @@
 package shell
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strconv"
@@ -16,10 +17,21 @@ import (
 
 // A Word is an argument. A part that the script does not determine is a placeholder such as ${NAME}.
 type Word struct {
-	Text string
-	Line int
+	Text           string
+	Line, LastLine int
 	// Origin is the line with the value of the word's last variable, or else the word's own line.
 	Origin configfile.Location
+}
+
+// A Command is a call of a program, or a text such as a here-document that a program receives.
+type Command struct {
+	Words  []Word
+	branch string // the numbers of the enclosing branches, each followed by a slash
+}
+
+// AlwaysFollows reports whether the command runs whenever an earlier command of its script has run.
+func (c Command) AlwaysFollows(earlier Command) bool {
+	return strings.HasPrefix(earlier.branch, c.branch)
 }
 
 // A Script is a text with its surroundings.
@@ -38,9 +50,9 @@ const (
 	maxDepth       = 8         // of functions and nested scripts
 )
 
-// Commands returns the words of each command, in order. ok is false if the script is invalid or exceeds a limit.
-func (s Script) Commands() (commands [][]Word, ok bool) {
-	w := &walker{Script: s, state: &state{variables: variables{}, functions: map[string]*function{}}}
+// Commands returns the commands in order. ok is false if the script is invalid or exceeds a limit.
+func (s Script) Commands() (commands []Command, ok bool) {
+	w := &walker{Script: s, state: &state{variables: variables{}, functions: map[string]*function{}, branch: "0/"}}
 	for _, p := range s.Environment {
 		w.variables[p.Name] = []Word{{Text: p.Value, Origin: p.Location}}
 	}
@@ -49,7 +61,7 @@ func (s Script) Commands() (commands [][]Word, ok bool) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(w.functions)) {
 		if f := w.functions[name]; !f.isCalled { // Another script may call it.
-			w.callFunction(f, nil)
+			w.inBranch(func() { w.callFunction(f, nil) })
 		}
 	}
 	return w.commands, w.steps <= maxSteps
@@ -72,9 +84,22 @@ type state struct {
 	variables    variables
 	shadowed     variables // the values to restore when the current function returns
 	functions    map[string]*function
-	commands     [][]Word
+	commands     []Command
 	steps, depth int
+	branch       string // see Command
+	branches     int    // the number of branches so far
+	output       destination
+	hasSourced   bool // another file may have set any variable
 }
+
+// A destination is where the output of a statement goes.
+type destination int
+
+const (
+	toTerminal destination = iota
+	toProgram              // or to a file or a variable
+	toShell
+)
 
 // A walker follows the statements of one script.
 type walker struct {
@@ -124,19 +149,14 @@ func (w *walker) visit(node syntax.Node) bool {
 			w.functions[n.Name.Value] = &function{script: w, body: n.Body}
 		}
 	case *syntax.IfClause:
-		w.walkBranches(branchesOf(n)...)
+		w.walkIf(n)
 	case *syntax.CaseClause:
-		branches := [][]*syntax.Stmt{nil}
-		for _, item := range n.Items {
-			branches = append(branches, item.Stmts)
-		}
-		w.walkBranches(branches...)
+		w.walkCase(n)
 	case *syntax.BinaryCmd:
-		w.walk(n.X)
-		w.walkBranches(nil, []*syntax.Stmt{n.Y})
+		w.walkBinary(n)
 	case *syntax.WhileClause:
 		w.walk(n.Cond...)
-		w.walkBranches(nil, n.Do)
+		w.walkBranches("", nil, n.Do)
 	case *syntax.ForClause:
 		w.walkLoop(n)
 	case *syntax.Subshell:
@@ -146,22 +166,95 @@ func (w *walker) visit(node syntax.Node) bool {
 			w.variables[name] = []Word{{Text: unknown}}
 		}
 	case *syntax.Stmt:
-		w.walkHereDocuments(n)
-		return true
+		w.walkStatement(n)
 	default:
 		return true
 	}
 	return false
 }
 
-func branchesOf(n *syntax.IfClause) [][]*syntax.Stmt {
-	switch {
-	case n == nil:
-		return [][]*syntax.Stmt{nil}
-	case len(n.Cond) == 0:
-		return [][]*syntax.Stmt{n.Then}
+func (w *walker) walkStatement(s *syntax.Stmt) {
+	output := w.output
+	if slices.ContainsFunc(s.Redirs, func(r *syntax.Redirect) bool {
+		return (r.Op == syntax.RdrOut || r.Op == syntax.AppOut) && !strings.HasPrefix(r.Word.Lit(), "/dev/")
+	}) {
+		output = toProgram
 	}
-	return append([][]*syntax.Stmt{slices.Concat(n.Cond, n.Then)}, branchesOf(n.Else)...)
+	w.withOutput(output, func() {
+		w.walkRedirections(s)
+		if s.Cmd != nil {
+			syntax.Walk(s.Cmd, w.visit)
+		}
+	})
+}
+
+func (w *walker) withOutput(output destination, walk func()) {
+	outer := w.output
+	w.output = output
+	walk()
+	w.output = outer
+}
+
+var shellRegex = regex.Lazy(`(^|[\s/])(ba|da|z|s)?sh(\s|$)`)
+
+func (w *walker) walkBinary(n *syntax.BinaryCmd) {
+	if n.Op == syntax.AndStmt || n.Op == syntax.OrStmt {
+		w.walk(n.X)
+		w.walkBranches(w.sourceOf(n.X), nil, []*syntax.Stmt{n.Y})
+		return
+	}
+	output := toProgram
+	if shellRegex().MatchString(w.sourceOf(n.Y)) {
+		output = toShell
+	}
+	w.withOutput(output, func() { w.walk(n.X) })
+	w.isolate(func() { w.walk(n.Y) })
+}
+
+func (w *walker) walkIf(n *syntax.IfClause) {
+	var conditions []string
+	var branches [][]*syntax.Stmt
+	var otherwise []*syntax.Stmt
+	for ; n != nil && len(n.Cond) > 0; n = n.Else {
+		conditions = append(conditions, w.sourceOf(n.Cond[len(n.Cond)-1]))
+		branches = append(branches, slices.Concat(n.Cond, n.Then))
+	}
+	if n != nil {
+		otherwise = n.Then
+	}
+	w.walkBranches(strings.Join(conditions, "\n"), append(branches, otherwise)...)
+}
+
+func (w *walker) walkCase(n *syntax.CaseClause) {
+	conditions := []string{w.sourceOf(n.Word)}
+	var branches [][]*syntax.Stmt
+	for _, item := range n.Items {
+		conditions = append(conditions, w.sourceOf(item.Patterns[0]))
+		branches = append(branches, item.Stmts)
+	}
+	if !slices.Contains(conditions, "*") {
+		branches = append(branches, nil)
+	}
+	w.walkBranches(strings.Join(conditions, "\n"), branches...)
+}
+
+// inBranch calls walk for statements that may not run.
+func (w *walker) inBranch(walk func()) {
+	outer := w.branch
+	w.branches++
+	w.branch += strconv.Itoa(w.branches) + "/"
+	walk()
+	w.branch = outer
+}
+
+// endBranch records that no later command follows those of the current branch.
+func (w *walker) endBranch() {
+	w.spend(len(w.commands))
+	for i, c := range w.commands {
+		if strings.HasPrefix(c.branch, w.branch) {
+			w.commands[i].branch = "/" + c.branch
+		}
+	}
 }
 
 // isolate calls walk with a copy of the variables, and returns that copy.
@@ -177,11 +270,14 @@ func (w *walker) isolate(walk func()) variables {
 	return after
 }
 
-func (w *walker) walkBranches(branches ...[]*syntax.Stmt) {
+// walkBranches follows alternatives. condition is the source of the tests that select one of them.
+func (w *walker) walkBranches(condition string, branches ...[]*syntax.Stmt) {
 	var outcomes []variables
 	merged := variables{}
 	for _, branch := range branches {
-		after := w.isolate(func() { w.walk(branch...) })
+		after := w.isolate(func() {
+			w.inBranch(func() { w.walk(branch...) })
+		})
 		outcomes = append(outcomes, after)
 		maps.Copy(merged, after)
 	}
@@ -190,23 +286,25 @@ func (w *walker) walkBranches(branches ...[]*syntax.Stmt) {
 	}
 	for name := range merged { // order: each variable is independent
 		for _, after := range outcomes {
-			merged[name] = w.either(name, merged[name], after[name])
+			merged[name] = w.either(name, condition, merged[name], after[name])
 		}
 	}
 	w.variables = merged
 }
 
 // either returns the value of a variable that has one of two values. If one comes from the script's caller, the
-// other is its default.
-func (w *walker) either(name string, a, b []Word) []Word {
+// other may be its default.
+func (w *walker) either(name, condition string, a, b []Word) []Word {
 	first := join(a)
 	second := join(b)
 	switch {
 	case !w.spend((len(a) + len(b)) / 2), first.Text == second.Text:
 		return a
 	case isFromCaller(first.Text):
-		return []Word{w.withDefault(name, second)}
-	case isFromCaller(second.Text), configfile.WithDefaults(first.Text) == configfile.WithDefaults(second.Text):
+		return []Word{w.withFallback(name, first, second, w.isTested(condition, name, first))}
+	case isFromCaller(second.Text):
+		return []Word{w.withFallback(name, second, first, w.isTested(condition, name, second))}
+	case configfile.WithDefaults(first.Text) == configfile.WithDefaults(second.Text):
 		return []Word{w.withDefault(name, first)}
 	}
 	return []Word{{Text: unknown}}
@@ -215,7 +313,7 @@ func (w *walker) either(name string, a, b []Word) []Word {
 func (w *walker) walkLoop(n *syntax.ForClause) {
 	list, isList := n.Loop.(*syntax.WordIter)
 	if !isList {
-		w.walkBranches(nil, n.Do)
+		w.walkBranches("", nil, n.Do)
 		return
 	}
 	items := w.fields(list.Items...)
@@ -290,7 +388,14 @@ func (w *walker) addCommand(n *syntax.CallExpr, words []Word) {
 	}
 	switch words[0].Text {
 	case "echo", "printf":
+		if w.output != toTerminal {
+			w.commands = append(w.commands, Command{words, w.branch})
+			w.walkQuotedScripts(n.Args, w.output == toShell)
+		}
+	case "exit":
+		w.endBranch()
 	case "source", ".":
+		w.hasSourced = true
 		w.forgetNumbers()
 	case "shift":
 		count := 1
@@ -307,8 +412,8 @@ func (w *walker) addCommand(n *syntax.CallExpr, words []Word) {
 			w.variables[name.Text] = []Word{{Text: unknown}}
 		}
 	default:
-		w.commands = append(w.commands, words)
-		w.walkQuotedScripts(n.Args)
+		w.commands = append(w.commands, Command{words, w.branch})
+		w.walkQuotedScripts(n.Args, len(n.Args) == 1) // A Compose command may be nothing but a quoted script.
 	}
 }
 
@@ -316,7 +421,7 @@ func (w *walker) addCommand(n *syntax.CallExpr, words []Word) {
 func (w *walker) forgetNumbers() {
 	w.spend(len(w.variables))
 	for name, value := range w.variables { // order: each variable is independent
-		if _, err := strconv.Atoi(join(value).Text); err == nil {
+		if isNumber(join(value)) {
 			w.variables[name] = []Word{{Text: unknown}}
 		}
 	}
@@ -337,11 +442,12 @@ func (w *walker) callFunction(f *function, given []Word) {
 	w.shadowed = outer
 }
 
-// walkQuotedScripts follows the scripts of sh -c, ssh and eval. A Compose command may be nothing but such a script.
-func (w *walker) walkQuotedScripts(words []*syntax.Word) {
+// walkQuotedScripts follows the scripts of sh -c, ssh and eval, or with areScripts all quoted words.
+func (w *walker) walkQuotedScripts(words []*syntax.Word, areScripts bool) {
 	for i, word := range words {
 		flag := words[max(0, i-1)].Lit()
-		isScript := len(words) == 1 || words[0].Lit() == "ssh" || words[0].Lit() == "eval" ||
+		areScripts = areScripts || flag == "ssh" || flag == "eval"
+		isScript := areScripts ||
 			(strings.HasPrefix(flag, "-") && !strings.HasPrefix(flag, "--") && strings.HasSuffix(flag, "c"))
 		text := w.sourceOf(word)
 		if isScript && len(text) > 1 && strings.ContainsAny(text[:1], `"'`) {
@@ -350,11 +456,17 @@ func (w *walker) walkQuotedScripts(words []*syntax.Word) {
 	}
 }
 
-// walkHereDocuments follows the input of any command but cat, which usually prints instructions.
-func (w *walker) walkHereDocuments(s *syntax.Stmt) {
+// walkRedirections follows the input of a statement, unless cat only prints it.
+func (w *walker) walkRedirections(s *syntax.Stmt) {
 	call, isCall := s.Cmd.(*syntax.CallExpr)
+	isCat := isCall && len(call.Args) > 0 && call.Args[0].Lit() == "cat"
 	for _, r := range s.Redirs {
-		if r.Hdoc != nil && isCall && len(call.Args) > 0 && call.Args[0].Lit() != "cat" {
+		input := w.expand(cmp.Or(r.Hdoc, r.Word))
+		if (r.Hdoc == nil && r.Op != syntax.WordHdoc) || (isCat && w.output == toTerminal) {
+			continue
+		}
+		w.commands = append(w.commands, Command{[]Word{input}, w.branch})
+		if r.Hdoc != nil && isCall && (!isCat || w.output == toShell) {
 			w.walkNested(w.sourceOf(r.Hdoc), r.Hdoc)
 		}
 	}

@@ -19,12 +19,18 @@ func TestCommands(t *testing.T) {
 		{"sh -c 'N=1; run $N'", "sh -c N=1; run $N; run 1"},
 		{"f() { f; f; f; f; f; f; f; f; }; f", "unread"},
 		{"A=a" + strings.Repeat("; A=$A$A", 60), "unread"},
+		{"if [[ $E = dev ]]; then N=3; else N=$1; fi; run $N", "run ${unknown}"},
+		{"case $1 in dev) N=3;; *) N=$2;; esac; run $N", "run ${unknown}"},
+		{"if [[ -z $1 ]]; then N=3; else N=$1; fi; run $N", "run ${N:3}"},
+		{"[[ $N ]] || N=3; run $N", "run ${N:3}"},
+		{"M=${M:-3}; . ./site.sh; run $M ${N:-3} ${1:-3}", "run ${unknown} ${unknown} ${1:3}"},
+		{"echo 'run 1' | sh; echo 'run 2' >&2", "echo run 1; run 1; sh"},
 		{"if run", "unread"},
 	} {
 		commands, ok := Script{Text: c[0], KeepsDefaults: true}.Commands()
 		var lines []string
-		for _, words := range commands {
-			lines = append(lines, strings.ReplaceAll(join(words).Text, separator, " "))
+		for _, command := range commands {
+			lines = append(lines, strings.ReplaceAll(join(command.Words).Text, separator, " "))
 		}
 		got := strings.Join(lines, "; ")
 		if !ok {

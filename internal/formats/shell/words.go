@@ -2,12 +2,14 @@ package shell
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
@@ -60,7 +62,8 @@ func (w *walker) expand(word *syntax.Word) Word {
 
 func (w *walker) expandParts(whole syntax.Node, parts []syntax.WordPart, isSplit bool) Word {
 	at := w.locate(whole)
-	word := Word{Line: at.Line, Origin: at}
+	word := Word{Line: at.Line, LastLine: w.Start.Line + int(whole.End().Line()) - 1, Origin: at}
+	var text strings.Builder
 	for _, part := range parts {
 		next := Word{Text: unknown}
 		switch p := part.(type) {
@@ -71,20 +74,29 @@ func (w *walker) expandParts(whole syntax.Node, parts []syntax.WordPart, isSplit
 		case *syntax.DblQuoted:
 			next = w.expandParts(p, p.Parts, false)
 		case *syntax.CmdSubst:
-			w.isolate(func() { w.walk(p.Stmts...) })
+			w.walkSubstitution(p.Stmts)
+		case *syntax.ProcSubst:
+			w.walkSubstitution(p.Stmts)
 		case *syntax.ParamExp:
 			next = w.expandParameter(p)
 			if isSplit && strings.ContainsAny(next.Text, " \t\n") {
 				next.Text = strings.Join(strings.Fields(configfile.WithDefaults(next.Text)), separator)
 			}
 		}
-		if !w.spend(1 + len(word.Text) + len(next.Text)) {
+		if !w.spend(1 + len(next.Text)) {
 			break
 		}
-		word.Text += next.Text
+		text.WriteString(next.Text)
 		word.Origin = cmp.Or(next.Origin, word.Origin)
 	}
+	word.Text = text.String()
 	return word
+}
+
+func (w *walker) walkSubstitution(statements []*syntax.Stmt) {
+	w.isolate(func() {
+		w.withOutput(toProgram, func() { w.walk(statements...) })
+	})
 }
 
 func (w *walker) expandParameter(p *syntax.ParamExp) Word {
@@ -107,7 +119,7 @@ func (w *walker) expandParameter(p *syntax.ParamExp) Word {
 	case value.Text == "":
 		value = w.expand(p.Exp.Word)
 	case isFromCaller(value.Text):
-		value = w.withDefault(name, w.expand(p.Exp.Word))
+		value = w.withFallback(name, value, w.expand(p.Exp.Word), true)
 	}
 	if assigns {
 		w.variables[name] = []Word{value}
@@ -127,6 +139,42 @@ func (w *walker) lookUp(name string) Word {
 		return Word{Text: "${" + name + "}"}
 	}
 	return join(w.variables[name])
+}
+
+// isNumber reports whether a value or its default is an integer.
+func isNumber(value Word) bool {
+	_, err := strconv.Atoi(configfile.WithDefaults(value.Text))
+	return err == nil
+}
+
+var (
+	argumentRegex   = regex.Lazy(`^\$\{(\d+|OPTARG)\}$`)
+	optionTestRegex = regex.Lazy(`\$#|[=\n] *["']?-`)
+	referenceRegex  = regex.Lazy(`\$\{?(\w+)`)
+)
+
+// isTested reports whether a condition tests that the script's caller has given a variable its value.
+func (w *walker) isTested(condition, name string, given Word) bool {
+	if !w.spend(len(condition)) {
+		return false
+	}
+	if given.Text == "${OPTARG}" ||
+		(argumentRegex().MatchString(given.Text) && optionTestRegex().MatchString(condition)) {
+		return true
+	}
+	return slices.ContainsFunc(referenceRegex().FindAllStringSubmatch(condition, -1), func(parts []string) bool {
+		return parts[1] == name || "${"+parts[1]+"}" == given.Text
+	})
+}
+
+// withFallback returns a variable that has either the caller's value or a fallback. A count is a default only if it
+// applies whenever the caller gives no value, and no sourced file may give one.
+func (w *walker) withFallback(name string, given, fallback Word, isDefault bool) Word {
+	mayBeSourced := w.hasSourced && !argumentRegex().MatchString(given.Text)
+	if isNumber(fallback) && (!isDefault || mayBeSourced) {
+		return Word{Text: unknown}
+	}
+	return w.withDefault(name, fallback)
 }
 
 // withDefault returns the placeholder of a variable that has a fallback.

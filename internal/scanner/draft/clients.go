@@ -236,7 +236,7 @@ func (b *builder) linkBySettings(c *client) {
 			b.topics = append(b.topics, topic{Topic: inventory.Topic{Name: p.Value, Location: p.Location}})
 			b.GuessedTopics["topics."+p.Value] = true
 		}
-		if p.Name != parse.LikelyTopic {
+		if p.Name != parse.LikelyTopic && !slices.Contains(c.GuessedTopics, p) {
 			delete(b.GuessedTopics, "topics."+p.Value)
 		}
 		if !slices.Contains(c.topics, p.Value) {

@@ -39,6 +39,8 @@ func (b *labeller) findStage(e *element, r role) (found mention) {
 	isSource := r == sourceFile && e.isFile
 	if isSource {
 		found = findTestName(e)
+	} else if e.isListed {
+		found = b.findJoinedStage(e)
 	}
 	for i, word := range e.words {
 		s, ok := stage.Of(word)
@@ -52,6 +54,20 @@ func (b *labeller) findStage(e *element, r role) (found mention) {
 		}
 	}
 	return found
+}
+
+// findJoinedStage returns the mention in a name such as eastdev, if eastprod is beside it.
+func (b *labeller) findJoinedStage(e *element) mention {
+	for _, word := range e.words {
+		for i := 1; i < len(word); i++ {
+			s, ok := stage.Of(word[i:])
+			if ok && s.Kind != Production && b.productionStems[path.Join(path.Dir(e.path), word[:i])] {
+				s.Kind = Staging
+				return mention{s, word, sufficient}
+			}
+		}
+	}
+	return mention{}
 }
 
 // findTestName returns the mention of a source file that is named like a test. test_producer.py is one, but

@@ -139,6 +139,8 @@ type labeller struct {
 	suffixedFolders           map[string]bool // the name of some file in them ends with a stage, as in orders-dev.yaml
 	projects                  map[string]bool // the folders that have a dependency file or a chart
 	childCounts               map[string]int  // of each folder that lists environments
+	siteFolders               map[string]bool // a folder in them is named after production and a region
+	productionStems           map[string]bool // FOLDER/east for each listed environment such as FOLDER/eastprod
 }
 
 func newLabeller(roots, paths []string) *labeller {
@@ -148,6 +150,8 @@ func newLabeller(roots, paths []string) *labeller {
 		suffixedFolders: map[string]bool{},
 		projects:        map[string]bool{},
 		childCounts:     map[string]int{},
+		productionStems: map[string]bool{},
+		siteFolders:     map[string]bool{},
 	}
 	for _, root := range roots {
 		b.roots = append(b.roots, path.Clean(root))
@@ -169,9 +173,7 @@ func newLabeller(roots, paths []string) *labeller {
 
 // survey records what an element shows about its siblings.
 func (b *labeller) survey(e *element) {
-	if e.isListed {
-		b.childCounts[path.Dir(e.path)]++
-	}
+	b.surveyEnvironment(e)
 	hasStage := false
 	for i, word := range e.words {
 		s, ok := stage.Of(word)
@@ -188,6 +190,23 @@ func (b *labeller) survey(e *element) {
 	}
 	if !hasStage {
 		b.plainSlots[e.slot()] = true
+	}
+}
+
+// surveyEnvironment records how a folder names its environments.
+func (b *labeller) surveyEnvironment(e *element) {
+	folder := path.Dir(e.path)
+	if !e.isFile && len(e.words) > 1 && stage.IsProduction(e.words[0]) && stage.IsRegion(e.words[1]) {
+		b.siteFolders[folder] = true
+	}
+	if !e.isListed {
+		return
+	}
+	b.childCounts[folder]++
+	for _, word := range e.words {
+		if stem, found := strings.CutSuffix(word, stage.Prod); found && !isStage(word) {
+			b.productionStems[path.Join(folder, stem)] = true
+		}
 	}
 }
 
@@ -245,6 +264,7 @@ func (b *labeller) label(name string, r role) (l label) {
 		}
 		l.isVariant = m.word == "" || e.isListed ||
 			(m.Name != stage.Example && ((e.isFile && r == variantFile) || b.deployedSlots[e.slot()]))
+		e.isListed = e.isListed || b.isSite(&e, m)
 		l.apply(&e, m)
 		isDecided = isDecided || m.Strength == stage.Strong
 	}
@@ -259,6 +279,11 @@ func (m mention) yieldsTo(outer *label, e *element) bool {
 	}
 	isInName := !e.isFile && !e.isListed && slices.ContainsFunc(e.words[slices.Index(e.words, m.word)+1:], isSpecific)
 	return isInName || (outer.kind == Production && m.evidence < decisive)
+}
+
+// isSite reports whether the words after a stage name a site, as in a folder prod-basel beside prod-aws.
+func (b *labeller) isSite(e *element, m mention) bool {
+	return !e.isFile && m.word != "" && m.word == e.words[0] && b.siteFolders[path.Dir(e.path)]
 }
 
 // apply adds an element, and the stage that it mentions, to a label.

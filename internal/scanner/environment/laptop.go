@@ -32,7 +32,7 @@ func labelLaptopFiles(members []*member) {
 		case !m.isAboutKafka:
 		case inventory.IsScript(m.Path) && !remoteCommandRegex().MatchString(m.Text):
 			scripts = append(scripts, m)
-		case extension == ".properties" && sampleBrokerRegex().MatchString(m.Text):
+		case m.isLocalTool(), extension == ".properties" && sampleBrokerRegex().MatchString(m.Text):
 			m.markAsLaptop()
 		}
 	}
@@ -64,6 +64,21 @@ func (m *member) labelScript(hasLaptop bool) {
 		m.markAsLaptop()
 	}
 }
+
+// isLocalTool reports whether source code is a script or a tool, and has no other address than localhost. The address
+// alone shows nothing, because many services have it as a constant that their settings replace.
+func (m *member) isLocalTool() bool {
+	if m.Code == nil || len(m.Code.Hosts) == 0 ||
+		slices.ContainsFunc(m.Code.Hosts, func(host string) bool { return !localHostRegex().MatchString(host) }) {
+		return false
+	}
+	return m.doubt != "" || slices.ContainsFunc(stage.Words(m.Path), func(word string) bool {
+		return slices.Contains([]string{"script", "scripts", "tools", "hack", "seed", "loadgen", "debug", "local"},
+			word)
+	})
+}
+
+var localHostRegex = regex.Lazy(`^` + localAddress + `$`)
 
 var composeServicesRegex = regex.Lazy(`(?m)^["']?services["']?:`)
 

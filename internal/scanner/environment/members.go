@@ -83,6 +83,7 @@ func (b *labeller) labelFiles(files []inventory.File, isDeployed map[string]bool
 	labelTools(members)
 	labelLaptopFiles(members)
 	labelUnusedFiles(members)
+	labelUncalledModules(members)
 	separateVariants(members)
 	b.labelByInstallers(members)
 	return slices.Concat(members, findWorkspaces(members))

@@ -3,6 +3,7 @@ package environment
 import (
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
@@ -26,6 +27,8 @@ func reconsiderClusters(all []*Environment) map[string]bool {
 		}
 		if c != nil && e.group.name == unusedName {
 			e.doubt = "nothing in the files deploys " + c.File
+		} else if c != nil && c.Format != inventory.Compose && strings.Contains("/"+c.File, "/ci/") {
+			e.doubt = "the cluster is in a folder called ci" // A pipeline may also deploy it.
 		}
 	}
 	return isDeployed

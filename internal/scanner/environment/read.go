@@ -8,6 +8,7 @@ import (
 	"path"
 	"slices"
 	"sort"
+	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/dependency"
@@ -112,7 +113,7 @@ func (g *group) withoutReplaced(found *inventory.Inventory) *inventory.Inventory
 	topics := keepNarrowest(g, v.Topics, func(t inventory.Topic) (string, string) {
 		return t.ClusterName + "/" + t.Namespace + "/" + t.Name, t.File
 	})
-	v.Notes = append(v.Notes, noteReplacedTopics(v.Topics, topics)...)
+	v.Notes = append(v.Notes, g.noteReplacedTopics(v.Topics, topics)...)
 	v.Topics = topics
 	v.Applications = keepNarrowest(g, v.Applications, func(a inventory.Application) (string, string) {
 		return slotOf(a.File) + " " + identityOf(&a), a.File
@@ -157,19 +158,26 @@ func identityOf(a *inventory.Application) string {
 }
 
 // noteReplacedTopics returns a note for each file that has lost a topic only because another file uses its name.
-func noteReplacedTopics(before, after []inventory.Topic) (notes []inventory.Note) {
+// A topic with fewer replicas in another folder for production may be deployed too.
+func (g *group) noteReplacedTopics(before, after []inventory.Topic) (notes []inventory.Note) {
 	isKept := map[configfile.Location]bool{}
-	replacements := map[string]string{}
+	replacements := map[string]inventory.Topic{}
 	isNoted := map[string]bool{}
 	for i := range after {
 		isKept[after[i].Location] = true
-		replacements[after[i].Name] = after[i].File
+		replacements[after[i].Name] = after[i]
 	}
 	for i := range before {
-		if t := &before[i]; !isKept[t.Location] && !isNoted[t.File] {
+		t := &before[i]
+		other := replacements[t.Name]
+		replicas, _ := inventory.Count(t.ReplicationFactor)
+		otherReplicas, _ := inventory.Count(other.ReplicationFactor)
+		isRisk := replicas < otherReplicas && g.labelOf(t.File).hasStage &&
+			!strings.HasPrefix(other.File, g.labelOf(t.File).path+"/")
+		if !isKept[t.Location] && (isRisk || !isNoted[t.File]) {
 			text := fmt.Sprintf("topic %s is not audited as defined here, because %s defines it again",
-				t.Name, replacements[t.Name])
-			notes = append(notes, inventory.Note{Location: t.Location, Text: text})
+				t.Name, other.File)
+			notes = append(notes, inventory.Note{Location: t.Location, Text: text, AffectsDurability: isRisk})
 			isNoted[t.File] = true
 		}
 	}

@@ -19,6 +19,8 @@ func (s *search) addFluxRelease(n *yamltree.Node) {
 		cmp.Or(spec.Get("targetNamespace"), n.Get("metadata", "namespace")).TrimmedText())
 	b.useFluxChart(n)
 	b.checkKeys(spec, fluxKeys)
+	b.checkKeys(spec.Get("install"), fluxActionKeys)
+	b.checkKeys(spec.Get("upgrade"), fluxActionKeys)
 	references := spec.Get("valuesFrom").ItemsOrNil()
 	for _, reference := range references {
 		if reference == nil || reference.Get("targetPath") != nil {
@@ -61,6 +63,7 @@ func (b *builder) useFluxChart(release *yamltree.Node) {
 		}
 		spec = source
 	}
+	b.checkKeys(spec, fluxChartKeys)
 	old := release.Get("spec", "chart") // Flux 1 has no source resources.
 	chart := cmp.Or(spec.Get("chart"), old.Get("name"), old.Get("path")).TrimmedText()
 	source := spec.Get("sourceRef")

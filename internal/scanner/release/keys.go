@@ -23,6 +23,10 @@ const (
 	fluxKeys = `chart chartRef releaseName targetNamespace storageNamespace values valuesFrom postRenderers interval
 		timeout suspend dependsOn install upgrade rollback uninstall test maxHistory serviceAccountName kubeConfig
 		driftDetection persistentClient commonMetadata healthCheckExprs waitStrategy helmVersion wait forceUpgrade`
+	fluxChartKeys = `chart version sourceRef interval reconcileStrategy valuesFile valuesFiles ignoreMissingValuesFiles
+		verify suspend`
+	fluxActionKeys = `timeout remediation strategy crds skipCRDs createNamespace replace force cleanupOnFail disableWait
+		disableWaitForJobs disableHooks disableOpenAPIValidation disableSchemaValidation disableTakeOwnership serverSideApply`
 	kustomizeChartKeys = `name version repo releaseName namespace valuesFile valuesInline valuesMerge
 		additionalValuesFiles includeCRDs skipTests skipHooks apiVersions kubeVersion debug devel`
 	k3sKeys = `chart repo version targetNamespace createNamespace valuesContent set helmVersion bootstrap timeout

@@ -19,6 +19,7 @@ type helmCommand struct {
 	name, chart string
 	flags       *yamltree.Node // a map in which keys can repeat
 	names       []string       // the values that were inferred for variables
+	hasSurplus  bool           // further words, such as $FLAGS, follow the chart
 }
 
 // findScriptReleases adds the commands of shell scripts. Of several commands with the same values file, one that
@@ -57,12 +58,14 @@ func (s *search) commandsOf(file, text string) (calls [][]*yamltree.Node) {
 	}
 	for _, command := range commands {
 		var words []*yamltree.Node
-		for _, word := range command {
+		for _, word := range command.Words {
 			if len(words) > 0 || path.Base(word.Text) == "helm" {
 				words = append(words, scalarAt(word.Origin, word.Text))
 			}
 		}
-		calls = append(calls, words)
+		if len(words) > 0 {
+			calls = append(calls, words)
+		}
 	}
 	return calls
 }
@@ -96,6 +99,7 @@ func parseHelmCommand(words []*yamltree.Node) *helmCommand {
 	}
 	chart := positional[min(nameIndex+1, len(positional)-1)]
 	c := &helmCommand{Location: configfile.LocationOf(words[0]), chart: chart, flags: flags}
+	c.hasSurplus = len(positional) > nameIndex+2
 	c.name = cmp.Or(flags.Get("--name").TrimmedText(), positional[nameIndex])
 	if c.name == chart || strings.Contains(c.name, "$") {
 		c.name = path.Base(chart)
@@ -166,6 +170,9 @@ func (s *search) addCommand(c *helmCommand) {
 	hasVariableFile := b.addFileFlags(c)
 	hasLiteral := b.addSetFlags(c)
 	b.checkKeys(c.flags, helmFlags)
+	if c.hasSurplus {
+		b.addGap(c.Location, "the script computes some of helm's arguments")
+	}
 	switch {
 	case b.Chart != "":
 		b.finishLocalCommand(c, hasLiteral, hasVariableFile)

@@ -161,23 +161,23 @@ func (r *Repository) markScripts(code []inventory.File, extensions ...string) {
 	}
 }
 
-// isReferenced reports whether a build, a deployment or one of some sources may run or import a file.
+// isReferenced reports whether a build or a deployment names a file, or one of some sources imports or runs it.
 func (r *Repository) isReferenced(file string, sources []string) bool {
 	stem := clue.Stem(file)
-	if slices.Contains([]string{"index", "__init__", "__main__"}, stem) {
-		return slices.Contains(sources, file)
+	if slices.Contains([]string{"index", "__init__", "__main__"}, stem) && slices.Contains(sources, file) {
+		return true
 	}
+	quoted := regexp.QuoteMeta(stem)
+	word := regexp.MustCompile(`\b` + quoted + `\b`)
 	reference := regexp.MustCompile(strings.ReplaceAll(
-		`(?m)\b(import|require|from|python3?|node|CMD|ENTRYPOINT|command|args)\b.*\b@\b|[./]@\b|\b@(\.(py|\w?[jt]s)\b|:\w)|^[ -]*@,?$`,
-		"@",
-		regexp.QuoteMeta(stem),
+		`(?m)\b(import\w*|require|from)\b.*\b@\b|[./]@(["']|\.\w+["'])|\b@(\.(py|\w?[jt]s)\b|:\w)|^\s*@,?$`, "@",
+		quoted,
 	))
-	var names []string
-	for _, f := range slices.Concat(r.code.builds, r.files) {
-		names = append(names, f.Path)
-	}
-	return slices.ContainsFunc(append(names, sources...), func(name string) bool {
+	matches := func(name string, pattern *regexp.Regexp) bool {
 		text, _ := r.deployments.onDisk.Read(name) // A file that is too large is data.
-		return name != file && strings.Contains(text, stem) && reference.MatchString(text)
-	})
+		return name != file && strings.Contains(text, stem) && pattern.MatchString(text)
+	}
+	deployments := slices.Concat(r.code.builds, r.files)
+	return slices.ContainsFunc(deployments, func(f inventory.File) bool { return matches(f.Path, word) }) ||
+		slices.ContainsFunc(sources, func(name string) bool { return matches(name, reference) })
 }

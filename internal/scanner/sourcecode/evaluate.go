@@ -406,6 +406,9 @@ func (e *evaluator) find(bindings []binding, keys string) (m match) {
 		case !b.isConditional:
 			m = next
 		default:
+			if m.only() != "" && m.only() == next.only() { // The later line overrides any fix of the earlier one.
+				m.texts = next.texts
+			}
 			m = match{
 				value:      m.or(next.value),
 				node:       next.node,

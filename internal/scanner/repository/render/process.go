@@ -80,10 +80,6 @@ func (w *worker) stop() {
 
 // render runs a job, and traces the lines of its output.
 func (w *worker) render(ctx context.Context, job Job, builds *buildCache) *Output {
-	if spent := time.Duration(w.spent.Load()); spent >= maxTotalTime || (job.IsDeferred && spent >= maxTotalTime/2) {
-		return new(failed(configfile.Location{},
-			"the time for rendering is used up; audit the repository's folders one at a time").Output)
-	}
 	run := func(job Job) response { return w.run(ctx, job) }
 	result := builds.run(job, run)
 	out := result.Output
@@ -102,6 +98,10 @@ func (w *worker) render(ctx context.Context, job Job, builds *buildCache) *Outpu
 func (w *worker) run(ctx context.Context, job Job) response {
 	if ctx.Err() != nil {
 		return overLimit("", "the time limit")
+	}
+	if spent := time.Duration(w.spent.Load()); spent >= maxTotalTime || (job.IsDeferred && spent >= maxTotalTime/2) {
+		return failed(configfile.Location{},
+			"the time for rendering is used up; audit the repository's folders one at a time")
 	}
 	if w.child == nil {
 		c, err := startChild()
