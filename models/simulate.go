@@ -46,6 +46,8 @@ type Options struct {
 	DesiredRunCount func(done *result.Set) int
 	// KeepsSamples lets the flow model continue too, so that the result equals one with that many runs from the start.
 	KeepsSamples bool
+	// OmitsMargins leaves the margins out of a result of the flow model.
+	OmitsMargins bool
 	// EvaluateAlerts evaluates alert rules on what Prometheus would have scraped from a
 	// replication. It is called concurrently. If it is nil, nothing is scraped. The yearly model
 	// has no scrapes.
@@ -124,7 +126,7 @@ func newHeader(spec *scenario.Spec, model string, options Options, grid result.G
 		SpecSHA256: spec.SHA256, Seed: spec.Seed, Grid: grid, About: result.NewAbout(spec),
 		Guarantees: guarantee.ForScenario(spec), Paths: guarantee.ForPaths(spec), Evidence: evidence.For(spec),
 	}
-	if model == modelname.Flow {
+	if model == modelname.Flow && !options.OmitsMargins {
 		h.Approximations = margins.For(spec)
 	}
 	return h

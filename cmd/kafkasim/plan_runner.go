@@ -54,6 +54,7 @@ func (s *session) simulateForPlan(
 	options.SkipAnalyses = true // The planner decides which of its trials need a year.
 	return s.simulateWithProgress(ctx, &fixed, options, display, func(o *models.Options) {
 		o.SamplesPerIncident = run.SamplesPerIncident
+		o.OmitsMargins = !run.NeedsMargins
 	})
 }
 

@@ -23,6 +23,8 @@ type Approximation struct {
 	Factor float64 `json:"factor,omitempty"`
 	// Addend is the largest known difference that Factor does not cover, in the unit of the metrics.
 	Addend float64 `json:"addend,omitempty"`
+	// FactorLimit is the most that Factor adds, in the same unit, or 0 without a limit.
+	FactorLimit float64 `json:"factor_limit,omitempty"`
 	// IsZeroExact is true if a count of 0 needs no Addend, because the batch model has shown it.
 	IsZeroExact bool `json:"zero_is_exact,omitempty"`
 	// IsOfFaults is true if the margin does not apply to the time without faults.
@@ -45,7 +47,11 @@ func (a *Approximation) Highest(figure float64) float64 {
 	if a.Bias == TooHigh || (figure == 0 && a.IsZeroExact) {
 		return figure
 	}
-	return max(figure*a.Factor, figure+a.Addend)
+	scaled := figure * a.Factor
+	if a.FactorLimit > 0 {
+		scaled = min(scaled, figure+a.FactorLimit)
+	}
+	return max(scaled, figure+a.Addend)
 }
 
 // HighestRealFigure applies the margins to a statistic of a metric, such as "max" or "value". A topic or client has its

@@ -91,7 +91,7 @@ func (s *search) metObjectives(v *variant) (expressions []string) {
 // describeObjectives returns sentences about the objectives that the original scenario or a fix misses. Unless the fix
 // was run in full, they state only what the test runs measured.
 func (s *search) describeObjectives(series []*step) (text string) {
-	var failing, broken, undecided, within, beyond, untested, needRuns []string
+	var failing, broken, undecided, within, beyond, untested, needRuns, inBatchModel []string
 	v := series[len(series)-1].variant
 	for i := range s.set.Objectives {
 		o := &s.set.Objectives[i]
@@ -103,6 +103,8 @@ func (s *search) describeObjectives(series []*step) (text string) {
 		isMeasured := hasLimit && canEvaluate(series, &limit)
 		switch {
 		case verdict == result.Pass:
+		case verdict == result.Fail && v.full.Objectives[i].IsMetByFlowModel:
+			inBatchModel = append(inBatchModel, o.Expression)
 		case verdict == result.Fail && o.IsBeyondLimit():
 			failing = append(failing, o.Expression)
 		case verdict == result.Fail:
@@ -133,6 +135,7 @@ func (s *search) describeObjectives(series []*step) (text string) {
 	add("The test runs are within the limit of the %s; a verdict needs more runs", needRuns)
 	add("The fix leaves the %s inconclusive", undecided)
 	add("The test runs miss the limit of the %s", beyond)
+	add("The batch model is more exact, and fails the %s", inBatchModel)
 	text += describeFailing(failing, "still") + describeFailing(broken, "then")
 	add("The test runs do not evaluate the %s", untested)
 	return text

@@ -72,7 +72,7 @@ func (ev *objectiveEvaluator) batchModelAdvice() string {
 		CanWindowsDecide(ev.objective) {
 		return "; to settle it, use kafkasim run --exact"
 	}
-	return "; to settle it, use --plane batch, with a duration of minutes if possible"
+	return "; to settle it, simulate the worst minutes with --plane batch"
 }
 
 // closestStatistics returns the per-run statistics of a metric, such as "p99", that are closest to the

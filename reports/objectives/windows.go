@@ -103,7 +103,8 @@ func (ev *objectiveEvaluator) evaluateHarms(h *harmLimit, harms []float64) (out 
 	out.basis = result.ByBatchModel
 	out.reason = "held in " + format.Count(len(harms), "run") + " of the batch model"
 	if missed := len(slices.DeleteFunc(slices.Clone(harms), h.allows)); missed > 0 {
-		out.reason = fmt.Sprintf("missed in %d of %s of the batch model", missed, format.Count(len(harms), "run"))
+		out.reason = fmt.Sprintf("beyond the limit in %d of %s of the batch model",
+			missed, format.Count(len(harms), "run"))
 	}
 	return out, isWithinLimit
 }

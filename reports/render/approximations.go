@@ -2,7 +2,6 @@ package render
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -69,9 +68,9 @@ func describeMissingEvidence(unmeasured []string) string {
 func describeApproximations(sets ...*result.Set) string {
 	var clauses []string
 	for _, m := range []struct{ subject, metric, statistic, unit string }{
-		{"losses", metricname.RecordsLostAcked, "value", "records"},
-		{"stalls", metricname.ProduceStall, "value", "s"},
-		{"lag", metricname.LagTime, "max", "s"},
+		{"lost records", metricname.RecordsLostAcked, "value", "records"},
+		{"of stall", metricname.ProduceStall, "value", "s"},
+		{"of lag", metricname.LagTime, "max", "s"},
 	} {
 		margin := 0.0
 		for _, set := range sets {
@@ -80,13 +79,13 @@ func describeApproximations(sets ...*result.Set) string {
 			}
 		}
 		if margin >= 1 {
-			clauses = append(clauses, m.subject+" +"+format.ApproximateQuantity(margin, m.unit))
+			clauses = append(clauses, format.ApproximateQuantity(margin, m.unit)+" "+m.subject)
 		}
 	}
 	if len(clauses) == 0 {
 		return ""
 	}
-	return "Margins of the flow model: " + strings.Join(clauses, ", ") + "."
+	return "The flow model can be too low by " + format.List(clauses) + "."
 }
 
 func hasAllWindows(set *result.Set) bool {

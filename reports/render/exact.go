@@ -48,7 +48,7 @@ func hasAutomaticWindows(set *result.Set) bool {
 	return set.BatchCheck != nil && !set.BatchCheck.IsRequested
 }
 
-// summarizeBatchModel returns a line with the figures of the lines above it that the batch model contradicts.
+// summarizeBatchModel returns a line with the figures of the lines above it that are far higher in the batch model.
 func summarizeBatchModel(set *result.Set) []summaryLine {
 	var clauses []string
 	for _, name := range append([]string{
@@ -58,10 +58,12 @@ func summarizeBatchModel(set *result.Set) []summaryLine {
 		metricname.RecordsDuplicatedConsumed,
 	}, result.LostRecordMetricNames...) {
 		f := worstExactFigures(set, name)
-		if f.Outcome == result.ExactDiffers || (f.Batch > 0 && !(f.Flow > 0)) {
+		isDifferent := f.Outcome == result.ExactDiffers || !(f.Flow > 0)
+		// A lower figure contradicts nothing, because the peak may be outside the windows.
+		if isDifferent && float64(f.BatchMax) > result.ExactFactor*set.MaxOrZero(name) {
 			m, _ := scenario.MetricByName(name)
 			clauses = append(clauses,
-				name+" is up to "+format.ApproximateQuantity(float64(max(f.Batch, f.BatchMax)), m.Unit))
+				name+" is up to "+format.ApproximateQuantity(float64(f.BatchMax), m.Unit))
 		}
 	}
 	if len(clauses) == 0 {

@@ -16,7 +16,7 @@ const (
 	// maxFactor separates a figure that is too small from an effect that is missing, which gets an addend.
 	maxFactor = 2.5
 	// These are the shares of the ratios that the margins without a fault and for any fault cover.
-	typicalShare, anyFaultShare = 0.75, 0.9
+	typicalShare, anyFaultShare = 0.5, 0.9
 	// minScenariosForZero is how many scenarios must confirm a count of 0 for a kind of fault and a client.
 	minScenariosForZero = 2
 )
@@ -121,6 +121,10 @@ func roundUp(value float64) float64 { return roundToDigits(format.RoundUpSignifi
 
 // widenToCover raises the margin of an observation's kind of fault, or that of its combination of kinds.
 func widenToCover(figure *margins.Figure, o observation, negligible float64) {
+	if definition, _ := scenario.MetricByName(figure.Metric); definition.Unit == "s" && o.flow < o.batch &&
+		o.batch <= maxFactor*o.flow {
+		figure.FactorLimit = max(figure.FactorLimit, roundUp((o.batch-o.flow)/o.unit))
+	}
 	m := figure.MarginOf(o.kinds)
 	needed := margins.Margin{MissesAll: o.flow == 0 && o.batch > negligible && !m.MissesAll}
 	switch {

@@ -35,6 +35,9 @@ type Figure struct {
 	// AnyFault applies to every kind, because each has too few scenarios to show all its errors.
 	AnyFault Margin            `json:"any_fault"`
 	ByKind   map[string]Margin `json:"by_kind,omitempty"`
+	// FactorLimit is the largest error in seconds that a factor stands for, or 0. Most of a longer delay is the outage
+	// itself, whose length is exact.
+	FactorLimit float64 `json:"factor_limit,omitempty"`
 	// ZeroClients lists, by kind, the consumers' libraries with which the batch model confirmed each 0 of a count.
 	ZeroClients map[string][]string `json:"zero_clients,omitempty"`
 }
@@ -237,6 +240,7 @@ func isOfConsumers(metric string) bool {
 func (f *Figure) approximation(spec *scenario.Spec, kinds []string, m Margin, unit float64) result.Approximation {
 	a := result.Approximation{
 		Metrics: []string{f.Metric}, Bias: result.TooLow, IsOfFaults: true, Factor: m.Factor, Addend: m.Addend * unit,
+		FactorLimit: f.FactorLimit * unit,
 	}
 	definition, _ := scenario.MetricByName(f.Metric)
 	if definition.Kind == scenario.DistributionMetric {

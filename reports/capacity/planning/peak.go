@@ -127,7 +127,7 @@ func (r *Runner) simulateOwnRuns(ctx context.Context, spec *scenario.Spec) (*res
 	simulate := func(runs int) (*result.Set, error) {
 		fewer := *spec
 		fewer.Replications = runs
-		set, err := r.Simulate(ctx, &fewer, Simulation{ModelName: model, HidesProgress: true})
+		set, err := r.Simulate(ctx, &fewer, Simulation{ModelName: model, HidesProgress: true, NeedsMargins: true})
 		return set, cmp.Or(err, ctx.Err())
 	}
 	if model == modelname.Yearly {

@@ -33,6 +33,8 @@ type Simulation struct {
 	SamplesPerIncident int    // 0 for the default
 	HidesProgress      bool
 	FindsRootCause     bool
+	// NeedsMargins is false for a new plan and a ceiling, which are sized up to their limits.
+	NeedsMargins bool
 }
 
 // An Outcome is the overall verdict on a plan or a cluster.
