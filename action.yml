@@ -73,11 +73,17 @@ runs:
         FAIL_ON_INCONCLUSIVE: ${{ inputs.fail-on-inconclusive }}
       # Exit code 98 (inconclusive) is a warning by default, but a check that finishes no run fails.
       run: |
+        # xargs splits the flags and removes their quotes, without expanding patterns or running commands.
+        words=$(xargs printf '%s\n' <<< "$FLAGS")
+        set --
+        while IFS= read -r word; do
+          [ -z "$word" ] || set -- "$@" "$word"
+        done <<< "$words"
         code=0
         if [ -n "$AUDIT" ]; then
-          "$RUNNER_TEMP/kafkasim/kafkasim" audit $AUDIT --markdown "$GITHUB_STEP_SUMMARY" $FLAGS || code=$?
+          "$RUNNER_TEMP/kafkasim/kafkasim" audit $AUDIT --markdown "$GITHUB_STEP_SUMMARY" "$@" || code=$?
         else
-          "$RUNNER_TEMP/kafkasim/kafkasim" check $SCENARIOS --baseline "$BASELINE" --summary "$GITHUB_STEP_SUMMARY" --require-runs $FLAGS || code=$?
+          "$RUNNER_TEMP/kafkasim/kafkasim" check $SCENARIOS --baseline "$BASELINE" --summary "$GITHUB_STEP_SUMMARY" --require-runs "$@" || code=$?
         fi
         if [ "$code" = 98 ] && [ "$FAIL_ON_INCONCLUSIVE" != true ]; then
           echo "::warning title=kafkasim::The result is inconclusive, so it does not rule out a problem. See the job summary."

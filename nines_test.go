@@ -75,7 +75,11 @@ func (c *ninesCluster) ninesOfLongRun(t *testing.T) float64 {
 	t.Helper()
 	set, err := kafkasim.Run(t.Context(), c.load(t, 0), kafkasim.Options{SkipCause: true})
 	for err == nil && set.AddedRounds < 3 {
-		set, err = set.Years.Sample.Refine(t.Context(), []string{measuredNines})
+		var refined *result.Set
+		if refined, err = set.Years.Sample.Refine(t.Context(), []string{measuredNines}); refined == nil {
+			break
+		}
+		set = refined
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -147,4 +151,47 @@ func (b *simulatedBaseline) check(t *testing.T, changed *scenario.Spec, metrics 
 		t.Fatal(err)
 	}
 	return &report.Scenarios[0]
+}
+
+// The yearly model computes the effect of metadata refreshes on a cut-off leader's losses in closed form.
+func TestCutOffLeaderLosesAsInBatchModel(t *testing.T) {
+	effort.SkipIfShort(t)
+	t.Parallel()
+	const phases = 6
+	for _, c := range []struct {
+		partitioner    string
+		maxAge, length int // in seconds
+	}{
+		{"avoid_under_replicated", 30, 120},
+		{"default", 300, 60},
+	} {
+		lost := func(model string, changes ...string) float64 {
+			spec, err := kafkasim.Load("testdata/nines/cut-off.yaml", append(changes,
+				"producers.p.rate=24/s", "producers.p.instances=12", "producers.p.config.batch.size=2048",
+				"producers.p.partitioner="+c.partitioner,
+				fmt.Sprint("producers.p.config.metadata.max.age.ms=", 1000*c.maxAge))...)
+			if err != nil {
+				t.Fatal(err)
+			}
+			set, err := kafkasim.Run(t.Context(), spec, kafkasim.Options{Plane: model, SkipCause: true})
+			if err != nil {
+				t.Fatal(err)
+			}
+			return mustMean(t, set, "records.lost.acked")
+		}
+		const incidentsPerYear = 3
+		yearly := lost("years", fmt.Sprintf("faults.0.duration=%d s", c.length)) / incidentsPerYear
+		batch := 0.0
+		for phase := range phases {
+			at := 10 + c.maxAge*phase/phases
+			fault := fmt.Sprintf("faults=[{at: %d s, duration: %d s, kind: partition, between: "+
+				"[[broker 1], [broker 2, broker 3, controller 101, controller 102, controller 103]]}]", at, c.length)
+			duration := fmt.Sprintf("duration=%d s", at+c.length+30)
+			batch += lost("batch", fault, duration, "runs=2", fmt.Sprint("seed=", phase)) / phases
+		}
+		t.Logf("%+v: %.0f records in the yearly model, %.0f in the batch model", c, yearly, batch)
+		if !(max(yearly/batch, batch/yearly) < 1.26) {
+			t.Errorf("%+v: the models differ by more than 0.1 nines", c)
+		}
+	}
 }

@@ -52,7 +52,7 @@ func simulateUntilPrecisionReached(
 	return set, nil
 }
 
-// runYearlyModelUntilPrecisionReached runs the yearly model repeatedly, doubling the number of runs
+// runYearlyModelUntilPrecisionReached runs the yearly model, and adds rounds of incidents
 // until the relative error of the chosen metric is small enough. It always finishes the first
 // round, because there is no result before that. It starts no further round after deadlineCtx is
 // done.

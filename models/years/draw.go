@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 
 	"gonum.org/v1/gonum/stat/distuv"
@@ -21,7 +22,7 @@ func (s *Study) SampleRunResult(number int) result.Replication {
 	run := make(metricValues, len(s.metrics.columns))
 	copy(run, s.metrics.faultFreeValues)
 	diskUsed := s.metrics.indexOf(metricname.DiskUsed)
-	lostAcked := s.metrics.indexOf(metricname.RecordsLostAcked)
+	lossTotals := s.metrics.lossTotalsByColumn()
 	firstFullDisk := scenario.Forever
 	for i := range s.incidentClasses {
 		k := &s.incidentClasses[i]
@@ -33,8 +34,7 @@ func (s *Study) SampleRunResult(number int) result.Replication {
 			if diskUsed >= 0 && x.metricImpacts[diskUsed] >= 1 {
 				firstFullDisk = min(firstFullDisk, draws.UniformDuration(0, s.layout.spec.Duration))
 			}
-			s.metrics.addIncident(run, x.metricImpacts,
-				drawLossFactor(x.chanceOfLoss(x.metricImpacts[lostAcked]), &draws))
+			s.metrics.addIncident(run, x, lossTotals, draws.Float64())
 		}
 	}
 	observed := s.metrics.toObservations(run)
@@ -55,9 +55,9 @@ func (s *Study) sampleIncidentCount(k *incidentClass, draws rand.Source) int {
 	return int(distuv.Poisson{Lambda: k.expectedCountPerRun, Src: draws}.Rand())
 }
 
-// drawLossFactor returns a random factor with a mean of 1, which turns a mean loss into one with the given chance.
-func drawLossFactor(chance float64, draws *rng.Stream) float64 {
-	switch uniform := draws.Float64(); {
+// lossFactor turns a mean loss into one with the given chance. Its mean over a uniform random number is 1.
+func lossFactor(chance, uniform float64) float64 {
+	switch {
 	case chance == 0:
 		return 1
 	case uniform < chance:
@@ -66,15 +66,30 @@ func drawLossFactor(chance float64, draws *rng.Stream) float64 {
 	return 0
 }
 
-// addIncident adds the impacts of an incident to a run. lossFactor applies to its acknowledged records.
-func (t *metricTable) addIncident(run, impacts metricValues, lossFactor float64) {
+// lossTotalsByColumn returns, for each column of lost acknowledged or truncated records, the column of its total.
+// Other columns get -1.
+func (t *metricTable) lossTotalsByColumn() []int {
+	totals := slices.Repeat([]int{-1}, len(t.columns))
+	for c, column := range t.columns {
+		for _, total := range []string{metricname.RecordsLostAcked, metricname.RecordsTruncated} {
+			if strings.HasPrefix(column.name, total) {
+				totals[c] = t.indexOf(total)
+			}
+		}
+	}
+	return totals
+}
+
+// addIncident adds the impacts of an incident to a run. A uniform random number decides whether its losses occur.
+func (t *metricTable) addIncident(run metricValues, x *incident, lossTotals []int, uniform float64) {
+	impacts := x.metricImpacts
 	for c, column := range t.columns {
 		switch {
 		case column.aggregation == aggregateMax:
 			run[c] = max(run[c], impacts[c])
-		case lossFactor != 1 && (strings.HasPrefix(column.name, metricname.RecordsLostAcked) ||
-			strings.HasPrefix(column.name, metricname.RecordsTruncated)):
-			run[c] += float64(lossFactor * impacts[c])
+		case lossTotals[c] >= 0 && impacts[c] != 0:
+			chance := x.chanceOfLoss(impacts[lossTotals[c]])
+			run[c] += float64(lossFactor(chance, uniform) * impacts[c])
 		default:
 			run[c] += impacts[c]
 		}

@@ -77,7 +77,7 @@ func (l *clusterLayout) incidentClassOfFault(fault int) incidentClass {
 }
 
 // faultIdentifier returns the name under which results store a random fault. The name also selects a
-// random stream in SampleRunResult, so it must never change. Reports show scenario.FailureCauseTitle.
+// random stream in SampleRunResult, so a new name changes the runs. Reports show scenario.FailureCauseTitle.
 func faultIdentifier(f *scenario.Fault) string {
 	kind := strings.ReplaceAll(f.Kind.String(), "_", " ")
 	switch each := f.Process.Each; {

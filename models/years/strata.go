@@ -27,8 +27,11 @@ func (h stratum) quantileAt(fraction float64) float64 {
 // durationStrata separates the usual, the long and the very long incidents.
 var durationStrata = []stratum{{0, 0.7}, {0.7, 0.97}, {0.97, 1}}
 
-// maxStrata is the number of durationStrata after both splits of strataOfFault.
-const maxStrata = 5
+// farTailQuantile starts a further stratum of single failures. Often only their longest downtimes outlast a timeout.
+const farTailQuantile = 0.997
+
+// maxStrata is the number of durationStrata after all splits of strataOfFault.
+const maxStrata = 6
 
 // strataOfFault returns the strata of a random fault's downtime. A leader that stays alive loses records only once its
 // session has expired, and a paused one only until its producers' requests time out. That can be a small share of the
@@ -38,10 +41,11 @@ func (l *clusterLayout) strataOfFault(f *scenario.Fault) []stratum {
 	if quantile(0.25) == quantile(0.75) {
 		return []stratum{{0, 1}}
 	}
+	strata := splitStrata(durationStrata, farTailQuantile)
 	if f.Kind != scenario.BrokerPause && f.Kind != scenario.NetworkPartition {
-		return durationStrata
+		return strata
 	}
-	strata := splitStrata(durationStrata, shareUpTo(quantile, l.spec.Clusters[f.Target.Cluster].Config.SessionTimeout))
+	strata = splitStrata(strata, shareUpTo(quantile, l.spec.Clusters[f.Target.Cluster].Config.SessionTimeout))
 	if f.Kind == scenario.NetworkPartition {
 		return strata
 	}

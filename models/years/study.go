@@ -91,6 +91,9 @@ type incident struct {
 
 // New simulates the random faults of a scenario and returns the resulting Study.
 func New(ctx context.Context, spec *scenario.Spec, options Options) (*Study, error) {
+	if options.BaseStudy != nil {
+		spec = withFaultOrderOf(options.BaseStudy.layout.spec, spec)
+	}
 	s := &Study{Options: options, faultFreeRuns: new(sync.Map), layout: newClusterLayout(spec)}
 	s.layout.computeTraffic()
 	s.layout.computeScopes()
@@ -121,6 +124,20 @@ func New(ctx context.Context, spec *scenario.Spec, options Options) (*Study, err
 		progress.Finish(ofStep)
 	}
 	return s, nil
+}
+
+// withFaultOrderOf returns a copy of spec whose fleets are in the order of base, because reused incidents refer to
+// faults by index. A file can list its fleets in any order, whereas Spec.WithFailureRates sorts them by cluster.
+func withFaultOrderOf(base, spec *scenario.Spec) *scenario.Spec {
+	position := func(f scenario.Fault) int { // Explicit faults get -1, and stay first.
+		return slices.IndexFunc(base.Faults, func(o scenario.Fault) bool {
+			return f.Process.Cause != "" && o.Process.Cause != "" && o.Target.Cluster == f.Target.Cluster
+		})
+	}
+	ordered := *spec
+	ordered.Faults = slices.Clone(spec.Faults)
+	slices.SortStableFunc(ordered.Faults, func(a, b scenario.Fault) int { return position(a) - position(b) })
+	return &ordered
 }
 
 // sampleProduceLatencyOnce samples the latency without faults, unless the base study has.

@@ -21,10 +21,11 @@ func simulateYear(ctx context.Context, year *scenario.Spec, o *Options) (*result
 	if o.Replayer != nil {
 		options.OnYearlyStudy = o.Replayer.SetIncidentsOfAddedYear
 	}
-	const maxAddedRounds = 2
+	const maxRoundsForObjectives = 2
 	var previous *result.Set
 	options.DesiredRunCount = func(done *result.Set) int {
-		if done.AddedRounds < maxAddedRounds && slices.ContainsFunc(objectives.Evaluate(done, year), needsMoreSamples) {
+		if done.AddedRounds < maxRoundsForObjectives &&
+			slices.ContainsFunc(objectives.Evaluate(done, year), needsMoreSamples) {
 			previous = done
 			return 2 * done.Replications
 		}

@@ -154,6 +154,12 @@ func (p *resultPair) selectMetrics(patterns []string) []selectedMetric {
 	return out
 }
 
+// HasMatchingMetric reports whether a pattern of Options.MetricPatterns selects a row of a result.
+func HasMatchingMetric(set *result.Set, pattern string) bool {
+	pair := resultPair{a: set, b: set}
+	return len(pair.selectMetrics([]string{pattern})) > 0
+}
+
 // keepMatchingStatistics removes from m each statistic, such as p99, that no pattern selects. A
 // pattern may match either the metric's name or the row title (name plus statistic).
 func (m *selectedMetric) keepMatchingStatistics(patterns []string) {

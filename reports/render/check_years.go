@@ -48,6 +48,9 @@ func summarizeCheckedYear(y *gate.YearSummary) []summaryLine {
 	}
 	if all := both(describeNinesWithInterval, metricname.DurabilityEndToEndNines); all != acked {
 		lines = append(lines, summaryLine{label: "End to end", text: all + " nines for all records"})
+		lines = append(lines, summaryLine{
+			label: "Lost", text: both(describeTotalLoss, "") + " records in all " + period,
+		})
 	}
 	if len(y.ChangedSettings) > 0 {
 		lines = append(lines, summaryLine{label: "Changed", text: listSettingChanges(y.ChangedSettings)})
@@ -68,11 +71,12 @@ func summarizeCheckedYear(y *gate.YearSummary) []summaryLine {
 }
 
 var tradedFigureTitles = map[string]string{
-	metricname.RecordsLostAcked:    "silently lost records",
-	metricname.RecordsLostBuffer:   "records rejected by full buffers",
-	metricname.RecordsLostExpired:  "expired records",
-	metricname.ProduceAvailability: "write downtime of an average partition",
-	metricname.ProduceStall:        "longest write stall",
+	metricname.RecordsLostAcked:       "silently lost records",
+	metricname.RecordsLostBuffer:      "records rejected by full buffers",
+	metricname.RecordsLostExpired:     "expired records",
+	metricname.RecordsLostClientCrash: "records lost in producer crashes",
+	metricname.ProduceAvailability:    "write downtime of an average partition",
+	metricname.ProduceStall:           "longest write stall",
 }
 
 func describeNinesWithInterval(set *result.Set, metric string) string {
@@ -84,6 +88,14 @@ func describeNinesWithInterval(set *result.Set, metric string) string {
 		return "at least " + format.RoundedQuantity(m.Mean, "")
 	}
 	return format.RoundedQuantity(m.Mean, "") + " (" + format.RoundedInterval(m.CI95.Low, m.CI95.High, "") + ")"
+}
+
+func describeTotalLoss(set *result.Set, labels string) string {
+	sum := 0.0
+	for _, name := range result.LostRecordMetricNames {
+		sum += set.MeanOrZero(name + labels)
+	}
+	return format.ApproximateQuantity(sum, "records")
 }
 
 func describeYearlyFigure(set *result.Set, metric string) string {

@@ -44,8 +44,9 @@ type Input struct {
 	ViolatedGuarantee  string // description of a guarantee that the simulated runs violated; "" if none
 	// MetricPatterns, unless it is empty, selects the metrics whose regression fails the check.
 	MetricPatterns []string
-	// AddedRounds counts how often the samples of each analysis were extended because of UnsettledLosses.
+	// AddedRounds counts how often the samples of each analysis were extended because of UnsettledMetrics.
 	AddedRounds map[scenario.Analysis]int
+	IsOutOfTime bool // whether the time limit prevented a further round
 }
 
 // Analyses returns the scenario's own runs and its further analyses.
@@ -84,6 +85,7 @@ func Evaluate(in *Input) (ScenarioReport, error) {
 	c.IsUnchanged = in.Baseline != nil && in.IsUnchanged && len(in.WeakenedGuarantees) == 0
 	c.Coverage = in.Current.Set.YearlyBreakdown().DescribeCoverage()
 	c.Year = summarizeYear(in)
+	c.unusedPatterns = in.unusedPatterns()
 	if in.ViolatedGuarantee != "" {
 		c.Findings = append(c.Findings, Finding{Severity: SeverityFailure, Message: in.ViolatedGuarantee})
 	}

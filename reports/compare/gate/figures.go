@@ -70,12 +70,14 @@ func comparedRowTitles() []string {
 	return titles
 }
 
+const anyTopic = "{*topic=*}"
+
 // perTopicRowPatterns returns wildcard patterns that select the per-topic form of each key metric
 // for a comparison.
 func perTopicRowPatterns() []string {
 	titles := make([]string, 0, len(keyMetricStatistics))
 	for _, f := range keyMetricStatistics {
-		f.metric += "{*topic=*}"
+		f.metric += anyTopic
 		titles = append(titles, f.title())
 	}
 	return titles

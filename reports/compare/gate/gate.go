@@ -103,6 +103,8 @@ type ScenarioReport struct {
 	Year                 *YearSummary          // nil without a yearly result
 	Findings             []Finding             // findings of the check, sorted by descending severity
 	ElapsedSeconds       float64               // wall-clock duration of the check
+
+	unusedPatterns []string
 }
 
 // State returns the scenario's overall state, derived from its most severe finding.

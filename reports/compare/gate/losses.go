@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -22,9 +23,10 @@ const (
 
 // A lossKind is a sum of lost records that the check must settle.
 type lossKind struct {
-	title        string
-	nines, total string // the metrics of its durability, and of the records that it is a share of
-	counts       []string
+	title  string
+	metric string // its nines, or its count if it has none
+	total  string // the records that it is a share of
+	counts []string
 }
 
 var (
@@ -38,14 +40,24 @@ var (
 		metricname.RecordsGenerated,
 		result.LostRecordMetricNames,
 	}
-	lossKinds = []*lossKind{ackedLoss, totalLoss}
+	lossKinds = append([]*lossKind{ackedLoss, totalLoss}, partialLosses()...)
 )
+
+// partialLosses returns a kind for each count of lost records. They are settled only if --metric selects them.
+func partialLosses() (kinds []*lossKind) {
+	for _, name := range result.LostRecordMetricNames {
+		if name != metricname.RecordsLostAcked {
+			kinds = append(kinds, &lossKind{name, name, metricname.RecordsGenerated, []string{name}})
+		}
+	}
+	return kinds
+}
 
 // lossKindOf returns the narrowest kind of loss that a metric describes, or nil.
 func lossKindOf(metric string) *lossKind {
 	base, _ := result.SplitMetricName(metric)
 	for _, k := range lossKinds {
-		if base == k.nines || base+".nines" == k.nines || slices.Contains(k.counts, base) {
+		if base == k.metric || base+".nines" == k.metric || base == k.title {
 			return k
 		}
 	}
@@ -68,11 +80,10 @@ type lossChange struct {
 	verdict lossVerdict
 }
 
-// UnsettledLosses returns the nines of an analysis whose change needs more samples. It returns none if the check fails
-// anyway because of a guarantee or another loss.
-func (in *Input) UnsettledLosses(analysis scenario.Analysis) (metrics []string) {
-	fails := func(f Finding) bool { return f.Severity == SeverityFailure }
-	if !in.comparesFigures() || slices.ContainsFunc(in.guaranteeFindings(), fails) {
+// UnsettledMetrics returns the metrics of an analysis whose change needs more samples. It returns none if a loss fails
+// the check anyway.
+func (in *Input) UnsettledMetrics(analysis scenario.Analysis) (metrics []string) {
+	if !in.comparesFigures() {
 		return nil
 	}
 	for _, a := range in.Analyses() {
@@ -81,11 +92,11 @@ func (in *Input) UnsettledLosses(analysis scenario.Analysis) (metrics []string) 
 				return nil
 			}
 			if change.verdict == lossUnsettled && a == analysis {
-				metrics = append(metrics, change.kind.nines+change.labels)
+				metrics = append(metrics, change.kind.metric+change.labels)
 			}
 		}
 	}
-	return metrics
+	return append(metrics, in.unconfirmedDoublings(analysis)...)
 }
 
 // compareLosses tests the selected losses of an analysis.
@@ -97,29 +108,35 @@ func (in *Input) compareLosses(analysis scenario.Analysis) []lossChange {
 	changes := in.selectLosses(analysis, before, after)
 	test := newLossTest(in.SignificanceLevel/float64(len(changes)), in.AddedRounds[analysis])
 	for i := range changes {
-		if c := &changes[i]; hasIncidents(before) && hasIncidents(after) {
+		if c := &changes[i]; haveIncidents(before, after) {
 			c.verdict = test.judgeYears(c, before, after)
 		} else {
-			c.verdict = test.judgeRuns(c, before, after)
+			c.verdict = test.judgeRuns(c, before, after, in.Current.Spec.Replications)
 		}
 	}
 	return changes
 }
 
-func hasIncidents(set *result.Set) bool { return set.Years != nil && set.Years.Sample != nil }
+// haveIncidents reports whether both results come from the yearly model.
+func haveIncidents(a, b *result.Set) bool {
+	return a.Years != nil && a.Years.Sample != nil && b.Years != nil && b.Years.Sample != nil
+}
 
 // selectLosses returns the losses to compare, without verdicts. A total makes its labelled parts unnecessary.
 func (in *Input) selectLosses(analysis scenario.Analysis, before, after *result.Set) (all []lossChange) {
-	_, hadAcksZero := before.ProducerAckModes() // Records without acknowledgement cannot be lost after it.
-	patterns := in.patternsOf(analysis)
+	patterns := in.comparedPatterns(analysis)
+	before = before.WithOmittedCountsAsZero()
 	for i := range after.Metrics {
 		name := after.Metrics[i].Name
 		_, labels := result.SplitMetricName(name)
 		c := lossChange{kind: lossKindOf(name), labels: labels}
-		if c.kind == nil || (c.kind == ackedLoss && hadAcksZero && before.Years == nil) ||
+		if c.kind == nil || (c.kind == ackedLoss && in.includesFormerAcksZero(labels)) ||
 			!in.isSelected(patterns, name) ||
 			(in.ComparisonScope == ScopePerTopic && !strings.Contains(labels, "topic=")) {
 			continue
+		}
+		if len(patterns) == 0 && c.kind != ackedLoss {
+			c.kind = totalLoss
 		}
 		_, isInBoth := before.Metric(name)
 		if isInBoth && !slices.Contains(all, c) && !slices.Contains(all, lossChange{kind: c.kind}) {
@@ -132,10 +149,28 @@ func (in *Input) selectLosses(analysis scenario.Analysis, before, after *result.
 	return all
 }
 
-// A lossTest holds the error probabilities of one look at a loss.
+// includesFormerAcksZero reports whether a metric's labels can include a producer that has acks=0 only in the baseline.
+// Its losses were not acknowledged there, so only its total loss is comparable.
+func (in *Input) includesFormerAcksZero(labels string) bool {
+	label, value, _ := strings.Cut(strings.Trim(labels, "{}"), "=")
+	return slices.ContainsFunc(in.Baseline.Spec.Producers, func(was scenario.Producer) bool {
+		isUnchanged := func(p scenario.Producer) bool { return p.Name == was.Name && p.Config.Acks == was.Config.Acks }
+		switch {
+		case was.Config.Acks != scenario.AcksNone, slices.ContainsFunc(in.Current.Spec.Producers, isUnchanged):
+			return false
+		case label == "producer":
+			return value == was.Name
+		case label == "topic":
+			return value == in.Baseline.Spec.Topics[was.Topic].Name
+		}
+		return true
+	})
+}
+
+// A lossTest holds the error probabilities of one test of a loss.
 type lossTest struct{ failLevel, passLevel float64 }
 
-// newLossTest returns the test after some added rounds. The n-th look at the growing samples spends 1/(n(n+1)) of
+// newLossTest returns the test after some added rounds. The n-th test of the growing samples spends 1/(n(n+1)) of
 // each error probability. These shares add up to 1, so the verdicts are valid however often samples are added (Lan
 // and DeMets, Biometrika 70, 1983).
 func newLossTest(significanceLevel float64, addedRounds int) lossTest {
@@ -150,38 +185,51 @@ func (t lossTest) judge(was, now result.Harm, growth, tolerated float64) lossVer
 		return lossWorse
 	case exceeds(was, tolerated/growth, now, t.failLevel):
 		return lossBetter
-	case now.Mean <= 0, now.Mean == was.Mean*growth, exceeds(was, 1/(growth*maxPassingLossRatio), now, t.passLevel):
+	case exceeds(was, 1/(growth*maxPassingLossRatio), now, t.passLevel):
 		return lossAcceptable
 	}
 	return lossUnsettled
 }
 
 // exceeds reports whether a is significantly more than ratio times b. It tests a - ratio × b, as in Fieller's theorem,
-// so b may be 0. A cause that did no harm in either sample does not count.
+// so b may be 0. The systematic error is a factor that both share, which cannot change the sign of the difference.
 func exceeds(a result.Harm, ratio float64, b result.Harm, level float64) bool {
 	difference := a.Plus(-ratio, b.Estimate)
-	return difference.Mean > math.Hypot(difference.Margin(level), ratio*b.BoundBeyond(a))
+	// A cause that did no harm in either sample counts only if its bound is much larger in b.
+	a.Unobserved = maps.Clone(a.Unobserved)
+	maps.DeleteFunc(a.Unobserved, func(cause string, bound float64) bool {
+		return b.Unobserved[cause] > maxPassingLossRatio*bound
+	})
+	return difference.Mean > math.Hypot(difference.SamplingMargin(level), ratio*b.BoundBeyond(a))
 }
 
 // judgeYears compares the lost shares of the records, from which the nines follow.
 func (t lossTest) judgeYears(c *lossChange, before, after *result.Set) lossVerdict {
-	was, _ := before.Years.Sample.Harm(c.kind.nines + c.labels)
-	now, _ := after.Years.Sample.Harm(c.kind.nines + c.labels)
+	was, _ := before.Years.Sample.Harm(c.kind.metric + c.labels)
+	now, _ := after.Years.Sample.Harm(c.kind.metric + c.labels)
 	growth := max(1, after.MeanOrZero(c.kind.total+c.labels)) / max(1, before.MeanOrZero(c.kind.total+c.labels))
+	if now.Mean == was.Mean*growth { // Neither version loses records, or the change does not affect the incidents.
+		return lossAcceptable
+	}
+	if now.Mean == 0 { // It is enough to show that the baseline loses records, because bounds shrink too slowly.
+		now.Unobserved = nil
+	}
 	return t.judge(was, now, growth, math.Pow(10, ninesTolerance))
 }
 
-// judgeRuns compares the lost records of paired runs. No increase in any run passes, like no loss in any run.
-func (t lossTest) judgeRuns(c *lossChange, before, after *result.Set) lossVerdict {
+// judgeRuns compares the lost records of paired runs. The same loss in each pair passes, even if it is rare.
+func (t lossTest) judgeRuns(c *lossChange, before, after *result.Set, configuredRuns int) lossVerdict {
 	was, now := c.lossesByRun(before), c.lossesByRun(after)
-	isTolerated := func(a, b stratified.Observation) bool { return b.Value <= toleratedRatio*a.Value }
+	isTolerated := func(a, b stratified.Observation) bool {
+		return max(a.Value, b.Value) <= toleratedRatio*min(a.Value, b.Value)
+	}
 	switch {
 	case slices.EqualFunc(was, now, isTolerated):
 		return lossAcceptable
 	case len(was) < 2 || len(now) < 2:
 		return lossUnsettled
 	}
-	return t.judge(harmOfRuns(before, was), harmOfRuns(after, now), 1, toleratedRatio)
+	return t.judge(harmOfRuns(before, was, configuredRuns), harmOfRuns(after, now, configuredRuns), 1, toleratedRatio)
 }
 
 func (c *lossChange) lossesByRun(set *result.Set) []stratified.Observation {
@@ -203,14 +251,19 @@ func (c *lossChange) lossesByRun(set *result.Set) []stratified.Observation {
 	return losses
 }
 
-// harmOfRuns returns the mean loss of a result's runs. Those of the flow model draw from about as many samples of the
-// batch model, which doubles the variance.
-func harmOfRuns(set *result.Set, losses []stratified.Observation) result.Harm {
+// harmOfRuns returns the mean loss of a result's runs. Those of the flow model draw from a limited number of samples
+// of the batch model, whose variance is added.
+func harmOfRuns(set *result.Set, losses []stratified.Observation, configuredRuns int) result.Harm {
 	e := stratified.MeanOf(losses)
 	if len(set.Incidents) == 0 {
 		return result.Harm{Estimate: e}
 	}
-	widened := stratified.Estimate{}.Plus(math.Sqrt2, e)
+	const defaultSamples = 20   // as in impact.Options
+	samples := set.Replications // Added runs bring their own samples.
+	if samples <= configuredRuns {
+		samples = min(samples, defaultSamples)
+	}
+	widened := stratified.Estimate{}.Plus(math.Sqrt(1+float64(len(losses))/float64(samples)), e)
 	widened.Mean = e.Mean
 	return result.Harm{Estimate: widened}
 }

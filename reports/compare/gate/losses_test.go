@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
+	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/stats/stratified"
@@ -16,6 +17,7 @@ func TestLossMustBeSettled(t *testing.T) {
 		var runs []*resulttest.RunBuilder
 		for i := range 16 {
 			run := resulttest.NewRunBuilder().WithRecordCount("acked", 10000).WithRecordCount("delivered", 9000)
+			run = run.WithRecordCount("lost.buffer", 1)
 			runs = append(runs, run.WithRecordCount("lost.acked", losses[i%len(losses)]))
 		}
 		return ScenarioResult{&scenario.Spec{}, resulttest.NewResultSet(t, resulttest.NewExampleHeader(), runs...)}
@@ -26,13 +28,17 @@ func TestLossMustBeSettled(t *testing.T) {
 		patterns      []string
 		want          CheckState
 	}{
-		"no loss":              {[]float64{0}, []float64{0}, nil, StateOK},
-		"the same rare loss":   {rare, rare, nil, StateOK},
-		"a new rare loss":      {[]float64{0}, rare, nil, StateInconclusive},
-		"noise":                {[]float64{90, 110}, []float64{110, 90}, nil, StateOK},
-		"three times the loss": {[]float64{90, 110}, []float64{300}, nil, StateRegressed},
-		"selected":             {[]float64{90, 110}, []float64{300}, []string{"durability.*"}, StateRegressed},
-		"not selected":         {[]float64{90, 110}, []float64{300}, []string{"lag.*"}, StateOK},
+		"no loss":                {[]float64{0}, []float64{0}, nil, StateOK},
+		"the same rare loss":     {rare, rare, nil, StateOK},
+		"a new rare loss":        {[]float64{0}, rare, nil, StateInconclusive},
+		"a rare loss is absent":  {rare, []float64{0}, nil, StateInconclusive},
+		"a rare loss moves":      {rare, []float64{0: 100, 7: 0}, nil, StateInconclusive},
+		"a steady loss is fixed": {[]float64{90, 110}, []float64{0}, nil, StateOK},
+		"another count":          {[]float64{90, 110}, []float64{300}, []string{"records.lost.buffer"}, StateOK},
+		"noise":                  {[]float64{90, 110}, []float64{110, 90}, nil, StateOK},
+		"three times the loss":   {[]float64{90, 110}, []float64{300}, nil, StateRegressed},
+		"selected":               {[]float64{90, 110}, []float64{300}, []string{"durability.*"}, StateRegressed},
+		"not selected":           {[]float64{90, 110}, []float64{300}, []string{"lag.*"}, StateOK},
 	} {
 		in := Input{
 			Current:           runsWith(c.after),
@@ -41,7 +47,7 @@ func TestLossMustBeSettled(t *testing.T) {
 			MetricPatterns:    c.patterns,
 		}
 		report, err := Evaluate(&in)
-		needsRuns := len(in.UnsettledLosses(scenario.OwnRuns)) > 0
+		needsRuns := len(in.UnsettledMetrics(scenario.OwnRuns)) > 0
 		if err != nil || report.State() != c.want || needsRuns != (c.want == StateInconclusive) {
 			t.Errorf("%s: got %v with %v and error %v, want %v", name, report.State(), report.Findings, err, c.want)
 		}
@@ -78,6 +84,63 @@ func TestRepeatedLooksKeepErrorRates(t *testing.T) {
 		}
 		if count > c.limit {
 			t.Errorf("ratio %v: %d wrong verdicts in 1,000, want at most %d", c.ratio, count, c.limit)
+		}
+	}
+}
+
+func TestSharedErrorsCancelButGrownBoundsDoNot(t *testing.T) {
+	t.Parallel()
+	harm := func(mean, bound float64) result.Harm {
+		return result.Harm{
+			Estimate:   stratified.Estimate{Mean: mean, SystematicError: mean / 2},
+			Unobserved: map[string]float64{"cause": bound},
+		}
+	}
+	for want, now := range map[lossVerdict]result.Harm{
+		lossWorse: harm(10, 5), lossAcceptable: harm(1.1, 5), lossUnsettled: harm(1.1, 5000),
+	} {
+		if got := newLossTest(0.05, 0).judge(harm(1, 5), now, 1, 1.26); got != want {
+			t.Errorf("%v: got verdict %d, want %d", now, got, want)
+		}
+	}
+}
+
+func TestOnlyFormerAcksZeroIsExempt(t *testing.T) {
+	t.Parallel()
+	was := scenario.Producer{Name: "p"}
+	was.Config.Acks = scenario.AcksNone
+	in := Input{
+		Baseline: &ScenarioResult{Spec: &scenario.Spec{Producers: []scenario.Producer{was}}},
+		Current:  ScenarioResult{Spec: &scenario.Spec{Producers: []scenario.Producer{was}}},
+	}
+	if in.includesFormerAcksZero("") {
+		t.Error("an unchanged producer exempts the total")
+	}
+	in.Current.Spec.Producers[0].Config.Acks = scenario.AcksAll
+	for labels, want := range map[string]bool{"": true, "{producer=p}": true, "{producer=q}": false} {
+		if got := in.includesFormerAcksZero(labels); got != want {
+			t.Errorf("%q: got %v, want %v", labels, got, want)
+		}
+	}
+}
+
+// A uniformSample has the same harm for every metric, so it confirms no difference.
+type uniformSample struct{ result.IncidentSample }
+
+func (uniformSample) Harm(string) (result.Harm, bool) { return result.Harm{}, true }
+
+func TestUnconfirmedRegressionOfYearIsReported(t *testing.T) {
+	t.Parallel()
+	year := ScenarioResult{Set: &result.Set{}}
+	year.Set.Years = &result.YearlyResult{Sample: uniformSample{}}
+	in := Input{Current: year, Baseline: &year, SignificanceLevel: 0.05}
+	row := compare.Row{Metric: "produce.stall", BetterDirection: scenario.LessIsBetter.String()}
+	row.EstimateA.Value = 30
+	for stall, want := range map[result.Figure]Severity{40: SeverityNotice, 300: SeverityInconclusive} {
+		row.EstimateB.Value = stall
+		got := in.findingIfWorse(scenario.OwnRuns, &row, &compare.Comparison{Rows: []compare.Row{row}})
+		if got.Severity != want {
+			t.Errorf("30 s → %v s: got %v, want severity %d", stall, got, want)
 		}
 	}
 }

@@ -26,7 +26,6 @@ func (c *ScenarioReport) compareKeyMetrics(in *Input) error {
 		hasNoEffect = hasNoEffect && areEqual
 	}
 	c.addUnsettledLosses(in)
-	c.warnAboutUnusedPatterns(in)
 	if hasNoEffect {
 		c.Findings = append(c.Findings, Finding{
 			Severity: SeverityInfo,
@@ -47,24 +46,7 @@ func (c *ScenarioReport) compareAnalysis(in *Input, analysis scenario.Analysis) 
 		})
 		return false, nil
 	}
-	metrics := comparedRowTitles()
-	if in.ComparisonScope == ScopePerTopic {
-		metrics = perTopicRowPatterns()
-	}
-	if before.Years != nil && after.Years != nil {
-		metrics = slices.DeleteFunc(metrics, isCoveredByYearlyDurability)
-	}
-	comparison, err := compare.Compare(
-		compare.Input{Set: before.WithOmittedCountsAsZero()},
-		compare.Input{Set: after.WithOmittedCountsAsZero()},
-		compare.Options{
-			SignificanceLevel: in.SignificanceLevel,
-			MetricPatterns:    append(metrics, in.patternsOf(analysis)...),
-			FailOnRegression:  true,
-			TolerancePercent:  regressionTolerancePercent,
-			OnlyOwnRuns:       true,
-		},
-	)
+	comparison, err := in.compareRows(analysis, before, after)
 	c.addLossChanges(in, analysis, comparison)
 	if in.ComparisonScope == ScopePerTopic &&
 		(errors.Is(err, compare.ErrNoMetric) || (err == nil && len(comparison.Rows) == 0)) {
@@ -84,14 +66,36 @@ func (c *ScenarioReport) compareAnalysis(in *Input, analysis scenario.Analysis) 
 	return areEqual, nil
 }
 
+// compareRows tests the key metrics and the selected metrics of an analysis.
+func (in *Input) compareRows(analysis scenario.Analysis, before, after *result.Set) (*compare.Comparison, error) {
+	metrics := comparedRowTitles()
+	if in.ComparisonScope == ScopePerTopic {
+		metrics = perTopicRowPatterns()
+	}
+	if before.Years != nil && after.Years != nil {
+		metrics = slices.DeleteFunc(metrics, isCoveredByYearlyDurability)
+	}
+	return compare.Compare(
+		compare.Input{Set: before.WithOmittedCountsAsZero()},
+		compare.Input{Set: after.WithOmittedCountsAsZero()},
+		compare.Options{
+			SignificanceLevel: in.SignificanceLevel,
+			MetricPatterns:    append(metrics, in.comparedPatterns(analysis)...),
+			FailOnRegression:  true,
+			TolerancePercent:  regressionTolerancePercent,
+			OnlyOwnRuns:       true,
+		},
+	)
+}
+
 // addLossChanges adds the losses that are worse, and the nines that are better. It omits what would only repeat
 // another loss, or a failing row of the comparison, which may be nil.
 func (c *ScenarioReport) addLossChanges(in *Input, analysis scenario.Analysis, comparison *compare.Comparison) {
 	before, after := in.Baseline.Set.OfAnalysis(analysis), in.Current.Set.OfAnalysis(analysis)
-	isYear := hasIncidents(before) && hasIncidents(after)
+	isYear := haveIncidents(before, after)
 	fails := func(r compare.Row) bool {
 		return lossKindOf(r.Metric) != nil && r.IsRegression && !isNegligibleDurabilityDrop(&r) &&
-			in.isRowSelected(analysis, &r)
+			in.isRowSelected(analysis, &r, comparison.Rows)
 	}
 	if !isYear && comparison != nil && slices.ContainsFunc(comparison.Rows, fails) {
 		return
@@ -125,11 +129,18 @@ func (c *ScenarioReport) addUnsettledLosses(in *Input) {
 				c.Findings = append(c.Findings, Finding{
 					Severity: SeverityInconclusive,
 					Message:  "possibly worse: " + in.describeLossChange(analysis, change),
-					Detail:   "the samples do not rule out twice the loss; a longer --max-time may settle it",
+					Detail:   in.withTimeAdvice("the samples do not rule out twice the loss"),
 				})
 			}
 		}
 	}
+}
+
+func (in *Input) withTimeAdvice(detail string) string {
+	if in.IsOutOfTime {
+		return detail + "; a longer --max-time may settle it"
+	}
+	return detail
 }
 
 // repeatsOneOf reports whether c is a total loss whose acknowledged part has the same verdict.
@@ -139,12 +150,12 @@ func (c *lossChange) repeatsOneOf(changes []lossChange) bool {
 
 func (in *Input) describeLossChange(analysis scenario.Analysis, c lossChange) string {
 	before, after := in.Baseline.Set.OfAnalysis(analysis), in.Current.Set.OfAnalysis(analysis)
-	was, _ := before.Metric(c.kind.nines + c.labels)
-	now, _ := after.Metric(c.kind.nines + c.labels)
-	if after.Years != nil && was != nil && now != nil {
+	was, _ := before.Metric(c.kind.metric + c.labels)
+	now, _ := after.Metric(c.kind.metric + c.labels)
+	if after.Years != nil && was != nil && now != nil && now.Unit == "nines" {
 		return fmt.Sprintf("%s %s → %s", analysis.Label(now.Name), formatNines(was), formatNines(now))
 	}
-	return fmt.Sprintf("%s%s %s → %s", c.kind.title, c.labels,
+	return fmt.Sprintf("%s %s → %s", analysis.Label(c.kind.title+c.labels),
 		format.Quantity(c.kind.meanIn(before, c.labels), "records"),
 		format.Quantity(c.kind.meanIn(after, c.labels), "records"))
 }
@@ -155,25 +166,22 @@ const minReportedImprovement = 0.001
 // addDifferences adds a finding for each regression in a comparison, and one for all improvements.
 func (c *ScenarioReport) addDifferences(in *Input, comparison *compare.Comparison, analysis scenario.Analysis) {
 	before, after := in.Baseline.Set.OfAnalysis(analysis), in.Current.Set.OfAnalysis(analysis)
-	level := in.SignificanceLevel / float64(2*max(1, comparison.TestedRowCount))
 	var better []string
 	for _, r := range comparison.Rows {
-		if (hasIncidents(after) && lossKindOf(r.Metric) != nil) || isExplainedBySample(&r, before, after, level) {
+		if haveIncidents(before, after) && lossKindOf(r.Metric) != nil {
 			continue
 		}
-		worse := Finding{Severity: SeverityFailure, Detail: describePairedRuns(after)}
-		if !in.isRowSelected(analysis, &r) {
-			worse = Finding{Severity: SeverityNotice, Detail: notSelected}
-		}
+		worse := in.findingIfWorse(analysis, &r, comparison)
+		isBetter := r.Verdict == compare.Better && !in.isExplainedBySample(analysis, &r, comparison)
 		r.Metric = analysis.Label(r.Metric)
 		message := fmt.Sprintf("%s %s → %s", r.Title(),
 			format.Quantity(float64(r.EstimateA.Value), r.Unit), format.Quantity(float64(r.EstimateB.Value), r.Unit))
 		isTiny := math.Abs(float64(r.RelativeChange)) < minReportedImprovement
 		switch {
 		case r.IsRegression && !isNegligibleDurabilityDrop(&r):
-			worse.Message = "worse: " + message
+			worse.Message += message
 			c.Findings = append(c.Findings, worse)
-		case r.Verdict == compare.Better && r.DuplicateOf == "" && !isTiny:
+		case isBetter && r.DuplicateOf == "" && !isTiny:
 			better = append(better, message)
 		}
 	}
@@ -187,6 +195,26 @@ func (c *ScenarioReport) addDifferences(in *Input, comparison *compare.Compariso
 			Severity: SeverityInconclusive, Message: "too few runs to compare the figures with the baseline's",
 		})
 	}
+}
+
+// findingIfWorse returns the finding for a regression in a row, with only the start of its message.
+func (in *Input) findingIfWorse(analysis scenario.Analysis, r *compare.Row, comparison *compare.Comparison) Finding {
+	const unconfirmed = "the sampled incidents do not confirm it"
+	f := Finding{
+		Severity: SeverityFailure, Message: "worse: ", Detail: describePairedRuns(in.Current.Set.OfAnalysis(analysis)),
+	}
+	if in.isExplainedBySample(analysis, r, comparison) {
+		f = Finding{Severity: SeverityNotice, Message: "possibly worse: ", Detail: unconfirmed}
+		if hasDoubled(r) {
+			f.Severity = SeverityInconclusive
+			f.Detail = in.withTimeAdvice(unconfirmed)
+		}
+	}
+	if !in.isRowSelected(analysis, r, comparison.Rows) {
+		f.Severity = SeverityNotice
+		f.Detail = notSelected
+	}
+	return f
 }
 
 func describePairedRuns(set *result.Set) string {

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -28,8 +27,25 @@ func CheckMetricPatterns(patterns []string) error {
 // applies to all analyses.
 func (in *Input) patternsOf(analysis scenario.Analysis) (patterns []string) {
 	for _, pattern := range in.MetricPatterns {
-		if of, name := scenario.AnalysisOf(pattern); of == analysis || in.Current.Spec.IsAnalysis(of) {
+		if name, applies := in.patternIn(analysis, pattern); applies {
 			patterns = append(patterns, name)
+		}
+	}
+	return patterns
+}
+
+func (in *Input) patternIn(analysis scenario.Analysis, pattern string) (name string, applies bool) {
+	of, name := scenario.AnalysisOf(pattern)
+	return name, of == analysis || in.Current.Spec.IsAnalysis(of)
+}
+
+// comparedPatterns is like patternsOf, but selects the topics instead of the totals if only topics are comparable.
+func (in *Input) comparedPatterns(analysis scenario.Analysis) []string {
+	patterns := in.patternsOf(analysis)
+	for i, pattern := range patterns {
+		if in.ComparisonScope == ScopePerTopic && !strings.Contains(pattern, "{") {
+			metric, statistic, _ := strings.Cut(pattern, " ")
+			patterns[i] = strings.TrimSpace(metric + anyTopic + " " + statistic)
 		}
 	}
 	return patterns
@@ -41,36 +57,57 @@ func (in *Input) isSelected(patterns []string, metric string) bool {
 		slices.ContainsFunc(patterns, func(pattern string) bool { return compare.MatchesPattern(pattern, metric) })
 }
 
-func (in *Input) isRowSelected(analysis scenario.Analysis, r *compare.Row) bool {
-	patterns := in.patternsOf(analysis)
-	return in.isSelected(patterns, r.Metric) || in.isSelected(patterns, r.Title())
+// isRowSelected reports whether r, or one of the rows that duplicate it, can fail the check.
+func (in *Input) isRowSelected(analysis scenario.Analysis, r *compare.Row, rows []compare.Row) bool {
+	patterns := in.comparedPatterns(analysis)
+	title := r.Title()
+	return slices.ContainsFunc(rows, func(o compare.Row) bool {
+		return (o.Title() == title || o.DuplicateOf == title) &&
+			(in.isSelected(patterns, o.Metric) || in.isSelected(patterns, o.Title()))
+	})
 }
 
-// warnAboutUnusedPatterns warns if --metric selects nothing in a scenario, for example because of a mistyped label.
-func (c *ScenarioReport) warnAboutUnusedPatterns(in *Input) {
-	for _, analysis := range in.Analyses() {
-		patterns := in.patternsOf(analysis)
-		for i := range patterns {
-			patterns[i], _, _ = strings.Cut(patterns[i], " ") // Remove the statistic.
+// unusedPatterns returns the MetricPatterns that select nothing in the scenario's results.
+func (in *Input) unusedPatterns() []string {
+	return slices.DeleteFunc(slices.Clone(in.MetricPatterns), func(pattern string) bool {
+		return slices.ContainsFunc(in.Analyses(), func(analysis scenario.Analysis) bool {
+			name, applies := in.patternIn(analysis, pattern)
+			set := in.Current.Set.OfAnalysis(analysis)
+			return applies && (set == nil || compare.HasMatchingMetric(set.WithOmittedCountsAsZero(), name))
+		})
+	})
+}
+
+// AddUnusedPatterns makes the check inconclusive if a pattern of --metric selects nothing in any simulated scenario,
+// for example because of a mistyped label.
+func (r *Report) AddUnusedPatterns() {
+	i := slices.IndexFunc(r.Scenarios, func(c ScenarioReport) bool { return c.RunCount > 0 })
+	if i < 0 {
+		return
+	}
+	first := &r.Scenarios[i]
+	for _, pattern := range first.unusedPatterns {
+		mayUse := func(c ScenarioReport) bool {
+			return c.IsTimedOut || (c.RunCount > 0 && !slices.Contains(c.unusedPatterns, pattern))
 		}
-		isSelected := func(m result.Metric) bool { return in.isSelected(patterns, m.Name) }
-		if set := in.Current.Set.OfAnalysis(analysis); set == nil || slices.ContainsFunc(set.Metrics, isSelected) {
-			return
+		if !slices.ContainsFunc(r.Scenarios, mayUse) {
+			first.Findings = append(first.Findings, Finding{
+				Severity: SeverityInconclusive,
+				Message:  "--metric " + pattern + " matches no metric of any scenario; check its labels and statistic",
+			})
 		}
 	}
-	c.Findings = append(c.Findings, Finding{
-		Severity: SeverityWarning, Message: "--metric matches no metric of this scenario, so none can fail the check",
-	})
+	first.sortFindings()
 }
 
 const notSelected = "not selected by --metric"
 
-// guaranteeFindings returns the WeakenedGuarantees. Those on availability fail only if that metric is selected, so
-// that a gate on durability accepts the trade.
+// guaranteeFindings returns the WeakenedGuarantees. If another guarantee is stronger, those on availability fail only
+// if that metric is selected, so that a gate on durability accepts the trade.
 func (in *Input) guaranteeFindings() []Finding {
 	findings := slices.Clone(in.WeakenedGuarantees)
 	for i := range findings {
-		if findings[i].isAboutAvailability &&
+		if findings[i].isAboutAvailability && len(in.StrengthenedGuarantees) > 0 &&
 			!in.isSelected(in.patternsOf(scenario.OneYear), metricname.ProduceAvailability) {
 			findings[i].Severity = SeverityNotice
 			findings[i].Detail = notSelected

@@ -39,7 +39,7 @@ func summarizeYear(in *Input) *YearSummary {
 func (y *YearSummary) findTrade(level float64) {
 	for _, metric := range []string{
 		metricname.RecordsLostAcked, metricname.RecordsLostBuffer, metricname.RecordsLostExpired,
-		metricname.ProduceAvailability, metricname.ProduceStall,
+		metricname.RecordsLostClientCrash, metricname.ProduceAvailability, metricname.ProduceStall,
 	} {
 		switch {
 		case isWorseInIncidents(y.After, y.Before, metric, level):
@@ -52,7 +52,7 @@ func (y *YearSummary) findTrade(level float64) {
 
 // isWorseInIncidents reports whether the incidents of year a do significantly more harm to a metric than those of b.
 func isWorseInIncidents(a, b *result.Set, metric string, level float64) bool {
-	if !hasIncidents(a) || !hasIncidents(b) {
+	if !haveIncidents(a, b) {
 		return false
 	}
 	inA, _ := a.Years.Sample.Harm(metric)
@@ -62,13 +62,43 @@ func isWorseInIncidents(a, b *result.Set, metric string, level float64) bool {
 
 // isExplainedBySample reports whether a difference between two years may come from their samples of incidents. The rank
 // test of a row cannot detect that, because all runs of a year are drawn from one sample.
-func isExplainedBySample(r *compare.Row, before, after *result.Set, level float64) bool {
-	if !hasIncidents(after) {
+func (in *Input) isExplainedBySample(analysis scenario.Analysis, r *compare.Row, comparison *compare.Comparison) bool {
+	before, after := in.Baseline.Set.OfAnalysis(analysis), in.Current.Set.OfAnalysis(analysis)
+	if !haveIncidents(before, after) {
 		return false
 	}
+	level := in.SignificanceLevel / float64(2*max(1, comparison.TestedRowCount))
 	_, isSampled := after.Years.Sample.Harm(r.Metric)
 	return isSampled && !isWorseInIncidents(after, before, r.Metric, level) &&
 		!isWorseInIncidents(before, after, r.Metric, level)
+}
+
+// hasDoubled reports whether the harm in a row has at least doubled. That of a share is its distance from 100 %.
+func hasDoubled(r *compare.Row) bool {
+	was, now := r.EstimateA.Value, r.EstimateB.Value
+	if r.BetterDirection == scenario.LessIsBetter.String() {
+		return now >= maxPassingLossRatio*was
+	}
+	return was <= 1 && 1-now >= maxPassingLossRatio*(1-was)
+}
+
+// unconfirmedDoublings returns the metrics of a year, other than losses, that make the check inconclusive.
+func (in *Input) unconfirmedDoublings(analysis scenario.Analysis) (metrics []string) {
+	before, after := in.Baseline.Set.OfAnalysis(analysis), in.Current.Set.OfAnalysis(analysis)
+	if before == nil || after == nil || !haveIncidents(before, after) {
+		return nil
+	}
+	comparison, err := in.compareRows(analysis, before, after)
+	if err != nil {
+		return nil // Evaluate reports the error.
+	}
+	for _, r := range comparison.Rows {
+		if r.IsRegression && lossKindOf(r.Metric) == nil &&
+			in.findingIfWorse(analysis, &r, comparison).Severity == SeverityInconclusive {
+			metrics = append(metrics, r.Metric)
+		}
+	}
+	return metrics
 }
 
 func formatNines(m *result.Metric) string {

@@ -92,6 +92,7 @@ func Evaluate(
 	for i := range candidates {
 		ck.remainingEvaluationCount = len(candidates) - i
 		ck.remainingScenarioCount = len(candidates) - i - 1
+		ck.reportCount = len(report.Scenarios)
 		reports, entry, err := ck.evaluateScenario(ctx, &candidates[i])
 		if err != nil {
 			return nil, err
@@ -104,6 +105,10 @@ func Evaluate(
 		report.Scenarios = append(report.Scenarios, reports...)
 		entries = append(entries, entry)
 	}
+	if err := ck.settleAll(ctx, report); err != nil {
+		return nil, err
+	}
+	report.AddUnusedPatterns()
 	report.Notes = append(report.Notes, ck.reportNotes...)
 	return entries, nil
 }
@@ -121,6 +126,8 @@ type scenarioChecker struct {
 	// simulations left that share the time limit (one per scenario or standard fault), including the current one
 	remainingEvaluationCount int
 	remainingScenarioCount   int // number of scenarios after the one being evaluated
+	reportCount              int // number of reports before those of the scenario being evaluated
+	unsettled                []unsettledCheck
 	reportNotes              []string
 	modelName                string // for both versions of the scenario being evaluated
 }
@@ -166,6 +173,7 @@ func (ck *scenarioChecker) evaluateScenario(
 	}
 	c, err := gate.Evaluate(&in)
 	c.ElapsedSeconds = ck.opts.Now().Sub(start).Seconds()
+	ck.queueIfUnsettled(b, &in, &c, 0)
 	// Return no baseline entry, because metrics from a partial set of runs are not reproducible.
 	if in.IsUnfinished() {
 		return []gate.ScenarioReport{c}, gate.BaselineEntry{}, err

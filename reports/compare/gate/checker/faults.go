@@ -55,6 +55,7 @@ func (ck *scenarioChecker) evaluateStandardFaults(
 			if outcome, err = gate.Evaluate(&input); err != nil {
 				return nil, err
 			}
+			ck.queueIfUnsettled(b, &input, &outcome, len(out))
 		}
 		outcome.Name = b.Spec.Name + ": " + c.Description
 		outcome.ElapsedSeconds = ck.opts.Now().Sub(start).Seconds()

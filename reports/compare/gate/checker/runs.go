@@ -48,10 +48,7 @@ func (ck *scenarioChecker) simulateCurrentAndBaseline(ctx context.Context, b *Sc
 		}
 	}
 	in.Baseline = &gate.ScenarioResult{Spec: aligned, Set: withVerdicts(before, aligned)}
-	if ck.opts.UpdatesBaseline || in.IsUnfinished() {
-		return nil
-	}
-	return ck.settleLosses(ctx, in, start.Add(share))
+	return nil
 }
 
 // simulateBaseline simulates the baseline's version of a scenario with the current seed and the

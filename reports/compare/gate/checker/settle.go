@@ -11,9 +11,49 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// settleLosses extends the samples of both versions until the change of each loss is settled, or until the deadline.
+// An unsettledCheck is a comparison that needs more samples.
+type unsettledCheck struct {
+	source      *Scenario
+	input       *gate.Input
+	modelName   string
+	reportIndex int // into gate.Report.Scenarios
+}
+
+// queueIfUnsettled keeps a comparison for settleAll. row is the position of c among the reports of its scenario.
+func (ck *scenarioChecker) queueIfUnsettled(b *Scenario, in *gate.Input, c *gate.ScenarioReport, row int) {
+	if ck.opts.UpdatesBaseline || in.IsUnfinished() || c.State() != gate.StateInconclusive {
+		return
+	}
+	if slices.ContainsFunc(in.Analyses(), func(a scenario.Analysis) bool { return len(in.UnsettledMetrics(a)) > 0 }) {
+		ck.unsettled = append(ck.unsettled, unsettledCheck{b, in, ck.modelName, ck.reportCount + row})
+	}
+}
+
+// settleAll divides the remaining time among the unsettled comparisons, and replaces their reports.
+func (ck *scenarioChecker) settleAll(ctx context.Context, report *gate.Report) error {
+	for i, u := range ck.unsettled {
+		start := ck.opts.Now()
+		share := ck.deadline.Sub(start) / time.Duration(len(ck.unsettled)-i)
+		ck.modelName = u.modelName
+		if err := ck.settle(ctx, u.input, start.Add(share)); err != nil {
+			return err
+		}
+		settled, err := gate.Evaluate(u.input)
+		if err != nil {
+			return err
+		}
+		first := &report.Scenarios[u.reportIndex]
+		settled.Name = first.Name
+		settled.ElapsedSeconds = first.ElapsedSeconds + ck.opts.Now().Sub(start).Seconds()
+		settled.SetFindingLocations(u.source.baselineSpec, u.source.Spec)
+		*first = settled
+	}
+	return nil
+}
+
+// settle extends the samples of both versions until each change is settled, or until the deadline.
 // The scenario's own runs come last, because only the deadline limits them.
-func (ck *scenarioChecker) settleLosses(ctx context.Context, in *gate.Input, deadline time.Time) error {
+func (ck *scenarioChecker) settle(ctx context.Context, in *gate.Input, deadline time.Time) error {
 	in.AddedRounds = map[scenario.Analysis]int{}
 	for _, analysis := range slices.Backward(in.Analyses()) {
 		for ck.opts.Now().Before(deadline) {
@@ -27,14 +67,15 @@ func (ck *scenarioChecker) settleLosses(ctx context.Context, in *gate.Input, dea
 			in.AddedRounds[analysis]++
 		}
 	}
+	in.IsOutOfTime = !ck.opts.Now().Before(deadline)
 	return nil
 }
 
-// addRound extends the samples of an analysis if it has unsettled losses. After an error, both results are unchanged.
+// addRound extends the samples of an analysis if it has unsettled metrics. After an error, both results are unchanged.
 func (ck *scenarioChecker) addRound(
 	ctx context.Context, in *gate.Input, analysis scenario.Analysis, deadline time.Time,
 ) (hasGrown bool, err error) {
-	metrics := in.UnsettledLosses(analysis)
+	metrics := in.UnsettledMetrics(analysis)
 	if len(metrics) == 0 {
 		return false, nil
 	}
@@ -52,7 +93,7 @@ func (ck *scenarioChecker) addRound(
 	}
 	for i, v := range versions {
 		if larger[i] != nil {
-			larger[i].Objectives = v.Set.Objectives // Another look would add to the error rate of their verdicts.
+			larger[i].Objectives = v.Set.Objectives // Another test would add to the error rate of their verdicts.
 			larger[i].Alerts = v.Set.Alerts
 			v.Set = larger[i]
 			hasGrown = true
