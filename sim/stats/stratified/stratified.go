@@ -28,8 +28,13 @@ type Estimate struct {
 	SystematicError float64
 
 	errorByDraw []float64
-	// Σv and Σv²/(n-1) of the strata's variances, for the degrees of freedom (Satterthwaite, Biometrics Bulletin 2, 1946)
-	varianceSum, varianceSquares float64
+	strata      []stratum
+}
+
+// A stratum is one term of an Estimate. Strata that share any draws must share their first one.
+type stratum struct {
+	draws    []int
+	variance float64
 }
 
 // MeanOf returns the mean of one stratum. It needs at least two observations, all of different draws.
@@ -43,11 +48,12 @@ func MeanOf(sample []Observation) Estimate {
 	}
 	e.Mean /= n
 	e.errorByDraw = make([]float64, drawCount)
-	for _, o := range sample {
+	draws := make([]int, len(sample))
+	for i, o := range sample {
+		draws[i] = o.Draw
 		e.errorByDraw[o.Draw] = (o.Value - e.Mean) / math.Sqrt(n*(n-1))
 	}
-	e.varianceSum = e.Variance()
-	e.varianceSquares = e.varianceSum * e.varianceSum / (n - 1)
+	e.strata = []stratum{{draws, e.Variance()}}
 	return e
 }
 
@@ -58,11 +64,12 @@ func (e Estimate) Plus(factor float64, other Estimate) Estimate {
 	for draw, x := range other.errorByDraw {
 		e.errorByDraw[draw] += float64(factor * x)
 	}
-	squared := factor * factor
 	e.Mean += float64(factor * other.Mean)
 	e.SystematicError += float64(factor * other.SystematicError)
-	e.varianceSum += float64(squared * other.varianceSum)
-	e.varianceSquares += float64(squared * squared * other.varianceSquares)
+	e.strata = slices.Clone(e.strata)
+	for _, h := range other.strata {
+		e.strata = append(e.strata, stratum{h.draws, factor * factor * h.variance})
+	}
 	return e
 }
 
@@ -77,11 +84,39 @@ func (e Estimate) Variance() float64 {
 
 // SamplingMargin is like Margin, without the systematic error.
 func (e Estimate) SamplingMargin(tail float64) float64 {
-	if e.varianceSquares == 0 {
+	variance := e.Variance()
+	if variance == 0 {
 		return 0
 	}
-	degreesOfFreedom := max(1, int(math.Round(e.varianceSum*e.varianceSum/e.varianceSquares)))
-	return stats.StudentTCriticalValue(degreesOfFreedom, tail) * math.Sqrt(e.Variance())
+	return stats.StudentTCriticalValue(e.degreesOfFreedom(), tail) * math.Sqrt(variance)
+}
+
+// degreesOfFreedom applies Satterthwaite's formula (Biometrics Bulletin 2, 1946) to the groups of strata that share
+// draws, because only those groups are independent. A group has the weighted harmonic mean of its strata's degrees.
+func (e Estimate) degreesOfFreedom() int {
+	type group struct{ variance, weight, weightPerDegree float64 }
+	groups := make([]group, len(e.errorByDraw)) // by first draw
+	groupOfDraw := make([]int, len(e.errorByDraw))
+	for _, h := range e.strata {
+		first := h.draws[0]
+		groups[first].weight += h.variance
+		groups[first].weightPerDegree += h.variance / float64(len(h.draws)-1)
+		for _, draw := range h.draws {
+			groupOfDraw[draw] = first
+		}
+	}
+	for draw, x := range e.errorByDraw {
+		groups[groupOfDraw[draw]].variance += float64(x * x)
+	}
+	total := e.Variance()
+	inverse := 0.0
+	for _, g := range groups {
+		if g.weight > 0 {
+			share := g.variance / total
+			inverse += share * share * g.weightPerDegree / g.weight
+		}
+	}
+	return max(1, int(math.Round(1/inverse)))
 }
 
 // Margin returns the distance from the mean to a one-sided confidence limit that is wrong with probability tail.
