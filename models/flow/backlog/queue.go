@@ -89,9 +89,15 @@ func (q *Queue) KeepFirstPartition(others []Range) []Range {
 }
 
 // FetchInto moves up to limit records per partition from the queue to the client's buffer. n is the
-// number of partitions that the member owns. read splits off the records that a fetch returns; it is nil
-// unless a topic is compacted.
-func (q *Queue) FetchInto(limit, n float64, buffer *Queue, read func(l Range, count float64) (first, rest Range)) {
+// number of partitions that the member owns. isRequested reports whether the fetch includes a
+// partition. read splits off the records that a fetch returns; it is nil unless a topic is compacted.
+func (q *Queue) FetchInto(
+	limit float64,
+	n float64,
+	buffer *Queue,
+	isRequested func(partition int32) bool,
+	read func(l Range, count float64) (first, rest Range),
+) {
 	ranges := q.ranges[q.headIndex:]
 	// Count the partitions with no backlog of their own. Only they can deliver new records.
 	others := max(0, n-countPartitionBacklogs(ranges))
@@ -105,9 +111,12 @@ func (q *Queue) FetchInto(limit, n float64, buffer *Queue, read func(l Range, co
 		k := slices.IndexFunc(allowances, func(r fetchAllowance) bool { return r.partition == l.Partition })
 		if k < 0 {
 			k = len(allowances)
-			allowances = append(allowances, fetchAllowance{partition: l.Partition, remainingRecords: limit})
-			if l.Partition == AllPartitions {
-				allowances[k].remainingRecords *= others
+			allowances = append(allowances, fetchAllowance{partition: l.Partition})
+			switch {
+			case l.Partition == AllPartitions:
+				allowances[k].remainingRecords = limit * others
+			case isRequested(l.Partition):
+				allowances[k].remainingRecords = limit
 			}
 		}
 		if part := min(l.Count, allowances[k].remainingRecords); part > 0 {

@@ -42,7 +42,7 @@ func TestFetchReturnsOldestRecordsOfEachPartition(t *testing.T) {
 	} {
 		q.Append(l)
 	}
-	q.FetchInto(10, 2, &response, nil)
+	q.FetchInto(10, 2, &response, func(int32) bool { return true }, nil)
 	want := []Range{
 		{Count: 6, From: at(0), To: at(6), Partition: 1},
 		{Count: 10, From: at(0), To: at(10), Partition: 2},

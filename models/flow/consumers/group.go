@@ -154,7 +154,8 @@ type groupPartition struct {
 	// why the consumer has no valid offset and skips to the log end; None if it does not
 	resetToLatest way.Way
 	// the next owner skips the backlog up to this time; 0 if it skips nothing
-	skipsUntil sim.Time
+	skipsUntil    sim.Time
+	fetchesToSkip int // number of the owner's next fetches that will omit this partition
 }
 
 const noOwner int32 = -1

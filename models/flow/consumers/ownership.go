@@ -373,11 +373,16 @@ func (g *group) unblockPartitions() {
 		})
 		g.awaitFullBatch(m)
 		x.blockedSince = sim.Never
-		if g.now.Sub(
-			x.recordsVisibleAt,
-		) <= 2*setup.ShortestGroupStep { // The owner's fetch was waiting when writes resumed.
+		x.fetchesToSkip = g.random.IntN(maxSkippedFetches + 1)
+		switch delay := g.now.Sub(x.recordsVisibleAt); {
+		case delay <= 2*setup.ShortestGroupStep: // The owner's fetch was waiting when writes resumed.
 			m.isDrainingWriteStall = true
+			x.fetchesToSkip = 0
 			flushTime = max(flushTime, timespan.Scale(time.Second, arrived*x.flushSecondsPerRecord))
+		case delay <= maxSkippedFetches*g.spec.Config.FetchMaxWait+2*setup.ShortestGroupStep:
+			// A sampled consumer waits out its pending fetches, so the delay already includes them.
+			x.fetchesToSkip = max(0,
+				x.fetchesToSkip-int(delay/max(setup.ShortestGroupStep, g.spec.Config.FetchMaxWait))-1)
 		}
 		g.adjustMemberShares(p, x.ownerIndex, 1)
 		return true

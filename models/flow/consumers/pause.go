@@ -43,6 +43,7 @@ func (g *group) resumeMember(member int32) {
 		if x.ownerIndex != member || x.blockedSince != sim.Never {
 			continue
 		}
+		x.fetchesToSkip = 0
 		g.metrics.endRebalancePause(x, g.now)
 		share := g.partitionFractionOfMember(int32(p), m)
 		for _, l := range m.brokerBacklog.Ranges() {

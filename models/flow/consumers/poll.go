@@ -145,6 +145,9 @@ func (g *group) startPoll(member int32, at sim.Time, polls float64) bool {
 		// and processes the first response at once.
 		var few [4]backlog.Range
 		others := m.brokerBacklog.KeepFirstPartition(few[:0])
+		if p := m.brokerBacklog.Ranges()[0].Partition; p != backlog.AllPartitions {
+			g.partitions[p].fetchesToSkip = 0
+		}
 		g.refillBuffer(m, at, 0)
 		for _, l := range others {
 			m.brokerBacklog.Append(l)
@@ -202,6 +205,23 @@ func (g *group) awaitFullBatch(m *member) {
 	}
 }
 
+// maxSkippedFetches is the maximum number of fetches that omit a partition after it becomes
+// readable again. A client does not fetch from a broker while it buffers data for one of that
+// broker's partitions (kafka.md H), and a fetch that was already pending completes first. The batch
+// model shows zero, one or two skipped fetches about equally often.
+const maxSkippedFetches = 2
+
+// includeInFetch reports whether the next fetch includes a partition. If not, it counts the fetch
+// as skipped. librdkafka omits no partition, because it fetches while it buffers data.
+func (g *group) includeInFetch(p int32) bool {
+	x := &g.partitions[p]
+	if x.fetchesToSkip == 0 || g.rules.Prefetches {
+		return true
+	}
+	x.fetchesToSkip--
+	return false
+}
+
 // refillBuffer fetches up to max.partition.fetch.bytes from each partition, or more if that is
 // needed to get the given number of records.
 func (g *group) refillBuffer(m *member, at sim.Time, records float64) {
@@ -221,7 +241,8 @@ func (g *group) refillBuffer(m *member, at sim.Time, records float64) {
 	if g.rules.InterleavesPartitions { // Short fetches make the partitions take turns.
 		perPartition = min(perPartition, g.maxThroughput(m)*setup.ShortestGroupStep.Seconds())
 	}
-	m.brokerBacklog.FetchInto(max(1, perPartition, records/partitions), partitions, &m.fetchBuffer, read)
+	m.brokerBacklog.FetchInto(max(1, perPartition, records/partitions), partitions, &m.fetchBuffer, g.includeInFetch,
+		read)
 	for _, l := range m.fetchBuffer.Ranges() {
 		if l.Partition == backlog.AllPartitions {
 			continue
