@@ -208,11 +208,15 @@ func (t *Table) describeRecommendationReason() string {
 		text = fmt.Sprintf("%d of %d options meet %s. %s",
 			len(passing), len(t.Rows), t.objectivesPhrase(), t.describeChoice(chosen, others))
 	}
-	if slices.ContainsFunc(t.rowsWithVerdict(result.Pass), func(row int) bool {
+	losesFarLess := func(row int) bool {
 		inYear := silentLossCriterion.inYear()
 		return silentLossCriterion.isWorseByFactor(&t.Runs[chosen], &t.Runs[row], decisiveDrawbackRatio) ||
 			inYear.isWorseByFactor(&t.Runs[chosen], &t.Runs[row], decisiveDrawbackRatio)
-	}) {
+	}
+	undecided := t.rowsWithVerdict(result.Inconclusive)
+	if i := slices.IndexFunc(undecided, losesFarLess); i >= 0 {
+		text += " However, " + t.OptionName(undecided[i]) + " loses far fewer records, and fails no objective."
+	} else if slices.ContainsFunc(t.rowsWithVerdict(result.Pass), losesFarLess) {
 		text += " The recommended option does lose some acknowledged records, but few enough to meet your objectives."
 	}
 	if stall := newMaxColumn(metricname.ProduceStall, "").valueOf(&t.Runs[chosen]); stall >= longStallSeconds {
