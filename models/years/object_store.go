@@ -66,7 +66,11 @@ func (s *Study) addOutageClass(ctx context.Context, fault int, name string, from
 	k.incidentAt = func(p samplePoint) incident {
 		return s.sampleOutage(fault, p, s.layout.downtimeAt(fault, from+float64(p.quantile*(to-from))))
 	}
-	if err := s.extendSamples(ctx, name, sampleSizes{at: k.proportionalCounts(s.SamplesPerIncidentClass)}); err != nil {
+	samples := s.SamplesPerIncidentClass
+	if from > 0 { // The rejected records follow the long tail of the durations.
+		samples *= 4
+	}
+	if err := s.extendSamples(ctx, name, sampleSizes{at: k.proportionalCounts(samples)}); err != nil {
 		return err
 	}
 	k.cannotLoseAckedRecords = s.layout.keepsAckedRecordsInCrashes() ||
