@@ -526,14 +526,14 @@ scenarios:
   - "topic archive: records are retained for 7 days"
   figures:
     records.generated: "630,720,000,000"
-    records.lost.acked: "285.7"
-    records.lost.buffer: "0.1706"
-    records.lost.expired: "9,694"
-    durability.acked: "99.999999955 %"
-    durability.end_to_end: "99.9999984 %"
-    produce.availability: "99.999974 %"
-    produce.stall: "4.924 s"
+    records.lost.acked: "310.9"
+    records.lost.buffer: "1.498"
+    records.lost.expired: "13,532"
+    produce.availability: "99.999968 %"
+    produce.stall: "4.895 s"
     consumers.time: "0 member-s"
+    durability.acked.nines: "9.307"
+    durability.end_to_end.nines: "7.659"
   text: |
     # Question: How durable is a cluster over a year?
     #
@@ -595,13 +595,13 @@ scenarios:
   - "topic events: records are retained for 7 days"
   figures:
     records.generated: "6,307,200,000,000"
-    records.lost.acked: "1,063,924"
-    records.lost.expired: "708.5"
-    durability.acked: "99.999983 %"
-    durability.end_to_end: "99.999983 %"
-    produce.availability: "99.999904 %"
-    produce.stall: "98.3 s"
+    records.lost.acked: "1,093,545"
+    records.lost.expired: "3,391"
+    produce.availability: "99.99989 %"
+    produce.stall: "114.2 s"
     consumers.time: "3,027,456,000 member-s"
+    durability.acked.nines: "6.761"
+    durability.end_to_end.nines: "6.76"
   text: |
     # Question: How durable is a cluster over a year?
     #
@@ -936,13 +936,13 @@ scenarios:
   - "topic orders: records are retained for 7 days"
   figures:
     records.generated: "378,432,000,000"
-    records.lost.buffer: "0.3207"
-    records.lost.expired: "3,481"
-    durability.acked: "100 %"
-    durability.end_to_end: "99.99999908 %"
-    produce.availability: "99.999934 %"
-    produce.stall: "10.29 s"
+    records.lost.buffer: "10,826"
+    records.lost.expired: "3,402"
+    produce.availability: "99.999936 %"
+    produce.stall: "9.907 s"
     consumers.time: "567,648,000 member-s"
+    durability.acked.nines: "11.02"
+    durability.end_to_end.nines: "7.425"
   text: |
     # Question: How durable is a cluster over a year?
     #
@@ -1404,13 +1404,13 @@ scenarios:
   - "topic main:payments, topic standby:payments: records are retained for 7 days"
   figures:
     records.generated: "94,608,000,000"
-    records.lost.buffer: "428.9"
-    records.lost.expired: "2,133"
-    durability.acked: "100 %"
-    durability.end_to_end: "99.9999973 %"
-    produce.availability: "99.99957 %"
-    produce.stall: "10.97 min"
+    records.lost.buffer: "381.4"
+    records.lost.expired: "2,008"
+    produce.availability: "99.99976 %"
+    produce.stall: "7.05 min"
     consumers.time: "756,864,000 member-s"
+    durability.acked.nines: "9.021"
+    durability.end_to_end.nines: "7.598"
   text: |
     # Question: How durable is a cluster over a year?
     #
@@ -1622,13 +1622,13 @@ scenarios:
   - "topic playback: records are retained for 7 days"
   figures:
     records.generated: "18,921,600,000,000"
-    records.lost.acked: "1,270,765"
-    records.lost.expired: "40.2"
-    durability.acked: "99.9999933 %"
-    durability.end_to_end: "99.9999933 %"
-    produce.availability: "99.999916 %"
-    produce.stall: "31.75 s"
-    consumers.time: "15,137,280,539 member-s"
+    records.lost.acked: "1,265,593"
+    records.lost.expired: "0.1793"
+    produce.availability: "99.999917 %"
+    produce.stall: "32.33 s"
+    consumers.time: "15,137,282,486 member-s"
+    durability.acked.nines: "7.175"
+    durability.end_to_end.nines: "7.175"
   text: |
     # Question: How durable is a cluster over a year?
     #
@@ -1708,13 +1708,13 @@ scenarios:
   - "topic playback: records are retained for 7 days"
   figures:
     records.generated: "18,921,600,000,000"
-    records.lost.buffer: "1,975"
-    records.lost.expired: "31,517"
-    durability.acked: "100 %"
-    durability.end_to_end: "99.99999982 %"
-    produce.availability: "99.99909 %"
-    produce.stall: "130 s"
-    consumers.time: "15,137,280,000 member-s"
+    records.lost.buffer: "5,744"
+    records.lost.expired: "165,891"
+    produce.availability: "99.99919 %"
+    produce.stall: "127.6 s"
+    consumers.time: "15,137,280,031 member-s"
+    durability.acked.nines: "8.232"
+    durability.end_to_end.nines: "8.042"
   text: |
     # Question: How durable is a cluster over a year?
     #
@@ -1800,13 +1800,13 @@ scenarios:
   - "topic orders: records are retained for 7 days"
   figures:
     records.generated: "3,784,320,000,000"
-    records.lost.buffer: "714.6"
-    records.lost.expired: "171.4"
-    durability.acked: "100 %"
-    durability.end_to_end: "99.999999977 %"
-    produce.availability: "99.9999986 %"
-    produce.stall: "13.5 s"
+    records.lost.buffer: "1,530"
+    records.lost.expired: "114.6"
+    produce.availability: "99.9999989 %"
+    produce.stall: "14.37 s"
     consumers.time: "5,676,480,000 member-s"
+    durability.acked.nines: "12.58"
+    durability.end_to_end.nines: "9.362"
   text: |
     # Question: How durable is a cluster over a year?
     #
