@@ -14,7 +14,6 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
@@ -109,12 +108,6 @@ func exitAtLimit(ticks <-chan time.Time, deadline *atomic.Int64) {
 			exit(exitOutOfMemory)
 		}
 	}
-}
-
-func cpuTime() time.Duration {
-	var usage syscall.Rusage
-	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &usage) // It fails only with invalid arguments.
-	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
 }
 
 func serve(job Job, archives archiveCache, progress io.Writer) (result response) {
