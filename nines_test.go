@@ -106,7 +106,7 @@ func (c *ninesCluster) measure(t *testing.T, s *survey.Survey, seed int, truth f
 	expect("the interval is within ± 0.1", m.CI95.High-m.CI95.Low <= 0.2)
 
 	// The gate is limited to the nines, so that no other metric can fail in their place.
-	harmful := b.check(t, c.load(t, seed, c.harmful), "durability.*")
+	harmful := b.check(t, c.load(t, seed, c.harmful), "durability.*") // name: a pattern
 	expect("a harmful change fails", harmful.State() == gate.StateRegressed)
 	expect("a harmful change does not pass", harmful.State() != gate.StateOK)
 	harmless := b.check(t, c.load(t, seed, c.harmless))

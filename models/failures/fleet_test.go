@@ -87,10 +87,16 @@ func TestFleetFailureRatesMatchPublishedValues(t *testing.T) {
 }
 
 // TestMachinesFailInPairs checks that 37 % of failures occur within two minutes of another one in
-// the same rack (Ford et al., OSDI 2010, 4.1).
+// the same rack (Ford et al., OSDI 2010, 4.1), and half of them at the high end of that judgement.
 func TestMachinesFailInPairs(t *testing.T) {
 	t.Parallel()
-	spec := withOnlyCause(centuryScenario(t, "  - {fleet: aws_ebs, rates: high}\n"), "a machine reboots")
+	checkShareOfPairs(t, "likely", 0.37)
+	checkShareOfPairs(t, "high", 0.5)
+}
+
+func checkShareOfPairs(t *testing.T, rates string, want float64) {
+	t.Helper()
+	spec := withOnlyCause(centuryScenario(t, "  - {fleet: aws_ebs, rates: "+rates+"}\n"), "a machine reboots")
 	pairs := 0.0
 	all := 0.0
 	for seed := range uint64(5) {
@@ -108,8 +114,8 @@ func TestMachinesFailInPairs(t *testing.T) {
 		}
 	}
 	// The tolerance is four standard errors, counting each pair as one random event.
-	if tolerance := 4 * math.Sqrt(2*0.37*0.63/all); !(math.Abs(pairs/all-0.37) <= tolerance) {
-		t.Errorf("%.3f of %.0f failures come with another one, want 0.37 ± %.3f", pairs/all, all, tolerance)
+	if tolerance := 4 * math.Sqrt(2*want*(1-want)/all); !(math.Abs(pairs/all-want) <= tolerance) {
+		t.Errorf("%.3f of %.0f failures come with another one, want %g ± %.3f", pairs/all, all, want, tolerance)
 	}
 }
 

@@ -259,8 +259,8 @@ func mutations() []mutation {
 		{
 			description: "the flow model counts under-replication from the broker failure instead of the ISR shrink",
 			file:        "models/flow/incidents/health.go",
-			old:         "min(o.UnderReplicatedTime, afterShrink)",
-			new:         "min(o.UnderReplicatedTime, afterFault)",
+			old:         "min(o.UnderReplicatedTime, max(0, remaining-o.ISRShrinkDelay))",
+			new:         "min(o.UnderReplicatedTime, max(0, remaining))",
 			pkg:         flowTestPackage, testPattern: flowVsBatchTestPattern + "broker-stays-away$",
 		},
 		{

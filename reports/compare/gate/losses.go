@@ -35,7 +35,7 @@ var (
 		[]string{metricname.RecordsLostAcked},
 	}
 	totalLoss = &lossKind{
-		"all lost records",
+		"all lost records", // name: a title, not a metric
 		metricname.DurabilityEndToEndNines,
 		metricname.RecordsGenerated,
 		result.LostRecordMetricNames,

@@ -23,6 +23,8 @@ func TestLossMustBeSettled(t *testing.T) {
 		return ScenarioResult{&scenario.Spec{}, resulttest.NewResultSet(t, resulttest.NewExampleHeader(), runs...)}
 	}
 	rare := []float64{7: 100}
+	durability := "durability.*" // name: a pattern
+	lag := "lag.*"               // name: a pattern
 	for name, c := range map[string]struct {
 		before, after []float64
 		patterns      []string
@@ -37,8 +39,8 @@ func TestLossMustBeSettled(t *testing.T) {
 		"another count":          {[]float64{90, 110}, []float64{300}, []string{"records.lost.buffer"}, StateOK},
 		"noise":                  {[]float64{90, 110}, []float64{110, 90}, nil, StateOK},
 		"three times the loss":   {[]float64{90, 110}, []float64{300}, nil, StateRegressed},
-		"selected":               {[]float64{90, 110}, []float64{300}, []string{"durability.*"}, StateRegressed},
-		"not selected":           {[]float64{90, 110}, []float64{300}, []string{"lag.*"}, StateOK},
+		"selected":               {[]float64{90, 110}, []float64{300}, []string{durability}, StateRegressed},
+		"not selected":           {[]float64{90, 110}, []float64{300}, []string{lag}, StateOK},
 	} {
 		in := Input{
 			Current:           runsWith(c.after),
