@@ -150,7 +150,7 @@ linters:
         assistant:
           list-mode: original
           files: ["**/cmd/internal/assistant/*.go", "!$test"]
-          allow: [$gostd, github.com/modelcontextprotocol/go-sdk/mcp]
+          allow: [$gostd, github.com/kafkasim/kafkasim/internal/regex, github.com/modelcontextprotocol/go-sdk/mcp]
         deployment-tools:
           list-mode: original
           files: ["**/internal/scanner/repository/render/*.go"]

@@ -212,16 +212,7 @@ func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOpt
 		collectGarbageEagerly()
 	}
 	var replayer replay.Replayer
-	options := kafkasim.Options{
-		Plane: o.modelName, Workers: o.parallelism, Replayer: &replayer, SkipReplay: !o.needsReplay(),
-	}
-	if o.isExact {
-		options.Exact = true
-		options.MemoryGuard = s.exactMemoryGuard(spec)
-	}
-	if !spec.NeedsYearlyModel() {
-		options.Analyses = o.requestedAnalyses()
-	}
+	options := s.libraryOptions(spec, &o, &replayer)
 	set, runError := s.simulateWithProgress(ctx, spec, options, s.newProgressDisplay(spec, o.quiet), nil)
 	interrupted := ctx.Err() != nil && errors.Is(runError, ctx.Err())
 	isReportable := interrupted || (set != nil && set.HasWarning(diag.ExactUnfinished))
@@ -253,6 +244,21 @@ func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOpt
 		}
 	}
 	return objectives.ExitCode(set.Objectives), nil
+}
+
+// libraryOptions converts the flags to the options of kafkasim.Run.
+func (s *session) libraryOptions(spec *scenario.Spec, o *runOptions, replayer *replay.Replayer) kafkasim.Options {
+	options := kafkasim.Options{
+		Plane: o.modelName, Workers: o.parallelism, Replayer: replayer, SkipReplay: !o.needsReplay(),
+	}
+	if o.isExact {
+		options.Exact = true
+		options.MemoryGuard = s.exactMemoryGuard(spec)
+	}
+	if !spec.NeedsYearlyModel() {
+		options.Analyses = o.requestedAnalyses()
+	}
+	return options
 }
 
 func interruptedBeforeFirstRun(spec *scenario.Spec) error {

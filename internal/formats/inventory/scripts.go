@@ -258,7 +258,7 @@ func findTopicCommands(file string, lines []string) (commands []Property) {
 // Ansible loop, or nil.
 func (r *reader) readOptions(command Property, variables []Property, item *yamltree.Node) (options []Property) {
 	text := command.Value
-	for _, word := range strings.Fields(text) {
+	for word := range strings.FieldsSeq(text) {
 		if action := strings.Trim(word, `"',[]\`); action == "--create" || action == "--delete" {
 			options = append(options, Property{Name: action[len("--"):]})
 		}

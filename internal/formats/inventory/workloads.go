@@ -145,9 +145,7 @@ func (r *reader) readBrokerWorkload(w *workload) (b brokerWorkload, ok bool) {
 	for _, container := range containers {
 		c, scripts := r.readContainer(w, container)
 		command := wordsOf(container.Get("command"), container.Get("args"))
-		isServer := c.hasSetting("process.roles", "listeners", "advertised.listeners", "inter.broker.listener.name") ||
-			strings.Contains(command, "kafka-server-start") ||
-			(c.hasSetting("log.dirs") && c.hasSetting("zookeeper.connect"))
+		isServer := c.startsServer(command)
 		if container == nil || strings.Contains(container.Get("name").TrimmedText(), "zoo") ||
 			(!isServer && !isBrokerImage(c.image.Value)) {
 			continue
@@ -176,6 +174,13 @@ func (r *reader) readBrokerWorkload(w *workload) (b brokerWorkload, ok bool) {
 		return b, true
 	}
 	return b, false
+}
+
+// startsServer reports whether a container's settings or its command show that it runs Kafka's server.
+func (c *brokerContainer) startsServer(command string) bool {
+	return c.hasSetting("process.roles", "listeners", "advertised.listeners", "inter.broker.listener.name") ||
+		strings.Contains(command, "kafka-server-start") ||
+		(c.hasSetting("log.dirs") && c.hasSetting("zookeeper.connect"))
 }
 
 // readContainer collects what would configure a broker in a container. It also returns the scripts that

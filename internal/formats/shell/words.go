@@ -43,7 +43,7 @@ func (w *walker) fields(words ...*syntax.Word) (all []Word) {
 			continue
 		}
 		field := w.expandParts(word, word.Parts, true)
-		for _, field.Text = range strings.Split(field.Text, separator) {
+		for field.Text = range strings.SplitSeq(field.Text, separator) {
 			if field.Text != "" || strings.ContainsAny(w.sourceOf(word), `"'`) {
 				all = append(all, field)
 			}
