@@ -153,15 +153,18 @@ func (s situation) describeFailures() string {
 	return "calls of " + cmp.Or(s.group.Name, "a group") + " to a service fail"
 }
 
+func (s situation) hasFlappingAutoscaler() bool {
+	return isFlapping(slices.DeleteFunc(slices.Clone(s.set.Decisions),
+		func(d result.Decision) bool { return d.Group != s.group.Name }))
+}
+
 // describeRebalances counts the rebalances of a group. It adds their trigger only if its autoscaler is flapping,
 // or if the group's longest lag has waited for one in the same run.
 func (s situation) describeRebalances() string {
 	s = s.worst()
 	label := metricname.OfGroup(s.group.Name)
 	text := s.group.Name + " rebalanced " + format.Times(int(s.valueInRun(metricname.Rebalances+label)))
-	decisions := slices.DeleteFunc(slices.Clone(s.set.Decisions),
-		func(d result.Decision) bool { return d.Group != s.group.Name })
-	if isFlapping(decisions) {
+	if s.hasFlappingAutoscaler() {
 		return text + ". Its autoscaler is flapping: it scales down and then up again soon after"
 	}
 	s.wait = s.set.MeasuredWait(metricname.LagTime+label, wait.Max)
