@@ -39,7 +39,7 @@ func allEvents() []event {
 
 // rankOf returns the rank of a step. A first fault is most dangerous if it leaves replicas behind, and a later one if it
 // replaces the leader or destroys data.
-func rankOf(a step, isFirst bool) int {
+func (c *configuration) rankOf(a step, isFirst bool) int {
 	first, later := 3, 3
 	switch a.event {
 	case event{kind: scenario.BrokerCrash}, event{role: zone, kind: scenario.RackLoss}:
@@ -53,13 +53,19 @@ func rankOf(a step, isFirst bool) int {
 	case cut(controllers), event{kind: scenario.BrokerPause}:
 		first, later = 2, 2
 	}
-	if a.spared > 0 {
+	if c.fencesSeveralBrokers(a.event) {
 		first, later = 1, 0
 	}
 	if isFirst {
 		return first + 2*int(a.length)
 	}
 	return later + int(a.length) + int(a.start)/2
+}
+
+// fencesSeveralBrokers reports whether an event cuts brokers off from a controller that stays active.
+func (c *configuration) fencesSeveralBrokers(e event) bool {
+	isOnlyController := e.role == controller && c.targetCount(controller) == 1
+	return e.spared > 0 || (isOnlyController && e.cutFrom&otherBrokers != 0)
 }
 
 // rankOfSymmetry is added to a sequence whose brokers have no combination of roles that an earlier one lacks.
@@ -76,7 +82,7 @@ func (c *configuration) enumerate(n int, small *smallCopy) []sequence {
 		if len(steps) < n {
 			for _, a := range all {
 				isFirst := len(steps) == 0
-				if sum := rank + rankOf(a, isFirst); sum <= maxRank && (!isFirst || a.start == together) {
+				if sum := rank + c.rankOf(a, isFirst); sum <= maxRank && (!isFirst || a.start == together) {
 					extend(append(slices.Clip(steps), a), sum)
 				}
 			}

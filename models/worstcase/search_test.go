@@ -80,6 +80,11 @@ func TestSearchFindsTheKnownWaysToLoseRecords(t *testing.T) {
 			[]string{minISR1, "topics.t.config.unclean.leader.election.enable=true"},
 			2, false, "min.insync.replicas=2",
 		},
+		{
+			"unclean election by the only controller",
+			[]string{"cluster.controllers=1", "topics.t.config.unclean.leader.election.enable=true"},
+			2, false, "unclean.leader.election.enable=false",
+		},
 		{"last replica standing", []string{`cluster.kafka="3.9"`}, 2, true, "eligible leader replicas"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
