@@ -36,10 +36,10 @@ func (p *Planner) status() planStatus {
 }
 
 func (p *Planner) describeStatus() string {
-	if p.status() == planPassed && !p.isConfirmed(&p.SimulationOutcomes[0]) {
-		return "no failure"
+	if len(p.SimulationOutcomes) == 0 {
+		return "not run"
 	}
-	return [...]string{"passes", "not run", "fails"}[p.status()]
+	return p.describeOutcome(&p.SimulationOutcomes[0])
 }
 
 // CompareRank orders providers by price, with those that passed their simulation first, and those that

@@ -65,21 +65,24 @@ func (p *Planner) addSimulationTable(s *render.Section) {
 		s.AddRows(tableRow(name, p.SimulationOutcomes, cell))
 	}
 	addRow("", func(x *proof.PlanVerification) string { return proof.PlanName(&x.Plan) })
-	addRow("result", func(x *proof.PlanVerification) string {
-		switch {
-		case x.FailureReason != "":
-			return "fails"
-		case !p.isConfirmed(x):
-			return "no failure"
-		}
-		return "passes"
-	})
+	addRow("result", p.describeOutcome)
 	for i, o := range p.userObjectives(&p.SimulationOutcomes[0]) {
 		addRow(o.Expression, func(x *proof.PlanVerification) string {
 			return verdictLabel(p.userObjectives(x)[i].Verdict)
 		})
 	}
 	p.addMetricRows(addRow)
+}
+
+// describeOutcome returns the result of a plan's simulation, for a table cell.
+func (p *Planner) describeOutcome(x *proof.PlanVerification) string {
+	switch {
+	case x.FailureReason != "":
+		return "fails"
+	case !p.holds(x):
+		return "no failure"
+	}
+	return "passes"
 }
 
 // addSimulationNotes explains why plans failed or were enlarged, and how to decide inconclusive
