@@ -160,7 +160,7 @@ func (c *copySearch) search(ctx context.Context, n int, b budget) {
 	long.run(ctx, worstShapes(short.trials[earlier:], n, 1))
 	extended := worstShapes(short.trials[earlier:], n, extendedShapes)
 	long.runWhile(ctx, interleave(extended, c.extendWorst(n)), long.hasBudget)
-	long.improve(ctx, n, sequence.neighbours, long.hasBudget)
+	long.explore(ctx, n, sequence.neighbours, worstShapes(short.trials[earlier:], n, 1))
 	long.improve(ctx, n, sequence.simplifications, func() bool { return true })
 }
 
@@ -208,9 +208,9 @@ func (s *search) measure(ctx context.Context, n int, b budget) {
 		retargeted = append(retargeted, q.withOtherTargets())
 	}
 	s.full.runWhile(ctx, append(finalists, interleave(retargeted...)...), s.full.hasBudget)
-	s.full.improve(ctx, n, func(q sequence) []sequence {
+	s.full.explore(ctx, n, func(q sequence) []sequence {
 		return append(q.simplifications(), q.neighbours()...)
-	}, s.full.hasBudget)
+	}, finalists)
 }
 
 // worstOfOtherConfigurations returns the worst sequences of a few configurations whose estimates come close to the

@@ -158,3 +158,13 @@ func (s *stage) improve(ctx context.Context, n int, vary func(sequence) []sequen
 		s.runWhile(ctx, interleave(lists...), func() bool { return len(s.trials) == before && condition() })
 	}
 }
+
+// explore improves the worst sequences within the budget, and then varies those that led in the previous stage. A loss
+// can depend on a race, such as which broker registers first, so one run without it does not rule it out.
+func (s *stage) explore(ctx context.Context, n int, vary func(sequence) []sequence, formerLeaders []sequence) {
+	s.improve(ctx, n, vary, s.hasBudget)
+	for _, q := range formerLeaders {
+		s.runWhile(ctx, vary(q), s.hasBudget)
+		s.improve(ctx, n, vary, s.hasBudget)
+	}
+}
