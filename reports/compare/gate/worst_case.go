@@ -50,7 +50,9 @@ func (in *Input) compareWorstLoss(before, after []result.WorstCase, m result.Los
 		was, now := before[i].Loss(m), after[i].Loss(m)
 		change := fmt.Sprintf("%s %s → %s", scenario.WorstOf(i+1).Label(m.Metric()),
 			format.RoundedQuantity(was.Suspected(), "records"), format.RoundedQuantity(now.Suspected(), "records"))
-		if result.IsClearlyAbove(was.Suspected(), now.Suspected()) {
+		// The search leaves out the loss of all replicas' disks, so it leaves out more if there are fewer replicas.
+		omitsMore := after[i].FewestReplicas < before[i].FewestReplicas
+		if !omitsMore && result.IsClearlyAbove(was.Suspected(), now.Suspected()) {
 			f = Finding{Severity: SeverityInfo, Message: "better: " + change}
 			hasChanged = true
 		}
