@@ -55,7 +55,7 @@ const compareHelp = "Compare B with A. Each is a scenario (a file or a built-in 
 	"With --tenants, compare how each tenant of scenario A performs on a shared cluster, on a shared " +
 	"cluster with quotas, and on a dedicated cluster.\n\n" +
 	"To fail a CI build on a regression, use `kafkasim check`.\n\n" +
-	"Exit codes: 0 success; 104 invalid scenario."
+	"Exit codes: 0 success; 104 invalid scenario. With --fail-on-regression: 98 inconclusive; 99 B is worse."
 
 func (s *session) compareCommand() *cobra.Command {
 	var o compareOptions
