@@ -43,7 +43,7 @@ IMAGE ?= $(if $(filter linux/amd64,$(PLATFORMS)),$(shell docker version >/dev/nu
 # Do not try make's built-in rules on every source file.
 MAKEFLAGS += --no-builtin-rules
 .DEFAULT_GOAL := help
-.PHONY: help run build goflags dist check test real long exhaustive measure reference score margins verdicts lint fmt lint-web fmt-web lint-python bench fuzz golden guide kafka-image verify accuracy benchmarks
+.PHONY: help run build goflags dist check test real long exhaustive measure reference score margins evidence verdicts lint fmt lint-web fmt-web lint-python bench fuzz golden guide kafka-image verify accuracy benchmarks
 
 help: ## print this help
 	@echo 'usage: make TARGET'
@@ -135,6 +135,9 @@ score: ## list the flow model's errors on the reference scenarios
 
 margins: ## derive the flow model's margins from the reference scenarios
 	$(REFERENCE_TEST) -run '^TestWriteMargins$$' -cache '$(abspath $(CACHE))' -margins '$(CURDIR)/models/flow/margins/margins.json'
+
+evidence: ## derive each model's margin against real Kafka, and what was checked, from the stored runs
+	GOLDEN=update $(TEST) -count=1 ./models/evidence -run '^TestTablesFollowFromTheStoredRuns$$'
 
 verdicts: SEEDS = 2000-2059
 verdicts: ## count the flow model's verdicts on limits around the batch model's figures

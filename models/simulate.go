@@ -124,7 +124,8 @@ func newHeader(spec *scenario.Spec, model string, options Options, grid result.G
 	h := result.Header{
 		Version: options.Version, Origin: result.Simulated, Plane: model, Scenario: spec.Name,
 		SpecSHA256: spec.SHA256, Seed: spec.Seed, Grid: grid, About: result.NewAbout(spec),
-		Guarantees: guarantee.ForScenario(spec), Paths: guarantee.ForPaths(spec), Evidence: evidence.For(spec),
+		Guarantees: guarantee.ForScenario(spec), Paths: guarantee.ForPaths(spec),
+		Evidence: evidence.For(spec, model),
 	}
 	if model == modelname.Flow && !options.OmitsMargins {
 		h.Approximations = margins.For(spec)

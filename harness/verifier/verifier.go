@@ -73,6 +73,7 @@ func (v *Verifier) Compare(scenarioCount int) (compared *verify.Verification, er
 	}
 	compared.Version = kafkasim.Version
 	compared.Partial = compared.Partial || len(v.inputs) < scenarioCount
+	compared.WithMargin = verify.NewMarginCoverage(v.inputs)
 	compared.Calibration = &v.Calibration
 	compared.Environment = &verify.Environment{Image: v.Image, KafkaVersions: v.kafkaVersions}
 	return compared, nil

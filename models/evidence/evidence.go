@@ -1,9 +1,8 @@
-// Package evidence finds which faults, clients and features of a scenario have been compared with real Kafka.
+// Package evidence reports what the stored measurements in reports/studies/accuracy show about each model: which
+// faults, clients and features were compared with real Kafka, and by how much real Kafka exceeded the predictions.
 //
-// The same function lists what a scenario uses and what the scenarios of the stored measurements in
-// reports/studies/accuracy used. A test writes the latter to measured.json, and fails if that file is out of date.
-//
-// After you store a measurement, run that test with GOLDEN=update. A new feature needs a line in uses.go.
+// A test derives measured.json and margins.json from those measurements, and fails if they are out of date. After you
+// store a series, run `make evidence`. A new feature needs a line in uses.go.
 package evidence
 
 import (
@@ -13,18 +12,21 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
 //go:embed measured.json
 var measuredJSON []byte
 
 // storedCoverage is what the stored measurements cover. Every rerun of a search reads it.
-var storedCoverage = sync.OnceValue(func() (c coverage) {
-	if err := json.Unmarshal(measuredJSON, &c); err != nil {
+var storedCoverage = sync.OnceValue(func() map[string]coverage { return decodeByModel[coverage](measuredJSON) })
+
+func decodeByModel[T any](text []byte) (byModel map[string]T) {
+	if err := json.Unmarshal(text, &byModel); err != nil {
 		panic("evidence: " + err.Error())
 	}
-	return c
-})
+	return byModel
+}
 
 // A coverage holds the range of severities for each use.key.
 type coverage map[string]severityRange
@@ -43,8 +45,13 @@ func (c coverage) add(u use) {
 	c[u.key()] = severityRange{min(r.Low, u.severity), max(r.High, u.severity)}
 }
 
-// For returns the evidence for a scenario: first its faults, then its clients and features.
-func For(spec *scenario.Spec) *result.Evidence { return storedCoverage().judge(usesOf(spec)) }
+// For returns the evidence for a scenario in one model: first its faults, then its clients and features.
+func For(spec *scenario.Spec, model string) *result.Evidence {
+	if model == modelname.Yearly { // It builds on the flow model.
+		model = modelname.Flow
+	}
+	return storedCoverage()[model].judge(usesOf(spec))
+}
 
 func (c coverage) judge(uses []use) *result.Evidence {
 	used := coverage{}

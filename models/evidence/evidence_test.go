@@ -3,16 +3,14 @@ package evidence
 import (
 	"compress/gzip"
 	"encoding/json"
-	"io/fs"
 	"os"
 	"slices"
-	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
 func mustParse(t *testing.T, name, text string, assignments ...string) *scenario.Spec {
@@ -32,9 +30,9 @@ func mustParse(t *testing.T, name, text string, assignments ...string) *scenario
 	return spec
 }
 
-func readMeasuredScenario(t *testing.T, studies fs.FS, path string) *scenario.Spec {
+func readMeasuredScenario(t *testing.T, path string) *scenario.Spec {
 	t.Helper()
-	file, err := studies.Open(path)
+	file, err := os.Open(path)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -56,27 +54,17 @@ func readMeasuredScenario(t *testing.T, studies fs.FS, path string) *scenario.Sp
 	return mustParse(t, path, measured.About.Text, measured.About.Overrides...)
 }
 
-// After you store a measurement, GOLDEN=update adds it to the table.
-func TestTableMatchesTheStoredMeasurements(t *testing.T) {
+// The flow model has not been scored on this series.
+func TestEvidenceDependsOnTheModel(t *testing.T) {
 	t.Parallel()
-	studies := os.DirFS("../../reports/studies/accuracy")
-	all := coverage{}
-	err := fs.WalkDir(studies, ".", func(path string, _ fs.DirEntry, err error) error {
-		if strings.HasSuffix(path, "/measured.json.gz") {
-			for _, u := range usesOf(readMeasuredScenario(t, studies, path)) {
-				all.add(u)
-			}
+	spec := readMeasuredScenario(t, studiesDir+"/2026-12-28-streams/streams-lag/measured.json.gz")
+	for model, isChecked := range map[string]bool{
+		modelname.Batch: true, modelname.Flow: false, modelname.Yearly: false,
+	} {
+		if got := For(spec, model); (len(got.Unmeasured) == 0) != isChecked || len(got.Measured) == 0 {
+			t.Errorf("%s: got %+v", model, got)
 		}
-		return err
-	})
-	if err != nil {
-		t.Fatal(err)
 	}
-	text, err := json.MarshalIndent(all, "", " ")
-	if err != nil {
-		t.Fatal(err)
-	}
-	golden.File(t, "measured.json", string(text)+"\n")
 }
 
 func TestEvidenceDependsOnKindAndSeverity(t *testing.T) {

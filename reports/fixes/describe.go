@@ -46,7 +46,7 @@ func (s *search) describeSeries(series []*step) (all []result.Fix) {
 		}
 		sentences = append(sentences, describeWindowCosts(st))
 		if i == len(series)-1 {
-			fix.Improvement += s.describeObjectives(series) + describeMargin(series)
+			fix.Improvement += s.describeObjectives(series) + s.describeCaveats(series)
 			sentences = append(sentences, describeSideEffects(fix.Effect.SideEffects))
 			if st.variant.isQuick {
 				sentences = append(sentences, "Its effect on latency was not simulated")
@@ -246,17 +246,6 @@ func describeAckLatency(st *step) string {
 		return ""
 	}
 	return "This adds " + format.List(items) + " produce latency"
-}
-
-// describeMargin returns a sentence if a fix meets an objective without the margin that the search aims for.
-func describeMargin(series []*step) string {
-	v := series[len(series)-1].variant
-	for _, st := range series {
-		if g := st.round.goal; v.shortfall(&g.Limit) > g.safeBound() && v.shortfall(&g.Limit) <= g.Bound {
-			return ". The margin is thin"
-		}
-	}
-	return ""
 }
 
 // describeNoFix describes a round that has found no change.

@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/evidence"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/continuation"
 	"github.com/kafkasim/kafkasim/reports/objectives"
@@ -139,6 +140,45 @@ func (s *search) describeObjectives(series []*step) (text string) {
 	text += describeFailing(failing, "still") + describeFailing(broken, "then")
 	add("The test runs do not evaluate the %s", untested)
 	return text
+}
+
+// describeCaveats returns a sentence for each objective that a fix meets in the model, but may miss on real Kafka.
+func (s *search) describeCaveats(series []*step) (text string) {
+	for i := range s.set.Objectives {
+		o := &s.set.Objectives[i]
+		if !o.IsBeyondLimit() {
+			continue
+		}
+		switch caveat := s.caveatAfter(series, i); {
+		case caveat == "":
+		case len(s.set.Objectives) == 1:
+			text += ". " + format.Capitalize(caveat)
+		default:
+			text += ". For " + o.Expression + ", " + caveat
+		}
+	}
+	return text
+}
+
+// caveatAfter returns the caveat of an objective after a fix, or "". Without a verdict, it uses the test runs.
+func (s *search) caveatAfter(series []*step, objective int) string {
+	v := series[len(series)-1].variant
+	if v.full != nil {
+		if o := &v.full.Objectives[objective]; o.Verdict == result.Pass || o.Verdict == result.Fail {
+			return o.Caveat
+		}
+	}
+	limit, hasLimit := rerun.LimitOf(&s.spec.Objectives[objective])
+	harms, _ := objectives.HarmMetrics(&s.spec.Objectives[objective])
+	if !hasLimit || len(harms) == 0 || !canEvaluate(series, &limit) {
+		return ""
+	}
+	figure := v.shortfall(&limit)
+	highest := evidence.HighestOnRealKafka(s.set.Plane, limit.Metric, figure)
+	if figure > limit.Bound || highest <= limit.Bound {
+		return ""
+	}
+	return objectives.DescribeRealFigure(highest, limit.Definition().Unit)
 }
 
 // canEvaluate reports whether the runs of a fix have the figure that a limit bounds. Quick runs have only a part of

@@ -134,6 +134,16 @@ func (h *harmLimit) allows(harm float64) bool {
 	return satisfiesLimit(figureOfConstant(o, harm), o.Op, o.Value)
 }
 
+// worstAllowed returns the largest of the harms that meet the objective, or 0.
+func (h *harmLimit) worstAllowed(harms []float64) (worst float64) {
+	for _, harm := range harms {
+		if harm > worst && h.allows(harm) {
+			worst = harm
+		}
+	}
+	return worst
+}
+
 // harmOfEachRun returns the harm in the result's own runs. A percentile has the closest one that is stored by run.
 func (ev *objectiveEvaluator) harmOfEachRun(h *harmLimit) []float64 {
 	values := ev.results.Values(ev.metric)

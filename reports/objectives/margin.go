@@ -3,23 +3,20 @@ package objectives
 import (
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/evidence"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-// margins returns a limitation if the flow model's measured error could overturn a pass.
+// margins returns a limitation if the flow model's error against the batch model could overturn a pass.
 func (ev *objectiveEvaluator) margins(h *harmLimit, out objectiveOutcome) []limitation {
 	if !out.isMetSoFar() {
 		return nil
 	}
-	harm := h.harmOf(out.estimate.Value)
-	if ev.objective.Aggregate == scenario.AggregateProbability || ev.metric.Bound {
-		// The worst of the runs that are within the limit would be the first to exceed it.
-		allowed := slices.DeleteFunc(ev.harmOfEachRun(h), func(harm float64) bool { return !h.allows(harm) })
-		harm = slices.Max(append(allowed, 0))
-	}
+	harm := ev.observedHarm(h, out)
 	highest := harm
 	for _, metric := range h.metrics {
 		part := harm
@@ -31,11 +28,61 @@ func (ev *objectiveEvaluator) margins(h *harmLimit, out objectiveOutcome) []limi
 	if h.allows(highest) {
 		return nil
 	}
-	reason := "the real value may reach " + format.ApproximateQuantity(h.figureOf(highest), ev.metric.Unit)
+	highest = max(highest, evidence.HighestOnRealKafka(ev.results.Plane, h.metrics[0], harm))
+	reason := ev.describeRealHarm(h, highest)
 	if harm == 0 && ev.metric.Kind == result.Count {
 		reason = "the batch model has not confirmed that it is 0"
 	}
 	return []limitation{{status: guessed, reason: reason + ev.batchModelAdvice()}}
+}
+
+// observedHarm returns the harm behind an outcome that meets the objective.
+func (ev *objectiveEvaluator) observedHarm(h *harmLimit, out objectiveOutcome) float64 {
+	if ev.objective.Aggregate == scenario.AggregateProbability || ev.metric.Bound {
+		// The worst of the runs that are within the limit would be the first to exceed it.
+		return h.worstAllowed(ev.harmOfEachRun(h))
+	}
+	return h.harmOf(out.estimate.Value)
+}
+
+// marginCaveat returns what real Kafka could reach if the objective passes by less than the model's margin, or "".
+func (ev *objectiveEvaluator) marginCaveat(out objectiveOutcome) string {
+	if out.verdict != result.Pass || out.basis == result.ByProof || ev.isExpectation || ev.metric == nil {
+		return ""
+	}
+	h := ev.newHarmLimit()
+	if h == nil {
+		return ""
+	}
+	harms := []float64{ev.observedHarm(h, out)}
+	if harms[0] > 0 && ev.objective.Aggregate != scenario.AggregateProbability {
+		harms = append(harms, h.harmOf(out.estimate.CI95.Low), h.harmOf(out.estimate.CI95.High))
+	}
+	model := ev.results.Plane
+	if b := ev.collectBatchRuns(h); b != nil {
+		harms = append(harms, b.withMargin...)
+		if b.coversEachFault {
+			model = modelname.Batch
+		}
+	}
+	harm := h.worstAllowed(harms)
+	highest := evidence.HighestOnRealKafka(model, h.metrics[0], harm)
+	if highest == harm || h.allows(highest) {
+		return ""
+	}
+	return ev.describeRealHarm(h, highest)
+}
+
+func (ev *objectiveEvaluator) describeRealHarm(h *harmLimit, harm float64) string {
+	if h.records > 0 {
+		return "real Kafka could fall to " + format.ApproximateQuantity(h.figureOf(harm), ev.metric.Unit)
+	}
+	return DescribeRealFigure(harm, ev.metric.Unit)
+}
+
+// DescribeRealFigure returns the clause for a figure that includes its margin.
+func DescribeRealFigure(highest float64, unit string) string {
+	return "real Kafka could reach " + format.ApproximateQuantity(highest, unit)
 }
 
 // highestRealFigure applies the margins of the statistics that are closest to the objective's.

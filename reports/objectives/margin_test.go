@@ -6,10 +6,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/models/evidence"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
 // Every run stalls for 10 s, has a lag of 10 s and loses 40 of 40,000 acknowledged records. With a
@@ -68,6 +70,57 @@ func TestVerdictMustHoldWithFactorOfApproximation(t *testing.T) {
 		}
 		if got := objectives.EvaluateExpectations(set, spec)[0]; got.Verdict == result.Inconclusive {
 			t.Errorf("case %d: an expectation needs no margin, but it is inconclusive: %s", i, got.Words)
+		}
+	}
+	words.checkGolden(t)
+}
+
+// Every run stalls for 10 s and loses 40 of 40,000 acknowledged records.
+func TestPassWithinTheMarginOfItsModelHasACaveat(t *testing.T) {
+	t.Parallel()
+	const stall, batch, flow = "produce.stall", modelname.Batch, modelname.Flow
+	plain := objectiveWithoutAggregate
+	edge := evidence.MarginOf(batch).Apply(10, "s")
+	window := func(seconds float64) *result.BatchCheck {
+		return &result.BatchCheck{Figures: []result.BatchFigure{{
+			Metric: stall, Statistic: "max", InWindows: []float64{seconds}, Outside: []float64{0},
+			CoversEachFault: true,
+		}}}
+	}
+	var words explanations
+	for _, c := range []struct {
+		name, model string
+		objective   scenario.Objective
+		windows     *result.BatchCheck
+		hasCaveat   bool
+	}{
+		{"within", batch, plain(stall, opLess, edge-0.1), nil, true},
+		{"beyond", batch, plain(stall, opLess, edge+0.1), nil, false},
+		{"flow model", flow, plain(stall, opLess, edge+0.1), nil, true},
+		{"confirmed in a window", flow, plain(stall, opLess, edge+0.1), window(10), false},
+		{"higher in a window", flow, plain(stall, opLess, edge+0.1), window(11), true},
+		{"measured", modelname.RealKafka, plain(stall, opLess, 10.1), nil, false},
+		{"lower limit", batch, plain(stall, opGreater, 9.9), nil, false},
+		{"probability", batch, probabilityObjective(stall, opGreater, 11, opLess, 0.5), nil, true},
+		{"nines", batch, plain("durability.acked.nines", opGreater, 2.95), nil, true},
+		{"zero", batch, plain("records.lost.buffer", opLess, 5), nil, false},
+		{"no margin", batch, plain("records.acked", opLess, 40001), nil, false},
+	} {
+		h := resulttest.NewExampleHeader()
+		h.Plane = c.model
+		runs := runsWithLoss(8, 100, 40, 40, 40, 40, 40, 40, 40, 40)
+		for _, r := range runs {
+			r.WithValue(stall, 10)
+		}
+		set := resulttest.NewResultSet(t, h, runs...)
+		set.BatchCheck = c.windows
+		got := objectives.Evaluate(set, &scenario.Spec{Objectives: []scenario.Objective{c.objective}})[0]
+		if got.Verdict != result.Pass || (got.Caveat != "") != c.hasCaveat {
+			t.Errorf("%s: %v (%s) with the caveat %q", c.name, got.Verdict, got.Words, got.Caveat)
+		}
+		if c.hasCaveat {
+			got.Words = got.Caveat
+			words.add(c.name, &got)
 		}
 	}
 	words.checkGolden(t)

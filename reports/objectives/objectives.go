@@ -23,7 +23,8 @@
 //
 // These rules assume that the figure is complete. Function decide then applies its status: it may be a lower bound or
 // endless (unfinished.go), not computed (omissions.go, coverage.go), or rest on a guess (guesses.go, margin.go). The
-// status of a metric without labels is the weakest among its topics and clients.
+// status of a metric without labels is the weakest among its topics and clients. A pass within the model's margin
+// against real Kafka stays a pass, and gets a caveat.
 //
 // Real Kafka is measured in only a few runs. An objective that holds in every measured run passes,
 // and the verdict states the number of runs.
@@ -136,6 +137,7 @@ func (ev *objectiveEvaluator) evaluate(o *scenario.Objective) result.ObjectiveRe
 	}
 	out := decide(o, observed, limitations)
 	r := out.toResult(o, own.unit())
+	r.Caveat = own.marginCaveat(out)
 	if observed.worstGroup != "" && out.verdict != result.NoData {
 		r.WorstGroup = observed.worstGroup
 		r.Words = strings.TrimPrefix(r.Words+"; the worst group is "+r.WorstGroup, "; ")

@@ -1,6 +1,7 @@
 package objectives
 
 import (
+	"github.com/kafkasim/kafkasim/models/evidence"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -34,9 +35,12 @@ func newWorstCaseJudge(set *result.Set, spec *scenario.Spec, w *result.WorstCase
 			})
 		}
 		r := decide(o, out, limitations).toResult(o, "records")
-		if r.Verdict == result.Pass && r.Basis != result.ByProof &&
-			!satisfiesLimit(loss.Found+loss.Margin, o.Op, o.Value) {
-			r.Caveat = "the flow model can be too low by " + format.ApproximateQuantity(loss.Margin, "records")
+		highest := max(loss.Found+loss.Margin, evidence.HighestOnRealKafka(loss.Model, counted.Metric, loss.Found))
+		if bound := float64(loss.Bound); bound >= loss.Found {
+			highest = min(highest, bound)
+		}
+		if r.Verdict == result.Pass && !satisfiesLimit(highest, o.Op, o.Value) {
+			r.Caveat = DescribeRealFigure(highest, "records")
 		}
 		return r
 	}

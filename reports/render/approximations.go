@@ -1,6 +1,7 @@
 package render
 
 import (
+	"github.com/kafkasim/kafkasim/models/evidence"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -61,8 +62,8 @@ func describeMissingEvidence(unmeasured []string) string {
 	return "Not checked on real Kafka: " + format.List(unmeasured) + "."
 }
 
-// describeApproximations returns a sentence with the margins of the headline figures, as the largest among the results.
-// The margins of faults do not apply if the batch model has simulated them all.
+// describeApproximations returns a sentence with the flow model's headline figures after their margins, as the largest
+// among the results. It leaves out a result whose faults the batch model has all simulated.
 func describeApproximations(sets ...*result.Set) string {
 	var clauses []string
 	for _, m := range []struct{ subject, metric, statistic, unit string }{
@@ -70,19 +71,22 @@ func describeApproximations(sets ...*result.Set) string {
 		{"of stall", metricname.ProduceStall, "value", "s"},
 		{"of lag", metricname.LagTime, "max", "s"},
 	} {
-		margin := 0.0
+		highest := 0.0
 		for _, set := range sets {
-			withFaults := set.BatchCheck == nil || !set.BatchCheck.CoversEachFault
-			if figure := set.MaxOrZero(m.metric); figure > 0 {
-				margin = max(margin, set.HighestRealFigure(m.metric, m.statistic, figure, withFaults)-figure)
+			figure := set.MaxOrZero(m.metric)
+			isApproximate := len(set.Approximations) > 0 && (set.BatchCheck == nil || !set.BatchCheck.CoversEachFault)
+			withMargin := max(set.HighestRealFigure(m.metric, m.statistic, figure, true),
+				evidence.HighestOnRealKafka(set.Plane, m.metric, figure))
+			if isApproximate && figure > 0 && withMargin >= figure+1 {
+				highest = max(highest, withMargin)
 			}
 		}
-		if margin >= 1 {
-			clauses = append(clauses, format.ApproximateQuantity(margin, m.unit)+" "+m.subject)
+		if highest > 0 {
+			clauses = append(clauses, format.ApproximateQuantity(highest, m.unit)+" "+m.subject)
 		}
 	}
 	if len(clauses) == 0 {
 		return ""
 	}
-	return "The flow model can be too low by " + format.List(clauses) + "."
+	return "Real Kafka could reach " + format.List(clauses) + "."
 }

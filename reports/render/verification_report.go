@@ -87,7 +87,7 @@ func verificationReport(v *verify.Verification) *document {
 	}
 	if v.Series != nil { // Dozens of scenarios would push the series' figures off the screen.
 		d.lead = nil
-		d.sections = append(seriesSections(v.Series), d.sections...)
+		d.sections = append(seriesSections(v.Series, v.WithMargin), d.sections...)
 		for i := range scenarios {
 			scenarios[i].visibility = inPagesOnly
 		}
@@ -215,18 +215,15 @@ func describeAccuracyGoal(g verify.AccuracyGoal) string {
 func accuracyGoalOutcomes(v *verify.Verification) section {
 	var goals outcomeList
 	for _, g := range v.AccuracyGoals {
-		o := outcome{label: "missed", style: styleWarning, name: describeAccuracyGoal(g), evidence: "no value"}
+		o := goalOutcome(g.Met, describeAccuracyGoal(g), "no value")
 		if !math.IsNaN(float64(g.Observed)) {
 			o.evidence = "observed " + format.RoundedQuantity(float64(g.Observed), "")
-		}
-		if g.Met {
-			o.label = "met"
-			o.style = styleSuccess
 		}
 		if v.OverallSummary.MeasuredValueCount > 0 {
 			goals = append(goals, o)
 		}
 	}
+	goals = append(goals, marginGoal(v.WithMargin)...)
 	return section{title: "Accuracy goals", blocks: []block{goals}}
 }
 

@@ -4,12 +4,13 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/models/evidence"
 	"github.com/kafkasim/kafkasim/reports/verify"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // seriesSections returns the figures of a series of generated scenarios, its misses, and the runs that it leaves out.
-func seriesSections(s *verify.Series) []section {
+func seriesSections(s *verify.Series, withMargin *verify.MarginCoverage) []section {
 	coverage := &table{
 		title:   "values",
 		headers: []columnHeader{{"inside", 0}, {"share", 1}, {"without zeros", 0}, {"share", 0}, {"width", 2}},
@@ -51,7 +52,7 @@ func seriesSections(s *verify.Series) []section {
 			title: fmt.Sprintf("Losses, duplicates, stalls and lags in %s of seed %d",
 				format.Count(s.ScenarioCount-len(s.NotCompared), "scenario"), s.Seed),
 			blocks: []block{
-				seriesGoals(s),
+				append(seriesGoals(s), marginGoal(withMargin)...),
 				coverage,
 				faintParagraph("Zeros are the values that are 0 on real Kafka and in the whole interval."),
 			},
@@ -89,16 +90,31 @@ func describeCoverageCount(c verify.CoverageCount) string {
 	return fmt.Sprintf("%d of %d", c.ValuesInsideInterval, c.MeasuredValueCount)
 }
 
+func goalOutcome(isMet bool, name, observed string) outcome {
+	if isMet {
+		return outcome{label: "met", style: styleSuccess, name: name, evidence: observed}
+	}
+	return outcome{label: "missed", style: styleWarning, name: name, evidence: observed}
+}
+
+// marginGoal returns the goal for the model's margin. c is nil in the files of earlier releases.
+func marginGoal(c *verify.MarginCoverage) outcomeList {
+	if c == nil || c.ValueCount == 0 {
+		return nil
+	}
+	name := fmt.Sprintf("%s of the losses, duplicates, stalls and lags are below the upper end with its margin",
+		format.WholePercent(evidence.MarginCoverage))
+	observed := fmt.Sprintf("observed %d of %d values above 0 (%s) with a factor of %g",
+		c.CoveredCount, c.ValueCount, format.CoarsePercent(c.Fraction()), c.Factor)
+	if c.Fraction() < evidence.MarginCoverage && c.UpperLimit.Known() {
+		observed += "; the true share may be up to " + format.Percent(float64(c.UpperLimit))
+	}
+	return outcomeList{goalOutcome(c.MeetsTarget(), name, observed)}
+}
+
 // seriesGoals lists the goals of a series, and whether each was met.
 func seriesGoals(s *verify.Series) (goals outcomeList) {
-	add := func(isMet bool, name, evidence string) {
-		o := outcome{label: "missed", style: styleWarning, name: name, evidence: evidence}
-		if isMet {
-			o.label = "met"
-			o.style = styleSuccess
-		}
-		goals = append(goals, o)
-	}
+	add := func(isMet bool, name, observed string) { goals = append(goals, goalOutcome(isMet, name, observed)) }
 	add(len(s.NotCompared) == 0, "every scenario is compared",
 		fmt.Sprintf("observed %d of %d", s.ScenarioCount-len(s.NotCompared), s.ScenarioCount))
 	// Most kinds of loss are 0 in any scenario, so with the zeros even a useless model would meet the goal.

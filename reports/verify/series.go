@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/evidence"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -206,10 +207,7 @@ func (r *metricRowState) misses(scenarioName string, isDelay bool) (all []Miss) 
 // size returns the factor between the measured value and the interval. Both are raised by a second or by 100
 // records, so that the difference between two negligible values ranks low.
 func (m *Miss) size() float64 {
-	negligible := 100.0
-	if m.Unit == "s" {
-		negligible = 1
-	}
+	negligible := evidence.Negligible(m.Unit)
 	return max(1, (m.Measured+negligible)/(m.High+negligible), (m.Low+negligible)/(m.Measured+negligible))
 }
 

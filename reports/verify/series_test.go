@@ -6,6 +6,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/kafkasim/kafkasim/models/evidence"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
@@ -40,7 +41,8 @@ func TestSeriesScore(t *testing.T) {
 		Kind: diag.MeasurementDisturbed, Text: "the machine froze", Number: 2,
 	})
 	var s Series
-	s.Score([]ScenarioInput{NewInput([]*result.Set{predicted}, measured)})
+	inputs := []ScenarioInput{NewInput([]*result.Set{predicted}, measured)}
+	s.Score(inputs)
 
 	// Three losses and one rebalance pause are 0 on both sides. The duplicates' 0 is not, because
 	// up to 38 were predicted.
@@ -78,5 +80,14 @@ func TestSeriesScore(t *testing.T) {
 	}
 	if diff := cmp.Diff(want, s.Misses); diff != "" {
 		t.Errorf("misses (-want +got):\n%s", diff)
+	}
+
+	wantScores := []evidence.Score{{Scenario: "scenario", ValueCount: 7, Excesses: []evidence.Excess{
+		{Metric: "records.lost.acked", Unit: "records", Measured: 50},
+		{Metric: "produce.stall", Unit: "s", Measured: 41, UpperEnd: 20},
+		{Metric: "rebalance.pause", Unit: "s", Measured: 4},
+	}}}
+	if diff := cmp.Diff(wantScores, NewMarginCoverage(inputs).Scores); diff != "" {
+		t.Errorf("scores (-want +got):\n%s", diff)
 	}
 }

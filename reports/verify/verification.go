@@ -27,6 +27,7 @@ type Verification struct {
 	Metrics     []MetricSummary  `json:"metrics"`
 	Scenarios   []ScenarioResult `json:"scenarios"`
 	Series      *Series          `json:"series,omitempty"` // nil unless the scenarios were generated
+	WithMargin  *MarginCoverage  `json:"with_margin,omitempty"`
 	Calibration *Calibration     `json:"calibration,omitempty"`
 	Environment *Environment     `json:"environment,omitempty"`
 	Warnings    []string         `json:"warnings,omitempty"`

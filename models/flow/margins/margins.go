@@ -15,6 +15,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -84,7 +85,7 @@ var unmeasuredFeatures = []string{
 
 // UnmeasuredFeatures returns the words for those features of a scenario whose errors are not known.
 func UnmeasuredFeatures(spec *scenario.Spec) (words []string) {
-	e := evidence.For(spec)
+	e := evidence.For(spec, modelname.Flow)
 	for _, entry := range slices.Concat(e.Measured, e.Unmeasured) {
 		if slices.Contains(unmeasuredFeatures, entry.Kind) {
 			words = append(words, entry.Words)
