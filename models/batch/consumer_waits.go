@@ -83,8 +83,9 @@ type groupWaits struct {
 	needsScan    bool // a partition is blocked or lags, so the next sampling tick checks all of them
 	// hasFailedOver is true from the start of a standby group until one of its consumers exits.
 	hasFailedOver bool
-	// secondsWithoutCommits is the length of the current outage of its partition of __consumer_offsets.
-	secondsWithoutCommits float64
+	// timeWithoutCommits is the length of the current commit outage, and timeCutOff the part of it in which
+	// the group could not reach its coordinator.
+	timeWithoutCommits, timeCutOff time.Duration
 
 	history        wait.GroupHistory
 	runningMembers int  // in the latest assignment of history
@@ -318,14 +319,41 @@ func (c *cluster) sampleCommitOutages(now sim.Time) {
 		return
 	}
 	for i := range c.topology.originalSpec.Groups {
-		g := &c.consumers.groups[c.presentGroup(i)]
-		if g.sharePartitions != nil || g.offsetsPartition < 0 || c.currentOutage(g.offsetsPartition) == stageNone {
-			g.waits.secondsWithoutCommits = 0
+		present := c.presentGroup(i)
+		g := &c.consumers.groups[present]
+		if g.sharePartitions != nil || g.offsetsPartition < 0 {
 			continue
 		}
-		g.waits.secondsWithoutCommits++
-		c.metrics.commitOutage.Raise(result.CommitOutage{
-			Group: c.topology.originalSpec.Groups[i].Name, Seconds: g.waits.secondsWithoutCommits,
-		})
+		w := &g.waits
+		if c.isCutOffFromCoordinator(present) {
+			w.timeCutOff += time.Second
+		} else if c.currentOutage(g.offsetsPartition) == stageNone {
+			w.timeWithoutCommits = 0
+			w.timeCutOff = 0
+			continue
+		}
+		w.timeWithoutCommits += time.Second
+		name := c.topology.originalSpec.Groups[i].Name
+		c.metrics.commitOutage.Raise(result.NewCommitOutage(name, w.timeWithoutCommits, w.timeCutOff))
 	}
+}
+
+// isCutOffFromCoordinator reports whether a group has running members, and none of them can reach the leader of its
+// partition of __consumer_offsets. A member that can reach it takes over the partitions of the others.
+func (c *cluster) isCutOffFromCoordinator(group int) (isCutOff bool) {
+	leader, found := c.leaderOf(c.consumers.groups[group].offsetsPartition)
+	if !found {
+		return false
+	}
+	members := c.membersOf(group)
+	for i := range members {
+		if members[i].down {
+			continue
+		}
+		if c.net.canReach(members[i].node, leader.broker) {
+			return false
+		}
+		isCutOff = true
+	}
+	return isCutOff
 }

@@ -286,8 +286,12 @@ func summarizeCommitOutage(set *result.Set) []summaryLine {
 	if o.Seconds == 0 {
 		return nil
 	}
+	cause := "its partition of __consumer_offsets is unavailable"
+	if o.IsCutOff {
+		cause = "it cannot reach its coordinator"
+	}
 	text := "group " + o.Group + " cannot commit its offsets for up to " + format.ApproximateQuantity(o.Seconds, "s") +
-		", because its partition of __consumer_offsets is unavailable"
+		", because " + cause
 	return []summaryLine{{label: "Commits", text: text}}
 }
 

@@ -64,8 +64,7 @@ func (st *Stage) cutOffFromCoordinator(p *faults.NetworkPartition, g *group) (ti
 	c := &g.connectivity
 	for _, coordinator := range st.Incidents.CoordinatorPeriods(g.spec) {
 		for m := range g.members {
-			if !coordinator.Overlaps(p.Span) ||
-				!p.SidesOfMember(g.index, m).IsCutOffFrom(p.BrokerSides[coordinator.Broker]) {
+			if !coordinator.IsUnreachable(p, g.index, m) {
 				continue
 			}
 			if c.withoutCoordinator == nil {

@@ -59,6 +59,11 @@ type CoordinatorPeriod struct {
 	Broker kafka.BrokerID
 }
 
+// IsUnreachable reports whether a network partition separates a member from the coordinator at any time in the period.
+func (c CoordinatorPeriod) IsUnreachable(p *faults.NetworkPartition, group, member int) bool {
+	return c.Overlaps(p.Span) && p.SidesOfMember(group, member).IsCutOffFrom(p.BrokerSides[c.Broker])
+}
+
 // CoordinatorAt returns a group's coordinator at the given time.
 func (st *Stage) CoordinatorAt(g *scenario.Group, at sim.Time) kafka.BrokerID {
 	periods := st.CoordinatorPeriods(g)
@@ -109,6 +114,29 @@ func (st *Stage) CoordinatorPeriods(g *scenario.Group) []CoordinatorPeriod {
 		elect(restoredAt, replicas[0])
 	}
 	return periods
+}
+
+// CutsFromCoordinator returns the periods in which network partitions separate all members that a group can have
+// from its coordinator.
+func (st *Stage) CutsFromCoordinator(group int) []timespan.Span {
+	g := &st.Spec.Groups[group]
+	if g.MaxMembers() == 0 || len(st.Faults.NetworkPartitions()) == 0 {
+		return nil
+	}
+	coordinators := st.CoordinatorPeriods(g)
+	common := []timespan.Span{{From: 0, To: sim.Never}}
+	for member := 0; member < g.MaxMembers() && len(common) > 0; member++ {
+		var cuts []timespan.Span
+		for _, p := range st.Faults.NetworkPartitions() {
+			for _, c := range coordinators {
+				if p.ClusterIndex == st.Spec.CoordinatorCluster(g) && c.IsUnreachable(p, group, member) {
+					cuts = append(cuts, timespan.Span{From: max(p.From, c.From), To: min(p.To, c.To)})
+				}
+			}
+		}
+		common = timespan.Intersect(common, timespan.Union(cuts))
+	}
+	return common
 }
 
 // OffsetsOutagesOf returns the periods in which a group's partition of __consumer_offsets has no running replica,

@@ -2,6 +2,7 @@ package results
 
 import (
 	"slices"
+	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/breakdown"
 	"github.com/kafkasim/kafkasim/models/flow/faults"
@@ -194,8 +195,14 @@ func (st *Stage) longestCommitOutage() (longest result.CommitOutage) {
 			continue
 		}
 		_, belowMinISR := st.Incidents.OffsetsOutagesOf(g)
-		for _, x := range timespan.Union(slices.Concat(belowMinISR, st.Incidents.UnreplicatedCommitsOf(g))) {
-			longest.Raise(result.CommitOutage{Group: g.Name, Seconds: min(x.To, loadEnd).Sub(x.From).Seconds()})
+		cuts := st.Incidents.CutsFromCoordinator(i)
+		outages := timespan.Union(slices.Concat(belowMinISR, st.Incidents.UnreplicatedCommitsOf(g), cuts))
+		for _, x := range timespan.Intersect(outages, []timespan.Span{{From: 0, To: loadEnd}}) {
+			var cutOff time.Duration
+			for _, cut := range timespan.Intersect(cuts, []timespan.Span{x}) {
+				cutOff += cut.Length()
+			}
+			longest.Raise(result.NewCommitOutage(g.Name, x.Length(), cutOff))
 		}
 	}
 	return longest
