@@ -44,28 +44,45 @@ func (c *cluster) explainsFollowersOf(now sim.Time, p kafka.PartitionID) bool {
 
 // sampleFollowers charges the latest second of each under-replicated partition to its out-of-sync replicas.
 func (c *cluster) sampleFollowers(now sim.Time) {
+	second := int(now / sim.Time(time.Second))
 	for p := range kafka.PartitionID(len(c.metrics.partitions)) {
 		if !c.metrics.partitions[p].UnderReplicated || !c.explainsFollowersOf(now, p) {
 			continue
 		}
 		s := &c.controlPlane.committedPartitionStates[p]
 		during := period{now.Add(-time.Second), now}
-		c.observeFollowers(&c.writes.mixes.OfTopic(c.topology.partitions[p].topicIndex).OutOfSync, p, ^s.ISR, during)
+		mix := &c.writes.mixes.OfTopic(c.topology.partitions[p].topicIndex).OutOfSync
+		if seconds := secondsPerFollowerSample(mix); (second+int(p))%seconds == 0 {
+			c.observeFollowers(mix, float64(seconds), p, ^s.ISR, during)
+		}
 		if t := &c.writes.partitions[p]; s.ISR.Len() == 1 && !c.metrics.partitions[p].Leaderless {
 			if t.leaderAlone == nil {
 				t.leaderAlone = new(wait.Mix)
 			}
-			c.observeFollowers(t.leaderAlone, p, ^s.ISR, during)
+			c.observeFollowers(t.leaderAlone, 1, p, ^s.ISR, during)
 		}
 	}
+}
+
+// secondsPerFollowerSample returns how often each partition of a topic is sampled. The partitions take turns once a
+// sample that represents many seconds is about 1 % of the topic's total.
+func secondsPerFollowerSample(outOfSync *wait.Mix) int {
+	const (
+		denseSamples  = 3000
+		sparseSeconds = 31 // a prime, so that the turns do not follow the placement of replicas
+	)
+	if outOfSync.Weight() < denseSamples {
+		return 1
+	}
+	return sparseSeconds
 }
 
 // observeShrink records what the replicas that have just left a partition's ISR had been waiting for.
 func (c *cluster) observeShrink(now sim.Time, p kafka.PartitionID, before *kafka.PartitionState) {
 	if c.explainsFollowersOf(now, p) {
 		during := period{max(0, now.Add(-c.topology.clusterOfPartition(p).Config.ReplicaLagTimeMax)), now}
-		c.observeFollowers(&c.writes.mixes.OfTopic(c.topology.partitions[p].topicIndex).BeforeShrink, p, before.ISR,
-			during)
+		c.observeFollowers(&c.writes.mixes.OfTopic(c.topology.partitions[p].topicIndex).BeforeShrink, 1, p,
+			before.ISR, during)
 	}
 }
 
@@ -81,8 +98,10 @@ func (c *cluster) observeLeaderLoss(now sim.Time, p kafka.PartitionID) {
 	t.leaderAlone = nil
 }
 
-// observeFollowers divides a weight of 1 among the waits of those of the given replicas that are out of sync.
-func (c *cluster) observeFollowers(mix *wait.Mix, p kafka.PartitionID, replicas kafka.ReplicaSet, during period) {
+// observeFollowers divides a weight among the waits of those of the given replicas that are out of sync.
+func (c *cluster) observeFollowers(
+	mix *wait.Mix, weight float64, p kafka.PartitionID, replicas kafka.ReplicaSet, during period,
+) {
 	var buffer [8]*replica
 	followers := buffer[:0]
 	for i := range c.replicaAssignments[p] {
@@ -93,7 +112,7 @@ func (c *cluster) observeFollowers(mix *wait.Mix, p kafka.PartitionID, replicas 
 	for _, follower := range followers {
 		spans := c.followerSpans(follower, during)
 		o := c.emptyObservation(during.to)
-		o.Weight = 1 / float64(len(followers))
+		o.Weight = weight / float64(len(followers))
 		spans.addTo(&o.Parts, wait.Follower)
 		mix.Add(o, func() {
 			c.setBrokerOrigin(o, spans)
