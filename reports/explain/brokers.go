@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/brokerload"
 	"github.com/kafkasim/kafkasim/models/compaction"
 	"github.com/kafkasim/kafkasim/models/kafka/tiered"
 	"github.com/kafkasim/kafkasim/models/result/wait"
@@ -110,6 +111,46 @@ func (s situation) describeResource(resource wait.Reason) string {
 		textIf(len(s.wait.DownBrokers) > 0 && !s.isSample, ", with "+nameBrokers(s.wait.DownBrokers)+" down")
 }
 
+// describeCPU is describeResource for the CPU. It adds the cores that are needed, if the broker has fewer.
+func (s situation) describeCPU() string {
+	text := s.describeResource(wait.BrokerCPU)
+	if s.wait.Broker == 0 || s.wait.Broker > len(s.cluster().Brokers) || s.isSample {
+		return text
+	}
+	h := s.cluster().Brokers[s.wait.Broker-1].Hardware
+	needed := format.RoundSignificant(s.requestCoresPerBroker(h), 2)
+	if !(needed > float64(h.Cores)) {
+		return text
+	}
+	return fmt.Sprintf("%s. Produce requests need about %s cores per broker, and %s has %d", text,
+		format.Number(needed), s.wait.BrokerName(), h.Cores)
+}
+
+// requestCoresPerBroker estimates the cores that the named producers among the users of the CPU need at their offered
+// rates. It assumes that their requests are as large as possible, and spread evenly over the running brokers.
+func (s situation) requestCoresPerBroker(h *scenario.Hardware) (cores float64) {
+	share := 1 / float64(max(1, len(s.cluster().Brokers)-len(s.wait.DownBrokers)))
+	for _, u := range s.wait.Users {
+		p := s.producerOfUser(&u)
+		if p == nil || u.Resource != wait.BrokerCPU {
+			continue
+		}
+		topicShare := 1 / float64(len(p.TopicIndexes()))
+		request := brokerload.RequestsOf(s.spec, p, p.Topic, topicShare).Full(share)
+		cores += float64(share * u.OfferedRate * request.CPUSecondsPerRecord(h))
+	}
+	return cores
+}
+
+// producerOfUser returns the producer that a user names, or nil if there is none or its rate depends on the brokers.
+func (s situation) producerOfUser(u *wait.User) *scenario.Producer {
+	i := slices.IndexFunc(s.spec.Producers, func(p scenario.Producer) bool { return p.Name == u.Name })
+	if i < 0 || !s.spec.Producers[i].Arrivals.IsOpenLoop() {
+		return nil
+	}
+	return &s.spec.Producers[i]
+}
+
 // slowdownOf returns how many times as slow as usual a fault made the resource of the wait's broker, or 0.
 func (s situation) slowdownOf(resource wait.Reason) float64 {
 	f := s.pathFaults()
@@ -153,13 +194,13 @@ func (s situation) newFractionOf(u *wait.User) float64 {
 		u.Kind == wait.GroupTraffic && u.Resource == wait.BrokerDisk: // A group that keeps up reads from the page cache.
 		return 1
 	}
-	i := slices.IndexFunc(s.spec.Producers, func(p scenario.Producer) bool { return p.Name == u.Name })
-	if i < 0 || u.OfferedRate == 0 || !s.spec.Producers[i].Arrivals.IsOpenLoop() {
+	p := s.producerOfUser(u)
+	if p == nil || u.OfferedRate == 0 {
 		return 0
 	}
 	// Buffers hide the start of an overload, so only the first half of the time with short waits counts as healthy.
 	shortUntil, _ := s.wait.BacklogPeriod(s.spec.Duration)
-	before := usualRate(&s.spec.Producers[i], max(time.Second, shortUntil/2))
+	before := usualRate(p, max(time.Second, shortUntil/2))
 	if u.OfferedRate < minBurstFactor*before {
 		return 0
 	}
@@ -205,11 +246,10 @@ func (s situation) describeUser(u *wait.User) string {
 	if u.Count > 0 {
 		return u.Kind.CountClients(u.Count)
 	}
-	i := slices.IndexFunc(s.spec.Producers, func(p scenario.Producer) bool { return p.Name == u.Name })
-	if i < 0 || u.OfferedRate+u.WrittenByteRate == 0 || !s.spec.Producers[i].Arrivals.IsOpenLoop() {
+	p := s.producerOfUser(u)
+	if p == nil || u.OfferedRate+u.WrittenByteRate == 0 {
 		return u.Describe()
 	}
-	p := &s.spec.Producers[i]
 	recordBytes := float64(p.RecordSize.Mean) * p.Config.CompressionRatio
 	byteRate := u.OfferedRate * recordBytes
 	if u.WrittenByteRate >= minBurstFactor*byteRate {

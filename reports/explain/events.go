@@ -100,7 +100,7 @@ var clusterEvents = map[wait.Event]eventRow{
 			"(num.replica.fetchers is " +
 			format.Int(s.cluster().Config.ReplicaFetchers) + ")"
 	}, sharedFetcherRule),
-	wait.CPUBusy: event(func(s situation) string { return s.describeResource(wait.BrokerCPU) }, oneRequestRule),
+	wait.CPUBusy: event(situation.describeCPU, oneRequestRule),
 	wait.DiskBusy: event(func(s situation) string { return s.describeResource(wait.BrokerDisk) },
 		oneRequestRule),
 	wait.NetworkBusy: event(func(s situation) string { return s.describeResource(wait.BrokerNetwork) },
