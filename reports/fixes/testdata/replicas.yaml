@@ -1,4 +1,4 @@
-# Fixes for replication, placement and retention. cases_test.go describes the comments.
+# Fixes for replication, placement, retention and changes of capacity. cases_test.go describes the comments.
 ---
 # fix: topics.orders.assignment=
 scenario: replicas-ignore-zones
@@ -120,3 +120,25 @@ topics: [{name: t, partitions: 3, replication_factor: 3}]
 producers: [{name: app, topic: t, instances: 6, rate: 12/s, record_size: 200 B, transactions: {every: 1 s}}]
 faults: [{at: 10 s, kind: broker_stop, target: broker 2, duration: 50 s}]
 objectives: [max(produce.latency) < 30 s]
+---
+# fix: cluster.hardware.disk_write=
+# long: yes
+scenario: slow-follower
+duration: 10 min
+runs: 2
+cluster: {brokers: 3, hardware: {profile: i3en.2xlarge, disk_write: 15 MB/s, page_cache: 300 MB}}
+topics: [{name: t, partitions: 4, replication_factor: 3, assignment: [[1,2,3],[2,1,3],[1,2,3],[2,1,3]], config: {min.insync.replicas: 2}}]
+producers: [{name: app, topic: t, record_size: 100 KB, rate: 5 MB/s, config: {acks: 1}}]
+faults: [{at: 1 min, kind: slow_disk, target: broker 3, factor: 15, duration: 7 min}]
+objectives: [max(under_replicated.time) < 1 min]
+---
+# fix: consumers.workers.autoscaler.
+# long: yes
+scenario: nightly-jobs
+duration: 90 min
+runs: 2
+cluster: {brokers: 3}
+topics: [{name: jobs, partitions: 10, replication_factor: 3}]
+producers: [{name: loader, topic: jobs, record_size: 1 KB, keys: {count: 100000}, rate: {shape: steps, steps: [{at: 0 s, rate: 0/s}, {at: 1 min, rate: 500/s}, {at: 2 min, rate: 0/s}]}}]
+consumers: [{group: workers, topics: [jobs], members: 1, processing: 500 ms, config: {max.poll.records: 20}, autoscaler: {kind: keda, min: 1, max: 10, lag_threshold: 2500}}]
+objectives: [max(lag.time) < 36 min]

@@ -1,0 +1,60 @@
+package kafkasim_test
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/kafkasim/kafkasim"
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
+)
+
+func runFixCase(t *testing.T, file string, o kafkasim.Options, flags ...string) *result.Set {
+	t.Helper()
+	spec, err := kafkasim.Load(file, flags...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	o.SkipReplay = true
+	set, err := kafkasim.Run(t.Context(), spec, o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return set
+}
+
+func flagsOfFirstFix(t *testing.T, set *result.Set) []string {
+	t.Helper()
+	if set.Cause == nil || len(set.Cause.Cures) == 0 {
+		t.Fatal("there is no fix")
+	}
+	return slices.Clone(set.Cause.Cures[0].Overrides)
+}
+
+func TestFlowModelFixesALossBoundWithTwoSettings(t *testing.T) {
+	t.Parallel()
+	effort.SkipUnlessLong(t, "the batch model's case in reports/fixes")
+	set := runFixCase(t, "testdata/fix-search-on-a-bound.yaml", kafkasim.Options{Plane: modelname.Flow})
+	want := []string{"producers.api.config.acks=all", "topics.plays.config.unclean.leader.election.enable=false"}
+	if got := flagsOfFirstFix(t, set); !slices.Equal(got, want) {
+		t.Errorf("the first fix is %q, want %q", got, want)
+	}
+}
+
+// A larger buffer would prevent the drops only until the end of the run.
+func TestFixOfLastingOverloadLeavesNoGrowingBacklog(t *testing.T) {
+	t.Parallel()
+	effort.SkipUnlessLong(t, "the cases in reports/fixes")
+	const file = "testdata/lasting-overload.yaml"
+	flags := flagsOfFirstFix(t, runFixCase(t, file, kafkasim.Options{}))
+	// The election takes about 9 s.
+	flags = append(flags, "runs=1", "duration=4 min",
+		"objectives=[records.lost.buffer == 0, max(produce.latency) < 15 s]")
+	longer := runFixCase(t, file, kafkasim.Options{Plane: modelname.Batch, SkipCause: true}, flags...)
+	for i := range longer.Objectives {
+		if o := &longer.Objectives[i]; o.IsMissed() || !(o.Observed <= o.Limit) {
+			t.Errorf("%s is missed with %q: %g", o.Expression, flags, o.Observed)
+		}
+	}
+}
