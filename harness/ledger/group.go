@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/harness/journal"
 	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
@@ -278,7 +279,7 @@ func (a *runAnalyzer) memberKillTime(group, member int, file *journal.File) (sce
 		isMember := f.Target.Kind == scenario.TargetGroupMember && f.Target.Group == group &&
 			(f.Target.Node == member || f.Target.Node == 0)
 		return (isMember && (f.Kind == scenario.ConsumerCrash || f.Kind == scenario.GroupSwitchToMirror)) ||
-			(f.IsRegionLoss() && a.spec.Groups[group].Location.IsIn(f.Target.Cluster))
+			zones.StopsGroup(a.spec, f, &a.spec.Groups[group])
 	})
 }
 
@@ -288,8 +289,9 @@ func (a *runAnalyzer) memberCrashTime(group, member int, file *journal.File) sce
 	last := a.lastEntryTime(file)
 	g := &a.spec.Groups[group]
 	at, expected := a.memberKillTime(group, member, file)
-	// Workers are killed after the run. The harness reports those that exit earlier.
-	if !expected && a.spec.IsMirror(g) {
+	// Workers are killed after the run. The harness reports those that exit earlier. A consumer is also killed
+	// after the run if its last poll takes too long.
+	if !expected && (a.spec.IsMirror(g) || last > a.runEnd) {
 		return a.runEnd
 	}
 	if !expected {
@@ -326,6 +328,15 @@ func (a *runAnalyzer) readConsumerPauses(b *groupLedger) {
 // as running.
 func (c *consumerIncarnation) isRunning(at scenarioTime) bool {
 	return c.startedAt <= at && at <= c.endedAt
+}
+
+func (g *groupLedger) runningMemberCount(at scenarioTime) (count int64) {
+	for m := range g.members {
+		if g.members[m].isRunning(at) {
+			count++
+		}
+	}
+	return count
 }
 
 // groupStatistics returns the group's statistics, including its reads from each of its topics.

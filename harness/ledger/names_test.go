@@ -17,7 +17,7 @@ func TestMetricNamesMatchBatchModel(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{
 		"healthy-baseline", "consumer-crash-eager", "leader-crash-acks-1", "unclean-election-elr-on",
-		"share-poison-records", "cloud-follower-fetching", "cloud-compaction", "cloud-tiered-storage",
+		"share-poison-records", "cloud-follower-fetching", "cloud-compaction", "cloud-tiered-storage", "keda-burst",
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -96,12 +96,7 @@ func (a *runAnalyzer) advanceStateTo(now scenarioTime) {
 // sampleConsumerGroup adds one sampling interval to the total uptime of the group's consumers.
 // After the warm-up it also samples the group's size and lag.
 func (a *runAnalyzer) sampleConsumerGroup(b *groupLedger, now scenarioTime) {
-	running := int64(0)
-	for m := range b.members {
-		if b.members[m].isRunning(now) {
-			running++
-		}
-	}
+	running := b.runningMemberCount(now)
 	b.totalConsumerUptime += scenarioTime(running) * SampleInterval
 	if now < a.warmupEnd {
 		return

@@ -52,6 +52,9 @@ func (a *runAnalyzer) sampleSeries(series []result.Series, point int, now scenar
 		series[a.seriesLayout.GroupSeriesIndex(g, tally.SeriesLagRecords)].Values[point] = float64(lag)
 		series[a.seriesLayout.GroupSeriesIndex(g, tally.SeriesLagTime)].Values[point] = age.Seconds()
 		a.sampleCommittedLag(series, point, g, now)
+		if i, found := a.seriesLayout.GroupSizeSeriesIndex(g); found {
+			series[i].Values[point] = float64(a.groupLedgers[g].runningMemberCount(now))
+		}
 	}
 }
 

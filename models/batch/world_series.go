@@ -119,6 +119,9 @@ func (w *world) sampleTimeSeries(now sim.Time) {
 		s.series[s.layout.GroupSeriesIndex(g, tally.SeriesLagRecords)].Values[s.pointCount] = float64(lag)
 		s.series[s.layout.GroupSeriesIndex(g, tally.SeriesLagTime)].Values[s.pointCount] = age.Seconds()
 		w.sampleCommittedLag(w.cluster.presentGroup(g))
+		if i, found := s.layout.GroupSizeSeriesIndex(g); found {
+			s.series[i].Values[s.pointCount] = float64(w.cluster.runningMemberCount(w.cluster.presentGroup(g)))
+		}
 	}
 	for i := range w.topology.spec.Services {
 		s.series[s.layout.ServiceBusySeriesIndex(i)].Values[s.pointCount] = w.clients.services.BusyThreadFraction(i)

@@ -12,7 +12,7 @@ type Activity struct {
 	UncleanElections GridCounts `json:"unclean_elections,omitempty"`
 	// UnderReplicated is the peak number of such partitions, in the steps in which a partition became one.
 	UnderReplicated GridCounts `json:"under_replicated,omitempty"`
-	// Consumers is the peak number of consumers in all groups. It is empty if they have time series.
+	// Consumers is the peak number of consumers in all groups. The flow model leaves it empty.
 	Consumers GridCounts `json:"consumers,omitempty"`
 }
 

@@ -98,14 +98,19 @@ func (ch *timeChart) toFigure(name, title, subtitle string) *Figure {
 		return nil
 	}
 	f := &Figure{Name: name, Title: title, Subtitle: subtitle, width: figureWidth, height: timeChartHeight}
-	for _, l := range shown {
-		f.legendEntries = append(f.legendEntries, lineLegend(l.label, l.colour, l.dashPattern...))
-		if l.bandColour.A > 0 {
-			f.legendEntries = append(f.legendEntries, areaLegend("range over "+l.bandLegendNoun, l.bandColour))
-		}
-	}
+	f.legendEntries = ch.legend()
 	ch.attachPanel(f, ch.buildPanel(), ch.tooltips)
 	return f
+}
+
+func (ch *timeChart) legend() (entries []legendEntry) {
+	for _, l := range ch.lines {
+		entries = append(entries, lineLegend(l.label, l.colour, l.dashPattern...))
+		if l.bandColour.A > 0 {
+			entries = append(entries, areaLegend("range over "+l.bandLegendNoun, l.bandColour))
+		}
+	}
+	return entries
 }
 
 // attachPanel makes a figure draw a panel below the labels of the chart's markers. The figure must

@@ -74,9 +74,11 @@ func highestValues(set *result.Set, name string, peaks result.GridCounts) []floa
 
 func consumersPanel(set *result.Set) dayPanel {
 	total := highestValues(set, metricname.ConsumersMembers, set.Activity.Consumers)
-	for _, group := range (&timeChartBuilder{set: set}).seriesWithLabel(metricname.ConsumersMembers, "group") {
-		for i, members := range highestValues(set, group.Name, nil) {
-			total[i] += members
+	if len(set.Activity.Consumers) == 0 {
+		for _, group := range (&timeChartBuilder{set: set}).seriesWithLabel(metricname.ConsumersMembers, "group") {
+			for i, members := range highestValues(set, group.Name, nil) {
+				total[i] += members
+			}
 		}
 	}
 	underLoad := total[:min(len(total), max(1, set.Grid.PointAtOrAfter(set.About.Duration)))]

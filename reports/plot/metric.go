@@ -22,6 +22,7 @@ func VerificationFigures(s *verify.ScenarioResult) []*Figure {
 	if f := VerificationOverviewFigure(s); f != nil {
 		figures = append(figures, f)
 	}
+	figures = append(figures, verifiedDayFigures(s)...)
 	figures = append(figures, VerificationTimeCharts(s)...)
 	for i := 0; i < len(s.Rows); {
 		n := i + 1

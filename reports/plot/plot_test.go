@@ -292,3 +292,24 @@ func wordLabels(svg string) string {
 	}
 	return strings.Join(labels, "")
 }
+
+func TestVerificationPlotsTheDayOfAGroupWithASizeSeries(t *testing.T) {
+	t.Parallel()
+	values := []result.Figure{1, 5, 1}
+	band := verify.SeriesWithRange{Low: values, Mean: values, High: values}
+	s := &verify.ScenarioResult{PlotData: &verify.PlotData{DurationSeconds: 2, SeriesStepSeconds: 1}}
+	for _, name := range []string{"records.generated", "lag.time{group=g}", "consumers.members{group=g}"} {
+		s.PlotData.TimeSeries = append(s.PlotData.TimeSeries,
+			verify.SeriesComparison{Name: name, Predicted: band, Measured: band})
+	}
+	day := plot.VerificationFigures(s)[0]
+	var svg strings.Builder
+	if err := day.WriteSVG(&svg); err != nil || day.Name != "day-g" {
+		t.Fatalf("the first figure is %s: %v", day.Name, err)
+	}
+	for _, panel := range []string{"Traffic", "Consumers", "Lag"} {
+		if !strings.Contains(svg.String(), panel) {
+			t.Errorf("the panel %s is missing", panel)
+		}
+	}
+}

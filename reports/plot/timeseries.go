@@ -23,30 +23,34 @@ func VerificationTimeCharts(s *verify.ScenarioResult) []*Figure {
 	if s.PlotData == nil {
 		return nil
 	}
-	about := s.PlotData.About()
 	var figures []*Figure
 	for i := range s.PlotData.TimeSeries {
 		l := &s.PlotData.TimeSeries[i]
-		ch := newTimeChart(&about, seriesUnit(l.Name),
-			chartLine{
-				timeSeries:     seriesFromBand(s.PlotData, &l.Predicted),
-				label:          "predicted mean",
-				colour:         blue,
-				bandColour:     translucentBlue,
-				bandLegendNoun: "runs",
-			},
-			chartLine{
-				timeSeries:     seriesFromBand(s.PlotData, &l.Measured),
-				label:          "measured mean",
-				colour:         orange,
-				bandColour:     translucentOrange,
-				bandLegendNoun: "repetitions",
-			})
-		if f := ch.toFigure("time-"+l.Name, l.Name+" over time", s.Name); f != nil {
+		if f := newVerificationTimeChart(s.PlotData, l).toFigure("time-"+l.Name, l.Name+" over time",
+			s.Name); f != nil {
 			figures = append(figures, f)
 		}
 	}
 	return figures
+}
+
+func newVerificationTimeChart(data *verify.PlotData, l *verify.SeriesComparison) *timeChart {
+	about := data.About()
+	return newTimeChart(&about, seriesUnit(l.Name),
+		chartLine{
+			timeSeries:     seriesFromBand(data, &l.Predicted),
+			label:          "predicted mean",
+			colour:         blue,
+			bandColour:     translucentBlue,
+			bandLegendNoun: "runs",
+		},
+		chartLine{
+			timeSeries:     seriesFromBand(data, &l.Measured),
+			label:          "measured mean",
+			colour:         orange,
+			bandColour:     translucentOrange,
+			bandLegendNoun: "repetitions",
+		})
 }
 
 // figureWidth is the width of a figure on a page, in points. A phone shows one figure at this size,
@@ -100,6 +104,17 @@ func (t *timeSeries) lastTimeWithValue() float64 {
 		}
 	}
 	return last
+}
+
+// dropValuesAfter marks the values after a time as missing.
+func (t *timeSeries) dropValuesAfter(seconds float64) {
+	for i, at := range t.timesSeconds {
+		if at > seconds {
+			t.minValues[i] = math.NaN()
+			t.meanValues[i] = math.NaN()
+			t.maxValues[i] = math.NaN()
+		}
+	}
 }
 
 // maxOrZero returns the largest of values, ignoring NaN, or 0 if none is positive.

@@ -10,22 +10,16 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
 // timeSeries returns all time series of the run, on the scenario's shared time grid.
 func (st *Stage) timeSeries() []result.Series {
 	layout := &st.SeriesLayout
-	// Clip the shared slice, because a member count series is appended for each group.
-	names := slices.Clip(layout.Names)
 	groups := st.DeclaredSpec().Groups
-	for g := range groups {
-		names = append(names, metricname.ConsumersMembers+metricname.OfGroup(st.Spec.Groups[g].Name))
-	}
-	series := make([]result.Series, len(names))
+	series := make([]result.Series, len(layout.Names))
 	count := st.seriesPointCount()
-	for i, name := range names {
+	for i, name := range layout.Names {
 		series[i] = result.Series{Name: name, Values: make([]float64, count)}
 	}
 	start, _ := st.stepBefore(0)
@@ -52,6 +46,7 @@ func (st *Stage) timeSeries() []result.Series {
 	}
 	for g := range groups {
 		points := st.lagSeriesOf(g)
+		sizeIndex, _ := layout.GroupSizeSeriesIndex(g)
 		for k := range count {
 			lag := math.NaN()
 			age := math.NaN()
@@ -62,7 +57,7 @@ func (st *Stage) timeSeries() []result.Series {
 				age = x.OldestRecordAge.Seconds()
 				members = float64(x.MemberCount)
 			}
-			series[len(layout.Names)+g].Values[k] = members
+			series[sizeIndex].Values[k] = members
 			series[layout.GroupSeriesIndex(g, tally.SeriesLagRecords)].Values[k] = lag
 			series[layout.GroupSeriesIndex(g, tally.SeriesLagTime)].Values[k] = age
 		}

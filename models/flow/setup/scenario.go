@@ -75,6 +75,7 @@ func New(
 	spec = withoutRelayTimeouts(spec)
 	step := max((spec.Duration/targetSeriesPointCount + time.Second - 1).Truncate(time.Second), time.Second)
 	layout := tally.NewTimeSeriesLayout(spec)
+	layout.AddGroupSizes(spec)
 	paths := spec.Paths()
 	ends := spec.PipelineEnds()
 	spec, standbyGroups := spec.WithStandbyGroups()

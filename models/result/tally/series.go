@@ -1,6 +1,8 @@
 package tally
 
 import (
+	"slices"
+
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
@@ -47,6 +49,7 @@ type TimeSeriesLayout struct {
 	committedLagSeries      lagSeriesLayout
 	firstServiceSeriesIndex int // index of the first series about requests and services
 	wrongResultsSeriesIndex int // 0 if there is no such series
+	firstSizeSeriesIndex    int // 0 if the sizes of the groups have no series
 }
 
 // NewTimeSeriesLayout returns the layout of a scenario's time series.
@@ -86,7 +89,27 @@ func NewTimeSeriesLayout(spec *scenario.Spec) TimeSeriesLayout {
 		l.wrongResultsSeriesIndex = len(l.Names)
 		l.Names = append(l.Names, metricname.RequestsWrong)
 	}
+	if slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool { return g.Autoscaler != nil }) {
+		l.AddGroupSizes(spec)
+	}
 	return l
+}
+
+// AddGroupSizes adds a series for the number of consumers in each group, unless the layout has them.
+func (l *TimeSeriesLayout) AddGroupSizes(spec *scenario.Spec) {
+	if l.firstSizeSeriesIndex > 0 {
+		return
+	}
+	l.firstSizeSeriesIndex = len(l.Names)
+	for g := range l.groupCount {
+		l.Names = append(l.Names, metricname.ConsumersMembers+metricname.OfGroup(spec.Groups[g].Name))
+	}
+}
+
+// GroupSizeSeriesIndex returns the index of the series of the consumers in group g. It exists if the scenario has an
+// autoscaler, or after AddGroupSizes.
+func (l *TimeSeriesLayout) GroupSizeSeriesIndex(g int) (index int, found bool) {
+	return l.firstSizeSeriesIndex + g, l.firstSizeSeriesIndex > 0
 }
 
 // GroupSeriesIndex returns the index of a series of group g. offset is SeriesLagRecords or SeriesLagTime.
