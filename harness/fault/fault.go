@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/harness/service"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/operator"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/bug"
@@ -46,6 +47,8 @@ type Testbed interface {
 	Pause(ctx context.Context, node int) (time.Time, error)
 	Resume(ctx context.Context, node int) (time.Time, error)
 	DeleteData(ctx context.Context, node int) error
+	// SetCPUSlowdown leaves a node 1/factor of the cores, also after a restart.
+	SetCPUSlowdown(ctx context.Context, node int, factor float64) (time.Time, error)
 	// IsServing reports whether a broker is registered and not fenced.
 	IsServing(ctx context.Context, node int) (bool, error)
 
@@ -112,6 +115,9 @@ func UnsupportedFaultReasons(spec *scenario.Spec) []string {
 	for i := range spec.Faults {
 		f := &spec.Faults[i]
 		why := f.Kind.Traits().RealKafkaUnsupportedReason
+		if f.Kind == scenario.RackLoss {
+			why = unsupportedZoneOutageReason(spec, i)
+		}
 		if len(spec.Clusters) > 1 {
 			why = unsupportedRegionFaultReason(spec, i)
 		}
@@ -144,6 +150,19 @@ func UnsupportedFaultReasons(spec *scenario.Spec) []string {
 	return reasons
 }
 
+// Warnings returns the ways in which the injected faults of a scenario differ from the simulated ones.
+func Warnings(spec *scenario.Spec) (warnings []diag.Warning) {
+	if spec.HasFaultOfKind(scenario.RackLoss) {
+		warnings = append(warnings, diag.PageCacheKept.Warning("containers keep their page cache, so the brokers "+
+			"of the lost zone kept unflushed records that failed machines would lose"))
+	}
+	if spec.HasFaultOfKind(scenario.SlowCPU) {
+		warnings = append(warnings, diag.SlowedByCPUQuota.Warning("slow_cpu ran as a CPU quota, which limits a "+
+			"broker's throughput but does not slow down requests below that limit"))
+	}
+	return warnings
+}
+
 // specificClientTarget returns the first target of a network fault that names particular clients,
 // or nil.
 func specificClientTarget(f *scenario.Fault) *scenario.Target {
@@ -173,6 +192,7 @@ type Executor struct {
 	errs                []error
 
 	activeServiceFaults []*scenario.Fault // active slowdown and error faults of services
+	slowdowns           cpuSlowdowns
 	goroutines          bug.WaitGroup
 	adminTasks          []AdminTask
 	removedBrokerIDs    []int              // IDs of decommissioned brokers
@@ -245,10 +265,10 @@ func (e *Executor) InjectionOutcomes() []InjectionOutcome {
 }
 
 // RestoreCluster undoes all remaining faults so that every partition's log can be read: it heals
-// network faults, resumes paused nodes and starts stopped ones. Call it only after Run has
-// returned.
+// network faults and slow CPUs, resumes paused nodes and starts stopped ones. Call it only after
+// Run has returned.
 func (e *Executor) RestoreCluster(ctx context.Context) error {
-	var errs []error
+	errs := []error{e.slowdowns.endAll(ctx, e.testbed)}
 	for _, t := range e.activeNetworkFaults {
 		if _, err := t.Heal(ctx); err != nil {
 			errs = append(errs, err)
@@ -304,7 +324,7 @@ func (e *Executor) runFault(ctx context.Context, i int) error {
 // isHealedByRestart reports whether a kind of fault is healed by restarting processes.
 func isHealedByRestart(kind scenario.FaultKind) bool {
 	return kind == scenario.BrokerCrash || kind == scenario.BrokerStop || kind == scenario.DiskLoss ||
-		kind == scenario.ControllerCrash
+		kind == scenario.ControllerCrash || kind == scenario.RackLoss
 }
 
 // A healFunc ends a fault and returns the time at which it ended.
@@ -319,6 +339,10 @@ func (e *Executor) inject(ctx context.Context, i int, f *scenario.Fault) (healFu
 	switch f.Kind { //nolint:exhaustive // the kinds that UnsupportedFaultReasons reports are never injected
 	case scenario.MachineLoss:
 		return nil, e.injectRegionLoss(ctx, i, f)
+	case scenario.RackLoss:
+		return e.injectZoneOutage(ctx, i, f)
+	case scenario.SlowCPU:
+		return e.injectSlowCPU(ctx, i, f)
 	case scenario.GroupSwitchToMirror:
 		return e.injectFailover(i, f)
 	case scenario.NetworkPartition, scenario.NetworkDelay, scenario.NetworkLoss:

@@ -70,6 +70,10 @@ func (tb *fakeTestbed) Resume(_ context.Context, n int) (time.Time, error) {
 	return tb.recordAction("resume %d", n)
 }
 
+func (tb *fakeTestbed) SetCPUSlowdown(_ context.Context, n int, factor float64) (time.Time, error) {
+	return tb.recordAction("slow %d by %v", n, factor)
+}
+
 func (tb *fakeTestbed) DeleteData(_ context.Context, n int) error {
 	_, err := tb.recordAction("destroy the data of %d", n)
 	return err
@@ -359,6 +363,12 @@ func TestEachFaultKindIssuesExpectedTestbedCalls(t *testing.T) {
 				"1s stop client {member 1}", "2s start client {member 1}",
 				"10s stop client {member 2}", "11s start client {member 2}",
 			},
+		},
+		{
+			"the latest slow CPU applies, and the last one ends before the logs are read",
+			"  - {at: 1 s, kind: slow_cpu, target: broker 2, factor: 3}\n" +
+				"  - {at: 2 s, kind: slow_cpu, target: leader of events-0, factor: 8, duration: 2 s}",
+			[]string{"1s slow 2 by 3", "2s slow 2 by 8", "4s slow 2 by 3", "4s slow 2 by 1"},
 		},
 		{
 			"a setting changes", `  - {at: 1 s, kind: config_change, topic: events, config: {min.insync.replicas: 2}}`,

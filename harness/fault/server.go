@@ -207,7 +207,7 @@ func (e *Executor) injectNetworkFault(ctx context.Context, i int, f *scenario.Fa
 	if err != nil {
 		return nil, err
 	}
-	return e.trackNetworkFault(i, networkFault, brokerIDsOf(sides[0], e.testbed.Brokers())), nil
+	return e.trackNetworkFault(i, networkFault, nodeIDsAmong(sides[0], e.testbed.Brokers())), nil
 }
 
 func (e *Executor) injectObjectStoreOutage(ctx context.Context, i int) (healFunc, error) {
@@ -225,8 +225,15 @@ func (e *Executor) injectObjectStoreOutage(ctx context.Context, i int) (healFunc
 // trackNetworkFault records that fault i took effect. RestoreCluster heals it unless the returned
 // function has been called.
 func (e *Executor) trackNetworkFault(i int, networkFault NetworkFault, brokers []int) healFunc {
-	e.healAtRestore(networkFault)
 	e.recordFaultInjected(i, networkFault.ActiveSince(), brokers)
+	return e.healAtRestore(networkFault)
+}
+
+// healAtRestore makes RestoreCluster heal a network fault, unless the returned function has healed it earlier.
+func (e *Executor) healAtRestore(networkFault NetworkFault) healFunc {
+	e.mutex.Lock()
+	defer e.mutex.Unlock()
+	e.activeNetworkFaults = append(e.activeNetworkFaults, networkFault)
 	return func(ctx context.Context) (time.Time, error) {
 		e.mutex.Lock()
 		e.activeNetworkFaults = slices.DeleteFunc(e.activeNetworkFaults, func(o NetworkFault) bool {
@@ -237,17 +244,10 @@ func (e *Executor) trackNetworkFault(i int, networkFault NetworkFault, brokers [
 	}
 }
 
-// healAtRestore adds a network fault to those that RestoreCluster heals.
-func (e *Executor) healAtRestore(networkFault NetworkFault) {
-	e.mutex.Lock()
-	defer e.mutex.Unlock()
-	e.activeNetworkFaults = append(e.activeNetworkFaults, networkFault)
-}
-
-// brokerIDsOf returns the IDs of the endpoints that are brokers.
-func brokerIDsOf(endpoints []NetworkEndpoint, brokers []int) (nodes []int) {
+// nodeIDsAmong returns the IDs of the endpoints that are among the given nodes.
+func nodeIDsAmong(endpoints []NetworkEndpoint, ids []int) (nodes []int) {
 	for _, p := range endpoints {
-		if !p.IsAllClients && slices.Contains(brokers, p.NodeID) {
+		if !p.IsAllClients && slices.Contains(ids, p.NodeID) {
 			nodes = append(nodes, p.NodeID)
 		}
 	}

@@ -75,7 +75,7 @@ func (a *runAnalyzer) checkFaultInjectionDelays() {
 		}
 		planned := &a.spec.Faults[f.FaultIndex]
 		isKilled := planned.Kind == scenario.BrokerCrash || planned.Kind == scenario.ControllerCrash ||
-			planned.Kind == scenario.DiskLoss
+			planned.Kind == scenario.DiskLoss || planned.Kind == scenario.RackLoss
 		late := f.HealedAt.Sub(f.At) - planned.Duration
 		if isKilled && !f.HealedAt.IsZero() && late > maxRestartDelay {
 			a.addDisturbance("the restart after fault %d (line %d) was %s late",
@@ -168,7 +168,7 @@ func (a *runAnalyzer) checkWatermarkGaps() {
 	worstPartition := Partition{}
 	gapStart := scenarioTime(0)
 	a.forEachPartition(func(at Partition, p *partitionLedger) {
-		if gap, from := p.longestWatermarkGap(a.runEnd); gap > worst {
+		if gap, from := p.longestWatermarkGap(a.runEnd); gap > worst && !a.hasSlowCPU(from, from+gap) {
 			worst = gap
 			worstPartition = at
 			gapStart = from
@@ -179,6 +179,14 @@ func (a *runAnalyzer) checkWatermarkGaps() {
 			a.partitionName(worstPartition),
 			worst.Round(time.Millisecond), gapStart.Round(time.Millisecond))
 	}
+}
+
+// hasSlowCPU reports whether a slow_cpu fault overlaps a period. A slowed broker may respond too late for a sample.
+func (a *runAnalyzer) hasSlowCPU(from, to scenarioTime) bool {
+	return slices.ContainsFunc(a.runObservations.Faults, func(f AppliedFault) bool {
+		return a.spec.Faults[f.FaultIndex].Kind == scenario.SlowCPU && !f.At.IsZero() &&
+			a.toScenarioTime(f.At) < to && from < a.faultEndTime(&f)
+	})
 }
 
 // longestWatermarkGap returns the length and start of the longest time without a high watermark

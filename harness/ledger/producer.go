@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/harness/journal"
 	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
@@ -279,7 +280,7 @@ func (a *runAnalyzer) producerCrashTime(p int, file *journal.File) scenarioTime 
 	last := a.lastEntryTime(file)
 	at, expected := a.findKillTime(last, func(f *scenario.Fault) bool {
 		return (f.Kind == scenario.ProducerCrash && f.Target.Producer == p) ||
-			(f.IsRegionLoss() && a.spec.Producers[p].Location.IsIn(f.Target.Cluster))
+			zones.StopsProducer(a.spec, f, &a.spec.Producers[p])
 	})
 	if !expected {
 		a.addDisturbance("producer %s exited unexpectedly at %s", a.spec.Producers[p].Name, last)

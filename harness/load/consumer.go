@@ -97,8 +97,10 @@ func (m *consumer) awaitStartDelay(ctx context.Context) {
 // most one auto-commit interval, and at most half of the time left before the load starts.
 func (p *ClientProcessConfig) startDelay() time.Duration {
 	g := &p.Spec.Groups[p.Index]
-	// Exclude autoscaled groups, because the autoscaler has already waited for the startup time.
-	if p.Life > 0 && g.Autoscaler == nil {
+	if !p.JoinAt.IsZero() {
+		return time.Until(p.JoinAt)
+	}
+	if p.Life > 0 {
 		return g.Startup
 	}
 	maxStagger := min(g.Config.AutoCommitInterval, time.Until(p.Zero)/2)

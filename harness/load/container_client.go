@@ -74,7 +74,7 @@ type javaForwardingConfig struct {
 // its journal file.
 func (p *ClientProcessConfig) newContainerClientConfig() (*containerClientConfig, error) {
 	j := &containerClientConfig{JournalPath: p.Journal, SpecIndex: p.Index}
-	if p.Life > 0 {
+	if p.Life > 0 || !p.JoinAt.IsZero() {
 		j.RestartedAtNanos = nowNanos()
 	}
 	j.Topics = make([]string, len(p.Spec.Topics))

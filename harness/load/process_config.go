@@ -35,6 +35,7 @@ type ClientProcessConfig struct {
 	Seed    uint64    // random seed of the run; with the same seed, the process draws the same numbers as the simulator
 	Journal string    // path of the journal file, which must not exist
 	GroupID string    // overrides the consumer's group.id; "" uses the group's name in the scenario
+	JoinAt  time.Time // when a consumer that an autoscaler has started joins its group; otherwise zero
 
 	// These addresses replace Seeds if the cluster counts the traffic between racks.
 	ProducerSeedsByRack, ConsumerSeedsByRack map[string][]string

@@ -196,6 +196,7 @@ func (r *repetition) prepare(ctx context.Context) error {
 		r.warnings = append(r.warnings, diag.UserlandProxy.Warning(userlandProxyWarning))
 	}
 	r.warnings = append(r.warnings, streamsWarnings(r.spec)...)
+	r.warnings = append(r.warnings, fault.Warnings(r.spec)...)
 	if r.spec.UsesTLS() {
 		r.warnings = append(r.warnings, diag.MeasuredWithoutTLS.Warning(
 			"the measurement ran without TLS, so the brokers used less CPU time than the scenario implies"))

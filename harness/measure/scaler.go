@@ -12,6 +12,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/harness/fault"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/bug"
@@ -19,17 +20,21 @@ import (
 
 // A groupAutoscaler runs a consumer group's autoscaler against real processes. It reads offsets
 // from the brokers and throughput from the consumers' journals, and starts and stops consumer
-// processes. Members start in order of their number and stop in reverse order.
+// processes. Members start in order of their number and stop in reverse order. It also takes them
+// down and restarts them with their zone.
 type groupAutoscaler struct {
-	testbed             *testbed
-	groupIndex          int
-	loadStart           time.Time
-	members             []*client // one client per consumer up to the group's maximum size, running or not
-	policy              autoscale.Scaler
-	startupDelay        time.Duration
-	desiredMemberCount  int         // target number of consumers; a multiple of the consumers per pod
-	scheduledStartTimes []time.Time // scheduled start time per member; zero if none is pending
-	decisions           autoscale.History
+	testbed            *testbed
+	groupIndex         int
+	loadStart          time.Time
+	members            []*client // one client per consumer up to the group's maximum size, running or not
+	policy             autoscale.Scaler
+	group              *scenario.Group
+	desiredMemberCount int         // target number of consumers; a multiple of the consumers per pod
+	joinTimes          []time.Time // when each member is due to join; zero unless its process has yet to be started
+	decisions          autoscale.History
+
+	deployment    *zones.Deployment
+	futureOutages []zones.Outage
 
 	progressTracker  *progressTracker
 	previousProgress progressSample // records processed as of the autoscaler's previous evaluation
@@ -41,24 +46,32 @@ type progressSample struct {
 	processedRecords int64
 }
 
-// exitPollInterval is how long to postpone restarting a member whose previous process has not
-// exited yet.
-const exitPollInterval = 50 * time.Millisecond
+const (
+	// exitPollInterval is how long to postpone restarting a member whose previous process has not
+	// exited yet.
+	exitPollInterval = 50 * time.Millisecond
+	// processHeadStart is how much of a consumer's startup time its process may use to load.
+	processHeadStart = 10 * time.Second
+	// groupOffsetsTimeout limits how long a dead broker can delay an autoscaler.
+	groupOffsetsTimeout = time.Second
+)
 
 // newGroupAutoscaler returns the autoscaler for a consumer group.
 func newGroupAutoscaler(s *testbed, group int, loadStart time.Time, seed uint64) *groupAutoscaler {
 	g := &s.spec.Groups[group]
 	x := &groupAutoscaler{
-		testbed:             s,
-		groupIndex:          group,
-		loadStart:           loadStart,
-		policy:              autoscale.NewForGroup(g.Name, g.Autoscaler, seed),
-		startupDelay:        g.Autoscaler.Startup,
-		desiredMemberCount:  g.Members,
-		scheduledStartTimes: make([]time.Time, g.MaxMembers()),
-		progressTracker:     newProgressTracker(),
-		previousProgress:    progressSample{at: loadStart},
+		testbed:            s,
+		groupIndex:         group,
+		loadStart:          loadStart,
+		policy:             autoscale.NewForGroup(g.Name, g.Autoscaler, seed),
+		group:              g,
+		deployment:         zones.ForGroup(s.spec, group),
+		desiredMemberCount: g.Members,
+		joinTimes:          make([]time.Time, g.MaxMembers()),
+		progressTracker:    newProgressTracker(),
+		previousProgress:   progressSample{at: loadStart},
 	}
+	x.futureOutages = x.deployment.Outages()
 	for m := range g.MaxMembers() {
 		x.members = append(x.members, s.clients[fault.ClientRef{SpecIndex: group, MemberNumber: m + 1}])
 	}
@@ -68,68 +81,110 @@ func newGroupAutoscaler(s *testbed, group int, loadStart time.Time, seed uint64)
 // run evaluates the autoscaler and applies its decisions until ctx is canceled.
 func (s *groupAutoscaler) run(ctx context.Context) error {
 	for fault.SleepUntil(ctx, s.nextWakeup()) {
-		if !time.Now().Before(s.loadStart.Add(s.policy.NextEvaluationAt())) {
-			v, err := s.observeGroupState(ctx)
-			if err != nil || ctx.Err() != nil {
-				return err
-			}
-			at := s.policy.NextEvaluationAt()
-			d := s.policy.Evaluate(&v)
-			s.decisions.AddIfChanged(at, v.RequestedMembers, d)
-			if err := s.scaleTo(min(d.Members*s.testbed.spec.Groups[s.groupIndex].ConsumersPerPod(),
-				len(s.members))); err != nil {
-				return err
-			}
-		}
-		if err := s.startDueMembers(); err != nil {
+		if err := errors.Join(s.killMembersInLostZones(), s.evaluateIfDue(ctx), s.startDueMembers()); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// nextWakeup returns the time of the next evaluation or pending member start, whichever is earlier.
+// nextWakeup returns the time of the next evaluation, zone outage or start of a process.
 func (s *groupAutoscaler) nextWakeup() time.Time {
-	at := s.loadStart.Add(s.policy.NextEvaluationAt())
-	for _, join := range s.scheduledStartTimes {
-		if !join.IsZero() && join.Before(at) {
-			at = join
+	times := []time.Time{s.loadStart.Add(s.policy.NextEvaluationAt())}
+	if len(s.futureOutages) > 0 {
+		times = append(times, s.loadStart.Add(s.futureOutages[0].From))
+	}
+	for i, join := range s.joinTimes {
+		switch {
+		case join.IsZero():
+		case s.members[i].isProcessAlive():
+			times = append(times, time.Now().Add(exitPollInterval))
+		default:
+			times = append(times, s.processStartTime(join))
 		}
 	}
-	return at
+	return slices.MinFunc(times, time.Time.Compare)
 }
 
-// scaleTo schedules member starts or stops members to reach the given member count.
-func (s *groupAutoscaler) scaleTo(members int) error {
+func (s *groupAutoscaler) processStartTime(join time.Time) time.Time {
+	return join.Add(-min(processHeadStart, s.group.Startup))
+}
+
+func (s *groupAutoscaler) evaluateIfDue(ctx context.Context) error {
+	at := s.policy.NextEvaluationAt()
+	if time.Since(s.loadStart) < at {
+		return nil
+	}
+	v, err := s.observeGroupState(ctx)
+	if err != nil || ctx.Err() != nil {
+		return err
+	}
+	d := s.policy.Evaluate(&v)
+	s.decisions.AddIfChanged(at, v.RequestedMembers, d)
+	return s.scaleTo(min(d.Members*s.group.ConsumersPerPod(), len(s.members)), at)
+}
+
+// scaleTo schedules member starts or stops members to reach the member count that was decided at the given time.
+func (s *groupAutoscaler) scaleTo(members int, at time.Duration) error {
 	for ; s.desiredMemberCount < members; s.desiredMemberCount++ {
-		s.scheduledStartTimes[s.desiredMemberCount] = time.Now().Add(s.startupDelay)
+		s.deployment.PlacePod(s.group.PodOfConsumer(s.desiredMemberCount), at)
+		s.scheduleJoin(s.desiredMemberCount, at)
 	}
 	for s.desiredMemberCount > members {
 		s.desiredMemberCount--
-		if !s.scheduledStartTimes[s.desiredMemberCount].IsZero() {
-			s.scheduledStartTimes[s.desiredMemberCount] = time.Time{}
+		s.joinTimes[s.desiredMemberCount] = time.Time{}
+		member := s.members[s.desiredMemberCount]
+		if !member.Running() {
 			continue
 		}
-		if _, err := s.members[s.desiredMemberCount].Leave(); err != nil {
-			return fmt.Errorf("stop %s: %w", s.members[s.desiredMemberCount].name(), err)
+		if _, err := member.Leave(); err != nil {
+			return fmt.Errorf("stop %s: %w", member.name(), err)
 		}
 	}
 	return nil
 }
 
-// startDueMembers starts the members whose startup delay has elapsed.
-func (s *groupAutoscaler) startDueMembers() error {
-	now := time.Now()
-	for i, join := range s.scheduledStartTimes {
-		switch {
-		case join.IsZero() || join.After(now):
-		case s.members[i].isProcessAlive():
-			s.scheduledStartTimes[i] = now.Add(exitPollInterval)
-		default:
-			s.scheduledStartTimes[i] = time.Time{}
-			if err := s.members[i].start(); err != nil {
-				return err
+// scheduleJoin begins a member's startup at the given time, or once its zone has returned.
+func (s *groupAutoscaler) scheduleJoin(member int, at time.Duration) {
+	if outage := s.deployment.OutageOf(s.group.PodOfConsumer(member), at); outage != nil {
+		at = outage.To
+	}
+	s.joinTimes[member] = time.Time{}
+	if at != scenario.Forever {
+		s.joinTimes[member] = s.loadStart.Add(at + s.group.Startup)
+	}
+}
+
+// killMembersInLostZones applies the zone outages that have begun since the previous call.
+func (s *groupAutoscaler) killMembersInLostZones() error {
+	for len(s.futureOutages) > 0 && time.Since(s.loadStart) >= s.futureOutages[0].From {
+		at := s.futureOutages[0].From
+		s.futureOutages = s.futureOutages[1:]
+		for i, member := range s.members[:s.desiredMemberCount] {
+			if s.deployment.OutageOf(s.group.PodOfConsumer(i), at) == nil {
+				continue
 			}
+			s.scheduleJoin(i, at)
+			if !member.Running() {
+				continue
+			}
+			if _, err := member.Kill(); err != nil {
+				return fmt.Errorf("kill %s: %w", member.name(), err)
+			}
+		}
+	}
+	return nil
+}
+
+// startDueMembers starts the processes of the members that are about to join.
+func (s *groupAutoscaler) startDueMembers() error {
+	for i, join := range s.joinTimes {
+		if join.IsZero() || time.Now().Before(s.processStartTime(join)) || s.members[i].isProcessAlive() {
+			continue
+		}
+		s.joinTimes[i] = time.Time{}
+		if err := s.members[i].startToJoinAt(join); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -137,7 +192,7 @@ func (s *groupAutoscaler) startDueMembers() error {
 
 // observeGroupState collects the metrics on which the autoscaler bases its decision.
 func (s *groupAutoscaler) observeGroupState(ctx context.Context) (autoscale.GroupState, error) {
-	g := &s.testbed.spec.Groups[s.groupIndex]
+	g := s.group
 	v := autoscale.GroupState{RequestedMembers: g.PodCountForConsumers(s.desiredMemberCount)}
 	for _, c := range s.members {
 		if c.isReady() {
@@ -160,20 +215,24 @@ func (s *groupAutoscaler) observeGroupState(ctx context.Context) (autoscale.Grou
 // partitions whose leader does not respond, and returns nil if the group coordinator does not
 // respond.
 func (a *admin) groupOffsets(ctx context.Context, group int) []autoscale.PartitionOffsets {
-	ctx, cancel := context.WithTimeout(ctx, adminTimeout)
+	ctx, cancel := context.WithTimeout(ctx, groupOffsetsTimeout)
 	defer cancel()
-	committed, err := a.kadm.FetchOffsets(ctx, a.groupID(group))
-	// GroupIDNotFound only means that the group has not committed yet.
-	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
-		return nil
-	}
 	var names []string
 	for _, t := range a.spec.Groups[group].Topics {
 		names = append(names, a.spec.Topics[t].Name)
 	}
-	// Errors are ignored: partitions missing from a response are left out of the result.
-	starts, _ := a.kadm.ListStartOffsets(ctx, names...)
-	ends, _ := a.kadm.ListEndOffsets(ctx, names...)
+	// Each request may wait for a dead broker until the timeout. Errors are ignored: partitions missing from a
+	// response are left out of the result.
+	var starts, ends kadm.ListedOffsets
+	var listing bug.WaitGroup
+	listing.Go(func() { starts, _ = a.kadm.ListStartOffsets(ctx, names...) })
+	listing.Go(func() { ends, _ = a.kadm.ListEndOffsets(ctx, names...) })
+	committed, err := a.kadm.FetchOffsets(ctx, a.groupID(group))
+	listing.Wait()
+	// GroupIDNotFound only means that the group has not committed yet.
+	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
+		return nil
+	}
 	var all []autoscale.PartitionOffsets
 	ends.Each(func(end kadm.ListedOffset) {
 		start, found := starts.Lookup(end.Topic, end.Partition)

@@ -119,6 +119,27 @@ func TestAutoscalerStartsAndStopsProcesses(t *testing.T) {
 	}
 }
 
+func TestAutoscaledConsumersWaitForTheirZoneAndNewOnesAvoidIt(t *testing.T) {
+	t.Parallel()
+	text := strings.NewReplacer("brokers: 1,", "brokers: 2, racks: [a, b],",
+		"protocol:", "zones: all, members: 2, startup: 3 s, protocol:").Replace(autoscalingScenario)
+	spec := mustParseScenario(t, text+"faults: [{at: 4 s, kind: rack_loss, target: rack a, duration: 8 s}]\n")
+	s := &testbed{admin: &admin{spec: spec}, clients: map[fault.ClientRef]*client{
+		{MemberNumber: 1}: {}, {MemberNumber: 2}: {}, {MemberNumber: 3}: {},
+	}}
+	start := time.Now().Add(-5 * time.Second)
+	x := newGroupAutoscaler(s, 0, start, 1)
+	err := errors.Join(x.killMembersInLostZones(), x.scaleTo(3, 5*time.Second))
+	want := []time.Time{start.Add(15 * time.Second), {}, start.Add(8 * time.Second)}
+	if err != nil || !slices.Equal(x.joinTimes, want) {
+		t.Errorf("the members join at %v, want %v: %v", x.joinTimes, want, err)
+	}
+	err = x.scaleTo(0, 6*time.Second)
+	if err != nil || !slices.Equal(x.joinTimes, make([]time.Time, 3)) {
+		t.Errorf("removed members join at %v: %v", x.joinTimes, err)
+	}
+}
+
 func TestCheckRejectsUnsupportedAutoscalers(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)

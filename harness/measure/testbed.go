@@ -71,6 +71,14 @@ func (c *client) start() error {
 	return nil
 }
 
+// startToJoinAt starts a consumer that waits until the given time before it joins its group.
+func (c *client) startToJoinAt(at time.Time) error {
+	c.mutex.Lock()
+	c.processConfig.JoinAt = at
+	c.mutex.Unlock()
+	return c.start()
+}
+
 func (c *client) name() string {
 	switch c.processConfig.Role {
 	case journal.RoleProducer:
@@ -386,6 +394,12 @@ func (s *testbed) Pause(ctx context.Context, id int) (time.Time, error) {
 
 func (s *testbed) Resume(ctx context.Context, id int) (time.Time, error) {
 	return s.applyToNode(ctx, id, (*cluster.Node).Resume)
+}
+
+func (s *testbed) SetCPUSlowdown(ctx context.Context, id int, factor float64) (time.Time, error) {
+	return s.applyToNode(ctx, id, func(n *cluster.Node, ctx context.Context) (time.Time, error) {
+		return n.SetCPUSlowdown(ctx, factor)
+	})
 }
 
 func (s *testbed) DeleteData(ctx context.Context, id int) error {

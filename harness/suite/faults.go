@@ -19,6 +19,7 @@ func (g *generator) faultKinds() []scenario.FaultKind {
 	for _, kind := range scenario.AllFaultKinds {
 		switch traits := kind.Traits(); {
 		case traits.RealKafkaUnsupportedReason != "":
+		case kind == scenario.RackLoss, kind == scenario.SlowCPU: // Containers only approximate these.
 		case traits.Scope == scenario.AffectsNetwork:
 			all = append(all, slices.Repeat([]scenario.FaultKind{kind}, networkFaultWeight)...)
 		default:

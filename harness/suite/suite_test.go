@@ -92,6 +92,9 @@ func TestSeriesCoversWhatTheHarnessSupports(t *testing.T) {
 	}
 	for _, kind := range scenario.AllFaultKinds {
 		traits := kind.Traits()
+		if kind == scenario.RackLoss || kind == scenario.SlowCPU {
+			continue
+		}
 		// Routing needs two clusters.
 		if traits.RealKafkaUnsupportedReason == "" && traits.Scope != scenario.AffectsProducerRouting {
 			want = append(want, traits.Name)

@@ -66,6 +66,8 @@ const (
 	MeasurementDisturbed    Kind = "measurement_disturbed" // Number is the repetition, from 1, and Detail is the reason
 	UserlandProxy           Kind = "userland_proxy"
 	MeasuredWithoutTLS      Kind = "measured_without_tls"
+	PageCacheKept           Kind = "page_cache_kept"
+	SlowedByCPUQuota        Kind = "slowed_by_cpu_quota"
 	CrossZoneNotMeasured    Kind = "cross_zone_not_measured"
 	StreamsRebalanceDiffers Kind = "streams_rebalance_differs"
 	ClusterNotRecovered     Kind = "cluster_not_recovered"

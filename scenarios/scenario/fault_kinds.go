@@ -225,12 +225,11 @@ func buildAllFaultTraits() []FaultTraits {
 			},
 		},
 		{
-			Name:                       "rack_loss",
-			Description:                "all machines in a rack or availability zone fail at once (alias: `zone_loss`)",
-			Scope:                      AffectsBrokers,
-			StopsTarget:                true,
-			DestroysData:               true,
-			RealKafkaUnsupportedReason: pageCacheSurvives,
+			Name:         "rack_loss",
+			Description:  "all machines in a rack or availability zone fail at once (alias: `zone_loss`)",
+			Scope:        AffectsBrokers,
+			StopsTarget:  true,
+			DestroysData: true,
 			YAMLSyntax: FaultSyntax{
 				AllowedTargets: []TargetKind{TargetRack}, AllowedFailureUnits: []string{"rack"},
 			},
@@ -313,8 +312,6 @@ func buildAllFaultTraits() []FaultTraits {
 			Description: "the broker's CPU is `factor` times slower, as on an oversubscribed host",
 			Scope:       AffectsBrokers,
 			IsOngoing:   true,
-			RealKafkaUnsupportedReason: "a CPU limit does not slow a container down evenly, " +
-				"but stops it once it has used its quota of each 100 ms",
 			YAMLSyntax: FaultSyntax{
 				AllowedTargets: brokers, RequiredKeys: []string{"factor"}, AllowedFailureUnits: machines,
 			},

@@ -1,0 +1,105 @@
+package fault
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/zones"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// unsupportedZoneOutageReason returns why the clients of a zone cannot go down with fault i, or "".
+func unsupportedZoneOutageReason(spec *scenario.Spec, i int) string {
+	for p := range spec.Producers {
+		producer := &spec.Producers[p]
+		lost := len(zones.ForProducer(spec, p).PodsLostTo(i))
+		if lost > 0 && (lost < producer.Instances || spec.ServiceOwningProducer(p) >= 0) {
+			return "the instances of producer " + producer.Name + " in the lost zone have no process of their own; " +
+				"write one producer for each zone, or remove its zones"
+		}
+	}
+	for g := range spec.Groups {
+		if spec.Groups[g].CanReassignConnectTasks() && len(zones.ForGroup(spec, g).PodsLostTo(i)) > 0 {
+			return "the tasks of group " + spec.Groups[g].Name + " cannot move to another zone; remove its zones"
+		}
+	}
+	return ""
+}
+
+// injectZoneOutage takes down the brokers, controllers and clients of a zone. A failed machine neither closes nor
+// refuses connections, so the nodes are paused and isolated before they are killed.
+func (e *Executor) injectZoneOutage(ctx context.Context, i int, f *scenario.Fault) (healFunc, error) {
+	sides, _, err := e.resolveNetworkFaultSides(ctx, f)
+	if err != nil {
+		return nil, err
+	}
+	nodes := slices.DeleteFunc(nodeIDsAmong(sides[0], e.allNodeIDs()), func(n int) bool {
+		return e.nodeStateOf(n) != nodeRunning
+	})
+	applyToZone := func(kind scenario.FaultKind) error {
+		_, err := applyToNodes(nodes, func(n int) (time.Time, error) { return e.applyNodeFault(ctx, kind, n) })
+		return err
+	}
+	if err := applyToZone(scenario.BrokerPause); err != nil {
+		return nil, err
+	}
+	clients, _, err := e.applyToRunningClients(e.clientsLostTo(i), Process.Kill)
+	if err != nil {
+		return nil, err
+	}
+	at := time.Now()
+	isolation, err := e.testbed.BlockTraffic(ctx, sides[0], sides[1])
+	if err != nil {
+		return nil, err
+	}
+	reconnect := e.healAtRestore(isolation)
+	e.recordFaultInjected(i, at, nodes)
+	return func(ctx context.Context) (time.Time, error) {
+		return e.restoreZone(ctx, nodes, clients, reconnect, at.Add(f.Duration))
+	}, applyToZone(scenario.BrokerCrash)
+}
+
+// restoreZone restarts the nodes and clients of a zone at the time due, and returns when the nodes were reachable.
+func (e *Executor) restoreZone(
+	ctx context.Context,
+	nodes []int,
+	clients []Process,
+	reconnect healFunc,
+	due time.Time,
+) (time.Time, error) {
+	_, err := applyToNodes(nodes, func(n int) (time.Time, error) {
+		return e.recoverNode(ctx, scenario.RackLoss, n, due)
+	})
+	if err != nil || !SleepUntil(ctx, due) {
+		return time.Time{}, errors.Join(err, ctx.Err())
+	}
+	at, err := reconnect(ctx)
+	for _, p := range clients {
+		_, startErr := p.Start()
+		err = errors.Join(err, startErr)
+	}
+	return at, err
+}
+
+// clientsLostTo returns the clients in the zone that fault i takes down. It omits autoscaled groups, whose
+// autoscaler places, kills and restarts their consumers.
+func (e *Executor) clientsLostTo(i int) (refs []ClientRef) {
+	for p := range e.spec.Producers {
+		if len(zones.ForProducer(e.spec, p).PodsLostTo(i)) > 0 {
+			refs = append(refs, ClientRef{IsProducer: true, SpecIndex: p})
+		}
+	}
+	for g := range e.spec.Groups {
+		if e.spec.Groups[g].Autoscaler != nil {
+			continue
+		}
+		for _, pod := range zones.ForGroup(e.spec, g).PodsLostTo(i) {
+			for m := range e.spec.Groups[g].ConsumersOfPod(pod) {
+				refs = append(refs, ClientRef{SpecIndex: g, MemberNumber: m + 1})
+			}
+		}
+	}
+	return refs
+}

@@ -1,0 +1,66 @@
+package fault_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/kafkasim/kafkasim/harness/fault"
+	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+func specWithZoneOutage(t *testing.T, producerZones, lostZone string) *scenario.Spec {
+	t.Helper()
+	spec, problems := scenarios.Parse("test.yaml", fmt.Appendf(nil, `scenario: test
+duration: 60 s
+cluster: {brokers: 3, racks: [a, b, c], controllers: [{rack: a}]}
+topics: [{name: events, partitions: 3, replication_factor: 3}]
+producers: [{name: app, topic: events, instances: 3, zones: %s, rate: 10/s, record_size: 1 KiB}]
+consumers:
+  - {group: fixed, topics: [events], members: 3, zones: all, processing: 1 ms}
+  - {group: scaled, topics: [events], members: 3, zones: all, processing: 1 ms, autoscaler: {kind: keda, max: 3}}
+faults: [{at: 5 s, kind: rack_loss, target: rack %s, duration: 10 s}]
+`, producerZones, lostZone), nil)
+	if len(problems) > 0 {
+		t.Fatal(problems)
+	}
+	return spec
+}
+
+func TestZoneIsIsolatedBeforeItsBrokersAreKilled(t *testing.T) {
+	t.Parallel()
+	actions, _ := runScenario(t, &fakeTestbed{}, specWithZoneOutage(t, "[b]", "b"))
+	want := []string{
+		"5s pause 2", "5s kill client {producer 0}", "5s kill client {member 2}",
+		"5s cut [{2 false}] from [{1 false} {3 false} {101 false} {0 true}]", "5s kill 2",
+		"14s start 2", "14s pause 2", "15s resume 2", "15s heal the network",
+		"15s start client {producer 0}", "15s start client {member 2}",
+	}
+	if !slices.Equal(actions, want) {
+		t.Errorf("got %q, want %q", actions, want)
+	}
+}
+
+func TestZoneOutageIncludesItsController(t *testing.T) {
+	t.Parallel()
+	actions, _ := runScenario(t, &fakeTestbed{}, specWithZoneOutage(t, "[b]", "a"))
+	if !slices.Contains(actions, "5s kill 101") || !slices.Contains(actions, "15s resume 101") ||
+		slices.Contains(actions, "5s kill client {producer 0}") {
+		t.Errorf("got %q", actions)
+	}
+}
+
+func TestLimitsOfZoneOutagesAreReported(t *testing.T) {
+	t.Parallel()
+	for producerZones, want := range map[string]int{"[b]": 0, "[a, c]": 0, "all": 1} {
+		spec := specWithZoneOutage(t, producerZones, "b")
+		if reasons := fault.UnsupportedFaultReasons(spec); len(reasons) != want {
+			t.Errorf("a producer in %s: got %q, want %d reasons", producerZones, reasons, want)
+		}
+		if diag.Index(fault.Warnings(spec), diag.PageCacheKept) < 0 {
+			t.Error("no warning about the page cache")
+		}
+	}
+}
