@@ -209,7 +209,7 @@ func expectedWarnings(name string) []diag.Kind {
 		return []diag.Kind{"autoscaler_may_stick", diag.AutoscalerStuck}
 	case "threshold-too-small":
 		return []diag.Kind{"autoscaler_target_too_low"}
-	case "poison-record", "cloud-follower-killed":
+	case "poison-record", "cloud-follower-killed", "day-long-polls":
 		return []diag.Kind{diag.LagNotDrained}
 	case "throttle-below-the-traffic":
 		return []diag.Kind{diag.ThrottleTooLow, diag.ReassignmentUnfinished}

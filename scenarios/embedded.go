@@ -76,7 +76,7 @@ func Embedded() []EmbeddedScenario {
 }
 
 // Suites returns the names of the scenarios in the verify folder, grouped by suite name. The suite
-// "all" has every scenario of the folder, and "clients", "cloud", "java", "kafka3", "librdkafka",
+// "all" has every scenario of the folder, and "clients", "cloud", "day", "java", "kafka3", "librdkafka",
 // "regions", "share" and "streams" have those whose names start with that word. The suite "short" is a quick substitute
 // for running all franz-go scenarios. Each of its scenarios tests one Kafka mechanism in at most 35 s, with
 // one controller, three brokers and at most three consumers.
@@ -88,14 +88,14 @@ func Suites() map[string][]string {
 		"sigterm-acks-all",
 		"consumer-kill-cooperative",
 	}}
+	prefixes := []string{"clients", "cloud", "day", "java", "kafka3", "librdkafka", "regions", "share", "streams"}
 	for _, e := range Embedded() {
 		if e.Folder != "verify" {
 			continue
 		}
 		suites["all"] = append(suites["all"], e.Name)
 		prefix, _, _ := strings.Cut(e.Name, "-")
-		if slices.Contains([]string{"clients", "cloud", "java", "kafka3", "librdkafka", "regions", "share", "streams"},
-			prefix) {
+		if slices.Contains(prefixes, prefix) {
 			suites[prefix] = append(suites[prefix], e.Name)
 		}
 	}

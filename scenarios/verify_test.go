@@ -63,6 +63,9 @@ func TestScenariosInVerifyFolderCanRunOnRealKafka(t *testing.T) {
 		case slices.Contains(suites["cloud"], e.Name):
 			suite = "cloud"
 			client = spec.Producers[0].Client
+		case slices.Contains(suites["day"], e.Name):
+			suite = "day"
+			client = spec.Producers[0].Client
 		case slices.Contains(suites["regions"], e.Name):
 			suite = "regions"
 		case strings.HasPrefix(e.Name, "lossy-") || strings.HasPrefix(e.Name, "delayed-"):
@@ -72,7 +75,7 @@ func TestScenariosInVerifyFolderCanRunOnRealKafka(t *testing.T) {
 		if !strings.Contains(string(readme), row) {
 			t.Errorf("verify/README.md has no row that begins with %s", row)
 		}
-		for _, problem := range testbedProblems(spec, client, suite == "short") {
+		for _, problem := range testbedProblems(spec, client, suite) {
 			t.Errorf("%s: %s", e.Name, problem)
 		}
 		found++
@@ -90,7 +93,7 @@ func TestScenariosInVerifyFolderCanRunOnRealKafka(t *testing.T) {
 func formatSeconds(d time.Duration) string { return fmt.Sprintf("%d s", int(d.Seconds())) }
 
 // testbedProblems returns the reasons why a scenario cannot run on a small testbed.
-func testbedProblems(s *Spec, client scenario.Client, short bool) (problems []string) {
+func testbedProblems(s *Spec, client scenario.Client, suite string) (problems []string) {
 	reportIf := func(failed bool, format string, args ...any) {
 		if failed {
 			problems = append(problems, fmt.Sprintf(format, args...))
@@ -110,8 +113,12 @@ func testbedProblems(s *Spec, client scenario.Client, short bool) (problems []st
 		slices.ContainsFunc(s.Producers, func(p scenario.Producer) bool { return p.Client == scenario.Java })
 	reportIf(!strings.HasPrefix(c.Brokers[0].Hardware.Name, "container"), "hardware is %s", c.Brokers[0].Hardware.Name)
 	reportIf(c.Config.AutoLeaderRebalance, "leaders are rebalanced")
-	reportIf(s.Duration > 70*time.Second || s.Drain > time.Minute, "it takes %v and %v", s.Duration, s.Drain)
-	reportIf(short && (s.Duration > 35*time.Second || c.Controllers > 1), "too much for the short suite")
+	maxDuration := 70 * time.Second
+	if suite == "day" {
+		maxDuration = 7 * time.Minute
+	}
+	reportIf(s.Duration > maxDuration || s.Drain > time.Minute, "it takes %v and %v", s.Duration, s.Drain)
+	reportIf(suite == "short" && (s.Duration > 35*time.Second || c.Controllers > 1), "too much for the short suite")
 	reportIf(s.Warmup < 4*time.Second, "a warm-up of %v", s.Warmup)
 	reportIf((!s.UsesClient(client) && len(s.Producers) > 0) || (hasJava && s.UsesClient(scenario.FranzGo)),
 		"its clients are not all of the library that it is for")

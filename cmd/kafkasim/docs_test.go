@@ -160,7 +160,7 @@ func commandStubs() []commandStub {
 		{`^promtool `, "it needs Prometheus", ""},
 		{`^curl .* http://prometheus:9090/`, "it needs a cluster's Prometheus", ""},
 		{`^make kafka-image$`, "it builds an image of real Kafka", ""},
-		{`^bin/kafkasim verify ([a-z-]+$|--suite generated )`, "it runs real Kafka", ""},
+		{`^bin/kafkasim verify ([a-z-]+$|--suite (day|generated) )`, "it runs real Kafka", ""},
 	}
 }
 

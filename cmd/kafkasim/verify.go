@@ -20,6 +20,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/verify"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
@@ -97,7 +98,8 @@ func (s *session) verifyCommand() *cobra.Command {
 	flags := cmd.Flags()
 	flags.StringVar(&o.suiteName, "suite",
 		"", "verify a built-in `SUITE`: short (a representative sample), clients (Sarama, kafka-go, KafkaJS, "+
-			"kafka-python and aiokafka), cloud (zones, links and storage), generated (random scenarios, "+
+			"kafka-python and aiokafka), cloud (zones, links and storage), "+
+			"day (a daily curve, autoscalers and a zone outage), generated (random scenarios, "+
 			"drawn from --seed), java (scenarios with Java clients), kafka3 (Kafka 3.9), librdkafka, "+
 			"regions (two clusters and MirrorMaker 2), share (share groups), streams (Kafka Streams) or all")
 	flags.IntVar(&o.seriesCount, "count", defaultSeriesCount, "with --suite generated, draw `N` scenarios")
@@ -177,7 +179,7 @@ func (o *verifyOptions) scenarioNames(args []string) ([]string, error) {
 			return names, nil
 		}
 		return nil, usageError(fmt.Errorf(
-			"--suite %s is not valid; use short, clients, cloud, generated, java, kafka3, librdkafka, regions, "+
+			"--suite %s is not valid; use short, clients, cloud, day, generated, java, kafka3, librdkafka, regions, "+
 				"share, streams or all", o.suiteName))
 	case len(args) == 0:
 		return nil, usageError(
@@ -353,6 +355,7 @@ type predictionVerifier struct {
 	// measurements read from the --measured directory, keyed by scenario name; nil without that flag
 	savedMeasurements map[string]*result.Set
 	series            *verify.Series // nil unless the scenarios were generated
+	discarded         []verify.DiscardedRun
 }
 
 func (s *session) newPredictionVerifier(o *verifyOptions, hardware *calibratedHardware) *predictionVerifier {
@@ -376,7 +379,14 @@ func (v *predictionVerifier) measureOrReuse(ctx context.Context, spec *scenario.
 		return v.savedMeasurements[spec.Name], nil
 	}
 	defer v.useInterruptPolicy(awaitCleanup)()
-	return v.measureOnRealKafka(ctx, spec, v.options.realKafkaOptions(v.session, spec))
+	kafka := v.options.realKafkaOptions(v.session, spec)
+	kafka.onDisturbance = func(w diag.Warning) error {
+		v.discarded = append(v.discarded, verify.DiscardedRun{
+			Scenario: spec.Name, Repetition: w.Number, Kind: verify.RunDisturbed, Reason: w.Detail,
+		})
+		return nil
+	}
+	return v.measureOnRealKafka(ctx, spec, kafka)
 }
 
 // realKafkaOptions returns the options for measuring a scenario.

@@ -9,7 +9,11 @@ import (
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/reports/verify"
+	"github.com/kafkasim/kafkasim/scenarios"
 )
+
+// daySuite is the shipped suite that is also scored like a series of generated scenarios.
+const daySuite = "day"
 
 // verifyOutputs holds the output files of `kafkasim verify`. They are created before anything runs,
 // so that an unwritable path is reported before the long measurement starts.
@@ -47,6 +51,9 @@ func (v *predictionVerifier) writeReport(out *verifyOutputs, scenarioCount int) 
 		return exitRuntimeError, err
 	}
 	compared.Series = v.series
+	if v.options.suiteName == daySuite {
+		compared.Series = verify.ScoreSuite(daySuite, scenarios.Suites()[daySuite], v.Inputs(), v.discarded)
+	}
 
 	writePage := func(w io.Writer) error { return render.WriteVerificationHTML(w, compared) }
 	writeErr := errors.Join(v.saveArtifacts(compared), v.writePlots(compared))

@@ -186,3 +186,29 @@ func TestVerifyRejectsYearlyModel(t *testing.T) {
 		t.Errorf("%+v", got)
 	}
 }
+
+func TestDaySuiteIsScoredAsASeries(t *testing.T) {
+	effort.SkipIfShort(t)
+	p := fakeProgram()
+	p.simulate = fakeLeaderCrashSimulator(9)
+	p.measureOnRealKafka = func(ctx context.Context, spec *scenario.Spec, o realKafkaOptions) (*result.Set, error) {
+		set, err := fakeKafkaMeasurement(ctx, spec, o)
+		return set, errors.Join(err, checkMeasurable(spec), o.onDisturbance(diag.Warning{Number: 1}))
+	}
+	p.getenv = func(string) string { return "" }
+	score := func(flags ...string) *verify.Series {
+		var stdout, stderr bytes.Buffer
+		args := []string{"verify", "--suite", "day", "--runs", "39", "--hardware", "container", "--json", "-"}
+		p.run(t.Context(), append(args, flags...), strings.NewReader(""), &stdout, &stderr)
+		s := parseVerification(t, stdout.String()).Series
+		if s == nil || len(s.NotCompared) > 0 || s.Total.NonZero.MeasuredValueCount == 0 {
+			t.Fatalf("%v: the series is %+v\n%s", flags, s, &stderr)
+		}
+		return s
+	}
+	dir := t.TempDir()
+	if s := score("--keep", dir); len(s.Discarded) != s.ScenarioCount {
+		t.Errorf("the discarded runs are %v, want one for each scenario", s.Discarded)
+	}
+	score("--measured", dir, "--plane", "flow")
+}

@@ -85,9 +85,11 @@ func verificationReport(v *verify.Verification) *document {
 			accuracyByMetricTable(v), paragraph{"Total: ", styleBold, describeAccuracy(&v.OverallSummary)},
 		}})
 	}
-	if v.Series != nil { // Dozens of scenarios would push the series' figures off the screen.
+	if v.Series != nil {
 		d.lead = nil
 		d.sections = append(seriesSections(v.Series, v.WithMargin), d.sections...)
+	}
+	if v.Series != nil && v.Series.Suite == "" { // Dozens of scenarios would push the series' figures off the screen.
 		for i := range scenarios {
 			scenarios[i].visibility = inPagesOnly
 		}
@@ -259,5 +261,5 @@ func isPrimaryVerificationChart(name string) bool {
 	return slices.Contains([]string{
 		"overview", "time-records.acked", "time-leaderless", metricname.ProduceLatency,
 		metricname.LeaderFailover,
-	}, name) || strings.HasPrefix(name, "time-lag.records")
+	}, name) || strings.HasPrefix(name, "time-lag.records") || strings.HasPrefix(name, "day-")
 }

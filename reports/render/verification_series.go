@@ -9,7 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-// seriesSections returns the figures of a series of generated scenarios, its misses, and the runs that it leaves out.
+// seriesSections returns the figures of a series, its misses, and the runs that it leaves out.
 func seriesSections(s *verify.Series, withMargin *verify.MarginCoverage) []section {
 	coverage := &table{
 		title:   "values",
@@ -46,11 +46,15 @@ func seriesSections(s *verify.Series, withMargin *verify.MarginCoverage) []secti
 			"Without the disturbed runs and the zeros, %s values are inside their intervals.",
 			describeCoverageCount(s.Total.Undisturbed)))}
 	}
+	source := fmt.Sprint("seed ", s.Seed)
+	if s.Suite != "" {
+		source = "suite " + s.Suite
+	}
 	return []section{
 		{
 			id: "series",
-			title: fmt.Sprintf("Losses, duplicates, stalls and lags in %s of seed %d",
-				format.Count(s.ScenarioCount-len(s.NotCompared), "scenario"), s.Seed),
+			title: fmt.Sprintf("Losses, duplicates, stalls and lags in %s of %s",
+				format.Count(s.ScenarioCount-len(s.NotCompared), "scenario"), source),
 			blocks: []block{
 				append(seriesGoals(s), marginGoal(withMargin)...),
 				coverage,

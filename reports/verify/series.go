@@ -24,9 +24,10 @@ const (
 	MaxUnderestimate = 3.0
 )
 
-// A Series summarizes how well the losses, duplicates, stalls and lags of generated scenarios were predicted.
+// A Series summarizes how well the losses, duplicates, stalls and lags of several scenarios were predicted.
 // Each repetition contributes one value per metric: the total of a count, or the peak of a stall or lag.
 type Series struct {
+	Suite         string `json:"suite,omitempty"` // of shipped scenarios, which have no Seed
 	Seed          uint64 `json:"seed"`
 	ScenarioCount int    `json:"scenarios"` // including those that were not compared
 
@@ -116,6 +117,22 @@ var seriesMetricGroups = []metricGroup{
 	{"duplicates", false, []string{metricname.RecordsDuplicatedProduced, metricname.RecordsDuplicatedConsumed}},
 	{"stalls", true, []string{metricname.ProduceStall, metricname.RebalancePause}},
 	{"lags", true, []string{metricname.LagTime, metricname.LagRecords, metricname.LagCommitted}},
+}
+
+// ScoreSuite scores the named scenarios of a shipped suite. If it ended early, only the first ones have inputs.
+func ScoreSuite(suite string, names []string, inputs []ScenarioInput, discarded []DiscardedRun) *Series {
+	s := &Series{
+		Suite:         suite,
+		ScenarioCount: len(names),
+		Misses:        []Miss{},
+		Discarded:     append([]DiscardedRun{}, discarded...),
+		NotCompared:   []ScenarioProblem{},
+	}
+	for _, name := range names[len(inputs):] {
+		s.NotCompared = append(s.NotCompared, ScenarioProblem{name, "the suite ended early"})
+	}
+	s.Score(inputs)
+	return s
 }
 
 // Score sets the coverage and the misses from the scenarios' predictions and measurements. Unlike a verdict, it

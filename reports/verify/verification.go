@@ -26,7 +26,7 @@ type Verification struct {
 	// summary of each metric over all scenarios, in the order of the metric catalog
 	Metrics     []MetricSummary  `json:"metrics"`
 	Scenarios   []ScenarioResult `json:"scenarios"`
-	Series      *Series          `json:"series,omitempty"` // nil unless the scenarios were generated
+	Series      *Series          `json:"series,omitempty"` // nil unless the suite is scored as a series
 	WithMargin  *MarginCoverage  `json:"with_margin,omitempty"`
 	Calibration *Calibration     `json:"calibration,omitempty"`
 	Environment *Environment     `json:"environment,omitempty"`
