@@ -13,21 +13,22 @@ import (
 )
 
 const (
-	// cpuQuotaPeriod is a tenth of the engine's default, because a process that has used its quota stops for the rest
-	// of the period.
-	cpuQuotaPeriod = 10 * time.Millisecond
-	// Linux rejects a smaller quota and a longer period.
-	minCPUQuota       = time.Millisecond
-	maxCPUQuotaPeriod = time.Second
-	noCPUQuota        = -1
+	// idleBrokerCores is added to a quota, because the models do not slow down a broker's background work. It is
+	// cpu_idle of the hardware profile "container".
+	idleBrokerCores = 0.05
+	// cpuQuotaPeriod is short, because a process that has used its quota stops for the rest of the period. With
+	// idleBrokerCores, it gives the smallest quota that Linux accepts, 1 ms.
+	cpuQuotaPeriod = 20 * time.Millisecond
+	noCPUQuota     = -1
 )
 
-// SetCPUSlowdown limits the Kafka process to 1/factor of the engine's cores, and returns the time of the engine's
-// confirmation. A factor of 1 removes the limit. The limit persists across restarts.
+// SetCPUSlowdown leaves the Kafka process 1/factor of the engine's cores for its requests, and returns the time of
+// the engine's confirmation. A factor of 1 removes the limit. The limit persists across restarts.
 func (n *Node) SetCPUSlowdown(ctx context.Context, factor float64) (time.Time, error) {
-	limit := &container.Resources{CPUQuota: noCPUQuota}
+	limit := &container.Resources{CPUPeriod: cpuQuotaPeriod.Microseconds(), CPUQuota: noCPUQuota}
 	if factor > 1 {
-		limit = cpuLimit(float64(n.cluster.engine.CPUCount) / factor)
+		cores := idleBrokerCores + float64(n.cluster.engine.CPUCount)/factor
+		limit.CPUQuota = int64(cores * float64(limit.CPUPeriod))
 	}
 	engineCtx, cancel := detachedContext(ctx)
 	defer cancel()
@@ -40,11 +41,4 @@ func (n *Node) SetCPUSlowdown(ctx context.Context, factor float64) (time.Time, e
 		return time.Time{}, fmt.Errorf("cannot set the CPU quota of %s: %s", n, strings.Join(updated.Warnings, "; "))
 	}
 	return time.Now(), nil
-}
-
-// cpuLimit returns the quota and period for a number of cores, which is raised to at least 0.001.
-func cpuLimit(cores float64) *container.Resources {
-	quota := max(minCPUQuota, time.Duration(cores*float64(cpuQuotaPeriod)))
-	period := time.Duration(min(float64(maxCPUQuotaPeriod), float64(quota)/cores))
-	return &container.Resources{CPUQuota: quota.Microseconds(), CPUPeriod: period.Microseconds()}
 }

@@ -466,7 +466,7 @@ func (r *repetition) waitForDrain(ctx context.Context, faults *fault.Executor) (
 		if done, err := r.isDrained(ctx, faults.InjectionOutcomes()); done || err != nil {
 			return err == nil, err
 		}
-		if !fault.SleepUntil(ctx, time.Now().Add(pollInterval)) {
+		if !fault.SleepUntil(ctx, time.Now().Add(min(pollInterval, time.Until(until)))) {
 			return false, nil
 		}
 	}
