@@ -118,7 +118,7 @@ func (cl *clients) sendCommit(now sim.Time, i memberID, request *groups.GroupReq
 	msg.bytes = groupRequestBytes + 20*int64(len(msg.partitions))
 	cl.attachToKgoConn(now, i, id)
 	requestID := cl.net.lastRequestID
-	cl.net.send(id, now)
+	cl.sendOrHoldCommit(now, m, id)
 	return requestID
 }
 

@@ -170,6 +170,7 @@ type memberState struct {
 	librdkafka              librdkafkaConsumer
 	calls                   singleRecordCalls
 	fetchLoop               fetchLoop
+	shared                  sharedConnection
 	// retry state of a group request that has lost its coordinator (franz-go only)
 	coordinatorLookup  coordinatorLookup
 	stateMachineWakeAt sim.Time
@@ -470,7 +471,7 @@ func (cl *clients) maybeFetch(now sim.Time, i memberID) {
 func (m *memberState) markBrokersWithBufferedData() {
 	m.fetchCheckCount++
 	for k := range m.ownedPartitions {
-		if o := &m.ownedPartitions[k]; o.bufferedChunkCount > 0 && m.fetchSource(o) >= 0 {
+		if o := &m.ownedPartitions[k]; m.isBufferFull(o) && m.fetchSource(o) >= 0 {
 			m.fetchStateByBroker[m.fetchSource(o)].bufferedInCheck = m.fetchCheckCount
 		}
 	}
@@ -481,7 +482,7 @@ func (m *memberState) markBrokersWithBufferedData() {
 
 // canFetch reports whether partition o may be included in a fetch at time now.
 func (m *memberState) canFetch(now sim.Time, o *ownedPartition) bool {
-	return (o.bufferedChunkCount == 0 || m.rules.Prefetches) && o.fetchOffset != positionUnknown &&
+	return (!m.isBufferFull(o) || m.rules.Prefetches) && o.fetchOffset != positionUnknown &&
 		(!o.isConsumptionStopped || now < o.lastFetchEndsAt) && o.positionValidation == positionValidated &&
 		o.nextFetchAt <= now &&
 		(m.rules.FetchRetry == clientrules.RetryBroker || (o.pendingFetchBroker < 0 && !o.needsLeaderLookup))
@@ -608,7 +609,7 @@ func (cl *clients) onConsumerFetchFailed(now sim.Time, i memberID, b nodeID) {
 	if !s.inFlight {
 		return
 	}
-	s.inFlight = false
+	cl.endFetch(now, m, b)
 	s.requestID = 0
 	s.conn.incarnation = notConnected
 	cl.net.reconnect(channel{m.node, b, fetchChannel})

@@ -41,6 +41,7 @@ func (cl *clients) startMember(now sim.Time, i memberID) {
 		canCombine: combinesCalls(m.config), commitsPerBatch: clientrules.CommitsPerBatch(m.config), broker: -1,
 	}
 	m.fetchLoop = fetchLoop{}
+	m.shared = sharedConnection{isEnabled: clientrules.CommitsBehindFetches(m.config)}
 	m.dropsCommits = false
 	cl.cluster.consumers.readsFromFormerLeaders = cl.cluster.consumers.readsFromFormerLeaders ||
 		m.rules.ReadsFromFormerLeader
@@ -129,6 +130,7 @@ func (cl *clients) terminateMemberProcess(now sim.Time, i memberID) {
 	m.syncCommitID = 0
 	m.revokeCommitID = 0
 	m.dropAutoCommit()
+	cl.dropHeldCommit(m)
 	cl.resolveOpenTxnOnExit(now, i)
 	m.forwardedRecords = m.forwardedRecords[:0]
 	if m.forwardingProducer >= 0 {

@@ -44,7 +44,7 @@ func (cl *clients) closeMember(now sim.Time, i memberID) {
 	m.isWaitingInPoll = false
 	m.isProcessing = false
 	for b := range m.fetchStateByBroker {
-		m.fetchStateByBroker[b].inFlight = false
+		cl.endFetch(now, m, nodeID(b))
 		m.fetchStateByBroker[b].requestID = 0
 	}
 	cl.closeShareSessions(now, i, true)

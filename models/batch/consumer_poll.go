@@ -2,6 +2,7 @@ package batch
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
@@ -21,7 +22,7 @@ func (cl *clients) onConsumerFetchReply(now sim.Time, id msgID) {
 		cl.net.freeMessage(id)
 		return
 	}
-	s.inFlight = false
+	cl.endFetch(now, m, b)
 	s.conn.lastUsedAt = now
 	m.java.onResponse(b)
 	cl.noteFetchResponse(now, msg)
@@ -349,14 +350,15 @@ func (cl *clients) takeBufferedRecords(m *memberState, room int64) {
 			continue
 		}
 		m.calls.broker = cl.net.messages[c.fetchResponseID].from
+		m.calls.partition = c.groupPartitionIndex
 		m.calls.endsBatch = cl.moveChunkRecordsToPoll(m, c, &m.ownedPartitions[at], &room)
 		if m.calls.endsBatch {
 			m.ownedPartitions[at].bufferedChunkCount--
 			cl.releaseFetchResponse(c.fetchResponseID)
 			m.fetchBufferHead++
-		} else if m.rules.InterleavesPartitions {
-			m.fetchBuffer = append(m.fetchBuffer, *c)
-			m.fetchBufferHead++
+		}
+		if m.rules.InterleavesPartitions {
+			m.moveChunksToBack(&m.ownedPartitions[at])
 		}
 		if len(m.polledRecords) > 0 && (m.calls.areCombined || m.rules.ProcessesFetchedBatches) {
 			break
@@ -370,6 +372,25 @@ func (cl *clients) takeBufferedRecords(m *memberState, room int64) {
 		m.fetchBuffer = m.fetchBuffer[:n]
 		m.fetchBufferHead = 0
 	}
+}
+
+// moveChunksToBack gives the other partitions a turn by moving a partition's chunks to the end of the fetch buffer.
+func (m *memberState) moveChunksToBack(o *ownedPartition) {
+	end := m.fetchBufferHead
+	for left := o.bufferedChunkCount; left > 0; end++ {
+		if c := m.fetchBuffer[end]; c.groupPartitionIndex == o.groupPartitionIndex {
+			m.fetchBuffer = append(m.fetchBuffer, c)
+			left--
+		}
+	}
+	head := end
+	for _, c := range slices.Backward(m.fetchBuffer[m.fetchBufferHead:end]) {
+		if c.groupPartitionIndex != o.groupPartitionIndex {
+			head--
+			m.fetchBuffer[head] = c
+		}
+	}
+	m.fetchBufferHead = head
 }
 
 // moveChunkRecordsToPoll moves records from a chunk of a fetch response into the current poll, and

@@ -41,9 +41,10 @@ type singleRecordCalls struct {
 	// These fields describe the current poll.
 	areCombined     bool
 	impliesCommits  bool
-	endsBatch       bool          // it has the last records of a partition's part of a fetch response
-	broker          nodeID        // the broker that sent its records, or -1
-	finalCommitWait time.Duration // of the implied commit after its last record
+	endsBatch       bool             // it has the last records of a partition's part of a fetch response
+	broker          nodeID           // the broker that sent its records, or -1
+	partition       groupPartitionID // of its last record
+	finalCommitWait time.Duration    // of the implied commit after its last record
 
 	commitSentAt     sim.Time // of the latest synchronous commit
 	coordinator      nodeID   // to which it was sent
@@ -127,7 +128,8 @@ func (cl *clients) planCalls(now sim.Time, m *memberState) int64 {
 	perRecord := m.downstreamDependency.slowedDuration(m.config.Processing.Time) +
 		host.ClientCPUCostOf(m.config.Client).PerConsumedRecord
 	period := min(maxCombinedCallTime, cl.nextFaultAt(now, m).Sub(now))
-	if perRecord >= period || now < m.downstreamDependency.hangsUntil || !cl.isUndisturbed(m) {
+	if perRecord >= period || now < m.downstreamDependency.hangsUntil || !cl.isUndisturbed(m) ||
+		m.fetchesFromCoordinator() {
 		return 1
 	}
 	c.impliesCommits = now < c.sampleExpiresAt

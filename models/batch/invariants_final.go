@@ -47,6 +47,7 @@ func (w *world) checkMessageLeaks() {
 	c.referencedMessages = make([]bool, len(w.net.messages))
 	w.markEventMessages()
 	w.markServerMessages()
+	w.markHeldRequests()
 	w.markGroupMessages()
 	free := make([]bool, len(w.net.messages))
 	for id := w.net.firstFreeMessage; id != noMessage; id = w.net.messages[id].next {
@@ -117,6 +118,22 @@ func (w *world) markEventMessages() {
 func (w *world) markEventMessage(e *sim.Event) {
 	if eventDispatchRules[e.Kind].carriesMessage {
 		w.markReferenced(msgID(e.Arg))
+	}
+}
+
+// markHeldRequests marks the requests that clients have created but not sent.
+func (w *world) markHeldRequests() {
+	for i := range w.cluster.producers {
+		for _, u := range w.cluster.producers[i].unwrittenByBroker {
+			for _, id := range u.messages {
+				w.markReferenced(id)
+			}
+		}
+	}
+	for i := range w.cluster.consumers.members {
+		if s := &w.cluster.consumers.members[i].shared; s.hasHeldCommit {
+			w.markReferenced(s.heldCommit)
+		}
 	}
 }
 

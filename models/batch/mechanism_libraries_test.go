@@ -157,6 +157,83 @@ func TestKafkaGoRequestsTimeOutSeparately(t *testing.T) {
 	assertBetween(t, "failed records", r.metricValue("records.lost.expired")+r.metricValue("records.phantom"), 6, 28)
 }
 
+// The producer sends 10 records/s to its only broker. A metadata request writes all earlier records, unless the
+// connection was closed as idle after 540 s.
+func TestKafkaPython2WritesAcksZeroOnlyWithMetadataRequests(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		version, duration string
+		maxAgeSeconds     int
+		low, high         float64 // the fraction of the records that is lost
+	}{
+		{"2.3.3", "20 s", 300, 1, 1},
+		{"2.3.3", "20 s", 2, 0, 0.2},
+		{"2.3.3", "600 s", 590, 0.88, 0.99},
+		{"2.0.2", "20 s", 300, 0, 0},
+		{"3.0", "20 s", 300, 0, 0},
+	} {
+		r := testScenario{
+			clusterYAML: "brokers: 1, controllers: 1",
+			topicsYAML:  "  - {name: events, assignment: [[1]]}\n",
+			producersYAML: fmt.Sprintf("  - {name: p, topic: events, rate: 10/s, record_size: 10 KiB, "+
+				"client: kafka-python, client_version: %q, config: {acks: 0, metadata_max_age_ms: %d}}\n",
+				c.version, 1000*c.maxAgeSeconds),
+			duration: c.duration,
+		}.newRunner(t).run(0)
+		lost := r.metricValue("records.lost.unconfirmed") / r.metricValue("records.generated")
+		assertBetween(t, fmt.Sprintf("loss of %+v", c), lost, c.low, c.high)
+	}
+}
+
+// The only broker is also the coordinator, and gets records once a second. Its fetches therefore return two or three
+// times per second, and each lets two partitions commit one record. That is 40 to 60 of about 400 records. Of about
+// 2,000 records, all but the two channels of 256 and the last second's 200 are processed.
+func TestSaramaCommitsWaitForFetches(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		commit    string
+		rate      int
+		low, high float64 // the fraction of the records that is processed
+	}{
+		{"after_each_poll", 40, 0.08, 0.2},
+		{"before_processing", 40, 0.08, 0.2},
+		{"after_each_poll", 200, 0.6, 0.9},
+		{"after_processing", 40, 0.85, 1},
+	} {
+		r := testScenario{
+			clusterYAML: "brokers: 1, controllers: 1, config: {offsets.topic.replication.factor: 1}",
+			topicsYAML:  "  - {name: events, assignment: [[1], [1]]}\n",
+			producersYAML: fmt.Sprintf("  - {name: p, topic: events, rate: %d/s, record_size: 100 B, "+
+				"keys: {count: 10000, skew: 0}, config: {linger.ms: 1000}}\n", c.rate),
+			consumersYAML: fmt.Sprintf("  - {group: g, topics: [events], members: 1, client: sarama, "+
+				"processing: 0.1 ms, commit: %s}\n", c.commit),
+			duration: "10 s", drainTime: "1 s",
+		}.newRunner(t).run(0)
+		processed := r.metricValue("records.delivered") / r.metricValue("records.generated")
+		assertBetween(t, fmt.Sprintf("progress of %+v", c), processed, c.low, c.high)
+		assertBetween(t, "skipped records", r.metricValue("records.lost.skipped"), 0, 0)
+	}
+}
+
+// If markers take over 100 ms, the leader rejects the next transaction's first batch, and franz-go waits for metadata.
+// After a second rejection, that takes the rest of metadata_min_age.
+func TestSlowMarkersStallFranzGoUntilMetadataRefresh(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		minAge    string
+		low, high float64
+	}{{"5 s", 3, 5.5}, {"100 ms", 0.1, 2}} {
+		r := testScenario{
+			producersYAML: "  - {name: p, topic: events, rate: 50/s, record_size: 100 B, client: franz-go, " +
+				"transactions: {every: 100 ms}, client_options: {metadata_min_age: " + c.minAge + "}}\n",
+			faultsYAML: "  - {at: 2 s, kind: network_delay, between: [[broker 1], [broker 2]], delay: 150 ms, " +
+				"duration: 4 s}\n",
+			duration: "10 s",
+		}.newRunner(t).run(0)
+		assertBetween(t, "stall with "+c.minAge, r.metricValue("produce.stall"), c.low, c.high)
+	}
+}
+
 // BenchmarkLibraryOverhead reports the cost of a record relative to a Java producer with the same
 // acks, and for librdkafka also to a Java consumer. x-java-linger-0 is for the libraries that do
 // not linger and so send more requests.

@@ -188,7 +188,8 @@ func (n *network) unmuteConnection(conn connID, at sim.Time) {
 func (n *network) unreadAcksZeroBatches() (batches []batchID) {
 	for i := range n.messages {
 		m := &n.messages[i]
-		if m.kind != msgProduce || scenario.Acks(m.acks) != scenario.AcksNone || m.blockedByNetworkFault {
+		if m.kind != msgProduce || scenario.Acks(m.acks) != scenario.AcksNone || m.blockedByNetworkFault ||
+			m.isUnwritten {
 			continue
 		}
 		if to := &n.processes[m.to]; to.up && !to.paused && to.incarnation == m.toIncarnation {

@@ -55,6 +55,7 @@ type message struct {
 	hasOwnConnection  bool
 	wasGrantedCPUCore bool // whether the message has just left the CPU run queue and may use a core
 	addedToTxn        bool // the coordinator has added the request's partitions to the transaction
+	isUnwritten       bool // the request is still in its producer's memory; see unwrittenRequests
 	from              nodeID
 	to                nodeID
 	fromIncarnation   incarnation // incarnation of the sending process

@@ -153,6 +153,7 @@ func (cl *clients) applyProducerEffects(now sim.Time, i producerID, effects []pr
 		case producer.SendProduce:
 			cl.sendProduce(now, i, e)
 		case producer.RequestMetadata:
+			cl.writeHeldRequests(now, i, nodeID(e.Broker)-1)
 			cl.requestMetadata(now, cl.producerNode(i), e.Broker)
 		case producer.ScheduleWakeUp:
 			cl.scheduleProducerWake(now, i, e.WakeAt)
@@ -316,6 +317,10 @@ func (cl *clients) sendProduce(now sim.Time, i producerID, e *producer.Effect) {
 	m.toIncarnation = p.connectedIncarnationByBroker[broker]
 	m.produceTimeout = e.Timeout
 	m.hasOwnConnection = p.rules.ConnectionPerRequest && p.config.Acks != scenario.AcksNone
+	if p.unwrittenByBroker != nil {
+		cl.holdRequest(now, i, id)
+		return
+	}
 	cl.cluster.traceRequest(now, i, id)
 	cl.net.send(id, now)
 }
@@ -456,6 +461,7 @@ func (cl *clients) nextConnectAttemptID(node, broker nodeID) int64 {
 
 // closeProducerConnection closes the producer's side of its connection to a broker.
 func (cl *clients) closeProducerConnection(i producerID, broker nodeID) {
+	cl.dropUnwrittenRequests(i, broker)
 	cl.cluster.traceDisconnect(cl.engine.Now(), i, broker)
 	cl.cluster.producers[i].connectedIncarnationByBroker[broker] = notConnected
 	cl.net.closeConnection(cl.producerNode(i), broker)

@@ -52,6 +52,7 @@ func (cl *clients) resetProducers() {
 				BrokerCount:           topic.cluster.brokerCount(),
 				BrokerIDOffset:        int(topic.cluster.firstBroker),
 				ProducerID:            int64(i),
+				SkipsWrites:           clientrules.SkipsWrites(spec),
 				RandomStream:          rng.New(cl.seed, name, "client"),
 				InitialMetadataAge: cl.drawInitialMetadataAge(name, topic.gainsPartitions(),
 					spec.Config.MetadataMaxAge),
@@ -61,6 +62,9 @@ func (cl *clients) resetProducers() {
 			pendingWakeTimes:             [2]sim.Time{sim.Never, sim.Never},
 			connectedIncarnationByBroker: make([]incarnation, p.brokerCount),
 			connectAttemptByBroker:       make([]int32, p.brokerCount),
+		}
+		if clientrules.SkipsWrites(spec) {
+			s.unwrittenByBroker = make([]unwrittenRequests, p.brokerCount)
 		}
 		for b := range s.connectedIncarnationByBroker {
 			s.connectedIncarnationByBroker[b] = notConnected

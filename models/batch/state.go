@@ -283,7 +283,8 @@ type producerState struct {
 	stateMachine        *producer.Producer
 	arrivals            workload.ArrivalGenerator
 	load                loadState
-	relay               *relay // nil unless the producer has an outbox
+	relay               *relay              // nil unless the producer has an outbox
+	unwrittenByBroker   []unwrittenRequests // nil unless clientrules.SkipsWrites
 	recordSizeSampler   workload.SizeSampler
 	recordSizeRNG       rng.Stream
 	nextKey             int32                // key of the record that is being produced

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -79,7 +80,7 @@ func clientsByTopic(spec *scenario.Spec) []topicClients {
 // addProducer adds p with an unbounded buffer, no delivery timeout and no quota, because the flow
 // model accounts for those limits itself.
 func (c *topicClients) addProducer(p scenario.Producer) {
-	p = StandaloneProducer(p)
+	p = withoutSkippedWrites(StandaloneProducer(p))
 	p.Config.BufferMemory = scenario.Unbounded
 	p.Config.BufferRecords = scenario.Unbounded
 	p.Config.MaxBlock = scenario.Forever
@@ -107,6 +108,14 @@ func (c *topicClients) addProducer(p scenario.Producer) {
 			min(p.Config.MetadataMaxAge, simulatedWaitLimit)+p.Config.RequestTimeout)
 	}
 	c.maxMetadataAge = max(c.maxMetadataAge, p.Config.MetadataMaxAge)
+}
+
+// withoutSkippedWrites returns p with a release of its library that writes all requests, as the flow model assumes.
+func withoutSkippedWrites(p scenario.Producer) scenario.Producer {
+	if clientrules.SkipsWrites(&p) {
+		p.ClientVersion = kafkaconfig.LibraryVersion{2}
+	}
+	return p
 }
 
 // StandaloneProducer returns p for a reduced scenario with one topic: without a name, a quota, hot keys, or any

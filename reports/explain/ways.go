@@ -171,6 +171,8 @@ func logWays() map[way.Way]wayRow {
 			"used its sequence numbers"), sequenceRule),
 		way.NeverAppended: how(withAcks("the producer kept sending to a broker that was down, unreachable or no "+
 			"longer the leader"), acksRule),
+		way.NeverWritten: how(withAcks("this release of kafka-python reported the records as sent, but never wrote "+
+			"them to its socket"), acksRule),
 		way.SentAgain: how(func(s situation) string {
 			// Another producer has written the records, such as that of a retry topic.
 			if s.producer.Config.Idempotence {

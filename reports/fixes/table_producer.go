@@ -374,6 +374,7 @@ func durabilitySettings() []setting {
 	leaderLoss := ways{
 		way.UnreplicatedTail, way.LaggingFollower, way.PlannedLeaderChange, way.ZombieLeader, way.NeverAppended,
 		way.MachineLoss, way.DiskLoss, way.LastKnownLeader, way.UncleanElection, way.OffsetsReused, way.ShrunkenISR,
+		way.NeverWritten,
 	}
 	return []setting{
 		{

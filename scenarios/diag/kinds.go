@@ -90,7 +90,7 @@ const (
 const (
 	ClientVersionAssumed Kind = "client_version_assumed"
 	ClientVersionUnknown Kind = "client_version_unknown"
-	// An earlier release is simulated without one of its defects.
+	// An earlier release has a defect that at least one model omits.
 	ClientVersionDiffers Kind = "client_version_differs"
 	ClientIncompatible   Kind = "client_incompatible" // Kafka 4 rejects the requests of the client
 	FlushWithoutTimer    Kind = "flush_without_timer"

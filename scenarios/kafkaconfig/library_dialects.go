@@ -285,15 +285,19 @@ func buildKafkaPythonDialect() dialect {
 	}
 }
 
+// KafkaPythonSkipsWrites reports whether a release of kafka-python queues a request with acks=0 without writing it.
+// KafkaClient.send in client_async.py does not schedule a write for a request whose future is already done.
+func KafkaPythonSkipsWrites(v LibraryVersion) bool {
+	return v.IsBefore(LibraryVersion{3}) && !v.IsBefore(LibraryVersion{2, 0, 4})
+}
+
 // kafkaPythonCaveats warns about the defects of earlier versions. It also warns about a missing version, because the
 // defaults of earlier ones are much less safe.
 func kafkaPythonCaveats(c *ClientCatalog, settings []Setting) []diag.Warning {
-	// KafkaClient.send in client_async.py does not schedule a write for a request whose future is already done.
-	skipsWrites := c.Version.IsBefore(LibraryVersion{3}) && !c.Version.IsBefore(LibraryVersion{2, 0, 4})
-	if skipsWrites && (&conflictList{settings: settings}).hasValue("acks", "0") {
+	if KafkaPythonSkipsWrites(c.Version) && (&conflictList{settings: settings}).hasValue("acks", "0") {
 		return []diag.Warning{
 			diag.ClientVersionDiffers.Warningf("with acks=0, %s reports records as sent but can keep them in memory "+
-				"indefinitely. The simulation delivers them; set acks=1", c),
+				"indefinitely. Only the batch model simulates this; set acks=1", c),
 		}
 	}
 	if c.Version != (LibraryVersion{}) {

@@ -57,7 +57,7 @@ type Spec struct {
 	ClientDefects []ClientDefect `json:"-"`
 }
 
-// A ClientDefect is a known defect of a client's version that the models do not simulate.
+// A ClientDefect is a known defect of a client's version that at least one model omits.
 type ClientDefect struct {
 	Client string // the label of the producer or group, such as {producer=shop}
 	Metric string // the only metric that it affects; "" if it affects all that describe the client's records

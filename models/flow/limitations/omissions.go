@@ -502,6 +502,13 @@ func (s scopeQuery) consumerOmissions() []omission {
 				"backlog",
 		},
 		{
+			s.hasGroup(func(g *scenario.Group) bool {
+				return clientrules.CommitsBehindFetches(g) && g.Config.MaxPollRecords < clientrules.SaramaChannelRecords
+			}),
+			lag,
+			"the flow model does not simulate that Sarama's synchronous commits wait for its fetches",
+		},
+		{
 			s.HasFault(s.cutsOffForwardingMember),
 			append([]string{metricname.Rebalances, metricname.RebalancePause}, lag...),
 			"the flow model does not simulate a network partition of a single member of a forwarding group",

@@ -99,6 +99,28 @@ faults: [{at: 1 min, %s}]`
 	}
 }
 
+func TestLagBehindSaramaCommitsIsOmitted(t *testing.T) {
+	t.Parallel()
+	const text = `scenario: s
+duration: 10 min
+cluster: {brokers: 3}
+topics: [{name: t, partitions: 3, replication_factor: 3}]
+producers: [{name: p, topic: t, record_size: 1 KiB, rate: 1/s}]
+consumers: [{group: g, topics: [t], members: 1, client: sarama, processing: 1 ms, commit: %s}]`
+	for _, commit := range []string{"after_each_poll", "after_processing"} {
+		spec, problems := scenarios.Parse("s.yaml", fmt.Appendf(nil, text, commit), nil)
+		if spec == nil {
+			t.Fatal(problems)
+		}
+		isOmitted := slices.ContainsFunc(Omissions(spec, false), func(o result.Omission) bool {
+			return !o.AppliesOnlyToZero && slices.Contains(o.Metrics, "lag.time")
+		})
+		if isOmitted != (commit == "after_each_poll") {
+			t.Errorf("%s: the lag is omitted: %t", commit, isOmitted)
+		}
+	}
+}
+
 func TestDegradedLinkOmitsTheResults(t *testing.T) {
 	t.Parallel()
 	const text = `scenario: s

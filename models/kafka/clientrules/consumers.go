@@ -45,6 +45,7 @@ func OfConsumer(client scenario.Client) ConsumerRules {
 		r.Consumer = Consumer{
 			AutoCommit: CommitStoredOffsets, ReturnsSingleRecords: true, InterleavesPartitions: true,
 			FetchRetry: RetryPartition, SubscribeDelay: saramaSubscribeDelay, IgnoresTruncation: true,
+			CommitsOnFetchConnection: true,
 		}
 		r.Group = Group{
 			SyncsInBackground: true, CommitsOnlyOnRevoke: true, CommitsAfterSync: true, EndsSessionOnDisconnect: true,
@@ -118,6 +119,16 @@ func AwaitsCommits(g *scenario.Group) bool {
 	return timing == scenario.CommitAfterEachPoll || rules.AwaitsEarlyCommit(timing)
 }
 
+// CommitsBehindFetches reports whether a group's application waits for commits that in turn wait for the pending fetch
+// from the coordinator.
+func CommitsBehindFetches(g *scenario.Group) bool {
+	return OfConsumer(g.Client).CommitsOnFetchConnection && AwaitsCommits(g)
+}
+
+// SaramaChannelRecords is the default of ChannelBufferSize. Sarama fetches from a broker again as soon as the last
+// response fits into the channels of its partitions (responseFeeder and subscriptionConsumer in consumer.go).
+const SaramaChannelRecords = 256
+
 // KgoRetryTimeout is how long franz-go retries a request (pkg/kgo/config.go retryTimeout).
 const KgoRetryTimeout = 30 * time.Second
 
@@ -175,6 +186,9 @@ type Consumer struct {
 	// RejoinsAfterFailedHeartbeat is true if COORDINATOR_NOT_AVAILABLE in a heartbeat response ends
 	// the member's generation (kafka-go's Generation.heartbeatLoop).
 	RejoinsAfterFailedHeartbeat bool
+	// CommitsOnFetchConnection is true if a commit needs the lock of a connection that a fetch holds until its response
+	// arrives (Sarama's offsetManager.flushToBrokerFor and Broker.sendAndReceive).
+	CommitsOnFetchConnection bool
 
 	ReturnsSingleRecords  bool // A call returns one record, unless the application collects several.
 	InterleavesPartitions bool // Partitions with buffered records take turns.

@@ -21,6 +21,10 @@ type Producer struct {
 // FranzGoIdleTimeout is the time after which franz-go closes an unused connection (connIdleTimeout in config.go).
 const FranzGoIdleTimeout = 30 * time.Second
 
+// KafkaPythonIdleTimeout is the time after which kafka-python closes a connection from which it has read nothing
+// (connections_max_idle_ms, IdleConnectionManager in client_async.py).
+const KafkaPythonIdleTimeout = 9 * time.Minute
+
 // ProducerOf returns the rules of a library's producer.
 func ProducerOf(client scenario.Client) Producer {
 	switch client {

@@ -3,6 +3,7 @@ package clientrules
 import (
 	"math"
 
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -40,4 +41,11 @@ func WithUnlimitedRetries(p *scenario.Producer) *scenario.Producer {
 // LooksUpForever reports whether records wait for a leader, whatever the library's LeaderlessPolicy is.
 func LooksUpForever(c *scenario.ProducerConfig) bool {
 	return c.Library.MetadataRetries == scenario.Unbounded
+}
+
+// SkipsWrites reports whether a producer's requests stay in its memory until it sends a metadata request on the same
+// connection.
+func SkipsWrites(p *scenario.Producer) bool {
+	return p.Client == scenario.KafkaPython && p.Config.Acks == scenario.AcksNone &&
+		kafkaconfig.KafkaPythonSkipsWrites(p.ClientVersion)
 }

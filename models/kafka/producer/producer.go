@@ -37,6 +37,7 @@ type Options struct {
 	// is added to these ids, for a cluster whose brokers are numbered after those of another
 	BrokerIDOffset int
 	ProducerID     int64 // producer id, for idempotence
+	SkipsWrites    bool  // see clientrules.SkipsWrites; the caller holds the requests back
 	// InitialMetadataAge is how old the first metadata response is assumed to be. It brings the
 	// first periodic refresh (metadata.max.age.ms) forward by that much.
 	InitialMetadataAge time.Duration
@@ -84,6 +85,7 @@ type Producer struct {
 	rng         rng.Stream
 	crashed     bool
 	picksTwice  bool // see clientrules.Batching.PicksTwiceSince
+	skipsWrites bool
 
 	acc                     accumulator
 	connections             connections
@@ -125,6 +127,7 @@ func New(o Options) *Producer {
 		rng:                 o.RandomStream,
 		knownPartitionCount: o.InitialPartitionCount,
 		picksTwice:          rules.PicksTwice(o.ClientVersion),
+		skipsWrites:         o.SkipsWrites,
 		acc:                 newAccumulator(rules, &o.Config, o.PartitionCount, lastBrokerID),
 		connections: connections{
 			rules:         rules,

@@ -37,7 +37,8 @@ func (p *Producer) isSocketFull(b *brokerConnection) bool {
 // writeToSocket accounts for an acks=0 request. A write that blocks times out like a request without
 // a response, and the client then closes the connection.
 func (p *Producer) writeToSocket(now sim.Time, b *brokerConnection, bytes unit.Bytes) {
-	if p.rules.KeepsSilentConnection { // The client queues the bytes in its own memory, without a limit.
+	if p.rules.KeepsSilentConnection ||
+		p.skipsWrites { // The client queues the bytes in its own memory, without a limit.
 		return
 	}
 	b.unreadBytes += bytes + requestHeaderBytes

@@ -41,6 +41,7 @@ const (
 
 	FalseDuplicate // the leader discarded a batch that reused the sequence numbers of an expired one
 	NeverAppended  // with acks=0, the broker was down, unreachable or not the leader
+	NeverWritten   // with acks=0, a defect of the client kept the request in its memory
 
 	// These are the ways of records.lost.buffer.
 
@@ -137,6 +138,7 @@ var names = [end]string{
 	UnreadInLostCluster: "unread_in_lost_cluster",
 	FalseDuplicate:      "false_duplicate",
 	NeverAppended:       "never_appended",
+	NeverWritten:        "never_written",
 
 	FullBuffer: "full_buffer",
 	NoMetadata: "no_metadata",

@@ -115,6 +115,13 @@ faults:
   - {at: 5 s, kind: broker_pause, target: broker 1, duration: 12 s}
 seed: 7
 ---
+# never_written records.lost.unconfirmed batch
+duration: 5 s
+runs: 1
+cluster: {brokers: 3, controllers: 1, hardware: container}
+topics: [{name: t, partitions: 1, replication_factor: 3}]
+producers: [{name: p, topic: t, rate: 20/s, record_size: 200 B, client: kafka-python, client_version: "2.3.3", config: {acks: 0}}]
+---
 # never_appended records.lost.unconfirmed batch,flow
 duration: 20 s
 drain: 30 s
