@@ -11,10 +11,12 @@ import (
 	"runtime"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/kafkasim/kafkasim"
+	"github.com/kafkasim/kafkasim/harness/smallcopy"
 	"github.com/kafkasim/kafkasim/harness/verifier"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -31,9 +33,10 @@ type verifyOptions struct {
 	// scenario suite to verify, from scenarios.Suites; "" to verify the scenarios in the arguments
 	suiteName           string
 	seed                uint64
-	seriesCount         int // number of scenarios in the generated suite
+	seriesCount         int // number of cases in a series
 	measuredRepetitions int
 	maxRetries          int
+	isMaxRetriesSet     bool
 	simulatedRunCount   int
 	model               string // the model that predicts: batch or flow
 	kafkaImage          string
@@ -73,6 +76,8 @@ func (s *session) verifyCommand() *cobra.Command {
 			"the measurements with the predictions, per metric and overall.\n\n" +
 			"The requirements are those of `kafkasim measure`, and the machine must be idle. One scenario takes " +
 			"about five minutes, including two for the calibration.\n\n" +
+			"A scenario that is too large or too long for one machine is replaced by a small copy, and the report " +
+			"lists what was scaled. A copy's disturbed repetitions are retried only with --repeat-disturbed.\n\n" +
 			"A metric fails only if a measured value is outside its prediction interval by more than 1 % of the " +
 			"nearest limit. For a ratio such as availability, the margin is 1 % of the limit or of its distance " +
 			"from 100 %, whichever is less.\n\n" +
@@ -83,7 +88,8 @@ func (s *session) verifyCommand() *cobra.Command {
 			"--suite generated draws short scenarios with random clients, settings and faults. " +
 			"It saves every repetition " +
 			"in the --keep directory (default generated-SEED), so the same command resumes a series that was " +
-			"stopped.\n\n" +
+			"stopped. --suite losses is resumed in the same way. It runs each sequence once, and once more with the " +
+			"suggested fix. Only the lost records decide its verdict.\n\n" +
 			"Exit codes: 0 the predictions hold; 98 too few measurements to decide; 99 a prediction missed; 104 " +
 			"a scenario is invalid or cannot be measured. A correct model exits with 99 at most 1 time in 20.",
 		Example: "  kafkasim verify leader-crash-acks-1\n" +
@@ -101,8 +107,11 @@ func (s *session) verifyCommand() *cobra.Command {
 			"kafka-python and aiokafka), cloud (zones, links and storage), "+
 			"day (a daily curve, autoscalers and a zone outage), generated (random scenarios, "+
 			"drawn from --seed), java (scenarios with Java clients), kafka3 (Kafka 3.9), librdkafka, "+
+			"losses (sequences of faults from the worst-case search), "+
 			"regions (two clusters and MirrorMaker 2), share (share groups), streams (Kafka Streams) or all")
-	flags.IntVar(&o.seriesCount, "count", defaultSeriesCount, "with --suite generated, draw `N` scenarios")
+	flags.IntVar(&o.seriesCount, "count", defaultSeriesCount,
+		fmt.Sprintf("draw `N` scenarios for --suite generated, or sequences for --suite losses, which has %d",
+			defaultLossCount))
 	flags.IntVar(&o.measuredRepetitions, "repetitions", defaultMeasuredRepetitions,
 		"run each scenario `N` times on real Kafka")
 	flags.IntVar(&o.maxRetries, "repeat-disturbed", 2,
@@ -133,6 +142,7 @@ func (s *session) verifyCommand() *cobra.Command {
 // runVerify sets the defaults that depend on other flags, and verifies the named or generated scenarios.
 func (s *session) runVerify(cmd *cobra.Command, args []string, o *verifyOptions) error {
 	isSet := cmd.Flags().Changed
+	o.isMaxRetriesSet = isSet("repeat-disturbed")
 	names, err := o.scenarioNames(args)
 	if err != nil {
 		return err
@@ -152,35 +162,30 @@ func (s *session) runVerify(cmd *cobra.Command, args []string, o *verifyOptions)
 		}
 	}
 	switch {
-	case o.suiteName == generatedSuite:
-		if !isSet("seed") {
-			o.seed = 1
-		}
-		if !isSet("count") && o.savedMeasurementDir != "" {
-			o.seriesCount = math.MaxInt
-		}
+	case o.isSeries():
+		o.setSeriesDefaults(isSet)
 		return s.verifySeries(cmd.Context(), o)
 	case isSet("count"):
-		return usageError(errors.New("--count applies only to generated scenarios; add --suite generated"))
+		return usageError(errors.New("--count applies only to generated scenarios; add --suite generated or losses"))
 	case isSet("seed"):
 		o.overrides = append(o.overrides, "seed="+strconv.FormatUint(o.seed, 10))
 	}
 	return s.verifyScenarios(cmd.Context(), names, o)
 }
 
-// scenarioNames returns the scenarios to verify: those of --suite, or else the arguments. The generated suite has none.
+// scenarioNames returns the scenarios to verify: those of --suite, or else the arguments. A series has none.
 func (o *verifyOptions) scenarioNames(args []string) ([]string, error) {
 	switch {
 	case o.suiteName != "" && len(args) > 0:
 		return nil, usageError(fmt.Errorf("--suite %s cannot be combined with scenario names; use one or the other",
 			o.suiteName))
 	case o.suiteName != "":
-		if names := scenarios.Suites()[o.suiteName]; names != nil || o.suiteName == generatedSuite {
+		if names := scenarios.Suites()[o.suiteName]; names != nil || o.isSeries() {
 			return names, nil
 		}
 		return nil, usageError(fmt.Errorf(
-			"--suite %s is not valid; use short, clients, cloud, day, generated, java, kafka3, librdkafka, regions, "+
-				"share, streams or all", o.suiteName))
+			"--suite %s is not valid; use short, clients, cloud, day, generated, java, kafka3, librdkafka, losses, "+
+				"regions, share, streams or all", o.suiteName))
 	case len(args) == 0:
 		return nil, usageError(
 			errors.New("missing argument; usage: kafkasim verify FILE|NAME...|--suite SUITE [flags]"),
@@ -234,10 +239,11 @@ func (s *session) verifyScenarios(ctx context.Context, names []string, o *verify
 	if err := o.validate(); err != nil {
 		return err
 	}
-	specs, saved, err := s.readVerifyInputs(names, o)
+	in, err := s.readVerifyInputs(names, o)
 	if err != nil {
 		return err
 	}
+	specs := in.specs
 	out, err := s.createVerifyOutputs(o)
 	if err != nil {
 		return err
@@ -258,7 +264,7 @@ func (s *session) verifyScenarios(ctx context.Context, names []string, o *verify
 		return wrapIfInterrupted(ctx, fmt.Errorf("calibration: %w", err))
 	}
 	v := s.newPredictionVerifier(o, hardware)
-	v.savedMeasurements = saved
+	v.verifyInputs = *in
 	for _, spec := range specs {
 		if err = v.Add(ctx, spec); err != nil {
 			break
@@ -308,54 +314,65 @@ func checkUniqueNames(specs []*scenario.Spec) error {
 	return nil
 }
 
-// readVerifyInputs reads the scenarios to verify. With --measured, it also returns their saved
-// measurements by scenario name.
-func (s *session) readVerifyInputs(names []string, o *verifyOptions) ([]*scenario.Spec, map[string]*result.Set, error) {
+// verifyInputs holds the scenarios to verify. Its maps are keyed by their names.
+type verifyInputs struct {
+	specs             []*scenario.Spec
+	smallCopies       map[string]*verify.SmallCopy
+	savedMeasurements map[string]*result.Set // nil without --measured
+}
+
+// readVerifyInputs reads the scenarios to verify, and replaces those that are too large with small copies. It returns
+// an error if a scenario is listed twice or cannot be verified.
+func (s *session) readVerifyInputs(names []string, o *verifyOptions) (*verifyInputs, error) {
 	if o.savedMeasurementDir != "" {
 		if err := s.findSavedProfile(o); err != nil {
-			return nil, nil, err
+			return nil, err
 		}
 		return s.readSavedMeasurements(names, o)
 	}
 	specs, err := s.readScenariosForRealKafka(names, o.overrides)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	return specs, nil, s.checkVerifiable(specs)
-}
-
-// checkVerifiable returns an error if a scenario is listed twice, or cannot be simulated by the
-// batch model or run on real Kafka.
-func (s *session) checkVerifiable(specs []*scenario.Spec) error {
-	if err := checkUniqueNames(specs); err != nil {
-		return err
-	}
+	in := &verifyInputs{specs: specs, smallCopies: map[string]*verify.SmallCopy{}}
 	var problems []error
-	for _, spec := range specs {
-		err := models.CheckBatchModelSupport(spec)
-		if err == nil {
-			err = s.checkMeasurable(spec)
-		}
+	for i, spec := range specs {
+		small, err := smallcopy.NewIfNeeded(spec, s.checkVerifiable)
 		if err != nil {
 			problems = append(problems, fmt.Errorf("%s: %w", spec.Name, err))
+		} else if small != nil {
+			o.logProgress(s, "%s is too large or too long for one machine, so a small copy is checked:\n  %s",
+				spec.Name, strings.Join(small.Changes, "\n  "))
+			specs[i] = small.Spec
+			in.smallCopies[small.Spec.Name] = describeSmallCopy(spec, small)
 		}
 	}
-	if len(problems) > 0 {
-		return &exitError{exitInvalidInput, errors.Join(problems...)}
+	if err := checkUniqueNames(specs); err != nil {
+		return nil, err
 	}
-	return nil
+	if len(problems) > 0 {
+		return nil, &exitError{exitInvalidInput, errors.Join(problems...)}
+	}
+	return in, nil
+}
+
+// checkVerifiable returns an error if a scenario cannot be simulated by the batch model or run on real Kafka.
+func (s *session) checkVerifiable(spec *scenario.Spec) error {
+	if err := models.CheckBatchModelSupport(spec); err != nil {
+		return err
+	}
+	return s.checkMeasurable(spec)
 }
 
 // A predictionVerifier connects a verifier.Verifier to the session's simulator, testbed and files.
 type predictionVerifier struct {
 	*session
 	verifier.Verifier
-	options  *verifyOptions
-	hardware *calibratedHardware
-	// measurements read from the --measured directory, keyed by scenario name; nil without that flag
-	savedMeasurements map[string]*result.Set
-	series            *verify.Series // nil unless the scenarios were generated
-	discarded         []verify.DiscardedRun
+	verifyInputs
+	options   *verifyOptions
+	hardware  *calibratedHardware
+	series    *verify.Series // nil unless the scenarios were generated
+	discarded []verify.DiscardedRun
 }
 
 func (s *session) newPredictionVerifier(o *verifyOptions, hardware *calibratedHardware) *predictionVerifier {
@@ -385,6 +402,9 @@ func (v *predictionVerifier) measureOrReuse(ctx context.Context, spec *scenario.
 			Scenario: spec.Name, Repetition: w.Number, Kind: verify.RunDisturbed, Reason: w.Detail,
 		})
 		return nil
+	}
+	if v.smallCopies[spec.Name] != nil && !v.options.isMaxRetriesSet {
+		kafka.maxRetries = 0 // A third run would take the command beyond 15 minutes.
 	}
 	return v.measureOnRealKafka(ctx, spec, kafka)
 }

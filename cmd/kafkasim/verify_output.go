@@ -6,6 +6,7 @@ import (
 	"io"
 	"path/filepath"
 
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/reports/verify"
@@ -50,9 +51,12 @@ func (v *predictionVerifier) writeReport(out *verifyOutputs, scenarioCount int) 
 	if err != nil {
 		return exitRuntimeError, err
 	}
-	compared.Series = v.series
+	compared.SetSeries(v.series)
 	if v.options.suiteName == daySuite {
 		compared.Series = verify.ScoreSuite(daySuite, scenarios.Suites()[daySuite], v.Inputs(), v.discarded)
+	}
+	for i := range compared.Scenarios {
+		compared.Scenarios[i].SmallCopy = v.smallCopies[compared.Scenarios[i].Name]
 	}
 
 	writePage := func(w io.Writer) error { return render.WriteVerificationHTML(w, compared) }
@@ -85,8 +89,7 @@ func (v *predictionVerifier) saveArtifacts(compared *verify.Verification) error 
 		// Save the measurement, unless it was read from this same directory.
 		if v.savedMeasurements == nil ||
 			filepath.Clean(v.options.artifactDir) != filepath.Clean(v.options.savedMeasurementDir) {
-			v.files.setResultPartial(in.Measured.Partial)
-			if err := v.writeFile(filepath.Join(dir, "measured.json"), in.Measured.WriteJSON); err != nil {
+			if err := v.saveMeasurement(dir, in.Measured); err != nil {
 				return err
 			}
 		}
@@ -102,6 +105,15 @@ func (v *predictionVerifier) saveArtifacts(compared *verify.Verification) error 
 	// The latest score of a series replaces the previous one.
 	v.files.setResultPartial(compared.Partial && v.series == nil)
 	return v.writeFile(filepath.Join(v.options.artifactDir, "verification.json"), compared.WriteJSON)
+}
+
+// saveMeasurement writes the files that --measured reads to a scenario's folder.
+func (v *predictionVerifier) saveMeasurement(dir string, measured *result.Set) error {
+	v.files.setResultPartial(measured.Partial)
+	if err := v.writeFile(filepath.Join(dir, "measured.json"), measured.WriteJSON); err != nil {
+		return err
+	}
+	return v.saveSmallCopy(dir, measured.Scenario)
 }
 
 // writePlots writes each scenario's plots as SVG and PNG to the --plots directory.

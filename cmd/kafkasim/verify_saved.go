@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"path/filepath"
 
+	"github.com/kafkasim/kafkasim/harness/smallcopy"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/verify"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
@@ -34,34 +35,41 @@ func (s *session) findSavedProfile(o *verifyOptions) error {
 // readSavedMeasurements reads the measurements in the --measured directory and the scenarios that
 // they belong to. Each scenario gets the overrides that it was measured with, followed by the
 // current --set overrides, which affect only the predictions.
-func (s *session) readSavedMeasurements(
-	names []string,
-	o *verifyOptions,
-) ([]*scenario.Spec, map[string]*result.Set, error) {
+func (s *session) readSavedMeasurements(names []string, o *verifyOptions) (*verifyInputs, error) {
 	texts, err := s.readScenarioTexts(names, o.overrides)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	specs, err := s.parseScenarios(texts, scenarioText.parse)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	if err := checkUniqueNames(specs); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	sets := make([]*result.Set, len(texts))
+	smallCopies := map[string]*verify.SmallCopy{}
 	for i := range texts {
-		set, measured, err := s.readSavedMeasurement(filepath.Join(o.savedMeasurementDir,
-			sanitizeFileName(specs[i].Name), "measured.json"), texts[i])
+		name := specs[i].Name
+		small, err := s.useSavedSmallCopy(o.savedMeasurementDir, name, &texts[i])
 		if err != nil {
-			return nil, nil, err
+			return nil, err
+		}
+		if small != nil {
+			name = smallcopy.Name(name)
+			smallCopies[name] = small
+		}
+		set, measured, err := s.readSavedMeasurement(filepath.Join(o.savedMeasurementDir,
+			sanitizeFileName(name), "measured.json"), texts[i])
+		if err != nil {
+			return nil, err
 		}
 		measured.overrides = append(measured.overrides, texts[i].overrides...)
 		sets[i] = set
 		texts[i] = measured
 	}
 	if specs, err = s.parseScenarios(texts, scenarioText.parse); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	saved := map[string]*result.Set{}
 	for i, spec := range specs {
@@ -70,7 +78,7 @@ func (s *session) readSavedMeasurements(
 		spec.SHA256 = sets[i].SpecSHA256
 		saved[spec.Name] = sets[i]
 	}
-	return specs, saved, checkOwnRunsSupport(specs, modelname.Auto)
+	return &verifyInputs{specs, smallCopies, saved}, checkOwnRunsSupport(specs, modelname.Auto)
 }
 
 // readSavedMeasurement reads a scenario's saved measurement, and returns it with the form of t that

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -19,11 +20,39 @@ import (
 )
 
 const (
-	generatedSuite     = "generated"
 	defaultSeriesCount = 40
+	// defaultLossCount leaves 20 sequences if a few turn out to lose nothing in some simulated run.
+	defaultLossCount = 25
+	// defaultLossRunCount is lower than for other suites, because only the median and the range are needed.
+	defaultLossRunCount = 2 * hardwareSampleCount
 )
 
-// A series is one invocation of `kafkasim verify --suite generated`.
+// isSeries reports whether the scenarios of --suite are drawn from a seed.
+func (o *verifyOptions) isSeries() bool {
+	return o.suiteName == string(suite.Generated) || o.suiteName == string(suite.Losses)
+}
+
+// setSeriesDefaults sets the flags whose defaults differ in a series.
+func (o *verifyOptions) setSeriesDefaults(isSet func(flag string) bool) {
+	setDefault := func(flag string, field *int, value int) {
+		if !isSet(flag) {
+			*field = value
+		}
+	}
+	if !isSet("seed") {
+		o.seed = 1
+	}
+	if o.suiteName == string(suite.Losses) {
+		setDefault("count", &o.seriesCount, defaultLossCount)
+		setDefault("repetitions", &o.measuredRepetitions, 1)
+		setDefault("replications", &o.simulatedRunCount, defaultLossRunCount)
+	}
+	if o.savedMeasurementDir != "" {
+		setDefault("count", &o.seriesCount, math.MaxInt)
+	}
+}
+
+// A series is one invocation of `kafkasim verify --suite generated` or `--suite losses`.
 type series struct {
 	*session
 	verifier.Series
@@ -39,6 +68,7 @@ func (s *session) verifySeries(ctx context.Context, o *verifyOptions) error {
 	x := &series{session: s, options: o}
 	x.Series = verifier.Series{
 		Host:        x.host(),
+		Suite:       suite.Suite(o.suiteName),
 		Dir:         o.savedMeasurementDir,
 		Seed:        o.seed,
 		Repetitions: o.measuredRepetitions,
@@ -49,20 +79,20 @@ func (s *session) verifySeries(ctx context.Context, o *verifyOptions) error {
 			return usageError(errors.New("--set cannot change the scenarios of a generated series; " +
 				"add --measured DIR to change only its predictions"))
 		}
-		o.artifactDir = cmp.Or(o.artifactDir, fmt.Sprintf("%s-%d", generatedSuite, o.seed))
+		o.artifactDir = cmp.Or(o.artifactDir, fmt.Sprintf("%s-%d", x.Suite, o.seed))
 		x.Dir = o.artifactDir
 	}
 	out, err := s.createVerifyOutputs(o)
 	if err != nil {
 		return err
 	}
-	if err := x.Load(o.seriesCount, o.savedMeasurementDir == ""); err != nil {
-		return err
+	if err := x.Load(ctx, o.seriesCount, o.savedMeasurementDir == ""); err != nil {
+		return wrapIfInterrupted(ctx, err)
 	}
 	if x.ScenarioCount() == 0 {
 		return usageError(
 			fmt.Errorf("--measured %s has no folder %s; pass the directory and the --seed of a kept series",
-				x.Dir, suite.Name(o.seed, 1)),
+				x.Dir, x.Suite.Names(o.seed, 1)[0]),
 		)
 	}
 	hardware, err := x.hardware(ctx)
@@ -123,7 +153,7 @@ func (x *series) measureUntilInterrupted(ctx context.Context) error {
 	if err := x.Measure(ctx); err != nil || ctx.Err() == nil {
 		return err
 	}
-	command := x.commandFor("--suite", generatedSuite, "--seed", strconv.FormatUint(x.Seed, 10), "--measured", x.Dir)
+	command := x.commandFor("--suite", string(x.Suite), "--seed", strconv.FormatUint(x.Seed, 10), "--measured", x.Dir)
 	return &exitError{
 		exitInterrupted,
 		fmt.Errorf("interrupted after %d of %d repetitions; repeat the command to resume, or score them with: %s",
@@ -133,12 +163,12 @@ func (x *series) measureUntilInterrupted(ctx context.Context) error {
 
 // loadSavedScenario reads the scenario at path, and selects its saved measurement for reuse.
 func (v *predictionVerifier) loadSavedScenario(path string) (*scenario.Spec, error) {
-	specs, saved, err := v.readSavedMeasurements([]string{path}, v.options)
+	in, err := v.readSavedMeasurements([]string{path}, v.options)
 	if err != nil {
 		return nil, err
 	}
-	v.savedMeasurements = saved
-	return specs[0], nil
+	v.verifyInputs = *in
+	return in.specs[0], nil
 }
 
 // keepMisses writes the scenarios with a miss to the folder "misses" of --keep.

@@ -212,3 +212,15 @@ func TestDaySuiteIsScoredAsASeries(t *testing.T) {
 	}
 	score("--measured", dir, "--plane", "flow")
 }
+
+func TestSuiteOfLossesRunsSequenceAndControlOnce(t *testing.T) {
+	effort.SkipIfShort(t)
+	kafka := &fakeSeriesKafka{before: func(string) error { return nil }, disturbs: "losses-5-01/1"}
+	args := []string{"--suite", "losses", "--count", "1", "--keep", t.TempDir()}
+	executeSeries(t.Context(), 9, kafka, args...)
+	resumed := executeSeries(t.Context(), 9, kafka, args...)
+	if want := []string{"losses-5-01/1", "losses-5-01-control/1"}; !slices.Equal(kafka.attempts, want) {
+		t.Errorf("measured %v, want %v", kafka.attempts, want)
+	}
+	golden.File(t, "testdata/verify-losses.golden", resumed.stdout)
+}

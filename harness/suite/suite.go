@@ -5,9 +5,12 @@
 // The package has no list of what can be measured. It draws each part of a scenario again until the
 // parser and the caller's check accept it. The clients and the kinds of faults are drawn first and kept
 // meanwhile, so that those with many restrictions are not drawn less often.
+//
+// In `--suite losses`, the worst-case search chooses the faults instead (losses.go).
 package suite
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -29,8 +32,34 @@ const (
 	longestDrainPeriod = "40 s"
 )
 
-// Name returns the name of a series' scenario. Scenarios are numbered from 1.
-func Name(seed uint64, number int) string { return fmt.Sprintf("generated-%d-%02d", seed, number) }
+// A Suite draws the numbered cases of a series. A case is one scenario, or a scenario and its control.
+type Suite string
+
+// The values of Suite, as --suite names them.
+const (
+	Generated Suite = "generated"
+	Losses    Suite = "losses"
+)
+
+// Names returns the names of a case's scenarios. Cases are numbered from 1.
+func (s Suite) Names(seed uint64, number int) []string {
+	name := fmt.Sprintf("%s-%d-%02d", s, seed, number)
+	if s == Losses {
+		return []string{name, name + "-control"}
+	}
+	return []string{name}
+}
+
+// DrawCase returns the text of each scenario that Names lists. check is that of Draw.
+func (s Suite) DrawCase(
+	ctx context.Context, seed uint64, number int, check func(*scenario.Spec) error,
+) ([]string, error) {
+	if s == Losses {
+		return drawLoss(ctx, seed, number, check)
+	}
+	text, err := Draw(seed, number, check)
+	return []string{text}, err
+}
 
 // Draw returns the text of a series' scenario, which depends only on the arguments. check returns an error
 // for a scenario that cannot be simulated or measured. Draw returns that error if no scenario passes.
@@ -39,7 +68,7 @@ func Draw(seed uint64, number int, check func(*scenario.Spec) error) (text strin
 	for range maxDrawsOfKinds {
 		kinds := g.faultKinds()
 		for range maxDrawsOfClients {
-			d := draft{name: Name(seed, number), seed: seed}
+			d := draft{name: Generated.Names(seed, number)[0], seed: seed}
 			if d, err = g.complete(d, kinds); err == nil {
 				return d.text(), nil
 			}
@@ -113,7 +142,7 @@ func (g *generator) sometimes(p float64, text string) string {
 
 // A draft is a scenario whose parts are YAML in flow style.
 type draft struct {
-	name                              string
+	name, description                 string
 	seed                              uint64
 	cluster, services                 string
 	topics, producers, groups, faults []string
@@ -124,6 +153,9 @@ type draft struct {
 func (d *draft) text() string {
 	var w writer.Writer
 	w.Linef("scenario: %s", d.name)
+	if d.description != "" {
+		w.Lines("description: " + writer.Text(d.description))
+	}
 	w.Linef("seed: %d", d.seed)
 	w.Linef("duration: %d s", max(warmupSeconds, d.lastFaultEnd)+recoverySeconds)
 	w.Linef("warmup: %d s", warmupSeconds)
@@ -133,7 +165,9 @@ func (d *draft) text() string {
 	}
 	w.List("topics", d.topics...)
 	w.List("producers", d.producers...)
-	w.List("consumers", d.groups...)
+	if len(d.groups) > 0 {
+		w.List("consumers", d.groups...)
+	}
 	if len(d.faults) > 0 {
 		w.List("faults", d.faults...)
 	}

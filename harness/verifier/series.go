@@ -24,6 +24,7 @@ import (
 //	measured.json      the finished repetitions together
 type Series struct {
 	Host
+	Suite       suite.Suite
 	Dir         string
 	Seed        uint64
 	Repetitions int // per scenario
@@ -59,36 +60,64 @@ type Attempt struct {
 // ScenarioCount returns the number of scenarios that Load has read or drawn.
 func (x *Series) ScenarioCount() int { return len(x.scenarios) }
 
-// Load reads up to count scenarios. It draws those that the directory lacks if drawsMissing is set,
+// Load reads the scenarios of up to count cases. It draws those that the directory lacks if drawsMissing is set,
 // and otherwise stops at the first of them.
-func (x *Series) Load(count int, drawsMissing bool) error {
+func (x *Series) Load(ctx context.Context, count int, drawsMissing bool) error {
 	for number := 1; number <= count; number++ {
-		name := suite.Name(x.Seed, number)
-		c := &seriesScenario{name: name, dir: filepath.Join(x.Dir, name)}
-		text, err := x.ReadFile(c.scenarioPath())
-		if errors.Is(err, fs.ErrNotExist) {
-			if !drawsMissing {
-				return nil
+		members, err := x.readCase(number)
+		if errors.Is(err, fs.ErrNotExist) && drawsMissing {
+			if err := x.drawCase(ctx, number, count); err != nil {
+				return err
 			}
-			text, err = x.drawScenario(number, c)
+			members, err = x.readCase(number)
 		}
-		if err = cmp.Or(err, x.loadAttempts(c)); err != nil {
+		if errors.Is(err, fs.ErrNotExist) {
+			return nil
+		}
+		if err != nil {
 			return err
 		}
-		c.text = text
-		x.scenarios = append(x.scenarios, c)
+		x.scenarios = append(x.scenarios, members...)
 	}
 	return nil
 }
 
-func (x *Series) drawScenario(number int, c *seriesScenario) ([]byte, error) {
-	text, err := suite.Draw(x.Seed, number, func(spec *scenario.Spec) error {
+func (x *Series) newCase(number int) (members []*seriesScenario) {
+	for i, name := range x.Suite.Names(x.Seed, number) {
+		members = append(members, &seriesScenario{name: name, dir: filepath.Join(x.Dir, name), isControl: i > 0})
+	}
+	return members
+}
+
+func (x *Series) readCase(number int) (members []*seriesScenario, err error) {
+	members = x.newCase(number)
+	for _, c := range members {
+		c.text, err = x.ReadFile(c.scenarioPath())
+		if err = cmp.Or(err, x.loadAttempts(c)); err != nil {
+			return nil, err
+		}
+	}
+	return members, nil
+}
+
+// drawCase writes the scenarios of a case.
+func (x *Series) drawCase(ctx context.Context, number, count int) error {
+	if x.Suite == suite.Losses {
+		x.LogProgress("searching for sequence %d of %d", number, count)
+	}
+	members := x.newCase(number)
+	texts, err := x.Suite.DrawCase(ctx, x.Seed, number, func(spec *scenario.Spec) error {
 		return cmp.Or(models.CheckBatchModelSupport(spec), x.CheckMeasurable(spec))
 	})
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", c.name, err)
+		return fmt.Errorf("%s: %w", members[0].name, err)
 	}
-	return []byte(text), x.writeText(c.scenarioPath(), text)
+	for i, c := range members {
+		if err := x.writeText(c.scenarioPath(), texts[i]); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (x *Series) writeText(path, text string) error {

@@ -32,6 +32,7 @@ const (
 type seriesScenario struct {
 	name, dir   string
 	text        []byte
+	isControl   bool
 	repetitions []*part.PartialResult
 	discarded   []verify.DiscardedRun
 }

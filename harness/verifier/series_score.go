@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim"
+	"github.com/kafkasim/kafkasim/harness/suite"
 	"github.com/kafkasim/kafkasim/internal/formats/writer"
 	"github.com/kafkasim/kafkasim/reports/verify"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -40,7 +41,12 @@ func (x *Series) Score(
 			if err != nil {
 				return err
 			}
-			return v.Add(ctx, spec)
+			err = v.Add(ctx, spec)
+			if err == nil && x.Suite == suite.Losses {
+				summary.Losses = append(summary.Losses,
+					verify.NewLossRuns(spec, &v.inputs[len(v.inputs)-1], c.isControl)...)
+			}
+			return err
 		})
 		switch {
 		case ctx.Err() != nil:

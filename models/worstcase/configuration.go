@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/reduction"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -34,6 +35,8 @@ type configuration struct {
 	layout  *layout
 	zones   []string // those that may fail
 	events  []event
+
+	canInject func([]scenario.Fault) bool // nil if any faults can be; see ReplayOptions
 }
 
 // configurationKey holds the settings that distinguish configurations.
@@ -130,7 +133,7 @@ func (c *configuration) chooseTargets(peak *scenario.Spec, limits scenario.Worst
 		cluster:     c.topic.Cluster,
 		producer:    c.busiest.producer,
 		brokers:     l.targetBrokers(cluster),
-		stripes:     stripesOf(cluster, c.topic.ReplicationFactor),
+		stripes:     reduction.Stripes(cluster, c.topic.ReplicationFactor),
 		activeVoter: batch.FirstActiveVoterIndex(cluster, seedOfFirstRun(l.seed)),
 		timing:      newTiming(&cluster.Config, limits.Duration),
 	}

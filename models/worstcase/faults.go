@@ -3,7 +3,6 @@ package worstcase
 import (
 	"cmp"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -14,7 +13,7 @@ type site struct {
 	spec              *scenario.Spec
 	cluster, producer int      // indexes into spec
 	brokers           []int    // the IDs of the configuration's target brokers in that cluster
-	stripes           []string // by broker index; see stripesOf
+	stripes           []string // by broker index; see reduction.Stripes
 	activeVoter       int      // index of the controller that is active at the start
 	timing            timing
 }
@@ -83,15 +82,6 @@ func voterBrokers(c *scenario.Cluster) (ids []int) {
 		ids = append(ids, i+1)
 	}
 	return ids
-}
-
-// stripesOf divides the brokers into groups that each have about one replica of every partition. These are the racks, if
-// there are any. Otherwise Kafka places a partition's replicas on consecutive brokers.
-func stripesOf(c *scenario.Cluster, replicationFactor int) (stripes []string) {
-	for _, b := range c.Brokers {
-		stripes = append(stripes, cmp.Or(b.Rack, strconv.Itoa(b.ID%replicationFactor)))
-	}
-	return stripes
 }
 
 // serversCutOff returns the brokers and controllers from which a server is cut off. In combined mode, a cut from the

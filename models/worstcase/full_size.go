@@ -7,12 +7,11 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/kafkasim/kafkasim/internal/formats/rewrite"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/models/workload"
+	"github.com/kafkasim/kafkasim/models/reduction"
 	"github.com/kafkasim/kafkasim/scenarios/failure"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -41,11 +40,11 @@ func atPeak(spec *scenario.Spec) (*scenario.Spec, error) {
 	}
 	peaks := map[string]float64{}
 	for i := range spec.Producers {
-		peaks[spec.Producers[i].Name] = peakOf(&spec.Producers[i].Rate, spec.Duration)
+		peaks[spec.Producers[i].Name] = reduction.PeakRate(&spec.Producers[i].Rate, spec.Duration)
 	}
 	holdRatesAtPeak(root.Get("producers"), peaks)
 	for i := range spec.Requests {
-		peaks[spec.Requests[i].Name] = peakOf(&spec.Requests[i].Rate, spec.Duration)
+		peaks[spec.Requests[i].Name] = reduction.PeakRate(&spec.Requests[i].Rate, spec.Duration)
 	}
 	holdRatesAtPeak(root.Get("requests"), peaks)
 	startScaledOut(root.Get("consumers"), spec.Groups)
@@ -55,12 +54,6 @@ func atPeak(spec *scenario.Spec) (*scenario.Spec, error) {
 	}
 	// A comparison may have replaced the seed of the text.
 	return parseWithFilesOf(spec, rewrite.SetSection(text, fmt.Sprintf("seed: %d\n", spec.Seed)))
-}
-
-// peakOf returns the highest rate of a curve, in records per second, even if the run ends before its daily peak.
-func peakOf(c *scenario.RateCurve, duration time.Duration) float64 {
-	withBursts := workload.NewCurve(*c, duration)
-	return max(c.PeakWithoutBursts(), float64(withBursts.MaxRate(0, withBursts.End())))
 }
 
 // holdRatesAtPeak replaces the rate of each entry of a list, and starts a rollout at its last step.
@@ -73,7 +66,7 @@ func holdRatesAtPeak(list *yamltree.Node, peaks map[string]float64) {
 			steps.Items = steps.Items[len(steps.Items)-1:]
 			replaceValue(steps.Items[0], "at", "0 s")
 		}
-		if peak, found := peaks[firstName(entry.Get("name"))]; found {
+		if peak, found := peaks[reduction.FirstName(entry.Get("name"))]; found {
 			replaceValue(entry, "rate", format.DecimalToSixPlaces(peak)+"/s")
 		}
 	}
@@ -92,7 +85,7 @@ func startScaledOut(list *yamltree.Node, groups []scenario.Group) {
 			size = g.MaxMembers()
 		}
 		for _, entry := range list.Items {
-			if firstName(entry.Get("group")) != g.Name {
+			if reduction.FirstName(entry.Get("group")) != g.Name {
 				continue
 			}
 			if entry.Get("members") == nil {
@@ -101,14 +94,6 @@ func startScaledOut(list *yamltree.Node, groups []scenario.Group) {
 			replaceValue(entry, "members", strconv.Itoa(size))
 		}
 	}
-}
-
-// firstName returns the name of a list entry, or of its first copy if it has a count.
-func firstName(name *yamltree.Node) string {
-	if name == nil {
-		return ""
-	}
-	return strings.ReplaceAll(name.Text, "*", "1")
 }
 
 // replaceValue sets a key of a map, if the map has it.

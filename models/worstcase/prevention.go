@@ -3,8 +3,8 @@ package worstcase
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
+	"strconv"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -16,38 +16,49 @@ type remedy struct {
 	name    string
 	metrics []string // the losses that it can prevent
 	apply   func(*scenario.Spec)
+	// override makes the same change in a scenario file. It is nil unless the remedy is one Kafka setting.
+	override *scenario.Override
 }
 
 // remediesFor lists the remedies, the most common first. Unlike the fixes of reports/fixes, they apply to the small
 // copy, where a test takes a hundredth of the time, and any number of them can be combined.
-func remediesFor(t *scenario.Topic) []remedy {
+func remediesFor(c *configuration) []remedy {
+	t := c.topic
 	fromLog := []string{metricname.RecordsTruncated, metricname.RecordsLostUnconfirmed}
+	setting := func(owner, key, value string, apply func(*scenario.Spec)) remedy {
+		return remedy{
+			key + "=" + value, fromLog, apply, &scenario.Override{Path: owner + ".config." + key, Value: value},
+		}
+	}
+	ofTopic := "topics." + t.Name
 	minISR := func(n int) remedy {
-		return remedy{fmt.Sprint("min.insync.replicas=", n), fromLog, func(s *scenario.Spec) {
+		return setting(ofTopic, "min.insync.replicas", strconv.Itoa(n), func(s *scenario.Spec) {
 			s.Topics[0].Config.MinInsyncReplicas = max(n, t.Config.MinInsyncReplicas)
-		}}
+		})
 	}
 	return []remedy{
-		{"acks=all", fromLog, func(s *scenario.Spec) { s.Producers[0].Config.Acks = scenario.AcksAll }},
+		setting("producers."+c.busiest.writer.Name, "acks", "all", func(s *scenario.Spec) {
+			s.Producers[0].Config.Acks = scenario.AcksAll
+		}),
 		minISR(min(2, t.ReplicationFactor)),
-		{"unclean.leader.election.enable=false", fromLog, func(s *scenario.Spec) {
+		setting(ofTopic, "unclean.leader.election.enable", "false", func(s *scenario.Spec) {
 			s.Topics[0].Config.UncleanElection = false
-		}},
-		{"eligible leader replicas (Kafka 4.1 or later)", fromLog, func(s *scenario.Spec) {
+		}),
+		{name: "eligible leader replicas (Kafka 4.1 or later)", metrics: fromLog, apply: func(s *scenario.Spec) {
 			s.Clusters[0].Version = max(s.Clusters[0].Version, scenario.V41)
 			s.Clusters[0].ELR = true
 		}},
 		minISR(t.ReplicationFactor),
-		{"flush.messages=1", fromLog, func(s *scenario.Spec) { s.Topics[0].Config.FlushMessages = 1 }},
+		setting(ofTopic, "flush.messages", "1", func(s *scenario.Spec) { s.Topics[0].Config.FlushMessages = 1 }),
 		{
-			"an outbox that keeps records until they are acknowledged",
-			[]string{metricname.RecordsLostClientCrash},
-			func(s *scenario.Spec) { s.Producers[0].HasOutbox = true },
+			name:    "an outbox that keeps records until they are acknowledged",
+			metrics: []string{metricname.RecordsLostClientCrash},
+			apply:   func(s *scenario.Spec) { s.Producers[0].HasOutbox = true },
 		},
 		{
-			"a producer whose buffer, retries and delivery timeout outlast the faults",
-			[]string{metricname.RecordsLostBuffer, metricname.RecordsLostExpired},
-			func(s *scenario.Spec) {
+			name:    "a producer whose buffer, retries and delivery timeout outlast the faults",
+			metrics: []string{metricname.RecordsLostBuffer, metricname.RecordsLostExpired},
+			apply: func(s *scenario.Spec) {
 				c := &s.Producers[0].Config
 				c.BufferMemory = scenario.Unbounded
 				c.BufferRecords = scenario.Unbounded
@@ -60,7 +71,7 @@ func remediesFor(t *scenario.Topic) []remedy {
 
 // findPrevention returns the settings with which a sequence loses nothing in the small copy, or nil if it finds none. It
 // adds remedies until nothing is lost, and then removes those that are not needed.
-func (s *search) findPrevention(ctx context.Context, small *smallCopy, q sequence, m result.LossMeasure) []string {
+func (s *search) findPrevention(ctx context.Context, small *smallCopy, q sequence, m result.LossMeasure) []remedy {
 	simulate := func(remedies []remedy) trial {
 		return s.simulateChanged(ctx, small, q, func(spec *scenario.Spec) {
 			for _, r := range remedies {
@@ -73,7 +84,7 @@ func (s *search) findPrevention(ctx context.Context, small *smallCopy, q sequenc
 	}
 	var applied []remedy
 	last := simulate(nil)
-	for _, r := range remediesFor(q.on.topic) {
+	for _, r := range remediesFor(q.on) {
 		isLost := func(metric string) bool { return last.set.MaxOrZero(metric) > 0 }
 		if last.losses[m] > 0 && slices.ContainsFunc(r.metrics, isLost) {
 			applied = append(applied, r)
@@ -88,8 +99,11 @@ func (s *search) findPrevention(ctx context.Context, small *smallCopy, q sequenc
 			applied = fewer
 		}
 	}
-	var names []string
-	for _, r := range applied {
+	return applied
+}
+
+func namesOf(remedies []remedy) (names []string) {
+	for _, r := range remedies {
 		names = append(names, r.name)
 	}
 	return names

@@ -88,11 +88,7 @@ func Search(ctx context.Context, spec *scenario.Spec, o Options) (*Outcome, erro
 	}
 	ctx = progress.BeginSearch(ctx, "searching for the worst faults")
 	for n := 1; n <= o.Faults; n++ {
-		b := budgetFor(n, len(s.copies))
-		for _, c := range s.copies {
-			c.search(ctx, n, b)
-		}
-		s.measure(ctx, n, b)
+		s.runStages(ctx, n, budgetFor(n, len(s.copies)))
 	}
 	outcome := s.summarize(progress.Silence(ctx))
 	if s.err != nil {
@@ -129,6 +125,14 @@ func newSearch(spec *scenario.Spec, o Options) (*search, error) {
 		s.expected += work.Units(len(s.copies))*(b.screening+b.extension) + 2*b.fullSize // The last run overshoots.
 	}
 	return s, nil
+}
+
+// runStages runs all stages for the sequences of n faults.
+func (s *search) runStages(ctx context.Context, n int, b budget) {
+	for _, c := range s.copies {
+		c.search(ctx, n, b)
+	}
+	s.measure(ctx, n, b)
 }
 
 // record notes a finished trial, and returns its work.

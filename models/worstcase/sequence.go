@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/reduction"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -135,6 +136,11 @@ func (s sequence) isAllowed() bool {
 			}
 		}
 	}
+	if s.on.canInject != nil {
+		if faults, _ := s.on.faults(s); !s.on.canInject(faults) {
+			return false
+		}
+	}
 	return len(lostDisks) < s.on.topic.ReplicationFactor
 }
 
@@ -150,8 +156,7 @@ const (
 )
 
 func newTiming(c *scenario.BrokerConfig, longest time.Duration) timing {
-	// The leader checks its followers every half of replica.lag.time.max.ms (ReplicaManager.startup).
-	isrShrink := max(c.ReplicaLagTimeMax*3/2, c.SessionTimeout)
+	isrShrink := reduction.ISRShrinkTime(c)
 	return timing{firstAt: time.Minute, longest: longest, session: c.SessionTimeout, isrShrink: isrShrink}
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/reduction"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
@@ -131,20 +132,8 @@ func (c *configuration) copyProducer(rate, instanceScale float64) scenario.Produ
 	p.RecordSize = scenario.RecordSize{Mean: size, P99: size, Fixed: true}
 	realSize := max(1, float64(original.RecordSize.Mean)*p.Config.CompressionRatio)
 	p.Config.CompressionRatio = 1
-	scaleBuffer(&p, 1/instanceScale, float64(size)/realSize/instanceScale)
+	reduction.ScaleBuffer(&p, 1/instanceScale, float64(size)/realSize/instanceScale)
 	return p
-}
-
-// scaleBuffer multiplies the limits of a producer's buffer, but leaves room for a few records.
-func scaleBuffer(p *scenario.Producer, records, bytes float64) {
-	const minRecords, maxLimit = 4, 1 << 50
-	scale := func(limit *int64, factor float64, least int64) {
-		if *limit != scenario.Unbounded {
-			*limit = max(least, int64(min(float64(*limit)*factor, maxLimit)))
-		}
-	}
-	scale(&p.Config.BufferRecords, records, minRecords)
-	scale(&p.Config.BufferMemory, bytes, minRecords*int64(max(p.RecordSize.Mean, p.Config.BatchSize)))
 }
 
 // with returns a copy whose settings are changed by a function.
@@ -173,7 +162,7 @@ func (s *smallCopy) forScreening() *smallCopy {
 				*d = max(time.Duration(float64(*d)*factor), min(*d, recoveryTime))
 			}
 		}
-		scaleBuffer(p, factor, factor)
+		reduction.ScaleBuffer(p, factor, factor)
 	})
 	screening.timing = short
 	return screening

@@ -74,7 +74,7 @@ func (s *search) describeWorst(
 			Subject:              t.on.describeStreams(),
 			Margin:               math.Ceil(marginOf(t, m)),
 			DestroysOlderRecords: t.losses[result.Truncation] > 0 && s.destroysOlderRecords(ctx, small, t.sequence),
-			Prevention:           s.findPrevention(ctx, small, t.sequence, m),
+			Prevention:           namesOf(s.findPrevention(ctx, small, t.sequence, m)),
 		}
 	}
 	if estimated := rank(s.estimates(), m, n); len(estimated) > 0 &&

@@ -87,13 +87,20 @@ func verificationReport(v *verify.Verification) *document {
 	}
 	if v.Series != nil {
 		d.lead = nil
-		d.sections = append(seriesSections(v.Series, v.WithMargin), d.sections...)
+		if v.Series.LossSummary == nil {
+			d.sections = slices.Concat(seriesSections(v.Series, v.WithMargin), irregularRunSections(v.Series),
+				d.sections)
+		} else {
+			d.sections = slices.Concat(lossSuiteSections(v.Series), irregularRunSections(v.Series))
+			d.sections = append(d.sections, warningSection(v.Warnings, nil))
+		}
 	}
 	if v.Series != nil && v.Series.Suite == "" { // Dozens of scenarios would push the series' figures off the screen.
 		for i := range scenarios {
 			scenarios[i].visibility = inPagesOnly
 		}
 	}
+	d.addSmallCopies(v)
 	d.sections = append(d.sections, scenarios...)
 	if c := v.Calibration; c != nil {
 		d.sections = append(d.sections, section{
@@ -105,6 +112,22 @@ func verificationReport(v *verify.Verification) *document {
 		})
 	}
 	return d
+}
+
+// addSmallCopies adds a notice to the verdict for each scenario that was scaled down, and lists the changes first.
+func (d *document) addSmallCopies(v *verify.Verification) {
+	var sections []section
+	for i := range v.Scenarios {
+		if c := v.Scenarios[i].SmallCopy; c != nil {
+			d.verdict.notice = strings.TrimSpace(d.verdict.notice + " " + c.Notice())
+			sections = append(sections, section{
+				id:     fmt.Sprintf("small-copy-%d", i+1),
+				title:  "How " + c.Of + " was scaled",
+				blocks: []block{bullets(styleNormal, c.Changes...)},
+			})
+		}
+	}
+	d.sections = append(sections, d.sections...)
 }
 
 const partialVerificationNotice = "Partial result: some scenarios or runs did not finish."

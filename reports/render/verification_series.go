@@ -9,7 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-// seriesSections returns the figures of a series, its misses, and the runs that it leaves out.
+// seriesSections returns the figures of a series, and its misses.
 func seriesSections(s *verify.Series, withMargin *verify.MarginCoverage) []section {
 	coverage := &table{
 		title:   "values",
@@ -28,23 +28,13 @@ func seriesSections(s *verify.Series, withMargin *verify.MarginCoverage) []secti
 		addRow(s.Groups[i].Name, &s.Groups[i].SeriesCoverage)
 	}
 	addRow("total", &s.Total)
-	var underestimates, others, discarded []string
+	var underestimates, others []string
 	for i := range s.Misses {
 		if m := &s.Misses[i]; m.IsUnderestimate {
 			underestimates = append(underestimates, m.Scenario+": "+m.Describe())
 		} else {
 			others = append(others, m.Scenario+": "+m.Describe())
 		}
-	}
-	for _, d := range s.Discarded {
-		discarded = append(discarded,
-			fmt.Sprintf("%s, repetition %d, %s: %s", d.Scenario, d.Repetition, d.Kind, d.Reason))
-	}
-	var flawed []block
-	if len(s.Flawed) > 0 {
-		flawed = []block{bullets(styleWarning, describeScenarioProblems(s.Flawed)...), faintParagraph(fmt.Sprintf(
-			"Without the disturbed runs and the zeros, %s values are inside their intervals.",
-			describeCoverageCount(s.Total.Undisturbed)))}
 	}
 	source := fmt.Sprint("seed ", s.Seed)
 	if s.Suite != "" {
@@ -67,6 +57,23 @@ func seriesSections(s *verify.Series, withMargin *verify.MarginCoverage) []secti
 			blocks: []block{bullets(styleNormal, underestimates...)},
 		},
 		{id: "misses", title: "Other values outside their intervals", blocks: []block{bullets(styleNormal, others...)}},
+	}
+}
+
+// irregularRunSections returns the runs of a series that were disturbed or left out.
+func irregularRunSections(s *verify.Series) []section {
+	var discarded []string
+	for _, d := range s.Discarded {
+		discarded = append(discarded,
+			fmt.Sprintf("%s, repetition %d, %s: %s", d.Scenario, d.Repetition, d.Kind, d.Reason))
+	}
+	var flawed []block
+	if len(s.Flawed) > 0 {
+		flawed = []block{bullets(styleWarning, describeScenarioProblems(s.Flawed)...), faintParagraph(fmt.Sprintf(
+			"Without the disturbed runs and the zeros, %s values are inside their intervals.",
+			describeCoverageCount(s.Total.Undisturbed)))}
+	}
+	return []section{
 		{id: "flawed", title: "Runs that count despite a disturbance or a skipped fault", blocks: flawed},
 		{id: "discarded", title: "Discarded runs", blocks: []block{bullets(styleWarning, discarded...)}},
 		{

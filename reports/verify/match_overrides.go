@@ -17,10 +17,7 @@ func MatchOverrides(
 	original []scenario.Override,
 	parse func([]scenario.Override) *scenario.Spec,
 ) (changes []scenario.Override, found bool) {
-	wasMeasured := func(spec *scenario.Spec) bool {
-		return spec != nil &&
-			(measured.SpecSHA256 == spec.SHA256 || slices.Contains(spec.FormerHashes(), measured.SpecSHA256))
-	}
+	wasMeasured := func(spec *scenario.Spec) bool { return HasHash(spec, measured.SpecSHA256) }
 	unseeded := slices.DeleteFunc(slices.Clone(original), func(o scenario.Override) bool { return o.Path == "seed" })
 	for _, defaults := range listFormerDefaults(parse(original)) {
 		changes := slices.Concat(unseeded, defaults)
@@ -35,6 +32,11 @@ func MatchOverrides(
 		return changes, true
 	}
 	return nil, false
+}
+
+// HasHash reports whether a scenario has a hash, or had it in an earlier release. spec may be nil.
+func HasHash(spec *scenario.Spec, hash string) bool {
+	return spec != nil && (hash == spec.SHA256 || slices.Contains(spec.FormerHashes(), hash))
 }
 
 // listFormerDefaults returns each combination of former defaults with which a scenario may have been measured,

@@ -39,6 +39,10 @@ type Series struct {
 	NotCompared []ScenarioProblem `json:"not_compared"`
 	// Flawed lists the warnings of measurements that count although they were disturbed or a fault was skipped.
 	Flawed []ScenarioProblem `json:"flawed,omitempty"`
+
+	// Only the suite of losses has the following fields.
+	Losses      []LossRun    `json:"losses,omitempty"`
+	LossSummary *LossSummary `json:"loss_summary,omitempty"`
 }
 
 // SeriesCoverage describes the measured values of some metrics and their prediction intervals.

@@ -167,7 +167,22 @@ type ScenarioResult struct {
 	// data for the report's plots; nil in files written by older versions
 	PlotData *PlotData `json:"picture,omitempty"`
 
+	SmallCopy *SmallCopy `json:"small_copy,omitempty"` // nil unless the scenario is a copy of a larger one
+
 	StoredFacts *ScenarioFacts `json:"facts,omitempty"` // nil in files written by older versions; use Facts
+}
+
+// A SmallCopy identifies the scenario for which a smaller one was verified, and lists their differences.
+type SmallCopy struct {
+	Of         string   `json:"of"`
+	SpecSHA256 string   `json:"spec_sha256"` // of the original, with Overrides
+	Overrides  []string `json:"overrides,omitempty"`
+	Changes    []string `json:"changes"`
+}
+
+// Notice states which scenario was checked.
+func (c *SmallCopy) Notice() string {
+	return "Only a small copy of " + c.Of + " was checked, not the scenario at its full size."
 }
 
 // ScenarioFacts records what the sentences of a ScenarioResult state, so that reports need not search them.

@@ -1,0 +1,43 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestVerifyChecksAndKeepsSmallCopyOfLongScenario(t *testing.T) {
+	t.Parallel()
+	p := fakeProgram()
+	got, dir := executeVerify(t, p, "--set", "duration=24 h", "--runs", "40", "--quiet", "--keep", "$DIR/kept",
+		"--report", "$DIR/page.html", "--markdown", "$DIR/page.md")
+	if got.exitCode != exitOK {
+		t.Fatalf("%+v", got)
+	}
+	kept := filepath.Join(dir, "kept")
+	first := parseVerification(t, mustReadFile(t, filepath.Join(kept, "verification.json"))).Scenarios[0]
+	for _, output := range []string{got.stdout, mustReadFile(t, dir+"/page.html"), mustReadFile(t, dir+"/page.md")} {
+		if !strings.Contains(output, first.SmallCopy.Notice()) ||
+			!strings.Contains(output, first.SmallCopy.Changes[0]) {
+			t.Errorf("the output does not describe the copy:\n%.2000s", output)
+		}
+	}
+
+	p.measureOnRealKafka = nil
+	args := []string{"--measured", kept, "--hardware", "any", "--runs", "40", "--json", "-"}
+	got, _ = executeVerify(t, p, args...)
+	again := parseVerification(t, got.stdout).Scenarios[0]
+	if again.SpecSHA256 != first.SpecSHA256 || !slices.Equal(again.SmallCopy.Changes, first.SmallCopy.Changes) {
+		t.Errorf("--measured scored %+v, want %+v", again.SmallCopy, first.SmallCopy)
+	}
+
+	origin := filepath.Join(kept, first.Name, smallCopyOriginFile)
+	if err := os.WriteFile(origin, []byte(`{"spec_sha256": "other"}`), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if got, _ = executeVerify(t, p, args...); got.exitCode != exitRuntimeError {
+		t.Errorf("the copy of another scenario was accepted: %+v", got)
+	}
+}

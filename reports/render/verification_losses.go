@@ -1,0 +1,71 @@
+package render
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/kafkasim/kafkasim/reports/verify"
+	"github.com/kafkasim/kafkasim/sim/format"
+)
+
+// lossSuiteSections returns the goals of the suite of losses, and the figures and faults of each run.
+func lossSuiteSections(s *verify.Series) []section {
+	runs := &table{
+		title:   "acknowledged records lost",
+		headers: []columnHeader{{"measured", 0}, {"predicted", 0}, {"range", 2}, {"bound", 1}, {"result", 0}},
+	}
+	var findings, sequences []string
+	for i := range s.Losses {
+		r := &s.Losses[i]
+		label, rowStyle := judgeLossRun(r)
+		runs.rows = append(runs.rows, tableRow{name: r.Scenario, style: rowStyle, cells: []string{
+			format.WholeNumber(float64(r.Measured)),
+			format.WholeNumber(float64(r.Median)),
+			format.Range(float64(r.Least), float64(r.Most), ""),
+			format.WholeNumber(float64(r.Bound)),
+			label,
+		}})
+		for _, text := range slices.Concat(r.AboveBounds, r.Unpredicted) {
+			findings = append(findings, r.Scenario+": "+text)
+		}
+		sequences = append(sequences, r.Scenario+": "+r.Description)
+	}
+	return []section{
+		{id: "losses", title: fmt.Sprint("Losses of seed ", s.Seed), blocks: []block{lossSuiteGoals(s), runs}},
+		{id: "unexpected", title: "Unexpected losses", blocks: []block{bullets(styleWarning, findings...)}},
+		{id: "sequences", title: "Sequences", blocks: []block{bullets(styleNormal, slices.Compact(sequences)...)}},
+	}
+}
+
+func judgeLossRun(r *verify.LossRun) (string, style) {
+	switch {
+	case len(r.AboveBounds) > 0:
+		return "above a bound", styleError
+	case !r.IsCertain() && !r.IsSafeControl():
+		return "not counted", styleFaint
+	case r.IsConfirmed():
+		return "confirmed", styleNormal
+	}
+	return "missed", styleError
+}
+
+func lossSuiteGoals(series *verify.Series) outcomeList {
+	s := series.LossSummary
+	return outcomeList{
+		goalOutcome(s.HasEnoughConfirmed(),
+			fmt.Sprintf("%s of the sequences that lose acknowledged records in every simulated run do so on "+
+				"real Kafka, "+
+				"within a factor of %g or %d records",
+				format.WholePercent(verify.MinConfirmedShare), verify.LossFactor, verify.LossRecords),
+			fmt.Sprintf("observed %d of %d", s.Confirmed, s.Certain)),
+		goalOutcome(s.Bounded > 0 && s.AboveBound == 0, "no real run exceeds a calculated bound",
+			fmt.Sprintf("observed %d of %s with a bound", s.AboveBound, format.Count(s.Bounded, "run"))),
+		goalOutcome(s.SafeControls > 0 && s.FailedControls == 0,
+			"no control that is predicted to lose nothing loses a record",
+			fmt.Sprintf("observed %d of %d", s.FailedControls, s.SafeControls)),
+		goalOutcome(len(series.NotCompared) == 0, "every scenario is compared",
+			fmt.Sprintf("observed %d of %d, with %s",
+				series.ScenarioCount-len(series.NotCompared), series.ScenarioCount,
+				format.Count(len(series.Discarded), "discarded run"))),
+	}
+}

@@ -1,0 +1,197 @@
+package verify
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/models/guarantee"
+	"github.com/kafkasim/kafkasim/models/lossbound"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/stats"
+)
+
+// A real loss confirms a prediction if it is within LossFactor or LossRecords of the predicted median.
+// MinConfirmedShare of the losses that are predicted for every run must be confirmed.
+const (
+	LossFactor        = 1.5
+	LossRecords       = 100
+	MinConfirmedShare = 0.9
+)
+
+// A LossRun is one run on real Kafka of a sequence from the worst-case search, or of its control.
+type LossRun struct {
+	Scenario    string `json:"scenario"`
+	Description string `json:"description"`
+	IsControl   bool   `json:"control,omitempty"`
+
+	// The following figures are records.lost.acked.
+	Measured result.Figure `json:"measured"`
+	Least    result.Figure `json:"predicted_min"`
+	Median   result.Figure `json:"predicted_median"`
+	Most     result.Figure `json:"predicted_max"`
+	Bound    result.Figure `json:"bound"` // the lowest that applies
+
+	AboveBounds []string `json:"above_bounds,omitempty"` // describes each loss that exceeds a bound
+	Unpredicted []string `json:"unpredicted,omitempty"`  // describes each kind of loss that no simulated run has
+}
+
+// A LossSummary counts the runs of the suite of losses.
+type LossSummary struct {
+	Certain        int `json:"certain"`   // of sequences that lose acknowledged records in every simulated run
+	Confirmed      int `json:"confirmed"` // of Certain
+	Bounded        int `json:"bounded"`   // with a calculated bound
+	AboveBound     int `json:"above_bound"`
+	SafeControls   int `json:"safe_controls"`   // of controls that lose acknowledged records in no simulated run
+	FailedControls int `json:"failed_controls"` // of SafeControls, with an unpredicted loss of any kind
+}
+
+// A lossLimit is a calculated bound on the sum of some metrics.
+type lossLimit struct {
+	guarantee.Bound
+	metrics []string
+}
+
+// lossLimits returns the known bounds for a scenario's own faults, and for any faults of that number and length.
+func lossLimits(spec *scenario.Spec) []lossLimit {
+	budget := lossbound.FaultBudget{Faults: len(spec.Faults)}
+	for i := range spec.Faults {
+		budget.Duration = max(budget.Duration, spec.Faults[i].Duration)
+	}
+	worst := lossbound.ForAnyFaults(spec, budget)
+	limits := []lossLimit{
+		{worst.Acked, result.AckedLoss.CountedMetrics()},
+		{worst.Truncated, result.Truncation.CountedMetrics()},
+		{worst.Total, result.TotalLoss.CountedMetrics()},
+	}
+	for _, b := range lossbound.ForScenario(spec) {
+		if slices.Contains(result.LostRecordMetricNames, b.Metric) {
+			limits = append(limits, lossLimit{b, []string{b.Metric}})
+		}
+	}
+	return slices.DeleteFunc(limits, func(l lossLimit) bool { return !l.Known })
+}
+
+// NewLossRuns compares each repetition's losses with the prediction and the calculated bounds.
+func NewLossRuns(spec *scenario.Spec, in *ScenarioInput, isControl bool) (runs []LossRun) {
+	predicted := in.predictedCounts(metricname.RecordsLostAcked)
+	limits := lossLimits(spec)
+	for i, measured := range statisticValuesPerRun(in.Measured, metricname.RecordsLostAcked, "value") {
+		r := LossRun{
+			Scenario:    spec.Name,
+			Description: spec.Description,
+			IsControl:   isControl,
+			Measured:    result.Figure(measured),
+			Least:       result.Figure(predicted[0]),
+			Median:      result.Figure(stats.Median(predicted)),
+			Most:        result.Figure(predicted[len(predicted)-1]),
+			Bound:       result.UnknownFigure(),
+		}
+		for _, l := range limits {
+			r.checkLimit(&l, countInRun(in.Measured, i, l.metrics...))
+		}
+		for _, name := range slices.Concat(result.LostRecordMetricNames, result.Truncation.CountedMetrics()) {
+			if lost := countInRun(in.Measured, i, name); lost > 0 && sum(in.predictedCounts(name)) == 0 {
+				r.Unpredicted = append(r.Unpredicted, name+" was "+format.Number(lost)+", and 0 in every simulated run")
+			}
+		}
+		runs = append(runs, r)
+	}
+	return runs
+}
+
+func (r *LossRun) checkLimit(l *lossLimit, lost float64) {
+	bound := math.Ceil(l.Value)
+	if lost > bound {
+		r.AboveBounds = append(r.AboveBounds, fmt.Sprintf("%s was %s, above its bound of %s",
+			strings.Join(l.metrics, " + "), format.Number(lost), format.Number(bound)))
+	}
+	if slices.Equal(l.metrics, result.AckedLoss.CountedMetrics()) && !(float64(r.Bound) <= bound) {
+		r.Bound = result.Figure(bound)
+	}
+}
+
+// predictedCounts returns a metric's value in each simulated run, in ascending order.
+func (in *ScenarioInput) predictedCounts(metric string) (counts []float64) {
+	for _, set := range in.Predicted {
+		for run := range set.Replications {
+			counts = append(counts, countInRun(set, run, metric))
+		}
+	}
+	slices.Sort(counts)
+	return counts
+}
+
+// countInRun returns the sum of those metrics that a run has.
+func countInRun(set *result.Set, run int, metrics ...string) (count float64) {
+	for _, name := range metrics {
+		if values := statisticValuesPerRun(set, name, "value"); run < len(values) && !math.IsNaN(values[run]) {
+			count += values[run]
+		}
+	}
+	return count
+}
+
+// IsCertain reports whether r is a sequence that loses acknowledged records in every simulated run.
+func (r *LossRun) IsCertain() bool { return !r.IsControl && r.Least > 0 }
+
+// IsSafeControl reports whether r is a control that loses acknowledged records in no simulated run.
+func (r *LossRun) IsSafeControl() bool { return r.IsControl && r.Most == 0 }
+
+// IsConfirmed reports whether a sequence lost about the predicted number of records, or a control had no unpredicted
+// loss.
+func (r *LossRun) IsConfirmed() bool {
+	if r.IsControl {
+		return r.Measured.Known() && len(r.Unpredicted) == 0
+	}
+	low, high := min(r.Measured, r.Median), max(r.Measured, r.Median)
+	return low > 0 && high <= max(LossFactor*low, low+LossRecords)
+}
+
+// HasEnoughConfirmed reports whether MinConfirmedShare of the certain losses are confirmed.
+func (s *LossSummary) HasEnoughConfirmed() bool {
+	return float64(s.Confirmed)/float64(s.Certain) >= MinConfirmedShare
+}
+
+func summarizeLosses(runs []LossRun) *LossSummary {
+	count := func(matches func(*LossRun) bool) (n int) {
+		for i := range runs {
+			if matches(&runs[i]) {
+				n++
+			}
+		}
+		return n
+	}
+	return &LossSummary{
+		Certain:        count((*LossRun).IsCertain),
+		Confirmed:      count(func(r *LossRun) bool { return r.IsCertain() && r.IsConfirmed() }),
+		Bounded:        count(func(r *LossRun) bool { return r.Bound.Known() }),
+		AboveBound:     count(func(r *LossRun) bool { return len(r.AboveBounds) > 0 }),
+		SafeControls:   count((*LossRun).IsSafeControl),
+		FailedControls: count(func(r *LossRun) bool { return r.IsSafeControl() && !r.IsConfirmed() }),
+	}
+}
+
+// SetSeries adds the figures of a series, which may be nil. In the suite of losses they replace the verdict, because
+// one repetition is too few for the tests of the intervals.
+func (v *Verification) SetSeries(series *Series) {
+	v.Series = series
+	if series == nil || len(series.Losses) == 0 {
+		return
+	}
+	s := summarizeLosses(series.Losses)
+	series.LossSummary = s
+	switch {
+	case s.AboveBound > 0, s.FailedControls > 0, s.Certain > 0 && !s.HasEnoughConfirmed():
+		v.Verdict = Fail
+	case s.Certain == 0, s.SafeControls == 0, s.Bounded == 0, len(series.NotCompared) > 0:
+		v.Verdict = NoData
+	default:
+		v.Verdict = Pass
+	}
+	v.Explanation = []string{"Only the lost records decide the verdict of this suite."}
+}
