@@ -168,7 +168,7 @@ func (a *runAnalyzer) checkWatermarkGaps() {
 	worstPartition := Partition{}
 	gapStart := scenarioTime(0)
 	a.forEachPartition(func(at Partition, p *partitionLedger) {
-		if gap, from := p.longestWatermarkGap(a.runEnd); gap > worst && !a.hasSlowCPU(from, from+gap) {
+		if gap, from := a.longestWatermarkGap(p); gap > worst {
 			worst = gap
 			worstPartition = at
 			gapStart = from
@@ -190,18 +190,18 @@ func (a *runAnalyzer) hasSlowCPU(from, to scenarioTime) bool {
 }
 
 // longestWatermarkGap returns the length and start of the longest time without a high watermark
-// sample from a responsive leader.
+// sample from a responsive leader, outside slow_cpu faults.
 //
 // The wait for the first sample after a leader change or recovery does not count. A new leader
 // rejects offset requests until its followers have fetched in its epoch (kafka.md A.4). The client
 // also needs a moment to reconnect to a recovered leader.
-func (p *partitionLedger) longestWatermarkGap(end scenarioTime) (longest, from scenarioTime) {
+func (a *runAnalyzer) longestWatermarkGap(p *partitionLedger) (longest, from scenarioTime) {
 	for i := range p.stateIntervals {
 		s := &p.stateIntervals[i]
 		if s.leaderUnresponsive {
 			continue
 		}
-		until := end
+		until := a.runEnd
 		if i+1 < len(p.stateIntervals) {
 			until = p.stateIntervals[i+1].startTime
 		}
@@ -209,7 +209,7 @@ func (p *partitionLedger) longestWatermarkGap(end scenarioTime) (longest, from s
 		hasSample := i == 0 ||
 			(!p.stateIntervals[i-1].leaderUnresponsive && p.stateIntervals[i-1].leaderEpoch == s.leaderEpoch)
 		addSample := func(at scenarioTime) {
-			if hasSample && at-last > longest {
+			if hasSample && at-last > longest && !a.hasSlowCPU(last, at) {
 				longest = at - last
 				from = last
 			}

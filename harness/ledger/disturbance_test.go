@@ -110,6 +110,19 @@ func TestWatermarkGapDuringFailoverProducesNoWarning(t *testing.T) {
 	}
 }
 
+func TestSlowCPUExplainsOnlyTheWatermarkGapsThatOverlapIt(t *testing.T) {
+	t.Parallel()
+	for otherGap, want := range map[time.Duration]int{0: 0, millis(1200): 1} {
+		s := newBasicRun(t, "1", "[{at: 6 s, kind: slow_cpu, target: broker 1, factor: 50}]")
+		s.addFault(6*time.Second, 0, 1)
+		s.removeWatermarks(3*time.Second, 3*time.Second+otherGap)
+		s.removeWatermarks(6*time.Second, 9*time.Second)
+		if got := s.analyzeWithIdleClients(); len(got.Warnings) != want {
+			t.Errorf("with an earlier gap of %v, the warnings are %q, want %d", otherGap, got.Warnings, want)
+		}
+	}
+}
+
 func TestBrokerUsageMetrics(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "1", "[]")
