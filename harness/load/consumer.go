@@ -80,10 +80,11 @@ func (r *clientRunner) runConsumer(ctx context.Context) error {
 // transaction.
 func (m *consumer) isTransactional() bool { return m.group.Delivery == scenario.ExactlyOnce }
 
-// awaitStartDelay waits until the consumer may start its client.
+// awaitStartDelay waits until the consumer may start its client, or has to shut down.
 func (m *consumer) awaitStartDelay(ctx context.Context) {
 	select {
 	case <-time.After(m.processConfig.startDelay()):
+	case <-m.shutdownRequested:
 	case <-ctx.Done():
 	}
 }

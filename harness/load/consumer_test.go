@@ -408,3 +408,14 @@ func TestClientProcessRejectsInvalidConfig(t *testing.T) {
 		}
 	}
 }
+
+func TestConsumerShutsDownDuringItsStartup(t *testing.T) {
+	t.Parallel()
+	spec := specWithClients(t, consumerGroupYAML("protocol: eager", "time: 0.1 ms"))
+	config := newTestProcessConfig(t, spec, startFakeCluster(t), journal.RoleConsumer)
+	config.JoinAt = time.Now().Add(time.Hour)
+	entries := startInProcessClient(t, config).shutDown().Entries
+	if !hasAtLeastEntries(1, journal.ShutdownCompleted)(entries) {
+		t.Errorf("the journal has no clean shutdown: %v", entries)
+	}
+}
