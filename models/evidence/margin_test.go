@@ -34,3 +34,12 @@ func TestMissesInFewScenariosAreLessSignificant(t *testing.T) {
 		}
 	}
 }
+
+func TestPoorShareOfFewScenariosMissesTheTarget(t *testing.T) {
+	t.Parallel()
+	misses := slices.Repeat([]Excess{{Unit: "s", Measured: 14, UpperEnd: 10}}, 9)
+	scores := []Score{{ValueCount: 10, Excesses: misses}, {ValueCount: 10, Excesses: misses[:5]}}
+	if got := Margin(1.3).ShareOf(scores); got.MeetsTarget() {
+		t.Errorf("%+v meets the target", got)
+	}
+}

@@ -21,11 +21,15 @@ type Excess struct {
 	UpperEnd float64 `json:"high"`
 }
 
+// minScenariosForLimit is the number of scenarios from which a Share has an UpperLimit. With fewer, the limit is so
+// wide that a poor share could meet the target.
+const minScenariosForLimit = 10
+
 // A Share is the part of the measured values that a margin covers.
 type Share struct {
 	ValueCount   int `json:"values"`
 	CoveredCount int `json:"covered"`
-	// UpperLimit is the share's one-sided 95 % confidence limit. It is unknown with a single scenario.
+	// UpperLimit is the share's one-sided 95 % confidence limit. It is unknown with too few scenarios.
 	UpperLimit result.Figure `json:"upper_limit"`
 }
 
@@ -64,7 +68,7 @@ func shareWithin(scores []Score, marginAt func(i int) Margin) Share {
 		covered = append(covered, float64(count))
 		all = append(all, float64(score.ValueCount))
 	}
-	if len(all) > 1 {
+	if len(all) >= minScenariosForLimit {
 		share.UpperLimit = result.Figure(min(1, stats.RatioInterval(covered, all, twoSidedConfidence).High))
 	}
 	return share
