@@ -20,8 +20,9 @@ export CGO_ENABLED GOFLAGS
 GO := GOGC=400 go
 
 LINT := GOGC=400 '$(CURDIR)/bin/golangci-lint'
-# harness/clients/goclient is a module of its own, so the linter has to run in its folder.
-GOCLIENT_LINT := cd harness/clients/goclient && $(LINT)
+# This program has a module file of its own. The linter's calls of go accept -modfile only beside -mod.
+GOCLIENT := ./harness/clients/goclient
+GOCLIENT_LINT := GOFLAGS="$$GOFLAGS -mod=readonly -modfile=$(GOCLIENT)/goclient.mod" $(LINT)
 
 # $(call announce,PROGRAM) explains the wait if the program has not been built before.
 announce = [ -e $(1) ] || echo 'Building $(1). The first build takes a few minutes.' >&2
@@ -94,7 +95,7 @@ check: lint ## run the Go linters and the quick tests
 test: ## run all tests except those on real Kafka
 	$(PARALLEL_TEST) -timeout 40m -skip '^TestReal' ./cmd/kafkasim ./models/agreement ./models ./models/batch ./...
 
-real: ## run the tests on real Kafka (needs make kafka-image)
+real: ## run the tests on real Kafka (needs Docker)
 	KAFKASIM_REQUIRE_KAFKA=1 go test -vet=off -timeout 40m -run '^TestReal' ./harness/...
 
 long: ## run make test with the slow cases and more seeds
@@ -145,14 +146,14 @@ verdicts: ## count the flow model's verdicts on limits around the batch model's 
 
 lint: bin/golangci-lint ## lint the Go code (the first run builds the linter for minutes)
 	$(LINT) run ./...
-	$(GOCLIENT_LINT) run ./...
+	$(GOCLIENT_LINT) run $(GOCLIENT)
 
 lint-python: ## lint and type-check the Python clients (needs Python 3.11)
 	harness/clients/pythonclient/lint.sh
 
 fmt: bin/golangci-lint ## format the Go code
 	$(LINT) fmt ./...
-	$(GOCLIENT_LINT) fmt ./...
+	$(GOCLIENT_LINT) fmt $(GOCLIENT)
 
 WEB_TOOLS := .tools/web/node_modules
 BIOME := $(WEB_TOOLS)/.bin/biome check --config-path .tools/web --error-on-warnings reports/render/player cmd/internal/playground/web harness/clients/nodeclient/*.js
@@ -188,12 +189,9 @@ golden: ## regenerate the golden files; review the diff afterwards
 guide: ## regenerate the output and pictures of docs/guide.md (needs Chromium)
 	KAFKASIM_LONG=1 GOLDEN=update PAGES='$(CURDIR)/docs/images' $(GO) test -vet=off -count=1 ./cmd/kafkasim -run '^TestDocs$$/docs/guide.md'
 
-kafka-image: ## build the test image of KAFKA_VERSION (needs root on Debian)
-	@harness/image/build.sh '$(KAFKA_VERSION)'
-	@harness/clients/javaclient/build.sh '$(KAFKA_VERSION)'
-	@harness/clients/pythonclient/build.sh '$(KAFKA_VERSION)'
-	@harness/clients/goclient/build.sh '$(KAFKA_VERSION)'
-	@harness/clients/nodeclient/build.sh '$(KAFKA_VERSION)'
+kafka-image: ## build the images without an image registry (needs root on Debian)
+	@harness/image/base-images.sh
+	@$(GO) run ./harness/image/prebuild -kafka '$(KAFKA_VERSION)'
 
 # The load is low enough for two slow cores, so this checks Kafka's rules and not the calibration of
 # a busy machine. The accuracy study uses higher loads.

@@ -2,6 +2,9 @@ module github.com/kafkasim/kafkasim
 
 go 1.26.7
 
+// This program has its own dependencies, in goclient.mod.
+ignore ./harness/clients/goclient
+
 require (
 	github.com/Masterminds/sprig/v3 v3.3.0
 	github.com/alecthomas/chroma/v2 v2.27.0

@@ -55,7 +55,7 @@ func (s *session) calibrateCommand() *cobra.Command {
 			"measurement.\n\n" +
 			"Use the profile with `kafkasim verify --hardware FILE`, or in any scenario with --set " +
 			"cluster.hardware=FILE.\n\n" +
-			"Like `kafkasim measure`, this command needs Docker and a Kafka image. It waits until the machine is " +
+			"Like `kafkasim measure`, this command needs Docker. It waits until the machine is " +
 			"idle and takes about two minutes. Do not run other work in the meantime.\n\n" +
 			"With --perf-test, it instead fits the latencies of your own cluster to the output of " +
 			"kafka-producer-perf-test, and needs no Docker. Run that test for some minutes at a fixed --throughput, " +
@@ -189,6 +189,7 @@ func (s *session) readOrTakeMeasurements(ctx context.Context, o *calibrateFlags)
 			includeJavaClients: true,
 			artifactDir:        o.artifactDir,
 			progressLog:        log,
+			progress:           s.newProgressDisplay(&scenario.Spec{Name: "calibration"}, o.quiet),
 		})
 		return []calibrate.Measurement{m}, err
 	}
@@ -299,8 +300,9 @@ func (s *session) hardwareForVerify(ctx context.Context, o verifyCalibrationOpti
 		seed:               o.seed,
 		includeJavaClients: o.includeJavaClients,
 		artifactDir:        o.artifactDir,
-		progressLog:        io.Discard,
-		engineLog:          logFuncWriter(o.reportProgress),
+		progressLog:        logFuncWriter(o.reportProgress),
+		progress:           s.newProgressDisplay(&scenario.Spec{Name: "calibration"}, o.quiet),
+		laterScenarios:     o.scenarios,
 	})
 	restore()
 	if err != nil {

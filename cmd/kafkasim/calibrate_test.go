@@ -230,6 +230,7 @@ func TestVerifySamplesHardwareFromProfile(t *testing.T) {
 		parallelism:         2,
 		artifactDir:         dir,
 		reportProgress:      func(stage string) { stages = append(stages, stage) },
+		quiet:               true,
 	}
 	local, err := s.hardwareForVerify(t.Context(), o)
 	if err != nil {

@@ -159,7 +159,6 @@ func commandStubs() []commandStub {
 		{`^kafka-producer-perf-test.sh `, "it needs a cluster", ""},
 		{`^promtool `, "it needs Prometheus", ""},
 		{`^curl .* http://prometheus:9090/`, "it needs a cluster's Prometheus", ""},
-		{`^make kafka-image$`, "it builds an image of real Kafka", ""},
 		{`^bin/kafkasim verify ([a-z-]+$|--suite (day|generated) )`, "it runs real Kafka", ""},
 		{
 			`^bin/kafkasim verify (docs/examples/day.yaml --keep|--suite losses --seed \d+ --keep) `,

@@ -26,8 +26,10 @@ type realKafkaOptions struct {
 	seed               uint64
 	includeJavaClients bool      // whether a calibration also measures Java clients, if the container image has them
 	artifactDir        string    // directory for raw observations; "" to discard them
-	progressLog        io.Writer // receives progress messages, one line for each stage of the measurement
-	engineLog          io.Writer // receives container engine messages; nil means use progressLog
+	progressLog        io.Writer // receives warnings
+
+	progress       *progressDisplay // not yet started
+	laterScenarios []*scenario.Spec // those that follow a calibration; their requirements are checked before it
 
 	// These fields resume and save a series; see measure.Options.
 	firstRepetition int
@@ -60,9 +62,8 @@ func (s *session) measureCommand() *cobra.Command {
 		Long: "Run a scenario on a real Kafka cluster in containers on this machine, with the scenario's faults " +
 			"and with its real client libraries. Every record is tracked by its own ID. The result has the same " +
 			"metrics as that of `kafkasim run`.\n\n" +
-			"You need Docker, about 3 GiB of free memory and a Kafka image. Clients other than franz-go, " +
-			"and network faults, need " +
-			"the image that `make kafka-image` builds. A network_delay fault also needs Linux and root.\n\n" +
+			"You need Docker and about 3 GiB of free memory. The images of Kafka and the clients are built on " +
+			"first use, which takes a few minutes. A network_delay fault also needs Linux and root.\n\n" +
 			"Each repetition takes the scenario's duration plus about a minute. All containers are removed " +
 			"afterwards.",
 		Example: "  kafkasim measure leader-kill-acks-all --repetitions 3 --json measured.json",
@@ -109,6 +110,7 @@ func (s *session) measureScenario(ctx context.Context, name string, o measureOpt
 	}
 	kafka := realKafkaOptions{
 		image: o.image, repetitions: o.repetitions, seed: spec.Seed, artifactDir: o.artifactDir, progressLog: s.stderr,
+		progress: s.newProgressDisplay(spec, o.quiet),
 	}
 	if o.quiet {
 		kafka.progressLog = io.Discard

@@ -49,6 +49,10 @@ type progressState struct {
 	runsDone, runs int     // runs is 0 after the simulation
 	sample         string  // what the batch model simulates for the flow or yearly model; may be empty
 	hasOnlySteps   bool    // the work has no known size, so the elapsed time replaces the bar
+
+	// A measurement on real Kafka has an estimated end of the current step, and an estimated time after it.
+	stepEnd   time.Time
+	laterTime time.Duration
 }
 
 // silentProgress returns a progressDisplay that shows nothing.
@@ -104,6 +108,8 @@ func (p *progressDisplay) show(now time.Time) {
 	p.mutex.Unlock()
 	switch s := p.session; {
 	case state.phase == progress.Phase{}:
+	case p.style == plainProgress && state.hasOnlySteps:
+		s.logf("%s", state.describeStep(now))
 	case p.style == plainProgress:
 		s.logf("%s: %s, %s", state.name, state.percent(), state.describe(now))
 	case now.Sub(s.startedAt) >= progressBarDelay:
@@ -188,10 +194,36 @@ func (s *session) showSteps(
 	return p, stop
 }
 
-func (p *progressDisplay) setStep(step string) {
+func (p *progressDisplay) setStep(step string) { p.setTimedStep(step, 0, 0) }
+
+// startMeasurement shows the steps of a measurement on real Kafka, until stop is called.
+func (p *progressDisplay) startMeasurement(ctx context.Context) (stop func()) {
+	p.state.hasOnlySteps = true
+	p.state.phaseStartedAt = p.startedAt
+	_, stop = p.start(ctx)
+	return stop
+}
+
+// setTimedStep is like setStep, with estimates of the step's time and of the time after it. Both are 0 if unknown.
+func (p *progressDisplay) setTimedStep(step string, stepTime, laterTime time.Duration) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	p.state.phase.Name = step
+	p.state.laterTime = laterTime
+	p.state.stepEnd = time.Time{}
+	if stepTime+laterTime > 0 {
+		p.state.stepEnd = time.Now().Add(stepTime)
+	}
+}
+
+// describeStep returns the step with the time left, or with the elapsed time if there is no estimate. The time
+// left stops decreasing while a step is overdue.
+func (s *progressState) describeStep(now time.Time) string {
+	if s.stepEnd.IsZero() {
+		return fmt.Sprintf("%s, %d s: %s", s.name, int(now.Sub(s.phaseStartedAt).Seconds()), s.phase.Name)
+	}
+	left := max(time.Second, s.stepEnd.Sub(now)) + s.laterTime
+	return fmt.Sprintf("%s: %s, about %s left", s.name, s.phase.Name, format.RoundedDuration(left.Round(time.Second)))
 }
 
 // percent never returns 100 %, because the phase has not ended.
@@ -220,7 +252,10 @@ func (s *progressState) describe(now time.Time) string {
 
 // bar returns a line that is narrower than the given columns, because a terminal may wrap a full line.
 func (s *progressState) bar(now time.Time, columns int) string {
-	line := fmt.Sprintf("%s, %d s: %s", s.name, int(now.Sub(s.phaseStartedAt).Seconds()), s.phase.Name)
+	line := s.describeStep(now)
+	if excess := utf8.RuneCountInString(line) - (columns - 1); excess > 0 && !s.stepEnd.IsZero() {
+		line = shortenName(s.name, max(1, utf8.RuneCountInString(s.name)-excess)) + line[len(s.name):]
+	}
 	if !s.hasOnlySteps {
 		line = s.layOutBar(now, columns)
 	}

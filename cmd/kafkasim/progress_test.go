@@ -54,3 +54,19 @@ func TestStatusLineIsErasedBeforeOtherOutput(t *testing.T) {
 		t.Errorf("got %q, want %q", terminal.String(), want)
 	}
 }
+
+func TestProgressOfAMeasurementKeepsTheTimeLeft(t *testing.T) {
+	t.Parallel()
+	messages := golden.NewMessages(t)
+	var start time.Time
+	state := progressState{
+		name:         "leader-kill-acks-all",
+		phase:        progress.Phase{Name: "run 1 of 2, load"},
+		hasOnlySteps: true,
+		stepEnd:      start.Add(20 * time.Second),
+		laterTime:    30 * time.Second,
+	}
+	messages.Check(t, "at the start", state.bar(start, 80))
+	messages.Check(t, "overdue", state.bar(start.Add(time.Hour), 80))
+	messages.Check(t, "narrow", state.bar(start, 50))
+}

@@ -26,6 +26,7 @@ const clientSubcommand = "client-process"
 
 // measureKafka runs a scenario on real Kafka in containers.
 func measureKafka(ctx context.Context, spec *scenario.Spec, o realKafkaOptions) (*result.Set, error) {
+	defer o.progress.startMeasurement(ctx)()
 	options, err := o.harnessOptions(ctx, spec)
 	if err != nil {
 		return nil, err
@@ -39,13 +40,20 @@ const idleWaitTimeout = time.Minute
 // measureHealthy runs a fault-free scenario on real Kafka and returns the measurement for a
 // calibration.
 func measureHealthy(ctx context.Context, spec *scenario.Spec, o realKafkaOptions) (calibrate.Measurement, error) {
+	defer o.progress.startMeasurement(ctx)()
 	options, err := o.harnessOptions(ctx, spec)
 	if err != nil {
 		return calibrate.Measurement{}, err
 	}
-	if o.includeJavaClients && options.Image.JavaClientImage != "" {
+	if o.includeJavaClients && options.Image.ClientImage(scenario.Java) != "" {
 		options.JavaCalibrationSpec = calibrate.HealthyJavaScenario()
 	}
+	for _, later := range o.laterScenarios {
+		if _, err := o.resolveImage(ctx, options.Engine, later); err != nil {
+			return calibrate.Measurement{}, err
+		}
+	}
+	o.progress.setStep("waiting until the machine is idle")
 	busy := calibrate.AwaitIdle(ctx, idleWaitTimeout)
 	set, readings, err := measure.RunHealthyCluster(ctx, spec, options)
 	direct := calibrate.HardwareReadings{
@@ -72,15 +80,11 @@ func (o *realKafkaOptions) harnessOptions(ctx context.Context, spec *scenario.Sp
 	if err != nil {
 		return measure.Options{}, err
 	}
-	engineLog := o.engineLog
-	if engineLog == nil {
-		engineLog = o.progressLog
-	}
-	e, err := engine.Connect(ctx, engineLog)
+	e, err := engine.Connect(ctx, o.progressLog)
 	if err != nil {
 		return measure.Options{}, testbedError{err}
 	}
-	kafkaImage, err := image.Resolve(ctx, e.Client(), o.image, image.DefaultKafkaVersion(spec.Clusters[0].Version))
+	kafkaImage, err := o.resolveImage(ctx, e, spec)
 	if err != nil {
 		return measure.Options{}, testbedError{err}
 	}
@@ -102,7 +106,21 @@ func (o *realKafkaOptions) harnessOptions(ctx context.Context, spec *scenario.Sp
 		FirstRepetition: o.firstRepetition,
 		OnRepetition:    o.onRepetition,
 		OnDisturbance:   o.onDisturbance,
+		LaterScenarios:  o.laterScenarios,
+		OnProgress:      func(p measure.Progress) { o.progress.setTimedStep(p.Step, p.StepTime, p.LaterTime) },
 	}, nil
+}
+
+// resolveImage returns the images that spec needs, and builds those that are missing.
+func (o *realKafkaOptions) resolveImage(ctx context.Context, e image.Engine, spec *scenario.Spec) (image.Image, error) {
+	resolver := image.Resolver{
+		Engine:       e,
+		KafkaVersion: image.DefaultKafkaVersion(spec.Clusters[0].Version),
+		BrokerImage:  o.image,
+		Log:          o.progressLog,
+		OnStep:       o.progress.setStep,
+	}
+	return resolver.Resolve(ctx, measure.ContainerLibraries(spec))
 }
 
 // checkMeasurable returns an error if spec cannot be run on real Kafka on this machine.

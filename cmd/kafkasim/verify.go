@@ -259,6 +259,8 @@ func (s *session) verifyScenarios(ctx context.Context, names []string, o *verify
 		}),
 		artifactDir:    joinOptionalDir(o.artifactDir, "calibration"),
 		reportProgress: func(stage string) { o.logProgress(s, "calibration: %s", stage) },
+		quiet:          o.quiet,
+		scenarios:      specs,
 	})
 	if err != nil {
 		return wrapIfInterrupted(ctx, fmt.Errorf("calibration: %w", err))
@@ -417,6 +419,7 @@ func (o *verifyOptions) realKafkaOptions(s *session, spec *scenario.Spec) realKa
 		maxRetries:  o.maxRetries,
 		artifactDir: joinOptionalDir(o.artifactDir, sanitizeFileName(spec.Name)),
 		progressLog: s.stderr,
+		progress:    s.newProgressDisplay(spec, o.quiet),
 		seed:        verifier.MeasurementSeed(spec),
 	}
 	if o.quiet {

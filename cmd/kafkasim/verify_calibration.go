@@ -21,6 +21,8 @@ type verifyCalibrationOptions struct {
 	includeJavaClients  bool   // whether to calibrate Java clients too, because a scenario to verify uses them
 	artifactDir         string
 	reportProgress      func(stage string)
+	quiet               bool
+	scenarios           []*scenario.Spec // those to verify, if they are known
 }
 
 // calibratedHardware is a hardware profile whose uncertainty is represented by a list of randomly

@@ -202,6 +202,7 @@ func (x *series) hardware(ctx context.Context) (*calibratedHardware, error) {
 		includeJavaClients:  true,
 		artifactDir:         dir,
 		reportProgress:      func(stage string) { o.logProgress(x.session, "calibration: %s", stage) },
+		quiet:               o.quiet,
 	})
 }
 

@@ -20,7 +20,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A ContainerClient is a process of harness/clients/javaclient or of one of image.Programs. It runs in its own
+// A ContainerClient is a process of an image.Program. It runs in its own
 // container on the cluster's client network.
 type ContainerClient struct {
 	cluster    *Cluster
@@ -42,19 +42,6 @@ func (c *Cluster) ContainerBootstrapServers() []string {
 	return addresses
 }
 
-// CheckJavaClientImage returns an error if no image with the Java clients is available.
-func (c *Cluster) CheckJavaClientImage() error {
-	if c.options.Image.JavaClientImage != "" {
-		return nil
-	}
-	version := ""
-	if c.options.Image.KafkaVersion != "" {
-		version = " KAFKA_VERSION=" + c.options.Image.KafkaVersion
-	}
-	return fmt.Errorf("the image %s has no Java clients; build one with `make kafka-image%s` (the brokers can still "+
-		"use another image)", c.options.Image.Name, version)
-}
-
 // StartClient starts a client of a library with the workload in file. The file's directory is
 // mounted at the same path in the container. The client is killed when ctx is done, and it exits
 // when the current process exits. It runs in this cluster's region, and reaches remote, unless that
@@ -64,7 +51,8 @@ func (c *Cluster) StartClient(
 ) (*ContainerClient, io.WriteCloser, io.Reader, error) {
 	engineCtx, cancel := detachedContext(ctx)
 	defer cancel()
-	created, err := c.engine.CreateContainer(engineCtx, c.clientRequest(c.clientCommand(library, file), file))
+	request := c.clientRequest(c.options.Image.ClientImage(library), c.clientCommand(library, file), file)
+	created, err := c.engine.CreateContainer(engineCtx, request)
 	if err != nil {
 		return nil, nil, nil, engine.ExplainError(err)
 	}
@@ -111,9 +99,9 @@ func (c *Cluster) clientCommand(library scenario.Client, file string) []string {
 
 // clientRequest returns the container request for a client. The container's standard input is
 // closed when the attached process disconnects.
-func (c *Cluster) clientRequest(command []string, file string) testcontainers.ContainerRequest {
+func (c *Cluster) clientRequest(imageName string, command []string, file string) testcontainers.ContainerRequest {
 	return testcontainers.ContainerRequest{
-		Image: c.options.Image.JavaClientImage, Labels: c.labels(), Entrypoint: command,
+		Image: imageName, Labels: c.labels(), Entrypoint: command,
 		ConfigModifier: func(config *container.Config) {
 			config.User = "0:0"
 			config.OpenStdin = true

@@ -46,7 +46,7 @@ var log4jProperties string
 type Options struct {
 	ContainerEngine *engine.Engine
 	Image           image.Image
-	ProgressLog     io.Writer     // receives progress messages; nil discards them
+	ProgressLog     io.Writer     // receives notes on leftover resources; nil discards them
 	JavaOptions     []string      // JVM options for every node; they override the default JVM options
 	ReadyTimeout    time.Duration // how long to wait for the cluster to be ready; 0 means 2 minutes
 	// SecurityProtocol, if not empty, is the security.protocol of an additional listener named
@@ -56,6 +56,8 @@ type Options struct {
 	ExtraServerProperties map[string]string
 	// CountCrossZone enables CrossZoneTraffic. It needs an image with network tools.
 	CountCrossZone bool
+	// AvoidPacketQueue selects the fallback of InjectPacketLoss; see Limitations.PacketQueue.
+	AvoidPacketQueue bool
 }
 
 // A Cluster is a Kafka cluster running in containers.
@@ -86,6 +88,18 @@ type Cluster struct {
 // ctx is canceled, it leaves no resources behind. Errors are meant for end users and include the
 // last log lines of a broker that failed to start.
 func Start(ctx context.Context, spec *scenario.Spec, clusterIndex int, o Options) (*Cluster, error) {
+	c, err := newCluster(spec, clusterIndex, o)
+	if err != nil {
+		return nil, err
+	}
+	if err := c.start(ctx); err != nil {
+		return nil, errors.Join(err, c.Close())
+	}
+	return c, nil
+}
+
+// newCluster returns a cluster that has no networks or containers yet.
+func newCluster(spec *scenario.Spec, clusterIndex int, o Options) (*Cluster, error) {
 	lay, err := newLayout(&spec.Clusters[clusterIndex])
 	if err != nil {
 		return nil, err
@@ -120,23 +134,18 @@ func Start(ctx context.Context, spec *scenario.Spec, clusterIndex int, o Options
 	if err != nil {
 		return nil, err
 	}
-	c := &Cluster{
+	return &Cluster{
 		engine:       o.ContainerEngine,
 		options:      o,
 		layout:       lay,
 		ownerProcess: process,
 		runID:        randomRunID(),
 		clusterID:    randomClusterID(),
-	}
-	if err := c.start(ctx); err != nil {
-		return nil, errors.Join(err, c.Close())
-	}
-	return c, nil
+	}, nil
 }
 
 // start creates the networks and containers and waits until the cluster is ready.
 func (c *Cluster) start(ctx context.Context) error {
-	began := time.Now()
 	if err := RemoveOrphanedClusters(ctx, c.engine, c.options.ProgressLog); err != nil {
 		return err
 	}
@@ -156,13 +165,7 @@ func (c *Cluster) start(ctx context.Context) error {
 	if err := forEachNode(c.nodes, func(n *Node) error { return n.createKafkaContainer(ctx) }); err != nil {
 		return err
 	}
-	containerTime := time.Since(began)
-	if err := c.AwaitReady(ctx, c.options.ReadyTimeout); err != nil {
-		return err
-	}
-	_, _ = fmt.Fprintf(c.options.ProgressLog, "cluster %s of %d nodes is ready after %.1f s (containers %.1f s)\n",
-		c.runID, len(c.nodes), time.Since(began).Seconds(), containerTime.Seconds())
-	return nil
+	return c.AwaitReady(ctx, c.options.ReadyTimeout)
 }
 
 // BootstrapServers returns the address of every broker for clients on the host.

@@ -44,9 +44,6 @@ func (c *Cluster) delayMatchingPackets(
 	matches map[*Node][]string,
 	added packetDelay,
 ) (*NetworkFault, error) {
-	if err := c.CheckNetworkTools(); err != nil {
-		return nil, err
-	}
 	c.delayMu.Lock()
 	defer c.delayMu.Unlock()
 	queues, err := c.acquireDelayQueues(matches)
@@ -79,12 +76,8 @@ func (c *Cluster) delayMatchingPackets(
 	}}, nil
 }
 
-// CheckDelaySupported returns an error if packets cannot be delayed on this machine. It allows a measurement
-// to be rejected before it starts instead of failing halfway.
-func (c *Cluster) CheckDelaySupported() error {
-	if err := c.CheckNetworkTools(); err != nil {
-		return err
-	}
+// checkDelaySupported returns an error if packets cannot be delayed on this machine.
+func (c *Cluster) checkDelaySupported() error {
 	// Test with NFQUEUE number 0, which is free because real delay queues are numbered from 1.
 	const probeQueueNumber = 0
 	q, err := c.nodes[0].openDelayQueue(probeQueueNumber, "")

@@ -132,7 +132,7 @@ func checkRoundTripTime(t *testing.T, what string, conn net.Conn, want time.Dura
 // and its clients, including on connections that were already open.
 func TestRealDelayAffectsExistingAndNewConnections(t *testing.T) {
 	c := startSidecarsOnly(t, 2)
-	if err := c.CheckDelaySupported(); err != nil {
+	if err := c.checkDelaySupported(); err != nil {
 		t.Fatal(err)
 	}
 	one := c.nodes[0]

@@ -17,8 +17,12 @@ import (
 // temporary directory. It is not reentrant.
 func AcquireMachineLock(ctx context.Context) (release func(), err error) {
 	path := filepath.Join(os.TempDir(), "kafkasim-kafka.lock")
-	//nolint:gosec // other users must be able to open the lock file
-	file, err := os.OpenFile(path, os.O_CREATE|os.O_RDONLY, 0o644)
+	// With fs.protected_regular, Linux rejects O_CREATE for another user's file in /tmp.
+	file, err := os.Open(path)
+	if errors.Is(err, os.ErrNotExist) {
+		//nolint:gosec // other users must be able to open the lock file
+		file, err = os.OpenFile(path, os.O_CREATE|os.O_RDONLY, 0o644)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("cannot open the lock file that prevents concurrent measurements: %w", err)
 	}

@@ -88,7 +88,7 @@ func (c *Cluster) InjectPacketLoss(ctx context.Context, a, b []FaultEndpoint, lo
 	if err != nil {
 		return nil, err
 	}
-	if loss < 1 && c.nodes[0].sidecarPID != 0 {
+	if loss < 1 && c.nodes[0].sidecarPID != 0 && !c.options.AvoidPacketQueue {
 		return c.delayMatchingPackets(ctx, rules, packetDelay{lossExponent: -math.Log1p(-loss)})
 	}
 	return c.installDropRules(ctx, rules, "-m statistic --mode random --probability "+format.Decimal(loss)+" -j DROP")
@@ -112,9 +112,6 @@ func (c *Cluster) installDropRules(
 	rules map[*Node][]string,
 	verdict string,
 ) (*NetworkFault, error) {
-	if err := c.CheckNetworkTools(); err != nil {
-		return nil, err
-	}
 	for _, matches := range rules {
 		for i := range matches {
 			matches[i] += " " + verdict
@@ -134,18 +131,6 @@ func (c *Cluster) installDropRules(
 		return nil, errors.Join(err, healErr)
 	}
 	return f, nil
-}
-
-// CheckNetworkTools returns an error if no available image has the tools needed to inject network
-// faults.
-func (c *Cluster) CheckNetworkTools() error {
-	if c.options.Image.HasNetworkTools {
-		return nil
-	}
-	return fmt.Errorf(
-		"network faults need tools that the image %s lacks; build a suitable image with `make kafka-image`",
-		c.options.Image.SidecarImage,
-	)
 }
 
 // iptablesMatchesOnOneSide returns, by node, the iptables chains and matches for the packets between a and

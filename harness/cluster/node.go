@@ -31,7 +31,7 @@ type Node struct {
 	mu             sync.Mutex
 	process        *os.Process // the Kafka process; nil unless it is local and can be signaled
 	pid            int         // PID of the Kafka process if it is local, otherwise 0
-	sidecarPID     int         // PID of the sidecar process if it is local, otherwise 0
+	sidecarPID     int         // PID of the sidecar process if its network namespace can be entered, otherwise 0
 	killSignalSent bool        // true if SIGKILL was sent since the last start; the process may not have exited yet
 	cpuUsage       cpuMeter
 }
@@ -180,6 +180,12 @@ func (n *Node) sendSignal(ctx context.Context, s syscall.Signal) (time.Time, err
 	return at, nil
 }
 
+// signalNames has the signals that the harness sends. The engine needs their names, because the numbers
+// differ between systems: SIGCONT on macOS has the number of SIGSTOP on Linux.
+var signalNames = map[syscall.Signal]string{
+	syscall.SIGKILL: "SIGKILL", syscall.SIGTERM: "SIGTERM", syscall.SIGSTOP: "SIGSTOP", syscall.SIGCONT: "SIGCONT",
+}
+
 // signalContainerProcess sends a signal to a container's main process. If process is not nil, it
 // signals the process directly, which takes microseconds, and returns the time just before.
 // Otherwise it goes through the container engine, which takes tens of milliseconds, and returns the
@@ -203,7 +209,7 @@ func (c *Cluster) signalContainerProcess(
 	engineCtx, cancel := detachedContext(ctx)
 	defer cancel()
 	_, err := c.engine.Client().ContainerKill(engineCtx, container,
-		client.ContainerKillOptions{Signal: strconv.Itoa(int(s))})
+		client.ContainerKillOptions{Signal: signalNames[s]})
 	if err != nil {
 		return time.Time{}, engine.ExplainError(err)
 	}

@@ -185,6 +185,11 @@ func (n *Node) inspectSidecar(ctx context.Context) error {
 		n.sidecarPID = pid
 		_ = process.Release()
 	}
+	// The user of a rootless engine can signal its processes, but cannot enter their namespaces.
+	canEnter := n.runInNetNamespace(func() error { return nil }) == nil
+	if !canEnter {
+		n.sidecarPID = 0
+	}
 	return nil
 }
 

@@ -11,11 +11,10 @@ import (
 	"os"
 	"strings"
 	"time"
-	"unicode"
-	"unicode/utf8"
 
 	"github.com/containerd/errdefs"
 	"github.com/moby/moby/api/pkg/authconfig"
+	"github.com/moby/moby/api/types/system"
 	"github.com/moby/moby/client"
 	"github.com/testcontainers/testcontainers-go"
 	"github.com/testcontainers/testcontainers-go/log"
@@ -27,12 +26,14 @@ import (
 type Engine struct {
 	*testcontainers.DockerProvider
 
-	CPUCount int
+	CPUCount    int
+	MemoryBytes int64
+	HasCPUQuota bool
 }
 
 // Connect connects to a container engine. It tries the engine named by DOCKER_HOST if that is set.
 // Otherwise it tries the local engine, and then any engine that testcontainers discovers, such as a
-// rootless one or the one in its properties file. Log messages from testcontainers are written to
+// rootless one or the one in its properties file. A note on a missing reaper is written to
 // out. The error explains whether the engine is missing, too old or unable to run Linux containers.
 func Connect(ctx context.Context, out io.Writer) (*Engine, error) {
 	docker, err := client.New(client.FromEnv)
@@ -50,36 +51,37 @@ func Connect(ctx context.Context, out io.Writer) (*Engine, error) {
 			return nil, err
 		}
 	}
-	log.SetDefault(testcontainersLogger{out})
-	provider, err := testcontainers.NewDockerProvider(testcontainers.WithLogger(testcontainersLogger{out}))
+	log.SetDefault(silentLogger{})
+	provider, err := testcontainers.NewDockerProvider(testcontainers.WithLogger(silentLogger{}))
 	if err != nil {
 		return nil, cmp.Or(checkErr, ExplainError(err))
 	}
-	cpus, err := checkEngine(ctx, provider.Client())
+	info, err := checkEngine(ctx, provider.Client())
 	if err != nil {
 		return nil, err
 	}
-	return &Engine{provider, cpus}, startReaper(ctx, provider)
+	return &Engine{provider, info.NCPU, info.MemTotal, info.CPUCfsQuota}, startReaper(ctx, provider)
 }
 
 // checkEngine verifies that the engine is recent enough and runs Linux containers, and returns its
-// number of CPUs.
-func checkEngine(ctx context.Context, docker client.APIClient) (cpus int, err error) {
+// description.
+func checkEngine(ctx context.Context, docker client.APIClient) (system.Info, error) {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
 	ping, err := docker.Ping(ctx, client.PingOptions{NegotiateAPIVersion: true})
 	if err != nil {
 		if strings.Contains(err.Error(), "minimum supported API version") {
-			return 0, fmt.Errorf("the container engine is too old (%s); Docker 20.10 or later is needed",
+			return system.Info{}, fmt.Errorf("the container engine is too old (%s); Docker 20.10 or later is needed",
 				ping.APIVersion)
 		}
-		return 0, ExplainError(err)
+		return system.Info{}, ExplainError(err)
 	}
 	if ping.OSType != "" && ping.OSType != "linux" {
-		return 0, fmt.Errorf("the container engine runs %s containers; Linux containers are needed", ping.OSType)
+		return system.Info{}, fmt.Errorf("the container engine runs %s containers; Linux containers are needed",
+			ping.OSType)
 	}
 	info, err := docker.Info(ctx, client.InfoOptions{})
-	return info.Info.NCPU, ExplainError(err)
+	return info.Info, ExplainError(err)
 }
 
 // EnsureImage returns the engine's information about an image. If the image is missing, it is
@@ -116,13 +118,8 @@ func inspectOrPullImage(
 	return found, ExplainError(err)
 }
 
-// A testcontainersLogger writes testcontainers' log messages to out. It omits the container
-// lifecycle messages, which start with an emoji, because a cluster produces dozens of them.
-type testcontainersLogger struct{ out io.Writer }
+// A silentLogger discards testcontainers' log messages. Its failures are also returned as errors.
+type silentLogger struct{}
 
 // Printf implements testcontainers' log.Logger.
-func (l testcontainersLogger) Printf(format string, args ...any) {
-	if first, _ := utf8.DecodeRuneInString(format); first <= unicode.MaxASCII {
-		_, _ = fmt.Fprintln(l.out, strings.TrimSpace(fmt.Sprintf(format, args...)))
-	}
-}
+func (silentLogger) Printf(string, ...any) {}

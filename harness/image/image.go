@@ -1,110 +1,131 @@
-// Package image finds the container image that runs real Kafka. It prefers kafkasim/kafka, which
-// `make kafka-image` builds, and falls back to apache/kafka.
+// Package image provides the container images that run real Kafka and its clients. It builds them
+// inside the container engine on first use, from the sources in harness/clients.
 package image
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"io"
+	"slices"
 	"strings"
 
-	"github.com/containerd/errdefs"
 	"github.com/moby/moby/client"
+	"github.com/testcontainers/testcontainers-go"
 
 	"github.com/kafkasim/kafkasim/harness/engine"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Labels that `make kafka-image` sets on the images it builds.
 const (
-	buildRecipeLabel  = "kafkasim.recipe"
+	kafkaRepository   = "kafkasim/kafka"
 	kafkaVersionLabel = "kafkasim.kafka"
-	javaClientsLabel  = "kafkasim.clients"
-	streamsLabel      = "kafkasim.streams"
-	shareLabel        = "kafkasim.share"
-	mirrorLabel       = "kafkasim.mirror"
-	tieredLabel       = "kafkasim.tiered"
 )
 
-// An Image is a Kafka container image that is present on the container engine.
+// An Image is the brokers' image, together with those of their sidecars and clients. All are present
+// on the container engine.
 type Image struct {
-	Name             string   // image reference, such as kafkasim/kafka:4.3.1
-	ID               string   // the image's digest on the engine
-	KafkaVersion     string   // Kafka version in the image, such as 4.3.1; empty if unknown
-	HasNetworkTools  bool     // true if SidecarImage contains ip, iptables and tc, which network faults need
-	SidecarImage     string   // image for the network sidecar: one with network tools if available, otherwise Name
-	JavaClientImage  string   // image that contains the Java clients; empty if there is none
-	HasStreams       bool     // true if JavaClientImage contains Kafka Streams
-	HasShareConsumer bool     // true if JavaClientImage contains the share consumer application
-	HasMirrorMaker   bool     // true if JavaClientImage contains MirrorMaker 2
-	Programs         Programs // the other client programs in JavaClientImage
-	HasObjectStore   bool     // true if the image itself contains the plugin for tiered storage
+	Name            string // image reference, such as apache/kafka:4.3.1
+	KafkaVersion    string // Kafka version in the image, such as 4.3.1; empty if unknown
+	HasObjectStore  bool   // true if the image contains the plugin for tiered storage
+	SidecarImage    string // image for the network sidecar: one with network tools if available, otherwise Name
+	HasNetworkTools bool   // true if SidecarImage contains iptables, which network faults need
+
+	programImages [programCount]string
 }
 
-// Resolve returns the image with the given name, pulling it if necessary. If name is empty, it uses
-// kafkasim/kafka for the given Kafka version if that is present, and apache/kafka otherwise. The
-// error explains how to obtain an image.
-//
-// The official image lacks the network fault tools and the Java clients. For such an image, Resolve
-// uses a local kafkasim/kafka image, if there is one, for the sidecar and the Java clients.
-func Resolve(ctx context.Context, docker client.APIClient, name, version string) (Image, error) {
-	kafkasimImage := "kafkasim/kafka:" + version
-	official := "apache/kafka:" + version
-	kafkasimInfo, inspectErr := docker.ImageInspect(ctx, kafkasimImage)
-	if inspectErr != nil && !errdefs.IsNotFound(inspectErr) {
-		return Image{}, engine.ExplainError(inspectErr)
+// ClientImage returns the image that runs a library other than franz-go, or "" if there is none.
+func (i *Image) ClientImage(library scenario.Client) string {
+	return i.programImages[programOf(library)]
+}
+
+// An Engine stores and builds images. *engine.Engine implements it.
+type Engine interface {
+	Client() client.APIClient
+	BuildImage(context.Context, testcontainers.ImageBuildInfo) (string, error)
+}
+
+// A Resolver finds, pulls and builds images.
+type Resolver struct {
+	Engine       Engine
+	KafkaVersion string       // such as 4.3.1
+	BrokerImage  string       // "" for kafkasim's own image
+	Log          io.Writer    // receives a warning for each fallback
+	OnStep       func(string) // receives the description of each slow step
+}
+
+// Resolve returns the images for the brokers and for the given libraries, which run in containers. If
+// kafkasim's own Kafka image is unavailable and no Java client is needed, the brokers use apache/kafka.
+func (r *Resolver) Resolve(ctx context.Context, libraries []scenario.Client) (Image, error) {
+	if err := r.pull(ctx, r.BrokerImage); err != nil {
+		return Image{}, err
 	}
-	explicit := name != ""
-	if !explicit {
-		name = kafkasimImage
-		if inspectErr != nil {
-			name = official
+	own, err := r.findProgram(ctx, JavaProgram)
+	name := cmp.Or(r.BrokerImage, own, "apache/kafka:"+r.KafkaVersion)
+	if err != nil {
+		if slices.Contains(libraries, scenario.Java) || r.pull(ctx, name) != nil {
+			return Image{}, err
 		}
+		_, _ = fmt.Fprintf(r.Log, "warning: using %s, without Java clients and network faults: %v\n", name, err)
 	}
-	info, err := engine.EnsureImage(ctx, docker, name)
-	switch {
-	case err != nil && explicit:
-		return Image{}, fmt.Errorf("cannot pull the image %s: %w", name, err)
-	case err != nil:
-		return Image{},
-			fmt.Errorf("no image of Kafka %s is available: %s does not exist (build it with `make kafka-image "+
-				"KAFKA_VERSION=%s`), and %s cannot be pulled: %w",
-				version, kafkasimImage, version, official, err)
+	found := Image{
+		Name:            name,
+		KafkaVersion:    cmp.Or(r.readLabel(ctx, name, kafkaVersionLabel), versionFromTag(name)),
+		HasObjectStore:  name == own,
+		SidecarImage:    cmp.Or(own, name),
+		HasNetworkTools: own != "",
+		programImages:   [programCount]string{JavaProgram: own},
 	}
-	found := imageFromInspect(name, &info)
-	if inspectErr == nil {
-		other := imageFromInspect(kafkasimImage, &kafkasimInfo)
-		if !found.HasNetworkTools {
-			found.SidecarImage = kafkasimImage
-			found.HasNetworkTools = other.HasNetworkTools
+	for _, library := range libraries {
+		program := programOf(library)
+		if found.programImages[program] != "" {
+			continue
 		}
-		if found.JavaClientImage == "" {
-			found.JavaClientImage = other.JavaClientImage
-			found.HasStreams = other.HasStreams
-			found.HasShareConsumer = other.HasShareConsumer
-			found.Programs = other.Programs
-			found.HasMirrorMaker = other.HasMirrorMaker
+		if found.programImages[program], err = r.findProgram(ctx, program); err != nil {
+			return Image{}, err
 		}
 	}
 	return found, nil
 }
 
-// imageFromInspect builds an Image from the engine's inspect response.
-func imageFromInspect(name string, info *client.ImageInspectResult) Image {
-	found := Image{Name: name, ID: info.ID, KafkaVersion: versionFromTag(name), SidecarImage: name}
-	if info.Config != nil {
-		found.HasNetworkTools = info.Config.Labels[buildRecipeLabel] != ""
-		found.HasObjectStore = info.Config.Labels[tieredLabel] != ""
-		if info.Config.Labels[javaClientsLabel] != "" {
-			found.JavaClientImage = name
-			found.HasStreams = info.Config.Labels[streamsLabel] != ""
-			found.HasShareConsumer = info.Config.Labels[shareLabel] != ""
-			found.Programs = programsFromLabels(info.Config.Labels)
-			found.HasMirrorMaker = info.Config.Labels[mirrorLabel] != ""
-		}
-		if version := info.Config.Labels[kafkaVersionLabel]; version != "" {
-			found.KafkaVersion = version
-		}
+// pull pulls an image unless it is present or name is empty.
+func (r *Resolver) pull(ctx context.Context, name string) error {
+	if name == "" {
+		return nil
 	}
-	return found
+	r.OnStep("pulling the image " + name)
+	if _, err := engine.EnsureImage(ctx, r.Engine.Client(), name); err != nil {
+		return fmt.Errorf("cannot pull the image %s: %w", name, err)
+	}
+	return nil
+}
+
+// findProgram returns an image that contains a program: BrokerImage, or else the one built from the
+// current sources, or else the single image in which earlier releases installed all programs.
+func (r *Resolver) findProgram(ctx context.Context, program Program) (string, error) {
+	label := recipes[program].label
+	if r.BrokerImage != "" && r.readLabel(ctx, r.BrokerImage, label) != "" {
+		return r.BrokerImage, nil
+	}
+	name, err := r.ensureBuilt(ctx, program)
+	if err == nil {
+		return name, nil
+	}
+	earlier := kafkaRepository + ":" + r.KafkaVersion
+	if r.readLabel(ctx, earlier, label) == "" {
+		return "", cmp.Or(ctx.Err(), err)
+	}
+	_, _ = fmt.Fprintf(r.Log, "warning: using %s, whose clients may be outdated: %v\n", earlier, err)
+	return earlier, nil
+}
+
+// readLabel returns the value of an image's label, or "" if the image or the label is missing.
+func (r *Resolver) readLabel(ctx context.Context, name, label string) string {
+	info, err := r.Engine.Client().ImageInspect(ctx, name)
+	if err != nil || info.Config == nil {
+		return ""
+	}
+	return info.Config.Labels[label]
 }
 
 // versionFromTag returns the Kafka version in an image name's tag, such as 4.3.1 for

@@ -1,8 +1,11 @@
 package image
 
 import (
+	"cmp"
+	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -11,8 +14,12 @@ import (
 	"testing"
 
 	"github.com/moby/moby/client"
+	"github.com/testcontainers/testcontainers-go"
 
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // newFakeEngine returns a client for a fake container engine. images maps the names of its local
@@ -27,6 +34,7 @@ func newFakeEngine(t *testing.T, images map[string]map[string]string, pullable .
 		switch {
 		case strings.HasSuffix(path, "/images/create"):
 			name := strings.TrimPrefix(r.URL.Query().Get("fromImage"), "docker.io/") + ":" + r.URL.Query().Get("tag")
+			name = strings.TrimPrefix(name, "library/")
 			if slices.Contains(pullable, name) {
 				images[name] = nil
 				return
@@ -55,94 +63,80 @@ func newFakeEngine(t *testing.T, images map[string]map[string]string, pullable .
 	return docker
 }
 
+// A fakeBuilder adds the images that it builds to those of a fake engine.
+type fakeBuilder struct {
+	docker client.APIClient
+	images map[string]map[string]string
+	err    error
+	log    io.Writer
+}
+
+func (b *fakeBuilder) Client() client.APIClient { return b.docker }
+
+func (b *fakeBuilder) BuildImage(_ context.Context, info testcontainers.ImageBuildInfo) (string, error) {
+	name := info.GetRepo() + ":" + info.GetTag()
+	_, _ = fmt.Fprintln(b.log, "build", name, "from", *info.GetBuildArgs()["BASE_IMAGE"])
+	_, _ = fmt.Fprintln(info.BuildLogWriter(), "Step 1\n\x1b[91mthe last line\x1b[0m")
+	if b.err == nil {
+		b.images[name] = nil
+	}
+	return name, b.err
+}
+
+var checksumPattern = regex.Lazy(`[0-9a-f]{12}`)
+
 func TestResolveSelectsImage(t *testing.T) {
 	messages := golden.NewMessages(t)
-	kafkasimLabels := func(version string) map[string]string {
-		return map[string]string{buildRecipeLabel: "abc", kafkaVersionLabel: version, javaClientsLabel: "java"}
-	}
+	const official = "apache/kafka:4.3.1"
+	registry := []string{debianImage, golangImage, official}
 	for _, c := range []struct {
-		name               string
-		labelsByLocalImage map[string]map[string]string
-		pullableImages     []string
-		requestedImage     string
-		want               Image
-		wantsError         bool
+		name             string
+		local, requested string // The local image has the Java clients.
+		pullable         []string
+		library          scenario.Client
+		buildError       error
 	}{
+		{name: "Java", pullable: registry, library: scenario.Java},
+		{name: "Sarama", pullable: registry, library: scenario.Sarama},
+		{name: "local base image", local: "kafkasim/" + debianImage, library: scenario.KafkaJS},
+		{name: "requested brokers", pullable: registry, requested: official, library: scenario.Java},
+		{name: "requested image with clients", local: "own:1", requested: "own:1", library: scenario.Java},
+		{name: "requested image is missing", pullable: registry, requested: "own:1", library: scenario.Java},
+		{name: "no registry", library: scenario.FranzGo},
+		{name: "no registry, earlier image", local: "kafkasim/kafka:4.3.1", library: scenario.Java},
+		{name: "failed build", pullable: registry, buildError: errors.New("CAUSE"), library: scenario.Java},
 		{
-			name: "ours is taken where it is there",
-			labelsByLocalImage: map[string]map[string]string{
-				"kafkasim/kafka:4.3.1": kafkasimLabels("4.3.1"), "apache/kafka:4.3.1": nil,
-			},
-			want: Image{
-				Name:            "kafkasim/kafka:4.3.1",
-				KafkaVersion:    "4.3.1",
-				HasNetworkTools: true,
-				SidecarImage:    "kafkasim/kafka:4.3.1",
-				JavaClientImage: "kafkasim/kafka:4.3.1",
-			},
-		},
-		{
-			name:               "else the official one is pulled",
-			labelsByLocalImage: map[string]map[string]string{},
-			pullableImages:     []string{"apache/kafka:4.3.1"},
-			want: Image{
-				Name: "apache/kafka:4.3.1", KafkaVersion: "4.3.1", SidecarImage: "apache/kafka:4.3.1",
-			},
-		},
-		{
-			name: "the official one by name borrows our tools and clients",
-			labelsByLocalImage: map[string]map[string]string{
-				"kafkasim/kafka:4.3.1": kafkasimLabels("4.3.1"), "apache/kafka:4.3.1": nil,
-			},
-			requestedImage: "apache/kafka:4.3.1",
-			want: Image{
-				Name:            "apache/kafka:4.3.1",
-				KafkaVersion:    "4.3.1",
-				HasNetworkTools: true,
-				SidecarImage:    "kafkasim/kafka:4.3.1",
-				JavaClientImage: "kafkasim/kafka:4.3.1",
-			},
-		},
-		{
-			name:               "the label says what a tag does not",
-			labelsByLocalImage: map[string]map[string]string{"own:latest": kafkasimLabels("4.2.1")},
-			requestedImage:     "own:latest",
-			want: Image{
-				Name:            "own:latest",
-				KafkaVersion:    "4.2.1",
-				HasNetworkTools: true,
-				SidecarImage:    "own:latest",
-				JavaClientImage: "own:latest",
-			},
-		},
-		{
-			name:               "neither can be had",
-			labelsByLocalImage: map[string]map[string]string{},
-			wantsError:         true,
-		},
-		{
-			name:               "the one asked for cannot be had",
-			labelsByLocalImage: map[string]map[string]string{"kafkasim/kafka:4.3.1": kafkasimLabels("4.3.1")},
-			requestedImage:     "own:latest",
-			wantsError:         true,
+			name:       "failed build, franz-go",
+			pullable:   registry,
+			buildError: errors.New("CAUSE"),
+			library:    scenario.FranzGo,
 		},
 	} {
-		t.Run(c.name, func(t *testing.T) {
-			got, err := Resolve(t.Context(), newFakeEngine(t, c.labelsByLocalImage, c.pullableImages...),
-				c.requestedImage, "4.3.1")
-			if c.wantsError {
-				cause := errors.Unwrap(err)
-				if cause == nil {
-					t.Fatalf("got %v, want an error that wraps that of the engine", err)
-				}
-				messages.Check(t, c.name, strings.ReplaceAll(err.Error(), cause.Error(), "CAUSE"))
-				return
-			}
-			c.want.ID = "sha256:" + c.want.Name
-			if err != nil || got != c.want {
-				t.Errorf("got %+v, %v; want %+v", got, err, c.want)
-			}
-		})
+		var log strings.Builder
+		images := map[string]map[string]string{c.local: {recipes[JavaProgram].label: "x", kafkaVersionLabel: "4.3.0"}}
+		builder := &fakeBuilder{newFakeEngine(t, images, c.pullable...), images, c.buildError, &log}
+		r := Resolver{Engine: builder, KafkaVersion: "4.3.1", BrokerImage: c.requested, Log: &log}
+		r.OnStep = func(string) {}
+		var libraries []scenario.Client
+		if c.library != scenario.FranzGo {
+			libraries = append(libraries, c.library)
+		}
+		got, err := r.Resolve(t.Context(), libraries)
+		outcome := cmp.Or[any](err, got)
+		messages.Check(t, c.name, checksumPattern().ReplaceAllString(fmt.Sprintf("%s%+v", &log, outcome), "SUM"))
+	}
+}
+
+func TestImagesAreBuiltOnlyOnce(t *testing.T) {
+	images := map[string]map[string]string{}
+	builder := &fakeBuilder{newFakeEngine(t, images, debianImage, golangImage), images, nil, io.Discard}
+	r := Resolver{Engine: builder, KafkaVersion: "4.3.1", OnStep: func(string) {}}
+	if err := r.BuildAll(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	builder.err = errors.New("built again")
+	if _, err := r.Resolve(t.Context(), kafkaconfig.ClientLibraries); err != nil {
+		t.Error(err)
 	}
 }
 

@@ -7,56 +7,60 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Programs is a set of the client programs that `make kafka-image` adds besides the Java clients.
-type Programs uint8
+// A Program is a client program in harness/clients. Each has an image of its own.
+type Program uint8
 
-// The programs in harness/clients/pythonclient, harness/clients/goclient and harness/clients/nodeclient.
+// The programs. The image of JavaProgram also contains the brokers and the tools for network faults.
 const (
-	PythonProgram Programs = 1 << iota
+	JavaProgram Program = iota
+	PythonProgram
 	GoProgram
 	NodeProgram
-	// librdkafkaOnlyProgram is PythonProgram as earlier releases of kafkasim built it. It has the
-	// same command, reads the same plans and writes the same journals.
-	librdkafkaOnlyProgram
+	programCount
 )
 
-// CanRun reports whether the set has the program of a library, or the library needs none.
-func (p Programs) CanRun(library scenario.Client) bool {
-	releases := LibraryReleases(library)
-	return len(releases) == 0 || p&releases[0].Program != 0 ||
-		(library == scenario.Librdkafka && p&librdkafkaOnlyProgram != 0)
+// The base images. base-images.sh creates their local replacements.
+const (
+	debianImage = "debian:bookworm"
+	golangImage = "golang:1.26"
+)
+
+// recipes describes the image of each program.
+var recipes = [programCount]struct {
+	repository string
+	sourceDir  string // in harness/clients
+	baseImage  string
+	label      string // marks every image that contains the program
+}{
+	JavaProgram:   {kafkaRepository, "javaclient", debianImage, "kafkasim.clients"},
+	PythonProgram: {"kafkasim/python-clients", "pythonclient", debianImage, "kafkasim.python"},
+	GoProgram:     {"kafkasim/go-clients", "goclient", golangImage, "kafkasim.go"},
+	NodeProgram:   {"kafkasim/node-clients", "nodeclient", debianImage, "kafkasim.node"},
 }
 
-// Command returns the command that runs a single program in its container. It takes the path of a
-// plan file as one more argument.
-func (p Programs) Command() []string {
-	return map[Programs][]string{
+// programOf returns the program that runs a library other than franz-go.
+func programOf(library scenario.Client) Program {
+	if releases := LibraryReleases(library); len(releases) > 0 {
+		return releases[0].Program
+	}
+	return JavaProgram
+}
+
+// Command returns the command that runs the program of a LibraryRelease in its container. It takes
+// the path of a plan file as one more argument.
+func (p Program) Command() []string {
+	return map[Program][]string{
 		PythonProgram: {"/opt/python/run", "-m", "main"},
 		GoProgram:     {"/opt/goclient"},
 		NodeProgram:   {"/opt/node/run", "/opt/node/main.js"},
 	}[p]
 }
 
-// programsFromLabels returns the programs whose build scripts have labelled an image.
-func programsFromLabels(labels map[string]string) (found Programs) {
-	for program, label := range map[Programs]string{
-		PythonProgram:         "kafkasim.python",
-		GoProgram:             "kafkasim.go",
-		NodeProgram:           "kafkasim.node",
-		librdkafkaOnlyProgram: "kafkasim.librdkafka",
-	} {
-		if labels[label] != "" {
-			found |= program
-		}
-	}
-	return found
-}
-
-// A LibraryRelease is a release of a client library that one of the Programs runs.
+// A LibraryRelease is a release of a client library that a Program runs.
 type LibraryRelease struct {
 	Library scenario.Client
 	Version kafkaconfig.LibraryVersion
-	Program Programs
+	Program Program
 	Codecs  []string // values of compression.type that work without further packages; nil if all do
 
 	// The release stands in for the versions in [from, before), which have the same defaults. The

@@ -20,15 +20,3 @@ func TestVersionSelectsReleaseWithSameDefaults(t *testing.T) {
 		}
 	}
 }
-
-func TestImageOfEarlierReleaseRunsOnlyLibrdkafka(t *testing.T) {
-	t.Parallel()
-	programs := programsFromLabels(map[string]string{"kafkasim.librdkafka": "checksum"})
-	for library, want := range map[scenario.Client]bool{
-		scenario.Java: true, scenario.Librdkafka: true, scenario.KafkaPython: false, scenario.Sarama: false,
-	} {
-		if got := programs.CanRun(library); got != want {
-			t.Errorf("the image can run %s: %t, want %t", library.Name(), got, want)
-		}
-	}
-}

@@ -8,7 +8,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/kafkasim/kafkasim/harness/image"
 	"github.com/kafkasim/kafkasim/harness/journal"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 )
@@ -77,21 +76,6 @@ func TestCheckRejectsFeaturesThatClientProgramsLack(t *testing.T) {
 		{"group: readers", "group: readers, forward: jobs"},
 	} {
 		checkUnsupported(t, messages, c.to, strings.Replace(mixedClientsScenario, c.from, c.to, 1))
-	}
-}
-
-func TestImageWithoutClientProgramIsRejected(t *testing.T) {
-	t.Parallel()
-	messages := golden.NewMessages(t)
-	for name, found := range map[string]image.Image{
-		"no librdkafka":     {Name: "apache/kafka"},
-		"no share consumer": {JavaClientImage: "kafkasim/kafka", Programs: image.PythonProgram},
-	} {
-		if err := checkClientImage(mustParseScenario(t, mixedClientsScenario), &found); err == nil {
-			t.Errorf("%q: got no error", name)
-		} else {
-			messages.Check(t, name, err.Error())
-		}
 	}
 }
 

@@ -64,7 +64,6 @@ func (r *repetition) recordIdleCPU(ctx context.Context) error {
 		}
 		return all, nil
 	}
-	r.logProgress("measuring idle CPU usage")
 	before, err := sampleBrokers()
 	if err != nil || !fault.SleepUntil(ctx, time.Now().Add(idleSampleDuration)) {
 		return errors.Join(err, ctx.Err())

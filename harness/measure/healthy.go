@@ -48,13 +48,20 @@ func RunHealthyCluster(
 	o Options,
 ) (set *result.Set, measured HostMeasurements, err error) {
 	o.specIncludesWarmup = true
-	set, err = measureWithFinalStep(ctx, spec, o, func(ctx context.Context, l *liveCluster) (err error) {
+	restartTime := time.Duration(len(spec.Clusters[0].Brokers)) * typicalRestart
+	o.finalStepTime = restartTime
+	if o.JavaCalibrationSpec != nil {
+		o.finalStepTime += (&repetition{spec: o.JavaCalibrationSpec, options: &o}).timeFrom(startingClients)
+	}
+	set, err = measureWithFinalStep(ctx, spec, o, func(ctx context.Context, m *measurement) (err error) {
+		l := m.cluster
 		measured = l.hostMeasurements
 		if o.JavaCalibrationSpec != nil {
-			if measured.JavaClientCPUPerRequest, err = l.measureJavaCPU(ctx, o); err != nil {
+			if measured.JavaClientCPUPerRequest, err = l.measureJavaCPU(ctx, *m.options, restartTime); err != nil {
 				return err
 			}
 		}
+		m.options.OnProgress(Progress{Step: "restarting brokers", StepTime: restartTime})
 		measured.BrokerStartTimes, err = l.measureBrokerStartupTimes(ctx)
 		return err
 	})
@@ -63,15 +70,18 @@ func RunHealthyCluster(
 
 // measureJavaCPU runs Options.JavaCalibrationSpec on the otherwise idle cluster and returns the CPU
 // time per request of each Java client process.
-func (l *liveCluster) measureJavaCPU(ctx context.Context, o Options) ([]time.Duration, error) {
+func (l *liveCluster) measureJavaCPU(ctx context.Context, o Options, laterTime time.Duration) ([]time.Duration, error) {
 	a, err := newAdmin(o.JavaCalibrationSpec, l.cluster.BootstrapServers())
 	if err != nil {
 		return nil, err
 	}
 	defer a.close()
 	o.RawDataDir = ""
-	r := &repetition{spec: o.JavaCalibrationSpec, options: &o, logProgress: func(string) {}}
-	_, err = r.run(ctx, newLiveCluster([]region{{a, l.cluster}}))
+	r := &repetition{spec: o.JavaCalibrationSpec, options: &o, title: "Java", laterTime: laterTime}
+	err = r.runWithDeadline(ctx, func(ctx context.Context) error {
+		_, err := r.run(ctx, newLiveCluster([]region{{a, l.cluster}}))
+		return err
+	})
 	return r.hostMeasurements.ClientCPUPerRequest, err
 }
 

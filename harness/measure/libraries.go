@@ -30,18 +30,8 @@ func libraryHeadStart(spec *scenario.Spec) (total time.Duration) {
 	return total
 }
 
-// runsInProgram reports whether one of image.Programs runs the library.
+// runsInProgram reports whether an image.Program other than the Java one runs the library.
 func runsInProgram(library scenario.Client) bool { return len(image.LibraryReleases(library)) > 0 }
-
-// missingLibrary returns the name of a library that the scenario uses and the image lacks, or "".
-func missingLibrary(spec *scenario.Spec, found *image.Image) string {
-	for _, library := range kafkaconfig.ClientLibraries {
-		if spec.UsesClient(library) && !found.Programs.CanRun(library) {
-			return library.Name()
-		}
-	}
-	return ""
-}
 
 // unsupportedLibraryReasons describes each use of a library that its client program cannot run.
 func unsupportedLibraryReasons(spec *scenario.Spec) (reasons []string) {

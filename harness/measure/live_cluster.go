@@ -54,18 +54,10 @@ func openCluster(ctx context.Context, spec *scenario.Spec, o *Options) (*liveClu
 // open starts the region's cluster unless it has one, delays its link, and connects the admin client.
 func (x *region) open(ctx context.Context, o *Options) (err error) {
 	if x.cluster == nil {
-		x.cluster, err = cluster.Start(ctx, x.spec, x.clusterIndex, cluster.Options{
-			ContainerEngine: o.Engine,
-			Image:           o.Image,
-			ProgressLog:     o.Log,
-			CountCrossZone:  canCountCrossZone(x.spec, &o.Image),
-		})
+		x.cluster, err = cluster.Start(ctx, x.spec, x.clusterIndex, o.clusterOptions(x.spec))
 		if err != nil {
 			return err
 		}
-	}
-	if err := checkRequiredTools(x.spec, x.cluster); err != nil {
-		return err
 	}
 	for _, link := range x.spec.Links {
 		if err := x.cluster.DelayLink(ctx, link.RTT); err != nil {
@@ -73,30 +65,6 @@ func (x *region) open(ctx context.Context, o *Options) (err error) {
 		}
 	}
 	return x.connect(x.cluster.ObserverServers())
-}
-
-// checkRequiredTools returns an error if the cluster lacks a tool that the scenario needs, such as Java or
-// the network fault tools. This avoids failing in the middle of a repetition.
-func checkRequiredTools(spec *scenario.Spec, c *cluster.Cluster) error {
-	if spec.UsesClient(scenario.Java) {
-		if err := c.CheckJavaClientImage(); err != nil {
-			return err
-		}
-	}
-	for i := range spec.Faults {
-		var err error
-		switch spec.Faults[i].Kind { //nolint:exhaustive // other faults need no network tools
-		case scenario.NetworkPartition, scenario.NetworkLoss, scenario.MachineLoss:
-			err = c.CheckNetworkTools()
-		case scenario.NetworkDelay:
-			err = c.CheckDelaySupported()
-		default:
-		}
-		if err != nil {
-			return fmt.Errorf("fault %d (line %d): %w", i+1, spec.Faults[i].Line, err)
-		}
-	}
-	return nil
 }
 
 // release closes the admin clients and shuts the clusters down, unless the caller supplied them.

@@ -1,7 +1,6 @@
 package measure
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -32,7 +31,8 @@ type Options struct {
 	Version       string   // kafkasim version to record in the result
 	RawDataDir    string   // directory in which to save raw observations; "" saves nothing
 	Grid          result.Grid
-	Log           io.Writer // destination of progress messages; may be nil
+	Log           io.Writer      // destination of warnings; may be nil
+	OnProgress    func(Progress) // may be nil
 	// Cluster is a running cluster to use and leave running. The scenario's topics are recreated in
 	// it. If Cluster is nil, a new cluster is started. It must be nil if the scenario has several.
 	Cluster *cluster.Cluster
@@ -47,8 +47,13 @@ type Options struct {
 	// JavaCalibrationSpec, if not nil, is a second scenario that RunHealthyCluster runs on the same
 	// cluster to measure the CPU time per request of Java clients.
 	JavaCalibrationSpec *scenario.Spec
+	// LaterScenarios will be measured afterwards. No cluster starts unless the engine can run them too.
+	LaterScenarios []*scenario.Spec
 
 	specIncludesWarmup bool // true if the scenario warms up the brokers itself, so the harness skips its warm-up
+
+	finalStepTime time.Duration // estimated time of the work after the last repetition
+	limitations   cluster.Limitations
 }
 
 // An UnsupportedError reports that a valid scenario uses features that the harness cannot run on
@@ -94,32 +99,10 @@ func Check(spec *scenario.Spec) error {
 	return nil
 }
 
-// checkClientImage returns an error if the scenario needs a client or plugin that the image lacks,
-// for example because an earlier version built it.
-func checkClientImage(spec *scenario.Spec, found *image.Image) error {
-	missing := missingLibrary(spec, found)
-	switch hasJava := found.JavaClientImage != ""; {
-	case spec.HasTieredStorage() && !found.HasObjectStore:
-		return fmt.Errorf("the image %s has no plugin for tiered storage; "+
-			"run the brokers from the image that `make kafka-image` builds", found.Name)
-	case missing != "":
-	case hasJava && spec.HasWindows() && !found.HasStreams:
-		missing = "Kafka Streams, which groups with windows need"
-	case hasJava && len(shareGroups(spec)) > 0 && !found.HasShareConsumer:
-		missing = "share consumer"
-	case hasJava && len(mirrorGroups(spec)) > 0 && !found.HasMirrorMaker:
-		missing = "MirrorMaker 2"
-	default:
-		return nil
-	}
-	return fmt.Errorf("the image %s has no %s; build a current one with `make kafka-image`",
-		cmp.Or(found.JavaClientImage, found.Name), missing)
-}
-
 // Measure runs the repetitions of spec one after another, reusing its clusters. If ctx is canceled, it
 // returns the results so far, marked as partial, together with ctx's error.
 func Measure(ctx context.Context, spec *scenario.Spec, o Options) (*result.Set, error) {
-	return measureWithFinalStep(ctx, spec, o, func(context.Context, *liveCluster) error { return nil })
+	return measureWithFinalStep(ctx, spec, o, func(context.Context, *measurement) error { return nil })
 }
 
 // measureWithFinalStep implements Measure. After all repetitions have finished, it calls afterRuns
@@ -128,7 +111,7 @@ func measureWithFinalStep(
 	ctx context.Context,
 	spec *scenario.Spec,
 	o Options,
-	afterRuns func(context.Context, *liveCluster) error,
+	afterRuns func(context.Context, *measurement) error,
 ) (*result.Set, error) {
 	if err := o.check(spec); err != nil {
 		return nil, err
@@ -136,11 +119,18 @@ func measureWithFinalStep(
 	if o.Log == nil {
 		o.Log = io.Discard
 	}
+	if o.OnProgress == nil {
+		o.OnProgress = func(Progress) {}
+	}
+	o.OnProgress(Progress{Step: "waiting for other measurements on this machine"})
 	release, err := cluster.AcquireMachineLock(ctx)
 	if err != nil {
 		return nil, err
 	}
 	defer release()
+	if err := o.checkEngine(ctx, spec); err != nil {
+		return nil, err
+	}
 	header := result.Header{
 		Version:    o.Version,
 		Origin:     result.Measured,
@@ -155,7 +145,7 @@ func measureWithFinalStep(
 	builder := result.NewBuilder(header)
 	builder.AddScenarioWarnings(spec)
 	for i := range spec.Warnings {
-		_, _ = fmt.Fprintf(o.Log, "%s: warning: %s\n", spec.Name, spec.Warnings[i].Message)
+		o.logWarning(spec, spec.Warnings[i].Message)
 	}
 	m := &measurement{spec: spec, options: &o, retriesLeft: o.MaxRetries}
 	for i := o.FirstRepetition; i < o.Repetitions; i++ {
@@ -172,7 +162,7 @@ func measureWithFinalStep(
 		}
 	}
 	if err == nil && m.cluster != nil {
-		err = afterRuns(ctx, m.cluster)
+		err = afterRuns(ctx, m)
 	}
 	err = errors.Join(err, m.closeCluster())
 	set := builder.Build()
@@ -195,7 +185,7 @@ func (o *Options) check(spec *scenario.Spec) error {
 		return fmt.Errorf("the scenario has %d clusters, so it cannot use the one in Options.Cluster; set that to nil",
 			len(spec.Clusters))
 	}
-	return checkClientImage(spec, &o.Image)
+	return checkImage(spec, &o.Image)
 }
 
 // A measurement runs all repetitions of one scenario.
@@ -228,34 +218,48 @@ func (m *measurement) runWithRetries(ctx context.Context, i int) (result.Replica
 	}
 }
 
-// runRepetition runs repetition i. It reuses the previous cluster if that cluster can be reset, and
-// otherwise starts a new one.
-func (m *measurement) runRepetition(ctx context.Context, i int) (result.Replication, error) {
-	r := &repetition{spec: m.spec, options: m.options, index: i, startTime: time.Now()}
-	r.logProgress = func(what string) {
-		_, _ = fmt.Fprintf(m.options.Log, "%s: repetition %d of %d, %.0f s: %s\n",
-			m.spec.Name, i+1, m.options.Repetitions, time.Since(r.startTime).Seconds(), what)
-	}
-	if m.cluster != nil {
-		if err := m.cluster.reset(ctx); err != nil {
-			r.logProgress("cannot reset the cluster, so a new one is started: " + err.Error())
-			if err := m.closeCluster(); err != nil {
-				return result.Replication{}, err
-			}
+// runRepetition runs repetition i, within its deadline.
+func (m *measurement) runRepetition(ctx context.Context, i int) (replication result.Replication, err error) {
+	r := m.newRepetition(i)
+	err = r.runWithDeadline(ctx, func(ctx context.Context) (err error) {
+		if err := m.prepareCluster(ctx, r); err != nil {
+			return err
 		}
-	}
-	r.areBrokersWarm = m.cluster != nil && !mayRestartNodes(m.spec)
-	if m.cluster == nil {
-		r.logProgress("starting the cluster")
-		l, err := openCluster(ctx, m.spec, m.options)
-		if err != nil {
-			return result.Replication{}, err
-		}
-		m.cluster = l
-	}
-	replication, err := r.run(ctx, m.cluster)
-	m.cluster.hostMeasurements.add(&r.hostMeasurements)
+		replication, err = r.run(ctx, m.cluster)
+		m.cluster.hostMeasurements.add(&r.hostMeasurements)
+		return err
+	})
 	return replication, err
+}
+
+func (m *measurement) newRepetition(i int) *repetition {
+	o := m.options
+	next := &repetition{spec: m.spec, options: o, index: i + 1, areBrokersWarm: !mayRestartNodes(m.spec)}
+	return &repetition{
+		spec:           m.spec,
+		options:        o,
+		index:          i,
+		title:          fmt.Sprintf("run %d of %d", i+1, o.Repetitions),
+		laterTime:      time.Duration(o.Repetitions-next.index)*next.timeFrom(preparingCluster) + o.finalStepTime,
+		areBrokersWarm: m.cluster != nil && next.areBrokersWarm,
+	}
+}
+
+// prepareCluster reuses the previous cluster if that cluster can be reset, and otherwise starts a new one.
+func (m *measurement) prepareCluster(ctx context.Context, r *repetition) (err error) {
+	r.beginStage(preparingCluster)
+	if m.cluster != nil {
+		if err = m.cluster.reset(ctx); err == nil {
+			return nil
+		}
+		m.options.logWarning(m.spec, "cannot reset the cluster, so a new one is started: "+err.Error())
+		if err := m.closeCluster(); err != nil {
+			return err
+		}
+	}
+	r.areBrokersWarm = false
+	m.cluster, err = openCluster(ctx, m.spec, m.options)
+	return err
 }
 
 // mayRestartNodes reports whether a run can leave a broker or controller with a new, cold JVM.

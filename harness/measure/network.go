@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/harness/fault"
-	"github.com/kafkasim/kafkasim/harness/image"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -46,9 +45,9 @@ func unsupportedBufferReasons(spec *scenario.Spec) (reasons []string) {
 
 // canCountCrossZone reports whether the scenario has traffic between racks that can be counted.
 // franz-go clients run on the host, which cannot always reach the listeners for each rack.
-func canCountCrossZone(spec *scenario.Spec, found *image.Image) bool {
+func canCountCrossZone(spec *scenario.Spec) bool {
 	return len(spec.Clusters) == 1 && spec.HasSeveralRacks() && len(spec.Clusters[0].AllRacks()) <= maxCountedRacks &&
-		found.HasNetworkTools && !spec.UsesClient(scenario.FranzGo)
+		!spec.UsesClient(scenario.FranzGo)
 }
 
 // crossZoneWarnings returns a warning if the scenario has network.cross_zone, but the cluster does not
@@ -58,7 +57,8 @@ func (r *repetition) crossZoneWarnings() []diag.Warning {
 		return nil
 	}
 	return []diag.Warning{diag.CrossZoneNotMeasured.Warningf(
-		"network.cross_zone was not measured; it needs one cluster, clients other than franz-go, and at most %d racks",
+		"network.cross_zone was not measured; it needs one cluster, clients other than franz-go, "+
+			"at most %d racks, and iptables in containers",
 		maxCountedRacks)}
 }
 

@@ -112,8 +112,8 @@ func singleMetricValue(t *testing.T, set *result.Set, name string) float64 {
 // machine.
 func TestRealLeaderCrash(t *testing.T) {
 	o := realKafkaOptions(t)
-	checkForwarding := func(ctx context.Context, l *liveCluster) error {
-		return checkForwardedExactlyOnce(ctx, t, l, o.RawDataDir)
+	checkForwarding := func(ctx context.Context, m *measurement) error {
+		return checkForwardedExactlyOnce(ctx, t, m.cluster, o.RawDataDir)
 	}
 	set, err := measureWithFinalStep(t.Context(), mustParseScenario(t, leaderCrashScenario), o, checkForwarding)
 	// On a busy machine, a healthy broker can also exceed the 3 s session timeout. Retry such runs.
@@ -226,7 +226,12 @@ producers: [{name: p, topic: t, rate: 100/s, record_size: 500 B, client: franz-g
 `
 	o := realKafkaOptions(t)
 	ctx, cancel := context.WithCancel(t.Context())
-	o.Log = triggeringLogWriter{testLogWriter{t}, ": load", cancel}
+	defer cancel()
+	o.OnProgress = func(p Progress) {
+		if strings.HasSuffix(p.Step, runningLoad.String()) {
+			cancel()
+		}
+	}
 	set, err := Measure(ctx, mustParseScenario(t, singleBrokerScenario), o)
 	if !errors.Is(err, context.Canceled) {
 		t.Errorf("interrupted: %v", err)
@@ -235,21 +240,6 @@ producers: [{name: p, topic: t, rate: 100/s, record_size: 500 B, client: franz-g
 		t.Errorf("interrupted before the first repetition was done: %+v", set)
 	}
 	checkNoContainersLeft(t, o.Engine)
-}
-
-// A triggeringLogWriter is a log writer that calls action whenever a message contains substring.
-type triggeringLogWriter struct {
-	testLogWriter
-
-	substring string
-	action    func()
-}
-
-func (w triggeringLogWriter) Write(text []byte) (int, error) {
-	if strings.Contains(string(text), w.substring) {
-		w.action()
-	}
-	return w.testLogWriter.Write(text)
 }
 
 // checkNoContainersLeft fails the test if a kafkasim container still exists.

@@ -1,6 +1,7 @@
 package measure
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -59,11 +60,12 @@ const (
 
 // A repetition is one run of a scenario on real Kafka.
 type repetition struct {
-	spec        *scenario.Spec
-	options     *Options
-	index       int
-	startTime   time.Time
-	logProgress func(what string)
+	spec      *scenario.Spec
+	options   *Options
+	index     int
+	title     string // starts each Progress.Step
+	stage     stage
+	laterTime time.Duration // estimated time of the work after this repetition
 	// areBrokersWarm is true if the brokers have been running since the previous repetition's warm-up.
 	areBrokersWarm bool
 
@@ -76,6 +78,7 @@ type repetition struct {
 	hostMeasurements HostMeasurements
 	scalingDecisions []result.Decision
 	operatorLog      []operator.Entry
+	faultLog         bytes.Buffer
 }
 
 // seed returns the repetition's random seed. The seed also depends on the scenario name, so that
@@ -128,7 +131,7 @@ func (r *repetition) maxLoadStartJitter() time.Duration {
 
 // run runs the repetition on a new or reset cluster and stops the clients afterwards.
 func (r *repetition) run(ctx context.Context, l *liveCluster) (replication result.Replication, err error) {
-	if r.tempDir, err = os.MkdirTemp(tempRootDir(), fmt.Sprintf("%s%d-", tempDirPrefix, os.Getpid())); err != nil {
+	if r.tempDir, err = makeTempDir(); err != nil {
 		return replication, err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(r.tempDir)) }()
@@ -143,12 +146,11 @@ func (r *repetition) run(ctx context.Context, l *liveCluster) (replication resul
 	if err := r.runLoad(ctx); err != nil {
 		return replication, err
 	}
-	r.logProgress("accounting for every record")
 	replication, err = ledger.Analyze(&r.observations)
 	replication.AddWarnings(r.warnings...)
 	replication.Decisions = r.scalingDecisions
 	replication.Operator = r.operatorLog
-	if saveErr := r.saveRawData(); saveErr != nil {
+	if saveErr := r.saveRawData(ctx); saveErr != nil {
 		err = errors.Join(err, saveErr)
 	}
 	return replication, err
@@ -167,6 +169,10 @@ func tempRootDir() string {
 
 // tempDirPrefix starts the name of a repetition's temporary directory. The process ID follows it.
 const tempDirPrefix = "kafkasim-measure-"
+
+func makeTempDir() (string, error) {
+	return os.MkdirTemp(tempRootDir(), fmt.Sprintf("%s%d-", tempDirPrefix, os.Getpid()))
+}
 
 // removeStaleTempDirs removes the temporary directories of processes that no longer exist.
 func removeStaleTempDirs(log io.Writer) {
@@ -187,12 +193,12 @@ func removeStaleTempDirs(log io.Writer) {
 // userlandProxyWarning is added to the result if the container engine publishes ports through a
 // userland proxy.
 const userlandProxyWarning = "the container engine's userland proxy accepts connections for dead brokers, " +
-	"so clients fail over " +
-	`later than they normally would; set "userland-proxy": false in daemon.json and restart the engine`
+	`so franz-go clients fail over later than they normally would; set "userland-proxy": false in daemon.json ` +
+	"and restart the engine, or use another client with Docker Desktop or rootless Docker"
 
 // prepare warms up the cluster, creates the topics and starts the clients.
 func (r *repetition) prepare(ctx context.Context) error {
-	if r.testbed.cluster.UsesPortProxy() {
+	if r.testbed.cluster.UsesPortProxy() && r.spec.UsesClient(scenario.FranzGo) {
 		r.warnings = append(r.warnings, diag.UserlandProxy.Warning(userlandProxyWarning))
 	}
 	r.warnings = append(r.warnings, streamsWarnings(r.spec)...)
@@ -205,8 +211,8 @@ func (r *repetition) prepare(ctx context.Context) error {
 	if err := r.prepareClusters(ctx); err != nil {
 		return err
 	}
+	r.beginStage(startingClients)
 	if len(mirrorGroups(r.spec)) > 0 {
-		r.logProgress("starting MirrorMaker 2")
 		if err := r.testbed.startMirrors(ctx, r); err != nil {
 			return err
 		}
@@ -225,7 +231,6 @@ func (r *repetition) prepare(ctx context.Context) error {
 		r.observations.RecordSessionIDs = append(r.observations.RecordSessionIDs, load.SessionIDs(r.spec, p, r.seed()))
 		r.observations.CompactedKeys = append(r.observations.CompactedKeys, load.CompactedKeys(r.spec, p, r.seed()))
 	}
-	r.logProgress("starting the clients")
 	return r.testbed.startClients(ctx, r, loadStart)
 }
 
@@ -256,7 +261,7 @@ func (r *repetition) prepareClusters(ctx context.Context) error {
 
 // runWarmUp warms up the clusters and records a warning if latencies do not stabilize.
 func (r *repetition) runWarmUp(ctx context.Context) error {
-	r.logProgress("warming up")
+	r.beginStage(warmingUp)
 	results := make([]warmupResult, len(r.testbed.regions))
 	err := forEachRegion(r.testbed.regions, func(x *region) (err error) {
 		results[x.clusterIndex], err = x.warmUp(ctx, x.cluster.BootstrapServers())
@@ -266,8 +271,6 @@ func (r *repetition) runWarmUp(ctx context.Context) error {
 		return fmt.Errorf("warm up: %w", err)
 	}
 	for _, w := range results {
-		r.logProgress(fmt.Sprintf("warmed up after %.0f s; p95 latency per second: %v",
-			w.Duration.Seconds(), w.P95LatencyByWindow))
 		if !w.IsLatencyStable {
 			reason := fmt.Sprintf("latencies had not settled after a warm-up of %.0f s", w.Duration.Seconds())
 			r.warnings = append(r.warnings, result.DisturbedMeasurementWarning(r.index+1, reason))
@@ -290,16 +293,16 @@ func (r *repetition) runLoad(ctx context.Context) error {
 		return err
 	}
 	pick := rng.New(r.seed(), "measure", "random target")
-	faults := fault.New(r.spec, r.testbed, r.observations.ScenarioStart, pick.IntN, r.options.Log)
+	faults := fault.New(r.spec, r.testbed, r.observations.ScenarioStart, pick.IntN, &r.faultLog)
 	faultCtx, stopFaults := context.WithCancel(ctx)
 	faultDone := make(chan error, 1)
 	go func() { faultDone <- bug.Catch(func() error { return faults.Run(faultCtx) }) }()
 	waitForScalers := r.startScalers(faultCtx)
-	r.logProgress("load")
+	r.beginStage(runningLoad)
 	err = errors.Join(r.observeCrossZoneTraffic(ctx), r.observeLogSizes(ctx))
 	waited := err == nil && fault.SleepUntil(ctx, r.observations.LoadEnd)
 	if waited {
-		r.logProgress("draining")
+		r.beginStage(draining)
 		waited, err = r.waitForDrain(ctx, faults)
 	}
 	r.observations.RunEndTime = time.Now()
@@ -355,7 +358,7 @@ func cpuPerRequest(file *journal.File) []time.Duration {
 
 // collectObservations reads the client journals, the partition logs and the metadata log after a run.
 func (r *repetition) collectObservations(ctx context.Context, faults *fault.Executor) error {
-	r.logProgress("reading the logs back")
+	r.beginStage(readingLogs)
 	r.observeShareGroupsAtEnd(ctx)
 	if err := r.testbed.stopClients(); err != nil {
 		r.warnings = append(r.warnings, result.DisturbedMeasurementWarning(r.index+1, err.Error()))
@@ -473,16 +476,17 @@ func (r *repetition) waitForDrain(ctx context.Context, faults *fault.Executor) (
 	return ctx.Err() == nil, nil
 }
 
-// saveRawData copies the node logs and client journals to Options.RawDataDir, if that is set.
-func (r *repetition) saveRawData() error {
+// saveRawData copies the logs and client journals to Options.RawDataDir, if that is set.
+func (r *repetition) saveRawData(ctx context.Context) error {
 	if r.options.RawDataDir == "" {
 		return nil
 	}
 	for _, n := range allNodes(r.testbed.regions) {
-		if text, err := n.Logs(context.Background()); err == nil {
+		if text, err := n.Logs(ctx); err == nil {
 			r.saveRawFile(fmt.Sprintf("node-%d.log", n.ID()), text)
 		}
 	}
+	r.saveRawFile("faults.log", r.faultLog.Bytes())
 	return r.saveJournals()
 }
 

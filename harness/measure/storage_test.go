@@ -26,8 +26,7 @@ func TestCloudScenariosAreRejectedWithACorrection(t *testing.T) {
 	if err := Check(spec); err != nil {
 		t.Error(err)
 	}
-	if err := checkClientImage(spec, &image.Image{Name: "apache/kafka"}); err == nil ||
-		!strings.Contains(err.Error(), "make kafka-image") {
-		t.Errorf("an image without the plugin: error = %v", err)
+	if err := checkImage(spec, &image.Image{Name: "apache/kafka"}); err == nil {
+		t.Error("an image without the plugin was accepted")
 	}
 }

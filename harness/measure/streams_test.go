@@ -39,12 +39,11 @@ func TestCheckRejectsWindowsThatStreamsCannotRun(t *testing.T) {
 func TestImageWithoutStreamsIsRejected(t *testing.T) {
 	t.Parallel()
 	spec := mustParseScenario(t, streamsScenario)
-	found := image.Image{JavaClientImage: "kafkasim/kafka:4.3.1"}
-	if err := checkClientImage(spec, &found); err == nil || !strings.Contains(err.Error(), "make kafka-image") {
-		t.Errorf("got %v, want advice to update the image", err)
-	}
-	found.HasStreams = true
-	if err := checkClientImage(spec, &found); err != nil {
+	if err := checkImage(spec, &image.Image{}); err != nil {
 		t.Error(err)
+	}
+	older := mustParseScenario(t, strings.Replace(streamsScenario, "brokers: 3", `kafka: "4.1", brokers: 3`, 1))
+	if checkImage(older, &image.Image{}) == nil {
+		t.Error("Kafka 4.1 was accepted")
 	}
 }

@@ -69,7 +69,7 @@ public final class Main {
 		return plan.windows() == null ? new ConsumerInstance(plan, journal) : newOptionalWorkload("StreamsInstance", plan, journal);
 	}
 
-	/** Creates a workload whose class build.sh leaves out for older Kafka versions. */
+	/** Creates a workload whose class the Dockerfile leaves out for older Kafka versions. */
 	private static Workload newOptionalWorkload(String name, Plan plan, Journal journal) {
 		try {
 			return (Workload) Class.forName("kafkasim." + name).getDeclaredConstructor(Plan.class, Journal.class).newInstance(plan, journal);

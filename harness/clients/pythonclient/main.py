@@ -24,7 +24,7 @@ def abort(failure: threading.ExceptHookArgs) -> None:
 
 
 def run(plan: Plan, control: Control) -> None:
-    # build.sh installs each release of kafka-python in a directory of its own.
+    # The Dockerfile installs each release of kafka-python in a directory of its own.
     sys.path.append(f"{os.path.dirname(__file__)}/{plan['library']}-{plan['release']}")
     library = importlib.import_module("with_" + plan["library"].replace("-", "_"))
     journal = Journal(plan["journal"])

@@ -1,4 +1,4 @@
-"""The producer and consumer of kafka-python, in any of the releases that build.sh installs."""
+"""The producer and consumer of kafka-python, in any of the releases in the image."""
 
 import sys
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/harness/engine"
 	"github.com/kafkasim/kafkasim/harness/image"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
 // RequireEngineAndImage returns a container engine and a Kafka image. It skips the test with -short. If the
@@ -26,7 +27,10 @@ func RequireEngineAndImage(t *testing.T) (*engine.Engine, image.Image) {
 		skipOrFail("no real Kafka in this test: %v", err)
 	}
 	t.Cleanup(func() { _ = e.Close() })
-	found, err := image.Resolve(t.Context(), e.Client(), "", "4.3.1")
+	resolver := image.Resolver{
+		Engine: e, KafkaVersion: "4.3.1", Log: t.Output(), OnStep: func(step string) { t.Log(step) },
+	}
+	found, err := resolver.Resolve(t.Context(), kafkaconfig.ClientLibraries)
 	if err != nil {
 		skipOrFail("no real Kafka in this test: %v", err)
 	}
