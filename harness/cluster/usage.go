@@ -41,12 +41,14 @@ type ResourceUsage struct {
 // cpuMeter accumulates a node's CPU time across restarts of its process.
 type cpuMeter struct {
 	cpuTimeBeforeRestart, cpuTimeSinceRestart time.Duration
+	restartCount                              int
 }
 
 // recordRestart adds the last sampled CPU time of the exited process to the total.
 func (m *cpuMeter) recordRestart() {
 	m.cpuTimeBeforeRestart += m.cpuTimeSinceRestart
 	m.cpuTimeSinceRestart = 0
+	m.restartCount++
 }
 
 // recordSample records the CPU time of the current process and stores the node's total in u.
@@ -58,11 +60,11 @@ func (m *cpuMeter) recordSample(u *ResourceUsage, cpu time.Duration) {
 // ResourceUsage returns the node's current resource usage. It reads /proc if the node's processes are
 // local, and otherwise queries the container engine, which is slower.
 func (n *Node) ResourceUsage(ctx context.Context) (ResourceUsage, error) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
 	if n.sidecarPID == 0 {
 		return n.usageFromEngine(ctx)
 	}
+	n.mu.Lock()
+	defer n.mu.Unlock()
 	u := ResourceUsage{At: time.Now()}
 	if err := readInterfaceBytes(n.sidecarPID, &u); err != nil {
 		return ResourceUsage{}, fmt.Errorf("cannot read the resource usage of %s: %w", n, err)
@@ -149,9 +151,13 @@ type containerStatsResponse struct {
 	} `json:"networks"`
 }
 
-// usageFromEngine queries the container engine for the usage of both containers of the pod.
+// usageFromEngine queries the container engine for the usage of both containers of the pod. It does
+// not hold n.mu meanwhile, because that would delay faults by seconds.
 func (n *Node) usageFromEngine(ctx context.Context) (ResourceUsage, error) {
 	u := ResourceUsage{At: time.Now()}
+	n.mu.Lock()
+	restartCount := n.cpuUsage.restartCount
+	n.mu.Unlock()
 	var pod, kafka *containerStatsResponse
 	var podErr, kafkaErr error
 	var wg bug.WaitGroup // Query both containers concurrently, because each response can take half a second.
@@ -167,7 +173,13 @@ func (n *Node) usageFromEngine(ctx context.Context) (ResourceUsage, error) {
 	u.ClientBytesOut = clients.Sent
 	u.InternalBytesIn = internal.Received
 	u.InternalBytesOut = internal.Sent
-	n.cpuUsage.recordSample(&u, time.Duration(kafka.CPU.Usage.Total))
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	cpu := time.Duration(kafka.CPU.Usage.Total)
+	if n.cpuUsage.restartCount != restartCount {
+		cpu = 0 // The sample may be from the previous process.
+	}
+	n.cpuUsage.recordSample(&u, cpu)
 	return u, nil
 }
 
