@@ -196,8 +196,12 @@ func (a *runAnalyzer) hasSlowCPU(from, to scenarioTime) bool {
 // rejects offset requests until its followers have fetched in its epoch (kafka.md A.4). The client
 // also needs a moment to reconnect to a recovered leader.
 func (a *runAnalyzer) longestWatermarkGap(p *partitionLedger) (longest, from scenarioTime) {
+	hasSample := true
 	for i := range p.stateIntervals {
 		s := &p.stateIntervals[i]
+		if s.leaderUnresponsive || (i > 0 && p.stateIntervals[i-1].leaderEpoch != s.leaderEpoch) {
+			hasSample = false
+		}
 		if s.leaderUnresponsive {
 			continue
 		}
@@ -206,25 +210,23 @@ func (a *runAnalyzer) longestWatermarkGap(p *partitionLedger) (longest, from sce
 			until = p.stateIntervals[i+1].startTime
 		}
 		last := s.startTime
-		hasSample := i == 0 ||
-			(!p.stateIntervals[i-1].leaderUnresponsive && p.stateIntervals[i-1].leaderEpoch == s.leaderEpoch)
-		addSample := func(at scenarioTime) {
+		endGap := func(at scenarioTime) {
 			if hasSample && at-last > longest && !a.hasSlowCPU(last, at) {
 				longest = at - last
 				from = last
 			}
-			last = at
-			hasSample = true
 		}
 		k, _ := slices.BinarySearchFunc(p.watermarks, s.startTime, func(m observedWatermark, at scenarioTime) int {
 			return compareTimes(m.at, at)
 		})
 		for _, m := range p.watermarks[k:] {
 			if m.at < until && m.leader == s.leader && !m.inferredFromPoll {
-				addSample(m.at)
+				endGap(m.at)
+				last = m.at
+				hasSample = true
 			}
 		}
-		addSample(until)
+		endGap(until)
 	}
 	return longest, from
 }

@@ -99,6 +99,10 @@ func TestWatermarkGapDuringFailoverProducesNoWarning(t *testing.T) {
 		s.addPartitionChange(5*time.Second, 0, p, metadatalog.PartitionRegistration{
 			Leader: 3, LeaderEpoch: 1, Replicas: []int32{1, 2, 3}, ISR: []int32{3},
 		})
+		// The new leader has not answered yet when its ISR changes.
+		s.addPartitionChange(6*time.Second, 0, p, metadatalog.PartitionRegistration{
+			Leader: 3, LeaderEpoch: 1, Replicas: []int32{1, 2, 3}, ISR: []int32{3, 1},
+		})
 	}
 	s.removeWatermarks(3*time.Second, 20*time.Second)
 	for at := 7 * time.Second; at < 11*time.Second; at += millis(40) {
