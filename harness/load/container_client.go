@@ -48,6 +48,8 @@ type containerClientConfig struct {
 	TransactionInterval   time.Duration       `json:"every,omitempty"`
 	ProcessingThreads     int                 `json:"threads"`
 	ProcessingTimesNanos  []int64             `json:"work"`
+	// nil for the client's own partitioner
+	Partitioner *javaPartitionerConfig `json:"partitioner,omitempty"`
 	// how a consumer forwards records to an output topic; nil if it does not
 	Forwarding *javaForwardingConfig `json:"copies,omitempty"`
 	// the windows of a Kafka Streams application; nil for a plain consumer
@@ -58,6 +60,13 @@ type containerClientConfig struct {
 	Mirror         *javaMirrorConfig `json:"mirror,omitempty"`
 	RecordsPerCall int64             `json:"batch,omitempty"`
 	StoresOffsets  bool              `json:"storesOffsets,omitempty"`
+}
+
+// javaPartitionerConfig configures how a Java producer avoids unhealthy partitions.
+type javaPartitionerConfig struct {
+	AvoidsUnderReplicated bool  `json:"avoidsUnderReplicated"`
+	MaxStallNanos         int64 `json:"maxStallNanos"`
+	BatchBytes            int64 `json:"batchBytes"`
 }
 
 // javaForwardingConfig configures how a Java consumer forwards the records that it reads.
@@ -133,6 +142,13 @@ func (p *ClientProcessConfig) fillProducerConfig(j *containerClientConfig) {
 		given = writtenSettings(spec.Client, kafkaconfig.ProducerScope, given)
 	}
 	j.selectRelease(spec.Client, spec.ClientVersion)
+	if spec.Partitioner != scenario.DefaultPartitioner {
+		j.Partitioner = &javaPartitionerConfig{
+			AvoidsUnderReplicated: spec.Partitioner == scenario.AvoidUnderReplicated,
+			MaxStallNanos:         unavailabilityTimeoutNanos + int64(spec.Config.Linger),
+			BatchBytes:            int64(spec.Config.BatchSize),
+		}
+	}
 	var records []journal.Entry
 	for i, s := range newRecordSchedules(p.Spec, p.Index, p.Seed) {
 		j.PropertiesPerClient = append(j.PropertiesPerClient,

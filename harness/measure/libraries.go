@@ -60,6 +60,8 @@ func unsupportedProducerReason(p *scenario.Producer) string {
 		return describeMissingVersion(p.Client, p.ClientVersion)
 	case p.Config.Transactional:
 		return describeMissingFeature(p.Client, "transactions", "remove them")
+	case p.Partitioner != scenario.DefaultPartitioner:
+		return describeMissingFeature(p.Client, "its own partitioner", "remove it")
 	case isCompressed && release.Codecs != nil && !slices.Contains(release.Codecs, codec.Value):
 		return describeMissingFeature(p.Client, codec.Value+" compression", "use gzip")
 	}

@@ -86,6 +86,7 @@ func TestCheckRejectsWhatLibraryProgramsCannotRun(t *testing.T) {
 	for name, u := range map[string]libraryUse{
 		"version":      {`kafka-python, client_version: "2.1.5"`, keys, processing},
 		"transactions": {"kafka-python", "transactions: {every: 1 s}", processing},
+		"partitioner":  {"librdkafka", "partitioner: avoid_unavailable", processing},
 		"codec":        {"aiokafka", "config: {compression_type: zstd}", processing},
 		"threads":      {"kafka-go", keys, "processing: {time: 1 ms, threads: 2}"},
 		"batch":        {"kafkajs", keys, "processing: {time: 1 ms, batch: 10}"},

@@ -25,6 +25,7 @@ final class ConsumerInstance implements Main.Workload, ConsumerRebalanceListener
 	private final CompletableFuture<KafkaConsumer<byte[], byte[]>> started = new CompletableFuture<>();
 	private KafkaConsumer<byte[], byte[]> client;
 	private RecordForwarder forwarder;
+	private volatile boolean stopping;
 
 	ConsumerInstance(Plan plan, Journal journal) {
 		this.plan = plan;
@@ -36,7 +37,7 @@ final class ConsumerInstance implements Main.Workload, ConsumerRebalanceListener
 	@Override
 	public void run() {
 		if (plan.restartTime() == 0) {
-			Clock.sleepUntil(plan.joinTime(), () -> false);
+			Clock.sleepUntil(plan.joinTime(), () -> stopping);
 		}
 		Map<String, Object> settings = consumerJournal.withCommitInterceptor(plan.clientConfigs().get(0));
 		client = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
@@ -45,7 +46,7 @@ final class ConsumerInstance implements Main.Workload, ConsumerRebalanceListener
 		try {
 			connect();
 			// A restarted consumer creates its client during its startup delay, because class loading takes seconds.
-			Clock.sleepUntil(plan.joinTime(), () -> false);
+			Clock.sleepUntil(plan.joinTime(), () -> stopping);
 			Main.reportReady(journal);
 			client.subscribe(plan.subscriptions(), this);
 			while (true) {
@@ -68,6 +69,7 @@ final class ConsumerInstance implements Main.Workload, ConsumerRebalanceListener
 
 	@Override
 	public void stop() {
+		stopping = true;
 		started.join().wakeup();
 	}
 

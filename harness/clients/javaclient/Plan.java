@@ -13,6 +13,7 @@ import java.util.Map;
  * @param clientConfigs    the Kafka client properties: one map for each producer instance, or a single map for a consumer
  * @param topics           the names of the scenario's topics, by index; empty for those of another cluster
  * @param records          a producer's scheduled records, encoded as journal entries; null for a consumer
+ * @param partitioner      how a producer avoids unhealthy partitions, or null for the client's own partitioner
  * @param restartTime      when the process was restarted, or 0 on its first start; records due earlier are skipped
  * @param subscriptions    the topics that a consumer subscribes to
  * @param joinTime         when a consumer joins its group; on its first start it also creates its client only then
@@ -33,6 +34,7 @@ record Plan(
 	@JsonProperty("clients") List<Map<String, Object>> clientConfigs,
 	List<String> topics,
 	byte[] records,
+	Partitioner partitioner,
 	@JsonProperty("since") long restartTime,
 	@JsonProperty("reads") List<String> subscriptions,
 	@JsonProperty("begins") long joinTime,
@@ -45,6 +47,15 @@ record Plan(
 	Windows windows,
 	Share share,
 	Mirror mirror) {
+	/**
+	 * The settings of a HealthAwarePartitioner.
+	 *
+	 * @param avoidsUnderReplicated whether it also avoids partitions that are under-replicated or have a backlog
+	 * @param maxStallNanos         how long a partition's records may wait before its leader counts as unavailable
+	 * @param batchBytes            the producer's batch.size
+	 */
+	record Partitioner(boolean avoidsUnderReplicated, long maxStallNanos, long batchBytes) {}
+
 	/**
 	 * The replication flow of a MirrorMaker 2 worker.
 	 *

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
+import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -29,6 +30,8 @@ final class ProducerInstance {
 	private static final int CLOSED = -104;
 
 	private final KafkaProducer<byte[], byte[]> client;
+	/** Null if the client's own partitioner is used. */
+	private final HealthAwarePartitioner partitioner;
 	private final int producer;
 	private final int instanceIndex;
 	private final List<String> topics;
@@ -47,6 +50,7 @@ final class ProducerInstance {
 
 	ProducerInstance(KafkaProducer<byte[], byte[]> client, int instanceIndex, Plan plan, Journal journal, BooleanSupplier stopping) {
 		this.client = client;
+		this.partitioner = plan.partitioner() == null ? null : new HealthAwarePartitioner(plan.partitioner());
 		this.producer = plan.index();
 		this.instanceIndex = instanceIndex;
 		this.topics = plan.topics();
@@ -132,7 +136,7 @@ final class ProducerInstance {
 		sent.late = sent.at - Math.max(scheduled.intended, idleSince);
 		journal.append(sent);
 		try {
-			client.send(record, (metadata, failure) -> recordOutcome(scheduled, metadata, failure));
+			partitionAndSend(record, (metadata, failure) -> recordOutcome(scheduled, metadata, failure));
 		} catch (KafkaException failure) {
 			recordOutcome(scheduled, null, failure);
 		}
@@ -141,6 +145,24 @@ final class ProducerInstance {
 			journal.append(admitted);
 		}
 		idleSince = admitted.at;
+	}
+
+	private void partitionAndSend(ProducerRecord<byte[], byte[]> record, Callback callback) {
+		if (partitioner == null) {
+			client.send(record, callback);
+			return;
+		}
+		int bytes = record.value().length;
+		int partition = partitioner.choose(client.partitionsFor(record.topic()), bytes);
+		try {
+			client.send(new ProducerRecord<>(record.topic(), partition, null, record.value()), (metadata, failure) -> {
+				partitioner.complete(partition, bytes);
+				callback.onCompletion(metadata, failure);
+			});
+		} catch (KafkaException failure) {
+			partitioner.complete(partition, bytes);
+			throw failure;
+		}
 	}
 
 	private void recordOutcome(JournalEntry scheduled, RecordMetadata metadata, Exception failure) {

@@ -46,9 +46,10 @@ final class StreamsInstance implements Main.Workload {
 			Main.abort(failure);
 			return StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
 		});
-		Clock.sleepUntil(plan.joinTime(), () -> false);
-		Main.reportReady(journal);
-		streams.start();
+		if (Clock.sleepUntil(plan.joinTime(), () -> stopRequested.getCount() == 0)) {
+			Main.reportReady(journal);
+			streams.start();
+		}
 		stopRequested.await();
 		journal.append(new JournalEntry(JournalEntry.Kind.LEAVING));
 		streams.close(CloseOptions.groupMembershipOperation(
