@@ -1,6 +1,7 @@
 package calibrate
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -167,7 +168,7 @@ func (s *hardwareProfileSearch) simulateCandidates(ctx context.Context, points [
 	workers.Wait()
 	s.simulationCount += len(points)
 	s.reportProgress(s.simulationCount)
-	return found, errors.Join(errs...)
+	return found, cmp.Or(errs...) // An interrupt gives every candidate the same error.
 }
 
 // Step sizes of the local refinement, on the logarithmic scale: the central-difference step for the
