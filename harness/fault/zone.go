@@ -10,8 +10,16 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// unsupportedZoneOutageReason returns why the clients of a zone cannot go down with fault i, or "".
+// unsupportedZoneOutageReason returns why the nodes or clients of a zone cannot go down with fault i, or "".
 func unsupportedZoneOutageReason(spec *scenario.Spec, i int) string {
+	outage := &spec.Faults[i]
+	for k := range spec.Faults {
+		other := &spec.Faults[k]
+		if k != i && mayInterruptNodesAt(other, outage.At) && mayTargetLostZone(spec, &other.Target, outage) {
+			return other.Reference() + " may still affect a node of the zone when the outage begins; " +
+				"move it after the outage, or name a target in another zone"
+		}
+	}
 	for p := range spec.Producers {
 		producer := &spec.Producers[p]
 		lost := len(zones.ForProducer(spec, p).PodsLostTo(i))
@@ -26,6 +34,33 @@ func unsupportedZoneOutageReason(spec *scenario.Spec, i int) string {
 		}
 	}
 	return ""
+}
+
+// mayInterruptNodesAt reports whether a fault's nodes may be paused, or waiting for their restart, at a time.
+func mayInterruptNodesAt(f *scenario.Fault, at time.Duration) bool {
+	switch {
+	case f.Process != nil, f.At > at, !f.Kind.AffectsServers(), !f.Kind.Traits().StopsTarget:
+		return false
+	case f.Kind == scenario.RollingRestart: // Its end is not known in advance.
+		return f.Target.Kind != scenario.TargetGroupMember
+	case f.Duration == scenario.Forever:
+		return f.Kind == scenario.BrokerPause || f.At == at
+	}
+	return at-f.At <= f.Duration
+}
+
+// mayTargetLostZone reports whether a target can select a broker or controller that an outage takes down.
+func mayTargetLostZone(spec *scenario.Spec, t *scenario.Target, outage *scenario.Fault) bool {
+	cluster := &spec.Clusters[outage.Target.Cluster]
+	switch t.Kind { //nolint:exhaustive // the other targets are roles, or include all brokers
+	case scenario.TargetRack:
+		return t.Rack == outage.Target.Rack
+	case scenario.TargetBroker, scenario.TargetController:
+		isLost := func(b scenario.Broker) bool { return b.ID == t.Node && b.Rack == outage.Target.Rack }
+		return slices.ContainsFunc(cluster.Brokers, isLost) ||
+			slices.Contains(outage.AffectedControllerIDs(cluster, &outage.Target, 0), t.Node)
+	}
+	return true
 }
 
 // injectZoneOutage takes down the brokers, controllers and clients of a zone. A failed machine neither closes nor

@@ -3,6 +3,7 @@ package fault_test
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/kafkasim/kafkasim/harness/fault"
@@ -11,8 +12,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-func specWithZoneOutage(t *testing.T, producerZones, lostZone string) *scenario.Spec {
+func specWithZoneOutage(t *testing.T, producerZones, lostZone string, otherFaults ...string) *scenario.Spec {
 	t.Helper()
+	outage := "{at: 5 s, kind: rack_loss, target: rack " + lostZone + ", duration: 10 s}"
 	spec, problems := scenarios.Parse("test.yaml", fmt.Appendf(nil, `scenario: test
 duration: 60 s
 cluster: {brokers: 3, racks: [a, b, c], controllers: [{rack: a}]}
@@ -21,8 +23,8 @@ producers: [{name: app, topic: events, instances: 3, zones: %s, rate: 10/s, reco
 consumers:
   - {group: fixed, topics: [events], members: 3, zones: all, processing: 1 ms}
   - {group: scaled, topics: [events], members: 3, zones: all, processing: 1 ms, autoscaler: {kind: keda, max: 3}}
-faults: [{at: 5 s, kind: rack_loss, target: rack %s, duration: 10 s}]
-`, producerZones, lostZone), nil)
+faults: [%s]
+`, producerZones, strings.Join(append([]string{outage}, otherFaults...), ", ")), nil)
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
@@ -61,6 +63,26 @@ func TestLimitsOfZoneOutagesAreReported(t *testing.T) {
 		}
 		if diag.Index(fault.Warnings(spec), diag.PageCacheKept) < 0 {
 			t.Error("no warning about the page cache")
+		}
+	}
+}
+
+func TestZoneOutageDuringAnotherFaultOfItsNodesIsRejected(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		other string
+		want  int
+	}{
+		{"{at: 2 s, kind: broker_pause, target: broker 2}", 1},
+		{"{at: 2 s, kind: broker_stop, target: broker 2, duration: 6 s}", 1},
+		{"{at: 2 s, kind: broker_stop, target: broker 3, duration: 6 s}", 0},
+		{"{at: 2 s, kind: broker_pause, target: broker 2, duration: 1 s}", 0},
+		{"{at: 2 s, kind: broker_crash, target: broker 2}", 0},
+		{"{at: 30 s, kind: broker_pause, target: broker 2, duration: 6 s}", 0},
+	} {
+		reasons := fault.UnsupportedFaultReasons(specWithZoneOutage(t, "[b]", "b", c.other))
+		if len(reasons) != c.want {
+			t.Errorf("%s: got %q, want %d reasons", c.other, reasons, c.want)
 		}
 	}
 }
