@@ -3,7 +3,6 @@ package evidence
 import (
 	_ "embed"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/kafkasim/kafkasim/models/result"
@@ -47,14 +46,27 @@ var storedMargins = sync.OnceValue(func() map[string]fittedMargin { return decod
 // MarginOf returns a model's margin. It is 1 for measurements, and for the yearly model, which cannot be measured.
 func MarginOf(model string) Margin { return max(1, storedMargins()[model].Factor) }
 
-// hasMargin reports whether a metric, with or without labels, is a loss, a count of duplicates, a stall or a lag.
+// A MetricGroup lists metrics whose accuracy is reported together.
+type MetricGroup struct {
+	Name    string
+	IsDelay bool // true for stalls and lags
+	Metrics []string
+}
+
+// ScoredMetricGroups lists the metrics that a series on real Kafka scores, and to which the margins are fitted.
+var ScoredMetricGroups = []MetricGroup{
+	{"losses", false, result.LostRecordMetricNames},
+	{"duplicates", false, []string{metricname.RecordsDuplicatedProduced, metricname.RecordsDuplicatedConsumed}},
+	{"stalls", true, []string{metricname.ProduceStall, metricname.RebalancePause}},
+	{"lags", true, []string{metricname.LagTime, metricname.LagRecords, metricname.LagCommitted}},
+}
+
+// hasMargin reports whether a margin applies to a metric, with or without labels. Truncated records are not scored, so
+// their margin is an extrapolation.
 func hasMargin(metric string) bool {
 	name, _ := result.SplitMetricName(metric)
-	return strings.HasPrefix(name, "records.lost.") || slices.Contains([]string{
-		metricname.RecordsTruncated, metricname.RecordsDuplicatedProduced, metricname.RecordsDuplicatedConsumed,
-		metricname.ProduceStall, metricname.RebalancePause,
-		metricname.LagTime, metricname.LagRecords, metricname.LagCommitted,
-	}, name)
+	return name == metricname.RecordsTruncated ||
+		slices.ContainsFunc(ScoredMetricGroups, func(g MetricGroup) bool { return slices.Contains(g.Metrics, name) })
 }
 
 // HighestOnRealKafka applies a model's margin to a figure, if its metric has one. A 0 stays 0, because the event

@@ -27,8 +27,8 @@ func NewMarginCoverage(inputs []ScenarioInput) *MarginCoverage {
 
 func scoreUpperEnds(in *ScenarioInput) evidence.Score {
 	score := evidence.Score{Scenario: in.Measured.Scenario}
-	for _, group := range seriesMetricGroups {
-		for _, name := range group.metrics {
+	for _, group := range evidence.ScoredMetricGroups {
+		for _, name := range group.Metrics {
 			if r := newSeriesRow(in, name); r != nil {
 				r.addToScore(&score)
 			}

@@ -10,7 +10,6 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -105,24 +104,6 @@ type ScenarioProblem struct {
 	Reason   string `json:"reason"`
 }
 
-// A metricGroup lists the metrics of a SeriesGroup.
-type metricGroup struct {
-	name    string
-	isDelay bool // whether MaxUnderestimate applies
-	metrics []string
-}
-
-var seriesMetricGroups = []metricGroup{
-	{"losses", false, []string{
-		metricname.RecordsLostAcked, metricname.RecordsLostBuffer, metricname.RecordsLostExpired,
-		metricname.RecordsLostUnconfirmed,
-		metricname.RecordsLostClientCrash, metricname.RecordsLostRetention, metricname.RecordsLostSkipped,
-	}},
-	{"duplicates", false, []string{metricname.RecordsDuplicatedProduced, metricname.RecordsDuplicatedConsumed}},
-	{"stalls", true, []string{metricname.ProduceStall, metricname.RebalancePause}},
-	{"lags", true, []string{metricname.LagTime, metricname.LagRecords, metricname.LagCommitted}},
-}
-
 // ScoreSuite scores the named scenarios of a shipped suite. If it ended early, only the first ones have inputs.
 func ScoreSuite(suite string, names []string, inputs []ScenarioInput, discarded []DiscardedRun) *Series {
 	s := &Series{
@@ -142,14 +123,14 @@ func ScoreSuite(suite string, names []string, inputs []ScenarioInput, discarded 
 // Score sets the coverage and the misses from the scenarios' predictions and measurements. Unlike a verdict, it
 // includes the scenarios with a single repetition.
 func (s *Series) Score(inputs []ScenarioInput) {
-	for _, metrics := range seriesMetricGroups {
-		group := SeriesGroup{Name: metrics.name}
+	for _, metrics := range evidence.ScoredMetricGroups {
+		group := SeriesGroup{Name: metrics.Name}
 		for i := range inputs {
-			for _, name := range metrics.metrics {
+			for _, name := range metrics.Metrics {
 				if r := newSeriesRow(&inputs[i], name); r != nil {
 					group.add(r, &inputs[i])
 					s.Total.add(r, &inputs[i])
-					s.Misses = append(s.Misses, r.misses(inputs[i].Measured.Scenario, metrics.isDelay)...)
+					s.Misses = append(s.Misses, r.misses(inputs[i].Measured.Scenario, metrics.IsDelay)...)
 				}
 			}
 		}
