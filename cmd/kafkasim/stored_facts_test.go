@@ -55,6 +55,17 @@ func TestStoredVerificationKeepsItsFacts(t *testing.T) {
 	}
 }
 
+func TestStoredSmallCopyAndLossesKeepTheirKeys(t *testing.T) {
+	t.Parallel()
+	samples := map[string]any{smallCopyOriginFile: &verify.SmallCopy{}, "losses-series.json": &verify.Series{}}
+	for name, value := range samples {
+		if err := json.Unmarshal([]byte(mustReadFile(t, factsTestdataDir+name)), value); err != nil {
+			t.Fatal(err)
+		}
+		checkRewritesEveryValue(t, name, func(w io.Writer) error { return json.NewEncoder(w).Encode(value) })
+	}
+}
+
 // TestStoredPartKeepsItsFacts compares a part with the result that has the same facts. If a field is
 // renamed, gob silently drops its value, whereas the result still has it.
 func TestStoredPartKeepsItsFacts(t *testing.T) {
