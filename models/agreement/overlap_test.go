@@ -26,3 +26,17 @@ func TestOverlappingOutagesAgreeBetweenModels(t *testing.T) {
 		}
 	}
 }
+
+// A cut holds back the high watermark, so the consumers are still catching up when the leader crashes. The loss is the
+// difference between that backlog and what they read meanwhile, which doubles the relative error of either.
+func TestBacklogFromAnEarlierFaultIsLostInAnUncleanElection(t *testing.T) {
+	effort.SkipIfShort(t)
+	t.Parallel()
+	const runs, metric, tolerance = 6, "records.lost.acked", 0.3
+	path := filepath.Join("testdata", "overlap", "backlog-at-unclean-election.yaml")
+	batchSet, flowSet := runBatchAndFlow(t, path, runs, nil)
+	v := compareMeans(valuesPerRun(batchSet, metric), valuesPerRun(flowSet, metric), tolerance)
+	if v.exceedsTolerance || batchSet.MeanOrZero(metric) == 0 {
+		t.Error(v.summary)
+	}
+}

@@ -74,6 +74,7 @@ func mergePartitionImpacts(partitions []batch.PartitionImpact, t *compressedTime
 				p.FailoverTime+t.skippedTimeInState(p, isLeaderless))
 		}
 		acked, truncated := t.extrapolatedLosses(p, rate)
+		o.LastReadDelay = max(o.LastReadDelay, t.lastReadDelay(p))
 		o.LostAckedRecords += share * acked
 		o.TruncatedRecords += share * truncated
 		o.LostAcksZeroRecords += share * float64(p.LostUnconfirmed)
@@ -274,6 +275,17 @@ func (t *compressedTimeline) extrapolatedLosses(p *batch.PartitionImpact, rate f
 	return max(0, acked), max(0, truncated)
 }
 
+// lastReadDelay returns the time from the first fault to the last fault event before which consumers were reading
+// records that are later truncated. It returns 0 if there is none.
+func (t *compressedTimeline) lastReadDelay(p *batch.PartitionImpact) time.Duration {
+	for i, lost := range slices.Backward(p.SteadyStateLosses) {
+		if lost.Truncated > lost.LostAcked && i < len(t.faultEventTimes) {
+			return t.toIncidentTime(t.faultEventTimes[i]) - t.toIncidentTime(t.faultEventTimes[0])
+		}
+	}
+	return 0
+}
+
 func longerInterval(a, b TimeInterval) TimeInterval {
 	if b.To-b.From > a.To-a.From {
 		return b
@@ -293,6 +305,7 @@ func (o *Outcome) durationFields() []*time.Duration {
 		&o.UnavailableDelay,
 		&o.ISRShrinkDelay,
 		&o.FailoverTime,
+		&o.LastReadDelay,
 	}
 }
 

@@ -11,8 +11,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// observeTruncations schedules an observation of the group's backlog just before each truncation,
-// while the incident has not yet blocked any partition. If a mirror reads the topic, only mirrors
+// observeTruncations schedules an observation of the group's backlog just before each truncation's leader
+// fails. Earlier faults of the incident may have caused that backlog. If a mirror reads the topic, only mirrors
 // count, because the records that they have copied survive.
 func (st *Stage) observeTruncations(g *group) {
 	for i := range st.Effects.Truncations() {
@@ -26,11 +26,12 @@ func (st *Stage) observeTruncations(g *group) {
 			st.Faults.IsClusterDestroyed(g.spec.Cluster, g.timeline.runEnd) {
 			continue // Package regions counts the records that were neither mirrored nor processed.
 		}
-		g.scheduleAction(max(0, t.At-1), func() {
-			unfetched := g.unfetchedRecords(k)
+		g.scheduleAction(max(0, t.LastRead-1), func() {
+			// The backlog may be concentrated in the truncated partitions. Only the mean includes blocked ones.
+			unfetched := max(float64(t.RecordFraction*g.unfetchedRecords(k)), g.backlogInTruncatedPartitions(k, t))
 			t.NoteUnfetched(unfetched)
 			g.unprocessedCountsByStream[k].TruncatedUnfetched.Add(way.Count{
-				Records: t.ExtraLoss(unfetched), First: t.At.Sub(0),
+				Records: t.ExtraLoss(unfetched), First: t.LastRead.Sub(0),
 			})
 		})
 	}
@@ -42,20 +43,22 @@ func (st *Stage) observeTruncations(g *group) {
 		slices.ContainsFunc(g.streams, func(s consumedStream) bool { return s.IsRerouted }) {
 		return
 	}
+	isScheduled := map[sim.Time]bool{}
 	for i := range st.Effects.Truncations() {
-		if at := st.Effects.Truncations()[i].At; i == 0 || at != st.Effects.Truncations()[i-1].At {
+		if at := st.Effects.Truncations()[i].LastRead; !isScheduled[at] {
+			isScheduled[at] = true
 			g.scheduleAction(max(0, at-1), func() { g.truncateBacklogs(st.Effects.Truncations(), at) })
 		}
 	}
 }
 
-// truncatedByPartition returns the records that the incident at the given time truncates in each of
+// truncatedByPartition returns the records that the failure at the given time truncates in each of
 // the group's partitions.
 func (g *group) truncatedByPartition(all []effects.Truncation, at sim.Time) []float64 {
 	truncated := make([]float64, len(g.partitions))
 	for i := range all {
 		topic := slices.Index(g.spec.Topics, all[i].Stream.TopicIndex)
-		if all[i].At != at || topic < 0 {
+		if all[i].LastRead != at || topic < 0 {
 			continue
 		}
 		for p := range g.partitions {
@@ -67,7 +70,7 @@ func (g *group) truncatedByPartition(all []effects.Truncation, at sim.Time) []fl
 	return truncated
 }
 
-// truncateBacklogs removes the records that the incident at the given time truncates from the
+// truncateBacklogs removes the records that the failure at the given time truncates from the
 // backlogs of the group's members. They keep the records that they have already fetched.
 func (g *group) truncateBacklogs(all []effects.Truncation, at sim.Time) {
 	truncated := g.truncatedByPartition(all, at)
@@ -120,6 +123,49 @@ func (g *group) unfetchedRecords(k int) float64 {
 		return 0
 	}
 	return backlogs[k] * (total - fetched) / total
+}
+
+// backlogInTruncatedPartitions returns the records of stream k that the group's members have yet to fetch from the
+// partitions of a truncation.
+func (g *group) backlogInTruncatedPartitions(k int, t *effects.Truncation) float64 {
+	topic := g.streams[k].groupTopicIndex
+	unread := g.unreadByStream()
+	if unread[k] <= 0 {
+		return 0
+	}
+	unreadInTopic := 0.0
+	for i := range g.streams {
+		if g.streams[i].groupTopicIndex == topic {
+			unreadInTopic += max(0, unread[i])
+		}
+	}
+	records := 0.0
+	for p := range g.partitions {
+		if x := &g.partitions[p]; x.topicIndex == topic && t.ByPartition[x.partitionNumber] > 0 {
+			records += g.backlogOfOwner(int32(p))
+		}
+	}
+	return records * unread[k] / unreadInTopic
+}
+
+// backlogOfOwner returns the records that the owner of partition p can fetch from it.
+func (g *group) backlogOfOwner(p int32) (records float64) {
+	x := &g.partitions[p]
+	if x.ownerIndex == noOwner || x.blockedSince != sim.Never {
+		return 0
+	}
+	m := &g.members[x.ownerIndex]
+	share := g.partitionFractionOfMember(p, m)
+	for _, r := range m.brokerBacklog.Ranges() {
+		switch {
+		case r.Redelivered:
+		case r.Partition == p:
+			records += r.Count
+		case r.Partition == backlog.AllPartitions:
+			records += float64(share * r.Count)
+		}
+	}
+	return records
 }
 
 // LostWithUnfetchedTruncations returns the acknowledged records that each producer loses in incidents,

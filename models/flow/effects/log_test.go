@@ -47,8 +47,8 @@ func TestLossesAreDividedAmongProducers(t *testing.T) {
 		log := newLog(t)
 		at := sim.Time(c.at)
 		partition := int32(log.Cluster.FirstPartition(1))
-		log.DistributeLosses(partition, c.safe, at, at, effects.RecordLosses{LostAcked: 100, Duplicated: 40},
-			way.Writes{})
+		log.DistributeLosses(partition, c.safe, effects.LossTimes{Start: at, LastWrite: at},
+			effects.RecordLosses{LostAcked: 100, Duplicated: 40}, way.Writes{})
 		for p, byTopic := range log.Losses() {
 			if got := byTopic[0]; got.LostAcked != c.lost[p] || got.Duplicated != c.duplicated[p] {
 				t.Errorf("%s: producer %d has %+v, want %g lost and %g duplicated",
@@ -62,7 +62,8 @@ func TestRetriesDuplicateOnlyRecordsWithoutIdempotence(t *testing.T) {
 	t.Parallel()
 	log := newLog(t)
 	at := sim.Time(time.Minute)
-	log.DistributeLosses(int32(log.Cluster.FirstPartition(1)), []bool{true, false}, at, at,
+	log.DistributeLosses(int32(log.Cluster.FirstPartition(1)), []bool{true, false},
+		effects.LossTimes{Start: at, LastWrite: at},
 		effects.RecordLosses{Duplicated: 40},
 		way.Writes{Duplicated: way.Of(way.SentAgain, 1, time.Minute)})
 	for stream, want := range []float64{0, 40} {

@@ -22,15 +22,22 @@ type RecordLosses struct {
 	NeverRead float64
 }
 
+// LossTimes are the times of an incident that determine which records a partition can lose.
+type LossTimes struct {
+	Start, LastWrite sim.Time
+	LastRead         sim.Time // when the leader that has the truncated records fails
+}
+
 // DistributeLosses divides the records that an incident loses in one partition among the
 // partition's producers. If only some producers have settings that allow acknowledged records to be
 // lost, those losses go to them alone: safe has an entry for each stream of the topic, and is true
-// for those of the others. No stream loses more records than it has written to the partition by
-// last. ways is as in AddLosses.
-func (log *Log) DistributeLosses(p int32, safe []bool, at, last sim.Time, o RecordLosses, ways way.Writes) {
+// for those of the others. No stream loses more records than it has written to the partition.
+// ways is as in AddLosses.
+func (log *Log) DistributeLosses(p int32, safe []bool, times LossTimes, o RecordLosses, ways way.Writes) {
 	if o == (RecordLosses{}) {
 		return
 	}
+	at := times.Start
 	topic, number := log.Cluster.TopicOf(p)
 	sum, unsafeRate := log.writeRates(topic, number, safe, at)
 	if sum == 0 {
@@ -50,7 +57,7 @@ func (log *Log) DistributeLosses(p int32, safe []bool, at, last sim.Time, o Reco
 			}
 		}
 		// Cap the loss at the records in the partition's log, which the batch model may exceed.
-		available := share * (s.RecordsBetween(0, last) + s.RateAt(at)*log.PriorUptime.Seconds())
+		available := share * (s.RecordsBetween(0, times.LastWrite) + s.RateAt(at)*log.PriorUptime.Seconds())
 		if lossFraction*o.LostAcked > available {
 			lossFraction = available / o.LostAcked
 			part = min(part, lossFraction)
@@ -74,7 +81,8 @@ func (log *Log) DistributeLosses(p int32, safe []bool, at, last sim.Time, o Reco
 		}
 		log.AddLosses(s, own, ways)
 		log.noteTruncation(number, Truncation{
-			Stream: s, At: at, RecordFraction: share, Truncated: own.Truncated, Lost: own.LostAcked,
+			Stream: s, At: at, LastRead: times.LastRead, RecordFraction: share,
+			Truncated: own.Truncated, Lost: own.LostAcked,
 		})
 		log.notePartitionLoss(PartitionLoss{s, number, at, own.LostAcked, own.Duplicated})
 	}
@@ -213,10 +221,10 @@ func (log *Log) Resends() []Resend { return log.resends }
 // end of the logs. The sampled incident has no backlog, so it counts most of them as already read.
 type Truncation struct {
 	Stream          *recordstream.Stream
-	At              sim.Time
+	At, LastRead    sim.Time        // see LossTimes
 	RecordFraction  float64         // share of the stream's records that go to the truncated partitions
 	Truncated, Lost float64         // Lost is the part that the sampled incident counts as lost
-	Unfetched       float64         // records of the stream that the slowest group had yet to fetch
+	Unfetched       float64         // the stream's records that the slowest group had yet to fetch from those partitions
 	ByPartition     map[int]float64 // truncated records by partition number
 }
 
@@ -227,6 +235,7 @@ func (log *Log) noteTruncation(partition int, t Truncation) {
 	}
 	for i := len(log.truncations) - 1; i >= 0 && log.truncations[i].At == t.At; i-- {
 		if x := &log.truncations[i]; x.Stream == t.Stream {
+			x.LastRead = max(x.LastRead, t.LastRead)
 			x.RecordFraction += t.RecordFraction
 			x.Truncated += t.Truncated
 			x.Lost += t.Lost
@@ -238,14 +247,14 @@ func (log *Log) noteTruncation(partition int, t Truncation) {
 	log.truncations = append(log.truncations, t)
 }
 
-// NoteUnfetched records how many records of the stream a group had not fetched. The highest number counts.
+// NoteUnfetched raises Unfetched to the records that a group had not fetched.
 func (t *Truncation) NoteUnfetched(records float64) { t.Unfetched = max(t.Unfetched, records) }
 
 // ExtraLoss returns how many records a group loses in addition to Lost, if it had not fetched the
-// given records of the stream. Both the truncated and the unfetched records are the newest of their
-// partitions, so the smaller number is lost.
+// given records from the truncated partitions. Both the truncated and the unfetched records are the
+// newest of their partitions, so the smaller number is lost.
 func (t *Truncation) ExtraLoss(unfetched float64) float64 {
-	return max(0, min(t.Truncated, float64(t.RecordFraction*unfetched))-t.Lost)
+	return max(0, min(t.Truncated, unfetched)-t.Lost)
 }
 
 // Truncations returns the acknowledged records that incidents removed from the logs.

@@ -34,7 +34,8 @@ func (st *Stage) countExpiredAppends(at sim.Time, class *partitionClass, o *impa
 			records = max(records, o.Backlog.EarlyRecords)
 		}
 		appends := expiredAppends(records, isNeverRead)
-		st.Effects.DistributeLosses(p, class.ackedRecordsSafeByStream, at, stall.To, appends, way.Writes{})
+		times := effects.LossTimes{Start: at, LastWrite: stall.To}
+		st.Effects.DistributeLosses(p, class.ackedRecordsSafeByStream, times, appends, way.Writes{})
 	}
 	for _, p := range class.partitions {
 		// Otherwise no leader appends records during the stall.

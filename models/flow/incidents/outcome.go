@@ -67,13 +67,17 @@ func (st *Stage) countLosses(p int32, class *partitionClass, at sim.Time, o *imp
 	lost := float64(weight * o.LostAckedRecords)
 	truncated := float64(weight * o.TruncatedRecords)
 	tail := float64(weight * st.unreplicatedRecords(o))
-	lastWrite := at.Add(max(0, o.UnderReplicatedTime-o.LeaderlessTime))
+	times := effects.LossTimes{
+		Start:     at,
+		LastWrite: at.Add(max(0, o.UnderReplicatedTime-o.LeaderlessTime)),
+		LastRead:  at.Add(o.LastReadDelay),
+	}
 	ways := waysInRun(o, at)
 	ways.LostAcked = ways.LostAcked.ScaledTo(lost)
 	ways.Truncated = ways.Truncated.ScaledTo(truncated)
 	ways.LostAcked.Merge(way.Of(way.UnreplicatedTail, tail, at.Sub(0)))
 	ways.Truncated.Merge(way.Of(way.UnreplicatedTail, tail, at.Sub(0)))
-	st.Effects.DistributeLosses(p, class.ackedRecordsSafeByStream, at, lastWrite, effects.RecordLosses{
+	st.Effects.DistributeLosses(p, class.ackedRecordsSafeByStream, times, effects.RecordLosses{
 		LostAcked: lost + tail, Truncated: truncated + tail,
 		WrittenButReportedFailed: o.PhantomRecords, Duplicated: o.DuplicatedRecords,
 	}, ways)
