@@ -113,34 +113,8 @@ func UnsupportedFaultReasons(spec *scenario.Spec) []string {
 			"the test services cannot split or shadow requests; remove rollout, and verify each path on its own")
 	}
 	for i := range spec.Faults {
-		f := &spec.Faults[i]
-		why := f.Kind.Traits().RealKafkaUnsupportedReason
-		if f.Kind == scenario.RackLoss {
-			why = unsupportedZoneOutageReason(spec, i)
-		}
-		if len(spec.Clusters) > 1 {
-			why = unsupportedRegionFaultReason(spec, i)
-		}
-		if t := specificClientTarget(f); t != nil {
-			why = "a network fault cannot be limited to " + spec.DescribeTarget(t) +
-				", because all clients connect from one address; name clients instead, or use consumer_pause"
-		}
-		if f.Target.IsProducerInstance() {
-			why = "all instances of a producer share one process; name the whole producer"
-		}
-		if f.Move != nil && f.Move.MovesPerBroker != nil {
-			why = "all partitions are reassigned at once; remove moves_per_broker"
-		}
-		if f.Kind.Traits().Scope == scenario.AffectsBrokers && !f.IsRegionLoss() &&
-			spec.Clusters[f.Target.Cluster].FullLogs {
-			why = "real brokers start with empty logs, which they recover and copy faster than full ones; " +
-				"set logs: empty"
-		}
-		if f.Process != nil {
-			why = "random faults cannot be measured; give the fault a fixed time (at: ...)"
-		}
-		if why != "" {
-			reasons = append(reasons, fmt.Sprintf("fault %d (line %d): %s", i+1, f.Line, why))
+		if why := unsupportedFaultReason(spec, i); why != "" {
+			reasons = append(reasons, fmt.Sprintf("fault %d (line %d): %s", i+1, spec.Faults[i].Line, why))
 		}
 	}
 	if spec.HasDiskCapacityLimit() {
@@ -148,6 +122,37 @@ func UnsupportedFaultReasons(spec *scenario.Spec) []string {
 			"a disk size (hardware.disk) cannot be enforced, because all containers share one file system")
 	}
 	return reasons
+}
+
+// unsupportedFaultReason returns why fault i cannot be injected, or "".
+func unsupportedFaultReason(spec *scenario.Spec, i int) string {
+	f := &spec.Faults[i]
+	why := f.Kind.Traits().RealKafkaUnsupportedReason
+	if f.Kind == scenario.RackLoss {
+		why = unsupportedZoneOutageReason(spec, i)
+	}
+	if len(spec.Clusters) > 1 {
+		why = unsupportedRegionFaultReason(spec, i)
+	}
+	if t := specificClientTarget(f); t != nil {
+		why = "a network fault cannot be limited to " + spec.DescribeTarget(t) +
+			", because all clients connect from one address; name clients instead, or use consumer_pause"
+	}
+	if f.Target.IsProducerInstance() {
+		why = "all instances of a producer share one process; name the whole producer"
+	}
+	if f.Move != nil && f.Move.MovesPerBroker != nil {
+		why = "all partitions are reassigned at once; remove moves_per_broker"
+	}
+	if f.Kind.Traits().Scope == scenario.AffectsBrokers && !f.IsRegionLoss() &&
+		spec.Clusters[f.Target.Cluster].FullLogs {
+		why = "real brokers start with empty logs, which they recover and copy faster than full ones; " +
+			"set logs: empty"
+	}
+	if f.Process != nil {
+		why = "random faults cannot be measured; give the fault a fixed time (at: ...)"
+	}
+	return why
 }
 
 // Warnings returns the ways in which the injected faults of a scenario differ from the simulated ones.
