@@ -187,7 +187,7 @@ golden: ## regenerate the golden files; review the diff afterwards
 	@git diff --stat
 
 guide: ## regenerate the output and pictures of docs/guide.md (needs Chromium)
-	KAFKASIM_LONG=1 GOLDEN=update PAGES='$(CURDIR)/docs/images' $(GO) test -vet=off -count=1 ./cmd/kafkasim -run '^TestDocs$$/docs/guide.md'
+	KAFKASIM_LONG=1 GOLDEN=update PAGES='$(CURDIR)/docs/images' $(GO) test -vet=off -count=1 -timeout 40m ./cmd/kafkasim -run '^TestDocs$$/docs/guide.md'
 
 kafka-image: ## build the images without an image registry (needs root on Debian)
 	@harness/image/base-images.sh
