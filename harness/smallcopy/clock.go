@@ -97,7 +97,7 @@ func interpolate(at time.Duration, from, to []time.Duration) time.Duration {
 	return to[i-1] + time.Duration(share*float64(to[i]-to[i-1])).Round(time.Millisecond)
 }
 
-// shorten returns the length of an autoscaler's timer in the copy. Timers cannot shrink as much as a day does, because
+// shorten returns the length of an autoscaler's timer in the copy. Timers are compressed less than the day, because
 // a real consumer needs seconds to start and to join its group.
 func (c clock) shorten(timer time.Duration) time.Duration {
 	const minFactor, minTimer = 1.0 / 30, 2 * time.Second
