@@ -215,6 +215,33 @@ func TestSaramaCommitsWaitForFetches(t *testing.T) {
 	}
 }
 
+// A pause leaves a backlog of 1,400 records in batches of 15, and the broker then runs for only 100 ms. kafka-python 2
+// needs 15.6 kB × 133 ns = 2.1 ms per batch, and aiokafka 1,350 × 12 µs = 16 ms. The tolerance of two batches covers the
+// requests in flight at either end.
+func TestInterpreterLimitsHowFastABacklogIsSent(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		client  string
+		records float64
+	}{
+		{"kafka-python", 1400},
+		{`kafka-python, client_version: "2.3.3"`, 15 * 100 / 2.1},
+		{"aiokafka", 15 * 100 / 16.0},
+	} {
+		r := testScenario{
+			clusterYAML: "brokers: 1, controllers: 1, config: {broker.session.timeout.ms: 30000}",
+			topicsYAML:  "  - {name: events, assignment: [[1]]}\n",
+			producersYAML: "  - {name: p, topic: events, rate: 100/s, arrivals: even, record_size: 1 KiB, client: " +
+				c.client + "}\n",
+			faultsYAML: "  - {at: 1 s, kind: broker_pause, target: broker 1, duration: 14 s}\n" +
+				"  - {at: 15.1 s, kind: broker_pause, target: broker 1, duration: 10 s}\n",
+			duration: "16 s", drainTime: "1 s",
+		}.newRunner(t).run(0)
+		const beforePause = 100
+		assertBetween(t, "records of "+c.client, r.metricValue("records.acked")-beforePause, c.records-30, c.records+30)
+	}
+}
+
 // If markers take over 100 ms, the leader rejects the next transaction's first batch, and franz-go waits for metadata.
 // After a second rejection, that takes the rest of metadata_min_age.
 func TestSlowMarkersStallFranzGoUntilMetadataRefresh(t *testing.T) {

@@ -322,7 +322,7 @@ func (cl *clients) sendProduce(now sim.Time, i producerID, e *producer.Effect) {
 		return
 	}
 	cl.cluster.traceRequest(now, i, id)
-	cl.net.send(id, now)
+	cl.net.send(id, p.interpreter.reserve(now, p.stateMachine, e.Batch))
 }
 
 // onProduceReply handles a produce response at a producer.
@@ -616,6 +616,7 @@ func (cl *clients) restartProducer(now sim.Time, i producerID) {
 	p.down = false
 	p.generation++
 	p.relay.restart(now)
+	p.interpreter.busyUntil = now
 	p.kgo.reset()
 	id := int64(i) + p.generation*int64(len(cl.cluster.producers))
 	cl.applyProducerEffects(now, i, p.stateMachine.Restart(now, id, cl.producerEffectBuffer[:0]))

@@ -63,6 +63,7 @@ func (cl *clients) resetProducers() {
 			connectedIncarnationByBroker: make([]incarnation, p.brokerCount),
 			connectAttemptByBroker:       make([]int32, p.brokerCount),
 		}
+		s.interpreter.cost = clientrules.InterpreterCostOf(spec)
 		if clientrules.SkipsWrites(spec) {
 			s.unwrittenByBroker = make([]unwrittenRequests, p.brokerCount)
 		}

@@ -285,6 +285,7 @@ type producerState struct {
 	load                loadState
 	relay               *relay              // nil unless the producer has an outbox
 	unwrittenByBroker   []unwrittenRequests // nil unless clientrules.SkipsWrites
+	interpreter         interpreter
 	recordSizeSampler   workload.SizeSampler
 	recordSizeRNG       rng.Stream
 	nextKey             int32                // key of the record that is being produced

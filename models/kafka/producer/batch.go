@@ -298,3 +298,8 @@ func (p *Producer) OldestBatch(partition int32) *Batch {
 // Batch returns the batch with id b. The pointer is read-only, and valid until the next call that
 // changes the producer.
 func (p *Producer) Batch(b BatchID) *Batch { return &p.acc.batches[b] }
+
+// BufferedRecordCount returns the number of records in a partition's incomplete batches.
+func (p *Producer) BufferedRecordCount(partition int32) int64 {
+	return p.acc.partitions[partition].bufferedRecordCount
+}
