@@ -41,6 +41,9 @@ type PartitionImpact struct {
 	// numbers of elections and ISR changes
 	CleanElections, PreferredElections, UncleanElections, ISRShrinks, ISRExpands int64
 
+	// when the newest record was generated that consumers had read before it was truncated, or 0
+	LastReadTruncatedAt time.Duration
+
 	FailedSends []FailedSends // one entry for each producer that has any
 
 	Ways way.Writes // how the records of LostAcked, LostUnconfirmed, Truncated and Duplicated were lost or duplicated
@@ -558,6 +561,10 @@ func (m *partitionMeter) countLosses(w *world, impact *PartitionImpact, id batch
 			impact.LostUnconfirmed += lost.LostAcked
 			impact.Ways.LostUnconfirmed.Add(removal.countOf(int32(lost.LostAcked), ""))
 			continue
+		}
+		if lost.Truncated > lost.LostAcked {
+			generatedAt := timeSinceScenarioStart(w.cluster.records[r].last)
+			impact.LastReadTruncatedAt = max(impact.LastReadTruncatedAt, generatedAt)
 		}
 		impact.Truncated += lost.Truncated
 		impact.LostAcked += lost.LostAcked

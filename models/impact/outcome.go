@@ -1,6 +1,7 @@
 package impact
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -275,15 +276,14 @@ func (t *compressedTimeline) extrapolatedLosses(p *batch.PartitionImpact, rate f
 	return max(0, acked), max(0, truncated)
 }
 
-// lastReadDelay returns the time from the first fault to the last fault event before which consumers were reading
-// records that are later truncated. It returns 0 if there is none.
+// lastReadDelay returns the time from the first fault to the fault event at which consumers stop reading records that
+// are later truncated. It returns 0 if they read none.
 func (t *compressedTimeline) lastReadDelay(p *batch.PartitionImpact) time.Duration {
-	for i, lost := range slices.Backward(p.SteadyStateLosses) {
-		if lost.Truncated > lost.LostAcked && i < len(t.faultEventTimes) {
-			return t.toIncidentTime(t.faultEventTimes[i]) - t.toIncidentTime(t.faultEventTimes[0])
-		}
-	}
-	return 0
+	lastRead := p.LastReadTruncatedAt - t.warmup
+	nearest := slices.MinFunc(t.faultEventTimes, func(a, b time.Duration) int {
+		return cmp.Compare((a - lastRead).Abs(), (b - lastRead).Abs())
+	})
+	return t.toIncidentTime(nearest) - t.toIncidentTime(t.faultEventTimes[0])
 }
 
 func longerInterval(a, b TimeInterval) TimeInterval {
@@ -305,7 +305,6 @@ func (o *Outcome) durationFields() []*time.Duration {
 		&o.UnavailableDelay,
 		&o.ISRShrinkDelay,
 		&o.FailoverTime,
-		&o.LastReadDelay,
 	}
 }
 
@@ -341,6 +340,7 @@ func (o *Outcome) interpolate(to *Outcome, fraction float64) {
 	for i, d := range o.durationFields() {
 		interpolateDuration(d, *others[i], fraction)
 	}
+	o.LastReadDelay = max(o.LastReadDelay, to.LastReadDelay) // It is the time of a fault event, or 0.
 	if o.StallPhases == nil || (fraction >= 0.5 && to.StallPhases != nil) {
 		o.StallPhases = to.StallPhases
 	}

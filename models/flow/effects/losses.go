@@ -234,8 +234,7 @@ func (log *Log) noteTruncation(partition int, t Truncation) {
 		return
 	}
 	for i := len(log.truncations) - 1; i >= 0 && log.truncations[i].At == t.At; i-- {
-		if x := &log.truncations[i]; x.Stream == t.Stream {
-			x.LastRead = max(x.LastRead, t.LastRead)
+		if x := &log.truncations[i]; x.Stream == t.Stream && x.LastRead == t.LastRead {
 			x.RecordFraction += t.RecordFraction
 			x.Truncated += t.Truncated
 			x.Lost += t.Lost

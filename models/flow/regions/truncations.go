@@ -27,8 +27,9 @@ func (st *Stage) RecountDestroyedLogs(counts *tally.Counts) {
 	all := st.Effects.Truncations()
 	for i := range all {
 		s := all[i].Stream
+		isLater := func(t effects.Truncation) bool { return t.Stream == s && t.At != all[i].At }
 		if !st.Faults.IsClusterDestroyed(st.Spec.Topics[s.TopicIndex].Cluster, last) ||
-			slices.ContainsFunc(all[i+1:], func(later effects.Truncation) bool { return later.Stream == s }) {
+			slices.ContainsFunc(all[i+1:], isLater) {
 			*truncated.Of(st.Scenario, s) += all[i].Truncated
 			continue
 		}
