@@ -166,3 +166,17 @@ faults: [{at: 5 s, kind: producer_crash, target: p}]`, around(metricname.Records
 			around(metricname.RecordsLostClientCrash, 55, 5))
 	}
 }
+
+// Each of two instances has 2,800 sends waiting when the leader resumes, and so needs 34 ms per request of 30 records.
+// The leader is deposed after 50 to 300 ms, so it acknowledges only a small part of the backlog of 5,600 records.
+func TestPausedLeaderLosesLittleOfAnAIOKafkaBacklog(t *testing.T) {
+	effort.SkipIfShort(t)
+	t.Parallel()
+	checkBothModels(t, "keyed", `duration: 30 s
+cluster: {brokers: 3, controllers: 1, leaders: balanced}
+topics: [{name: t, partitions: 6, replication_factor: 3}]
+producers:
+  - {name: p, topic: t, client: aiokafka, instances: 2, rate: 1200/s, record_size: 1 KiB, keys: {count: 9999, skew: 0}}
+faults: [{at: 5 s, kind: broker_pause, target: broker 1, duration: 14 s}]
+`, bound{metricname.RecordsLostAcked, 90, 600})
+}

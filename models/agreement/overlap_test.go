@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // TestOverlappingOutagesAgreeBetweenModels checks outages that last for minutes and overlap in one
@@ -38,5 +39,12 @@ func TestBacklogFromAnEarlierFaultIsLostInAnUncleanElection(t *testing.T) {
 	v := compareMeans(valuesPerRun(batchSet, metric), valuesPerRun(flowSet, metric), tolerance)
 	if v.exceedsTolerance || batchSet.MeanOrZero(metric) == 0 {
 		t.Error(v.summary)
+	}
+	// The leader is down by then, so a longer cut changes nothing but the samples.
+	longerCut := runFileWithModel(t, "flow", path, runs, 2002, []scenario.Override{
+		{Path: "faults.0.duration", Value: "63 s"},
+	})
+	if ratio := longerCut.MeanOrZero(metric) / flowSet.MeanOrZero(metric); ratio < 0.97 || ratio > 1.03 {
+		t.Errorf("a cut that ends after the crash loses %.2f times as much", ratio)
 	}
 }

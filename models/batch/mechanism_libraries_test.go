@@ -216,8 +216,8 @@ func TestSaramaCommitsWaitForFetches(t *testing.T) {
 }
 
 // A pause leaves a backlog of 1,400 records in batches of 15, and the broker then runs for only 100 ms. kafka-python 2
-// needs 15.6 kB × 133 ns = 2.1 ms per batch, and aiokafka 1,350 × 12 µs = 16 ms. The tolerance of two batches covers the
-// requests in flight at either end.
+// needs 15.6 kB × 133 ns = 2.1 ms per batch, and aiokafka 1,350 × 12 µs = 16 ms. The tolerance of two batches covers
+// the requests in flight at either end.
 func TestInterpreterLimitsHowFastABacklogIsSent(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {

@@ -245,6 +245,13 @@ func (c *topicClients) hasAcksAllProducer() bool {
 	})
 }
 
+// sendsBacklogSlowly reports whether any producer is limited by its interpreter and does not use acks=all.
+func (c *topicClients) sendsBacklogSlowly() bool {
+	return slices.ContainsFunc(c.distinctProducerConfigs, func(p scenario.Producer) bool {
+		return clientrules.InterpreterCostOf(&p) != clientrules.InterpreterCost{} && p.Config.Acks != scenario.AcksAll
+	})
+}
+
 // canAvoidSlowPartitions reports whether any producer sends records without keys and does not use
 // acks=all. Without keys, most partitioners stay with one partition, or choose those that respond quickly.
 func (c *topicClients) canAvoidSlowPartitions() bool {

@@ -321,10 +321,11 @@ func (s *Sampler) affectedBrokerCount(incident *Incident) (brokers int, sameRack
 // rate. This is the case if a leader is paused and producers choose partitions themselves. The
 // leader acknowledges the records sent to it when it resumes, but the producers have meanwhile
 // avoided the stalled partitions. Each producer therefore loses about one batch, regardless of the
-// rate.
+// rate. A Python producer loses only as much of its backlog as it can send in time.
 func (s *Sampler) isRateSensitive(incident *Incident) bool {
 	paused := slices.ContainsFunc(incident.Faults, isPause)
-	return paused && s.topicClientsByIndex[incident.TopicIndex].canAvoidSlowPartitions()
+	clients := &s.topicClientsByIndex[incident.TopicIndex]
+	return paused && (clients.canAvoidSlowPartitions() || clients.sendsBacklogSlowly())
 }
 
 // roundUtilization converts a fraction to a percentage in steps of 10, or in steps of 1 above 80 %,
