@@ -17,6 +17,7 @@ import (
 
 	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/harness/smallcopy"
+	"github.com/kafkasim/kafkasim/harness/suite"
 	"github.com/kafkasim/kafkasim/harness/verifier"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -115,7 +116,8 @@ func (s *session) verifyCommand() *cobra.Command {
 	flags.IntVar(&o.measuredRepetitions, "repetitions", defaultMeasuredRepetitions,
 		"run each scenario `N` times on real Kafka")
 	flags.IntVar(&o.maxRetries, "repeat-disturbed", 2,
-		"per scenario, retry up to `N` repetitions that other activity on the machine disturbed")
+		"per scenario, retry up to `N` repetitions that other activity on the machine disturbed; "+
+			"--suite losses retries none by default")
 	flags.IntVar(&o.simulatedRunCount, "replications",
 		0, fmt.Sprintf("simulate `N` runs per scenario (default %d, or %d for a single scenario)",
 			defaultVerifyRunCount, singleScenarioVerifyRunCount))
@@ -203,6 +205,8 @@ func (o *verifyOptions) validate() error {
 			o.measuredRepetitions, method.MinRepetitions))
 	case o.model != modelname.Batch && o.model != modelname.Flow:
 		return usageError(fmt.Errorf("--plane %s cannot be verified; use batch or flow", o.model))
+	case o.requiredCoveragePercent != "" && o.suiteName == string(suite.Losses):
+		return usageError(errors.New("--pooled does not apply to --suite losses, which judges only lost records"))
 	case o.seriesCount < 1:
 		return usageError(fmt.Errorf("--count %d is out of range; use 1 or more", o.seriesCount))
 	case o.maxRetries < 0:
@@ -321,6 +325,7 @@ type verifyInputs struct {
 	specs             []*scenario.Spec
 	smallCopies       map[string]*verify.SmallCopy
 	savedMeasurements map[string]*result.Set // nil without --measured
+	discarded         []verify.DiscardedRun
 }
 
 // readVerifyInputs reads the scenarios to verify, and replaces those that are too large with small copies. It returns
@@ -330,7 +335,11 @@ func (s *session) readVerifyInputs(names []string, o *verifyOptions) (*verifyInp
 		if err := s.findSavedProfile(o); err != nil {
 			return nil, err
 		}
-		return s.readSavedMeasurements(names, o)
+		in, err := s.readSavedMeasurements(names, o)
+		if err == nil && o.suiteName == daySuite {
+			in.discarded, err = s.readDiscardedRuns(o.savedMeasurementDir)
+		}
+		return in, err
 	}
 	specs, err := s.readScenariosForRealKafka(names, o.overrides)
 	if err != nil {
@@ -371,10 +380,9 @@ type predictionVerifier struct {
 	*session
 	verifier.Verifier
 	verifyInputs
-	options   *verifyOptions
-	hardware  *calibratedHardware
-	series    *verify.Series // nil unless the scenarios were generated
-	discarded []verify.DiscardedRun
+	options  *verifyOptions
+	hardware *calibratedHardware
+	series   *verify.Series // nil unless the scenarios were generated
 }
 
 func (s *session) newPredictionVerifier(o *verifyOptions, hardware *calibratedHardware) *predictionVerifier {

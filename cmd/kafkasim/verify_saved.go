@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"compress/gzip"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -78,7 +79,8 @@ func (s *session) readSavedMeasurements(names []string, o *verifyOptions) (*veri
 		spec.SHA256 = sets[i].SpecSHA256
 		saved[spec.Name] = sets[i]
 	}
-	return &verifyInputs{specs, smallCopies, saved}, checkOwnRunsSupport(specs, modelname.Auto)
+	in := &verifyInputs{specs: specs, smallCopies: smallCopies, savedMeasurements: saved}
+	return in, checkOwnRunsSupport(specs, modelname.Auto)
 }
 
 // readSavedMeasurement reads a scenario's saved measurement, and returns it with the form of t that
@@ -114,6 +116,25 @@ func (s *session) readSavedMeasurement(path string, t scenarioText) (*result.Set
 	}
 	return nil, t, fmt.Errorf("%s was measured with a different version of scenario %s (spec %.12s)",
 		path, set.Scenario, set.SpecSHA256)
+}
+
+// readDiscardedRuns returns the discarded runs that the verification in dir lists, if there is one.
+func (s *session) readDiscardedRuns(dir string) ([]verify.DiscardedRun, error) {
+	path := filepath.Join(dir, "verification.json")
+	text, err := s.files.readUnprotected(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	var saved struct {
+		Series verify.Series `json:"series"`
+	}
+	if err := json.Unmarshal(text, &saved); err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return saved.Series.Discarded, nil
 }
 
 // readPlainOrGzip reads the file at path. If it does not exist, it decompresses path.gz instead.

@@ -21,7 +21,7 @@ import (
 
 const (
 	defaultSeriesCount = 40
-	// defaultLossCount leaves 20 sequences if a few turn out to lose nothing in some simulated run.
+	// defaultLossCount leaves verify.MinLossSequences if a few turn out to lose nothing in some simulated run.
 	defaultLossCount = 25
 	// defaultLossRunCount is lower than for other suites, because only the median and the range are needed.
 	defaultLossRunCount = 2 * hardwareSampleCount
@@ -45,6 +45,7 @@ func (o *verifyOptions) setSeriesDefaults(isSet func(flag string) bool) {
 	if o.suiteName == string(suite.Losses) {
 		setDefault("count", &o.seriesCount, defaultLossCount)
 		setDefault("repetitions", &o.measuredRepetitions, 1)
+		setDefault("repeat-disturbed", &o.maxRetries, 0) // Timeouts of seconds decide these losses.
 		setDefault("replications", &o.simulatedRunCount, defaultLossRunCount)
 	}
 	if o.savedMeasurementDir != "" {

@@ -207,16 +207,20 @@ func TestDaySuiteIsScoredAsASeries(t *testing.T) {
 		return s
 	}
 	dir := t.TempDir()
-	if s := score("--keep", dir); len(s.Discarded) != s.ScenarioCount {
-		t.Errorf("the discarded runs are %v, want one for each scenario", s.Discarded)
+	for _, flags := range [][]string{{"--keep", dir}, {"--measured", dir, "--plane", "flow"}} {
+		if s := score(flags...); len(s.Discarded) != s.ScenarioCount {
+			t.Errorf("%v: the discarded runs are %v, want one for each scenario", flags, s.Discarded)
+		}
 	}
-	score("--measured", dir, "--plane", "flow")
 }
 
 func TestSuiteOfLossesRunsSequenceAndControlOnce(t *testing.T) {
 	effort.SkipIfShort(t)
 	kafka := &fakeSeriesKafka{before: func(string) error { return nil }, disturbs: "losses-5-01/1"}
-	args := []string{"--suite", "losses", "--count", "1", "--keep", t.TempDir()}
+	args := []string{"--suite", "losses", "--count", "1", "--repeat-disturbed", "2", "--keep", t.TempDir()}
+	if got := executeSeries(t.Context(), 9, kafka, append(args, "--pooled")...); got.exitCode != exitUsage {
+		t.Errorf("with --pooled: %+v", got)
+	}
 	executeSeries(t.Context(), 9, kafka, args...)
 	resumed := executeSeries(t.Context(), 9, kafka, args...)
 	if want := []string{"losses-5-01/1", "losses-5-01-control/1"}; !slices.Equal(kafka.attempts, want) {

@@ -67,6 +67,7 @@ func (c *client) start() error {
 	}
 	c.process = process
 	c.stopped = false
+	c.processConfig.JoinAt = time.Time{} // A restarted consumer waits for its startup time again.
 	c.journalPaths = append(c.journalPaths, c.processConfig.Journal)
 	return nil
 }

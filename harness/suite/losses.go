@@ -24,7 +24,7 @@ import (
 const (
 	maxSearchesPerCase = 12
 	latestFaultEnd     = 35 * time.Second // keeps a real run short
-	trialRuns          = 8                // that must all lose records
+	trialRuns          = 8                // of a sequence, and of its control
 )
 
 // A weakness is a family of configurations and faults. Without such families, the worst sequence would nearly always
@@ -80,18 +80,22 @@ func drawLoss(ctx context.Context, seed uint64, number int, check func(*scenario
 		if err != nil {
 			return nil, err
 		}
-		isReliable, err := losesInEveryRun(ctx, d.spec())
-		if err != nil {
-			return nil, err
-		}
-		if !isReliable {
+		if len(replay.Faults) == 0 {
 			continue
 		}
 		control := d
 		control.name = names[1]
 		control.description = "The same faults with " + format.List(replay.Prevention) + "."
 		fixed, err := rewrite.Set(control.text(), replay.Fix, nil)
-		return []string{d.text(), fixed}, err
+		if err != nil {
+			return nil, err
+		}
+		if g.validate(fixed) != nil {
+			continue
+		}
+		if isReliable, err := losesOnlyWithoutFix(ctx, d.text(), fixed); isReliable || err != nil {
+			return []string{d.text(), fixed}, err
+		}
 	}
 	return nil, errors.New("the search found no sequence that loses records in every run; use another --seed")
 }
@@ -128,7 +132,7 @@ func (g *generator) addWeakWorkload(d *draft, w *weakness) {
 
 // addWorstFaults adds the worst sequence that the weakness and the caller's check allow, if there is one.
 func (g *generator) addWorstFaults(ctx context.Context, d *draft, w *weakness) (worstcase.Replay, error) {
-	spec := d.spec()
+	spec := mustParse(d.text())
 	spec.WorstCase.Duration = pick(g, 13*time.Second, 16*time.Second)
 	replay, err := worstcase.FindReplay(ctx, spec, worstcase.ReplayOptions{
 		Faults:  w.faults,
@@ -148,20 +152,26 @@ func (g *generator) addWorstFaults(ctx context.Context, d *draft, w *weakness) (
 	return replay, err
 }
 
-// spec parses a draft that is known to be valid.
-func (d *draft) spec() *scenario.Spec {
-	spec, problems := scenarios.Parse(d.name, []byte(d.text()), nil)
+// mustParse parses a scenario that is known to be valid.
+func mustParse(text string) *scenario.Spec {
+	spec, problems := scenarios.Parse("generated.yaml", []byte(text), nil)
 	if len(problems) > 0 {
 		panic("suite: " + problems[0].Error())
 	}
 	return spec
 }
 
-func losesInEveryRun(ctx context.Context, spec *scenario.Spec) (bool, error) {
-	for run := range trialRuns {
-		set, err := models.Rerun(ctx, spec, models.Options{Plane: modelname.Batch, Workers: 1}, run)
-		if err != nil || set.MaxOrZero(metricname.RecordsLostAcked) == 0 {
-			return false, err
+// losesOnlyWithoutFix reports whether a sequence loses acknowledged records in every trial run, and its control in
+// none.
+func losesOnlyWithoutFix(ctx context.Context, sequence, control string) (bool, error) {
+	for _, text := range []string{sequence, control} {
+		spec := mustParse(text)
+		shouldLose := text == sequence
+		for run := range trialRuns {
+			set, err := models.Rerun(ctx, spec, models.Options{Plane: modelname.Batch, Workers: 1}, run)
+			if err != nil || (set.MaxOrZero(metricname.RecordsLostAcked) > 0) != shouldLose {
+				return false, err
+			}
 		}
 	}
 	return true, nil

@@ -33,6 +33,7 @@ func (x *Series) Score(
 		Discarded:     []verify.DiscardedRun{},
 		NotCompared:   []verify.ScenarioProblem{},
 	}
+	lossRuns := make([][]verify.LossRun, len(x.scenarios))
 	for i, c := range x.scenarios {
 		summary.Discarded = append(summary.Discarded, c.discarded...)
 		x.LogProgress("%s: predicting scenario %d of %d", c.name, i+1, len(x.scenarios))
@@ -43,8 +44,8 @@ func (x *Series) Score(
 			}
 			err = v.Add(ctx, spec)
 			if err == nil && x.Suite == suite.Losses {
-				summary.Losses = append(summary.Losses,
-					verify.NewLossRuns(spec, &v.inputs[len(v.inputs)-1], c.isControl)...)
+				previous := lossRuns[max(0, i-1)] // A control follows its sequence.
+				lossRuns[i] = verify.NewLossRuns(spec, &v.inputs[len(v.inputs)-1], c.isControl, previous)
 			}
 			return err
 		})
@@ -66,6 +67,7 @@ func (x *Series) Score(
 		return nil, fmt.Errorf("none of the scenarios in %s could be compared; %s: %s",
 			x.Dir, first.Scenario, first.Reason)
 	}
+	summary.Losses = slices.Concat(lossRuns...)
 	summary.Score(v.inputs)
 	return summary, nil
 }

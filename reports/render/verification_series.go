@@ -74,7 +74,7 @@ func irregularRunSections(s *verify.Series) []section {
 			describeCoverageCount(s.Total.Undisturbed)))}
 	}
 	return []section{
-		{id: "flawed", title: "Runs that count despite a disturbance or a skipped fault", blocks: flawed},
+		{id: "flawed", title: "Runs with a disturbance, a skipped fault or no recovery", blocks: flawed},
 		{id: "discarded", title: "Discarded runs", blocks: []block{bullets(styleWarning, discarded...)}},
 		{
 			id:     "not-compared",

@@ -1,47 +1,71 @@
 package verify
 
 import (
+	"cmp"
+	"fmt"
 	"testing"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 func TestLossesDecideTheVerdict(t *testing.T) {
 	t.Parallel()
-	e, _ := scenarios.ByName("zombie-leader-acks-1") // It generates 27,000 records.
+	e, _ := scenarios.ByName("zombie-leader-acks-1") // Its bound is below 30,000 records.
 	spec, _ := scenarios.Parse(e.Name, e.Source, nil)
-	newRuns := func(isControl bool, predicted []float64, lost, dropped float64) []LossRun {
-		return NewLossRuns(spec, &ScenarioInput{
-			Predicted: []*result.Set{newResultSetFromSamples(t, result.Simulated, 1, len(predicted),
-				map[string][][]float64{metricname.RecordsLostAcked: {predicted}})},
-			Measured: newResultSetFromSamples(t, result.Measured, 1, 1, map[string][][]float64{
-				metricname.RecordsLostAcked: {{lost}}, metricname.RecordsLostBuffer: {{dropped}},
-			}),
-		}, isControl)
-	}
+	type values = map[string][][]float64
+	const acked, dropped = metricname.RecordsLostAcked, metricname.RecordsLostBuffer
 	for _, c := range []struct {
-		name                                  string
-		predicted                             []float64
-		lost, lostByControl, droppedByControl float64
-		want                                  Verdict
+		name                                        string
+		predicted                                   []float64
+		lost, generated                             float64
+		lostByControl, controlDrops, predictedDrops float64
+		controlWarning                              diag.Kind
+		sequences                                   int
+		want                                        Verdict
 	}{
-		{"within the factor", []float64{1000}, 1500, 0, 0, Pass},
-		{"too many", []float64{1000}, 1501, 0, 0, Fail},
-		{"too few", []float64{1000}, 660, 0, 0, Fail},
-		{"within 100 records", []float64{10}, 110, 0, 0, Pass},
-		{"nothing lost", []float64{10}, 0, 0, 0, Fail},
-		{"not lost in every run", []float64{0, 1000, 1000}, 0, 0, 0, NoData},
-		{"above the bound", []float64{30_000}, 30_000, 0, 0, Fail},
-		{"the control loses a record", []float64{1000}, 1000, 1, 0, Fail},
-		{"the control drops a record", []float64{1000}, 1000, 0, 1, Fail},
+		{name: "within the factor", lost: 1500, want: Pass},
+		{name: "too many", lost: 1501, want: Fail},
+		{name: "too few", lost: 660, want: Fail},
+		{name: "within 100 records", predicted: []float64{10}, lost: 110, want: Pass},
+		{name: "nothing lost", predicted: []float64{10}, want: Fail},
+		{name: "not lost in every run", predicted: []float64{0, 1000, 1000}, want: NoData},
+		{name: "above the bound", predicted: []float64{30_000}, lost: 30_000, want: Fail},
+		{name: "too short to exceed the bound", lost: 1000, generated: 1000, want: NoData},
+		{name: "repetitions of one sequence", lost: 1000, sequences: 1, want: NoData},
+		{name: "the control loses a record", lost: 1000, lostByControl: 1, want: Fail},
+		{name: "the control drops a record", lost: 1000, controlDrops: 1, want: Fail},
+		{name: "the control drops far more", lost: 1000, controlDrops: 200, predictedDrops: 1, want: Fail},
+		{name: "the control skips a fault", lost: 1000, controlWarning: diag.FaultSkipped, want: NoData},
 	} {
+		if c.predicted == nil {
+			c.predicted = []float64{1000}
+		}
+		newInput := func(predicted, measured values) *ScenarioInput {
+			measured[metricname.RecordsGenerated] = [][]float64{{cmp.Or(c.generated, 40_000)}}
+			simulated := newResultSetFromSamples(t, result.Simulated, 1, len(predicted[acked][0]), predicted)
+			return &ScenarioInput{
+				Predicted: []*result.Set{simulated},
+				Measured:  newResultSetFromSamples(t, result.Measured, 1, 1, measured),
+			}
+		}
+		sequence := NewLossRuns(spec, newInput(values{acked: {c.predicted}}, values{acked: {{c.lost}}}), false, nil)
+		control := newInput(values{acked: {{0}}, dropped: {{c.predictedDrops}}},
+			values{acked: {{c.lostByControl}}, dropped: {{c.controlDrops}}})
+		control.Measured.Warnings = []diag.Warning{{Kind: c.controlWarning}}
+		var series Series
+		for _, r := range append(NewLossRuns(spec, control, true, sequence), sequence...) {
+			for i := range MinLossSequences {
+				r.Scenario = fmt.Sprint("case ", i%cmp.Or(c.sequences, MinLossSequences))
+				series.Losses = append(series.Losses, r)
+			}
+		}
 		var v Verification
-		v.SetSeries(&Series{Losses: append(newRuns(false, c.predicted, c.lost, 0),
-			newRuns(true, []float64{0}, c.lostByControl, c.droppedByControl)...)})
+		v.SetSeries(&series)
 		if v.Verdict != c.want {
-			t.Errorf("%s: the verdict is %s, want %s: %+v", c.name, v.Verdict, c.want, v.Series.LossSummary)
+			t.Errorf("%s: the verdict is %s, want %s: %+v", c.name, v.Verdict, c.want, series.LossSummary)
 		}
 	}
 }

@@ -36,7 +36,7 @@ type Series struct {
 	Misses      []Miss            `json:"misses"` // largest first
 	Discarded   []DiscardedRun    `json:"discarded"`
 	NotCompared []ScenarioProblem `json:"not_compared"`
-	// Flawed lists the warnings of measurements that count although they were disturbed or a fault was skipped.
+	// Flawed lists the warnings of measurements that were disturbed, skipped a fault or ended before recovery.
 	Flawed []ScenarioProblem `json:"flawed,omitempty"`
 
 	// Only the suite of losses has the following fields.
@@ -139,7 +139,8 @@ func (s *Series) Score(inputs []ScenarioInput) {
 	}
 	for i := range inputs {
 		for _, w := range inputs[i].Measured.Warnings {
-			if w.Kind == diag.MeasurementDisturbed || w.Kind == diag.FaultSkipped {
+			if w.Kind == diag.MeasurementDisturbed || w.Kind == diag.FaultSkipped ||
+				w.Kind == diag.ClusterNotRecovered {
 				s.Flawed = append(s.Flawed, ScenarioProblem{inputs[i].Measured.Scenario, w.Text})
 			}
 		}
