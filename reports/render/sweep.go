@@ -185,14 +185,14 @@ func tradeOffColumn(t *vary.Table, k int) plot.BarColumn {
 		column.Title = "records " + c.Title + " " + t.RecordCountPeriod()
 	}
 	for i := range t.Rows {
-		value := float64(t.Rows[i].ColumnValues[k])
+		value, isLowerBound := t.ShownValue(i, k)
 		label := t.FormatCell(i, k)
 		if set := t.Runs[i].Set; c.Metric == metricname.ProduceAvailability && set.Years != nil && !math.IsNaN(value) {
 			value = unavailableSeconds(set, value)
 			column.Title = "write downtime " + set.Years.DescribePeriod()
 			label = format.ApproximateQuantity(value, "s")
 		}
-		column.Bars = append(column.Bars, plot.Bar{Value: value, Label: label, IsLowerBound: t.IsLowerBound(i, k)})
+		column.Bars = append(column.Bars, plot.Bar{Value: value, Label: label, IsLowerBound: isLowerBound})
 	}
 	return column
 }

@@ -109,8 +109,12 @@ func ninesKeyFigure(set *result.Set) (figure keyFigure, isKnown bool) {
 	if !found || math.IsNaN(m.Mean) {
 		return keyFigure{}, false
 	}
-	nines := format.ApproximateQuantity(m.Mean, "") + " nines"
-	if m.Bound {
+	value := m.Mean
+	if m.HasUncertainNines() {
+		value = m.CI95.Low
+	}
+	nines := format.ApproximateQuantity(value, "") + " nines"
+	if m.Bound || m.HasUncertainNines() {
 		nines = "≥ " + nines
 	}
 	return keyFigure{

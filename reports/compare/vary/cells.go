@@ -88,18 +88,23 @@ func (t *Table) RecordCountPeriod() string { return t.Runs[0].Set.Years.Describe
 // FormatCell formats the rounded value in a row and column. A value that is only a lower bound, such
 // as the durability of a run that lost no records, is prefixed with "≥".
 func (t *Table) FormatCell(row, column int) string {
-	text := formatColumnValue(float64(t.Rows[row].ColumnValues[column]), t.Columns[column].Unit)
-	if t.IsLowerBound(row, column) {
+	value, isLowerBound := t.ShownValue(row, column)
+	text := formatColumnValue(value, t.Columns[column].Unit)
+	if isLowerBound {
 		return "≥ " + text
 	}
 	return text
 }
 
-// IsLowerBound reports whether the value in a row and column is only a lower bound. An objective that
-// was proved from the configuration has no value, and so no bound.
-func (t *Table) IsLowerBound(row, column int) bool {
+// ShownValue returns the value of a cell and its bar. An objective that was proved from the configuration has no
+// value, and so no bound.
+func (t *Table) ShownValue(row, column int) (value float64, isLowerBound bool) {
+	value = float64(t.Rows[row].ColumnValues[column])
 	m, found := t.Runs[row].Set.SourceMetric(t.Columns[column].Metric)
-	return found && m.Bound && !math.IsNaN(float64(t.Rows[row].ColumnValues[column]))
+	if found && value == m.Mean && m.HasUncertainNines() {
+		return m.CI95.Low, true
+	}
+	return value, found && m.Bound && !math.IsNaN(value)
 }
 
 // formatColumnValue formats a value in base units. Sentences, cells and charts all use it, so that one
