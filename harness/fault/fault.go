@@ -114,7 +114,7 @@ func UnsupportedFaultReasons(spec *scenario.Spec) []string {
 	}
 	for i := range spec.Faults {
 		if why := unsupportedFaultReason(spec, i); why != "" {
-			reasons = append(reasons, fmt.Sprintf("fault %d (line %d): %s", i+1, spec.Faults[i].Line, why))
+			reasons = append(reasons, spec.FaultLabel(i)+": "+why)
 		}
 	}
 	if spec.HasDiskCapacityLimit() {
@@ -240,7 +240,7 @@ func (e *Executor) Run(ctx context.Context) error {
 		e.runInBackground(ctx, "the operator", func() error { return e.runOperator(ctx) })
 	}
 	for i := range e.spec.Faults {
-		e.runInBackground(ctx, fmt.Sprintf("fault %d (line %d)", i+1, e.spec.Faults[i].Line), func() error {
+		e.runInBackground(ctx, e.spec.FaultLabel(i), func() error {
 			return e.runFault(ctx, i)
 		})
 	}

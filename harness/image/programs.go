@@ -95,3 +95,9 @@ func FindLibraryRelease(library scenario.Client, version kafkaconfig.LibraryVers
 	}
 	return LibraryRelease{}, false
 }
+
+// HasCodec reports whether the release that runs in place of a library's version supports a compression.type.
+func HasCodec(library scenario.Client, version kafkaconfig.LibraryVersion, codec string) bool {
+	release, _ := FindLibraryRelease(library, version)
+	return release.Codecs == nil || slices.Contains(release.Codecs, codec)
+}

@@ -70,16 +70,15 @@ func (a *runAnalyzer) checkFaultInjectionDelays() {
 			continue
 		}
 		if late := a.toScenarioTime(f.At) - a.spec.Faults[f.FaultIndex].At; late > maxFaultInjectionDelay {
-			a.addDisturbance("fault %d (line %d) took effect %s late",
-				f.FaultIndex+1, a.spec.Faults[f.FaultIndex].Line, late.Round(time.Millisecond))
+			a.addDisturbance("%s took effect %s late", a.spec.FaultLabel(f.FaultIndex), late.Round(time.Millisecond))
 		}
 		planned := &a.spec.Faults[f.FaultIndex]
 		isKilled := planned.Kind == scenario.BrokerCrash || planned.Kind == scenario.ControllerCrash ||
 			planned.Kind == scenario.DiskLoss || planned.Kind == scenario.RackLoss
 		late := f.HealedAt.Sub(f.At) - planned.Duration
 		if isKilled && !f.HealedAt.IsZero() && late > maxRestartDelay {
-			a.addDisturbance("the restart after fault %d (line %d) was %s late",
-				f.FaultIndex+1, planned.Line, late.Round(time.Millisecond))
+			a.addDisturbance("the restart after %s was %s late",
+				a.spec.FaultLabel(f.FaultIndex), late.Round(time.Millisecond))
 		}
 	}
 }

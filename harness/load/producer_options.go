@@ -7,6 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/kafkasim/kafkasim/harness/image"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -54,7 +55,8 @@ func (in *producerInstance) buildOptions() (*clientOptions, error) {
 	s.set("MetadataMinAge", c.MetadataMinAge, kgo.MetadataMinAge(c.MetadataMinAge))
 	s.set("MetadataMaxAge", c.MetadataMaxAge, kgo.MetadataMaxAge(c.MetadataMaxAge))
 	s.setRetryBackoff(c.RetryBackoff, c.RetryBackoffMax, rng.New(in.processConfig.Seed, name, "back-off"))
-	if err := s.setCompression(compressionCodec(in.spec), incompressibleFractionFor(in.spec)); err != nil {
+	codec := compressionCodec(in.spec, in.processConfig.Spec.Groups)
+	if err := s.setCompression(codec, incompressibleFractionFor(in.spec)); err != nil {
 		return nil, err
 	}
 	in.setPartitioner(s, name)
@@ -66,10 +68,16 @@ func (in *producerInstance) buildOptions() (*clientOptions, error) {
 	return s, nil
 }
 
-// compressionCodec returns the producer's compression.type, or kgo's default, snappy.
-func compressionCodec(p *scenario.Producer) string {
+// compressionCodec returns the producer's compression.type, or kgo's default, snappy. That default is left out if
+// one of the groups could not read it.
+func compressionCodec(p *scenario.Producer, groups []scenario.Group) string {
 	if codec := settingValue(p.Settings, "compression.type"); codec != "" {
 		return codec
+	}
+	for i := range groups {
+		if !image.HasCodec(groups[i].Client, groups[i].ClientVersion, "snappy") {
+			return "none"
+		}
 	}
 	return "snappy"
 }
@@ -108,5 +116,5 @@ func incompressibleFractionFor(p *scenario.Producer) float64 {
 		return 1
 	}
 	residue := map[string]float64{"snappy": 0.025, "lz4": 0.015, "gzip": 0.015, "zstd": 0.005}
-	return max(0, ratio-residue[compressionCodec(p)])
+	return max(0, ratio-residue[compressionCodec(p, nil)])
 }

@@ -62,7 +62,7 @@ func TestBatchCompressionRatioMatchesSimulator(t *testing.T) {
 		if got := spec.Producers[0].Config.CompressionRatio; got != want {
 			t.Errorf("%s: the models assume %g, this test %g", codec, got, want)
 		}
-		if got := compressionCodec(&spec.Producers[0]); got != codec {
+		if got := compressionCodec(&spec.Producers[0], nil); got != codec {
 			t.Errorf("the codec of the scenario is %s, not %s", got, codec)
 		}
 		compressor := compressorOf(t, codec)
@@ -91,7 +91,10 @@ func TestBatchCompressionRatioMatchesSimulator(t *testing.T) {
 			}
 		}
 	}
-	if got := compressionCodec(&scenario.Producer{}); got != "snappy" {
+	if got := compressionCodec(&scenario.Producer{}, []scenario.Group{{Client: scenario.KafkaJS}}); got != "none" {
+		t.Errorf("the default codec is %s, which KafkaJS cannot read", got)
+	}
+	if got := compressionCodec(&scenario.Producer{}, nil); got != "snappy" {
 		t.Errorf("without a word the codec is %s, want kgo's", got)
 	}
 	if err := new(clientOptions).setCompression("brotli", 1); err == nil {

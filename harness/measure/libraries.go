@@ -1,6 +1,7 @@
 package measure
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -44,7 +45,7 @@ func unsupportedLibraryReasons(spec *scenario.Spec) (reasons []string) {
 	}
 	for i := range spec.Groups {
 		if g := &spec.Groups[i]; runsInProgram(g.Client) {
-			if reason := unsupportedGroupReason(g); reason != "" {
+			if reason := cmp.Or(unsupportedGroupReason(g), unreadableCodecReason(spec, g)); reason != "" {
 				reasons = append(reasons, "group "+g.Name+" "+reason)
 			}
 		}
@@ -53,7 +54,7 @@ func unsupportedLibraryReasons(spec *scenario.Spec) (reasons []string) {
 }
 
 func unsupportedProducerReason(p *scenario.Producer) string {
-	release, found := image.FindLibraryRelease(p.Client, p.ClientVersion)
+	_, found := image.FindLibraryRelease(p.Client, p.ClientVersion)
 	codec, isCompressed := kafkaconfig.FindSetting(p.Settings, "compression.type")
 	switch {
 	case !found:
@@ -62,7 +63,7 @@ func unsupportedProducerReason(p *scenario.Producer) string {
 		return describeMissingFeature(p.Client, "transactions", "remove them")
 	case p.Partitioner != scenario.DefaultPartitioner:
 		return describeMissingFeature(p.Client, "its own partitioner", "remove it")
-	case isCompressed && release.Codecs != nil && !slices.Contains(release.Codecs, codec.Value):
+	case isCompressed && !image.HasCodec(p.Client, p.ClientVersion, codec.Value):
 		return describeMissingFeature(p.Client, codec.Value+" compression", "use gzip")
 	}
 	return ""
@@ -81,6 +82,26 @@ func unsupportedGroupReason(g *scenario.Group) string {
 		return describeMissingFeature(g.Client, "a batch size", "remove processing.batch")
 	case g.Delivery == scenario.AtMostOnce && g.Client == scenario.Sarama: // Its Commit does not report a failure.
 		return describeMissingFeature(g.Client, "delivery: at_most_once", "use commit: before_processing")
+	}
+	return ""
+}
+
+// unreadableCodecReason describes a codec of the group's input that its library lacks. It would consume nothing.
+func unreadableCodecReason(spec *scenario.Spec, g *scenario.Group) string {
+	writers := slices.Clone(spec.Producers)
+	for i := range spec.Groups {
+		if w := spec.Groups[i].Writer; w != nil {
+			writers = append(writers, *w)
+		}
+	}
+	isRead := func(topic int) bool { return slices.Contains(g.Topics, topic) }
+	for i := range writers {
+		p := &writers[i]
+		codec, isSet := kafkaconfig.FindSetting(p.Settings, "compression.type")
+		if isSet && slices.ContainsFunc(p.TopicIndexes(), isRead) &&
+			!image.HasCodec(g.Client, g.ClientVersion, codec.Value) {
+			return describeMissingFeature(g.Client, "input with "+codec.Value+" compression", "use gzip in "+p.Name)
+		}
 	}
 	return ""
 }

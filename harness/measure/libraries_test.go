@@ -94,6 +94,9 @@ func TestCheckRejectsWhatLibraryProgramsCannotRun(t *testing.T) {
 	} {
 		checkUnsupported(t, messages, name, librariesScenario(u))
 	}
+	compressed := librariesScenario(libraryUse{"kafkajs", keys, processing})
+	checkUnsupported(t, messages, "codec of the input",
+		strings.Replace(compressed, "kafkajs", "java, config: {compression.type: zstd}", 1))
 }
 
 func TestOnlyGenerationsWithMembersAreDecoded(t *testing.T) {

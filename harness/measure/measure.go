@@ -62,7 +62,11 @@ type UnsupportedError struct{ Reasons []string }
 
 // Error lists the reasons why the scenario cannot be measured.
 func (r *UnsupportedError) Error() string {
-	return "this scenario cannot be measured: " + strings.Join(r.Reasons, "; ")
+	separator := " "
+	if len(r.Reasons) > 1 {
+		separator = "\n  "
+	}
+	return "this scenario cannot be measured:" + separator + strings.Join(r.Reasons, separator)
 }
 
 // Check returns an UnsupportedError if the scenario cannot be measured.

@@ -329,7 +329,7 @@ func (r *repetition) runLoad(ctx context.Context) error {
 		})
 		if f.SkipReason != "" {
 			r.warnings = append(r.warnings, diag.FaultSkipped.Warningf(
-				"fault %d (line %d) was skipped: %s", f.FaultIndex+1, r.spec.Faults[f.FaultIndex].Line, f.SkipReason))
+				"%s was skipped: %s", r.spec.FaultLabel(f.FaultIndex), f.SkipReason))
 		}
 	}
 	r.observations.ClusterOperations = r.operationTimings(faults.AdminTasks())

@@ -266,10 +266,7 @@ func unsupportedScalerReason(spec *scenario.Spec, group int) string {
 		f := &spec.Faults[i]
 		member := f.Target.Kind == scenario.TargetGroupMember && f.Target.Group == group
 		if member || (f.Kind == scenario.SlowDownstream && f.Target.Kind != scenario.TargetGroupMember) {
-			return fmt.Sprintf(
-				"its autoscaler and fault %d (line %d) would both start and stop members; remove one of them",
-				i+1, f.Line,
-			)
+			return "its autoscaler and " + spec.FaultLabel(i) + " would both start and stop members; remove one of them"
 		}
 	}
 	return ""

@@ -154,6 +154,9 @@ func (c *copier) parse() error {
 
 // removeEntries removes the keys that only simulations use, the random faults, and most repetitions of an entry.
 func (c *copier) removeEntries() {
+	if len(c.original.Objectives) > 0 {
+		c.note("Objectives", "left out, because their limits are for the full size")
+	}
 	c.root.Delete("objectives", "expect", "year", "worst_case", "precision", "alerts", "scrape")
 	isRandom := func(n *yamltree.Node) bool { return n.Get("process") != nil || n.Get("fleet") != nil }
 	if faults := c.entries("faults"); slices.ContainsFunc(faults, isRandom) {

@@ -66,3 +66,11 @@ func (f *Fault) Reference() string {
 	}
 	return fmt.Sprintf("the %s on line %d", f.Kind, f.Line)
 }
+
+// FaultLabel identifies fault i in a message, as in "fault 2 (line 12)". A fault from --set has no line.
+func (s *Spec) FaultLabel(i int) string {
+	if s.Faults[i].Line == 0 {
+		return fmt.Sprintf("fault %d", i+1)
+	}
+	return fmt.Sprintf("fault %d (line %d)", i+1, s.Faults[i].Line)
+}
