@@ -252,6 +252,7 @@ func (s *session) verifyScenarios(ctx context.Context, names []string, o *verify
 	if err != nil {
 		return err
 	}
+	o.logLimits(s, in)
 	hardware, err := s.resolveHardware(ctx, verifyCalibrationOptions{
 		hardwareProfile:     o.hardwareProfile,
 		hardwareSampleCount: hardwareSampleCount,
@@ -307,6 +308,20 @@ func joinOptionalDir(dir, name string) string {
 func (o *verifyOptions) logProgress(s *session, format string, args ...any) {
 	if !o.quiet {
 		s.logf(format, args...)
+	}
+}
+
+// logLimits states what a measurement will not show, before it takes minutes.
+func (o *verifyOptions) logLimits(s *session, in *verifyInputs) {
+	if in.savedMeasurements != nil {
+		return
+	}
+	if least := verify.DefaultTestParameters().MinRepetitions; o.measuredRepetitions < least {
+		o.logProgress(s, "a verdict needs --repetitions %d, so the values will only be compared", least)
+	}
+	if len(in.smallCopies) > 0 && o.model == modelname.Batch {
+		o.logProgress(s, "This checks the batch model, but large scenarios usually run in the flow model.\n"+
+			"To check both, use --keep DIR, and then repeat with --measured DIR --plane flow.")
 	}
 }
 

@@ -29,7 +29,7 @@ func (ev *objectiveEvaluator) margins(h *harmLimit, out objectiveOutcome) []limi
 		return nil
 	}
 	highest = max(highest, evidence.HighestOnRealKafka(ev.results.Plane, h.metrics[0], harm))
-	reason := ev.describeRealHarm(h, highest)
+	reason := ev.describeRealHarm(h, highest) + ", and even the batch model may miss the limit"
 	if harm == 0 && ev.metric.Kind == result.Count {
 		reason = "the batch model has not confirmed that it is 0"
 	}

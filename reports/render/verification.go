@@ -51,7 +51,7 @@ func predictedVsMeasuredTable(s *verify.ScenarioResult) *table {
 			format.CoarsePercent(float64(r.RelativeError)),
 			format.CoarseRatio(float64(r.IntervalWidthToSpreadRatio)),
 			format.CoarseRatio(float64(r.IntervalScore / r.ReferenceIntervalScore)),
-		}, style: scoredMetricStyle(r.Verdict)})
+		}, style: scoredMetricStyle(r)})
 	}
 	return t
 }
@@ -97,6 +97,21 @@ func formatMeasuredRange(r *verify.MetricRow) string {
 		return format.Missing
 	}
 	return format.Range(low, high, r.Unit)
+}
+
+// describeScenarioAccuracy is like describeAccuracy, but counts the rows of a scenario that has no verdict.
+func describeScenarioAccuracy(s *verify.ScenarioResult) string {
+	if s.Verdict != verify.NoData {
+		return describeAccuracy(&s.Summary)
+	}
+	var count verify.CoverageCount
+	for i := range s.Rows {
+		if r := &s.Rows[i]; r.CountsInVerdict {
+			count.MeasuredValueCount += r.MeasuredValueCount
+			count.ValuesInsideInterval += r.ValuesInsideInterval
+		}
+	}
+	return describeCoverageCount(count) + " inside"
 }
 
 // describeAccuracy returns one line on prediction accuracy: how many measured values lie inside
@@ -242,10 +257,12 @@ func verificationVerdictStyle(v verify.Verdict) style {
 	return styleWarning
 }
 
-// scoredMetricStyle returns a style that highlights a verification row unless it passed.
-func scoredMetricStyle(v verify.Verdict) style {
-	if v == verify.Pass {
+// scoredMetricStyle returns a style that highlights a verification row unless it passed. Without a
+// verdict, it highlights the misses.
+func scoredMetricStyle(r *verify.MetricRow) style {
+	isInside := r.ValuesInsideInterval == r.MeasuredValueCount
+	if r.Verdict == verify.Pass || (r.Verdict == verify.NoData && isInside) {
 		return styleNormal
 	}
-	return verificationVerdictStyle(v)
+	return verificationVerdictStyle(r.Verdict)
 }

@@ -52,14 +52,14 @@ func judgeLossRun(r *verify.LossRun) (string, style) {
 func lossSuiteGoals(series *verify.Series) outcomeList {
 	s := series.LossSummary
 	return outcomeList{
-		lossGoalOutcome(s.Certain, s.HasEnoughConfirmed(),
+		goalOutcomeIfTested(s.Certain > 0, s.HasEnoughConfirmed(),
 			fmt.Sprintf("%s of the sequences that lose acknowledged records in every simulated run do so on "+
 				"real Kafka, within a factor of %g or %d records",
 				format.WholePercent(verify.MinConfirmedShare), verify.LossFactor, verify.LossRecords),
 			fmt.Sprintf("observed %d of %d", s.Confirmed, s.Certain)),
-		lossGoalOutcome(s.Bounded, s.AboveBound == 0, "no real run exceeds a calculated bound",
+		goalOutcomeIfTested(s.Bounded > 0, s.AboveBound == 0, "no real run exceeds a calculated bound",
 			fmt.Sprintf("observed %d of %s that could", s.AboveBound, format.Count(s.Bounded, "run"))),
-		lossGoalOutcome(s.SafeControls, s.FailedControls == 0,
+		goalOutcomeIfTested(s.SafeControls > 0, s.FailedControls == 0,
 			"no control that is predicted to lose nothing loses a record",
 			fmt.Sprintf("observed %d of %d", s.FailedControls, s.SafeControls)),
 		goalOutcome(len(series.NotCompared) == 0, "every scenario is compared",
@@ -67,12 +67,4 @@ func lossSuiteGoals(series *verify.Series) outcomeList {
 				series.ScenarioCount-len(series.NotCompared), series.ScenarioCount,
 				format.Count(len(series.Discarded), "discarded run"))),
 	}
-}
-
-// lossGoalOutcome returns the outcome of a goal that the given number of runs test.
-func lossGoalOutcome(runs int, isMet bool, name, observed string) outcome {
-	if runs == 0 {
-		return outcome{label: "no data", style: styleFaint, name: name}
-	}
-	return goalOutcome(isMet, name, observed)
 }

@@ -58,7 +58,7 @@ func verificationReport(v *verify.Verification) *document {
 			label:     string(s.Verdict),
 			style:     verificationVerdictStyle(s.Verdict),
 			name:      s.Name,
-			evidence:  describeAccuracy(&s.Summary),
+			evidence:  describeScenarioAccuracy(s),
 			sectionID: id,
 		})
 		scenarios = append(scenarios, section{

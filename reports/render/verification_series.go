@@ -108,6 +108,13 @@ func goalOutcome(isMet bool, name, observed string) outcome {
 	return outcome{label: "missed", style: styleWarning, name: name, evidence: observed}
 }
 
+func goalOutcomeIfTested(isTested, isMet bool, name, observed string) outcome {
+	if !isTested {
+		return outcome{label: "no data", style: styleFaint, name: name, evidence: "too few runs test this"}
+	}
+	return goalOutcome(isMet, name, observed)
+}
+
 // marginGoal returns the goal for the model's margin. c is nil in the files of earlier releases.
 func marginGoal(c *verify.MarginCoverage) outcomeList {
 	if c == nil || c.ValueCount == 0 {
@@ -133,12 +140,10 @@ func seriesGoals(s *verify.Series) (goals outcomeList) {
 		format.WholePercent(verify.MinSeriesCoverage)+" of the values are inside their 95 % intervals",
 		fmt.Sprintf("observed %s without zeros (%s with them)",
 			format.CoarsePercent(s.Total.NonZero.Share()), format.CoarsePercent(s.Total.All.Share())))
-	width := "no value, because too few repetitions differ"
-	if s.Total.WidthRatio.Known() {
-		width = "observed " + format.RoundedQuantity(float64(s.Total.WidthRatio), "")
-	}
-	add(s.Total.WidthRatio <= verify.MaxSeriesWidthRatio,
-		describeAccuracyGoal(verify.AccuracyGoal{Name: verify.WidthGoal, Limit: verify.MaxSeriesWidthRatio}), width)
+	width := s.Total.WidthRatio
+	goals = append(goals, goalOutcomeIfTested(width.Known(), width <= verify.MaxSeriesWidthRatio,
+		describeAccuracyGoal(verify.AccuracyGoal{Name: verify.WidthGoal, Limit: verify.MaxSeriesWidthRatio}),
+		"observed "+format.RoundedQuantity(float64(width), "")))
 	count := 0
 	inside := 0
 	for i := range s.Misses {

@@ -188,7 +188,11 @@ func (v *Verification) explain() []string {
 		out = append(out, "Failed: "+strings.Join(failed, ", ")+".")
 	}
 	for _, reason := range reasons {
-		out = append(out, "No data for "+strings.Join(lacking[reason], ", ")+": "+reason+".")
+		names := strings.Join(lacking[reason], ", ")
+		if len(v.Scenarios) > 1 && len(lacking[reason]) == len(v.Scenarios) {
+			names = "any scenario"
+		}
+		out = append(out, "No data for "+names+": "+reason+".")
 	}
 	if u := p.CoverageWithoutDisturbedRuns; u != nil && u.MeasuredValueCount > 0 {
 		out = append(out, fmt.Sprintf("Without the disturbed repetitions, %s of %s are inside (%s).",
