@@ -25,8 +25,12 @@ func Negligible(unit string) float64 {
 	return 100
 }
 
-// Apply returns the highest value within the margin.
+// Apply returns the highest value within the margin. A 0 stays 0, because the event behind it did not occur, and real
+// Kafka nearly always confirmed that (docs/accuracy.md).
 func (m Margin) Apply(upperEnd float64, unit string) float64 {
+	if upperEnd == 0 {
+		return 0
+	}
 	return upperEnd + float64(float64(m-1)*(upperEnd+Negligible(unit)))
 }
 
@@ -69,10 +73,9 @@ func hasMargin(metric string) bool {
 		slices.ContainsFunc(ScoredMetricGroups, func(g MetricGroup) bool { return slices.Contains(g.Metrics, name) })
 }
 
-// HighestOnRealKafka applies a model's margin to a figure, if its metric has one. A 0 stays 0, because the event
-// behind it did not occur, and real Kafka nearly always confirmed that (docs/accuracy.md).
+// HighestOnRealKafka applies a model's margin to a figure, if its metric has one.
 func HighestOnRealKafka(model, metric string, figure float64) float64 {
-	if figure == 0 || !hasMargin(metric) {
+	if !hasMargin(metric) {
 		return figure
 	}
 	name, _ := result.SplitMetricName(metric)

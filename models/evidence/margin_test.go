@@ -13,6 +13,9 @@ func TestMarginHasAFactorAndAnAmount(t *testing.T) {
 			t.Errorf("10 %s become %v, want %v", unit, got, want)
 		}
 	}
+	if got := Margin(1.3).Apply(0, "records"); got != 0 {
+		t.Errorf("0 records become %v", got)
+	}
 }
 
 // In each case, 90 % of 400 values are covered.

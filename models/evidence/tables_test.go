@@ -56,7 +56,7 @@ func fitAndValidate(t *testing.T, scoresBySeries map[string][]Score) fittedMargi
 	scores = slices.DeleteFunc(scores, func(s Score) bool { return !strings.HasPrefix(s.Scenario, "generated-") })
 	heldOut := shareWithin(scores, func(i int) Margin { return fitMargin(slices.Concat(scores[:i], scores[i+1:])) })
 	fitted := fittedMargin{fitMargin(scores), heldOut.ValueCount, heldOut.CoveredCount}
-	if !heldOut.MeetsTarget() {
+	if !heldOut.MeetsTarget() || fitted.Factor.ShareOf(scores).Fraction() < MarginCoverage {
 		t.Errorf("the margin of %v covers too few values in held-out scenarios: %+v", fitted.Factor, heldOut)
 	}
 	return fitted
@@ -64,8 +64,9 @@ func fitAndValidate(t *testing.T, scoresBySeries map[string][]Score) fittedMargi
 
 // fitMargin returns the smallest margin, in steps of 0.1, that covers MarginCoverage of the values.
 func fitMargin(scores []Score) Margin {
+	const maxTenths = 100 // No margin covers a value that was predicted to be 0.
 	tenths := Margin(10)
-	for (tenths / 10).ShareOf(scores).Fraction() < MarginCoverage {
+	for tenths < maxTenths && (tenths/10).ShareOf(scores).Fraction() < MarginCoverage {
 		tenths++
 	}
 	return tenths / 10

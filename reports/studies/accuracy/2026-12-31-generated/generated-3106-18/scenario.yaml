@@ -1,0 +1,14 @@
+scenario: generated-3106-18
+seed: 3106
+duration: 28 s
+warmup: 4 s
+drain: 40 s
+cluster: {brokers: 3, controllers: 1, hardware: container, config: {auto.leader.rebalance.enable: false, offsets.topic.num.partitions: 3, transaction.state.log.num.partitions: 3}}
+topics:
+  - {name: events, partitions: 6, replication_factor: 3, config: {min.insync.replicas: 1}}
+producers:
+  - {name: app, topic: events, client: java, instances: 2, rate: 50/s, record_size: 200 B, config: {acks: all, compression.type: gzip, request.timeout.ms: 3000}}
+consumers:
+  - {group: readers, topics: [events], client: sarama, members: 3, commit: before_processing, startup: 4 s, processing: {time: 2 ms}, config: {session.timeout.ms: 6000, heartbeat.interval.ms: 2000}}
+faults:
+  - {at: 5 s, kind: producer_crash, target: producer app, duration: 18 s}

@@ -1,0 +1,14 @@
+scenario: generated-3106-34
+seed: 3106
+duration: 22 s
+warmup: 4 s
+drain: 40 s
+cluster: {brokers: 4, controllers: 0, hardware: container, config: {auto.leader.rebalance.enable: false, offsets.topic.num.partitions: 3, transaction.state.log.num.partitions: 3, replica.lag.time.max.ms: 10000}}
+topics:
+  - {name: events, partitions: 6, replication_factor: 3, config: {min.insync.replicas: 1}}
+producers:
+  - {name: app, topic: events, client: java, instances: 2, rate: 200/s, record_size: 1 KiB, config: {acks: all, compression.type: zstd}}
+consumers:
+  - {group: readers, topics: [events], client: kafkajs, members: 2, startup: 4 s, processing: {time: 0.5 ms}, config: {session.timeout.ms: 6000, heartbeat.interval.ms: 2000}}
+faults:
+  - {at: 5 s, kind: consumer_crash, target: members of readers, duration: 12 s}
