@@ -124,6 +124,9 @@ func newCopy(spec *scenario.Spec) (*Copy, error) {
 	c.scaleProducers()
 	c.scaleGroups()
 	c.scaleFaults()
+	if len(spec.Objectives) > 0 {
+		c.note("Objectives", "left out, because their limits are for the full size")
+	}
 	set(root, "scenario", writer.Text(Name(spec.Name)))
 	set(root, "description", writer.Text("A small copy of "+spec.Name+". "+strings.Join(c.changes, " ")))
 	if err := c.parse(); err != nil {
@@ -154,9 +157,6 @@ func (c *copier) parse() error {
 
 // removeEntries removes the keys that only simulations use, the random faults, and most repetitions of an entry.
 func (c *copier) removeEntries() {
-	if len(c.original.Objectives) > 0 {
-		c.note("Objectives", "left out, because their limits are for the full size")
-	}
 	c.root.Delete("objectives", "expect", "year", "worst_case", "precision", "alerts", "scrape")
 	isRandom := func(n *yamltree.Node) bool { return n.Get("process") != nil || n.Get("fleet") != nil }
 	if faults := c.entries("faults"); slices.ContainsFunc(faults, isRandom) {

@@ -258,5 +258,5 @@ func (l *lossesByRun) lossProbabilityMetric(name string, sz *metricSummarizer) M
 // HasUncertainNines reports whether m is a durability whose loss may be over ten times its estimate, as when the
 // largest cause never occurred in the sample. Output without an interval then shows the interval's lower end.
 func (m *Metric) HasUncertainNines() bool {
-	return m.Unit == "nines" && m.CI95.Low < m.CI95.High && m.Mean-m.CI95.Low > 1
+	return m.Unit == "nines" && m.CI95 != Interval{} && m.Mean-m.CI95.Low > 1
 }

@@ -22,7 +22,7 @@ func lossSuiteSections(s *verify.Series) []section {
 			format.WholeNumber(float64(r.Measured)),
 			format.WholeNumber(float64(r.Median)),
 			format.Range(float64(r.Least), float64(r.Most), ""),
-			format.WholeNumber(float64(r.Bound)),
+			format.Quantity(float64(r.Bound), ""),
 			label,
 		}})
 		for _, text := range slices.Concat(r.AboveBounds, r.Unpredicted) {

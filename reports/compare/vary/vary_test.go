@@ -252,9 +252,9 @@ func TestDurabilityOfLosslessRunIsShownAsLowerBound(t *testing.T) {
 	if proven := table.FormatCell(2, 0); strings.Contains(proven, "≥") {
 		t.Errorf("%q where nothing was observed", proven)
 	}
-	table.Runs[1].Set.Metrics[0].CI95 = result.Interval{Low: 5, High: 9}
+	table.Runs[1].Set.Metrics[0].CI95 = result.Interval{Low: 5, High: math.NaN()}
 	if uncertain := table.FormatCell(1, 0); uncertain != "≥ 5" {
-		t.Errorf("%q for an interval from 5 to 9", uncertain)
+		t.Errorf("%q for an interval from 5 without an upper end", uncertain)
 	}
 }
 
