@@ -1,0 +1,13 @@
+scenario: losses-5310-06
+description: Broker 3 is cut off from the other brokers and controller 101 for 13 s.
+seed: 5310
+duration: 23 s
+warmup: 4 s
+drain: 40 s
+cluster: {brokers: 3, controllers: 1, hardware: container, config: {auto.leader.rebalance.enable: false, offsets.topic.num.partitions: 3, broker.session.timeout.ms: 6000, replica.lag.time.max.ms: 4000}}
+topics:
+  - {name: events, partitions: 6, replication_factor: 3, assignment: [[1, 2, 3], [2, 3, 1], [3, 1, 2], [1, 3, 2], [2, 1, 3], [3, 2, 1]], config: {min.insync.replicas: 2, unclean.leader.election.enable: false}}
+producers:
+  - {name: app, topic: events, client: java, instances: 2, rate: 200/s, record_size: 200 B, keys: {count: 1000}, config: {acks: 1}}
+faults:
+  - {at: 5 s, kind: partition, between: [[broker 3], [broker 1, broker 2, controller 101]], duration: 13 s}

@@ -1,0 +1,14 @@
+scenario: losses-5310-12-control
+description: The same faults with min.insync.replicas=2.
+seed: 5310
+duration: 40 s
+warmup: 4 s
+drain: 40 s
+cluster: {brokers: 3, controllers: 1, hardware: container, config: {auto.leader.rebalance.enable: false, offsets.topic.num.partitions: 3, replica.lag.time.max.ms: 5000}}
+topics:
+  - {name: events, partitions: 1, replication_factor: 3, assignment: [[1, 2, 3]], config: {min.insync.replicas: 2, unclean.leader.election.enable: true}}
+producers:
+  - {name: app, topic: events, client: sarama, instances: 1, rate: 300/s, record_size: 1 KiB, config: {acks: all}}
+faults:
+  - {at: 5 s, kind: partition, between: [[broker 1], [broker 2, broker 3]], duration: 16 s}
+  - {at: 19 s, kind: broker_pause, target: broker 1, duration: 16 s}
