@@ -1,12 +1,14 @@
 """Producers that send the scenario's records on schedule and journal each record's outcome."""
 
 import base64
+import functools
 import os
 import threading
 import time
 from collections.abc import Callable
 from typing import NamedTuple, Protocol
 
+from child_process import ChildProcess
 from journal import VALUE_HEADER, VALUE_MAGIC, Entry, Journal, Kind, decode
 from plan import Control, Plan
 
@@ -45,26 +47,52 @@ class Client(Protocol):
 
 
 ClientFactory = Callable[[dict[str, str], Journal, Control], Client]
+Schedules = list[tuple[int, list[Entry]]]  # the index and the records of each instance
 
 
 def run_producer(plan: Plan, journal: Journal, control: Control, create: ClientFactory) -> None:
-    """Run all instances of one producer until a shutdown is requested."""
-    instances = [
-        Instance(plan, journal, control, i, create(settings, journal, control))
-        for i, settings in enumerate(plan["clients"])
-    ]
+    """Run all instances of one producer until a shutdown is requested.
+
+    Instances represent separate processes, so they must not wait for each other's interpreter
+    lock while a core is free.
+    """
+    schedules: Schedules = [(i, []) for i in range(len(plan["clients"]))]
     for record in decode(base64.b64decode(plan["records"] or "")):
-        instances[record.instance].schedule.append(record)
+        _, schedule = schedules[record.instance]
+        schedule.append(record)
+    processes = min(len(schedules), len(os.sched_getaffinity(0)))
+    start = functools.partial(start_instances, plan, journal, control, create)
+    children = [
+        ChildProcess(functools.partial(start, schedules[first::processes]), control)
+        for first in range(1, processes)
+    ]
+    threads = start(schedules[::processes])
+    for child in children:
+        threads.append(child.wait_until_started())
+    journal.report_ready()
+    control.stopping.wait()
+    journal.append(Entry(Kind.LEAVING))
+    for child in children:
+        child.stop()
+    for thread in threads:
+        thread.join()
+
+
+def start_instances(
+    plan: Plan, journal: Journal, control: Control, create: ClientFactory, schedules: Schedules
+) -> list[threading.Thread]:
+    """Start the given instances, and return their threads once they are connected."""
+    instances = []
+    for i, schedule in schedules:
+        instance = Instance(plan, journal, control, i, create(plan["clients"][i], journal, control))
+        instance.schedule = schedule
+        instances.append(instance)
     threads = [threading.Thread(target=instance.run) for instance in instances]
     for thread in threads:
         thread.start()
     for instance in instances:
         instance.connect()
-    journal.report_ready()
-    control.stopping.wait()
-    journal.append(Entry(Kind.LEAVING))
-    for thread in threads:
-        thread.join()
+    return threads
 
 
 class Instance:
