@@ -340,6 +340,7 @@ func (cl *clients) completePoll(now sim.Time, i memberID) {
 // takeBufferedRecords fills the current poll with at most room records from the fetch buffer.
 func (cl *clients) takeBufferedRecords(m *memberState, room int64) {
 	m.polledRecords = m.polledRecords[:0]
+	m.shared.polledPartitions = m.shared.polledPartitions[:0]
 	for m.fetchBufferHead < len(m.fetchBuffer) && room > 0 {
 		c := &m.fetchBuffer[m.fetchBufferHead]
 		at := m.ownedIndexByPartition[c.groupPartitionIndex]
@@ -351,7 +352,14 @@ func (cl *clients) takeBufferedRecords(m *memberState, room int64) {
 		}
 		m.calls.broker = cl.net.messages[c.fetchResponseID].from
 		m.calls.partition = c.groupPartitionIndex
-		m.calls.endsBatch = cl.moveChunkRecordsToPoll(m, c, &m.ownedPartitions[at], &room)
+		limit := room
+		if m.calls.areConcurrent {
+			limit = 1
+			m.shared.polledPartitions = append(m.shared.polledPartitions, c.groupPartitionIndex)
+		}
+		unused := limit
+		m.calls.endsBatch = cl.moveChunkRecordsToPoll(m, c, &m.ownedPartitions[at], &unused)
+		room -= limit - unused
 		if m.calls.endsBatch {
 			m.ownedPartitions[at].bufferedChunkCount--
 			cl.releaseFetchResponse(c.fetchResponseID)

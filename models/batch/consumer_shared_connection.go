@@ -1,6 +1,8 @@
 package batch
 
 import (
+	"slices"
+
 	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -12,9 +14,11 @@ type sharedConnection struct {
 	isEnabled     bool
 	hasHeldCommit bool
 	heldCommit    msgID
-	// Each partition has a goroutine, so their commits wait for the same fetch. The model sends them one after another,
-	// and concurrentCommits is the number of those that have already waited.
+	// Each partition has a goroutine, so their commits wait for the same fetch. The model sends one commit per poll,
+	// which has a record of several partitions if calls are short (planCalls). concurrentCommits is the number of
+	// partitions whose commits have already waited.
 	concurrentCommits int
+	polledPartitions  []groupPartitionID // of such a poll; unlike its records, they are kept during its commit
 }
 
 // isCommitConnectionBusy reports whether a fetch occupies the connection that a consumer needs for its commits.
@@ -59,7 +63,8 @@ func (cl *clients) sendOrHoldCommit(now sim.Time, m *memberState, id msgID) {
 		s.heldCommit = id
 		return
 	}
-	s.concurrentCommits = max(0, s.concurrentCommits-1)
+	calls := max(1, len(s.polledPartitions))
+	s.concurrentCommits = max(0, s.concurrentCommits-calls)
 	cl.net.send(id, now)
 }
 
@@ -69,17 +74,49 @@ func (cl *clients) endFetch(now sim.Time, m *memberState, b nodeID) {
 	if m.shared.hasHeldCommit && cl.net.messages[m.shared.heldCommit].to == b {
 		cl.sendHeldCommit(now, m)
 	}
+	if m.shared.isEnabled && b == m.coordinator {
+		m.shared.concurrentCommits = m.countReadyPartitions(now)
+	}
+}
+
+// concurrentCalls returns how many partitions can share the next commit. Either all of them have waited, or none.
+func (m *memberState) concurrentCalls(now sim.Time) int {
+	ready := m.countReadyPartitions(now)
+	if waited := m.shared.concurrentCommits; waited > 0 {
+		return min(ready, waited)
+	}
+	return ready
+}
+
+// countReadyPartitions returns the number of partitions that have buffered records and no call in progress.
+func (m *memberState) countReadyPartitions(now sim.Time) (count int) {
+	for k := range m.ownedPartitions {
+		if o := &m.ownedPartitions[k]; o.bufferedChunkCount > 0 && !m.hasCallInProgress(now, o.groupPartitionIndex) {
+			count++
+		}
+	}
+	return count
+}
+
+// hasCallInProgress reports whether a partition is being processed, or waits for the commit of the current poll.
+func (m *memberState) hasCallInProgress(now sim.Time, p groupPartitionID) bool {
+	if m.isWaitingInPoll {
+		return false
+	}
+	if !m.calls.areConcurrent {
+		return p == m.calls.partition
+	}
+	if m.processingStart == sim.Never || m.isPollFinished(now) {
+		return slices.Contains(m.shared.polledPartitions, p)
+	}
+	return slices.ContainsFunc(m.polledRecords, func(r polledRecord) bool {
+		return r.groupPartitionIndex == p && m.processingStart.Add(r.finishDelay) > now
+	})
 }
 
 func (cl *clients) sendHeldCommit(now sim.Time, m *memberState) {
 	s := &m.shared
 	s.hasHeldCommit = false
-	s.concurrentCommits = 0
-	for k := range m.ownedPartitions {
-		if o := &m.ownedPartitions[k]; o.bufferedChunkCount > 0 && o.groupPartitionIndex != m.calls.partition {
-			s.concurrentCommits++
-		}
-	}
 	m.calls.commitSentAt = now // Implied commits wait for no fetch, so their sampled latency must not include one.
 	cl.net.send(s.heldCommit, now)
 }

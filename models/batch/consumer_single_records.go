@@ -40,6 +40,7 @@ type singleRecordCalls struct {
 
 	// These fields describe the current poll.
 	areCombined     bool
+	areConcurrent   bool // whether the current poll has one record of each of its partitions (sharedConnection)
 	impliesCommits  bool
 	endsBatch       bool             // it has the last records of a partition's part of a fetch response
 	broker          nodeID           // the broker that sent its records, or -1
@@ -124,13 +125,17 @@ func (cl *clients) planCalls(now sim.Time, m *memberState) int64 {
 		return m.config.Config.MaxPollRecords
 	}
 	c.areCombined = false
+	c.areConcurrent = false
 	c.impliesCommits = false
 	perRecord := m.downstreamDependency.slowedDuration(m.config.Processing.Time) +
 		host.ClientCPUCostOf(m.config.Client).PerConsumedRecord
 	period := min(maxCombinedCallTime, cl.nextFaultAt(now, m).Sub(now))
-	if perRecord >= period || now < m.downstreamDependency.hangsUntil || !cl.isUndisturbed(m) ||
-		m.fetchesFromCoordinator() {
+	if perRecord >= period || now < m.downstreamDependency.hangsUntil || !cl.isUndisturbed(m) {
 		return 1
+	}
+	if m.fetchesFromCoordinator() {
+		c.areConcurrent = true
+		return max(1, min(int64(m.concurrentCalls(now)), int64(period/perRecord)))
 	}
 	c.impliesCommits = now < c.sampleExpiresAt
 	if m.commitTiming != scenario.CommitAfterProcessing && !m.calls.commitsPerBatch {

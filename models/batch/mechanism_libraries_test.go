@@ -215,18 +215,40 @@ func TestSaramaCommitsWaitForFetches(t *testing.T) {
 	}
 }
 
-// A pause leaves a backlog of 1,400 records in batches of 15, and the broker then runs for only 100 ms. kafka-python 2
-// needs 15.6 kB × 133 ns = 2.1 ms per batch, and aiokafka 1,350 × 12 µs = 16 ms. The tolerance of two batches covers
-// the requests in flight at either end.
+// A record arrives every 20 ms and ends a fetch, which lets each of six partitions commit once. A round of their calls
+// takes 36 ms, so a fetch always ends within it, and only the processing limits the drain of a backlog. After 10 s
+// without a consumer, that takes at least 500 / (1 / 6 ms - 50/s) = 4.3 s. A commit that takes 10 ms must be paid once
+// per round, which gives 6.2 s. Once per record would give 40 s.
+func TestSaramaPartitionsCommitConcurrently(t *testing.T) {
+	t.Parallel()
+	r := testScenario{
+		clusterYAML: "brokers: 1, controllers: 1, config: {offsets.topic.replication.factor: 1}",
+		topicsYAML:  "  - {name: events, partitions: 6, replication_factor: 1}\n",
+		producersYAML: "  - {name: p, topic: events, rate: 50/s, arrivals: even, record_size: 100 B, " +
+			"keys: {count: 10000, skew: 0}}\n",
+		consumersYAML: "  - {group: g, topics: [events], members: 1, client: sarama, processing: 6 ms, " +
+			"commit: after_each_poll, config: {session.timeout.ms: 30000}}\n",
+		faultsYAML: "  - {at: 1 s, kind: consumer_pause, target: member 1 of g, duration: 10 s}\n" +
+			"  - {at: 1 s, kind: network_delay, between: [[broker 1], [clients]], delay: 4 ms, duration: 30 s}\n",
+		duration: "19 s", drainTime: "1 s",
+	}.newRunner(t).run(0)
+	left := r.metricValue("records.generated") - r.metricValue("records.delivered")
+	assertBetween(t, "records left 8 s after the pause, at most two rounds", left, 0, 12)
+}
+
+// A pause leaves a backlog of 1,400 records in batches of 15, and the broker then runs for only 100 ms. In Python, a
+// batch takes 0.8 ms + 15 × 30 µs. kafka-python adds 15.6 kB × 133 ns = 2.1 ms, and aiokafka 1,350 × 24 µs = 32 ms.
+// The tolerance of two batches covers the requests in flight at either end.
 func TestInterpreterLimitsHowFastABacklogIsSent(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		client  string
 		records float64
 	}{
-		{"kafka-python", 1400},
-		{`kafka-python, client_version: "2.3.3"`, 15 * 100 / 2.1},
-		{"aiokafka", 15 * 100 / 16.0},
+		{"java", 1400},
+		{"kafka-python", 15 * 100 / 3.35},
+		{`kafka-python, client_version: "2.3.3"`, 15 * 100 / 3.35},
+		{"aiokafka", 15 * 100 / 33.25},
 	} {
 		r := testScenario{
 			clusterYAML: "brokers: 1, controllers: 1, config: {broker.session.timeout.ms: 30000}",

@@ -3,19 +3,21 @@ package clientrules
 import (
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// Both times were measured without a broker, with CPython 3.11 on one core of an AMD EPYC.
+// These are the CPU times of the harness's producers while they send backlogs of 100 to 3,000 records of 50 B to 10 kB
+// to a mock broker, with CPython 3.11 on an AMD EPYC.
 const (
-	// Unless the optional crc32c package is installed, kafka-python 2 computes checksums in Python.
-	// MemoryRecordsBuilder.close of 2.3.3 took 131 to 136 ns per byte, for batches of 1 to 16 KiB.
+	pythonTimePerBatch  = 800 * time.Microsecond
+	pythonTimePerRecord = 30 * time.Microsecond // to complete its future and run a small callback
+	// Unless the optional crc32c package is installed, kafka-python computes checksums in Python
+	// (MemoryRecordsBuilder.close).
 	pythonChecksumTimePerByte = 133 * time.Nanosecond
 	// Whenever aiokafka sends a batch, it wakes every send that waits for that partition
-	// (MessageAccumulator.add_message). In 0.15.0, each took 10 to 15 µs, with 300 to 5,000 waiting.
-	asyncioWakeUpTime = 12 * time.Microsecond
+	// (MessageAccumulator.add_message).
+	asyncioWakeUpTime = 24 * time.Microsecond
 )
 
 // maxInterpreterUtilization limits the interpreter's work at a producer's peak rate. It is an assumption: an
@@ -29,16 +31,17 @@ type InterpreterCost struct {
 
 // InterpreterCostOf returns the cost for one instance of a producer. It is zero if the producer has no rate of its own.
 func InterpreterCostOf(p *scenario.Producer) (c InterpreterCost) {
-	peak := p.Rate.PeakWithoutBursts()
-	switch {
-	case peak <= 0:
-		return c
-	case p.Client == scenario.KafkaPython && p.ClientVersion.IsBefore(kafkaconfig.LibraryVersion{3}):
+	switch p.Client {
+	case scenario.KafkaPython:
 		c.perByte = pythonChecksumTimePerByte
-	case p.Client == scenario.AIOKafka:
+	case scenario.AIOKafka:
 		c.perWaitingSend = asyncioWakeUpTime
 	default:
 		return c
+	}
+	peak := p.Rate.PeakWithoutBursts()
+	if peak <= 0 {
+		return InterpreterCost{}
 	}
 	ratePerInstance := max(1, peak/float64(p.Instances))
 	c.maxPerRecord = time.Duration(maxInterpreterUtilization / ratePerInstance * float64(time.Second))
@@ -47,6 +50,7 @@ func InterpreterCostOf(p *scenario.Producer) (c InterpreterCost) {
 
 // OfBatch returns the time to send a batch, behind which queuedRecords wait in its partition.
 func (c InterpreterCost) OfBatch(records int32, bytes unit.Bytes, queuedRecords int64) time.Duration {
-	work := time.Duration(bytes)*c.perByte + time.Duration(queuedRecords)*c.perWaitingSend
+	work := pythonTimePerBatch + time.Duration(records)*pythonTimePerRecord
+	work += time.Duration(bytes)*c.perByte + time.Duration(queuedRecords)*c.perWaitingSend
 	return min(work, time.Duration(records)*c.maxPerRecord)
 }
