@@ -351,11 +351,10 @@ func (cl *clients) takeBufferedRecords(m *memberState, room int64) {
 			continue
 		}
 		m.calls.broker = cl.net.messages[c.fetchResponseID].from
-		m.calls.partition = c.groupPartitionIndex
+		m.shared.notePolled(c.groupPartitionIndex)
 		limit := room
 		if m.calls.areConcurrent {
 			limit = 1
-			m.shared.polledPartitions = append(m.shared.polledPartitions, c.groupPartitionIndex)
 		}
 		unused := limit
 		m.calls.endsBatch = cl.moveChunkRecordsToPoll(m, c, &m.ownedPartitions[at], &unused)

@@ -18,7 +18,14 @@ type sharedConnection struct {
 	// which has a record of several partitions if calls are short (planCalls). concurrentCommits is the number of
 	// partitions whose commits have already waited.
 	concurrentCommits int
-	polledPartitions  []groupPartitionID // of such a poll; unlike its records, they are kept during its commit
+	polledPartitions  []groupPartitionID // the partitions of the latest poll
+}
+
+// notePolled records that the current poll has records of partition p.
+func (s *sharedConnection) notePolled(p groupPartitionID) {
+	if s.isEnabled && !slices.Contains(s.polledPartitions, p) {
+		s.polledPartitions = append(s.polledPartitions, p)
+	}
 }
 
 // isCommitConnectionBusy reports whether a fetch occupies the connection that a consumer needs for its commits.
@@ -52,7 +59,8 @@ func (m *memberState) isBufferFull(o *ownedPartition) bool {
 	return !hasChannel || o.fetchOffset-o.polledOffset > clientrules.SaramaChannelRecords
 }
 
-// sendOrHoldCommit sends a commit, unless it has to wait for a fetch.
+// sendOrHoldCommit sends a commit, unless it has to wait for a fetch. It does not wait if any partition has already
+// waited, because that partition keeps a real application busy.
 func (cl *clients) sendOrHoldCommit(now sim.Time, m *memberState, id msgID) {
 	s := &m.shared
 	if s.hasHeldCommit { // Commits must stay in order.
@@ -64,6 +72,9 @@ func (cl *clients) sendOrHoldCommit(now sim.Time, m *memberState, id msgID) {
 		return
 	}
 	calls := max(1, len(s.polledPartitions))
+	if m.calls.areConcurrent {
+		m.calls.impliedCallCount += int64(calls - 1)
+	}
 	s.concurrentCommits = max(0, s.concurrentCommits-calls)
 	cl.net.send(id, now)
 }
@@ -79,7 +90,7 @@ func (cl *clients) endFetch(now sim.Time, m *memberState, b nodeID) {
 	}
 }
 
-// concurrentCalls returns how many partitions can share the next commit. Either all of them have waited, or none.
+// concurrentCalls returns how many partitions the next poll may have. Those that have waited for a fetch go first.
 func (m *memberState) concurrentCalls(now sim.Time) int {
 	ready := m.countReadyPartitions(now)
 	if waited := m.shared.concurrentCommits; waited > 0 {
@@ -102,9 +113,6 @@ func (m *memberState) countReadyPartitions(now sim.Time) (count int) {
 func (m *memberState) hasCallInProgress(now sim.Time, p groupPartitionID) bool {
 	if m.isWaitingInPoll {
 		return false
-	}
-	if !m.calls.areConcurrent {
-		return p == m.calls.partition
 	}
 	if m.processingStart == sim.Never || m.isPollFinished(now) {
 		return slices.Contains(m.shared.polledPartitions, p)

@@ -16,7 +16,8 @@ import (
 // replicated write for each commit would make such a consumer many times as expensive to simulate as any other. While
 // nothing disturbs its group, the model therefore takes two shortcuts:
 //
-//   - One poll combines consecutive calls for the same partition.
+//   - One poll combines consecutive calls for the same partition. If commits wait for fetches, it combines the
+//     concurrent calls of different partitions instead.
 //   - Only a sample of the synchronous commits is sent. The others are implied: the application waits for as long as the
 //     sampled ones took, and the offsets take effect without a request.
 //
@@ -42,10 +43,9 @@ type singleRecordCalls struct {
 	areCombined     bool
 	areConcurrent   bool // whether the current poll has one record of each of its partitions (sharedConnection)
 	impliesCommits  bool
-	endsBatch       bool             // it has the last records of a partition's part of a fetch response
-	broker          nodeID           // the broker that sent its records, or -1
-	partition       groupPartitionID // of its last record
-	finalCommitWait time.Duration    // of the implied commit after its last record
+	endsBatch       bool          // it has the last records of a partition's part of a fetch response
+	broker          nodeID        // the broker that sent its records, or -1
+	finalCommitWait time.Duration // of the implied commit after its last record
 
 	commitSentAt     sim.Time // of the latest synchronous commit
 	coordinator      nodeID   // to which it was sent

@@ -264,6 +264,17 @@ func TestInterpreterLimitsHowFastABacklogIsSent(t *testing.T) {
 	}
 }
 
+// The checksum of 100 kB takes 13.3 ms, and the batch 0.83 ms. The shorter round trip overlaps both.
+func TestInterpreterLimitsASynchronousProducer(t *testing.T) {
+	t.Parallel()
+	r := testScenario{
+		producersYAML: "  - {name: p, topic: events, arrivals: after_ack, record_size: 100 KB, client: kafka-python}\n",
+		duration:      "2 s",
+	}.newRunner(t).run(0)
+	const want = 2000 / 14.13
+	assertBetween(t, "records, within the sends at either end", r.metricValue("records.acked"), want-3, want+3)
+}
+
 // If markers take over 100 ms, the leader rejects the next transaction's first batch, and franz-go waits for metadata.
 // After a second rejection, that takes the rest of metadata_min_age.
 func TestSlowMarkersStallFranzGoUntilMetadataRefresh(t *testing.T) {

@@ -26,7 +26,8 @@ const maxInterpreterUtilization = 0.5
 
 // An InterpreterCost is the work that limits how fast a Python producer sends a backlog. It is zero for other clients.
 type InterpreterCost struct {
-	perByte, perWaitingSend, maxPerRecord time.Duration
+	perByte, perWaitingSend time.Duration
+	maxPerRecord            time.Duration // 0 means no limit
 }
 
 // InterpreterCostOf returns the cost for one instance of a producer. It is zero if the producer has no rate of its own.
@@ -39,12 +40,15 @@ func InterpreterCostOf(p *scenario.Producer) (c InterpreterCost) {
 	default:
 		return c
 	}
+	if p.Arrivals == scenario.SendAfterAck { // Its rate is only a limit, which it need not sustain.
+		return c
+	}
 	peak := p.Rate.PeakWithoutBursts()
 	if peak <= 0 {
 		return InterpreterCost{}
 	}
 	ratePerInstance := max(1, peak/float64(p.Instances))
-	c.maxPerRecord = time.Duration(maxInterpreterUtilization / ratePerInstance * float64(time.Second))
+	c.maxPerRecord = max(1, time.Duration(maxInterpreterUtilization/ratePerInstance*float64(time.Second)))
 	return c
 }
 
@@ -52,5 +56,8 @@ func InterpreterCostOf(p *scenario.Producer) (c InterpreterCost) {
 func (c InterpreterCost) OfBatch(records int32, bytes unit.Bytes, queuedRecords int64) time.Duration {
 	work := pythonTimePerBatch + time.Duration(records)*pythonTimePerRecord
 	work += time.Duration(bytes)*c.perByte + time.Duration(queuedRecords)*c.perWaitingSend
+	if c.maxPerRecord == 0 {
+		return work
+	}
 	return min(work, time.Duration(records)*c.maxPerRecord)
 }
