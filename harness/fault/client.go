@@ -59,7 +59,7 @@ func (e *Executor) applyToRunningClients(
 }
 
 // targetClients returns the client processes that a target selects, including consumers that an
-// autoscaler may have started. All instances of a producer share one process.
+// autoscaler may have started. All instances of a producer start and stop together.
 func (e *Executor) targetClients(t *scenario.Target) (refs []ClientRef) {
 	if t.Kind == scenario.TargetProducer {
 		return []ClientRef{{IsProducer: true, SpecIndex: t.Producer}}

@@ -139,7 +139,7 @@ func unsupportedFaultReason(spec *scenario.Spec, i int) string {
 			", because all clients connect from one address; name clients instead, or use consumer_pause"
 	}
 	if f.Target.IsProducerInstance() {
-		why = "all instances of a producer share one process; name the whole producer"
+		why = "all instances of a producer start and stop together; name the whole producer"
 	}
 	if f.Move != nil && f.Move.MovesPerBroker != nil {
 		why = "all partitions are reassigned at once; remove moves_per_broker"

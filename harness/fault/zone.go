@@ -24,7 +24,7 @@ func unsupportedZoneOutageReason(spec *scenario.Spec, i int) string {
 		producer := &spec.Producers[p]
 		lost := len(zones.ForProducer(spec, p).PodsLostTo(i))
 		if lost > 0 && (lost < producer.Instances || spec.ServiceOwningProducer(p) >= 0) {
-			return "all instances of producer " + producer.Name + " share one process, which cannot stop in one zone; " +
+			return "all instances of producer " + producer.Name + " stop together, not just in one zone; " +
 				"write one producer for each zone, or remove its zones"
 		}
 	}

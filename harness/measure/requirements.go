@@ -95,7 +95,7 @@ func checkLimitations(spec *scenario.Spec, limitations *cluster.Limitations) err
 	}
 	for i := range spec.Faults {
 		f := &spec.Faults[i]
-		name := fmt.Sprintf("fault %d (%s, line %d)", i+1, f.Kind, f.Line)
+		name := fmt.Sprintf("%s, %s", spec.FaultLabel(i), f.Kind)
 		switch f.Kind { //nolint:exhaustive // other faults work on every engine
 		case scenario.NetworkPartition, scenario.NetworkLoss, scenario.MachineLoss, scenario.RackLoss:
 			report(limitations.PacketFilter, name)

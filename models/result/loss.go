@@ -255,8 +255,11 @@ func (l *lossesByRun) lossProbabilityMetric(name string, sz *metricSummarizer) M
 	return m
 }
 
-// HasUncertainNines reports whether m is a durability whose loss may be over ten times its estimate, as when the
-// largest cause never occurred in the sample. Output without an interval then shows the interval's lower end.
-func (m *Metric) HasUncertainNines() bool {
-	return m.Unit == "nines" && m.CI95 != Interval{} && m.Mean-m.CI95.Low > 1
+// SingleValue returns the figure for output without an interval. That is the mean, except for a durability whose loss
+// may be over ten times its estimate, as when the largest cause never occurred in the sample.
+func (m *Metric) SingleValue() (value float64, isLowerBound bool) {
+	if m.Unit == "nines" && m.CI95 != (Interval{}) && m.Mean-m.CI95.Low > 1 {
+		return m.CI95.Low, true
+	}
+	return m.Mean, m.Bound
 }

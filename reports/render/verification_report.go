@@ -80,7 +80,7 @@ func verificationReport(v *verify.Verification) *document {
 	d.sections = []section{
 		{id: "scenarios", title: "Scenarios", blocks: []block{outcomes}}, warningSection(v.Warnings, nil),
 	}
-	if len(v.Scenarios) > 1 {
+	if len(v.Scenarios) > 1 && v.OverallSummary.MeasuredValueCount > 0 {
 		d.sections = append(d.sections, section{id: "metrics", title: "Accuracy by metric", blocks: []block{
 			accuracyByMetricTable(v), paragraph{"Total: ", styleBold, describeAccuracy(&v.OverallSummary)},
 		}})

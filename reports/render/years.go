@@ -109,12 +109,9 @@ func ninesKeyFigure(set *result.Set) (figure keyFigure, isKnown bool) {
 	if !found || math.IsNaN(m.Mean) {
 		return keyFigure{}, false
 	}
-	value := m.Mean
-	if m.HasUncertainNines() {
-		value = m.CI95.Low
-	}
+	value, isLowerBound := m.SingleValue()
 	nines := format.ApproximateQuantity(value, "") + " nines"
-	if m.Bound || m.HasUncertainNines() {
+	if isLowerBound {
 		nines = "≥ " + nines
 	}
 	return keyFigure{

@@ -101,8 +101,8 @@ func (t *Table) FormatCell(row, column int) string {
 func (t *Table) ShownValue(row, column int) (value float64, isLowerBound bool) {
 	value = float64(t.Rows[row].ColumnValues[column])
 	m, found := t.Runs[row].Set.SourceMetric(t.Columns[column].Metric)
-	if found && value == m.Mean && m.HasUncertainNines() {
-		return m.CI95.Low, true
+	if found && value == m.Mean {
+		return m.SingleValue()
 	}
 	return value, found && m.Bound && !math.IsNaN(value)
 }
