@@ -35,6 +35,8 @@ type Header struct {
 type File struct {
 	Header  Header
 	Entries []Entry // the journal's entries, in the order in which they were written
+	// OutlivedRun reports whether the process was still alive after the run. It is not stored: the reader sets it.
+	OutlivedRun bool
 }
 
 // fileMagic is the first line of every journal. It is followed by a JSON header line and then the

@@ -290,8 +290,8 @@ func (a *runAnalyzer) memberCrashTime(group, member int, file *journal.File) sce
 	g := &a.spec.Groups[group]
 	at, expected := a.memberKillTime(group, member, file)
 	// Workers are killed after the run. The harness reports those that exit earlier. A consumer is also killed
-	// after the run if its last poll takes too long.
-	if !expected && (a.spec.IsMirror(g) || last > a.runEnd) {
+	// after the run if it is stuck, or still finishing a long poll after a stop.
+	if !expected && (a.spec.IsMirror(g) || file.OutlivedRun || last > a.runEnd) {
 		return a.runEnd
 	}
 	if !expected {

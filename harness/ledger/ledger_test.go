@@ -152,6 +152,19 @@ func TestUnexpectedProducerCrashProducesWarning(t *testing.T) {
 	checkDisturbance(t, messages, "producer exit", got.TypedWarnings)
 }
 
+// The journal of a stuck consumer ends as abruptly as that of a crashed one.
+func TestStuckConsumerIsNotACrash(t *testing.T) {
+	t.Parallel()
+	for _, isAlive := range []bool{true, false} {
+		s := newBasicRun(t, "1", "[]")
+		m := s.addConsumer(1, 0)
+		s.observations.Journals[m.journalIndex].OutlivedRun = isAlive
+		if got := s.analyzeWithIdleClients(); (len(got.Warnings) == 0) != isAlive {
+			t.Errorf("alive after the run: %v; warnings: %q", isAlive, got.Warnings)
+		}
+	}
+}
+
 func TestRetentionLosesOnlyUnconsumedRecords(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "all", "[]")

@@ -86,6 +86,10 @@ func (a *admin) listLogOffsets(ctx context.Context, r *finalLogState) error {
 	if err == nil {
 		err = starts.Error()
 	}
+	if errors.Is(err, kerr.LeaderNotAvailable) {
+		return errors.New("a partition has no leader at the end of the run, so its log cannot be read; " +
+			"keep one of its replicas, or lengthen drain")
+	}
 	if err != nil {
 		return fmt.Errorf("read the log start offsets: %w", err)
 	}

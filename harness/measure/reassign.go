@@ -106,7 +106,8 @@ func (a *admin) ThrottleReplication(
 	isDown := func(b int32) bool { return !slices.Contains(serving, int(b)) }
 	brokers = slices.DeleteFunc(slices.Compact(brokers), isDown)
 	if len(brokers) > 0 {
-		err = errors.Join(err, alterConfigsError(a.kadm.AlterBrokerConfigs(ctx, rates, brokers...)))
+		responses, requestErr := a.kadm.AlterBrokerConfigs(ctx, rates, brokers...)
+		err = errors.Join(err, alterConfigsError(responses, ignoreUnreachableBrokers(requestErr)))
 	}
 	if err = errors.Join(err, alterLists(ctx, kadm.AppendConfig)); err != nil {
 		return nil, fmt.Errorf("throttle replicas: %w", err)
@@ -135,6 +136,15 @@ func (a *admin) alterThrottledReplicas(
 				alterConfigsError(a.kadm.AlterTopicConfigs(ctx, []kadm.AlterConfig{change}, p.TopicName)))
 			replicas = nil
 		}
+	}
+	return err
+}
+
+// ignoreUnreachableBrokers returns nil if a request has reached at least one of its brokers. A crashed broker is listed
+// in the metadata until its session expires.
+func ignoreUnreachableBrokers(err error) error {
+	if shards, ok := errors.AsType[*kadm.ShardErrors](err); ok && !shards.AllFailed {
+		return nil
 	}
 	return err
 }

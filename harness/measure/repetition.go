@@ -360,6 +360,7 @@ func cpuPerRequest(file *journal.File) []time.Duration {
 func (r *repetition) collectObservations(ctx context.Context, faults *fault.Executor) error {
 	r.beginStage(readingLogs)
 	r.observeShareGroupsAtEnd(ctx)
+	liveJournals := r.testbed.journalsOfLiveProcesses()
 	if err := r.testbed.stopClients(); err != nil {
 		r.warnings = append(r.warnings, result.DisturbedMeasurementWarning(r.index+1, err.Error()))
 	}
@@ -369,6 +370,7 @@ func (r *repetition) collectObservations(ctx context.Context, faults *fault.Exec
 			if err != nil {
 				return err
 			}
+			file.OutlivedRun = liveJournals[path]
 			r.observations.Journals = append(r.observations.Journals, file)
 			r.recordClosedLoopArrivalTimes(&file)
 			r.hostMeasurements.ClientCPUPerRequest = append(r.hostMeasurements.ClientCPUPerRequest,

@@ -278,6 +278,18 @@ func (s *testbed) waitForClients(ctx context.Context, deadline time.Time) error 
 	return nil
 }
 
+// journalsOfLiveProcesses returns the paths of the journals whose processes have neither exited nor been stopped.
+func (s *testbed) journalsOfLiveProcesses() map[string]bool {
+	live := map[string]bool{}
+	for _, c := range s.clients {
+		if c.Running() && c.isProcessAlive() {
+			paths := c.allJournalPaths()
+			live[paths[len(paths)-1]] = true
+		}
+	}
+	return live
+}
+
 // stopClients stops all client processes gracefully and kills those that do not exit in time. It
 // returns the errors of processes that failed on their own, for example because they could not
 // write their journal.
