@@ -1,0 +1,14 @@
+scenario: generated-2336-15
+seed: 2336
+duration: 22 s
+warmup: 4 s
+drain: 40 s
+cluster: {brokers: 4, controllers: 0, hardware: container, config: {auto.leader.rebalance.enable: false, offsets.topic.num.partitions: 3, transaction.state.log.num.partitions: 3}}
+topics:
+  - {name: events, partitions: 6, replication_factor: 3, config: {min.insync.replicas: 2}}
+producers:
+  - {name: app, topic: events, client: java, instances: 2, rate: 200/s, record_size: 10 KiB, keys: {count: 1000}, config: {acks: 1, linger.ms: 20, compression.type: zstd}}
+consumers:
+  - {group: readers, topics: [events], client: franz-go, members: 1, startup: 4 s, processing: {time: 0.1 ms}, config: {auto.offset.reset: earliest, session.timeout.ms: 10000, heartbeat.interval.ms: 2000}}
+faults:
+  - {at: 5 s, kind: partition, between: [[leader of events-0], [follower of events-0]], duration: 12 s}

@@ -1,0 +1,14 @@
+scenario: generated-2336-18
+seed: 2336
+duration: 28 s
+warmup: 4 s
+drain: 40 s
+cluster: {brokers: 3, controllers: 1, hardware: container, config: {auto.leader.rebalance.enable: false, offsets.topic.num.partitions: 3, transaction.state.log.num.partitions: 3, replica.lag.time.max.ms: 10000}}
+topics:
+  - {name: events, partitions: 6, replication_factor: 2, config: {min.insync.replicas: 2}}
+producers:
+  - {name: app, topic: events, client: kafkajs, instances: 1, rate: 200/s, record_size: 10 KiB, config: {acks: 1}}
+consumers:
+  - {group: readers, topics: [events], client: kafka-go, members: 3, protocol: eager, startup: 4 s, processing: {time: 0.1 ms}, config: {auto.offset.reset: earliest, session.timeout.ms: 6000, heartbeat.interval.ms: 2000}}
+faults:
+  - {at: 5 s, kind: partition, between: [[broker 1], [broker 2, broker 3]], duration: 18 s}

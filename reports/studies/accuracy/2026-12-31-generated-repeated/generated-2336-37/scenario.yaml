@@ -1,0 +1,15 @@
+scenario: generated-2336-37
+seed: 2336
+duration: 22 s
+warmup: 4 s
+drain: 40 s
+cluster: {brokers: 4, controllers: 0, hardware: container, config: {auto.leader.rebalance.enable: false, offsets.topic.num.partitions: 3, transaction.state.log.num.partitions: 3, replica.lag.time.max.ms: 10000}}
+topics:
+  - {name: events, partitions: 6, replication_factor: 1, config: {min.insync.replicas: 1}}
+producers:
+  - {name: app, topic: events, client: franz-go, instances: 2, rate: 50/s, record_size: 1 KiB, config: {acks: all, linger.ms: 100}}
+consumers:
+  - {group: readers, topics: [events], client: java, members: 2, protocol: cooperative, commit: before_processing, startup: 4 s, processing: {time: 2 ms, distribution: exponential}, config: {auto.offset.reset: earliest, session.timeout.ms: 10000, heartbeat.interval.ms: 2000}}
+faults:
+  - {at: 5 s, kind: disk_loss, target: broker 1, duration: 12 s}
+  - {at: 6 s, kind: remove_broker, target: broker 3}
