@@ -32,7 +32,7 @@ type InterpreterCost struct {
 
 // InterpreterCostOf returns the cost for one instance of a producer. It is zero if the producer has no rate of its own.
 func InterpreterCostOf(p *scenario.Producer) (c InterpreterCost) {
-	switch p.Client {
+	switch p.Client { //nolint:exhaustive // other clients have no such cost
 	case scenario.KafkaPython:
 		c.perByte = pythonChecksumTimePerByte
 	case scenario.AIOKafka:
