@@ -1,0 +1,16 @@
+scenario: losses-8942-05
+description: "Broker 2 freezes for 16 s; 4 s later, broker 1 freezes for 16 s."
+seed: 8942
+duration: 30 s
+warmup: 4 s
+drain: 40 s
+cluster: {brokers: 3, controllers: 1, hardware: container, config: {auto.leader.rebalance.enable: false, offsets.topic.num.partitions: 3, replica.lag.time.max.ms: 5000}}
+topics:
+  - {name: events, partitions: 1, replication_factor: 2, assignment: [[1, 2]], config: {min.insync.replicas: 1, unclean.leader.election.enable: true}}
+producers:
+  - {name: app, topic: events, client: java, instances: 1, rate: 200/s, record_size: 1 KiB, keys: {count: 1000}, config: {acks: 1, linger.ms: 20}}
+consumers:
+  - {group: readers, topics: [events], client: franz-go, members: 1, processing: {time: 0.1 ms}, config: {auto.offset.reset: earliest}}
+faults:
+  - {at: 5 s, kind: broker_pause, target: broker 2, duration: 16 s}
+  - {at: 9 s, kind: broker_pause, target: broker 1, duration: 16 s}
