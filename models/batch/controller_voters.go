@@ -56,8 +56,8 @@ func (s *servers) warnIfQuorumLost(f *scenario.Fault) {
 	}
 	if 2*up <= len(c.voters) {
 		s.addWarning(diag.QuorumLost.Warningf(
-			"rack_loss (line %d) left %d of %d controllers: no leader is elected until a majority is back",
-			f.Line, up, len(c.voters)))
+			"%s left %d of %d controllers: no leader is elected until a majority is back",
+			f.Reference(), up, len(c.voters)))
 	}
 }
 

@@ -122,15 +122,9 @@ func (inj *injector) onFaultStart(now sim.Time, i int32) {
 	}
 }
 
-// warnFaultSkipped warns that a fault was skipped because it had no valid target. Random faults
-// share a single warning, because they are numerous and do not appear in the scenario file.
+// warnFaultSkipped warns that a fault was skipped because it had no valid target.
 func (inj *injector) warnFaultSkipped(i int32, f *scenario.Fault, reason string) {
-	if f.IsSampled {
-		inj.addWarning(diag.FaultSkipped.Warning(scenario.SkippedRandomFaultsWarning))
-		return
-	}
-	inj.addWarning(diag.FaultSkipped.Warningf(
-		"fault %d (line %d) at %s was skipped: %s", i+1, f.Line, f.At, reason))
+	inj.addWarning(f.SkipWarning(int(i), reason))
 }
 
 // injectFault applies a fault to one node.

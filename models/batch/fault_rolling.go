@@ -38,8 +38,8 @@ func (inj *injector) warnOfUnfinishedRestarts() {
 				noun = "member"
 			}
 			inj.addWarning(diag.RestartIncomplete.Warningf(
-				"rolling_restart (line %d) was not finished when the run ended: %d of %s had restarted",
-				f.Line, done, format.Count(len(a.affectedNodes), noun)))
+				"%s was not finished when the run ended: %d of %s had restarted",
+				f.Reference(), done, format.Count(len(a.affectedNodes), noun)))
 		}
 	}
 }

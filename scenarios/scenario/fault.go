@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
 // A Fault is a failure or operational event that occurs at a fixed time or by a random process.
@@ -68,9 +70,20 @@ func (f *Fault) Reference() string {
 }
 
 // FaultLabel identifies fault i in a message, as in "fault 2 (line 12)". A fault from --set has no line.
-func (s *Spec) FaultLabel(i int) string {
-	if s.Faults[i].Line == 0 {
+func (s *Spec) FaultLabel(i int) string { return s.Faults[i].label(i) }
+
+func (f *Fault) label(i int) string {
+	if f.Line == 0 {
 		return fmt.Sprintf("fault %d", i+1)
 	}
-	return fmt.Sprintf("fault %d (line %d)", i+1, s.Faults[i].Line)
+	return fmt.Sprintf("fault %d (line %d)", i+1, f.Line)
+}
+
+// SkipWarning returns the warning that f, which has index i, was skipped. Random faults share one warning, because
+// they are numerous and do not appear in the scenario file.
+func (f *Fault) SkipWarning(i int, reason string) diag.Warning {
+	if f.IsSampled {
+		return diag.FaultSkipped.Warning(SkippedRandomFaultsWarning)
+	}
+	return diag.FaultSkipped.Warningf("%s at %s was skipped: %s", f.label(i), f.At, reason)
 }

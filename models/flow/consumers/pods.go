@@ -62,8 +62,7 @@ func (pp *podPlacement) failNode(g *group, fault int) {
 	f := &g.faults[fault]
 	lost, rescheduleAt := pp.pools.LoseNode(g.now, f)
 	if len(lost) == 0 {
-		pp.warn(diag.FaultSkipped.Warningf(
-			"fault %d (line %d) at %s was skipped: %s", fault+1, f.Line, f.At, nodes.NodeFaultSkipReason))
+		pp.warn(f.SkipWarning(fault, nodes.NodeFaultSkipReason))
 	}
 	for _, m := range lost {
 		other := pp.groups[m.GroupIndex]

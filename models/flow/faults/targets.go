@@ -58,7 +58,7 @@ func (st *Stage) resolveBrokerFaults(
 		if skipReason == "" {
 			continue
 		}
-		if w := DescribeSkippedFault(group[0], f, skipReason); !slices.Contains(warnings, w) {
+		if w := f.SkipWarning(group[0], skipReason); !slices.Contains(warnings, w) {
 			warnings = append(warnings, w)
 		}
 	}
@@ -207,13 +207,5 @@ func TargetBrokers(
 
 // SkippedFaultWarning returns the warning for fault i, whose target is already down.
 func SkippedFaultWarning(i int, f *scenario.Fault) diag.Warning {
-	return DescribeSkippedFault(i, f, targetIsDown)
-}
-
-// DescribeSkippedFault returns the warning for fault i, which was skipped for the given reason.
-func DescribeSkippedFault(i int, f *scenario.Fault, reason string) diag.Warning {
-	if f.IsSampled {
-		return diag.FaultSkipped.Warning(scenario.SkippedRandomFaultsWarning)
-	}
-	return diag.FaultSkipped.Warningf("fault %d (line %d) at %s was skipped: %s", i+1, f.Line, f.At, reason)
+	return f.SkipWarning(i, targetIsDown)
 }
