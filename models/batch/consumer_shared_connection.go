@@ -66,14 +66,14 @@ func (cl *clients) sendOrHoldCommit(now sim.Time, m *memberState, id msgID) {
 	if s.hasHeldCommit { // Commits must stay in order.
 		cl.sendHeldCommit(now, m)
 	}
+	calls := max(1, len(s.polledPartitions))
+	if m.calls.areConcurrent {
+		m.calls.impliedCallCount += int64(calls - 1)
+	}
 	if s.concurrentCommits == 0 && m.isCommitConnectionBusy() {
 		s.hasHeldCommit = true
 		s.heldCommit = id
 		return
-	}
-	calls := max(1, len(s.polledPartitions))
-	if m.calls.areConcurrent {
-		m.calls.impliedCallCount += int64(calls - 1)
 	}
 	s.concurrentCommits = max(0, s.concurrentCommits-calls)
 	cl.net.send(id, now)

@@ -13,7 +13,7 @@ const (
 	pythonTimePerBatch  = 800 * time.Microsecond
 	pythonTimePerRecord = 30 * time.Microsecond // to complete its future and run a small callback
 	// Unless the optional crc32c package is installed, kafka-python computes checksums in Python
-	// (MemoryRecordsBuilder.close).
+	// (MemoryRecordsBuilder.close). That method was timed alone, in version 2.3.3.
 	pythonChecksumTimePerByte = 133 * time.Nanosecond
 	// Whenever aiokafka sends a batch, it wakes every send that waits for that partition
 	// (MessageAccumulator.add_message).
@@ -54,6 +54,9 @@ func InterpreterCostOf(p *scenario.Producer) (c InterpreterCost) {
 
 // OfBatch returns the time to send a batch, behind which queuedRecords wait in its partition.
 func (c InterpreterCost) OfBatch(records int32, bytes unit.Bytes, queuedRecords int64) time.Duration {
+	if c == (InterpreterCost{}) {
+		return 0
+	}
 	work := pythonTimePerBatch + time.Duration(records)*pythonTimePerRecord
 	work += time.Duration(bytes)*c.perByte + time.Duration(queuedRecords)*c.perWaitingSend
 	if c.maxPerRecord == 0 {
