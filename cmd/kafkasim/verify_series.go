@@ -21,8 +21,8 @@ import (
 
 const (
 	defaultSeriesCount = 40
-	// defaultLossCount leaves verify.MinLossSequences if a few turn out to lose nothing in some simulated run.
-	defaultLossCount = 25
+	// defaultLossCount leaves verify.MinLossSequences if a third lose nothing in some simulated run.
+	defaultLossCount = 30
 	// defaultLossRunCount is lower than for other suites, because only the median and the range are needed.
 	defaultLossRunCount = 2 * hardwareSampleCount
 )
