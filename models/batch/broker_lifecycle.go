@@ -36,6 +36,7 @@ func (s *servers) startBroker(now sim.Time, b nodeID) {
 	br.appliedMetadataOffset = -1
 	br.metadataApplyAt = now
 	br.metadataStalled = false
+	br.raftConnection = raftConnection{}
 	br.registrationFailed = false
 	br.heartbeatInFlight = false
 	br.heartbeatFailures = 0

@@ -148,6 +148,10 @@ func (s *servers) onStartupStep(now sim.Time, b nodeID, inc int64) {
 	}
 	br.startupCheckedAt = now
 	br.cpuIdleTimeAtStartupCheck = idle
+	hasMetadata := br.startupMilestonesReached > logLoadMilestoneIndex
+	if !hasMetadata && br.startupWorkDone >= br.startupSchedule.beginVotingAfter {
+		hasMetadata = s.connectRaftClient(now, b)
+	}
 	next := startupStepInterval
 	for i, at := range [startupMilestoneCount]time.Duration{
 		br.startupSchedule.beginVotingAfter,
@@ -158,7 +162,7 @@ func (s *servers) onStartupStep(now sim.Time, b nodeID, inc int64) {
 	} {
 		switch {
 		case br.startupMilestonesReached > i:
-		case at <= br.startupWorkDone && i == logLoadMilestoneIndex && !s.canReachController(b):
+		case at <= br.startupWorkDone && i == logLoadMilestoneIndex && !hasMetadata:
 			br.startupWorkDone = at
 			s.engine.Schedule(now.Add(controllerLookupBackoff), evBrokerStartupStep, b, inc)
 			return
@@ -181,6 +185,32 @@ func (s *servers) onStartupStep(now sim.Time, b nodeID, inc int64) {
 	if br.startupMilestonesReached < startupMilestoneCount {
 		s.engine.Schedule(now.Add(next), evBrokerStartupStep, b, inc)
 	}
+}
+
+// A raftConnection is the connection on which a starting broker fetches its first metadata.
+type raftConnection struct {
+	controller   nodeID
+	isBlocked    bool // by a network partition
+	blockedSince sim.Time
+	connectedAt  sim.Time
+}
+
+// connectRaftClient advances a starting broker's connection to the active controller. After a network partition, it
+// succeeds only at the next retransmitted SYN or new attempt (kafka.md J.5). A change of controller starts afresh.
+func (s *servers) connectRaftClient(now sim.Time, b nodeID) (isConnected bool) {
+	c := &s.net.brokers[b].raftConnection
+	if active := s.cluster.controllersOf(b).activeController; active != c.controller {
+		*c = raftConnection{controller: active}
+	}
+	isBlocked := !s.canReachController(b)
+	switch {
+	case isBlocked && !c.isBlocked:
+		c.blockedSince = now
+	case c.isBlocked && !isBlocked:
+		c.connectedAt = s.net.reconnectTime(int32(b), b, c.blockedSince, now, 0)
+	}
+	c.isBlocked = isBlocked
+	return !isBlocked && now >= c.connectedAt
 }
 
 // canReachController reports whether there is an active controller that broker b can reach.

@@ -234,14 +234,26 @@ func isBrokerChange(change kafka.MetadataChange) bool {
 	return change.Kind != kafka.PartitionChanged && change.Kind != kafka.MinISRChanged
 }
 
+// isAbandonedBeforeDelivery reports whether a heartbeat or registration never arrives, because its broker has given up
+// on it. The kernel keeps retransmitting a request on an established connection (kafka.md J.5). That is modelled only
+// for the heartbeats of a broker that has finished starting, and is still up.
+func (s *servers) isAbandonedBeforeDelivery(m *message) bool {
+	if m.requestSubtype != controllerRequestRegistration && m.requestSubtype != controllerRequestHeartbeat {
+		return false
+	}
+	isAbandoned := m.fromIncarnation == s.net.incarnationOf(m.from) &&
+		m.requestNumber != int64(s.net.brokers[m.from].heartbeatNumber)
+	isFromStartup := m.requestSubtype == controllerRequestRegistration || m.heartbeatFlags&heartbeatFlagWantFence != 0
+	isRetransmitted := m.connectTimeout == 0 && !m.exceedsOrphanTimeout && s.net.processes[m.from].up
+	return isAbandoned && (isFromStartup || !isRetransmitted)
+}
+
 // onControllerRequest handles a broker's request on a controller.
 func (s *servers) onControllerRequest(now sim.Time, id msgID) {
 	m := &s.net.messages[id]
 	c := s.cluster.controllersOf(m.to)
-	if br := &s.net.brokers[m.from]; (m.requestSubtype == controllerRequestRegistration ||
-		m.requestSubtype == controllerRequestHeartbeat) &&
-		m.fromIncarnation == s.net.incarnationOf(m.from) && m.requestNumber != int64(br.heartbeatNumber) {
-		s.net.freeMessage(id) // Discard the request, because the broker has abandoned it and closed the connection.
+	if s.isAbandonedBeforeDelivery(m) {
+		s.net.freeMessage(id)
 		return
 	}
 	if m.to != c.activeController {

@@ -129,20 +129,66 @@ func TestIsolatedBrokerIsUnfencedAtNextHeartbeat(t *testing.T) {
 	}.newRunner(t)
 	late := 0
 	for i := range runCountForTestMode(20) {
-		recoveryDelay := time.Duration(0)
-		s.runWithHook(i, func(w *world, e *sim.Event) {
-			if recoveryDelay == 0 && e.At > simTime(healed) && !w.cluster.controlPlane.brokerRegistrations[0].fenced {
-				recoveryDelay = scenarioTime(e.At) - healed
-			}
-		})
-		assertBetween(t, "seconds after the heal until the broker is unfenced", recoveryDelay.Seconds(), 0.01, 3.1)
-		if recoveryDelay > time.Second {
+		delay := secondsUntil(s, i, healed, isBroker1Unfenced)
+		assertBetween(t, "seconds after the heal until the broker is unfenced", delay, 0.01, 3.1)
+		if delay > 1 {
 			late++
 		}
 	}
 	if late == 0 {
 		t.Error("no broker had to wait for its next heartbeat")
 	}
+}
+
+// secondsUntil returns how long after from a condition first holds in a run, or 0 if it never does.
+func secondsUntil(s *testRunner, run int, from time.Duration, holds func(*world) bool) (seconds float64) {
+	s.runWithHook(run, func(w *world, e *sim.Event) {
+		if seconds == 0 && e.At > simTime(from) && holds(w) {
+			seconds = (scenarioTime(e.At) - from).Seconds()
+		}
+	})
+	return seconds
+}
+
+// The first heartbeat into a partition leaves within 2 s, and is retransmitted 0.204 s × 64 = 13.1 s later, plus up to
+// 0.7 s for the kernel's coarse timers. A new connection takes up to 5 s after a partition of 13 s.
+func TestAbandonedHeartbeatUnfencesBroker(t *testing.T) {
+	t.Parallel()
+	s := testScenario{
+		duration: "22 s", faultsYAML: strings.Replace(isolateBroker1Fault, "20 s", "13 s", 1),
+	}.newRunner(t)
+	for run := range 8 {
+		delay := secondsUntil(s, run, 16*time.Second, isBroker1Unfenced)
+		assertBetween(t, "seconds after the heal until the broker is unfenced", delay, 0.01, 2.8)
+	}
+}
+
+func TestLostMachineRetransmitsNoHeartbeat(t *testing.T) {
+	t.Parallel()
+	s := testScenario{
+		duration: "22 s",
+		faultsYAML: strings.Replace(isolateBroker1Fault, "20 s", "13 s", 1) +
+			"  - {at: 12 s, kind: machine_loss, target: broker 1}\n",
+	}.newRunner(t)
+	if delay := secondsUntil(s, 0, 16*time.Second, isBroker1Unfenced); delay > 0 {
+		t.Errorf("the dead broker was unfenced %g s after the heal", delay)
+	}
+}
+
+func isBroker1Unfenced(w *world) bool { return !w.cluster.controlPlane.brokerRegistrations[0].fenced }
+
+// The raft client starts at 4.5 s, halfway through a startup of 1 s. The partition heals at 10 s, between its SYNs
+// after 5 and 7 s. Coarse timers, polling and loading the logs add up to 0.8 s.
+func TestStartingBrokerWaitsForItsRaftConnection(t *testing.T) {
+	t.Parallel()
+	s := testScenario{
+		clusterYAML: "brokers: 3, controllers: 1, hardware: {profile: container, clean_load: 1 s, clean_load_p99: 1 s}",
+		faultsYAML: "  - {at: 1 s, kind: broker_crash, target: broker 1, duration: 3 s}\n" +
+			"  - {at: 3 s, kind: partition, between: [[broker 1], [controller 101]], duration: 7 s}\n",
+		duration: "14 s",
+	}.newRunner(t)
+	delay := secondsUntil(s, 0, 10*time.Second, func(w *world) bool { return w.net.brokers[0].logsLoaded })
+	assertBetween(t, "seconds after the heal until the logs are loaded", delay, 1.5, 2.3)
 }
 
 // TestRejoiningBrokerCausesSecondProduceStall covers docs/kafka.md J.6. A broker that rejoins

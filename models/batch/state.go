@@ -257,6 +257,7 @@ type broker struct {
 
 	metadataStalledAt sim.Time // when metadata updates stopped reaching the broker
 	metadataStalled   bool
+	raftConnection    raftConnection
 }
 
 // An alterPartitionQueue holds a broker's ISR proposals. At most one AlterPartition request is in
