@@ -798,11 +798,11 @@ scenarios:
     durability.acked: "92.24 %"
     durability.end_to_end: "92.24 %"
     produce.availability: "90.5 %"
-    produce.stall: "15.38 s"
-    produce.latency p99: "12.01 s"
-    delivery.latency p99: "12.43 s"
-    lag.time max: "16.02 s"
-    lag.drain: "1.442 s"
+    produce.stall: "16.35 s"
+    produce.latency p99: "12.97 s"
+    delivery.latency p99: "13.4 s"
+    lag.time max: "26.52 s"
+    lag.drain: "1.458 s"
     consumers.time: "135.3 member-s"
   text: |
     # Question: What is lost when a broker crashes or stops responding?
