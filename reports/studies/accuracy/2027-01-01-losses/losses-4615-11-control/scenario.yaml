@@ -1,0 +1,15 @@
+scenario: losses-4615-11-control
+description: The same faults with acks=all.
+seed: 4615
+duration: 26 s
+warmup: 4 s
+drain: 40 s
+cluster: {brokers: 3, controllers: 1, hardware: container, config: {auto.leader.rebalance.enable: false, offsets.topic.num.partitions: 3, broker.session.timeout.ms: 6000, replica.lag.time.max.ms: 5000}}
+topics:
+  - {name: events, partitions: 3, replication_factor: 3, assignment: [[1, 2, 3], [2, 3, 1], [3, 1, 2]], config: {min.insync.replicas: 1, unclean.leader.election.enable: false}}
+producers:
+  - {name: app, topic: events, client: kafkajs, instances: 2, rate: 200/s, record_size: 200 B, keys: {count: 1000}, config: {acks: all}}
+consumers:
+  - {group: readers, topics: [events], client: franz-go, members: 1, processing: {time: 0.1 ms}, config: {auto.offset.reset: earliest}}
+faults:
+  - {at: 5 s, kind: partition, between: [[broker 1], [broker 2, broker 3, controller 101]], duration: 16 s}

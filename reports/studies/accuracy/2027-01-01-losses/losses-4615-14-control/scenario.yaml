@@ -1,0 +1,14 @@
+scenario: losses-4615-14-control
+description: The same faults with min.insync.replicas=2.
+seed: 4615
+duration: 30 s
+warmup: 4 s
+drain: 40 s
+cluster: {brokers: 3, controllers: 1, hardware: container, config: {auto.leader.rebalance.enable: false, offsets.topic.num.partitions: 3, broker.session.timeout.ms: 6000, replica.lag.time.max.ms: 5000}}
+topics:
+  - {name: events, partitions: 6, replication_factor: 2, assignment: [[1, 2], [2, 3], [3, 1], [1, 3], [2, 1], [3, 2]], config: {min.insync.replicas: 2, unclean.leader.election.enable: false}}
+producers:
+  - {name: app, topic: events, client: kafka-go, instances: 1, rate: 200/s, record_size: 200 B, keys: {count: 1000}, config: {acks: all}}
+faults:
+  - {at: 5 s, kind: partition, between: [[broker 3], [broker 1, broker 2]], duration: 16 s}
+  - {at: 23 s, kind: disk_loss, target: broker 3, duration: 2 s}

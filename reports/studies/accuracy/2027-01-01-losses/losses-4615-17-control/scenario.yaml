@@ -1,0 +1,14 @@
+scenario: losses-4615-17-control
+description: The same faults with min.insync.replicas=2.
+seed: 4615
+duration: 34 s
+warmup: 4 s
+drain: 40 s
+cluster: {brokers: 3, controllers: 1, hardware: container, config: {auto.leader.rebalance.enable: false, offsets.topic.num.partitions: 3, replica.lag.time.max.ms: 4000}}
+topics:
+  - {name: events, partitions: 1, replication_factor: 3, assignment: [[1, 2, 3]], config: {min.insync.replicas: 2, unclean.leader.election.enable: true}}
+producers:
+  - {name: app, topic: events, client: librdkafka, instances: 2, rate: 200/s, record_size: 200 B, config: {acks: all}}
+faults:
+  - {at: 5 s, kind: partition, between: [[broker 1], [broker 2, broker 3]], duration: 13 s}
+  - {at: 16 s, kind: partition, between: [[broker 1], [broker 2, broker 3, controller 101]], duration: 13 s}

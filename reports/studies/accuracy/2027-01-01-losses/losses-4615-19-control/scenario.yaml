@@ -1,0 +1,14 @@
+scenario: losses-4615-19-control
+description: The same faults with min.insync.replicas=2.
+seed: 4615
+duration: 26 s
+warmup: 4 s
+drain: 40 s
+cluster: {brokers: 3, controllers: 1, hardware: container, config: {auto.leader.rebalance.enable: false, offsets.topic.num.partitions: 3, broker.session.timeout.ms: 6000, replica.lag.time.max.ms: 4000}}
+topics:
+  - {name: events, partitions: 3, replication_factor: 3, assignment: [[1, 2, 3], [2, 3, 1], [3, 1, 2]], config: {min.insync.replicas: 2, unclean.leader.election.enable: false}}
+producers:
+  - {name: app, topic: events, client: kafka-go, instances: 2, rate: 200/s, record_size: 1 KiB, config: {acks: all}}
+faults:
+  - {at: 5 s, kind: partition, between: [[broker 1], [broker 2, broker 3]], duration: 16 s}
+  - {at: 19 s, kind: disk_loss, target: broker 1, duration: 2 s}
