@@ -62,7 +62,7 @@ func (n *Node) SecuredAddress() string {
 func (n *Node) String() string { return strings.Replace(n.config.name(), "-", " ", 1) }
 
 // Start starts the Kafka process with its existing data and address, and returns the start time. It
-// does not wait for Kafka to become ready.
+// does not wait for Kafka to become ready. A start that has begun completes even if ctx is canceled.
 func (n *Node) Start(ctx context.Context) (time.Time, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -78,7 +78,7 @@ func (n *Node) Start(ctx context.Context) (time.Time, error) {
 	if err := n.kafkaContainer.Start(engineCtx); err != nil {
 		return time.Time{}, fmt.Errorf("cannot start %s: %w", n, engine.ExplainError(err))
 	}
-	if state, err = n.containerState(ctx); err != nil {
+	if state, err = n.containerState(engineCtx); err != nil {
 		return time.Time{}, err
 	}
 	n.killSignalSent = false

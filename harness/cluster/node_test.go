@@ -6,7 +6,9 @@ import (
 	"syscall"
 	"testing"
 	"testing/synctest"
+	"time"
 
+	"github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/client"
 	"github.com/testcontainers/testcontainers-go"
 
@@ -67,5 +69,35 @@ func TestEngineReceivesSignalsByName(t *testing.T) {
 	}
 	if want := []string{"SIGSTOP", "SIGCONT", "SIGTERM", "SIGKILL"}; !slices.Equal(recorder.signals, want) {
 		t.Errorf("got %v, want %v", recorder.signals, want)
+	}
+}
+
+// A fakeContainer calls onStart while it starts.
+type fakeContainer struct {
+	*testcontainers.DockerContainer
+
+	state   container.State
+	onStart func()
+}
+
+func (c *fakeContainer) Start(context.Context) error {
+	c.onStart()
+	c.state = container.State{Running: true, StartedAt: time.Now().Format(time.RFC3339Nano)}
+	return nil
+}
+
+func (c *fakeContainer) State(ctx context.Context) (*container.State, error) {
+	return &c.state, ctx.Err()
+}
+
+// The end of the load cancels the faults. If the start then failed, the running node would be started again.
+func TestNodeStartCompletesWhenCanceledMidway(t *testing.T) {
+	t.Parallel()
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	kafka := &fakeContainer{DockerContainer: &testcontainers.DockerContainer{}, onStart: cancel}
+	n := &Node{config: &nodeConfig{}, kafkaContainer: kafka}
+	if _, err := n.Start(ctx); err != nil {
+		t.Errorf("the node runs, but its start failed: %v", err)
 	}
 }
