@@ -375,6 +375,29 @@ func TestCPUSchedulingIsWorkConservingAndFair(t *testing.T) {
 	}
 }
 
+// KafkaJS sends a request per record, and each one that reaches the dead broker is reset. The producer is short of
+// CPU, so the resets wait behind a response. They share one retry, which can fire before and after each dispatch.
+func TestResetsOfOneConnectionWaitForCPUTogether(t *testing.T) {
+	s := testScenario{
+		clusterYAML:   `kafka: "4.3", brokers: 3, controllers: 1, hardware: {profile: container, cores: 2, client_cpu: 10 ms}`,
+		duration:      "8 s",
+		producersYAML: "  - {name: p, topic: events, rate: 200/s, record_size: 200 B, client: kafkajs, config: {acks: 1}}\n",
+		faultsYAML:    "  - {at: 4 s, kind: broker_crash, target: leader of events-0}\n",
+	}.newRunner(t)
+	counts := map[sim.Kind]float64{}
+	isClosed := false
+	s.runWithHook(0, func(w *world, e *sim.Event) {
+		counts[e.Kind]++
+		if e.Kind == evClientConnectionReset {
+			isClosed = w.cluster.producers[0].connectedIncarnationByBroker[e.Arg>>32] == notConnected
+		}
+	})
+	if !isClosed {
+		t.Error("the connection is still open after the last retry")
+	}
+	assertBetween(t, "retries of resets", counts[evClientConnectionReset], 100, 2*counts[evCPUAvailable])
+}
+
 // TestMachineWithoutSpareCPUIsRejected checks that New returns a readable error, instead of
 // panicking in the host model, when the idle load exceeds a machine's cores.
 func TestMachineWithoutSpareCPUIsRejected(t *testing.T) {

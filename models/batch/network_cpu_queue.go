@@ -30,6 +30,13 @@ type cpuRunQueue struct {
 	waitingNodes   []int32       // nodes that have queued work
 	nextDispatchAt sim.Time      // time at which queued work next gets a CPU core; Never if the queue is empty
 	random         rng.Stream
+	resetRetryAt   map[connectionReset]sim.Time // time of the latest retry scheduled for each reset
+}
+
+// A connectionReset identifies a connection that a broker has closed.
+type connectionReset struct {
+	client, broker nodeID
+	incarnation    incarnation
 }
 
 func newCPURunQueue(nodes int, random rng.Stream) *cpuRunQueue {
@@ -38,6 +45,7 @@ func newCPURunQueue(nodes int, random rng.Stream) *cpuRunQueue {
 		waitersByNode:  make([][]cpuWaiter, nodes),
 		nextDispatchAt: sim.Never,
 		random:         random,
+		resetRetryAt:   map[connectionReset]sim.Time{},
 	}
 }
 
@@ -136,4 +144,16 @@ func (n *network) hasResponseWaitingForCPU(b, client nodeID) bool {
 	q := n.machines.runQueues[b]
 	return q != nil &&
 		slices.ContainsFunc(q.waitersByNode[client], func(t cpuWaiter) bool { return n.messages[t.message].from == b })
+}
+
+// deferResetUntilCPUAvailable retries a reset when a core is next idle. Each request on a closed connection causes a
+// reset. The resets share one retry, or the number of events would be quadratic in the time that the cores are busy.
+func (n *network) deferResetUntilCPUAvailable(now sim.Time, r connectionReset) {
+	q := n.machines.runQueues[r.broker]
+	at := n.machines.host.CPUAvailableAt(now, int(r.broker))
+	if at > now && q.resetRetryAt[r] == at { // A retry that is due now may have fired already.
+		return
+	}
+	q.resetRetryAt[r] = at
+	n.engine.Schedule(at, evClientConnectionReset, r.client, int64(r.broker)<<32|int64(r.incarnation))
 }

@@ -508,8 +508,7 @@ func (cl *clients) onConnected(now sim.Time, id msgID) {
 // onClientConnReset handles a broker closing its connection to a producer or consumer.
 func (cl *clients) onClientConnReset(now sim.Time, node, broker nodeID, inc incarnation) {
 	if cl.net.hasResponseWaitingForCPU(broker, node) {
-		cl.engine.Schedule(cl.net.machines.host.CPUAvailableAt(now, int(broker)), evClientConnectionReset, node,
-			int64(broker)<<32|int64(inc))
+		cl.net.deferResetUntilCPUAvailable(now, connectionReset{client: node, broker: broker, incarnation: inc})
 		return
 	}
 	if int(node) >= cl.topology.firstMemberNode {
