@@ -62,7 +62,7 @@ func (n *Node) SecuredAddress() string {
 func (n *Node) String() string { return strings.Replace(n.config.name(), "-", " ", 1) }
 
 // Start starts the Kafka process with its existing data and address, and returns the start time. It
-// does not wait for Kafka to become ready. A start that has begun completes even if ctx is canceled.
+// does not wait for Kafka to become ready. Once the container is starting, canceling ctx has no effect.
 func (n *Node) Start(ctx context.Context) (time.Time, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -162,7 +162,9 @@ func (n *Node) WipeData(ctx context.Context) error {
 	if state.Running {
 		return fmt.Errorf("cannot delete the data of %s while it is running", n)
 	}
-	if _, err := n.execInSidecar(ctx, "sh", "-c", "rm -rf "+volumeMountPath+"/*"); err != nil {
+	engineCtx, cancel := detachedContext(ctx)
+	defer cancel()
+	if _, err := n.execInSidecar(engineCtx, "sh", "-c", "rm -rf "+volumeMountPath+"/*"); err != nil {
 		return fmt.Errorf("cannot delete the data of %s: %w", n, err)
 	}
 	return nil

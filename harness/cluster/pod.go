@@ -27,8 +27,8 @@ const (
 )
 
 // detachedContext returns a context that ignores the cancellation of ctx and times out after a
-// minute. It is used to create and remove containers and networks. The container engine completes a
-// request even if the caller stops waiting, so canceling would lose the ID of the new resource.
+// minute. It is used for changes to containers and networks. The container engine completes a
+// request even if the caller stops waiting, so canceling would lose track of the change.
 func detachedContext(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(context.WithoutCancel(ctx), time.Minute)
 }
