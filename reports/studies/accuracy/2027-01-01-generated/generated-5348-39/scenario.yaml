@@ -1,0 +1,14 @@
+scenario: generated-5348-39
+seed: 5348
+duration: 22 s
+warmup: 4 s
+drain: 40 s
+cluster: {brokers: 3, controllers: 1, hardware: container, config: {auto.leader.rebalance.enable: false, offsets.topic.num.partitions: 3, transaction.state.log.num.partitions: 3, replica.lag.time.max.ms: 5000}}
+topics:
+  - {name: events, partitions: 6, replication_factor: 3, config: {min.insync.replicas: 2}}
+producers:
+  - {name: app, topic: events, client: java, instances: 2, rate: 50/s, record_size: 1 KiB, keys: {count: 1000}, config: {acks: all, linger.ms: 20}}
+consumers:
+  - {group: readers, topics: [events], client: kafkajs, members: 2, protocol: eager, startup: 4 s, processing: {time: 2 ms, distribution: exponential}, config: {session.timeout.ms: 6000, heartbeat.interval.ms: 2000}}
+faults:
+  - {at: 5 s, kind: controller_crash, target: controller 101, duration: 12 s}
