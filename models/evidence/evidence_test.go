@@ -54,10 +54,10 @@ func readMeasuredScenario(t *testing.T, path string) *scenario.Spec {
 	return mustParse(t, path, measured.About.Text, measured.About.Overrides...)
 }
 
-// The flow model has not been scored on this series.
+// The flow model has not been scored on this series. Generated series cannot change that, as they have one cluster.
 func TestEvidenceDependsOnTheModel(t *testing.T) {
 	t.Parallel()
-	spec := readMeasuredScenario(t, studiesDir+"/2026-12-28-streams/streams-lag/measured.json.gz")
+	spec := readMeasuredScenario(t, studiesDir+"/2026-12-30-regions/regions-failover/measured.json.gz")
 	for model, isChecked := range map[string]bool{
 		modelname.Batch: true, modelname.Flow: false, modelname.Yearly: false,
 	} {
