@@ -193,6 +193,7 @@ type Executor struct {
 	mutex               sync.Mutex
 	injectionOutcomes   []InjectionOutcome
 	nodeStates          map[int]nodeState
+	nodeLocks           map[int]chan struct{}
 	activeNetworkFaults []NetworkFault
 	errs                []error
 
@@ -225,6 +226,7 @@ func New(spec *scenario.Spec, testbed Testbed, startTime time.Time, randIntN fun
 		randIntN:   randIntN,
 		log:        log,
 		nodeStates: map[int]nodeState{},
+		nodeLocks:  map[int]chan struct{}{},
 	}
 	for i := range spec.Faults {
 		e.injectionOutcomes = append(e.injectionOutcomes, InjectionOutcome{FaultIndex: i})
@@ -280,23 +282,16 @@ func (e *Executor) RestoreCluster(ctx context.Context) error {
 		}
 	}
 	e.activeNetworkFaults = nil
-	for _, node := range append(e.testbed.Controllers(), e.testbed.Brokers()...) {
-		var err error
-		switch e.nodeStates[node] {
-		case nodePaused:
-			_, err = e.testbed.Resume(ctx, node)
-		case nodeStopping:
-			if _, err = e.testbed.WaitForExit(ctx, node); err == nil {
-				_, err = e.testbed.Start(ctx, node)
-			}
-		case nodeDown:
-			_, err = e.testbed.Start(ctx, node)
-		case nodeRunning:
+	nodes := append(e.testbed.Controllers(), e.testbed.Brokers()...)
+	for i, node := range nodes {
+		if slices.Contains(nodes[:i], node) { // In combined mode, a controller is also a broker.
+			continue
 		}
-		if err != nil {
+		_, resumeErr := e.resumeNode(ctx, node)
+		_, startErr := e.restartNode(ctx, node, time.Now())
+		if err := errors.Join(resumeErr, startErr); err != nil {
 			errs = append(errs, fmt.Errorf("restart node %d: %w", node, err))
 		}
-		e.nodeStates[node] = nodeRunning
 	}
 	return errors.Join(errs...)
 }
@@ -402,6 +397,19 @@ func (e *Executor) updateOutcome(i int, change func(a *InjectionOutcome)) {
 	e.mutex.Lock()
 	defer e.mutex.Unlock()
 	change(&e.injectionOutcomes[i])
+}
+
+// lockNode serializes the restarts, resumptions and wipes of a node. The lock is a channel, because its holder sleeps,
+// and testing/synctest does not advance time while a goroutine waits for a mutex.
+func (e *Executor) lockNode(node int) (unlock func()) {
+	e.mutex.Lock()
+	if e.nodeLocks[node] == nil {
+		e.nodeLocks[node] = make(chan struct{}, 1)
+	}
+	lock := e.nodeLocks[node]
+	e.mutex.Unlock()
+	lock <- struct{}{}
+	return func() { <-lock }
 }
 
 func (e *Executor) setNodeState(node int, state nodeState) {

@@ -56,9 +56,7 @@ func (e *Executor) applyOperatorAction(ctx context.Context, action operator.Acti
 	case operator.StopBroker:
 		return e.stopBrokerForOperator(ctx, node)
 	case operator.StartBroker:
-		if _, err = e.testbed.Start(ctx, node); err == nil {
-			e.setNodeState(node, nodeRunning)
-		}
+		_, err = e.restartNode(ctx, node, time.Now())
 	case operator.ReplaceBroker:
 		task := e.beginAdminTask(AdminTask{FaultIndex: -1, Start: time.Now(), replacedBrokerID: node})
 		e.runInBackground(ctx, "the operator", func() error {
@@ -88,9 +86,7 @@ func (e *Executor) stopBrokerForOperator(ctx context.Context, node int) error {
 			break
 		}
 	}
-	if _, err = e.testbed.WaitForExit(ctx, node); err == nil {
-		e.setNodeState(node, nodeDown)
-	}
+	_, err = e.awaitExit(ctx, node)
 	return err
 }
 

@@ -233,20 +233,26 @@ func (e *Executor) replaceBroker(ctx context.Context, task int, move *scenario.R
 		}
 	}
 	return e.withReplicationThrottle(ctx, task, move.Throttle, others, onBroker, func() error {
-		if err := e.stopAndWipeBroker(ctx, node); err != nil || !SleepUntil(ctx, time.Now().Add(move.Away)) {
+		if err := e.stopAndWipeBroker(ctx, node); err != nil {
 			return err
 		}
-		at, err := e.testbed.Start(ctx, node)
+		// The broker must be fenced first, or its old registration would be mistaken for the new one. Polling begins
+		// during the downtime, because the end of another fault can restart the broker early.
+		downtime, cancel := context.WithTimeout(ctx, move.Away)
+		defer cancel()
+		wasFenced := e.awaitFenced(downtime, node)
+		<-downtime.Done()
+		if ctx.Err() != nil {
+			return ctx.Err()
+		}
+		at, err := e.restartNode(ctx, node, time.Now())
 		if err != nil {
 			return err
 		}
-		e.setNodeState(node, nodeRunning)
 		if t.FaultIndex >= 0 {
 			e.updateOutcome(t.FaultIndex, func(a *InjectionOutcome) { a.HealedAt = at })
 		}
-		// Wait for the broker to be fenced first, so that its old registration is not mistaken for the new one.
-		isFenced := func() (bool, error) { current, err := e.testbed.IsServing(ctx, node); return !current, err }
-		if e.pollUntil(ctx, isFenced) &&
+		if (wasFenced || e.awaitFenced(ctx, node)) &&
 			e.pollUntil(ctx, func() (bool, error) { return e.testbed.IsServing(ctx, node) }) &&
 			e.awaitPartitionStates(ctx, onBroker, func(current, _ Partition) bool {
 				return slices.Contains(current.ISR, node) || !slices.Contains(current.Replicas, node)
@@ -257,8 +263,17 @@ func (e *Executor) replaceBroker(ctx context.Context, task int, move *scenario.R
 	})
 }
 
+// awaitFenced waits until a broker is not serving. It returns false if ctx is done first.
+func (e *Executor) awaitFenced(ctx context.Context, node int) bool {
+	return e.pollUntil(ctx, func() (bool, error) {
+		isServing, err := e.testbed.IsServing(ctx, node)
+		return !isServing, err
+	})
+}
+
 // stopAndWipeBroker stops a broker, gracefully if it is running, and deletes its data.
 func (e *Executor) stopAndWipeBroker(ctx context.Context, node int) (err error) {
+	defer e.lockNode(node)()
 	switch e.nodeStateOf(node) {
 	case nodeRunning:
 		_, err = e.applyNodeFault(ctx, scenario.BrokerStop, node)

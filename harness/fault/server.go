@@ -33,7 +33,10 @@ func (e *Executor) injectNodeFault(ctx context.Context, i int, f *scenario.Fault
 		e.recordFaultSkipped(i, skipReason)
 		return nil, nil //nolint:nilnil // a skipped fault needs no heal function
 	}
-	times, err := applyToNodes(nodes, func(n int) (time.Time, error) { return e.applyNodeFault(ctx, f.Kind, n) })
+	times, err := applyToNodes(nodes, func(n int) (time.Time, error) {
+		defer e.lockNode(n)()
+		return e.applyNodeFault(ctx, f.Kind, n)
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -41,7 +44,10 @@ func (e *Executor) injectNodeFault(ctx context.Context, i int, f *scenario.Fault
 	e.recordFaultInjected(i, first, nodes)
 	return func(ctx context.Context) (time.Time, error) {
 		times, err := applyToNodes(nodes, func(n int) (time.Time, error) {
-			return e.recoverNode(ctx, f.Kind, n, first.Add(f.Duration))
+			if f.Kind == scenario.BrokerPause {
+				return e.resumeNode(ctx, n)
+			}
+			return e.restartNode(ctx, n, first.Add(f.Duration))
 		})
 		return times[len(times)-1], err
 	}, nil
@@ -80,31 +86,46 @@ func (e *Executor) applyNodeFault(ctx context.Context, kind scenario.FaultKind, 
 	return at, err
 }
 
-// recoverNode resumes a paused node or restarts a stopped one. A restarted node does not begin to
-// run before the time given by due. A node that is still shutting down is restarted after it has
-// exited.
-func (e *Executor) recoverNode(
-	ctx context.Context,
-	kind scenario.FaultKind,
-	node int,
-	due time.Time,
-) (at time.Time, err error) {
-	switch state := e.nodeStateOf(node); {
-	case state == nodeRunning:
-		// The node needs no recovery, because it is already running again, for example after a replacement.
-		at = time.Now()
-	case kind == scenario.BrokerPause:
-		at, err = e.testbed.Resume(ctx, node)
-	default:
-		if state == nodeStopping {
-			if _, err = e.testbed.WaitForExit(ctx, node); err != nil {
-				return at, err
-			}
-		}
-		at, err = e.startNodeAt(ctx, node, due)
+// resumeNode ends a node's pause, unless a replacement has killed the paused process.
+func (e *Executor) resumeNode(ctx context.Context, node int) (time.Time, error) {
+	defer e.lockNode(node)()
+	if e.nodeStateOf(node) != nodePaused {
+		return time.Now(), nil
 	}
+	at, err := e.testbed.Resume(ctx, node)
 	if err == nil {
 		e.setNodeState(node, nodeRunning)
+	}
+	return at, err
+}
+
+// restartNode starts a stopped node once its process has exited, and keeps it paused until due. If a replacement
+// overlaps another fault, the first to end starts the node, as in the batch model. The second gets the current time.
+func (e *Executor) restartNode(ctx context.Context, node int, due time.Time) (time.Time, error) {
+	defer e.lockNode(node)()
+	switch e.nodeStateOf(node) {
+	case nodeRunning, nodePaused:
+		return time.Now(), nil
+	case nodeStopping:
+		if _, err := e.testbed.WaitForExit(ctx, node); err != nil {
+			return time.Time{}, err
+		}
+	case nodeDown:
+	}
+	at, err := e.startNodeAt(ctx, node, due)
+	if err == nil {
+		e.setNodeState(node, nodeRunning)
+	}
+	return at, err
+}
+
+// awaitExit waits for a stopping node to exit, and marks it as down unless a replacement has already restarted it.
+func (e *Executor) awaitExit(ctx context.Context, node int) (time.Time, error) {
+	at, err := e.testbed.WaitForExit(ctx, node)
+	e.mutex.Lock()
+	defer e.mutex.Unlock()
+	if err == nil && e.nodeStates[node] == nodeStopping {
+		e.nodeStates[node] = nodeDown
 	}
 	return at, err
 }
@@ -152,18 +173,16 @@ func (e *Executor) rollingRestartBrokers(ctx context.Context, i int, f *scenario
 			e.recordFaultInjected(i, at, nodes)
 		}
 		e.updateOutcome(i, func(a *InjectionOutcome) { a.StopRequestedAt = append(a.StopRequestedAt, at) })
-		exitedAt, err := e.testbed.WaitForExit(ctx, n)
+		exitedAt, err := e.awaitExit(ctx, n)
 		if err != nil {
 			return err
 		}
-		e.setNodeState(n, nodeDown)
 		if !SleepUntil(ctx, exitedAt.Add(f.Duration-containerStartupAllowance)) {
 			return nil
 		}
-		if at, err = e.startNodeAt(ctx, n, exitedAt.Add(f.Duration)); err != nil {
+		if at, err = e.restartNode(ctx, n, exitedAt.Add(f.Duration)); err != nil {
 			return err
 		}
-		e.setNodeState(n, nodeRunning)
 		if !e.pollUntil(ctx, func() (bool, error) { return e.testbed.IsServing(ctx, n) }) ||
 			!SleepUntil(ctx, time.Now().Add(f.Pause)) {
 			return nil

@@ -105,7 +105,7 @@ func (e *Executor) restoreZone(
 	due time.Time,
 ) (time.Time, error) {
 	_, err := applyToNodes(nodes, func(n int) (time.Time, error) {
-		return e.recoverNode(ctx, scenario.RackLoss, n, due)
+		return e.restartNode(ctx, n, due)
 	})
 	if err != nil || !SleepUntil(ctx, due) {
 		return time.Time{}, errors.Join(err, ctx.Err())
