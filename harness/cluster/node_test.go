@@ -2,7 +2,9 @@ package cluster
 
 import (
 	"context"
+	"io"
 	"slices"
+	"strings"
 	"syscall"
 	"testing"
 	"testing/synctest"
@@ -11,6 +13,7 @@ import (
 	"github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/client"
 	"github.com/testcontainers/testcontainers-go"
+	"github.com/testcontainers/testcontainers-go/exec"
 
 	"github.com/kafkasim/kafkasim/harness/engine"
 )
@@ -72,18 +75,23 @@ func TestEngineReceivesSignalsByName(t *testing.T) {
 	}
 }
 
-// A fakeContainer calls onStart while it starts.
+// A fakeContainer calls onCall while it starts or runs a command.
 type fakeContainer struct {
 	*testcontainers.DockerContainer
 
-	state   container.State
-	onStart func()
+	state  container.State
+	onCall func()
 }
 
 func (c *fakeContainer) Start(context.Context) error {
-	c.onStart()
+	c.onCall()
 	c.state = container.State{Running: true, StartedAt: time.Now().Format(time.RFC3339Nano)}
 	return nil
+}
+
+func (c *fakeContainer) Exec(ctx context.Context, _ []string, _ ...exec.ProcessOption) (int, io.Reader, error) {
+	c.onCall()
+	return 0, strings.NewReader(""), ctx.Err()
 }
 
 func (c *fakeContainer) State(ctx context.Context) (*container.State, error) {
@@ -95,9 +103,20 @@ func TestNodeStartCompletesWhenCanceledMidway(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	kafka := &fakeContainer{DockerContainer: &testcontainers.DockerContainer{}, onStart: cancel}
+	kafka := &fakeContainer{DockerContainer: &testcontainers.DockerContainer{}, onCall: cancel}
 	n := &Node{config: &nodeConfig{}, kafkaContainer: kafka}
 	if _, err := n.Start(ctx); err != nil {
 		t.Errorf("the node runs, but its start failed: %v", err)
+	}
+}
+
+// If the wipe returned early, the node would be restarted while its data is still being deleted.
+func TestWipeCompletesWhenCanceledMidway(t *testing.T) {
+	t.Parallel()
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	n := &Node{config: &nodeConfig{}, kafkaContainer: &fakeContainer{}, sidecar: &fakeContainer{onCall: cancel}}
+	if err := n.WipeData(ctx); err != nil || ctx.Err() == nil {
+		t.Errorf("got error %v with context error %v, want a wipe that outlasts its context", err, ctx.Err())
 	}
 }
