@@ -490,7 +490,7 @@ func (s *servers) resetPeerConnections(now sim.Time, b nodeID) {
 			// Delay the connection reset until the last response in transit has reached the client.
 			arrive := max(now.Add(s.net.drawOneWayDelay(b, node, int32(node))),
 				s.net.lastResponseArrival(s.net.connectionTo(node, b)))
-			s.engine.Schedule(arrive, evClientConnectionReset, node, int64(b)<<32|int64(inc))
+			s.net.scheduleClientReset(arrive, connectionReset{client: node, broker: b, incarnation: inc})
 		}
 	}
 	s.notifier.scheduleMemberConnResets(now, b)

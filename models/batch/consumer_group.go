@@ -265,8 +265,8 @@ func (cl *clients) scheduleMemberConnResets(now sim.Time, b nodeID) {
 	for i := range cl.cluster.consumers.members {
 		m := &cl.cluster.consumers.members[i]
 		if !m.down && (m.fetchStateByBroker[b].inFlight || m.coordinator == b) && cl.net.canReach(b, m.node) {
-			cl.engine.Schedule(now.Add(cl.net.drawOneWayDelay(b, m.node, int32(m.node))), evClientConnectionReset,
-				m.node, int64(b)<<32|int64(cl.net.processes[b].incarnation))
+			reset := connectionReset{client: m.node, broker: b, incarnation: cl.net.processes[b].incarnation}
+			cl.net.scheduleClientReset(now.Add(cl.net.drawOneWayDelay(b, m.node, int32(m.node))), reset)
 		}
 	}
 }

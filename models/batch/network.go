@@ -475,6 +475,17 @@ func (n *network) sendTCPReset(now sim.Time, id msgID) {
 	n.engine.Schedule(arrive, evConnectionReset, m.from, int64(id))
 }
 
+// A connectionReset identifies a connection that a broker has closed.
+type connectionReset struct {
+	client, broker nodeID
+	incarnation    incarnation
+}
+
+// scheduleClientReset makes a client notice a closed connection at the given time.
+func (n *network) scheduleClientReset(at sim.Time, r connectionReset) {
+	n.engine.Schedule(at, evClientConnectionReset, r.client, int64(r.broker)<<32|int64(r.incarnation))
+}
+
 // A process is the liveness state of a server or client process.
 type process struct {
 	up                  bool

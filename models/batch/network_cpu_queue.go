@@ -33,12 +33,6 @@ type cpuRunQueue struct {
 	resetRetryAt   map[connectionReset]sim.Time // time of the latest retry scheduled for each reset
 }
 
-// A connectionReset identifies a connection that a broker has closed.
-type connectionReset struct {
-	client, broker nodeID
-	incarnation    incarnation
-}
-
 func newCPURunQueue(nodes int, random rng.Stream) *cpuRunQueue {
 	return &cpuRunQueue{
 		fairScheduler:  host.NewFairScheduler(nodes),
@@ -155,5 +149,5 @@ func (n *network) deferResetUntilCPUAvailable(now sim.Time, r connectionReset) {
 		return
 	}
 	q.resetRetryAt[r] = at
-	n.engine.Schedule(at, evClientConnectionReset, r.client, int64(r.broker)<<32|int64(r.incarnation))
+	n.scheduleClientReset(at, r)
 }

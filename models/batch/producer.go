@@ -523,7 +523,7 @@ func (cl *clients) onClientConnReset(now sim.Time, node, broker nodeID, inc inca
 	last := cl.net.lastResponseArrival(cl.net.connectionTo(node, broker))
 	if last > now {
 		// An earlier response is still being received, so defer the reset.
-		cl.engine.Schedule(last, evClientConnectionReset, node, int64(broker)<<32|int64(inc))
+		cl.net.scheduleClientReset(last, connectionReset{client: node, broker: broker, incarnation: inc})
 		return
 	}
 	if inc != closedByBroker && cl.wouldMissDisconnect(i, broker) {
@@ -536,7 +536,7 @@ func (cl *clients) onClientConnReset(now sim.Time, node, broker nodeID, inc inca
 			return
 		}
 		if due := last.Add(p.rules.IdleTimeout); due > now {
-			cl.engine.Schedule(due, evClientConnectionReset, node, int64(broker)<<32|int64(inc))
+			cl.net.scheduleClientReset(due, connectionReset{client: node, broker: broker, incarnation: inc})
 			return
 		}
 	}
@@ -575,9 +575,8 @@ func (cl *clients) closeUnlistedProducerConns(now sim.Time, i producerID, respon
 
 // closeClientConnection closes a client's connection from the broker's side.
 func (cl *clients) closeClientConnection(now sim.Time, node nodeID, b int) {
-	inc := cl.net.processes[b].incarnation
-	cl.engine.Schedule(now.Add(cl.net.drawOneWayDelay(nodeID(b), node, int32(node))), evClientConnectionReset, node,
-		int64(b)<<32|int64(inc))
+	reset := connectionReset{client: node, broker: nodeID(b), incarnation: cl.net.processes[b].incarnation}
+	cl.net.scheduleClientReset(now.Add(cl.net.drawOneWayDelay(nodeID(b), node, int32(node))), reset)
 	cl.net.dropQueuedRequests(now, &cl.net.connections.all[cl.net.connectionTo(node, nodeID(b))])
 }
 
