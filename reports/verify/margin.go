@@ -28,6 +28,12 @@ func (r *MetricRow) intervalContains(value float64) bool {
 	return r.relativeDistanceFromInterval(value) <= relativeMeasurementResolution
 }
 
+// intervalContainsExactly reports whether a value lies in the prediction interval, without allowing for the
+// measurement resolution.
+func (r *MetricRow) intervalContainsExactly(value float64) bool {
+	return float64(r.IntervalLow) <= value && value <= float64(r.IntervalHigh)
+}
+
 // relativeDistanceFromInterval returns how far a value lies outside the prediction interval, as a
 // fraction of the nearest bound. For a ratio, it divides by the smaller of the bound and 1 − bound,
 // because 99.9 % availability means ten times the downtime of 99.99 %. The distance from a bound of

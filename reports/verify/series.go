@@ -197,7 +197,7 @@ func (r *metricRowState) misses(scenarioName string, isDelay bool) (all []Miss) 
 			Median:          float64(r.PredictedMedian),
 			Low:             float64(r.IntervalLow),
 			High:            float64(r.IntervalHigh),
-			IsInside:        r.intervalContains(v),
+			IsInside:        r.intervalContainsExactly(v),
 			IsUnderestimate: isDelay && v > MaxUnderestimate*float64(r.PredictedMedian),
 		}
 		if !math.IsNaN(v) && (!m.IsInside || m.IsUnderestimate) {

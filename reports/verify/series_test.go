@@ -2,6 +2,7 @@ package verify
 
 import (
 	"math"
+	"slices"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -89,5 +90,21 @@ func TestSeriesScore(t *testing.T) {
 	}}}
 	if diff := cmp.Diff(wantScores, NewMarginCoverage(inputs).Scores); diff != "" {
 		t.Errorf("scores (-want +got):\n%s", diff)
+	}
+}
+
+func TestSeriesListsMissBelowMeasurementResolution(t *testing.T) {
+	t.Parallel()
+	const stall = 380 * (1 + relativeMeasurementResolution/2)
+	predicted := newResultSetFromSamples(t, result.Simulated, 1, minSimulatedRuns, map[string][][]float64{
+		"produce.stall": {slices.Repeat([]float64{380}, minSimulatedRuns)},
+	})
+	measured := newResultSetFromSamples(t, result.Measured, 2, 2, map[string][][]float64{
+		"produce.stall": {{380, stall}},
+	})
+	var s Series
+	s.Score([]ScenarioInput{NewInput([]*result.Set{predicted}, measured)})
+	if s.Total.NonZero != (CoverageCount{2, 1}) || len(s.Misses) != 1 || s.Misses[0].Measured != stall {
+		t.Errorf("coverage %+v with misses %+v, want 1 of 2 inside and the other listed", s.Total.NonZero, s.Misses)
 	}
 }

@@ -203,7 +203,7 @@ func (c *CoverageCount) add(r *metricRowState, isExcluded func(i int) bool) {
 			continue
 		}
 		c.MeasuredValueCount++
-		if float64(r.IntervalLow) <= v && v <= float64(r.IntervalHigh) {
+		if r.intervalContainsExactly(v) {
 			c.ValuesInsideInterval++
 		}
 	}
