@@ -189,6 +189,7 @@ func (s *session) readOrTakeMeasurements(ctx context.Context, o *calibrateFlags)
 			includeJavaClients: true,
 			artifactDir:        o.artifactDir,
 			progressLog:        log,
+			imageWarningLog:    s.stderr,
 			progress:           s.newProgressDisplay(&scenario.Spec{Name: "calibration"}, o.quiet),
 		})
 		return []calibrate.Measurement{m}, err
@@ -301,6 +302,7 @@ func (s *session) hardwareForVerify(ctx context.Context, o verifyCalibrationOpti
 		includeJavaClients: o.includeJavaClients,
 		artifactDir:        o.artifactDir,
 		progressLog:        logFuncWriter(o.reportProgress),
+		imageWarningLog:    s.stderr,
 		progress:           s.newProgressDisplay(&scenario.Spec{Name: "calibration"}, o.quiet),
 		laterScenarios:     o.scenarios,
 	})

@@ -26,7 +26,8 @@ type realKafkaOptions struct {
 	seed               uint64
 	includeJavaClients bool      // whether a calibration also measures Java clients, if the container image has them
 	artifactDir        string    // directory for raw observations; "" to discard them
-	progressLog        io.Writer // receives warnings
+	progressLog        io.Writer // receives notes, unless --quiet is set
+	imageWarningLog    io.Writer // receives image fallback warnings, even with --quiet
 
 	progress       *progressDisplay // not yet started
 	laterScenarios []*scenario.Spec // those that follow a calibration; their requirements are checked before it
@@ -110,7 +111,7 @@ func (s *session) measureScenario(ctx context.Context, name string, o measureOpt
 	}
 	kafka := realKafkaOptions{
 		image: o.image, repetitions: o.repetitions, seed: spec.Seed, artifactDir: o.artifactDir, progressLog: s.stderr,
-		progress: s.newProgressDisplay(spec, o.quiet),
+		imageWarningLog: s.stderr, progress: s.newProgressDisplay(spec, o.quiet),
 	}
 	if o.quiet {
 		kafka.progressLog = io.Discard

@@ -117,7 +117,7 @@ func (o *realKafkaOptions) resolveImage(ctx context.Context, e image.Engine, spe
 		Engine:       e,
 		KafkaVersion: image.DefaultKafkaVersion(spec.Clusters[0].Version),
 		BrokerImage:  o.image,
-		Log:          o.progressLog,
+		Log:          o.imageWarningLog,
 		OnStep:       o.progress.setStep,
 	}
 	return resolver.Resolve(ctx, measure.ContainerLibraries(spec))

@@ -437,13 +437,14 @@ func (v *predictionVerifier) measureOrReuse(ctx context.Context, spec *scenario.
 // realKafkaOptions returns the options for measuring a scenario.
 func (o *verifyOptions) realKafkaOptions(s *session, spec *scenario.Spec) realKafkaOptions {
 	kafka := realKafkaOptions{
-		image:       o.kafkaImage,
-		repetitions: o.measuredRepetitions,
-		maxRetries:  o.maxRetries,
-		artifactDir: joinOptionalDir(o.artifactDir, sanitizeFileName(spec.Name)),
-		progressLog: s.stderr,
-		progress:    s.newProgressDisplay(spec, o.quiet),
-		seed:        verifier.MeasurementSeed(spec),
+		image:           o.kafkaImage,
+		repetitions:     o.measuredRepetitions,
+		maxRetries:      o.maxRetries,
+		artifactDir:     joinOptionalDir(o.artifactDir, sanitizeFileName(spec.Name)),
+		progressLog:     s.stderr,
+		imageWarningLog: s.stderr,
+		progress:        s.newProgressDisplay(spec, o.quiet),
+		seed:            verifier.MeasurementSeed(spec),
 	}
 	if o.quiet {
 		kafka.progressLog = io.Discard
