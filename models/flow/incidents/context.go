@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/quorum"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/flow/topology"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -215,7 +216,7 @@ func (c *incidentContext) setSides(f *scenario.Fault, i int, represented []kafka
 
 // adjustOutcome adds the catch-up after the incident's network partitions to a sampled outcome, and
 // removes the events that the sample has only because its faults end just after the run.
-func (x *incident) adjustOutcome(partitions []int32, o *impact.Outcome) {
+func (x *incident) adjustOutcome(c *topology.Topology, partitions []int32, o *impact.Outcome) {
 	if x.context == nil {
 		return
 	}
@@ -238,6 +239,23 @@ func (x *incident) adjustOutcome(partitions []int32, o *impact.Outcome) {
 		o.ISRShrinks = 0
 	}
 	if o.UnderReplicatedTime > remaining-o.ISRShrinkDelay {
-		o.ISRExpands = 0
+		o.ISRExpands = min(o.ISRExpands, float64(x.countRecoveriesInRun(c.Replicas(partitions[0]))))
 	}
+}
+
+// countRecoveriesInRun returns how often one of the replicas returns from an outage and catches up before the run ends.
+// Network partitions are left out, because they need not remove a replica from the ISR.
+func (x *incident) countRecoveriesInRun(replicas []kafka.BrokerID) (count int) {
+	for i := range x.brokerFaults {
+		b := &x.brokerFaults[i]
+		if b.Partition != nil || b.InSyncAt() >= x.context.runEnd {
+			continue
+		}
+		for _, broker := range b.Brokers {
+			if slices.Contains(replicas, broker) {
+				count++
+			}
+		}
+	}
+	return count
 }

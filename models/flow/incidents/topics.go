@@ -139,7 +139,7 @@ func (st *Stage) applyIncidentToTopic(x *incident, t *topicSample, countsFencing
 	st.limitFlushes(t, outcomes)
 	for i := range outcomes {
 		st.ChargeWork(1+len(classes[i].partitions), workPerAffectedPartition)
-		x.adjustOutcome(classes[i].partitions, &outcomes[i])
+		x.adjustOutcome(&st.Cluster, classes[i].partitions, &outcomes[i])
 		st.applyIncidentOutcome(at, &classes[i], &outcomes[i], st.timeUntilOthersWritable(classes, outcomes, i), draw)
 		st.addIncidentReplicaStalls(x, &classes[i], t.replicaCounts, &outcomes[i])
 		st.blockReadsUntilRunEnds(x, &classes[i], outcomes[i].ProduceStall)
