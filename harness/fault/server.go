@@ -100,7 +100,8 @@ func (e *Executor) resumeNode(ctx context.Context, node int) (time.Time, error) 
 }
 
 // restartNode starts a stopped node once its process has exited, and keeps it paused until due. If a replacement
-// overlaps another fault, the first to end starts the node, as in the batch model. The second gets the current time.
+// overlaps another fault, the first to end starts the node, as in the batch model.
+// If the node has already started, restartNode returns the current time.
 func (e *Executor) restartNode(ctx context.Context, node int, due time.Time) (time.Time, error) {
 	defer e.lockNode(node)()
 	switch e.nodeStateOf(node) {

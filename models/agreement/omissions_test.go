@@ -178,6 +178,11 @@ func TestFlowModelNeverPassesWhatItDidNotCompute(t *testing.T) {
 			"faults=[{at: 5 s, kind: group_switch, offsets: latest, target: members of g, duration: 35 s}, " +
 				"{at: 10 s, kind: rolling_restart, protocol: consumer, target: members of g, duration: 3 s}]",
 		}},
+		{"crash of a broker in a rolling restart", "fencings", []string{
+			"duration=30 s", "producers.app.rate=50/s",
+			"faults=[{at: 10 s, kind: rolling_restart, duration: 3 s}, " +
+				"{at: 10 s, kind: broker_crash, target: broker 1, duration: 15 s}]",
+		}},
 		{"broker without partitions", "network.in{broker=4}", []string{
 			"duration=10 s", "cluster.brokers=4", "topics.events.partitions=1", "topics.copies.partitions=1",
 			"topics.events.assignment=[[1, 2, 3]]",

@@ -29,7 +29,11 @@ const modelsAgree = "the models agree"
 // the models agree on every headline figure.
 func TestOrdinaryScenarios(t *testing.T) {
 	effort.SkipIfShort(t)
-	knownGaps := survey.Gaps{{Seed: 15, Property: modelsAgree}: "records processed twice{group=g0}"}
+	knownGaps := survey.Gaps{
+		// The flow model counts a whole outage of 20 s as a stall, although a record arrives only every 50 s.
+		{Seed: 13, Property: modelsAgree}: "produce.stall{topic=t1}",
+		{Seed: 15, Property: modelsAgree}: "records processed twice{group=g0}",
+	}
 	checkAgreement(t, knownGaps, ordinary.Generate,
 		func(t *testing.T, x ordinary.Scenario) (differences []difference, broken []string) {
 			t.Helper()

@@ -251,6 +251,7 @@ func (cs *clusterSimulator) checkTargets(b *faults.BrokerFault) {
 		switch {
 		case i < 0:
 		case b.ReplacementFault == nil:
+			cs.Faults.RecordSkipDuring(cs.faults[i])
 			cs.removeBrokerFromFault(b, broker)
 		default:
 			outage := cs.faults[i]

@@ -77,3 +77,10 @@ func (st *Stage) ReplaceBrokerFaults(all []BrokerFault) {
 	markQuorumLoss(&st.Cluster, st.Spec, all)
 	st.brokerFaults = all
 }
+
+// RecordSkipDuring records that a fault skipped a broker because of an outage, if that is a rolling restart.
+func (st *Stage) RecordSkipDuring(outage *BrokerFault) {
+	if f := outage.ScenarioFault; f != nil && f.Kind == scenario.RollingRestart {
+		st.hasSkipInRestart = true
+	}
+}

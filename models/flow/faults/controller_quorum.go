@@ -64,7 +64,7 @@ func (st *Stage) appendControllerFault(all []BrokerFault, f *scenario.Fault) ([]
 		}
 		return all, ""
 	}
-	if IsDown(all, broker, at) {
+	if st.skipIfDown(all, broker, at) {
 		return all, targetIsDown
 	}
 	b := BrokerFault{At: at, Kind: f.Kind, Downtime: f.Duration, Brokers: []kafka.BrokerID{broker}, ScenarioFault: f}

@@ -22,6 +22,7 @@ type Stage struct {
 	networkPartitions []*NetworkPartition
 	quorumByCluster   []quorum.History
 	hasQuorumFault    bool // a fault depends on the active controller, or stops only controllers
+	hasSkipInRestart  bool
 }
 
 // CrashesByProducer returns the crashes of each producer in time order, or nil if the scenario has none.

@@ -34,6 +34,7 @@ func (st *Stage) resolveBrokerFaults(
 	st.controllerOutages = nil
 	st.networkPartitions = nil
 	st.pendingRestarts = nil
+	st.hasSkipInRestart = false
 	faults := make([]int, 0, len(spec.Faults))
 	for i := range spec.Faults {
 		if f := &spec.Faults[i]; (classify.IsBrokerFault(f.Kind) && f.Target.Kind != scenario.TargetGroupMember) ||
@@ -104,7 +105,7 @@ func (st *Stage) appendBrokerFault(all []BrokerFault, group []int, random *rng.S
 		st.pendingRestarts = append(st.pendingRestarts, st.appendRollingRestart(nil, f, brokers))
 		return all, ""
 	}
-	brokers = slices.DeleteFunc(brokers, func(b kafka.BrokerID) bool { return IsDown(all, b, at) })
+	brokers = slices.DeleteFunc(brokers, func(b kafka.BrokerID) bool { return st.skipIfDown(all, b, at) })
 	if len(brokers) == 0 {
 		return all, skipReason
 	}
@@ -117,6 +118,19 @@ func (st *Stage) appendBrokerFault(all []BrokerFault, group []int, random *rng.S
 		ScenarioFault:       f,
 	}), ""
 }
+
+// skipIfDown reports whether a fault must skip a broker because it is down, and records the skip.
+func (st *Stage) skipIfDown(all []BrokerFault, broker kafka.BrokerID, at sim.Time) bool {
+	i := ActiveFaultIndex(all, broker, at)
+	if i >= 0 {
+		st.RecordSkipDuring(&all[i])
+	}
+	return i >= 0
+}
+
+// HasSkipInRestart reports whether a fault skipped a broker that a rolling restart had stopped. The steps of a restart
+// have fixed times here but vary in the batch model, where the fault may hit.
+func (st *Stage) HasSkipInRestart() bool { return st.hasSkipInRestart }
 
 // minFaultsToMerge is the smallest number of identical, simultaneous broker faults that are merged
 // into one fault with interchangeable brokers. Without merging, the batch model needs one partition

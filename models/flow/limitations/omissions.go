@@ -160,6 +160,7 @@ type RunFacts struct {
 	IsOverloaded           bool  // the regular traffic overloaded a broker
 	HasUnsimulatedOverload bool  // reads from disk overloaded a broker
 	HasMissedPeak          bool  // the regular traffic had more peaks above a capacity than were simulated
+	HasSkipInRestart       bool  // a fault skipped a broker that a rolling restart had stopped
 	ProducersBehindCatchUp []int // producers that queued up for longer than the sample of a catch-up can measure
 	// ProducersBesideOverload are the producers that used a saturated resource without building up a backlog.
 	ProducersBesideOverload []int
@@ -248,6 +249,14 @@ func RunOmissions(spec *scenario.Spec, run RunFacts) []result.Omission {
 				"producers' traffic",
 			OnlyFor: labelsDownstreamOf(spec, run.ProducersBesideOverload),
 		})
+	}
+	if run.HasSkipInRestart {
+		list = append(list, exemptGroupsWithoutDuplicates(spec, []result.Omission{{
+			Metrics: result.MetricNamesWithPrefix(""),
+			Reason: "the flow model skipped a fault on a broker in a rolling restart, " +
+				"whose timing it only estimates",
+			AppliesOnlyToZero: true,
+		}})...)
 	}
 	if run.HasMissedPeak {
 		list = append(list,

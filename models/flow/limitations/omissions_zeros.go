@@ -279,6 +279,11 @@ func (s scopeQuery) consumerZeroRules() []zeroRule {
 			[]string{metricname.Rebalances},
 			mildFaults | lateConsumerFault | when(haveFixedSize, serverFaults),
 		},
+		{ // The flow model gives the autoscaler mean lags, whose maximum is below that of randomly varying lags.
+			"rebalances caused by scaling on max_lag",
+			[]string{metricname.Rebalances},
+			when(!s.hasGroup(scalesOnWorstPartition), anyKnownFault),
+		},
 		{
 			"redeliveries",
 			[]string{metricname.RecordsDuplicatedConsumed, metricname.WindowsWrongDuplicated},
@@ -312,6 +317,10 @@ func (s scopeQuery) maySkipAfterTruncation() bool {
 	canLoseISR := len(s.Faults) > 1 || s.HasFault(func(f *scenario.Fault) bool { return f.Process != nil })
 	return canLoseISR && s.hasTopic(func(t *scenario.Topic) bool { return t.Config.UncleanElection }) &&
 		s.hasGroup(func(g *scenario.Group) bool { return clientrules.OfConsumer(g.Client).IgnoresTruncation })
+}
+
+func scalesOnWorstPartition(g *scenario.Group) bool {
+	return g.Autoscaler != nil && slices.Contains(g.Autoscaler.Metrics(), "max_lag")
 }
 
 func hasQuota(g *scenario.Group) bool { return g.Config.Quota.LimitsConsumers() }

@@ -129,6 +129,7 @@ func (st *Stage) omissions() []result.Omission {
 		IsOverloaded:               len(st.Overload.Overloads()) > 0,
 		HasUnsimulatedOverload:     st.hasUnsimulatedOverload,
 		HasMissedPeak:              st.Overload.HasMissedPeak(),
+		HasSkipInRestart:           st.Faults.HasSkipInRestart(),
 		ProducersBehindCatchUp:     st.Latency.ProducersBehindCatchUp(),
 		ProducersBesideOverload:    st.Overload.UnlimitedProducers(),
 		LongestStallsWithoutQuorum: st.Incidents.LongestStallsWithoutQuorum(),
