@@ -95,6 +95,13 @@ func TestScenarioBounds(t *testing.T) {
 		{oneMachine, "records.lost.buffer", nil, 400_000, 600_000},
 		{oneMachine, "records.lost.buffer", []string{"acks: 1", "acks: 1, buffer.memory: 1000000000"}, 6000, 7000},
 		{oneMachine, "records.lost.expired", nil, 0, 0},
+		{ // The client rejects a record that is larger than its buffer.
+			oneMachine,
+			"records.lost.expired",
+			[]string{"acks: 1", "acks: 1, buffer.memory: 50000", "1 KiB", "{mean: 500 B, p99: 4 KiB}", "6000/s", "5/s"},
+			unknown,
+			unknown,
+		},
 		{oneMachine, "records.lost.expired", []string{"acks: 1", "acks: all"}, 500_000, 700_000}, // KAFKA-14359
 		{oneMachine, "records.lost.unconfirmed", []string{"acks: 1", "acks: 0"}, unknown, unknown},
 		{"testdata/burst-when-leaders-return.yaml", "records.lost.acked", nil, 750_000, 1_600_000}, // half to all of it

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
+	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -25,7 +26,8 @@ func (w *writer) unboundedStallFeature() string {
 		return "the abort of a transaction"
 	case w.isForwarded(), c.Quota.LimitsProducers():
 		return w.untimedFeature()
-	case largest+scenario.BatchOverheadBytes > min(sendLimit, w.topic.Config.MaxMessageBytes):
+	case largest+scenario.BatchOverheadBytes > min(sendLimit, w.topic.Config.MaxMessageBytes),
+		producer.IsRecordTooLarge(w.client.Client, c, largest):
 		return "a record that may exceed a size limit"
 	case c.DeliveryTimeout < w.healthyDelay():
 		return "a delivery timeout that a healthy write may exceed"
