@@ -5,6 +5,8 @@
 # Autoscaler: it targets 60 records/s per consumer, and a consumer can process 100. Throughput falls
 # during the stall, and exceeds the traffic while the group catches up.
 # Expected: the group grows from 1 to 4 consumers and shrinks again. Lag peaks after the crash.
+# In rare simulated runs, a consumer is removed while the coordinator is down, and cannot leave the group. Its
+# partitions then wait for the session timeout, and the objective on lag fails.
 scenario: day-crash-at-peak
 description: An eager group follows a 5x curve by its throughput, and a broker is killed at the peak.
 duration: 180 s
