@@ -98,7 +98,7 @@ func TestScenarioBounds(t *testing.T) {
 		{ // The client rejects a record that is larger than its buffer.
 			oneMachine,
 			"records.lost.expired",
-			[]string{"acks: 1", "acks: 1, buffer.memory: 50000", "1 KiB", "{mean: 500 B, p99: 4 KiB}", "6000/s", "5/s"},
+			[]string{"max.block.ms: 0", "buffer.memory: 30000", "1 KiB", "{mean: 10 KiB, p99: 25 KiB}"},
 			unknown,
 			unknown,
 		},
