@@ -23,11 +23,9 @@ const (
 )
 
 var (
-	pollingRegex = regex.Lazy(
-		`(?i:consumer|reader|kafka\w*|(^|\.)[cr])\.([pP]oll|getone|getmany|[cC]onsume|ReadMessage|FetchMessage)$|` +
-			`\.Poll(Fetches|Records)$|(?i:claim)\.Messages$`,
-	)
-	committingRegex = regex.Lazy(
+	pollingRegex      = regex.Lazy(`\.Poll(Fetches|Records)$|(?i:claim)\.Messages$`)
+	consumerNameRegex = regex.Lazy(`(?i)(consumer|reader|kafka\w*|^[cr])$`)
+	committingRegex   = regex.Lazy(
 		`(^|\.)(commitSync|commitAsync|acknowledge|MarkMessage|MarkOffset|CommitMessages?|CommitRecords|CommitUncommittedOffsets|` +
 			`MarkCommitRecords|StoreOffsets?|StoreMessage|store_offsets|commitOffsets?|commitMessage)$|(?i:(consumer|(^|\.)c)\.commit)$`,
 	)
@@ -62,10 +60,13 @@ type handler struct {
 	loop  *syntax.Node // the loop that runs once for each poll, or nil
 	end   int          // the position of the last node
 
+	consumer string // the name of the variable that is polled, or ""
+
 	holdsRecord map[string]bool // the variables with a record or a part of one
 	lastUse     int             // the position at which one of them last occurred
 	steps       []step
 	nestedTask  *syntax.Node // background work on a record that a callback starts, or nil
+	deferred    *syntax.Node // a commit after Go's defer, or nil
 
 	depth     int  // of the calls that lead here from the poll loop or the listener
 	hasWorked bool // a caller has already processed the record
@@ -96,7 +97,7 @@ func (s *search) addEarlyCommits(files []*syntax.File) {
 		for _, n := range f.Nodes {
 			if h := s.handlerAt(n); h != nil && s.spend(h.end-n.Position) {
 				h.collectSteps()
-				s.addEarlyCommit(n, cmp.Or(h.earlyCommit(), h.commitOfNestedTask()))
+				s.addEarlyCommit(n, cmp.Or(h.earlyCommit(), h.commitOfNestedTask(), h.commitBeforeReturn()))
 			} else if n.Kind == syntax.Call && syntax.HasWord("receiveAtmostOnce atMostOnceSource", n.Name()) {
 				s.addEarlyCommit(n, inventory.EarlyCommit{
 					Location: locationOf(n), IsCertain: true, Cause: "a commit before the processing in " + n.Name(),
@@ -187,7 +188,7 @@ func (s *search) handlerAt(n *syntax.Node) *handler {
 			annotationOf(n, "KafkaListener EventPattern MessagePattern") != nil || s.isWrapperHandler(n) {
 			body = n.Right
 		}
-	case !isPoll(n):
+	case !s.isPoll(n):
 	case pollLoop(n) != nil:
 		loop = pollLoop(n)
 		body = loop.Right
@@ -199,6 +200,10 @@ func (s *search) handlerAt(n *syntax.Node) *handler {
 	}
 	h := &handler{
 		index: s.index, start: n, loop: loop, end: body.Position, holdsRecord: map[string]bool{}, lastUse: n.Position,
+	}
+	h.consumer = n.Name()
+	if n.Kind == syntax.Call {
+		h.consumer = n.Receiver().Name()
 	}
 	if n.Kind == syntax.Function {
 		h.addParameters(n)
@@ -224,14 +229,55 @@ func pollLoop(poll *syntax.Node) *syntax.Node {
 	return loop
 }
 
-func isPoll(n *syntax.Node) bool {
+func (s *search) isPoll(n *syntax.Node) bool {
 	if n.Kind == syntax.Call {
-		return n.Receiver() != nil && pollingRegex().MatchString(n.Path()) &&
-			(n.Name() != "Consume" || n.File.Language != syntax.Go)
+		if n.Receiver() == nil || (n.Name() == "Consume" && n.File.Language == syntax.Go) {
+			return false
+		}
+		if syntax.HasWord("poll Poll getone getmany consume Consume ReadMessage FetchMessage", n.Name()) {
+			return consumerNameRegex().MatchString(lastName(n.Receiver())) || s.holdsConsumer(n.Receiver())
+		}
+		return pollingRegex().MatchString(n.Path())
+	}
+	if n.File.Language != syntax.Python {
+		return false
 	}
 	isIterated := n.Loop != nil && n.Parent != nil && n.Parent.Kind == syntax.Assign && n.Parent.Right == n &&
 		n.Parent.Parent == nil
-	return isIterated && n.File.Language == syntax.Python && strings.HasSuffix(strings.ToLower(n.Name()), "consumer")
+	isAdvanced := n.Parent != nil && n.Parent.Kind == syntax.Call && syntax.HasWord("next anext", n.Parent.Name())
+	return (isIterated || isAdvanced) &&
+		(strings.HasSuffix(strings.ToLower(n.Name()), "consumer") || s.holdsConsumer(n))
+}
+
+// lastName is Node.Name, but ignores an index, as in records[0].
+func lastName(n *syntax.Node) string {
+	path := n.Path()
+	return path[strings.LastIndexByte(path, '.')+1:]
+}
+
+// holdsConsumer reports whether a new consumer is assigned to a variable or a field in its file.
+func (s *search) holdsConsumer(variable *syntax.Node) bool {
+	return slices.ContainsFunc(s.sites[variable.File], func(at site) bool {
+		n := at.node
+		for n.Outer(syntax.Member).Outer(syntax.Call) != nil { // the methods of a builder
+			n = n.Parent.Parent
+		}
+		return at.role == consumer && n.Parent != nil && n.Parent.Kind == syntax.Assign &&
+			variable.Name() != "" && n.Parent.Left.Name() == variable.Name()
+	})
+}
+
+// commits reports whether a call commits offsets. A plain commit may also be that of a database.
+func (h *handler) commits(call *syntax.Node) bool {
+	isOnConsumer := h.consumer != "" && call.Receiver().Name() == h.consumer
+	return isCommit(call) || (isOnConsumer && strings.EqualFold(call.Name(), "commit")) || h.onlyCommits(call)
+}
+
+// commitsAllPolled reports whether a commit has no offsets among its arguments.
+func commitsAllPolled(call *syntax.Node) bool {
+	return call.Name() == "CommitUncommittedOffsets" || !slices.ContainsFunc(call.Items, func(n *syntax.Node) bool {
+		return n.Text != "asynchronous" && n.Kind != syntax.Function && firstOperand(n).Text != "Duration"
+	})
 }
 
 func (h *handler) addParameters(function *syntax.Node) {
@@ -316,10 +362,8 @@ func (h *handler) addCall(n *syntax.Node) {
 	isStatement := isDiscarded(n) || n.Prefix == "await" ||
 		(n.Parent != nil && (n.Parent.Kind == syntax.Block || n.Parent.Left.Name() == "err"))
 	switch {
-	case committingRegex().MatchString(name) || h.onlyCommits(n):
-		if n.Prefix != "defer" && (getsRecord || len(n.Items) == 0) && h.runsInline(n) {
-			h.add(commit, n)
-		}
+	case h.commits(n):
+		h.addCommit(n, getsRecord)
 	case waitingRegex().MatchString(name), len(n.Items) == 0 && syntax.HasWord("get join result", n.Name()):
 		h.add(wait, n)
 	case reportingRegex().MatchString(name) || isIteration(n):
@@ -338,6 +382,16 @@ func (h *handler) addCall(n *syntax.Node) {
 		h.add(derivation, n)
 	case isStatement && n.Name() != "start":
 		h.add(otherCall, n)
+	}
+}
+
+func (h *handler) addCommit(n *syntax.Node, getsRecord bool) {
+	switch {
+	case !h.runsInline(n) || (!getsRecord && !commitsAllPolled(n)):
+	case n.Prefix == "defer":
+		h.deferred = n
+	default:
+		h.add(commit, n)
 	}
 }
 
@@ -382,6 +436,8 @@ func (h *handler) runsInBackground(n *syntax.Node) bool {
 	}
 }
 
+const collectingMethods = "append add addall addrange push extend"
+
 var batchNameRegex = regex.Lazy(`(?i)batch|buffer|pending|bulk`)
 
 // batchOf returns the name of the batch to which a call adds, or "".
@@ -390,7 +446,7 @@ func batchOf(call *syntax.Node) string {
 	if call.Receiver() == nil && len(call.Items) > 1 { // Go's append
 		name = call.Items[0].Name()
 	}
-	if !syntax.HasWord("append add addall addrange push extend", normalize(call.Name())) ||
+	if !syntax.HasWord(collectingMethods, normalize(call.Name())) ||
 		!batchNameRegex().MatchString(name) {
 		return ""
 	}
@@ -437,6 +493,11 @@ func (s step) hasEffect() bool {
 		!followUpRegex().MatchString(s.Path())
 }
 
+// isWorkBefore reports whether a step is likely to have processed the record when a later node runs.
+func (s step) isWorkBefore(later *syntax.Node) bool {
+	return s.hasEffect() || (s.kind == processing && s.Decision == nil && !s.MaySkip(later))
+}
+
 // commitBeforeEffect returns a commit, here or in a function that gets the record, after which the record is still
 // stored or passed on. It is only likely to lose records if other work precedes it.
 func (h *handler) commitBeforeEffect() (likely inventory.EarlyCommit) {
@@ -445,8 +506,7 @@ func (h *handler) commitBeforeEffect() (likely inventory.EarlyCommit) {
 			break
 		}
 		hasWorked := h.hasWorked || slices.ContainsFunc(h.steps[:i], func(earlier step) bool {
-			return earlier.hasEffect() ||
-				(earlier.kind == processing && earlier.Decision == nil && !earlier.MaySkip(s.Node))
+			return earlier.isWorkBefore(s.Node)
 		})
 		var early inventory.EarlyCommit
 		if s.kind == commit && slices.ContainsFunc(h.steps[i:], func(later step) bool {
@@ -481,6 +541,7 @@ func (h *handler) callee(call *syntax.Node) *handler {
 		start:       function,
 		end:         function.Right.Position,
 		holdsRecord: map[string]bool{},
+		consumer:    h.consumer,
 		depth:       h.depth + 1,
 	}
 	previous := call.Left.Position

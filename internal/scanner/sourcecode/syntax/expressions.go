@@ -209,7 +209,9 @@ func (p *parser) unary() *Node {
 		if p.peek().kind != wordToken {
 			return p.postfixed(p.add(&Node{Kind: Name, Text: "new"}), true)
 		}
-		return p.postfixed(p.name(nil), true)
+		n := p.postfixed(p.name(nil), true)
+		n.Prefix = "new"
+		return n
 	case p.peek().kind == wordToken:
 		if n := p.keywordExpression(); n != nil {
 			return p.continueKeywordExpression(n)

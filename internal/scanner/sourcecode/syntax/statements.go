@@ -123,6 +123,8 @@ func (p *parser) keywordExpression() *Node {
 	switch {
 	case p.accept("return"):
 		return p.returnStatement()
+	case p.is(Python, JavaScript, TypeScript) && p.accept("yield"):
+		return p.yieldExpression()
 	case t.isOneOf("if elif") && hasHeader:
 		return p.ifStatement()
 	case p.isSwitch(t) && hasHeader, t.isOneOf("catch except") && hasHeader:
@@ -131,7 +133,11 @@ func (p *parser) keywordExpression() *Node {
 		return p.loopStatement()
 	case p.is(Python) && t.isOneOf("with"), t.isOneOf("try finally using lock") && following.isOneOf("( {"):
 		p.header()
-		return p.body()
+		body := p.body()
+		if t.text == "finally" {
+			body.Prefix = t.text
+		}
+		return body
 	case p.is(Go) && t.isOneOf("struct interface") && following.isOneOf("{"):
 		return p.goType()
 	case p.isFunctionKeyword(t):
@@ -177,15 +183,39 @@ func (p *parser) isClassKeyword(t *token) bool {
 }
 
 func (p *parser) returnStatement() *Node {
-	if p.peek().startsLine || p.peek().isOneOf(";") {
-		return p.add(&Node{Kind: Block})
-	}
-	p.inValue = true
-	n := p.expression()
-	if p.scope != nil {
+	hasValue := !p.isStatementEnd()
+	n := p.output(p.is(CSharp) && p.next > 1 && p.at(p.next-2).isOneOf("yield"))
+	if hasValue && p.scope != nil {
 		p.scope.Results = append(p.scope.Results, n)
 	}
 	return n
+}
+
+func (p *parser) yieldExpression() *Node {
+	if !p.isStatementEnd() {
+		p.accept("from")
+	}
+	return p.output(true)
+}
+
+func (p *parser) isStatementEnd() bool { return p.peek().startsLine || p.peek().isOneOf(";") }
+
+// output parses the values of a return or a yield, and returns the first.
+func (p *parser) output(isYield bool) *Node {
+	var values []*Node
+	if p.isStatementEnd() {
+		values = append(values, p.add(&Node{Kind: Block}))
+	} else {
+		p.inValue = true
+		values = append(values, p.expression())
+	}
+	for p.is(Go, Python) && p.mode == statements && p.accept(",") && !p.isStatementEnd() {
+		values = append(values, p.expression())
+	}
+	if p.scope != nil {
+		p.scope.Outputs = append(p.scope.Outputs, Output{values, isYield})
+	}
+	return values[0]
 }
 
 func (p *parser) ifStatement() *Node {
@@ -334,6 +364,7 @@ func (p *parser) expressionBody(function *Node) {
 	function.Right = p.body()
 	if function.Right.Kind != Block || p.is(Scala) {
 		function.Results = append(function.Results, function.Right)
+		function.Outputs = append(function.Outputs, Output{Values: []*Node{function.Right}})
 	}
 }
 

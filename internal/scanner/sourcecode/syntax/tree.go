@@ -90,8 +90,9 @@ type Node struct {
 	Text        string
 	Left, Right *Node
 	Items       []*Node
-	Results     []*Node // what a function returns
-	Annotations []*Node // calls such as @Value("…"), or the String of a Go struct tag
+	Results     []*Node  // what a function returns
+	Outputs     []Output // the returns and yields of a function
+	Annotations []*Node  // calls such as @Value("…"), or the String of a Go struct tag
 
 	File     *File
 	Line     int
@@ -104,11 +105,17 @@ type Node struct {
 
 	Decision *Decision // set for its arms, and for the test of an if
 
-	Prefix string // the keyword before an expression: await, async, void, go, defer, del or delete
+	Prefix string // the keyword before an expression: await, async, void, go, defer, del, delete, new or finally
 
 	IsDeclaration bool // an Assign that introduces its variable
 	IsClass       bool // a Function whose Items are the parameters of the primary constructor
 	IsExtension   bool // a Function that continues with the receiver of its call
+}
+
+// An Output is a statement that passes values to the caller of a function.
+type Output struct {
+	Values  []*Node // at least one; an empty Block if the statement has none
+	IsYield bool    // the function continues after the caller has used the values
 }
 
 // A Decision is an if, a switch or a conditional expression. The first arm of an if runs when its Test is true.
