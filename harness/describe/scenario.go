@@ -109,7 +109,7 @@ func (w *scenarioWriter) writeCluster() {
 	w.writeControllers()
 	w.Lines("  hardware: container  # guess: a profile, or a map such as {profile: m5.large-gp3, cores: 4}")
 	switch {
-	case version.IsKafka3(): // Kafka 3.x has no eligible leader replicas.
+	case releaseBefore4Pattern().MatchString(version): // Kafka 3.x has no eligible leader replicas.
 	case c.ELRVersion == Unknown:
 		w.Lines("  # features: {eligible_leader_replicas: true}  # unknown; " +
 			"enabled in clusters created with 4.1 or later")

@@ -267,13 +267,14 @@ func TestDetectVersion(t *testing.T) {
 		{"v3.9", 21, "3.9"},
 		{"v3.5", 0, "3.7"},
 		{"unknown custom version", 20, "3.8"},
-		{"at least v4.4", 0, "4.3"},
+		{"at least v4.4", 0, "4.4"},
+		{"", 31, "4.4"},
 		{"v10.0", 0, "4.3"},
 		{"unknown custom version", 29, "4.2"},
 		{"", 0, "4.3"},
 	} {
 		version, why := detectVersion(c.software, c.metadata)
-		if version.String() != c.want {
+		if version != c.want {
 			t.Errorf("%q with metadata.version %d is %s, want %s", c.software, c.metadata, version, c.want)
 		}
 		messages.Check(t, fmt.Sprintf("%q with metadata.version %d", c.software, c.metadata), why)

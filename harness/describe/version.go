@@ -11,46 +11,51 @@ import (
 
 var softwareVersionPattern = regex.Lazy(`v(\d+\.\d+)`)
 
-// detectVersion returns the Kafka version to simulate, given the brokers' guessed software version
+// detectVersion returns the Kafka version for the scenario, given the brokers' guessed software version
 // and the finalized metadata.version. why explains how the version was determined.
-func detectVersion(software string, metadata int16) (version scenario.Version, why string) {
+func detectVersion(software string, metadata int16) (version, why string) {
 	release := releaseOfMetadataVersion(metadata)
 	metadataNote := ""
 	if metadata > 0 {
 		metadataNote = fmt.Sprintf("; metadata.version is %d (Kafka %s)", metadata, release)
 	}
 	if found := softwareVersionPattern().FindStringSubmatch(software); found != nil {
-		version, why = nearestModelledVersion(found[1])
+		version, why = nearestSupportedVersion(found[1])
 		if why == "" {
 			why = "inferred from the brokers' API versions"
-			if software != "v"+version.String() {
+			if software != "v"+version {
 				why += ", " + sanitizeLine(software)
 			}
 		}
 		return version, why + metadataNote
 	}
 	if metadata > 0 {
-		version, why = nearestModelledVersion(release)
+		version, why = nearestSupportedVersion(release)
 		if why == "" {
 			why = "inferred from metadata.version"
 		}
 		return version, why + metadataNote
 	}
-	return scenario.V43, "guess: the version could not be detected"
+	return scenario.V43.String(), "guess: the version could not be detected"
 }
 
-var releaseBefore4Pattern = regex.Lazy(`^[0-3]\.`)
+var (
+	releaseBefore4Pattern = regex.Lazy(`^[0-3]\.`)
+	release4Pattern       = regex.Lazy(`^4\.\d+`)
+)
 
-// nearestModelledVersion returns the modelled Kafka version closest to release, and a remark if the
-// two differ.
-func nearestModelledVersion(release string) (version scenario.Version, remark string) {
-	if i := slices.IndexFunc(scenario.Versions,
-		func(v scenario.Version) bool { return v.String() == release }); i >= 0 {
-		return scenario.Versions[i], ""
+// nearestSupportedVersion returns the supported Kafka version closest to release, and a remark if the
+// two differ. Scenarios accept every 4.x release, and warn about those that are not modelled.
+func nearestSupportedVersion(release string) (version, remark string) {
+	if number := release4Pattern().FindString(release); number != "" {
+		return number, ""
 	}
-	version = scenario.V43
+	if slices.ContainsFunc(scenario.Versions, func(v scenario.Version) bool { return v.String() == release }) {
+		return release, ""
+	}
+	version = scenario.V43.String()
 	if releaseBefore4Pattern().MatchString(release) {
-		version = scenario.V37
+		version = scenario.V37.String()
 	}
 	return version, "the cluster runs " + release + ", which is not modelled; this is the nearest supported version"
 }
@@ -59,7 +64,7 @@ func nearestModelledVersion(release string) (version scenario.Version, remark st
 // Brokers hide zookeeper.connect on some services, but only KRaft clusters have a metadata.version or a quorum.
 func (c *Cluster) zooKeeperSession() string {
 	version, _ := detectVersion(c.SoftwareVersion, c.MetadataVersion)
-	if c.MetadataVersion > 0 || c.QuorumVoterIDs != nil || !version.IsKafka3() {
+	if c.MetadataVersion > 0 || c.QuorumVoterIDs != nil || !releaseBefore4Pattern().MatchString(version) {
 		return ""
 	}
 	for i := range c.Brokers {

@@ -17,7 +17,7 @@ const oldestKRaftMinor = 3
 var kafkaVersionRegex = regex.Lazy(`^(\d)\.(\d+)([.-].+)?$`)
 
 // parseVersion returns the modelled Kafka version for a version string. Versions 3.3 to 3.6 map to
-// 3.7. Suffixes are accepted, as in 4.1.2, 4.1-IV1 and 4.1.x.kraft.
+// 3.7, and later 4.x releases to the newest. Suffixes are accepted, as in 4.1.2, 4.1-IV1 and 4.1.x.kraft.
 func parseVersion(text string) (scenario.Version, error) {
 	found := kafkaVersionRegex().FindStringSubmatch(strings.TrimSpace(text))
 	if found == nil {
@@ -37,6 +37,8 @@ func parseVersion(text string) (scenario.Version, error) {
 		return 0, errors.New(`is not a version of Kafka; write it as in "4.3"`)
 	case major == "3" && n >= oldestKRaftMinor:
 		return scenario.V37, nil
+	case major == "4":
+		return scenario.Versions[len(scenario.Versions)-1], nil
 	case major < "4":
 		return 0, fmt.Errorf(
 			`is older than 3.%d, from which on clusters run without ZooKeeper; write kafka: "%s" for the nearest rules`,
@@ -44,6 +46,13 @@ func parseVersion(text string) (scenario.Version, error) {
 		)
 	}
 	return 0, errors.New("is not a supported Kafka version; use one of " + strings.Join(names, ", "))
+}
+
+// isLaterRelease reports whether a valid version string has a higher minor version than v.
+func isLaterRelease(text string, v scenario.Version) bool {
+	given, _ := strconv.Atoi(kafkaVersionRegex().FindStringSubmatch(strings.TrimSpace(text))[2])
+	_, modelled := v.Numbers()
+	return given > modelled
 }
 
 // declaresKafka3 reports whether the kafka key of a cluster names a 3.x version.
@@ -59,7 +68,8 @@ func versionDecoder(dst *yamlValue[scenario.Version]) decoder {
 				Type: "string",
 				Enum: []string{"3.3", "3.4", "3.5", "3.6", "3.7", "3.8", "3.9", "4.0", "4.1", "4.2", "4.3"},
 			},
-			{Type: "number", Minimum: floatPtr(3.3), Maximum: floatPtr(4.3)},
+			{Type: "string", Pattern: `^4\.\d+$`, typeName: "a later 4.x"},
+			{Type: "number", Minimum: floatPtr(3.3), Maximum: floatPtr(4.99)},
 		}}
 	})
 }

@@ -150,6 +150,8 @@ func TestParseVersion(t *testing.T) {
 		"4.1.2":       scenario.V41,
 		"4.2-IV0":     scenario.V42,
 		"4.1.x.kraft": scenario.V41,
+		"4.4.0":       scenario.V43,
+		"4.10":        scenario.V43,
 		" 4.3 ":       scenario.V43,
 	} {
 		if got, err := parseVersion(text); got != want || err != nil {
@@ -158,7 +160,7 @@ func TestParseVersion(t *testing.T) {
 	}
 	for _, text := range []string{
 		"2.8", "3.2.0", "3.10", "4",
-		"latest", "4.4", "5.0", "4.99999999999999999999",
+		"latest", "5.0", "4.99999999999999999999",
 	} {
 		_, err := parseVersion(text)
 		checkError(t, messages, text, err)

@@ -26,6 +26,10 @@ func (s *resolver) resolveVersion(c *scenario.Cluster, f *rawCluster) {
 		s.warnCaveat("kafka_version_too_old", kafka.node.Position,
 			"Kafka %s is simulated as %s, the oldest version that is modelled", kafka.node.Text, c.Version)
 	}
+	if kafka.valid && isLaterRelease(kafka.node.Text, c.Version) {
+		s.warnCaveat("kafka_version_too_new", kafka.node.Position,
+			"Kafka %s is simulated as %s, the newest version that is modelled", kafka.node.Text, c.Version)
+	}
 	c.ELR = f.features.val.isELREnabled(c.Version)
 	if c.ELR && c.Version.IsKafka3() {
 		c.ELR = false

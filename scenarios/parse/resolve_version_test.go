@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -186,5 +187,21 @@ func TestWarnsAboutKafkaPythonVersionsThatDoNotSendWithoutAcks(t *testing.T) {
 		if got := diag.Index(s.Caveats(), diag.ClientVersionDiffers) >= 0; got != c.want {
 			t.Errorf("%+v: the caveats are %v", c, s.Caveats())
 		}
+	}
+}
+
+func TestLaterKafka4ReleaseGetsAWarning(t *testing.T) {
+	t.Parallel()
+	messages := golden.NewMessages(t)
+	for version, want := range map[string]diag.Kind{
+		"4.3.1": "", "4.4.0": "kafka_version_too_new", "4.30": "kafka_version_too_new",
+	} {
+		checkSingleWarning(
+			t,
+			messages,
+			version,
+			mustParse(t, objectivesScenario, "cluster.kafka="+version).Warnings,
+			want,
+		)
 	}
 }

@@ -11,7 +11,7 @@ runs: 20                # each run uses different random numbers
 seed: 1
 
 cluster:
-  kafka: "4.3"  # the cluster runs 4.4, which is not modelled; this is the nearest supported version; metadata.version is 31 (Kafka 4.4 or later)
+  kafka: "4.4"  # inferred from the brokers' API versions, at least v4.4; metadata.version is 31 (Kafka 4.4 or later)
   # Brokers are renumbered from 1, in the order of their IDs: 7, 12, 1001, 2000.
   # Broker 4 (id 2000) has replicas but was offline.
   brokers:
