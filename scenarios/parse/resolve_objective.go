@@ -1,12 +1,14 @@
 package parse
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -37,6 +39,9 @@ func (s *resolver) parseObjectiveList(
 	return objectives
 }
 
+// scopeHint follows an error about extra words. Advice to remove them could change the objective's meaning.
+const scopeHint = "only labels narrow or extend a metric, as in METRIC{topic=NAME,period=year}"
+
 // comparisonOperators lists the operators, longest first, so that <= is not parsed as <.
 var comparisonOperators = enumChoices(
 	scenario.OpLessEqual,
@@ -46,6 +51,38 @@ var comparisonOperators = enumChoices(
 	scenario.OpLess,
 	scenario.OpGreater,
 )
+
+var (
+	labelsRegex = regex.Lazy(`\{[^}]*\}`)
+	// operatorRegex also matches labels, so that their text is not taken for an operator.
+	operatorRegex        = regex.Lazy(`\{[^}]*\}|[<>=!≤≥≠]+( +=)?`)
+	misplacedLabelsRegex = regex.Lazy(`^([^(]*\(\s*[\w.]+)(?:\s*\{([^}]*)\})?([^)]*\))\s*\{([^}]*)\}(.*)$`)
+)
+
+var operatorCorrections = map[string]string{
+	"≥": ">=", "=>": ">=", "> =": ">=", "≤": "<=", "=<": "<=", "< =": "<=", "≠": "!=", "<>": "!=", "! =": "!=",
+}
+
+// checkOperators returns an error with the corrected objective if it spells a comparison in another way.
+func checkOperators(text string) error {
+	corrected := operatorRegex().ReplaceAllStringFunc(text, func(found string) string {
+		return cmp.Or(operatorCorrections[found], found)
+	})
+	if corrected != text {
+		return fmt.Errorf("unknown comparison; write %s", corrected)
+	}
+	return nil
+}
+
+// checkLabelPosition returns an error with the corrected objective if labels follow the closing parenthesis.
+func checkLabelPosition(text string) error {
+	parts := misplacedLabelsRegex().FindStringSubmatch(text)
+	if parts == nil {
+		return nil
+	}
+	labels := strings.Trim(parts[2]+","+parts[4], ",")
+	return fmt.Errorf("labels must follow the metric; write %s{%s}%s%s", parts[1], labels, parts[3], parts[5])
+}
 
 // splitAtComparison splits text at its first comparison operator outside braces.
 func splitAtComparison(text string) (left string, op scenario.ComparisonOp, right string, err error) {
@@ -66,7 +103,10 @@ func splitAtComparison(text string) (left string, op scenario.ComparisonOp, righ
 			}
 		}
 	}
-	if strings.Contains(text, "=") && braces == 0 {
+	if braces > 0 {
+		return text, 0, "", errors.New("a closing brace is missing; add } after the labels")
+	}
+	if strings.Contains(labelsRegex().ReplaceAllString(text, ""), "=") {
 		return text, 0, "", fmt.Errorf("%s has a single =; write == to compare for equality", quantity.Quote(text))
 	}
 	return text, 0,
@@ -84,7 +124,7 @@ func splitAtComparison(text string) (left string, op scenario.ComparisonOp, righ
 // A metric is a name with optional labels, as in lag.records{group=g}.
 func (s *resolver) parseObjective(text string) (scenario.Objective, error) {
 	o := scenario.Objective{Expression: text}
-	if err := checkMetricComesFirst(text); err != nil {
+	if err := cmp.Or(checkOperators(text), checkMetricComesFirst(text), checkLabelPosition(text)); err != nil {
 		return o, err
 	}
 	function, inner, rest, isCall, err := splitFunctionCall(text)
@@ -105,8 +145,8 @@ func (s *resolver) parseObjective(text string) (scenario.Objective, error) {
 				function, m, insideOp, value)
 		}
 		if err == nil && left != "" {
-			err = fmt.Errorf("unexpected %s between the aggregate and the comparison; write %s(%s) %v %s",
-				quantity.Quote(left), function, inner, op, right)
+			err = fmt.Errorf("unexpected %s between the aggregate and the comparison; %s",
+				quantity.Quote(left), scopeHint)
 		}
 		left = inner
 	}
@@ -124,7 +164,7 @@ func (s *resolver) parseObjective(text string) (scenario.Objective, error) {
 	}
 	o.Metric = m.canonicalText
 	o.Op = op
-	if err := checkAggregate(m.metric, o.Aggregate); err != nil {
+	if err := checkAggregate(&m, o.Aggregate); err != nil {
 		return o, err
 	}
 	o.Value, err = parseMetricValue(m.metric, right)
@@ -179,7 +219,10 @@ func (s *resolver) parseProbabilityObjective(o scenario.Objective, inner, rest s
 		return o, fmt.Errorf("P() needs a comparison inside, as in P(records.lost.acked > 0) <= 1e-6")
 	}
 	left, op, right, err := splitAtComparison(rest)
-	if err != nil || left != "" {
+	if err == nil && left != "" {
+		return o, fmt.Errorf("unexpected %s after P(...); %s", quantity.Quote(left), scopeHint)
+	}
+	if err != nil {
 		return o, fmt.Errorf("P(...) must be compared with a probability, as in P(%s) <= 1e-6", inner)
 	}
 	m, err := s.parseMetricRef(name)
@@ -189,7 +232,7 @@ func (s *resolver) parseProbabilityObjective(o scenario.Objective, inner, rest s
 	o.Metric = m.canonicalText
 	o.Op = op
 	o.InnerOp = innerOp
-	if err := checkAggregate(m.metric, o.Aggregate); err != nil {
+	if err := checkAggregate(&m, o.Aggregate); err != nil {
 		return o, err
 	}
 	if o.InnerValue, err = parseMetricValue(m.metric, innerValue); err != nil {
@@ -229,7 +272,8 @@ func parseAggregate(name string) (scenario.Aggregate, float64, error) {
 }
 
 // checkAggregate returns an error if the aggregate cannot be applied to the metric.
-func checkAggregate(m scenario.Metric, a scenario.Aggregate) error {
+func checkAggregate(ref *metricRef, a scenario.Aggregate) error {
+	m := &ref.metric
 	if m.IsOfSearch() && a != scenario.AggregateNone && a != scenario.AggregateMax {
 		return fmt.Errorf("%s is a single figure; remove the function around it", m.Name)
 	}
@@ -239,10 +283,10 @@ func checkAggregate(m scenario.Metric, a scenario.Aggregate) error {
 	switch a {
 	case scenario.AggregateNone:
 		return fmt.Errorf("%s is a distribution, so it needs an aggregate; write mean, min, max, "+
-			"median or a percentile, as in p99(%s)", m.Name, m.Name)
+			"median or a percentile, as in p99(%s)", m.Name, ref.canonicalText)
 	case scenario.AggregateProbability:
 		return fmt.Errorf("%s is a distribution, but P(...) needs one value per run; write mean, min, max, "+
-			"median or a percentile, as in p99(%s)", m.Name, m.Name)
+			"median or a percentile, as in p99(%s)", m.Name, ref.canonicalText)
 	case scenario.AggregateMean, scenario.AggregateMin, scenario.AggregateMax, scenario.AggregateMedian,
 		scenario.AggregateQuantile:
 	}
@@ -283,7 +327,7 @@ func parseMetricValue(m scenario.Metric, text string) (float64, error) {
 		if m.Unit != "" {
 			number = strings.TrimSpace(strings.TrimSuffix(text, m.Unit))
 		}
-		if v, err = quantity.DecodeNumber(number); err != nil {
+		if v, err = quantity.DecodeCount(number); err != nil {
 			err = errors.New("is not a number")
 		}
 	}
@@ -329,7 +373,7 @@ func exampleMetricValue(m scenario.Metric) string {
 	case "nines":
 		return "a number such as 5"
 	}
-	return "a number such as 100"
+	return "a number such as 100, 250k or 1M"
 }
 
 // A metricRef is a metric with its labels.
@@ -355,8 +399,7 @@ func (s *resolver) parseMetricRef(text string) (metricRef, error) {
 				errors.New("the metric is missing; write an objective such as durability.acked.nines >= 5")
 		}
 		if metric, column, spaced := strings.Cut(name, " "); spaced && slices.Contains(names, metric) {
-			return metricRef{}, fmt.Errorf("%s is not a metric; put the aggregate first: %s(%s)",
-				quantity.Quote(name), strings.TrimSpace(column), metric)
+			return metricRef{}, trailingWordsError(text, metric+labelsRegex().FindString(text), column)
 		}
 		return metricRef{}, fmt.Errorf("unknown metric %s; %s", quantity.Quote(name), suggestMetrics(name, names))
 	}
@@ -367,11 +410,52 @@ func (s *resolver) parseMetricRef(text string) (metricRef, error) {
 	if !braced {
 		return ref, nil
 	}
-	labels, closed := strings.CutSuffix(strings.TrimSpace(labels), "}")
+	labels, words, closed := strings.Cut(strings.TrimSpace(labels), "}")
 	if !closed {
-		return ref, fmt.Errorf("a closing brace is missing; write %s{%s=NAME}", m.Name, m.AllowedLabels[0])
+		return ref, fmt.Errorf("a closing brace is missing; write %s{%s}", m.Name, labels)
+	}
+	if words != "" {
+		return ref, trailingWordsError(text, name+"{"+labels+"}", words)
 	}
 	return s.parseMetricLabels(ref, labels)
+}
+
+// trailingWordsError returns the error for a text in which words follow a metric and its labels.
+func trailingWordsError(text, metric, words string) error {
+	words = strings.TrimSpace(words)
+	if _, _, err := parseAggregate(words); err != nil {
+		return fmt.Errorf("unexpected %s after the metric; %s", quantity.Quote(words), scopeHint)
+	}
+	return fmt.Errorf("%s is not a metric; put the aggregate first: %s(%s)", quantity.Quote(text), words, metric)
+}
+
+var quotedRegex = regex.Lazy(`^(?:"(.*)"|'(.*)')$`)
+
+// splitLabel splits text such as topic=orders or topic="orders". The value is empty if there is none.
+func splitLabel(text string) (label, value string) {
+	label, value, _ = strings.Cut(text, "=")
+	return strings.TrimSpace(label), quotedRegex().ReplaceAllString(strings.TrimSpace(value), "$1$2")
+}
+
+// parseLabel splits a label, and checks that the metric has it.
+func parseLabel(m *scenario.Metric, text string) (label, value string, err error) {
+	label, value = splitLabel(text)
+	known := m.AllowedLabels
+	if m.Kind != scenario.DistributionMetric {
+		known = append(slices.Clip(known), scenario.PeriodLabel)
+	}
+	quoted := quantity.Quote(strings.TrimSpace(text))
+	switch {
+	case strings.Contains(label, "!") || strings.HasPrefix(value, "~"):
+		err = fmt.Errorf("%s is not supported; write one objective for each name that it matches", quoted)
+	case value == "":
+		err = fmt.Errorf("%s is not a valid label; write LABEL=VALUE with one of %s", quoted, strings.Join(known, ", "))
+	case label == scenario.FaultsLabel:
+		err = faultsLabelError(m, value)
+	case label != scenario.PeriodLabel && !slices.Contains(known, label):
+		err = fmt.Errorf("%s has no label %s; %s", m.Name, label, didYouMean(label, known, "labels"))
+	}
+	return label, value, err
 }
 
 // suggestMetrics returns a hint with the metrics that an unknown name most likely refers to.
@@ -410,16 +494,10 @@ func metricFamilyIn(unknown string, names []string) []string {
 func (s *resolver) parseMetricLabels(ref metricRef, text string) (metricRef, error) {
 	values := make(map[string]string)
 	for pair := range strings.SplitSeq(text, ",") {
-		label, name, ok := strings.Cut(pair, "=")
-		label = strings.TrimSpace(label)
-		name = strings.TrimSpace(name)
+		label, name, err := parseLabel(&ref.metric, pair)
 		switch {
-		case !ok || name == "":
-			return ref, fmt.Errorf("%s is not a valid label; write %s{%s=NAME}",
-				quantity.Quote(strings.TrimSpace(pair)), ref.metric.Name, ref.metric.AllowedLabels[0])
-		case label != scenario.PeriodLabel && !slices.Contains(ref.metric.AllowedLabels, label):
-			return ref, fmt.Errorf("%s has no label %s; %s",
-				ref.metric.Name, label, didYouMean(label, ref.metric.AllowedLabels, "labels"))
+		case err != nil:
+			return ref, err
 		case values[label] != "":
 			return ref, fmt.Errorf("the label %s appears twice; keep one", label)
 		case label == scenario.PeriodLabel:

@@ -128,6 +128,22 @@ func TestRejectsInvalidObjectives(t *testing.T) {
 		"P(records.acked > 0) > 2",
 		"P(records.acked > 0)",
 		"< 5",
+		"records.acked > 1m",
+		"records.acked > million",
+		"durability.acked.nines{period=year} ≥ 5",
+		"durability.acked.nines{period=year} => 5",
+		"durability.acked.nines{period=year} 5",
+		"durability.acked.nines{period=year >= 5",
+		"durability.acked.nines{perod=year} >= 5",
+		"durability.acked.nines{year} >= 5",
+		"durability.acked.nines per year >= 5",
+		"max(produce.stall){period=year} < 1 min",
+		"P(records.lost.acked{topic=t} > 0){period=year} < 1 %",
+		"records.lost.acked{faults=2} == 0",
+		"max(produce.stall{faults=2}) < 1 min",
+		"records.lost.acked{topic!=t} == 0",
+		"lag.time{group=g} < 5 s",
+		"lag.time{group=g} p99 < 5 s",
 	} {
 		_, err := s.parseObjective(text)
 		checkError(t, messages, text, err)
@@ -178,5 +194,37 @@ func TestAutoscalerDefaultsParse(t *testing.T) {
 				t.Errorf("%s: %s: %q %v", kind.Name, k.Name, k.Default, err)
 			}
 		}
+	}
+}
+
+func TestSuffixesAndQuotesKeepAnObjectivesMeaning(t *testing.T) {
+	t.Parallel()
+	s := newObjectiveResolver(t)
+	for text, plain := range map[string]string{
+		"max(lag.records) < 250k records":                     "max(lag.records) < 250000",
+		"P(records.acked > 4.1M) < 0.1":                       "P(records.acked > 4100000) < 0.1",
+		`loss.worst.total{faults="2"} < 41 million`:           "loss.worst.total{faults=2} < 41000000",
+		`records.acked{topic='t', period="year"} > 2 Billion`: "records.acked{topic=t,period=year} > 2e9",
+	} {
+		got, err := s.parseObjective(text)
+		want, _ := s.parseObjective(plain)
+		want.Expression = text
+		if err != nil || got != want {
+			t.Errorf("%s\n got %+v, %v\nwant %+v", text, got, err, want)
+		}
+	}
+}
+
+func TestLabelsInBracketsNeedQuotes(t *testing.T) {
+	t.Parallel()
+	messages := golden.NewMessages(t)
+	start, _, _ := strings.Cut(objectivesScenario, "objectives:")
+	for name, list := range map[string]string{
+		"second":       "[records.lost.acked == 0, durability.acked.nines{period=year} >= 5]",
+		"two":          "[max(lag.time{group=billing}) < 2 min, loss.worst.acked{faults=2} < 1M]",
+		"quoted label": `[records.acked{topic="orders",period=year} != 0]`,
+		"own line":     "[\n  records.lost.acked{topic=orders} == 0,\n  ]",
+	} {
+		checkProblems(t, messages, name, mustReject(t, start+"objectives: "+list+"\n"))
 	}
 }

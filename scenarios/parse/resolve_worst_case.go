@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 type rawWorstCase struct {
@@ -41,12 +42,31 @@ func (s *resolver) resolveWorstCase() {
 
 // parseWorstLoss parses the label of a metric of the search. labels is the text after the opening brace.
 func parseWorstLoss(m *scenario.Metric, labels string) (metricRef, error) {
-	labels = strings.Join(strings.Fields(labels), "")
+	labels, isClosed := strings.CutSuffix(strings.TrimSpace(labels), "}")
+	label, value := splitLabel(labels)
 	for n := 1; n <= scenario.MaxSearchedFaults; n++ {
-		if labels == scenario.FaultsLabel+"="+strconv.Itoa(n)+"}" {
+		if isClosed && label == scenario.FaultsLabel && value == strconv.Itoa(n) {
 			return metricRef{*m, scenario.WorstOf(n).Label(m.Name)}, nil
 		}
 	}
 	return metricRef{}, fmt.Errorf("%s needs a number of faults from 1 to %d as its only label, as in %s",
 		m.Name, scenario.MaxSearchedFaults, scenario.WorstOf(2).Label(m.Name))
+}
+
+// faultsLabelError returns the error for a number of faults on a metric that the search does not compute.
+func faultsLabelError(m *scenario.Metric, faults string) error {
+	worst, ok := map[string]string{
+		metricname.RecordsLostAcked: metricname.LossWorstAcked,
+		metricname.RecordsTruncated: metricname.LossWorstTruncated,
+	}[m.Name]
+	if !ok {
+		return fmt.Errorf("%s has no label faults; the worst faults are searched only for %s, %s and %s",
+			m.Name, metricname.LossWorstAcked, metricname.LossWorstTruncated, metricname.LossWorstTotal)
+	}
+	return fmt.Errorf(
+		"%s has no label faults; for the worst case of all topics, write %s{faults=%s}",
+		m.Name,
+		worst,
+		faults,
+	)
 }

@@ -64,7 +64,7 @@ func (s *resolver) collectWarnings() {
 	s.warnAboutUnusedQuotas()
 	s.warnAboutTraceStartTimes()
 	s.warnAboutVacuousObjectives()
-	s.warnAboutPercentagesAsNines()
+	s.warnAboutRatiosAsNines()
 	s.warnAboutCappedMinISR()
 	s.warnAboutRareFaults()
 	slices.SortStableFunc(s.spec.Warnings, compareByPosition)

@@ -92,8 +92,8 @@ func (s *resolver) warnAboutAcksZeroObjective() {
 	}
 }
 
-// warnAboutPercentagesAsNines warns about objectives that compare nines with what looks like a percentage.
-func (s *resolver) warnAboutPercentagesAsNines() {
+// warnAboutRatiosAsNines warns about objectives that compare nines with what looks like a fraction or a percentage.
+func (s *resolver) warnAboutRatiosAsNines() {
 	const maxPlausibleNines = 30
 	for i := range s.spec.Objectives {
 		o := &s.spec.Objectives[i]
@@ -103,7 +103,17 @@ func (s *resolver) warnAboutPercentagesAsNines() {
 		if o.Aggregate == scenario.AggregateProbability {
 			limit = o.InnerValue
 		}
-		if metric.Unit != "nines" || limit <= maxPlausibleNines {
+		if metric.Unit != "nines" || (limit >= 1 && limit <= maxPlausibleNines) {
+			continue
+		}
+		if limit < 1 {
+			fraction := limit
+			if fraction < 0.9 {
+				fraction = 0.99999 // Give an example, because the converted limit would also be below one nine.
+			}
+			s.warnCaveat("fraction_as_nines", s.file.objectives.val[i].node.Position,
+				"%s is compared with %v, but is a number of nines, not a fraction; for %v, write %.3g",
+				name, limit, fraction, -math.Log10(1-fraction))
 			continue
 		}
 		percent := limit

@@ -428,6 +428,23 @@ func DecodeNumber(text string) (float64, error) {
 	return value, nil
 }
 
+// countExponents has the power of ten for each suffix of a count. It omits m, which may mean milli or minutes.
+var countExponents = map[string]string{
+	"k": "e3", "K": "e3", "thousand": "e3", "M": "e6", "million": "e6", "G": "e9", "billion": "e9",
+}
+
+// DecodeCount parses a plain number, or one such as 250k, 1M or 41 million.
+func DecodeCount(text string) (float64, error) {
+	number, suffix := CutLeadingNumber(text)
+	if len(suffix) > 1 {
+		suffix = strings.ToLower(suffix)
+	}
+	if exponent, ok := countExponents[suffix]; ok {
+		text = number + exponent // Multiplying would make 4.1M differ from 4100000.
+	}
+	return DecodeNumber(text)
+}
+
 // DecodeRatio parses a ratio such as 5 % or 0.05, both of which give 0.05.
 func DecodeRatio(text string) (float64, error) {
 	number, percent := strings.CutSuffix(strings.TrimSpace(text), "%")

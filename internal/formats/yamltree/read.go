@@ -17,6 +17,7 @@ import (
 	"github.com/goccy/go-yaml/token"
 
 	"github.com/kafkasim/kafkasim/internal/formats/textfile"
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // These limits keep the parsing time of the worst accepted file well under a second. The YAML
@@ -39,8 +40,40 @@ func Read(source []byte, hasSecrets bool) (*Node, []Problem) {
 		return nil, problems
 	}
 	l := &treeLoader{hasSecrets: hasSecrets}
-	root := l.load(NormalizeSpaces(textfile.NormalizeLines(string(source))))
+	text := NormalizeSpaces(textfile.NormalizeLines(string(source)))
+	root := l.load(text)
+	if len(l.problemList) > 0 && !hasSecrets {
+		if causes := findUnquotedLabels(text, l.problemList[0].Position.Line); len(causes) > 0 {
+			return nil, causes
+		}
+	}
 	return root, l.problemList
+}
+
+// labelledItemRegex matches an unquoted comparison in a list in brackets, such as lag{group=g} < 5.
+var labelledItemRegex = regex.Lazy(`(?:^|[\[,]) *(\w[\w.() ]*\{[^{}=:]*=[^{}]*\}[ )]*[<>=!≤≥](?:,\d|[^,\]#])*)`)
+
+// findUnquotedLabels reports the list items on a line whose braces YAML takes for a map. The YAML library's own
+// error depends on what follows the braces, and does not show this cause.
+func findUnquotedLabels(source string, number int) (found problemList) {
+	lines := strings.Split(source, "\n")
+	if number < 1 || number > len(lines) {
+		return nil
+	}
+	line := lines[number-1]
+	isInBrackets := linesInsideBrackets(lines)[number-1]
+	for _, match := range labelledItemRegex().FindAllStringSubmatchIndex(line, -1) {
+		before := line[:match[2]]
+		if found.hasTooMany() || (!isInBrackets && !strings.Contains(before, "[")) {
+			break
+		}
+		found.add(
+			Position{Line: number, Column: 1 + utf8.RuneCountInString(before)},
+			"invalid YAML: inside [ ], quote text that contains braces; write %q",
+			strings.TrimSpace(line[match[2]:match[3]]),
+		)
+	}
+	return found
 }
 
 // CheckSourceText checks the size, encoding and characters of source before it is passed to the YAML library.
