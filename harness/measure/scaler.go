@@ -207,33 +207,33 @@ func (s *groupAutoscaler) observeGroupState(ctx context.Context) (autoscale.Grou
 	v.ProcessedRecordsPerSecond = float64(s.progressTracker.processedRecords-s.previousProgress.processedRecords) /
 		now.Sub(s.previousProgress.at).Seconds()
 	s.previousProgress = progressSample{now, s.progressTracker.processedRecords}
-	v.Partitions = s.testbed.groupOffsets(ctx, s.groupIndex)
+	v.Partitions, v.HasMissingOffsets = s.testbed.groupOffsets(ctx, s.groupIndex)
 	return v, nil
 }
 
 // groupOffsets returns the start, end and committed offsets of a group's partitions. It omits
 // partitions whose leader does not respond, and returns nil if the group coordinator does not
-// respond.
-func (a *admin) groupOffsets(ctx context.Context, group int) []autoscale.PartitionOffsets {
+// respond. hasMissing reports that an end offset or a committed offset could not be read.
+func (a *admin) groupOffsets(ctx context.Context, group int) (all []autoscale.PartitionOffsets, hasMissing bool) {
 	ctx, cancel := context.WithTimeout(ctx, groupOffsetsTimeout)
 	defer cancel()
 	var names []string
 	for _, t := range a.spec.Groups[group].Topics {
 		names = append(names, a.spec.Topics[t].Name)
 	}
-	// Each request may wait for a dead broker until the timeout. Errors are ignored: partitions missing from a
+	// Each request may wait for a dead broker until the timeout. Partitions missing from a
 	// response are left out of the result.
 	var starts, ends kadm.ListedOffsets
+	var endsErr error
 	var listing bug.WaitGroup
 	listing.Go(func() { starts, _ = a.kadm.ListStartOffsets(ctx, names...) })
-	listing.Go(func() { ends, _ = a.kadm.ListEndOffsets(ctx, names...) })
+	listing.Go(func() { ends, endsErr = a.kadm.ListEndOffsets(ctx, names...) })
 	committed, err := a.kadm.FetchOffsets(ctx, a.groupID(group))
 	listing.Wait()
 	// GroupIDNotFound only means that the group has not committed yet.
 	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
-		return nil
+		return nil, true
 	}
-	var all []autoscale.PartitionOffsets
 	ends.Each(func(end kadm.ListedOffset) {
 		start, found := starts.Lookup(end.Topic, end.Partition)
 		if end.Err != nil || !found || start.Err != nil {
@@ -245,7 +245,7 @@ func (a *admin) groupOffsets(ctx context.Context, group int) []autoscale.Partiti
 		}
 		all = append(all, p)
 	})
-	return all
+	return all, errors.Join(endsErr, ends.Error(), committed.Error()) != nil
 }
 
 // unsupportedScalerReason returns why a group's autoscaler cannot run against real processes, or ""

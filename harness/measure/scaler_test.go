@@ -9,8 +9,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafkasim/kafkasim/harness/fault"
 	"github.com/kafkasim/kafkasim/harness/journal"
@@ -159,5 +161,36 @@ func TestCheckRejectsUnsupportedAutoscalers(t *testing.T) {
 		{"consumers:\n", crash + "consumers:\n"},
 	} {
 		checkUnsupported(t, messages, c.to, strings.Replace(autoscalingScenario, c.from, c.to, 1))
+	}
+}
+
+func TestLeaderlessPartitionIsReportedAsMissingOffsets(t *testing.T) {
+	t.Parallel()
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(4, "events"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer cluster.Close()
+	a, err := newAdmin(mustParseScenario(t, autoscalingScenario), cluster.ListenAddrs())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer a.close()
+	if offsets, hasMissing := a.groupOffsets(t.Context(), 0); hasMissing {
+		t.Errorf("a healthy cluster without commits has missing offsets: %+v", offsets)
+	}
+	cluster.ControlKey(kmsg.ListOffsets.Int16(), func(request kmsg.Request) (kmsg.Response, error, bool) {
+		cluster.KeepControl()
+		response := &kmsg.ListOffsetsResponse{Version: request.GetVersion()}
+		response.Topics = []kmsg.ListOffsetsResponseTopic{{
+			Topic: "events",
+			Partitions: []kmsg.ListOffsetsResponseTopicPartition{
+				{ErrorCode: kerr.LeaderNotAvailable.Code}, {Partition: 1}, {Partition: 2}, {Partition: 3},
+			},
+		}}
+		return response, nil, true
+	})
+	if offsets, hasMissing := a.groupOffsets(t.Context(), 0); !hasMissing {
+		t.Errorf("the offsets %+v count as complete", offsets)
 	}
 }

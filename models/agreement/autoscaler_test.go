@@ -2,10 +2,14 @@ package agreement
 
 import (
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // TestAutoscalingAgreesBetweenModels compares the flow model with the batch model on twenty-minute
@@ -34,5 +38,26 @@ func TestAutoscalingAgreesBetweenModels(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestKedaGrowsOnlyOnceItCanReadAllOffsets(t *testing.T) {
+	t.Parallel()
+	const stop = "{at: 30 s, kind: broker_stop, duration: 210 s, target: broker "
+	for name, overrides := range map[string][]scenario.Override{
+		"no leader": nil,
+		"no coordinator": {
+			{Path: "cluster.config.offsets.topic.replication.factor", Value: "1"},
+			{Path: "topics.t.assignment", Value: "[[4], [4], [4], [4]]"},
+			{Path: "faults", Value: "[" + stop + "1}, " + stop + "2}, " + stop + "3}]"},
+		},
+	} {
+		for _, model := range []string{"batch", "flow"} {
+			decisions := runFileWithModel(t, model, "testdata/keda-without-leader.yaml", 1, 1, overrides).Decisions
+			i := slices.IndexFunc(decisions, func(d result.Decision) bool { return d.To > d.From })
+			if i < 0 || decisions[i].At < 4*time.Minute || decisions[i].At > 5*time.Minute {
+				t.Errorf("%s, %s model: want the first growth in the fifth minute, got %+v", name, model, decisions)
+			}
+		}
 	}
 }

@@ -159,11 +159,19 @@ func (s *groupScaler) collectOffsets(w *world) {
 	v := &s.autoscalerInput
 	v.Partitions = v.Partitions[:0]
 	g := &w.cluster.consumers.groups[s.groupIndex]
+	_, hasCoordinator := w.cluster.leaderOf(g.offsetsPartition)
+	v.HasMissingOffsets = g.coordinator < 0 || !hasCoordinator
 	if g.coordinator < 0 {
 		return
 	}
 	for partitionIndex, at := range w.topology.groups[s.groupIndex].partitions {
-		if rep, hasLeader := w.cluster.leaderOf(at.partition); hasLeader && !w.isPartitionNotYetCreated(at.partition) {
+		if w.isPartitionNotYetCreated(at.partition) {
+			continue
+		}
+		if w.cluster.metrics.partitions[at.partition].Leaderless { // This includes a dead leader that is not fenced yet.
+			v.HasMissingOffsets = true
+		}
+		if rep, hasLeader := w.cluster.leaderOf(at.partition); hasLeader {
 			v.Partitions = append(v.Partitions, autoscale.PartitionOffsets{
 				LogStart:  int64(rep.log.startOffset),
 				LogEnd:    int64(rep.highWatermark),

@@ -43,7 +43,7 @@ func (s situation) scalingDuringBacklog() scaling {
 		if i+1 < len(decisions) {
 			end = decisions[i+1].At
 		}
-		if d.Wanted > d.To && end > from {
+		if end > from && holdsBack(&d, float64(end-max(from, d.At))/float64(to-from)) {
 			heldFor[d.Held] += end - max(from, d.At)
 			if heldFor[d.Held] >= heldFor[x.limit.Held] {
 				x.limit = d
@@ -55,6 +55,12 @@ func (s situation) scalingDuringBacklog() scaling {
 		x.limit = result.Decision{} // The backlog built up before the group got there.
 	}
 	return x
+}
+
+// holdsBack reports whether a decision that applied during a share of a backlog's growth kept the group too small.
+// Without a metric the desired size is unknown, so a brief gap does not count.
+func holdsBack(d *result.Decision, share float64) bool {
+	return d.Wanted > d.To || (d.Held == autoscale.MetricUnavailable && share >= minSecondShare)
 }
 
 // describeScaleIn returns a clause about an autoscaler that removed consumers while the explained record waited. It
@@ -132,6 +138,7 @@ func (s situation) describeScaling() string {
 		autoscale.AtPartitionCount:   "the autoscaler stops at the partition count",
 		autoscale.NearPartitionCount: stays + "the partition count is within the HPA's tolerance",
 		autoscale.WithinTolerance:    stays + "its metric is within the tolerance",
+		autoscale.MetricUnavailable:  stays + "its metric is unavailable",
 	}[x.limit.Held]
 	if text != "" {
 		return text

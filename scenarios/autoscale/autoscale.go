@@ -30,6 +30,8 @@ type GroupState struct {
 	Utilization float64
 	// fraction of its cores that a ready member used, 0 to 1; unlike Utilization, it excludes waits
 	CPUUtilization float64
+	// whether a consumed partition has no leader, or the group's committed offsets cannot be read
+	HasMissingOffsets bool
 }
 
 // PartitionOffsets holds a partition's log start and end offsets and the group's committed offset.

@@ -104,8 +104,13 @@ func (p *podAutoscaler) Evaluate(state *GroupState) Decision {
 	if !found {
 		return Decision{Members: n, DesiredMembers: n, LimitedBy: MetricUnavailable}
 	}
+	return p.hpa.decide(now, n, best)
+}
+
+// decide applies the HPA's limits to the size that is proposed for a group of n members.
+func (h *hpaController) decide(now time.Duration, n int, best sizeProposal) Decision {
 	d := Decision{MetricValue: best.metricValue, MetricIndex: best.metricIndex, DesiredMembers: best.desiredMembers}
-	d.Members, d.LimitedBy = p.hpa.nextGroupSize(now, n, best.proposedMembers)
+	d.Members, d.LimitedBy = h.nextGroupSize(now, n, best.proposedMembers)
 	if best.withinTolerance && d.LimitedBy == NotLimited {
 		d.LimitedBy = WithinTolerance
 	}

@@ -134,7 +134,7 @@ func (k *kedaScaler) Evaluate(state *GroupState) Decision {
 		}
 		k.lastPolledReading = reading
 		k.isTriggerActive = reading.activationValue > k.activationThreshold
-		if to := k.applyActivation(now, n); to != n {
+		if to := k.applyActivation(now, n); to != n && !reading.hasFailed {
 			return Decision{Members: to, MetricValue: reading.activationValue, DesiredMembers: to}
 		}
 	}
@@ -156,7 +156,7 @@ func (k *kedaScaler) Evaluate(state *GroupState) Decision {
 // readTrigger returns the trigger's current value and whether one is available.
 func (k *kedaScaler) readTrigger(now time.Duration, state *GroupState) (kedaReading, bool) {
 	if k.queryMetric == nil {
-		return k.delayedReadings.pushAndReadDelayed(now, k.lagReader.read(state.Partitions))
+		return k.delayedReadings.pushAndReadDelayed(now, k.lagReader.read(state))
 	}
 	value, ok := k.queryMetric.read(now, state)
 	return kedaReading{reportedValue: value, uncappedValue: value, activationValue: value}, ok
@@ -183,8 +183,24 @@ func (k *kedaScaler) applyActivation(now time.Duration, n int) int {
 	return n
 }
 
+// syncHPAWithoutLag performs a sync in which the Kafka trigger has failed. The other triggers can grow the
+// group, but not shrink it (computeReplicasForMetrics in Kubernetes's horizontal.go).
+func (k *kedaScaler) syncHPAWithoutLag(now time.Duration, state *GroupState) Decision {
+	n := state.RequestedMembers
+	other, found := largestSizeProposal(k.extraMetrics, now, state, &k.hpa)
+	if !found || n == 0 || other.proposedMembers < n {
+		return Decision{Members: n, DesiredMembers: n, LimitedBy: MetricUnavailable}
+	}
+	d := k.hpa.decide(now, n, other)
+	d.MetricIndex++ // The Kafka trigger is the first metric.
+	return d
+}
+
 // syncHPA performs one sync of the HorizontalPodAutoscaler.
 func (k *kedaScaler) syncHPA(now time.Duration, state *GroupState, reading kedaReading) Decision {
+	if reading.hasFailed {
+		return k.syncHPAWithoutLag(now, state)
+	}
 	n := state.RequestedMembers
 	ratio := reading.reportedValue / k.lagReader.lagThreshold
 	recommended := int(math.Ceil(reading.reportedValue / k.lagReader.lagThreshold))

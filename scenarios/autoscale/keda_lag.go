@@ -24,10 +24,16 @@ type kedaReading struct {
 	reportedValue   float64 // metric value that KEDA reports to the HPA
 	uncappedValue   float64 // metric value before it is capped according to the partition count
 	activationValue float64 // value that the operator compares with the activation threshold
+	hasFailed       bool    // the trigger returned an error instead of these values
 }
 
-// read computes the lag that KEDA reports for the given offsets.
-func (k *kedaLagReader) read(partitions []PartitionOffsets) kedaReading {
+// read computes the lag that KEDA reports for the given offsets. One missing offset fails the whole
+// reading (getConsumerAndProducerOffsets).
+func (k *kedaLagReader) read(state *GroupState) kedaReading {
+	if state.HasMissingOffsets {
+		return kedaReading{hasFailed: true}
+	}
+	partitions := state.Partitions
 	if !k.excludePersistentLag && !k.limitToLaggingPartitions {
 		total := k.totalLag(partitions)
 		return k.capLagAtPartitionCount(total, total, partitionCount(partitions), 0)

@@ -354,3 +354,35 @@ func TestExcludePersistentLagHidesLagOfRarelyCommittingGroup(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyKedasKafkaTriggerFailsWithMissingOffsets(t *testing.T) {
+	t.Parallel()
+	withCPU := func(target float64) func(*Config) {
+		return func(c *Config) { c.Also = []MetricTarget{{Metric: "cpu", Target: target}} }
+	}
+	for name, c := range map[string]struct {
+		option        func(*Config)
+		lag           int64
+		during, after int
+	}{
+		"no growth":                     {func(*Config) {}, 8000, 4, 8},
+		"no scaling to zero":            {withGroupSizeBounds(0, 10), 0, 4, 0},
+		"cached metrics":                {withFlagEnabled("use_cached_metrics"), 8000, 4, 8},
+		"another trigger grows":         {withCPU(0.25), 0, 10, 10},
+		"another trigger cannot shrink": {withCPU(1), 0, 4, 1},
+		"a query":                       {func(c *Config) { c.Metric = "total_lag" }, 8000, 8, 8},
+	} {
+		s := newTestKeda(1000, withGroupSizeBounds(1, 10), c.option)
+		state := GroupState{RequestedMembers: 4, CPUUtilization: 0.5, Partitions: partitionsWithLag(12, c.lag)}
+		for i, want := range []int{c.during, c.after} {
+			state.HasMissingOffsets = i == 0
+			for s.NextEvaluationAt() < time.Duration(i+1)*time.Hour {
+				state.ReadyMembers = state.RequestedMembers
+				state.RequestedMembers = s.Evaluate(&state).Members
+			}
+			if state.RequestedMembers != want {
+				t.Errorf("%s: %d members after hour %d, want %d", name, state.RequestedMembers, i+1, want)
+			}
+		}
+	}
+}

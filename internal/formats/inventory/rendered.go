@@ -79,6 +79,9 @@ func (r *reader) renderedAutoscalerSettings(n *yamltree.Node) []Property {
 	if !r.isRendered(n.File) {
 		return nil
 	}
+	if fallback := n.Get("spec", "fallback"); fallback != nil {
+		r.note(configfile.LocationOf(fallback), false, "the ScaledObject's fallback is not simulated")
+	}
 	all := []Property{{Name: "kind", Value: "keda", Location: configfile.LocationOf(n)}}
 	for _, e := range keda.Settings(n.Get("spec")) {
 		all = append(all, Property{Name: e.Key, Value: formatFlow(e.Value), Location: configfile.LocationOf(e.Value)})

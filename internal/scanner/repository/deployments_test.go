@@ -307,6 +307,9 @@ func TestDraftCopiesRenderedResources(t *testing.T) {
 			t.Errorf("the scenario lacks %s:\n%s", want, d.Text)
 		}
 	}
+	if !slices.ContainsFunc(d.Notes, func(n inventory.Note) bool { return strings.Contains(n.Text, "fallback") }) {
+		t.Errorf("the notes %v omit the fallback", d.Notes)
+	}
 }
 
 func TestOnlyProductionIsConfirmedAmongManyReleases(t *testing.T) {

@@ -3,6 +3,7 @@ package consumers
 import (
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -26,6 +27,8 @@ type autoscalerState struct {
 	// false if the autoscaler needs only the offsets summed over all partitions
 	needsPerPartitionOffsets bool
 	totalOffsets             [1]autoscale.PartitionOffsets
+	// the current and future periods in which some offsets cannot be read, in order
+	missingOffsets []timespan.Span
 }
 
 // newAutoscalerState returns the autoscaler of a group, or nil if the group has none.
@@ -44,6 +47,26 @@ func newAutoscalerState(config *scenario.Group, streams, partitions int, seed ui
 		s.needsPerPartitionOffsets = autoscale.NeedsPerPartitionOffsets(config.Autoscaler)
 	}
 	return s
+}
+
+// attachMissingOffsets gives a group's autoscaler the periods in which a consumed partition, or the group's
+// partition of __consumer_offsets, has no leader.
+func (st *Stage) attachMissingOffsets(g *group) {
+	if g.autoscaler == nil || len(st.Faults.BrokerFaults()) == 0 {
+		return
+	}
+	loadEnd, _ := st.LoadAndRunEnd()
+	periods, _ := st.Incidents.OffsetsOutagesOf(g.spec)
+	for i := range g.partitions {
+		p := &g.partitions[i]
+		for _, period := range st.Effects.LeaderlessPeriodsOf(g.spec.Topics[p.topicIndex], p.partitionNumber) {
+			if period.To >= loadEnd { // Its real end is not recorded.
+				period.To = sim.Never
+			}
+			periods = append(periods, period)
+		}
+	}
+	g.autoscaler.missingOffsets = timespan.Union(periods)
 }
 
 // nextEvaluation returns the time of the autoscaler's next evaluation, or Never if s is nil.
@@ -104,6 +127,10 @@ func (s *autoscalerState) observeGroup(g *group) {
 	}
 	s.lastObservedAt = g.now
 	s.previousBacklogRecords = backlog
+	for len(s.missingOffsets) > 0 && s.missingOffsets[0].To <= g.now {
+		s.missingOffsets = s.missingOffsets[1:]
+	}
+	v.HasMissingOffsets = len(s.missingOffsets) > 0 && s.missingOffsets[0].Contains(g.now)
 	switch {
 	case s.offsetsByPartition == nil:
 	case s.needsPerPartitionOffsets || len(g.laggingMembers) > 0 || len(g.blockedPartitions) > 0:

@@ -60,6 +60,7 @@ func (st *Stage) attachFeatures(g *group) error {
 	g.transactions, g.unsent, g.bursts = st.newOpenTransactions(g), st.newUnsentCopies(g), st.newBursts(g)
 	st.attachCompactedLogs(g)
 	st.attachChangelog(g)
+	st.attachMissingOffsets(g)
 	return st.attachServiceLatency(g)
 }
 

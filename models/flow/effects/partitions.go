@@ -94,6 +94,14 @@ func (log *Log) countUnhealthy(state UnhealthyState, t *tally.Topic, x timespan.
 // UnhealthyPeriods returns the periods that RecordUnhealthy has added.
 func (log *Log) UnhealthyPeriods() []UnhealthyPartitionPeriod { return log.unhealthyPeriods }
 
+// LeaderlessPeriodsOf returns the periods in which a partition has no leader, up to the end of the load.
+func (log *Log) LeaderlessPeriodsOf(topic, number int) []timespan.Span {
+	if log.unhealthySpans[Leaderless] == nil {
+		return nil
+	}
+	return log.unhealthySpans[Leaderless][log.Cluster.FirstPartition(topic)+number]
+}
+
 // KeepImpacts makes RecordImpact keep the outcomes, which only scrapes and replays need.
 func (log *Log) KeepImpacts() {
 	log.impactsByPartition = make([][]PartitionImpact, log.Cluster.PartitionCount())
