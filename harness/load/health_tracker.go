@@ -39,6 +39,7 @@ type partitionHealthTracker struct {
 
 type partitionHealth struct {
 	hasFullISR         bool
+	leaderEpoch        int32
 	pendingRecordCount int   // number of the partition's records that are not yet acknowledged or failed
 	pendingBytes       int64 // total value size of the pending records
 	lastProgressAt     int64 // when a record last completed or the partition stopped being idle, in Unix nanoseconds
@@ -215,8 +216,19 @@ func (h *partitionHealthTracker) refreshISRState() {
 	for _, t := range response.Topics {
 		for i := range t.Partitions {
 			if p := &t.Partitions[i]; int(p.Partition) < len(h.partitions) {
-				h.partitions[p.Partition].hasFullISR = len(p.ISR) >= len(p.Replicas)
+				h.applyPartitionMetadata(p)
 			}
 		}
+	}
+}
+
+// applyPartitionMetadata notes the ISR of a partition. A failed broker is tried again once it has won an election,
+// because kgo reconnects only to send. The caller must hold the mutex.
+func (h *partitionHealthTracker) applyPartitionMetadata(p *kmsg.MetadataResponseTopicPartition) {
+	q := &h.partitions[p.Partition]
+	q.hasFullISR = len(p.ISR) >= len(p.Replicas)
+	if p.LeaderEpoch > q.leaderEpoch {
+		q.leaderEpoch = p.LeaderEpoch
+		h.brokerHealthFor(p.Leader).disconnected = false
 	}
 }

@@ -316,3 +316,17 @@ func TestStickyPartitionSwitchesToHealthierOne(t *testing.T) {
 		t.Error("the partition of a lost broker was kept")
 	}
 }
+
+func TestFailedBrokerIsUsedAgainAfterItsElection(t *testing.T) {
+	t.Parallel()
+	fixture := newPartitionerFixture(t, "avoid_unavailable")
+	leader := fixture.leaderByPartition[0]
+	fixture.healthTracker.brokerHealthFor(leader).disconnected = true
+	for epoch, want := range []bool{false, true} {
+		metadata := kmsg.MetadataResponseTopicPartition{Leader: leader, LeaderEpoch: int32(epoch)}
+		fixture.healthTracker.applyPartitionMetadata(&metadata)
+		if _, available, _, _ := fixture.healthTracker.partitionStatus(0, 0); available != want {
+			t.Errorf("in leader epoch %d, available is %t", epoch, available)
+		}
+	}
+}

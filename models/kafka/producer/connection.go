@@ -23,7 +23,7 @@ const (
 // A brokerConnection holds a producer's connection state for one broker.
 type brokerConnection struct {
 	state               connectionState
-	unreachable         bool // true if the connection was lost or failed to open, and has not reopened since
+	unreachable         bool // a request or a connection attempt has failed since the last connection or election
 	refusesConnections  bool // true if the broker has reset or refused the latest connection
 	missingFromMetadata bool // true if the client's latest metadata does not list this broker
 	isSecondDialAttempt bool // true while franz-go makes its immediate second connection attempt after a timeout
@@ -107,7 +107,7 @@ func (c *connections) nextDeadline() sim.Time {
 	return at
 }
 
-// isUnreachable reports whether the connection to the broker was lost or failed to open.
+// isUnreachable reports whether the custom partitioners take the broker to be down.
 func (b *brokerConnection) isUnreachable() bool { return b.unreachable }
 
 // HasRequestsInFlight reports whether any request to the broker is awaiting a response.
@@ -277,7 +277,8 @@ func (p *Producer) timeOutOwnConnections(now sim.Time, id kafka.BrokerID, out []
 func (p *Producer) dropConnection(now sim.Time, id kafka.BrokerID, code ProduceError, out []Effect) []Effect {
 	b := &p.connections.brokers[id]
 	b.state = connectionNone
-	b.unreachable = true
+	// A partitioner sees failed requests, but not that an idle connection has closed.
+	b.unreachable = b.unreachable || b.inFlightRequestCount > 0
 	b.refusesConnections = code == ProduceNetworkError
 	b.throttledUntil = 0
 	b.unreadBytes = 0

@@ -184,7 +184,18 @@ func (p *Producer) OnMetadata(now sim.Time, partitions []PartitionMetadata, out 
 	m.initialAge = 0
 	p.knownPartitionCount = len(partitions)
 	p.acc.mayAdmitRecords = true
+	p.markNewLeadersReachable(partitions)
 	return p.runDueActions(now, p.steps.applyMetadata(p, now, partitions, out))
+}
+
+// markNewLeadersReachable lets the custom partitioners try a failed broker again once it has won an election. A client
+// connects only to send, so they would otherwise avoid the broker for ever.
+func (p *Producer) markNewLeadersReachable(partitions []PartitionMetadata) {
+	for i := range partitions {
+		if v := &partitions[i]; v.Leader != kafka.NoBroker && v.Epoch > p.acc.partitions[i].leaderEpoch {
+			p.connections.brokers[v.Leader].unreachable = false
+		}
+	}
 }
 
 // applyMetadataJava applies a metadata response as the Java client does (Metadata.update). The next
