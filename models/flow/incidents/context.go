@@ -223,7 +223,10 @@ func (x *incident) adjustOutcome(c *topology.Topology, partitions []int32, o *im
 	catchUp := time.Duration(0)
 	remaining := x.context.runEnd.Sub(x.brokerFaults[0].At)
 	for _, p := range x.context.partitions {
-		catchUp = max(catchUp, p.MeanCatchUpTime(partitions))
+		// The catch-up includes the wait for brokers that have failed meanwhile, which the sample already has.
+		caughtUpAt := p.To.Add(p.MeanCatchUpTime(partitions))
+		sampledUntil := max(p.To, x.endOfFailures(c.Replicas(partitions[0]), caughtUpAt))
+		catchUp = max(catchUp, time.Duration(caughtUpAt-sampledUntil))
 	}
 	for _, d := range []*time.Duration{&o.UnderReplicatedTime, &o.UnderMinISRTime} {
 		if *d > 0 && *d != scenario.Forever {
@@ -258,4 +261,15 @@ func (x *incident) countRecoveriesInRun(replicas []kafka.BrokerID) (count int) {
 		}
 	}
 	return count
+}
+
+// endOfFailures returns when the given brokers are in sync after the faults that begin before a time, apart from
+// network partitions. It returns 0 if there is none.
+func (x *incident) endOfFailures(brokers []kafka.BrokerID, before sim.Time) (end sim.Time) {
+	for i := range x.brokerFaults {
+		if b := &x.brokerFaults[i]; b.Partition == nil && b.At < before && b.AffectsAnyBroker(brokers) {
+			end = max(end, b.InSyncAt())
+		}
+	}
+	return end
 }
