@@ -26,6 +26,7 @@
 //   - Instead of a Stage, setup has a Run, effects a Log, lineage a Graph, and scraping a Scraper and a
 //     SceneRecorder.
 //   - uploads gets the sizes of logs from the later stage disks, through a callback.
+//   - incidents moves records away from unhealthy partitions after degradation, which adds to them.
 //   - cleaners runs when another stage first reads its logs.
 //   - producers runs overload, and results runs lineage, windowing and the counts of regions.
 //   - scraping observes the groups of consumers while they run, through a consumers.View.

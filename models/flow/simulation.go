@@ -133,6 +133,7 @@ func (s *simulation) simulateBrokerFaults() error {
 	if err := s.runStage(degradationBegins, groupsBegin, s.degradation.Simulate); err != nil {
 		return err
 	}
+	s.incidents.AvoidUnhealthyPartitions()
 	return s.producers.Simulate(drops)
 }
 

@@ -62,6 +62,9 @@ type DegradedWrites struct {
 	Limits []ThroughputLimit // one entry for each part of the records that queues up without bound
 	PartialLatency
 	LatencyWaits LatencyWaits // explains PartialLatency
+	// PartitionWeights is the multiple of an even share that each partition accepts. It is nil unless the partitioner
+	// moves records away from slow partitions.
+	PartitionWeights []float64
 }
 
 // A ThroughputLimit is the highest rate at which brokers accept a fraction of a writer's records.

@@ -23,7 +23,8 @@ type degradationSample struct {
 type sampledTopic struct {
 	leaders           []sampledLeader // indexed by simulated broker ID - 1
 	partitions        []PartitionReplication
-	longestWriteStall time.Duration // after the warm-up
+	ackedByWriter     map[int][]float64 // records of each partition, after the warm-up
+	longestWriteStall time.Duration     // after the warm-up
 	// onsetStall is the longest stall as the faults begin. It is often the longest of all, because
 	// small requests use up max.in.flight before batches have formed for all partitions.
 	onsetStall   time.Duration
@@ -136,15 +137,20 @@ func (r *reducedDegradation) summarize(
 	}
 	for t := range r.spec.Topics {
 		topic := sampledTopic{
-			leaders:      make([]sampledLeader, len(r.keptBrokerIDs)),
-			stallWait:    longestStallWait(&out, r.spec.Topics[t].Name),
-			followerWait: waitOf(&out, metricname.UnderReplicatedTime+metricname.OfTopic(r.spec.Topics[t].Name)),
+			leaders:       make([]sampledLeader, len(r.keptBrokerIDs)),
+			ackedByWriter: map[int][]float64{},
+			stallWait:     longestStallWait(&out, r.spec.Topics[t].Name),
+			followerWait:  waitOf(&out, metricname.UnderReplicatedTime+metricname.OfTopic(r.spec.Topics[t].Name)),
 		}
 		for p, replicas := range r.spec.Topics[t].Assignment {
 			x := &partitions[p]
 			appends := sampledQueue{out: x.Appended}
-			for _, w := range x.Writes { // order: sums of integers
+			for i, w := range x.Writes { // order: sums of integers
 				appends.add(&w.Offered, new(batch.Progress), nil)
+				if topic.ackedByWriter[i] == nil {
+					topic.ackedByWriter[i] = make([]float64, r.spec.Topics[t].Partitions)
+				}
+				topic.ackedByWriter[i][p] = afterWarmup(&w.Acked)
 			}
 			replication := PartitionReplication{
 				AppendDeficit:           appends.deficit(),
@@ -251,13 +257,15 @@ func (r *reducedDegradation) scaleUp(sample *degradationSample) *DegradedState {
 	names := r.originalNames()
 	// for each real partition, the index of the simulated leader that represents its own
 	leadersByTopic := make([][]int, len(r.Topics))
+	matchesByTopic := make([][]int, len(r.Topics))
 	for t := range r.Topics {
 		topic := DegradedReplication{
 			LongestWriteStall: max(sample.topics[t].longestWriteStall, sample.topics[t].onsetStall),
 		}
 		topic.StallWait = names.translate(sample.topics[t].stallWait)
 		topic.FollowerWait = names.translate(sample.topics[t].followerWait)
-		for _, p := range r.matchPartitions(t) {
+		matchesByTopic[t] = r.matchPartitions(t)
+		for _, p := range matchesByTopic[t] {
 			topic.Partitions = append(topic.Partitions, sample.topics[t].partitions[p])
 			leadersByTopic[t] = append(leadersByTopic[t], r.spec.Topics[t].Assignment[p][0]-1)
 		}
@@ -266,6 +274,7 @@ func (r *reducedDegradation) scaleUp(sample *degradationSample) *DegradedState {
 	for i := range r.Writers {
 		t := r.Writers[i].Topic
 		s.Writers[i].LatencyWaits.names = names
+		s.Writers[i].PartitionWeights = r.partitionWeights(i, &sample.topics[t], matchesByTopic[t])
 		r.scaleUpWrites(&s.Writers[i], i, sample.topics[t].leaders, leadersByTopic[t])
 	}
 	for g, original := range r.groupIndexes {
@@ -286,9 +295,7 @@ func (r *reducedDegradation) matchPartitions(t int) []int {
 	}
 	candidates := map[role][]int{}
 	turns := map[role]int{}
-	for p, classes := range partitionClasses(r.spec.Topics[t].Assignment, func(id int) role {
-		return r.roles[r.keptBrokerIDs[id-1]-1]
-	}) {
+	for p, classes := range r.simulatedPartitionClasses(t) {
 		for _, c := range classes {
 			candidates[c] = append(candidates[c], p)
 		}
@@ -299,6 +306,10 @@ func (r *reducedDegradation) matchPartitions(t int) []int {
 		turns[c]++
 	}
 	return matches
+}
+
+func (r *reducedDegradation) simulatedPartitionClasses(t int) [][4]role {
+	return partitionClasses(r.spec.Topics[t].Assignment, func(id int) role { return r.roles[r.keptBrokerIDs[id-1]-1] })
 }
 
 // partitionClasses describes each partition in four ways, from the most specific to the most

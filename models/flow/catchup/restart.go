@@ -37,8 +37,10 @@ func (cs *clusterSimulator) activeFaultsByBrokerAt(at sim.Time) []*faults.Broker
 // data.
 func (cs *clusterSimulator) partitionsToCatchUp(j *job) (moves []partitionMove) {
 	b := j.brokerFault
-	written := cs.BytesByPartition(func(s *recordstream.Stream) float64 { return s.RecordsBetween(b.At, cs.now) })
 	before := cs.activeFaultsByBrokerAt(cs.now - 1)
+	written := cs.BytesByPartition(func(s *recordstream.Stream) float64 {
+		return s.RecordsBetween(b.At, min(cs.now, cs.avoidanceTime(s, b, before)))
+	})
 	var hosted []int32
 	for _, x := range b.Brokers {
 		hosted = append(hosted, cs.bandwidthByBroker[x].hostedPartitions...)
@@ -83,6 +85,29 @@ func (cs *clusterSimulator) partitionsToCatchUp(j *job) (moves []partitionMove) 
 		return nil
 	}
 	return moves
+}
+
+// avoidanceTime returns when a stream stops writing to the partitions that a fault leaves under-replicated, or Never.
+// Its producers learn of a fenced broker at once, and of a cut-off follower at their next metadata refresh.
+func (cs *clusterSimulator) avoidanceTime(
+	s *recordstream.Stream, b *faults.BrokerFault, outages []*faults.BrokerFault,
+) sim.Time {
+	if !cs.AvoidsUnderReplication(s) || cs.Spec.Topics[s.TopicIndex].Cluster != cs.clusterIndex {
+		return sim.Never
+	}
+	config := &cs.Spec.Clusters[cs.clusterIndex].Config
+	at := b.At.Add(config.SessionTimeout)
+	if b.Partition != nil {
+		at = b.At.Add(config.ReplicaLagTimeMax).Add(s.Config.MetadataMaxAge / 2)
+	}
+
+	for p := range cs.PartitionsOfTopic(s.TopicIndex) {
+		isBehind := func(x kafka.BrokerID) bool { return outages[x] != nil || cs.missedRecords(b, int32(p), x) }
+		if !slices.ContainsFunc(cs.replicasByPartition[p], isBehind) {
+			return at
+		}
+	}
+	return sim.Never
 }
 
 // waitsForLastLeader reports whether the returning brokers of b cannot lead an offline partition, and

@@ -64,7 +64,7 @@ func (st *Stage) scheduleAddedPartitions(g *group) {
 	}
 	for k := range g.streams {
 		if h := g.streams[k].Partitioning(); h != nil {
-			g.streams[k].currentFractions = h.Steps()[0].Fractions
+			g.streams[k].usualFractions = h.Steps()[0].Fractions
 			for _, step := range h.Steps()[1:] {
 				g.scheduleAction(step.From, func() { g.growth.repartition(g, k, step.Fractions) })
 			}
@@ -111,18 +111,9 @@ func (gg *groupGrowth) repartition(g *group, stream int, fractions []float64) {
 			g.moveArrivalsToBacklog(p)
 		}
 	}
-	adjustShares := func(sign float64) {
-		for p := range g.partitions {
-			x := &g.partitions[p]
-			if x.blockedSince == sim.Never && x.topicIndex == g.streams[stream].groupTopicIndex {
-				g.adjustMemberShares(int32(p), x.ownerIndex, sign)
-			}
-		}
-	}
-	adjustShares(-1)
-	g.streams[stream].currentFractions = fractions
-	adjustShares(1)
-	g.identical.isStale = true
+	g.streams[stream].storeCurrentFractions()
+	g.streams[stream].usualFractions = fractions
+	g.uneven.updateArrivalShares(g, stream)
 	gg.unwrittenPartitions = slices.DeleteFunc(gg.unwrittenPartitions, func(p int32) bool {
 		x := &g.partitions[p]
 		if x.topicIndex != g.streams[stream].groupTopicIndex || fractions[x.partitionNumber] == 0 {

@@ -2,9 +2,9 @@ package consumers
 
 import (
 	"math"
-	"slices"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -14,68 +14,64 @@ type unevenArrivals struct {
 	flushes        []flush
 	nextDeliveryAt sim.Time  // time of the latest scheduled call of deliverFlushes
 	withheldShares []float64 // by partition, the share of new records that wait for a flush; nil if none ever did
-	gainByStream   []float64 // factor by which avoided partitions raise the others' share; nil if none ever did
 }
 
-// avoidedRecords returns by how many records total, the stream's records since a partition was blocked, must be
-// reduced, so that the partition's current share of the rest is what it has received.
-func (g *group) avoidedRecords(s *consumedStream, x *groupPartition, now sim.Time, total float64) float64 {
+// steeredTotal adjusts total, the stream's records since a partition was blocked, so that the partition's usual share
+// of the result is what it has received.
+func (g *group) steeredTotal(s *consumedStream, x *groupPartition, now sim.Time, total float64) float64 {
 	blocked := timespan.Span{From: x.blockedSince, To: now}
 	extra := 0.0
-	if s.steered == nil {
-		s.steered = s.SteeredArrivals()
-	}
-	for i := range s.steered {
-		if s.steered[i].Overlaps(blocked) {
-			records, integrals := s.steered[i].ExtraRecords(x.partitionNumber, blocked)
+	steered := s.steeredArrivals()
+	for i := range steered {
+		if steered[i].Overlaps(blocked) {
+			records, integrals := steered[i].ExtraRecords(x.partitionNumber, blocked)
 			extra += records
 			g.integralCount += integrals
 		}
 	}
-	if extra == 0 && (s.currentFractions == nil || s.Partitioning() != nil) {
+	if total+extra <= total*backlog.Epsilon { // A rounding error would count with its full age in lag.time.
 		return 0
 	}
-	scale := 1.0
-	if current := s.currentFractionOfPartition(x.partitionNumber); s.Partitioning() == nil && current > 0 {
-		scale = s.Stream.RecordFractionOfPartition(x.partitionNumber) / current
-	}
-	if total+extra <= total*backlog.Epsilon { // A rounding error would count with its full age in lag.time.
-		return total
-	}
-	return total - float64((total+extra)*scale)
+	return total + extra
 }
 
-// gainStep is the precision of the gains of readable partitions. Smaller changes get no event.
-const gainStep = 0.05
-
-// scheduleGains schedules the periods in which a group's readable partitions receive the records that
-// avoid stalled ones.
+// scheduleGains schedules the periods in which partitioners move records between a group's partitions.
 func (a *unevenArrivals) scheduleGains(g *group) {
-	for k := 0; k < len(g.streams) && !g.spec.IsShareGroup(); k++ {
-		for _, x := range g.streams[k].Steerings() {
-			current := 1.0
-			change := func(at sim.Time, gain float64) {
-				gain = 1 + float64(gainStep*math.Round((gain-1)/gainStep))
-				if gain != current {
-					current = gain
-					g.scheduleAction(at, func() { a.setGain(g, k, gain) })
-				}
+	for k := range g.streams {
+		var current *recordstream.Gain
+		change := func(at sim.Time, gain *recordstream.Gain) {
+			if !areSimilar(gain, current, g.streams[k].PartitionCount()) || (gain == nil && current != nil) {
+				current = gain
+				g.scheduleAction(at, func() {
+					g.streams[k].gain = gain
+					a.updateArrivalShares(g, k)
+				})
 			}
-			for i, gain := range x.Gains {
-				change(gain.From, gain.Multiple)
+		}
+		for _, x := range g.streams[k].Steerings() {
+			for i := range x.Gains {
+				gain := &x.Gains[i]
+				change(gain.From, gain)
 				if i+1 == len(x.Gains) || x.Gains[i+1].From > gain.To {
-					change(gain.To, 1)
+					change(gain.To, nil)
 				}
 			}
 		}
 	}
 }
 
-func (a *unevenArrivals) setGain(g *group, stream int, gain float64) {
-	if a.gainByStream == nil {
-		a.gainByStream = slices.Repeat([]float64{1}, len(g.streams))
+// areSimilar reports whether a change between two gains is too small for an event.
+func areSimilar(a, b *recordstream.Gain, partitions int) bool {
+	for p := range partitions {
+		if math.Abs(a.MultipleOf(p)-b.MultipleOf(p)) > recordstream.SteeringPrecision {
+			return false
+		}
 	}
-	a.gainByStream[stream] = gain
+	return true
+}
+
+// updateArrivalShares calls updateArrivalShare for all partitions of a stream.
+func (a *unevenArrivals) updateArrivalShares(g *group, stream int) {
 	for p := range g.partitions {
 		if g.partitions[p].topicIndex == g.streams[stream].groupTopicIndex {
 			a.updateArrivalShare(g, int32(p))
@@ -95,8 +91,7 @@ func (a *unevenArrivals) withhold(g *group, p int32, change float64) {
 	a.updateArrivalShare(g, p)
 }
 
-// updateArrivalShare applies the current gains and withheld share to a partition. It leaves out the topics
-// that gain partitions, whose shares follow their Partitioning.
+// updateArrivalShare applies the current gains and withheld share to a partition.
 func (a *unevenArrivals) updateArrivalShare(g *group, p int32) {
 	x := &g.partitions[p]
 	if x.blockedSince == sim.Never {
@@ -105,20 +100,22 @@ func (a *unevenArrivals) updateArrivalShare(g *group, p int32) {
 	}
 	for k := range g.streams {
 		s := &g.streams[k]
-		if s.groupTopicIndex != x.topicIndex || s.Partitioning() != nil {
+		if s.groupTopicIndex != x.topicIndex {
 			continue
 		}
-		for n := len(s.currentFractions); n < s.PartitionCount(); n++ {
-			s.currentFractions = append(s.currentFractions, s.Stream.RecordFractionOfPartition(n))
-		}
-		share := s.Stream.RecordFractionOfPartition(x.partitionNumber)
-		if a.gainByStream != nil {
-			share *= a.gainByStream[k]
-		}
+		s.storeCurrentFractions()
+		share := s.usualFractionOfPartition(x.partitionNumber) * s.gain.MultipleOf(x.partitionNumber)
 		if a.withheldShares != nil {
 			share *= max(backlog.Epsilon, 1-a.withheldShares[p])
 		}
 		s.currentFractions[x.partitionNumber] = share
 	}
 	g.identical.isStale = true
+}
+
+// storeCurrentFractions fills currentFractions before its first change.
+func (s *consumedStream) storeCurrentFractions() {
+	for n := len(s.currentFractions); n < s.PartitionCount(); n++ {
+		s.currentFractions = append(s.currentFractions, s.usualFractionOfPartition(n))
+	}
 }

@@ -196,7 +196,7 @@ func (s *autoscalerState) observeTopicOffsets(g *group, topic, from, to int) {
 		s.ratesByStream[k] = x.unabortedRateAt(g.now)
 		switch {
 		case x.groupTopicIndex != topic:
-		case x.PartitionFractions() != nil:
+		case !x.isEven():
 			uneven = true
 		default:
 			end += s.arrivedRecordsByStream[k] * x.currentFractionOfPartition(0)
@@ -208,8 +208,8 @@ func (s *autoscalerState) observeTopicOffsets(g *group, topic, from, to int) {
 		end := end
 		rate := rate
 		for k := 0; uneven && k < len(g.streams); k++ {
-			if stream := &g.streams[k]; stream.groupTopicIndex == topic && stream.PartitionFractions() != nil {
-				end += stream.currentFractionOfPartition(x.partitionNumber) * s.arrivedRecordsByStream[k]
+			if stream := &g.streams[k]; stream.groupTopicIndex == topic && !stream.isEven() {
+				end += stream.logEnd(x.partitionNumber, g.now, s.arrivedRecordsByStream[k])
 				rate += stream.currentFractionOfPartition(x.partitionNumber) * s.ratesByStream[k]
 			}
 		}

@@ -200,8 +200,8 @@ func (a *unevenArrivals) addWithheldRecords(g *group, f *flush) {
 	if x := &g.partitions[f.records.Partition]; x.blockedSince == sim.Never {
 		from := min(max(f.withheldSince, x.consumableAt), g.now)
 		for k := range g.streams {
-			if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex && s.Partitioning() == nil {
-				share := f.withheldShare * s.Stream.RecordFractionOfPartition(x.partitionNumber)
+			if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
+				share := f.withheldShare * s.usualFractionOfPartition(x.partitionNumber)
 				f.records.Count += float64(share * s.unabortedRecordsBetween(from, g.now))
 			}
 		}

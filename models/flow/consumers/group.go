@@ -38,7 +38,7 @@ type group struct {
 	residence     residence
 	pendingEvents []memberEvent // sorted by time
 	stepCount     int
-	integralCount int // in avoidedRecords
+	integralCount int // in steeredTotal
 	random        rng.Stream
 
 	streams           []consumedStream

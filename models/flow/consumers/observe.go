@@ -104,17 +104,13 @@ func (v *View) Offsets(at, stepEnd sim.Time) []PartitionOffsets {
 				continue
 			}
 			share := s.currentFractionOfPartition(x.partitionNumber)
-			if s.Partitioning() != nil { // Correct for the partition's earlier shares.
-				earlier := (1-s.abortedFraction)*s.RecordsInPartition(x.partitionNumber, at) -
-					share*v.arrivedByStream[k]
-				end += earlier
-				offset += earlier
-			}
-			end += share * v.arrivedByStream[k]
+			written := s.logEnd(x.partitionNumber, at, v.arrivedByStream[k])
+			end += written
+			offset += written
 			if hasBacklog {
-				offset += share * s.unabortedRecordsBetween(0, stepEnd)
+				offset += float64(share * (s.unabortedRecordsBetween(0, stepEnd) - v.arrivedByStream[k]))
 			} else {
-				offset += share * (v.arrivedByStream[k] - v.ratesByStream[k]*v.secondsSinceCommitByMember[x.ownerIndex])
+				offset -= float64(share * v.ratesByStream[k] * v.secondsSinceCommitByMember[x.ownerIndex])
 			}
 		}
 		v.offsets = append(v.offsets, PartitionOffsets{Committed: offset, LogEnd: end, BlockedSince: x.blockedSince})

@@ -435,8 +435,14 @@ func (g *group) arrivedWhileBlocked(p int32, now sim.Time) float64 {
 	sum := 0.0
 	for k := range g.streams {
 		if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
-			total := g.blockedArrivalsByStream[k]
-			sum += s.currentFractionOfPartition(x.partitionNumber) * (total - g.avoidedRecords(s, x, now, total))
+			sum += s.usualFractionOfPartition(
+				x.partitionNumber,
+			) * g.steeredTotal(
+				s,
+				x,
+				now,
+				g.blockedArrivalsByStream[k],
+			)
 		}
 	}
 	return sum

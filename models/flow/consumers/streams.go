@@ -12,9 +12,11 @@ type consumedStream struct {
 	*recordstream.Stream
 	groupTopicIndex  int       // index of the topic in the group's list of topics
 	abortedFraction  float64   // share of records in aborted transactions, which the group skips
-	currentFractions []float64 // share of each partition at the group's time; nil unless the topic gains partitions
+	usualFractions   []float64 // share of each partition without steering; nil unless the topic gains partitions
+	currentFractions []float64 // share of each partition at the group's time; nil until one changes
 
-	steered []recordstream.SteeredArrivals // nil until a partition is blocked
+	gain    *recordstream.Gain             // nil unless the partitioner moves records at the group's time
+	steered []recordstream.SteeredArrivals // nil until it is needed
 }
 
 // unabortedRecordsBetween returns how many records the group receives from the record stream between two
@@ -48,7 +50,37 @@ func (s *consumedStream) currentFractionOfPartition(partition int) float64 {
 	if s.currentFractions != nil {
 		return s.currentFractions[partition]
 	}
+	return s.usualFractionOfPartition(partition)
+}
+
+// usualFractionOfPartition is like currentFractionOfPartition, if no records are moved or withheld.
+func (s *consumedStream) usualFractionOfPartition(partition int) float64 {
+	if s.usualFractions != nil {
+		return s.usualFractions[partition]
+	}
 	return s.Stream.RecordFractionOfPartition(partition)
+}
+
+func (s *consumedStream) steeredArrivals() []recordstream.SteeredArrivals {
+	if s.steered == nil {
+		s.steered = s.SteeredArrivals()
+	}
+	return s.steered
+}
+
+// logEnd returns how many of the stream's records the group can have read from a partition by the given time. total
+// is that number for all partitions.
+func (s *consumedStream) logEnd(partition int, at sim.Time, total float64) float64 {
+	moved := recordstream.MovedRecords(s.steeredArrivals(), partition, at)
+	if s.Partitioning() != nil {
+		return (1 - s.abortedFraction) * (s.RecordsInPartition(partition, at) + moved)
+	}
+	return float64(s.usualFractionOfPartition(partition)*total) + float64((1-s.abortedFraction)*moved)
+}
+
+// isEven reports whether all partitions have received the same share of the stream so far.
+func (s *consumedStream) isEven() bool {
+	return s.PartitionFractions() == nil && s.currentFractions == nil
 }
 
 // meanRecordSize returns the mean size in bytes of the records that the group receives during the

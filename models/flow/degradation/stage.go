@@ -55,6 +55,7 @@ func (st *Stage) Simulate() error {
 		}
 		for i := range periods {
 			st.applyDegradedWrites(&periods[i])
+			st.steerAroundSlowPartitions(&periods[i])
 			if i == 0 || periods[i].saturation != periods[i-1].saturation {
 				st.applySaturation(&periods[i])
 			}

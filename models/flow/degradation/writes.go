@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/breakdown"
 	"github.com/kafkasim/kafkasim/models/flow/effects"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
@@ -55,6 +56,22 @@ func (st *Stage) applyDegradedWrites(x *Period) {
 			sample := &x.AtPeakLoad.Topics[k]
 			st.Effects.RaiseRecurringStall(topic.TopicIndex, sample.LongestWriteStall, sample.StallWait, measured)
 		}
+	}
+}
+
+// steerAroundSlowPartitions gives each stream the division among partitions that its writers had in a period's sample.
+func (st *Stage) steerAroundSlowPartitions(x *Period) {
+	weightsByStream := map[int][]float64{}
+	for w, i := range x.StreamIndexesByWriter {
+		for p, weight := range x.AtPeakLoad.Writers[w].PartitionWeights {
+			if weightsByStream[i] == nil {
+				weightsByStream[i] = slices.Repeat([]float64{1}, st.Streams[i].PartitionCount())
+			}
+			weightsByStream[i][p] += float64(x.StreamSharesByWriter[w] * (weight - 1))
+		}
+	}
+	for i, weights := range weightsByStream { // order: each stream is independent
+		st.Streams[i].Prefer(recordstream.Preference{Span: x.Span, Weights: weights})
 	}
 }
 

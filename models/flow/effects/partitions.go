@@ -91,6 +91,14 @@ func (log *Log) countUnhealthy(state UnhealthyState, t *tally.Topic, x timespan.
 	log.unhealthyPeriods = append(log.unhealthyPeriods, UnhealthyPartitionPeriod{series, x.From, x.To, 1})
 }
 
+// UnhealthySpans returns the sorted periods in which a partition is in a state.
+func (log *Log) UnhealthySpans(state UnhealthyState, p int) []timespan.Span {
+	if log.unhealthySpans[state] == nil {
+		return nil
+	}
+	return log.unhealthySpans[state][p]
+}
+
 // UnhealthyPeriods returns the periods that RecordUnhealthy has added.
 func (log *Log) UnhealthyPeriods() []UnhealthyPartitionPeriod { return log.unhealthyPeriods }
 

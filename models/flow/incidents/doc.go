@@ -27,6 +27,7 @@
 //   - outcome.go adds write stalls and losses, and health.go counts elections and unhealthy times.
 //   - stall_cause.go attaches the sampled wait events to them.
 //   - head_of_line.go and stall_avoidance.go adapt the stalls to connections and partitioners.
+//   - metadata_avoidance.go moves records away from partitions that a producer's metadata shows as unhealthy.
 //   - expired_appends.go counts the records that reach the log although they expire.
 //   - read_outage.go, permanent_outage.go and read_replica.go stall consumers, and flush.go releases the backlog.
 //   - cut_off_clients.go samples again for the clients on other sides of a network partition.

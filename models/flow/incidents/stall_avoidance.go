@@ -72,7 +72,7 @@ func (st *Stage) avoidStalledPartitions(first, sharedCount int) {
 			}
 		}
 		if len(stalled) > 0 {
-			s.Steer(stalled)
+			s.AvoidStalls(stalled)
 		}
 	}
 }
@@ -129,8 +129,7 @@ func (st *Stage) avoidanceOf(x effects.StreamStall, stalls []effects.StreamStall
 	}
 	rate := s.FractionOfProducerRate * s.OfferedRecords(x.From, until) / seconds / float64(p.Instances)
 	if rate == 0 || stalledFraction == 0 || stalledFraction >= rounding.AllRecordsFractionThreshold ||
-		(p.Partitioner == scenario.DefaultPartitioner && keyless != clientrules.StickyByBytes &&
-			!s.Config.AdaptivePartitioner) {
+		!clientrules.AvoidsSlowPartitions(p) {
 		return a
 	}
 	evenRate := rate / float64(s.PartitionCount())

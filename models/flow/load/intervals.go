@@ -2,6 +2,7 @@ package load
 
 import (
 	"slices"
+	"time"
 
 	"github.com/kafkasim/kafkasim/models/brokerload"
 	"github.com/kafkasim/kafkasim/models/flow/faults"
@@ -40,7 +41,7 @@ type SteadyInterval struct {
 	CrossZoneCopiesByStream []tally.CrossZoneTraffic // how often each byte of a record stream passes between racks
 }
 
-// SteadyIntervals splits the load period wherever a broker fails or returns, leadership moves, or
+// SteadyIntervals splits the load period wherever a broker fails or returns, leadership or traffic moves, or
 // an extra load or a degraded period starts or ends. It moves the topology's cursor. The broker faults,
 // leaders and reassignments must be final, because later calls reuse their effect on the traffic.
 func (st *Stage) SteadyIntervals(degraded []timespan.Span) []SteadyInterval {
@@ -57,7 +58,7 @@ func (st *Stage) SteadyIntervals(degraded []timespan.Span) []SteadyInterval {
 		boundaries = append(boundaries, min(x.From, loadEnd), min(x.To, loadEnd))
 	}
 	leaderChanges := slices.Concat(st.Cluster.RewindLeaders(), st.Cluster.Topics().ChangeTimes(),
-		st.Faults.PartitionBoundaries())
+		st.Faults.PartitionBoundaries(), st.steeringTimes())
 	for _, s := range st.Cluster.Reassignments() {
 		leaderChanges = append(leaderChanges, s.CompletedAt)
 	}
@@ -97,6 +98,25 @@ func (st *Stage) SteadyIntervals(degraded []timespan.Span) []SteadyInterval {
 	return list
 }
 
+// steeringTimes returns when partitioners move traffic between brokers. The times are rounded up, so that many
+// streams share few intervals.
+func (st *Stage) steeringTimes() (times []sim.Time) {
+	const step = sim.Time(15 * time.Second)
+	roundUp := func(at sim.Time) sim.Time { return (at + step - 1) / step * step }
+	for i := range st.Streams {
+		for _, x := range st.Streams[i].Steerings() {
+			for k := 0; x.IsLasting() && k < len(x.Gains); k++ {
+				times = append(times, roundUp(x.Gains[k].From), roundUp(x.Gains[k].To))
+			}
+		}
+	}
+	slices.Sort(times)
+	return slices.Compact(times)
+}
+
+// DiscardIntervals makes SteadyIntervals divide the traffic again, after partitioners have moved more of it.
+func (st *Stage) DiscardIntervals() { st.latestIntervals = nil }
+
 // copyDivisionFrom gives the interval the same division of the regular traffic as another one.
 func (iv *SteadyInterval) copyDivisionFrom(other *SteadyInterval) {
 	iv.StreamSharesByBroker = other.StreamSharesByBroker
@@ -122,7 +142,7 @@ func (st *Stage) divideTrafficAmongBrokers(w *SteadyInterval, states []faults.Br
 		for n := range st.TopicAt(s.TopicIndex, w.From).Partitions {
 			p := int32(st.Cluster.FirstPartition(s.TopicIndex) + n)
 			replicas := st.Faults.ReachableReplicas(st.Cluster.ReplicasLeaderFirst(p, w.From), states, w.From)
-			share := s.RecordFractionOfPartition(n)
+			share := s.SteeredFractionAt(n, w.From)
 			leader := w.AddPartitionTraffic(replicas, states, i, share, &readers[s.TopicIndex])
 			st.AddUploadTraffic(w, leader, i, n, w.From)
 			if leader == kafka.NoBroker {

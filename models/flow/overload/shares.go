@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/load"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/rounding"
+	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -19,6 +20,7 @@ import (
 type leaderLane struct {
 	writer            *writer
 	start, width      float64 // position and size of the lane, as fractions of the record stream
+	partitions        []int   // their numbers
 	uses              []resourceUse
 	cpu, outboundLink *brokerResource
 	recordsPerRound   float64 // records in one full request from each producer instance
@@ -49,6 +51,7 @@ func (o *simulator) buildLeaderLanes(at sim.Time) {
 	for i := range o.writers {
 		w := &o.writers[i]
 		s := &o.stage.Streams[i]
+		partitionsByLeader := map[int][]int{}
 		for n := range o.stage.TopicAt(s.TopicIndex, at).Partitions {
 			replicas := c.ReplicasLeaderFirst(int32(c.FirstPartition(s.TopicIndex)+n), at)
 			leader := replicas[0]
@@ -57,25 +60,28 @@ func (o *simulator) buildLeaderLanes(at sim.Time) {
 					leader = b
 				}
 			}
+			partitionsByLeader[int(leader)-1] = append(partitionsByLeader[int(leader)-1], n)
 			t := &trafficByLeader[leader-1]
 			if t.StreamSharesByBroker == nil {
 				t.StreamSharesByBroker = make([][]load.BrokerStreamShare, c.BrokerCount())
 			}
-			leader = t.AddPartitionTraffic(replicas, states, i, s.RecordFractionOfPartition(n), &readers[s.TopicIndex])
+			leader = t.AddPartitionTraffic(replicas, states, i, s.SteeredFractionAt(n, at), &readers[s.TopicIndex])
 			o.stage.Load.AddUploadTraffic(t, leader, i, n, at)
 		}
-		o.replaceLanesOf(w, s, trafficByLeader)
+		o.replaceLanesOf(w, s, trafficByLeader, partitionsByLeader)
 	}
 }
 
 // replaceLanesOf gives a writer one lane for each leader that has traffic, and empties trafficByLeader.
-func (o *simulator) replaceLanesOf(w *writer, s *recordstream.Stream, trafficByLeader []load.SteadyInterval) {
+func (o *simulator) replaceLanesOf(
+	w *writer, s *recordstream.Stream, trafficByLeader []load.SteadyInterval, partitionsByLeader map[int][]int,
+) {
 	w.lanes = w.lanes[:0]
 	w.ledFraction = 0
 	for leader := range trafficByLeader {
 		shares := trafficByLeader[leader].StreamSharesByBroker
-		if shares != nil && len(shares[leader]) > 0 && shares[leader][0].ReceivedAsLeader > 0 {
-			o.addLeaderLane(w, s, leader, shares)
+		if shares != nil && len(shares[leader]) > 0 && shares[leader][0].ReceivedAsLeader > sendqueue.MinLaneWidth {
+			o.addLeaderLane(w, s, leader, shares, partitionsByLeader[leader])
 		}
 		for b := range shares {
 			shares[b] = shares[b][:0]
@@ -86,13 +92,14 @@ func (o *simulator) replaceLanesOf(w *writer, s *recordstream.Stream, trafficByL
 // addLeaderLane adds the lane of one leader (a broker ID - 1), given the traffic that the leader's
 // partitions cause on each broker.
 func (o *simulator) addLeaderLane(
-	w *writer, s *recordstream.Stream, leader int, shares [][]load.BrokerStreamShare,
+	w *writer, s *recordstream.Stream, leader int, shares [][]load.BrokerStreamShare, partitions []int,
 ) {
 	rs := &o.resources
 	width := shares[leader][0].ReceivedAsLeader
 	l := &leaderLane{
 		writer: w, start: w.ledFraction, width: width, outboundLink: &rs.all[rs.indexes[leader][host.NetworkOut]],
 		cpu:             &rs.all[rs.indexes[leader][host.CPU]],
+		partitions:      partitions,
 		recordsPerRound: w.instances * s.Requests.Full(width).Records,
 		uses: make([]resourceUse, 0,
 			o.stage.Spec.Topics[s.TopicIndex].ReplicationFactor*brokerload.Resources),

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
@@ -43,6 +44,7 @@ type writer struct {
 	readRate        float64 // records/s that consumers got when their reads were last limited
 	// wasUnlimitedAtSaturation is true if the writer has used a saturated resource in a period without a backlog.
 	wasUnlimitedAtSaturation bool
+	preferences              []recordstream.Preference
 }
 
 // newSimulator returns a simulator for the send queues of all producer clients.
@@ -131,6 +133,9 @@ func (o *simulator) runPeriod(x timespan.Span) {
 	}
 	for client, b := range o.backlogs {
 		b.AdvanceTo(x.To, o.limits[client])
+	}
+	for i := range o.writers {
+		o.writers[i].notePreference(x, o.stage.Streams[i].PartitionCount())
 	}
 	o.chargeAcceptedRecords(seconds)
 	o.limitReads(x)

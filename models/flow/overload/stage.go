@@ -43,6 +43,10 @@ func (st *Stage) Simulate(newQueues func() []*sendqueue.Queue) []*sendqueue.Queu
 	st.reportOverloads(&o.resources)
 	st.hasMissedPeak = o.schedule.hasMissedPeak
 	for i := range o.writers {
+		if preferences := o.writers[i].preferences; len(preferences) > 0 {
+			st.Streams[i].Prefer(preferences...)
+			st.Load.DiscardIntervals()
+		}
 		if o.writers[i].wasUnlimitedAtSaturation {
 			st.unlimitedProducers = append(st.unlimitedProducers, st.Streams[i].ProducerIndex)
 		}

@@ -3,17 +3,22 @@ package recordstream
 import (
 	"slices"
 	"sort"
+	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A Steering describes where a stream's records go while its partitioner avoids stalled partitions.
+// SteeringPrecision is the smallest relative change of a partition's share that consumers and brokers follow.
+const SteeringPrecision = 0.025
+
+// A Steering describes where a stream's records go while its partitioner avoids some partitions.
 type Steering struct {
 	timespan.Span
-	stalled map[int][]RateMultiple // by partition number
-	Gains   []RateMultiple         // of all other partitions; sorted and disjoint
+	Gains       []Gain                 // of the partitions that are not stalled; sorted and disjoint
+	stalled     map[int][]RateMultiple // by partition number
+	preferences []Preference
 }
 
 // A RateMultiple is a period in which a partition receives a multiple of its usual share of records.
@@ -22,123 +27,181 @@ type RateMultiple struct {
 	Multiple float64
 }
 
-// addGains computes the gains of the healthy partitions of a topic from the stalled ones.
-func (x *Steering) addGains(partitionCount int) {
-	type change struct {
-		at               sim.Time
-		stalled, records float64 // in partitions, and in their usual shares
-	}
-	var changes []change
-	for p := range partitionCount {
-		for _, m := range x.stalled[p] {
-			changes = append(changes, change{m.From, 1, m.Multiple}, change{m.To, -1, -m.Multiple})
-		}
-	}
-	slices.SortStableFunc(changes, func(a, b change) int { return int(a.at - b.at) })
-	x.Span = timespan.Span{From: changes[0].at, To: changes[len(changes)-1].at}
-	healthy := float64(partitionCount)
-	records := float64(partitionCount)
-	for i, c := range changes[:len(changes)-1] {
-		healthy -= c.stalled
-		records -= c.records
-		period := timespan.Span{From: c.at, To: changes[i+1].at}
-		if healthy >= 1 && period.From < period.To && records > healthy+backlog.Epsilon {
-			x.Gains = append(x.Gains, RateMultiple{period, records / healthy})
-		}
-	}
+// A Preference is a period in which a partitioner chooses unevenly among partitions that accept writes.
+type Preference struct {
+	timespan.Span
+	Weights []float64 // by partition number; only their ratios matter
 }
 
-// A SteeredArrivals counts the records that a Steering moves between partitions. A group asks for the same partitions
-// and gains in each step of an outage, so both are cached. The stream's rate must not change meanwhile.
-type SteeredArrivals struct {
-	*Steering
-	stream       *Stream
-	extraByGain  []float64      // over the whole span of each of Gains; nil until it is needed
-	lastByNumber []extraRecords // the latest result for each partition
+// A Gain is a period in which each partition receives its usual share times Multiple times its weight.
+type Gain struct {
+	RateMultiple
+	Weights []float64 // by partition number; nil if all are 1
 }
 
-// extraRecords is a result of SteeredArrivals.ExtraRecords.
-type extraRecords struct {
-	period  timespan.Span
-	records float64
-	terms   int
-}
-
-// SteeredArrivals returns a new SteeredArrivals for each of the stream's Steerings.
-func (s *Stream) SteeredArrivals() []SteeredArrivals {
-	all := make([]SteeredArrivals, len(s.steerings))
-	for i := range all {
-		all[i] = SteeredArrivals{Steering: &s.steerings[i], stream: s}
+// MultipleOf returns the multiple of its usual share that a partition receives unless it is stalled. g may be nil.
+func (g *Gain) MultipleOf(partition int) float64 {
+	if g == nil {
+		return 1
 	}
-	return all
+	if g.Weights == nil {
+		return g.Multiple
+	}
+	return g.Multiple * g.Weights[partition]
 }
 
-// ExtraRecords returns how many more records than usual a partition receives in a period, divided by
-// its usual share. The result is negative if the partition is avoided. It is a sum of the given number
-// of terms, which bounds its cost.
-func (a *SteeredArrivals) ExtraRecords(partition int, period timespan.Span) (records float64, terms int) {
-	if a.extraByGain == nil {
-		a.extraByGain = make([]float64, len(a.Gains))
-		for i, gain := range a.Gains {
-			a.extraByGain[i] = a.extraIn(gain, gain.Span)
-		}
-	}
-	for len(a.lastByNumber) <= partition {
-		a.lastByNumber = append(a.lastByNumber, extraRecords{})
-	}
-	last := &a.lastByNumber[partition]
-	period = common(period, a.Span)
-	if last.period == period {
-		return last.records, last.terms
-	}
-	*last = extraRecords{period: period}
-	a.addGainsTo(last, period, 1)
-	for _, m := range a.stalled[partition] {
-		if m.Overlaps(period) {
-			last.records += a.extraIn(m, period)
-			last.terms++
-			a.addGainsTo(last, common(period, m.Span), -1)
-		}
-	}
-	return last.records, last.terms
-}
+// IsLasting reports whether the steering outlasts a failover. The load and the offsets of brokers follow only those,
+// because they treat a failover as immediate.
+func (x *Steering) IsLasting() bool { return x.Length() >= time.Minute }
 
-// addGainsTo adds the extra records of a healthy partition in a period to sum, or subtracts them if sign is -1.
-func (a *SteeredArrivals) addGainsTo(sum *extraRecords, period timespan.Span, sign float64) {
-	if period.From >= period.To {
-		return
-	}
-	first := sort.Search(len(a.Gains), func(i int) bool { return a.Gains[i].To > period.From })
-	records := sum.records
-	i := first
-	for ; i < len(a.Gains) && a.Gains[i].From < period.To; i++ {
-		extra := a.extraByGain[i]
-		if gain := &a.Gains[i]; gain.From < period.From || gain.To > period.To {
-			extra = a.extraIn(*gain, period)
-		}
-		records += float64(sign * extra)
-	}
-	sum.records = records
-	sum.terms = sum.terms + i - first
-}
-
-// extraIn returns the records that a multiple adds in the part of its span that is in a period.
-func (a *SteeredArrivals) extraIn(m RateMultiple, period timespan.Span) float64 {
-	return float64((m.Multiple - 1) * a.stream.RecordsBetween(max(m.From, period.From), min(m.To, period.To)))
-}
-
-// common returns the time that two spans share. It does not end after its start if there is none.
-func common(a, b timespan.Span) timespan.Span {
-	return timespan.Span{From: max(a.From, b.From), To: min(a.To, b.To)}
-}
-
-// Steer records that the partitioner avoids stalled partitions. stalled holds, by partition number, the
-// multiples of their usual shares that they still receive, and must not be empty.
-func (s *Stream) Steer(stalled map[int][]RateMultiple) {
-	x := Steering{stalled: stalled}
-	x.addGains(s.partitionCount)
-	s.steerings = append(s.steerings, x)
-}
-
-// Steerings returns the stalls during which the partitioner steers records.
+// Steerings returns the periods in which the partitioner moves records. They are sorted and disjoint.
 func (s *Stream) Steerings() []Steering { return s.steerings }
+
+// AvoidStalls records that the partitioner avoids stalled partitions. stalled holds, by partition number, the
+// multiples of their usual shares that they still receive, and must not be empty.
+func (s *Stream) AvoidStalls(stalled map[int][]RateMultiple) {
+	x := Steering{stalled: stalled}
+	times := x.changeTimes()
+	x.Span = timespan.Span{From: slices.Min(times), To: slices.Max(times)}
+	s.addSteering(&x)
+}
+
+// Prefer records that the partitioner prefers some partitions, in sorted and disjoint periods. The weights multiply
+// those of earlier calls.
+func (s *Stream) Prefer(preferences ...Preference) {
+	for len(preferences) > 0 {
+		n := 1
+		for n < len(preferences) && preferences[n].From == preferences[n-1].To {
+			n++
+		}
+		s.addSteering(&Steering{
+			Span:        timespan.Span{From: preferences[0].From, To: preferences[n-1].To},
+			stalled:     map[int][]RateMultiple{},
+			preferences: slices.Clone(preferences[:n]),
+		})
+		preferences = preferences[n:]
+	}
+}
+
+// addSteering merges a steering with those that it overlaps or touches, and computes their gains.
+func (s *Stream) addSteering(x *Steering) {
+	first := sort.Search(len(s.steerings), func(i int) bool { return s.steerings[i].To >= x.From })
+	end := first
+	for ; end < len(s.steerings) && s.steerings[end].From <= x.To; end++ {
+		other := &s.steerings[end]
+		x.From = min(x.From, other.From)
+		x.To = max(x.To, other.To)
+		x.preferences = append(x.preferences, other.preferences...)
+		for p, multiples := range other.stalled { // order: each partition has its own list
+			x.stalled[p] = append(x.stalled[p], multiples...)
+		}
+	}
+
+	x.addGains(s)
+	s.steerings = slices.Replace(s.steerings, first, end, *x)
+}
+
+// changeTimes returns the unsorted times at which a stall or a preference begins or ends.
+func (x *Steering) changeTimes() (times []sim.Time) {
+	for _, multiples := range x.stalled { // order: the callers sort the times
+		for _, m := range multiples {
+			times = append(times, m.From, m.To)
+		}
+	}
+	for i := range x.preferences {
+		times = append(times, x.preferences[i].From, x.preferences[i].To)
+	}
+	return times
+}
+
+// addGains divides the records that stalled partitions do not receive among the others, by their weights.
+func (x *Steering) addGains(s *Stream) {
+	times := x.changeTimes()
+	if s.partitioning != nil {
+		for _, step := range s.partitioning.steps {
+			times = append(times, min(max(step.From, x.From), x.To))
+		}
+	}
+	slices.Sort(times)
+	times = slices.Compact(times)
+
+	for i, until := range times[1:] {
+		at := times[i]
+		gain := Gain{RateMultiple{timespan.Span{From: at, To: until}, 1}, x.weightsAt(at)}
+		remaining := 1.0
+		weighted := 0.0
+		for p := range s.partitionCount {
+			if multiple, isStalled := x.stalledMultipleAt(p, at); isStalled {
+				remaining -= float64(multiple * s.FractionAt(p, at))
+			} else {
+				weighted += float64(gain.MultipleOf(p) * s.FractionAt(p, at))
+			}
+		}
+		isUneven := gain.Weights != nil || remaining > weighted+backlog.Epsilon
+		if isUneven && weighted > 0 && remaining > 0 {
+			gain.Multiple = remaining / weighted
+			x.Gains = append(x.Gains, gain)
+		}
+	}
+}
+
+// weightsAt returns the product of the preferences at a time, or nil if there is none. No weight is 0, because an
+// avoided partition still gets the records if all others stall.
+func (x *Steering) weightsAt(at sim.Time) (weights []float64) {
+	for i := range x.preferences {
+		preference := &x.preferences[i]
+		if !preference.Contains(at) {
+			continue
+		}
+		if weights == nil {
+			weights = slices.Repeat([]float64{1}, len(preference.Weights))
+		}
+		for p, weight := range preference.Weights {
+			weights[p] *= weight
+		}
+	}
+
+	highest := backlog.Epsilon
+	for p, weight := range weights {
+		if _, isStalled := x.stalledMultipleAt(p, at); !isStalled {
+			highest = max(highest, weight)
+		}
+	}
+	for p, weight := range weights {
+		weights[p] = min(1, max(weight, backlog.Epsilon)/highest)
+	}
+	return weights
+}
+
+func (x *Steering) stalledMultipleAt(partition int, at sim.Time) (multiple float64, isStalled bool) {
+	for _, m := range x.stalled[partition] {
+		if m.Contains(at) {
+			return m.Multiple, true
+		}
+	}
+	return 0, false
+}
+
+// SteeredFractionAt is like FractionAt, but includes the records that lasting steerings move.
+func (s *Stream) SteeredFractionAt(partition int, at sim.Time) float64 {
+	usual := s.FractionAt(partition, at)
+	i := sort.Search(len(s.steerings), func(i int) bool { return s.steerings[i].To > at })
+	if i == len(s.steerings) || !s.steerings[i].IsLasting() {
+		return usual
+	}
+
+	x := &s.steerings[i]
+	k := x.firstGainAfter(at)
+	if k == len(x.Gains) || !x.Gains[k].Contains(at) {
+		return usual
+	}
+	if multiple, isStalled := x.stalledMultipleAt(partition, at); isStalled {
+		return usual * multiple
+	}
+	return usual * x.Gains[k].MultipleOf(partition)
+}
+
+// firstGainAfter returns the index of the first gain that ends after the given time.
+func (x *Steering) firstGainAfter(at sim.Time) int {
+	return sort.Search(len(x.Gains), func(i int) bool { return x.Gains[i].To > at })
+}

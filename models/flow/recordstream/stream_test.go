@@ -68,7 +68,7 @@ func TestAddedPartitionsReceiveRecordsFromWritersThatKnowThem(t *testing.T) {
 func TestSteeringMovesRecordsToHealthyPartitions(t *testing.T) {
 	t.Parallel()
 	s := newTestStream()
-	s.Steer(map[int][]RateMultiple{0: {{Span: span(10, 20), Multiple: 0.2}}})
+	s.AvoidStalls(map[int][]RateMultiple{0: {{Span: span(10, 20), Multiple: 0.2}}})
 	steering := &s.SteeredArrivals()[0]
 	stalled, _ := steering.ExtraRecords(0, span(0, 100))
 	half, _ := steering.ExtraRecords(1, span(0, 15))
@@ -81,4 +81,19 @@ func TestSteeringMovesRecordsToHealthyPartitions(t *testing.T) {
 	if terms != len(steering.Gains) {
 		t.Errorf("%d gains took %d terms", len(steering.Gains), terms)
 	}
+}
+
+// The stall and the preference overlap, so each alone would give the other partition all the moved records again.
+func TestOverlappingSteeringsKeepTheTotal(t *testing.T) {
+	t.Parallel()
+	s := newTestStream()
+	s.AvoidStalls(map[int][]RateMultiple{0: {{Span: span(10, 30), Multiple: 0.2}}})
+	s.Prefer(Preference{Span: span(20, 90), Weights: []float64{1, 3}})
+	for at, want := range map[int]float64{5: 0.5, 15: 0.9, 25: 0.9, 50: 0.75, 95: 0.5} {
+		checkRecords(t, "preferred share", s.SteeredFractionAt(1, seconds(at)), want)
+		checkRecords(t, "avoided share", s.SteeredFractionAt(0, seconds(at)), 1-want)
+	}
+	const moved = 100 * (20*0.4 + 60*0.25)
+	checkRecords(t, "gained", MovedRecords(s.SteeredArrivals(), 1, seconds(100)), moved)
+	checkRecords(t, "given up", MovedRecords(s.SteeredArrivals(), 0, seconds(100)), -moved)
 }

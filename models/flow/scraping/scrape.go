@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/brokerload"
 	"github.com/kafkasim/kafkasim/models/flow/load"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/kafka"
@@ -22,6 +23,7 @@ type Scraper struct {
 	Input
 	metrics                   scrape.Run
 	cumulativeRecordsByStream [][]float64 // for each record stream, the records written up to each scrape
+	steeredByStream           [][]recordstream.SteeredArrivals
 }
 
 // NewScraper returns a scraper for a pass that has not been simulated yet. Pass its ObserveGroup method to

@@ -31,6 +31,7 @@ func (s *Scraper) countRecordsAtScrapes() {
 			arrived[k] = s.Streams[i].RecordsBetween(0, s.scrapeTime(k))
 		}
 		s.cumulativeRecordsByStream = append(s.cumulativeRecordsByStream, arrived)
+		s.steeredByStream = append(s.steeredByStream, s.Streams[i].SteeredArrivals())
 	}
 }
 
@@ -123,7 +124,8 @@ func (s *Scraper) recordCountSeries(p int32, stalls func(*recordstream.Stream) [
 		})
 	}
 	// Use a fast path for one producer without stalls, as the series is read millions of times.
-	if len(streams) == 1 && len(stalled[0]) == 0 && s.Streams[streams[0]].Partitioning() == nil {
+	if len(streams) == 1 && len(stalled[0]) == 0 && s.Streams[streams[0]].Partitioning() == nil &&
+		len(s.Streams[streams[0]].Steerings()) == 0 {
 		share := shares[0]
 		arrived := s.cumulativeRecordsByStream[streams[0]]
 		return scrape.ComputedSeries(func(k int) float64 { return math.Floor(share * arrived[max(k, 0)]) })
@@ -139,6 +141,7 @@ func (s *Scraper) recordCountSeries(p int32, stalls func(*recordstream.Stream) [
 					until = x.From
 				}
 			}
+			total += recordstream.MovedRecords(s.steeredByStream[stream], number, until)
 			if until == s.scrapeTime(k) && s.Streams[stream].Partitioning() == nil {
 				total += shares[i] * s.cumulativeRecordsByStream[stream][k]
 			} else {

@@ -59,7 +59,7 @@ func (s *Stream) healthyInflow(records float64) float64 {
 				width -= l.width
 			}
 		}
-		if width < minLaneWidth || left/width <= healthy {
+		if width < MinLaneWidth || left/width <= healthy {
 			break
 		}
 		healthy = left / width

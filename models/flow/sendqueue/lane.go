@@ -22,6 +22,7 @@ type writeLane struct {
 	queued           float64       // number of records in the buffer
 	settled          float64       // number of queued records from which an adaptive partitioner diverts new ones
 	capacity, inflow float64       // records that can be accepted, and that enter the buffer, in the current step
+	accepted         float64       // records that the brokers accepted in the last step
 	// the causes of maxRate, of brokerDelay, and of capacity
 	rateCause, delayCause, capacityCause *breakdown.Cause
 	laneTimes
@@ -60,8 +61,8 @@ type laneTimes struct {
 
 // inherit takes over the records of an earlier lane, in proportion to the overlap of the two lanes.
 func (l *writeLane) inherit(old *writeLane) {
-	overlap := min(l.start+l.width, old.start+old.width) - max(l.start, old.start)
-	if overlap < minLaneWidth {
+	overlap := old.overlapWith(l.start, l.width)
+	if overlap < MinLaneWidth {
 		return
 	}
 	records := old.queued * overlap / old.width
@@ -69,6 +70,11 @@ func (l *writeLane) inherit(old *writeLane) {
 		l.laneTimes = old.laneTimes
 	}
 	l.queued += records
+}
+
+// overlapWith returns the width that the lane shares with a part of the stream.
+func (l *writeLane) overlapWith(start, width float64) float64 {
+	return max(0, min(l.start+l.width, start+width)-max(l.start, start))
 }
 
 // remainingAfter returns how many records are still queued after a step, and how many expire in it

@@ -64,9 +64,9 @@ func (q *Queue) updateLimits(extra []Limit, rebuild bool) (nextChange sim.Time) 
 	return nextChange
 }
 
-// minLaneWidth is the smallest fraction of a record stream that gets a lane of its own. It absorbs
+// MinLaneWidth is the smallest fraction of a record stream that gets a lane of its own. It absorbs
 // rounding errors in sums of fractions.
-const minLaneWidth = 1e-6
+const MinLaneWidth = 1e-6
 
 // rebuildLanes divides the stream into lanes at the edges of the limits. Each new lane takes over
 // the queued records of the old lanes that it overlaps.
@@ -84,7 +84,7 @@ func (s *Stream) rebuildLanes(limits []Limit) {
 	lanes := slices.Grow(s.spareLanes[:0], len(own))
 	start := 0.0
 	for _, end := range edges {
-		if end-start < minLaneWidth {
+		if end-start < MinLaneWidth {
 			continue
 		}
 		lane := writeLane{start: start, width: end - start, maxRate: math.Inf(1)}

@@ -123,8 +123,7 @@ func (q *Queue) AddStream(index int, s *recordstream.Stream) {
 	rules := clientrules.ProducerOf(q.spec.Client)
 	x := Stream{
 		index: index, producer: q.spec, rules: rules, offered: *s, lanes: []writeLane{{width: 1, maxRate: math.Inf(1)}},
-		isAdaptive: q.spec.Keys.Count == 0 && (q.spec.Config.AdaptivePartitioner ||
-			rules.Keyless == clientrules.StickyByBytes || q.spec.Partitioner != scenario.DefaultPartitioner),
+		isAdaptive:      clientrules.AvoidsSlowPartitions(q.spec),
 		recordsPerRound: q.recordsPerBatch * float64(s.PartitionCount()*q.spec.Instances),
 	}
 	x.delay.Cause = q.outcome.Cause

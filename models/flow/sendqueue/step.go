@@ -138,6 +138,7 @@ func (q *Queue) acceptRecords(s *Stream, step, created timespan.Span) float64 {
 		l := &s.lanes[i]
 		before := l.delay
 		accepted := q.advanceLane(s, l, step, created)
+		l.accepted = accepted
 		s.acceptedInStep += accepted
 		if !isMeasured {
 			continue

@@ -48,6 +48,20 @@ func (s *Stream) QueuedIn(start, width float64) float64 {
 	return part.queued
 }
 
+// AcceptedMultipleIn returns the multiple of an even share that a part of the stream had of the records that the
+// brokers accepted in the last step.
+func (s *Stream) AcceptedMultipleIn(start, width float64) float64 {
+	if s.acceptedInStep == 0 {
+		return 1
+	}
+	records := 0.0
+	for i := range s.lanes {
+		l := &s.lanes[i]
+		records += l.accepted * l.overlapWith(start, width) / l.width
+	}
+	return records / s.acceptedInStep / width
+}
+
 // Delay returns the stream's delay, or nil if no record was delayed.
 func (s *Stream) Delay() *recordstream.Delay {
 	if s.delay.DelayedRecords == 0 {

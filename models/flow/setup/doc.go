@@ -21,9 +21,9 @@
 // The stages change three parts of a Run.
 //
 // Streams start as a copy of the scenario's streams. Package faults adds the discovery of new partitions,
-// incidents steers records away from stalled partitions, producers sets the accepted rates and the periods with
-// dropped, rejected or rerouted records, standby reroutes records after a failover, and consumers sets the
-// streams that groups forward.
+// incidents steers records away from stalled and unhealthy partitions, degradation and overload steer them
+// away from slow ones, producers sets the accepted rates and the periods with dropped, rejected or rerouted records,
+// standby reroutes records after a failover, and consumers sets the streams that groups forward.
 //
 // Cluster holds the history of replicas, leaders and topics. Package faults records the changes of topics,
 // catchup the reassignments and incidents the interim leaders. It shows that history at one time, its cursor,

@@ -138,3 +138,9 @@ func (run *Run) MeanPartitionRate(topic int, at sim.Time) unit.Rate {
 	}
 	return unit.Rate(sum / float64(run.Spec.Topics[topic].Partitions))
 }
+
+// AvoidsUnderReplication reports whether a stream's partitioner prefers fully replicated partitions.
+func (run *Run) AvoidsUnderReplication(s *recordstream.Stream) bool {
+	p := &run.Spec.Producers[s.ProducerIndex]
+	return s.ForwardingGroupIndex == NoIndex && p.Keys.Count == 0 && p.Partitioner == scenario.AvoidUnderReplicated
+}

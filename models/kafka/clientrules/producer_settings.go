@@ -15,6 +15,12 @@ func FillsBatchPerPartition(p *scenario.Producer) bool {
 	return p.Keys.Count > 0 || ProducerOf(p.Client).Keyless.IsPerRecord()
 }
 
+// AvoidsSlowPartitions reports whether a producer's partitioner sends fewer records to partitions that respond slowly.
+func AvoidsSlowPartitions(p *scenario.Producer) bool {
+	return p.Keys.Count == 0 && (p.Partitioner != scenario.DefaultPartitioner || p.Config.AdaptivePartitioner ||
+		ProducerOf(p.Client).Keyless == StickyByBytes)
+}
+
 // GivesUpEarly reports whether a producer can fail a record before any delivery timeout, because it has used up its
 // retries or has found no leader.
 func GivesUpEarly(p *scenario.Producer) bool {
