@@ -23,7 +23,8 @@ consumers:
     topics: [events]
     processing: 0.2 ms # per record
     protocol: cooperative
-    autoscaler: {kind: target_tracking, metric: records_per_second, target: 3000/s, min: 24, max: 180}
+    # A consumer can process 5,000/s. It needs the headroom for the traffic that avoids a failed broker.
+    autoscaler: {kind: target_tracking, metric: records_per_second, target: 1600/s, min: 24, max: 180}
 faults: # Broker 1 is cut off from its followers, its ISRs shrink to itself, and then it crashes.
   - {at: 12 h, kind: partition, duration: 1 min,
      between: [[broker 1], [broker 2, broker 3, broker 5, broker 6, broker 8, broker 9]]}
