@@ -202,10 +202,15 @@ func (tp *topicProducer) produceStallTerm(spec *scenario.Spec) Term {
 			t.ReplicationFactor-1 < requiredReplicas || c.Quota.LimitsProducers() {
 			return unknownTerm(tp.Name)
 		}
-		in := append(failoverDelays(spec, t.Cluster),
-			DurationInput("client metadata refresh and backoff", 2*max(c.MetadataMinAge, c.RetryBackoffMax)),
+		in := append(
+			failoverDelays(spec, t.Cluster),
+			DurationInput(
+				"client metadata refresh and backoff",
+				2*max(c.MetadataMinAge, c.RetryBackoff, c.RetryBackoffMax),
+			),
 			DurationInput(tp.Vocabulary().Cite("linger.ms"), c.Linger),
-			DurationInput("produce request", maxProtocolStepTime))
+			DurationInput("produce request", maxProtocolStepTime),
+		)
 		in = append(in, tp.leaderSearchDelays()...)
 		if sum := sumInputs(in); sum > longest.Result {
 			longest = Term{
@@ -231,7 +236,9 @@ func (tp *topicProducer) leaderSearchDelays() []Input {
 		return []Input{DurationInput("two scans for unreachable leaders", 2*producer.ScanInterval), reconnect}
 	case rules.OnlyOnTimer: // The first refresh may go to the failed broker.
 		return []Input{DurationInput("two periodic metadata refreshes", 2*min(c.MetadataMaxAge, scenario.Forever/2))}
-	case rules.RefreshesAfterReconnect():
+	case rules.Reconnect == clientrules.BackOffPerFailure:
+		// If a refresh still names the failed leader, only the next failed connection attempt triggers another
+		// (NetworkClient.DefaultMetadataUpdater.handleServerDisconnect).
 		return []Input{reconnect}
 	}
 	return nil

@@ -144,7 +144,8 @@ func (c *setupComparison) topicLabel(t Pair) string {
 func (c *setupComparison) compareTopics(t Pair) {
 	was := &c.before.topics[t.OldIndex]
 	is := &c.after.topics[t.NewIndex]
-	deltas := diffGuarantees([]Guarantee{electionGuarantee(was)}, []Guarantee{electionGuarantee(is)})
+	deltas := diffGuarantees([]Guarantee{electionGuarantee(was, &c.before.clusters[was.clusterIndex])},
+		[]Guarantee{electionGuarantee(is, &c.after.clusters[is.clusterIndex])})
 	keepsLoad := c.after.topicMatchItems[t.NewIndex].peakRateOrMemberCount >=
 		c.before.topicMatchItems[t.OldIndex].peakRateOrMemberCount
 	old := &c.before.Spec.Topics[t.OldIndex]

@@ -24,7 +24,7 @@ func (rf *ReplicaFault) PreservesAcked(acks scenario.Acks, t *scenario.Topic, c 
 	case scenario.AcksNone:
 		return true
 	case scenario.AcksAll:
-		kept := !rf.DestroysData || (c.ELR && rf.StoppedReplicaCount < t.EffectiveMinISR())
+		kept := !rf.DestroysData || rf.StoppedReplicaCount < minElectableReplicas(c.ELR, t.EffectiveMinISR())
 		return hasSurvivor && kept && !(rf.IsCompound && t.Config.UncleanElection)
 	case scenario.AcksLeader:
 	}
@@ -32,6 +32,18 @@ func (rf *ReplicaFault) PreservesAcked(acks scenario.Acks, t *scenario.Topic, c 
 	// fenced and keeps leading.
 	unnoticed := rf.Kind == scenario.BrokerPause && KeepsSession(&c.Config, rf.RestartAt-rf.StartAt)
 	return hasSurvivor && !rf.IsCompound && (!rf.MayAffectLeader || unnoticed)
+}
+
+// minElectableReplicas returns the fewest replicas that a clean election may be left to choose from. The ISR can
+// shrink to the leader. Together with the eligible leader replicas, it keeps min.insync.replicas members until one
+// of them shuts down uncleanly.
+//
+// Source: KIP-966; kafka.md A.8 (PartitionChangeBuilder.maybePopulateTargetElr).
+func minElectableReplicas(hasELR bool, minISR int) int {
+	if hasELR {
+		return minISR
+	}
+	return 1
 }
 
 // KeepsSession reports whether a broker that sends no heartbeats for the given time is certain not

@@ -12,3 +12,6 @@ func Parse(tb testing.TB, source string, set ...string) *scenario.Spec {
 	tb.Helper()
 	return mustParse(tb, source, set...)
 }
+
+// Kinds lists the kinds of guarantees.
+var Kinds = allGuaranteeKinds

@@ -73,7 +73,7 @@ func listGuarantees(spec *scenario.Spec, rackNoun string) []Guarantee {
 	}
 	names = collapseNamesToWildcards(names, topics, wildcardLastNumber)
 	for i := range topics {
-		l.add("topic "+names[i], electionGuarantee(&topics[i]))
+		l.add("topic "+names[i], electionGuarantee(&topics[i], &clusters[topics[i].clusterIndex]))
 	}
 	l.addProducerGuarantees(spec, topics, names, clusters)
 	l.addGroupGuarantees(spec)

@@ -78,13 +78,13 @@ func (r *route) topicLoss(topic int) (out risk) {
 	for _, i := range r.writers[topic] {
 		writer := producerTraitsOf(r.writerOf(r.path.Steps[i]))
 		acked := ackedReplicasGuarantee(&writer, &traits)
-		onDisk := powerLossGuarantee(&acked, &traits, cluster)
+		onDisk := powerLossGuarantee(&writer, &traits, cluster)
 		out.protection = citing("an acknowledged record survives the loss of a broker", &acked)
 		out.addIf(acked.Level < 2, citing("a record may have only 1 replica", &acked))
 		out.addIf(acked.Level >= 2 && onDisk.Level < 2,
 			citing("a replica that has lost records may become leader", &onDisk))
 	}
-	election := electionGuarantee(&traits)
+	election := electionGuarantee(&traits, cluster)
 	out.addIf(election.Level == 0, citing("an out-of-sync replica may become leader", &election))
 	out.addIf(len(out.causes) == 0 && r.mayTruncateCommitted(topic),
 		"the scenario's faults may hit all in-sync replicas")

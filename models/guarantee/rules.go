@@ -25,7 +25,7 @@ func writeGuaranteesFor(p *producerTraits, t *topicTraits, c *clusterTraits) []G
 		return all // Omit the durability guarantees, because with acks=0 no record is acknowledged.
 	}
 	racks := rackLossGuarantee(&acked, t, c)
-	return append(all, withLastReplicaException(racks, racks.Level > 0, t, c), powerLossGuarantee(&acked, t, c))
+	return append(all, withLastReplicaException(racks, racks.Level > 0, t, c), powerLossGuarantee(p, t, c))
 }
 
 // withLastReplicaException adds the exception to a promise that records survive the loss of a replica.
@@ -39,7 +39,7 @@ func withLastReplicaException(g Guarantee, promisesSurvival bool, t *topicTraits
 	}
 	g.Unless = "it has the last in-sync replica"
 	if c.hasEligibleLeaderReplicas { // An unclean shutdown ends a replica's eligibility.
-		g.Unless = "all other replicas crash too"
+		g.Unless = "the other in-sync and eligible replicas crash too"
 	}
 	if t.uncleanElection {
 		g.Unless += " or an election is unclean"
@@ -173,40 +173,58 @@ func finishOutageGuarantee(g Guarantee, quorumTolerance int, noun string, c *clu
 	return g
 }
 
-// powerLossGuarantee returns the guarantee on whether one machine's memory may hold the only
-// replica of an acknowledged record. Kafka leaves flushing to the operating system unless
-// flush.messages is 1. Without eligible leader replicas (ELR), the last ISR member becomes leader
-// again after a power loss even if it lost records (level 1).
-//
-// Source: kafka.md A.9, A.11; KIP-966, "last replica standing".
-func powerLossGuarantee(acked *Guarantee, t *topicTraits, c *clusterTraits) Guarantee {
-	g := Guarantee{Kind: PowerLossSafety, Settings: acked.Settings}
-	const elr = "eligible_leader_replicas=%t"
+// powerLossGuarantee returns the guarantee on whether acknowledged records survive a power failure of the leader's
+// machine. Level 1 means that only eligible leader replicas are missing.
+func powerLossGuarantee(p *producerTraits, t *topicTraits, c *clusterTraits) Guarantee {
+	g := Guarantee{Kind: PowerLossSafety, Settings: ackedReplicasGuarantee(p, t).Settings}
 	switch {
-	case acked.Level > 0 && t.flushesEachRecord:
-		g.Level = 2
-		g.Settings = []string{"flush.messages=1"}
-	case acked.Level < 2:
+	case !survivesPowerLoss(p.acks, t, true):
 		g.Words = "a power failure may lose acknowledged records whose only replica is not yet flushed to disk"
+		if t.flushesEachRecord {
+			g.Words = "after a power failure, a follower that lacks acknowledged records may become leader"
+		}
 		return g
-	case !c.hasEligibleLeaderReplicas:
+	case !survivesPowerLoss(p.acks, t, c.hasEligibleLeaderReplicas):
 		g.Level = 1
-		g.Settings = []string{fmt.Sprintf(elr, false)}
+		g.Settings = []string{"eligible_leader_replicas=false"}
 		g.Words = "the last in-sync replica may lose its newest records in a power failure and still become leader"
 		return g
-	default:
-		g.Level = 2
-		g.Settings = append(slices.Clone(acked.Settings), fmt.Sprintf(elr, true))
 	}
+	g.Level = 2
 	g.Words = "acknowledged records survive a power failure on one machine"
+	if !t.flushesEachRecord {
+		g.Settings = append(g.Settings, "eligible_leader_replicas=true")
+		return withLastReplicaException(g, true, t, c)
+	}
+	g.Settings = []string{p.acksSetting(), "flush.messages=1"}
+	if t.uncleanElection && t.replicationFactor > 1 {
+		g.Unless = "an election is unclean"
+		g.Words += ", unless " + g.Unless
+	}
 	return g
 }
 
+// survivesPowerLoss applies the rule of the bounds to a leader that loses power. Kafka leaves flushing to the
+// operating system unless flush.messages is 1. Even then, the old leader truncates what its successor lacks.
+//
+// Source: kafka.md A.9, A.11.
+func survivesPowerLoss(acks scenario.Acks, t *topicTraits, hasELR bool) bool {
+	if t.replicationFactor == 1 { // A single replica has no successor.
+		return t.flushesEachRecord
+	}
+	fault := ReplicaFault{
+		Kind: scenario.MachineLoss, StoppedReplicaCount: 1, MayAffectLeader: true, DestroysData: !t.flushesEachRecord,
+	}
+	topic := scenario.Topic{ReplicationFactor: t.replicationFactor}
+	topic.Config.MinInsyncReplicas = t.minISR
+	return fault.PreservesAcked(acks, &topic, &scenario.Cluster{ELR: hasELR})
+}
+
 // electionGuarantee returns the guarantee on whether a broker that lacks committed records can
-// become leader when no in-sync replica is left.
+// become leader. Once all electable replicas have failed, Kafka elects the last leader again, whatever it has lost.
 //
 // Source: kafka.md A.8 (metadata/.../controller/PartitionChangeBuilder.java, electAnyLeader).
-func electionGuarantee(t *topicTraits) Guarantee {
+func electionGuarantee(t *topicTraits, c *clusterTraits) Guarantee {
 	g := Guarantee{
 		Kind: CleanElections, Settings: []string{fmt.Sprintf("unclean.leader.election.enable=%t", t.uncleanElection)},
 	}
@@ -215,8 +233,14 @@ func electionGuarantee(t *topicTraits) Guarantee {
 			"acknowledged records"
 		return g
 	}
+	electable := "in-sync"
+	if c.hasEligibleLeaderReplicas {
+		electable = "in-sync and eligible"
+	}
+	fewest := minElectableReplicas(c.hasEligibleLeaderReplicas, t.effectiveMinISR())
 	g.Level = 1
-	g.Words = "the elected leader has all committed records, unless every replica has crashed"
+	g.Unless = fmt.Sprintf("all %s replicas fail, which may be only %s", electable, format.Count(fewest, "broker"))
+	g.Words = "the elected leader has all committed records, unless " + g.Unless
 	return g
 }
 

@@ -52,24 +52,24 @@ func (g *Guarantee) Summary(rackNoun string) (promise string, holds bool) {
 		}
 		return fmt.Sprintf("%d %ss", g.Level, noun)
 	}
+	exception := ""
+	if g.Unless != "" {
+		exception = ", unless " + g.Unless
+	}
 	holds = g.Level > 0
 	switch g.Kind {
 	case "copies":
 		return fmt.Sprintf("each acknowledged record has %d replicas", max(2, g.Level)), g.Level > 1
 	case "racks.lost":
-		promise = "acknowledged records survive the loss of " + countOf(rackNoun)
-		if g.Unless != "" {
-			promise += ", unless " + g.Unless
-		}
-		return promise, holds
+		return "acknowledged records survive the loss of " + countOf(rackNoun) + exception, holds
 	case "brokers.away":
 		return "writes continue with " + countOf("broker") + " down", holds
 	case "racks.away":
 		return "writes continue with " + countOf(rackNoun) + " down", holds
 	case "on_disk":
-		return "acknowledged records survive a power failure on one machine", g.Level > 1
+		return "acknowledged records survive a power failure on one machine" + exception, g.Level > 1
 	case "clean_leaders":
-		return "leader elections are clean", holds
+		return "leader elections are clean" + exception, holds
 	case "no_duplicates":
 		return "retries create no duplicates", holds
 	case "in_order":

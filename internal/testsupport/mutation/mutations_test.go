@@ -14,6 +14,7 @@ type mutation struct {
 const (
 	batchTestPackage       = "./models/batch"
 	flowTestPackage        = "./models/agreement"
+	guaranteeTestPackage   = "./models/guarantee"
 	swarmTestPattern       = "TestSwarm$"
 	flowVsBatchTestPattern = "TestFlowModelAccuracy/"
 )
@@ -22,6 +23,27 @@ const (
 // machine test, or the swarm test with its invariants.
 func mutations() []mutation {
 	return []mutation{
+		{
+			description: "flushing is said to protect records with any acks",
+			file:        "models/guarantee/rules.go",
+			old:         "if t.replicationFactor == 1 {",
+			new:         "if t.replicationFactor == 1 || t.flushesEachRecord {",
+			pkg:         guaranteeTestPackage, testPattern: "TestNoRunContradictsGuarantee",
+		},
+		{
+			description: "elections are said to be clean until every replica has failed",
+			file:        "models/guarantee/rules.go",
+			old:         "fewest := minElectableReplicas(c.hasEligibleLeaderReplicas, t.effectiveMinISR())",
+			new:         "fewest := t.replicationFactor",
+			pkg:         guaranteeTestPackage, testPattern: "TestNoRunContradictsGuarantee",
+		},
+		{
+			description: "the bound on a stall omits the Java client's reconnect backoff",
+			file:        "models/guarantee/bounds.go",
+			old:         "case rules.Reconnect == clientrules.BackOffPerFailure:",
+			new:         "case rules.RefreshesAfterReconnect():",
+			pkg:         guaranteeTestPackage, testPattern: "TestNoStallExceedsItsBound",
+		},
 		{
 			description: "the high watermark is off by one",
 			file:        "models/kafka/replication/replication.go",
