@@ -72,12 +72,13 @@ func (s *session) runBounds(ctx context.Context, names []string, o *boundsOption
 			return err
 		}
 	}
-	report := bounds.Compute(specs[0])
+	var search *worstcase.Outcome
 	if o.faults > 0 {
-		if err := s.addWorstCases(ctx, &report, specs[0], o); err != nil {
+		if search, err = s.findWorstCases(ctx, specs[0], o); err != nil {
 			return err
 		}
 	}
+	report := bounds.Compute(specs[0], search)
 	if o.jsonPath == "-" {
 		err = s.printJSON(report)
 	} else {
@@ -90,21 +91,22 @@ func (s *session) runBounds(ctx context.Context, names []string, o *boundsOption
 	return err
 }
 
-func (s *session) addWorstCases(ctx context.Context, r *bounds.Report, spec *scenario.Spec, o *boundsOptions) error {
+func (s *session) findWorstCases(
+	ctx context.Context,
+	spec *scenario.Spec,
+	o *boundsOptions,
+) (*worstcase.Outcome, error) {
 	if o.folder != "" {
 		if err := makeOutputDir(o.folder); err != nil {
-			return err
+			return nil, err
 		}
 	}
-	return s.showLaterPhases(ctx, spec, false, func(ctx context.Context) error {
-		outcome, err := analyses.FindWorstCases(ctx, spec, worstcase.Options{Faults: o.faults})
-		if err != nil {
-			return wrapIfInterrupted(ctx, err)
-		}
-		r.WorstCases = outcome.Cases
-		r.WorstCaseBounds = outcome.Bounds
-		return nil
+	var outcome *worstcase.Outcome
+	err := s.showLaterPhases(ctx, spec, false, func(ctx context.Context) (err error) {
+		outcome, err = analyses.FindWorstCases(ctx, spec, worstcase.Options{Faults: o.faults})
+		return wrapIfInterrupted(ctx, err)
 	})
+	return outcome, err
 }
 
 // writeSequences saves the sequence of each loss under a name such as worst-2-acked.yaml.

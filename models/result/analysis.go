@@ -44,6 +44,7 @@ func (s *Set) SourceMetric(metric string) (*Metric, bool) {
 func (s *Set) ShareAnalysesOf(other *Set) {
 	s.Yearly = other.Yearly
 	s.WorstCases = other.WorstCases
+	s.WithoutELR = other.WithoutELR
 }
 
 // DescribeScope returns what the figures of s cover as the result of an analysis, such as "per year".

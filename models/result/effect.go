@@ -40,6 +40,8 @@ type FixEffect struct {
 	// acknowledged record.
 	IsProvenLossless bool            `json:"proven,omitempty"`
 	RemainingLosses  []RemainingLoss `json:"remaining,omitempty"`
+	// AssumesELR is true if the proof of no loss needs eligible leader replicas that the scenario does not state.
+	AssumesELR bool `json:"assumes_elr,omitempty"`
 	// FailsObjective is true if an objective still fails on a metric that this fix or an earlier
 	// fix was meant to improve.
 	FailsObjective bool `json:"fails_objective,omitempty"`

@@ -119,3 +119,30 @@ func (s *Set) DiffersInAcksAll(other *Set) bool {
 	}
 	return false
 }
+
+// DescribeAssumedELR states that the subjects need eligible leader replicas, and how to check a cluster for them. It
+// returns "" without subjects.
+func DescribeAssumedELR(subjects ...string) string {
+	if len(subjects) == 0 {
+		return ""
+	}
+	verb := " relies"
+	if len(subjects) > 1 {
+		verb = " rely"
+	}
+	return format.List(format.Abbreviate(subjects, 3, 2)) + verb +
+		" on eligible leader replicas, which an upgraded cluster may lack. " +
+		"Check with `kafka-features.sh --bootstrap-server HOST:9092 describe`, " +
+		"and set the cluster's `features.eligible_leader_replicas`"
+}
+
+// DescribeObjectivesAssumingELR is DescribeAssumedELR for the objectives with AssumesELR.
+func (s *Set) DescribeObjectivesAssumingELR() string {
+	var expressions []string
+	for i := range s.Objectives {
+		if o := &s.Objectives[i]; o.AssumesELR {
+			expressions = append(expressions, o.Expression)
+		}
+	}
+	return DescribeAssumedELR(expressions...)
+}

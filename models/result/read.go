@@ -91,6 +91,8 @@ type (
 		Continuation   *Continuation   `json:"open_at_end,omitzero"`
 		Evidence       *Evidence       `json:"evidence,omitempty"`
 
+		LossBoundAssumesELR bool `json:"loss_bound_assumes_elr,omitempty"`
+
 		Exact      []ExactWindow `json:"exact,omitzero"`
 		BatchCheck *BatchCheck   `json:"batch_check,omitempty"`
 
@@ -161,6 +163,7 @@ type (
 		Explanation   string  `json:"words"`
 		RunsNeeded    int     `json:"needs,omitempty"`
 		Caveat        string  `json:"caveat,omitempty"`
+		AssumesELR    bool    `json:"assumes_elr,omitempty"`
 		Withheld      string  `json:"withheld,omitempty"`
 		Basis         string  `json:"basis,omitempty"`
 	}
@@ -232,6 +235,7 @@ func (f *resultJSON) decodeResult(errs *decodeErrors) *Set {
 	s.Operator = f.decodeOperatorLog(errs)
 	s.Reassignment = f.Reassignment
 	s.CommitOutage = f.CommitOutage
+	s.LossBoundAssumesELR = f.LossBoundAssumesELR
 	s.Guarantees = f.Guarantees
 	for i, g := range s.Guarantees {
 		if g.Kind == "" || len(g.Subjects) == 0 || g.Level < 0 {
@@ -336,7 +340,7 @@ func (o *objectiveJSON) decode(errs *decodeErrors) ObjectiveResult {
 		Expression: o.Expression, Metric: o.Metric, Limit: limit, Verdict: v, Observed: float64(o.ObservedValue),
 		CI95: decodeInterval(o.CI95, location, errs), Unit: o.Unit, Words: o.Explanation,
 		Basis: basis, Needs: o.RunsNeeded, Caveat: o.Caveat,
-		Withheld: withheld,
+		Withheld: withheld, AssumesELR: o.AssumesELR,
 	}
 }
 

@@ -58,6 +58,11 @@ type Set struct {
 	WorstCases []WorstCase
 	// Continuation is nil unless it has been determined what happens after the end of the runs.
 	Continuation *Continuation
+	// WithoutELR has a few runs without the eligible leader replicas that the scenario assumes. It is nil unless they
+	// may decide an objective. JSON does not store it.
+	WithoutELR *Set
+	// LossBoundAssumesELR is true if loss.bound.acked is 0 only with those replicas.
+	LossBoundAssumesELR bool
 	// AddedRounds counts how often runs were added after a look at the result. JSON does not store it.
 	AddedRounds int
 	// Waits explains each lag, stall or latency that the headline or a failed objective refers to. The
@@ -251,6 +256,8 @@ type ObjectiveResult struct {
 	// total runs needed to turn an inconclusive verdict into pass or fail; 0 if no number is sure to suffice
 	Needs  int
 	Caveat string // why a real cluster may miss an objective that passed; usually empty
+	// AssumesELR is true if a pass or its proof needs eligible leader replicas that the scenario does not state.
+	AssumesELR bool
 	// Withheld is the Pass or Fail that the figures gave before a guess or an approximation made the
 	// verdict Inconclusive. It is NoData otherwise.
 	Withheld Verdict

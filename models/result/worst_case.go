@@ -61,6 +61,8 @@ type WorstLoss struct {
 	Found         float64 `json:"found"`
 	Bound         Figure  `json:"bound"` // holds for every sequence
 	NoBoundReason string  `json:"reason,omitempty"`
+	// BoundWithoutELR is 0 unless the bound is higher without eligible leader replicas that the scenario only assumes.
+	BoundWithoutELR float64 `json:"bound_without_elr,omitempty"`
 
 	// The following fields describe the sequence. They are empty if Found is 0.
 	Scenario             string           `json:"scenario,omitempty"`

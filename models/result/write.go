@@ -32,6 +32,7 @@ func (s *Set) toJSON() *resultJSON {
 		WorstCases:           s.WorstCases,
 		HardwareGuess:        s.HardwareGuess,
 		Omissions:            s.Omissions,
+		LossBoundAssumesELR:  s.LossBoundAssumesELR,
 		Continuation:         s.Continuation,
 		Waits:                s.Waits,
 		Exact:                s.Exact,
@@ -183,6 +184,7 @@ func (o *ObjectiveResult) toJSON() objectiveJSON {
 		Explanation:   o.Words,
 		RunsNeeded:    o.Needs,
 		Caveat:        o.Caveat,
+		AssumesELR:    o.AssumesELR,
 		Withheld:      withheld,
 		Basis:         verdictBasisNames[o.Basis],
 	}

@@ -23,7 +23,12 @@ type YearlyResult struct {
 	UncountedDuplicates []string // the exactly-once groups, whose duplicates are not counted
 	RateEffects         []RateEffect
 	Sample              IncidentSample // not stored
+	SavedByELR          SavedLoss      // what eligible leader replicas prevent; not stored
 }
+
+// A SavedLoss is an upper estimate per run of prevented incidents, and of their records.lost.acked and
+// records.truncated.
+type SavedLoss struct{ Incidents, Acked, Truncated float64 }
 
 // A BaselineLatency is the produce latency in seconds at mean load and without faults. It is 0 if
 // unknown.

@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/lossbound"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 func (s *search) summarize(ctx context.Context) *Outcome {
@@ -14,17 +15,19 @@ func (s *search) summarize(ctx context.Context) *Outcome {
 	for n := 1; n <= s.Faults; n++ {
 		w := result.WorstCase{Faults: n, FaultSeconds: s.limits.Duration.Seconds(), HasZoneLoss: s.limits.Zones}
 		s.countSequences(&w)
-		b := lossbound.ForAnyFaults(s.peak, lossbound.FaultBudget{
-			Faults: n, Duration: s.limits.Duration, Zones: s.limits.Zones,
-		})
-		bounds := [...]guarantee.Bound{
-			result.AckedLoss: b.Acked, result.Truncation: b.Truncated, result.TotalLoss: b.Total,
+		bounds := s.calculateBounds(s.peak, n)
+		withoutELR := bounds
+		if upgraded := guarantee.WithoutAssumedELR(s.peak); upgraded != nil {
+			withoutELR = s.calculateBounds(upgraded, n)
 		}
 		for m := range result.LossMeasureCount {
 			bounds[m].Metric = m.Metric()
 			loss := w.Loss(m)
 			*loss = s.describeWorst(ctx, m, n, outcome.Runs)
 			loss.Bound = result.Figure(math.Ceil(bounds[m].Value))
+			if withoutELR[m].Value > bounds[m].Value {
+				loss.BoundWithoutELR = math.Ceil(withoutELR[m].Value)
+			}
 			if !bounds[m].Known {
 				loss.Bound = result.UnknownFigure()
 				loss.NoBoundReason = bounds[m].None
@@ -34,6 +37,13 @@ func (s *search) summarize(ctx context.Context) *Outcome {
 		outcome.Bounds = bounds[:]
 	}
 	return outcome
+}
+
+func (s *search) calculateBounds(spec *scenario.Spec, faults int) [result.LossMeasureCount]guarantee.Bound {
+	b := lossbound.ForAnyFaults(spec, lossbound.FaultBudget{
+		Faults: faults, Duration: s.limits.Duration, Zones: s.limits.Zones,
+	})
+	return [...]guarantee.Bound{result.AckedLoss: b.Acked, result.Truncation: b.Truncated, result.TotalLoss: b.Total}
 }
 
 func (s *search) countSequences(w *result.WorstCase) {

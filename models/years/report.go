@@ -21,6 +21,7 @@ func (s *Study) Report() *result.YearlyResult {
 		Largest:   w.largestIncidentShare,
 	}
 	y.Covered, y.LeftOut = coverageOf(s.layout.spec)
+	y.SavedByELR = s.lossSavedByELR()
 	y.RateEffects = s.rateEffects()
 	y.UncountedDuplicates = exactlyOnceGroupNames(s.layout.spec)
 	if l := s.produceLatency; l != nil && l.Count() > 0 {

@@ -45,6 +45,8 @@ type Study struct {
 	incidentClasses         []incidentClass
 	singleFailureClassCount int // number of leading entries of incidentClasses that are single failures
 	replicaSetCount         int // number of distinct replica sets
+
+	sequencesSavedByELR float64 // per run; see countHarmfulWithoutELR
 }
 
 // An incidentClass is a group of similar incidents, with their frequency and some simulated

@@ -11,7 +11,9 @@ import (
 	"github.com/kafkasim/kafkasim/models/failures"
 	"github.com/kafkasim/kafkasim/models/flow"
 	"github.com/kafkasim/kafkasim/models/markov"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -46,12 +48,15 @@ type replicaSetOutage struct {
 	catchUpTime time.Duration // how long the replicas stay out of sync after their broker returns
 }
 
+const lostInSuccession = "all replicas lost in succession"
+
 // addAllReplicasLostIncidents estimates how often successive failures take down all replicas of some partition,
 // and simulates some of those sequences. A failure that takes down all replicas by itself counts as
 // a single failure.
 func (s *Study) addAllReplicasLostIncidents(ctx context.Context) error {
 	groups := s.layout.replicaSetsByRackSharing()
 	var harmful, harmless []replicaSetLossSequence
+	hasELR := !slices.ContainsFunc(s.layout.spec.Clusters, func(c scenario.Cluster) bool { return !c.ELR })
 	relativeError := 0.0
 	warning := ""
 	for _, sets := range groups {
@@ -78,19 +83,20 @@ func (s *Study) addAllReplicasLostIncidents(ctx context.Context) error {
 		for i, p := range paths {
 			p.LossesPerYear *= float64(len(sets)) * float64(s.layout.spec.Duration) / float64(markov.Year)
 			path := replicaSetLossSequence{p, sets[i%len(sets)], outages}
-			if s.layout.canLoseAckedRecords(&path) {
+			if s.layout.canLoseAckedRecords(&path, hasELR) {
 				harmful = append(harmful, path)
 			} else {
 				harmless = append(harmless, path)
 			}
 		}
 	}
+	s.sequencesSavedByELR = s.layout.countHarmfulWithoutELR(harmless)
 	for _, x := range []struct {
 		name, rngStreamName string
 		paths               []replicaSetLossSequence
 		cannotLoseAcked     bool
 	}{
-		{"all replicas lost in succession", "all copies, one by one", harmful, false},
+		{lostInSuccession, "all copies, one by one", harmful, false},
 		{"all replicas temporarily down", "all copies away for a while", harmless, true},
 	} {
 		if err := s.addLossSequenceIncidents(ctx, incidentClass{
@@ -105,6 +111,35 @@ func (s *Study) addAllReplicasLostIncidents(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// countHarmfulWithoutELR returns how many of the sequences per run could lose acknowledged records without eligible
+// leader replicas.
+func (l *clusterLayout) countHarmfulWithoutELR(paths []replicaSetLossSequence) (count float64) {
+	for i := range paths {
+		if l.canLoseAckedRecords(&paths[i], false) {
+			count += paths[i].LossesPerYear
+		}
+	}
+	return count
+}
+
+// lossSavedByELR estimates the loss that eligible leader replicas prevent. Without them, more sequences would count
+// among the harmful ones, with the same upper limit on the loss of each.
+func (s *Study) lossSavedByELR() result.SavedLoss {
+	recordsOf := func(metric string) float64 {
+		i := slices.IndexFunc(s.incidentClasses, func(k incidentClass) bool { return k.name == lostInSuccession })
+		if i < 0 { // Assume that a sequence loses every record.
+			return s.sequencesSavedByELR * s.metrics.faultFreeValueOf(metricname.RecordsAcked)
+		}
+		q := s.metrics.measureOfColumn(s.metrics.indexOf(metric))
+		return s.sequencesSavedByELR * s.impactPerIncident(&s.incidentClasses[i], q).high
+	}
+	return result.SavedLoss{
+		Incidents: s.sequencesSavedByELR,
+		Acked:     recordsOf(metricname.RecordsLostAcked),
+		Truncated: recordsOf(metricname.RecordsTruncated),
+	}
 }
 
 func (s *Study) addLossSequenceIncidents(ctx context.Context, k incidentClass, paths []replicaSetLossSequence) error {
@@ -154,7 +189,7 @@ const maxUnflushedTime = time.Minute
 // becomes leader when it returns. A loss therefore requires its disk or machine to lose data. If
 // min.insync.replicas is at least 2, the second-to-last replica also has all the records, and
 // becomes leader if it is an eligible leader replica (ELR).
-func (l *clusterLayout) canLoseAckedRecords(path *replicaSetLossSequence) bool {
+func (l *clusterLayout) canLoseAckedRecords(path *replicaSetLossSequence, hasELR bool) bool {
 	if !l.keepsAckedRecordsInCrashes() {
 		return true
 	}
@@ -162,7 +197,7 @@ func (l *clusterLayout) canLoseAckedRecords(path *replicaSetLossSequence) bool {
 	if !losesReplicaData(path.outages[last.OutageIndex].kind) {
 		return false
 	}
-	dependsOnLastReplica := slices.ContainsFunc(l.spec.Clusters, func(c scenario.Cluster) bool { return !c.ELR }) ||
+	dependsOnLastReplica := !hasELR ||
 		slices.ContainsFunc(l.spec.Topics, func(t scenario.Topic) bool { return t.Config.MinInsyncReplicas < 2 })
 	if dependsOnLastReplica || len(path.outages[last.OutageIndex].Replicas) > 1 || len(path.OverlappingOutages) < 2 {
 		return true

@@ -58,6 +58,7 @@ func Supported(spec *scenario.Spec, wanted []scenario.Analysis) []scenario.Analy
 // all objectives. After an error, the objectives of the unfinished analyses have no data.
 func Add(ctx context.Context, spec *scenario.Spec, set *result.Set, o Options) error {
 	defer objectives.Evaluate(set, spec)
+	set.LossBoundAssumesELR = objectives.IsLosslessByAssumedELR(set, spec, "")
 	if err := continuation.Add(ctx, spec, set, o.Model.Cache); err != nil {
 		return err
 	}
@@ -71,6 +72,9 @@ func Add(ctx context.Context, spec *scenario.Spec, set *result.Set, o Options) e
 	// A year on overloaded default hardware takes minutes to simulate, and describes no real cluster.
 	if o.OnlyOwnRuns || set.HardwareGuess != nil {
 		return nil
+	}
+	if err := addRunsWithoutELR(ctx, spec, set, &o); err != nil {
+		return err
 	}
 	var err error
 	if slices.Contains(spec.FurtherAnalyses(o.Requested...), scenario.OneYear) {

@@ -13,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/lossbound"
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/worstcase"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -39,8 +40,8 @@ type Report struct {
 	WorstCaseBounds []guarantee.Bound `json:"worst_case_bounds,omitempty"`
 }
 
-// Compute returns the report of upper bounds on the metrics of the scenario spec.
-func Compute(spec *scenario.Spec) Report {
+// Compute returns the report of upper bounds on the metrics of the scenario spec. search is nil without --faults.
+func Compute(spec *scenario.Spec, search *worstcase.Outcome) Report {
 	r := Report{
 		Scenario:                spec.Name,
 		SpecSHA256:              spec.SHA256,
@@ -51,6 +52,17 @@ func Compute(spec *scenario.Spec) Report {
 		BrokerTrafficAndStorage: plan.TrafficBounds(spec),
 		LagDrainBounds:          []guarantee.Bound{},
 	}
+	if search != nil {
+		r.WorstCases = search.Cases
+		r.WorstCaseBounds = search.Bounds
+	}
+	if metrics := r.metricsAssumingELR(spec); len(metrics) > 0 {
+		r.Assumptions = slices.Insert(
+			r.Assumptions,
+			0,
+			result.DescribeAssumedELR("The calculation for "+format.List(metrics))+".",
+		)
+	}
 	if note := spec.DescribeCompressionRatios(); note != "" {
 		r.Assumptions = append(r.Assumptions, note)
 	}
@@ -59,6 +71,26 @@ func Compute(spec *scenario.Spec) Report {
 			guarantee.UnknownBound(metricname.LagDrain+metricname.OfGroup(spec.Groups[i].Name), "s"))
 	}
 	return r
+}
+
+// metricsAssumingELR returns the metrics whose bounds are weaker without the eligible leader replicas that the
+// scenario only assumes.
+func (r *Report) metricsAssumingELR(spec *scenario.Spec) (metrics []string) {
+	upgraded := guarantee.WithoutAssumedELR(spec)
+	if upgraded == nil {
+		return nil
+	}
+	for i, weaker := range lossbound.ForScenario(upgraded) {
+		if b := &r.UpperBounds[i]; b.Known && (!weaker.Known || weaker.Value > b.Value) {
+			metrics = append(metrics, b.Metric)
+		}
+	}
+	for m := range result.LossMeasureCount {
+		if slices.ContainsFunc(r.WorstCases, func(w result.WorstCase) bool { return w.Loss(m).BoundWithoutELR > 0 }) {
+			metrics = append(metrics, m.Metric())
+		}
+	}
+	return metrics
 }
 
 // Text formats the report as text. Each upper bound is followed by the terms from which it is

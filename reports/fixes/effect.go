@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/wait"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/rerun"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -53,7 +54,12 @@ func (s *search) measureEffect(st *step, m rerun.Measure) *result.FixEffect {
 	if m.Metric != e.Metric {
 		e.Subject = m.Metric
 	}
-	if !e.IsProvenLossless {
+	if e.IsProvenLossless {
+		_, labels := result.SplitMetricName(m.Metric)
+		e.AssumesELR = slices.ContainsFunc(v.runs, func(run rerun.Run) bool {
+			return objectives.IsLosslessByAssumedELR(run.Set, v.spec, labels)
+		})
+	} else {
 		interval := s.predictionInterval(st, m)
 		e.PredictionInterval = [2]result.Figure{result.Figure(interval.Low), result.Figure(interval.High)}
 	}

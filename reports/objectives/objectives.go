@@ -85,6 +85,7 @@ func newJudge(whole *result.Set, spec *scenario.Spec, analysis scenario.Analysis
 	return func(o *scenario.Objective) result.ObjectiveResult {
 		verdict := ev.evaluate(o)
 		addLatencyCaveat(&verdict, o, set, spec)
+		verdict.AssumesELR = ev.needsAssumedELR(o, &verdict)
 		return verdict
 	}
 }

@@ -42,6 +42,7 @@ func newWorstCaseJudge(set *result.Set, spec *scenario.Spec, w *result.WorstCase
 		if r.Verdict == result.Pass && !satisfiesLimit(highest, o.Op, o.Value) {
 			r.Caveat = DescribeRealFigure(highest, "records")
 		}
+		r.AssumesELR = coverage.worstLossNeedsAssumedELR(o, &r, w)
 		return r
 	}
 }

@@ -29,6 +29,23 @@ func summarizeZoneLossAssumption(set *result.Set) []summaryLine {
 	}
 }
 
+// assumedELRSection has a line if a pass, or a proof that the summary shows, needs eligible leader replicas that the
+// scenario does not state.
+func assumedELRSection(set *result.Set) section {
+	assumesELR := func(f result.Fix) bool { return f.Effect != nil && f.Effect.AssumesELR }
+	text := set.DescribeObjectivesAssumingELR()
+	switch {
+	case text != "":
+	case set.LossBoundAssumesELR && (isDay(set) || len(set.Paths) > 0):
+		text = result.DescribeAssumedELR("the loss bound of 0")
+	case set.Cause != nil && slices.ContainsFunc(reportableFixes(set, set.Cause), assumesELR):
+		text = result.DescribeAssumedELR("the proof of the fix")
+	default:
+		return section{}
+	}
+	return section{blocks: []block{summaryList{{label: "Assumed", text: text}}}}
+}
+
 // summarizeLeaderImbalance returns a summary line if a cluster's busiest broker starts with far
 // more partition leaders than an even distribution would give it.
 func summarizeLeaderImbalance(set *result.Set) []summaryLine {

@@ -64,6 +64,7 @@ func resultReport(set *result.Set) *document {
 	}
 	d.sections = slices.Concat([]section{
 		{id: "objectives", title: "Objectives", blocks: []block{objectiveOutcomes(set.Objectives)}},
+		assumedELRSection(set),
 		exactSection(set),
 		replaySection(set),
 		WorstCaseSection(set.WorstCases),

@@ -22,6 +22,7 @@ func shortReport(set *result.Set) *document {
 	d.sections = []section{
 		{title: "Objectives", blocks: []block{shortObjectiveOutcomes(set)}},
 		{blocks: []block{buildSummary(set, shortCauseLineBuilders)}},
+		assumedELRSection(set),
 		exactSection(set),
 		worstPathSection(set),
 		warningSection(slices.Concat(diag.Texts(set.WarningsWithoutCaveats()), yearlyWarnings(set)), nil),

@@ -86,6 +86,9 @@ func describeFewestFaults(cases []result.WorstCase) string {
 	}
 	text := "No sequence of up to " + format.Count(last.Faults, "fault") +
 		" that was tried removes an acknowledged record from the log"
+	if last.Truncated.Bound == 0 && last.Truncated.BoundWithoutELR > 0 {
+		return text + ", and the bound rules it out if the cluster has eligible leader replicas."
+	}
 	if last.Truncated.Bound == 0 {
 		return text + ", and the bound rules it out."
 	}

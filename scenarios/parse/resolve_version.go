@@ -36,6 +36,8 @@ func (s *resolver) resolveVersion(c *scenario.Cluster, f *rawCluster) {
 		s.warnCaveat(needsNewerKafka, f.features.node.Position,
 			"eligible leader replicas need Kafka 4.0 or later, so they are off")
 	}
+	// A metadata.version does not state the feature, because an upgrade can raise it alone.
+	c.IsELRAssumed = c.ELR && !f.features.val.elrEnabled.valid && !f.features.val.elrFeatureLevel.valid
 }
 
 // isELREnabled reports whether a cluster has eligible leader replicas (KIP-966).

@@ -24,6 +24,8 @@ type Cluster struct {
 	ELR      bool          // whether the feature eligible.leader.replicas.version is 1
 	Config   BrokerConfig
 	Settings []Setting `json:",omitempty"` // broker settings as written, for real brokers; not hashed
+	// IsELRAssumed is true if ELR is on only because that is the default of a new cluster.
+	IsELRAssumed bool `json:"-"`
 	// Kafka settings that were converted to scenario keys or are not simulated
 	OtherSettings []Setting `json:"-"`
 	// number of entries at the end of Brokers that join during the run (add_brokers)

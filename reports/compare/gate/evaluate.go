@@ -94,6 +94,7 @@ func Evaluate(in *Input) (ScenarioReport, error) {
 	}
 	c.checkHardwareGuess(in)
 	c.checkObjectives(in)
+	c.noteAssumedELR(in)
 	c.checkAlerts(in)
 	switch {
 	case in.Baseline == nil, in.ComparisonScope == ScopeNone:
@@ -200,6 +201,13 @@ func (c *ScenarioReport) checkObjectives(in *Input) {
 			f.Severity = SeverityPreexisting
 		}
 		c.Findings = append(c.Findings, f)
+	}
+}
+
+// noteAssumedELR adds one notice for the passes that need eligible leader replicas that the scenario does not state.
+func (c *ScenarioReport) noteAssumedELR(in *Input) {
+	if note := in.Current.Set.DescribeObjectivesAssumingELR(); note != "" {
+		c.Findings = append(c.Findings, Finding{Severity: SeverityNotice, Message: note})
 	}
 }
 

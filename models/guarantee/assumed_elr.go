@@ -1,0 +1,29 @@
+package guarantee
+
+import (
+	"slices"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// WithoutAssumedELR returns a scenario without the eligible leader replicas that its file does not state, as on a
+// cluster that was upgraded. It returns nil if they protect no topic.
+func WithoutAssumedELR(spec *scenario.Spec) *scenario.Spec {
+	if !slices.ContainsFunc(spec.Topics, func(t scenario.Topic) bool { return HasAssumedELR(spec, &t) }) {
+		return nil
+	}
+	upgraded := *spec
+	upgraded.Clusters = slices.Clone(spec.Clusters)
+	for i := range upgraded.Clusters {
+		c := &upgraded.Clusters[i]
+		c.ELR = c.ELR && !c.IsELRAssumed
+		c.IsELRAssumed = false
+	}
+	return &upgraded
+}
+
+// HasAssumedELR reports whether a topic is protected by eligible leader replicas that the file does not state.
+func HasAssumedELR(spec *scenario.Spec, t *scenario.Topic) bool {
+	c := &spec.Clusters[t.Cluster]
+	return c.IsELRAssumed && minElectableReplicas(c.ELR, t.EffectiveMinISR()) > 1
+}

@@ -1,0 +1,93 @@
+package objectives
+
+import (
+	"math"
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/guarantee"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+)
+
+// needsAssumedELR reports whether a pass, or its proof, needs eligible leader replicas that the file does not state.
+func (ev *objectiveEvaluator) needsAssumedELR(o *scenario.Objective, r *result.ObjectiveResult) bool {
+	upgraded := guarantee.WithoutAssumedELR(ev.trafficCoverage.spec)
+	if upgraded == nil || r.Verdict != result.Pass {
+		return false
+	}
+	evaluateOn := func(set *result.Set) result.ObjectiveResult {
+		other := objectiveEvaluator{results: set, trafficCoverage: new(newTrafficCoverage(set, upgraded))}
+		return other.evaluate(o)
+	}
+	switch {
+	case r.Basis == result.ByProof:
+		return evaluateOn(ev.results).Basis != result.ByProof
+	case ev.results.Years != nil: // A second year would take too long.
+		name, labels := result.SplitMetricName(o.Metric)
+		worst := worstYearWithoutELR(ev.results, name, r)
+		return !math.IsNaN(worst) && !satisfiesLimit(worst, o.Op, o.Value) &&
+			ev.trafficCoverage.isProtectedByAssumedELR(parseMetricScope(labels))
+	case ev.results.WithoutELR != nil:
+		without := evaluateOn(ev.results.WithoutELR)
+		// Without a loss, the observed nines are only a lower bound, which is lower after fewer runs.
+		isLowerBound := without.Unit == "nines" && without.Observed == without.CI95.Low
+		return without.Verdict == result.Fail || (without.IsMissedByEstimate && !isLowerBound)
+	}
+	return false
+}
+
+// worstYearWithoutELR adds the loss that eligible leader replicas prevent to the worse end of a yearly figure's
+// interval. It returns NaN for a metric that does not count lost records.
+func worstYearWithoutELR(year *result.Set, metric string, r *result.ObjectiveResult) float64 {
+	saved := year.Years.SavedByELR
+	share := saved.Acked / year.MeanOrZero(metricname.RecordsAcked)
+	switch {
+	case saved.Incidents == 0:
+	case r.Unit == "nines":
+		return -math.Log10(math.Pow(10, -r.CI95.Low) + share)
+	case metric == metricname.DurabilityAcked, metric == metricname.DurabilityEndToEnd:
+		return r.CI95.Low - share
+	case metric == metricname.LossProbability:
+		return r.CI95.High + saved.Incidents
+	case metric == metricname.RecordsLostAcked:
+		return r.CI95.High + saved.Acked
+	case metric == metricname.RecordsTruncated:
+		return r.CI95.High + saved.Truncated
+	}
+	return math.NaN()
+}
+
+// worstLossNeedsAssumedELR is needsAssumedELR for an objective on the worst case.
+func (c *trafficCoverage) worstLossNeedsAssumedELR(
+	o *scenario.Objective,
+	r *result.ObjectiveResult,
+	w *result.WorstCase,
+) bool {
+	if r.Verdict != result.Pass {
+		return false
+	}
+	if r.Basis == result.ByProof {
+		bound := w.Loss(result.LossMeasureOf(o.Metric)).BoundWithoutELR
+		return bound > 0 && !satisfiesLimit(bound, o.Op, o.Value)
+	}
+	// It takes one fault to shrink an ISR, and another to destroy its last replica.
+	return w.Faults > 1 && c.isProtectedByAssumedELR(metricScope{})
+}
+
+// isProtectedByAssumedELR reports whether such replicas protect the acknowledged records of a producer in the scope.
+func (c *trafficCoverage) isProtectedByAssumedELR(scope metricScope) bool {
+	topics := c.topicsInScope(scope)
+	return slices.ContainsFunc(c.activeProducersInScope(scope), func(p *scenario.Producer) bool {
+		return p.Config.Acks == scenario.AcksAll && slices.ContainsFunc(p.TopicIndexes(), func(t int) bool {
+			return guarantee.HasAssumedELR(c.spec, &c.spec.Topics[t]) && slices.Contains(topics, t)
+		})
+	})
+}
+
+// IsLosslessByAssumedELR reports whether IsProvenLossless holds only with eligible leader replicas that the file does
+// not state.
+func IsLosslessByAssumedELR(set *result.Set, spec *scenario.Spec, labels string) bool {
+	upgraded := guarantee.WithoutAssumedELR(spec)
+	return upgraded != nil && !IsProvenLossless(set, upgraded, labels) && IsProvenLossless(set, spec, labels)
+}
