@@ -475,7 +475,7 @@ func (g *group) totalLag(now sim.Time) (all, visible float64) {
 		n := max(0, x.backlogWith(arrived)-x.baselineInFlightRecords)
 		all += n + x.neverVisibleRecords
 		if x.recordsVisibleAt > now || g.isReadableAt(p, now) {
-			n -= arrived
+			n = max(0, n-arrived) // Retention may have deleted the baseline's records from the backlog.
 		}
 		visible += n + g.share.ProcessedInOpenPolls(p)
 	}
