@@ -37,12 +37,31 @@ func (x *waitIndex) merge(list []wait.Wait, run int, waits []wait.Wait, decision
 			x.indexOf[key] = at
 		}
 		if !found || waits[i].Seconds > list[at].Seconds {
-			list[at] = waits[i]
+			list[at] = withWaitOfPeakLag(waits[i], waits)
 			x.decisions[at] = decisions
 			list[at].Run = run
 		}
 	}
 	return list
+}
+
+// withWaitOfPeakLag returns w, unless it is a longest delivery latency that package tally took from a group's peak
+// lag. The wait of that lag then explains it.
+func withWaitOfPeakLag(w wait.Wait, ofRun []wait.Wait) wait.Wait {
+	isPeakOf := func(w *wait.Wait, metric string) bool {
+		name, _ := SplitMetricName(w.Metric)
+		return name == metric && w.Statistic == wait.Max
+	}
+	if !isPeakOf(&w, metricname.DeliveryLatency) {
+		return w
+	}
+	for _, lag := range ofRun {
+		if isPeakOf(&lag, metricname.LagTime) && lag.Seconds == w.Seconds {
+			lag.Metric = w.Metric
+			return lag
+		}
+	}
+	return w
 }
 
 func (x *waitIndex) clone() waitIndex {
