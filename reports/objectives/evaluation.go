@@ -3,6 +3,7 @@ package objectives
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
@@ -37,11 +38,9 @@ func (ev *objectiveEvaluator) evaluateWithoutAggregate() objectiveOutcome {
 	case e.RunCount == 0:
 		return objectiveOutcome{reason: nothingObservedReason}
 	case exact:
-		return ev.evaluateCountInEveryRun(e, required)
-	case ev.areRunsIdentical(e):
-		return ev.evaluateIdenticalRuns(e)
+		return ev.evaluateValueInEveryRun(e, required)
 	}
-	return ev.evaluateByConfidenceInterval(e, 2)
+	return ev.evaluateMean()
 }
 
 // requiredExactCount returns the value that a count must have in every run, and whether the objective
@@ -67,10 +66,31 @@ func (ev *objectiveEvaluator) evaluateMean() objectiveOutcome {
 	switch {
 	case e.RunCount == 0:
 		return objectiveOutcome{reason: nothingObservedReason}
+	case ev.isPerfectionRefuted():
+		return ev.evaluateValueInEveryRun(e, ev.objective.Value)
 	case ev.areRunsIdentical(e):
 		return ev.evaluateIdenticalRuns(e)
 	}
 	return ev.evaluateByConfidenceInterval(e, 2)
+}
+
+// isPerfectionRefuted reports whether the objective requires a mean of 0, or a ratio of 100 %, and a run has another
+// value. No metric is negative and no ratio exceeds 1, so further runs cannot make up for it.
+func (ev *objectiveEvaluator) isPerfectionRefuted() bool {
+	o := ev.objective
+	requiresZero := o.Value == 0 && (o.Op == scenario.OpEqual || o.Op == scenario.OpLessEqual)
+	requiresAll := ev.metric.Kind == result.Ratio && o.Value == 1 &&
+		(o.Op == scenario.OpEqual || o.Op == scenario.OpGreaterEqual)
+	return (requiresZero || requiresAll) &&
+		slices.ContainsFunc(result.DropNaN(ev.meanOfEachRun()), func(v float64) bool { return v != o.Value })
+}
+
+// meanOfEachRun returns the metric's value in each run, or its mean if it is a distribution.
+func (ev *objectiveEvaluator) meanOfEachRun() []float64 {
+	if ev.metric.Kind == result.Distribution {
+		return ev.metric.PerRunValues("mean")
+	}
+	return ev.results.Values(ev.metric)
 }
 
 // areRunsIdentical reports whether all runs with an observation have the same value, so that the
@@ -79,11 +99,11 @@ func (ev *objectiveEvaluator) areRunsIdentical(e result.Estimate) bool {
 	return e.RunCount > 1 && e.CI95.Low == e.CI95.High
 }
 
-// evaluateCountInEveryRun evaluates a count that must have the required value in every run.
-func (ev *objectiveEvaluator) evaluateCountInEveryRun(e result.Estimate, required float64) objectiveOutcome {
+// evaluateValueInEveryRun evaluates a metric that must have the required value in every run.
+func (ev *objectiveEvaluator) evaluateValueInEveryRun(e result.Estimate, required float64) objectiveOutcome {
 	exceptions := 0
 	worst := -1
-	values := ev.results.Values(ev.metric)
+	values := ev.meanOfEachRun()
 	for i, v := range values {
 		if !math.IsNaN(v) && v != required {
 			exceptions++
@@ -143,7 +163,7 @@ func (ev *objectiveEvaluator) evaluateMaxOrMin(e result.Estimate, isMax bool) ob
 		return objectiveOutcome{reason: nothingObservedReason}
 	}
 	if required, exact := ev.requiredExactCount(); exact {
-		return ev.evaluateCountInEveryRun(e, required)
+		return ev.evaluateValueInEveryRun(e, required)
 	}
 	op := ev.objective.Op
 	limit := ev.objective.Value

@@ -8,6 +8,7 @@
 //   - A plain `count == value` must hold in every run, and so must any objective that allows a
 //     count to be only 0. A single exception fails it. It passes once the runs rule out that more
 //     than 1 in 10 differ (29 runs), and is inconclusive until then.
+//   - A single exception also fails any other mean that must be 0, and a ratio that must be 100 %.
 //   - If a calculated bound proves that a metric is 0, any number of runs is enough (proof.go).
 //   - A maximum or minimum that is already beyond the limit fails even if its interval straddles
 //     the limit, because further runs cannot undo it.

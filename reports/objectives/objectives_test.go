@@ -774,3 +774,25 @@ func TestYearlyLossDoesNotAskForMoreRuns(t *testing.T) {
 	words.add("no loss in 20 years", &got)
 	words.checkGolden(t)
 }
+
+func TestOneViolationRefutesZero(t *testing.T) {
+	t.Parallel()
+	const metric = "under_min_isr.time"
+	once := runsWithValues(metric, 0, 17, 0)
+	isZero := objectiveWithoutAggregate(metric, opEqual, 0)
+	runVerdictCases(t, []verdictCase{
+		{"one of three runs", isZero, once, result.Fail, 0},
+		{"the only run", isZero, runsWithValues(metric, 17), result.Fail, 0},
+		{"two equal runs", isZero, identicalRuns(metric, 2, 17), result.Fail, 0},
+		{
+			"a mean of at most 0",
+			aggregateObjective(scenario.AggregateMean, metric, opLessEqual, 0),
+			once,
+			result.Fail,
+			0,
+		},
+		{"a probability of 0", probabilityObjective(metric, opGreater, 0, opEqual, 0), once, result.Fail, 0},
+		{"no violation", isZero, identicalRuns(metric, 6, 0), result.Pass, 0},
+		{"a limit above 0", objectiveWithoutAggregate(metric, opLessEqual, 1), once, result.Inconclusive, someRuns},
+	})
+}
