@@ -27,8 +27,23 @@ type clusterLayout struct {
 
 func newClusterLayout(spec *scenario.Spec) clusterLayout {
 	return clusterLayout{
-		spec: spec, loadCyclePeriod: loadPeriod(spec), partitionShareCache: new(workload.PartitionFractionCache),
+		spec: withoutOperators(
+			spec,
+		),
+		loadCyclePeriod:     loadPeriod(spec),
+		partitionShareCache: new(workload.PartitionFractionCache),
 	}
+}
+
+// withoutOperators returns a copy of spec without operators. A year has no rolling restarts for them to pace, and the
+// model rejects those that replace brokers. Leaders then move back on Kafka's own schedule.
+func withoutOperators(spec *scenario.Spec) *scenario.Spec {
+	plain := *spec
+	plain.Clusters = slices.Clone(spec.Clusters)
+	for i := range plain.Clusters {
+		plain.Clusters[i].Operator = nil
+	}
+	return &plain
 }
 
 // inspectedPlacementCount is the length of replicaPlacementsByRun, which is searched for exposed topics.

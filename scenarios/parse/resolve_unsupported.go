@@ -71,9 +71,6 @@ func (s *resolver) collectUnsupported() {
 	}
 	for i := range s.spec.Clusters {
 		s.checkFullLogsSupport(i)
-		if s.spec.Clusters[i].Operator != nil {
-			s.excludeYearlyModel(s.rawClusterAt(i).val.operator.node, "an operator")
-		}
 	}
 	slices.SortStableFunc(s.spec.Unsupported, compareByPosition)
 }
