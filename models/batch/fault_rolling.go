@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -91,6 +92,7 @@ func (inj *injector) advanceBrokerRollingRestart(
 		if inj.net.processes[b].paused || inj.net.brokers[b].state != brokerRunning {
 			break // Wait for the next broker to recover, because it is paused or not running.
 		}
+		inj.warnOfEarlyStop(f, a.affectedNodes[:s.nextNodeIndex], b)
 		s.currentNode = a.affectedNodes[s.nextNodeIndex]
 		s.nextNodeIndex++
 		inj.cluster.trackBrokerFailure(now, s.currentNode)
@@ -109,6 +111,31 @@ func (inj *injector) advanceBrokerRollingRestart(
 		return f.Pause
 	}
 	return pollInterval
+}
+
+// warnOfEarlyStop warns if the next broker of a rolling restart has a partition in which a restarted broker is not in
+// sync yet.
+func (inj *injector) warnOfEarlyStop(f *scenario.Fault, restarted []nodeID, next nodeID) {
+	for p, replicas := range inj.cluster.replicaAssignments {
+		state := &inj.cluster.controlPlane.committedPartitionStates[p]
+		hasNext := false
+		isCatchingUp := false
+		for i, id := range replicas {
+			r := kafka.ReplicaIndex(i)
+			if state.AbsentReplicas.Has(r) || state.AddingReplicas.Has(r) {
+				continue
+			}
+			broker := nodeID(id) - 1
+			hasNext = hasNext || broker == next
+			isCatchingUp = isCatchingUp || (!state.ISR.Has(r) && slices.Contains(restarted, broker))
+		}
+		if hasNext && isCatchingUp {
+			for _, w := range inj.topology.spec.EarlyStopWarnings(f) {
+				inj.addWarning(w)
+			}
+			return
+		}
+	}
 }
 
 // isHeldDownByFault reports whether a fault other than a rolling restart has stopped a node and has not

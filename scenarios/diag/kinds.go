@@ -30,6 +30,7 @@ const (
 	NoValidOffset         Kind = "no_valid_offset"
 	FlushIneffective      Kind = "flush_ineffective"
 	ValidatorMissedErrors Kind = "validator_missed_errors"
+	RestartDoesNotWait    Kind = "restart_does_not_wait" // the parser raises it if there is no pause
 )
 
 // Kinds of warnings about activities that had not finished when a run ended.

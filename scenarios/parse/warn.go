@@ -50,6 +50,7 @@ func (s *resolver) collectWarnings() {
 	}
 	for i := range s.spec.Faults {
 		s.warnAboutSlowRollingRestart(&s.spec.Faults[i], s.file.faults.val[i].node.Position)
+		s.warnAboutRestartWithoutWaiting(&s.spec.Faults[i], s.file.faults.val[i].node.Position)
 		s.warnAboutExpiredOffsets(&s.spec.Faults[i], s.file.faults.val[i].node.Position)
 		s.warnAboutGroupSwitch(i, s.file.faults.val[i].node.Position)
 		s.warnAboutConfigChangeDuration(&s.spec.Faults[i], s.file.faults.val[i].node.Position)
@@ -91,6 +92,14 @@ func (s *resolver) warnCaveat(kind diag.Kind, pos position, format string, args 
 	s.warn(kind, pos, format, args...)
 	for i := range s.spec.Warnings[before:] {
 		s.spec.Warnings[before+i].Doubt = true
+	}
+}
+
+// warnAboutRestartWithoutWaiting warns about a rolling restart of brokers that has neither an operator nor a pause. The
+// models warn about a pause that is too short.
+func (s *resolver) warnAboutRestartWithoutWaiting(f *scenario.Fault, pos position) {
+	if s.spec.RestartsReplicasWithoutWaiting(f) {
+		s.warn(diag.RestartDoesNotWait, pos, "the rolling restart"+scenario.EarlyStopProblem)
 	}
 }
 

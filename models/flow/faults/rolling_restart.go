@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/flow/topology"
 	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -104,6 +105,36 @@ func (st *Stage) appendRestartsUntil(all []BrokerFault, until sim.Time) []Broker
 		st.pendingRestarts[i] = steps
 	}
 	return all
+}
+
+// EarlyStopWarnings returns a warning for each rolling restart without an operator that stops a broker while an earlier
+// one catches up in one of its partitions. It requires the catch-up times.
+func (st *Stage) EarlyStopWarnings() (warnings []diag.Warning) {
+	for i := range st.Spec.Faults {
+		f := &st.Spec.Faults[i]
+		if f.Kind == scenario.RollingRestart && !st.Spec.IsOperatorRestart(f) && st.hasEarlyStop(f) {
+			warnings = append(warnings, st.Spec.EarlyStopWarnings(f)...)
+		}
+	}
+	return warnings
+}
+
+func (st *Stage) hasEarlyStop(f *scenario.Fault) bool {
+	steps := slices.DeleteFunc(slices.Clone(st.brokerFaults), func(b BrokerFault) bool {
+		return b.ScenarioFault != f || len(b.Brokers) == 0
+	})
+	for i := range steps {
+		earlier := &steps[i]
+		runsAt := nextRunningTime(&st.Cluster, steps[i:i+1], earlier.Brokers[0], earlier.At)
+		for _, c := range earlier.PartitionCatchUps {
+			for k := i + 1; k < len(steps) && steps[k].At.Sub(runsAt) < c.Duration; k++ {
+				if steps[k].AffectsAnyBroker(st.Cluster.Replicas(c.Partition)) {
+					return true
+				}
+			}
+		}
+	}
+	return false
 }
 
 // nextRunningTime returns the first time from at on at which a broker has started and is not paused.
