@@ -319,6 +319,9 @@ func (c *cluster) updateAvailability(now sim.Time, p kafka.PartitionID) {
 	if v.UnderReplicated {
 		c.metrics.activity.hasNewUnderReplication = true
 	}
+	if v.UnderMinISR {
+		c.partitionMeter.onUnderMinISR(now, p)
+	}
 	c.traceOutage(now, p)
 	v.underMinISRPeriod.startOrEnd(now, v.UnderMinISR, c.topology.clusterOfPartition(p).maxFollowerLag())
 }

@@ -31,8 +31,9 @@ type PartitionImpact struct {
 
 	Leaderless, UnderReplicated, UnderMinISR, Unavailable time.Duration
 
-	FirstISRShrinkAt time.Duration // when the ISR first shrank, or 0 if it never did
-	FailoverTime     time.Duration // time from the first leader's failure to the next election, or 0
+	FirstISRShrinkAt   time.Duration // when the ISR first shrank, or 0 if it never did
+	FirstUnderMinISRAt time.Duration // when the ISR first fell below min.insync.replicas, or 0 if it never did
+	FailoverTime       time.Duration // time from the first leader's failure to the next election, or 0
 
 	// numbers of the partition's records with each of these outcomes
 	LostAcked, Truncated, FailedButWritten, Duplicated int64
@@ -137,7 +138,7 @@ type partitionChangeStats struct {
 	writeStalls                                                                  []Interval
 	stallPhases                                                                  []WaitPhase
 	hasOnlyShortStall                                                            bool
-	failoverTime, firstISRShrinkAt                                               time.Duration
+	failoverTime, firstISRShrinkAt, firstUnderMinISRAt                           time.Duration
 	cleanElections, preferredElections, uncleanElections, isrShrinks, isrExpands int64
 }
 
@@ -177,6 +178,13 @@ func FaultBoundaryTimes(faults []scenario.Fault) []time.Duration {
 func (m *partitionMeter) onFailover(p kafka.PartitionID, after time.Duration) {
 	if m != nil && m.changeStatsByPartition[p].failoverTime == 0 {
 		m.changeStatsByPartition[p].failoverTime = after
+	}
+}
+
+// onUnderMinISR records when a partition is first below min.insync.replicas.
+func (m *partitionMeter) onUnderMinISR(now sim.Time, p kafka.PartitionID) {
+	if m != nil && m.changeStatsByPartition[p].firstUnderMinISRAt == 0 {
+		m.changeStatsByPartition[p].firstUnderMinISRAt = max(0, timeSinceScenarioStart(now))
 	}
 }
 
@@ -473,6 +481,7 @@ func (m *partitionMeter) partitionImpacts(w *world) []PartitionImpact {
 			PartitionNumber:    at.numberInTopic,
 			FailoverTime:       c.failoverTime,
 			FirstISRShrinkAt:   c.firstISRShrinkAt,
+			FirstUnderMinISRAt: c.firstUnderMinISRAt,
 			WriteStalls:        c.writeStalls,
 			Leaderless:         v.leaderlessTime,
 			UnderReplicated:    v.underReplicatedTime,

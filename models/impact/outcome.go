@@ -203,8 +203,14 @@ func (o *Outcome) includeUnhealthyTimes(p *batch.PartitionImpact, t *compressedT
 		}
 	}
 	include(&o.LeaderlessTime, &o.LeaderlessDelay, p.Leaderless, isLeaderless)
-	include(&o.UnderMinISRTime, &o.UnderMinISRDelay, p.UnderMinISR, isUnderMinISR)
 	include(&o.UnavailableTime, &o.UnavailableDelay, p.Unavailable, isUnavailable)
+	if own := t.stateDuration(p, p.UnderMinISR, isUnderMinISR); own > o.UnderMinISRTime {
+		o.UnderMinISRTime = own
+		o.UnderMinISRDelay = t.stateDelay(p, isUnderMinISR)
+		if !slices.ContainsFunc(p.StatesAtFaultBoundaries, isUnderMinISR) { // stateDelay misses such a brief period.
+			o.UnderMinISRDelay = t.toIncidentTime(max(0, p.FirstUnderMinISRAt-t.warmup))
+		}
+	}
 	o.UnderReplicatedTime = max(o.UnderReplicatedTime, t.stateDuration(p, p.UnderReplicated, isUnderReplicated))
 }
 
@@ -301,7 +307,6 @@ func (o *Outcome) durationFields() []*time.Duration {
 		&o.UnderMinISRTime,
 		&o.UnavailableTime,
 		&o.LeaderlessDelay,
-		&o.UnderMinISRDelay,
 		&o.UnavailableDelay,
 		&o.ISRShrinkDelay,
 		&o.FailoverTime,
@@ -336,6 +341,10 @@ func (o *Outcome) eventCountFields() []*float64 {
 // interpolate moves each value of o by the given fraction towards its value in to, the outcome of
 // the same incident at another record rate.
 func (o *Outcome) interpolate(to *Outcome, fraction float64) {
+	// The two samples may fall below the minimum at different faults, and nothing happens in between.
+	if o.UnderMinISRTime == 0 || (fraction >= 0.5 && to.UnderMinISRTime > 0) {
+		o.UnderMinISRDelay = to.UnderMinISRDelay
+	}
 	others := to.durationFields()
 	for i, d := range o.durationFields() {
 		interpolateDuration(d, *others[i], fraction)

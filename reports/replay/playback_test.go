@@ -264,3 +264,22 @@ faults: [{at: 22 h, kind: zone_loss, target: zone b, duration: 1 min}]`), "flow"
 	checkEvent(t, s, "Zone b was lost", outage, outage)
 	checkEvent(t, s, "fell below min.insync.replicas", outage, outage+30_000)
 }
+
+func TestISRFallsBelowItsMinimumOnlyWhenTwoBrokersAreOut(t *testing.T) {
+	t.Parallel()
+	effort.SkipIfShort(t)
+	set := recordPlayback(t, parseScenario(t, `
+scenario: roll-does-not-wait
+duration: 2 h
+cluster: {brokers: 3, controllers: 3, zones: [a, b, c], hardware: m7g.large, config: {min.insync.replicas: 2}}
+topics: [{name: orders, partitions: 12, replication_factor: 3}]
+producers: [{name: shop, topic: orders, rate: 2000/s, record_size: 1 KiB, config: {acks: all}}]
+faults: [{at: 1 h, kind: rolling_restart, duration: 2 min}]
+`), "flow")
+	// A step takes 128 s with the shutdown and the startup.
+	const secondStop, thirdStop, handover = 3_728_000, 3_856_000, 1000
+	flag := set.Replay.Main.Partitions[0].BelowMinISR
+	if flag.At(3_600_000+handover) != 0 || flag.At(secondStop+handover)+flag.At(thirdStop+handover) == 0 {
+		t.Errorf("the ISR is below its minimum at %v, want the second or third stop", flag)
+	}
+}
