@@ -72,6 +72,22 @@ func highestValues(set *result.Set, name string, peaks result.GridCounts) []floa
 	return values
 }
 
+// sumOfSmallestGroupSizes returns a lower bound on the consumers in all runs, or +Inf if no size was measured.
+func sumOfSmallestGroupSizes(set *result.Set) float64 {
+	sum := 0.0
+	isMeasured := false
+	for _, members := range set.LabelledMetrics(metricname.ConsumersMembers) {
+		if fewest := set.EstimateMin(&members); fewest.RunCount > 0 {
+			sum += fewest.Value
+			isMeasured = true
+		}
+	}
+	if !isMeasured {
+		return math.Inf(1)
+	}
+	return sum
+}
+
 func consumersPanel(set *result.Set) dayPanel {
 	total := highestValues(set, metricname.ConsumersMembers, set.Activity.Consumers)
 	if len(set.Activity.Consumers) == 0 {
@@ -82,8 +98,10 @@ func consumersPanel(set *result.Set) dayPanel {
 		}
 	}
 	underLoad := total[:min(len(total), max(1, set.Grid.PointAtOrAfter(set.About.Duration)))]
-	note := format.WholeNumber(slices.Max(total))
-	if least := slices.Min(underLoad); least < slices.Max(total) {
+	// The chart shows samples of the highest run, so the extremes come from the metrics.
+	most := max(slices.Max(total), set.MaxOrZero(metricname.ConsumersMembers))
+	note := format.WholeNumber(most)
+	if least := min(slices.Min(underLoad), sumOfSmallestGroupSizes(set)); least < most {
 		note = format.WholeNumber(least) + " to " + note
 	}
 	if groups := len(set.LabelledMetrics(metricname.ConsumersMembers)); groups > 1 {

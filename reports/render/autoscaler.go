@@ -51,8 +51,10 @@ const maxAutoscalersInSummary = 3
 func summarizeAutoscalers(set *result.Set) []summaryLine {
 	groups := autoscaledGroups(set)
 	whichRun := ""
+	allRuns := ""
 	if set.Replications > 1 { // Only the first run's decisions are stored.
 		whichRun = " in the first run"
+		allRuns = " over all runs"
 	}
 	if len(groups) > maxAutoscalersInSummary {
 		changes := 0
@@ -73,14 +75,14 @@ func summarizeAutoscalers(set *result.Set) []summaryLine {
 		if changes == 0 {
 			all = append(all, summaryLine{
 				label: "Scaling",
-				text:  fmt.Sprintf("%s stayed at %s", group, decisions[0].DescribeGroupSize(decisions[0].To)),
+				text:  fmt.Sprintf("%s stayed at %s", group, decisions[0].DescribeGroupSize(decisions[0].To)+whichRun),
 			})
 			continue
 		}
-		least, most := groupSizeRange(decisions)
+		least, most := groupSizeRange(set, decisions)
 		all = append(all, summaryLine{label: "Scaling", text: fmt.Sprintf("%s was resized %s, between %s and %s",
 			group, format.Times(changes)+whichRun, format.Number(float64(least)),
-			decisions[0].DescribeGroupSize(most))})
+			decisions[0].DescribeGroupSize(most)+allRuns)})
 		if n := set.MeanOrZero(metricname.Rebalances); n > 0 && n < 0.9*float64(changes) {
 			all[len(all)-1].text += ". Changes in quick succession can share a rebalance"
 		}
@@ -88,13 +90,22 @@ func summarizeAutoscalers(set *result.Set) []summaryLine {
 	return all
 }
 
-// groupSizeRange returns the smallest and largest size in the decisions for one group. There must be at least one.
-func groupSizeRange(decisions []result.Decision) (least, most int) {
+// groupSizeRange returns the smallest and largest number of pods of one group in all runs. decisions are the group's in
+// the first run, and must not be empty.
+func groupSizeRange(set *result.Set, decisions []result.Decision) (least, most int) {
 	least, most = decisions[0].From, decisions[0].From
 	for i := range decisions {
 		least, most = min(least, decisions[i].To), max(most, decisions[i].To)
 	}
-	return least, most
+	members, found := set.Metric(metricname.ConsumersMembers + metricname.OfGroup(decisions[0].Group))
+	if !found {
+		return least, most
+	}
+	perPod := max(1, decisions[0].Concurrency)
+	if fewest := set.EstimateMin(members); fewest.RunCount > 0 {
+		least = min(least, int(fewest.Value)/perPod)
+	}
+	return least, max(most, int(set.MaxOrZero(members.Name))/perPod)
 }
 
 // autoscalerSection returns a collapsed section for each autoscaled group, with the autoscaler's

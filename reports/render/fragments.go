@@ -41,6 +41,8 @@ func leadWithOutcome(v verdict, set, previous *result.Set) verdict {
 		headline := "No records are lost."
 		if slices.ContainsFunc(findings, func(f finding) bool { return f.isAboutLoss }) { // A loss is still possible.
 			headline = "No records are lost in " + format.Count(set.Replications, "run") + "."
+		} else if losesRecordsInFurtherAnalysis(set) {
+			headline = losslessRunsSentence
 		}
 		sentences = append([]string{headline}, findingSentences(findings)...)
 	}

@@ -178,9 +178,7 @@ func describeConsumerActivity(set *result.Set) string {
 		parts = append(parts, format.RoundedQuantity(nodes/time.Hour.Seconds(), "")+" node-hours")
 	}
 	if len(autoscaledGroups(set)) == 1 && len(set.LabelledMetrics(metricname.ConsumersTime)) <= 1 {
-		least, most := groupSizeRange(set.Decisions)
-		// The decisions are those of the first run, and another run may have grown further.
-		most = max(most, int(set.MaxOrZero(metricname.ConsumersMembers))/max(1, set.Decisions[0].Concurrency))
+		least, most := groupSizeRange(set, set.Decisions)
 		size := set.Decisions[0].DescribeGroupSize(most)
 		if least < most {
 			size = format.Int(least) + " to " + size

@@ -279,6 +279,9 @@ func describeFindings(set *result.Set, findings []finding) ([]string, style) {
 		findings = slices.Concat(findings[caveat:caveat+1], findings[:caveat], findings[caveat+1:])
 		return sentencesAfterHeadline("The cluster survives "+survived+", but "+findings[0].clause,
 			findings), findings[0].style
+	case survived != "" && losesRecordsInFurtherAnalysis(set):
+		return append([]string{"The cluster survives " + survived + " without loss" + otherFailuresClause},
+			findingSentences(findings)...), styleSuccess
 	case survived != "":
 		return append([]string{"The cluster survives " + survived + ", and no records are lost."},
 			findingSentences(findings)...), styleSuccess
@@ -289,10 +292,28 @@ func describeFindings(set *result.Set, findings []finding) ([]string, style) {
 		return []string{"All requests are answered."}, styleSuccess
 	case set.MeanOrZero(metricname.RecordsGenerated) == 0:
 		return []string{"No records were produced."}, styleWarning
+	case losesRecordsInFurtherAnalysis(set):
+		return []string{losslessRunsSentence}, styleSuccess
 	case set.MaxOrZero(metricname.LagTime) > 0:
 		return []string{"No records are lost, and consumers keep up."}, styleSuccess
 	}
 	return []string{"No records are lost."}, styleSuccess
+}
+
+// These replace the statement that no records are lost if losesRecordsInFurtherAnalysis holds.
+const (
+	otherFailuresClause  = ", but other failures can lose records."
+	losslessRunsSentence = "These runs lose nothing" + otherFailuresClause
+)
+
+// losesRecordsInFurtherAnalysis reports whether the year or a worst case beside a result loses records.
+func losesRecordsInFurtherAnalysis(set *result.Set) bool {
+	if set.Yearly != nil && lostFraction(set.Yearly) > 0 {
+		return true
+	}
+	return slices.ContainsFunc(set.WorstCases, func(w result.WorstCase) bool {
+		return max(w.Acked.Found, w.Truncated.Found, w.Total.Found) > 0
+	})
 }
 
 // findingSentences returns a sentence for each of the first two findings that are not minor. A
