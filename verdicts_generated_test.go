@@ -107,6 +107,7 @@ func TestVerdictsOfGeneratedScenarios(t *testing.T) {
 			}
 			options := kafkasim.Options{Plane: model, Cache: new(models.Cache)}
 			set := runWith(t, path, options)
+			checkAgreesWithItself(t, set)
 			options.SkipCause = true
 			for _, fix := range fixesOf(set) {
 				if len(fix.Effect.MetObjectives) > 0 {

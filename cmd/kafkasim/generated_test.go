@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -17,11 +18,13 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/consistency"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/generate"
 	"github.com/kafkasim/kafkasim/internal/testsupport/shrink"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/plan"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/alerts"
 	"github.com/kafkasim/kafkasim/reports/analyses"
 	"github.com/kafkasim/kafkasim/reports/capacity/planning"
@@ -267,7 +270,7 @@ var (
 
 // runInSubprocess runs a kafkasim command on a scenario in a separate process. It returns an error
 // unless the command produces a result within the resource limits and without a badly formatted
-// number.
+// number or a contradiction.
 func runInSubprocess(t *testing.T, files []scenario.File, text string, args ...string) (output string, err error) {
 	t.Helper()
 	// The limit on address space stops a runaway process before the machine runs out of memory.
@@ -306,6 +309,16 @@ func runInSubprocess(t *testing.T, files []scenario.File, text string, args ...s
 		return output, fmt.Errorf("the output contains %q", misprint.FindString(output))
 	case slices.Contains(args, "out.json") && (readErr != nil || !json.Valid(written)):
 		return output, errors.New("the JSON file is missing or not valid")
+	case args[0] == "run" && readErr == nil:
+		return output, checkAgreesWithItself(written, output)
 	}
 	return output, nil
+}
+
+func checkAgreesWithItself(resultJSON []byte, output string) error {
+	set, err := result.Read(bytes.NewReader(resultJSON))
+	if err != nil {
+		return err
+	}
+	return errors.Join(consistency.Check(set), consistency.CheckGroupSizes(set, output))
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
+	"github.com/kafkasim/kafkasim/internal/testsupport/consistency"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/shrink"
 	"github.com/kafkasim/kafkasim/models"
@@ -153,9 +154,13 @@ func (g generatedScenarioRunner) simulate(overrides ...string) (*result.Set, err
 	if err != nil {
 		return nil, err
 	}
-	return models.Simulate(context.Background(), spec, models.Options{
+	set, err := models.Simulate(context.Background(), spec, models.Options{
 		Plane: g.modelName, Workers: runtime.GOMAXPROCS(0), Cache: g.cache,
 	})
+	if err != nil {
+		return nil, err
+	}
+	return set, consistency.Check(set)
 }
 
 // A propertyViolation is one way in which a scenario breaks a property.

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/consistency"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/ordinary"
 	"github.com/kafkasim/kafkasim/internal/testsupport/survey"
@@ -150,6 +151,9 @@ func (s *study) simulate(
 	set, err := models.Simulate(s.t.Context(), spec, options)
 	if err != nil {
 		s.t.Fatalf("%s model: %v\n%s", model, err, s.YAML)
+	}
+	if err := consistency.Check(set); err != nil {
+		s.t.Errorf("%s model: %v\n%s", model, err, s.YAML)
 	}
 	return set
 }
