@@ -196,6 +196,24 @@ func (st *Stage) fillBrokerSeries(series []result.Series) {
 		}
 	}
 	st.addExtraLoadToSeries(series)
+	st.clampTrafficSeries(series)
+}
+
+// clampTrafficSeries raises negative traffic to 0. The extra load is negative while replicas fall behind, and its mean
+// over a step can outweigh the regular traffic at the end of that step, as when the load ends.
+func (st *Stage) clampTrafficSeries(series []result.Series) {
+	layout := &st.SeriesLayout
+	for b := range layout.BrokerCount() {
+		for _, index := range []int{
+			layout.BrokerSeriesIndex(b, tally.SeriesNetworkIn),
+			layout.BrokerSeriesIndex(b, tally.SeriesNetworkOut),
+			layout.BrokerSeriesIndex(b, tally.SeriesDiskWrite),
+		} {
+			for k, v := range series[index].Values {
+				series[index].Values[k] = max(0, v)
+			}
+		}
+	}
 }
 
 // fillDeliveredSeries fills in the rate at which records are processed by the slowest group that
