@@ -29,8 +29,8 @@ func (s *Study) SetExpectedValues(set *result.Set) {
 		case metricname.RecordsDelivered:
 			lost := s.expectedPerRun(s.metrics.totalLostRecordsMeasure(labels))
 			total := s.metrics.faultFreeValueOf(metricname.RecordsGenerated + labels)
-			m.Mean = total - lost.mean
-			m.CI95 = result.Interval{Low: total - lost.high, High: total - lost.low}
+			m.Mean = max(0, total-lost.mean)
+			m.CI95 = result.Interval{Low: max(0, total-lost.high), High: max(0, total-lost.low)}
 		default:
 			s.setExpectedMetricValue(m)
 		}
