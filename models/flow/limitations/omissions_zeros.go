@@ -198,7 +198,9 @@ func (s scopeQuery) clusterZeroRules(allMetrics []string) []zeroRule {
 // chance. All runs draw from the same few samples of the pause, so any number of runs without a
 // loss proves little.
 func (s scopeQuery) mayWriteToPausedLeader() bool {
-	return s.HasFaultOfKind(scenario.BrokerPause) &&
+	mayHaveSuccessor := s.HasReplicaMoves() ||
+		s.hasTopic(func(t *scenario.Topic) bool { return t.ReplicationFactor > 1 })
+	return mayHaveSuccessor && s.HasFaultOfKind(scenario.BrokerPause) &&
 		s.hasProducer(func(p *scenario.Producer) bool { return p.Config.Acks == scenario.AcksLeader })
 }
 

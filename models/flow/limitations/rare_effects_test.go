@@ -36,3 +36,16 @@ func TestSamplesOfAPauseDoNotRuleOutLossWithAcks1(t *testing.T) {
 		}
 	}
 }
+
+func TestPausedLeaderWithoutFollowersLosesNothing(t *testing.T) {
+	t.Parallel()
+	spec := hourWithFault(t, "broker_pause, target: broker 1", "producers.p.client", "aiokafka")
+	for i := range spec.Topics {
+		spec.Topics[i].ReplicationFactor = 1
+	}
+	for _, o := range Omissions(spec, false) {
+		if slices.Contains(o.Metrics, metricname.RecordsLostAcked) {
+			t.Errorf("the loss is withheld: %s", o.Reason)
+		}
+	}
+}
