@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -76,7 +77,7 @@ func (s *Sampler) writeProfile(topic int) (p profile) {
 	t.Partitions = 0
 	t.Assignment = nil
 	t.Settings = nil
-	t.Config = WithoutLogCleanup(t.Config)
+	t.Config = WithoutUnusedSettings(WithoutLogCleanup(t.Config), clients.distinctProducerConfigs...)
 	p.addSettings(&t, clients.isForwardedTo)
 	for _, x := range clients.distinctProducerConfigs {
 		c := &x.Config
@@ -95,6 +96,23 @@ func (s *Sampler) writeProfile(topic int) (p profile) {
 		p.addSettings(&x)
 	}
 	return p
+}
+
+// WithoutUnusedSettings returns a topic's settings in a form for comparison. Topics then do not differ in the details
+// of a feature that is off, or in a size limit that no request of their producers can reach.
+func WithoutUnusedSettings(c scenario.TopicConfig, producers ...scenario.Producer) scenario.TopicConfig {
+	if !c.IsCompacted() {
+		c.Compaction = kafkaconfig.CompactionConfig{Policy: c.Compaction.Policy}
+	}
+	if !c.Tiered.Enabled {
+		c.Tiered = kafkaconfig.TopicTieredConfig{}
+	}
+	if !slices.ContainsFunc(producers, func(p scenario.Producer) bool {
+		return max(p.Config.MaxRequestSize, p.Config.BatchSize) > c.MaxMessageBytes
+	}) {
+		c.MaxMessageBytes = scenario.Unbounded
+	}
+	return c
 }
 
 // topicProfiles adds the consumers and the load to the profile of a topic's writes. members is the size of its largest

@@ -47,6 +47,21 @@ func TestUnusualTopicsAndBusyGroupsRepresentThemselves(t *testing.T) {
 	}
 }
 
+func TestUnusedSettingsDoNotSeparateTopics(t *testing.T) {
+	t.Parallel()
+	spec := mustParse(t, large.DistinctTopicsScenario(50, 100))
+	settingsOf := func() string { return NewSampler(spec, Options{}).writeProfile(0).settings }
+	usual := settingsOf()
+	spec.Topics[0].Config.MaxMessageBytes = 100 * unit.MiB
+	if settingsOf() != usual {
+		t.Error("a limit above max.request.size needs its own sample")
+	}
+	spec.Topics[0].Config.MaxMessageBytes = 12 * unit.KiB
+	if settingsOf() == usual {
+		t.Error("a limit below batch.size shares the usual sample")
+	}
+}
+
 func TestSmallScenarioSamplesEachTopic(t *testing.T) {
 	t.Parallel()
 	r := NewSampler(mustParse(t, large.DistinctTopicsScenario(40, 100)), Options{}).representatives

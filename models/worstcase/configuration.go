@@ -61,8 +61,9 @@ func findConfigurations(peak *scenario.Spec, limits scenario.WorstCaseLimits) (a
 	byKey := map[configurationKey]*configuration{}
 	for _, s := range findStreams(peak) {
 		t, p := &peak.Topics[s.topicIndex], &s.writer
+		settings := impact.WithoutUnusedSettings(withoutSlowCleanup(t.Config, limits.Duration), *p)
 		key := configurationKey{
-			t.Cluster, t.ReplicationFactor, withoutSlowCleanup(t.Config, limits.Duration), p.Config, p.Client,
+			t.Cluster, t.ReplicationFactor, settings, p.Config, p.Client,
 			p.ClientVersion, p.Partitioner, p.Keys.Count > 0, p.HasOutbox, readers[s.topicIndex] != nil,
 		}
 		if byKey[key] == nil {
