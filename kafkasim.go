@@ -74,7 +74,7 @@ type Options struct {
 // outage or backlog may be open at the end, it continues one run to find out whether that ends.
 //
 // If an objective has the label period=year, Run also simulates a year of random faults, and stores it
-// in the result's Yearly field.
+// in the result's Yearly field. If the yearly model does not support the scenario, that objective has no data.
 //
 // The spec must come from [Load] and must not be modified. Pass overrides to Load instead.
 //
@@ -85,11 +85,6 @@ func Run(ctx context.Context, spec *scenario.Spec, o Options) (*result.Set, erro
 		return nil, errors.New("the scenario is nil or was not parsed; read one with Load")
 	}
 	o = o.withDefaults()
-	if !o.SkipAnalyses {
-		if err := analyses.Check(spec, o.Analyses...); err != nil {
-			return nil, err
-		}
-	}
 	*o.Replayer = replay.Replayer{Spec: spec, ModelName: o.Plane, IncidentCache: o.Cache, SkipSearch: o.SkipSearch}
 	set, err := simulateUntilPrecisionReached(ctx, o.Simulator.WithAlerts(o.Alerts), spec, models.Options{
 		Plane: o.Plane, Workers: o.Workers, Version: Version, Progress: o.Progress,

@@ -17,7 +17,6 @@ import (
 	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/reports/analyses"
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
 	"github.com/kafkasim/kafkasim/reports/compare/gate/checker"
 	"github.com/kafkasim/kafkasim/reports/render"
@@ -258,7 +257,7 @@ func (s *session) checkerOptions(o *checkOptions) *checker.Options {
 
 // simulateForCheck runs a simulation with a progress display, and gives its errors their exit codes.
 func (s *session) simulateForCheck(ctx context.Context, run checker.Simulation, o *checkOptions) (*result.Set, error) {
-	if err := checkOwnRunsSupport([]*scenario.Spec{run.Spec}, run.ModelName); err != nil {
+	if err := checkModelSupport([]*scenario.Spec{run.Spec}, run.ModelName); err != nil {
 		return nil, err
 	}
 	limited, cancel := context.WithDeadline(ctx, run.Deadline)
@@ -276,8 +275,6 @@ func (s *session) simulateForCheck(ctx context.Context, run checker.Simulation, 
 	switch {
 	case ctx.Err() != nil:
 		return nil, &exitError{exitInterrupted, errors.New("interrupted")}
-	case errors.Is(err, analyses.ErrUnsupported):
-		return nil, &exitError{exitInvalidInput, err}
 	case err != nil && !errors.Is(err, context.DeadlineExceeded):
 		return nil, fmt.Errorf("%s: %w", run.DisplayName, err)
 	}

@@ -281,24 +281,15 @@ func (s *session) simulateComparisonInput(ctx context.Context, side *comparisonI
 	return wrapIfInterrupted(ctx, replayer.FindRootCause(ctx)) // Find the root cause, because the HTML report shows it.
 }
 
-// checkModelSupport returns an error if the given model cannot simulate one of the specs, or if one of
-// their further analyses cannot run.
+// checkModelSupport returns an error if the given model cannot simulate one of the specs, or if an analysis that
+// a flag requests cannot run.
 func checkModelSupport(specs []*scenario.Spec, model string, requested ...scenario.Analysis) error {
-	if err := checkOwnRunsSupport(specs, model); err != nil {
-		return err
-	}
 	for _, spec := range specs {
-		if err := analyses.Check(spec, requested...); err != nil {
-			return &exitError{exitInvalidInput, err}
+		_, err := models.ChooseModel(spec, model)
+		if err == nil && len(requested) > 0 {
+			err = analyses.Check(spec, requested...)
 		}
-	}
-	return nil
-}
-
-// checkOwnRunsSupport is like checkModelSupport for commands that run no further analysis.
-func checkOwnRunsSupport(specs []*scenario.Spec, model string) error {
-	for _, spec := range specs {
-		if _, err := models.ChooseModel(spec, model); err != nil {
+		if err != nil {
 			return &exitError{exitInvalidInput, err}
 		}
 	}

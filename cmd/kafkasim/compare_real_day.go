@@ -121,7 +121,7 @@ func (s *session) readSimulatedInput(name string, o *compareOptions) (comparison
 	sides := []comparisonInput{simulated}
 	specs, err := s.parseComparisonInputs(sides)
 	if err == nil {
-		err = checkOwnRunsSupport(specs, o.modelName)
+		err = checkModelSupport(specs, o.modelName)
 	}
 	return sides[0], err
 }

@@ -100,11 +100,8 @@ func (s *session) runValidate(names, overrides []string, asJSON bool) error {
 		t.overrides = changes
 		spec, problems := t.parse()
 		var warnings []scenario.Problem
-		if spec != nil {
-			warnings = slices.Clone(spec.Warnings)
-			slices.SortStableFunc(warnings, compareLikelyMistakesFirst)
-		}
 		if len(problems) == 0 {
+			warnings = warningsOf(spec)
 			problems = problemsPreventingRun(spec)
 		}
 		v := validationResult{
@@ -180,13 +177,20 @@ func wrapProblemMessages(text string, width int) string {
 	return out.String()
 }
 
+// warningsOf returns the warnings about a scenario, the likely mistakes first.
+func warningsOf(spec *scenario.Spec) []scenario.Problem {
+	warnings := slices.Clone(spec.Warnings)
+	if err := analyses.Check(spec); err != nil {
+		warnings = append(warnings, scenario.Problem{Kind: "year_not_simulated", Message: err.Error(), Doubt: true})
+	}
+	slices.SortStableFunc(warnings, compareLikelyMistakesFirst)
+	return warnings
+}
+
 // problemsPreventingRun returns the reason why `kafkasim run` would reject a scenario that parses
 // without errors: no model supports it, or its alert rules cannot be loaded.
 func problemsPreventingRun(spec *scenario.Spec) []scenario.Problem {
 	_, err := models.ChooseModel(spec, modelname.Auto)
-	if err == nil {
-		err = analyses.Check(spec)
-	}
 	if err == nil && len(spec.Alerts) > 0 {
 		_, err = alerts.Load(spec, modelname.Auto)
 	}

@@ -80,7 +80,7 @@ func (s *session) readSavedMeasurements(names []string, o *verifyOptions) (*veri
 		saved[spec.Name] = sets[i]
 	}
 	in := &verifyInputs{specs: specs, smallCopies: smallCopies, savedMeasurements: saved}
-	return in, checkOwnRunsSupport(specs, modelname.Auto)
+	return in, checkModelSupport(specs, modelname.Auto)
 }
 
 // readSavedMeasurement reads a scenario's saved measurement, and returns it with the form of t that

@@ -43,6 +43,7 @@ func (s *Set) SourceMetric(metric string) (*Metric, bool) {
 // ShareAnalysesOf gives s the further analyses of another result of the same scenario.
 func (s *Set) ShareAnalysesOf(other *Set) {
 	s.Yearly = other.Yearly
+	s.WhyNoYear = other.WhyNoYear
 	s.WorstCases = other.WorstCases
 	s.WithoutELR = other.WithoutELR
 }

@@ -6,7 +6,6 @@ package analyses
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -35,16 +34,13 @@ type Options struct {
 	Replayer *replay.Replayer
 }
 
-// ErrUnsupported is wrapped by the errors of Check.
-var ErrUnsupported = errors.New("cannot simulate")
-
 // Check returns an error if a further analysis of the scenario cannot run.
 func Check(spec *scenario.Spec, requested ...scenario.Analysis) error {
 	if !slices.Contains(spec.FurtherAnalyses(requested...), scenario.OneYear) {
 		return nil
 	}
 	if _, err := models.ChooseModel(spec.ForAnalysis(scenario.OneYear), modelname.Yearly); err != nil {
-		return fmt.Errorf("%w the year for period=year or --nines: %w", ErrUnsupported, err)
+		return fmt.Errorf("cannot simulate the year: %w", err)
 	}
 	return nil
 }
@@ -55,7 +51,8 @@ func Supported(spec *scenario.Spec, wanted []scenario.Analysis) []scenario.Analy
 }
 
 // Add follows what is open at the end of the runs, runs the further analyses, stores their results in set, and evaluates
-// all objectives. After an error, the objectives of the unfinished analyses have no data.
+// all objectives. After an error, the objectives of the unfinished analyses have no data. Neither have those
+// of a year that cannot be simulated, which is not an error.
 func Add(ctx context.Context, spec *scenario.Spec, set *result.Set, o Options) error {
 	defer objectives.Evaluate(set, spec)
 	set.LossBoundAssumesELR = objectives.IsLosslessByAssumedELR(set, spec, "")
@@ -77,7 +74,9 @@ func Add(ctx context.Context, spec *scenario.Spec, set *result.Set, o Options) e
 		return err
 	}
 	var err error
-	if slices.Contains(spec.FurtherAnalyses(o.Requested...), scenario.OneYear) {
+	if rejection := Check(spec, o.Requested...); rejection != nil {
+		set.WhyNoYear = rejection.Error()
+	} else if slices.Contains(spec.FurtherAnalyses(o.Requested...), scenario.OneYear) {
 		set.Yearly, err = simulateYear(ctx, spec.ForAnalysis(scenario.OneYear), &o)
 	}
 	if faults := spec.SearchedFaults(o.Requested...); faults > 0 && err == nil {

@@ -17,6 +17,8 @@ func describeMissingAnalysis(set *result.Set, analysis scenario.Analysis) string
 	switch {
 	case set.Origin == result.Measured:
 		return "a " + noun + " cannot be measured; kafkasim run simulates it"
+	case analysis == scenario.OneYear && set.WhyNoYear != "":
+		return set.WhyNoYear
 	case set.HardwareGuess != nil:
 		return "the " + noun +
 			" was not simulated, because the default hardware is the bottleneck; name your hardware first"

@@ -70,7 +70,9 @@ func (in *Input) IsUnfinished() bool {
 
 // lacksAnalysis reports whether an analysis that the objectives need was started but has no result.
 func (r *ScenarioResult) lacksAnalysis() bool {
-	isMissing := func(a scenario.Analysis) bool { return r.Set.OfAnalysis(a) == nil }
+	isMissing := func(a scenario.Analysis) bool {
+		return r.Set.OfAnalysis(a) == nil && (a != scenario.OneYear || r.Set.WhyNoYear == "")
+	}
 	return r.Set.HardwareGuess == nil && slices.ContainsFunc(r.Spec.FurtherAnalyses(), isMissing)
 }
 
