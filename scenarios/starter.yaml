@@ -54,3 +54,6 @@ objectives:
   - records.lost.acked == 0       # in every run
   - max(produce.stall) < 30 s
   - max(lag.time) < 1 min         # `kafkasim metrics` lists all metrics
+  # The nines of a year and the worst two faults take longer to simulate:
+  # - durability.acked.nines{period=year} >= 4
+  # - loss.worst.acked{faults=2} == 0

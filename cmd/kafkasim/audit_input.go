@@ -39,7 +39,12 @@ func (s *session) auditInputFromFiles(
 		in.isMSK = first.Draft.Cluster.Format == inventory.FormatMSK
 	}
 	if o.scenarioPath != "" {
-		d, err := firstScenario(project, o.scenarioPath)
+		if err := checkHasScenario(project.Targets[0]); err != nil {
+			return nil, err
+		}
+		d, err := project.Generate(project.Targets[0], func(path string) string {
+			return pathRelativeToScenario(o.scenarioPath, path)
+		})
 		if err != nil {
 			return nil, err
 		}

@@ -126,6 +126,7 @@ func commandStubs() []commandStub {
 			"TestRealYourCluster does that to a cluster, which wrote this",
 			"cp docs/your-cluster/mine.yaml mine.yaml",
 		},
+		{`^bin/kafkasim (init --from path/to/repository|run) my-cluster.yaml$`, "init_day.txtar does it", ""},
 		{`^bin/kafkasim init --from-cluster .* --prometheus `, "TestInitFromPrometheus does it", ""},
 		{
 			`^go install -C kafkasim ./cmd/kafkasim$`,

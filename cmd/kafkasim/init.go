@@ -41,7 +41,10 @@ func (s *session) initCommand() *cobra.Command {
 			"With --from-cluster, connect to a running cluster and describe its brokers, controllers, settings, " +
 			"topics and consumer groups. The cluster is not modified. For TLS or SASL, pass the " +
 			"client.properties that you use with Kafka's own tools to --command-config.\n\n" +
-			"Produce rates are left for you to fill in. To measure them instead, use --look, which samples the " +
+			"Both write a day with a broker crash at the peak, and objectives on the nines per year, the worst " +
+			"case and the lag.\n\n" +
+			"The produce rates of a running cluster are left for you to fill in. " +
+			"To measure them instead, use --look, which samples the " +
 			"log end offsets twice, or --prometheus, which imports a day or more of traffic, lag and consumer counts.",
 		Example: "  kafkasim init mine.yaml && kafkasim run mine.yaml\n" +
 			"  kafkasim init --from server.properties mine.yaml\n" +

@@ -157,7 +157,7 @@ func (s *session) scenarioFromCluster(ctx context.Context, flags *fromClusterFla
 	for _, text := range cluster.MetricHistoryWarnings {
 		s.logf("warning: %s", text)
 	}
-	text, err := cluster.ScenarioYAML()
+	text, err := cluster.DayYAML()
 	if err != nil || history == nil {
 		return text, err
 	}

@@ -171,7 +171,8 @@ func TestInitFromPrometheus(t *testing.T) {
 		strings.Contains(got.stderr, "hunter2") {
 		t.Fatalf("%+v", got)
 	}
-	got = executeWithoutSearch(models.Simulate, "run", path, "--quiet", "--runs", "2", "--json", "-")
+	got = executeWithoutSearch(models.Simulate, "run", path, "--quiet", "--runs", "2", "--json", "-",
+		"--set", "objectives=[]")
 	if got.exitCode != exitOK || !strings.Contains(got.stdout, `"plane": "flow"`) ||
 		strings.Contains(got.stdout, "hunter2") {
 		t.Errorf("%+v", got)

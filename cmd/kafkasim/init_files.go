@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 	"github.com/kafkasim/kafkasim/internal/scanner/auditconfig"
 	"github.com/kafkasim/kafkasim/internal/scanner/draft"
@@ -156,17 +157,30 @@ func (s *session) scanPaths(
 	return repo, err
 }
 
-// firstScenario returns the scenario of the first environment, for a file that will be written to target, or to
-// stdout if target is "".
-func firstScenario(project *audit.Project, target string) (*draft.Draft, error) {
-	first := project.Targets[0]
+// checkHasScenario returns the reason why an environment has no scenario, with its exit code.
+func checkHasScenario(t *audit.Target) error {
 	switch {
-	case errors.Is(first.Err, draft.ErrNothingFound):
-		return nil, withAuditExitCode(&audit.NothingFoundError{Notes: first.Inventory.Notes})
-	case first.Err != nil:
-		return nil, &exitError{exitInvalidInput, first.Err}
+	case errors.Is(t.Err, draft.ErrNothingFound):
+		return withAuditExitCode(&audit.NothingFoundError{Notes: t.Inventory.Notes})
+	case t.Err != nil:
+		return &exitError{exitInvalidInput, t.Err}
 	}
-	return project.Generate(first, func(path string) string { return pathRelativeToScenario(target, path) })
+	return nil
+}
+
+// preferredEnvironment returns the first environment that has a scenario. It prefers production, and then a
+// cluster that the files define.
+func preferredEnvironment(all []*audit.Target) *audit.Target {
+	for _, isPreferred := range []func(*audit.Target) bool{
+		func(t *audit.Target) bool { return t.Err == nil },
+		func(t *audit.Target) bool { return t.Kind == environment.Production },
+		func(t *audit.Target) bool { return t.Err == nil && t.Cluster() != nil },
+	} {
+		if slices.ContainsFunc(all, isPreferred) {
+			all = slices.DeleteFunc(slices.Clone(all), func(t *audit.Target) bool { return !isPreferred(t) })
+		}
+	}
+	return all[0]
 }
 
 // scenarioFromFiles returns a scenario for the configuration files in paths, and prints what was read.
@@ -180,33 +194,52 @@ func (s *session) scenarioFromFiles(
 	if err != nil {
 		return nil, err
 	}
-	// A scenario is of little use without a cluster, even if only a laptop has one.
-	i := slices.IndexFunc(project.Targets, func(t *audit.Target) bool { return t.Err == nil && t.Cluster() != nil })
-	if i > 0 {
-		project.Targets = slices.Concat(project.Targets[i:i+1], project.Targets[:i], project.Targets[i+1:])
+	chosen := preferredEnvironment(project.Targets)
+	if err := checkHasScenario(chosen); err != nil {
+		return nil, err
 	}
-	d, err := firstScenario(project, target)
+	d, err := project.GenerateDay(ctx, chosen, func(path string) string { return pathRelativeToScenario(target, path) })
 	if err != nil {
 		return nil, err
 	}
 	s.logWrapped("Read ", d.Summary()+".")
 	var others []string
-	for _, t := range project.Targets[1:] {
-		others = append(others, t.Name)
+	for _, t := range project.Targets {
+		if t != chosen {
+			others = append(others, t.Name)
+		}
 	}
 	if len(others) > 0 {
 		s.logWrapped("", fmt.Sprintf("This is the environment %s. With --environment NAME, you can choose %s.",
-			project.Targets[0].Name, format.Alternatives(others)))
+			chosen.Name, format.Alternatives(others)))
+	}
+	for _, sentence := range d.Assumptions {
+		s.logWrapped("", sentence)
 	}
 	for _, g := range slices.CompactFunc(d.Spec.DecisiveGuesses(), func(a, b scenario.Guess) bool {
 		return a.Reason == b.Reason
 	}) {
 		s.logWrapped("guess: ", g.Path+": "+g.Reason)
 	}
-	for _, n := range d.Notes {
-		s.logWrapped("warning: ", n.String())
-	}
+	s.logNotes(d.Notes)
 	return d.TextNamedAfter(target), nil
+}
+
+// logNotes prints each distinct note once, because hundreds of topics may have the same one.
+func (s *session) logNotes(notes []inventory.Note) {
+	counts := map[string]int{}
+	for _, n := range notes {
+		counts[n.Text]++
+	}
+	for _, n := range notes {
+		switch count := counts[n.Text]; {
+		case count == 1, n.AffectsDurability:
+			s.logWrapped("warning: ", n.String())
+		case count > 1:
+			s.logWrapped("warning: ", n.String()+" (also in "+format.Count(count-1, "other place")+")")
+			delete(counts, n.Text)
+		}
+	}
 }
 
 // pathRelativeToScenario returns path relative to the directory of the scenario file target, or an

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/rewrite"
+	"github.com/kafkasim/kafkasim/internal/formats/suggested"
 	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -42,6 +43,7 @@ func (s *session) readPlanWorkload(
 	if err != nil {
 		return nil, err
 	}
+	s.skipSuggestions(&texts[0])
 	w := &planWorkload{scenarioText: texts[0], fileSource: texts[0].source, minLoadFactor: 1, maxLoadFactor: 1}
 	blanks := plan.ZeroRateOverrides(string(w.scenarioText.source))
 	w.scenarioText.overrides = slices.Concat(blanks, w.scenarioText.overrides)
@@ -82,6 +84,18 @@ func (s *session) readPlanWorkload(
 	}
 	w.overrides = w.scenarioText.overrides
 	return w, w.writeOverridesIntoSource()
+}
+
+// skipSuggestions removes the lines that `kafkasim init` has suggested, unless --set refers to an entry of their lists.
+func (s *session) skipSuggestions(t *scenarioText) {
+	source, count := suggested.Remove(t.source)
+	if count == 0 || slices.ContainsFunc(t.overrides, func(o scenario.Override) bool {
+		return strings.HasPrefix(o.Path, "objectives.") || strings.HasPrefix(o.Path, "faults.")
+	}) {
+		return
+	}
+	t.source = source
+	s.logWrapped("", fmt.Sprintf("Skipping the lines marked %q. To plan for one, delete its mark.", suggested.Mark))
 }
 
 // checkWorkloadFlags rejects flags that contradict the scenario. --in and --groups may replace guesses.

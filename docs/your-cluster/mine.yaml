@@ -3,10 +3,9 @@
 # any placeholders. Then simulate the cluster with `kafkasim run`.
 scenario: found
 description: The cluster at kafka1:9093.
-duration: 60 s          # how long the producers write
-drain: 30 s             # extra time for records that are still in flight
+duration: 24 h          # a rate may be a curve: {shape: diurnal, peak: 1k/s, peak_to_trough: 5}
 warmup: 10 s            # excluded from latency, lag and stall metrics
-runs: 20                # each run uses different random numbers
+runs: 8                 # each run uses different random numbers
 seed: 1
 
 cluster:
@@ -136,9 +135,13 @@ consumers:
     client: franz-go  # inferred from the client ID
     # Its lag is 0 records.
 
-# Uncomment to inject a fault and set objectives:
-# faults:
-#   - {at: 20 s, kind: broker_crash, target: leader of audit-0, duration: 20 s}
-# objectives:
-#   - records.lost.acked == 0
-#   - max(produce.stall) < 30 s
+faults:
+  - {at: 12 h, kind: broker_crash, target: leader of orders-0, duration: 20 s} # suggested
+# Typical failures of a year, on network volumes (aws_ebs), on the local disks of
+# cloud instances (aws_nvme), or in your own data centre (own_hdd).
+year: {faults: [{fleet: own_hdd, include: [network, producers]}]}
+# Set your own limits. `kafkasim plan` skips a suggested line until you change it.
+objectives:
+  - durability.acked.nines{period=year} >= 4 # suggested
+  - loss.worst.acked{faults=2} == 0          # suggested
+  - max(lag.time) < 2 min                    # suggested

@@ -1,14 +1,17 @@
 package describe
 
 import (
-	"bytes"
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/kafkasim/kafkasim/internal/formats/suggested"
 	"github.com/kafkasim/kafkasim/internal/formats/writer"
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/failure"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -21,27 +24,82 @@ const RatePlaceholder = "rate: fill-in"
 // placeholders. It returns an error if the cluster cannot be expressed as a valid scenario.
 func (c *Cluster) ScenarioYAML() ([]byte, error) {
 	w := &scenarioWriter{cluster: c}
+	w.writeSetup()
+	w.writeExampleFaults()
+	if _, err := w.parse(); err != nil {
+		return nil, err
+	}
+	return []byte(w.String()), nil
+}
+
+// DayYAML is like ScenarioYAML for a day, or the period of the metric history, with a crash at the peak. It has
+// objectives on the nines, the worst case and the lag.
+func (c *Cluster) DayYAML() ([]byte, error) {
+	w := &scenarioWriter{cluster: c, isDay: true}
+	w.writeSetup()
+	spec, err := w.parse()
+	if err != nil {
+		return nil, err
+	}
+	at := spec.Duration / 2
+	if c.MetricHistory != nil {
+		const margin = 10 * time.Minute // for the clients to start, and to recover
+		at = max(margin, min(parse.BusiestTime(spec).Round(time.Minute), spec.Duration-margin))
+	}
+	rates := spec.PartitionWriteRatesByTopic(0)
+	busiest := spec.Topics[slices.Index(rates, slices.Max(rates))].Name
+	crash := suggested.Crash(failure.Leader(busiest), failure.Time(format.ExactDuration(at)))
+	w.Lines("", "faults:")
+	w.Commented("  - "+crash.String(), suggested.Mark)
+	suggested.WriteObjectives(&w.Writer, c.fleet())
+	return []byte(w.String()), nil
+}
+
+var (
+	cloudHostRegex = regex.Lazy(
+		`\.(amazonaws\.com|confluent\.cloud|aivencloud\.com|cloud\.goog|svc)\b|-kafka-bootstrap`,
+	)
+	// cloudZoneRegex matches zones such as use1-az2, us-east-1a and europe-west1-b.
+	cloudZoneRegex = regex.Lazy(`-az\d$|^[a-z]+-[a-z-]+\d+-?[a-z]$`)
+)
+
+// fleet returns the kind of machines that the cluster's address and racks suggest.
+func (c *Cluster) fleet() scenario.MachineKind {
+	if cloudHostRegex().MatchString(c.BootstrapAddress) ||
+		slices.ContainsFunc(c.Brokers, func(b Broker) bool { return cloudZoneRegex().MatchString(b.Rack) }) {
+		return scenario.AWSEBS
+	}
+	return scenario.OnPremisesHDD
+}
+
+// writeSetup writes everything but the faults and objectives.
+func (w *scenarioWriter) writeSetup() {
 	w.collectBrokerIDs()
 	w.writeHeader()
 	w.writeCluster()
 	w.writeTopics()
 	w.writeProducers()
 	w.writeConsumers()
-	w.writeExampleFaults()
-	text := []byte(w.String())
-	filled := bytes.ReplaceAll(text, []byte(RatePlaceholder), []byte("rate: 1/s"))
+}
+
+// parse returns the scenario so far, with a rate in place of each placeholder.
+func (w *scenarioWriter) parse() (*scenario.Spec, error) {
+	c := w.cluster
+	filled := strings.ReplaceAll(w.String(), RatePlaceholder, "rate: 1/s")
 	measured := func(string) ([]byte, error) { return c.HistoryCSV(), nil }
-	if _, problems := parse.Scenario("found", filled, parse.Options{ReadFile: measured}); len(problems) > 0 {
+	spec, problems := parse.Scenario("found", []byte(filled), parse.Options{ReadFile: measured})
+	if len(problems) > 0 {
 		p := problems[0]
 		return nil, fmt.Errorf("cannot describe the cluster at %s as a scenario: %s", c.BootstrapAddress, p.Message)
 	}
-	return text, nil
+	return spec, nil
 }
 
 // A scenarioWriter formats one Cluster as scenario YAML.
 type scenarioWriter struct {
 	writer.Writer
 	cluster        *Cluster
+	isDay          bool
 	brokerIDs      []int32 // IDs of the brokers that are live or host a replica, in ascending order
 	usedGroupNames map[string]bool
 }
@@ -88,15 +146,23 @@ func (w *scenarioWriter) writeHeader() {
 	}
 	w.Lines("scenario: found")
 	w.Linef("description: The cluster at %s.", c.BootstrapAddress)
-	if c.MetricHistory != nil {
+	switch {
+	case c.MetricHistory != nil:
 		w.Linef("duration: %s          # the period queried from Prometheus",
 			format.DurationInLargestUnit(c.MetricHistory.Duration()))
-	} else {
+	case w.isDay:
+		w.Lines("duration: 24 h          # a rate may be a curve: {shape: diurnal, peak: 1k/s, peak_to_trough: 5}")
+		w.Lines("warmup: 10 s            # excluded from latency, lag and stall metrics")
+	default:
 		w.Lines("duration: 60 s          # how long the producers write")
 		w.Lines("drain: 30 s             # extra time for records that are still in flight")
 		w.Lines("warmup: 10 s            # excluded from latency, lag and stall metrics")
 	}
-	w.Lines("runs: 20                # each run uses different random numbers")
+	runs := scenario.DefaultRuns
+	if w.isDay {
+		runs = suggested.Runs
+	}
+	w.Linef("runs: %-17d # each run uses different random numbers", runs)
 	w.Lines("seed: 1")
 }
 

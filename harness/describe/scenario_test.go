@@ -187,6 +187,39 @@ func TestScenarioMatchesGoldenFiles(t *testing.T) {
 	}
 }
 
+func TestDayHasACrashAtThePeakAndThePlatformsFleet(t *testing.T) {
+	onMSK := typicalCluster()
+	onMSK.BootstrapAddress = "b-1.bus.kafka.eu-west-1.amazonaws.com:9092"
+	watched := clusterWithMetricHistory()
+	for i := range watched.Brokers {
+		watched.Brokers[i].Rack = ""
+	}
+	const peakStep = 5
+	for _, rates := range watched.MetricHistory.RecordRateByTopic {
+		rates[peakStep] = 1e6
+	}
+	for _, c := range []struct {
+		cluster *Cluster
+		fleet   scenario.MachineKind
+		peak    time.Duration
+	}{
+		{onMSK, scenario.AWSEBS, 12 * time.Hour},
+		{watched, scenario.OnPremisesHDD, peakStep * watched.MetricHistory.Step},
+	} {
+		text, err := c.cluster.DayYAML()
+		spec, problems := parse.Scenario("found", text, parse.Options{
+			ReadFile: func(string) ([]byte, error) { return c.cluster.HistoryCSV(), nil },
+		})
+		if err != nil || len(problems) > 0 {
+			t.Fatal(err, problems)
+		}
+		if spec.Faults[0].At != c.peak || spec.YearFaults.Fleets[0].MachineKind != c.fleet ||
+			!slices.Equal(spec.FurtherAnalyses(), []scenario.Analysis{scenario.OneYear, scenario.WorstOf(2)}) {
+			t.Errorf("want a crash at %v, the fleet %s and both analyses in\n%s", c.peak, c.fleet.Name(), text)
+		}
+	}
+}
+
 // checkProblemsAreAtPlaceholders checks that each problem is on a line whose rate is left for the user to fill in.
 func checkProblemsAreAtPlaceholders(t *testing.T, text []byte, problems []scenario.Problem) {
 	t.Helper()

@@ -243,7 +243,7 @@ func TestRealYourCluster(t *testing.T) {
 			t.Errorf("there is no %q", want)
 		}
 	}
-	s.runKafkasim("run", path, "--runs", "2", "--quiet")
+	s.runKafkasim("run", path, "--runs", "2", "--quiet", "--set", "objectives=[]")
 	t.Run("a leader is killed", func(t *testing.T) {
 		effort.SkipUnlessLong(t, "a prediction that .ci/run verifies on real Kafka")
 		broken := *s
@@ -258,10 +258,14 @@ func TestRealYourCluster(t *testing.T) {
 func (s *securedCluster) checkFailoverMatchesPrediction(text []byte, o measure.Options) {
 	t := s.T
 	t.Helper()
-	withFault := strings.NewReplacer("# faults:", "faults:", "#   - {at: 20 s,", "  - {at: 6 s,", "duration: 20 s}",
+	withFault := strings.NewReplacer("{at: 12 h,", "{at: 6 s,", "duration: 20 s}",
 		"duration: 8 s}", "client: java ", "client: franz-go ").Replace(string(text))
 	overrides := []scenario.Override{
-		{Path: "duration", Value: "18 s"}, {Path: "warmup", Value: "1 s"}, {Path: "runs", Value: "80"},
+		{Path: "duration", Value: "18 s"},
+		{Path: "warmup", Value: "1 s"},
+		{Path: "runs", Value: "80"},
+		{Path: "drain", Value: "30 s"},
+		{Path: "objectives", Value: "[]"},
 	}
 	spec, problems := scenarios.Parse("mine", []byte(withFault), overrides)
 	if len(problems) > 0 || len(spec.Faults) != 1 || len(spec.Topics) != 6 || len(spec.Groups) != 3 {

@@ -209,6 +209,11 @@ func (t *Target) notes() []inventory.Note {
 // Generate returns the scenario of an environment without the overrides. reference returns the name by which the
 // scenario refers to a file.
 func (p *Project) Generate(t *Target, reference func(path string) string) (*draft.Draft, error) {
+	return p.generate(t, draft.Options{Reference: reference})
+}
+
+// generate completes the options with those of the project.
+func (p *Project) generate(t *Target, o draft.Options) (*draft.Draft, error) {
 	found := *t.Inventory
 	read := fileReader(t.Files, func(path string) string { return path })
 	found.AlertFiles = slices.DeleteFunc(slices.Clone(found.AlertFiles), func(name string) bool {
@@ -225,13 +230,11 @@ func (p *Project) Generate(t *Target, reference func(path string) string) (*draf
 		}
 		return len(problems) > 0
 	})
-	return draft.Generate(&found, draft.Options{
-		Profile:          p.Selection.Profile,
-		RecordsPerSecond: p.RecordsPerSecond,
-		Reference:        reference,
-		ReadFile:         fileReader(t.Files, reference),
-		Cache:            &p.clients,
-	})
+	o.Profile = p.Selection.Profile
+	o.RecordsPerSecond = p.RecordsPerSecond
+	o.ReadFile = fileReader(t.Files, o.Reference)
+	o.Cache = &p.clients
+	return draft.Generate(&found, o)
 }
 
 // fileReader returns a function that finds a file by the name that a generated scenario uses.

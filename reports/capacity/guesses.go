@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/models/plan/guess"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -87,15 +88,24 @@ func isChosenByPlan(g scenario.Guess) bool {
 		strings.Contains(g.Path, ".hardware.")
 }
 
+// curveKeyRegex matches the keys of a daily curve, which count as one guess.
+var curveKeyRegex = regex.Lazy(`\.rate\.(shape|peak|peak_to_trough)$`)
+
 // nameGuesses returns the paths of the selected guesses, or the key of those that share one. It omits placeholder
 // groups and shares of a known traffic, which are reported in words.
 func nameGuesses(spec *scenario.Spec, isSelected func(scenario.Guess) bool) (names []string) {
 	var firstOfKey []scenario.Guess
+	previous := ""
 	counts := map[string]int{}
 	for _, g := range spec.Guesses {
 		if !isSelected(g) || isPlaceholderGroup(g) || strings.HasPrefix(g.Reason, draft.ShareOfKnownTraffic) {
 			continue
 		}
+		g.Path = curveKeyRegex().ReplaceAllString(g.Path, ".rate")
+		if g.Path == previous {
+			continue
+		}
+		previous = g.Path
 		if counts[g.Key()] == 0 {
 			firstOfKey = append(firstOfKey, g)
 		}

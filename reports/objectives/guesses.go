@@ -22,6 +22,11 @@ func (ev *objectiveEvaluator) findGuesses() (all []limitation) {
 				g.Key(), g.Reason, g.Path))
 		}
 	}
+	if len(spec.Groups) == 1 && strings.HasPrefix(name, "lag.") {
+		if g, isInvented := spec.FindGuess("consumers." + spec.Groups[0].Name + ".group"); isInvented {
+			add(fmt.Sprintf("only for a guessed group (%s). Add your own groups", g.Reason))
+		}
+	}
 	if ev.results.HardwareGuess != nil { // The result then does not describe the user's cluster.
 		all = append(all, limitation{
 			status: guessed, reason: "the default hardware is the bottleneck", mayOverstate: true,

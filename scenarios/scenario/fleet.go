@@ -115,6 +115,11 @@ func (s *Spec) withFailurePresets(presetOf func(*Cluster) FailurePreset) *Spec {
 	return &changed
 }
 
+// MachineKindOf returns the kind of an instance type, which does not need to have a hardware profile.
+func MachineKindOf(instanceType string) MachineKind {
+	return (&Hardware{Name: instanceType}).machineKind()
+}
+
 // machineKind derives the machine kind from the profile's name. The AWS storage families (i, im,
 // is, d, h) have local disks, and the other AWS families use EBS volumes. Other providers publish
 // no failure rates, so their instances count as AWS instances with the same kind of disks.

@@ -145,6 +145,12 @@ type Cluster struct {
 	IsLasting bool // Compose restarts the first broker and keeps its data on a volume
 }
 
+// IsOnOwnMachines reports whether the files install the brokers without any sign of a cloud or of Kubernetes.
+func (c *Cluster) IsOnOwnMachines() bool {
+	return c.InstanceType.Value == "" &&
+		slices.Contains([]string{Compose, ServerProperties, ToolOutput, ansibleFormat}, c.Format)
+}
+
 // An IneffectiveSetting is a setting that its image, chart or platform does not apply.
 type IneffectiveSetting struct {
 	Property           // as written

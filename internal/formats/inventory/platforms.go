@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -75,8 +76,12 @@ func amazonMSK(c *Cluster, isTiered, isPlaintext bool) platform {
 	}
 	p := platform{name: FormatMSK, defaults: "default.replication.factor=3 min.insync.replicas=2"}
 	zones, _ := Count(c.RackCount)
-	if brokers, _ := Count(c.Brokers); zones == 2 || brokers == 2 {
+	brokers, _ := Count(c.Brokers)
+	if zones == 2 || brokers == 2 {
 		p.defaults = "default.replication.factor=2 min.insync.replicas=1"
+	}
+	if cmp.Or(brokers, zones) == 2 { // The guide omits this setting, but no group could start with Kafka's default.
+		p.defaults += " offsets.topic.replication.factor=2"
 	}
 	if isTiered {
 		p.defaults = kafkaconfig.TieredClusterSetting + "=true " + p.defaults

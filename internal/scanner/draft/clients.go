@@ -315,9 +315,9 @@ func (b *builder) writeProducers() {
 		b.writeClientTopics(p)
 		b.writeClientLibrary(p)
 		if traffic.shares != nil && (p.application == nil || (len(p.topics) == 1 && p.topicDoubt == "")) {
-			b.cite("    rate: "+traffic.formatRate(rate), traffic.file)
+			b.cite("    rate: "+b.formatRate(rate), traffic.file)
 		} else {
-			b.guess("    rate", traffic.formatRate(rate), traffic.source)
+			b.guess("    rate", b.formatRate(rate), traffic.source)
 		}
 		b.guess("    record_size", "1 KiB", "the files do not give it")
 		b.writeKeys(p)

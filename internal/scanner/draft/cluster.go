@@ -117,6 +117,11 @@ func (b *builder) writeBrokers() {
 
 func (b *builder) writeControllers() {
 	c := b.Cluster
+	racks, _ := inventory.Count(c.RackCount)
+	if b.IsDay && c.Format == inventory.FormatMSK && cmp.Or(racks, b.brokerCount) == 2 {
+		b.cite("  controllers: [{}, {}, {rack: aws}]", "placed by AWS, presumably in three zones")
+		return
+	}
 	if c.Controllers.Value != "0" {
 		b.count("  controllers", c.Controllers, usualNodeCount, "the files do not give the number of controllers")
 		return
@@ -127,8 +132,8 @@ func (b *builder) writeControllers() {
 	}
 }
 
-// writeHardware writes the instance type and the disk size. Logs start full only if the disk size is
-// unknown, because the guessed traffic could overflow it.
+// writeHardware writes the instance type and the disk size. Logs start full only if they cannot
+// overflow the disks.
 func (b *builder) writeHardware() {
 	c := b.Cluster
 	b.out.Section("  hardware:", func() {
@@ -144,7 +149,7 @@ func (b *builder) writeHardware() {
 			b.value("    disk_read", throughput)
 		}
 	})
-	if c.DiskSize.Value == "" {
+	if c.DiskSize.Value == "" || b.FillsLogs {
 		b.out.Commented("  logs: full", "# use empty for a new cluster")
 	} else {
 		b.out.Commented("  # logs: full", "# enable it once the rates are right; guessed ones may overflow the disks")

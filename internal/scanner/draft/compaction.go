@@ -2,6 +2,7 @@ package draft
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -15,6 +16,8 @@ func (b *builder) writeKeys(p *client) {
 		return slices.Contains(p.topics, t.Name) &&
 			strings.Contains(cmp.Or(own.Value, b.brokerDefault("log.cleanup.policy").Value), "compact")
 	}) {
-		b.guess("    keys", "{count: 1000000}", "determines the size of a compacted topic")
+		const usualKeyCount = 1e6
+		count := usualKeyCount * min(1, b.assumedRate()/AssumedDailyPeak) // The keys must fit on the disks too.
+		b.guess("    keys", fmt.Sprintf("{count: %.0f}", count), "determines the size of a compacted topic")
 	}
 }

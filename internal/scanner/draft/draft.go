@@ -16,7 +16,6 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/writer"
 	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
-	"github.com/kafkasim/kafkasim/scenarios/failure"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -26,6 +25,11 @@ import (
 type Options struct {
 	Profile          string  // Spring or Quarkus profile; "" selects the one for production
 	RecordsPerSecond float64 // total traffic; 0 uses a traffic file or an assumption
+	GuessedRate      float64 // replaces AssumedRate, unless it is 0
+	// IsDay selects a day with objectives on the nines, the worst case and the lag, instead of a minute at the peak.
+	IsDay bool
+	// FillsLogs starts with full logs even if the disks have a size. The retained records must fit.
+	FillsLogs bool
 	// Reference returns the name by which the scenario refers to an input file.
 	Reference func(path string) string
 	// ReadFile reads a file by the name that Reference returned.
@@ -194,21 +198,14 @@ func (b *builder) write() {
 	b.Replication = map[string]inventory.Property{}
 	b.Creators = map[string]string{}
 	b.markClientStandIns()
-	b.out.Lines("# Shows what this cluster loses when a leader crashes, and how long writes stall.")
-	b.out.Lines("# Check each value that is marked as a guess. Then delete the mark, because an objective")
-	b.out.Lines("# that depends on a guess cannot pass. Run `kafkasim init` to see more options.")
-	b.out.Lines(defaultNameLine)
-	b.out.Lines("duration: 60 s")
-	b.out.Lines("warmup: 10 s")
+	b.writeHeader()
 	b.writeCluster()
 	b.writeTopics()
 	b.writeProducers()
 	b.writeGroups()
 	b.startEntry(nil)
 	b.writeAlerts()
-	crash := failure.LeaderCrash(b.producers[0].topics[0], failure.Period{At: "20 s", Duration: "20 s"})
-	b.out.Lines("faults: " + failure.List(crash))
-	b.out.Lines("objectives: [records.lost.acked == 0, max(produce.stall) < 30 s]")
+	b.writeFaultsAndObjectives()
 	b.Text = []byte(b.out.String())
 }
 

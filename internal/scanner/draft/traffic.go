@@ -54,9 +54,17 @@ func (b *builder) chooseTraffic() traffic {
 	isAssumed := rate == 0
 	source := ShareOfKnownTraffic + format.RateInHundredths(rate)
 	if isAssumed {
-		rate = AssumedRate
+		rate = b.assumedRate()
 		origin = "an assumption; set it with --rate"
 		source = "the files do not give the traffic"
+	}
+	if isAssumed && rate < AssumedDailyPeak {
+		origin = "an assumption that fits on the disks; set it with --rate"
+		source += "; this much fits on the disks"
+	}
+	peakToTrough := peakToTroughOf(&x.total)
+	if isAssumed && b.IsDay {
+		peakToTrough = usualPeakToTrough
 	}
 	shares, missing := x.topicShares(b.topics)
 	if shares != nil {
@@ -69,9 +77,13 @@ func (b *builder) chooseTraffic() traffic {
 			"there is no column for %s, so little or no traffic is assumed there", format.Names("topic", missing))
 	}
 	b.IsTrafficAssumed = isAssumed
-	b.traffic = traffic{rate, peakToTroughOf(&x.total), isAssumed, source, b.traffic.file, shares}
+	b.traffic = traffic{rate, peakToTrough, isAssumed, source, b.traffic.file, shares}
+	count := format.Int(int64(rate + 0.5))
+	if rate < 1 {
+		count = format.Significant(rate, 2)
+	}
 	b.Assumptions = append(b.Assumptions,
-		fmt.Sprintf("The traffic is %s records/s of 1 KiB (%s), %s.", format.Int(int64(rate+0.5)), origin, division))
+		fmt.Sprintf("The traffic is %s records/s of 1 KiB (%s), %s.", count, origin, division))
 	return b.traffic
 }
 
@@ -162,14 +174,19 @@ func peakToTroughOf(trace *scenario.RateCurve) float64 {
 	return 0
 }
 
-// formatRate returns the rate: key for a peak in records per second. A daily curve starts at its
-// peak, so that a short run has the peak load.
-func (t *traffic) formatRate(rate float64) string {
+// formatRate returns the rate: key for a peak in records per second. A day peaks at noon, and a short run
+// starts at the peak.
+func (b *builder) formatRate(rate float64) string {
+	t := b.chooseTraffic()
 	peak := format.RateInHundredths(rate)
 	if t.peakToTrough == 0 {
 		return peak
 	}
-	return fmt.Sprintf("{shape: diurnal, peak: %s, peak_to_trough: %.2g, phase: 12 h}", peak, t.peakToTrough)
+	phase := ", phase: 12 h"
+	if b.IsDay {
+		phase = ""
+	}
+	return fmt.Sprintf("{shape: diurnal, peak: %s, peak_to_trough: %.2g%s}", peak, t.peakToTrough, phase)
 }
 
 // ParseRate converts a rate such as 20MB/s or 2000/s to records of 1 KiB per second.

@@ -3,14 +3,15 @@ package planning
 import (
 	"fmt"
 	"slices"
+	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// defaultTopicRate is the write rate assumed for a topic whose rate is unknown. It matches the
-// scenarios that `kafkasim init` writes.
+// defaultTopicRate is the write rate assumed for a topic whose rate is unknown.
 const defaultTopicRate = 1000 * unit.ByteRate(unit.KiB)
 
 // AssumeRate returns the total write rate for a scenario that has none, and a note on that assumption.
@@ -24,5 +25,9 @@ func AssumeRate(spec *scenario.Spec) (total unit.ByteRate, note string) {
 
 // GuessedRates returns the rates that a scenario marks as guesses.
 func GuessedRates(spec *scenario.Spec) []scenario.Guess {
-	return slices.DeleteFunc(slices.Clone(spec.Guesses), func(g scenario.Guess) bool { return g.Key() != "rate" })
+	return slices.DeleteFunc(slices.Clone(spec.Guesses), func(g scenario.Guess) bool {
+		isGuessedCurve := strings.HasSuffix(g.Path, ".rate.peak") &&
+			!strings.HasPrefix(g.Reason, draft.ShareOfKnownTraffic)
+		return g.Key() != "rate" && !isGuessedCurve
+	})
 }

@@ -1,0 +1,66 @@
+// Package suggested writes the failures and objectives that `kafkasim init` adds to the description of a cluster.
+//
+// The user has not chosen them, so they must not decide whether a cluster has enough capacity. A comment marks each
+// such line, and Remove takes them out again for `kafkasim plan`.
+package suggested
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/internal/formats/writer"
+	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/scenarios/failure"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// Mark is the comment on a suggested line.
+const Mark = "# suggested"
+
+// Runs is the number of simulated days. It is enough for a verdict on the lag, and keeps the first answer quick.
+const Runs = 8
+
+// objectives ask for the nines, the worst case and the lag. Remove finds them in users' files by this text.
+var objectives = []string{
+	"durability.acked.nines{period=year} >= 4",
+	"loss.worst.acked{faults=2} == 0",
+	"max(lag.time) < 2 min",
+}
+
+// Crash returns the crash of a broker that restarts at once. The worst case and the year cover longer outages.
+func Crash(target string, at failure.Time) failure.Fault {
+	return failure.BrokerCrash(target, failure.Period{At: at, Duration: "20 s"})
+}
+
+var crashRegex = regex.Lazy(`^\{at: [^,]+, kind: broker_crash, target: [^,]+, duration: 20 s\}$`)
+
+// WriteObjectives adds the failures of a year, and then the list of objectives, which the caller may continue.
+func WriteObjectives(w *writer.Writer, fleet scenario.MachineKind) {
+	w.Lines("# Typical failures of a year, on network volumes (aws_ebs), on the local disks of",
+		"# cloud instances (aws_nvme), or in your own data centre (own_hdd).")
+	w.Linef("year: {faults: [{fleet: %s, include: [network, producers]}]}", fleet.Name())
+	w.Lines("# Set your own limits. `kafkasim plan` skips a suggested line until you change it.", "objectives:")
+	for _, o := range objectives {
+		w.Commented("  - "+o, Mark)
+	}
+}
+
+var emptyListRegex = regex.Lazy(`(?m)^(faults|objectives):((?:\s*#.*\n)+\s*(?:^\w|\z))`)
+
+// Remove turns the unchanged suggestions in a scenario into comments, and returns their number. All lines keep
+// their positions.
+func Remove(source []byte) (text []byte, count int) {
+	for line := range strings.Lines(string(source)) {
+		item, isMarked := strings.CutSuffix(strings.TrimSpace(line), Mark)
+		item = strings.Trim(item, "- ")
+		if isMarked && (slices.Contains(objectives, item) || crashRegex().MatchString(item)) {
+			line = "  # - " + item + "\n"
+			count++
+		}
+		text = append(text, line...)
+	}
+	for count > 0 && emptyListRegex().Match(text) {
+		text = emptyListRegex().ReplaceAll(text, []byte("$1: []$2"))
+	}
+	return text, count
+}

@@ -1,0 +1,63 @@
+package draft
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/internal/formats/inventory"
+	"github.com/kafkasim/kafkasim/internal/formats/suggested"
+	"github.com/kafkasim/kafkasim/scenarios/failure"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// AssumedDailyPeak replaces AssumedRate in a day. The search for the worst case simulates every request of many long
+// faults, which takes minutes at the higher rate.
+const AssumedDailyPeak = 100
+
+// usualPeakToTrough is the guess for the daily curve of unknown traffic. It is a judgement call.
+const usualPeakToTrough = 3
+
+// crashObjectives are what a cluster should meet when one leader crashes.
+var crashObjectives = []string{"records.lost.acked == 0", "max(produce.stall) < 30 s"}
+
+func (b *builder) writeHeader() {
+	purpose := "# Shows what this cluster loses when a leader crashes, and how long writes stall."
+	duration := "60 s"
+	if b.IsDay {
+		purpose = "# A day with a leader crash at the peak, the nines of a year, and the worst two faults."
+		duration = "24 h"
+	}
+	b.out.Lines(purpose,
+		"# Check each value that is marked as a guess. Then delete the mark, because an objective",
+		"# that depends on a guess cannot pass. Run `kafkasim init` to see more options.",
+		defaultNameLine, "duration: "+duration, "warmup: 10 s")
+	if b.IsDay {
+		b.out.Linef("runs: %d", suggested.Runs)
+	}
+}
+
+func (b *builder) writeFaultsAndObjectives() {
+	if !b.IsDay {
+		b.out.Lines("faults: " + failure.List(suggested.Crash(failure.Leader(b.producers[0].topics[0]), "20 s")))
+		b.out.Lines("objectives: [" + strings.Join(crashObjectives, ", ") + "]")
+		return
+	}
+	// The crash hits a topic with consumers, so that it shows in the lag.
+	b.out.List("faults", suggested.Crash(failure.Leader(b.groups[0].topics[0]), "12 h").String())
+	suggested.WriteObjectives(&b.out, fleetOf(b.Cluster))
+	b.out.WithPrefix("  - ", func() { b.out.Lines(crashObjectives...) })
+}
+
+// fleetOf returns the kind of machines whose failure rates suit a cluster's platform.
+func fleetOf(c *inventory.Cluster) scenario.MachineKind {
+	switch {
+	case c.IsOnOwnMachines():
+		return scenario.OnPremisesHDD
+	case c.EphemeralStorage.Value != "", scenario.MachineKindOf(c.InstanceType.Value) == scenario.AWSNVMe:
+		return scenario.AWSNVMe
+	}
+	return scenario.AWSEBS
+}
+
+// assumedRate returns the total records per second for files that give no traffic.
+func (o *Options) assumedRate() float64 { return cmp.Or(o.GuessedRate, AssumedRate) }
