@@ -15,8 +15,10 @@ var (
 	// wrappingRegex functions return their argument in another form.
 	wrappingRegex = regex.Lazy(
 		`(?i)^_?(of|from|next|anext|iter|tuple|sorted|stream|ok|just|resolve|completedFuture|successful|\w+Of|` +
-			`(ofNull|from|to_|new|build|make|wrap|transform|copy|clone|singleton)\w*)$`,
+			`(ofNull|from|to_|new|build|make|wrap|unwrap|extract|transform|copy|clone|singleton)\w*)$`,
 	)
+	// checkingRegex functions only inspect their argument.
+	checkingRegex = regex.Lazy(`^_?(?i:validate|check|verify|assert|ensure|require)($|[A-Z_])`)
 	// summaryRegex members and functions describe records without their content.
 	summaryRegex = regex.Lazy(
 		`^(?i:len|length|size|count|\w*offset|partition|topic|err|errors?|\w*empty)$|^(is|has)[A-Z_]`,
@@ -126,7 +128,11 @@ func (f *recordFlow) callCarries(call *syntax.Node) bool {
 	isMethod := call.File.Language == syntax.CSharp && call.Prefix != "new" // Its name is capitalized too.
 	converts := (isConstructor(call) && !isMethod) || isCollecting(call) || decodingRegex().MatchString(call.Path()) ||
 		wrappingRegex().MatchString(call.Name())
-	return converts && (f.carries(call.Right) || slices.ContainsFunc(call.Items, f.carries))
+	// After the commit, it does not matter whether a call converts the record or processes it.
+	followsCommit := slices.ContainsFunc(f.steps, func(s step) bool {
+		return s.kind == commit && s.Position < call.Position && call.IsInBranch(s.Branch)
+	})
+	return (converts || followsCommit) && (f.carries(call.Right) || slices.ContainsFunc(call.Items, f.carries))
 }
 
 // returnsRecord reports whether an output has the content of a record.
@@ -157,7 +163,8 @@ func (f *recordFlow) commitBefore(output syntax.Output) *syntax.Node {
 	}
 	isProcessed := slices.ContainsFunc(f.steps, func(s step) bool {
 		onlyConverts := isCollecting(s.Node) || (f.carries(s.Node) && (s.Prefix == "await" || f.isValue(s.Node)))
-		return s.Position < last.Position && s.isWorkBefore(last) && (s.hasEffect() || !onlyConverts)
+		isPreparation := onlyConverts || checkingRegex().MatchString(s.Name())
+		return s.Position < last.Position && s.isWorkBefore(last) && (s.hasEffect() || !isPreparation)
 	})
 	if isProcessed {
 		return nil
@@ -193,7 +200,7 @@ func (f *recordFlow) canReach(call, later *syntax.Node) bool {
 			return n.Branch == branch && n.Kind == syntax.Name && syntax.HasWord("continue raise throw", n.Text)
 		})
 		returns := slices.ContainsFunc(f.function.Outputs, func(o syntax.Output) bool {
-			return o.Values[0].Branch == branch
+			return !o.IsYield && o.Values[0].Branch == branch
 		})
 		if isInOtherArm || skips || returns {
 			return false
