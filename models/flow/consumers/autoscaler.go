@@ -3,6 +3,7 @@ package consumers
 import (
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
@@ -56,10 +57,11 @@ func (st *Stage) attachMissingOffsets(g *group) {
 		return
 	}
 	loadEnd, _ := st.LoadAndRunEnd()
-	periods, _ := st.Incidents.OffsetsOutagesOf(g.spec)
+	periods := st.Incidents.PeriodsWithoutCoordinator(g.spec)
 	for i := range g.partitions {
 		p := &g.partitions[i]
-		for _, period := range st.Effects.LeaderlessPeriodsOf(g.spec.Topics[p.topicIndex], p.partitionNumber) {
+		partition := st.Cluster.FirstPartition(g.spec.Topics[p.topicIndex]) + p.partitionNumber
+		for _, period := range st.Effects.UnhealthySpans(effects.Leaderless, partition) {
 			if period.To >= loadEnd { // Its real end is not recorded.
 				period.To = sim.Never
 			}

@@ -91,7 +91,7 @@ func (log *Log) countUnhealthy(state UnhealthyState, t *tally.Topic, x timespan.
 	log.unhealthyPeriods = append(log.unhealthyPeriods, UnhealthyPartitionPeriod{series, x.From, x.To, 1})
 }
 
-// UnhealthySpans returns the sorted periods in which a partition is in a state.
+// UnhealthySpans returns the sorted periods in which a partition is in a state, up to the end of the load.
 func (log *Log) UnhealthySpans(state UnhealthyState, p int) []timespan.Span {
 	if log.unhealthySpans[state] == nil {
 		return nil
@@ -101,14 +101,6 @@ func (log *Log) UnhealthySpans(state UnhealthyState, p int) []timespan.Span {
 
 // UnhealthyPeriods returns the periods that RecordUnhealthy has added.
 func (log *Log) UnhealthyPeriods() []UnhealthyPartitionPeriod { return log.unhealthyPeriods }
-
-// LeaderlessPeriodsOf returns the periods in which a partition has no leader, up to the end of the load.
-func (log *Log) LeaderlessPeriodsOf(topic, number int) []timespan.Span {
-	if log.unhealthySpans[Leaderless] == nil {
-		return nil
-	}
-	return log.unhealthySpans[Leaderless][log.Cluster.FirstPartition(topic)+number]
-}
 
 // KeepImpacts makes RecordImpact keep the outcomes, which only scrapes and replays need.
 func (log *Log) KeepImpacts() {

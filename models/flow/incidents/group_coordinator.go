@@ -157,6 +157,33 @@ func (st *Stage) OffsetsOutagesOf(g *scenario.Group) (offline, belowMinISR []tim
 	return down[len(replicas)], down[len(replicas)-minISR+1]
 }
 
+// PeriodsWithoutCoordinator returns when a group's partition of __consumer_offsets has no running leader, because all
+// replicas are down, the election is pending, or a network partition has left no other replica in the ISR.
+func (st *Stage) PeriodsWithoutCoordinator(g *scenario.Group) []timespan.Span {
+	cluster := st.Spec.CoordinatorCluster(g)
+	periods, _ := st.OffsetsOutagesOf(g)
+	for i := range st.Faults.BrokerFaults() {
+		b := &st.Faults.BrokerFaults()[i]
+		if b.Partition != nil || !slices.Contains(b.Brokers, st.CoordinatorAt(g, b.At-1)) {
+			continue
+		}
+		fencedAt := b.At
+		if b.Kind != scenario.BrokerStop {
+			fencedAt = b.At.Add(st.Spec.Clusters[cluster].Config.SessionTimeout)
+		}
+		electedAt := st.Faults.NextActiveControllerTime(cluster, fencedAt)
+		periods = append(periods, timespan.Span{From: b.At, To: min(electedAt, b.LogRecoveryEnd())})
+	}
+
+	for _, p := range st.Faults.NetworkPartitions() {
+		if p.ClusterIndex == cluster {
+			down := st.downtimesOf(st.CoordinatorAt(g, p.From-1))
+			periods = append(periods, timespan.Intersect(st.unreplicatedCommitsDuring(p, g), down)...)
+		}
+	}
+	return timespan.Union(periods)
+}
+
 // downtimesOf returns the periods in which a broker is stopped, paused or recovering its logs.
 func (st *Stage) downtimesOf(broker kafka.BrokerID) (periods []timespan.Span) {
 	for i := range st.Faults.BrokerFaults() {
