@@ -46,6 +46,7 @@ func (s *Set) ShareAnalysesOf(other *Set) {
 	s.WhyNoYear = other.WhyNoYear
 	s.WorstCases = other.WorstCases
 	s.WithoutELR = other.WithoutELR
+	s.LossBoundAssumesELR = other.LossBoundAssumesELR
 }
 
 // DescribeScope returns what the figures of s cover as the result of an analysis, such as "per year".

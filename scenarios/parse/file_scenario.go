@@ -245,104 +245,102 @@ type rawCluster struct {
 }
 
 func clusterSchema(f *rawCluster) mapSchema {
-	return mapSchema{
-		"a cluster",
-		[]mapField{
-			{
-				"kafka",
-				"the Kafka version, from 3.7 to 4.3; 3.3 to 3.6 are simulated as 3.7, and later 4.x as 4.3 (default: \"4.3\")",
-				false,
-				versionDecoder(&f.kafkaVersion),
-			},
-			{"brokers", "the number of brokers, or a list with each broker's rack and hardware", true, unionDecoder{
-				scalar: intDecoder(&f.brokerCount, 1, maxBrokers),
-				list: listDecoder(&f.brokerList, maxBrokers, func(b *yamlValue[rawBroker]) decoder {
-					return mapDecoder(b, brokerSchema)
-				}).withExample("[{rack: a}, {rack: b}, {rack: c}]"),
-			}.toDecoder()},
-			{
-				"controllers",
-				"number of dedicated controllers, or a list with each controller's rack; 0 selects combined mode, " +
-					"in which brokers are also controllers (default: 1)",
-				false,
-				unionDecoder{
-					scalar: intDecoder(&f.controllerCount, 0, maxControllers),
-					list: listDecoder(&f.controllerList, maxControllers, func(c *yamlValue[rawController]) decoder {
-						return mapDecoder(c, controllerSchema)
-					}).withExample("[{rack: a}, {rack: b}, {rack: c}]"),
-				}.toDecoder(),
-			},
-			{
-				"voters",
-				"with controllers: 0, the number of brokers that are also controllers (default: 3, " +
-					"or 1 with fewer than 3 brokers)",
-				false,
-				intDecoder(&f.voterCount, 1, maxBrokers),
-			},
-			{
-				"racks",
-				"number of racks or availability zones, or their names; brokers are assigned to them round-robin",
-				false,
-				unionDecoder{
-					scalar: intDecoder(&f.rackCount, 1, maxBrokers),
-					list:   listDecoder(&f.rackNames, maxBrokers, nameDecoder).withExample("[a, b, c]"),
-				}.toDecoder(),
-			},
-			{
-				"leaders",
-				"placement of replicas and preferred leaders: kafka is Kafka's assignment for a new topic; " +
-					"balanced spreads them evenly, as Cruise Control does (default: kafka)",
-				false,
-				enumDecoder(&f.isBalanced,
-					enumChoice[bool]{"kafka", false}, enumChoice[bool]{"balanced", true}),
-			},
-			{
-				"logs",
-				"initial contents of the logs: empty, or full for the data that retention would keep at the mean rate, " +
-					"using 7 days if retention is unlimited (default: empty)",
-				false,
-				enumDecoder(&f.hasFullLogs,
-					enumChoice[bool]{"empty", false}, enumChoice[bool]{"full", true}),
-			},
-			{
-				"hardware",
-				"each broker's hardware: a profile name, a profile file or a map (default: container)",
-				false,
-				hardwareDecoder(&f.hardware),
-			},
-			{
-				"object_store",
-				"the speed of the object store that holds the segments of tiered topics",
-				false,
-				mapDecoder(&f.objectStore, objectStoreSchema),
-			},
-			{"features", "Kafka's feature flags", false, mapDecoder(&f.features, featureFlagsSchema)},
-			{
-				"config",
-				"Kafka broker settings, such as {num.replica.fetchers: 1} or {file: server.properties}",
-				false,
-				configDecoder(&f.config),
-			},
-			{
-				"from",
-				"a file with Strimzi Kafka and KafkaNodePool resources, or a list of such files; " +
-					"keys next to from override them",
-				false,
-				unionDecoder{
-					scalar: stringDecoder(&f.manifestPath).withExample("kafka.yaml"),
-					list: listDecoder(&f.manifestPaths, maxListEntries,
-						stringDecoder).withExample("[kafka.yaml, pools.yaml]"),
-				}.toDecoder(),
-			},
-			{
-				"operator",
-				"an operator that restarts and replaces brokers, such as {restart: in_sync, " +
-					"replace_after: 10 min} (default: none)",
-				false,
-				mapDecoder(&f.operator, operatorSchema),
-			},
+	return mapSchema{"a cluster", []mapField{
+		{
+			"kafka",
+			"the Kafka version, from 3.7 to 4.3; 3.3 to 3.6 are simulated as 3.7, " +
+				"and later 4.x as 4.3 (default: \"4.3\")",
+			false,
+			versionDecoder(&f.kafkaVersion),
 		},
-	}
+		{"brokers", "the number of brokers, or a list with each broker's rack and hardware", true, unionDecoder{
+			scalar: intDecoder(&f.brokerCount, 1, maxBrokers),
+			list: listDecoder(&f.brokerList, maxBrokers, func(b *yamlValue[rawBroker]) decoder {
+				return mapDecoder(b, brokerSchema)
+			}).withExample("[{rack: a}, {rack: b}, {rack: c}]"),
+		}.toDecoder()},
+		{
+			"controllers",
+			"number of dedicated controllers, or a list with each controller's rack; 0 selects combined mode, " +
+				"in which brokers are also controllers (default: 1)",
+			false,
+			unionDecoder{
+				scalar: intDecoder(&f.controllerCount, 0, maxControllers),
+				list: listDecoder(&f.controllerList, maxControllers, func(c *yamlValue[rawController]) decoder {
+					return mapDecoder(c, controllerSchema)
+				}).withExample("[{rack: a}, {rack: b}, {rack: c}]"),
+			}.toDecoder(),
+		},
+		{
+			"voters",
+			"with controllers: 0, the number of brokers that are also controllers (default: 3, " +
+				"or 1 with fewer than 3 brokers)",
+			false,
+			intDecoder(&f.voterCount, 1, maxBrokers),
+		},
+		{
+			"racks",
+			"number of racks or availability zones, or their names; brokers are assigned to them round-robin",
+			false,
+			unionDecoder{
+				scalar: intDecoder(&f.rackCount, 1, maxBrokers),
+				list:   listDecoder(&f.rackNames, maxBrokers, nameDecoder).withExample("[a, b, c]"),
+			}.toDecoder(),
+		},
+		{
+			"leaders",
+			"placement of replicas and preferred leaders: kafka is Kafka's assignment for a new topic; " +
+				"balanced spreads them evenly, as Cruise Control does (default: kafka)",
+			false,
+			enumDecoder(&f.isBalanced,
+				enumChoice[bool]{"kafka", false}, enumChoice[bool]{"balanced", true}),
+		},
+		{
+			"logs",
+			"initial contents of the logs: empty, or full for the data that retention would keep at the mean rate, " +
+				"using 7 days if retention is unlimited (default: empty)",
+			false,
+			enumDecoder(&f.hasFullLogs,
+				enumChoice[bool]{"empty", false}, enumChoice[bool]{"full", true}),
+		},
+		{
+			"hardware",
+			"each broker's hardware: a profile name, a profile file or a map (default: container)",
+			false,
+			hardwareDecoder(&f.hardware),
+		},
+		{
+			"object_store",
+			"the speed of the object store that holds the segments of tiered topics",
+			false,
+			mapDecoder(&f.objectStore, objectStoreSchema),
+		},
+		{"features", "Kafka's feature flags", false, mapDecoder(&f.features, featureFlagsSchema)},
+		{
+			"config",
+			"Kafka broker settings, such as {num.replica.fetchers: 1} or {file: server.properties}",
+			false,
+			configDecoder(&f.config),
+		},
+		{
+			"from",
+			"a file with Strimzi Kafka and KafkaNodePool resources, or a list of such files; " +
+				"keys next to from override them",
+			false,
+			unionDecoder{
+				scalar: stringDecoder(&f.manifestPath).withExample("kafka.yaml"),
+				list: listDecoder(&f.manifestPaths, maxListEntries,
+					stringDecoder).withExample("[kafka.yaml, pools.yaml]"),
+			}.toDecoder(),
+		},
+		{
+			"operator",
+			"an operator that restarts and replaces brokers, such as {restart: in_sync, " +
+				"replace_after: 10 min} (default: none)",
+			false,
+			mapDecoder(&f.operator, operatorSchema),
+		},
+	}}
 }
 
 type rawBroker struct {

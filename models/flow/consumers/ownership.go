@@ -435,14 +435,8 @@ func (g *group) arrivedWhileBlocked(p int32, now sim.Time) float64 {
 	sum := 0.0
 	for k := range g.streams {
 		if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
-			sum += s.usualFractionOfPartition(
-				x.partitionNumber,
-			) * g.steeredTotal(
-				s,
-				x,
-				now,
-				g.blockedArrivalsByStream[k],
-			)
+			total := g.steeredTotal(s, x, now, g.blockedArrivalsByStream[k])
+			sum += float64(s.usualFractionOfPartition(x.partitionNumber) * total)
 		}
 	}
 	return sum

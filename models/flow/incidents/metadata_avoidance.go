@@ -85,7 +85,7 @@ func (st *Stage) preferencesOf(
 	for i := 0; times[i] < loadEnd; i++ {
 		current := h.weightsAt(times[i], st.TopicAt(s.TopicIndex, times[i]).Partitions)
 		for instance := range views {
-			if slices.Contains(refreshes[instance], times[i]) {
+			if _, isDue := slices.BinarySearch(refreshes[instance], times[i]); isDue {
 				views[instance] = current
 			}
 		}

@@ -102,7 +102,8 @@ func (st *Stage) SteadyIntervals(degraded []timespan.Span) []SteadyInterval {
 // streams share few intervals.
 func (st *Stage) steeringTimes() (times []sim.Time) {
 	const step = sim.Time(15 * time.Second)
-	roundUp := func(at sim.Time) sim.Time { return (at + step - 1) / step * step }
+	loadEnd, _ := st.LoadAndRunEnd()
+	roundUp := func(at sim.Time) sim.Time { return (min(at, loadEnd) + step - 1) / step * step }
 	for i := range st.Streams {
 		for _, x := range st.Streams[i].Steerings() {
 			for k := 0; x.IsLasting() && k < len(x.Gains); k++ {
