@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"runtime"
+	"slices"
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -75,6 +76,7 @@ type Options struct {
 //
 // If an objective has the label period=year, Run also simulates a year of random faults, and stores it
 // in the result's Yearly field. If the yearly model does not support the scenario, that objective has no data.
+// That is an error only if Options.Analyses requests the year.
 //
 // The spec must come from [Load] and must not be modified. Pass overrides to Load instead.
 //
@@ -85,6 +87,11 @@ func Run(ctx context.Context, spec *scenario.Spec, o Options) (*result.Set, erro
 		return nil, errors.New("the scenario is nil or was not parsed; read one with Load")
 	}
 	o = o.withDefaults()
+	if !o.SkipAnalyses && slices.Contains(o.Analyses, scenario.OneYear) {
+		if err := analyses.Check(spec, o.Analyses...); err != nil {
+			return nil, err
+		}
+	}
 	*o.Replayer = replay.Replayer{Spec: spec, ModelName: o.Plane, IncidentCache: o.Cache, SkipSearch: o.SkipSearch}
 	set, err := simulateUntilPrecisionReached(ctx, o.Simulator.WithAlerts(o.Alerts), spec, models.Options{
 		Plane: o.Plane, Workers: o.Workers, Version: Version, Progress: o.Progress,

@@ -27,9 +27,7 @@ type clusterLayout struct {
 
 func newClusterLayout(spec *scenario.Spec) clusterLayout {
 	return clusterLayout{
-		spec: withoutOperators(
-			spec,
-		),
+		spec:                withoutOperators(spec),
 		loadCyclePeriod:     loadPeriod(spec),
 		partitionShareCache: new(workload.PartitionFractionCache),
 	}

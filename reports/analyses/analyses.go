@@ -70,9 +70,6 @@ func Add(ctx context.Context, spec *scenario.Spec, set *result.Set, o Options) e
 	if o.OnlyOwnRuns || set.HardwareGuess != nil {
 		return nil
 	}
-	if err := addRunsWithoutELR(ctx, spec, set, &o); err != nil {
-		return err
-	}
 	var err error
 	if rejection := Check(spec, o.Requested...); rejection != nil {
 		set.WhyNoYear = rejection.Error()
@@ -82,5 +79,8 @@ func Add(ctx context.Context, spec *scenario.Spec, set *result.Set, o Options) e
 	if faults := spec.SearchedFaults(o.Requested...); faults > 0 && err == nil {
 		err = addWorstCases(ctx, spec, set, faults, &o)
 	}
-	return err
+	if err != nil {
+		return err
+	}
+	return addRunsWithoutELR(ctx, spec, set, &o)
 }

@@ -221,6 +221,9 @@ func isPreexistingFailure(before []result.ObjectiveResult, now *result.Objective
 		return false
 	}
 	was := before[i].Verdict
+	if now.Verdict == result.NoData { // Nothing shows that the figure has not become worse.
+		return was == result.NoData
+	}
 	return was == result.Fail || (was != result.Pass && now.Verdict != result.Fail)
 }
 

@@ -302,3 +302,15 @@ func TestRequiredRunsFailOnlyACheckWithoutAnyRun(t *testing.T) {
 		}
 	}
 }
+
+func TestObjectiveThatLosesItsDataIsANewProblem(t *testing.T) {
+	t.Parallel()
+	for _, before := range []result.ObjectiveResult{
+		{Verdict: result.Pass}, {Verdict: result.Inconclusive}, {Verdict: result.Fail}, {Verdict: result.NoData},
+	} {
+		got := isPreexistingFailure([]result.ObjectiveResult{before}, &result.ObjectiveResult{Verdict: result.NoData})
+		if got != (before.Verdict == result.NoData) {
+			t.Errorf("after the verdict %s, pre-existing is %t", before.Verdict, got)
+		}
+	}
+}
