@@ -1,6 +1,7 @@
 package describe
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -46,13 +47,26 @@ func (c *Cluster) DayYAML() ([]byte, error) {
 		const margin = 10 * time.Minute // for the clients to start, and to recover
 		at = max(margin, min(parse.BusiestTime(spec).Round(time.Minute), spec.Duration-margin))
 	}
-	rates := spec.PartitionWriteRatesByTopic(0)
-	busiest := spec.Topics[slices.Index(rates, slices.Max(rates))].Name
-	crash := suggested.Crash(failure.Leader(busiest), failure.Time(format.ExactDuration(at)))
+	crash := suggested.Crash(failure.Leader(topicToCrash(spec)), failure.Time(format.ExactDuration(at)))
 	w.Lines("", "faults:")
 	w.Commented("  - "+crash.String(), suggested.Mark)
 	suggested.WriteObjectives(&w.Writer, c.fleet())
 	return []byte(w.String()), nil
+}
+
+// topicToCrash returns the busiest topic that a group reads, so that the crash shows in the lag. Without groups, it
+// returns the busiest of all.
+func topicToCrash(spec *scenario.Spec) string {
+	rates := spec.PartitionWriteRatesByTopic(0)
+	var consumed []int
+	for i := range spec.Groups {
+		consumed = append(consumed, spec.Groups[i].Topics...)
+	}
+	busiest := slices.Index(rates, slices.Max(rates))
+	if len(consumed) > 0 {
+		busiest = slices.MaxFunc(consumed, func(a, b int) int { return cmp.Compare(rates[a], rates[b]) })
+	}
+	return spec.Topics[busiest].Name
 }
 
 var (

@@ -22,10 +22,13 @@ func (ev *objectiveEvaluator) findGuesses() (all []limitation) {
 				g.Key(), g.Reason, g.Path))
 		}
 	}
-	if len(spec.Groups) == 1 && strings.HasPrefix(name, "lag.") {
-		if g, isInvented := spec.FindGuess("consumers." + spec.Groups[0].Name + ".group"); isInvented {
-			add(fmt.Sprintf("only for a guessed group (%s). Add your own groups", g.Reason))
-		}
+	group, isOfGroup := result.LabelValue(ev.objective.Metric, "group")
+	if !isOfGroup && len(spec.Groups) == 1 {
+		group = spec.Groups[0].Name
+	}
+	dependsOnGroup := strings.HasPrefix(name, "lag.") || name == metricname.DeliveryLatency
+	if g, isInvented := spec.FindGuess("consumers." + group + ".group"); isInvented && dependsOnGroup {
+		add(fmt.Sprintf("only for a guessed group (%s). Add your own groups", g.Reason))
 	}
 	if ev.results.HardwareGuess != nil { // The result then does not describe the user's cluster.
 		all = append(all, limitation{
