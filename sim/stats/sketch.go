@@ -71,6 +71,25 @@ func (s *Sketch) Add(v int64, weight uint64) {
 	s.addToSum(high, low)
 }
 
+// RaiseMax moves one unit of weight from the maximum up to v, and keeps the count and the mean. It has no effect if the
+// sketch is empty or v is not above its maximum.
+func (s *Sketch) RaiseMax(v int64) {
+	if s.Count() == 0 || v <= s.max {
+		return
+	}
+	row, column := bucketRowAndColumn(v)
+	s.prepareRowForAdd(v, row)
+	s.bucketRows[row][column]++
+
+	row, column = bucketRowAndColumn(s.max)
+	s.bucketRows[row][column]--
+	s.max = v
+	if s.totalWeight == 1 { // The only value is also the minimum and the mean.
+		s.min = v
+		s.sumLowWord = uint64(v)
+	}
+}
+
 // prepareRowForAdd unpacks the sketch and allocates the given row. It panics if v is negative.
 func (s *Sketch) prepareRowForAdd(v int64, row int) {
 	if v < 0 {

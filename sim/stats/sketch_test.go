@@ -350,3 +350,15 @@ func TestMergeScaledSetsWeightAndPreservesShape(t *testing.T) {
 		}
 	}
 }
+
+func TestRaiseMaxKeepsTheCountAndTheMean(t *testing.T) {
+	var s Sketch
+	s.Add(10, 3)
+	s.Add(30, 1)
+	packed := s.CompactCopy()
+
+	packed.RaiseMax(400)
+	if packed.Max() != 400 || packed.Quantile(1) != 400 || packed.Count() != 4 || packed.Mean() != 15 {
+		t.Errorf("%d values have the mean %g and the maximum %d", packed.Count(), packed.Mean(), packed.Max())
+	}
+}

@@ -52,7 +52,7 @@ func (l *metricValueList) addDistribution(name, label string, d *stats.Sketch) {
 func (c *Counts) MetricObservations() []result.Observation {
 	const perEntry = 26 // about the mean of a topic's and a producer's observations; it only sets a capacity
 	l := &metricValueList{make([]result.Observation, 0, perEntry*(len(c.Topics)+len(c.Producers)+len(c.Groups)))}
-	c.addPeakLagToDeliveryLatency()
+	c.raiseLatencyToPeakLag()
 	c.addWorstCaseLossMetrics(l)
 	c.addRecordAndRebalanceCounts(l)
 	c.addLatencyAndPartitionMetrics(l)

@@ -8,13 +8,12 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// addPeakLagToDeliveryLatency adds the record behind each group's peak lag to its delivery latencies, unless they
-// already have a longer one.
+// raiseLatencyToPeakLag raises each group's longest delivery latency to its peak lag.
 //
 // The models and the harness measure a latency when a record is first processed. The record lags until its whole poll
 // is processed, and lags again if it is redelivered, so the group can finish with it much later. The lag has no topic,
 // so the record counts in the topic with the longest latency.
-func (c *Counts) addPeakLagToDeliveryLatency() {
+func (c *Counts) raiseLatencyToPeakLag() {
 	hasUnreadRecords := c.topicsWithUnreadRecords()
 	for i := range c.Groups {
 		g := &c.Groups[i]
@@ -33,7 +32,7 @@ func (c *Counts) addPeakLagToDeliveryLatency() {
 		}
 		latency := new(stats.Sketch) // Groups may share the original.
 		latency.Merge(slowest.DeliveryLatency)
-		latency.Add(g.LagTime.Max(), 1)
+		latency.RaiseMax(g.LagTime.Max())
 		slowest.DeliveryLatency = latency
 	}
 }
