@@ -181,6 +181,14 @@ func (w *overrideWalker) addForwardingProducer(producers *node, path string) boo
 	return true
 }
 
+// isAlias reports whether a written key is another spelling of an override's key. The decoder accepts an override
+// beside its alias, but a rewritten file must not have both.
+func (w *overrideWalker) isAlias(written, key string) bool {
+	return w.expandsNothing && slices.ContainsFunc(keyAliases, func(alias [3]string) bool {
+		return slices.Contains(alias[1:], written) && slices.Contains(alias[1:], key)
+	})
+}
+
 func (w *overrideWalker) setInMap(n *node, path string, v *node) {
 	key, rest, deeper := strings.Cut(path, ".")
 	last := w.visitedPath[strings.LastIndexByte(w.visitedPath, '.')+1:]
@@ -204,7 +212,7 @@ func (w *overrideWalker) setInMap(n *node, path string, v *node) {
 	for i := range n.Entries {
 		e := &n.Entries[i]
 		switch {
-		case e.Key != key:
+		case e.Key != key && !w.isAlias(e.Key, key):
 		case deeper:
 			w.setAtPath(e.Value, rest, v)
 			return
