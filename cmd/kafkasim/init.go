@@ -15,6 +15,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // schemaFileName is the file beside a scenario that holds the JSON Schema. Unlike a URL, it works
@@ -161,10 +162,14 @@ func (s *session) writeNewScenario(path string, text []byte) error {
 	if err := s.writeSchemaIfMissing(filepath.Join(filepath.Dir(path), schemaFileName)); err != nil {
 		s.logWrapped("warning: ", err.Error())
 	}
-	_, problems := parse.Scenario(path, text, parse.Options{ReadFile: s.relativeFileReader(path)})
+	spec, problems := parse.Scenario(path, text, parse.Options{ReadFile: s.relativeFileReader(path)})
 	if len(problems) > 0 {
 		s.logf("Wrote %s. Fill in the marked values, then run: kafkasim run %s", path, result.ShellQuote(path))
 		return nil
+	}
+	if len(spec.Warnings) > 0 {
+		s.logWrapped("", fmt.Sprintf("The scenario has %s; see: kafkasim validate %s",
+			format.Count(len(spec.Warnings), "warning"), result.ShellQuote(path)))
 	}
 	s.logf("Wrote %s. Next, run: kafkasim run %s", path, result.ShellQuote(path))
 	return nil

@@ -3,6 +3,7 @@ package worstcase
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"strconv"
 
@@ -32,9 +33,13 @@ func remediesFor(c *configuration) []remedy {
 	}
 	ofTopic := "topics." + t.Name
 	minISR := func(n int) remedy {
-		return setting(ofTopic, "min.insync.replicas", strconv.Itoa(n), func(s *scenario.Spec) {
+		r := setting(ofTopic, "min.insync.replicas", strconv.Itoa(n), func(s *scenario.Spec) {
 			s.Topics[0].Config.MinInsyncReplicas = max(n, t.Config.MinInsyncReplicas)
 		})
+		if n == t.ReplicationFactor {
+			r.name += fmt.Sprintf(" (writes then need %d replicas to survive a broker failure)", n+1)
+		}
+		return r
 	}
 	return []remedy{
 		setting("producers."+c.busiest.writer.Name, "acks", "all", func(s *scenario.Spec) {
