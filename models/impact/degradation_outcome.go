@@ -147,10 +147,7 @@ func (r *reducedDegradation) summarize(
 			appends := sampledQueue{out: x.Appended}
 			for i, w := range x.Writes { // order: sums of integers
 				appends.add(&w.Offered, new(batch.Progress), nil)
-				if topic.ackedByWriter[i] == nil {
-					topic.ackedByWriter[i] = make([]float64, r.spec.Topics[t].Partitions)
-				}
-				topic.ackedByWriter[i][p] = afterWarmup(&w.Acked)
+				topic.setAcked(i, p, r.spec.Topics[t].Partitions, afterWarmup(&w.Acked))
 			}
 			replication := PartitionReplication{
 				AppendDeficit:           appends.deficit(),
@@ -183,6 +180,14 @@ func (r *reducedDegradation) summarize(
 		partitions = partitions[r.spec.Topics[t].Partitions:]
 	}
 	return s
+}
+
+// setAcked records what one partition has acknowledged to a writer.
+func (t *sampledTopic) setAcked(writer, partition, partitionCount int, records float64) {
+	if t.ackedByWriter[writer] == nil {
+		t.ackedByWriter[writer] = make([]float64, partitionCount)
+	}
+	t.ackedByWriter[writer][partition] = records
 }
 
 // measureWriteQueues measures the recovery rate of each write queue and notes whether any has a backlog.
