@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"golang.org/x/sys/unix"
+	"github.com/kafkasim/kafkasim/internal/system"
 )
 
 // AcquireMachineLock waits until no other process on this machine is running real Kafka, and blocks
@@ -27,11 +27,11 @@ func AcquireMachineLock(ctx context.Context) (release func(), err error) {
 		return nil, fmt.Errorf("cannot open the lock file that prevents concurrent measurements: %w", err)
 	}
 	for {
-		err := unix.Flock(int(file.Fd()), unix.LOCK_EX|unix.LOCK_NB)
-		if err == nil {
+		isLocked, err := system.TryLock(file)
+		if isLocked {
 			return func() { _ = file.Close() }, nil
 		}
-		if !errors.Is(err, unix.EWOULDBLOCK) && !errors.Is(err, unix.EINTR) {
+		if err != nil {
 			return nil, errors.Join(fmt.Errorf("cannot lock %s: %w", path, err), file.Close())
 		}
 		select {

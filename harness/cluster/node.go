@@ -19,6 +19,7 @@ import (
 	"github.com/testcontainers/testcontainers-go"
 
 	"github.com/kafkasim/kafkasim/harness/engine"
+	"github.com/kafkasim/kafkasim/internal/system"
 )
 
 // A Node is a broker, a controller, or both. Its methods are safe for concurrent use.
@@ -140,14 +141,14 @@ func (n *Node) WaitForExit(ctx context.Context) (time.Time, error) {
 func (n *Node) Pause(ctx context.Context) (time.Time, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return n.sendSignal(ctx, syscall.SIGSTOP)
+	return n.sendSignal(ctx, system.SIGSTOP)
 }
 
 // Resume sends SIGCONT to a paused Kafka process.
 func (n *Node) Resume(ctx context.Context) (time.Time, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return n.sendSignal(ctx, syscall.SIGCONT)
+	return n.sendSignal(ctx, system.SIGCONT)
 }
 
 // WipeData deletes the node's data directory, so that it restarts with an empty disk as after a
@@ -185,7 +186,7 @@ func (n *Node) sendSignal(ctx context.Context, s syscall.Signal) (time.Time, err
 // signalNames has the signals that the harness sends. The engine needs their names, because the numbers
 // differ between systems: SIGCONT on macOS has the number of SIGSTOP on Linux.
 var signalNames = map[syscall.Signal]string{
-	syscall.SIGKILL: "SIGKILL", syscall.SIGTERM: "SIGTERM", syscall.SIGSTOP: "SIGSTOP", syscall.SIGCONT: "SIGCONT",
+	syscall.SIGKILL: "SIGKILL", syscall.SIGTERM: "SIGTERM", system.SIGSTOP: "SIGSTOP", system.SIGCONT: "SIGCONT",
 }
 
 // signalContainerProcess sends a signal to a container's main process. If process is not nil, it

@@ -3,12 +3,12 @@ package load
 import (
 	"math"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/kafkasim/kafkasim/harness/journal"
+	"github.com/kafkasim/kafkasim/internal/system"
 )
 
 // A resourceUsageMeter is a kgo hook that counts the requests sent by a process's clients.
@@ -24,9 +24,6 @@ func (m *resourceUsageMeter) OnBrokerWrite(_ kgo.BrokerMetadata, _ int16, _ int,
 // resourceUsageEntry returns a journal entry with the process's request count and CPU time.
 func (m *resourceUsageMeter) resourceUsageEntry() journal.Entry {
 	e := journal.Entry{Kind: journal.ResourceUsage, Count: int32(min(m.requestCount.Load(), math.MaxInt32))}
-	var used syscall.Rusage
-	if syscall.Getrusage(syscall.RUSAGE_SELF, &used) == nil {
-		e.Offset = used.Utime.Nano() + used.Stime.Nano()
-	}
+	e.Offset = system.CPUTime().Nanoseconds()
 	return e
 }

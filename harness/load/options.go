@@ -14,6 +14,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/kafkasim/kafkasim/internal/system"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -66,7 +67,7 @@ func useReno(_, _ string, socket syscall.RawConn) (err error) {
 	}
 	const tcpCongestion = 13 // TCP_CONGESTION, which package syscall defines only for Linux
 	controlErr := socket.Control(func(fd uintptr) {
-		err = syscall.SetsockoptString(int(fd), syscall.IPPROTO_TCP, tcpCongestion, "reno")
+		err = system.SetTCPOption(fd, tcpCongestion, "reno")
 	})
 	return errors.Join(controlErr, err)
 }

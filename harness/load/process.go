@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/harness/service"
+	"github.com/kafkasim/kafkasim/internal/system"
 )
 
 // stderrTailBytes is how much of the end of a client process's stderr is kept.
@@ -57,8 +58,7 @@ func CommandLauncher(argv []string) ProcessLauncher {
 			return nil, nil, nil, errors.New("no command to start client processes with")
 		}
 		c := exec.CommandContext(ctx, argv[0], append(argv[1:len(argv):len(argv)], file)...)
-		// Use a separate process group, so that a terminal interrupt reaches only the parent.
-		c.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+		system.UseOwnProcessGroup(c)
 		c.Stderr = stderr
 		out, err := c.StdoutPipe()
 		if err != nil {
@@ -197,10 +197,10 @@ func (p *Process) Kill() (time.Time, error) {
 }
 
 // Pause suspends the process with SIGSTOP. Its connections stay open.
-func (p *Process) Pause() (time.Time, error) { return p.sendSignal(syscall.SIGSTOP) }
+func (p *Process) Pause() (time.Time, error) { return p.sendSignal(system.SIGSTOP) }
 
 // Resume continues a paused process with SIGCONT.
-func (p *Process) Resume() (time.Time, error) { return p.sendSignal(syscall.SIGCONT) }
+func (p *Process) Resume() (time.Time, error) { return p.sendSignal(system.SIGCONT) }
 
 func (p *Process) sendSignal(s syscall.Signal) (time.Time, error) {
 	err := p.child.Signal(s)

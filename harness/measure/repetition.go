@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/kafkasim/kafkasim/harness/fault"
@@ -19,6 +18,7 @@ import (
 	"github.com/kafkasim/kafkasim/harness/ledger"
 	"github.com/kafkasim/kafkasim/harness/load"
 	"github.com/kafkasim/kafkasim/harness/metadatalog"
+	"github.com/kafkasim/kafkasim/internal/system"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/operator"
@@ -181,7 +181,7 @@ func removeStaleTempDirs(log io.Writer) {
 	for _, folder := range dirs {
 		id, _, _ := strings.Cut(strings.TrimPrefix(filepath.Base(folder), tempDirPrefix), "-")
 		pid, err := strconv.Atoi(id)
-		if err != nil || !errors.Is(syscall.Kill(pid, 0), syscall.ESRCH) {
+		if err != nil || !system.HasExited(pid) {
 			continue
 		}
 		if err := os.RemoveAll(folder); err == nil {

@@ -19,6 +19,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
+	"github.com/kafkasim/kafkasim/internal/system"
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
@@ -75,11 +76,11 @@ func ServeIfChild() {
 	})
 	archives := archiveCache{}
 	for job := range jobs { // A response is a line for each template that starts, an empty line, and the result.
-		start := cpuTime()
+		start := system.CPUTime()
 		deadline.Store(int64(start + job.timeLimit()))
 		ticker.Reset(memoryInterval)
 		result := serve(job, archives, responses)
-		result.CPUTime = cpuTime() - start
+		result.CPUTime = system.CPUTime() - start
 		if _, err := responses.WriteString("\n"); err != nil || gob.NewEncoder(responses).Encode(result) != nil {
 			exit(0)
 		}
@@ -100,7 +101,7 @@ func (offlineTransport) RoundTrip(*http.Request) (*http.Response, error) {
 func exitAtLimit(ticks <-chan time.Time, deadline *atomic.Int64) {
 	samples := []metrics.Sample{{Name: "/memory/classes/total:bytes"}, {Name: "/memory/classes/heap/released:bytes"}}
 	for range ticks {
-		if int64(cpuTime()) > deadline.Load() {
+		if int64(system.CPUTime()) > deadline.Load() {
 			exit(exitOutOfTime)
 		}
 		metrics.Read(samples)
