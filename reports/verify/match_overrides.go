@@ -2,7 +2,10 @@ package verify
 
 import (
 	"slices"
+	"strconv"
+	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -17,12 +20,16 @@ func MatchOverrides(
 	original []scenario.Override,
 	parse func([]scenario.Override) *scenario.Spec,
 ) (changes []scenario.Override, found bool) {
-	wasMeasured := func(spec *scenario.Spec) bool { return HasHash(spec, measured.SpecSHA256) }
+	wasMeasured := func(overrides []scenario.Override) bool {
+		return HasHash(parse(overrides), measured.SpecSHA256) ||
+			HasHash(parse(slices.Concat(restoreObjectives(measured), overrides)), measured.SpecSHA256)
+	}
+
 	unseeded := slices.DeleteFunc(slices.Clone(original), func(o scenario.Override) bool { return o.Path == "seed" })
 	for _, defaults := range listFormerDefaults(parse(original)) {
 		changes := slices.Concat(unseeded, defaults)
 		spec := parse(changes)
-		if spec == nil || (!wasMeasured(spec) && !wasMeasured(parse(slices.Concat(original, defaults)))) {
+		if spec == nil || (!wasMeasured(changes) && !wasMeasured(slices.Concat(original, defaults))) {
 			continue
 		}
 		measured.SpecSHA256 = spec.SHA256
@@ -32,6 +39,23 @@ func MatchOverrides(
 		return changes, true
 	}
 	return nil, false
+}
+
+// restoreObjectives returns the override that gives a scenario the objectives with which it was measured. They are part
+// of its hash, but do not affect a measurement, so they may be corrected afterwards.
+func restoreObjectives(measured *result.Set) []scenario.Override {
+	root, problems := yamltree.Read([]byte(measured.About.Text), false)
+	if len(problems) > 0 {
+		return nil
+	}
+
+	var quoted []string
+	if list := root.Get("objectives"); list != nil {
+		for _, item := range list.Items {
+			quoted = append(quoted, strconv.Quote(item.Text))
+		}
+	}
+	return []scenario.Override{{Path: "objectives", Value: "[" + strings.Join(quoted, ", ") + "]"}}
 }
 
 // HasHash reports whether a scenario has a hash, or had it in an earlier release. spec may be nil.
