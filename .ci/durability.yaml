@@ -6,12 +6,12 @@ scenarios:
 - scenario: async-buffer-overflow
   source: scenarios/durability/async-buffer-overflow.yaml
   guarantees:
-  - "playback → events: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless all other replicas crash too"
-  - "playback → events: acknowledged records survive the permanent loss of 1 rack, unless all other replicas crash too"
+  - "playback → events: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless the other in-sync and eligible replicas crash too"
+  - "playback → events: acknowledged records survive the permanent loss of 1 rack, unless the other in-sync and eligible replicas crash too"
   - "playback → events: writes continue while 1 broker is down"
   - "playback → events: losing a rack may break the controller quorum, which stops leader elections and writes"
-  - "playback → events: acknowledged records survive a power failure on one machine"
-  - "topic events: the elected leader has all committed records, unless every replica has crashed"
+  - "playback → events: acknowledged records survive a power failure on one machine, unless the other in-sync and eligible replicas crash too"
+  - "topic events: the elected leader has all committed records, unless all in-sync and eligible replicas fail, which may be only 2 brokers"
   - "producer playback: retries never duplicate a record"
   - "producer playback: retries never reorder the records of a partition"
   - "group viewing-history: if a consumer crashes, its work since the last commit (up to 5 s) is repeated, and no record is skipped"
@@ -130,12 +130,12 @@ scenarios:
 - scenario: commit-before-processing
   source: scenarios/durability/commit-before-processing.yaml
   guarantees:
-  - "playback → events: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless all other replicas crash too"
-  - "playback → events: acknowledged records survive the permanent loss of 1 rack, unless all other replicas crash too"
+  - "playback → events: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless the other in-sync and eligible replicas crash too"
+  - "playback → events: acknowledged records survive the permanent loss of 1 rack, unless the other in-sync and eligible replicas crash too"
   - "playback → events: writes continue while 1 broker is down"
   - "playback → events: losing a rack may break the controller quorum, which stops leader elections and writes"
-  - "playback → events: acknowledged records survive a power failure on one machine"
-  - "topic events: the elected leader has all committed records, unless every replica has crashed"
+  - "playback → events: acknowledged records survive a power failure on one machine, unless the other in-sync and eligible replicas crash too"
+  - "topic events: the elected leader has all committed records, unless all in-sync and eligible replicas fail, which may be only 2 brokers"
   - "producer playback: retries never duplicate a record"
   - "producer playback: retries never reorder the records of a partition"
   - "group recommendations: if a consumer crashes, the records that it has fetched but not processed are skipped"
@@ -245,12 +245,12 @@ scenarios:
 - scenario: copied-at-least-once
   source: scenarios/durability/copied-at-least-once.yaml
   guarantees:
-  - "shop → orders: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless all other replicas crash too"
-  - "shop → orders: acknowledged records survive the permanent loss of 1 rack, unless all other replicas crash too"
+  - "shop → orders: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless the other in-sync and eligible replicas crash too"
+  - "shop → orders: acknowledged records survive the permanent loss of 1 rack, unless the other in-sync and eligible replicas crash too"
   - "shop → orders: writes continue while 1 broker is down"
   - "shop → orders: losing a rack may break the controller quorum, which stops leader elections and writes"
-  - "shop → orders: acknowledged records survive a power failure on one machine"
-  - "topic orders, topic invoices: the elected leader has all committed records, unless every replica has crashed"
+  - "shop → orders: acknowledged records survive a power failure on one machine, unless the other in-sync and eligible replicas crash too"
+  - "topic orders, topic invoices: the elected leader has all committed records, unless all in-sync and eligible replicas fail, which may be only 2 brokers"
   - "producer shop: retries never duplicate a record"
   - "producer shop: retries never reorder the records of a partition"
   - "group billing, group mailer: if a consumer crashes, its work since the last commit (up to 5 s) is repeated, and no record is skipped"
@@ -329,12 +329,12 @@ scenarios:
 - scenario: copied-exactly-once
   source: scenarios/durability/copied-exactly-once.yaml
   guarantees:
-  - "shop → orders: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless all other replicas crash too"
-  - "shop → orders: acknowledged records survive the permanent loss of 1 rack, unless all other replicas crash too"
+  - "shop → orders: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless the other in-sync and eligible replicas crash too"
+  - "shop → orders: acknowledged records survive the permanent loss of 1 rack, unless the other in-sync and eligible replicas crash too"
   - "shop → orders: writes continue while 1 broker is down"
   - "shop → orders: losing a rack may break the controller quorum, which stops leader elections and writes"
-  - "shop → orders: acknowledged records survive a power failure on one machine"
-  - "topic orders, topic invoices: the elected leader has all committed records, unless every replica has crashed"
+  - "shop → orders: acknowledged records survive a power failure on one machine, unless the other in-sync and eligible replicas crash too"
+  - "topic orders, topic invoices: the elected leader has all committed records, unless all in-sync and eligible replicas fail, which may be only 2 brokers"
   - "producer shop: retries never duplicate a record"
   - "producer shop: retries never reorder the records of a partition"
   - "group mailer: if a consumer crashes, its work since the last commit (up to 5 s) is repeated, and no record is skipped"
@@ -422,16 +422,16 @@ scenarios:
   source: scenarios/durability/crashes-at-random.yaml
   guarantees:
   - "views → views: an acknowledged record may have only 1 replica, and is lost if that broker fails"
-  - "orders → orders: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless all other replicas crash too"
+  - "orders → orders: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless the other in-sync and eligible replicas crash too"
   - "views → views: losing a rack may lose acknowledged records"
-  - "orders → orders: acknowledged records survive the permanent loss of 1 rack, unless all other replicas crash too"
+  - "orders → orders: acknowledged records survive the permanent loss of 1 rack, unless the other in-sync and eligible replicas crash too"
   - "orders → orders: writes continue while 1 broker is down"
   - "views → views: writes continue while 2 brokers are down"
   - "orders → orders: writes continue while 1 rack is down"
   - "views → views: writes continue while 1 rack is down"
   - "views → views: a power failure may lose acknowledged records whose only replica is not yet flushed to disk"
-  - "orders → orders: acknowledged records survive a power failure on one machine"
-  - "topic orders, topic views: the elected leader has all committed records, unless every replica has crashed"
+  - "orders → orders: acknowledged records survive a power failure on one machine, unless the other in-sync and eligible replicas crash too"
+  - "topic orders, topic views: the elected leader has all committed records, unless all in-sync and eligible replicas fail, which may be only 2 brokers"
   - "producer views: a retry may duplicate a record"
   - "producer orders: retries never duplicate a record"
   - "producer views: a retry may reorder records"
@@ -515,12 +515,12 @@ scenarios:
 - scenario: disks-copied-slowly
   source: scenarios/durability/disks-copied-slowly.yaml
   guarantees:
-  - "archive → archive: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless all other replicas crash too"
-  - "archive → archive: acknowledged records survive the permanent loss of 1 rack, unless all other replicas crash too"
+  - "archive → archive: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless the other in-sync and eligible replicas crash too"
+  - "archive → archive: acknowledged records survive the permanent loss of 1 rack, unless the other in-sync and eligible replicas crash too"
   - "archive → archive: writes continue while 1 broker is down"
   - "archive → archive: writes continue while 1 rack is down"
-  - "archive → archive: acknowledged records survive a power failure on one machine"
-  - "topic archive: the elected leader has all committed records, unless every replica has crashed"
+  - "archive → archive: acknowledged records survive a power failure on one machine, unless the other in-sync and eligible replicas crash too"
+  - "topic archive: the elected leader has all committed records, unless all in-sync and eligible replicas fail, which may be only 2 brokers"
   - "producer archive: retries never duplicate a record"
   - "producer archive: retries never reorder the records of a partition"
   - "topic archive: records are retained for 7 days"
@@ -662,7 +662,7 @@ scenarios:
   - "postings → ledger: writes continue while 1 broker is down"
   - "postings → ledger: losing a rack may break the controller quorum, which stops leader elections and writes"
   - "postings → ledger: the last in-sync replica may lose its newest records in a power failure and still become leader"
-  - "topic ledger: the elected leader has all committed records, unless every replica has crashed"
+  - "topic ledger: the elected leader has all committed records, unless all in-sync replicas fail, which may be only 1 broker"
   - "producer postings: retries never duplicate a record"
   - "producer postings: retries never reorder the records of a partition"
   - "topic ledger: records are retained for 7 days"
@@ -776,15 +776,15 @@ scenarios:
   source: scenarios/durability/leader-cut-off.yaml
   guarantees:
   - "views → views: an acknowledged record may have only 1 replica, and is lost if that broker fails"
-  - "orders → orders: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless all other replicas crash too"
+  - "orders → orders: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless the other in-sync and eligible replicas crash too"
   - "views → views: losing a rack may lose acknowledged records"
-  - "orders → orders: acknowledged records survive the permanent loss of 1 rack, unless all other replicas crash too"
+  - "orders → orders: acknowledged records survive the permanent loss of 1 rack, unless the other in-sync and eligible replicas crash too"
   - "orders → orders: writes continue while 1 broker is down"
   - "views → views: writes continue while 2 brokers are down"
   - "views → views, orders → orders: losing a rack may break the controller quorum, which stops leader elections and writes"
   - "views → views: a power failure may lose acknowledged records whose only replica is not yet flushed to disk"
-  - "orders → orders: acknowledged records survive a power failure on one machine"
-  - "topic views, topic orders: the elected leader has all committed records, unless every replica has crashed"
+  - "orders → orders: acknowledged records survive a power failure on one machine, unless the other in-sync and eligible replicas crash too"
+  - "topic views, topic orders: the elected leader has all committed records, unless all in-sync and eligible replicas fail, which may be only 2 brokers"
   - "producer views: a retry may duplicate a record"
   - "producer orders: retries never duplicate a record"
   - "producer views: a retry may reorder records"
@@ -923,12 +923,12 @@ scenarios:
 - scenario: machines-fail-in-pairs
   source: scenarios/durability/machines-fail-in-pairs.yaml
   guarantees:
-  - "orders → orders: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless all other replicas crash too"
-  - "orders → orders: acknowledged records survive the permanent loss of 1 rack, unless all other replicas crash too"
+  - "orders → orders: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless the other in-sync and eligible replicas crash too"
+  - "orders → orders: acknowledged records survive the permanent loss of 1 rack, unless the other in-sync and eligible replicas crash too"
   - "orders → orders: writes continue while 1 broker is down"
   - "orders → orders: writes continue while 1 rack is down"
-  - "orders → orders: acknowledged records survive a power failure on one machine"
-  - "topic orders: the elected leader has all committed records, unless every replica has crashed"
+  - "orders → orders: acknowledged records survive a power failure on one machine, unless the other in-sync and eligible replicas crash too"
+  - "topic orders: the elected leader has all committed records, unless all in-sync and eligible replicas fail, which may be only 2 brokers"
   - "producer orders: retries never duplicate a record"
   - "producer orders: retries never reorder the records of a partition"
   - "group billing: if a consumer crashes, its work since the last commit (up to 5 s) is repeated, and no record is skipped"
@@ -1000,12 +1000,12 @@ scenarios:
 - scenario: netflix-incident
   source: scenarios/durability/netflix-incident.yaml
   guarantees:
-  - "publishers → playback: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless all other replicas crash too"
+  - "publishers → playback: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless the other in-sync and eligible replicas crash too"
   - "publishers → playback: losing a rack may lose acknowledged records"
   - "publishers → playback: while a broker is down, writes stop on the partitions that have a replica there"
   - "publishers → playback: while a rack is down, writes stop on the partitions that have a replica there"
-  - "publishers → playback: acknowledged records survive a power failure on one machine"
-  - "topic playback: the elected leader has all committed records, unless every replica has crashed"
+  - "publishers → playback: acknowledged records survive a power failure on one machine, unless the other in-sync and eligible replicas crash too"
+  - "topic playback: the elected leader has all committed records, unless all in-sync and eligible replicas fail, which may be only 2 brokers"
   - "producer publishers: retries never duplicate a record"
   - "producer publishers: retries never reorder the records of a partition"
   - "group viewing-history: if a consumer crashes, its work since the last commit (up to 5 s) is repeated, and no record is skipped"
@@ -1146,7 +1146,7 @@ scenarios:
   - "publishers → playback: writes continue while 1 broker is down"
   - "publishers → playback: while a rack is down, writes stop on the partitions that have a replica there"
   - "publishers → playback: a power failure may lose acknowledged records whose only replica is not yet flushed to disk"
-  - "topic playback: the elected leader has all committed records, unless every replica has crashed"
+  - "topic playback: the elected leader has all committed records, unless all in-sync and eligible replicas fail, which may be only 2 brokers"
   - "producer publishers: a retry may duplicate a record"
   - "producer publishers: a retry may reorder records"
   - "group viewing-history: if a consumer crashes, its work since the last commit (up to 5 s) is repeated, and no record is skipped"
@@ -1157,11 +1157,11 @@ scenarios:
     durability.acked: "100 %"
     durability.end_to_end: "100 %"
     produce.availability: "99.27 %"
-    produce.stall: "1.127 s"
-    produce.latency p99: "6.172 ms"
-    delivery.latency p99: "45.13 ms"
+    produce.stall: "8.863 s"
+    produce.latency p99: "6.171 ms"
+    delivery.latency p99: "36.21 ms"
     lag.time max: "156.7 s"
-    lag.drain: "112.5 ms"
+    lag.drain: "131.2 ms"
     consumers.time: "570.3 member-s"
   text: |
     # Question: Does a publish buffer or another partitioner help?
@@ -1276,12 +1276,12 @@ scenarios:
 - scenario: retention-outage
   source: scenarios/durability/retention-outage.yaml
   guarantees:
-  - "playback → events: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless all other replicas crash too"
-  - "playback → events: acknowledged records survive the permanent loss of 1 rack, unless all other replicas crash too"
+  - "playback → events: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless the other in-sync and eligible replicas crash too"
+  - "playback → events: acknowledged records survive the permanent loss of 1 rack, unless the other in-sync and eligible replicas crash too"
   - "playback → events: writes continue while 1 broker is down"
   - "playback → events: losing a rack may break the controller quorum, which stops leader elections and writes"
-  - "playback → events: acknowledged records survive a power failure on one machine"
-  - "topic events: the elected leader has all committed records, unless every replica has crashed"
+  - "playback → events: acknowledged records survive a power failure on one machine, unless the other in-sync and eligible replicas crash too"
+  - "topic events: the elected leader has all committed records, unless all in-sync and eligible replicas fail, which may be only 2 brokers"
   - "producer playback: retries never duplicate a record"
   - "producer playback: retries never reorder the records of a partition"
   - "group recommendations: if a consumer crashes, its work since the last commit (up to 5 s) is repeated, and no record is skipped"
@@ -1391,12 +1391,12 @@ scenarios:
 - scenario: standby-over-a-year
   source: scenarios/durability/standby-over-a-year.yaml
   guarantees:
-  - "payments → main:payments, payments → standby:payments: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless all other replicas crash too"
-  - "payments → main:payments, payments → standby:payments: acknowledged records survive the permanent loss of 1 rack, unless all other replicas crash too"
+  - "payments → main:payments, payments → standby:payments: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless the other in-sync and eligible replicas crash too"
+  - "payments → main:payments, payments → standby:payments: acknowledged records survive the permanent loss of 1 rack, unless the other in-sync and eligible replicas crash too"
   - "payments → main:payments, payments → standby:payments: writes continue while 1 broker is down"
   - "payments → main:payments, payments → standby:payments: writes continue while 1 rack is down"
-  - "payments → main:payments, payments → standby:payments: acknowledged records survive a power failure on one machine"
-  - "topic main:payments, topic standby:payments: the elected leader has all committed records, unless every replica has crashed"
+  - "payments → main:payments, payments → standby:payments: acknowledged records survive a power failure on one machine, unless the other in-sync and eligible replicas crash too"
+  - "topic main:payments, topic standby:payments: the elected leader has all committed records, unless all in-sync and eligible replicas fail, which may be only 2 brokers"
   - "producer payments: retries never duplicate a record"
   - "producer payments: retries never reorder the records of a partition"
   - "group ledger, group ledger-standby: if a consumer crashes, its work since the last commit (up to 5 s) is repeated, and no record is skipped"
@@ -1470,15 +1470,15 @@ scenarios:
   source: scenarios/durability/two-brokers-lost.yaml
   guarantees:
   - "views → views: an acknowledged record may have only 1 replica, and is lost if that broker fails"
-  - "orders → orders: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless all other replicas crash too"
+  - "orders → orders: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless the other in-sync and eligible replicas crash too"
   - "views → views: losing a rack may lose acknowledged records"
-  - "orders → orders: acknowledged records survive the permanent loss of 1 rack, unless all other replicas crash too"
+  - "orders → orders: acknowledged records survive the permanent loss of 1 rack, unless the other in-sync and eligible replicas crash too"
   - "orders → orders: writes continue while 1 broker is down"
   - "views → views: writes continue while 2 brokers are down"
   - "orders → orders, views → views: losing a rack may break the controller quorum, which stops leader elections and writes"
   - "views → views: a power failure may lose acknowledged records whose only replica is not yet flushed to disk"
-  - "orders → orders: acknowledged records survive a power failure on one machine"
-  - "topic orders, topic views: the elected leader has all committed records, unless every replica has crashed"
+  - "orders → orders: acknowledged records survive a power failure on one machine, unless the other in-sync and eligible replicas crash too"
+  - "topic orders, topic views: the elected leader has all committed records, unless all in-sync and eligible replicas fail, which may be only 2 brokers"
   - "producer views: a retry may duplicate a record"
   - "producer orders: retries never duplicate a record"
   - "producer views: a retry may reorder records"
@@ -1614,7 +1614,7 @@ scenarios:
   - "playback → playback: writes continue while 2 brokers are down"
   - "playback → playback: writes continue while 1 rack is down"
   - "playback → playback: a power failure may lose acknowledged records whose only replica is not yet flushed to disk"
-  - "topic playback: the elected leader has all committed records, unless every replica has crashed"
+  - "topic playback: the elected leader has all committed records, unless all in-sync and eligible replicas fail, which may be only 2 brokers"
   - "producer playback: a retry may duplicate a record"
   - "producer playback: a retry may reorder records"
   - "group viewing-history: if a consumer crashes, its work since the last commit (up to 5 s) is repeated, and no record is skipped"
@@ -1622,13 +1622,13 @@ scenarios:
   - "topic playback: records are retained for 7 days"
   figures:
     records.generated: "18,921,600,000,000"
-    records.lost.acked: "1,265,593"
-    records.lost.expired: "0.1793"
+    records.lost.acked: "1,272,379"
+    records.lost.expired: "0.09802"
     produce.availability: "99.999917 %"
-    produce.stall: "32.33 s"
-    consumers.time: "15,137,282,486 member-s"
-    durability.acked.nines: "7.175"
-    durability.end_to_end.nines: "7.175"
+    produce.stall: "31.46 s"
+    consumers.time: "15,137,280,031 member-s"
+    durability.acked.nines: "7.172"
+    durability.end_to_end.nines: "7.172"
   text: |
     # Question: How durable is a cluster over a year?
     #
@@ -1675,7 +1675,8 @@ scenarios:
         config: {acks: 1, max.block.ms: 0}
 
     consumers:
-      - {group: viewing-history, topics: [playback], members: 480, processing: {time: 0.4 ms}, client: java, protocol: cooperative}
+      # They have the headroom for the traffic that avoids a failed broker.
+      - {group: viewing-history, topics: [playback], members: 480, processing: {time: 0.1 ms}, client: java, protocol: cooperative}
 
     faults:
       - {fleet: aws_nvme, rates: likely}
@@ -1695,12 +1696,12 @@ scenarios:
 - scenario: viewing-history-year-acks-all
   source: scenarios/durability/viewing-history-year-acks-all.yaml
   guarantees:
-  - "playback → playback: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless all other replicas crash too"
-  - "playback → playback: acknowledged records survive the permanent loss of 1 rack, unless all other replicas crash too"
+  - "playback → playback: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless the other in-sync and eligible replicas crash too"
+  - "playback → playback: acknowledged records survive the permanent loss of 1 rack, unless the other in-sync and eligible replicas crash too"
   - "playback → playback: writes continue while 1 broker is down"
   - "playback → playback: writes continue while 1 rack is down"
-  - "playback → playback: acknowledged records survive a power failure on one machine"
-  - "topic playback: the elected leader has all committed records, unless every replica has crashed"
+  - "playback → playback: acknowledged records survive a power failure on one machine, unless the other in-sync and eligible replicas crash too"
+  - "topic playback: the elected leader has all committed records, unless all in-sync and eligible replicas fail, which may be only 2 brokers"
   - "producer playback: retries never duplicate a record"
   - "producer playback: retries never reorder the records of a partition"
   - "group viewing-history: if a consumer crashes, its work since the last commit (up to 5 s) is repeated, and no record is skipped"
@@ -1708,13 +1709,13 @@ scenarios:
   - "topic playback: records are retained for 7 days"
   figures:
     records.generated: "18,921,600,000,000"
-    records.lost.buffer: "5,744"
-    records.lost.expired: "165,891"
-    produce.availability: "99.99919 %"
-    produce.stall: "127.6 s"
-    consumers.time: "15,137,280,031 member-s"
-    durability.acked.nines: "8.232"
-    durability.end_to_end.nines: "8.042"
+    records.lost.buffer: "5,421"
+    records.lost.expired: "16,112"
+    produce.availability: "99.99914 %"
+    produce.stall: "127.8 s"
+    consumers.time: "15,137,280,030 member-s"
+    durability.acked.nines: "7.69"
+    durability.end_to_end.nines: "8.944"
   text: |
     # Question: How durable is a cluster over a year?
     #
@@ -1764,7 +1765,8 @@ scenarios:
         config: {acks: all, max.block.ms: 0}
 
     consumers:
-      - {group: viewing-history, topics: [playback], members: 480, processing: {time: 0.4 ms}, client: java, protocol: cooperative}
+      # They have the headroom for the traffic that avoids a failed broker.
+      - {group: viewing-history, topics: [playback], members: 480, processing: {time: 0.1 ms}, client: java, protocol: cooperative}
 
     faults:
       - {fleet: aws_nvme, rates: likely}
@@ -1787,12 +1789,12 @@ scenarios:
 - scenario: zones-lost-over-years
   source: scenarios/durability/zones-lost-over-years.yaml
   guarantees:
-  - "orders → orders: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless all other replicas crash too"
-  - "orders → orders: acknowledged records survive the permanent loss of 1 rack, unless all other replicas crash too"
+  - "orders → orders: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless the other in-sync and eligible replicas crash too"
+  - "orders → orders: acknowledged records survive the permanent loss of 1 rack, unless the other in-sync and eligible replicas crash too"
   - "orders → orders: writes continue while 1 broker is down"
   - "orders → orders: writes continue while 1 rack is down"
-  - "orders → orders: acknowledged records survive a power failure on one machine"
-  - "topic orders: the elected leader has all committed records, unless every replica has crashed"
+  - "orders → orders: acknowledged records survive a power failure on one machine, unless the other in-sync and eligible replicas crash too"
+  - "topic orders: the elected leader has all committed records, unless all in-sync and eligible replicas fail, which may be only 2 brokers"
   - "producer orders: retries never duplicate a record"
   - "producer orders: retries never reorder the records of a partition"
   - "group billing: if a consumer crashes, its work since the last commit (up to 5 s) is repeated, and no record is skipped"

@@ -37,7 +37,7 @@ func remediesFor(c *configuration) []remedy {
 			s.Topics[0].Config.MinInsyncReplicas = max(n, t.Config.MinInsyncReplicas)
 		})
 		if n == t.ReplicationFactor {
-			r.name += fmt.Sprintf(" (writes then need %d replicas to survive a broker failure)", n+1)
+			r.name += fmt.Sprintf(" (a broker failure then stops writes, unless there are %d replicas)", n+1)
 		}
 		return r
 	}

@@ -127,6 +127,10 @@ func (l *clusterLayout) countHarmfulWithoutELR(paths []replicaSetLossSequence) (
 // lossSavedByELR estimates the loss that eligible leader replicas prevent. Without them, more sequences would count
 // among the harmful ones, with the same upper limit on the loss of each.
 func (s *Study) lossSavedByELR() result.SavedLoss {
+	if s.sequencesSavedByELR == 0 {
+		return result.SavedLoss{}
+	}
+
 	recordsOf := func(metric string) float64 {
 		i := slices.IndexFunc(s.incidentClasses, func(k incidentClass) bool { return k.name == lostInSuccession })
 		if i < 0 { // Assume that a sequence loses every record.

@@ -46,7 +46,8 @@ producers:
     config: {acks: all, max.block.ms: 0}
 
 consumers:
-  - {group: viewing-history, topics: [playback], members: 480, processing: {time: 0.4 ms}, client: java, protocol: cooperative}
+  # They have the headroom for the traffic that avoids a failed broker.
+  - {group: viewing-history, topics: [playback], members: 480, processing: {time: 0.1 ms}, client: java, protocol: cooperative}
 
 faults:
   - {fleet: aws_nvme, rates: likely}
