@@ -3,6 +3,9 @@
 # `make fmt` formats the code.
 version: "2"
 
+run:
+  build-tags: [lint]
+
 formatters:
   enable: [gofumpt, gci, golines]
   settings:
@@ -162,7 +165,7 @@ linters:
         # The program also builds on macOS, where only some faults on real Kafka are missing.
         linux:
           list-mode: lax
-          files: ["!**/*_linux.go", "!**/*_linux_test.go", "!**/harness/cluster/lock.go"]
+          files: ["!**/*_linux.go", "!**/*_linux_test.go"]
           deny:
             - {pkg: golang.org/x/sys/unix, desc: "half of it is Linux's alone; use it in a file for Linux, and write one for the others"}
             - {pkg: github.com/florianl/go-nfqueue, desc: it is a part of Linux; use it in a file for Linux}
@@ -177,8 +180,8 @@ linters:
       - {path: '^(cmd/kafkasim|harness/clients/goclient|harness/image/prebuild)/main\.go$', linters: [forbidigo], text: only main may exit}
       # Commands access users' files only in files.go and package folder.
       - {path: '^(harness/|internal/scanner/folder/|cmd/kafkasim/files\.go$)', linters: [forbidigo], text: by session.files alone}
-      # The browser driver is test code.
-      - {path: ^internal/testsupport/browser/, linters: [forbidigo]}
+      # The browser driver and the runner of tests are test code.
+      - {path: ^internal/testsupport/(browser|suite)/, linters: [forbidigo]}
       # Sorting the keys of a map makes their order deterministic.
       - {linters: [forbidigo], text: map order is random, source: 'slices\.Sorted(Func|StableFunc)?\(maps\.(Keys|Values)\('}
       - {path: _test\.go, linters: [gocognit, unparam]}

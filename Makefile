@@ -44,7 +44,7 @@ IMAGE ?= $(if $(filter linux/amd64,$(PLATFORMS)),$(shell docker version >/dev/nu
 # Do not try make's built-in rules on every source file.
 MAKEFLAGS += --no-builtin-rules
 .DEFAULT_GOAL := help
-.PHONY: help run build goflags dist check test real long exhaustive measure reference score margins evidence verdicts lint fmt lint-web fmt-web lint-python bench fuzz golden guide kafka-image verify accuracy benchmarks
+.PHONY: help run build goflags dist check test real long measure reference lint fmt lint-web fmt-web lint-python bench fuzz golden kafka-image verify accuracy
 
 help: ## print this help
 	@echo 'usage: make TARGET'
@@ -87,66 +87,45 @@ dist: ## build release archives, packages and an image (needs GoReleaser)
 		$(GORELEASER) release --config - --snapshot --clean $(if $(filter yes,$(IMAGE)),,--skip before --skip docker)
 	@cat '$(DIST)/SHA256SUMS'
 
-# The harness is left out because its tests wait for real clients and are slow to link.
-check: lint ## run the Go linters and the quick tests
-	$(PARALLEL_TEST) -short . ./cmd/... ./models/... ./scenarios/... ./reports/... ./internal/... ./sim/...
+check: lint test ## run the Go linters and the quick tests
+
+# What test, long, measure, real and golden run, as a pattern TESTS or TESTS/SUBTESTS. make long also takes SKIP.
+RUN ?=
+SELECTED = -run '$(value RUN)'
+SUITE := GOGC=400 nice go run ./internal/testsupport/suite
 
 # The slowest packages are listed first, so that they start first.
-test: ## run all tests except those on real Kafka
-	$(PARALLEL_TEST) -timeout 40m -skip '^TestReal' ./cmd/kafkasim ./models/agreement ./models ./models/batch ./...
+test: ## run the quick tests and the regression cases
+	$(PARALLEL_TEST) -timeout 40m $(SELECTED) ./cmd/kafkasim ./models ./models/batch ./models/agreement ./...
+
+long: ## run the slow cases, the manual and the shipped scenarios
+	$(SUITE) long $(SELECTED) -- -timeout 80m -skip '$(value SKIP)'
+
+# When to stop measuring. FROM is the first seed, by default a new one every time, and COUNT limits the seeds of a test.
+TIME ?= 30m
+
+measure: ## run the mutations, and surveys on fresh seeds, for TIME (30m)
+	@$(SUITE) measure $(SELECTED) -time '$(TIME)' $(if $(FROM),-from '$(FROM)') $(if $(COUNT),-count '$(COUNT)')
 
 real: ## run the tests on real Kafka (needs Docker)
-	KAFKASIM_REQUIRE_KAFKA=1 go test -vet=off -timeout 40m -run '^TestReal' ./harness/...
+	KAFKASIM_TEST=real go test -vet=off -timeout 40m -run '$(or $(value RUN),^TestReal)' ./harness/...
 
-long: ## run make test with the slow cases and more seeds
-	KAFKASIM_LONG=1 $(TEST) -timeout 2h -skip '^TestReal' ./models/agreement ./cmd/kafkasim ./...
-
-exhaustive: ## run every search in full, and all tests on real Kafka (hours)
-	KAFKASIM_LONG=1 KAFKASIM_EXHAUSTIVE=1 $(TEST) -timeout 8h ./...
-
-# The tests that use internal/testsupport/survey, and their packages.
-SURVEYS ?= TestOrdinary|TestPlantedBottlenecks|TestPredictedFixEffects|TestMergingInRandom|GeneratedClusters|NoFalseZero|VerdictsOfGenerated|CheckOfNines|SearchOfGenerated|NoRunExceeds
-SURVEY_PACKAGES := . ./models/agreement ./models/batch ./models/plan/ceiling ./reports/fixes ./cmd/kafkasim \
-	./internal/testsupport/planted ./models/worstcase ./models/lossbound
-# The first seed, by default a new one every time, and the number of seeds. Seeds from 100000 select other clients in
-# TestOrdinaryScenarios.
-FROM ?= $$((10000 + $$(date +%s) % 80000))
-COUNT ?= 40
-
-measure: ## report the rates of SURVEYS on COUNT (40) fresh seeds
-	@mkdir -p out
-	@from=$(FROM); echo "Measuring $(COUNT) seeds from $$from. The details are in out/measure.log."; \
-	KAFKASIM_MEASURE_FROM=$$from KAFKASIM_MEASURE_COUNT=$(COUNT) \
-		$(TEST) -v -timeout 8h -run '$(SURVEYS)' $(SURVEY_PACKAGES) >out/measure.log; code=$$?; \
-	sed -n -e 's/.*: rate: Test/Test/p' -e '/--- FAIL/p' out/measure.log; exit $$code
-
-# The reference scenarios to renew or score, such as 3,200-259. By default, all stored ones.
+# The reference scenarios to renew, such as 3,200-259. By default, all stored ones; "none" if only the flow model changed.
 SEEDS ?=
-# A folder in which `make score` keeps the scenarios and results. Empty it after changing a model.
-CACHE ?=
-REFERENCE_TEST = $(TEST) -count=1 -timeout 2h ./internal/testsupport/reference -seeds '$(SEEDS)'
+REFERENCE_TEST = $(TEST) -count=1 -timeout 0 ./internal/testsupport/reference -out '$(CURDIR)/out/reference'
 
-reference: ## renew the batch model's figures for the reference scenarios
-	$(REFERENCE_TEST) -run '^TestRenew$$' -renew
+# Each step compiles in what the one before has written.
+reference: ## renew the batch model's reference figures and the flow margins
+	rm -rf out/reference
+	$(if $(filter none,$(SEEDS)),,$(REFERENCE_TEST) -run '^TestRenew$$' -seeds '$(SEEDS)')
+	$(REFERENCE_TEST) -run '^Test(Score|WriteMargins)$$'
+	$(REFERENCE_TEST) -run '^TestRateOfVerdicts$$' -seeds 2000-2059 -v
+	@echo "The flow model's errors are in out/reference/score.txt."
 
-score: ## list the flow model's errors on the reference scenarios
-	@mkdir -p out
-	$(REFERENCE_TEST) -run '^TestScore$$' -cache '$(abspath $(CACHE))' -score '$(CURDIR)/out/score.txt'
-	@echo 'The errors are in out/score.txt.'
-
-margins: ## derive the flow model's margins from the reference scenarios
-	$(REFERENCE_TEST) -run '^TestWriteMargins$$' -cache '$(abspath $(CACHE))' -margins '$(CURDIR)/models/flow/margins/margins.json'
-
-evidence: ## derive each model's margin against real Kafka, and what was checked, from the stored runs
-	GOLDEN=update $(TEST) -count=1 ./models/evidence -run '^TestTablesFollowFromTheStoredRuns$$'
-
-verdicts: SEEDS = 2000-2059
-verdicts: ## count the flow model's verdicts on limits around the batch model's figures
-	$(REFERENCE_TEST) -run '^TestRateOfVerdicts$$' -cache '$(abspath $(CACHE))' -verdicts -v
-
-lint: bin/golangci-lint ## lint the Go code (the first run builds the linter for minutes)
+lint: bin/golangci-lint ## lint the Go code, and check the project's rules
 	$(LINT) run ./...
 	$(GOCLIENT_LINT) run $(GOCLIENT)
+	go test -vet=off -count=1 -tags lint ./internal/testsupport/tidy
 
 lint-python: ## lint and type-check the Python clients (needs Python 3.11)
 	harness/clients/pythonclient/lint.sh
@@ -180,14 +159,15 @@ fuzz: ## fuzz each target for FUZZTIME (30s)
 		go test -run '^$$' -fuzz "^$${func#func }\$$" -fuzztime '$(FUZZTIME)' "$${file%/*}" || exit 1; \
 	done
 
-golden: ## regenerate the golden files; review the diff afterwards
+# The evidence comes first, because the other tests compile it in.
+golden: export GOLDEN := update
+golden: ## regenerate expected output, stored figures and the manual
+	$(TEST) $(SELECTED) ./models/evidence
 	@scripted=$$(go list -f '{{join .TestImports " "}} {{join .XTestImports " "}} {{.ImportPath}}' ./... | awk '/cockroachdb\/datadriven/ { print $$NF }'); \
-	GOLDEN=update $(GO) test -timeout 40m -skip '^TestReal' $$(go list ./... | grep -vxF "$$scripted") && \
-	{ [ -z "$$scripted" ] || GOLDEN=update $(GO) test -timeout 40m -skip '^TestReal' $$scripted -rewrite; }
+	$(PARALLEL_TEST) -timeout 40m $(SELECTED) $$(go list ./... | grep -vxF "$$scripted") && \
+	$(PARALLEL_TEST) -timeout 40m $(SELECTED) $$scripted -rewrite
+	$(SUITE) long $(SELECTED) -- -timeout 80m
 	@git diff --stat
-
-guide: ## regenerate the output and pictures of docs/guide.md (needs Chromium)
-	KAFKASIM_LONG=1 GOLDEN=update PAGES='$(CURDIR)/docs/images' $(GO) test -vet=off -count=1 -timeout 40m ./cmd/kafkasim -run '^TestDocs$$/docs/guide.md'
 
 kafka-image: ## build the images without an image registry (needs root on Debian)
 	@harness/image/base-images.sh
@@ -202,6 +182,3 @@ verify: build ## compare five predictions with real Kafka (about 12 minutes)
 accuracy: build ## compare all of scenarios/verify with real Kafka (hours)
 	@mkdir -p out/accuracy
 	bin/kafkasim verify --suite all --repetitions 5 --json out/accuracy/verification.json --report out/accuracy/report.html --plots out/accuracy --keep out/accuracy
-
-benchmarks: ## compare with published benchmarks and update docs/benchmarks.md
-	KAFKASIM_LONG=1 GOLDEN=update $(GO) test -timeout 40m -skip '^TestReal' ./reports/studies/benchmarks -count=1 -run TestBenchmarkTable -v

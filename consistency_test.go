@@ -8,7 +8,6 @@ import (
 
 	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/internal/testsupport/consistency"
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/wait"
@@ -30,7 +29,6 @@ func checkAgreesWithItself(t *testing.T, set *result.Set) string {
 }
 
 func TestAutoscaledGroupAgreesWithItself(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	set := runWith(t, "testdata/consistency/lag-exceeds-delivery-latency.yaml", kafkasim.Options{Plane: modelname.Flow})
 	checkAgreesWithItself(t, set)
@@ -41,7 +39,6 @@ func TestAutoscaledGroupAgreesWithItself(t *testing.T) {
 }
 
 func TestYearOfAMirrorGetsAVerdict(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	set := mustRunWithoutCause(t, "testdata/consistency/year-of-a-mirror.yaml")
 	checkAgreesWithItself(t, set)
@@ -53,7 +50,6 @@ func TestYearOfAMirrorGetsAVerdict(t *testing.T) {
 const onlyTheYearLoses = "testdata/consistency/only-the-year-loses.yaml"
 
 func TestHeadlineDoesNotDenyTheLossBelowIt(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	for name, objective := range map[string]string{
@@ -68,7 +64,6 @@ func TestHeadlineDoesNotDenyTheLossBelowIt(t *testing.T) {
 }
 
 func TestOperatorKeepsTheNines(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	const nines = "durability.acked.nines{period=year}"
 	want := mustMean(t, mustRunWithoutCause(t, onlyTheYearLoses), nines)
@@ -83,7 +78,6 @@ func TestOperatorKeepsTheNines(t *testing.T) {
 const rollDoesNotWait = "testdata/consistency/roll-does-not-wait.yaml"
 
 func TestRollingRestartWithoutWaitingFails(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	spec, err := kafkasim.Load(rollDoesNotWait)
 	if err != nil {
@@ -99,7 +93,6 @@ func TestRollingRestartWithoutWaitingFails(t *testing.T) {
 
 // A broker misses 60 MB in 30 s. With 3 MB/s to spare, it needs about 20 s to catch up.
 func TestWarnsOnceIfABrokerStopsTooEarly(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	for override, want := range map[string]int{
 		"faults.0.pause=0 s": 1, "faults.0.pause=2 s": 1, "faults.0.pause=1 min": 0,

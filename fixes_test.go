@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
@@ -34,7 +35,7 @@ func flagsOfFirstFix(t *testing.T, set *result.Set) []string {
 
 func TestFlowModelFixesALossBoundWithTwoSettings(t *testing.T) {
 	t.Parallel()
-	effort.SkipUnlessLong(t, "the batch model's case in reports/fixes")
+	effort.Long(t)
 	set := runFixCase(t, "testdata/fix-search-on-a-bound.yaml", kafkasim.Options{Plane: modelname.Flow})
 	want := []string{"producers.api.config.acks=all", "topics.plays.config.unclean.leader.election.enable=false"}
 	if got := flagsOfFirstFix(t, set); !slices.Equal(got, want) {
@@ -45,14 +46,14 @@ func TestFlowModelFixesALossBoundWithTwoSettings(t *testing.T) {
 // A larger buffer would prevent the drops only until the end of the run.
 func TestFixOfLastingOverloadLeavesNoGrowingBacklog(t *testing.T) {
 	t.Parallel()
-	effort.SkipUnlessLong(t, "the cases in reports/fixes")
+	effort.Long(t)
 	const file = "testdata/lasting-overload.yaml"
 	flags := flagsOfFirstFix(t, runFixCase(t, file, kafkasim.Options{}))
 	// The election takes about 9 s.
 	flags = append(flags, "runs=1", "duration=4 min",
 		"objectives=[records.lost.buffer == 0, max(produce.latency) < 15 s]")
 	longer := runFixCase(t, file, kafkasim.Options{Plane: modelname.Batch, SkipCause: true}, flags...)
-	for i := range longer.Objectives {
+	for i := range nonempty.List(t, longer.Objectives) {
 		if o := &longer.Objectives[i]; o.IsMissed() || !(o.Observed <= o.Limit) {
 			t.Errorf("%s is missed with %q: %g", o.Expression, flags, o.Observed)
 		}

@@ -54,7 +54,7 @@ func TestRunAddsRunsUntilThePrecisionIsReached(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := set.RelativeError("produce.stall"); set.Replications <= 2 || set.Partial || got > 0.01 {
+	if got := set.RelativeError("produce.stall"); set.Replications <= 2 || set.Partial || !(got <= 0.01) {
 		t.Errorf("%d runs, partial %v, relative error %g", set.Replications, set.Partial, got)
 	}
 	if set.Cause != nil {

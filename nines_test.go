@@ -43,13 +43,12 @@ var ninesClusters = []ninesCluster{
 
 // TestCheckOfNines measures the rates that docs/ci.md states. It checks the year of each cluster, without its day.
 func TestCheckOfNines(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	for _, c := range ninesClusters {
 		t.Run(c.name, func(t *testing.T) {
-			s := survey.New(t, []int{1}, nil)
+			s := survey.New(t, effort.Counts{First: 1, Long: 1})
 			truth := c.knownNines
-			if s.IsMeasurement {
+			if effort.IsMeasuring() {
 				truth = c.ninesOfLongRun(t)
 			} else if truth == 0 {
 				t.Skip("make measure runs it")
@@ -155,7 +154,6 @@ func (b *simulatedBaseline) check(t *testing.T, changed *scenario.Spec, metrics 
 
 // The yearly model computes the effect of metadata refreshes on a cut-off leader's losses in closed form.
 func TestCutOffLeaderLosesAsInBatchModel(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	const phases = 6
 	for _, c := range []struct {
@@ -209,7 +207,7 @@ func TestLongLingerIsNoOutage(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if stall := set.MaxOrZero("produce.stall"); stall > 10 {
+	if stall := set.MaxOrZero("produce.stall"); !(stall <= 10) {
 		t.Errorf("writes stall for %g s, which is more than twice linger.ms", stall)
 	}
 }
@@ -236,7 +234,7 @@ func TestLossOfACutOffLeaderFollowsItsKeys(t *testing.T) {
 			worst = max(worst, mustMean(t, set, "records.truncated"))
 		}
 		// The leader is deposed after the session timeout of 9 s. One sample of the flow model varies by a tenth.
-		if want := 50.0 * (60 - 9); worst < 0.75*want || worst > 1.25*want {
+		if want := 50.0 * (60 - 9); !(worst >= 0.75*want && worst <= 1.25*want) {
 			t.Errorf("the %s model truncates %g records, want about %g", model, worst, want)
 		}
 	}

@@ -86,12 +86,8 @@ func failsClearly(set *result.Set, verdict *result.ObjectiveResult, o *scenario.
 
 func TestVerdictsOfGeneratedScenarios(t *testing.T) {
 	t.Parallel()
-	effort.SkipIfShort(t)
 	const holds, isKept, isDefinite = "a pass holds five times as long", "a fix keeps its promise", "all verdicts are definite"
-	s := survey.New(t, survey.Range(1, effort.ByTestMode(0, 4, 12)), survey.Gaps{
-		{Seed: 3, Property: isDefinite}: "max(lag.time) < 20 s",  // The queue of a busy consumer takes minutes to build up.
-		{Seed: 5, Property: isDefinite}: "max(lag.time) < 2 min", // A fault ends after the run.
-	})
+	s := survey.New(t, effort.Counts{First: 1, Long: 4})
 	for _, seed := range s.Seeds {
 		t.Run(strconv.Itoa(seed), func(t *testing.T) {
 			t.Parallel()

@@ -183,7 +183,6 @@ func TestWhatIsOpenAtTheEndDoesNotPass(t *testing.T) {
 		for _, model := range []string{modelname.Batch, modelname.Flow} {
 			t.Run(c.name+"/"+model, func(t *testing.T) {
 				t.Parallel()
-				effort.SkipIfShort(t)
 				flags := append([]string{"runs=6"}, c.flags...)
 				wantVerdicts(t,
 					runWith(t, verdictCase(c.file), kafkasim.Options{Plane: model, SkipCause: true}, flags...), c.want)
@@ -195,7 +194,6 @@ func TestWhatIsOpenAtTheEndDoesNotPass(t *testing.T) {
 // The producer's queue levels off at about a minute. In a few longer runs, it reaches the delivery timeout of 5 min.
 func TestStandingQueueLeavesLossesOpen(t *testing.T) {
 	t.Parallel()
-	effort.SkipIfShort(t)
 	file := verdictCase("queue-near-timeout")
 	options := kafkasim.Options{SkipCause: true}
 	wantVerdicts(t, runWith(t, file, options), inconclusive)
@@ -274,8 +272,8 @@ func brokenPromises(fix *result.Fix, fixed *result.Set) (expressions []string) {
 }
 
 func TestFixesReportWhatTheirFlagsGive(t *testing.T) {
+	effort.Long(t)
 	t.Parallel()
-	effort.SkipIfShort(t)
 	for file, isSolvable := range map[string]bool{
 		"fix-still-fails": true, "fix-to-zero-still-loses": false, "lag-grows-forever": true, "stall-never-ends": true,
 	} {

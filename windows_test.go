@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
@@ -17,6 +18,7 @@ func flowCase(name string) string { return filepath.Join("testdata", "flow", nam
 
 // The batch model fails each of these when the healthy time after the fault is left out.
 func TestHealthyDaysDoNotHideAFailure(t *testing.T) {
+	effort.Long(t)
 	t.Parallel()
 	for _, name := range []string{
 		"exact-does-not-decide", "flow-misses-duplicates", "flow-misses-eviction", "flow-misses-restart-lag",
@@ -24,7 +26,6 @@ func TestHealthyDaysDoNotHideAFailure(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			effort.SkipIfShort(t)
 			cache := new(models.Cache)
 			set := runWith(t, flowCase(name), kafkasim.Options{SkipSearch: true, Cache: cache})
 			wantVerdicts(t, set, fail)
@@ -53,7 +54,6 @@ func TestQuietHoursNeedTheBatchModelOnlyAroundTheFault(t *testing.T) {
 // Two windows of about 100 s make up a fifth of the run.
 func TestWindowsGiveTheFiguresOfTheWholeRun(t *testing.T) {
 	t.Parallel()
-	effort.SkipIfShort(t)
 	const pause = "kind: consumer_pause, target: members of billing, duration: 30 s"
 	flags := []string{
 		"duration=16 min", "runs=6", "faults=[{at: 2 min, " + pause + "}, {at: 9 min, " + pause + "}]",
@@ -62,7 +62,7 @@ func TestWindowsGiveTheFiguresOfTheWholeRun(t *testing.T) {
 	path := flowCase("hours-slower-than-days")
 	whole := runWith(t, path, kafkasim.Options{Plane: modelname.Batch, SkipCause: true}, flags...)
 	windows := runWith(t, path, kafkasim.Options{Plane: modelname.Flow, Exact: true, SkipCause: true}, flags...)
-	for i := range whole.Objectives {
+	for i := range nonempty.List(t, whole.Objectives) {
 		f := &windows.BatchCheck.Figures[i]
 		got := f.Combine(slices.Max(f.InWindows), f.Outside[0])
 		// The 600 arrivals of a pause have a standard deviation of 4 %.
@@ -75,7 +75,6 @@ func TestWindowsGiveTheFiguresOfTheWholeRun(t *testing.T) {
 // Each record takes 200 ms for 3 h, which is 1.8 % of the week. The windows have only the start and the end of that.
 func TestWindowsDoNotClearALongSlowdown(t *testing.T) {
 	t.Parallel()
-	effort.SkipIfShort(t)
 	set := runWith(t, flowCase("flow-misses-slow-records"), kafkasim.Options{SkipCause: true},
 		"runs=6", "faults.0.duration=3 h", "objectives=[p99(delivery.latency) < 150 ms]")
 	if o := set.Objectives[0]; o.Verdict == pass {

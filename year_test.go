@@ -35,7 +35,7 @@ func mustRunWithoutCause(t *testing.T, path string, overrides ...string) *result
 
 // TestMainExample checks that the day of `make run` ends in unclean elections. .ci/run checks its objectives.
 func TestMainExample(t *testing.T) {
-	effort.SkipIfShort(t)
+	effort.Long(t)
 	t.Parallel()
 	set := mustRunWithoutCause(t, "docs/examples/day.yaml", "objectives=[]")
 	for _, name := range []string{"elections.unclean", "records.truncated", "under_replicated.time", "rebalances"} {
@@ -53,13 +53,12 @@ func TestMainExample(t *testing.T) {
 		t.Errorf("the peak lag consists of %v, want 30 s or more of waiting for followers", lag.Parts)
 	}
 	truncated := mustMean(t, set, "records.truncated")
-	if bound := mustMean(t, set, "loss.bound.acked"); truncated > bound {
+	if bound := mustMean(t, set, "loss.bound.acked"); !(truncated <= bound) {
 		t.Errorf("%v records were truncated, but the bound is %v", truncated, bound)
 	}
 }
 
 func TestYearHasItsOwnFaults(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	const path = "testdata/day-and-year.yaml"
 	day := mustRunWithoutCause(t, path, "objectives=[]")

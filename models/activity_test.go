@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
@@ -33,7 +32,6 @@ faults:
 `
 
 func TestActivityAgreesWithMetricsAndFaults(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	spec, problems := parse.Scenario("hour.yaml", []byte(eventfulHour), parse.Options{})
 	if len(problems) > 0 {

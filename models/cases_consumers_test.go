@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 )
@@ -15,7 +14,6 @@ import (
 // maximum lag is therefore 10 s, give or take a second for the 100 records processed during the
 // slowdown.
 func TestMaxLagMatchesDownstreamSlowdownDuration(t *testing.T) {
-	effort.SkipIfShort(t)
 	for _, records := range []string{"500", "1"} {
 		spec := loadTestdataScenario(t, "database-slow-for-10s", "replications=2",
 			"consumers.workers.config.max.poll.records="+records)
@@ -32,7 +30,6 @@ func TestMaxLagMatchesDownstreamSlowdownDuration(t *testing.T) {
 // the new partitions' record rate times the time from the first write until the discovery.
 // metadata.max.age.ms limits that time.
 func TestAddedPartitionsSkipRecordsWithResetLatest(t *testing.T) {
-	effort.SkipIfShort(t)
 	const newPartitionRate, added = 100 * 6.0 / 16, 10
 	spec := loadTestdataScenario(t, "partitions-added-latest")
 	skipped := 0.0
@@ -76,7 +73,6 @@ func TestAddedPartitionsSkipRecordsWithResetLatest(t *testing.T) {
 // TestStateRestoreTimeIsIndependentOfBrokerHardware restarts a member, which then restores six
 // partitions of 8.3 GB one after another. The time depends only on the member's restore rate.
 func TestStateRestoreTimeIsIndependentOfBrokerHardware(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	for restore, restoreSeconds := range map[string]float64{"200 MB/s": 250, "1 GB/s": 50} {
 		longest := map[string]float64{}
@@ -99,7 +95,6 @@ func TestStateRestoreTimeIsIndependentOfBrokerHardware(t *testing.T) {
 // TestColdReadsAreLimitedByDiskThroughput checks, in both models, that records which have left the
 // page cache are consumed at the speed of the disks, even after producers have stopped.
 func TestColdReadsAreLimitedByDiskThroughput(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	for _, model := range []string{"batch", "flow"} {
 		// The consumer group is 60 s behind after 70 s. It then reads from disk at less than 10
@@ -125,7 +120,6 @@ func TestColdReadsAreLimitedByDiskThroughput(t *testing.T) {
 // not leave the group on close, so its partitions are reassigned only when its 45 s session
 // expires. Connect restarts a lost task after 5 minutes, even though its worker is back.
 func TestConsumerRestartLagDependsOnClientFramework(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	for _, c := range []struct {
 		framework string
@@ -149,7 +143,6 @@ func TestConsumerRestartLagDependsOnClientFramework(t *testing.T) {
 // TestSingleConsumerKeepsUpWithHighRate checks that one consumer of 20,000 records/s lags by only
 // milliseconds in both models.
 func TestSingleConsumerKeepsUpWithHighRate(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	for _, model := range []string{"batch", "flow"} {
 		for _, lag := range metricValuesPerRun(t, simulateWithModel(t,
@@ -165,12 +158,11 @@ func TestSingleConsumerKeepsUpWithHighRate(t *testing.T) {
 // TestRetentionDeletesBacklogOfOneTopicOnly checks that retention deletes a group's backlog in one
 // topic and leaves its backlog in the other topic intact.
 func TestRetentionDeletesBacklogOfOneTopicOnly(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	set := simulateWithModel(t, loadTestdataScenario(t, "two-topics-one-overtaken"), "flow", nil)
 	generated, delivered, deleted := metricValuesPerRun(t, set, "records.generated")[0],
 		metricValuesPerRun(t, set, "records.delivered")[0], metricValuesPerRun(t, set, "records.lost.retention")[0]
-	if !(deleted >= 0.4*generated && deleted <= 0.5*generated) || delivered < 0.4*generated {
+	if !(deleted >= 0.4*generated && deleted <= 0.5*generated) || !(delivered >= 0.4*generated) {
 		t.Errorf("of %v records %v were read and %v deleted; half of them are kept", generated, delivered, deleted)
 	}
 }

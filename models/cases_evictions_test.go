@@ -8,7 +8,6 @@ import (
 
 	"gonum.org/v1/gonum/stat"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
@@ -39,7 +38,6 @@ func meanOverRuns(t *testing.T, set *result.Set, name, statistic string) float64
 // TestGroupRecoversFromEvictions slows every poll to twice max.poll.interval.ms for two minutes. Both
 // models must drain the backlog, and agree within the factor of 1.5 that the flow model aims for.
 func TestGroupRecoversFromEvictions(t *testing.T) {
-	effort.SkipIfShort(t)
 	const template = `scenario: evictions
 duration: 6 min
 runs: 4
@@ -86,7 +84,6 @@ faults: [{at: 12 s, kind: slow_downstream, target: members of g, factor: 30, dur
 
 // TestRebalanceWaitsForLongJobsInBatchModel checks the range that the scenario derives.
 func TestRebalanceWaitsForLongJobsInBatchModel(t *testing.T) {
-	effort.SkipIfShort(t)
 	text, err := os.ReadFile("testdata/regressions/rebalance-waits-for-long-jobs.yaml")
 	if err != nil {
 		t.Fatal(err)

@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 )
@@ -59,7 +58,6 @@ func TestFlowModelBaselineLatencyWithLargeRecords(t *testing.T) {
 // TestOverloadedDisksFailTheObjectives uses disks too slow for the load, so that the batch model
 // drops records. The flow model must then fail the objectives on latency and losses.
 func TestOverloadedDisksFailTheObjectives(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	spec := loadTestdataScenario(t, "disks-write-half")
 	for _, o := range objectives.Evaluate(simulateWithModel(t, spec, "flow", nil), spec) {
@@ -70,7 +68,7 @@ func TestOverloadedDisksFailTheObjectives(t *testing.T) {
 	set := simulateWithModel(t, loadTestdataScenario(t, "disks-write-half", "duration=2 min", "replications=1"),
 		"batch", nil)
 	// Expect at least 20,000 of the 120,000 records to be dropped.
-	if lost := metricValuesPerRun(t, set, "records.lost.buffer")[0]; lost < 20_000 {
+	if lost := metricValuesPerRun(t, set, "records.lost.buffer")[0]; !(lost >= 20_000) {
 		t.Errorf("batch by batch %.0f records find no room, want a quarter", lost)
 	}
 }
@@ -79,7 +77,6 @@ func TestOverloadedDisksFailTheObjectives(t *testing.T) {
 // up on some brokers during a rolling restart. If leaderships returned immediately, a broker would
 // lead only its own ten partitions plus a share of the stopped broker's.
 func TestPreferredLeadersReturnWithDelay(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	for _, model := range []string{"batch", "flow"} {
 		set := simulateWithModel(t, loadTestdataScenario(t, "brokers-restart-in-turn"), model, nil)

@@ -3,7 +3,6 @@ package models_test
 import (
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -45,7 +44,7 @@ func TestMirrorMakerStopsAtOversizedRecord(t *testing.T) {
 						model, overrides, delivered, generated[i], lag[i])
 				}
 			}
-			if targetLag := metricValuesPerRun(t, set, "lag.records{group=readers}"); !fixed && targetLag[0] > 0 {
+			if targetLag := metricValuesPerRun(t, set, "lag.records{group=readers}"); !fixed && !(targetLag[0] <= 0) {
 				t.Errorf("%s: readers of the copy lag by %v records, and there are none", model, targetLag[0])
 			}
 		}
@@ -56,7 +55,6 @@ func TestMirrorMakerStopsAtOversizedRecord(t *testing.T) {
 // minus the time that its buffer absorbs: 33 s of this load for 32 MiB, and 1 s for 1 MiB.
 // Consumers of the target topic have nothing to read, and so no lag.
 func TestMirrorMakerLagsWhileTargetClusterIsDown(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	var cache models.Cache
 	for buffer, minLag := range map[string]float64{"33554432": 19.3 * 60, "1048576": 19.9 * 60} {
@@ -69,7 +67,7 @@ func TestMirrorMakerLagsWhileTargetClusterIsDown(t *testing.T) {
 			}
 		}
 		for _, lag := range metricValuesPerRun(t, set, "lag.time{group=readers}") {
-			if lag > 5 {
+			if !(lag <= 5) {
 				t.Errorf("readers of the copy are %v s behind", lag)
 			}
 		}
@@ -80,7 +78,6 @@ func TestMirrorMakerLagsWhileTargetClusterIsDown(t *testing.T) {
 // partition is offline, minus the 3 s that its buffer absorbs. It commits only records that have
 // been acknowledged, so the target topic misses none if the mirror crashes in the meantime.
 func TestMirrorMakerWaitsForOfflinePartition(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	const brokerCrash = "{at: 10 s, kind: broker_crash, target: broker 1, duration: 20 s}"
 	for _, c := range []struct {
@@ -103,7 +100,7 @@ func TestMirrorMakerWaitsForOfflinePartition(t *testing.T) {
 		for i, delivered := range metricValuesPerRun(t, set, "records.delivered") {
 			lag, targetLag := metricValuesPerRun(t, set, "lag.time{group=mirror}")[i],
 				metricValuesPerRun(t, set, "lag.time{group=readers}")[i]
-			if delivered != generated[i] || !(lag >= c.minLag && lag <= c.maxLag) || targetLag > 2 {
+			if delivered != generated[i] || !(lag >= c.minLag && lag <= c.maxLag) || !(targetLag <= 2) {
 				t.Errorf("%s, %s: %v of %v records are read; the mirror is up to %v s behind, want %v to %v, "+
 					"and readers of the copy %v s",
 					c.model, c.faults, delivered, generated[i], lag, c.minLag, c.maxLag, targetLag)

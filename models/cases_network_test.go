@@ -4,7 +4,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 )
 
@@ -25,7 +24,7 @@ func TestProduceStallWithUnresponsiveLeader(t *testing.T) {
 			t.Fatal(err)
 		}
 		stalls := metricValuesPerRun(t, set, "produce.stall")
-		if shortest, longest := slices.Min(stalls), slices.Max(stalls); shortest < c.low || longest > c.high {
+		if shortest, longest := slices.Min(stalls), slices.Max(stalls); !(shortest >= c.low) || !(longest <= c.high) {
 			t.Errorf("%s: stalls of %.2f to %.2f s, want %g to %g", c.name, shortest, longest, c.low, c.high)
 		}
 	}
@@ -35,7 +34,6 @@ func TestProduceStallWithUnresponsiveLeader(t *testing.T) {
 // built up when the clients' requests time out. The consumers then clear the backlog within 1.5 s,
 // so the flow model would miss the peak unless it measures lag at that moment.
 func TestConsumerLagWithUnresponsiveLeader(t *testing.T) {
-	effort.SkipIfShort(t)
 	for _, model := range []string{"batch", "flow"} {
 		set, err := models.Simulate(t.Context(),
 			loadTestdataScenario(t, "leader-frozen-65s-java", "consumers.r.processing.time=1 ms", "replications=6"),

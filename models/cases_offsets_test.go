@@ -57,7 +57,7 @@ func TestFlowModelConsumesNothingWithoutOffsetsTopic(t *testing.T) {
 	waiting := metricValuesPerRun(t, set, "records.in_flight_at_end")
 	members := metricValuesPerRun(t, set, "consumers.time")
 	for i, n := range metricValuesPerRun(t, set, "records.generated") {
-		if n == 0 || waiting[i] != n || members[i] > 2.1*3600 {
+		if n == 0 || waiting[i] != n || !(members[i] <= 2.1*3600) {
 			t.Errorf("of %v records %v were not read, by members that ran for %v s", n, waiting[i], members[i])
 		}
 	}

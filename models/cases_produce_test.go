@@ -3,7 +3,6 @@ package models_test
 import (
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 )
 
@@ -51,7 +50,6 @@ func TestRaisingMaxMessageBytesAcceptsLargeRecords(t *testing.T) {
 // transaction.timeout.ms longer than the run. At the end, the oldest record that a read_committed
 // consumer waits for dates from the crash, whichever producer wrote it.
 func TestOpenTransactionBlocksReadCommittedConsumers(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	set, err := models.Simulate(t.Context(), loadTestdataScenario(t, "transaction-left-open", "replications=2"),
 		models.Options{})
@@ -70,7 +68,7 @@ func TestOpenTransactionBlocksReadCommittedConsumers(t *testing.T) {
 		// The other producer writes 24,000 records to 3 partitions (100 records/s for 4 minutes).
 		// The open transaction blocks at least one partition, so about a third of the records
 		// should be unread. The test requires only a sixth, to leave a margin.
-		if pending[i] < 24000/6 {
+		if !(pending[i] >= 24000/6) {
 			t.Errorf("replication %d: %v records of the other producer wait", i+1, pending[i])
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 )
 
@@ -14,7 +13,6 @@ import (
 // The broker retries every 2 s and the client backs off for up to 5 s, so single runs vary by that
 // much. Only tens of milliseconds of traffic are lost, at the shutdowns themselves (kafka.md J.2).
 func TestGracefulRestartWhileOtherBrokersAreDown(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	set, err := models.Simulate(t.Context(), loadTestdataScenario(t, "orderly-restart-while-others-away",
 		"producers.app.client=franz-go", "producers.app.keys={count: 1000}"), models.Options{})
@@ -27,12 +25,13 @@ func TestGracefulRestartWhileOtherBrokersAreDown(t *testing.T) {
 	sum := 0.0
 	for i := range stalls {
 		sum += stalls[i]
-		if unclean[i] != 0 || lost[i] > 12 { // Allow the loss of 12 records, which is 0.2 s of traffic at 60 records/s.
+		if unclean[i] != 0 ||
+			!(lost[i] <= 12) { // Allow the loss of 12 records, which is 0.2 s of traffic at 60 records/s.
 			t.Errorf("replication %d: %v unclean elections and %v records lost", i+1, unclean[i], lost[i])
 		}
 	}
 	mean := sum / float64(len(stalls))
-	if !(mean >= 12.5 && mean <= 16.5) || slices.Min(stalls) < 9 || slices.Max(stalls) > 18 {
+	if !(mean >= 12.5 && mean <= 16.5) || !(slices.Min(stalls) >= 9) || !(slices.Max(stalls) <= 18) {
 		t.Errorf("writes stand still for %.4g s in the mean, and from %v to %v s",
 			mean, slices.Min(stalls), slices.Max(stalls))
 	}

@@ -3,9 +3,9 @@ package models_test
 import (
 	"os"
 	"path/filepath"
-	"slices"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -13,17 +13,13 @@ import (
 // The scenarios in testdata/cases have outcomes that were measured on Kafka 4.3.1 or follow from
 // its source. The cases_*_test.go files check those outcomes.
 
-// loadTestdataScenario parses a scenario of testdata/cases, with overrides as in --set. With -short, the
-// scenario has two replications.
+// loadTestdataScenario parses a scenario of testdata/cases, with overrides as in --set.
 func loadTestdataScenario(t *testing.T, name string, overrides ...string) *scenario.Spec {
 	t.Helper()
 	path := filepath.Join("testdata", "cases", name+".yaml")
 	source, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
-	}
-	if testing.Short() {
-		overrides = append(slices.Clone(overrides), "replications=2")
 	}
 	return mustParse(t, path, source, overrides...)
 }
@@ -38,7 +34,7 @@ func metricValuesPerRun(t *testing.T, set *result.Set, name string) []float64 {
 	}
 	for _, column := range m.Samples {
 		if column.Name == "value" || column.Name == "max" {
-			return column.Values
+			return nonempty.List(t, column.Values)
 		}
 	}
 	t.Fatalf("%s has no value a replication", name)

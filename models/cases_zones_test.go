@@ -3,7 +3,6 @@ package models_test
 import (
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 )
 
@@ -13,7 +12,6 @@ import (
 // then need its full request.timeout.ms of 5 s, and the client a second to find the new leader.
 // Without a quorum, the stall would last the whole 40 s outage.
 func TestControllerQuorumSurvivesZoneLoss(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	for _, name := range []string{"zones-listed-by-zone", "zones-listed-in-turn"} {
 		set, err := models.Simulate(t.Context(), loadTestdataScenario(t, name, "replications=6"), models.Options{})
@@ -36,7 +34,6 @@ func TestControllerQuorumSurvivesZoneLoss(t *testing.T) {
 // controller can shrink the ISR. The other partitions have no leader. All records produced more
 // than 2 minutes before the zone returns therefore expire.
 func TestLostQuorumStopsAllWrites(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	for _, model := range []string{"batch", "flow"} {
 		set, err := models.Simulate(t.Context(), loadTestdataScenario(t, "quorum-lost-with-a-zone"),

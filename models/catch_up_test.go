@@ -24,7 +24,7 @@ func meanMetricOfRegressionScenario(t *testing.T, name, metric string, overrides
 // replace_broker and after disk_loss. It allows a difference of 1 %, because a crash is detected 9
 // s later than a controlled shutdown.
 func TestBrokerReplacementUnderReplicatesAsLongAsDiskLoss(t *testing.T) {
-	effort.SkipIfShort(t)
+	effort.Long(t)
 	t.Parallel()
 	const name, metric = "replacement-above-half-load", "under_replicated.time"
 	replaced := meanMetricOfRegressionScenario(t, name, metric)
@@ -38,7 +38,6 @@ func TestBrokerReplacementUnderReplicatesAsLongAsDiskLoss(t *testing.T) {
 // ISR. Each of the 12 partitions may count up to 15 s less, which is the time until the fault is
 // detected.
 func TestOngoingUnderReplicationCountsUntilRunEnds(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	const want = 12 * 6 * 3600
 	for _, fault := range []string{
@@ -58,7 +57,6 @@ func TestOngoingUnderReplicationCountsUntilRunEnds(t *testing.T) {
 }
 
 func TestUnfinishedReassignmentCannotPassTimeObjective(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	spec, set := runRegressionScenario(t, "unfinished-replacement",
 		"objectives=[max(reassign.time) < 1 h, max(reassign.time) < 7 h]")
@@ -73,7 +71,6 @@ func TestUnfinishedReassignmentCannotPassTimeObjective(t *testing.T) {
 // of another for the last 40 s of load. Both models must count that time, or mark the metric as
 // unfinished.
 func TestOutagesOngoingAtEndOfRunAreCounted(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	spec := mustParse(t, "open", []byte(`scenario: open
 duration: 60 s
@@ -106,7 +103,6 @@ faults: [{at: 20 s, kind: broker_stop, target: broker 4}, {at: 20 s, kind: consu
 // under-replicated with the downtime plus the log recovery. It allows 15 s for detecting the fault,
 // starting and catching up.
 func TestLogRecoveryInTheFlowModel(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	// Expected log recovery times in seconds, with and without page cache: MB to read divided by MB/s.
 	const cached, cold = (86400 - 9664) / 131.072, 86400 / 131.072
@@ -147,7 +143,6 @@ func TestLogRecoveryInTheFlowModel(t *testing.T) {
 // average, which two threads check at 4 MB/s. The 20 % tolerance covers four standard errors of 40
 // runs with 12 crashes each, and the catch-up time.
 func TestYearlyModelWaitsForLongLogRecovery(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	spec := mustParse(t, "year", []byte(`scenario: year
 duration: 8760 h
@@ -169,7 +164,6 @@ faults: [{process: exponential, mtbf: 2190 h, each: broker, kind: broker_crash, 
 // stops writing to a partition below min.insync.replicas. Only the records of the first seconds may
 // expire: 200 per second until the brokers are fenced after 9 s. The batch model loses about 1,600.
 func TestPartitionerAvoidsPartitionBelowMinISR(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	got := meanMetricOfRegressionScenario(t, "buffer-drains-during-a-long-outage", "records.lost.expired",
 		"producers=[{name: app, topic: events, rate: 4000/s, record_size: 1 KiB, client: java, "+

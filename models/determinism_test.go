@@ -29,7 +29,7 @@ func resultJSON(t *testing.T, spec *scenario.Spec, workers int) string {
 // for any number of workers and cores, whether the Spec is reused or parsed again.
 func TestResultsAreByteForByteReproducible(t *testing.T) {
 	names := []string{"unclean-election-elr-off", "leader-crash-acks-1", "consumer-crash-cooperative"}
-	for _, name := range names[:effort.ByTestMode(1, 2, 3)] {
+	for _, name := range effort.Cases(1, names) {
 		overrides := []string{"replications=3", "drain=20 s"}
 		spec := loadEmbeddedScenario(t, name, overrides...)
 		want := resultJSON(t, spec, 1)
@@ -64,8 +64,8 @@ func firstDifference(a, b string) string {
 // handle idle partitions along with the others when leaders change. With about 200 values at 99.99
 // % confidence, one test run in 50 could fail by chance.
 func TestIdleTopicDoesNotAffectOtherTopics(t *testing.T) {
-	effort.SkipIfShort(t)
-	for i, name := range []string{"leader-crash-acks-1", "restart-every-broker"}[:effort.ByTestMode(1, 1, 2)] {
+	effort.Long(t)
+	for i, name := range []string{"leader-crash-acks-1", "restart-every-broker"} {
 		e, _ := scenarios.ByName(name)
 		text := string(e.Source)
 		where := [][2]string{{"topics:\n", "topics:\n%s"}, {"\nproducers:\n", "%s\nproducers:\n"}}[i]
@@ -112,7 +112,7 @@ func compareLabelledMetrics(t *testing.T, name string, with, without *result.Set
 			if strings.HasPrefix(m.Name, "records.generated") {
 				allowed = 0
 			}
-			if d := stats.MeanInterval(differences, 0.9999); d.Low > allowed || d.High < -allowed {
+			if d := stats.MeanInterval(differences, 0.9999); !(d.Low <= allowed) || !(d.High >= -allowed) {
 				t.Errorf("%s: %s %s differs by %v from %v", name, m.Name, c.Name, d, c.Values)
 			}
 		}

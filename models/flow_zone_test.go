@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
@@ -33,7 +32,6 @@ faults: [{at: 1 h, kind: rack_loss, target: rack 1, duration: 1 h}]
 // brokers write W·(R−1)/(⅔B) and send W·(G+R−2)/(⅔B). Disks stay at 100 MB/s, and links go from 133
 // to 150 MB/s, not 200.
 func TestZoneLossAddsLittleLoadToSurvivingBrokers(t *testing.T) {
-	effort.SkipIfShort(t)
 	spec, problems := scenarios.Parse("zone.yaml", []byte(zoneLossScenario), nil)
 	if len(problems) > 0 {
 		t.Fatal(problems)

@@ -4,7 +4,6 @@ import (
 	"runtime"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/large"
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -14,7 +13,6 @@ import (
 // estimate, which determines how many replications run concurrently. The test is not parallel
 // because it measures the shared heap.
 func TestEstimateMemory(t *testing.T) {
-	effort.SkipIfShort(t)
 	for name, spec := range map[string]*scenario.Spec{
 		"many members": mustParse(t, "members", []byte(large.ManyConsumersScenario(500))),
 		"many topics":  mustParse(t, "topics", []byte(large.ManyTopicsScenario(300))),

@@ -198,7 +198,7 @@ func TestBackfillEvictsPageCacheOfOtherGroups(t *testing.T) {
 			}
 			return maxOverRuns(t, set, "lag.drain{group=live}")
 		}
-		if alone, withBackfill := drain("faults.0.duration=90 s"), drain(); alone > 2 || withBackfill < 3 {
+		if alone, withBackfill := drain("faults.0.duration=90 s"), drain(); !(alone <= 2) || !(withBackfill >= 3) {
 			t.Errorf("%s: it catches up in %g s alone, and in %g s beside a backfill", model, alone, withBackfill)
 		}
 	}

@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios"
@@ -51,7 +50,6 @@ func batchAndFlow() []string { return []string{"batch", "flow"} }
 // A consumer that is 200 ms away reads one window per round trip, so after 40 s at 1 MB/s it is
 // 40 s × (1 − window / 200 KB) behind. It receives whole responses of 1 MiB, which adds up to 3.3 s.
 func TestSocketBuffersLimitDistantConsumers(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	for _, c := range []struct {
 		hardware, broker, group string
@@ -98,7 +96,6 @@ faults: [{at: 0 s, kind: network_delay, target: clients, delay: 100 ms}]`, buffe
 // A follower that is 50 ms away fetches 64 KiB per round trip, or 26 records/s, without any fault. Up to
 // a fifth of that is lost to responses that do not fill their last window.
 func TestSocketBuffersLimitStretchedClusters(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	for buffer, acked := range map[int]float64{65536: 30 * 26.2, -1: 30 * 60} {
 		checkRanges(t, fmt.Sprintf(`duration: 30 s
@@ -129,7 +126,6 @@ producers: [{name: p, topic: t, instances: 24, rate: 300/s, arrivals: even, reco
 // A follower that is 1 ms away fetches at most 65 MB/s, or 131 records/s. Request handling and unfilled
 // windows take up to 30 % of that.
 func TestSocketBuffersLimitOrdinaryZones(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	const text = `drain: 0 s
 cluster: {brokers: 3, racks: 3, hardware: {profile: i3en.6xlarge, rtt_cross_rack: 1 ms, rtt_cross_rack_p99: 1 ms, tcp_window_ratio: 1, cpu_per_mb: 0.5 ms}}
@@ -151,7 +147,6 @@ duration: 1 h`, []string{"flow"}, expectedRange{"max(under_replicated.time)", 60
 // of 45 s. librdkafka then connects to the old leader for 30 s. In a third of the runs, franz-go first
 // requests metadata from that broker for 20 s. The upper bound adds a lost coordinator.
 func TestTakeoverWithStaleMetadata(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	for client, lag := range map[string]float64{"franz-go": 62, "librdkafka": 72} {
 		checkRanges(t, fmt.Sprintf(`duration: 140 s
@@ -176,7 +171,6 @@ producers: [{name: p, topic: t, zones: [a], rate: 10/s, arrivals: even, record_s
 // Of 1 MB/s, two replicas and the group without a client.rack cross zones. Headers add less than 2 %. A
 // follower receives a record's high watermark with the next record, 100 ms later.
 func TestFollowerFetchingSavesTrafficAndAddsLatency(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	const text = followerScenario + `runs: 8
 consumers:
@@ -197,7 +191,6 @@ consumers:
 }
 
 func TestConsumersOfAFailedFollower(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	const cutOff = "partition, between: [[broker 2], [broker 1]]"
 	for _, c := range []struct {
@@ -231,7 +224,6 @@ faults: [{at: 10 s, kind: %s}]`, followerScenario, c.group, c.fault), batchAndFl
 // without keys has requests for only one partition in flight. The consumer is in the leader's rack, so it
 // lags no longer than the writes stall.
 func TestWriteStallOfAnIsolatedLeader(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	const keyed = ", client: librdkafka, keys: {count: 1000}"
 	for _, c := range []struct {
@@ -255,7 +247,6 @@ faults: [{at: 5 s, kind: partition, between: [[broker 1], [broker 2, broker 3]],
 // Each request has one record, and waits for one or two follower fetches of 2 ms before the broker reads
 // the next. Two instances therefore send 400 to 1,000 records/s, although their windows are almost empty.
 func TestRequestsLimitAProducerWithSmallBatches(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	checkRanges(t, `duration: 10 s
 drain: 0 s

@@ -73,8 +73,8 @@ func TestWaitHasTheRatesOfABurst(t *testing.T) {
 			t.Fatalf("%s: the longest write has no users in %+v", plane, set.MeasuredWaits)
 		}
 		u := set.MeasuredWaits[i].Users[0]
-		if u.Name != "logger" || math.Abs(u.OfferedRate/200-1) > 0.01 || u.WrittenByteRate < 5e6 ||
-			u.WrittenByteRate > 20e6 {
+		if u.Name != "logger" || !(math.Abs(u.OfferedRate/200-1) <= 0.01) || !(u.WrittenByteRate >= 5e6) ||
+			!(u.WrittenByteRate <= 20e6) {
 			t.Errorf("%s: the main user is %+v, want logger, which offers 200 records/s and writes 10 MB/s", plane, u)
 		}
 	}

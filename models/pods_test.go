@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -45,7 +44,6 @@ func simulateTwoPodScenario(t *testing.T, model string, overrides ...string) *re
 }
 
 func TestPodsWithSeveralConsumersInBatchAndFlowModels(t *testing.T) {
-	effort.SkipIfShort(t)
 	const grow = "consumers.g.autoscaler={kind: schedule, steps: [{at: 0 s, members: 2}, {at: 30 s, members: 4}, " +
 		"{at: 90 s, members: 1}]}"
 	// Times may be off by a few seconds, as the batch model runs until the last record is processed.
@@ -103,7 +101,6 @@ func TestPodsWithSeveralConsumersInBatchAndFlowModels(t *testing.T) {
 }
 
 func TestReportCountsPodsAndConsumers(t *testing.T) {
-	effort.SkipIfShort(t)
 	messages := golden.NewMessages(t)
 	_, scaled := runRegressionScenario(t, "listener-concurrency", "replications=1")
 	for pods, set := range map[int]*result.Set{8: scaled, 2: simulateTwoPodScenario(t, "flow")} {
@@ -122,7 +119,6 @@ func TestReportCountsPodsAndConsumers(t *testing.T) {
 
 // The records.delivered series counts a record when the slowest group has processed it.
 func TestDeliveryRateSeriesFollowsConsumerProcessing(t *testing.T) {
-	effort.SkipIfShort(t)
 	const overload = "producers.p.rate=100/s"
 	for name, c := range map[string]struct {
 		overrides []string
@@ -156,7 +152,7 @@ func TestDeliveryRateSeriesFollowsConsumerProcessing(t *testing.T) {
 				}
 				// In one step of the time series, each of the 6 consumers may finish one more
 				// record than its mean rate allows.
-				if limit := c.capacity + 6/set.Grid.Step.Seconds(); slices.Max(rates) > limit {
+				if limit := c.capacity + 6/set.Grid.Step.Seconds(); !(slices.Max(rates) <= limit) {
 					t.Errorf("the series peaks at %.1f records/s, and the consumers can process %v",
 						slices.Max(rates), c.capacity)
 				}
@@ -175,7 +171,6 @@ func TestDeliveryRateSeriesFollowsConsumerProcessing(t *testing.T) {
 // tasks. Each task of the scenario streams-scale-out has 5 GB of state, which takes 167 s to
 // restore.
 func TestStreamsTaskAssignment(t *testing.T) {
-	effort.SkipIfShort(t)
 	const (
 		restore = 5000.0 / 30
 		session = 45
@@ -242,7 +237,6 @@ func TestStreamsTaskAssignment(t *testing.T) {
 }
 
 func TestCauseOfLagAfterConsumerRescaling(t *testing.T) {
-	effort.SkipIfShort(t)
 	messages := golden.NewMessages(t)
 	for name, c := range map[string]struct {
 		scenario  string

@@ -3,7 +3,6 @@ package models_test
 import (
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -12,7 +11,6 @@ import (
 )
 
 func TestUnderReplicationIsLowerBoundWhileReplicasRecover(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	var cache models.Cache
 	for _, c := range []struct {
@@ -53,7 +51,6 @@ objectives: [max(under_replicated.time) < 1 h]
 }
 
 func TestUnfinishedBrokerReplacementCannotPassTimeObjectives(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	spec, set := runRegressionScenario(t, "unfinished-replacement", "replications=6",

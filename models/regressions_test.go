@@ -17,9 +17,8 @@ import (
 
 // TestRegressions runs the scenarios that the models once got wrong and checks their `expect:`
 // lines. Each file derives its expected range in a comment. A line such as "# model: flow" or
-// "# model: flow batch" selects the models, and "# long: batch" adds one in `make long`.
+// "# model: flow batch" selects the models, and "# long: batch" those of `make long`.
 func TestRegressions(t *testing.T) {
-	effort.SkipIfShort(t)
 	paths, err := filepath.Glob(filepath.Join("testdata", "regressions", "*.yaml"))
 	if err != nil || len(paths) == 0 {
 		t.Fatalf("no scenarios found: %v", err)
@@ -28,7 +27,11 @@ func TestRegressions(t *testing.T) {
 		name := strings.TrimSuffix(filepath.Base(path), ".yaml")
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			spec, planes := loadRegressionScenario(t, name, nil)
+			spec := loadRegressionScenario(t, name, nil)
+			planes := quickModelsOf(spec)
+			if effort.IsLong() {
+				planes = listedModels(spec, "long")
+			}
 			if len(spec.Expectations) == 0 {
 				t.Error("the scenario has no expect: lines")
 			}
@@ -47,12 +50,11 @@ func TestRegressions(t *testing.T) {
 // runRegressionScenario simulates a scenario of testdata/regressions in its first model, with overrides as in --set.
 func runRegressionScenario(t *testing.T, name string, overrides ...string) (*scenario.Spec, *result.Set) {
 	t.Helper()
-	spec, planes := loadRegressionScenario(t, name, overrides)
-	return spec, simulateRegression(t, spec, planes[0])
+	spec := loadRegressionScenario(t, name, overrides)
+	return spec, simulateRegression(t, spec, quickModelsOf(spec)[0])
 }
 
-// loadRegressionScenario returns a scenario and its models. The name "" leaves the choice to Simulate.
-func loadRegressionScenario(t *testing.T, name string, overrides []string) (spec *scenario.Spec, planes []string) {
+func loadRegressionScenario(t *testing.T, name string, overrides []string) *scenario.Spec {
 	t.Helper()
 	dir := filepath.Join("testdata", "regressions")
 	read := func(name string) ([]byte, error) { return os.ReadFile(filepath.Join(dir, name)) }
@@ -66,16 +68,22 @@ func loadRegressionScenario(t *testing.T, name string, overrides []string) (spec
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	for _, match := range regexp.MustCompile(`(?m)^# (model|long): ([\w ]+)$`).FindAllStringSubmatch(string(source),
-		-1) {
-		if match[1] == "model" || effort.IsLong() {
-			planes = append(planes, strings.Fields(match[2])...)
-		}
+	return spec
+}
+
+// quickModelsOf returns the models of make test. The name "" leaves the choice to Simulate.
+func quickModelsOf(spec *scenario.Spec) []string {
+	if planes := listedModels(spec, "model"); planes != nil {
+		return planes
 	}
-	if planes == nil {
-		planes = []string{""}
+	return []string{""}
+}
+
+func listedModels(spec *scenario.Spec, key string) (planes []string) {
+	for _, match := range regexp.MustCompile(`(?m)^# `+key+`: ([\w ]+)$`).FindAllStringSubmatch(spec.Text, -1) {
+		planes = append(planes, strings.Fields(match[1])...)
 	}
-	return spec, planes
+	return planes
 }
 
 func simulateRegression(t *testing.T, spec *scenario.Spec, plane string) *result.Set {

@@ -4,14 +4,12 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
 // Each group processes the released backlog within 10 ms, and lag is measured every 50 ms. At most a fifth
 // of the runs therefore see its age. More than 6 of 12 runs do so with a probability of 0.4 %.
 func TestReleasedBacklogRarelyShowsAsLag(t *testing.T) {
-	effort.SkipIfShort(t)
 	spec, set := runRegressionScenario(t, "fast-consumers-hide-a-released-backlog")
 	for _, g := range spec.Groups {
 		peaks := lagPeakSeconds(t, set, g.Name)
@@ -25,7 +23,6 @@ func TestReleasedBacklogRarelyShowsAsLag(t *testing.T) {
 // A backlog of 30 MB takes more than 100 ms to pass the default socket buffers between zones. The lag
 // measurement in the first 50 ms therefore finds the newer half of the 60 s in every run.
 func TestLargeReleasedBacklogAlwaysShowsAsLag(t *testing.T) {
-	effort.SkipIfShort(t)
 	spec, set := runRegressionScenario(t, "fast-consumers-hide-a-released-backlog",
 		"runs=4", "cluster.racks=3", "cluster.hardware=m6i.2xlarge", "producers.app.record_size=100 KB")
 	for _, g := range spec.Groups {

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -46,7 +45,7 @@ func inBothModels(t *testing.T, test func(t *testing.T, f rerunFixture), setArgs
 
 func newRerunFixture(t *testing.T, options models.Options, setArgs ...string) rerunFixture {
 	t.Helper()
-	options.SamplesPerIncident = effort.ByTestMode(3, 3, 0) // A rerun has to choose among several, but not among many.
+	options.SamplesPerIncident = 3 // A rerun has to choose among several, but not among many.
 	spec := mustParse(t, "small", []byte(smallScenario), setArgs...)
 	original, err := models.Simulate(t.Context(), spec, options)
 	if err != nil {
@@ -74,7 +73,6 @@ func (f rerunFixture) value(set *result.Set, metric string) float64 {
 }
 
 func TestRerunWithAllFaultsRepeatsTheRun(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	inBothModels(t, func(t *testing.T, f rerunFixture) {
 		t.Helper()
@@ -156,7 +154,6 @@ func TestRerunKeepsOtherRandomFaults(t *testing.T) {
 }
 
 func TestRerunWithoutFaultsThatLaterFaultsDependOn(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	inBothModels(t, func(t *testing.T, f rerunFixture) {
 		t.Helper()
@@ -175,7 +172,6 @@ func TestRerunWithoutFaultsThatLaterFaultsDependOn(t *testing.T) {
 }
 
 func TestWorkDependsOnNeitherWorkersNorCache(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	setArgs := []string{"runs=3", "faults=[{at: 5 s, kind: broker_crash, target: broker 1}]"}
 	inBothModels(t, func(t *testing.T, f rerunFixture) {

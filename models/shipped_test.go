@@ -3,12 +3,12 @@ package models_test
 import (
 	"context"
 	"fmt"
-	"runtime"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/internal/testsupport/survey"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/lossbound"
@@ -70,11 +70,11 @@ func simulate(t *testing.T, spec *scenario.Spec, workers int) *result.Set {
 
 // TestShippedScenarios checks that every embedded scenario meets the expectations in its file
 // without unexpected warnings, that its objectives get a conclusive verdict, and that no
-// replication exceeds the scenario's closed-form bounds. In make test, one scenario in 16 has
-// enough replications for conclusive verdicts; in make long, all do.
+// replication exceeds the scenario's closed-form bounds.
 func TestShippedScenarios(t *testing.T) {
+	effort.Long(t)
 	var cache impact.Cache // Share one cache, so that similar scenarios reuse each other's simulated incidents.
-	for i, e := range scenarios.Embedded() {
+	for _, e := range scenarios.Embedded() {
 		t.Run(e.Name, func(t *testing.T) {
 			t.Parallel()
 			spec := mustParse(t, e.Name, e.Source)
@@ -88,23 +88,10 @@ func TestShippedScenarios(t *testing.T) {
 			} else if len(spec.Objectives) == 0 {
 				t.Error("it has no objectives")
 			}
-			// Drop the objective that TestDeadFollowerDelaysConsumersUntilItIsFenced checks instead.
-			if e.Name == "follower-kill-acks-1" {
-				spec.Expectations = slices.DeleteFunc(spec.Expectations, func(o scenario.Objective) bool {
-					return o.Expression == "max(delivery.latency) < 11 s"
-				})
-			}
 			if len(spec.Expectations) == 0 {
 				t.Error("it expects nothing of the model")
 			}
-			if testing.Short() && e.Name != flowScenarioForShortMode && (i%16 != 0 || spec.Duration > 20*time.Minute) {
-				t.Skip("with -short one in sixteen runs, and of days " + flowScenarioForShortMode)
-			}
-			if cheaper := fasterSubstituteForSlowScenario(e.Name); cheaper != "" {
-				effort.SkipUnlessLong(t, cheaper)
-			}
-			conclusive := effort.ByTestMode(false, i%16 == 0, true)
-			set := runAndCheckExpectations(t, e, spec, &cache, conclusive)
+			set := runAndCheckExpectations(t, spec, &cache)
 			wantWarnings := expectedWarnings(e.Name)
 			for _, w := range set.Warnings {
 				if mayEndBeforeBrokerRejoinsISR(spec) && w.Kind == diag.ReplicasOutOfSync {
@@ -117,78 +104,39 @@ func TestShippedScenarios(t *testing.T) {
 			if len(set.Warnings) < len(wantWarnings) {
 				t.Errorf("%d warnings, and it shows %q", len(set.Warnings), wantWarnings)
 			}
-			if conclusive {
-				checkObjectiveVerdicts(t, spec, set)
-			}
+			checkObjectiveVerdicts(t, spec, set)
 			checkAnalyticalBounds(t, spec, set)
 		})
 	}
 }
 
-// TestDeadFollowerDelaysConsumersUntilItIsFenced checks the last objective of follower-kill-acks-1,
-// with one exception: if the dead broker was the group coordinator, a franz-go consumer may have to
-// rejoin, which takes longer. The objective cannot be corrected in the file, because stored
-// measurements identify the scenario by its hash.
-func TestDeadFollowerDelaysConsumersUntilItIsFenced(t *testing.T) {
-	effort.SkipIfShort(t)
+// Two shipped scenarios have a limit that holds only if the dead broker is not the group's coordinator, which an
+// objective cannot express. That broker is the coordinator in one run of three.
+func TestConsumersUsuallyWaitOnlyForTheFencing(t *testing.T) {
 	t.Parallel()
-	e, _ := scenarios.ByName("follower-kill-acks-1")
-	set := simulate(t, mustParse(t, e.Name, e.Source, fmt.Sprintf("replications=%d", effort.ByTestMode(0, 6, 200))), 1)
-	latency, _ := set.Metric("delivery.latency")
-	rebalances, _ := set.Metric("rebalances")
-	late := 0
-	for run, longest := range result.DropNaN(latency.PerRunValues("max")) {
-		if longest < 11 {
-			continue
+	const runs = 6
+	for _, c := range []struct {
+		scenario, metric string
+		seconds          float64
+	}{
+		{"follower-kill-acks-1", "delivery.latency", 11},
+		// Up to 10 s until the broker is fenced, 7 s for the backlog of a consumer's other partitions, and a rebalance.
+		{"day-crash-at-peak", "lag.time", 25},
+	} {
+		set := simulate(t, loadEmbeddedScenario(t, c.scenario, fmt.Sprint("replications=", runs)), 1)
+		rebalances := metricValuesPerRun(t, set, "rebalances")
+		late := 0
+		for run, peak := range metricValuesPerRun(t, set, c.metric) {
+			if peak < c.seconds {
+				continue
+			}
+			late++
+			if late > runs/3 || rebalances[run] == 0 {
+				t.Errorf("%s: %s is %.1f s with %g rebalances, and %d runs are late",
+					c.scenario, c.metric, peak, rebalances[run], late)
+			}
 		}
-		late++
-		if result.DropNaN(rebalances.PerRunValues("value"))[run] == 0 {
-			t.Errorf("run %d: a record took %.1f s to be delivered, although the group did not rebalance",
-				run+1, longest)
-		}
 	}
-	// Allow a third of the runs to be late, because the dead broker is the coordinator that often.
-	if late > set.Replications/3 {
-		t.Errorf("delivery took more than 11 s in %d of %d runs", late, set.Replications)
-	}
-}
-
-// flowScenarioForShortMode is the flow-model scenario that runs with -short. It takes one second, where
-// others take up to twenty.
-const flowScenarioForShortMode = "consumers-away"
-
-// fasterSubstituteForSlowScenario returns what covers a very slow scenario when a normal test run
-// skips it, such as the name of a similar, faster scenario. It returns "" for all other scenarios.
-func fasterSubstituteForSlowScenario(name string) string {
-	switch name {
-	case "viewing-history-year", "viewing-history-year-acks-all", "keystone-year", "standby-over-a-year",
-		"zones-lost-over-years",
-		"disks-copied-slowly", "crashes-at-random", "netflix-incident", "netflix-incident-cured",
-		"commit-before-processing",
-		"machines-fail-in-pairs":
-		return "none, and .ci/run holds it against its baseline"
-	case "healthy-2000", "healthy-10000", "leader-kill-acks-1-2000", "leader-kill-acks-1-10000":
-		return "the same with fewer records a second"
-	case "upgrade-51-brokers":
-		return "restart-when-in-sync"
-	case "keystone-day", "critical-data-with-a-standby":
-		return "netflix-day"
-	case "netflix-day-on-nodes", "flink-removes-too-soon", "storm-of-rebalances":
-		return "netflix-day-autoscaled"
-	case "one-hot-partition", "more-members-less-work", "emptied-at-once":
-		return "stuck-below-the-partitions"
-	case "region-evacuated-autoscaled":
-		return "region-evacuated"
-	case "standby-falls-behind":
-		return "standby-keeps-up"
-	case "payments-across-regions":
-		return "TestDocs, which runs it for docs/pipelines.md"
-	case "session-meets-in-one-region":
-		return "session-changes-region"
-	case "playback-migration", "rollout-shadow-first":
-		return "rollout-wrong-results"
-	}
-	return ""
 }
 
 // mayEndBeforeBrokerRejoinsISR reports whether a scenario's load ends so soon after a broker
@@ -225,43 +173,46 @@ func expectedWarnings(name string) []diag.Kind {
 	return nil
 }
 
-// runAndCheckExpectations runs a scenario and checks that none of its expectations fails, using one
-// run by default. If conclusive is set, it uses six runs, the fewest that give a confidence
-// interval. If a verdict is then still inconclusive, it repeats the scenario with its full number
-// of runs.
-func runAndCheckExpectations(
-	t *testing.T,
-	e scenarios.EmbeddedScenario,
-	spec *scenario.Spec,
-	cache *impact.Cache,
-	conclusive bool,
-) *result.Set {
+// runAndCheckExpectations runs a scenario and checks that its expectations pass. The batch model starts with six runs,
+// the fewest that give a confidence interval, and repeats with all runs if a verdict is then inconclusive.
+func runAndCheckExpectations(t *testing.T, spec *scenario.Spec, cache *impact.Cache) *result.Set {
 	t.Helper()
-	n := min(spec.Replications, effort.ByTestMode(1, 1, spec.Replications))
-	if conclusive {
-		n = max(n, min(spec.Replications, 6))
+	shortened := *spec
+	if model, err := models.ChooseModel(spec, "auto"); err == nil && model == "batch" {
+		shortened.Replications = min(spec.Replications, 6)
 	}
-	if model, err := models.ChooseModel(spec, "auto"); err == nil && model != "batch" {
-		n = spec.Replications // Use all runs, because flow and yearly runs share simulated incidents and are cheap.
-	}
-	set, err := models.Simulate(t.Context(), mustParse(t, e.Name, e.Source, fmt.Sprintf("replications=%d", n)),
+	set, err := models.Simulate(t.Context(), &shortened,
 		models.Options{Workers: 1, Version: "test", SamplesPerIncident: minIncidentSamples, Cache: cache})
 	if err != nil {
-		t.Fatalf("%s: %v", e.Name, err)
+		t.Fatal(err)
 	}
-	verdicts := objectives.EvaluateExpectations(set, spec)
+
 	isInconclusive := func(o result.ObjectiveResult) bool { return o.Verdict == result.Inconclusive }
-	if n < spec.Replications && conclusive && slices.ContainsFunc(verdicts, isInconclusive) {
-		set = simulate(t, spec, runtime.GOMAXPROCS(0)) // Use all cores, because the other subtests may have finished.
-		verdicts = objectives.EvaluateExpectations(set, spec)
+	isOpen := slices.ContainsFunc(objectives.EvaluateExpectations(set, spec), isInconclusive) ||
+		objectives.ExitCode(objectives.Evaluate(set, spec)) == exitInconclusive
+	if isOpen && set.Replications < spec.Replications {
+		set = simulate(t, spec, 1)
 	}
-	for _, o := range verdicts {
-		if o.Verdict != result.Pass && (conclusive || !isInconclusive(o)) {
-			t.Errorf("%s: %s: %s", o.Verdict, o.Expression, o.Words)
+
+	for _, o := range objectives.EvaluateExpectations(set, spec) {
+		gap := ""
+		if o.Verdict != result.Pass {
+			gap = o.Verdict.String()
+			t.Logf("%s: %s", o.Expression, o.Words)
 		}
+		survey.CheckCase(t, o.Expression, gap)
 	}
+	t.Logf(
+		"%s model, %d of %d runs, %d units of work",
+		set.Plane,
+		set.Replications,
+		spec.Replications,
+		set.Work.Total(),
+	)
 	return set
 }
+
+const exitInconclusive = 98
 
 // minIncidentSamples is the lowest number of samples per incident that the flow model accepts.
 const minIncidentSamples = 12
@@ -270,12 +221,7 @@ const minIncidentSamples = 12
 // that they do not all pass while records are lost.
 func checkObjectiveVerdicts(t *testing.T, spec *scenario.Spec, set *result.Set) {
 	t.Helper()
-	const exitInconclusive = 98
 	code := objectives.ExitCode(objectives.Evaluate(set, spec))
-	if code == exitInconclusive && set.Replications < spec.Replications {
-		set = simulate(t, spec, runtime.GOMAXPROCS(0)) // Use all cores, because the other subtests may have finished.
-		code = objectives.ExitCode(objectives.Evaluate(set, spec))
-	}
 	if code == exitInconclusive {
 		for _, o := range set.Objectives {
 			t.Logf("%s: %s: %s", o.Verdict, o.Expression, o.Words)
@@ -289,7 +235,7 @@ func checkObjectiveVerdicts(t *testing.T, spec *scenario.Spec, set *result.Set) 
 		return
 	}
 	for _, name := range result.LostRecordMetricNames {
-		if m, found := set.Metric(name); found && m.Mean > 0 {
+		if m, found := set.Metric(name); found && !(m.Mean <= 0) {
 			t.Errorf("all objectives are met, and %s is %g", name, m.Mean)
 		}
 	}
@@ -303,7 +249,7 @@ func checkAnalyticalBounds(t *testing.T, spec *scenario.Spec, set *result.Set) {
 	lost := metricValuesPerRun(t, set, "records.lost.acked")
 	bounds := metricValuesPerRun(t, set, "loss.bound.acked")
 	for i := range lost {
-		if lost[i] > bounds[i] {
+		if !(lost[i] <= bounds[i]) {
 			t.Errorf("replication %d: %g acknowledged records are lost, and its faults can cost %g at most",
 				i+1, lost[i], bounds[i])
 		}

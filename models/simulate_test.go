@@ -5,7 +5,6 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/large"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/batch"
@@ -14,7 +13,6 @@ import (
 // TestCancellationReturnsFinishedReplications checks that a canceled run returns a partial result
 // with only the replications that were completed.
 func TestCancellationReturnsFinishedReplications(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()

@@ -2,14 +2,11 @@ package models_test
 
 import (
 	"testing"
-
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 )
 
 // The mirror copies 80 of 100 records/s, so it falls behind by 20 records each second. Its current poll
 // of 500 records may count as copied or as lost, and up to 200 more are on the link.
 func TestDestroyedClusterLosesWhatWasNotMirrored(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
 		overrides  []string

@@ -114,7 +114,6 @@ func tieredCases() map[string]tieredCase {
 }
 
 func TestTieredStorage(t *testing.T) {
-	effort.SkipIfShort(t)
 	for name, c := range tieredCases() {
 		for _, model := range []string{"batch", "flow"} {
 			t.Run(name+"/"+model, func(t *testing.T) {
@@ -266,7 +265,7 @@ func TestRemoteReadsTimeOutInTheQueue(t *testing.T) {
 // that by m·exp(−h/m) on average, and there are 8.76 per year. That stops 60 records/s for 212 s per year.
 // Allow 3 % for the restart and the records that wait in the producer.
 func TestYearlyObjectStoreOutagesMatchClosedForm(t *testing.T) {
-	effort.SkipIfShort(t)
+	effort.Long(t)
 	t.Parallel()
 	set := simulateTiered(t, "years", "duration=365 d", "cluster.logs=full", "cluster.hardware.disk=108 GB",
 		"faults=[{process: exponential, mtbf: 999 h, each: cluster, kind: object_store_outage, "+

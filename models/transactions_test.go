@@ -13,7 +13,7 @@ import (
 // TestTransactionTimeoutInBothModels compares the share of records lost to aborted transactions,
 // and the lag that open transactions cause, between the batch model and the flow model.
 func TestTransactionTimeoutInBothModels(t *testing.T) {
-	effort.SkipIfShort(t)
+	effort.Long(t)
 	const source = `scenario: timeouts
 duration: 40 min
 drain: 3 min

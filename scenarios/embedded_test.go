@@ -10,7 +10,6 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
@@ -78,7 +77,6 @@ func TestFolderReadmesListTheirScenarios(t *testing.T) {
 
 // Each --set override that a scenario's comments suggest must be valid for that scenario.
 func TestOverridesSuggestedInCommentsAreValid(t *testing.T) {
-	effort.SkipIfShort(t)
 	suggestion := regexp.MustCompile(`--set ([^\s"]+"[^"]*"|\S+)`)
 	for _, e := range Embedded() {
 		for line := range strings.Lines(string(e.Source)) {

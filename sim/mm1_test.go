@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -85,7 +84,6 @@ func (m *mm1Queue) handleArrival(q eventScheduler, now Time) {
 // than the queue's correlation length (about 360 customers), so the means are nearly independent.
 // The estimated error is itself checked against the theoretical one.
 func TestMM1QueueMatchesClosedForm(t *testing.T) {
-	effort.SkipIfShort(t)
 	const batches, size = 50, 100_000
 	var e Engine
 	m := newMM1Queue(1, 0.9)

@@ -15,7 +15,6 @@ import (
 
 	"github.com/rogpeppe/go-internal/txtar"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/audit"
@@ -24,7 +23,6 @@ import (
 
 // The rules decide the exit code and the findings, so the simulations return no metrics.
 func TestAuditOfRepositories(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	archive, err := txtar.ParseFile("testdata/repositories/cases.txt")
 	folder := t.TempDir()
@@ -95,7 +93,6 @@ func simulateNoMetrics(_ context.Context, spec *scenario.Spec, _ models.Options)
 // Each line of the archive's comment has a folder, its exit code, and words that describeAudit must return, or with
 // an exclamation mark must not. The folder * has the files that its siblings share.
 func TestAuditReportsOnlyWhatItKnows(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	archive, err := txtar.ParseFile("testdata/repositories/ledger.txt")
 	if err != nil {

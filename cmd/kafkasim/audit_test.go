@@ -10,14 +10,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/browser"
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 func TestAuditOfLiveClusterGivesCommands(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(3), kfake.SeedTopics(2, "events"))
 	if err != nil {

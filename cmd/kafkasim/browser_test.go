@@ -17,7 +17,6 @@ import (
 
 	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/internal/testsupport/browser"
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -239,7 +238,7 @@ func TestReportsRenderInBrowser(t *testing.T) {
 			page := filepath.Join(dir, c.name+".html")
 			var stdout, stderr strings.Builder
 			p := programWithSimulatedKafka()
-			p.skipSearch = effort.ByTestMode(true, c.name != "crowded", false) // One page shows the layout of fixes.
+			p.skipSearch = c.name != "crowded" // One page shows the layout of fixes.
 			code := p.run(t.Context(), append(c.args, "--report", page, "--quiet"), strings.NewReader(""), &stdout,
 				&stderr)
 			if code == exitRuntimeError || code == exitUsage || code == exitInvalidInput {

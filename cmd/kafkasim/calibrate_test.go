@@ -14,7 +14,6 @@ import (
 
 	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/harness/calibrate"
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -92,7 +91,6 @@ func executeCalibrate(healthy measureHealthyClusterFunc, args ...string) command
 }
 
 func TestCalibrateWritesFittedProfile(t *testing.T) {
-	effort.SkipIfShort(t)
 	messages := golden.NewMessages(t)
 	dir := t.TempDir()
 	in := func(name string) string { return filepath.Join(dir, name) }
@@ -216,7 +214,6 @@ func TestCalibrateRejectsInvalidInput(t *testing.T) {
 // TestVerifySamplesHardwareFromProfile checks that `kafkasim verify` draws the hardware
 // configurations to simulate from a fresh calibration, or from the profile named by --hardware.
 func TestVerifySamplesHardwareFromProfile(t *testing.T) {
-	effort.SkipIfShort(t)
 	messages := golden.NewMessages(t)
 	dir := t.TempDir()
 	s := &session{

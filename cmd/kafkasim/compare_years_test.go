@@ -96,11 +96,11 @@ func TestCompareYearsShowsDurabilityTradeOffs(t *testing.T) {
 		return 0
 	}
 	// Three replicas must cost at least 10 % more than two, because of the extra storage and traffic.
-	if two, three := cell(0, vary.PriceColumnName), cell(1, vary.PriceColumnName); two <= 0 || three < two*1.1 {
+	if two, three := cell(0, vary.PriceColumnName), cell(1, vary.PriceColumnName); !(two > 0) || !(three >= two*1.1) {
 		t.Errorf("two copies cost %.0f a month, three %.0f", two, three)
 	}
 	// The price is for the scenario's own 6 brokers, which alone cost 6 × $0.904 per hour.
-	if price := cell(0, vary.PriceColumnName); price < 6*0.904*720 {
+	if price := cell(0, vary.PriceColumnName); !(price >= 6*0.904*720) {
 		t.Errorf("6 brokers of type i3en.2xlarge cost $%.0f per month", price)
 	}
 	if one, all := cell(0, vary.LatencyColumnName), cell(2, vary.LatencyColumnName); one != 0.005 || all != 0.009 {
@@ -122,16 +122,16 @@ func TestCompareYearsShowsDurabilityTradeOffs(t *testing.T) {
 
 // With min.insync.replicas=2, two replicas meet the objectives too, but every broker failure then stops writes.
 func TestThreeReplicasAreRecommendedOverTwo(t *testing.T) {
-	effort.SkipUnlessLong(t, "TestRecommendationWeighsDrawbacksAndObjectives in reports/compare/vary")
+	effort.Long(t)
 	t.Parallel()
 	got := executeCommand(models.Simulate, "compare", filepath.Join("testdata", "orders-over-a-year.yaml"),
 		"--years", "1", "--quiet", "--json", "-",
-		"--vary", "producers.checkout.config.acks=1,all", "--vary", "topics.orders.replication_factor=2,3")
+		"--vary", "topics.orders.replication_factor=2,3")
 	var table vary.Table
 	if err := json.Unmarshal([]byte(got.stdout), &table); err != nil {
 		t.Fatalf("%v: %+v", err, got)
 	}
-	const twoReplicas, threeReplicas = 2, 3 // the rows with acks=all
+	const twoReplicas, threeReplicas = 0, 1 // rows
 	i := table.RecommendedRowIndex
 	if i == nil || *i != threeReplicas || table.Rows[twoReplicas].Verdict != "pass" {
 		t.Errorf("want three replicas to be recommended although two pass:\n%s", got.stdout)

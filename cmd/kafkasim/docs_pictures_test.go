@@ -10,7 +10,7 @@ import (
 )
 
 // updatePictures takes a new screenshot for each picture images/NAME.png of a page whose commands wrote NAME.html to
-// dir. It saves them in the folder that the environment variable PAGES names.
+// dir.
 func (p docPage) updatePictures(t *testing.T, dir string) {
 	t.Helper()
 	for _, picture := range regexp.MustCompile(`\(images/([a-z-]+)\.png\)`).FindAllStringSubmatch(p.text, -1) {
@@ -22,6 +22,6 @@ func (p docPage) updatePictures(t *testing.T, dir string) {
 		page.Resize(1280, 800)
 		page.Open("file://" + report)
 		page.WaitFor("svg")
-		page.Screenshot(picture[1])
+		page.SaveScreenshot(filepath.Join(repoRoot, "docs", "images", picture[1]+".png"))
 	}
 }

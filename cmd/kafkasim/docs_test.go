@@ -31,6 +31,19 @@ import (
 // a file in the directory named after the page.
 func TestDocs(t *testing.T) {
 	t.Parallel()
+	effort.Long(t)
+	for _, p := range readDocPages(t) {
+		t.Run(p.name, func(t *testing.T) {
+			t.Parallel()
+			for _, problem := range p.runCommandsAndCheckOutput(t, golden.IsUpdating()) {
+				t.Error(problem)
+			}
+		})
+	}
+}
+
+func TestEveryStubMatchesACommand(t *testing.T) {
+	t.Parallel()
 	var allCommands []string
 	for _, p := range readDocPages(t) {
 		for _, b := range p.codeBlocks {
@@ -38,17 +51,8 @@ func TestDocs(t *testing.T) {
 				allCommands = append(allCommands, c.text)
 			}
 		}
-		t.Run(p.name, func(t *testing.T) {
-			effort.SkipIfShort(t)
-			if p.name == "docs/guide.md" { // It simulates a dozen days and years at full size.
-				effort.SkipUnlessLong(t, "TestMainExample")
-			}
-			t.Parallel()
-			for _, problem := range p.runCommandsAndCheckOutput(t, golden.IsUpdating()) {
-				t.Error(problem)
-			}
-		})
 	}
+
 	for _, s := range commandStubs() {
 		if !slices.ContainsFunc(allCommands, regexp.MustCompile(s.pattern).MatchString) {
 			t.Errorf("no page has %s any more, which is left out since %s", s.pattern, s.reason)
@@ -117,10 +121,10 @@ func commandStubs() []commandStub {
 			"mkdir -p .kafkasim/bin && cp bin/kafkasim .kafkasim/bin/",
 		},
 		{`^make build$`, "bin/kafkasim is there", ""},
-		{`^make run +#`, ".ci/run runs its scenario", ""},
+		{`^make run +#`, "docs/guide.md runs its scenario", ""},
 		{`^bin/kafkasim check docs/examples/day.yaml --baseline baseline`, "docs/guide.md checks that file", ""},
 		{`^bin/kafkasim bounds docs/examples/day.yaml --faults 2 --write`, "docs/guide.md searches that file", ""},
-		{`^make test +#`, "this test is part of it", ""},
+		{`^make test +#`, ".ci/run runs it", ""},
 		{
 			`^bin/kafkasim init --from-cluster .* --look 10s mine.yaml$`,
 			"TestRealYourCluster does that to a cluster, which wrote this",
@@ -205,7 +209,7 @@ func (p docPage) runCommandsAndCheckOutput(t *testing.T, update bool) []string {
 	dir := p.newWorkDir(t)
 	runInShell(t, dir, all)
 	if update {
-		p.updatePictures(t, dir)
+		t.Run("pictures", func(t *testing.T) { p.updatePictures(t, dir) }) // It is skipped without Chromium.
 	}
 	for _, c := range all {
 		// Exit codes 99 (an objective failed) and 98 (too few runs to decide an objective) are

@@ -12,13 +12,13 @@ import (
 // settings. A scenario that `validate` accepts must run, and one that it rejects must be rejected
 // by `run` too. To repeat one seed:
 //
-//	KAFKASIM_LONG=1 go test ./cmd/kafkasim -run 'TestValidateAndRunAccept/^17$' -v
+//	make measure RUN=TestValidateAndRunAccept FROM=17 COUNT=1
 func TestValidateAndRunAcceptTheSameScenarios(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(effort.SearchSize(1, 2, 500)) {
+	for _, seed := range effort.Seeds(t, effort.Counts{Quick: 2, Long: 2}) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
-			text := generateScenario(seed)
+			text := generateScenario(uint64(seed))
 			_, validated := runInSubprocess(t, generatorInputFiles(), text, "validate", generatedScenarioFile)
 			output, err := runInSubprocess(t, generatorInputFiles(), text, "run", generatedScenarioFile, "--quiet",
 				"--json", "out.json")

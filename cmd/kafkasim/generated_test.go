@@ -29,6 +29,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/analyses"
 	"github.com/kafkasim/kafkasim/reports/capacity/planning"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/work"
 )
 
 const planTarget = "plan" // name: a command that is tested in place of a model
@@ -38,53 +39,57 @@ const generatedScenarioFile = "generated.yaml"
 // TestGeneratedPairs generates scenarios that together cover every pair of features and faults. It
 // passes them to run, compare and check with each model, and to plan --cluster. The flow model and
 // the automatic choice must accept every valid scenario.
-// `make test` runs only a few scenarios, without the search for faults and fixes. `make long` adds the search,
-// the first rows and all rejections, and `make exhaustive` all rows. To repeat one scenario:
 //
-//	KAFKASIM_LONG=1 KAFKASIM_EXHAUSTIVE=1 go test ./cmd/kafkasim -run 'TestGeneratedPairs/flow/^17$' -v
+// A seed selects a row. make test skips the search for faults and fixes. To repeat one row:
+//
+//	make measure RUN=TestGeneratedPairs/flow FROM=17 COUNT=1
 func TestGeneratedPairs(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
-	const longRowCount = 5
-	// The rows of the flow and yearly models are the cheapest of their first ten; others take up to half
-	// a minute. A new feature reshuffles the rows, so choose again if this test becomes slow.
-	sampleRows := map[string][]int{"batch": {0, 1, 2}, "flow": {9}, "years": {8}, planTarget: {0, 1, 2}}
-	for name, sample := range sampleRows {
+	for name, counts := range map[string]effort.Counts{
+		"batch": {Quick: 1, Long: 2}, "flow": {Long: 1}, "years": {Long: 1}, planTarget: {Quick: 1, Long: 2},
+	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+			seeds := effort.Seeds(t, counts)
 			tester := newScenarioTester(t, name)
-			row := 0
-			for s := range tester.featureCatalog.PairwiseScenarios(tester.generatorTarget) {
-				if s.RejectionError != nil {
-					tester.checkRejected(t, s)
-					continue
-				}
+			rows := tester.acceptedRows(t, slices.Max(seeds))
+
+			for _, seed := range seeds {
+				row := seed % len(rows)
 				commands := tester.commandLines(row)
-				// Run `compare` for only every eighth scenario, because it repeats the 9 s simulation that `run` does.
-				if name == "years" && row%8 != 0 {
+				// Only every eighth year is compared, because that repeats the simulation twice.
+				if name == "years" && row%8 != 7 {
 					commands = commands[:2]
 				}
-				if effort.IsExhaustive() || (effort.IsLong() && row < longRowCount) || slices.Contains(sample, row) {
-					t.Run(fmt.Sprint(row), func(t *testing.T) { tester.checkAccepted(t, s, commands) })
-				}
-				row++
-				if !effort.IsLong() && row > slices.Max(sample) {
-					break
-				}
+				t.Run(fmt.Sprint(seed), func(t *testing.T) { tester.checkAccepted(t, rows[row], commands) })
 			}
 		})
 	}
 }
 
+// acceptedRows returns the pairwise scenarios up to the last one that is needed, and checks the rejections among them.
+// The features that are rejected alone come first.
+func (s *scenarioTester) acceptedRows(t *testing.T, lastNeeded int) (rows []generate.Scenario) {
+	t.Helper()
+	for row := range s.featureCatalog.PairwiseScenarios(s.generatorTarget) {
+		if row.RejectionError != nil {
+			s.checkRejected(t, row)
+			continue
+		}
+		rows = append(rows, row)
+		if len(rows) > lastNeeded {
+			break
+		}
+	}
+	return rows
+}
+
 // TestGeneratedScenarios runs scenarios with a few random features each.
 func TestGeneratedScenarios(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
-	for model, count := range map[string]int{
-		"batch": effort.SearchSize(0, 8, 1500), "flow": effort.SearchSize(0, 2, 200),
-	} {
+	for model, counts := range map[string]effort.Counts{"batch": {Quick: 4, Long: 4}, "flow": {Quick: 1, Long: 2}} {
 		tester := newScenarioTester(t, model)
-		for seed := range count {
+		for _, seed := range effort.Seeds(t, counts) {
 			t.Run(fmt.Sprintf("%s/%d", model, seed), func(t *testing.T) {
 				tester.checkAccepted(t, tester.featureCatalog.RandomScenario(tester.generatorTarget, uint64(seed)),
 					tester.commandLines(seed)[:1])
@@ -96,14 +101,13 @@ func TestGeneratedScenarios(t *testing.T) {
 // TestGeneratedScenariosWithYear passes random scenarios with objectives on their year to run, check and compare.
 // The label is not in features.yaml, because it would add a simulated year to many rows of every model.
 func TestGeneratedScenariosWithYear(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	tester := newScenarioTester(t, "batch")
 	checkOwnRuns := tester.generatorTarget.CheckSupported
 	tester.generatorTarget.CheckSupported = func(spec *scenario.Spec) error {
 		return cmp.Or(checkOwnRuns(spec), analyses.Check(spec, scenario.OneYear))
 	}
-	for seed := range effort.SearchSize(0, 1, 100) {
+	for _, seed := range effort.Seeds(t, effort.Counts{Long: 1}) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			commands := tester.commandLines(seed)
 			for i := range commands {
@@ -212,7 +216,7 @@ func (s *scenarioTester) checkRejected(t *testing.T, scenario generate.Scenario)
 }
 
 // checkAccepted checks that each command produces a result for a supported scenario. Under `make
-// long`, a failing scenario is shrunk to a minimal example.
+// measure`, a failing scenario is shrunk to a minimal example.
 func (s *scenarioTester) checkAccepted(t *testing.T, scenario generate.Scenario, commands [][]string) {
 	t.Helper()
 	t.Parallel()
@@ -224,7 +228,7 @@ func (s *scenarioTester) checkAccepted(t *testing.T, scenario generate.Scenario,
 		}
 		text := ""
 		_, seen := s.minimizedFailures.LoadOrStore(err.Error(), true)
-		if !seen && !errors.Is(err, errResourceLimit) && effort.IsLong() {
+		if !seen && !errors.Is(err, errResourceLimit) && effort.IsMeasuring() {
 			text = "Shrunk:\n" + shrink.MinimizeYAML(scenario.YAMLText, func(smaller string) bool {
 				if s.featureCatalog.CheckScenario(s.generatorTarget, smaller) != nil {
 					return false
@@ -248,13 +252,22 @@ func writeScenario(t *testing.T, files []scenario.File, text string) (dir string
 	return dir
 }
 
-const processStatusFile = "status.txt"
+const (
+	processStatusFile = "status.txt"
+	workLimit         = 120 * work.PerCPUSecond
+	exitOverWorkLimit = 124 // as in the timeout command
+)
 
-// mainWithPeakMemory runs the program like main, and then saves the process's peak memory use in
+// mainWithPeakMemory runs the program within workLimit, and then saves the process's peak memory use in
 // processStatusFile. The parent process cannot use the peak that wait4 reports, because that value
 // starts at the parent's own memory size.
 func mainWithPeakMemory() {
-	code := subprocessProgram().run(context.Background(), os.Args[1:], os.Stdin, os.Stdout, os.Stderr)
+	ctx := work.WithLimit(context.Background(), workLimit)
+	code := subprocessProgram().run(ctx, os.Args[1:], os.Stdin, os.Stdout, os.Stderr)
+	if ctx.Err() != nil {
+		code = exitOverWorkLimit
+	}
+
 	if status, err := os.ReadFile("/proc/self/status"); err == nil {
 		if err := os.WriteFile(processStatusFile, status, 0o600); err != nil {
 			panic(err)
@@ -264,7 +277,7 @@ func mainWithPeakMemory() {
 }
 
 var (
-	errResourceLimit    = errors.New("over the limit of 1 GB and 2 minutes of CPU time")
+	errResourceLimit    = errors.New("over the limit of 1 GB or on simulated work")
 	errScenarioRejected = errors.New("the scenario is rejected")
 )
 
@@ -275,11 +288,13 @@ func runInSubprocess(t *testing.T, files []scenario.File, text string, args ...s
 	t.Helper()
 	// The limit on address space stops a runaway process before the machine runs out of memory.
 	cmd := exec.CommandContext(t.Context(), "sh",
-		append([]string{"-c", `ulimit -v 4000000; ulimit -t 120; exec kafkasim-measured "$@"`, "sh"}, args...)...)
+		append([]string{"-c", `ulimit -v 4000000; exec kafkasim-measured "$@"`, "sh"}, args...)...)
 	cmd.Dir = writeScenario(t, files, text)
 	// Restore Go's default GC setting, because the Makefile raises GOGC for the tests themselves.
 	cmd.Env = append(os.Environ(), "GOGC=")
-	cmd.Env = append(cmd.Env, skipSearchVariable+"="+effort.ByTestMode("1", "1", ""))
+	if !effort.IsLong() && !effort.IsMeasuring() {
+		cmd.Env = append(cmd.Env, skipSearchVariable+"=1")
+	}
 	printed, _ := cmd.CombinedOutput() // Ignore the error, because the exit code is checked below.
 	output = string(printed)
 	state := cmd.ProcessState
@@ -299,7 +314,7 @@ func runInSubprocess(t *testing.T, files []scenario.File, text string, args ...s
 	)
 	written, readErr := os.ReadFile(filepath.Join(cmd.Dir, "out.json"))
 	switch code := state.ExitCode(); {
-	case peak > 1e9 || !state.Exited():
+	case peak > 1e9 || !state.Exited() || code == exitOverWorkLimit:
 		return output, errResourceLimit
 	case code == exitInvalidInput:
 		return output, errScenarioRejected

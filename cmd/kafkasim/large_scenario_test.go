@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -36,7 +35,6 @@ objectives: [records.lost.acked == 0]
 
 func TestPartsOfLargeScenarioCoverAllDefaultRuns(t *testing.T) {
 	t.Parallel()
-	effort.SkipIfShort(t)
 	path := writeScenarioWithReducedRuns(t)
 	merge := []string{"merge"}
 	for _, runs := range []string{"1..10", "11..20"} {
@@ -56,7 +54,6 @@ func TestPartsOfLargeScenarioCoverAllDefaultRuns(t *testing.T) {
 
 func TestCheckOfLargeScenarioMatchesBaselineOfAllDefaultRuns(t *testing.T) {
 	t.Parallel()
-	effort.SkipIfShort(t)
 	path := writeScenarioWithReducedRuns(t)
 	runs := 0
 	simulate := func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {

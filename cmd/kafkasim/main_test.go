@@ -4,6 +4,8 @@ import (
 	"errors"
 	"os"
 	"os/exec"
+	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -12,7 +14,9 @@ import (
 
 	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/internal/scanner/repository/render"
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
+	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
 )
 
 func TestMain(m *testing.M) {
@@ -34,11 +38,19 @@ func subprocessProgram() program {
 	return p
 }
 
-// TestScripts runs the shell-like test scripts in testdata/*.txtar.
-func TestScripts(t *testing.T) {
+// TestCommandScripts runs the shell-like scripts in testdata/*.txtar. make long runs those that start with "# long".
+func TestCommandScripts(t *testing.T) {
 	t.Parallel()
+	files, err := filepath.Glob("testdata/*.txtar")
+	if err != nil {
+		t.Fatal(err)
+	}
+	files = slices.DeleteFunc(files, func(path string) bool {
+		return strings.HasPrefix(mustReadFile(t, path), "# long\n") != effort.IsLong()
+	})
+
 	testscript.Run(t, testscript.Params{
-		Dir:                 "testdata",
+		Files:               nonempty.List(t, files),
 		UpdateScripts:       golden.IsUpdating(),
 		RequireExplicitExec: true,
 		Cmds:                map[string]func(*testscript.TestScript, bool, []string){"exits": assertExitCode},

@@ -19,7 +19,6 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 
 	"github.com/kafkasim/kafkasim/cmd/internal/assistant"
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 )
 
 type toolArgs = map[string]any
@@ -40,7 +39,6 @@ func startMCP(t *testing.T, flags ...string) mcpClient {
 // startMCPIn starts a server in "project", or in "outside", which is its home folder.
 func startMCPIn(t *testing.T, dir string, flags ...string) mcpClient {
 	t.Helper()
-	effort.SkipIfShort(t)
 	base := t.TempDir()
 	project := filepath.Join(base, "project")
 	outside := filepath.Join(base, "outside")

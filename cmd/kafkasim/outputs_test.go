@@ -10,7 +10,6 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -76,7 +75,6 @@ func simulateEmptyResult(_ context.Context, spec *scenario.Spec, _ models.Option
 // refers to one of its inputs or other outputs, however the path is spelled. In each command, %s
 // stands for the file.
 func TestOutputNeverOverwritesInputOrOtherOutput(t *testing.T) {
-	effort.SkipIfShort(t)
 	messages := golden.NewMessages(t)
 	files := setUpInputFiles(t)
 	link := filepath.Join(t.TempDir(), "link")

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result/part"
@@ -19,7 +18,6 @@ import (
 // output file is marked as incomplete. `kafkasim merge` must reject the file and print the command
 // to rerun it.
 func TestMergeRejectsInterruptedPartialResult(t *testing.T) {
-	effort.SkipIfShort(t)
 	messages := golden.NewMessages(t)
 	path := filepath.Join(t.TempDir(), "part.json")
 	p := program{

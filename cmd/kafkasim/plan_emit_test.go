@@ -134,7 +134,7 @@ func TestGeneratedPlansEmitOnlyWhatThePlatformAcceptsAndWhatWasSimulated(t *test
 		{"msk-express", "msk-express", emitTerraform},
 		{"gcp", platform.Strimzi, emitStrimzi},
 	}
-	for seed := range effort.SearchSize(6, 15, 300) {
+	for _, seed := range effort.Seeds(t, effort.Counts{Quick: 6, Long: 9}) {
 		t.Run(strconv.Itoa(seed), func(t *testing.T) {
 			random := builder.New(uint64(seed), "emit", "settings")
 			dir := t.TempDir()
@@ -220,7 +220,7 @@ func TestTieredStorageOnMSKIsPricedForAtLeastThreeDays(t *testing.T) {
 	a := one.Plans[0].MonthlyPrice
 	b := three.Plans[0].MonthlyPrice
 	c := four.Plans[0].MonthlyPrice
-	if math.Round(a) != math.Round(b) || c <= b {
+	if math.Round(a) != math.Round(b) || !(c > b) {
 		t.Errorf("1, 3 and 4 days cost %.0f, %.0f and %.0f", a, b, c)
 	}
 	if len(one.PlatformNotes) != 1 || len(three.PlatformNotes) != 0 {

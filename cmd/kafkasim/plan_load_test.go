@@ -33,7 +33,6 @@ topics:
 // left as the placeholder "fill-in", or missing. It also checks that the scenario written by plan
 // can be run.
 func TestPlanReadsLoadFromScenario(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	dir := t.TempDir()
@@ -90,7 +89,7 @@ func TestPlanReadsLoadFromScenario(t *testing.T) {
 // TestEveryCatalogueMachineCanBeSimulated checks that each machine that plan can choose works as a
 // scenario's hardware, both by name and in the form that plan writes.
 func TestEveryCatalogueMachineCanBeSimulated(t *testing.T) {
-	effort.SkipIfShort(t)
+	effort.Long(t)
 	t.Parallel()
 	planned := filepath.Join(t.TempDir(), "planned.yaml")
 	load := []string{
@@ -119,7 +118,6 @@ func TestEveryCatalogueMachineCanBeSimulated(t *testing.T) {
 // TestPlanStopsAtMaxTime checks that plan ends when --max-time expires and lists the plans that it
 // has not verified.
 func TestPlanStopsAtMaxTime(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	for _, c := range []struct {

@@ -130,11 +130,9 @@ func generatePeakQuestion(seed int) (text string, flags []string) {
 // another seed than the simulations of plan.
 func TestFirstChangeMakesGeneratedClustersHold(t *testing.T) {
 	t.Parallel()
-	effort.SkipIfShort(t)
 	const answerHolds = "the answer holds"
 	changed := 0
-	s := survey.New(t, survey.Range(1, effort.ByTestMode(1, 1, 5)), nil)
-	s.ExtendIfExhaustive(survey.Range(1, 100))
+	s := survey.New(t, effort.Counts{First: 1, Long: 1})
 	for _, seed := range s.Seeds {
 		dir := t.TempDir()
 		text, flags := generatePeakQuestion(seed)
@@ -162,7 +160,7 @@ func TestFirstChangeMakesGeneratedClustersHold(t *testing.T) {
 		}
 		s.Check(t, seed, answerHolds, gap)
 	}
-	if changed == 0 && !s.IsMeasurement {
+	if changed == 0 && !effort.IsMeasuring() {
 		t.Error("no cluster needed a change, so none was checked")
 	}
 }
@@ -238,7 +236,7 @@ func TestBlackFridayIsCalculated(t *testing.T) {
 
 func TestBlackFridayChangesMeetTheObjectives(t *testing.T) {
 	t.Parallel()
-	effort.SkipUnlessLong(t, "TestBlackFridayIsCalculated")
+	effort.Long(t)
 	const path = blackFridayScenario
 	peak := []string{"--traffic", "3x", "--for", "4d", "--set", "duration=24h"}
 	answer, _ := planPeak(t, path, peak...)

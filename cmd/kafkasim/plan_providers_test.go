@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
@@ -19,6 +18,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/capacity"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/work"
 )
 
 func mustPlan(
@@ -218,7 +218,7 @@ func TestSafetyOptionsAreSimulatedAsPriced(t *testing.T) {
 }
 
 func TestSafetyOptionsTradePriceForLosses(t *testing.T) {
-	effort.SkipUnlessLong(t, "TestSafetyOptionsAreSimulatedAsPriced")
+	effort.Long(t)
 	t.Parallel()
 	options := mustPlan(t, models.Simulate,
 		"--in 1MB/s --record 20KB --retention 1d --groups 0 --machines m7g.large --safety").SafetyOptions
@@ -229,7 +229,7 @@ func TestSafetyOptionsTradePriceForLosses(t *testing.T) {
 	standby := options[4]
 	for _, o := range []capacity.SafetyOption{acks, replicas, zone} {
 		if o.Durability.IsLowerBound || !planned.Durability.IsLowerBound ||
-			o.Cluster.MonthlyPrice > planned.Cluster.MonthlyPrice {
+			!(o.Cluster.MonthlyPrice <= planned.Cluster.MonthlyPrice) {
 			t.Errorf("%s has %g nines for %.0f, and the plan %g for %.0f",
 				o.Name, o.Durability.Nines, o.Cluster.MonthlyPrice, planned.Durability.Nines,
 				planned.Cluster.MonthlyPrice)
@@ -250,9 +250,9 @@ func TestSafetyOptionsTradePriceForLosses(t *testing.T) {
 }
 
 // After all replicas were lost, a negligible backlog once made the flow model simulate days in steps of
-// 50 ms, which took more than ten minutes. The simulation needs about 12 s of CPU time.
+// 50 ms, which took more than ten minutes.
 func TestYearOfLargePlanWithAcksOneFinishes(t *testing.T) {
-	effort.SkipUnlessLong(t, "TestSafetyOptionsAreSimulatedAsPriced")
+	effort.Long(t)
 	path := filepath.Join(t.TempDir(), "planned.yaml")
 	mustPlan(t, nil, "--in 200MB/s --groups 2 --retention 1d --machines m7g.4xlarge --no-proof", "--write", path)
 	spec, problems := parse.Scenario(path, []byte(strings.Replace(mustReadFile(t, path), "acks: all", "acks: 1", 1)),
@@ -260,13 +260,8 @@ func TestYearOfLargePlanWithAcksOneFinishes(t *testing.T) {
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Minute)
-	defer cancel()
-	before := processCPUTime(t)
+	ctx := work.WithLimit(t.Context(), 240*work.PerCPUSecond)
 	if _, err := models.Simulate(ctx, spec.ExtendedToYears(1), models.Options{Workers: 1}); err != nil {
 		t.Error(err)
-	}
-	if used := processCPUTime(t) - before; used > 4*time.Minute {
-		t.Errorf("the year took %v of CPU time, want at most 4 min", used)
 	}
 }

@@ -251,7 +251,7 @@ func TestPlanStopsAddingBrokersIfLagDoesNotImprove(t *testing.T) {
 // TestVerifiedPlanPassesWithAnotherSeed checks that the scenario written by `plan --write` meets
 // its objectives in `run`, with a seed that plan did not use.
 func TestVerifiedPlanPassesWithAnotherSeed(t *testing.T) {
-	effort.SkipIfShort(t)
+	effort.Long(t)
 	cluster := filepath.Join(t.TempDir(), "cluster.yaml")
 	// Use large records, because fewer records at the same byte rate are faster to simulate.
 	if got := executeCommand(models.Simulate, "plan", "--in", "20MB/s", "--record", "400KB", "--machines", "m7g.large",
@@ -266,7 +266,6 @@ func TestVerifiedPlanPassesWithAnotherSeed(t *testing.T) {
 // `kafkasim plan` recognizes an overloaded cluster by the text of the flow model's warning. This
 // test fails if the warning text and the code that matches it diverge.
 func TestOverloadWarningFailsPlanVerification(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	spec, problems := scenarios.Parse("day.yaml", []byte(`scenario: day
 description: Three brokers get twice what their disks can write.
@@ -382,7 +381,7 @@ func TestDurabilityObjectiveIsVerifiedByYearlyModel(t *testing.T) {
 			t.Errorf("%g nines: %+v", c.nines, got)
 		}
 		messages.Check(t, fmt.Sprint(c.nines, " nines"), linesMatching(got.stdout, `durability\.acked\.nines|--years`))
-		if len(decoded.DurabilityVerdicts) != 1 && c.nines > 0 {
+		if c.nines > 0 && len(decoded.DurabilityVerdicts) != 1 {
 			t.Errorf("%g nines: the JSON has %+v", c.nines, decoded.DurabilityVerdicts)
 		}
 	}

@@ -13,7 +13,6 @@ import (
 // equals the "Why" line of the result summary. If the explanation has a section on the autoscaler,
 // that section must give the same cause for the lag.
 func TestSummaryAndExplainGiveSameRootCause(t *testing.T) {
-	effort.SkipIfShort(t)
 	whyLine := regexp.MustCompile(`\n  Why(?: lost)? +(.*(?:\n {4,}.*)*)`)
 	rootCause := regexp.MustCompile(`\nRoot cause: (.*(?:\n  \S.*)*)`)
 	unwrapped := func(text string) string { return strings.Join(strings.Fields(text), " ") }
@@ -35,9 +34,7 @@ func TestSummaryAndExplainGiveSameRootCause(t *testing.T) {
 	} {
 		t.Run(c.file+"/"+c.model, func(t *testing.T) {
 			t.Parallel()
-			if c.isLongTest {
-				effort.SkipUnlessLong(t, "the other scenarios")
-			}
+			effort.LongIf(t, c.isLongTest)
 			out := executeWithoutSearch(models.Simulate, "run", "../../reports/explain/testdata/causes/"+c.file+".yaml",
 				"--plane", c.model, "--runs", "1", "--quiet", "--explain")
 			why := whyLine.FindStringSubmatch(out.stdout)

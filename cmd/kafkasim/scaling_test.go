@@ -1,18 +1,22 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
-	"math"
 	"os"
 	"path/filepath"
-	"syscall"
+	"runtime"
+	"sync/atomic"
 	"testing"
-	"time"
 
+	"github.com/kafkasim/kafkasim/internal/system"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/large"
 	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/work"
 )
 
 // largeScenarioGenerators returns functions that generate a scenario of size n, keyed by the
@@ -21,63 +25,54 @@ func largeScenarioGenerators() map[string]func(n int) string {
 	return map[string]func(n int) string{"members": large.ManyConsumersScenario, "topics": large.ManyTopicsScenario}
 }
 
+type runCost struct {
+	work           work.Units
+	allocatedBytes uint64
+}
+
 // runWithAllOutputs runs a scenario and writes the table, the JSON and the HTML report.
-func runWithAllOutputs(tb testing.TB, text string) {
+func runWithAllOutputs(tb testing.TB, text string) runCost {
 	tb.Helper()
 	dir := tb.TempDir()
 	path := filepath.Join(dir, "large.yaml")
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		tb.Fatal(err)
 	}
-	got := executeCommand(models.Simulate, "run", path, "--quiet", "--json", filepath.Join(dir, "r.json"), "--report",
+
+	var spent atomic.Int64
+	simulate := func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
+		set, err := models.Simulate(ctx, spec, o)
+		if err == nil {
+			spent.Add(int64(set.Work.Total()))
+		}
+		return set, err
+	}
+
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	got := executeCommand(simulate, "run", path, "--quiet", "--json", filepath.Join(dir, "r.json"), "--report",
 		filepath.Join(dir, "r.html"))
 	if got.exitCode != exitOK {
 		tb.Fatalf("exit code %d: %s", got.exitCode, got.stderr)
 	}
+	runtime.ReadMemStats(&after)
+	return runCost{work.Units(spent.Load()), after.TotalAlloc - before.TotalAlloc}
 }
 
-// TestCPUTimeScalesLinearlyWithScenarioSize checks that a scenario four times as large takes about
-// four times the CPU time. It scales either the consumers and partitions, or the topics with their
-// producers and consumer groups. A quadratic algorithm would take sixteen times as long, so the
-// limit is eight. The best of three attempts counts, because other load on the machine can only add
-// time.
+// A scenario four times as large must need about four times the allocations and the simulated work. A quadratic
+// algorithm would need sixteen times as much, so the limit is eight. BenchmarkRunLarge measures the time.
 //
-// The test is not parallel, because it measures the CPU time of the whole process.
-func TestCPUTimeScalesLinearlyWithScenarioSize(t *testing.T) {
-	effort.SkipIfShort(t)
+// The test is not parallel, because it counts the allocations of the whole process.
+func TestCostScalesLinearlyWithScenarioSize(t *testing.T) {
+	effort.Long(t)
 	const baseSize, factor, limit = 125, 4, 8
 	for name, text := range largeScenarioGenerators() {
-		bestRatio := math.Inf(1)
-		for range 3 {
-			smallTime := measureCPUTime(t, text(baseSize))
-			largeTime := measureCPUTime(t, text(factor*baseSize))
-			bestRatio = min(bestRatio, float64(largeTime)/float64(smallTime))
-			if bestRatio < limit {
-				break
-			}
-		}
-		if bestRatio > limit {
-			t.Errorf("%d times the %s cost %.1f times the processor time", factor, name, bestRatio)
+		base := runWithAllOutputs(t, text(baseSize))
+		scaled := runWithAllOutputs(t, text(factor*baseSize))
+		if scaled.work >= limit*base.work || scaled.allocatedBytes >= limit*base.allocatedBytes {
+			t.Errorf("%d times the %s cost %+v instead of %+v", factor, name, scaled, base)
 		}
 	}
-}
-
-// measureCPUTime returns the user and system CPU time that runWithAllOutputs takes for a scenario.
-func measureCPUTime(tb testing.TB, text string) time.Duration {
-	tb.Helper()
-	before := processCPUTime(tb)
-	runWithAllOutputs(tb, text)
-	return processCPUTime(tb) - before
-}
-
-// processCPUTime returns the user and system CPU time of this process, so it is of no use in a parallel test.
-func processCPUTime(tb testing.TB) time.Duration {
-	tb.Helper()
-	var u syscall.Rusage
-	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
-		tb.Fatal(err)
-	}
-	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
 // BenchmarkRunLarge measures a large scenario and one a quarter of its size, including the table,
@@ -87,11 +82,11 @@ func BenchmarkRunLarge(b *testing.B) {
 		for _, n := range []int{250, 1000} {
 			b.Run(fmt.Sprintf("%s/%d", name, n), func(b *testing.B) {
 				b.ReportAllocs()
-				var used time.Duration
+				before := system.CPUTime()
 				for b.Loop() {
-					used += measureCPUTime(b, text(n))
+					runWithAllOutputs(b, text(n))
 				}
-				b.ReportMetric(used.Seconds()/float64(b.N), "cpu-s/op")
+				b.ReportMetric((system.CPUTime()-before).Seconds()/float64(b.N), "cpu-s/op")
 			})
 		}
 	}

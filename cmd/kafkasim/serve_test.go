@@ -10,12 +10,9 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 )
 
 func TestServeGivesTheSameBytesAsRun(t *testing.T) {
-	effort.SkipIfShort(t)
 	const path = "../internal/playground/tour/acks.yaml"
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()

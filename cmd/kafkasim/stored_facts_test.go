@@ -29,13 +29,15 @@ func TestStoredResultKeepsItsFacts(t *testing.T) {
 	}
 }
 
-func TestStoredResultKeepsItsEvidenceAndStrandedGroups(t *testing.T) {
+func TestStoredResultsKeepTheirKeys(t *testing.T) {
 	t.Parallel()
-	set, err := result.Read(strings.NewReader(mustReadFile(t, factsTestdataDir+"evidence-result.json")))
-	if err != nil {
-		t.Fatal(err)
+	for _, name := range []string{"evidence-result.json", "elr-result.json"} {
+		set, err := result.Read(strings.NewReader(mustReadFile(t, factsTestdataDir+name)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		checkRewritesEveryValue(t, name, set.WriteJSON)
 	}
-	checkRewritesEveryValue(t, "evidence-result.json", set.WriteJSON)
 }
 
 func TestStoredVerificationKeepsItsFacts(t *testing.T) {

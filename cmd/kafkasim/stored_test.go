@@ -96,7 +96,7 @@ func TestSavedMeasurementsMatchTheirScenarios(t *testing.T) {
 	if err != nil || len(paths) == 0 {
 		t.Fatalf("no measurements: %v", err)
 	}
-	for _, path := range paths[:effort.ByTestMode(5, len(paths), len(paths))] {
+	for _, path := range effort.Sample(20, paths) {
 		name := filepath.Base(filepath.Dir(path))
 		if strings.Contains(path, "2026-12-01-sitting-1/restart-after-sigkill/") {
 			continue // Skip this measurement, because its built-in scenario was changed after it was taken.
@@ -170,7 +170,6 @@ func TestStoredPartialResultMergesToSameResult(t *testing.T) {
 // TestStoredSeriesIsResumed checks that a series of generated scenarios keeps its scenario, its repetition and its
 // discarded run, and has nothing left to measure.
 func TestStoredSeriesIsResumed(t *testing.T) {
-	effort.SkipIfShort(t)
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, os.DirFS("testdata/series-1")); err != nil {
 		t.Fatal(err)

@@ -3,7 +3,6 @@ package main
 import (
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 )
 
@@ -11,7 +10,6 @@ import (
 // three runs on real Kafka. The tolerance of 25 % is over two standard errors for the noisiest metric,
 // the latency with large buffers. Without its feature, each metric is off by at least a factor of 2.
 func TestCloudFeaturesAgreeWithSavedMeasurements(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	const saved = "../../reports/studies/accuracy/2026-12-29-cloud"
 	for name, metrics := range map[string][]string{

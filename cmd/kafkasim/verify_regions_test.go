@@ -11,7 +11,7 @@ import (
 // TestRegionsAgreeWithSavedMeasurements checks that at least three of four runs on real Kafka are
 // within the interval of 40 simulated runs. Without its rule, each metric has at most one.
 func TestRegionsAgreeWithSavedMeasurements(t *testing.T) {
-	effort.SkipIfShort(t)
+	effort.Long(t)
 	t.Parallel()
 	const saved = "../../reports/studies/accuracy/2026-12-30-regions"
 	for name, metrics := range map[string][]string{

@@ -12,7 +12,6 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/harness/verifier"
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -64,7 +63,6 @@ func executeSeries(ctx context.Context, sessionTimeout float64, kafka *fakeSerie
 }
 
 func TestSeriesResumesAfterInterruptAndFailure(t *testing.T) {
-	effort.SkipIfShort(t)
 	whole := t.TempDir()
 	resumed := t.TempDir()
 	succeed := func(string) error { return nil }
@@ -110,7 +108,6 @@ func TestSeriesResumesAfterInterruptAndFailure(t *testing.T) {
 }
 
 func TestSeriesWritesMissesAndIsScoredAgain(t *testing.T) {
-	effort.SkipIfShort(t)
 	dir := t.TempDir()
 	kafka := &fakeSeriesKafka{before: func(attempt string) error {
 		if strings.HasPrefix(attempt, "generated-5-02") {
@@ -152,7 +149,6 @@ func TestSeriesWritesMissesAndIsScoredAgain(t *testing.T) {
 }
 
 func TestMissOfFlowModelIsReproducedWithFlowModel(t *testing.T) {
-	effort.SkipIfShort(t)
 	dir := t.TempDir()
 	kafka := &fakeSeriesKafka{before: func(string) error { return nil }}
 	executeSeries(t.Context(), 3, kafka, "--keep", dir, "--count", "1", "--plane", modelname.Flow)
@@ -163,7 +159,6 @@ func TestMissOfFlowModelIsReproducedWithFlowModel(t *testing.T) {
 }
 
 func TestVerifyScoresFlowModelOnStoredMeasurement(t *testing.T) {
-	effort.SkipIfShort(t)
 	const dir = repoRoot + "/reports/studies/accuracy/2026-12-30-generated"
 	p := fakeProgram()
 	p.simulate = models.Simulate
@@ -188,7 +183,6 @@ func TestVerifyRejectsYearlyModel(t *testing.T) {
 }
 
 func TestDaySuiteIsScoredAsASeries(t *testing.T) {
-	effort.SkipIfShort(t)
 	p := fakeProgram()
 	p.simulate = fakeLeaderCrashSimulator(9)
 	p.measureOnRealKafka = func(ctx context.Context, spec *scenario.Spec, o realKafkaOptions) (*result.Set, error) {
@@ -215,7 +209,6 @@ func TestDaySuiteIsScoredAsASeries(t *testing.T) {
 }
 
 func TestSuiteOfLossesRunsSequenceAndControlOnce(t *testing.T) {
-	effort.SkipIfShort(t)
 	kafka := &fakeSeriesKafka{before: func(string) error { return nil }, disturbs: "losses-5-01/1"}
 	args := []string{"--suite", "losses", "--count", "1", "--repeat-disturbed", "2", "--keep", t.TempDir()}
 	if got := executeSeries(t.Context(), 9, kafka, append(args, "--pooled")...); got.exitCode != exitUsage {

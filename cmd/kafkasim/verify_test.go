@@ -16,8 +16,8 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim"
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
+	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/verify"
@@ -204,7 +204,6 @@ func parseVerification(t *testing.T, text string) *verify.Verification {
 }
 
 func TestVerifyWritesRequestedOutputs(t *testing.T) {
-	effort.SkipIfShort(t)
 	got, dir := executeVerify(t, fakeProgram(), "--replications", "100", "--repetitions", "2", "--quiet",
 		"--json", "$DIR/v.json", "--plots", "$DIR/plots", "--keep", "$DIR/keep")
 	if got.exitCode != exitOK || got.stderr != "" {
@@ -351,7 +350,6 @@ func TestVerifySimulatesEveryDrawnHardwareConfig(t *testing.T) {
 // With a single scenario, fewer metrics are compared, so the correction for multiple comparisons is
 // smaller and fewer simulated runs are needed.
 func TestVerifyUsesFewerReplicationsForSingleScenario(t *testing.T) {
-	effort.SkipIfShort(t)
 	other := filepath.Join(t.TempDir(), "other.yaml")
 	if err := os.WriteFile(other, []byte(strings.Replace(leaderCrashScenario, "scenario: small", "scenario: other", 1)),
 		0o600); err != nil {
@@ -362,7 +360,7 @@ func TestVerifyUsesFewerReplicationsForSingleScenario(t *testing.T) {
 		want int
 	}{{nil, 160}, {[]string{other}, 250}, {[]string{other, "--replications", "60"}, 60}} {
 		got, _ := executeVerify(t, fakeProgram(), append(c.args, "--json", "-", "--quiet")...)
-		for _, s := range parseVerification(t, got.stdout).Scenarios {
+		for _, s := range nonempty.List(t, parseVerification(t, got.stdout).Scenarios) {
 			if s.SimulatedRuns != c.want {
 				t.Errorf("with %q: %s has %d replications, want %d", c.args, s.Name, s.SimulatedRuns, c.want)
 			}

@@ -3,12 +3,10 @@ package main
 import (
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 )
 
 func TestVerifyIgnoresYearThatCannotRun(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	const saved = "../../reports/studies/accuracy/2026-12-29-cloud"
 	got := executeCommand(models.Simulate, "verify", "cloud-compaction", "--measured", saved,

@@ -13,6 +13,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
+	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
@@ -191,7 +192,7 @@ func checkFitMatchesGroundTruth(t *testing.T, p *Profile, truth scenario.Hardwar
 // checks that the fit finds the hardware that was simulated. The search starts from parameters that
 // are at most half the true values.
 func TestFitRecoversSimulatedHardware(t *testing.T) {
-	effort.SkipUnlessLong(t, "fits to imagined measurements, and TestCalibrateWritesFittedProfile")
+	effort.Long(t)
 	t.Parallel()
 	truth := groundTruthHardware(t)
 	p := mustFit(t, testOptions(t, models.Simulate, 2),
@@ -205,7 +206,7 @@ func TestFitRecoversSimulatedHardware(t *testing.T) {
 		// The initial and true values differ by a factor of 2. After the fit, the 95% uncertainty
 		// must be at most a factor of 1.5, and the estimate must be closer to the true value than
 		// to the initial one.
-		if !q.DeterminedByData || q.UncertaintyFactor() > 1.5 ||
+		if !q.DeterminedByData || !(q.UncertaintyFactor() <= 1.5) ||
 			!(math.Abs(math.Log(q.Value)-c.getLogValue(&truth)) <= math.Ln2/2) {
 			t.Errorf("%s: %+v", name, q)
 		}
@@ -331,7 +332,7 @@ func TestFitCombinesRepeatedMeasurements(t *testing.T) {
 			one.RunToRunLogStdDev, both.RunToRunLogStdDev, priorRunToRunLogStdDev, want)
 	}
 	for i, q := range both.Parameters {
-		if q.LogStdError < 0.7*one.Parameters[i].LogStdError {
+		if !(q.LogStdError >= 0.7*one.Parameters[i].LogStdError) {
 			t.Errorf("%s: two measurements say it within %.3f, one within %.3f",
 				q.Name, q.LogStdError, one.Parameters[i].LogStdError)
 		}
@@ -345,7 +346,7 @@ func TestFitWarnsAboutUnidentifiedParameters(t *testing.T) {
 	messages := golden.NewMessages(t)
 	truth := groundTruthHardware(t)
 	p := mustFit(t, testOptions(t, fakeSimulate, 2), simulateMeasurement(t, fakeSimulate, HealthyScenario(), truth))
-	for _, q := range p.Parameters {
+	for _, q := range nonempty.List(t, p.Parameters) {
 		unobservable := strings.HasPrefix(q.Name, "rtt")
 		if q.DeterminedByData == unobservable {
 			t.Errorf("%s: identified %v", q.Name, q.DeterminedByData)
@@ -354,7 +355,7 @@ func TestFitWarnsAboutUnidentifiedParameters(t *testing.T) {
 			continue
 		}
 		i := slices.IndexFunc(p.Warnings, func(w string) bool { return strings.Contains(w, q.Name) })
-		if q.UncertaintyFactor() < 1.5 || i < 0 {
+		if !(q.UncertaintyFactor() >= 1.5) || i < 0 {
 			t.Fatalf("%s: %+v, warnings %q", q.Name, q, p.Warnings)
 		}
 		messages.Check(t, q.Name, p.Warnings[i])
@@ -389,7 +390,7 @@ func TestPoorFitProducesWarning(t *testing.T) {
 	// The one outlying metric must not distort the estimated parameters.
 	checkFitMatchesGroundTruth(t, p, groundTruthHardware(t))
 	goodFit := mustFit(t, testOptions(t, fakeSimulate, 2), m)
-	if p.Parameters[0].LogStdError <= goodFit.Parameters[0].LogStdError {
+	if !(p.Parameters[0].LogStdError > goodFit.Parameters[0].LogStdError) {
 		t.Error("a poor fit is as certain as a good one")
 	}
 }

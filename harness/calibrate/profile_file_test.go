@@ -13,6 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
+	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -62,7 +63,7 @@ func TestBuiltInProfilesHaveNoUncertainty(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, d := range p.SampleHardware(3, 1) {
+	for _, d := range nonempty.List(t, p.SampleHardware(3, 1)) {
 		if d != p.Hardware {
 			t.Errorf("a draw is %+v", d)
 		}
@@ -184,7 +185,7 @@ func TestStoredProfilesReferToKnownScenarios(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, run := range p.Provenance.Measurements {
+		for _, run := range nonempty.List(t, p.Provenance.Measurements) {
 			if healthyScenarioByHash(run.SpecSHA256) == nil {
 				t.Errorf("%s: nobody knows the calibration %.12s", path, run.SpecSHA256)
 			}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/harness/image"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
+	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -83,7 +84,7 @@ listeners=CONTROLLER://10.213.2.101:9093
 listener.security.protocol.map=CLIENTS:PLAINTEXT,NEAR:PLAINTEXT,OBSERVER:PLAINTEXT,INTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT
 log.dirs=/var/lib/kafkasim/data
 ` + shared}
-	for i := range l.nodes {
+	for i := range nonempty.List(t, l.nodes) {
 		if got := l.serverProperties(&l.nodes[i]); got != want[i] {
 			t.Errorf("properties of %s:\n%s\nwant:\n%s", l.nodes[i].name(), got, want[i])
 		}

@@ -9,15 +9,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/harness/image/imagetest"
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/internal/testsupport/realkafka"
 )
 
 // realKafkaOptions returns options with a container engine and a Kafka image. It holds the machine
 // lock until the test ends.
 func realKafkaOptions(t *testing.T) Options {
 	t.Helper()
-	e, found := imagetest.RequireEngineAndImage(t)
+	e, found := realkafka.RequireEngineAndImage(t)
 	release, err := AcquireMachineLock(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -81,7 +80,6 @@ func TestRealCluster(t *testing.T) {
 // TestRealCombinedMode runs a single combined broker and controller with eligible leader replicas
 // disabled.
 func TestRealCombinedMode(t *testing.T) {
-	effort.SkipUnlessLong(t, "TestRealInterruptReturnsPartialResults, which starts the same cluster")
 	c := startTestCluster(t, `{brokers: 1, controllers: 0, features: {eligible_leader_replicas: false}}`,
 		realKafkaOptions(t))
 	s := &clusterFixture{T: t, cluster: c}

@@ -170,7 +170,7 @@ func TestProduceRatesAreDerivedFromTwoEndOffsetReadings(t *testing.T) {
 	if len(problems) > 0 {
 		t.Fatalf("%+v in\n%s", problems, text)
 	}
-	if len(spec.Producers) != 1 || spec.Producers[0].Name != "events" || spec.Producers[0].Rate.Peak <= 0 {
+	if len(spec.Producers) != 1 || spec.Producers[0].Name != "events" || !(spec.Producers[0].Rate.Peak > 0) {
 		t.Errorf("the producers are %+v", spec.Producers)
 	}
 	comment := regexp.MustCompile(`#.*audit\.log.*`).Find(text)

@@ -16,11 +16,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/kafkasim/kafkasim/harness/cluster"
-	"github.com/kafkasim/kafkasim/harness/image/imagetest"
 	"github.com/kafkasim/kafkasim/harness/login"
 	"github.com/kafkasim/kafkasim/harness/login/logintest"
 	"github.com/kafkasim/kafkasim/harness/measure"
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/internal/testsupport/realkafka"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/verify"
@@ -213,7 +212,7 @@ func (s *securedCluster) runWithClientTraffic(during func()) {
 // groups. It checks that users can log in, that one command generates a runnable scenario, and that
 // a killed leader fails over in the predicted time.
 func TestRealYourCluster(t *testing.T) {
-	e, found := imagetest.RequireEngineAndImage(t)
+	e, found := realkafka.RequireEngineAndImage(t)
 	s := startSecuredCluster(t, cluster.Options{ContainerEngine: e, Image: found})
 	s.checkLogins()
 	path := filepath.Join(t.TempDir(), "mine.yaml")
@@ -245,7 +244,6 @@ func TestRealYourCluster(t *testing.T) {
 	}
 	s.runKafkasim("run", path, "--runs", "2", "--quiet", "--set", "objectives=[]")
 	t.Run("a leader is killed", func(t *testing.T) {
-		effort.SkipUnlessLong(t, "a prediction that .ci/run verifies on real Kafka")
 		broken := *s
 		broken.T = t
 		broken.checkFailoverMatchesPrediction(text, measure.Options{Engine: e, Image: found})

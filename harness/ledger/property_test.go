@@ -50,8 +50,8 @@ func (run *randomRunGenerator) withProbability(percent int) bool { return run.rn
 // affect the result.
 func TestEveryRecordHasExactlyOneOutcome(t *testing.T) {
 	t.Parallel()
-	for seed := range effort.ByTestMode[uint64](30, 100, 3000) {
-		run := &randomRunGenerator{newRunFromYAML(t, randomRunScenario), rand.New(rand.NewPCG(seed, 1))}
+	for _, seed := range effort.Seeds(t, effort.Counts{Quick: 100}) {
+		run := &randomRunGenerator{newRunFromYAML(t, randomRunScenario), rand.New(rand.NewPCG(uint64(seed), 1))}
 		run.generateProducerJournals()
 		run.generateFinalLogs()
 		run.generateConsumerJournals()
@@ -62,7 +62,7 @@ func TestEveryRecordHasExactlyOneOutcome(t *testing.T) {
 		if err := result.CheckRecordConservation(r); err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
-		run.checkInvariants(seed, analysisResultChecker{t, r})
+		run.checkInvariants(uint64(seed), analysisResultChecker{t, r})
 		slices.Reverse(run.observations.Journals)
 		reversed, err := ledger.Analyze(run.observations)
 		if err != nil {

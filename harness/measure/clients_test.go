@@ -58,7 +58,7 @@ func TestRealLibrdkafkaAndShareGroup(t *testing.T) {
 	// Without the commits from the offsets topic, this lag would grow to all of the topic's records.
 	lag, _ := set.Metric("lag.committed{group=readers}")
 	peak, all := lag.PerRunValues("max")[0], singleMetricValue(t, set, "records.generated{topic=events}")
-	if peak > 0.9*all {
+	if !(peak <= 0.9*all) {
 		t.Errorf("the committed lag reached %v of %v records", peak, all)
 	}
 }

@@ -14,10 +14,9 @@ import (
 	docker "github.com/moby/moby/client"
 
 	"github.com/kafkasim/kafkasim/harness/engine"
-	"github.com/kafkasim/kafkasim/harness/image/imagetest"
 	"github.com/kafkasim/kafkasim/harness/journal"
 	"github.com/kafkasim/kafkasim/harness/load"
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/internal/testsupport/realkafka"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -35,11 +34,10 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run()) //nolint:forbidigo // TestMain sets the exit code of the process
 }
 
-// realKafkaOptions returns the options for a measurement on real Kafka. Without a container engine
-// it skips the test, or fails it if KAFKASIM_REQUIRE_KAFKA=1.
+// realKafkaOptions returns the options for a measurement on real Kafka.
 func realKafkaOptions(t *testing.T) Options {
 	t.Helper()
-	e, found := imagetest.RequireEngineAndImage(t)
+	e, found := realkafka.RequireEngineAndImage(t)
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
@@ -149,13 +147,16 @@ func TestRealLeaderCrash(t *testing.T) {
 	}
 	// The leader is fenced 3 s after its last heartbeat, which was at most 0.5 s before the crash.
 	// The controller checks every 375 ms. A busy machine may take a second longer.
-	if m, _ := set.Metric("leader.failover"); len(m.Quantiles) == 0 || m.Quantiles[0].Value < 2.4 || m.Mean > 5 {
+	if m, _ := set.Metric(
+		"leader.failover",
+	); len(m.Quantiles) == 0 || !(m.Quantiles[0].Value >= 2.4) ||
+		!(m.Mean <= 5) {
 		t.Errorf("leader.failover %+v, want 2.5 to 3.4 s", m.Quantiles)
 	}
-	if got := singleMetricValue(t, set, "elections.clean"); got < 2 {
+	if got := singleMetricValue(t, set, "elections.clean"); !(got >= 2) {
 		t.Errorf("%v clean elections, want one for each partition that the dead broker led", got)
 	}
-	if got := singleMetricValue(t, set, "rebalances"); got < 1 {
+	if got := singleMetricValue(t, set, "rebalances"); !(got >= 1) {
 		t.Errorf("%v rebalances, want the one after the session of the dead member", got)
 	}
 	if got := singleMetricValue(t, set, "rebalance.pause"); !(got >= 2.5 && got <= 16) {
@@ -257,7 +258,6 @@ func checkNoContainersLeft(t *testing.T, e *engine.Engine) {
 }
 
 func TestRealPacketLossLeavesNoGapInTheSamples(t *testing.T) {
-	effort.SkipUnlessLong(t, "TestRealLossAffectsClientsButNotTheObserver in harness/cluster")
 	text, err := os.ReadFile("testdata/lossy-broker.yaml")
 	if err != nil {
 		t.Fatal(err)

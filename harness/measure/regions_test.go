@@ -11,7 +11,6 @@ import (
 	"github.com/kafkasim/kafkasim/harness/cluster"
 	"github.com/kafkasim/kafkasim/harness/journal"
 	"github.com/kafkasim/kafkasim/harness/ledger"
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
@@ -117,7 +116,6 @@ func TestOnlySourceTasksStoreMirrorPositions(t *testing.T) {
 
 // TestRealFailover checks the outcomes of a failover that must hold on any machine. It takes more than a minute.
 func TestRealFailover(t *testing.T) {
-	effort.SkipUnlessLong(t, "TestFailoverAfterRegionLoss in harness/ledger")
 	set, err := Measure(t.Context(), mustParseScenario(t, shippedSource(t, "regions-failover")), realKafkaOptions(t))
 	if err != nil {
 		t.Fatal(err)
@@ -125,14 +123,14 @@ func TestRealFailover(t *testing.T) {
 	repeated := singleMetricValue(t, set, "records.duplicated.consumed{group=ledger}")
 	delivered := singleMetricValue(t, set, "records.delivered")
 	skipped := singleMetricValue(t, set, "records.lost.skipped")
-	if skipped != 0 || repeated == 0 || repeated > 0.75*delivered {
+	if skipped != 0 || repeated == 0 || !(repeated <= 0.75*delivered) {
 		t.Errorf("of %v records, %v were skipped and %v repeated; translated offsets repeat only the latest",
 			delivered, skipped, repeated)
 	}
-	if rto := singleMetricValue(t, set, "rto.consumers"); rto < 4 {
+	if rto := singleMetricValue(t, set, "rto.consumers"); !(rto >= 4) {
 		t.Errorf("the RTO is %v s, but the group was stopped for 4 s", rto)
 	}
-	if delay, _ := set.Metric("regions.delay"); delay.PerRunValues("p50")[0] < 0.03 {
+	if delay, _ := set.Metric("regions.delay"); !(delay.PerRunValues("p50")[0] >= 0.03) {
 		t.Errorf("records crossed the link in %v s, which is less than half a round trip", delay.PerRunValues("p50"))
 	}
 }

@@ -8,7 +8,6 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -16,6 +15,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/harness/login/logintest"
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 )
 
 // exporterSamplesFor24Hours returns a day of exporter samples, one per minute. They describe one topic
@@ -49,17 +49,13 @@ func recordRateAt(at time.Time) float64 {
 	return 1000 + 500*math.Sin(2*math.Pi*at.Sub(at.Truncate(24*time.Hour)).Hours()/24)
 }
 
-// startRealPrometheus starts a Prometheus that scrapes an exporter serving text. If Prometheus is
-// not installed, it skips the test, or fails it if KAFKASIM_REQUIRE_PROMETHEUS=1.
+// startRealPrometheus starts a Prometheus that scrapes an exporter serving text. It skips the test if
+// Prometheus is not installed.
 func startRealPrometheus(t *testing.T, text string) (address string) {
 	t.Helper()
+	effort.Real(t)
 	program, err := exec.LookPath("prometheus")
-	switch {
-	case testing.Short():
-		t.Skip("a real Prometheus takes its time")
-	case err != nil && os.Getenv("KAFKASIM_REQUIRE_PROMETHEUS") == "1":
-		t.Fatal(err)
-	case err != nil:
+	if err != nil {
 		t.Skip(err)
 	}
 	exporter := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {

@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -61,7 +60,6 @@ func verdicts(t *testing.T, spec *scenario.Spec, model string) string {
 }
 
 func TestCalibrationReplacesTheCaveatWithTheMeasuredTail(t *testing.T) {
-	effort.SkipIfShort(t)
 	messages := golden.NewMessages(t)
 	spec := testedCluster(t)
 	if got := verdicts(t, spec, "batch"); got != "pass* pass* pass pass" {
@@ -107,7 +105,6 @@ func TestCalibrationReplacesTheCaveatWithTheMeasuredTail(t *testing.T) {
 }
 
 func TestUnusableTestsAreRejected(t *testing.T) {
-	effort.SkipIfShort(t)
 	messages := golden.NewMessages(t)
 	for _, c := range []struct{ records, quantiles string }{
 		{"30000", ""},
@@ -129,7 +126,6 @@ func TestUnusableTestsAreRejected(t *testing.T) {
 }
 
 func TestCalibratedTailOfFlowModelMatchesLongBatchRunForAnySeed(t *testing.T) {
-	effort.SkipIfShort(t)
 	spec := testedCluster(t)
 	h := *spec.Clusters[0].Brokers[0].Hardware
 	h.WriteStall = scenario.Latency{Median: 50 * time.Millisecond, P99: 400 * time.Millisecond}

@@ -3,21 +3,20 @@ package suite
 import (
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 func TestSequenceLosesRecordsAndItsControlDoesNot(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	const uncleanElection = 2
 	texts, err := Losses.DrawCase(t.Context(), 1, uncleanElection, checkVerifiable)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for i, name := range Losses.Names(1, uncleanElection) {
+	for i, name := range nonempty.List(t, Losses.Names(1, uncleanElection)) {
 		spec, problems := scenarios.Parse(name, []byte(texts[i]), nil)
 		if len(problems) > 0 || spec.Name != name || len(spec.Faults) != 2 || checkVerifiable(spec) != nil {
 			t.Fatalf("want two faults that can be measured: %v\n%s", problems, texts[i])

@@ -67,7 +67,7 @@ func featuresOf(spec *scenario.Spec) []string {
 // TestSeriesCoversWhatTheHarnessSupports fails when a new kind of fault or client can be measured but is never
 // drawn. The rarest kind is 3 % of the faults, so 200 scenarios lack it with a probability of about 1e-4.
 func TestSeriesCoversWhatTheHarnessSupports(t *testing.T) {
-	effort.SkipUnlessLong(t, "TestDrawFollowsTheCheck")
+	effort.Long(t)
 	t.Parallel()
 	const count = 200
 	seen := map[string]int{}
@@ -114,6 +114,7 @@ func TestSeriesCoversWhatTheHarnessSupports(t *testing.T) {
 }
 
 func TestScenarioDependsOnlyOnSeedAndNumber(t *testing.T) {
+	effort.Long(t)
 	t.Parallel()
 	draw := func(seed uint64, number int) *scenario.Spec {
 		spec := mustDraw(t, seed, number, checkVerifiable)

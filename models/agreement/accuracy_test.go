@@ -1,9 +1,6 @@
 package agreement
 
 import (
-	"cmp"
-	"context"
-	"flag"
 	"fmt"
 	"math"
 	"os"
@@ -24,19 +21,12 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-var accuracyRunsFlag = flag.Int("day.runs", 0,
-	"runs of each plane in TestFlowModelAccuracy; 0: 20, and 60 in make long")
-
-// detectsDeliberateBug reports whether a scenario of TestFlowModelAccuracy must detect a deliberate
-// bug, here or in internal/testsupport/mutation. Without -day.runs, make test runs only these scenarios.
-func detectsDeliberateBug(name string) bool {
-	switch name {
-	case "all-brokers-die", "broker-stays-away", "brokers-die-franz-go", "java-member-frozen", "leader-dies",
-		"member-frozen",
-		"member-pauses", "only-leader-frozen", "two-racks-die":
-		return true
+// accuracyRunCount returns the runs of each model in TestFlowModelAccuracy. The table of differences needs more.
+func accuracyRunCount() int {
+	if *differenceTableFlag != "" {
+		return 60
 	}
-	return false
+	return 20
 }
 
 // A metricTolerance names a metric on which the flow model must agree with the batch model, within
@@ -45,6 +35,13 @@ func detectsDeliberateBug(name string) bool {
 type metricTolerance struct {
 	name      string
 	tolerance float64
+}
+
+func namesOf(metrics []metricTolerance) (names []string) {
+	for _, m := range metrics {
+		names = append(names, m.name)
+	}
+	return names
 }
 
 func comparedMetrics() []metricTolerance {
@@ -67,16 +64,14 @@ func comparedMetrics() []metricTolerance {
 // the 99.9 % interval of the difference of means, or of 90th percentiles, lies entirely outside a
 // metric's tolerance.
 func TestFlowModelAccuracy(t *testing.T) {
-	effort.SkipIfShort(t)
 	var found []modelDifference
 	for _, file := range accuracyScenarioFiles(t) {
 		name := strings.TrimSuffix(filepath.Base(file), ".yaml")
 		t.Run(name, func(t *testing.T) {
-			if *accuracyRunsFlag == 0 && !detectsDeliberateBug(name) {
-				effort.SkipUnlessLong(t, "the scenarios that detect deliberate bugs")
+			if *differenceTableFlag == "" {
+				effort.LongIf(t, name != "leader-dies")
 			}
-			batchResult, flowResult := runBatchAndFlow(t, file, cmp.Or(*accuracyRunsFlag, effort.ByTestMode(0, 20, 60)),
-				nil)
+			batchResult, flowResult := runBatchAndFlow(t, file, accuracyRunCount(), namesOf(comparedMetrics())...)
 			if name == "leader-dies" {
 				checkDetectsWrongSessionTimeout(t, file, batchResult)
 			}
@@ -89,8 +84,8 @@ func TestFlowModelAccuracy(t *testing.T) {
 					(m.name == "lag.drain" && lagDrainsWithinTwoPolls(batchResult)) {
 					continue
 				}
-				v := compareMeans(valuesPerRun(batchResult, m.name), valuesPerRun(flowResult, m.name), m.tolerance)
-				tails := compare90thPercentiles(valuesPerRun(batchResult, m.name), valuesPerRun(flowResult, m.name))
+				v := compareMeans(batchResult[m.name], flowResult[m.name], m.tolerance)
+				tails := compare90thPercentiles(batchResult[m.name], flowResult[m.name])
 				t.Logf("%-28s %s; 9 of 10 runs: %s", m.name, v.summary, tails.summary)
 				found = append(found, modelDifference{m.name, name, v.relativeError, v.uncertainty})
 				if v.exceedsTolerance {
@@ -108,12 +103,12 @@ func TestFlowModelAccuracy(t *testing.T) {
 
 // consumersKeepUp reports whether the peak consumer lag averages less than a second. Such a small
 // lag depends on the timing of one or two polls, so it is not compared with a relative tolerance.
-func consumersKeepUp(set *result.Set) bool { return stat.Mean(valuesPerRun(set, "lag.time"), nil) < 1 }
+func consumersKeepUp(figures figuresPerRun) bool { return stat.Mean(figures["lag.time"], nil) < 1 }
 
 // lagDrainsWithinTwoPolls reports whether consumers catch up within two polls on average. The flow
 // model cannot resolve such short times, so they are not compared.
-func lagDrainsWithinTwoPolls(set *result.Set) bool {
-	return stat.Mean(valuesPerRun(set, "lag.drain"), nil) < 2*maxPollSeconds
+func lagDrainsWithinTwoPolls(figures figuresPerRun) bool {
+	return stat.Mean(figures["lag.drain"], nil) < 2*maxPollSeconds
 }
 
 // maxPollSeconds is the longest time that a consumer spends processing the records of one poll. Its
@@ -122,10 +117,10 @@ const maxPollSeconds = 0.25
 
 // compareSteadyStateLag compares the lag of consumers that keep up, using an absolute tolerance in
 // seconds instead of a relative one.
-func compareSteadyStateLag(t *testing.T, batchResult, flowResult *result.Set) {
+func compareSteadyStateLag(t *testing.T, batchResult, flowResult figuresPerRun) {
 	t.Helper()
-	a := valuesPerRun(batchResult, "lag.time")
-	b := valuesPerRun(flowResult, "lag.time")
+	a := batchResult["lag.time"]
+	b := flowResult["lag.time"]
 	v := compareMeans(a, b, maxPollSeconds/stat.Mean(a, nil))
 	t.Logf("%-28s %s", "lag.time", v.summary)
 	if v.exceedsTolerance {
@@ -135,12 +130,12 @@ func compareSteadyStateLag(t *testing.T, batchResult, flowResult *result.Set) {
 
 // checkDetectsWrongSessionTimeout runs the flow model with a broker session timeout that is 25 %
 // too long, and checks that the comparison detects the difference.
-func checkDetectsWrongSessionTimeout(t *testing.T, file string, batchResult *result.Set) {
+func checkDetectsWrongSessionTimeout(t *testing.T, file string, batchResult figuresPerRun) {
 	t.Helper()
 	// Use 11.25 s, which is 25 % more than the default of 9 s.
 	wrong := []scenario.Override{{Path: "cluster.config.broker.session.timeout.ms", Value: "11250"}}
-	flowResult := runFileWithModel(t, "flow", file, batchResult.Replications, 2002, wrong)
-	v := compareMeans(valuesPerRun(batchResult, "leader.failover"), valuesPerRun(flowResult, "leader.failover"), 0.1)
+	flow := runFileWithModel(t, "flow", file, accuracyRunCount(), 2002, wrong)
+	v := compareMeans(batchResult["leader.failover"], valuesPerRun(flow, "leader.failover"), 0.1)
 	if !v.exceedsTolerance {
 		t.Errorf("leader.failover with a wrong price: %s; that was to be found", v.summary)
 	}
@@ -155,38 +150,14 @@ func accuracyScenarioFiles(t *testing.T) []string {
 	return files
 }
 
-// runBatchAndFlow runs a scenario file in the batch model, and in the flow model with overrides and
-// a different seed.
-func runBatchAndFlow(
-	t *testing.T,
-	file string,
-	runs int,
-	overrides []scenario.Override,
-) (batchResult, flowResult *result.Set) {
+// runBatchAndFlow returns the figures of a scenario file in both models, with different seeds.
+func runBatchAndFlow(t *testing.T, file string, runs int, metrics ...string) (batch, flow figuresPerRun) {
 	t.Helper()
-	return runBatchAndGivenModel(t, file, runs, overrides, "flow")
+	batch = batchFigures(t, parseFile(t, file, runs, 1001, nil), metrics)
+	return batch, figuresOf(runFileWithModel(t, "flow", file, runs, 2002, nil), metrics)
 }
 
-// runBatchAndGivenModel runs a scenario file in the batch model, and in the given model with overrides
-// and a different seed.
-func runBatchAndGivenModel(
-	t *testing.T,
-	file string,
-	runs int,
-	overrides []scenario.Override,
-	model string,
-) (batchResult, other *result.Set) {
-	t.Helper()
-	return runFileWithModel(t, "batch", file, runs, 1001, nil), runFileWithModel(t, model, file, runs, 2002, overrides)
-}
-
-func runFileWithModel(
-	t *testing.T,
-	model, file string,
-	runs int,
-	seed uint64,
-	overrides []scenario.Override,
-) *result.Set {
+func parseFile(t *testing.T, file string, runs int, seed uint64, overrides []scenario.Override) *scenario.Spec {
 	t.Helper()
 	source, err := os.ReadFile(file)
 	if err != nil {
@@ -199,7 +170,14 @@ func runFileWithModel(
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	set, err := models.Simulate(context.Background(), spec, models.Options{
+	return spec
+}
+
+func runFileWithModel(
+	t *testing.T, model, file string, runs int, seed uint64, overrides []scenario.Override,
+) *result.Set {
+	t.Helper()
+	set, err := models.Simulate(t.Context(), parseFile(t, file, runs, seed, overrides), models.Options{
 		Plane: model, Workers: runtime.GOMAXPROCS(0), SamplesPerIncident: max(1, runs/2),
 	})
 	if err != nil {

@@ -35,7 +35,7 @@ producers: [{name: p, topic: t, instances: 4, record_size: 100 KB, rate: 15 MB/s
 // TestBrokerCapacityAgreesBetweenModels allows a factor of 1.5 in the p99 latency, and 5 % of the records in
 // produce.success. Both depend on when the producers' buffers fill up.
 func TestBrokerCapacityAgreesBetweenModels(t *testing.T) {
-	effort.SkipIfShort(t)
+	effort.Long(t)
 	t.Parallel()
 	const unbatched = "producers.p.config={acks: 1, batch.num.messages: 1, queue.buffering.max.messages: 200}"
 	p99 := func(set *result.Set) float64 {

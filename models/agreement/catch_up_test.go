@@ -13,7 +13,6 @@ import (
 // partitions equal shares of a fetch. The p99 latency of an overloaded queue may differ by a factor
 // of 2.
 func TestFlowModelReplicaCatchUpMatchesBatchModel(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	const text = `scenario: catch-up
 duration: 300 s
@@ -26,13 +25,13 @@ consumers: [{group: g, topics: [jobs], members: 1, processing: {time: 1 ms}}]
 faults: [{at: 150 s, kind: replace_broker, target: broker 1, duration: 20 s}]
 `
 	var cache models.Cache
-	for _, overrides := range [][]string{
+	for _, overrides := range effort.Cases(2, [][]string{
 		{"faults.0.kind=replace_broker"},
 		{"faults=[{at: 30 s, kind: broker_stop, target: broker 1, duration: 140 s}]"},
 		{"cluster.hardware={profile: i3en.2xlarge, network: 25 MB/s}", "producers.logs.rate=8 MB/s"},
 		{"faults.0.kind=disk_loss"},
 		{"cluster.config.num.replica.fetchers=4"},
-	}[:effort.ByTestMode(1, 2, 5)] {
+	}) {
 		spec := mustParse(t, "catch-up", []byte(text), overrides...)
 		batch := simulateWithModel(t, spec, "batch", &cache)
 		flow := simulateWithModel(t, spec, "flow", &cache)

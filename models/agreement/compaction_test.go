@@ -46,8 +46,8 @@ func simulateCompacted(t *testing.T, model string, settings ...string) *result.S
 // The batch model compacts individual keys, and the flow model uses expected values. A log has about
 // ten passes, and the models may differ by one or two of them.
 func TestModelsAgreeOnCompaction(t *testing.T) {
+	effort.Long(t)
 	t.Parallel()
-	effort.SkipIfShort(t)
 	const topic, cleaner = "topics.t.config.", "cluster.config.log.cleaner."
 	for _, settings := range [][]string{
 		{"producers.p.keys.skew=1"},
@@ -106,7 +106,7 @@ func TestStoppedGroupMissesAllButTheLatestValues(t *testing.T) {
 			t.Errorf("%s: the logs hold %g bytes, want 42 MB", model, size)
 		}
 		set = simulateCompacted(t, model, append(settings, "cluster.config.log.cleaner.enable=false")...)
-		if set.MeanOrZero("records.superseded") > 0 {
+		if !(set.MeanOrZero("records.superseded") <= 0) {
 			t.Errorf("%s: records are superseded without a log cleaner", model)
 		}
 	}
@@ -116,7 +116,6 @@ func TestStoppedGroupMissesAllButTheLatestValues(t *testing.T) {
 // and last pass of the simulated hour account for the tolerance.
 func TestYearlyModelReportsCompaction(t *testing.T) {
 	t.Parallel()
-	effort.SkipIfShort(t)
 	set := simulateCompacted(t, "years", "duration=365 d", "consumers=[]",
 		"faults=[{process: exponential, mtbf: 1000 d, each: broker, kind: broker_stop, duration: 10 s}]")
 	if got, want := set.MeanOrZero("cleaner.passes"), 3*800e3*365*86400/(2<<20); !(math.Abs(got/want-1) <= 0.01) {
@@ -129,7 +128,6 @@ func TestYearlyModelReportsCompaction(t *testing.T) {
 
 func TestSlowGroupCanMissDeletes(t *testing.T) {
 	t.Parallel()
-	effort.SkipIfShort(t)
 	const (
 		retention = "topics.t.config.delete.retention.ms=20000"
 		stop      = "faults=[{at: 40 s, kind: consumer_crash, target: members of g}]" // 65 s before the run ends

@@ -46,7 +46,7 @@ func runYAMLInBatchAndFlowModels(
 // whether a crash or rebalance duplicates or skips records. The affected member has a backlog, so
 // its polls return 500 records.
 func TestCommitStrategiesAgreeBetweenModels(t *testing.T) {
-	effort.SkipIfShort(t)
+	effort.Long(t)
 	const text = `scenario: commits
 duration: 40 s
 drain: 60 s
@@ -71,12 +71,12 @@ faults:
 		})
 		v := compareMeans(valuesPerRun(batchSet, c.affectedMetric), valuesPerRun(flowSet, c.affectedMetric), 0.2)
 		t.Logf("%s: %s: %s", c.commit, c.affectedMetric, v.summary)
-		if v.exceedsTolerance || stat.Mean(valuesPerRun(flowSet, c.affectedMetric), nil) < 100 {
+		if v.exceedsTolerance || !(stat.Mean(valuesPerRun(flowSet, c.affectedMetric), nil) >= 100) {
 			t.Errorf("%s: %s: %s; 20 %% is allowed, and it is a good part of a poll",
 				c.commit, c.affectedMetric, v.summary)
 		}
 		n := floats.Sum(valuesPerRun(flowSet, c.zeroMetric)) + floats.Sum(valuesPerRun(batchSet, c.zeroMetric))
-		if n > 0 {
+		if !(n <= 0) {
 			t.Errorf("%s: %s is %g in all runs, want none", c.commit, c.zeroMetric, n)
 		}
 	}
@@ -86,7 +86,6 @@ faults:
 // for only 15 s. The batch and flow models must agree within 10 % on how many records are never
 // consumed.
 func TestRetentionLossAgreesBetweenModels(t *testing.T) {
-	effort.SkipIfShort(t)
 	const text = `scenario: retention
 duration: 90 s
 drain: 60 s

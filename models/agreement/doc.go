@@ -7,11 +7,8 @@
 //   - {{pick 15 18 24}} is one of its arguments, chosen by the seed.
 //   - {{if .Enabled}}...{{end}} encloses the fault or feature under test. The same scenario without
 //     it is the control. Call pick outside of this block, so that both get the same values.
-//   - "# known gap: FIGURE differs by up to 30 %" keeps a case that misses the tolerance from getting
-//     worse. The flow model must report such a gap as an approximation.
-//   - "# known gap: the flow model omits METRIC" counts a metric without a value as 0.
 //
 // To see the figures of one template:
 //
-//	go test ./models/agreement -v -run 'TestModelsAgree/^broker_crash$'
+//	go test ./models/agreement -v -run 'TestModelsAgree/^partition$'
 package agreement

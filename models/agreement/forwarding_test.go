@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/flow"
 	"github.com/kafkasim/kafkasim/models/impact"
@@ -26,7 +25,6 @@ consumers:
 `
 
 func TestModelsAgreeAroundForwardingGroup(t *testing.T) {
-	effort.SkipIfShort(t)
 	const (
 		stop  = "{at: 10 s, kind: consumer_stop, target: members of mirror, duration: 20 s}"
 		crash = "{at: 10 s, kind: consumer_crash, target: member 1 of mirror, duration: 5 s}"

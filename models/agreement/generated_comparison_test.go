@@ -23,11 +23,8 @@ import (
 func TestFlowModelAgreesWithBatchModel(t *testing.T) {
 	kinds := faultKindsSupportedByBothModels()
 	features := slices.Concat(clusterScenarioFeatures(), producerScenarioFeatures(), consumerScenarioFeatures())
-	count := effort.SearchSize(1, 8, 160)
-	if effort.IsLong() { // Cover every kind of fault and every scenario feature.
-		count = max(count, len(kinds), len(features))
-	}
-	for seed := range count {
+	// The fixed seeds cover every kind of fault and every feature.
+	for _, seed := range effort.Seeds(t, effort.Counts{Quick: 2, Long: max(len(kinds), len(features)) - 2}) {
 		// Each pass over the features is shifted by one, so that a feature is paired with different
 		// kinds of fault.
 		kind := kinds[seed%len(kinds)]

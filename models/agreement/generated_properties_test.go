@@ -31,12 +31,12 @@ type propertyCheck func(g generatedScenarioRunner, spec *scenario.Spec) ([]prope
 func checkPropertyOnGeneratedScenarios(
 	t *testing.T,
 	modelNames []string,
-	count int,
+	seeds effort.Counts,
 	generate func(seed int) *scenarioDraft,
 	check propertyCheck,
 ) {
 	t.Helper()
-	for seed := range count {
+	for _, seed := range effort.Seeds(t, seeds) {
 		text := generate(seed).toYAML()
 		accepted := 0
 		spec, err := generatedScenarioRunner{scenarioYAML: text}.parse()
@@ -123,7 +123,7 @@ func singleClientFaults() []string {
 // client.
 func TestClientFaultDoesNotAffectOtherClients(t *testing.T) {
 	faults := singleClientFaults()
-	checkPropertyOnGeneratedScenarios(t, batchAndFlowModelNames(), effort.ByTestMode(2, len(faults), 8*len(faults)),
+	checkPropertyOnGeneratedScenarios(t, batchAndFlowModelNames(), effort.Counts{Quick: 2, Long: len(faults) - 2},
 		func(seed int) *scenarioDraft {
 			d := newScenarioDraft("client fault", seed)
 			d.durationSeconds = 60
@@ -222,7 +222,7 @@ func TestLongerRunNeverReducesAccumulatedOutageTime(t *testing.T) {
 		"replace_broker, throttle: SLOW", "disk_loss", "replace_broker", "broker_crash", "broker_stop", "broker_pause",
 		"machine_loss",
 	}
-	checkPropertyOnGeneratedScenarios(t, batchAndFlowModelNames(), effort.ByTestMode(1, len(faults), 6*len(faults)),
+	checkPropertyOnGeneratedScenarios(t, batchAndFlowModelNames(), effort.Counts{Quick: 1, Long: len(faults) - 1},
 		func(seed int) *scenarioDraft {
 			d := newScenarioDraft("longer run", seed)
 			d.replicationFactor = d.PickInt(3, 3, 2)
@@ -289,7 +289,7 @@ func TestReplacementAndDiskLossAgreeOnGeneratedScenarios(t *testing.T) {
 	loads := []float64{0.55, 0.1, 0.3, 0.7}
 	lengths := []float64{4, 1.2, 2.5}
 	t.Run("hours", func(t *testing.T) {
-		checkPropertyOnGeneratedScenarios(t, []string{"flow"}, effort.ByTestMode(2, 6, 36),
+		checkPropertyOnGeneratedScenarios(t, []string{"flow"}, effort.Counts{Quick: 2, Long: 4},
 			func(seed int) *scenarioDraft {
 				d := draft(seed)
 				d.hardware = "{profile: m7g.xlarge, disk_write: 100 MB/s}"
@@ -301,7 +301,7 @@ func TestReplacementAndDiskLossAgreeOnGeneratedScenarios(t *testing.T) {
 			}, checkReplacementMatchesDiskLoss)
 	})
 	t.Run("minutes", func(t *testing.T) {
-		checkPropertyOnGeneratedScenarios(t, batchAndFlowModelNames(), effort.ByTestMode(0, 2, 12),
+		checkPropertyOnGeneratedScenarios(t, batchAndFlowModelNames(), effort.Counts{Long: 2},
 			func(seed int) *scenarioDraft {
 				d := draft(seed)
 				d.hardware = "{profile: i3en.2xlarge, network: 20 MB/s}"
@@ -353,7 +353,7 @@ func TestConsumersNeverExceedProcessingCapacity(t *testing.T) {
 		},
 	}
 	checkPropertyOnGeneratedScenarios(t, batchAndFlowModelNames(),
-		effort.ByTestMode(1, len(backlogs), 10*len(backlogs)), func(seed int) *scenarioDraft {
+		effort.Counts{Quick: 1, Long: len(backlogs) - 1}, func(seed int) *scenarioDraft {
 			d := newScenarioDraft("capacity", seed)
 			d.consumerUtilization = builder.Pick(d, 0.5, 0.8)
 			d.threadsPerConsumer = d.PickInt(1, 1, 4)
@@ -428,7 +428,7 @@ func TestReassignmentTimeFollowsItsThrottle(t *testing.T) {
 		"replace_broker, target: broker 1, duration: 10 s",
 	}
 	checkPropertyOnGeneratedScenarios(t, batchAndFlowModelNames(),
-		effort.ByTestMode(1, len(reassignments), 5*len(reassignments)), func(seed int) *scenarioDraft {
+		effort.Counts{Quick: 1, Long: len(reassignments) - 1}, func(seed int) *scenarioDraft {
 			d := newScenarioDraft("throttle", seed)
 			d.brokerCount = d.PickInt(4, 6)
 			d.recordsPerSecond = 20

@@ -174,8 +174,8 @@ type propertyViolation struct {
 // while a failing scenario is being minimized.
 type scenarioCheck func(text string) ([]propertyViolation, error)
 
-// checkGeneratedScenario fails the test if check finds a violation in the scenario. In the long
-// test mode, it also prints the smallest scenario that it can find with a violation for the same
+// checkGeneratedScenario fails the test if check finds a violation in the scenario. In make
+// measure, it also prints the smallest scenario that it can find with a violation for the same
 // metric.
 func checkGeneratedScenario(t *testing.T, text string, check scenarioCheck) {
 	t.Helper()
@@ -191,7 +191,7 @@ func checkGeneratedScenario(t *testing.T, text string, check scenarioCheck) {
 		messages = append(messages, v.message)
 	}
 	t.Errorf("%s\nin this scenario:\n%s", strings.Join(messages, "\n"), text)
-	if effort.IsLong() {
+	if effort.IsMeasuring() {
 		t.Logf("shrunk to:\n%s", shrink.MinimizeYAML(text, func(smaller string) bool {
 			again, err := check(smaller)
 			return err == nil &&

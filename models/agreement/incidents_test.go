@@ -5,15 +5,12 @@ import (
 	"testing"
 
 	"gonum.org/v1/gonum/stat"
-
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 )
 
 // TestFlowModelMatchesBatchModelInIncidents has regression cases for differences between the two
 // models that were found with randomly generated scenarios. A difference fails the test even if the
 // result reports the metric as approximate.
 func TestFlowModelMatchesBatchModelInIncidents(t *testing.T) {
-	effort.SkipIfShort(t)
 	const text = `scenario: incident
 duration: 50 s
 cluster: {brokers: 9, racks: 3}

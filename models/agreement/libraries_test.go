@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
@@ -117,7 +116,6 @@ faults: [{at: 2 s, kind: broker_stop, target: leader of t-0}]
 }
 
 func TestEveryLibraryWorksWithEveryFeature(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	const cluster = `
 duration: 10 s
@@ -170,7 +168,6 @@ faults: [{at: 5 s, kind: producer_crash, target: p}]`, around(metricname.Records
 // Each of two instances has 2,800 sends waiting when the leader resumes, and so needs 34 ms per request of 30 records.
 // The leader is deposed after 50 to 300 ms, so it acknowledges only a small part of the backlog of 5,600 records.
 func TestPausedLeaderLosesLittleOfAnAIOKafkaBacklog(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	checkBothModels(t, "keyed", `duration: 30 s
 cluster: {brokers: 3, controllers: 1, leaders: balanced}

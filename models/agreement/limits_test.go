@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -13,7 +12,6 @@ import (
 // In both models, records wait until their delivery timeout, other partitions keep working, and the
 // last records are still in flight at the end.
 func TestUnwritablePartitionsAgreeBetweenModels(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	const text = `scenario: lasting
 duration: 10 min
@@ -66,7 +64,7 @@ faults: [{at: 2 min, kind: broker_crash, target: broker 1}]
 					t.Errorf("%s is %g in a day, and %g batch by batch", m.name, got, want)
 				}
 			}
-			if lag := valuesPerRun(flowSet, "lag.time")[0]; lag > 125 {
+			if lag := valuesPerRun(flowSet, "lag.time")[0]; !(lag <= 125) {
 				t.Errorf("a group is %g s behind, and producers gave up what is older than 120 s", lag)
 			}
 		})

@@ -4,14 +4,12 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/impact"
 )
 
 // The worker's session ends up to one heartbeat (3 s) early, and a rebalance takes up to 5 s. The lag
 // includes the second since the last stored position.
 func TestModelsRestartTasksOfLostMirrorMakerWorker(t *testing.T) {
-	effort.SkipIfShort(t)
 	workers := func(count, delay string) []string {
 		return []string{
 			"members: 1, processing: 0.05 ms",

@@ -4,13 +4,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 )
 
 // The only member crashes at 30 s, before its first commit. The run ends at 100 s.
 func TestModelsCountUncommittedRecordsAsLagOnlyWithASuccessor(t *testing.T) {
-	effort.SkipIfShort(t)
 	const text = `scenario: crash
 duration: 100 s
 drain: 0 s
@@ -41,13 +39,12 @@ faults: [{at: 30 s, kind: consumer_crash, target: members of g`
 
 // No records reach west during the 50 s that ledger pauses, and it then repeats those since 0 s.
 func TestModelsChargeThePauseOfAFailoverToTheMissingConsumers(t *testing.T) {
-	effort.SkipIfShort(t)
 	text := strings.Replace(standbyScenario, "after: 20 s", "after: 60 s", 1) + "faults: [" + eastIsLost +
 		failoverOf("ledger", "earliest") + "]"
 	for _, model := range []string{"batch", "flow"} {
 		w := simulateOutbox(t, model, text).MeasuredWait("lag.time{group=ledger}", wait.Max)
 		// The members join within 5 s.
-		if w == nil || w.Parts.Of(wait.NoMember) < 45 || w.Parts.Of(wait.NoMember) > 55 {
+		if w == nil || !(w.Parts.Of(wait.NoMember) >= 45 && w.Parts.Of(wait.NoMember) <= 55) {
 			t.Errorf("%s model: the longest lag is %+v, want 50 s without a consumer", model, w)
 		}
 	}

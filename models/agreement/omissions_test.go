@@ -98,14 +98,13 @@ func TestFlowModelPassesNoFalseZeroInGeneratedScenarios(t *testing.T) {
 		return err
 	}}
 	const noFalseZero = "no metric wrongly passes as 0"
-	s := survey.New(t, survey.Range(0, effort.ByTestMode(1, 4, 60)), survey.Gaps{})
-	s.ExtendIfExhaustive(survey.Range(0, 600))
+	s := survey.New(t, effort.Counts{Quick: 1, Long: 7})
 	for _, seed := range s.Seeds {
 		t.Run(strconv.Itoa(seed), func(t *testing.T) {
 			t.Parallel()
 			x := catalog.RandomScenario(target, uint64(seed))
 			if x.RejectionError != nil {
-				t.Skip(x.RejectionError)
+				t.Fatal(x.RejectionError)
 			}
 			t.Log(x.YAMLText)
 			spec, problems := parse.Scenario("generated.yaml", []byte(x.YAMLText), parse.Options{
@@ -129,7 +128,6 @@ func TestFlowModelPassesNoFalseZeroInGeneratedScenarios(t *testing.T) {
 
 // The test covers every metric and label, in scenarios with effects that the flow model leaves out.
 func TestFlowModelNeverPassesWhatItDidNotCompute(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	const acksOne = "producers.app.config={acks: 1, enable.idempotence: false, request.timeout.ms: 2000}"
 	const shortSession = "consumers.g.config={session.timeout.ms: 6000, heartbeat.interval.ms: 2000}"
@@ -252,7 +250,6 @@ func TestOmittedMetricHasNoValueAndNoData(t *testing.T) {
 // Every metric of the catalogue that the flow model reports for one broker crash must either be reported
 // by the yearly model too, or have no data with a reason. A count that the scenario lacks must not pass.
 func TestYearlyModelNeverPassesWhatItDidNotCompute(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	const acksOne = "producers.app.config={acks: 1}"
 	_, flow := simulateOmissionScenario(t, "flow", acksOne,

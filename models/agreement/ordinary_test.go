@@ -29,13 +29,7 @@ const modelsAgree = "the models agree"
 // TestOrdinaryScenarios checks the rules of rules_test.go on generated scenarios, in both models, and surveys whether
 // the models agree on every headline figure.
 func TestOrdinaryScenarios(t *testing.T) {
-	effort.SkipIfShort(t)
-	knownGaps := survey.Gaps{
-		// The flow model counts a whole outage of 20 s as a stall, although a record arrives only every 50 s.
-		{Seed: 13, Property: modelsAgree}: "produce.stall{topic=t1}",
-		{Seed: 15, Property: modelsAgree}: "records processed twice{group=g0}",
-	}
-	checkAgreement(t, knownGaps, ordinary.Generate,
+	checkAgreement(t, ordinary.Generate,
 		func(t *testing.T, x ordinary.Scenario) (differences []difference, broken []string) {
 			t.Helper()
 			s := newStudy(t, x)
@@ -52,7 +46,6 @@ type difference struct {
 // checkAgreement surveys the figures that differ. A broken rule always fails the test, also in a measurement.
 func checkAgreement(
 	t *testing.T,
-	knownGaps survey.Gaps,
 	generate func(seed int) ordinary.Scenario,
 	compare func(*testing.T, ordinary.Scenario) (differences []difference, broken []string),
 ) {
@@ -84,8 +77,7 @@ func checkAgreement(
 		}
 		return
 	}
-	s := survey.New(t, survey.Range(0, effort.ByTestMode(0, 2, 20)), knownGaps)
-	s.ExtendIfExhaustive(survey.Range(0, 200))
+	s := survey.New(t, effort.Counts{Long: 2})
 	for _, seed := range s.Seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			s.Check(t, seed, modelsAgree, differingFigures(t, generate(seed)))

@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/wait"
@@ -58,7 +57,6 @@ func checkLongestLatency(t *testing.T, set *result.Set, low, high float64, reaso
 // An outbox loses nothing. The first record of an outage waits for all of it, and those that the
 // relay never sends are in flight.
 func TestOutboxDelaysRecordsInsteadOfLosingThem(t *testing.T) {
-	effort.SkipIfShort(t)
 	const (
 		crash   = "{at: 10 s, kind: producer_crash, target: p, duration: 20 s}"
 		twoDown = "{at: 10 s, kind: broker_stop, target: broker 1, duration: 20 s}, {at: 10 s, kind: broker_stop, " +
@@ -111,7 +109,6 @@ func TestOutboxDelaysRecordsInsteadOfLosingThem(t *testing.T) {
 
 // A crash repeats the records since the last checkpoint, whose time both models draw alike.
 func TestOutboxRepeatsRecordsSinceItsCheckpoint(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	text := fmt.Sprintf(outboxScenario, "checkpoint_interval: 10 s",
 		"{at: 20 s, kind: producer_crash, target: p, duration: 5 s}")
@@ -134,7 +131,6 @@ func TestOutboxRepeatsRecordsSinceItsCheckpoint(t *testing.T) {
 
 // The 3,000 records of the 30 s before a failover go to the standby, so the standby lacks only what was not mirrored.
 func TestOutboxFollowsAFailover(t *testing.T) {
-	effort.SkipIfShort(t)
 	for _, location := range []string{"", "location: east, "} {
 		t.Run(location, func(t *testing.T) {
 			t.Parallel()
@@ -172,7 +168,7 @@ func TestLagOfRepeatedRecordsIsSpentInOutbox(t *testing.T) {
 	text = strings.Replace(text, "processing: 0.01 ms", "processing: 0.2 ms", 1)
 	for _, model := range []string{modelname.Batch, modelname.Flow} {
 		w := simulateOutbox(t, model, text).MeasuredWait("lag.time{group=g}", wait.Max)
-		if w == nil || w.Seconds < 6 || w.Parts.Of(wait.NoProducer) < 0.9*w.Seconds {
+		if w == nil || !(w.Seconds >= 6) || !(w.Parts.Of(wait.NoProducer) >= 0.9*w.Seconds) {
 			t.Errorf("%s: the peak lag is %+v, want more than the downtime, and nearly all of it in the outbox",
 				model, w)
 		}

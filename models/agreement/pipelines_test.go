@@ -9,9 +9,7 @@ import (
 
 	"gonum.org/v1/gonum/stat"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/ordinary"
-	"github.com/kafkasim/kafkasim/internal/testsupport/survey"
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/flow"
 	"github.com/kafkasim/kafkasim/models/impact"
@@ -23,16 +21,11 @@ import (
 // TestOrdinaryPipelines compares the models on generated scenarios with two regions. Every run must
 // conserve its records. The test surveys whether the models agree on every figure of pipelineFigures.
 func TestOrdinaryPipelines(t *testing.T) {
-	effort.SkipIfShort(t)
 	generate := func(seed int) ordinary.Scenario {
 		text := ordinary.GeneratePipeline(seed)
 		return ordinary.Scenario{YAML: text, BatchYAML: text}
 	}
-	knownGaps := survey.Gaps{
-		{Seed: 11, Property: modelsAgree}: "lag.time{group=sink}",
-		{Seed: 17, Property: modelsAgree}: "lag.time{group=process}, lag.time{group=sink}",
-	}
-	checkAgreement(t, knownGaps, generate,
+	checkAgreement(t, generate,
 		func(t *testing.T, x ordinary.Scenario) (differences []difference, broken []string) {
 			t.Helper()
 			return newPipelineStudy(t, x.YAML).compare()

@@ -6,7 +6,6 @@ import (
 
 	"gonum.org/v1/gonum/stat"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 )
 
@@ -35,7 +34,7 @@ producers: [{name: p, topic: t, rate: 6 MB/s, record_size: 300 KB, keys: {count:
 				"target: broker 4, duration: 1 min}]",
 		},
 		{"disk.full.after", "cluster.hardware={profile: m7g.xlarge, disk: 300 MB}"},
-	}[:effort.ByTestMode(1, 6, 6)] {
+	} {
 		spec := mustParse(t, "moving", []byte(text), c.override)
 		batchMean := stat.Mean(valuesPerRun(simulateWithModel(t, spec, "batch", &cache), c.metric), nil)
 		flowMean := stat.Mean(valuesPerRun(simulateWithModel(t, spec, "flow", &cache), c.metric), nil)

@@ -4,12 +4,10 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/impact"
 )
 
 func TestModelsFollowRecordsToOtherTopics(t *testing.T) {
-	effort.SkipIfShort(t)
 	topic := func(name, cluster string) string {
 		return "  - {name: " + name + ", cluster: " + cluster + ", partitions: 2, replication_factor: 3}\n"
 	}

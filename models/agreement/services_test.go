@@ -128,17 +128,15 @@ func TestServicesAgreeBetweenModels(t *testing.T) {
 			},
 		},
 	} {
-		if i == effort.ByTestMode(0, 5, 8) {
-			break
-		}
 		t.Run(c.name, func(t *testing.T) {
+			effort.LongIf(t, i > 0)
 			t.Parallel()
 			var sets []scenario.Override
 			for _, s := range c.sets {
 				path, value, _ := strings.Cut(s, "=")
 				sets = append(sets, scenario.Override{Path: path, Value: value})
 			}
-			batchSet, flowSet := runYAMLInBatchAndFlowModels(t, c.text, effort.ByTestMode(2, 2, 12), sets...)
+			batchSet, flowSet := runYAMLInBatchAndFlowModels(t, c.text, 2, sets...)
 			for _, m := range c.metrics {
 				a := statisticPerRun(t, batchSet, m.name)
 				b := statisticPerRun(t, flowSet, m.name)

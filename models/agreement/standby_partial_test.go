@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/flow"
 	"github.com/kafkasim/kafkasim/models/impact"
@@ -23,7 +22,6 @@ func exactlyOncePipeline(moreGroups string, topics ...string) []string {
 }
 
 func TestModelsReportNoRTOForABrokenPipeline(t *testing.T) {
-	effort.SkipIfShort(t)
 	cache := new(impact.Cache)
 	for _, c := range []standbyCase{
 		{
@@ -54,7 +52,6 @@ func TestModelsReportNoRTOForABrokenPipeline(t *testing.T) {
 
 // The link is cut 30 s before east is destroyed. The relay restarts in west, and its checkpoint precedes the cut.
 func TestModelsFailOverOutboxBehindACutLink(t *testing.T) {
-	effort.SkipIfShort(t)
 	const cut = "{at: 70 s, kind: partition, between: [[cluster east], [cluster west]], duration: 80 s}, "
 	relay := func(keys string) []string {
 		return []string{
@@ -100,7 +97,6 @@ func runInBothModels(t *testing.T, spec *scenario.Spec, cache *impact.Cache) []r
 // The relay fails over after 20 s, and history is running in west. The ledger starts there after 50 s
 // and a rebalance of 3 s. These two replace audit, which stays in east.
 func TestModelsReportTheRTOOfEachFinalGroup(t *testing.T) {
-	effort.SkipIfShort(t)
 	const more = "  - {group: audit, cluster: east, topics: [t], members: 1, processing: 0.1 ms}\n" +
 		"  - {group: history, cluster: west, topics: [t], members: 1, processing: 0.1 ms}\n  - {group: mm2,"
 	c := standbyCase{
@@ -123,7 +119,6 @@ func TestModelsReportTheRTOOfEachFinalGroup(t *testing.T) {
 // The oldest record is created at 100 s. It waits for 20 s in the outbox, and then in west until
 // the ledger has joined at about 153 s. The flow model's last step can end up to 2 s earlier.
 func TestLagAfterAFailoverIncludesTheTimeInTheOutbox(t *testing.T) {
-	effort.SkipIfShort(t)
 	c := standbyCase{
 		faults:       eastIsLost + failoverOf("ledger", "earliest"),
 		replacements: []string{"name: relay,", "name: relay, source: outbox,", "  - {group: mm2,", "# "},
@@ -135,7 +130,6 @@ func TestLagAfterAFailoverIncludesTheTimeInTheOutbox(t *testing.T) {
 // Kafka Streams lingers for 100 ms, so settle holds some of the 100 records/s. Nothing can arrive
 // after the loss of east.
 func TestRecordsHeldByAStrandedForwarderAreLost(t *testing.T) {
-	effort.SkipIfShort(t)
 	c := standbyCase{
 		faults: eastIsLost, replacements: append([]string{"ledger, cluster: east", "ledger, cluster: west"},
 			exactlyOncePipeline(mirrorOfOut, outInEast, outInWest)...),
@@ -144,7 +138,7 @@ func TestRecordsHeldByAStrandedForwarderAreLost(t *testing.T) {
 	for i, run := range runInBothModels(t, spec, new(impact.Cache)) {
 		lost, _ := figureOf(spec, run, "records.lost.acked")
 		missing, _ := figureOf(spec, run, "rpo.acked")
-		if lost == 0 || lost < missing-1 { // The flow model rounds the two separately.
+		if lost == 0 || !(lost >= missing-1) { // The flow model rounds the two separately.
 			t.Errorf("model %d loses %g records, but the standby lacks %g", i+1, lost, missing)
 		}
 	}
@@ -152,7 +146,6 @@ func TestRecordsHeldByAStrandedForwarderAreLost(t *testing.T) {
 
 // A mirror commits a poll only after a round trip, so a crash repeats about 100/s × 60 ms records.
 func TestFlowModelWithholdsTheZeroOfAKilledMirror(t *testing.T) {
-	effort.SkipIfShort(t)
 	c := standbyCase{
 		faults:       "{at: 100 s, kind: consumer_crash, target: members of mm2, duration: 10 s}, ",
 		replacements: []string{"group: mm2,", "group: mm2, commit: after_each_poll,"},

@@ -38,7 +38,7 @@ const (
 )
 
 func TestModelsCountEachRecordOnceInTheRPO(t *testing.T) {
-	effort.SkipIfShort(t)
+	effort.Long(t)
 	const outputMirrorStops = "{at: 70 s, kind: consumer_stop, target: members of mm2-out}, "
 	pipeline := slices.Concat(withTopics(outInEast, outInWest), withSettle(mirrorOfOut))
 	cache := new(impact.Cache)
@@ -72,7 +72,6 @@ func TestModelsCountEachRecordOnceInTheRPO(t *testing.T) {
 }
 
 func TestModelsFailOverForwardingGroup(t *testing.T) {
-	effort.SkipIfShort(t)
 	none := around(0, 0)
 	cache := new(impact.Cache)
 	for _, c := range []standbyCase{
@@ -112,7 +111,6 @@ func TestModelsFailOverForwardingGroup(t *testing.T) {
 
 // mm2 skips 10 s before the failover of ledger, and 10 s after it. Only the latter are lost to ledger.
 func TestModelsDivideTheMirrorsLossesAtAFailover(t *testing.T) {
-	effort.SkipIfShort(t)
 	skip := func(at string) string {
 		return "{at: " + at + ", kind: group_switch, target: members of mm2, offsets: latest, duration: 10 s}, "
 	}
@@ -125,7 +123,6 @@ func TestModelsDivideTheMirrorsLossesAtAFailover(t *testing.T) {
 
 // The relay moves to west at 120 s, and sends the records between its last checkpoint and the failure at 100 s again.
 func TestModelsRepeatOutboxAfterAFailover(t *testing.T) {
-	effort.SkipIfShort(t)
 	const brokersDown = "{at: 100 s, kind: broker_crash, target: cluster east, duration: 40 s}, "
 	outbox := []string{
 		"name: relay,",
@@ -136,7 +133,7 @@ func TestModelsRepeatOutboxAfterAFailover(t *testing.T) {
 	spec := (&standbyCase{replacements: outbox}).parse(t)
 	timer := workload.NewCheckpointTimer(&spec.Producers[0], 0, rng.DeriveSeed(spec.Seed, 0))
 	checkpointAt := timer.Latest(120 * time.Second).Seconds()
-	if checkpointAt > 90 {
+	if !(checkpointAt <= 90) {
 		t.Fatalf("the checkpoint at %g s leaves too few records to repeat", checkpointAt)
 	}
 	none := [2]float64{0, 5}
@@ -172,7 +169,6 @@ func TestModelsRepeatOutboxAfterAFailover(t *testing.T) {
 // A mirror in the lost region holds up to 2 s of the 100 records/s in its open batches. Without
 // them, the RPO is about 5 records.
 func TestModelsLoseTheOpenBatchesOfAMirror(t *testing.T) {
-	effort.SkipIfShort(t)
 	c := standbyCase{faults: eastIsLost, want: figureRanges{"rpo.acked": {15, 210}}, replacements: []string{
 		"group: mm2, cluster: east,", "group: mm2, cluster: east, location: east,",
 		"consumers:", "  - {name: mm2, config: {linger.ms: 2000}}\nconsumers:",
@@ -183,7 +179,6 @@ func TestModelsLoseTheOpenBatchesOfAMirror(t *testing.T) {
 // Neither the mirror of out nor ledger reads after 85 s. The relay repeats everything at 120 s, and
 // settle resumes at 130 s.
 func TestModelsRepeatOutboxThroughAPipelineAfterAFailover(t *testing.T) {
-	effort.SkipIfShort(t)
 	faults := func(offsets string) string {
 		return "{at: 85 s, kind: consumer_stop, target: members of mm2-out}, {at: 85 s, kind: consumer_stop, " +
 			"target: members of ledger}, " +
@@ -229,7 +224,6 @@ consumers:
 
 // The load and both groups leave east, which keeps running. No mirror copies t.
 func TestModelsLimitTheRPOOfAPlannedMoveToItsRecords(t *testing.T) {
-	effort.SkipIfShort(t)
 	faults := func(evacuationAt string) string {
 		return "{at: 5 s, kind: group_switch, target: members of settle, offsets: earliest, duration: 10 s}, " +
 			"{at: 5 s, kind: group_switch, target: members of ledger, offsets: earliest, duration: 10 s}, " +

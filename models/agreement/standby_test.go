@@ -160,7 +160,7 @@ func rereadAfterCheckpoint(t *testing.T, lastAt time.Duration, isMirrorRunning b
 
 // The members resume after 50 s, and join within 5 s. About 10 records are on their way to west at any time.
 func TestModelsFailOverGroup(t *testing.T) {
-	effort.SkipIfShort(t)
+	effort.Long(t)
 	rto := [2]float64{50, 55}
 	none := around(0, 0)
 	inTransit := [2]float64{0, 20}
@@ -237,7 +237,7 @@ func TestModelsFailOverGroup(t *testing.T) {
 }
 
 func TestModelsFailOverProducer(t *testing.T) {
-	effort.SkipIfShort(t)
+	effort.Long(t)
 	const brokersDown = "{at: 50 s, kind: broker_crash, target: cluster east, duration: 40 s}"
 	none := around(0, 0)
 	cache := new(impact.Cache)
@@ -328,7 +328,6 @@ func TestModelsFailOverProducer(t *testing.T) {
 
 // An exactly-once application reads t and writes out, which mm2 copies and ledger reads. Both groups fail over.
 func TestModelsFailOverPipeline(t *testing.T) {
-	effort.SkipIfShort(t)
 	pipeline := []string{
 		"producers:",
 		`  - {name: out, cluster: east, partitions: 2, replication_factor: 3}

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -85,7 +84,6 @@ func TestStrandedGroupsAndPipelineEnds(t *testing.T) {
 
 // The relay fails over at 120 s, but sink returns only at 160 s, and joins after a rebalance of 3 s.
 func TestRTOIncludesGroupsBehindAForwarder(t *testing.T) {
-	effort.SkipIfShort(t)
 	c := standbyCase{
 		faults: eastIsLost + "{at: 50 s, kind: consumer_stop, target: members of sink, duration: 110 s}",
 		replacements: slices.Concat(withTopics(outInWest),
@@ -99,7 +97,6 @@ func TestRTOIncludesGroupsBehindAForwarder(t *testing.T) {
 // The mirror is a round trip of 60 ms and a fetch behind. That is under 20 records at the 100/s of
 // the failure, and over 30 at the 500/s at which most records were sent.
 func TestRecordsInTransitFollowTheRateAtTheFailure(t *testing.T) {
-	effort.SkipIfShort(t)
 	c := standbyCase{faults: eastIsLost, want: figureRanges{"rpo.acked": {1, 20}}, replacements: []string{
 		"rate: 100/s", "rate: {shape: steps, steps: [{at: 0 s, rate: 500/s}, {at: 70 s, rate: 100/s}]}",
 	}}

@@ -14,9 +14,9 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/internal/testsupport/survey"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -34,68 +34,54 @@ const (
 // errors of the batch model's. The fault or feature must at least double one of those figures, so
 // that the comparison cannot pass by ignoring it.
 //
-// `make exhaustive` compares three scenarios per template with 30 runs each. The other targets compare one,
-// and use 30 runs only if the first four differ by more than 20 %. `make test` skips the slow templates.
+// It uses 30 runs only if the first four differ by more than 20 %. In make measure, each seed selects one template.
 func TestModelsAgree(t *testing.T) {
-	effort.SkipIfShort(t)
 	files, err := filepath.Glob("testdata/*" + templateSuffix)
 	if err != nil || len(files) == 0 {
 		t.Fatalf("found %d templates: %v", len(files), err)
 	}
-	slow := []string{"add_partitions", "after_ack_rate", "cold_broker", "controller_quorum"}
-	for _, file := range files {
+
+	for i, file := range files {
 		name := strings.TrimSuffix(filepath.Base(file), templateSuffix)
 		t.Run(name, func(t *testing.T) {
-			if slices.Contains(slow, name) {
-				effort.SkipUnlessLong(t, "the other templates")
+			counts := effort.Counts{Quick: 1}
+			if slices.Contains(slowTemplates, name) {
+				counts = effort.Counts{Long: 1}
 			}
-			for seed := range effort.SearchSize(0, 1, 3) {
-				t.Run(fmt.Sprint(seed), func(t *testing.T) { compareOnTemplate(t, file, seed) })
+			s := survey.New(t, counts)
+			for _, seed := range s.Seeds {
+				if !effort.IsMeasuring() || seed%len(files) == i {
+					compareOnTemplate(t, s, file, seed)
+				}
 			}
 		})
 	}
 }
 
-func compareOnTemplate(t *testing.T, file string, seed int) {
+var slowTemplates = []string{
+	"add_partitions", "after_ack_rate", "broker_crash", "cold_broker", "controller_quorum", "isolated_leader",
+	"network_loss", "overload_expiry", "streams_commit", "transaction_long_outage",
+}
+
+func compareOnTemplate(t *testing.T, s *survey.Survey, file string, seed int) {
 	t.Helper()
 	text := expandTemplate(t, file, seed, true)
-	cache := new(models.Cache)
 	t.Log(text)
-	control := simulate(t, expandTemplate(t, file, seed, false), "batch", 2, nil)
-	runs := effort.SearchSize(0, screeningRunCount, fullRunCount)
-	figures := collectFigures(t, text, control, simulate(t, text, "batch", runs, nil),
-		simulate(t, text, "flow", runs, cache))
-	if runs < fullRunCount && slices.ContainsFunc(figures, func(f figure) bool { return !f.isClose() }) {
-		runs = fullRunCount
-		figures = collectFigures(t, text, control, simulate(t, text, "batch", runs, nil),
-			simulate(t, text, "flow", runs, cache))
+	control := simulateWithModel(t, parseTemplate(t, expandTemplate(t, file, seed, false), 2), "batch", nil)
+	cache := new(models.Cache)
+	figures, omitted := collectFigures(t, parseTemplate(t, text, screeningRunCount), control, cache)
+	if slices.ContainsFunc(figures, func(f figure) bool { return !f.isClose() }) {
+		figures, omitted = collectFigures(t, parseTemplate(t, text, fullRunCount), control, cache)
 	}
+
+	s.Check(t, seed, "the flow model has every metric", strings.Join(omitted, ", "))
 	for _, f := range figures {
-		if f.isNegligible() {
-			continue
-		}
-		t.Logf(
-			"%s: %.4g in the flow model, %.4g in the batch model (standard error %.2g, %d runs), %.4g in the control",
-			f.name, f.flow, f.batch, f.standardError, runs, f.control,
-		)
-		if limit := templateTolerance(text, f.name); math.Abs(f.flow-f.batch) > max(limit*f.batch, 2*f.standardError) {
-			t.Errorf("%s differs by more than %.0f %% and two standard errors", f.name, 100*limit)
-		}
+		t.Logf("%+v", f)
+		s.Check(t, seed, f.name, f.gap())
 	}
 	if !slices.ContainsFunc(figures, func(f figure) bool { return f.batch >= max(2*f.control, f.negligibleBelow) }) {
 		t.Error("the fault or feature doubles none of the compared figures; make it more severe")
 	}
-}
-
-// templateTolerance returns the relative tolerance of a figure: 20 %, unless the scenario declares a known
-// gap.
-func templateTolerance(scenarioText, figureName string) float64 {
-	_, rest, _ := strings.Cut(scenarioText, "# known gap: "+figureName+" differs by up to ")
-	var percent float64
-	if _, err := fmt.Sscan(rest, &percent); err != nil {
-		return relativeTolerance
-	}
-	return percent / 100
 }
 
 // A figure holds the mean over all runs of one compared quantity.
@@ -112,92 +98,97 @@ func (f figure) isClose() bool {
 	return f.isNegligible() || math.Abs(f.flow-f.batch) <= relativeTolerance*f.batch
 }
 
-// collectFigures returns the figures to compare. The flow model times incidents to about a second,
-// so a stall or lag that is below one second in both models counts as none. A scenario adds a metric
-// with a line "# also compare: NAME".
-func collectFigures(t *testing.T, scenarioText string, control, batch, flow *result.Set) []figure {
-	t.Helper()
-	recordsPerSecond := stat.Mean(
-		sumPerRun(t, scenarioText, batch, "value", "records.generated"),
-		nil,
-	) / batch.About.Duration.Seconds()
-	var figures []figure
-	type quantity struct {
-		name, statistic string
-		metrics         []string
-		negligibleBelow float64
+// gap returns the smallest tolerance that a figure meets, in steps of 5 %, or "" if the models agree.
+func (f figure) gap() string {
+	difference := math.Abs(f.flow - f.batch)
+	if f.isClose() || difference <= 2*f.standardError {
+		return ""
 	}
+	return fmt.Sprintf("%.0f %%", 5*math.Ceil(20*difference/f.batch))
+}
+
+// A quantity is the sum of some metrics in each run.
+type quantity struct {
+	name    string
+	metrics []string
+}
+
+// quantitiesOf returns what to compare. A scenario adds a metric with a line "# also compare: NAME".
+func quantitiesOf(spec *scenario.Spec) []quantity {
+	single := func(metric string) quantity { return quantity{metric, []string{metric}} }
 	quantities := []quantity{
 		{
 			"records lost after their acknowledgement",
-			"value",
 			[]string{"records.lost.acked", "records.lost.retention", "records.lost.skipped"},
-			1,
 		},
 		{
 			"records lost before their acknowledgement",
-			"value",
 			[]string{
 				"records.lost.buffer", "records.lost.expired", "records.lost.client_crash", "records.lost.unconfirmed",
 			},
-			1,
 		},
-		{"produce.stall", "value", []string{"produce.stall"}, 1},
+		single("produce.stall"),
 	}
-	groups := mustParse(t, "generated.yaml", []byte(scenarioText)).Groups
-	if len(groups) > 0 {
+	if len(spec.Groups) > 0 {
+		quantities = append(quantities, single("lag.time"), single("lag.records"))
+	}
+	if slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool { return g.Windows != nil }) {
 		quantities = append(quantities,
-			quantity{"max(lag.time)", "max", []string{"lag.time"}, 1},
-			quantity{"max(lag.records)", "max", []string{"lag.records"}, recordsPerSecond})
+			quantity{"wrong and missing window results", []string{"windows.wrong", "windows.missing"}})
 	}
-	if slices.ContainsFunc(groups, func(g scenario.Group) bool { return g.Windows != nil }) {
-		quantities = append(quantities,
-			quantity{"wrong and missing window results", "value", []string{"windows.wrong", "windows.missing"}, 1})
-	}
-	for line := range strings.Lines(scenarioText) {
+
+	for line := range strings.Lines(spec.Text) {
 		if name, found := strings.CutPrefix(strings.TrimSpace(line), "# also compare: "); found {
-			quantities = append(quantities, quantity{name, "value", []string{name}, 1})
+			quantities = append(quantities, single(name))
 		}
 	}
-	for _, q := range quantities {
-		f := figure{name: q.name, negligibleBelow: q.negligibleBelow}
-		variance := 0.0
-		// The control has no value for what only the fault or feature causes, such as the pause of a rebalance.
-		if len(valuesPerRun(control, q.metrics[0])) > 0 {
-			f.control = stat.Mean(sumPerRun(t, scenarioText, control, q.statistic, q.metrics...), nil)
-		}
-		for _, model := range []struct {
-			set  *result.Set
-			mean *float64
-		}{{batch, &f.batch}, {flow, &f.flow}} {
-			values := sumPerRun(t, scenarioText, model.set, q.statistic, q.metrics...)
-			*model.mean = stat.Mean(values, nil)
-			variance += stat.Variance(values, nil) / float64(len(values))
-		}
-		f.standardError = math.Sqrt(variance)
-		figures = append(figures, f)
-	}
-	return figures
+	return quantities
 }
 
-// sumPerRun returns, for each run, the sum of one statistic over the named metrics. A missing value fails the test,
-// unless the scenario lists it as a known gap.
-func sumPerRun(t *testing.T, scenarioText string, set *result.Set, statistic string, metrics ...string) []float64 {
+// collectFigures returns the figures to compare, and the metrics that the flow model omits. That model times incidents
+// to about a second, so a stall or lag that is below one second in both models counts as none.
+func collectFigures(
+	t *testing.T, spec *scenario.Spec, control *result.Set, cache *models.Cache,
+) (figures []figure, omitted []string) {
 	t.Helper()
-	sums := make([]float64, set.Replications)
+	quantities := quantitiesOf(spec)
+	metrics := []string{"records.generated"}
+	for _, q := range quantities {
+		metrics = append(metrics, q.metrics...)
+	}
+
+	runs := spec.Replications
+	batch := batchFigures(t, spec, metrics)
+	flow := figuresOf(simulateFlow(t, spec, cache), metrics)
 	for _, name := range metrics {
-		var values []float64
-		if m, found := set.Metric(name); found {
-			values = result.DropNaN(m.PerRunValues(statistic))
+		if len(batch[name]) != runs {
+			t.Errorf("the batch model reports %s in %d of %d runs", name, len(batch[name]), runs)
 		}
-		want := len(sums)
-		if strings.Contains(scenarioText, fmt.Sprintf("# known gap: the %s model omits %s\n", set.Plane, name)) {
-			want = 0
+		if len(flow[name]) != runs {
+			omitted = append(omitted, name)
 		}
-		if len(values) != want {
-			t.Errorf("the %s model reports %s in %d runs, want %d", set.Plane, name, len(values), want)
+	}
+
+	for _, q := range quantities {
+		f := figure{name: q.name, negligibleBelow: 1}
+		if slices.Contains(q.metrics, "lag.records") {
+			f.negligibleBelow = stat.Mean(batch["records.generated"], nil) / spec.Duration.Seconds()
 		}
-		for i, v := range values {
+		var batchVariance, flowVariance float64
+		f.control = stat.Mean(q.sumPerRun(figuresOf(control, q.metrics), control.Replications), nil)
+		f.batch, batchVariance = stat.MeanVariance(q.sumPerRun(batch, runs), nil)
+		f.flow, flowVariance = stat.MeanVariance(q.sumPerRun(flow, runs), nil)
+		f.standardError = math.Sqrt((batchVariance + flowVariance) / float64(runs))
+		figures = append(figures, f)
+	}
+	return figures, omitted
+}
+
+// sumPerRun counts a missing value as 0. The control has none for what only the fault causes, such as a rebalance.
+func (q quantity) sumPerRun(figures figuresPerRun, runs int) []float64 {
+	sums := make([]float64, runs)
+	for _, name := range q.metrics {
+		for i, v := range figures[name] {
 			sums[i] += v
 		}
 	}
@@ -221,26 +212,26 @@ func expandTemplate(t *testing.T, file string, seed int, enabled bool) string {
 	return text.String()
 }
 
-func simulate(t *testing.T, text, model string, runs int, cache *models.Cache) *result.Set {
+func parseTemplate(t *testing.T, text string, runs int) *scenario.Spec {
 	t.Helper()
-	spec, problems := scenarios.Parse("generated.yaml", []byte(text), []scenario.Override{
-		{Path: "replications", Value: fmt.Sprint(runs)},
-	})
-	if len(problems) > 0 {
-		t.Fatalf("invalid scenario: %v\n%s", problems, text)
-	}
+	spec := mustParse(t, "generated.yaml", []byte(text), fmt.Sprint("replications=", runs))
 	if brokers := len(spec.Clusters[0].Brokers); brokers <= reducedBrokerCount {
 		t.Fatalf("the cluster has %d brokers, but must have more than the reduced one's %d",
 			brokers, reducedBrokerCount)
 	}
+	return spec
+}
+
+func simulateFlow(t *testing.T, spec *scenario.Spec, cache *models.Cache) *result.Set {
+	t.Helper()
 	// Each run of the flow model draws one sample of an incident. With fewer samples than runs, the
 	// standard error over the runs would be too small.
 	options := models.Options{
-		Plane: model, Workers: runtime.GOMAXPROCS(0), Cache: cache, SamplesPerIncident: 10 * fullRunCount,
+		Plane: "flow", Workers: runtime.GOMAXPROCS(0), Cache: cache, SamplesPerIncident: 10 * fullRunCount,
 	}
 	set, err := models.Simulate(t.Context(), spec, options)
 	if err != nil {
-		t.Fatalf("%s model: %v", model, err)
+		t.Fatal(err)
 	}
 	return set
 }

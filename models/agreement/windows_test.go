@@ -4,7 +4,6 @@ import (
 	"math"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -12,7 +11,6 @@ import (
 // to 30 s of records. Without a grace period, the previous window has left the store, so each record
 // that is replayed into it spoils a result. With any grace period, the store still contains it.
 func TestReplayIntoClosedTumblingWindows(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	const text = `scenario: replay
 duration: 100 s

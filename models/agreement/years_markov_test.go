@@ -5,7 +5,6 @@ import (
 	"runtime"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
@@ -42,12 +41,11 @@ func runYearlyModel(t *testing.T, text string, overrides ...scenario.Override) *
 // 2.618337705e-5 per year that all three are down at once. A topic without consumers then loses its
 // seven days of retained records: 10/s × 604,800 s.
 func TestYearlyDiskLossMatchesMarkovChain(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	const exact, retainedRecords = 2.618337705e-5, 6_048_000
 	set := runYearlyModel(t, diskFailureScenario)
 	loss, _ := set.Metric("loss.probability")
-	if loss.CI95.Low > exact || loss.CI95.High < exact || !(math.Abs(loss.Mean/exact-1) <= 0.02) {
+	if !(loss.CI95.Low <= exact) || !(loss.CI95.High >= exact) || !(math.Abs(loss.Mean/exact-1) <= 0.02) {
 		t.Errorf("any loss: %g (%g … %g), want %g", loss.Mean, loss.CI95.Low, loss.CI95.High, exact)
 	}
 	// Allow 10 %, because each of the four simulated incidents estimates the loss rate from about
@@ -55,7 +53,7 @@ func TestYearlyDiskLossMatchesMarkovChain(t *testing.T) {
 	if lost, _ := set.Metric("records.lost.acked"); !(math.Abs(lost.Mean/(exact*retainedRecords)-1) <= 0.1) {
 		t.Errorf("%g records lost a year, want %g", lost.Mean, exact*retainedRecords)
 	}
-	if bound, lost := set.MeanOrZero("loss.bound.acked"), set.MeanOrZero("records.lost.acked"); bound < lost {
+	if bound, lost := set.MeanOrZero("loss.bound.acked"), set.MeanOrZero("records.lost.acked"); !(bound >= lost) {
 		t.Errorf("the worst case is %g records a year, but %g are lost", bound, lost)
 	}
 	if len(set.Years.Parts) == 0 || set.Years.Sets != 1 {

@@ -1,35 +1,25 @@
 package agreement
 
 import (
-	"flag"
 	"fmt"
 	"math"
 	"testing"
 
 	"gonum.org/v1/gonum/stat"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-)
-
-func registerYearlyTestFlag(name, usage string) *int { return flag.Int("years."+name, 0, usage) }
-
-var (
-	batchRunCountFlag = registerYearlyTestFlag("runs",
-		"runs of the truth model in TestYearlyModelMatchesBatchModel; 0: it is skipped")
-	yearlyEstimateCountFlag = registerYearlyTestFlag("estimates",
-		"years that TestYearlyIntervalCoverage estimates; 0: it is skipped")
 )
 
 // TestYearlyModelMatchesBatchModel compares the yearly model with a batch simulation of a cluster
 // whose brokers fail far more often than real ones. The means must agree within their combined 99 %
 // uncertainty plus 10 %. 200 runs take eleven minutes on one core.
 func TestYearlyModelMatchesBatchModel(t *testing.T) {
-	if *batchRunCountFlag == 0 {
-		t.Skip("asked for with -years.runs")
-	}
-	batchSet, yearlySet := runBatchAndGivenModel(t, "testdata/overlap/broker-dies-every-half-hour.yaml",
-		*batchRunCountFlag, nil, "years")
+	effort.MeasureOnce(t)
+	const file, runs = "testdata/overlap/broker-dies-every-half-hour.yaml", 200
+	batchSet := runFileWithModel(t, "batch", file, runs, 1001, nil)
+	yearlySet := runFileWithModel(t, "years", file, runs, 2002, nil)
 	for _, name := range []string{
 		"records.lost.acked",
 		"records.truncated",
@@ -44,7 +34,7 @@ func TestYearlyModelMatchesBatchModel(t *testing.T) {
 		batchError := 2.58 * deviation / math.Sqrt(float64(len(values)))
 		yearlyError := 2.58 / 1.96 * (m.CI95.High - m.CI95.Low) / 2
 		t.Logf("%-22s truth %10.5g ± %-8.3g sum %10.5g ± %.3g", name, mean, batchError, m.Mean, yearlyError)
-		if gap := math.Abs(m.Mean - mean); gap > math.Hypot(batchError, yearlyError)+0.1*mean || mean == 0 {
+		if gap := math.Abs(m.Mean - mean); !(gap <= math.Hypot(batchError, yearlyError)+0.1*mean) || mean == 0 {
 			t.Errorf("%s: off by %.0f %%", name, 100*(m.Mean/mean-1))
 		}
 	}
@@ -63,10 +53,8 @@ faults: [{process: exponential, mtbf: 1000 h, each: broker, kind: broker_pause, 
 // and therefore different incidents. Between 90 and 99 % of the 95 % intervals must contain the
 // mean of all estimates. With 200 estimates, a correct interval fails this check once in 300 times.
 func TestYearlyIntervalCoverage(t *testing.T) {
-	n := *yearlyEstimateCountFlag
-	if n == 0 {
-		t.Skip("asked for with -years.estimates")
-	}
+	effort.MeasureOnce(t)
+	const n = 200
 	names := []string{"records.lost.acked", "durability.acked.nines", "produce.availability"}
 	found := make([][]result.Metric, len(names))
 	means := make([]float64, len(names))

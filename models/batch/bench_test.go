@@ -183,7 +183,7 @@ func TestNoAllocationInSteadyState(t *testing.T) {
 	})
 	// Allow a few allocations: group records, offset commits and heartbeats allocate, but at most
 	// once per second.
-	if perEvent := perRun / (events / 2); perEvent > 0.005 {
+	if perEvent := perRun / (events / 2); !(perEvent <= 0.005) {
 		t.Errorf("%.4f allocations an event in steady state", perEvent)
 	}
 	if w.invariantViolation != nil {

@@ -128,7 +128,7 @@ func TestRestartWaitsForOldProcessToExit(t *testing.T) {
 			"config: {acks: 1}}\n",
 		faultsYAML: "  - {at: 2 s, kind: broker_stop, target: broker 1, duration: 10 ms}\n",
 	}.newRunner(t)
-	for i := range runCountForTestMode(20) {
+	for i := range 20 {
 		var closedAt, startedAt sim.Time
 		s.runWithHook(i, func(w *world, e *sim.Event) {
 			switch up := w.net.processes[0].up; {

@@ -4,7 +4,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -32,7 +31,7 @@ func TestAckedLossBoundCoversElectionBelowMinISR(t *testing.T) {
 			"elected from the ELR",
 			"true",
 			"kind: partition, between: [[broker 1], [broker 2]]",
-			float64(runCountForRareEvents(10)),
+			10.0,
 		},
 		{
 			"elected from an ISR joined at a standing high watermark",
@@ -51,7 +50,7 @@ func TestAckedLossBoundCoversElectionBelowMinISR(t *testing.T) {
 			faultsYAML: "  - {at: 20 s, " + c.fault + "}\n  - {at: 60 s, kind: broker_crash, target: broker 1}\n",
 		}.newRunner(t)
 		elected := 0.0
-		for i := range runCountForRareEvents(10) {
+		for i := range 10 {
 			end := kafka.Offset(0)
 			o := s.runWithHook(i, func(w *world, e *sim.Event) {
 				if e.At < simTime(60*time.Second) {
@@ -101,7 +100,7 @@ func TestAckedLossBoundCoversElectionDuringPendingISRShrink(t *testing.T) {
 			"  - {at: 28.5 s, kind: partition, between: [[broker 1], [controller 101]]}\n",
 	}.newRunner(t)
 	beyondLagLimit := 0
-	for i := range runCountForTestMode(60) {
+	for i := range 60 {
 		elected := sim.Never
 		o := s.runWithHook(i, func(w *world, e *sim.Event) {
 			if elected == sim.Never && leaderBrokerID(w, 0) == 2 {
@@ -135,7 +134,7 @@ func TestLossBoundCoversLeaderWithDelayedMetadata(t *testing.T) {
 	}.newRunner(t)
 	const second, third = 1, 2 // the leader epochs in which brokers 2 and 3 lead
 	lateLosses := 0
-	for i := range effort.ByTestMode(10, 25, 100) {
+	for i := range 25 {
 		deposed := false
 		ledAfter := false
 		o := s.runWithHook(i, func(w *world, e *sim.Event) {

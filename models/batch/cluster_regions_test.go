@@ -133,11 +133,11 @@ func behindIdleCluster(spec *scenario.Spec) *scenario.Spec {
 func TestRandomScenariosRunInSecondCluster(t *testing.T) {
 	t.Parallel()
 	brokerNumber := regexp.MustCompile(`broker (\d+)`)
-	for seed := uint64(1); seed <= uint64(effort.SearchSize(1, 3, 400)); seed++ {
-		text, _ := generateRandomScenario(seed)
+	for _, seed := range effort.Seeds(t, effort.Counts{First: 1, Quick: 3}) {
+		text := generateRandomScenario(uint64(seed))
 		spec := behindIdleCluster(mustParse(t, text))
 		r := runWithinClusters(t, spec)
-		if r.metricValue("leaderless.time{topic=idle}")+r.metricValue("under_replicated.time{topic=idle}") > 0 {
+		if !(r.metricValue("leaderless.time{topic=idle}")+r.metricValue("under_replicated.time{topic=idle}") <= 0) {
 			t.Errorf("seed %d: a fault of the second cluster affects the first", seed)
 		}
 		rep, log, err := runnerOf(t, spec).runner.Record(t.Context(), 0)
@@ -250,7 +250,7 @@ consumers:
 		lost := r.metricValue("records.lost.acked")
 		assertBetween(t, "lost records", lost, 1197, 1203)
 		got := []float64{r.recordsWithWay("records.lost.acked", c.want), r.metricValue("records.truncated")}
-		if slices.Min(got) < lost {
+		if !(slices.Min(got) >= lost) {
 			t.Errorf("of %g lost records, %g have the way %s and %g are truncated", lost, got[0], c.want, got[1])
 		}
 	}

@@ -31,9 +31,6 @@ func kgoAutoCommitScenario(interval, crash string) testScenario {
 // 20 %, and later commits queue behind it. An attempt after the election may still fail, because it
 // uses a coordinator looked up before the backoff.
 func TestKgoAutoCommitRetriesWhileCoordinatorIsDown(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it takes dozens of runs to meet all cases")
-	}
 	s := kgoAutoCommitScenario("5000", "target: broker 1").newRunner(t)
 	coordinatorCrashes := 0
 	succeededFirstTry := 0
@@ -92,7 +89,7 @@ func TestKgoAutoCommitRetriesWhileCoordinatorIsDown(t *testing.T) {
 // broker crashes, so a partition's committed offset does not decrease while one consumer owns it.
 func TestAutoCommitsNeverMoveOffsetBackward(t *testing.T) {
 	s := kgoAutoCommitScenario("1000", "target: each, duration: 3 s").newRunner(t)
-	for i := range runCountForTestMode(10) {
+	for i := range 10 {
 		known := int64(-1)
 		s.runWithHook(i, func(w *world, _ *sim.Event) {
 			now := int64(w.cluster.consumers.groups[0].committedOffsets[0])
@@ -114,7 +111,7 @@ func TestJavaAutoCommitsAlignAfterRebalance(t *testing.T) {
 		consumersYAML: "  - {group: g, topics: [events], members: 3, protocol: eager, processing: {time: 0.1 ms}}\n",
 		faultsYAML:    "  - {at: 12 s, kind: consumer_stop, target: member 3 of g, duration: 8.7 s}\n",
 	}.newRunner(t)
-	for i := range runCountForTestMode(10) {
+	for i := range 10 {
 		for _, when := range []sim.Time{simTime(11 * time.Second), simTime(39 * time.Second)} {
 			var due []sim.Time
 			s.runWithHook(i, func(w *world, e *sim.Event) {

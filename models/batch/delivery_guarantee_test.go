@@ -79,7 +79,7 @@ func checkDeliveryGuarantee(t *testing.T, seed uint64, delivery string) (maxCopi
 	o := s.run(0)
 	copies, maxCopies := committedCopyCounts(&s.runner.world)
 	missing = int(o.metricValue("records.generated")) - len(copies)
-	if (delivery != "at_least_once" && (maxCopies > 1 || o.metricValue("records.duplicated.consumed") > 0)) ||
+	if (delivery != "at_least_once" && (maxCopies > 1 || !(o.metricValue("records.duplicated.consumed") <= 0))) ||
 		(delivery != "at_most_once" && missing > 0) {
 		t.Errorf("seed %d: %d records have no copy, one has %d, %v were processed twice\n%s",
 			seed, missing, maxCopies, o.metricValue("records.duplicated.consumed"), a.yaml())
@@ -152,8 +152,8 @@ func TestDeliveryGuaranteesHoldUnderRandomFaults(t *testing.T) {
 		t.Run(delivery, func(t *testing.T) {
 			duplicated := 0
 			lost := 0
-			for seed := range uint64(effort.SearchSize(2, 15, 2000)) {
-				maxCopies, missing := checkDeliveryGuarantee(t, seed, delivery)
+			for _, seed := range effort.Seeds(t, effort.Counts{Quick: 15}) {
+				maxCopies, missing := checkDeliveryGuarantee(t, uint64(seed), delivery)
 				if maxCopies > 1 {
 					duplicated++
 				}
@@ -161,7 +161,8 @@ func TestDeliveryGuaranteesHoldUnderRandomFaults(t *testing.T) {
 					lost++
 				}
 			}
-			if (delivery == "at_least_once" && duplicated == 0) || (delivery == "at_most_once" && lost == 0) {
+			if !effort.IsMeasuring() &&
+				((delivery == "at_least_once" && duplicated == 0) || (delivery == "at_most_once" && lost == 0)) {
 				t.Errorf("of %s no run doubled (%d) or lost (%d) anything", delivery, duplicated, lost)
 			}
 		})

@@ -18,19 +18,21 @@ import (
 // explanation's steps must be in time order, lie within the run and lead from the record to the
 // cause.
 func TestEveryLossDuplicateAndStallHasExplanation(t *testing.T) {
-	minSeeds := effort.ByTestMode(2, 20, 400)
-	maxSeeds := effort.ByTestMode(2, 400, 400)
 	counts := map[string]int{}
 	all := func() bool {
 		return !slices.ContainsFunc(explain.ExplainableMetrics, func(metric string) bool {
 			return countExplanations(counts, metric) == 0
 		})
 	}
-	for seed := uint64(1000); seed < uint64(1000+minSeeds) || (seed < uint64(1000+maxSeeds) && !all()); seed++ {
-		checkExplanationsForSeed(t, seed, counts)
+	const first, minSeeds = 1000, 20
+	for i, seed := range effort.Seeds(t, effort.Counts{First: first, Long: 400}) {
+		if i >= minSeeds && all() && !effort.IsMeasuring() {
+			break
+		}
+		checkExplanationsForSeed(t, uint64(seed), counts)
 	}
 	t.Logf("%v", counts)
-	if !testing.Short() && !all() {
+	if !effort.IsMeasuring() && !all() {
 		t.Error("a kind of loss came up in no scenario: more of them are needed")
 	}
 }
@@ -39,7 +41,7 @@ func TestEveryLossDuplicateAndStallHasExplanation(t *testing.T) {
 // tallies the explanations in counts, by metric and category of cause.
 func checkExplanationsForSeed(t *testing.T, seed uint64, counts map[string]int) {
 	t.Helper()
-	text, _ := generateRandomScenario(seed)
+	text := generateRandomScenario(seed)
 	model, err := New(mustParse(t, text))
 	if err != nil {
 		t.Fatal(err)
@@ -83,7 +85,7 @@ func explainRun(t *testing.T, log *eventlog.Log, rep result.Replication, metric 
 
 // TestExplanationRegressionSeeds reruns the seeds with which long random testing found bugs.
 func TestExplanationRegressionSeeds(t *testing.T) {
-	effort.SkipIfShort(t)
+	effort.Long(t)
 	for _, seed := range []uint64{
 		1053, // In this seed, the lost record is the copy in a retry topic.
 		1057, // In this seed, a group never processes a record.
@@ -100,7 +102,7 @@ func TestExplanationRegressionSeeds(t *testing.T) {
 // the source record.
 func TestExpiredForwardedCopyIsNotReportedAsLoss(t *testing.T) {
 	t.Parallel()
-	text, _ := generateRandomScenario(1210)
+	text := generateRandomScenario(1210)
 	_, rep, s := runWithAndWithoutRecorder(t, mustParse(t, text), 0)
 	if !slices.ContainsFunc(s.Records, func(r eventlog.Record) bool {
 		return r.Outcome == eventlog.LostExpired && s.Producers[r.Producer].IsForwarder

@@ -28,7 +28,7 @@ func TestFailoverTimeMatchesSessionTimeoutFormula(t *testing.T) {
 			"config: {acks: all}}\n",
 		faultsYAML: "  - {at: 2 s, kind: broker_crash, target: leader of events-0}\n",
 	}.newRunner(t)
-	n := runCountForTestMode(1200)
+	n := 1200
 	draws := rng.New(1, "test", "failover formula")
 	var simulated, formula []float64
 	for i := range n {
@@ -55,7 +55,7 @@ func TestFailoverTimeMatchesSessionTimeoutFormula(t *testing.T) {
 	slices.Sort(formula)
 	// Two samples of size n from the same distribution exceed this Kolmogorov-Smirnov distance once
 	// in 10,000 times (Smirnov 1948).
-	if d := stat.KolmogorovSmirnov(simulated, nil, formula, nil); d > 2.225*math.Sqrt(2/float64(n)) {
+	if d := stat.KolmogorovSmirnov(simulated, nil, formula, nil); !(d <= 2.225*math.Sqrt(2/float64(n))) {
 		t.Errorf("the failover times do not follow the formula: the distributions are up to %.3f apart", d)
 	}
 }

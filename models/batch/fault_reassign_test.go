@@ -101,7 +101,7 @@ func TestAddAndRemoveBrokersMoveReplicas(t *testing.T) {
 		}
 	}
 	if !usesBroker5 || w.net.processes[0].up || !o.metricObservation("reassign.time").Observed ||
-		o.metricValue("records.lost.acked") > 0 {
+		!(o.metricValue("records.lost.acked") <= 0) {
 		t.Errorf("broker 5 has a replica: %v; broker 1 runs: %v; %v",
 			usesBroker5, w.net.processes[0].up, o.result.Warnings)
 	}
@@ -135,7 +135,7 @@ func TestOperatorReplacesBrokerAndRestoresPreferredLeaders(t *testing.T) {
 // and checks that no replication invariant is violated.
 func TestInvariantsHoldDuringReassignmentsWithFaults(t *testing.T) {
 	t.Parallel()
-	for n := range effort.SearchSize(1, 10, 1500) {
+	for _, n := range effort.Seeds(t, effort.Counts{Quick: 10}) {
 		b := builder.New(uint64(n), "moves", "faults")
 		for range 3 {
 			b.Itemf("{at: %d ms, kind: %s%s}", 2000+b.IntN(25000),

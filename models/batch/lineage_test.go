@@ -276,8 +276,8 @@ func randomPipeline(seed uint64) testScenario {
 func TestPathsAgreeWithMetrics(t *testing.T) {
 	t.Parallel()
 	var lost, dropped, duplicated float64
-	for seed := range uint64(effort.ByTestMode(3, 30, 300)) {
-		s := randomPipeline(seed)
+	for _, seed := range effort.Seeds(t, effort.Counts{Quick: 30}) {
+		s := randomPipeline(uint64(seed))
 		r := runPipeline(t, s)
 		path := &r.counts[0]
 		created := 0.0
@@ -299,7 +299,7 @@ func TestPathsAgreeWithMetrics(t *testing.T) {
 			strings.Contains(s.producersYAML, "acks: 1") ||
 			r.metricValue("records.in_flight_at_end") > 0
 		if path.Lost() != lostByProducer || (endsInGroup && path.Duplicated != r.consumed("last")) ||
-			created-deduplicated < path.Duplicated || (!canLoseCopy && created-deduplicated != path.Duplicated) {
+			!(created-deduplicated >= path.Duplicated) || (!canLoseCopy && created-deduplicated != path.Duplicated) {
 			t.Errorf("seed %d: the path has %+v, the producer lost %g, and the last group has %g duplicates\n%s",
 				seed, *path, lostByProducer, r.consumed("last"), s.yaml())
 		}
@@ -310,7 +310,7 @@ func TestPathsAgreeWithMetrics(t *testing.T) {
 		dropped += deduplicated
 		duplicated += path.Duplicated
 	}
-	if !testing.Short() && !(lost > 0 && dropped > 0 && duplicated > 0) {
+	if !effort.IsMeasuring() && !(lost > 0 && dropped > 0 && duplicated > 0) {
 		t.Errorf("the pipelines lost %g, dropped %g and duplicated %g records, but all three must occur",
 			lost, dropped, duplicated)
 	}

@@ -117,7 +117,7 @@ func TestLeaderCrashLosesExactlyUnreplicatedRecords(t *testing.T) {
 		producersYAML: "  - {name: p, topic: events, instances: 4, rate: 3000/s, record_size: 200 B, client: java, " +
 			"config: {acks: 1, linger.ms: 0}}\n",
 		faultsYAML: "  - {at: 2 s, kind: broker_crash, target: broker 1}\n",
-	}, runCountForTestMode(50), 0, false)
+	}, 50, 0, false)
 	// Some records must be lost, or the comparison proves nothing. A record is unreplicated for
 	// part of a 0.3 ms replica fetch cycle, and at 3,000 records/s most cycles contain a record.
 	assertBetween(t, "share of crashes with a loss", fractionPositive(losses), 0.2, 1)
@@ -136,11 +136,11 @@ func TestMachineLossAlsoLosesNICQueue(t *testing.T) {
 			"config: {acks: 1, linger.ms: 0, request.timeout.ms: 3000}}\n",
 		faultsYAML: "  - {at: 2 s, kind: broker_crash, target: broker 1}\n",
 	}
-	n := runCountForTestMode(60)
+	n := 60
 	killed := runLeaderCrashes(t, a, n, 0, false)
 	a.faultsYAML = "  - {at: 2 s, kind: machine_loss, target: broker 1}\n"
 	vanished := runLeaderCrashes(t, a, n, 0, true)
-	if k, v := average(killed), average(vanished); v <= k {
+	if k, v := average(killed), average(vanished); !(v > k) {
 		t.Errorf("a lost machine costs %.2f records in the mean, a killed process %.2f; "+
 			"the NIC's queue should make it more", v, k)
 	}
@@ -156,7 +156,7 @@ func TestMostCrashesLoseNothingAtLowRate(t *testing.T) {
 		producersYAML: "  - {name: p, topic: events, rate: 500/s, record_size: 200 B, client: java, " +
 			"config: {acks: 1, linger.ms: 5}}\n",
 		faultsYAML: "  - {at: 2 s, kind: broker_crash, target: broker 1}\n",
-	}, runCountForTestMode(200), 0, false)
+	}, 200, 0, false)
 	assertBetween(t, "share of kills with a loss", fractionPositive(losses), 0, 0.2)
 }
 
@@ -176,9 +176,6 @@ func TestMostCrashesLoseNothingAtLowRate(t *testing.T) {
 // With constant latencies the cycle keeps the phase set by the first record, so the test spreads
 // the crashes evenly over one cycle.
 func TestCrashLossAtHighRateIsHalfAFetchCycle(t *testing.T) {
-	if testing.Short() {
-		t.Skip("TestLeaderCrashLosesExactlyUnreplicatedRecords shows the same of single records")
-	}
 	const (
 		rate = 20000.0
 		rtt  = time.Millisecond
@@ -204,7 +201,7 @@ func TestCrashLossAtHighRateIsHalfAFetchCycle(t *testing.T) {
 	if i := stats.MeanInterval(losses, 0.999); !i.Contains(want) || math.IsInf(i.Low, 0) {
 		t.Errorf("the mean loss is %.2f (99.9 %%: %.2f to %.2f), want %.2f = λ·C/2",
 			average(losses), i.Low, i.High, want)
-	} else if i.High-i.Low > want/2 {
+	} else if !(i.High-i.Low <= want/2) {
 		t.Errorf("the interval %.2f to %.2f is too wide to tell", i.Low, i.High)
 	}
 }

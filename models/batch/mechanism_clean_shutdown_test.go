@@ -87,7 +87,7 @@ func TestControlledShutdownLosesUnfetchedAcks1Records(t *testing.T) {
 		faultsYAML: "  - {at: 10 s, kind: broker_stop, target: broker 1}\n  - {at: 12 s, kind: broker_stop, " +
 			"target: broker 2}\n",
 	}.newRunner(t)
-	runs := runCountForRareEvents(40)
+	runs := 40
 	var lost []float64
 	runsWithLoss := 0.0
 	for i := range runs {

@@ -63,7 +63,7 @@ func TestProduceStallWhenLeaderIsCutOffFromClients(t *testing.T) {
 				c.length,
 			),
 		}.newRunner(t)
-		for i := range runCountForTestMode(3) {
+		for i := range 3 {
 			stall := s.run(i).metricValue("produce.stall")
 			assertBetween(t,
 				fmt.Sprintf("%s%s: stall of a cut of %v", c.client, c.config, time.Duration(c.length)*time.Second),
@@ -84,7 +84,7 @@ func TestPausedLeaderStallsJavaForOneRequestTimeout(t *testing.T) {
 		consumersYAML: "  - {group: g, topics: [events], members: 1, client: java, processing: {time: 0.1 ms}}\n",
 		faultsYAML:    "  - {at: 3 s, kind: broker_pause, target: leader of events-0, duration: 65 s}\n",
 	}.newRunner(t)
-	for i := range runCountForTestMode(20) {
+	for i := range 20 {
 		o := s.run(i)
 		assertBetween(t, "stall of writes", o.metricValue("produce.stall"), 30, 30.4)
 		assertBetween(t, "records read twice", o.metricValue("records.duplicated.consumed"), 0, 0)
@@ -109,7 +109,7 @@ func TestGroupSurvivesNetworkPartitionShorterThanSession(t *testing.T) {
 				", processing: {time: 0.1 ms}}\n",
 			faultsYAML: "  - {at: 3 s, kind: partition, between: [[broker 1], [clients]], duration: 35 s}\n",
 		}.newRunner(t)
-		for i := range runCountForTestMode(20) {
+		for i := range 20 {
 			read := kafka.Offset(0)
 			resumeDelay := time.Duration(0)
 			o := s.runWithHook(i, func(w *world, e *sim.Event) {
@@ -138,7 +138,7 @@ func TestResumedLeaderAppendsTwoRequestsFromClosedConnection(t *testing.T) {
 			"config: {acks: 1, linger.ms: 0}}\n",
 		faultsYAML: "  - {at: 3 s, kind: broker_pause, target: leader of events-0, duration: 35 s}\n",
 	}.newRunner(t)
-	for i := range runCountForTestMode(5) {
+	for i := range 5 {
 		assertBetween(t, "records written twice", s.run(i).metricValue("records.duplicated.produced"), 2, 2)
 	}
 }
@@ -160,7 +160,7 @@ func TestConsumerReconnectHonorsReconnectBackoff(t *testing.T) {
 				c.config + "}}\n",
 			faultsYAML: "  - {at: 3 s, kind: broker_crash, target: broker 1, duration: 2 s}\n",
 		}.newRunner(t)
-		for i := range runCountForTestMode(3) {
+		for i := range 3 {
 			lag := s.run(i).mustMaxOfDistribution("lag.time")
 			assertBetween(t, "longest lag with "+c.config, time.Duration(lag).Seconds(), c.low, c.high)
 		}

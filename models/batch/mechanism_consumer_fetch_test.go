@@ -51,7 +51,7 @@ func TestKgoRefreshesMetadataOnlyAfterFetchFailure(t *testing.T) {
 		faultsYAML: "  - {at: 5 s, kind: broker_crash, target: broker 1}\n",
 	}.newRunner(t)
 	clean := 0
-	all := runCountForRareEvents(20)
+	all := 20
 	for n := range all {
 		var requested []time.Duration
 		again := false
@@ -105,7 +105,7 @@ func leaderMoveScenario(duration, faults string) testScenario {
 // the validation to the old leader, which rejects it.
 func TestKgoMovedPartitionWaitsForFullFetchMaxWait(t *testing.T) {
 	s := leaderMoveScenario("10 s", "  - {at: 5 s, kind: broker_stop, target: broker 1}\n").newRunner(t)
-	for n := range runCountForTestMode(12) {
+	for n := range 12 {
 		rejections := 0
 		paused := false
 		o := s.runWithHook(n, func(w *world, _ *sim.Event) {
@@ -179,7 +179,7 @@ func TestKgoBacksOffAfterUsingClosedIdleConnection(t *testing.T) {
 				"kind: broker_stop, target: broker 2}\n",
 		}.newRunner(t)
 		var all []float64
-		for n := range runCountForTestMode(10) {
+		for n := range 10 {
 			all = append(all, s.run(n).metricValue("produce.stall"))
 		}
 		return all
@@ -187,7 +187,7 @@ func TestKgoBacksOffAfterUsingClosedIdleConnection(t *testing.T) {
 	for _, stall := range stalls("franz-go") {
 		assertBetween(t, "longest stall of franz-go in seconds", stall, 0.2, 0.6)
 	}
-	if java := average(stalls("java")); java > 0.2 {
+	if java := average(stalls("java")); !(java <= 0.2) {
 		t.Errorf("the longest stall of a Java producer is %.3f s in the mean", java)
 	}
 }

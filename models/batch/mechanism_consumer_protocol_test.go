@@ -4,7 +4,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -40,7 +39,7 @@ func TestConsumerProtocolPausesOnlyReassignedPartitions(t *testing.T) {
 		{"franz-go", "consumer_crash", "70 s", 39.9, 50.2, 1200},
 	} {
 		s := newConsumerProtocolRunner(t, c.client, "", c.duration, c.fault)
-		for i := range effort.ByTestMode(1, 4, 10) {
+		for i := range 4 {
 			paused := map[groupPartitionID]bool{}
 			o := s.runWithHook(i, func(w *world, e *sim.Event) {
 				for groupPartition, since := range w.cluster.consumers.groups[0].consumptionStoppedAt {
@@ -75,7 +74,7 @@ func TestConsumerProtocolSurvivesCoordinatorCrash(t *testing.T) {
 				"client: java, config: {acks: all}}\n",
 			consumersYAML: consumerGroupYAML("3", "consumer", client, ""),
 		}.newRunner(t)
-		for i := range runCountForTestMode(10) {
+		for i := range 10 {
 			dead := false
 			o := s.runWithHook(i, func(w *world, e *sim.Event) {
 				coordinator := w.cluster.consumers.groups[0].coordinator
@@ -105,7 +104,7 @@ func TestRollingMigrationToConsumerProtocol(t *testing.T) {
 			faultsYAML: "  - {at: 5 s, kind: rolling_restart, target: members of g, duration: 1 s, pause: 8 s, " +
 				"protocol: consumer}\n",
 		}.newRunner(t)
-		for i := range runCountForTestMode(10) {
+		for i := range 10 {
 			hadLeader := false
 			hasLeaderAtEnd := false
 			o := s.runWithHook(i, func(w *world, _ *sim.Event) {

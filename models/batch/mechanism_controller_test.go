@@ -108,7 +108,7 @@ func TestDedicatedControllerCrashDoesNotAffectProducers(t *testing.T) {
 			"config: {acks: all}}\n",
 		faultsYAML: "  - {at: 3 s, kind: controller_crash, target: active controller}\n",
 	}.newRunner(t)
-	for i := range runCountForTestMode(20) {
+	for i := range 20 {
 		o := s.run(i)
 		assertBetween(t, "stall", o.metricValue("produce.stall"), 0, 0.5)
 		for _, none := range []string{"fencings", "elections.clean", "isr.shrinks", "records.lost.acked"} {
@@ -133,7 +133,7 @@ func TestControllerFailoverDelaysFencing(t *testing.T) {
 		faultsYAML: "  - {at: 3 s, kind: controller_crash, target: active controller}\n" +
 			"  - {at: 3 s, kind: broker_crash, target: broker 1}\n",
 	}.newRunner(t)
-	for i := range runCountForTestMode(20) {
+	for i := range 20 {
 		failover, failed := s.run(i).maxOfDistribution("leader.failover")
 		if !failed {
 			t.Fatal("no leader was elected")
@@ -243,7 +243,7 @@ func TestRestartedControllerVotesOnlyAfterStartup(t *testing.T) {
 				"config: {acks: 1}}\n",
 			faultsYAML: c.faults,
 		}.newRunner(t)
-		for i := range runCountForTestMode(10) {
+		for i := range 10 {
 			active := sim.Time(0)
 			s.runWithHook(i, func(w *world, e *sim.Event) {
 				if active == 0 && e.At > simTime(12*time.Second) && w.cluster.controllersOf(0).activeController >= 0 {
@@ -271,7 +271,7 @@ func TestInitialActiveControllerIsRandom(t *testing.T) {
 				"config: {acks: 1}}\n",
 			faultsYAML: "  - {at: 1 s, kind: " + c.fault + "}\n",
 		}.newRunner(t)
-		n := runCountForTestMode(300)
+		n := 300
 		// Allow four standard errors of a fraction whose expected value is 1/3.
 		slack := 4 * math.Sqrt(2.0/9/float64(n))
 		first := map[int32]int{}

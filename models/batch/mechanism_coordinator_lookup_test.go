@@ -27,7 +27,7 @@ func twoDeadBrokersScenario(client string) testScenario {
 // partitions and rejoins. With two of three brokers dead, that happens in one lookup out of three.
 // The Java client keeps searching instead.
 func TestKgoLosesPartitionsWhenLookupHitsTwoDeadBrokers(t *testing.T) {
-	n := runCountForTestMode(30)
+	n := 30
 	for _, client := range []string{"franz-go", "java"} {
 		s := twoDeadBrokersScenario(client).newRunner(t)
 		coordinatorDeaths := 0
@@ -139,7 +139,7 @@ func TestKgoMetadataRequestToDeadBrokerAddsBackoff(t *testing.T) {
 		duration: "30 s", producersYAML: kgoProducerYAML,
 		faultsYAML: "  - {at: 5 s, kind: broker_crash, target: broker 1}\n",
 	}.newRunner(t)
-	n := runCountForTestMode(60)
+	n := 60
 	var lost [4]int
 	for i := range n {
 		stall := s.run(i).metricValue("produce.stall")

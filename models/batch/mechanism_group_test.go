@@ -4,7 +4,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -32,7 +31,7 @@ func TestEagerRebalanceIsShortBecauseHeartbeatsAreInPhase(t *testing.T) {
 			"session.timeout.ms: 6000, heartbeat.interval.ms: 2000, partition.assignment.strategy: range"),
 		faultsYAML: "  - {at: 3 s, kind: consumer_crash, target: member 1 of g, duration: 20 s}\n",
 	}.newRunner(t)
-	for i := range runCountForTestMode(10) {
+	for i := range 10 {
 		var apart, stop time.Duration
 		var first sim.Time
 		o := s.runWithHook(i, func(w *world, e *sim.Event) {
@@ -54,7 +53,7 @@ func TestEagerRebalanceIsShortBecauseHeartbeatsAreInPhase(t *testing.T) {
 				stop = max(stop, e.At.Sub(since))
 			}
 		})
-		if o.metricValue("rebalances") < 2 {
+		if !(o.metricValue("rebalances") >= 2) {
 			t.Errorf("%g rebalances", o.metricValue("rebalances"))
 		}
 		if first == 0 {
@@ -79,7 +78,7 @@ func TestOffsetCommitExtendsSession(t *testing.T) {
 		faultsYAML: "  - {at: 5 s, kind: consumer_crash, target: member 1 of g}\n",
 	}.newRunner(t)
 	commits := 0
-	n := effort.ByTestMode(5, 10, 10)
+	n := 10
 	for i := range n {
 		var last, expired sim.Time
 		byCommit := false
@@ -166,7 +165,7 @@ func TestNewCoordinatorCanReuseUnstoredGeneration(t *testing.T) {
 			"config: {session.timeout.ms: 6000, heartbeat.interval.ms: 2000}}\n",
 		faultsYAML: "  - {at: 1 s, kind: consumer_crash, target: member 2 of g}\n",
 	}.newRunner(t)
-	n := runCountForTestMode(10)
+	n := 10
 	twice := 0
 	for i := range n {
 		// the first coordinator to issue generation 2, and whether both members held it
@@ -259,7 +258,7 @@ func TestIsolatedCoordinatorBlocksCommitsWithoutRebalance(t *testing.T) {
 		consumersYAML: consumerGroupYAML("1", "cooperative", "franz-go", "auto.commit.interval.ms: 1000"),
 		faultsYAML:    isolateBroker1Fault,
 	}.newRunner(t)
-	n := runCountForTestMode(40)
+	n := 40
 	isolatedRuns := 0
 	for i := range n {
 		first := int32(-1)
@@ -301,7 +300,7 @@ func TestOffsetCommitTimesOutAfterFiveSeconds(t *testing.T) {
 		faultsYAML:    "  - {at: 3 s, kind: broker_crash, target: broker 3}\n",
 	}.newRunner(t)
 	held := 0
-	for i := range runCountForTestMode(12) {
+	for i := range 12 {
 		rejectedAt := sim.Time(0)
 		var coordinator nodeID
 		s.runWithHooks(i, func(w *world, e *sim.Event) {

@@ -17,9 +17,6 @@ import (
 // listed all new leaders. That consumer resumed 9.4 s after the crash. Others, which got a prompt
 // but outdated response from another broker, resumed after 18 s.
 func TestPendingCommitDelaysKgoMetadataResponse(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it takes dozens of runs to meet all cases")
-	}
 	s := testScenario{
 		topicsYAML: threePartitionTopic,
 		duration:   "25 s",

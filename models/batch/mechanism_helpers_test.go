@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/sim"
@@ -224,11 +223,3 @@ func average(values []float64) float64 {
 	}
 	return sum / float64(len(values))
 }
-
-// runCountForTestMode returns the number of simulation runs for a statistical test: n normally, and
-// a tenth of n with -short, which is enough to show the behavior.
-func runCountForTestMode(n int) int { return effort.ByTestMode(max(n/10, 1), n, n) }
-
-// runCountForRareEvents returns the number of simulation runs for a test of behavior that does not
-// occur in every run: n normally, and a quarter of n with -short.
-func runCountForRareEvents(n int) int { return effort.ByTestMode(max(n/4, 1), n, n) }

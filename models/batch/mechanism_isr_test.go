@@ -24,7 +24,7 @@ func TestFollowerCrashStallsHighWatermarkUntilFenced(t *testing.T) {
 			faultsYAML: "  - {at: 3 s, kind: broker_crash, target: broker 3}\n",
 		}.newRunner(t)
 		var stalls []float64
-		for i := range runCountForTestMode(25) {
+		for i := range 25 {
 			o := s.run(i)
 			if lost := o.metricValue("records.lost.acked"); lost != 0 {
 				t.Errorf("%g acknowledged records are lost", lost)
@@ -106,7 +106,7 @@ func TestProduceResponsesBelowMinISR(t *testing.T) {
 func checkProduceResponses(t *testing.T, a testScenario, wantTimeout bool) {
 	t.Helper()
 	s := a.newRunner(t)
-	for i := range runCountForTestMode(5) {
+	for i := range 5 {
 		count := map[producer.ProduceError]int{}
 		waited := 0
 		var shrunk sim.Time
@@ -171,7 +171,7 @@ func TestRestartedBrokerLeadsOnlyAfterOldSessionExpires(t *testing.T) {
 			"client: java, config: {acks: all}}\n",
 		faultsYAML: "  - {at: 3 s, kind: broker_crash, target: broker 1, duration: 10 ms}\n",
 	}.newRunner(t)
-	n := runCountForRareEvents(60)
+	n := 60
 	unfenced := 0
 	var follows []float64
 	for i := range n {

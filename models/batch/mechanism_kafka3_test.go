@@ -13,7 +13,7 @@ func TestKafka3RejoinsSoonerAfterControlledShutdown(t *testing.T) {
 		}.newRunner(t).run(0)
 		return o.metricValue("under_replicated.time")
 	}
-	if kafka3, kafka4 := underReplicated("3.9"), underReplicated("4.0"); kafka3 >= 9 || kafka4 < 9 {
+	if kafka3, kafka4 := underReplicated("3.9"), underReplicated("4.0"); !(kafka3 < 9) || !(kafka4 >= 9) {
 		t.Errorf("the partition is under-replicated for %g s in 3.9 and %g s in 4.0, want less and more than 9 s",
 			kafka3, kafka4)
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -23,7 +24,7 @@ func TestElectingLaggingISRReplicaLosesAcks1Records(t *testing.T) {
 		faultsYAML: "  - {at: 4900 ms, kind: broker_crash, target: broker 1}\n" +
 			"  - {at: 2 s, kind: broker_pause, target: broker 2, duration: 3 s}\n",
 	}
-	for _, lost := range runLeaderCrashes(t, a, 10, 0, false) {
+	for _, lost := range nonempty.List(t, runLeaderCrashes(t, a, 10, 0, false)) {
 		assertBetween(t, "acknowledged records lost", lost, 0.99*rate*lag, 1.01*rate*lag)
 	}
 }
@@ -51,7 +52,7 @@ func measureShutdownTime(s *testRunner, n int, fault time.Duration) (runResult, 
 // another 50 ms.
 func TestControlledShutdownLosesMoreThanAKill(t *testing.T) {
 	const rate = 2000.0
-	n := runCountForTestMode(60)
+	n := 60
 	a := testScenario{
 		duration: "8 s",
 		producersYAML: "  - {name: p, topic: events, instances: 2, rate: {shape: steps, steps: [{at: 0 s, " +
@@ -74,7 +75,7 @@ func TestControlledShutdownLosesMoreThanAKill(t *testing.T) {
 			prompt++
 		}
 	}
-	if average(shutdownLosses) <= average(crashLosses) {
+	if !(average(shutdownLosses) > average(crashLosses)) {
 		t.Errorf("a controlled shutdown loses %.1f records in the mean, a kill %.1f",
 			average(shutdownLosses), average(crashLosses))
 	}
@@ -95,7 +96,7 @@ func TestFollowerBacksOffOneSecondInHalfOfElections(t *testing.T) {
 			"config: {acks: all}}\n",
 		faultsYAML: "  - {at: 2 s, kind: broker_crash, target: broker 1}\n",
 	}.newRunner(t)
-	n := runCountForTestMode(120)
+	n := 120
 	slept := 0.0
 	for i := range n {
 		var ledAt, appended, committed sim.Time
@@ -142,9 +143,6 @@ func TestFollowerBacksOffOneSecondInHalfOfElections(t *testing.T) {
 // backed off resumes at once. The new leader is in another rack, 20 ms away, so its log is shorter
 // than the follower's.
 func TestFollowerBacksOffAgainAfterTruncation(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it takes dozens of runs to meet one")
-	}
 	s := testScenario{
 		duration: "12 s",
 		clusterYAML: `kafka: "4.3", brokers: [{rack: near}, {rack: far}, {rack: near}], controllers: 1,
@@ -206,7 +204,7 @@ func TestPausedLeaderLosesAcks1RecordsSentDuringPause(t *testing.T) {
 			"config: {acks: 1}}\n",
 		faultsYAML: pauseLeaderFault,
 	}.newRunner(t)
-	for i := range runCountForTestMode(15) {
+	for i := range 15 {
 		o := s.run(i)
 		assertBetween(t, "seconds of acknowledged records lost", o.metricValue("records.lost.acked")/rate, paused-0.05,
 			paused+0.7)
@@ -257,7 +255,7 @@ func TestAdaptivePartitionerAvoidsPausedLeader(t *testing.T) {
 			faultsYAML: pauseLeaderFault,
 		}.newRunner(t)
 		var lost []float64
-		for i := range runCountForTestMode(10) {
+		for i := range 10 {
 			lost = append(lost, s.run(i).metricValue("records.lost.acked")/third)
 		}
 		assertBetween(t, c.client+" with keys "+c.keys+": lost, of a third of the load", average(lost), c.low, c.high)
@@ -275,7 +273,7 @@ func TestPausedLeaderStallsAcksAllWithoutLoss(t *testing.T) {
 			"config: {acks: all}}\n",
 		faultsYAML: pauseLeaderFault,
 	}.newRunner(t)
-	for i := range runCountForTestMode(15) {
+	for i := range 15 {
 		o := s.run(i)
 		if lost := o.metricValue("records.lost.acked"); lost != 0 {
 			t.Errorf("%g records acknowledged with acks=all are lost", lost)
@@ -294,7 +292,7 @@ func TestRestartedExLeaderTruncates(t *testing.T) {
 		faultsYAML: "  - {at: 2 s, kind: broker_crash, target: broker 1, duration: 13 s}\n",
 	}.newRunner(t)
 	truncatedRuns := 0
-	for i := range runCountForTestMode(5) {
+	for i := range 5 {
 		var atCrash, elected kafka.Offset
 		o := s.runWithHook(i, func(w *world, e *sim.Event) {
 			switch {
@@ -318,7 +316,7 @@ func TestRestartedExLeaderTruncates(t *testing.T) {
 		if elected < atCrash {
 			truncatedRuns++
 		}
-		if lost := o.metricValue("records.lost.acked"); lost > float64(atCrash-elected) {
+		if lost := o.metricValue("records.lost.acked"); !(lost <= float64(atCrash-elected)) {
 			t.Errorf("%g acknowledged records are lost, but only %d were on the old leader alone",
 				lost, atCrash-elected)
 		}
@@ -339,7 +337,7 @@ func TestShortLeaderPauseCausesOnlyLatencySpike(t *testing.T) {
 				"config: {acks: " + acks + "}}\n",
 			faultsYAML: "  - {at: 3 s, kind: broker_pause, target: broker 1, duration: 5 s}\n",
 		}.newRunner(t)
-		for i := range runCountForTestMode(10) {
+		for i := range 10 {
 			o := s.run(i)
 			assertBetween(t, "stall", o.metricValue("produce.stall"), 4.95, 5.3)
 			for _, none := range []string{

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
+	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -113,7 +113,7 @@ func TestEveryMachineLossDiscardsDirtyPages(t *testing.T) {
 		faultsYAML: "  - {at: 40 s, kind: machine_loss, target: broker 1, duration: 2 s}\n" +
 			"  - {at: 90 s, kind: machine_loss, target: broker 1, duration: 2 s}\n",
 	}.newRunner(t)
-	for i, lost := range recordsLostPerFault(s, 0, 1) {
+	for i, lost := range nonempty.List(t, recordsLostPerFault(s, 0, 1)) {
 		// Expect 100 records/s for 30 to 35 s, ± four standard deviations.
 		assertBetween(t, []string{"first", "second"}[i]+" loss", lost, 2780, 3740)
 	}
@@ -296,7 +296,6 @@ func TestLeaderFlushesBeforeAcknowledging(t *testing.T) {
 // Compared with a broker without GC, mean latency therefore rises by half a pause times the share
 // of time paused. 60 s at 500 records/s have about 200 pauses, which gives a standard error of 4 %.
 func TestGCPausesAddToProduceLatency(t *testing.T) {
-	effort.SkipIfShort(t)
 	const pause = 40 * time.Millisecond
 	measure := func(gcSettings string) (mean, maxLatency time.Duration, pausedFor time.Duration) {
 		s := testScenario{
@@ -326,7 +325,7 @@ func TestGCPausesAddToProduceLatency(t *testing.T) {
 		", gc_every: 10 ms, gc_every_p99: 10 ms, gc_pause: 40 ms, gc_pause_p99: 40 ms",
 	)
 	want := pausedFor.Seconds() / 59 * pause.Seconds() / 2
-	if want < 1e-3 {
+	if !(want >= 1e-3) {
 		t.Fatalf("the broker stood for %v of 59 s, too little to see", pausedFor)
 	}
 	assertBetween(t, "more seconds of latency for it", (with - mean).Seconds(), 0.85*want, 1.15*want)

@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -36,7 +35,7 @@ func TestIsolatedLeaderLosesWritesUntilItSeesNewMetadata(t *testing.T) {
 		faultsYAML: isolateBroker1Fault,
 	}.newRunner(t)
 	var delays []float64
-	for i := range runCountForTestMode(60) {
+	for i := range 60 {
 		stepDownDelay := time.Duration(0)
 		o := s.runWithHook(i, func(w *world, e *sim.Event) {
 			if stepDownDelay == 0 && e.At > simTime(healed) && replicaAt(w, 0, 1).role == roleFollower {
@@ -69,7 +68,7 @@ func TestReplicaFetcherRecoversByTCPRetransmission(t *testing.T) {
 			"config: {acks: 1}}\n",
 		faultsYAML: isolateBroker1Fault,
 	}.newRunner(t)
-	for i := range runCountForTestMode(10) {
+	for i := range 10 {
 		recoveryDelay := time.Duration(0)
 		end := kafka.Offset(0)
 		s.runWithHook(i, func(w *world, e *sim.Event) {
@@ -91,7 +90,6 @@ func TestReplicaFetcherRecoversByTCPRetransmission(t *testing.T) {
 // recovers at most 5 s plus a 1 s backoff after the heal, and much sooner on average. Real brokers
 // took 2 s after 48 s partitions, and logged "socket connection setup timeout ... 10156 ms".
 func TestReplicaFetcherReconnectsAfterLongNetworkPartition(t *testing.T) {
-	effort.SkipIfShort(t)
 	const cutAt, length = 3 * time.Second, 48 * time.Second
 	s := testScenario{
 		duration: "70 s",
@@ -100,7 +98,7 @@ func TestReplicaFetcherReconnectsAfterLongNetworkPartition(t *testing.T) {
 		faultsYAML: "  - {at: 3 s, kind: partition, between: [[broker 1], [broker 2]], duration: 48 s}\n",
 	}.newRunner(t)
 	var all []float64
-	for i := range runCountForRareEvents(40) {
+	for i := range 40 {
 		recoveryDelay := time.Duration(0)
 		end := kafka.Offset(0)
 		s.runWithHook(i, func(w *world, e *sim.Event) {
@@ -128,7 +126,7 @@ func TestIsolatedBrokerIsUnfencedAtNextHeartbeat(t *testing.T) {
 		duration: "26 s", faultsYAML: strings.Replace(isolateBroker1Fault, "20 s", "15 s", 1),
 	}.newRunner(t)
 	late := 0
-	for i := range runCountForTestMode(20) {
+	for i := range 20 {
 		delay := secondsUntil(s, i, healed, isBroker1Unfenced)
 		assertBetween(t, "seconds after the heal until the broker is unfenced", delay, 0.01, 3.1)
 		if delay > 1 {
@@ -170,7 +168,7 @@ func TestLostMachineRetransmitsNoHeartbeat(t *testing.T) {
 		faultsYAML: strings.Replace(isolateBroker1Fault, "20 s", "13 s", 1) +
 			"  - {at: 12 s, kind: machine_loss, target: broker 1}\n",
 	}.newRunner(t)
-	if delay := secondsUntil(s, 0, 16*time.Second, isBroker1Unfenced); delay > 0 {
+	if delay := secondsUntil(s, 0, 16*time.Second, isBroker1Unfenced); !(delay <= 0) {
 		t.Errorf("the dead broker was unfenced %g s after the heal", delay)
 	}
 }
@@ -213,7 +211,7 @@ func TestRejoiningBrokerCausesSecondProduceStall(t *testing.T) {
 				"client: java, config: {acks: all}}\n",
 			faultsYAML: c.fault,
 		}.newRunner(t)
-		for i := range runCountForTestMode(10) {
+		for i := range 10 {
 			var hw kafka.Offset
 			var moved sim.Time
 			longest := time.Duration(0)

@@ -20,7 +20,7 @@ func TestLargeBatchesAreSplit(t *testing.T) {
 	o := s.runWithHook(0, func(*world, *sim.Event) {})
 	got := o.metricValue("records.delivered")
 	all := o.metricValue("records.generated")
-	if got != all || all < 9000 {
+	if got != all || !(all >= 9000) {
 		t.Errorf("%v of %v records were delivered", got, all)
 	}
 	split := 0

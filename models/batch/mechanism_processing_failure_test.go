@@ -35,7 +35,7 @@ func TestFailingRecordBlocksItsPartition(t *testing.T) {
 		{", retries: {after: [1 s, 3 s], then: block}", 7 * time.Second, 0},
 	} {
 		s := newFailingConsumerRunner(t, "failures: {share: 0.2 %, lasts: 5 s}"+c.retries)
-		for i := range runCountForTestMode(6) {
+		for i := range 6 {
 			o := s.run(i)
 			n := o.metricValue("records.retried")
 			if n == 0 {

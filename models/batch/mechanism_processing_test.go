@@ -6,8 +6,6 @@ import (
 	"slices"
 	"testing"
 	"time"
-
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 )
 
 // recordCompletionTimes runs the scenario once and returns the times at which records were
@@ -42,7 +40,7 @@ func TestProcessingRateTracksDownstreamSlowdowns(t *testing.T) {
 		{"java", "exponential", 3, 1},
 		{"franz-go", "fixed", 3, 0},
 		{"franz-go", "lognormal, p99: 20 ms", 1, 0.8},
-	}[:effort.ByTestMode(2, 4, 4)] {
+	} {
 		t.Run(fmt.Sprintf("%s, %s, %d", c.client, c.distribution, c.threads), func(t *testing.T) {
 			at := testScenario{
 				duration: "40 s",

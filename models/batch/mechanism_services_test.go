@@ -25,7 +25,7 @@ func TestServiceCrashLosesBufferedRecords(t *testing.T) {
 		}.newRunner(t).run(0)
 		answered := o.metricValue("requests.answered")
 		acked := o.metricValue("records.acked")
-		if acked < 1000 || (answered <= acked) != keeps {
+		if !(acked >= 1000) || (answered <= acked) != keeps {
 			t.Errorf("%s: %.0f requests are answered, and %.0f records acknowledged", answers, answered, acked)
 		}
 	}
@@ -43,7 +43,7 @@ func TestConsumerProcessingWaitsForServiceCalls(t *testing.T) {
 				"services: {api: {threads: 9, time: 0 s, publishes: events}, store: {threads: 9, time: 50 ms}}\n" +
 				"requests: [{name: phones, to: api, rate: 15/s, arrivals: even}]\n", duration: "20 s",
 		}.newRunner(t).run(0)
-		if lost := o.metricValue("records.in_flight_at_end"); lost > 0 {
+		if lost := o.metricValue("records.in_flight_at_end"); !(lost <= 0) {
 			t.Errorf("%.0f records are not processed", lost)
 		}
 		return o.metricObservation("view.age").Distribution

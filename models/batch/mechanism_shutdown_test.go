@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -44,9 +43,9 @@ func TestConsumerShutdownTriggersImmediateRebalance(t *testing.T) {
 		{"cooperative", "franz-go", "after_each_poll", 0},
 		{"cooperative", "franz-go", "after_processing", 0},
 		{"cooperative", "franz-go", "before_processing", 0},
-	}[:effort.ByTestMode(3, 6, 6)] {
+	} {
 		s := newConsumerShutdownRunner(t, c.protocol, c.client, "session.timeout.ms: 45000", c.commit, "")
-		for i := range runCountForTestMode(3) {
+		for i := range 3 {
 			var rebalanceStartAt, left sim.Time
 			o := s.runWithHook(i, func(w *world, e *sim.Event) {
 				if rebalanceStartAt == 0 && e.At > simTime(5*time.Second) &&
@@ -108,7 +107,7 @@ func TestStoppingConsumerFinishesCurrentPoll(t *testing.T) {
   - {at: 8 s, kind: consumer_stop, target: member 1 of g, duration: 100 ms}
 `,
 	}.newRunner(t)
-	for i := range runCountForTestMode(5) {
+	for i := range 5 {
 		ended := sim.Time(0)
 		began := sim.Time(0)
 		o := s.runWithHook(i, func(w *world, e *sim.Event) {
@@ -167,7 +166,7 @@ func TestGroupMetadataRecordReplicatesImmediately(t *testing.T) {
 		consumersYAML: consumerGroupYAML("2", "eager", "franz-go", ""),
 		faultsYAML:    "  - {at: 1 s, kind: consumer_stop, target: member 1 of g}\n",
 	}.newRunner(t)
-	for i := range runCountForTestMode(5) {
+	for i := range 5 {
 		var complete, stable sim.Time
 		s.runWithHook(i, func(w *world, e *sim.Event) {
 			//nolint:exhaustive // other group states occur earlier in the rebalance
@@ -289,7 +288,6 @@ func TestRestartedConsumerJoinsAfterStartupTime(t *testing.T) {
 // restarts and rejoins before the next one closes. A stop that targets all consumers takes them
 // down together.
 func TestRollingRestartStopsOneConsumerAtATime(t *testing.T) {
-	effort.SkipIfShort(t)
 	for _, c := range []struct {
 		faults        string
 		maxDown       int // expected maximum number of consumers that are down at the same time

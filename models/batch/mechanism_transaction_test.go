@@ -110,7 +110,7 @@ func TestTransactionsStallWhileStateLogIsUnavailable(t *testing.T) {
 		}.newRunner(t).run(0)
 		latency := o.mustMaxOfDistribution("produce.latency")
 		assertBetween(t, x.name+": the longest wait of a record, in s,", float64(latency)/1e9, x.low, x.high)
-		if lost := o.metricValue("records.lost.expired"); lost > 0 {
+		if lost := o.metricValue("records.lost.expired"); !(lost <= 0) {
 			t.Errorf("%s: %v records are lost", x.name, lost)
 		}
 	}

@@ -3,7 +3,6 @@ package batch
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"math"
 	"reflect"
 	"runtime"
@@ -275,16 +274,11 @@ func TestTieredStorageMovesTheSameBytesOfMergedBatches(t *testing.T) {
 // the counts stay close.
 func TestMergingInRandomScenarios(t *testing.T) {
 	const countsAgree = "the counts agree"
-	s := survey.New(t, survey.Range(1, effort.ByTestMode(3, 6, 40)), survey.Gaps{
-		{Seed: 11, Property: countsAgree}: "acked, duplicated.consumed",
-		{Seed: 12, Property: countsAgree}: "delivered, in_flight_at_end, lost.retention, lost.skipped",
-		{Seed: 13, Property: countsAgree}: "delivered, in_flight_at_end",
-		{Seed: 40, Property: countsAgree}: "out_of_order",
-	})
+	s := survey.New(t, effort.Counts{First: 1, Quick: 3, Long: 7})
 	same := 0
 	for _, seed := range s.Seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			text, _ := generateRandomScenario(uint64(seed))
+			text := generateRandomScenario(uint64(seed))
 			if seed%3 == 0 {
 				text = randomTieredScenario(uint64(seed))
 			}
@@ -298,27 +292,31 @@ func TestMergingInRandomScenarios(t *testing.T) {
 				same++
 				assertSameCounts(t, want, got)
 			}
-			s.Check(t, seed, countsAgree, strings.Join(differingTotals(want, got), ", "))
+			s.Check(t, seed, countsAgree, largestDifference(want, got))
 		})
 	}
-	if same == 0 && !s.IsMeasurement {
+	if same == 0 && !effort.IsMeasuring() {
 		t.Error("merging changed the events of every run")
 	}
 }
 
-// differingTotals returns the counts of records, without labels, that differ by more than 0.1 % of all records. That is
-// less than a second of a random scenario's traffic.
-func differingTotals(plain, merged result.Replication) (names []string) {
+// largestDifference returns how far any count of records differs, in percent of all records and rounded up. It does not
+// name the count, which is a matter of chance once the events differ. It returns "" up to 0.1 %, which is less than a
+// second of a random scenario's traffic.
+func largestDifference(plain, merged result.Replication) string {
 	want := recordCounts(plain)
 	got := recordCounts(merged)
-	tolerance := 0.001 * want["records.generated"]
-	for _, name := range slices.Sorted(maps.Keys(want)) {
-		outcome, isCount := strings.CutPrefix(name, "records.")
-		if isCount && !strings.Contains(name, "{") && !(math.Abs(got[name]-want[name]) <= tolerance) {
-			names = append(names, outcome)
+	largest := 0.0
+	for name := range want {
+		if strings.HasPrefix(name, "records.") && !strings.Contains(name, "{") {
+			largest = max(largest, math.Abs(got[name]-want[name]))
 		}
 	}
-	return names
+
+	if largest <= 0.001*want["records.generated"] {
+		return ""
+	}
+	return fmt.Sprintf("%.0f %%", math.Ceil(100*largest/want["records.generated"]))
 }
 
 func TestEventLogOfMergingRunHasTheOriginalRecords(t *testing.T) {
@@ -381,7 +379,6 @@ func firstOffsetOf(log *eventlog.Log, batch int32) int64 {
 
 // The heap includes the recorder of a scene. The test is not parallel because it measures the shared heap.
 func TestLiveHeapDoesNotGrowWithTheRun(t *testing.T) {
-	effort.SkipIfShort(t)
 	heapAfter := func(duration string) float64 {
 		s := testScenario{
 			clusterYAML: `brokers: 4, controllers: 1, hardware: container, config: {log.retention.check.interval.ms: 5000}`,

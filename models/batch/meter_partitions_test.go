@@ -4,7 +4,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -28,7 +27,6 @@ func mixedBrokerFaultsScenario() testScenario {
 // TestPartitionImpactsSumToRunTotals checks that the per-partition measurements add up to the run's
 // metrics, and that measuring does not change the run.
 func TestPartitionImpactsSumToRunTotals(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	s := mixedBrokerFaultsScenario().newRunner(t)
 	plain := s.run(0)
@@ -103,7 +101,7 @@ func TestUnreplicatedRecordsPredictCrashLoss(t *testing.T) {
 	baseline := a.newRunner(t)
 	a.faultsYAML = "  - {at: 2 s, kind: broker_crash, target: broker 1}\n"
 	faulty := a.newRunner(t)
-	n := runCountForTestMode(30)
+	n := 30
 	runsWithLoss := 0
 	for i := range n {
 		_, inFlight, err := baseline.runner.MeasureInFlight(t.Context(), i)

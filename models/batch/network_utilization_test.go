@@ -38,7 +38,7 @@ faults: [{at: 1 s, kind: consumer_pause, target: member 1 of readers, duration: 
 	}
 	short, long := run("10 s"), run("1 min")
 	for _, name := range []string{"broker.utilization", "broker.utilization.peak", "broker.utilization{resource=cpu}"} {
-		if a, b := short.metricValue(name), long.metricValue(name); a != b || a <= 0 {
+		if a, b := short.metricValue(name), long.metricValue(name); a != b || !(a > 0) {
 			t.Errorf("%s = %g, and %g when readers come a minute after the load", name, a, b)
 		}
 	}

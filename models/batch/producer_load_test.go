@@ -84,10 +84,10 @@ func loadFigures(r *testRunner, runs int) map[string][]float64 {
 // The tolerance is 4.5 standard errors of the difference of two means, because there are about a hundred comparisons.
 // Even spacing within a range also moves a quantile of latency by up to half the gap between two of its records.
 func TestRangesAgreeWithSingleRecords(t *testing.T) {
+	effort.Long(t)
 	t.Parallel()
-	effort.SkipIfShort(t)
 	const longestGap = time.Millisecond // 6,000 records/s of an instance over 6 partitions
-	runs := effort.ByTestMode(10, 10, 300)
+	runs := 10
 	for name, s := range busyScenarios() { // order: the subtests are independent
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

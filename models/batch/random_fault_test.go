@@ -30,9 +30,6 @@ faults:
 // account for every record (result.CheckRecordConservation). It also checks that runs with
 // different seeds differ from each other and are reproducible.
 func TestInvariantsHoldUnderFrequentRandomFaults(t *testing.T) {
-	if testing.Short() {
-		t.Skip("hours of simulated time")
-	}
 	t.Parallel()
 	model, err := New(mustParse(t, frequentFaultsScenario))
 	if err != nil {

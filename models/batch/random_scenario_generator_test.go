@@ -34,8 +34,8 @@ type scenarioGenerator struct {
 	processingFailureGenerator *scenarioGenerator // draws the settings for records whose processing fails
 }
 
-// generateRandomScenario returns the random scenario for a seed, as YAML, and its duration.
-func generateRandomScenario(seed uint64) (text string, duration time.Duration) {
+// generateRandomScenario returns the random scenario for a seed, as YAML.
+func generateRandomScenario(seed uint64) (text string) {
 	s := &scenarioGenerator{Builder: builder.New(seed, "swarm", "scenario")}
 	// Short scenarios are more frequent, because most bugs need only a few faults to appear.
 	s.scenarioDuration = time.Duration(60+s.IntN(240)) * time.Second
@@ -81,7 +81,7 @@ func generateRandomScenario(seed uint64) (text string, duration time.Duration) {
 	if s.forwardingGenerator != nil {
 		text = strings.Replace(text, "producers:\n", "producers:\n"+s.forwardingGenerator.YAML(), 1)
 	}
-	return text, s.scenarioDuration
+	return text
 }
 
 // newFeatureGenerator returns the generator of an optional feature with probability p, and otherwise nil.

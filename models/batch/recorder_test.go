@@ -43,15 +43,15 @@ func runWithAndWithoutRecorder(
 func TestRecordingDoesNotChangeResults(t *testing.T) {
 	var specs []*scenario.Spec
 	names := []string{"unclean-election-elr-off", "leader-crash-acks-1", "leader-pause-15s", "consumer-crash-eager"}
-	for _, name := range names[:effort.ByTestMode(1, 3, len(names))] {
+	for _, name := range effort.Cases(1, names) {
 		e, found := scenarios.ByName(name)
 		if !found {
 			t.Fatalf("no scenario %s", name)
 		}
 		specs = append(specs, mustParse(t, string(e.Source)))
 	}
-	for seed := uint64(1); seed <= effort.ByTestMode[uint64](0, 3, 100); seed++ {
-		text, _ := generateRandomScenario(seed)
+	for _, seed := range effort.Seeds(t, effort.Counts{First: 1, Quick: 1, Long: 4}) {
+		text := generateRandomScenario(uint64(seed))
 		specs = append(specs, mustParse(t, text))
 	}
 	for _, spec := range specs {

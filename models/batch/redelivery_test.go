@@ -22,7 +22,7 @@ func TestCrashSkipsRecordsOnlyIfCommittedBeforeProcessing(t *testing.T) {
 		}.newRunner(t)
 		skipped := 0.0
 		duplicated := 0.0
-		for i := range runCountForTestMode(10) {
+		for i := range 10 {
 			o := s.run(i)
 			skipped += o.metricValue("records.lost.skipped")
 			duplicated += o.metricValue("records.duplicated.consumed")

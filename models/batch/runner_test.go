@@ -4,7 +4,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
@@ -13,7 +12,6 @@ import (
 // result as a new one. Earlier results must also stay unchanged when the Runner is reused for a
 // larger or smaller scenario.
 func TestReusedRunnerMatchesFreshRunner(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	small := mixedBrokerFaultsScenario()
 	small.topicsYAML = "  - {name: events, partitions: 2, replication_factor: 2}\n"

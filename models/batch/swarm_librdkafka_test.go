@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -23,7 +24,7 @@ func randomLibrdkafkaScenario(seed uint64) string {
 		"threads: 4, batch: 50")
 	entry := regexp.MustCompile(`(?m)^  - .*\n(    .*\n)*`)
 	for ; ; seed += 1 << 32 {
-		text, _ := generateRandomScenario(seed)
+		text := generateRandomScenario(seed)
 		text = entry.ReplaceAllStringFunc(text, func(client string) string {
 			if strings.Contains(client, "client: java") {
 				return rename.Replace(client)
@@ -39,8 +40,5 @@ func randomLibrdkafkaScenario(seed uint64) string {
 
 // TestLibrdkafkaSwarm applies the checks of TestSwarm, including the guaranteed bounds.
 func TestLibrdkafkaSwarm(t *testing.T) {
-	first := flagValue[uint64]("swarm.first")
-	for _, f := range runScenariosForSeeds(first, first+uint64(4*simulatedHoursToTest()), randomLibrdkafkaScenario) {
-		t.Errorf("seed %d: %v\nthe scenario:\n%s", f.seed, f.err, randomLibrdkafkaScenario(f.seed))
-	}
+	runSwarm(t, effort.Counts{First: 1, Quick: 4, Long: 8}, randomLibrdkafkaScenario)
 }

@@ -3,15 +3,10 @@ package batch
 import (
 	"context"
 	"errors"
-	"flag"
 	"fmt"
-	"runtime"
 	"runtime/debug"
-	"slices"
 	"strings"
-	"sync"
 	"testing"
-	"time"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/lossbound"
@@ -20,77 +15,20 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// TestMain adds the flags of TestSwarm, which runs randomly generated scenarios:
-//
-//	go test ./models/batch -run TestSwarm -swarm.hours=1000 -timeout 0
-//	go test ./models/batch -run TestSwarm -swarm.seed=N -v
-func TestMain(m *testing.M) {
-	flag.Float64("swarm.hours", 0, "simulated hours of the swarm, instead of as many as usual")
-	flag.Uint64("swarm.first", 1, "the first seed of TestSwarm")
-	flag.Int("swarm.failures", 10, "TestSwarm begins no more scenarios after so many failures")
-	flag.Uint64("swarm.seed", 0, "run the scenario of this one seed and show it")
-	m.Run()
-}
-
-func flagValue[T any](name string) T {
-	return flag.Lookup(name).Value.(flag.Getter).Get().(T)
-}
-
-// simulatedHoursToTest returns how many hours of random scenarios the tests simulate. Three hours
-// are enough to catch the deliberate bugs in internal/testsupport/mutation that these tests are meant to find.
-func simulatedHoursToTest() float64 {
-	if hours := flagValue[float64]("swarm.hours"); hours > 0 {
-		return hours
-	}
-	return effort.ByTestMode(0.25, 3, float64(effort.SearchSize(0, 0, 200)))
-}
-
 // TestSwarm runs random scenarios with random faults, each for a few simulated minutes. Every run
 // must satisfy all invariants, account for every record and stay within the scenario's worst-case
-// bounds (lossbound.ForScenario). One run in sixteen is repeated to check determinism.
+// bounds (lossbound.ForScenario). Its fixed seeds must catch the bugs of internal/testsupport/mutation.
+// To repeat one seed:
+//
+//	make measure RUN='TestSwarm\b' FROM=17 COUNT=1
 func TestSwarm(t *testing.T) {
-	if seed := flagValue[uint64]("swarm.seed"); seed != 0 {
-		text, _ := generateRandomScenario(seed)
-		t.Logf("the scenario:\n%s", text)
-		if err := runAndCheckScenario(text, true); err != nil {
-			t.Fatalf("seed %d: %v", seed, err)
-		}
-		return
-	}
-	first := flagValue[uint64]("swarm.first")
-	want := time.Duration(simulatedHoursToTest() * float64(time.Hour))
-	last := first
-	simulated := time.Duration(0)
-	for ; simulated < want; last++ {
-		_, duration := generateRandomScenario(last)
-		simulated += duration
-	}
-	failures := runScenariosForSeeds(first, last, func(seed uint64) string {
-		text, _ := generateRandomScenario(seed)
-		return text
-	})
-	t.Logf("%d scenarios (seeds %d to %d), %.1f simulated hours of load, %d failures",
-		last-first, first, last-1, simulated.Hours(), len(failures))
-	for i, f := range failures {
-		if i >= 3 {
-			t.Errorf("seed %d: %.200v", f.seed, f.err)
-			continue
-		}
-		text, _ := generateRandomScenario(f.seed)
-		t.Errorf("seed %d: %v\nreplay: go test ./models/batch -run TestSwarm -swarm.seed=%d -v\nthe scenario:\n%s",
-			f.seed, f.err, f.seed, text)
-	}
+	runSwarm(t, effort.Counts{First: 1, Quick: 20, Long: 40}, generateRandomScenario)
 }
 
 // TestSwarmSingleFaultImpactStaysWithinWorstCaseBounds runs randomly generated scenarios with one
 // injected fault each, and checks that no fault has more impact than its worst-case bound.
 func TestSwarmSingleFaultImpactStaysWithinWorstCaseBounds(t *testing.T) {
-	effort.SkipIfShort(t)
-	first := flagValue[uint64]("swarm.first")
-	for _, f := range runScenariosForSeeds(first, first+max(5, uint64(6*simulatedHoursToTest())),
-		randomSingleFaultScenario) {
-		t.Errorf("seed %d: %v\nthe scenario:\n%s", f.seed, f.err, randomSingleFaultScenario(f.seed))
-	}
+	runSwarm(t, effort.Counts{First: 1, Quick: 6, Long: 12}, randomSingleFaultScenario)
 }
 
 // TestRetentionOnNewLeaderWhileZombieHoldsSameOffsets is a regression test. During a network
@@ -98,7 +36,6 @@ func TestSwarmSingleFaultImpactStaysWithinWorstCaseBounds(t *testing.T) {
 // acknowledges and deletes them before the old leader, which has other records at those offsets,
 // learns of the leader change.
 func TestRetentionOnNewLeaderWhileZombieHoldsSameOffsets(t *testing.T) {
-	effort.SkipIfShort(t)
 	const seed = 1006
 	if err := runAndCheckScenario(randomSingleFaultScenario(seed), false); err != nil {
 		t.Errorf("seed %d: %v", seed, err)
@@ -108,7 +45,7 @@ func TestRetentionOnNewLeaderWhileZombieHoldsSameOffsets(t *testing.T) {
 // randomSingleFaultScenario returns the random scenario for a seed with only one of its faults, so
 // that the worst-case bounds that assume a single fault apply.
 func randomSingleFaultScenario(seed uint64) string {
-	text, _ := generateRandomScenario(seed)
+	text := generateRandomScenario(seed)
 	head, faults, found := strings.Cut(text, "faults:\n")
 	if !found {
 		return text
@@ -117,43 +54,17 @@ func randomSingleFaultScenario(seed uint64) string {
 	return head + "faults:\n" + strings.TrimSuffix(lines[seed%uint64(len(lines))], "\n") + "\n"
 }
 
-// A failedSeed is the seed of a random scenario whose run failed, with its error.
-type failedSeed struct {
-	seed uint64
-	err  error
-}
-
-// runScenariosForSeeds runs the seeds in [first, last) on GOMAXPROCS workers, and stops early after
-// -swarm.failures failures. It returns the failures sorted by seed.
-func runScenariosForSeeds(first, last uint64, scenario func(seed uint64) string) []failedSeed {
-	seeds := make(chan uint64)
-	var mu sync.Mutex
-	var failures []failedSeed
-	var workers sync.WaitGroup
-	for range runtime.GOMAXPROCS(0) {
-		workers.Go(func() {
-			for seed := range seeds {
-				if err := runAndCheckScenario(scenario(seed), seed%16 == 0); err != nil {
-					mu.Lock()
-					failures = append(failures, failedSeed{seed, err})
-					mu.Unlock()
-				}
+// runSwarm checks the scenario of each seed. One run in sixteen is repeated to check determinism.
+func runSwarm(t *testing.T, seeds effort.Counts, generate func(seed uint64) string) {
+	t.Helper()
+	for _, seed := range effort.Seeds(t, seeds) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			text := generate(uint64(seed))
+			if err := runAndCheckScenario(text, seed%16 == 0); err != nil {
+				t.Errorf("%v\nthe scenario:\n%s", err, text)
 			}
 		})
 	}
-	maxFailures := flagValue[int]("swarm.failures")
-	enough := func() bool {
-		mu.Lock()
-		defer mu.Unlock()
-		return len(failures) >= maxFailures
-	}
-	for seed := first; seed < last && !enough(); seed++ {
-		seeds <- seed
-	}
-	close(seeds)
-	workers.Wait()
-	slices.SortFunc(failures, func(a, b failedSeed) int { return int(int64(a.seed) - int64(b.seed)) })
-	return failures
 }
 
 // An eventBudgetContext is a context that ends after a run has processed too many events. This

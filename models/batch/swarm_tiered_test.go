@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -17,7 +18,7 @@ func randomTieredScenario(seed uint64) string {
 	cluster := regexp.MustCompile(`(?m)^  config: \{`)
 	topic := regexp.MustCompile(`(?m)^  - \{name: t\d.*config: \{`)
 	for ; ; seed += 1 << 32 {
-		text, _ := generateRandomScenario(seed)
+		text := generateRandomScenario(seed)
 		text = cluster.ReplaceAllString(text,
 			fmt.Sprintf("${0}remote.log.storage.system.enable: true, remote.log.manager.task.interval.ms: 1000, "+
 				"log.roll.ms: 2000, follower.fetch.last.tiered.offset.enable: %t, ", seed%3 == 0))
@@ -39,8 +40,5 @@ func randomTieredScenario(seed uint64) string {
 
 // TestTieredSwarm applies the checks of TestSwarm to tiered topics.
 func TestTieredSwarm(t *testing.T) {
-	first := flagValue[uint64]("swarm.first")
-	for _, f := range runScenariosForSeeds(first, first+uint64(4*simulatedHoursToTest()), randomTieredScenario) {
-		t.Errorf("seed %d: %v\nthe scenario:\n%s", f.seed, f.err, randomTieredScenario(f.seed))
-	}
+	runSwarm(t, effort.Counts{First: 1, Quick: 4, Long: 8}, randomTieredScenario)
 }

@@ -3,7 +3,6 @@ package batch
 import (
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -13,7 +12,6 @@ import (
 // minutes old. The expected loss is the record rate of the new partitions multiplied by the time
 // from the producer's discovery to the group's.
 func TestOffsetResetLatestSkipsRecordsInAddedPartitions(t *testing.T) {
-	effort.SkipIfShort(t)
 	const rate, share = 50.0, 6.0 / 16
 	for _, c := range []struct{ client, protocol string }{{"java", "eager"}, {"franz-go", "cooperative"}} {
 		s := testScenario{
@@ -95,7 +93,7 @@ func TestAddingPartitionsDuringFaultsLosesNoRecords(t *testing.T) {
   - {at: 21 s, kind: consumer_stop, target: member 2 of g, duration: 3 s}
 `,
 		}.newRunner(t)
-		for i := range runCountForTestMode(3) {
+		for i := range 3 {
 			o := s.run(i)
 			lost := o.metricValue("records.lost.skipped")
 			left := o.metricValue("records.in_flight_at_end")

@@ -38,7 +38,7 @@ func TestLightLoadLatencyIsMostlyLinger(t *testing.T) {
 			t.Logf("%s %s: median %.2f ms, p99.9 %.2f ms", client, name, median, tail)
 			// Expect a median of a few ms, which includes the 0.08 ms round trip and the append.
 			// The p99.9 latency must not exceed twice the 5 ms linger time.
-			if !(median >= 2 && median <= 8) || tail > 10 {
+			if !(median >= 2 && median <= 8) || !(tail <= 10) {
 				t.Errorf("%s %s: median %.2f ms, p99.9 %.2f ms; want 2 to 8 and at most 10", client, name, median, tail)
 			}
 		}
@@ -49,9 +49,6 @@ func TestLightLoadLatencyIsMostlyLinger(t *testing.T) {
 // saturated and throughput levels off. No replica may leave the ISR, and every record must arrive
 // eventually.
 func TestThroughputPlateausAtCPUSaturation(t *testing.T) {
-	if testing.Short() {
-		t.Skip("millions of records")
-	}
 	type point struct{ latency, throughput, cpu float64 }
 	run := func(rate int) point {
 		w := runWorldUntil(t, fmt.Sprintf(variableLoadScenario, rate, "java"), 2*time.Second)
@@ -85,12 +82,12 @@ func TestThroughputPlateausAtCPUSaturation(t *testing.T) {
 		points[i] = run(rate)
 	}
 	for i := 1; i < len(points); i++ {
-		if points[i].latency <= points[i-1].latency {
+		if !(points[i].latency > points[i-1].latency) {
 			t.Errorf("median latency %.1f ms at %d/s, %.1f ms at %d/s",
 				points[i].latency, rates[i], points[i-1].latency, rates[i-1])
 		}
 	}
-	if low := points[0]; !(low.throughput >= 9_800 && low.throughput <= 10_200) || low.cpu > 0.5 {
+	if low := points[0]; !(low.throughput >= 9_800 && low.throughput <= 10_200) || !(low.cpu <= 0.5) {
 		t.Errorf("at 10,000/s: %.0f/s acknowledged with processors at %.0f %%", low.throughput, 100*low.cpu)
 	}
 	// Doubling the load on a saturated cluster barely changes throughput. The 15 % tolerance allows
@@ -98,7 +95,7 @@ func TestThroughputPlateausAtCPUSaturation(t *testing.T) {
 	if a, b := points[2], points[3]; !(b.throughput >= a.throughput*0.85 && b.throughput <= a.throughput*1.15) {
 		t.Errorf("%.0f/s acknowledged at 80,000/s and %.0f/s at 160,000/s", a.throughput, b.throughput)
 	}
-	if points[3].cpu < 0.95 {
+	if !(points[3].cpu >= 0.95) {
 		t.Errorf("processors at %.0f %% where the cluster does not keep up", 100*points[3].cpu)
 	}
 }

@@ -103,9 +103,6 @@ consumers:
 // which no batch reached, a current client sends two or three consecutive batches on one
 // connection, where they queue. The test logs that result for comparison.
 func TestLatencyMatchesConfluent2020Benchmark(t *testing.T) {
-	if testing.Short() {
-		t.Skip("a million records")
-	}
 	r := runScenarioOnce(t, fmt.Sprintf(confluent2020Scenario, "51200"))
 	publish := findObservation(t, &r, "produce.latency").Distribution
 	for _, row := range []struct{ quantile, want float64 }{{0.5, 2.146}, {0.75, 2.42}, {0.95, 3.479}, {0.99, 4.349}} {
@@ -132,7 +129,7 @@ func TestLatencyMatchesConfluent2020Benchmark(t *testing.T) {
 		quantileMillis(publish, 0.5), quantileMillis(publish, 0.95), quantileMillis(publish, 0.99))
 	early := findObservation(t, &r, "produce.latency").Distribution
 	late := publish
-	if late.Quantile(0.99) <= early.Quantile(0.99) {
+	if !(late.Quantile(0.99) > early.Quantile(0.99)) {
 		t.Error("batches in a row over one connection do not wait for each other")
 	}
 }
@@ -195,7 +192,7 @@ func TestSingleConnectionThroughputLimit(t *testing.T) {
 	}
 	// With one request in flight, the next is sent only after the previous response arrives, which
 	// adds a round trip to each.
-	if one := maxConnectionThroughput(t, "1"); one > 0.95*five {
+	if one := maxConnectionThroughput(t, "1"); !(one <= 0.95*five) {
 		t.Errorf("%.0f records/s with one request in flight, %.0f with five: it costs no round trip", one, five)
 	}
 	r := runScenarioOnce(t, fmt.Sprintf(singleConnectionScenario, "10100", "5"))
@@ -229,9 +226,6 @@ func manyTopicsScenario(n int) string {
 // states 50,000 records/s, but one version of its workload has 5,000, and only that rate gives such
 // waits.
 func TestFetchMinBytesLatencyMatchesPublishedResults(t *testing.T) {
-	if testing.Short() {
-		t.Skip("a hundred topics")
-	}
 	for _, row := range []struct {
 		topics int
 		mean   float64

@@ -176,9 +176,6 @@ consumers:
 // close to it are not tested, because fetchers with one request in flight cannot saturate the
 // network.
 func TestBacklogGrowsOnlyAboveNetworkCapacity(t *testing.T) {
-	if testing.Short() {
-		t.Skip("at full load sixteen seconds are many events")
-	}
 	const limit = 94e6 * 3 / (2 + 3 - 1)
 	lagAt := func(share float64) time.Duration {
 		w := runWorldUntil(t, fmt.Sprintf(networkLimitedScenario, int(share*limit/3/1000)), 8*time.Second)

@@ -129,7 +129,7 @@ func TestSlowCleanerFallsBehind(t *testing.T) {
 	}
 	fixed := oneLog(t, "count: 1000000", "",
 		fmt.Sprintf("log.cleaner.dedupe.buffer.size: 10000000, %s: %d", setting, megabytes*1_000_000))
-	if l, _ := simulateWeek(fixed, 100); l.Size(week) > 2.5e9 || len(OverloadWarnings(fixed)) > 0 {
+	if l, _ := simulateWeek(fixed, 100); !(l.Size(week) <= 2.5e9) || len(OverloadWarnings(fixed)) > 0 {
 		t.Errorf("after the fix %q, the log has %g bytes", limits[0].Fix, l.Size(week))
 	}
 }

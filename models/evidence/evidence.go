@@ -2,7 +2,7 @@
 // faults, clients and features were compared with real Kafka, and by how much real Kafka exceeded the predictions.
 //
 // A test derives measured.json and margins.json from those measurements, and fails if they are out of date. After you
-// store a series, run `make evidence`. A new feature needs a line in uses.go.
+// store a series, run `make golden`. A new feature needs a line in uses.go.
 package evidence
 
 import (

@@ -14,7 +14,7 @@ import (
 
 const studiesDir = "../../reports/studies/accuracy"
 
-// After you store a series, `make evidence` renews the tables.
+// After you store a series, `make golden` renews the tables.
 func TestTablesFollowFromTheStoredRuns(t *testing.T) {
 	t.Parallel()
 	if golden.IsUpdating() {
@@ -56,7 +56,7 @@ func fitAndValidate(t *testing.T, scoresBySeries map[string][]Score) fittedMargi
 	scores = slices.DeleteFunc(scores, func(s Score) bool { return !strings.HasPrefix(s.Scenario, "generated-") })
 	heldOut := shareWithin(scores, func(i int) Margin { return fitMargin(slices.Concat(scores[:i], scores[i+1:])) })
 	fitted := fittedMargin{fitMargin(scores), heldOut.ValueCount, heldOut.CoveredCount}
-	if !heldOut.MeetsTarget() || fitted.Factor.ShareOf(scores).Fraction() < MarginCoverage {
+	if !heldOut.MeetsTarget() || !(fitted.Factor.ShareOf(scores).Fraction() >= MarginCoverage) {
 		t.Errorf("the margin of %v covers too few values in held-out scenarios: %+v", fitted.Factor, heldOut)
 	}
 	return fitted

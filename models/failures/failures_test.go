@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -50,7 +49,7 @@ func TestFailureRateMatchesMTBF(t *testing.T) {
 	for _, distribution := range uptimeDistributions() {
 		spec := parseWithFaults(t, "  - {"+distribution+", each: broker, kind: broker_crash, duration: 1 ns}\n")
 		for _, until := range []time.Duration{24 * time.Hour, 72 * time.Hour} {
-			runs := effort.ByTestMode(100.0, 500, 500)
+			runs := 500.0
 			sum := 0.0
 			squares := 0.0
 			for seed := range uint64(runs) {

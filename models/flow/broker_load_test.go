@@ -48,7 +48,7 @@ func TestDiskOverloadsWhenBurstCreditRunsOut(t *testing.T) {
 	messages.Check(t, "no credit left", warnings[0].Text)
 	s, warnings := use("cluster.hardware.disk_burst", "30 MB/s", "cluster.hardware.disk_credit", "30 min", "duration",
 		"50 min")
-	if len(warnings) > 0 || s.PeakUtilization.BusyFraction > 0.7 {
+	if len(warnings) > 0 || !(s.PeakUtilization.BusyFraction <= 0.7) {
 		t.Errorf("as long as there is credit the day warns %q, and %.0f %% of the disk are in use; want two thirds",
 			warnings, 100*s.PeakUtilization.BusyFraction)
 	}

@@ -32,7 +32,7 @@ func TestCommitsWaitForCutOffReplica(t *testing.T) {
 		"faults: [" + brokerCutOff + "]\n"
 	periodic := runScenario(t, text+groupWith("commit: after_processing"))
 	assertWithinRelativeTolerance(t, "committed lag", metricMax(t, periodic, "lag.committed"), recordsUntilShrink, 0.2)
-	if lag := metricMax(t, periodic, "lag.records"); lag > 120 {
+	if lag := metricMax(t, periodic, "lag.records"); !(lag <= 120) {
 		t.Errorf("periodic commits delay %g records", lag)
 	}
 	synchronous := runScenario(t, text+groupWith("commit: after_each_poll"))
@@ -55,7 +55,7 @@ cluster: {brokers: 3}
 topics: [{name: t, partitions: 1, replication_factor: 3}]
 producers: [{name: p, topic: t, rate: 20/s, record_size: 1 KiB}]
 consumers: [{group: g, topics: [t], members: 4, processing: 48 ms}]`)
-	if lag := metricMax(t, run, "lag.records"); lag < 40 {
+	if lag := metricMax(t, run, "lag.records"); !(lag >= 40) {
 		t.Errorf("the lag peaks at %g records, want at least 40", lag)
 	}
 }
@@ -73,7 +73,7 @@ faults:
   - {at: 30 s, kind: partition, between: [[broker 1], [broker 2, broker 3, broker 4, broker 5, broker 6]],
      duration: 90 s}
   - {at: 2 min, kind: broker_crash, target: broker 1, duration: 1 min}`)
-	if stall := metricValue(t, run, "produce.stall"); stall > 1 {
+	if stall := metricValue(t, run, "produce.stall"); !(stall <= 1) {
 		t.Errorf("writes stall for %g s", stall)
 	}
 }
@@ -95,7 +95,7 @@ func TestRetriedRequestsDuplicateOneBatch(t *testing.T) {
 producers:
   - {name: p, topic: t, client: librdkafka, rate: 6000/s, record_size: 100 B, keys: {count: 100000},
      config: {acks: all, linger.ms: 50}}`)
-	if n := metricValue(t, run, "records.duplicated.produced"); n == 0 || n > 300 {
+	if n := metricValue(t, run, "records.duplicated.produced"); n == 0 || !(n <= 300) {
 		t.Errorf("%g records are duplicated, want at most two batches per connection", n)
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"math"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
@@ -77,7 +76,6 @@ faults:
 // TestBrokerCrashAffectsOnlyItsOwnCluster checks that the crash of broker 2 in one cluster does not
 // affect broker 2 of the other cluster.
 func TestBrokerCrashAffectsOnlyItsOwnCluster(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	run := runScenario(t, twoRegionsScenario)
 	if east := metricValue(t, run, "leaderless.time{cluster=east,topic=events}"); east != 0 {

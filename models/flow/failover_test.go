@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
@@ -92,7 +91,6 @@ func figureOfFailover(t *testing.T, spec *scenario.Spec, run result.Replication,
 // The producer writes 800 records/s. The members join within 15 s of their start. A checkpoint is at most 60 s old when
 // the source fails, the commit before it at most 5 s, and the offset sync below that at most twice as far back.
 func TestGroupFailsOverToStandby(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	rto := [2]float64{300, 315}
 	none := [2]float64{0, 0}
@@ -179,7 +177,6 @@ func TestGroupFailsOverToStandby(t *testing.T) {
 
 // An exactly-once application reads t and writes out, which a second mirror copies and ledger reads.
 func TestForwardingGroupContinuesOnStandby(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	pipeline := func(settings string) []string {
 		return []string{

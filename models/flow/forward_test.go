@@ -3,7 +3,6 @@ package flow
 import (
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -31,7 +30,6 @@ consumers:
 // TestForwardingGroupTrafficInBothClusters checks that each cluster sends (consumers + RF − 1)
 // times the bytes produced to it.
 func TestForwardingGroupTrafficInBothClusters(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	run := runScenario(t, forwardingScenario)
 	const written = 2.4e6 // produce rate in bytes/s
@@ -57,7 +55,6 @@ func TestForwardingGroupTrafficInBothClusters(t *testing.T) {
 // TestForwardingGroupDeliversBacklogAfterOutage crashes the forwarding group for ten minutes. The
 // destination cluster then receives the backlog at the group's maximum throughput.
 func TestForwardingGroupDeliversBacklogAfterOutage(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	run := runScenario(t, forwardingScenario, scenario.Override{
 		Path: "faults", Value: "[{at: 20 min, kind: consumer_crash, target: members of router, duration: 10 min}]",
@@ -75,7 +72,7 @@ func TestForwardingGroupDeliversBacklogAfterOutage(t *testing.T) {
 	// The backlog is 10 min × 2,400 records/s, plus a few seconds for the rebalance.
 	assertWithinRelativeTolerance(t, "the lag of the router", metricMax(t, run, "lag.records{group=router}"), 600*2400,
 		0.05)
-	if n := metricMax(t, run, "lag.records{group=search}"); n > 10_000 {
+	if n := metricMax(t, run, "lag.records{group=search}"); !(n <= 10_000) {
 		t.Errorf("the group behind it is %g records behind, and has members for 20 times the load", n)
 	}
 	if n, all := metricValue(t, run, "records.delivered"), metricValue(t, run, "records.generated"); n != all {

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/flow/flowtest"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -25,7 +24,6 @@ func withTopics(text string, topics int) string {
 
 // The second burst begins so soon after the first that no regular count of the disk's users lies between them.
 func TestIdleTopicKeepsAnOverloadAndItsCause(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	const text = `scenario: bursts
 duration: 1 d
@@ -58,7 +56,6 @@ topics:
 // The slow network and the keys leave unreplicated records in every partition, so that the crash loses some.
 // A large scenario samples the crash at another rate, so the figures may differ as much as result.ExactFactor allows.
 func TestIdleTopicKeepsTheImpactOfACrash(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	const text = `scenario: crash
 duration: 1 h
@@ -88,7 +85,7 @@ topics:
 	}
 	small, large := means(40), means(41)
 	for i, name := range names {
-		if a, b := small[i], large[i]; a == 0 || max(a, b) > result.ExactFactor*min(a, b) {
+		if a, b := small[i], large[i]; a == 0 || !(max(a, b) <= result.ExactFactor*min(a, b)) {
 			t.Errorf("%s is %g with 40 topics and %g with 41", name, a, b)
 		}
 	}

@@ -39,7 +39,7 @@ func newManyTopicsRun(
 
 // The test is not parallel, because it counts the allocations of the whole process.
 func TestManyTopicsKeepTheirCountsAndAllocateLinearly(t *testing.T) { //nolint:paralleltest // see above
-	effort.SkipIfShort(t)
+	effort.Long(t)
 	const few, many, highestRate, secondsPerDay = 100, 800, 20, 86_400
 	var bytesPerTopic []float64
 	for _, topics := range []int{few, many} {

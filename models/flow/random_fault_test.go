@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/failures"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/scenarios"
@@ -15,7 +14,6 @@ import (
 // TestRandomFaultsMatchEquivalentExplicitFaults checks that a run with random broker and member
 // faults gives the same results as a scenario that lists those faults explicitly.
 func TestRandomFaultsMatchEquivalentExplicitFaults(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	spec, problems := scenarios.Parse("day.yaml", []byte(`scenario: unlucky
 duration: 24 h
@@ -60,7 +58,6 @@ faults:
 // TestLostAckedRecordsStayWithinReportedLossBound checks the loss bound of each producer, for different acks settings
 // and replication factors.
 func TestLostAckedRecordsStayWithinReportedLossBound(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	for _, fault := range []string{
 		"{at: 4 h, kind: rolling_restart, pause: 1 min}",
@@ -82,7 +79,7 @@ faults: [`+fault+"]\n")
 			bound := metricValue(t, run, "loss.bound.acked{producer="+name+"}")
 			// A clean restart cannot lose the records of a single replica.
 			isSafe := name == "safe" || (name == "lone" && strings.Contains(fault, "rolling_restart"))
-			if (isSafe && bound > 0) || (!isSafe && bound == 0) || lost > bound {
+			if (isSafe && !(bound <= 0)) || (!isSafe && bound == 0) || !(lost <= bound) {
 				t.Errorf("%s: %s loses %g acknowledged records, of %g at most", fault, name, lost, bound)
 			}
 		}

@@ -3,7 +3,6 @@ package flow
 import (
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -39,7 +38,6 @@ faults:
 // first 30 s of the outage are lost. The records of the rest of the 20-minute outage and of the
 // following 10 minutes go to the standby.
 func TestProducerFailsOverToStandbyDuringOutage(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	run := runScenario(t, clusterOutageScenario)
 	if n := metricValue(t, run, "records.generated"); n != 3.6e6 {
@@ -63,7 +61,6 @@ func TestProducerFailsOverToStandbyDuringOutage(t *testing.T) {
 // TestClusterOutageLosesRecordsWithoutFailover checks that all records of the outage are lost,
 // except those of the last two minutes, which stay in the clients' buffers.
 func TestClusterOutageLosesRecordsWithoutFailover(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	run := runScenario(t, clusterOutageScenario, scenario.Override{
 		Path: "producers.shop.standby.after", Value: "50 min",
@@ -75,7 +72,6 @@ func TestClusterOutageLosesRecordsWithoutFailover(t *testing.T) {
 // TestEvacuationRedirectsTraffic checks that the west cluster receives the east cluster's traffic
 // during a 30-minute evacuation.
 func TestEvacuationRedirectsTraffic(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	const evacuation = "[{at: 15 min, kind: evacuation, target: cluster east, to: cluster west, duration: 30 min}]"
 	run := runScenario(t, twoRegionsScenario, scenario.Override{Path: "faults", Value: evacuation})

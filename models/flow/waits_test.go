@@ -5,14 +5,12 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 )
 
 // TestObjectivesOfConsumersAreExplained stops one of two groups for a tenth of the run. The other group waits only for
 // its fetches to fill, which the sample of healthy operation covers.
 func TestObjectivesOfConsumersAreExplained(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	run := runScenario(t, `scenario: waits
 duration: 1 h
@@ -65,7 +63,6 @@ objectives:
 
 // TestLagIsChargedAcrossStages covers the causes of lag that need samples of the batch model or earlier stages.
 func TestLagIsChargedAcrossStages(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	const large, small = "rate: 20/s, record_size: 100 KB, config: {acks: 1}", "rate: 20/s, record_size: 1 KB"
 	const fast = "members: 1, processing: 0.1 ms"
@@ -135,7 +132,6 @@ faults: [%s]
 
 // A sample of healthy operation has only one topic, but the brokers' resources are shared with the others.
 func TestSampledWaitsNameTheTrafficOfOtherTopics(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	w := findWait(t, runScenario(t, `scenario: waits
 duration: 1 min
@@ -151,7 +147,6 @@ objectives: ["max(produce.latency{topic=pay}) < 1 ms"]
 
 // With acks=1, writes resume as soon as the leader has moved, but stay hidden while the ISR is too small.
 func TestHiddenRecordsAreNotChargedToABriefWriteStall(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	w := findWait(t, runScenario(t, `scenario: waits
 duration: 2 min

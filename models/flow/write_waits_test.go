@@ -6,7 +6,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/scenarios"
@@ -143,7 +142,6 @@ func writeWaitCases() []writeWaitCase {
 }
 
 func TestWriteWaitsNameTheBottleneck(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	for _, c := range writeWaitCases() {
 		t.Run(c.name, func(t *testing.T) {
@@ -196,7 +194,6 @@ func findWait(t *testing.T, waits []wait.Wait, metric string, statistic wait.Sta
 // TestWaitsAfterAMachineLoss loses the leader of one partition, which is also the follower of another. The first is
 // without a leader for about 9 s and then waits for timeouts until 30 s have passed. The second waits only for 9 s.
 func TestWaitsAfterAMachineLoss(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	waits := runScenario(t, `scenario: waits
 duration: 2 min
@@ -212,7 +209,7 @@ objectives: [p90(produce.latency) < 1 s, p95(delivery.latency) < 1 s]
 	assertWithinRelativeTolerance(t, "the dead connection", p90.Parts.Of(wait.DeadConnection), p90.Seconds/2, 0.1)
 	// A record that waits for less than 21 s was created after the failover.
 	p95 := findWait(t, waits, "delivery.latency", 0.95)
-	if !(p95.Seconds < 21) || p95.Parts.Of(wait.NoLeader) > 0.05*p95.Seconds {
+	if !(p95.Seconds < 21) || !(p95.Parts.Of(wait.NoLeader) <= 0.05*p95.Seconds) {
 		t.Errorf("the delivery latency of %g s consists of %v", p95.Seconds, p95.Parts)
 	}
 	stall := findWait(t, waits, "produce.stall{topic=t}", wait.Max).Timeline
@@ -230,7 +227,6 @@ func heightAt(timeline *wait.Timeline, interval int) (seconds float64) {
 
 // TestRequestsWaitForTheirWrites makes a service wait for acknowledgements while its topic has no leader for 9 s.
 func TestRequestsWaitForTheirWrites(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	run := runScenario(t, `scenario: requests
 duration: 2 min

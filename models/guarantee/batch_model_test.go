@@ -102,8 +102,9 @@ func consecutiveFaults(kind, what string, all, first, n int) []string {
 // targets.
 func TestGuaranteesHoldInBatchModel(t *testing.T) {
 	t.Parallel()
-	draw := builder.New(1, "guarantee", "setups")
-	for i := range effort.SearchSize(8, 30, 1000) {
+	seeds := effort.Seeds(t, effort.Counts{Quick: 30})
+	draw := builder.New(uint64(1+seeds[0]), "guarantee", "setups")
+	for _, i := range seeds {
 		s := randomClusterConfig{
 			brokers:     3 + draw.IntN(3),
 			controllers: draw.PickInt(0, 1, 3),
@@ -116,7 +117,7 @@ func TestGuaranteesHoldInBatchModel(t *testing.T) {
 		first := draw.IntN(s.brokers)
 
 		safe := func(what string, faults []string) {
-			if _, _, lost := s.run(t, i, faults); lost > 0 {
+			if _, _, lost := s.run(t, i, faults); !(lost <= 0) {
 				t.Errorf("%+v, seed %d: %s may be lost for good, and %.0f acknowledged records were: %v",
 					s, i, what, lost, faults)
 			}

@@ -30,11 +30,10 @@ const (
 // TestNoRunContradictsGuarantee generates settings, and runs the faults that are most likely to contradict each
 // guarantee that a report prints for them. A guarantee that is not given is challenged until it has shown harm once.
 func TestNoRunContradictsGuarantee(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	wasGiven := map[string]bool{}
 	wasHarmed := map[string]bool{}
-	for seed := range effort.SearchSize(0, 30, 2000) {
+	for _, seed := range effort.Seeds(t, effort.Counts{Long: 30}) {
 		s := generateSetup(seed)
 		for _, g := range guarantee.ForScenario(guarantee.Parse(t, s.YAML())) {
 			_, holds := g.Summary("rack")
@@ -45,7 +44,7 @@ func TestNoRunContradictsGuarantee(t *testing.T) {
 		}
 	}
 	for _, kind := range guarantee.Kinds {
-		if !wasGiven[kind] || !wasHarmed[kind] {
+		if !effort.IsMeasuring() && (!wasGiven[kind] || !wasHarmed[kind]) {
 			t.Errorf("%s is not tested: given %t, harmed %t", kind, wasGiven[kind], wasHarmed[kind])
 		}
 	}
@@ -225,9 +224,8 @@ func retryChallenges(harm string) []challenge {
 
 // TestNoStallExceedsItsBound stops a broker under producers with generated backoffs.
 func TestNoStallExceedsItsBound(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
-	for seed := range effort.SearchSize(0, 60, 4000) {
+	for _, seed := range effort.Seeds(t, effort.Counts{Long: 60}) {
 		b := builder.New(uint64(seed), "guarantee", "backoffs")
 		b.Linef("scenario: backoffs\nseed: %d\nruns: 1\nduration: 3 min", seed)
 		b.Linef("cluster: {brokers: 4, controllers: %d, config: {offsets.topic.num.partitions: 1}}", b.PickInt(0, 3))

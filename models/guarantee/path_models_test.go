@@ -82,12 +82,13 @@ faults: [{at: 90 s, kind: group_switch, target: members of last, duration: 20 s,
 func checkClaims(t *testing.T, claimed, counted *result.Path, where string) (positive, ruledOut int) {
 	t.Helper()
 	check := func(name, what string, isPossible bool, count result.Figure) {
-		if count > 0 {
+		isCounted := count > 0 // The flow model leaves some counts unknown.
+		if isCounted {
 			positive++
 		}
 		if !isPossible {
 			ruledOut++
-			if count > 0 {
+			if isCounted {
 				t.Errorf("%s cannot %s records, but has %g in %s", name, what, count, where)
 			}
 		}
@@ -104,16 +105,15 @@ func checkClaims(t *testing.T, claimed, counted *result.Path, where string) (pos
 
 func TestNoModelCountsWhatAStepCannotDo(t *testing.T) {
 	t.Parallel()
-	effort.SkipIfShort(t)
 	cache := &models.Cache{}
 	positive := 0
 	ruledOut := 0
 	var texts []string
-	for seed := range uint64(effort.SearchSize(0, 24, 1000)) {
-		texts = append(texts, randomPipeline(seed))
+	for _, seed := range effort.Seeds(t, effort.Counts{Long: 24}) {
+		texts = append(texts, randomPipeline(uint64(seed)))
 	}
-	for seed := range uint64(effort.SearchSize(0, 3, 100)) {
-		texts = append(texts, randomFailover(seed))
+	for _, seed := range effort.Seeds(t, effort.Counts{Long: 3}) {
+		texts = append(texts, randomFailover(uint64(seed)))
 	}
 	for _, text := range texts {
 		spec := guarantee.Parse(t, text)
@@ -133,7 +133,7 @@ func TestNoModelCountsWhatAStepCannotDo(t *testing.T) {
 		}
 	}
 	t.Logf("%d counts are above 0, and %d are ruled out", positive, ruledOut)
-	if positive == 0 || ruledOut == 0 {
+	if !effort.IsMeasuring() && (positive == 0 || ruledOut == 0) {
 		t.Error("the pipelines test nothing")
 	}
 }

@@ -15,12 +15,12 @@ import (
 // network. Setups with a retry guarantee must never duplicate or reorder records. Among the setups
 // without one, at least one must duplicate records and at least one must reorder them.
 func TestRetryGuaranteesHoldInBatchModel(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
-	draw := builder.New(1, "guarantee", "retries")
+	seeds := effort.Seeds(t, effort.Counts{Quick: 24})
+	draw := builder.New(uint64(1+seeds[0]), "guarantee", "retries")
 	duplicated := 0.0
 	reordered := 0.0
-	for i := range effort.SearchSize(0, 24, 1000) {
+	for _, i := range seeds {
 		client := draw.Pick("java", "franz-go")
 		config := draw.Pick(
 			"acks: all",
@@ -68,7 +68,7 @@ faults: [{at: 6 s, kind: %s, duration: %d s}]
 			}
 		}
 	}
-	if duplicated == 0 || reordered == 0 {
+	if !effort.IsMeasuring() && (duplicated == 0 || reordered == 0) {
 		t.Errorf("where retries promise nothing %.0f records are there twice, and %.0f out of order",
 			duplicated, reordered)
 	}

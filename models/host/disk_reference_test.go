@@ -121,10 +121,10 @@ func TestDiskMatchesTickSimulation(t *testing.T) {
 	// naiveDisk makes each writeback decision up to one tick late, which is 40 kB at burst speed,
 	// and corrects the error at its next decision. The tolerance of ten ticks, 400 kB, is far below
 	// the error that a wrong writeback rule would cause.
-	if worst > 400e3 {
+	if !(worst <= 400e3) {
 		t.Errorf("synced positions differ by up to %.0f bytes", worst)
 	}
-	if passed == 0 || aged == 0 || lowest > 0 {
+	if passed == 0 || aged == 0 || !(lowest <= 0) {
 		t.Errorf("the comparison shows nothing: %d ticks over the threshold, %d with old pages, credit down to %g",
 			passed, aged, lowest)
 	}

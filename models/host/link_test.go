@@ -22,7 +22,7 @@ func TestGP2BurstDurationMatchesAWSDocs(t *testing.T) {
 		// Once its credit is used up, the volume runs at its baseline rate.
 		operations := bucket.MaxAmountIn(c.want)
 		bucket.Advance(c.want, operations)
-		if got, want := bucket.SecondsToSpend(3*c.gib), 1.0; bucket.credit > 1e-3 || !(math.Abs(got-want) <= 1e-6) {
+		if got, want := bucket.SecondsToSpend(3*c.gib), 1.0; !(bucket.credit <= 1e-3) || !(math.Abs(got-want) <= 1e-6) {
 			t.Errorf("%g GiB, after the burst: level %g, a second's baseline takes %g s", c.gib, bucket.credit, got)
 		}
 		// An idle volume refills in capacity / baseline seconds.
@@ -109,7 +109,7 @@ func compareLinkWithTickSimulation(t *testing.T, least, most unit.Bytes) {
 	if limit := 8 * tick; worst > limit {
 		t.Errorf("departures differ by up to %v, more than %v", worst, limit)
 	}
-	if lowest > capacity/2 {
+	if !(lowest <= capacity/2) {
 		t.Error("little credit was used; the comparison shows nothing")
 	}
 }

@@ -106,7 +106,7 @@ func checkBatchMeans(t *testing.T, what string, batchMeans []float64, want, prec
 		t.Errorf("%s = %.5g, closed form %.10g: off by %.1f standard errors",
 			what, mean, want, math.Abs(mean-want)/standardError)
 	}
-	if 4*standardError > precision*want {
+	if !(4*standardError <= precision*want) {
 		t.Errorf("%s: four standard errors are %.2g of the value, wanted at most %.2g",
 			what, 4*standardError/want, precision)
 	}
@@ -115,9 +115,6 @@ func checkBatchMeans(t *testing.T, what string, batchMeans []float64, want, prec
 // TestPoolMatchesQueueingTheory compares ServerPool with the closed forms (T8) in Kleinrock,
 // Queueing Systems, volume 1 (1975), chapters 3 and 5 (M/M/1, M/M/m, M/M/m/m, M/G/1).
 func TestPoolMatchesQueueingTheory(t *testing.T) {
-	if testing.Short() {
-		t.Skip("millions of arrivals")
-	}
 	t.Run("M/M/1 at 0.9", func(t *testing.T) {
 		s := queueModel{serverCount: 1, offeredLoad: 0.9, arrivalCount: 3_000_000, seed: 1}.run()
 		checkBatchMeans(t, "mean number in the system", s.meanRequestsInSystem, 9, 0.1)

@@ -10,6 +10,7 @@ import (
 
 	"gonum.org/v1/gonum/stat"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -40,9 +41,7 @@ faults: [{at: 8 s, target: broker 1, %s}]
 // may differ by 5 % of the full cluster's mean plus four standard errors. One comparison in ten
 // thousand would exceed that by chance, and the seeds are fixed.
 func TestReducedScenarioMatchesFullCluster(t *testing.T) {
-	if testing.Short() {
-		t.Skip("nine brokers are simulated batch by batch")
-	}
+	effort.Long(t)
 	t.Parallel()
 	for _, c := range []struct{ client, keys, fault string }{
 		{"franz-go", "{count: 10000}", "kind: broker_crash, duration: 25 s"},

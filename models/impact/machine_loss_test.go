@@ -4,14 +4,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // TestSyncedRecordsSurviveMachineLoss checks that a power outage of all replicas loses only the
 // records that the kernel had not flushed, at most 35 s of them, and not the whole twelve-hour log.
 func TestSyncedRecordsSurviveMachineLoss(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	const rate = 10
 	sampler := NewSampler(mustParse(t, lowLoadScenario), Options{SamplesPerIncident: 4, Workers: 2})

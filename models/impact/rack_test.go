@@ -4,15 +4,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // TestConsumersResumeBeforeLostRackReturns checks that clients which try to connect to a lost
 // machine resume within minutes, not when the machine returns an hour later.
 func TestConsumersResumeBeforeLostRackReturns(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it buys an hour of three brokers, a dozen times")
-	}
 	t.Parallel()
 	sampler := NewSampler(mustParse(t, lowLoadScenario), Options{SamplesPerIncident: 12, Workers: 2})
 	lost := crashIncident(0, 10, time.Hour)
@@ -31,7 +29,7 @@ func TestConsumersResumeBeforeLostRackReturns(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, o := range outcomes {
+		for _, o := range nonempty.List(t, outcomes) {
 			for _, read := range o.ConsumerGroupOutcomes[0].DeliveryDelays {
 				checkDurationBetween(t, "time until readers go on", read.To, 0, 3*time.Minute)
 			}

@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/large"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -71,7 +70,6 @@ func TestSmallScenarioSamplesEachTopic(t *testing.T) {
 }
 
 func TestManyDistinctTopicsShareFewSamples(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	const topics, highestRate = 600, 40
 	spec := mustParse(t, large.DistinctTopicsScenario(topics, highestRate))

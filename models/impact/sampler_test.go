@@ -12,7 +12,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -70,7 +69,6 @@ func crashIncident(topic int, rate unit.Rate, downtime time.Duration) Incident {
 // number, and the new metadata takes about 0.1 s more. Producers stall for as long, and the
 // partitions are under-replicated until the broker returns.
 func TestBrokerCrashLeaderlessAndStallTimes(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	sampler := NewSampler(mustParse(t, lowLoadScenario), Options{SamplesPerIncident: 12, Workers: 2})
 	const downtime = 10 * time.Minute
@@ -109,9 +107,6 @@ func checkDurationBetween(t *testing.T, what string, got, low, high time.Duratio
 // simulations.
 func TestIncidentOutcomesDoNotDependOnWorkerCount(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("six slices are simulated")
-	}
 	spec := mustParse(t, lowLoadScenario)
 	incidents := []Incident{
 		crashIncident(0, 8, time.Hour), crashIncident(1, 8, 2*time.Hour), crashIncident(0, 12, time.Hour),
@@ -156,9 +151,6 @@ func TestIncidentOutcomesDoNotDependOnWorkerCount(t *testing.T) {
 // and reports the same samples as it does without the cache.
 func TestSamplersShareCache(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("three days buy their prices")
-	}
 	var cache Cache
 	simulated := 0
 	sample := func(text string, options Options) []result.Incident {

@@ -19,8 +19,7 @@ import (
 
 // TestNoRunExceedsItsBounds simulates generated scenarios with overlapping faults.
 func TestNoRunExceedsItsBounds(t *testing.T) {
-	effort.SkipIfShort(t)
-	s := survey.New(t, survey.Range(1, effort.SearchSize(0, 30, 10_000)), nil)
+	s := survey.New(t, effort.Counts{First: 1, Quick: 10, Long: 50})
 	for _, seed := range s.Seeds {
 		g := generate(seed)
 		spec := mustParse(t, g.YAML())

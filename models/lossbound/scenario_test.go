@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/lossbound"
 	"github.com/kafkasim/kafkasim/models/placement"
@@ -42,7 +42,6 @@ func scenarioBound(spec *scenario.Spec, metric string) guarantee.Bound {
 
 // In each scenario, some runs exceed the figure that a simpler formula gives.
 func TestBoundsCoverStickyPartitionsTransactionsAndLastReplica(t *testing.T) {
-	effort.SkipIfShort(t)
 	for _, c := range []struct {
 		file, metric string
 		simpler      float64
@@ -60,7 +59,7 @@ func TestBoundsCoverStickyPartitionsTransactionsAndLastReplica(t *testing.T) {
 				t.Errorf("%s, run %d: %v", c.file, run, violations)
 			}
 		}
-		if worst <= c.simpler {
+		if !(worst > c.simpler) {
 			t.Errorf("%s: %s is at most %g, want more than %g", c.file, c.metric, worst, c.simpler)
 		}
 	}
@@ -68,7 +67,7 @@ func TestBoundsCoverStickyPartitionsTransactionsAndLastReplica(t *testing.T) {
 
 func TestGuaranteesStateTheLastReplicaException(t *testing.T) {
 	for _, version := range []string{"3.9", "4.3"} {
-		for _, g := range guarantee.ForScenario(load(t, "testdata/guarantee-is-contradicted.yaml", "3.9", version)) {
+		for _, g := range nonempty.List(t, guarantee.ForScenario(load(t, "testdata/guarantee-is-contradicted.yaml", "3.9", version))) {
 			want := version == "3.9" && (g.Kind == guarantee.AckedReplicas || g.Kind == guarantee.RackLossTolerance)
 			summary, _ := g.Summary("rack")
 			if strings.Contains(g.Unless, "last in-sync replica") != want ||
@@ -123,7 +122,7 @@ func TestScenarioBounds(t *testing.T) {
 		{twoCrashes, "records.lost.acked", nil, 500_000, 2e6},
 	} {
 		b := scenarioBound(load(t, c.file, c.edits...), c.metric)
-		if b.Known == (c.low == unknown) || (b.Known && (b.Value < c.low || b.Value > c.high)) {
+		if b.Known == (c.low == unknown) || (b.Known && !(b.Value >= c.low && b.Value <= c.high)) {
 			t.Errorf("%s with %q: got %+v, want %g to %g", c.file, c.edits, b, c.low, c.high)
 		}
 	}
@@ -154,7 +153,7 @@ func TestBoundForTwoFaultsFollowsTheSettings(t *testing.T) {
 	}
 	// Cutting off broker 1 at 60 s and broker 4 at 620 s truncated 97 s of traffic in a copy with a low rate.
 	const found = 97 * 400_000
-	if got := bound(); got < found || got > 5*found {
+	if got := bound(); !(got >= found && got <= 5*found) {
 		t.Errorf("the bound is %g, want 1 to 5 times %d", got, found)
 	}
 	ascending := []float64{

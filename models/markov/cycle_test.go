@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -83,7 +82,7 @@ func TestSimulatedLossRateMatchesReference(t *testing.T) {
 	for _, k := range knownLossRateCases() {
 		e := k.replicaSet.simulateLossRate(20_000, 0, 1, nil)
 		width := math.Log(e.Interval.High / e.Value)
-		if !(math.Abs(math.Log(e.Value/k.lossesPerYear)) <= 2*width) || width > 0.2 {
+		if !(math.Abs(math.Log(e.Value/k.lossesPerYear)) <= 2*width) || !(width <= 0.2) {
 			t.Errorf("%s: %.4g a year, want %.4g; %+v", k.name, e.Value, k.lossesPerYear, e)
 		}
 		if e.Warning() != "" {
@@ -95,11 +94,8 @@ func TestSimulatedLossRateMatchesReference(t *testing.T) {
 // TestLossRateConfidenceIntervalCoverage checks that 90 to 99 % of 200 intervals at the 95 % level contain the true
 // rate. A correct interval fails this check once in 300 times.
 func TestLossRateConfidenceIntervalCoverage(t *testing.T) {
-	if testing.Short() {
-		t.Skip("TestSimulatedLossRateMatchesReference is the quick one")
-	}
 	const repeats = 200
-	runs := effort.ByTestMode(0, 2000, 50_000)
+	runs := 2000
 	for _, k := range knownLossRateCases() {
 		covered := 0
 		mean := 0.0
@@ -175,7 +171,7 @@ func TestLossPathsRecordOutageOrder(t *testing.T) {
 	}
 	// Replica 1's outages last 6,000 times as long as replica 0's. In almost every loss, replica 0
 	// therefore fails second, while replica 1 is down.
-	if last/all < 0.99 {
+	if !(last/all >= 0.99) {
 		t.Errorf("the first copy goes last in %.3f of all losses", last/all)
 	}
 }

@@ -36,15 +36,15 @@ func TestPlansAreSufficientAndMinimal(t *testing.T) {
 	}
 	for i := range plans {
 		p := &plans[i]
-		if strain := UsageClosestToLimit(p.ResourceUsages).FractionOfAllowedLoad(); strain > 1 {
+		if strain := UsageClosestToLimit(p.ResourceUsages).FractionOfAllowedLoad(); !(strain <= 1) {
 			t.Errorf("%s: %.3f of what it may take", p.Machine.Name, strain)
 		}
 		for n := d.nextBalancedBrokerCount(2); n < p.Brokers; n = d.nextBalancedBrokerCount(n) {
-			if fewer := UsageClosestToLimit(c.usagesWithBrokers(p, d, n)); fewer.FractionOfAllowedLoad() <= 1 {
+			if fewer := UsageClosestToLimit(c.usagesWithBrokers(p, d, n)); !(fewer.FractionOfAllowedLoad() > 1) {
 				t.Errorf("%s: %d brokers would do, not %d", p.Machine.Name, n, p.Brokers)
 			}
 		}
-		if p.Cost.Total() < plans[0].Cost.Total()/MaxPriceRatioForFewerBrokers {
+		if !(p.Cost.Total() >= plans[0].Cost.Total()/MaxPriceRatioForFewerBrokers) {
 			t.Errorf("%s costs %.0f, and the first %.0f", p.Machine.Name, p.Cost.Total(), plans[0].Cost.Total())
 		}
 		if p.Partitions%p.Brokers != 0 || p.Partitions < p.ConsumersPerGroup {
@@ -53,7 +53,7 @@ func TestPlansAreSufficientAndMinimal(t *testing.T) {
 		}
 	}
 	for _, r := range rejected {
-		if r.Bottleneck.FractionOfAllowedLoad() <= 1 {
+		if !(r.Bottleneck.FractionOfAllowedLoad() > 1) {
 			t.Errorf("%s is refused for %v, which fits", r.Machine.Name, r.Bottleneck.Resource)
 		}
 	}
@@ -92,11 +92,11 @@ func TestHigherDemandIsNeverCheaper(t *testing.T) {
 		"another group":  func(d *Demand) { d.ConsumerGroupsPerByte++ },
 		"another copy":   func(d *Demand) { d.ReplicationFactor++ },
 	} {
-		if got := price(change); got < usual/MaxPriceRatioForFewerBrokers {
+		if got := price(change); !(got >= usual/MaxPriceRatioForFewerBrokers) {
 			t.Errorf("%s costs %.0f, and without it %.0f", name, got, usual)
 		}
 	}
-	if less := price(func(d *Demand) { d.ToleratedFailure = Healthy }); less > usual*MaxPriceRatioForFewerBrokers {
+	if less := price(func(d *Demand) { d.ToleratedFailure = Healthy }); !(less <= usual*MaxPriceRatioForFewerBrokers) {
 		t.Errorf("to survive nothing costs %.0f, and a zone's loss %.0f", less, usual)
 	}
 }
@@ -130,8 +130,8 @@ func TestConsumersOfOtherZonesKeepUpWithFollowerFetching(t *testing.T) {
 	for d.PeakIngress = mbPerSecond; d.PeakIngress < 500*mbPerSecond; d.PeakIngress += 7 * mbPerSecond {
 		partitions := d.PartitionCountFor(3)
 		survivors := d.ConsumersForPartitions(partitions) * 2 / 3
-		if survivors == 0 || float64(d.PeakIngress)*
-			float64((partitions+survivors-1)/survivors) > float64(d.ConsumerThroughput)*float64(partitions) {
+		if survivors == 0 || !(float64(d.PeakIngress)*
+			float64((partitions+survivors-1)/survivors) <= float64(d.ConsumerThroughput)*float64(partitions)) {
 			t.Errorf("%d consumers cannot read %v from %d partitions", survivors, d.PeakIngress, partitions)
 		}
 	}

@@ -168,7 +168,7 @@ func TestSavingStepsReachCheapestCombination(t *testing.T) {
 					d = c.ApplySaving(req, d, kind)
 				}
 			}
-			if other := c.BestPlan(&d).Cost.Total(); other*1.02 < price {
+			if other := c.BestPlan(&d).Cost.Total(); !(other*1.02 >= price) {
 				t.Errorf("%s: the steps end at %.0f, but combination %04b costs %.0f",
 					provider, price, combination, other)
 			}
@@ -184,7 +184,7 @@ func TestExpressPlansStayWithinPublishedLimits(t *testing.T) {
 		plans, rejected := ChoosePlans(ProviderCatalogue("msk-express"), d)
 		for _, p := range plans {
 			quota := 15.625 / 2 * float64(p.Machine.Cores*p.Brokers)
-			if 0.75*quota < 500 || 2*quota < 500*groups || p.Brokers > 60 {
+			if !(0.75*quota >= 500) || !(2*quota >= 500*groups) || p.Brokers > 60 {
 				t.Errorf("%d %s for %g groups", p.Brokers, p.Machine.Name, groups)
 			}
 		}

@@ -144,7 +144,7 @@ func TestCapacityGrowsWithBandwidth(t *testing.T) {
 		first := limits[slices.IndexFunc(limits, func(l Limit) bool {
 			return l.IsNetwork() || l.Kind == ReplicaFetchers
 		})]
-		if first.Traffic < previous {
+		if !(first.Traffic >= previous) {
 			t.Errorf("at %.0f MB/s, the capacity drops from %g to %+v", bandwidth, previous, first)
 		}
 		previous = first.Traffic
@@ -164,7 +164,7 @@ func TestUnknownDiskSizeHasOnePrice(t *testing.T) {
 	// Each of the three brokers keeps 6 TB, and a GiB costs $0.10 per month.
 	week := ScenarioClusterPrice(spec, 0)
 	spec.Topics[0].Config.RetentionTime = time.Hour
-	if saved := week - ScenarioClusterPrice(spec, 0); saved < 3*6e12/(1<<30)*0.1 {
+	if saved := week - ScenarioClusterPrice(spec, 0); !(saved >= 3*6e12/(1<<30)*0.1) {
 		t.Errorf("the volumes for a week cost only $%.0f", saved)
 	}
 }

@@ -24,7 +24,7 @@ func TestLagAndUtilizationObjectivesConstrainCapacityPlan(t *testing.T) {
 	}
 	plans, _ := ChoosePlans(AWSCatalogue(), d)
 	for _, u := range plans[0].ResourceUsages {
-		if u.State == Healthy && u.Resource <= CPU && u.Utilization()*d.MeanToPeakRatio > 0.25 {
+		if u.State == Healthy && u.Resource <= CPU && !(u.Utilization()*d.MeanToPeakRatio <= 0.25) {
 			t.Errorf("%v is in use for %.2f of the day", u.Resource, u.Utilization()*d.MeanToPeakRatio)
 		}
 	}

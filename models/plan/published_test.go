@@ -210,11 +210,11 @@ func TestDiskSpaceForLostBrokerIsReservedOnlyAboveReplicationFactor(t *testing.T
 	}
 	three, _ := d.diskUsage(&BrokerCapacity{}, 3)
 	four, _ := d.diskUsage(&BrokerCapacity{}, 4)
-	if three > 1.02e12 || four < 0.99e12 {
+	if !(three <= 1.02e12) || !(four >= 0.99e12) {
 		t.Errorf("%.3g of 3 brokers' disks and %.3g of 4 brokers', want 1 TB of both", three, four)
 	}
 	h, _ := scenario.HardwareByName("kafka.m7g.large")
-	if msk, _ := d.diskUsage(new(CapacityWithLimits(ProviderCatalogue("msk"), h)), 4); msk > 0.77e12 {
+	if msk, _ := d.diskUsage(new(CapacityWithLimits(ProviderCatalogue("msk"), h)), 4); !(msk <= 0.77e12) {
 		t.Errorf("%.3g of 4 MSK brokers' disks, want 0.75 TB, because MSK replaces a failed broker", msk)
 	}
 }

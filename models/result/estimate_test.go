@@ -4,7 +4,6 @@ import (
 	"math"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -162,7 +161,6 @@ func newResultWithCorrelatedLatencies(t *testing.T, seed uint64, n int) (*result
 // values as independent would cover the quantile in only about half of the trials.
 func TestBootstrapIntervalCoversTrueQuantile(t *testing.T) {
 	t.Parallel()
-	effort.SkipIfShort(t)
 	for _, c := range []struct{ q, z float64 }{{0.5, 0}, {0.9, 1.2815516}} {
 		truth := 1e-3 * math.Exp(c.z*math.Sqrt(0.5))
 		covered := 0
@@ -176,7 +174,7 @@ func TestBootstrapIntervalCoversTrueQuantile(t *testing.T) {
 			width += (e.CI95.High - e.CI95.Low) / truth / 200
 		}
 		t.Logf("q %v: covered %d of 200, mean width %.2f of the value", c.q, covered, width)
-		if covered < 174 || width > 1.5 {
+		if covered < 174 || !(width <= 1.5) {
 			t.Errorf("q %v: covered %d of 200, mean width %.2f", c.q, covered, width)
 		}
 	}

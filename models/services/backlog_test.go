@@ -15,7 +15,7 @@ import (
 // TestMergingBacklogsPreservesResultsAndBoundsMemory overloads a service in several ways. It runs
 // each overload with and without merging of queued calls, and compares the request outcomes.
 func TestMergingBacklogsPreservesResultsAndBoundsMemory(t *testing.T) {
-	effort.SkipIfShort(t)
+	effort.Long(t)
 	t.Parallel()
 	const duration = 40 * time.Second
 	// This service handles 4,000 calls/s: four threads at 1 ms per call.

@@ -83,7 +83,7 @@ func TestNoAllocationInSteadyState(t *testing.T) {
 			f.handleNextEvent()
 		}
 	})
-	if n > 10 {
+	if !(n <= 10) {
 		t.Errorf("%g allocations in %d events", n, events)
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/services"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -17,7 +16,6 @@ import (
 // TestEachRequestHasExactlyOneOutcome uses random services and faults. The request counts must add
 // up at all times, and every request must finish after the faults end.
 func TestEachRequestHasExactlyOneOutcome(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	for seed := range uint64(200) {
 		draw := rng.New(seed, "test", "services")

@@ -59,7 +59,6 @@ objectives:
 // TestClusterRecoversFromEachStandardFault checks that each standard fault runs without warnings or
 // data loss, and that the consumers have caught up before the load ends.
 func TestClusterRecoversFromEachStandardFault(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	spec := parseScenario(t, ordersScenario)
 	cases, skipped := FaultCasesFor(spec, nil)
@@ -93,10 +92,10 @@ func TestClusterRecoversFromEachStandardFault(t *testing.T) {
 			}
 			offered, _ := set.Metric("records.generated")
 			delivered, _ := set.Metric("records.delivered")
-			if got, want := offered.Mean/c.Spec.Duration.Seconds(), 100.0; got < 0.8*want {
+			if got, want := offered.Mean/c.Spec.Duration.Seconds(), 100.0; !(got >= 0.8*want) {
 				t.Errorf("%.0f records/s, want the peak of %.0f/s", got, want)
 			}
-			if lost, _ := set.Metric("records.lost.acked"); lost.Mean > 0 || delivered.Mean < offered.Mean {
+			if lost, _ := set.Metric("records.lost.acked"); !(lost.Mean <= 0) || !(delivered.Mean >= offered.Mean) {
 				t.Errorf("of %.0f records %.0f were delivered, and %.0f lost that were acknowledged",
 					offered.Mean, delivered.Mean, lost.Mean)
 			}
@@ -104,7 +103,7 @@ func TestClusterRecoversFromEachStandardFault(t *testing.T) {
 			// traffic.
 			lag, found := set.SeriesByName("lag.records{group=billing}")
 			end := int((c.Spec.Duration - time.Second - set.Grid.Start) / set.Grid.Step)
-			if !found || lag.Mean[end] > 50 {
+			if !found || !(lag.Mean[end] <= 50) {
 				t.Errorf("a lag at the end: %+v", lag)
 			}
 		})
@@ -169,14 +168,10 @@ func TestInapplicableFaultsAreSkipped(t *testing.T) {
 }
 
 // TestStandardFaultsApplyToEveryShippedScenario checks that the standard overrides are valid for every shipped
-// scenario, and that each skipped fault names what the setup lacks. make test checks every fourth scenario.
+// scenario, and that each skipped fault names what the setup lacks.
 func TestStandardFaultsApplyToEveryShippedScenario(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
-	for i, e := range scenarios.Embedded() {
-		if i%effort.ByTestMode(4, 4, 1) != 0 {
-			continue
-		}
+	for _, e := range effort.Sample(4, scenarios.Embedded()) {
 		spec, problems := scenarios.Parse(e.Name, e.Source, nil)
 		if len(problems) > 0 {
 			t.Fatal(e.Name, problems)

@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -175,10 +174,10 @@ func TestRandomCurvesMatchNumericalIntegration(t *testing.T) {
 			x := simTime(time.Duration(s.Float64() * float64(u.End())))
 			y := x.Add(time.Duration(s.Float64() * float64(u.End().Sub(x))))
 			most := u.MaxRate(x, y+1)
-			if float64(u.Rate(x)) > float64(most)*(1+1e-9) || float64(u.Rate(y)) > float64(most)*(1+1e-9) {
+			if !(float64(u.Rate(x)) <= float64(most)*(1+1e-9)) || !(float64(u.Rate(y)) <= float64(most)*(1+1e-9)) {
 				t.Errorf("curve %d: rates %v and %v exceed the bound %v", i, u.Rate(x), u.Rate(y), most)
 			}
-			if u.Integral(y) < u.Integral(x) {
+			if !(u.Integral(y) >= u.Integral(x)) {
 				t.Errorf("curve %d: the integral falls from %v to %v", i, x, y)
 			}
 			n := u.Integral(x)
@@ -194,7 +193,6 @@ func TestRandomCurvesMatchNumericalIntegration(t *testing.T) {
 }
 
 func TestArrivalsFollowConfiguredRate(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	c := diurnalCurve(5, 1)
 	c.Weekend = 0.8

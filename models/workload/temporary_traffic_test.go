@@ -61,11 +61,13 @@ func TestTemporaryTrafficSurroundsBusiestTime(t *testing.T) {
 		for at, want := range map[time.Duration]float64{
 			c.start - margin: 1, c.start + margin: 3, c.start + length - margin: 3, c.start + length + margin: 1,
 		} {
-			if got := raised.Rate(sim.Time(at)); math.Abs(float64(got)-want*float64(usual.Rate(sim.Time(at)))) > 1e-6 {
+			if got := raised.Rate(
+				sim.Time(at),
+			); !(math.Abs(float64(got)-want*float64(usual.Rate(sim.Time(at)))) <= 1e-6) {
 				t.Errorf("%s: the rate at %v is %v, want %v times the usual one", c.rate, at, got, want)
 			}
 		}
-		if got := raised.MaxRate(0, raised.End()) / usual.MaxRate(0, usual.End()); math.Abs(float64(got)-3) > 1e-4 {
+		if got := raised.MaxRate(0, raised.End()) / usual.MaxRate(0, usual.End()); !(math.Abs(float64(got)-3) <= 1e-4) {
 			t.Errorf("%s: the highest rate grows %v times, want 3", c.rate, got)
 		}
 	}

@@ -14,19 +14,20 @@ import (
 )
 
 func TestEveryFeatureCanBeSearched(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	catalog, err := generate.NewFeatureCatalog()
 	if err != nil {
 		t.Fatal(err)
 	}
 	var texts []string
-	for _, shipped := range scenarios.Embedded() {
-		texts = append(texts, string(shipped.Source))
+	if !effort.IsMeasuring() {
+		for _, shipped := range scenarios.Embedded() {
+			texts = append(texts, string(shipped.Source))
+		}
 	}
 	target := generate.TestTarget{Model: "batch", CheckSupported: models.CheckBatchModelSupport}
-	for seed := range effort.ByTestMode[uint64](0, 60, 400) {
-		texts = append(texts, catalog.RandomScenario(target, seed).YAMLText)
+	for _, seed := range effort.Seeds(t, effort.Counts{Long: 20}) {
+		texts = append(texts, catalog.RandomScenario(target, uint64(seed)).YAMLText)
 	}
 	for i, text := range texts {
 		spec, problems := parse.Scenario("test.yaml", []byte(text), parse.Options{

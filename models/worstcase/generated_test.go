@@ -22,9 +22,8 @@ import (
 
 // TestSearchOfGeneratedSettings turns the search on kafkasim's own claims, and compares it with random pairs of faults.
 func TestSearchOfGeneratedSettings(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
-	s := survey.New(t, survey.Range(1, effort.ByTestMode(0, 1, 6)), nil)
+	s := survey.New(t, effort.Counts{First: 1, Long: 1})
 	for _, seed := range s.Seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
@@ -34,7 +33,7 @@ func TestSearchOfGeneratedSettings(t *testing.T) {
 			random, faults := g.worstOfRandomPairs(t, claims)
 			for m := range result.LossMeasureCount {
 				one, two := cases[0].Loss(m), cases[1].Loss(m)
-				if one.Found > float64(one.Bound) || max(two.Found, random[m]) > float64(two.Bound) {
+				if !(one.Found <= float64(one.Bound)) || !(max(two.Found, random[m]) <= float64(two.Bound)) {
 					t.Errorf("%s exceeds its bound: %g of %g, or %g of %g by %q, or %g by %s\n%s",
 						m, one.Found, one.Bound, two.Found, two.Bound, two.Story, random[m], faults[m], g.YAML())
 				}
@@ -51,14 +50,14 @@ func TestSearchOfGeneratedSettings(t *testing.T) {
 }
 
 func TestThreeFaultsOrZonesContradictNoClaim(t *testing.T) {
-	effort.SkipUnlessLong(t, "TestSearchOfGeneratedSettings")
+	effort.Long(t)
 	t.Parallel()
 	for _, version := range []string{"3.9", "4.3"} {
 		spec := mustParse(t, safeScenario, "worst_case.zones=true", "topics.t.partitions=3", "cluster.kafka="+version)
 		claims := claimChecker{t, spec.Text, map[string]bool{}}
-		worst := mustSearch(t, spec, worstcase.Options{Faults: 3, OnRun: claims.check})[2]
+		worst := mustSearch(t, spec, worstcase.Options{Faults: 3, BudgetShare: 0.05, OnRun: claims.check})[2]
 		for m := range result.LossMeasureCount {
-			if loss := worst.Loss(m); loss.Found == 0 || loss.Found > float64(loss.Bound) {
+			if loss := worst.Loss(m); loss.Found == 0 || !(loss.Found <= float64(loss.Bound)) {
 				t.Errorf("%s on %s: %q loses %g, with a bound of %g", m, version, loss.Story, loss.Found, loss.Bound)
 			}
 		}

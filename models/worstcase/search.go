@@ -12,6 +12,7 @@
 package worstcase
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -30,6 +31,8 @@ type Options struct {
 	Faults  int           // the most faults in a sequence, from 1 to scenario.MaxSearchedFaults
 	Cache   *models.Cache // may be nil
 	Workers int           // the most runs at a time; 0 means one for each core
+	// BudgetShare is the fraction of the usual budget to spend; 0 means all of it.
+	BudgetShare float64
 	// OnRun, if set, receives each run of each stage, from one goroutine at a time.
 	OnRun func(*scenario.Spec, *result.Set)
 }
@@ -52,10 +55,11 @@ type budget struct{ screening, extension, fullSize work.Units }
 
 // budgetFor returns the budget for sequences of n faults. Each configuration gets its own for the small copy, and
 // their sum grows with the square root of their number.
-func budgetFor(n, configurations int) budget {
+func (s *search) budgetFor(n int) budget {
 	seconds := [...]budget{1: {1, 3, 2}, 2: {7, 14, 5}, 3: {45, 70, 15}}[n]
-	share := work.Units(float64(work.PerCPUSecond) / math.Sqrt(float64(max(1, configurations))))
-	return budget{seconds.screening * share, seconds.extension * share, seconds.fullSize * work.PerCPUSecond}
+	perSecond := cmp.Or(s.BudgetShare, 1) * float64(work.PerCPUSecond)
+	share := work.Units(perSecond / math.Sqrt(float64(max(1, len(s.copies)))))
+	return budget{seconds.screening * share, seconds.extension * share, seconds.fullSize * work.Units(perSecond)}
 }
 
 type search struct {
@@ -88,7 +92,7 @@ func Search(ctx context.Context, spec *scenario.Spec, o Options) (*Outcome, erro
 	}
 	ctx = progress.BeginSearch(ctx, "searching for the worst faults")
 	for n := 1; n <= o.Faults; n++ {
-		s.runStages(ctx, n, budgetFor(n, len(s.copies)))
+		s.runStages(ctx, n, s.budgetFor(n))
 	}
 	outcome := s.summarize(progress.Silence(ctx))
 	if s.err != nil {
@@ -121,7 +125,7 @@ func newSearch(spec *scenario.Spec, o Options) (*search, error) {
 		})
 	}
 	for n := 1; n <= o.Faults; n++ {
-		b := budgetFor(n, len(s.copies))
+		b := s.budgetFor(n)
 		s.expected += work.Units(len(s.copies))*(b.screening+b.extension) + 2*b.fullSize // The last run overshoots.
 	}
 	return s, nil

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/worstcase"
@@ -63,7 +62,6 @@ func lossOf(set *result.Set, m result.LossMeasure) (sum float64) {
 }
 
 func TestSearchFindsTheKnownWaysToLoseRecords(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	const minISR1 = "topics.t.config.min.insync.replicas=1"
 	for _, c := range []struct {
@@ -91,7 +89,8 @@ func TestSearchFindsTheKnownWaysToLoseRecords(t *testing.T) {
 			t.Parallel()
 			needsDataLoss := true
 			cases := mustSearch(t, mustParse(t, safeScenario, c.changes...), worstcase.Options{
-				Faults: c.faults,
+				Faults:      c.faults,
+				BudgetShare: 0.2,
 				OnRun: func(spec *scenario.Spec, set *result.Set) {
 					if lossOf(set, result.Truncation) > 0 && !slices.ContainsFunc(spec.Faults, destroysData) {
 						needsDataLoss = false
@@ -109,8 +108,8 @@ func TestSearchFindsTheKnownWaysToLoseRecords(t *testing.T) {
 				t.Errorf("%q prevents %q, want %s", worst.Prevention, worst.Story, c.prevention)
 			}
 			written := mustParse(t, worst.Scenario)
-			if got := lossOf(mustSimulate(t, written), result.Truncation); got > worst.Found ||
-				got < 0.95*worst.Found { // A simpler sequence may stand for the worst.
+			if got := lossOf(mustSimulate(t, written), result.Truncation); !(got <= worst.Found) ||
+				!(got >= 0.95*worst.Found) { // A simpler sequence may stand for the worst.
 				t.Errorf("the scenario truncates %g records, but %g were reported", got, worst.Found)
 			}
 			if worst.DestroysOlderRecords != written.HasFaultOfKind(scenario.DiskLoss) {
@@ -131,13 +130,12 @@ func TestOneFaultRemovesNothingFromASafeTopic(t *testing.T) {
 		t.Errorf("got %+v after %d sequences", w.Truncated, w.Tried)
 	}
 	// One of two instances is down for 90 s at the peak. Other faults end before the delivery timeout.
-	if want := 20.0 / 2 * 90; w.Total.Found < want || w.Total.Found > want+1 {
+	if want := 20.0 / 2 * 90; !(w.Total.Found >= want && w.Total.Found <= want+1) {
 		t.Errorf("%q loses %g records, want %g", w.Total.Story, w.Total.Found, want)
 	}
 }
 
 func TestTopicsWithTheSameSettingsAreSearchedOnce(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	spec := mustParse(t, safeScenario,
 		"topics=[{name: t-*, count: 30, partitions: 1, replication_factor: 3}, {name: u, partitions: 1, "+
@@ -152,7 +150,6 @@ func TestTopicsWithTheSameSettingsAreSearchedOnce(t *testing.T) {
 }
 
 func TestSearchDoesNotDependOnTheNumberOfCores(t *testing.T) {
-	effort.SkipIfShort(t)
 	search := func(cores int) string {
 		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(cores))
 		spec := mustParse(t, safeScenario, "producers.p.config.acks=1")
@@ -169,13 +166,12 @@ func TestSearchDoesNotDependOnTheNumberOfCores(t *testing.T) {
 
 // The partitioner stays with one partition for half a minute, and the burst is the peak.
 func TestSearchFindsTheLeaderOfAStickyPartition(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	for _, seed := range []string{"seed=1", "seed=777"} {
 		spec := mustParse(t, safeScenario, seed, "topics.t.partitions=3", "producers.p.config.acks=1",
 			"worst_case.duration=40 s",
 			"producers.p.rate={shape: constant, rate: 1/s, bursts: [{at: 1 min, hold: 1 min, factor: 5}]}")
-		if got := mustSearch(t, spec, worstcase.Options{Faults: 1})[0].Truncated.Found; got < 5*40/2 {
+		if got := mustSearch(t, spec, worstcase.Options{Faults: 1})[0].Truncated.Found; !(got >= 5*40/2) {
 			t.Errorf("%s: %g records are truncated, want at least half of those sent during the fault", seed, got)
 		}
 	}

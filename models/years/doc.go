@@ -23,6 +23,6 @@
 //
 // A study with other failure rates can reuse the simulated incidents.
 //
-// TestYearlyModelMatchesBatchModel (package models) compares the sum with the batch model, and
-// TestYearlyIntervalCoverage checks its intervals against 200 estimates. Each is enabled by a flag.
+// TestYearlyModelMatchesBatchModel (models/agreement) compares the sum with the batch model, and
+// TestYearlyIntervalCoverage checks its intervals against 200 estimates. make measure runs both.
 package years

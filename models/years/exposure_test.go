@@ -103,13 +103,16 @@ faults:
 		return l.lossBoundOf(t.Context(), incident{faults: faults}, 0)
 	}
 	one, two := boundOf(spec.Faults[0]), boundOf(spec.Faults[:2]...)
-	if one.exposure.records(0) != 0 || one.rejected != 0 || two.exposure.records(0) != 0 || two.rejected < 100*3600 {
+	if one.exposure.records(0) != 0 || one.rejected != 0 || two.exposure.records(0) != 0 ||
+		!(two.rejected >= 100*3600) {
 		t.Errorf("one lost disk gives %+v and two give %+v, want nothing and more than an hour of rejected records",
 			one, two)
 	}
 	// The third disk fails 30 min later. The topic has no consumer, so its 7 days of records are at risk too.
 	wantAcked := 100 * (30*time.Minute + maxUnflushedTime + 7*24*time.Hour).Seconds()
-	if all := boundOf(spec.Faults...); math.Abs(all.exposure.records(0)-wantAcked) > 1 || all.rejected < 100*1800 {
+	if all := boundOf(
+		spec.Faults...); !(math.Abs(all.exposure.records(0)-wantAcked) <= 1) ||
+		!(all.rejected >= 100*1800) {
 		t.Errorf("three lost disks give %+v, want %.0f acknowledged records and at least 30 min of rejected ones",
 			all, wantAcked)
 	}

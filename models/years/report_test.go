@@ -44,7 +44,7 @@ func TestReportIncludesPossibleButUnobservedLosses(t *testing.T) {
 	if p := parts[0]; p.Cause != "a machine reboots" || p.Often != 5 || p.Records != 100 {
 		t.Errorf("%+v, want 5 reboots and 100 records", p)
 	}
-	if p := parts[1]; p.Cause != "a process crashes" || p.Often != 24 || p.Records != 0 || p.CI95.High < 1 {
+	if p := parts[1]; p.Cause != "a process crashes" || p.Often != 24 || p.Records != 0 || !(p.CI95.High >= 1) {
 		t.Errorf("%+v, want 24 crashes that may have lost records", p)
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -37,7 +36,6 @@ func sampleWithoutSimulation(seed uint64, loss func(samplePoint) float64) meanWi
 // The losses depend on a heavy-tailed duration, on the time of day and on skewed noise. With 200 seeds, a coverage of
 // 95 % has a standard error of 1.5 %, and the mean has one of 0.7 %. Stopping at a precision biases it slightly.
 func TestAdaptiveSampleCoversTrueLoss(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	const seeds = 200
 	d := scenario.RandomDuration{

@@ -16,7 +16,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -176,7 +175,6 @@ func buildPromtoolTest(t *testing.T, e *ruleSetEvaluation) []byte {
 // TestRulesFireAtExpectedTimesDuringIncident compares firing times with hand-calculated times at
 // which each rule's condition becomes true. A rule may fire up to one scrape later.
 func TestRulesFireAtExpectedTimesDuringIncident(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	cases := []struct {
 		rule string
@@ -221,8 +219,9 @@ func TestRulesFireAtExpectedTimesDuringIncident(t *testing.T) {
 		for i, a := range result.MergeAlertsByName(set.Alerts) {
 			c := cases[i]
 			after := a.Times[0]
-			if math.IsNaN(after) != math.IsNaN(c.minSeconds) || after < c.minSeconds || after > c.maxSeconds+15 ||
-				a.False > 0 || a.Unknown != nil {
+			isOnTime := (after >= c.minSeconds && after <= c.maxSeconds+15) ||
+				(math.IsNaN(after) && math.IsNaN(c.minSeconds))
+			if !isOnTime || a.False > 0 || a.Unknown != nil {
 				t.Errorf("%s, %s: fired after %v s and %d times falsely, unknown %v; want from %v to %v s",
 					model, c.rule, after, a.False, a.Unknown, c.minSeconds, c.maxSeconds+15)
 			}

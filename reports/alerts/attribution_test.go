@@ -59,7 +59,6 @@ func simulateWithRules(tb testing.TB, text, model string, rules *Rules, cache *m
 }
 
 func TestAlertForUnaffectedConsumerGroupIsFalseAlarm(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	text, err := os.ReadFile(filepath.Join("testdata", "alert-of-another-group.yaml"))
 	if err != nil {
@@ -100,7 +99,6 @@ objectives: ["alert(Merged{owner=slow}) < 5 min", "alert(Merged{owner=hit}) < 5 
 `
 
 func TestCauseIsDeterminedPerAlertInstance(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	const lag = "sum by (consumergroup) (kafka_consumergroup_lag)"
 	const slow, hit = `sum by (consumergroup) (kafka_consumergroup_lag{consumergroup="slow"})`, `sum by (consumergroup) (kafka_consumergroup_lag{consumergroup="hit"})`
@@ -213,13 +211,12 @@ func allFirings(t *testing.T, rules *Rules, run *scrape.Run) (all []firingEvent)
 // TestNoObjectiveIsSatisfiedByAFalseAlarm simulates each scenario twice, with and without injected
 // faults. An alert that satisfies an objective in the first run must not fire in the second.
 func TestNoObjectiveIsSatisfiedByAFalseAlarm(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	cache := &models.Cache{}
 	satisfied := 0
 	withFalseAlarm := 0
-	for seed := range uint64(effort.SearchSize(4, 12, 200)) {
-		scenarioText, faults, text := generateScenarioAndRules(seed + 1)
+	for _, seed := range effort.Seeds(t, effort.Counts{Quick: 12}) {
+		scenarioText, faults, text := generateScenarioAndRules(uint64(seed) + 1)
 		model, rules := []string{"batch", "flow"}[seed%2], mustReadRules(t, text)
 		x := simulateWithRules(t, scenarioText+faults, model, rules, cache)
 		with := allFirings(t, rules, x.run)
@@ -253,7 +250,7 @@ func TestNoObjectiveIsSatisfiedByAFalseAlarm(t *testing.T) {
 		}
 	}
 	t.Logf("%d objectives were satisfied, and %d had a false alarm after the fault", satisfied, withFalseAlarm)
-	if satisfied == 0 || withFalseAlarm == 0 {
+	if !effort.IsMeasuring() && (satisfied == 0 || withFalseAlarm == 0) {
 		t.Error("the generated scenarios do not exercise the property")
 	}
 }

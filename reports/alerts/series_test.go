@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/scrape"
@@ -75,7 +74,6 @@ consumers: [{group: billing, topics: [orders], members: 2, processing: {time: 5 
 // between 30 s and 45 s. That scrape and the next time out. The third succeeds, because the
 // exporter's request has timed out after 30 s and the broker is fenced.
 func TestExporterHangsOnAnUnresponsiveBroker(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	for _, kind := range []string{"broker_pause", "machine_loss"} {
 		checkSeries(t,
@@ -95,7 +93,6 @@ func TestExporterHangsOnAnUnresponsiveBroker(t *testing.T) {
 // TestExporterHangsWhenPartitionedFromBroker treats the exporter as a client. A broker that only
 // clients cannot reach is never fenced, so the exporter keeps hanging.
 func TestExporterHangsWhenPartitionedFromBroker(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	partitionFrom := func(others string) string {
 		return "duration: 150 s\n" + ordersClusterYAML + ordersClientsYAML +
@@ -113,7 +110,6 @@ func TestExporterHangsWhenPartitionedFromBroker(t *testing.T) {
 // refuses connections. The broker is fenced 9 s after its last heartbeat and leaves the ISRs of 3
 // partitions of orders and 50 of __consumer_offsets.
 func TestScrapedMetricsDuringBrokerCrash(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	const brokers, exporter = "sum(kafka_server_replicamanager_underreplicatedpartitions)", "sum(kafka_topic_partition_under_replicated_partition)"
 	checkSeries(t,
@@ -137,7 +133,6 @@ func TestScrapedMetricsDuringBrokerCrash(t *testing.T) {
 // TestOnlyTheExporterCountsAReassignmentAsUnderReplication moves about 200 MB to each of three
 // brokers at 1 MB/s, which takes longer than the run.
 func TestOnlyTheExporterCountsAReassignmentAsUnderReplication(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	checkSeries(t, batchAndFlowModels(), `duration: 100 s
 cluster: {brokers: 4, controllers: 3}
@@ -155,7 +150,6 @@ faults: [{at: 45 s, kind: reassign, topics: [orders], to: [2, 3, 4], throttle: 1
 // TestInternalTopicsAreReassignedFromRemovedBroker checks that removing a broker also reassigns its partitions
 // of the internal topics.
 func TestInternalTopicsAreReassignedFromRemovedBroker(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	checkSeries(t, batchAndFlowModels(), `duration: 90 s
 cluster: {brokers: 4, controllers: 3}
@@ -169,7 +163,6 @@ faults: [{at: 20 s, kind: remove_broker, target: broker 4}]
 }
 
 func TestExportersDoNotSeeTheMembersOfAKIP848Group(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	checkSeries(t, batchAndFlowModels(),
 		"duration: 90 s\n"+ordersClusterYAML+
@@ -186,7 +179,6 @@ consumers: [{group: new, topics: [orders], members: 2, protocol: consumer, proce
 // been running for eight days, its mean idle ratio drops by at most 0.0001. If it was just
 // restarted, the overload dominates the mean.
 func TestRequestHandlerIdleMetricIsMeanSinceBrokerStart(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	const scenario = `duration: 2 min
 cluster: {brokers: 3, config: {num.io.threads: 1}}
@@ -205,7 +197,6 @@ faults:
 // high watermark stalls. The leader still appends the 50 records per second sent with acks=1, and
 // rejects the 20 per second sent with acks=all.
 func TestMessagesInMetricCountsAppendedRecords(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	const rate = `sum(rate(kafka_server_brokertopicmetrics_messagesin_total{topic="orders"}[1m]))`
 	checkSeries(t, batchAndFlowModels(), "duration: 170 s\n"+ordersClusterYAML+`producers:

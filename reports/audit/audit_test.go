@@ -13,7 +13,6 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/configfile/edit"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 	"github.com/kafkasim/kafkasim/internal/scanner/draft"
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/failure"
@@ -70,7 +69,6 @@ func (s *script) run(t *testing.T, d *datadriven.TestData) string {
 	case "audit":
 		return formatReport(t, must(Run(t.Context(), setup, simulateNothing))(t), d)
 	case "simulate":
-		effort.SkipIfShort(t)
 		return simulateFindings(t, setup)
 	case "patch":
 		r := &Report{Findings: inspect(setup).findings}

@@ -84,7 +84,6 @@ func vary(files []inventory.File, variable *regexp.Regexp, random *rand.Rand) []
 // TestEveryImporterWorksWithEveryRule audits each example as it is, and with seeded changes of its values.
 func TestEveryImporterWorksWithEveryRule(t *testing.T) {
 	t.Parallel()
-	effort.SkipIfShort(t)
 	variable := regexp.MustCompile(
 		`(?i)((?:replica|broker|factor|isr|acks|unclean|members|concurrency)[\w.-]*["']?\s*[:= ]\s*["']?)(\d|all|true|false)\b`,
 	)
@@ -92,7 +91,8 @@ func TestEveryImporterWorksWithEveryRule(t *testing.T) {
 	var started atomic.Int64
 	examples := collectExamples(t)
 	t.Cleanup(func() {
-		if started.Load() < int64(len(examples)) { // -run has selected some.
+		// Only the unchanged examples of make test reach every rule, unless -run has selected some.
+		if effort.IsLong() || effort.IsMeasuring() || started.Load() < int64(len(examples)) {
 			return
 		}
 		for _, rule := range Rules {
@@ -107,12 +107,12 @@ func TestEveryImporterWorksWithEveryRule(t *testing.T) {
 		t.Run(e.name, func(t *testing.T) {
 			t.Parallel()
 			started.Add(1)
-			for seed := range effort.ByTestMode[uint64](1, 2, 12) {
+			for _, seed := range effort.Seeds(t, effort.Counts{Quick: 1, Long: 1}) {
 				files := e.files
 				if seed > 0 {
-					files = vary(files, variable, rand.New(rand.NewPCG(seed, uint64(len(files[0].Text)))))
+					files = vary(files, variable, rand.New(rand.NewPCG(uint64(seed), uint64(len(files[0].Text)))))
 				}
-				for _, f := range checkExample(t, files, seed > 0 && effort.ByTestMode(false, false, seed <= 2)) {
+				for _, f := range checkExample(t, files, seed > 0) {
 					reached.Store(f.Rule, true)
 				}
 				if t.Failed() {
@@ -220,7 +220,7 @@ func checkEvidence(t *testing.T, setup *Setup, findings []Finding) {
 // One scenario would have too many groups on one topic. With 1,500 services, it would also be too large to parse.
 func TestRulesCoverASetupThatNeedsSeveralScenarios(t *testing.T) {
 	t.Parallel()
-	services := effort.ByTestMode(40, 70, 1500)
+	services := effort.Size(70, 1500)
 	var files []inventory.File
 	for i := range services {
 		files = append(files, inventory.File{

@@ -13,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 	"github.com/kafkasim/kafkasim/internal/scanner/auditconfig"
+	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/work"
@@ -492,7 +493,7 @@ func TestPatchHarmsNoOtherEnvironment(t *testing.T) {
 			t.Errorf("%s: changed is %t", path, isChanged)
 		}
 	}
-	for _, f := range r.Findings {
+	for _, f := range nonempty.List(t, r.Findings) {
 		if f.InPatch != slices.Contains(f.Subjects, "own") {
 			t.Errorf("%s in %s: InPatch is %t", f.Title, f.Environment, f.InPatch)
 		}

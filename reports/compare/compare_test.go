@@ -10,7 +10,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
@@ -110,12 +109,12 @@ func TestPairedTestDetectsSmallShiftThatUnpairedMisses(t *testing.T) {
 	long := fakeScenario{stallSeconds: func(r int) float64 { return 10.1 + common(r) + 0.01*independent(r) }}
 	paired := mustCompare(t, buildResultSet(t, 20, 1, short), buildResultSet(t, 20, 1, long))
 	row := findRow(t, paired, "produce.stall")
-	if !paired.HasPairedReplications || row.Verdict != compare.Worse || row.AdjustedPValue > 1e-5 {
+	if !paired.HasPairedReplications || row.Verdict != compare.Worse || !(row.AdjustedPValue <= 1e-5) {
 		t.Errorf("twins: paired %v, %s, p = %v; want worse",
 			paired.HasPairedReplications, row.Verdict, row.AdjustedPValue)
 	}
 	d := row.PairedDifference
-	if d == nil || !(math.Abs(float64(d.Value)-0.1) <= 0.01) || d.Low > 0.1 || d.High < 0.1 {
+	if d == nil || !(math.Abs(float64(d.Value)-0.1) <= 0.01) || !(d.Low <= 0.1) || !(d.High >= 0.1) {
 		t.Errorf("the difference in a pair is %+v, want 0.1 s and an interval around it", d)
 	}
 	unpaired := mustCompare(t, buildResultSet(t, 20, 1, short), buildResultSet(t, 20, 2, long))
@@ -145,7 +144,7 @@ func TestRareLossesAreComparedByMean(t *testing.T) {
 		t.Errorf("lost.acked: %s of %v and %v, %s; want the means 20 and 0, better",
 			row.Estimator, row.EstimateA.Value, row.EstimateB.Value, row.Verdict)
 	}
-	if row.EstimateB.High <= 0 {
+	if !(row.EstimateB.High > 0) {
 		t.Errorf("what 60 quiet replications leave room for is %v, want more than 0", row.EstimateB.High)
 	}
 	// Of the 60 pairs, 12 differ, all in the same direction. The signed-rank test's p-value
@@ -210,7 +209,6 @@ func TestEqualRowsAreNotTested(t *testing.T) {
 // four standard errors (4.4 %). At least one false positive is expected, because Holm's adjustment
 // is not very conservative for a dozen rows.
 func TestFalsePositiveRateStaysWithinAlpha(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	const runs, n = 400, 12
 	s := rng.New(5, "contrast", "null")
@@ -247,7 +245,7 @@ func TestFalsePositiveRateStaysWithinAlpha(t *testing.T) {
 			}
 		}
 		t.Logf("seed of B %d: %d false alarms in %d comparisons", seedOfB, falsePositives, runs)
-		if share := float64(falsePositives) / runs; share > 0.05+0.044 || falsePositives == 0 {
+		if share := float64(falsePositives) / runs; !(share <= 0.05+0.044) || falsePositives == 0 {
 			t.Errorf("seed of B %d: %d of %d comparisons of equal laws say that something differs",
 				seedOfB, falsePositives, runs)
 		}

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
@@ -134,7 +133,6 @@ func TestGroupHasSizeThatAutoscalerGaveIt(t *testing.T) {
 // less than a second.
 func TestEarlierFaultIsPartOfState(t *testing.T) {
 	t.Parallel()
-	effort.SkipIfShort(t)
 	for _, earlier := range []string{
 		`{at: 1 h, kind: broker_crash, target: broker 1}`,
 		`{at: 1 h, kind: config_change, topic: events, config: {min.insync.replicas: 3}}`,
@@ -148,7 +146,6 @@ func TestEarlierFaultIsPartOfState(t *testing.T) {
 // The only replicas have moved from broker 1 to broker 2, so writes stall while that broker is paused.
 func TestPartitionsAreWhereEarlierReassignmentLeftThem(t *testing.T) {
 	t.Parallel()
-	effort.SkipIfShort(t)
 	windows := compareWith(
 		t,
 		`topics=[{name: events, partitions: 2, replication_factor: 1, assignment: [[1], [1]]}]`,
@@ -195,9 +192,6 @@ func TestWindowThatCannotBeReproducedHasNoFigures(t *testing.T) {
 	} {
 		t.Run(string(kind), func(t *testing.T) {
 			t.Parallel()
-			if kind != result.SkipUnsupported {
-				effort.SkipIfShort(t)
-			}
 			windows := compareWith(t, assignments...)
 			if w := windows[len(windows)-1]; w.Skipped == nil || w.Skipped.Kind != kind || len(w.Metrics) > 0 {
 				t.Errorf("got %+v, skipped for %+v", w, w.Skipped)

@@ -3,7 +3,6 @@ package exact
 import (
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/playback"
@@ -32,7 +31,6 @@ func TestReplicaBelongsToBrokerOfItsOwnCluster(t *testing.T) {
 // records again, and skips none, because it has a checkpoint. Its later pause of 20 s takes place on the standby.
 func TestFailoverIsReproducedAndPersists(t *testing.T) {
 	t.Parallel()
-	effort.SkipIfShort(t)
 	spec, problems := parse.Scenario("failover.yaml", []byte(`
 scenario: failover
 duration: 1 h

@@ -59,12 +59,12 @@ func simulate(t *testing.T, name, model string, flags ...string) (*scenario.Spec
 // TestCauses runs the cases of testdata/cases.txt, whose first lines describe its format.
 func TestCauses(t *testing.T) {
 	t.Parallel()
-	effort.SkipIfShort(t)
 	text, err := os.ReadFile("testdata/cases.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
 	messages := golden.NewMessages(t)
+	messages.KeepUnchecked() // Each target checks only some of the cases.
 	for line := range strings.Lines(string(text)) {
 		fields := strings.Split(strings.TrimSpace(line), " | ")
 		if strings.HasPrefix(line, "#") || fields[0] == "" {
@@ -77,10 +77,7 @@ func TestCauses(t *testing.T) {
 			name := strings.Join(slices.Concat([]string{file, model, subject}, flags), " | ")
 			t.Run(file+"/"+model, func(t *testing.T) {
 				t.Parallel()
-				if slices.Contains(head[4:], "long") { // name: not a metric
-					messages.KeepUnchecked()
-					effort.SkipUnlessLong(t, "the other cases")
-				}
+				effort.LongIf(t, slices.Contains(head[4:], "long")) // name: not a metric
 				spec, set := simulate(t, file, model, flags...)
 				e := explainCase(t, spec, set, subject, slices.Contains(head[4:], "first")) // name: not a metric
 				if e.Subject.Metric != subject || e.Kind != kind {
@@ -202,7 +199,7 @@ func TestLoadOfWaitCountsOnlyRunningConsumers(t *testing.T) {
 	for _, model := range []string{"batch", "flow"} {
 		_, set := simulate(t, "two-of-four-consumers-die", model)
 		l := set.MeasuredWait("lag.time", wait.Max).Load
-		if l == nil || l.Consumers != 2 || l.Busiest.Partitions != 4 || math.Abs(l.Rate-30) > 3 || !l.IsSteady {
+		if l == nil || l.Consumers != 2 || l.Busiest.Partitions != 4 || !(math.Abs(l.Rate-30) <= 3) || !l.IsSteady {
 			t.Errorf("%s model: the load is %+v, want a steady 30/s for 2 consumers", model, l)
 		}
 	}
@@ -232,7 +229,7 @@ func TestSmallerLossHasCause(t *testing.T) {
 	for _, e := range explain.Causes(spec, set) {
 		got = append(got, e.Cause().Metric)
 	}
-	if set.MeanOrZero("records.lost.skipped") >= set.MeanOrZero("records.lost.acked") ||
+	if !(set.MeanOrZero("records.lost.skipped") < set.MeanOrZero("records.lost.acked")) ||
 		!slices.Contains(got, "records.lost.skipped") {
 		t.Errorf("the causes are of %q, want one for a smaller loss of skipped records", got)
 	}

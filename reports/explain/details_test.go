@@ -5,21 +5,19 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/reports/explain"
 )
 
 func TestDroppedRecordsAreExplainedByTheirOwnWait(t *testing.T) {
 	t.Parallel()
-	effort.SkipIfShort(t)
 	for _, model := range []string{"batch", "flow"} {
 		spec, set := simulate(t, "slow-network-fills-the-buffer", model)
 		causes := explain.Causes(spec, set)
 		c := causes[0].Cause()
 		w := explain.Waits(set, causes)[0]
 		if c.Kind != "full_buffer" || c.Wait != "produce.latency{producer=p}" || w.Metric != c.Wait ||
-			w.Seconds < 0.99*set.MaxOrZero(w.Metric) || w.Parts.ByReason()[0].Reason != wait.BrokerNetwork {
+			!(w.Seconds >= 0.99*set.MaxOrZero(w.Metric)) || w.Parts.ByReason()[0].Reason != wait.BrokerNetwork {
 			t.Errorf("%s model: the cause is %q, with the wait %s of %g s: %v",
 				model, c.Why, w.Metric, w.Seconds, w.Parts)
 		}
@@ -28,7 +26,6 @@ func TestDroppedRecordsAreExplainedByTheirOwnWait(t *testing.T) {
 
 func TestRecoveryPointHasWaitOfMirror(t *testing.T) {
 	t.Parallel()
-	effort.SkipIfShort(t)
 	spec, set := simulate(t, "standby-falls-behind", "flow")
 	causes := explain.Causes(spec, set)
 	const lag = "lag.time{group=mirror}"

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
+	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/models/result/way"
@@ -64,7 +65,7 @@ func checkSentences(t *testing.T, messages *golden.Messages, name string, subjec
 func TestEveryEventHasSentence(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
-	for _, e := range declaredEvents(t) {
+	for _, e := range nonempty.List(t, declaredEvents(t)) {
 		if _, found := eventTable[e]; !found || activities[e.Reason()] == "" {
 			t.Errorf("%s has no row in events.go, or its reason has no activity", e)
 			continue

@@ -10,7 +10,6 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -107,7 +106,6 @@ func TestTimelineFollowsGroupOfSubject(t *testing.T) {
 
 // The flow model replays its first incident with stand-in faults. That is a timeline only for a problem of that time.
 func TestSampledIncidentIsShownOnlyForItsOwnProblem(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	const crash, zoneLoss = "{at: 1 min, kind: broker_stop, target: broker 1, duration: 10 s}", "{at: 40 min, " +
 		"kind: zone_loss, target: zone b}"
@@ -131,7 +129,6 @@ func TestSampledIncidentIsShownOnlyForItsOwnProblem(t *testing.T) {
 }
 
 func TestAutoscalerDecisionsAroundPeakLag(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	spec, set := simulate(t, "autoscaler-at-maximum", "flow",
 		"faults=[{at: 70 min, kind: broker_crash, target: broker 1, duration: 1 min}]")

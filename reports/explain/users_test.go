@@ -22,8 +22,8 @@ func TestMainUserDominatesOrIsLargestKind(t *testing.T) {
 		amounts := slices.Repeat([]wait.User{{Kind: wait.GroupTraffic, Name: "g", Share: c.eachGroup}}, c.groups)
 		amounts = append(amounts, wait.User{Kind: wait.ProducerTraffic, Name: "p", Share: c.producer})
 		u := mainUser(wait.RankUsers(wait.BrokerNetwork, amounts), wait.BrokerNetwork)
-		if u.Kind != c.want.Kind || u.Name != c.want.Name || u.Count != c.want.Count || u.Share < 0.74 ||
-			u.Share > 0.76 {
+		if u.Kind != c.want.Kind || u.Name != c.want.Name || u.Count != c.want.Count || !(u.Share >= 0.74) ||
+			!(u.Share <= 0.76) {
 			t.Errorf("the main user is %+v, want %+v with 75 %%", u, c.want)
 		}
 	}

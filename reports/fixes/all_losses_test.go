@@ -6,7 +6,6 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/rerun"
 	"github.com/kafkasim/kafkasim/reports/rerun/reruntest"
@@ -17,7 +16,6 @@ import (
 // but about a thousand times the loss that it prevents.
 func TestFixThatLosesFarMoreIsNotOffered(t *testing.T) {
 	t.Parallel()
-	effort.SkipIfShort(t)
 	c := reruntest.Simulate(t, `
 scenario: no-spare-replica
 duration: 48 h
@@ -63,7 +61,6 @@ func watchForAcks(c *reruntest.Case, acks scenario.Acks) *atomic.Bool {
 
 func TestOnlyAnObjectiveJustifiesRiskingRecordsForAStall(t *testing.T) {
 	t.Parallel()
-	effort.SkipIfShort(t)
 	const text = `
 scenario: paused-follower
 duration: 20 s

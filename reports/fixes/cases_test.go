@@ -118,12 +118,7 @@ func TestEachCaseGetsItsFix(t *testing.T) {
 	for i, tc := range readCases(t) {
 		for model := range strings.FieldsSeq(cmp.Or(tc.notes["models"], "auto")) {
 			t.Run(tc.name+"/"+model, func(t *testing.T) {
-				if tc.notes["long"] != "" {
-					effort.SkipUnlessLong(t, "the other cases")
-				}
-				if i%effort.ByTestMode(12, 1, 1) != 0 {
-					t.Skip("make test runs every case")
-				}
+				effort.LongIf(t, tc.notes["long"] != "" || i%4 != 0)
 				t.Parallel()
 				c := reruntest.Simulate(t, tc.text, model)
 				steps, other := splitAlternatives(search(t, c, tc.notes["metric"]).Cures)

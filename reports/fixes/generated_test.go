@@ -28,16 +28,7 @@ func TestPredictedFixEffectsHoldWithOtherSeeds(t *testing.T) {
 		noProblem  = "nothing to fix"
 	)
 	// A gap names the metric that has no fix, or the last setting of each fix that misses its interval.
-	knownGaps := survey.Gaps{
-		{Seed: 4, Property: hasProblem}:  noProblem,
-		{Seed: 12, Property: getsFix}:    "records.lost.unconfirmed",
-		{Seed: 13, Property: fixesHold}:  "producers.p3.config.request.timeout.ms=5000",
-		{Seed: 14, Property: fixesHold}:  "consumers.g2.processing.threads=4",
-		{Seed: 18, Property: getsFix}:    "produce.stall",
-		{Seed: 19, Property: hasProblem}: noProblem,
-	}
-	s := survey.New(t, survey.Range(0, effort.ByTestMode(2, 5, 20)), knownGaps)
-	s.ExtendIfExhaustive(survey.Range(0, 200))
+	s := survey.New(t, effort.Counts{Quick: 2, Long: 3})
 	for _, seed := range s.Seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()

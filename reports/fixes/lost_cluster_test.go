@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/reports/rerun/reruntest"
 )
 
@@ -25,7 +24,6 @@ objectives: [max(records.lost.acked) < 1]
 `
 
 func TestAdviceAfterTheLossOfACluster(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	base := reruntest.Simulate(t, lostPrimary, "flow")
 	const inTransit = "in transit"
@@ -59,7 +57,6 @@ func TestAdviceAfterTheLossOfACluster(t *testing.T) {
 
 // In run 2, a checkpoint happens to fall within the pause, so more frequent ones shorten the lag only in run 1.
 func TestTooFewRunsDoNotRejectAChange(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	c := reruntest.Simulate(t, strings.Replace(lostPrimary, "group: app", "group: sink", 1), "flow",
 		"runs=2", "duration=200 s", "objectives=[max(lag.time) < 10 s]",

@@ -16,7 +16,6 @@ import (
 // searchFlow returns the fixes for a scenario in the flow model, and compares their wording with a golden file.
 func searchFlow(t *testing.T, name, text, metric string, flags ...string) []result.Fix {
 	t.Helper()
-	effort.SkipIfShort(t)
 	outcome := search(t, reruntest.Simulate(t, text, "flow", flags...), metric)
 	if len(outcome.Cures) == 0 {
 		t.Fatalf("got no fix: %+v", outcome.NoFix)
@@ -57,6 +56,7 @@ objectives: [records.lost.retention == 0]
 
 // The outage affects 6 % of the records. More consumers keep the catch-up from reaching the p90, but not the p99.
 func TestShorterSlowPeriodIsNotACompleteFix(t *testing.T) {
+	effort.Long(t)
 	t.Parallel()
 	const text = `scenario: catch-up
 duration: 1 h
@@ -173,7 +173,7 @@ func TestTradeOffOmitsARequirementThatIsMet(t *testing.T) {
 }
 
 func TestRestOfALossGetsAFreeStepAndNoWorseAlternative(t *testing.T) {
-	effort.SkipUnlessLong(t, "TestLossThatRemainsIsReportedAndFixed")
+	effort.Long(t)
 	t.Parallel()
 	text, err := os.ReadFile("../../scenarios/services/playback-migration.yaml")
 	if err != nil {
@@ -187,7 +187,7 @@ func TestRestOfALossGetsAFreeStepAndNoWorseAlternative(t *testing.T) {
 
 // A longer delivery timeout saves the records, but writes still stop while either broker restarts.
 func TestLossFromAStallAlsoGetsAFixForTheStall(t *testing.T) {
-	effort.SkipIfShort(t)
+	effort.Long(t)
 	t.Parallel()
 	const text = `scenario: no-spare-replica
 duration: 10 min
@@ -210,7 +210,7 @@ objectives: [produce.success > 99.9 %]
 
 // The flow model needs 6 runs to fail the objective.
 func TestPairMeetsABoundInTheFlowModel(t *testing.T) {
-	effort.SkipUnlessLong(t, "TestEachCaseGetsItsFix")
+	effort.Long(t)
 	t.Parallel()
 	c := reruntest.Simulate(t, findCase(t, "fix-search-on-a-bound").text, "flow", "runs=6")
 	checkFlags(t, search(t, c, "").Cures, 0,

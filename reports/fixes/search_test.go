@@ -9,7 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/way"
@@ -72,7 +71,6 @@ func TestNoFixIsSoughtForLagWithinItsObjective(t *testing.T) {
 
 // The loss bound does not cover full buffers, so only the first step is proven.
 func TestLossThatRemainsIsReportedAndFixed(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	c := simulateCase(t, "paused", "producers.safe.config.buffer.memory=40000",
 		"producers.safe.config.max.block.ms=100")
@@ -86,7 +84,7 @@ func TestLossThatRemainsIsReportedAndFixed(t *testing.T) {
 		t.Fatalf("the first step has the effect %+v, want a proof and the buffer's loss in topic c", steps[0].Effect)
 	}
 	if e := steps[1].Effect; e.ValueBeforeFix != remaining[0].MeanRecordsPerRun ||
-		e.ValueAfterFix >= e.ValueBeforeFix ||
+		!(e.ValueAfterFix < e.ValueBeforeFix) ||
 		e.IsProvenLossless || !(e.PredictionInterval[1] > 0) {
 		t.Errorf("the second step has the effect %+v", e)
 	}
@@ -125,7 +123,6 @@ func TestFixReportsWhatItMakesWorse(t *testing.T) {
 }
 
 func TestResultDoesNotDependOnTheOrderOfRuns(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	parallel := reruntest.Simulate(t, slowGroup, "flow")
 	reversed := reruntest.Simulate(t, slowGroup, "flow")
@@ -261,7 +258,6 @@ func describeFixes(all []result.Fix) (text string) {
 }
 
 func TestWording(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	text := describeFixes(search(t, reruntest.Simulate(t, fullDisk, "flow"), "").Cures)
 	for _, name := range []string{"poll-limit", "keda", "zone", "two-brokers"} {

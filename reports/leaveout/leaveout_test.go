@@ -63,8 +63,7 @@ func TestFaultsThatMatter(t *testing.T) {
 		"too short to matter":   {stop(5, 2) + ", " + stop(25, 25), "", []int{2}},
 		"the one near the peak": {many + stop(30, 20), "", []int{10}},
 	} {
-		for _, model := range effort.ByTestMode([]string{"batch"}, []string{"batch", "flow"},
-			[]string{"batch", "flow"}) {
+		for _, model := range []string{"batch", "flow"} {
 			t.Run(name+"/"+model, func(t *testing.T) {
 				t.Parallel()
 				flags := []string{"faults=[" + tc.faults + "]"}
@@ -101,7 +100,7 @@ func TestFaultThatTipsTheObjectiveMatters(t *testing.T) {
 		"objectives=[max(lag.time) < 40 s]",
 		"faults=[{at: 20 s, kind: slow_downstream, target: member 1 of ga, factor: 2, duration: 10 s}]")
 	got := find(t, c, "")
-	if !reflect.DeepEqual(got.Faults, []int{1}) || got.Without.WithoutAny < 0.8*got.Without.WithAll {
+	if !reflect.DeepEqual(got.Faults, []int{1}) || !(got.Without.WithoutAny >= 0.8*got.Without.WithAll) {
 		t.Errorf("the faults are %#v, want the only one, although it adds little; %+v", got.Faults, got.Without)
 	}
 }
@@ -144,10 +143,9 @@ func TestFindingHasTheFigureWithoutEachFault(t *testing.T) {
 // With acks=1, a crash loses a few records in some runs and none in others, depending on microseconds. Removing
 // the other fault changes that timing.
 func TestHarmlessFaultIsNotBlamedForARareLoss(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	withLoss := 0
-	for seed := range effort.SearchSize(0, 6, 100) {
+	for _, seed := range effort.Seeds(t, effort.Counts{Quick: 6}) {
 		c := reruntest.Simulate(t, twoGroups, "batch", fmt.Sprint("seed=", seed+1), "duration=8 s", "drain=20 s",
 			"runs=4",
 			"producers.pa.rate=500/s", "producers.pa.config={acks: 1, linger.ms: 0}",
@@ -162,7 +160,7 @@ func TestHarmlessFaultIsNotBlamedForARareLoss(t *testing.T) {
 			t.Errorf("seed %d: the faults are %v, want only the crash; %+v", seed+1, got.Faults, got.Without)
 		}
 	}
-	if withLoss == 0 {
+	if !effort.IsMeasuring() && withLoss == 0 {
 		t.Error("no seed lost a record")
 	}
 }

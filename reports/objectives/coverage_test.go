@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
 	"github.com/kafkasim/kafkasim/reports/objectives"
@@ -198,7 +199,7 @@ func TestProvenLosslessScenarioNeedsFewRuns(t *testing.T) {
 			probabilityObjective("records.lost.acked", opGreater, 0, opLessEqual, 1e-6),
 			probabilityObjective("records.lost.acked", opGreater, 0, opGreater, 0.5),
 		)
-		for i, o := range got {
+		for i, o := range nonempty.List(t, got) {
 			want := result.Inconclusive
 			if c.proven {
 				want = []result.Verdict{result.Pass, result.Pass, result.Pass, result.Pass, result.Fail}[i]

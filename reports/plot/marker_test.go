@@ -21,11 +21,11 @@ func TestMarkerLabelsDoNotOverlap(t *testing.T) {
 		t.Fatalf("%d labels are placed, want %d", len(lane.labels), len(markers)+1)
 	}
 	for i, a := range lane.labels {
-		if a.left < 0 || a.right > figureWidth-2*marginPoints {
+		if !(a.left >= 0) || !(a.right <= figureWidth-2*marginPoints) {
 			t.Errorf("%q reaches from %v to %v", a.text, a.left, a.right)
 		}
 		for _, b := range lane.labels[:i] {
-			if a.row == b.row && a.left < b.right && b.left < a.right {
+			if a.row == b.row && a.left < b.right && !(b.left >= a.right) {
 				t.Errorf("the labels at %v s and %v s overlap", a.marker.startSeconds, b.marker.startSeconds)
 			}
 		}

@@ -14,7 +14,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
@@ -108,7 +107,7 @@ func verificationFigures(t *testing.T, draws int) []*plot.Figure {
 	return plot.VerificationFigures(&v.Scenarios[0])
 }
 
-// renderFigure returns a figure as SVG and PNG. If $PLOTS is set, it also saves both in that
+// renderFigure returns a figure as SVG and PNG. If $PAGES is set, it also saves both in that
 // directory for inspection.
 func renderFigure(t *testing.T, f *plot.Figure) (svg, picture []byte) {
 	t.Helper()
@@ -116,7 +115,7 @@ func renderFigure(t *testing.T, f *plot.Figure) (svg, picture []byte) {
 	if err := errors.Join(f.WriteSVG(&a), f.WritePNG(&b)); err != nil {
 		t.Fatal(err)
 	}
-	if dir := os.Getenv("PLOTS"); dir != "" {
+	if dir := os.Getenv("PAGES"); dir != "" {
 		path := filepath.Join(dir, f.Name)
 		if err := errors.Join(os.WriteFile(path+".svg", a.Bytes(), 0o644),
 			os.WriteFile(path+".png", b.Bytes(), 0o644)); err != nil {
@@ -153,7 +152,6 @@ func checkValidImages(t *testing.T, f *plot.Figure) (svg string) {
 }
 
 func TestVerificationPlotsEveryMetricThatAffectsVerdict(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	var got []string
@@ -185,7 +183,7 @@ func TestFiguresAreDeterministic(t *testing.T) {
 	if len(first) != len(second) {
 		t.Fatalf("%d figures and %d", len(first), len(second))
 	}
-	for i := range first[:effort.ByTestMode(3, len(first), len(first))] {
+	for i := range first {
 		svg, picture := renderFigure(t, first[i])
 		again, pictureAgain := renderFigure(t, second[i])
 		if !bytes.Equal(svg, again) || !bytes.Equal(picture, pictureAgain) {

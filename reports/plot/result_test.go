@@ -10,7 +10,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
@@ -45,7 +44,6 @@ func simulatedResult(t *testing.T) *result.Set {
 }
 
 func TestResultFiguresHaveExpectedNamesAndLabels(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	s := simulatedResult(t)

@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
+	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
 	"github.com/kafkasim/kafkasim/reports/compare"
@@ -73,7 +74,7 @@ func renderComparison(t *testing.T, c *compare.Comparison, options render.Termin
 	if err := render.WriteComparison(&b, c, options); err != nil {
 		t.Fatal(err)
 	}
-	return b.String()
+	return string(nonempty.List(t, b.Bytes()))
 }
 
 func TestComparisonMatchesGoldenFiles(t *testing.T) {

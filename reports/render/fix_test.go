@@ -106,9 +106,14 @@ func TestAllStepsOfSuccessfulFixAreHighlighted(t *testing.T) {
 		{Setting: "first", StepNumber: 1, Effect: &result.FixEffect{FailsObjective: true}},
 		{Setting: "in addition, second", StepNumber: 2, Effect: &result.FixEffect{}},
 	}}}
-	for _, line := range summarizeFixes(set, set.Cause) {
-		if line.text != "" && line.style != styleSuccess {
-			t.Errorf("%q is not highlighted", line.text)
+	lines := summarizeFixes(set, set.Cause)
+	for _, step := range set.Cause.Cures {
+		isHighlighted := false
+		for _, line := range lines {
+			isHighlighted = isHighlighted || (strings.Contains(line.text, step.Setting) && line.style == styleSuccess)
+		}
+		if !isHighlighted {
+			t.Errorf("%q is not highlighted in %+v", step.Setting, lines)
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
+	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
 	"github.com/kafkasim/kafkasim/reports/objectives"
@@ -146,7 +147,7 @@ func renderTerminal(t *testing.T, set *result.Set, options render.TerminalOption
 	if err := render.WriteTerminal(&b, set, options); err != nil {
 		t.Fatal(err)
 	}
-	return b.String()
+	return string(nonempty.List(t, b.Bytes()))
 }
 
 func checkGoldenFile(t *testing.T, name, got string) {

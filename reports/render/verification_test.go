@@ -10,6 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
+	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
 	"github.com/kafkasim/kafkasim/reports/render"
@@ -92,7 +93,7 @@ func renderVerification(t *testing.T, v *verify.Verification, options render.Ter
 	if err := render.WriteVerification(&b, v, options); err != nil {
 		t.Fatal(err)
 	}
-	return b.String()
+	return string(nonempty.List(t, b.Bytes()))
 }
 
 func TestVerificationMatchesGoldenFiles(t *testing.T) {

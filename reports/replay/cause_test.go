@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/explain"
@@ -62,7 +62,6 @@ producers: [{name: p, topic: t, rate: 20/s, record_size: 1 KB, keys: {count: 100
 // A lost zone takes the unsent records of a producer instance, the leader of a partition, and a consumer with
 // uncommitted offsets. Each problem has its own cause.
 func TestEachProblemHasItsOwnCause(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	const text = `scenario: zone
 duration: 80 s
@@ -95,7 +94,6 @@ faults: [{at: 12 s, kind: zone_loss, target: zone b}]
 
 // A result keeps only the wait of its worst run, so another run has to be measured again.
 func TestExplainDescribesRequestedRun(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	r := findRootCause(t, `scenario: crash
 duration: 20 s
@@ -105,7 +103,7 @@ topics: [{name: t, partitions: 1, replication_factor: 3}]
 producers: [{name: p, topic: t, rate: 20/s, record_size: 100 B}]
 faults: [{at: 5 s, kind: broker_crash, target: leader of t-0}]
 `, "batch")
-	for i, seconds := range explain.ValuesByRun(r.Results, "produce.stall") {
+	for i, seconds := range nonempty.List(t, explain.ValuesByRun(r.Results, "produce.stall")) {
 		entries, err := r.Explain(t.Context(), replay.ExplainRequest{MetricNames: "stall", RunNumber: i + 1})
 		text := render.ExplanationText(200, entries...)
 		// The timeline and the cause.
@@ -119,7 +117,6 @@ faults: [{at: 5 s, kind: broker_crash, target: leader of t-0}]
 
 // The runs in the parts of earlier releases have no waits and ways.
 func TestRunsWithoutCausesAreMeasuredAgain(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	r := findRootCause(t, `scenario: crash
 duration: 10 s
@@ -150,7 +147,6 @@ faults: [{at: 5 s, kind: producer_crash, target: producer p, duration: 2 s}]
 
 // No setting meets the first objective. One fix meets both of the others, so only the earlier one gets it.
 func TestOtherFailedObjectivesGetFaultsAndFixes(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	c := findRootCause(t, `scenario: several
 duration: 60 s

@@ -13,19 +13,18 @@ import (
 
 func TestReplaysOfGeneratedScenariosShowTheirLosses(t *testing.T) {
 	t.Parallel()
-	effort.SkipUnlessLong(t, "TestRecordsAreShownAsLostWhenTheyAreLost")
 	catalog, err := generate.NewFeatureCatalog()
 	if err != nil {
 		t.Fatal(err)
 	}
-	for model, count := range map[string]uint64{"batch": 150, "flow": 40} {
+	for model, count := range map[string]int{"batch": 12, "flow": 3} {
 		target := generate.TestTarget{Model: model, CheckSupported: func(spec *scenario.Spec) error {
 			_, err := models.ChooseModel(spec, model)
 			return err
 		}}
-		for seed := range count {
+		for _, seed := range effort.Seeds(t, effort.Counts{Long: count}) {
 			t.Run(fmt.Sprintf("%s/%d", model, seed), func(t *testing.T) {
-				text := catalog.RandomScenario(target, seed).YAMLText
+				text := catalog.RandomScenario(target, uint64(seed)).YAMLText
 				t.Log(text)
 				spec, problems := parse.Scenario("generated.yaml", []byte(text), parse.Options{
 					ReadFile: parse.ReadFiles(catalog.Files),

@@ -161,7 +161,6 @@ func TestRecordsAreShownAsLostWhenTheyAreLost(t *testing.T) {
 
 func TestLargeClusterShowsAffectedPart(t *testing.T) {
 	t.Parallel()
-	effort.SkipIfShort(t)
 	s := &recordPlayback(t, parseScenario(t, `scenario: large
 duration: 24 h
 cluster: {brokers: 60, racks: 3, controllers: 3}
@@ -208,15 +207,16 @@ func TestReplayIsStoredAndEscaped(t *testing.T) {
 	}
 }
 
-func TestReportsOfShippedScenariosStayBelowThreeMegabytes(t *testing.T) {
+// The size of a report grows with its brokers, topics, consumers, clusters and services.
+func TestReportsOfLargeScenariosStayBelowThreeMegabytes(t *testing.T) {
 	t.Parallel()
-	effort.SkipUnlessLong(t, "TestLargeClusterShowsAffectedPart")
-	for _, file := range scenarios.Embedded() {
-		t.Run(file.Name, func(t *testing.T) {
+	effort.Long(t)
+	for _, name := range []string{
+		"upgrade-51-brokers", "keystone-day", "netflix-day-autoscaled", "payments-across-regions", "playback-migration",
+	} {
+		t.Run(name, func(t *testing.T) {
+			file, _ := scenarios.ByName(name)
 			spec := parseScenario(t, string(file.Source))
-			if model, _ := models.ChooseModel(spec, "auto"); model == "years" {
-				t.Skip("the yearly model has no single runs")
-			}
 			var page bytes.Buffer
 			set := recordPlayback(t, spec, "auto")
 			if err := render.WriteHTML(&page, set); err != nil || page.Len() >= 3e6 {
@@ -244,7 +244,6 @@ func TestReplayShowsLagOfShareGroup(t *testing.T) {
 
 func TestLargeTopicAndBusyAutoscalerDoNotHideAnOutage(t *testing.T) {
 	t.Parallel()
-	effort.SkipIfShort(t)
 	s := &recordPlayback(t, parseScenario(t, `scenario: crowded
 duration: 24 h
 cluster: {brokers: 3, zones: [a, b, c], controllers: 3, config: {min.insync.replicas: 2}}
@@ -267,7 +266,6 @@ faults: [{at: 22 h, kind: zone_loss, target: zone b, duration: 1 min}]`), "flow"
 
 func TestISRFallsBelowItsMinimumOnlyWhenTwoBrokersAreOut(t *testing.T) {
 	t.Parallel()
-	effort.SkipIfShort(t)
 	set := recordPlayback(t, parseScenario(t, `
 scenario: roll-does-not-wait
 duration: 2 h

@@ -88,14 +88,13 @@ func writeAndDecodeTrace(t *testing.T, s *eventlog.Log) []decodedEvent {
 // events on a thread do not overlap. Each flow arrow has one start and one later end, both within
 // duration events, and every asynchronous span ends.
 func TestTraceIsWellFormed(t *testing.T) {
-	effort.SkipIfShort(t)
-	for _, name := range []string{
+	for _, name := range effort.Cases(2, []string{
 		"unclean-election-elr-on",
 		"publish-buffer-full",
 		"member-leaves-cooperative",
 		"combined-leader-kill",
 		"leader-pause-15s",
-	}[:effort.ByTestMode(0, 2, 5)] {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			events := writeAndDecodeTrace(t, recordScenarioEvents(t, name))
@@ -131,7 +130,7 @@ func checkNamesAndTimeOrder(t *testing.T, events []decodedEvent) {
 		if processes[e.PID] == "" || threads[thread{e.PID, e.TID}] == "" {
 			t.Fatalf("event %d (%s) is of process %d and thread %d, which have no name", i, e.Name, e.PID, e.TID)
 		}
-		if e.TimestampMicros == nil || *e.TimestampMicros < last || e.Name == "" || e.Category == "" {
+		if e.TimestampMicros == nil || !(*e.TimestampMicros >= last) || e.Name == "" || e.Category == "" {
 			t.Fatalf("event %d is %+v, after one at %f", i, e, last)
 		}
 		last = *e.TimestampMicros
@@ -157,7 +156,7 @@ func checkDurationEvents(t *testing.T, events []decodedEvent) {
 		e := &events[i]
 		key := thread{e.PID, e.TID}
 		if e.Phase == "X" {
-			if *e.TimestampMicros < end[key]-ns || e.DurationMicros < 0 {
+			if !(*e.TimestampMicros >= end[key]-ns) || !(e.DurationMicros >= 0) {
 				t.Fatalf("slice %s at %f begins before the last one of its thread ends, at %f",
 					e.Name, *e.TimestampMicros, end[key])
 			}
@@ -183,8 +182,8 @@ func checkDurationEvents(t *testing.T, events []decodedEvent) {
 			n++
 		}
 		next[key] = n
-		if len(list) == 0 || *list[n].TimestampMicros > *e.TimestampMicros ||
-			*list[n].TimestampMicros+list[n].DurationMicros < *e.TimestampMicros-ns {
+		if len(list) == 0 || !(*list[n].TimestampMicros <= *e.TimestampMicros) ||
+			!(*list[n].TimestampMicros+list[n].DurationMicros >= *e.TimestampMicros-ns) {
 			t.Fatalf("the end of flow %d at %f is in no slice", e.ID, *e.TimestampMicros)
 		}
 	}
@@ -231,7 +230,6 @@ func checkBeginEndPairs(t *testing.T, events []decodedEvent, first, second strin
 // appear exactly once in the trace. It also checks that each append of produced records has one
 // flow arrow from its producer.
 func TestTraceShowsLeaderCrashAndRecovery(t *testing.T) {
-	effort.SkipIfShort(t)
 	messages := golden.NewMessages(t)
 	s := recordScenarioEvents(t, "leader-crash-acks-1")
 	seen := map[string]int{}

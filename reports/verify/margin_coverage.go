@@ -8,7 +8,7 @@ type MarginCoverage struct {
 	ModelName string          `json:"plane"`
 	Factor    evidence.Margin `json:"factor"`
 	evidence.Share
-	Scores []evidence.Score `json:"scenarios"` // from which `make evidence` derives the next margin
+	Scores []evidence.Score `json:"scenarios"` // from which `make golden` derives the next margin
 }
 
 // NewMarginCoverage scores the predictions of one model. It returns nil without inputs.

@@ -58,7 +58,7 @@ func TestValueSlightlyOutsidePredictionIntervalPasses(t *testing.T) {
 				t.Errorf("%s, want %s; %d of %d missed",
 					r.Verdict, c.want, r.ValuesOutsideTolerance, r.MeasuredValueCount)
 			}
-			if r.ValuesInsideInterval != 0 || r.AdjustedPValue > metricSignificanceLevel {
+			if r.ValuesInsideInterval != 0 || !(r.AdjustedPValue <= metricSignificanceLevel) {
 				t.Errorf("%d covered with P %v, want none with less than %v",
 					r.ValuesInsideInterval, r.AdjustedPValue, metricSignificanceLevel)
 			}
@@ -104,7 +104,7 @@ func TestBiasedValuesInsidePredictionIntervalPass(t *testing.T) {
 		"produce.stall": constantSamples(9.82, 10),
 	})
 	r := findRow(t, v, "produce.stall")
-	if r.Verdict != Pass || r.ValuesInsideInterval != 10 || r.AdjustedPValue > metricSignificanceLevel ||
+	if r.Verdict != Pass || r.ValuesInsideInterval != 10 || !(r.AdjustedPValue <= metricSignificanceLevel) ||
 		v.Verdict != Pass {
 		t.Errorf("%s with %d covered and P %v, altogether %s",
 			r.Verdict, r.ValuesInsideInterval, r.AdjustedPValue, v.Verdict)

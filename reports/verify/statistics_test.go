@@ -9,7 +9,6 @@ import (
 
 	"gonum.org/v1/gonum/stat/distuv"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/stats"
@@ -20,7 +19,7 @@ import (
 // distribution. The tolerance is four standard errors.
 func TestPredictionIntervalsHaveNominalCoverage(t *testing.T) {
 	t.Parallel()
-	trials := effort.ByTestMode(2_000, 20_000, 20_000)
+	trials := 20_000
 	for name, dist := range map[string]func(*rng.Stream) float64{
 		"normal":    (*rng.Stream).Norm,
 		"lognormal": func(s *rng.Stream) float64 { return math.Exp(3 * s.Norm()) },
@@ -59,7 +58,6 @@ func TestPredictionIntervalsHaveNominalCoverage(t *testing.T) {
 // contain the value of a new profile in at least 95 % of 4,000 trials, minus four standard errors
 // of 0.35 %.
 func TestPredictionIntervalsUseEffectiveSampleSize(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	stream := rng.New(7, "intervals", "draws")
 	const trials, draws, replicationsPerDraw = 4000, 50, 8
@@ -82,7 +80,7 @@ func TestPredictionIntervalsUseEffectiveSampleSize(t *testing.T) {
 			t.Fatalf("%d draws of %d are worth %v", draws, replicationsPerDraw, r.effectiveSampleSize())
 		}
 	}
-	if got := float64(covered) / trials; got < 0.95-0.014 {
+	if got := float64(covered) / trials; !(got >= 0.95-0.014) {
 		t.Errorf("%.4f covered", got)
 	}
 }
@@ -173,10 +171,10 @@ func TestCoveragePassThresholdAgreesWithPValue(t *testing.T) {
 		}
 	}
 	minCovered := dist.minCoveredValuesToPass(200, 0.05)
-	if p := dist.pValue(200, 200-minCovered); p <= 0.05 {
+	if p := dist.pValue(200, 200-minCovered); !(p > 0.05) {
 		t.Errorf("%d covered have P %.4f and should pass", minCovered, p)
 	}
-	if p := dist.pValue(200, 200-minCovered+1); p > 0.05 {
+	if p := dist.pValue(200, 200-minCovered+1); !(p <= 0.05) {
 		t.Errorf("%d covered have P %.4f and should fail", minCovered-1, p)
 	}
 	// Independent values follow the binomial distribution: P(Bin(200, 0.05) ≥ 16) = 0.044, and

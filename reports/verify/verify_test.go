@@ -105,9 +105,9 @@ func machineDependentGenerator(spread float64) metricGenerator {
 // TestCorrectModelsPassVerification checks that at most 5 % of correct models fail. At a failure rate of
 // exactly 5 %, this test would fail once in a thousand runs.
 func TestCorrectModelsPassVerification(t *testing.T) {
-	effort.SkipIfShort(t)
+	effort.Long(t)
 	t.Parallel()
-	trials := effort.ByTestMode(0, 25, 400)
+	trials := 25
 	allowed := 0
 	for (distuv.Binomial{N: float64(trials), P: 0.05}).CDF(float64(allowed)) < 0.999 {
 		allowed++
@@ -149,7 +149,7 @@ func TestCorrectModelsPassVerification(t *testing.T) {
 // TestWrongModelsFailVerification predicts with a session timeout of 6 s instead of 9 s, which puts the
 // measured failover 3 s later, outside the predicted range. Every such verification must fail.
 func TestWrongModelsFailVerification(t *testing.T) {
-	effort.SkipIfShort(t)
+	effort.Long(t)
 	t.Parallel()
 	for name, c := range map[string]syntheticVerification{
 		"two repetitions": {
@@ -195,7 +195,7 @@ func TestWrongModelsFailVerification(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			trials := effort.ByTestMode(0, 15, 30)
+			trials := 15
 			if c.scenarioCount == 20 {
 				trials = 5
 			}
@@ -214,7 +214,7 @@ func TestIgnoringCalibrationUncertaintyFails(t *testing.T) {
 	c := syntheticVerification{
 		scenarioCount: 1, repetitions: 5, hardwareProfileCount: 1, predictionGenerator: machineDependentGenerator(0.3),
 	}
-	trials := effort.ByTestMode(0, 15, 30)
+	trials := 15
 	if n := c.countPasses(t, trials); n > trials/2 {
 		t.Errorf("%d of %d passed although the prediction is of another machine", n, trials)
 	}
@@ -255,7 +255,6 @@ func TestExplanationNamesFailedScenario(t *testing.T) {
 // wrong. A normal verification must fail, whereas the coverage gate must pass and still name the
 // failed scenario. If all six of six scenarios are wrong, the gate must fail too.
 func TestCoverageGateUsesOnlyOverallCoverage(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	offInOneRow := func(machine, s *rng.Stream) map[string][]float64 {
@@ -309,7 +308,6 @@ func TestCoverageGateUsesOnlyOverallCoverage(t *testing.T) {
 // TestCoverageGateAppliesRequestedMinimum uses machines whose speed differs from the predicted one
 // by 15 %. Between 80 % and 95 % of the measured values then lie inside their prediction intervals.
 func TestCoverageGateAppliesRequestedMinimum(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	trials := 10
 	strict := 0

@@ -1,10 +1,14 @@
 package parse
 
 import (
+	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
+	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -39,52 +43,64 @@ faults:
 `
 
 // Setting a key to its default must not change the hash, the unsupported features or the warnings.
-func TestExplicitDefaultsDoNotChangeSpec(t *testing.T) {
-	effort.SkipIfShort(t)
+func TestExplicitKafkaDefaultsDoNotChangeSpec(t *testing.T) {
 	t.Parallel()
-	checked := 0
-	for name, text := range map[string]string{
-		"plentiful": allSectionsScenario, "two clusters": twoClustersScenario(t),
+	// The rule of this synonym has no default.
+	defaults := map[string]string{"cluster.config.log.segment.delete.delay.ms": "60000"}
+	for scope, path := range map[kafkaconfig.SettingScope]string{
+		kafkaconfig.BrokerScope:   "cluster",
+		kafkaconfig.TopicScope:    "topics.events",
+		kafkaconfig.ProducerScope: "producers.web",
+		kafkaconfig.ConsumerScope: "consumers.plain",
 	} {
-		before := hashAndMessages(mustParse(t, text))
+		for _, rule := range nonempty.List(t, scope.NamesAndRules().Rules()) {
+			// If only reconnect.backoff.ms is set, it also becomes the maximum backoff
+			// (CommonClientConfigs.postProcessReconnectBackoffConfigs).
+			if rule.Default != "" && rule.Name != "reconnect.backoff.ms" {
+				defaults[path+".config."+rule.Name] = rule.Default
+			}
+		}
+	}
+
+	for path, problem := range applyDefaults(t, allSectionsScenario, defaults) {
+		t.Errorf("%s=%s is rejected: %s", path, defaults[path], problem)
+	}
+}
+
+// Some documented defaults are prose, or apply only with other keys. A golden file lists those that no entry accepts.
+func TestExplicitDocumentedDefaultsDoNotChangeSpec(t *testing.T) {
+	t.Parallel()
+	isAccepted := map[string]bool{}
+	for _, text := range []string{allSectionsScenario, twoClustersScenario(t)} {
 		defaults := documentedDefaults(text)
-		for _, scope := range []kafkaconfig.SettingScope{
-			kafkaconfig.BrokerScope, kafkaconfig.TopicScope, kafkaconfig.ProducerScope, kafkaconfig.ConsumerScope,
-		} {
-			path := map[kafkaconfig.SettingScope]string{
-				kafkaconfig.BrokerScope:   "cluster",
-				kafkaconfig.TopicScope:    "topics.events",
-				kafkaconfig.ProducerScope: "producers.web",
-				kafkaconfig.ConsumerScope: "consumers.plain",
-			}[scope]
-			for _, rule := range scope.NamesAndRules().Rules() {
-				if rule.Default != "" { // Some rules, such as synonyms, have no default of their own.
-					defaults[path+".config."+rule.Name] = rule.Default
-				}
-			}
-		}
-		// Add this synonym's default by hand, because its rule has none.
-		defaults["cluster.config.log.segment.delete.delay.ms"] = "60000"
-		// If only reconnect.backoff.ms is set, it also becomes the maximum backoff
-		// (CommonClientConfigs.postProcessReconnectBackoffConfigs).
-		delete(defaults, "producers.web.config.reconnect.backoff.ms")
-		delete(defaults, "consumers.plain.config.reconnect.backoff.ms")
+		rejected := applyDefaults(t, text, defaults)
 		for path, value := range defaults {
-			spec, problems := Scenario("test.yaml", []byte(text), Options{
-				Overrides: []scenario.Override{{Path: path, Value: value}},
-			})
-			if len(problems) > 0 { // Skip a default that conflicts with other keys or is prose rather than a value.
-				continue
-			}
-			checked++
-			if got := hashAndMessages(spec); got != before {
-				t.Errorf("%s: %s=%s is another scenario:\n%s\nwithout it:\n%s", name, path, value, got, before)
-			}
+			keys := strings.Split(path, ".")
+			line := fmt.Sprintf("%s: %s=%s\n", keys[0], keys[len(keys)-1], value)
+			isAccepted[line] = isAccepted[line] || rejected[path] == ""
 		}
 	}
-	if checked < 200 {
-		t.Errorf("only %d defaults could be said", checked)
+
+	lines := slices.DeleteFunc(slices.Sorted(maps.Keys(isAccepted)), func(line string) bool { return isAccepted[line] })
+	golden.File(t, "testdata/rejected-defaults.txt", strings.Join(lines, ""))
+}
+
+// applyDefaults checks that no default changes the scenario, and returns the problem of each rejected path.
+func applyDefaults(t *testing.T, text string, defaults map[string]string) map[string]string {
+	t.Helper()
+	before := hashAndMessages(mustParse(t, text))
+	rejected := map[string]string{}
+	for path, value := range defaults {
+		spec, problems := Scenario("test.yaml", []byte(text), Options{
+			Overrides: []scenario.Override{{Path: path, Value: value}},
+		})
+		if len(problems) > 0 {
+			rejected[path] = problems[0].Message
+		} else if got := hashAndMessages(spec); got != before {
+			t.Errorf("%s=%s is another scenario:\n%s\nwithout it:\n%s", path, value, got, before)
+		}
 	}
+	return rejected
 }
 
 // hashAndMessages returns the hash of a Spec and its warnings and unsupported features, without
@@ -118,7 +134,7 @@ func documentedDefaults(text string) map[string]string {
 		if n.Kind != mapNode {
 			return
 		}
-		if kind := n.Use("kind"); kind != nil {
+		if kind := n.Use("kind"); kind != nil && strings.HasSuffix(path, ".autoscaler.") {
 			kindInfo, _ := autoscale.FindKind(kind.Text)
 			for _, k := range kindInfo.ConfigKeys {
 				// Skip scale_up_* and scale_down_* keys, because setting one changes the scaling rules.
@@ -126,15 +142,12 @@ func documentedDefaults(text string) map[string]string {
 					all[path+k.Name] = k.Default
 				}
 			}
+			return // The schema has the keys of all kinds.
 		}
 		for _, key := range current.propertyNames() {
-			name := strings.ToLower(strings.ReplaceAll(key, "_", ""))
-			if strings.HasPrefix(name, "scaleup") || strings.HasPrefix(name, "scaledown") {
-				continue // See above.
-			}
 			doc := current.property(key).Description
 			_, value, found := strings.Cut(doc, " (default: ")
-			if found && n.Use(key) == nil && key != "from" && all[path+key] == "" {
+			if found && n.Use(key) == nil && key != "from" {
 				all[path+key] = strings.TrimSuffix(value, ")")
 			}
 		}

@@ -2,6 +2,7 @@ package parse
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -147,14 +148,21 @@ func TestEffectiveSettingsMatchSimulatedValues(t *testing.T) {
 	for _, owner := range before.EffectiveSettings() {
 		for _, e := range owner.Settings {
 			path := fmt.Sprintf("%s.config.%s", owner.ComponentPaths[0], e.Name)
-			if strings.Contains(e.Name, "_") {
+			switch {
+			case e.Name == "reconnect.backoff.ms", // Setting it changes reconnect.backoff.max.ms.
+				e.Name == "members" && e.Value == "0",                                // Only an autoscaler starts a group without members.
+				e.Name == "max.poll.records" && e.Value == fmt.Sprint(math.MaxInt64): // franz-go has no limit.
+				continue
+			case slices.Contains(strings.Fields("brokers controllers racks partitions replication_factor members"), e.Name):
+				path = owner.ComponentPaths[0] + "." + e.Name
+			case strings.Contains(e.Name, "_"):
 				path = fmt.Sprintf("%s.client_options.%s", owner.ComponentPaths[0], e.Name)
 			}
 			spec, problems := Scenario("test.yaml", []byte(allSectionsScenario), Options{
 				Overrides: append(mustParseOverrides(t, set), scenario.Override{Path: path, Value: e.Value}),
 			})
-			// Also skip reconnect.backoff.ms, because setting it changes reconnect.backoff.max.ms.
-			if len(problems) > 0 || e.Name == "reconnect.backoff.ms" {
+			if len(problems) > 0 {
+				t.Errorf("%s=%s is rejected: %v", path, e.Value, problems)
 				continue
 			}
 			checked++

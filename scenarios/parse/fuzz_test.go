@@ -95,7 +95,7 @@ func checkSpecInvariants(t *testing.T, s *scenario.Spec) {
 		}
 	}
 	for _, p := range s.Producers {
-		if p.Topic >= len(s.Topics) || p.Instances < 1 || p.Rate.Shape == 0 || p.Rate.Weekend < 0 ||
+		if p.Topic >= len(s.Topics) || p.Instances < 1 || p.Rate.Shape == 0 || !(p.Rate.Weekend >= 0) ||
 			p.RecordSize.Mean < 1 || p.RecordSize.P99 < p.RecordSize.Mean {
 			t.Errorf("producer %+v", p)
 		}

@@ -8,7 +8,6 @@ import (
 
 	"github.com/rogpeppe/go-internal/txtar"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -217,7 +216,6 @@ func TestReportsErrorsInStrimziManifests(t *testing.T) {
 // Any file is either imported or rejected with problems. Parsing again from the copy stored in the
 // Spec must give the same scenario hash.
 func FuzzImportedFiles(f *testing.F) {
-	effort.SkipIfShort(f)
 	for _, name := range []string{
 		"server.properties", "producer.properties", "consumer.properties", "kafka.yaml", "topics.yaml",
 	} {

@@ -8,7 +8,6 @@ import (
 
 	"github.com/rogpeppe/go-internal/txtar"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -18,7 +17,6 @@ import (
 // holds the expected result. GOLDEN=update rewrites that section; check the changes against the
 // framework's documentation.
 func TestImportsFrameworkConfigFiles(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	checkGoldenArchives(t, "frameworks", func(t *testing.T, file txtar.File) string {
 		t.Helper()

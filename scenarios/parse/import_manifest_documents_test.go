@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 )
 
@@ -30,7 +29,6 @@ func kubectlTopicList(n int) string {
 
 // A YAML or JSON list that exceeds the size limit of a scenario is parsed item by item.
 func TestImportsManifestListsAboveSizeLimit(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	const n = 1_100
 	type meta struct {

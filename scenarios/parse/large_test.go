@@ -9,7 +9,7 @@ import (
 )
 
 // largeScenario returns a valid scenario in which one section has up to n entries, close to the
-// file size limit. Shorter test modes use fewer entries.
+// file size limit. make test uses fewer entries.
 func largeScenario(section string, n int, entry func(i int) string) string {
 	head := "scenario: large\nduration: 1 h\n"
 	parts := map[string]string{
@@ -29,7 +29,7 @@ func largeScenario(section string, n int, entry func(i int) string) string {
 	} else {
 		b.WriteString(section + ":\n")
 	}
-	for i := range effort.ByTestMode(n/100, n/5, n) {
+	for i := range effort.Size(n/20, n) {
 		b.WriteString("    - " + entry(i) + "\n")
 	}
 	return b.String()

@@ -33,10 +33,10 @@ func nestedLines(depth int, line string) string {
 }
 
 // pathologicalInputs returns inputs that could make a YAML parser recurse endlessly, use quadratic
-// time or memory, or panic. None is a valid scenario. With -short they are smaller, which still
+// time or memory, or panic. None is a valid scenario. In make test they are smaller, which still
 // detects infinite loops.
 func pathologicalInputs() map[string]string {
-	mib := effort.ByTestMode(1<<12, 1<<16, 1<<20) - 64
+	mib := effort.Size(1<<16, 1<<20) - 64
 	long := strings.Repeat("k", 290)
 	nested := ""
 	for i := range 40 {
@@ -129,7 +129,6 @@ func pathologicalInputs() map[string]string {
 
 // No input may hang or crash the parser. Each must be rejected with a bounded list of problems.
 func TestPathologicalInputsAreRejected(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	for name, source := range pathologicalInputs() {
 		t.Run(name, func(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
+	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -162,7 +163,7 @@ func TestParseOverrideRequiresPathAndValue(t *testing.T) {
 
 func TestWildcardOverrideChangesEveryEntry(t *testing.T) {
 	t.Parallel()
-	for _, topic := range mustParse(t, smallScenario, "topics.*.partitions=17").Topics {
+	for _, topic := range nonempty.List(t, mustParse(t, smallScenario, "topics.*.partitions=17").Topics) {
 		if topic.Partitions != 17 {
 			t.Errorf("topic %s has %d partitions, want 17", topic.Name, topic.Partitions)
 		}

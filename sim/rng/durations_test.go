@@ -113,7 +113,7 @@ func TestLognormalSigma(t *testing.T) {
 		if got := math.Exp(StdNormalP99*sigma - sigma*sigma/2); !(math.Abs(got/p99-1) <= 1e-12) {
 			t.Errorf("p99 is %v, want %v", got, p99)
 		}
-		if sigma > StdNormalP99 {
+		if !(sigma <= StdNormalP99) {
 			t.Errorf("σ of %v for p99 %v is not the lesser solution", sigma, p99)
 		}
 	}

@@ -62,7 +62,7 @@ func TestClopperPearsonCoverage(t *testing.T) {
 		}
 		minCoverage = min(minCoverage, coverage)
 	}
-	if minCoverage < 0.95-1e-9 {
+	if !(minCoverage >= 0.95-1e-9) {
 		t.Errorf("Clopper-Pearson covers with %.4f somewhere", minCoverage)
 	}
 }

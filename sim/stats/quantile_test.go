@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -85,7 +84,7 @@ func TestBootstrapCoverage(t *testing.T) {
 		pooled.Merge(sketch)
 	}
 	resamples := rng.New(1, "bootstrap", "resamples")
-	samples := effort.ByTestMode(100, 400, 400)
+	samples := 400
 	hits := make([]float64, len(qs))
 	for range samples {
 		for i, interval := range BootstrapQuantiles(correlatedSketches(&s, 20), qs, 0.95, 200, &resamples) {

@@ -113,10 +113,10 @@ func TestSignedRankMatchesCriticalValueTable(t *testing.T) {
 		20: 52,
 		25: 89,
 	} {
-		if p := WilcoxonSignedRank(differencesWithRankSum(n, critical)).P; p > 0.05 {
+		if p := WilcoxonSignedRank(differencesWithRankSum(n, critical)).P; !(p <= 0.05) {
 			t.Errorf("%d differences with a rank sum of %d: p = %.4f, want at most 0.05", n, critical, p)
 		}
-		if p := WilcoxonSignedRank(differencesWithRankSum(n, critical+1)).P; p <= 0.05 {
+		if p := WilcoxonSignedRank(differencesWithRankSum(n, critical+1)).P; !(p > 0.05) {
 			t.Errorf("%d differences with a rank sum of %d: p = %.4f, want more than 0.05", n, critical+1, p)
 		}
 	}
@@ -163,7 +163,7 @@ func TestSignedRankNormalApproximationAccuracy(t *testing.T) {
 				t.Fatal("not exact at its greatest size")
 			}
 			normal := math.Erfc(float64(deviation-ranks[0]) / math.Sqrt(squares) / math.Sqrt2)
-			if got.P < 0.001 {
+			if !(got.P >= 0.001) {
 				t.Fatalf("p = %g is too small to say anything", got.P)
 			}
 			if ratio := normal / got.P; !(ratio >= 0.98 && ratio <= 1.15) {
@@ -212,6 +212,7 @@ func TestSignedRankEdgeCases(t *testing.T) {
 // an asymptotic efficiency of 0.955 relative to the t-test, so its power should be at least 0.95,
 // again within four standard errors.
 func TestRankTestFalsePositiveRateAndPower(t *testing.T) {
+	effort.Long(t)
 	const n = 20
 	s := rng.New(3, "tests", "size")
 	// rejectionRate returns the fraction of simulated sample pairs for which test yields p <= 0.05.
@@ -243,8 +244,8 @@ func TestRankTestFalsePositiveRateAndPower(t *testing.T) {
 	unpaired := func(a, b []float64) float64 { return MannWhitney(a, b).P }
 	const fine, coarse = 1e-9, 2.
 	// Use fewer runs for the unpaired Mann-Whitney test, because it is slower.
-	pairedRuns := effort.ByTestMode(400, 2000, 4000)
-	unpairedRuns := effort.ByTestMode(50, 400, 1000)
+	pairedRuns := 2000
+	unpairedRuns := 400
 	tolerance := func(runs int) float64 { return 4 * math.Sqrt(0.05*0.95/float64(runs)) }
 	// The expected false positive rate of the signed-rank test is 4.84% rather than 5%, because its
 	// statistic is discrete. That is the probability that the smaller rank sum of 20 differences is
@@ -253,19 +254,19 @@ func TestRankTestFalsePositiveRateAndPower(t *testing.T) {
 		tolerance(pairedRuns))
 	assertNear(t, "the size of Mann-Whitney's", rejectionRate(unpairedRuns, 0, 0, fine, unpaired), 0.05,
 		tolerance(unpairedRuns))
-	if got := rejectionRate(pairedRuns, 0, 3, coarse, paired); got > 0.05+tolerance(pairedRuns) {
+	if got := rejectionRate(pairedRuns, 0, 3, coarse, paired); !(got <= 0.05+tolerance(pairedRuns)) {
 		t.Errorf("the signed-rank test with many ties rejects %.4f of equal laws", got)
 	}
-	if got := rejectionRate(unpairedRuns, 0, 0, coarse, unpaired); got > 0.05+tolerance(unpairedRuns) {
+	if got := rejectionRate(unpairedRuns, 0, 0, coarse, unpaired); !(got <= 0.05+tolerance(unpairedRuns)) {
 		t.Errorf("Mann-Whitney's test with many ties rejects %.4f of equal laws", got)
 	}
 	// standard deviation of the difference between two values with independent unit noise
 	const oneStdDevShift = math.Sqrt2
-	if got := rejectionRate(pairedRuns, oneStdDevShift, 3, fine, paired); got < 0.95-tolerance(pairedRuns) {
+	if got := rejectionRate(pairedRuns, oneStdDevShift, 3, fine, paired); !(got >= 0.95-tolerance(pairedRuns)) {
 		t.Errorf("the signed-rank test sees a shift of one deviation in %.3f, want at least 0.95", got)
 	}
 	// The noise shared within pairs hides the shift from the unpaired test.
-	if got := rejectionRate(unpairedRuns, oneStdDevShift, 3, fine, unpaired); got > 0.5 {
+	if got := rejectionRate(unpairedRuns, oneStdDevShift, 3, fine, unpaired); !(got <= 0.5) {
 		t.Errorf("Mann-Whitney's test sees it in %.3f although pairs are spread three times as wide", got)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"unsafe"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
+	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -131,7 +132,7 @@ func TestQuantilesMatchesIndividualQuantileCalls(t *testing.T) {
 		s.Add(v*v*v*1000, uint64(v%7))
 	}
 	qs := []float64{0, 0, 0.01, 0.3, 0.301, 0.5, 0.99, 1, 1}
-	for i, got := range s.Quantiles(qs) {
+	for i, got := range nonempty.List(t, s.Quantiles(qs)) {
 		if want := s.Quantile(qs[i]); got != want {
 			t.Errorf("Quantile(%g) = %g, among others %g", qs[i], want, got)
 		}

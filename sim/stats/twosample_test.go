@@ -101,9 +101,9 @@ func TestMannWhitneyWithTies(t *testing.T) {
 // Under the null hypothesis, p <= α occurs with a probability close to α, within four standard
 // errors.
 func TestMannWhitneyHoldsSignificanceLevel(t *testing.T) {
-	effort.SkipIfShort(t)
+	effort.Long(t)
 	s := rng.New(1, "tests", "level")
-	samples := float64(effort.ByTestMode(0, 1000, 2000))
+	samples := 1000.0
 	tolerance := 4 * math.Sqrt(0.05*0.95/samples)
 	for _, c := range []struct {
 		name string
@@ -132,7 +132,7 @@ func TestMannWhitneyHoldsSignificanceLevel(t *testing.T) {
 			t.Errorf("%s: rejects with probability %.4f at level 0.05", c.name, level)
 		}
 		// Samples of this size should reveal a shift of two standard deviations.
-		if power := float64(detected) / samples; power < 0.8 {
+		if power := float64(detected) / samples; !(power >= 0.8) {
 			t.Errorf("%s: finds a large difference with probability %.3f only", c.name, power)
 		}
 	}

@@ -9,7 +9,9 @@ package work
 
 import (
 	"context"
+	"errors"
 	"sync"
+	"sync/atomic"
 )
 
 // Units is an amount of work. One unit is one event of the batch model, or other work that takes as long.
@@ -35,8 +37,28 @@ func Open(ctx context.Context) (context.Context, *Account) {
 	return context.WithValue(ctx, accountKey{}, a), a
 }
 
-// Charge adds work to the account of ctx, if it has one.
+// ErrLimit is the cause with which a context of WithLimit ends.
+var ErrLimit = errors.New("the limit on simulated work is exceeded")
+
+type limitKey struct{}
+
+// WithLimit returns a context that ends once more work has been charged to it, through any accounts. It is like a
+// timeout that does not depend on the machine. Limits do not nest.
+func WithLimit(ctx context.Context, limit Units) context.Context {
+	ctx, cancel := context.WithCancelCause(ctx)
+	var spent atomic.Int64
+	return context.WithValue(ctx, limitKey{}, func(n Units) {
+		if Units(spent.Add(int64(n))) > limit {
+			cancel(ErrLimit)
+		}
+	})
+}
+
+// Charge adds work to the account and the limit of ctx, if it has them.
 func Charge(ctx context.Context, n Units) {
+	if spend, ok := ctx.Value(limitKey{}).(func(Units)); ok {
+		spend(n)
+	}
 	if a, ok := ctx.Value(accountKey{}).(*Account); ok {
 		a.mutex.Lock()
 		defer a.mutex.Unlock()

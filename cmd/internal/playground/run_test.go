@@ -13,6 +13,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
+	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/reports/replay"
@@ -78,9 +79,8 @@ func lessonRequests(tb testing.TB, l lesson) []request {
 }
 
 func TestLessonsShowWhatTheyClaim(t *testing.T) {
-	effort.SkipIfShort(t)
 	s := New(testConfig())
-	for _, l := range newCatalog(&s.config).Lessons {
+	for _, l := range nonempty.List(t, newCatalog(&s.config).Lessons) {
 		var verdicts []string
 		for _, r := range lessonRequests(t, l) {
 			spec, view := s.prepare(t.Context(), &r)
@@ -124,12 +124,8 @@ func BenchmarkTour(b *testing.B) {
 
 // A control that shows a wrong value or has a wrong path changes the hash or is rejected.
 func TestControlsShowTheEffectiveValues(t *testing.T) {
-	effort.SkipIfShort(t)
 	s := New(testConfig())
-	for i, listing := range newCatalog(&s.config).Scenarios {
-		if i%effort.ByTestMode(4, 4, 1) != 0 {
-			continue
-		}
+	for _, listing := range effort.Sample(4, newCatalog(&s.config).Scenarios) {
 		before, view := s.prepare(t.Context(), &request{Text: listing.Text})
 		var all edit
 		for _, p := range view.Panels {
@@ -165,7 +161,7 @@ func TestTopicsWithTheSameNameHaveTheirOwnControls(t *testing.T) {
 func TestEveryChoiceCanBeSelected(t *testing.T) {
 	s := New(testConfig())
 	_, view := s.prepare(t.Context(), &request{Text: healthyScenario})
-	for i, p := range view.Panels {
+	for i, p := range nonempty.List(t, view.Panels) {
 		for j, c := range p.Controls {
 			for _, choice := range c.Choices {
 				_, after := s.prepare(t.Context(), &request{

@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 )
 
 // readTopicWith reads a topic whose replication factor is an expression, and a literal topic after it.
@@ -18,7 +16,6 @@ func readTopicWith(expression string) *Inventory {
 }
 
 func TestTerraformExpressionBeyondALimitIsUnread(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	doubled := `"0123456789"`
 	for range 40 {
@@ -45,7 +42,6 @@ func TestTerraformExpressionBeyondALimitIsUnread(t *testing.T) {
 }
 
 func TestTemplateFileHasTheLimitsOfItsExpression(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	for _, template := range []string{
 		`%{for a in range(1000)}%{for b in range(1000)}%{for c in range(1000)}x%{endfor}%{endfor}%{endfor}`,
@@ -72,7 +68,6 @@ func TestDeeplyNestedTerraformIsUnread(t *testing.T) {
 }
 
 func TestTerraformLimitsAllowAThousandTopics(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	found := Read([]File{{Path: "main.tf", Text: `locals {
   plain  = { for i in range(1000) : "t${i}" => { copies = 3, config = { "retention.ms" = 1000 * i, ("cleanup.policy") = "delete" } } }

@@ -57,7 +57,7 @@ func TestTrafficExportWithSeveralColumnsIsReadOrReported(t *testing.T) {
 			}
 		}
 		// Rates are written in hundredths.
-		if math.Abs(rates["orders"]-c.orders) > 0.1 || math.Abs(rates["audit"]-c.audit) > 0.1 {
+		if !(math.Abs(rates["orders"]-c.orders) <= 0.1) || !(math.Abs(rates["audit"]-c.audit) <= 0.1) {
 			t.Errorf("%s: the rates are %v, want %g for orders and %g for audit", c.headings, rates, c.orders, c.audit)
 		}
 		notes := fmt.Sprint(slices.DeleteFunc(d.Notes, func(n inventory.Note) bool { return n.File != "traffic.csv" }))

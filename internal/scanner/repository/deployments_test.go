@@ -20,6 +20,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/internal/scanner/repository/render"
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 )
 
 func TestMain(m *testing.M) {
@@ -155,6 +156,7 @@ func chartWith(name, template string) map[string]string {
 }
 
 func TestRunawayTemplateIsUnreadAndOtherChartsRender(t *testing.T) {
+	effort.Long(t)
 	t.Parallel()
 	for name, template := range map[string]string{
 		"loops": `{{range until 1000}}{{range until 1000}}{{range until 1000}}` + strings.Repeat("x", 500) +

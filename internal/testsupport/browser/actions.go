@@ -160,8 +160,14 @@ func (p *Page) SetColorScheme(scheme string) {
 func (p *Page) Screenshot(name string) {
 	p.t.Helper()
 	if dir := os.Getenv("PAGES"); dir != "" {
-		var image struct{ Data []byte }
-		p.Call("Page.captureScreenshot", params{}, &image)
-		p.check(os.WriteFile(filepath.Join(dir, name+".png"), image.Data, 0o644))
+		p.SaveScreenshot(filepath.Join(dir, name+".png"))
 	}
+}
+
+// SaveScreenshot writes the viewport to a PNG file.
+func (p *Page) SaveScreenshot(path string) {
+	p.t.Helper()
+	var image struct{ Data []byte }
+	p.Call("Page.captureScreenshot", params{}, &image)
+	p.check(os.WriteFile(path, image.Data, 0o644))
 }

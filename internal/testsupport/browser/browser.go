@@ -10,23 +10,16 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 )
 
 // timeout bounds every wait. It is generous because tests share the machine.
 const timeout = 3 * time.Minute
 
-// Require returns the path of Chromium. If it is not installed, the test is skipped, or fails if
-// KAFKASIM_REQUIRE_CHROMIUM=1.
+// Require returns the path of Chromium. If it is not installed, the test is skipped.
 func Require(t *testing.T) string {
 	t.Helper()
-	effort.SkipIfShort(t)
 	path, err := exec.LookPath("chromium")
 	if err != nil {
-		if os.Getenv("KAFKASIM_REQUIRE_CHROMIUM") == "1" {
-			t.Fatal("chromium is not installed")
-		}
 		t.Skip("chromium is not installed")
 	}
 	return path

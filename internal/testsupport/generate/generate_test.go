@@ -52,7 +52,6 @@ func collectKeysAndValues(seen map[string]bool, path string, value any) {
 }
 
 func TestEveryKeyAndEnumValueIsGenerated(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	c := newCatalog(t)
 	seen := map[string]bool{}
@@ -87,10 +86,13 @@ func TestEveryKeyAndEnumValueIsGenerated(t *testing.T) {
 // Users forget keys, or remove entries that other entries refer to. The parser must handle such
 // files without panicking.
 func TestRemovingAnyKeyDoesNotCrashTheParser(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	c := newCatalog(t)
-	for i := 0; i < len(c.features); i += effort.ByTestMode(20, 20, 1) {
+	indexes := make([]int, len(c.features))
+	for i := range indexes {
+		indexes[i] = i
+	}
+	for _, i := range effort.Sample(20, indexes) {
 		// Always return false, so that MinimizeYAML tries removing each key once.
 		shrink.MinimizeYAML(c.scenarioWithFeatures(targetForModel("batch"), 0, []int{i}).YAMLText,
 			func(text string) bool {
@@ -106,17 +108,14 @@ func TestRemovingAnyKeyDoesNotCrashTheParser(t *testing.T) {
 }
 
 func TestPairwiseScenariosCoverEveryFeaturePair(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	c := newCatalog(t)
-	// Use only a subset of the features to save time, except in long test mode.
-	if every := effort.ByTestMode(12, 12, 1); every > 1 {
-		var kept []scenarioFeature
-		for i := 0; i < len(c.features); i += every {
-			kept = append(kept, c.features[i])
-		}
-		c.setFeatures(kept)
+	var sample []scenarioFeature // The cost grows with the square of their number.
+	for i := 0; i < len(c.features); i += 12 {
+		sample = append(sample, c.features[i])
 	}
+	c.setFeatures(sample)
+
 	for _, model := range []string{"batch", "flow", "years"} {
 		together := map[[2]string]bool{}
 		rejectedAlone := map[string]bool{}

@@ -2,7 +2,7 @@
 // rewrites the file instead. Review the changes as a user would read them.
 //
 // File compares a whole output, and NewMessages compares messages with the sections of a txtar file. Without
-// -short, -run or -skip, an update also removes the sections that no case checked, so call KeepUnchecked before you
+// -run or -skip, an update also removes the sections that no case checked, so call KeepUnchecked before you
 // skip a subtest that has messages.
 package golden
 
@@ -48,7 +48,7 @@ type Messages struct {
 }
 
 // NewMessages reads the expected messages of a top-level test. An update removes the sections that were
-// not checked, unless the test fails, is skipped, or runs with -short, -run or -skip.
+// not checked, unless the test fails, is skipped, or runs with -run or -skip.
 func NewMessages(tb testing.TB) *Messages {
 	tb.Helper()
 	m := &Messages{path: filepath.Join("testdata", "messages", tb.Name()+".txtar"), sections: map[string]string{}}
@@ -66,8 +66,7 @@ func NewMessages(tb testing.TB) *Messages {
 
 // isPartialRun reports whether the flags of go test can leave out some cases of a test.
 func isPartialRun() bool {
-	return testing.Short() || flag.Lookup("test.run").Value.String() != "" ||
-		flag.Lookup("test.skip").Value.String() != ""
+	return flag.Lookup("test.run").Value.String() != "" || flag.Lookup("test.skip").Value.String() != ""
 }
 
 // KeepUnchecked makes an update keep all sections. Call it before skipping a subtest that has messages.

@@ -1,9 +1,9 @@
 package mutation
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -28,7 +28,7 @@ func TestEachMutationMatchesSourceExactlyOnce(t *testing.T) {
 }
 
 // Every alternative in a test pattern must match a test function, so that renaming a test is
-// detected in normal mode. Subtest names are checked only by TestEveryMutationIsCaught.
+// detected in make test. Subtest names are checked only by TestEveryMutationIsCaught.
 func TestEachPatternMatchesATest(t *testing.T) {
 	namesByPackage := map[string][]string{}
 	for _, m := range mutations() {
@@ -64,64 +64,61 @@ func listTests(t *testing.T, dir string) (names []string) {
 	return names
 }
 
-// TestEveryMutationIsCaught activates each mutation in turn and runs the tests that must catch it.
-// It fails if they pass.
+// TestEveryMutationIsCaught activates each mutation in turn, and runs the tests that must catch it as CI runs them.
 func TestEveryMutationIsCaught(t *testing.T) {
-	if !effort.IsLong() {
-		t.Skip("rebuilds the model tests and takes several minutes; run it with make long")
-	}
+	effort.MeasureOnce(t)
 	root, err := filepath.Abs("../../..")
 	if err != nil {
 		t.Fatal(err)
 	}
 	bugs := mutations()
 	binDir := buildMutatedTests(t, root, bugs)
-	testsByPackage := map[string]string{}
-	for number, m := range bugs {
-		testsByPackage[m.pkg] += "|" + m.testPattern
-		t.Run(strings.ReplaceAll(m.description, " ", "_"), func(t *testing.T) {
+
+	for i, m := range bugs {
+		t.Run(m.description, func(t *testing.T) {
 			t.Parallel()
-			output, err := m.runTests(t.Context(), root, binDir, number+1)
-			var failed *exec.ExitError
-			switch {
-			case strings.Contains(output, "no tests to run"):
-				t.Errorf("%s matches no test in %s", m.testPattern, m.pkg)
-			case err == nil:
-				t.Errorf("the bug was not caught: %s (%s in %s)", m.description, m.testPattern, m.pkg)
-			case !errors.As(err, &failed):
-				t.Fatalf("the tests did not run: %v", err)
-			case !strings.Contains(output, "--- FAIL"):
-				t.Errorf("the test binary exited without reporting a test failure (%s):\n%s", m.description, output)
-			default:
-				t.Logf("caught: %s", firstFailureMessage(output))
+			for _, target := range []string{effort.QuickTarget, effort.LongTarget} {
+				p := testProcess{root: root, binDir: binDir, pkg: m.pkg, target: target}
+				if p.catches(t, m.testPattern, i+1) {
+					return
+				}
 			}
-		})
-	}
-	for pkg, run := range testsByPackage {
-		t.Run("no bug in "+pkg, func(t *testing.T) {
-			t.Parallel()
-			m := mutation{pkg: pkg, testPattern: run[1:], swarmHours: "0.2"}
-			if output, err := m.runTests(t.Context(), root, binDir, 0); err != nil {
-				t.Errorf("the tests fail with no bug active: %v\n%s", err, output)
-			}
+			t.Errorf("the tests %q of %s do not catch the bug", m.testPattern, m.pkg)
 		})
 	}
 }
 
-// runTests runs the tests that should catch the mutation, in a process where the mutation with the
-// given number is active.
-func (m *mutation) runTests(ctx context.Context, root, binDir string, number int) (output string, err error) {
-	args := []string{"-test.run", m.testPattern}
-	if strings.Contains(m.testPattern, swarmTestPattern) {
-		args = append(args, "-swarm.hours="+m.swarmHours, "-swarm.failures=1",
-			fmt.Sprintf("-swarm.first=%d", max(1, m.firstSeed)))
+// A testProcess runs the mutated tests of a package in one target.
+type testProcess struct{ root, binDir, pkg, target string }
+
+// catches reports whether a test fails with the bug. That test must pass without it.
+func (p testProcess) catches(t *testing.T, pattern string, bug int) bool {
+	t.Helper()
+	output, err := p.run(t.Context(), pattern, bug)
+	if err == nil {
+		return false
 	}
-	if strings.Contains(m.testPattern, flowVsBatchTestPattern) {
-		args = append(args, "-day.runs=20") // the same number of runs as in make test
+	failures := regexp.MustCompile(`--- FAIL: (\S+)`).FindAllStringSubmatch(output, -1)
+	if failures == nil {
+		t.Fatalf("the tests ended without reporting a failure: %v\n%s", err, output)
 	}
-	command := exec.CommandContext(ctx, filepath.Join(binDir, filepath.Base(m.pkg)+".test"), args...)
-	command.Dir = filepath.Join(root, m.pkg)
-	command.Env = append(os.Environ(), bugEnvVar+"="+strconv.Itoa(number), "GOMAXPROCS=1")
+
+	name := failures[len(failures)-1][1]
+	exactly := "^" + strings.ReplaceAll(regexp.QuoteMeta(name), "/", "$/^") + "$"
+	if output, err := p.run(t.Context(), exactly, 0); err != nil {
+		t.Fatalf("%s also fails without the bug: %v\n%s", name, err, output)
+	}
+	t.Logf("caught in make %s by %s", cmp.Or(p.target, "test"), name)
+	return true
+}
+
+// run runs the matching tests with the bug of that number, or with none for 0.
+func (p testProcess) run(ctx context.Context, pattern string, bug int) (output string, err error) {
+	binary := filepath.Join(p.binDir, filepath.Base(p.pkg)+".test")
+	command := exec.CommandContext(ctx, binary, "-test.run", pattern, "-test.failfast")
+	command.Dir = filepath.Join(p.root, p.pkg)
+	command.Env = append(os.Environ(),
+		bugEnvVar+"="+strconv.Itoa(bug), effort.Variable+"="+p.target, "GOLDEN=", "GOMAXPROCS=1")
 	text, err := command.CombinedOutput()
 	return string(text), err
 }
@@ -177,17 +174,4 @@ func buildMutatedTests(t *testing.T, root string, bugs []mutation) (binDir strin
 		t.Fatalf("the mutated tests do not compile: %v\n%s", err, output)
 	}
 	return dir
-}
-
-// firstFailureMessage returns the first message line after the name of the failing test.
-func firstFailureMessage(output string) string {
-	_, rest, _ := strings.Cut(output, "--- FAIL")
-	lines := strings.Split(rest, "\n")
-	for _, line := range lines[1:] {
-		line = strings.TrimSpace(line)
-		if line != "" && !strings.HasPrefix(line, "--- FAIL") && !strings.Contains(line, "simulated hours of load") {
-			return line
-		}
-	}
-	return strings.TrimSpace(lines[0])
 }

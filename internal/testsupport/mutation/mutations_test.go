@@ -1,14 +1,12 @@
 package mutation
 
 // A mutation is a hand-written bug: it replaces old with new in file. The tests in pkg that match
-// testPattern must then fail.
+// testPattern must then fail, in make test or make long. An empty pattern selects all.
 type mutation struct {
 	description      string
 	file             string
 	old, new         string
 	pkg, testPattern string
-	swarmHours       string // simulated hours of the swarm test, if that test catches the bug
-	firstSeed        int    // swarm seed from which the bug is caught quickly; 0 means the first seed
 }
 
 const (
@@ -49,35 +47,35 @@ func mutations() []mutation {
 			file:        "models/kafka/replication/replication.go",
 			old:         "	return max(hw, l.HW)\n",
 			new:         "	return max(hw+1, l.HW)\n",
-			pkg:         batchTestPackage, testPattern: swarmTestPattern, swarmHours: "0.2",
+			pkg:         batchTestPackage, testPattern: swarmTestPattern,
 		},
 		{
 			description: "the high watermark ignores one ISR member",
 			file:        "models/kafka/replication/replication.go",
 			old:         "if maximal.Has(index) || (eligible",
 			new:         "if (index != 2 && maximal.Has(index)) || (eligible",
-			pkg:         batchTestPackage, testPattern: swarmTestPattern, swarmHours: "4",
+			pkg:         batchTestPackage, testPattern: swarmTestPattern,
 		},
 		{
 			description: "the high watermark advances below min ISR",
 			file:        "models/kafka/replication/replication.go",
 			old:         "	if !l.HasMinISR() {\n		return l.HW\n	}\n",
 			new:         "",
-			pkg:         batchTestPackage, testPattern: swarmTestPattern, swarmHours: "4",
+			pkg:         batchTestPackage, testPattern: swarmTestPattern,
 		},
 		{
 			description: "the high watermark ignores a pending ISR expansion",
 			file:        "models/kafka/replication/replication.go",
 			old:         "		return s.Committed | s.Pending\n",
 			new:         "		return s.Committed\n",
-			pkg:         batchTestPackage, testPattern: swarmTestPattern, swarmHours: "4", firstSeed: 11,
+			pkg:         batchTestPackage, testPattern: swarmTestPattern,
 		},
 		{
 			description: "a follower joins the ISR before it reaches the start offset of the leader epoch",
 			file:        "models/kafka/replication/replication.go",
 			old:         " && f.LogEnd >= l.HW && f.LogEnd >= l.EpochStartOffset",
 			new:         " && f.LogEnd >= l.HW",
-			pkg:         batchTestPackage, testPattern: swarmTestPattern, swarmHours: "4", firstSeed: 43,
+			pkg:         batchTestPackage, testPattern: swarmTestPattern,
 		},
 		{
 			description: "a new leader keeps its follower state from an earlier epoch",
@@ -109,14 +107,14 @@ func mutations() []mutation {
 			file:        "models/kafka/controller/election.go",
 			old:         "	candidates &= change.acceptableLeaders\n",
 			new:         "	candidates = change.acceptableLeaders\n",
-			pkg:         batchTestPackage, testPattern: swarmTestPattern, swarmHours: "4", firstSeed: 7,
+			pkg:         batchTestPackage, testPattern: swarmTestPattern,
 		},
 		{
 			description: "the ELR is not cleared when the ISR reaches min ISR",
 			file:        "models/kafka/controller/election.go",
 			old:         "		return 0\n	default:\n		return (old.ELR",
 			new:         "		return old.ELR &^ change.targetISR\n	default:\n		return (old.ELR",
-			pkg:         batchTestPackage, testPattern: swarmTestPattern, swarmHours: "4", firstSeed: 11,
+			pkg:         batchTestPackage, testPattern: swarmTestPattern,
 		},
 		{
 			description: "a diverging follower does not truncate its log",
@@ -124,7 +122,7 @@ func mutations() []mutation {
 			old:         "\t\t\ts.truncateReplica(p.replica, truncateTo)\n",
 			new: "\t\t\t_ = truncateTo\n\t\t\ts.backOffReplica(now, p.replica)\n" +
 				"\t\t\trep.log.leaderEpochCache.Assign(p.leaderEpoch, rep.log.endOffset)\n",
-			pkg: batchTestPackage, testPattern: swarmTestPattern, swarmHours: "4", firstSeed: 5,
+			pkg: batchTestPackage, testPattern: swarmTestPattern,
 		},
 		{
 			description: "a leader accepts a fetch with a stale leader epoch",
@@ -176,7 +174,7 @@ func mutations() []mutation {
 			file:        "models/batch/broker_purgatory.go",
 			old:         "	if !acksAll || rep.leaderState.HW >= requiredHW {\n",
 			new:         "	if requiredHW >= 0 {\n",
-			pkg:         batchTestPackage, testPattern: swarmTestPattern, swarmHours: "4",
+			pkg:         batchTestPackage, testPattern: swarmTestPattern,
 		},
 		{
 			description: "an acks=all request is accepted below min ISR",
@@ -197,7 +195,7 @@ func mutations() []mutation {
 			file:        "models/batch/network.go",
 			old:         "|| n.isPortClosed(m) {\n",
 			new:         "{\n",
-			pkg:         batchTestPackage, testPattern: swarmTestPattern, swarmHours: "4", firstSeed: 39,
+			pkg:         batchTestPackage, testPattern: swarmTestPattern,
 		},
 		{
 			description: "a consumer commits offsets that it has not processed",
@@ -211,14 +209,14 @@ func mutations() []mutation {
 			file:        "models/kafka/groups/member_rebalance.go",
 			old:         "		out = append(out, MemberEffect{Kind: RevokePartitions, Partitions: revoked})\n",
 			new:         "		out = append(out, MemberEffect{Kind: RevokePartitions})\n",
-			pkg:         batchTestPackage, testPattern: swarmTestPattern, swarmHours: "4",
+			pkg:         batchTestPackage, testPattern: swarmTestPattern,
 		},
 		{
 			description: "the ledger counts a record twice",
 			file:        "models/batch/ledger.go",
 			old:         "\tif b.occurrencesInFinalLog > 0 {\n\t\treturn\n\t}\n",
 			new:         "",
-			pkg:         batchTestPackage, testPattern: swarmTestPattern, swarmHours: "0.2",
+			pkg:         batchTestPackage, testPattern: swarmTestPattern,
 		},
 		{
 			description: "an abandoned fetch request is never freed",
@@ -226,7 +224,7 @@ func mutations() []mutation {
 			old: "		s.net.freeMessage(id) // Discard the fetch request, " +
 				"because the follower has abandoned it.\n",
 			new: "",
-			pkg: batchTestPackage, testPattern: swarmTestPattern, swarmHours: "4", firstSeed: 7,
+			pkg: batchTestPackage, testPattern: swarmTestPattern,
 		},
 		{
 			description: "the verification margin is relative to availability instead of unavailability",
@@ -333,6 +331,97 @@ func mutations() []mutation {
 			old:         "if !g.rules.RunsInBackground && !g.rules.EndsSessionOnDisconnect {",
 			new:         "if g.rules.RunsInBackground {",
 			pkg:         flowTestPackage, testPattern: flowVsBatchTestPattern + "brokers-die-franz-go$",
+		},
+		{
+			description: "the year ignores how often an incident occurs",
+			file:        "models/years/sum.go",
+			old:         "harm.Plus(k.expectedCountPerRun, e)",
+			new:         "harm.Plus(1, e)",
+			pkg:         "./models/years",
+		},
+		{
+			description: "the year weights all strata equally",
+			file:        "models/years/sum.go",
+			old:         "e.Plus(h.share(), ",
+			new:         "e.Plus(0*h.share()+1/float64(len(k.strata)), ",
+			pkg:         "./models/years",
+		},
+		{
+			description: "the year has no allowance for a loss that no sample showed",
+			file:        "models/years/sum.go",
+			old:         "bound = chance * s.max",
+			new:         "bound = 0 * chance * s.max",
+			pkg:         "./models/years",
+		},
+		{
+			description: "the year omits double failures with min ISR 2",
+			file:        "models/years/double_failures.go",
+			old:         "MinInsyncReplicas > topic.ReplicationFactor-2",
+			new:         "MinInsyncReplicas > topic.ReplicationFactor-1",
+			pkg:         "./models/years",
+		},
+		{
+			description: "the search stops one fault short",
+			file:        "models/worstcase/search.go",
+			old:         "s.runStages(ctx, n, s.budgetFor",
+			new:         "s.runStages(ctx, max(1, n-1), s.budgetFor",
+			pkg:         "./models/worstcase",
+		},
+		{
+			description: "the search runs at half the peak rate",
+			file:        "models/worstcase/full_size.go",
+			old:         "DecimalToSixPlaces(peak)",
+			new:         "DecimalToSixPlaces(peak/2)",
+			pkg:         "./models/worstcase",
+		},
+		{
+			description: "the worst case of several faults gets the bound of one",
+			file:        "models/worstcase/summary.go",
+			old:         "s.calculateBounds(s.peak, n)",
+			new:         "s.calculateBounds(s.peak, 1)",
+			pkg:         "./models/worstcase",
+		},
+		{
+			description: "a bound ignores chance",
+			file:        "models/lossbound/chance.go",
+			old:         "return mean + skew + math.Sqrt(float64(skew*skew)+float64(6*skew*mean))",
+			new:         "return mean + 0*skew",
+			pkg:         "./models/lossbound",
+		},
+		{
+			description: "a bound lets committed records survive the loss of every replica",
+			file:        "models/lossbound/any_faults.go",
+			old:         "if stopped >= s.topic.ReplicationFactor {",
+			new:         "if stopped > s.topic.ReplicationFactor {",
+			pkg:         "./models/lossbound",
+		},
+		{
+			description: "a bound treats acks=1 like acks=all",
+			file:        "models/lossbound/any_faults.go",
+			old:         "(acks == scenario.AcksAll && s.preservesCommitted() && !",
+			new:         "(s.preservesCommitted() && !",
+			pkg:         "./models/lossbound",
+		},
+		{
+			description: "a pass that rests on a guess is not withheld",
+			file:        "reports/objectives/decide.go",
+			old:         "if out.isMetSoFar() || (l.may",
+			new:         "if (l.may",
+			pkg:         "./reports/objectives",
+		},
+		{
+			description: "harm that grows for ever is only inconclusive",
+			file:        "reports/objectives/decide.go",
+			old:         "open.verdict = result.Fail",
+			new:         "open.verdict = result.Inconclusive",
+			pkg:         "./reports/objectives",
+		},
+		{
+			description: "a worst case is proven although its bound misses the limit",
+			file:        "reports/objectives/worst_case.go",
+			old:         " && intervalVerdict(possible, o.Op, o.Value) == result.Pass:",
+			new:         ":",
+			pkg:         "./reports/objectives",
 		},
 	}
 }

@@ -48,13 +48,9 @@ const (
 // TestPlantedBottlenecks runs scenarios with a known cause in both models, and checks their waits, causes and
 // fixes. With -v, it prints the rates and one line for each miss.
 func TestPlantedBottlenecks(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	// A gap is named after the kind of its bottleneck.
-	all := survey.New(t, fixedSeeds(), survey.Gaps{
-		{Seed: 25, Property: "batch: " + fixMeetsObjective}: "neighbour-fills-network",
-	})
-	all.ExtendIfExhaustive(survey.Range(0, 300))
+	all := survey.New(t, effort.Counts{Quick: 1, Long: KindCount() - 1})
 	for _, seed := range all.Seeds {
 		s := Generate(seed)
 		t.Run(fmt.Sprint(seed, "-", s.Kind), func(t *testing.T) {
@@ -75,17 +71,6 @@ func TestPlantedBottlenecks(t *testing.T) {
 			}
 		})
 	}
-}
-
-// fixedSeeds returns a seed for each kind of bottleneck in make long, and otherwise a sample of cheap kinds.
-func fixedSeeds() (seeds []int) {
-	sample := []string{"producer-quota", "single-replica", "crashed-member", "poll-exceeds-limit"}
-	for seed := range KindCount() {
-		if effort.IsLong() || slices.Contains(sample, Generate(seed).Kind) {
-			seeds = append(seeds, seed)
-		}
-	}
-	return seeds
 }
 
 func saveScenario(t *testing.T, s *Scenario, seed int) (file string) {

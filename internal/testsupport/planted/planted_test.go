@@ -44,7 +44,7 @@ func TestEveryReasonIsPlanted(t *testing.T) {
 
 func TestScenariosAreValidAndNumberTheirFaults(t *testing.T) {
 	t.Parallel()
-	for seed := range KindCount() * effort.ByTestMode(1, 2, 10) {
+	for seed := range KindCount() * 2 {
 		s := Generate(seed)
 		spec := mustParse(t, s.YAML)
 		healthy := mustParse(t, s.HealthyYAML)
@@ -68,9 +68,8 @@ func TestScenariosAreValidAndNumberTheirFaults(t *testing.T) {
 // TestHealthyAndFixedScenariosMeetTheObjective checks the premises of TestPlantedBottlenecks, for each kind:
 // the harmless fault does no harm, and a fix exists.
 func TestHealthyAndFixedScenariosMeetTheObjective(t *testing.T) {
-	effort.SkipUnlessLong(t, "TestPlantedBottlenecks")
 	t.Parallel()
-	for seed := range KindCount() * effort.SearchSize(0, 1, 2) {
+	for _, seed := range effort.Seeds(t, effort.Counts{Long: KindCount()}) {
 		s := Generate(seed)
 		for _, model := range modelsFor(&s) {
 			options := models.Options{Plane: model, Workers: 1, Cache: &models.Cache{}}

@@ -3,13 +3,11 @@ package reference
 import (
 	"bytes"
 	"encoding/json"
-	"flag"
 	"math"
 	"os"
 	"slices"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/flow/margins"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/objectives"
@@ -17,16 +15,14 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
-var (
-	marginsFlag  = flag.String("margins", "", "the file to write the derived margins to")
-	verdictsFlag = flag.Bool("verdicts", false, "report the verdicts on limits around the batch model's figures")
-)
+const marginsPath = "../../../models/flow/margins/margins.json"
 
 func selectedPairs(t *testing.T) (pairs []Pair) {
 	t.Helper()
+	cache := requireOutput(t)
 	forSelectedScenarios(t, func(t *testing.T, s *Scenario) {
 		t.Helper()
-		p, err := Cache{Dir: *cacheFlag}.Pair(t.Context(), s)
+		p, err := cache.Pair(t.Context(), s)
 		must(t, err)
 		pairs = append(pairs, p)
 	})
@@ -34,14 +30,11 @@ func selectedPairs(t *testing.T) (pairs []Pair) {
 }
 
 func TestWriteMargins(t *testing.T) {
-	if *marginsFlag == "" {
-		t.Skip("make margins runs it")
-	}
 	text, err := json.Marshal(DeriveMargins(selectedPairs(t)))
 	must(t, err)
 	const figure = `{"metric"`
 	text = bytes.ReplaceAll(text, []byte(figure), []byte("\n"+figure)) // A diff then shows which figures changed.
-	must(t, os.WriteFile(*marginsFlag, append(text, '\n'), 0o666))
+	must(t, os.WriteFile(marginsPath, append(text, '\n'), 0o666))
 }
 
 // verdictAt judges the flow model, without windows, on a multiple of the batch model's figure. It returns false if that
@@ -62,9 +55,6 @@ func verdictAt(p Pair, f Figure, multiple float64) (result.ObjectiveResult, bool
 }
 
 func TestRateOfVerdicts(t *testing.T) {
-	if !*verdictsFlag {
-		t.Skip("make verdicts runs it")
-	}
 	pairs := selectedPairs(t)
 	for _, multiple := range []float64{1.0 / 3, 2.0 / 3, 3} {
 		counts := map[result.Verdict]int{}
@@ -106,7 +96,6 @@ func TestMarginsCoverTheirScenarios(t *testing.T) {
 
 // In this scenario, writes stall for 27 s in the flow model and for 33 s in the batch model. They expire after 30 s.
 func TestStallNearDeliveryTimeoutDoesNotRuleOutExpiry(t *testing.T) {
-	effort.SkipIfShort(t)
 	p, err := Cache{}.Pair(t.Context(), Generate(1003))
 	must(t, err)
 	expired := Figure{Metric: metricname.RecordsLostExpired, Statistic: plainValue}

@@ -5,14 +5,12 @@ import (
 	"context"
 	"flag"
 	"fmt"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
-	"github.com/kafkasim/kafkasim/internal/testsupport/survey"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
@@ -25,10 +23,17 @@ const (
 
 var (
 	seedsFlag = flag.String("seeds", "", "the seeds to renew or score, such as 3,200-259 (default: the stored ones)")
-	cacheFlag = flag.String("cache", "", "the directory that keeps the scenarios and results of -score")
-	renewFlag = flag.Bool("renew", false, "simulate the stored figures again")
-	scoreFlag = flag.String("score", "", "the file to write the flow model's errors to")
+	outFlag   = flag.String("out", "", "the directory for the scenarios, results and errors of make reference")
 )
+
+// requireOutput returns the cache of make reference, and skips the test in any other target.
+func requireOutput(t *testing.T) Cache {
+	t.Helper()
+	if *outFlag == "" {
+		t.Skip("make reference runs it")
+	}
+	return Cache{Dir: *outFlag}
+}
 
 func forSelectedScenarios(t *testing.T, test func(*testing.T, *Scenario)) {
 	t.Helper()
@@ -39,7 +44,7 @@ func forSelectedScenarios(t *testing.T, test func(*testing.T, *Scenario)) {
 		if firstErr != nil || lastErr != nil || last < first {
 			t.Fatalf("%q is not a seed or a range such as 200-259", part)
 		}
-		for _, seed := range survey.Range(first, last-first+1) {
+		for seed := first; seed <= last; seed++ {
 			t.Run(strconv.Itoa(seed), func(t *testing.T) { test(t, Generate(seed)) })
 		}
 	}
@@ -53,9 +58,7 @@ func must(t *testing.T, err error) {
 }
 
 func TestRenew(t *testing.T) {
-	if !*renewFlag {
-		t.Skip("make reference runs it")
-	}
+	requireOutput(t)
 	forSelectedScenarios(t, func(t *testing.T, s *Scenario) {
 		t.Helper()
 		_, err := Cache{Dir: "."}.renewBatch(t.Context(), s)
@@ -64,10 +67,7 @@ func TestRenew(t *testing.T) {
 }
 
 func TestScore(t *testing.T) {
-	if *scoreFlag == "" {
-		t.Skip("make score runs it")
-	}
-	cache := Cache{Dir: *cacheFlag}
+	cache := requireOutput(t)
 	var all []Comparison
 	forSelectedScenarios(t, func(t *testing.T, s *Scenario) {
 		t.Helper()
@@ -76,11 +76,11 @@ func TestScore(t *testing.T) {
 		must(t, err)
 		all = append(all, compared...)
 	})
-	must(t, os.WriteFile(*scoreFlag, []byte(Score(all)), 0o666))
+	must(t, cache.write("score.txt", []byte(Score(all))))
 }
 
 func TestBatchModelSupportsFreshScenarios(t *testing.T) {
-	for _, seed := range survey.Range(freshSeed, 200) {
+	for seed := freshSeed; seed < freshSeed+200; seed++ {
 		must(t, models.CheckBatchModelSupport(Generate(seed).Spec))
 	}
 }
@@ -98,7 +98,7 @@ func TestStoredFiguresBelongToTheScenarios(t *testing.T) {
 
 // The seeds are a broker crash and a consumer crash.
 func TestBothModelsMatchStoredPeaks(t *testing.T) {
-	effort.SkipIfShort(t)
+	effort.Long(t)
 	for _, seed := range []int{0, 15} {
 		s := Generate(seed)
 		stored, err := Cache{}.Batch(t.Context(), s)

@@ -1,128 +1,113 @@
-// Package survey checks properties that hold in most generated scenarios, but not in all. A test that uses it has
-// two modes:
+// Package survey checks properties that hold in most generated scenarios, but not in all.
 //
-//   - As a regression test (make test, make long), it runs fixed seeds and lists their known gaps by name. It fails
-//     if a gap appears, changes or disappears. It shows nothing about other seeds. make exhaustive adds more seeds,
-//     whose gaps are only counted.
-//   - As a measurement (make measure), it runs fresh seeds and reports how often each property holds. A gap does not
-//     fail it.
+// In make test and make long, a survey runs fixed seeds, and fails if a gap appears, changes or disappears (gaps.go).
+// In make measure, it runs fresh seeds and reports how often each property holds. A gap then does not fail it.
 package survey
 
 import (
+	"fmt"
 	"maps"
-	"os"
 	"slices"
-	"strconv"
+	"strings"
 	"sync"
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 )
 
-// make measure sets these environment variables.
-const (
-	firstSeedVariable = "KAFKASIM_MEASURE_FROM"
-	seedCountVariable = "KAFKASIM_MEASURE_COUNT"
-)
-
-// A Case is one property of one scenario.
-type Case struct {
-	Seed     int
-	Property string
-}
-
-// Gaps names what is wrong in each case that does not hold, such as the figures that differ.
-type Gaps map[Case]string
-
 // A Survey collects the outcomes of a test's scenarios. It is safe for concurrent use.
 type Survey struct {
-	Seeds         []int // of the scenarios to run
-	IsMeasurement bool
+	Seeds []int // of the scenarios to run
 
-	known         Gaps
-	unpinned      []int // seeds whose gaps are only counted
-	mutex         sync.Mutex
-	checked, held map[string]int // by property
+	known []knownGap
+	mutex sync.Mutex
+	rates Rates
 }
 
-// New returns a survey of the fixed seeds, or of fresh ones in make measure. It logs its rates when the test ends.
-func New(tb testing.TB, fixedSeeds []int, known Gaps) *Survey {
+// New returns a survey that logs its rates when the test ends. make long also runs the seeds of the test's known gaps.
+func New(tb testing.TB, counts effort.Counts) *Survey {
 	tb.Helper()
-	s := &Survey{Seeds: fixedSeeds, known: known, checked: map[string]int{}, held: map[string]int{}}
-	if first, isSet := readNumber(tb, firstSeedVariable); isSet {
-		count, _ := readNumber(tb, seedCountVariable)
-		if count == 0 {
-			tb.Fatalf("%s must be at least 1", seedCountVariable)
+	s := &Survey{Seeds: effort.Seeds(tb, counts), known: knownGaps[tb.Name()], rates: Rates{}}
+	for _, gap := range s.known {
+		isQuick := counts.First <= gap.seed && gap.seed < counts.First+counts.Quick
+		if effort.IsLong() && !isQuick && !slices.Contains(s.Seeds, gap.seed) {
+			s.Seeds = append(s.Seeds, gap.seed)
 		}
-		s.Seeds = Range(first, count)
-		s.IsMeasurement = true
 	}
+
+	_, subtest, _ := strings.Cut(tb.Name()+": ", "/")
 	tb.Cleanup(func() {
-		for _, property := range slices.Sorted(maps.Keys(s.checked)) {
-			tb.Logf("rate: %s: %s in %d of %d cases", tb.Name(), property, s.held[property], s.checked[property])
+		for _, property := range slices.Sorted(maps.Keys(s.rates)) {
+			r := s.rates[property]
+			tb.Logf(ratePrefix+rateFormat, r.Held, r.Checked, subtest+property)
 		}
 	})
 	return s
 }
 
-// ExtendIfExhaustive adds the seeds that the survey lacks, if it runs in make exhaustive. Their gaps are only counted.
-func (s *Survey) ExtendIfExhaustive(seeds []int) {
-	if s.IsMeasurement || !effort.IsExhaustive() {
-		return
-	}
-	for _, seed := range seeds {
-		if !slices.Contains(s.Seeds, seed) {
-			s.Seeds = append(s.Seeds, seed)
-			s.unpinned = append(s.unpinned, seed)
-		}
-	}
-}
-
-func readNumber(tb testing.TB, variable string) (n int, isSet bool) {
+// CheckCase compares the gap of a test without seeds with the known gaps, which list it under seed 0.
+func CheckCase(tb testing.TB, property, gap string) {
 	tb.Helper()
-	text := os.Getenv(variable) //nolint:forbidigo // only tests use this package
-	if text == "" {
-		return 0, false
-	}
-	n, err := strconv.Atoi(text)
-	if err != nil || n < 0 {
-		tb.Fatalf("%s is %q, but must be a whole number such as 40", variable, text)
-	}
-	return n, true
-}
-
-// Range returns consecutive seeds.
-func Range(first, count int) (seeds []int) {
-	for i := range count {
-		seeds = append(seeds, first+i)
-	}
-	return seeds
+	s := Survey{known: knownGaps[tb.Name()], rates: Rates{}}
+	s.Check(tb, 0, property, gap)
 }
 
 // Count adds an outcome to the rate of a property, without comparing it with the known gaps.
 func (s *Survey) Count(property string, holds bool) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	s.checked[property]++
+	r := s.rates[property]
+	r.Checked++
 	if holds {
-		s.held[property]++
+		r.Held++
 	}
+	s.rates[property] = r
 }
 
-// Check counts an outcome and, in a regression test, compares it with the known gaps. The gap is empty if the
-// property holds.
+// Check counts an outcome and, with fixed seeds, compares it with the known gaps. The gap names what is wrong, and is
+// empty if the property holds.
 func (s *Survey) Check(tb testing.TB, seed int, property, gap string) {
 	tb.Helper()
 	s.Count(property, gap == "")
-	known := s.known[Case{seed, property}]
+
+	var known knownGap
+	if i := slices.IndexFunc(
+		s.known,
+		func(k knownGap) bool { return k.seed == seed && k.property == property },
+	); i >= 0 {
+		known = s.known[i]
+	}
 	switch {
-	case s.IsMeasurement || slices.Contains(s.unpinned, seed) || gap == known:
+	case effort.IsMeasuring() || gap == known.gap:
 		if gap != "" {
-			tb.Logf("seed %d has a gap in %q: %s", seed, property, gap)
+			tb.Logf("seed %d has a gap in %q: %s. %s", seed, property, gap, known.reason)
 		}
 	case gap == "":
 		tb.Errorf("seed %d no longer has a gap in %q; remove it from the known gaps", seed, property)
 	default:
-		tb.Errorf("seed %d has a new gap in %q: got %q, want %q", seed, property, gap, known)
+		tb.Errorf("seed %d has a new gap in %q: got %q, want %q", seed, property, gap, known.gap)
+	}
+}
+
+const (
+	ratePrefix = "rate: "
+	rateFormat = "%d of %d: %q"
+)
+
+// A Rate counts the cases of a property.
+type Rate struct{ Held, Checked int }
+
+// Rates holds the rate of each property.
+type Rates map[string]Rate
+
+// AddLog adds the rates that surveys have logged.
+func (all Rates) AddLog(log string) {
+	for line := range strings.Lines(log) {
+		_, text, _ := strings.Cut(line, ratePrefix)
+		var r Rate
+		var property string
+		if _, err := fmt.Sscanf(text, rateFormat, &r.Held, &r.Checked, &property); err == nil {
+			all[property] = Rate{all[property].Held + r.Held, all[property].Checked + r.Checked}
+		}
 	}
 }

@@ -1,10 +1,10 @@
+//go:build lint
+
 package tidy
 
 import (
 	"strings"
 	"testing"
-
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 )
 
 const modulePath = "github.com/kafkasim/kafkasim"
@@ -27,7 +27,6 @@ func forbiddenCoreImports() []string {
 }
 
 func TestCoreImportsNoNetworkOrProcessPackages(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	packages := listDeps(t)
 	for _, p := range listModulePackages(t) {

@@ -1,3 +1,5 @@
+//go:build lint
+
 package tidy
 
 import (
@@ -29,6 +31,7 @@ var layerByFolder = map[string]int{
 	"internal/scanner":     scannerLayer,
 	"reports":              reportLayer,
 	"harness":              harnessLayer,
+	"internal/system":      harnessLayer,
 	"cmd":                  commandLayer,
 	"internal/testsupport": testSupportLayer,
 

@@ -1,3 +1,5 @@
+//go:build lint
+
 package tidy
 
 import (
@@ -14,7 +16,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -52,12 +53,10 @@ func moduleNameRules() []nameRule {
 	}
 }
 
-// TestMetricAndModelNamesAreDeclared finds the misspelt names that the compiler accepts, also in tests.
+// checkNames finds the misspelt names that the compiler accepts, also in tests.
 // Otherwise, such a metric would read as 0, and a comparison with such a model would be false.
-func TestMetricAndModelNamesAreDeclared(t *testing.T) {
-	effort.SkipIfShort(t)
-	t.Parallel()
-	p := loadModule(t)
+func checkNames(t *testing.T, p *program) {
+	t.Helper()
 	flow := newDataFlow(p.info, p.files)
 	for _, rule := range moduleNameRules() {
 		for _, finding := range findBadNames(t, p, flow, rule) {

@@ -1,3 +1,5 @@
+//go:build lint
+
 package tidy
 
 import (
@@ -12,14 +14,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 )
 
 // TestCoreHasNoMapIterationOrGoroutines type-checks every core package and rejects code that would
 // let goroutine scheduling or map iteration order affect a result.
 func TestCoreHasNoMapIterationOrGoroutines(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	fset := token.NewFileSet()
 	types := exportDataImporter(t, fset, modulePath+"/...")

@@ -1,3 +1,5 @@
+//go:build lint
+
 package tidy
 
 import (
@@ -14,22 +16,18 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 )
 
-// The kafkasim command must type-check on each operating system that `make dist` builds for.
+// Every package must type-check on each operating system of `make dist`, because pre-commit builds them all.
 // Compiling would take minutes, so the test only runs the type checker, and it skips the function
 // bodies of dependencies.
-func TestCommandTypeChecksOnOtherPlatforms(t *testing.T) {
-	effort.SkipIfShort(t)
+func TestModuleTypeChecksOnOtherPlatforms(t *testing.T) {
 	t.Parallel()
-	// Check macOS only in long test mode, because Windows suffices to catch Linux-only code.
-	for _, goos := range []string{"windows", "darwin"}[:effort.ByTestMode(1, 1, 2)] {
+	for _, goos := range []string{"windows", "darwin"} {
 		t.Run(goos, func(t *testing.T) {
 			t.Parallel()
 			known := mapImporter{"unsafe": types.Unsafe}
-			for _, p := range listCommandPackages(t, goos) {
+			for _, p := range listPlatformPackages(t, goos) {
 				if p.ImportPath != "unsafe" {
 					known[p.ImportPath] = p.typeCheck(t, known)
 				}
@@ -38,27 +36,27 @@ func TestCommandTypeChecksOnOtherPlatforms(t *testing.T) {
 	}
 }
 
-// A commandPackage is a package of the kafkasim command as `go list` describes it.
-type commandPackage struct {
+// A platformPackage is a package as `go list` describes it for one platform.
+type platformPackage struct {
 	ImportPath, Dir string
 	GoFiles         []string
 	ImportMap       map[string]string
 	Module          *struct{ Main bool }
 }
 
-// listCommandPackages returns all packages of the command for an operating system, with
+// listPlatformPackages returns all packages of the module for an operating system, with
 // dependencies first.
-func listCommandPackages(t *testing.T, goos string) (all []commandPackage) {
+func listPlatformPackages(t *testing.T, goos string) (all []platformPackage) {
 	t.Helper()
 	list := exec.CommandContext(t.Context(), "go", "list", "-deps", "-json=ImportPath,Dir,GoFiles,ImportMap,Module",
-		"./cmd/kafkasim")
+		"./...")
 	list.Dir, list.Env = "../../..", append(os.Environ(), "GOOS="+goos, "GOARCH=amd64", "CGO_ENABLED=0")
 	text, err := list.Output()
 	if err != nil {
 		t.Fatal(err)
 	}
 	for d := json.NewDecoder(strings.NewReader(string(text))); ; {
-		var p commandPackage
+		var p platformPackage
 		if err := d.Decode(&p); errors.Is(err, io.EOF) {
 			return all
 		} else if err != nil {
@@ -72,7 +70,7 @@ type mapImporter map[string]*types.Package
 
 func (i mapImporter) Import(path string) (*types.Package, error) { return i[path], nil }
 
-func (p *commandPackage) typeCheck(t *testing.T, known mapImporter) *types.Package {
+func (p *platformPackage) typeCheck(t *testing.T, known mapImporter) *types.Package {
 	t.Helper()
 	files := token.NewFileSet()
 	var trees []*ast.File

@@ -6,6 +6,8 @@
 //   - A single simulation run starts no goroutine.
 //   - No package variable is assigned or modified.
 //   - Every string that is used as the name of a metric or model is one, also in tests.
+//   - Every package compiles on Windows and macOS.
+//   - No check in a test accepts NaN.
 //
-// The package contains only tests. ARCHITECTURE.md gives the reasons for the rules.
+// The package contains only tests, which make lint runs. ARCHITECTURE.md gives the reasons for the rules.
 package tidy

@@ -1,3 +1,5 @@
+//go:build lint
+
 package tidy
 
 import (
@@ -10,6 +12,16 @@ import (
 	"strings"
 	"testing"
 )
+
+// The rules share one type check of the module, which takes over a gigabyte.
+func TestRulesThatNeedTypes(t *testing.T) {
+	t.Parallel()
+	p := loadModule(t)
+	t.Run("lazy patterns compile", func(t *testing.T) { checkLazyPatterns(t, p) })
+	t.Run("package variables never change", func(t *testing.T) { checkPackageVariables(t, p) })
+	t.Run("metric and model names are declared", func(t *testing.T) { checkNames(t, p) })
+	t.Run("no check accepts NaN", func(t *testing.T) { checkComparisons(t, p) })
+}
 
 // A program holds the syntax and types of this module's packages and their tests.
 type program struct {

@@ -1,3 +1,5 @@
+//go:build lint
+
 package tidy
 
 import (
@@ -7,18 +9,12 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 )
 
-// TestPackageVariablesNeverChange protects the tables that parallel runs and tests share. It follows a table
+// checkPackageVariables protects the tables that parallel runs and tests share. It follows a table
 // into the local variables that are declared from it, but not through calls or the fields of other values.
-// It also checks the lazy patterns, to save a second type check of the module.
-func TestPackageVariablesNeverChange(t *testing.T) {
-	effort.SkipIfShort(t)
-	t.Parallel()
-	p := loadModule(t)
-	t.Run("lazy patterns compile", func(t *testing.T) { checkLazyPatterns(t, p) })
+func checkPackageVariables(t *testing.T, p *program) {
+	t.Helper()
 	for _, file := range p.files {
 		for _, e := range findSharedWrites(p.info, file) {
 			t.Errorf("%s: changing %s modifies a package variable; use slices.Clone, slices.Clip or maps.Clone first",
@@ -29,7 +25,7 @@ func TestPackageVariablesNeverChange(t *testing.T) {
 
 func TestFindSharedWrites(t *testing.T) {
 	t.Parallel()
-	const source = `package bad
+	checkReportedLines(t, findSharedWrites, `package bad
 import ("slices"; "sync")
 type row struct{ n int; list []int }
 var (count int; rows []row; byName map[string]*row; cache sync.Map)
@@ -55,7 +51,12 @@ func f(own []int) {
 	*first = row{} // bad
 	own[count] = count
 }
-`
+`)
+}
+
+// checkReportedLines checks that a rule reports exactly the lines of source that end with "// bad".
+func checkReportedLines(t *testing.T, rule func(*types.Info, *ast.File) []ast.Expr, source string) {
+	t.Helper()
 	p := newProgram()
 	p.dependencies = exportDataImporter(t, p.fset, "slices", "sync")
 	file, err := parser.ParseFile(p.fset, "bad.go", source, 0)
@@ -64,7 +65,7 @@ func f(own []int) {
 	}
 	p.check(modulePath+"/bad", []*ast.File{file}, p.info)
 	isReported := map[int]bool{}
-	for _, e := range findSharedWrites(p.info, file) {
+	for _, e := range rule(p.info, file) {
 		isReported[p.fset.Position(e.Pos()).Line] = true
 	}
 	for i, line := range strings.Split(source, "\n") {

@@ -39,7 +39,7 @@ func TestDelaysShiftADistribution(t *testing.T) {
 		name      string
 		got, want int64
 	}{{"offset", shifted.Max(), 1500}, {"delay", slowed.Max(), 4000}, {"negative delay", faster.Max(), 1000}} {
-		if math.Abs(float64(c.got-c.want)) > 0.01*float64(c.want) { // A sketch has a precision of 1 %.
+		if !(math.Abs(float64(c.got-c.want)) <= 0.01*float64(c.want)) { // A sketch has a precision of 1 %.
 			t.Errorf("%s: got %d, want %d", c.name, c.got, c.want)
 		}
 	}

@@ -41,7 +41,7 @@ func TestBatchExpiresWithItsOldestRecord(t *testing.T) {
 	}
 	got := ExpiryCutoff(p, stall, 1).Sub(oneByOne)
 	want := timespan.Scale(time.Second, (n-1)*(n-1)/(2*n))
-	if n < 2 || !flowtest.IsNear(got, want, time.Microsecond) {
+	if !(n >= 2) || !flowtest.IsNear(got, want, time.Microsecond) {
 		t.Errorf("batches of %g records move the cutoff by %v, want %v", n, got, want)
 	}
 }

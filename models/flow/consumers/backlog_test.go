@@ -67,7 +67,7 @@ func TestRetentionDeletesUnreadRecords(t *testing.T) {
 			}{{"deleted", e.Deleted, c.deleted}, {"skipped", e.Skipped, c.skipped}, {"still waiting", e.Pending, 0}} {
 				// Allow one segment of error, which depends on the time of the last retention
 				// check.
-				if !(x.got >= (x.want-1)*minute && x.got <= (x.want+1)*minute) || (x.want == 0 && x.got > 1) {
+				if !(x.got >= (x.want-1)*minute && x.got <= (x.want+1)*minute) || (x.want == 0 && !(x.got <= 1)) {
 					t.Errorf("%.1f minutes of records were %s, want %.1f", x.got/minute, x.what, x.want)
 				}
 			}

@@ -77,7 +77,7 @@ func TestRollingRestartCausesExpectedRebalancesAndLag(t *testing.T) {
 			// A leaving member commits all its offsets. A member that gives up partitions to a new
 			// member commits shortly before it learns which ones. The four restarts therefore
 			// duplicate only a few milliseconds' worth of records, at 300 records/s per member.
-			if duplicates := g.metrics.duplicatesByTopic[0]; duplicates > 10 {
+			if duplicates := g.metrics.duplicatesByTopic[0]; !(duplicates <= 10) {
 				t.Errorf("%g records were processed twice", duplicates)
 			}
 		})

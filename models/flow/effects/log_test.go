@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
 	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/models/flow/flowtest"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
@@ -49,7 +50,7 @@ func TestLossesAreDividedAmongProducers(t *testing.T) {
 		partition := int32(log.Cluster.FirstPartition(1))
 		log.DistributeLosses(partition, c.safe, effects.LossTimes{Start: at, LastWrite: at},
 			effects.RecordLosses{LostAcked: 100, Duplicated: 40}, way.Writes{})
-		for p, byTopic := range log.Losses() {
+		for p, byTopic := range nonempty.List(t, log.Losses()) {
 			if got := byTopic[0]; got.LostAcked != c.lost[p] || got.Duplicated != c.duplicated[p] {
 				t.Errorf("%s: producer %d has %+v, want %g lost and %g duplicated",
 					c.name, p, got, c.lost[p], c.duplicated[p])

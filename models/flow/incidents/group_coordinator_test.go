@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/flowtest"
+	"github.com/kafkasim/kafkasim/sim"
 )
 
 func TestGroupHasNoCoordinatorUntilAnElection(t *testing.T) {
@@ -16,10 +17,14 @@ func TestGroupHasNoCoordinatorUntilAnElection(t *testing.T) {
 	crash := fmt.Sprintf("{at: 2 min, kind: broker_crash, target: broker %d, duration: 5 min}", replicas[0])
 	cut := fmt.Sprintf("{at: 1 min, kind: partition, between: [[broker %d], [broker %d, broker %d]], duration: 1 min},",
 		replicas[0], replicas[1], replicas[2])
-	const noQuorum = `{at: 1 min, kind: controller_crash, target: controller 1},
-		{at: 1 min, kind: controller_crash, target: controller 2},`
+	const noQuorum = `{at: 1 min, kind: controller_crash, target: controller 101},
+		{at: 1 min, kind: controller_crash, target: controller 102},`
 
-	for before, want := range map[string]time.Duration{"": 9 * time.Second, cut: 5 * time.Minute, noQuorum: 5 * time.Minute} {
+	for before, want := range map[string]time.Duration{
+		"":       9 * time.Second,
+		cut:      5 * time.Minute,
+		noQuorum: sim.Never.Sub(sim.Time(2 * time.Minute)), // The restarted broker cannot register.
+	} {
 		st := newStage(t, "consumers", group, "faults", "["+before+crash+"]")
 		got := st.PeriodsWithoutCoordinator(&st.Spec.Groups[0])
 		const logRecovery = 5 * time.Second // at most, for 4 MB

@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/flow"
 	"github.com/kafkasim/kafkasim/models/flow/flowtest"
 	"github.com/kafkasim/kafkasim/models/impact"
@@ -284,7 +283,6 @@ func TestGroupThatFailsOverMissesOnlyTheMirrorsLaterLosses(t *testing.T) {
 // A stopped group has a backlog of a minute when its cluster is destroyed, and finds it in the mirror.
 func TestBacklogThatAStandbyGroupForwardsIsNotLost(t *testing.T) {
 	t.Parallel()
-	effort.SkipIfShort(t)
 	r := simulate(t, standby+group("settle", "a", "cluster: east, forward: {topic: b, cluster: east}")+
 		group("copy", "b", "cluster: east, forward: {topic: b, cluster: west}")+group("ledger", "b", "cluster: west")+
 		`faults:

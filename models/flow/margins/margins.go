@@ -1,5 +1,5 @@
 // Package margins states by how much the flow model's figures can be too low in a scenario. The margins are measured
-// against the batch model for each kind of fault, in internal/testsupport/reference. `make margins` writes them to
+// against the batch model for each kind of fault, in internal/testsupport/reference. `make reference` writes them to
 // margins.json.
 package margins
 

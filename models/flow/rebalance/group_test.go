@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim"
@@ -120,7 +119,6 @@ func clientAndProtocolCombinations() []string {
 // members, some of which are processing long polls. Afterwards every live member must be in the
 // group, and every partition must have a live owner.
 func TestEveryPartitionHasLiveOwnerAfterRandomFaults(t *testing.T) {
-	effort.SkipIfShort(t)
 	for _, kind := range clientAndProtocolCombinations() {
 		for seed := range uint64(25) {
 			random := rng.New(seed, "crew", "test")

@@ -28,7 +28,11 @@ func TestMeanSlowPartitionWeight(t *testing.T) {
 				}
 			}
 		}
-		if got, want := meanSlowPartitionWeight(float64(n)), batches/elapsed/float64(n); math.Abs(got/want-1) > 0.05 {
+		if got, want := meanSlowPartitionWeight(
+			float64(n),
+		), batches/elapsed/float64(
+			n,
+		); !(math.Abs(got/want-1) <= 0.05) {
 			t.Errorf("%d partitions: the mean weight is %.2f, but %.2f in the simulation", n, got, want)
 		}
 	}

@@ -62,7 +62,7 @@ func TestOneStalledPartitionHoldsUpAllRecords(t *testing.T) {
 		t.Errorf("%g records wait for the commit, want all 20,000", held)
 	}
 	other := stalledRecords(log, effects.WaitsInBuffer) + stalledRecords(log, effects.FailsInTransaction)
-	if other > 0 || len(drops) > 0 {
+	if !(other <= 0) || len(drops) > 0 {
 		t.Errorf("%g records stall in other ways, and those of %v are dropped; want none", other, drops)
 	}
 	if got := log.TopicResults()[0].LongestProduceStall; !flowtest.IsNear(got, 20*time.Second, 150*time.Millisecond) {

@@ -6,7 +6,6 @@ import (
 
 	"gonum.org/v1/gonum/stat"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
@@ -91,7 +90,6 @@ func TestConsumerRules(t *testing.T) {
 				continue
 			}
 			t.Run(c.name+"/"+model, func(t *testing.T) {
-				effort.SkipIfShort(t)
 				t.Parallel()
 				spec, problems := parse.Scenario("s.yaml",
 					fmt.Appendf(nil, consumerScenario, c.brokers, c.group, c.fault), parse.Options{})
@@ -162,7 +160,6 @@ faults: [{at: 8 s, %s}]
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			effort.SkipIfShort(t)
 			t.Parallel()
 			spec, problems := parse.Scenario("s.yaml", fmt.Appendf(nil, text, c.runs, c.rate, c.group, c.fault),
 				parse.Options{})

@@ -316,13 +316,16 @@ func TestLeaderAssignsOnlyKnownPartitions(t *testing.T) {
 	m.OnPoll(0, nil)
 	join := m.OnCoordinatorFound(0, nil)[0].Request
 	key := groups.MemberKey{Incarnation: 1}
+	var assigned []int32
 	for _, e := range m.OnResponse(0, groups.GroupResponse{
 		Kind: groups.JoinGroup, Sequence: join.Sequence, Key: key, Leader: key, Generation: 1,
 		MemberList: &groups.GroupMemberList{Members: []groups.MemberSubscription{{Key: key}}},
 	}, nil) {
-		if e.Kind == groups.SendToCoordinator &&
-			!slices.Equal(e.Request.GroupAssignment.PartitionsOf(key), []int32{0, 1, 4, 5}) {
-			t.Errorf("the member gets %v", e.Request.GroupAssignment.PartitionsOf(key))
+		if e.Kind == groups.SendToCoordinator {
+			assigned = e.Request.GroupAssignment.PartitionsOf(key)
 		}
+	}
+	if !slices.Equal(assigned, []int32{0, 1, 4, 5}) {
+		t.Errorf("the member gets %v", assigned)
 	}
 }

@@ -107,9 +107,9 @@ func TestMigratingGroupConverges(t *testing.T) {
 
 func testConvergence(t *testing.T, protocol scenario.Protocol, migrateAt sim.Time) {
 	t.Helper()
-	for seed := range effort.ByTestMode[uint64](100, 400, 400) {
+	for _, seed := range effort.Seeds(t, effort.Counts{Quick: 100, Long: 300}) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			r := rand.New(rand.NewPCG(seed, 1))
+			r := rand.New(rand.NewPCG(uint64(seed), 1))
 			s := randomGroupSim(t, r, protocol)
 			s.protocolMigrationAt = migrateAt
 			for s.now < sim.Time(10*time.Minute) {

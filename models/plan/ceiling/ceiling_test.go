@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/batch"
@@ -25,7 +24,6 @@ consumers: [{group: g, topics: [t], members: 3, processing: {time: 1 ms, distrib
 `
 
 func TestCeilingsMatchClosedForms(t *testing.T) {
-	effort.SkipIfShort(t)
 	messages := golden.NewMessages(t)
 	const distant = "cluster.racks=1;cluster.hardware.rtt_same_rack=20ms;cluster.hardware.rtt_same_rack_p99=21ms;consumers=[];"
 	const autotuned = "cluster.config={socket.send.buffer.bytes: -1, socket.receive.buffer.bytes: -1, " +
@@ -69,7 +67,7 @@ func TestCeilingsMatchClosedForms(t *testing.T) {
 			Spec: spec, Demand: &plan.Demand{}, Capacity: new(plan.CapacityOf(spec.Clusters[0].Brokers[0].Hardware)),
 		}
 		s.Simulate = func(spec *scenario.Spec, model string) (*result.Set, error) {
-			if work := batch.EstimateWork(spec); model != modelname.Batch || work > maxWork {
+			if work := batch.EstimateWork(spec); model != modelname.Batch || !(work <= maxWork) {
 				t.Fatalf("%s: a trial in the %s model costs %g", c.set, model, work)
 			}
 			return models.Simulate(t.Context(), spec, models.Options{Plane: model, Workers: 1})
@@ -102,7 +100,7 @@ func TestSearchConvergesDespiteWrongEstimates(t *testing.T) {
 				}
 				return o, nil
 			})
-			if b.passed > want || b.passed*(1+Precision) < want || trials > 14 {
+			if !(b.passed <= want) || !(b.passed*(1+Precision) >= want) || trials > 14 {
 				t.Errorf("ceiling %g with bias %g: found %g in %d trials", want, bias, b.passed, trials)
 			}
 		}

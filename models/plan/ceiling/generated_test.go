@@ -3,7 +3,6 @@ package ceiling
 import (
 	"fmt"
 	"math"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -24,20 +23,6 @@ import (
 const agreement = 15
 
 const capacitiesAgree = "the capacities agree"
-
-// knownGaps has the seeds that miss the agreement, with the smallest tolerance that each one meets, in steps of
-// 5 percent. models/plan/README.md describes the causes.
-var knownGaps = survey.Gaps{
-	{Seed: 402, Property: capacitiesAgree}: "35 %",
-	{Seed: 602, Property: capacitiesAgree}: "30 %",
-	{Seed: 618, Property: capacitiesAgree}: "20 %",
-	{Seed: 628, Property: capacitiesAgree}: "25 %",
-	{Seed: 629, Property: capacitiesAgree}: "20 %",
-	{Seed: 630, Property: capacitiesAgree}: "20 %",
-	{Seed: 703, Property: capacitiesAgree}: "30 %",
-	{Seed: 712, Property: capacitiesAgree}: "25 %",
-	{Seed: 720, Property: capacitiesAgree}: "30 %",
-}
 
 // generateCluster returns a scenario with about 10 MB/s. Each of its parts reaches its limit at a random
 // multiple of that, so that any of them may be the first.
@@ -183,15 +168,8 @@ func describeCeilingGap(t *testing.T, s *Search, limits []plan.Limit, tolerance 
 // TestGeneratedClustersHaveOneCapacity compares the calculated capacity with the search, which uses the batch
 // model, and with hours in the flow model.
 func TestGeneratedClustersHaveOneCapacity(t *testing.T) {
-	effort.SkipIfShort(t)
-	seeds := survey.Range(601, effort.ByTestMode(0, 1, 7))
-	if effort.IsLong() {
-		for c := range knownGaps { // order: the seeds are sorted below
-			seeds = append(seeds, c.Seed)
-		}
-	}
-	slices.Sort(seeds)
-	clusters := survey.New(t, slices.Compact(seeds), knownGaps)
+	// A gap is the smallest tolerance that a seed meets, in steps of 5 percent.
+	clusters := survey.New(t, effort.Counts{First: 601, Long: 1})
 	for _, seed := range clusters.Seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			source := generateCluster(seed)

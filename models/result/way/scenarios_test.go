@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -57,7 +56,6 @@ func hasWays(metric string) bool {
 }
 
 func TestLargestWayIsThePlantedOne(t *testing.T) {
-	effort.SkipIfShort(t)
 	for _, c := range readCases(t) {
 		for _, model := range c.models {
 			t.Run(c.way+"/"+model, func(t *testing.T) {
@@ -87,7 +85,7 @@ func checkSums(t *testing.T, set *result.Set) {
 		sum := 0.0
 		for _, w := range set.Ways(name) {
 			sum += w.Records
-			if w.Way == way.None || w.Run < 1 || w.At < 0 {
+			if w.Way == way.None || w.Run < 1 || !(w.At >= 0) {
 				t.Errorf("%s has the incomplete way %+v", name, w)
 			}
 		}
@@ -98,7 +96,6 @@ func checkSums(t *testing.T, set *result.Set) {
 }
 
 func TestEventLogHasTheCountedWays(t *testing.T) {
-	effort.SkipIfShort(t)
 	for _, c := range readCases(t) {
 		if !slices.Contains(c.models, modelname.Batch) || strings.HasPrefix(c.metric, "requests.") {
 			continue

@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -15,7 +14,6 @@ import (
 // timeout. The expected failures come from treating the backlog as a continuous fluid, second by
 // second.
 func TestOverloadAtPeakMatchesFluidLimit(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	spec, problems := scenarios.Parse("peak.yaml", []byte(`scenario: peak
 duration: 24 h

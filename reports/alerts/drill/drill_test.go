@@ -53,9 +53,6 @@ func TestFittedRuleSeparatesDeploysFromFailures(t *testing.T) {
 // than a routine restart.
 func TestQualityOfGeneratedAndHandwrittenRules(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("it simulates fifteen failures and six days")
-	}
 	spec, problems := scenarios.Parse("shop", []byte(`scenario: shop
 duration: 24 h
 cluster: {brokers: 3}
@@ -85,7 +82,7 @@ consumers: [{group: billing, topics: [orders], members: 3, processing: {time: 10
 			t.Errorf("%s (%s): noticed is %v, and a sentence on it %v", f.Name, f.Impact, f.DetectedInTime, isExplained)
 		}
 	}
-	if q.FalseAlarmsPerMonth() > 0 || len(q.Failures) < 13 || len(q.Rules) != 10 {
+	if !(q.FalseAlarmsPerMonth() <= 0) || len(q.Failures) < 13 || len(q.Rules) != 10 {
 		t.Errorf("%v false alarms a month by %d rules, %d failures; not simulated: %v",
 			q.FalseAlarmsPerMonth(), len(q.Rules), len(q.Failures), q.SkippedFailures)
 	}

@@ -440,17 +440,17 @@ func checkWithoutRuns(before, after []CurrentScenario) (failures, notes []string
 
 func TestCosmeticEditsPassAndDoNotMaskRegressions(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(effort.ByTestMode(1, 1, 20)) {
+	for _, seed := range effort.Seeds(t, effort.Counts{Quick: 1, Long: 2}) {
 		cache := map[string]*scenario.Spec{}
-		before := newProject(seed).parseScenarioFiles(t, cache)
+		before := newProject(uint64(seed)).parseScenarioFiles(t, cache)
 		for _, cosmetic := range harmlessScenarioEdits() {
-			p := newProject(seed)
+			p := newProject(uint64(seed))
 			cosmetic.apply(p)
 			if failures, _ := checkWithoutRuns(before, p.parseScenarioFiles(t, cache)); len(failures) > 0 {
 				t.Errorf("seed %d: %q fails: %q", seed, cosmetic.name, failures)
 			}
 			for _, weakening := range guaranteeWeakeningEdits() {
-				p := newProject(seed)
+				p := newProject(uint64(seed))
 				cosmetic.apply(p)
 				weakening.apply(p)
 				if failures, notes := checkWithoutRuns(before, p.parseScenarioFiles(t, cache)); len(failures) == 0 {

@@ -297,7 +297,7 @@ func TestFineSamplesAreDownsampledToRunStep(t *testing.T) {
 		text += fmt.Sprintf("%d,%d\n", minute*60, 500+minute%2*1000)
 	}
 	r := mustCompare(t, simulatedDay(""), text, "").Series[0].SummaryRows[1]
-	if r.Statistic != StatisticPeak || r.MeasuredValue > 1100 {
+	if r.Statistic != StatisticPeak || !(r.MeasuredValue <= 1100) {
 		t.Errorf("the highest rate is %+v; want one of a quarter of an hour, near 1,000/s", r)
 	}
 }

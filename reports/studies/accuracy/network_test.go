@@ -9,7 +9,6 @@ import (
 
 	"gonum.org/v1/gonum/stat"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
@@ -46,7 +45,6 @@ func meanOverRuns(t *testing.T, set *result.Set, statistic, metric string) float
 // A single stall varies by about a quarter between runs, so a factor of 1.7 is about two standard deviations. With one
 // timeout per message instead of TCP's rules, the median latency is about ten times too low.
 func TestHeavyPacketLossAgreesWithRealKafka(t *testing.T) {
-	effort.SkipIfShort(t)
 	t.Parallel()
 	const tolerance = 1.7
 	for _, name := range []string{"lossy-broker", "lossy-clients-severe"} {

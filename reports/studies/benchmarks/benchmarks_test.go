@@ -175,7 +175,6 @@ func (b *benchmark) explainMiss(t *testing.T, f *figure, predicted float64) stri
 }
 
 func TestQuickBenchmarks(t *testing.T) {
-	effort.SkipIfShort(t)
 	for _, b := range readBenchmarks(t) {
 		if !b.Quick {
 			continue
@@ -190,7 +189,7 @@ func TestQuickBenchmarks(t *testing.T) {
 }
 
 func TestBenchmarkTable(t *testing.T) {
-	effort.SkipUnlessLong(t, "TestQuickBenchmarks")
+	effort.Long(t)
 	var table strings.Builder
 	for _, b := range readBenchmarks(t) {
 		t.Run(b.Source+" "+b.Case, func(t *testing.T) { table.WriteString(b.compare(t)) })

@@ -34,7 +34,7 @@ func busyCores(t *testing.T, model string, overrides ...string) float64 {
 // Each broker exchanges 33 MB/s with producers, 33 MB/s with consumers and 133 MB/s with other brokers.
 // TLS costs 1 ms per MB. The tolerance allows for fetches that merge when requests take longer.
 func TestTLSCostsTheSameInEveryModel(t *testing.T) {
-	effort.SkipIfShort(t)
+	effort.Long(t)
 	for _, model := range []string{"batch", "flow", planCommand} {
 		plaintext := busyCores(t, model)
 		for setting, want := range map[string]float64{
@@ -52,12 +52,11 @@ func TestTLSCostsTheSameInEveryModel(t *testing.T) {
 // The flow model's closed form assumes Poisson arrivals, so it gets the usual tolerance of 25 %. A plan
 // reserves 50 fetches per second: 1,194 more partitions per broker at 4 µs each are 0.239 cores.
 func TestPartitionsCostCPUInEveryModel(t *testing.T) {
-	effort.SkipIfShort(t)
 	added := func(model string) float64 {
 		return busyCores(t, model, "topics.t.partitions=1200") - busyCores(t, model)
 	}
 	batch, flow, planned := added("batch"), added("flow"), added(planCommand)
-	if batch < planned || !(math.Abs(flow/batch-1) <= 0.25) || !(math.Abs(planned-0.239) <= 0.001) {
+	if !(batch >= planned) || !(math.Abs(flow/batch-1) <= 0.25) || !(math.Abs(planned-0.239) <= 0.001) {
 		t.Errorf("the partitions add %.2f cores in the batch model, %.2f in the flow model and %.3f in a plan",
 			batch, flow, planned)
 	}
@@ -67,7 +66,6 @@ func TestPartitionsCostCPUInEveryModel(t *testing.T) {
 // tenth of the records meet a stall, so the p99 is at least three quarters of it. Some records meet a
 // second stall on a follower.
 func TestBacklogReadsStallProducersInBothModels(t *testing.T) {
-	effort.SkipIfShort(t)
 	for _, model := range []string{"batch", "flow"} {
 		for cache, want := range map[string][2]float64{"20 MB": {675, 1800}, "10 GB": {0, 20}} {
 			b := benchmark{Source: "StreamNative", Figures: []figure{{Statistic: "p99"}}, Set: []string{

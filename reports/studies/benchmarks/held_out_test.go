@@ -77,14 +77,11 @@ func p99Of(t *testing.T, set *result.Set, metric string) float64 {
 // three quarters, which is three standard errors below the 88 % of all 82 scenarios. As a control, the
 // predictions without the caveat must not reach that share.
 func TestCaveatCoversMostHeldOutMeasurements(t *testing.T) {
-	effort.SkipIfShort(t)
+	effort.Long(t)
 	const minCoverage = 0.75
 	latest := latestMeasurements(t)
 	var total, covered, coveredByControl float64
-	for i, name := range slices.Sorted(maps.Keys(latest)) {
-		if i%effort.ByTestMode(5, 5, 1) != 0 {
-			continue
-		}
+	for _, name := range slices.Sorted(maps.Keys(latest)) {
 		set := predictEmbedded(t, name)
 		predicted := p99Of(t, set, "produce.latency")
 		measured := p99Of(t, readMeasurement(t, latest[name]), "produce.latency")

@@ -1,5 +1,5 @@
-// Package imagetest provides tests with a container engine and an image for running real Kafka.
-package imagetest
+// Package realkafka provides tests with a container engine and an image for running real Kafka.
+package realkafka
 
 import (
 	"os"
@@ -7,24 +7,17 @@ import (
 
 	"github.com/kafkasim/kafkasim/harness/engine"
 	"github.com/kafkasim/kafkasim/harness/image"
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
-// RequireEngineAndImage returns a container engine and a Kafka image. It skips the test with -short. If the
-// engine or the image is unavailable, it skips the test, or fails it if KAFKASIM_REQUIRE_KAFKA=1 is
-// set.
+// RequireEngineAndImage assigns a test to make real, and returns a container engine and a Kafka image.
 func RequireEngineAndImage(t *testing.T) (*engine.Engine, image.Image) {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("real Kafka takes its time")
-	}
-	skipOrFail := t.Skipf
-	if os.Getenv("KAFKASIM_REQUIRE_KAFKA") == "1" {
-		skipOrFail = t.Fatalf
-	}
+	effort.Real(t)
 	e, err := engine.Connect(t.Context(), os.Stderr)
 	if err != nil {
-		skipOrFail("no real Kafka in this test: %v", err)
+		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = e.Close() })
 	resolver := image.Resolver{
@@ -32,7 +25,7 @@ func RequireEngineAndImage(t *testing.T) (*engine.Engine, image.Image) {
 	}
 	found, err := resolver.Resolve(t.Context(), kafkaconfig.ClientLibraries)
 	if err != nil {
-		skipOrFail("no real Kafka in this test: %v", err)
+		t.Fatal(err)
 	}
 	return e, found
 }

@@ -1,0 +1,97 @@
+// Command suite runs make long and make measure, from the root of the module. It finds their tests by their calls of
+// package effort, so that there is no list to maintain.
+//
+//	suite long [-run PATTERN] [-- FLAGS OF GO TEST]
+//	suite measure [-run PATTERN] [-time 30m] [-from SEED] [-count SEEDS]
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"os/signal"
+	"regexp"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
+)
+
+func main() {
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	err := run(ctx, os.Args[1:])
+	stop()
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "suite:", err)
+		os.Exit(1)
+	}
+}
+
+func run(ctx context.Context, args []string) error {
+	if len(args) == 0 || (args[0] != "long" && args[0] != "measure") {
+		return errors.New("the first argument must be long or measure")
+	}
+	isLong := args[0] == "long"
+
+	var m measurement
+	flags := flag.NewFlagSet(args[0], flag.ExitOnError)
+	pattern := flags.String("run", "", "the tests to run, as in TESTS or TESTS/SUBTESTS")
+	flags.DurationVar(&m.timeLimit, "time", 30*time.Minute, "when to stop measuring")
+	// Seeds from 100000 select other clients in TestOrdinaryScenarios.
+	flags.IntVar(&m.firstSeed, "from", 10000+int(time.Now().Unix()%80000), "the first seed")
+	flags.IntVar(&m.seedCount, "count", 10000, "the most seeds for each test")
+	if err := flags.Parse(args[1:]); err != nil {
+		return err
+	}
+	topLevel, subtests, _ := strings.Cut(*pattern, "/")
+	selected, err := regexp.Compile(topLevel)
+	if err != nil {
+		return err
+	}
+
+	tests, err := findTests(os.DirFS("."))
+	if err != nil {
+		return err
+	}
+	tests = slices.DeleteFunc(tests, func(t test) bool {
+		isInTarget := t.hasSeeds || (isLong && t.hasLongCases) || (!isLong && t.isMeasuredOnce)
+		return !isInTarget || !selected.MatchString(t.name)
+	})
+	switch {
+	case len(tests) > 0:
+	case golden.IsUpdating(): // make golden has looked among the quick tests too.
+		return nil
+	default:
+		return fmt.Errorf("no test of make %s matches %q", args[0], topLevel)
+	}
+
+	if isLong {
+		command := goTest(ctx, effort.LongTarget, tests, subtests, flags.Args()...)
+		command.Stdout = os.Stdout
+		command.Stderr = os.Stderr
+		return command.Run()
+	}
+	m.subtests = subtests
+	return m.run(ctx, tests, os.Stdout)
+}
+
+// goTest returns the command that runs tests in a target.
+func goTest(ctx context.Context, target string, tests []test, subtests string, flags ...string) *exec.Cmd {
+	var names, dirs []string
+	for _, t := range tests {
+		names = append(names, t.name)
+		dirs = append(dirs, "./"+t.dir)
+	}
+	pattern := strings.TrimSuffix("^("+strings.Join(names, "|")+")$/"+subtests, "/")
+
+	args := slices.Concat([]string{"test", "-vet=off", "-run", pattern}, slices.Compact(dirs), flags)
+	command := exec.CommandContext(ctx, "go", args...)
+	command.Env = append(os.Environ(), effort.Variable+"="+target)
+	return command
+}

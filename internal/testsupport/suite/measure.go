@@ -1,0 +1,162 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kafkasim/kafkasim/internal/system"
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/internal/testsupport/survey"
+)
+
+const logPath = "out/measure.log"
+
+// A measurement runs tests on blocks of fresh seeds until its time is over. The test that has had the least time gets
+// the next block.
+type measurement struct {
+	timeLimit            time.Duration
+	firstSeed, seedCount int
+	subtests             string
+}
+
+// A job is the progress of one test.
+type job struct {
+	test
+	seedsDone int
+	spent     time.Duration
+	rates     survey.Rates
+	failure   string // the command that repeats the block that failed
+}
+
+func (m *measurement) run(ctx context.Context, tests []test, out io.Writer) error {
+	if m.seedCount < 1 || m.firstSeed < 0 {
+		return errors.New("COUNT must be at least 1, and FROM at least 0")
+	}
+	if err := os.MkdirAll(filepath.Dir(logPath), 0o777); err != nil {
+		return err
+	}
+	log, err := os.Create(logPath)
+	if err != nil {
+		return err
+	}
+
+	var jobs []*job
+	for _, t := range tests {
+		jobs = append(jobs, &job{test: t, rates: survey.Rates{}})
+	}
+	_, _ = fmt.Fprintf(out, "Measuring for up to %v, from seed %d. The details are in %s.\n",
+		m.timeLimit, m.firstSeed, logPath)
+
+	ctx, cancel := context.WithTimeout(ctx, m.timeLimit)
+	defer cancel()
+	for j := m.nextJob(jobs); j != nil && ctx.Err() == nil; j = m.nextJob(jobs) {
+		m.runBlock(ctx, j, log)
+		_, _ = fmt.Fprintln(out, j.describe())
+	}
+	return errors.Join(report(jobs, out), log.Close())
+}
+
+// nextJob returns nil if all jobs have finished. A test without seeds cannot be divided. The first of them starts at
+// once, and each later one when the tests with seeds have together had about as much time.
+func (m *measurement) nextJob(jobs []*job) *job {
+	open := slices.DeleteFunc(slices.Clone(jobs), func(j *job) bool {
+		return j.failure != "" || j.seedsDone >= m.seedCount || (j.isMeasuredOnce && j.seedsDone > 0)
+	})
+	if len(open) == 0 {
+		return nil
+	}
+
+	var undivided time.Duration
+	for _, j := range jobs {
+		if j.isMeasuredOnce {
+			undivided += j.spent
+		}
+	}
+	rank := func(j *job) time.Duration {
+		if j.isMeasuredOnce {
+			return undivided/time.Duration(len(jobs)) - 1
+		}
+		return j.spent
+	}
+	return slices.MinFunc(open, func(a, b *job) int { return cmp.Compare(rank(a), rank(b)) })
+}
+
+// blockSize returns the number of seeds for about 20 s, which makes the cost of linking a test small.
+func (j *job) blockSize() int {
+	if j.seedsDone == 0 {
+		return 1
+	}
+	return max(2, int(20*float64(j.seedsDone)/j.spent.Seconds()))
+}
+
+// runBlock runs the next seeds of a test. A block that is cut short counts only if it has already failed.
+func (m *measurement) runBlock(ctx context.Context, j *job, log io.Writer) {
+	first := m.firstSeed + j.seedsDone
+	count := min(j.blockSize(), m.seedCount-j.seedsDone)
+	pattern := strings.TrimSuffix(j.name+`\b/`+m.subtests, "/")
+	repeat := fmt.Sprintf("make measure RUN='%s' FROM=%d COUNT=%d", pattern, first, count)
+
+	command := goTest(ctx, effort.MeasureTarget(first, count), []test{j.test}, m.subtests,
+		"-v", "-count=1", "-timeout=0")
+	system.UseOwnProcessGroup(command)
+	var output strings.Builder
+	command.Stdout = io.MultiWriter(&output, log)
+	command.Stderr = command.Stdout
+
+	start := time.Now()
+	err := command.Run()
+	j.spent += time.Since(start)
+	if ctx.Err() != nil && !strings.Contains(output.String(), "--- FAIL") {
+		_, _ = fmt.Fprintf(os.Stderr, "Interrupted: %s\n", repeat)
+		return
+	}
+
+	j.seedsDone += count
+	j.rates.AddLog(output.String())
+	if err != nil {
+		j.failure = repeat
+	}
+}
+
+func (j *job) describe() string {
+	switch {
+	case j.failure != "":
+		return fmt.Sprintf("%-11s %s", "FAIL", j.failure)
+	case j.seedsDone == 0:
+		return fmt.Sprintf("%-11s %s", "out of time", j.name)
+	case j.isMeasuredOnce:
+		return fmt.Sprintf("%-11s %s", "ok", j.name)
+	default:
+		return fmt.Sprintf("seeds: %-4d %s", j.seedsDone, j.name)
+	}
+}
+
+// report prints the rates, and returns an error if a test failed or none finished.
+func report(jobs []*job, out io.Writer) error {
+	_, _ = fmt.Fprintln(out, "\nResults:")
+	for _, j := range jobs {
+		_, _ = fmt.Fprintln(out, j.describe())
+		for _, property := range slices.Sorted(maps.Keys(j.rates)) {
+			r := j.rates[property]
+			_, _ = fmt.Fprintf(out, "%14s%d of %d: %s\n", "", r.Held, r.Checked, property)
+		}
+	}
+
+	switch {
+	case slices.ContainsFunc(jobs, func(j *job) bool { return j.failure != "" }):
+		return errors.New("a test failed; see " + logPath)
+	case !slices.ContainsFunc(jobs, func(j *job) bool { return j.seedsDone > 0 }):
+		return errors.New("no test finished; raise TIME")
+	default:
+		return nil
+	}
+}
