@@ -27,6 +27,9 @@ func (ev *objectiveEvaluator) findGuesses() (all []limitation) {
 		group = spec.Groups[0].Name
 	}
 	dependsOnGroup := strings.HasPrefix(name, "lag.") || name == metricname.DeliveryLatency
+	if strings.HasPrefix(name, metricname.DurabilityAcked) { // A record that the group has read is not lost.
+		dependsOnGroup = ev.results.TruncatedAfterReading() > 0
+	}
 	if g, isInvented := spec.FindGuess("consumers." + group + ".group"); isInvented && dependsOnGroup {
 		add(fmt.Sprintf("only for a guessed group (%s). Add your own groups", g.Reason))
 	}

@@ -73,7 +73,7 @@ func describeLossBound(set *result.Set) string {
 	case !isKnown, bound == 0 && !isDay(set):
 		return ""
 	case bound == 0:
-		return "0: these faults cannot lose an acknowledged record"
+		return "0: the scenario's own faults cannot lose an acknowledged record"
 	case worst == 0 && lacksOnlyELR(set):
 		return "no acknowledged records were lost. " + missingELRNote
 	}

@@ -61,7 +61,7 @@ func yearlyFindings(set *result.Set) []finding {
 func yearlyLossFinding(set *result.Set) finding {
 	hasAckedProducers, hasAcksZeroProducers := set.ProducerAckModes()
 	if hasAcksZeroProducers && !hasAckedProducers {
-		return finding{clause: "durability is unknown, because " + acksZeroNote, style: styleWarning}
+		return finding{clause: "the nines are unknown, because " + acksZeroNote, style: styleWarning}
 	}
 	period := set.Years.DescribePeriod()
 	mean := set.MeanOrZero(metricname.RecordsLostAcked)

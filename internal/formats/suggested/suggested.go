@@ -27,6 +27,9 @@ var objectives = []string{
 	"max(lag.time) < 2 min",
 }
 
+// acksZeroObjectives cover the records that no broker acknowledges.
+var acksZeroObjectives = []string{"loss.worst.total{faults=2} == 0", "records.lost.unconfirmed == 0"}
+
 // Crash returns the crash of a broker that restarts at once. The worst case and the year cover longer outages.
 func Crash(target string, at failure.Time) failure.Fault {
 	return failure.BrokerCrash(target, failure.Period{At: at, Duration: "20 s"})
@@ -40,6 +43,13 @@ func WriteObjectives(w *writer.Writer, fleet scenario.MachineKind) {
 		"# cloud instances (aws_nvme), or in your own data centre (own_hdd).")
 	w.Linef("year: {faults: [{fleet: %s, include: [network, producers]}]}", fleet.Name())
 	w.Lines("# Set your own limits. `kafkasim plan` skips a suggested line until you change it.", "objectives:")
+	writeMarked(w, objectives)
+}
+
+// WriteAcksZeroObjectives continues the list of objectives, for a scenario in which a producer uses acks=0.
+func WriteAcksZeroObjectives(w *writer.Writer) { writeMarked(w, acksZeroObjectives) }
+
+func writeMarked(w *writer.Writer, objectives []string) {
 	for _, o := range objectives {
 		w.Commented("  - "+o, Mark)
 	}
@@ -53,7 +63,8 @@ func Remove(source []byte) (text []byte, count int) {
 	for line := range strings.Lines(string(source)) {
 		item, isMarked := strings.CutSuffix(strings.TrimSpace(line), Mark)
 		item = strings.Trim(item, "- ")
-		if isMarked && (slices.Contains(objectives, item) || crashRegex().MatchString(item)) {
+		isObjective := slices.Contains(objectives, item) || slices.Contains(acksZeroObjectives, item)
+		if isMarked && (isObjective || crashRegex().MatchString(item)) {
 			line = "  # - " + item + "\n"
 			count++
 		}

@@ -16,6 +16,7 @@ func TestRemoveKeepsWhatTheUserHasChosen(t *testing.T) {
 		"topics: [{name: t, partitions: 1, replication_factor: 3}]", "faults:")
 	w.Commented("  - "+Crash("broker 1", "12 h").String(), Mark)
 	WriteObjectives(&w, scenario.AWSEBS)
+	WriteAcksZeroObjectives(&w)
 	written := w.String()
 	for _, c := range []struct {
 		name, text         string
@@ -26,7 +27,7 @@ func TestRemoveKeepsWhatTheUserHasChosen(t *testing.T) {
 		{"another limit", strings.Replace(written, "2 min", "1 min", 1), 0, 1},
 		{"a longer crash", strings.Replace(written, "20 s", "1 h", 1), 1, 0},
 		{"a further objective", written + "  - records.lost.acked == 0\n", 0, 1},
-		{"no marks", strings.ReplaceAll(written, Mark, ""), 1, 3},
+		{"no marks", strings.ReplaceAll(written, Mark, ""), 1, 5},
 	} {
 		text, _ := Remove([]byte(c.text))
 		spec, problems := parse.Scenario("s", text, parse.Options{})

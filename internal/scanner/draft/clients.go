@@ -202,7 +202,7 @@ func (b *builder) linkClients() {
 	}
 	if len(b.groups) == 0 {
 		b.groups = []client{{name: "readers", topics: b.producers[0].topics[:1], isPlaceholder: true}}
-		b.Assumptions = append(b.Assumptions, "The files have no consumers, so one group is assumed to read one topic.")
+		b.Assumptions = append(b.Assumptions, "No consumers were found, so one group is assumed to read one topic.")
 	}
 }
 
@@ -339,7 +339,7 @@ func (b *builder) writeGroups() {
 		g := &b.groups[i]
 		b.startEntry(g.removeSettings)
 		if g.isPlaceholder {
-			b.guess("  - group", writer.Value(g.name), "the files have no consumers")
+			b.guess("  - group", writer.Value(g.name), "no consumers were found")
 		} else {
 			b.out.Linef("  - group: %s", writer.Value(g.name))
 		}

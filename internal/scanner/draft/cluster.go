@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"unicode"
 
@@ -35,7 +36,7 @@ func (b *builder) writeCluster() {
 	b.writeBrokers()
 	b.writeControllers()
 	b.writeHardware()
-	b.writeConfig("  ", kafkaconfig.BrokerScope, b.withTieredStorage(b.brokerSettings()))
+	b.writeConfig("  ", kafkaconfig.BrokerScope, b.withOffsetsTopic(b.withTieredStorage(b.brokerSettings())))
 }
 
 // writeStrimziCluster refers to the manifests, so that the scenario has their zones and pod names.
@@ -51,7 +52,7 @@ func (b *builder) writeStrimziCluster() {
 	b.out.Lines("  from: " + from)
 	b.markOptional(manifestLineID, configfile.Location{})
 	b.brokerCount, _ = inventory.Count(b.Cluster.Brokers)
-	if b.needsRackGuess {
+	if b.needs.rackGuess {
 		b.guess("  racks", min(usualNodeCount, b.brokerCount), rackGuessReason)
 		b.StandIns[racksPath] = true
 	}
@@ -59,9 +60,14 @@ func (b *builder) writeStrimziCluster() {
 		b.writeControllers()
 	}
 	b.writeHardware()
-	if len(b.brokerOverrides) > 0 {
-		b.out.Commented("  config: {"+strings.Join(b.brokerOverrides, ", ")+"}", "# turns off what is not modelled")
-	}
+	b.out.Section("  config:", func() {
+		for _, override := range b.brokerOverrides {
+			b.out.Commented("    "+override, "# turns off what is not modelled")
+		}
+		for _, s := range b.withOffsetsTopic(nil) {
+			b.guess("    "+s.Name, s.Value, s.doubt)
+		}
+	})
 }
 
 const rackGuessReason = "the files do not list the zones"
@@ -119,7 +125,7 @@ func (b *builder) writeControllers() {
 	c := b.Cluster
 	racks, _ := inventory.Count(c.RackCount)
 	if b.IsDay && c.Format == inventory.FormatMSK && cmp.Or(racks, b.brokerCount) == 2 {
-		b.cite("  controllers: [{}, {}, {rack: aws}]", "placed by AWS, presumably in three zones")
+		b.out.Commented("  controllers: [{}, {}, {rack: aws}]", "# placed by AWS, presumably in three zones")
 		return
 	}
 	if c.Controllers.Value != "0" {
@@ -228,6 +234,20 @@ func (b *builder) withTieredStorage(all []setting) []setting {
 		}
 	}
 	return all
+}
+
+const offsetsReplicationSetting = "offsets.topic.replication.factor"
+
+// withOffsetsTopic lets an assumed group start on a cluster that has too few brokers for its offsets topic.
+func (b *builder) withOffsetsTopic(all []setting) []setting {
+	if !b.needs.offsetsTopicGuess {
+		return all
+	}
+	all = slices.DeleteFunc(all, func(s setting) bool { return s.Name == offsetsReplicationSetting })
+	return append(all, setting{
+		Property: inventory.Property{Name: offsetsReplicationSetting, Value: strconv.Itoa(b.brokerCount)},
+		doubt:    "with the cluster's value, no group can start",
+	})
 }
 
 // brokerDefault returns a broker setting. It is missing if the brokers disagree on it.

@@ -45,6 +45,9 @@ func (b *builder) writeFaultsAndObjectives() {
 	// The crash hits a topic with consumers, so that it shows in the lag.
 	b.out.List("faults", suggested.Crash(failure.Leader(b.groups[0].topics[0]), "12 h").String())
 	suggested.WriteObjectives(&b.out, fleetOf(b.Cluster))
+	if b.needs.acksZeroObjectives {
+		suggested.WriteAcksZeroObjectives(&b.out)
+	}
 	b.out.WithPrefix("  - ", func() { b.out.Lines(crashObjectives...) })
 }
 

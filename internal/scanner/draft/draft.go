@@ -94,7 +94,7 @@ type builder struct {
 	topics            []topic
 	producers, groups []client
 	brokerOverrides   []string // settings that turn off features of a manifest that are not modelled
-	needsRackGuess    bool
+	needs             needs
 	traffic           traffic
 }
 
@@ -149,9 +149,8 @@ func (b *builder) generate() error {
 		case len(problems) > 0 && !b.reject(problems) && !b.simplify(problems):
 			return fmt.Errorf("cannot create a scenario from these files: %s", problems[0].Message)
 		case len(problems) > 0:
-		case !b.needsRackGuess &&
-			slices.ContainsFunc(spec.Warnings, func(p scenario.Problem) bool { return p.Kind == diag.ZonesNotListed }):
-			b.needsRackGuess = true
+		case b.findNeeds(spec) != b.needs:
+			b.needs = b.findNeeds(spec)
 		default:
 			b.Spec = spec
 			b.describeStandIns()
@@ -159,6 +158,35 @@ func (b *builder) generate() error {
 			return nil
 		}
 	}
+}
+
+// needs lists the lines whose need shows only once the scenario is parsed.
+type needs struct {
+	rackGuess          bool
+	offsetsTopicGuess  bool // the assumed group could not start
+	acksZeroObjectives bool
+}
+
+// findNeeds adds the needs of a parsed scenario to the known ones.
+func (b *builder) findNeeds(spec *scenario.Spec) needs {
+	n := b.needs
+	if slices.ContainsFunc(spec.Warnings, func(p scenario.Problem) bool { return p.Kind == diag.ZonesNotListed }) {
+		n.rackGuess = true
+	}
+	if !b.IsDay {
+		return n
+	}
+
+	if b.definedGroups == 0 && !spec.Clusters[0].CanCreateOffsetsTopic() {
+		n.offsetsTopicGuess = true
+	}
+	if slices.ContainsFunc(
+		spec.Producers,
+		func(p scenario.Producer) bool { return p.Config.Acks == scenario.AcksNone },
+	) {
+		n.acksZeroObjectives = true
+	}
+	return n
 }
 
 func connectsToKafka(a inventory.Application) bool {

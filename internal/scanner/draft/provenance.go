@@ -94,6 +94,10 @@ func (b *builder) describeStandIns() {
 	assume := func(format string, args ...any) { b.Assumptions = append(b.Assumptions, fmt.Sprintf(format, args...)) }
 	brokers := format.Count(b.brokerCount, "broker")
 	zones := format.Count(min(usualNodeCount, b.brokerCount), "zone")
+	if b.needs.offsetsTopicGuess {
+		assume("No consumer group can start on this cluster, because %s exceeds its %s. The scenario lowers it.",
+			offsetsReplicationSetting, brokers)
+	}
 	switch {
 	case b.Cluster.Format == "":
 		assume("The files define no cluster. It is assumed to have %s in %s, with min.insync.replicas=2.",
