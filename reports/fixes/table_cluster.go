@@ -116,6 +116,17 @@ func internalTopicSettings() []setting {
 			metrics: metrics{metricname.LagCommitted},
 			key:     "config.offsets.topic.replication.factor",
 		}, "__consumer_offsets", "group", func(spec *scenario.Spec) bool { return len(spec.Groups) > 0 }),
+		{
+			events: events{wait.CoordinatorFailover},
+			scope:  ofCluster,
+			when:   func(t *target) bool { return !t.cluster.CanCreateOffsetsTopic() },
+			key:    "config.offsets.topic.replication.factor",
+			ladder: func(t *target, _ float64, _ valueUnit) []value {
+				return []value{{number: float64(len(t.cluster.InitialBrokers()))}}
+			},
+			benefit:  "Kafka can then create the __consumer_offsets topic",
+			tradeOff: "committed offsets survive fewer broker failures",
+		},
 		replicate(setting{
 			events:  events{wait.NoReplica, wait.TooFewReplicas},
 			reasons: reasons{wait.Transaction},
