@@ -146,6 +146,17 @@ func TestFaultsNeededToLoseCommittedRecords(t *testing.T) {
 	}
 }
 
+func TestNoSettingProtectsAgainstTheLossOfEveryReplica(t *testing.T) {
+	spec := load(t, "../../docs/examples/day.yaml",
+		"acks: 1", "acks: all", "replicas: 1", "replicas: 3", "enable: true", "enable: false")
+	for faults := 2; faults <= 3; faults++ {
+		b := lossbound.ForAnyFaults(spec, lossbound.FaultBudget{Faults: faults, Duration: time.Minute}).Truncated
+		if !b.Known || (b.Value > 0) != (faults == 3) {
+			t.Errorf("%d faults: %+v", faults, b)
+		}
+	}
+}
+
 func TestBoundForTwoFaultsFollowsTheSettings(t *testing.T) {
 	bound := func(edits ...string) float64 {
 		budget := lossbound.FaultBudget{Faults: 2, Duration: 10 * time.Minute}

@@ -104,6 +104,9 @@ func TestSearchFindsTheKnownWaysToLoseRecords(t *testing.T) {
 				t.Errorf("every loss needs a lost disk or power: %v", needsDataLoss)
 			}
 			worst := cases[c.faults-1].Truncated
+			if !(worst.Found <= float64(worst.Bound)) {
+				t.Errorf("%q truncates %g records, but the bound is %g", worst.Story, worst.Found, worst.Bound)
+			}
 			if !strings.Contains(strings.Join(worst.Prevention, ", "), c.prevention) {
 				t.Errorf("%q prevents %q, want %s", worst.Prevention, worst.Story, c.prevention)
 			}

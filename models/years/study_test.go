@@ -21,3 +21,18 @@ func TestOtherRatesKeepOrderOfFaults(t *testing.T) {
 		}
 	}
 }
+
+func TestDoubleFailuresMatterIfOneReplicaCannotTakeWrites(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		acks, minISR string
+		want         bool
+	}{{"all", "2", true}, {"all", "1", false}, {"1", "2", false}} {
+		layout := clusterLayout{spec: parseTwoRegions(t, "",
+			scenario.Override{Path: "producers.app.config.acks", Value: c.acks},
+			scenario.Override{Path: "topics.0.config.min.insync.replicas", Value: c.minISR})}
+		if got := layout.rejectsWritesWithTwoReplicasDown(); got != c.want {
+			t.Errorf("acks=%s and min.insync.replicas=%s: got %t", c.acks, c.minISR, got)
+		}
+	}
+}

@@ -65,6 +65,25 @@ func TestAdaptiveSampleCoversTrueLoss(t *testing.T) {
 	}
 }
 
+func TestYearlyLossIsFrequencyTimesImpact(t *testing.T) {
+	t.Parallel()
+	var s Study
+	s.metrics.columns = []metricColumn{{metricname.RecordsLostBuffer, aggregateSum, 0}}
+	s.metrics.faultFreeValues = metricValues{7}
+	for _, c := range []struct{ frequency, loss float64 }{{24, 10}, {0.25, 4000}} {
+		var x incident
+		x.metricImpacts = metricValues{c.loss}
+		s.incidentClasses = append(s.incidentClasses, incidentClass{
+			expectedCountPerRun: c.frequency, strata: []stratum{{0, 1}}, simulatedIncidents: []incident{x},
+		})
+	}
+
+	const want = 7 + 24*10 + 0.25*4000
+	if got := s.harmPerRun(s.metrics.measureOfColumn(0)).Mean; got != want {
+		t.Errorf("got %g lost records, want %g", got, want)
+	}
+}
+
 func TestQuantilesFollowFrequenciesAndDurations(t *testing.T) {
 	t.Parallel()
 	at := byQuantile([]int{3, 1, 2}, func(i *int) float64 { return float64(*i) },
