@@ -1,6 +1,7 @@
 package models_test
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -194,22 +195,37 @@ func runAndCheckExpectations(t *testing.T, spec *scenario.Spec, cache *impact.Ca
 		set = simulate(t, spec, 1)
 	}
 
+	if set.Years != nil {
+		set = refineForExpectations(t, spec, set)
+	}
+
 	for _, o := range objectives.EvaluateExpectations(set, spec) {
 		gap := ""
 		if o.Verdict != result.Pass {
 			gap = o.Verdict.String()
-			t.Logf("%s: %s", o.Expression, o.Words)
+			t.Logf("%s: %g in %v: %s", o.Expression, o.Observed, o.CI95, o.Words)
 		}
 		survey.CheckCase(t, o.Expression, gap)
 	}
-	t.Logf(
-		"%s model, %d of %d runs, %d units of work",
-		set.Plane,
-		set.Replications,
-		spec.Replications,
-		set.Work.Total(),
-	)
 	return set
+}
+
+// refineForExpectations adds a round of incidents for the undecided expectations of a year. On its own, the yearly
+// model samples only as many as the objectives need, and those are far easier to meet.
+func refineForExpectations(t *testing.T, spec *scenario.Spec, set *result.Set) *result.Set {
+	t.Helper()
+	var undecided []string
+	for _, o := range objectives.EvaluateExpectations(set, spec) {
+		if o.Verdict == result.Inconclusive {
+			undecided = append(undecided, o.Metric)
+		}
+	}
+
+	refined, err := set.Years.Sample.Refine(t.Context(), undecided)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return cmp.Or(refined, set)
 }
 
 const exitInconclusive = 98

@@ -10,12 +10,11 @@ type knownGap struct {
 
 // The reasons that several gaps share.
 const (
-	mergedEvents     = "A run that reads merged batches has other events, so its later faults hit other records."
-	avoidedLeader    = "Probably, producers without keys avoid the busiest leader, which the calculation leaves out."
-	slowWritePath    = "The batch model's write path saturates below the calculated limit. The cause is not known."
-	missByChance     = "One fix in twenty misses its 95 % interval by chance."
-	noFixFound       = "The search finds no setting that helps. The cause is not known."
-	intervalFromZero = "The yearly model samples so few incidents that its interval for the harm starts at 0."
+	mergedEvents  = "A run that reads merged batches has other events, so its later faults hit other records."
+	avoidedLeader = "Probably, producers without keys avoid the busiest leader, which the calculation leaves out."
+	slowWritePath = "The batch model's write path saturates below the calculated limit. The cause is not known."
+	missByChance  = "One fix in twenty misses its 95 % interval by chance."
+	noFixFound    = "The search finds no setting that helps. The cause is not known."
 )
 
 // knownGaps lists the gaps of all surveys, by the name of the test.
@@ -106,17 +105,10 @@ var knownGaps = map[string][]knownGap{
 			"A fault ends after the run.",
 		},
 	},
-	"TestShippedScenarios/keystone-year": {
-		{0, "elections.unclean > 0", "inconclusive", intervalFromZero},
-	},
-	"TestShippedScenarios/viewing-history-year": {
-		{0, "durability.acked.nines <= 8.5", "inconclusive", intervalFromZero},
-	},
 	"TestShippedScenarios/viewing-history-year-acks-all": {
 		{
-			0, "durability.acked.nines >= 8", "inconclusive",
-			"Without a sampled loss, the yearly model gives only a bound, which reflects the size of its sample.",
+			0, "durability.end_to_end.nines <= 9.1", "inconclusive",
+			"The yearly model rarely samples the outage of most of a zone, which causes most of the failed sends.",
 		},
-		{0, "durability.end_to_end.nines <= 9.1", "inconclusive", intervalFromZero},
 	},
 }
