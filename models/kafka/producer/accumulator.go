@@ -65,6 +65,7 @@ type producerPartition struct {
 	hasHadBatch        bool
 
 	queue                batchList // batches waiting to be sent, in order
+	lastRequeued         BatchID   // a hint for enqueueInOrder; the ID may have been reused
 	queuedBatchCount     int32
 	inFlightRequestCount int32 // number of requests in flight that contain a batch of this partition
 	inFlightRecordCount  int32 // number of records in flight; used only by an idempotent librdkafka producer

@@ -193,6 +193,25 @@ func (a *accumulator) enqueue(q *producerPartition, after, b BatchID) {
 	a.nonEmptyPartitions.add(a.batches[b].Partition)
 }
 
+// enqueueInOrder returns a batch to a queue that is sorted by creation. The many requests of a connection fail oldest
+// first, so the search starts at the batch that returned last.
+func (a *accumulator) enqueueInOrder(q *producerPartition, id BatchID) {
+	b := &a.batches[id]
+	after := NoBatch
+	next := q.queue.head
+	last := &a.batches[q.lastRequeued]
+	if last.state == batchQueued && last.Partition == b.Partition && last.serial < b.serial {
+		next = q.lastRequeued
+	}
+
+	for next != NoBatch && a.batches[next].serial < b.serial {
+		after = next
+		next = a.batches[next].linksByList[partitionQueueList].next
+	}
+	a.enqueue(q, after, id)
+	q.lastRequeued = id
+}
+
 // dequeue removes b from its partition's queue.
 func (a *accumulator) dequeue(q *producerPartition, b BatchID) {
 	a.unlink(&q.queue, partitionQueueList, b)

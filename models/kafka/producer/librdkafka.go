@@ -189,11 +189,7 @@ func (p *Producer) handleBatchResultLibrdkafka(now sim.Time, id BatchID, r *Batc
 	// a new leader (rd_kafka_retry_msgq).
 	b.flags |= batchRetried
 	b.retryAt = now.Add(p.jitteredBackoff(p.config.RetryBackoff, p.config.RetryBackoffMax, b.failedAttempts-1))
-	after := q.queue.tail
-	for after != NoBatch && p.acc.batches[after].serial > b.serial {
-		after = p.acc.batches[after].linksByList[partitionQueueList].prev
-	}
-	p.acc.enqueue(q, after, id)
+	p.acc.enqueueInOrder(q, id)
 	return out
 }
 
