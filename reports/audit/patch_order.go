@@ -66,8 +66,13 @@ func (in *inspector) describeDeployment() *deployment {
 		return isReplicated
 	}
 	add("new topics", in.readReplicas(draft.DefaultReplicationSetting, 1) >= safeReplicationFactor)
-	add("__consumer_offsets",
-		in.readReplicas(offsetsReplicationSetting, in.cluster.Config.OffsetsReplicationFactor) >= safeReplicationFactor)
+	add(
+		"__consumer_offsets",
+		in.readReplicas(
+			draft.OffsetsReplicationSetting,
+			in.cluster.Config.OffsetsReplicationFactor,
+		) >= safeReplicationFactor,
+	)
 	transactionReplicas := in.readReplicas(transactionReplicationSetting, safeReplicationFactor)
 	d.isReplicated[in.cluster.OverridePath()] = add(transactionTopic, transactionReplicas >= safeReplicationFactor)
 	for _, spec := range in.specs {

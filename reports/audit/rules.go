@@ -339,7 +339,7 @@ func (in *inspector) checkRackAwareness() {
 
 // checkOffsetsTopic finds committed offsets that exist on only one of several brokers.
 func (in *inspector) checkOffsetsTopic() {
-	const setting = offsetsReplicationSetting
+	const setting = draft.OffsetsReplicationSetting
 	base := in.newTrial(in.mostReplicatedTopic(), nil)
 	if in.cluster.Config.OffsetsReplicationFactor != 1 || base.brokers == 1 {
 		return

@@ -15,8 +15,6 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-const offsetsReplicationSetting = "offsets.topic.replication.factor"
-
 // hasOneBroker reports whether the cluster is known to have a single broker.
 func (in *inspector) hasOneBroker() bool {
 	return len(in.cluster.Brokers) == 1 && !in.isGuess(in.cluster.OverridePath(), "brokers")
@@ -84,7 +82,7 @@ func (in *inspector) describeSingleBrokerSettings() (all []string) {
 	for _, name := range []string{
 		draft.DefaultReplicationSetting,
 		minISRSetting,
-		offsetsReplicationSetting,
+		draft.OffsetsReplicationSetting,
 		transactionReplicationSetting,
 		transactionMinISRSetting,
 	} {
@@ -171,12 +169,12 @@ func (in *inspector) checkBrokerCount(topic string) {
 // checkBrokerCountForOffsets finds a __consumer_offsets topic that cannot be created. The images and charts
 // differ in their defaults, so it checks only a value that the files set.
 func (in *inspector) checkBrokerCountForOffsets() {
-	wanted, _ := configfile.Find(in.Definition.Settings, offsetsReplicationSetting)
+	wanted, _ := configfile.Find(in.Definition.Settings, draft.OffsetsReplicationSetting)
 	if replicas, _ := inventory.Count(wanted); in.lacksBrokersFor(replicas) {
 		f := in.newBrokerShortage(replicas, "Unless __consumer_offsets already exists, no consumer group can start.")
 		f.Severity = Warning
 		f.statement = fmt.Sprintf("%s is %d, but there %s",
-			offsetsReplicationSetting, replicas, in.describeBrokerCount())
+			draft.OffsetsReplicationSetting, replicas, in.describeBrokerCount())
 		in.addAt(f, "", wanted.Location)
 	}
 }
@@ -291,7 +289,7 @@ func (in *inspector) checkIneffectiveSettings() {
 func affectsDurability(s inventory.IneffectiveSetting) bool {
 	return kafkaconfig.IsDurabilitySetting(s.KafkaName) ||
 		slices.Contains([]string{
-			offsetsReplicationSetting,
+			draft.OffsetsReplicationSetting,
 			transactionReplicationSetting,
 			transactionMinISRSetting,
 			"broker.rack",

@@ -2,6 +2,7 @@ package objectives
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -26,10 +27,8 @@ func (ev *objectiveEvaluator) findGuesses() (all []limitation) {
 	if !isOfGroup && len(spec.Groups) == 1 {
 		group = spec.Groups[0].Name
 	}
-	dependsOnGroup := strings.HasPrefix(name, "lag.") || name == metricname.DeliveryLatency
-	if strings.HasPrefix(name, metricname.DurabilityAcked) { // A record that the group has read is not lost.
-		dependsOnGroup = ev.results.TruncatedAfterReading() > 0
-	}
+	dependsOnGroup := strings.HasPrefix(name, "lag.") || name == metricname.DeliveryLatency ||
+		ev.isDurableOnlyByReads(name)
 	if g, isInvented := spec.FindGuess("consumers." + group + ".group"); isInvented && dependsOnGroup {
 		add(fmt.Sprintf("only for a guessed group (%s). Add your own groups", g.Reason))
 	}
@@ -50,6 +49,27 @@ func (ev *objectiveEvaluator) findGuesses() (all []limitation) {
 		}
 	}
 	return all
+}
+
+// isDurableOnlyByReads reports whether a durability misses its limit if the records that were removed from the log
+// after being read count as lost.
+func (ev *objectiveEvaluator) isDurableOnlyByReads(name string) bool {
+	if !strings.HasPrefix(name, "durability.") {
+		return false
+	}
+	_, labels := result.SplitMetricName(ev.metric.Name)
+	meanOf := func(name string) float64 { return ev.results.MeanOrZero(name + labels) }
+	read := meanOf(metricname.RecordsTruncated) - meanOf(metricname.RecordsLostAcked)
+	if !(read > 0) {
+		return false
+	}
+
+	ratio, isNines := strings.CutSuffix(name, ".nines")
+	durability := meanOf(ratio) - read/meanOf(metricname.RecordsAcked)
+	if isNines {
+		durability = -math.Log10(1 - durability)
+	}
+	return !satisfiesLimit(durability, ev.objective.Op, ev.objective.Value)
 }
 
 func dependsOnDurabilitySettings(name string) bool {

@@ -64,8 +64,8 @@ func (b *builder) writeStrimziCluster() {
 		for _, override := range b.brokerOverrides {
 			b.out.Commented("    "+override, "# turns off what is not modelled")
 		}
-		for _, s := range b.withOffsetsTopic(nil) {
-			b.guess("    "+s.Name, s.Value, s.doubt)
+		if b.needs.offsetsTopicGuess {
+			b.guess("    "+OffsetsReplicationSetting, b.brokerCount, offsetsGuessReason)
 		}
 	})
 }
@@ -236,17 +236,20 @@ func (b *builder) withTieredStorage(all []setting) []setting {
 	return all
 }
 
-const offsetsReplicationSetting = "offsets.topic.replication.factor"
+// OffsetsReplicationSetting is the replication factor of __consumer_offsets.
+const OffsetsReplicationSetting = "offsets.topic.replication.factor"
+
+const offsetsGuessReason = "with the cluster's value, no group can start"
 
 // withOffsetsTopic lets an assumed group start on a cluster that has too few brokers for its offsets topic.
 func (b *builder) withOffsetsTopic(all []setting) []setting {
 	if !b.needs.offsetsTopicGuess {
 		return all
 	}
-	all = slices.DeleteFunc(all, func(s setting) bool { return s.Name == offsetsReplicationSetting })
+	all = slices.DeleteFunc(all, func(s setting) bool { return s.Name == OffsetsReplicationSetting })
 	return append(all, setting{
-		Property: inventory.Property{Name: offsetsReplicationSetting, Value: strconv.Itoa(b.brokerCount)},
-		doubt:    "with the cluster's value, no group can start",
+		Property: inventory.Property{Name: OffsetsReplicationSetting, Value: strconv.Itoa(b.brokerCount)},
+		doubt:    offsetsGuessReason,
 	})
 }
 

@@ -149,8 +149,7 @@ func (b *builder) generate() error {
 		case len(problems) > 0 && !b.reject(problems) && !b.simplify(problems):
 			return fmt.Errorf("cannot create a scenario from these files: %s", problems[0].Message)
 		case len(problems) > 0:
-		case b.findNeeds(spec) != b.needs:
-			b.needs = b.findNeeds(spec)
+		case b.addNeeds(spec):
 		default:
 			b.Spec = spec
 			b.describeStandIns()
@@ -167,26 +166,22 @@ type needs struct {
 	acksZeroObjectives bool
 }
 
-// findNeeds adds the needs of a parsed scenario to the known ones.
-func (b *builder) findNeeds(spec *scenario.Spec) needs {
-	n := b.needs
-	if slices.ContainsFunc(spec.Warnings, func(p scenario.Problem) bool { return p.Kind == diag.ZonesNotListed }) {
-		n.rackGuess = true
-	}
-	if !b.IsDay {
-		return n
-	}
+// addNeeds records the needs of a parsed scenario, and reports whether any is new.
+func (b *builder) addNeeds(spec *scenario.Spec) bool {
+	before := b.needs
+	lacksZones := func(p scenario.Problem) bool { return p.Kind == diag.ZonesNotListed }
+	usesAcksZero := func(p scenario.Producer) bool { return p.Config.Acks == scenario.AcksNone }
 
-	if b.definedGroups == 0 && !spec.Clusters[0].CanCreateOffsetsTopic() {
-		n.offsetsTopicGuess = true
+	if slices.ContainsFunc(spec.Warnings, lacksZones) {
+		b.needs.rackGuess = true
 	}
-	if slices.ContainsFunc(
-		spec.Producers,
-		func(p scenario.Producer) bool { return p.Config.Acks == scenario.AcksNone },
-	) {
-		n.acksZeroObjectives = true
+	if b.IsDay && b.definedGroups == 0 && !spec.Clusters[0].CanCreateOffsetsTopic() {
+		b.needs.offsetsTopicGuess = true
 	}
-	return n
+	if b.IsDay && slices.ContainsFunc(spec.Producers, usesAcksZero) {
+		b.needs.acksZeroObjectives = true
+	}
+	return b.needs != before
 }
 
 func connectsToKafka(a inventory.Application) bool {

@@ -96,7 +96,7 @@ func (b *builder) describeStandIns() {
 	zones := format.Count(min(usualNodeCount, b.brokerCount), "zone")
 	if b.needs.offsetsTopicGuess {
 		assume("No consumer group can start on this cluster, because %s exceeds its %s. The scenario lowers it.",
-			offsetsReplicationSetting, brokers)
+			OffsetsReplicationSetting, brokers)
 	}
 	switch {
 	case b.Cluster.Format == "":
