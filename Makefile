@@ -89,7 +89,7 @@ dist: ## build release archives, packages and an image (needs GoReleaser)
 
 check: lint test ## run the Go linters and the quick tests
 
-# What test, long, measure, real and golden run, as a pattern TESTS or TESTS/SUBTESTS. make long also takes SKIP.
+# What test, long, measure, real and golden run, as a pattern TESTS or TESTS/SUBTESTS.
 RUN ?=
 SELECTED = -run '$(value RUN)'
 SUITE := GOGC=400 nice go run ./internal/testsupport/suite
@@ -99,7 +99,7 @@ test: ## run the quick tests and the regression cases
 	$(PARALLEL_TEST) -timeout 40m $(SELECTED) ./cmd/kafkasim ./models ./models/batch ./models/agreement ./...
 
 long: ## run the slow cases, the manual and the shipped scenarios
-	$(SUITE) long $(SELECTED) -- -timeout 80m -skip '$(value SKIP)'
+	$(SUITE) long $(SELECTED) -- -timeout 80m
 
 # When to stop measuring. FROM is the first seed, by default a new one every time, and COUNT limits the seeds of a test.
 TIME ?= 30m

@@ -1723,11 +1723,13 @@ scenarios:
     #
     # What happens:
     # - No acknowledged record is lost, unless a human error destroys all replicas.
-    # - End-to-end durability is about eight nines. Every other year, a bad rollout stops two brokers
+    # - The end-to-end estimate is nine nines. Every other year, a bad rollout stops two brokers
     #   for half an hour, and the partitions that they share reject writes. The partitioner avoids them
     #   within seconds, and only the records already queued expire.
     # - When a zone goes down, most writes stall until its brokers are fenced. The buffers fill up and
     #   further records are dropped, because the caller must not block (max.block.ms=0).
+    # - If most of a zone is down by day, its last brokers get all records, and cannot keep up. The
+    #   estimate usually misses this rare case, which costs two nines or more (docs/years.md).
     # - Producers see all of these losses as failed sends.
     #
     # acks=all therefore replaces silent losses with visible ones. They stay small only because the

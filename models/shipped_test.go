@@ -195,11 +195,7 @@ func runAndCheckExpectations(t *testing.T, spec *scenario.Spec, cache *impact.Ca
 		set = simulate(t, spec, 1)
 	}
 
-	if set.Years != nil {
-		set = refineForExpectations(t, spec, set)
-	}
-
-	for _, o := range objectives.EvaluateExpectations(set, spec) {
+	for _, o := range objectives.EvaluateExpectations(refineForExpectations(t, spec, set), spec) {
 		gap := ""
 		if o.Verdict != result.Pass {
 			gap = o.Verdict.String()
@@ -211,9 +207,14 @@ func runAndCheckExpectations(t *testing.T, spec *scenario.Spec, cache *impact.Ca
 }
 
 // refineForExpectations adds a round of incidents for the undecided expectations of a year. On its own, the yearly
-// model samples only as many as the objectives need, and those are far easier to meet.
+// model samples only as many as the objectives need, and those are far easier to meet. A second round would
+// take minutes.
 func refineForExpectations(t *testing.T, spec *scenario.Spec, set *result.Set) *result.Set {
 	t.Helper()
+	if set.Years == nil {
+		return set
+	}
+
 	var undecided []string
 	for _, o := range objectives.EvaluateExpectations(set, spec) {
 		if o.Verdict == result.Inconclusive {

@@ -218,7 +218,9 @@ func (p docPage) runCommandsAndCheckOutput(t *testing.T, update bool) []string {
 			c.text,
 		) &&
 			(c.exitCode == "99" || c.exitCode == "98")
-		if c.exitCode != "0" && !isVerdict {
+		isMainExample := c.isOutputShown &&
+			strings.HasPrefix(c.text, "bin/kafkasim run docs/examples/day.yaml --report")
+		if c.exitCode != "0" && (!isVerdict || isMainExample) {
 			addProblem(c.lineNumber, "%s\nends with %s: %s%s",
 				c.text, cmp.Or(c.exitCode, "the shell"), c.stderr, c.stdout)
 		}
@@ -392,6 +394,12 @@ func mainForDocCommands() {
 	few := map[string]string{
 		"run": "--runs=2", "compare": "--runs=2", "verify": "--runs=40", "check": "--set=replications=2",
 	}
+	// What a page shows must not depend on the speed of the machine. A limit that the page sets takes precedence.
+	if _, isFromPage := os.LookupEnv("KAFKASIM_BRIEF"); isFromPage && len(os.Args) >= 2 &&
+		slices.Contains([]string{"plan", "check"}, os.Args[1]) {
+		os.Args = slices.Insert(os.Args, 2, "--max-time=1h")
+	}
+
 	switch isBrief := os.Getenv("KAFKASIM_BRIEF") != "" && len(os.Args) >= 2; {
 	case isBrief:
 	case os.Getenv(skipSearchVariable) == "":

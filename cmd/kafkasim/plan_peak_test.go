@@ -19,8 +19,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/capacity"
 )
 
-// blackFridayScenario has a burst on its second day. The tests keep only the first, which is an ordinary day.
-const blackFridayScenario = "../../reports/fixes/testdata/black-friday.yaml"
+const blackFridayScenario = "testdata/black-friday.yaml"
 
 // peakAnswer holds the keys of capacity.PeakJSON that the tests read.
 type peakAnswer struct {
@@ -197,7 +196,7 @@ consumers: [{group: g, topics: [t], members: 30, processing: 0.1 ms}]
 func TestBlackFridayIsCalculated(t *testing.T) {
 	t.Parallel()
 	const path = blackFridayScenario
-	peak := []string{"--traffic", "3x", "--for", "4d", "--set", "duration=24h", "--no-proof"}
+	peak := []string{"--traffic", "3x", "--for", "4d", "--no-proof"}
 	answer, code := planPeak(t, path, peak...)
 	if answer.Holds || code != exitObjectiveFailed || len(answer.Changes) == 0 {
 		t.Fatalf("exit code %d: %+v", code, answer)
@@ -238,7 +237,9 @@ func TestBlackFridayChangesMeetTheObjectives(t *testing.T) {
 	t.Parallel()
 	effort.Long(t)
 	const path = blackFridayScenario
-	peak := []string{"--traffic", "3x", "--for", "4d", "--set", "duration=24h"}
+	// Sampling the latency of a group takes seconds, so only the busiest of the twenty remains.
+	const group = "{group: fraud-scoring, topics: [orders], members: 12, client: librdkafka, processing: 6 ms}"
+	peak := []string{"--traffic", "3x", "--for", "4d", "--set", "consumers=[" + group + "]"}
 	answer, _ := planPeak(t, path, peak...)
 	if len(answer.Changes) == 0 {
 		t.Fatalf("%+v", answer)

@@ -55,11 +55,11 @@ func run(ctx context.Context, args []string) error {
 		return err
 	}
 
-	tests, err := findTests(os.DirFS("."))
+	all, err := findTests(os.DirFS("."))
 	if err != nil {
 		return err
 	}
-	tests = slices.DeleteFunc(tests, func(t test) bool {
+	tests := slices.DeleteFunc(slices.Clone(all), func(t test) bool {
 		isInTarget := t.hasSeeds || (isLong && t.hasLongCases) || (!isLong && t.isMeasuredOnce)
 		return !isInTarget || !selected.MatchString(t.name)
 	})
@@ -72,6 +72,9 @@ func run(ctx context.Context, args []string) error {
 	}
 
 	if isLong {
+		if err := checkNames(tests, all); err != nil {
+			return err
+		}
 		command := goTest(ctx, effort.LongTarget, tests, subtests, flags.Args()...)
 		command.Stdout = os.Stdout
 		command.Stderr = os.Stderr
@@ -79,6 +82,19 @@ func run(ctx context.Context, args []string) error {
 	}
 	m.subtests = subtests
 	return m.run(ctx, tests, os.Stdout)
+}
+
+// checkNames returns an error if go test, which applies one pattern to all packages, would run an unselected test.
+func checkNames(selected, all []test) error {
+	var clashes []error
+	for _, t := range all {
+		isNamed := slices.ContainsFunc(selected, func(s test) bool { return s.name == t.name })
+		isInPackages := slices.ContainsFunc(selected, func(s test) bool { return s.dir == t.dir })
+		if isNamed && isInPackages && !slices.Contains(selected, t) {
+			clashes = append(clashes, fmt.Errorf("%s in %s has the name of a slow test; rename one", t.name, t.dir))
+		}
+	}
+	return errors.Join(clashes...)
 }
 
 // goTest returns the command that runs tests in a target.

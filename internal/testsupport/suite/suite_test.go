@@ -28,6 +28,16 @@ func TestSurvey(t *testing.T) { survey.New(t, effort.Counts{}) }`)},
 	}
 }
 
+func TestQuickTestMustNotMatchThePatternOfSlowOnes(t *testing.T) {
+	all := []test{{dir: "a", name: "TestA"}, {dir: "b", name: "TestB"}, {dir: "b", name: "TestA"}}
+	if err := checkNames(all[:1], all); err != nil {
+		t.Error(err)
+	}
+	if checkNames(all[:2], all) == nil {
+		t.Error("TestA of b would run too")
+	}
+}
+
 func TestJobWithTheLeastTimeRunsNext(t *testing.T) {
 	jobs := []*job{
 		{test: test{name: "once", isMeasuredOnce: true}},

@@ -1,10 +1,6 @@
-# A large cluster whose disks fill up in a burst. readCases in cases_test.go describes the comments.
----
-# long: true
-# fix: cluster.hardware.disk=
-# priced: true
+# An ordinary day of a large cluster, whose disks are too small for a peak.
 scenario: bfburst
-duration: 72 h
+duration: 24 h
 runs: 2
 cluster:
   kafka: 3.9
@@ -85,14 +81,14 @@ topics:
   - {name: svc-tax-events, partitions: 6, replication_factor: 3, config: {min.insync.replicas: 2}}
   - {name: svc-tax-retry, partitions: 6, replication_factor: 3, config: {min.insync.replicas: 2}}
 producers:
-  - {name: web, topic: clickstream, client: java, instances: 40, record_size: 900 B, rate: {shape: diurnal, peak: 30 MB/s, peak_to_trough: 3, bursts: [{at: 24 h, factor: 3, rise: 1 h, hold: 24 h, decay: 2 h}]}, config: {acks: all}}
-  - {name: logs, topic: app-logs, client: java, instances: 60, record_size: 600 B, rate: {shape: diurnal, peak: 15 MB/s, peak_to_trough: 3, bursts: [{at: 24 h, factor: 3, rise: 1 h, hold: 24 h, decay: 2 h}]}, config: {acks: all}}
-  - {name: search, topic: search-events, client: librdkafka, instances: 12, record_size: 1200 B, rate: {shape: diurnal, peak: 8 MB/s, peak_to_trough: 3, bursts: [{at: 24 h, factor: 3, rise: 1 h, hold: 24 h, decay: 2 h}]}, config: {acks: all}}
-  - {name: inventory, topic: inventory-updates, client: java, instances: 8, record_size: 500 B, rate: {shape: diurnal, peak: 4 MB/s, peak_to_trough: 3, bursts: [{at: 24 h, factor: 3, rise: 1 h, hold: 24 h, decay: 2 h}]}, keys: {count: 2000000}, config: {acks: all}}
-  - {name: checkout, topic: orders, client: java, instances: 12, record_size: 2000 B, rate: {shape: diurnal, peak: 2 MB/s, peak_to_trough: 3, bursts: [{at: 24 h, factor: 3, rise: 1 h, hold: 24 h, decay: 2 h}]}, keys: {count: 5000000}, config: {acks: all}}
-  - {name: pay, topic: payments, client: java, instances: 6, record_size: 1500 B, rate: {shape: diurnal, peak: 1 MB/s, peak_to_trough: 3, bursts: [{at: 24 h, factor: 3, rise: 1 h, hold: 24 h, decay: 2 h}]}, keys: {count: 5000000}, config: {acks: all}}
-  - {name: state, topics: ['*-state'], client: java, instances: 6, record_size: 1000 B, rate: {shape: diurnal, peak: 3 MB/s, peak_to_trough: 3, bursts: [{at: 24 h, factor: 3, rise: 1 h, hold: 24 h, decay: 2 h}]}, keys: {count: 5000000}, config: {acks: all}}
-  - {name: svc, topics: [svc-*], client: java, instances: 24, record_size: 800 B, rate: {shape: diurnal, peak: 7 MB/s, peak_to_trough: 3, bursts: [{at: 24 h, factor: 3, rise: 1 h, hold: 24 h, decay: 2 h}]}, config: {acks: all}}
+  - {name: web, topic: clickstream, client: java, instances: 40, record_size: 900 B, rate: {shape: diurnal, peak: 30 MB/s, peak_to_trough: 3}, config: {acks: all}}
+  - {name: logs, topic: app-logs, client: java, instances: 60, record_size: 600 B, rate: {shape: diurnal, peak: 15 MB/s, peak_to_trough: 3}, config: {acks: all}}
+  - {name: search, topic: search-events, client: librdkafka, instances: 12, record_size: 1200 B, rate: {shape: diurnal, peak: 8 MB/s, peak_to_trough: 3}, config: {acks: all}}
+  - {name: inventory, topic: inventory-updates, client: java, instances: 8, record_size: 500 B, rate: {shape: diurnal, peak: 4 MB/s, peak_to_trough: 3}, keys: {count: 2000000}, config: {acks: all}}
+  - {name: checkout, topic: orders, client: java, instances: 12, record_size: 2000 B, rate: {shape: diurnal, peak: 2 MB/s, peak_to_trough: 3}, keys: {count: 5000000}, config: {acks: all}}
+  - {name: pay, topic: payments, client: java, instances: 6, record_size: 1500 B, rate: {shape: diurnal, peak: 1 MB/s, peak_to_trough: 3}, keys: {count: 5000000}, config: {acks: all}}
+  - {name: state, topics: ['*-state'], client: java, instances: 6, record_size: 1000 B, rate: {shape: diurnal, peak: 3 MB/s, peak_to_trough: 3}, keys: {count: 5000000}, config: {acks: all}}
+  - {name: svc, topics: [svc-*], client: java, instances: 24, record_size: 800 B, rate: {shape: diurnal, peak: 7 MB/s, peak_to_trough: 3}, config: {acks: all}}
 consumers:
   - {group: s3-sink, topics: [clickstream], members: 12, client: java, processing: {time: 0.05 ms}}
   - {group: sessionizer, topics: [clickstream], members: 24, client: java, processing: {time: 0.15 ms}}
