@@ -57,7 +57,7 @@ func (ev *objectiveEvaluator) isDurableOnlyByReads(name string) bool {
 	if !strings.HasPrefix(name, "durability.") {
 		return false
 	}
-	_, labels := result.SplitMetricName(ev.metric.Name)
+	_, labels := result.SplitMetricName(ev.objective.Metric)
 	meanOf := func(name string) float64 { return ev.results.MeanOrZero(name + labels) }
 	read := meanOf(metricname.RecordsTruncated) - meanOf(metricname.RecordsLostAcked)
 	if !(read > 0) {
