@@ -154,6 +154,7 @@ func (b *simulatedBaseline) check(t *testing.T, changed *scenario.Spec, metrics 
 
 // The yearly model computes the effect of metadata refreshes on a cut-off leader's losses in closed form.
 func TestCutOffLeaderLosesAsInBatchModel(t *testing.T) {
+	effort.Long(t)
 	t.Parallel()
 	const phases = 6
 	for _, c := range []struct {

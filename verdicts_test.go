@@ -193,6 +193,7 @@ func TestWhatIsOpenAtTheEndDoesNotPass(t *testing.T) {
 
 // The producer's queue levels off at about a minute. In a few longer runs, it reaches the delivery timeout of 5 min.
 func TestStandingQueueLeavesLossesOpen(t *testing.T) {
+	effort.Long(t)
 	t.Parallel()
 	file := verdictCase("queue-near-timeout")
 	options := kafkasim.Options{SkipCause: true}

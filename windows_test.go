@@ -42,6 +42,7 @@ func TestHealthyDaysDoNotHideAFailure(t *testing.T) {
 
 // The broker is fenced after 7 to 9 s, and its clients need another second or two.
 func TestQuietHoursNeedTheBatchModelOnlyAroundTheFault(t *testing.T) {
+	effort.Long(t)
 	t.Parallel()
 	set := runWith(t, flowCase("hours-slower-than-days"), kafkasim.Options{SkipCause: true},
 		"objectives=[max(produce.stall) < 12 s, p99(lag.time) < 1 s, records.duplicated.consumed == 0]")

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 )
@@ -95,6 +96,7 @@ func TestStateRestoreTimeIsIndependentOfBrokerHardware(t *testing.T) {
 // TestColdReadsAreLimitedByDiskThroughput checks, in both models, that records which have left the
 // page cache are consumed at the speed of the disks, even after producers have stopped.
 func TestColdReadsAreLimitedByDiskThroughput(t *testing.T) {
+	effort.Long(t)
 	t.Parallel()
 	for _, model := range []string{"batch", "flow"} {
 		// The consumer group is 60 s behind after 70 s. It then reads from disk at less than 10

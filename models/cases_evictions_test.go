@@ -8,6 +8,7 @@ import (
 
 	"gonum.org/v1/gonum/stat"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
@@ -38,6 +39,7 @@ func meanOverRuns(t *testing.T, set *result.Set, name, statistic string) float64
 // TestGroupRecoversFromEvictions slows every poll to twice max.poll.interval.ms for two minutes. Both
 // models must drain the backlog, and agree within the factor of 1.5 that the flow model aims for.
 func TestGroupRecoversFromEvictions(t *testing.T) {
+	effort.Long(t)
 	const template = `scenario: evictions
 duration: 6 min
 runs: 4

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -25,6 +26,7 @@ objectives: [records.lost.acked == 0, max(produce.latency) < 1 ms]
 `
 
 func TestSaturatedDefaultHardwareMakesVerdictsInconclusive(t *testing.T) {
+	effort.Long(t)
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	const slowCPU = "faults=[{at: 1 s, kind: slow_cpu, target: broker 1, factor: 100, duration: 3 s}]"

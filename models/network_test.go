@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios"
@@ -191,6 +192,7 @@ consumers:
 }
 
 func TestConsumersOfAFailedFollower(t *testing.T) {
+	effort.Long(t)
 	t.Parallel()
 	const cutOff = "partition, between: [[broker 2], [broker 1]]"
 	for _, c := range []struct {

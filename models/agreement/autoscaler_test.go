@@ -15,11 +15,12 @@ import (
 // TestAutoscalingAgreesBetweenModels compares the flow model with the batch model on twenty-minute
 // scenarios with autoscalers.
 func TestAutoscalingAgreesBetweenModels(t *testing.T) {
+	effort.Long(t)
 	files, err := filepath.Glob("testdata/scaled/*.yaml")
 	if err != nil || len(files) < 2 {
 		t.Fatalf("%d scenarios, %v", len(files), err)
 	}
-	for _, file := range effort.Cases(1, files) {
+	for _, file := range files {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".yaml"), func(t *testing.T) {
 			metrics := []metricTolerance{
 				{"consumers.time", 0.1},

@@ -14,11 +14,12 @@ import (
 // replica set. The flow model must match the batch model, although it simulates incidents with the
 // time between fault events shortened to about half a minute.
 func TestOverlappingOutagesAgreeBetweenModels(t *testing.T) {
+	effort.Long(t)
 	const runs = 8
 	metrics := []string{
 		"records.lost.acked", "records.truncated", "leaderless.time", "elections.unclean", "produce.stall",
 	}
-	for _, name := range effort.Cases(1, []string{"last-leader-dies-alone", "all-disks-lost"}) {
+	for _, name := range []string{"last-leader-dies-alone", "all-disks-lost"} {
 		t.Run(name, func(t *testing.T) {
 			batch, flow := runBatchAndFlow(t, filepath.Join("testdata", "overlap", name+".yaml"), runs, metrics...)
 			for _, metric := range metrics {
@@ -35,6 +36,7 @@ func TestOverlappingOutagesAgreeBetweenModels(t *testing.T) {
 // A cut holds back the high watermark, so the consumers are still catching up when the leader crashes. The loss is the
 // difference between that backlog and what they read meanwhile, which doubles the relative error of either.
 func TestBacklogFromAnEarlierFaultIsLostInAnUncleanElection(t *testing.T) {
+	effort.Long(t)
 	t.Parallel()
 	const runs, metric, tolerance = 6, "records.lost.acked", 0.3
 	path := filepath.Join("testdata", "overlap", "backlog-at-unclean-election.yaml")

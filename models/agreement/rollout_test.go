@@ -10,6 +10,7 @@ import (
 	"gonum.org/v1/gonum/stat"
 	"gonum.org/v1/gonum/stat/distuv"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
@@ -94,6 +95,7 @@ func TestDetectionTimeIsErlang(t *testing.T) {
 
 // Over hours, the flow model extrapolates a steady state instead of simulating calls.
 func TestDetectionTimeAtProductionSize(t *testing.T) {
+	effort.Long(t)
 	t.Parallel()
 	spec, problems := scenarios.Parse("rollout.yaml", []byte(`scenario: rollout
 duration: 6 h

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -92,6 +93,7 @@ func TestMeasureImpactStopsAtFullRecovery(t *testing.T) {
 // without faults. A run with the same seed, in which the leader crashes at 2 s, must lose exactly
 // that many. The test tries 30 seeds.
 func TestUnreplicatedRecordsPredictCrashLoss(t *testing.T) {
+	effort.Long(t)
 	t.Parallel()
 	a := testScenario{
 		duration: "2100 ms",

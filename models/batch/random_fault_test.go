@@ -3,6 +3,7 @@ package batch
 import (
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -30,6 +31,7 @@ faults:
 // account for every record (result.CheckRecordConservation). It also checks that runs with
 // different seeds differ from each other and are reproducible.
 func TestInvariantsHoldUnderFrequentRandomFaults(t *testing.T) {
+	effort.Long(t)
 	t.Parallel()
 	model, err := New(mustParse(t, frequentFaultsScenario))
 	if err != nil {

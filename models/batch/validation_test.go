@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/stats"
@@ -226,6 +227,7 @@ func manyTopicsScenario(n int) string {
 // states 50,000 records/s, but one version of its workload has 5,000, and only that rate gives such
 // waits.
 func TestFetchMinBytesLatencyMatchesPublishedResults(t *testing.T) {
+	effort.Long(t)
 	for _, row := range []struct {
 		topics int
 		mean   float64

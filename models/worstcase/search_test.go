@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/worstcase"
@@ -64,7 +65,7 @@ func lossOf(set *result.Set, m result.LossMeasure) (sum float64) {
 func TestSearchFindsTheKnownWaysToLoseRecords(t *testing.T) {
 	t.Parallel()
 	const minISR1 = "topics.t.config.min.insync.replicas=1"
-	for _, c := range []struct {
+	for i, c := range []struct {
 		name          string
 		changes       []string
 		faults        int
@@ -86,6 +87,7 @@ func TestSearchFindsTheKnownWaysToLoseRecords(t *testing.T) {
 		{"last replica standing", []string{`cluster.kafka="3.9"`}, 2, true, "eligible leader replicas"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
+			effort.LongIf(t, i > 1)
 			t.Parallel()
 			needsDataLoss := true
 			cases := mustSearch(t, mustParse(t, safeScenario, c.changes...), worstcase.Options{

@@ -118,7 +118,7 @@ func TestEachCaseGetsItsFix(t *testing.T) {
 	for i, tc := range readCases(t) {
 		for model := range strings.FieldsSeq(cmp.Or(tc.notes["models"], "auto")) {
 			t.Run(tc.name+"/"+model, func(t *testing.T) {
-				effort.LongIf(t, tc.notes["long"] != "" || i%4 != 0)
+				effort.LongIf(t, tc.notes["long"] != "" || i%8 != 0)
 				t.Parallel()
 				c := reruntest.Simulate(t, tc.text, model)
 				steps, other := splitAlternatives(search(t, c, tc.notes["metric"]).Cures)

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
@@ -545,7 +546,7 @@ func TestDecodingNeverPanics(t *testing.T) {
 	}
 	optionValues := []string{"0", "1 s", "1 h", "20 ms", "1 MiB", "7", ""}
 	pick := func(from []string) string { return from[random.IntN(len(from))] }
-	for range 10_000 {
+	for range effort.Size(1000, 10_000) {
 		scope := SettingScope(1 + random.IntN(4))
 		rules := scope.NamesAndRules().Rules()
 		var settings, extra []Setting

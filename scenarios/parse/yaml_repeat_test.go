@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -109,6 +110,7 @@ func TestOverridesOfRepeatedEntries(t *testing.T) {
 
 // This test would take minutes if names were looked up by linear search.
 func TestManyEntriesParseQuickly(t *testing.T) {
+	effort.Long(t)
 	t.Parallel()
 	s := mustParse(t, `scenario: many
 duration: 1 h

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -56,7 +57,7 @@ func hasWays(metric string) bool {
 }
 
 func TestLargestWayIsThePlantedOne(t *testing.T) {
-	for _, c := range readCases(t) {
+	for _, c := range effort.Sample(4, readCases(t)) {
 		for _, model := range c.models {
 			t.Run(c.way+"/"+model, func(t *testing.T) {
 				t.Parallel()

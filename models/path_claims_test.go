@@ -1,4 +1,4 @@
-package guarantee_test
+package models_test
 
 import (
 	"context"
@@ -116,7 +116,7 @@ func TestNoModelCountsWhatAStepCannotDo(t *testing.T) {
 		texts = append(texts, randomFailover(uint64(seed)))
 	}
 	for _, text := range texts {
-		spec := guarantee.Parse(t, text)
+		spec := mustParse(t, "pipeline", []byte(text))
 		for _, model := range []string{"batch", "flow"} {
 			set, err := models.Simulate(context.Background(), spec, models.Options{
 				Plane: model, Workers: 1, SamplesPerIncident: 1, Cache: cache,
