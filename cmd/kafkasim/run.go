@@ -321,7 +321,7 @@ func interruptedAfterRuns(spec *scenario.Spec, finished int) error {
 		return &exitError{
 			exitInterrupted,
 			fmt.Errorf("%s: interrupted after the simulation had finished; the figures are complete, "+
-				"but the year, the cause and the fixes may be missing", spec.Name),
+				"but the year, the worst case, the cause and the fixes may be missing", spec.Name),
 		}
 	}
 	return &exitError{
