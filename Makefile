@@ -47,7 +47,7 @@ MAKEFLAGS += --no-builtin-rules
 .PHONY: help run build goflags dist check test real long measure reference lint fmt lint-web fmt-web lint-python bench fuzz golden kafka-image verify accuracy
 
 help: ## print this help
-	@echo 'usage: make TARGET'
+	@echo 'usage: make TARGET [RUN=TESTS/SUBTESTS]'
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 run: bin/kafkasim ## simulate the example day or SCENARIO, and write out/report.html

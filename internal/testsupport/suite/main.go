@@ -42,7 +42,7 @@ func run(ctx context.Context, args []string) error {
 	var m measurement
 	flags := flag.NewFlagSet(args[0], flag.ExitOnError)
 	pattern := flags.String("run", "", "the tests to run, as in TESTS or TESTS/SUBTESTS")
-	flags.DurationVar(&m.timeLimit, "time", 30*time.Minute, "when to stop measuring")
+	timeLimit := flags.String("time", "30m", "when to stop measuring")
 	// Seeds from 100000 select other clients in TestOrdinaryScenarios.
 	flags.IntVar(&m.firstSeed, "from", 10000+int(time.Now().Unix()%80000), "the first seed")
 	flags.IntVar(&m.seedCount, "count", 10000, "the most seeds for each test")
@@ -75,26 +75,15 @@ func run(ctx context.Context, args []string) error {
 		if err := checkNames(tests, all); err != nil {
 			return err
 		}
-		command := goTest(ctx, effort.LongTarget, tests, subtests, flags.Args()...)
-		command.Stdout = os.Stdout
-		command.Stderr = os.Stderr
-		return command.Run()
+		return runLong(ctx, tests, subtests, flags.Args())
+	}
+
+	m.timeLimit, err = time.ParseDuration(*timeLimit)
+	if err != nil {
+		return fmt.Errorf("TIME is %q, but must be a duration such as 90s or 30m", *timeLimit)
 	}
 	m.subtests = subtests
 	return m.run(ctx, tests, os.Stdout)
-}
-
-// checkNames returns an error if go test, which applies one pattern to all packages, would run an unselected test.
-func checkNames(selected, all []test) error {
-	var clashes []error
-	for _, t := range all {
-		isNamed := slices.ContainsFunc(selected, func(s test) bool { return s.name == t.name })
-		isInPackages := slices.ContainsFunc(selected, func(s test) bool { return s.dir == t.dir })
-		if isNamed && isInPackages && !slices.Contains(selected, t) {
-			clashes = append(clashes, fmt.Errorf("%s in %s has the name of a slow test; rename one", t.name, t.dir))
-		}
-	}
-	return errors.Join(clashes...)
 }
 
 // goTest returns the command that runs tests in a target.

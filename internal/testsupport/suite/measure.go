@@ -116,7 +116,7 @@ func (m *measurement) runBlock(ctx context.Context, j *job, log io.Writer) {
 	err := command.Run()
 	j.spent += time.Since(start)
 	if ctx.Err() != nil && !strings.Contains(output.String(), "--- FAIL") {
-		_, _ = fmt.Fprintf(os.Stderr, "Interrupted: %s\n", repeat)
+		_, _ = fmt.Fprintf(os.Stderr, "Interrupted. To repeat it: %s\n", repeat)
 		return
 	}
 
@@ -155,7 +155,7 @@ func report(jobs []*job, out io.Writer) error {
 	case slices.ContainsFunc(jobs, func(j *job) bool { return j.failure != "" }):
 		return errors.New("a test failed; see " + logPath)
 	case !slices.ContainsFunc(jobs, func(j *job) bool { return j.seedsDone > 0 }):
-		return errors.New("no test finished; raise TIME")
+		return errors.New("no test finished; raise TIME, which includes compiling")
 	default:
 		return nil
 	}

@@ -38,6 +38,15 @@ func TestQuickTestMustNotMatchThePatternOfSlowOnes(t *testing.T) {
 	}
 }
 
+func TestOnlySubtestsThatPassAreCounted(t *testing.T) {
+	events := `{"Action":"pass","Test":"TestA"}
+{"Action":"skip","Test":"TestA/quick"}
+{"Action":"pass","Test":"TestA/slow"}`
+	if got := printEvents(io.Discard, []byte(events)); got != 1 {
+		t.Errorf("got %d subtests, want 1", got)
+	}
+}
+
 func TestJobWithTheLeastTimeRunsNext(t *testing.T) {
 	jobs := []*job{
 		{test: test{name: "once", isMeasuredOnce: true}},
