@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"slices"
 	"strings"
@@ -26,25 +25,30 @@ func runLong(ctx context.Context, tests []test, subtests string, flags []string)
 
 	command.Args = append(command.Args, "-json")
 	events, err := command.Output()
-	if printEvents(os.Stdout, events) == 0 && err == nil {
+	output, passed := readEvents(events)
+	if _, err := os.Stdout.WriteString(output); err != nil {
+		return err
+	}
+	if passed == 0 && err == nil {
 		return fmt.Errorf("no subtest of make long matches %q", subtests)
 	}
 	return err
 }
 
-// printEvents prints the output in the events of go test -json, and returns the number of subtests that passed.
-func printEvents(w io.Writer, events []byte) (passed int) {
+// readEvents returns the output in the events of go test -json, and the number of subtests that passed.
+func readEvents(events []byte) (output string, passed int) {
+	var text strings.Builder
 	for line := range bytes.Lines(events) {
 		var event struct{ Action, Test, Output string }
 		if json.Unmarshal(line, &event) != nil {
 			event.Output = string(line)
 		}
-		fmt.Fprint(w, event.Output)
+		text.WriteString(event.Output)
 		if event.Action == "pass" && strings.Contains(event.Test, "/") {
 			passed++
 		}
 	}
-	return passed
+	return text.String(), passed
 }
 
 // checkNames returns an error if go test, which applies one pattern to all packages, would run an unselected test.

@@ -42,7 +42,7 @@ func TestOnlySubtestsThatPassAreCounted(t *testing.T) {
 	events := `{"Action":"pass","Test":"TestA"}
 {"Action":"skip","Test":"TestA/quick"}
 {"Action":"pass","Test":"TestA/slow"}`
-	if got := printEvents(io.Discard, []byte(events)); got != 1 {
+	if _, got := readEvents([]byte(events)); got != 1 {
 		t.Errorf("got %d subtests, want 1", got)
 	}
 }
