@@ -134,6 +134,11 @@ linters:
           files: ["**/reports/**/*.go", "!**/reports/alerts/*.go", "!$test"]
           allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/internal/regex, github.com/kafkasim/kafkasim/internal/formats, github.com/kafkasim/kafkasim/scenarios, github.com/kafkasim/kafkasim/internal/scanner, github.com/kafkasim/kafkasim/reports, github.com/kafkasim/kafkasim/models, gonum.org/v1/gonum, gonum.org/v1/plot, github.com/goccy/go-yaml, github.com/jedib0t/go-pretty]
           deny: *noOutside
+        study:
+          list-mode: original
+          files: ["**/internal/study/**/*.go", "**/internal/checker/*.go", "**/internal/planning/*.go", "!$test"]
+          allow: [$gostd, github.com/kafkasim/kafkasim, gonum.org/v1/gonum, github.com/goccy/go-yaml]
+          deny: *noOutside
         harness:
           list-mode: original
           files: ["**/harness/**/*.go", "!**/harness/clients/goclient/*.go", "!$test"]

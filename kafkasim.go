@@ -12,12 +12,12 @@ import (
 	"runtime"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/internal/study/analyses"
+	"github.com/kafkasim/kafkasim/internal/study/exact"
+	"github.com/kafkasim/kafkasim/internal/study/replay"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/reports/analyses"
-	"github.com/kafkasim/kafkasim/reports/exact"
 	"github.com/kafkasim/kafkasim/reports/objectives"
-	"github.com/kafkasim/kafkasim/reports/replay"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )

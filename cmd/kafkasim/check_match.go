@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/checker"
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
-	"github.com/kafkasim/kafkasim/reports/compare/gate/checker"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 

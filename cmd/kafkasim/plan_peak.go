@@ -5,10 +5,10 @@ import (
 	"errors"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/planning"
 	"github.com/kafkasim/kafkasim/models/plan/peak"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/capacity"
-	"github.com/kafkasim/kafkasim/reports/capacity/planning"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 

@@ -3,10 +3,10 @@ package main
 import (
 	"cmp"
 
+	"github.com/kafkasim/kafkasim/internal/planning"
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/reports/audit"
 	"github.com/kafkasim/kafkasim/reports/capacity"
-	"github.com/kafkasim/kafkasim/reports/capacity/planning"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 

@@ -1,8 +1,8 @@
 package main
 
 import (
+	"github.com/kafkasim/kafkasim/internal/study/exact"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/reports/exact"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/unit"

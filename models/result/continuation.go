@@ -7,7 +7,7 @@ import (
 )
 
 // A Continuation describes what happens when the load of a run goes on beyond the scenario's duration. It is empty
-// if nothing was open at the end. Package reports/continuation computes it.
+// if nothing was open at the end. Package internal/study/continuation computes it.
 type Continuation struct {
 	Run      int           `json:"run"`     // the run that was continued, from 1
 	Seconds  float64       `json:"seconds"` // the longest duration that was simulated

@@ -21,7 +21,7 @@ type remedy struct {
 	override *scenario.Override
 }
 
-// remediesFor lists the remedies, the most common first. Unlike the fixes of reports/fixes, they apply to the small
+// remediesFor lists the remedies, the most common first. Unlike the fixes of internal/study/fixes, they apply to the small
 // copy, where a test takes a hundredth of the time, and any number of them can be combined.
 func remediesFor(c *configuration) []remedy {
 	t := c.topic

@@ -21,7 +21,7 @@
 // # Adding a wait event or a way
 //
 // Measure a cause where the model delays or loses the record. docs/causes.md has the accounting rule. Tests fail
-// until each event and way has a sentence here and a fix in reports/fixes.
+// until each event and way has a sentence here and a fix in internal/study/fixes.
 //
 //  1. Declare it in models/result/wait/event.go or models/result/way/way.go. Add an event only if other settings
 //     govern it.

@@ -12,7 +12,7 @@
 // The report of a result (report.go) derives its verdict, key figures and lead chart from a ranked
 // list of findings (findings.go, verdict.go). summary.go lists the functions that produce the lines
 // below the verdict. The root cause is stored in the result. It comes from a single run, which the
-// `run` and `merge` commands replay (reports/replay). waits.go shows where the time of a lag, stall
+// `run` and `merge` commands replay (internal/study/replay). waits.go shows where the time of a lag, stall
 // or latency went, with the labels and colours of plot.StyleOfReason.
 //
 // An HTML report is a single file whose only script is the replay (package player). Its figures are

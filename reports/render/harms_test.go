@@ -5,8 +5,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/study/rerun/reruntest"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/reports/rerun/reruntest"
 )
 
 func TestSummaryNamesReorderingAndCommitOutages(t *testing.T) {

@@ -15,6 +15,7 @@ const (
 	modelLayer
 	scannerLayer
 	reportLayer
+	studyLayer
 	libraryLayer
 	harnessLayer
 	commandLayer
@@ -30,6 +31,9 @@ var layerByFolder = map[string]int{
 	"models":               modelLayer,
 	"internal/scanner":     scannerLayer,
 	"reports":              reportLayer,
+	"internal/study":       studyLayer,
+	"internal/checker":     studyLayer,
+	"internal/planning":    studyLayer,
 	"harness":              harnessLayer,
 	"internal/system":      harnessLayer,
 	"cmd":                  commandLayer,

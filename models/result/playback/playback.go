@@ -1,6 +1,6 @@
 // Package playback defines the data of the replay in an HTML report: the state of brokers,
 // partitions and clients over the course of one run. The models record a complete Scene, package
-// reports/replay/scenes describes and reduces it, and reports/render/player draws it.
+// reports/scenes describes and reduces it, and reports/render/player draws it.
 //
 // The JSON names and the numbers of the states are stored in results. reports/render/player/types.js
 // mirrors them.

@@ -1,0 +1,265 @@
+// Package continuation finds out what happens after the end of a scenario. A run ends a minute after its load, so a
+// stall that never ends looks like a short one, and the lag of an overloaded group peaks and drains.
+//
+// If anything may be open at the end of the load (symptoms.go), the worst run is repeated with a longer load. A
+// problem (problems.go, growth.go) that goes on there is followed in two more runs. These have the mean of any periodic
+// traffic, and outlast every scheduled recovery and timeout (extend.go). A problem that still grows between them is
+// endless.
+//
+// The package reads only metrics and time series, so the models decide whether anything recovers.
+package continuation
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/internal/study/rerun"
+	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/trials"
+	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
+	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/progress"
+	"github.com/kafkasim/kafkasim/sim/unit"
+	"github.com/kafkasim/kafkasim/sim/work"
+)
+
+// The limits for longer runs of the batch model, in estimated CPU seconds. Beyond them, the flow model is used.
+const (
+	maxSeconds = 12 // or the time of the scenario's own runs, if that is more
+	// maxSecondsWithoutGrowth is spent on a backlog that has not clearly grown. Only at low rates can chance hide that.
+	maxSecondsWithoutGrowth = 1
+	maxMemory               = unit.GiB
+)
+
+// Add sets set.Continuation, unless it is set or the result is not from the batch or flow model. After an error, the
+// result is marked as partial.
+func Add(ctx context.Context, spec *scenario.Spec, set *result.Set, cache *models.Cache) error {
+	return add(ctx, spec, set, cache, func() (index, number int) {
+		worst := worstRun(set)
+		return worst, worst
+	})
+}
+
+// AddForRun is like Add, but continues the given run, which has the given number among the scenario's, from 0.
+func AddForRun(ctx context.Context, spec *scenario.Spec, run rerun.Run, number int, cache *models.Cache) error {
+	return add(ctx, spec, run.Set, cache, func() (int, int) { return run.Index, number })
+}
+
+func add(
+	ctx context.Context,
+	spec *scenario.Spec,
+	set *result.Set,
+	cache *models.Cache,
+	selectRun func() (index, number int),
+) error {
+	if set.Continuation != nil || (set.Plane != modelname.Batch && set.Plane != modelname.Flow) {
+		return nil
+	}
+	s := study{own: sample{spec, rerun.Run{Set: set}}, cache: cache, kinds: kindsFor(spec)}
+	if len(s.kinds) > 0 && set.HardwareGuess == nil {
+		s.own.Index, s.number = selectRun()
+		if err := s.followIfOpen(ctx); err != nil {
+			set.Partial = true
+			return err
+		}
+	}
+	set.Continuation = &s.found
+	return nil
+}
+
+// A sample is one run of the scenario, or of a longer version of it.
+type sample struct {
+	spec *scenario.Spec
+	rerun.Run
+}
+
+// A study follows one run beyond its end.
+type study struct {
+	own    sample
+	number int
+	cache  *models.Cache
+	kinds  []problemKind
+
+	steady   *scenario.Spec // see withSteadyLoad
+	isSteady bool           // whether runs of steady continue the scenario's own
+	runsOut  bool           // whether a constant load exhausts a resource
+
+	found result.Continuation
+	// hasSeenRecovery is true if found.Misses covers the whole of every scheduled fault.
+	hasSeenRecovery bool
+}
+
+func (s *study) followIfOpen(ctx context.Context) error {
+	spec := s.own.spec
+	s.isSteady = isSteady(spec)
+	s.runsOut = s.isSteady && exhaustsResource(spec)
+	if !s.runsOut && !s.own.mayHaveOpenEnd() {
+		return nil
+	}
+	s.steady = withSteadyLoad(spec)
+	return s.follow(progress.BeginSearch(ctx, "running beyond the end"))
+}
+
+func (s *study) follow(ctx context.Context) error {
+	s.found.Run = s.number + 1
+	ctx, s.found.Work = work.Open(ctx)
+	spec := s.own.spec
+	first, err := s.extendOnce(ctx)
+	if err != nil {
+		return err
+	}
+	// Other traffic and new random faults belong to another period, and say nothing about this one.
+	isDisturbed := hasFaultAtEnd(spec) || lastBurstEnd(spec) > spec.Duration
+	isSamePeriod := s.isSteady || (isDisturbed && !hasRandomFaults(spec))
+	if isSamePeriod {
+		s.addMisses(first)
+		s.hasSeenRecovery = recoversAfterEnd(spec) && lastRecovery(spec) < first.after.spec.Duration
+	}
+	ongoing, outages := s.findProblems(first, false)
+	if len(ongoing) == 0 && !s.mayHideGrowth(first) {
+		return nil
+	}
+	model, err := s.followUntilSettled(ctx)
+	isCutOff := recoversAfterEnd(spec) || (hasRandomFaults(spec) && s.own.value(metricname.RecordsInFlightAtEnd) > 0)
+	// The flow model cannot clear what the batch model has shown.
+	if isCutOff || (isSamePeriod && model != s.own.Set.Plane) {
+		s.found.Problems = append(s.found.Problems, ongoing...)
+	} else if !s.isSteady && !hasRandomFaults(spec) {
+		// Mean traffic cannot clear an outage that a peak has caused, such as a full disk.
+		s.found.Problems = append(s.found.Problems, outages...)
+	}
+	return err
+}
+
+// mayHideGrowth reports whether low traffic or chance can explain that nothing has grown in the first longer run.
+func (s *study) mayHideGrowth(first interval) bool {
+	if !s.isSteady {
+		return first.after.hasBacklog() || hasFaultAtEnd(s.own.spec)
+	}
+	settled, later := settledSpecs(s.steady)
+	return first.after.hasBacklog() && s.modelFor(maxSecondsWithoutGrowth, settled, later) == s.own.Set.Plane
+}
+
+// followUntilSettled sets the problems that outlast every recovery and timeout, and returns the model that it used. It
+// goes on while all of them are going to end, for as long as that model can.
+func (s *study) followUntilSettled(ctx context.Context) (model string, err error) {
+	const maxAttempts, growthPerAttempt = 3, 3
+	settled, later := settledSpecs(s.steady)
+	model = s.modelFor(s.budget(), settled, later)
+	for range maxAttempts {
+		runs, err := s.simulate(ctx, model, settled, later)
+		if err != nil {
+			return model, err
+		}
+		isFinal := !slices.ContainsFunc(runs, sample.isRecovering) && lastChange(s.steady) < settled.Duration
+		s.found.Problems, _ = s.findProblems(interval{runs[0], runs[1]}, isFinal)
+		if s.isSteady && model == s.own.Set.Plane {
+			s.addMisses(interval{s.own, runs[1]})
+		}
+		settled, later = settledSpecs(withDuration(s.steady, growthPerAttempt*later.Duration))
+		isEndless := slices.ContainsFunc(s.found.Problems, func(p result.Problem) bool { return p.IsEndless })
+		if isEndless || len(s.found.Problems) == 0 || later.Duration > maxWait ||
+			s.modelFor(s.budget(), settled, later) != model {
+			break
+		}
+	}
+	return model, nil
+}
+
+// extendOnce returns the run and a longer one with the same traffic and faults, both from the same model.
+func (s *study) extendOnce(ctx context.Context) (interval, error) {
+	const minExtension, maxExtension = time.Minute, 30 * time.Minute
+	spec := s.own.spec
+	duration := max(spec.Duration, min(lastBurstEnd(spec), spec.Duration+maxWait))
+	duration += min(max(duration, minExtension), maxExtension)
+	if s.runsOut {
+		duration = max(duration, 5*spec.Duration)
+	}
+	extended := spec
+	if s.isSteady {
+		extended = s.steady
+	}
+	specs := []*scenario.Spec{withDuration(extended, duration)}
+	const minOwnRuns = 3 // The budget must allow a run that is twice as long as the original.
+	model := s.modelFor(max(s.budget(), minOwnRuns*batch.EstimateTime(spec)), specs...)
+	if model != s.own.Set.Plane {
+		specs = append(specs, spec)
+	}
+	runs, err := s.simulate(ctx, model, specs...)
+	switch {
+	case err != nil:
+		return interval{}, err
+	case len(runs) > 1:
+		return interval{runs[1], runs[0]}, nil
+	}
+	return interval{s.own, runs[0]}, nil
+}
+
+// budget returns CPU seconds. It uses an estimate, because a merged result has no record of its work.
+func (s *study) budget() float64 {
+	return max(maxSeconds, float64(s.own.Set.Replications)*batch.EstimateTime(s.own.spec))
+}
+
+// modelFor returns the model of the result, or the flow model if the scenarios are too large for the batch model.
+func (s *study) modelFor(seconds float64, specs ...*scenario.Spec) string {
+	for _, spec := range specs {
+		seconds -= batch.EstimateTime(spec)
+		if seconds < 0 || batch.EstimateMemory(spec) > maxMemory {
+			return modelname.Flow
+		}
+	}
+	return s.own.Set.Plane
+}
+
+func (s *study) simulate(ctx context.Context, model string, specs ...*scenario.Spec) (runs []sample, err error) {
+	const shareOfProgress = 1.0 / 3 // A study rarely has more than three runs.
+	var all []trials.Trial
+	for _, spec := range specs {
+		s.found.Seconds = max(s.found.Seconds, spec.Duration.Seconds())
+		all = append(all, trials.Trial{Simulate: func() (*result.Set, error) {
+			options := models.Options{Plane: model, Workers: 1, Cache: s.cache}
+			return models.Rerun(progress.Part(ctx, shareOfProgress), spec, options, s.number)
+		}})
+	}
+	for i, o := range new(trials.Runner).Run(all...) {
+		if o.Err != nil {
+			return nil, fmt.Errorf("continuing run %d to %s: %w", s.number+1, format.Duration(specs[i].Duration), o.Err)
+		}
+		work.Use(ctx, o.Set.Work)
+		runs = append(runs, sample{specs[i], rerun.Run{Set: o.Set}})
+	}
+	return runs, nil
+}
+
+// addMisses records the objectives that the longer run misses, with a figure that none of the shorter runs reaches.
+func (s *study) addMisses(in interval) {
+	const minGrowth = 1.05 // Quantiles and sampled peaks are accurate to a few percent.
+	for i := range s.own.spec.Objectives {
+		o := &s.own.spec.Objectives[i]
+		limit, ok := rerun.LimitOf(o)
+		if !ok || !objectives.DependsOnEnd(o.Metric) || s.found.MissOf(o.Expression) != nil {
+			continue
+		}
+		threshold := limit.Bound
+		for run := range in.before.Set.Replications {
+			if figure := limit.Shortfall(rerun.Run{Set: in.before.Set, Index: run}); !math.IsNaN(figure) {
+				threshold = max(threshold, minGrowth*figure)
+			}
+		}
+		if limit.Shortfall(in.after.Run) > threshold {
+			s.found.Misses = append(s.found.Misses, result.LaterMiss{
+				Expression: o.Expression,
+				Seconds:    in.after.spec.Duration.Seconds(),
+				Value:      result.Figure(limit.In(in.after.Run)),
+			})
+		}
+	}
+}

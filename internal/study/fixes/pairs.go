@@ -1,0 +1,92 @@
+package fixes
+
+import (
+	"context"
+	"math"
+	"slices"
+
+	"github.com/kafkasim/kafkasim/internal/study/rerun"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/wait"
+	"github.com/kafkasim/kafkasim/reports/explain"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
+)
+
+// maxPairs is the number of combinations of two settings that a round tries.
+const maxPairs = 4
+
+// findPair returns two changes that meet the goal only together, or nil. A series cannot find them, because each of its
+// steps has to help on its own.
+func (r *round) findPair(ctx context.Context) *step {
+	if len(r.candidates) == 0 || !r.hasBudget(important) {
+		return nil
+	}
+	tried := slices.DeleteFunc(slices.Clone(r.candidates), func(c *candidate) bool {
+		t := c.trials[c.top]
+		return c.class == result.WeakeningFix || c.halves != nil || t == nil || t.run.Set == nil || t.gain <= -minGain
+	})
+	var pairs []*candidate
+	for _, c := range tried {
+		for _, partner := range r.findPartners(c) {
+			pairs = appendPair(pairs, c, partner)
+		}
+	}
+	for i, c := range tried { // The most promising candidates come first.
+		for _, earlier := range tried[:i] {
+			pairs = appendPair(pairs, earlier, c)
+		}
+	}
+	r.candidates = append(r.candidates, pairs...)
+	st := r.findFinalStep(ctx, important, math.Inf(1), func(c *candidate) bool { return c.halves != nil })
+	if st == nil || !st.isComplete() {
+		return nil
+	}
+	return st
+}
+
+// findPartners returns the best candidates for the problem that a change has left in its trial, unless the round
+// already has them. If the change has traded the problem for a loss, that loss is the problem.
+func (r *round) findPartners(c *candidate) []*candidate {
+	const maxPartners = 2
+	t := c.trials[c.top]
+	g := r.goal
+	if loss := explain.MetricWithLargestMean(t.run.Set, result.LostRecordMetricNames); loss != "" &&
+		t.figure <= g.Bound {
+		m := rerun.MeasureOf(loss, wait.Mean)
+		g = &goal{Limit: rerun.Limit{Measure: m}, reported: m}
+	}
+	partners := slices.DeleteFunc(findCandidates(findSites(c.variants[c.top].spec, t.run, g, nil), g),
+		func(x *candidate) bool {
+			return x.class == result.WeakeningFix ||
+				slices.ContainsFunc(r.candidates, func(known *candidate) bool { return known.row == x.row })
+		})
+	return partners[:min(len(partners), maxPartners)]
+}
+
+// hasConflict reports whether two changes set the same key.
+func hasConflict(a, b overrides) bool {
+	return slices.ContainsFunc(b, func(o scenario.Override) bool { return setsPath(a, o.Path) })
+}
+
+// appendPair appends the combination of two candidates, unless there are enough or they conflict.
+func appendPair(pairs []*candidate, a, b *candidate) []*candidate {
+	if len(pairs) == maxPairs || hasConflict(a.overridesAt(a.top), b.overridesAt(b.top)) {
+		return pairs
+	}
+	class := a.class
+	if rankOf(b.class) > rankOf(class) {
+		class = b.class
+	}
+	both := &setting{
+		benefit:      "neither change is enough alone",
+		tradeOff:     joinSentences(a.describeTradeOff(), format.Capitalize(b.describeTradeOff())),
+		namedKeys:    slices.Concat(a.namedKeys, b.namedKeys),
+		movesBrokers: a.movesBrokers || b.movesBrokers,
+	}
+	return append(pairs, &candidate{
+		setting: both, row: len(settings) + len(pairs), changes: slices.Concat(a.changes, b.changes),
+		halves: []*candidate{a, b}, class: class, top: max(a.top, b.top),
+		variants: map[int]*variant{}, trials: map[int]*trial{},
+	})
+}

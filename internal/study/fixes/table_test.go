@@ -1,0 +1,77 @@
+package fixes
+
+import (
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/wait"
+	"github.com/kafkasim/kafkasim/models/result/way"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+)
+
+func TestEveryEventHasASetting(t *testing.T) {
+	t.Parallel()
+	source, err := os.ReadFile("../../../models/result/wait/event.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	declared := regexp.MustCompile(`Event = "([^"]+)"`).FindAllStringSubmatch(string(source), -1)
+	if len(declared) < len(wait.Reasons) {
+		t.Fatalf("found only %d events", len(declared))
+	}
+	for _, match := range declared {
+		e := wait.Event(match[1])
+		if !slices.ContainsFunc(settings, func(s setting) bool {
+			return slices.ContainsFunc(sides, func(side wait.Side) bool { return s.governs(e.On(side)) })
+		}) {
+			t.Errorf("no setting governs %s", e)
+		}
+	}
+}
+
+func TestEveryWayHasASettingOrAdvice(t *testing.T) {
+	t.Parallel()
+	for _, w := range way.All {
+		if !slices.ContainsFunc(settings, func(s setting) bool { return slices.Contains(s.ways, w) }) &&
+			!slices.ContainsFunc(applicationAdvice, func(a advice) bool { return slices.Contains(a.ways, w) }) {
+			t.Errorf("%s has neither a setting nor advice that states why none helps", w)
+		}
+	}
+}
+
+func TestEveryRowIsComplete(t *testing.T) {
+	t.Parallel()
+	var rules []kafkaconfig.SettingRule
+	for _, scope := range []kafkaconfig.SettingScope{
+		kafkaconfig.BrokerScope, kafkaconfig.TopicScope, kafkaconfig.ProducerScope, kafkaconfig.ConsumerScope,
+	} {
+		rules = append(rules, scope.NamesAndRules().Rules()...)
+	}
+	rules = append(rules, kafkaconfig.Librdkafka.Rules(kafkaconfig.ConsumerScope)...)
+	for i, s := range settings {
+		name := s.key + s.action
+		lacksChange := func(s setting) bool {
+			return s.ladder == nil || (s.key == "" && (s.with == nil || (s.action == "" && s.actionFor == nil)))
+		}
+		if len(s.events)+len(s.followers)+len(s.reasons)+len(s.ways)+len(s.metrics) == 0 ||
+			s.tradeOff+s.weakens == "" ||
+			(s.choices == nil && lacksChange(s)) || slices.ContainsFunc(s.choices, lacksChange) {
+			t.Errorf("row %d (%s) lacks its problems, values, overrides or trade-off", i, name)
+			continue
+		}
+		for _, prefix := range s.metrics {
+			if len(result.MetricNamesWithPrefix(prefix)) == 0 {
+				t.Errorf("row %d (%s): no metric starts with %s", i, name, prefix)
+			}
+		}
+		if kafkaName, found := strings.CutPrefix(s.key, "config."); found && s.current == nil && s.unit != count {
+			if rule, _ := kafkaconfig.FindRule(rules, kafkaName); rule.Get == nil {
+				t.Errorf("row %d (%s): the current value cannot be read", i, name)
+			}
+		}
+	}
+}

@@ -1,0 +1,200 @@
+package fixes
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/kafkasim/kafkasim/internal/study/continuation"
+	"github.com/kafkasim/kafkasim/internal/study/rerun"
+	"github.com/kafkasim/kafkasim/models/evidence"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/progress"
+	"github.com/kafkasim/kafkasim/sim/work"
+)
+
+// The work that a search may spend on running fixes in full, in addition to its budget.
+const (
+	allowanceForObjectives = 8 * work.PerCPUSecond
+	allowanceForOtherGoals = 2 * work.PerCPUSecond
+)
+
+// runInFull replaces the runs of a variant with those of the user's command and the variant's flags. It returns false
+// if they are too expensive.
+func (r *round) runInFull(ctx context.Context, v *variant) bool {
+	allowance := allowanceForOtherGoals
+	if slices.ContainsFunc(r.set.Objectives, func(o result.ObjectiveResult) bool { return o.IsBeyondLimit() }) {
+		allowance = allowanceForObjectives
+	}
+	set := r.rerunner.RunInFull(ctx, v.spec, allowance)
+	if set == nil || continuation.Add(progress.Silence(ctx), v.spec, set, r.rerunner.Cache) != nil {
+		return false
+	}
+	r.rerunner.ChargeContinuation(set.Continuation)
+	objectives.Evaluate(set, v.spec)
+	v.full = set
+	v.isQuick = false
+	v.runCount = set.Replications
+	v.numbers = nil
+	v.runs = nil
+	for i := range set.Replications {
+		number := (r.number + i) % set.Replications
+		v.add(number, rerun.Run{Set: set, Index: number})
+	}
+	return true
+}
+
+// isMetBy uses the verdict on the goal's objective if that is definite, and otherwise the figure of the test runs.
+func (g *goal) isMetBy(v *variant) bool {
+	if v.full != nil && g.objective > 0 {
+		if o := &v.full.Objectives[g.objective-1]; o.Verdict == result.Pass || o.IsBeyondLimit() {
+			return o.Verdict == result.Pass
+		}
+	}
+	return v.shortfall(&g.Limit) <= g.Bound
+}
+
+// onlyPostpones reports whether a variant is within the limit of the goal's objective only because its runs end.
+func (r *round) onlyPostpones(ctx context.Context, v *variant) (bool, error) {
+	if r.goal.objective == 0 {
+		return false, nil
+	}
+	o := &r.spec.Objectives[r.goal.objective-1]
+	if !objectives.DependsOnEnd(o.Metric) || (r.goal.hasObjectiveLimit && v.shortfall(&r.goal.Limit) > r.goal.Bound) {
+		return false, nil
+	}
+	number := v.worstRun(&r.goal.Limit)
+	run, _ := v.run(number)
+	if run.Set.Continuation == nil {
+		if err := continuation.AddForRun(progress.Silence(ctx), v.spec, run, number, r.rerunner.Cache); err != nil {
+			return false, err
+		}
+		r.rerunner.ChargeContinuation(run.Set.Continuation)
+	}
+	c := run.Set.Continuation
+	return c.EndlessProblemOf(o.Expression, o.Metric) != nil || c.MissOf(o.Expression) != nil, nil
+}
+
+// metObjectives returns the objectives that the original scenario misses, and that pass in all runs of a variant.
+func (s *search) metObjectives(v *variant) (expressions []string) {
+	for i := range s.set.Objectives {
+		if o := &s.set.Objectives[i]; o.IsBeyondLimit() && v.full != nil &&
+			v.full.Objectives[i].Verdict == result.Pass {
+			expressions = append(expressions, o.Expression)
+		}
+	}
+	return expressions
+}
+
+// describeObjectives returns sentences about the objectives that the original scenario or a fix misses. Unless the fix
+// was run in full, they state only what the test runs measured.
+func (s *search) describeObjectives(series []*step) (text string) {
+	var failing, broken, undecided, within, beyond, untested, needRuns, inBatchModel []string
+	v := series[len(series)-1].variant
+	for i := range s.set.Objectives {
+		o := &s.set.Objectives[i]
+		verdict := result.NoData
+		if v.full != nil {
+			verdict = v.full.Objectives[i].Verdict
+		}
+		limit, hasLimit := rerun.LimitOf(&s.spec.Objectives[i])
+		isMeasured := hasLimit && canEvaluate(series, &limit)
+		switch {
+		case verdict == result.Pass:
+		case verdict == result.Fail && v.full.Objectives[i].IsMetByFlowModel:
+			inBatchModel = append(inBatchModel, o.Expression)
+		case verdict == result.Fail && o.IsBeyondLimit():
+			failing = append(failing, o.Expression)
+		case verdict == result.Fail:
+			broken = append(broken, o.Expression)
+		case isMeasured && v.shortfall(&limit) > limit.Bound:
+			beyond = append(beyond, o.Expression)
+		case verdict == result.Inconclusive && o.IsBeyondLimit() && v.full.Objectives[i].Needs > 0:
+			needRuns = append(needRuns, o.Expression)
+		case verdict == result.Inconclusive && (o.IsBeyondLimit() || o.Verdict == result.Pass):
+			undecided = append(undecided, o.Expression)
+		case o.IsBeyondLimit() && isMeasured:
+			within = append(within, o.Expression)
+		case o.IsBeyondLimit():
+			untested = append(untested, o.Expression)
+		}
+	}
+	met := s.metObjectives(v)
+	if len(met) > 1 && objectives.ExitCode(v.full.Objectives) == 0 {
+		return ". The fix meets all objectives"
+	}
+	add := func(sentence string, expressions []string) {
+		if len(expressions) > 0 {
+			text += ". " + fmt.Sprintf(sentence, format.Names("objective", expressions))
+		}
+	}
+	add("The fix meets the %s", met)
+	add("The test runs are within the limit of the %s; rerun with the fix for a verdict", within)
+	add("The test runs are within the limit of the %s; a verdict needs more runs", needRuns)
+	add("The fix leaves the %s inconclusive", undecided)
+	add("The test runs miss the limit of the %s", beyond)
+	add("The batch model is more exact, and fails the %s", inBatchModel)
+	text += describeFailing(failing, "still") + describeFailing(broken, "then")
+	add("The test runs do not evaluate the %s", untested)
+	return text
+}
+
+// describeCaveats returns a sentence for each objective that a fix meets in the model, but may miss on real Kafka.
+func (s *search) describeCaveats(series []*step) (text string) {
+	for i := range s.set.Objectives {
+		o := &s.set.Objectives[i]
+		if !o.IsBeyondLimit() {
+			continue
+		}
+		switch caveat := s.caveatAfter(series, i); {
+		case caveat == "":
+		case len(s.set.Objectives) == 1:
+			text += ". " + format.Capitalize(caveat)
+		default:
+			text += ". For " + o.Expression + ", " + caveat
+		}
+	}
+	return text
+}
+
+// caveatAfter returns the caveat of an objective after a fix, or "". Without a verdict, it uses the test runs.
+func (s *search) caveatAfter(series []*step, objective int) string {
+	v := series[len(series)-1].variant
+	if v.full != nil {
+		if o := &v.full.Objectives[objective]; o.Verdict == result.Pass || o.Verdict == result.Fail {
+			return o.Caveat
+		}
+	}
+	limit, hasLimit := rerun.LimitOf(&s.spec.Objectives[objective])
+	harms, _ := objectives.HarmMetrics(&s.spec.Objectives[objective])
+	if !hasLimit || len(harms) == 0 || !canEvaluate(series, &limit) {
+		return ""
+	}
+	figure := v.shortfall(&limit)
+	highest := evidence.HighestOnRealKafka(s.set.Plane, limit.Metric, figure)
+	if figure > limit.Bound || highest <= limit.Bound {
+		return ""
+	}
+	return objectives.DescribeRealFigure(highest, limit.Definition().Unit)
+}
+
+// canEvaluate reports whether the runs of a fix have the figure that a limit bounds. Quick runs have only a part of
+// the latency, which is enough if a step has reproduced the problem with them.
+func canEvaluate(series []*step, l *rerun.Limit) bool {
+	v := series[len(series)-1].variant
+	isGoal := slices.ContainsFunc(series, func(st *step) bool { return st.round.goal.Measure == l.Measure })
+	return !math.IsNaN(v.shortfall(l)) && (isGoal || !v.lacksLatency(l.Measure))
+}
+
+func describeFailing(expressions []string, adverb string) string {
+	switch len(expressions) {
+	case 0:
+		return ""
+	case 1:
+		return ". The " + format.Names("objective", expressions) + " " + adverb + " fails"
+	}
+	return ". The " + format.Names("objective", expressions) + " " + adverb + " fail"
+}

@@ -1,0 +1,134 @@
+package replay
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/playback"
+	"github.com/kafkasim/kafkasim/reports/explain"
+	"github.com/kafkasim/kafkasim/reports/scenes"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
+	"github.com/kafkasim/kafkasim/sim/progress"
+)
+
+// maxIncidentScenes is the number of incidents that a replay can open. Each takes one run of the
+// batch model.
+const maxIncidentScenes = 4
+
+// RecordPlayback repeats a run that shows the main problem, and stores it in r.Results.Replay for the
+// HTML report. It does nothing if the result was measured, is partial, or has runs that this version
+// does not reproduce.
+func (r *Replayer) RecordPlayback(ctx context.Context) error {
+	set := r.Results
+	ctx = progress.BeginPhase(ctx, "recording the replay")
+	if err := r.recordWorstCase(progress.Silence(ctx)); err != nil {
+		return err
+	}
+	switch {
+	case set.Origin != result.Simulated || set.Partial:
+		return nil
+	case set.Plane == modelname.Yearly:
+		return r.recordYearlyPlayback(ctx)
+	}
+	n := runToPlay(r.Spec, set)
+	shareOfScene := 1.0
+	if set.Plane == modelname.Flow {
+		shareOfScene /= 1 + maxIncidentScenes
+	}
+	run, err := models.RecordScene(progress.Part(ctx, shareOfScene), r.Spec,
+		models.Options{Plane: r.ModelName, Cache: r.IncidentCache}, n)
+	if err != nil || (n < len(set.Fingerprints) && run.Replication.Fingerprint != set.Fingerprints[n]) {
+		return err
+	}
+	title := fmt.Sprintf("Run %d of %d", n+1, set.Replications)
+	note := noteOn(set.Plane)
+	if len(run.Incidents) > maxIncidentScenes {
+		note += fmt.Sprintf(" The %d worst of %d incidents can be opened.", maxIncidentScenes, len(run.Incidents))
+	}
+	out := &playback.Replay{Run: n + 1, Main: scenes.Build(run, &set.About, title, note)}
+	for _, record := range run.Incidents[:min(len(run.Incidents), maxIncidentScenes)] {
+		incident, err := record(progress.Part(ctx, shareOfScene))
+		if err != nil {
+			return err
+		}
+		title := "Incident at " + set.About.Clock().Format(incident.Scene.StartedAt.Duration())
+		out.Incidents = append(out.Incidents, scenes.Build(incident, &set.About, title, ""))
+	}
+	slices.SortStableFunc(out.Incidents, func(a, b playback.Scene) int { return cmp.Compare(a.StartedAt, b.StartedAt) })
+	set.Replay = out
+	return nil
+}
+
+// recordWorstCase stores the replay of the sequence of faults that the report leads with, if there is one.
+func (r *Replayer) recordWorstCase(ctx context.Context) error {
+	loss := r.Results.MainWorstLoss()
+	if loss == nil {
+		return nil
+	}
+	worst, found := r.WorstRuns[loss.Scenario]
+	if !found {
+		return nil
+	}
+	run, err := models.RecordScene(ctx, worst.Spec, models.Options{Plane: loss.Model, Cache: r.IncidentCache}, 0)
+	if err == nil {
+		loss.Replay = &playback.Replay{
+			Main: scenes.Build(run, &worst.Set.About, "The worst sequence", noteOn(loss.Model)),
+		}
+	}
+	return err
+}
+
+// noteOn returns the limits of a model's replay.
+func noteOn(model string) string {
+	if model != modelname.Flow {
+		return ""
+	}
+	return "The flow model works with rates, so buffers and the times of losses are estimates, " +
+		"and lag omits records in transit."
+}
+
+// runToPlay returns the index of the run that shows the most important problem, or 0 if there is none.
+// It prefers the first run if that has at least half of the problem, so that replicas stay in place when the
+// playground adds a fault.
+func runToPlay(spec *scenario.Spec, set *result.Set) int {
+	subjects := explain.Subjects(spec, set)
+	if len(subjects) == 0 {
+		return 0
+	}
+	run, values := subjects[0].Run-1, explain.ValuesByRun(set, subjects[0].Metric)
+	if run >= len(values) || (values[0] > 0 && 2*values[0] >= values[run]) {
+		return 0
+	}
+	return run
+}
+
+// recordYearlyPlayback records a typical incident of the kind that contributes most to loss or stalls.
+func (r *Replayer) recordYearlyPlayback(ctx context.Context) error {
+	for _, group := range withFailedObjectivesFirst(r.Results, [][]string{
+		explain.LossMetrics, {metricname.ProduceStall},
+	}) {
+		metric := explain.MetricWithLargestMean(r.Results, group)
+		if metric == "" || r.yearlyIncidents == nil {
+			continue
+		}
+		incident, kind, err := r.yearlyIncidents.RecordTypicalScene(ctx, metric)
+		if err != nil {
+			return err
+		}
+		if incident != nil {
+			incident.IsSample = true
+			note := fmt.Sprintf("The main cause of %s is “%s”.", metric, kind.Description)
+			r.Results.Replay = &playback.Replay{
+				Main: scenes.Build(incident, &r.Results.About, "A typical incident", note),
+			}
+			break
+		}
+	}
+	return nil
+}

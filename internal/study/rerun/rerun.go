@@ -1,0 +1,189 @@
+// Package rerun simulates the extra runs that find the faults that matter (internal/study/leaveout) and a fix
+// (internal/study/fixes), and reads their figures.
+//
+// The extra runs share a budget of simulated work. It depends only on the scenario, so the answers are
+// the same on every machine.
+package rerun
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/trials"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
+	"github.com/kafkasim/kafkasim/sim/progress"
+	"github.com/kafkasim/kafkasim/sim/work"
+)
+
+// BatchSize is the number of runs that a search starts before it looks at their results. It does not depend on
+// the number of cores, because the results must not.
+const BatchSize = 2
+
+// ErrNotRepeatable reports that a run from the part of an earlier release is different when it is repeated. Extra runs
+// cannot be compared with it.
+var ErrNotRepeatable = errors.New("the run cannot be repeated")
+
+// A Job describes one extra run.
+type Job struct {
+	Run int // from 0
+	// Changed is the scenario to simulate. If it is nil, the original run is repeated without the faults with
+	// the indexes LeftOut.
+	Changed *scenario.Spec
+	LeftOut []int
+	// IsQuick lets the flow model omit the waits, and the latency and lag that it samples without faults.
+	// Sampling them takes most of the time of a changed scenario.
+	IsQuick bool
+}
+
+// key identifies the result of a job.
+func (j *Job) key() string {
+	if j.Changed != nil {
+		return fmt.Sprint(j.Run, j.IsQuick, j.Changed.SHA256)
+	}
+	return fmt.Sprint(j.Run, j.LeftOut)
+}
+
+// A Rerunner simulates extra runs for one result, and keeps track of their work. It is not safe for concurrent use.
+type Rerunner struct {
+	// Simulate returns a result of one run. It is called concurrently.
+	Simulate func(context.Context, Job) (*result.Set, error)
+	Trials   trials.Runner
+	Cache    *models.Cache // the one that Simulate uses
+	// AddWindows, if set, gives a result of RunInFull the windows of the batch model that the command would add.
+	AddWindows func(context.Context, *scenario.Spec, *result.Set) error
+
+	spec *scenario.Spec
+	set  *result.Set
+
+	budget
+	quickRuns      map[int]*result.Set // of the unchanged scenario, by run
+	keepsResults   bool
+	workOfFullRuns work.Units // see RunInFull
+}
+
+// New returns a Rerunner for a result of the batch or flow model. cache holds the samples of that result.
+func New(spec *scenario.Spec, set *result.Set, cache *models.Cache) *Rerunner {
+	if cache == nil {
+		cache = new(models.Cache)
+	}
+	options := models.Options{Plane: set.Plane, Workers: 1, Cache: cache}
+	simulate := func(ctx context.Context, job Job) (*result.Set, error) {
+		switch {
+		case job.Changed == nil && len(job.LeftOut) == len(spec.Faults):
+			return models.RerunWithoutFaults(ctx, spec, options, set, job.Run)
+		case job.Changed == nil:
+			return models.RerunWithout(ctx, spec, options, set, job.Run, job.LeftOut)
+		case job.IsQuick:
+			return models.RerunCountsOnly(ctx, job.Changed, options, job.Run)
+		}
+		return models.Rerun(ctx, job.Changed, options, job.Run)
+	}
+	return &Rerunner{
+		Simulate: simulate, Cache: cache, spec: spec, set: set, budget: budget{limit: maxWork},
+	}
+}
+
+// KeepResults makes the Rerunner keep the results of Run, so that repeating a job is free. Each run measures all
+// objectives, so the searches for several of them can share it.
+func (r *Rerunner) KeepResults() { r.keepsResults = true }
+
+// Kept returns the kept result of a job, or nil.
+func (r *Rerunner) Kept(job *Job) *result.Set { return r.Trials.Kept(job.key()) }
+
+// Start sets the budget, unless an earlier call has. It repeats the given run to measure its work, because a
+// result that was merged from parts has no record of its own.
+func (r *Rerunner) Start(ctx context.Context, run int) error {
+	if r.regular > 0 {
+		return nil
+	}
+	full := r.set.Work
+	var quick *result.Set
+	if isFlow := r.set.Plane == modelname.Flow; isFlow || full == nil || r.set.Replications > 1 {
+		jobs := []Job{{Run: run, Changed: r.spec}}
+		if isFlow {
+			jobs = append(jobs, Job{Run: run, Changed: r.spec, IsQuick: true})
+		}
+		outcomes := r.simulateAll(ctx, jobs, false)
+		for _, o := range outcomes {
+			if o.Err != nil {
+				return o.Err
+			}
+		}
+		if full == nil && !isRepetition(outcomes[0].Set, r.set, run) {
+			return ErrNotRepeatable
+		}
+		full = outcomes[0].Set.Work
+		if isFlow {
+			quick = outcomes[1].Set
+			r.quickRuns = map[int]*result.Set{run: quick}
+		}
+	}
+	r.allocate(r.spec, r.set, full, quick)
+	return nil
+}
+
+// isRepetition reports whether repeated has the fingerprint and the samples of a run of original, as far as they are
+// stored.
+func isRepetition(repeated, original *result.Set, run int) bool {
+	if run < len(original.Fingerprints) && !slices.Equal(repeated.Fingerprints, original.Fingerprints[run:run+1]) {
+		return false
+	}
+	samples := original.ChoicesByRun[run].Samples
+	return len(samples) == 0 || slices.Equal(samples, repeated.ChoicesByRun[run].Samples)
+}
+
+// Run simulates jobs in parallel and charges them to the budget, even if that exceeds it. It omits the last jobs
+// if they would exceed maxWork, so it can return fewer results. The result of a job that fails is nil.
+func (r *Rerunner) Run(ctx context.Context, jobs []Job) []*result.Set {
+	if len(jobs) > 0 && jobs[0].Changed != nil {
+		jobs = jobs[:min(len(jobs), r.RunsWithinLimit())]
+	} else {
+		jobs = jobs[:min(len(jobs), r.countWithinLimit(r.runCost))]
+	}
+	sets := make([]*result.Set, len(jobs))
+	for i, o := range r.simulateAll(ctx, jobs, r.keepsResults) {
+		sets[i] = o.Set
+		if !o.IsRepeated {
+			r.chargeRun(&jobs[i], o.Set)
+		}
+	}
+	return sets
+}
+
+func (r *Rerunner) simulateAll(ctx context.Context, jobs []Job, keepsResults bool) []trials.Outcome {
+	batch := make([]trials.Trial, len(jobs))
+	for i := range jobs {
+		if keepsResults {
+			batch[i].Key = jobs[i].key()
+		}
+		if r.Trials.Kept(batch[i].Key) != nil { // Its Simulate is not called.
+			progress.Finish(progress.Part(ctx, r.shareOfRun()))
+		}
+		batch[i].Simulate = func() (*result.Set, error) {
+			ofJob := progress.Part(ctx, r.shareOfRun())
+			defer progress.Finish(ofJob)
+			if err := ctx.Err(); err != nil {
+				return nil, err
+			}
+			return r.Simulate(ofJob, jobs[i])
+		}
+	}
+	return r.Trials.Run(batch...)
+}
+
+// QuickRun returns a quick run of a scenario, or nil if it fails. Start has already simulated one of the
+// original scenario.
+func (r *Rerunner) QuickRun(ctx context.Context, spec *scenario.Spec, run int) *result.Set {
+	if set := r.quickRuns[run]; set != nil && spec == r.spec {
+		return set
+	}
+	if sets := r.Run(ctx, []Job{{Run: run, Changed: spec, IsQuick: true}}); len(sets) > 0 {
+		return sets[0]
+	}
+	return nil
+}
