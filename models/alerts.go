@@ -17,10 +17,10 @@ type AlertEvaluator func(context.Context, *scrape.Run) ([]result.Alert, error)
 type AlertLoader func(spec *scenario.Spec, plane string) (AlertEvaluator, error)
 
 // WithAlerts returns a Simulator that also evaluates a scenario's alert rules in each run. It calls
-// load only for scenarios that have rules.
+// load only for scenarios that have rules. If load is nil, the rules are ignored.
 func (simulate Simulator) WithAlerts(load AlertLoader) Simulator {
 	return func(ctx context.Context, spec *scenario.Spec, options Options) (*result.Set, error) {
-		if len(spec.Alerts) > 0 {
+		if len(spec.Alerts) > 0 && load != nil {
 			var err error
 			if options.EvaluateAlerts, err = load(spec, options.Plane); err != nil {
 				return nil, err

@@ -95,6 +95,14 @@ type IncidentCause struct {
 // A YearlyStudy gives access to the incidents behind a result of the yearly model.
 type YearlyStudy struct{ study *years.Study }
 
+// StudyOf returns the incidents of a result of the yearly model, or nil if it was not simulated by this process.
+func StudyOf(year *result.Set) *YearlyStudy {
+	if sample, ok := year.Years.Sample.(*incidentSample); ok {
+		return &YearlyStudy{sample.Study}
+	}
+	return nil
+}
+
 // A RecordedIncident is one incident of the yearly model, simulated again with an event log.
 type RecordedIncident struct {
 	Log     *eventlog.Log

@@ -36,9 +36,6 @@ type Options struct {
 	// Cache lets several simulations share their simulated incidents. If it is nil, each simulation
 	// has its own.
 	Cache *Cache
-	// OnYearlyStudy, if not nil, receives the study behind a result of the yearly model, so that its
-	// incidents can be inspected.
-	OnYearlyStudy func(*YearlyStudy)
 	// DesiredRunCount is called with the result once all runs are done, and returns the total
 	// number of runs wanted. If that is more than are done, the simulation continues. The flow
 	// model instead starts over, with that many simulations per kind of incident. If

@@ -128,9 +128,6 @@ func (s *incidentSample) Refine(ctx context.Context, metrics []string) (*result.
 
 // resultOfStudy draws each run's result from the incidents of a study.
 func resultOfStudy(ctx context.Context, study *years.Study, spec *scenario.Spec, options Options) (*result.Set, error) {
-	if options.OnYearlyStudy != nil {
-		options.OnYearlyStudy(&YearlyStudy{study})
-	}
 	builder := result.NewBuilder(newHeader(spec, modelname.Yearly, options, result.Grid{}))
 	builder.AddScenarioWarnings(spec)
 	builder.AddWarnings(slices.Concat(compaction.OverloadWarnings(spec), tiered.OverloadWarnings(spec)))

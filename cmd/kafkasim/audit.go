@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafkasim/kafkasim"
+	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/audit"
@@ -226,14 +227,14 @@ func (s *session) auditSimulator(steps *progressDisplay, quiet bool) audit.Simul
 		}
 		// An audit simulates many failures, so it leaves the batch model at a fifth of the usual size.
 		const maxBatchWork = 4e6
-		var o kafkasim.Options
+		var o study.Options
 		if !spec.NeedsYearlyModel() && batch.EstimateWork(spec) > maxBatchWork {
-			o.Plane = modelname.Flow
+			o.Model.Plane = modelname.Flow
 		}
-		set, err := s.simulateForVerdicts(ctx, spec, o, silentProgress(), nil)
+		r, err := s.judge(ctx, spec, o, silentProgress())
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", what, err)
 		}
-		return set, nil
+		return r.Set, nil
 	}
 }

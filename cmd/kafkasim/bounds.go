@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kafkasim/kafkasim/internal/study/analyses"
+	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/worstcase"
 	"github.com/kafkasim/kafkasim/reports/bounds"
@@ -103,7 +103,7 @@ func (s *session) findWorstCases(
 	}
 	var outcome *worstcase.Outcome
 	err := s.showLaterPhases(ctx, spec, false, func(ctx context.Context) (err error) {
-		outcome, err = analyses.FindWorstCases(ctx, spec, worstcase.Options{Faults: o.faults})
+		outcome, err = study.FindWorstCases(ctx, spec, worstcase.Options{Faults: o.faults})
 		return wrapIfInterrupted(ctx, err)
 	})
 	return outcome, err

@@ -14,15 +14,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/internal/checker"
-	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -257,28 +254,22 @@ func (s *session) checkerOptions(o *checkOptions) *checker.Options {
 
 // simulateForCheck runs a simulation with a progress display, and gives its errors their exit codes.
 func (s *session) simulateForCheck(ctx context.Context, run checker.Simulation, o *checkOptions) (*result.Set, error) {
-	if err := checkModelSupport([]*scenario.Spec{run.Spec}, run.ModelName); err != nil {
+	if err := checkModelSupport([]*scenario.Spec{run.Spec}, run.Options.Model.Plane); err != nil {
 		return nil, err
 	}
+
 	limited, cancel := context.WithDeadline(ctx, run.Deadline)
 	defer cancel()
-	displayed := *run.Spec
-	displayed.Name = run.DisplayName
-	options := kafkasim.Options{Plane: run.ModelName, Workers: o.parallelism, Analyses: run.Analyses}
-	options.IsPlaneAutomatic = o.modelName == modelname.Auto
-	set, err := s.simulateForVerdicts(limited, run.Spec, options, s.newProgressDisplay(&displayed, o.quiet),
-		func(o *models.Options) {
-			o.DesiredRunCount = run.NextRunCount
-			o.SamplesPerIncident = run.SamplesPerIncident
-			o.KeepsSamples = false
-		})
+	run.Options.Model.Workers = o.parallelism
+	r, err := s.judge(limited, run.Spec, run.Options, s.newProgressDisplay(run.Spec, o.quiet).named(run.DisplayName))
+
 	switch {
 	case ctx.Err() != nil:
 		return nil, &exitError{exitInterrupted, errors.New("interrupted")}
 	case err != nil && !errors.Is(err, context.DeadlineExceeded):
 		return nil, fmt.Errorf("%s: %w", run.DisplayName, err)
 	}
-	return set, nil
+	return r.Set, nil
 }
 
 // checkOutputs holds the output files of `kafkasim check`, which are created before the simulation

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,11 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafkasim/kafkasim"
-	"github.com/kafkasim/kafkasim/internal/study/analyses"
-	"github.com/kafkasim/kafkasim/internal/study/replay"
-	"github.com/kafkasim/kafkasim/internal/study/rerun"
+	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -170,19 +166,12 @@ func (s *session) compareResults(ctx context.Context, names []string, o *compare
 	if err = errors.Join(err, o.measuredDayOptions.report.createFile(s)); err != nil {
 		return err
 	}
+
 	s.warnOfFewRuns(sides, o)
-	if err := s.simulateSides(ctx, sides, o); err != nil {
+	if err := s.studySides(ctx, sides, o); err != nil {
 		return err
 	}
-	for i := range sides {
-		side := &sides[i]
-		if side.spec != nil {
-			side.Files = side.spec.Files
-			if err := s.addComparedAnalyses(ctx, side, sides, o); err != nil {
-				return err
-			}
-		}
-	}
+
 	c, err := compare.Compare(sides[0].Input, sides[1].Input, compare.Options{
 		KafkasimVersion:   kafkasim.Version,
 		SignificanceLevel: o.significanceLevel,
@@ -196,6 +185,7 @@ func (s *session) compareResults(ctx context.Context, names []string, o *compare
 	if err != nil {
 		return err
 	}
+
 	if err := errors.Join(
 		o.measuredDayOptions.report.write(s, o.quiet, func(w io.Writer) error {
 			return render.WriteComparisonHTML(w, c, sides[0].Set, sides[1].Set)
@@ -222,72 +212,13 @@ func (s *session) warnOfFewRuns(sides []comparisonInput, o *compareOptions) {
 	}
 }
 
-// simulateSides simulates the inputs that are scenarios.
-func (s *session) simulateSides(ctx context.Context, sides []comparisonInput, o *compareOptions) error {
-	var sets []*result.Set
-	for i := range sides {
-		if err := s.simulateComparisonInput(ctx, &sides[i], o); err != nil {
-			return err
-		}
-		sets = append(sets, sides[i].Set)
-	}
-	for _, e := range rerun.EqualizeAddedRuns(sets) {
-		side := &sides[e.Index]
-		if !side.mayAddRuns {
-			continue
-		}
-		side.mayAddRuns = false
-		side.spec = side.spec.WithRuns(e.Runs)
-		if err := s.simulateComparisonInput(ctx, side, o); err != nil {
-			return err
-		}
-		side.Set.AddedRounds = e.AddedRounds
-	}
-	return nil
-}
-
-// simulateComparisonInput simulates one of the inputs of a comparison and stores the result in
-// side. It does nothing if the input is a saved result.
-func (s *session) simulateComparisonInput(ctx context.Context, side *comparisonInput, o *compareOptions) error {
-	if side.spec == nil {
-		return nil
-	}
-	displayed := *side.spec
-	displayed.Name = cmp.Or(side.progressLabel, displayed.Name)
-	p := s.newProgressDisplay(&displayed, o.quiet)
-	ctx, stop := p.start(ctx)
-	defer stop()
-	replayer := replay.Replayer{
-		Spec: side.spec, ModelName: o.modelName, IncidentCache: &s.incidentCache, SkipSearch: s.skipSearch,
-	}
-	options := s.modelOptions(&runOptions{modelName: o.modelName, parallelism: o.parallelism}, p)
-	options.OnYearlyStudy = replayer.SetYearlyIncidents
-	if side.mayAddRuns {
-		spec := *side.spec
-		spec.MayAddRuns = true // The count was set by alignSeedAndRunCount, and not by the user.
-		options = rerun.UntilDecided(&spec, options)
-	}
-	set, err := s.simulate.WithAlerts(loadAlerts)(ctx, side.spec, options)
-	p.endRuns()
-	if err != nil {
-		return wrapIfInterrupted(ctx, fmt.Errorf("%s: %w", side.spec.Name, err))
-	}
-	side.Set = set
-	if o.measuredDayOptions.report.path == "" || len(o.measuredDayOptions.measurementFiles) > 0 ||
-		o.shouldCompareTenants {
-		return nil
-	}
-	replayer.Results = set
-	return wrapIfInterrupted(ctx, replayer.FindRootCause(ctx)) // Find the root cause, because the HTML report shows it.
-}
-
 // checkModelSupport returns an error if the given model cannot simulate one of the specs, or if an analysis that
 // a flag requests cannot run.
 func checkModelSupport(specs []*scenario.Spec, model string, requested ...scenario.Analysis) error {
 	for _, spec := range specs {
 		_, err := models.ChooseModel(spec, model)
 		if err == nil && len(requested) > 0 {
-			err = analyses.Check(spec, requested...)
+			err = study.CheckYear(spec, requested...)
 		}
 		if err != nil {
 			return &exitError{exitInvalidInput, err}

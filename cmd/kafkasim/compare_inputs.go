@@ -19,9 +19,8 @@ type comparisonInput struct {
 	mayAddRuns bool // whether the user has left the number of runs open for both inputs
 
 	compare.Input
-	text          scenarioText   // unparsed scenario; unset if the input is a saved result
-	spec          *scenario.Spec // parsed scenario; nil if the input is a saved result
-	progressLabel string         // name shown in progress output; "" for the scenario's name
+	text scenarioText   // unparsed scenario; unset if the input is a saved result
+	spec *scenario.Spec // parsed scenario; nil if the input is a saved result
 }
 
 // readComparisonInputs reads the two inputs of `kafkasim compare`. Inputs that are scenarios get

@@ -84,8 +84,11 @@ func (s *session) compareWithMeasuredDay(ctx context.Context, name string, o *co
 	if err = errors.Join(err, o.measuredDayOptions.report.createFile(s)); err != nil {
 		return err
 	}
-	if err := s.simulateComparisonInput(ctx, &simulated, o); err != nil {
-		return err
+
+	if spec := simulated.spec; spec != nil {
+		if simulated.Set, err = s.simulateFigures(ctx, spec, spec.Name, o); err != nil {
+			return err
+		}
 	}
 	d, err := realday.Compare(simulated.Set, measured, o.measuredDayOptions.startTime)
 	if err != nil {

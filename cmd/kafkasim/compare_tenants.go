@@ -52,14 +52,11 @@ func (s *session) compareTenants(ctx context.Context, names []string, o *compare
 		return err
 	}
 	for i := range runs {
-		side := comparisonInput{
-			spec: runs[i].Spec, progressLabel: fmt.Sprintf("%s (%d of %d)", runs[i].Layout, i+1, len(runs)),
-		}
-		if err := s.simulateComparisonInput(ctx, &side, o); err != nil {
+		label := fmt.Sprintf("%s (%d of %d)", runs[i].Layout, i+1, len(runs))
+		if runs[i].Set, err = s.simulateFigures(ctx, runs[i].Spec, label, o); err != nil {
 			return err
 		}
-		runs[i].Set = side.Set
-		for _, b := range side.spec.Clusters[0].Brokers {
+		for _, b := range runs[i].Spec.Clusters[0].Brokers {
 			runs[i].MonthlyPriceUSD += plan.MonthlyPrice(b.Hardware.PricePerHour)
 		}
 	}

@@ -11,11 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kafkasim/kafkasim"
-	"github.com/kafkasim/kafkasim/internal/study/rerun"
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare/vary"
-	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -184,62 +180,30 @@ func (s *session) simulateScenarioVariants(
 	labels []string,
 	o *compareOptions,
 ) (runs []vary.VariantRun, interrupted, err error) {
-	runs = make([]vary.VariantRun, 0, len(variants))
 	for i := range variants {
-		if len(variants[i].label) <= maxProgressLabelLen {
-			labels[i] = variants[i].label
+		if len(variants[i].label) > maxProgressLabelLen {
+			variants[i].label = labels[i]
 		}
-		spec := variants[i].spec
-		displayed := *variants[i].spec
-		displayed.Name = fmt.Sprintf("%s (%d of %d)", labels[i], i+1, len(variants))
-		set, err := s.simulateForVerdicts(ctx, spec,
-			kafkasim.Options{Plane: o.modelName, Workers: o.parallelism, IsPlaneAutomatic: o.isModelAutomatic},
-			s.newProgressDisplay(&displayed, o.quiet), nil)
-		if err != nil {
-			if ctx.Err() == nil || len(runs) < 2 {
-				return nil, nil, wrapIfInterrupted(ctx, fmt.Errorf("%s: %w", spec.Name, err))
-			}
-			interrupted = &exitError{
-				exitInterrupted,
-				fmt.Errorf("interrupted; showing the first %d of %d variants", len(runs), len(variants)),
-			}
-			break
+		variants[i].label += fmt.Sprintf(" (%d of %d)", i+1, len(variants))
+	}
+
+	judged, err := s.judgeVariants(ctx, variants, nil, o)
+	if err != nil {
+		if ctx.Err() == nil || len(judged) < 2 {
+			return nil, nil, wrapIfInterrupted(ctx, err)
 		}
+		interrupted = &exitError{
+			exitInterrupted,
+			fmt.Errorf("interrupted; showing the first %d of %d variants", len(judged), len(variants)),
+		}
+	}
+
+	for i, r := range judged {
 		runs = append(runs, vary.VariantRun{
-			VariedValues: variants[i].variedValues, Spec: spec, Set: set, MonthlyPriceUSD: monthlyClusterPrice(spec),
+			VariedValues: variants[i].variedValues, Spec: r.Spec, Set: r.Set, MonthlyPriceUSD: monthlyClusterPrice(r.Spec),
 		})
 	}
-	if interrupted == nil {
-		err = s.extendVariants(ctx, runs, o)
-	}
-	return runs, interrupted, err
-}
-
-// extendVariants repeats the variants that have fewer runs than another one needed.
-func (s *session) extendVariants(ctx context.Context, variants []vary.VariantRun, o *compareOptions) error {
-	var sets []*result.Set
-	for _, v := range variants {
-		sets = append(sets, v.Set)
-	}
-	for _, e := range rerun.EqualizeAddedRuns(sets) {
-		v := &variants[e.Index]
-		if !v.Spec.MayAddRuns {
-			continue
-		}
-		spec := v.Spec.WithRuns(e.Runs)
-		options := kafkasim.Options{
-			Plane: v.Set.Plane, Workers: o.parallelism, IsPlaneAutomatic: o.isModelAutomatic, SkipAnalyses: true,
-		}
-		set, err := s.simulateForVerdicts(ctx, spec, options, s.newProgressDisplay(spec, o.quiet), nil)
-		if err != nil {
-			return wrapIfInterrupted(ctx, fmt.Errorf("%s: %w", spec.Name, err))
-		}
-		set.ShareAnalysesOf(v.Set)
-		set.AddedRounds = e.AddedRounds
-		objectives.Evaluate(set, spec)
-		v.Set = set
-	}
-	return nil
+	return runs, interrupted, nil
 }
 
 // addAutoscalerSwitchOverrides handles --vary values that switch a consumer group to another kind

@@ -83,7 +83,7 @@ func (s *session) explainAndTrace(
 	file *outputFile,
 ) error {
 	if o.replayFlags.metricsToExplain != "" {
-		entries, err := replayer.Explain(ctx, o.replayFlags.replayRequest())
+		entries, err := replayer.Timelines(ctx, o.replayFlags.replayRequest())
 		if err != nil {
 			return err
 		}

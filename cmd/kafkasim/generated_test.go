@@ -19,7 +19,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/planning"
-	"github.com/kafkasim/kafkasim/internal/study/analyses"
+	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/internal/testsupport/consistency"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/generate"
@@ -105,7 +105,7 @@ func TestGeneratedScenariosWithYear(t *testing.T) {
 	tester := newScenarioTester(t, "batch")
 	checkOwnRuns := tester.generatorTarget.CheckSupported
 	tester.generatorTarget.CheckSupported = func(spec *scenario.Spec) error {
-		return cmp.Or(checkOwnRuns(spec), analyses.Check(spec, scenario.OneYear))
+		return cmp.Or(checkOwnRuns(spec), study.CheckYear(spec, scenario.OneYear))
 	}
 	for _, seed := range effort.Seeds(t, effort.Counts{Long: 1}) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {

@@ -5,12 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"runtime"
 
 	"github.com/spf13/cobra"
 
-	"github.com/kafkasim/kafkasim/internal/study/analyses"
-	"github.com/kafkasim/kafkasim/internal/study/replay"
+	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result/part"
 	"github.com/kafkasim/kafkasim/reports/objectives"
@@ -58,6 +56,7 @@ func (s *session) runMerge(ctx context.Context, names []string, o *runOptions) e
 		s.logWrapped("warning: ",
 			"Version "+v+" does not identify the source code, so check that one build wrote all parts.")
 	}
+
 	spec, err := specFromPartialResults(&parts[0].SharedRunInfo)
 	if err != nil {
 		return err
@@ -66,36 +65,24 @@ func (s *session) runMerge(ctx context.Context, names []string, o *runOptions) e
 	if err != nil {
 		return err
 	}
+
 	set, err := part.Merge(parts, parallel.For)
 	if err != nil {
 		return err
 	}
 	models.MarkExceededQuotas(set, spec)
 	models.MarkHardwareGuess(set, spec)
-	replayer := replay.Replayer{
-		Spec: spec, Results: set, ModelName: set.Plane, IncidentCache: &s.incidentCache, SkipSearch: s.skipSearch,
-	}
-	options := s.analysisOptions(runtime.GOMAXPROCS(0), !parts[0].SharedRunInfo.IsModelFixed)
-	options.Replayer = &replayer
-	addAnalyses := func(ctx context.Context) error { return analyses.Add(ctx, spec, set, options) }
-	if err := s.showLaterPhases(ctx, spec, o.quiet, addAnalyses); err != nil {
-		return errors.Join(wrapIfInterrupted(ctx, err), s.writeRunOutputs(set, o, out))
-	}
-	// A run from a partial result that an earlier kafkasim version wrote may not replay
-	// identically. In that case the results are still merged, but no root cause is reported.
-	if err := s.showLaterPhases(ctx, spec, o.quiet, replayer.FindRootCause); err != nil &&
-		!errors.Is(err, replay.ErrFingerprintMismatch) {
+
+	r, err := s.runStudy(ctx, spec, study.Options{
+		Runs:             set,
+		Model:            models.Options{Plane: set.Plane},
+		IsModelAutomatic: !parts[0].SharedRunInfo.IsModelFixed,
+		SkipReplay:       !o.needsReplay(),
+	}, s.newProgressDisplay(spec, o.quiet))
+	if err := errors.Join(wrapIfInterrupted(ctx, err), s.writeRunOutputs(r.Set, o, out)); err != nil {
 		return err
 	}
-	if o.needsReplay() {
-		if err := s.showLaterPhases(ctx, spec, o.quiet, replayer.RecordPlayback); err != nil {
-			return err
-		}
-	}
-	if err := s.writeRunOutputs(set, o, out); err != nil {
-		return err
-	}
-	return silentExitError(objectives.ExitCode(set.Objectives))
+	return silentExitError(objectives.ExitCode(r.Set.Objectives))
 }
 
 // readPartialResults reads the files written by `kafkasim run --part` and returns them in run

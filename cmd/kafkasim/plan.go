@@ -134,7 +134,7 @@ func (s *session) planCommand() *cobra.Command {
 	o.report.addFlags(cmd)
 	f.BoolVar(&o.skipSimulation, "no-proof", false, "only calculate the plans, without simulating them")
 	f.DurationVar(&o.maxTime, "max-time", o.maxTime,
-		"simulate plans for at most `TIME`, and list those that remain unverified")
+		"simulate plans for at most `TIME`, and list those that remain unverified; 10m with --traffic")
 	f.BoolVar(&o.quiet, "quiet", false, "hide progress messages")
 	f.StringVar(&o.jsonPath, "json", "", "write the result as JSON to `FILE` (- for stdout)")
 	f.StringVar(&o.markdownPath, "markdown", "", "write the report as Markdown to `FILE` (- for stdout)")
@@ -167,6 +167,9 @@ func (s *session) runPlan(ctx context.Context, isFlagSet func(flag string) bool,
 		}
 		if o.findsCeiling && !isFlagSet("max-time") {
 			o.maxTime = defaultCeilingMaxTime
+		}
+		if o.traffic.factor != "" && !isFlagSet("max-time") {
+			o.maxTime = defaultPeakMaxTime
 		}
 		return s.reportClusterCapacity(ctx, isFlagSet, o)
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"strings"
+	"time"
 
 	"github.com/kafkasim/kafkasim/internal/planning"
 	"github.com/kafkasim/kafkasim/models/plan/peak"
@@ -11,6 +12,9 @@ import (
 	"github.com/kafkasim/kafkasim/reports/capacity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
+
+// defaultPeakMaxTime replaces the default of --max-time with --traffic, whose verdict takes as long as that of run.
+const defaultPeakMaxTime = 10 * time.Minute
 
 // reportPeak implements `kafkasim plan --cluster FILE --traffic FACTOR`.
 func (s *session) reportPeak(
@@ -20,9 +24,7 @@ func (s *session) reportPeak(
 	out map[string]*outputFile,
 	o *planOptions,
 ) error {
-	_, stop := s.showSteps(ctx, "plan", "simulating the peak", o.quiet || o.skipSimulation)
 	status, err := s.planRunner(o).AnswerPeak(ctx, search, page)
-	stop()
 	if err != nil {
 		return err
 	}

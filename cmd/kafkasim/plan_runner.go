@@ -4,10 +4,8 @@ import (
 	"context"
 	"errors"
 
-	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/internal/planning"
-	"github.com/kafkasim/kafkasim/internal/study/replay"
-	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -19,43 +17,13 @@ func (s *session) planRunner(o *planOptions) *planning.Runner {
 		ComparesSafety:  o.comparesSafety,
 		HasStandby:      o.hasStandby,
 		MaxTime:         o.maxTime,
-		Cache:           &s.incidentCache,
-		Simulate: func(ctx context.Context, spec *scenario.Spec, run planning.Simulation) (*result.Set, error) {
-			return s.simulateForPlan(ctx, spec, run, o.quiet)
+		Judge: func(ctx context.Context, spec *scenario.Spec, options study.Options) (*study.Result, error) {
+			return s.judge(ctx, spec, options, s.newProgressDisplay(spec, o.quiet))
 		},
-		FindRootCause: func(ctx context.Context, spec *scenario.Spec, set *result.Set) error {
-			replayer := replay.Replayer{
-				Spec:          spec,
-				Results:       set,
-				ModelName:     set.Plane,
-				IncidentCache: &s.incidentCache,
-				SkipSearch:    s.skipSearch,
-			}
-			return s.showLaterPhases(ctx, spec, o.quiet, replayer.FindRootCause)
+		Explain: func(ctx context.Context, judged *study.Result) (*result.Set, error) {
+			return s.explain(ctx, judged, o.quiet)
 		},
 	}
-}
-
-// simulateForPlan ignores the scenario's precision, because the planner chooses the number of runs.
-func (s *session) simulateForPlan(
-	ctx context.Context,
-	spec *scenario.Spec,
-	run planning.Simulation,
-	quiet bool,
-) (*result.Set, error) {
-	display := silentProgress()
-	if !run.HidesProgress {
-		display = s.newProgressDisplay(spec, quiet)
-	}
-	fixed := *spec
-	fixed.Precision = nil
-	fixed.MayAddRuns = false
-	options := kafkasim.Options{Plane: run.ModelName, SkipCause: !run.FindsRootCause, SkipReplay: true}
-	options.SkipAnalyses = true // The planner decides which of its trials need a year.
-	return s.simulateWithProgress(ctx, &fixed, options, display, func(o *models.Options) {
-		o.SamplesPerIncident = run.SamplesPerIncident
-		o.OmitsMargins = !run.NeedsMargins
-	})
 }
 
 // planExitError returns the error that sets the exit code for a status.

@@ -72,6 +72,12 @@ func (s *session) newProgressDisplay(spec *scenario.Spec, quiet bool) *progressD
 	return p
 }
 
+// named replaces the scenario's name in a display that has not started.
+func (p *progressDisplay) named(name string) *progressDisplay {
+	p.state.name = name
+	return p
+}
+
 // start shows the progress of the work that runs in the returned context, until stop is called.
 func (p *progressDisplay) start(ctx context.Context) (observed context.Context, stop func()) {
 	if p.style == noProgress {

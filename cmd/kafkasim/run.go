@@ -11,9 +11,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kafkasim/kafkasim"
-	"github.com/kafkasim/kafkasim/internal/study/replay"
+	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/budget"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/render"
@@ -211,17 +211,18 @@ func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOpt
 	if o.replayFlags.isRequested() || spec.HasExpensiveFlowRuns() {
 		collectGarbageEagerly()
 	}
-	var replayer replay.Replayer
-	options := s.libraryOptions(spec, &o, &replayer)
-	set, runError := s.simulateWithProgress(ctx, spec, options, s.newProgressDisplay(spec, o.quiet), nil)
+
+	r, runError := s.runStudy(ctx, spec, s.studyOptions(spec, &o), s.newProgressDisplay(spec, o.quiet))
+	set := r.Set
 	interrupted := ctx.Err() != nil && errors.Is(runError, ctx.Err())
 	isReportable := interrupted || (set != nil && set.HasWarning(diag.ExactUnfinished))
 	if runError != nil && !isReportable {
 		return exitRuntimeError, runError
 	}
-	if set == nil || set.Replications == 0 {
+	if set == nil {
 		return exitInterrupted, interruptedBeforeFirstRun(spec)
 	}
+
 	if !interrupted && o.isExact {
 		s.noteUnusedExactFlag(set)
 	}
@@ -237,8 +238,9 @@ func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOpt
 	if runError != nil {
 		return exitRuntimeError, runError
 	}
+
 	if o.replayFlags.isRequested() {
-		explain := func(ctx context.Context) error { return s.explainAndTrace(ctx, &replayer, &o, out.traceFile) }
+		explain := func(ctx context.Context) error { return s.explainAndTrace(ctx, &r.Replayer, &o, out.traceFile) }
 		if err := s.showLaterPhases(ctx, spec, o.quiet, explain); err != nil {
 			return exitRuntimeError, err
 		}
@@ -246,13 +248,10 @@ func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOpt
 	return objectives.ExitCode(set.Objectives), nil
 }
 
-// libraryOptions converts the flags to the options of kafkasim.Run.
-func (s *session) libraryOptions(spec *scenario.Spec, o *runOptions, replayer *replay.Replayer) kafkasim.Options {
-	options := kafkasim.Options{
-		Plane: o.modelName, Workers: o.parallelism, Replayer: replayer, SkipReplay: !o.needsReplay(),
-	}
+func (s *session) studyOptions(spec *scenario.Spec, o *runOptions) study.Options {
+	options := study.Options{Model: models.Options{Plane: o.modelName, Workers: o.parallelism}, SkipReplay: !o.needsReplay()}
 	if o.isExact {
-		options.Exact = true
+		options.Effort = budget.Thorough
 		options.MemoryGuard = s.exactMemoryGuard(spec)
 	}
 	if !spec.NeedsYearlyModel() {
@@ -263,17 +262,6 @@ func (s *session) libraryOptions(spec *scenario.Spec, o *runOptions, replayer *r
 
 func interruptedBeforeFirstRun(spec *scenario.Spec) error {
 	return &exitError{exitInterrupted, fmt.Errorf("%s: interrupted before the first run finished", spec.Name)}
-}
-
-func (s *session) modelOptions(o *runOptions, p *progressDisplay) models.Options {
-	return models.Options{
-		Plane:            o.modelName,
-		Workers:          o.parallelism,
-		Version:          kafkasim.Version,
-		Progress:         p.setRunProgress,
-		SamplingProgress: p.setIncidentProgress,
-		Cache:            &s.incidentCache,
-	}
 }
 
 // writeRunOutputs writes a result in every requested format.

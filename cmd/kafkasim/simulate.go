@@ -4,51 +4,49 @@ import (
 	"context"
 
 	"github.com/kafkasim/kafkasim"
+	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// simulateWithProgress calls kafkasim.Run with the session's simulator, incident cache and alert
-// rules. It shows the progress display p during the simulation and the root cause search
-// that follows. If adjust is not nil, it may change the options that the simulator receives.
-func (s *session) simulateWithProgress(
-	ctx context.Context,
-	spec *scenario.Spec,
-	o kafkasim.Options,
-	p *progressDisplay,
-	adjust func(*models.Options),
-) (*result.Set, error) {
+// runStudy calls study.Run with the session's simulator, cache and alert rules, and shows its progress in p.
+func (s *session) runStudy(
+	ctx context.Context, spec *scenario.Spec, o study.Options, p *progressDisplay,
+) (*study.Result, error) {
 	ctx, stop := p.start(ctx)
 	defer stop()
-	o.Progress = p.setRunProgress
+
+	o.Model = s.modelOptions(o.Model, p)
+	o.Simulate = s.simulate
 	o.Alerts = loadAlerts
-	o.Cache = &s.incidentCache
+	o.OnRunsEnd = p.endRuns
 	o.SkipSearch = s.skipSearch
-	o.AnalysisSimulator = s.simulate
-	o.Simulator = func(ctx context.Context, spec *scenario.Spec, options models.Options) (*result.Set, error) {
-		options.SamplingProgress = p.setIncidentProgress
-		if adjust != nil {
-			adjust(&options)
-		}
-		defer p.endRuns()
-		return s.simulate(ctx, spec, options)
-	}
-	return kafkasim.Run(ctx, spec, o)
+	return study.Run(ctx, spec, o)
 }
 
-// simulateForVerdicts is simulateWithProgress for commands that need only the verdicts and choose
-// the number of runs themselves. It ignores the scenario's precision setting and does not search
-// for the root cause.
-func (s *session) simulateForVerdicts(
-	ctx context.Context,
-	spec *scenario.Spec,
-	o kafkasim.Options,
-	p *progressDisplay,
-	adjust func(*models.Options),
-) (*result.Set, error) {
-	fixed := *spec
-	fixed.Precision = nil
+// judge is runStudy without the explanation.
+func (s *session) judge(
+	ctx context.Context, spec *scenario.Spec, o study.Options, p *progressDisplay,
+) (*study.Result, error) {
 	o.SkipCause = true
-	return s.simulateWithProgress(ctx, &fixed, o, p, adjust)
+	return s.runStudy(ctx, spec, o, p)
+}
+
+// explain calls study.Explain, and shows its progress.
+func (s *session) explain(ctx context.Context, judged *study.Result, quiet bool) (*result.Set, error) {
+	err := s.showLaterPhases(ctx, judged.Spec, quiet, func(ctx context.Context) (err error) {
+		judged, err = study.Explain(ctx, judged)
+		return err
+	})
+	return judged.Set, err
+}
+
+// modelOptions completes o with the session's cache and a progress display.
+func (s *session) modelOptions(o models.Options, p *progressDisplay) models.Options {
+	o.Version = kafkasim.Version
+	o.Cache = &s.incidentCache
+	o.Progress = p.setRunProgress
+	o.SamplingProgress = p.setIncidentProgress
+	return o
 }

@@ -13,7 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kafkasim/kafkasim/internal/study/analyses"
+	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/reports/alerts"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
@@ -180,7 +180,7 @@ func wrapProblemMessages(text string, width int) string {
 // warningsOf returns the warnings about a scenario, the likely mistakes first.
 func warningsOf(spec *scenario.Spec) []scenario.Problem {
 	warnings := slices.Clone(spec.Warnings)
-	if err := analyses.Check(spec); err != nil {
+	if err := study.CheckYear(spec); err != nil {
 		warnings = append(warnings, scenario.Problem{Kind: "year_not_simulated", Message: err.Error(), Doubt: true})
 	}
 	slices.SortStableFunc(warnings, compareLikelyMistakesFirst)

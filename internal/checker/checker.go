@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
@@ -30,21 +31,18 @@ type Options struct {
 	TimePerAnalysis    time.Duration // added to MaxTime for each year or further analysis of each scenario
 
 	Now func() time.Time
-	// Simulate returns the runs that finish before the deadline, which may be none. A missed deadline is not an error.
+	// Simulate returns the runs that finish before the deadline, or nil. A missed deadline is not an error.
 	Simulate func(context.Context, Simulation) (*result.Set, error)
 	// ShowProgress calls work, and may show its progress.
 	ShowProgress func(ctx context.Context, spec *scenario.Spec, work func(context.Context) error) error
 }
 
-// A Simulation is a request to simulate one version of a scenario and to evaluate its objectives.
+// A Simulation is a request to judge one version of a scenario.
 type Simulation struct {
-	Spec               *scenario.Spec
-	DisplayName        string
-	ModelName          string
-	Analyses           []scenario.Analysis // to run even if no objective of Spec needs them
-	Deadline           time.Time
-	NextRunCount       func(*result.Set) int // see models.Options.DesiredRunCount; may be nil
-	SamplesPerIncident int                   // see models.Options
+	Spec        *scenario.Spec
+	Options     study.Options
+	DisplayName string
+	Deadline    time.Time
 }
 
 // A Scenario is a scenario that `kafkasim check` evaluates, together with its version in the

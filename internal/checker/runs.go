@@ -6,12 +6,12 @@ import (
 	"errors"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/study/analyses"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
 // minPairedRuns is the minimum number of runs used to compare two versions of a scenario with the
@@ -64,7 +64,7 @@ func (ck *scenarioChecker) simulateBaseline(
 	run := func(spec scenario.Spec) (*result.Set, error) {
 		request := ck.pairedSimulation(spec, b.Spec, runs)
 		request.DisplayName += " (baseline)"
-		request.Analyses = analyses.Supported(&spec, ck.analyses)
+		request.Options.Analyses = ck.analyses
 		return ck.simulate(ctx, request)
 	}
 	if !renamed || len(aligned.Alerts) == 0 {
@@ -129,7 +129,7 @@ func (ck *scenarioChecker) simulateUntilConclusive(
 		return 2 * n
 	}
 	request := ck.pairedSimulation(*spec, spec, spec.Replications)
-	request.NextRunCount = nextRunCount
+	request.Options.Model.DesiredRunCount = nextRunCount
 	last, err := ck.simulate(ctx, request)
 	if err != nil {
 		return nil, nil, err
@@ -157,10 +157,11 @@ func areVerdictsFinal(objectives []result.ObjectiveResult, n int) bool {
 // pairedSimulation returns the request for a version of a scenario, with the random numbers of the current version.
 func (ck *scenarioChecker) pairedSimulation(version scenario.Spec, current *scenario.Spec, runs int) Simulation {
 	version.Seed = current.Seed
-	version.Replications = runs
-	request := Simulation{Spec: &version, DisplayName: current.Name, ModelName: ck.modelName, Deadline: ck.deadline}
+	request := Simulation{Spec: version.WithRuns(runs), DisplayName: current.Name, Deadline: ck.deadline}
+	request.Options.Model.Plane = ck.modelName
+	request.Options.IsModelAutomatic = ck.opts.ModelName == modelname.Auto
 	if runs > current.Replications { // The flow model has added samples with the runs.
-		request.SamplesPerIncident = runs
+		request.Options.Model.SamplesPerIncident = runs
 	}
 	return request
 }
@@ -171,7 +172,7 @@ func (ck *scenarioChecker) simulate(ctx context.Context, request Simulation) (*r
 	if err != nil {
 		return nil, err
 	}
-	if set == nil || set.Replications == 0 {
+	if set == nil {
 		return nil, errMaxTimeExceeded
 	}
 	return set, nil

@@ -36,8 +36,8 @@ func (r *Runner) FindCeiling(
 			bytes += ceiling.PeakRate(spec, p) * float64(p.RecordSize.Mean) * p.Config.CompressionRatio
 		}
 		spec.Name = format.ByteRate(bytes, 3)
-		set, err := r.Simulate(ctx, spec, Simulation{ModelName: model, SamplesPerIncident: simulatedIncidentsPerPlan})
-		return set, cmp.Or(err, ctx.Err())
+		judged, err := r.judgeSized(ctx, spec, model, simulatedIncidentsPerPlan)
+		return judged.Set, cmp.Or(err, ctx.Err())
 	}
 	found, err := search.Run()
 	var status Status

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -20,21 +21,18 @@ type Runner struct {
 	HasStandby      bool
 	MaxTime         time.Duration // for each call of an exported method
 
-	Cache *models.Cache // the one that Simulate uses
-	// Simulate simulates a scenario and evaluates its objectives. It must be safe for concurrent use.
-	Simulate func(context.Context, *scenario.Spec, Simulation) (*result.Set, error)
-	// FindRootCause adds the root cause and its fixes to a result.
-	FindRootCause func(context.Context, *scenario.Spec, *result.Set) error
+	// Judge and Explain call those of package study.
+	Judge   func(context.Context, *scenario.Spec, study.Options) (*study.Result, error)
+	Explain func(context.Context, *study.Result) (*result.Set, error)
 }
 
-// A Simulation holds the options for one call of Runner.Simulate.
-type Simulation struct {
-	ModelName          string // "" for the automatic choice
-	SamplesPerIncident int    // 0 for the default
-	HidesProgress      bool
-	FindsRootCause     bool
-	// NeedsMargins is false for a new plan and a ceiling, which are sized up to their limits.
-	NeedsMargins bool
+// judgeSized judges the own runs of a new plan or a ceiling. These are sized up to their limits, so the flow model's
+// margins do not apply. samples is the number of simulations of each incident, or 0 for the default.
+func (r *Runner) judgeSized(ctx context.Context, spec *scenario.Spec, model string, samples int) (*study.Result, error) {
+	return r.Judge(ctx, spec.WithRuns(spec.Replications), study.Options{
+		Model:       models.Options{Plane: model, SamplesPerIncident: samples, OmitsMargins: true},
+		OnlyOwnRuns: true,
+	})
 }
 
 // An Outcome is the overall verdict on a plan or a cluster.

@@ -168,14 +168,14 @@ func (r *Runner) compareSafetyOptions(ctx context.Context, p *Provider) error {
 	if err := p.PlanSafetyOptions(r.ComparesSafety); err != nil || r.SkipsSimulation {
 		return err
 	}
-	isComplete := p.SimulateSafetyOptions(func(spec *scenario.Spec) (set *result.Set, err error) {
+
+	isComplete := p.SimulateSafetyOptions(func(spec *scenario.Spec) (*result.Set, error) {
 		if ctx.Err() == nil {
-			set, err = r.simulatePlan(ctx, spec)
+			if judged, err := r.judgePlan(ctx, spec); ctx.Err() == nil {
+				return judged.Set, err
+			}
 		}
-		if ctx.Err() != nil {
-			return nil, errors.New("the simulation was interrupted or exceeded --max-time")
-		}
-		return set, err
+		return nil, errors.New("the simulation was interrupted or exceeded --max-time")
 	}, r.ComparesSafety)
 	if errors.Is(ctx.Err(), context.Canceled) {
 		p.Status = earlyStopStatus(ctx, "not all safety options were simulated")

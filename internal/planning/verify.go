@@ -8,6 +8,7 @@ import (
 	"math"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/plan/proof"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -27,8 +28,12 @@ func (r *Runner) verifyPlans(ctx context.Context, p *Provider) (status Status, e
 	if p.NotSimulatedReason != "" {
 		return Status{Outcome: Inconclusive}, nil
 	}
+
+	judgedBySet := map[*result.Set]*study.Result{}
 	verifications, err := p.SimulatePlans(func(spec *scenario.Spec) (*result.Set, error) {
-		return r.simulatePlan(ctx, spec)
+		judged, err := r.judgePlan(ctx, spec)
+		judgedBySet[judged.Set] = judged
+		return judged.Set, err
 	})
 	if err != nil && ctx.Err() == nil {
 		return Status{}, err
@@ -38,51 +43,29 @@ func (r *Runner) verifyPlans(ctx context.Context, p *Provider) (status Status, e
 			fmt.Sprintf("%d of %d plans were simulated", len(verifications), len(p.Recommendation.Plans)))
 	}
 	r.noteUnverifiedPlans(ctx, p, p.Recommendation.Plans[len(verifications):])
-	if len(verifications) > 0 {
-		if status.Outcome == Inconclusive {
-			status = Status{} // Ignore the timeout, because the best plan was simulated before --max-time expired.
-		}
-		if err := r.rankVerifiedPlans(ctx, p, verifications); err != nil {
-			return Status{}, err
-		}
-		if p.SimulationOutcomes[0].FailureReason != "" {
-			status = cmp.Or(status, Status{Outcome: Failed})
-		} else if len(p.GuessesThatPreventProof()) > 0 {
+	if len(verifications) == 0 {
+		return status, nil
+	}
+	if status.Outcome == Inconclusive {
+		status = Status{} // Ignore the timeout, because the best plan was simulated before --max-time expired.
+	}
+
+	p.ApplySimulationOutcomes(verifications)
+	best := &p.SimulationOutcomes[0]
+	if best.FailureReason == "" {
+		if len(p.GuessesThatPreventProof()) > 0 {
 			status = cmp.Or(status, Status{Outcome: Inconclusive})
 		}
+		return status, nil
 	}
-	return status, nil
-}
 
-// rankVerifiedPlans moves the first passing plan to the front. If the best plan failed for a reason
-// other than overload, it searches for a fix.
-func (r *Runner) rankVerifiedPlans(
-	ctx context.Context,
-	p *Provider,
-	verifications []proof.PlanVerification,
-) error {
-	p.ApplySimulationOutcomes(verifications)
-	if x := &p.SimulationOutcomes[0]; x.FailureReason != "" && !x.Results.HasOverloadedBrokers() {
-		return r.findFixForFailedPlan(ctx, p, x)
+	if !best.Results.HasOverloadedBrokers() && best.Results.Plane != modelname.Yearly {
+		best.Results, err = r.Explain(ctx, judgedBySet[best.Results])
+		if err != nil && ctx.Err() == nil {
+			return Status{}, err
+		}
 	}
-	return nil
-}
-
-// findFixForFailedPlan replays the worst run of a failed plan to find the root cause and a fix, as `kafkasim
-// run` does.
-func (r *Runner) findFixForFailedPlan(
-	ctx context.Context,
-	p *Provider,
-	x *proof.PlanVerification,
-) error {
-	spec, err := p.SpecForPlan(&x.Plan)
-	if err != nil || x.Results.Plane == modelname.Yearly {
-		return err
-	}
-	if err := r.FindRootCause(ctx, spec, x.Results); err != nil && ctx.Err() == nil {
-		return err
-	}
-	return nil
+	return cmp.Or(status, Status{Outcome: Failed}), nil
 }
 
 // noteUnverifiedPlans records which plans were not simulated, with a hint on how to verify them.
@@ -103,13 +86,11 @@ func (r *Runner) noteUnverifiedPlans(ctx context.Context, p *Provider, plans []p
 	p.NotSimulatedReason = message + ": " + strings.Join(names, ", ") + "; " + hint
 }
 
-// simulatePlan simulates a planned scenario. If --max-time expires first, the verdicts are based on
-// the finished runs.
-func (r *Runner) simulatePlan(ctx context.Context, spec *scenario.Spec) (*result.Set, error) {
-	set, err := r.Simulate(ctx, spec, Simulation{SamplesPerIncident: simulatedIncidentsPerPlan})
-	timedOut := errors.Is(ctx.Err(), context.DeadlineExceeded) && set != nil && set.Replications > 0
-	if err != nil && !timedOut {
-		return nil, err
+// judgePlan judges a planned scenario. If --max-time expires first, the verdicts are based on the finished runs.
+func (r *Runner) judgePlan(ctx context.Context, spec *scenario.Spec) (*study.Result, error) {
+	judged, err := r.judgeSized(ctx, spec, modelname.Auto, simulatedIncidentsPerPlan)
+	if errors.Is(ctx.Err(), context.DeadlineExceeded) && judged.Set != nil {
+		return judged, nil
 	}
-	return set, nil
+	return judged, err
 }

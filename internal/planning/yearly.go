@@ -30,15 +30,15 @@ func (r *Runner) verifyYearlyObjectives(ctx context.Context, p *Provider) error 
 		p.DurabilityCoverage = p.SimulationOutcomes[0].Results.Years.DescribeCoverage()
 	} else if !r.SkipsSimulation && p.Status.Outcome == Passed {
 		year := p.OneYearDurabilitySpec(spec)
-		set, err := r.Simulate(ctx, year, Simulation{ModelName: modelname.Yearly})
+		judged, err := r.judgeSized(ctx, year, modelname.Yearly, 0)
 		switch {
 		case ctx.Err() != nil:
 			p.Status = earlyStopStatus(ctx, "the yearly simulation did not finish")
 		case err != nil:
 			return err
 		default:
-			p.DurabilityVerdicts = set.Objectives
-			p.DurabilityCoverage = set.Years.DescribeCoverage()
+			p.DurabilityVerdicts = judged.Set.Objectives
+			p.DurabilityCoverage = judged.Set.Years.DescribeCoverage()
 			if slices.ContainsFunc(p.DurabilityVerdicts, func(o result.ObjectiveResult) bool {
 				return o.Verdict == result.Fail
 			}) {

@@ -2,6 +2,7 @@ package result
 
 import (
 	"math"
+	"slices"
 	"sort"
 	"strings"
 	"time"
@@ -65,6 +66,8 @@ type Set struct {
 	WithoutELR *Set
 	// LossBoundAssumesELR is true if loss.bound.acked is 0 only with those replicas.
 	LossBoundAssumesELR bool
+	// IsScreening is true if the result is too rough for a pass. JSON does not store it.
+	IsScreening bool
 	// AddedRounds counts how often runs were added after a look at the result. JSON does not store it.
 	AddedRounds int
 	// Waits explains each lag, stall or latency that the headline or a failed objective refers to. The
@@ -307,6 +310,11 @@ func (o *ObjectiveResult) IsMissed() bool { return o.Verdict == Fail || o.Withhe
 // IsBeyondLimit reports whether the objective is missed, or would be if further runs confirmed its observed value.
 // Such an objective gets a cause.
 func (o *ObjectiveResult) IsBeyondLimit() bool { return o.IsMissed() || o.IsMissedByEstimate }
+
+// IsAnyBeyondLimit reports whether one of the objectives is beyond its limit.
+func IsAnyBeyondLimit(all []ObjectiveResult) bool {
+	return slices.ContainsFunc(all, func(o ObjectiveResult) bool { return o.IsBeyondLimit() })
+}
 
 // ObjectiveOf returns the objective that a cause explains, or nil.
 func (s *Set) ObjectiveOf(c *Cause) *ObjectiveResult {

@@ -41,7 +41,7 @@ func FindReplay(ctx context.Context, spec *scenario.Spec, o ReplayOptions) (Repl
 	ctx = progress.Silence(ctx)
 	const perStage = work.PerCPUSecond / 4
 	for n := 1; n <= o.Faults; n++ {
-		s.runStages(ctx, n, budget{perStage, perStage, perStage})
+		s.runStages(ctx, n, stageBudget{perStage, perStage, perStage})
 	}
 	worst := rank(s.full.trials, result.AckedLoss, o.Faults)
 	if len(worst) == 0 {

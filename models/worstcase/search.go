@@ -19,6 +19,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/budget"
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -50,16 +51,18 @@ type Outcome struct {
 	Bounds []guarantee.Bound  // the calculation of the bounds of the last case
 }
 
-// A budget is the work for the stages of one number of faults.
-type budget struct{ screening, extension, fullSize work.Units }
+// A stageBudget is the work for the stages of one number of faults.
+type stageBudget struct{ screening, extension, fullSize work.Units }
 
 // budgetFor returns the budget for sequences of n faults. Each configuration gets its own for the small copy, and
 // their sum grows with the square root of their number.
-func (s *search) budgetFor(n int) budget {
-	seconds := [...]budget{1: {1, 3, 2}, 2: {7, 14, 5}, 3: {45, 70, 15}}[n]
-	perSecond := cmp.Or(s.BudgetShare, 1) * float64(work.PerCPUSecond)
-	share := work.Units(perSecond / math.Sqrt(float64(max(1, len(s.copies)))))
-	return budget{seconds.screening * share, seconds.extension * share, seconds.fullSize * work.Units(perSecond)}
+func (s *search) budgetFor(n int) stageBudget {
+	total := [...]work.Units{1: budget.OneFault, 2: budget.TwoFaults, 3: budget.ThreeFaults}[n]
+	parts := [...]stageBudget{1: {1, 3, 2}, 2: {7, 14, 5}, 3: {45, 70, 15}}[n]
+
+	part := cmp.Or(s.BudgetShare, 1) * float64(total/(parts.screening+parts.extension+parts.fullSize))
+	perCopy := work.Units(part / math.Sqrt(float64(max(1, len(s.copies)))))
+	return stageBudget{parts.screening * perCopy, parts.extension * perCopy, parts.fullSize * work.Units(part)}
 }
 
 type search struct {
@@ -132,7 +135,7 @@ func newSearch(spec *scenario.Spec, o Options) (*search, error) {
 }
 
 // runStages runs all stages for the sequences of n faults.
-func (s *search) runStages(ctx context.Context, n int, b budget) {
+func (s *search) runStages(ctx context.Context, n int, b stageBudget) {
 	for _, c := range s.copies {
 		c.search(ctx, n, b)
 	}
@@ -152,7 +155,7 @@ func (s *search) record(ctx context.Context, t *trial) work.Units {
 }
 
 // search looks for the worst sequences of n faults in the small copy.
-func (c *copySearch) search(ctx context.Context, n int, b budget) {
+func (c *copySearch) search(ctx context.Context, n int, b stageBudget) {
 	const extendedShapes = 5
 	short, long := &c.screening, &c.extension
 	short.budget = b.screening
@@ -205,7 +208,7 @@ func (s *search) estimates() (all []trial) {
 
 // measure simulates the worst sequences of up to n faults at full size. If that is cheap, the search continues there,
 // where a fault affects all configurations at once.
-func (s *search) measure(ctx context.Context, n int, b budget) {
+func (s *search) measure(ctx context.Context, n int, b stageBudget) {
 	const measuredShapes = 4
 	s.full.budget = b.fullSize
 	s.full.run(ctx, worstShapes(s.estimates(), n, 1))

@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/budget"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -22,7 +23,6 @@ const (
 
 // Limits of the first round. Each added round doubles them.
 const (
-	refinementWork = 12 * work.PerCPUSecond
 	// incidentsPerStep is how many incidents are simulated before the variances are estimated again.
 	incidentsPerStep = 6
 	// maxTrialsWithoutLoss limits the sample of a class that has lost nothing, whose upper bound shrinks slowly.
@@ -50,7 +50,7 @@ func (s *Study) refineLosses(ctx context.Context) error {
 	for _, q := range s.metrics.lossMeasures() {
 		targets = append(targets, precisionTarget{q, marginAt})
 	}
-	limit := refinementWork
+	limit := budget.Year
 	if !s.isFarAboveObjectives() { // Otherwise only a cheap year is worth refining.
 		limit += s.spentWork()
 	}
@@ -94,7 +94,7 @@ func (s *Study) Refined(ctx context.Context, metrics []string) (*Study, error) {
 	if len(targets) == 0 || next.AddedRounds > maxAddedRounds {
 		return nil, nil //nolint:nilnil // nil means that the study cannot be refined
 	}
-	return &next, next.sampleUntilPrecise(ctx, targets, s.spentWork()+refinementWork<<next.AddedRounds)
+	return &next, next.sampleUntilPrecise(ctx, targets, s.spentWork()+budget.Year<<next.AddedRounds)
 }
 
 // sampleUntilPrecise adds incidents until the targets are met, or the work of all incidents reaches limit.

@@ -14,6 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 	"github.com/kafkasim/kafkasim/internal/scanner/auditconfig"
 	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
+	"github.com/kafkasim/kafkasim/models/budget"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/work"
@@ -274,7 +275,7 @@ func TestFindingsBeyondTheBudgetAreListed(t *testing.T) {
 			t.Error("the second finding was simulated")
 		}
 		ctx, account := work.Open(ctx)
-		work.Charge(ctx, simulationBudget)
+		work.Charge(ctx, budget.Audit)
 		return &result.Set{Work: account}, nil
 	})
 	if r.Count(Critical) != 2 {
@@ -634,7 +635,7 @@ func TestOrdinaryFailuresLeaveTheBudgetOfAPatch(t *testing.T) {
 	repo := testRepository{texts: map[string]string{"k.yaml": clusterManifest(3)}}
 	p, r := repo.audit(t, func(ctx context.Context, _ string, _ *scenario.Spec) (*result.Set, error) {
 		ctx, account := work.Open(ctx)
-		work.Charge(ctx, simulationBudget)
+		work.Charge(ctx, budget.Audit)
 		return &result.Set{Work: account}, nil
 	})
 	if len(r.Failures) == 0 || p.sims.spent != 0 {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/budget"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/trials"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -14,10 +15,6 @@ import (
 
 // A Simulator runs a scenario. what describes the run for a progress display. It must be safe for concurrent use.
 type Simulator func(ctx context.Context, what string, spec *scenario.Spec) (*result.Set, error)
-
-// simulationBudget is the work after which an audit starts no further test of a finding. On two cores, it takes about
-// a third of the 20 s that an audit may take.
-const simulationBudget = 12 * work.PerCPUSecond
 
 // simulations shares results and a budget between the environments of an audit.
 type simulations struct {
@@ -47,6 +44,7 @@ func (s *simulations) runAll(ctx context.Context, runs []run) {
 			continue
 		}
 		r.spec.Clusters[0].EstablishedProducers = true
+		r.spec.Precision = nil
 		simulate := func() (set *result.Set, err error) {
 			err = bug.Catch(func() (err error) {
 				set, err = s.simulate(ctx, r.what, r.spec)
@@ -91,7 +89,7 @@ func (s *simulations) complete(ctx context.Context, labs []*laboratory, isAccept
 	s.spent = 0 // The ordinary failures can change the verdict, so they have a budget of their own.
 	for i, l := range labs {
 		r := l.report
-		isOpen := !isFailed && r.Count(Critical)+len(r.Undecided) == 0 && s.spent < simulationBudget
+		isOpen := !isFailed && r.Count(Critical)+len(r.Undecided) == 0 && s.spent < budget.Audit
 		err := bug.Catch(func() error {
 			if i == 0 || isOpen {
 				l.runOrdinaryFailures(ctx, isOpen, i == 0 && !s.isBrief)
@@ -127,7 +125,7 @@ func (s *simulations) testFindings(ctx context.Context, labs []*laboratory, isSe
 	for _, t := range tasks {
 		switch {
 		case !isSelected(t.finding):
-		case (s.spent >= simulationBudget || ctx.Err() != nil) && s.runs[t.runsKey(t.finding.experiment)] == nil:
+		case (s.spent >= budget.Audit || ctx.Err() != nil) && s.runs[t.runsKey(t.finding.experiment)] == nil:
 			t.finding.addResult(testResult{
 				evidence: "This was not simulated, because other findings have used up the audit's time.",
 				effect:   untestedFix,

@@ -40,11 +40,15 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Evaluate evaluates a scenario's objectives, in order, against a simulation or measurement result.
-// Each is judged on the result of its analysis. Evaluate stores the verdicts in the result's
-// Objectives field and returns them.
+// Evaluate stores the Verdicts in a result, and returns them.
 func Evaluate(set *result.Set, spec *scenario.Spec) []result.ObjectiveResult {
-	set.Objectives = make([]result.ObjectiveResult, len(spec.Objectives))
+	set.Objectives = Verdicts(set, spec)
+	return set.Objectives
+}
+
+// Verdicts evaluates a scenario's objectives in order, each on the result of its analysis.
+func Verdicts(set *result.Set, spec *scenario.Spec) []result.ObjectiveResult {
+	verdicts := make([]result.ObjectiveResult, len(spec.Objectives))
 	judges := map[scenario.Analysis]judge{}
 	for i, o := range spec.Objectives {
 		analysis, name := scenario.AnalysisOf(o.Metric)
@@ -57,9 +61,9 @@ func Evaluate(set *result.Set, spec *scenario.Spec) []result.ObjectiveResult {
 		if analysis == scenario.OwnRuns {
 			addPeriodOfNines(&verdict, &o, set, spec)
 		}
-		set.Objectives[i] = verdict
+		verdicts[i] = verdict
 	}
-	return set.Objectives
+	return verdicts
 }
 
 // A judge returns the verdict on an objective, whose metric has no label of an analysis.
@@ -137,6 +141,10 @@ func (ev *objectiveEvaluator) evaluate(o *scenario.Objective) result.ObjectiveRe
 	if !ev.isExpectation {
 		limitations = append(limitations, own.findGuesses()...)
 	}
+	if ev.results.IsScreening {
+		limitations = append(limitations, limitation{status: guessed, reason: "the scenario was only screened"})
+	}
+
 	out := decide(o, observed, limitations)
 	r := out.toResult(o, own.unit())
 	r.Caveat = own.marginCaveat(out)

@@ -179,7 +179,7 @@ func (ev *objectiveEvaluator) applyViolation(
 	return batch
 }
 
-// EvaluateBeforeWindows returns the verdicts from which to choose the number of runs, without storing them. They ignore
+// EvaluateBeforeWindows returns the verdicts from which to choose the number of runs. They ignore
 // the flow model's margins and omissions, which the windows may lift afterwards.
 func EvaluateBeforeWindows(set *result.Set, spec *scenario.Spec) []result.ObjectiveResult {
 	unlimited := set.WithOmittedCountsAsZero()
@@ -187,5 +187,5 @@ func EvaluateBeforeWindows(set *result.Set, spec *scenario.Spec) []result.Object
 		unlimited.Omissions = nil
 		unlimited.Approximations = nil
 	}
-	return Evaluate(unlimited, spec)
+	return Verdicts(unlimited, spec)
 }

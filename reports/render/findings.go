@@ -11,7 +11,6 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -166,7 +165,7 @@ func riskFindings(set *result.Set) []finding {
 		return nil
 	}
 	f := finding{style: styleWarning, isAboutLoss: true, chart: plot.WritesLeadChart}
-	atRisk := set.MaxOrZero(metricname.LossBoundAcked)
+	atRisk, topics, isFromAcksOne := guarantee.RecordsAtRisk(set)
 	switch truncated := set.MeanOrZero(metricname.RecordsTruncated); {
 	case truncated > 0:
 		value := format.ApproximateQuantity(truncated, "records")
@@ -186,15 +185,11 @@ func riskFindings(set *result.Set) []finding {
 			title, value,
 			"after they were read", styleWarning,
 		}}
-	case atRisk > 0 && !lacksOnlyELR(set):
-		// The risk with acks=1 comes first. With acks=all, it usually means only that no proof applies.
+	case atRisk > 0 && !guarantee.LacksOnlyELR(set):
 		clause := "acknowledged records might be lost"
 		remedy := ""
-		topics := result.TopicsWithNonzeroMetric(metricname.LossBoundAcked, set)
-		if records, acksOneTopics := recordsAtRiskFromAcksOne(set); records > 0 {
+		if isFromAcksOne {
 			clause = "producers with acks=1 can lose acknowledged records"
-			atRisk = min(atRisk, records)
-			topics = acksOneTopics
 			remedy = " To protect them, use acks=all with three replicas and min.insync.replicas=2."
 		} else if set.MaxOrZero(metricname.DiskUsed) >= 1 {
 			remedy = " Full disks can stop every replica of a partition, which leaves its records unreadable."
@@ -213,19 +208,6 @@ func riskFindings(set *result.Set) []finding {
 		return nil
 	}
 	return []finding{f}
-}
-
-// lacksOnlyELR reports whether the settings protect all acknowledged records against the result's single
-// fault, and a proof fails only for want of eligible leader replicas. A loss would then also need
-// followers that fall out of the ISR without a fault (KIP-966, "last replica standing").
-func lacksOnlyELR(set *result.Set) bool {
-	isWeak := func(g result.Guarantee) bool {
-		return g.Level == 0 && (g.Kind == guarantee.RackLossTolerance || g.Kind == guarantee.CleanElections)
-	}
-	lacksELR := func(g result.Guarantee) bool { return slices.Contains(g.Settings, "eligible_leader_replicas=false") }
-	faults := set.About.Faults
-	return len(faults) == 1 && faults[0].Kind == scenario.RackLoss && len(set.About.Random) == 0 &&
-		slices.ContainsFunc(set.Guarantees, lacksELR) && !slices.ContainsFunc(set.Guarantees, isWeak)
 }
 
 func requestFindings(set *result.Set) []finding {

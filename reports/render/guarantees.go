@@ -2,13 +2,10 @@ package render
 
 import (
 	"fmt"
-	"path"
 	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
-	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -107,35 +104,4 @@ func guaranteeBlocks(set *result.Set, rackNoun string) []block {
 		}
 	}
 	return []block{append(unmet, met...)}
-}
-
-// recordsAtRiskFromAcksOne returns how many acknowledged records of producers with acks=1 were at
-// risk in the worst run of each, and the topics of those records.
-func recordsAtRiskFromAcksOne(set *result.Set) (records float64, topics []string) {
-	var producerPatterns, topicPatterns []string // A guarantee abbreviates similar names with *.
-	for i := range set.Guarantees {
-		if g := &set.Guarantees[i]; g.Kind == "copies" && g.CitesAcks(kafkaconfig.AcksLeader) {
-			for _, subject := range g.Subjects {
-				producer, topic, _ := strings.Cut(subject, " → ")
-				producerPatterns = append(producerPatterns, producer)
-				topicPatterns = append(topicPatterns, topic)
-			}
-		}
-	}
-	bounds := set.LabelledMetrics(metricname.LossBoundAcked)
-	for i := range bounds {
-		producer, found := result.LabelValue(bounds[i].Name, "producer")
-		if found && matchesAnyPattern(producerPatterns, producer) {
-			records += set.MaxOrZero(bounds[i].Name)
-		}
-	}
-	return records, slices.DeleteFunc(result.TopicsWithNonzeroMetric(metricname.LossBoundAcked, set),
-		func(topic string) bool { return !matchesAnyPattern(topicPatterns, topic) })
-}
-
-func matchesAnyPattern(patterns []string, name string) bool {
-	return slices.ContainsFunc(patterns, func(pattern string) bool {
-		matches, err := path.Match(pattern, name)
-		return matches && err == nil
-	})
 }

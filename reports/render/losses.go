@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -159,13 +160,10 @@ func describeLossCertainty(set *result.Set) (sentences []string) {
 		return append(sentences, "The faults in these runs cannot lose an acknowledged record (loss.bound.acked is 0).")
 	case set.MeanOrZero(metricname.RecordsLostAcked) > 0:
 		// The simulated loss answers the question better than its upper bound.
-	case lacksOnlyELR(set):
+	case guarantee.LacksOnlyELR(set):
 		return append(sentences, missingELRNote+".")
 	default:
-		worst := worstRunValue(bound, false)
-		if fromAcksOne, _ := recordsAtRiskFromAcksOne(set); fromAcksOne > 0 { // Report the same figure as the verdict.
-			worst = min(worst, fromAcksOne)
-		}
+		worst, _, _ := guarantee.RecordsAtRisk(set)
 		sentences = append(sentences, "In the worst case, these faults could have lost "+
 			format.ApproximateQuantity(worst, "records")+" acknowledged records. Real losses are usually far smaller.")
 	}
@@ -211,7 +209,7 @@ func describeDurabilityNines(set *result.Set) string {
 
 // withLossBound adds the calculated bound, if there is one, to the note of a key figure on acknowledged records.
 func withLossBound(set *result.Set, note string) string {
-	bound, isKnown := lossBound(set)
+	bound, isKnown := guarantee.LossBound(set)
 	if !isKnown {
 		return note
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/reports/plot"
@@ -67,14 +68,14 @@ func listLosses(set *result.Set) (lines []summaryLine) {
 // describeLossBound returns the calculated bound on the loss of acknowledged records, beside the simulated loss. It
 // returns "" if there is no bound, or if it is 0 and not part of the answer for a day with faults.
 func describeLossBound(set *result.Set) string {
-	bound, isKnown := lossBound(set)
+	bound, isKnown := guarantee.LossBound(set)
 	worst := set.MaxOrZero(metricname.RecordsLostAcked)
 	switch {
 	case !isKnown, bound == 0 && !isDay(set):
 		return ""
 	case bound == 0:
 		return "0: the scenario's own faults cannot lose an acknowledged record"
-	case worst == 0 && lacksOnlyELR(set):
+	case worst == 0 && guarantee.LacksOnlyELR(set):
 		return "no acknowledged records were lost. " + missingELRNote
 	}
 	text := format.ApproximateQuantity(bound, "records") + " acknowledged records (calculated, loose)"
@@ -82,17 +83,6 @@ func describeLossBound(set *result.Set) string {
 		text += "; the worst run lost " + format.ApproximateQuantity(worst, "records")
 	}
 	return text
-}
-
-// lossBound returns the most acknowledged records that the faults of any run could have lost. It returns false if the
-// result has no bound, or no faults that would give a bound of 0 a meaning.
-func lossBound(set *result.Set) (records float64, isKnown bool) {
-	m, found := set.Metric(metricname.LossBoundAcked)
-	if !found || math.IsNaN(m.Mean) {
-		return 0, false
-	}
-	records = set.MaxOrZero(m.Name)
-	return records, records > 0 || len(set.About.Faults)+len(set.About.Random) > 0
 }
 
 func listTruncation(set *result.Set) []summaryLine {

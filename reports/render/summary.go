@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
@@ -109,7 +110,7 @@ func summarizeLosses(set *result.Set) []summaryLine {
 	lost := summarizeEachLoss(set, format.RoundedQuantity)
 	if len(lost) > 0 {
 		lost[0].text += set.DescribeTruncatedRecords()
-		if lacksOnlyELR(set) && set.MeanOrZero(metricname.RecordsLostAcked) == 0 &&
+		if guarantee.LacksOnlyELR(set) && set.MeanOrZero(metricname.RecordsLostAcked) == 0 &&
 			set.MaxOrZero(metricname.LossBoundAcked) > 0 {
 			lost = append(lost, summaryLine{
 				label: "Lost", text: "no acknowledged records" + runCountSuffix(set) + ". " + missingELRNote,
@@ -219,7 +220,7 @@ func recordsAtRiskSuffix(set *result.Set) string {
 		return ""
 	}
 	if bound := worstRunValue(m, false); bound > 0 {
-		if lacksOnlyELR(set) {
+		if guarantee.LacksOnlyELR(set) {
 			return ". " + missingELRNote
 		}
 		return "; up to " + format.Number(bound) + " acknowledged records were at risk"

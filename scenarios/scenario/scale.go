@@ -84,5 +84,6 @@ func (s *Spec) WithRuns(runs int) *Spec {
 	fixed := *s
 	fixed.Replications = runs
 	fixed.MayAddRuns = false
+	fixed.Precision = nil
 	return &fixed
 }

@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim"
-	"github.com/kafkasim/kafkasim/internal/study/replay"
+	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare"
@@ -84,24 +84,27 @@ func (s *Server) runWhenFree(ctx context.Context, req *request, out *stream) err
 func (s *Server) run(ctx context.Context, spec *scenario.Spec, previous []string, out *stream) error {
 	id := fmt.Sprintf("%.8x", sha256.Sum256(fmt.Append(nil, spec.SHA256, spec.Text, spec.Files, spec.Warnings)))
 	stored := s.cache.find(id)
-	var replayer replay.Replayer
+	var judged *study.Result
 	if !stored.isComplete {
-		if err := s.simulate(ctx, spec, &replayer, out); err != nil {
+		var err error
+		if judged, err = s.judge(ctx, spec, out); err != nil {
 			return err
 		}
-		// A copy, because FindRootCause changes the original.
-		stored = storedResult{id: id, set: new(*replayer.Results)}
+		stored = storedResult{id: id, set: judged.Set}
 	}
+
 	comparison, earlier := s.compareWithPrevious(stored.set, previous)
 	s.cache.add(stored)
 	out.send(event{Result: &resultView{id, earlier.id, render.SummaryHTML(stored.set, earlier.set), stored.set.Replay}})
 	out.send(event{Details: render.DetailsHTML(stored.set, comparison)})
+
 	if !stored.isComplete {
 		out.sendProgress("Finding the cause and testing fixes", 0, 0)
-		if err := replayer.FindRootCause(ctx); err != nil || ctx.Err() != nil {
+		explained, err := study.Explain(ctx, judged)
+		if err != nil || ctx.Err() != nil {
 			return cmp.Or(ctx.Err(), err)
 		}
-		stored = storedResult{id, replayer.Results, true}
+		stored = storedResult{id, explained.Set, true}
 		s.cache.add(stored)
 		if stored.set.Cause != nil || len(stored.set.Waits) > 0 {
 			out.send(event{Details: render.DetailsHTML(stored.set, comparison)})
@@ -111,24 +114,20 @@ func (s *Server) run(ctx context.Context, spec *scenario.Spec, previous []string
 	return nil
 }
 
-// simulate stores the result and its replay in replayer.Results.
-func (s *Server) simulate(ctx context.Context, spec *scenario.Spec, replayer *replay.Replayer, out *stream) error {
-	simulate := func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
-		o.SamplingProgress = func(_ string, done, total int) {
-			out.sendProgress("Simulating incidents", done, total)
-		}
-		return s.config.Simulate(ctx, spec, o)
+// judge returns the verdicts and the replay.
+func (s *Server) judge(ctx context.Context, spec *scenario.Spec, out *stream) (*study.Result, error) {
+	model := models.Options{
+		Version:          kafkasim.Version,
+		Cache:            s.cache.incidentsForRun(),
+		Progress:         func(done, total int) { out.sendProgress("Simulating runs", done, total) },
+		SamplingProgress: func(_ string, done, total int) { out.sendProgress("Simulating incidents", done, total) },
 	}
-	_, err := kafkasim.Run(ctx, spec, kafkasim.Options{
-		SkipCause: true, Replayer: replayer, Alerts: s.config.Alerts, Cache: s.cache.incidentsForRun(),
-		Progress:          func(done, total int) { out.sendProgress("Simulating runs", done, total) },
-		Simulator:         simulate,
-		AnalysisSimulator: simulate,
-	})
+
+	judged, err := study.Judge(ctx, spec, study.Options{Model: model, Simulate: s.config.Simulate, Alerts: s.config.Alerts})
 	if err == nil {
-		err = replayer.RecordPlayback(ctx)
+		err = judged.RecordPlayback(ctx)
 	}
-	return cmp.Or(ctx.Err(), err)
+	return judged, cmp.Or(ctx.Err(), err)
 }
 
 // compareWithPrevious compares set with the first of the given results whose scenario differs, so that

@@ -11,7 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/study/replay"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
@@ -87,12 +86,12 @@ func TestLessonsShowWhatTheyClaim(t *testing.T) {
 			if spec == nil || view.Rejection != "" {
 				t.Fatalf("%s: %+v", l.Name, view)
 			}
-			var replayer replay.Replayer
-			if err := s.simulate(t.Context(), spec, &replayer, &stream{writer: httptest.NewRecorder()}); err != nil {
+			judged, err := s.judge(t.Context(), spec, &stream{writer: httptest.NewRecorder()})
+			if err != nil {
 				t.Fatal(err)
 			}
 			verdict := "none"
-			for _, o := range replayer.Results.Objectives {
+			for _, o := range judged.Set.Objectives {
 				verdict = o.Verdict.String()
 			}
 			verdicts = append(verdicts, verdict)
@@ -111,12 +110,12 @@ func BenchmarkTour(b *testing.B) {
 		b.Run(l.Name, func(b *testing.B) {
 			for b.Loop() {
 				s := New(testConfig())
-				replayer := &replay.Replayer{}
 				spec, _ := s.prepare(b.Context(), &requests[len(requests)-1])
-				if err := s.simulate(b.Context(), spec, replayer, &stream{writer: httptest.NewRecorder()}); err != nil {
+				judged, err := s.judge(b.Context(), spec, &stream{writer: httptest.NewRecorder()})
+				if err != nil {
 					b.Fatal(err)
 				}
-				render.SummaryHTML(replayer.Results, nil)
+				render.SummaryHTML(judged.Set, nil)
 			}
 		})
 	}

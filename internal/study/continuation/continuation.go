@@ -19,6 +19,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/study/rerun"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/budget"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/trials"
 	"github.com/kafkasim/kafkasim/reports/objectives"
@@ -31,48 +32,39 @@ import (
 	"github.com/kafkasim/kafkasim/sim/work"
 )
 
-// The limits for longer runs of the batch model, in estimated CPU seconds. Beyond them, the flow model is used.
-const (
-	maxSeconds = 12 // or the time of the scenario's own runs, if that is more
-	// maxSecondsWithoutGrowth is spent on a backlog that has not clearly grown. Only at low rates can chance hide that.
-	maxSecondsWithoutGrowth = 1
-	maxMemory               = unit.GiB
-)
+// maxMemory limits a longer run of the batch model. Beyond it, the flow model is used.
+const maxMemory = unit.GiB
 
-// Add sets set.Continuation, unless it is set or the result is not from the batch or flow model. After an error, the
-// result is marked as partial.
-func Add(ctx context.Context, spec *scenario.Spec, set *result.Set, cache *models.Cache) error {
-	return add(ctx, spec, set, cache, func() (index, number int) {
-		worst := worstRun(set)
-		return worst, worst
-	})
+// FollowWorst continues the worst run of a result. It returns nil for the yearly model.
+func FollowWorst(
+	ctx context.Context, spec *scenario.Spec, set *result.Set, cache *models.Cache,
+) (*result.Continuation, error) {
+	switch {
+	case set.Years != nil:
+		return nil, nil //nolint:nilnil // a year has no end to continue
+	case len(kindsFor(spec)) == 0:
+		return new(result.Continuation), nil
+	}
+
+	worst := worstRun(set)
+	return Follow(ctx, spec, rerun.Run{Set: set, Index: worst}, worst, cache)
 }
 
-// AddForRun is like Add, but continues the given run, which has the given number among the scenario's, from 0.
-func AddForRun(ctx context.Context, spec *scenario.Spec, run rerun.Run, number int, cache *models.Cache) error {
-	return add(ctx, spec, run.Set, cache, func() (int, int) { return run.Index, number })
-}
+// Follow continues a run, which has the given number among the scenario's, from 0.
+func Follow(
+	ctx context.Context, spec *scenario.Spec, run rerun.Run, number int, cache *models.Cache,
+) (*result.Continuation, error) {
+	s := study{own: sample{spec, run}, number: number, cache: cache, kinds: kindsFor(spec), isSteady: isSteady(spec)}
+	s.runsOut = s.isSteady && exhaustsResource(spec)
+	if len(s.kinds) == 0 || run.Set.HardwareGuess != nil || (!s.runsOut && !s.own.mayHaveOpenEnd()) {
+		return &s.found, nil
+	}
 
-func add(
-	ctx context.Context,
-	spec *scenario.Spec,
-	set *result.Set,
-	cache *models.Cache,
-	selectRun func() (index, number int),
-) error {
-	if set.Continuation != nil || (set.Plane != modelname.Batch && set.Plane != modelname.Flow) {
-		return nil
+	s.steady = withSteadyLoad(spec)
+	if err := s.follow(progress.BeginSearch(ctx, "running beyond the end")); err != nil {
+		return nil, err
 	}
-	s := study{own: sample{spec, rerun.Run{Set: set}}, cache: cache, kinds: kindsFor(spec)}
-	if len(s.kinds) > 0 && set.HardwareGuess == nil {
-		s.own.Index, s.number = selectRun()
-		if err := s.followIfOpen(ctx); err != nil {
-			set.Partial = true
-			return err
-		}
-	}
-	set.Continuation = &s.found
-	return nil
+	return &s.found, nil
 }
 
 // A sample is one run of the scenario, or of a longer version of it.
@@ -95,17 +87,6 @@ type study struct {
 	found result.Continuation
 	// hasSeenRecovery is true if found.Misses covers the whole of every scheduled fault.
 	hasSeenRecovery bool
-}
-
-func (s *study) followIfOpen(ctx context.Context) error {
-	spec := s.own.spec
-	s.isSteady = isSteady(spec)
-	s.runsOut = s.isSteady && exhaustsResource(spec)
-	if !s.runsOut && !s.own.mayHaveOpenEnd() {
-		return nil
-	}
-	s.steady = withSteadyLoad(spec)
-	return s.follow(progress.BeginSearch(ctx, "running beyond the end"))
 }
 
 func (s *study) follow(ctx context.Context) error {
@@ -145,16 +126,16 @@ func (s *study) mayHideGrowth(first interval) bool {
 		return first.after.hasBacklog() || hasFaultAtEnd(s.own.spec)
 	}
 	settled, later := settledSpecs(s.steady)
-	return first.after.hasBacklog() && s.modelFor(maxSecondsWithoutGrowth, settled, later) == s.own.Set.Plane
+	return first.after.hasBacklog() && s.modelFor(budget.ContinuationWithoutGrowth, settled, later) == s.own.Set.Plane
 }
 
 // followUntilSettled sets the problems that outlast every recovery and timeout, and returns the model that it used. It
 // goes on while all of them are going to end, for as long as that model can.
 func (s *study) followUntilSettled(ctx context.Context) (model string, err error) {
-	const maxAttempts, growthPerAttempt = 3, 3
+	const growthPerAttempt = 3
 	settled, later := settledSpecs(s.steady)
-	model = s.modelFor(s.budget(), settled, later)
-	for range maxAttempts {
+	model = s.modelFor(s.workLimit(), settled, later)
+	for range budget.ContinuationRounds - 1 { // extendOnce was the first.
 		runs, err := s.simulate(ctx, model, settled, later)
 		if err != nil {
 			return model, err
@@ -167,7 +148,7 @@ func (s *study) followUntilSettled(ctx context.Context) (model string, err error
 		settled, later = settledSpecs(withDuration(s.steady, growthPerAttempt*later.Duration))
 		isEndless := slices.ContainsFunc(s.found.Problems, func(p result.Problem) bool { return p.IsEndless })
 		if isEndless || len(s.found.Problems) == 0 || later.Duration > maxWait ||
-			s.modelFor(s.budget(), settled, later) != model {
+			s.modelFor(s.workLimit(), settled, later) != model {
 			break
 		}
 	}
@@ -189,7 +170,7 @@ func (s *study) extendOnce(ctx context.Context) (interval, error) {
 	}
 	specs := []*scenario.Spec{withDuration(extended, duration)}
 	const minOwnRuns = 3 // The budget must allow a run that is twice as long as the original.
-	model := s.modelFor(max(s.budget(), minOwnRuns*batch.EstimateTime(spec)), specs...)
+	model := s.modelFor(max(s.workLimit(), minOwnRuns*rerun.BatchCost(spec)), specs...)
 	if model != s.own.Set.Plane {
 		specs = append(specs, spec)
 	}
@@ -203,16 +184,15 @@ func (s *study) extendOnce(ctx context.Context) (interval, error) {
 	return interval{s.own, runs[0]}, nil
 }
 
-// budget returns CPU seconds. It uses an estimate, because a merged result has no record of its work.
-func (s *study) budget() float64 {
-	return max(maxSeconds, float64(s.own.Set.Replications)*batch.EstimateTime(s.own.spec))
+func (s *study) workLimit() work.Units {
+	return max(budget.Continuation, work.Units(s.own.Set.Replications)*rerun.BatchCost(s.own.spec))
 }
 
 // modelFor returns the model of the result, or the flow model if the scenarios are too large for the batch model.
-func (s *study) modelFor(seconds float64, specs ...*scenario.Spec) string {
+func (s *study) modelFor(limit work.Units, specs ...*scenario.Spec) string {
 	for _, spec := range specs {
-		seconds -= batch.EstimateTime(spec)
-		if seconds < 0 || batch.EstimateMemory(spec) > maxMemory {
+		limit -= rerun.BatchCost(spec)
+		if limit < 0 || batch.EstimateMemory(spec) > maxMemory {
 			return modelname.Flow
 		}
 	}

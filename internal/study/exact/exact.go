@@ -18,17 +18,17 @@ package exact
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"sync"
 	"sync/atomic"
 
+	"github.com/kafkasim/kafkasim/internal/study/rerun"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/budget"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/objectives"
-	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/bug"
@@ -38,18 +38,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim/work"
 )
 
-// The limits of a comparison. They are estimates from the scenario, so the result does not depend on the machine.
+// The memory of the runs of the batch model that are in progress at once, with and without --exact.
 const (
-	// usualWork is what each model may spend on repeating the windows. A larger window is shortened if possible.
-	usualWork = 30 * work.PerCPUSecond
-	// maxWork limits one run of all windows together.
-	maxWork = 15 * 60 * work.PerCPUSecond
-	// maxMemory limits the runs of the batch model that are in progress at once.
-	maxMemory unit.Bytes = 4 << 30
-
-	// automaticWork limits all runs of all windows without --exact, and workIfUndecided if an objective is undecided.
-	automaticWork   = 2 * work.PerCPUSecond
-	workIfUndecided = 10 * work.PerCPUSecond
+	maxMemory       = 4 * unit.GiB
 	automaticMemory = unit.GiB
 )
 
@@ -57,98 +48,78 @@ const (
 // of the workers may run at once, or an error that ends the comparison.
 type MemoryGuard func(bytesPerRun unit.Bytes, workers int) (int, error)
 
-// A Mode determines when the windows are simulated.
-type Mode uint8
-
-// The values of Mode.
-const (
-	Never Mode = iota
-	IfAffordable
-	Always
-)
-
-// Options configure Add.
+// Options configure Compare.
 type Options struct {
-	Mode  Mode
-	Guard MemoryGuard // may be nil
-	// Model.Progress counts the runs of the batch model, and Model.Plane is ignored.
+	IsRequested bool        // by --exact
+	Guard       MemoryGuard // may be nil
+	// Model.Progress counts the requested runs of the batch model, and Model.Plane is ignored.
 	Model models.Options
 }
 
-// Add sets set.Exact and set.BatchCheck, if set is a result of spec in the flow model. The caller must evaluate the
-// objectives afterwards. After an error, the rest of the result is still valid, and has a warning.
-func (o Options) Add(ctx context.Context, spec *scenario.Spec, set *result.Set) error {
-	if o.Mode == Never || set.Plane != modelname.Flow || set.BatchCheck != nil {
-		return nil
+// Compare simulates the windows of set, which is a result of spec. It returns nil if set is not from the flow model,
+// or if the budget allows no window.
+func Compare(
+	ctx context.Context, spec *scenario.Spec, set *result.Set, o Options,
+) ([]result.ExactWindow, *result.BatchCheck, error) {
+	if set.Plane != modelname.Flow {
+		return nil, nil, nil
 	}
-	s := &study{spec: spec, set: set, options: o.Model, guard: o.Guard}
-	s.isRequested = o.Mode == Always
-	s.decisive = decisiveMetrics(spec)
-	s.options.Progress = nil
-	s.options.Cache = cmp.Or(o.Model.Cache, &models.Cache{})
+
+	s := &study{spec: spec, set: set, guard: o.Guard, isRequested: o.IsRequested, decisive: decisiveMetrics(spec)}
+	s.options = models.Options{Workers: o.Model.Workers, Cache: cmp.Or(o.Model.Cache, &models.Cache{})}
 	if !s.isRequested {
+		o.Model.Progress = nil
 		s.workLimit = affordableWork(spec, set)
 		if set.HardwareGuess != nil || !mayAffordWindow(spec, s.workLimit) {
-			return nil
+			return nil, nil, nil
 		}
 	}
-	err := s.run(ctx, o.Model.Progress)
-	if err == nil {
-		return nil
+
+	figures, err := s.run(ctx, o.Model.Progress)
+	if err != nil {
+		return nil, nil, fmt.Errorf("scenario %s: comparing the flow and batch models: %w", spec.Name, err)
 	}
-	outcome := "failed"
-	if ctx.Err() != nil && errors.Is(context.Cause(ctx), ctx.Err()) {
-		outcome = "was interrupted"
+
+	check := &result.BatchCheck{IsRequested: s.isRequested, Figures: figures, Work: s.spent}
+	check.CoversEachFault = len(s.windows) > 0 && s.coversEachFault()
+	windows := []result.ExactWindow{}
+	for _, w := range s.windows {
+		windows = append(windows, w.entries(spec)...)
 	}
-	set.Warnings = append(slices.Clip(set.Warnings), diag.ExactUnfinished.Warningf(
-		"the simulation of the faults in the batch model %s, so all figures come from the flow model alone", outcome))
-	if !s.isRequested || ctx.Err() != nil {
-		return ctx.Err()
-	}
-	return fmt.Errorf("scenario %s: comparing the flow and batch models: %w", spec.Name, err)
+	return windows, check, nil
 }
 
 // affordableWork returns the limit for windows without --exact.
 func affordableWork(spec *scenario.Spec, set *result.Set) work.Units {
 	closed := *set
 	closed.Continuation = new(result.Continuation) // No window can settle an open end.
-	for i, o := range objectives.Evaluate(&closed, spec) {
+	for i, o := range objectives.Verdicts(&closed, spec) {
 		if (o.Verdict == result.NoData || o.Withheld == result.Pass) &&
 			objectives.CanWindowsDecide(&spec.Objectives[i]) {
-			return workIfUndecided
+			return budget.WindowsIfUndecided
 		}
 	}
-	return automaticWork
+	return budget.Windows
 }
 
 // mayAffordWindow reports whether the shortest possible window of some fault is within a limit. It needs no simulation.
 func mayAffordWindow(spec *scenario.Spec, limit work.Units) bool {
 	return checkSupport(spec) == nil && slices.ContainsFunc(momentsOf(spec), func(m moment) bool {
-		return estimateWork(withLoadOf(spec, shortestSpan(spec, m))) <= limit
+		return rerun.BatchCost(withLoadOf(spec, shortestSpan(spec, m))) <= limit
 	})
 }
 
-func (s *study) run(ctx context.Context, onProgress func(done, total int)) error {
+func (s *study) run(ctx context.Context, onProgress func(done, total int)) ([]result.BatchFigure, error) {
 	if err := s.chooseWindows(progress.BeginPhase(ctx, "choosing the windows")); err != nil {
-		return err
+		return nil, err
 	}
 	if err := s.simulateFlowModel(progress.BeginPhase(ctx, "simulating the windows as rates")); err != nil {
-		return err
+		return nil, err
 	}
 	if err := s.simulateBatchModel(progress.BeginPhase(ctx, "simulating every request"), onProgress); err != nil {
-		return err
+		return nil, err
 	}
-	figures, err := s.figuresOfWholeRun(progress.Silence(ctx))
-	if err != nil {
-		return err
-	}
-	s.set.BatchCheck = &result.BatchCheck{IsRequested: s.isRequested, Figures: figures, Work: s.spent}
-	s.set.BatchCheck.CoversEachFault = len(s.windows) > 0 && s.coversEachFault()
-	s.set.Exact = []result.ExactWindow{}
-	for _, w := range s.windows {
-		s.set.Exact = append(s.set.Exact, w.entries(s.spec)...)
-	}
-	return nil
+	return s.figuresOfWholeRun(progress.Silence(ctx))
 }
 
 // A study holds the state of one comparison.
@@ -196,7 +167,7 @@ func (s *study) simulateFlowModel(ctx context.Context) error {
 		return nil
 	}
 	perRun := s.firstRun.work + s.flowWork
-	affordable := usualWork / max(1, perRun)
+	affordable := budget.ExactWindows / max(1, perRun)
 	if !s.isRequested {
 		affordable = s.workLimit / (perRun + s.batchWork)
 	}
@@ -247,7 +218,7 @@ func (s *study) startTrial(ctx context.Context, run *longRun, w *window) (*trial
 func (s *study) simulateBatchModel(ctx context.Context, onProgress func(done, total int)) error {
 	var trials []*trial
 	for _, w := range s.openWindows() {
-		trials = append(trials, w.trials[:max(1, min(len(w.trials), int(usualWork/s.batchWork)))]...)
+		trials = append(trials, w.trials[:max(1, min(len(w.trials), int(budget.ExactWindows/s.batchWork)))]...)
 	}
 	if len(trials) == 0 {
 		return ctx.Err()
@@ -335,18 +306,18 @@ func (s *study) checkSize(x *excerpt) *result.ExactSkip {
 	switch memory := batch.EstimateMemory(x.spec); {
 	case !s.isRequested && (s.batchWork+s.flowWork+s.firstRun.work+x.work > s.workLimit || memory > automaticMemory):
 		words = "One run would take about " + cpuTime(x.work) + " of CPU time, so it needs --exact."
-	case x.work > maxWork:
+	case x.work > budget.MaxExactWindows:
 		words = fmt.Sprintf(
 			"One run would take about %s of CPU time, and the limit is %s. Scale the scenario down with --set.",
-			cpuTime(x.work), cpuTime(maxWork),
+			cpuTime(x.work), cpuTime(budget.MaxExactWindows),
 		)
 	case memory > maxMemory:
 		words = fmt.Sprintf(
 			"One run would need about %s of memory, and the limit is %s. Scale the scenario down with --set.",
 			format.RoundedBytes(float64(memory)), format.RoundedBytes(float64(maxMemory)),
 		)
-	case s.batchWork+s.flowWork+x.work > maxWork:
-		words = "With the earlier faults, the comparison would exceed its limit of " + cpuTime(maxWork) +
+	case s.batchWork+s.flowWork+x.work > budget.MaxExactWindows:
+		words = "With the earlier faults, the comparison would exceed its limit of " + cpuTime(budget.MaxExactWindows) +
 			" of CPU time. Remove some of the faults."
 	default:
 		return nil

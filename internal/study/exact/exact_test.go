@@ -10,7 +10,6 @@ import (
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -63,8 +62,8 @@ func compare(
 	model models.Options,
 	guard MemoryGuard,
 ) ([]result.ExactWindow, error) {
-	err := Options{Mode: Always, Model: model, Guard: guard}.Add(ctx, spec, set)
-	return set.Exact, err
+	windows, _, err := Compare(ctx, spec, set, Options{IsRequested: true, Model: model, Guard: guard})
+	return windows, err
 }
 
 func compareWith(t *testing.T, assignments ...string) []result.ExactWindow {
@@ -248,12 +247,7 @@ func TestCancellationStopsComparison(t *testing.T) {
 	defer cancel()
 	spec := parseWith(t, shortPause)
 	set := resultOf(spec, "flow")
-	options := Options{Mode: Always, Model: models.Options{Workers: 1, Progress: func(int, int) { cancel() }}}
-	err := options.Add(ctx, spec, set)
-	if !set.HasWarning(diag.ExactUnfinished) {
-		t.Errorf("the warnings are %v, want one about the unfinished comparison", set.Warnings)
-	}
-	windows := set.Exact
+	windows, err := compare(ctx, spec, set, models.Options{Workers: 1, Progress: func(int, int) { cancel() }}, nil)
 	if windows != nil || !errors.Is(err, context.Canceled) {
 		t.Errorf("got %v and %v", windows, err)
 	}

@@ -3,12 +3,11 @@ package exact
 import (
 	"cmp"
 	"context"
-	"math"
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/study/rerun"
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/placement"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/playback"
@@ -151,7 +150,7 @@ func (r *longRun) newExcerpt(measured span) *excerpt {
 		spec.Topics = r.topicsAt(start)
 		x.hasMovingReplicas = !r.assignReplicas(spec.Topics, start)
 	}
-	x.work = estimateWork(spec)
+	x.work = rerun.BatchCost(spec)
 	return x
 }
 
@@ -173,11 +172,6 @@ func withLoadOf(long *scenario.Spec, period span) *scenario.Spec {
 		q.Rollout = rolloutFrom(q.Rollout, period.from)
 	}
 	return spec
-}
-
-// estimateWork returns the work of one run in the batch model.
-func estimateWork(spec *scenario.Spec) work.Units {
-	return work.Units(min(batch.EstimateTime(spec)*float64(work.PerCPUSecond), math.MaxInt64/2))
 }
 
 // faultsIn returns the faults that begin during a period or are in effect at its start, with times from that start.

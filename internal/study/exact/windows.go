@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/internal/study/rerun"
+	"github.com/kafkasim/kafkasim/models/budget"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -121,7 +122,7 @@ func (s *study) addWindows(ctx context.Context, moments []moment, limit time.Dur
 	w := s.newWindow(moments, limit, maxRecoveryTime)
 	second := indexAfterLongestGap(moments)
 	x := s.firstRun.newExcerpt(w.span)
-	isLarge := w.to-w.from > maxWindowLength || x.work > usualWork
+	isLarge := w.to-w.from > maxWindowLength || x.work > budget.ExactWindows
 	if isLarge && second == 0 {
 		w = s.newWindow(moments, limit, shortRecoveryTime)
 		x = s.firstRun.newExcerpt(w.span)

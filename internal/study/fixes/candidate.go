@@ -6,14 +6,11 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/internal/study/rerun"
+	"github.com/kafkasim/kafkasim/models/budget"
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/sim/work"
 )
-
-// maxValidationWork limits the parsing that one candidate may need to find the targets whose changes are invalid.
-const maxValidationWork = 2 * work.PerCPUSecond
 
 // A candidate is a setting together with the targets that need it. Its rungs are numbered from the smallest
 // change to the largest. A target with a shorter ladder stays at its last value.
@@ -206,11 +203,11 @@ func keepsLayout(before, after *scenario.Spec) bool {
 }
 
 // validChanges returns the changes whose smallest values keep a variant valid. It finds the others by bisection,
-// and returns nil and false if that exceeds maxValidationWork or the budget, because a fix must not omit targets
+// and returns nil and false if that exceeds budget.Validation or the budget, because a fix must not omit targets
 // that were never checked.
 func validChanges(from *variant, changes []change) (valid []change, hasBudget bool) {
 	pending := [][]change{changes}
-	for checksLeft := maxValidationWork / rerun.ParseCost(from.spec); len(pending) > 0; checksLeft-- {
+	for checksLeft := budget.Validation / rerun.ParseCost(from.spec); len(pending) > 0; checksLeft-- {
 		if checksLeft == 0 {
 			return nil, false
 		}

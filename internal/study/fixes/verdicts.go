@@ -8,33 +8,27 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/study/continuation"
 	"github.com/kafkasim/kafkasim/internal/study/rerun"
+	"github.com/kafkasim/kafkasim/models/budget"
 	"github.com/kafkasim/kafkasim/models/evidence"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/progress"
-	"github.com/kafkasim/kafkasim/sim/work"
-)
-
-// The work that a search may spend on running fixes in full, in addition to its budget.
-const (
-	allowanceForObjectives = 8 * work.PerCPUSecond
-	allowanceForOtherGoals = 2 * work.PerCPUSecond
 )
 
 // runInFull replaces the runs of a variant with those of the user's command and the variant's flags. It returns false
 // if they are too expensive.
 func (r *round) runInFull(ctx context.Context, v *variant) bool {
-	allowance := allowanceForOtherGoals
-	if slices.ContainsFunc(r.set.Objectives, func(o result.ObjectiveResult) bool { return o.IsBeyondLimit() }) {
-		allowance = allowanceForObjectives
+	allowance := budget.MinorConfirmations
+	if result.IsAnyBeyondLimit(r.set.Objectives) {
+		allowance = budget.Confirmations
 	}
+
 	set := r.rerunner.RunInFull(ctx, v.spec, allowance)
-	if set == nil || continuation.Add(progress.Silence(ctx), v.spec, set, r.rerunner.Cache) != nil {
+	if set == nil {
 		return false
 	}
-	r.rerunner.ChargeContinuation(set.Continuation)
-	objectives.Evaluate(set, v.spec)
+
 	v.full = set
 	v.isQuick = false
 	v.runCount = set.Replications
@@ -69,11 +63,14 @@ func (r *round) onlyPostpones(ctx context.Context, v *variant) (bool, error) {
 	number := v.worstRun(&r.goal.Limit)
 	run, _ := v.run(number)
 	if run.Set.Continuation == nil {
-		if err := continuation.AddForRun(progress.Silence(ctx), v.spec, run, number, r.rerunner.Cache); err != nil {
+		c, err := continuation.Follow(progress.Silence(ctx), v.spec, run, number, r.rerunner.Cache)
+		if err != nil {
 			return false, err
 		}
-		r.rerunner.ChargeContinuation(run.Set.Continuation)
+		r.rerunner.ChargeContinuation(c)
+		run.Set.Continuation = c
 	}
+
 	c := run.Set.Continuation
 	return c.EndlessProblemOf(o.Expression, o.Metric) != nil || c.MissOf(o.Expression) != nil, nil
 }

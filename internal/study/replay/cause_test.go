@@ -5,27 +5,21 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/internal/study/replay"
 	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/explain"
-	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-func findRootCause(t *testing.T, text, model string) *replay.Replayer {
+func findRootCause(t *testing.T, text, model string) *study.Result {
 	t.Helper()
-	r := &replay.Replayer{Spec: parseScenario(t, text), ModelName: model, IncidentCache: new(models.Cache)}
-	set, err := models.Simulate(t.Context(), r.Spec,
-		models.Options{Plane: model, Cache: r.IncidentCache, OnYearlyStudy: r.SetYearlyIncidents})
-	if err != nil {
-		t.Fatal(err)
-	}
-	objectives.Evaluate(set, r.Spec)
-	r.Results = set
-	if err := r.FindRootCause(t.Context()); err != nil || set.Cause == nil {
+	options := study.Options{Model: models.Options{Plane: model}, SkipReplay: true}
+	r, err := study.Run(t.Context(), parseScenario(t, text), options)
+	if err != nil || r.Set.Cause == nil {
 		t.Fatalf("no root cause: %v", err)
 	}
 	return r
@@ -50,7 +44,7 @@ producers: [{name: p, topic: t, rate: 20/s, record_size: 1 KB, keys: {count: 100
 		{"}]\ndrain: 24 h\nobjectives: [max(produce.stall) < 1 s]", false},
 		{", config: {request.timeout.ms: 1000, delivery.timeout.ms: 2000}}]\ndrain: 24 h", false},
 	} {
-		cause := findRootCause(t, text+c.rest, "batch").Results.Cause
+		cause := findRootCause(t, text+c.rest, "batch").Set.Cause
 		isSkipped := cause.NoFix != nil && cause.NoFix.IsSkipped
 		if isSkipped != c.isSkipped || isSkipped != (cause.Faults == nil) || (isSkipped && len(cause.Steps) > 0) ||
 			cause.Why == "" {
@@ -73,7 +67,7 @@ consumers: [{group: g, topics: [clicks], members: 3, zones: all, processing: {ti
 faults: [{at: 12 s, kind: zone_loss, target: zone b}]
 `
 	for _, model := range []string{"batch", "flow"} {
-		set := findRootCause(t, text, model).Results
+		set := findRootCause(t, text, model).Set
 		got := []string{set.Cause.Subject}
 		for _, other := range set.Cause.Others {
 			got = append(got, other.Subject)
@@ -103,8 +97,8 @@ topics: [{name: t, partitions: 1, replication_factor: 3}]
 producers: [{name: p, topic: t, rate: 20/s, record_size: 100 B}]
 faults: [{at: 5 s, kind: broker_crash, target: leader of t-0}]
 `, "batch")
-	for i, seconds := range nonempty.List(t, explain.ValuesByRun(r.Results, "produce.stall")) {
-		entries, err := r.Explain(t.Context(), replay.ExplainRequest{MetricNames: "stall", RunNumber: i + 1})
+	for i, seconds := range nonempty.List(t, explain.ValuesByRun(r.Set, "produce.stall")) {
+		entries, err := r.Timelines(t.Context(), replay.ExplainRequest{MetricNames: "stall", RunNumber: i + 1})
 		text := render.ExplanationText(200, entries...)
 		// The timeline and the cause.
 		for _, figure := range []string{format.Seconds(seconds), format.RoundedSeconds(seconds)} {
@@ -126,9 +120,9 @@ topics: [{name: t, partitions: 1, replication_factor: 3}]
 producers: [{name: p, topic: t, rate: 20/s, record_size: 100 B, config: {linger.ms: 500}}]
 faults: [{at: 5 s, kind: producer_crash, target: producer p, duration: 2 s}]
 `, "batch")
-	want := r.Results.Cause
-	builder := result.NewBuilder(r.Results.Header)
-	for n := range r.Results.Replications {
+	want := r.Set.Cause
+	builder := result.NewBuilder(r.Set.Header)
+	for n := range r.Set.Replications {
 		_, run, err := models.RecordEventLog(t.Context(), r.Spec, models.Options{Plane: "batch"}, n)
 		run.Waits = nil
 		run.Ways = nil
@@ -136,11 +130,11 @@ faults: [{at: 5 s, kind: producer_crash, target: producer p, duration: 2 s}]
 			t.Fatalf("run %d cannot be added: %v", n+1, err)
 		}
 	}
-	r.Results = builder.Build()
-	if err := r.FindRootCause(t.Context()); err != nil || r.Results.Cause == nil {
+	r, err := study.Run(t.Context(), r.Spec, study.Options{Runs: builder.Build(), SkipReplay: true})
+	if err != nil || r.Set.Cause == nil {
 		t.Fatalf("no root cause: %v", err)
 	}
-	if got := r.Results.Cause; got.Kind != want.Kind || got.Subject != want.Subject || got.Kind == "" {
+	if got := r.Set.Cause; got.Kind != want.Kind || got.Subject != want.Subject || got.Kind == "" {
 		t.Errorf("the cause of %s is %q, want %q for %s", got.Subject, got.Kind, want.Kind, want.Subject)
 	}
 }
@@ -157,7 +151,7 @@ producers: [{name: p, topic: a, rate: 10/s, record_size: 100 B, keys: {count: 10
 consumers: [{group: g, topics: [a], members: 1, processing: 200 ms, config: {max.poll.records: 5}}]
 faults: [{at: 5 s, kind: config_change, topic: a, config: {retention.ms: 3600000}}]
 objectives: [max(records.generated) < 5, max(lag.time) < 15 s, p90(lag.time) < 15 s]
-`, "batch").Results.Cause
+`, "batch").Set.Cause
 	if c.Objective != 1 || c.NoFix == nil || len(c.Others) < 2 {
 		t.Fatalf("got %+v, want no fix for the first objective, and two other causes", c)
 	}

@@ -21,11 +21,11 @@ import (
 // batch model.
 const maxIncidentScenes = 4
 
-// RecordPlayback repeats a run that shows the main problem, and stores it in r.Results.Replay for the
+// RecordPlayback repeats a run that shows the main problem, and stores it in r.Set.Replay for the
 // HTML report. It does nothing if the result was measured, is partial, or has runs that this version
 // does not reproduce.
 func (r *Replayer) RecordPlayback(ctx context.Context) error {
-	set := r.Results
+	set := r.Set
 	ctx = progress.BeginPhase(ctx, "recording the replay")
 	if err := r.recordWorstCase(progress.Silence(ctx)); err != nil {
 		return err
@@ -41,8 +41,7 @@ func (r *Replayer) RecordPlayback(ctx context.Context) error {
 	if set.Plane == modelname.Flow {
 		shareOfScene /= 1 + maxIncidentScenes
 	}
-	run, err := models.RecordScene(progress.Part(ctx, shareOfScene), r.Spec,
-		models.Options{Plane: r.ModelName, Cache: r.IncidentCache}, n)
+	run, err := models.RecordScene(progress.Part(ctx, shareOfScene), r.Spec, r.options(), n)
 	if err != nil || (n < len(set.Fingerprints) && run.Replication.Fingerprint != set.Fingerprints[n]) {
 		return err
 	}
@@ -67,7 +66,7 @@ func (r *Replayer) RecordPlayback(ctx context.Context) error {
 
 // recordWorstCase stores the replay of the sequence of faults that the report leads with, if there is one.
 func (r *Replayer) recordWorstCase(ctx context.Context) error {
-	loss := r.Results.MainWorstLoss()
+	loss := r.Set.MainWorstLoss()
 	if loss == nil {
 		return nil
 	}
@@ -75,7 +74,7 @@ func (r *Replayer) recordWorstCase(ctx context.Context) error {
 	if !found {
 		return nil
 	}
-	run, err := models.RecordScene(ctx, worst.Spec, models.Options{Plane: loss.Model, Cache: r.IncidentCache}, 0)
+	run, err := models.RecordScene(ctx, worst.Spec, models.Options{Plane: loss.Model, Cache: r.Cache}, 0)
 	if err == nil {
 		loss.Replay = &playback.Replay{
 			Main: scenes.Build(run, &worst.Set.About, "The worst sequence", noteOn(loss.Model)),
@@ -110,22 +109,22 @@ func runToPlay(spec *scenario.Spec, set *result.Set) int {
 
 // recordYearlyPlayback records a typical incident of the kind that contributes most to loss or stalls.
 func (r *Replayer) recordYearlyPlayback(ctx context.Context) error {
-	for _, group := range withFailedObjectivesFirst(r.Results, [][]string{
+	for _, group := range withFailedObjectivesFirst(r.Set, [][]string{
 		explain.LossMetrics, {metricname.ProduceStall},
 	}) {
-		metric := explain.MetricWithLargestMean(r.Results, group)
-		if metric == "" || r.yearlyIncidents == nil {
+		metric := explain.MetricWithLargestMean(r.Set, group)
+		if metric == "" || models.StudyOf(r.Set) == nil {
 			continue
 		}
-		incident, kind, err := r.yearlyIncidents.RecordTypicalScene(ctx, metric)
+		incident, kind, err := models.StudyOf(r.Set).RecordTypicalScene(ctx, metric)
 		if err != nil {
 			return err
 		}
 		if incident != nil {
 			incident.IsSample = true
 			note := fmt.Sprintf("The main cause of %s is “%s”.", metric, kind.Description)
-			r.Results.Replay = &playback.Replay{
-				Main: scenes.Build(incident, &r.Results.About, "A typical incident", note),
+			r.Set.Replay = &playback.Replay{
+				Main: scenes.Build(incident, &r.Set.About, "A typical incident", note),
 			}
 			break
 		}

@@ -33,12 +33,12 @@ func parseScenario(t *testing.T, text string) *scenario.Spec {
 // losses of that run. In the batch model, a replay exists only if the fingerprints are equal.
 func recordPlayback(t *testing.T, spec *scenario.Spec, model string) *result.Set {
 	t.Helper()
-	r := replay.Replayer{Spec: spec, ModelName: model, IncidentCache: &models.Cache{}}
-	set, err := models.Rerun(t.Context(), spec, models.Options{Plane: model, Workers: 1, Cache: r.IncidentCache}, 0)
+	r := replay.Replayer{Spec: spec, Cache: &models.Cache{}}
+	set, err := models.Rerun(t.Context(), spec, models.Options{Plane: model, Workers: 1, Cache: r.Cache}, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.Results = set
+	r.Set = set
 	if err := r.RecordPlayback(t.Context()); err != nil || set.Replay == nil {
 		t.Fatalf("no replay: %v", err)
 	}

@@ -24,18 +24,18 @@ faults:
   - {at: 7 s, kind: partition, between: [[zone a], [zone c]], duration: 1 s}
 objectives: [max(produce.stall) < 20 s]
 `, "TOPIC", topic), "batch")
-	entries, err := r.Explain(t.Context(), replay.ExplainRequest{MetricNames: replay.SelectWorstMetrics})
+	entries, err := r.Timelines(t.Context(), replay.ExplainRequest{MetricNames: replay.SelectWorstMetrics})
 	if err != nil {
 		t.Fatal(err)
 	}
 	text := bytes.NewBuffer(render.ExplanationText(200, entries...))
-	if err := render.WriteMarkdown(text, r.Results); err != nil {
+	if err := render.WriteMarkdown(text, r.Set); err != nil {
 		t.Fatal(err)
 	}
 	for _, event := range recordPlayback(t, r.Spec, "batch").Replay.Main.Events {
 		text.WriteString(event.Text + "\n")
 	}
-	if name := r.Results.Cause.Without.Faults[0].Name; name != "the zone loss" {
+	if name := r.Set.Cause.Without.Faults[0].Name; name != "the zone loss" {
 		t.Errorf("the cause calls the fault %q", name)
 	}
 	return text.String()

@@ -1,18 +1,18 @@
-// Package replay completes a result with its root cause, and simulates the extra runs that this takes: a run with
-// an event log for the timeline, and the reruns that test faults and fixes. It also writes the output of --explain
-// and selects the run of a trace.
+// Package replay repeats single runs of a result in detail: for timelines, traces and the player of the HTML report.
 package replay
 
 import (
 	"context"
 	"errors"
+	"slices"
 
-	"github.com/kafkasim/kafkasim/internal/study/exact"
+	"github.com/kafkasim/kafkasim/internal/study/rerun"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/models/worstcase"
+	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/bug"
@@ -25,31 +25,16 @@ const replayPhase = "replaying a run"
 // A Replayer replays the runs of one result. It keeps only the latest event log, because logs are
 // large. It is not safe for concurrent use.
 type Replayer struct {
-	Spec          *scenario.Spec
-	Results       *result.Set              // the result of simulating Spec
-	ModelName     string                   // model that produced Results: "auto", "batch", "flow" or "years"
-	IncidentCache *models.Cache            // incident simulations that were cached while producing Results
-	SkipSearch    bool                     // FindRootCause neither leaves out faults nor searches for fixes
-	Windows       exact.Options            // a fix is confirmed with the same windows as Results
-	WorstRuns     map[string]worstcase.Run // those behind Results.WorstCases
+	Spec      *scenario.Spec
+	Set       *result.Set              // the result of Spec
+	Cache     *models.Cache            // holds the samples of Set
+	WorstRuns map[string]worstcase.Run // those behind Set.WorstCases
 
 	lastEventLog *eventlog.Log
-	// of a run that was too large for an event log, after which no other run is tried
-	errTooLarge          error
-	yearlyIncidents      *models.YearlyStudy // incidents that the yearly model simulated; nil for results of other models
-	incidentsOfAddedYear *models.YearlyStudy // those behind Results.Yearly
+	errTooLarge  error // of a run that was too large for an event log, after which no other run is tried
 }
 
-// SetIncidentsOfAddedYear is like SetYearlyIncidents, for the year that is added to the result.
-func (r *Replayer) SetIncidentsOfAddedYear(study *models.YearlyStudy) { r.incidentsOfAddedYear = study }
-
-// SetYearlyIncidents stores the incidents of the yearly model so that they can be replayed. Pass it as
-// models.Options.OnYearlyStudy.
-func (r *Replayer) SetYearlyIncidents(study *models.YearlyStudy) { r.yearlyIncidents = study }
-
-// ErrFingerprintMismatch reports that a replay did not reproduce the original run: its fingerprint
-// (a hash of the run) differs from the fingerprint stored in the result.
-var ErrFingerprintMismatch = errors.New("gave a different result when it was replayed")
+func (r *Replayer) options() models.Options { return models.Options{Plane: r.Set.Plane, Cache: r.Cache} }
 
 // replayRun simulates run n, counted from 0, again and returns its event log. If the most recent
 // event log is from the same run, it returns that log instead.
@@ -62,32 +47,67 @@ func (r *Replayer) replayRun(ctx context.Context, n int) (*eventlog.Log, error) 
 	}
 	r.lastEventLog = nil
 	ctx = progress.BeginPhase(ctx, replayPhase)
-	log, replication, err := models.RecordEventLog(ctx, r.Spec,
-		models.Options{Plane: r.ModelName, Cache: r.IncidentCache}, n)
+	log, replication, err := models.RecordEventLog(ctx, r.Spec, r.options(), n)
 	if errors.Is(err, batch.ErrEventLogTooLarge) {
 		r.errTooLarge = err
 	}
 	if err != nil {
 		return nil, err
 	}
-	if n < len(r.Results.Fingerprints) && replication.Fingerprint != r.Results.Fingerprints[n] {
-		return nil, errors.Join(ErrFingerprintMismatch,
-			bug.Errorf("run %d of %s %v", n+1, r.Spec.Name, ErrFingerprintMismatch))
+	if n < len(r.Set.Fingerprints) && replication.Fingerprint != r.Set.Fingerprints[n] {
+		return nil, errors.Join(rerun.ErrNotRepeatable,
+			bug.Errorf("run %d of %s gave a different result when it was replayed", n+1, r.Spec.Name))
 	}
 	r.lastEventLog = log
 	return log, nil
 }
 
 // EventLogForTrace returns the event log from which a trace file is written. It replays the run
-// that q selects or, by default, the first run that Explain describes. For the yearly model it
+// that q selects or, by default, the first run that Timelines describes. For the yearly model it
 // returns the log of one incident, or nil if no incident affects the requested metrics.
 func (r *Replayer) EventLogForTrace(ctx context.Context, q ExplainRequest) (*eventlog.Log, error) {
-	if r.Results.Plane == modelname.Yearly {
+	if r.Set.Plane == modelname.Yearly {
 		return r.firstIncidentLog(ctx, q)
 	}
 	n := max(0, q.RunNumber-1)
-	if subjects, _ := q.selectSubjects(r.Spec, r.Results); q.RunNumber == 0 && len(subjects) > 0 {
+	if subjects, _ := q.selectSubjects(r.Spec, r.Set); q.RunNumber == 0 && len(subjects) > 0 {
 		n = subjects[0].Run - 1
 	}
 	return r.replayRun(ctx, n)
+}
+
+// AddTimeline adds the events of the run with the given index to an explanation, if it can have any.
+func (r *Replayer) AddTimeline(ctx context.Context, e *explain.Explanation, run int) error {
+	if !e.CanHaveTimeline() {
+		return nil
+	}
+	log, err := r.replayRun(ctx, run)
+	switch {
+	case err == nil:
+		e.AddTimeline(log)
+	case !errors.Is(err, models.ErrNoIncident) && !errors.Is(err, batch.ErrEventLogTooLarge):
+		return err
+	}
+	return nil
+}
+
+// MeasureMissingCauses simulates the worst runs again if they were merged from the parts of an earlier release, which
+// have no waits and ways.
+func (r *Replayer) MeasureMissingCauses(ctx context.Context) error {
+	const maxRuns = 3
+	set, runs := r.Set, explain.WorstRuns(r.Set)
+	for _, run := range runs[:min(len(runs), maxRuns)] {
+		if !set.LacksCausesOfRun(run) {
+			continue
+		}
+		repeated, err := models.Rerun(progress.BeginPhase(ctx, replayPhase), r.Spec, r.options(), run-1)
+		if err != nil {
+			return err
+		}
+		if run <= len(set.Fingerprints) && !slices.Equal(repeated.Fingerprints, set.Fingerprints[run-1:run]) {
+			return rerun.ErrNotRepeatable
+		}
+		set.AddCausesOfRun(run, repeated)
+	}
+	return nil
 }

@@ -18,19 +18,19 @@ import (
 // metrics, such as all kinds of record loss, it picks the largest metric. It then replays one
 // incident of the type that contributes most to that metric.
 func (r *Replayer) explainYearlyResult(ctx context.Context, q ExplainRequest) ([]explain.Entry, error) {
-	groups, err := q.yearlyMetricGroups(r.Results)
+	groups, err := q.yearlyMetricGroups(r.Set)
 	if err != nil {
 		return nil, err
 	}
 	var entries []explain.Entry
 	var missing [][]string
 	for _, group := range groups {
-		metric := explain.MetricWithLargestMean(r.Results, group)
+		metric := explain.MetricWithLargestMean(r.Set, group)
 		if metric == "" {
 			missing = append(missing, group)
 			continue
 		}
-		incident, err := r.yearlyIncidents.RecordTypicalIncident(ctx, metric)
+		incident, err := models.StudyOf(r.Set).RecordTypicalIncident(ctx, metric)
 		switch {
 		case err != nil:
 			return nil, err
@@ -40,15 +40,15 @@ func (r *Replayer) explainYearlyResult(ctx context.Context, q ExplainRequest) ([
 		}
 		entries = append(entries, r.explainIncident(incident, metric))
 	}
-	return append(entries, metricsThatDidNotOccur(missing, 0, r.Results)...), nil
+	return append(entries, metricsThatDidNotOccur(missing, 0, r.Set)...), nil
 }
 
 // firstIncidentLog returns the event log of the first incident that explainYearlyResult describes, or nil.
 func (r *Replayer) firstIncidentLog(ctx context.Context, q ExplainRequest) (*eventlog.Log, error) {
-	groups, err := q.yearlyMetricGroups(r.Results)
+	groups, err := q.yearlyMetricGroups(r.Set)
 	for _, group := range groups {
-		if metric := explain.MetricWithLargestMean(r.Results, group); metric != "" {
-			incident, err := r.yearlyIncidents.RecordTypicalIncident(ctx, metric)
+		if metric := explain.MetricWithLargestMean(r.Set, group); metric != "" {
+			incident, err := models.StudyOf(r.Set).RecordTypicalIncident(ctx, metric)
 			if err != nil {
 				return nil, err
 			}
@@ -95,7 +95,7 @@ func failsObjective(set *result.Set, metric string) bool {
 }
 
 func (r *Replayer) explainIncident(x *models.RecordedIncident, metric string) explain.Entry {
-	cause := metric + ", main cause: " + result.RenameRandomFault(x.Cause.Description, r.Results.About.RackNoun())
+	cause := metric + ", main cause: " + result.RenameRandomFault(x.Cause.Description, r.Set.About.RackNoun())
 	intro := "One such incident (" + format.Number(x.Cause.ExpectedCountPerRun) + " expected per run):"
 	e := explain.SampledIncident(x.Log, x.Results, metric)
 	if e == nil {
@@ -104,47 +104,32 @@ func (r *Replayer) explainIncident(x *models.RecordedIncident, metric string) ex
 	return newEntry(e, cause, intro)
 }
 
-// explainAddedYear stores the cause of the failed yearly objectives in r.Results.Yearly, if there are any.
-func (r *Replayer) explainAddedYear(ctx context.Context) error {
-	failed := slices.DeleteFunc(slices.Clone(r.Results.Objectives), func(o result.ObjectiveResult) bool {
-		source, _ := r.Results.Source(o.Metric)
-		return source != r.Results.Yearly || !o.IsBeyondLimit()
-	})
-	if len(failed) == 0 {
-		return nil
-	}
-	year := *r.Results.Yearly // An earlier copy of the result may share the original.
-	year.Objectives = failed
-	ofYear := Replayer{Results: &year, yearlyIncidents: r.incidentsOfAddedYear}
-	err := ofYear.findYearlyRootCause(progress.BeginPhase(ctx, replayPhase))
-	year.Objectives = nil
-	r.Results.Yearly = &year
-	return err
-}
-
-// findYearlyRootCause explains the worst outcome of the yearly model and each one that fails an objective, by one
+// YearlyCause explains the worst outcome of the yearly model and each one that fails an objective, by one
 // incident of the kind that contributes most to it. It suggests no fixes, because a change that prevents this
 // incident may make other incidents worse.
-func (r *Replayer) findYearlyRootCause(ctx context.Context) error {
-	set := r.Results
+func YearlyCause(ctx context.Context, year *result.Set, verdicts []result.ObjectiveResult) (*result.Cause, error) {
+	ctx = progress.BeginPhase(ctx, replayPhase)
+	set := new(*year)
+	set.Objectives = verdicts
+
 	groups := [][]string{
 		explain.LossMetrics, {metricname.ProduceStall}, explain.DuplicateMetrics, {metricname.LagTime},
 	}
 	for _, group := range withFailedObjectivesFirst(set, groups) {
 		metric := explain.MetricWithLargestMean(set, group)
-		if metric == "" || r.yearlyIncidents == nil || (!failsObjective(set, metric) &&
+		if metric == "" || models.StudyOf(set) == nil || (!failsObjective(set, metric) &&
 			(set.Cause != nil || metric == metricname.LagTime)) {
 			continue
 		}
-		x, err := r.yearlyIncidents.RecordTypicalIncident(ctx, metric)
+		x, err := models.StudyOf(set).RecordTypicalIncident(ctx, metric)
 		if err != nil {
-			return err
+			return set.Cause, err
 		}
 		if x != nil {
 			addYearlyCause(set, x, metric)
 		}
 	}
-	return nil
+	return set.Cause, nil
 }
 
 // addYearlyCause adds the cause of a metric in an incident. If the incident does not show the problem, the cause of

@@ -1,8 +1,5 @@
-// Package rerun simulates the extra runs that find the faults that matter (internal/study/leaveout) and a fix
-// (internal/study/fixes), and reads their figures.
-//
-// The extra runs share a budget of simulated work. It depends only on the scenario, so the answers are
-// the same on every machine.
+// Package rerun simulates the extra runs that find the faults that matter (leaveout) and a fix
+// (fixes), and reads their figures.
 package rerun
 
 import (
@@ -12,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/budget"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/trials"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -54,13 +52,13 @@ type Rerunner struct {
 	Simulate func(context.Context, Job) (*result.Set, error)
 	Trials   trials.Runner
 	Cache    *models.Cache // the one that Simulate uses
-	// AddWindows, if set, gives a result of RunInFull the windows of the batch model that the command would add.
-	AddWindows func(context.Context, *scenario.Spec, *result.Set) error
+	// Judge returns the verdicts that the user's command gives for the own runs of a changed scenario.
+	Judge func(context.Context, *scenario.Spec) (*result.Set, error)
 
 	spec *scenario.Spec
 	set  *result.Set
 
-	budget
+	spending
 	quickRuns      map[int]*result.Set // of the unchanged scenario, by run
 	keepsResults   bool
 	workOfFullRuns work.Units // see RunInFull
@@ -84,7 +82,7 @@ func New(spec *scenario.Spec, set *result.Set, cache *models.Cache) *Rerunner {
 		return models.Rerun(ctx, job.Changed, options, job.Run)
 	}
 	return &Rerunner{
-		Simulate: simulate, Cache: cache, spec: spec, set: set, budget: budget{limit: maxWork},
+		Simulate: simulate, Cache: cache, spec: spec, set: set, spending: spending{limit: budget.Search},
 	}
 }
 
@@ -138,7 +136,7 @@ func isRepetition(repeated, original *result.Set, run int) bool {
 }
 
 // Run simulates jobs in parallel and charges them to the budget, even if that exceeds it. It omits the last jobs
-// if they would exceed maxWork, so it can return fewer results. The result of a job that fails is nil.
+// if they would exceed budget.Search, so it can return fewer results. The result of a job that fails is nil.
 func (r *Rerunner) Run(ctx context.Context, jobs []Job) []*result.Set {
 	if len(jobs) > 0 && jobs[0].Changed != nil {
 		jobs = jobs[:min(len(jobs), r.RunsWithinLimit())]
@@ -187,3 +185,34 @@ func (r *Rerunner) QuickRun(ctx context.Context, spec *scenario.Spec, run int) *
 	}
 	return nil
 }
+
+// RunInFull judges a changed scenario. It returns nil if that fails, if all calls together would exceed the allowance,
+// or if the scenario has a precision, with which its result depends on the clock.
+func (r *Rerunner) RunInFull(ctx context.Context, changed *scenario.Spec, allowance work.Units) *result.Set {
+	cost := work.Units(changed.Replications)*r.costOfChangedRun() + r.baselineCost
+	if r.set.BatchCheck != nil && len(changed.Objectives) > 0 {
+		cost += r.set.BatchCheck.Work
+	}
+	if r.workOfFullRuns+cost > allowance || changed.Precision != nil {
+		return nil
+	}
+
+	before, _ := models.ChooseModel(r.spec, modelname.Auto)
+	if after, _ := models.ChooseModel(changed, modelname.Auto); after != before {
+		return nil
+	}
+	set, err := r.Judge(progress.Silence(ctx), changed)
+	if err != nil {
+		return nil
+	}
+
+	r.workOfFullRuns += r.meter.Add(set.Work)
+	if set.BatchCheck != nil {
+		r.workOfFullRuns += set.BatchCheck.Work
+	}
+	r.ChargeContinuation(set.Continuation)
+	return set
+}
+
+// ChargeContinuation charges the budget for the longer runs of a changed scenario.
+func (r *Rerunner) ChargeContinuation(c *result.Continuation) { r.spent += r.meter.Add(c.Work) }

@@ -11,8 +11,8 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/budget"
 	"github.com/kafkasim/kafkasim/models/plan"
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/parallel"
 )
@@ -39,10 +39,8 @@ type Search struct {
 	Parse func(...scenario.Override) (*scenario.Spec, error)
 	// Limits returns the limits of a scenario that a change must raise.
 	Limits func(*scenario.Spec, *plan.BrokerCapacity) []plan.Limit
-	// Simulate returns a result with evaluated objectives. If it is nil, everything is only calculated.
-	Simulate func(*scenario.Spec) (*result.Set, error)
-	// FindFix returns the overrides that `kafkasim run` suggests for a failed simulation, or nil. It may be nil.
-	FindFix func(*scenario.Spec, *result.Set) []scenario.Override
+	// Judge returns a trial without its Failure. If it is nil, everything is only calculated.
+	Judge func(*scenario.Spec, budget.Effort) (*Trial, error)
 
 	today *Cluster
 }
@@ -170,7 +168,7 @@ func (s *Search) findChanges(a *Answer) {
 	margin := minMargin
 	if !failed.hasFailed() {
 		candidates := s.calculateChanges(margin)
-		s.simulateAll(a, candidates)
+		s.simulateAll(a, s.screen(a, candidates))
 		if len(candidates) == 0 {
 			return
 		}
@@ -203,10 +201,7 @@ func (s *Search) findChanges(a *Answer) {
 
 // applyFix returns a failed cluster with the fix that `kafkasim run` suggests for it, or nil.
 func (s *Search) applyFix(failed *Cluster, margin float64) *Cluster {
-	if s.FindFix == nil {
-		return nil
-	}
-	fix := s.FindFix(failed.Trial.Spec, failed.Trial.Results)
+	fix := failed.Trial.FindFix()
 	if len(fix) == 0 || slices.ContainsFunc(fix, failed.rejects) {
 		return nil
 	}

@@ -6,11 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/flow/limitations"
+	"github.com/kafkasim/kafkasim/models/budget"
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/plan/proof"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/models/trials"
 	"github.com/kafkasim/kafkasim/scenarios/failure"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -32,6 +31,8 @@ type Trial struct {
 	Spec    *scenario.Spec
 	Results *result.Set
 	Failure string // why the cluster does not hold; empty if it does
+
+	FindFix func() []scenario.Override // the fix that `kafkasim run` suggests, or nil
 }
 
 // Holds reports whether the trial, which may be nil, has neither failed nor left an objective unsettled.
@@ -70,71 +71,65 @@ func (t *Trial) describeBacklog() string {
 	return ""
 }
 
-func newTrial(spec *scenario.Spec, set *result.Set) *Trial {
-	t := &Trial{spec, set, proof.DescribeFailure(set)}
-	i := slices.IndexFunc(set.Objectives, func(o result.ObjectiveResult) bool { return o.IsBeyondLimit() })
-	if i >= 0 {
-		o := &set.Objectives[i]
-		t.Failure = "the objective " + o.Expression + " is missed (the value is " +
-			format.Quantity(o.Observed, o.Unit) + ")"
+func describeFailure(set *result.Set) string {
+	for _, o := range set.Objectives {
+		if o.IsBeyondLimit() {
+			return "the objective " + o.Expression + " is missed (the value is " + format.Quantity(o.Observed, o.Unit) + ")"
+		}
 	}
-	return t
-}
-
-// MarkOmissions records what a result of models.RerunCountsOnly has not computed: everything that the flow model
-// leaves out in the scenario, and after a fault the records that producers drop because their writes are slow.
-func MarkOmissions(set *result.Set, spec *scenario.Spec) {
-	omissions := limitations.Omissions(spec, false)
-	if len(spec.Faults) > 0 {
-		omissions = append(omissions, result.Omission{
-			Metrics: []string{metricname.RecordsLostBuffer, metricname.RecordsLostExpired},
-			Reason: "the simulation skips the latency of writes; to include it, add an objective on " +
-				metricname.RecordsLostBuffer,
-		})
-	}
-	set.SetOmissions(omissions)
+	return proof.DescribeFailure(set)
 }
 
 // simulate returns a trial for each list of overrides. It is nil after an error, which a.Err records, or if the answer
 // is only calculated.
-func (s *Search) simulate(a *Answer, variants [][]scenario.Override) []*Trial {
+func (s *Search) simulate(a *Answer, variants [][]scenario.Override, judge func(*scenario.Spec) (*Trial, error)) []*Trial {
 	all := make([]*Trial, len(variants))
-	if s.Simulate == nil {
+	if s.Judge == nil {
 		return all
 	}
-	specs := make([]*scenario.Spec, len(variants))
-	batch := make([]trials.Trial, len(variants))
+
 	for i, overrides := range variants {
-		batch[i].Simulate = func() (_ *result.Set, err error) {
-			if specs[i], err = s.Parse(overrides...); err != nil {
-				return nil, err
-			}
-			return s.Simulate(specs[i])
+		spec, err := s.Parse(overrides...)
+		if err == nil {
+			all[i], err = judge(spec)
 		}
-	}
-	for i, o := range new(trials.Runner).Run(batch...) {
-		a.Err = cmp.Or(a.Err, o.Err)
-		if o.Err == nil {
-			all[i] = newTrial(specs[i], o.Set)
+		if err != nil {
+			a.Err = cmp.Or(a.Err, err)
+			all[i] = nil
+			continue
 		}
+		all[i].Failure = describeFailure(all[i].Results)
 	}
 	return all
 }
 
 // simulateAtPeak runs the scenario of each cluster at the requested traffic, with further overrides.
-func (s *Search) simulateAtPeak(a *Answer, clusters []*Cluster, more ...scenario.Override) []*Trial {
+func (s *Search) simulateAtPeak(a *Answer, effort budget.Effort, clusters []*Cluster, more ...scenario.Override) []*Trial {
 	var variants [][]scenario.Override
 	for _, c := range clusters {
 		variants = append(variants, slices.Concat(c.Overrides, []scenario.Override{s.Traffic.Override()}, more))
 	}
-	return s.simulate(a, variants)
+	return s.simulate(a, variants, func(spec *scenario.Spec) (*Trial, error) { return s.Judge(spec, effort) })
+}
+
+// screen sets the Trial of each cluster that already fails in its first run, and returns the others.
+func (s *Search) screen(a *Answer, clusters []*Cluster) (remaining []*Cluster) {
+	isMissed := func(o result.ObjectiveResult) bool { return o.IsMissed() }
+	for i, t := range s.simulateAtPeak(a, budget.Screening, clusters) {
+		if t != nil && slices.ContainsFunc(t.Results.Objectives, isMissed) {
+			clusters[i].Trial = t
+		} else {
+			remaining = append(remaining, clusters[i])
+		}
+	}
+	return remaining
 }
 
 // simulateAll sets the Trial of each cluster. A group that falls behind fails the trial even without an objective,
 // unless the scenario's faults are the reason.
 func (s *Search) simulateAll(a *Answer, clusters []*Cluster) {
 	var lagging []*Cluster
-	for i, t := range s.simulateAtPeak(a, clusters) {
+	for i, t := range s.simulateAtPeak(a, budget.Normal, clusters) {
 		clusters[i].Trial = t
 		switch {
 		case t == nil || t.Failure != "":
@@ -144,7 +139,7 @@ func (s *Search) simulateAll(a *Answer, clusters []*Cluster) {
 			lagging = append(lagging, clusters[i])
 		}
 	}
-	for i, healthy := range s.simulateAtPeak(a, lagging, scenario.Override{Path: "faults", Value: "[]"}) {
+	for i, healthy := range s.simulateAtPeak(a, budget.Normal, lagging, scenario.Override{Path: "faults", Value: "[]"}) {
 		if healthy == nil {
 			lagging[i].Trial = nil
 		} else {
@@ -166,7 +161,14 @@ func (s *Search) simulateOutages(a *Answer) {
 	for i := range a.Outages {
 		variants = append(variants, slices.Concat(c.Overrides, s.outageOverrides(c.Spec, &a.Outages[i])))
 	}
-	for i, t := range s.simulate(a, variants) {
+
+	judgeOwnRuns := func(spec *scenario.Spec) (*Trial, error) { // The outage affects neither the year nor the worst case.
+		spec.Objectives = slices.DeleteFunc(spec.Objectives, func(o scenario.Objective) bool {
+			return !scenario.IsOfOwnRuns(o.Metric)
+		})
+		return s.Judge(spec, budget.Normal)
+	}
+	for i, t := range s.simulate(a, variants, judgeOwnRuns) {
 		a.Outages[i].Trial = t
 	}
 }
@@ -178,7 +180,7 @@ func (s *Search) simulateProviders(a *Answer) {
 			clusters = append(clusters, p.Cluster)
 		}
 	}
-	s.simulateAll(a, clusters)
+	s.simulateAll(a, s.screen(a, clusters))
 }
 
 // outageOverrides replaces the scenario's faults with the outage, and ends the run and the peak recoveryTime after it.

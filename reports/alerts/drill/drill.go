@@ -163,7 +163,7 @@ func (d *Drill) runFailure(ctx context.Context, f *failure) error {
 			f.meanLostRecordsPerRun += m.Mean
 		}
 	}
-	for i, o := range objectives.Evaluate(set, f.spec) {
+	for i, o := range objectives.Verdicts(set, f.spec) {
 		// A few runs rarely give a conclusive verdict on an objective. An objective on a duration
 		// therefore also counts as violated if the observed duration merely exceeds its limit.
 		objective := &f.spec.Objectives[i]

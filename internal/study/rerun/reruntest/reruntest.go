@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/internal/study/rerun"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -64,7 +65,9 @@ func simulate(
 		tb.Fatal(err)
 	}
 	objectives.Evaluate(set, spec)
-	return &Case{Spec: spec, Set: set, Rerunner: rerun.New(spec, set, cache), cache: cache}
+
+	rerunner := study.NewRerunner(spec, set, study.Options{Model: models.Options{Cache: cache}})
+	return &Case{Spec: spec, Set: set, Rerunner: rerunner, cache: cache}
 }
 
 // Subject returns a metric in its worst run as the subject of the first missed objective, if there is one. An empty

@@ -1,4 +1,4 @@
-package analyses
+package study
 
 import (
 	"context"
@@ -9,18 +9,15 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-func addWorstCases(ctx context.Context, spec *scenario.Spec, set *result.Set, faults int, o *Options) error {
-	outcome, err := FindWorstCases(ctx, spec, worstcase.Options{
-		Faults: faults, Cache: o.Model.Cache, Workers: o.Model.Workers,
-	})
-	if err != nil {
-		return err
+func (r *Result) searchWorstCases(ctx context.Context) (*worstcase.Outcome, error) {
+	faults := r.Spec.SearchedFaults(r.options.Analyses...)
+	if faults == 0 {
+		return new(worstcase.Outcome), nil
 	}
-	set.WorstCases = outcome.Cases
-	if o.Replayer != nil {
-		o.Replayer.WorstRuns = outcome.Runs
+	if earlier := r.options.Extends; earlier != nil {
+		return &worstcase.Outcome{Cases: earlier.Set.WorstCases, Runs: earlier.WorstRuns}, nil
 	}
-	return nil
+	return FindWorstCases(ctx, r.Spec, worstcase.Options{Faults: faults, Cache: r.Cache, Workers: r.options.Model.Workers})
 }
 
 // FindWorstCases searches for the worst sequences of faults, and adds the cause of each loss.

@@ -1,4 +1,4 @@
-package analyses
+package study
 
 import (
 	"cmp"
@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/budget"
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/objectives"
@@ -14,25 +15,25 @@ import (
 	"github.com/kafkasim/kafkasim/sim/progress"
 )
 
-// addRunsWithoutELR repeats a few runs without the eligible leader replicas that a scenario only assumes, if they may
+// simulateWithoutELR repeats a few runs without the eligible leader replicas that a scenario only assumes, if they may
 // have decided a pass. They matter only if a further fault hits a partition that is below min.insync.replicas.
-func addRunsWithoutELR(ctx context.Context, spec *scenario.Spec, set *result.Set, o *Options) error {
-	const maxRuns = 4
-	upgraded := guarantee.WithoutAssumedELR(spec)
-	if upgraded == nil || !mayOverlapFaults(spec) || set.Years != nil || set.Origin == result.Measured ||
+func (r *Result) simulateWithoutELR(ctx context.Context) (*result.Set, error) {
+	set := r.Set
+	upgraded := guarantee.WithoutAssumedELR(r.Spec)
+	if upgraded == nil || !mayOverlapFaults(r.Spec) || set.Years != nil ||
 		set.MaxOrZero(metricname.UnderMinISRTime) == 0 ||
-		!slices.ContainsFunc(objectives.Evaluate(set, spec), isUnprovenPass) {
-		return nil
+		!slices.ContainsFunc(objectives.Verdicts(set, r.Spec), isUnprovenPass) {
+		return nil, nil //nolint:nilnil // the assumption decides nothing
 	}
-	upgraded.Replications = min(set.Replications, maxRuns)
+
+	upgraded.Replications = min(set.Replications, budget.RunsWithoutELR)
 	upgraded.Alerts = nil
-	options := models.Options{Plane: set.Plane, Workers: max(1, o.Model.Workers), Cache: o.Model.Cache}
-	runs, err := models.Simulate(progress.BeginPhase(ctx, "testing an assumption"), upgraded, options)
+	ctx = progress.BeginPhase(ctx, "testing an assumption")
+	runs, err := models.Simulate(ctx, upgraded, r.options.modelOptions(set.Plane))
 	if err != nil {
-		return err
+		return nil, err
 	}
-	set.WithoutELR = runs
-	return nil
+	return runs, nil
 }
 
 // mayOverlapFaults reports whether a server fault can start before the replicas have recovered from another.

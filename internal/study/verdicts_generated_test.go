@@ -1,4 +1,4 @@
-package kafkasim_test
+package study_test
 
 import (
 	"fmt"
@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim"
+	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/internal/study/rerun"
 	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
@@ -101,7 +102,7 @@ func TestVerdictsOfGeneratedScenarios(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			options := kafkasim.Options{Plane: model, Cache: new(models.Cache)}
+			options := study.Options{Model: models.Options{Plane: model, Cache: new(models.Cache)}}
 			set := runWith(t, path, options)
 			checkAgreesWithItself(t, set)
 			options.SkipCause = true
@@ -111,7 +112,7 @@ func TestVerdictsOfGeneratedScenarios(t *testing.T) {
 						strings.Join(brokenPromises(&fix, runWith(t, path, options, fix.Overrides...)), ", "))
 				}
 			}
-			options.Plane = set.Plane
+			options.Model.Plane = set.Plane
 			var longer *result.Set
 			undecided := ""
 			for i := range set.Objectives {

@@ -1,29 +1,16 @@
-package kafkasim_test
+package study_test
 
 import (
 	"slices"
 	"testing"
 
-	"github.com/kafkasim/kafkasim"
+	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
+	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
-
-func runFixCase(t *testing.T, file string, o kafkasim.Options, flags ...string) *result.Set {
-	t.Helper()
-	spec, err := kafkasim.Load(file, flags...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	o.SkipReplay = true
-	set, err := kafkasim.Run(t.Context(), spec, o)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return set
-}
 
 func flagsOfFirstFix(t *testing.T, set *result.Set) []string {
 	t.Helper()
@@ -36,7 +23,7 @@ func flagsOfFirstFix(t *testing.T, set *result.Set) []string {
 func TestFlowModelFixesALossBoundWithTwoSettings(t *testing.T) {
 	t.Parallel()
 	effort.Long(t)
-	set := runFixCase(t, "testdata/fix-search-on-a-bound.yaml", kafkasim.Options{Plane: modelname.Flow})
+	set := runWith(t, "testdata/fix-search-on-a-bound.yaml", study.Options{Model: models.Options{Plane: modelname.Flow}})
 	want := []string{"producers.api.config.acks=all", "topics.plays.config.unclean.leader.election.enable=false"}
 	if got := flagsOfFirstFix(t, set); !slices.Equal(got, want) {
 		t.Errorf("the first fix is %q, want %q", got, want)
@@ -48,11 +35,11 @@ func TestFixOfLastingOverloadLeavesNoGrowingBacklog(t *testing.T) {
 	t.Parallel()
 	effort.Long(t)
 	const file = "testdata/lasting-overload.yaml"
-	flags := flagsOfFirstFix(t, runFixCase(t, file, kafkasim.Options{}))
+	flags := flagsOfFirstFix(t, runWith(t, file, study.Options{}))
 	// The election takes about 9 s.
 	flags = append(flags, "runs=1", "duration=4 min",
 		"objectives=[records.lost.buffer == 0, max(produce.latency) < 15 s]")
-	longer := runFixCase(t, file, kafkasim.Options{Plane: modelname.Batch, SkipCause: true}, flags...)
+	longer := runWith(t, file, study.Options{Model: models.Options{Plane: modelname.Batch}, SkipCause: true}, flags...)
 	for i := range nonempty.List(t, longer.Objectives) {
 		if o := &longer.Objectives[i]; o.IsMissed() || !(o.Observed <= o.Limit) {
 			t.Errorf("%s is missed with %q: %g", o.Expression, flags, o.Observed)

@@ -1,4 +1,4 @@
-package kafkasim_test
+package study_test
 
 import (
 	"cmp"
@@ -9,7 +9,9 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim"
+	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
@@ -19,18 +21,18 @@ const (
 	inconclusive, noData = result.Inconclusive, result.NoData
 )
 
-func runWith(t *testing.T, path string, o kafkasim.Options, flags ...string) *result.Set {
+func runWith(t *testing.T, path string, o study.Options, flags ...string) *result.Set {
 	t.Helper()
 	spec, err := kafkasim.Load(path, flags...)
 	if err != nil {
 		t.Fatal(err)
 	}
 	o.SkipReplay = true
-	set, err := kafkasim.Run(t.Context(), spec, o)
+	r, err := study.Run(t.Context(), spec, o)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return set
+	return r.Set
 }
 
 func verdictCase(name string) string { return filepath.Join("testdata", "verdicts", name+".yaml") }
@@ -185,7 +187,7 @@ func TestWhatIsOpenAtTheEndDoesNotPass(t *testing.T) {
 				t.Parallel()
 				flags := append([]string{"runs=6"}, c.flags...)
 				wantVerdicts(t,
-					runWith(t, verdictCase(c.file), kafkasim.Options{Plane: model, SkipCause: true}, flags...), c.want)
+					runWith(t, verdictCase(c.file), study.Options{Model: models.Options{Plane: model}, SkipCause: true}, flags...), c.want)
 			})
 		}
 	}
@@ -196,14 +198,14 @@ func TestStandingQueueLeavesLossesOpen(t *testing.T) {
 	effort.Long(t)
 	t.Parallel()
 	file := verdictCase("queue-near-timeout")
-	options := kafkasim.Options{SkipCause: true}
+	options := study.Options{SkipCause: true}
 	wantVerdicts(t, runWith(t, file, options), inconclusive)
 	wantVerdicts(t, runWith(t, file, options, "producers.p.config.producer_byte_rate=10000"), pass)
 }
 
 func TestBypassedGroupGetsNoSearchForFixes(t *testing.T) {
 	t.Parallel()
-	c := runWith(t, verdictCase("evacuated-without-consumers"), kafkasim.Options{}, "runs=1").Cause
+	c := runWith(t, verdictCase("evacuated-without-consumers"), study.Options{}, "runs=1").Cause
 	if c == nil || c.Without != nil || c.NoFix != nil || len(c.Cures) > 0 {
 		t.Errorf("got the cause %+v, want one without tests of the group's healthy lag", c)
 	}
@@ -243,7 +245,7 @@ func TestRunsAreAddedOnlyWhileTheyCanDecide(t *testing.T) {
 	} {
 		t.Run(fmt.Sprint(c.file, c.flags), func(t *testing.T) {
 			t.Parallel()
-			set := runWith(t, verdictCase(c.file), kafkasim.Options{SkipCause: true}, c.flags...)
+			set := runWith(t, verdictCase(c.file), study.Options{SkipCause: true}, c.flags...)
 			wantVerdicts(t, set, c.want)
 			if set.Replications != c.runs {
 				t.Errorf("got %d runs, want %d", set.Replications, c.runs)
@@ -280,12 +282,12 @@ func TestFixesReportWhatTheirFlagsGive(t *testing.T) {
 	} {
 		t.Run(file, func(t *testing.T) {
 			t.Parallel()
-			all := fixesOf(runWith(t, verdictCase(file), kafkasim.Options{}))
+			all := fixesOf(runWith(t, verdictCase(file), study.Options{}))
 			isSolved := false
 			for i := range all {
 				fix := &all[i]
 				e := fix.Effect
-				fixed := runWith(t, verdictCase(file), kafkasim.Options{SkipCause: true}, fix.Overrides...)
+				fixed := runWith(t, verdictCase(file), study.Options{SkipCause: true}, fix.Overrides...)
 				figure := fixed.MeanOrZero(cmp.Or(e.Subject, e.Metric))
 				if e.Statistic == "max" {
 					figure = fixed.MaxOrZero(cmp.Or(e.Subject, e.Metric))

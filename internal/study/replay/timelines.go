@@ -14,13 +14,13 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
-// Explain describes, step by step, the events that caused the requested outcomes, such as lost
+// Timelines describes, step by step, the events that caused the requested outcomes, such as lost
 // records or stalled writes.
-func (r *Replayer) Explain(ctx context.Context, q ExplainRequest) ([]explain.Entry, error) {
-	if r.Results.Plane == modelname.Yearly {
+func (r *Replayer) Timelines(ctx context.Context, q ExplainRequest) ([]explain.Entry, error) {
+	if r.Set.Plane == modelname.Yearly {
 		return r.explainYearlyResult(ctx, q)
 	}
-	set := r.Results
+	set := r.Set
 	skippedRuns := 0
 	if q.RunNumber > 0 { // A result keeps the waits and ways only of its worst runs.
 		var err error
@@ -34,11 +34,11 @@ func (r *Replayer) Explain(ctx context.Context, q ExplainRequest) ([]explain.Ent
 	for _, subject := range subjects {
 		e := explain.Explain(r.Spec, set, subject)
 		run := skippedRuns + subject.Run
-		if err := r.addTimeline(ctx, e, run-1); err != nil {
+		if err := r.AddTimeline(ctx, e, run-1); err != nil {
 			return nil, err
 		}
 		e.Fixes = r.fixesOf(set, &subject)
-		heading := fmt.Sprintf("%s, run %d of %d", baseName(subject.Metric), run, r.Results.Replications)
+		heading := fmt.Sprintf("%s, run %d of %d", baseName(subject.Metric), run, r.Set.Replications)
 		entries = append(entries, newEntry(e, heading))
 	}
 	if r.errTooLarge != nil {
@@ -52,7 +52,7 @@ func (r *Replayer) Explain(ctx context.Context, q ExplainRequest) ([]explain.Ent
 	if q.MetricNames == SelectWorstMetrics {
 		entries = append(entries, unexplainedMetricHints(subjects, set, skippedRuns)...)
 	}
-	return append(entries, metricsThatDidNotOccur(missing, q.RunNumber, r.Results)...), nil
+	return append(entries, metricsThatDidNotOccur(missing, q.RunNumber, r.Set)...), nil
 }
 
 // remark returns an entry without an explanation.
@@ -65,10 +65,10 @@ func newEntry(e *explain.Explanation, heading ...string) explain.Entry {
 // resultOfRun returns a result that has only the run with the given index. A result of several runs is
 // simulated again, and its objectives are not evaluated.
 func (r *Replayer) resultOfRun(ctx context.Context, n int) (*result.Set, error) {
-	if r.Results.Replications == 1 {
-		return r.Results, nil
+	if r.Set.Replications == 1 {
+		return r.Set, nil
 	}
-	return models.Rerun(ctx, r.Spec, models.Options{Plane: r.Results.Plane, Cache: r.IncidentCache}, n)
+	return models.Rerun(ctx, r.Spec, r.options(), n)
 }
 
 // fixesOf returns the tested fixes of the subject's cause, followed by untested suggestions for other
@@ -78,8 +78,8 @@ func (r *Replayer) fixesOf(set *result.Set, subject *result.Subject) []result.Fi
 		return nil
 	}
 	var tested []result.Fix
-	if r.Results.Cause != nil {
-		all := r.Results.Cause.WithOthers()
+	if r.Set.Cause != nil {
+		all := r.Set.Cause.WithOthers()
 		if i := slices.IndexFunc(all, func(c *result.Cause) bool { return c.Subject == subject.Metric }); i >= 0 {
 			tested = all[i].Cures
 		}
@@ -104,7 +104,7 @@ func (r *Replayer) explainScaling(ctx context.Context, q ExplainRequest) ([]expl
 	switch {
 	case !requested && q.MetricNames != SelectWorstMetrics && !slices.Contains(names, selectAllMetrics):
 		return nil, nil
-	case len(r.Results.Decisions) == 0:
+	case len(r.Set.Decisions) == 0:
 		if requested {
 			return []explain.Entry{remark(fmt.Sprintf("The autoscalers of %s made no decisions.", r.Spec.Name))}, nil
 		}
@@ -122,7 +122,7 @@ func (r *Replayer) explainScaling(ctx context.Context, q ExplainRequest) ([]expl
 	if requested && e.Why != "" {
 		e.Fixes = r.fixesOf(set, &e.Subject)
 	}
-	heading := fmt.Sprintf("%s, run %d of %d", explain.AutoscalerPseudoMetric, n, r.Results.Replications)
+	heading := fmt.Sprintf("%s, run %d of %d", explain.AutoscalerPseudoMetric, n, r.Set.Replications)
 	return []explain.Entry{newEntry(e, heading)}, nil
 }
 

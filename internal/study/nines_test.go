@@ -1,4 +1,4 @@
-package kafkasim_test
+package study_test
 
 import (
 	"context"
@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/internal/checker"
+	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/survey"
 	"github.com/kafkasim/kafkasim/models"
@@ -37,7 +38,7 @@ var ninesClusters = []ninesCluster{
 	{"outages", "testdata/nines/outages.yaml", "faults.0.mtbf=1000 h", "producers.p.instances=3", 0},
 	{"pauses", "testdata/nines/pauses.yaml", "producers.p.partitioner=default", "producers.p.config.linger.ms=21", 0},
 	{
-		"main", "docs/examples/day.yaml", "year.faults.0.rates=high", "producers.playback.config.linger.ms=21", 0,
+		"main", "../../docs/examples/day.yaml", "year.faults.0.rates=high", "producers.playback.config.linger.ms=21", 0,
 	},
 }
 
@@ -93,10 +94,10 @@ func (c *ninesCluster) measure(t *testing.T, s *survey.Survey, seed int, truth f
 	expect := func(property string, holds bool) {
 		s.Check(t, seed, property, map[bool]string{false: "it does not hold"}[holds])
 	}
-	b := simulatedBaseline{spec: c.load(t, seed), options: kafkasim.Options{SkipCause: true, Cache: new(models.Cache)}}
+	b := simulatedBaseline{spec: c.load(t, seed), cache: new(models.Cache)}
 	start := time.Now()
 	var err error
-	if b.set, err = kafkasim.Run(t.Context(), b.spec, b.options); err != nil {
+	if b.set, err = b.judge(t.Context(), b.spec); err != nil {
 		t.Fatal(err)
 	}
 	seconds := time.Since(start).Seconds()
@@ -120,9 +121,14 @@ func (c *ninesCluster) measure(t *testing.T, s *survey.Survey, seed int, truth f
 
 // A simulatedBaseline lets several checks share the result of the unchanged scenario.
 type simulatedBaseline struct {
-	spec    *scenario.Spec
-	set     *result.Set
-	options kafkasim.Options
+	spec  *scenario.Spec
+	set   *result.Set
+	cache *models.Cache
+}
+
+func (b *simulatedBaseline) judge(ctx context.Context, spec *scenario.Spec) (*result.Set, error) {
+	judged, err := study.Judge(ctx, spec, study.Options{Model: models.Options{Cache: b.cache}})
+	return judged.Set, err
 }
 
 func (b *simulatedBaseline) check(t *testing.T, changed *scenario.Spec, metrics ...string) *gate.ScenarioReport {
@@ -139,7 +145,7 @@ func (b *simulatedBaseline) check(t *testing.T, changed *scenario.Spec, metrics 
 			if run.Spec.SHA256 == b.spec.SHA256 {
 				return b.set, nil
 			}
-			return kafkasim.Run(ctx, run.Spec, b.options)
+			return b.judge(ctx, run.Spec)
 		},
 		ShowProgress: func(ctx context.Context, _ *scenario.Spec, work func(context.Context) error) error {
 			return work(ctx)

@@ -1,11 +1,11 @@
-package kafkasim_test
+package study_test
 
 import (
 	"math"
 	"slices"
 	"testing"
 
-	"github.com/kafkasim/kafkasim"
+	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/wait"
@@ -22,22 +22,14 @@ func mustMean(t *testing.T, set *result.Set, name string) float64 {
 
 func mustRunWithoutCause(t *testing.T, path string, overrides ...string) *result.Set {
 	t.Helper()
-	spec, err := kafkasim.Load(path, overrides...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	set, err := kafkasim.Run(t.Context(), spec, kafkasim.Options{SkipCause: true})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return set
+	return runWith(t, path, study.Options{SkipCause: true}, overrides...)
 }
 
 // TestMainExample checks that the day of `make run` ends in unclean elections. .ci/run checks its objectives.
 func TestMainExample(t *testing.T) {
 	effort.Long(t)
 	t.Parallel()
-	set := mustRunWithoutCause(t, "docs/examples/day.yaml", "objectives=[]")
+	set := mustRunWithoutCause(t, "../../docs/examples/day.yaml", "objectives=[]")
 	for _, name := range []string{"elections.unclean", "records.truncated", "under_replicated.time", "rebalances"} {
 		m, found := set.Metric(name)
 		if !found || !(slices.Min(set.Values(m)) > 0) {

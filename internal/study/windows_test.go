@@ -1,4 +1,4 @@
-package kafkasim_test
+package study_test
 
 import (
 	"math"
@@ -6,10 +6,11 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/kafkasim/kafkasim"
+	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
 	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/budget"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
@@ -27,12 +28,12 @@ func TestHealthyDaysDoNotHideAFailure(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			cache := new(models.Cache)
-			set := runWith(t, flowCase(name), kafkasim.Options{SkipSearch: true, Cache: cache})
+			set := runWith(t, flowCase(name), study.Options{Model: models.Options{Cache: cache}, SkipSearch: true})
 			wantVerdicts(t, set, fail)
 			if set.Plane != modelname.Flow || set.Cause.Objective != 1 || set.Cause.Kind == "" {
 				t.Errorf("the %s model gives the cause %+v", set.Plane, set.Cause)
 			}
-			alone := runWith(t, flowCase(name), kafkasim.Options{Plane: modelname.Flow, SkipCause: true, Cache: cache})
+			alone := runWith(t, flowCase(name), study.Options{Model: models.Options{Plane: modelname.Flow, Cache: cache}, SkipCause: true})
 			if alone.Exact != nil || objectives.ExitCode(alone.Objectives) == 0 {
 				t.Errorf("the flow model alone has %d windows and the verdicts %+v", len(alone.Exact), alone.Objectives)
 			}
@@ -44,7 +45,7 @@ func TestHealthyDaysDoNotHideAFailure(t *testing.T) {
 func TestQuietHoursNeedTheBatchModelOnlyAroundTheFault(t *testing.T) {
 	effort.Long(t)
 	t.Parallel()
-	set := runWith(t, flowCase("hours-slower-than-days"), kafkasim.Options{SkipCause: true},
+	set := runWith(t, flowCase("hours-slower-than-days"), study.Options{SkipCause: true},
 		"objectives=[max(produce.stall) < 12 s, p99(lag.time) < 1 s, records.duplicated.consumed == 0]")
 	wantVerdicts(t, set, pass)
 	if set.Plane != modelname.Flow || len(set.Exact) != 1 {
@@ -61,8 +62,8 @@ func TestWindowsGiveTheFiguresOfTheWholeRun(t *testing.T) {
 		"objectives=[max(lag.records) < 1, mean(delivery.latency) < 1 ms]",
 	}
 	path := flowCase("hours-slower-than-days")
-	whole := runWith(t, path, kafkasim.Options{Plane: modelname.Batch, SkipCause: true}, flags...)
-	windows := runWith(t, path, kafkasim.Options{Plane: modelname.Flow, Exact: true, SkipCause: true}, flags...)
+	whole := runWith(t, path, study.Options{Model: models.Options{Plane: modelname.Batch}, SkipCause: true}, flags...)
+	windows := runWith(t, path, study.Options{Model: models.Options{Plane: modelname.Flow}, Effort: budget.Thorough, SkipCause: true}, flags...)
 	for i := range nonempty.List(t, whole.Objectives) {
 		f := &windows.BatchCheck.Figures[i]
 		got := f.Combine(slices.Max(f.InWindows), f.Outside[0])
@@ -76,7 +77,7 @@ func TestWindowsGiveTheFiguresOfTheWholeRun(t *testing.T) {
 // Each record takes 200 ms for 3 h, which is 1.8 % of the week. The windows have only the start and the end of that.
 func TestWindowsDoNotClearALongSlowdown(t *testing.T) {
 	t.Parallel()
-	set := runWith(t, flowCase("flow-misses-slow-records"), kafkasim.Options{SkipCause: true},
+	set := runWith(t, flowCase("flow-misses-slow-records"), study.Options{SkipCause: true},
 		"runs=6", "faults.0.duration=3 h", "objectives=[p99(delivery.latency) < 150 ms]")
 	if o := set.Objectives[0]; o.Verdict == pass {
 		t.Errorf("it passes: %+v", o)

@@ -1,0 +1,97 @@
+package main
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/kafkasim/kafkasim/internal/study"
+	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// studySides judges the inputs that are scenarios, and explains them if the HTML report is requested.
+func (s *session) studySides(ctx context.Context, sides []comparisonInput, o *compareOptions) error {
+	var simulated []*comparisonInput
+	var variants []scenarioVariant
+	var analyses []scenario.Analysis // Both sides get those of either, so that their figures can be compared.
+	for i := range sides {
+		side := &sides[i]
+		if side.spec == nil {
+			for _, saved := range side.Set.Objectives {
+				analysis, _ := scenario.AnalysisOf(saved.Metric)
+				analyses = append(analyses, analysis)
+			}
+			continue
+		}
+		side.spec.MayAddRuns = side.mayAddRuns // The count was set by alignSeedAndRunCount, and not by the user.
+		simulated = append(simulated, side)
+		variants = append(variants, scenarioVariant{spec: side.spec, label: side.spec.Name})
+		analyses = append(analyses, side.spec.FurtherAnalyses()...)
+	}
+
+	judged, err := s.judgeVariants(ctx, variants, analyses, o)
+	for i := 0; i < len(judged) && err == nil; i++ {
+		side := simulated[i]
+		side.Files = side.spec.Files
+		side.Set = judged[i].Set
+		if o.measuredDayOptions.report.path != "" {
+			side.Set, err = s.explain(ctx, judged[i], o.quiet)
+		}
+	}
+	return wrapIfInterrupted(ctx, err)
+}
+
+// judgeVariants judges scenarios so that their runs can be paired. After an error, it returns those that are done.
+func (s *session) judgeVariants(
+	ctx context.Context, variants []scenarioVariant, analyses []scenario.Analysis, o *compareOptions,
+) (all []*study.Result, err error) {
+	options := study.Options{Model: o.model(), IsModelAutomatic: o.isModelAutomatic, Analyses: analyses}
+	mostRuns := 0
+	for _, v := range variants {
+		v.spec.Precision = nil // It would give each variant another number of runs.
+		r, err := s.judge(ctx, v.spec, options, s.newProgressDisplay(v.spec, o.quiet).named(v.label))
+		if err != nil {
+			return all, fmt.Errorf("%s: %w", v.spec.Name, err)
+		}
+		all = append(all, r)
+		if r.Set.AddedRounds > 0 {
+			mostRuns = max(mostRuns, r.Set.Replications)
+		}
+	}
+
+	// All get the runs that any of them needed to decide an objective.
+	for i, r := range all {
+		if !r.Spec.MayAddRuns || r.Set.Years != nil || r.Set.Replications >= mostRuns {
+			continue
+		}
+		spec := r.Spec.WithRuns(mostRuns)
+		options.Model.Plane = r.Set.Plane
+		options.Extends = r
+		all[i], err = s.judge(ctx, spec, options, s.newProgressDisplay(spec, o.quiet).named(variants[i].label))
+		if err != nil {
+			return all[:i], fmt.Errorf("%s: %w", spec.Name, err)
+		}
+	}
+	return all, nil
+}
+
+// simulateFigures simulates a scenario for a comparison that shows no verdicts.
+func (s *session) simulateFigures(
+	ctx context.Context, spec *scenario.Spec, label string, o *compareOptions,
+) (*result.Set, error) {
+	p := s.newProgressDisplay(spec, o.quiet).named(label)
+	ctx, stop := p.start(ctx)
+	defer stop()
+	defer p.endRuns()
+
+	set, err := s.simulate(ctx, spec, s.modelOptions(o.model(), p))
+	if err != nil {
+		return nil, wrapIfInterrupted(ctx, fmt.Errorf("%s: %w", spec.Name, err))
+	}
+	return set, nil
+}
+
+func (o *compareOptions) model() models.Options {
+	return models.Options{Plane: o.modelName, Workers: o.parallelism}
+}

@@ -1,0 +1,117 @@
+package study
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	"github.com/kafkasim/kafkasim/internal/study/rerun"
+	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/budget"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
+)
+
+// simulateRuns returns the scenario's own runs, or after an error those that have finished.
+func (r *Result) simulateRuns(ctx context.Context) (*result.Set, error) {
+	o := &r.options
+	if o.OnRunsEnd != nil {
+		defer o.OnRunsEnd()
+	}
+	simulate := o.Simulate.WithAlerts(o.Alerts)
+	spec := r.Spec
+	model := o.Model
+	chosen, _ := models.ChooseModel(spec, model.Plane) // simulate reports the error.
+
+	switch {
+	case o.Runs != nil:
+		return o.Runs, nil
+	case o.Effort == budget.Screening:
+		model.Plane = cmp.Or(chosen, model.Plane) // The choice depends on the number of runs.
+		spec = spec.WithRuns(1)
+	case model.DesiredRunCount != nil:
+	case spec.Precision != nil:
+		return simulateUntilPrecise(ctx, simulate, spec, model, chosen == modelname.Yearly)
+	case spec.MayAddRuns:
+		model.KeepsSamples = true
+		model.DesiredRunCount = func(done *result.Set) int { return nextRunCount(spec, done) }
+	}
+
+	set, err := simulate(ctx, spec, model)
+	if set == nil {
+		return nil, err
+	}
+	set.IsScreening = o.Effort == budget.Screening
+	if o.Extends != nil {
+		set.AddedRounds = o.Extends.Set.AddedRounds + 1
+	}
+	return set, err
+}
+
+// nextRunCount adds runs while an objective is undecided and that is cheap.
+func nextRunCount(spec *scenario.Spec, done *result.Set) int {
+	const maxOverestimate = 4 // of the runs that an interval needs
+	runs := done.Replications
+	if done.Years != nil { // The precision of a year comes from its incidents.
+		return runs
+	}
+
+	// Half as many runs again are always allowed, because a count that must be 0 needs 29 instead of 20.
+	affordable := max(int(budget.AddedRuns/rerun.CostPerRun(done)), spec.Replications*3/2)
+	if len(done.Incidents) > 0 { // Many more runs would only repeat the flow model's samples.
+		affordable = min(affordable, 2*scenario.DefaultRuns)
+	}
+
+	next := runs
+	for _, o := range objectives.EvaluateBeforeWindows(done, spec) {
+		switch {
+		case o.Needs <= runs:
+		case o.Basis == result.ByRuns && o.Needs <= affordable: // The count is exact.
+			next = max(next, o.Needs)
+		case o.Basis != result.ByRuns && o.Needs <= maxOverestimate*affordable:
+			// Each round widens the interval, so there should be few.
+			next = max(next, min(affordable, max(2*runs, o.Needs)))
+		}
+	}
+	return next
+}
+
+// simulateUntilPrecise doubles the runs until the scenario's precision is reached. If its max_time elapses first, the
+// result is partial. The yearly model finishes each round that it has started, because it has no result before that.
+func simulateUntilPrecise(
+	ctx context.Context, simulate models.Simulator, spec *scenario.Spec, options models.Options, isYearly bool,
+) (*result.Set, error) {
+	limited, cancel := context.WithTimeout(ctx, spec.Precision.MaxTime)
+	defer cancel()
+
+	var last *result.Set // of the latest complete round
+	isPrecise := false
+	options.DesiredRunCount = func(done *result.Set) int {
+		last = done
+		isPrecise = done.RelativeError(spec.Precision.Metric) <= spec.Precision.RelativeError
+		if isPrecise || limited.Err() != nil {
+			return done.Replications
+		}
+		return 2 * done.Replications
+	}
+
+	ofRuns := limited
+	if isYearly {
+		ofRuns = ctx
+	}
+	set, err := simulate(ofRuns, spec, options)
+	if set == nil || (last != nil && set.Replications < last.Replications) {
+		set = last // The flow and yearly models start each round from scratch.
+	}
+
+	if ctx.Err() != nil || errors.Is(err, context.DeadlineExceeded) {
+		err = ctx.Err()
+	}
+	if set == nil || set.Replications == 0 {
+		return nil, cmp.Or(err, errors.New("the time limit expired before the first run finished; increase precision.max_time"))
+	}
+	set.Partial = err != nil || (!isPrecise && limited.Err() != nil)
+	return set, err
+}

@@ -1,0 +1,140 @@
+// Package study is the one path from a scenario to its verdicts and their explanation.
+//
+// [Judge] and [Explain] list the steps. Each step returns its part of the result, within the share of work that
+// package models/budget gives it.
+package study
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/kafkasim/kafkasim/internal/study/continuation"
+	"github.com/kafkasim/kafkasim/internal/study/replay"
+	"github.com/kafkasim/kafkasim/internal/study/rerun"
+	"github.com/kafkasim/kafkasim/models/budget"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/explain"
+	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
+)
+
+// Judge simulates a scenario and evaluates its objectives. After an error, the result has the verdicts on what had
+// finished, and its Set is nil if no run had.
+func Judge(ctx context.Context, spec *scenario.Spec, o Options) (*Result, error) {
+	r := newResult(spec, o)
+
+	// The scenario's own runs, and more while an objective is undecided (budget.AddedRuns).
+	set, err := r.simulateRuns(ctx)
+	if set == nil || set.Replications == 0 {
+		return r, err
+	}
+	r.Set = set
+
+	if err == nil {
+		err = r.addEvidence(ctx)
+	}
+	set.Objectives = objectives.Verdicts(set, r.Spec)
+	return r, err
+}
+
+// addEvidence adds what the scenario's own runs cannot show.
+func (r *Result) addEvidence(ctx context.Context) (err error) {
+	set := r.Set
+	set.LossBoundAssumesELR = objectives.IsLosslessByAssumedELR(set, r.Spec, "")
+
+	// Does a stall or a backlog end after the runs (budget.Continuation)?
+	set.Continuation, err = continuation.FollowWorst(ctx, r.Spec, set, r.Cache)
+	if err != nil {
+		set.Partial = true
+		return err
+	}
+	if r.options.Effort == budget.Screening {
+		return nil
+	}
+
+	// Does the batch model confirm the flow model around each fault (budget.Windows, or ExactWindows if thorough)?
+	set.Exact, set.BatchCheck, err = r.simulateWindows(ctx)
+	if err != nil {
+		set.Warnings = append(slices.Clip(set.Warnings), unfinishedWindowsWarning(ctx))
+		if r.options.Effort == budget.Thorough || ctx.Err() != nil {
+			return cmp.Or(ctx.Err(), err)
+		}
+	}
+	if !r.needsAnalyses() {
+		return nil
+	}
+
+	// What does a year of random faults cost (budget.Year)?
+	set.Yearly, set.WhyNoYear, err = r.simulateYear(ctx)
+	if err != nil {
+		return err
+	}
+
+	// Which sequence of faults loses the most (budget.OneFault, TwoFaults and ThreeFaults)?
+	worst, err := r.searchWorstCases(ctx)
+	if err != nil {
+		return err
+	}
+	set.WorstCases = worst.Cases
+	r.WorstRuns = worst.Runs
+
+	// Does a pass need eligible leader replicas that the file does not state (budget.RunsWithoutELR)?
+	set.WithoutELR, err = r.simulateWithoutELR(ctx)
+	return err
+}
+
+// Explain returns a copy of a judged result with the causes of its failed objectives, or else of its worst problem,
+// and with tested fixes. After an error, the copy has what was found until then. A partial result gets no cause.
+func Explain(ctx context.Context, judged *Result) (r *Result, err error) {
+	r = new(*judged)
+	r.Set = new(*judged.Set)
+	set := r.Set
+	if set.Origin != result.Simulated || set.Partial {
+		return r, nil
+	}
+
+	// A year is explained by replaying a typical incident.
+	set.Yearly, err = explainAddedYear(ctx, set)
+	if err != nil {
+		return r, err
+	}
+	if set.Plane == modelname.Yearly {
+		set.Cause, err = replay.YearlyCause(ctx, set, set.Objectives)
+		return r, err
+	}
+
+	// The runs have measured their causes, and one is replayed for the timeline.
+	causes, err := r.findCauses(ctx)
+	if err != nil {
+		return r, err
+	}
+	set.Waits = explain.Waits(set, causes)
+
+	// Further runs leave out faults and test fixes (budget.Search), and Judge confirms those (budget.Confirmations).
+	set.Cause, err = r.findFaultsAndFixes(ctx, causes)
+	return r, err
+}
+
+// Run judges and explains a scenario, and records the replay for its HTML report.
+func Run(ctx context.Context, spec *scenario.Spec, o Options) (*Result, error) {
+	r, err := Judge(ctx, spec, o)
+	if err != nil || r.Set == nil || o.SkipCause {
+		return r, err
+	}
+
+	r, err = Explain(ctx, r)
+	if o.Runs != nil && errors.Is(err, rerun.ErrNotRepeatable) {
+		err = nil // The parts of an earlier release are merged without a complete cause.
+	}
+
+	if err == nil && !o.SkipReplay {
+		err = r.RecordPlayback(ctx)
+	}
+	if err != nil {
+		return r, cmp.Or(ctx.Err(), err)
+	}
+	return r, nil
+}

@@ -1,0 +1,80 @@
+// Package budget divides the work that an answer may take beyond the scenario's own runs, and beyond the first
+// sample of its year.
+//
+// Amounts are simulated work, not time, so an answer is the same on every machine. A step checks its share between
+// simulations, so the last of them can exceed it. What one step leaves does not go to another.
+package budget
+
+import "github.com/kafkasim/kafkasim/sim/work"
+
+// An Effort selects the shares that a verdict may use.
+type Effort int8
+
+// The values of Effort, in ascending order. The zero value is Normal.
+const (
+	Screening Effort = iota - 1 // only the first run and its Continuation; no objective passes
+	Normal                      // all shares of the total
+	Thorough                    // like Normal, with the windows of --exact
+)
+
+const second = work.PerCPUSecond
+
+// total is the budget at normal effort. Most answers need a small part of it.
+const total = 230 * second
+
+// The shares must fit into the total, or this does not compile.
+const _ = uint64(total - AddedRuns - Continuation*ContinuationRounds - WindowsIfUndecided -
+	Year*(2<<YearRounds-1) - OneFault - TwoFaults - Search - Confirmations)
+
+// The shares of study.Judge, in the order of its steps.
+const (
+	AddedRuns = 8 * second // including the scenario's own runs
+
+	// Continuation is for each round of longer runs in the batch model. It grows to the work of the scenario's own
+	// runs. Beyond it, the flow model is used.
+	Continuation              = 12 * second
+	ContinuationWithoutGrowth = 1 * second // Only at low rates can chance hide the growth of a backlog.
+	ContinuationRounds        = 4
+
+	Windows            = 2 * second
+	WindowsIfUndecided = 10 * second
+
+	Year       = 12 * second // doubles with each added round
+	YearRounds = 2           // added for undecided objectives
+
+	// The search for the worst case has a share for each number of faults.
+	OneFault  = 6 * second
+	TwoFaults = 26 * second
+
+	RunsWithoutELR = 4 // repetitions of the scenario's own runs
+)
+
+// The shares of study.Explain.
+const (
+	// Search limits all runs that leave out faults or test fixes. Within it, they get the work of the scenario's own
+	// runs plus an allowance, and a reserve while a failed objective has no fix.
+	Search       = 40 * second
+	MinAllowance = second / 2
+	MaxAllowance = 12 * second
+	MinReserve   = 5 * second
+	Validation   = 2 * second // for parsing the changes of one fix
+
+	// These limit the runs and the search of a large scenario together, so that it takes 30 s on two cores.
+	LargeFailure = 45 * second
+	LargePass    = 25 * second
+
+	// Without a loss or a failed objective, only runs up to this size get a search.
+	QuickRun = second / 4
+	SmallRun = 5 * second / 4 // at low rates, so that the built-in examples show their fixes
+
+	Confirmations      = 8 * second // for judging the scenario with its fixes
+	MinorConfirmations = 2 * second // if no objective fails
+)
+
+// The user must ask for work beyond the total.
+const (
+	ExactWindows    = 30 * second      // for each model; a larger window is shortened if possible
+	MaxExactWindows = 15 * 60 * second // for one run of all windows
+	ThreeFaults     = 130 * second
+	Audit           = 12 * second // for the findings, and again for the ordinary failures
+)
