@@ -1,0 +1,122 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/internal/testsupport/survey"
+	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
+)
+
+// TestCommandsGiveTheSameVerdicts judges scenarios whose limits are near their results. Even seeds get the flow model.
+func TestCommandsGiveTheSameVerdicts(t *testing.T) {
+	t.Parallel()
+	s := survey.New(t, effort.Counts{Quick: 1, Long: 3})
+	for _, seed := range s.Seeds {
+		t.Run(strconv.Itoa(seed), func(t *testing.T) {
+			t.Parallel()
+			file := writeScenarioNearItsLimits(t, seed)
+			want, runCode := judgeWith(t, "run", file)
+			if isFlow := want.Plane == modelname.Flow; isFlow != (seed%2 == 0) {
+				t.Fatalf("the scenario got the %s model", want.Plane)
+			}
+
+			judgeWith(t, "run", file, "--part", "1..3", "--json", file+".1")
+			judgeWith(t, "run", file, "--part", "4..8", "--json", file+".2")
+			output := executeWithoutSearch(models.Simulate, "merge", file+".1", file+".2", "--json", "-")
+			merged, err := result.Read(strings.NewReader(output.stdout))
+			if err != nil {
+				t.Fatal(err, output.stderr)
+			}
+			checkSameVerdicts(t, "merge", merged, want)
+
+			compared, _ := judgeWith(t, "compare", file, "--runs", "8", "--set-b", "objectives=[]")
+			checkSameVerdicts(t, "compare", compared, want)
+
+			checked, checkCode := judgeWith(t, "check", file, "--max-time", "1h")
+			hasSameRuns := checked.Replications == want.Replications // check adds runs even if the file sets them.
+			s.Count("check needs no further runs", hasSameRuns)
+			if hasSameRuns {
+				checkSameVerdicts(t, "check", checked, want)
+			}
+
+			planned, planCode := judgeWith(t, "plan", "--cluster", file, "--traffic", "1x", "--max-time", "1h")
+			checkSameVerdicts(t, "plan", planned, want)
+			s.Count("plan is definite", planCode != exitInconclusive)
+			t.Logf("exit codes: run %d, check %d, plan %d", runCode, checkCode, planCode)
+			if runCode != exitInconclusive && (planCode != runCode || (hasSameRuns && checkCode != runCode)) {
+				t.Error("the exit codes differ")
+			}
+		})
+	}
+}
+
+// judgeWith executes a command. It returns the result of its first simulation, to which the verdicts have been added.
+func judgeWith(t *testing.T, args ...string) (first *result.Set, exitCode int) {
+	t.Helper()
+	simulate := func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
+		if first != nil && args[0] == "plan" {
+			return nil, errors.New("changes and outages do not affect the verdict")
+		}
+		set, err := models.Simulate(ctx, spec, o)
+		first = cmp.Or(first, set)
+		return set, err
+	}
+
+	got := executeProgram(program{simulate: simulate, simulateRunRange: models.SimulateRunRange, skipSearch: true}, args...)
+	if !slices.Contains([]int{exitOK, exitInconclusive, exitObjectiveFailed}, got.exitCode) {
+		t.Fatalf("%v: exit code %d\n%s", args, got.exitCode, got.stderr)
+	}
+	return first, got.exitCode
+}
+
+func checkSameVerdicts(t *testing.T, command string, got, want *result.Set) {
+	t.Helper()
+	isSame := func(a, b result.ObjectiveResult) bool { return a.Verdict == b.Verdict && a.Words == b.Words }
+	if len(want.Objectives) == 0 || !slices.EqualFunc(got.Objectives, want.Objectives, isSame) {
+		t.Errorf("%s gives\n%+v\nbut run gives\n%+v", command, got.Objectives, want.Objectives)
+	}
+}
+
+func writeScenarioNearItsLimits(t *testing.T, seed int) (file string) {
+	t.Helper()
+	duration, at := "2 d", "1 h"
+	if seed%2 == 1 {
+		duration, at = "100 s", "15 s"
+	}
+
+	b := builder.New(uint64(seed), "same verdicts", "scenario")
+	b.Linef("scenario: generated\nseed: %d\nruns: 8\nduration: %s", seed, duration)
+	b.Linef("cluster: {brokers: 3, controllers: 3, hardware: {profile: m7g.xlarge, disk: 500 GB}}")
+	b.Linef("topics: [{name: t, partitions: 6, replication_factor: 3, config: {min.insync.replicas: 2}}]")
+	b.Linef("producers: [{name: p, topic: t, rate: %d/s, record_size: 500 B, config: {acks: %s}, keys: %s}]",
+		b.PickInt(25, 50), b.Pick("all", "all", "1"), b.Pick("none", "{count: 1000}"))
+	b.Linef("consumers: [{group: g, topics: [t], client: %s, members: 2, processing: 4 ms}]",
+		b.Pick("java", "librdkafka", "kafkajs"))
+	b.Linef("faults: [{at: %s, kind: %s}]", at, b.Pick(
+		"broker_crash, target: broker 1, duration: 30 s",
+		"broker_pause, target: leader of t-0, duration: 40 s",
+		"consumer_crash, target: member 1 of g, duration: 50 s",
+		"rolling_restart, target: each, duration: 5 s, pause: 10 s",
+	))
+
+	write := func() string { return filepath.Join(writeScenario(t, nil, b.YAML()), generatedScenarioFile) }
+	set, _ := judgeWith(t, "run", write())
+	lag := set.MaxOrZero(metricname.LagTime) * builder.Pick(b, 0.9, 0.99, 1.05, 1.2, 1.5)
+	stall := set.MaxOrZero(metricname.ProduceStall)*builder.Pick(b, 0.95, 1.1, 1.5, 4) + 0.1
+	b.Linef("objectives: [max(lag.time) < %.3f s, max(produce.stall) < %.3f s]", lag, stall)
+	t.Log(b.YAML())
+	return write()
+}
