@@ -64,10 +64,12 @@ func (m *Matcher) Match(baseline *gate.Baseline, candidates []Scenario) (*Remove
 	if baseline == nil {
 		return r, nil
 	}
+
 	current := make([]gate.CurrentScenario, len(candidates))
 	for i := range candidates {
 		current[i] = gate.CurrentScenario{FilePath: filepath.ToSlash(candidates[i].Path), Spec: candidates[i].Spec}
 	}
+
 	var stored []gate.StoredScenario
 	// file state of each baseline entry that matches no checked scenario, keyed by scenario name
 	states := map[string]FileState{}
@@ -80,6 +82,7 @@ func (m *Matcher) Match(baseline *gate.Baseline, candidates []Scenario) (*Remove
 				continue
 			}
 		}
+
 		spec, err := m.ParseEntry(e)
 		switch {
 		case err == nil:
@@ -89,12 +92,14 @@ func (m *Matcher) Match(baseline *gate.Baseline, candidates []Scenario) (*Remove
 			return nil, fmt.Errorf("%s: %w", e.Name, err)
 		}
 	}
+
 	changes, deleted := gate.MatchWithBaseline(stored, current)
 	hasSuccessor := attachBaselineChanges(candidates, changes)
 	for i := range baseline.Scenarios {
 		name := baseline.Scenarios[i].Name
 		r.addScenario(name, states[name], hasSuccessor[name])
 	}
+
 	for _, removed := range deleted {
 		if c, fails := gate.ReportDeleted(removed); fails && states[removed.Entry.Name] == FileDeleted {
 			r.deletedScenarioReports = append(r.deletedScenarioReports, c)

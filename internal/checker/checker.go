@@ -74,6 +74,7 @@ func Evaluate(
 			changed++
 		}
 	}
+
 	maxTime := o.MaxTime
 	for i := range candidates {
 		maxTime += o.TimePerAnalysis * time.Duration(countAnalyses(candidates[i].Spec))
@@ -86,6 +87,7 @@ func Evaluate(
 		deadline:          o.Now().Add(maxTime),
 		significanceLevel: familywiseAlpha / float64(max(changed, 1)),
 	}
+
 	var entries []gate.BaselineEntry
 	for i := range candidates {
 		ck.remainingEvaluationCount = len(candidates) - i
@@ -95,6 +97,7 @@ func Evaluate(
 		if err != nil {
 			return nil, err
 		}
+
 		b := &candidates[i]
 		for i := range reports { // Mark a scenario as new only if a baseline file was given.
 			reports[i].IsNew = (reports[i].IsNew || b.baselineSpec == nil) && o.HasBaselineFile
@@ -103,9 +106,11 @@ func Evaluate(
 		report.Scenarios = append(report.Scenarios, reports...)
 		entries = append(entries, entry)
 	}
+
 	if err := ck.settleAll(ctx, report); err != nil {
 		return nil, err
 	}
+
 	report.AddUnusedPatterns()
 	report.Notes = append(report.Notes, ck.reportNotes...)
 	return entries, nil
@@ -157,6 +162,7 @@ func (ck *scenarioChecker) evaluateScenario(
 			in.WeakenedGuarantees = slices.Concat(in.WeakenedGuarantees, b.changeFromBaseline.UntestedFaults)
 		}
 	}
+
 	if ck.opts.GuaranteesOnly {
 		return []gate.ScenarioReport{gate.EvaluateWithoutRuns(&in)}, gate.BaselineEntry{}, nil
 	}
@@ -164,23 +170,25 @@ func (ck *scenarioChecker) evaluateScenario(
 		reports, err := ck.evaluateStandardFaults(ctx, b, &in)
 		return reports, gate.BaselineEntry{}, err
 	}
+
 	if err := ck.simulateCurrentAndBaseline(ctx, b, &in); errors.Is(err, errMaxTimeExceeded) {
 		return []gate.ScenarioReport{gate.EvaluateTimedOut(&in)}, gate.BaselineEntry{}, nil
 	} else if err != nil {
 		return nil, gate.BaselineEntry{}, err
 	}
-	c, err := gate.Evaluate(&in)
-	c.ElapsedSeconds = ck.opts.Now().Sub(start).Seconds()
-	ck.queueIfUnsettled(b, &in, &c, 0)
+	report, err := gate.Evaluate(&in)
+	report.ElapsedSeconds = ck.opts.Now().Sub(start).Seconds()
+	ck.queueIfUnsettled(b, &in, &report, 0)
+
 	// Return no baseline entry, because metrics from a partial set of runs are not reproducible.
 	if in.IsUnfinished() {
-		return []gate.ScenarioReport{c}, gate.BaselineEntry{}, err
+		return []gate.ScenarioReport{report}, gate.BaselineEntry{}, err
 	}
 	entry := gate.NewEntry(filepath.ToSlash(b.Path), b.Spec, gate.GuaranteeLines(b.Spec), in.CurrentKeyMetrics)
 	if model := in.Current.Set.Plane; model != models.ModelOfEarlierReleases(b.Spec) {
 		entry.Model = model
 	}
-	return []gate.ScenarioReport{c}, entry, err
+	return []gate.ScenarioReport{report}, entry, err
 }
 
 // countAnalyses returns how often a scenario gets the time for a further analysis.

@@ -19,6 +19,7 @@ func (ck *scenarioChecker) evaluateStandardFaults(
 	in *gate.Input,
 ) ([]gate.ScenarioReport, error) {
 	out := []gate.ScenarioReport{gate.EvaluateWithoutRuns(in)}
+
 	cases, skipped := standard.FaultCasesFor(b.Spec, b.ReadFile)
 	var baselineCases []standard.FaultCase
 	if b.baselineSpec != nil {
@@ -27,6 +28,7 @@ func (ck *scenarioChecker) evaluateStandardFaults(
 	for _, c := range skipped {
 		ck.reportNotes = append(ck.reportNotes, b.Spec.Name+": skipped "+c.String())
 	}
+
 	for i, c := range cases {
 		start := ck.opts.Now()
 		variant := Scenario{Spec: c.Spec, changeFromBaseline: b.changeFromBaseline}
@@ -34,6 +36,7 @@ func (ck *scenarioChecker) evaluateStandardFaults(
 			variant.baselineSpec = baselineCases[k].Spec
 		}
 		ck.remainingEvaluationCount = len(cases) - i + len(cases)*ck.remainingScenarioCount
+
 		input := gate.Input{
 			ScenarioPath:      in.ScenarioPath,
 			Current:           gate.ScenarioResult{Spec: c.Spec},
@@ -43,6 +46,7 @@ func (ck *scenarioChecker) evaluateStandardFaults(
 			ComparisonScope:   in.ComparisonScope,
 		}
 		input.IsUnchanged = variant.baselineSpec != nil && gate.IsScenarioUnchanged(variant.baselineSpec, c.Spec)
+
 		err := ck.simulateCurrentAndBaseline(ctx, &variant, &input)
 		var outcome gate.ScenarioReport
 		switch {
@@ -57,6 +61,7 @@ func (ck *scenarioChecker) evaluateStandardFaults(
 			}
 			ck.queueIfUnsettled(b, &input, &outcome, len(out))
 		}
+
 		outcome.Name = b.Spec.Name + ": " + c.Description
 		outcome.ElapsedSeconds = ck.opts.Now().Sub(start).Seconds()
 		out = append(out, outcome)

@@ -29,6 +29,7 @@ func (ck *scenarioChecker) simulateCurrentAndBaseline(ctx context.Context, b *Sc
 	paired := b.baselineSpec != nil && !in.IsUnchanged
 	ck.modelName = ck.chooseModel(b, paired)
 	ck.analyses = b.Spec.FurtherAnalyses()
+
 	start := ck.opts.Now()
 	// Give this scenario an equal share of the time that is left for all remaining simulations.
 	share := ck.deadline.Sub(start) / time.Duration(ck.remainingEvaluationCount)
@@ -37,6 +38,7 @@ func (ck *scenarioChecker) simulateCurrentAndBaseline(ctx context.Context, b *Sc
 		return err
 	}
 	in.Current.Set, in.CurrentKeyMetrics = set, gate.KeyMetricValues(first)
+
 	if b.baselineSpec == nil {
 		return nil
 	}
@@ -47,6 +49,7 @@ func (ck *scenarioChecker) simulateCurrentAndBaseline(ctx context.Context, b *Sc
 			return err
 		}
 	}
+
 	in.Baseline = &gate.ScenarioResult{Spec: aligned, Set: withVerdicts(before, aligned)}
 	return nil
 }
@@ -67,15 +70,18 @@ func (ck *scenarioChecker) simulateBaseline(
 		request.Options.Analyses = ck.analyses
 		return ck.simulate(ctx, request)
 	}
+
 	if !renamed || len(aligned.Alerts) == 0 {
 		return run(*aligned)
 	}
+
 	// The baseline's alert rules select time series by the old topic and group names. Evaluate the
 	// rules in a separate simulation that keeps the old names.
 	original, err := run(*b.baselineSpec)
 	if err != nil {
 		return nil, err
 	}
+
 	withoutRules := *aligned
 	withoutRules.Alerts = nil
 	set, err := run(withoutRules)
@@ -105,17 +111,20 @@ func (ck *scenarioChecker) simulateUntilConclusive(
 	start := ck.opts.Now()
 	// The runs get as much of the time as each further analysis of each of the two versions.
 	deadline := start.Add(share / time.Duration(1+2*len(ck.analyses)))
+
 	nextRunCount := func(done *result.Set) int {
 		objectives.Evaluate(done, spec)
 		set = done
 		if first == nil {
 			first = done
 		}
+
 		n := done.Replications
-		if enough := !paired ||
-			n >= minPairedRuns; enough && areVerdictsFinal(objectives.EvaluateBeforeWindows(done, spec), n) {
+		enough := !paired || n >= minPairedRuns
+		if enough && areVerdictsFinal(objectives.EvaluateBeforeWindows(done, spec), n) {
 			return n
 		}
+
 		// Estimate how long doubling the number of runs would take: as long as the runs so far. In
 		// a comparison with the baseline, the baseline version must then do the doubled number of
 		// runs too, so the total is three times the elapsed time.
@@ -128,12 +137,14 @@ func (ck *scenarioChecker) simulateUntilConclusive(
 		}
 		return 2 * n
 	}
+
 	request := ck.pairedSimulation(*spec, spec, spec.Replications)
 	request.Options.Model.DesiredRunCount = nextRunCount
 	last, err := ck.simulate(ctx, request)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	if set == nil { // Time ran out before the configured number of runs finished, so use the partial result.
 		set = last
 		first = last

@@ -38,6 +38,7 @@ func (ck *scenarioChecker) settleAll(ctx context.Context, report *gate.Report) e
 		if err := ck.settle(ctx, u.input, start.Add(share)); err != nil {
 			return err
 		}
+
 		settled, err := gate.Evaluate(u.input)
 		if err != nil {
 			return err
@@ -79,6 +80,7 @@ func (ck *scenarioChecker) addRound(
 	if len(metrics) == 0 {
 		return false, nil
 	}
+
 	versions := []*gate.ScenarioResult{&in.Current, in.Baseline}
 	larger := make([]*result.Set, len(versions))
 	for i, v := range versions {
@@ -91,6 +93,7 @@ func (ck *scenarioChecker) addRound(
 			return false, err
 		}
 	}
+
 	for i, v := range versions {
 		if larger[i] != nil {
 			larger[i].Objectives = v.Set.Objectives // Another test would add to the error rate of their verdicts.
@@ -108,6 +111,7 @@ func (ck *scenarioChecker) withMoreIncidents(
 ) (*result.Set, error) {
 	limited, cancel := context.WithTimeout(ctx, deadline.Sub(ck.opts.Now()))
 	defer cancel()
+
 	var year *result.Set
 	err := ck.opts.ShowProgress(limited, v.Spec, func(ctx context.Context) (err error) {
 		year, err = v.Set.OfAnalysis(analysis).Years.Sample.Refine(ctx, metrics)
@@ -122,6 +126,7 @@ func (ck *scenarioChecker) withMoreIncidents(
 		year.ShareAnalysesOf(v.Set)
 		return year, nil
 	}
+
 	whole := *v.Set
 	whole.Yearly = year
 	return &whole, nil

@@ -22,6 +22,7 @@ func (r *Runner) FindCeiling(
 ) (ceiling.Result, Status, error) {
 	ctx, cancel := context.WithTimeout(ctx, r.MaxTime)
 	defer cancel()
+
 	search := ceiling.Search{
 		Spec: cluster.Spec, Demand: &cluster.PlanningRequest.Demand, Capacity: cluster.BrokerCapacity,
 	}
@@ -29,16 +30,19 @@ func (r *Runner) FindCeiling(
 		// If this scenario is invalid, the trials use the original's model.
 		search.WithEmptyLogs, _ = parseWith(scenario.Override{Path: c.OverridePath() + ".logs", Value: "empty"})
 	}
+
 	search.Simulate = func(spec *scenario.Spec, model string) (*result.Set, error) {
 		bytes := 0.0
 		for i := range spec.Producers {
 			p := &spec.Producers[i]
 			bytes += ceiling.PeakRate(spec, p) * float64(p.RecordSize.Mean) * p.Config.CompressionRatio
 		}
+
 		spec.Name = format.ByteRate(bytes, 3)
 		judged, err := r.judgeSized(ctx, spec, model, simulatedIncidentsPerPlan)
 		return judged.Set, cmp.Or(err, ctx.Err())
 	}
+
 	found, err := search.Run()
 	var status Status
 	switch {

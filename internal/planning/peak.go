@@ -37,6 +37,7 @@ func NewPeakSearch(
 		}
 	}
 	search.Overrides = append(search.Overrides, search.Demand.TieringOverrides(cluster.Spec)...)
+
 	search.Parse = func(overrides ...scenario.Override) (*scenario.Spec, error) {
 		spec, err := parseWith(overrides...)
 		if err == nil { // The rewritten source may have lost its comments.
@@ -56,6 +57,7 @@ func NewPeakSearch(
 func (r *Runner) AnswerPeak(ctx context.Context, search *peak.Search, page *capacity.PeakPage) (Status, error) {
 	ctx, cancel := context.WithTimeout(ctx, r.MaxTime)
 	defer cancel()
+
 	if !r.SkipsSimulation {
 		search.Judge = func(spec *scenario.Spec, effort budget.Effort) (*peak.Trial, error) {
 			judged, err := r.Judge(ctx, spec, study.Options{Effort: effort, StopsAtFailure: true})
@@ -80,6 +82,7 @@ func (r *Runner) AnswerPeak(ctx context.Context, search *peak.Search, page *capa
 	case answer.Err != nil:
 		page.NotSimulatedReason = answer.Err.Error()
 	}
+
 	outcomes := map[result.Verdict]Outcome{result.Fail: Failed, result.Inconclusive: Inconclusive}
 	return Status{Outcome: outcomes[page.Verdict()]}, nil
 }

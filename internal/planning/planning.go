@@ -28,7 +28,9 @@ type Runner struct {
 
 // judgeSized judges the own runs of a new plan or a ceiling. These are sized up to their limits, so the flow model's
 // margins do not apply. samples is the number of simulations of each incident, or 0 for the default.
-func (r *Runner) judgeSized(ctx context.Context, spec *scenario.Spec, model string, samples int) (*study.Result, error) {
+func (r *Runner) judgeSized(
+	ctx context.Context, spec *scenario.Spec, model string, samples int,
+) (*study.Result, error) {
 	return r.Judge(ctx, spec.WithRuns(spec.Replications), study.Options{
 		Model:       models.Options{Plane: model, SamplesPerIncident: samples, OmitsMargins: true},
 		OnlyOwnRuns: true,

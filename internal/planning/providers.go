@@ -100,6 +100,7 @@ func rankProviders(all []*Provider) {
 func (r *Runner) Recommend(ctx context.Context, all []*Provider) (*Provider, error) {
 	ctx, cancel := context.WithTimeout(ctx, r.MaxTime)
 	defer cancel()
+
 	p, err := r.chooseProvider(ctx, all)
 	if err != nil {
 		return nil, err
@@ -107,12 +108,14 @@ func (r *Runner) Recommend(ctx context.Context, all []*Provider) (*Provider, err
 	if p.Status.Outcome != Interrupted && p.ExceededGroupLimit() != nil {
 		p.Status = Status{Outcome: Failed}
 	}
+
 	if err := r.verifyYearlyObjectives(ctx, p); err != nil {
 		return nil, err
 	}
 	if err := r.compareSafetyOptions(ctx, p); err != nil {
 		return nil, err
 	}
+
 	if p.Status.Outcome == Passed && p.HasUnsettledObjectives() {
 		p.Status = Status{Outcome: Inconclusive}
 	}
@@ -131,6 +134,7 @@ func (r *Runner) chooseProvider(
 			}
 		}
 	}
+
 	rankProviders(all)
 	best = all[0]
 	if len(all) > 1 {

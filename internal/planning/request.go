@@ -37,6 +37,7 @@ func ParseObjectives(list []string, groups int) ([]scenario.Objective, error) {
 	if len(list) == 0 {
 		return nil, nil
 	}
+
 	source := "scenario: planned\nduration: 24 h\ncluster: {brokers: 3}\ntopics: [{name: events, partitions: 1, " +
 		"replication_factor: 3}]\n" +
 		"producers: [{name: apps, topic: events, rate: 1/s, record_size: 1 KiB}]\n"
@@ -46,6 +47,7 @@ func ParseObjectives(list []string, groups int) ([]scenario.Objective, error) {
 			groups,
 		)
 	}
+
 	spec, problems := scenarios.Parse("", []byte(source+plan.ObjectivesYAML(list)), nil)
 	if len(problems) > 0 {
 		errs := make([]error, len(problems))
@@ -62,6 +64,7 @@ func FilterInstanceTypes(catalogues []*plan.Catalogue, glob string) ([]*plan.Cat
 	if _, err := path.Match(glob, ""); err != nil {
 		return nil, fmt.Errorf("--machines %s: %w", glob, err)
 	}
+
 	var names []string
 	for _, c := range catalogues {
 		c.Machines = slices.DeleteFunc(c.Machines, func(m plan.InstanceType) bool {
@@ -71,6 +74,7 @@ func FilterInstanceTypes(catalogues []*plan.Catalogue, glob string) ([]*plan.Cat
 			return !matches && !matchesBase
 		})
 	}
+
 	catalogues = slices.DeleteFunc(catalogues, func(c *plan.Catalogue) bool { return len(c.Machines) == 0 })
 	if len(catalogues) == 0 {
 		return nil, fmt.Errorf("--machines %s matches no instance type; choose from %s",

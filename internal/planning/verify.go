@@ -42,6 +42,7 @@ func (r *Runner) verifyPlans(ctx context.Context, p *Provider) (status Status, e
 		status = earlyStopStatus(ctx,
 			fmt.Sprintf("%d of %d plans were simulated", len(verifications), len(p.Recommendation.Plans)))
 	}
+
 	r.noteUnverifiedPlans(ctx, p, p.Recommendation.Plans[len(verifications):])
 	if len(verifications) == 0 {
 		return status, nil

@@ -23,6 +23,7 @@ func (r *Runner) verifyYearlyObjectives(ctx context.Context, p *Provider) error 
 	if len(yearlyObjectives) == 0 {
 		return nil
 	}
+
 	// Reuse the verdicts if the plan was already simulated with the yearly model.
 	if len(p.SimulationOutcomes) > 0 && p.SimulationOutcomes[0].Results.Plane == modelname.Yearly {
 		p.DurabilityVerdicts = slices.DeleteFunc(slices.Clone(p.SimulationOutcomes[0].Results.Objectives),
@@ -39,13 +40,13 @@ func (r *Runner) verifyYearlyObjectives(ctx context.Context, p *Provider) error 
 		default:
 			p.DurabilityVerdicts = judged.Set.Objectives
 			p.DurabilityCoverage = judged.Set.Years.DescribeCoverage()
-			if slices.ContainsFunc(p.DurabilityVerdicts, func(o result.ObjectiveResult) bool {
-				return o.Verdict == result.Fail
-			}) {
+			isFailed := func(o result.ObjectiveResult) bool { return o.Verdict == result.Fail }
+			if slices.ContainsFunc(p.DurabilityVerdicts, isFailed) {
 				p.Status = Status{Outcome: Failed}
 			}
 		}
 	}
+
 	p.DurabilityObjectives = yearlyObjectives
 	return nil
 }

@@ -44,12 +44,14 @@ func mayOverlapFaults(spec *scenario.Spec) bool {
 		func(f scenario.Fault) bool { return !f.Kind.AffectsServers() },
 	)
 	slices.SortStableFunc(faults, func(a, b scenario.Fault) int { return cmp.Compare(a.At, b.At) })
+
 	recoveredAt := 0.0
 	for i := range faults {
 		f := &faults[i]
 		if f.Process != nil || f.At.Seconds() < recoveredAt {
 			return true
 		}
+
 		outages := 1
 		if f.Kind == scenario.RollingRestart {
 			outages = len(spec.Clusters[f.Target.Cluster].Brokers)

@@ -17,7 +17,8 @@ func (r *Result) searchWorstCases(ctx context.Context) (*worstcase.Outcome, erro
 	if earlier := r.options.Extends; earlier != nil {
 		return &worstcase.Outcome{Cases: earlier.Set.WorstCases, Runs: earlier.WorstRuns}, nil
 	}
-	return FindWorstCases(ctx, r.Spec, worstcase.Options{Faults: faults, Cache: r.Cache, Workers: r.options.Model.Workers})
+	return FindWorstCases(ctx, r.Spec,
+		worstcase.Options{Faults: faults, Cache: r.Cache, Workers: r.options.Model.Workers})
 }
 
 // FindWorstCases searches for the worst sequences of faults, and adds the cause of each loss.

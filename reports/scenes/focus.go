@@ -33,6 +33,7 @@ func focus(s *playback.Scene) string {
 			shown = append(shown, fmt.Sprintf("%d of %s %s", kept, format.Number(float64(total)), noun))
 		}
 	}
+
 	before := *s
 	focusPartitions(s)
 	keptBrokers, brokers := focusNodes(s)
@@ -45,6 +46,7 @@ func focus(s *playback.Scene) string {
 		return []int64{p.Down.Peak().Value, p.Buffered.Peak().Value}
 	})
 	s.Groups = keepHighest(s.Groups, maxGroups, rankGroup)
+
 	keptMembers := 0
 	members := 0
 	for i := range s.Groups {
@@ -61,6 +63,7 @@ func focus(s *playback.Scene) string {
 		})
 		keptMembers += len(g.Members)
 	}
+
 	note("brokers", keptBrokers, brokers)
 	note("partitions", len(s.Partitions), len(before.Partitions))
 	note("producers", len(s.Producers), len(before.Producers))
@@ -68,6 +71,7 @@ func focus(s *playback.Scene) string {
 	note("consumers", keptMembers, members)
 	focusEvents(s)
 	note("events", len(s.Events), len(before.Events))
+
 	if len(shown) == 0 {
 		return ""
 	}
@@ -85,6 +89,7 @@ func focusPartitions(s *playback.Scene) {
 			int64(outage), p.Lost.Last(), int64(len(p.Stalled)), int64(len(p.Leader)), int64(len(p.UnderReplicated)),
 		}
 	}
+
 	isReserved := map[*playback.Partition]int64{}
 	countByTopic := map[[2]string]int{}
 	for _, i := range orderByRank(s.Partitions, rank) {
@@ -95,6 +100,7 @@ func focusPartitions(s *playback.Scene) {
 			countByTopic[topic] = count + 1
 		}
 	}
+
 	s.Partitions = keepHighest(s.Partitions, maxPartitions, func(p *playback.Partition) []int64 {
 		return append([]int64{isReserved[p], p.Lost.Last()}, rank(p)...)
 	})
@@ -118,9 +124,11 @@ func focusEvents(s *playback.Scene) {
 	if len(s.Events) <= maxEvents {
 		return
 	}
+
 	pattern := func(e *playback.Event) string {
 		return strings.Join(strings.FieldsFunc(e.Text, func(r rune) bool { return !unicode.IsLetter(r) }), " ")
 	}
+
 	counts := map[string]uint{}
 	occurrence := map[*playback.Event]uint{}
 	limit := 0
@@ -133,6 +141,7 @@ func focusEvents(s *playback.Scene) {
 			limit++
 		}
 	}
+
 	s.Events = keepHighest(s.Events, min(limit, maxEvents), func(e *playback.Event) []int64 {
 		importance := slices.Index([]playback.EventKind{playback.FaultEvent, playback.LossEvent}, e.Kind)
 		// Every fourth occurrence ranks above every second, and so on. The first ranks highest.
@@ -149,6 +158,7 @@ func focusNodes(s *playback.Scene) (kept, total int) {
 	if total <= 2*maxBrokers {
 		return total, total
 	}
+
 	s.Zones = keepHighest(s.Zones, maxZones, func(z *playback.Zone) []int64 { return []int64{z.Down.Peak().Value} })
 	var nodes []playback.Node
 	for _, z := range s.Zones {
@@ -159,6 +169,7 @@ func focusNodes(s *playback.Scene) (kept, total int) {
 			return rankBroker(n, s.Partitions)
 		})...)
 	}
+
 	kept = len(nodes)
 	s.Nodes = append(nodes, slices.DeleteFunc(s.Nodes, func(n playback.Node) bool { return !n.IsControllerOnly })...)
 	return kept, total

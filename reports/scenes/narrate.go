@@ -47,6 +47,7 @@ func narrate(run *models.Recording, clock result.Clock, rackNoun string) []playb
 	n.addFaults()
 	n.addLagPeaks()
 	n.addDecisions()
+
 	for i := range n.Scene.Nodes {
 		n.addNode(&n.Scene.Nodes[i])
 	}
@@ -62,6 +63,7 @@ func narrate(run *models.Recording, clock result.Clock, rackNoun string) []playb
 	for _, l := range n.Scene.Losses {
 		n.addLoss(l)
 	}
+
 	return n.mergeChanges()
 }
 
@@ -104,6 +106,7 @@ func (n *narrator) mergeChanges() (events []playback.Event) {
 		sentence
 		plural string
 	}
+
 	var groups [][]change
 	latest := map[key]int{}
 	slices.SortStableFunc(n.changes, func(a, b change) int { return cmp.Compare(a.at, b.at) })
@@ -116,6 +119,7 @@ func (n *narrator) mergeChanges() (events []playback.Event) {
 		}
 		groups[i] = append(groups[i], c)
 	}
+
 	for _, group := range groups {
 		events = append(events, playback.Event{At: group[len(group)-1].at, Kind: group[0].kind, Text: describe(group)})
 	}
@@ -141,12 +145,14 @@ func describe(group []change) string {
 	if first.subject == "" {
 		return first.text
 	}
+
 	var subjects []string
 	for i := range group {
 		subjects = append(subjects, group[i].subject)
 	}
 	slices.Sort(subjects)
 	subjects = slices.Compact(subjects)
+
 	names := format.List(subjects)
 	verb := "were"
 	if len(subjects) == 1 {

@@ -84,23 +84,26 @@ func describeMemberState(before, after int64) sentence {
 // addLoss adds an event for each period in which records were lost. A short period is described at its
 // end, and a long one at its start.
 func (n *narrator) addLoss(l playback.Loss) {
-	t := l.Records
+	lost := l.Records
 	maxGap := max(1000, n.Scene.End/50)
-	for first, i := 0, 0; i < len(t); i++ {
-		if i+1 < len(t) && t[i+1].At-t[i].At <= maxGap {
+	for first, i := 0, 0; i < len(lost); i++ {
+		if i+1 < len(lost) && lost[i+1].At-lost[i].At <= maxGap {
 			continue
 		}
-		count := t[i].Value - t[:first].Last()
-		at := t[i].At
+
+		count := lost[i].Value - lost[:first].Last()
+		at := lost[i].At
 		subject := format.Number(float64(count)) + " records were "
 		if count == 1 {
 			subject = "1 record was "
 		}
+
 		until := n.clock.Format(at.Duration())
-		if at-t[first].At > 1000 && until != n.clock.Format(t[first].At.Duration()) {
-			subject = "Between " + n.clock.Format(t[first].At.Duration()) + " and " + until + ", " + subject
-			at = t[first].At
+		if at-lost[first].At > 1000 && until != n.clock.Format(lost[first].At.Duration()) {
+			subject = "Between " + n.clock.Format(lost[first].At.Duration()) + " and " + until + ", " + subject
+			at = lost[first].At
 		}
+
 		n.addText(at, playback.LossEvent, subject+describeLoss(l.Metric)+".")
 		first = i + 1
 	}

@@ -31,6 +31,7 @@ func (n *narrator) addFaults() {
 		if isVisible || f.Process != nil {
 			continue
 		}
+
 		worded := result.NewFault(n.Spec, f).WithRackNoun(n.rackNoun)
 		text := worded.Describe()
 		// These are described as nouns.
@@ -38,6 +39,7 @@ func (n *narrator) addFaults() {
 			text += " began"
 		}
 		n.addText(playback.MillisOf(f.At), playback.FaultEvent, format.Capitalize(text)+".")
+
 		if !traits.StopsTarget && f.Duration > 0 && f.Duration != scenario.Forever {
 			n.addText(playback.MillisOf(f.At+f.Duration), playback.RecoveryEvent, "The fault “"+worded.Words+"” ended.")
 		}
@@ -53,6 +55,7 @@ func (n *narrator) addNode(node *playback.Node) {
 	if node.Cluster != "" {
 		name += " of " + node.Cluster
 	}
+
 	for before, p := range changesOf(node.State) {
 		n.add(p.At, describeServerState(before, p.Value), noun+"s", name)
 	}

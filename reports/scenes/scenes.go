@@ -34,15 +34,18 @@ func Build(run *models.Recording, about *result.About, title, note string) playb
 	if clock.HasTimeOfDay {
 		s.TimeOfDay = new(playback.MillisOf(clock.StartTimeOfDay))
 	}
+
 	addZones(s)
 	if run.IsSample { // The copy numbers its brokers differently, which would change the order of the zones.
 		slices.SortStableFunc(s.Zones, func(a, b playback.Zone) int { return strings.Compare(a.Name, b.Name) })
 	}
 	addTotals(s)
+
 	s.Events = narrate(run, clock, about.RackNoun())
 	if run.IsSample {
 		removeIdleBrokers(s)
 	}
+
 	s.Title, s.Note = title, strings.Join(strings.Fields(focus(s)+" "+note), " ")
 	thin(s, maxPoints)
 	return *s
@@ -80,6 +83,7 @@ func addZones(s *playback.Scene) {
 		if n.IsControllerOnly {
 			continue
 		}
+
 		i := slices.IndexFunc(s.Zones, func(z playback.Zone) bool { return z.Cluster == n.Cluster && z.Name == n.Zone })
 		if i < 0 {
 			i = len(s.Zones)
@@ -88,6 +92,7 @@ func addZones(s *playback.Scene) {
 		}
 		brokersByZone[i] = append(brokersByZone[i], n)
 	}
+
 	for i, brokers := range brokersByZone {
 		s.Zones[i].Brokers = len(brokers)
 		s.Zones[i].Down = sum(brokers, func(n *playback.Node) playback.Track {

@@ -19,6 +19,7 @@ func thin(s *playback.Scene, maxPoints int) {
 	for _, t := range totals {
 		*t = thinTrack(*t, maxPointsPerTrack, s)
 	}
+
 	const minLimit = 16
 	tracks := tracksOfParts(s)
 	limit := maxPointsPerTrack
@@ -31,6 +32,7 @@ func thin(s *playback.Scene, maxPoints int) {
 			break
 		}
 	}
+
 	for _, t := range tracks {
 		*t = thinTrack(*t, limit, s)
 	}
@@ -43,6 +45,7 @@ func thinTrack(t playback.Track, limit int, s *playback.Scene) (out playback.Tra
 	if len(t) <= limit {
 		return t
 	}
+
 	events := s.Events[:min(len(s.Events), limit/2)]
 	width := s.End/playback.Millis((limit-len(events))/2) + 1
 	times := []playback.Millis{t[0].At}
@@ -55,6 +58,7 @@ func thinTrack(t playback.Track, limit int, s *playback.Scene) (out playback.Tra
 			first = i + 1
 		}
 	}
+
 	slices.Sort(times)
 	for _, at := range times {
 		out.Set(at, t.At(at))

@@ -97,6 +97,7 @@ func (s *study) follow(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	// Other traffic and new random faults belong to another period, and say nothing about this one.
 	isDisturbed := hasFaultAtEnd(spec) || lastBurstEnd(spec) > spec.Duration
 	isSamePeriod := s.isSteady || (isDisturbed && !hasRandomFaults(spec))
@@ -104,10 +105,12 @@ func (s *study) follow(ctx context.Context) error {
 		s.addMisses(first)
 		s.hasSeenRecovery = recoversAfterEnd(spec) && lastRecovery(spec) < first.after.spec.Duration
 	}
+
 	ongoing, outages := s.findProblems(first, false)
 	if len(ongoing) == 0 && !s.mayHideGrowth(first) {
 		return nil
 	}
+
 	model, err := s.followUntilSettled(ctx)
 	isCutOff := recoversAfterEnd(spec) || (hasRandomFaults(spec) && s.own.value(metricname.RecordsInFlightAtEnd) > 0)
 	// The flow model cannot clear what the batch model has shown.
@@ -135,16 +138,19 @@ func (s *study) followUntilSettled(ctx context.Context) (model string, err error
 	const growthPerAttempt = 3
 	settled, later := settledSpecs(s.steady)
 	model = s.modelFor(s.workLimit(), settled, later)
+
 	for range budget.ContinuationRounds - 1 { // extendOnce was the first.
 		runs, err := s.simulate(ctx, model, settled, later)
 		if err != nil {
 			return model, err
 		}
+
 		isFinal := !slices.ContainsFunc(runs, sample.isRecovering) && lastChange(s.steady) < settled.Duration
 		s.found.Problems, _ = s.findProblems(interval{runs[0], runs[1]}, isFinal)
 		if s.isSteady && model == s.own.Set.Plane {
 			s.addMisses(interval{s.own, runs[1]})
 		}
+
 		settled, later = settledSpecs(withDuration(s.steady, growthPerAttempt*later.Duration))
 		isEndless := slices.ContainsFunc(s.found.Problems, func(p result.Problem) bool { return p.IsEndless })
 		if isEndless || len(s.found.Problems) == 0 || later.Duration > maxWait ||
@@ -164,16 +170,19 @@ func (s *study) extendOnce(ctx context.Context) (interval, error) {
 	if s.runsOut {
 		duration = max(duration, 5*spec.Duration)
 	}
+
 	extended := spec
 	if s.isSteady {
 		extended = s.steady
 	}
 	specs := []*scenario.Spec{withDuration(extended, duration)}
+
 	const minOwnRuns = 3 // The budget must allow a run that is twice as long as the original.
 	model := s.modelFor(max(s.workLimit(), minOwnRuns*rerun.BatchCost(spec)), specs...)
 	if model != s.own.Set.Plane {
 		specs = append(specs, spec)
 	}
+
 	runs, err := s.simulate(ctx, model, specs...)
 	switch {
 	case err != nil:
@@ -209,6 +218,7 @@ func (s *study) simulate(ctx context.Context, model string, specs ...*scenario.S
 			return models.Rerun(progress.Part(ctx, shareOfProgress), spec, options, s.number)
 		}})
 	}
+
 	for i, o := range new(trials.Runner).Run(all...) {
 		if o.Err != nil {
 			return nil, fmt.Errorf("continuing run %d to %s: %w", s.number+1, format.Duration(specs[i].Duration), o.Err)
@@ -228,12 +238,14 @@ func (s *study) addMisses(in interval) {
 		if !ok || !objectives.DependsOnEnd(o.Metric) || s.found.MissOf(o.Expression) != nil {
 			continue
 		}
+
 		threshold := limit.Bound
 		for run := range in.before.Set.Replications {
 			if figure := limit.Shortfall(rerun.Run{Set: in.before.Set, Index: run}); !math.IsNaN(figure) {
 				threshold = max(threshold, minGrowth*figure)
 			}
 		}
+
 		if limit.Shortfall(in.after.Run) > threshold {
 			s.found.Misses = append(s.found.Misses, result.LaterMiss{
 				Expression: o.Expression,

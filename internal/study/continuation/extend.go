@@ -45,6 +45,7 @@ func withSteadyLoad(spec *scenario.Spec) *scenario.Spec {
 	steady.Faults = slices.DeleteFunc(slices.Clone(spec.Faults), isRandom)
 	steady.Producers = slices.Clone(spec.Producers)
 	steady.Requests = slices.Clone(spec.Requests)
+
 	isScheduled := hasSchedule(spec)
 	for _, rate := range ratesOf(steady) {
 		// A schedule follows the daily curve, so settledSpecs compares whole days instead.
@@ -54,6 +55,7 @@ func withSteadyLoad(spec *scenario.Spec) *scenario.Spec {
 			mean := workload.NewCurve(*rate, period).Integral(sim.Time(period)) / period.Seconds()
 			*rate = scenario.RateCurve{Shape: scenario.ConstantRate, Peak: unit.Rate(mean), Weekend: 1}
 		}
+
 		rate.Bursts = slices.DeleteFunc(slices.Clone(rate.Bursts), func(b scenario.Burst) bool {
 			return b.At >= spec.Duration
 		})
@@ -94,7 +96,8 @@ func lastBurstEnd(spec *scenario.Spec) (last time.Duration) {
 	return last
 }
 
-// lastChange returns when the load of a steady scenario ends, or its last recovery or change of traffic if that is later.
+// lastChange returns when the load of a steady scenario ends, or its last recovery or change of traffic if that is
+// later.
 func lastChange(spec *scenario.Spec) time.Duration {
 	last := max(spec.Duration, lastRecovery(spec), lastBurstEnd(spec))
 	for _, rate := range ratesOf(spec) {
@@ -161,6 +164,7 @@ func reactionTime(spec *scenario.Spec) time.Duration {
 		actionTime  = time.Minute      // for the election or rebalance that follows
 		scalingTime = 20 * time.Minute // several steps, with the five-minute cooldowns that are usual
 	)
+
 	var timers []time.Duration
 	for i := range spec.Clusters {
 		c := &spec.Clusters[i]
@@ -184,6 +188,7 @@ func reactionTime(spec *scenario.Spec) time.Duration {
 			timers = append(timers, scalingTime+a.Interval+a.MetricDelay+a.Startup)
 		}
 	}
+
 	// A longer timeout is a way of writing "never".
 	timers = slices.DeleteFunc(timers, func(d time.Duration) bool { return d > maxWait })
 	return slices.Max(append(timers, 0)) + actionTime

@@ -55,7 +55,8 @@ func areReadsBlocked(in interval, underMinISR string, topic subject) bool {
 	return isRead && in.growth(pending) > lag && isCountGrowing(in, pending, topic)
 }
 
-// isQueueGrowing reports whether the latency of a producer or caller grows, other than at the end of a queue that drains.
+// isQueueGrowing reports whether the latency of a producer or caller grows, other than at the end of a queue that
+// drains.
 func isQueueGrowing(in interval, latency string, s subject) bool {
 	pending := in.growth(metricname.RecordsInFlightAtEnd+s.label) + in.growth(metricname.RequestsInFlightAtEnd+s.label)
 	return growsInProportion(in, latency, s) &&
@@ -168,15 +169,18 @@ func isFallingBehind(in interval, lagTime string, group subject) bool {
 	if mayStillScaleUp(in, group) {
 		return false
 	}
+
 	// Comparing the lowest value with the earlier highest ignores a lag that only oscillates.
 	const maxWindow = 15 * time.Minute
 	window := min(in.length()/4, reactionTime(in.before.spec)/4, maxWindow)
 	rise := func(series string) float64 {
 		return slices.Min(in.after.lastPoints(series, window)) - slices.Max(in.before.lastPoints(series, window))
 	}
+
 	records := metricname.LagRecords + group.label
 	backlog := in.after.lastPoints(records, 0)[0]
 	age := in.after.lastPoints(lagTime, 0)[0]
+
 	// By Little's law, backlog / age is the rate of the lagging partitions. A Poisson count has the square root of its
 	// mean as its standard deviation.
 	const deviations = 2
@@ -193,10 +197,12 @@ func mayStillScaleUp(in interval, group subject) bool {
 	if g.Autoscaler == nil {
 		return false
 	}
+
 	members := metricname.ConsumersMembers + group.label
 	if in.growth(members) > 0 || in.growth(metricname.LagRecords+group.label) <= 0 {
 		return true
 	}
+
 	partitions := 0
 	for _, t := range g.Topics {
 		partitions += spec.Topics[t].Partitions

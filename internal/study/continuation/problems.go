@@ -203,31 +203,36 @@ func (s *study) findProblem(in interval, kind *problemKind, isEndless bool) *res
 	if !kind.levelsOff {
 		p.Worsens = append(p.Worsens, kind.metric)
 	}
+
 	var names, labels []string
-	for _, x := range subjectsOf(spec, kind.of) {
-		if !kind.goesOn(in, kind.metric+x.label, x) {
+	for _, entry := range subjectsOf(spec, kind.of) {
+		if !kind.goesOn(in, kind.metric+entry.label, entry) {
 			continue
 		}
-		names = append(names, x.name)
-		labels = append(labels, x.label)
+		names = append(names, entry.name)
+		labels = append(labels, entry.label)
+
 		// Once writes keep failing, the buffers have stopped filling, and the runs show how records are lost.
-		if kind.fillsBuffers && !isCountGrowing(in, metricname.RecordsLostExpired+x.label, x) &&
-			!isCountGrowing(in, metricname.RecordsLostBuffer+x.label, x) {
+		if kind.fillsBuffers && !isCountGrowing(in, metricname.RecordsLostExpired+entry.label, entry) &&
+			!isCountGrowing(in, metricname.RecordsLostBuffer+entry.label, entry) {
 			p.Threatens = lossesOfFullBuffers(spec)
 		}
-		if isEndless && kind.metric == metricname.LagTime && hasRetention(spec, &spec.Groups[x.index]) {
+		if isEndless && kind.metric == metricname.LagTime && hasRetention(spec, &spec.Groups[entry.index]) {
 			p.Worsens = append(p.Worsens, metricname.RecordsLostRetention)
 		}
 	}
+
 	if len(names) == 0 {
 		return nil
 	}
+
 	clause := kind.ongoing + " when the run ended"
 	if isEndless {
 		clause = kind.endless
 	}
 	p.Words = fmt.Sprintf(clause, format.Names(nouns[kind.of], names))
 	p.Metric = kind.metric + labels[0]
+
 	if isEndless {
 		p.Worsens = append(p.Worsens, missedRatios(in, kind.lowersRatios)...)
 	} else if !s.hasSeenRecovery {
@@ -235,6 +240,7 @@ func (s *study) findProblem(in interval, kind *problemKind, isEndless bool) *res
 	}
 	slices.Sort(p.Worsens)
 	p.Worsens = slices.Compact(p.Worsens)
+
 	p.OnlyFor = tally.RelatedLabels(spec, labels...)
 	p.IsInEveryRun = s.isSimilarInEveryRun(kind.metric)
 	return &p

@@ -166,6 +166,7 @@ func (s *study) simulateFlowModel(ctx context.Context) error {
 	if len(windows) == 0 {
 		return nil
 	}
+
 	perRun := s.firstRun.work + s.flowWork
 	affordable := budget.ExactWindows / max(1, perRun)
 	if !s.isRequested {
@@ -173,10 +174,12 @@ func (s *study) simulateFlowModel(ctx context.Context) error {
 	}
 	count := max(1, min(s.set.Replications, objectives.MinRunsWithoutViolation, int(affordable)))
 	s.spent += work.Units(count) * perRun
+
 	for _, w := range windows {
 		w.trials = make([]*trial, count)
 		w.metrics = slices.Concat(comparedMetrics, s.decisiveMetricsIn(w.span))
 	}
+
 	err := forEach(ctx, count, s.options.Workers, func(ctx context.Context, number int) (err error) {
 		run := s.firstRun
 		if number > 0 {
@@ -187,6 +190,7 @@ func (s *study) simulateFlowModel(ctx context.Context) error {
 		}
 		return err
 	})
+
 	for _, w := range windows {
 		w.trials = slices.DeleteFunc(w.trials, func(t *trial) bool { return t == nil })
 		w.omittedRuns = count - len(w.trials)
@@ -200,6 +204,7 @@ func (s *study) startTrial(ctx context.Context, run *longRun, w *window) (*trial
 	if err != nil || skip != nil {
 		return nil, err
 	}
+
 	t := &trial{window: w, excerpt: x}
 	options := s.optionsFor(modelname.Flow)
 	t.flow, _, err = w.measure(run.spec, w.span, func(part *scenario.Spec) (*result.Set, error) {
@@ -208,6 +213,7 @@ func (s *study) startTrial(ctx context.Context, run *longRun, w *window) (*trial
 	if err != nil {
 		return nil, err
 	}
+
 	t.control, t.controlResult, err = w.measure(x.spec, x.measured(), func(part *scenario.Spec) (*result.Set, error) {
 		return models.RerunWithSamples(progress.NextPart(ctx), part, x.spec, options, run.number, x.samples)
 	})
@@ -223,6 +229,7 @@ func (s *study) simulateBatchModel(ctx context.Context, onProgress func(done, to
 	if len(trials) == 0 {
 		return ctx.Err()
 	}
+
 	for _, t := range trials {
 		s.spent += t.excerpt.work
 	}
@@ -230,6 +237,7 @@ func (s *study) simulateBatchModel(ctx context.Context, onProgress func(done, to
 	if err != nil {
 		return err
 	}
+
 	var mutex sync.Mutex
 	done := 0
 	advance := func(runs int) {
@@ -241,12 +249,14 @@ func (s *study) simulateBatchModel(ctx context.Context, onProgress func(done, to
 		}
 	}
 	advance(0)
+
 	return forEach(ctx, len(trials), workers, func(ctx context.Context, i int) (err error) {
 		t := trials[i]
 		x := t.excerpt
 		t.batch, t.batchResult, err = t.window.measure(x.spec, x.measured(),
 			func(part *scenario.Spec) (*result.Set, error) {
-				share := part.Duration.Seconds() / (x.spec.Duration + x.spec.Warmup).Seconds() // The warm-up may run twice.
+				// The warm-up may run twice.
+				share := part.Duration.Seconds() / (x.spec.Duration + x.spec.Warmup).Seconds()
 				return models.Rerun(progress.Part(ctx, share), part, s.optionsFor(modelname.Batch), x.number)
 			})
 		if err == nil {

@@ -56,6 +56,7 @@ func (s *study) recordLongRun(ctx context.Context, number int) (*longRun, error)
 	if err != nil {
 		return nil, err
 	}
+
 	out := &recording.Replication
 	run := &longRun{
 		number:     number,
@@ -67,6 +68,7 @@ func (s *study) recordLongRun(ctx context.Context, number int) (*longRun, error)
 		work:       account.Own(),
 	}
 	run.spec.Faults, _ = models.FaultsOfRun(s.spec, number, out.Choices)
+
 	for i := range out.Observations {
 		if o := &out.Observations[i]; o.Name == metricname.DiskFullAfter && o.Observed {
 			run.diskFullAt = time.Duration(o.Value * float64(time.Second))
@@ -120,9 +122,9 @@ func (r *longRun) startOfExcerpt(measured span) time.Duration {
 			start = min(start, measured.from-shortWarmup-2*f.Switch.Every)
 		}
 	}
-	if slices.ContainsFunc(r.spec.Faults, func(f scenario.Fault) bool {
-		return isInEffect(&f, start) || r.hasFailedOver(&f, start)
-	}) {
+
+	isActive := func(f scenario.Fault) bool { return isInEffect(&f, start) || r.hasFailedOver(&f, start) }
+	if slices.ContainsFunc(r.spec.Faults, isActive) {
 		start = min(start, measured.from-longWarmup)
 	}
 	return max(0, start)
@@ -137,12 +139,14 @@ func (r *longRun) newExcerpt(measured span) *excerpt {
 	for i := range x.samples {
 		x.samples[i].At -= start
 	}
+
 	spec.Warmup = measured.from - start
 	spec.Faults, spec.Groups = r.faultsIn(whole), r.groupsIn(whole)
 	spec.Clusters = slices.Clone(spec.Clusters)
 	for i := range spec.Clusters {
 		spec.Clusters[i].RandomMetadataAges = r.spec.HasRandomMetadataAges()
 	}
+
 	if start > 0 {
 		for i := range spec.Clusters {
 			spec.Clusters[i].EstablishedProducers = true
@@ -150,6 +154,7 @@ func (r *longRun) newExcerpt(measured span) *excerpt {
 		spec.Topics = r.topicsAt(start)
 		x.hasMovingReplicas = !r.assignReplicas(spec.Topics, start)
 	}
+
 	x.work = rerun.BatchCost(spec)
 	return x
 }
@@ -161,6 +166,7 @@ func withLoadOf(long *scenario.Spec, period span) *scenario.Spec {
 	if period.to < long.Duration {
 		spec.Drain = 0
 	}
+
 	spec.Producers = slices.Clone(spec.Producers)
 	spec.Requests = slices.Clone(spec.Requests)
 	for i := range spec.Producers {
@@ -189,6 +195,7 @@ func (r *longRun) faultsIn(period span) (faults []scenario.Fault) {
 			}
 			f.At = restart
 		}
+
 		if f.At >= period.from && f.At < period.to {
 			f.At -= period.from
 			faults = append(faults, f)
@@ -209,6 +216,7 @@ func (r *longRun) groupsIn(period span) []scenario.Group {
 		if g.Autoscaler == nil {
 			continue
 		}
+
 		steps := []autoscale.ScheduleStep{{Members: g.InitialPodCount()}}
 		for k := range r.decisions {
 			switch d := &r.decisions[k]; {
@@ -219,6 +227,7 @@ func (r *longRun) groupsIn(period span) []scenario.Group {
 				steps = append(steps, autoscale.ScheduleStep{At: d.At - period.from, Members: d.To})
 			}
 		}
+
 		g.Members, g.Autoscaler = steps[0].Members*g.ConsumersPerPod(), &autoscale.Config{
 			Kind: "schedule", Steps: steps, Max: g.MaxPods(), Interval: time.Second, Startup: g.Autoscaler.Startup,
 		}
@@ -233,6 +242,7 @@ func rateIn(rate scenario.RateCurve, period span) scenario.RateCurve {
 	if rate.Shape == scenario.ConstantRate && len(breakpoints) == 1 {
 		return rate
 	}
+
 	from, to := sim.Time(period.from), sim.Time(period.to)
 	times := []sim.Time{to}
 	for at := from; at < to; at = at.Add(rateSampleInterval) {
@@ -244,6 +254,7 @@ func rateIn(rate scenario.RateCurve, period span) scenario.RateCurve {
 		}
 	}
 	slices.Sort(times)
+
 	part := scenario.RateCurve{Shape: scenario.TraceRate, Weekend: 1}
 	for _, at := range slices.Compact(times) {
 		part.Points = append(part.Points, scenario.RatePoint{At: at.Sub(from), Rate: curve.Rate(at)})
@@ -300,11 +311,13 @@ func (r *longRun) assignReplicas(topics []scenario.Topic, at time.Duration) bool
 			if len(replicas) != topics[t].ReplicationFactor {
 				return false
 			}
+
 			assignments[t] = append(assignments[t], replicas)
 			hasChanged = hasChanged || n >= r.spec.Topics[t].Partitions || !slices.Equal(replicas, before)
 		}
 		partitions = partitions[len(initial[t]):]
 	}
+
 	for t := 0; hasChanged && t < len(topics); t++ {
 		topics[t].Assignment = assignments[t]
 	}
@@ -326,6 +339,7 @@ func replicasAt(p *playback.Partition, initial []int, at playback.Millis) []int 
 			isFirstInSync = state != playback.OutOfSync
 		}
 	}
+
 	if i := slices.Index(replicas, int(p.Leader.At(at))); i > 0 && isFirstInSync {
 		replicas = slices.Concat(replicas[i:i+1], replicas[:i], replicas[i+1:])
 	}

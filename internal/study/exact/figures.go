@@ -53,6 +53,7 @@ func buildComparedMetrics() []comparedMetric {
 	of := func(name string, statistic wait.Statistic, trivial float64) comparedMetric {
 		return comparedMetric{Measure: rerun.Measure{Metric: name, Statistic: statistic}, trivial: trivial}
 	}
+
 	all := []comparedMetric{
 		of(metricname.ProduceStall, wait.Max, trivialSeconds),
 		of(metricname.LagTime, wait.Max, trivialSeconds),
@@ -60,6 +61,7 @@ func buildComparedMetrics() []comparedMetric {
 		of(metricname.ProduceLatency, p99, trivialLatencySeconds),
 		of(metricname.DeliveryLatency, p99, trivialLatencySeconds),
 	}
+
 	for _, name := range append(slices.Clip(result.LostRecordMetricNames), metricname.RecordsTruncated,
 		metricname.RecordsDuplicatedProduced,
 		metricname.RecordsDuplicatedConsumed, metricname.RequestsFailed, metricname.RequestsDropped) {
@@ -100,6 +102,7 @@ func (w *window) measure(
 	if err != nil {
 		return nil, nil, err
 	}
+
 	var before *result.Set
 	var all figures
 	for _, m := range w.metrics {
@@ -109,6 +112,7 @@ func (w *window) measure(
 		} else if found {
 			f.value = m.In(rerun.Run{Set: set})
 		}
+
 		if ((m.kind == countFigure && f.value > 0) || (m.kind == recoveryFigure && !math.IsNaN(f.value))) &&
 			period.from > 0 {
 			if before == nil {
@@ -187,6 +191,7 @@ func (m *comparedMetric) compare(
 	flow := summarize(flowValues)
 	batch := summarize(batchValues)
 	deviation := summarize(deviations)
+
 	f := result.ExactFigures{Flow: result.Figure(flow.mean), Batch: result.Figure(batch.mean)}
 	if m.Definition().Kind == scenario.DistributionMetric {
 		f.Statistic = m.StatisticName()
@@ -195,6 +200,7 @@ func (m *comparedMetric) compare(
 	if !isComputed {
 		f.Flow = result.UnknownFigure()
 	}
+
 	// A few runs of the batch model can underestimate its variance, or have none.
 	noise := noiseErrors * math.Sqrt(flow.variance/flow.count+max(flow.variance, batch.variance)/batch.count)
 	switch {

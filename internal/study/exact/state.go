@@ -137,6 +137,7 @@ func (r *longRun) recoveryAfter(m moment, limit time.Duration) (at time.Duration
 	for i := range buffers {
 		buffers[i] += float64(result.ExactFactor * before.atStart(r.scene.Producers[i].Buffered))
 	}
+
 	// A rolling restart continues after each pause.
 	needed := quietTime + m.fault.Pause
 	quiet := time.Duration(0)
@@ -144,6 +145,7 @@ func (r *longRun) recoveryAfter(m moment, limit time.Duration) (at time.Duration
 	if m.fault.Kind == scenario.AddPartitions {
 		needed = maxRecoveryTime
 	}
+
 	for at = m.at; at < limit && quiet < needed; at += stateInterval {
 		quiet += stateInterval
 		if (view{r.scene, span{at, min(limit, at+stateInterval)}}).isDisturbed(lags, buffers) {
@@ -177,10 +179,12 @@ func (s *study) reproduce(ctx context.Context, run *longRun, measured span) (*ex
 	if x.hasMovingReplicas {
 		return x, skipf(result.SkipReassignment, "A reassignment is in progress"), nil
 	}
+
 	recording, err := models.RecordScene(progress.NextPart(ctx), x.spec, s.optionsFor(modelname.Flow), run.number)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	long := view{run.scene, measured}
 	control := view{recording.Scene, x.measured()}
 	for _, find := range []func(long, control view) *result.ExactSkip{
@@ -234,6 +238,7 @@ func (r *longRun) findOtherBacklogs(long, control view) *result.ExactSkip {
 			return skipForBacklog(result.SkipProducerBacklog, "Producer "+p.Name, n, short)
 		}
 	}
+
 	for i := range long.Groups {
 		g := &long.Groups[i]
 		n := long.atStart(g.Lag)

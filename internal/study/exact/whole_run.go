@@ -44,8 +44,8 @@ func newDecisiveMetric(measure rerun.Measure) comparedMetric {
 	return m
 }
 
-// decisiveMetricsIn returns what to measure in a period. If it has a tenth of the observations, its mean counts a tenth,
-// and its p90 is a lower bound for the p99 of the run.
+// decisiveMetricsIn returns what to measure in a period. If it has a tenth of the observations, its mean counts a
+// tenth, and its p90 is a lower bound for the p99 of the run.
 func (s *study) decisiveMetricsIn(period span) []comparedMetric {
 	all := slices.Clone(s.decisive)
 	for i := range all {
@@ -85,16 +85,19 @@ func (s *study) figuresOfWholeRun(ctx context.Context) (all []result.BatchFigure
 	if len(windows) == 0 || len(s.decisive) == 0 {
 		return nil, nil
 	}
+
 	runs := objectives.MinRunsWithoutViolation
 	for _, w := range windows {
 		runs = min(runs, w.batchRunCount())
 	}
+
 	var withoutFaults *result.Set
 	if s.coversEachFault() {
 		if withoutFaults, err = models.RerunWithoutFaults(ctx, s.spec, s.options, s.set, 0); err != nil {
 			return nil, err
 		}
 	}
+
 	for i := range s.decisive {
 		m := &s.decisive[i]
 		f, inFlowModel := s.combineWindows(i, runs)
@@ -122,6 +125,7 @@ func (s *study) combineWindows(decisive, runs int) (f result.BatchFigure, inFlow
 		CoversEachFault: true,
 	}
 	inFlowModel = make([]float64, runs)
+
 	worst := 0.0
 	for _, w := range s.openWindows() {
 		isInWarmup := m.kind != countFigure && w.from < s.spec.Warmup
@@ -129,6 +133,7 @@ func (s *study) combineWindows(decisive, runs int) (f result.BatchFigure, inFlow
 			f.CoversEachFault = false
 			continue
 		}
+
 		for run, t := range w.trials[:runs] {
 			value := t.batch[i].times(w.metrics[i].weight)
 			f.InWindows[run] = f.Combine(f.InWindows[run], value)

@@ -95,9 +95,11 @@ func (s *study) chooseWindows(ctx context.Context) (err error) {
 		}
 		return nil
 	}
+
 	if s.firstRun, err = s.recordLongRun(ctx, 0); err != nil {
 		return err
 	}
+
 	first := 0
 	reach := time.Duration(0)
 	for i, m := range moments {
@@ -106,6 +108,7 @@ func (s *study) chooseWindows(ctx context.Context) (err error) {
 		if end := endOf(m.fault); end-m.fault.At <= result.MaxFaultInOneWindow {
 			reach = max(reach, end)
 		}
+
 		if i+1 == len(moments) || moments[i+1].at > reach {
 			if err := s.addWindows(ctx, moments[first:i+1], s.spec.Duration); err != nil {
 				return err
@@ -128,12 +131,14 @@ func (s *study) addWindows(ctx context.Context, moments []moment, limit time.Dur
 		x = s.firstRun.newExcerpt(w.span)
 		isLarge = false
 	}
+
 	w.skip = s.checkSize(x)
 	if w.skip == nil && !isLarge {
 		if _, w.skip, err = s.reproduce(ctx, s.firstRun, w.span); err != nil {
 			return err
 		}
 	}
+
 	if second > 0 && (isLarge || w.skip != nil) {
 		count := len(s.windows)
 		if err = s.addWindows(ctx, moments[:second], moments[second].at); err == nil {
@@ -147,6 +152,7 @@ func (s *study) addWindows(ctx context.Context, moments []moment, limit time.Dur
 		}
 		s.windows = s.windows[:count] // All parts are skipped for the same reason as the whole window.
 	}
+
 	s.windows = append(s.windows, w)
 	if w.skip == nil {
 		// The long run is repeated up to the start and up to the end of the window, on average half of it each time.
@@ -203,11 +209,13 @@ func (w *window) entries(spec *scenario.Spec) (entries []result.ExactWindow) {
 		Metrics:      compareFigures(w.trials),
 		Skipped:      w.skip,
 	}
+
 	for _, m := range w.moments {
 		if i := slices.IndexFunc(entries, func(e result.ExactWindow) bool { return e.Fault == m.number }); i >= 0 {
 			entries[i].Covers = result.CoversStartAndEnd
 			continue
 		}
+
 		e := shared
 		e.Fault = m.number
 		e.Words = spec.DescribeFault(m.fault)

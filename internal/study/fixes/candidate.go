@@ -57,6 +57,7 @@ func findCandidates(sites []*site, g *goal) (all []*candidate) {
 				break
 			}
 		}
+
 		if c.choices != nil && !c.mixesChoices() {
 			continue
 		}
@@ -70,6 +71,7 @@ func findCandidates(sites []*site, g *goal) (all []*candidate) {
 			all = append(all, &single)
 		}
 	}
+
 	for _, c := range all {
 		c.top = len(slices.MaxFunc(c.changes, func(a, b change) int { return len(a.values) - len(b.values) }).values) -
 			1
@@ -79,6 +81,7 @@ func findCandidates(sites []*site, g *goal) (all []*candidate) {
 		c.variants = map[int]*variant{}
 		c.trials = map[int]*trial{}
 	}
+
 	sortCandidates(all, sites[0].largestShare())
 	return all
 }
@@ -128,12 +131,14 @@ func (c *candidate) widenedTo(sites []*site, g *goal) *candidate {
 	wider.variants = map[int]*variant{}
 	wider.trials = map[int]*trial{}
 	wider.isOutOfBudget = false
+
 	for _, s := range sites {
 		wider.addSite(s, g)
 	}
 	if c.scope.isTriedSingly() || c.halves != nil || len(wider.changes) == len(c.changes) {
 		return nil
 	}
+
 	for _, added := range wider.changes[len(c.changes):] {
 		wider.top = max(wider.top, len(added.values)-1)
 	}
@@ -174,12 +179,14 @@ func (c *candidate) variantAt(from *variant, rung int) *variant {
 	if isKnown {
 		return v
 	}
+
 	added := c.overridesAt(rung)
 	spec, hasBudget := from.parse(from.spec, added)
 	if !hasBudget {
 		c.isOutOfBudget = true
 		return nil
 	}
+
 	if spec != nil && spec.SHA256 != from.spec.SHA256 && (c.movesBrokers || keepsLayout(from.spec, spec)) {
 		earlier := slices.DeleteFunc(slices.Clone(from.overrides), func(o scenario.Override) bool {
 			return setsPath(added, o.Path)
@@ -211,11 +218,13 @@ func validChanges(from *variant, changes []change) (valid []change, hasBudget bo
 		if checksLeft == 0 {
 			return nil, false
 		}
+
 		part := pending[0]
 		spec, isParsed := from.parse(from.spec, overridesOf(part, 0))
 		if !isParsed {
 			return nil, false
 		}
+
 		pending = pending[1:]
 		if spec != nil {
 			valid = append(valid, part...)
@@ -238,6 +247,7 @@ func (c *candidate) prepare(from *variant) bool {
 	if len(c.changes) == 0 {
 		return false
 	}
+
 	// Whether more replicas or brokers weaken a guarantee depends on the racks, so the table cannot state it.
 	isChecked := c.weakens == "" && addsReplicasOrBrokers(c.overridesAt(c.top))
 	riskiest := -1
@@ -253,6 +263,7 @@ func (c *candidate) prepare(from *variant) bool {
 			riskiest = max(riskiest, c.top)
 		}
 	}
+
 	weakening := *c.setting
 	racks := result.RackNounOf(from.spec) + "s"
 	weakening.weakens = "the replicas of a record are spread less evenly over the " + racks + ", so losing " + racks +

@@ -66,6 +66,7 @@ func (r *round) findSmallest(ctx context.Context, c *candidate, probed int) int 
 			}
 		}
 		r.simulate(ctx, probes)
+
 		for _, rung := range rungs {
 			if r.isAsGood(c.trials[rung], c.trials[probed]) {
 				high = rung
@@ -97,9 +98,9 @@ func (r *round) isAsGood(t, larger *trial) bool {
 			limits = append(limits, limit)
 		}
 	}
-	if slices.ContainsFunc(limits, func(l rerun.Limit) bool {
-		return l.Shortfall(t.run) > l.Bound && l.Shortfall(larger.run) <= l.Bound
-	}) {
+
+	isBroken := func(l rerun.Limit) bool { return l.Shortfall(t.run) > l.Bound && l.Shortfall(larger.run) <= l.Bound }
+	if slices.ContainsFunc(limits, isBroken) {
 		return false
 	}
 	return (t.grade == meets && r.goal.hasObjectiveLimit) || t.gain >= (1-slack)*larger.gain
@@ -111,6 +112,7 @@ func (r *round) confirm(ctx context.Context, c *candidate, rung int) *step {
 	if v == nil {
 		return nil
 	}
+
 	v.isQuick = r.isQuick && !r.rerunner.CanAffordFullRun()
 	if t := c.trials[rung]; r.isQuick == v.isQuick && t != nil && t.run.Set != nil {
 		v.add(r.number, t.run)
@@ -118,6 +120,7 @@ func (r *round) confirm(ctx context.Context, c *candidate, rung int) *step {
 	if !r.runInFull(ctx, v) && !r.runInPart(ctx, v) {
 		return nil
 	}
+
 	if !r.helpsInFurtherRuns(c, v) {
 		return nil
 	}
@@ -129,6 +132,7 @@ func (r *round) confirm(ctx context.Context, c *candidate, rung int) *step {
 		c.hasPostponed = true
 		return nil
 	}
+
 	st := &step{round: r, candidate: c, rung: rung, variant: v, meetsGoal: r.goal.isMetBy(v)}
 	if st.meetsGoal {
 		st.remainder = r.describeRemainder(c, v.spec, v.runs[0])
@@ -168,6 +172,7 @@ func (r *round) extend(ctx context.Context, v *variant, n int) bool {
 func (r *round) helpsInFurtherRuns(c *candidate, v *variant) bool {
 	var before, after float64       // in the further runs that had the problem
 	var allBefore, allAfter float64 // in all further runs, of which those within the bound count as at the bound
+
 	for i, number := range v.numbers {
 		earlier, isKnown := r.from.run(number)
 		if !isKnown {
@@ -179,6 +184,7 @@ func (r *round) helpsInFurtherRuns(c *candidate, v *variant) bool {
 		if i == 0 {
 			continue
 		}
+
 		figure := r.focus.Shortfall(earlier)
 		changed := shortfallIn(&r.focus, v.runs[i], v.isQuick)
 		if figure > r.goal.Bound {
@@ -187,9 +193,11 @@ func (r *round) helpsInFurtherRuns(c *candidate, v *variant) bool {
 		allBefore += max(figure, r.goal.Bound)
 		allAfter += max(changed, r.goal.Bound)
 	}
+
 	if v.shortfall(&r.goal.Limit) <= r.goal.Bound {
 		return true
 	}
+
 	isLower := v.shortfall(&r.focus) <= (1-minGain)*r.from.shortfall(&r.focus)
 	isWorse := allAfter > (1+minGain)*allBefore // A smaller difference is noise, as it is for a gain.
 	isConfirmed := isLower && !isWorse && after <= (1-minGain)*before
@@ -230,6 +238,7 @@ func (r *round) movesProblem(c *candidate, before, after rerun.Run) bool {
 		// The fractions of the traffic that may be lost, and that may be left waiting or be rejected.
 		negligibleLoss, negligibleShare = 0.001, 0.01
 	)
+
 	increase := func(metrics ...string) float64 { return countIn(after, metrics...) - countIn(before, metrics...) }
 	leftWaiting := increase(metricname.RecordsInFlightAtEnd, metricname.RequestsInFlightAtEnd)
 	written := increase(metricname.RecordsAcked, metricname.RecordsPhantom, metricname.RequestsAnswered)
@@ -237,6 +246,7 @@ func (r *round) movesProblem(c *candidate, before, after rerun.Run) bool {
 	losesMoreThan := func(share float64) bool {
 		return lossIn(after) > max(noiseFactor*slices.Max(r.from.values(lossIn)), share*traffic)
 	}
+
 	switch name := r.goal.reported.Name(); {
 	case c.losesRecords:
 		return false

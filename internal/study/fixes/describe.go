@@ -28,6 +28,7 @@ func (s *search) describeSeries(series []*step) (all []result.Fix) {
 				return st.candidate.class == result.PaidFix
 			}),
 		}
+
 		if st.remainder != "" { // The benefit would claim too much.
 			fix.Setting = fix.Headline()
 		}
@@ -35,6 +36,7 @@ func (s *search) describeSeries(series []*step) (all []result.Fix) {
 			fix.Setting = "in addition, " + fix.Setting
 		}
 		fix.Improvement = describeEffect(fix.Effect, m) + describePreventedLoss(st, m)
+
 		furtherFlags := c.describeFurtherFlags(st.rung, fix.Overrides, namedKeys)
 		sentences := []string{tradeOff, furtherFlags, describeAckLatency(st), describeDependency(st)}
 		if c.class == result.PaidFix {
@@ -45,6 +47,7 @@ func (s *search) describeSeries(series []*step) (all []result.Fix) {
 			fix.USDPerMonth = max(0, math.Round(total.clusterPrice+total.podPrice))
 		}
 		sentences = append(sentences, describeWindowCosts(st))
+
 		if i == len(series)-1 {
 			fix.Improvement += s.describeObjectives(series) + s.describeCaveats(series)
 			sentences = append(sentences, describeSideEffects(fix.Effect.SideEffects))
@@ -55,6 +58,7 @@ func (s *search) describeSeries(series []*step) (all []result.Fix) {
 		if st.remainder != "" {
 			fix.Improvement += ". " + st.remainder
 		}
+
 		fix.TradeOff = joinSentences(sentences...)
 		all = append(all, fix)
 	}
@@ -72,14 +76,15 @@ func (c *candidate) describeFurtherFlags(rung int, flags, described []string) st
 	var keys []string
 	valuesByKey := map[string][]string{}
 	for i := range c.changes {
-		x := &c.changes[i]
+		edit := &c.changes[i]
 		for _, key := range c.namedKeys {
-			if own := x.target.vocabulary().Cite(key); !slices.Contains(described, own) {
+			if own := edit.target.vocabulary().Cite(key); !slices.Contains(described, own) {
 				described = append(described, own)
 			}
 		}
-		for k, o := range x.row.overridesFor(x.target, x.valueAt(rung)) {
-			key := x.target.keyOf(o)
+
+		for k, o := range edit.row.overridesFor(edit.target, edit.valueAt(rung)) {
+			key := edit.target.keyOf(o)
 			isKept := func(flag string) bool { return strings.HasSuffix(flag, "."+key+"="+o.Value) }
 			switch {
 			case k == 0 && !slices.Contains(described, key):
@@ -92,6 +97,7 @@ func (c *candidate) describeFurtherFlags(rung int, flags, described []string) st
 			}
 		}
 	}
+
 	return describeKeys(slices.DeleteFunc(keys, func(key string) bool { return slices.Contains(described, key) }),
 		valuesByKey)
 }
@@ -116,6 +122,7 @@ func (c *candidate) describe(rung int, before, after *scenario.Spec) (text, trad
 	text = c.describeAction(rung)
 	tradeOff = c.describeTradeOff()
 	namedKeys = slices.Clone(c.namedKeys)
+
 	var brokers, racks int
 	for i := range before.Clusters {
 		was := &before.Clusters[i]
@@ -131,6 +138,7 @@ func (c *candidate) describe(rung int, before, after *scenario.Spec) (text, trad
 		}
 		tradeOff += ". You also run and pay for " + format.Count(brokers, "more broker")
 	}
+
 	if c.benefit != "" {
 		text += ": " + c.benefit
 	}
@@ -142,6 +150,7 @@ func (c *candidate) describeAction(rung int) string {
 	if c.halves != nil {
 		return c.halves[0].describeAction(rung) + ", and " + c.halves[1].describeAction(rung)
 	}
+
 	var actions []string
 	namesByAction := map[string][]string{}
 	for i := range c.changes {
@@ -151,10 +160,12 @@ func (c *candidate) describeAction(rung int) string {
 		}
 		namesByAction[action] = append(namesByAction[action], c.changes[i].target.name)
 	}
+
 	first := c.changes[0].target
 	if first.name == "" {
 		return strings.NewReplacer(" for {target}", "", " of {target}", "").Replace(actions[0])
 	}
+
 	var clauses, others []string
 	for i, action := range actions {
 		names := slices.Sorted(slices.Values(namesByAction[action]))
@@ -162,12 +173,14 @@ func (c *candidate) describeAction(rung int) string {
 			others = append(others, names...)
 			continue
 		}
+
 		targets := format.Names(first.noun, names)
 		if len(names) == 1 {
 			action = strings.ReplaceAll(action, "{name}", names[0])
 		}
 		clauses = append(clauses, strings.NewReplacer("{target}", targets, "{name}", targets).Replace(action))
 	}
+
 	if len(others) > 0 {
 		clauses = append(clauses, "likewise for "+format.Names(first.noun, slices.Sorted(slices.Values(others))))
 	}
@@ -189,6 +202,7 @@ func (c *change) fillIn(rung int) string {
 	default:
 		action = "lower {key} from {from} to {to} for {target}"
 	}
+
 	key := strings.TrimPrefix(c.target.keyFor(c.row.key), "config.")
 	bound := "the autoscaler's "
 	if g := c.target.group; g != nil && g.Autoscaler != nil {
@@ -196,6 +210,7 @@ func (c *change) fillIn(rung int) string {
 			key = cmp.Or(autoscalerKeyNames()[g.Autoscaler.Kind][name], bound+name)
 		}
 	}
+
 	t := c.target
 	row := c.row
 	return strings.NewReplacer("{key}", key, "{from}", t.describeValue(row.key, row.unit, value{number: c.from}),
@@ -229,10 +244,12 @@ func describeAckLatency(st *step) string {
 	if c.acksTradeOff == "" || !c.setsAcks(st.rung) || st.variant.isQuick || from.isQuick {
 		return ""
 	}
+
 	metric := metricname.ProduceLatency
 	if len(c.changes) == 1 {
 		metric += metricname.OfProducer(c.changes[0].target.name)
 	}
+
 	var items []string
 	add := func(name string, m rerun.Measure) {
 		before, after := from.estimate(m), st.variant.estimate(m)
@@ -242,6 +259,7 @@ func describeAckLatency(st *step) string {
 	}
 	add("median", rerun.MeasureOf(metric, median))
 	add("p99", rerun.MeasureOf(metric, p99))
+
 	if len(items) == 0 {
 		return ""
 	}
@@ -283,6 +301,7 @@ func (r *round) describeTried() (tried []string, untried int) {
 		if c.isInconclusive || c.halves != nil {
 			continue
 		}
+
 		isDecided := c.isSpent && !c.isOutOfBudget
 		leastGain := minGain
 		if c.class == result.WeakeningFix {
@@ -304,6 +323,7 @@ func describeDependency(st *step) string {
 	if w == nil || g == nil || w.Parts.Of(wait.Downstream) < minShare*w.Seconds {
 		return ""
 	}
+
 	i := slices.IndexFunc(st.variant.spec.Groups, func(other scenario.Group) bool { return other.Name == g.Name })
 	threads := func(g *scenario.Group) float64 { return float64(g.MaxMembers() * g.Processing.Threads) }
 	extra := "the extra calls"
@@ -321,23 +341,26 @@ func describeDependency(st *step) string {
 // describeCost returns a sentence about the pods and the price that a step adds, or "" if both are unknown.
 func describeCost(st *step) string {
 	const minPods = 0.05
-	c := costOf(st.round.from, st.variant)
+	extra := costOf(st.round.from, st.variant)
+
 	var items []string
-	if c.clusterPrice >= 1 {
-		items = append(items, format.Money(c.clusterPrice, "USD")+" more per month for the cluster")
+	if extra.clusterPrice >= 1 {
+		items = append(items, format.Money(extra.clusterPrice, "USD")+" more per month for the cluster")
 	}
+
 	// describeConsumerHours covers the rest.
-	if c.pods >= minPods && (c.podPrice >= 1 || c.pods == math.Round(c.pods)) {
-		pods := format.NumberInTenths(c.pods) + " more pods on average"
-		if c.pods == math.Round(c.pods) {
-			pods = format.Count(int(c.pods), "more pod")
+	if extra.pods >= minPods && (extra.podPrice >= 1 || extra.pods == math.Round(extra.pods)) {
+		pods := format.NumberInTenths(extra.pods) + " more pods on average"
+		if extra.pods == math.Round(extra.pods) {
+			pods = format.Count(int(extra.pods), "more pod")
 		}
-		if c.podPrice >= 1 {
-			pods += ", about " + format.Money(format.RoundSignificant(c.podPrice, 2), "USD") +
+		if extra.podPrice >= 1 {
+			pods += ", about " + format.Money(format.RoundSignificant(extra.podPrice, 2), "USD") +
 				" per month at one core each"
 		}
 		items = append(items, pods)
 	}
+
 	if len(items) == 0 {
 		return ""
 	}
@@ -354,10 +377,12 @@ func (s *search) describeConsumerHours(st *step) string {
 		})/
 			hour, digits)
 	}
+
 	before, after := hours(s.original), hours(st.variant)
 	if t := st.candidate.changes[0].target; t.group == nil || !isAutoscaled(t) || before < 1 || after == before {
 		return ""
 	}
+
 	text := fmt.Sprintf("The consumers then use %s %s instead of %s",
 		format.Number(after), s.set.ConsumerHoursUnit(), format.Number(before))
 	if after < before {
@@ -402,11 +427,13 @@ func describeEffect(e *result.FixEffect, m rerun.Measure) string {
 	runs := format.Count(e.Runs, "test run")
 	before := result.FormatFigure(e.Metric, e.ValueBeforeFix)
 	after := result.FormatFigure(e.Metric, e.ValueAfterFix)
+
 	noun, outcome := result.DescribeCount(e.Metric)
 	none := "no " + noun + " are " + outcome
 	if outcome == "" {
 		none = "there are no " + noun
 	}
+
 	switch {
 	case isDelay(m) && m.Statistic == wait.Max:
 		after = "up to " + after
@@ -422,6 +449,7 @@ func describeEffect(e *result.FixEffect, m rerun.Measure) string {
 	case noun != "":
 		after += " per run"
 	}
+
 	verb := "falls"
 	if e.ValueAfterFix > e.ValueBeforeFix {
 		verb = "rises"

@@ -17,17 +17,20 @@ func (s *site) findCreatorsOfDuplicates() {
 	if len(s.ways) == 0 || !hasPrefix(s.metric, explain.DuplicateMetrics...) {
 		return
 	}
+
 	name, hasGroup := result.LabelValue(s.metric, "group")
 	s.readers = pointersIf(s.spec.Groups, func(g *scenario.Group) bool {
 		return hasPrefix(s.metric, metricname.RecordsDuplicatedConsumed) && (!hasGroup || g.Name == name) &&
 			slices.ContainsFunc(g.Topics, func(t int) bool { return slices.Contains(s.topics, t) })
 	})
+
 	isNamed := func(g *scenario.Group) bool {
 		return slices.ContainsFunc(s.ways, func(c way.Count) bool { return c.Where == g.Name })
 	}
 	if creators := pointersIf(s.spec.Groups, isNamed); len(creators) > 0 {
 		s.groups = creators
 	}
+
 	for _, g := range s.readers {
 		for _, p := range s.spec.ProducersReaching(g) {
 			s.addProducer(&s.spec.Producers[p])
@@ -36,6 +39,7 @@ func (s *site) findCreatorsOfDuplicates() {
 	s.producers = slices.DeleteFunc(s.producers, func(p *scenario.Producer) bool {
 		return slices.ContainsFunc(s.spec.Groups, func(g scenario.Group) bool { return g.Writer == p && !isNamed(&g) })
 	})
+
 	for _, g := range s.groups {
 		if g.Writer != nil && explain.IsForwardedDuplicate(s.spec, s.metric, way.Count{Where: g.Name}) {
 			s.addProducer(g.Writer)
@@ -107,6 +111,7 @@ func pipelineSettings() []setting {
 		way.Rebalance,
 	}
 	isExactlyOnce := func(t *target) bool { return t.group.Delivery == scenario.ExactlyOnce }
+
 	return []setting{
 		{
 			ways:      append(ways{way.TransactionTimeout}, resumed...),

@@ -54,6 +54,7 @@ func (s *search) measureEffect(st *step, m rerun.Measure) *result.FixEffect {
 	if m.Metric != e.Metric {
 		e.Subject = m.Metric
 	}
+
 	if e.IsProvenLossless {
 		_, labels := result.SplitMetricName(m.Metric)
 		e.AssumesELR = slices.ContainsFunc(v.runs, func(run rerun.Run) bool {
@@ -63,6 +64,7 @@ func (s *search) measureEffect(st *step, m rerun.Measure) *result.FixEffect {
 		interval := s.predictionInterval(st, m)
 		e.PredictionInterval = [2]result.Figure{result.Figure(interval.Low), result.Figure(interval.High)}
 	}
+
 	var sets []*result.Set
 	for _, run := range v.runs {
 		sets = append(sets, run.Set)
@@ -73,6 +75,7 @@ func (s *search) measureEffect(st *step, m rerun.Measure) *result.FixEffect {
 		if mean == 0 {
 			continue
 		}
+
 		remaining := result.RemainingLoss{
 			Metric: loss, MeanRecordsPerRun: result.Figure(mean), Topics: result.TopicsWithNonzeroMetric(loss, sets...),
 		}
@@ -92,6 +95,7 @@ func (s *search) findSideEffects(v *variant, fixed rerun.Measure) (all []result.
 		rerun.Measure
 		negligible float64 // increase
 	}
+
 	headlines := []headline{
 		{rerun.MeasureOf(metricname.ProduceStall, wait.Max), negligibleDelay},
 		{rerun.MeasureOf(metricname.LagTime, wait.Max), negligibleDelay},
@@ -104,11 +108,13 @@ func (s *search) findSideEffects(v *variant, fixed rerun.Measure) (all []result.
 		metricname.RecordsDeadLettered, metricname.RequestsFailed, metricname.RequestsDropped) {
 		headlines = append(headlines, headline{rerun.MeasureOf(name, wait.Mean), negligibleCount})
 	}
+
 	for _, h := range headlines {
 		// The delivery latency includes the three delays before it, so it would repeat any of them.
 		if v.lacksLatency(h.Measure) || (h.Metric == metricname.DeliveryLatency && len(all) > 0) {
 			continue
 		}
+
 		before := s.original.estimate(h.Measure)
 		after := v.estimate(h.Measure)
 		if h.Metric != fixed.Metric && after >= worseFactor*before && after >= before+h.negligible &&
@@ -141,6 +147,7 @@ func (s *search) predictionInterval(st *step, measure rerun.Measure) result.Inte
 	if len(values) < 2 {
 		return result.UnknownInterval()
 	}
+
 	n := float64(len(values))
 	m := float64(s.set.Replications)
 	mean := sum(values) / n
@@ -148,12 +155,14 @@ func (s *search) predictionInterval(st *step, measure rerun.Measure) result.Inte
 	for _, v := range values {
 		variance += float64((v - mean) * (v - mean) / (n - 1))
 	}
+
 	varianceFactor := 1/n + 1/m
 	if len(s.set.Incidents) > 0 {
 		varianceFactor += 2.0 / flowModelIncidentCount
 	}
 	t := stats.StudentTCriticalValue(len(values)-1, tailProbability)
 	figure := st.variant.estimate(measure)
+
 	if measure.Definition().Kind == scenario.CountMetric {
 		// Records arrive at random, so a count has at least the Poisson variance, which equals the mean.
 		halfWidth := float64(t * math.Sqrt(max(variance, mean)*varianceFactor))
@@ -165,6 +174,7 @@ func (s *search) predictionInterval(st *step, measure rerun.Measure) result.Inte
 		}
 		return result.Interval{Low: max(0, figure-halfWidth), High: high}
 	}
+
 	halfWidth := float64(t * math.Sqrt(variance*varianceFactor))
 	low, high := mean-halfWidth, mean+halfWidth // A lower bound of the mean is also one of the maximum.
 	if measure.Statistic == wait.Max {
@@ -204,6 +214,7 @@ func costOf(before, after *variant) (c cost) {
 			c.clusterPrice += plan.ScenarioClusterPrice(after.spec, i) - price
 		}
 	}
+
 	for i := range before.spec.Groups {
 		was := &before.spec.Groups[i]
 		is := &after.spec.Groups[i]
@@ -214,6 +225,7 @@ func costOf(before, after *variant) (c cost) {
 		m := rerun.Measure{Metric: metricname.ConsumersTime + metricname.OfGroup(was.Name), Statistic: wait.Mean}
 		c.pods += (after.estimate(m) - before.estimate(m)) / before.spec.Duration.Seconds()
 	}
+
 	if provider := plan.ProviderOf(before.spec.Clusters[0].Brokers[0].Hardware); provider != "" && c.pods > 0 {
 		c.podPrice = c.pods * plan.MonthlyPrice(plan.ProviderCatalogue(provider).ConsumerHourlyPrice())
 	}

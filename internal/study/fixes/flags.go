@@ -54,6 +54,7 @@ func mergeOverrides(all overrides) (merged overrides) {
 		}
 		return n
 	}
+
 	position := map[string]int{}
 	for _, o := range all {
 		if i, isSet := position[o.Path]; !isSet {
@@ -129,6 +130,7 @@ func withWildcards(
 			}
 		}
 	}
+
 	for _, pattern := range patterns {
 		shorter := slices.Clone(all)
 		shorter[slices.Index(shorter, matches[pattern][0])] = pattern

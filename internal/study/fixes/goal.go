@@ -131,12 +131,14 @@ func (g *goal) missingMetrics(problem string, run rerun.Run) (names []string) {
 	figure := func(name string) float64 {
 		return rerun.Measure{Metric: name, Statistic: g.reported.Statistic}.InOrZero(run)
 	}
+
 	misses := func(name string) bool {
 		if (rerun.Measure{Metric: name}).Definition().Kind == scenario.CountMetric {
 			// A producer that could lose acknowledged records needs the fix even if it lost none by chance.
 			return run.Set.MeanOrZero(name) > 0 ||
 				run.Set.MeanOrZero(strings.Replace(name, metricname.RecordsLostAcked, metricname.LossBoundAcked, 1)) > 0
 		}
+
 		narrowed := g.NarrowedTo(name, run.Set)
 		for i := range min(run.Set.Replications, maxConfirmationRuns) { // A fault can hit other partitions in each run.
 			if g.AppliesToEachRun && narrowed.Shortfall(rerun.Run{Set: run.Set, Index: i}) > g.safeBound() {
@@ -145,6 +147,7 @@ func (g *goal) missingMetrics(problem string, run rerun.Run) (names []string) {
 		}
 		return narrowed.Shortfall(run) > g.safeBound()
 	}
+
 	for _, label := range []string{"group", "producer", "topic", "caller", "cluster"} {
 		for i := range labelled {
 			if _, found := result.LabelValue(labelled[i].Name, label); found && misses(labelled[i].Name) {
@@ -155,6 +158,7 @@ func (g *goal) missingMetrics(problem string, run rerun.Run) (names []string) {
 			break
 		}
 	}
+
 	slices.SortStableFunc(names, func(a, b string) int { return cmp.Compare(figure(b), figure(a)) })
 	return names
 }
@@ -174,12 +178,14 @@ func (s *search) nextGoal(v *variant, met *goal) *goal {
 			}
 		}
 	}
+
 	for _, loss := range result.LostRecordMetricNames {
 		m := rerun.MeasureOf(loss, wait.Mean)
 		if isLoss(met.reported.Metric) && loss != met.reported.Name() && v.estimate(m) > 0 {
 			return goalWithoutObjective(m, v)
 		}
 	}
+
 	if m := met.reported; !met.hasObjectiveLimit && countsLosses(m.Name()) && v.estimate(m) > 0 {
 		rest := goalWithoutObjective(m, v)
 		rest.isResidue = true

@@ -22,10 +22,12 @@ func (r *round) findPair(ctx context.Context) *step {
 	if len(r.candidates) == 0 || !r.hasBudget(important) {
 		return nil
 	}
+
 	tried := slices.DeleteFunc(slices.Clone(r.candidates), func(c *candidate) bool {
 		t := c.trials[c.top]
 		return c.class == result.WeakeningFix || c.halves != nil || t == nil || t.run.Set == nil || t.gain <= -minGain
 	})
+
 	var pairs []*candidate
 	for _, c := range tried {
 		for _, partner := range r.findPartners(c) {
@@ -37,6 +39,7 @@ func (r *round) findPair(ctx context.Context) *step {
 			pairs = appendPair(pairs, earlier, c)
 		}
 	}
+
 	r.candidates = append(r.candidates, pairs...)
 	st := r.findFinalStep(ctx, important, math.Inf(1), func(c *candidate) bool { return c.halves != nil })
 	if st == nil || !st.isComplete() {
@@ -74,10 +77,12 @@ func appendPair(pairs []*candidate, a, b *candidate) []*candidate {
 	if len(pairs) == maxPairs || hasConflict(a.overridesAt(a.top), b.overridesAt(b.top)) {
 		return pairs
 	}
+
 	class := a.class
 	if rankOf(b.class) > rankOf(class) {
 		class = b.class
 	}
+
 	both := &setting{
 		benefit:      "neither change is enough alone",
 		tradeOff:     joinSentences(a.describeTradeOff(), format.Capitalize(b.describeTradeOff())),

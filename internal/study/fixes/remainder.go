@@ -52,11 +52,13 @@ func (r *round) describeUnchangedTail(run rerun.Run) string {
 	if m.Definition().Kind != scenario.DistributionMetric || m.Statistic <= 0 || m.Statistic >= 1 {
 		return ""
 	}
+
 	const precision = 1e9 // The result must equal a percentile that was parsed, such as 0.999.
 	tail := rerun.Measure{
 		Metric:    m.Metric,
 		Statistic: wait.Statistic(math.Round(precision*(1-(1-float64(m.Statistic))/tailFactor)) / precision),
 	}
+
 	before, after := tail.InOrZero(r.base), tail.InOrZero(run)
 	if before > samePeriodFactor*m.InOrZero(r.base) || !isNearlyUnchanged(before, after) ||
 		after <= samePeriodFactor*r.goal.Bound {
@@ -72,12 +74,14 @@ func (r *round) describeUnchangedLag(c *candidate, run rerun.Run) string {
 	if s.wait == nil || !isLoss(s.metric) {
 		return ""
 	}
+
 	name, labels := result.SplitMetricName(s.wait.Metric)
 	lag := rerun.MeasureOf(s.wait.Metric, wait.Max)
 	before, after := lag.InOrZero(r.base), lag.InOrZero(run)
 	if name != metricname.LagTime || !isNearlyUnchanged(before, after) || before < negligibleDelay {
 		return ""
 	}
+
 	if !slices.ContainsFunc(s.ways, func(x way.Count) bool { return slices.Contains(c.ways, x.Way) }) {
 		return "However, " + describeUnchanged(lag, before, after)
 	}

@@ -113,11 +113,13 @@ func (r *round) chooseMode(ctx context.Context) {
 	if r.probed != nil {
 		return
 	}
+
 	r.probed = map[string]bool{}
 	r.isQuick = r.from.isQuick
 	if r.isQuick || r.set.Plane != modelname.Flow {
 		return
 	}
+
 	if set := r.rerunner.QuickRun(ctx, r.from.spec, r.number); set != nil {
 		quick := rerun.Run{Set: set}
 		full := r.goal.Shortfall(r.base)
@@ -183,6 +185,7 @@ func (r *round) findStep(ctx context.Context, u urgency, leastGain float64, isEl
 	if len(r.candidates) == 0 {
 		return nil
 	}
+
 	var fallback *step
 	for probes := 0; ctx.Err() == nil; {
 		hasBudget := r.hasBudget(u)
@@ -190,6 +193,7 @@ func (r *round) findStep(ctx context.Context, u urgency, leastGain float64, isEl
 			probes += rerun.BatchSize
 			continue
 		}
+
 		c, rung := r.best(isEligible)
 		if c == nil || !c.trials[rung].achieves(leastGain) || (!hasBudget && probes == 0 && u == optional) {
 			break
@@ -197,11 +201,13 @@ func (r *round) findStep(ctx context.Context, u urgency, leastGain float64, isEl
 		if fallback != nil && c.trials[rung].grade <= helps {
 			break
 		}
+
 		c.isSpent = true
 		st := r.confirmSmallest(ctx, c, rung)
 		if st != nil && (st.meetsGoal || c.trials[rung].grade == helps) {
 			return st
 		}
+
 		fallback = cmp.Or(fallback, st)
 		if !r.canContinueAfter(c, u) {
 			break
@@ -236,6 +242,7 @@ func (r *round) probeNext(ctx context.Context, canProbe func() bool, isEligible 
 		return (isSolved && c.class == best.class) ||
 			(best != nil && best.trials[bestRung].grade >= barelyMeets && rankOf(c.class) > rankOf(best.class))
 	}
+
 	var batch []probe
 	for _, isTop := range []bool{true, false} {
 		for _, c := range slices.Clone(r.candidates) {
@@ -249,6 +256,7 @@ func (r *round) probeNext(ctx context.Context, canProbe func() bool, isEligible 
 			}
 		}
 	}
+
 	r.simulate(ctx, batch)
 	for _, p := range batch {
 		r.widen(p.candidate, p.candidate.trials[p.rung])
@@ -359,6 +367,7 @@ func (r *round) rate(c *candidate, v *variant, run rerun.Run) *trial {
 	figure := shortfallIn(&r.goal.Limit, run, r.isQuick)
 	before := r.goal.Shortfall(r.base)
 	t := &trial{run: run, figure: figure, gain: 1 - shortfallIn(&r.focus, run, r.isQuick)/r.focus.Shortfall(r.base)}
+
 	switch isMet := figure <= r.goal.Bound && figure < before; {
 	case r.movesProblem(c, r.base, run):
 	case isMet && r.describeRemainder(c, v.spec, run) != "":

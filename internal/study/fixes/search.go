@@ -100,12 +100,14 @@ func (s *search) solve(
 	if g.hasObjectiveLimit || subject.IsWithinLimit {
 		g.objective = subject.Objective + 1
 	}
+
 	first := s.newRound(s.original, g, subject.Run-1, subject)
 	if len(first.candidates) > 0 {
 		if err := s.rerunner.Start(ctx, subject.Run-1); err != nil {
 			return Outcome{}, err
 		}
 	}
+
 	var outcome Outcome
 	for i, series := range find(ctx, first) {
 		outcome.Cures = append(outcome.Cures, s.describeSeries(series)...)
@@ -113,6 +115,7 @@ func (s *search) solve(
 			s.chosen = append(s.chosen, series)
 		}
 	}
+
 	none := first.describeNoFix()
 	if len(outcome.Cures) == 0 && (subject.Objective >= 0 || len(none.Tried)+none.Untried > 0 || none.Advice != "") {
 		outcome.NoFix = none
@@ -132,6 +135,7 @@ func (s *search) solveOther(ctx context.Context, subject *result.Subject) (Outco
 		full := series[len(series)-1].variant.full
 		return full != nil && full.Objectives[subject.Objective].Verdict == result.Pass
 	}
+
 	if slices.ContainsFunc(s.chosen, passes) || (hasLimit && slices.ContainsFunc(s.chosen, covers)) {
 		return Outcome{}, nil
 	}
@@ -160,6 +164,7 @@ func (s *search) findAlternatives(ctx context.Context, first *round) [][]*step {
 	isComplete := slices.ContainsFunc(series, (*step).isComplete)
 	isInsufficient := !isComplete &&
 		(first.goal.hasObjectiveLimit || len(series) == 0 || series[len(series)-1].meetsGoal)
+
 	var other *step
 	switch class := highestClass(series); {
 	case class == result.WeakeningFix:
@@ -170,6 +175,7 @@ func (s *search) findAlternatives(ctx context.Context, first *round) [][]*step {
 	default:
 		other = first.findSolution(ctx, result.WeakeningFix, optional)
 	}
+
 	if isComplete && first.leavesWait(series[len(series)-1].variant) {
 		if other != nil && !first.leavesWait(other.variant) {
 			return [][]*step{series, {other}}
@@ -178,6 +184,7 @@ func (s *search) findAlternatives(ctx context.Context, first *round) [][]*step {
 			return [][]*step{series, {st}}
 		}
 	}
+
 	switch {
 	case other == nil:
 		return [][]*step{series}
@@ -219,6 +226,7 @@ func (s *search) findSeries(ctx context.Context, r *round, start urgency) (serie
 			return series
 		}
 		series = append(series, st)
+
 		next := r.goal
 		if st.meetsGoal {
 			next = s.nextGoal(st.variant, r.goal)
@@ -226,10 +234,12 @@ func (s *search) findSeries(ctx context.Context, r *round, start urgency) (serie
 		if next == nil || len(series) == maxSteps || (st.meetsGoal && start != required) {
 			return series
 		}
+
 		urgency = optional
 		if !st.meetsGoal || next.hasObjectiveLimit {
 			urgency = important
 		}
+
 		var subject *result.Subject
 		if st.variant.isQuick && next == r.goal { // The parts of the previous wait are the best guess.
 			subject = &result.Subject{Metric: r.sites[0].metric, Wait: r.sites[0].wait}
@@ -265,11 +275,13 @@ func Suggest(spec *scenario.Spec, set *result.Set, subject *result.Subject) (all
 	if g == nil {
 		g = goalWithoutObjective(rerun.MeasureOf(subject.Metric, subject.Statistic), original)
 	}
+
 	sites := findSites(spec, rerun.Run{Set: set, Index: subject.Run - 1}, g, subject)
 	for _, c := range findCandidates(sites, g) {
 		if len(all) == maxSuggestions || !c.prepare(original) {
 			continue
 		}
+
 		rung := (c.top + 1) / 2
 		if v := c.variantAt(original, rung); v != nil {
 			setting, tradeOff, namedKeys := c.describe(rung, spec, v.spec)
@@ -283,6 +295,7 @@ func Suggest(spec *scenario.Spec, set *result.Set, subject *result.Subject) (all
 			})
 		}
 	}
+
 	slices.SortStableFunc(all, func(a, b result.Fix) int { return rankOf(a.Class) - rankOf(b.Class) })
 	if text := adviceFor(sites[0]); text != "" {
 		all = append(all, result.Fix{Setting: text, TradeOff: "changes to the application"})

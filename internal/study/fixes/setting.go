@@ -213,6 +213,7 @@ func (u valueUnit) round(n float64) float64 {
 	case u == bytes:
 		step = kib
 	}
+
 	if step > 1 && n/step < 100 {
 		return step * math.Round(n/step)
 	}

@@ -72,6 +72,7 @@ func appendSites(
 		s := &site{spec: spec, metric: name, ways: waysOf(run.Set, name), goalMetric: g.Metric}
 		s.findEntries()
 		s.findCreatorsOfDuplicates()
+
 		s.wait = s.findWait(run.Set, g.reported.Statistic)
 		if len(s.ways) > 0 {
 			s.wait = explain.WaitAtLoss(spec, run.Set, name, s.ways[0].Way, s.wait)
@@ -80,6 +81,7 @@ func appendSites(
 			s.followers = explain.FollowerWait(spec, run.Set, s.topics[0])
 		}
 		s.isEndless = run.Set.Continuation.EndlessProblemOf("", g.Metric) != nil
+
 		if subject != nil && name == subject.Metric && subject.Wait != nil {
 			s.wait = subject.Wait
 		}
@@ -88,6 +90,7 @@ func appendSites(
 			s.wait = sites[0].wait
 			s.ways = sites[0].ways
 		}
+
 		s.narrowToOrigin()
 		s.isUnrecoverable, s.isInTransit = len(run.Set.About.GroupsWithoutRTO(name)) > 0,
 			s.losesOnlyRecordsInTransit(run.Set)
@@ -100,12 +103,11 @@ func appendSites(
 // negligibleDelay of its traffic at that time.
 func (s *site) losesOnlyRecordsInTransit(set *result.Set) bool {
 	name, _ := result.SplitMetricName(s.metric)
-	if !isLoss(name) || len(s.ways) == 0 ||
-		slices.ContainsFunc(s.ways, func(c way.Count) bool {
-			return c.Way != way.NotMirrored && c.Way != way.UnreadInLostCluster
-		}) {
+	isOtherWay := func(c way.Count) bool { return c.Way != way.NotMirrored && c.Way != way.UnreadInLostCluster }
+	if !isLoss(name) || len(s.ways) == 0 || slices.ContainsFunc(s.ways, isOtherWay) {
 		return false
 	}
+
 	lostAt := scenario.Forever
 	perSecond := 0.0
 	for c := range s.spec.Clusters {
@@ -141,6 +143,7 @@ func (s *site) findEntries() {
 	group, _ := result.LabelValue(s.metric, "group")
 	producer, _ := result.LabelValue(s.metric, "producer")
 	isInvolved := func(topic int) bool { return slices.Contains(s.topics, topic) }
+
 	for i := range spec.Groups {
 		g := &spec.Groups[i]
 		if g.Name == group {
@@ -158,6 +161,7 @@ func (s *site) findEntries() {
 			s.topics = p.TopicIndexes()
 		}
 	}
+
 	if len(s.topics) == 0 {
 		s.topics = topicsWithLabels(spec, s.metric)
 	}
@@ -171,6 +175,7 @@ func (s *site) findEntries() {
 			return slices.ContainsFunc(g.Topics, isInvolved)
 		})
 	}
+
 	caller, hasCaller := result.LabelValue(s.metric, "caller")
 	s.callers = pointersIf(spec.Requests, func(q *scenario.RequestSource) bool {
 		return !hasCaller || q.Name == caller
@@ -235,12 +240,14 @@ func (s *site) findWait(set *result.Set, statistic wait.Statistic) (longest *wai
 	if name == metricname.ISRShrinks {
 		return explain.LeadUpTo(s.spec, set, s.metric)
 	}
+
 	consider := func(metric string) {
 		w := set.MeasuredWait(metric, wait.Max)
 		if s.canFollowFrom(w) && (longest == nil || w.Seconds > longest.Seconds) {
 			longest = w
 		}
 	}
+
 	behind := explain.WaitsBehind(s.metric, s.ways)
 	if slices.Contains(behind, metricname.LagTime) {
 		for _, g := range s.groups {
@@ -275,6 +282,7 @@ func (s *site) shareOf(row *setting, side wait.Side) float64 {
 	if s.isUnrecoverable || (s.isInTransit && slices.Contains(row.ways, way.UnreadInLostCluster)) {
 		return 0
 	}
+
 	share := row.shareOf(s.wait, side)
 	if side == wait.Follower {
 		return max(share, s.shareOfMissingReplicas()*row.shareOf(s.followers, side))
@@ -282,6 +290,7 @@ func (s *site) shareOf(row *setting, side wait.Side) float64 {
 	if side == wait.Producer {
 		share = max(share, s.shareByMetric(row))
 	}
+
 	ofWays := 0.0
 	for _, c := range s.ways {
 		if slices.Contains(row.ways, c.Way) && side == sideOf(c.Way) {
@@ -368,7 +377,8 @@ func (s *site) largestShare() (share float64) {
 func (s *setting) governs(state wait.State) bool {
 	reason := state.Event.Reason()
 	isListed := slices.Contains(s.events, state.Event) || slices.Contains(s.reasons, reason)
-	if state.Side == wait.Follower { // Relieving a broker helps its followers too, but avoiding or stopping it does not.
+	if state.Side == wait.Follower {
+		// Relieving a broker helps its followers too, but avoiding or stopping it does not.
 		relievesBroker := isListed && slices.Contains(brokerResources, reason) && s.scope != ofProducer &&
 			s.scope != ofSlowBroker
 		return relievesBroker || slices.Contains(s.followers, state.Event)
@@ -376,6 +386,7 @@ func (s *setting) governs(state wait.State) bool {
 	if !isListed {
 		return false
 	}
+
 	isOnPath := slices.Contains(reasons{wait.Connection, wait.Link, wait.DeadConnection, wait.Quota, wait.NoLeader},
 		reason)
 	switch s.scope { //nolint:exhaustive // the other scopes serve all clients
@@ -407,10 +418,12 @@ func (s *site) producersIn(sc scope, side wait.Side) []*scenario.Producer {
 	if sc == ofProducer {
 		return own
 	}
+
 	var total float64
 	for i := range s.spec.Producers {
 		total += peakByteRate(s.spec, &s.spec.Producers[i])
 	}
+
 	return slices.DeleteFunc(allProducers(s.spec), func(p *scenario.Producer) bool {
 		isBusy := s.isBusy(wait.ProducerTraffic, p.Name)
 		if s.wait == nil || len(s.wait.Users) == 0 {
@@ -505,6 +518,7 @@ func (s *site) services() []*scenario.Service {
 			entries = append(entries, q.EntryServices()...)
 		}
 	}
+
 	var named, others []*scenario.Service
 	for i, calls := range s.spec.CallFanOut(entries...) {
 		v := &s.spec.Services[i]

@@ -14,6 +14,7 @@ func failingRecordSettings() []setting {
 	const deadLetters = "someone has to handle the dead letters, and later records are processed without them"
 	backoff := events{wait.FailedRecord}
 	failures := func(t *target) *scenario.ProcessingFailures { return t.group.Processing.Failing }
+
 	return []setting{
 		{
 			events: backoff,
@@ -149,6 +150,7 @@ func shareSettings() []setting {
 		}
 	}
 	seconds := func(t *target) float64 { return t.group.Config.Share.LockDuration.Seconds() }
+
 	return []setting{
 		{
 			events: events{wait.LockedRecords, wait.ReprocessingAfterLockExpiry},
@@ -204,6 +206,7 @@ func windowSettings() []setting {
 	graces := up(5*second, 15*second, 30*second, 1*minute, 2*minute, 5*minute, 15*minute, 1*hour)
 	grace := func(t *target) float64 { return t.group.Windows.Grace.Seconds() }
 	const later = "every result is final later, and windows stay in the state for longer"
+
 	return []setting{
 		{
 			metrics:  wrong,
@@ -248,6 +251,7 @@ func serviceSettings() []setting {
 	waiting := metrics{metricname.RequestsInFlightAtEnd, metricname.ServiceBusy}
 	callsOthers := func(t *target) bool { return len(t.service.Calls) > 0 }
 	const retriesAddLoad = "retries add load, which can keep an overloaded service from recovering"
+
 	return []setting{
 		{
 			reasons: reasons{wait.Downstream},
@@ -381,6 +385,7 @@ func rolloutSettings() []setting {
 	}
 	isValidated := func(t *target) bool { return t.caller.Rollout != nil && t.caller.Rollout.Validator != nil }
 	const fullLoad = "the new path must handle the full load from the start"
+
 	return []setting{
 		{
 			metrics: harm,

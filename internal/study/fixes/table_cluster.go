@@ -109,6 +109,7 @@ func internalTopicSettings() []setting {
 		row.tradeOff = "a little disk space, and an existing " + topic + " topic has to be reassigned"
 		return row
 	}
+
 	return []setting{
 		replicate(setting{
 			events:  events{wait.CoordinatorFailover, wait.SyncCommit, wait.BlockedCommit, wait.RequestTimeout},
@@ -249,10 +250,12 @@ func brokersFor(t *target, replicas value) overrides {
 	if int(replicas.number) <= brokers {
 		return nil
 	}
+
 	all := overrides{t.brokers().override("brokers", count, replicas)}
 	if len(racks) != brokers || racks[0] == "" || brokers >= safeReplicationFactor {
 		return all
 	}
+
 	if racks[0] == "1" {
 		return append(all, t.brokers().setNumber("racks", count, min(replicas.number, safeReplicationFactor)))
 	}
@@ -339,6 +342,7 @@ func operationSettings() []setting {
 	pause := func(t *target) float64 { return t.fault.Pause.Seconds() }
 	moves := func(t *target) bool { return t.fault.Move != nil }
 	throttle := func(t *target) float64 { return float64(t.fault.Move.Throttle) }
+
 	return []setting{
 		{
 			events:   events{wait.NoReplica, wait.TooFewReplicas, wait.ReplicaCatchUp},
@@ -421,6 +425,7 @@ func groupSwitchSettings() []setting {
 			return &t.spec.Faults[x.Fault] == t.fault
 		})
 	}
+
 	return []setting{
 		{
 			events: repeats, ways: switched, scope: ofFault, key: "offsets", ladder: to("translated"),
@@ -560,6 +565,7 @@ func socketSetting(sc scope, governed events, action string, ends func(*target) 
 	configured := func(t *target) []socketEnd {
 		return slices.DeleteFunc(ends(t), func(e socketEnd) bool { return e.size == kafkaconfig.AutotunedBuffer })
 	}
+
 	return setting{
 		events: governed, scope: sc, unit: bytes, ladder: up(1*mib, 4*mib, 16*mib),
 		current: func(t *target) float64 {
@@ -600,6 +606,7 @@ func socketSettings() []setting {
 		}
 		return buffers(t, v)
 	}
+
 	replicas := socketSetting(ofCluster, events{wait.FollowerFetch, wait.ReplicaCatchUp, wait.SocketBuffer},
 		"use socket buffers of {to} between the brokers of {target}", func(t *target) []socketEnd {
 			return []socketEnd{
@@ -609,6 +616,7 @@ func socketSettings() []setting {
 		})
 	replicas.followers = events{wait.SocketBuffer, wait.RoundTrip, wait.FollowerFetch}
 	replicas.metrics = copyMetrics
+
 	return []setting{
 		producer,
 		socketSetting(ofGroup, onLink, "use socket buffers of {to} for {target} and its brokers",
@@ -641,6 +649,7 @@ func quotaSetting(sc scope, name string, u valueUnit, limit func(*scenario.Quota
 		}
 		return &t.group.Config.Quota
 	}
+
 	return setting{
 		events:  events{wait.Throttled},
 		metrics: metrics{metricname.ThrottledTime},

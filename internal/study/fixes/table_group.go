@@ -44,6 +44,7 @@ func pollSettings() []setting {
 	}
 	largerBatch := larger
 	largerBatch.key = recordsPerCallKey // The smaller of the two keys applies.
+
 	return []setting{
 		{
 			events: append(slices.Clip(evictions), wait.RebalanceAfterRestart, wait.RebalanceAfterScaling,
@@ -124,6 +125,7 @@ func brokerSideSetting(
 	if protocol == scenario.ShareProtocol {
 		prefix = "group.share."
 	}
+
 	return setting{
 		events: governed,
 		scope:  ofGroup,
@@ -151,6 +153,7 @@ func membershipSettings() []setting {
 	const sooner = "the partitions of a dead consumer are reassigned sooner"
 	const pauses = "a consumer that pauses that long loses its partitions, and records are processed again"
 	deadMember := events{wait.SessionTimeout}
+
 	return []setting{
 		{
 			events:   events{wait.SessionTimeout, wait.MembersDown},
@@ -217,6 +220,7 @@ func rebalanceSettings() []setting {
 		wait.RebalanceAfterEviction, wait.RebalanceAfterFailure, wait.RebalanceAfterRestart, wait.RebalanceAfterScaling,
 	}
 	const noticed, heartbeats = "consumers notice a rebalance sooner", "more heartbeat requests"
+
 	return []setting{
 		{
 			events:   rebalances,
@@ -288,6 +292,7 @@ func fetchSettings() []setting {
 	deadBroker := events{wait.RequestTimeout, wait.StaleMetadata, wait.CoordinatorFailover, wait.BlockedCommit}
 	readsFollowers := func(t *target) bool { return t.group.Config.Rack != "" }
 	const smallerFetches = "more fetch requests, each with fewer records"
+
 	return []setting{
 		{
 			events:   events{wait.FetchMinBytes},
@@ -377,6 +382,7 @@ func commitSettings() []setting {
 			return t.group.CommitTiming() == mode && t.group.State == nil && !isShareGroup(t)
 		}
 	}
+
 	return []setting{
 		{
 			events: repeats, ways: resumed, scope: ofGroup, when: commits(scenario.CommitAfterProcessing),
@@ -411,6 +417,7 @@ func offsetSettings() []setting {
 		way.ResetAfterRetention,
 		way.UntranslatedOffsets,
 	}
+
 	return []setting{
 		{
 			ways:     resets,

@@ -30,6 +30,7 @@ func lastingRetries(javaName string, backoff func(*scenario.ProducerConfig) time
 		election := t.cluster.Config.SessionTimeout + t.cluster.Config.HeartbeatInterval
 		_, ofNoRetry := t.vocabulary().Translate(javaName, "0") // A limit may count the first attempt too.
 		offset, _ := strconv.ParseInt(ofNoRetry, 10, 64)
+
 		for _, limit := range []int64{5, 8, 10, 20, 50, 100, 200, 500, 1000, 2000} {
 			retries := limit - offset
 			total := producerRules(t).Backoff.Total(retries, backoff(c), c.RetryBackoffMax)

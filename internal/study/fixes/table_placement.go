@@ -77,6 +77,7 @@ func spreadOverRacks(t *target, _ float64, _ valueUnit) []value {
 	isIn := func(rack string, ids []int) bool {
 		return slices.ContainsFunc(ids, func(id int) bool { return t.cluster.Brokers[id-1].Rack == rack })
 	}
+
 	return reassign(t.topic.Assignment, func(replicas []int) {
 		for i, id := range replicas {
 			free := slices.DeleteFunc(slices.Clone(t.cluster.InitialBrokers()), func(b scenario.Broker) bool {

@@ -242,6 +242,7 @@ func outboxSettings() []setting {
 				"relay repeats",
 		}
 	}
+
 	return []setting{
 		addOutbox(ways{way.ProducerCrash, way.ProducerDown, way.AbandonedTransaction}, func(*scenario.Producer) bool {
 			return true
@@ -376,6 +377,7 @@ func durabilitySettings() []setting {
 		way.MachineLoss, way.DiskLoss, way.LastKnownLeader, way.UncleanElection, way.OffsetsReused, way.ShrunkenISR,
 		way.NeverWritten,
 	}
+
 	return []setting{
 		{
 			ways:         leaderLoss,
@@ -447,6 +449,7 @@ func durableWrites(t *target, _ value) (all overrides) {
 			all = append(all, bufferForOutage(t, 2*advised.Seconds())...)
 		}
 	}
+
 	for _, topic := range t.topics() {
 		replicas := (value{number: safeReplicationFactor})
 		if topic.topic.ReplicationFactor < safeReplicationFactor && hasAutomaticAssignment(topic) {
@@ -471,6 +474,7 @@ func describeDurableWrites(t *target) string {
 			items = append(items, item[1])
 		}
 	}
+
 	switch {
 	case len(items) == 0:
 		return "use <acks=all> for {target}"
@@ -500,6 +504,7 @@ func idempotentWrites(t *target, _ value) (all overrides) {
 func transactionSettings() []setting {
 	isTransactional := func(t *target) bool { return t.producer.Config.Transactional }
 	every := func(t *target) float64 { return t.producer.CommitEvery.Seconds() }
+
 	return []setting{
 		{
 			events:   events{wait.OpenTransaction},

@@ -34,6 +34,7 @@ func brokerLoadSettings() []setting {
 	isCompressible := func(t *target) bool { return plan.IsCompressible(t.producer) }
 	const compression = "more CPU time in the clients. The simulation assumes a ratio that is typical of JSON, " +
 		"so data that is already compressed gains nothing"
+
 	return []setting{
 		{
 			reasons: brokerResources, metrics: append(slices.Clip(loadMetrics), metricname.NetworkCrossZone),
@@ -129,6 +130,7 @@ func threadsUpToCores() ladder {
 func hardwareSettings() []setting {
 	const morePay = "larger machines to pay for"
 	load := slices.Concat(loadMetrics, copyMetrics)
+
 	return []setting{
 		{
 			events:   fullDisks,
@@ -271,6 +273,7 @@ func cleanerSettings() []setting {
 	isCompacted := func(t *target) bool { return t.topic.Config.IsCompacted() }
 	dirtyRatio := func(t *target) float64 { return t.topic.Config.Compaction.MinDirtyRatio }
 	const moreCleaning = "the cleaner rewrites the logs more often"
+
 	return []setting{
 		{
 			events:   events{wait.UncleanedRestore},
@@ -367,6 +370,7 @@ func tieredSettings() []setting {
 	uploads := append(slices.Clip(diskMetrics), metricname.TieredUploadLag)
 	isEnabled := func(t *target) bool { return t.spec.HasTieredStorage() }
 	const competes = "the transfers compete more with live traffic"
+
 	return []setting{
 		{
 			events:   remoteRead,

@@ -44,6 +44,7 @@ func autoscalerLimitSettings() []setting {
 		return isAutoscaled(t) && t.group.Autoscaler.Kind == "keda" && t.group.Autoscaler.Metric == "lag"
 	}
 	const atPeak = "more consumers to run at peak load"
+
 	return []setting{
 		{
 			events: busyConsumers, scope: ofGroup, when: isAutoscaled, key: "autoscaler.max", ladder: morePods,
@@ -124,6 +125,7 @@ func autoscalerSpeedSettings() []setting {
 		wait.NoNode,
 		wait.StateRestore,
 	)
+
 	cooldown := func(key string) setting {
 		return setting{
 			events:   busyConsumers,
@@ -137,6 +139,7 @@ func autoscalerSpeedSettings() []setting {
 			tradeOff: "brief spikes also start new consumers",
 		}
 	}
+
 	return []setting{
 		{
 			events: busyConsumers, scope: ofGroup, ladder: to("100%"), with: doublingPolicy,
@@ -188,9 +191,9 @@ func doublingPolicy(t *target, _ value) (all overrides) {
 	if behavior == nil {
 		return nil
 	}
-	if !slices.ContainsFunc(behavior.Up.Policies, func(p autoscale.ScalingPolicy) bool {
-		return p.Share >= 1 && p.Period.Seconds() <= period
-	}) {
+
+	canDouble := func(p autoscale.ScalingPolicy) bool { return p.Share >= 1 && p.Period.Seconds() <= period }
+	if !slices.ContainsFunc(behavior.Up.Policies, canDouble) {
 		all = overrides{
 			t.set("autoscaler.scale_up_percent", "100%"), t.setNumber("autoscaler.scale_up_period", duration, period),
 		}
@@ -224,10 +227,12 @@ func groupSizeSettings() []setting {
 		tradeOff: "more consumers to run, and a rebalance when they join",
 		isPaid:   true,
 	}
+
 	forwarders := members
 	forwarders.scope = ofForwarder
 	forwarders.events = events{wait.SocketBuffer, wait.RoundTrip, wait.EarlierRequests}
 	forwarders.ways = nil
+
 	return []setting{members, forwarders}
 }
 
@@ -254,6 +259,7 @@ func podSettings() []setting {
 	hasNodes := func(t *target) bool { return t.group.Nodes != nil }
 	noNode := events{wait.NoNode}
 	nodeWait := metrics{metricname.NodesWait}
+
 	return []setting{
 		{
 			events:   events{wait.MemberStarting},
@@ -382,18 +388,21 @@ func morePods(t *target, from float64, u valueUnit) (values []value) {
 	if isShareGroup(t) {
 		return times(1.5, 2, 3, 4, 8)(t, max(1, from), u)
 	}
+
 	pods := int(from)
 	least := t.partitionsPerConsumer(t.partitionCount())
 	if pods == 0 {
 		pods = 1
 		values = []value{{number: 1}}
 	}
+
 	for n, most := pods+1, t.partitionsPerConsumer(pods); most > least && n <= maxGrowth*pods; n++ {
 		if now := t.partitionsPerConsumer(n); now == least || float64(now)*minChange <= float64(most) {
 			most = now
 			values = append(values, value{number: float64(n)})
 		}
 	}
+
 	if len(values) == 0 && pods == 1 {
 		return []value{{number: 2}}
 	}
@@ -417,6 +426,7 @@ func morePartitions(t *target, total value) (all overrides) {
 			consumers += partitions
 		}
 	}
+
 	switch pods := (value{number: float64(t.group.PodCountForConsumers(consumers))}); {
 	case int(pods.number) <= t.group.MaxPods():
 		return all

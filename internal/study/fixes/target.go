@@ -250,6 +250,7 @@ func (t *target) kafkaSetting(javaName string) string {
 	default:
 		java = kafkaconfig.BrokerSettingRules(&t.cluster.Config)
 	}
+
 	if text, found := t.vocabulary().ValueIn(own, javaName); found {
 		return text
 	}

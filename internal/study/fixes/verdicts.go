@@ -60,6 +60,7 @@ func (r *round) onlyPostpones(ctx context.Context, v *variant) (bool, error) {
 	if !objectives.DependsOnEnd(o.Metric) || (r.goal.hasObjectiveLimit && v.shortfall(&r.goal.Limit) > r.goal.Bound) {
 		return false, nil
 	}
+
 	number := v.worstRun(&r.goal.Limit)
 	run, _ := v.run(number)
 	if run.Set.Continuation == nil {
@@ -99,6 +100,7 @@ func (s *search) describeObjectives(series []*step) (text string) {
 		}
 		limit, hasLimit := rerun.LimitOf(&s.spec.Objectives[i])
 		isMeasured := hasLimit && canEvaluate(series, &limit)
+
 		switch {
 		case verdict == result.Pass:
 		case verdict == result.Fail && v.full.Objectives[i].IsMetByFlowModel:
@@ -119,10 +121,12 @@ func (s *search) describeObjectives(series []*step) (text string) {
 			untested = append(untested, o.Expression)
 		}
 	}
+
 	met := s.metObjectives(v)
 	if len(met) > 1 && objectives.ExitCode(v.full.Objectives) == 0 {
 		return ". The fix meets all objectives"
 	}
+
 	add := func(sentence string, expressions []string) {
 		if len(expressions) > 0 {
 			text += ". " + fmt.Sprintf(sentence, format.Names("objective", expressions))
@@ -165,11 +169,13 @@ func (s *search) caveatAfter(series []*step, objective int) string {
 			return o.Caveat
 		}
 	}
+
 	limit, hasLimit := rerun.LimitOf(&s.spec.Objectives[objective])
 	harms, _ := objectives.HarmMetrics(&s.spec.Objectives[objective])
 	if !hasLimit || len(harms) == 0 || !canEvaluate(series, &limit) {
 		return ""
 	}
+
 	figure := v.shortfall(&limit)
 	highest := evidence.HighestOnRealKafka(s.set.Plane, limit.Metric, figure)
 	if figure > limit.Bound || highest <= limit.Bound {

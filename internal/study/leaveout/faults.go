@@ -16,6 +16,7 @@ func (s *study) hitsOnlyOtherClients(entry int) bool {
 	isUnused := func(hit ...int) bool {
 		return len(topics) > 0 && !slices.ContainsFunc(hit, func(t int) bool { return slices.Contains(topics, t) })
 	}
+
 	switch target := &f.Target; {
 	case f.Process != nil:
 		return false
@@ -39,6 +40,7 @@ func (s *study) topicsOfSubject() (topics []int) {
 		value, found := result.LabelValue(s.subject.Metric, key)
 		return found && value == name
 	}
+
 	for i := range s.spec.Topics {
 		if hasLabel("topic", s.spec.Topics[i].Name) {
 			topics = append(topics, i)
@@ -77,6 +79,7 @@ func (s *study) namesOf(entry int) [3]string {
 	if f.Kind == scenario.RackLoss {
 		noun = s.rackNoun + " loss"
 	}
+
 	when := " at " + format.TimeInRun(f.At, s.spec.Duration)
 	switch {
 	case len(s.entries[entry]) > 1:
@@ -92,6 +95,7 @@ func (s *study) namesOf(entry int) [3]string {
 	case f.Kind == scenario.GroupSwitchToMirror && facts.Peers != "":
 		noun = "failover"
 	}
+
 	targets := facts.Target
 	if facts.Peers != "" {
 		targets += " to " + facts.Peers

@@ -92,6 +92,7 @@ func FindForOther(
 	if !s.hasLimit {
 		s = newStudy(rerunner, spec, set, subject)
 	}
+
 	s.plannedShare = 1
 	s.maxShare = 1
 	return s.run(ctx)
@@ -130,6 +131,7 @@ func (s *study) find(ctx context.Context) Finding {
 	if _, isKept := s.runOf(withoutAny); !isKept && affordable < min(len(s.entries), 2) {
 		return Finding{}
 	}
+
 	var tested []int
 	if len(s.entries) > 1 {
 		tested = s.entriesNearProblem(min(maxTestedFaults, max(2, affordable/2, s.countKeptTests())))
@@ -141,6 +143,7 @@ func (s *study) find(ctx context.Context) Finding {
 	if !s.simulate(ctx, trials...) {
 		return Finding{}
 	}
+
 	finding := Finding{Run: s.subject.Run, Faults: []int{}}
 	switch {
 	case s.hasProblem(withoutAny):
@@ -152,6 +155,7 @@ func (s *study) find(ctx context.Context) Finding {
 	if len(finding.Faults) > 0 && !s.isClearlyBetter(withoutAny, s.explained(nil)) {
 		finding.Faults = s.withoutUnrelated(finding.Faults)
 	}
+
 	finding.Without = &result.FiguresWithoutFaults{
 		Statistic: s.measure.StatisticName(),
 		WithAll:   result.Figure(s.figureOf(s.explained(nil))), WithoutAny: result.Figure(s.figureOf(withoutAny)),
@@ -198,6 +202,7 @@ func (s *study) numbersOfFaultsThatMatter(ctx context.Context, tested []int) (nu
 	helping := slices.DeleteFunc(slices.Clone(tested), func(e int) bool {
 		return !s.isClearlyBetter(s.explained([]int{e}), s.explained(nil))
 	})
+
 	// If the other faults cause no problem together, none of them does alone.
 	candidates := tested
 	if rest := s.explained(helping); s.simulate(ctx, rest) && !s.hasProblem(rest) {
@@ -206,6 +211,7 @@ func (s *study) numbersOfFaultsThatMatter(ctx context.Context, tested []int) (nu
 	if len(candidates) == 1 {
 		return []int{candidates[0] + 1}
 	}
+
 	var alone []trial
 	for _, e := range candidates {
 		alone = append(alone, s.explained(s.allExcept(e)))
@@ -216,6 +222,7 @@ func (s *study) numbersOfFaultsThatMatter(ctx context.Context, tested []int) (nu
 			numbers = append(numbers, e+1)
 		}
 	}
+
 	if numbers == nil && len(tested) == len(s.entries) {
 		numbers = s.numbersOfSufficientSets(ctx)
 		if s.isIncomplete {
@@ -235,11 +242,13 @@ func (s *study) numbersOfSufficientSets(ctx context.Context) (numbers []int) {
 		t := s.explained(s.allExcept(kept...))
 		return s.simulate(ctx, t) && s.hasProblem(t)
 	}
+
 	for e := range s.entries {
 		if isEnough(e) {
 			sufficient = slices.DeleteFunc(sufficient, func(other int) bool { return other == e })
 		}
 	}
+
 	for e := range s.entries {
 		isReplaceable := func(member int) bool { return isEnough(member, e) }
 		if !s.hitsOnlyOtherClients(e) &&
@@ -260,6 +269,7 @@ func (s *study) doesImprovementRecur(ctx context.Context, entry int) bool {
 		without = append(without, trial{run, []int{entry}})
 	}
 	s.simulate(ctx, slices.Concat(with, without)...)
+
 	recurrences := 0
 	for i := range with {
 		if !s.hasProblem(with[i]) {
@@ -295,10 +305,12 @@ func (s *study) simulate(ctx context.Context, trials ...trial) bool {
 		keys = append(keys, t.key())
 		jobs = append(jobs, *s.jobOf(t))
 	}
+
 	sets := s.rerunner.Run(ctx, jobs[:min(len(jobs), s.rerunner.AffordableRuns(s.maxShare))])
 	for i, set := range sets {
 		s.results[keys[i]] = set
 	}
+
 	isComplete := len(sets) == len(jobs) && !slices.Contains(sets, nil)
 	s.isIncomplete = s.isIncomplete || !isComplete
 	return isComplete
@@ -375,6 +387,7 @@ func (s *study) entriesNearProblem(n int) []int {
 		first := s.subject.Ways[0].First.Seconds()
 		from, to = first, first+1 // A lost record may have been sent shortly before its fault.
 	}
+
 	distance := func(e int) float64 {
 		f := &s.spec.Faults[s.entries[e][0]]
 		switch start := f.At.Seconds(); {
@@ -387,6 +400,7 @@ func (s *study) entriesNearProblem(n int) []int {
 		}
 	}
 	start := func(e int) float64 { return math.Abs(s.spec.Faults[s.entries[e][0]].At.Seconds() - from) }
+
 	entries := s.allExcept()
 	slices.SortStableFunc(entries, func(a, b int) int {
 		return cmp.Or(cmp.Compare(distance(a), distance(b)), cmp.Compare(start(a), start(b)))

@@ -36,6 +36,7 @@ func (r *Replayer) RecordPlayback(ctx context.Context) error {
 	case set.Plane == modelname.Yearly:
 		return r.recordYearlyPlayback(ctx)
 	}
+
 	n := runToPlay(r.Spec, set)
 	shareOfScene := 1.0
 	if set.Plane == modelname.Flow {
@@ -45,12 +46,14 @@ func (r *Replayer) RecordPlayback(ctx context.Context) error {
 	if err != nil || (n < len(set.Fingerprints) && run.Replication.Fingerprint != set.Fingerprints[n]) {
 		return err
 	}
+
 	title := fmt.Sprintf("Run %d of %d", n+1, set.Replications)
 	note := noteOn(set.Plane)
 	if len(run.Incidents) > maxIncidentScenes {
 		note += fmt.Sprintf(" The %d worst of %d incidents can be opened.", maxIncidentScenes, len(run.Incidents))
 	}
 	out := &playback.Replay{Run: n + 1, Main: scenes.Build(run, &set.About, title, note)}
+
 	for _, record := range run.Incidents[:min(len(run.Incidents), maxIncidentScenes)] {
 		incident, err := record(progress.Part(ctx, shareOfScene))
 		if err != nil {
@@ -60,6 +63,7 @@ func (r *Replayer) RecordPlayback(ctx context.Context) error {
 		out.Incidents = append(out.Incidents, scenes.Build(incident, &set.About, title, ""))
 	}
 	slices.SortStableFunc(out.Incidents, func(a, b playback.Scene) int { return cmp.Compare(a.StartedAt, b.StartedAt) })
+
 	set.Replay = out
 	return nil
 }
@@ -116,6 +120,7 @@ func (r *Replayer) recordYearlyPlayback(ctx context.Context) error {
 		if metric == "" || models.StudyOf(r.Set) == nil {
 			continue
 		}
+
 		incident, kind, err := models.StudyOf(r.Set).RecordTypicalScene(ctx, metric)
 		if err != nil {
 			return err

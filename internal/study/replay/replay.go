@@ -34,7 +34,9 @@ type Replayer struct {
 	errTooLarge  error // of a run that was too large for an event log, after which no other run is tried
 }
 
-func (r *Replayer) options() models.Options { return models.Options{Plane: r.Set.Plane, Cache: r.Cache} }
+func (r *Replayer) options() models.Options {
+	return models.Options{Plane: r.Set.Plane, Cache: r.Cache}
+}
 
 // replayRun simulates run n, counted from 0, again and returns its event log. If the most recent
 // event log is from the same run, it returns that log instead.
@@ -45,6 +47,7 @@ func (r *Replayer) replayRun(ctx context.Context, n int) (*eventlog.Log, error) 
 	if r.errTooLarge != nil {
 		return nil, r.errTooLarge
 	}
+
 	r.lastEventLog = nil
 	ctx = progress.BeginPhase(ctx, replayPhase)
 	log, replication, err := models.RecordEventLog(ctx, r.Spec, r.options(), n)
@@ -58,6 +61,7 @@ func (r *Replayer) replayRun(ctx context.Context, n int) (*eventlog.Log, error) 
 		return nil, errors.Join(rerun.ErrNotRepeatable,
 			bug.Errorf("run %d of %s gave a different result when it was replayed", n+1, r.Spec.Name))
 	}
+
 	r.lastEventLog = log
 	return log, nil
 }
@@ -100,6 +104,7 @@ func (r *Replayer) MeasureMissingCauses(ctx context.Context) error {
 		if !set.LacksCausesOfRun(run) {
 			continue
 		}
+
 		repeated, err := models.Rerun(progress.BeginPhase(ctx, replayPhase), r.Spec, r.options(), run-1)
 		if err != nil {
 			return err

@@ -43,6 +43,7 @@ func (q ExplainRequest) metricGroups() ([][]string, error) {
 			explain.WindowMetrics, explain.LossMetrics, explain.DuplicateMetrics, {metricname.ProduceStall},
 		}, nil
 	}
+
 	var groups [][]string
 	for name := range strings.SplitSeq(q.MetricNames, ",") { // name: a word of --explain
 		switch name {
@@ -67,6 +68,7 @@ func (q ExplainRequest) metricGroups() ([][]string, error) {
 		case explain.AutoscalerPseudoMetric:
 			continue // Skip "autoscaler", which is not a metric; explainScaling handles it.
 		}
+
 		metric := name
 		if !slices.Contains(explain.ExplainableMetrics, metric) {
 			metric = "records." + name
@@ -90,6 +92,7 @@ func (q ExplainRequest) selectSubjects(
 	// Without --explain, its default chooses the run to trace.
 	q.MetricNames = cmp.Or(q.MetricNames, SelectWorstMetrics)
 	groups, _ := q.metricGroups()
+
 	causes := explain.Subjects(spec, set)
 	for i := range causes {
 		if q.MetricNames == SelectWorstMetrics && (i == 0 || causes[i].Objective >= 0) &&
@@ -97,6 +100,7 @@ func (q ExplainRequest) selectSubjects(
 			found = append(found, causes[i])
 		}
 	}
+
 	for _, group := range groups {
 		subject, occurs := firstSubject(spec, set, group, causes)
 		if !occurs {

@@ -20,6 +20,7 @@ func (r *Replayer) Timelines(ctx context.Context, q ExplainRequest) ([]explain.E
 	if r.Set.Plane == modelname.Yearly {
 		return r.explainYearlyResult(ctx, q)
 	}
+
 	set := r.Set
 	skippedRuns := 0
 	if q.RunNumber > 0 { // A result keeps the waits and ways only of its worst runs.
@@ -29,6 +30,7 @@ func (r *Replayer) Timelines(ctx context.Context, q ExplainRequest) ([]explain.E
 		}
 		skippedRuns = q.RunNumber - 1
 	}
+
 	subjects, missing := q.selectSubjects(r.Spec, set)
 	var entries []explain.Entry
 	for _, subject := range subjects {
@@ -44,11 +46,13 @@ func (r *Replayer) Timelines(ctx context.Context, q ExplainRequest) ([]explain.E
 	if r.errTooLarge != nil {
 		entries = append(entries, remark(fmt.Sprintf("Note: %v.", r.errTooLarge)))
 	}
+
 	scaling, err := r.explainScaling(ctx, q)
 	if err != nil {
 		return nil, err
 	}
 	entries = append(entries, scaling...)
+
 	if q.MetricNames == SelectWorstMetrics {
 		entries = append(entries, unexplainedMetricHints(subjects, set, skippedRuns)...)
 	}
@@ -110,6 +114,7 @@ func (r *Replayer) explainScaling(ctx context.Context, q ExplainRequest) ([]expl
 		}
 		return nil, nil
 	}
+
 	n := max(1, q.RunNumber)
 	set, err := r.resultOfRun(ctx, n-1)
 	if err != nil {
@@ -119,6 +124,7 @@ func (r *Replayer) explainScaling(ctx context.Context, q ExplainRequest) ([]expl
 	if e == nil {
 		return nil, nil
 	}
+
 	if requested && e.Why != "" {
 		e.Fixes = r.fixesOf(set, &e.Subject)
 	}
@@ -148,6 +154,7 @@ func metricsThatDidNotOccur(missing [][]string, replication int, set *result.Set
 	if len(missing) == 0 {
 		return nil
 	}
+
 	where := fmt.Sprintf("any of the %d runs", set.Replications)
 	if set.Replications == 1 {
 		where = "the only run"
@@ -155,6 +162,7 @@ func metricsThatDidNotOccur(missing [][]string, replication int, set *result.Set
 	if replication != 0 {
 		where = fmt.Sprintf("run %d", replication)
 	}
+
 	var lines []string
 	for _, group := range missing {
 		switch {

@@ -22,6 +22,7 @@ func (r *Replayer) explainYearlyResult(ctx context.Context, q ExplainRequest) ([
 	if err != nil {
 		return nil, err
 	}
+
 	var entries []explain.Entry
 	var missing [][]string
 	for _, group := range groups {
@@ -30,6 +31,7 @@ func (r *Replayer) explainYearlyResult(ctx context.Context, q ExplainRequest) ([
 			missing = append(missing, group)
 			continue
 		}
+
 		incident, err := models.StudyOf(r.Set).RecordTypicalIncident(ctx, metric)
 		switch {
 		case err != nil:
@@ -121,12 +123,13 @@ func YearlyCause(ctx context.Context, year *result.Set, verdicts []result.Object
 			(set.Cause != nil || metric == metricname.LagTime)) {
 			continue
 		}
-		x, err := models.StudyOf(set).RecordTypicalIncident(ctx, metric)
+
+		sample, err := models.StudyOf(set).RecordTypicalIncident(ctx, metric)
 		if err != nil {
 			return set.Cause, err
 		}
-		if x != nil {
-			addYearlyCause(set, x, metric)
+		if sample != nil {
+			addYearlyCause(set, sample, metric)
 		}
 	}
 	return set.Cause, nil
@@ -134,22 +137,23 @@ func YearlyCause(ctx context.Context, year *result.Set, verdicts []result.Object
 
 // addYearlyCause adds the cause of a metric in an incident. If the incident does not show the problem, the cause of
 // a failed objective is the kind of incident.
-func addYearlyCause(set *result.Set, x *models.RecordedIncident, metric string) {
-	incident := result.RenameRandomFault(x.Cause.Description, set.About.RackNoun())
+func addYearlyCause(set *result.Set, sample *models.RecordedIncident, metric string) {
+	incident := result.RenameRandomFault(sample.Cause.Description, set.About.RackNoun())
 	cause := &result.Cause{
 		Metric: metric, Subject: metric, Run: 1, Title: "It did not occur in this incident.",
 		Why: fmt.Sprintf("the main cause of %s is “%s”, but only some of these incidents have that effect",
 			metric, incident),
 	}
-	if e := explain.SampledIncident(x.Log, x.Results, metric); e != nil {
+	if e := explain.SampledIncident(sample.Log, sample.Results, metric); e != nil {
 		cause = e.Cause()
 	} else if !failsObjective(set, metric) {
 		return
 	}
+
 	switch {
 	case set.Cause == nil:
 		cause.Where = fmt.Sprintf("The main cause of %s is “%s” (%s per run). One such incident, simulated separately",
-			metric, incident, format.Number(x.Cause.ExpectedCountPerRun))
+			metric, incident, format.Number(sample.Cause.ExpectedCountPerRun))
 		set.Cause = cause
 	case cause.Subject != set.Cause.Subject || cause.Kind != set.Cause.Kind:
 		set.Cause.Others = append(set.Cause.Others,

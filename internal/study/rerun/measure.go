@@ -62,6 +62,7 @@ func (m Measure) In(run Run) float64 {
 		}
 		return math.NaN()
 	}
+
 	figure := m.valueOf(metric, run)
 	if math.IsNaN(figure) && m.Name() == metricname.ReassignTime && metric.Unfinished.Runs > 0 {
 		figure = metric.Unfinished.MinElapsedSeconds
@@ -69,6 +70,7 @@ func (m Measure) In(run Run) float64 {
 			figure = max(figure, run.Set.Reassignment.ProjectedSeconds)
 		}
 	}
+
 	if m.Statistic != wait.Max && strings.HasPrefix(m.Metric, "lag.") {
 		groups := run.Set.LabelledMetrics(m.Metric)
 		for i := range groups {
@@ -129,6 +131,7 @@ func LimitOf(o *scenario.Objective) (Limit, bool) {
 	value := o.Value
 	definition := l.Definition()
 	isDistribution := definition.Kind == scenario.DistributionMetric
+
 	switch o.Aggregate {
 	case scenario.AggregateProbability: // The inner condition describes a bad run.
 		op = scenario.OpGreaterEqual
@@ -143,6 +146,7 @@ func LimitOf(o *scenario.Objective) (Limit, bool) {
 		l.AppliesToEachRun = !isDistribution
 	case scenario.AggregateNone, scenario.AggregateMean, scenario.AggregateMedian:
 	}
+
 	isUpperBound := op == scenario.OpLess || op == scenario.OpLessEqual || (op == scenario.OpEqual && value == 0)
 	switch {
 	case o.Alert != nil, !scenario.IsOfOwnRuns(o.Metric):
@@ -157,6 +161,7 @@ func LimitOf(o *scenario.Objective) (Limit, bool) {
 	default:
 		l.scale = reciprocal
 	}
+
 	l.Bound = l.convert(value)
 	if (op == scenario.OpLess || op == scenario.OpGreater) && l.Bound > 0 {
 		l.Bound = math.Nextafter(l.Bound, 0)

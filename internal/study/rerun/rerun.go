@@ -69,6 +69,7 @@ func New(spec *scenario.Spec, set *result.Set, cache *models.Cache) *Rerunner {
 	if cache == nil {
 		cache = new(models.Cache)
 	}
+
 	options := models.Options{Plane: set.Plane, Workers: 1, Cache: cache}
 	simulate := func(ctx context.Context, job Job) (*result.Set, error) {
 		switch {
@@ -81,6 +82,7 @@ func New(spec *scenario.Spec, set *result.Set, cache *models.Cache) *Rerunner {
 		}
 		return models.Rerun(ctx, job.Changed, options, job.Run)
 	}
+
 	return &Rerunner{
 		Simulate: simulate, Cache: cache, spec: spec, set: set, spending: spending{limit: budget.Search},
 	}
@@ -99,6 +101,7 @@ func (r *Rerunner) Start(ctx context.Context, run int) error {
 	if r.regular > 0 {
 		return nil
 	}
+
 	full := r.set.Work
 	var quick *result.Set
 	if isFlow := r.set.Plane == modelname.Flow; isFlow || full == nil || r.set.Replications > 1 {
@@ -106,6 +109,7 @@ func (r *Rerunner) Start(ctx context.Context, run int) error {
 		if isFlow {
 			jobs = append(jobs, Job{Run: run, Changed: r.spec, IsQuick: true})
 		}
+
 		outcomes := r.simulateAll(ctx, jobs, false)
 		for _, o := range outcomes {
 			if o.Err != nil {
@@ -115,12 +119,14 @@ func (r *Rerunner) Start(ctx context.Context, run int) error {
 		if full == nil && !isRepetition(outcomes[0].Set, r.set, run) {
 			return ErrNotRepeatable
 		}
+
 		full = outcomes[0].Set.Work
 		if isFlow {
 			quick = outcomes[1].Set
 			r.quickRuns = map[int]*result.Set{run: quick}
 		}
 	}
+
 	r.allocate(r.spec, r.set, full, quick)
 	return nil
 }
@@ -162,6 +168,7 @@ func (r *Rerunner) simulateAll(ctx context.Context, jobs []Job, keepsResults boo
 		if r.Trials.Kept(batch[i].Key) != nil { // Its Simulate is not called.
 			progress.Finish(progress.Part(ctx, r.shareOfRun()))
 		}
+
 		batch[i].Simulate = func() (*result.Set, error) {
 			ofJob := progress.Part(ctx, r.shareOfRun())
 			defer progress.Finish(ofJob)

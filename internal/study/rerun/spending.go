@@ -61,6 +61,7 @@ type spending struct {
 func (s *spending) allocate(spec *scenario.Spec, set *result.Set, full *work.Account, quick *result.Set) {
 	s.overhead = max(minWorkPerRerun, workPerMetric*work.Units(len(set.Metrics)))
 	s.runCost = full.Own() + s.overhead
+
 	var incidents work.Units
 	if quick != nil {
 		incidents = quick.Work.Total() - quick.Work.Own()
@@ -72,11 +73,13 @@ func (s *spending) allocate(spec *scenario.Spec, set *result.Set, full *work.Acc
 	}
 	s.changedCost = s.runCost + incidents
 	s.changedRuns = 1
+
 	original := s.meter.Add(full) + work.Units(set.Replications-1)*(full.Own()+incidents)
 	original -= max(0, s.baselineCost-budget.MaxAllowance) // A search never samples such a baseline again by choice.
 	s.regular = max(1, min(s.limit, original+min(max(original/2, budget.MinAllowance), budget.MaxAllowance)))
 	reserve := reserveRuns * (full.Own() + minWorkPerRerun) // The size of a result does not raise the budget.
 	s.withReserve = min(s.limit, original+min(max(original, reserve, budget.MinReserve), budget.MaxAllowance))
+
 	if spec.IsLarge() && quick != nil {
 		// Runs that the user adds take nothing away.
 		laterRuns := work.Units(min(set.Replications, spec.AffordableRuns()) - 1)

@@ -56,10 +56,12 @@ func simulate(
 		}
 		overrides = append(overrides, o)
 	}
+
 	spec, problems := scenarios.Parse("case.yaml", []byte(text), overrides)
 	if len(problems) > 0 {
 		tb.Fatalf("the scenario is invalid: %v", problems)
 	}
+
 	set, err := models.Simulate(tb.Context(), spec, models.Options{Plane: model, Workers: 2, Cache: cache})
 	if err != nil {
 		tb.Fatal(err)
@@ -85,18 +87,21 @@ func (c *Case) Subject(tb testing.TB, metric string) *result.Subject {
 	if s.Metric == "" {
 		tb.Fatal("no objective is missed")
 	}
+
 	s.Wait = c.Set.MeasuredWait(s.Metric, s.Statistic)
 	if s.Wait != nil {
 		s.Metric = s.Wait.Metric
 		s.Run = s.Wait.Run
 		return s
 	}
+
 	m := rerun.MeasureOf(s.Metric, s.Statistic)
 	for i := range c.Set.Replications {
 		if m.In(rerun.Run{Set: c.Set, Index: i}) > m.In(rerun.Run{Set: c.Set, Index: s.Run - 1}) {
 			s.Run = i + 1
 		}
 	}
+
 	for _, w := range c.Set.Ways(s.Metric) {
 		s.Ways.Add(way.Count{Way: w.Way, Where: w.Where, Records: w.Records})
 	}
