@@ -59,6 +59,7 @@ func (in *inspector) describeDeployment() *deployment {
 	if in.isGuess(in.cluster.OverridePath(), "brokers") {
 		d.brokers = in.minBrokers
 	}
+
 	add := func(name string, isReplicated bool) bool {
 		if !isReplicated {
 			d.weakTopics = append(d.weakTopics, name)
@@ -66,15 +67,11 @@ func (in *inspector) describeDeployment() *deployment {
 		return isReplicated
 	}
 	add("new topics", in.readReplicas(draft.DefaultReplicationSetting, 1) >= safeReplicationFactor)
-	add(
-		"__consumer_offsets",
-		in.readReplicas(
-			draft.OffsetsReplicationSetting,
-			in.cluster.Config.OffsetsReplicationFactor,
-		) >= safeReplicationFactor,
-	)
+	offsetsReplicas := in.readReplicas(draft.OffsetsReplicationSetting, in.cluster.Config.OffsetsReplicationFactor)
+	add("__consumer_offsets", offsetsReplicas >= safeReplicationFactor)
 	transactionReplicas := in.readReplicas(transactionReplicationSetting, safeReplicationFactor)
 	d.isReplicated[in.cluster.OverridePath()] = add(transactionTopic, transactionReplicas >= safeReplicationFactor)
+
 	for _, spec := range in.specs {
 		for i := range spec.Topics {
 			t := &spec.Topics[i]
@@ -88,6 +85,7 @@ func (in *inspector) describeDeployment() *deployment {
 				(isKnown && !in.isGuess(owner, minISRSetting) && t.Config.MinInsyncReplicas > t.ReplicationFactor)
 		}
 	}
+
 	d.hasUnread = slices.ContainsFunc(in.Notes, func(n inventory.Note) bool { return n.AffectsDurability })
 	return d
 }
