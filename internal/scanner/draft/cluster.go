@@ -51,6 +51,7 @@ func (b *builder) writeStrimziCluster() {
 	}
 	b.out.Lines("  from: " + from)
 	b.markOptional(manifestLineID, configfile.Location{})
+
 	b.brokerCount, _ = inventory.Count(b.Cluster.Brokers)
 	if b.needs.rackGuess {
 		b.guess("  racks", min(usualNodeCount, b.brokerCount), rackGuessReason)
@@ -60,12 +61,13 @@ func (b *builder) writeStrimziCluster() {
 		b.writeControllers()
 	}
 	b.writeHardware()
+
 	b.out.Section("  config:", func() {
 		for _, override := range b.brokerOverrides {
 			b.out.Commented("    "+override, "# turns off what is not modelled")
 		}
-		if b.needs.offsetsTopicGuess {
-			b.guess("    "+OffsetsReplicationSetting, b.brokerCount, offsetsGuessReason)
+		for _, s := range b.withOffsetsTopic(nil) {
+			b.writeSetting("    ", kafkaconfig.BrokerScope, s)
 		}
 	})
 }
@@ -239,17 +241,16 @@ func (b *builder) withTieredStorage(all []setting) []setting {
 // OffsetsReplicationSetting is the replication factor of __consumer_offsets.
 const OffsetsReplicationSetting = "offsets.topic.replication.factor"
 
-const offsetsGuessReason = "with the cluster's value, no group can start"
-
 // withOffsetsTopic lets an assumed group start on a cluster that has too few brokers for its offsets topic.
 func (b *builder) withOffsetsTopic(all []setting) []setting {
 	if !b.needs.offsetsTopicGuess {
 		return all
 	}
+
 	all = slices.DeleteFunc(all, func(s setting) bool { return s.Name == OffsetsReplicationSetting })
 	return append(all, setting{
 		Property: inventory.Property{Name: OffsetsReplicationSetting, Value: strconv.Itoa(b.brokerCount)},
-		doubt:    offsetsGuessReason,
+		doubt:    "with the cluster's value, no group can start",
 	})
 }
 
