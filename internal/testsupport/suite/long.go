@@ -1,12 +1,14 @@
 package main
 
 import (
-	"bytes"
+	"bufio"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"os"
+	"os/exec"
 	"slices"
 	"strings"
 
@@ -23,32 +25,57 @@ func runLong(ctx context.Context, tests []test, subtests string, flags []string)
 		return command.Run()
 	}
 
-	command.Args = append(command.Args, "-json")
-	events, err := command.Output()
-	output, passed := readEvents(events)
-	if _, err := os.Stdout.WriteString(output); err != nil {
-		return err
-	}
-	if passed == 0 && err == nil {
+	result, err := runWithEvents(command, os.Stdout)
+	if result.passed == 0 && err == nil {
 		return fmt.Errorf("no subtest of make long matches %q", subtests)
 	}
 	return err
 }
 
-// readEvents returns the output in the events of go test -json, and the number of subtests that passed.
-func readEvents(events []byte) (output string, passed int) {
-	var text strings.Builder
-	for line := range bytes.Lines(events) {
+// An outcome summarizes the events of go test.
+type outcome struct {
+	passed, skipped int // subtests only
+	hasFailed       bool
+}
+
+// runWithEvents runs a command of goTest, and copies its verbose output to out as it arrives.
+func runWithEvents(command *exec.Cmd, out io.Writer) (outcome, error) {
+	command.Args = append(command.Args, "-json")
+	events, err := command.StdoutPipe()
+	if err != nil {
+		return outcome{}, err
+	}
+	if err := command.Start(); err != nil {
+		return outcome{}, err
+	}
+
+	result, err := readEvents(events, out)
+	_ = events.Close() // After an error, the command must not block on a full pipe.
+	return result, errors.Join(err, command.Wait())
+}
+
+// readEvents summarizes the events of go test -json, and copies the output in them to out.
+func readEvents(events io.Reader, out io.Writer) (result outcome, err error) {
+	lines := bufio.NewScanner(events)
+	for lines.Scan() {
 		var event struct{ Action, Test, Output string }
-		if json.Unmarshal(line, &event) != nil {
-			event.Output = string(line)
+		if json.Unmarshal(lines.Bytes(), &event) != nil {
+			event.Output = lines.Text() + "\n"
 		}
-		text.WriteString(event.Output)
-		if event.Action == "pass" && strings.Contains(event.Test, "/") {
-			passed++
+		if _, err := io.WriteString(out, event.Output); err != nil {
+			return result, err
+		}
+
+		switch isSubtest := strings.Contains(event.Test, "/"); {
+		case event.Action == "pass" && isSubtest:
+			result.passed++
+		case event.Action == "skip" && isSubtest:
+			result.skipped++
+		case event.Action == "fail" && event.Test != "": // A package also fails if it is interrupted.
+			result.hasFailed = true
 		}
 	}
-	return text.String(), passed
+	return result, lines.Err()
 }
 
 // checkNames returns an error if go test, which applies one pattern to all packages, would run an unselected test.

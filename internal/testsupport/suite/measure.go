@@ -32,6 +32,7 @@ type measurement struct {
 type job struct {
 	test
 	seedsDone int
+	matched   int // subtests; skipped ones count, because they may run on other seeds
 	spent     time.Duration
 	rates     survey.Rates
 	failure   string // the command that repeats the block that failed
@@ -60,9 +61,21 @@ func (m *measurement) run(ctx context.Context, tests []test, out io.Writer) erro
 	defer cancel()
 	for j := m.nextJob(jobs); j != nil && ctx.Err() == nil; j = m.nextJob(jobs) {
 		m.runBlock(ctx, j, log)
+		if err := m.checkSubtests(jobs); err != nil {
+			return errors.Join(err, log.Close())
+		}
 		_, _ = fmt.Fprintln(out, j.describe())
 	}
 	return errors.Join(report(jobs, out), log.Close())
+}
+
+// checkSubtests returns an error once every test has passed a block without a subtest that the pattern selects.
+func (m *measurement) checkSubtests(jobs []*job) error {
+	mayMatch := func(j *job) bool { return j.matched > 0 || j.seedsDone == 0 || j.failure != "" }
+	if m.subtests == "" || slices.ContainsFunc(jobs, mayMatch) {
+		return nil
+	}
+	return fmt.Errorf("no subtest of make measure matches %q", m.subtests)
 }
 
 // nextJob returns nil if all jobs have finished. A test without seeds cannot be divided. The first of them starts at
@@ -105,22 +118,21 @@ func (m *measurement) runBlock(ctx context.Context, j *job, log io.Writer) {
 	pattern := strings.TrimSuffix(j.name+`\b/`+m.subtests, "/")
 	repeat := fmt.Sprintf("make measure RUN='%s' FROM=%d COUNT=%d", pattern, first, count)
 
-	command := goTest(ctx, effort.MeasureTarget(first, count), []test{j.test}, m.subtests,
-		"-v", "-count=1", "-timeout=0")
+	command := goTest(ctx, effort.MeasureTarget(first, count), []test{j.test}, m.subtests, "-count=1", "-timeout=0")
 	system.UseOwnProcessGroup(command)
-	var output strings.Builder
-	command.Stdout = io.MultiWriter(&output, log)
-	command.Stderr = command.Stdout
+	command.Stderr = log
 
+	var output strings.Builder
 	start := time.Now()
-	err := command.Run()
+	result, err := runWithEvents(command, io.MultiWriter(&output, log))
 	j.spent += time.Since(start)
-	if ctx.Err() != nil && !strings.Contains(output.String(), "--- FAIL") {
+	if ctx.Err() != nil && !result.hasFailed {
 		_, _ = fmt.Fprintf(os.Stderr, "Interrupted. To repeat it: %s\n", repeat)
 		return
 	}
 
 	j.seedsDone += count
+	j.matched += result.passed + result.skipped
 	j.rates.AddLog(output.String())
 	if err != nil {
 		j.failure = repeat

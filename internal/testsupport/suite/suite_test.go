@@ -3,6 +3,7 @@ package main
 import (
 	"io"
 	"slices"
+	"strings"
 	"testing"
 	"testing/fstest"
 	"time"
@@ -38,12 +39,32 @@ func TestQuickTestMustNotMatchThePatternOfSlowOnes(t *testing.T) {
 	}
 }
 
-func TestOnlySubtestsThatPassAreCounted(t *testing.T) {
-	events := `{"Action":"pass","Test":"TestA"}
-{"Action":"skip","Test":"TestA/quick"}
-{"Action":"pass","Test":"TestA/slow"}`
-	if _, got := readEvents([]byte(events)); got != 1 {
-		t.Errorf("got %d subtests, want 1", got)
+func TestEventsAreSummarized(t *testing.T) {
+	for events, want := range map[string]outcome{
+		`{"Action":"pass","Test":"TestA"}`:       {},
+		`{"Action":"skip","Test":"TestA/quick"}`: {skipped: 1},
+		`{"Action":"pass","Test":"TestA/slow"}`:  {passed: 1},
+		`{"Action":"fail","Test":"TestA"}`:       {hasFailed: true},
+		`{"Action":"fail"}`:                      {},
+		`{"Output":"--- FAIL"}`:                  {},
+	} {
+		if got, err := readEvents(strings.NewReader(events), io.Discard); got != want || err != nil {
+			t.Errorf("%s: got %+v, %v; want %+v", events, got, err, want)
+		}
+	}
+}
+
+func TestMeasurementFailsIfNoSubtestMatches(t *testing.T) {
+	m := measurement{subtests: "typo"}
+	unmatched := &job{seedsDone: 1}
+	if m.checkSubtests([]*job{unmatched}) == nil {
+		t.Error("a mistyped subtest passes")
+	}
+
+	for _, other := range []*job{{}, {seedsDone: 1, matched: 1}, {seedsDone: 1, failure: "make measure"}} {
+		if err := m.checkSubtests([]*job{unmatched, other}); err != nil {
+			t.Errorf("with %+v: %v", other, err)
+		}
 	}
 }
 
