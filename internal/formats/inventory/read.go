@@ -71,6 +71,7 @@ func ReadWithCache(files []File, cache *dependency.Cache) *Inventory {
 	r.indexFiles()
 	r.collectAnsibleVariables()
 	r.roleProject = r.findRoleProject()
+
 	for _, f := range r.files {
 		for i := range f.RemoteCharts {
 			r.importRemoteChart(&f.RemoteCharts[i])
@@ -84,6 +85,7 @@ func ReadWithCache(files []File, cache *dependency.Cache) *Inventory {
 		}
 	}
 	r.ledger.record(&r.Inventory)
+
 	r.removeBaseServices()
 	r.applyAnsibleBases()
 	r.applyBrokerTasks()
@@ -94,6 +96,7 @@ func ReadWithCache(files []File, cache *dependency.Cache) *Inventory {
 	r.importOptionalClusters()
 	r.importLaunchVariables()
 	r.ledger.record(&r.Inventory)
+
 	r.noteEmbeddedFiles()
 	r.mergeDeployments()
 	r.linkPrograms()
@@ -102,6 +105,7 @@ func ReadWithCache(files []File, cache *dependency.Cache) *Inventory {
 	r.findSingleZones()
 	r.applyTopicAlterations()
 	r.applyFixedValues()
+
 	r.markUnreadBrokerSettings()
 	r.noteUnreadSettings()
 	r.noteLogstashOutputs()
@@ -109,6 +113,7 @@ func ReadWithCache(files []File, cache *dependency.Cache) *Inventory {
 		r.checkAnsibleVariables(c)
 	}
 	r.noteWeakLines()
+	r.noteLambdaConsumers()
 	r.relocate()
 	return &r.Inventory
 }
@@ -173,16 +178,18 @@ func IsRelevant(f File) bool {
 		slices.Contains([]string{".tf", ".tfvars", ".csv"}, path.Ext(f.Path)) {
 		return true
 	}
+
 	text := strings.ToLower(f.Text)
 	acks := strings.Count(text, "acks")
 	for _, word := range []string{"backs", "packs", "stacks", "tracks", "attacks"} {
 		acks -= strings.Count(text, word)
 	}
+
 	return acks > 0 || slices.ContainsFunc([]string{
 		"kafka", "bootstrap", "insync", "replication", "partitions", "broker", "zookeeper", "mp.messaging",
 		"spring.cloud.stream", "connector.class",
 		"consumer-id", "kind: deployment", "kind: configmap", "log.dirs", "group.id", "unclean", "sarama",
-		"start-offset",
+		"start-offset", "type: msk", "lambda::eventsourcemapping",
 		"fluxcd.io/", "argoproj.io/", "helm.cattle.io/",
 	}, func(word string) bool { return strings.Contains(text, word) }) || len(clue.RiskySettings(f.Path, f.Text)) > 0
 }

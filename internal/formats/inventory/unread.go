@@ -91,6 +91,30 @@ func (r *reader) noteUnreadSettings() {
 	}
 }
 
+var (
+	// lambdaSourceRegex matches the type of an event source in Terraform, CloudFormation and SAM.
+	lambdaSourceRegex = regex.Lazy(`(?m)^[^#\n]*(?:"aws_lambda_event_source_mapping"|` +
+		`AWS::Lambda::EventSourceMapping|Type: (?:MSK|SelfManagedKafka)\b)`)
+	lambdaTopicsRegex = regex.Lazy(`(?m)^\s*"?[Tt]opics"?\s*[=:]`)
+)
+
+// noteLambdaConsumers reports the event sources of AWS Lambda that have topics, which only those for Kafka do.
+func (r *reader) noteLambdaConsumers() {
+	for _, f := range r.files {
+		if !clue.ContainsAny(f.Text, "aws_lambda", "AWS::") || r.isProse(f) || isDocumentation(f) {
+			continue
+		}
+
+		at := configfile.Location{File: f.Path, Line: 1}
+		for i, rest := range lambdaSourceRegex().Split(f.Text, -1) {
+			if i > 0 && lambdaTopicsRegex().MatchString(rest) {
+				r.note(at, true, "not read: the clients of AWS Lambda are not supported")
+			}
+			at.Line += strings.Count(rest, "\n")
+		}
+	}
+}
+
 var logstashBlockRegex = regex.Lazy(`\bkafka[ \t]*\{`)
 
 const logstashOptionStart = `(?m)^[^#\n]*\b`

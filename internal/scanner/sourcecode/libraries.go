@@ -534,6 +534,17 @@ var unsupportedImportRegex = regex.Lazy(
 		`(go-)?micro/\S*broker/kafka|sdk-go/protocol/kafka_\w+|go-queue/kq|(Wolverine|Rebus|MessagingGateway)\.Kafka)`,
 )
 
+// unsupportedConnectors matches the clients that are not read, and that no imported package shows.
+var unsupportedConnectors = []struct {
+	name    string
+	pattern regex.Pattern
+}{
+	{"Spark", regex.Lazy(`\b[fF]ormat\(\s*["']kafka["']\s*\)|pyspark\.streaming\.kafka`)},
+	{"Flink's Table API", regex.Lazy(`('connector'\s*=\s*|for(C|_c)onnector\()["'](upsert-)?kafka["']`)},
+	{"PyFlink", regex.Lazy(`pyflink\.datastream\.connectors import .*Kafka`)},
+	{"AWS Lambda", regex.Lazy(`ManagedKafkaEventSource(\(|\.Builder)`)},
+}
+
 var (
 	cClientRegex      = regex.Lazy(`rd_kafka_new|RdKafka::\w+::create|cppkafka::|KafkaProducer`)
 	jvmClientRegex    = regex.Lazy(`Kafka(Producer|Consumer|Streams)\b|jackdaw`)

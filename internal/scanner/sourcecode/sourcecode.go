@@ -100,6 +100,7 @@ func (r *Reader) Read(ctx context.Context, files []inventory.File, roots []strin
 	if r.trees == nil {
 		r.trees = map[inputFile]parsedFile{}
 	}
+
 	s := &search{keys: map[keysID][]settingKeys{}, code: map[string]*inventory.Code{}, sites: map[*syntax.File][]site{}}
 	var sources []*source
 	top := commonFolder(files, roots)
@@ -112,11 +113,14 @@ func (r *Reader) Read(ctx context.Context, files []inventory.File, roots []strin
 			s.noteOtherLanguage(f)
 		}
 	}
+
 	s.index = r.newIndex(ctx, sources)
 	s.roots = roots
 	s.run()
 	s.noteWeakLines(files)
+	s.noteUnsupportedConnectors()
 	s.noteImportsWithoutClient(libraries)
+
 	var found []inventory.File
 	for _, f := range files {
 		f.Code = s.code[f.Path]

@@ -32,13 +32,33 @@ func (s *search) noteOtherLanguage(f inventory.File) {
 	if pattern == nil {
 		return
 	}
-	for i, line := range strings.Split(f.Text, "\n") {
-		if pattern().MatchString(line) && !commentLineRegex().MatchString(line) {
-			s.noteUnread(configfile.Location{File: f.Path, Line: i + 1},
-				"not read: this code uses a Kafka client, but its language is not supported")
-			return
+
+	if line := findCodeLine(f.Text, pattern); line > 0 {
+		s.noteUnread(configfile.Location{File: f.Path, Line: line},
+			"not read: this code uses a Kafka client, but its language is not supported")
+	}
+}
+
+func (s *search) noteUnsupportedConnectors() {
+	for _, f := range s.sources {
+		if f.isTest || !clue.ContainsAny(f.text, `kafka"`, "kafka'", "pyspark", "pyflink", "KafkaEventSource") {
+			continue
+		}
+
+		for _, c := range unsupportedConnectors {
+			if line := findCodeLine(f.text, c.pattern); line > 0 {
+				s.noteUnread(configfile.Location{File: f.path, Line: line},
+					"not read: the clients of "+c.name+" are not supported")
+			}
 		}
 	}
+}
+
+// findCodeLine returns the number of the first line that matches and is not a comment, or 0.
+func findCodeLine(text string, pattern regex.Pattern) int {
+	return 1 + slices.IndexFunc(strings.Split(text, "\n"), func(line string) bool {
+		return pattern().MatchString(line) && !commentLineRegex().MatchString(line)
+	})
 }
 
 var clientWordRegex = regex.Lazy(`(?i)produc|consum|writer|reader|topic`)
