@@ -303,6 +303,7 @@ func (b *builder) withRequiredTLS(c *client, all []setting) []setting {
 func (b *builder) writeProducers() {
 	traffic := b.chooseTraffic()
 	producerCounts := b.countProducersByTopic()
+
 	b.out.Lines("producers:")
 	for i := range b.producers {
 		p := &b.producers[i]
@@ -310,6 +311,7 @@ func (b *builder) writeProducers() {
 		for _, name := range p.topics {
 			rate += traffic.rateOf(name, b.topicCount) / float64(producerCounts[name])
 		}
+
 		b.startEntry(p.removeSettings)
 		b.out.Linef("  - name: %s", writer.Value(p.name))
 		b.writeClientTopics(p)
@@ -321,6 +323,7 @@ func (b *builder) writeProducers() {
 		}
 		b.guess("    record_size", "1 KiB", "the files do not give it")
 		b.writeKeys(p)
+
 		settings := p.settings()
 		if (len(b.producers) == 1 || b.definedProducers == 0) && p.application == nil {
 			acks := inventory.Property{Name: "acks", Value: p.Library.DefaultAcks().SettingValue()}
@@ -328,6 +331,7 @@ func (b *builder) writeProducers() {
 				{Property: acks, doubt: "the files have no producer settings", library: p.Library.Library},
 			}
 		}
+		b.writeDefaultAcks(p, settings)
 		b.writeConfig("    ", kafkaconfig.ProducerScope, b.withRequiredTLS(p, settings))
 	}
 }

@@ -100,3 +100,25 @@ func FuzzGenerate(f *testing.F) {
 		}
 	})
 }
+
+func TestDayShowsDefaults(t *testing.T) {
+	t.Parallel()
+	for settings, wantsDefault := range map[string]bool{"linger.ms=5": true, "acks=all": false} {
+		d, err := generateFromFiles([]inventory.File{
+			{Path: "main.tf", Text: "resource \"aws_msk_cluster\" \"c\" {\n  number_of_broker_nodes = 3\n}\n"},
+			{Path: "app/requirements.txt", Text: "kafka-python==2.0.2\n"},
+			{Path: "app/producer.properties", Text: "bootstrap.servers=kafka:9092\n" + settings},
+		}, Options{IsDay: true})
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		for text, want := range map[string]bool{
+			"default of Amazon MSK": true, "main.tf:1": false, "main.tf:2": true, "default of acks=1": wantsDefault,
+		} {
+			if strings.Contains(string(d.Text), text) != want {
+				t.Errorf("the presence of %q must be %t in\n%s", text, want, d.Text)
+			}
+		}
+	}
+}

@@ -82,3 +82,18 @@ func (b *builder) writeClientLibrary(c *client) {
 		b.cite("    client_version: "+strconv.Quote(version), library.VersionSource.String())
 	}
 }
+
+// writeDefaultAcks shows a library's default that can lose records. It is a comment, so that the value still follows
+// the library and its version.
+func (b *builder) writeDefaultAcks(c *client, settings []setting) {
+	decidesAcks := func(s setting) bool {
+		return s.Name == "acks" || s.Name == "transactional.id" || (s.Name == "enable.idempotence" && s.Value == "true")
+	}
+	acks := c.Library.DefaultAcks()
+	if acks == kafkaconfig.AcksAll || slices.ContainsFunc(settings, decidesAcks) {
+		return
+	}
+
+	name, value := c.Library.Library.ToOwnSetting(kafkaconfig.ProducerScope, "acks", acks.SettingValue())
+	b.out.Linef("    # Unless config sets it, this client uses its default of %s=%s.", name, value)
+}

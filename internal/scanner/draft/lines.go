@@ -39,12 +39,22 @@ func (b *builder) guess(key string, value any, reason string) {
 // cite adds a line with a comment that gives its source.
 func (b *builder) cite(text, source string) { b.out.Commented(text, scenario.SourceComment+" "+source) }
 
+// sourceOf returns the source to cite for a value. MSK's defaults are located at the cluster's resource. The scenario
+// of an audit cites that line, because its findings need a location.
+func (b *builder) sourceOf(p inventory.Property) string {
+	if b.IsDay && b.Cluster.Format == inventory.FormatMSK && p.Location == b.Cluster.Location {
+		return "default of " + inventory.FormatMSK
+	}
+	return p.Location.String()
+}
+
 // value adds a key of the scenario with a value from the files. It adds nothing and returns false if the value is
 // missing or has been rejected. key includes the indentation.
 func (b *builder) value(key string, p inventory.Property) bool {
-	if !b.valueFrom(key, p, p.Location.String()) {
+	if !b.valueFrom(key, p, b.sourceOf(p)) {
 		return false
 	}
+
 	o := b.origins[b.out.Len()]
 	name := strings.TrimSpace(key)
 	terms := map[string]string{"profile": "the instance type", "kafka": "the Kafka version", "disk": "the disk size"}
@@ -126,6 +136,7 @@ func (b *builder) writeSetting(indent string, scope kafkaconfig.SettingScope, s 
 		name, s.Value = s.library.ToOwnSetting(scope, s.Name, s.Value)
 		_, usual = s.library.ToOwnSetting(scope, s.Name, usual)
 	}
+
 	key := indent + name
 	// The guess for default.replication.factor is written in each topic that needs it.
 	isDurability := kafkaconfig.IsDurabilitySetting(s.Name) && s.Name != DefaultReplicationSetting
@@ -134,6 +145,7 @@ func (b *builder) writeSetting(indent string, scope kafkaconfig.SettingScope, s 
 		s.Value = "given"
 		isValid = true
 	}
+
 	switch {
 	case !isValid && isDurability:
 		b.guess(key, usual, explainUnusable(s.Property))
@@ -149,7 +161,7 @@ func (b *builder) writeSetting(indent string, scope kafkaconfig.SettingScope, s 
 	case s.framework != "":
 		b.valueFrom(key, s.Property, "default of "+s.framework)
 	default:
-		b.valueFrom(key, s.Property, s.Location.String())
+		b.valueFrom(key, s.Property, b.sourceOf(s.Property))
 	}
 }
 
