@@ -27,9 +27,10 @@ func (b *builder) writeHeader() {
 		purpose = "# A day with a leader crash at the peak, the nines of a year, and the worst two faults."
 		duration = "24 h"
 	}
+
 	b.out.Lines(purpose,
-		"# Check each value that is marked as a guess. Then delete the mark, because an objective",
-		"# that depends on a guess cannot pass. Run `kafkasim init` to see more options.",
+		"# Check each value that is marked as a guess. Then delete the mark: a guessed durability",
+		"# setting, rack count or group can prevent a pass. Run `kafkasim init` to see more options.",
 		defaultNameLine, "duration: "+duration, "warmup: 10 s")
 	if b.IsDay {
 		b.out.Linef("runs: %d", suggested.Runs)
