@@ -122,3 +122,11 @@ func TestDayShowsDefaults(t *testing.T) {
 		}
 	}
 }
+
+func TestNoteDoesNotQuoteAnUnknownValue(t *testing.T) {
+	t.Parallel()
+	notes := fmt.Sprint(generateForMSK(t, "instance_type = var.type").Notes)
+	if !strings.Contains(notes, "main.tf:3") || strings.Contains(notes, "${") {
+		t.Errorf("got %s, want a note on the instance type without a placeholder", notes)
+	}
+}

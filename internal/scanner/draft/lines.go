@@ -55,12 +55,16 @@ func (b *builder) value(key string, p inventory.Property) bool {
 		return false
 	}
 
-	o := b.origins[b.out.Len()]
 	name := strings.TrimSpace(key)
 	terms := map[string]string{"profile": "the instance type", "kafka": "the Kafka version", "disk": "the disk size"}
 	name = cmp.Or(terms[name], strings.ReplaceAll(name, "_", " "))
-	o.rejection = name + " cannot be simulated with the value " + quantity.Quote(configfile.WithDefaults(p.Value)) +
-		", so a usual one is assumed"
+	problem := "cannot be simulated with the value " + quantity.Quote(configfile.WithDefaults(p.Value))
+	if isUnresolved(p.Value) {
+		problem = "cannot be determined from the files"
+	}
+
+	o := b.origins[b.out.Len()]
+	o.rejection = name + " " + problem + ", so a usual one is assumed"
 	b.origins[b.out.Len()] = o
 	return true
 }
