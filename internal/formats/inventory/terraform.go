@@ -272,23 +272,28 @@ func (r *reader) importMSKCluster(m *terraformModule, b, configuration *hclsynta
 	c.InstanceType = m.attribute(b.Body, "instance_type", "broker_node_instance_type", "broker_instance_type")
 	c.ZooKeeper = zooKeeperOfMSK(c.Version)
 	c.DiskThroughput = withUnit(m.attribute(b.Body, "volume_throughput"), "MiB/s")
+
 	perZone, _ := Count(m.attribute(b.Body, "broker_per_zone"))
 	if zones, _ := Count(c.RackCount); perZone*zones > 0 {
 		c.Brokers = countAt(perZone*zones, m.attribute(b.Body, "broker_per_zone").Location)
 	}
+	r.checkSubnetsOfMSK(c)
 	c.deriveZonesOfMSK()
+
 	size := m.attribute(b.Body, "volume_size", "ebs_volume_size", "broker_volume_size")
 	if e := findAttribute(b.Body, "broker_node_storage_info"); e != nil {
 		size = m.nestedValue(e, "ebs_storage_info", "volume_size")
 	}
 	size.Value += "Gi"
 	c.DiskSize = sumOfSizes(size)
+
 	storageMode := m.attribute(b.Body, "storage_mode").Value
 	if strings.Contains(c.InstanceType.Value+c.Version.Value+storageMode, unresolvedValue) {
 		c.Assumptions = append(c.Assumptions,
 			"The files do not determine MSK's instance type, version or storage mode. "+
 				"Unless they show otherwise, the defaults of Standard brokers without tiered storage are assumed.")
 	}
+
 	switch p := m.attribute(b.Body, "client_broker", "encryption_in_transit_client_broker"); p.Value {
 	case "TLS":
 		c.TLSOnly = p.Location
@@ -299,6 +304,18 @@ func (r *reader) importMSKCluster(m *terraformModule, b, configuration *hclsynta
 		"encryption_in_cluster").Value == "false"
 	c.applyPlatform(amazonMSK(c, storageMode == "TIERED", isPlaintext), r.mskSettings(m, c, b, configuration))
 	r.addCluster(c)
+}
+
+// checkSubnetsOfMSK reports brokers that MSK cannot divide equally among the subnets.
+func (r *reader) checkSubnetsOfMSK(c *Cluster) {
+	brokers, _ := Count(c.Brokers)
+	subnets, _ := Count(c.RackCount)
+	if subnets == 0 || brokers%subnets == 0 {
+		return
+	}
+
+	text := "MSK rejects this number of brokers; use a multiple of the " + c.RackCount.Value + " subnets"
+	r.Notes = AppendNote(r.Notes, Note{Location: c.Brokers.Location, Text: text, NeedsAction: true})
 }
 
 // nestedValue returns the value at a path of keys in nested object literals.

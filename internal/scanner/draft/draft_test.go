@@ -3,6 +3,7 @@ package draft
 import (
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -128,5 +129,15 @@ func TestNoteDoesNotQuoteAnUnknownValue(t *testing.T) {
 	notes := fmt.Sprint(generateForMSK(t, "instance_type = var.type").Notes)
 	if !strings.Contains(notes, "main.tf:3") || strings.Contains(notes, "${") {
 		t.Errorf("got %s, want a note on the instance type without a placeholder", notes)
+	}
+}
+
+func TestBrokersOfMSKMustFitTheSubnets(t *testing.T) {
+	t.Parallel()
+	for subnets, want := range map[string]bool{`["a", "b"]`: true, `["a", "b", "c"]`: false, "var.subnets": false} {
+		notes := generateForMSK(t, "client_subnets = "+subnets).Notes
+		if slices.ContainsFunc(notes, func(n inventory.Note) bool { return n.NeedsAction }) != want {
+			t.Errorf("3 brokers in %s have the notes %v", subnets, notes)
+		}
 	}
 }
