@@ -2,6 +2,7 @@ package draft
 
 import (
 	"cmp"
+	"strconv"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
@@ -16,6 +17,9 @@ const AssumedDailyPeak = 100
 
 // usualPeakToTrough is the guess for the daily curve of unknown traffic. It is a judgement call.
 const usualPeakToTrough = 3
+
+// runsWithoutProof decides whether a count is always 0. It is objectives.MinRunsWithoutViolation, of a higher layer.
+const runsWithoutProof = 29
 
 // crashObjectives are what a cluster should meet when one leader crashes.
 var crashObjectives = []string{"records.lost.acked == 0", "max(produce.stall) < 30 s"}
@@ -32,7 +36,11 @@ func (b *builder) writeHeader() {
 		"# Check each value that is marked as a guess. Then delete the mark: a guessed durability",
 		"# setting, rack count or group can prevent a pass. Run `kafkasim init` to see more options.",
 		defaultNameLine, "duration: "+duration, "warmup: 10 s")
-	if b.IsDay {
+
+	switch {
+	case b.needs.moreRuns:
+		b.out.Commented("runs: "+strconv.Itoa(runsWithoutProof), "# needed to decide records.lost.acked with acks=1")
+	case b.IsDay:
 		b.out.Linef("runs: %d", suggested.Runs)
 	}
 }

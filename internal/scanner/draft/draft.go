@@ -164,6 +164,7 @@ type needs struct {
 	rackGuess          bool
 	offsetsTopicGuess  bool // the assumed group could not start
 	acksZeroObjectives bool
+	moreRuns           bool // no proof can decide the objective on lost records
 }
 
 // addNeeds records the needs of a parsed scenario, and reports whether any is new.
@@ -171,6 +172,7 @@ func (b *builder) addNeeds(spec *scenario.Spec) bool {
 	before := b.needs
 	lacksZones := func(p scenario.Problem) bool { return p.Kind == diag.ZonesNotListed }
 	usesAcksZero := func(p scenario.Producer) bool { return p.Config.Acks == scenario.AcksNone }
+	usesAcksOne := func(p scenario.Producer) bool { return p.Config.Acks == scenario.AcksLeader }
 
 	if slices.ContainsFunc(spec.Warnings, lacksZones) {
 		b.needs.rackGuess = true
@@ -180,6 +182,9 @@ func (b *builder) addNeeds(spec *scenario.Spec) bool {
 	}
 	if b.IsDay && slices.ContainsFunc(spec.Producers, usesAcksZero) {
 		b.needs.acksZeroObjectives = true
+	}
+	if b.IsDay && slices.ContainsFunc(spec.Producers, usesAcksOne) && !spec.HasExpensiveFlowRuns() {
+		b.needs.moreRuns = true
 	}
 	return b.needs != before
 }

@@ -102,7 +102,7 @@ func FuzzGenerate(f *testing.F) {
 	})
 }
 
-func TestDayShowsDefaults(t *testing.T) {
+func TestDayShowsDefaultsAndHasEnoughRuns(t *testing.T) {
 	t.Parallel()
 	for settings, wantsDefault := range map[string]bool{"linger.ms=5": true, "acks=all": false} {
 		d, err := generateFromFiles([]inventory.File{
@@ -116,6 +116,7 @@ func TestDayShowsDefaults(t *testing.T) {
 
 		for text, want := range map[string]bool{
 			"default of Amazon MSK": true, "main.tf:1": false, "main.tf:2": true, "default of acks=1": wantsDefault,
+			"runs: 29": wantsDefault, "runs: 8": !wantsDefault,
 		} {
 			if strings.Contains(string(d.Text), text) != want {
 				t.Errorf("the presence of %q must be %t in\n%s", text, want, d.Text)
