@@ -14,6 +14,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
+	"github.com/kafkasim/kafkasim/internal/formats/stage"
 	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 	"github.com/kafkasim/kafkasim/internal/scanner/auditconfig"
 	"github.com/kafkasim/kafkasim/internal/scanner/draft"
@@ -183,6 +184,12 @@ func preferredEnvironment(all []*audit.Target) *audit.Target {
 	return all[0]
 }
 
+// isExample reports whether an environment is a folder of examples or documentation.
+func isExample(t *audit.Target) bool {
+	named, _ := stage.OfName(t.Name)
+	return t.Kind == environment.Development && named.Name == stage.Example
+}
+
 // scenarioFromFiles returns a scenario for the configuration files in paths, and prints what was read.
 func (s *session) scenarioFromFiles(
 	ctx context.Context,
@@ -194,6 +201,7 @@ func (s *session) scenarioFromFiles(
 	if err != nil {
 		return nil, err
 	}
+
 	chosen := preferredEnvironment(project.Targets)
 	if err := checkHasScenario(chosen); err != nil {
 		return nil, err
@@ -202,10 +210,11 @@ func (s *session) scenarioFromFiles(
 	if err != nil {
 		return nil, err
 	}
+
 	s.logWrapped("Read ", d.Summary()+".")
 	var others []string
 	for _, t := range project.Targets {
-		if t != chosen {
+		if t != chosen && !isExample(t) {
 			others = append(others, t.Name)
 		}
 	}
@@ -213,6 +222,7 @@ func (s *session) scenarioFromFiles(
 		s.logWrapped("", fmt.Sprintf("This is the environment %s. With --environment NAME, you can choose %s.",
 			chosen.Name, format.Alternatives(others)))
 	}
+
 	for _, sentence := range d.Assumptions {
 		s.logWrapped("", sentence)
 	}
