@@ -134,7 +134,7 @@ func (s *session) planCommand() *cobra.Command {
 	o.report.addFlags(cmd)
 	f.BoolVar(&o.skipSimulation, "no-proof", false, "only calculate the plans, without simulating them")
 	f.DurationVar(&o.maxTime, "max-time", o.maxTime,
-		"simulate plans for at most `TIME`, and list those that remain unverified; 10m with --traffic")
+		"simulate plans for at most `TIME`, and list those that remain unverified; 5m with --traffic")
 	f.BoolVar(&o.quiet, "quiet", false, "hide progress messages")
 	f.StringVar(&o.jsonPath, "json", "", "write the result as JSON to `FILE` (- for stdout)")
 	f.StringVar(&o.markdownPath, "markdown", "", "write the report as Markdown to `FILE` (- for stdout)")
@@ -169,7 +169,7 @@ func (s *session) runPlan(ctx context.Context, isFlagSet func(flag string) bool,
 			o.maxTime = defaultCeilingMaxTime
 		}
 		if o.traffic.factor != "" && !isFlagSet("max-time") {
-			o.maxTime = defaultPeakMaxTime
+			o.maxTime = defaultLongMaxTime
 		}
 		return s.reportClusterCapacity(ctx, isFlagSet, o)
 	}
@@ -177,7 +177,7 @@ func (s *session) runPlan(ctx context.Context, isFlagSet func(flag string) bool,
 		return err
 	}
 	if o.comparesSafety && !isFlagSet("max-time") {
-		o.maxTime = defaultSafetyMaxTime
+		o.maxTime = defaultLongMaxTime
 	}
 	providers, err := s.planProviders(isFlagSet, args, o)
 	if err != nil {

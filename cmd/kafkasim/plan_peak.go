@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"strings"
-	"time"
 
 	"github.com/kafkasim/kafkasim/internal/planning"
 	"github.com/kafkasim/kafkasim/models/plan/peak"
@@ -12,9 +11,6 @@ import (
 	"github.com/kafkasim/kafkasim/reports/capacity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
-
-// defaultPeakMaxTime replaces the default of --max-time with --traffic, whose verdict takes as long as that of run.
-const defaultPeakMaxTime = 10 * time.Minute
 
 // reportPeak implements `kafkasim plan --cluster FILE --traffic FACTOR`.
 func (s *session) reportPeak(

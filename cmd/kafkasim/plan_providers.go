@@ -19,9 +19,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// defaultSafetyMaxTime replaces the default of --max-time with --safety, which runs the yearly model
-// once per option.
-const defaultSafetyMaxTime = 5 * time.Minute
+// defaultLongMaxTime replaces the default of --max-time with --safety and --traffic, which judge several clusters.
+const defaultLongMaxTime = 5 * time.Minute
 
 // costFlags holds the flags of `kafkasim plan` that select providers, prices and options to compare.
 type costFlags struct {

@@ -178,7 +178,7 @@ func (s *Search) findChanges(a *Answer) {
 			a.Rejected = failed
 		}
 	}
-	for i := 0; i < maxRepairs && len(a.Changes) == 0; i++ {
+	for i := 0; i < maxRepairs && len(a.Changes) == 0 && !failed.Trial.missesWorstCase(); i++ {
 		repaired := s.applyFix(failed, margin)
 		if repaired == nil {
 			margin *= marginStep

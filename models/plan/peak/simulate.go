@@ -40,6 +40,14 @@ func (t *Trial) Holds() bool {
 	return t != nil && t.Failure == "" && len(plan.UnsettledObjectives(t.Results.Objectives)) == 0
 }
 
+// missesWorstCase reports whether the trial misses an objective that neither capacity nor FindFix addresses.
+func (t *Trial) missesWorstCase() bool {
+	return slices.ContainsFunc(t.Results.Objectives, func(o result.ObjectiveResult) bool {
+		analysis, _ := scenario.AnalysisOf(o.Metric)
+		return analysis.SearchedFaults() > 0 && o.IsMissed()
+	})
+}
+
 // An Outage is a failure at the busiest time of the peak.
 type Outage struct {
 	State    plan.ClusterState // BrokerLost for a patched broker, or ZoneLost
@@ -109,7 +117,10 @@ func (s *Search) simulateAtPeak(a *Answer, effort budget.Effort, clusters []*Clu
 	for _, c := range clusters {
 		variants = append(variants, slices.Concat(c.Overrides, []scenario.Override{s.Traffic.Override()}, more))
 	}
-	return s.simulate(a, variants, func(spec *scenario.Spec) (*Trial, error) { return s.Judge(spec, effort) })
+	return s.simulate(a, variants, func(spec *scenario.Spec) (*Trial, error) {
+		spec.Name += " with " + format.Count(len(spec.Clusters[0].InitialBrokers()), "broker")
+		return s.Judge(spec, effort)
+	})
 }
 
 // screen sets the Trial of each cluster that already fails in its first run, and returns the others.
@@ -162,7 +173,9 @@ func (s *Search) simulateOutages(a *Answer) {
 		variants = append(variants, slices.Concat(c.Overrides, s.outageOverrides(c.Spec, &a.Outages[i])))
 	}
 
-	judgeOwnRuns := func(spec *scenario.Spec) (*Trial, error) { // The outage affects neither the year nor the worst case.
+	judgeOwnRuns := func(spec *scenario.Spec) (*Trial, error) {
+		spec.Name += " with a " + spec.Faults[0].Kind.String()
+		// The outage affects neither the year nor the worst case.
 		spec.Objectives = slices.DeleteFunc(spec.Objectives, func(o scenario.Objective) bool {
 			return !scenario.IsOfOwnRuns(o.Metric)
 		})
