@@ -200,7 +200,10 @@ func (s *session) simulateScenarioVariants(
 
 	for i, r := range judged {
 		runs = append(runs, vary.VariantRun{
-			VariedValues: variants[i].variedValues, Spec: r.Spec, Set: r.Set, MonthlyPriceUSD: monthlyClusterPrice(r.Spec),
+			VariedValues:    variants[i].variedValues,
+			Spec:            r.Spec,
+			Set:             r.Set,
+			MonthlyPriceUSD: monthlyClusterPrice(r.Spec),
 		})
 	}
 	return runs, interrupted, nil

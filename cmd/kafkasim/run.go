@@ -249,7 +249,10 @@ func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOpt
 }
 
 func (s *session) studyOptions(spec *scenario.Spec, o *runOptions) study.Options {
-	options := study.Options{Model: models.Options{Plane: o.modelName, Workers: o.parallelism}, SkipReplay: !o.needsReplay()}
+	options := study.Options{
+		Model:      models.Options{Plane: o.modelName, Workers: o.parallelism},
+		SkipReplay: !o.needsReplay(),
+	}
 	if o.isExact {
 		options.Effort = budget.Thorough
 		options.MemoryGuard = s.exactMemoryGuard(spec)

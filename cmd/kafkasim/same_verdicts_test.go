@@ -75,7 +75,9 @@ func judgeWith(t *testing.T, args ...string) (first *result.Set, exitCode int) {
 		return set, err
 	}
 
-	got := executeProgram(program{simulate: simulate, simulateRunRange: models.SimulateRunRange, skipSearch: true}, args...)
+	got := executeProgram(
+		program{simulate: simulate, simulateRunRange: models.SimulateRunRange, skipSearch: true},
+		args...)
 	if !slices.Contains([]int{exitOK, exitInconclusive, exitObjectiveFailed}, got.exitCode) {
 		t.Fatalf("%v: exit code %d\n%s", args, got.exitCode, got.stderr)
 	}

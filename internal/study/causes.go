@@ -49,7 +49,9 @@ func (r *Result) isWorthExtraRuns() bool {
 	losses := slices.Concat(result.LostRecordMetricNames, explain.UnansweredRequestMetrics)
 
 	switch {
-	case set.Plane != modelname.Batch, result.IsAnyBeyondLimit(set.Objectives), explain.MetricWithLargestMean(set, losses) != "":
+	case set.Plane != modelname.Batch,
+		result.IsAnyBeyondLimit(set.Objectives),
+		explain.MetricWithLargestMean(set, losses) != "":
 		return true
 	case set.MaxOrZero(metricname.RecordsGenerated) <= maxRecordsOfSmallRun:
 		return rerun.BatchCost(r.Spec) <= budget.SmallRun

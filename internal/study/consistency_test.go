@@ -32,7 +32,11 @@ func checkAgreesWithItself(t *testing.T, set *result.Set) string {
 
 func TestAutoscaledGroupAgreesWithItself(t *testing.T) {
 	t.Parallel()
-	set := runWith(t, "testdata/consistency/lag-exceeds-delivery-latency.yaml", study.Options{Model: models.Options{Plane: modelname.Flow}})
+	set := runWith(
+		t,
+		"testdata/consistency/lag-exceeds-delivery-latency.yaml",
+		study.Options{Model: models.Options{Plane: modelname.Flow}},
+	)
 	checkAgreesWithItself(t, set)
 	lag := set.MeasuredWait("lag.time", wait.Max)
 	if latency := set.MeasuredWait("delivery.latency", wait.Max); !slices.Equal(latency.Parts, lag.Parts) {
@@ -101,10 +105,20 @@ func TestWarnsOnceIfABrokerStopsTooEarly(t *testing.T) {
 		"cluster.operator.restart=in_sync": 0,
 	} {
 		for _, model := range []string{modelname.Batch, modelname.Flow} {
-			set := runWith(t, rollDoesNotWait, study.Options{Model: models.Options{Plane: model}, SkipCause: true}, override,
-				"runs=1", "objectives=[]", "duration=3 min", "faults.0.at=10 s", "faults.0.duration=30 s",
-				"producers.shop.rate=20/s", "producers.shop.record_size=100 KB",
-				"cluster.hardware={profile: i3en.2xlarge, network: 5 MB/s}")
+			set := runWith(
+				t,
+				rollDoesNotWait,
+				study.Options{Model: models.Options{Plane: model}, SkipCause: true},
+				override,
+				"runs=1",
+				"objectives=[]",
+				"duration=3 min",
+				"faults.0.at=10 s",
+				"faults.0.duration=30 s",
+				"producers.shop.rate=20/s",
+				"producers.shop.record_size=100 KB",
+				"cluster.hardware={profile: i3en.2xlarge, network: 5 MB/s}",
+			)
 			got := slices.DeleteFunc(
 				set.Warnings,
 				func(w diag.Warning) bool { return w.Kind != diag.RestartDoesNotWait },

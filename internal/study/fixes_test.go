@@ -23,7 +23,11 @@ func flagsOfFirstFix(t *testing.T, set *result.Set) []string {
 func TestFlowModelFixesALossBoundWithTwoSettings(t *testing.T) {
 	t.Parallel()
 	effort.Long(t)
-	set := runWith(t, "testdata/fix-search-on-a-bound.yaml", study.Options{Model: models.Options{Plane: modelname.Flow}})
+	set := runWith(
+		t,
+		"testdata/fix-search-on-a-bound.yaml",
+		study.Options{Model: models.Options{Plane: modelname.Flow}},
+	)
 	want := []string{"producers.api.config.acks=all", "topics.plays.config.unclean.leader.election.enable=false"}
 	if got := flagsOfFirstFix(t, set); !slices.Equal(got, want) {
 		t.Errorf("the first fix is %q, want %q", got, want)

@@ -110,7 +110,10 @@ func simulateUntilPrecise(
 		err = ctx.Err()
 	}
 	if set == nil || set.Replications == 0 {
-		return nil, cmp.Or(err, errors.New("the time limit expired before the first run finished; increase precision.max_time"))
+		return nil, cmp.Or(
+			err,
+			errors.New("the time limit expired before the first run finished; increase precision.max_time"),
+		)
 	}
 	set.Partial = err != nil || (!isPrecise && limited.Err() != nil)
 	return set, err

@@ -2,6 +2,8 @@
 //
 // [Judge] and [Explain] list the steps. Each step returns its part of the result, within the share of work that
 // package models/budget gives it.
+//
+// A new kind of objective needs a scenario.Analysis, a place in result.Set.OfAnalysis, and a step in addEvidence.
 package study
 
 import (

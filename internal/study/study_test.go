@@ -75,6 +75,11 @@ func TestUnfinishedWindowsLeaveAResultWithAWarning(t *testing.T) {
 	})
 
 	if !errors.Is(err, errNoMemory) || !judged.Set.HasWarning(diag.ExactUnfinished) || len(judged.Set.Objectives) == 0 {
-		t.Errorf("got the error %v, the warnings %v and the verdicts %v", err, judged.Set.Warnings, judged.Set.Objectives)
+		t.Errorf(
+			"got the error %v, the warnings %v and the verdicts %v",
+			err,
+			judged.Set.Warnings,
+			judged.Set.Objectives,
+		)
 	}
 }

@@ -186,8 +186,15 @@ func TestWhatIsOpenAtTheEndDoesNotPass(t *testing.T) {
 			t.Run(c.name+"/"+model, func(t *testing.T) {
 				t.Parallel()
 				flags := append([]string{"runs=6"}, c.flags...)
-				wantVerdicts(t,
-					runWith(t, verdictCase(c.file), study.Options{Model: models.Options{Plane: model}, SkipCause: true}, flags...), c.want)
+				wantVerdicts(
+					t,
+					runWith(
+						t,
+						verdictCase(c.file),
+						study.Options{Model: models.Options{Plane: model}, SkipCause: true},
+						flags...),
+					c.want,
+				)
 			})
 		}
 	}

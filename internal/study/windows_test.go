@@ -33,7 +33,11 @@ func TestHealthyDaysDoNotHideAFailure(t *testing.T) {
 			if set.Plane != modelname.Flow || set.Cause.Objective != 1 || set.Cause.Kind == "" {
 				t.Errorf("the %s model gives the cause %+v", set.Plane, set.Cause)
 			}
-			alone := runWith(t, flowCase(name), study.Options{Model: models.Options{Plane: modelname.Flow, Cache: cache}, SkipCause: true})
+			alone := runWith(
+				t,
+				flowCase(name),
+				study.Options{Model: models.Options{Plane: modelname.Flow, Cache: cache}, SkipCause: true},
+			)
 			if alone.Exact != nil || objectives.ExitCode(alone.Objectives) == 0 {
 				t.Errorf("the flow model alone has %d windows and the verdicts %+v", len(alone.Exact), alone.Objectives)
 			}
@@ -63,7 +67,11 @@ func TestWindowsGiveTheFiguresOfTheWholeRun(t *testing.T) {
 	}
 	path := flowCase("hours-slower-than-days")
 	whole := runWith(t, path, study.Options{Model: models.Options{Plane: modelname.Batch}, SkipCause: true}, flags...)
-	windows := runWith(t, path, study.Options{Model: models.Options{Plane: modelname.Flow}, Effort: budget.Thorough, SkipCause: true}, flags...)
+	windows := runWith(
+		t,
+		path,
+		study.Options{Model: models.Options{Plane: modelname.Flow}, Effort: budget.Thorough, SkipCause: true},
+		flags...)
 	for i := range nonempty.List(t, whole.Objectives) {
 		f := &windows.BatchCheck.Figures[i]
 		got := f.Combine(slices.Max(f.InWindows), f.Outside[0])

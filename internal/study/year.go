@@ -44,7 +44,8 @@ func (r *Result) simulateYear(ctx context.Context) (set *result.Set, whyNot stri
 	var previous *result.Set
 	options.DesiredRunCount = func(done *result.Set) int {
 		// The model reads the stored verdicts to choose what it refines.
-		if done.AddedRounds < budget.YearRounds && slices.ContainsFunc(objectives.Evaluate(done, year), needsMoreSamples) {
+		if done.AddedRounds < budget.YearRounds &&
+			slices.ContainsFunc(objectives.Evaluate(done, year), needsMoreSamples) {
 			previous = done
 			return 2 * done.Replications
 		}

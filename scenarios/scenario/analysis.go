@@ -7,7 +7,7 @@ import (
 )
 
 // An Analysis is a computation that answers objectives. Most objectives are answered by the scenario's own runs. A
-// label on the metric sends an objective to another analysis, which package internal/study/analyses adds to the result.
+// label on the metric sends an objective to another analysis, which package internal/study adds to the result.
 type Analysis uint8
 
 // The values of Analysis.

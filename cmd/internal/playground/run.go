@@ -123,7 +123,11 @@ func (s *Server) judge(ctx context.Context, spec *scenario.Spec, out *stream) (*
 		SamplingProgress: func(_ string, done, total int) { out.sendProgress("Simulating incidents", done, total) },
 	}
 
-	judged, err := study.Judge(ctx, spec, study.Options{Model: model, Simulate: s.config.Simulate, Alerts: s.config.Alerts})
+	judged, err := study.Judge(
+		ctx,
+		spec,
+		study.Options{Model: model, Simulate: s.config.Simulate, Alerts: s.config.Alerts},
+	)
 	if err == nil {
 		err = judged.RecordPlayback(ctx)
 	}

@@ -82,7 +82,10 @@ func (t *Trial) describeBacklog() string {
 func describeFailure(set *result.Set) string {
 	for _, o := range set.Objectives {
 		if o.IsBeyondLimit() {
-			return "the objective " + o.Expression + " is missed (the value is " + format.Quantity(o.Observed, o.Unit) + ")"
+			return "the objective " + o.Expression + " is missed (the value is " + format.Quantity(
+				o.Observed,
+				o.Unit,
+			) + ")"
 		}
 	}
 	return proof.DescribeFailure(set)
@@ -90,7 +93,11 @@ func describeFailure(set *result.Set) string {
 
 // simulate returns a trial for each list of overrides. It is nil after an error, which a.Err records, or if the answer
 // is only calculated.
-func (s *Search) simulate(a *Answer, variants [][]scenario.Override, judge func(*scenario.Spec) (*Trial, error)) []*Trial {
+func (s *Search) simulate(
+	a *Answer,
+	variants [][]scenario.Override,
+	judge func(*scenario.Spec) (*Trial, error),
+) []*Trial {
 	all := make([]*Trial, len(variants))
 	if s.Judge == nil {
 		return all
@@ -112,7 +119,12 @@ func (s *Search) simulate(a *Answer, variants [][]scenario.Override, judge func(
 }
 
 // simulateAtPeak runs the scenario of each cluster at the requested traffic, with further overrides.
-func (s *Search) simulateAtPeak(a *Answer, effort budget.Effort, clusters []*Cluster, more ...scenario.Override) []*Trial {
+func (s *Search) simulateAtPeak(
+	a *Answer,
+	effort budget.Effort,
+	clusters []*Cluster,
+	more ...scenario.Override,
+) []*Trial {
 	var variants [][]scenario.Override
 	for _, c := range clusters {
 		variants = append(variants, slices.Concat(c.Overrides, []scenario.Override{s.Traffic.Override()}, more))
