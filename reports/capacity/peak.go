@@ -236,7 +236,7 @@ func (p *PeakPage) details() (sentences []string) {
 		add("The bill is %s.", p.compareWithToday(c))
 	case c.Price.WithPeak > 0:
 		outcome := "it holds"
-		if p.Verdict() == result.Inconclusive || (c.Trial != nil && !c.Trial.Holds()) {
+		if p.Verdict() == result.Inconclusive || ((c.Trial != nil || a.Err != nil) && !c.Trial.Holds()) {
 			outcome = "it probably holds"
 		}
 		add("With the cheapest change, %s, and the bill is %s.", outcome, p.compareWithToday(c))

@@ -25,7 +25,7 @@ const (
 	maxRepairs            = 3 // rounds after the simulations of all changes have failed
 )
 
-// A Search holds the question and the means to answer it. Its functions are called concurrently.
+// A Search holds the question and the means to answer it. Parse and Limits are called concurrently.
 type Search struct {
 	Traffic   scenario.Traffic
 	Demand    plan.Demand       // today's load, for prices
@@ -178,6 +178,7 @@ func (s *Search) findChanges(a *Answer) {
 			a.Rejected = failed
 		}
 	}
+
 	for i := 0; i < maxRepairs && len(a.Changes) == 0 && !failed.Trial.missesWorstCase(); i++ {
 		repaired := s.applyFix(failed, margin)
 		if repaired == nil {
@@ -188,6 +189,7 @@ func (s *Search) findChanges(a *Answer) {
 			}
 			repaired = larger[0]
 		}
+
 		s.simulateAll(a, []*Cluster{repaired})
 		if repaired.Trial == nil {
 			return // Only a simulation can show that the repair helps.

@@ -79,20 +79,29 @@ func (t *Trial) describeBacklog() string {
 	return ""
 }
 
+// describeFailure prefers an objective that is definitely missed to one whose estimate is beyond its limit.
 func describeFailure(set *result.Set) string {
-	for _, o := range set.Objectives {
-		if o.IsBeyondLimit() {
-			return "the objective " + o.Expression + " is missed (the value is " + format.Quantity(
-				o.Observed,
-				o.Unit,
-			) + ")"
-		}
+	i := slices.IndexFunc(set.Objectives, isMissed)
+	if i < 0 {
+		i = slices.IndexFunc(set.Objectives, func(o result.ObjectiveResult) bool { return o.IsBeyondLimit() })
 	}
-	return proof.DescribeFailure(set)
+	if i < 0 {
+		return proof.DescribeFailure(set)
+	}
+
+	o := &set.Objectives[i]
+	return "the objective " + o.Expression + " is missed (the value is " + format.Quantity(o.Observed, o.Unit) + ")"
 }
 
-// simulate returns a trial for each list of overrides. It is nil after an error, which a.Err records, or if the answer
-// is only calculated.
+func isMissed(o result.ObjectiveResult) bool { return o.IsMissed() }
+
+// hasMiss reports whether a trial, which may be nil or unfinished, definitely misses an objective.
+func (t *Trial) hasMiss() bool {
+	return t != nil && t.Results != nil && slices.ContainsFunc(t.Results.Objectives, isMissed)
+}
+
+// simulate returns a trial for each list of overrides. It is nil if the answer is only calculated, or if an error,
+// which a.Err records, came before any miss.
 func (s *Search) simulate(
 	a *Answer,
 	variants [][]scenario.Override,
@@ -104,16 +113,17 @@ func (s *Search) simulate(
 	}
 
 	for i, overrides := range variants {
+		var t *Trial
 		spec, err := s.Parse(overrides...)
 		if err == nil {
-			all[i], err = judge(spec)
+			t, err = judge(spec)
 		}
-		if err != nil {
-			a.Err = cmp.Or(a.Err, err)
-			all[i] = nil
-			continue
+
+		a.Err = cmp.Or(a.Err, err)
+		if err == nil || t.hasMiss() {
+			t.Failure = describeFailure(t.Results)
+			all[i] = t
 		}
-		all[i].Failure = describeFailure(all[i].Results)
 	}
 	return all
 }
@@ -137,9 +147,12 @@ func (s *Search) simulateAtPeak(
 
 // screen sets the Trial of each cluster that already fails in its first run, and returns the others.
 func (s *Search) screen(a *Answer, clusters []*Cluster) (remaining []*Cluster) {
-	isMissed := func(o result.ObjectiveResult) bool { return o.IsMissed() }
+	if s.today.Spec.NeedsYearlyModel() { // Its first run costs as much as all of them.
+		return clusters
+	}
+
 	for i, t := range s.simulateAtPeak(a, budget.Screening, clusters) {
-		if t != nil && slices.ContainsFunc(t.Results.Objectives, isMissed) {
+		if t.hasMiss() {
 			clusters[i].Trial = t
 		} else {
 			remaining = append(remaining, clusters[i])
@@ -162,6 +175,7 @@ func (s *Search) simulateAll(a *Answer, clusters []*Cluster) {
 			lagging = append(lagging, clusters[i])
 		}
 	}
+
 	for i, healthy := range s.simulateAtPeak(a, budget.Normal, lagging, scenario.Override{Path: "faults", Value: "[]"}) {
 		if healthy == nil {
 			lagging[i].Trial = nil
