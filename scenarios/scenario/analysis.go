@@ -92,13 +92,14 @@ func (s *Spec) IsAnalysis(a Analysis) bool {
 }
 
 // ForAnalysis returns the scenario that an analysis simulates. Unless that is s itself, it has only the objectives of
-// the analysis, and no alert rules. A search starts from s.
+// the analysis, and neither alert rules nor a precision. A search starts from s.
 func (s *Spec) ForAnalysis(a Analysis) *Spec {
 	if s.IsAnalysis(a) || a != OneYear {
 		return s
 	}
 	year := s.ExtendedToYears(1)
 	year.Alerts = nil
+	year.Precision = nil
 	year.Objectives = slices.DeleteFunc(slices.Clone(s.Objectives), func(o Objective) bool {
 		analysis, _ := AnalysisOf(o.Metric)
 		return analysis != a
