@@ -14,6 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/budget"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/audit"
 	"github.com/kafkasim/kafkasim/reports/render"
@@ -225,10 +226,9 @@ func (s *session) auditSimulator(steps *progressDisplay, quiet bool) audit.Simul
 				s.logf("%s", what)
 			}
 		}
-		// An audit simulates many failures, so it leaves the batch model at a fifth of the usual size.
-		const maxBatchWork = 4e6
+
 		var o study.Options
-		if !spec.NeedsYearlyModel() && batch.EstimateWork(spec) > maxBatchWork {
+		if !spec.NeedsYearlyModel() && batch.EstimateWork(spec) > float64(budget.AuditRun) {
 			o.Model.Plane = modelname.Flow
 		}
 		r, err := s.judge(ctx, spec, o, silentProgress())

@@ -43,7 +43,7 @@ func (s *session) studySides(ctx context.Context, sides []comparisonInput, o *co
 	return wrapIfInterrupted(ctx, err)
 }
 
-// judgeVariants judges scenarios so that their runs can be paired. After an error, it returns those that are done.
+// judgeVariants judges scenarios so that their runs can be paired. After an error, it may return the first few.
 func (s *session) judgeVariants(
 	ctx context.Context, variants []scenarioVariant, analyses []scenario.Analysis, o *compareOptions,
 ) (all []*study.Result, err error) {
@@ -71,7 +71,7 @@ func (s *session) judgeVariants(
 		options.Extends = r
 		all[i], err = s.judge(ctx, spec, options, s.newProgressDisplay(spec, o.quiet).named(variants[i].label))
 		if err != nil {
-			return all[:i], fmt.Errorf("%s: %w", spec.Name, err)
+			return nil, fmt.Errorf("%s: %w", spec.Name, err)
 		}
 	}
 	return all, nil
@@ -86,7 +86,7 @@ func (s *session) simulateFigures(
 	defer stop()
 	defer p.endRuns()
 
-	set, err := s.simulate(ctx, spec, s.modelOptions(o.model(), p))
+	set, err := s.simulate.WithAlerts(loadAlerts)(ctx, spec, s.modelOptions(o.model(), p))
 	if err != nil {
 		return nil, wrapIfInterrupted(ctx, fmt.Errorf("%s: %w", spec.Name, err))
 	}

@@ -23,7 +23,7 @@ import (
 // TestCommandsGiveTheSameVerdicts judges scenarios whose limits are near their results. Even seeds get the flow model.
 func TestCommandsGiveTheSameVerdicts(t *testing.T) {
 	t.Parallel()
-	s := survey.New(t, effort.Counts{Quick: 1, Long: 3})
+	s := survey.New(t, effort.Counts{First: 1, Quick: 1, Long: 2})
 	for _, seed := range s.Seeds {
 		t.Run(strconv.Itoa(seed), func(t *testing.T) {
 			t.Parallel()

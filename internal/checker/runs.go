@@ -145,11 +145,12 @@ func (ck *scenarioChecker) simulateUntilConclusive(
 		return nil, nil, err
 	}
 
-	if set == nil { // Time ran out before the configured number of runs finished, so use the partial result.
+	if set != nil && last.Partial {
+		set.Partial = true // The latest complete round has not been judged in full.
+	} else {
 		set = last
-		first = last
 	}
-	set.Partial = last.Partial  // An earlier round has not been followed beyond its end.
+	first = cmp.Or(first, last)
 	first.ShareAnalysesOf(last) // They run once, after the last round.
 	return set, first, nil
 }

@@ -9,7 +9,6 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/budget"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
@@ -62,13 +61,4 @@ func newResult(spec *scenario.Spec, o Options) *Result {
 // modelOptions returns the options for simulations other than the scenario's own runs.
 func (o *Options) modelOptions(model string) models.Options {
 	return models.Options{Plane: model, Workers: o.Model.Workers, Version: o.Model.Version, Cache: o.Model.Cache}
-}
-
-// needsAnalyses reports whether to go on after the windows. A year on overloaded default hardware takes minutes to
-// simulate, and describes no real cluster.
-func (r *Result) needsAnalyses() bool {
-	if r.options.OnlyOwnRuns || r.Set.HardwareGuess != nil {
-		return false
-	}
-	return !r.options.StopsAtFailure || !result.IsAnyBeyondLimit(objectives.Verdicts(r.Set, r.Spec))
 }

@@ -40,11 +40,7 @@ func (r *Result) simulateRuns(ctx context.Context) (*result.Set, error) {
 	}
 
 	set, err := simulate(ctx, spec, model)
-	if set == nil {
-		return nil, err
-	}
-	set.IsScreening = o.Effort == budget.Screening
-	if o.Extends != nil {
+	if set != nil && o.Extends != nil {
 		set.AddedRounds = o.Extends.Set.AddedRounds + 1
 	}
 	return set, err

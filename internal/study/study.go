@@ -3,7 +3,7 @@
 // [Judge] and [Explain] list the steps. Each step returns its part of the result, within the share of work that
 // package models/budget gives it.
 //
-// A new kind of objective needs a scenario.Analysis, a place in result.Set.OfAnalysis, and a step in addEvidence.
+// A new kind of objective needs a scenario.Analysis, a place in Set.OfAnalysis and Set.ShareAnalysesOf, and a step.
 package study
 
 import (
@@ -28,12 +28,14 @@ import (
 func Judge(ctx context.Context, spec *scenario.Spec, o Options) (*Result, error) {
 	r := newResult(spec, o)
 
-	// The scenario's own runs, and more while an objective is undecided (budget.AddedRuns).
+	// The scenario's own runs, and more while an objective is undecided (budget.AddedRuns), or until the key
+	// precision is met.
 	set, err := r.simulateRuns(ctx)
 	if set == nil || set.Replications == 0 {
 		return r, err
 	}
 	r.Set = set
+	set.IsScreening = o.Effort == budget.Screening // This withholds every pass.
 
 	if err == nil {
 		err = r.addEvidence(ctx)
@@ -53,11 +55,12 @@ func (r *Result) addEvidence(ctx context.Context) (err error) {
 		set.Partial = true
 		return err
 	}
-	if r.options.Effort == budget.Screening {
+	if set.IsScreening {
 		return nil
 	}
 
-	// Does the batch model confirm the flow model around each fault (budget.Windows, or ExactWindows if thorough)?
+	// Does the batch model confirm the flow model around each fault (budget.Windows and WindowsIfUndecided, or
+	// ExactWindows if thorough)? At normal effort, a model that the user has chosen is not checked.
 	set.Exact, set.BatchCheck, err = r.simulateWindows(ctx)
 	if err != nil {
 		set.Warnings = append(slices.Clip(set.Warnings), unfinishedWindowsWarning(ctx))
@@ -65,7 +68,12 @@ func (r *Result) addEvidence(ctx context.Context) (err error) {
 			return cmp.Or(ctx.Err(), err)
 		}
 	}
-	if !r.needsAnalyses() {
+
+	// A year on overloaded default hardware takes minutes to simulate, and describes no real cluster.
+	if r.options.OnlyOwnRuns || set.HardwareGuess != nil {
+		return nil
+	}
+	if r.options.StopsAtFailure && result.IsAnyBeyondLimit(objectives.Verdicts(set, r.Spec)) {
 		return nil
 	}
 
@@ -110,10 +118,10 @@ func Explain(ctx context.Context, judged *Result) (r *Result, err error) {
 
 	// The runs have measured their causes, and one is replayed for the timeline.
 	causes, err := r.findCauses(ctx)
+	set.Waits = explain.Waits(set, causes)
 	if err != nil {
 		return r, err
 	}
-	set.Waits = explain.Waits(set, causes)
 
 	// Further runs leave out faults and test fixes (budget.Search), and Judge confirms those (budget.Confirmations).
 	set.Cause, err = r.findFaultsAndFixes(ctx, causes)

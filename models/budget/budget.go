@@ -1,5 +1,5 @@
-// Package budget divides the work that an answer may take beyond the scenario's own runs, and beyond the first
-// sample of its year.
+// Package budget divides the work that an answer may take. The scenario's own runs, their replays and the first sample
+// of its year are not limited, because the scenario determines them.
 //
 // Amounts are simulated work, not time, so an answer is the same on every machine. A step checks its share between
 // simulations, so the last of them can exceed it. What one step leaves does not go to another.
@@ -19,7 +19,8 @@ const (
 
 const second = work.PerCPUSecond
 
-// total is the budget at normal effort. Most answers need a small part of it.
+// total is the budget at normal effort. Most answers need a small part of it. Three shares grow with the scenario:
+// Continuation, RunsWithoutELR, and the worst case with the square root of the number of configurations.
 const total = 230 * second
 
 // The shares must fit into the total, or this does not compile.
@@ -52,11 +53,13 @@ const (
 // The shares of study.Explain.
 const (
 	// Search limits all runs that leave out faults or test fixes. Within it, they get the work of the scenario's own
-	// runs plus an allowance, and a reserve while a failed objective has no fix.
+	// runs plus an allowance of half of it. While a failed objective has no fix, a reserve raises the allowance to
+	// all of it, or to ReserveRuns runs.
 	Search       = 40 * second
 	MinAllowance = second / 2
 	MaxAllowance = 12 * second
 	MinReserve   = 5 * second
+	ReserveRuns  = 16
 	Validation   = 2 * second // for parsing the changes of one fix
 
 	// These limit the runs and the search of a large scenario together, so that it takes 30 s on two cores.
@@ -71,10 +74,12 @@ const (
 	MinorConfirmations = 2 * second // if no objective fails
 )
 
-// The user must ask for work beyond the total.
+// Other commands and flags have these shares in addition to the total.
 const (
 	ExactWindows    = 30 * second      // for each model; a larger window is shortened if possible
 	MaxExactWindows = 15 * 60 * second // for one run of all windows
 	ThreeFaults     = 130 * second
 	Audit           = 12 * second // for the findings, and again for the ordinary failures
+	AuditRun        = 2 * second  // A larger run of an audit uses the flow model.
+	MaxYearRounds   = 5           // for check and the key precision
 )

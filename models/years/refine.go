@@ -14,12 +14,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim/work"
 )
 
-const (
-	// targetRelativeError is the margin of the lost records at which the nines are known to ± 0.1.
-	targetRelativeError = 0.2
-	// maxAddedRounds limits how often a study is refined.
-	maxAddedRounds = 5
-)
+// targetRelativeError is the margin of the lost records at which the nines are known to ± 0.1.
+const targetRelativeError = 0.2
 
 // Limits of the first round. Each added round doubles them.
 const (
@@ -76,7 +72,7 @@ func (s *Study) isFarAboveObjectives() (isFar bool) {
 }
 
 // Refined returns a study with more incidents, in which the given metrics have about half the variance. It returns nil
-// if more incidents would not help, or after maxAddedRounds.
+// if more incidents would not help, or after budget.MaxYearRounds.
 func (s *Study) Refined(ctx context.Context, metrics []string) (*Study, error) {
 	next := *s
 	next.AddedRounds++
@@ -91,7 +87,7 @@ func (s *Study) Refined(ctx context.Context, metrics []string) (*Study, error) {
 			targets = append(targets, precisionTarget{q, func(float64) float64 { return margin / math.Sqrt2 }})
 		}
 	}
-	if len(targets) == 0 || next.AddedRounds > maxAddedRounds {
+	if len(targets) == 0 || next.AddedRounds > budget.MaxYearRounds {
 		return nil, nil //nolint:nilnil // nil means that the study cannot be refined
 	}
 	return &next, next.sampleUntilPrecise(ctx, targets, s.spentWork()+budget.Year<<next.AddedRounds)

@@ -215,11 +215,7 @@ const missingELRNote = "A loss is still possible if replicas are already out of 
 // risk", or "" if none were. The number is the upper bound on the loss that the injected faults
 // could have caused in the worst run. Runs with other seeds may put more records at risk.
 func recordsAtRiskSuffix(set *result.Set) string {
-	m, found := set.Metric(metricname.LossBoundAcked)
-	if !found || m.Mean != m.Mean {
-		return ""
-	}
-	if bound := worstRunValue(m, false); bound > 0 {
+	if bound, _ := guarantee.LossBound(set); bound > 0 {
 		if guarantee.LacksOnlyELR(set) {
 			return ". " + missingELRNote
 		}

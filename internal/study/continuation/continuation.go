@@ -54,7 +54,7 @@ func FollowWorst(
 func Follow(
 	ctx context.Context, spec *scenario.Spec, run rerun.Run, number int, cache *models.Cache,
 ) (*result.Continuation, error) {
-	s := study{own: sample{spec, run}, number: number, cache: cache, kinds: kindsFor(spec), isSteady: isSteady(spec)}
+	s := follower{own: sample{spec, run}, number: number, cache: cache, kinds: kindsFor(spec), isSteady: isSteady(spec)}
 	s.runsOut = s.isSteady && exhaustsResource(spec)
 	if len(s.kinds) == 0 || run.Set.HardwareGuess != nil || (!s.runsOut && !s.own.mayHaveOpenEnd()) {
 		return &s.found, nil
@@ -73,8 +73,8 @@ type sample struct {
 	rerun.Run
 }
 
-// A study follows one run beyond its end.
-type study struct {
+// A follower follows one run beyond its end.
+type follower struct {
 	own    sample
 	number int
 	cache  *models.Cache
@@ -89,7 +89,7 @@ type study struct {
 	hasSeenRecovery bool
 }
 
-func (s *study) follow(ctx context.Context) error {
+func (s *follower) follow(ctx context.Context) error {
 	s.found.Run = s.number + 1
 	ctx, s.found.Work = work.Open(ctx)
 	spec := s.own.spec
@@ -124,7 +124,7 @@ func (s *study) follow(ctx context.Context) error {
 }
 
 // mayHideGrowth reports whether low traffic or chance can explain that nothing has grown in the first longer run.
-func (s *study) mayHideGrowth(first interval) bool {
+func (s *follower) mayHideGrowth(first interval) bool {
 	if !s.isSteady {
 		return first.after.hasBacklog() || hasFaultAtEnd(s.own.spec)
 	}
@@ -134,7 +134,7 @@ func (s *study) mayHideGrowth(first interval) bool {
 
 // followUntilSettled sets the problems that outlast every recovery and timeout, and returns the model that it used. It
 // goes on while all of them are going to end, for as long as that model can.
-func (s *study) followUntilSettled(ctx context.Context) (model string, err error) {
+func (s *follower) followUntilSettled(ctx context.Context) (model string, err error) {
 	const growthPerAttempt = 3
 	settled, later := settledSpecs(s.steady)
 	model = s.modelFor(s.workLimit(), settled, later)
@@ -162,7 +162,7 @@ func (s *study) followUntilSettled(ctx context.Context) (model string, err error
 }
 
 // extendOnce returns the run and a longer one with the same traffic and faults, both from the same model.
-func (s *study) extendOnce(ctx context.Context) (interval, error) {
+func (s *follower) extendOnce(ctx context.Context) (interval, error) {
 	const minExtension, maxExtension = time.Minute, 30 * time.Minute
 	spec := s.own.spec
 	duration := max(spec.Duration, min(lastBurstEnd(spec), spec.Duration+maxWait))
@@ -193,12 +193,12 @@ func (s *study) extendOnce(ctx context.Context) (interval, error) {
 	return interval{s.own, runs[0]}, nil
 }
 
-func (s *study) workLimit() work.Units {
+func (s *follower) workLimit() work.Units {
 	return max(budget.Continuation, work.Units(s.own.Set.Replications)*rerun.BatchCost(s.own.spec))
 }
 
 // modelFor returns the model of the result, or the flow model if the scenarios are too large for the batch model.
-func (s *study) modelFor(limit work.Units, specs ...*scenario.Spec) string {
+func (s *follower) modelFor(limit work.Units, specs ...*scenario.Spec) string {
 	for _, spec := range specs {
 		limit -= rerun.BatchCost(spec)
 		if limit < 0 || batch.EstimateMemory(spec) > maxMemory {
@@ -208,8 +208,8 @@ func (s *study) modelFor(limit work.Units, specs ...*scenario.Spec) string {
 	return s.own.Set.Plane
 }
 
-func (s *study) simulate(ctx context.Context, model string, specs ...*scenario.Spec) (runs []sample, err error) {
-	const shareOfProgress = 1.0 / 3 // A study rarely has more than three runs.
+func (s *follower) simulate(ctx context.Context, model string, specs ...*scenario.Spec) (runs []sample, err error) {
+	const shareOfProgress = 1.0 / 3 // A follower rarely has more than three runs.
 	var all []trials.Trial
 	for _, spec := range specs {
 		s.found.Seconds = max(s.found.Seconds, spec.Duration.Seconds())
@@ -230,7 +230,7 @@ func (s *study) simulate(ctx context.Context, model string, specs ...*scenario.S
 }
 
 // addMisses records the objectives that the longer run misses, with a figure that none of the shorter runs reaches.
-func (s *study) addMisses(in interval) {
+func (s *follower) addMisses(in interval) {
 	const minGrowth = 1.05 // Quantiles and sampled peaks are accurate to a few percent.
 	for i := range s.own.spec.Objectives {
 		o := &s.own.spec.Objectives[i]

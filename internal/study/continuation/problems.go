@@ -181,7 +181,7 @@ func subjectsOf(spec *scenario.Spec, kind subjectKind) (all []subject) {
 
 // findProblems returns one problem for each kind that goes on in an interval, and those of them that are outages of
 // topics. isFinal is true if nothing is left that could end them.
-func (s *study) findProblems(in interval, isFinal bool) (all, outages []result.Problem) {
+func (s *follower) findProblems(in interval, isFinal bool) (all, outages []result.Problem) {
 	for i := range s.kinds {
 		kind := &s.kinds[i]
 		p := s.findProblem(in, kind, isFinal && kind.endless != "")
@@ -197,7 +197,7 @@ func (s *study) findProblems(in interval, isFinal bool) (all, outages []result.P
 }
 
 // findProblem returns nil if no subject has the kind of problem.
-func (s *study) findProblem(in interval, kind *problemKind, isEndless bool) *result.Problem {
+func (s *follower) findProblem(in interval, kind *problemKind, isEndless bool) *result.Problem {
 	spec := s.own.spec
 	p := result.Problem{IsEndless: isEndless, Worsens: append([]string{}, kind.alsoWorsens...)}
 	if !kind.levelsOff {
@@ -288,7 +288,7 @@ func hasRetention(spec *scenario.Spec, g *scenario.Group) bool {
 }
 
 // isSimilarInEveryRun reports whether each run has at least half of the continued run's figure.
-func (s *study) isSimilarInEveryRun(metric string) bool {
+func (s *follower) isSimilarInEveryRun(metric string) bool {
 	for i := range s.own.Set.Replications {
 		if (sample{Run: rerun.Run{Set: s.own.Set, Index: i}}).value(metric) < s.own.value(metric)/2 {
 			return false

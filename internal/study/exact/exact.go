@@ -65,7 +65,7 @@ func Compare(
 		return nil, nil, nil
 	}
 
-	s := &study{spec: spec, set: set, guard: o.Guard, isRequested: o.IsRequested, decisive: decisiveMetrics(spec)}
+	s := &comparison{spec: spec, set: set, guard: o.Guard, isRequested: o.IsRequested, decisive: decisiveMetrics(spec)}
 	s.options = models.Options{Workers: o.Model.Workers, Cache: cmp.Or(o.Model.Cache, &models.Cache{})}
 	if !s.isRequested {
 		o.Model.Progress = nil
@@ -109,7 +109,7 @@ func mayAffordWindow(spec *scenario.Spec, limit work.Units) bool {
 	})
 }
 
-func (s *study) run(ctx context.Context, onProgress func(done, total int)) ([]result.BatchFigure, error) {
+func (s *comparison) run(ctx context.Context, onProgress func(done, total int)) ([]result.BatchFigure, error) {
 	if err := s.chooseWindows(progress.BeginPhase(ctx, "choosing the windows")); err != nil {
 		return nil, err
 	}
@@ -122,8 +122,8 @@ func (s *study) run(ctx context.Context, onProgress func(done, total int)) ([]re
 	return s.figuresOfWholeRun(progress.Silence(ctx))
 }
 
-// A study holds the state of one comparison.
-type study struct {
+// A comparison holds the state of one comparison.
+type comparison struct {
 	spec        *scenario.Spec
 	set         *result.Set
 	options     models.Options
@@ -148,20 +148,20 @@ type trial struct {
 }
 
 // optionsFor returns the options for a single run in a model.
-func (s *study) optionsFor(model string) models.Options {
+func (s *comparison) optionsFor(model string) models.Options {
 	options := s.options
 	options.Plane = model
 	return options
 }
 
 // openWindows returns the windows that are not skipped.
-func (s *study) openWindows() []*window {
+func (s *comparison) openWindows() []*window {
 	return slices.DeleteFunc(slices.Clone(s.windows), func(w *window) bool { return w.skip != nil })
 }
 
 // simulateFlowModel adds trials with their flow and control figures to the windows. A later run in which a window
 // cannot be reproduced is left out in both models, and counted.
-func (s *study) simulateFlowModel(ctx context.Context) error {
+func (s *comparison) simulateFlowModel(ctx context.Context) error {
 	windows := s.openWindows()
 	if len(windows) == 0 {
 		return nil
@@ -199,7 +199,7 @@ func (s *study) simulateFlowModel(ctx context.Context) error {
 }
 
 // startTrial simulates a window of a run in the flow model. It returns nil if the state cannot be reproduced.
-func (s *study) startTrial(ctx context.Context, run *longRun, w *window) (*trial, error) {
+func (s *comparison) startTrial(ctx context.Context, run *longRun, w *window) (*trial, error) {
 	x, skip, err := s.reproduce(ctx, run, w.span)
 	if err != nil || skip != nil {
 		return nil, err
@@ -221,7 +221,7 @@ func (s *study) startTrial(ctx context.Context, run *longRun, w *window) (*trial
 }
 
 // simulateBatchModel adds the batch figures to as many trials of each window as the budget allows, and at least one.
-func (s *study) simulateBatchModel(ctx context.Context, onProgress func(done, total int)) error {
+func (s *comparison) simulateBatchModel(ctx context.Context, onProgress func(done, total int)) error {
 	var trials []*trial
 	for _, w := range s.openWindows() {
 		trials = append(trials, w.trials[:max(1, min(len(w.trials), int(budget.ExactWindows/s.batchWork)))]...)
@@ -267,7 +267,7 @@ func (s *study) simulateBatchModel(ctx context.Context, onProgress func(done, to
 }
 
 // chooseWorkerCount returns how many of the given runs of the batch model fit in memory at once. A window must be open.
-func (s *study) chooseWorkerCount(runs int) (int, error) {
+func (s *comparison) chooseWorkerCount(runs int) (int, error) {
 	var largest unit.Bytes
 	for _, w := range s.openWindows() {
 		largest = max(largest, batch.EstimateMemory(w.trials[0].excerpt.spec))
@@ -310,7 +310,7 @@ func checkSupport(spec *scenario.Spec) *result.ExactSkip {
 }
 
 // checkSize returns the reason why an excerpt is too large after the windows that were chosen before it, or nil.
-func (s *study) checkSize(x *excerpt) *result.ExactSkip {
+func (s *comparison) checkSize(x *excerpt) *result.ExactSkip {
 	cpuTime := func(w work.Units) string { return format.RoundedSeconds(float64(w) / float64(work.PerCPUSecond)) }
 	var words string
 	switch memory := batch.EstimateMemory(x.spec); {

@@ -50,7 +50,7 @@ type longRun struct {
 	producerRates []*workload.Curve
 }
 
-func (s *study) recordLongRun(ctx context.Context, number int) (*longRun, error) {
+func (s *comparison) recordLongRun(ctx context.Context, number int) (*longRun, error) {
 	ctx, account := work.Open(ctx)
 	recording, err := models.RecordScene(progress.NextPart(ctx), s.spec, s.optionsFor(modelname.Flow), number)
 	if err != nil {

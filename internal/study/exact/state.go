@@ -174,7 +174,7 @@ func (v view) isDisturbed(normalLags, normalBuffers []float64) bool {
 
 // reproduce returns the excerpt for a window of a run, and the reason if its state in the flow model differs from
 // that of the long run.
-func (s *study) reproduce(ctx context.Context, run *longRun, measured span) (*excerpt, *result.ExactSkip, error) {
+func (s *comparison) reproduce(ctx context.Context, run *longRun, measured span) (*excerpt, *result.ExactSkip, error) {
 	x := run.newExcerpt(measured)
 	if x.hasMovingReplicas {
 		return x, skipf(result.SkipReassignment, "A reassignment is in progress"), nil

@@ -46,7 +46,7 @@ func newDecisiveMetric(measure rerun.Measure) comparedMetric {
 
 // decisiveMetricsIn returns what to measure in a period. If it has a tenth of the observations, its mean counts a
 // tenth, and its p90 is a lower bound for the p99 of the run.
-func (s *study) decisiveMetricsIn(period span) []comparedMetric {
+func (s *comparison) decisiveMetricsIn(period span) []comparedMetric {
 	all := slices.Clone(s.decisive)
 	for i := range all {
 		m := &all[i]
@@ -66,7 +66,7 @@ func (s *study) decisiveMetricsIn(period span) []comparedMetric {
 
 // shareOfObservations returns the part of a distribution that comes from a period. Lag is observed at regular times,
 // and latency for each record.
-func (s *study) shareOfObservations(m *comparedMetric, period span) float64 {
+func (s *comparison) shareOfObservations(m *comparedMetric, period span) float64 {
 	count := func(p span) (records float64) {
 		if strings.HasPrefix(m.Metric, "lag.") {
 			return (p.to - p.from).Seconds()
@@ -80,7 +80,7 @@ func (s *study) shareOfObservations(m *comparedMetric, period span) float64 {
 }
 
 // figuresOfWholeRun combines the windows for each decisive metric.
-func (s *study) figuresOfWholeRun(ctx context.Context) (all []result.BatchFigure, err error) {
+func (s *comparison) figuresOfWholeRun(ctx context.Context) (all []result.BatchFigure, err error) {
 	windows := s.openWindows()
 	if len(windows) == 0 || len(s.decisive) == 0 {
 		return nil, nil
@@ -113,7 +113,7 @@ func (s *study) figuresOfWholeRun(ctx context.Context) (all []result.BatchFigure
 
 // combineWindows returns the figure of all windows that have reproduced a decisive metric, and the flow model's figure
 // for the same windows and runs.
-func (s *study) combineWindows(decisive, runs int) (f result.BatchFigure, inFlowModel []float64) {
+func (s *comparison) combineWindows(decisive, runs int) (f result.BatchFigure, inFlowModel []float64) {
 	m := &s.decisive[decisive]
 	i := len(comparedMetrics) + decisive
 	f = result.BatchFigure{
@@ -157,7 +157,12 @@ func (f figure) times(weight float64) float64 {
 
 // setOutside sets the flow model's figures for the time outside the windows. If a run has its peak in a window, the
 // peak of its other time is not known, and that of a run without faults is used.
-func (s *study) setOutside(f *result.BatchFigure, m *comparedMetric, inWindows []float64, withoutFaults *result.Set) {
+func (s *comparison) setOutside(
+	f *result.BatchFigure,
+	m *comparedMetric,
+	inWindows []float64,
+	withoutFaults *result.Set,
+) {
 	const samePeak = 1.05 // A repeated part of a run has other time steps, so its peak differs slightly.
 	for run, inside := range inWindows {
 		switch whole := m.InOrZero(rerun.Run{Set: s.set, Index: run}); {
@@ -171,7 +176,7 @@ func (s *study) setOutside(f *result.BatchFigure, m *comparedMetric, inWindows [
 	}
 }
 
-func (s *study) shareOfWindows(m *comparedMetric) (share float64) {
+func (s *comparison) shareOfWindows(m *comparedMetric) (share float64) {
 	for _, w := range s.windows {
 		share += s.shareOfObservations(m, w.span)
 	}
@@ -180,7 +185,7 @@ func (s *study) shareOfWindows(m *comparedMetric) (share float64) {
 
 // coversEachFault reports whether every run has every window, up to the recovery or the end of the run. A fault
 // that keeps doing harm, such as a slow disk, must end within its window.
-func (s *study) coversEachFault() bool {
+func (s *comparison) coversEachFault() bool {
 	isOngoing := func(f *scenario.Fault) bool { return f.Kind.Traits().IsOngoing }
 	if len(s.set.About.Random) > 0 || slices.ContainsFunc(s.faultsBetweenWindows(), isOngoing) {
 		return false
@@ -205,7 +210,7 @@ func endsWithBacklog(t *trial) bool {
 
 // coversStatistic reports whether the windows show how far the faults move a mean or a quantile. Several windows
 // together can raise a quantile further than each of them.
-func (s *study) coversStatistic(m *comparedMetric) bool {
+func (s *comparison) coversStatistic(m *comparedMetric) bool {
 	if m.Statistic == wait.Max {
 		return true
 	}
@@ -214,7 +219,7 @@ func (s *study) coversStatistic(m *comparedMetric) bool {
 }
 
 // faultsBetweenWindows returns the faults that are still in effect after one of their windows.
-func (s *study) faultsBetweenWindows() (faults []*scenario.Fault) {
+func (s *comparison) faultsBetweenWindows() (faults []*scenario.Fault) {
 	for _, w := range s.windows {
 		for _, m := range w.moments {
 			if w.to < s.spec.Duration && m.fault.Kind != scenario.RollingRestart && endOf(m.fault) > w.to {

@@ -48,7 +48,7 @@ type window struct {
 	moments      []moment
 	isUnfinished bool
 	skip         *result.ExactSkip // nil if the window is simulated
-	metrics      []comparedMetric  // comparedMetrics, followed by study.decisive
+	metrics      []comparedMetric  // comparedMetrics, followed by comparison.decisive
 	trials       []*trial
 	omittedRuns  int // runs in which the window cannot be reproduced
 }
@@ -87,7 +87,7 @@ func shortestSpan(spec *scenario.Spec, m moment) span {
 
 // chooseWindows sets the windows from the first run. Moments share a window if one follows before the run has
 // recovered from the other, or if they belong to one short fault.
-func (s *study) chooseWindows(ctx context.Context) (err error) {
+func (s *comparison) chooseWindows(ctx context.Context) (err error) {
 	moments := momentsOf(s.spec)
 	if skip := checkSupport(s.spec); skip != nil || len(moments) == 0 {
 		for _, m := range slices.DeleteFunc(moments, func(m moment) bool { return m.isEnd }) {
@@ -121,7 +121,7 @@ func (s *study) chooseWindows(ctx context.Context) (err error) {
 
 // addWindows adds one window for the moments, which ends by limit. If that window is too large or cannot be
 // reproduced, it divides the moments at their longest gap instead.
-func (s *study) addWindows(ctx context.Context, moments []moment, limit time.Duration) (err error) {
+func (s *comparison) addWindows(ctx context.Context, moments []moment, limit time.Duration) (err error) {
 	w := s.newWindow(moments, limit, maxRecoveryTime)
 	second := indexAfterLongestGap(moments)
 	x := s.firstRun.newExcerpt(w.span)
@@ -163,7 +163,7 @@ func (s *study) addWindows(ctx context.Context, moments []moment, limit time.Dur
 }
 
 // newWindow returns the window that lasts until the first run has recovered from the moments.
-func (s *study) newWindow(moments []moment, limit, maxRecovery time.Duration) *window {
+func (s *comparison) newWindow(moments []moment, limit, maxRecovery time.Duration) *window {
 	w := &window{span: span{from: shortestSpan(s.spec, moments[0]).from}, moments: moments}
 	for _, m := range moments {
 		if to, hasRecovered := s.firstRun.recoveryAfter(m, min(m.at+maxRecovery, limit)); to >= w.to {

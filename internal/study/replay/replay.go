@@ -59,7 +59,7 @@ func (r *Replayer) replayRun(ctx context.Context, n int) (*eventlog.Log, error) 
 	}
 	if n < len(r.Set.Fingerprints) && replication.Fingerprint != r.Set.Fingerprints[n] {
 		return nil, errors.Join(rerun.ErrNotRepeatable,
-			bug.Errorf("run %d of %s gave a different result when it was replayed", n+1, r.Spec.Name))
+			bug.Errorf("run %d of %s is not repeatable", n+1, r.Spec.Name))
 	}
 
 	r.lastEventLog = log

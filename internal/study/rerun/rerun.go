@@ -24,7 +24,7 @@ const BatchSize = 2
 
 // ErrNotRepeatable reports that a run from the part of an earlier release is different when it is repeated. Extra runs
 // cannot be compared with it.
-var ErrNotRepeatable = errors.New("the run cannot be repeated")
+var ErrNotRepeatable = errors.New("a run gave a different result when it was replayed")
 
 // A Job describes one extra run.
 type Job struct {

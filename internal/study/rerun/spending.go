@@ -10,10 +10,6 @@ import (
 	"github.com/kafkasim/kafkasim/sim/work"
 )
 
-// The allowance of a search is half the work of the original result. With the reserve, it is the whole work or that
-// of reserveRuns runs.
-const reserveRuns = 16
-
 // The models do not charge for parsing a scenario, or for preparing a run and building its result. With 2,000
 // topics and producers, parsing takes 0.25 s, and a run with 122,000 metrics takes 0.7 s more than it is charged.
 const (
@@ -77,7 +73,7 @@ func (s *spending) allocate(spec *scenario.Spec, set *result.Set, full *work.Acc
 	original := s.meter.Add(full) + work.Units(set.Replications-1)*(full.Own()+incidents)
 	original -= max(0, s.baselineCost-budget.MaxAllowance) // A search never samples such a baseline again by choice.
 	s.regular = max(1, min(s.limit, original+min(max(original/2, budget.MinAllowance), budget.MaxAllowance)))
-	reserve := reserveRuns * (full.Own() + minWorkPerRerun) // The size of a result does not raise the budget.
+	reserve := budget.ReserveRuns * (full.Own() + minWorkPerRerun) // The size of a result does not raise the budget.
 	s.withReserve = min(s.limit, original+min(max(original, reserve, budget.MinReserve), budget.MaxAllowance))
 
 	if spec.IsLarge() && quick != nil {
@@ -156,7 +152,7 @@ func (s *spending) CanAffordFullRun() bool {
 // shareOfRun returns the part of a search's progress that the next run takes, if the search uses its whole budget.
 func (s *spending) shareOfRun() float64 {
 	if s.withReserve <= 0 { // The first runs measure the budget.
-		return 1.0 / reserveRuns
+		return 1.0 / budget.ReserveRuns
 	}
 	return float64(s.costOfChangedRun()) / float64(s.withReserve)
 }
