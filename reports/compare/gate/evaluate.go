@@ -63,17 +63,9 @@ func (in *Input) comparesFigures() bool {
 		in.Current.Set.HardwareGuess == nil
 }
 
-// IsUnfinished reports whether the time limit cut short the scenario's runs, or a further analysis of either version.
+// IsUnfinished reports whether the time limit cut short either version.
 func (in *Input) IsUnfinished() bool {
-	return in.Current.Set.Partial || in.Current.lacksAnalysis() || (in.Baseline != nil && in.Baseline.lacksAnalysis())
-}
-
-// lacksAnalysis reports whether an analysis that the objectives need was started but has no result.
-func (r *ScenarioResult) lacksAnalysis() bool {
-	isMissing := func(a scenario.Analysis) bool {
-		return r.Set.OfAnalysis(a) == nil && (a != scenario.OneYear || r.Set.WhyNoYear == "")
-	}
-	return r.Set.HardwareGuess == nil && slices.ContainsFunc(r.Spec.FurtherAnalyses(), isMissing)
+	return in.Current.Set.Partial || (in.Baseline != nil && in.Baseline.Set.Partial)
 }
 
 // regressionTolerancePercent is the largest regression of a metric, in percent of its baseline
