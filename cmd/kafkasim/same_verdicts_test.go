@@ -63,6 +63,39 @@ func TestCommandsGiveTheSameVerdicts(t *testing.T) {
 	}
 }
 
+// The runs finish just as the time limit expires, so the windows of the batch model are missing.
+func TestUnfinishedVerdictIsNoPass(t *testing.T) {
+	t.Parallel()
+	simulate := func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
+		<-ctx.Done()
+		return models.Simulate(context.WithoutCancel(ctx), spec, o)
+	}
+	dir := writeScenario(t, nil, `scenario: late
+duration: 2 d
+runs: 6
+cluster: {brokers: 3, controllers: 3, hardware: {profile: m7g.large, disk: 500 GB}}
+topics: [{name: t, partitions: 3, replication_factor: 3}]
+producers: [{name: p, topic: t, rate: 25/s, record_size: 500 B}]
+faults: [{at: 1 h, kind: broker_crash, target: broker 1, duration: 20 s}]
+objectives: [max(produce.stall) < 10 min]
+`)
+	file := filepath.Join(dir, generatedScenarioFile)
+
+	for _, c := range []struct {
+		args []string
+		want int
+	}{
+		{[]string{"check", file, "--update-baseline", "--baseline", file + ".baseline"}, exitInconclusive},
+		{[]string{"plan", "--cluster", file, "--traffic", "1x"}, exitInconclusive},
+		{[]string{"plan", "--cluster", file, "--traffic", "1x", "--set", "objectives.0=max(produce.stall) < 1 s"}, exitObjectiveFailed},
+	} {
+		got := executeWithoutSearch(simulate, append(c.args, "--max-time", "1ms")...)
+		if got.exitCode != c.want || !strings.Contains(got.stdout, "--max-time") {
+			t.Errorf("%v: got %+v, want exit code %d and a hint on --max-time", c.args, got, c.want)
+		}
+	}
+}
+
 // judgeWith executes a command. It returns the result of its first simulation, to which the verdicts have been added.
 func judgeWith(t *testing.T, args ...string) (first *result.Set, exitCode int) {
 	t.Helper()

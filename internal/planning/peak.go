@@ -76,7 +76,7 @@ func (r *Runner) AnswerPeak(ctx context.Context, search *peak.Search, page *capa
 	case errors.Is(ctx.Err(), context.Canceled):
 		page.NotSimulatedReason = "the command was interrupted"
 		return earlyStopStatus(ctx, "not all simulations have finished"), nil
-	case answer.Err != nil && ctx.Err() != nil:
+	case ctx.Err() != nil && !r.SkipsSimulation:
 		page.NotSimulatedReason = fmt.Sprintf("it takes longer than %v; allow more with --max-time %.0fm",
 			r.MaxTime, math.Ceil(10*r.MaxTime.Minutes()))
 	case answer.Err != nil:

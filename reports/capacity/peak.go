@@ -78,9 +78,15 @@ func (p *PeakPage) describeMissingData() (sentences []string) {
 	if t := p.Answer.Today.Trial; t != nil {
 		return append(sentences, describeUnsettled(t.Results.Objectives)...)
 	}
-	if unchecked := objectivesWithoutLimit(p.Answer.Today.Spec); len(unchecked) > 0 {
+
+	unchecked := objectivesWithoutLimit(p.Answer.Today.Spec)
+	if len(unchecked) == 0 && isAutoscaled(p.Answer.Today.Spec) && p.Answer.Traffic.Factor > 1 {
+		unchecked = []string{"that the autoscalers follow the higher traffic"}
+	}
+	if len(unchecked) > 0 {
 		sentences = append(sentences, "Only a simulation can check "+format.List(unchecked)+".")
 	}
+
 	for _, l := range p.Answer.Today.Limits {
 		if l.IsEstimate && p.Answer.Traffic.Factor > (1-estimateError)*l.Traffic {
 			return append(
@@ -94,11 +100,14 @@ func (p *PeakPage) describeMissingData() (sentences []string) {
 	return sentences
 }
 
+func isAutoscaled(spec *scenario.Spec) bool {
+	return slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool { return g.Autoscaler != nil })
+}
+
 // objectivesWithoutLimit returns the objectives that a cluster can miss although the traffic is below all its limits.
 func objectivesWithoutLimit(spec *scenario.Spec) (expressions []string) {
 	const minSeconds = 30 // A healthy cluster that keeps up stalls and lags by far less.
 	isHealthy := len(spec.Faults) == 0
-	isAutoscaled := slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool { return g.Autoscaler != nil })
 	for i := range spec.Objectives {
 		o := &spec.Objectives[i]
 		isCovered := false
@@ -109,7 +118,7 @@ func objectivesWithoutLimit(spec *scenario.Spec) (expressions []string) {
 			isCovered = isUpperBound && o.Metric == name // See plan.MaxDiskUsage.
 		case metricname.LagTime:
 			// The limit of an autoscaled group is that of its largest size, which it may reach too late.
-			isCovered = isHealthy && isUpperBound && o.Value >= minSeconds && !isAutoscaled
+			isCovered = isHealthy && isUpperBound && o.Value >= minSeconds && !isAutoscaled(spec)
 		case metricname.ProduceStall:
 			isCovered = isHealthy && isUpperBound && o.Value >= minSeconds
 		case metricname.RecordsLostAcked:
@@ -230,6 +239,8 @@ func (p *PeakPage) details() (sentences []string) {
 		sentences = append(sentences, p.describeMissingData()...)
 	}
 	switch c := a.Recommended(); {
+	case c == nil && p.NotSimulatedReason != "":
+		add("The search for a change did not finish, because %s.", p.NotSimulatedReason)
 	case c == nil:
 		add("No change was found that makes it hold.")
 	case c.Price.WithPeak > 0 && a.Holds:

@@ -168,7 +168,7 @@ func (p *PeakPage) changeSection() render.Section {
 	}
 	p.addNotesOnPermanentChanges(&s)
 	if c := a.Rejected; c != nil {
-		s.AddNotef("This is not enough, because in its simulation, %s: %s",
+		s.AddNotef("The following change was dropped, because in its simulation, %s: %s",
 			strings.TrimSuffix(c.Trial.Failure, "."), strings.Join(p.describeChange(c), " "))
 	}
 	if !a.Holds && len(a.Changes) == 0 {
@@ -246,7 +246,12 @@ func (p *PeakPage) comparisonSection(title string, names []string, clusters []*p
 		row("plus added consumers", "", func(c *peak.Cluster) string { return p.money(c.Price.AddedConsumers) })
 	}
 	row("holds up to", firstLimit(p.Answer.Today), firstLimit)
-	row("simulation", "", describeTrial)
+
+	todaysTrial := ""
+	if p.Answer.Today.Trial != nil {
+		todaysTrial = describeTrial(p.Answer.Today)
+	}
+	row("simulation", todaysTrial, describeTrial)
 	return s
 }
 

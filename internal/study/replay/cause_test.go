@@ -11,14 +11,21 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/explain"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 func findRootCause(t *testing.T, text, model string) *study.Result {
 	t.Helper()
-	options := study.Options{Model: models.Options{Plane: model}, SkipReplay: true}
-	r, err := study.Run(t.Context(), parseScenario(t, text), options)
+	r, err := study.Judge(t.Context(), parseScenario(t, text), study.Options{Model: models.Options{Plane: model}})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	r.Set.Continuation = nil // An endless problem would be the one cause of all its objectives.
+	objectives.Evaluate(r.Set, r.Spec)
+	r, err = study.Explain(t.Context(), r)
 	if err != nil || r.Set.Cause == nil {
 		t.Fatalf("no root cause: %v", err)
 	}

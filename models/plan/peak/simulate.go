@@ -79,24 +79,24 @@ func (t *Trial) describeBacklog() string {
 	return ""
 }
 
-// describeFailure prefers an objective that is definitely missed to one whose estimate is beyond its limit.
 func describeFailure(set *result.Set) string {
-	i := slices.IndexFunc(set.Objectives, isMissed)
-	if i < 0 {
-		i = slices.IndexFunc(set.Objectives, func(o result.ObjectiveResult) bool { return o.IsBeyondLimit() })
+	var clauses []string
+	for _, o := range set.Objectives {
+		if !o.IsBeyondLimit() || (set.IsScreening && !o.IsMissed()) {
+			continue
+		}
+		value := format.Quantity(o.Observed, o.Unit)
+		if o.WorstGroup != "" {
+			value += " in group " + o.WorstGroup
+		}
+		clauses = append(clauses, "the objective "+o.Expression+" is missed (the value is "+value+")")
 	}
-	if i < 0 {
-		return proof.DescribeFailure(set)
-	}
-
-	o := &set.Objectives[i]
-	return "the objective " + o.Expression + " is missed (the value is " + format.Quantity(o.Observed, o.Unit) + ")"
+	return cmp.Or(strings.Join(clauses, ", and "), proof.DescribeFailure(set))
 }
-
-func isMissed(o result.ObjectiveResult) bool { return o.IsMissed() }
 
 // hasMiss reports whether a trial, which may be nil or unfinished, definitely misses an objective.
 func (t *Trial) hasMiss() bool {
+	isMissed := func(o result.ObjectiveResult) bool { return o.IsMissed() }
 	return t != nil && t.Results != nil && slices.ContainsFunc(t.Results.Objectives, isMissed)
 }
 
