@@ -122,7 +122,8 @@ func haveIncidents(a, b *result.Set) bool {
 	return a.Years != nil && a.Years.Sample != nil && b.Years != nil && b.Years.Sample != nil
 }
 
-// selectLosses returns the losses to compare, without verdicts. A total makes its labelled parts unnecessary.
+// selectLosses returns the losses to compare, without verdicts. A total makes its labelled parts unnecessary,
+// except those that an objective names.
 func (in *Input) selectLosses(analysis scenario.Analysis, before, after *result.Set) (all []lossChange) {
 	patterns := in.comparedPatterns(analysis)
 	before = before.WithOmittedCountsAsZero()
@@ -138,15 +139,26 @@ func (in *Input) selectLosses(analysis scenario.Analysis, before, after *result.
 		if len(patterns) == 0 && c.kind != ackedLoss {
 			c.kind = totalLoss
 		}
+
 		_, isInBoth := before.Metric(name)
-		if isInBoth && !slices.Contains(all, c) && !slices.Contains(all, lossChange{kind: c.kind}) {
+		isCovered := slices.Contains(all, lossChange{kind: c.kind}) && !in.hasObjectiveOn(analysis, name)
+		if isInBoth && !slices.Contains(all, c) && !isCovered {
 			all = append(all, c)
 		}
 	}
+
 	slices.SortStableFunc(all, func(a, b lossChange) int {
 		return slices.Index(lossKinds, a.kind) - slices.Index(lossKinds, b.kind)
 	})
 	return all
+}
+
+func (in *Input) hasObjectiveOn(analysis scenario.Analysis, metric string) bool {
+	spec := in.Current.Spec
+	return slices.ContainsFunc(spec.Objectives, func(o scenario.Objective) bool {
+		own, name := scenario.AnalysisOf(o.Metric)
+		return name == metric && (own == analysis || (spec.IsAnalysis(own) && spec.IsAnalysis(analysis)))
+	})
 }
 
 // includesFormerAcksZero reports whether a metric's labels can include a producer that has acks=0 only in the baseline.
