@@ -20,6 +20,7 @@ type episode struct {
 	clusterDisruptedAt time.Duration
 	lastSlowdownEnd    time.Duration
 	wipesDisk          bool
+	dataLosses         int // disruptions that destroy records of a replica
 	// stoppedProcessCount is StoppedReplicaCount without the replicas that are only cut off.
 	stoppedProcessCount int
 }
@@ -219,6 +220,9 @@ func (e *episode) add(d *disruption, replicas []node, down []replicaOutage) []re
 	e.stoppedProcessCount = max(e.stoppedProcessCount, countStopped(down))
 	e.DestroysData = e.DestroysData || d.DestroysData
 	e.wipesDisk = e.wipesDisk || d.wipesDisk
+	if d.DestroysData || d.wipesDisk {
+		e.dataLosses++
+	}
 	return down
 }
 
@@ -241,6 +245,13 @@ func (e *episode) preservesAcked(acks scenario.Acks, t *scenario.Topic, c *scena
 		fault.StoppedReplicaCount = e.stoppedProcessCount
 	}
 	return fault.PreservesAcked(acks, t, c)
+}
+
+// leavesElectableReplica reports whether a replica with all committed records stays unfenced, and in the ISR or the
+// ELR. The controller prefers it to an unclean election, so an empty replica cannot become the leader (KIP-966).
+func (e *episode) leavesElectableReplica(t *scenario.Topic, c *scenario.Cluster) bool {
+	alone := guarantee.ReplicaFault{StoppedReplicaCount: e.StoppedReplicaCount, DestroysData: true}
+	return e.DestroysData && e.dataLosses == 1 && alone.PreservesAcked(scenario.AcksAll, t, c)
 }
 
 // acceptsWritesUntil returns the last time at which a disrupted leader can accept writes that it does
@@ -330,7 +341,7 @@ func (r *topicRisk) riskWindows(e *episode, acks scenario.Acks) []guarantee.Time
 	}
 	x := guarantee.TimeWindow{From: e.StartAt - maxLag, To: addTimes(electedAt, maxLag)}
 	switch {
-	case e.wipesDisk, r.destroysCluster:
+	case e.wipesDisk && !e.leavesElectableReplica(&r.topic, r.cluster), r.destroysCluster:
 		x.From = -scenario.Forever
 	case e.DestroysData:
 		x.From -= maxDirtyPageAge
