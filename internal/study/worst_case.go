@@ -1,12 +1,14 @@
 package study
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/worstcase"
 	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 func (r *Result) searchWorstCases(ctx context.Context) (*worstcase.Outcome, error) {
@@ -27,10 +29,13 @@ func FindWorstCases(ctx context.Context, spec *scenario.Spec, o worstcase.Option
 	if err != nil {
 		return nil, err
 	}
+
 	for i := range outcome.Cases {
-		for m := range result.LossMeasureCount {
-			if loss := outcome.Cases[i].Loss(m); loss.Found > 0 {
-				loss.Cause = explainLoss(outcome.Runs[loss.Scenario], m)
+		for _, scope := range outcome.Cases[i].Scopes() {
+			for m := range result.LossMeasureCount {
+				for loss := scope.Loss(m); loss != nil && loss.Found > 0; loss = loss.Other {
+					loss.Cause = explainLoss(outcome.Runs[loss.Scenario], m, scope.Labels())
+				}
 			}
 		}
 	}
@@ -38,9 +43,14 @@ func FindWorstCases(ctx context.Context, spec *scenario.Spec, o worstcase.Option
 }
 
 // explainLoss returns the cause that a run would report for a failed objective on its largest loss.
-func explainLoss(run worstcase.Run, m result.LossMeasure) string {
+func explainLoss(run worstcase.Run, m result.LossMeasure, labels string) string {
 	spec, set := *run.Spec, *run.Set
-	metric := explain.MetricWithLargestMean(&set, m.CountedMetrics())
+	var counted []string
+	for _, name := range m.CountedMetrics() {
+		counted = append(counted, name+labels)
+	}
+	metric := cmp.Or(explain.MetricWithLargestMean(&set, counted), metricname.RecordsTruncated)
+
 	spec.Objectives = []scenario.Objective{{Metric: metric, Op: scenario.OpEqual}}
 	set.Objectives = []result.ObjectiveResult{{Metric: metric, Verdict: result.Fail, Observed: set.MaxOrZero(metric)}}
 	return explain.Causes(&spec, &set)[0].Why

@@ -334,7 +334,12 @@ func (w *world) determineBatchOutcomes(c *outcomeCounts, id batchID) {
 	if b.occurrencesInFinalLog > 0 {
 		return
 	}
-	if confirmed && b.appendCount > 0 && !b.deletedByRetention {
+
+	wasRemoved := acked && b.appendCount > 0 && !b.deletedByRetention
+	if wasRemoved && w.cluster.removalOf(id).way == way.DiskLoss {
+		w.cluster.metrics.partitions[b.partition].history.isWiped = true
+	}
+	if confirmed && wasRemoved {
 		if !w.cluster.isLostWithCluster(id) {
 			c.truncatedRecords += n
 			c.ways.Truncated.Add(w.cluster.removalOf(id).countOf(b.recordCount, ""))

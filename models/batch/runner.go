@@ -122,6 +122,7 @@ func (r *Runner) run(ctx context.Context, index int, hooks recorderHooks) (out r
 	}
 	out.Choices = w.injector.faults.choices
 	out.Observations, out.Ways = w.collectMetricValues()
+	out.Wiped = w.cluster.wipedPartitions()
 	out.Paths = w.cluster.lineage.paths
 	out.CommitOutage = w.cluster.metrics.commitOutage
 	out.Waits = w.cluster.explainWaits(out.Observations)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -154,6 +155,7 @@ type logHistory struct {
 	elections, dataLosses []logEvent
 	departure             mishap    // how the previous leader lost its role
 	formerLeader          replicaID // valid once departure is set
+	isWiped               bool      // whether an acknowledged record was lost with a disk, and so all older ones
 }
 
 // noteDataLoss notes that a replica is about to lose records with its machine or disks.
@@ -258,4 +260,14 @@ func (h *logHistory) removalOf(id batchID, b *batchState) mishap {
 		}
 	}
 	return mishap{cmp.Or(h.departure.way, way.UnreplicatedTail), max(h.departure.at, b.lastAppendAt)}
+}
+
+// wipedPartitions must be called after determineRecordOutcomes.
+func (c *cluster) wipedPartitions() (wiped []result.TopicPartition) {
+	for p, at := range c.topology.partitions {
+		if c.metrics.partitions[p].history.isWiped {
+			wiped = append(wiped, result.TopicPartition{Topic: at.topicIndex, Number: at.numberInTopic})
+		}
+	}
+	return wiped
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -18,10 +19,16 @@ type FaultBudget struct {
 	Faults   int           // the most faults in a sequence
 	Duration time.Duration // the longest that a fault lasts
 	Zones    bool          // whether the loss of a zone also counts as one fault
+
+	Stored Stored // what the logs hold at the start
+	Topic  string // if set, only the records that are sent to this topic count
 }
 
 // A WorstCase holds the bounds on records.lost.acked, records.truncated and the sum of records.lost.*.
-type WorstCase struct{ Acked, Truncated, Total guarantee.Bound }
+type WorstCase struct {
+	Acked, Truncated, Total guarantee.Bound
+	SafeTopics              []string // those whose records are all acknowledged, and stay in the log
+}
 
 const (
 	latestFirstFault = 65 * time.Second
@@ -29,7 +36,7 @@ const (
 )
 
 // ForAnyFaults returns bounds that hold for every sequence within the budget, with any seed. It ignores
-// the scenario's own faults. Logs start empty, and producers send at their peak rate. The first fault
+// the scenario's own faults. Producers send at their peak rate. The first fault
 // starts within 65 s, and each later one within a minute after the earlier ones have ended.
 func ForAnyFaults(spec *scenario.Spec, budget FaultBudget) WorstCase {
 	healthy := *spec
@@ -37,28 +44,43 @@ func ForAnyFaults(spec *scenario.Spec, budget FaultBudget) WorstCase {
 	spreads := spreadCache{}
 	keyShares := new(workload.PartitionFractionCache)
 	readers := readersByTopic(spec)
-	var truncated, total []guarantee.Term
+
+	var terms [result.LossMeasureCount][]guarantee.Term
+	var written []string
+	isAtRisk := map[string]bool{}
 	for t, writers := range writersByTopic(&healthy, make([]int64, len(spec.Producers))) {
 		for i := range writers {
 			w := &writers[i]
+			origin := spec.Topics[w.origin()].Name
+			if budget.Topic != "" && origin != budget.Topic {
+				continue
+			}
+
 			c := &spec.Clusters[w.topic.Cluster]
 			s := sequences{writer: w, budget: budget, cluster: c, spread: spreads.of(c, w.topic), keyShares: keyShares}
-			if !budget.Zones || c.Brokers[0].Rack == "" {
-				s.spread.BrokersPerRack = 1
-				s.spread.ReplicasPerRack = 1
+			stored := new(StoredRecords)
+			if budget.Stored != nil {
+				stored = &budget.Stored[t][i]
 			}
-			terms := s.truncatedTerms()
-			truncated = append(truncated, terms...)
-			total = append(total, s.totalTerms(terms, readers[t])...)
+
+			own := s.terms(stored, readers[t])
+			for m := range terms {
+				terms[m] = append(terms[m], own[m]...)
+			}
+			written = append(written, origin)
+			isAtRisk[origin] = isAtRisk[origin] || len(own[result.Truncation]) > 0 ||
+				w.client.Config.Acks == scenario.AcksNone
 		}
 	}
-	const safe = "these settings keep every acknowledged record through that many faults"
+
+	const keepsAcked = "these settings keep every acknowledged record through that many faults"
+	const keepsAll = "these settings keep every record through that many faults"
+	slices.Sort(written)
 	return WorstCase{
-		Acked:     guarantee.SumTerms(metricname.RecordsLostAcked, recordsUnit, safe, truncated),
-		Truncated: guarantee.SumTerms(metricname.RecordsTruncated, recordsUnit, safe, truncated),
-		Total: guarantee.SumTerms(metricname.LossWorstTotal, recordsUnit,
-			"these settings keep every record through that many faults",
-			total),
+		Acked:      guarantee.SumTerms(metricname.RecordsLostAcked, recordsUnit, keepsAcked, terms[result.AckedLoss]),
+		Truncated:  guarantee.SumTerms(metricname.RecordsTruncated, recordsUnit, keepsAcked, terms[result.Truncation]),
+		Total:      guarantee.SumTerms(metricname.LossWorstTotal, recordsUnit, keepsAll, terms[result.TotalLoss]),
+		SafeTopics: slices.DeleteFunc(slices.Compact(written), func(topic string) bool { return isAtRisk[topic] }),
 	}
 }
 
@@ -69,6 +91,27 @@ type sequences struct {
 	cluster   *scenario.Cluster
 	spread    guarantee.Spread // a rack stands for the most that one fault stops
 	keyShares *workload.PartitionFractionCache
+}
+
+// terms returns the writer's part of each bound.
+func (s *sequences) terms(
+	stored *StoredRecords,
+	readers []*scenario.Group,
+) (terms [result.LossMeasureCount][]guarantee.Term) {
+	if !s.budget.Zones || s.cluster.Brokers[0].Rack == "" {
+		s.spread.BrokersPerRack = 1
+		s.spread.ReplicasPerRack = 1
+	}
+
+	recent := s.truncatedTerms()
+	terms[result.AckedLoss] = recent
+	terms[result.Truncation] = recent
+	terms[result.TotalLoss] = s.totalTerms(recent, readers)
+
+	for m := range result.LossMeasureCount {
+		terms[m] = slices.Concat(terms[m], s.storedTerms(stored, m))
+	}
+	return terms
 }
 
 // preservesCommitted reports whether no sequence removes a record that the whole ISR had.

@@ -25,6 +25,7 @@ type writer struct {
 	hasKnownRate bool                   // false if acknowledgements or a service pace the producer
 	backlogs     []guarantee.TimeWindow // periods whose records may stay in an outbox, and be sent at any later time
 	rarity       rarity
+	isFallback   bool // the path is used only after a failover
 }
 
 // writersByTopic returns the paths to each topic. They include the topics that a producer may fail
@@ -49,7 +50,9 @@ func writersByTopic(spec *scenario.Spec, generated []int64) [][]writer {
 			w.position = k
 			add(w, t)
 			for _, destination := range spec.AlternativeTopics(w.source, t) {
-				add(w, destination)
+				fallback := w
+				fallback.isFallback = true
+				add(fallback, destination)
 			}
 		}
 	}
@@ -88,6 +91,9 @@ func newWriter(spec *scenario.Spec, producer int, generated int64) writer {
 	w.peak = w.fraction * float64(w.rate.MaxRate(0, w.rate.End()))
 	return w
 }
+
+// origin returns the index of the topic under which the records count.
+func (w *writer) origin() int { return w.source.TopicIndexes()[w.position] }
 
 func (w *writer) isForwarded() bool { return w.client != w.source }
 

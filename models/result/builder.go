@@ -33,6 +33,7 @@ type Builder struct {
 	omissions             []Omission
 	scalingDecisions      []Decision // autoscaler decisions of the first run
 	operatorLog           []operator.Entry
+	wiped                 []TopicPartition
 	reassignment          *ReassignmentDetails
 	commitOutage          CommitOutage
 	alerts                alertAggregator
@@ -187,6 +188,7 @@ func (b *Builder) initAccumulators(r Replication) error {
 	b.scalingDecisions = r.Decisions
 	b.operatorLog = r.Operator
 	b.reassignment = r.Reassignment
+	b.wiped = r.Wiped
 	b.durabilityScopes = findDurabilityScopes(columns, index)
 	names := make([]string, 0, len(columns)+len(columns)/4)
 	for i := range columns {
@@ -381,6 +383,7 @@ func (b *Builder) BuildWith(forEach ForEachFunc) *Set {
 		Decisions:    b.scalingDecisions,
 		Operator:     b.operatorLog,
 		Reassignment: b.reassignment,
+		Wiped:        b.wiped,
 		CommitOutage: b.commitOutage,
 	}
 	for _, w := range s.Warnings {

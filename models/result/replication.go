@@ -35,8 +35,13 @@ type Replication struct {
 	Activity     Activity     // missing in the parts of earlier releases
 	CommitOutage CommitOutage // the longest; missing in the parts of earlier releases
 
+	Wiped []TopicPartition // the partitions whose log was lost with a disk
+
 	Paths []PathCounts // indexed like Spec.Paths; nil if they were not counted
 }
+
+// A TopicPartition is a partition of the topic with an index in Spec.Topics.
+type TopicPartition struct{ Topic, Number int }
 
 // AddWarnings appends warnings to the run.
 func (r *Replication) AddWarnings(warnings ...diag.Warning) {

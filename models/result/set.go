@@ -37,6 +37,7 @@ type Set struct {
 	Decisions     []Decision           // autoscaler decisions of the first run, in chronological order
 	Operator      []operator.Entry     // log of the Kubernetes operator's actions in the first run
 	Reassignment  *ReassignmentDetails // the longest reassignment of the first run; nil if there are no details
+	Wiped         []TopicPartition     // the partitions that the first run lost with a disk; not stored in JSON
 	CommitOutage  CommitOutage         // the longest of any run; zero if there was none
 	// root cause of the worst loss or stall; nil if there was none or it was not diagnosed
 	Cause *Cause

@@ -3,6 +3,7 @@ package result
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/kafkasim/kafkasim/models/result/playback"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -33,8 +34,9 @@ func (m LossMeasure) CountedMetrics() []string {
 	return [...][]string{{metricname.RecordsLostAcked}, {metricname.RecordsTruncated}, LostRecordMetricNames}[m]
 }
 
-// LossMeasureOf is the inverse of LossMeasure.Metric.
+// LossMeasureOf is the inverse of LossMeasure.Metric. It ignores labels.
 func LossMeasureOf(metric string) (m LossMeasure) {
+	metric, _ = SplitMetricName(metric)
 	for m < TotalLoss && m.Metric() != metric {
 		m++
 	}
@@ -53,13 +55,22 @@ type WorstCase struct {
 	Configurations int     `json:"configurations"` // distinct settings of topics and producers
 	FaultSeconds   float64 `json:"fault_duration"` // the longest that a fault lasts
 	HasZoneLoss    bool    `json:"zones"`
-	FewestReplicas int     `json:"fewest_replicas"` // the lowest replication factor of a topic with traffic
+	FewestReplicas int     `json:"fewest_replicas"`     // the lowest replication factor of a topic with traffic
+	HasFullLogs    bool    `json:"full_logs,omitempty"` // Earlier releases started with empty logs.
+
+	SafeTopics []string `json:"safe_topics,omitempty"` // The bound rules out that their records are removed.
+	// SafeTopicsAssumeELR is true if fewer topics are safe without eligible leader replicas that the file only assumes.
+	SafeTopicsAssumeELR bool `json:"safe_topics_assume_elr,omitempty"`
+
+	Topic  string      `json:"topic,omitempty"`  // set only in the entries of Topics
+	Topics []WorstCase `json:"topics,omitempty"` // for each topic that an objective names
 }
 
 // A WorstLoss is the largest loss of one measure, in records.
 type WorstLoss struct {
 	Found         float64 `json:"found"`
-	Bound         Figure  `json:"bound"` // holds for every sequence
+	OlderRecords  float64 `json:"older_records"` // the part of Found that was stored before the run
+	Bound         Figure  `json:"bound"`         // holds for every sequence
 	NoBoundReason string  `json:"reason,omitempty"`
 	// BoundWithoutELR is 0 unless the bound is higher without eligible leader replicas that the scenario only assumes.
 	BoundWithoutELR float64 `json:"bound_without_elr,omitempty"`
@@ -75,7 +86,72 @@ type WorstLoss struct {
 	DestroysOlderRecords bool             `json:"destroys_older_records,omitempty"`
 	Replay               *playback.Replay `json:"replay,omitempty"` // only for the sequence that a report leads with
 
+	// If the sequence destroys the disk of every replica, Other is the worst one that does not.
+	Other *WorstLoss `json:"other,omitempty"`
+	// Older divides OlderRecords among the topics.
+	Older []OlderLoss `json:"-"`
+
 	Unconfirmed *UnconfirmedLoss `json:"unconfirmed,omitempty"`
+}
+
+// An OlderLoss counts records that a topic had stored before the run.
+type OlderLoss struct {
+	Topic     string
+	Retention time.Duration
+	Records   float64
+}
+
+// AtShorterRetention returns the loss if no topic keeps its records for longer than it does in another loss.
+func (l *WorstLoss) AtShorterRetention(other *WorstLoss) *WorstLoss {
+	shorter := *l
+	for _, own := range l.Older {
+		i := slices.IndexFunc(other.Older, func(o OlderLoss) bool { return o.Topic == own.Topic })
+		if i >= 0 && other.Older[i].Retention < own.Retention {
+			shorter.Found -= float64(own.Records * (1 - other.Older[i].Retention.Seconds()/own.Retention.Seconds()))
+		}
+	}
+	return &shorter
+}
+
+// Labels returns the label of the topic, or "" if w covers all topics.
+func (w *WorstCase) Labels() string {
+	if w.Topic == "" {
+		return ""
+	}
+	return metricname.OfTopic(w.Topic)
+}
+
+// Scopes returns w and its Topics.
+func (w *WorstCase) Scopes() []*WorstCase {
+	all := []*WorstCase{w}
+	for i := range w.Topics {
+		all = append(all, &w.Topics[i])
+	}
+	return all
+}
+
+// ScopeOf returns the one of Scopes that has the labels of a metric. It returns nil if there is none, or if w is nil.
+func (w *WorstCase) ScopeOf(metric string) *WorstCase {
+	if w == nil {
+		return nil
+	}
+	_, labels := SplitMetricName(metric)
+	for _, scope := range w.Scopes() {
+		if scope.Labels() == labels {
+			return scope
+		}
+	}
+	return nil
+}
+
+// WorstCasesIn returns the cases of the scope with the given labels, or nil if it was not searched.
+func WorstCasesIn(cases []WorstCase, labels string) (selected []WorstCase) {
+	for i := range cases {
+		if scope := cases[i].ScopeOf(labels); scope != nil {
+			selected = append(selected, *scope)
+		}
+	}
+	return selected
 }
 
 // An UnconfirmedLoss is a loss in the search's small copy of the cluster that is far above any at full size.
@@ -112,7 +188,7 @@ func IsClearlyAbove(loss, other float64) bool { return loss > WorstLossTolerance
 // A JudgedLoss is a worst loss with the verdict of an objective on it.
 type JudgedLoss struct {
 	*WorstLoss
-	Faults  int
+	Case    *WorstCase
 	Measure LossMeasure
 	Verdict Verdict
 }
@@ -123,10 +199,10 @@ func (s *Set) MainWorstLoss() (main *JudgedLoss) {
 	for i := range s.Objectives {
 		o := &s.Objectives[i]
 		analysis, name := scenario.AnalysisOf(o.Metric)
-		w := s.WorstCaseOf(analysis)
+		w := s.WorstCaseOf(analysis).ScopeOf(name)
 		if w != nil && o.Verdict != NoData && (main == nil || (o.Verdict == Fail && main.Verdict != Fail)) {
 			m := LossMeasureOf(name)
-			main = &JudgedLoss{w.Loss(m), w.Faults, m, o.Verdict}
+			main = &JudgedLoss{w.Loss(m), w, m, o.Verdict}
 		}
 	}
 	return main
@@ -146,12 +222,14 @@ func (w *WorstCase) asSet() *Set {
 		return nil
 	}
 	s := &Set{Replications: 1}
-	for m := range LossMeasureCount {
-		found := w.Loss(m).Found
-		s.Metrics = append(s.Metrics, Metric{
-			Name: m.Metric(), Unit: "records", Kind: Gauge, Mean: found, CI95: UnknownInterval(),
-			Samples: []PerRunValues{{Name: "value", Values: []float64{found}}},
-		})
+	for _, scope := range w.Scopes() {
+		for m := range LossMeasureCount {
+			found := scope.Loss(m).Found
+			s.Metrics = append(s.Metrics, Metric{
+				Name: m.Metric() + scope.Labels(), Unit: "records", Kind: Gauge, Mean: found, CI95: UnknownInterval(),
+				Samples: []PerRunValues{{Name: "value", Values: []float64{found}}},
+			})
+		}
 	}
 	slices.SortFunc(s.Metrics, func(a, b Metric) int { return strings.Compare(a.Name, b.Name) })
 	return s

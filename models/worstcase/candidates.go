@@ -178,6 +178,16 @@ func (c *configuration) singleFaults() (all []sequence) {
 	return all
 }
 
+// lossOfDisks returns the sequence in which the first n targets lose their disks. The replicas of the busiest partitions
+// come first among them.
+func (c *configuration) lossOfDisks(n int) sequence {
+	steps := make([]step, n)
+	for i := range steps {
+		steps[i] = step{event: event{kind: scenario.DiskLoss}, target: i, length: medium}
+	}
+	return c.newSequence(steps...)
+}
+
 // followedBy returns the sequence with a further fault on each target, during its last fault and after it.
 func (s sequence) followedBy(e event) (all []sequence) {
 	for _, a := range s.on.allSteps() {

@@ -48,10 +48,12 @@ type configurationKey struct {
 	version                    kafkaconfig.LibraryVersion
 	partitioner                scenario.Partitioner
 	hasKeys, hasOutbox, isRead bool
+	namedTopic                 string
 }
 
-// findConfigurations returns the configurations of a scenario with constant rates.
-func findConfigurations(peak *scenario.Spec, limits scenario.WorstCaseLimits) (all []*configuration) {
+// findConfigurations returns the configurations of a scenario with constant rates. The named topics get their own, so
+// that the faults are aimed at them.
+func findConfigurations(peak *scenario.Spec, limits scenario.WorstCaseLimits, named []string) (all []*configuration) {
 	readers := make([]*scenario.Group, len(peak.Topics))
 	for i := range slices.Backward(peak.Groups) {
 		for _, t := range peak.Groups[i].Topics {
@@ -64,8 +66,12 @@ func findConfigurations(peak *scenario.Spec, limits scenario.WorstCaseLimits) (a
 		settings := impact.WithoutUnusedSettings(withoutSlowCleanup(t.Config, limits.Duration), *p)
 		key := configurationKey{
 			t.Cluster, t.ReplicationFactor, settings, p.Config, p.Client,
-			p.ClientVersion, p.Partitioner, p.Keys.Count > 0, p.HasOutbox, readers[s.topicIndex] != nil,
+			p.ClientVersion, p.Partitioner, p.Keys.Count > 0, p.HasOutbox, readers[s.topicIndex] != nil, "",
 		}
+		if slices.Contains(named, t.Name) {
+			key.namedTopic = t.Name
+		}
+
 		if byKey[key] == nil {
 			byKey[key] = &configuration{index: len(all), topic: t, reader: readers[s.topicIndex], busiest: &s}
 			all = append(all, byKey[key])

@@ -136,14 +136,14 @@ func (s sequence) fullSize() (*scenario.Spec, error) {
 }
 
 // simulateAtFullSize runs a sequence in the model that `kafkasim run` chooses for it.
-func simulateAtFullSize(ctx context.Context, q sequence, cache *models.Cache) (t trial, err error) {
+func (s *search) simulateAtFullSize(ctx context.Context, q sequence) (t trial, err error) {
 	t.sequence = q
 	if t.spec, err = q.fullSize(); err != nil {
 		return t, err
 	}
-	if t.set, err = models.Rerun(ctx, t.spec, models.Options{Workers: 1, Cache: cache}, 0); err != nil {
+	if t.set, err = models.Rerun(ctx, t.spec, models.Options{Workers: 1, Cache: s.Cache}, 0); err != nil {
 		return t, err
 	}
-	t.losses = countLosses(t.set.MaxOrZero)
+	t.losses, t.older = s.lossesOf(t.set, "")
 	return t, nil
 }

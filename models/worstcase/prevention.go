@@ -114,18 +114,6 @@ func namesOf(remedies []remedy) (names []string) {
 	return names
 }
 
-// destroysOlderRecords reports whether a sequence removes records that were replicated and flushed before it began. A
-// second producer writes them at the start of the run.
-func (s *search) destroysOlderRecords(ctx context.Context, small *smallCopy, q sequence) bool {
-	early := small.spec.Producers[0]
-	early.Name += "-early"
-	early.Rate = scenario.RateCurve{Shape: scenario.StepRate, Weekend: 1, Points: []scenario.RatePoint{
-		{Rate: 10 * early.Rate.Peak}, {At: 2 * moment},
-	}}
-	t := s.simulateChanged(ctx, small, q, func(spec *scenario.Spec) { spec.Producers = append(spec.Producers, early) })
-	return s.err == nil && t.set.MaxOrZero(metricname.RecordsTruncated+metricname.OfProducer(early.Name)) > 0
-}
-
 // simulateChanged runs a sequence with other settings, unless the same scenario has been simulated in this way before.
 // After an error, the trial has no losses.
 func (s *search) simulateChanged(ctx context.Context, small *smallCopy, q sequence, change func(*scenario.Spec)) trial {

@@ -33,7 +33,9 @@ func FindReplay(ctx context.Context, spec *scenario.Spec, o ReplayOptions) (Repl
 	if err != nil {
 		return Replay{}, err
 	}
+	s.stored = nil // A run on real Kafka starts with empty logs.
 	for _, c := range s.copies {
+		c.small.olderPerPartition = losses{}
 		c.canInject = o.CanInject
 		c.timing.firstAt = o.FirstAt
 		c.small.timing.firstAt = o.FirstAt

@@ -8,6 +8,8 @@
 //  2. The worst are extended to the full duration, varied one choice at a time, and stripped of unneeded faults.
 //  3. The worst of all configurations are measured at the user's size (full_size.go). Only these give figures.
 //
+// A sequence that wipes a partition also loses the records that were stored before the run (stored.go).
+//
 // The search never consults a bound or a guarantee, so it can test them.
 package worstcase
 
@@ -21,6 +23,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/budget"
 	"github.com/kafkasim/kafkasim/models/guarantee"
+	"github.com/kafkasim/kafkasim/models/lossbound"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/progress"
@@ -67,16 +70,19 @@ func (s *search) budgetFor(n int) stageBudget {
 
 type search struct {
 	Options
-	peak   *scenario.Spec
-	limits scenario.WorstCaseLimits
-	copies []*copySearch // by configuration
-	full   stage
+	peak     *scenario.Spec
+	limits   scenario.WorstCaseLimits
+	copies   []*copySearch // by configuration
+	full     stage
+	allDisks stage // at full size too
+	stored   lossbound.Stored
+	topics   []string // those that an objective names
 
 	meter           work.Meter
 	spent, expected work.Units
-	faultsByTried   map[string]int   // the number of faults of each sequence that any stage has simulated
-	changedTrials   map[string]trial // see simulateChanged
-	err             error            // the first error, after which nothing is simulated
+	tried           map[string]sequence // by any stage
+	changedTrials   map[string]trial    // see simulateChanged
+	err             error               // the first error, after which nothing is simulated
 }
 
 // A copySearch holds the stages that simulate the small copy of one configuration.
@@ -96,6 +102,7 @@ func Search(ctx context.Context, spec *scenario.Spec, o Options) (*Outcome, erro
 	ctx = progress.BeginSearch(ctx, "searching for the worst faults")
 	for n := 1; n <= o.Faults; n++ {
 		s.runStages(ctx, n, s.budgetFor(n))
+		s.loseAllDisks(ctx, n)
 	}
 	outcome := s.summarize(progress.Silence(ctx))
 	if s.err != nil {
@@ -112,14 +119,16 @@ func newSearch(spec *scenario.Spec, o Options) (*search, error) {
 	if o.Cache == nil {
 		o.Cache = new(models.Cache)
 	}
-	s := &search{Options: o, peak: peak, limits: spec.WorstCase.OrDefault(), faultsByTried: map[string]int{}}
+	s := &search{Options: o, peak: peak, limits: spec.WorstCase.OrDefault(), tried: map[string]sequence{}}
 	s.changedTrials = map[string]trial{}
-	s.full = stage{search: s, batchSize: 2, keepsSets: true}
-	s.full.simulate = func(ctx context.Context, q sequence) (trial, error) {
-		return simulateAtFullSize(ctx, q, o.Cache)
-	}
-	for _, c := range findConfigurations(peak, s.limits) {
-		small := c.newSmallCopy()
+	s.stored = storedIn(spec)
+	s.topics = namedTopics(spec)
+	s.full = stage{search: s, batchSize: 2, keepsSets: true, simulate: s.simulateAtFullSize}
+	s.allDisks = s.full
+	s.allDisks.isOfAllDisks = true
+
+	for _, c := range findConfigurations(peak, s.limits, s.topics) {
+		small := c.newSmallCopy(s.stored)
 		s.copies = append(s.copies, &copySearch{
 			configuration: c,
 			small:         small,
@@ -147,7 +156,7 @@ func (s *search) record(ctx context.Context, t *trial) work.Units {
 	if s.OnRun != nil {
 		s.OnRun(t.spec, t.set)
 	}
-	s.faultsByTried[t.key()] = len(t.steps)
+	s.tried[t.key()] = t.sequence
 	cost := s.meter.Add(t.set.Work)
 	s.spent += cost
 	progress.Report(ctx, float64(s.spent)/float64(s.expected))
@@ -198,9 +207,29 @@ func (c *copySearch) extendWorst(n int) []sequence {
 	return interleave(lists...)
 }
 
-// estimates returns the trials with long faults in all small copies.
-func (s *search) estimates() (all []trial) {
-	for _, c := range s.copies {
+// namedTopics returns the topics that have an objective on their own worst case.
+func namedTopics(spec *scenario.Spec) (names []string) {
+	for i := range spec.Objectives {
+		analysis, metric := scenario.AnalysisOf(spec.Objectives[i].Metric)
+		if name, found := result.LabelValue(metric, "topic"); found && analysis.SearchedFaults() > 0 {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// copiesOf returns the configurations of a named topic, or all of them for "".
+func (s *search) copiesOf(topic string) []*copySearch {
+	return slices.DeleteFunc(
+		slices.Clone(s.copies),
+		func(c *copySearch) bool { return topic != "" && c.topic.Name != topic },
+	)
+}
+
+// estimates returns the trials with long faults in the small copies of copiesOf.
+func (s *search) estimates(topic string) (all []trial) {
+	for _, c := range s.copiesOf(topic) {
 		all = slices.Concat(all, c.extension.trials)
 	}
 	return all
@@ -211,9 +240,13 @@ func (s *search) estimates() (all []trial) {
 func (s *search) measure(ctx context.Context, n int, b stageBudget) {
 	const measuredShapes = 4
 	s.full.budget = b.fullSize
-	s.full.run(ctx, worstShapes(s.estimates(), n, 1))
+	s.full.run(ctx, worstShapes(s.estimates(""), n, 1))
 	s.full.run(ctx, s.worstOfOtherConfigurations(n))
-	finalists := worstShapes(s.estimates(), n, measuredShapes)
+	for _, topic := range s.topics {
+		s.full.run(ctx, worstShapes(s.estimates(topic), n, 1))
+	}
+
+	finalists := worstShapes(s.estimates(""), n, measuredShapes)
 	var retargeted [][]sequence // At a low rate, a sticky partitioner may send nothing to the busiest leader.
 	for _, q := range finalists {
 		retargeted = append(retargeted, q.withOtherTargets())
@@ -231,7 +264,7 @@ func (s *search) worstOfOtherConfigurations(n int) (all []sequence) {
 	for m := range result.LossMeasureCount {
 		least := minShare * largestLoss(s.full.trials, m)
 		isTaken := map[int]bool{}
-		for _, t := range rank(s.estimates(), m, n) {
+		for _, t := range rank(s.estimates(""), m, n) {
 			if len(isTaken) < maxConfigurations && !isTaken[t.on.index] && t.losses[m] >= least {
 				isTaken[t.on.index] = true
 				all = append(all, t.sequence)

@@ -113,9 +113,10 @@ func TestSearchFindsTheKnownWaysToLoseRecords(t *testing.T) {
 				t.Errorf("%q prevents %q, want %s", worst.Prevention, worst.Story, c.prevention)
 			}
 			written := mustParse(t, worst.Scenario)
-			if got := lossOf(mustSimulate(t, written), result.Truncation); !(got <= worst.Found) ||
-				!(got >= 0.95*worst.Found) { // A simpler sequence may stand for the worst.
-				t.Errorf("the scenario truncates %g records, but %g were reported", got, worst.Found)
+			simulated := worst.Found - worst.OlderRecords
+			if got := lossOf(mustSimulate(t, written), result.Truncation); !(got <= simulated) ||
+				!(got >= 0.95*simulated) { // A simpler sequence may stand for the worst.
+				t.Errorf("the scenario truncates %g records, but %g were reported", got, simulated)
 			}
 			if worst.DestroysOlderRecords != written.HasFaultOfKind(scenario.DiskLoss) {
 				t.Errorf("%q destroys older records: %v", worst.Story, worst.DestroysOlderRecords)

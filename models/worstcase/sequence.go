@@ -118,9 +118,9 @@ func (s sequence) complexity() (sum int) {
 	return sum
 }
 
-// isAllowed reports whether the search covers a sequence. Losing the disks of all replicas destroys a partition under
-// any settings, so it would hide the other ways. A process that is down cannot fail again.
-func (s sequence) isAllowed() bool {
+// isAllowed reports whether a stage may try a sequence. Losing the disks of all replicas would hide the other ways, so
+// it has a stage of its own. A process that is down cannot fail again.
+func (s sequence) isAllowed(ofAllDisks bool) bool {
 	periods := s.periods(s.on.timing)
 	lostDisks := map[int]bool{}
 	for i, a := range s.steps {
@@ -141,7 +141,7 @@ func (s sequence) isAllowed() bool {
 			return false
 		}
 	}
-	return len(lostDisks) < s.on.topic.ReplicationFactor
+	return ofAllDisks || len(lostDisks) < s.on.topic.ReplicationFactor
 }
 
 // A timing has the times from which the periods of a sequence follow.

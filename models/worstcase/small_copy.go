@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/lossbound"
 	"github.com/kafkasim/kafkasim/models/reduction"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -20,13 +21,14 @@ type smallCopy struct {
 	site
 	// The real records that one record stands for, at the busiest leader and in one producer instance.
 	scale, instanceScale float64
+	olderPerPartition    losses // the real records that are lost with the log of one partition
 }
 
 func (c *configuration) copiedInstances() int {
 	return min(max(1, c.busiest.writer.Instances), scenario.MaxSearchedFaults)
 }
 
-func (c *configuration) newSmallCopy() *smallCopy {
+func (c *configuration) newSmallCopy(stored lossbound.Stored) *smallCopy {
 	var assignment [][]int
 	for _, replicas := range c.layout.sample(c.brokers) {
 		assignment = append(assignment, c.withSharedBystanders(replicas))
@@ -51,6 +53,7 @@ func (c *configuration) newSmallCopy() *smallCopy {
 		scale:         c.layout.rateByLeader[c.brokers[0]] / rateOfBusiestLeader,
 		instanceScale: c.busiest.ratePerInstance() * float64(c.copiedInstances()) / rate,
 	}
+	s.olderPerPartition = c.storedAtRate(stored, s.scale*rate/float64(len(assignment)))
 	for _, id := range kept {
 		s.stripes = append(s.stripes, c.stripes[id-1])
 	}
@@ -181,5 +184,9 @@ func (s *smallCopy) simulate(ctx context.Context, q sequence) (t trial, err erro
 		}
 		return t.set.MaxOrZero(metric) * s.scale
 	})
+	for m, records := range s.olderPerPartition {
+		t.older[m] = float64(records * float64(len(t.set.Wiped)))
+		t.losses[m] += t.older[m]
+	}
 	return t, nil
 }

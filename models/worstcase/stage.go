@@ -32,6 +32,7 @@ func countLosses(valueOf func(metric string) float64) (l losses) {
 type trial struct {
 	sequence
 	losses losses
+	older  losses // the part of losses that was stored before the run
 	spec   *scenario.Spec
 	set    *result.Set // nil unless the stage keeps it
 }
@@ -39,9 +40,10 @@ type trial struct {
 // A stage simulates sequences at one level of detail, each at most once.
 type stage struct {
 	*search
-	simulate  func(context.Context, sequence) (trial, error)
-	batchSize int // It does not depend on the number of cores, because the results must not.
-	keepsSets bool
+	simulate     func(context.Context, sequence) (trial, error)
+	batchSize    int // It does not depend on the number of cores, because the results must not.
+	keepsSets    bool
+	isOfAllDisks bool
 
 	trials  []trial
 	isTried map[string]bool
@@ -63,7 +65,7 @@ func (s *stage) runWhile(ctx context.Context, candidates []sequence, condition f
 	for len(candidates) > 0 && s.err == nil && condition() {
 		var batch []sequence
 		for ; len(candidates) > 0 && len(batch) < s.batchSize; candidates = candidates[1:] {
-			if q := candidates[0]; q.isAllowed() && !s.isTried[q.key()] {
+			if q := candidates[0]; q.isAllowed(s.isOfAllDisks) && !s.isTried[q.key()] {
 				s.isTried[q.key()] = true
 				batch = append(batch, q)
 			}
@@ -113,14 +115,19 @@ func largestLoss(all []trial, m result.LossMeasure) (most float64) {
 	return most
 }
 
-// rank returns the trials of up to n faults that lose records, the worst first. Losses within 5 % of the largest count
-// as equal, and the simplest of those sequences leads.
+// rank returns the trials of up to n faults that lose records, the worst first. Losses within 5 % of the largest one's
+// simulated records count as equal, and the simplest of those sequences leads.
 func rank(all []trial, m result.LossMeasure, n int) []trial {
 	const tolerance = 0.95
 	all = slices.DeleteFunc(slices.Clone(all), func(t trial) bool { return len(t.steps) > n || t.losses[m] == 0 })
-	most := largestLoss(all, m)
+	if len(all) == 0 {
+		return nil
+	}
+
+	worst := slices.MaxFunc(all, func(a, b trial) int { return cmp.Compare(a.losses[m], b.losses[m]) })
+	least := worst.older[m] + float64(tolerance*(worst.losses[m]-worst.older[m]))
 	complexity := func(t *trial) int {
-		if t.losses[m] < tolerance*most {
+		if t.losses[m] < least {
 			return math.MaxInt
 		}
 		return t.complexity()

@@ -1,8 +1,11 @@
 package worstcase
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"math"
+	"slices"
 
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/lossbound"
@@ -13,48 +16,80 @@ import (
 func (s *search) summarize(ctx context.Context) *Outcome {
 	outcome := &Outcome{Runs: map[string]Run{}}
 	for n := 1; n <= s.Faults; n++ {
-		w := result.WorstCase{Faults: n, FaultSeconds: s.limits.Duration.Seconds(), HasZoneLoss: s.limits.Zones}
-		s.countSequences(&w)
-		bounds := s.calculateBounds(s.peak, n)
-		withoutELR := bounds
-		if upgraded := guarantee.WithoutAssumedELR(s.peak); upgraded != nil {
-			withoutELR = s.calculateBounds(upgraded, n)
+		w, bounds := s.summarizeScope(ctx, n, "", outcome.Runs)
+		for _, topic := range s.topics {
+			ofTopic, _ := s.summarizeScope(ctx, n, topic, outcome.Runs)
+			w.Topics = append(w.Topics, ofTopic)
 		}
-		for m := range result.LossMeasureCount {
-			bounds[m].Metric = m.Metric()
-			loss := w.Loss(m)
-			*loss = s.describeWorst(ctx, m, n, outcome.Runs)
-			loss.Bound = result.Figure(math.Ceil(bounds[m].Value))
-			if withoutELR[m].Value > bounds[m].Value {
-				loss.BoundWithoutELR = math.Ceil(withoutELR[m].Value)
-			}
-			if !bounds[m].Known {
-				loss.Bound = result.UnknownFigure()
-				loss.NoBoundReason = bounds[m].None
-			}
-		}
+
 		outcome.Cases = append(outcome.Cases, w)
-		outcome.Bounds = bounds[:]
+		outcome.Bounds = bounds
 	}
 	return outcome
 }
 
-func (s *search) calculateBounds(spec *scenario.Spec, faults int) [result.LossMeasureCount]guarantee.Bound {
+// summarizeScope returns the worst case of n faults and its bounds, for a named topic or for all. It adds the runs of
+// its sequences to runs.
+func (s *search) summarizeScope(
+	ctx context.Context, n int, topic string, runs map[string]Run,
+) (result.WorstCase, []guarantee.Bound) {
+	w := result.WorstCase{
+		Faults:       n,
+		Topic:        topic,
+		FaultSeconds: s.limits.Duration.Seconds(),
+		HasZoneLoss:  s.limits.Zones,
+		HasFullLogs:  true,
+	}
+	s.countSequences(&w)
+
+	bounds, safe := s.calculateBounds(s.peak, &w)
+	withoutELR, safeWithoutELR := s.calculateBounds(cmp.Or(guarantee.WithoutAssumedELR(s.peak), s.peak), &w)
+	w.SafeTopics = safe
+	w.SafeTopicsAssumeELR = len(safeWithoutELR) < len(safe)
+
+	for m := range result.LossMeasureCount {
+		bounds[m].Metric = m.Metric()
+		loss := w.Loss(m)
+		*loss = s.describeWorst(ctx, &w, m, runs)
+
+		loss.Bound = result.Figure(math.Ceil(bounds[m].Value))
+		if withoutELR[m].Value > bounds[m].Value {
+			loss.BoundWithoutELR = math.Ceil(withoutELR[m].Value)
+		}
+		if !bounds[m].Known {
+			loss.Bound = result.UnknownFigure()
+			loss.NoBoundReason = bounds[m].None
+		}
+		if loss.Other != nil {
+			loss.Other.Bound = loss.Bound
+		}
+	}
+	return w, bounds
+}
+
+// calculateBounds returns the bound of each measure, and the safe topics.
+func (s *search) calculateBounds(spec *scenario.Spec, w *result.WorstCase) ([]guarantee.Bound, []string) {
 	b := lossbound.ForAnyFaults(spec, lossbound.FaultBudget{
-		Faults: faults, Duration: s.limits.Duration, Zones: s.limits.Zones,
+		Faults: w.Faults, Duration: s.limits.Duration, Zones: s.limits.Zones, Stored: s.stored, Topic: w.Topic,
 	})
-	return [...]guarantee.Bound{result.AckedLoss: b.Acked, result.Truncation: b.Truncated, result.TotalLoss: b.Total}
+	return []guarantee.Bound{
+		result.AckedLoss:  b.Acked,
+		result.Truncation: b.Truncated,
+		result.TotalLoss:  b.Total,
+	}, b.SafeTopics
 }
 
 func (s *search) countSequences(w *result.WorstCase) {
-	for _, faults := range s.faultsByTried { // order: it only counts
-		if faults <= w.Faults {
+	for _, q := range s.tried { // order: it only counts
+		if len(q.steps) <= w.Faults && (w.Topic == "" || q.on.topic.Name == w.Topic) {
 			w.Tried++
 		}
 	}
-	w.Configurations = len(s.copies)
+
+	copies := s.copiesOf(w.Topic)
+	w.Configurations = len(copies)
 	w.Untried = -float64(w.Tried)
-	for _, c := range s.copies {
+	for _, c := range copies {
 		for n := range w.Faults {
 			w.Untried += math.Round(c.countSequences(n + 1))
 		}
@@ -68,27 +103,25 @@ func (s *search) countSequences(w *result.WorstCase) {
 // partitions than those of a large cluster. Beyond this factor, the run at full size has missed the effect.
 const maxOverestimate = 20
 
-// describeWorst returns the largest loss of up to n faults, and adds its run to runs.
+// describeWorst returns the largest loss within the faults and the topic of w.
 func (s *search) describeWorst(
-	ctx context.Context, m result.LossMeasure, n int, runs map[string]Run,
-) (loss result.WorstLoss) {
-	if measured := rank(s.full.trials, m, n); len(measured) > 0 {
-		t := &measured[0]
-		small := s.copies[t.on.index].small
-		runs[t.spec.Text] = Run{t.spec, t.set}
-		loss = result.WorstLoss{
-			Found:                math.Ceil(largestLoss(measured, m)),
-			Scenario:             t.spec.Text,
-			Model:                t.set.Plane,
-			Story:                t.story(),
-			Subject:              t.on.describeStreams(),
-			Margin:               math.Ceil(marginOf(t, m)),
-			DestroysOlderRecords: t.losses[result.Truncation] > 0 && s.destroysOlderRecords(ctx, small, t.sequence),
-			Prevention:           namesOf(s.findPrevention(ctx, small, t.sequence, m)),
-		}
+	ctx context.Context, w *result.WorstCase, m result.LossMeasure, runs map[string]Run,
+) result.WorstLoss {
+	loss, t := s.full.worstLoss(w, m, runs)
+	if t != nil {
+		loss.Prevention = namesOf(s.findPrevention(ctx, s.copies[t.on.index].small, t.sequence, m))
 	}
-	if estimated := rank(s.estimates(), m, n); len(estimated) > 0 &&
-		estimated[0].losses[m] > maxOverestimate*loss.Found {
+
+	if ofDisks, _ := s.allDisks.worstLoss(w, m, runs); ofDisks.Found > loss.Found {
+		ofDisks.Prevention = []string{fmt.Sprintf("a replication factor above %d", w.Faults)}
+		if t != nil {
+			ofDisks.Other = new(loss)
+		}
+		loss = ofDisks
+	}
+
+	estimated := rank(s.estimates(w.Topic), m, w.Faults)
+	if len(estimated) > 0 && estimated[0].losses[m] > maxOverestimate*loss.Found {
 		loss.Unconfirmed = &result.UnconfirmedLoss{
 			Estimate: math.Ceil(estimated[0].losses[m]), Story: estimated[0].story(),
 		}
@@ -96,10 +129,37 @@ func (s *search) describeWorst(
 	return loss
 }
 
+// worstLoss returns the largest loss of a stage at full size, and its trial or nil. It adds that run to runs.
+func (s *stage) worstLoss(w *result.WorstCase, m result.LossMeasure, runs map[string]Run) (result.WorstLoss, *trial) {
+	measured := slices.Clone(s.trials)
+	for i := range measured {
+		measured[i].losses, measured[i].older = s.lossesOf(measured[i].set, w.Topic)
+	}
+	measured = rank(measured, m, w.Faults)
+	if len(measured) == 0 {
+		return result.WorstLoss{}, nil
+	}
+
+	t := &measured[0]
+	runs[t.spec.Text] = Run{t.spec, t.set}
+	loss := result.WorstLoss{
+		Found:    math.Ceil(largestLoss(measured, m)),
+		Scenario: t.spec.Text,
+		Model:    t.set.Plane,
+		Story:    t.story(),
+		Subject:  t.on.describeStreams(),
+		Margin:   math.Ceil(marginOf(t, m, w.Labels())),
+	}
+	loss.Older, loss.OlderRecords = s.olderLosses(t.set, w.Topic, m)
+	_, truncated := s.olderLosses(t.set, w.Topic, result.Truncation)
+	loss.DestroysOlderRecords = truncated > 0
+	return loss, t
+}
+
 // marginOf returns how far the model of a trial can be too low on the losses that occurred.
-func marginOf(t *trial, m result.LossMeasure) (margin float64) {
+func marginOf(t *trial, m result.LossMeasure, labels string) (margin float64) {
 	for _, metric := range m.CountedMetrics() {
-		if loss := t.set.MaxOrZero(metric); loss > 0 {
+		if loss := t.set.MaxOrZero(metric + labels); loss > 0 {
 			margin += t.set.HighestRealFigure(metric, "value", loss, true) - loss
 		}
 	}

@@ -12,6 +12,7 @@ func (p *resultPair) metricsOfFurtherAnalyses() (metrics []string) {
 	for _, o := range slices.Concat(p.a.Objectives, p.b.Objectives) {
 		analysis, _ := scenario.AnalysisOf(o.Metric)
 		if analysis.SearchedFaults() > 0 {
+			metrics = append(metrics, o.Metric)
 			for m := range result.LossMeasureCount {
 				metrics = append(metrics, analysis.Label(m.Metric()))
 			}

@@ -72,7 +72,7 @@ func (c *trafficCoverage) worstLossNeedsAssumedELR(
 		return bound > 0 && !satisfiesLimit(bound, o.Op, o.Value)
 	}
 	// It takes one fault to shrink an ISR, and another to destroy its last replica.
-	return w.Faults > 1 && c.isProtectedByAssumedELR(metricScope{})
+	return w.Faults > 1 && c.isProtectedByAssumedELR(parseMetricScope(w.Labels()))
 }
 
 // isProtectedByAssumedELR reports whether such replicas protect the acknowledged records of a producer in the scope.

@@ -10,13 +10,18 @@ import (
 
 // newWorstCaseJudge returns the judge for the objectives on one search. The true worst loss lies between the loss that
 // was found and the bound, so a pass is a proof only if the bound meets the limit too.
-func newWorstCaseJudge(set *result.Set, spec *scenario.Spec, w *result.WorstCase) judge {
+func newWorstCaseJudge(set *result.Set, spec *scenario.Spec, whole *result.WorstCase) judge {
 	coverage := newTrafficCoverage(set, spec)
 	return func(o *scenario.Objective) result.ObjectiveResult {
+		w := whole.ScopeOf(o.Metric)
+		if w == nil {
+			return objectiveOutcome{reason: "the search did not cover this topic"}.toResult(o, "records")
+		}
+
 		measure := result.LossMeasureOf(o.Metric)
 		// The worst loss has the limitations of the metric that it counts in each run.
 		counted := *o
-		counted.Metric = metricname.RecordsLostAcked
+		counted.Metric = metricname.RecordsLostAcked + w.Labels()
 		ev := objectiveEvaluator{results: set, trafficCoverage: &coverage, objective: &counted}
 		limitations := ev.findGuesses()
 		if measure != result.TotalLoss {
@@ -25,6 +30,7 @@ func newWorstCaseJudge(set *result.Set, spec *scenario.Spec, w *result.WorstCase
 			}
 			limitations = append(limitations, coverage.unacknowledgedProducers(counted.Metric)...)
 		}
+
 		loss := w.Loss(measure)
 		out := evaluateWorstLoss(o, w, loss)
 		if out.basis != result.ByProof && !satisfiesLimit(loss.Suspected(), o.Op, o.Value) {
@@ -35,7 +41,13 @@ func newWorstCaseJudge(set *result.Set, spec *scenario.Spec, w *result.WorstCase
 			})
 		}
 		r := decide(o, out, limitations).toResult(o, "records")
-		highest := max(loss.Found+loss.Margin, evidence.HighestOnRealKafka(loss.Model, counted.Metric, loss.Found))
+
+		onRealKafka := evidence.HighestOnRealKafka(
+			loss.Model,
+			metricname.RecordsLostAcked,
+			loss.Found-loss.OlderRecords,
+		)
+		highest := max(loss.Found+loss.Margin, loss.OlderRecords+onRealKafka)
 		if bound := float64(loss.Bound); bound >= loss.Found {
 			highest = min(highest, bound)
 		}

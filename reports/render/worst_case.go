@@ -21,25 +21,67 @@ func WorstCaseSection(cases []result.WorstCase) Section {
 		s.blocks = []block{plainParagraph("No producer sends records, so there is nothing to search.")}
 		return s
 	}
+
 	s.AddRows([]string{"Records", "faults", "worst found", "upper bound"})
 	var unbounded []string
+	var all []result.WorstCase
+	for _, scope := range cases[0].Scopes() {
+		ofScope := result.WorstCasesIn(cases, scope.Labels())
+		all = append(all, ofScope...)
+		unbounded = append(unbounded, addWorstLossRows(&s, ofScope)...)
+	}
+	slices.Sort(unbounded)
+
+	lead := plainParagraph(describeFewestFaults(cases) + describeSafeTopics(cases))
+	s.blocks = slices.Concat([]block{lead}, s.blocks, worstSequenceBlocks(all))
+	notes := bullets(styleNormal, append(slices.Compact(unbounded), describeSearch(&cases[len(cases)-1])...)...)
+	s.blocks = append(s.blocks, section{blocks: []block{notes}})
+	return s
+}
+
+// addWorstLossRows returns a note for each loss without a bound.
+func addWorstLossRows(s *section, cases []result.WorstCase) (notes []string) {
 	for m := range result.LossMeasureCount {
 		name := [...]string{"removed before being read", "removed from the log", "lost in any way"}[m]
+		name = joinNonEmpty([]string{cases[0].Topic, name}, ": ")
 		for i := range cases {
 			loss := cases[i].Loss(m)
 			s.AddRows([]string{name, format.Int(i + 1), formatWorstLoss(loss), formatWorstBound(loss)})
 			name = ""
-			if note := "No bound: " + loss.NoBoundReason + "."; !loss.Bound.Known() &&
-				!slices.Contains(unbounded, note) {
-				unbounded = append(unbounded, note)
+			if !loss.Bound.Known() {
+				notes = append(notes, "No bound: "+loss.NoBoundReason+".")
 			}
 		}
 	}
-	s.blocks = slices.Concat([]block{plainParagraph(describeFewestFaults(cases))}, s.blocks, worstSequenceBlocks(cases))
-	notes := bullets(styleNormal, append(unbounded, describeSearch(&cases[len(cases)-1])...)...)
-	s.blocks = append(s.blocks, section{blocks: []block{notes}})
-	return s
+	return notes
 }
+
+// describeSafeTopics returns a sentence for each number of faults with which only some topics are safe.
+func describeSafeTopics(cases []result.WorstCase) (text string) {
+	for i := range cases {
+		w := &cases[i]
+		isRepeated := i+1 < len(cases) && slices.Equal(w.SafeTopics, cases[i+1].SafeTopics)
+		if len(w.SafeTopics) == 0 || w.Truncated.Bound == 0 || isRepeated {
+			continue
+		}
+
+		text += " With " + format.Count(
+			w.Faults,
+			"fault",
+		) + ", the bound rules that out for " + format.Names(
+			"topic",
+			w.SafeTopics,
+		)
+		if w.SafeTopicsAssumeELR {
+			text += ", if the cluster has eligible leader replicas"
+		}
+		text += "."
+	}
+	return text
+}
+
+// inTopic returns " in topic NAME", or "" for the worst case of all topics.
+func inTopic(w *result.WorstCase) string { return prefixIfAny(" in topic ", w.Topic) }
 
 // worstReplaySection plays the sequence that a report leads with.
 func worstReplaySection(set *result.Set) section {
@@ -109,9 +151,11 @@ func worstSequenceBlocks(cases []result.WorstCase) (blocks []block) {
 	for i := range cases {
 		for m := range result.LossMeasureCount {
 			loss := cases[i].Loss(m)
-			add(loss.Story, "can "+describeWorstLoss(loss.Found, m), summarizeSequence(loss))
+			for l := loss; l != nil; l = l.Other {
+				add(l.Story, "can "+describeWorstLoss(l.Found, m)+inTopic(&cases[i]), summarizeSequence(l))
+			}
 			if u := loss.Unconfirmed; u != nil {
-				add(u.Story, "may "+describeWorstLoss(u.Estimate, m), summaryList{
+				add(u.Story, "may "+describeWorstLoss(u.Estimate, m)+inTopic(&cases[i]), summaryList{
 					{label: "Sequence", text: joinStory(u.Story)},
 					{
 						"Unconfirmed",
@@ -127,7 +171,12 @@ func worstSequenceBlocks(cases []result.WorstCase) (blocks []block) {
 
 func summarizeSequence(l *result.WorstLoss) []summaryLine {
 	story := joinStory(l.Story)
-	if l.DestroysOlderRecords {
+	if l.OlderRecords > 0 {
+		story += " This wipes whole partitions, which had stored " + format.ApproximateQuantity(
+			l.OlderRecords,
+			"records",
+		) + " records."
+	} else if l.DestroysOlderRecords {
 		story += " This also destroys the older records of the affected partitions, which the figure leaves out."
 	}
 	prevention := "no setting that was tested prevents all of it"
@@ -146,13 +195,16 @@ func describeSearch(w *result.WorstCase) []string {
 	if !w.HasZoneLoss {
 		omitted = "zone outages, " + omitted
 	}
+	logs := "Logs hold what retention keeps at the mean rate, and consumers have read those records."
+	if !w.HasFullLogs {
+		logs = "Logs start empty, and the loss of all replicas' disks is left out."
+	}
+
 	return []string{
-		fmt.Sprintf("Tried %s for %s of topic and producer, with faults of up to %s on the busiest brokers. "+
-			"Logs start empty, a minute before the first fault.", format.Count(w.Tried, "sequence"),
-			format.Count(w.Configurations, "configuration"), format.Seconds(w.FaultSeconds)),
+		fmt.Sprintf("Tried %s for %s of topic and producer, with faults of up to %s on the busiest brokers. %s",
+			format.Count(w.Tried, "sequence"),
+			format.Count(w.Configurations, "configuration"), format.Seconds(w.FaultSeconds), logs),
 		"Not tried: " + format.ApproximateQuantity(w.Untried, "records") + " other combinations, " + omitted + ".",
-		"Losing the disks of all replicas destroys a partition under any settings, so the search leaves that out. " +
-			"It takes " + format.Count(w.FewestReplicas, "fault") + " here.",
 	}
 }
 
@@ -162,12 +214,12 @@ func listWorstCase(set *result.Set) []summaryLine {
 	if loss == nil {
 		return nil
 	}
-	text := format.Count(loss.Faults, "fault") + " can " + describeWorstLoss(loss.Found, loss.Measure)
+	text := format.Count(loss.Case.Faults, "fault") + " can " + describeWorstLoss(loss.Found, loss.Measure)
 	if loss.Found == 0 {
-		text = "found no " + describeCounted(loss.Measure) + " with " + format.Count(loss.Faults, "fault")
+		text = "found no " + describeCounted(loss.Measure) + " with " + format.Count(loss.Case.Faults, "fault")
 	}
-	text += " (upper bound: " + formatWorstBound(loss.WorstLoss) + ")"
-	if n := result.FewestFaults(set.WorstCases, result.Truncation); n > 0 {
+	text += inTopic(loss.Case) + " (upper bound: " + formatWorstBound(loss.WorstLoss) + ")"
+	if n := result.FewestFaults(result.WorstCasesIn(set.WorstCases, loss.Case.Labels()), result.Truncation); n > 0 {
 		text += "; it takes " + format.Count(n, "fault") + " to remove one from the log"
 	}
 	return []summaryLine{{"Worst case", text, verdictStyle(loss.Verdict)}}
@@ -178,12 +230,20 @@ func worstCaseKeyFigures(set *result.Set) []keyFigure {
 	if loss == nil {
 		return nil
 	}
-	return []keyFigure{{
-		label: "Worst found with " + format.Count(loss.Faults, "fault"),
-		value: formatWorstLoss(loss.WorstLoss),
-		note:  describeCounted(loss.Measure) + "; upper bound: " + formatWorstBound(loss.WorstLoss),
-		style: verdictStyle(loss.Verdict),
-	}}
+	return []keyFigure{
+		{
+			label: "Worst found with " + format.Count(loss.Case.Faults, "fault"),
+			value: formatWorstLoss(loss.WorstLoss),
+			note: describeCounted(
+				loss.Measure,
+			) + inTopic(
+				loss.Case,
+			) + "; upper bound: " + formatWorstBound(
+				loss.WorstLoss,
+			),
+			style: verdictStyle(loss.Verdict),
+		},
+	}
 }
 
 // failedWorstLoss is like Set.MainWorstLoss, but returns nil unless a sequence fails an objective.
@@ -201,10 +261,10 @@ func failedWorstCaseFindings(set *result.Set) []finding {
 		return nil
 	}
 	return []finding{{
-		clause: format.Count(loss.Faults, "fault") + " at the peak can " +
-			describeWorstLoss(loss.Found, loss.Measure),
+		clause: format.Count(loss.Case.Faults, "fault") + " at the peak can " +
+			describeWorstLoss(loss.Found, loss.Measure) + inTopic(loss.Case),
 		metrics:             []string{loss.Measure.Metric()},
-		labels:              scenario.WorstOf(loss.Faults).Label(""),
+		labels:              scenario.WorstOf(loss.Case.Faults).Label(loss.Case.Labels()),
 		hasOutcomeLine:      true,
 		isOfFurtherAnalysis: true,
 	}}

@@ -404,7 +404,7 @@ func (s *resolver) parseMetricRef(text string) (metricRef, error) {
 		return metricRef{}, fmt.Errorf("unknown metric %s; %s", quantity.Quote(name), suggestMetrics(name, names))
 	}
 	if m.IsOfSearch() {
-		return parseWorstLoss(&m, labels)
+		return s.parseWorstLoss(&m, labels)
 	}
 	ref := metricRef{metric: m, canonicalText: m.Name}
 	if !braced {

@@ -40,17 +40,34 @@ func (s *resolver) resolveWorstCase() {
 	s.spec.WorstCase = scenario.WorstCaseLimits{Duration: f.duration.val, Zones: f.zones.val}
 }
 
-// parseWorstLoss parses the label of a metric of the search. labels is the text after the opening brace.
-func parseWorstLoss(m *scenario.Metric, labels string) (metricRef, error) {
-	labels, isClosed := strings.CutSuffix(strings.TrimSpace(labels), "}")
-	label, value := splitLabel(labels)
-	for n := 1; n <= scenario.MaxSearchedFaults; n++ {
-		if isClosed && label == scenario.FaultsLabel && value == strconv.Itoa(n) {
-			return metricRef{*m, scenario.WorstOf(n).Label(m.Name)}, nil
+// parseWorstLoss parses the labels of a metric of the search. text follows the opening brace.
+func (s *resolver) parseWorstLoss(m *scenario.Metric, text string) (ref metricRef, err error) {
+	text, isValid := strings.CutSuffix(strings.TrimSpace(text), "}")
+	ref = metricRef{*m, m.Name}
+	faults := 0
+	for pair := range strings.SplitSeq(text, ",") {
+		switch label, value := splitLabel(pair); {
+		case label == scenario.FaultsLabel && faults == 0:
+			faults, _ = strconv.Atoi(value)
+		case label == "topic" && ref.canonicalText == m.Name:
+			if ref, err = s.parseMetricLabels(ref, pair); err != nil {
+				return ref, err
+			}
+		default:
+			isValid = false
 		}
 	}
-	return metricRef{}, fmt.Errorf("%s needs a number of faults from 1 to %d as its only label, as in %s",
-		m.Name, scenario.MaxSearchedFaults, scenario.WorstOf(2).Label(m.Name))
+
+	if !isValid || faults < 1 || faults > scenario.MaxSearchedFaults {
+		return metricRef{}, fmt.Errorf(
+			"%s needs a number of faults from 1 to %d, as in %s; the only other label is topic",
+			m.Name,
+			scenario.MaxSearchedFaults,
+			scenario.WorstOf(2).Label(m.Name),
+		)
+	}
+	ref.canonicalText = scenario.WorstOf(faults).Label(ref.canonicalText)
+	return ref, nil
 }
 
 // faultsLabelError returns the error for a number of faults on a metric that the search does not compute.

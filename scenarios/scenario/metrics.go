@@ -261,19 +261,19 @@ func durabilityMetrics() []Metric {
 		},
 		{
 			metricname.LossWorstAcked, "records", GaugeMetric,
-			[]string{FaultsLabel},
+			[]string{"topic", FaultsLabel},
 			LessIsBetter, RoleNotCompared,
 			"the largest records.lost.acked that a search finds for up to N faults; needs {faults=N}", nil,
 		},
 		{
 			metricname.LossWorstTruncated, "records", GaugeMetric,
-			[]string{FaultsLabel},
+			[]string{"topic", FaultsLabel},
 			LessIsBetter, RoleNotCompared,
 			"the largest records.truncated that a search finds for up to N faults; needs {faults=N}", nil,
 		},
 		{
 			metricname.LossWorstTotal, "records", GaugeMetric,
-			[]string{FaultsLabel},
+			[]string{"topic", FaultsLabel},
 			LessIsBetter, RoleNotCompared,
 			"the largest sum of all kinds of lost records that a search finds for up to N faults; needs {faults=N}",
 			nil,

@@ -39,6 +39,7 @@ type Log struct {
 	resends         []Resend
 	truncations     []Truncation
 	partitionLosses []PartitionLoss
+	wiped           []int32
 
 	topicResults       []tally.Topic
 	stallWaitsByTopic  []wait.Recorder                        // nil until a stall is explained

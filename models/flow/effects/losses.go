@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/models/windows"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -294,3 +295,15 @@ func (log *Log) notePartitionLoss(l PartitionLoss) {
 // PartitionLosses returns when and where incidents lost or duplicated records. It is empty unless the
 // scenario has windows.
 func (log *Log) PartitionLosses() []PartitionLoss { return log.partitionLosses }
+
+// NoteWipe notes that a partition has lost its log with a disk.
+func (log *Log) NoteWipe(p int32) { log.wiped = append(log.wiped, p) }
+
+// WipedPartitions returns each partition of NoteWipe once.
+func (log *Log) WipedPartitions() (wiped []result.TopicPartition) {
+	for _, p := range slices.Compact(slices.Sorted(slices.Values(log.wiped))) {
+		topic, number := log.Cluster.TopicOf(p)
+		wiped = append(wiped, result.TopicPartition{Topic: topic, Number: number})
+	}
+	return wiped
+}

@@ -72,7 +72,12 @@ func (st *Stage) countLosses(p int32, class *partitionClass, at sim.Time, o *imp
 		LastWrite: at.Add(max(0, o.UnderReplicatedTime-o.LeaderlessTime)),
 		LastRead:  at.Add(o.LastReadDelay),
 	}
+
 	ways := waysInRun(o, at)
+	if ways.Truncated.Has(way.DiskLoss) || ways.LostUnconfirmed.Has(way.DiskLoss) {
+		st.Effects.NoteWipe(p)
+	}
+
 	ways.LostAcked = ways.LostAcked.ScaledTo(lost)
 	ways.Truncated = ways.Truncated.ScaledTo(truncated)
 	ways.LostAcked.Merge(way.Of(way.UnreplicatedTail, tail, at.Sub(0)))

@@ -90,6 +90,7 @@ func (st *Stage) Replication(number int) (result.Replication, error) {
 		Operator:     st.CatchUp.OperatorLog(),
 		Reassignment: st.CatchUp.ClusterOperations().LongestReassignment(),
 		Overloads:    st.Overload.Overloads(),
+		Wiped:        st.Effects.WipedPartitions(),
 	}
 	out.Choices = st.Choices
 	out.Waits = slices.Concat(st.writeWaits(out.Observations), st.consumerWaits(out.Observations),

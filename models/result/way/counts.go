@@ -48,6 +48,11 @@ func (c *Counts) Merge(other Counts) {
 	}
 }
 
+// Has reports whether any records have the given way.
+func (c Counts) Has(w Way) bool {
+	return slices.ContainsFunc(c, func(count Count) bool { return count.Way == w })
+}
+
 // Total returns the number of records.
 func (c Counts) Total() (records float64) {
 	for i := range c {

@@ -32,14 +32,21 @@ func (c *ScenarioReport) compareWorstCases(in *Input) (areEqual bool) {
 		})
 		return false
 	}
+
 	areEqual = true
-	for m := range result.LossMeasureCount {
-		if f, hasChanged := in.compareWorstLoss(before, after, m); hasChanged {
-			c.Findings = append(c.Findings, f)
+	for _, scope := range after[0].Scopes() {
+		was, now := result.WorstCasesIn(before, scope.Labels()), result.WorstCasesIn(after, scope.Labels())
+		if was == nil { // The topic's objective is new.
+			continue
 		}
-		areEqual = areEqual && slices.EqualFunc(before, after, func(a, b result.WorstCase) bool {
-			return a.Loss(m).Found == b.Loss(m).Found
-		})
+		for m := range result.LossMeasureCount {
+			if f, hasChanged := in.compareWorstLoss(was, now, m); hasChanged {
+				c.Findings = append(c.Findings, f)
+			}
+			areEqual = areEqual && slices.EqualFunc(was, now, func(a, b result.WorstCase) bool {
+				return a.Loss(m).Found == b.Loss(m).Found
+			})
+		}
 	}
 	return areEqual
 }
@@ -47,12 +54,16 @@ func (c *ScenarioReport) compareWorstCases(in *Input) (areEqual bool) {
 // compareWorstLoss returns the regression with the fewest faults, or else the improvement with the most.
 func (in *Input) compareWorstLoss(before, after []result.WorstCase, m result.LossMeasure) (f Finding, hasChanged bool) {
 	for i := range after {
-		was, now := before[i].Loss(m), after[i].Loss(m)
-		change := fmt.Sprintf("%s %s → %s", scenario.WorstOf(i+1).Label(m.Metric()),
+		// A longer retention puts more records at risk, but is no regression.
+		was := before[i].Loss(m).AtShorterRetention(after[i].Loss(m))
+		now := after[i].Loss(m).AtShorterRetention(before[i].Loss(m))
+		metric := m.Metric() + after[i].Labels()
+		change := fmt.Sprintf("%s %s → %s", scenario.WorstOf(i+1).Label(metric),
 			format.RoundedQuantity(was.Suspected(), "records"), format.RoundedQuantity(now.Suspected(), "records"))
-		// The search leaves out the loss of all replicas' disks, so it leaves out more if there are fewer replicas.
-		omitsMore := after[i].FewestReplicas < before[i].FewestReplicas
-		if !omitsMore && result.IsClearlyAbove(was.Suspected(), now.Suspected()) {
+
+		// With fewer replicas, a smaller loss comes only from another placement.
+		hasFewerReplicas := after[i].FewestReplicas < before[i].FewestReplicas
+		if !hasFewerReplicas && result.IsClearlyAbove(was.Suspected(), now.Suspected()) {
 			f = Finding{Severity: SeverityInfo, Message: "better: " + change}
 			hasChanged = true
 		}
@@ -63,6 +74,7 @@ func (in *Input) compareWorstLoss(before, after []result.WorstCase, m result.Los
 		if !isComparable || !mayBeWorse {
 			continue
 		}
+
 		if was.Suspected() == 0 {
 			change += ", so fewer faults suffice"
 		}
@@ -73,7 +85,7 @@ func (in *Input) compareWorstLoss(before, after []result.WorstCase, m result.Los
 				Detail: "a figure is an estimate from a small copy of the cluster, which no run at full size confirmed",
 			}
 		}
-		if !in.isWorstLossSelected(m, i+1) {
+		if !in.isWorstLossSelected(metric, i+1) {
 			f.Severity = SeverityNotice
 			f.Detail = notSelected
 		}
@@ -83,10 +95,10 @@ func (in *Input) compareWorstLoss(before, after []result.WorstCase, m result.Los
 }
 
 // isWorstLossSelected reports whether --metric selects a loss with at least the given number of faults.
-func (in *Input) isWorstLossSelected(m result.LossMeasure, faults int) bool {
+func (in *Input) isWorstLossSelected(metric string, faults int) bool {
 	var patterns []string
 	for n := faults; n <= scenario.MaxSearchedFaults; n++ {
 		patterns = append(patterns, in.patternsOf(scenario.WorstOf(n))...)
 	}
-	return in.isSelected(patterns, m.Metric())
+	return in.isSelected(patterns, metric)
 }

@@ -1,0 +1,111 @@
+package lossbound
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/guarantee"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/workload"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// Stored holds the records that are in the logs before the first fault, by topic and in the order of its writers. A
+// nil Stored stands for empty logs.
+type Stored [][]StoredRecords
+
+// StoredRecords are the records of one writer in one topic. Every group has read them.
+type StoredRecords struct {
+	Origin  int // index of the topic to which the application sent them
+	Age     time.Duration
+	Records float64
+	Shares  []float64 // by partition
+	// CountsAs reports for each measure whether their loss is part of it.
+	CountsAs [result.LossMeasureCount]bool
+}
+
+// StoredIn returns what retention keeps at the mean rates, or 7 days if it is unlimited. Compaction removes nothing, so
+// that it never improves durability. meanRate returns the records per second of a producer.
+func StoredIn(spec *scenario.Spec, meanRate func(*scenario.Producer) float64) Stored {
+	keyShares := new(workload.PartitionFractionCache)
+	readers := readersByTopic(spec)
+	stored := make(Stored, len(spec.Topics))
+
+	for t, writers := range writersByTopic(spec, make([]int64, len(spec.Producers))) {
+		topic := &spec.Topics[t]
+		rates := make([]float64, len(writers))
+		byteRate := 0.0
+		for i := range writers {
+			if w := &writers[i]; !w.isFallback {
+				rates[i] = w.fraction * meanRate(w.source)
+				byteRate += float64(rates[i] * float64(w.source.RecordSize.Mean) * w.source.Config.CompressionRatio)
+			}
+		}
+		age := retainedTime(topic, byteRate)
+
+		for i := range writers {
+			w := &writers[i]
+			r := StoredRecords{Origin: w.origin(), Age: age, Records: rates[i] * age.Seconds()}
+			r.Shares = slices.Repeat([]float64{1 / float64(topic.Partitions)}, topic.Partitions)
+			if w.source.Keys.Count > 0 {
+				r.Shares = keyShares.RecordFractionsByPartition(w.source.Keys, topic.Partitions)
+			}
+
+			r.CountsAs[result.Truncation] = w.client.Config.Acks != scenario.AcksNone
+			r.CountsAs[result.TotalLoss] = len(readers[t]) == 0
+			r.CountsAs[result.AckedLoss] = r.CountsAs[result.Truncation] && len(readers[t]) == 0
+			stored[t] = append(stored[t], r)
+		}
+	}
+	return stored
+}
+
+// retainedTime returns the age of the oldest records of a topic that receives the given bytes per second.
+func retainedTime(t *scenario.Topic, byteRate float64) time.Duration {
+	if t.HasUnlimitedRetention() {
+		return scenario.UnlimitedLogAge
+	}
+	bySize := float64(t.Config.RetentionBytes) * float64(t.Partitions) / byteRate
+	if bySize < t.Config.RetentionTime.Seconds() {
+		return time.Duration(bySize * float64(time.Second))
+	}
+	return t.Config.RetentionTime
+}
+
+// wipedPartitions returns the most partitions of the writer's topic that a sequence can leave without their log.
+func (s *sequences) wipedPartitions() int {
+	n := s.budget.Faults
+	switch replicas := s.topic.ReplicationFactor; {
+	case s.preservesCommitted():
+		return 0
+	case replicas == 1:
+		return n * s.spread.LeadersPerBroker
+	case n == 2 && n*s.spread.ReplicasPerRack < replicas && !s.canFenceSeveralBrokers():
+		return s.spread.LeadersPerBroker // A leader is cut off from its followers, and then loses its disk.
+	}
+	return (n - 1) * s.spread.ReplicasPerBroker // One fault has to affect the other replicas.
+}
+
+// storedTerms returns the term for the older records in those partitions, if they count in a measure.
+func (s *sequences) storedTerms(r *StoredRecords, m result.LossMeasure) []guarantee.Term {
+	wiped := min(s.wipedPartitions(), len(r.Shares))
+	if wiped == 0 || !r.CountsAs[m] || r.Records == 0 {
+		return nil
+	}
+
+	share := 0.0
+	for _, ofPartition := range slices.Sorted(slices.Values(r.Shares))[len(r.Shares)-wiped:] {
+		share += ofPartition
+	}
+	return []guarantee.Term{{
+		Name: "older records in logs that are lost with a disk", Of: s.name(),
+		Formula: "mean rate × retention × share in those partitions",
+		Inputs: []guarantee.Input{
+			{Name: "mean rate", Value: r.Records / r.Age.Seconds(), Unit: "1/s"},
+			guarantee.DurationInput("retention", r.Age),
+			{Name: "share", Value: share, Unit: "ratio"},
+		},
+		Result: math.Ceil(share * r.Records),
+	}}
+}

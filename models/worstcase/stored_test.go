@@ -1,0 +1,63 @@
+package worstcase_test
+
+import (
+	"math"
+	"testing"
+
+	"github.com/kafkasim/kafkasim/models/worstcase"
+)
+
+// Each of three brokers has the only replica of one partition.
+func TestLostDiskLosesWhatThePartitionRetains(t *testing.T) {
+	t.Parallel()
+	const week = 7 * 24 * 3600
+	for name, c := range map[string]struct {
+		changes []string
+		want    float64
+		isRead  bool
+		model   string
+	}{
+		"a week":     {want: 6 * week / 3, model: "batch"},
+		"compaction": {changes: []string{"topics.t.config={cleanup.policy: compact, retention.ms: 3600000}"}, want: 6 * week / 3, model: "batch"},
+		"size":       {changes: []string{"topics.t.config.retention.bytes=1000000"}, want: 1e6 / 100, model: "batch"},
+		"mean rate":  {changes: []string{"producers.p.rate={shape: diurnal, peak: 10/s, peak_to_trough: 5}"}, want: 6 * week / 3, model: "batch"},
+		"flow model": {changes: []string{"producers.p.rate=60000/s", "producers.p.instances=300", "cluster.hardware=i3en.3xlarge"}, want: 6e4 * week / 3, model: "flow"},
+		"read":       {changes: []string{"consumers=[{group: g, topics: [t], members: 1, processing: 1 ms}]"}, want: 6 * week / 3, isRead: true, model: "batch"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			spec := mustParse(t, safeScenario, append([]string{
+				"topics=[{name: t, partitions: 3, replication_factor: 1}]",
+				"producers.p.rate=6/s",
+				"producers.p.keys={count: 1000000}",
+			}, c.changes...)...)
+			w := mustSearch(t, spec, worstcase.Options{Faults: 1, BudgetShare: 0.01})[0]
+
+			loss := w.Truncated
+			if ratio := loss.OlderRecords / c.want; !(math.Abs(ratio-1) < 0.01) ||
+				loss.Model != c.model { // Keys are slightly uneven.
+				t.Errorf(
+					"%q wipes %g records in the %s model, want %g",
+					loss.Story,
+					loss.OlderRecords,
+					loss.Model,
+					c.want,
+				)
+			}
+			if !(loss.OlderRecords < loss.Found && loss.Found <= float64(loss.Bound)) {
+				t.Errorf(
+					"found %g, of which %g are older, with a bound of %g",
+					loss.Found,
+					loss.OlderRecords,
+					loss.Bound,
+				)
+			}
+			if loss.Other == nil || loss.Other.OlderRecords > 0 {
+				t.Errorf("the worst other sequence is %+v, want a loss of power", loss.Other)
+			}
+			if (w.Acked.OlderRecords == 0) != c.isRead {
+				t.Errorf("%g older records count as unread", w.Acked.OlderRecords)
+			}
+		})
+	}
+}
