@@ -188,6 +188,8 @@ func maxLeadersPerBroker(c *scenario.Cluster, t *scenario.Topic) int {
 		parts = len(c.InitialBrokers())
 	case t.Assignment != nil || brokersInRack != racks[n-1]:
 		parts = 1
+	case t.ReplicationFactor == 1 && brokersInRack == 1 && t.Partitions > n:
+		parts = 1 // After a shuffle, Kafka can skip racks; see controller.PlaceReplicas.
 	case gcd == 1 && (t.ReplicationFactor >= n || brokersInRack == 1):
 		parts = n * brokersInRack
 	}

@@ -60,6 +60,10 @@ func TestMaxLeadersPerBrokerIsTightBound(t *testing.T) {
 		{"ababab", 3},
 		{"aaaab", 2},
 		{"abcdef", 2},
+		{"abc", 1},
+		{"abc", 2},
+		{"aaa", 1},
+		{"abcabc", 1},
 	} {
 		cluster := scenario.Cluster{}
 		racks := strings.Split(c.racks, "")
