@@ -87,6 +87,7 @@ func (ck *scenarioChecker) simulateBaseline(
 	set, err := run(withoutRules)
 	if err == nil {
 		set.Alerts = original.Alerts
+		set.Partial = set.Partial || original.Partial
 	}
 	return set, err
 }

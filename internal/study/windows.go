@@ -16,12 +16,9 @@ func (r *Result) simulateWindows(ctx context.Context) ([]result.ExactWindow, *re
 	if !isRequested && !o.IsModelAutomatic {
 		return nil, nil, nil
 	}
-	return exact.Compare(
-		ctx,
-		r.Spec,
-		r.Set,
-		exact.Options{IsRequested: isRequested, Guard: o.MemoryGuard, Model: o.Model},
-	)
+
+	options := exact.Options{IsRequested: isRequested, Guard: o.MemoryGuard, Model: o.Model}
+	return exact.Compare(ctx, r.Spec, r.Set, options)
 }
 
 func unfinishedWindowsWarning(ctx context.Context) diag.Warning {

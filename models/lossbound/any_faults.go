@@ -68,8 +68,10 @@ func ForAnyFaults(spec *scenario.Spec, budget FaultBudget) WorstCase {
 				terms[m] = append(terms[m], own[m]...)
 			}
 			written = append(written, origin)
-			isAtRisk[origin] = isAtRisk[origin] || len(own[result.Truncation]) > 0 ||
-				w.client.Config.Acks == scenario.AcksNone
+			if len(own[result.Truncation]) > 0 || w.client.Config.Acks == scenario.AcksNone {
+				isAtRisk[origin] = true
+				isAtRisk[w.topic.Name] = true
+			}
 		}
 	}
 

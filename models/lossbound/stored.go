@@ -18,6 +18,7 @@ type Stored [][]StoredRecords
 // StoredRecords are the records of one writer in one topic. Every group has read them.
 type StoredRecords struct {
 	Origin  int // index of the topic to which the application sent them
+	Writer  string
 	Age     time.Duration
 	Records float64
 	Shares  []float64 // by partition
@@ -28,25 +29,27 @@ type StoredRecords struct {
 // StoredIn returns what retention keeps at the mean rates, or 7 days if it is unlimited. Compaction removes nothing, so
 // that it never improves durability. meanRate returns the records per second of a producer.
 func StoredIn(spec *scenario.Spec, meanRate func(*scenario.Producer) float64) Stored {
+	healthy := *spec
+	healthy.Faults = nil // as in ForAnyFaults, which must find the same writers
 	keyShares := new(workload.PartitionFractionCache)
 	readers := readersByTopic(spec)
 	stored := make(Stored, len(spec.Topics))
 
-	for t, writers := range writersByTopic(spec, make([]int64, len(spec.Producers))) {
+	for t, writers := range writersByTopic(&healthy, make([]int64, len(spec.Producers))) {
 		topic := &spec.Topics[t]
 		rates := make([]float64, len(writers))
 		byteRate := 0.0
 		for i := range writers {
 			if w := &writers[i]; !w.isFallback {
 				rates[i] = w.fraction * meanRate(w.source)
-				byteRate += float64(rates[i] * float64(w.source.RecordSize.Mean) * w.source.Config.CompressionRatio)
+				byteRate += float64(rates[i] * float64(w.source.RecordSize.Mean) * w.client.Config.CompressionRatio)
 			}
 		}
 		age := retainedTime(topic, byteRate)
 
 		for i := range writers {
 			w := &writers[i]
-			r := StoredRecords{Origin: w.origin(), Age: age, Records: rates[i] * age.Seconds()}
+			r := StoredRecords{Origin: w.origin(), Writer: w.client.Name, Age: age, Records: rates[i] * age.Seconds()}
 			r.Shares = slices.Repeat([]float64{1 / float64(topic.Partitions)}, topic.Partitions)
 			if w.source.Keys.Count > 0 {
 				r.Shares = keyShares.RecordFractionsByPartition(w.source.Keys, topic.Partitions)

@@ -1,6 +1,7 @@
 package result
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -57,6 +58,8 @@ type WorstCase struct {
 	HasZoneLoss    bool    `json:"zones"`
 	FewestReplicas int     `json:"fewest_replicas"`     // the lowest replication factor of a topic with traffic
 	HasFullLogs    bool    `json:"full_logs,omitempty"` // Earlier releases started with empty logs.
+	// Retentions has the keys of WorstLoss.Older.
+	Retentions map[string]time.Duration `json:"-"`
 
 	SafeTopics []string `json:"safe_topics,omitempty"` // The bound rules out that their records are removed.
 	// SafeTopicsAssumeELR is true if fewer topics are safe without eligible leader replicas that the file only assumes.
@@ -89,25 +92,17 @@ type WorstLoss struct {
 	// If the sequence destroys the disk of every replica, Other is the worst one that does not.
 	Other *WorstLoss `json:"other,omitempty"`
 	// Older divides OlderRecords among the topics.
-	Older []OlderLoss `json:"-"`
+	Older map[string]float64 `json:"-"`
 
 	Unconfirmed *UnconfirmedLoss `json:"unconfirmed,omitempty"`
 }
 
-// An OlderLoss counts records that a topic had stored before the run.
-type OlderLoss struct {
-	Topic     string
-	Retention time.Duration
-	Records   float64
-}
-
-// AtShorterRetention returns the loss if no topic keeps its records for longer than it does in another loss.
-func (l *WorstLoss) AtShorterRetention(other *WorstLoss) *WorstLoss {
-	shorter := *l
-	for _, own := range l.Older {
-		i := slices.IndexFunc(other.Older, func(o OlderLoss) bool { return o.Topic == own.Topic })
-		if i >= 0 && other.Older[i].Retention < own.Retention {
-			shorter.Found -= float64(own.Records * (1 - other.Older[i].Retention.Seconds()/own.Retention.Seconds()))
+// AtShorterRetention returns one of the losses of w if no topic keeps its records for longer than in another case.
+func (w *WorstCase) AtShorterRetention(loss *WorstLoss, other *WorstCase) *WorstLoss {
+	shorter := *loss
+	for _, topic := range slices.Sorted(maps.Keys(loss.Older)) {
+		if retention, found := other.Retentions[topic]; found && retention < w.Retentions[topic] {
+			shorter.Found -= float64(loss.Older[topic] * (1 - retention.Seconds()/w.Retentions[topic].Seconds()))
 		}
 	}
 	return &shorter

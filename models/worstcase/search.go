@@ -70,6 +70,7 @@ func (s *search) budgetFor(n int) stageBudget {
 
 type search struct {
 	Options
+	original *scenario.Spec // A comparison may have renamed its topics, but not those of its text, and so of peak.
 	peak     *scenario.Spec
 	limits   scenario.WorstCaseLimits
 	copies   []*copySearch // by configuration
@@ -122,10 +123,10 @@ func newSearch(spec *scenario.Spec, o Options) (*search, error) {
 	s := &search{Options: o, peak: peak, limits: spec.WorstCase.OrDefault(), tried: map[string]sequence{}}
 	s.changedTrials = map[string]trial{}
 	s.stored = storedIn(spec)
-	s.topics = namedTopics(spec)
+	s.original = spec
+	s.topics = namedTopics(spec, peak)
 	s.full = stage{search: s, batchSize: 2, keepsSets: true, simulate: s.simulateAtFullSize}
-	s.allDisks = s.full
-	s.allDisks.isOfAllDisks = true
+	s.allDisks = stage{search: s, batchSize: 1, keepsSets: true, isOfAllDisks: true, simulate: s.simulateLossOfDisks}
 
 	for _, c := range findConfigurations(peak, s.limits, s.topics) {
 		small := c.newSmallCopy(s.stored)
@@ -205,26 +206,6 @@ func (c *copySearch) extendWorst(n int) []sequence {
 		}
 	}
 	return interleave(lists...)
-}
-
-// namedTopics returns the topics that have an objective on their own worst case.
-func namedTopics(spec *scenario.Spec) (names []string) {
-	for i := range spec.Objectives {
-		analysis, metric := scenario.AnalysisOf(spec.Objectives[i].Metric)
-		if name, found := result.LabelValue(metric, "topic"); found && analysis.SearchedFaults() > 0 {
-			names = append(names, name)
-		}
-	}
-	slices.Sort(names)
-	return slices.Compact(names)
-}
-
-// copiesOf returns the configurations of a named topic, or all of them for "".
-func (s *search) copiesOf(topic string) []*copySearch {
-	return slices.DeleteFunc(
-		slices.Clone(s.copies),
-		func(c *copySearch) bool { return topic != "" && c.topic.Name != topic },
-	)
 }
 
 // estimates returns the trials with long faults in the small copies of copiesOf.

@@ -5,9 +5,12 @@ import (
 	"context"
 	"math"
 	"slices"
+	"time"
 
 	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/lossbound"
+	"github.com/kafkasim/kafkasim/models/placement"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -23,16 +26,14 @@ func storedIn(spec *scenario.Spec) lossbound.Stored {
 // storedAtRate returns the part of a configuration's stored records that corresponds to some of its peak rate.
 func (c *configuration) storedAtRate(stored lossbound.Stored, rate float64) (records losses) {
 	totalRate := 0.0
-	isWritten := map[int]bool{}
 	for i := range c.streams {
 		totalRate += c.streams[i].rate
-		isWritten[c.streams[i].topicIndex] = true
 	}
 
-	for topic, all := range stored {
-		for _, r := range all {
+	for i := range c.streams {
+		for _, r := range stored[c.streams[i].topicIndex] {
 			for m, counts := range r.CountsAs {
-				if counts && isWritten[topic] {
+				if counts && r.Writer == c.streams[i].writer.Name {
 					records[m] += r.Records * rate / totalRate
 				}
 			}
@@ -41,12 +42,29 @@ func (c *configuration) storedAtRate(stored lossbound.Stored, rate float64) (rec
 	return records
 }
 
+// keyOf identifies a topic in two versions of a scenario.
+func (s *search) keyOf(topic int) string {
+	t := &s.original.Topics[topic]
+	return s.original.Clusters[t.Cluster].Name + "/" + t.Name
+}
+
+func (s *search) retentions() map[string]time.Duration {
+	all := map[string]time.Duration{}
+	for topic, records := range s.stored {
+		if len(records) > 0 {
+			all[s.keyOf(topic)] = records[0].Age
+		}
+	}
+	return all
+}
+
 // olderLosses returns the stored records that a run at full size has wiped, and their sum. An empty topic selects all.
 func (s *search) olderLosses(
 	set *result.Set,
 	topic string,
 	m result.LossMeasure,
-) (all []result.OlderLoss, sum float64) {
+) (all map[string]float64, sum float64) {
+	all = map[string]float64{}
 	for _, p := range set.Wiped {
 		if p.Topic >= len(s.stored) { // A model may add topics of its own.
 			continue
@@ -54,10 +72,7 @@ func (s *search) olderLosses(
 		for _, r := range s.stored[p.Topic] {
 			if r.CountsAs[m] && (topic == "" || s.peak.Topics[r.Origin].Name == topic) {
 				records := float64(r.Records * r.Shares[p.Number])
-				all = append(
-					all,
-					result.OlderLoss{Topic: s.peak.Topics[p.Topic].Name, Retention: r.Age, Records: records},
-				)
+				all[s.keyOf(p.Topic)] += records
 				sum += records
 			}
 		}
@@ -79,22 +94,44 @@ func (s *search) lossesOf(set *result.Set, topic string) (all, older losses) {
 // loseAllDisks destroys n disks under each named topic, and under the configurations that store the most.
 func (s *search) loseAllDisks(ctx context.Context, n int) {
 	const maxConfigurations = 3
-	exposed := slices.DeleteFunc(
-		slices.Clone(s.copies),
-		func(c *copySearch) bool { return c.topic.ReplicationFactor > n },
-	)
+	exposed := slices.DeleteFunc(slices.Clone(s.copies), func(c *copySearch) bool {
+		return c.topic.ReplicationFactor > n
+	})
 
 	for m := range result.LossMeasureCount {
 		onBusiestLeader := func(c *copySearch) float64 { return c.storedAtRate(s.stored, c.layout.rateByLeader[c.brokers[0]])[m] }
-		slices.SortStableFunc(
-			exposed,
-			func(a, b *copySearch) int { return cmp.Compare(onBusiestLeader(b), onBusiestLeader(a)) },
-		)
+		slices.SortStableFunc(exposed, func(a, b *copySearch) int {
+			return cmp.Compare(onBusiestLeader(b), onBusiestLeader(a))
+		})
 
 		for i, c := range exposed {
-			if i < maxConfigurations || slices.Contains(s.topics, c.topic.Name) {
+			isNamed := slices.ContainsFunc(s.topics, func(topic string) bool {
+				return s.carries(c.configuration, topic)
+			})
+			if i < maxConfigurations || isNamed {
 				s.allDisks.run(ctx, []sequence{c.lossOfDisks(n)})
 			}
 		}
 	}
+}
+
+// simulateLossOfDisks is simulateAtFullSize for lossOfDisks. It adds the partitions to which the run wrote nothing.
+func (s *search) simulateLossOfDisks(ctx context.Context, q sequence) (trial, error) {
+	t, err := s.simulateAtFullSize(ctx, q)
+	if err != nil {
+		return t, err
+	}
+
+	keepsDisk := func(id kafka.BrokerID) bool { return !slices.Contains(q.on.brokers[:len(q.steps)], int(id)) }
+	placed := placement.Replicas(s.peak, seedOfFirstRun(q.on.layout.seed))
+	for topic := range s.peak.Topics {
+		for number, replicas := range placed[topic] {
+			p := result.TopicPartition{Topic: topic, Number: number}
+			isWiped := s.peak.Topics[topic].Cluster == q.on.cluster && !slices.ContainsFunc(replicas, keepsDisk)
+			if isWiped && !slices.Contains(t.set.Wiped, p) {
+				t.set.Wiped = append(t.set.Wiped, p)
+			}
+		}
+	}
+	return t, nil
 }

@@ -19,7 +19,10 @@ func (s *search) summarize(ctx context.Context) *Outcome {
 		w, bounds := s.summarizeScope(ctx, n, "", outcome.Runs)
 		for _, topic := range s.topics {
 			ofTopic, _ := s.summarizeScope(ctx, n, topic, outcome.Runs)
-			w.Topics = append(w.Topics, ofTopic)
+			ofTopic.Topic = translateTopic(topic, s.peak, s.original)
+			if ofTopic.Tried > 0 {
+				w.Topics = append(w.Topics, ofTopic)
+			}
 		}
 
 		outcome.Cases = append(outcome.Cases, w)
@@ -40,6 +43,7 @@ func (s *search) summarizeScope(
 		HasZoneLoss:  s.limits.Zones,
 		HasFullLogs:  true,
 	}
+	w.Retentions = s.retentions()
 	s.countSequences(&w)
 
 	bounds, safe := s.calculateBounds(s.peak, &w)
@@ -62,6 +66,7 @@ func (s *search) summarizeScope(
 		}
 		if loss.Other != nil {
 			loss.Other.Bound = loss.Bound
+			loss.Other.NoBoundReason = loss.NoBoundReason
 		}
 	}
 	return w, bounds
@@ -81,7 +86,7 @@ func (s *search) calculateBounds(spec *scenario.Spec, w *result.WorstCase) ([]gu
 
 func (s *search) countSequences(w *result.WorstCase) {
 	for _, q := range s.tried { // order: it only counts
-		if len(q.steps) <= w.Faults && (w.Topic == "" || q.on.topic.Name == w.Topic) {
+		if len(q.steps) <= w.Faults && s.carries(q.on, w.Topic) {
 			w.Tried++
 		}
 	}
@@ -114,9 +119,7 @@ func (s *search) describeWorst(
 
 	if ofDisks, _ := s.allDisks.worstLoss(w, m, runs); ofDisks.Found > loss.Found {
 		ofDisks.Prevention = []string{fmt.Sprintf("a replication factor above %d", w.Faults)}
-		if t != nil {
-			ofDisks.Other = new(loss)
-		}
+		ofDisks.Other = new(loss)
 		loss = ofDisks
 	}
 

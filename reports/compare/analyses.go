@@ -39,7 +39,10 @@ func (p *resultPair) rowsOfFurtherAnalyses(o *Options) (rows []*rowWithSamples, 
 		}
 		analysis, name := scenario.AnalysisOf(metric)
 		pair := resultPair{a: p.a.OfAnalysis(analysis), b: p.b.OfAnalysis(analysis)}
-		if pair.a == nil || pair.b == nil {
+		a, b := p.a.WorstCaseOf(analysis).ScopeOf(name), p.b.WorstCaseOf(analysis).ScopeOf(name)
+		isSameSearch := (a == nil) == (b == nil) && (a == nil || a.HasFullLogs == b.HasFullLogs)
+
+		if pair.a == nil || pair.b == nil || !isSameSearch {
 			missing = append(missing, SkippedMetric{Metric: metric, Reason: "it was not simulated for both results"})
 		} else if row := pair.newRowOfExpectedValues(name); row != nil {
 			row.Metric = metric

@@ -15,7 +15,7 @@ func newWorstCaseJudge(set *result.Set, spec *scenario.Spec, whole *result.Worst
 	return func(o *scenario.Objective) result.ObjectiveResult {
 		w := whole.ScopeOf(o.Metric)
 		if w == nil {
-			return objectiveOutcome{reason: "the search did not cover this topic"}.toResult(o, "records")
+			return objectiveOutcome{reason: "no producer sends records to this topic"}.toResult(o, "records")
 		}
 
 		measure := result.LossMeasureOf(o.Metric)

@@ -65,13 +65,8 @@ func describeSafeTopics(cases []result.WorstCase) (text string) {
 			continue
 		}
 
-		text += " With " + format.Count(
-			w.Faults,
-			"fault",
-		) + ", the bound rules that out for " + format.Names(
-			"topic",
-			w.SafeTopics,
-		)
+		topics := format.Names("topic", w.SafeTopics)
+		text += " With " + format.Count(w.Faults, "fault") + ", the bound rules that out for " + topics
 		if w.SafeTopicsAssumeELR {
 			text += ", if the cluster has eligible leader replicas"
 		}
@@ -172,10 +167,8 @@ func worstSequenceBlocks(cases []result.WorstCase) (blocks []block) {
 func summarizeSequence(l *result.WorstLoss) []summaryLine {
 	story := joinStory(l.Story)
 	if l.OlderRecords > 0 {
-		story += " This wipes whole partitions, which had stored " + format.ApproximateQuantity(
-			l.OlderRecords,
-			"records",
-		) + " records."
+		stored := format.ApproximateQuantity(l.OlderRecords, "records")
+		story += " This wipes whole partitions, which had stored " + withNoun(stored, "record") + "."
 	} else if l.DestroysOlderRecords {
 		story += " This also destroys the older records of the affected partitions, which the figure leaves out."
 	}
@@ -230,20 +223,14 @@ func worstCaseKeyFigures(set *result.Set) []keyFigure {
 	if loss == nil {
 		return nil
 	}
-	return []keyFigure{
-		{
-			label: "Worst found with " + format.Count(loss.Case.Faults, "fault"),
-			value: formatWorstLoss(loss.WorstLoss),
-			note: describeCounted(
-				loss.Measure,
-			) + inTopic(
-				loss.Case,
-			) + "; upper bound: " + formatWorstBound(
-				loss.WorstLoss,
-			),
-			style: verdictStyle(loss.Verdict),
-		},
-	}
+
+	counted := describeCounted(loss.Measure) + inTopic(loss.Case)
+	return []keyFigure{{
+		label: "Worst found with " + format.Count(loss.Case.Faults, "fault"),
+		value: formatWorstLoss(loss.WorstLoss),
+		note:  counted + "; upper bound: " + formatWorstBound(loss.WorstLoss),
+		style: verdictStyle(loss.Verdict),
+	}}
 }
 
 // failedWorstLoss is like Set.MainWorstLoss, but returns nil unless a sequence fails an objective.

@@ -122,7 +122,7 @@ func (s *comparison) run(ctx context.Context, onProgress func(done, total int)) 
 	return s.figuresOfWholeRun(progress.Silence(ctx))
 }
 
-// A comparison holds the state of one comparison.
+// A comparison holds the windows of one result, and the work spent on them.
 type comparison struct {
 	spec        *scenario.Spec
 	set         *result.Set

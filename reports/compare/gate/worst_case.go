@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -40,7 +41,7 @@ func (c *ScenarioReport) compareWorstCases(in *Input) (areEqual bool) {
 			continue
 		}
 		for m := range result.LossMeasureCount {
-			if f, hasChanged := in.compareWorstLoss(was, now, m); hasChanged {
+			if f, hasChanged := in.compareSequences(was, now, m); hasChanged {
 				c.Findings = append(c.Findings, f)
 			}
 			areEqual = areEqual && slices.EqualFunc(was, now, func(a, b result.WorstCase) bool {
@@ -51,12 +52,31 @@ func (c *ScenarioReport) compareWorstCases(in *Input) (areEqual bool) {
 	return areEqual
 }
 
+// compareSequences also compares the sequences that the loss of all replicas' disks hides.
+func (in *Input) compareSequences(before, after []result.WorstCase, m result.LossMeasure) (Finding, bool) {
+	if f, hasChanged := in.compareWorstLoss(before, after, m); hasChanged {
+		return f, true
+	}
+
+	others := func(cases []result.WorstCase) []result.WorstCase {
+		cases = slices.Clone(cases)
+		for i := range cases {
+			loss := cases[i].Loss(m)
+			*loss = *cmp.Or(loss.Other, loss)
+		}
+		return cases
+	}
+	f, hasChanged := in.compareWorstLoss(others(before), others(after), m)
+	f.Message += ", apart from the loss of all replicas' disks"
+	return f, hasChanged
+}
+
 // compareWorstLoss returns the regression with the fewest faults, or else the improvement with the most.
 func (in *Input) compareWorstLoss(before, after []result.WorstCase, m result.LossMeasure) (f Finding, hasChanged bool) {
 	for i := range after {
 		// A longer retention puts more records at risk, but is no regression.
-		was := before[i].Loss(m).AtShorterRetention(after[i].Loss(m))
-		now := after[i].Loss(m).AtShorterRetention(before[i].Loss(m))
+		was := before[i].AtShorterRetention(before[i].Loss(m), &after[i])
+		now := after[i].AtShorterRetention(after[i].Loss(m), &before[i])
 		metric := m.Metric() + after[i].Labels()
 		change := fmt.Sprintf("%s %s → %s", scenario.WorstOf(i+1).Label(metric),
 			format.RoundedQuantity(was.Suspected(), "records"), format.RoundedQuantity(now.Suspected(), "records"))
@@ -68,7 +88,7 @@ func (in *Input) compareWorstLoss(before, after []result.WorstCase, m result.Los
 			hasChanged = true
 		}
 		// A baseline with other topics has another total, but zero stays comparable.
-		isComparable := in.ComparisonScope != ScopePerTopic || was.Suspected() == 0
+		isComparable := in.ComparisonScope != ScopePerTopic || after[i].Topic != "" || was.Suspected() == 0
 		mayBeWorse := result.IsClearlyAbove(now.Suspected(), was.Suspected()) ||
 			result.IsClearlyAbove(now.Found, was.Found)
 		if !isComparable || !mayBeWorse {
