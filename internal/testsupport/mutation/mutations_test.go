@@ -377,8 +377,8 @@ func mutations() []mutation {
 		{
 			description: "the worst case of several faults gets the bound of one",
 			file:        "models/worstcase/summary.go",
-			old:         "s.calculateBounds(s.peak, n)",
-			new:         "s.calculateBounds(s.peak, 1)",
+			old:         "Faults: w.Faults, Duration:",
+			new:         "Faults: 1, Duration:",
 			pkg:         "./models/worstcase",
 		},
 		{
