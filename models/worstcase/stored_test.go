@@ -52,7 +52,7 @@ func TestLostDiskLosesWhatThePartitionRetains(t *testing.T) {
 					loss.Bound,
 				)
 			}
-			if loss.Other == nil || loss.Other.Found == 0 || loss.Other.OlderRecords > 0 {
+			if loss.Other == nil || loss.Other.Found == 0 || loss.Other.OlderRecords != 0 {
 				t.Errorf("the worst other sequence is %+v, want a loss of power", loss.Other)
 			}
 			if (w.Acked.OlderRecords == 0) != c.isRead {
