@@ -162,13 +162,24 @@ func (g *generator) worstOfRandomPairs(t *testing.T, claims claimChecker) (losse
 		set := mustSimulate(t, spec)
 		claims.check(spec, set)
 		for m := range result.LossMeasureCount {
-			if loss := lossOf(set, m); loss > losses[m] {
+			if loss := lossOf(set, m) + olderLossOf(spec, set, m); loss > losses[m] {
 				losses[m] = loss
 				faults[m] = pair
 			}
 		}
 	}
 	return losses, faults
+}
+
+// olderLossOf returns the stored records that the search would add to the loss of a run.
+func olderLossOf(spec *scenario.Spec, set *result.Set, m result.LossMeasure) (sum float64) {
+	stored := lossbound.StoredIn(spec, func(p *scenario.Producer) float64 { return float64(p.Rate.Peak) })[0][0]
+	for _, p := range set.Wiped {
+		if stored.CountsAs[m] {
+			sum += stored.Records * stored.Shares[p.Number]
+		}
+	}
+	return sum
 }
 
 // fault returns the kind of a fault and its other keys.
