@@ -23,17 +23,17 @@ func (r *Result) simulateRuns(ctx context.Context) (*result.Set, error) {
 	simulate := o.Simulate.WithAlerts(o.Alerts)
 	spec := r.Spec
 	model := o.Model
-	chosen, _ := models.ChooseModel(spec, model.Plane) // simulate reports the error.
 
 	switch {
 	case o.Runs != nil:
 		return o.Runs, nil
 	case o.Effort == budget.Screening:
-		model.Plane = cmp.Or(chosen, model.Plane) // The choice depends on the number of runs.
+		chosen, _ := models.ChooseModel(spec, model.Plane) // simulate reports the error.
+		model.Plane = cmp.Or(chosen, model.Plane)          // The choice depends on the number of runs.
 		spec = spec.WithRuns(1)
 	case model.DesiredRunCount != nil:
 	case spec.Precision != nil:
-		return simulateUntilPrecise(ctx, simulate, spec, model, chosen == modelname.Yearly)
+		return simulateUntilPrecise(ctx, simulate, spec, model)
 	case spec.MayAddRuns:
 		model.KeepsSamples = true
 		model.DesiredRunCount = func(done *result.Set) int { return nextRunCount(spec, done) }
@@ -77,7 +77,7 @@ func nextRunCount(spec *scenario.Spec, done *result.Set) int {
 // simulateUntilPrecise doubles the runs until the scenario's precision is reached. If its max_time elapses first, the
 // result is partial. The yearly model finishes each round that it has started, because it has no result before that.
 func simulateUntilPrecise(
-	ctx context.Context, simulate models.Simulator, spec *scenario.Spec, options models.Options, isYearly bool,
+	ctx context.Context, simulate models.Simulator, spec *scenario.Spec, options models.Options,
 ) (*result.Set, error) {
 	limited, cancel := context.WithTimeout(ctx, spec.Precision.MaxTime)
 	defer cancel()
@@ -93,8 +93,9 @@ func simulateUntilPrecise(
 		return 2 * done.Replications
 	}
 
+	chosen, _ := models.ChooseModel(spec, options.Plane) // simulate reports the error.
 	ofRuns := limited
-	if isYearly {
+	if chosen == modelname.Yearly {
 		ofRuns = ctx
 	}
 	set, err := simulate(ofRuns, spec, options)

@@ -99,7 +99,9 @@ func (s *search) loseAllDisks(ctx context.Context, n int) {
 	})
 
 	for m := range result.LossMeasureCount {
-		onBusiestLeader := func(c *copySearch) float64 { return c.storedAtRate(s.stored, c.layout.rateByLeader[c.brokers[0]])[m] }
+		onBusiestLeader := func(c *copySearch) float64 {
+			return c.storedAtRate(s.stored, c.layout.rateByLeader[c.brokers[0]])[m]
+		}
 		slices.SortStableFunc(exposed, func(a, b *copySearch) int {
 			return cmp.Compare(onBusiestLeader(b), onBusiestLeader(a))
 		})

@@ -1,7 +1,6 @@
 package worstcase
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -47,7 +46,10 @@ func (s *search) summarizeScope(
 	s.countSequences(&w)
 
 	bounds, safe := s.calculateBounds(s.peak, &w)
-	withoutELR, safeWithoutELR := s.calculateBounds(cmp.Or(guarantee.WithoutAssumedELR(s.peak), s.peak), &w)
+	withoutELR, safeWithoutELR := bounds, safe
+	if spec := guarantee.WithoutAssumedELR(s.peak); spec != nil {
+		withoutELR, safeWithoutELR = s.calculateBounds(spec, &w)
+	}
 	w.SafeTopics = safe
 	w.SafeTopicsAssumeELR = len(safeWithoutELR) < len(safe)
 
