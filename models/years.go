@@ -126,6 +126,15 @@ func (s *incidentSample) Refine(ctx context.Context, metrics []string) (*result.
 	return resultOfStudy(ctx, study, s.spec, s.options)
 }
 
+func (s *incidentSample) ComparableHarm(metric string, other result.IncidentSample, hasHumanError bool) result.Harm {
+	study := s.Study
+	if version, ok := other.(*incidentSample); ok {
+		study = study.AtShorterRetention(version.Study)
+	}
+	harm, _ := study.WithHumanError(hasHumanError).Harm(metric)
+	return harm
+}
+
 // resultOfStudy draws each run's result from the incidents of a study.
 func resultOfStudy(ctx context.Context, study *years.Study, spec *scenario.Spec, options Options) (*result.Set, error) {
 	builder := result.NewBuilder(newHeader(spec, modelname.Yearly, options, result.Grid{}))
@@ -219,8 +228,8 @@ func addSensitivityAnalysis(
 			y.Cases = append(y.Cases, other.DurabilitySummary(x.name))
 		}
 	}
-	if other := study.WithoutHumanError(); other != nil {
-		y.Cases = append(y.Cases, other.DurabilitySummary("without human error"))
+	if study.HasHumanError() {
+		y.Cases = append(y.Cases, study.WithHumanError(false).DurabilitySummary("without human error"))
 	}
 	return nil
 }

@@ -44,7 +44,48 @@ func ExpandFailure(
 			faults[i].Kind = scenario.DiskLoss
 		}
 	}
+	if config.PriorCut > 0 {
+		return WithPriorCut(spec, faults[0], config.PriorCut)
+	}
 	return faults
+}
+
+// WithPriorCut delays the failure of a broker, and cuts it off from the other brokers until just after that.
+func WithPriorCut(spec *scenario.Spec, failure scenario.Fault, length time.Duration) []scenario.Fault {
+	cut := failure
+	cut.Kind = scenario.NetworkPartition
+	cut.Duration = length + time.Second
+	cut.Target = scenario.Target{}
+	cut.Between = [2][]scenario.Target{{failure.Target}, otherBrokers(spec, failure.Target)}
+
+	failure.At += length
+	if length == 0 || len(cut.Between[1]) == 0 {
+		return []scenario.Fault{failure}
+	}
+	return []scenario.Fault{cut, failure}
+}
+
+func otherBrokers(spec *scenario.Spec, broker scenario.Target) []scenario.Target {
+	return slices.DeleteFunc(brokersOf(spec, broker), func(b scenario.Target) bool { return b == broker })
+}
+
+// Candidates returns the numbers of the brokers that a failure of a broker, a rack or a cluster can affect.
+func Candidates(spec *scenario.Spec, process *scenario.FaultProcess, unit scenario.Target) (brokers []int) {
+	if unit.Kind == scenario.TargetBroker {
+		if process.Together.Brokers == 0 {
+			return []int{unit.Node}
+		}
+		unit = rackOf(spec, unit)
+	}
+	for _, b := range brokersOf(spec, unit) {
+		brokers = append(brokers, b.Node)
+	}
+	return brokers
+}
+
+func rackOf(spec *scenario.Spec, broker scenario.Target) scenario.Target {
+	rack := spec.Clusters[broker.Cluster].Brokers[broker.Node-1].Rack
+	return scenario.Target{Kind: scenario.TargetRack, Cluster: broker.Cluster, Rack: rack}
 }
 
 // brokersOf returns the brokers of unit if it is a rack, and otherwise all brokers of its cluster.
@@ -65,11 +106,7 @@ func pickRandomBrokers(spec *scenario.Spec, unit scenario.Target, n int, draws *
 	scope := unit
 	if unit.Kind == scenario.TargetBroker {
 		chosen = append(chosen, unit)
-		scope = scenario.Target{
-			Kind:    scenario.TargetRack,
-			Cluster: unit.Cluster,
-			Rack:    spec.Clusters[unit.Cluster].Brokers[unit.Node-1].Rack,
-		}
+		scope = rackOf(spec, unit)
 	}
 	others := slices.DeleteFunc(brokersOf(spec, scope), func(b scenario.Target) bool { return b == unit })
 	for len(chosen) < n && len(others) > 0 {

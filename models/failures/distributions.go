@@ -78,3 +78,16 @@ func saturatingDuration(x float64) time.Duration {
 	}
 	return time.Duration(x)
 }
+
+// DowntimeQuantile returns the quantile function of a downtime distribution, in nanoseconds.
+func DowntimeQuantile(d *scenario.RandomDuration) func(p float64) float64 {
+	switch d.Distribution {
+	case scenario.ExponentialDistribution:
+		return func(p float64) float64 { return -math.Log1p(-p) * float64(d.Mean) }
+	case scenario.LognormalDistribution:
+		sigma := math.Log(float64(d.P99)/float64(d.Median)) / rng.StdNormalP99
+		return func(p float64) float64 { return float64(d.Median) * math.Exp(sigma*math.Sqrt2*math.Erfinv(2*p-1)) }
+	case scenario.FixedDistribution:
+	}
+	return func(float64) float64 { return float64(d.Mean) }
+}

@@ -139,7 +139,7 @@ func Occurrence(
 // otherServers returns the other brokers and the dedicated controllers of a broker's cluster. A random partition cuts
 // the broker off from them, but not from the clients, so it keeps acknowledging writes with acks=1.
 func otherServers(spec *scenario.Spec, broker scenario.Target) []scenario.Target {
-	others := slices.DeleteFunc(brokersOf(spec, broker), func(b scenario.Target) bool { return b == broker })
+	others := otherBrokers(spec, broker)
 	for i := range spec.Clusters[broker.Cluster].Controllers {
 		others = append(others, scenario.Target{
 			Kind: scenario.TargetController, Cluster: broker.Cluster, Node: scenario.FirstControllerID + i,

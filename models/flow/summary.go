@@ -4,11 +4,11 @@ import (
 	"context"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/models/flow/topology"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -21,7 +21,9 @@ type Summary struct {
 	Overloads []result.Overload
 	// RecordsPerAveragedLoss is the size of the occasional losses that Counts has as their mean, or 0 if there are none.
 	RecordsPerAveragedLoss float64
-	UnroundedLosses        [][]effects.RecordLosses // indexed like Counts.Producers and their ByTopic
+	LossWays               [][]way.Writes // not rounded; indexed like Counts.Producers and their ByTopic
+	// TransitTimes has, by group, the lag that links and forwarding cause. It is nil in a run with faults.
+	TransitTimes []time.Duration
 }
 
 // An Outage is a period in which brokers were out of sync: first down, then catching up.
@@ -38,10 +40,16 @@ func (r *Runner) Summarize(ctx context.Context, number, sample int) (Summary, er
 		return Summary{}, err
 	}
 	s.latency.Collect()
-	return Summary{
+
+	summary := Summary{
 		Counts: s.results.SummaryCounts(), Outages: s.outages(), Overloads: s.overload.Overloads(),
-		RecordsPerAveragedLoss: s.incidents.RecordsPerAveragedLoss(), UnroundedLosses: s.effects.Losses(),
-	}, nil
+		RecordsPerAveragedLoss: s.incidents.RecordsPerAveragedLoss(),
+		LossWays:               s.effects.LossWays(),
+	}
+	if len(s.Spec.Faults) == 0 {
+		summary.TransitTimes, err = s.regions.TransitTimes()
+	}
+	return summary, err
 }
 
 // SimulateRecordCounts runs one replication and returns only its record counts and stall times, as

@@ -28,6 +28,8 @@ const (
 const (
 	dirtyPageExpiry = 30 * time.Second
 	flusherPeriod   = 5 * time.Second
+	// MeanUnflushedTime is the mean age of the oldest write that a machine loses with its power, unless memory is short.
+	MeanUnflushedTime = dirtyPageExpiry + flusherPeriod/2
 	// flusherWakeupsUntilPageExpiry is the number of flusher wakeups before a dirty page is written back.
 	flusherWakeupsUntilPageExpiry = int(dirtyPageExpiry / flusherPeriod)
 )

@@ -19,12 +19,17 @@ type Stored [][]StoredRecords
 type StoredRecords struct {
 	Origin  int // index of the topic to which the application sent them
 	Writer  string
+	Source  string        // the application's producer, which differs from Writer after forwarding
+	Acks    scenario.Acks // of Writer
 	Age     time.Duration
 	Records float64
 	Shares  []float64 // by partition
 	// CountsAs reports for each measure whether their loss is part of it.
 	CountsAs [result.LossMeasureCount]bool
 }
+
+// Rate returns the writer's mean records per second.
+func (r *StoredRecords) Rate() float64 { return r.Records / max(1, r.Age).Seconds() }
 
 // StoredIn returns what retention keeps at the mean rates, or 7 days if it is unlimited. Compaction removes nothing, so
 // that it never improves durability. meanRate returns the records per second of a producer.
@@ -50,6 +55,8 @@ func StoredIn(spec *scenario.Spec, meanRate func(*scenario.Producer) float64) St
 		for i := range writers {
 			w := &writers[i]
 			r := StoredRecords{Origin: w.origin(), Writer: w.client.Name, Age: age, Records: rates[i] * age.Seconds()}
+			r.Source = w.source.Name
+			r.Acks = w.client.Config.Acks
 			r.Shares = slices.Repeat([]float64{1 / float64(topic.Partitions)}, topic.Partitions)
 			if w.source.Keys.Count > 0 {
 				r.Shares = keyShares.RecordFractionsByPartition(w.source.Keys, topic.Partitions)

@@ -22,7 +22,7 @@ import (
 // records of a run, or those with given labels, such as one topic.
 type durabilityScope struct {
 	metricLabels string
-	ackedOnly    bool // true if only acknowledged records are counted; false if all generated records are
+	durability   *Durability
 	// index of the metric that counts the records at risk: records.acked or records.generated
 	totalMetricIndex        int
 	lostMetricIndices       []int // indices of the metrics whose sum is the number of lost records
@@ -37,51 +37,45 @@ func findDurabilityScopes(columns []metricAccumulator, index map[string]int) []d
 	var scopes []durabilityScope
 	for i := range columns {
 		base, labels := SplitMetricName(columns[i].name)
-		s := durabilityScope{
-			metricLabels: labels, ackedOnly: base == metricname.RecordsAcked, totalMetricIndex: i,
-			lossBoundMetricIndex: -1,
-		}
-		var lost []string
-		switch base {
-		case metricname.RecordsAcked:
-			lost = []string{metricname.RecordsLostAcked}
-			// Use the worst-case loss that is reported for these labels, such as for one topic. If
-			// there is none, fall back to the worst-case loss of the whole run.
-			for _, name := range []string{metricname.LossBoundAcked, metricname.LossBoundAcked + labels} {
-				if col, found := index[name]; found {
-					s.lossBoundMetricIndex = col
-				}
+		for _, d := range Durabilities {
+			if d.Total != base {
+				continue
 			}
-		case metricname.RecordsGenerated:
-			lost = LostRecordMetricNames
-		default:
-			continue
-		}
-		for _, name := range lost {
-			if col, found := index[name+labels]; found {
-				s.lostMetricIndices = append(s.lostMetricIndices, col)
+			if s := newDurabilityScope(d, labels, index); len(s.lostMetricIndices) == len(d.Losses) {
+				scopes = append(scopes, s)
 			}
-		}
-		if len(s.lostMetricIndices) == len(lost) {
-			scopes = append(scopes, s)
 		}
 	}
 	return scopes
 }
 
+func newDurabilityScope(d *Durability, labels string, index map[string]int) durabilityScope {
+	s := durabilityScope{
+		metricLabels: labels, durability: d, totalMetricIndex: index[d.Total+labels], lossBoundMetricIndex: -1,
+	}
+	for _, name := range d.Losses {
+		if col, found := index[name+labels]; found {
+			s.lostMetricIndices = append(s.lostMetricIndices, col)
+		}
+	}
+
+	// Without a worst-case loss for these labels, that of the whole run applies.
+	for _, name := range []string{metricname.LossBoundAcked, metricname.LossBoundAcked + labels} {
+		if col, found := index[name]; found && d != EndToEndDurability {
+			s.lossBoundMetricIndex = col
+		}
+	}
+	return s
+}
+
 // derivedMetricNames returns the names of the scope's durability metrics, in the order in which
 // derivedMetrics returns them.
 func (s *durabilityScope) derivedMetricNames() []string {
-	if !s.ackedOnly {
-		return []string{
-			metricname.DurabilityEndToEnd + s.metricLabels,
-			metricname.DurabilityEndToEnd + ninesMetricSuffix + s.metricLabels,
-		}
+	names := []string{s.durability.Ratio + s.metricLabels, s.durability.Nines + s.metricLabels}
+	if s.durability == AckedDurability {
+		names = append(names, metricname.LossProbability+s.metricLabels)
 	}
-	return []string{
-		metricname.DurabilityAcked + s.metricLabels,
-		metricname.DurabilityAcked + ninesMetricSuffix + s.metricLabels, metricname.LossProbability + s.metricLabels,
-	}
+	return names
 }
 
 // derivedMetrics computes the durability metrics of the records that s selects.
@@ -108,7 +102,7 @@ func (s *durabilityScope) derivedMetrics(
 	names := s.derivedMetricNames()
 	e := l.estimateLostFraction(&sz.studentTIntervals)
 	derived = l.durabilityMetrics(names, e, sz)
-	if !s.ackedOnly {
+	if s.durability != AckedDurability {
 		return derived, UnknownInterval()
 	}
 	derived = append(derived, l.lossProbabilityMetric(names[2], sz))
@@ -121,12 +115,7 @@ func (s *durabilityScope) derivedMetrics(
 // isDerivedMetric reports whether a metric is computed by this package from other metrics rather than
 // observed.
 func isDerivedMetric(base string) bool {
-	switch base {
-	case metricname.DurabilityAcked, metricname.DurabilityAcked + ninesMetricSuffix, metricname.DurabilityEndToEnd,
-		metricname.DurabilityEndToEnd + ninesMetricSuffix, metricname.LossProbability:
-		return true
-	}
-	return false
+	return base == metricname.LossProbability || DurabilityOf(base) != nil
 }
 
 // lossesByRun holds the number of lost records and the total number of records in each run.
@@ -151,7 +140,7 @@ func (l *lossesByRun) estimateLostFraction(student *stats.IntervalCalculator) lo
 			meanLostFraction: 0, lostFractionCI: Interval{0, l.meanLossUpperBound() / atRisk}, noRunLostRecords: true,
 		}
 	}
-	return lossEstimate{meanLostFraction: mean, lostFractionCI: share.clamp(1)}
+	return lossEstimate{meanLostFraction: min(1, mean), lostFractionCI: share.clamp(1)}
 }
 
 // meanRecordsAtRisk returns the number of runs that had any records to lose, and the mean number of
@@ -202,7 +191,7 @@ func (l *lossesByRun) durabilityMetrics(names []string, e lossEstimate, sz *metr
 	ninesValues := make([]float64, len(l.lostRecords))
 	ranked := make([]float64, len(l.lostRecords))
 	for i := range l.lostRecords {
-		lostFraction := l.lostRecords[i] / l.totalRecords[i] // The division yields NaN (0/0) if the run had no records.
+		lostFraction := min(1, l.lostRecords[i]/l.totalRecords[i]) // It is NaN (0/0) if the run had no records.
 		keptValues[i] = 1 - lostFraction
 		ninesValues[i] = ninesOf(lostFraction)
 		ranked[i] = ninesValues[i]

@@ -9,10 +9,12 @@ import (
 // YearlyResult holds the additional results of the yearly model, which estimates durability from
 // how often incidents occur. Its ordinary metrics are in Set.Metrics.
 type YearlyResult struct {
-	Span  float64           // simulated time per run, in years
-	Sets  int               // number of distinct replica sets; partitions with the same replica set are lost together
-	Parts []LossByCause     // expected record losses for each kind of incident, largest first
-	Cases []SensitivityCase // durability recomputed under alternative assumptions, such as high failure rates
+	Span        float64           // simulated time per run, in years
+	Sets        int               // number of distinct replica sets; partitions with the same replica set are lost together
+	Parts       []LossByCause     // expected record losses for each kind of incident, largest first
+	Truncations []LossByCause     // the same for records.truncated, which overlaps the lost acknowledged records
+	HumanError  *HumanErrorEffect // nil without a fleet
+	Cases       []SensitivityCase // durability recomputed under alternative assumptions, such as high failure rates
 	// Effective is the effective sample size: the number of equally weighted incidents that would
 	// estimate the loss of acknowledged records as precisely as the simulated incidents do. Largest
 	// is the fraction of that loss which the worst incident causes. Both are 0 if nothing is lost.
@@ -23,12 +25,10 @@ type YearlyResult struct {
 	UncountedDuplicates []string // the exactly-once groups, whose duplicates are not counted
 	RateEffects         []RateEffect
 	Sample              IncidentSample // not stored
-	SavedByELR          SavedLoss      // what eligible leader replicas prevent; not stored
+	// SavedByELR has the lost records per run that assumed eligible leader replicas prevent, by metric. For
+	// loss.probability, it has the incidents. It is not stored.
+	SavedByELR map[string]float64
 }
-
-// A SavedLoss is an upper estimate per run of prevented incidents, and of their records.lost.acked and
-// records.truncated.
-type SavedLoss struct{ Incidents, Acked, Truncated float64 }
 
 // A BaselineLatency is the produce latency in seconds at mean load and without faults. It is 0 if
 // unknown.
@@ -46,6 +46,7 @@ type LossByCause struct {
 // A SensitivityCase is the durability under an alternative assumption, such as high failure rates.
 type SensitivityCase struct {
 	Name            string
+	Stored          *NinesEstimate // nil in the results of earlier releases
 	Acked, EndToEnd NinesEstimate
 	AnyLoss         float64 // probability that a run loses an acknowledged record
 	AnyLossCI95     Interval
@@ -70,6 +71,8 @@ type (
 		LargestIncidentLossFraction Figure                `json:"largest_incident"`
 		BaselineProduceLatency      baselineLatencyJSON   `json:"quiet_produce_latency"`
 		LossesByCause               []lossByCauseJSON     `json:"parts"`
+		Truncations                 []lossByCauseJSON     `json:"truncated_parts,omitempty"`
+		HumanError                  *HumanErrorEffect     `json:"human_error,omitempty"`
 		SensitivityCases            []sensitivityCaseJSON `json:"cases"`
 		Covered                     []FailureScope        `json:"covered,omitempty"`
 		LeftOut                     []FailureScope        `json:"left_out,omitempty"`
@@ -88,10 +91,11 @@ type (
 		CI95              numbers `json:"ci95"`
 	}
 	sensitivityCaseJSON struct {
-		Name            string       `json:"case"`
-		AckedNines      estimateJSON `json:"acked_nines"`
-		EndToEndNines   estimateJSON `json:"end_to_end_nines"`
-		LossProbability estimateJSON `json:"any_loss"`
+		Name            string        `json:"case"`
+		StoredNines     *estimateJSON `json:"stored_nines,omitempty"`
+		AckedNines      estimateJSON  `json:"acked_nines"`
+		EndToEndNines   estimateJSON  `json:"end_to_end_nines"`
+		LossProbability estimateJSON  `json:"any_loss"`
 	}
 )
 
@@ -105,22 +109,24 @@ func (y *YearlyResult) toJSON() *yearlyResultJSON {
 		EffectiveSampleSize:         Figure(y.Effective),
 		LargestIncidentLossFraction: Figure(y.Largest),
 		BaselineProduceLatency:      baselineLatencyJSON{Figure(y.Latency.Median), Figure(y.Latency.P99)},
-		LossesByCause:               []lossByCauseJSON{},
+		LossesByCause:               lossesToJSON(y.Parts),
+		Truncations:                 lossesToJSON(y.Truncations),
+		HumanError:                  y.HumanError,
 		SensitivityCases:            []sensitivityCaseJSON{},
 		Covered:                     y.Covered,
 		LeftOut:                     y.LeftOut,
 		UncountedDuplicates:         y.UncountedDuplicates,
 		RateEffects:                 y.RateEffects,
 	}
-	for _, x := range y.Parts {
-		f.LossesByCause = append(f.LossesByCause, lossByCauseJSON{
-			x.Cause, Figure(x.Often), x.Lost, Figure(x.Records), x.CI95.toJSON(),
-		})
-	}
 	for _, x := range y.Cases {
 		estimate := func(mean float64, ci Interval) estimateJSON { return estimateJSON{Figure(mean), ci.toJSON()} }
+		var stored *estimateJSON
+		if x.Stored != nil {
+			stored = new(estimate(x.Stored.Mean, x.Stored.CI95))
+		}
 		f.SensitivityCases = append(f.SensitivityCases, sensitivityCaseJSON{
 			x.Name,
+			stored,
 			estimate(x.Acked.Mean, x.Acked.CI95),
 			estimate(x.EndToEnd.Mean, x.EndToEnd.CI95),
 			estimate(x.AnyLoss, x.AnyLossCI95),
@@ -145,24 +151,22 @@ func (f *resultJSON) decodeYearlyResult(errs *decodeErrors) *YearlyResult {
 		LeftOut:             f.YearlyResult.LeftOut,
 		UncountedDuplicates: f.YearlyResult.UncountedDuplicates,
 		RateEffects:         f.YearlyResult.RateEffects,
-	}
-	for i := range f.YearlyResult.LossesByCause {
-		in := &f.YearlyResult.LossesByCause[i]
-		y.Parts = append(y.Parts, LossByCause{
-			in.Cause,
-			float64(in.IncidentsPerRun),
-			in.LossMetric,
-			float64(in.LostRecordsPerRun),
-			decodeInterval(in.CI95, "years: "+in.Cause, errs),
-		})
+		HumanError:          f.YearlyResult.HumanError,
+		Parts:               decodeLosses(f.YearlyResult.LossesByCause, errs),
+		Truncations:         decodeLosses(f.YearlyResult.Truncations, errs),
 	}
 	for i := range f.YearlyResult.SensitivityCases {
 		in := &f.YearlyResult.SensitivityCases[i]
 		nines := func(e *estimateJSON) NinesEstimate {
 			return NinesEstimate{float64(e.Mean), decodeInterval(e.CI95, "years: "+in.Name, errs)}
 		}
+		var stored *NinesEstimate
+		if in.StoredNines != nil {
+			stored = new(nines(in.StoredNines))
+		}
 		y.Cases = append(y.Cases, SensitivityCase{
 			in.Name,
+			stored,
 			nines(&in.AckedNines),
 			nines(&in.EndToEndNines),
 			float64(in.LossProbability.Mean),
@@ -170,6 +174,27 @@ func (f *resultJSON) decodeYearlyResult(errs *decodeErrors) *YearlyResult {
 		})
 	}
 	return y
+}
+
+func lossesToJSON(losses []LossByCause) []lossByCauseJSON {
+	all := []lossByCauseJSON{}
+	for _, x := range losses {
+		all = append(all, lossByCauseJSON{x.Cause, Figure(x.Often), x.Lost, Figure(x.Records), x.CI95.toJSON()})
+	}
+	return all
+}
+
+func decodeLosses(losses []lossByCauseJSON, errs *decodeErrors) (all []LossByCause) {
+	for _, in := range losses {
+		all = append(all, LossByCause{
+			in.Cause,
+			float64(in.IncidentsPerRun),
+			in.LossMetric,
+			float64(in.LostRecordsPerRun),
+			decodeInterval(in.CI95, "years: "+in.Cause, errs),
+		})
+	}
+	return all
 }
 
 // DescribePeriod returns the period to which counts refer, such as "per year" or "in 10 years". It returns "per run"

@@ -15,6 +15,9 @@ type IncidentSample interface {
 	// Harm returns the harm per run from which a metric follows, such as the lost records of a durability. For a
 	// maximum, it is the sum of the incidents' maxima. The result is false if the model does not compute the metric.
 	Harm(metric string) (Harm, bool)
+	// ComparableHarm is like Harm, for a comparison with another version of the scenario. Each topic has the shorter of
+	// its two retentions. The fleet's human error counts as requested, whatever the file selects.
+	ComparableHarm(metric string, other IncidentSample, hasHumanError bool) Harm
 	// Refine returns a new result, without verdicts, in which the given metrics have about half the variance. It returns
 	// nil if no more incidents can be added.
 	Refine(ctx context.Context, metrics []string) (*Set, error)
@@ -41,6 +44,7 @@ func (h Harm) BoundBeyond(other Harm) (bound float64) {
 // rates are unchanged. Nines are NaN if nothing is lost.
 type RateEffect struct {
 	Name     string    `json:"rate"`
+	Stored   [2]Figure `json:"stored_nines,omitzero"`
 	Acked    [2]Figure `json:"acked_nines"` // at the low and at the high rate
 	EndToEnd [2]Figure `json:"end_to_end_nines"`
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow"
+	"github.com/kafkasim/kafkasim/models/lossbound"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -18,6 +19,8 @@ type clusterLayout struct {
 	// replicaPlacementsByRun holds the brokers of each partition, indexed by run number and partition.
 	replicaPlacementsByRun [][][]int
 	trafficByTopic         []topicTraffic
+	stored                 lossbound.Stored
+	absorbedStall          time.Duration           // the longest stall that the buffers and timeouts of all producers outlast
 	scopeByLabels          map[string]*recordScope // has no entry for the metrics without labels
 	// peak records/s of all partitions, except those that an outbox sends again if they fail
 	peakRateWithoutOutbox  float64
@@ -44,8 +47,8 @@ func withoutOperators(spec *scenario.Spec) *scenario.Spec {
 	return &plain
 }
 
-// inspectedPlacementCount is the length of replicaPlacementsByRun, which is searched for exposed topics.
-const inspectedPlacementCount = 24
+// cachedPlacementCount is the length of replicaPlacementsByRun.
+const cachedPlacementCount = 24
 
 // maxLoadPeriod is the longest load curve that is simulated in full.
 const maxLoadPeriod = 14 * 24 * time.Hour
@@ -75,7 +78,11 @@ func loadPeriod(spec *scenario.Spec) time.Duration {
 func (l *clusterLayout) oldestRecordAge() time.Duration {
 	longest := time.Duration(0)
 	for i := range l.spec.Topics {
-		longest = max(longest, l.spec.Topics[i].Config.RetentionTime)
+		age := l.spec.Topics[i].Config.RetentionTime
+		if l.spec.Topics[i].HasUnlimitedRetention() {
+			age = scenario.UnlimitedLogAge
+		}
+		longest = max(longest, age)
 	}
 	return min(longest, l.spec.Duration)
 }
@@ -105,18 +112,6 @@ func (x *incident) affectedBrokers() map[int]bool {
 		}
 	}
 	return affected
-}
-
-// leavesReplicaUnaffected reports whether every partition has a replica on a broker that the
-// incident did not affect.
-func (l *clusterLayout) leavesReplicaUnaffected(x *incident) bool {
-	affected := x.affectedBrokers()
-	for _, replicas := range l.replicaPlacementOfRun(x.runIndex) {
-		if !slices.ContainsFunc(replicas, func(b int) bool { return !affected[b] }) {
-			return false
-		}
-	}
-	return true
 }
 
 // brokersOf returns the brokers that a target names, numbered consecutively across all clusters.
@@ -152,6 +147,15 @@ func (l *clusterLayout) brokerTarget(number int) scenario.Target {
 	panic(fmt.Sprintf("years: there is no broker %d", number))
 }
 
+// numbersInCluster converts numbers of brokers that count across all clusters.
+func (l *clusterLayout) numbersInCluster(brokers []int) []int {
+	numbers := make([]int, len(brokers))
+	for i, b := range brokers {
+		numbers[i] = l.brokerTarget(b).Node
+	}
+	return numbers
+}
+
 // hasWriterWithAcks reports whether a producer, or that of a forwarding group, uses one of the given settings.
 func (l *clusterLayout) hasWriterWithAcks(acks ...scenario.Acks) bool {
 	return slices.ContainsFunc(l.spec.Producers, func(p scenario.Producer) bool {
@@ -162,12 +166,6 @@ func (l *clusterLayout) hasWriterWithAcks(acks ...scenario.Acks) bool {
 		})
 }
 
-// allWritersUseAcksAll reports whether every producer and forwarding group uses acks=all. Acknowledged records are
-// then on every in-sync replica, so none is lost while one of those replicas is unaffected.
-func (l *clusterLayout) allWritersUseAcksAll() bool {
-	return !l.hasWriterWithAcks(scenario.AcksNone, scenario.AcksLeader)
-}
-
 // StallsLoseNoRecords reports whether the length of a write stall affects only the availability and
 // the duplicates. That is the case if all writers use acks=all and keep their records meanwhile, as
 // outboxes and forwarding groups do.
@@ -175,11 +173,4 @@ func StallsLoseNoRecords(spec *scenario.Spec) bool {
 	l := clusterLayout{spec: spec}
 	return !l.hasWriterWithAcks(scenario.AcksNone, scenario.AcksLeader) &&
 		!slices.ContainsFunc(spec.Producers, func(p scenario.Producer) bool { return !p.HasOutbox })
-}
-
-// keepsAckedRecordsInCrashes reports whether acknowledged records survive any number of broker crashes
-// that leave the logs intact.
-func (l *clusterLayout) keepsAckedRecordsInCrashes() bool {
-	return l.allWritersUseAcksAll() &&
-		!slices.ContainsFunc(l.spec.Topics, func(t scenario.Topic) bool { return t.Config.UncleanElection })
 }

@@ -85,7 +85,7 @@ func classifyFailure(f *scenario.Fault, unit scenario.TargetKind, c *scenario.Cl
 		return result.HumanError
 	case f.Kind == scenario.ObjectStoreOutage:
 		return result.ObjectStoreFailure
-	case f.Kind == scenario.NetworkPartition:
+	case f.Kind == scenario.NetworkPartition, p.PriorCut > 0:
 		return result.NetworkFailure
 	case f.Kind == scenario.ProducerCrash:
 		return result.ProducerFailure

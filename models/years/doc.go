@@ -1,7 +1,8 @@
 // Package years implements the yearly model, which estimates the impact of years of failures. It
 // groups similar incidents into classes, and adds up the frequency of each class times its impact.
 // The flow model (models/flow) computes the impact, using the batch model. The frequency of
-// overlapping failures in one replica set is calculated by models/markov.
+// overlapping failures in one replica set is calculated by models/markov. Wiped logs, and the other
+// losses that need a failure of every replica, are calculated by models/logloss instead of being sampled.
 //
 // A Study consists of these incident classes. Each has a frequency per run and some simulated
 // incidents, whose impact is measured relative to a fault-free period of the same length. The
@@ -10,10 +11,12 @@
 //   - incident_simulation.go simulates one incident as some hours of the flow model.
 //   - single_failures.go covers failures that occur alone.
 //   - double_failures.go covers overlapping failures that a replica set survives.
-//   - total_loss.go covers the loss of all replicas, using outage sequences from package markov.
+//   - total_loss.go covers the stalls while all replicas are down, using outage sequences from package markov.
+//   - log_losses.go describes the partitions to package logloss, and log_records.go counts their lost records.
 //   - object_store.go covers outages of the object store, and the disks that they fill.
 //   - strata.go divides each class by duration, and selects its incidents.
-//   - sum.go adds up the classes.
+//   - sum.go adds up the classes and the calculated losses, and unseen.go allows for what the sample missed.
+//   - variants.go changes the human error, the retention or the eligible leader replicas of a finished study.
 //   - refine.go adds incidents where they reduce the variance most.
 //   - rate_effects.go varies one failure rate at a time.
 //   - draw.go draws the individual runs of the result.

@@ -63,7 +63,6 @@ func (s *Study) addDoubleFailures(ctx context.Context) error {
 		rngStreamName:          "two at a time",
 		expectedCountPerRun:    frequency,
 		frequencyRelativeError: 2 / math.Sqrt(float64(len(pairs))),
-		cannotLoseAckedRecords: s.layout.allWritersUseAcksAll(),
 		strata:                 durationStrata,
 	}
 	pairAt := byQuantile(pairs, func(p *doubleFailure) float64 { return p.expectedCountPerRun },
@@ -119,7 +118,7 @@ func (s *Study) sampleOverlappingFailures(first, n int, rates []float64, catchUp
 		fault := s.incidentClasses[second].faultIndexes[0]
 		targets := s.layout.targetsOf(fault)
 		target := targets[draws.IntN(len(targets))]
-		faults := s.layout.faultsOfFailure(fault, target, at.Sub(0), draws.Float64InOpenInterval(), &draws)
+		faults := s.layout.faultsOfFailure(fault, target, at.Sub(0), samplePoint{quantile: draws.Float64InOpenInterval()}, &draws)
 		if !s.layout.isSurvivableOverlap(x.outages, faults, at, placed) {
 			continue
 		}

@@ -37,6 +37,8 @@ func (s *Study) SampleRunResult(number int) result.Replication {
 			s.metrics.addIncident(run, x, lossTotals, draws.Float64())
 		}
 	}
+	s.addDrawnLogLosses(run, number, lossTotals)
+
 	observed := s.metrics.toObservations(run)
 	if firstFullDisk != scenario.Forever {
 		o := &observed[s.metrics.indexOf(metricname.DiskFullAfter)]
@@ -44,6 +46,23 @@ func (s *Study) SampleRunResult(number int) result.Replication {
 		o.Value = firstFullDisk.Seconds()
 	}
 	return result.Replication{Index: number, Observations: observed, Overloads: s.metrics.overloads}
+}
+
+// addDrawnLogLosses adds a random number of incidents of each calculated loss to a run, each of the mean size.
+func (s *Study) addDrawnLogLosses(run metricValues, number int, lossTotals []int) {
+	draws := rng.New(rng.DeriveSeed(s.layout.spec.Seed, uint64(number)), "year", "log losses")
+	for l := range s.countedLogLosses() {
+		frequency := slices.Max(l.incidents)
+		for range int(distuv.Poisson{Lambda: frequency, Src: &draws}.Rand()) {
+			uniform := draws.Float64()
+			for c, records := range l.records {
+				if total := lossTotals[c]; total >= 0 {
+					records *= lossFactor(l.incidents[total]/frequency, uniform)
+				}
+				run[c] += records / frequency
+			}
+		}
+	}
 }
 
 // sampleIncidentCount draws how often incidents of kind k occur in one run, from a Poisson

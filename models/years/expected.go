@@ -2,7 +2,6 @@ package years
 
 import (
 	"math"
-	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -15,19 +14,18 @@ func (s *Study) SetExpectedValues(set *result.Set) {
 	for i := range set.Metrics {
 		m := &set.Metrics[i]
 		base, labels := result.SplitMetricName(m.Name)
+		if d := result.DurabilityOf(base); d != nil {
+			s.setDurabilityMetric(m, d)
+			continue
+		}
+
 		switch base {
-		case metricname.DurabilityAcked, metricname.DurabilityAckedNines:
-			s.setDurabilityMetric(m, s.metrics.measureOfColumn(s.metrics.indexOf(metricname.RecordsLostAcked+labels)),
-				s.metrics.faultFreeValueOf(metricname.RecordsAcked+labels))
-		case metricname.DurabilityEndToEnd, metricname.DurabilityEndToEndNines:
-			s.setDurabilityMetric(m, s.metrics.totalLostRecordsMeasure(labels),
-				s.metrics.faultFreeValueOf(metricname.RecordsGenerated+labels))
 		case metricname.LossProbability:
-			e := s.frequencyOfImpact(s.metrics.measureOfColumn(s.metrics.indexOf(metricname.RecordsLostAcked + labels)))
+			e := s.frequencyOfImpact(s.metrics.lossOf(result.AckedDurability, labels))
 			m.Mean = -math.Expm1(-e.mean)
 			m.CI95 = result.Interval{Low: -math.Expm1(-e.low), High: -math.Expm1(-e.high)}
 		case metricname.RecordsDelivered:
-			lost := s.expectedPerRun(s.metrics.totalLostRecordsMeasure(labels))
+			lost := s.expectedPerRun(s.metrics.lossOf(result.EndToEndDurability, labels))
 			total := s.metrics.faultFreeValueOf(metricname.RecordsGenerated + labels)
 			m.Mean = max(0, total-lost.mean)
 			m.CI95 = result.Interval{Low: max(0, total-lost.high), High: max(0, total-lost.low)}
@@ -56,48 +54,37 @@ func (s *Study) setExpectedMetricValue(m *result.Metric) {
 	}
 }
 
-// totalLostRecordsMeasure returns an impactMeasure that adds up all lost-record metrics with the
-// given labels.
-func (t *metricTable) totalLostRecordsMeasure(labels string) impactMeasure {
-	var columns []int
-	for _, name := range result.LostRecordMetricNames {
-		columns = append(columns, t.indexOf(name+labels))
-	}
-	return impactMeasure{
-		includesAckedLoss: true, countsLostRecords: true, metricLabels: labels, valueOf: func(c metricValues) float64 {
-			sum := 0.0
-			for _, i := range columns {
-				sum += c[i]
-			}
-			return sum
-		},
-	}
-}
-
-// setDurabilityMetric sets m to the fraction of records that are not lost, or to the number of
-// nines in that fraction. The lower confidence limit of the nines assumes that at least one record
-// is lost.
-func (s *Study) setDurabilityMetric(m *result.Metric, q impactMeasure, total float64) {
-	e := s.expectedPerRun(q)
-	lost := e.mean / total
-	if !strings.HasSuffix(m.Name, ".nines") && !strings.Contains(m.Name, ".nines{") {
-		m.Mean = 1 - lost
-		m.CI95 = result.Interval{Low: 1 - min(1, e.high/total), High: 1 - max(0, e.low)/total}
+// setDurabilityMetric sets m to the fraction of records that are not lost, or to the number of nines in that fraction.
+func (s *Study) setDurabilityMetric(m *result.Metric, d *result.Durability) {
+	name, labels := result.SplitMetricName(m.Name)
+	if name == d.Nines {
+		m.SetNines(s.estimateNines(d, labels))
 		return
 	}
-	m.Bound = e.mean <= 0
-	n := s.estimateNines(q, total)
-	m.Mean = n.Mean
-	m.CI95 = n.CI95
-	if m.Bound {
-		m.Mean = m.CI95.Low
+
+	e := s.expectedPerRun(s.metrics.lossOf(d, labels))
+	total := s.metrics.faultFreeValueOf(d.Total + labels)
+	m.Mean = 1 - min(1, e.mean/total)
+	m.CI95 = result.Interval{Low: 1 - min(1, e.high/total), High: 1 - min(1, max(0, e.low)/total)}
+}
+
+// minLostShare is about the smallest share whose complement a float64 can tell from 1. A smaller loss, or none, has only
+// a lower bound on its nines.
+const minLostShare = 1e-15
+
+func (s *Study) estimateNines(d *result.Durability, labels string) result.NinesEstimate {
+	e := s.expectedPerRun(s.metrics.lossOf(d, labels))
+	total := s.metrics.faultFreeValueOf(d.Total + labels)
+	return result.NinesEstimate{
+		Mean: ninesOfDurability(e.mean / total),
+		CI95: result.Interval{Low: ninesOfDurability(max(e.high/total, minLostShare)), High: ninesOfDurability(e.low / total)},
 	}
 }
 
 // ninesOfDurability converts a fraction of lost records to nines of durability, −log10(share). It
-// returns NaN if share is not positive.
+// returns NaN below minLostShare.
 func ninesOfDurability(share float64) float64 {
-	if share <= 0 {
+	if share < minLostShare {
 		return math.NaN()
 	}
 	return max(0, -math.Log10(share))

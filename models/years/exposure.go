@@ -7,89 +7,57 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow"
+	"github.com/kafkasim/kafkasim/models/lossbound"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A lossExposure is an upper bound on the acknowledged records that an incident can lose, based on
-// the partitions that it affected.
-type lossExposure struct {
-	recordRateOfLostLeaders  float64 // peak records/s of partitions that lost their leader; 0 with acks=all
-	recordsOnLostReplicaSets float64 // records at risk in partitions that lost all replicas
+// An exposure holds what the outages of an incident put at risk, apart from the calculated losses.
+type exposure struct {
+	leaderRates []float64 // by topic, the peak records/s of the partitions that lost their leader; 0 with acks=all
+	blockedTime time.Duration
 }
 
-// records returns the records at risk, if a partition loses leaderLoss seconds of traffic with its leader.
-func (e lossExposure) records(leaderLoss float64) float64 {
-	return e.recordsOnLostReplicaSets + float64(e.recordRateOfLostLeaders*leaderLoss)
-}
-
-// A topicExposure is the part of an incident's lossExposure that concerns one topic.
-type topicExposure struct {
-	lossExposure
-	hasLostReplicaSet   bool
-	recordsPerPartition float64 // records at risk in any one partition, if it loses all replicas
-}
-
-// An incidentExposure holds the lossExposure of all topics together, and that of each topic.
-type incidentExposure struct {
-	lossExposure
-	byTopic []topicExposure // indexed like Spec.Topics
-}
-
-// lossExposureOf returns how much traffic and how many records an incident's outages put at risk.
-func (l *clusterLayout) lossExposureOf(x *incident) incidentExposure {
-	exposed := incidentExposure{byTopic: make([]topicExposure, len(l.spec.Topics))}
+func (l *clusterLayout) exposureOf(x *incident) exposure {
+	e := exposure{make([]float64, len(l.spec.Topics)), l.blockedTimeIn(x.outages)}
+	if len(x.faults) > 1 && x.faults[0].Kind == scenario.NetworkPartition { // A leader may have lost its followers.
+		e.blockedTime = max(e.blockedTime, x.faults[0].Duration)
+	}
 	affected := x.affectedBrokers()
 	if len(affected) == 0 {
-		return exposed
+		return e
 	}
-	first, last := sim.Never, sim.Time(0)
-	for _, o := range x.outages {
-		first, last = min(first, o.From), max(last, o.From)
-	}
+
 	placement := l.replicaPlacementOfRun(x.runIndex)
 	for t, traffic := range l.trafficByTopic {
 		partitions := l.spec.Topics[t].Partitions
-		rate := traffic.peakRate / float64(partitions)
-		e := &exposed.byTopic[t]
-		e.recordsPerPartition = float64(rate * (last.Sub(first) + maxUnflushedTime + traffic.unconsumedAge).Seconds())
 		for _, replicas := range placement[:partitions] {
-			if countReplicasOn(replicas, affected) == len(replicas) {
-				e.hasLostReplicaSet = true
-				e.recordsOnLostReplicaSets += e.recordsPerPartition
-			}
-			if traffic.hasWriterWithoutAcksAll && affected[replicas[0]] {
-				e.recordRateOfLostLeaders += rate
+			if traffic.hasWriterWithoutAcksAll && len(replicas) > 1 && affected[replicas[0]] {
+				e.leaderRates[t] += traffic.peakRate / float64(partitions)
 			}
 		}
 		placement = placement[partitions:]
-		exposed.recordsOnLostReplicaSets += e.recordsOnLostReplicaSets
-		exposed.recordRateOfLostLeaders += e.recordRateOfLostLeaders
 	}
-	return exposed
+	return e
 }
 
-// lossBoundOf bounds the losses of an incident without simulating its clients. Both parts follow from
-// the incident's outages, which last until the brokers have re-replicated their logs. leaderLoss is
-// the traffic, in seconds, that a partition may lose with its leader.
-func (l *clusterLayout) lossBoundOf(ctx context.Context, x incident, leaderLoss float64) lossBound {
+// outagesOf returns the outages of an incident without simulating its clients. They last until the brokers have
+// re-replicated their logs.
+func (l *clusterLayout) outagesOf(ctx context.Context, x *incident) []flow.Outage {
 	if len(x.faults) == 0 {
-		return lossBound{exposure: l.lossExposureOf(&x)}
+		return nil
 	}
 	end := x.simulationDuration() + maxCatchUpTime
-	x.outages = l.flowModelWithFaults(x.faults, end).Outages(ctx, x.runIndex)
-	for i := range x.outages {
-		x.outages[i].To = min(x.outages[i].To, sim.Time(end))
+	outages := l.flowModelWithFaults(x.faults, end).Outages(ctx, x.runIndex)
+	for i := range outages {
+		outages[i].To = min(outages[i].To, sim.Time(end))
 	}
-	return lossBound{
-		exposure: l.lossExposureOf(&x), leaderLoss: leaderLoss, rejected: l.maxRejectedRecordsIn(x.outages),
-	}
+	return outages
 }
 
-// maxRejectedRecordsIn returns how many records are produced while so many brokers are down or catching
-// up that a partition may reject writes. It counts all partitions, because they share a producer's buffer.
-func (l *clusterLayout) maxRejectedRecordsIn(outages []flow.Outage) float64 {
+// blockedTimeIn returns for how long so many brokers are down or catching up that a partition may reject writes.
+func (l *clusterLayout) blockedTimeIn(outages []flow.Outage) time.Duration {
 	var changes []sim.Time
 	for _, o := range outages {
 		changes = append(changes, o.From, o.To)
@@ -108,7 +76,7 @@ func (l *clusterLayout) maxRejectedRecordsIn(outages []flow.Outage) float64 {
 			blocked += changes[i].Sub(changes[i-1])
 		}
 	}
-	return l.peakRateWithoutOutbox * blocked.Seconds()
+	return blocked
 }
 
 // toleratedMissingReplicas returns how many replicas any partition can lack and still accept the writes
@@ -128,19 +96,17 @@ func (l *clusterLayout) toleratedMissingReplicas() int {
 	return tolerated
 }
 
-// A topicTraffic describes how a topic is written and read.
+// A topicTraffic describes how a topic is written.
 type topicTraffic struct {
 	peakRate                float64 // records/s, including forwarded ones
 	hasWriterWithoutAcksAll bool
-	// unconsumedAge is the age of the oldest records, or 0 if a group consumes the topic. Consumed records
-	// do not count as lost when a partition loses its last replica.
-	unconsumedAge time.Duration
 }
 
 // computeTraffic sets the traffic of each topic.
 func (l *clusterLayout) computeTraffic() {
 	produced := make([]float64, len(l.spec.Topics))
 	relayed := 0.0
+	absorbed := scenario.Year.Seconds()
 	for i := range l.spec.Producers {
 		p := &l.spec.Producers[i]
 		peak := float64(workload.NewCurve(p.Rate, l.loadCyclePeriod).MaxRate(0, sim.Time(l.loadCyclePeriod)))
@@ -149,18 +115,33 @@ func (l *clusterLayout) computeTraffic() {
 		}
 		if p.HasOutbox {
 			relayed += peak
+			continue
 		}
+		buffered := float64(p.Config.BufferMemory) * float64(p.Instances) / max(1, peak*float64(p.RecordSize.Mean))
+		absorbed = min(absorbed, buffered, p.Config.DeliveryTimeout.Seconds())
 	}
+	l.absorbedStall = time.Duration(absorbed * float64(time.Second))
+
 	rates := l.withForwardedRates(produced)
 	l.peakRateWithoutOutbox = max(0, sumValues(rates)-relayed)
-	age := l.oldestRecordAge()
 	for _, rate := range rates {
-		l.trafficByTopic = append(l.trafficByTopic, topicTraffic{peakRate: rate, unconsumedAge: age})
+		l.trafficByTopic = append(l.trafficByTopic, topicTraffic{peakRate: rate})
 	}
 	l.markTopicClients()
 }
 
-// markTopicClients records which topics are consumed, and which are written without acks=all.
+func (l *clusterLayout) computeStoredRecords() {
+	period := *l.spec
+	period.Duration = l.loadCyclePeriod
+	l.stored = lossbound.StoredIn(&period, l.meanRate)
+}
+
+// meanRate returns a producer's records per second over the period of the load.
+func (l *clusterLayout) meanRate(p *scenario.Producer) float64 {
+	return workload.NewCurve(p.Rate, l.loadCyclePeriod).Integral(sim.Time(l.loadCyclePeriod)) / l.loadCyclePeriod.Seconds()
+}
+
+// markTopicClients records which topics are written without acks=all.
 func (l *clusterLayout) markTopicClients() {
 	for i := range l.spec.Producers {
 		if p := &l.spec.Producers[i]; p.Config.Acks != scenario.AcksAll {
@@ -171,9 +152,6 @@ func (l *clusterLayout) markTopicClients() {
 	}
 	for i := range l.spec.Groups {
 		g := &l.spec.Groups[i]
-		for _, t := range g.Topics {
-			l.trafficByTopic[t].unconsumedAge = 0
-		}
 		if isForwardingWithoutAcksAll(g) {
 			l.trafficByTopic[*g.Forward].hasWriterWithoutAcksAll = true
 		}

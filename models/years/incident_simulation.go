@@ -3,11 +3,15 @@ package years
 import (
 	"context"
 	"math"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow"
+	"github.com/kafkasim/kafkasim/models/logloss"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim"
@@ -29,11 +33,11 @@ const (
 // An incidentImpact holds the impact of an incident relative to a fault-free run, and the periods
 // in which its brokers were down or out of sync.
 type incidentImpact struct {
-	metricImpacts           metricValues
-	outages                 []flow.Outage
-	leavesReplicaUnaffected bool // whether every partition kept a replica on an unaffected broker
-	exposure                incidentExposure
-	recordsPerAveragedLoss  float64 // see flow.Summary
+	metricImpacts          metricValues
+	outages                []flow.Outage
+	exposure               exposure
+	secondsLostWithLeader  float64 // the truncated records, divided by the rates of exposure
+	recordsPerAveragedLoss float64 // see flow.Summary
 }
 
 // chanceOfLoss returns the probability that the incident loses any acknowledged record, if it loses the given number on
@@ -55,36 +59,38 @@ func (s *Study) simulateWithFaults(
 	if err != nil {
 		return c, nil, err
 	}
-	values := s.metrics.valuesOf(c.Counts.MetricObservations())
-	remainders := s.layout.roundingRemainders(&c)
-	for i := range values {
-		values[i] += remainders[s.metrics.columns[i].name]
-	}
-	return c, values, nil
+	return c, s.metrics.valuesOf(c.Counts.MetricObservations()), nil
 }
 
-// roundingRemainders returns, by metric, what a run's losses lack because they are rounded at random. A crash often
-// loses less than one record on average, so that rounding would be most of its variance.
-func (l *clusterLayout) roundingRemainders(c *flow.Summary) map[string]float64 {
-	remainders := map[string]float64{}
-	topicLabels := tally.TopicLabels(l.spec)
-	for i := range l.spec.Producers {
-		p := &l.spec.Producers[i]
-		for k, topic := range p.TopicIndexes() {
-			add := func(metric string, remainder float64) {
-				if math.Abs(remainder) < 1 { // Otherwise a later stage has recounted the records.
-					remainders[metric] += remainder
-					remainders[metric+metricname.OfProducer(p.Name)] += remainder
-					remainders[metric+topicLabels[topic]] += remainder
-				}
-			}
-			exact := &c.UnroundedLosses[i][k]
-			rounded := &c.Counts.Producers[i].ByTopic[k]
-			add(metricname.RecordsLostAcked, exact.LostAcked-float64(rounded.LostAcked))
-			add(metricname.RecordsTruncated, exact.Truncated-float64(rounded.Truncated))
+// calculatedWays are the losses that models/logloss covers.
+var calculatedWays = []way.Way{way.ShrunkenISR, way.UncleanElection, way.LastKnownLeader, way.MachineLoss, way.DiskLoss}
+
+// keepUnreplicatedLosses replaces the acknowledged losses of a run with those that are not calculated. It does not round
+// them, because a crash often loses less than one record on average.
+func (s *Study) keepUnreplicatedLosses(values metricValues, run *flow.Summary) {
+	for i, column := range s.metrics.columns {
+		if name, _ := result.SplitMetricName(column.name); isAckedLoss(name) {
+			values[i] = 0
 		}
 	}
-	return remainders
+
+	topicLabels := tally.TopicLabels(s.layout.spec)
+	for i := range s.layout.spec.Producers {
+		p := &s.layout.spec.Producers[i]
+		if s.layout.scopeByLabels[metricname.OfProducer(p.Name)].usesAcksAll {
+			continue
+		}
+		for k, topic := range p.TopicIndexes() {
+			add := func(metric string, ways way.Counts) {
+				sampled := slices.DeleteFunc(slices.Clone(ways), func(c way.Count) bool { return slices.Contains(calculatedWays, c.Way) })
+				for _, column := range s.metrics.columnsOf(metric, topicLabels[topic], p.Name) {
+					values[column] += sampled.Total()
+				}
+			}
+			add(metricname.RecordsLostAcked, run.LossWays[i][k].LostAcked)
+			add(metricname.RecordsTruncated, run.LossWays[i][k].Truncated)
+		}
+	}
 }
 
 // flowModelWithFaults returns a flow model of the scenario with the given faults and duration.
@@ -110,9 +116,8 @@ func (x *incident) simulationDuration() time.Duration {
 // same length.
 func (s *Study) measureImpact(ctx context.Context, x *incident) error {
 	if len(x.faults) == 0 {
-		x.metricImpacts = make(metricValues, len(s.metrics.columns))
-		x.leavesReplicaUnaffected = true
-		x.exposure = s.layout.lossExposureOf(x)
+		x.metricImpacts = s.metrics.newValues()
+		x.exposure = s.layout.exposureOf(x)
 		return nil
 	}
 	s.extendRunForCatchUp(ctx, x)
@@ -124,6 +129,9 @@ func (s *Study) measureImpact(ctx context.Context, x *incident) error {
 	if err != nil {
 		return err
 	}
+	if logloss.Covers(&s.layout.spec.Faults[x.faultIndexes[0]]) {
+		s.keepUnreplicatedLosses(values, &c)
+	}
 	for i := range c.Outages {
 		c.Outages[i].To = min(c.Outages[i].To, sim.Time(duration))
 	}
@@ -134,8 +142,10 @@ func (s *Study) measureImpact(ctx context.Context, x *incident) error {
 	x.metricImpacts = s.metrics.excessOverBaseline(values, baseline)
 	x.outages = c.Outages
 	x.recordsPerAveragedLoss = c.RecordsPerAveragedLoss
-	x.leavesReplicaUnaffected = s.layout.leavesReplicaUnaffected(x)
-	x.exposure = s.layout.lossExposureOf(x)
+	x.exposure = s.layout.exposureOf(x)
+	if rate := sumValues(x.exposure.leaderRates); rate > 0 {
+		x.secondsLostWithLeader = x.metricImpacts[s.metrics.indexOf(metricname.RecordsTruncated)] / rate
+	}
 	return nil
 }
 

@@ -5,8 +5,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/kafkasim/kafkasim/models/workload"
-	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/stats"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -28,8 +26,7 @@ func (s *Study) sampleProduceLatency(ctx context.Context) error {
 	positions := make([]int, len(s.layout.spec.Topics))
 	for i := range s.layout.spec.Producers {
 		p := &s.layout.spec.Producers[i]
-		rate := workload.NewCurve(p.Rate, s.layout.loadCyclePeriod).Integral(sim.Time(s.layout.loadCyclePeriod)) /
-			s.layout.loadCyclePeriod.Seconds()
+		rate := s.layout.meanRate(p)
 		for _, topic := range p.TopicIndexes() {
 			share := rate / float64(len(p.TopicIndexes()))
 			producers = append(producers, topicProducer{topic, positions[topic], share})

@@ -72,6 +72,7 @@ func (s *Study) simulateBaseline(ctx context.Context) error {
 		return err
 	}
 	observed := c.Counts.MetricObservations()
+	s.unreadSeconds = s.layout.unreadSecondsByTopic(&c)
 	s.metrics.overloads = c.Overloads
 	periods := float64(s.layout.spec.Duration) / float64(s.layout.loadCyclePeriod)
 	for i := range observed {
@@ -88,7 +89,7 @@ func (s *Study) simulateBaseline(ctx context.Context) error {
 		if strings.HasPrefix(base, "cleaner.") && metric.Unit != "ratio" { // The work accumulates over the run.
 			col.fixedValue = math.Round(col.fixedValue * periods)
 		}
-		s.metrics.columns = append(s.metrics.columns, col)
+		s.metrics.addColumn(col)
 	}
 	s.metrics.faultFreeValues = s.metrics.valuesOf(observed)
 	if i := s.metrics.indexOf(metricname.DiskUsed); i >= 0 && s.BaseStudy == nil {
@@ -109,14 +110,25 @@ func (s *Study) simulateBaseline(ctx context.Context) error {
 // A metricTable lists the metrics that are counted for a run.
 type metricTable struct {
 	columns           []metricColumn
+	indexByName       map[string]int
 	faultFreeValues   metricValues      // metric values of a run without incidents
 	ratioDenominators metricValues      // denominator of each ratio metric over a whole run
 	overloads         []result.Overload // those of a run without incidents
 }
 
+func (t *metricTable) addColumn(c metricColumn) {
+	if t.indexByName == nil {
+		t.indexByName = map[string]int{}
+	}
+	t.indexByName[c.name] = len(t.columns)
+	t.columns = append(t.columns, c)
+}
+
+func (t *metricTable) newValues() metricValues { return make(metricValues, len(t.columns)) }
+
 // valuesOf converts the observations of a run to column values.
 func (t *metricTable) valuesOf(observed []result.Observation) metricValues {
-	values := make(metricValues, len(t.columns))
+	values := t.newValues()
 	for i, c := range t.columns {
 		switch c.aggregation {
 		case aggregateRatioDeficit:
@@ -144,12 +156,20 @@ func (t *metricTable) excessOverBaseline(run, baseline metricValues) metricValue
 
 // indexOf returns the column index of the named observation, or -1 if there is none.
 func (t *metricTable) indexOf(name string) int {
-	for i := range t.columns {
-		if t.columns[i].name == name {
-			return i
-		}
+	if i, found := t.indexByName[name]; found {
+		return i
 	}
 	return -1
+}
+
+// columnsOf returns the columns of a metric that count the records of a producer for a topic.
+func (t *metricTable) columnsOf(metric, topicLabels, producer string) (columns []int) {
+	for _, labels := range []string{"", topicLabels, metricname.OfProducer(producer)} {
+		if i := t.indexOf(metric + labels); i >= 0 {
+			columns = append(columns, i)
+		}
+	}
+	return columns
 }
 
 // faultFreeValueOf returns the value of the named observation in a run without incidents.

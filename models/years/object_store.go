@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/failures"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -40,7 +41,7 @@ func (s *Study) addObjectStoreOutages(ctx context.Context) error {
 		if !isObjectStoreOutage(f) || s.layout.frequencyPerRun(&f) == 0 {
 			continue
 		}
-		quantile := downtimeQuantile(&f.Process.Duration)
+		quantile := failures.DowntimeQuantile(&f.Process.Duration)
 		longest := time.Duration(min(float64(maxDiskHeadroom), quantile(1-0.5/quantileCount)))
 		shortShare := shareUpTo(quantile, s.shortestDiskHeadroom(ctx, i, longest))
 		if err := s.addOutageClass(ctx, i, "object store outage", 0, shortShare); err != nil {
@@ -70,12 +71,7 @@ func (s *Study) addOutageClass(ctx context.Context, fault int, name string, from
 	if from > 0 { // The rejected records follow the long tail of the durations.
 		samples *= 4
 	}
-	if err := s.extendSamples(ctx, name, sampleSizes{at: k.proportionalCounts(samples)}); err != nil {
-		return err
-	}
-	k.cannotLoseAckedRecords = s.layout.keepsAckedRecordsInCrashes() ||
-		!slices.ContainsFunc(k.simulatedIncidents, func(x incident) bool { return len(x.outages) > 0 })
-	return nil
+	return s.extendSamples(ctx, name, sampleSizes{at: k.proportionalCounts(samples)})
 }
 
 // sampleOutage returns an outage of a fault. All outages use the replica placement of the first

@@ -21,7 +21,7 @@ const targetRelativeError = 0.2
 const (
 	// incidentsPerStep is how many incidents are simulated before the variances are estimated again.
 	incidentsPerStep = 6
-	// maxTrialsWithoutLoss limits the sample of a class that has lost nothing, whose upper bound shrinks slowly.
+	// maxTrialsWithoutLoss limits the sample of a stratum that has lost nothing, whose upper bound shrinks slowly.
 	maxTrialsWithoutLoss = 12
 )
 
@@ -59,11 +59,11 @@ func (s *Study) isFarAboveObjectives() (isFar bool) {
 	for _, o := range s.layout.spec.Objectives {
 		_, name := scenario.AnalysisOf(o.Metric)
 		base, labels := result.SplitMetricName(name)
-		q, found := s.metrics.measureOf(name)
-		if !found || (base != metricname.DurabilityAckedNines && base != metricname.DurabilityEndToEndNines) {
+		d := result.DurabilityOf(base)
+		if d == nil || base != d.Nines || s.metrics.indexOf(d.Total+labels) < 0 {
 			continue
 		}
-		if s.estimateNines(q, s.metrics.faultFreeValueOf(metricname.RecordsGenerated+labels)).Mean < o.Value+lead {
+		if s.estimateNines(d, labels).Mean < o.Value+lead {
 			return false
 		}
 		isFar = true
@@ -119,7 +119,7 @@ func (s *Study) sourcesOfExcessError(targets []precisionTarget) (worst []errorSo
 	highest := 1.0
 	for _, t := range targets {
 		margin, sources := s.reducibleError(t.measure)
-		if excess := margin / t.marginAt(s.harmPerRun(t.measure).Mean); excess > highest {
+		if excess := margin / t.marginAt(s.lossToResolve(t.measure)); excess > highest {
 			highest = excess
 			worst = sources
 		}
@@ -127,27 +127,33 @@ func (s *Study) sourcesOfExcessError(targets []precisionTarget) (worst []errorSo
 	return worst
 }
 
+// lossToResolve returns the mean of a measure without the human error, which would hide the errors of all other causes.
+func (s *Study) lossToResolve(q impactMeasure) float64 {
+	return s.WithHumanError(false).harmPerRun(q).Mean
+}
+
 // reducibleError returns the part of a measure's margin that more incidents can reduce, and its sources.
 //
 // A few incidents can agree by chance, which would end their stratum's sampling too early. Each stratum is therefore
 // treated as if one more incident deviated by its mean or that of its class (after Chow and Robbins, Annals of
-// Mathematical Statistics 36, 1965). In a class without a loss, its upper bound takes that role.
+// Mathematical Statistics 36, 1965). In a stratum without a loss, its upper bound takes that role.
 func (s *Study) reducibleError(q impactMeasure) (margin float64, sources []errorSource) {
 	total := square(s.harmPerRun(q).SamplingMargin(tailProbability))
 	for c := range s.incidentClasses {
 		k := &s.incidentClasses[c]
 		e, bound := s.estimateImpact(k, q)
-		if k.trialCount() >= maxTrialsWithoutLoss<<s.AddedRounds {
-			bound = 0
-		}
 		if k.expectedCountPerRun == 0 || (e.Mean == 0 && bound == 0) {
 			continue
 		}
+		bounds := s.unseenLosses(k, q)
 		for h, n := range k.countsByStratum() {
+			if n >= maxTrialsWithoutLoss<<s.AddedRounds {
+				bounds[h] = 0
+			}
 			frequency := k.expectedCountPerRun * k.strata[h].share()
 			own := k.meanOfStratum(h, q)
 			deviation := max(normalQuantile*math.Abs(e.Mean), normalQuantile*own.Mean,
-				bound*float64(max(1, k.trialCount())))
+				bounds[h]*float64(max(1, n)))
 			unseen := square(frequency * deviation / float64(max(1, n)))
 			seen := float64(square(frequency*normalQuantile) * own.Variance())
 			total += unseen

@@ -1,10 +1,14 @@
 package years
 
 import (
+	"cmp"
 	"context"
 	"math"
+	"slices"
 
+	"github.com/kafkasim/kafkasim/models/failures"
 	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A Replay is an incident that can be simulated again for inspection.
@@ -21,27 +25,16 @@ func (s *Study) ReplayTypicalIncident(ctx context.Context, metric string) (*Repl
 	if column < 0 {
 		return nil, nil //nolint:nilnil // nil means that there is no incident to replay
 	}
-	k := -1
-	highest := 0.0
-	for i := range s.incidentClasses {
-		cost := s.impactPerIncident(&s.incidentClasses[i], s.metrics.measureOfColumn(column)).mean
-		if s.metrics.columns[column].aggregation != aggregateMax {
-			cost *= s.incidentClasses[i].expectedCountPerRun
-		}
-		if cost > highest {
-			k = i
-			highest = cost
-		}
-	}
-	if k < 0 {
+	k, x := s.mainCauseOf(column)
+	if k == nil {
 		return nil, nil //nolint:nilnil // nil means that there is no incident to replay
 	}
-	x := s.typicalIncident(&s.incidentClasses[k], column)
+
 	if spec, note := s.layout.replaySpec(x); spec != nil {
 		return &Replay{
 			&impact.Replay{Spec: spec, SpecWithOriginalNames: spec, RunIndex: x.runIndex},
-			s.incidentClasses[k].describe(note),
-			s.incidentClasses[k].expectedCountPerRun,
+			k.describe(note),
+			k.expectedCountPerRun,
 		}, nil
 	}
 	drawn, err := s.layout.flowModelWithFaults(x.faults,
@@ -52,9 +45,53 @@ func (s *Study) ReplayTypicalIncident(ctx context.Context, metric string) (*Repl
 	replay, err := s.Sampler.Replay(ctx, drawn.Incident, drawn.SampleIndex)
 	return &Replay{
 		replay,
-		s.incidentClasses[k].describe("on a smaller cluster with the same hardware"),
-		s.incidentClasses[k].expectedCountPerRun,
+		k.describe("on a smaller cluster with the same hardware"),
+		k.expectedCountPerRun,
 	}, err
+}
+
+// mainCauseOf returns the kind of incident that contributes most to a column, and a typical incident. Both are nil if
+// none contributes.
+func (s *Study) mainCauseOf(column int) (main *incidentClass, typical *incident) {
+	highest := 0.0
+	for i := range s.incidentClasses {
+		k := &s.incidentClasses[i]
+		cost := s.impactPerIncident(k, s.metrics.measureOfColumn(column)).mean
+		if s.metrics.columns[column].aggregation != aggregateMax {
+			cost *= k.expectedCountPerRun
+		}
+		if cost > highest {
+			highest = cost
+			main = k
+			typical = s.typicalIncident(k, column)
+		}
+	}
+
+	for l := range s.countedLogLosses() {
+		if l.records[column] > highest {
+			highest = l.records[column]
+			main = &incidentClass{name: l.name, expectedCountPerRun: s.causeFrequency(l.name)}
+			typical = s.layout.exampleOf(l, column)
+		}
+	}
+	return main, typical
+}
+
+// exampleOf returns a sequence of the faults that contribute most to a column of a calculated loss.
+func (l *clusterLayout) exampleOf(loss *logLoss, column int) *incident {
+	t := slices.MaxFunc(loss.terms, func(a, b lossTerm) int {
+		return cmp.Compare(a.share*a.ofClass[column], b.share*b.ofClass[column])
+	})
+
+	x := new(incident)
+	for _, o := range t.Example {
+		target := scenario.Target{Kind: scenario.TargetBroker, Cluster: t.class.cluster, Node: t.class.members[0].brokers[o.Replica]}
+		f := failures.Occurrence(l.spec, &l.spec.Faults[o.Fault], incidentWarmupTime+o.At-o.PriorCut, o.Downtime, target)
+		f.Kind = o.Kind
+		x.faults = append(x.faults, failures.WithPriorCut(l.spec, f, o.PriorCut)...)
+	}
+	slices.SortStableFunc(x.faults, func(a, b scenario.Fault) int { return cmp.Compare(a.At, b.At) })
+	return x
 }
 
 // describe returns the name of this kind of incident, followed by note in parentheses if note is

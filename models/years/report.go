@@ -27,46 +27,46 @@ func (s *Study) Report() *result.YearlyResult {
 	if l := s.produceLatency; l != nil && l.Count() > 0 {
 		y.Latency = result.BaselineLatency{Median: l.Quantile(0.5) / 1e9, P99: l.Quantile(0.99) / 1e9}
 	}
-	for i := range s.incidentClasses {
-		k := &s.incidentClasses[i]
-		for _, name := range result.LostRecordMetricNames {
-			q := s.metrics.measureOfColumn(s.metrics.indexOf(name))
-			e := s.impactPerIncident(k, q)
-			// Skip the entry if no loss is possible, or if none was simulated and the bound is below one record.
-			if k.expectedCountPerRun*e.high == 0 ||
-				(e.mean == 0 && len(k.simulatedIncidents) > 0 && k.expectedCountPerRun*e.high < 1) {
-				continue
+	y.Parts = s.lossesByCause(result.LostRecordMetricNames)
+	y.Truncations = s.lossesByCause(result.StoredDurability.Losses)
+	y.HumanError = s.humanErrorEffect()
+	return y
+}
+
+// lossesByCause returns what each cause adds to the given counts of records, largest first.
+func (s *Study) lossesByCause(metrics []string) (parts []result.LossByCause) {
+	for _, name := range metrics {
+		q := s.metrics.measureOfColumn(s.metrics.indexOf(name))
+		add := func(cause string, count float64, e meanWithConfidenceInterval) {
+			if count*e.mean <= 0 && count*e.high < 1 {
+				return
 			}
-			if len(k.simulatedIncidents) == 0 && !q.includesAckedLoss {
-				// Without simulations there is only an upper bound, so report it once, as acknowledged records.
-				continue
-			}
-			y.Parts = append(y.Parts, result.LossByCause{
-				Cause:   k.name,
-				Often:   s.causeFrequency(k.name),
+			parts = append(parts, result.LossByCause{
+				Cause:   cause,
+				Often:   s.causeFrequency(cause),
 				Lost:    strings.TrimPrefix(name, "records."),
-				Records: k.expectedCountPerRun * e.mean,
-				CI95: result.Interval{
-					Low: k.expectedCountPerRun * max(0, e.low), High: k.expectedCountPerRun * max(0, e.high),
-				},
+				Records: count * e.mean,
+				CI95:    result.Interval{Low: count * max(0, e.low), High: count * max(0, e.high)},
 			})
 		}
-	}
-	for _, name := range result.LostRecordMetricNames {
-		if lost := s.metrics.faultFreeValueOf(name); lost > 0 {
-			y.Parts = append(y.Parts, result.LossByCause{
-				Cause:   "normal load, without a failure",
-				Lost:    strings.TrimPrefix(name, "records."),
-				Records: lost,
-				CI95:    result.Interval{Low: lost, High: lost},
-			})
+
+		for i := range s.incidentClasses {
+			// Without simulations, both kinds of failed sends have one bound.
+			if k := &s.incidentClasses[i]; len(k.simulatedIncidents) > 0 || name != metricname.RecordsLostBuffer {
+				add(k.name, k.expectedCountPerRun, s.impactPerIncident(k, q))
+			}
 		}
+		for l := range s.countedLogLosses() {
+			add(l.name, 1, intervalOf(l.estimate(q), 0))
+		}
+		add("normal load, without a failure", s.metrics.faultFreeValueOf(name), meanWithConfidenceInterval{1, 1, 1})
 	}
-	y.Parts = mergeByCause(y.Parts)
-	slices.SortStableFunc(y.Parts, func(a, b result.LossByCause) int {
+
+	parts = mergeByCause(parts)
+	slices.SortStableFunc(parts, func(a, b result.LossByCause) int {
 		return cmp.Or(cmp.Compare(b.Records, a.Records), cmp.Compare(b.CI95.High, a.CI95.High))
 	})
-	return y
+	return parts
 }
 
 // causeFrequency returns the expected number of incidents per run with the given cause.
@@ -75,6 +75,15 @@ func (s *Study) causeFrequency(cause string) float64 {
 	for i := range s.incidentClasses {
 		if s.incidentClasses[i].name == cause {
 			frequency += s.incidentClasses[i].expectedCountPerRun
+		}
+	}
+	if frequency > 0 {
+		return frequency
+	}
+
+	for l := range s.countedLogLosses() {
+		if l.name == cause {
+			frequency += slices.Max(l.incidents)
 		}
 	}
 	return frequency
@@ -102,36 +111,15 @@ func mergeByCause(parts []result.LossByCause) []result.LossByCause {
 // DurabilitySummary returns the study's durability figures as one row of a sensitivity analysis,
 // labelled with name.
 func (s *Study) DurabilitySummary(name string) result.SensitivityCase {
-	acked := s.metrics.measureOfColumn(s.metrics.indexOf(metricname.RecordsLostAcked))
-	all := s.metrics.totalLostRecordsMeasure("")
-	lossFrequency := s.frequencyOfImpact(acked)
+	lossFrequency := s.frequencyOfImpact(s.metrics.lossOf(result.AckedDurability, ""))
 	return result.SensitivityCase{
 		Name:     name,
-		Acked:    s.estimateNines(acked, s.metrics.faultFreeValueOf(metricname.RecordsAcked)),
-		EndToEnd: s.estimateNines(all, s.metrics.faultFreeValueOf(metricname.RecordsGenerated)),
+		Stored:   new(s.estimateNines(result.StoredDurability, "")),
+		Acked:    s.estimateNines(result.AckedDurability, ""),
+		EndToEnd: s.estimateNines(result.EndToEndDurability, ""),
 		AnyLoss:  -math.Expm1(-lossFrequency.mean),
 		AnyLossCI95: result.Interval{
 			Low: -math.Expm1(-max(0, lossFrequency.low)), High: -math.Expm1(-lossFrequency.high),
 		},
 	}
-}
-
-func (s *Study) estimateNines(q impactMeasure, all float64) result.NinesEstimate {
-	e := s.expectedPerRun(q)
-	return result.NinesEstimate{
-		Mean: ninesOfDurability(e.mean / all),
-		CI95: result.Interval{Low: ninesOfDurability(max(e.high, 1) / all), High: ninesOfDurability(e.low / all)},
-	}
-}
-
-// WithoutHumanError returns the study without operator mistakes, which no replication factor
-// protects against. It returns nil if the study has none.
-func (s *Study) WithoutHumanError() *Study {
-	isHumanError := func(k incidentClass) bool { return k.isHumanError }
-	if !slices.ContainsFunc(s.incidentClasses, isHumanError) {
-		return nil
-	}
-	other := *s
-	other.incidentClasses = slices.DeleteFunc(slices.Clone(s.incidentClasses), isHumanError)
-	return &other
 }

@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"math"
 	"math/rand/v2"
+	"sort"
 	"strings"
 	"time"
+
+	"gonum.org/v1/gonum/stat/distuv"
 
 	"github.com/kafkasim/kafkasim/models/failures"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -17,11 +19,11 @@ import (
 // addSingleFailures simulates each random fault in isolation, at times of day and with downtimes
 // that cover their distributions.
 func (s *Study) addSingleFailures(ctx context.Context) error {
-	var rare []int // indexes of faults that take down all replicas of a partition at once
+	var rare []int // indexes of faults that can affect all replicas of a partition at once
 	for i := range s.layout.spec.Faults {
 		switch f := &s.layout.spec.Faults[i]; {
 		case isObjectStoreOutage(*f): // See addObjectStoreOutages.
-		case f.Process.Together.Copies:
+		case f.Process.Together.Copies, f.Process.Human, f.Process.PriorCut > 0:
 			rare = append(rare, i)
 		default:
 			s.incidentClasses = append(s.incidentClasses, s.layout.incidentClassOfFault(i))
@@ -44,8 +46,7 @@ func (s *Study) sampleSingleFailures(ctx context.Context) error {
 	if s.BaseStudy != nil {
 		for i := range s.incidentClasses {
 			s.incidentClasses[i].simulatedIncidents = s.BaseStudy.incidentClasses[i].simulatedIncidents
-			s.incidentClasses[i].cannotLoseAckedRecords = s.BaseStudy.incidentClasses[i].cannotLoseAckedRecords
-			s.incidentClasses[i].exposedTopics = s.BaseStudy.incidentClasses[i].exposedTopics
+			s.incidentClasses[i].strata = s.BaseStudy.incidentClasses[i].strata
 		}
 		return nil
 	}
@@ -69,7 +70,6 @@ func (l *clusterLayout) incidentClassOfFault(fault int) incidentClass {
 		name:                faultIdentifier(f),
 		expectedCountPerRun: l.frequencyPerRun(f),
 		isHumanError:        f.Process.Human,
-		targetsReplicaSet:   f.Process.Together.Copies,
 		faultIndexes:        []int{fault},
 		strata:              l.strataOfFault(f),
 		incidentAt:          func(p samplePoint) incident { return l.singleFailureAt(fault, p) },
@@ -110,7 +110,7 @@ func (l *clusterLayout) singleFailureAt(fault int, p samplePoint) incident {
 	draws := rng.New(l.spec.Seed, fmt.Sprintf("year/incident %d", p.draw()), "targets")
 	x := incident{runIndex: p.draw(), faultIndexes: []int{fault}}
 	if targets := l.targetsOf(fault); len(targets) > 0 {
-		x.faults = l.faultsOfFailure(fault, l.targetInTurn(targets, p), l.startOf(p), p.quantile, &draws)
+		x.faults = l.faultsOfFailure(fault, l.targetInTurn(targets, p), l.startOf(p), p, &draws)
 	}
 	return x
 }
@@ -134,15 +134,31 @@ func (l *clusterLayout) targetInTurn(targets []scenario.Target, p samplePoint) s
 	return targets[rand.New(&draws).Perm(len(targets))[p.ordinal%len(targets)]]
 }
 
-// faultsOfFailure returns the concrete faults of one occurrence of a random fault, with a quantile of its downtime.
+// faultsOfFailure returns the concrete faults of one occurrence of a random fault, with the downtime and size of a point.
 func (l *clusterLayout) faultsOfFailure(
-	fault int, target scenario.Target, at time.Duration, quantile float64, draws *rng.Stream,
+	fault int, target scenario.Target, at time.Duration, p samplePoint, draws *rng.Stream,
 ) []scenario.Fault {
-	faults := failures.ExpandFailure(l.spec, &l.spec.Faults[fault], target, l.downtimeAt(fault, quantile), draws)
+	random := l.spec.Faults[fault]
+	if p.size > 0 {
+		random.Process = new(*random.Process)
+		together := &random.Process.Together
+		together.Brokers = binomialQuantile(len(l.brokersOf(&target)), together.Share, p.size)
+		if together.Brokers == 0 {
+			return nil
+		}
+	}
+
+	faults := failures.ExpandFailure(l.spec, &random, target, l.downtimeAt(fault, p.quantile), draws)
 	for i := range faults {
 		faults[i].At = at + faults[i].At.Round(faultDelayGranularity)
 	}
 	return faults
+}
+
+// binomialQuantile returns a quantile of the number of successes in n trials.
+func binomialQuantile(n int, chance, quantile float64) int {
+	successes := distuv.Binomial{N: float64(n), P: chance}
+	return sort.Search(n, func(k int) bool { return successes.CDF(float64(k)) >= quantile })
 }
 
 // faultDelayGranularity is the step to which the delays between the faults of one correlated
@@ -151,19 +167,6 @@ const faultDelayGranularity = 30 * time.Second
 
 // downtimeAt returns a quantile of a random fault's downtime.
 func (l *clusterLayout) downtimeAt(fault int, quantile float64) time.Duration {
-	nanos := downtimeQuantile(&l.spec.Faults[fault].Process.Duration)(quantile)
+	nanos := failures.DowntimeQuantile(&l.spec.Faults[fault].Process.Duration)(quantile)
 	return max(time.Millisecond, time.Duration(min(nanos, float64(l.spec.Duration))).Round(time.Millisecond))
-}
-
-// downtimeQuantile returns the quantile function of a downtime distribution, in nanoseconds.
-func downtimeQuantile(d *scenario.RandomDuration) func(p float64) float64 {
-	switch d.Distribution {
-	case scenario.ExponentialDistribution:
-		return func(p float64) float64 { return -math.Log1p(-p) * float64(d.Mean) }
-	case scenario.LognormalDistribution:
-		sigma := math.Log(float64(d.P99)/float64(d.Median)) / rng.StdNormalP99
-		return func(p float64) float64 { return float64(d.Median) * math.Exp(sigma*math.Sqrt2*math.Erfinv(2*p-1)) }
-	case scenario.FixedDistribution:
-	}
-	return func(float64) float64 { return float64(d.Mean) }
 }

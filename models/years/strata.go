@@ -8,24 +8,35 @@ import (
 	"sync"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/failures"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // A stratum holds the incidents of a class whose durations lie between two quantiles.
-type stratum struct{ from, to float64 }
+type stratum struct {
+	from, to float64
+	// fromSize and toSize are quantiles of the number of failed brokers, or 0 if that number is not stratified.
+	fromSize, toSize float64
+}
 
-func (h stratum) share() float64 { return h.to - h.from }
+func (h stratum) share() float64 { return float64((h.to - h.from) * cmp.Or(h.toSize-h.fromSize, 1)) }
 
 // quantileAt returns the quantile at a fraction of the stratum's width. It limits the longest 0.01 % of the incidents,
 // which would take months to end.
 func (h stratum) quantileAt(fraction float64) float64 {
 	const highest = 0.9999
-	return min(highest, h.from+float64(fraction*h.share()))
+	return min(highest, h.from+float64(fraction*(h.to-h.from)))
 }
 
 // durationStrata separates the usual, the long and the very long incidents.
-var durationStrata = []stratum{{0, 0.7}, {0.7, 0.97}, {0.97, 1}}
+var durationStrata = []stratum{{from: 0, to: 0.7}, {from: 0.7, to: 0.97}, {from: 0.97, to: 1}}
+
+// sizeStrata also separates the outages that hit most brokers of a zone. Only they may overload the remaining ones.
+var sizeStrata = []stratum{
+	{from: 0, to: 0.7, toSize: 0.85}, {from: 0.7, to: 0.97, toSize: 0.85}, {from: 0.97, to: 1, toSize: 0.85},
+	{to: 1, fromSize: 0.85, toSize: 0.97}, {to: 1, fromSize: 0.97, toSize: 1},
+}
 
 // farTailQuantile starts a further stratum of single failures. Often only their longest downtimes outlast a timeout.
 const farTailQuantile = 0.997
@@ -37,9 +48,13 @@ const maxStrata = 6
 // session has expired, and a paused one only until its producers' requests time out. That can be a small share of the
 // downtimes, so it gets strata of its own.
 func (l *clusterLayout) strataOfFault(f *scenario.Fault) []stratum {
-	quantile := downtimeQuantile(&f.Process.Duration)
+	if share := f.Process.Together.Share; share > 0 && share < 1 {
+		return sizeStrata
+	}
+
+	quantile := failures.DowntimeQuantile(&f.Process.Duration)
 	if quantile(0.25) == quantile(0.75) {
-		return []stratum{{0, 1}}
+		return []stratum{{to: 1}}
 	}
 	strata := splitStrata(durationStrata, farTailQuantile)
 	if f.Kind != scenario.BrokerPause && f.Kind != scenario.NetworkPartition {
@@ -63,7 +78,7 @@ func splitStrata(strata []stratum, at float64) []stratum {
 	if i < 0 {
 		return strata
 	}
-	return slices.Concat(strata[:i], []stratum{{strata[i].from, at}, {at, strata[i].to}}, strata[i+1:])
+	return slices.Concat(strata[:i], []stratum{{from: strata[i].from, to: at}, {from: at, to: strata[i].to}}, strata[i+1:])
 }
 
 // quantileCount is the resolution of a distribution of downtimes.
@@ -81,6 +96,7 @@ func shareUpTo(quantile func(float64) float64, limit time.Duration) float64 {
 type samplePoint struct {
 	stratum, ordinal int
 	quantile         float64 // of the duration
+	size             float64 // the quantile of the number of failed brokers; with 0, they are drawn at random
 	phase            float64 // the start, as a fraction of the load period
 }
 
@@ -93,6 +109,8 @@ func (l *clusterLayout) pointOf(k *incidentClass, stratum, ordinal int) samplePo
 	p := samplePoint{stratum: stratum, ordinal: ordinal}
 	p.phase = scrambledHalton(seeds.Uint64(), 2, ordinal)
 	p.quantile = k.strata[stratum].quantileAt(scrambledHalton(seeds.Uint64(), 3, ordinal))
+	h := k.strata[stratum]
+	p.size = h.fromSize + float64((h.toSize-h.fromSize)*scrambledHalton(seeds.Uint64(), 5, ordinal))
 	return p
 }
 

@@ -46,38 +46,28 @@ type Study struct {
 	singleFailureClassCount int // number of leading entries of incidentClasses that are single failures
 	replicaSetCount         int // number of distinct replica sets
 
-	sequencesSavedByELR float64 // per run; see countHarmfulWithoutELR
+	// Simulated incidents leave out the losses that are calculated.
+	logLosses, logLossesWithoutELR []*logLoss
+	logLossesByRetention           *sync.Map // cache of AtShorterRetention
+	unreadSeconds                  []float64 // see unreadSecondsByTopic
+	view                           humanErrorView
 }
 
 // An incidentClass is a group of similar incidents, with their frequency and some simulated
 // samples.
 type incidentClass struct {
-	name                string
-	rngStreamName       string  // selects the random numbers of a run, so it must never change; if empty, name does
-	expectedCountPerRun float64 // expected number of incidents per run
-	isHumanError        bool
-	// whether analysis rules out losing acknowledged records, regardless of simulation results
-	cannotLoseAckedRecords  bool
-	alwaysLosesAckedRecords bool    // whether every incident of this kind loses acknowledged records
-	frequencyRelativeError  float64 // half-width of the 95 % confidence interval, relative to the frequency
-	frequencyWarning        string  // explanation of why the estimated frequency may be unreliable, or empty
-	faultIndexes            []int   // indexes into Spec.Faults of the faults that cause these incidents
-	strata                  []stratum
-	incidentAt              func(samplePoint) incident
+	name                   string
+	rngStreamName          string  // selects the random numbers of a run, so it must never change; if empty, name does
+	expectedCountPerRun    float64 // expected number of incidents per run
+	isHumanError           bool
+	frequencyRelativeError float64 // half-width of the 95 % confidence interval, relative to the frequency
+	frequencyWarning       string  // explanation of why the estimated frequency may be unreliable, or empty
+	faultIndexes           []int   // indexes into Spec.Faults of the faults that cause these incidents
+	strata                 []stratum
+	incidentAt             func(samplePoint) incident
 	// simulated examples; empty if the possible losses are too small to be worth simulating
 	simulatedIncidents []incident
-	lossBounds         []lossBound // those of example incidents; used if none was simulated
-	targetsReplicaSet  bool        // whether each incident takes down all replicas of a random partition
-	// topics with a partition whose replicas can all go down in one incident, sampled or not; only for single failures
-	exposedTopics []int
-}
-
-// A lossBound limits the records that one incident loses after and before their acknowledgement.
-type lossBound struct {
-	exposure   incidentExposure
-	leaderLoss float64 // seconds of traffic that a partition may lose with its leader
-	rejected   float64 // records of all topics
-	weight     float64 // share of its class that the incident represents
+	examples           []incident // with an exposure, but no impact; used if none was simulated
 }
 
 // An incident is a set of overlapping faults and their measured impact.
@@ -96,14 +86,15 @@ func New(ctx context.Context, spec *scenario.Spec, options Options) (*Study, err
 	if options.BaseStudy != nil {
 		spec = withFaultOrderOf(options.BaseStudy.layout.spec, spec)
 	}
-	s := &Study{Options: options, faultFreeRuns: new(sync.Map), layout: newClusterLayout(spec)}
+	s := &Study{Options: options, faultFreeRuns: new(sync.Map), logLossesByRetention: new(sync.Map), layout: newClusterLayout(spec)}
 	s.layout.computeTraffic()
 	s.layout.computeScopes()
+	s.layout.computeStoredRecords()
 	for i := range spec.Faults {
 		s.layout.possibleTargetsByFault = append(s.layout.possibleTargetsByFault,
 			spec.IndependentFailureTargets(&spec.Faults[i]))
 	}
-	for i := range inspectedPlacementCount {
+	for i := range cachedPlacementCount {
 		s.layout.replicaPlacementsByRun = append(s.layout.replicaPlacementsByRun, s.layout.replicaPlacementOfRun(i))
 	}
 	// The shares of the progress are rough. Only the number of single failures is known in advance.
@@ -113,7 +104,8 @@ func New(ctx context.Context, spec *scenario.Spec, options Options) (*Study, err
 	}{
 		{s.simulateBaseline, 0.02},
 		{s.sampleProduceLatencyOnce, 0.03},
-		{s.addSingleFailures, 0.4},
+		{s.addLogLosses, 0.05},
+		{s.addSingleFailures, 0.35},
 		{s.addDoubleFailures, 0.1},
 		{s.addAllReplicasLostIncidents, 0.1},
 		{s.addObjectStoreOutages, 0.05},
@@ -178,8 +170,7 @@ type sampleSizes map[int][]int
 // extendSamples simulates the incidents that are missing from the given sizes.
 func (s *Study) extendSamples(ctx context.Context, description string, sizes sampleSizes) error {
 	var added []*incident
-	classes := slices.Sorted(maps.Keys(sizes))
-	for _, c := range classes {
+	for _, c := range slices.Sorted(maps.Keys(sizes)) {
 		k := &s.incidentClasses[c]
 		known := len(k.simulatedIncidents)
 		k.simulatedIncidents = slices.Concat(k.simulatedIncidents, s.layout.missingIncidents(k, sizes[c]))
@@ -187,15 +178,7 @@ func (s *Study) extendSamples(ctx context.Context, description string, sizes sam
 			added = append(added, &k.simulatedIncidents[i])
 		}
 	}
-	if err := s.simulateIncidents(ctx, description, added); err != nil {
-		return err
-	}
-	for _, c := range classes {
-		if c < s.singleFailureClassCount {
-			s.layout.assessSingleFailure(&s.incidentClasses[c])
-		}
-	}
-	return nil
+	return s.simulateIncidents(ctx, description, added)
 }
 
 func (l *clusterLayout) missingIncidents(k *incidentClass, wanted []int) (missing []incident) {
@@ -225,19 +208,21 @@ func (s *Study) addRareIncidentClass(ctx context.Context, class incidentClass) e
 		})
 		if i >= 0 {
 			k.simulatedIncidents = s.BaseStudy.incidentClasses[i].simulatedIncidents
-			k.lossBounds = s.BaseStudy.incidentClasses[i].lossBounds
+			k.examples = s.BaseStudy.incidentClasses[i].examples
 			return nil
 		}
 	}
 	counts := k.proportionalCounts(0)
-	for _, x := range s.layout.missingIncidents(k, counts) {
-		bound := s.layout.lossBoundOf(ctx, x, s.maxSecondsLostPerLeaderFailure())
-		bound.weight = k.strata[x.stratum].share() / float64(counts[x.stratum])
-		k.lossBounds = append(k.lossBounds, bound)
+	k.examples = s.layout.missingIncidents(k, counts)
+	for i := range k.examples {
+		x := &k.examples[i]
+		x.outages = s.layout.outagesOf(ctx, x)
+		x.exposure = s.layout.exposureOf(x)
 	}
+
 	for _, q := range s.metrics.lossMeasures() {
 		_, bound := s.estimateImpact(k, q)
-		if k.expectedCountPerRun*bound > max(s.negligibleRecords(), negligibleLossFraction*s.harmPerRun(q).Mean) {
+		if k.expectedCountPerRun*bound > max(s.negligibleRecords(), negligibleLossFraction*s.lossToResolve(q)) {
 			return s.extendSamples(progress.NextPart(ctx), k.name, sampleSizes{at: counts})
 		}
 	}

@@ -16,37 +16,66 @@ type meanWithConfidenceInterval struct{ mean, low, high float64 }
 // An impactMeasure computes one number, such as the count of lost records, from the metric values
 // of an incident.
 type impactMeasure struct {
-	valueOf func(metricValues) float64
-	// whether the number includes lost acknowledged records; if so, zero loss still gets an upper bound
-	includesAckedLoss bool
-	isOnlyAckedLoss   bool // whether the number counts only lost acknowledged records
-	countsLostRecords bool // whether the number counts lost records of any kind
-	metricLabels      string
+	columns             []int // It is their sum.
+	countsLostRecords   bool
+	includesAckedLoss   bool
+	includesFailedSends bool
+	metricLabels        string
 }
 
-// measureOfColumn returns an impactMeasure whose value is the metric in column i.
-func (t *metricTable) measureOfColumn(i int) impactMeasure {
-	base, labels := result.SplitMetricName(t.columns[i].name)
-	return impactMeasure{
-		valueOf: func(c metricValues) float64 { return c[i] }, includesAckedLoss: base == metricname.RecordsLostAcked,
-		isOnlyAckedLoss:   base == metricname.RecordsLostAcked,
-		countsLostRecords: slices.Contains(result.LostRecordMetricNames, base), metricLabels: labels,
+func (q *impactMeasure) valueOf(values metricValues) (sum float64) {
+	for _, i := range q.columns {
+		sum += values[i]
 	}
+	return sum
 }
 
-// lossMeasures returns the lost acknowledged records and all lost records.
+func isAckedLoss(name string) bool {
+	return name == metricname.RecordsLostAcked || name == metricname.RecordsTruncated
+}
+
+// measureOfColumn returns the sum of the metrics in the given columns, which have the same labels.
+func (t *metricTable) measureOfColumn(columns ...int) impactMeasure {
+	q := impactMeasure{columns: columns}
+	for _, i := range columns {
+		name, labels := result.SplitMetricName(t.columns[i].name)
+		q.metricLabels = labels
+		q.includesAckedLoss = q.includesAckedLoss || isAckedLoss(name)
+		q.includesFailedSends = q.includesFailedSends || name == metricname.RecordsLostBuffer || name == metricname.RecordsLostExpired
+		q.countsLostRecords = q.includesAckedLoss || slices.Contains(result.LostRecordMetricNames, name)
+	}
+	return q
+}
+
+// lossOf returns the lost records of a durability.
+func (t *metricTable) lossOf(d *result.Durability, labels string) impactMeasure {
+	var columns []int
+	for _, name := range d.Losses {
+		columns = append(columns, t.indexOf(name+labels))
+	}
+	return t.measureOfColumn(columns...)
+}
+
+// lossMeasures returns the losses that sampling must make precise. The sampled truncations are nearly the same records
+// as the lost acknowledged ones.
 func (t *metricTable) lossMeasures() [2]impactMeasure {
-	return [2]impactMeasure{t.measureOfColumn(t.indexOf(metricname.RecordsLostAcked)), t.totalLostRecordsMeasure("")}
+	return [2]impactMeasure{t.lossOf(result.AckedDurability, ""), t.lossOf(result.EndToEndDurability, "")}
 }
 
 // measureOf returns the measure from which a metric follows, and whether there is one.
 func (t *metricTable) measureOf(metric string) (impactMeasure, bool) {
-	switch base, labels := result.SplitMetricName(metric); base {
-	case metricname.DurabilityAcked, metricname.DurabilityAckedNines, metricname.LossProbability:
-		metric = metricname.RecordsLostAcked + labels
-	case metricname.DurabilityEndToEnd, metricname.DurabilityEndToEndNines, metricname.RecordsDelivered:
-		return t.totalLostRecordsMeasure(labels), t.indexOf(metricname.RecordsLostAcked+labels) >= 0
+	name, labels := result.SplitMetricName(metric)
+	d := result.DurabilityOf(name)
+	switch name {
+	case metricname.LossProbability:
+		d = result.AckedDurability
+	case metricname.RecordsDelivered:
+		d = result.EndToEndDurability
 	}
+	if d != nil && t.indexOf(d.Total+labels) >= 0 {
+		return t.lossOf(d, labels), true
+	}
+
 	i := t.indexOf(metric)
 	if i < 0 || t.columns[i].aggregation == aggregateNone || t.columns[i].aggregation == aggregateFaultFree {
 		return impactMeasure{}, false
@@ -64,7 +93,7 @@ func (s *Study) Harm(metric string) (result.Harm, bool) {
 }
 
 // harmPerRun estimates the measure q, such as lost records, in one run. It is the value without faults plus, for each
-// kind of incident, the frequency times the impact per incident.
+// kind of incident, the frequency times the impact per incident, plus the calculated losses.
 func (s *Study) harmPerRun(q impactMeasure) result.Harm {
 	harm := result.Harm{Unobserved: map[string]float64{}}
 	harm.Mean = q.valueOf(s.metrics.faultFreeValues)
@@ -76,6 +105,10 @@ func (s *Study) harmPerRun(q impactMeasure) result.Harm {
 		if bound > 0 {
 			harm.Unobserved[k.name] = math.Hypot(harm.Unobserved[k.name], k.expectedCountPerRun*bound)
 		}
+	}
+
+	for l := range s.countedLogLosses() {
+		harm.Estimate = harm.Plus(1, l.estimate(q))
 	}
 	return harm
 }
@@ -102,21 +135,28 @@ func intervalOf(e stratified.Estimate, unobserved float64) meanWithConfidenceInt
 // frequencyOfImpact returns the expected number of incidents per run for which the measure q, such
 // as lost records, is positive.
 func (s *Study) frequencyOfImpact(q impactMeasure) meanWithConfidenceInterval {
-	scope := s.layout.scopeByLabels[q.metricLabels]
-	return sumOverIncidentClasses(s.incidentClasses, func(k *incidentClass) meanWithConfidenceInterval {
+	sum := sumOverIncidentClasses(s.incidentClasses, func(k *incidentClass) meanWithConfidenceInterval {
 		share := min(1, k.meanOf(func(x *incident) float64 { return x.chanceOfLoss(q.valueOf(x.metricImpacts)) }))
 		switch {
-		case share == 0 && ((scope.isSafeFrom(k) && q.isOnlyAckedLoss) || !q.includesAckedLoss):
+		case share == 0 && slices.Max(s.unseenLosses(k, q)) == 0:
 			return meanWithConfidenceInterval{}
 		case len(k.simulatedIncidents) == 0:
 			return meanWithConfidenceInterval{0, 0, 1}
-		case k.alwaysLosesAckedRecords:
-			return meanWithConfidenceInterval{1, 1, 1}
 		}
 		n := k.trialCount()
 		i := stats.ClopperPearsonInterval(int(math.Round(share*float64(n))), n, confidenceLevel)
 		return meanWithConfidenceInterval{share, i.Low, i.High}
 	})
+
+	for l := range s.countedLogLosses() {
+		if records := intervalOf(l.estimate(q), 0); records.mean > 0 {
+			count := q.valueOf(l.incidents)
+			sum.mean += count
+			sum.low += count * records.low / records.mean
+			sum.high += count * records.high / records.mean
+		}
+	}
+	return sum
 }
 
 const (
@@ -158,27 +198,20 @@ func (s *Study) impactPerIncident(k *incidentClass, q impactMeasure) meanWithCon
 	return intervalOf(s.estimateImpact(k, q))
 }
 
-// estimateImpact estimates the mean value of the measure q for one incident of kind k. If the class can lose records
-// but has lost none, it returns an upper bound instead.
+// estimateImpact estimates the mean value of the measure q for one incident of kind k. It also returns an upper bound
+// for the strata that can lose records, but have lost none.
 func (s *Study) estimateImpact(k *incidentClass, q impactMeasure) (e stratified.Estimate, bound float64) {
-	scope := s.layout.scopeByLabels[q.metricLabels]
-	hasImpact := func(x incident) bool { return q.valueOf(x.metricImpacts) != 0 }
-	switch {
-	case k.cannotLoseAckedRecords && q.isOnlyAckedLoss, len(k.simulatedIncidents) == 0 && !q.countsLostRecords:
-		// The loss is ruled out, or an unsimulated incident has no bound for this metric.
-	case len(k.simulatedIncidents) == 0:
-		acked, rejected := scope.meanLossBound(k)
-		bound = acked
-		if !q.isOnlyAckedLoss {
-			bound += rejected
-		}
-	case slices.ContainsFunc(k.simulatedIncidents, hasImpact):
-		for i, h := range k.strata {
+	hasImpact := slices.ContainsFunc(k.simulatedIncidents, func(x incident) bool { return q.valueOf(x.metricImpacts) != 0 })
+	for i, unseen := range s.unseenLosses(k, q) {
+		h := k.strata[i]
+		if hasImpact {
 			e = e.Plus(h.share(), k.meanOfStratum(i, q))
 		}
-	case q.includesAckedLoss && !scope.isSafeFrom(k):
-		chance := stats.ZeroEventUpperBound(k.trialCount(), confidenceLevel)
-		bound = chance * s.maxLostAckedRecordsPerIncident(k, q.metricLabels)
+		if len(k.simulatedIncidents) == 0 { // These bounds are no confidence limits, so all can be reached at once.
+			bound += float64(h.share() * unseen)
+		} else {
+			bound = math.Hypot(bound, h.share()*unseen)
+		}
 	}
 	return e, bound
 }
@@ -196,40 +229,6 @@ func (k *incidentClass) meanOfStratum(stratum int, q impactMeasure) stratified.E
 		return stratified.Estimate{}
 	}
 	return stratified.MeanOf(sample)
-}
-
-// maxLostAckedRecordsPerIncident returns an upper bound on the acknowledged records that one incident of kind k can
-// lose, averaged over the simulated incidents. It counts the records at risk in partitions that
-// lost all replicas. For each partition that lost its leader, it adds
-// maxSecondsLostPerLeaderFailure seconds of traffic.
-func (s *Study) maxLostAckedRecordsPerIncident(k *incidentClass, labels string) float64 {
-	at := s.metrics.indexOf(metricname.LossBoundAcked + labels)
-	scope := s.layout.scopeByLabels[labels]
-	lossSeconds := s.maxSecondsLostPerLeaderFailure()
-	return k.meanOf(func(x *incident) float64 {
-		limit := s.metrics.faultFreeValueOf(metricname.RecordsGenerated + labels)
-		if at >= 0 {
-			limit = x.metricImpacts[at]
-		}
-		atRisk := min(limit, scope.recordsAtRisk(x.exposure, lossSeconds))
-		return max(1, atRisk+scope.recordsSparedByChance(k, x.exposure))
-	})
-}
-
-// maxSecondsLostPerLeaderFailure returns the largest loss of acknowledged records that a leader
-// failure caused in any simulated single failure. The loss is expressed in seconds of the affected
-// partitions' traffic.
-func (s *Study) maxSecondsLostPerLeaderFailure() float64 {
-	at := s.metrics.indexOf(metricname.RecordsLostAcked)
-	longest := 0.0
-	for i := range s.singleFailureClassCount {
-		for _, x := range s.incidentClasses[i].simulatedIncidents {
-			if x.exposure.recordRateOfLostLeaders > 0 && x.exposure.recordsOnLostReplicaSets == 0 {
-				longest = max(longest, x.metricImpacts[at]/x.exposure.recordRateOfLostLeaders)
-			}
-		}
-	}
-	return longest
 }
 
 func sumValues(values []float64) float64 {

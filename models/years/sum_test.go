@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/failures"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -43,7 +44,7 @@ func TestAdaptiveSampleCoversTrueLoss(t *testing.T) {
 	}
 	for name, ofDuration := range map[string]func(float64) float64{ // Each has a mean of 1.
 		"constant":     func(float64) float64 { return 1 },
-		"proportional": func(p float64) float64 { return downtimeQuantile(&d)(p) / d.MeanDowntimeNanos() },
+		"proportional": func(p float64) float64 { return failures.DowntimeQuantile(&d)(p) / d.MeanDowntimeNanos() },
 		"long only":    func(p float64) float64 { return 200 * max(0, p-0.9) },
 	} {
 		covered := 0

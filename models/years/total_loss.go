@@ -11,9 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/failures"
 	"github.com/kafkasim/kafkasim/models/flow"
 	"github.com/kafkasim/kafkasim/models/markov"
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -48,15 +46,12 @@ type replicaSetOutage struct {
 	catchUpTime time.Duration // how long the replicas stay out of sync after their broker returns
 }
 
-const lostInSuccession = "all replicas lost in succession"
-
 // addAllReplicasLostIncidents estimates how often successive failures take down all replicas of some partition,
-// and simulates some of those sequences. A failure that takes down all replicas by itself counts as
+// and simulates the stalls of some of those sequences. A failure that takes down all replicas by itself counts as
 // a single failure.
 func (s *Study) addAllReplicasLostIncidents(ctx context.Context) error {
 	groups := s.layout.replicaSetsByRackSharing()
-	var harmful, harmless []replicaSetLossSequence
-	hasELR := !slices.ContainsFunc(s.layout.spec.Clusters, func(c scenario.Cluster) bool { return !c.ELR })
+	var sequences []replicaSetLossSequence
 	relativeError := 0.0
 	warning := ""
 	for _, sets := range groups {
@@ -79,79 +74,25 @@ func (s *Study) addAllReplicasLostIncidents(ctx context.Context) error {
 			relativeError = max(relativeError, float64(len(sets[0])-1)*float64(isrRejoinTimeUncertainty)/
 				float64(outages[i].MeanDuration+isrRejoinTimeUncertainty))
 		}
-		harmful, harmless = slices.Grow(harmful, len(paths)), slices.Grow(harmless, len(paths))
+		sequences = slices.Grow(sequences, len(paths))
 		for i, p := range paths {
 			p.LossesPerYear *= float64(len(sets)) * float64(s.layout.spec.Duration) / float64(markov.Year)
-			path := replicaSetLossSequence{p, sets[i%len(sets)], outages}
-			if s.layout.canLoseAckedRecords(&path, hasELR) {
-				harmful = append(harmful, path)
-			} else {
-				harmless = append(harmless, path)
-			}
+			sequences = append(sequences, replicaSetLossSequence{p, sets[i%len(sets)], outages})
 		}
-	}
-	s.sequencesSavedByELR = s.layout.countHarmfulWithoutELR(harmless)
-	for _, x := range []struct {
-		name, rngStreamName string
-		paths               []replicaSetLossSequence
-		cannotLoseAcked     bool
-	}{
-		{lostInSuccession, "all copies, one by one", harmful, false},
-		{"all replicas temporarily down", "all copies away for a while", harmless, true},
-	} {
-		if err := s.addLossSequenceIncidents(ctx, incidentClass{
-			name:                   x.name,
-			rngStreamName:          x.rngStreamName,
-			cannotLoseAckedRecords: x.cannotLoseAcked,
-			targetsReplicaSet:      true,
-			frequencyRelativeError: relativeError,
-			frequencyWarning:       warning,
-		}, x.paths); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// countHarmfulWithoutELR returns how many of the sequences per run could lose acknowledged records without eligible
-// leader replicas.
-func (l *clusterLayout) countHarmfulWithoutELR(paths []replicaSetLossSequence) (count float64) {
-	for i := range paths {
-		if l.canLoseAckedRecords(&paths[i], false) {
-			count += paths[i].LossesPerYear
-		}
-	}
-	return count
-}
-
-// lossSavedByELR estimates the loss that eligible leader replicas prevent. Without them, more sequences would count
-// among the harmful ones, with the same upper limit on the loss of each.
-func (s *Study) lossSavedByELR() result.SavedLoss {
-	if s.sequencesSavedByELR == 0 {
-		return result.SavedLoss{}
 	}
 
-	recordsOf := func(metric string) float64 {
-		i := slices.IndexFunc(s.incidentClasses, func(k incidentClass) bool { return k.name == lostInSuccession })
-		if i < 0 { // Assume that a sequence loses every record.
-			return s.sequencesSavedByELR * s.metrics.faultFreeValueOf(metricname.RecordsAcked)
-		}
-		q := s.metrics.measureOfColumn(s.metrics.indexOf(metric))
-		return s.sequencesSavedByELR * s.impactPerIncident(&s.incidentClasses[i], q).high
-	}
-	return result.SavedLoss{
-		Incidents: s.sequencesSavedByELR,
-		Acked:     recordsOf(metricname.RecordsLostAcked),
-		Truncated: recordsOf(metricname.RecordsTruncated),
-	}
+	return s.addLossSequenceIncidents(ctx, incidentClass{
+		name:                   "all replicas temporarily down",
+		rngStreamName:          "all copies away for a while",
+		frequencyRelativeError: relativeError,
+		frequencyWarning:       warning,
+	}, sequences)
 }
 
 func (s *Study) addLossSequenceIncidents(ctx context.Context, k incidentClass, paths []replicaSetLossSequence) error {
 	if len(paths) == 0 {
 		return nil
 	}
-	k.alwaysLosesAckedRecords = !k.cannotLoseAckedRecords && !slices.ContainsFunc(paths,
-		func(path replicaSetLossSequence) bool { return !s.layout.alwaysLosesRecords(&path) })
 	for i := range paths {
 		k.expectedCountPerRun += paths[i].LossesPerYear
 	}
@@ -173,46 +114,6 @@ func (path *replicaSetLossSequence) overlap() time.Duration {
 		firstEnd = min(firstEnd, o.Start+o.Duration)
 	}
 	return firstEnd - lastStart
-}
-
-// alwaysLosesRecords reports whether a sequence of outages is certain to lose records: it destroys
-// the disks of all replicas, and the scenario has no consumers.
-func (l *clusterLayout) alwaysLosesRecords(path *replicaSetLossSequence) bool {
-	return len(l.spec.Groups) == 0 && !slices.ContainsFunc(path.OverlappingOutages, func(b markov.LossPathOutage) bool {
-		return path.outages[b.OutageIndex].kind != scenario.DiskLoss
-	})
-}
-
-// maxUnflushedTime bounds how long a machine keeps records only in memory. Every 5 s the kernel
-// flushes the pages that are older than 30 s (vm.dirty_writeback_centisecs,
-// vm.dirty_expire_centisecs).
-const maxUnflushedTime = time.Minute
-
-// canLoseAckedRecords reports whether a sequence of outages can lose acknowledged records. With
-// acks=all and no unclean election, the last replica to fail has all acknowledged records and
-// becomes leader when it returns. A loss therefore requires its disk or machine to lose data. If
-// min.insync.replicas is at least 2, the second-to-last replica also has all the records, and
-// becomes leader if it is an eligible leader replica (ELR).
-func (l *clusterLayout) canLoseAckedRecords(path *replicaSetLossSequence, hasELR bool) bool {
-	if !l.keepsAckedRecordsInCrashes() {
-		return true
-	}
-	last := path.OverlappingOutages[len(path.OverlappingOutages)-1]
-	if !losesReplicaData(path.outages[last.OutageIndex].kind) {
-		return false
-	}
-	dependsOnLastReplica := !hasELR ||
-		slices.ContainsFunc(l.spec.Topics, func(t scenario.Topic) bool { return t.Config.MinInsyncReplicas < 2 })
-	if dependsOnLastReplica || len(path.outages[last.OutageIndex].Replicas) > 1 || len(path.OverlappingOutages) < 2 {
-		return true
-	}
-	previous := path.OverlappingOutages[len(path.OverlappingOutages)-2]
-	return losesReplicaData(path.outages[previous.OutageIndex].kind) || last.Start-previous.Start < maxUnflushedTime
-}
-
-// losesReplicaData reports whether a kind of fault destroys records on a replica.
-func losesReplicaData(kind scenario.FaultKind) bool {
-	return kind == scenario.DiskLoss || kind == scenario.MachineLoss || kind == scenario.RackLoss
 }
 
 // incidentOfLossSequence converts a sequence of outages to an incident that starts at the given time.
@@ -267,7 +168,7 @@ func (s *Study) outagesOfReplicaSets(sets [][]int) []replicaSetOutage {
 	var all []replicaSetOutage
 	for i := range s.layout.spec.Faults {
 		f := &s.layout.spec.Faults[i]
-		if f.Process == nil || f.Process.Law == scenario.TraceFileFaults || isObjectStoreOutage(*f) {
+		if f.Process.PriorCut > 0 || f.Process.Law == scenario.TraceFileFaults || isObjectStoreOutage(*f) {
 			continue
 		}
 		all = append(all, s.outagesOfFault(i, sets)...)
@@ -292,7 +193,7 @@ func (s *Study) outagesOfFault(fault int, sets [][]int) []replicaSetOutage {
 	// The rate is per year of uptime, not per calendar year.
 	failuresPerYear := float64(len(units)) * float64(markov.Year) / p.MeanUptimeNanos()
 	catchUp := s.meanCatchUpTime(fault)
-	quantile := downtimeQuantile(&p.Duration)
+	quantile := failures.DowntimeQuantile(&p.Duration)
 	outageOf := func(replicas []int, kind scenario.FaultKind, rate float64) replicaSetOutage {
 		o := replicaSetOutage{faultIndex: fault, kind: kind, catchUpTime: catchUp}
 		o.Replicas = replicas

@@ -3,6 +3,7 @@ package years
 import (
 	"math"
 
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
@@ -28,7 +29,7 @@ func (s *Study) sampleWeightSummaryOf(q impactMeasure) sampleWeightSummary {
 	squares := 0.0
 	for i := range s.incidentClasses {
 		k := &s.incidentClasses[i]
-		if k.expectedCountPerRun == 0 || (k.cannotLoseAckedRecords && q.isOnlyAckedLoss) {
+		if k.expectedCountPerRun == 0 {
 			continue
 		}
 		w.sampleCount += len(k.simulatedIncidents)
@@ -42,7 +43,10 @@ func (s *Study) sampleWeightSummaryOf(q impactMeasure) sampleWeightSummary {
 	if all == 0 {
 		return sampleWeightSummary{sampleCount: w.sampleCount}
 	}
-	w.effectiveSampleSize = all * all / squares
+	for l := range s.countedLogLosses() {
+		all += q.valueOf(l.records)
+	}
+	w.effectiveSampleSize = min(float64(w.sampleCount), all*all/squares)
 	w.largestIncidentShare = w.largestIncidentShare / all
 	return w
 }
@@ -63,9 +67,11 @@ func (s *Study) Warnings() []diag.Warning {
 	}
 	for i := range s.incidentClasses {
 		k := &s.incidentClasses[i]
-		if k.frequencyWarning != "" &&
-			k.expectedCountPerRun*s.impactPerIncident(k, acked).high > negligibleLossFraction*
-				s.expectedPerRun(acked).mean {
+		if k.frequencyWarning == "" {
+			continue
+		}
+		lost := s.metrics.lossOf(result.EndToEndDurability, "")
+		if k.expectedCountPerRun*s.impactPerIncident(k, lost).mean > negligibleLossFraction*s.expectedPerRun(lost).mean {
 			all = append(all, diag.TotalLossUncertain.Warning(
 				"the frequency of losing all replicas in succession is uncertain: "+k.frequencyWarning))
 		}

@@ -7,7 +7,6 @@ import (
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // needsAssumedELR reports whether a pass, or its proof, needs eligible leader replicas that the file does not state.
@@ -25,7 +24,7 @@ func (ev *objectiveEvaluator) needsAssumedELR(o *scenario.Objective, r *result.O
 		return evaluateOn(ev.results).Basis != result.ByProof
 	case ev.results.Years != nil: // A second year would take too long.
 		name, labels := result.SplitMetricName(o.Metric)
-		worst := worstYearWithoutELR(ev.results, name, r)
+		worst := worstYearWithoutELR(ev.results, name, labels, r)
 		return !math.IsNaN(worst) && !satisfiesLimit(worst, o.Op, o.Value) &&
 			ev.trafficCoverage.isProtectedByAssumedELR(parseMetricScope(labels))
 	case ev.results.WithoutELR != nil:
@@ -38,24 +37,25 @@ func (ev *objectiveEvaluator) needsAssumedELR(o *scenario.Objective, r *result.O
 }
 
 // worstYearWithoutELR adds the loss that eligible leader replicas prevent to the worse end of a yearly figure's
-// interval. It returns NaN for a metric that does not count lost records.
-func worstYearWithoutELR(year *result.Set, metric string, r *result.ObjectiveResult) float64 {
-	saved := year.Years.SavedByELR
-	share := saved.Acked / year.MeanOrZero(metricname.RecordsAcked)
-	switch {
-	case saved.Incidents == 0:
-	case r.Unit == "nines":
-		return -math.Log10(math.Pow(10, -r.CI95.Low) + share)
-	case metric == metricname.DurabilityAcked, metric == metricname.DurabilityEndToEnd:
-		return r.CI95.Low - share
-	case metric == metricname.LossProbability:
-		return r.CI95.High + saved.Incidents
-	case metric == metricname.RecordsLostAcked:
-		return r.CI95.High + saved.Acked
-	case metric == metricname.RecordsTruncated:
-		return r.CI95.High + saved.Truncated
+// interval. It returns NaN if they prevent none.
+func worstYearWithoutELR(year *result.Set, metric, labels string, r *result.ObjectiveResult) float64 {
+	d := result.DurabilityOf(metric)
+	saved := year.Years.SavedByELR[metric+labels]
+	if d != nil {
+		for _, loss := range d.Losses {
+			saved += year.Years.SavedByELR[loss+labels] / year.MeanOrZero(d.Total+labels)
+		}
 	}
-	return math.NaN()
+
+	switch {
+	case !(saved > 0):
+		return math.NaN()
+	case d == nil:
+		return r.CI95.High + saved
+	case metric == d.Nines:
+		return -math.Log10(math.Pow(10, -r.CI95.Low) + saved)
+	}
+	return r.CI95.Low - saved
 }
 
 // worstLossNeedsAssumedELR is needsAssumedELR for an objective on the worst case.

@@ -305,10 +305,10 @@ func correlatedFailuresDecoder(dst *yamlValue[scenario.CorrelatedFailure]) decod
 // rawFleetFailures is a "fleet:" entry of the faults list. It selects the typical random failures
 // of a machine type.
 type rawFleetFailures struct {
-	machineKind      yamlValue[scenario.MachineKind]
-	failureRateLevel yamlValue[scenario.FailureRateLevel]
-	cluster          yamlValue[string]
-	included         yamlValue[[]yamlValue[scenario.OptionalFailures]]
+	machineKind        yamlValue[scenario.MachineKind]
+	failureRateLevel   yamlValue[scenario.FailureRateLevel]
+	cluster            yamlValue[string]
+	included, excluded yamlValue[[]yamlValue[scenario.OptionalFailures]]
 }
 
 var optionalFailureChoices = []enumChoice[scenario.OptionalFailures]{
@@ -335,6 +335,14 @@ func fleetSchema(f *rawFleetFailures) mapSchema {
 			false,
 			listDecoder(&f.included, maxListEntries, func(v *yamlValue[scenario.OptionalFailures]) decoder {
 				return enumDecoder(v, optionalFailureChoices...)
+			}),
+		},
+		{
+			"exclude",
+			"failures that objectives leave out: human_error wipes three brokers, which hides the effect of most settings",
+			false,
+			listDecoder(&f.excluded, maxListEntries, func(v *yamlValue[scenario.OptionalFailures]) decoder {
+				return enumDecoder(v, enumChoice[scenario.OptionalFailures]{"human_error", scenario.HumanErrors})
 			}),
 		},
 		{"cluster", "the affected cluster (default: all)", false, nameDecoder(&f.cluster)},

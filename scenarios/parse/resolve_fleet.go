@@ -51,6 +51,9 @@ func (s *resolver) expandFleetEntry(v *yamlValue[rawFault]) {
 		for _, option := range f.included.val {
 			c.Fleet.Included |= option.val
 		}
+		for _, option := range f.excluded.val {
+			c.Fleet.Excluded |= option.val
+		}
 		for _, fault := range s.spec.FailurePresetFaults(i) {
 			s.spec.Faults = append(s.spec.Faults, fault)
 			s.file.faults.val = append(s.file.faults.val, yamlValue[rawFault]{

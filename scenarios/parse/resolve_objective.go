@@ -110,7 +110,7 @@ func splitAtComparison(text string) (left string, op scenario.ComparisonOp, righ
 		return text, 0, "", fmt.Errorf("%s has a single =; write == to compare for equality", quantity.Quote(text))
 	}
 	return text, 0,
-		"", fmt.Errorf("%s has no comparison; use one of <, <=, >, >=, ==, !=, as in durability.acked.nines >= 5",
+		"", fmt.Errorf("%s has no comparison; use one of <, <=, >, >=, ==, !=, as in durability.stored.nines >= 5",
 			quantity.Quote(text))
 }
 
@@ -396,7 +396,7 @@ func (s *resolver) parseMetricRef(text string) (metricRef, error) {
 		}
 		if name == "" {
 			return metricRef{},
-				errors.New("the metric is missing; write an objective such as durability.acked.nines >= 5")
+				errors.New("the metric is missing; write an objective such as durability.stored.nines >= 5")
 		}
 		if metric, column, spaced := strings.Cut(name, " "); spaced && slices.Contains(names, metric) {
 			return metricRef{}, trailingWordsError(text, metric+labelsRegex().FindString(text), column)

@@ -76,6 +76,7 @@ func (s *resolver) warnAboutAcksZeroObjective() {
 		name, labels, _ := strings.Cut(metric, "{")
 		switch name {
 		case metricname.RecordsLostAcked, metricname.DurabilityAcked, metricname.DurabilityAckedNines,
+			metricname.DurabilityStored, metricname.DurabilityStoredNines,
 			metricname.LossProbability, metricname.LossBoundAcked:
 		default:
 			continue

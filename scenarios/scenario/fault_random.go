@@ -65,6 +65,9 @@ type FaultProcess struct {
 	// PairingFactor, unless it is 0, corrects PerYear for the share of paired failures at the fleet's rates. It is not
 	// hashed, because it follows from the rates.
 	PairingFactor float64 `json:"-"`
+	// PriorCut is how long the broker is cut off from the other brokers before it fails. It still reaches the clients and
+	// dedicated controllers, so it removes its followers from the ISR. Only fleets have such faults.
+	PriorCut time.Duration `json:"-"`
 }
 
 // CorrelatedFailure selects the brokers that go down together in one random failure. They are

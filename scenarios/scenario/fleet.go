@@ -53,15 +53,17 @@ type FailurePreset struct {
 	FailureRateLevel FailureRateLevel
 	SourceLine       int              // line number of the fleet key in the scenario file, for messages
 	Included         OptionalFailures `json:",omitempty"`
+	Excluded         OptionalFailures `json:",omitempty"`
 }
 
-// OptionalFailures is a set of the failures that a preset has only on request.
+// OptionalFailures is a set of the failures that a file can add to a preset, or remove from it.
 type OptionalFailures uint8
 
 // The members of OptionalFailures.
 const (
 	NetworkFailures OptionalFailures = 1 << iota
 	ProducerFailures
+	HumanErrors // A preset has these unless they are excluded.
 )
 
 // HasFailurePreset reports whether any cluster takes its random faults from a preset (the fleet
@@ -91,8 +93,23 @@ func (s *Spec) WithDefaultFailurePreset() *Spec {
 		return s
 	}
 	return s.withFailurePresets(func(c *Cluster) FailurePreset {
-		return FailurePreset{MachineKind: c.Brokers[0].Hardware.machineKind(), FailureRateLevel: LikelyFailureRates}
+		return FailurePreset{
+			MachineKind:      c.Brokers[0].Hardware.machineKind(),
+			FailureRateLevel: LikelyFailureRates,
+			Included:         NetworkFailures | ProducerFailures,
+		}
 	})
+}
+
+// ExcludedFaults returns the random faults that the key exclude has removed from the fleets.
+func (s *Spec) ExcludedFaults() (all []Fault) {
+	for i := range s.Clusters {
+		fleet := s.Clusters[i].Fleet
+		all = append(all, s.faultsOfModes(i, func(m *failureMode) bool {
+			return fleet.Excluded&m.option != 0 && slices.Contains(m.machineKinds, fleet.MachineKind)
+		})...)
+	}
+	return all
 }
 
 // withFailurePresets returns the scenario with each cluster's failure preset replaced by the result
@@ -160,10 +177,14 @@ func (c *Cluster) ReReplicationRate() unit.ByteRate {
 
 // FailurePresetFaults returns the random faults that a cluster's failure preset expands to.
 func (s *Spec) FailurePresetFaults(cluster int) []Fault {
+	return s.faultsOfModes(cluster, func(m *failureMode) bool { return m.isPartOf(s.Clusters[cluster].Fleet) })
+}
+
+func (s *Spec) faultsOfModes(cluster int, isSelected func(*failureMode) bool) []Fault {
 	c := &s.Clusters[cluster]
 	var all []Fault
 	for _, row := range failureModes {
-		if !row.isPartOf(c.Fleet) {
+		if !isSelected(&row) {
 			continue
 		}
 		for _, f := range row.randomFaults(c) {
@@ -180,7 +201,8 @@ func (s *Spec) FailurePresetFaults(cluster int) []Fault {
 }
 
 func (m *failureMode) isPartOf(p FailurePreset) bool {
-	return slices.Contains(m.machineKinds, p.MachineKind) && p.Included&m.option == m.option
+	options := (p.Included | HumanErrors) &^ p.Excluded
+	return slices.Contains(m.machineKinds, p.MachineKind) && options&m.option == m.option
 }
 
 // randomFaults returns the random faults of a failure mode: one fault, or two if some of the failures are
@@ -194,7 +216,8 @@ func (m *failureMode) randomFaults(c *Cluster) []Fault {
 		Together: m.correlatedFailure,
 		Emptied:  m.dataLossBrokerFraction[level],
 		Cause:    m.causeDescription,
-		Human:    m.isHumanError,
+		Human:    m.option == HumanErrors,
+		PriorCut: m.priorCut,
 	}
 	typical.Together.Share = m.affectedBrokerFraction[level]
 	kind := m.faultKind

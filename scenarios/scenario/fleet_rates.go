@@ -29,7 +29,7 @@ type failureMode struct {
 	totalDataLossProbability float64                // fraction of events in which all affected brokers lose their data
 	// true if some failures affect two machines of one rack in quick succession
 	hasCorrelatedBursts bool
-	isHumanError        bool
+	priorCut            time.Duration // see FaultProcess.PriorCut
 	rateEvidenceLevel   evidenceLevel
 	citations           string // sources of the rates; docs/years.md has links for the [bracketed] names
 }
@@ -279,8 +279,8 @@ var operationalFailureModes = []failureMode{
 		failingComponentType: "cluster",
 		faultKind:            DiskLoss,
 		failuresPerYear:      lowLikelyHighEstimates{0.0005, 0.003, 0.02},
-		isHumanError:         true,
-		correlatedFailure:    CorrelatedFailure{Copies: true, Within: correlatedFailureWindow},
+		option:               HumanErrors,
+		correlatedFailure:    CorrelatedFailure{Brokers: 3, Within: correlatedFailureWindow},
 		downtime:             downtimeDistribution{10 * time.Minute, 2 * time.Hour},
 		rateEvidenceLevel:    evidenceEstimated,
 		citations:            "at least one public incident ([Honeycomb])",
@@ -298,7 +298,7 @@ var optionalFailureModes = []failureMode{
 		downtime:             downtimeDistribution{time.Minute, 30 * time.Minute},
 		rateEvidenceLevel:    evidenceEstimated,
 		citations: "no published figure for partitions that spare the clients; a new data centre has about four " +
-			"random losses of connectivity a year, of 30 min each ([Dean])",
+			"random losses of connectivity a year, of 30 min each ([Dean]); the duration is a judgement too",
 	},
 	{
 		machineKinds:         AllMachineKinds,
@@ -312,6 +312,28 @@ var optionalFailureModes = []failureMode{
 		rateEvidenceLevel: evidenceEstimated,
 		citations:         "servers fail 0.6 ([Dean]) to 2.8 times a year ([Ford]), and applications also crash",
 	},
+	// The shares are those of all machine outages and disk failures above that destroy the data, at the likely rates.
+	lostFollowersMode(AWSNVMe, 0.18, downtimeDistribution{5 * time.Minute, time.Hour}),
+	lostFollowersMode(AWSEBS, 0.0025, downtimeDistribution{5 * time.Minute, time.Hour}),
+	lostFollowersMode(OnPremisesHDD, 0.1, downtimeDistribution{15 * time.Minute, 4 * time.Hour}),
+}
+
+// lostFollowersMode returns the failure against which min.insync.replicas protects: a machine degrades until it no
+// longer replicates, and then fails. KIP-966 calls it the last replica standing.
+func lostFollowersMode(machines MachineKind, dataLossShare float64, downtime downtimeDistribution) failureMode {
+	return failureMode{
+		machineKinds:           []MachineKind{machines},
+		option:                 NetworkFailures,
+		causeDescription:       "an isolated leader's failure",
+		failingComponentType:   "broker",
+		faultKind:              MachineLoss,
+		priorCut:               2 * time.Minute,
+		failuresPerYear:        lowLikelyHighEstimates{0.0005, 0.005, 0.05},
+		dataLossBrokerFraction: lowLikelyHighEstimates{dataLossShare, dataLossShare, dataLossShare},
+		downtime:               downtime,
+		rateEvidenceLevel:      evidenceEstimated,
+		citations:              "no published rate or duration; assumed for about 1 in 100 machine outages",
+	}
 }
 
 // reReplicationRatesByDiskType returns a broker's estimated re-replication rate at the low, likely and high

@@ -49,7 +49,8 @@ func failureModeMarkdownTable() string {
 	b.WriteString("| Failure | Fleet | Times per year | Effect | Downtime | Evidence |\n|---|---|---|---|---|---|\n")
 	for _, r := range failureModes {
 		where := map[OptionalFailures]string{
-			0: "all", NetworkFailures: "all, with `network`", ProducerFailures: "all, with `producers`",
+			0: "all", HumanErrors: "all, unless excluded",
+			NetworkFailures: "all, with `network`", ProducerFailures: "all, with `producers`",
 		}[r.option]
 		downtime := formatRoughDuration(r.downtime.median)
 		if r.downtime.p99 > r.downtime.median {
@@ -62,7 +63,7 @@ func failureModeMarkdownTable() string {
 					names = append(names, "`"+m.Name()+"`")
 				}
 			}
-			where = strings.Join(names, ", ")
+			where = strings.Replace(where, "all", strings.Join(names, ", "), 1)
 		}
 		fmt.Fprintf(&b, "| %s | %s | %s per %s | %s | %s | %s: %s |\n",
 			FailureCauseTitle(r.causeDescription), where, formatEstimates(r.failuresPerYear, ""),
@@ -91,8 +92,8 @@ func (m *failureMode) describeEffect() string {
 	if m.correlatedFailure.Brokers > 0 {
 		effect += fmt.Sprintf(" of %d brokers", m.correlatedFailure.Brokers)
 	}
-	if m.correlatedFailure.Copies {
-		effect += " of every broker that has a replica of one partition"
+	if m.priorCut > 0 {
+		effect += ", after " + formatRoughDuration(m.priorCut) + " without its followers"
 	}
 	if m.hasCorrelatedBursts {
 		effect += ". By our judgement, " + formatEstimates(toPercent(pairedFailureShares), " %") + " fail in pairs"

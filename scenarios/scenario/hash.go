@@ -23,10 +23,7 @@ func (s *Spec) ComputeHash() string {
 	if s.ReducedRuns > 0 && s.Replications == s.ReducedRuns { // The hash describes the file, which leaves the default.
 		canonical.Replications = DefaultRuns
 	}
-	canonical.Faults = slices.Clone(s.Faults)
-	for i := range canonical.Faults {
-		canonical.Faults[i].Line = 0
-	}
+	canonical.Faults = s.canonicalFaults()
 	canonical.YearFaults = s.YearFaults.withoutLines()
 	canonical.Clusters, canonical.Topics = s.canonicalClustersAndTopics()
 	canonical.Producers = slices.Clone(s.Producers)
@@ -70,6 +67,23 @@ func (s *Spec) ComputeHash() string {
 	}
 	sum := sha256.Sum256(append([]byte("kafkasim spec 1\n"), text...))
 	return hex.EncodeToString(sum[:])
+}
+
+// canonicalFaults returns the faults in the form that is hashed. A file keeps its hash when the model of its fleet is
+// corrected, so a fleet's faults are hashed as they were first released.
+func (s *Spec) canonicalFaults() []Fault {
+	faults := slices.DeleteFunc(slices.Clone(s.Faults), func(f Fault) bool {
+		return f.Process != nil && f.Process.PriorCut > 0
+	})
+	for i := range faults {
+		f := &faults[i]
+		f.Line = 0
+		if f.Process != nil && f.Process.Human {
+			f.Process = new(*f.Process)
+			f.Process.Together = CorrelatedFailure{Copies: true, Within: correlatedFailureWindow}
+		}
+	}
+	return faults
 }
 
 // canonicalClustersAndTopics returns copies of the clusters and topics in the form that is hashed.

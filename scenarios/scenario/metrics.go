@@ -236,8 +236,16 @@ func durabilityMetrics() []Metric {
 	producerLabels := []string{"cluster", "topic", "producer"}
 	return []Metric{
 		{
+			metricname.DurabilityStored, "ratio", RatioMetric, producerLabels, MoreIsBetter, RoleInformational,
+			"fraction of acknowledged records that stay in the log until they expire: 1 − truncated / acked", nil,
+		},
+		{
+			metricname.DurabilityStoredNines, "nines", GaugeMetric, producerLabels, MoreIsBetter, RoleNotCompared,
+			"durability.stored in nines: −log10(truncated / acked)", nil,
+		},
+		{
 			metricname.DurabilityAcked, "ratio", RatioMetric, producerLabels, MoreIsBetter, RoleInformational,
-			"fraction of acknowledged records that were not lost: 1 − lost.acked / acked", nil,
+			"fraction of acknowledged records that were not lost before being read: 1 − lost.acked / acked", nil,
 		},
 		{
 			metricname.DurabilityAckedNines, "nines", GaugeMetric, producerLabels, MoreIsBetter, RoleNotCompared,

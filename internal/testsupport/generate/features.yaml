@@ -504,6 +504,7 @@ enums:
       kind: {broker: broker_pause, disk: disk_loss, machine: machine_loss, rack: rack_loss, zone: zone_loss, cluster: broker_crash, controller: controller_crash, client: consumer_crash}
   faults.fleet: {each: {faults: {fleet: {fleet: $value}}}}
   faults.rates: {each: {faults: {fleet: {fleet: aws_ebs, rates: $value}}}}
+  faults.exclude: {each: {faults: {fleet: {fleet: aws_ebs, exclude: [$value]}}}}
   faults.include: {each: {faults: {fleet: {fleet: aws_ebs, include: [$value]}}}}
 
 files:

@@ -53,12 +53,32 @@ func (st *Stage) measureTimesToFetch() (err error) {
 // By Little's law, it is behind by the records of its mean latency. The copies in its open batches
 // count too, if the group or their topic fails with the cluster that it reads.
 func (st *Stage) recordsInFlight(group int, s *recordstream.Stream, at sim.Time) float64 {
-	g := &st.Spec.Groups[group]
-	behind := st.timeInFlight[group]
-	if g.Forward != nil && (g.Location.IsIn(g.Cluster) || st.Spec.Topics[*g.Forward].Cluster == g.Cluster) {
-		behind += st.Consumers.Outcome(group).MeanUnsentTime(at)
-	}
+	behind := st.timeInFlight[group] + st.timeInOpenBatches(group, at)
 	return s.RecordsBetween(max(0, at.Add(-behind)), at)
+}
+
+// TransitTimes returns, by group, the age of the records of unsampledRecordsInFlight in the middle of the run.
+func (st *Stage) TransitTimes() ([]time.Duration, error) {
+	times := make([]time.Duration, len(st.Spec.Groups))
+	for g := range times {
+		if !st.hasUnsampledLatency(&st.Spec.Groups[g]) {
+			continue
+		}
+		latency, err := st.Latency.MeanHealthyLatency(g)
+		if err != nil {
+			return nil, err
+		}
+		times[g] = latency + st.timeInOpenBatches(g, sim.Time(st.Spec.Duration/2))
+	}
+	return times, nil
+}
+
+func (st *Stage) timeInOpenBatches(group int, at sim.Time) time.Duration {
+	g := &st.Spec.Groups[group]
+	if g.Forward != nil && (g.Location.IsIn(g.Cluster) || st.Spec.Topics[*g.Forward].Cluster == g.Cluster) {
+		return st.Consumers.Outcome(group).MeanUnsentTime(at)
+	}
+	return 0
 }
 
 // recordsLeftInFlight returns how many records of a stream arrive too late for a group that stops

@@ -29,6 +29,8 @@ const (
 
 // Durability.
 const (
+	DurabilityStored        = "durability.stored"
+	DurabilityStoredNines   = "durability.stored.nines"
 	DurabilityAcked         = "durability.acked"
 	DurabilityAckedNines    = "durability.acked.nines"
 	DurabilityEndToEnd      = "durability.end_to_end"

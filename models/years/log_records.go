@@ -1,0 +1,203 @@
+package years
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow"
+	"github.com/kafkasim/kafkasim/models/logloss"
+	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/sim/stats/stratified"
+)
+
+// A logLoss holds the records per run that one cause loses, either in wiped logs or in their tails.
+type logLoss struct {
+	lossCause
+	records, standardErrors metricValues
+	incidents               metricValues // the expected number of incidents that lose any of those records
+	terms                   []lossTerm
+}
+
+type lossCause struct {
+	name         string
+	isWipe       bool
+	isHumanError bool
+	isExcluded   bool // whether it needs a fault that the file excludes
+}
+
+// A lossTerm is the part of a logLoss that one combination of faults causes in one class of partitions.
+type lossTerm struct {
+	*logloss.Loss
+	class   *partitionClass
+	share   float64      // of the class's records in that logLoss
+	ofClass metricValues // those records
+}
+
+// countRecords multiplies the losses of each class by the records of its partitions.
+func (c *logCalculation) countRecords(classes []*partitionClass) (all []*logLoss) {
+	for _, k := range classes {
+		for i := range k.losses {
+			cause := c.causeOf(&k.losses[i])
+			at := slices.IndexFunc(all, func(l *logLoss) bool { return l.lossCause == cause })
+			if at < 0 {
+				at = len(all)
+				all = append(all, &logLoss{
+					lossCause:      cause,
+					records:        c.metrics.newValues(),
+					standardErrors: c.metrics.newValues(),
+					incidents:      c.metrics.newValues(),
+				})
+			}
+			all[at].terms = append(all[at].terms, lossTerm{Loss: &k.losses[i], class: k})
+		}
+	}
+
+	for _, l := range all {
+		counter := incidentCounter{l.incidents, map[incidentKey]float64{}}
+		for _, k := range classes {
+			c.addClass(l, k, counter)
+		}
+		limit := c.maxIncidentsOf(l)
+		for i := range l.incidents {
+			l.incidents[i] = min(l.incidents[i], limit)
+		}
+	}
+	return all
+}
+
+func (c *logCalculation) causeOf(l *logloss.Loss) lossCause {
+	cause := lossCause{name: lostInSuccession, isWipe: l.Mean.WipedShare > 0, isHumanError: l.IsHumanError}
+	for _, i := range l.Faults {
+		if f := &c.spec.Faults[i]; f.Process.Human || len(l.Faults) == 1 {
+			cause.name = faultIdentifier(f)
+		}
+		cause.isExcluded = cause.isExcluded || i >= len(c.layout.spec.Faults)
+	}
+	return cause
+}
+
+// addClass adds the records of one class to a loss. A wipe loses the stored records, and a tail those of its length. Of
+// those, the consumers lose the ones that they have not read.
+func (c *logCalculation) addClass(l *logLoss, k *partitionClass, counter incidentCounter) {
+	ofClass := c.metrics.newValues()
+	sum := l.mergeTerms(k, ofClass)
+	if sum.PerYear == 0 {
+		return
+	}
+	perRun := sum.PerYear * float64(c.spec.Duration) / float64(scenario.Year)
+	topicLabels := tally.TopicLabels(c.spec)
+	hitsOneBroker := len(sum.Faults) == 1 && sum.Example[0].PriorCut > 0
+
+	for _, m := range k.members {
+		age := m.records.Age.Seconds()
+		truncated := min(age, float64(sum.Mean.WipedShare*age)+sum.Mean.TailSeconds)
+		unread := min(truncated, sum.Mean.UncommittedSeconds+c.unreadSeconds[m.topic])
+		brokers := fmt.Sprint(k.cluster, slices.Sorted(slices.Values(m.brokers)))
+		if hitsOneBroker {
+			brokers = fmt.Sprint(k.cluster, m.brokers[0])
+		}
+
+		add := func(metric string, seconds float64) {
+			records := seconds * m.records.Rate() * m.share
+			for _, i := range c.metrics.columnsOf(metric, topicLabels[m.records.Origin], m.records.Source) {
+				ofClass[i] += float64(perRun * records)
+				counter.raise(incidentKey{i, brokers}, perRun*-math.Expm1(-records))
+			}
+		}
+		add(metricname.RecordsTruncated, truncated)
+		add(metricname.RecordsLostAcked, unread)
+		add(metricname.LossBoundAcked, truncated)
+	}
+
+	for i, records := range ofClass {
+		l.records[i] += records
+		l.standardErrors[i] += float64(records * sum.RelativeError)
+	}
+}
+
+// mergeTerms returns the terms of a class as one loss, and sets their shares of its records.
+func (l *logLoss) mergeTerms(k *partitionClass, records metricValues) (sum logloss.Loss) {
+	var terms []*lossTerm
+	perYear := 0.0
+	for i := range l.terms {
+		if t := &l.terms[i]; t.class == k {
+			terms = append(terms, t)
+			perYear += t.PerYear
+			sum = *t.Loss
+		}
+	}
+
+	sum.PerYear = perYear
+	sum.Mean = logloss.Outcome{}
+	for _, t := range terms {
+		sum.Mean.Add(t.PerYear/perYear, t.Mean)
+	}
+	for _, t := range terms {
+		t.share = t.PerYear * t.Mean.Size() / (perYear * sum.Mean.Size())
+		t.ofClass = records
+	}
+	return sum
+}
+
+// An incidentCounter counts an incident once, however many partitions on the same brokers it affects.
+type incidentCounter struct {
+	byColumn metricValues
+	counted  map[incidentKey]float64
+}
+
+type incidentKey struct {
+	column  int
+	brokers string
+}
+
+func (c incidentCounter) raise(key incidentKey, incidents float64) {
+	if more := incidents - c.counted[key]; more > 0 {
+		c.byColumn[key.column] += more
+		c.counted[key] = incidents
+	}
+}
+
+// maxIncidentsOf returns how often a single cause occurs, because one occurrence can hit many replica sets.
+func (c *logCalculation) maxIncidentsOf(l *logLoss) (count float64) {
+	for i := range c.spec.Faults {
+		if f := &c.spec.Faults[i]; faultIdentifier(f) == l.name {
+			count += c.layout.frequencyPerRun(f)
+		}
+	}
+	return cmp.Or(count, math.Inf(1))
+}
+
+// estimate returns the measure q per run. More simulated incidents do not reduce its error.
+func (l *logLoss) estimate(q impactMeasure) stratified.Estimate {
+	return stratified.Estimate{Mean: q.valueOf(l.records), SystematicError: q.valueOf(l.standardErrors)}
+}
+
+// unreadSecondsByTopic returns the mean age of the oldest unread record in a run without faults. It is infinite without
+// a group. If a mirror reads a topic, only mirrors count, because the records that they have copied survive.
+func (l *clusterLayout) unreadSecondsByTopic(run *flow.Summary) []float64 {
+	ofGroups := make([]float64, len(l.spec.Topics))
+	ofMirrors := make([]float64, len(l.spec.Topics))
+	for i := range l.spec.Groups {
+		g := &l.spec.Groups[i]
+		// The sketch has only the times with a backlog, weighted by their nanoseconds.
+		backlog := time.Duration(run.Counts.Groups[i].LagTime.Sum() / float64(l.loadCyclePeriod))
+		fetch := l.spec.Clusters[g.Cluster].Brokers[0].Hardware.RTTCrossRack.Median
+		unread := (backlog + max(1, fetch, run.TransitTimes[i])).Seconds()
+		for _, t := range g.Topics {
+			ofGroups[t] = max(ofGroups[t], unread)
+			if l.spec.IsMirror(g) {
+				ofMirrors[t] = max(ofMirrors[t], unread)
+			}
+		}
+	}
+
+	for t := range ofGroups {
+		ofGroups[t] = cmp.Or(ofMirrors[t], ofGroups[t], math.Inf(1))
+	}
+	return ofGroups
+}

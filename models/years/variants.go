@@ -1,0 +1,138 @@
+package years
+
+import (
+	"context"
+	"fmt"
+	"iter"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+)
+
+// A humanErrorView selects whether a study counts the human error of its fleets.
+type humanErrorView uint8
+
+const (
+	asInFile humanErrorView = iota
+	withHumanError
+	withoutHumanError
+)
+
+// countedLogLosses returns the calculated losses of the study's view.
+func (s *Study) countedLogLosses() iter.Seq[*logLoss] {
+	return func(yield func(*logLoss) bool) {
+		for _, l := range s.logLosses {
+			isHidden := (s.view == asInFile && l.isExcluded) || (s.view == withoutHumanError && l.isHumanError)
+			if !isHidden && !yield(l) {
+				return
+			}
+		}
+	}
+}
+
+// HasHumanError reports whether the scenario's faults include a human error.
+func (s *Study) HasHumanError() bool {
+	return slices.ContainsFunc(s.incidentClasses, func(k incidentClass) bool { return k.isHumanError })
+}
+
+// WithHumanError returns the study with or without that error. One that the file excludes adds only its calculated
+// losses, and no failed sends.
+func (s *Study) WithHumanError(isCounted bool) *Study {
+	other := *s
+	other.view = withHumanError
+	if !isCounted {
+		other.view = withoutHumanError
+		other.incidentClasses = slices.DeleteFunc(slices.Clone(s.incidentClasses), func(k incidentClass) bool { return k.isHumanError })
+	}
+	return &other
+}
+
+// humanErrorEffect returns the nines of the view that the file does not select, or nil without a fleet.
+func (s *Study) humanErrorEffect() *result.HumanErrorEffect {
+	if !s.layout.spec.HasFailurePreset() {
+		return nil
+	}
+
+	effect := &result.HumanErrorEffect{IsExcluded: !s.HasHumanError(), OtherNines: map[string]result.NinesInterval{}}
+	other := s.WithHumanError(effect.IsExcluded)
+	for _, labels := range append(tally.TopicLabels(s.layout.spec), "") {
+		if s.metrics.faultFreeValueOf(metricname.RecordsAcked+labels) == 0 {
+			continue
+		}
+		for _, d := range []*result.Durability{result.StoredDurability, result.AckedDurability} {
+			n := other.estimateNines(d, labels)
+			effect.OtherNines[d.Nines+labels] = result.NinesInterval{
+				Mean: result.Figure(n.Mean), CI95: [2]result.Figure{result.Figure(n.CI95.Low), result.Figure(n.CI95.High)},
+			}
+		}
+	}
+	return effect
+}
+
+// AtShorterRetention returns the study in which no topic keeps its records longer than in another version.
+func (s *Study) AtShorterRetention(other *Study) *Study {
+	limits := map[string]time.Duration{}
+	for t, label := range tally.TopicLabels(other.layout.spec) {
+		for _, r := range other.layout.stored[t] {
+			limits[label] = r.Age
+		}
+	}
+
+	c := s.newLogCalculation(maxSequences)
+	c.stored = slices.Clone(c.stored)
+	changes := ""
+	for t, label := range tally.TopicLabels(s.layout.spec) {
+		limit, found := limits[label]
+		c.stored[t] = slices.Clone(c.stored[t])
+		for i := range c.stored[t] {
+			if r := &c.stored[t][i]; found && limit < r.Age {
+				r.Records = r.Rate() * limit.Seconds()
+				r.Age = limit
+				changes += fmt.Sprintln(t, limit)
+			}
+		}
+	}
+	if changes == "" {
+		return s
+	}
+
+	cached, found := s.logLossesByRetention.Load(changes)
+	if !found {
+		cached = c.run(context.Background())
+		s.logLossesByRetention.Store(changes, cached)
+	}
+	shorter := *s
+	shorter.logLosses, _ = cached.([]*logLoss)
+	return &shorter
+}
+
+// lossSavedByELR returns, by metric, how many more records would be lost without assumed eligible leader replicas. The
+// entries of loss.probability count incidents.
+func (s *Study) lossSavedByELR() map[string]float64 {
+	if s.logLossesWithoutELR == nil {
+		return nil
+	}
+
+	saved := map[string]float64{}
+	add := func(study *Study, sign float64) {
+		for l := range study.countedLogLosses() {
+			for i, column := range s.metrics.columns {
+				if l.records[i] == 0 {
+					continue
+				}
+				saved[column.name] += float64(sign * l.records[i])
+				if name, labels := result.SplitMetricName(column.name); name == metricname.RecordsLostAcked {
+					saved[metricname.LossProbability+labels] += float64(sign * l.incidents[i])
+				}
+			}
+		}
+	}
+	upgraded := *s
+	upgraded.logLosses = s.logLossesWithoutELR
+	add(&upgraded, 1)
+	add(s, -1)
+	return saved
+}
