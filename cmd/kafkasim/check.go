@@ -86,7 +86,7 @@ func (s *session) checkCommand() *cobra.Command {
 	flags.StringVar(&o.faultSetName, "faults", "own",
 		"the `FAULTS` to inject: own (each scenario's faults) or standard (a built-in set)")
 	flags.StringArrayVar(&o.metricGlobs, "metric", nil,
-		"fail only on metrics that match `GLOB`, as in 'durability.*'; repeatable")
+		"fail only on metrics that match `GLOB`, as in 'durability.stored*'; repeatable")
 	flags.BoolVar(&o.guaranteesOnly, "guarantees", false, "compare only guarantees, without simulating")
 	flags.BoolVar(&o.failOnVersionDrift, "figures", false,
 		"also fail if metrics changed only because of a different kafkasim version")

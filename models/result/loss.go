@@ -99,6 +99,10 @@ func (s *durabilityScope) derivedMetrics(
 	if s.lossBoundMetricIndex >= 0 {
 		l.maxPossibleLostRecords = columns[s.lossBoundMetricIndex].valueByRun
 	}
+	if s.durability == StoredDurability && sumOf(l.maxPossibleLostRecords) > 0 { // The bound omits records that were read.
+		l.maxPossibleLostRecords = nil
+	}
+
 	names := s.derivedMetricNames()
 	e := l.estimateLostFraction(&sz.studentTIntervals)
 	derived = l.durabilityMetrics(names, e, sz)

@@ -88,9 +88,14 @@ func TestPeakRatesFollowForwardingChain(t *testing.T) {
 func TestForwarderWithAcksOneCanLoseAckedRecords(t *testing.T) {
 	t.Parallel()
 	l := newClusterLayout(parseTwoRegions(t, ""))
-	before := l.keepsAckedRecordsInCrashes()
+	isSafe := func() bool {
+		l.computeTraffic()
+		l.computeScopes()
+		return l.scopeByLabels["{producer=app}"].usesAcksAll
+	}
+	before := isSafe()
 	l.spec.Groups[0].Writer.Config.Acks = scenario.AcksLeader
-	if after := l.keepsAckedRecordsInCrashes(); !before || after {
+	if after := isSafe(); !before || after {
 		t.Errorf("crashes keep acknowledged records: %v with acks=all, %v if the mirror uses acks=1", before, after)
 	}
 }

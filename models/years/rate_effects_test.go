@@ -13,7 +13,7 @@ func TestRateCountsOncePerFailureOfAnIncident(t *testing.T) {
 	x := incident{faultIndexes: []int{0, 1, 0}}
 	x.metricImpacts = metricValues{1}
 	s.incidentClasses = []incidentClass{
-		{expectedCountPerRun: 1, strata: []stratum{{0, 1}}, simulatedIncidents: []incident{x}},
+		{expectedCountPerRun: 1, strata: []stratum{{to: 1}}, simulatedIncidents: []incident{x}},
 	}
 	tenfold := scenario.RateRange{Factors: map[int][2]float64{0: {0.1, 10}}}
 	got := s.ninesOverRange(tenfold, s.metrics.measureOfColumn(0), 1e6)

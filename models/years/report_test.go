@@ -1,6 +1,7 @@
 package years
 
 import (
+	"math"
 	"testing"
 
 	"github.com/kafkasim/kafkasim/models/result"
@@ -8,22 +9,47 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
+func newLossTable() (t metricTable) {
+	for _, name := range append([]string{metricname.RecordsGenerated, metricname.RecordsTruncated}, result.LostRecordMetricNames...) {
+		t.addColumn(metricColumn{name, aggregateSum, 0})
+	}
+	t.faultFreeValues = t.newValues()
+	return t
+}
+
+// A loss in one stratum must not switch off the allowance of another, whichever metric counts it.
+func TestEachStratumAllowsForUnseenLosses(t *testing.T) {
+	t.Parallel()
+	s := &Study{metrics: newLossTable()}
+	for column := 1; column < len(s.metrics.columns); column++ {
+		k := incidentClass{strata: []stratum{{to: 0.5}, {from: 0.5, to: 1}}, simulatedIncidents: make([]incident, 4)}
+		for i := range k.simulatedIncidents {
+			x := &k.simulatedIncidents[i]
+			x.samplePoint = samplePoint{stratum: i % 2, ordinal: i / 2}
+			x.metricImpacts = s.metrics.newValues()
+			x.metricImpacts[column] = float64(100 * (1 - x.stratum))
+		}
+
+		want := 50 + 50*(1-math.Sqrt(0.05)) // Two incidents show no loss with 5 % at this chance.
+		if e := s.impactPerIncident(&k, s.metrics.measureOfColumn(column)); e.mean != 50 || !(math.Abs(e.high-want) < 1e-9) {
+			t.Errorf("%s: got %+v, want 50 and up to %v", s.metrics.columns[column].name, e, want)
+		}
+	}
+}
+
 // TestReportIncludesPossibleButUnobservedLosses checks that crashes which lost nothing in 12
 // samples still get a positive upper bound. It also checks that two classes of machine reboots
 // are merged into one cause, although only one lost records.
 func TestReportIncludesPossibleButUnobservedLosses(t *testing.T) {
 	t.Parallel()
 	s := &Study{layout: clusterLayout{spec: &scenario.Spec{Duration: scenario.Year}}}
-	s.metrics.columns = []metricColumn{{metricname.RecordsGenerated, aggregateSum, 0}}
-	for _, name := range result.LostRecordMetricNames {
-		s.metrics.columns = append(s.metrics.columns, metricColumn{name, aggregateSum, 0})
-	}
-	s.metrics.faultFreeValues = make(metricValues, len(s.metrics.columns))
+	s.metrics = newLossTable()
 	s.metrics.faultFreeValues[0] = 1e9
 	incidents := func(lost float64) []incident {
 		all := make([]incident, 12)
 		for i := range all {
 			all[i].ordinal = i
+			all[i].exposure.leaderRates = []float64{100}
 			all[i].metricImpacts = make(metricValues, len(s.metrics.columns))
 			all[i].metricImpacts[s.metrics.indexOf(metricname.RecordsLostAcked)] = lost
 		}
@@ -35,7 +61,7 @@ func TestReportIncludesPossibleButUnobservedLosses(t *testing.T) {
 		{name: "a machine reboots", expectedCountPerRun: 1, simulatedIncidents: incidents(100)},
 	}
 	for i := range s.incidentClasses {
-		s.incidentClasses[i].strata = []stratum{{0, 1}}
+		s.incidentClasses[i].strata = []stratum{{to: 1}}
 	}
 	parts := s.Report().Parts
 	if len(parts) != 2 {

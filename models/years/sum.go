@@ -122,12 +122,14 @@ func (s *Study) expectedPerRun(q impactMeasure) meanWithConfidenceInterval {
 // intervalOf returns the confidence interval of an estimate whose upper end also allows for an unobserved loss.
 //
 // Impacts are skewed, so a sample that misses the large ones has both a low mean and a low variance. The upper end is
-// therefore about as far from the mean as the lower end on a logarithmic scale.
+// therefore about as far from the mean as the lower end on a logarithmic scale. By Markov's inequality, the lower end
+// is at least tailProbability times the mean.
 func intervalOf(e stratified.Estimate, unobserved float64) meanWithConfidenceInterval {
 	below := e.Margin(tailProbability)
 	above := below
 	if e.Mean > 0 {
 		above /= max(0.5, 1-below/e.Mean)
+		below = min(below, (1-tailProbability)*e.Mean)
 	}
 	return meanWithConfidenceInterval{e.Mean, e.Mean - below, e.Mean + math.Hypot(above, unobserved)}
 }

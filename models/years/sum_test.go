@@ -75,7 +75,7 @@ func TestYearlyLossIsFrequencyTimesImpact(t *testing.T) {
 		var x incident
 		x.metricImpacts = metricValues{c.loss}
 		s.incidentClasses = append(s.incidentClasses, incidentClass{
-			expectedCountPerRun: c.frequency, strata: []stratum{{0, 1}}, simulatedIncidents: []incident{x},
+			expectedCountPerRun: c.frequency, strata: []stratum{{to: 1}}, simulatedIncidents: []incident{x},
 		})
 	}
 

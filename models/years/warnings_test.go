@@ -14,18 +14,21 @@ import (
 func TestWarnsWhenFewIncidentsDominate(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
+	table := newLossTable()
+	losing := func(records float64) metricValues {
+		values := table.newValues()
+		values[table.indexOf(metricname.RecordsLostAcked)] = records
+		return values
+	}
 	study := func(largest float64) *Study {
 		k := incidentClass{name: "a broker dies", expectedCountPerRun: 10, simulatedIncidents: make([]incident, 12)}
 		for i := range k.simulatedIncidents {
-			k.simulatedIncidents[i].metricImpacts = metricValues{10}
+			k.simulatedIncidents[i].metricImpacts = losing(10)
 			k.simulatedIncidents[i].ordinal = i
 		}
-		k.strata = []stratum{{0, 1}}
-		k.simulatedIncidents[7].metricImpacts = metricValues{largest}
-		return &Study{metrics: metricTable{
-			columns:         []metricColumn{{metricname.RecordsLostAcked, aggregateSum, 0}},
-			faultFreeValues: metricValues{0},
-		}, incidentClasses: []incidentClass{k}}
+		k.strata = []stratum{{to: 1}}
+		k.simulatedIncidents[7].metricImpacts = losing(largest)
+		return &Study{metrics: table, incidentClasses: []incidentClass{k}}
 	}
 	if warnings := study(10).Warnings(); len(warnings) > 0 {
 		t.Errorf("equal incidents are doubted: %q", warnings)
@@ -36,7 +39,7 @@ func TestWarnsWhenFewIncidentsDominate(t *testing.T) {
 		t.Fatalf("got the warnings %q, want one about the samples", warnings)
 	}
 	messages.Check(t, "one of 12 dominates", warnings[0].Text)
-	skewed.incidentClasses[0].simulatedIncidents[7].metricImpacts = metricValues{10}
+	skewed.incidentClasses[0].simulatedIncidents[7].metricImpacts = losing(10)
 	skewed.incidentClasses[0].frequencyWarning = "a frequency warning"
 	if warnings := skewed.Warnings(); len(warnings) != 1 ||
 		!strings.HasSuffix(warnings[0].Text, skewed.incidentClasses[0].frequencyWarning) {

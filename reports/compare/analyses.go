@@ -17,8 +17,8 @@ func (p *resultPair) metricsOfFurtherAnalyses() (metrics []string) {
 				metrics = append(metrics, analysis.Label(m.Metric()))
 			}
 		} else if p.a.OfAnalysis(analysis) != p.a || p.b.OfAnalysis(analysis) != p.b {
-			metrics = append(metrics, o.Metric, analysis.Label(metricname.DurabilityAckedNines),
-				analysis.Label(metricname.RecordsLostAcked))
+			metrics = append(metrics, o.Metric, analysis.Label(metricname.DurabilityStoredNines),
+				analysis.Label(metricname.DurabilityAckedNines), analysis.Label(metricname.RecordsLostAcked))
 		}
 	}
 	slices.Sort(metrics)
@@ -33,8 +33,7 @@ func (p *resultPair) rowsOfFurtherAnalyses(o *Options) (rows []*rowWithSamples, 
 		return nil, nil
 	}
 	for _, metric := range p.metricsOfFurtherAnalyses() {
-		isSelected := func(pattern string) bool { return MatchesPattern(pattern, metric) }
-		if len(o.MetricPatterns) > 0 && !slices.ContainsFunc(o.MetricPatterns, isSelected) {
+		if !o.selects(metric) {
 			continue
 		}
 		analysis, name := scenario.AnalysisOf(metric)
@@ -50,7 +49,7 @@ func (p *resultPair) rowsOfFurtherAnalyses(o *Options) (rows []*rowWithSamples, 
 			rows = append(rows, row)
 		}
 	}
-	return rows, missing
+	return append(rows, p.rowsByHumanError(o)...), missing
 }
 
 // newRowOfExpectedValues returns the row of a metric of two years, or nil unless both have observed it. The difference
@@ -67,6 +66,11 @@ func (p *resultPair) newRowOfExpectedValues(name string) *rowWithSamples {
 	inA, _ := p.a.Metric(name)
 	inB, _ := p.b.Metric(name)
 	row := p.newRow(selected, "value")
+	p.compareExpectedValues(row, inA, inB, definition.IsOfSearch())
+	return row
+}
+
+func (p *resultPair) compareExpectedValues(row *rowWithSamples, inA, inB *result.Metric, isOfSearch bool) {
 	row.Estimator = "mean"
 	row.EstimateA = estimateReportedByResult(inA, p.a.Replications)
 	row.EstimateB = estimateReportedByResult(inB, p.b.Replications)
@@ -75,13 +79,23 @@ func (p *resultPair) newRowOfExpectedValues(name string) *rowWithSamples {
 	switch {
 	case inA.Mean == inB.Mean:
 		row.Verdict = Equal
+	case p.isNegligibleInBoth(inA, inB):
+		row.Verdict = NotSignificant
 	case inA.CI95.IsBelow(inB.CI95) || inB.CI95.IsBelow(inA.CI95),
-		definition.IsOfSearch() && result.IsClearlyAbove(max(inA.Mean, inB.Mean), min(inA.Mean, inB.Mean)):
+		isOfSearch && result.IsClearlyAbove(max(inA.Mean, inB.Mean), min(inA.Mean, inB.Mean)):
 		row.rankShiftFromAToB = inB.Mean - inA.Mean
 		row.Verdict = row.directionalVerdict()
 	default:
 		row.Verdict = NotSignificant
 	}
+
+	if (row.Verdict == Better || row.Verdict == Worse) && p.differsOnlyByRetention(inA.Name) {
+		row.Verdict = Differs
+	}
 	p.adjustForAcksZero([]*rowWithSamples{row})
-	return row
+}
+
+func (o *Options) selects(metric string) bool {
+	return len(o.MetricPatterns) == 0 ||
+		slices.ContainsFunc(o.MetricPatterns, func(pattern string) bool { return MatchesPattern(pattern, metric) })
 }

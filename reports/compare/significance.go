@@ -56,6 +56,7 @@ func (p *resultPair) adjustForAcksZero(rows []*rowWithSamples) {
 	for _, r := range rows {
 		switch r.unlabeledMetricName {
 		case metricname.RecordsLostAcked, metricname.RecordsTruncated, metricname.DurabilityAcked,
+			metricname.DurabilityStored, metricname.DurabilityStoredNines,
 			metricname.DurabilityAckedNines, metricname.LossProbability, metricname.LossBoundAcked:
 			if (a && r.Verdict == Worse) || (b && r.Verdict == Better) {
 				r.Verdict = Differs

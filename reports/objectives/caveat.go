@@ -45,7 +45,7 @@ func addLatencyCaveat(r *result.ObjectiveResult, o *scenario.Objective, set *res
 		!slices.ContainsFunc(spec.Clusters, hasUncalibratedBroker) {
 		return
 	}
-	isTypical := slices.Contains(closestStatistics(o, result.Distribution), "p50")
+	isTypical := slices.Contains(ClosestStatistics(o, result.Distribution), "p50")
 	if highest := HighestRealLatency(set, r.Observed, !isTypical); highest > o.Value {
 		r.Caveat = "a real cluster may reach " + format.Seconds(format.RoundUpSignificant(highest, 2)) +
 			". Measure yours with kafkasim calibrate --perf-test"

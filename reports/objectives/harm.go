@@ -148,7 +148,7 @@ func (h *harmLimit) worstAllowed(harms []float64) (worst float64) {
 func (ev *objectiveEvaluator) harmOfEachRun(h *harmLimit) []float64 {
 	values := ev.results.Values(ev.metric)
 	if ev.metric.Kind == result.Distribution {
-		values = ev.metric.PerRunValues(closestStatistics(ev.objective, result.Distribution)[0])
+		values = ev.metric.PerRunValues(ClosestStatistics(ev.objective, result.Distribution)[0])
 	}
 	values = result.DropNaN(values)
 	for i := range values {

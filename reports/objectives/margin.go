@@ -91,7 +91,7 @@ func (ev *objectiveEvaluator) highestRealFigure(metric string, figure float64, w
 		return 0
 	}
 	highest := figure
-	for _, statistic := range closestStatistics(ev.objective, ev.metric.Kind) {
+	for _, statistic := range ClosestStatistics(ev.objective, ev.metric.Kind) {
 		highest = max(highest, ev.results.HighestRealFigure(metric, statistic, figure, withFaults))
 	}
 	if withFaults && figure == 0 {
@@ -151,9 +151,9 @@ func (ev *objectiveEvaluator) batchModelAdvice() string {
 	return "; to settle it, simulate the worst minutes with --plane batch"
 }
 
-// closestStatistics returns the per-run statistics of a metric, such as "p99", that are closest to the
+// ClosestStatistics returns the per-run statistics of a metric, such as "p99", that are closest to the
 // figure that an objective limits.
-func closestStatistics(o *scenario.Objective, kind result.Kind) []string {
+func ClosestStatistics(o *scenario.Objective, kind result.Kind) []string {
 	switch {
 	case kind != result.Distribution:
 		return []string{"value"}

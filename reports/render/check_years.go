@@ -38,19 +38,29 @@ func summarizeCheckedYear(y *gate.YearSummary) []summaryLine {
 		return describe(y.Before, metric) + " → " + describe(y.After, metric)
 	}
 	period := y.After.Years.DescribePeriod()
-	acked := both(describeNinesWithInterval, metricname.DurabilityAckedNines)
-	lines := []summaryLine{
-		{label: "Nines", text: acked + " for acknowledged records"},
-		{
-			label: "Lost",
-			text:  both(describeYearlyFigure, metricname.RecordsLostAcked) + " acknowledged records " + period,
-		},
-	}
-	if all := both(describeNinesWithInterval, metricname.DurabilityEndToEndNines); all != acked {
-		lines = append(lines, summaryLine{label: "End to end", text: all + " nines for all records"})
+	stored := describeNinesChange(y, metricname.DurabilityStoredNines, (*result.Set).Metric)
+	lines := []summaryLine{{label: "Nines", text: stored + " for stored records"}}
+	if effect := y.After.Years.HumanError; effect != nil {
+		other := func(set *result.Set, name string) (*result.Metric, bool) {
+			return set.NinesByHumanError(name, effect.IsExcluded)
+		}
 		lines = append(lines, summaryLine{
-			label: "Lost", text: both(describeTotalLoss, "") + " records in all " + period,
+			text: describeNinesChange(y, metricname.DurabilityStoredNines, other) + " " + compare.HumanErrorStatistic(effect.IsExcluded),
 		})
+	}
+	if acked := describeNinesChange(y, metricname.DurabilityAckedNines, (*result.Set).Metric); acked != stored {
+		lines = append(lines, summaryLine{text: acked + " before being read"})
+	}
+	lines = append(lines, summaryLine{
+		label: "Lost", text: both(describeYearlyFigure, metricname.RecordsTruncated) + " stored records " + period,
+	})
+	if y.Before != nil && compare.DifferInRetention(y.Before, y.After, metricname.RecordsTruncated) {
+		lines = append(lines, summaryLine{label: "Retention", text: "it differs, so the check compares both versions at the shorter one"})
+	}
+
+	if all := describeNinesChange(y, metricname.DurabilityEndToEndNines, (*result.Set).Metric); all != stored {
+		lines = append(lines, summaryLine{label: "End to end", text: all + " nines for delivery"})
+		lines = append(lines, summaryLine{label: "Undelivered", text: both(describeTotalLoss, "") + " records " + period})
 	}
 	if len(y.ChangedSettings) > 0 {
 		lines = append(lines, summaryLine{label: "Changed", text: listSettingChanges(y.ChangedSettings)})
@@ -71,23 +81,40 @@ func summarizeCheckedYear(y *gate.YearSummary) []summaryLine {
 }
 
 var tradedFigureTitles = map[string]string{
-	metricname.RecordsLostAcked:       "silently lost records",
-	metricname.RecordsLostBuffer:      "records rejected by full buffers",
-	metricname.RecordsLostExpired:     "expired records",
+	metricname.RecordsTruncated:       "silently lost records",
+	metricname.RecordsLostBuffer:      "failed sends (buffer full)",
+	metricname.RecordsLostExpired:     "failed sends (timed out)",
 	metricname.RecordsLostClientCrash: "records lost in producer crashes",
 	metricname.ProduceAvailability:    "write downtime of an average partition",
 	metricname.ProduceStall:           "longest write stall",
 }
 
-func describeNinesWithInterval(set *result.Set, metric string) string {
-	m, found := set.Metric(metric)
-	switch {
-	case !found || math.IsNaN(m.Mean):
+// describeNinesChange returns a durability of both versions. It omits a lower bound of the baseline that would make
+// the new figure look like a gain.
+func describeNinesChange(y *gate.YearSummary, name string, find func(*result.Set, string) (*result.Metric, bool)) string {
+	now, found := find(y.After, name)
+	if !found || math.IsNaN(now.Mean) {
 		return "unknown"
-	case m.Bound:
-		return "at least " + format.RoundedQuantity(m.Mean, "")
 	}
-	return format.RoundedQuantity(m.Mean, "") + " (" + format.RoundedInterval(m.CI95.Low, m.CI95.High, "") + ")"
+	if y.Before == nil {
+		return describeNinesWithInterval(now)
+	}
+
+	was, found := find(y.Before, name)
+	if !found || math.IsNaN(was.Mean) || (was.Bound && was.Mean < now.Mean) {
+		return describeNinesWithInterval(now) + " (no estimate in the baseline)"
+	}
+	return describeNinesWithInterval(was) + " → " + describeNinesWithInterval(now)
+}
+
+func describeNinesWithInterval(m *result.Metric) string {
+	nines, isLowerBound := m.SingleValue()
+	text := compare.FormatNines(nines, isLowerBound)
+	if isLowerBound || nines > result.MaxMeaningfulNines ||
+		format.RoundedQuantity(m.CI95.Low, "") == format.RoundedQuantity(m.CI95.High, "") {
+		return text
+	}
+	return text + " (" + format.RoundedInterval(m.CI95.Low, m.CI95.High, "") + ")"
 }
 
 func describeTotalLoss(set *result.Set, labels string) string {

@@ -41,7 +41,9 @@ func keyComparisonMetrics(consumerHours string) []keyComparisonMetric {
 		{metricname.RequestsDropped, "value", "dropped requests"},
 		{metricname.RequestsFailed, "value", "failed requests"},
 	}, losses, []keyComparisonMetric{
-		{scenario.OneYear.Label(metricname.DurabilityAckedNines), "value", "nines per year"},
+		{scenario.OneYear.Label(metricname.DurabilityStoredNines), "value", "nines per year"},
+	}, ninesByHumanError(), []keyComparisonMetric{
+		{scenario.OneYear.Label(metricname.DurabilityAckedNines), "value", "nines per year before being read"},
 		{scenario.OneYear.Label(metricname.DurabilityEndToEndNines), "value", "end-to-end nines per year"},
 		{scenario.OneYear.Label(metricname.RecordsLostAcked), "value", "acknowledged records lost per year"},
 		{metricname.RolloutUsersAffected, "value", "users affected"},
@@ -71,6 +73,15 @@ func keyComparisonMetrics(consumerHours string) []keyComparisonMetric {
 		{metricname.NodesWait, "value", "longest wait for a node"},
 		{metricname.NodesTime, "value", "node-hours"},
 	})
+}
+
+func ninesByHumanError() (all []keyComparisonMetric) {
+	for _, metric := range []string{metricname.DurabilityStoredNines, scenario.OneYear.Label(metricname.DurabilityStoredNines)} {
+		for _, statistic := range []string{compare.HumanErrorStatistic(false), compare.HumanErrorStatistic(true)} {
+			all = append(all, keyComparisonMetric{metric, statistic, "nines " + statistic})
+		}
+	}
+	return all
 }
 
 // minShownRelativeChange is the smallest relative difference that the summary of a comparison shows.

@@ -3,20 +3,20 @@
 # This is viewing-history-year with acks=all.
 #
 # What happens:
-# - No acknowledged record is lost, unless a human error destroys all replicas.
-# - The end-to-end estimate is nine nines. Every other year, a bad rollout stops two brokers
+# - No acknowledged record is lost, unless a human error or overlapping failures destroy all replicas.
+# - The end-to-end estimate is about six nines. Every other year, a bad rollout stops two brokers
 #   for half an hour, and the partitions that they share reject writes. The partitioner avoids them
 #   within seconds, and only the records already queued expire.
 # - When a zone goes down, most writes stall until its brokers are fenced. The buffers fill up and
 #   further records are dropped, because the caller must not block (max.block.ms=0).
-# - If most of a zone is down by day, its last brokers get all records, and cannot keep up. The
-#   estimate usually misses this rare case, which costs two nines or more (docs/years.md).
+# - If most of a zone is down by day, its last brokers get all records, and cannot keep up. This
+#   rare case causes most of the failed sends.
 # - Producers see all of these losses as failed sends.
 #
 # acks=all therefore replaces silent losses with visible ones. They stay small only because the
 # records have no key and can go to another partition.
 #
-# Compare durability.acked.nines with durability.end_to_end.nines. --full shows the losses by cause.
+# Compare durability.stored.nines with durability.end_to_end.nines. --full shows the losses by cause.
 #
 # Try:
 #   kafkasim compare viewing-history-year viewing-history-year-acks-all
@@ -26,7 +26,7 @@
 #       Writes continue with one replica.
 scenario: viewing-history-year-acks-all
 description: >-
-  A year of a viewing-history service with acks=all. No acknowledged record is lost, and producers
+  A year of a viewing-history service with acks=all. Silent loss is very rare, and producers
   avoid under-replicated partitions.
 duration: 8760 h
 replications: 200
@@ -64,7 +64,7 @@ expect:
   - durability.acked.nines >= 8
   # Every other year, a bad rollout stops two brokers, which share 1 % of the partitions on
   # average. Until the partitioner avoids them, 10 s of 6,000 records/s expire: 3e4 per year, or
-  # half of that at night. At most 0.09 zone outages per year drop all records for 30 s at 1M/s:
-  # 3e6. Out of 1.9e13 records, that gives 6.8 to 9.1 nines.
-  - durability.end_to_end.nines >= 6.8
+  # half of that at night. Out of 1.9e13 records, that gives at most 9.1 nines. At the other extreme,
+  # 0.09 zone outages per year drop all records for 6 h at 600,000/s, which gives 4.2 nines.
+  - durability.end_to_end.nines >= 4.2
   - durability.end_to_end.nines <= 9.1

@@ -24,19 +24,8 @@ func TestFailureRatesPageIsUpToDate(t *testing.T) {
 		t.Fatal(err)
 	}
 	page := string(text)
-	for name, table := range map[string]string{
-		"faults": failureModeMarkdownTable(), "copying": reReplicationRateMarkdownTable(),
-	} {
-		begin := "<!-- " + name + ": written by a test -->\n"
-		end := "<!-- end -->"
-		before, rest, found := strings.Cut(page, begin)
-		_, after, ends := strings.Cut(rest, end)
-		if !found || !ends {
-			t.Fatalf("%s has no place for %s", file, name)
-		}
-		page = before + begin + table + end + after
-	}
-	golden.File(t, file, page)
+	golden.Section(t, file, "faults", failureModeMarkdownTable())
+	golden.Section(t, file, "copying", reReplicationRateMarkdownTable())
 	for _, source := range regexp.MustCompile(`\[[^\]]+\]`).FindAllString(failureModeMarkdownTable(), -1) {
 		if !strings.Contains(page, "\n"+source+": http") {
 			t.Errorf("%s does not say where %s is", file, source)

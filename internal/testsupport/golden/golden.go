@@ -129,3 +129,17 @@ func write(tb testing.TB, path string, text []byte) {
 		tb.Fatal(err)
 	}
 }
+
+// Section is like File for the part of a Markdown page that is marked with a name.
+func Section(tb testing.TB, path, name, got string) {
+	tb.Helper()
+	const end = "<!-- end -->"
+	begin := "<!-- " + name + ": written by a test -->\n"
+	page, _ := read(tb, path)
+	before, rest, _ := strings.Cut(string(page), begin)
+	_, after, found := strings.Cut(rest, end)
+	if !found {
+		tb.Fatalf("%s has no place for %s", path, name)
+	}
+	File(tb, path, before+begin+got+end+after)
+}

@@ -348,10 +348,17 @@ func mutations() []mutation {
 		},
 		{
 			description: "the year has no allowance for a loss that no sample showed",
-			file:        "models/years/sum.go",
-			old:         "bound = chance * s.max",
-			new:         "bound = 0 * chance * s.max",
+			file:        "models/years/unseen.go",
+			old:         "confidenceLevel) * size",
+			new:         "confidenceLevel) * 0 * size",
 			pkg:         "./models/years",
+		},
+		{
+			description: "a crashed broker stays an eligible leader in the year",
+			file:        "models/logloss/partition.go",
+			old:         "kind == scenario.BrokerStop && !r.mustRegister",
+			new:         "kind != scenario.DiskLoss && !r.mustRegister",
+			pkg:         "./models/logloss",
 		},
 		{
 			description: "the year omits double failures with min ISR 2",

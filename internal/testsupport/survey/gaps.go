@@ -105,10 +105,4 @@ var knownGaps = map[string][]knownGap{
 			"A fault ends after the run.",
 		},
 	},
-	"TestShippedScenarios/viewing-history-year-acks-all": {
-		{
-			0, "durability.end_to_end.nines <= 9.1", "inconclusive",
-			"The yearly model rarely samples the outage of most of a zone, which causes most of the failed sends.",
-		},
-	},
 }

@@ -107,12 +107,12 @@ func findUntestedFaultsOf(from *scenarioNode, analysis scenario.Analysis) {
 	}
 }
 
-// hasLowerFleetRates reports whether a cluster assumes a lower estimate of its fleet's failure rates than before. That
+// hasLowerFleetRates reports whether a cluster assumes lower failure rates than before, or excludes a failure. That
 // would hide a harmful change in the same commit.
 func hasLowerFleetRates(now, before *scenario.Spec) bool {
 	for i := range min(len(now.Clusters), len(before.Clusters)) {
 		is, was := now.Clusters[i].Fleet, before.Clusters[i].Fleet
-		if is.MachineKind != 0 && is.FailureRateLevel < was.FailureRateLevel {
+		if is.MachineKind != 0 && (is.FailureRateLevel < was.FailureRateLevel || is.Excluded&^was.Excluded != 0) {
 			return true
 		}
 	}

@@ -55,8 +55,10 @@ var keyMetricStatistics = []metricStatistic{
 
 // storedStatistics lists the key statistics, and those that a baseline stores if the scenario has a year.
 var storedStatistics = slices.Concat(keyMetricStatistics, []metricStatistic{
+	{metric: metricname.DurabilityStoredNines},
 	{metric: metricname.DurabilityAckedNines},
 	{metric: metricname.DurabilityEndToEndNines},
+	{metric: scenario.OneYear.Label(metricname.DurabilityStoredNines)},
 	{metric: scenario.OneYear.Label(metricname.DurabilityAckedNines)},
 	{metric: scenario.OneYear.Label(metricname.DurabilityEndToEndNines)},
 })
@@ -144,7 +146,8 @@ func describeChangedKeyMetrics(before map[string]string, after []KeyMetricValue)
 	var descriptions []string
 	for _, f := range storedStatistics {
 		name := f.title()
-		if isOwnDurability(name) && (before[name] == "" || now[name] == "") {
+		// The baselines of earlier releases have other durabilities.
+		if result.DurabilityOf(name) != nil && (before[name] == "" || now[name] == "") {
 			continue
 		}
 		if was, is := cmp.Or(before[name], "0"), cmp.Or(now[name], "0"); was != is {

@@ -30,6 +30,10 @@ type lossKind struct {
 }
 
 var (
+	storedLoss = &lossKind{
+		metricname.RecordsTruncated, metricname.DurabilityStoredNines, metricname.RecordsAcked,
+		[]string{metricname.RecordsTruncated},
+	}
 	ackedLoss = &lossKind{
 		metricname.RecordsLostAcked, metricname.DurabilityAckedNines, metricname.RecordsAcked,
 		[]string{metricname.RecordsLostAcked},
@@ -40,10 +44,10 @@ var (
 		metricname.RecordsGenerated,
 		result.LostRecordMetricNames,
 	}
-	lossKinds = append([]*lossKind{ackedLoss, totalLoss}, partialLosses()...)
+	lossKinds = append([]*lossKind{storedLoss, ackedLoss, totalLoss}, partialLosses()...)
 )
 
-// partialLosses returns a kind for each count of lost records. They are settled only if --metric selects them.
+// partialLosses returns a kind for each count of lost records. They are settled only if they are named.
 func partialLosses() (kinds []*lossKind) {
 	for _, name := range result.LostRecordMetricNames {
 		if name != metricname.RecordsLostAcked {
@@ -78,6 +82,8 @@ type lossChange struct {
 	kind    *lossKind
 	labels  string
 	verdict lossVerdict
+	// hasOtherHumanError is true if the verdict is that with the human error although the file excludes it, or the reverse.
+	hasOtherHumanError bool
 }
 
 // UnsettledMetrics returns the metrics of an analysis whose change needs more samples. It returns none if a loss fails
@@ -109,7 +115,7 @@ func (in *Input) compareLosses(analysis scenario.Analysis) []lossChange {
 	test := newLossTest(in.SignificanceLevel/float64(len(changes)), in.AddedRounds[analysis])
 	for i := range changes {
 		if c := &changes[i]; haveIncidents(before, after) {
-			c.verdict = test.judgeYears(c, before, after)
+			test.judgeYears(c, before, after)
 		} else {
 			c.verdict = test.judgeRuns(c, before, after, in.Current.Spec.Replications)
 		}
@@ -131,17 +137,22 @@ func (in *Input) selectLosses(analysis scenario.Analysis, before, after *result.
 		name := after.Metrics[i].Name
 		_, labels := result.SplitMetricName(name)
 		c := lossChange{kind: lossKindOf(name), labels: labels}
-		if c.kind == nil || (c.kind == ackedLoss && in.includesFormerAcksZero(labels)) ||
+		if c.kind == nil || (c.kind.total == metricname.RecordsAcked && in.includesFormerAcksZero(labels)) ||
 			!in.isSelected(patterns, name) ||
 			(in.ComparisonScope == ScopePerTopic && !strings.Contains(labels, "topic=")) {
 			continue
 		}
-		if len(patterns) == 0 && c.kind != ackedLoss {
+		isNamed := in.hasObjectiveOn(analysis, name)
+		switch {
+		case len(patterns) > 0, isNamed, c.kind == ackedLoss:
+		case c.kind != storedLoss:
 			c.kind = totalLoss
+		case after.Years == nil: // Only a year can be compared at another retention.
+			continue
 		}
 
 		_, isInBoth := before.Metric(name)
-		isCovered := slices.Contains(all, lossChange{kind: c.kind}) && !in.hasObjectiveOn(analysis, name)
+		isCovered := slices.Contains(all, lossChange{kind: c.kind}) && !isNamed
 		if isInBoth && !slices.Contains(all, c) && !isCovered {
 			all = append(all, c)
 		}
@@ -154,11 +165,20 @@ func (in *Input) selectLosses(analysis scenario.Analysis, before, after *result.
 }
 
 func (in *Input) hasObjectiveOn(analysis scenario.Analysis, metric string) bool {
+	return slices.ContainsFunc(in.objectivesOf(analysis), func(o scenario.Objective) bool { return o.Metric == metric })
+}
+
+// objectivesOf returns the current objectives that an analysis decides, without its label.
+func (in *Input) objectivesOf(analysis scenario.Analysis) (all []scenario.Objective) {
 	spec := in.Current.Spec
-	return slices.ContainsFunc(spec.Objectives, func(o scenario.Objective) bool {
+	for _, o := range spec.Objectives {
 		own, name := scenario.AnalysisOf(o.Metric)
-		return name == metric && (own == analysis || (spec.IsAnalysis(own) && spec.IsAnalysis(analysis)))
-	})
+		if own == analysis || (spec.IsAnalysis(own) && spec.IsAnalysis(analysis)) {
+			o.Metric = name
+			all = append(all, o)
+		}
+	}
+	return all
 }
 
 // includesFormerAcksZero reports whether a metric's labels can include a producer that has acks=0 only in the baseline.
@@ -215,12 +235,34 @@ func exceeds(a result.Harm, ratio float64, b result.Harm, level float64) bool {
 	return difference.Mean > math.Hypot(difference.SamplingMargin(level), ratio*b.BoundBeyond(a))
 }
 
-// judgeYears compares the lost shares of the records, from which the nines follow.
-func (t lossTest) judgeYears(c *lossChange, before, after *result.Set) lossVerdict {
-	was, _ := before.Years.Sample.Harm(c.kind.metric + c.labels)
-	now, _ := after.Years.Sample.Harm(c.kind.metric + c.labels)
-	growth := max(1, after.MeanOrZero(c.kind.total+c.labels)) / max(1, before.MeanOrZero(c.kind.total+c.labels))
-	if now.Mean == was.Mean*growth { // Neither version loses records, or the change does not affect the incidents.
+// judgeYears sets the verdict of a change. The human error can hide a change, and can be its only effect, so the years are
+// compared with and without it.
+func (t lossTest) judgeYears(c *lossChange, before, after *result.Set) {
+	c.verdict = t.judgeShares(c, before, after, judgesHumanError(after))
+	other := t.judgeShares(c, before, after, !judgesHumanError(after))
+
+	precedence := []lossVerdict{lossAcceptable, lossBetter, lossUnsettled, lossWorse}
+	if slices.Index(precedence, other) > slices.Index(precedence, c.verdict) {
+		c.verdict = other
+		c.hasOtherHumanError = true
+	}
+}
+
+func judgesHumanError(year *result.Set) bool {
+	return year.Years.HumanError != nil && !year.Years.HumanError.IsExcluded
+}
+
+// judgeShares compares the lost shares of the records, from which the nines follow.
+func (t lossTest) judgeShares(c *lossChange, before, after *result.Set, hasHumanError bool) lossVerdict {
+	was := before.Years.Sample.ComparableHarm(c.kind.metric+c.labels, after.Years.Sample, hasHumanError)
+	now := after.Years.Sample.ComparableHarm(c.kind.metric+c.labels, before.Years.Sample, hasHumanError)
+	records := max(1, after.MeanOrZero(c.kind.total+c.labels))
+	growth := records / max(1, before.MeanOrZero(c.kind.total+c.labels))
+
+	if max(now.Mean, was.Mean*growth) < records*math.Pow10(-result.MaxMeaningfulNines) {
+		return lossAcceptable
+	}
+	if now.Mean == was.Mean*growth { // The change does not affect the incidents.
 		return lossAcceptable
 	}
 	if now.Mean == 0 { // It is enough to show that the baseline loses records, because bounds shrink too slowly.

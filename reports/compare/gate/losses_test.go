@@ -131,6 +131,10 @@ type uniformSample struct{ result.IncidentSample }
 
 func (uniformSample) Harm(string) (result.Harm, bool) { return result.Harm{}, true }
 
+func (uniformSample) ComparableHarm(string, result.IncidentSample, bool) result.Harm {
+	return result.Harm{}
+}
+
 func TestUnconfirmedRegressionOfYearIsReported(t *testing.T) {
 	t.Parallel()
 	year := ScenarioResult{Set: &result.Set{}}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -76,6 +77,12 @@ func (in *Input) compareRows(analysis scenario.Analysis, before, after *result.S
 	if before.Years != nil && after.Years != nil {
 		metrics = slices.DeleteFunc(metrics, isCoveredByYearlyDurability)
 	}
+	for _, o := range in.objectivesOf(analysis) {
+		if in.ComparisonScope != ScopePerTopic || strings.Contains(o.Metric, "topic=") {
+			metrics = append(metrics, rowTitlesOf(&o)...)
+		}
+	}
+
 	return compare.Compare(
 		compare.Input{Set: before.WithOmittedCountsAsZero()},
 		compare.Input{Set: after.WithOmittedCountsAsZero()},
@@ -87,6 +94,19 @@ func (in *Input) compareRows(analysis scenario.Analysis, before, after *result.S
 			OnlyOwnRuns:       true,
 		},
 	)
+}
+
+// rowTitlesOf returns the rows that compare the figure of an objective. Losses have their own tests.
+func rowTitlesOf(o *scenario.Objective) (titles []string) {
+	name, _ := result.SplitMetricName(o.Metric)
+	metric, found := scenario.MetricByName(name)
+	if !found || lossKindOf(name) != nil {
+		return nil
+	}
+	for _, statistic := range objectives.ClosestStatistics(o, metric.Kind) {
+		titles = append(titles, (&compare.Row{Metric: o.Metric, Statistic: statistic}).Title())
+	}
+	return titles
 }
 
 // addLossChanges adds the losses that are worse, and the nines that are better. It omits what would only repeat
@@ -105,10 +125,10 @@ func (c *ScenarioReport) addLossChanges(in *Input, analysis scenario.Analysis, c
 	for _, change := range changes {
 		message := in.describeLossChange(analysis, change)
 		switch {
-		case change.repeatsOneOf(changes):
+		case in.isRepetition(analysis, change, changes):
 		case change.verdict == lossWorse:
 			f := Finding{Severity: SeverityFailure, Message: "worse: " + message, Detail: describePairedRuns(after)}
-			if isYear {
+			if isYear && change.labels == "" { // The causes cover all topics.
 				f.Detail = describeLargestLossIncrease(before.Years, after.Years, change.kind)
 			}
 			c.Findings = append(c.Findings, f)
@@ -126,7 +146,7 @@ func (c *ScenarioReport) addUnsettledLosses(in *Input) {
 	for _, analysis := range in.Analyses() {
 		changes := in.compareLosses(analysis)
 		for _, change := range changes {
-			if change.verdict == lossUnsettled && !change.repeatsOneOf(changes) {
+			if change.verdict == lossUnsettled && !in.isRepetition(analysis, change, changes) {
 				c.Findings = append(c.Findings, Finding{
 					Severity: SeverityInconclusive,
 					Message:  "possibly worse: " + in.describeLossChange(analysis, change),
@@ -144,17 +164,20 @@ func (in *Input) withTimeAdvice(detail string) string {
 	return detail
 }
 
-// repeatsOneOf reports whether c is a total loss whose acknowledged part has the same verdict.
-func (c *lossChange) repeatsOneOf(changes []lossChange) bool {
-	return c.kind == totalLoss && slices.Contains(changes, lossChange{ackedLoss, c.labels, c.verdict})
+// isRepetition reports whether no objective names a durability, and an earlier one has the same verdict.
+func (in *Input) isRepetition(analysis scenario.Analysis, c lossChange, changes []lossChange) bool {
+	if (c.kind != ackedLoss && c.kind != totalLoss) || in.hasObjectiveOn(analysis, c.kind.metric+c.labels) {
+		return false
+	}
+	return slices.ContainsFunc(changes[:slices.Index(changes, c)], func(o lossChange) bool {
+		return o.labels == c.labels && o.verdict == c.verdict
+	})
 }
 
 func (in *Input) describeLossChange(analysis scenario.Analysis, c lossChange) string {
 	before, after := in.Baseline.Set.OfAnalysis(analysis), in.Current.Set.OfAnalysis(analysis)
-	was, _ := before.Metric(c.kind.metric + c.labels)
-	now, _ := after.Metric(c.kind.metric + c.labels)
-	if after.Years != nil && was != nil && now != nil && now.Unit == "nines" {
-		return fmt.Sprintf("%s %s → %s", analysis.Label(now.Name), formatNines(was), formatNines(now))
+	if haveIncidents(before, after) && result.DurabilityOf(c.kind.metric) != nil {
+		return analysis.Label(c.kind.metric+c.labels) + " " + c.describeNines(before, after)
 	}
 	return fmt.Sprintf("%s %s → %s", analysis.Label(c.kind.title+c.labels),
 		format.Quantity(c.kind.meanIn(before, c.labels), "records"),

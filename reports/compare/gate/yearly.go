@@ -3,6 +3,7 @@ package gate
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -38,7 +39,7 @@ func summarizeYear(in *Input) *YearSummary {
 // findTrade sets Gains and Costs.
 func (y *YearSummary) findTrade(level float64) {
 	for _, metric := range []string{
-		metricname.RecordsLostAcked, metricname.RecordsLostBuffer, metricname.RecordsLostExpired,
+		metricname.RecordsTruncated, metricname.RecordsLostBuffer, metricname.RecordsLostExpired,
 		metricname.RecordsLostClientCrash, metricname.ProduceAvailability, metricname.ProduceStall,
 	} {
 		switch {
@@ -55,9 +56,16 @@ func isWorseInIncidents(a, b *result.Set, metric string, level float64) bool {
 	if !haveIncidents(a, b) {
 		return false
 	}
-	inA, _ := a.Years.Sample.Harm(metric)
-	inB, _ := b.Years.Sample.Harm(metric)
-	return exceeds(inA, 1, inB, level)
+
+	ratio := 1.0
+	if metric == metricname.RecordsTruncated { // Its calculated part has no sampling error.
+		ratio = math.Pow(10, ninesTolerance)
+	}
+	return slices.ContainsFunc([]bool{false, true}, func(hasHumanError bool) bool {
+		inA := a.Years.Sample.ComparableHarm(metric, b.Years.Sample, hasHumanError)
+		inB := b.Years.Sample.ComparableHarm(metric, a.Years.Sample, hasHumanError)
+		return exceeds(inA, ratio, inB, level)
+	})
 }
 
 // isExplainedBySample reports whether a difference between two years may come from their samples of incidents. The rank
@@ -101,29 +109,42 @@ func (in *Input) unconfirmedDoublings(analysis scenario.Analysis) (metrics []str
 	return metrics
 }
 
-func formatNines(m *result.Metric) string {
-	if m.Bound {
-		return "≥ " + format.RoundedQuantity(m.Mean, "")
+// describeNines returns the nines on which the verdict of a change rests, with the ways in which they differ from those
+// of the results.
+func (c *lossChange) describeNines(before, after *result.Set) string {
+	hasHumanError := judgesHumanError(after) != c.hasOtherHumanError
+	describe := func(year, other *result.Set) string {
+		harm := year.Years.Sample.ComparableHarm(c.kind.metric+c.labels, other.Years.Sample, hasHumanError)
+		lost := cmp.Or(max(0, harm.Mean), harm.BoundBeyond(result.Harm{}))
+		return compare.FormatNines(max(0, math.Log10(year.MeanOrZero(c.kind.total+c.labels)/lost)), harm.Mean <= 0)
 	}
-	return format.RoundedQuantity(m.Mean, "")
+
+	text := describe(before, after) + " → " + describe(after, before)
+	if c.hasOtherHumanError {
+		text += " " + compare.HumanErrorStatistic(hasHumanError)
+	}
+	if compare.DifferInRetention(before, after, c.kind.metric+c.labels) {
+		text += ", at the shorter retention"
+	}
+	return text
 }
 
 // describeLargestLossIncrease describes the cause whose expected losses grew most.
 func describeLargestLossIncrease(before, now *result.YearlyResult, kind *lossKind) string {
 	largest := 0.0
 	message := ""
-	for i := range now.Parts {
-		p := &now.Parts[i]
+	earlier := slices.Concat(before.Parts, before.Truncations)
+	for _, p := range slices.Concat(now.Parts, now.Truncations) {
 		if !slices.Contains(kind.counts, "records."+p.Lost) {
 			continue
 		}
 		was := 0.0
-		for j := range before.Parts {
-			if o := &before.Parts[j]; o.Cause == p.Cause && o.Lost == p.Lost {
+		for _, o := range earlier {
+			if o.Cause == p.Cause && o.Lost == p.Lost {
 				was = o.Records
 			}
 		}
-		if increase := p.Records - was; increase > largest {
+		if increase := p.Records - was; increase > largest && p.Records > toleratedRatio*was {
 			largest = increase
 			message = fmt.Sprintf("%s: records.%s %s → %s %s",
 				scenario.FailureCauseTitle(p.Cause), p.Lost, format.ApproximateQuantity(was, "records"),

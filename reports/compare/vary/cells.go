@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -90,6 +92,9 @@ func (t *Table) RecordCountPeriod() string { return t.Runs[0].Set.Years.Describe
 func (t *Table) FormatCell(row, column int) string {
 	value, isLowerBound := t.ShownValue(row, column)
 	text := formatColumnValue(value, t.Columns[column].Unit)
+	if t.Columns[column].Unit == "nines" && value > result.MaxMeaningfulNines {
+		return compare.FormatNines(value, isLowerBound)
+	}
 	if isLowerBound {
 		return "≥ " + text
 	}

@@ -38,7 +38,7 @@ func selectColumns(keys []string, runs []VariantRun) []Column {
 			continue
 		}
 		c.IsSameInAllVariants = isConstantAcrossRuns(&c, runs)
-		if !c.IsSameInAllVariants && c.Name != totalLostColumnName {
+		if !c.IsSameInAllVariants && c.Name != totalLostColumnName && !c.isFreeOfLimit {
 			varyingCount++
 			if len(runs[0].Spec.Objectives)+varyingCount > limit && !c.isAlwaysShown {
 				continue
@@ -88,6 +88,9 @@ func isConstantAcrossRuns(c *Column, runs []VariantRun) bool {
 // hoursUnit is the title of consumers.time.
 func defaultColumns(hoursUnit string) []Column {
 	return []Column{
+		columnInYear(storedNinesColumn),
+		columnInYear(humanErrorColumn(false)),
+		columnInYear(humanErrorColumn(true)),
 		newMeanColumn(metricname.WindowsWrong, "wrong window results"),
 		newMeanColumn(metricname.WindowsMissing, "missing window results"),
 		windowStateColumn,
@@ -158,6 +161,9 @@ const (
 // yearlyModelColumns lists the columns for results of the yearly model: durability, availability,
 // latency and cost.
 var yearlyModelColumns = []Column{
+	storedNinesColumn,
+	humanErrorColumn(false),
+	humanErrorColumn(true),
 	silentlyLostColumn,
 	rejectedRecordsColumn,
 	{
@@ -168,7 +174,6 @@ var yearlyModelColumns = []Column{
 		valueOf: func(run *VariantRun) float64 { return nanIfZero(run.MonthlyPriceUSD) },
 	},
 	newMaxColumn(metricname.ProduceStall, "longest stall"),
-	newMeanColumn(metricname.DurabilityAckedNines, "nines"),
 	{
 		Name:   LatencyColumnName,
 		Title:  "p99 latency",
@@ -180,6 +185,7 @@ var yearlyModelColumns = []Column{
 	},
 	newMeanColumn(metricname.ProduceAvailability, "write availability"),
 	newMeanColumn(metricname.DurabilityEndToEndNines, "end-to-end nines"),
+	newMeanColumn(metricname.DurabilityAckedNines, "nines before being read"),
 }
 
 // nanIfZero returns NaN if x is 0, and x otherwise. It is for values in which 0 means unknown.
@@ -322,6 +328,7 @@ func columnTitle(name, hoursUnit string) string {
 		metricname.RecordsLostAcked, "acked records lost", metricname.RecordsDuplicatedConsumed, "processed twice",
 		metricname.LossWorstAcked, "worst acked loss", metricname.LossWorstTruncated, "worst truncation",
 		metricname.LossWorstTotal, "worst total loss",
+		metricname.DurabilityStoredNines, "nines", metricname.DurabilityAckedNines, "nines before being read",
 		"records.", "",
 		metricname.ProduceAvailability, "write availability", metricname.RequestsAvailability, "requests answered",
 		metricname.ProduceLatency, "produce latency", metricname.DeliveryLatency, "delivery latency",

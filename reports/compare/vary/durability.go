@@ -33,13 +33,6 @@ func (t *Table) summarizeYear(row int) []SummaryLine {
 	}
 	rows := t.rowsWithCountedLosses()
 	lines := []SummaryLine{{"Silent loss", t.describeSilentLoss(row, rows)}}
-	if t.hasRecordsDeletedAfterReading(row) {
-		lines = append(lines, SummaryLine{
-			"Old records",
-			"Rare incidents can still destroy records that consumers have already read. These do not count as lost. " +
-				"To see how many, use `run --years 1`.",
-		})
-	}
 	if rejected := float64(t.Rows[row].Losses.RejectedRecords); rejected >= 1 {
 		text := format.RoundedCount(rejected) + " records " + t.RecordCountPeriod() + "." +
 			t.describeMainRejectionCause(row)
@@ -59,16 +52,12 @@ func (t *Table) summarizeYear(row int) []SummaryLine {
 	return lines
 }
 
-// hasRecordsDeletedAfterReading reports whether failures removed records from the log after all groups
-// had read them.
-func (t *Table) hasRecordsDeletedAfterReading(row int) bool {
-	return len(t.Runs[row].Spec.Groups) > 0 && t.Runs[row].Set.DescribeTruncatedRecords() != ""
-}
-
-// describeSilentLoss describes how many acknowledged records a row loses, and how many the worst of
+// describeSilentLoss describes how many acknowledged records a row loses, read or not, and how many the worst of
 // the rows loses.
 func (t *Table) describeSilentLoss(row int, rows []int) string {
-	silent := func(i int) float64 { return float64(t.Rows[i].Losses.SilentlyLostRecords) }
+	silent := func(i int) float64 {
+		return float64(t.Rows[i].Losses.SilentlyLostRecords) + t.Runs[i].Set.TruncatedAfterReading()
+	}
 	describe := func(i int) string {
 		text := format.RoundedCount(silent(i))
 		if all, ok := t.Runs[i].Set.Metric(metricname.RecordsAcked); ok {
@@ -76,13 +65,9 @@ func (t *Table) describeSilentLoss(row int, rows []int) string {
 		}
 		return text + " acknowledged records " + t.RecordCountPeriod() + "."
 	}
-	none := "None for " + t.OptionName(row) + ": "
-	text := none + "no simulated failure lost an acknowledged record."
-	switch {
-	case silent(row) > 0:
+	text := "None for " + t.OptionName(row) + "."
+	if silent(row) > 0 {
 		text = describe(row)
-	case t.hasRecordsDeletedAfterReading(row):
-		text = none + "consumers received every acknowledged record."
 	}
 	_, worst := t.rowsWithMinAndMaxValue(rows, silent)
 	if silent(worst) > silent(row)*(1+notableRelativeDifference) {

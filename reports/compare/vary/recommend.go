@@ -51,6 +51,10 @@ type rankingCriterion struct {
 // rankingCriteria lists the criteria by which options are ranked, most important first. Silently
 // lost records weigh more than all other criteria together.
 var rankingCriteria = []rankingCriterion{
+	storedLossCriterion(false),
+	new(storedLossCriterion(false)).inYear(),
+	storedLossCriterion(true),
+	new(storedLossCriterion(true)).inYear(),
 	silentLossCriterion,
 	silentLossCriterion.inYear(),
 	rejectionCriterion,

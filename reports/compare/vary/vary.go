@@ -65,6 +65,7 @@ type Column struct {
 	// whether all rows have the same value; always false for a column that an objective uses
 	IsSameInAllVariants bool `json:"same"`
 	isAlwaysShown       bool
+	isFreeOfLimit       bool // whether it leaves its place to other columns, which the JSON must keep
 
 	valueOf        func(*VariantRun) float64
 	minValueToShow float64 // threshold that at least one row's value must reach for the column to be included

@@ -2,9 +2,12 @@ package vary
 
 import (
 	"math"
+	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // valueInYear returns a function that takes a value from the year that was added to a run. Without one, it gives NaN.
@@ -31,4 +34,47 @@ func isSameMetric(set *result.Set, a, b string) bool {
 	sourceA, nameA := set.Source(a)
 	sourceB, nameB := set.Source(b)
 	return a == b || (sourceA == sourceB && nameA == nameB)
+}
+
+var storedNinesColumn = ninesColumn(metricname.DurabilityStoredNines, "nines", newMeanColumn(metricname.DurabilityStoredNines, "").valueOf)
+
+func ninesColumn(name, title string, valueOf func(*VariantRun) float64) Column {
+	return Column{Name: name, Title: title, Metric: name, Unit: "nines", isFreeOfLimit: true, valueOf: valueOf}
+}
+
+// humanErrorColumn returns the stored nines with or without the human error. It has no values if the objectives
+// judge those nines, because storedNinesColumn shows them.
+func humanErrorColumn(hasHumanError bool) Column {
+	title := "nines " + compare.HumanErrorStatistic(hasHumanError)
+	return ninesColumn(strings.ReplaceAll(title, " ", "_"), title, func(run *VariantRun) float64 {
+		m, found := run.Set.NinesByHumanError(metricname.DurabilityStoredNines, hasHumanError)
+		if !found || run.Set.Years.HumanError.IsExcluded != hasHumanError || !HasCompleteLossCounts(run) {
+			return math.NaN()
+		}
+		return m.Mean
+	})
+}
+
+// storedLossCriterion ranks options by the records that their year removes from the log, with or without the human error.
+func storedLossCriterion(hasHumanError bool) rankingCriterion {
+	c := silentLossCriterion
+	c.valueFormat = "loses %s from the log"
+	if !hasHumanError {
+		c.valueFormat += " without human error"
+	}
+	c.farWorsePhrase = "lose far more stored records"
+	c.objectiveMetricPrefixes = []string{metricname.RecordsTruncated, metricname.DurabilityStored}
+	c.valueOf = func(run *VariantRun) float64 {
+		m, found := run.Set.NinesByHumanError(metricname.DurabilityStoredNines, hasHumanError)
+		switch {
+		case run.Set.Years == nil || !HasCompleteLossCounts(run) || (!found && !hasHumanError):
+			return math.NaN()
+		case !found:
+			return run.Set.MeanOrZero(metricname.RecordsTruncated)
+		case m.Bound || m.Mean > result.MaxMeaningfulNines:
+			return 0
+		}
+		return run.Set.MeanOrZero(metricname.RecordsAcked) * math.Pow(10, -m.Mean)
+	}
+	return c
 }
