@@ -335,16 +335,18 @@ func (w *world) determineBatchOutcomes(c *outcomeCounts, id batchID) {
 		return
 	}
 
-	wasRemoved := acked && b.appendCount > 0 && !b.deletedByRetention
-	if wasRemoved && w.cluster.removalOf(id).way == way.DiskLoss {
-		w.cluster.metrics.partitions[b.partition].history.isWiped = true
-	}
-	if confirmed && wasRemoved {
-		if !w.cluster.isLostWithCluster(id) {
-			c.truncatedRecords += n
-			c.ways.Truncated.Add(w.cluster.removalOf(id).countOf(b.recordCount, ""))
+	if acked && b.appendCount > 0 && !b.deletedByRetention {
+		removal := w.cluster.removalOf(id)
+		if removal.way == way.DiskLoss {
+			w.cluster.metrics.partitions[b.partition].history.isWiped = true
 		}
-		w.cluster.checkLossIsExplained(b)
+		if confirmed {
+			if !w.cluster.isLostWithCluster(id) {
+				c.truncatedRecords += n
+				c.ways.Truncated.Add(removal.countOf(b.recordCount, ""))
+			}
+			w.cluster.checkLossIsExplained(b)
+		}
 	}
 	for r := b.firstRecord; r >= 0; r = w.cluster.records[r].nextInBatch {
 		w.settle(c, &finalPlace{r, id, b.partition, -1})
