@@ -112,9 +112,13 @@ func (l *guaranteeListBuilder) addProducerGuarantees(
 			labels = collapseNamesToWildcards(labels, targets, func(string) string { return "*" })
 		}
 		for k := range targets {
-			if subject := names[i] + " → " + labels[k]; !l.seenTopicAndClientLabels[subject] {
-				t := &targets[k]
-				l.add(subject, writeGuaranteesFor(&producers[i], t, &clusters[t.clusterIndex])...)
+			write := result.Write{Producer: names[i], Topic: labels[k]}
+			if l.seenTopicAndClientLabels[write.String()] {
+				continue
+			}
+			t := &targets[k]
+			for _, at := range l.add(write.String(), writeGuaranteesFor(&producers[i], t, &clusters[t.clusterIndex])...) {
+				l.guarantees[at].Writes = append(l.guarantees[at].Writes, write)
 			}
 		}
 	}
@@ -155,10 +159,10 @@ func newGuaranteeListBuilder() *guaranteeListBuilder {
 }
 
 // add records guarantees for one topic or client. The subject parameter is its label, such as
-// "topic orders". Repeated calls with the same label have no effect.
-func (l *guaranteeListBuilder) add(subject string, guarantees ...Guarantee) {
+// "topic orders". Repeated calls with the same label have no effect. It returns the indexes of their entries.
+func (l *guaranteeListBuilder) add(subject string, guarantees ...Guarantee) (indexes []int) {
 	if l.seenTopicAndClientLabels[subject] {
-		return
+		return nil
 	}
 	l.seenTopicAndClientLabels[subject] = true
 	for _, g := range guarantees {
@@ -170,7 +174,9 @@ func (l *guaranteeListBuilder) add(subject string, guarantees ...Guarantee) {
 			l.guarantees = append(l.guarantees, g)
 		}
 		l.guarantees[at].Subjects = append(l.guarantees[at].Subjects, subject)
+		indexes = append(indexes, at)
 	}
+	return indexes
 }
 
 // sorted returns all guarantees, ordered by kind and level.

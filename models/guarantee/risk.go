@@ -4,7 +4,6 @@ import (
 	"math"
 	"path"
 	"slices"
-	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
@@ -28,11 +27,10 @@ func LossBound(set *result.Set) (records float64, isKnown bool) {
 func RecordsAtRisk(set *result.Set) (records float64, topics []string, isFromAcksOne bool) {
 	var producerPatterns, topicPatterns []string // A guarantee abbreviates similar names with *.
 	for i := range set.Guarantees {
-		if g := &set.Guarantees[i]; g.Kind == "copies" && g.CitesAcks(kafkaconfig.AcksLeader) {
-			for _, subject := range g.Subjects {
-				producer, topic, _ := strings.Cut(subject, " → ")
-				producerPatterns = append(producerPatterns, producer)
-				topicPatterns = append(topicPatterns, topic)
+		if g := &set.Guarantees[i]; g.Kind == AckedReplicas && g.CitesAcks(kafkaconfig.AcksLeader) {
+			for _, write := range g.Writes {
+				producerPatterns = append(producerPatterns, write.Producer)
+				topicPatterns = append(topicPatterns, write.Topic)
 			}
 		}
 	}

@@ -18,6 +18,8 @@ type Guarantee struct {
 	// events" for a producer and its topic. Names that differ only in a number are collapsed into
 	// one, with * in place of the number.
 	Subjects []string `json:"subjects"`
+	// Writes holds the Subjects that are a producer and its topic.
+	Writes []Write `json:"-"`
 	// strength of the guarantee, such as how many brokers may be down; higher is better
 	Level    int      `json:"level"`
 	Words    string   `json:"words"`
@@ -26,12 +28,30 @@ type Guarantee struct {
 	Unless string `json:"unless,omitempty"`
 }
 
+// A Write is a producer and a topic to which it writes. Either name may have a *, as in Guarantee.Subjects.
+type Write struct{ Producer, Topic string }
+
+const writeSeparator = " → " // Results store it.
+
+// String returns the form that a Write has in Guarantee.Subjects.
+func (w Write) String() string { return w.Producer + writeSeparator + w.Topic }
+
+// decodeWrites returns the Writes of a stored guarantee.
+func decodeWrites(subjects []string) (writes []Write) {
+	for _, subject := range subjects {
+		if producer, topic, found := strings.Cut(subject, writeSeparator); found {
+			writes = append(writes, Write{producer, topic})
+		}
+	}
+	return writes
+}
+
 // DescribeScope returns an abbreviated list of the clients and topics that the guarantee applies
 // to.
 func (g *Guarantee) DescribeScope() string {
 	subjects := slices.Clone(g.Subjects)
 	for i, subject := range subjects {
-		if producer, topic, found := strings.Cut(subject, " → "); found {
+		if producer, topic, found := strings.Cut(subject, writeSeparator); found {
 			subjects[i] = "writes from " + producer + " to " + topic
 		}
 	}

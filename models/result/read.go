@@ -237,6 +237,9 @@ func (f *resultJSON) decodeResult(errs *decodeErrors) *Set {
 	s.CommitOutage = f.CommitOutage
 	s.LossBoundAssumesELR = f.LossBoundAssumesELR
 	s.Guarantees = f.Guarantees
+	for i := range s.Guarantees {
+		s.Guarantees[i].Writes = decodeWrites(s.Guarantees[i].Subjects)
+	}
 	for i, g := range s.Guarantees {
 		if g.Kind == "" || len(g.Subjects) == 0 || g.Level < 0 {
 			errs.addf("guarantees: number %d has no kind or no subject, or its level is below 0", i+1)

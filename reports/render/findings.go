@@ -165,7 +165,6 @@ func riskFindings(set *result.Set) []finding {
 		return nil
 	}
 	f := finding{style: styleWarning, isAboutLoss: true, chart: plot.WritesLeadChart}
-	atRisk, topics, isFromAcksOne := guarantee.RecordsAtRisk(set)
 	switch truncated := set.MeanOrZero(metricname.RecordsTruncated); {
 	case truncated > 0:
 		value := format.ApproximateQuantity(truncated, "records")
@@ -185,7 +184,8 @@ func riskFindings(set *result.Set) []finding {
 			title, value,
 			"after they were read", styleWarning,
 		}}
-	case atRisk > 0 && !guarantee.LacksOnlyELR(set):
+	case set.MaxOrZero(metricname.LossBoundAcked) > 0 && !guarantee.LacksOnlyELR(set):
+		atRisk, topics, isFromAcksOne := guarantee.RecordsAtRisk(set)
 		clause := "acknowledged records might be lost"
 		remedy := ""
 		if isFromAcksOne {

@@ -160,7 +160,9 @@ func TestInconclusiveObjectivesFollowOutcomeOfShortOutage(t *testing.T) {
 func TestVerdictNamesTopicsAtRiskAndAcksOne(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
-	for _, subject := range []string{"web-* → clickstream", "shop → payments"} {
+	for _, write := range []result.Write{
+		{Producer: "web-*", Topic: "clickstream"}, {Producer: "shop", Topic: "payments"},
+	} {
 		set := zoneLossResult(map[string]float64{
 			"produce.stall":                       128,
 			"records.lost.buffer":                 5000,
@@ -172,9 +174,9 @@ func TestVerdictNamesTopicsAtRiskAndAcksOne(t *testing.T) {
 			"loss.bound.acked{topic=orders}":      900,
 		})
 		set.Guarantees = []result.Guarantee{
-			{Kind: "copies", Subjects: []string{subject}, Level: 1, Settings: []string{"acks=1"}},
+			{Kind: "copies", Writes: []result.Write{write}, Level: 1, Settings: []string{"acks=1"}},
 		}
-		messages.Check(t, subject, verdictText(set))
+		messages.Check(t, write.String(), verdictText(set))
 	}
 }
 

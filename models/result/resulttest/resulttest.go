@@ -117,6 +117,7 @@ func NewExampleHeader() result.Header {
 			{
 				Kind:     "copies",
 				Subjects: []string{"playback → events"},
+				Writes:   []result.Write{{Producer: "playback", Topic: "events"}},
 				Level:    1,
 				Words:    "a record may have 1 copy when it is acknowledged, and is lost with that broker",
 				Settings: []string{"acks=1"},
@@ -124,6 +125,7 @@ func NewExampleHeader() result.Header {
 			{
 				Kind:     "brokers.away",
 				Subjects: []string{"playback → events"},
+				Writes:   []result.Write{{Producer: "playback", Topic: "events"}},
 				Level:    2,
 				Words:    "writes go on while 2 brokers are away",
 				Settings: []string{"acks=1", "replication_factor=3"},
