@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/lossbound"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/progress"
@@ -29,13 +30,14 @@ type Replay struct {
 // that loses the most acknowledged records. It has no faults if nothing is lost, or if Kafka settings do not prevent
 // the loss. Faults name their targets by ID, so the scenario should assign its replicas and have a single controller.
 func FindReplay(ctx context.Context, spec *scenario.Spec, o ReplayOptions) (Replay, error) {
-	s, err := newSearch(spec, Options{Faults: o.Faults})
+	// A run on real Kafka starts with empty logs, and counts the losses of all topics.
+	unjudged := *spec
+	unjudged.Objectives = nil
+	s, err := newSearch(&unjudged, make(lossbound.Stored, len(spec.Topics)), Options{Faults: o.Faults})
 	if err != nil {
 		return Replay{}, err
 	}
-	s.stored = nil // A run on real Kafka starts with empty logs.
 	for _, c := range s.copies {
-		c.small.olderPerPartition = losses{}
 		c.canInject = o.CanInject
 		c.timing.firstAt = o.FirstAt
 		c.small.timing.firstAt = o.FirstAt

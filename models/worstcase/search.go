@@ -96,7 +96,7 @@ type copySearch struct {
 // Search returns the worst sequences that it finds within its budget. It ignores the scenario's own faults. The result
 // is the same on every machine.
 func Search(ctx context.Context, spec *scenario.Spec, o Options) (*Outcome, error) {
-	s, err := newSearch(spec, o)
+	s, err := newSearch(spec, storedIn(spec), o)
 	if err != nil {
 		return nil, err
 	}
@@ -112,7 +112,7 @@ func Search(ctx context.Context, spec *scenario.Spec, o Options) (*Outcome, erro
 	return outcome, nil
 }
 
-func newSearch(spec *scenario.Spec, o Options) (*search, error) {
+func newSearch(spec *scenario.Spec, stored lossbound.Stored, o Options) (*search, error) {
 	peak, err := atPeak(spec)
 	if err != nil {
 		return nil, err
@@ -122,7 +122,7 @@ func newSearch(spec *scenario.Spec, o Options) (*search, error) {
 	}
 	s := &search{Options: o, peak: peak, limits: spec.WorstCase.OrDefault(), tried: map[string]sequence{}}
 	s.changedTrials = map[string]trial{}
-	s.stored = storedIn(spec)
+	s.stored = stored
 	s.original = spec
 	s.topics = namedTopics(spec, peak)
 	s.full = stage{search: s, batchSize: 2, keepsSets: true, simulate: s.simulateAtFullSize}

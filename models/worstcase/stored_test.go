@@ -3,6 +3,7 @@ package worstcase_test
 import (
 	"math"
 	"testing"
+	"time"
 
 	"github.com/kafkasim/kafkasim/models/worstcase"
 )
@@ -59,5 +60,15 @@ func TestLostDiskLosesWhatThePartitionRetains(t *testing.T) {
 				t.Errorf("%g older records count as unread", w.Acked.OlderRecords)
 			}
 		})
+	}
+}
+
+func TestReplayIgnoresObjectivesOnTopics(t *testing.T) {
+	t.Parallel()
+	spec := mustParse(t, safeScenario, "producers.p.config.acks=1", "worst_case={duration: 20 s}",
+		`objectives=["loss.worst.acked{topic=t,faults=1} == 0"]`)
+	replay, err := worstcase.FindReplay(t.Context(), spec, worstcase.ReplayOptions{Faults: 1, FirstAt: 5 * time.Second})
+	if err != nil || len(replay.Faults) == 0 {
+		t.Errorf("got %+v, %v", replay, err)
 	}
 }
