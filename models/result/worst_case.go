@@ -99,11 +99,24 @@ type WorstLoss struct {
 
 // AtShorterRetention returns one of the losses of w if no topic keeps its records for longer than in another case.
 func (w *WorstCase) AtShorterRetention(loss *WorstLoss, other *WorstCase) *WorstLoss {
-	shorter := *loss
-	for _, topic := range slices.Sorted(maps.Keys(loss.Older)) {
-		if retention, found := other.Retentions[topic]; found && retention < w.Retentions[topic] {
-			shorter.Found -= float64(loss.Older[topic] * (1 - retention.Seconds()/w.Retentions[topic].Seconds()))
+	excess := func(older map[string]float64) (records float64) {
+		for _, topic := range slices.Sorted(maps.Keys(older)) {
+			if retention, found := other.Retentions[topic]; found && retention < w.Retentions[topic] {
+				records += float64(older[topic] * (1 - retention.Seconds()/w.Retentions[topic].Seconds()))
+			}
 		}
+		return records
+	}
+
+	shorter := *loss
+	shorter.Found -= excess(loss.Older)
+	if loss.Other != nil { // With fewer stored records, the other sequence may be the worst.
+		if next := w.AtShorterRetention(loss.Other, other); next.Found > shorter.Found {
+			shorter = *next
+		}
+	}
+	if u := loss.Unconfirmed; u != nil {
+		shorter.Unconfirmed = &UnconfirmedLoss{Estimate: max(shorter.Found, u.Estimate-excess(u.Older)), Story: u.Story}
 	}
 	return &shorter
 }
@@ -153,6 +166,8 @@ func WorstCasesIn(cases []WorstCase, labels string) (selected []WorstCase) {
 type UnconfirmedLoss struct {
 	Estimate float64  `json:"estimate"` // scaled to the user's size
 	Story    []string `json:"story"`
+	// Older holds the stored records in Estimate, like WorstLoss.Older.
+	Older map[string]float64 `json:"-"`
 }
 
 // Loss returns the largest loss of a measure.

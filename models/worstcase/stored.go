@@ -31,15 +31,40 @@ func (c *configuration) storedAtRate(stored lossbound.Stored, rate float64) (rec
 	}
 
 	for i := range c.streams {
-		for _, r := range stored[c.streams[i].topicIndex] {
-			for m, counts := range r.CountsAs {
-				if counts && r.Writer == c.streams[i].writer.Name {
-					records[m] += r.Records * rate / totalRate
-				}
+		for m, ofStream := range c.streams[i].storedRecords(stored) {
+			records[m] += ofStream * rate / totalRate
+		}
+	}
+	return records
+}
+
+func (x *stream) storedRecords(stored lossbound.Stored) (records losses) {
+	for _, r := range stored[x.topicIndex] {
+		for m, counts := range r.CountsAs {
+			if counts && r.Writer == x.writer.Name {
+				records[m] += r.Records
 			}
 		}
 	}
 	return records
+}
+
+// divideOlder divides the stored records that a trial in a small copy has wiped among the topics of its configuration.
+func (s *search) divideOlder(t *trial, m result.LossMeasure) map[string]float64 {
+	if t.older[m] == 0 {
+		return nil
+	}
+	total := 0.0
+	for i := range t.on.streams {
+		total += t.on.streams[i].storedRecords(s.stored)[m]
+	}
+
+	byTopic := map[string]float64{}
+	for i := range t.on.streams {
+		x := &t.on.streams[i]
+		byTopic[s.keyOf(x.topicIndex)] += t.older[m] * x.storedRecords(s.stored)[m] / total
+	}
+	return byTopic
 }
 
 // keyOf identifies a topic in two versions of a scenario.

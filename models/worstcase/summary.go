@@ -129,6 +129,7 @@ func (s *search) describeWorst(
 	if len(estimated) > 0 && estimated[0].losses[m] > maxOverestimate*loss.Found {
 		loss.Unconfirmed = &result.UnconfirmedLoss{
 			Estimate: math.Ceil(estimated[0].losses[m]), Story: estimated[0].story(),
+			Older: s.divideOlder(&estimated[0], m),
 		}
 	}
 	return loss

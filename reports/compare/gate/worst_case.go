@@ -52,27 +52,35 @@ func (c *ScenarioReport) compareWorstCases(in *Input) (areEqual bool) {
 	return areEqual
 }
 
-// compareSequences also compares the sequences that the loss of all replicas' disks hides.
+// compareSequences returns the most severe regression, with the fewest faults, or else the improvement with the most. It
+// also compares the sequences that the loss of all replicas' disks hides.
 func (in *Input) compareSequences(before, after []result.WorstCase, m result.LossMeasure) (Finding, bool) {
-	if f, hasChanged := in.compareWorstLoss(before, after, m); hasChanged {
-		return f, true
-	}
-
-	others := func(cases []result.WorstCase) []result.WorstCase {
-		cases = slices.Clone(cases)
-		for i := range cases {
-			loss := cases[i].Loss(m)
-			*loss = *cmp.Or(loss.Other, loss)
+	worst := in.compareWorstLosses(before, after, m)
+	hidden := in.compareWorstLosses(withOtherSequences(before, m), withOtherSequences(after, m), m)
+	for _, severity := range []Severity{SeverityFailure, SeverityInconclusive, SeverityNotice, SeverityInfo} {
+		if f, found := worst[severity]; found {
+			return f, true
 		}
-		return cases
+		if f, found := hidden[severity]; found {
+			f.Message += ", apart from the loss of all replicas' disks"
+			return f, true
+		}
 	}
-	f, hasChanged := in.compareWorstLoss(others(before), others(after), m)
-	f.Message += ", apart from the loss of all replicas' disks"
-	return f, hasChanged
+	return Finding{}, false
 }
 
-// compareWorstLoss returns the regression with the fewest faults, or else the improvement with the most.
-func (in *Input) compareWorstLoss(before, after []result.WorstCase, m result.LossMeasure) (f Finding, hasChanged bool) {
+func withOtherSequences(cases []result.WorstCase, m result.LossMeasure) []result.WorstCase {
+	cases = slices.Clone(cases)
+	for i := range cases {
+		loss := cases[i].Loss(m)
+		*loss = *cmp.Or(loss.Other, loss)
+	}
+	return cases
+}
+
+// compareWorstLosses returns the regression of each severity with the fewest faults, and the improvement with the most.
+func (in *Input) compareWorstLosses(before, after []result.WorstCase, m result.LossMeasure) map[Severity]Finding {
+	findings := map[Severity]Finding{}
 	for i := range after {
 		// A longer retention puts more records at risk, but is no regression.
 		was := before[i].AtShorterRetention(before[i].Loss(m), &after[i])
@@ -84,8 +92,7 @@ func (in *Input) compareWorstLoss(before, after []result.WorstCase, m result.Los
 		// With fewer replicas, a smaller loss comes only from another placement.
 		hasFewerReplicas := after[i].FewestReplicas < before[i].FewestReplicas
 		if !hasFewerReplicas && result.IsClearlyAbove(was.Suspected(), now.Suspected()) {
-			f = Finding{Severity: SeverityInfo, Message: "better: " + change}
-			hasChanged = true
+			findings[SeverityInfo] = Finding{Severity: SeverityInfo, Message: "better: " + change}
 		}
 		// A baseline with other topics has another total, but zero stays comparable.
 		isComparable := in.ComparisonScope != ScopePerTopic || after[i].Topic != "" || was.Suspected() == 0
@@ -98,7 +105,7 @@ func (in *Input) compareWorstLoss(before, after []result.WorstCase, m result.Los
 		if was.Suspected() == 0 {
 			change += ", so fewer faults suffice"
 		}
-		f = Finding{Severity: SeverityFailure, Message: "worse: " + change, Detail: strings.Join(now.Story, "; ")}
+		f := Finding{Severity: SeverityFailure, Message: "worse: " + change, Detail: strings.Join(now.Story, "; ")}
 		if !result.IsClearlyAbove(now.Found, was.Suspected()) {
 			f = Finding{
 				Severity: SeverityInconclusive, Message: "possibly worse: " + change,
@@ -109,9 +116,11 @@ func (in *Input) compareWorstLoss(before, after []result.WorstCase, m result.Los
 			f.Severity = SeverityNotice
 			f.Detail = notSelected
 		}
-		return f, true
+		if _, found := findings[f.Severity]; !found {
+			findings[f.Severity] = f
+		}
 	}
-	return f, hasChanged
+	return findings
 }
 
 // isWorstLossSelected reports whether --metric selects a loss with at least the given number of faults.

@@ -1,8 +1,8 @@
 package gate
 
 import (
-	"strings"
 	"testing"
+	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -13,27 +13,57 @@ func TestFewerReplicasNeverImproveTheWorstCase(t *testing.T) {
 	before := []result.WorstCase{{FewestReplicas: 3, Acked: result.WorstLoss{Found: 40_000}}}
 	for replicas, isBetter := range map[int]bool{2: false, 3: true} {
 		after := []result.WorstCase{{FewestReplicas: replicas, Acked: result.WorstLoss{Found: 20_000}}}
-		if f, hasChanged := new(Input).compareWorstLoss(before, after, result.AckedLoss); hasChanged != isBetter {
+		if f, hasChanged := new(Input).compareSequences(before, after, result.AckedLoss); hasChanged != isBetter {
 			t.Errorf("half the loss with %d replicas gives %q", replicas, f.Message)
 		}
 	}
 }
 
-func TestLossOfAllDisksHidesNoRegression(t *testing.T) {
+func TestNoOtherFindingHidesAWorseSequence(t *testing.T) {
 	t.Parallel()
-	withOther := func(found float64) []result.WorstCase {
-		return []result.WorstCase{{Acked: result.WorstLoss{Found: 1e9, Other: &result.WorstLoss{Found: found}}}}
+	withOther := func(ofDisks, other float64) []result.WorstCase {
+		return []result.WorstCase{{Acked: result.WorstLoss{Found: ofDisks, Other: &result.WorstLoss{Found: other}}}}
 	}
+	unconfirmed := result.WorstLoss{Unconfirmed: &result.UnconfirmedLoss{Estimate: 100}}
 	in := Input{Current: ScenarioResult{Spec: new(scenario.Spec)}}
 
-	if f, _ := in.compareSequences(
-		withOther(10),
-		withOther(1000),
-		result.AckedLoss,
-	); !strings.HasPrefix(
-		f.Message,
-		"worse",
-	) {
-		t.Errorf("got %+v", f)
+	for name, c := range map[string]struct{ before, after []result.WorstCase }{
+		"all disks lose as much": {withOther(1e9, 10), withOther(1e9, 1000)},
+		"all disks lose less":    {withOther(1e9, 10), withOther(1e8, 1000)},
+		"one fault is unconfirmed": {
+			make([]result.WorstCase, 2), []result.WorstCase{{Acked: unconfirmed}, {Acked: result.WorstLoss{Found: 100}}},
+		},
+	} {
+		if f, _ := in.compareSequences(c.before, c.after, result.AckedLoss); f.Severity != SeverityFailure {
+			t.Errorf("%s: got %+v", name, f)
+		}
+	}
+}
+
+func TestRetentionAloneDoesNotChangeTheWorstCase(t *testing.T) {
+	t.Parallel()
+	const week = 7 * 24 * time.Hour
+	retaining := func(d time.Duration, loss result.WorstLoss) []result.WorstCase {
+		return []result.WorstCase{{Acked: loss, Retentions: map[string]time.Duration{"t": d}}}
+	}
+	older := map[string]float64{"t": week.Seconds()} // at one record per second
+	in := Input{Current: ScenarioResult{Spec: new(scenario.Spec)}}
+
+	for name, c := range map[string]struct{ ofMinute, ofWeek result.WorstLoss }{
+		"unconfirmed": {
+			result.WorstLoss{Unconfirmed: &result.UnconfirmedLoss{Estimate: 60}},
+			result.WorstLoss{Unconfirmed: &result.UnconfirmedLoss{Estimate: week.Seconds(), Older: older}},
+		},
+		"another sequence leads": {
+			result.WorstLoss{Found: 600},
+			result.WorstLoss{Found: week.Seconds(), Older: older, Other: &result.WorstLoss{Found: 600}},
+		},
+	} {
+		versions := [][]result.WorstCase{retaining(time.Minute, c.ofMinute), retaining(week, c.ofWeek)}
+		for i := range versions {
+			if f, hasChanged := in.compareSequences(versions[i], versions[1-i], result.AckedLoss); hasChanged {
+				t.Errorf("%s: got %+v", name, f)
+			}
+		}
 	}
 }
