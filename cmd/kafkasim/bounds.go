@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"path/filepath"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -109,28 +111,42 @@ func (s *session) findWorstCases(
 	return outcome, err
 }
 
-// writeSequences saves the sequence of each loss under a name such as worst-2-acked.yaml.
+// writeSequences saves each sequence as a scenario file.
 func (s *session) writeSequences(folder string, spec *scenario.Spec, cases []result.WorstCase) error {
-	count := 0
-	for i := range cases {
-		for m := range result.LossMeasureCount {
-			text := cases[i].Loss(m).Scenario
-			if text == "" {
-				continue
-			}
-			path := filepath.Join(folder, fmt.Sprintf("worst-%d-%s.yaml", cases[i].Faults, m))
-			file, err := s.files.createOutput(path)
-			if err != nil {
-				return err
-			}
-			if err := file.commit([]byte(withPathsFrom(path, text, spec.Source, spec.Files))); err != nil {
-				return err
-			}
-			count++
+	texts := sequencesByName(cases)
+	for _, name := range slices.Sorted(maps.Keys(texts)) {
+		path := filepath.Join(folder, name+".yaml")
+		file, err := s.files.createOutput(path)
+		if err != nil {
+			return err
+		}
+		if err := file.commit([]byte(withPathsFrom(path, texts[name], spec.Source, spec.Files))); err != nil {
+			return err
 		}
 	}
-	s.logf("wrote %s to %s", format.Count(count, "scenario"), folder)
+	s.logf("wrote %s to %s", format.Count(len(texts), "scenario"), folder)
 	return nil
+}
+
+// sequencesByName returns the scenario of each loss under a name such as worst-2-acked or worst-2-acked-other-topic-t.
+func sequencesByName(cases []result.WorstCase) map[string]string {
+	texts := map[string]string{}
+	for i := range cases {
+		for _, w := range cases[i].Scopes() {
+			suffix := ""
+			if w.Topic != "" {
+				suffix = "-topic-" + w.Topic
+			}
+			for m := range result.LossMeasureCount {
+				name := fmt.Sprintf("worst-%d-%s", w.Faults, m)
+				for loss := w.Loss(m); loss != nil && loss.Scenario != ""; loss = loss.Other {
+					texts[name+suffix] = loss.Scenario
+					name += "-other"
+				}
+			}
+		}
+	}
+	return texts
 }
 
 // parseForBounds parses a scenario for `kafkasim bounds`. For a scenario with several clusters, it
