@@ -56,8 +56,7 @@ func ForAnyFaults(spec *scenario.Spec, budget FaultBudget) WorstCase {
 				continue
 			}
 
-			c := &spec.Clusters[w.topic.Cluster]
-			s := sequences{writer: w, budget: budget, cluster: c, spread: spreads.of(c, w.topic), keyShares: keyShares}
+			s := newSequences(spec, w, budget, spreads, keyShares)
 			stored := new(StoredRecords)
 			if budget.Stored != nil {
 				stored = &budget.Stored[t][i]
@@ -95,23 +94,30 @@ type sequences struct {
 	keyShares *workload.PartitionFractionCache
 }
 
+func newSequences(
+	spec *scenario.Spec, w *writer, budget FaultBudget, spreads spreadCache, keyShares *workload.PartitionFractionCache,
+) *sequences {
+	c := &spec.Clusters[w.topic.Cluster]
+	s := &sequences{writer: w, budget: budget, cluster: c, spread: spreads.of(c, w.topic), keyShares: keyShares}
+	if !budget.Zones || c.Brokers[0].Rack == "" {
+		s.spread.BrokersPerRack = 1
+		s.spread.ReplicasPerRack = 1
+	}
+	return s
+}
+
 // terms returns the writer's part of each bound.
 func (s *sequences) terms(
 	stored *StoredRecords,
 	readers []*scenario.Group,
 ) (terms [result.LossMeasureCount][]guarantee.Term) {
-	if !s.budget.Zones || s.cluster.Brokers[0].Rack == "" {
-		s.spread.BrokersPerRack = 1
-		s.spread.ReplicasPerRack = 1
-	}
-
 	recent := s.truncatedTerms()
 	terms[result.AckedLoss] = recent
 	terms[result.Truncation] = recent
 	terms[result.TotalLoss] = s.totalTerms(recent, readers)
 
 	for m := range result.LossMeasureCount {
-		terms[m] = slices.Concat(terms[m], s.storedTerms(stored, m))
+		terms[m] = slices.Concat(terms[m], s.olderTerms(stored, m))
 	}
 	return terms
 }
@@ -331,7 +337,7 @@ func (s *sequences) totalTerms(acked []guarantee.Term, readers []*scenario.Group
 	outages := []exposure{s.exposureOf(crashed, length)}
 	terms := slices.Concat(acked, s.droppedTerms(stalls), s.startupTerms(1+n, nil), s.expiredTerms(stalls),
 		s.crashTerms(outages))
-	if guarantee.SumTerms("", "", "", terms).Value > s.limit(sumExposures(s.everything())) {
+	if sumOf(terms) > s.limit(sumExposures(s.everything())) {
 		return all
 	}
 	return terms

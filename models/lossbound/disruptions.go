@@ -26,6 +26,7 @@ type disruption struct {
 	nodes                  []node
 	sparesClients          bool // only replication is slow, so a leader still answers acks=1 promptly
 	wipesDisk              bool // the brokers return without any records
+	isUnscheduled          bool // a run had this outage, but no fault explains it
 	unknownNodeCount       int  // if above 0, the fault affects only this many of the nodes, which may be any of them
 }
 
@@ -131,6 +132,7 @@ func addOutages(cases [][]disruption, cluster int, outages []Outage) {
 			continue
 		}
 		d := newDisruption(scenario.BrokerCrash, stops, []node{o.Broker}, o.StartAt, 0)
+		d.isUnscheduled = true
 		d.RestartAt = o.RestartAt
 		d.InSyncAt = max(o.InSyncAt, addTimes(o.RestartAt, rejoinTime))
 		if o.IsRunning {

@@ -151,6 +151,7 @@ func (g *generator) addFaults() {
 		at += g.PickInt(0, seconds/2, seconds-1, g.IntN(seconds+60))
 	}
 	g.Linef("duration: %d s", end+60)
+	g.Linef("worst_case: {duration: %g s, zones: %t}", g.budget.Duration.Seconds(), g.budget.Zones)
 }
 
 // fault returns the kind of a fault and its other keys.

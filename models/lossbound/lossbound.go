@@ -11,6 +11,7 @@
 //   - windows.go finds the periods in which each partition can acknowledge a record and lose it later.
 //   - exposure.go counts the records that the partitioner sends to partitions in those periods.
 //   - chance.go adds the allowance for random arrivals and partitioning.
+//   - own_faults.go lowers the result to that of ForAnyFaults, if the faults are within its limits.
 //
 // stalls.go counts the records that producers lose before an acknowledgement.
 package lossbound
@@ -45,14 +46,14 @@ type Outage struct {
 	IsRunning                    bool // the broker was fenced, but its process did not stop
 }
 
-// Fill sets the bound of each producer in counts. It reads only the number of generated records.
+// Fill sets the bound of each producer in counts. It reads only the number of generated records and the lag.
 func (r *Run) Fill(counts *tally.Counts) {
 	counts.HasMaxPossibleLoss = true
 	generated := make([]int64, len(counts.Spec.Producers))
 	for i := range generated {
 		generated[i] = counts.Producers[i].Generated
 	}
-	for i, byTopic := range r.recordsAtRisk(counts.Spec, generated) {
+	for i, byTopic := range r.recordsAtRisk(counts.Spec, generated, counts.Groups) {
 		p := &counts.Producers[i]
 		if p.ByTopic == nil {
 			p.MaxPossibleAckedLoss = r.boundOf(byTopic[0], p.Generated)
@@ -77,7 +78,7 @@ func (r *Run) boundOf(atRisk float64, generated int64) int64 {
 }
 
 // recordsAtRisk returns the calculated bound for each topic of each producer.
-func (r *Run) recordsAtRisk(spec *scenario.Spec, generated []int64) [][]float64 {
+func (r *Run) recordsAtRisk(spec *scenario.Spec, generated []int64, groups []tally.Group) [][]float64 {
 	total := make([][]float64, len(spec.Producers))
 	for i := range total {
 		total[i] = make([]float64, len(spec.Producers[i].TopicIndexes()))
@@ -88,14 +89,20 @@ func (r *Run) recordsAtRisk(spec *scenario.Spec, generated []int64) [][]float64 
 	}
 	layout := newLayout(spec, r.Seed)
 	cases := layout.casesByCluster(r.Outages)
-	for t, writers := range writersByTopic(spec, generated) {
+	byTopic := writersByTopic(spec, generated)
+	sequence := r.ownSequenceOf(spec, cases, byTopic, groups)
+	for t, writers := range byTopic {
 		if len(writers) == 0 {
 			continue
 		}
 		risks := layout.topicRisks(t, cases[spec.Topics[t].Cluster])
 		for i := range writers {
 			w := &writers[i]
-			total[w.producer][w.position] += r.limitOf(w, r.worstExposures(w, risks))
+			limit := r.limitOf(w, r.worstExposures(w, risks))
+			if b, isLower := sequence.boundBelow(limit, w, t); isLower {
+				limit = b.Value
+			}
+			total[w.producer][w.position] += limit
 		}
 	}
 	return total

@@ -72,6 +72,7 @@ func (s *scenarioBounds) ackedBound() guarantee.Bound {
 
 func (s *scenarioBounds) ackedTerms() (terms []guarantee.Term) {
 	run := Run{KeyShares: new(workload.PartitionFractionCache)}
+	sequence := run.ownSequenceOf(s.spec, s.cases, s.writers, nil)
 	for t, writers := range s.writers {
 		var risks []*topicRisk
 		for i := range writers {
@@ -82,7 +83,11 @@ func (s *scenarioBounds) ackedTerms() (terms []guarantee.Term) {
 			if risks == nil {
 				risks = s.topicRisks(t, s.cases[w.topic.Cluster])
 			}
-			terms = append(terms, w.exposureTerms(missingRecords, w.untimedFeature(), run.worstExposures(w, risks))...)
+			own := w.exposureTerms(missingRecords, w.untimedFeature(), run.worstExposures(w, risks))
+			if b, isLower := sequence.boundBelow(sumOf(own), w, t); isLower {
+				own = b.Terms
+			}
+			terms = append(terms, own...)
 		}
 	}
 	return terms

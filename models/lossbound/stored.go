@@ -24,6 +24,8 @@ type StoredRecords struct {
 	Shares  []float64 // by partition
 	// CountsAs reports for each measure whether their loss is part of it.
 	CountsAs [result.LossMeasureCount]bool
+
+	ofRun [result.LossMeasureCount]float64 // mostRetained, if those records can count in the measure
 }
 
 // StoredIn returns what retention keeps at the mean rates, or 7 days if it is unlimited. Compaction removes nothing, so
@@ -34,8 +36,10 @@ func StoredIn(spec *scenario.Spec, meanRate func(*scenario.Producer) float64) St
 	keyShares := new(workload.PartitionFractionCache)
 	readers := readersByTopic(spec)
 	stored := make(Stored, len(spec.Topics))
+	byTopic := writersByTopic(&healthy, make([]int64, len(spec.Producers)))
+	isRead := promptlyReadTopics(spec, byTopic, keyShares)
 
-	for t, writers := range writersByTopic(&healthy, make([]int64, len(spec.Producers))) {
+	for t, writers := range byTopic {
 		topic := &spec.Topics[t]
 		rates := make([]float64, len(writers))
 		byteRate := 0.0
@@ -58,6 +62,15 @@ func StoredIn(spec *scenario.Spec, meanRate func(*scenario.Producer) float64) St
 			r.CountsAs[result.Truncation] = w.client.Config.Acks != scenario.AcksNone
 			r.CountsAs[result.TotalLoss] = len(readers[t]) == 0
 			r.CountsAs[result.AckedLoss] = r.CountsAs[result.Truncation] && len(readers[t]) == 0
+
+			retained := w.mostRetained(&spec.Clusters[topic.Cluster], spec.Duration-latestFirstFault)
+			if r.CountsAs[result.Truncation] {
+				r.ofRun[result.Truncation] = retained
+			}
+			if !isRead[t] {
+				r.ofRun[result.AckedLoss] = r.ofRun[result.Truncation]
+				r.ofRun[result.TotalLoss] = retained
+			}
 			stored[t] = append(stored[t], r)
 		}
 	}
@@ -90,16 +103,21 @@ func (s *sequences) wipedPartitions() int {
 	return (n - 1) * s.spread.ReplicasPerBroker // One fault has to affect the other replicas.
 }
 
-// storedTerms returns the term for the older records in those partitions, if they count in a measure.
-func (s *sequences) storedTerms(r *StoredRecords, m result.LossMeasure) []guarantee.Term {
-	wiped := min(s.wipedPartitions(), len(r.Shares))
-	if wiped == 0 || !r.CountsAs[m] || r.Records == 0 {
-		return nil
+// olderTerms returns the term for the older records in those partitions. It also covers faults late in the scenario's own
+// run, when the logs may hold more than the stored records, or records that a group has not read.
+func (s *sequences) olderTerms(r *StoredRecords, m result.LossMeasure) []guarantee.Term {
+	stored, ofRun := s.storedTerms(r, m), s.retainedTerms(r.ofRun[m])
+	if sumOf(ofRun) > sumOf(stored) {
+		return ofRun
 	}
+	return stored
+}
 
-	share := 0.0
-	for _, ofPartition := range slices.Sorted(slices.Values(r.Shares))[len(r.Shares)-wiped:] {
-		share += ofPartition
+// storedTerms returns the term for the stored records in wiped partitions, if they count in a measure.
+func (s *sequences) storedTerms(r *StoredRecords, m result.LossMeasure) []guarantee.Term {
+	share := s.hottestShare(s.keyShares, s.wipedPartitions())
+	if share == 0 || !r.CountsAs[m] || r.Records == 0 {
+		return nil
 	}
 	return []guarantee.Term{{
 		Name: "older records in logs that are lost with a disk", Of: s.name(),

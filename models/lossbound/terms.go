@@ -11,6 +11,7 @@ func Assumptions() []string {
 	return []string{
 		"Apart from the faults, the cluster is healthy and keeps up with its load: all replicas are in sync, " +
 			"and a write is acknowledged within linger.ms plus 1 s.",
+		"A group that can process the peak at its largest size lags by under 1 min before the faults.",
 		"A protocol step that is not blocked takes at most 1 s. Examples are answering a request, " +
 			"or committing a metadata record and propagating it to all brokers.",
 		"A broker restarts within 1 min, and catches up in less time than its fault lasted. " +
@@ -22,6 +23,9 @@ func Assumptions() []string {
 }
 
 const recordsUnit = "records"
+
+// sumOf returns 0 if a term is unknown.
+func sumOf(terms []guarantee.Term) float64 { return guarantee.SumTerms("", "", "", terms).Value }
 
 // outsideFormula returns the term of a feature for which there is no bound.
 func outsideFormula(subject, feature string) []guarantee.Term {

@@ -145,8 +145,11 @@ func (w *writer) keylessShare(partitions, avoided int) float64 {
 	return min(1, share)
 }
 
-// hottestShare returns the share of the records with keys that the busiest partitions receive.
+// hottestShare returns the share of the records that the busiest partitions receive.
 func (w *writer) hottestShare(cache *workload.PartitionFractionCache, partitions int) (share float64) {
+	if w.source.Keys.Count == 0 {
+		return min(1, float64(partitions)/float64(w.topic.Partitions))
+	}
 	shares := slices.Sorted(slices.Values(cache.RecordFractionsByPartition(w.source.Keys, w.topic.Partitions)))
 	for _, s := range shares[max(0, len(shares)-partitions):] {
 		share += s

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/guarantee"
+	"github.com/kafkasim/kafkasim/models/lossbound"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -85,9 +86,23 @@ func (c *trafficCoverage) isProtectedByAssumedELR(scope metricScope) bool {
 	})
 }
 
-// IsLosslessByAssumedELR reports whether IsProvenLossless holds only with eligible leader replicas that the file does
-// not state.
+// IsLosslessByAssumedELR reports whether IsProvenLossless, or a loss bound of 0 for all topics, holds only with eligible
+// leader replicas that the file does not state.
 func IsLosslessByAssumedELR(set *result.Set, spec *scenario.Spec, labels string) bool {
 	upgraded := guarantee.WithoutAssumedELR(spec)
-	return upgraded != nil && !IsProvenLossless(set, upgraded, labels) && IsProvenLossless(set, spec, labels)
+	if upgraded == nil || IsProvenLossless(set, upgraded, labels) {
+		return false
+	}
+	return IsProvenLossless(set, spec, labels) ||
+		(labels == "" && hasZeroLossBound(set, spec) && !hasZeroLossBound(set, upgraded))
+}
+
+func hasZeroLossBound(set *result.Set, spec *scenario.Spec) bool {
+	if records, isKnown := guarantee.LossBound(set); !isKnown || records > 0 {
+		return false
+	}
+	ev := objectiveEvaluator{results: set, trafficCoverage: new(newTrafficCoverage(set, spec))}
+	return slices.ContainsFunc(lossbound.ForScenario(ev.specWithoutRoomyDisks()), func(b guarantee.Bound) bool {
+		return b.Metric == metricname.RecordsLostAcked && b.Known && b.Value == 0
+	})
 }

@@ -1,0 +1,120 @@
+package lossbound
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/guarantee"
+	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/models/workload"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// An ownSequence is a scenario whose faults are within the limits of worst_case. The bound for any sequence of that many
+// faults holds for it too, and can be lower than the one that follows from their times and targets.
+type ownSequence struct {
+	spec      *scenario.Spec
+	budget    FaultBudget
+	firstAt   time.Duration
+	isRead    []bool // by topic; see promptlyReadTopics
+	spreads   spreadCache
+	keyShares *workload.PartitionFractionCache
+	groups    []tally.Group // nil without a run
+}
+
+// ownSequenceOf returns nil if the faults exceed the limits, or if a run had further outages.
+func (r *Run) ownSequenceOf(
+	spec *scenario.Spec, cases [][]disruptionCase, writers [][]writer, groups []tally.Group,
+) *ownSequence {
+	if r.isIncident() || len(spec.Faults) == 0 || len(spec.Faults) > scenario.MaxSearchedFaults {
+		return nil
+	}
+	for _, ofCluster := range cases {
+		if slices.ContainsFunc(ofCluster[0].disruptions, func(d disruption) bool { return d.isUnscheduled }) {
+			return nil
+		}
+	}
+
+	limits := spec.WorstCase.OrDefault()
+	budget := FaultBudget{Faults: len(spec.Faults), Duration: limits.Duration, Zones: limits.Zones}
+	faults := slices.Clone(spec.Faults)
+	slices.SortFunc(faults, func(a, b scenario.Fault) int { return cmp.Compare(a.At, b.At) })
+	end := faults[0].At
+	for i := range faults {
+		f := &faults[i]
+		if !budget.isOneFault(f) || f.At > end+longestGap {
+			return nil
+		}
+		end = max(end, f.At+f.Duration)
+	}
+
+	return &ownSequence{
+		spec: spec, budget: budget, firstAt: faults[0].At, isRead: promptlyReadTopics(spec, writers, r.KeyShares),
+		spreads: spreadCache{}, keyShares: r.KeyShares, groups: groups,
+	}
+}
+
+// isOneFault reports whether a fault counts as one of the budget's.
+func (b *FaultBudget) isOneFault(f *scenario.Fault) bool {
+	if f.Process != nil || f.Duration > b.Duration {
+		return false
+	}
+	switch f.Kind { //nolint:exhaustive // no budget includes the other kinds
+	case scenario.BrokerCrash, scenario.BrokerStop, scenario.BrokerPause, scenario.DiskLoss:
+		return isOneBroker(f.Target)
+	case scenario.MachineLoss, scenario.ControllerCrash:
+		return isOneBroker(f.Target) || isOneController(f.Target)
+	case scenario.NetworkPartition:
+		return isOneCut(f.Between[0], f.Between[1]) || isOneCut(f.Between[1], f.Between[0])
+	case scenario.ProducerCrash:
+		return f.Target.Node > 0
+	case scenario.RackLoss:
+		return b.Zones
+	}
+	return false
+}
+
+func isOneCut(side, others []scenario.Target) bool {
+	isWithinQuorum := !slices.ContainsFunc(others, func(t scenario.Target) bool { return !isOneController(t) })
+	return len(side) == 1 && (isOneBroker(side[0]) || (isOneController(side[0]) && isWithinQuorum))
+}
+
+func isOneBroker(t scenario.Target) bool {
+	return t.Kind == scenario.TargetBroker || t.Kind == scenario.TargetRandomBroker ||
+		t.Kind == scenario.TargetLeaderOf || t.Kind == scenario.TargetFollowerOf
+}
+
+func isOneController(t scenario.Target) bool {
+	return t.Kind == scenario.TargetController || t.Kind == scenario.TargetActiveController
+}
+
+// boundBelow returns the bound on the acknowledged records that a writer loses in a topic, and whether it is below a
+// limit. q may be nil.
+func (q *ownSequence) boundBelow(limit float64, w *writer, topic int) (guarantee.Bound, bool) {
+	if q == nil || limit == 0 || w.untimedFeature() != "" || len(w.backlogs) > 0 {
+		return guarantee.Bound{}, false
+	}
+
+	s := newSequences(q.spec, w, q.budget, q.spreads, q.keyShares)
+	terms := s.truncatedTerms()
+	if wipe := s.wipe(); len(wipe) > 0 && (!q.isRead[topic] || q.hasAutoscalerLagged(topic, wipe[0].duration)) {
+		terms = append(terms, s.retainedTerms(w.mostRetained(s.cluster, q.firstAt-latestFirstFault))...)
+	}
+	b := guarantee.SumTerms("", "", "", terms)
+	return b, b.Known && b.Value < limit
+}
+
+// hasAutoscalerLagged reports whether an autoscaled group of a topic has exceeded a lag in the run. Its largest size may
+// suffice, but only a run shows whether it grows in time.
+func (q *ownSequence) hasAutoscalerLagged(topic int, limit time.Duration) bool {
+	for i := range q.groups {
+		g := &q.spec.Groups[i]
+		lag := q.groups[i].LagTime
+		if g.Autoscaler != nil && slices.Contains(g.Topics, topic) && lag != nil &&
+			float64(lag.Max()) > float64(limit) {
+			return true
+		}
+	}
+	return false
+}
