@@ -56,6 +56,10 @@ func recordMappings() []mappingRow {
 		stall)
 	return []mappingRow{
 		{
+			names(metricname.DurabilityStored, metricname.DurabilityStoredNines),
+			mapping{explainedBy: names(metricname.RecordsTruncated)},
+		},
+		{
 			names(metricname.DurabilityAcked, metricname.DurabilityAckedNines, metricname.LossProbability),
 			mapping{explainedBy: names(metricname.RecordsLostAcked)},
 		},

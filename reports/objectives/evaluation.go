@@ -301,7 +301,7 @@ func (ev *objectiveEvaluator) isExpectedYearlyLoss() bool {
 	name := ev.metric.Name
 	aggregate := ev.objective.Aggregate
 	isLoss := strings.HasPrefix(name, "durability.") || strings.HasPrefix(name, "records.lost.") ||
-		strings.HasPrefix(name, metricname.LossProbability)
+		strings.HasPrefix(name, metricname.LossProbability) || strings.HasPrefix(name, metricname.RecordsTruncated)
 	return ev.results.Years != nil && isLoss &&
 		(aggregate == scenario.AggregateNone || aggregate == scenario.AggregateMean)
 }

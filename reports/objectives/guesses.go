@@ -54,7 +54,7 @@ func (ev *objectiveEvaluator) findGuesses() (all []limitation) {
 // isDurableOnlyByReads reports whether a durability misses its limit if the records that were removed from the log
 // after being read count as lost.
 func (ev *objectiveEvaluator) isDurableOnlyByReads(name string) bool {
-	if !strings.HasPrefix(name, "durability.") {
+	if d := result.DurabilityOf(name); d == nil || d == result.StoredDurability {
 		return false
 	}
 	_, labels := result.SplitMetricName(ev.objective.Metric)

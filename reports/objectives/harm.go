@@ -3,7 +3,6 @@ package objectives
 import (
 	"cmp"
 	"math"
-	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/wait"
@@ -32,10 +31,8 @@ func HarmMetrics(o *scenario.Objective) ([]string, wait.Statistic) {
 	switch definition, _ := scenario.MetricByName(name); {
 	case definition.Direction == scenario.MoreIsBetter:
 		var losses []string
-		for _, loss := range result.LostRecordMetricNames {
-			if isReducedBy(name, loss) {
-				losses = append(losses, loss+label)
-			}
+		for _, loss := range lossesOfShare(name) {
+			losses = append(losses, loss+label)
 		}
 		return losses, wait.Max
 	case definition.Kind != scenario.DistributionMetric:
@@ -46,17 +43,15 @@ func HarmMetrics(o *scenario.Objective) ([]string, wait.Statistic) {
 	return []string{o.Metric}, wait.StatisticOf(o)
 }
 
-// isReducedBy reports whether a metric is a share of records from which a count of lost records is subtracted.
-func isReducedBy(metric, loss string) bool {
-	switch strings.TrimSuffix(metric, ".nines") {
-	case metricname.DurabilityAcked:
-		return loss == metricname.RecordsLostAcked
-	case metricname.DurabilityEndToEnd:
-		return strings.HasPrefix(loss, "records.lost.")
-	case metricname.ProduceSuccess:
-		return loss == metricname.RecordsLostBuffer || loss == metricname.RecordsLostExpired
+// lossesOfShare returns the counts of records that reduce a share of the records, or nil for any other metric.
+func lossesOfShare(metric string) []string {
+	if d := result.DurabilityOf(metric); d != nil {
+		return d.Losses
 	}
-	return false
+	if metric == metricname.ProduceSuccess {
+		return []string{metricname.RecordsLostBuffer, metricname.RecordsLostExpired}
+	}
+	return nil
 }
 
 // limitOnMetric returns the comparison that an objective applies to its metric, which for P() is the inner one.
@@ -93,8 +88,8 @@ func (ev *objectiveEvaluator) newHarmLimit() *harmLimit {
 	}
 	name, label := result.SplitMetricName(o.Metric)
 	total := metricname.RecordsGenerated
-	if strings.HasPrefix(name, metricname.DurabilityAcked) {
-		total = metricname.RecordsAcked
+	if d := result.DurabilityOf(name); d != nil {
+		total = d.Total
 	}
 	if h.records = ev.results.MeanOrZero(total + label); h.records == 0 {
 		return nil

@@ -90,6 +90,7 @@ func newJudge(whole *result.Set, spec *scenario.Spec, analysis scenario.Analysis
 	return func(o *scenario.Objective) result.ObjectiveResult {
 		verdict := ev.evaluate(o)
 		addLatencyCaveat(&verdict, o, set, spec)
+		ev.addStoredNinesCaveat(&verdict, o)
 		verdict.AssumesELR = ev.needsAssumedELR(o, &verdict)
 		return verdict
 	}

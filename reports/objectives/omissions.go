@@ -11,10 +11,13 @@ import (
 // omissions returns a limitation if the model does not compute the metric, or a loss from which it follows.
 func (ev *objectiveEvaluator) omissions() []limitation {
 	name, label := result.SplitMetricName(ev.metric.Name)
-	losses := slices.DeleteFunc(slices.Clone(result.LostRecordMetricNames), func(loss string) bool {
-		return !isReducedBy(name, loss) && name != metricname.RecordsDelivered && name != metricname.RegionsLost &&
-			(name != metricname.LossProbability || loss != metricname.RecordsLostAcked)
-	})
+	losses := slices.Clone(lossesOfShare(name))
+	switch {
+	case name == metricname.RecordsDelivered, name == metricname.RegionsLost:
+		losses = slices.Clone(result.LostRecordMetricNames)
+	case name == metricname.LossProbability, countsTruncation(name): // Truncated records include the unread ones.
+		losses = append(losses, metricname.RecordsLostAcked)
+	}
 	if metric, _ := scenario.MetricByName(name); slices.Contains(metric.AllowedLabels, "producer") {
 		for i := range losses { // The losses have the same labels as the metric.
 			losses[i] += label

@@ -42,7 +42,7 @@ func addPeriodOfNines(r *result.ObjectiveResult, o *scenario.Objective, set *res
 	inYear := newJudge(set, spec, scenario.OneYear)(o)
 	isOnlyLowerBound := math.IsNaN(inYear.CI95.High)
 	if inYear.IsBeyondLimit() && !isOnlyLowerBound {
-		r.Caveat = "the year misses this limit, with " + format.Significant(inYear.Observed, 3) +
-			" nines. To judge the year, write " + scenario.OneYear.Label(o.Metric)
+		addCaveat(r, "the year misses this limit, with "+FormatNines(inYear.Observed, false)+
+			" nines. To judge the year, write "+scenario.OneYear.Label(o.Metric))
 	}
 }

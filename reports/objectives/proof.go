@@ -37,7 +37,9 @@ func (ev *objectiveEvaluator) evaluateByProof() (objectiveOutcome, bool) {
 func (ev *objectiveEvaluator) provenValue() (value float64, reason string) {
 	base, labels := result.SplitMetricName(ev.metric.Name)
 	if value, ok := metricValueWithoutAckedLoss(base); ok {
-		if !ev.isProvenLossless(labels) {
+		// The guarantee is that records stay in the log. It does not rely on consumers, so it covers truncation too.
+		isContradicted := countsTruncation(base) && ev.results.MeanOrZero(metricname.RecordsTruncated+labels) > 0
+		if isContradicted || !ev.isProvenLossless(labels) {
 			return 0, ""
 		}
 		return value, "no fault in this scenario can lose an acknowledged record"
@@ -71,14 +73,21 @@ func IsProvenLossless(set *result.Set, spec *scenario.Spec, labels string) bool 
 // false if that alone does not determine the metric.
 func metricValueWithoutAckedLoss(base string) (float64, bool) {
 	switch base {
-	case metricname.RecordsLostAcked, metricname.LossProbability, metricname.LossBoundAcked:
+	case metricname.RecordsLostAcked,
+		metricname.RecordsTruncated,
+		metricname.LossProbability,
+		metricname.LossBoundAcked:
 		return 0, true
-	case metricname.DurabilityAcked:
+	case metricname.DurabilityStored, metricname.DurabilityAcked:
 		return 1, true
-	case metricname.DurabilityAckedNines:
+	case metricname.DurabilityStoredNines, metricname.DurabilityAckedNines:
 		return math.Inf(1), true
 	}
 	return 0, false
+}
+
+func countsTruncation(base string) bool {
+	return base == metricname.RecordsTruncated || result.DurabilityOf(base) == result.StoredDurability
 }
 
 // isProvenLossless reports whether no run of the scenario can lose an acknowledged record: the loss

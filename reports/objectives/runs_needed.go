@@ -52,10 +52,10 @@ func runsToNarrowInterval(e result.Estimate, limit float64) int {
 // interval is proportional to 1 − 0.05^(1/n) rather than 1/√n.
 func (ev *objectiveEvaluator) usesZeroObservedLossBound() bool {
 	base, _ := result.SplitMetricName(ev.metric.Name)
-	switch base {
-	case metricname.RecordsLostAcked:
+	switch d := result.DurabilityOf(base); {
+	case base == metricname.RecordsLostAcked:
 		return ev.metric.Mean == 0
-	case metricname.DurabilityAcked, metricname.DurabilityEndToEnd:
+	case d != nil && base == d.Ratio:
 		return ev.metric.Mean == 1
 	}
 	return ev.metric.Bound

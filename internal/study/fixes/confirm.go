@@ -250,7 +250,8 @@ func (r *round) movesProblem(c *candidate, before, after rerun.Run) bool {
 	switch name := r.goal.reported.Name(); {
 	case c.losesRecords:
 		return false
-	case name == metricname.RecordsLostAcked: // A rejected write is better than a silent loss, but not at any price.
+	case name == metricname.RecordsLostAcked, name == metricname.RecordsTruncated:
+		// A rejected write is better than a silent loss, but not at any price.
 		return losesMoreThan(negligibleShare)
 	case countsLosses(name):
 		// Records that a producer no longer drops may add to a lag, but they must reach the log.
@@ -273,7 +274,7 @@ func (r *round) losesFarMore(v *variant) bool {
 		negligibleRecords = 1000
 	)
 	m := r.goal.reported
-	if !countsLosses(m.Name()) && !countsAckedLoss(m) && m.Name() != metricname.RecordsTruncated {
+	if !countsLosses(m.Name()) && !countsAckedLoss(m) {
 		return false
 	}
 	saved := r.from.estimate(m) - v.estimate(m)

@@ -135,8 +135,9 @@ func (g *goal) missingMetrics(problem string, run rerun.Run) (names []string) {
 	misses := func(name string) bool {
 		if (rerun.Measure{Metric: name}).Definition().Kind == scenario.CountMetric {
 			// A producer that could lose acknowledged records needs the fix even if it lost none by chance.
+			_, labels := result.SplitMetricName(name)
 			return run.Set.MeanOrZero(name) > 0 ||
-				run.Set.MeanOrZero(strings.Replace(name, metricname.RecordsLostAcked, metricname.LossBoundAcked, 1)) > 0
+				(countsAckedLoss(rerun.Measure{Metric: name}) && run.Set.MeanOrZero(metricname.LossBoundAcked+labels) > 0)
 		}
 
 		narrowed := g.NarrowedTo(name, run.Set)

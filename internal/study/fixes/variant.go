@@ -118,7 +118,8 @@ func (v *variant) isProvenLossless(m rerun.Measure) bool {
 }
 
 func countsAckedLoss(m rerun.Measure) bool {
-	return m.Name() == metricname.RecordsLostAcked || m.Name() == metricname.LossBoundAcked
+	return m.Name() == metricname.RecordsLostAcked || m.Name() == metricname.RecordsTruncated ||
+		m.Name() == metricname.LossBoundAcked
 }
 
 // guaranteesNoAckedLoss reports whether no fault in a scenario can lose an acknowledged record.

@@ -72,10 +72,14 @@ func (q ExplainRequest) yearlyMetricGroups(set *result.Set) ([][]string, error) 
 }
 
 // withFailedObjectivesFirst puts the metrics that fail an objective ahead of the groups, each in a
-// group of its own. A group remains if its largest metric is a different one.
+// group of its own. A group remains if its largest metric is a different one. Truncation overlaps the
+// losses, so it accompanies them only if it fails an objective.
 func withFailedObjectivesFirst(set *result.Set, groups [][]string) [][]string {
 	var first, rest [][]string
 	for _, group := range groups {
+		if slices.Equal(group, explain.LossMetrics) && failsObjective(set, metricname.RecordsTruncated) {
+			first = append(first, []string{metricname.RecordsTruncated})
+		}
 		failing := explain.MetricWithLargestMean(set, slices.DeleteFunc(slices.Clone(group), func(metric string) bool {
 			return !failsObjective(set, metric)
 		}))

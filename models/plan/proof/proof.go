@@ -99,10 +99,12 @@ func BestPassingPlanIndex(all []PlanVerification) int {
 // which depends on settings and not on the number of brokers.
 func dependsOnlyOnSettings(o *result.ObjectiveResult) bool {
 	name, _ := result.SplitMetricName(o.Metric)
+	if d := result.DurabilityOf(name); d != nil {
+		return d != result.EndToEndDurability
+	}
 	return slices.Contains([]string{
 		metricname.RecordsLostAcked, metricname.RecordsLostUnconfirmed,
-		metricname.RecordsTruncated, metricname.LossBoundAcked, metricname.LossProbability, metricname.DurabilityAcked,
-		metricname.DurabilityAckedNines,
+		metricname.RecordsTruncated, metricname.LossBoundAcked, metricname.LossProbability,
 	}, name)
 }
 
