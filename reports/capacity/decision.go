@@ -196,8 +196,8 @@ func (d *Durability) describeLoss() string {
 	switch {
 	case d == nil:
 		return "put acknowledged records at greater risk"
-	case d.IsLowerBound:
-		return "leave a smaller safety margin, although no simulated failure lost a record"
+	case d.IsLowerBound, d.Nines > result.MaxMeaningfulNines:
+		return "leave a smaller safety margin, although a loss remains very unlikely"
 	case d.LostRecords < 1.5:
 		return "lose up to one record per year on average"
 	}

@@ -50,7 +50,7 @@ const (
 // retention ends. Human error is counted separately, because no option protects against it.
 type Durability struct {
 	Nines               result.Figure `json:"nines"`
-	IsLowerBound        bool          `json:"lower_bound"` // no simulated incident lost a record
+	IsLowerBound        bool          `json:"lower_bound"` // the loss is too rare to estimate
 	NinesWithHumanError result.Figure `json:"nines_with_human_error"`
 	UnavailableSeconds  result.Figure `json:"unavailable_seconds"` // per year, for writes to an average partition
 	LostRecords         result.Figure `json:"lost_records"`        // per year, without human error
@@ -280,18 +280,16 @@ func (o *SafetyOption) simulateYear(evaluate ScenarioEvaluator) error {
 	if err != nil {
 		return err
 	}
-	if set.Years == nil || len(set.Years.Cases) == 0 {
+	nines, found := set.NinesByHumanError(metricname.DurabilityStoredNines, false)
+	if !found {
 		return errors.New("the yearly model reported no durability")
 	}
-	withoutHumanError := set.Years.Cases[len(set.Years.Cases)-1].Acked
-	isBound := math.IsNaN(withoutHumanError.Mean)
-	lost := metricMean(set, metricname.RecordsAcked) * result.Figure(math.Pow(10, -withoutHumanError.Mean))
-	if isBound {
-		withoutHumanError.Mean = withoutHumanError.CI95.Low
+	lost := metricMean(set, metricname.RecordsAcked) * result.Figure(math.Pow(10, -nines.Mean))
+	if nines.Bound {
 		lost = 0
 	}
 	o.Durability = &Durability{
-		result.Figure(withoutHumanError.Mean), isBound, metricMean(set, metricname.DurabilityAckedNines),
+		result.Figure(nines.Mean), nines.Bound, metricMean(set, metricname.DurabilityStoredNines),
 		(1 - metricMean(set, metricname.ProduceAvailability)) * result.Figure(scenario.Year.Seconds()), lost,
 	}
 	o.coverage = describeCoverageWithoutHumanError(*set.Years)

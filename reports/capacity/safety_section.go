@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/plan"
-	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -126,8 +126,7 @@ func (p *Planner) safetyMethodSection() render.Section {
 			"Each nine of durability means ten times fewer lost records. At 6 nines, " +
 				"one acknowledged record in a million is lost.",
 		)
-		s.AddNotef(`"No loss" means that no simulated failure lost a record. It is not a guarantee.`)
-		s.AddNotef("More replicas or acknowledgements do not protect against an operator who wipes all replicas.")
+		s.AddNotef("The human error wipes three brokers. Its rate is a guess, so the other figures leave it out.")
 	}
 	s.AddNotef("The round trip to the standby region takes %s, and transfer to it costs %g %s per GiB.",
 		format.RoundedDuration(plan.StandbyRTT), p.InstanceCatalogue.RegionTransferPrice, p.InstanceCatalogue.Currency)
@@ -144,10 +143,7 @@ func (p *Planner) safetyBillsSection() render.Section {
 }
 
 func (d *Durability) formatLostRecords() string {
-	if d.IsLowerBound {
-		return "0"
-	}
-	return format.ApproximateQuantity(float64(d.LostRecords), "records")
+	return render.FormatMeanLoss(float64(d.LostRecords))
 }
 
 func durabilityRows(options []SafetyOption) [][]string {
@@ -161,21 +157,16 @@ func durabilityRows(options []SafetyOption) [][]string {
 	}
 	return [][]string{
 		row("records lost per year", (*Durability).formatLostRecords),
-		row("durability (nines)", func(d *Durability) string { return formatNines(d.Nines, d.IsLowerBound) }),
+		row("durability (nines)", func(d *Durability) string {
+			return objectives.FormatRoundedNines(float64(d.Nines), d.IsLowerBound)
+		}),
+		row("with human error", func(d *Durability) string {
+			return objectives.FormatRoundedNines(float64(d.NinesWithHumanError), false)
+		}),
 		row("downtime per year", func(d *Durability) string {
 			return format.ApproximateQuantity(float64(d.UnavailableSeconds), "s")
 		}),
 	}
-}
-
-func formatNines(nines result.Figure, isLowerBound bool) string {
-	switch {
-	case math.IsNaN(float64(nines)):
-		return format.Missing
-	case isLowerBound:
-		return "no loss"
-	}
-	return fmt.Sprintf("%.1f", nines)
 }
 
 func (r *Recovery) formatRPO() string {

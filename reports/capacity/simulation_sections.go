@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/plan/proof"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -221,6 +222,12 @@ func (p *Planner) durabilitySection() render.Section {
 		estimate := format.Interval(o.CI95.Low, o.CI95.High, o.Unit)
 		if !math.IsNaN(o.CI95.High) { // Show the observed value only if the confidence interval has an upper end.
 			estimate = format.Quantity(o.Observed, o.Unit) + " (" + estimate + ")"
+		}
+		if o.Unit == "nines" && o.Observed > result.MaxMeaningfulNines && o.Limit <= result.MaxMeaningfulNines {
+			estimate = objectives.FormatNines(o.Observed, false)
+		}
+		if result.DurabilityOf(o.Metric) == result.AckedDurability {
+			estimate += " before being read"
 		}
 		s.AddNotef("%s: %s, with an estimate of %s.", o.Expression, verdictLabel(o.Verdict), estimate)
 	}

@@ -10,6 +10,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
@@ -25,29 +26,41 @@ type tornadoBar struct {
 }
 
 // RateEffects returns charts of how far each uncertain failure rate moves the nines of a yearly result. The end-to-end
-// nines have a chart only if they differ from those of the acknowledged records.
+// nines have a chart only if they differ from the stored nines.
 func RateEffects(set *result.Set) (figures []*Figure) {
 	const minDifference = 0.05
 	if set.Years == nil {
 		return nil
 	}
-	acked := tornado{estimate: set.MeanOrZero(metricname.DurabilityAckedNines)}
+	durability := objectives.LeadingDurability(set)
+	name := "rates-stored"
+	title := "Nines of stored records, by failure rate"
+	if durability == result.AckedDurability {
+		name = "rates-acked"
+		title = "Nines before being read, by failure rate"
+	}
+	leading := tornado{estimate: set.MeanOrZero(durability.Nines)}
 	all := tornado{estimate: set.MeanOrZero(metricname.DurabilityEndToEndNines)}
 	for _, e := range set.Years.RateEffects {
-		acked.add(e.Name, e.Acked)
+		nines := e.Stored
+		if durability == result.AckedDurability {
+			nines = e.Acked
+		}
+		leading.add(e.Name, nines)
 		all.add(e.Name, e.EndToEnd)
 	}
-	if len(acked.bars) > 0 {
-		figures = append(figures, acked.figure("rates-acked", "Nines of acknowledged records, by failure rate"))
+	if len(leading.bars) > 0 {
+		figures = append(figures, leading.figure(name, title))
 	}
-	if len(all.bars) > 0 && (len(acked.bars) == 0 || math.Abs(all.estimate-acked.estimate) > minDifference) {
+	if len(all.bars) > 0 && (len(leading.bars) == 0 || math.Abs(all.estimate-leading.estimate) > minDifference) {
 		figures = append(figures, all.figure("rates-end-to-end", "End-to-end nines, by failure rate"))
 	}
 	return figures
 }
 
+// add skips a rate whose nines are unknown, or over 12 in its whole range.
 func (t *tornado) add(name string, nines [2]result.Figure) {
-	if from := float64(slices.Min(nines[:])); !math.IsNaN(from) && t.estimate > 0 {
+	if from := float64(slices.Min(nines[:])); from <= result.MaxMeaningfulNines && t.estimate > 0 {
 		t.bars = append(t.bars, tornadoBar{name, from, float64(slices.Max(nines[:]))})
 	}
 }
@@ -62,6 +75,13 @@ func (t *tornado) figure(name, title string) *Figure {
 	return f
 }
 
+func ninesLabel(nines float64) string {
+	if nines > result.MaxMeaningfulNines {
+		return objectives.FormatNines(nines, false)
+	}
+	return fmt.Sprintf("%.2f", nines)
+}
+
 func (t *tornado) draw(c draw.Canvas) {
 	const minSpan = 0.1 // nines
 	names := barNameStyle(BarRow{})
@@ -72,7 +92,7 @@ func (t *tornado) draw(c draw.Canvas) {
 		low, high = min(low, bar.from), max(high, bar.to)
 		nameWidth = max(nameWidth, names.Width(bar.name))
 	}
-	valueWidth := values.Width("10.00") + 2*barColumnInset
+	valueWidth := values.Width(ninesLabel(max(10, high))) + 2*barColumnInset
 	left := c.Min.X + nameWidth + valueWidth
 	xOf := func(nines float64) vg.Length {
 		return left + (c.Max.X-valueWidth-left)*vg.Length((nines-low)/(high-low))
@@ -86,13 +106,13 @@ func (t *tornado) draw(c draw.Canvas) {
 			Min: vg.Point{X: xOf(bar.from), Y: top - barRowHeight + 3.5}, Max: vg.Point{X: xOf(bar.to), Y: top - 3.5},
 		}
 		Bar{}.draw(c, box, blue)
-		if from, to := fmt.Sprintf("%.2f", bar.from), fmt.Sprintf("%.2f", bar.to); from != to {
+		if from, to := ninesLabel(bar.from), ninesLabel(bar.to); from != to {
 			c.FillText(values, vg.Point{X: box.Min.X - barColumnInset - values.Width(from), Y: top - 3}, from)
 			c.FillText(values, vg.Point{X: box.Max.X + barColumnInset, Y: top - 3}, to)
 		}
 	}
 	centre := xOf(t.estimate)
-	heading := fmt.Sprintf("%.2f nines", t.estimate)
+	heading := ninesLabel(t.estimate) + " nines"
 	c.FillText(barHeadingStyle(), vg.Point{X: centre - barHeadingStyle().Width(heading)/2, Y: c.Max.Y - 3}, heading)
 	c.StrokeLine2(draw.LineStyle{Color: textColour, Width: 0.8}, centre, c.Max.Y-barRowHeight, centre, top-barRowHeight)
 }

@@ -77,7 +77,7 @@ func dayLossFigures(set *result.Set, findings []finding) []keyFigure {
 	return []keyFigure{lost, {
 		label: truncationLabel(set) + " after being read",
 		value: format.ApproximateQuantity(truncated, "records"),
-		note:  "records" + perRunSuffix(set) + "; the nines leave these out",
+		note:  "records" + perRunSuffix(set),
 		style: styleWarning,
 	}}
 }

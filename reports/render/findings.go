@@ -143,6 +143,9 @@ func lossFindings(set *result.Set) (all []finding) {
 			f.figures[0].note = withLossBound(set, f.figures[0].note)
 			f.metrics = append(f.metrics, metricname.DurabilityAcked, metricname.DurabilityAckedNines,
 				metricname.LossProbability)
+			if set.TruncatedAfterReading() == 0 {
+				f.metrics = append(f.metrics, metricname.DurabilityStored, metricname.DurabilityStoredNines)
+			}
 		case metricname.RecordsLostRetention:
 			f.chart = lagChart(mostLaggingGroupLabel(set))
 		}
@@ -180,7 +183,7 @@ func riskFindings(set *result.Set) []finding {
 			f.clause = "1 acknowledged record is " + event + " after consumers have read it"
 		}
 		f.hasOutcomeLine = true
-		f.metrics = []string{metricname.RecordsTruncated}
+		f.metrics = []string{metricname.RecordsTruncated, metricname.DurabilityStored, metricname.DurabilityStoredNines}
 		f.figures = []keyFigure{{
 			title, value,
 			"after they were read", styleWarning,

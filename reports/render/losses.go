@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -123,7 +124,7 @@ func lossSection(set *result.Set) section {
 	var explanations []block
 	for _, kind := range recordLossKinds {
 		m, found := set.Metric(kind.metricName)
-		if !found || !(m.Mean > 0) {
+		if !found || !(m.Mean > 0) || (set.Years != nil && m.Mean < minShownRecords) {
 			continue
 		}
 		t.rows = append(t.rows, tableRow{name: kind.metricName, cells: []string{
@@ -144,12 +145,14 @@ func lossSection(set *result.Set) section {
 // describeLossCertainty returns sentences on whether acknowledged records were lost and how certain
 // that result is. Some may be empty.
 func describeLossCertainty(set *result.Set) (sentences []string) {
+	if set.Years != nil { // The summary has the year's nines and its chance of a loss.
+		return nil
+	}
 	if set.Replications > 0 && set.MeanOrZero(metricname.RecordsLostAcked) == 0 {
-		truncated := set.DescribeTruncatedRecords()
-		if set.Years != nil { // The summary explains them, because their mean may come from rare incidents.
-			truncated = ""
-		}
-		sentences = append(sentences, "No acknowledged records were lost"+runCountSuffix(set)+truncated+".")
+		sentences = append(
+			sentences,
+			"No acknowledged records were lost"+runCountSuffix(set)+set.DescribeTruncatedRecords()+".",
+		)
 	}
 	bound, found := set.Metric(metricname.LossBoundAcked)
 	switch {
@@ -191,8 +194,9 @@ func describeLossProbability(set *result.Set) string {
 
 // describeDurabilityNines returns a sentence with the durability of acknowledged records, in nines.
 func describeDurabilityNines(set *result.Set) string {
-	subject := "The durability of acknowledged records " + describePeriod(set) + " is "
-	switch m, found := set.Metric(metricname.DurabilityAckedNines); {
+	name := objectives.LeadingDurability(set).Nines
+	subject := "The durability of acknowledged records" + unreadSuffix(name) + " " + describePeriod(set) + " is "
+	switch m, found := set.Metric(name); {
 	case !found || math.IsNaN(m.Mean):
 		return ""
 	case m.Bound:

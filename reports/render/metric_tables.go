@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -43,6 +44,8 @@ func recordCountsTable(set *result.Set) (t *table, zeroMetrics []string) {
 		case !found:
 		case m.Mean == 0 && !isCountShownWhenZero(shortName):
 			zeroMetrics = append(zeroMetrics, shortName)
+		case m.Mean > 0 && m.CI95.High < minShownRecords:
+			t.rows = append(t.rows, tableRow{name: shortName, cells: []string{FormatMeanLoss(m.Mean), "", "", ""}})
 		case !math.IsNaN(m.Mean):
 			t.rows = append(t.rows, tableRow{name: shortName, cells: []string{
 				format.Number(m.Mean),
@@ -163,7 +166,7 @@ func durabilityTable(set *result.Set) *table {
 		headers: []columnHeader{{"", 0}, {"95 % interval", 1}},
 	}
 	for _, baseName := range []string{
-		metricname.DurabilityAcked, metricname.DurabilityEndToEnd,
+		metricname.DurabilityStored, metricname.DurabilityAcked, metricname.DurabilityEndToEnd,
 		metricname.LossProbability, metricname.LossBoundAcked,
 	} {
 		for _, name := range []string{baseName, baseName + ".nines"} { // name: only the durabilities have nines
@@ -174,6 +177,12 @@ func durabilityTable(set *result.Set) *table {
 				}
 				shown, indent := metricRowLabel(m, metrics[0])
 				t.rows = append(t.rows, tableRow{name: shown, indentWidth: indent, cells: durabilityCells(m)})
+				if m.Name == metricname.DurabilityAcked { // A longer name would displace the intervals.
+					t.rows = append(
+						t.rows,
+						tableRow{name: "(" + beforeBeingRead + ")", indentWidth: 2, cells: []string{"", ""}},
+					)
+				}
 			}
 		}
 	}
@@ -181,6 +190,15 @@ func durabilityTable(set *result.Set) *table {
 }
 
 func durabilityCells(m *result.Metric) []string {
+	const maxRatio = 1 - 1e-12 // result.MaxMeaningfulNines
+	switch {
+	case m.Unit == "nines" && (m.Mean > result.MaxMeaningfulNines || m.CI95.High > result.MaxMeaningfulNines):
+		return []string{objectives.FormatNines(m.Mean, m.Bound), objectives.FormatNinesInterval(m.CI95)}
+	case result.DurabilityOf(m.Name) != nil && m.Unit == "ratio" && m.CI95.Low > maxRatio && m.CI95.Low < 1:
+		return []string{"> 99.9999999999 %", ""}
+	case strings.HasPrefix(m.Name, metricname.LossProbability) && m.Mean > 0 && m.CI95.High < 1e-4:
+		return []string{formatChance(m.Mean), ""}
+	}
 	if m.Bound && m.Mean < 1 { // Less than one nine reflects only the number of runs.
 		return []string{"no loss", "too few runs"}
 	}

@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -77,7 +77,7 @@ func yearlyKeyFigures(set *result.Set) []keyFigure {
 		return nil
 	}
 	nines.note += describeOmittedRegionLoss(set.Yearly.Years)
-	nines.style = styleOfObjectives(set, set.Yearly, metricname.DurabilityAckedNines)
+	nines.style = styleOfObjectives(set, set.Yearly, objectives.LeadingDurability(set.Yearly).Nines)
 	return []keyFigure{nines}
 }
 
@@ -93,6 +93,8 @@ func failedYearlyFindings(set *result.Set) (all []finding) {
 			}
 			_, f.labels = result.SplitMetricName(o.Metric)
 			f.isOfFurtherAnalysis = true
+			nines, _ := ninesKeyFigure(set.Yearly) // yearlyKeyFigures already shows this one.
+			f.figures = slices.DeleteFunc(f.figures, func(k keyFigure) bool { return k == nines })
 			f.figures = f.mainFigures()
 			f.chart = nil // It would be built from the wrong result.
 			all = append(all, f)
@@ -109,7 +111,7 @@ func summarizeYearlyCause(set *result.Set) []summaryLine {
 	}
 	yearly := set.Yearly
 	text := "in one simulated incident, " + cmp.Or(yearly.Cause.Why, "the cause is unknown")
-	if causes := describeLargestYearlyCauses(yearly); causes != "" {
+	if causes := describeLargestYearlyCauses(yearly, true); causes != "" {
 		text += ". Share of the year's losses: " + causes
 	}
 	return append([]summaryLine{{label: "Why (year)", text: text}}, summarizeFixes(yearly, yearly.Cause)...)
@@ -132,7 +134,20 @@ func describePeriodOfNines(set *result.Set, o *result.ObjectiveResult) string {
 		return ""
 	}
 	source, _ := set.Source(o.Metric)
-	return describePeriod(source)
+	return describePeriod(source) + unreadSuffix(o.Metric)
+}
+
+// unreadSuffix returns the words that follow a figure of durability.acked, or "" for any other metric.
+func unreadSuffix(metric string) string {
+	if result.DurabilityOf(metric) == result.AckedDurability {
+		return " " + beforeBeingRead
+	}
+	return ""
+}
+
+// hasCappedNines reports whether an objective's nines can print as "over 12". A higher limit needs the digits.
+func hasCappedNines(o *result.ObjectiveResult) bool {
+	return o.Unit == "nines" && o.Limit <= result.MaxMeaningfulNines
 }
 
 // describeOmittedRegionLoss returns a phrase for nines that leave out the loss of a region, or else "". They can appear

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -129,16 +130,16 @@ func runMetadata(s *result.Set) []string {
 }
 
 // objectivesByUrgency returns the objectives with those that did not pass first.
-func objectivesByUrgency(objectives []result.ObjectiveResult) []result.ObjectiveResult {
+func objectivesByUrgency(verdicts []result.ObjectiveResult) []result.ObjectiveResult {
 	order := []result.Verdict{result.Fail, result.Inconclusive, result.NoData, result.Pass}
-	return slices.SortedStableFunc(slices.Values(objectives), func(a, b result.ObjectiveResult) int {
+	return slices.SortedStableFunc(slices.Values(verdicts), func(a, b result.ObjectiveResult) int {
 		return slices.Index(order, a.Verdict) - slices.Index(order, b.Verdict)
 	})
 }
 
 // objectiveOutcomes lists objectives with their verdicts. Those that did not pass come first.
-func objectiveOutcomes(objectives []result.ObjectiveResult) (list outcomeList) {
-	for _, o := range objectivesByUrgency(objectives) {
+func objectiveOutcomes(verdicts []result.ObjectiveResult) (list outcomeList) {
+	for _, o := range objectivesByUrgency(verdicts) {
 		list = append(list, outcome{
 			label:        o.Verdict.String(),
 			style:        verdictStyle(o.Verdict),
@@ -166,9 +167,17 @@ func verdictStyle(v result.Verdict) style {
 func describeEvidence(o *result.ObjectiveResult) string {
 	var parts []string
 	// Without a loss, the value is only a lower bound.
-	if o.Unit == "nines" && math.IsNaN(o.CI95.High) && o.Observed == o.CI95.Low {
-		return "no loss observed, so at least " + formatObserved(o) + " nines with 95 % confidence" +
-			prefixIfAny("; ", o.Words)
+	if o.Unit == "nines" && math.IsNaN(o.CI95.High) && o.Observed == o.CI95.Low &&
+		o.Observed <= result.MaxMeaningfulNines {
+		return "no loss observed" + unreadSuffix(
+			o.Metric,
+		) + ", so at least " + formatObserved(
+			o,
+		) + " nines with 95 % confidence" +
+			prefixIfAny(
+				"; ",
+				o.Words,
+			)
 	}
 	// A fraction of a record would only confuse.
 	isRareLoss := o.Unit == "records" && o.Observed < 1 && o.Basis == result.ByExceedingRuns
@@ -181,6 +190,9 @@ func describeEvidence(o *result.ObjectiveResult) string {
 		}
 		if o.Basis == result.ByOpenEnd {
 			text += " so far"
+		}
+		if !math.IsNaN(o.Limit) { // P() observes a share of the runs.
+			text += unreadSuffix(o.Metric)
 		}
 		parts = append(parts, "observed "+text)
 	}
@@ -197,6 +209,9 @@ func describeEvidence(o *result.ObjectiveResult) string {
 // formatEvidenceInterval formats an objective's confidence interval. It keeps more digits if rounding
 // would make an end look equal to the limit.
 func formatEvidenceInterval(o *result.ObjectiveResult) string {
+	if hasCappedNines(o) && (o.CI95.Low > result.MaxMeaningfulNines || o.CI95.High > result.MaxMeaningfulNines) {
+		return objectives.FormatNinesInterval(o.CI95)
+	}
 	limit := format.RoundedQuantity(o.Limit, o.Unit)
 	if format.RoundedQuantity(o.CI95.Low, o.Unit) == limit || format.RoundedQuantity(o.CI95.High, o.Unit) == limit {
 		return format.Interval(o.CI95.Low, o.CI95.High, o.Unit)

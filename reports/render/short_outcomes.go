@@ -92,7 +92,7 @@ func listTruncation(set *result.Set) []summaryLine {
 	}
 	const state = "that consumers had already read"
 	text := formatLossPerRun(set, count, nounPhrase{"record", state}, nounPhrase{"records", state})
-	return []summaryLine{{truncationLabel(set), text + "; the loss and the nines leave these out", styleWarning}}
+	return []summaryLine{{truncationLabel(set), text, styleWarning}}
 }
 
 func truncationLabel(set *result.Set) string {

@@ -1,10 +1,12 @@
 package render
 
 import (
+	"cmp"
+	"math"
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -24,17 +26,15 @@ func listYearlyDurability(set *result.Set) []summaryLine {
 		return []summaryLine{{"Durability", loss.clause, styleWarning}}
 	}
 	text := nines.value + " " + yearly.Years.DescribePeriod()
-	switch probability := yearly.MeanOrZero(metricname.LossProbability); {
-	case probability >= 0.5:
-		lost := format.ApproximateQuantity(yearly.MeanOrZero(metricname.RecordsLostAcked), "records")
-		text += " (random failures lose about " + withNoun(lost, "record") + ")"
-	case probability > 0:
-		text += " (the chance of any loss is " + format.Probability(probability) + ")"
-	default:
-		text += " (no simulated incident loses an acknowledged record)"
+	leading := objectives.LeadingDurability(yearly)
+	switch unread := formatNinesOf(yearly, result.AckedDurability); {
+	case leading == result.AckedDurability:
+		text += " " + beforeBeingRead
+	case unread != "" && unread != formatNinesOf(yearly, leading):
+		text += " (" + unread + " for loss " + beforeBeingRead + ")"
 	}
-	line := summaryLine{"Durability", text, styleOfObjectives(set, yearly, metricname.DurabilityAckedNines)}
-	return append([]summaryLine{line}, summarizeUncountedRecords(yearly)...)
+	line := summaryLine{"Durability", text, styleOfObjectives(set, yearly, leading.Nines)}
+	return slices.Concat([]summaryLine{line}, summarizeHumanError(yearly), summarizeUncountedRecords(yearly))
 }
 
 // yearlyFootnote states what the nines of the year beside a result leave out. It returns "" if there is no year.
@@ -44,7 +44,7 @@ func yearlyFootnote(set *result.Set) string {
 		return ""
 	}
 	var uncounted []string
-	if n := yearly.TruncatedAfterReading(); n > 0 {
+	if n := yearly.TruncatedAfterReading(); n > 0 && objectives.LeadingDurability(yearly) == result.AckedDurability {
 		uncounted = append(uncounted, format.ApproximateQuantity(n, "records")+" records deleted after being read")
 	}
 	for _, kind := range recordLossKinds[1:] {
@@ -65,16 +65,23 @@ func summarizeYearlyTables(set *result.Set) (lines []summaryLine) {
 	if len(yearlyModelTables(set)) == 0 {
 		return nil
 	}
-	if text := describeLargestYearlyCauses(set); text != "" {
+	if text := describeLargestYearlyCauses(set, result.IsAnyBeyondLimit(set.Objectives)); text != "" {
 		lines = append(lines, summaryLine{label: "Causes", text: text})
 	}
 	var nines []float64
 	for i := range set.Years.Cases {
-		nines = append(nines, set.Years.Cases[i].Acked.Mean)
+		c := &set.Years.Cases[i]
+		n := cmp.Or(c.Stored, &c.Acked)
+		if n.CI95.Low > result.MaxMeaningfulNines {
+			nines = append(nines, n.CI95.Low)
+		} else if !math.IsNaN(n.Mean) {
+			nines = append(nines, n.Mean)
+		}
 	}
-	nines = result.DropNaN(nines)
-	if len(nines) > 1 {
-		text := format.RoundedInterval(slices.Min(nines), slices.Max(nines), "") + " nines " +
+	if len(nines) > 1 && slices.Min(nines) <= result.MaxMeaningfulNines {
+		text := objectives.FormatNinesInterval(
+			result.Interval{Low: slices.Min(nines), High: slices.Max(nines)},
+		) + " nines " +
 			set.Years.DescribePeriod() + ", depending on the assumed failure rates"
 		lines = append(lines, summaryLine{label: "Range", text: text})
 	}
@@ -82,15 +89,13 @@ func summarizeYearlyTables(set *result.Set) (lines []summaryLine) {
 }
 
 // describeLargestYearlyCauses lists the kinds of incident that lose the most records, with their shares.
-func describeLargestYearlyCauses(set *result.Set) string {
+func describeLargestYearlyCauses(set *result.Set, hasFailedObjective bool) string {
 	const maxCauses, minShare = 3, 0.01
-	total := 0.0
-	for i := range set.Years.Parts {
-		total += set.Years.Parts[i].Records
-	}
+	parts := leadingYearlyCauses(set, hasFailedObjective)
+	total := sumLosses(parts)
 	var causes []string
-	for i := range set.Years.Parts {
-		if p := &set.Years.Parts[i]; p.Records > minShare*total && len(causes) < maxCauses {
+	for i := range parts {
+		if p := &parts[i]; p.Records > minShare*total && len(causes) < maxCauses {
 			causes = append(causes, formatShareOfLoss(p.Records, total)+" from "+describeLossCause(p))
 		}
 	}

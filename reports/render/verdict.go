@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -179,8 +180,8 @@ func describeUnfailedObjectives(set *result.Set) (string, style) {
 // minHeadlineLossFraction is the loss from which the headline reports it beside failed objectives on lag or latency.
 const minHeadlineLossFraction = 0.001
 
-func areAboutLagOrLatency(objectives []result.ObjectiveResult) bool {
-	return !slices.ContainsFunc(objectives, func(o result.ObjectiveResult) bool {
+func areAboutLagOrLatency(verdicts []result.ObjectiveResult) bool {
+	return !slices.ContainsFunc(verdicts, func(o result.ObjectiveResult) bool {
 		name, _ := result.SplitMetricName(o.Metric)
 		return !strings.HasPrefix(name, "lag.") && !strings.HasSuffix(name, ".latency")
 	})
@@ -250,6 +251,9 @@ func describeObservedValue(set *result.Set, o *result.ObjectiveResult) string {
 // formatObserved formats an objective's observed value. It keeps more digits if rounding would make
 // the value look equal to the limit.
 func formatObserved(o *result.ObjectiveResult) string {
+	if hasCappedNines(o) && o.Observed > result.MaxMeaningfulNines {
+		return objectives.FormatNines(o.Observed, false)
+	}
 	if text := format.RoundedQuantity(o.Observed, o.Unit); text != format.RoundedQuantity(o.Limit, o.Unit) {
 		return text
 	}
@@ -308,7 +312,7 @@ const (
 
 // losesRecordsInFurtherAnalysis reports whether the year or a worst case beside a result loses records.
 func losesRecordsInFurtherAnalysis(set *result.Set) bool {
-	if set.Yearly != nil && lostFraction(set.Yearly) > 0 {
+	if set.Yearly != nil && (lostFraction(set.Yearly) > 0 || set.Yearly.TruncatedAfterReading() > 0) {
 		return true
 	}
 	return slices.ContainsFunc(set.WorstCases, func(w result.WorstCase) bool {

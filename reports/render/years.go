@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -17,6 +18,44 @@ import (
 
 // acksZeroNote explains why the yearly model cannot give the durability of records sent with acks=0.
 const acksZeroNote = "the yearly model does not count records that are lost with acks=0"
+
+// beforeBeingRead qualifies every figure of durability.acked.
+const beforeBeingRead = "before being read"
+
+// Calculated losses and chances can be arbitrarily small. Below these limits, their digits are of no use.
+const (
+	minShownRecords = 0.001
+	minShownChance  = 1e-9
+)
+
+// FormatMeanLoss formats an expected number of records, which may be a tiny fraction.
+func FormatMeanLoss(records float64) string {
+	if records > 0 && records < minShownRecords {
+		return "< " + format.Number(minShownRecords)
+	}
+	return format.ApproximateQuantity(records, "records")
+}
+
+func formatChance(p float64) string {
+	if p > 0 && p < minShownChance {
+		return "< " + format.Probability(minShownChance)
+	}
+	return format.Probability(p)
+}
+
+// formatFrequency formats a number of incidents per period. That of a rare incident equals its chance.
+func formatFrequency(incidents float64) string {
+	if incidents > 0 && incidents < 1e-4 {
+		return formatChance(incidents)
+	}
+	return format.ApproximateQuantity(incidents, "")
+}
+
+// hasSeparateUnreadLoss reports whether a result leads with the stored nines, and loses fewer records before they are
+// read.
+func hasSeparateUnreadLoss(set *result.Set) bool {
+	return objectives.LeadingDurability(set) == result.StoredDurability && set.TruncatedAfterReading() > 0
+}
 
 // unavailableSeconds converts the availability of writes to the downtime of an average partition in
 // the simulated period.
@@ -54,6 +93,11 @@ func yearlyFindings(set *result.Set) []finding {
 			figures:        []keyFigure{{label: "Write downtime", value: value, note: "per partition, " + period}},
 		})
 	}
+	if hasSeparateUnreadLoss(set) {
+		unread := yearlyUnreadLossFinding(set)
+		unread.isMinor = true
+		all = append(all, unread)
+	}
 	return all
 }
 
@@ -63,62 +107,145 @@ func yearlyLossFinding(set *result.Set) finding {
 	if hasAcksZeroProducers && !hasAckedProducers {
 		return finding{clause: "the nines are unknown, because " + acksZeroNote, style: styleWarning}
 	}
+	f := yearlyUnreadLossFinding(set)
+	if objectives.LeadingDurability(set) == result.StoredDurability {
+		stored := yearlyStoredLossFinding(set)
+		if !hasSeparateUnreadLoss(set) {
+			stored.metrics = append(
+				stored.metrics,
+				metricname.RecordsLostAcked,
+				metricname.DurabilityAcked,
+				metricname.DurabilityAckedNines,
+			)
+		}
+		f = stored
+	}
+	if hasAcksZeroProducers && f.style == styleSuccess {
+		f.clause += ", but " + acksZeroNote
+		f.style = styleWarning
+	}
+	if nines, isKnown := ninesKeyFigure(set); isKnown {
+		f.figures = slices.Insert(f.figures, 0, nines)
+	}
+	return f
+}
+
+// yearlyStoredLossFinding reports the acknowledged records that leave the log, whether or not they were read.
+func yearlyStoredLossFinding(set *result.Set) finding {
+	period := set.Years.DescribePeriod()
+	mean := set.MeanOrZero(metricname.RecordsTruncated)
+	nines := formatNinesOf(set, result.StoredDurability)
+	f := finding{
+		clause: "the durability is " + nines + " nines " + period, style: styleSuccess, chart: lossByCauseChart,
+		metrics: []string{metricname.RecordsTruncated, metricname.DurabilityStored, metricname.DurabilityStoredNines},
+		figures: []keyFigure{{label: "Records destroyed", value: FormatMeanLoss(mean), note: "on average, " + period}},
+	}
+	switch {
+	case nines == "":
+		f.clause = "no record is acknowledged"
+		f.style = styleWarning
+	case mean >= 1:
+		f.clause = "failures destroy an average of " + formatAckedRecords(
+			mean,
+		) + " " + period + " (" + nines + " nines)"
+		f.style = styleWarning
+		if isTruncationTypical(set) {
+			f.style = styleError
+		}
+	}
+	return f
+}
+
+// isTruncationTypical reports whether most runs remove acknowledged records from the log.
+func isTruncationTypical(set *result.Set) bool {
+	m, found := set.Metric(metricname.RecordsTruncated)
+	return found && 2*countNonZeroRuns(m) > set.Replications
+}
+
+// yearlyUnreadLossFinding reports the acknowledged records that are lost before every group has read them.
+func yearlyUnreadLossFinding(set *result.Set) finding {
 	period := set.Years.DescribePeriod()
 	mean := set.MeanOrZero(metricname.RecordsLostAcked)
-	probability := set.MeanOrZero(metricname.LossProbability)
 	f := finding{
-		clause: "no simulated incident loses an acknowledged record", style: styleSuccess, chart: lossByCauseChart,
+		clause: "no acknowledged record is lost " + beforeBeingRead,
+		style:  styleSuccess,
+		chart:  lossByCauseChart,
 		metrics: []string{
 			metricname.RecordsLostAcked, metricname.DurabilityAcked, metricname.DurabilityAckedNines,
 			metricname.LossProbability,
 		},
 		figures: []keyFigure{
-			{
-				label: "Acknowledged records lost",
-				value: format.ApproximateQuantity(mean, "records"),
-				note:  "on average, " + period,
-			},
+			{label: "Lost " + beforeBeingRead, value: FormatMeanLoss(mean), note: "on average, " + period},
 		},
 	}
-	switch {
+	switch probability := set.MeanOrZero(metricname.LossProbability); {
 	case probability >= 0.5:
-		f.clause = recordLossKinds[0].clause("about ", mean) + " " + period
+		f.clause = recordLossKinds[0].clause("about ", mean) + " " + period + " " + beforeBeingRead
 		f.style = styleError
 	case probability > 0:
-		f.clause = "the chance of losing acknowledged records is " + format.Probability(probability) + " " + period
-		f.style = styleWarning
-		f.figures = append(f.figures, keyFigure{
-			label: "Chance of any loss", value: format.Probability(probability), note: period,
-		})
-	case hasAcksZeroProducers:
-		f.clause = f.clause + ", but " + acksZeroNote
+		f.clause = "the chance that records are lost " + beforeBeingRead + " is " + formatChance(
+			probability,
+		) + " " + period
 		f.style = styleWarning
 	}
-	if nines, isKnown := ninesKeyFigure(set); isKnown {
-		if m, _ := set.Metric(metricname.DurabilityAckedNines); !m.Bound {
-			f.clause += " (" + nines.value + " of durability)"
-		}
-		f.figures = slices.Insert(f.figures, 1, nines)
+	if nines := formatNinesOf(set, result.AckedDurability); nines != "" {
+		f.clause += " (" + nines + " nines)"
 	}
 	return f
 }
 
-// ninesKeyFigure returns the durability of acknowledged records.
-func ninesKeyFigure(set *result.Set) (figure keyFigure, isKnown bool) {
-	m, found := set.Metric(metricname.DurabilityAckedNines)
+// formatNinesOf formats a durability of all topics without its interval. It returns "" if it is unknown.
+func formatNinesOf(set *result.Set, d *result.Durability) string {
+	m, found := set.Metric(d.Nines)
 	if !found || math.IsNaN(m.Mean) {
-		return keyFigure{}, false
+		return ""
 	}
-	value, isLowerBound := m.SingleValue()
-	nines := format.ApproximateQuantity(value, "") + " nines"
-	if isLowerBound {
-		nines = "≥ " + nines
+	return objectives.FormatRoundedNines(m.SingleValue())
+}
+
+// ninesKeyFigure returns the leading durability of a yearly result.
+func ninesKeyFigure(set *result.Set) (figure keyFigure, isKnown bool) {
+	d := objectives.LeadingDurability(set)
+	nines := formatNinesOf(set, d)
+	note := "of stored records"
+	if d == result.AckedDurability {
+		note = beforeBeingRead
 	}
 	return keyFigure{
 		label: "Durability " + set.Years.DescribePeriod(),
-		value: nines,
-		note:  "of acknowledged records",
-	}, true
+		value: nines + " nines",
+		note:  note,
+	}, nines != ""
+}
+
+// summarizeHumanError returns a line with the stored nines that the objectives do not judge, or nil without a fleet.
+func summarizeHumanError(set *result.Set) []summaryLine {
+	effect := set.Years.HumanError
+	if effect == nil {
+		return nil
+	}
+	m, found := set.NinesByHumanError(metricname.DurabilityStoredNines, effect.IsExcluded)
+	if !found || math.IsNaN(m.Mean) {
+		return nil
+	}
+	text := " nines without the human error that wipes disks"
+	if effect.IsExcluded {
+		text = " nines with the excluded human error that wipes disks"
+	}
+	return []summaryLine{{label: "Durability", text: objectives.FormatRoundedNines(m.SingleValue()) + text}}
+}
+
+// leadingYearlyCauses returns the causes of the stored nines. It returns those of the lost and rejected records instead
+// if another kind of loss fails an objective, or if hardly any record leaves the log.
+func leadingYearlyCauses(set *result.Set, hasFailedObjective bool) []result.LossByCause {
+	isAboutStored := set.MeanOrZero(metricname.RecordsTruncated) >= 1
+	if hasFailedObjective && set.Cause != nil {
+		isAboutStored = strings.HasPrefix(set.Cause.Metric, metricname.RecordsTruncated)
+	}
+	if isAboutStored && len(set.Years.Truncations) > 0 {
+		return set.Years.Truncations
+	}
+	return set.Years.Parts
 }
 
 // lossByCauseChart plots the kinds of incident that lose the most records, with their frequency. It
@@ -130,8 +257,8 @@ func lossByCauseChart(set *result.Set) *plot.Figure {
 		Title:   "Largest causes of lost and rejected records",
 		Columns: []plot.BarColumn{{Title: "records " + period}, {Title: "incidents " + period}},
 	}
-	for _, p := range set.Years.Parts {
-		if p.Records <= 0 || len(chart.Rows) == maxRows {
+	for _, p := range leadingYearlyCauses(set, result.IsAnyBeyondLimit(set.Objectives)) {
+		if p.Records < minShownRecords || len(chart.Rows) == maxRows {
 			continue
 		}
 		chart.Rows = append(chart.Rows, plot.BarRow{Name: describeLossCause(&p)})
@@ -139,7 +266,7 @@ func lossByCauseChart(set *result.Set) *plot.Figure {
 			Value: p.Records, Label: format.ApproximateQuantity(p.Records, "records"),
 		})
 		chart.Columns[1].Bars = append(chart.Columns[1].Bars, plot.Bar{
-			Value: p.Often, Label: format.ApproximateQuantity(p.Often, ""),
+			Value: p.Often, Label: formatFrequency(p.Often),
 		})
 	}
 	return chart.Figure()
@@ -148,6 +275,9 @@ func lossByCauseChart(set *result.Set) *plot.Figure {
 // describeLossCause returns the cause of a loss and how the records are lost, as in "a bad roll-out
 // (buffer full)".
 func describeLossCause(p *result.LossByCause) string {
+	if p.Lost == "truncated" { // These causes are never listed beside other kinds of loss.
+		return scenario.FailureCauseTitle(p.Cause)
+	}
 	kinds := map[string]string{
 		"lost.acked":        "silent loss",
 		"lost.buffer":       "buffer full",
@@ -162,16 +292,22 @@ func describeLossCause(p *result.LossByCause) string {
 // which writes are unavailable.
 func summarizeYearlyModelResult(set *result.Set) []summaryLine {
 	hasAckedProducers, hasAcksZeroProducers := set.ProducerAckModes()
-	lines := []summaryLine{
-		{label: "Durability", text: describeNinesMetric(set, metricname.DurabilityAckedNines,
-			"acknowledged records") + "; " +
-			describeNinesMetric(set, metricname.DurabilityEndToEndNines, "all records")},
-		{label: "Lost", text: describeTypicalYearlyLoss(set)},
-		{label: "Monitoring", text: describeDurabilitySeenByProducers(set)},
+	var lines []summaryLine
+	add := func(label, text string) { lines = append(lines, summaryLine{label: label, text: text}) }
+	if objectives.LeadingDurability(set) == result.StoredDurability {
+		add(
+			"Durability",
+			describeNinesMetric(set, metricname.DurabilityStoredNines, describePeriod(set)+" for stored records"),
+		)
+		lines = append(lines, summarizeHumanError(set)...)
 	}
-	if text := describeYearlyTruncation(set); text != "" {
-		lines = slices.Insert(lines, 2, summaryLine{label: "Deleted", text: text})
+	add("Durability", describeNinesMetric(set, metricname.DurabilityAckedNines, beforeBeingRead)+"; "+
+		describeNinesMetric(set, metricname.DurabilityEndToEndNines, "end to end"))
+	if set.TruncatedAfterReading() >= 1 {
+		add("Destroyed", describeYearlyTruncation(set))
 	}
+	add("Lost", describeTypicalYearlyLoss(set))
+	add("Monitoring", describeDurabilitySeenByProducers(set))
 	if hasAcksZeroProducers && !hasAckedProducers {
 		lines = []summaryLine{{"Durability", "unknown: " + acksZeroNote, styleWarning}}
 	}
@@ -203,24 +339,19 @@ func summarizeUncountedRecords(set *result.Set) (lines []summaryLine) {
 	return lines
 }
 
-func describeNinesMetric(set *result.Set, name, recordsDescription string) string {
+// describeNinesMetric returns a phrase such as "6.3 nines end to end (6.2 … 6.4)".
+func describeNinesMetric(set *result.Set, name, qualifier string) string {
 	m, found := set.Metric(name)
-	switch {
-	case !found || math.IsNaN(m.Mean):
-		return "no loss of " + recordsDescription
-	case m.Bound:
-		return fmt.Sprintf(
-			"at least %s nines %s for %s",
-			format.RoundedQuantity(m.Mean, ""),
-			describePeriod(set),
-			recordsDescription,
-		)
+	if !found || math.IsNaN(m.Mean) {
+		return "no loss " + qualifier
 	}
-	text := format.RoundedQuantity(m.Mean, "") + " nines " + describePeriod(set) + " for " + recordsDescription
-	if format.RoundedQuantity(m.CI95.Low, "") == format.RoundedQuantity(m.CI95.High, "") {
+	text := objectives.FormatNines(m.Mean, m.Bound) + " nines " + qualifier
+	interval := objectives.FormatNinesInterval(m.CI95)
+	if m.Bound || interval == "" ||
+		objectives.FormatNines(m.CI95.Low, false) == objectives.FormatNines(m.CI95.High, false) {
 		return text
 	}
-	return text + " (" + format.RoundedInterval(m.CI95.Low, m.CI95.High, "") + ")"
+	return text + " (" + interval + ")"
 }
 
 // describeTypicalYearlyLoss describes the probability of losing an acknowledged record in the
@@ -232,50 +363,43 @@ func describeTypicalYearlyLoss(set *result.Set) string {
 	if !found || !known {
 		return ""
 	}
-	if p.Mean == 0 {
-		text := "no simulated incident lost an acknowledged record"
-		if p.CI95.High > 0 {
-			text += "; the chance of any loss is below " + format.Probability(p.CI95.High) + " " +
-				set.Years.DescribePeriod()
-		}
-		return text
-	}
-	if p.Mean < 0.5 {
-		period := set.Years.DescribePeriod()
-		usual := "years"
-		if set.Years.Span < 0.99 {
-			usual = "runs"
-		}
-		return fmt.Sprintf("most %s lose no acknowledged records. The chance of a loss is %s %s, "+
-			"and the long-term average is %s records %s",
-			usual, format.Probability(p.Mean), period, format.ApproximateQuantity(m.Mean, "records"), period)
+	period := set.Years.DescribePeriod()
+	const chance = "the chance that records are lost " + beforeBeingRead + " is "
+	switch {
+	case p.Mean == 0 && p.CI95.High > 0:
+		return chance + "below " + format.Probability(max(minShownChance, p.CI95.High)) + " " + period
+	case p.Mean == 0:
+		return "no acknowledged records " + beforeBeingRead
+	case p.Mean < 0.5 && m.Mean < 1:
+		return chance + formatChance(p.Mean) + " " + period
+	case p.Mean < 0.5:
+		return chance + formatChance(
+			p.Mean,
+		) + " " + period + ", and the long-term average is " + formatAckedRecords(
+			m.Mean,
+		)
 	}
 	values := result.DropNaN(m.PerRunValues("value"))
-	return fmt.Sprintf("typically %s %s, with a 5 %% chance of more than %s",
-		formatAckedRecords(stats.Median(values)), set.Years.DescribePeriod(),
+	return fmt.Sprintf("typically %s %s %s, with a 5 %% chance of more than %s",
+		formatAckedRecords(stats.Median(values)), period, beforeBeingRead,
 		format.ApproximateQuantity(stats.Quantile(values, 0.95), "records"))
 }
 
-// describeYearlyTruncation describes the acknowledged records that are removed from the log after all
-// groups have read them. It states if their mean comes from rare incidents. It returns "" if there
-// are none.
+// describeYearlyTruncation describes the acknowledged records that leave the log, and states if their mean comes from
+// rare incidents.
 func describeYearlyTruncation(set *result.Set) string {
-	if set.DescribeTruncatedRecords() == "" {
-		return ""
+	text := withNoun(
+		FormatMeanLoss(set.MeanOrZero(metricname.RecordsTruncated)),
+		"record",
+	) + " " + set.Years.DescribePeriod() + " on average"
+	if !isTruncationTypical(set) {
+		text += ", in rare incidents"
 	}
-	truncated, _ := set.Metric(metricname.RecordsTruncated)
-	mean := format.ApproximateQuantity(truncated.Mean-set.MeanOrZero(metricname.RecordsLostAcked),
-		"records") + " records " + set.Years.DescribePeriod()
-	if stats.Median(result.DropNaN(truncated.PerRunValues("value"))) > 0 {
-		return "Incidents delete an average of " + mean +
-			" that consumers have already read. These records do not count as lost."
-	}
-	return "Rare incidents delete old records that consumers have already read. These records do not count as lost. " +
-		"The long-term average is " + mean + ", but most years have no such incident."
+	return text
 }
 
 func formatAckedRecords(n float64) string {
-	return format.ApproximateQuantity(n, "records") + " acknowledged records"
+	return withNoun(FormatMeanLoss(n), "acknowledged record")
 }
 
 // describeDurabilitySeenByProducers describes the durability that producer-side monitoring would report,
@@ -290,7 +414,7 @@ func describeDurabilitySeenByProducers(set *result.Set) string {
 	text := "producer error metrics would show no loss"
 	if failed > 0 {
 		text = fmt.Sprintf("producer error metrics would suggest a durability of %s nines %s",
-			format.Number(math.Round(-100*math.Log10(failed/generated))/100), describePeriod(set))
+			objectives.FormatNines(math.Log10(generated/failed), false), describePeriod(set))
 	}
 	if missed >= 1 {
 		text += ". They count only failed sends, not acknowledged records that are lost later"
@@ -298,7 +422,7 @@ func describeDurabilitySeenByProducers(set *result.Set) string {
 	return text
 }
 
-// yearlyModelTables returns two tables for a result of the yearly model: loss by cause, and sensitivity to
+// yearlyModelTables returns the tables for a result of the yearly model: loss by cause, and sensitivity to
 // the assumptions.
 func yearlyModelTables(set *result.Set) []*table {
 	y := set.Years
@@ -306,54 +430,80 @@ func yearlyModelTables(set *result.Set) []*table {
 	if y == nil || (hasAcksZeroProducers && !hasAckedProducers) {
 		return nil
 	}
-	byCause := &table{
-		title:   "loss by cause",
+	tables := []*table{lossByCauseTable("loss by cause", y.Parts), sensitivityTable(y)}
+	if len(y.Truncations) > 0 {
+		tables = slices.Insert(tables, 0, lossByCauseTable("destroyed records by cause", y.Truncations))
+	}
+	return tables
+}
+
+func sumLosses(causes []result.LossByCause) (records float64) {
+	for i := range causes {
+		records += causes[i].Records
+	}
+	return records
+}
+
+// lossByCauseTable omits the causes whose loss is negligible both in records and as a share.
+func lossByCauseTable(title string, causes []result.LossByCause) *table {
+	const minShare = 0.01
+	t := &table{
+		title:   title,
 		headers: []columnHeader{{"incidents", 1}, {"records lost", 0}, {"95 % interval", 2}, {"share", 0}},
 	}
-	total := 0.0
-	for i := range y.Parts {
-		total += y.Parts[i].Records
-	}
-	for i := range y.Parts {
-		p := &y.Parts[i]
+	total := sumLosses(causes)
+	for i := range causes {
+		p := &causes[i]
 		lost := format.RoundedQuantity(p.Records, "records")
-		if p.Records == 0 {
-			lost = "< " + format.Number(p.CI95.High)
+		interval := format.RoundedInterval(p.CI95.Low, p.CI95.High, "records")
+		switch {
+		case p.CI95.High < minShownRecords && p.Records < minShare*total:
+			continue
+		case p.Records < minShownRecords:
+			lost = "< " + format.RoundedQuantity(max(minShownRecords, p.CI95.High), "records")
+			interval = ""
 		}
-		byCause.rows = append(byCause.rows, tableRow{
-			name: describeLossCause(p),
-			cells: []string{
-				format.RoundedQuantity(p.Often, ""),
-				lost,
-				format.RoundedInterval(p.CI95.Low, p.CI95.High, "records"),
-				formatShareOfLoss(p.Records, total),
-			},
+		t.rows = append(t.rows, tableRow{
+			name:  describeLossCause(p),
+			cells: []string{formatFrequency(p.Often), lost, interval, formatShareOfLoss(p.Records, total)},
 		})
 	}
-	sensitivity := &table{
-		title: "sensitivity, " + set.Years.DescribePeriod(),
+	return t
+}
+
+func sensitivityTable(y *result.YearlyResult) *table {
+	t := &table{
+		title: "sensitivity, " + y.DescribePeriod(),
 		headers: []columnHeader{
-			{"acked nines", 0}, {"95 % interval", 1}, {"end-to-end nines", 0}, {"any loss", 2},
+			{"nines " + beforeBeingRead, 0},
+			{"end-to-end nines", 0},
+			{"chance of unread loss", 2},
 		},
 		hasTwoLineHeaders: true,
 	}
+	hasStored := len(y.Cases) > 0 && y.Cases[0].Stored != nil
+	if hasStored {
+		t.headers = slices.Insert(t.headers, 0, columnHeader{"stored nines", 0})
+	}
+	t.headers = slices.Insert(t.headers, 1, columnHeader{"95 % interval", 1})
 	for i := range y.Cases {
 		c := &y.Cases[i]
-		sensitivity.rows = append(sensitivity.rows, tableRow{name: c.Name, cells: []string{
-			formatNinesEstimate(&c.Acked),
-			format.RoundedInterval(c.Acked.CI95.Low, c.Acked.CI95.High, ""),
-			formatNinesEstimate(&c.EndToEnd),
-			format.Probability(c.AnyLoss),
-		}})
+		leading := cmp.Or(c.Stored, &c.Acked)
+		cells := []string{formatNinesEstimate(leading), objectives.FormatNinesInterval(leading.CI95)}
+		if hasStored {
+			cells = append(cells, formatNinesEstimate(&c.Acked))
+		}
+		cells = append(cells, formatNinesEstimate(&c.EndToEnd), formatChance(c.AnyLoss))
+		t.rows = append(t.rows, tableRow{name: c.Name, cells: cells})
 	}
-	return []*table{byCause, sensitivity}
+	return t
 }
 
 func formatNinesEstimate(n *result.NinesEstimate) string {
 	if math.IsNaN(n.Mean) {
-		return "≥ " + format.RoundedQuantity(n.CI95.Low, "")
+		return objectives.FormatNines(n.CI95.Low, true)
 	}
-	return format.RoundedQuantity(n.Mean, "")
+	return objectives.FormatNines(n.Mean, false)
 }
 
 // formatShareOfLoss formats part as a percentage of total, without the digits of a negligible share.
@@ -363,6 +513,8 @@ func formatShareOfLoss(part, total float64) string {
 		return ""
 	case part > 0 && part < 0.001*total:
 		return "< 0.1 %"
+	case part > 0.999*total:
+		return "100 %"
 	}
 	return format.ApproximateQuantity(part/total, "ratio")
 }
@@ -378,7 +530,7 @@ func yearlyModelSection(set *result.Set) section {
 // rateEffectSection shows which failure rate decides the nines of a result, or of the year beside it.
 func rateEffectSection(set *result.Set) section {
 	s := section{id: "rates", title: "Which assumption decides the nines", visibility: inPagesOnly}
-	if y := set.YearlyBreakdown(); y != nil && len(y.RateEffects) > 0 {
+	if y := set.YearlyBreakdown(); y != nil && len(rateEffectCharts(set)) > 0 {
 		s.blocks = []block{chartGrid{build: func() []*plot.Figure { return rateEffectCharts(set) }}}
 	}
 	return s

@@ -136,6 +136,32 @@ func TestDurabilityOfFewLosslessRunsHasNoInterval(t *testing.T) {
 	golden.NewMessages(t).Check(t, "interval", cells[1])
 }
 
+func TestYearLeadsWithStoredNines(t *testing.T) {
+	t.Parallel()
+	messages := golden.NewMessages(t)
+	for name, isExcluded := range map[string]bool{"excluded": true, "included": false} { // order: independent cases
+		other := result.Figure(10.4)
+		if isExcluded {
+			other = 4.2
+		}
+		yearly := &result.Set{
+			Replications: 1,
+			Metrics: []result.Metric{
+				{Name: "durability.acked.nines", Mean: 13.8},
+				{Name: "durability.stored.nines", Mean: 6.1},
+			},
+			Years: &result.YearlyResult{Span: 1, HumanError: &result.HumanErrorEffect{
+				IsExcluded: isExcluded,
+				OtherNines: map[string]result.NinesInterval{
+					"durability.stored.nines": {Mean: other, CI95: [2]result.Figure{other, other}},
+				},
+			}},
+		}
+		yearly.Guarantees = []result.Guarantee{{Kind: "copies", Settings: []string{"acks=all"}}}
+		messages.Check(t, name, labelledLines(listYearlyDurability(&result.Set{Yearly: yearly})))
+	}
+}
+
 func labelledLines(lines []summaryLine) (text string) {
 	for _, s := range lines {
 		text += s.label + ": " + s.text + "\n"
