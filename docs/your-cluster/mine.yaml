@@ -139,9 +139,11 @@ faults:
   - {at: 12 h, kind: broker_crash, target: leader of orders-0, duration: 20 s} # suggested
 # Typical failures of a year, on network volumes (aws_ebs), on the local disks of
 # cloud instances (aws_nvme), or in your own data centre (own_hdd).
-year: {faults: [{fleet: own_hdd, include: [network, producers]}]}
+# The human error wipes three brokers. It is excluded because its guessed rate
+# would hide the effect of your settings. The output still shows the nines with it.
+year: {faults: [{fleet: own_hdd, include: [network, producers], exclude: [human_error]}]}
 # Set your own limits. `kafkasim plan` skips a suggested line until you change it.
 objectives:
-  - durability.acked.nines{period=year} >= 4 # suggested
-  - loss.worst.acked{faults=2} == 0          # suggested
-  - max(lag.time) < 2 min                    # suggested
+  - durability.stored.nines{period=year} >= 4 # suggested
+  - loss.worst.acked{faults=2} == 0           # suggested
+  - max(lag.time) < 2 min                     # suggested

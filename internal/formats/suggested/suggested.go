@@ -22,10 +22,13 @@ const Runs = 8
 
 // objectives ask for the nines, the worst case and the lag. Remove finds them in users' files by this text.
 var objectives = []string{
-	"durability.acked.nines{period=year} >= 4",
+	"durability.stored.nines{period=year} >= 4",
 	"loss.worst.acked{faults=2} == 0",
 	"max(lag.time) < 2 min",
 }
+
+// formerObjectives are the suggestions of earlier releases.
+var formerObjectives = []string{"durability.acked.nines{period=year} >= 4"}
 
 // acksZeroObjectives cover the records that no broker acknowledges.
 var acksZeroObjectives = []string{"loss.worst.total{faults=2} == 0", "records.lost.unconfirmed == 0"}
@@ -40,8 +43,10 @@ var crashRegex = regex.Lazy(`^\{at: [^,]+, kind: broker_crash, target: [^,]+, du
 // WriteObjectives adds the failures of a year, and then the list of objectives, which the caller may continue.
 func WriteObjectives(w *writer.Writer, fleet scenario.MachineKind) {
 	w.Lines("# Typical failures of a year, on network volumes (aws_ebs), on the local disks of",
-		"# cloud instances (aws_nvme), or in your own data centre (own_hdd).")
-	w.Linef("year: {faults: [{fleet: %s, include: [network, producers]}]}", fleet.Name())
+		"# cloud instances (aws_nvme), or in your own data centre (own_hdd).",
+		"# The human error wipes three brokers. It is excluded because its guessed rate",
+		"# would hide the effect of your settings. The output still shows the nines with it.")
+	w.Linef("year: {faults: [{fleet: %s, include: [network, producers], exclude: [human_error]}]}", fleet.Name())
 	w.Lines("# Set your own limits. `kafkasim plan` skips a suggested line until you change it.", "objectives:")
 	writeMarked(w, objectives)
 }
@@ -63,7 +68,7 @@ func Remove(source []byte) (text []byte, count int) {
 	for line := range strings.Lines(string(source)) {
 		item, isMarked := strings.CutSuffix(strings.TrimSpace(line), Mark)
 		item = strings.Trim(item, "- ")
-		isObjective := slices.Contains(objectives, item) || slices.Contains(acksZeroObjectives, item)
+		isObjective := slices.Contains(slices.Concat(objectives, formerObjectives, acksZeroObjectives), item)
 		if isMarked && (isObjective || crashRegex().MatchString(item)) {
 			line = "  # - " + item + "\n"
 			count++

@@ -24,6 +24,7 @@ func TestRemoveKeepsWhatTheUserHasChosen(t *testing.T) {
 	}{
 		{"unchanged", written, 0, 0},
 		{"Windows line ends", strings.ReplaceAll(written, "\n", "\r\n"), 0, 0},
+		{"an earlier release", strings.Replace(written, "durability.stored", "durability.acked", 1), 0, 0},
 		{"another limit", strings.Replace(written, "2 min", "1 min", 1), 0, 1},
 		{"a longer crash", strings.Replace(written, "20 s", "1 h", 1), 1, 0},
 		{"a further objective", written + "  - records.lost.acked == 0\n", 0, 1},
