@@ -16,6 +16,7 @@ func DescribeCount(metric string) (noun, outcome string) {
 	name, _ := SplitMetricName(metric)
 	words := map[string][2]string{
 		metricname.RecordsLostAcked:          {acked, "lost"},
+		metricname.RecordsTruncated:          {acked, "truncated"},
 		metricname.LossBoundAcked:            {acked, "at risk"},
 		metricname.RecordsLostBuffer:         {records, "dropped by full producer buffers"},
 		metricname.RecordsLostExpired:        {records, "lost to producer timeouts or errors"},
