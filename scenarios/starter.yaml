@@ -55,5 +55,9 @@ objectives:
   - max(produce.stall) < 30 s
   - max(lag.time) < 1 min         # `kafkasim metrics` lists all metrics
   # The nines of a year and the worst two faults take longer to simulate:
-  # - durability.acked.nines{period=year} >= 4
+  # - durability.stored.nines{period=year} >= 4
   # - loss.worst.acked{faults=2} == 0
+
+# The human error wipes three brokers, and its guessed rate hides the effect of your
+# settings on the nines. To judge the year without it:
+# year: {faults: [{fleet: aws_ebs, include: [network, producers], exclude: [human_error]}]}
