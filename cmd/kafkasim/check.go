@@ -51,7 +51,7 @@ func (s *session) checkCommand() *cobra.Command {
 		Use:   "check FILE|NAME|FOLDER...",
 		Short: "Fail a CI build if nines, loss, stalls or lag get worse",
 		Long: "Check scenarios in a pull request. The command evaluates each scenario's objectives, such as " +
-			"`durability.stored.nines{period=year} >= 5`. With " +
+			"`durability.stored.nines{period=year} >= 4`. With " +
 			"--baseline, it also detects regressions caused by a change to a scenario or to the configuration " +
 			"files that it imports. Guarantees are compared without simulating. Metrics are compared by running " +
 			"the old and the new version with the same random numbers.\n\n" +

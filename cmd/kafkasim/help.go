@@ -17,7 +17,7 @@ under-replicated partitions, unclean elections and autoscaler rebalances.
 Describe the cluster and its objectives in a scenario file, for example:
 
   objectives:
-    - durability.stored.nines{period=year} >= 5
+    - durability.stored.nines{period=year} >= 4
     - max(lag.time) < 2 min`
 
 const rootExamples = `  kafkasim run frozen-leader                   # try a built-in scenario

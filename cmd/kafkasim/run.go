@@ -50,7 +50,7 @@ func (s *session) runCommand() *cobra.Command {
 		Long: "Simulate one or more scenarios and print the results. A scenario is a file or a built-in name from " +
 			"`kafkasim list`.\n\n" +
 			"To get durability nines per year, add an objective to the scenario: " +
-			"`durability.stored.nines{period=year} >= 5`. A year of random failures is then simulated too.\n\n" +
+			"`durability.stored.nines{period=year} >= 4`. A year of random failures is then simulated too.\n\n" +
 			"Results go to stdout. Progress and errors go to stderr. With --json -, stdout contains only the " +
 			"JSON.\n\n" +
 			"Hours or days of traffic are simulated as rates. Around each fault, every request is simulated " +

@@ -6,7 +6,7 @@ import (
 )
 
 // TruncatedAfterReading returns the mean number of acknowledged records that were removed from the log after every
-// group had read them. They do not count as lost.
+// group had read them.
 func (s *Set) TruncatedAfterReading() float64 {
 	truncated := s.MeanOrZero(metricname.RecordsTruncated)
 	alreadyRead := truncated - s.MeanOrZero(metricname.RecordsLostAcked)
@@ -18,8 +18,8 @@ func (s *Set) TruncatedAfterReading() float64 {
 }
 
 // DescribeTruncatedRecords returns text to append to a sentence about lost records. It mentions the
-// records that were truncated from the log but do not count as lost, because every group had
-// already read them. It returns "" if there are none.
+// records that were truncated from the log after every group had
+// read them. It returns "" if there are none.
 func (s *Set) DescribeTruncatedRecords() string {
 	alreadyRead := s.TruncatedAfterReading()
 	if alreadyRead == 0 {
@@ -35,11 +35,11 @@ func (s *Set) DescribeTruncatedRecords() string {
 		event = "destroyed with the primary cluster"
 	}
 	rest := " were " + event +
-		", but only after consumers had read them. They do not count as lost, although a replay would miss them"
+		", but only after consumers had read them. A replay would miss them, so they lower durability.stored"
 	if count == "1" {
 		text = "1 acknowledged record"
 		rest = " was " + event +
-			", but only after consumers had read it. It does not count as lost, although a replay would miss it"
+			", but only after consumers had read it. A replay would miss it, so it lowers durability.stored"
 	}
 	if s.Replications > 1 {
 		text += " per run"

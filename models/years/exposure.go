@@ -20,7 +20,8 @@ type exposure struct {
 }
 
 func (l *clusterLayout) exposureOf(x *incident) exposure {
-	e := exposure{make([]float64, len(l.spec.Topics)), l.blockedTimeIn(x.outages)}
+	placement := l.replicaPlacementOfRun(x.runIndex)
+	e := exposure{make([]float64, len(l.spec.Topics)), l.blockedTimeIn(x.outages, placement)}
 	if len(x.faults) > 1 && x.faults[0].Kind == scenario.NetworkPartition { // A leader may have lost its followers.
 		e.blockedTime = max(e.blockedTime, x.faults[0].Duration)
 	}
@@ -29,7 +30,6 @@ func (l *clusterLayout) exposureOf(x *incident) exposure {
 		return e
 	}
 
-	placement := l.replicaPlacementOfRun(x.runIndex)
 	for t, traffic := range l.trafficByTopic {
 		partitions := l.spec.Topics[t].Partitions
 		for _, replicas := range placement[:partitions] {
@@ -56,23 +56,26 @@ func (l *clusterLayout) outagesOf(ctx context.Context, x *incident) []flow.Outag
 	return outages
 }
 
-// blockedTimeIn returns for how long so many brokers are down or catching up that a partition may reject writes.
-func (l *clusterLayout) blockedTimeIn(outages []flow.Outage) time.Duration {
+// blockedTimeIn returns for how long a partition lacks so many replicas that it may reject writes.
+func (l *clusterLayout) blockedTimeIn(outages []flow.Outage, placement [][]int) time.Duration {
 	var changes []sim.Time
 	for _, o := range outages {
 		changes = append(changes, o.From, o.To)
 	}
 	slices.Sort(changes)
+
 	blocked := time.Duration(0)
 	tolerated := l.toleratedMissingReplicas()
 	for i := 1; i < len(changes); i++ {
-		missing := 0
+		missing := map[int]bool{}
 		for _, o := range outages {
 			if o.From < changes[i] && changes[i] <= o.To {
-				missing += len(o.Brokers)
+				for _, b := range o.Brokers {
+					missing[int(b)] = true
+				}
 			}
 		}
-		if missing > tolerated {
+		if slices.ContainsFunc(placement, func(replicas []int) bool { return countReplicasOn(replicas, missing) > tolerated }) {
 			blocked += changes[i].Sub(changes[i-1])
 		}
 	}

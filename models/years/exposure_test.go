@@ -29,7 +29,7 @@ faults:
 	l.computeTraffic()
 	l.replicaPlacementsByRun = [][][]int{l.replicaPlacementOfRun(0)}
 	blockedBy := func(faults []scenario.Fault) time.Duration {
-		return l.blockedTimeIn(l.outagesOf(t.Context(), &incident{faults: faults}))
+		return l.blockedTimeIn(l.outagesOf(t.Context(), &incident{faults: faults}), l.replicaPlacementOfRun(0))
 	}
 	one, two, all := blockedBy(spec.Faults[:1]), blockedBy(spec.Faults[:2]), blockedBy(spec.Faults)
 	if one != 0 || two < time.Hour || all < 30*time.Minute {

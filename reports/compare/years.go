@@ -2,14 +2,12 @@ package compare
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
-	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // HumanErrorStatistic returns the Row.Statistic of nines with or without the fleet's human error.
@@ -18,17 +16,6 @@ func HumanErrorStatistic(hasHumanError bool) string {
 		return "with human error"
 	}
 	return "without human error"
-}
-
-// FormatNines formats a durability with enough digits for a comparison.
-func FormatNines(nines float64, isLowerBound bool) string {
-	switch {
-	case nines > result.MaxMeaningfulNines:
-		return fmt.Sprint("over ", result.MaxMeaningfulNines)
-	case isLowerBound:
-		return "≥ " + format.RoundedQuantity(nines, "")
-	}
-	return format.RoundedQuantity(nines, "")
 }
 
 // rowsByHumanError compares the stored nines of two years with and without the human error, in total and for the

@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/lossbound"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // needsAssumedELR reports whether a pass, or its proof, needs eligible leader replicas that the file does not state.

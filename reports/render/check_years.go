@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -109,12 +110,12 @@ func describeNinesChange(y *gate.YearSummary, name string, find func(*result.Set
 
 func describeNinesWithInterval(m *result.Metric) string {
 	nines, isLowerBound := m.SingleValue()
-	text := compare.FormatNines(nines, isLowerBound)
+	text := objectives.FormatNines(nines, isLowerBound)
 	if isLowerBound || nines > result.MaxMeaningfulNines ||
 		format.RoundedQuantity(m.CI95.Low, "") == format.RoundedQuantity(m.CI95.High, "") {
 		return text
 	}
-	return text + " (" + format.RoundedInterval(m.CI95.Low, m.CI95.High, "") + ")"
+	return text + " (" + objectives.FormatNinesInterval(m.CI95) + ")"
 }
 
 func describeTotalLoss(set *result.Set, labels string) string {
@@ -122,7 +123,7 @@ func describeTotalLoss(set *result.Set, labels string) string {
 	for _, name := range result.LostRecordMetricNames {
 		sum += set.MeanOrZero(name + labels)
 	}
-	return format.ApproximateQuantity(sum, "records")
+	return FormatMeanLoss(sum)
 }
 
 func describeYearlyFigure(set *result.Set, metric string) string {
@@ -133,7 +134,7 @@ func describeYearlyFigure(set *result.Set, metric string) string {
 	case metricname.ProduceStall:
 		return format.ApproximateQuantity(mean, "s")
 	}
-	return format.ApproximateQuantity(mean, "records")
+	return FormatMeanLoss(mean)
 }
 
 func listSettingChanges(changes []compare.SettingChange) string {

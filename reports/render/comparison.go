@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/reports/compare/vary"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -238,6 +239,9 @@ func comparisonRowTitle(r *compare.Row) string {
 }
 
 func formatEstimate(v *compare.Estimate, unit string) string {
+	if unit == "nines" && v.Value > result.MaxMeaningfulNines {
+		return objectives.FormatNines(float64(v.Value), v.IsOneSidedBound)
+	}
 	if v.IsOneSidedBound {
 		return "≥ " + format.Quantity(float64(v.Value), unit)
 	}
@@ -251,7 +255,7 @@ func formatErrorMargin(v *compare.Estimate, unit string) string {
 	value := float64(v.Value)
 	low := float64(v.Low)
 	high := float64(v.High)
-	if v.IsOneSidedBound || math.IsNaN(value) {
+	if v.IsOneSidedBound || math.IsNaN(value) || (unit == "nines" && value > result.MaxMeaningfulNines) {
 		return ""
 	}
 	if math.IsNaN(low) || math.IsNaN(high) {

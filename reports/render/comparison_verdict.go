@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/reports/compare/vary"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -209,6 +210,10 @@ func splitByWinner(differences []difference) (winsOfA, winsOfB []difference) {
 
 // values formats the rounded values of A and B for the verdict, the key figures and the table.
 func (d difference) values() (a, b string) {
+	if d.Unit == "nines" {
+		return objectives.FormatNines(float64(d.EstimateA.Value), d.EstimateA.IsOneSidedBound),
+			objectives.FormatNines(float64(d.EstimateB.Value), d.EstimateB.IsOneSidedBound)
+	}
 	if d.isInHours() {
 		return format.RoundedQuantity(float64(d.EstimateA.Value)/3600, ""),
 			format.RoundedQuantity(float64(d.EstimateB.Value)/3600, "")

@@ -166,7 +166,7 @@ func scenarioSchema(f *rawScenario) mapSchema {
 		},
 		{
 			"objectives",
-			"conditions that must hold, such as durability.stored.nines{period=year} >= 5",
+			"conditions that must hold, such as durability.stored.nines{period=year} >= 4",
 			false,
 			listDecoder(&f.objectives, maxListEntries, stringDecoder),
 		},

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -116,7 +117,7 @@ func (c *lossChange) describeNines(before, after *result.Set) string {
 	describe := func(year, other *result.Set) string {
 		harm := year.Years.Sample.ComparableHarm(c.kind.metric+c.labels, other.Years.Sample, hasHumanError)
 		lost := cmp.Or(max(0, harm.Mean), harm.BoundBeyond(result.Harm{}))
-		return compare.FormatNines(max(0, math.Log10(year.MeanOrZero(c.kind.total+c.labels)/lost)), harm.Mean <= 0)
+		return objectives.FormatNines(max(0, math.Log10(year.MeanOrZero(c.kind.total+c.labels)/lost)), harm.Mean <= 0)
 	}
 
 	text := describe(before, after) + " → " + describe(after, before)

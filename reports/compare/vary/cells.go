@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/reports/compare"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -93,7 +93,7 @@ func (t *Table) FormatCell(row, column int) string {
 	value, isLowerBound := t.ShownValue(row, column)
 	text := formatColumnValue(value, t.Columns[column].Unit)
 	if t.Columns[column].Unit == "nines" && value > result.MaxMeaningfulNines {
-		return compare.FormatNines(value, isLowerBound)
+		return objectives.FormatNines(value, isLowerBound)
 	}
 	if isLowerBound {
 		return "≥ " + text
