@@ -30,10 +30,6 @@ func explainAddedYear(ctx context.Context, set *result.Set) (year *result.Set, e
 
 // findCauses returns the root cause, followed by the others.
 func (r *Result) findCauses(ctx context.Context) ([]*explain.Explanation, error) {
-	if err := r.MeasureMissingCauses(ctx); err != nil {
-		return nil, err
-	}
-
 	causes := explain.Causes(r.Spec, r.Set)
 	if len(causes) == 0 || !r.isWorthExtraRuns() || !explain.IsQuickToReplay(r.Set) {
 		return causes, nil

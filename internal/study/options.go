@@ -58,6 +58,13 @@ func newResult(spec *scenario.Spec, o Options) *Result {
 	return &Result{replay.Replayer{Spec: spec, Cache: o.Model.Cache}, o}
 }
 
+// clone returns a copy in whose Set a step can store its part.
+func (r *Result) clone() *Result {
+	c := *r
+	c.Set = new(*r.Set)
+	return &c
+}
+
 // modelOptions returns the options for simulations other than the scenario's own runs.
 func (o *Options) modelOptions(model string) models.Options {
 	return models.Options{Plane: model, Workers: o.Model.Workers, Version: o.Model.Version, Cache: o.Model.Cache}

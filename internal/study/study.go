@@ -21,6 +21,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
+	"github.com/kafkasim/kafkasim/sim/progress"
 )
 
 // Judge simulates a scenario and evaluates its objectives. After an error, the result has the verdicts on what had
@@ -99,8 +100,7 @@ func (r *Result) addEvidence(ctx context.Context) (err error) {
 // Explain returns a copy of a judged result with the causes of its failed objectives, or else of its worst problem,
 // and with tested fixes. After an error, the copy has what was found until then. A partial result gets no cause.
 func Explain(ctx context.Context, judged *Result) (r *Result, err error) {
-	r = new(*judged)
-	r.Set = new(*judged.Set)
+	r = judged.clone()
 	set := r.Set
 	if set.Origin != result.Simulated || set.Partial {
 		return r, nil
@@ -116,7 +116,14 @@ func Explain(ctx context.Context, judged *Result) (r *Result, err error) {
 		return r, err
 	}
 
-	// The runs have measured their causes, and one is replayed for the timeline.
+	// The runs have measured their causes, except in the parts of an earlier release.
+	set, err = r.MeasureMissingCauses(ctx)
+	r.Set = set
+	if err != nil {
+		return r, err
+	}
+
+	// One run is replayed for the timeline.
 	causes, err := r.findCauses(ctx)
 	set.Waits = explain.Waits(set, causes)
 	if err != nil {
@@ -125,6 +132,19 @@ func Explain(ctx context.Context, judged *Result) (r *Result, err error) {
 
 	// Further runs leave out faults and test fixes (budget.Search), and Judge confirms those (budget.Confirmations).
 	set.Cause, err = r.findFaultsAndFixes(ctx, causes)
+	return r, err
+}
+
+// RecordReplays returns a copy of a result with the replays for its HTML report.
+func RecordReplays(ctx context.Context, judged *Result) (r *Result, err error) {
+	r = judged.clone()
+	ctx = progress.BeginPhase(ctx, "recording the replay")
+
+	r.Set.WorstCases, err = r.RecordWorstCase(progress.Silence(ctx))
+	if err != nil {
+		return r, err
+	}
+	r.Set.Replay, err = r.RecordPlayback(ctx)
 	return r, err
 }
 
@@ -141,7 +161,7 @@ func Run(ctx context.Context, spec *scenario.Spec, o Options) (*Result, error) {
 	}
 
 	if err == nil && !o.SkipReplay {
-		err = r.RecordPlayback(ctx)
+		r, err = RecordReplays(ctx, r)
 	}
 	if err != nil {
 		return r, cmp.Or(ctx.Err(), err)

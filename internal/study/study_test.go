@@ -47,7 +47,7 @@ func TestScreeningCanFailButNotPass(t *testing.T) {
 }
 
 // The playground shows the judged result while it is being explained.
-func TestExplainLeavesTheJudgedResultUnchanged(t *testing.T) {
+func TestLaterStepsLeaveTheJudgedResultUnchanged(t *testing.T) {
 	t.Parallel()
 	judged, err := study.Judge(t.Context(), loadOrders(t, "runs=2"), study.Options{})
 	if err != nil {
@@ -56,6 +56,10 @@ func TestExplainLeavesTheJudgedResultUnchanged(t *testing.T) {
 	var before, after strings.Builder
 	writeErr := judged.Set.WriteJSON(&before)
 
+	recorded, err := study.RecordReplays(t.Context(), judged)
+	if err != nil || recorded.Set.Replay == nil {
+		t.Fatalf("no replay: %v", err)
+	}
 	explained, err := study.Explain(t.Context(), judged)
 	if err = errors.Join(err, writeErr, judged.Set.WriteJSON(&after)); err != nil || explained.Set.Cause == nil {
 		t.Fatalf("no cause: %v", err)

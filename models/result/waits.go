@@ -102,19 +102,26 @@ func (s *Set) LacksCausesOfRun(run int) bool {
 	return s.Work == nil && slices.Contains(s.runsWithoutCauses, run)
 }
 
-// AddCausesOfRun adds the waits of a run that has been simulated again, and its ways for the metrics that have none.
-func (s *Set) AddCausesOfRun(run int, repeated *Set) {
-	s.MeasuredWaits = s.waitIndex.merge(s.MeasuredWaits, run, repeated.MeasuredWaits, repeated.Decisions)
-	all := map[string][]WaySummary{}
+// WithCausesOfRun returns a copy of the result with the waits of a run that has been simulated again, and with its
+// ways for the metrics that have none.
+func (s *Set) WithCausesOfRun(run int, repeated *Set) *Set {
+	c := *s
+	c.waitIndex = s.waitIndex.clone()
+	c.MeasuredWaits = c.waitIndex.merge(slices.Clone(s.MeasuredWaits), run, repeated.MeasuredWaits, repeated.Decisions)
+
+	c.waysByMetric = map[string][]WaySummary{}
 	for metric := range repeated.waysByMetric { // order: each metric is copied on its own.
-		all[metric] = repeated.Ways(metric)
-		for i := range all[metric] {
-			all[metric][i].Run = run
+		ways := repeated.Ways(metric)
+		for i := range ways {
+			ways[i].Run = run
 		}
+		c.waysByMetric[metric] = ways
 	}
-	maps.Copy(all, s.waysByMetric)
-	s.waysByMetric = all
-	s.scaleWaysToMeans()
+	for metric := range s.waysByMetric { // order: each metric is copied on its own.
+		c.waysByMetric[metric] = s.Ways(metric)
+	}
+	c.scaleWaysToMeans()
+	return &c
 }
 
 // ExplainRequest returns the waits behind the requested statistics of a metric, if a run has observed it. explain

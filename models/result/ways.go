@@ -89,5 +89,5 @@ func (s *Set) scaleWaysToMeans() {
 // first. The metric may have labels. A way is listed once for each group or service at which it happened,
 // and the entries add up to the metric's mean. There are none if the metric is 0, or if the result was
 // measured, comes from the yearly model or was read from a file. Runs in the parts of earlier releases
-// contribute none; see AddCausesOfRun.
+// contribute none; see WithCausesOfRun.
 func (s *Set) Ways(metric string) []WaySummary { return slices.Clone(s.waysByMetric[metric]) }

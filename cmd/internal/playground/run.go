@@ -126,7 +126,7 @@ func (s *Server) judge(ctx context.Context, spec *scenario.Spec, out *stream) (*
 
 	judged, err := study.Judge(ctx, spec, options)
 	if err == nil {
-		err = judged.RecordPlayback(ctx)
+		judged, err = study.RecordReplays(ctx, judged)
 	}
 	return judged, cmp.Or(ctx.Err(), err)
 }

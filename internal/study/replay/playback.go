@@ -21,18 +21,13 @@ import (
 // batch model.
 const maxIncidentScenes = 4
 
-// RecordPlayback repeats a run that shows the main problem, and stores it in r.Set.Replay for the
-// HTML report. It does nothing if the result was measured, is partial, or has runs that this version
-// does not reproduce.
-func (r *Replayer) RecordPlayback(ctx context.Context) error {
+// RecordPlayback repeats a run that shows the main problem, and returns its replay for the HTML report. It returns nil
+// if the result was measured, is partial, or has runs that this version does not reproduce.
+func (r *Replayer) RecordPlayback(ctx context.Context) (*playback.Replay, error) {
 	set := r.Set
-	ctx = progress.BeginPhase(ctx, "recording the replay")
-	if err := r.recordWorstCase(progress.Silence(ctx)); err != nil {
-		return err
-	}
 	switch {
 	case set.Origin != result.Simulated || set.Partial:
-		return nil
+		return nil, nil //nolint:nilnil // there is nothing to replay
 	case set.Plane == modelname.Yearly:
 		return r.recordYearlyPlayback(ctx)
 	}
@@ -44,7 +39,7 @@ func (r *Replayer) RecordPlayback(ctx context.Context) error {
 	}
 	run, err := models.RecordScene(progress.Part(ctx, shareOfScene), r.Spec, r.options(), n)
 	if err != nil || (n < len(set.Fingerprints) && run.Replication.Fingerprint != set.Fingerprints[n]) {
-		return err
+		return nil, err
 	}
 
 	title := fmt.Sprintf("Run %d of %d", n+1, set.Replications)
@@ -57,34 +52,40 @@ func (r *Replayer) RecordPlayback(ctx context.Context) error {
 	for _, record := range run.Incidents[:min(len(run.Incidents), maxIncidentScenes)] {
 		incident, err := record(progress.Part(ctx, shareOfScene))
 		if err != nil {
-			return err
+			return nil, err
 		}
 		title := "Incident at " + set.About.Clock().Format(incident.Scene.StartedAt.Duration())
 		out.Incidents = append(out.Incidents, scenes.Build(incident, &set.About, title, ""))
 	}
 	slices.SortStableFunc(out.Incidents, func(a, b playback.Scene) int { return cmp.Compare(a.StartedAt, b.StartedAt) })
 
-	set.Replay = out
-	return nil
+	return out, nil
 }
 
-// recordWorstCase stores the replay of the sequence of faults that the report leads with, if there is one.
-func (r *Replayer) recordWorstCase(ctx context.Context) error {
-	loss := r.Set.MainWorstLoss()
+// RecordWorstCase returns r.Set.WorstCases with the replay of the sequence of faults that the report leads with.
+func (r *Replayer) RecordWorstCase(ctx context.Context) ([]result.WorstCase, error) {
+	set := *r.Set
+	set.WorstCases = slices.Clone(set.WorstCases)
+	for i := range set.WorstCases {
+		set.WorstCases[i].Topics = slices.Clone(set.WorstCases[i].Topics)
+	}
+
+	loss := set.MainWorstLoss()
 	if loss == nil {
-		return nil
+		return set.WorstCases, nil
 	}
 	worst, found := r.WorstRuns[loss.Scenario]
 	if !found {
-		return nil
+		return set.WorstCases, nil
 	}
+
 	run, err := models.RecordScene(ctx, worst.Spec, models.Options{Plane: loss.Model, Cache: r.Cache}, 0)
 	if err == nil {
 		loss.Replay = &playback.Replay{
 			Main: scenes.Build(run, &worst.Set.About, "The worst sequence", noteOn(loss.Model)),
 		}
 	}
-	return err
+	return set.WorstCases, err
 }
 
 // noteOn returns the limits of a model's replay.
@@ -112,7 +113,7 @@ func runToPlay(spec *scenario.Spec, set *result.Set) int {
 }
 
 // recordYearlyPlayback records a typical incident of the kind that contributes most to loss or stalls.
-func (r *Replayer) recordYearlyPlayback(ctx context.Context) error {
+func (r *Replayer) recordYearlyPlayback(ctx context.Context) (*playback.Replay, error) {
 	for _, group := range withFailedObjectivesFirst(r.Set, [][]string{
 		explain.LossMetrics, {metricname.ProduceStall},
 	}) {
@@ -123,16 +124,13 @@ func (r *Replayer) recordYearlyPlayback(ctx context.Context) error {
 
 		incident, kind, err := models.StudyOf(r.Set).RecordTypicalScene(ctx, metric)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		if incident != nil {
 			incident.IsSample = true
 			note := fmt.Sprintf("The main cause of %s is “%s”.", metric, kind.Description)
-			r.Set.Replay = &playback.Replay{
-				Main: scenes.Build(incident, &r.Set.About, "A typical incident", note),
-			}
-			break
+			return &playback.Replay{Main: scenes.Build(incident, &r.Set.About, "A typical incident", note)}, nil
 		}
 	}
-	return nil
+	return nil, nil //nolint:nilnil // no incident does any harm
 }

@@ -39,7 +39,7 @@ func recordPlayback(t *testing.T, spec *scenario.Spec, model string) *result.Set
 		t.Fatal(err)
 	}
 	r.Set = set
-	if err := r.RecordPlayback(t.Context()); err != nil || set.Replay == nil {
+	if set.Replay, err = r.RecordPlayback(t.Context()); err != nil || set.Replay == nil {
 		t.Fatalf("no replay: %v", err)
 	}
 	shown := map[string]int64{}

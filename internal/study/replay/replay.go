@@ -95,9 +95,9 @@ func (r *Replayer) AddTimeline(ctx context.Context, e *explain.Explanation, run 
 	return nil
 }
 
-// MeasureMissingCauses simulates the worst runs again if they were merged from the parts of an earlier release, which
-// have no waits and ways.
-func (r *Replayer) MeasureMissingCauses(ctx context.Context) error {
+// MeasureMissingCauses returns r.Set with the waits and ways of its worst runs. It simulates those again that were
+// merged from the parts of an earlier release, which have none. After an error, it returns what it has measured.
+func (r *Replayer) MeasureMissingCauses(ctx context.Context) (*result.Set, error) {
 	const maxRuns = 3
 	set, runs := r.Set, explain.WorstRuns(r.Set)
 	for _, run := range runs[:min(len(runs), maxRuns)] {
@@ -107,12 +107,12 @@ func (r *Replayer) MeasureMissingCauses(ctx context.Context) error {
 
 		repeated, err := models.Rerun(progress.BeginPhase(ctx, replayPhase), r.Spec, r.options(), run-1)
 		if err != nil {
-			return err
+			return set, err
 		}
 		if run <= len(set.Fingerprints) && !slices.Equal(repeated.Fingerprints, set.Fingerprints[run-1:run]) {
-			return rerun.ErrNotRepeatable
+			return set, rerun.ErrNotRepeatable
 		}
-		set.AddCausesOfRun(run, repeated)
+		set = set.WithCausesOfRun(run, repeated)
 	}
-	return nil
+	return set, nil
 }

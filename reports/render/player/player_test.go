@@ -42,7 +42,7 @@ func openReport(t *testing.T, page *browser.Page, model, duration, faultAt strin
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := (&replay.Replayer{Spec: spec, Set: set}).RecordPlayback(t.Context()); err != nil {
+	if set.Replay, err = (&replay.Replayer{Spec: spec, Set: set}).RecordPlayback(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	set.Replay.Main.Producers[0].Name = markup
