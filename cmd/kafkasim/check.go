@@ -268,8 +268,6 @@ func (s *session) simulateForCheck(ctx context.Context, run checker.Simulation, 
 		return nil, &exitError{exitInterrupted, errors.New("interrupted")}
 	case err != nil && !errors.Is(err, context.DeadlineExceeded):
 		return nil, fmt.Errorf("%s: %w", run.DisplayName, err)
-	case err != nil && r.Set != nil:
-		r.Set.Partial = true // in whichever step the time ran out
 	}
 	return r.Set, nil
 }

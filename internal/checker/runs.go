@@ -115,7 +115,6 @@ func (ck *scenarioChecker) simulateUntilConclusive(
 
 	nextRunCount := func(done *result.Set) int {
 		objectives.Evaluate(done, spec)
-		set = done
 		if first == nil {
 			first = done
 		}
@@ -141,18 +140,13 @@ func (ck *scenarioChecker) simulateUntilConclusive(
 
 	request := ck.pairedSimulation(*spec, spec, spec.Replications)
 	request.Options.Model.DesiredRunCount = nextRunCount
-	last, err := ck.simulate(ctx, request)
+	set, err = ck.simulate(ctx, request)
 	if err != nil {
 		return nil, nil, err
 	}
 
-	if set != nil && last.Partial {
-		set.Partial = true // The latest complete round has not been judged in full.
-	} else {
-		set = last
-	}
-	first = cmp.Or(first, last)
-	first.ShareAnalysesOf(last) // They run once, after the last round.
+	first = cmp.Or(first, set)
+	first.ShareAnalysesOf(set) // They run once, after the last round.
 	return set, first, nil
 }
 

@@ -20,7 +20,7 @@ func (r *Result) simulateRuns(ctx context.Context) (*result.Set, error) {
 	if o.OnRunsEnd != nil {
 		defer o.OnRunsEnd()
 	}
-	simulate := o.Simulate.WithAlerts(o.Alerts)
+	simulate := keepLastRound(o.Simulate.WithAlerts(o.Alerts))
 	spec := r.Spec
 	model := o.Model
 
@@ -44,6 +44,27 @@ func (r *Result) simulateRuns(ctx context.Context) (*result.Set, error) {
 		set.AddedRounds = o.Extends.Set.AddedRounds + 1
 	}
 	return set, err
+}
+
+// keepLastRound returns a simulator that falls back to its last complete round, marked as partial, if an unfinished
+// round has fewer runs. The flow and yearly models can start each round from scratch.
+func keepLastRound(simulate models.Simulator) models.Simulator {
+	return func(ctx context.Context, spec *scenario.Spec, options models.Options) (*result.Set, error) {
+		var last *result.Set
+		if next := options.DesiredRunCount; next != nil {
+			options.DesiredRunCount = func(done *result.Set) int {
+				last = done
+				return next(done)
+			}
+		}
+
+		set, err := simulate(ctx, spec, options)
+		if last != nil && (set == nil || set.Replications < last.Replications) {
+			set = last
+			set.Partial = true
+		}
+		return set, err
+	}
 }
 
 // nextRunCount adds runs while an objective is undecided and that is cheap.
@@ -82,10 +103,8 @@ func simulateUntilPrecise(
 	limited, cancel := context.WithTimeout(ctx, spec.Precision.MaxTime)
 	defer cancel()
 
-	var last *result.Set // of the latest complete round
 	isPrecise := false
 	options.DesiredRunCount = func(done *result.Set) int {
-		last = done
 		isPrecise = done.RelativeError(spec.Precision.Metric) <= spec.Precision.RelativeError
 		if isPrecise || limited.Err() != nil {
 			return done.Replications
@@ -99,10 +118,6 @@ func simulateUntilPrecise(
 		ofRuns = ctx
 	}
 	set, err := simulate(ofRuns, spec, options)
-	if set == nil || (last != nil && set.Replications < last.Replications) {
-		set = last // The flow and yearly models start each round from scratch.
-	}
-
 	if ctx.Err() != nil || errors.Is(err, context.DeadlineExceeded) {
 		err = ctx.Err()
 	}

@@ -25,7 +25,7 @@ import (
 )
 
 // Judge simulates a scenario and evaluates its objectives. After an error, the result has the verdicts on what had
-// finished, and its Set is nil if no run had.
+// finished, and its Set is nil if no run had. It is partial if the deadline of ctx has ended any step.
 func Judge(ctx context.Context, spec *scenario.Spec, o Options) (*Result, error) {
 	r := newResult(spec, o)
 
@@ -41,6 +41,7 @@ func Judge(ctx context.Context, spec *scenario.Spec, o Options) (*Result, error)
 	if err == nil {
 		err = r.addEvidence(ctx)
 	}
+	set.Partial = set.Partial || errors.Is(err, context.DeadlineExceeded)
 	set.Objectives = objectives.Verdicts(set, r.Spec)
 	return r, err
 }

@@ -1,6 +1,7 @@
 package study_test
 
 import (
+	"context"
 	"errors"
 	"strings"
 	"testing"
@@ -85,5 +86,19 @@ func TestUnfinishedWindowsLeaveAResultWithAWarning(t *testing.T) {
 			judged.Set.Warnings,
 			judged.Set.Objectives,
 		)
+	}
+}
+
+func TestDeadlineLeavesTheLastCompleteRound(t *testing.T) {
+	t.Parallel()
+	options := study.Options{Model: models.Options{DesiredRunCount: func(*result.Set) int { return 2 }}}
+	options.Simulate = func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
+		_, err := models.Simulate(ctx, spec, o)
+		return nil, errors.Join(err, context.DeadlineExceeded)
+	}
+
+	judged, err := study.Judge(t.Context(), loadOrders(t, "runs=1"), options)
+	if set := judged.Set; set == nil || !set.Partial || set.Replications != 2 || len(set.Objectives) == 0 {
+		t.Errorf("want verdicts on a partial result of 2 runs; the error is %v", err)
 	}
 }
