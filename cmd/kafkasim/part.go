@@ -107,7 +107,7 @@ func (s *session) runReplicationRange(ctx context.Context, spec *scenario.Spec, 
 	displayed.Replications = runRange.Count()
 	p := s.newProgressDisplay(&displayed, o.quiet)
 	observed, stop := p.start(ctx)
-	recorder, runError := s.simulateRunRange(observed, spec, s.modelOptions(s.studyOptions(spec, o).Model, p), runRange)
+	recorder, runError := s.simulateRunRange(observed, spec, s.modelOptions(o.model(), p), runRange)
 	stop()
 	p.endRuns()
 	interrupted := ctx.Err() != nil && errors.Is(runError, ctx.Err())

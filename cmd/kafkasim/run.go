@@ -249,10 +249,7 @@ func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOpt
 }
 
 func (s *session) studyOptions(spec *scenario.Spec, o *runOptions) study.Options {
-	options := study.Options{
-		Model:      models.Options{Plane: o.modelName, Workers: o.parallelism},
-		SkipReplay: !o.needsReplay(),
-	}
+	options := study.Options{Model: o.model(), SkipReplay: !o.needsReplay()}
 	if o.isExact {
 		options.Effort = budget.Thorough
 		options.MemoryGuard = s.exactMemoryGuard(spec)
@@ -261,6 +258,10 @@ func (s *session) studyOptions(spec *scenario.Spec, o *runOptions) study.Options
 		options.Analyses = o.requestedAnalyses()
 	}
 	return options
+}
+
+func (o *runOptions) model() models.Options {
+	return models.Options{Plane: o.modelName, Workers: o.parallelism}
 }
 
 func interruptedBeforeFirstRun(spec *scenario.Spec) error {

@@ -29,11 +29,10 @@ func (r *Runner) verifyPlans(ctx context.Context, p *Provider) (status Status, e
 		return Status{Outcome: Inconclusive}, nil
 	}
 
-	judgedBySet := map[*result.Set]*study.Result{}
-	verifications, err := p.SimulatePlans(func(spec *scenario.Spec) (*result.Set, error) {
+	verifications, err := p.SimulatePlans(func(spec *scenario.Spec) (proof.Simulation, error) {
 		judged, err := r.judgePlan(ctx, spec)
-		judgedBySet[judged.Set] = judged
-		return judged.Set, err
+		explain := func() (*result.Set, error) { return r.Explain(ctx, judged) }
+		return proof.Simulation{Results: judged.Set, Explain: explain}, err
 	})
 	if err != nil && ctx.Err() == nil {
 		return Status{}, err
@@ -61,7 +60,7 @@ func (r *Runner) verifyPlans(ctx context.Context, p *Provider) (status Status, e
 	}
 
 	if !best.Results.HasOverloadedBrokers() && best.Results.Plane != modelname.Yearly {
-		best.Results, err = r.Explain(ctx, judgedBySet[best.Results])
+		best.Results, err = best.Explain()
 		if err != nil && ctx.Err() == nil {
 			return Status{}, err
 		}

@@ -44,7 +44,7 @@ func (s *simulations) runAll(ctx context.Context, runs []run) {
 			continue
 		}
 		r.spec.Clusters[0].EstablishedProducers = true
-		r.spec.Precision = nil
+		r.spec = r.spec.WithRuns(r.spec.Replications)
 		simulate := func() (set *result.Set, err error) {
 			err = bug.Catch(func() (err error) {
 				set, err = s.simulate(ctx, r.what, r.spec)

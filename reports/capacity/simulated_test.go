@@ -11,6 +11,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/plan/ceiling"
+	"github.com/kafkasim/kafkasim/models/plan/proof"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
 	"github.com/kafkasim/kafkasim/reports/objectives"
@@ -26,15 +27,15 @@ func simulate(t *testing.T, d *datadriven.TestData, p *Planner) (tried []string)
 	}
 	stalls, _ := d.Arg("stalls")
 	errTimeout := errors.New("out of time")
-	outcomes, err := p.SimulatePlans(func(spec *scenario.Spec) (*result.Set, error) {
+	outcomes, err := p.SimulatePlans(func(spec *scenario.Spec) (proof.Simulation, error) {
 		for _, entry := range stalls.Vals {
 			var seconds float64
 			if _, err := fmt.Sscanf(entry, strings.ReplaceAll(spec.Name, " ", "-")+":%g", &seconds); err == nil {
 				tried = append(tried, spec.Name)
-				return resultWithStall(t, d, spec, seconds), nil
+				return proof.Simulation{Results: resultWithStall(t, d, spec, seconds)}, nil
 			}
 		}
-		return nil, errTimeout
+		return proof.Simulation{}, errTimeout
 	})
 	if errors.Is(err, errTimeout) {
 		p.NotSimulatedReason = "not all plans were simulated"

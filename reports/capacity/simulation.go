@@ -45,10 +45,13 @@ func (p *Planner) ReasonCannotSimulate() string {
 // A ScenarioEvaluator simulates the scenario of a planned cluster and evaluates its objectives.
 type ScenarioEvaluator func(*scenario.Spec) (*result.Set, error)
 
+// A PlanEvaluator is a ScenarioEvaluator whose result can be explained later.
+type PlanEvaluator func(*scenario.Spec) (proof.Simulation, error)
+
 // SimulatePlans simulates the planned clusters in order, until the budget of work is
 // used up. It adds brokers to a cluster that fails its objectives and tries again. If evaluate
 // returns an error, SimulatePlans returns that error along with the outcomes so far.
-func (p *Planner) SimulatePlans(evaluate ScenarioEvaluator) (outcomes []proof.PlanVerification, err error) {
+func (p *Planner) SimulatePlans(evaluate PlanEvaluator) (outcomes []proof.PlanVerification, err error) {
 	enlargements := MaxClusterEnlargements
 	peak := p.peakDemand()
 	simulate := p.newBudgetedSimulator(evaluate)
@@ -79,18 +82,18 @@ func (p *Planner) SimulatePlans(evaluate ScenarioEvaluator) (outcomes []proof.Pl
 
 // newBudgetedSimulator returns a function that simulates one plan per call. The function returns
 // errWorkBudgetExceeded once the plans together would exceed maxTotalWork.
-func (p *Planner) newBudgetedSimulator(evaluate ScenarioEvaluator) func(*plan.Plan) (*result.Set, error) {
+func (p *Planner) newBudgetedSimulator(evaluate PlanEvaluator) func(*plan.Plan) (proof.Simulation, error) {
 	work := 0.0
-	return func(planned *plan.Plan) (*result.Set, error) {
+	return func(planned *plan.Plan) (proof.Simulation, error) {
 		spec, err := p.SpecForPlan(planned)
 		if err != nil {
-			return nil, err
+			return proof.Simulation{}, err
 		}
 		if model, _ := models.ChooseModel(spec, modelname.Auto); model == modelname.Batch {
 			before := work
 			work += batch.EstimateWork(spec) * float64(spec.Replications)
 			if before > 0 && work > maxTotalWork {
-				return nil, errWorkBudgetExceeded
+				return proof.Simulation{}, errWorkBudgetExceeded
 			}
 		}
 		spec.Name = proof.PlanName(planned)

@@ -113,7 +113,7 @@ func (ev *objectiveEvaluator) evaluateValueInEveryRun(e result.Estimate, require
 		}
 	}
 	if exceptions == 0 {
-		return ev.outcomeIfHeldInEveryRun(e, MinRunsWithoutViolation)
+		return ev.outcomeIfHeldInEveryRun(e, result.MinRunsWithoutViolation)
 	}
 	reason := "exceeded"
 	basis := result.ByExceedingRuns

@@ -114,11 +114,6 @@ func roundUpRunCount(n float64) int {
 	return int(math.Ceil(n))
 }
 
-// MinRunsWithoutViolation is the number of runs in which an objective must hold to rule out, at 95
-// % confidence, that it is violated in more than 1 run in 10. It is the smallest n with 0.9ⁿ ≤
-// 0.05.
-const MinRunsWithoutViolation = 29
-
 // markNeedsExactRunCount marks an outcome as inconclusive and states the number of runs that would settle
 // it.
 func (out *objectiveOutcome) markNeedsExactRunCount(runs int) {

@@ -172,7 +172,7 @@ func (s *comparison) simulateFlowModel(ctx context.Context) error {
 	if !s.isRequested {
 		affordable = s.workLimit / (perRun + s.batchWork)
 	}
-	count := max(1, min(s.set.Replications, objectives.MinRunsWithoutViolation, int(affordable)))
+	count := max(1, min(s.set.Replications, result.MinRunsWithoutViolation, int(affordable)))
 	s.spent += work.Units(count) * perRun
 
 	for _, w := range windows {

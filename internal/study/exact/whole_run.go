@@ -86,7 +86,7 @@ func (s *comparison) figuresOfWholeRun(ctx context.Context) (all []result.BatchF
 		return nil, nil
 	}
 
-	runs := objectives.MinRunsWithoutViolation
+	runs := result.MinRunsWithoutViolation
 	for _, w := range windows {
 		runs = min(runs, w.batchRunCount())
 	}

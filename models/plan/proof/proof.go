@@ -15,10 +15,16 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
+// A Simulation is the judged scenario of a planned cluster.
+type Simulation struct {
+	Results *result.Set
+	Explain func() (*result.Set, error) // returns Results with causes and fixes
+}
+
 // A PlanVerification holds the simulation results of a planned cluster.
 type PlanVerification struct {
+	Simulation
 	Plan               plan.Plan
-	Results            *result.Set
 	FailureReason      string // why the plan failed; empty if it passed
 	ScalingDoesNotHelp bool   // whether the plan failed for a reason that more brokers do not fix
 	// EarlierFailures describes the smaller clusters of the same instance type that failed.
@@ -36,16 +42,18 @@ func PlanName(p *plan.Plan) string { return fmt.Sprintf("%d %s", p.Brokers, p.Ma
 func FindPassingPlan(
 	p plan.Plan,
 	tries int,
-	simulate func(*plan.Plan) (*result.Set, error),
+	simulate func(*plan.Plan) (Simulation, error),
 	larger func(*plan.Plan) plan.Plan,
 ) (PlanVerification, error) {
 	var first, last PlanVerification
 	for {
-		set, err := simulate(&p)
+		simulation, err := simulate(&p)
 		if err != nil {
 			return last, err
 		}
-		current := PlanVerification{Plan: p, Results: set, FailureReason: DescribeFailure(set)}
+
+		set := simulation.Results
+		current := PlanVerification{Simulation: simulation, Plan: p, FailureReason: DescribeFailure(set)}
 		if last.Results != nil {
 			current.EarlierFailures = append(slices.Clone(last.EarlierFailures),
 				PlanName(&last.Plan)+": "+last.FailureReason)

@@ -31,7 +31,7 @@ func TestBrokersAreAddedOnlyIfTheyFixTheFailure(t *testing.T) {
 		{"client time-outs", "lag.time", func(n float64) float64 { return 900 / (n * n) }, "", 3, true},
 		{"too small by far", "lag.time", func(n float64) float64 { return 900 / (n * n) }, "an overload", 5, true},
 	} {
-		simulate := func(p *plan.Plan) (*result.Set, error) {
+		simulate := func(p *plan.Plan) (proof.Simulation, error) {
 			o := result.ObjectiveResult{
 				Expression: c.metric, Metric: c.metric, Observed: c.observed(float64(p.Brokers)), Limit: 1,
 			}
@@ -42,7 +42,7 @@ func TestBrokersAreAddedOnlyIfTheyFixTheFailure(t *testing.T) {
 			if c.warning != "" {
 				set.Warnings = []diag.Warning{diag.BrokersOverloaded.Warning(c.warning)}
 			}
-			return set, nil
+			return proof.Simulation{Results: set}, nil
 		}
 		larger := func(p *plan.Plan) plan.Plan { return plan.Plan{Brokers: p.Brokers + 1, Machine: p.Machine} }
 		found, err := proof.FindPassingPlan(plan.Plan{Brokers: 3, Machine: &plan.InstanceType{Name: "m7g.large"}}, 2,
