@@ -13,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // A lead chart is the chart on the first screen of a result's report. It shows only the series that
@@ -207,8 +208,8 @@ func hasVisibleShortfall(offered, served *timeSeries) bool {
 }
 
 // CatchUpTime returns the first time after its peak at which the mean lag of the group that label
-// selects is below 5 % of that peak, and then stays below half of it for a 24th of the run. It returns
-// false if there is no such time, if the lag never exceeds a second, if it keeps coming back, if
+// selects exceeds its usual level by less than 5 % of that peak, and then stays closer to that level for a 24th of
+// the run. It returns false if there is no such time, if the lag never exceeds a second, if it keeps coming back, if
 // faults occur at random times, or if the backlog never drained because it was lost with its cluster.
 func CatchUpTime(set *result.Set, label string) (at time.Duration, found bool) {
 	lag, found := set.SeriesByName(metricname.LagTime + label)
@@ -220,14 +221,19 @@ func CatchUpTime(set *result.Set, label string) (at time.Duration, found bool) {
 	if peak < 1 || (label != "" && hasDrain && len(result.DropNaN(drain.PerRunValues("value"))) == 0) {
 		return 0, false
 	}
+
+	usual := usualLag(set, lag.Mean, peak)
+	normal := usual + float64(0.05*peak)
+	halfway := (usual + peak) / 2
+
 	relapses := 0
 	top := slices.Index(lag.Mean, peak)
 	for i := top; i < len(lag.Mean) && relapses < 2; i++ {
-		if i > top && lag.Mean[i] > peak/2 && lag.Mean[i-1] <= peak/2 {
+		if i > top && lag.Mean[i] > halfway && lag.Mean[i-1] <= halfway {
 			relapses++
 		}
 		next := lag.Mean[i:min(len(lag.Mean), i+1+len(lag.Mean)/24)]
-		if !(lag.Mean[i] < 0.05*peak) || maxOrZero(next) > peak/2 {
+		if !(lag.Mean[i] < normal) || maxOrZero(next) > halfway {
 			continue
 		}
 		i = endOfDecline(lag.Mean, i)
@@ -237,6 +243,26 @@ func CatchUpTime(set *result.Set, label string) (at time.Duration, found bool) {
 		return set.Grid.At(i), true
 	}
 	return 0, false
+}
+
+// usualLag returns the median lag in the 24th of the run before the first fault. An autoscaled group can lag by
+// seconds all day. It returns 0 without a fault, or if the group was already far behind.
+func usualLag(set *result.Set, lag []float64, peak float64) float64 {
+	const maxUsualSeconds = 60 // a judgement call
+	if len(set.About.Faults) == 0 {
+		return 0
+	}
+	end := 0
+	hasBegun := func(f result.Fault) bool { return f.At <= set.Grid.At(end) }
+	for end < len(lag) && !slices.ContainsFunc(set.About.Faults, hasBegun) {
+		end++
+	}
+
+	before := result.DropNaN(lag[max(0, end-1-len(lag)/24):end])
+	if usual := stats.Median(before); usual < min(peak/2, maxUsualSeconds) {
+		return usual
+	}
+	return 0
 }
 
 // IsStranded reports whether the group that label selects stops permanently with a lost cluster, so

@@ -98,3 +98,14 @@ func TestBarChartOmitsColumnsInsteadOfBreakingWords(t *testing.T) {
 		t.Errorf("want only the columns whose headings fit:\n%s", svg)
 	}
 }
+
+func TestGroupCatchesUpAtItsUsualLag(t *testing.T) {
+	t.Parallel()
+	for before, want := range map[float64]time.Duration{3: 3 * time.Hour, 0: 6 * time.Hour, 25: 6 * time.Hour} {
+		set := resultWithSeries(t, time.Hour,
+			resulttest.NewRunBuilder().WithSeries("lag.time{group=g}", before, 40, 12, 3, 4, 3, 1))
+		if at, found := plot.CatchUpTime(set, "{group=g}"); !found || at != want {
+			t.Errorf("with %g s of lag before the fault, it caught up at %v, want %v", before, at, want)
+		}
+	}
+}

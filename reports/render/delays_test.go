@@ -63,3 +63,20 @@ func TestTimesOfPeakAndCatchUpAreMeasured(t *testing.T) {
 		}
 	}
 }
+
+func TestPeakIsNotPairedWithCatchUpOfLaterBacklog(t *testing.T) {
+	t.Parallel()
+	const label = "{group=g}"
+	header := resulttest.NewExampleHeader()
+	header.Grid = result.Grid{Step: time.Hour, Count: 6}
+	header.About = result.About{}
+	set := resulttest.NewResultSet(t, header,
+		resulttest.NewRunBuilder().WithSeries("lag.time"+label, 0, 30, 0, 40, 0, 0))
+
+	for hour, want := range map[float64]bool{1: false, 3: true} {
+		set.Waits = []wait.Wait{{Metric: "lag.time" + label, Statistic: wait.Max, Run: 1, Seconds: 43, At: hour * 3600}}
+		if at, found := catchUpTime(set, label); found != want {
+			t.Errorf("after a peak at %g h, got %v, %t", hour, at, found)
+		}
+	}
+}

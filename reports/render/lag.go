@@ -164,7 +164,20 @@ func catchUpTime(set *result.Set, label string) (time.Duration, bool) {
 	_, isPeakSampled := timeOfPeakValue(set, metricname.LagTime+label)
 	peak, _ := timeOfPeakLag(set, label)
 	at, found := plot.CatchUpTime(set, label)
-	return at, isPeakSampled && found && at >= peak && !hasEndlessLag(set, label)
+	return at, isPeakSampled && found && at >= peak && !hasEndlessLag(set, label) && !hasLaterBacklog(set, label, peak)
+}
+
+// hasLaterBacklog reports whether the mean lag is low after the peak of the worst run, and is highest only later. The
+// chart then marks the end of another backlog.
+func hasLaterBacklog(set *result.Set, label string, peak time.Duration) bool {
+	lag, _ := set.SeriesByName(metricname.LagTime + label)
+	highest := slices.Max(append(result.DropNaN(lag.Mean), 0))
+	for i := range slices.Index(lag.Mean, highest) {
+		if set.Grid.At(i) > peak && lag.Mean[i] < highest/2 {
+			return true
+		}
+	}
+	return false
 }
 
 // hasEndlessLag reports whether the lag of a group peaks only because the load ends.
