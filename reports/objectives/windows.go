@@ -124,13 +124,16 @@ func (ev *objectiveEvaluator) applyBatchModel(flow objectiveOutcome) (objectiveO
 	if !isWithinLimit {
 		return ev.applyViolation(h, b, flow, batch), ev.omissions()
 	}
-	if _, holds := ev.evaluateHarms(h, b.withMargin); !holds || !b.coversEachFault {
-		return flow, all
+
+	_, holds := ev.evaluateHarms(h, b.withMargin)
+	replacesMargins := holds && b.coversEachFault
+	if flow.isMetSoFar() {
+		flow = flow.withBatchEvidence(h, batch, replacesMargins && len(all) > 0)
 	}
-	if flow.isMetSoFar() && len(all) > 0 {
-		flow.reason = strings.TrimPrefix(flow.reason+"; "+batch.reason, "; ")
-	}
+
 	switch {
+	case !replacesMargins:
+		return flow, all
 	case !b.isComplete, len(b.harms) < minRunsToReplaceFlowModel && !ev.results.BatchCheck.IsRequested:
 		return flow, ev.omissions()
 	case flow.isMetSoFar() || !ev.canOverrule(h, b, batch):
@@ -142,6 +145,23 @@ func (ev *objectiveEvaluator) applyBatchModel(flow objectiveOutcome) (objectiveO
 		batch.runsNeeded = 0
 	}
 	return batch, nil
+}
+
+// withBatchEvidence adds the batch model's runs to an outcome that both models meet. Their figure is shown if it is
+// closer to the limit. The mean of a few runs may be closer by chance, so it is shown only if the verdict needs them.
+func (out objectiveOutcome) withBatchEvidence(h *harmLimit, batch objectiveOutcome, isNeeded bool) objectiveOutcome {
+	aggregate := h.objective.Aggregate
+	isCloser := aggregate != scenario.AggregateProbability && batch.estimate.RunCount > 0 &&
+		h.harmOf(batch.estimate.Value) > h.harmOf(out.estimate.Value)
+
+	switch {
+	case isCloser && (aggregate == scenario.AggregateMax || (isNeeded && out.verdict == result.Pass)):
+		out.estimate = batch.estimate
+	case !isNeeded:
+		return out
+	}
+	out.reason = strings.TrimPrefix(out.reason+"; "+batch.reason, "; ")
+	return out
 }
 
 // canOverrule reports whether runs of the batch model that meet the objective outweigh the flow model's. A few runs can
