@@ -252,6 +252,10 @@ func (p *PeakPage) comparisonSection(title string, names []string, clusters []*p
 		todaysTrial = describeTrial(p.Answer.Today)
 	}
 	row("simulation", todaysTrial, describeTrial)
+	lacksTrial := func(c *peak.Cluster) bool { return c.Trial == nil }
+	if p.NotSimulatedReason != "" && slices.ContainsFunc(clusters, lacksTrial) {
+		s.AddNotef("The simulation did not finish, because %s.", p.NotSimulatedReason)
+	}
 	return s
 }
 

@@ -147,7 +147,7 @@ func (s *Search) Run() (*Answer, error) {
 	today.Price = s.priceOf(today, today)
 	a := &Answer{Traffic: s.Traffic, Today: today}
 	if today.reaches(s.Traffic.Factor) {
-		s.simulateAll(a, []*Cluster{today})
+		s.simulateCluster(a, today)
 		a.Holds = !today.hasFailed()
 	}
 	if !a.Holds {
@@ -157,21 +157,31 @@ func (s *Search) Run() (*Answer, error) {
 	parallel.For(len(s.Others), func(i int) {
 		a.Providers[i] = Alternative{s.Others[i], s.cheapestNewCluster(s.Others[i])}
 	})
+
+	// The recommendation is complete before its alternatives, in case the time runs out.
 	s.simulateOutages(a)
+	s.simulateOtherChanges(a)
 	s.simulateProviders(a)
 	return a, nil
 }
 
-// findChanges sets the changes of the answer. If all of them fail their simulations, it repairs the cheapest.
+// findChanges sets the changes of the answer, and simulates them up to the first that does not fail. If all of them
+// fail, it repairs the cheapest.
 func (s *Search) findChanges(a *Answer) {
 	failed := a.Today
 	margin := minMargin
 	if !failed.hasFailed() {
 		candidates := s.calculateChanges(margin)
-		s.simulateAll(a, s.screen(a, candidates))
 		if len(candidates) == 0 {
 			return
 		}
+		for _, c := range candidates {
+			s.screenAndSimulate(a, c)
+			if !c.hasFailed() {
+				break
+			}
+		}
+
 		failed = candidates[0]
 		a.Changes = slices.DeleteFunc(candidates, (*Cluster).hasFailed)
 		if failed.hasFailed() {
@@ -190,7 +200,7 @@ func (s *Search) findChanges(a *Answer) {
 			repaired = larger[0]
 		}
 
-		s.simulateAll(a, []*Cluster{repaired})
+		s.simulateCluster(a, repaired)
 		if repaired.Trial == nil {
 			return // Only a simulation can show that the repair helps.
 		}

@@ -100,89 +100,70 @@ func (t *Trial) hasMiss() bool {
 	return t != nil && t.Results != nil && slices.ContainsFunc(t.Results.Objectives, isMissed)
 }
 
-// simulate returns a trial for each list of overrides. It is nil if the answer is only calculated, or if an error,
-// which a.Err records, came before any miss.
-func (s *Search) simulate(
-	a *Answer,
-	variants [][]scenario.Override,
-	judge func(*scenario.Spec) (*Trial, error),
-) []*Trial {
-	all := make([]*Trial, len(variants))
+// simulate returns the trial of the scenario with some overrides. It is nil if the answer is only calculated, or if an
+// error, which a.Err records, came before any miss.
+func (s *Search) simulate(a *Answer, overrides []scenario.Override, judge func(*scenario.Spec) (*Trial, error)) *Trial {
 	if s.Judge == nil {
-		return all
+		return nil
 	}
 
-	for i, overrides := range variants {
-		var t *Trial
-		spec, err := s.Parse(overrides...)
-		if err == nil {
-			t, err = judge(spec)
-		}
-
-		a.Err = cmp.Or(a.Err, err)
-		if err == nil || t.hasMiss() {
-			t.Failure = describeFailure(t.Results)
-			all[i] = t
-		}
+	var t *Trial
+	spec, err := s.Parse(overrides...)
+	if err == nil {
+		t, err = judge(spec)
 	}
-	return all
+
+	a.Err = cmp.Or(a.Err, err)
+	if err != nil && !t.hasMiss() {
+		return nil
+	}
+	t.Failure = describeFailure(t.Results)
+	return t
 }
 
-// simulateAtPeak runs the scenario of each cluster at the requested traffic, with further overrides.
-func (s *Search) simulateAtPeak(
-	a *Answer,
-	effort budget.Effort,
-	clusters []*Cluster,
-	more ...scenario.Override,
-) []*Trial {
-	var variants [][]scenario.Override
-	for _, c := range clusters {
-		variants = append(variants, slices.Concat(c.Overrides, []scenario.Override{s.Traffic.Override()}, more))
-	}
-	return s.simulate(a, variants, func(spec *scenario.Spec) (*Trial, error) {
+// simulateAtPeak runs the scenario of a cluster at the requested traffic, with further overrides.
+func (s *Search) simulateAtPeak(a *Answer, effort budget.Effort, c *Cluster, more ...scenario.Override) *Trial {
+	overrides := slices.Concat(c.Overrides, []scenario.Override{s.Traffic.Override()}, more)
+	return s.simulate(a, overrides, func(spec *scenario.Spec) (*Trial, error) {
 		spec.Name += " with " + format.Count(len(spec.Clusters[0].InitialBrokers()), "broker")
 		return s.Judge(spec, effort)
 	})
 }
 
-// screen sets the Trial of each cluster that already fails in its first run, and returns the others.
-func (s *Search) screen(a *Answer, clusters []*Cluster) (remaining []*Cluster) {
-	if s.today.Spec.NeedsYearlyModel() { // Its first run costs as much as all of them.
-		return clusters
-	}
-
-	for i, t := range s.simulateAtPeak(a, budget.Screening, clusters) {
-		if t.hasMiss() {
-			clusters[i].Trial = t
-		} else {
-			remaining = append(remaining, clusters[i])
+// screenAndSimulate sets the Trial of a cluster, and stops after the first run if that already fails.
+func (s *Search) screenAndSimulate(a *Answer, c *Cluster) {
+	if !s.today.Spec.NeedsYearlyModel() { // Its first run costs as much as all of them.
+		if t := s.simulateAtPeak(a, budget.Screening, c); t.hasMiss() {
+			c.Trial = t
+			return
 		}
 	}
-	return remaining
+	s.simulateCluster(a, c)
 }
 
-// simulateAll sets the Trial of each cluster. A group that falls behind fails the trial even without an objective,
+// simulateCluster sets the Trial of a cluster. A group that falls behind fails the trial even without an objective,
 // unless the scenario's faults are the reason.
-func (s *Search) simulateAll(a *Answer, clusters []*Cluster) {
-	var lagging []*Cluster
-	for i, t := range s.simulateAtPeak(a, budget.Normal, clusters) {
-		clusters[i].Trial = t
-		switch {
-		case t == nil || t.Failure != "":
-		case len(t.Spec.Faults) == 0:
-			t.Failure = t.describeBacklog()
-		case t.describeBacklog() != "":
-			lagging = append(lagging, clusters[i])
+func (s *Search) simulateCluster(a *Answer, c *Cluster) {
+	t := s.simulateAtPeak(a, budget.Normal, c)
+	if t != nil && t.Failure == "" && t.describeBacklog() != "" {
+		healthy := t
+		if len(t.Spec.Faults) > 0 {
+			healthy = s.simulateAtPeak(a, budget.Normal, c, scenario.Override{Path: "faults", Value: "[]"})
 		}
-	}
-
-	for i, healthy := range s.simulateAtPeak(a, budget.Normal, lagging, scenario.Override{Path: "faults", Value: "[]"}) {
 		if healthy == nil {
-			lagging[i].Trial = nil
-		} else {
-			lagging[i].Trial.Failure = healthy.describeBacklog()
+			return
 		}
+		t.Failure = healthy.describeBacklog()
 	}
+	c.Trial = t
+}
+
+// simulateOtherChanges simulates the changes after the recommended one, and drops those that fail.
+func (s *Search) simulateOtherChanges(a *Answer) {
+	for i := 1; i < len(a.Changes); i++ {
+		s.screenAndSimulate(a, a.Changes[i])
+	}
+	a.Changes = slices.DeleteFunc(a.Changes, (*Cluster).hasFailed)
 }
 
 func (s *Search) simulateOutages(a *Answer) {
@@ -194,10 +175,6 @@ func (s *Search) simulateOutages(a *Answer) {
 	if len(c.Spec.Clusters[0].Racks()) > 1 {
 		a.Outages = append(a.Outages, Outage{State: plan.ZoneLost, Duration: plan.ZoneOutageDuration})
 	}
-	var variants [][]scenario.Override
-	for i := range a.Outages {
-		variants = append(variants, slices.Concat(c.Overrides, s.outageOverrides(c.Spec, &a.Outages[i])))
-	}
 
 	judgeOwnRuns := func(spec *scenario.Spec) (*Trial, error) {
 		spec.Name += " with a " + spec.Faults[0].Kind.String()
@@ -207,19 +184,18 @@ func (s *Search) simulateOutages(a *Answer) {
 		})
 		return s.Judge(spec, budget.Normal)
 	}
-	for i, t := range s.simulate(a, variants, judgeOwnRuns) {
-		a.Outages[i].Trial = t
+	for i := range a.Outages {
+		o := &a.Outages[i]
+		o.Trial = s.simulate(a, slices.Concat(c.Overrides, s.outageOverrides(c.Spec, o)), judgeOwnRuns)
 	}
 }
 
 func (s *Search) simulateProviders(a *Answer) {
-	var clusters []*Cluster
 	for _, p := range a.Providers {
 		if p.Cluster != nil {
-			clusters = append(clusters, p.Cluster)
+			s.screenAndSimulate(a, p.Cluster)
 		}
 	}
-	s.simulateAll(a, s.screen(a, clusters))
 }
 
 // outageOverrides replaces the scenario's faults with the outage, and ends the run and the peak recoveryTime after it.
