@@ -16,10 +16,6 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
-// simulatedIncidentsPerPlan is the number of times that each incident is simulated to estimate its
-// impact when a capacity plan is verified. It is low enough to verify three plans in a minute.
-const simulatedIncidentsPerPlan = 12
-
 // verifyPlans simulates a day of load on each recommended cluster (a plan). A plan that fails is
 // replaced by a larger one, and the first plan that passes is listed first. After an interrupt or
 // when --max-time expires, the results so far are kept.
@@ -29,11 +25,10 @@ func (r *Runner) verifyPlans(ctx context.Context, p *Provider) (status Status, e
 		return Status{Outcome: Inconclusive}, nil
 	}
 
-	judgedBySet := map[*result.Set]*study.Result{}
-	verifications, err := p.SimulatePlans(func(spec *scenario.Spec) (*result.Set, error) {
+	verifications, err := p.SimulatePlans(func(spec *scenario.Spec) (proof.Simulation, error) {
 		judged, err := r.judgePlan(ctx, spec)
-		judgedBySet[judged.Set] = judged
-		return judged.Set, err
+		explain := func() (*result.Set, error) { return r.Explain(ctx, judged) }
+		return proof.Simulation{Results: judged.Set, Explain: explain}, err
 	})
 	if err != nil && ctx.Err() == nil {
 		return Status{}, err
@@ -61,7 +56,7 @@ func (r *Runner) verifyPlans(ctx context.Context, p *Provider) (status Status, e
 	}
 
 	if !best.Results.HasOverloadedBrokers() && best.Results.Plane != modelname.Yearly {
-		best.Results, err = r.Explain(ctx, judgedBySet[best.Results])
+		best.Results, err = best.Explain()
 		if err != nil && ctx.Err() == nil {
 			return Status{}, err
 		}
@@ -87,9 +82,10 @@ func (r *Runner) noteUnverifiedPlans(ctx context.Context, p *Provider, plans []p
 	p.NotSimulatedReason = message + ": " + strings.Join(names, ", ") + "; " + hint
 }
 
-// judgePlan judges a planned scenario. If --max-time expires first, the verdicts are based on the finished runs.
+// judgePlan judges the own runs of a planned scenario as `kafkasim run` does. If --max-time expires first, the
+// verdicts are based on the finished runs.
 func (r *Runner) judgePlan(ctx context.Context, spec *scenario.Spec) (*study.Result, error) {
-	judged, err := r.judgeSized(ctx, spec, modelname.Auto, simulatedIncidentsPerPlan)
+	judged, err := r.Judge(ctx, spec, study.Options{OnlyOwnRuns: true})
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) && judged.Set != nil {
 		return judged, nil
 	}
