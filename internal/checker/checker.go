@@ -20,7 +20,7 @@ import (
 
 // Options configure Evaluate. Its functions are required.
 type Options struct {
-	HasBaselineFile    bool
+	HasBaselineFile    bool // only then is a scenario reported as new
 	UpdatesBaseline    bool
 	UsesStandardFaults bool // inject the built-in faults instead of each scenario's own
 	GuaranteesOnly     bool // compare the guarantees with the baseline, without simulating

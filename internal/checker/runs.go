@@ -139,9 +139,7 @@ func (ck *scenarioChecker) simulateUntilConclusive(
 	}
 
 	request := ck.pairedSimulation(*spec, spec, spec.Replications)
-	if ck.canAddRuns(spec) {
-		request.Options.Model.DesiredRunCount = nextRunCount
-	}
+	request.Options.Model.DesiredRunCount = nextRunCount
 	set, err = ck.simulate(ctx, request)
 	if err != nil {
 		return nil, nil, err
@@ -150,12 +148,6 @@ func (ck *scenarioChecker) simulateUntilConclusive(
 	first = cmp.Or(first, set)
 	first.ShareAnalysesOf(set) // They run once, after the last round.
 	return set, first, nil
-}
-
-// canAddRuns is false if the file sets its runs and the check only judges it, so that the verdict is that of
-// `kafkasim run`.
-func (ck *scenarioChecker) canAddRuns(spec *scenario.Spec) bool {
-	return spec.MayAddRuns || spec.Precision != nil || ck.opts.HasBaselineFile || ck.opts.UsesStandardFaults
 }
 
 // areVerdictsFinal reports whether the verdicts are final after n runs, that is, whether no
