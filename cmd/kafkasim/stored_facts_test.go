@@ -31,7 +31,7 @@ func TestStoredResultKeepsItsFacts(t *testing.T) {
 
 func TestStoredResultsKeepTheirKeys(t *testing.T) {
 	t.Parallel()
-	for _, name := range []string{"evidence-result.json", "elr-result.json"} {
+	for _, name := range []string{"evidence-result.json", "elr-result.json", "year-result.json"} {
 		set, err := result.Read(strings.NewReader(mustReadFile(t, factsTestdataDir+name)))
 		if err != nil {
 			t.Fatal(err)

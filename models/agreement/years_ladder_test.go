@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
@@ -44,6 +45,7 @@ var rungs = []struct {
 	{"The start", same, nil},
 	{"With a consumer", same, []string{"consumers=[{group: g, topics: [orders], members: 1, processing: 0.1 ms}]"}},
 	{"Without network failures", notLower, []string{"faults.0.include=[producers]"}},
+	{"Four replicas", notLower, []string{replicasKey + "4"}},
 	{"Unclean elections", notHigher, []string{unclean}},
 	{"Two replicas", lower, []string{replicasKey + "2"}},
 	{"`acks=1`", lower, []string{acksOne}},
@@ -53,16 +55,20 @@ var rungs = []struct {
 	{"One replica", lower, []string{replicasKey + "1", minISRKey + "1"}},
 }
 
-func simulateRung(t *testing.T, file string, runs int, options models.Options, changes ...string) *result.Set {
+func parseRung(t *testing.T, file string, runs int, changes []string) *scenario.Spec {
 	t.Helper()
 	var overrides []scenario.Override
 	for _, change := range changes {
 		path, value, _ := strings.Cut(change, "=")
 		overrides = append(overrides, scenario.Override{Path: path, Value: value})
 	}
+	return parseFile(t, "testdata/ladder/"+file, runs, 1, overrides)
+}
 
+func simulateRung(t *testing.T, spec *scenario.Spec, options models.Options) *result.Set {
+	t.Helper()
 	options.Workers = runtime.GOMAXPROCS(0)
-	set, err := models.Simulate(t.Context(), parseFile(t, "testdata/ladder/"+file, runs, 1, overrides), options)
+	set, err := models.Simulate(t.Context(), spec, options)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -82,7 +88,8 @@ func TestLadder(t *testing.T) {
 	for _, r := range rungs {
 		table.WriteString("| " + r.name)
 		for d, disk := range disks {
-			m, _ := simulateRung(t, "base.yaml", 2, options, slices.Concat(disk, r.changes)...).Metric(metricname.DurabilityStoredNines)
+			spec := parseRung(t, "base.yaml", 2, slices.Concat(disk, r.changes))
+			m, _ := simulateRung(t, spec, options).Metric(metricname.DurabilityStoredNines)
 			first[d] = cmp.Or(first[d], m)
 			t.Logf("%s %v: %.2f %.2f", r.name, disk, m.Mean, m.CI95)
 
@@ -110,20 +117,25 @@ func TestCalculatedLossesMatchBatchModel(t *testing.T) {
 	effort.MeasureOnce(t)
 	const networkDisks = "faults.0.kind=machine_loss"
 	for name, c := range map[string]struct {
-		runs    int
-		changes []string
+		runs     int
+		priorCut time.Duration // of the first fault; only fleets can set it in a file
+		changes  []string
 	}{
-		"start":                    {400, nil},
-		"two replicas":             {350, []string{replicasKey + "2", "faults.0.mtbf=2 h"}},
-		"min ISR 1":                {300, []string{minISRKey + "1"}},
-		"Kafka 3.9":                {300, []string{kafka3}},
-		"unclean":                  {300, []string{unclean}},
-		"acks=1":                   {300, []string{acksOne}},
-		"network disks, min ISR 1": {250, []string{networkDisks, minISRKey + "1"}},
+		"start":                      {400, 0, nil},
+		"two replicas":               {350, 0, []string{replicasKey + "2", "faults.0.mtbf=2 h"}},
+		"min ISR 1":                  {300, 0, []string{minISRKey + "1"}},
+		"Kafka 3.9":                  {300, 0, []string{kafka3}},
+		"unclean":                    {300, 0, []string{unclean}},
+		"acks=1":                     {300, 0, []string{acksOne}},
+		"network disks, min ISR 1":   {250, 0, []string{networkDisks, minISRKey + "1"}},
+		"combined controllers":       {500, 0, []string{"cluster.controllers=0"}},
+		"isolated leader, min ISR 1": {400, 2 * time.Minute, []string{minISRKey + "1", "faults=[{process: exponential, each: broker, mtbf: 8 h, kind: disk_loss, duration: 2 min}]"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			plain := simulateRung(t, "frequent.yaml", c.runs, models.Options{Plane: modelname.Batch}, c.changes...)
-			calculated := simulateRung(t, "frequent.yaml", 2, models.Options{Plane: modelname.Yearly}, c.changes...)
+			spec := parseRung(t, "frequent.yaml", c.runs, c.changes)
+			spec.Faults[0].Process.PriorCut = c.priorCut
+			plain := simulateRung(t, spec, models.Options{Plane: modelname.Batch})
+			calculated := simulateRung(t, spec, models.Options{Plane: modelname.Yearly})
 			losses := len(slices.DeleteFunc(valuesPerRun(plain, metricname.RecordsTruncated), func(n float64) bool { return n == 0 }))
 			want, got := plain.MeanOrZero(metricname.DurabilityStoredNines), calculated.MeanOrZero(metricname.DurabilityStoredNines)
 

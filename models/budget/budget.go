@@ -43,6 +43,11 @@ const (
 	Year       = 12 * second // doubles with each added round
 	YearRounds = 2           // added for undecided objectives
 
+	// The year's calculated losses draw this many failures in their last round, for each kind of partition. That takes
+	// under a second. A sensitivity analysis needs less precision.
+	DrawnFailures      = 1 << 18
+	RoughDrawnFailures = 1 << 15
+
 	// The search for the worst case has a share for each number of faults.
 	OneFault  = 6 * second
 	TwoFaults = 26 * second

@@ -5,7 +5,7 @@
 //   - failure.go finds the exact rate at which each random fault hits each number of a partition's replicas.
 //   - partition.go follows one partition through a sequence of outages, in microseconds. Kafka's controller
 //     (models/kafka/controller) makes the elections, so a loss that its rules exclude is exactly 0.
-//   - estimate.go integrates that outcome over all sequences.
+//   - estimate.go integrates that outcome over all sequences, which sampler.go draws and round.go adds up.
 //
 // The records that a leader with acks=1 has not yet replicated depend on the clients, so models/years samples them.
 package logloss

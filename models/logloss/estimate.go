@@ -1,14 +1,10 @@
 package logloss
 
 import (
-	"math"
+	"context"
 	"slices"
-	"time"
 
-	"github.com/kafkasim/kafkasim/models/failures"
-	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // A Loss is what one combination of faults costs a partition, either by wiping its log or by losing its tail.
@@ -31,31 +27,33 @@ const (
 )
 
 const (
-	firstRoundSequences = 2048
-	targetRelativeError = 0.007
-	// maxFailuresPerSequence matters only if some replica is down nearly all the time.
-	maxFailuresPerSequence = 40
+	firstRoundFailures     = 8192
+	targetRelativeError    = 0.007
+	maxFailuresPerSequence = 8192
+	maxSequenceTime        = 100 * scenario.Year // far from an overflow
+	// maxFollowedFailures keeps the cost of a long sequence linear. Beyond it, failures that are over are forgotten.
+	maxFollowedFailures = 8
 )
 
 // Estimate returns the losses of a partition, by importance sampling of the sequences of overlapping failures (Nicola
 // et al., Fast simulation of highly dependable systems with general failure and repair processes, IEEE Transactions on
 // Computers 42, 1993).
 //
-// Each round doubles the number of sequences, up to maxSequences, and prefers the failures that contributed most to
-// the last (Rubinstein and Kroese, The Cross-Entropy Method, 2004). Only the last round counts.
-func (p *Partition) Estimate(all []Failure, seed uint64, maxSequences int) []Loss {
+// Each round doubles the number of drawn failures, up to maxFailures, and prefers those that contributed most to
+// the last (Rubinstein and Kroese, The Cross-Entropy Method, 2004). Only the last round counts. The result is invalid if ctx ends.
+func (p *Partition) Estimate(ctx context.Context, all []Failure, seed uint64, maxFailures int) []Loss {
 	if !p.canLoseRecords(all) {
 		return nil
 	}
 
 	s := newSampler(p, all, seed)
-	for n := firstRoundSequences; ; n *= 2 {
-		r := newRound(n)
-		for range n {
+	for n := firstRoundFailures; ; n *= 2 {
+		r := newRound()
+		for r.failures < n && ctx.Err() == nil {
 			s.addSequence(r)
 		}
-		if 2*n > maxSequences || (n > firstRoundSequences && r.isPrecise()) {
-			return r.finish()
+		if 2*n > maxFailures || (n > firstRoundFailures && r.isPrecise()) {
+			return r.finish(s.perYear)
 		}
 		s.adaptTo(r)
 	}
@@ -67,202 +65,4 @@ func (p *Partition) canLoseRecords(all []Failure) bool {
 	return slices.ContainsFunc(all, func(f Failure) bool {
 		return !p.HasAcksAll || p.AllowsUncleanElection || f.kind.Traits().DestroysData || f.emptied > 0
 	})
-}
-
-// A sampler draws sequences that begin and end with all replicas in sync.
-type sampler struct {
-	partition        *Partition
-	failures         []Failure
-	downtimes        []func(quantile float64) float64 // by failure
-	perYear          float64                          // of all failures
-	sequencesPerYear float64
-	// preferences has the relative chance of drawing each failure, by the number of replicas that are at risk then.
-	preferences [][]float64
-	random      rng.Stream
-
-	// The current sequence.
-	steps       []step
-	outages     []Outage
-	atRiskUntil []time.Duration // by replica
-	cumulative  []float64       // a buffer of chooseFailure
-}
-
-// A step is a failure of a sequence, as indexes into sampler.preferences.
-type step struct{ atRisk, failure int }
-
-func newSampler(p *Partition, all []Failure, seed uint64) *sampler {
-	s := &sampler{
-		partition:   p,
-		failures:    all,
-		random:      rng.New(seed, "partition", "failures"),
-		atRiskUntil: make([]time.Duration, p.Replicas),
-		cumulative:  make([]float64, len(all)),
-	}
-	for range p.Replicas + 1 {
-		s.preferences = append(s.preferences, slices.Repeat([]float64{1 / float64(len(all))}, len(all)))
-	}
-
-	active := 0.0 // the mean number of ongoing failures
-	for i := range all {
-		f := &all[i]
-		s.perYear += f.perYear
-		s.downtimes = append(s.downtimes, failures.DowntimeQuantile(&f.process.Duration))
-		length := p.timeAtRisk(f.kindOf(0), scale(1, f.process.Duration.MeanDowntimeNanos()))
-		active += f.perYear * float64(f.process.PriorCut+length) / float64(scenario.Year)
-	}
-	s.sequencesPerYear = s.perYear * math.Exp(-active) // A sequence is a busy period of an M/G/∞ queue.
-	return s
-}
-
-// kindOf returns the fault of the n-th replica that a failure hits.
-func (f *Failure) kindOf(n int) scenario.FaultKind {
-	if n < f.emptied {
-		return scenario.DiskLoss
-	}
-	return f.kind
-}
-
-// addSequence draws one failure after another. After each, it counts the outcome with the chance that none follows.
-func (s *sampler) addSequence(r *round) {
-	s.steps = s.steps[:0]
-	s.outages = s.outages[:0]
-	clear(s.atRiskUntil)
-	defer r.endSequence()
-
-	weight := s.sequencesPerYear / float64(r.sequences)
-	now := time.Duration(0)
-	var outcome Outcome
-	var causes []step // those up to the last one that raised the loss
-	for len(s.steps) < maxFailuresPerSequence {
-		weight *= s.addFailure(now)
-		if s.canHaveLost() {
-			before := outcome
-			outcome = s.partition.Follow(s.outages)
-			if outcome.WipedShare > before.WipedShare || outcome.TailSeconds > before.TailSeconds {
-				causes = s.steps
-			}
-		}
-
-		remaining := float64(slices.Max(s.atRiskUntil)-now) / float64(scenario.Year)
-		chanceOfNext := -math.Expm1(-s.perYear * remaining)
-		if outcome != (Outcome{}) {
-			r.add(s, causes, outcome, weight*(1-chanceOfNext))
-		}
-
-		// One failure per replica suffices for any loss, so longer sequences are drawn less often.
-		forced := 1.0
-		if len(s.steps) >= s.partition.Replicas || outcome.WipedShare > 0 {
-			forced = math.Sqrt(chanceOfNext)
-		}
-		if !s.random.Bernoulli(forced) {
-			return
-		}
-		weight *= chanceOfNext / forced
-		now += scale(scenario.Year, -math.Log1p(-chanceOfNext*s.random.Float64())/s.perYear)
-	}
-}
-
-// canHaveLost reports false if some replica has stayed in sync throughout the sequence.
-func (s *sampler) canHaveLost() bool {
-	return !slices.Contains(s.atRiskUntil, 0) ||
-		slices.ContainsFunc(s.outages, func(o Outage) bool { return o.PriorCut > 0 })
-}
-
-// addFailure adds a random failure to the sequence, and returns its likelihood ratio.
-func (s *sampler) addFailure(now time.Duration) float64 {
-	var atRisk kafka.ReplicaSet
-	for i, until := range s.atRiskUntil {
-		if now < until {
-			atRisk = atRisk.With(kafka.ReplicaIndex(i))
-		}
-	}
-	i, ratio := s.chooseFailure(atRisk)
-	f := &s.failures[i]
-	s.steps = append(s.steps, step{atRisk.Len(), i})
-
-	quantile := s.random.Float64InOpenInterval()
-	if atRisk.Len()+f.hit < s.partition.Replicas && f.process.PriorCut == 0 &&
-		f.process.Duration.Distribution != scenario.FixedDistribution {
-		ratio *= 2 * quantile // A loss needs a further failure, which long downtimes make more likely.
-		quantile = 1 - float64(quantile*quantile)
-	}
-	downtime := scale(1, s.downtimes[i](quantile))
-
-	candidates := f.candidates
-	earliest := s.random.IntN(f.hit)
-	for n := range f.hit {
-		o := Outage{
-			Fault: f.fault, Replica: s.chooseReplica(candidates), Kind: f.kindOf(n),
-			At: now + f.process.PriorCut, Downtime: downtime, PriorCut: f.process.PriorCut,
-		}
-		if n != earliest {
-			o.At += s.random.UniformDuration(0, f.process.Together.Within)
-		}
-		candidates = candidates.Without(o.Replica)
-		s.outages = append(s.outages, o)
-		s.atRiskUntil[o.Replica] = max(s.atRiskUntil[o.Replica], o.At+s.partition.timeAtRisk(o.Kind, downtime))
-	}
-	return ratio
-}
-
-func (s *sampler) chooseReplica(from kafka.ReplicaSet) kafka.ReplicaIndex {
-	for range s.random.IntN(from.Len()) {
-		from = from.Without(from.First())
-	}
-	return from.First()
-}
-
-// chooseFailure returns the index of a random failure, and its likelihood ratio.
-func (s *sampler) chooseFailure(atRisk kafka.ReplicaSet) (index int, ratio float64) {
-	const repeatFactor = 0.05 // for a failure that puts no further replica at risk
-	// Mixing in the true rates limits the ratio, so that long sequences cannot get huge weights (Hesterberg,
-	// Technometrics 37, 1995).
-	trueShare := 0.05
-	if len(s.steps) >= s.partition.Replicas {
-		trueShare = 1
-	}
-	preferences := s.preferences[atRisk.Len()]
-	perRate := trueShare / s.perYear
-	chanceOf := func(i int) float64 {
-		preference := preferences[i]
-		if s.failures[i].candidates&^atRisk == 0 {
-			preference = float64(preference * repeatFactor)
-		}
-		return preference + float64(perRate*s.failures[i].perYear)
-	}
-
-	total := 0.0
-	for i := range s.failures {
-		total += chanceOf(i)
-		s.cumulative[i] = total
-	}
-	index, _ = slices.BinarySearch(s.cumulative, s.random.Float64()*total)
-	return index, s.failures[index].perYear / s.perYear * total / chanceOf(index)
-}
-
-// adaptTo moves the preferences towards each failure's share of the losses of a round. Failures of one extent share
-// their preference, and each keeps some, because the round may have missed its losses.
-func (s *sampler) adaptTo(r *round) {
-	const kept, uniform, learned = 0.3, 0.1, 0.6
-	for atRisk, preferences := range s.preferences {
-		shares := map[extent]float64{}
-		rates := map[extent]float64{}
-		total := 0.0
-		for i := range s.failures {
-			f := &s.failures[i]
-			share := r.importanceOf(step{atRisk, i})
-			shares[f.extent] += share
-			rates[f.extent] += f.perYear
-			total += share
-		}
-		if total == 0 {
-			continue
-		}
-
-		for i := range s.failures {
-			f := &s.failures[i]
-			preferences[i] = float64(kept*preferences[i]) + uniform/float64(len(s.failures)) +
-				learned*shares[f.extent]/total*f.perYear/rates[f.extent]
-		}
-	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"time"
 
 	"gonum.org/v1/gonum/stat/combin"
 
@@ -42,6 +43,7 @@ type Placement struct {
 	Spec       *scenario.Spec
 	Cluster    int
 	Partitions [][]int
+	Recovery   Recovery
 }
 
 // FailuresOf returns the failures of a partition, averaged over the given ones. These must have as many replicas. The
@@ -129,14 +131,12 @@ func (p *Placement) domainsOf(f *scenario.Fault, partitions [][]int) (all []doma
 
 // brokerSetsOf returns the brokers of each domain of a fault in the cluster, and the rate of each domain.
 func (p *Placement) brokerSetsOf(f *scenario.Fault) (sets [][]int, perYear float64) {
-	targets := p.Spec.IndependentFailureTargets(f)
-	perYear = float64(scenario.Year) / f.Process.MeanUptimeNanos()
-	for _, traced := range f.Process.Failures {
-		targets = append(targets, traced.Target)
-		perYear = float64(scenario.Year) / float64(p.Spec.Duration)
+	if f.Process.Law == scenario.TraceFileFaults {
+		return p.brokerSetsOfTrace(f), float64(scenario.Year) / float64(p.Spec.Duration)
 	}
 
-	for _, t := range targets {
+	perYear = float64(scenario.Year) / f.Process.MeanUptimeNanos()
+	for _, t := range p.Spec.IndependentFailureTargets(f) {
 		switch {
 		case t.Cluster != p.Cluster:
 		case f.Process.Together.Copies:
@@ -146,4 +146,26 @@ func (p *Placement) brokerSetsOf(f *scenario.Fault) (sets [][]int, perYear float
 		}
 	}
 	return sets, perYear
+}
+
+// brokerSetsOfTrace returns the brokers of each incident in a trace. The lines that follow its first one before that
+// broker has recovered count as simultaneous.
+func (p *Placement) brokerSetsOfTrace(f *scenario.Fault) (sets [][]int) {
+	partition := Partition{Recovery: p.Recovery}
+	length := partition.timeAtRisk(f.Kind, scale(1, f.Process.Duration.MeanDowntimeNanos()))
+	byTime := func(a, b scenario.TracedFailure) int { return cmp.Compare(a.At, b.At) }
+
+	end := time.Duration(-1)
+	for _, line := range slices.SortedStableFunc(slices.Values(f.Process.Failures), byTime) {
+		if line.Target.Cluster != p.Cluster {
+			continue
+		}
+		if line.At > end {
+			end = line.At + length
+			sets = append(sets, nil)
+		}
+		last := &sets[len(sets)-1]
+		*last = append(*last, failures.Candidates(p.Spec, f.Process, line.Target)...)
+	}
+	return sets
 }

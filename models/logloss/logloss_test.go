@@ -1,6 +1,7 @@
 package logloss
 
 import (
+	"fmt"
 	"math"
 	"slices"
 	"testing"
@@ -85,7 +86,7 @@ func TestWipesMatchClosedForm(t *testing.T) {
 	p := safePartition()
 	_, all := failuresOf(t, "each: broker, kind: disk_loss")
 	got := 0.0
-	for _, l := range p.Estimate(all, 1, 1<<15) {
+	for _, l := range p.Estimate(t.Context(), all, 1, 1<<17) {
 		got += l.PerYear * l.Mean.WipedShare
 	}
 	if want := 3 * (6.0 / 8766) * (6.0 / 8766); !(math.Abs(got/want-1) < 4*targetRelativeError) {
@@ -93,7 +94,7 @@ func TestWipesMatchClosedForm(t *testing.T) {
 	}
 
 	_, all = failuresOf(t, "each: broker, kind: broker_crash")
-	if losses := p.Estimate(all, 1, 1<<15); len(all) == 0 || losses != nil {
+	if losses := p.Estimate(t.Context(), all, 1, 1<<17); len(all) == 0 || losses != nil {
 		t.Errorf("%d kinds of crash lose %v", len(all), losses)
 	}
 }
@@ -131,5 +132,34 @@ func TestRatesMatchDrawnFailures(t *testing.T) {
 				t.Errorf("%s: the rate of %+v is off by %g", fault, x, difference)
 			}
 		}
+	}
+}
+
+// Each outage of the only replica contains 72 harmless pauses. About 1,000 drawn wipes have a standard error of 3 %.
+func TestFrequentFaultsDoNotHideAWipe(t *testing.T) {
+	t.Parallel()
+	spec, _ := failuresOf(t, "each: broker, kind: disk_loss}, "+
+		"{process: exponential, each: broker, mtbf: 5 min, kind: broker_pause, duration: 1 s")
+	p := safePartition()
+	p.Replicas = 1
+	got := 0.0
+	for _, l := range p.Estimate(t.Context(), (&Placement{Spec: spec}).FailuresOf([][]int{{1}}), 1, 1<<16) {
+		got += l.PerYear * l.Mean.WipedShare
+	}
+	if !(math.Abs(got-1) < 0.12) {
+		t.Errorf("%g wipes per year, want 1", got)
+	}
+}
+
+func TestOverlappingLinesOfATraceFailTogether(t *testing.T) {
+	t.Parallel()
+	spec, _ := failuresOf(t, "each: broker, kind: disk_loss")
+	f := &spec.Faults[0]
+	for i, at := range []time.Duration{0, time.Hour, scenario.Day} {
+		f.Process.Failures = append(f.Process.Failures,
+			scenario.TracedFailure{At: at, Target: scenario.Target{Kind: scenario.TargetBroker, Node: i + 1}})
+	}
+	if got := (&Placement{Spec: spec}).brokerSetsOfTrace(f); fmt.Sprint(got) != "[[1 2] [3]]" {
+		t.Errorf("the incidents hit the brokers %v", got)
 	}
 }

@@ -60,6 +60,15 @@ func (o *Outcome) Add(factor float64, other Outcome) {
 	o.UncommittedSeconds += float64(factor * other.UncommittedSeconds)
 }
 
+// beyond returns the part of an outcome that another one lacks.
+func (o *Outcome) beyond(other Outcome) Outcome {
+	return Outcome{
+		WipedShare:         max(0, o.WipedShare-other.WipedShare),
+		TailSeconds:        max(0, o.TailSeconds-other.TailSeconds),
+		UncommittedSeconds: max(0, o.UncommittedSeconds-other.UncommittedSeconds),
+	}
+}
+
 // startupDelay returns how long a broker needs after its downtime until it registers.
 func (p *Partition) startupDelay(kind scenario.FaultKind) time.Duration {
 	if kind == scenario.BrokerCrash || kind == scenario.MachineLoss {

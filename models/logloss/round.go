@@ -8,10 +8,11 @@ import (
 
 // A round adds up the weighted outcomes of a number of sequences.
 type round struct {
-	sequences  int
-	categories [categoryCount]categorySum
-	losses     []lossSum
-	indexByKey map[string]int // into losses
+	sequences, failures int
+	weightedFailures    float64
+	categories          [categoryCount]categorySum
+	losses              []lossSum
+	indexByKey          map[string]int // into losses
 }
 
 // A categorySum adds up wiped shares, or the seconds of lost tails.
@@ -22,14 +23,14 @@ type categorySum struct {
 }
 
 type lossSum struct {
-	Loss
+	Loss     // PerYear is a sum of weights until the round ends.
 	weighted Outcome
 	category int
 	largest  float64 // the amount of Example
 }
 
-func newRound(sequences int) *round {
-	r := &round{sequences: sequences, indexByKey: map[string]int{}}
+func newRound() *round {
+	r := &round{indexByKey: map[string]int{}}
 	for i := range r.categories {
 		r.categories[i].byStep = map[step]float64{}
 	}
@@ -37,15 +38,15 @@ func newRound(sequences int) *round {
 }
 
 // add counts an outcome of the sampler's current sequence.
-func (r *round) add(s *sampler, causes []step, o Outcome, perYear float64) {
-	amount := float64(perYear * o.Size())
+func (r *round) add(s *sampler, causes []step, o Outcome, weight float64) {
+	amount := float64(weight * o.Size())
 	if amount == 0 {
 		return
 	}
 
 	l := r.lossOf(s, causes, o.WipedShare > 0)
-	l.PerYear += perYear
-	l.weighted.Add(perYear, o)
+	l.PerYear += weight
+	l.weighted.Add(weight, o)
 	if amount > l.largest {
 		l.largest = amount
 		l.Example = slices.Clone(s.outages[:s.countOutages(causes)])
@@ -97,6 +98,7 @@ func (r *round) lossOf(s *sampler, causes []step, isWipe bool) *lossSum {
 }
 
 func (r *round) endSequence() {
+	r.sequences++
 	for i := range r.categories {
 		c := &r.categories[i]
 		c.total += c.ofSequence
@@ -133,11 +135,14 @@ func (r *round) importanceOf(x step) (sum float64) {
 	return sum
 }
 
-func (r *round) finish() []Loss {
+// finish returns the losses. By the renewal-reward theorem, their rate is that of the failures times the losses per
+// failure.
+func (r *round) finish(failuresPerYear float64) []Loss {
 	all := make([]Loss, len(r.losses))
 	for i := range r.losses {
 		l := r.losses[i].Loss
 		l.Mean.Add(1/l.PerYear, r.losses[i].weighted)
+		l.PerYear *= failuresPerYear / r.weightedFailures
 		l.RelativeError = r.relativeError(r.losses[i].category)
 		all[i] = l
 	}

@@ -55,13 +55,39 @@ func (s *Study) addDrawnLogLosses(run metricValues, number int, lossTotals []int
 		frequency := slices.Max(l.incidents)
 		for range int(distuv.Poisson{Lambda: frequency, Src: &draws}.Rand()) {
 			uniform := draws.Float64()
+			lost := s.metrics.newValues()
 			for c, records := range l.records {
 				if total := lossTotals[c]; total >= 0 {
 					records *= lossFactor(l.incidents[total]/frequency, uniform)
 				}
-				run[c] += records / frequency
+				lost[c] = records / frequency
 			}
+			s.metrics.addWithinGenerated(run, lost)
 		}
+	}
+}
+
+// addWithinGenerated adds losses to a run. Wiped logs can hold more records than the run has delivered, so the lost
+// acknowledged records are scaled down to fit.
+func (t *metricTable) addWithinGenerated(run, lost metricValues) {
+	var acked []int
+	factor := 1.0
+	for c, column := range t.columns {
+		name, labels := result.SplitMetricName(column.name)
+		if name != metricname.RecordsLostAcked || lost[c] == 0 {
+			run[c] += lost[c]
+			continue
+		}
+
+		all := t.lossOf(result.EndToEndDurability, labels)
+		rounding := float64(len(all.columns))
+		delivered := run[t.indexOf(metricname.RecordsGenerated+labels)] - all.valueOf(run) - rounding
+		factor = min(factor, max(0, delivered)/lost[c])
+		acked = append(acked, c)
+	}
+
+	for _, c := range acked {
+		run[c] += float64(factor * lost[c])
 	}
 }
 

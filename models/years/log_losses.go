@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/budget"
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/kafka"
@@ -17,20 +18,14 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// The limits on the sequences of one partition. A sensitivity analysis needs less precision than a verdict.
-const (
-	maxSequences      = 1 << 16
-	maxRoughSequences = 1 << 14
-)
-
 const lostInSuccession = "all replicas lost in succession"
 
 // A logCalculation finds the losses that need a failure of every replica, with models/logloss.
 type logCalculation struct {
 	*Study
-	spec         *scenario.Spec // with the excluded faults after the others
-	stored       lossbound.Stored
-	maxSequences int
+	spec        *scenario.Spec // with the excluded faults after the others
+	stored      lossbound.Stored
+	maxFailures int
 }
 
 // A partitionClass holds the partitions for which each sequence of failures has the same chance and outcome.
@@ -49,22 +44,22 @@ type classMember struct {
 	brokers []int // numbered within the cluster
 }
 
-func (s *Study) newLogCalculation(sequences int) *logCalculation {
+func (s *Study) newLogCalculation(maxFailures int) *logCalculation {
 	spec := *s.layout.spec
 	spec.Faults = slices.Concat(spec.Faults, spec.ExcludedFaults())
-	return &logCalculation{Study: s, spec: &spec, stored: s.layout.stored, maxSequences: sequences}
+	return &logCalculation{Study: s, spec: &spec, stored: s.layout.stored, maxFailures: maxFailures}
 }
 
 // addLogLosses calculates the losses of the scenario, and those that it would have without assumed eligible leader
 // replicas.
 func (s *Study) addLogLosses(ctx context.Context) error {
 	if s.BaseStudy != nil {
-		s.logLosses = s.newLogCalculation(maxRoughSequences).run(ctx)
+		s.logLosses = s.newLogCalculation(budget.RoughDrawnFailures).run(ctx)
 		return nil
 	}
 
-	s.logLosses = s.newLogCalculation(maxSequences).run(ctx)
-	upgraded := s.newLogCalculation(maxRoughSequences)
+	s.logLosses = s.newLogCalculation(budget.DrawnFailures).run(ctx)
+	upgraded := s.newLogCalculation(budget.RoughDrawnFailures)
 	upgraded.spec = guarantee.WithoutAssumedELR(upgraded.spec)
 	if upgraded.spec != nil {
 		s.logLossesWithoutELR = upgraded.run(ctx)
@@ -76,7 +71,7 @@ func (c *logCalculation) run(ctx context.Context) []*logLoss {
 	classes, placements := c.classifyPartitions(c.measureRecoveries(ctx))
 	c.ParallelFor(len(classes), func(i int) {
 		if k := classes[i]; ctx.Err() == nil {
-			k.losses = k.Estimate(placements[k.cluster].FailuresOf(k.replicaSets()), c.spec.Seed, c.maxSequences)
+			k.losses = k.Estimate(ctx, placements[k.cluster].FailuresOf(k.replicaSets()), c.spec.Seed, c.maxFailures)
 		}
 	})
 	return c.countRecords(classes)
@@ -92,7 +87,7 @@ func (c *logCalculation) classifyPartitions(recoveries []logloss.Recovery) ([]*p
 	byKey := map[classKey]*partitionClass{}
 	placements := make([]logloss.Placement, len(c.spec.Clusters))
 	for i := range placements {
-		placements[i] = logloss.Placement{Spec: c.spec, Cluster: i}
+		placements[i] = logloss.Placement{Spec: c.spec, Cluster: i, Recovery: recoveries[i]}
 	}
 
 	remaining := c.layout.replicaPlacementOfRun(0)

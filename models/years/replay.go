@@ -8,6 +8,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/failures"
 	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -71,21 +73,28 @@ func (s *Study) mainCauseOf(column int) (main *incidentClass, typical *incident)
 		if l.records[column] > highest {
 			highest = l.records[column]
 			main = &incidentClass{name: l.name, expectedCountPerRun: s.causeFrequency(l.name)}
-			typical = s.layout.exampleOf(l, column)
+			typical = s.exampleOf(l, column)
 		}
 	}
 	return main, typical
 }
 
 // exampleOf returns a sequence of the faults that contribute most to a column of a calculated loss.
-func (l *clusterLayout) exampleOf(loss *logLoss, column int) *incident {
+func (s *Study) exampleOf(loss *logLoss, column int) *incident {
 	t := slices.MaxFunc(loss.terms, func(a, b lossTerm) int {
 		return cmp.Compare(a.share*a.ofClass[column], b.share*b.ofClass[column])
 	})
 
+	l := &s.layout
+	metric, _ := result.SplitMetricName(s.metrics.columns[column].name)
+	topicLabels := tally.TopicLabels(l.spec)
+	member := t.class.members[slices.IndexFunc(t.class.members, func(m classMember) bool {
+		return slices.Contains(s.metrics.columnsOf(metric, topicLabels[m.records.Origin], m.records.Source), column)
+	})]
+
 	x := new(incident)
 	for _, o := range t.Example {
-		target := scenario.Target{Kind: scenario.TargetBroker, Cluster: t.class.cluster, Node: t.class.members[0].brokers[o.Replica]}
+		target := scenario.Target{Kind: scenario.TargetBroker, Cluster: t.class.cluster, Node: member.brokers[o.Replica]}
 		f := failures.Occurrence(l.spec, &l.spec.Faults[o.Fault], incidentWarmupTime+o.At-o.PriorCut, o.Downtime, target)
 		f.Kind = o.Kind
 		x.faults = append(x.faults, failures.WithPriorCut(l.spec, f, o.PriorCut)...)

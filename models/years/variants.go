@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/budget"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -81,7 +82,7 @@ func (s *Study) AtShorterRetention(other *Study) *Study {
 		}
 	}
 
-	c := s.newLogCalculation(maxSequences)
+	c := s.newLogCalculation(budget.DrawnFailures)
 	c.stored = slices.Clone(c.stored)
 	changes := ""
 	for t, label := range tally.TopicLabels(s.layout.spec) {

@@ -30,22 +30,15 @@ type lossKind struct {
 }
 
 var (
-	storedLoss = &lossKind{
-		metricname.RecordsTruncated, metricname.DurabilityStoredNines, metricname.RecordsAcked,
-		[]string{metricname.RecordsTruncated},
-	}
-	ackedLoss = &lossKind{
-		metricname.RecordsLostAcked, metricname.DurabilityAckedNines, metricname.RecordsAcked,
-		[]string{metricname.RecordsLostAcked},
-	}
-	totalLoss = &lossKind{
-		"all lost records", // name: a title, not a metric
-		metricname.DurabilityEndToEndNines,
-		metricname.RecordsGenerated,
-		result.LostRecordMetricNames,
-	}
-	lossKinds = append([]*lossKind{storedLoss, ackedLoss, totalLoss}, partialLosses()...)
+	storedLoss = newLossKind(metricname.RecordsTruncated, result.StoredDurability)
+	ackedLoss  = newLossKind(metricname.RecordsLostAcked, result.AckedDurability)
+	totalLoss  = newLossKind("all lost records", result.EndToEndDurability)
+	lossKinds  = append([]*lossKind{storedLoss, ackedLoss, totalLoss}, partialLosses()...)
 )
+
+func newLossKind(title string, d *result.Durability) *lossKind {
+	return &lossKind{title, d.Nines, d.Total, d.Losses}
+}
 
 // partialLosses returns a kind for each count of lost records. They are settled only if they are named.
 func partialLosses() (kinds []*lossKind) {
@@ -259,7 +252,7 @@ func (t lossTest) judgeShares(c *lossChange, before, after *result.Set, hasHuman
 	records := max(1, after.MeanOrZero(c.kind.total+c.labels))
 	growth := records / max(1, before.MeanOrZero(c.kind.total+c.labels))
 
-	if max(now.Mean, was.Mean*growth) < records*math.Pow10(-result.MaxMeaningfulNines) {
+	if max(now.Mean+now.BoundBeyond(was), was.Mean*growth) < records*math.Pow10(-result.MaxMeaningfulNines) {
 		return lossAcceptable
 	}
 	if now.Mean == was.Mean*growth { // The change does not affect the incidents.
@@ -268,7 +261,14 @@ func (t lossTest) judgeShares(c *lossChange, before, after *result.Set, hasHuman
 	if now.Mean == 0 { // It is enough to show that the baseline loses records, because bounds shrink too slowly.
 		now.Unobserved = nil
 	}
-	return t.judge(was, now, growth, math.Pow(10, ninesTolerance))
+
+	tolerated := math.Pow(10, ninesTolerance)
+	if c.kind.total == metricname.RecordsAcked && was.Mean*now.Mean > 0 {
+		// The errors of two calculations need not cancel, and more incidents do not reduce them.
+		relativeError := math.Hypot(was.SystematicError/was.Mean, now.SystematicError/now.Mean)
+		tolerated = min(maxPassingLossRatio, max(tolerated, math.Exp(3*relativeError)))
+	}
+	return t.judge(was, now, growth, tolerated)
 }
 
 // judgeRuns compares the lost records of paired runs. The same loss in each pair passes, even if it is rare.

@@ -81,7 +81,10 @@ func (s Summary) String() string {
 
 // summarizeVerdict returns a summary without lines.
 func (t *Table) summarizeVerdict() Summary {
-	undecided := len(t.Rows) - len(t.rowsWithVerdict(result.Fail))
+	open := t.rowsWhere(func(row int) bool { return t.Rows[row].Verdict != result.Fail.String() })
+	undecided := len(open)
+	hasNoData := func(o result.ObjectiveResult) bool { return o.Verdict == result.NoData }
+
 	switch {
 	case t.Rows[0].Verdict == "":
 		return Summary{Headline: "There is no recommendation, because the scenario has no objectives."}
@@ -90,10 +93,9 @@ func (t *Table) summarizeVerdict() Summary {
 			Headline: "Recommended: " + t.OptionName(*t.RecommendedRowIndex) + ".",
 			Reason:   t.describeRecommendationReason(),
 		}
-	case undecided == 1 && len(t.Rows) > 1:
-		row := t.rowsWhere(func(row int) bool { return t.Rows[row].Verdict != result.Fail.String() })[0]
+	case undecided == 1 && len(t.Rows) > 1 && !slices.ContainsFunc(t.Runs[open[0]].Set.Objectives, hasNoData):
 		return Summary{
-			Headline: "The best option is " + t.OptionName(row) + ".",
+			Headline: "The best option is " + t.OptionName(open[0]) + ".",
 			Reason: "It is the only one that fails no objective, but these runs cannot confirm that it meets " +
 				t.objectivesPhrase() + ".",
 		}

@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // valueInYear returns a function that takes a value from the year that was added to a run. Without one, it gives NaN.
@@ -16,7 +17,7 @@ func valueInYear(valueOf func(*VariantRun) float64) func(*VariantRun) float64 {
 		if run.Set.Yearly == nil {
 			return math.NaN()
 		}
-		return valueOf(&VariantRun{Spec: run.Spec, Set: run.Set.Yearly})
+		return valueOf(&VariantRun{Spec: run.Spec, Set: run.Set.Yearly, years: run.years})
 	}
 }
 
@@ -56,6 +57,7 @@ func humanErrorColumn(hasHumanError bool) Column {
 }
 
 // storedLossCriterion ranks options by the records that their year removes from the log, with or without the human error.
+// It counts them at the shortest retention, so that keeping less is no advantage.
 func storedLossCriterion(hasHumanError bool) rankingCriterion {
 	c := silentLossCriterion
 	c.valueFormat = "loses %s from the log"
@@ -65,16 +67,31 @@ func storedLossCriterion(hasHumanError bool) rankingCriterion {
 	c.farWorsePhrase = "lose far more stored records"
 	c.objectiveMetricPrefixes = []string{metricname.RecordsTruncated, metricname.DurabilityStored}
 	c.valueOf = func(run *VariantRun) float64 {
-		m, found := run.Set.NinesByHumanError(metricname.DurabilityStoredNines, hasHumanError)
-		switch {
-		case run.Set.Years == nil || !HasCompleteLossCounts(run) || (!found && !hasHumanError):
+		own := run.Set.Years
+		if own == nil || own.Sample == nil || !HasCompleteLossCounts(run) || (own.HumanError == nil && !hasHumanError) {
 			return math.NaN()
-		case !found:
-			return run.Set.MeanOrZero(metricname.RecordsTruncated)
-		case m.Bound || m.Mean > result.MaxMeaningfulNines:
+		}
+
+		lost := math.Inf(1)
+		for _, other := range run.years {
+			lost = min(lost, own.Sample.ComparableHarm(metricname.RecordsTruncated, other.Sample, hasHumanError).Mean)
+		}
+		if lost < run.Set.MeanOrZero(metricname.RecordsAcked)*math.Pow10(-result.MaxMeaningfulNines) {
 			return 0
 		}
-		return run.Set.MeanOrZero(metricname.RecordsAcked) * math.Pow(10, -m.Mean)
+		return format.RoundSignificant(lost, 2) // Further digits are noise, which must not decide a tie.
 	}
 	return c
+}
+
+func shareYears(runs []VariantRun) {
+	var years []*result.YearlyResult
+	for i := range runs {
+		if y := runs[i].Set.YearlyBreakdown(); y != nil {
+			years = append(years, y)
+		}
+	}
+	for i := range runs {
+		runs[i].years = years
+	}
 }
