@@ -122,7 +122,7 @@ func TestCalculatedLossesMatchBatchModel(t *testing.T) {
 		changes  []string
 	}{
 		"start":                      {400, 0, nil},
-		"two replicas":               {350, 0, []string{replicasKey + "2", "faults.0.mtbf=2 h"}},
+		"two replicas":               {550, 0, []string{replicasKey + "2", "faults.0.mtbf=2 h"}},
 		"min ISR 1":                  {300, 0, []string{minISRKey + "1"}},
 		"Kafka 3.9":                  {300, 0, []string{kafka3}},
 		"unclean":                    {300, 0, []string{unclean}},

@@ -159,10 +159,13 @@ func (c *logCalculation) unflushedTime(t int) time.Duration {
 	}
 
 	interval := max(topic.Config.FlushTime, c.spec.Clusters[topic.Cluster].Config.FlushCheckInterval).Seconds()
-	if rate > 0 { // Rounding to a power of two lets topics share a class.
-		interval = min(interval, math.Exp2(math.Round(math.Log2(float64(topic.Config.FlushMessages-1)/rate))))
+	if rate > 0 {
+		// A segment is flushed when it rolls (UnifiedLog.roll). The first record after segment.ms causes that, and is
+		// itself left unflushed.
+		interval = min(interval, float64(topic.Config.FlushMessages-1)/rate, topic.Config.MaxSegmentTime().Seconds()+2/rate)
 	}
-	return time.Duration(min(host.MeanUnflushedTime.Seconds(), interval/2) * float64(time.Second))
+	seconds := min(host.MeanUnflushedTime.Seconds(), math.Ceil(interval)/2) // Rounding lets topics share a class.
+	return time.Duration(seconds * float64(time.Second))
 }
 
 // replicaSets returns the brokers of the class's partitions, or of an even selection if there are many.

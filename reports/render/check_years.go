@@ -49,6 +49,10 @@ func summarizeCheckedYear(y *gate.YearSummary) []summaryLine {
 			text: describeNinesChange(y, metricname.DurabilityStoredNines, other) + " " + compare.HumanErrorStatistic(effect.IsExcluded),
 		})
 	}
+	for _, labels := range y.NamedLabels {
+		change := describeNinesChange(y, metricname.DurabilityStoredNines+labels, (*result.Set).Metric)
+		lines = append(lines, summaryLine{text: change + " for " + labels})
+	}
 	if acked := describeNinesChange(y, metricname.DurabilityAckedNines, (*result.Set).Metric); acked != stored {
 		lines = append(lines, summaryLine{text: acked + " before being read"})
 	}
@@ -56,7 +60,7 @@ func summarizeCheckedYear(y *gate.YearSummary) []summaryLine {
 		label: "Lost", text: both(describeYearlyFigure, metricname.RecordsTruncated) + " stored records " + period,
 	})
 	if y.Before != nil && compare.DifferInRetention(y.Before, y.After, metricname.RecordsTruncated) {
-		lines = append(lines, summaryLine{label: "Retention", text: "it differs, so the check compares both versions at the shorter one"})
+		lines = append(lines, summaryLine{label: "Retention", text: "a longer one puts more records at risk, which objectives count. Regressions are judged at the shorter one"})
 	}
 
 	if all := describeNinesChange(y, metricname.DurabilityEndToEndNines, (*result.Set).Metric); all != stored {
@@ -104,6 +108,9 @@ func describeNinesChange(y *gate.YearSummary, name string, find func(*result.Set
 	was, found := find(y.Before, name)
 	if !found || math.IsNaN(was.Mean) || (was.Bound && was.Mean < now.Mean) {
 		return describeNinesWithInterval(now) + " (no estimate in the baseline)"
+	}
+	if min(was.CI95.Low, now.CI95.Low) > result.MaxMeaningfulNines {
+		return "still " + describeNinesWithInterval(now)
 	}
 	return describeNinesWithInterval(was) + " → " + describeNinesWithInterval(now)
 }

@@ -18,6 +18,7 @@ import (
 // A YearSummary holds the years of both versions of a scenario, with which the report starts.
 type YearSummary struct {
 	Before, After   *result.Set // Before is nil unless the versions were compared
+	NamedLabels     []string    // of the topics and producers whose durability an objective limits
 	ChangedSettings []compare.SettingChange
 	// Gains and Costs are the metrics of the year that are significantly better and worse.
 	Gains, Costs []string
@@ -29,6 +30,13 @@ func summarizeYear(in *Input) *YearSummary {
 		return nil
 	}
 	y := &YearSummary{After: cmp.Or(in.Current.Set.Yearly, in.Current.Set)}
+	for _, o := range in.objectivesOf(scenario.OneYear) {
+		_, labels := result.SplitMetricName(o.Metric)
+		if labels != "" && result.DurabilityOf(o.Metric) != nil && !slices.Contains(y.NamedLabels, labels) {
+			y.NamedLabels = append(y.NamedLabels, labels)
+		}
+	}
+
 	if in.comparesFigures() && in.ComparisonScope != ScopePerTopic && in.Baseline.Set.YearlyBreakdown() != nil {
 		y.Before = cmp.Or(in.Baseline.Set.Yearly, in.Baseline.Set)
 		y.ChangedSettings = compare.SettingsChangedBetween(in.Baseline.Spec, in.Current.Spec)

@@ -46,6 +46,8 @@ type rankingCriterion struct {
 	objectiveMetricPrefixes []string // prefixes of the metric names by which an objective can limit this criterion
 	valueOf                 func(*VariantRun) float64
 	analysis                scenario.Analysis // the source of the value
+	// isTradedOnlyForPrice makes the criterion count despite an objective, unless the worse option is cheaper.
+	isTradedOnlyForPrice bool
 }
 
 // rankingCriteria lists the criteria by which options are ranked, most important first. Silently
@@ -160,9 +162,10 @@ func (t *Table) decisiveDrawbacks(row int) []rankingCriterion {
 	passing := t.rowsWithVerdict(result.Pass)
 	return slices.DeleteFunc(slices.Clone(rankingCriteria), func(c rankingCriterion) bool {
 		isFarBetter := func(other int) bool {
-			return c.isWorseByFactor(&t.Runs[row], &t.Runs[other], decisiveDrawbackRatio)
+			isAccepted := c.hasObjective(t.Runs[row].Spec) && (!c.isTradedOnlyForPrice || t.isCheaper(row, other))
+			return !isAccepted && c.isWorseByFactor(&t.Runs[row], &t.Runs[other], decisiveDrawbackRatio)
 		}
-		return c.penaltyWeight == 0 || c.hasObjective(t.Runs[row].Spec) || !slices.ContainsFunc(passing, isFarBetter)
+		return c.penaltyWeight == 0 || !slices.ContainsFunc(passing, isFarBetter)
 	})
 }
 

@@ -37,6 +37,13 @@ func isSameMetric(set *result.Set, a, b string) bool {
 	return a == b || (sourceA == sourceB && nameA == nameB)
 }
 
+// unreadInYearColumn is titled unlike its counterpart, because the nines beside it also count records that were read.
+func unreadInYearColumn() Column {
+	c := columnInYear(silentlyLostColumn)
+	c.Title = "lost unread"
+	return c
+}
+
 var storedNinesColumn = ninesColumn(metricname.DurabilityStoredNines, "nines", newMeanColumn(metricname.DurabilityStoredNines, "").valueOf)
 
 func ninesColumn(name, title string, valueOf func(*VariantRun) float64) Column {
@@ -64,11 +71,15 @@ func storedLossCriterion(hasHumanError bool) rankingCriterion {
 	if !hasHumanError {
 		c.valueFormat += " without human error"
 	}
+	c.isTradedOnlyForPrice = true
 	c.farWorsePhrase = "lose far more stored records"
 	c.objectiveMetricPrefixes = []string{metricname.RecordsTruncated, metricname.DurabilityStored}
 	c.valueOf = func(run *VariantRun) float64 {
 		own := run.Set.Years
-		if own == nil || own.Sample == nil || !HasCompleteLossCounts(run) || (own.HumanError == nil && !hasHumanError) {
+		if own == nil || own.Sample == nil || !HasCompleteLossCounts(run) {
+			return math.NaN()
+		}
+		if effect := own.HumanError; (effect == nil && !hasHumanError) || (effect != nil && effect.IsExcluded && hasHumanError) {
 			return math.NaN()
 		}
 
