@@ -58,6 +58,8 @@ objectives:
   # - durability.stored.nines{period=year} >= 4
   # - loss.worst.acked{faults=2} == 0
 
-# The human error wipes three brokers, and its guessed rate hides the effect of your
-# settings on the nines. To judge the year without it:
-# year: {faults: [{fleet: aws_ebs, include: [network, producers], exclude: [human_error]}]}
+# The human error wipes three brokers, and its guessed rate hides the effect of
+# your settings on the nines. To judge the year without it:
+# year:
+#   faults:
+#     - {fleet: aws_ebs, include: [network, producers], exclude: [human_error]}

@@ -34,7 +34,7 @@ func fakeYearlySimulator(_ context.Context, spec *scenario.Spec, _ models.Option
 	set := emptyPartialResult(spec, spec.Replications)
 	set.Partial, set.Plane, set.About = false, "years", result.NewAbout(spec)
 	nines := result.Metric{
-		Name: "durability.acked.nines",
+		Name: "durability.stored.nines",
 		Unit: "nines",
 		Kind: result.Ratio,
 		Mean: 5.2,

@@ -94,7 +94,12 @@ func TestLadder(t *testing.T) {
 			t.Logf("%s %v: %.2f %.2f", r.name, disk, m.Mean, m.CI95)
 
 			isLower, isHigher := m.CI95.IsBelow(first[d].CI95), first[d].CI95.IsBelow(m.CI95)
-			if holds := [...]bool{same: !isLower && !isHigher, lower: isLower, notHigher: !isHigher, notLower: !isLower}; !holds[r.order] {
+			if holds := [...]bool{
+				same:      !isLower && !isHigher,
+				lower:     isLower,
+				notHigher: !isHigher,
+				notLower:  !isLower,
+			}; !holds[r.order] {
 				t.Errorf("%s %v is out of order with %.2f", r.name, disk, first[d].CI95)
 			}
 			switch {
@@ -136,8 +141,17 @@ func TestCalculatedLossesMatchBatchModel(t *testing.T) {
 			spec.Faults[0].Process.PriorCut = c.priorCut
 			plain := simulateRung(t, spec, models.Options{Plane: modelname.Batch})
 			calculated := simulateRung(t, spec, models.Options{Plane: modelname.Yearly})
-			losses := len(slices.DeleteFunc(valuesPerRun(plain, metricname.RecordsTruncated), func(n float64) bool { return n == 0 }))
-			want, got := plain.MeanOrZero(metricname.DurabilityStoredNines), calculated.MeanOrZero(metricname.DurabilityStoredNines)
+			losses := len(
+				slices.DeleteFunc(
+					valuesPerRun(plain, metricname.RecordsTruncated),
+					func(n float64) bool { return n == 0 },
+				),
+			)
+			want, got := plain.MeanOrZero(
+				metricname.DurabilityStoredNines,
+			), calculated.MeanOrZero(
+				metricname.DurabilityStoredNines,
+			)
 
 			t.Logf("%d runs with a loss give %.2f nines, and the calculation %.2f", losses, want, got)
 			if losses < 100 || !(math.Abs(got-want) <= 0.15) {

@@ -56,18 +56,7 @@ func (p *Placement) FailuresOf(partitions [][]int) (all []Failure) {
 		}
 
 		for _, d := range p.domainsOf(f, partitions) {
-			for hit := 1; hit <= d.replicas.Len(); hit++ {
-				for emptied := range hit + 1 {
-					x := Failure{extent: extent{fault, hit, emptied}, candidates: d.replicas, kind: f.Kind, process: f.Process}
-					x.perYear = d.perYear * d.chanceOfHitting(hit, &f.Process.Together) * binomial(hit, emptied, f.Process.Emptied)
-					if f.Kind == scenario.RackLoss {
-						x.kind = scenario.MachineLoss
-					}
-					if x.perYear > 0 {
-						all = append(all, x)
-					}
-				}
-			}
+			all = append(all, d.failuresOf(fault, f)...)
 		}
 	}
 
@@ -82,6 +71,25 @@ type domain struct {
 	brokerCount int
 	replicas    kafka.ReplicaSet // those on these brokers
 	perYear     float64
+}
+
+func (d *domain) failuresOf(index int, f *scenario.Fault) (all []Failure) {
+	x := Failure{candidates: d.replicas, kind: f.Kind, process: f.Process}
+	if f.Kind == scenario.RackLoss {
+		x.kind = scenario.MachineLoss
+	}
+
+	for hit := 1; hit <= d.replicas.Len(); hit++ {
+		perYear := d.perYear * d.chanceOfHitting(hit, &f.Process.Together)
+		for emptied := range hit + 1 {
+			x.extent = extent{index, hit, emptied}
+			x.perYear = perYear * binomial(hit, emptied, f.Process.Emptied)
+			if x.perYear > 0 {
+				all = append(all, x)
+			}
+		}
+	}
+	return all
 }
 
 func (d *domain) chanceOfHitting(hit int, together *scenario.CorrelatedFailure) float64 {
@@ -116,7 +124,10 @@ func (p *Placement) domainsOf(f *scenario.Fault, partitions [][]int) (all []doma
 				}
 			}
 
-			i := slices.IndexFunc(all, func(o domain) bool { return o.brokerCount == d.brokerCount && o.replicas == d.replicas })
+			i := slices.IndexFunc(
+				all,
+				func(o domain) bool { return o.brokerCount == d.brokerCount && o.replicas == d.replicas },
+			)
 			if i < 0 {
 				i = len(all)
 				all = append(all, d)

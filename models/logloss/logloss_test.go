@@ -28,7 +28,15 @@ func TestOutcomesFollowKafkasRules(t *testing.T) {
 	const stop, crash, power, disk = scenario.BrokerStop, scenario.BrokerCrash, scenario.MachineLoss, scenario.DiskLoss
 	inTurn := func(kinds ...scenario.FaultKind) (all []Outage) { // 100 s apart, ending with the leader
 		for i, kind := range kinds {
-			all = append(all, Outage{Replica: kafka.ReplicaIndex(2 - i), Kind: kind, At: time.Duration(i) * 100 * time.Second, Downtime: time.Hour})
+			all = append(
+				all,
+				Outage{
+					Replica:  kafka.ReplicaIndex(2 - i),
+					Kind:     kind,
+					At:       time.Duration(i) * 100 * time.Second,
+					Downtime: time.Hour,
+				},
+			)
 		}
 		return all
 	}

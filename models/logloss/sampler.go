@@ -136,7 +136,8 @@ func (s *sampler) withoutFailuresBefore(now time.Duration) sampler {
 
 // follow returns the outcome of the sequence. Nothing is lost if some replica has stayed in sync throughout.
 func (s *sampler) follow() Outcome {
-	if slices.Contains(s.atRiskUntil, 0) && !slices.ContainsFunc(s.outages, func(o Outage) bool { return o.PriorCut > 0 }) {
+	if slices.Contains(s.atRiskUntil, 0) &&
+		!slices.ContainsFunc(s.outages, func(o Outage) bool { return o.PriorCut > 0 }) {
 		return Outcome{}
 	}
 	return s.partition.Follow(s.outages)

@@ -189,7 +189,7 @@ func (b *Builder) initAccumulators(r Replication) error {
 	b.operatorLog = r.Operator
 	b.reassignment = r.Reassignment
 	b.wiped = r.Wiped
-	b.durabilityScopes = findDurabilityScopes(columns, index)
+	b.durabilityScopes = findDurabilityScopes(columns, index, &b.header.About)
 	names := make([]string, 0, len(columns)+len(columns)/4)
 	for i := range columns {
 		names = append(names, columns[i].name)

@@ -20,11 +20,13 @@ type Durability struct {
 var (
 	StoredDurability = &Durability{
 		metricname.DurabilityStored, metricname.DurabilityStoredNines,
-		metricname.RecordsAcked, []string{metricname.RecordsTruncated},
+		metricname.RecordsAcked,
+		[]string{metricname.RecordsTruncated},
 	}
 	AckedDurability = &Durability{
 		metricname.DurabilityAcked, metricname.DurabilityAckedNines,
-		metricname.RecordsAcked, []string{metricname.RecordsLostAcked},
+		metricname.RecordsAcked,
+		[]string{metricname.RecordsLostAcked},
 	}
 	EndToEndDurability = &Durability{
 		metricname.DurabilityEndToEnd, metricname.DurabilityEndToEndNines,

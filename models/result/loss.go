@@ -2,7 +2,9 @@ package result
 
 import (
 	"math"
+	"slices"
 
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
@@ -27,13 +29,15 @@ type durabilityScope struct {
 	totalMetricIndex        int
 	lostMetricIndices       []int // indices of the metrics whose sum is the number of lost records
 	lossBoundMetricIndex    int   // index of the metric with the maximum possible loss; −1 if there is none
+	boundOmitsWipes         bool  // After a scheduled disk loss, that metric can omit the records that were read.
 	firstDerivedMetricIndex int   // index into Builder.sortedMetricPositions of the scope's first durability metric
 }
 
 // findDurabilityScopes returns the sets of records for which durability can be computed: the whole
 // run, and labelled subsets such as one topic. A set qualifies only if the run reports both its
 // total and its lost record counts. index maps metric names to positions in columns.
-func findDurabilityScopes(columns []metricAccumulator, index map[string]int) []durabilityScope {
+func findDurabilityScopes(columns []metricAccumulator, index map[string]int, about *About) []durabilityScope {
+	losesDisk := slices.ContainsFunc(about.Faults, func(f Fault) bool { return f.Kind == scenario.DiskLoss })
 	var scopes []durabilityScope
 	for i := range columns {
 		base, labels := SplitMetricName(columns[i].name)
@@ -41,7 +45,9 @@ func findDurabilityScopes(columns []metricAccumulator, index map[string]int) []d
 			if d.Total != base {
 				continue
 			}
-			if s := newDurabilityScope(d, labels, index); len(s.lostMetricIndices) == len(d.Losses) {
+			s := newDurabilityScope(d, labels, index)
+			s.boundOmitsWipes = d == StoredDurability && losesDisk
+			if len(s.lostMetricIndices) == len(d.Losses) {
 				scopes = append(scopes, s)
 			}
 		}
@@ -96,13 +102,9 @@ func (s *durabilityScope) derivedMetrics(
 			l.lostRecords[i] += v
 		}
 	}
-	if s.lossBoundMetricIndex >= 0 {
-		l.maxPossibleLostRecords = columns[s.lossBoundMetricIndex].valueByRun
+	if i := s.lossBoundMetricIndex; i >= 0 && (!s.boundOmitsWipes || sumOf(columns[i].valueByRun) == 0) {
+		l.maxPossibleLostRecords = columns[i].valueByRun
 	}
-	if s.durability == StoredDurability && sumOf(l.maxPossibleLostRecords) > 0 { // The bound omits records that were read.
-		l.maxPossibleLostRecords = nil
-	}
-
 	names := s.derivedMetricNames()
 	e := l.estimateLostFraction(&sz.studentTIntervals)
 	derived = l.durabilityMetrics(names, e, sz)

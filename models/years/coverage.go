@@ -44,7 +44,10 @@ func canFail(spec *scenario.Spec, cluster int, failure result.Failure) bool {
 	case result.ConsumerFailure:
 		return slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool { return g.Cluster == cluster })
 	case result.ProducerFailure:
-		return slices.ContainsFunc(spec.Producers, func(p scenario.Producer) bool { return spec.Topics[p.Topic].Cluster == cluster })
+		return slices.ContainsFunc(
+			spec.Producers,
+			func(p scenario.Producer) bool { return spec.Topics[p.Topic].Cluster == cluster },
+		)
 	case result.ObjectStoreFailure:
 		return slices.ContainsFunc(spec.Topics, func(t scenario.Topic) bool {
 			return t.Cluster == cluster && t.Config.Tiered.Enabled

@@ -118,7 +118,13 @@ func (s *Study) sampleOverlappingFailures(first, n int, rates []float64, catchUp
 		fault := s.incidentClasses[second].faultIndexes[0]
 		targets := s.layout.targetsOf(fault)
 		target := targets[draws.IntN(len(targets))]
-		faults := s.layout.faultsOfFailure(fault, target, at.Sub(0), samplePoint{quantile: draws.Float64InOpenInterval()}, &draws)
+		faults := s.layout.faultsOfFailure(
+			fault,
+			target,
+			at.Sub(0),
+			samplePoint{quantile: draws.Float64InOpenInterval()},
+			&draws,
+		)
 		if !s.layout.isSurvivableOverlap(x.outages, faults, at, placed) {
 			continue
 		}

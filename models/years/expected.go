@@ -77,7 +77,10 @@ func (s *Study) estimateNines(d *result.Durability, labels string) result.NinesE
 	total := s.metrics.faultFreeValueOf(d.Total + labels)
 	return result.NinesEstimate{
 		Mean: ninesOfDurability(e.mean / total),
-		CI95: result.Interval{Low: ninesOfDurability(max(e.high/total, minLostShare)), High: ninesOfDurability(e.low / total)},
+		CI95: result.Interval{
+			Low:  ninesOfDurability(max(e.high/total, minLostShare)),
+			High: ninesOfDurability(e.low / total),
+		},
 	}
 }
 

@@ -75,7 +75,10 @@ func (l *clusterLayout) blockedTimeIn(outages []flow.Outage, placement [][]int) 
 				}
 			}
 		}
-		if slices.ContainsFunc(placement, func(replicas []int) bool { return countReplicasOn(replicas, missing) > tolerated }) {
+		if slices.ContainsFunc(
+			placement,
+			func(replicas []int) bool { return countReplicasOn(replicas, missing) > tolerated },
+		) {
 			blocked += changes[i].Sub(changes[i-1])
 		}
 	}
@@ -141,7 +144,12 @@ func (l *clusterLayout) computeStoredRecords() {
 
 // meanRate returns a producer's records per second over the period of the load.
 func (l *clusterLayout) meanRate(p *scenario.Producer) float64 {
-	return workload.NewCurve(p.Rate, l.loadCyclePeriod).Integral(sim.Time(l.loadCyclePeriod)) / l.loadCyclePeriod.Seconds()
+	return workload.NewCurve(
+		p.Rate,
+		l.loadCyclePeriod,
+	).Integral(
+		sim.Time(l.loadCyclePeriod),
+	) / l.loadCyclePeriod.Seconds()
 }
 
 // markTopicClients records which topics are written without acks=all.

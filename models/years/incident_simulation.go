@@ -82,7 +82,10 @@ func (s *Study) keepUnreplicatedLosses(values metricValues, run *flow.Summary) {
 		}
 		for k, topic := range p.TopicIndexes() {
 			add := func(metric string, ways way.Counts) {
-				sampled := slices.DeleteFunc(slices.Clone(ways), func(c way.Count) bool { return slices.Contains(calculatedWays, c.Way) })
+				sampled := slices.DeleteFunc(
+					slices.Clone(ways),
+					func(c way.Count) bool { return slices.Contains(calculatedWays, c.Way) },
+				)
 				for _, column := range s.metrics.columnsOf(metric, topicLabels[topic], p.Name) {
 					values[column] += sampled.Total()
 				}

@@ -162,7 +162,11 @@ func (c *logCalculation) unflushedTime(t int) time.Duration {
 	if rate > 0 {
 		// A segment is flushed when it rolls (UnifiedLog.roll). The first record after segment.ms causes that, and is
 		// itself left unflushed.
-		interval = min(interval, float64(topic.Config.FlushMessages-1)/rate, topic.Config.MaxSegmentTime().Seconds()+2/rate)
+		interval = min(
+			interval,
+			float64(topic.Config.FlushMessages-1)/rate,
+			topic.Config.MaxSegmentTime().Seconds()+2/rate,
+		)
 	}
 	seconds := min(host.MeanUnflushedTime.Seconds(), math.Ceil(interval)/2) // Rounding lets topics share a class.
 	return time.Duration(seconds * float64(time.Second))
@@ -189,7 +193,20 @@ func (c *logCalculation) measureRecoveries(ctx context.Context) []logloss.Recove
 	for i := range recoveries {
 		ratio := float64(layout.meanTimeToSync(ctx, i, scenario.BrokerStop, long)) / float64(long)
 		recoveries[i] = logloss.Recovery{
-			LogRecovery:  max(0, layout.meanTimeToSync(ctx, i, scenario.BrokerCrash, short)-layout.meanTimeToSync(ctx, i, scenario.BrokerStop, short)),
+			LogRecovery: max(
+				0,
+				layout.meanTimeToSync(
+					ctx,
+					i,
+					scenario.BrokerCrash,
+					short,
+				)-layout.meanTimeToSync(
+					ctx,
+					i,
+					scenario.BrokerStop,
+					short,
+				),
+			),
 			Rebuild:      layout.meanTimeToSync(ctx, i, scenario.DiskLoss, short),
 			CatchUpRatio: ratio,
 		}
@@ -212,7 +229,12 @@ func (c *logCalculation) specWithStoredRecords() *scenario.Spec {
 }
 
 // meanTimeToSync returns how long a broker stays out of sync after a downtime, over several brokers and times of day.
-func (l *clusterLayout) meanTimeToSync(ctx context.Context, cluster int, kind scenario.FaultKind, downtime time.Duration) (mean time.Duration) {
+func (l *clusterLayout) meanTimeToSync(
+	ctx context.Context,
+	cluster int,
+	kind scenario.FaultKind,
+	downtime time.Duration,
+) (mean time.Duration) {
 	const count = 4
 	for n := range count {
 		broker := 1 + n%len(l.spec.Clusters[cluster].Brokers)

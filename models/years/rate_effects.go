@@ -37,7 +37,9 @@ func (s *Study) ninesOverRange(r scenario.RateRange, q impactMeasure, records fl
 		lost := q.valueOf(s.metrics.faultFreeValues)
 		for i := range s.incidentClasses {
 			k := &s.incidentClasses[i]
-			mean := k.meanOf(func(x *incident) float64 { return reweighted(q.valueOf(x.metricImpacts), x.faultIndexes) })
+			mean := k.meanOf(
+				func(x *incident) float64 { return reweighted(q.valueOf(x.metricImpacts), x.faultIndexes) },
+			)
 			lost += float64(k.expectedCountPerRun * mean)
 		}
 		for l := range s.countedLogLosses() {

@@ -94,8 +94,18 @@ func (s *Study) exampleOf(loss *logLoss, column int) *incident {
 
 	x := new(incident)
 	for _, o := range t.Example {
-		target := scenario.Target{Kind: scenario.TargetBroker, Cluster: t.class.cluster, Node: member.brokers[o.Replica]}
-		f := failures.Occurrence(l.spec, &l.spec.Faults[o.Fault], incidentWarmupTime+o.At-o.PriorCut, o.Downtime, target)
+		target := scenario.Target{
+			Kind:    scenario.TargetBroker,
+			Cluster: t.class.cluster,
+			Node:    member.brokers[o.Replica],
+		}
+		f := failures.Occurrence(
+			l.spec,
+			&l.spec.Faults[o.Fault],
+			incidentWarmupTime+o.At-o.PriorCut,
+			o.Downtime,
+			target,
+		)
 		f.Kind = o.Kind
 		x.faults = append(x.faults, failures.WithPriorCut(l.spec, f, o.PriorCut)...)
 	}

@@ -34,8 +34,11 @@ var durationStrata = []stratum{{from: 0, to: 0.7}, {from: 0.7, to: 0.97}, {from:
 
 // sizeStrata also separates the outages that hit most brokers of a zone. Only they may overload the remaining ones.
 var sizeStrata = []stratum{
-	{from: 0, to: 0.7, toSize: 0.85}, {from: 0.7, to: 0.97, toSize: 0.85}, {from: 0.97, to: 1, toSize: 0.85},
-	{to: 1, fromSize: 0.85, toSize: 0.97}, {to: 1, fromSize: 0.97, toSize: 1},
+	{from: 0, to: 0.7, toSize: 0.85},
+	{from: 0.7, to: 0.97, toSize: 0.85},
+	{from: 0.97, to: 1, toSize: 0.85},
+	{to: 1, fromSize: 0.85, toSize: 0.97},
+	{to: 1, fromSize: 0.97, toSize: 1},
 }
 
 // farTailQuantile starts a further stratum of single failures. Often only their longest downtimes outlast a timeout.
@@ -78,7 +81,11 @@ func splitStrata(strata []stratum, at float64) []stratum {
 	if i < 0 {
 		return strata
 	}
-	return slices.Concat(strata[:i], []stratum{{from: strata[i].from, to: at}, {from: at, to: strata[i].to}}, strata[i+1:])
+	return slices.Concat(
+		strata[:i],
+		[]stratum{{from: strata[i].from, to: at}, {from: at, to: strata[i].to}},
+		strata[i+1:],
+	)
 }
 
 // quantileCount is the resolution of a distribution of downtimes.

@@ -86,7 +86,12 @@ func New(ctx context.Context, spec *scenario.Spec, options Options) (*Study, err
 	if options.BaseStudy != nil {
 		spec = withFaultOrderOf(options.BaseStudy.layout.spec, spec)
 	}
-	s := &Study{Options: options, faultFreeRuns: new(sync.Map), logLossesByRetention: new(sync.Map), layout: newClusterLayout(spec)}
+	s := &Study{
+		Options:              options,
+		faultFreeRuns:        new(sync.Map),
+		logLossesByRetention: new(sync.Map),
+		layout:               newClusterLayout(spec),
+	}
 	s.layout.computeTraffic()
 	s.layout.computeScopes()
 	s.layout.computeStoredRecords()

@@ -41,7 +41,8 @@ func (t *metricTable) measureOfColumn(columns ...int) impactMeasure {
 		name, labels := result.SplitMetricName(t.columns[i].name)
 		q.metricLabels = labels
 		q.includesAckedLoss = q.includesAckedLoss || isAckedLoss(name)
-		q.includesFailedSends = q.includesFailedSends || name == metricname.RecordsLostBuffer || name == metricname.RecordsLostExpired
+		q.includesFailedSends = q.includesFailedSends || name == metricname.RecordsLostBuffer ||
+			name == metricname.RecordsLostExpired
 		q.countsLostRecords = q.includesAckedLoss || slices.Contains(result.LostRecordMetricNames, name)
 	}
 	return q
@@ -203,7 +204,10 @@ func (s *Study) impactPerIncident(k *incidentClass, q impactMeasure) meanWithCon
 // estimateImpact estimates the mean value of the measure q for one incident of kind k. It also returns an upper bound
 // for the strata that can lose records, but have lost none.
 func (s *Study) estimateImpact(k *incidentClass, q impactMeasure) (e stratified.Estimate, bound float64) {
-	hasImpact := slices.ContainsFunc(k.simulatedIncidents, func(x incident) bool { return q.valueOf(x.metricImpacts) != 0 })
+	hasImpact := slices.ContainsFunc(
+		k.simulatedIncidents,
+		func(x incident) bool { return q.valueOf(x.metricImpacts) != 0 },
+	)
 	for i, unseen := range s.unseenLosses(k, q) {
 		h := k.strata[i]
 		if hasImpact {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"iter"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/budget"
@@ -46,7 +47,10 @@ func (s *Study) WithHumanError(isCounted bool) *Study {
 	other.view = withHumanError
 	if !isCounted {
 		other.view = withoutHumanError
-		other.incidentClasses = slices.DeleteFunc(slices.Clone(s.incidentClasses), func(k incidentClass) bool { return k.isHumanError })
+		other.incidentClasses = slices.DeleteFunc(
+			slices.Clone(s.incidentClasses),
+			func(k incidentClass) bool { return k.isHumanError },
+		)
 	}
 	return &other
 }
@@ -66,7 +70,10 @@ func (s *Study) humanErrorEffect() *result.HumanErrorEffect {
 		for _, d := range []*result.Durability{result.StoredDurability, result.AckedDurability} {
 			n := other.estimateNines(d, labels)
 			effect.OtherNines[d.Nines+labels] = result.NinesInterval{
-				Mean: result.Figure(n.Mean), CI95: [2]result.Figure{result.Figure(n.CI95.Low), result.Figure(n.CI95.High)},
+				Mean: result.Figure(
+					n.Mean,
+				),
+				CI95: [2]result.Figure{result.Figure(n.CI95.Low), result.Figure(n.CI95.High)},
 			}
 		}
 	}
@@ -84,7 +91,7 @@ func (s *Study) AtShorterRetention(other *Study) *Study {
 
 	c := s.newLogCalculation(budget.DrawnFailures)
 	c.stored = slices.Clone(c.stored)
-	changes := ""
+	var changes strings.Builder
 	for t, label := range tally.TopicLabels(s.layout.spec) {
 		limit, found := limits[label]
 		c.stored[t] = slices.Clone(c.stored[t])
@@ -92,18 +99,18 @@ func (s *Study) AtShorterRetention(other *Study) *Study {
 			if r := &c.stored[t][i]; found && limit < r.Age {
 				r.Records = r.Rate() * limit.Seconds()
 				r.Age = limit
-				changes += fmt.Sprintln(t, limit)
+				fmt.Fprintln(&changes, t, limit)
 			}
 		}
 	}
-	if changes == "" {
+	if changes.Len() == 0 {
 		return s
 	}
 
-	cached, found := s.logLossesByRetention.Load(changes)
+	cached, found := s.logLossesByRetention.Load(changes.String())
 	if !found {
 		cached = c.run(context.Background())
-		s.logLossesByRetention.Store(changes, cached)
+		s.logLossesByRetention.Store(changes.String(), cached)
 	}
 	shorter := *s
 	shorter.logLosses, _ = cached.([]*logLoss)

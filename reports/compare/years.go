@@ -62,7 +62,14 @@ func (p *resultPair) rowsByHumanError(o *Options) (rows []*rowWithSamples) {
 func (p *resultPair) isNegligibleInBoth(inA, inB *result.Metric) bool {
 	name, labels := result.SplitMetricName(inA.Name)
 	if name == metricname.RecordsLostAcked || name == metricname.RecordsTruncated {
-		return max(inA.Mean, inB.Mean) < p.b.MeanOrZero(metricname.RecordsAcked+labels)*math.Pow10(-result.MaxMeaningfulNines)
+		return max(
+			inA.Mean,
+			inB.Mean,
+		) < p.b.MeanOrZero(
+			metricname.RecordsAcked+labels,
+		)*math.Pow10(
+			-result.MaxMeaningfulNines,
+		)
 	}
 	return inA.Unit == "nines" && min(inA.Mean, inB.Mean) > result.MaxMeaningfulNines
 }
@@ -83,9 +90,10 @@ func DifferInRetention(a, b *result.Set, metric string) bool {
 // records at risk, but is no regression.
 func (p *resultPair) differsOnlyByRetention(metric string) bool {
 	const toleratedRatio = 1.1
-	return DifferInRetention(p.a, p.b, metric) && !slices.ContainsFunc([]bool{false, true}, func(hasHumanError bool) bool {
-		inA := p.a.Years.Sample.ComparableHarm(metric, p.b.Years.Sample, hasHumanError).Mean
-		inB := p.b.Years.Sample.ComparableHarm(metric, p.a.Years.Sample, hasHumanError).Mean
-		return max(inA, inB) > toleratedRatio*min(inA, inB)
-	})
+	return DifferInRetention(p.a, p.b, metric) &&
+		!slices.ContainsFunc([]bool{false, true}, func(hasHumanError bool) bool {
+			inA := p.a.Years.Sample.ComparableHarm(metric, p.b.Years.Sample, hasHumanError).Mean
+			inB := p.b.Years.Sample.ComparableHarm(metric, p.a.Years.Sample, hasHumanError).Mean
+			return max(inA, inB) > toleratedRatio*min(inA, inB)
+		})
 }

@@ -46,7 +46,13 @@ func summarizeCheckedYear(y *gate.YearSummary) []summaryLine {
 			return set.NinesByHumanError(name, effect.IsExcluded)
 		}
 		lines = append(lines, summaryLine{
-			text: describeNinesChange(y, metricname.DurabilityStoredNines, other) + " " + compare.HumanErrorStatistic(effect.IsExcluded),
+			text: describeNinesChange(
+				y,
+				metricname.DurabilityStoredNines,
+				other,
+			) + " " + compare.HumanErrorStatistic(
+				effect.IsExcluded,
+			),
 		})
 	}
 	for _, labels := range y.NamedLabels {
@@ -60,12 +66,21 @@ func summarizeCheckedYear(y *gate.YearSummary) []summaryLine {
 		label: "Lost", text: both(describeYearlyFigure, metricname.RecordsTruncated) + " stored records " + period,
 	})
 	if y.Before != nil && compare.DifferInRetention(y.Before, y.After, metricname.RecordsTruncated) {
-		lines = append(lines, summaryLine{label: "Retention", text: "a longer one puts more records at risk, which objectives count. Regressions are judged at the shorter one"})
+		lines = append(
+			lines,
+			summaryLine{
+				label: "Retention",
+				text:  "a longer one puts more records at risk, which objectives count. Regressions are judged at the shorter one",
+			},
+		)
 	}
 
 	if all := describeNinesChange(y, metricname.DurabilityEndToEndNines, (*result.Set).Metric); all != stored {
 		lines = append(lines, summaryLine{label: "End to end", text: all + " nines for delivery"})
-		lines = append(lines, summaryLine{label: "Undelivered", text: both(describeTotalLoss, "") + " records " + period})
+		lines = append(
+			lines,
+			summaryLine{label: "Undelivered", text: both(describeTotalLoss, "") + " records " + period},
+		)
 	}
 	if len(y.ChangedSettings) > 0 {
 		lines = append(lines, summaryLine{label: "Changed", text: listSettingChanges(y.ChangedSettings)})
@@ -96,7 +111,11 @@ var tradedFigureTitles = map[string]string{
 
 // describeNinesChange returns a durability of both versions. It omits a lower bound of the baseline that would make
 // the new figure look like a gain.
-func describeNinesChange(y *gate.YearSummary, name string, find func(*result.Set, string) (*result.Metric, bool)) string {
+func describeNinesChange(
+	y *gate.YearSummary,
+	name string,
+	find func(*result.Set, string) (*result.Metric, bool),
+) string {
 	now, found := find(y.After, name)
 	if !found || math.IsNaN(now.Mean) {
 		return "unknown"

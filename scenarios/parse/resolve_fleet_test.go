@@ -28,7 +28,7 @@ func TestDefaultFailurePresetAddsTypicalHardwareFailures(t *testing.T) {
 		text := strings.Replace(fleetScenarioTemplate, "HARDWARE", hardware, 1) +
 			"  - {at: 1 min, kind: broker_crash, target: broker 1}\n"
 		implicit := mustParse(t, text)
-		explicit := mustParse(t, text+"  - {fleet: "+fleet+"}\n")
+		explicit := mustParse(t, text+"  - {fleet: "+fleet+", include: [network, producers]}\n")
 		if implicit.HasFailurePreset() || !explicit.HasFailurePreset() {
 			t.Errorf("%s: a fleet is there %v without one, %v with one",
 				hardware, implicit.HasFailurePreset(), explicit.HasFailurePreset())

@@ -188,7 +188,11 @@ func (s *Search) findChanges(a *Answer) {
 			a.Rejected = failed
 		}
 	}
+	s.repair(a, failed, margin)
+}
 
+// repair fixes or enlarges a failed cluster while the answer has no change.
+func (s *Search) repair(a *Answer, failed *Cluster, margin float64) {
 	for i := 0; i < maxRepairs && len(a.Changes) == 0 && !failed.Trial.missesWorstCase(); i++ {
 		repaired := s.applyFix(failed, margin)
 		if repaired == nil {

@@ -161,9 +161,6 @@ const (
 // yearlyModelColumns lists the columns for results of the yearly model: durability, availability,
 // latency and cost.
 var yearlyModelColumns = []Column{
-	storedNinesColumn,
-	humanErrorColumn(false),
-	humanErrorColumn(true),
 	silentlyLostColumn,
 	rejectedRecordsColumn,
 	{
@@ -173,6 +170,9 @@ var yearlyModelColumns = []Column{
 		Unit:    "USD",
 		valueOf: func(run *VariantRun) float64 { return nanIfZero(run.MonthlyPriceUSD) },
 	},
+	storedNinesColumn,
+	humanErrorColumn(false),
+	humanErrorColumn(true),
 	newMaxColumn(metricname.ProduceStall, "longest stall"),
 	{
 		Name:   LatencyColumnName,

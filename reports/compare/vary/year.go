@@ -44,7 +44,11 @@ func unreadInYearColumn() Column {
 	return c
 }
 
-var storedNinesColumn = ninesColumn(metricname.DurabilityStoredNines, "nines", newMeanColumn(metricname.DurabilityStoredNines, "").valueOf)
+var storedNinesColumn = ninesColumn(
+	metricname.DurabilityStoredNines,
+	"nines",
+	newMeanColumn(metricname.DurabilityStoredNines, "").valueOf,
+)
 
 func ninesColumn(name, title string, valueOf func(*VariantRun) float64) Column {
 	return Column{Name: name, Title: title, Metric: name, Unit: "nines", isFreeOfLimit: true, valueOf: valueOf}
@@ -79,7 +83,8 @@ func storedLossCriterion(hasHumanError bool) rankingCriterion {
 		if own == nil || own.Sample == nil || !HasCompleteLossCounts(run) {
 			return math.NaN()
 		}
-		if effect := own.HumanError; (effect == nil && !hasHumanError) || (effect != nil && effect.IsExcluded && hasHumanError) {
+		if effect := own.HumanError; (effect == nil && !hasHumanError) ||
+			(effect != nil && effect.IsExcluded && hasHumanError) {
 			return math.NaN()
 		}
 
