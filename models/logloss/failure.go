@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"time"
 
 	"gonum.org/v1/gonum/stat/combin"
 
@@ -159,24 +158,30 @@ func (p *Placement) brokerSetsOf(f *scenario.Fault) (sets [][]int, perYear float
 	return sets, perYear
 }
 
-// brokerSetsOfTrace returns the brokers of each incident in a trace. The lines that follow its first one before that
-// broker has recovered count as simultaneous.
+// brokerSetsOfTrace returns each largest set of brokers that a trace has down or out of sync at once.
 func (p *Placement) brokerSetsOfTrace(f *scenario.Fault) (sets [][]int) {
 	partition := Partition{Recovery: p.Recovery}
 	length := partition.timeAtRisk(f.Kind, scale(1, f.Process.Duration.MeanDowntimeNanos()))
 	byTime := func(a, b scenario.TracedFailure) int { return cmp.Compare(a.At, b.At) }
 
-	end := time.Duration(-1)
-	for _, line := range slices.SortedStableFunc(slices.Values(f.Process.Failures), byTime) {
-		if line.Target.Cluster != p.Cluster {
+	lines := slices.SortedStableFunc(slices.Values(f.Process.Failures), byTime)
+	lines = slices.DeleteFunc(lines, func(line scenario.TracedFailure) bool { return line.Target.Cluster != p.Cluster })
+
+	first := 0
+	for last := range lines {
+		for lines[first].At+length < lines[last].At {
+			first++
+		}
+		if last+1 < len(lines) && lines[last+1].At <= lines[first].At+length {
 			continue
 		}
-		if line.At > end {
-			end = line.At + length
-			sets = append(sets, nil)
+
+		var brokers []int
+		for _, line := range lines[first : last+1] {
+			brokers = append(brokers, failures.Candidates(p.Spec, f.Process, line.Target)...)
 		}
-		last := &sets[len(sets)-1]
-		*last = append(*last, failures.Candidates(p.Spec, f.Process, line.Target)...)
+		slices.Sort(brokers)
+		sets = append(sets, slices.Compact(brokers))
 	}
 	return sets
 }

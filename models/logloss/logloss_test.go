@@ -163,11 +163,11 @@ func TestOverlappingLinesOfATraceFailTogether(t *testing.T) {
 	t.Parallel()
 	spec, _ := failuresOf(t, "each: broker, kind: disk_loss")
 	f := &spec.Faults[0]
-	for i, at := range []time.Duration{0, time.Hour, scenario.Day} {
+	for i, at := range []time.Duration{0, 5 * time.Hour, 7 * time.Hour, 8 * time.Hour, scenario.Day} {
 		f.Process.Failures = append(f.Process.Failures,
 			scenario.TracedFailure{At: at, Target: scenario.Target{Kind: scenario.TargetBroker, Node: i + 1}})
 	}
-	if got := (&Placement{Spec: spec}).brokerSetsOfTrace(f); fmt.Sprint(got) != "[[1 2] [3]]" {
+	if got := (&Placement{Spec: spec}).brokerSetsOfTrace(f); fmt.Sprint(got) != "[[1 2] [2 3 4] [5]]" {
 		t.Errorf("the incidents hit the brokers %v", got)
 	}
 }

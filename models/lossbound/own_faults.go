@@ -27,7 +27,7 @@ type ownSequence struct {
 func (r *Run) ownSequenceOf(
 	spec *scenario.Spec, cases [][]disruptionCase, writers [][]writer, groups []tally.Group,
 ) *ownSequence {
-	if r.isIncident() || len(spec.Faults) == 0 || len(spec.Faults) > scenario.MaxSearchedFaults {
+	if r.isIncident() || !HasSearchedFaults(spec, scenario.MaxSearchedFaults) {
 		return nil
 	}
 	for _, ofCluster := range cases {
@@ -36,23 +36,37 @@ func (r *Run) ownSequenceOf(
 		}
 	}
 
+	return &ownSequence{
+		spec: spec, budget: ownBudget(spec), firstAt: slices.MinFunc(spec.Faults, compareStarts).At,
+		isRead: promptlyReadTopics(spec, writers, r.KeyShares), spreads: spreadCache{}, keyShares: r.KeyShares,
+		groups: groups,
+	}
+}
+
+func compareStarts(a, b scenario.Fault) int { return cmp.Compare(a.At, b.At) }
+
+func ownBudget(spec *scenario.Spec) FaultBudget {
 	limits := spec.WorstCase.OrDefault()
-	budget := FaultBudget{Faults: len(spec.Faults), Duration: limits.Duration, Zones: limits.Zones}
-	faults := slices.Clone(spec.Faults)
-	slices.SortFunc(faults, func(a, b scenario.Fault) int { return cmp.Compare(a.At, b.At) })
+	return FaultBudget{Faults: len(spec.Faults), Duration: limits.Duration, Zones: limits.Zones}
+}
+
+// HasSearchedFaults reports whether a scenario's own faults are a sequence that the worst case of that many faults covers.
+func HasSearchedFaults(spec *scenario.Spec, maxFaults int) bool {
+	if len(spec.Faults) == 0 || len(spec.Faults) > maxFaults {
+		return false
+	}
+
+	budget := ownBudget(spec)
+	faults := slices.SortedFunc(slices.Values(spec.Faults), compareStarts)
 	end := faults[0].At
 	for i := range faults {
 		f := &faults[i]
 		if !budget.isOneFault(f) || f.At > end+longestGap {
-			return nil
+			return false
 		}
 		end = max(end, f.At+f.Duration)
 	}
-
-	return &ownSequence{
-		spec: spec, budget: budget, firstAt: faults[0].At, isRead: promptlyReadTopics(spec, writers, r.KeyShares),
-		spreads: spreadCache{}, keyShares: r.KeyShares, groups: groups,
-	}
+	return true
 }
 
 // isOneFault reports whether a fault counts as one of the budget's.
@@ -98,20 +112,20 @@ func (q *ownSequence) boundBelow(limit float64, w *writer, topic int) (guarantee
 
 	s := newSequences(q.spec, w, q.budget, q.spreads, q.keyShares)
 	terms := s.truncatedTerms()
-	if wipe := s.wipe(); len(wipe) > 0 && (!q.isRead[topic] || q.hasAutoscalerLagged(topic, wipe[0].duration)) {
+	if wipe := s.wipe(); len(wipe) > 0 && (!q.isRead[topic] || q.hasGroupLagged(topic, wipe[0].duration)) {
 		terms = append(terms, s.retainedTerms(w.mostRetained(s.cluster, q.firstAt-latestFirstFault))...)
 	}
 	b := guarantee.SumTerms("", "", "", terms)
 	return b, b.Known && b.Value < limit
 }
 
-// hasAutoscalerLagged reports whether an autoscaled group of a topic has exceeded a lag in the run. Its largest size may
-// suffice, but only a run shows whether it grows in time.
-func (q *ownSequence) hasAutoscalerLagged(topic int, limit time.Duration) bool {
+// hasGroupLagged reports whether a group of a topic has exceeded a lag in the run. Its largest size may
+// suffice, but only a run shows whether it grows in time, and keeps fetching.
+func (q *ownSequence) hasGroupLagged(topic int, limit time.Duration) bool {
 	for i := range q.groups {
 		g := &q.spec.Groups[i]
 		lag := q.groups[i].LagTime
-		if g.Autoscaler != nil && slices.Contains(g.Topics, topic) && lag != nil &&
+		if slices.Contains(g.Topics, topic) && lag != nil &&
 			float64(lag.Max()) > float64(limit) {
 			return true
 		}

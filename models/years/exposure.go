@@ -144,12 +144,8 @@ func (l *clusterLayout) computeStoredRecords() {
 
 // meanRate returns a producer's records per second over the period of the load.
 func (l *clusterLayout) meanRate(p *scenario.Producer) float64 {
-	return workload.NewCurve(
-		p.Rate,
-		l.loadCyclePeriod,
-	).Integral(
-		sim.Time(l.loadCyclePeriod),
-	) / l.loadCyclePeriod.Seconds()
+	records := workload.NewCurve(p.Rate, l.loadCyclePeriod).Integral(sim.Time(l.loadCyclePeriod))
+	return records / l.loadCyclePeriod.Seconds()
 }
 
 // markTopicClients records which topics are written without acks=all.

@@ -191,24 +191,13 @@ func (c *logCalculation) measureRecoveries(ctx context.Context) []logloss.Recove
 
 	recoveries := make([]logloss.Recovery, len(c.spec.Clusters))
 	for i := range recoveries {
-		ratio := float64(layout.meanTimeToSync(ctx, i, scenario.BrokerStop, long)) / float64(long)
+		after := func(kind scenario.FaultKind, downtime time.Duration) time.Duration {
+			return layout.meanTimeToSync(ctx, i, kind, downtime)
+		}
 		recoveries[i] = logloss.Recovery{
-			LogRecovery: max(
-				0,
-				layout.meanTimeToSync(
-					ctx,
-					i,
-					scenario.BrokerCrash,
-					short,
-				)-layout.meanTimeToSync(
-					ctx,
-					i,
-					scenario.BrokerStop,
-					short,
-				),
-			),
-			Rebuild:      layout.meanTimeToSync(ctx, i, scenario.DiskLoss, short),
-			CatchUpRatio: ratio,
+			LogRecovery:  max(0, after(scenario.BrokerCrash, short)-after(scenario.BrokerStop, short)),
+			Rebuild:      after(scenario.DiskLoss, short),
+			CatchUpRatio: float64(after(scenario.BrokerStop, long)) / float64(long),
 		}
 	}
 	return recoveries

@@ -31,11 +31,8 @@ func TestEachStratumAllowsForUnseenLosses(t *testing.T) {
 		}
 
 		want := 50 + 50*(1-math.Sqrt(0.05)) // Two incidents show no loss with 5 % at this chance.
-		if e := s.impactPerIncident(
-			&k,
-			s.metrics.measureOfColumn(column),
-		); e.mean != 50 ||
-			!(math.Abs(e.high-want) < 1e-9) {
+		e := s.impactPerIncident(&k, s.metrics.measureOfColumn(column))
+		if e.mean != 50 || !(math.Abs(e.high-want) < 1e-9) {
 			t.Errorf("%s: got %+v, want 50 and up to %v", s.metrics.columns[column].name, e, want)
 		}
 	}

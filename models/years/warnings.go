@@ -71,12 +71,8 @@ func (s *Study) Warnings() []diag.Warning {
 			continue
 		}
 		lost := s.metrics.lossOf(result.EndToEndDurability, "")
-		if k.expectedCountPerRun*s.impactPerIncident(
-			k,
-			lost,
-		).mean > negligibleLossFraction*s.expectedPerRun(
-			lost,
-		).mean {
+		own := k.expectedCountPerRun * s.impactPerIncident(k, lost).mean
+		if own > negligibleLossFraction*s.expectedPerRun(lost).mean {
 			all = append(all, diag.TotalLossUncertain.Warning(
 				"the frequency of losing all replicas in succession is uncertain: "+k.frequencyWarning))
 		}

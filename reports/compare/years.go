@@ -62,14 +62,8 @@ func (p *resultPair) rowsByHumanError(o *Options) (rows []*rowWithSamples) {
 func (p *resultPair) isNegligibleInBoth(inA, inB *result.Metric) bool {
 	name, labels := result.SplitMetricName(inA.Name)
 	if name == metricname.RecordsLostAcked || name == metricname.RecordsTruncated {
-		return max(
-			inA.Mean,
-			inB.Mean,
-		) < p.b.MeanOrZero(
-			metricname.RecordsAcked+labels,
-		)*math.Pow10(
-			-result.MaxMeaningfulNines,
-		)
+		acked := p.b.MeanOrZero(metricname.RecordsAcked + labels)
+		return max(inA.Mean, inB.Mean) < acked*math.Pow10(-result.MaxMeaningfulNines)
 	}
 	return inA.Unit == "nines" && min(inA.Mean, inB.Mean) > result.MaxMeaningfulNines
 }

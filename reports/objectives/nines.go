@@ -23,7 +23,11 @@ func FormatNines(value float64, isLowerBound bool) string {
 
 // FormatRoundedNines is like FormatNines, with at most one decimal.
 func FormatRoundedNines(value float64, isLowerBound bool) string {
-	if value <= result.MaxMeaningfulNines {
+	switch {
+	case value > result.MaxMeaningfulNines:
+	case isLowerBound:
+		value = math.Floor(10*value) / 10
+	default:
 		value = math.Round(10*value) / 10
 	}
 	return FormatNines(value, isLowerBound)

@@ -2,6 +2,7 @@ package objectives
 
 import (
 	"github.com/kafkasim/kafkasim/models/evidence"
+	"github.com/kafkasim/kafkasim/models/lossbound"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -33,6 +34,12 @@ func newWorstCaseJudge(set *result.Set, spec *scenario.Spec, whole *result.Worst
 
 		loss := w.Loss(measure)
 		out := evaluateWorstLoss(o, w, loss)
+		if own := lossOfOwnFaults(set, spec, w, measure); own > loss.Found && !satisfiesLimit(own, o.Op, o.Value) {
+			out.verdict = result.Fail
+			out.basis = result.BySearch
+			out.estimate.Value = own
+			out.reason = "the scenario's own faults lose more than the search found"
+		}
 		if out.basis != result.ByProof && !satisfiesLimit(loss.Suspected(), o.Op, o.Value) {
 			limitations = append(limitations, limitation{
 				status: guessed,
@@ -57,6 +64,20 @@ func newWorstCaseJudge(set *result.Set, spec *scenario.Spec, whole *result.Worst
 		r.AssumesELR = coverage.worstLossNeedsAssumedELR(o, &r, w)
 		return r
 	}
+}
+
+// lossOfOwnFaults returns the most acknowledged records that a run lost, if the worst case covers its faults. The search
+// and the bound assume that consumers keep up, which a run can disprove.
+func lossOfOwnFaults(set *result.Set, spec *scenario.Spec, w *result.WorstCase, measure result.LossMeasure) float64 {
+	name := metricname.RecordsLostAcked
+	if measure == result.Truncation {
+		name = metricname.RecordsTruncated
+	}
+	m, found := set.Metric(name + w.Labels())
+	if !found || !lossbound.HasSearchedFaults(spec, w.Faults) {
+		return 0
+	}
+	return set.EstimateMax(m).Value
 }
 
 func evaluateWorstLoss(o *scenario.Objective, w *result.WorstCase, loss *result.WorstLoss) objectiveOutcome {

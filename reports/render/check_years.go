@@ -46,13 +46,8 @@ func summarizeCheckedYear(y *gate.YearSummary) []summaryLine {
 			return set.NinesByHumanError(name, effect.IsExcluded)
 		}
 		lines = append(lines, summaryLine{
-			text: describeNinesChange(
-				y,
-				metricname.DurabilityStoredNines,
-				other,
-			) + " " + compare.HumanErrorStatistic(
-				effect.IsExcluded,
-			),
+			text: describeNinesChange(y, metricname.DurabilityStoredNines, other) +
+				" " + compare.HumanErrorStatistic(effect.IsExcluded),
 		})
 	}
 	for _, labels := range y.NamedLabels {

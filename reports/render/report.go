@@ -169,15 +169,10 @@ func describeEvidence(o *result.ObjectiveResult) string {
 	// Without a loss, the value is only a lower bound.
 	if o.Unit == "nines" && math.IsNaN(o.CI95.High) && o.Observed == o.CI95.Low &&
 		o.Observed <= result.MaxMeaningfulNines {
-		return "no loss observed" + unreadSuffix(
-			o.Metric,
-		) + ", so at least " + formatObserved(
-			o,
-		) + " nines with 95 % confidence" +
-			prefixIfAny(
-				"; ",
-				o.Words,
-			)
+		return "no loss observed" + unreadSuffix(o.Metric) +
+			", so at least " + formatObserved(o) +
+			" nines with 95 % confidence" +
+			prefixIfAny("; ", o.Words)
 	}
 	// A fraction of a record would only confuse.
 	isRareLoss := o.Unit == "records" && o.Observed < 1 && o.Basis == result.ByExceedingRuns

@@ -79,9 +79,8 @@ func summarizeYearlyTables(set *result.Set) (lines []summaryLine) {
 		}
 	}
 	if len(nines) > 1 && slices.Min(nines) <= result.MaxMeaningfulNines {
-		text := objectives.FormatNinesInterval(
-			result.Interval{Low: slices.Min(nines), High: slices.Max(nines)},
-		) + " nines " +
+		text := objectives.FormatNinesInterval(result.Interval{Low: slices.Min(nines), High: slices.Max(nines)}) +
+			" nines " +
 			set.Years.DescribePeriod() + ", depending on the assumed failure rates"
 		lines = append(lines, summaryLine{label: "Range", text: text})
 	}

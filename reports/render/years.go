@@ -145,9 +145,8 @@ func yearlyStoredLossFinding(set *result.Set) finding {
 		f.clause = "no record is acknowledged"
 		f.style = styleWarning
 	case mean >= 1:
-		f.clause = "failures destroy an average of " + formatAckedRecords(
-			mean,
-		) + " " + period + " (" + nines + " nines)"
+		f.clause = "failures destroy an average of " + formatAckedRecords(mean) +
+			" " + period + " (" + nines + " nines)"
 		f.style = styleWarning
 		if isTruncationTypical(set) {
 			f.style = styleError
@@ -183,9 +182,8 @@ func yearlyUnreadLossFinding(set *result.Set) finding {
 		f.clause = recordLossKinds[0].clause("about ", mean) + " " + period + " " + beforeBeingRead
 		f.style = styleError
 	case probability > 0:
-		f.clause = "the chance that records are lost " + beforeBeingRead + " is " + formatChance(
-			probability,
-		) + " " + period
+		f.clause = "the chance that records are lost " + beforeBeingRead + " is " + formatChance(probability) +
+			" " + period
 		f.style = styleWarning
 	}
 	if nines := formatNinesOf(set, result.AckedDurability); nines != "" {
@@ -373,11 +371,8 @@ func describeTypicalYearlyLoss(set *result.Set) string {
 	case p.Mean < 0.5 && m.Mean < 1:
 		return chance + formatChance(p.Mean) + " " + period
 	case p.Mean < 0.5:
-		return chance + formatChance(
-			p.Mean,
-		) + " " + period + ", and the long-term average is " + formatAckedRecords(
-			m.Mean,
-		)
+		return chance + formatChance(p.Mean) +
+			" " + period + ", and the long-term average is " + formatAckedRecords(m.Mean)
 	}
 	values := result.DropNaN(m.PerRunValues("value"))
 	return fmt.Sprintf("typically %s %s %s, with a 5 %% chance of more than %s",
@@ -388,10 +383,8 @@ func describeTypicalYearlyLoss(set *result.Set) string {
 // describeYearlyTruncation describes the acknowledged records that leave the log, and states if their mean comes from
 // rare incidents.
 func describeYearlyTruncation(set *result.Set) string {
-	text := withNoun(
-		FormatMeanLoss(set.MeanOrZero(metricname.RecordsTruncated)),
-		"record",
-	) + " " + set.Years.DescribePeriod() + " on average"
+	text := withNoun(FormatMeanLoss(set.MeanOrZero(metricname.RecordsTruncated)), "record") +
+		" " + set.Years.DescribePeriod() + " on average"
 	if !isTruncationTypical(set) {
 		text += ", in rare incidents"
 	}

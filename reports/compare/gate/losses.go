@@ -32,7 +32,7 @@ type lossKind struct {
 var (
 	storedLoss = newLossKind(metricname.RecordsTruncated, result.StoredDurability)
 	ackedLoss  = newLossKind(metricname.RecordsLostAcked, result.AckedDurability)
-	totalLoss  = newLossKind("all lost records", result.EndToEndDurability)
+	totalLoss  = newLossKind("all lost records", result.EndToEndDurability) // name: a title, not a metric
 	lossKinds  = append([]*lossKind{storedLoss, ackedLoss, totalLoss}, partialLosses()...)
 )
 

@@ -113,8 +113,8 @@ func defaultColumns(hoursUnit string) []Column {
 		newMeanColumn(metricname.RestartTime, "restart"),
 		newMaxColumn(metricname.ProduceStall, "longest stall"),
 		newMaxColumn(metricname.LagTime, "peak lag"),
-		columnInYear(rejectedRecordsColumn),
 		unreadInYearColumn(),
+		columnInYear(rejectedRecordsColumn),
 		newMeanColumn(metricname.ConsumersTime, hoursUnit),
 		newMaxColumn(metricname.NodesWait, "node wait"),
 		newMeanColumn(metricname.NodesTime, "node-hours"),
@@ -174,6 +174,7 @@ var yearlyModelColumns = []Column{
 	humanErrorColumn(false),
 	humanErrorColumn(true),
 	newMaxColumn(metricname.ProduceStall, "longest stall"),
+	newMeanColumn(metricname.DurabilityAckedNines, "nines before being read"),
 	{
 		Name:   LatencyColumnName,
 		Title:  "p99 latency",
@@ -185,7 +186,6 @@ var yearlyModelColumns = []Column{
 	},
 	newMeanColumn(metricname.ProduceAvailability, "write availability"),
 	newMeanColumn(metricname.DurabilityEndToEndNines, "end-to-end nines"),
-	newMeanColumn(metricname.DurabilityAckedNines, "nines before being read"),
 }
 
 // nanIfZero returns NaN if x is 0, and x otherwise. It is for values in which 0 means unknown.

@@ -46,19 +46,13 @@ type rankingCriterion struct {
 	objectiveMetricPrefixes []string // prefixes of the metric names by which an objective can limit this criterion
 	valueOf                 func(*VariantRun) float64
 	analysis                scenario.Analysis // the source of the value
-	// isTradedOnlyForPrice makes the criterion count despite an objective, unless the worse option is cheaper.
-	isTradedOnlyForPrice bool
+	// isAcceptable, if set, limits when an objective makes a far worse value acceptable.
+	isAcceptable func(run *VariantRun, isCheaper bool) bool
 }
 
 // rankingCriteria lists the criteria by which options are ranked, most important first. Silently
 // lost records weigh more than all other criteria together.
-var rankingCriteria = []rankingCriterion{
-	storedLossCriterion(false),
-	new(storedLossCriterion(false)).inYear(),
-	storedLossCriterion(true),
-	new(storedLossCriterion(true)).inYear(),
-	silentLossCriterion,
-	silentLossCriterion.inYear(),
+var rankingCriteria = slices.Concat(silentLossCriteria, []rankingCriterion{
 	rejectionCriterion,
 	rejectionCriterion.inYear(),
 	{
@@ -88,6 +82,15 @@ var rankingCriteria = []rankingCriterion{
 		"s", noticeableDelaySeconds, newMeanColumn(metricname.ReassignTime, "").valueOf),
 	reportedCriterion("finishes the rolling restart in %s",
 		"s", noticeableDelaySeconds, newMeanColumn(metricname.RestartTime, "").valueOf),
+})
+
+var silentLossCriteria = []rankingCriterion{
+	storedLossCriterion(false),
+	new(storedLossCriterion(false)).inYear(),
+	storedLossCriterion(true),
+	new(storedLossCriterion(true)).inYear(),
+	silentLossCriterion,
+	silentLossCriterion.inYear(),
 }
 
 var silentLossCriterion = rankingCriterion{
@@ -162,7 +165,8 @@ func (t *Table) decisiveDrawbacks(row int) []rankingCriterion {
 	passing := t.rowsWithVerdict(result.Pass)
 	return slices.DeleteFunc(slices.Clone(rankingCriteria), func(c rankingCriterion) bool {
 		isFarBetter := func(other int) bool {
-			isAccepted := c.hasObjective(t.Runs[row].Spec) && (!c.isTradedOnlyForPrice || t.isCheaper(row, other))
+			isAccepted := c.hasObjective(t.Runs[row].Spec) &&
+				(c.isAcceptable == nil || c.isAcceptable(&t.Runs[row], t.isCheaper(row, other)))
 			return !isAccepted && c.isWorseByFactor(&t.Runs[row], &t.Runs[other], decisiveDrawbackRatio)
 		}
 		return c.penaltyWeight == 0 || !slices.ContainsFunc(passing, isFarBetter)
@@ -216,9 +220,9 @@ func (t *Table) describeRecommendationReason() string {
 			len(passing), len(t.Rows), t.objectivesPhrase(), t.describeChoice(chosen, others))
 	}
 	losesFarLess := func(row int) bool {
-		inYear := silentLossCriterion.inYear()
-		return silentLossCriterion.isWorseByFactor(&t.Runs[chosen], &t.Runs[row], decisiveDrawbackRatio) ||
-			inYear.isWorseByFactor(&t.Runs[chosen], &t.Runs[row], decisiveDrawbackRatio)
+		return slices.ContainsFunc(silentLossCriteria, func(c rankingCriterion) bool {
+			return c.isWorseByFactor(&t.Runs[chosen], &t.Runs[row], decisiveDrawbackRatio)
+		})
 	}
 	undecided := t.rowsWithVerdict(result.Inconclusive)
 	if i := slices.IndexFunc(undecided, losesFarLess); i >= 0 {

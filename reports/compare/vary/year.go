@@ -75,7 +75,11 @@ func storedLossCriterion(hasHumanError bool) rankingCriterion {
 	if !hasHumanError {
 		c.valueFormat += " without human error"
 	}
-	c.isTradedOnlyForPrice = true
+	// Stored records are traded only for money, and only in the view that the objective judges.
+	c.isAcceptable = func(run *VariantRun, isCheaper bool) bool {
+		y := run.Set.YearlyBreakdown()
+		return isCheaper && (y == nil || y.HumanError == nil || y.HumanError.IsExcluded != hasHumanError)
+	}
 	c.farWorsePhrase = "lose far more stored records"
 	c.objectiveMetricPrefixes = []string{metricname.RecordsTruncated, metricname.DurabilityStored}
 	c.valueOf = func(run *VariantRun) float64 {
