@@ -228,7 +228,7 @@ func TestSafetyOptionsTradePriceForLosses(t *testing.T) {
 	zone := options[3]
 	standby := options[4]
 	for _, o := range []capacity.SafetyOption{acks, replicas, zone} {
-		if o.Durability.IsLowerBound || !planned.Durability.IsLowerBound ||
+		if o.Durability.IsLowerBound || !(planned.Durability.Nines > o.Durability.Nines+1) ||
 			!(o.Cluster.MonthlyPrice <= planned.Cluster.MonthlyPrice) {
 			t.Errorf("%s has %g nines for %.0f, and the plan %g for %.0f",
 				o.Name, o.Durability.Nines, o.Cluster.MonthlyPrice, planned.Durability.Nines,

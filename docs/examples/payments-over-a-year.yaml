@@ -12,4 +12,4 @@ faults: # per broker: two crashes and one freeze per year
   - {process: exponential, each: broker, mtbf: 4380 h, kind: broker_crash, duration: 2 min}
   - {process: exponential, each: broker, mtbf: 8760 h, kind: broker_pause, duration: 20 s}
 objectives:
-  - durability.acked.nines{period=year} >= 7
+  - durability.stored.nines{period=year} >= 7

@@ -45,7 +45,8 @@ var rungs = []struct {
 	{"The start", same, nil},
 	{"With a consumer", same, []string{"consumers=[{group: g, topics: [orders], members: 1, processing: 0.1 ms}]"}},
 	{"Without network failures", notLower, []string{"faults.0.include=[producers]"}},
-	{"Four replicas", notLower, []string{replicasKey + "4"}},
+	{"Four replicas and a minimum ISR of 3", notLower, []string{replicasKey + "4", minISRKey + "3"}},
+	{"Four replicas", lower, []string{replicasKey + "4"}}, // Two in one zone then form a full ISR; see docs/years.md.
 	{"Unclean elections", notHigher, []string{unclean}},
 	{"Two replicas", lower, []string{replicasKey + "2"}},
 	{"`acks=1`", lower, []string{acksOne}},

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"math"
 	"slices"
+	"time"
 )
 
 // A round adds up the weighted outcomes of a number of sequences.
@@ -23,10 +24,10 @@ type categorySum struct {
 }
 
 type lossSum struct {
-	Loss     // PerYear is a sum of weights until the round ends.
-	weighted Outcome
-	category int
-	largest  float64 // the amount of Example
+	Loss         // PerYear is a sum of weights until the round ends.
+	weighted     Outcome
+	category     int
+	exampleScore float64
 }
 
 func newRound() *round {
@@ -47,9 +48,10 @@ func (r *round) add(s *sampler, causes []step, o Outcome, weight float64) {
 	l := r.lossOf(s, causes, o.WipedShare > 0)
 	l.PerYear += weight
 	l.weighted.Add(weight, o)
-	if amount > l.largest {
-		l.largest = amount
-		l.Example = slices.Clone(s.outages[:s.countOutages(causes)])
+	outages := s.outages[:s.countOutages(causes)]
+	if score := amount * (1 + shortestGap(outages).Seconds()); score > l.exampleScore {
+		l.exampleScore = score
+		l.Example = slices.Clone(outages)
 	}
 
 	c := &r.categories[l.category]
@@ -57,6 +59,19 @@ func (r *round) add(s *sampler, causes []step, o Outcome, weight float64) {
 	for _, x := range s.steps {
 		c.byStep[x] += amount
 	}
+}
+
+// shortestGap returns the least time between the starts and ends of two outages, up to a minute. An example with close
+// events can end differently when it is replayed.
+func shortestGap(outages []Outage) time.Duration {
+	gap := time.Minute
+	for i, a := range outages {
+		for _, b := range outages[:i] {
+			d := a.At - b.At
+			gap = min(gap, d.Abs(), (d - b.Downtime).Abs(), (d + a.Downtime - b.Downtime).Abs())
+		}
+	}
+	return gap
 }
 
 func (s *sampler) countOutages(steps []step) (n int) {

@@ -151,7 +151,9 @@ func (ev *objectiveEvaluator) evaluateIdenticalRuns(e result.Estimate) objective
 		return ev.outcomeIfHeldInEveryRun(e, result.MinRunsForQuantileInterval)
 	}
 	out := objectiveOutcome{verdict: result.Fail, estimate: e, reason: "the same in " + format.Count(e.RunCount, "run")}
-	if e.RunCount < result.MinRunsForQuantileInterval {
+	name, _ := result.SplitMetricName(ev.metric.Name)
+	isCalculated := name == metricname.LossBoundAcked && e.RunCount > 1 // Equal values are then no coincidence.
+	if e.RunCount < result.MinRunsForQuantileInterval && !isCalculated {
 		out.markNeedsExactRunCount(result.MinRunsForQuantileInterval)
 	}
 	return out

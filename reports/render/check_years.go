@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
@@ -80,7 +81,8 @@ func summarizeCheckedYear(y *gate.YearSummary) []summaryLine {
 	if len(y.ChangedSettings) > 0 {
 		lines = append(lines, summaryLine{label: "Changed", text: listSettingChanges(y.ChangedSettings)})
 	}
-	if len(y.Gains) == 0 || len(y.Costs) == 0 {
+	isOnlyRepetition := len(y.Gains) == 0 && slices.Equal(y.Costs, result.StoredDurability.Losses)
+	if len(y.Costs) == 0 || isOnlyRepetition {
 		return lines
 	}
 	list := func(metrics []string) string {
@@ -90,9 +92,10 @@ func summarizeCheckedYear(y *gate.YearSummary) []summaryLine {
 		}
 		return strings.Join(parts, "; ") + " " + period
 	}
-	return append(lines, summaryLine{label: "Gain", text: list(y.Gains)}, summaryLine{
-		label: "Cost", text: list(y.Costs),
-	})
+	if len(y.Gains) > 0 {
+		lines = append(lines, summaryLine{label: "Gain", text: list(y.Gains)})
+	}
+	return append(lines, summaryLine{label: "Cost", text: list(y.Costs)})
 }
 
 var tradedFigureTitles = map[string]string{

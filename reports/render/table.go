@@ -23,10 +23,15 @@ type columnHeader struct {
 	dropPriority int
 }
 
-// splitLastWord splits the heading before its last word, for display on two lines.
-func (h columnHeader) splitLastWord() (upper, lower string) {
-	space := strings.LastIndexByte(h.text, ' ')
-	return h.text[:max(space, 0)], h.text[space+1:]
+// splitInTwoLines splits the heading before its last word, or a long one in the middle.
+func (h columnHeader) splitInTwoLines() (upper, lower string) {
+	const maxShortWords = 5
+	words := strings.Split(h.text, " ")
+	at := len(words) - 1
+	if len(words) > maxShortWords {
+		at = len(words) / 2
+	}
+	return strings.Join(words[:at], " "), strings.Join(words[at:], " ")
 }
 
 // A tableRow has a name and one cell per column header.
@@ -105,7 +110,7 @@ func (out *terminalWriter) writeTable(t *table) {
 	if t.hasTwoLineHeaders {
 		b.WriteString(spaces(nameWidth))
 		for i, column := range shown {
-			upper, _ := t.headers[column].splitLastWord()
+			upper, _ := t.headers[column].splitInTwoLines()
 			b.WriteString(spaces(spacesBetweenColumns+widths[i]-displayWidth(upper)) + out.colourize(styleFaint, upper))
 		}
 		out.writeLine(b.String())
@@ -115,7 +120,7 @@ func (out *terminalWriter) writeTable(t *table) {
 	for i, column := range shown {
 		h := t.headers[column].text
 		if t.hasTwoLineHeaders {
-			_, h = t.headers[column].splitLastWord()
+			_, h = t.headers[column].splitInTwoLines()
 		}
 		b.WriteString(spaces(spacesBetweenColumns+widths[i]-displayWidth(h)) + out.colourize(styleFaint, h))
 	}
@@ -174,7 +179,7 @@ func (t *table) columnWidths(shown []int) []int {
 	for i, column := range shown {
 		widths[i] = displayWidth(t.headers[column].text)
 		if t.hasTwoLineHeaders {
-			upper, lower := t.headers[column].splitLastWord()
+			upper, lower := t.headers[column].splitInTwoLines()
 			widths[i] = max(displayWidth(upper), displayWidth(lower))
 		}
 		for _, r := range t.rows {

@@ -70,11 +70,10 @@ func isWorseInIncidents(a, b *result.Set, metric string, level float64) bool {
 	if metric == metricname.RecordsTruncated { // Its calculated part has no sampling error.
 		ratio = math.Pow(10, ninesTolerance)
 	}
-	return slices.ContainsFunc([]bool{false, true}, func(hasHumanError bool) bool {
-		inA := a.Years.Sample.ComparableHarm(metric, b.Years.Sample, hasHumanError)
-		inB := b.Years.Sample.ComparableHarm(metric, a.Years.Sample, hasHumanError)
-		return exceeds(inA, ratio, inB, level)
-	})
+	hasHumanError := judgesHumanError(a) && judgesHumanError(b)
+	inA := a.Years.Sample.ComparableHarm(metric, b.Years.Sample, hasHumanError)
+	inB := b.Years.Sample.ComparableHarm(metric, a.Years.Sample, hasHumanError)
+	return exceeds(inA, ratio, inB, level)
 }
 
 // isExplainedBySample reports whether a difference between two years may come from their samples of incidents. The rank

@@ -90,7 +90,6 @@ func defaultColumns(hoursUnit string) []Column {
 	return []Column{
 		columnInYear(storedNinesColumn),
 		columnInYear(humanErrorColumn(false)),
-		columnInYear(humanErrorColumn(true)),
 		newMeanColumn(metricname.WindowsWrong, "wrong window results"),
 		newMeanColumn(metricname.WindowsMissing, "missing window results"),
 		windowStateColumn,
@@ -115,6 +114,7 @@ func defaultColumns(hoursUnit string) []Column {
 		newMaxColumn(metricname.LagTime, "peak lag"),
 		unreadInYearColumn(),
 		columnInYear(rejectedRecordsColumn),
+		columnInYear(humanErrorColumn(true)),
 		newMeanColumn(metricname.ConsumersTime, hoursUnit),
 		newMaxColumn(metricname.NodesWait, "node wait"),
 		newMeanColumn(metricname.NodesTime, "node-hours"),
