@@ -526,14 +526,14 @@ scenarios:
   - "topic archive: records are retained for 7 days"
   figures:
     records.generated: "630,720,000,000"
-    records.lost.acked: "310.9"
-    records.lost.buffer: "1.498"
-    records.lost.expired: "13,532"
-    produce.availability: "99.999968 %"
+    records.lost.acked: "268.6"
+    records.lost.expired: "13,928"
+    produce.availability: "99.999967 %"
     produce.stall: "4.895 s"
     consumers.time: "0 member-s"
-    durability.acked.nines: "9.307"
-    durability.end_to_end.nines: "7.659"
+    durability.stored.nines: "9.371"
+    durability.acked.nines: "9.371"
+    durability.end_to_end.nines: "7.648"
   text: |
     # Question: How durable is a cluster over a year?
     #
@@ -595,13 +595,14 @@ scenarios:
   - "topic events: records are retained for 7 days"
   figures:
     records.generated: "6,307,200,000,000"
-    records.lost.acked: "1,093,545"
-    records.lost.expired: "3,391"
+    records.lost.acked: "1,014,524"
+    records.lost.expired: "3,762"
     produce.availability: "99.99989 %"
-    produce.stall: "114.2 s"
+    produce.stall: "107.9 s"
     consumers.time: "3,027,456,000 member-s"
-    durability.acked.nines: "6.761"
-    durability.end_to_end.nines: "6.76"
+    durability.stored.nines: "3.77"
+    durability.acked.nines: "6.794"
+    durability.end_to_end.nines: "6.792"
   text: |
     # Question: How durable is a cluster over a year?
     #
@@ -936,12 +937,14 @@ scenarios:
   - "topic orders: records are retained for 7 days"
   figures:
     records.generated: "378,432,000,000"
+    records.lost.acked: "5.0e-07"
     records.lost.buffer: "10,826"
     records.lost.expired: "3,402"
     produce.availability: "99.999936 %"
     produce.stall: "9.907 s"
     consumers.time: "567,648,000 member-s"
-    durability.acked.nines: "11.02"
+    durability.stored.nines: "8.835"
+    durability.acked.nines: "15"
     durability.end_to_end.nines: "7.425"
   text: |
     # Question: How durable is a cluster over a year?
@@ -1404,13 +1407,15 @@ scenarios:
   - "topic main:payments, topic standby:payments: records are retained for 7 days"
   figures:
     records.generated: "94,608,000,000"
-    records.lost.buffer: "381.4"
-    records.lost.expired: "2,008"
-    produce.availability: "99.99976 %"
-    produce.stall: "7.05 min"
+    records.lost.acked: "0.0002498"
+    records.lost.buffer: "1,273"
+    records.lost.expired: "3,707"
+    produce.availability: "99.99961 %"
+    produce.stall: "9.671 min"
     consumers.time: "756,864,000 member-s"
-    durability.acked.nines: "9.021"
-    durability.end_to_end.nines: "7.598"
+    durability.stored.nines: "5.537"
+    durability.acked.nines: "14.58"
+    durability.end_to_end.nines: "7.279"
   text: |
     # Question: How durable is a cluster over a year?
     #
@@ -1622,13 +1627,15 @@ scenarios:
   - "topic playback: records are retained for 7 days"
   figures:
     records.generated: "18,921,600,000,000"
-    records.lost.acked: "1,272,379"
-    records.lost.expired: "0.09802"
+    records.lost.acked: "1,447,899"
+    records.lost.buffer: "24,077,541"
+    records.lost.expired: "2,091,040"
     produce.availability: "99.999917 %"
-    produce.stall: "31.46 s"
-    consumers.time: "15,137,280,031 member-s"
-    durability.acked.nines: "7.172"
-    durability.end_to_end.nines: "7.172"
+    produce.stall: "30.75 s"
+    consumers.time: "15,137,280,419 member-s"
+    durability.stored.nines: "6.934"
+    durability.acked.nines: "7.116"
+    durability.end_to_end.nines: "5.836"
   text: |
     # Question: How durable is a cluster over a year?
     #
@@ -1709,33 +1716,35 @@ scenarios:
   - "topic playback: records are retained for 7 days"
   figures:
     records.generated: "18,921,600,000,000"
-    records.lost.buffer: "5,421"
-    records.lost.expired: "16,112"
-    produce.availability: "99.99914 %"
+    records.lost.acked: "0.0006918"
+    records.lost.buffer: "12,172,138"
+    records.lost.expired: "728,445"
+    produce.availability: "99.99903 %"
     produce.stall: "127.8 s"
-    consumers.time: "15,137,280,030 member-s"
-    durability.acked.nines: "7.69"
-    durability.end_to_end.nines: "8.944"
+    consumers.time: "15,137,280,374 member-s"
+    durability.stored.nines: "7.396"
+    durability.acked.nines: "15"
+    durability.end_to_end.nines: "6.166"
   text: |
     # Question: How durable is a cluster over a year?
     #
     # This is viewing-history-year with acks=all.
     #
     # What happens:
-    # - No acknowledged record is lost, unless a human error destroys all replicas.
-    # - The end-to-end estimate is nine nines. Every other year, a bad rollout stops two brokers
+    # - No acknowledged record is lost, unless a human error or overlapping failures destroy all replicas.
+    # - The end-to-end estimate is about six nines. Every other year, a bad rollout stops two brokers
     #   for half an hour, and the partitions that they share reject writes. The partitioner avoids them
     #   within seconds, and only the records already queued expire.
     # - When a zone goes down, most writes stall until its brokers are fenced. The buffers fill up and
     #   further records are dropped, because the caller must not block (max.block.ms=0).
-    # - If most of a zone is down by day, its last brokers get all records, and cannot keep up. The
-    #   estimate usually misses this rare case, which costs two nines or more (docs/years.md).
+    # - If most of a zone is down by day, its last brokers get all records, and cannot keep up. This
+    #   rare case causes most of the failed sends.
     # - Producers see all of these losses as failed sends.
     #
     # acks=all therefore replaces silent losses with visible ones. They stay small only because the
     # records have no key and can go to another partition.
     #
-    # Compare durability.acked.nines with durability.end_to_end.nines. --full shows the losses by cause.
+    # Compare durability.stored.nines with durability.end_to_end.nines. --full shows the losses by cause.
     #
     # Try:
     #   kafkasim compare viewing-history-year viewing-history-year-acks-all
@@ -1745,7 +1754,7 @@ scenarios:
     #       Writes continue with one replica.
     scenario: viewing-history-year-acks-all
     description: >-
-      A year of a viewing-history service with acks=all. No acknowledged record is lost, and producers
+      A year of a viewing-history service with acks=all. Silent loss is very rare, and producers
       avoid under-replicated partitions.
     duration: 8760 h
     replications: 200
@@ -1783,9 +1792,9 @@ scenarios:
       - durability.acked.nines >= 8
       # Every other year, a bad rollout stops two brokers, which share 1 % of the partitions on
       # average. Until the partitioner avoids them, 10 s of 6,000 records/s expire: 3e4 per year, or
-      # half of that at night. At most 0.09 zone outages per year drop all records for 30 s at 1M/s:
-      # 3e6. Out of 1.9e13 records, that gives 6.8 to 9.1 nines.
-      - durability.end_to_end.nines >= 6.8
+      # half of that at night. Out of 1.9e13 records, that gives at most 9.1 nines. At the other extreme,
+      # 0.09 zone outages per year drop all records for 6 h at 600,000/s, which gives 4.2 nines.
+      - durability.end_to_end.nines >= 4.2
       - durability.end_to_end.nines <= 9.1
 
 - scenario: zones-lost-over-years
@@ -1804,13 +1813,15 @@ scenarios:
   - "topic orders: records are retained for 7 days"
   figures:
     records.generated: "3,784,320,000,000"
-    records.lost.buffer: "1,530"
-    records.lost.expired: "114.6"
-    produce.availability: "99.9999989 %"
-    produce.stall: "14.37 s"
+    records.lost.acked: "4.1e-12"
+    records.lost.buffer: "325.1"
+    records.lost.expired: "100.6"
+    produce.availability: "99.9999988 %"
+    produce.stall: "16.2 s"
     consumers.time: "5,676,480,000 member-s"
-    durability.acked.nines: "12.58"
-    durability.end_to_end.nines: "9.362"
+    durability.stored.nines: "15"
+    durability.acked.nines: "15"
+    durability.end_to_end.nines: "9.949"
   text: |
     # Question: How durable is a cluster over a year?
     #
