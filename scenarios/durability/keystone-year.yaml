@@ -5,7 +5,8 @@
 # ten thousand per day.
 #
 # What happens:
-# - The goal is met easily, with about seven nines.
+# - The goal is met easily, with about seven nines before records are read. The stored nines are just
+#   under four, because they also count wiped logs.
 # - If the in-sync replica is down, a stale one becomes leader, and acknowledged records are lost.
 #   This is rare, and loses less than paused brokers do.
 # - About once a year, both replicas of some partition are down, and its writes stall.

@@ -4,8 +4,8 @@
 # rates, and producers fail over to the standby after 30 s without an acknowledgement.
 #
 # What happens:
-# - With acks=all, no acknowledged payment is lost.
-# - End-to-end durability is about six nines. The rest is dropped when a bad rollout stops two
+# - With acks=all, acknowledged payments are lost only if all replicas fail, as in a human error.
+# - End-to-end durability is about seven nines. The rest is dropped when a bad rollout stops two
 #   brokers: the partitions that they share reject writes, and the buffers fill up.
 #
 # Try:

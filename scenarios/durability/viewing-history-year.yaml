@@ -6,11 +6,12 @@
 # (docs/years.md).
 #
 # What happens:
-# - Durability is about seven nines. Almost all losses have one of two causes. A paused broker loses
+# - Durability is about seven nines. Most losses have one of two causes. A paused broker loses
 #   its leadership, but acknowledges more records when it resumes. And each of the 576 planned
 #   restarts per year loses the last records that the old leader accepted.
 # - Failed machines and disks matter little, because each loses only a few records.
-# - The losses are silent. Producers count only failed sends, and there are almost none.
+# - These losses are silent. Producers count only failed sends, which come from the rare outage of
+#   most of a zone.
 #
 # The talk asks for four to five nines. To fall to five, this cluster would need about 300 times as
 # many failures. Application bugs and misconfiguration are not simulated, and cause larger losses.
