@@ -148,7 +148,7 @@ func TestBillUsesSimulatedConsumersAndBestPassingInstanceType(t *testing.T) {
 			return simulatorOverloadedBelow(1000)(ctx, spec, o)
 		}
 		set, err := simulatorOverloadedBelow(0)(ctx, spec, o)
-		set.Years = &result.YearlyResult{Cases: make([]result.SensitivityCase, 1)}
+		set.Years = yearWithNines(1)
 		set.Metrics = append(set.Metrics, result.Metric{Name: "consumers.time", Mean: consumers * 86400})
 		slices.SortFunc(set.Metrics, func(a, b result.Metric) int { return strings.Compare(a.Name, b.Name) })
 		return set, err
@@ -189,6 +189,13 @@ func TestWrittenPlanHasSameBillAsExistingCluster(t *testing.T) {
 	}
 }
 
+// yearWithNines returns a year with the given stored nines without the human error.
+func yearWithNines(nines int) *result.YearlyResult {
+	return &result.YearlyResult{HumanError: &result.HumanErrorEffect{
+		OtherNines: map[string]result.NinesInterval{"durability.stored.nines": {Mean: result.Figure(nines)}},
+	}}
+}
+
 // The fake simulator encodes the cluster that it receives in the nines that it reports.
 func TestSafetyOptionsAreSimulatedAsPriced(t *testing.T) {
 	t.Parallel()
@@ -202,9 +209,7 @@ func TestSafetyOptionsAreSimulatedAsPriced(t *testing.T) {
 		if spec.Producers[0].Config.Acks == scenario.AcksLeader {
 			code++
 		}
-		set.Years = &result.YearlyResult{
-			Cases: []result.SensitivityCase{{Acked: result.NinesEstimate{Mean: float64(code)}}},
-		}
+		set.Years = yearWithNines(code)
 		return set, err
 	}, "--in 100MB/s --safety").SafetyOptions
 	for i, want := range []int{330, 331, 320, 130, 330} {
