@@ -85,6 +85,21 @@ func TestYearlyLossIsFrequencyTimesImpact(t *testing.T) {
 	}
 }
 
+func TestStrataAreWeightedByTheirShares(t *testing.T) {
+	t.Parallel()
+	s := Study{metrics: metricTable{columns: make([]metricColumn, 1)}}
+	k := incidentClass{strata: []stratum{{to: 0.75}, {from: 0.75, to: 1}}, simulatedIncidents: make([]incident, 2)}
+	for h, impact := range []float64{4, 100} {
+		k.simulatedIncidents[h].stratum = h
+		k.simulatedIncidents[h].metricImpacts = metricValues{impact}
+	}
+
+	const want = 0.75*4 + 0.25*100
+	if got, _ := s.estimateImpact(&k, s.metrics.measureOfColumn(0)); got.Mean != want {
+		t.Errorf("the mean impact is %g, want %g", got.Mean, want)
+	}
+}
+
 func TestQuantilesFollowFrequenciesAndDurations(t *testing.T) {
 	t.Parallel()
 	at := byQuantile([]int{3, 1, 2}, func(i *int) float64 { return float64(*i) },

@@ -345,6 +345,7 @@ func mutations() []mutation {
 			old:         "e.Plus(h.share(), ",
 			new:         "e.Plus(0*h.share()+1/float64(len(k.strata)), ",
 			pkg:         "./models/years",
+			testPattern: "TestStrataAreWeightedByTheirShares",
 		},
 		{
 			description: "the year has no allowance for a loss that no sample showed",
