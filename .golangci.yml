@@ -166,7 +166,7 @@ linters:
         test-support:
           list-mode: original
           files: ["**/internal/testsupport/**/*.go"]
-          allow: [$gostd, github.com/kafkasim/kafkasim, github.com/goccy/go-yaml, github.com/rogpeppe/go-internal/txtar]
+          allow: [$gostd, github.com/kafkasim/kafkasim, github.com/goccy/go-yaml, github.com/rogpeppe/go-internal]
         # The program also builds on macOS, where only some faults on real Kafka are missing.
         linux:
           list-mode: lax

@@ -1,5 +1,5 @@
-// Package golden compares the output of a test with a file in testdata. With GOLDEN=update, it
-// rewrites the file instead. Review the changes as a user would read them.
+// Package golden compares the output of a test with a file in testdata. With GOLDEN=update, which make golden sets,
+// it rewrites the file instead. Review the changes as a user would read them.
 //
 // File compares a whole output, and NewMessages compares messages with the sections of a txtar file. Without
 // -run or -skip, an update also removes the sections that no case checked, so call KeepUnchecked before you
@@ -17,6 +17,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/rogpeppe/go-internal/diff"
 	"github.com/rogpeppe/go-internal/txtar"
 )
 
@@ -25,15 +26,27 @@ func IsUpdating() bool {
 	return os.Getenv("GOLDEN") == "update" //nolint:forbidigo // only tests use this package
 }
 
+// UpdateCommand returns the command that rewrites the golden files of a test.
+func UpdateCommand(tb testing.TB) string {
+	tb.Helper()
+	topLevel, _, _ := strings.Cut(tb.Name(), "/")
+	return "make golden RUN=" + topLevel
+}
+
+// Diff returns a unified diff.
+func Diff(want, got string) string {
+	return string(diff.Diff("want", []byte(want), "got", []byte(got)))
+}
+
 // File compares got with the contents of a file.
 func File(tb testing.TB, path, got string) {
 	tb.Helper()
 	if IsUpdating() {
 		write(tb, path, []byte(got))
 	} else if want, exists := read(tb, path); !exists {
-		tb.Errorf("%s does not exist (GOLDEN=update writes it)", path)
+		tb.Errorf("%s does not exist (%s writes it)", path, UpdateCommand(tb))
 	} else if got != string(want) {
-		tb.Errorf("the output differs from %s (GOLDEN=update rewrites it):\n%s", path, got)
+		tb.Errorf("the output differs from %s (%s rewrites it):\n%s", path, UpdateCommand(tb), Diff(string(want), got))
 	}
 }
 
@@ -91,7 +104,7 @@ func (m *Messages) Check(tb testing.TB, name, got string) {
 		m.sections[name] = got
 		m.isChecked[name] = true
 	} else if want := m.sections[name]; got != want {
-		tb.Errorf("%s differs from %s (GOLDEN=update rewrites it)\n got: %swant: %s", name, m.path, got, want)
+		tb.Errorf("%s differs from %s (%s rewrites it):\n%s", name, m.path, UpdateCommand(tb), Diff(want, got))
 	}
 }
 

@@ -1,6 +1,7 @@
 package golden
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 )
@@ -27,16 +28,32 @@ func TestOnlyAFullUpdateRemovesUncheckedSections(t *testing.T) {
 // A failureRecorder notes a failure instead of reporting it.
 type failureRecorder struct {
 	testing.TB
-	hasFailed bool
+	message string
 }
 
-func (r *failureRecorder) Errorf(string, ...any) { r.hasFailed = true }
+func (r *failureRecorder) Errorf(format string, args ...any) {
+	r.message = fmt.Sprintf(format, args...)
+}
 
 func TestMissingFileDoesNotMatchEmptyOutput(t *testing.T) {
 	t.Setenv("GOLDEN", "")
 	r := &failureRecorder{TB: t}
 	File(r, "testdata/missing.txt", "")
-	if !r.hasFailed {
+	if r.message == "" {
 		t.Error("the comparison passed")
+	}
+}
+
+func TestFailureShowsOnlyTheChangeAndHowToAcceptIt(t *testing.T) {
+	t.Chdir(t.TempDir())
+	t.Setenv("GOLDEN", "")
+	common := "distant\n1\n2\n3\n"
+	write(t, "want.txt", []byte(common+"old\n"))
+
+	r := &failureRecorder{TB: t}
+	File(r, "want.txt", common+"new\n")
+	isDiff := strings.Contains(r.message, "-old\n+new\n") && !strings.Contains(r.message, "distant")
+	if !isDiff || !strings.Contains(r.message, "make golden RUN="+t.Name()) {
+		t.Errorf("the message is %q", r.message)
 	}
 }

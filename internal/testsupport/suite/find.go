@@ -13,8 +13,24 @@ import (
 
 // A test is a top-level test or fuzz function.
 type test struct {
-	dir, name                              string
-	hasLongCases, hasSeeds, isMeasuredOnce bool
+	dir, name                                      string
+	hasLongCases, hasSeeds, isMeasuredOnce, isReal bool
+}
+
+// targets returns the Makefile's targets that run a test, except for make test if there is another.
+func (t test) targets() []string {
+	switch {
+	case t.hasSeeds || (t.hasLongCases && t.isMeasuredOnce):
+		return []string{"long", "measure"}
+	case t.hasLongCases:
+		return []string{"long"}
+	case t.isMeasuredOnce:
+		return []string{"measure"}
+	case t.isReal:
+		return []string{"real"}
+	default:
+		return []string{"test"}
+	}
 }
 
 // references holds the names that each function of a package's test files mentions, such as helper and effort.Long.
@@ -96,6 +112,7 @@ func (r references) listTests(dir string) (tests []test) {
 				uses["effort.Cases"] || uses["effort.Sample"] || uses["effort.Size"],
 			hasSeeds:       uses["effort.Counts"],
 			isMeasuredOnce: uses["effort.MeasureOnce"],
+			isReal:         uses["effort.Real"],
 		})
 	}
 	return tests

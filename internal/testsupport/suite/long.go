@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
@@ -19,23 +20,27 @@ import (
 // runLong runs the slow cases of tests. Unlike go test, it fails if the pattern of subtests selects nothing.
 func runLong(ctx context.Context, tests []test, subtests string, flags []string) error {
 	command := goTest(ctx, effort.LongTarget, tests, subtests, flags...)
+	command.Cancel = func() error { return command.Process.Signal(os.Interrupt) } // go then removes its work directory.
+	command.WaitDelay = 5 * time.Second
 	command.Stderr = os.Stderr
+
 	if subtests == "" || golden.IsUpdating() {
 		command.Stdout = os.Stdout
 		return command.Run()
 	}
 
 	result, err := runWithEvents(command, os.Stdout)
-	if result.passed == 0 && err == nil {
-		return fmt.Errorf("no subtest of make long matches %q", subtests)
+	if len(result.passed) == 0 && err == nil {
+		return fmt.Errorf("no subtest of make long matches %q; RUN=%s/. runs and names all", subtests, tests[0].name)
 	}
 	return err
 }
 
 // An outcome summarizes the events of go test.
 type outcome struct {
-	passed, skipped int // subtests only
-	hasFailed       bool
+	passed    []string // the names of subtests
+	skipped   int      // subtests
+	hasFailed bool
 }
 
 // runWithEvents runs a command of goTest, and copies its verbose output to out as it arrives.
@@ -58,7 +63,7 @@ func runWithEvents(command *exec.Cmd, out io.Writer) (outcome, error) {
 func readEvents(events io.Reader, out io.Writer) (result outcome, err error) {
 	lines := bufio.NewScanner(events)
 	for lines.Scan() {
-		var event struct{ Action, Test, Output string }
+		var event struct{ Test, Output string }
 		if json.Unmarshal(lines.Bytes(), &event) != nil {
 			event.Output = lines.Text() + "\n"
 		}
@@ -66,12 +71,18 @@ func readEvents(events io.Reader, out io.Writer) (result outcome, err error) {
 			return result, err
 		}
 
-		switch isSubtest := strings.Contains(event.Test, "/"); {
-		case event.Action == "pass" && isSubtest:
-			result.passed++
-		case event.Action == "skip" && isSubtest:
+		// go test delays the action of a verdict until the next test reports, so a killed run lacks the last one.
+		// The verdict's line of output arrives at once.
+		hasVerdict := func(verdict string) bool {
+			return strings.HasPrefix(event.Output, "--- "+verdict+": "+event.Test+" (")
+		}
+		_, subtest, isSubtest := strings.Cut(event.Test, "/")
+		switch {
+		case hasVerdict("PASS") && isSubtest:
+			result.passed = append(result.passed, subtest)
+		case hasVerdict("SKIP") && isSubtest:
 			result.skipped++
-		case event.Action == "fail" && event.Test != "": // A package also fails if it is interrupted.
+		case hasVerdict("FAIL"):
 			result.hasFailed = true
 		}
 	}

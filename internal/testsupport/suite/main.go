@@ -21,6 +21,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
 func main() {
@@ -37,10 +38,10 @@ func run(ctx context.Context, args []string) error {
 	if len(args) == 0 || (args[0] != "long" && args[0] != "measure") {
 		return errors.New("the first argument must be long or measure")
 	}
-	isLong := args[0] == "long"
+	target := args[0]
 
 	var m measurement
-	flags := flag.NewFlagSet(args[0], flag.ExitOnError)
+	flags := flag.NewFlagSet(target, flag.ExitOnError)
 	pattern := flags.String("run", "", "the tests to run, as in TESTS or TESTS/SUBTESTS")
 	timeLimit := flags.String("time", "30m", "when to stop measuring")
 	// Seeds from 100000 select other clients in TestOrdinaryScenarios.
@@ -60,18 +61,17 @@ func run(ctx context.Context, args []string) error {
 		return err
 	}
 	tests := slices.DeleteFunc(slices.Clone(all), func(t test) bool {
-		isInTarget := t.hasSeeds || (isLong && t.hasLongCases) || (!isLong && t.isMeasuredOnce)
-		return !isInTarget || !selected.MatchString(t.name)
+		return !slices.Contains(t.targets(), target) || !selected.MatchString(t.name)
 	})
 	switch {
 	case len(tests) > 0:
 	case golden.IsUpdating(): // make golden has looked among the quick tests too.
 		return nil
 	default:
-		return fmt.Errorf("no test of make %s matches %q", args[0], topLevel)
+		return fmt.Errorf("no test of make %s matches %q; %s", target, topLevel, suggestCommand(target, selected, all))
 	}
 
-	if isLong {
+	if target == "long" {
 		if err := checkNames(tests, all); err != nil {
 			return err
 		}
@@ -84,6 +84,31 @@ func run(ctx context.Context, args []string) error {
 	}
 	m.subtests = subtests
 	return m.run(ctx, tests, os.Stdout)
+}
+
+// suggestCommand corrects a pattern that selects a test of another target, or misspells part of a test's name.
+func suggestCommand(target string, pattern *regexp.Regexp, all []test) string {
+	suggest := func(t test) string {
+		index := max(0, slices.Index(t.targets(), target))
+		return fmt.Sprintf("try make %s RUN=%s", t.targets()[index], t.name)
+	}
+
+	typed := strings.ToLower(strings.Trim(pattern.String(), "^$"))
+	suggestion := "git grep '^func Test' lists the tests"
+	leastDistance := len(strings.TrimPrefix(typed, "test"))/4 + 1
+	for _, t := range all {
+		if pattern.MatchString(t.name) {
+			return suggest(t)
+		}
+		name := strings.ToLower(t.name)
+		for i := range name {
+			if distance := diag.EditDistance(typed, name[i:min(len(name), i+len(typed))]); distance < leastDistance {
+				suggestion = suggest(t)
+				leastDistance = distance
+			}
+		}
+	}
+	return suggestion
 }
 
 // goTest returns the command that runs tests in a target.

@@ -20,12 +20,15 @@ import (
 
 const logPath = "out/measure.log"
 
+var errTimeLimit = errors.New("TIME is over")
+
 // A measurement runs tests on blocks of fresh seeds until its time is over. The test that has had the least time gets
 // the next block.
 type measurement struct {
 	timeLimit            time.Duration
 	firstSeed, seedCount int
 	subtests             string
+	tempDir              string // for go test and its children, which cannot clean up when they are killed
 }
 
 // A job is the progress of one test.
@@ -35,10 +38,11 @@ type job struct {
 	matched   int // subtests; skipped ones count, because they may run on other seeds
 	spent     time.Duration
 	rates     survey.Rates
-	failure   string // the command that repeats the block that failed
+	failure   string   // the command that repeats the block that failed
+	stopped   *outcome // of the block that was cut short, if any
 }
 
-func (m *measurement) run(ctx context.Context, tests []test, out io.Writer) error {
+func (m *measurement) run(ctx context.Context, tests []test, out io.Writer) (err error) {
 	if m.seedCount < 1 || m.firstSeed < 0 {
 		return errors.New("COUNT must be at least 1, and FROM at least 0")
 	}
@@ -49,6 +53,13 @@ func (m *measurement) run(ctx context.Context, tests []test, out io.Writer) erro
 	if err != nil {
 		return err
 	}
+	defer func() { err = errors.Join(err, log.Close()) }()
+
+	m.tempDir, err = os.MkdirTemp(os.Getenv("GOTMPDIR"), "measure")
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(m.tempDir)) }()
 
 	var jobs []*job
 	for _, t := range tests {
@@ -57,16 +68,16 @@ func (m *measurement) run(ctx context.Context, tests []test, out io.Writer) erro
 	_, _ = fmt.Fprintf(out, "Measuring for up to %v, from seed %d. The details are in %s.\n",
 		m.timeLimit, m.firstSeed, logPath)
 
-	ctx, cancel := context.WithTimeout(ctx, m.timeLimit)
+	ctx, cancel := context.WithTimeoutCause(ctx, m.timeLimit, errTimeLimit)
 	defer cancel()
 	for j := m.nextJob(jobs); j != nil && ctx.Err() == nil; j = m.nextJob(jobs) {
-		m.runBlock(ctx, j, log)
+		progress := m.runBlock(ctx, j, log)
 		if err := m.checkSubtests(jobs); err != nil {
-			return errors.Join(err, log.Close())
+			return err
 		}
-		_, _ = fmt.Fprintln(out, j.describe())
+		_, _ = fmt.Fprintln(out, progress)
 	}
-	return errors.Join(report(jobs, out), log.Close())
+	return report(jobs, out)
 }
 
 // checkSubtests returns an error once every test has passed a block without a subtest that the pattern selects.
@@ -75,7 +86,8 @@ func (m *measurement) checkSubtests(jobs []*job) error {
 	if m.subtests == "" || slices.ContainsFunc(jobs, mayMatch) {
 		return nil
 	}
-	return fmt.Errorf("no subtest of make measure matches %q", m.subtests)
+	return fmt.Errorf("no subtest of make measure matches %q; with RUN=%s, %s has their names",
+		m.subtests, jobs[0].name, logPath)
 }
 
 // nextJob returns nil if all jobs have finished. A test without seeds cannot be divided. The first of them starts at
@@ -111,15 +123,16 @@ func (j *job) blockSize() int {
 	return max(2, int(20*float64(j.seedsDone)/j.spent.Seconds()))
 }
 
-// runBlock runs the next seeds of a test. A block that is cut short counts only if it has already failed.
-func (m *measurement) runBlock(ctx context.Context, j *job, log io.Writer) {
+// runBlock runs the next seeds of a test, and returns a line of progress. The seeds of a block that is cut short count
+// only if it has already failed.
+func (m *measurement) runBlock(ctx context.Context, j *job, log io.Writer) string {
 	first := m.firstSeed + j.seedsDone
 	count := min(j.blockSize(), m.seedCount-j.seedsDone)
-	pattern := strings.TrimSuffix(j.name+`\b/`+m.subtests, "/")
-	repeat := fmt.Sprintf("make measure RUN='%s' FROM=%d COUNT=%d", pattern, first, count)
+	repeat := m.formatCommand(j.test, first, count)
 
 	command := goTest(ctx, effort.MeasureTarget(first, count), []test{j.test}, m.subtests, "-count=1", "-timeout=0")
 	system.UseOwnProcessGroup(command)
+	command.Env = append(command.Env, "TMPDIR="+m.tempDir, "GOTMPDIR="+m.tempDir)
 	command.Stderr = log
 
 	var output strings.Builder
@@ -127,24 +140,36 @@ func (m *measurement) runBlock(ctx context.Context, j *job, log io.Writer) {
 	result, err := runWithEvents(command, io.MultiWriter(&output, log))
 	j.spent += time.Since(start)
 	if ctx.Err() != nil && !result.hasFailed {
-		_, _ = fmt.Fprintf(os.Stderr, "Interrupted. To repeat it: %s\n", repeat)
-		return
+		j.stopped = &result
+		return fmt.Sprintf("Stopped (%v). To run the unfinished test again: %s", context.Cause(ctx), repeat)
 	}
 
 	j.seedsDone += count
-	j.matched += result.passed + result.skipped
+	j.matched += len(result.passed) + result.skipped
 	j.rates.AddLog(output.String())
 	if err != nil {
 		j.failure = repeat
 	}
+	return j.describe()
+}
+
+// formatCommand returns the command that runs only one block.
+func (m *measurement) formatCommand(t test, first, count int) string {
+	command := "make measure RUN='" + strings.TrimSuffix("^"+t.name+"$/"+m.subtests, "/") + "'"
+	if t.isMeasuredOnce {
+		return command
+	}
+	return fmt.Sprintf("%s FROM=%d COUNT=%d", command, first, count)
 }
 
 func (j *job) describe() string {
 	switch {
 	case j.failure != "":
 		return fmt.Sprintf("%-11s %s", "FAIL", j.failure)
+	case j.seedsDone == 0 && j.stopped != nil:
+		return fmt.Sprintf("%-11s %s", "unfinished", j.name)
 	case j.seedsDone == 0:
-		return fmt.Sprintf("%-11s %s", "out of time", j.name)
+		return fmt.Sprintf("%-11s %s", "not started", j.name)
 	case j.isMeasuredOnce:
 		return fmt.Sprintf("%-11s %s", "ok", j.name)
 	default:
@@ -152,7 +177,8 @@ func (j *job) describe() string {
 	}
 }
 
-// report prints the rates, and returns an error if a test failed or none finished.
+// report prints the rates, and the subtests that an unfinished test has passed. It returns an error if a test failed
+// or none finished.
 func report(jobs []*job, out io.Writer) error {
 	_, _ = fmt.Fprintln(out, "\nResults:")
 	for _, j := range jobs {
@@ -161,13 +187,18 @@ func report(jobs []*job, out io.Writer) error {
 			r := j.rates[property]
 			_, _ = fmt.Fprintf(out, "%14s%d of %d: %s\n", "", r.Held, r.Checked, property)
 		}
+		if j.seedsDone == 0 && j.stopped != nil {
+			for _, subtest := range j.stopped.passed {
+				_, _ = fmt.Fprintf(out, "%14sok: %s\n", "", subtest)
+			}
+		}
 	}
 
 	switch {
 	case slices.ContainsFunc(jobs, func(j *job) bool { return j.failure != "" }):
 		return errors.New("a test failed; see " + logPath)
 	case !slices.ContainsFunc(jobs, func(j *job) bool { return j.seedsDone > 0 }):
-		return errors.New("no test finished; raise TIME, which includes compiling")
+		return errors.New("the results are incomplete; allow more TIME, which includes compiling")
 	default:
 		return nil
 	}

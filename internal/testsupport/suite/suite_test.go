@@ -1,7 +1,12 @@
 package main
 
 import (
+	"context"
 	"io"
+	"os"
+	"path/filepath"
+	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -41,14 +46,15 @@ func TestQuickTestMustNotMatchThePatternOfSlowOnes(t *testing.T) {
 
 func TestEventsAreSummarized(t *testing.T) {
 	for events, want := range map[string]outcome{
-		`{"Action":"pass","Test":"TestA"}`:       {},
-		`{"Action":"skip","Test":"TestA/quick"}`: {skipped: 1},
-		`{"Action":"pass","Test":"TestA/slow"}`:  {passed: 1},
-		`{"Action":"fail","Test":"TestA"}`:       {hasFailed: true},
-		`{"Action":"fail"}`:                      {},
-		`{"Output":"--- FAIL"}`:                  {},
+		`{"Test":"TestA","Output":"--- PASS: TestA (1s)"}`:             {},
+		`{"Test":"TestA/quick","Output":"--- SKIP: TestA/quick (1s)"}`: {skipped: 1},
+		`{"Test":"TestA/slow","Output":"--- PASS: TestA/slow (1s)"}`:   {passed: []string{"slow"}},
+		`{"Test":"TestA","Output":"--- FAIL: TestA (1s)"}`:             {hasFailed: true},
+		`{"Action":"fail"}`: {},
+		`{"Test":"TestA","Output":"--- FAIL: TestChild (1s)"}`: {},
 	} {
-		if got, err := readEvents(strings.NewReader(events), io.Discard); got != want || err != nil {
+		got, err := readEvents(strings.NewReader(events), io.Discard)
+		if !reflect.DeepEqual(got, want) || err != nil {
 			t.Errorf("%s: got %+v, %v; want %+v", events, got, err, want)
 		}
 	}
@@ -98,5 +104,67 @@ func TestMeasurementPassesOnlyWithResultsAndWithoutFailures(t *testing.T) {
 	}
 	if report([]*job{passed, failed}, io.Discard) == nil || report([]*job{unfinished}, io.Discard) == nil {
 		t.Error("a failed or empty measurement passes")
+	}
+}
+
+func TestUnmatchedPatternIsCorrected(t *testing.T) {
+	all := []test{
+		{name: "TestDocs", hasLongCases: true},
+		{name: "TestParser"},
+		{name: "TestSurveyOfDays", hasSeeds: true},
+	}
+	for pattern, want := range map[string]string{
+		"Docs":      "make long RUN=TestDocs",
+		"Par.*r":    "make test RUN=TestParser",
+		"survye":    "make measure RUN=TestSurveyOfDays",
+		"TestOther": "git grep",
+	} {
+		if got := suggestCommand("measure", regexp.MustCompile(pattern), all); !strings.Contains(got, want) {
+			t.Errorf("%s: got %q, want %q", pattern, got, want)
+		}
+	}
+}
+
+func TestStoppedMeasurementShowsPassedSubtestsAndCleansUp(t *testing.T) {
+	const fakeGo = `#!/bin/sh
+echo '{"Test":"TestOnce/first","Output":"--- PASS: TestOnce/first (1s)"}'
+mkdir "$TMPDIR/test" "$GOTMPDIR/build"
+mkdir started
+exec sleep 60
+`
+	bin := t.TempDir()
+	if err := os.WriteFile(filepath.Join(bin, "go"), []byte(fakeGo), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	temp := t.TempDir()
+	t.Chdir(bin)
+	t.Setenv("PATH", bin+":"+os.Getenv("PATH"))
+	t.Setenv("TMPDIR", temp)
+	t.Setenv("GOTMPDIR", temp)
+
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	go func() {
+		for ctx.Err() == nil {
+			if _, err := os.Stat("started"); err == nil {
+				cancel()
+			}
+			time.Sleep(time.Millisecond)
+		}
+	}()
+
+	var out strings.Builder
+	m := measurement{timeLimit: time.Hour, seedCount: 1}
+	if m.run(ctx, []test{{name: "TestOnce", isMeasuredOnce: true}, {name: "TestLater"}}, &out) == nil {
+		t.Error("an incomplete measurement passes")
+	}
+
+	for _, want := range []string{"RUN='^TestOnce$'\n", "unfinished  TestOnce", "ok: first", "not started TestLater"} {
+		if strings.Count(out.String(), want) != 1 {
+			t.Errorf("want %q once in:\n%s", want, &out)
+		}
+	}
+	if left, err := os.ReadDir(temp); len(left) > 0 || err != nil {
+		t.Errorf("left behind: %v, %v", left, err)
 	}
 }
