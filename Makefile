@@ -119,7 +119,6 @@ reference: ## renew the batch model's reference figures and the flow margins
 	rm -rf out/reference
 	$(if $(filter none,$(SEEDS)),,$(REFERENCE_TEST) -run '^TestRenew$$' -seeds '$(SEEDS)')
 	$(REFERENCE_TEST) -run '^Test(Score|WriteMargins)$$'
-	$(REFERENCE_TEST) -run '^TestRateOfVerdicts$$' -seeds 2000-2059 -v
 	@echo "The flow model's errors are in out/reference/score.txt."
 
 lint: bin/golangci-lint ## lint the Go code, and check the project's rules

@@ -595,14 +595,14 @@ scenarios:
   - "topic events: records are retained for 7 days"
   figures:
     records.generated: "6,307,200,000,000"
-    records.lost.acked: "1,014,524"
+    records.lost.acked: "955,630"
     records.lost.expired: "3,762"
     produce.availability: "99.99989 %"
     produce.stall: "107.9 s"
     consumers.time: "3,027,456,000 member-s"
     durability.stored.nines: "3.77"
-    durability.acked.nines: "6.794"
-    durability.end_to_end.nines: "6.792"
+    durability.acked.nines: "6.82"
+    durability.end_to_end.nines: "6.818"
   text: |
     # Question: How durable is a cluster over a year?
     #
@@ -611,7 +611,8 @@ scenarios:
     # ten thousand per day.
     #
     # What happens:
-    # - The goal is met easily, with about seven nines.
+    # - The goal is met easily, with about seven nines before records are read. The stored nines are just
+    #   under four, because they also count wiped logs.
     # - If the in-sync replica is down, a stale one becomes leader, and acknowledged records are lost.
     #   This is rare, and loses less than paused brokers do.
     # - About once a year, both replicas of some partition are down, and its writes stall.
@@ -1423,8 +1424,8 @@ scenarios:
     # rates, and producers fail over to the standby after 30 s without an acknowledgement.
     #
     # What happens:
-    # - With acks=all, no acknowledged payment is lost.
-    # - End-to-end durability is about six nines. The rest is dropped when a bad rollout stops two
+    # - With acks=all, acknowledged payments are lost only if all replicas fail, as in a human error.
+    # - End-to-end durability is about seven nines. The rest is dropped when a bad rollout stops two
     #   brokers: the partitions that they share reject writes, and the buffers fill up.
     #
     # Try:
@@ -1645,11 +1646,12 @@ scenarios:
     # (docs/years.md).
     #
     # What happens:
-    # - Durability is about seven nines. Almost all losses have one of two causes. A paused broker loses
+    # - Durability is about seven nines. Most losses have one of two causes. A paused broker loses
     #   its leadership, but acknowledges more records when it resumes. And each of the 576 planned
     #   restarts per year loses the last records that the old leader accepted.
     # - Failed machines and disks matter little, because each loses only a few records.
-    # - The losses are silent. Producers count only failed sends, and there are almost none.
+    # - These losses are silent. Producers count only failed sends, which come from the rare outage of
+    #   most of a zone.
     #
     # The talk asks for four to five nines. To fall to five, this cluster would need about 300 times as
     # many failures. Application bugs and misconfiguration are not simulated, and cause larger losses.

@@ -3,10 +3,10 @@ package models
 import (
 	"context"
 	"fmt"
-	"slices"
 	"sync"
 
 	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/excerpt"
 	"github.com/kafkasim/kafkasim/models/flow"
 	"github.com/kafkasim/kafkasim/models/result/scrape"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -21,7 +21,7 @@ type faultFreeRunner func(ctx context.Context, number int) (*scrape.Run, error)
 func newFaultFreeRunner(spec *scenario.Spec, model string, options Options) faultFreeRunner {
 	options.SamplingProgress = nil // Do not report progress for the extra run without faults.
 	prepare := sync.OnceValues(func() (func() modelRunner, error) {
-		faultless := withoutFaults(spec)
+		faultless := excerpt.WithoutFaults(spec)
 		if model == modelname.Flow {
 			sampler := newSampler(faultless, options)
 			flowModel := flow.New(faultless)
@@ -41,18 +41,4 @@ func newFaultFreeRunner(spec *scenario.Spec, model string, options Options) faul
 		}
 		return scrapes, nil
 	}
-}
-
-// withoutFaults returns a copy of spec without its planned and random faults, and without the
-// brokers that a fault adds.
-func withoutFaults(spec *scenario.Spec) *scenario.Spec {
-	faultless := *spec
-	faultless.Faults = nil
-	faultless.Clusters = slices.Clone(spec.Clusters)
-	for i := range faultless.Clusters {
-		c := &faultless.Clusters[i]
-		c.Brokers = c.InitialBrokers()
-		c.Added = 0
-	}
-	return &faultless
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/excerpt"
 	"github.com/kafkasim/kafkasim/models/failures"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -52,7 +53,7 @@ func RerunWithout(
 func RerunWithoutFaults(
 	ctx context.Context, spec *scenario.Spec, options Options, original *result.Set, number int,
 ) (*result.Set, error) {
-	return rerunInModelOf(ctx, withoutFaults(spec), options, original, number)
+	return rerunInModelOf(ctx, excerpt.WithoutFaults(spec), options, original, number)
 }
 
 // FaultsOfRun returns the scheduled and random faults of one run with the targets that it chose, and for each

@@ -36,6 +36,9 @@ type Options struct {
 	// Cache lets several simulations share their simulated incidents. If it is nil, each simulation
 	// has its own.
 	Cache *Cache
+	// PeakOf is the whole scenario if the simulated one is only a part of it, with the same clusters and clients. Its
+	// peak provides the records that a crash loses with acks=1. If it is nil, the simulated scenario's peak does.
+	PeakOf *scenario.Spec
 	// DesiredRunCount is called with the result once all runs are done, and returns the total
 	// number of runs wanted. If that is more than are done, the simulation continues. The flow
 	// model instead starts over, with that many simulations per kind of incident. If
@@ -235,6 +238,7 @@ func newSampler(spec *scenario.Spec, options Options) *impact.Sampler {
 		SamplesPerIncident: options.SamplesPerIncident,
 		Progress:           options.SamplingProgress,
 		Cache:              options.Cache,
+		PeakOf:             options.PeakOf,
 	})
 }
 

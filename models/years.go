@@ -126,13 +126,9 @@ func (s *incidentSample) Refine(ctx context.Context, metrics []string) (*result.
 	return resultOfStudy(ctx, study, s.spec, s.options)
 }
 
-func (s *incidentSample) ComparableHarm(metric string, other result.IncidentSample, hasHumanError bool) result.Harm {
-	study := s.Study
-	if version, ok := other.(*incidentSample); ok {
-		study = study.AtShorterRetention(version.Study)
-	}
-	harm, _ := study.WithHumanError(hasHumanError).Harm(metric)
-	return harm
+func (s *incidentSample) ComparedAt(ctx context.Context, retentions result.Retentions) (result.IncidentSample, error) {
+	study, err := s.WithComparedRetentions(ctx, retentions)
+	return &incidentSample{study, s.spec, s.options}, err
 }
 
 // resultOfStudy draws each run's result from the incidents of a study.
@@ -191,6 +187,7 @@ func newYearlyStudy(
 			SamplesPerIncident:  math.MaxInt32, // Samples are simulated on demand, and no two draws may share one.
 			Progress:            options.SamplingProgress,
 			Cache:               options.Cache,
+			PeakOf:              options.PeakOf,
 			CoarseStalls:        years.StallsLoseNoRecords(spec),
 			AveragesMetadataAge: true,
 		}),

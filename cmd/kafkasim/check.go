@@ -38,6 +38,7 @@ type checkOptions struct {
 	requiresRuns       bool
 	maxTime            time.Duration
 	timePerAnalysis    time.Duration // 0 if --max-time is given
+	timeForWindows     time.Duration // likewise
 	modelName          string
 	quiet              bool
 	parallelism        int
@@ -70,6 +71,7 @@ func (s *session) checkCommand() *cobra.Command {
 			}
 			if !cmd.Flags().Changed("max-time") {
 				o.timePerAnalysis = 5 * time.Minute
+				o.timeForWindows = 2 * time.Minute
 			}
 			return s.runCheck(cmd.Context(), args, &o)
 		},
@@ -92,7 +94,7 @@ func (s *session) checkCommand() *cobra.Command {
 		"also fail if metrics changed only because of a different kafkasim version")
 	flags.DurationVar(&o.maxTime, "max-time", time.Minute,
 		"add runs until all verdicts are conclusive, for at most `TIME` in total; "+
-			"the default grows by 5m for each year or search of the worst case")
+			"the default grows by 2m for each long scenario, and by 5m for each year or search of the worst case")
 	flags.BoolVar(&o.requiresRuns, "require-runs", false,
 		"exit with 1 instead of 98 if no run at all finishes within --max-time")
 	flags.Uint64Var(&seed, "seed", 0, "use `N` as the random seed instead of each scenario's seed")
@@ -242,6 +244,7 @@ func (s *session) checkerOptions(o *checkOptions) *checker.Options {
 		MetricPatterns:     o.metricGlobs,
 		MaxTime:            o.maxTime,
 		TimePerAnalysis:    o.timePerAnalysis,
+		TimeForWindows:     o.timeForWindows,
 		Now:                time.Now,
 		Simulate: func(ctx context.Context, run checker.Simulation) (*result.Set, error) {
 			return s.simulateForCheck(ctx, run, o)

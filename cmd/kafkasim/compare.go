@@ -13,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -171,6 +172,12 @@ func (s *session) compareResults(ctx context.Context, names []string, o *compare
 	if err := s.studySides(ctx, sides, o); err != nil {
 		return err
 	}
+
+	aligned, err := result.AlignRetentions(ctx, sides[0].Set, sides[1].Set)
+	if err != nil {
+		return wrapIfInterrupted(ctx, err)
+	}
+	sides[0].Set, sides[1].Set = aligned[0], aligned[1]
 
 	c, err := compare.Compare(sides[0].Input, sides[1].Input, compare.Options{
 		KafkasimVersion:   kafkasim.Version,

@@ -144,6 +144,14 @@ func (s *session) compareScenarioVariants(ctx context.Context, names []string, o
 	if err != nil {
 		return err
 	}
+
+	if ctx.Err() != nil { // The options that finished before an interrupt are still ranked.
+		ctx = context.WithoutCancel(ctx)
+	}
+	if err := vary.AlignRetentions(ctx, runs); err != nil {
+		return wrapIfInterrupted(ctx, err)
+	}
+
 	t := vary.NewTable(keys, runs, notes)
 	t.SkippedOptionCount = len(variants) - len(runs)
 	return errors.Join(

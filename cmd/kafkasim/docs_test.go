@@ -70,7 +70,7 @@ func TestDocsCheckerDetectsBrokenPages(t *testing.T) {
 		{"```\nbin/kafkasim version && false\n```", "ends with 1"},
 		{"```\nbin/kafkasim check frozen-leader\n```", "ends with 99"},
 		{"```\nbin/kafkasim run <your scenario>\n```", "nobody has filled in"},
-		{"```\nbin/kafkasim version\n```\n\n```\nversion 0\n```", "GOLDEN=update"},
+		{"```\nbin/kafkasim version\n```\n\n```\nversion 0\n```", "make golden"},
 		{"```\nbin/kafkasim version\n```\nprints among others\n```\nversion 0\n```", "no command above prints this"},
 		{"```\njq . result.json\n```", "no command above prints this"},
 		{
@@ -249,8 +249,8 @@ func (p docPage) compareOutputs(t *testing.T, dir string, last []*docCommand, up
 			}
 			text = text[:b.byteOffset] + c.stdout + text[b.byteOffset+len(b.text):]
 			if !update {
-				problems = append(problems, fmt.Sprintf("%s:%d: %s prints (GOLDEN=update writes it into the page):\n%s",
-					p.name, b.lineNumber, c.text, c.stdout))
+				problems = append(problems, fmt.Sprintf("%s:%d: output of %s differs (make golden rewrites it):\n%s",
+					p.name, b.lineNumber, c.text, golden.Diff(b.text, c.stdout)))
 			}
 		default:
 			printed := readRegularFiles(t, dir, repoRoot+"/"+strings.TrimSuffix(p.name, ".md"))

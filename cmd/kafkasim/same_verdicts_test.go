@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -46,17 +47,13 @@ func TestCommandsGiveTheSameVerdicts(t *testing.T) {
 			checkSameVerdicts(t, "compare", compared, want)
 
 			checked, checkCode := judgeWith(t, "check", file, "--max-time", "1h")
-			hasSameRuns := checked.Replications == want.Replications // check adds runs even if the file sets them.
-			s.Count("check needs no further runs", hasSameRuns)
-			if hasSameRuns {
-				checkSameVerdicts(t, "check", checked, want)
-			}
+			checkSameVerdicts(t, "check", checked, want)
 
 			planned, planCode := judgeWith(t, "plan", "--cluster", file, "--traffic", "1x", "--max-time", "1h")
 			checkSameVerdicts(t, "plan", planned, want)
 			s.Count("plan is definite", planCode != exitInconclusive)
 			t.Logf("exit codes: run %d, check %d, plan %d", runCode, checkCode, planCode)
-			if runCode != exitInconclusive && (planCode != runCode || (hasSameRuns && checkCode != runCode)) {
+			if checkCode != runCode || (runCode != exitInconclusive && planCode != runCode) {
 				t.Error("the exit codes differ")
 			}
 		})
@@ -154,4 +151,43 @@ func writeScenarioNearItsLimits(t *testing.T, seed int) (file string) {
 	b.Linef("objectives: [max(lag.time) < %.3f s, max(produce.stall) < %.3f s]", lag, stall)
 	t.Log(b.YAML())
 	return write()
+}
+
+// Other samples or missing margins could let a plan hold where run fails its written scenario.
+func TestNewPlanIsSimulatedLikeItsWrittenScenario(t *testing.T) {
+	t.Parallel()
+	var requests []string
+	simulate := func(_ context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
+		requests = append(requests, fmt.Sprint(spec.Seed, spec.Replications, o.SamplesPerIncident, o.OmitsMargins))
+		return healthyDay(spec, spec.Replications), nil
+	}
+
+	file := filepath.Join(t.TempDir(), "planned.yaml")
+	executeWithoutSearch(simulate, "plan", "--in", "20MB/s", "--machines", "m7g.large", "--write", file)
+	executeWithoutSearch(simulate, "run", file)
+	if len(requests) != 2 || requests[0] != requests[1] {
+		t.Errorf("plan and run request %q", requests)
+	}
+}
+
+// A time limit should cut off the alternatives, and not the recommendation.
+func TestCheapestChangeAndItsOutagesAreSimulatedFirst(t *testing.T) {
+	t.Parallel()
+	var names []string
+	simulate := func(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
+		names = append(names, spec.Name)
+		return healthyDay(spec, spec.Replications), nil
+	}
+	dir := writeScenario(t, nil, `scenario: busy
+duration: 24 h
+cluster: {brokers: 3, controllers: 3, hardware: {profile: m7g.large, disk: 6 TB}}
+topics: [{name: t, partitions: 24, replication_factor: 3, config: {retention.ms: 3600000}}]
+producers: [{name: p, topic: t, instances: 6, rate: 40 MB/s, record_size: 1 KB}]
+`)
+
+	executeWithoutSearch(simulate, "plan", "--cluster", filepath.Join(dir, generatedScenarioFile), "--traffic", "3x")
+	// The first two simulations screen and judge the cheapest change.
+	if len(names) <= 3 || names[2] != "busy with a broker_stop" {
+		t.Errorf("the order is %q", names)
+	}
 }

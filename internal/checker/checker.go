@@ -16,6 +16,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
 // Options configure Evaluate. Its functions are required.
@@ -29,6 +30,7 @@ type Options struct {
 	MetricPatterns     []string      // see gate.Input
 	MaxTime            time.Duration // for all scenarios together
 	TimePerAnalysis    time.Duration // added to MaxTime for each year or further analysis of each scenario
+	TimeForWindows     time.Duration // added for each scenario of the flow model
 
 	Now func() time.Time
 	// Simulate returns the runs that finish before the deadline, or nil. A missed deadline is not an error.
@@ -80,6 +82,9 @@ func Evaluate(
 		maxTime += o.TimePerAnalysis * time.Duration(countAnalyses(candidates[i].Spec))
 		if candidates[i].Spec.NeedsYearlyModel() {
 			maxTime += o.TimePerAnalysis
+		}
+		if model, _ := models.ChooseModel(candidates[i].Spec, o.ModelName); model == modelname.Flow {
+			maxTime += o.TimeForWindows
 		}
 	}
 	ck := scenarioChecker{

@@ -50,7 +50,12 @@ func (ck *scenarioChecker) simulateCurrentAndBaseline(ctx context.Context, b *Sc
 		}
 	}
 
-	in.Baseline = &gate.ScenarioResult{Spec: aligned, Set: withVerdicts(before, aligned)}
+	sets, err := result.AlignRetentions(ctx, set, before)
+	if err != nil {
+		return err
+	}
+	in.Current.Set = sets[0]
+	in.Baseline = &gate.ScenarioResult{Spec: aligned, Set: withVerdicts(sets[1], aligned)}
 	return nil
 }
 
@@ -110,6 +115,9 @@ func (ck *scenarioChecker) simulateUntilConclusive(
 	share time.Duration,
 ) (set, first *result.Set, err error) {
 	start := ck.opts.Now()
+	if ck.modelName == modelname.Flow {
+		share /= 3 // The windows of each version get as much as the runs.
+	}
 	// The runs get as much of the time as each further analysis of each of the two versions.
 	deadline := start.Add(share / time.Duration(1+2*len(ck.analyses)))
 

@@ -26,9 +26,12 @@ type Runner struct {
 	Explain func(context.Context, *study.Result) (*result.Set, error)
 }
 
-// judgeSized judges the own runs of a new plan or a ceiling. These are sized up to their limits, so the flow model's
-// margins do not apply. samples is the number of simulations of each incident, or 0 for the default.
-func (r *Runner) judgeSized(
+// samplesPerComparedIncident is below the default, because a ceiling and the safety options need many simulations.
+const samplesPerComparedIncident = 12
+
+// judgeWithoutMargins judges a fixed number of a scenario's own runs. A ceiling is next to a limit, so it is always
+// within the flow model's margins. samples is the number of simulations of each incident, or 0 for the default.
+func (r *Runner) judgeWithoutMargins(
 	ctx context.Context, spec *scenario.Spec, model string, samples int,
 ) (*study.Result, error) {
 	return r.Judge(ctx, spec.WithRuns(spec.Replications), study.Options{

@@ -13,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/capacity"
 	"github.com/kafkasim/kafkasim/reports/deploy"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
 // A Provider holds the plans for one provider's catalogue, and the status of their verification.
@@ -175,7 +176,8 @@ func (r *Runner) compareSafetyOptions(ctx context.Context, p *Provider) error {
 
 	isComplete := p.SimulateSafetyOptions(func(spec *scenario.Spec) (*result.Set, error) {
 		if ctx.Err() == nil {
-			if judged, err := r.judgePlan(ctx, spec); ctx.Err() == nil {
+			judged, err := r.judgeWithoutMargins(ctx, spec, modelname.Auto, samplesPerComparedIncident)
+			if ctx.Err() == nil {
 				return judged.Set, err
 			}
 		}

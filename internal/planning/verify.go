@@ -16,10 +16,6 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
-// simulatedIncidentsPerPlan is the number of times that each incident is simulated to estimate its
-// impact when a capacity plan is verified. It is low enough to verify three plans in a minute.
-const simulatedIncidentsPerPlan = 12
-
 // verifyPlans simulates a day of load on each recommended cluster (a plan). A plan that fails is
 // replaced by a larger one, and the first plan that passes is listed first. After an interrupt or
 // when --max-time expires, the results so far are kept.
@@ -86,9 +82,10 @@ func (r *Runner) noteUnverifiedPlans(ctx context.Context, p *Provider, plans []p
 	p.NotSimulatedReason = message + ": " + strings.Join(names, ", ") + "; " + hint
 }
 
-// judgePlan judges a planned scenario. If --max-time expires first, the verdicts are based on the finished runs.
+// judgePlan judges the own runs of a planned scenario as `kafkasim run` does. If --max-time expires first, the
+// verdicts are based on the finished runs.
 func (r *Runner) judgePlan(ctx context.Context, spec *scenario.Spec) (*study.Result, error) {
-	judged, err := r.judgeSized(ctx, spec, modelname.Auto, simulatedIncidentsPerPlan)
+	judged, err := r.Judge(ctx, spec, study.Options{OnlyOwnRuns: true})
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) && judged.Set != nil {
 		return judged, nil
 	}

@@ -15,10 +15,6 @@ import (
 	"github.com/kafkasim/kafkasim/sim/progress"
 )
 
-// adviceForWindow replaces a search, whose runs would use the flow model.
-const adviceForWindow = "only the batch model shows this. To search for a fix, shorten the scenario to the minutes " +
-	"around the fault, and use --plane batch"
-
 // findFaultsAndFixes returns the causes in their stored form, with the outcome of a search where one can help.
 func (r *Result) findFaultsAndFixes(ctx context.Context, causes []*explain.Explanation) (*result.Cause, error) {
 	if len(causes) == 0 {
@@ -34,9 +30,12 @@ func (r *Result) findFaultsAndFixes(ctx context.Context, causes []*explain.Expla
 	case !r.isWorthExtraRuns():
 		cause.NoFix = &result.NoFix{IsSkipped: true}
 	case causes[0].Subject.Window != nil:
-		cause.NoFix = &result.NoFix{Advice: adviceForWindow}
+		return cause, r.searchInWindows(ctx, cause, causes)
 	default:
-		return cause, r.search(ctx, cause, causes)
+		if err := r.search(ctx, cause, causes); err != nil {
+			return cause, err
+		}
+		return cause, r.searchInWindows(ctx, cause, causes)
 	}
 	return cause, nil
 }
@@ -54,9 +53,7 @@ func (r *Result) search(ctx context.Context, cause *result.Cause, causes []*expl
 	var subjects []*result.Subject
 	var others []*result.OtherCause
 	for i, e := range causes[1:] {
-		if e.Subject.Window != nil {
-			cause.Others[i].NoFix = &result.NoFix{Advice: adviceForWindow}
-		} else if e.Subject.Objective >= 0 {
+		if e.Subject.Window == nil && e.Subject.Objective >= 0 {
 			subjects = append(subjects, &e.Subject)
 			others = append(others, &cause.Others[i])
 		}

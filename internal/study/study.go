@@ -61,7 +61,7 @@ func (r *Result) addEvidence(ctx context.Context) (err error) {
 		return nil
 	}
 
-	// Does the batch model confirm the flow model around each fault (budget.Windows and WindowsIfUndecided, or
+	// Does the batch model confirm the flow model at the peak and around each fault (budget.Windows, or
 	// ExactWindows if thorough)? At normal effort, a model that the user has chosen is not checked.
 	set.Exact, set.BatchCheck, err = r.simulateWindows(ctx)
 	if err != nil {

@@ -5,9 +5,14 @@ import (
 	"errors"
 
 	"github.com/kafkasim/kafkasim/internal/study/exact"
+	"github.com/kafkasim/kafkasim/internal/study/fixes"
+	"github.com/kafkasim/kafkasim/internal/study/rerun"
 	"github.com/kafkasim/kafkasim/models/budget"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/sim/progress"
+	"github.com/kafkasim/kafkasim/sim/work"
 )
 
 func (r *Result) simulateWindows(ctx context.Context) ([]result.ExactWindow, *result.BatchCheck, error) {
@@ -21,11 +26,49 @@ func (r *Result) simulateWindows(ctx context.Context) ([]result.ExactWindow, *re
 	return exact.Compare(ctx, r.Spec, r.Set, options)
 }
 
+// searchInWindows adds fixes to the causes that only a window shows, from the work that the windows have left.
+func (r *Result) searchInWindows(ctx context.Context, cause *result.Cause, causes []*explain.Explanation) error {
+	var spent work.Units
+	for i, e := range causes {
+		subject := e.Subject
+		if subject.Window == nil || (i > 0 && subject.Objective < 0) {
+			continue
+		}
+
+		allowance := budget.Windows - r.Set.BatchCheck.Work
+		if r.Set.BatchCheck.IsRequested {
+			allowance = budget.Search
+		}
+		rerunner, set := rerun.NewInWindow(r.Spec, r.Set, subject.Window, allowance-spent)
+
+		// The limit of the whole run is the goal only if the window alone exceeds it.
+		subject.Run = 1
+		subject.IsWithinLimit = false
+		if limit, hasLimit := rerun.FailedLimit(r.Spec, &subject); hasLimit {
+			subject.IsWithinLimit = !(limit.Shortfall(rerun.Run{Set: set}) > limit.Bound)
+		}
+
+		outcome, err := fixes.Search(progress.BeginSearch(ctx, "searching for a fix"), rerunner, r.Spec, set, &subject)
+		if err != nil {
+			return err
+		}
+		spent += rerunner.Spent()
+		if i == 0 {
+			cause.Cures = outcome.Cures
+			cause.NoFix = outcome.NoFix
+		} else {
+			cause.Others[i-1].Cures = outcome.Cures
+			cause.Others[i-1].NoFix = outcome.NoFix
+		}
+	}
+	return nil
+}
+
 func unfinishedWindowsWarning(ctx context.Context) diag.Warning {
 	outcome := "failed"
 	if ctx.Err() != nil && errors.Is(context.Cause(ctx), ctx.Err()) {
 		outcome = "was interrupted"
 	}
 	return diag.ExactUnfinished.Warningf(
-		"the simulation of the faults in the batch model %s, so all figures come from the flow model alone", outcome)
+		"the check in the batch model %s, so the figures for the faults come from the flow model alone", outcome)
 }

@@ -3,6 +3,7 @@ package study
 import (
 	"cmp"
 	"context"
+	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/worstcase"
@@ -19,8 +20,13 @@ func (r *Result) searchWorstCases(ctx context.Context) (*worstcase.Outcome, erro
 	if earlier := r.options.Extends; earlier != nil {
 		return &worstcase.Outcome{Cases: earlier.Set.WorstCases, Runs: earlier.WorstRuns}, nil
 	}
-	return FindWorstCases(ctx, r.Spec,
-		worstcase.Options{Faults: faults, Cache: r.Cache, Workers: r.options.Model.Workers})
+
+	o := worstcase.Options{Faults: faults, Cache: r.Cache, Workers: r.options.Model.Workers}
+	for i := range r.Spec.Groups {
+		seconds := r.Set.MaxOrZero(metricname.LagTime + metricname.OfGroup(r.Spec.Groups[i].Name))
+		o.Lags = append(o.Lags, time.Duration(seconds*float64(time.Second)))
+	}
+	return FindWorstCases(ctx, r.Spec, o)
 }
 
 // FindWorstCases searches for the worst sequences of faults, and adds the cause of each loss.

@@ -54,7 +54,7 @@ func batchFigures(t *testing.T, spec *scenario.Spec, metrics []string) figuresPe
 	var stored storedRuns
 	text, err := os.ReadFile(path)
 	if err != nil || json.Unmarshal(text, &stored) != nil || !stored.startsWith(simulateBatch(t, spec, 1, metrics)) {
-		t.Fatalf("%s is missing or stale (GOLDEN=update renews it)", path)
+		t.Fatalf("%s is missing or stale (%s renews it)", path, golden.UpdateCommand(t))
 	}
 	return stored.Figures
 }

@@ -116,6 +116,9 @@ func (s *servers) updateFollowerFetchState(now sim.Time, thread *fetcher, p *par
 		return true
 	}
 	follower.inFetchSession = true
+	if s.acceptPriorDataFetch(rep, p.replica) {
+		return false
+	}
 	follower.caughtUp = follower.caughtUp || p.fromOffset >= rep.highWatermark
 	followerState := &rep.leaderState.Followers[follower.indexInAssignment]
 	isFirstFetch := followerState.LogEnd == replication.UnknownOffset
@@ -149,6 +152,10 @@ func (s *servers) hasMinFetchBytes(f fetcherID) bool {
 		}
 		leader := s.leaderReplica(thread, rep)
 		if leader != nil && rep.inFetchSession && !s.shouldLeaderThrottle(s.engine.Now(), leader, rep) {
+			if prior := rep.priorBytesBehind(leader); prior > 0 {
+				missing -= min(prior, int64(config.ReplicaFetchMaxBytes))
+				continue
+			}
 			followerEnd := leader.leaderState.Followers[rep.indexInAssignment].LogEnd
 			missing -= s.logBytesFromOffset(leader, followerEnd, rep.log.endPosition(),
 				min(missing, int64(config.ReplicaFetchMaxBytes)))
@@ -215,6 +222,15 @@ func (s *servers) respondToReplicaFetch(now sim.Time, f fetcherID, id msgID) {
 		leader := s.leaderReplica(thread, rep)
 		if leader == nil || !rep.inFetchSession {
 			rep.hasUpdateToFetch = false
+			continue
+		}
+		if rep.priorBytesBehind(leader) > 0 {
+			n, loadedAt := s.addPriorDataToResponse(now, m, leader, followerID, room-total)
+			total += n
+			throttled += n * int64(leader.throttleFlags&throttledLeader)
+			catchUp += n
+			ready = max(ready, loadedAt)
+			s.followerFetchOrder.add(followerID, n > 0)
 			continue
 		}
 		followerState := &leader.leaderState.Followers[rep.indexInAssignment]
@@ -396,6 +412,10 @@ func (s *servers) onReplicaFetchResponse(now sim.Time, id msgID) {
 // appendAsFollower appends fetched batches to a follower's log, updates its high watermark and
 // returns when the append completes.
 func (s *servers) appendAsFollower(now sim.Time, r replicaID, m *message, p *partitionData) sim.Time {
+	if p.priorBytes > 0 {
+		return s.appendPriorData(now, r, int64(p.priorBytes))
+	}
+
 	rep := &s.cluster.replicas[r]
 	done := now
 	if rep.log.startOffset == rep.log.endOffset && p.firstEntryIndex < p.endEntryIndex &&
@@ -427,17 +447,25 @@ func (s *servers) appendAsFollower(now sim.Time, r replicaID, m *message, p *par
 			bytes += size
 		}
 		s.logFollowerAppend(now, rep, p.fromOffset)
+		s.inFlightMeter.onFollowerAppend(now, rep, m.logEntries[p.firstEntryIndex:p.endEntryIndex])
 		rep.caughtUp = rep.log.endOffset >= p.highWatermark
-		if rep.throttleFlags&throttledFollower != 0 {
-			s.replicationThrottles[rep.broker].followerTraffic.RecordBytes(now, bytes)
-		}
-		done = s.net.machines.AppendToPageCache(int(rep.broker), now, bytes)
+		done = s.writeFetchedBytes(now, r, bytes)
 		done = s.flushIfDue(max(done, rep.log.rolledAt), rep)
-		s.includeInNextFetch(r)
 	}
 	rep.highWatermark = max(rep.log.startOffset, min(rep.log.endOffset, p.highWatermark))
 	if p.logStartOffset > rep.log.startOffset {
 		s.advanceLogStart(rep, p.logStartOffset)
 	}
 	return done
+}
+
+// writeFetchedBytes charges fetched data to a follower's throttle and disk, and returns when the write completes. The
+// next fetch reports the progress.
+func (s *servers) writeFetchedBytes(now sim.Time, r replicaID, bytes int64) sim.Time {
+	rep := &s.cluster.replicas[r]
+	if rep.throttleFlags&throttledFollower != 0 {
+		s.replicationThrottles[rep.broker].followerTraffic.RecordBytes(now, bytes)
+	}
+	s.includeInNextFetch(r)
+	return s.net.machines.AppendToPageCache(int(rep.broker), now, bytes)
 }

@@ -291,6 +291,7 @@ func (s *servers) becomeLeader(now sim.Time, r replicaID, state *kafka.Partition
 	rep.leaderEpoch = state.LeaderEpoch
 	s.logRoleChange(now, r)
 	s.cluster.checkSingleLeaderPerEpoch(rep)
+	s.partitionMeter.onBecomeLeader(now, rep)
 	rep.log.leaderEpochCache.Assign(state.LeaderEpoch, rep.log.endOffset)
 	rep.leaderState.HW = rep.highWatermark
 	rep.leaderState.MinISR = s.effectiveMinISR(rep.broker, rep.partition)
@@ -335,6 +336,7 @@ func (s *servers) deleteReplica(now sim.Time, r replicaID, state *kafka.Partitio
 	rep.log.deletedFiles.scheduleObsoleteFileRemoval(now, s.topology.clusterOf(rep.broker).Config.ReplicaDeleteDelay,
 		int64(s.net.processes[rep.broker].incarnation))
 	rep.log.reset(0)
+	s.dropPriorData(rep)
 	rep.role = roleNone
 	rep.leaderEpoch = state.LeaderEpoch
 	rep.highWatermark = 0

@@ -303,18 +303,15 @@ func (s *servers) drawStartupScheduleFromLogState(b nodeID) startupSchedule {
 	return s.net.machines.DrawStartupSchedule(int(b), work)
 }
 
-// activeSegmentBytesOn returns the total size of a broker's active segments. The data that full logs
+// activeSegmentBytesOn returns the total size of a broker's active segments. The data that logs
 // hold at the start is not simulated, so their segments count with their mean size.
 func (s *servers) activeSegmentBytesOn(b nodeID) (total unit.Bytes) {
 	spec := s.topology.spec
-	var rates []float64
-	if s.topology.clusterOf(b).FullLogs {
-		rates = spec.PriorWriteRatesByTopic()
-	}
+	rates := spec.PriorWriteRatesByTopic()
 	for _, r := range s.cluster.replicasByBroker[b] {
 		rep := &s.cluster.replicas[r]
 		bytes := unit.Bytes(rep.log.activeSegmentBytes)
-		if t := s.topology.partitions[rep.partition].topicIndex; t < len(rates) && rates[t] > 0 {
+		if t := int(rep.topicIndex); t < len(rates) && rates[t] > 0 && spec.InitialLogAge(t) > 0 {
 			bytes = unit.Bytes(spec.Topics[t].MeanActiveSegmentBytes(rates[t], spec.InitialLogAge(t)))
 		}
 		total += bytes

@@ -81,7 +81,7 @@ func (s *servers) startTieredStorage() {
 	}
 }
 
-// fillTieredLogs gives the tiered partitions of a cluster with full logs their data from before the run.
+// fillTieredLogs gives the tiered partitions their data from before the run.
 // Each starts at a random point of its active segment.
 func (s *servers) fillTieredLogs() {
 	s.tiered.priorData = make([]tiered.PriorData, len(s.topology.partitions))
@@ -90,7 +90,7 @@ func (s *servers) fillTieredLogs() {
 	for t, rate := range spec.PriorWriteRatesByTopic() {
 		topic := &s.topology.topics[t]
 		random := rng.New(s.seed, "topic/"+topic.name, "segment phases")
-		for n := 0; n < topic.initialPartitionCount && topic.cluster.FullLogs && s.topicConfig[t].IsTiered(); n++ {
+		for n := 0; n < topic.initialPartitionCount && spec.InitialLogAge(t) > 0 && s.topicConfig[t].IsTiered(); n++ {
 			s.tiered.priorData[int(topic.firstPartition)+n] = tiered.NewPriorData(now, &spec.Topics[t], rate,
 				spec.InitialLogAge(t), random.Float64())
 		}

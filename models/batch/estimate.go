@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/brokerload"
 	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -154,7 +155,7 @@ func estimateWorkBesideEvents(spec *scenario.Spec, perRange []float64, length ti
 // show this work.
 func estimateKeyedBatchWork(spec *scenario.Spec, perRange []float64) (units float64) {
 	for i := range spec.Producers {
-		if p := &spec.Producers[i]; perRange[i] > 1 && openBatchCount(spec, p) > 1 {
+		if p := &spec.Producers[i]; perRange[i] > 1 && OpenBatchCount(spec, p) > 1 {
 			perBatch := eventsPerBatch + eventsPerBatchPerFollower*(spec.Topics[p.Topic].ReplicationFactor-1)
 			units += float64(estimateTrafficOf(spec, p, perRange[i]).batches * float64(perBatch))
 		}
@@ -300,18 +301,23 @@ func estimateTraffic(spec *scenario.Spec, perRange []float64) []traffic {
 // also while it waits for the previous request.
 func estimateTrafficOf(spec *scenario.Spec, p *scenario.Producer, perRange float64) traffic {
 	records := estimateRecords(spec, p)
-	rate := records / spec.Duration.Seconds() / float64(p.Instances) / openBatchCount(spec, p)
+	rate := records / spec.Duration.Seconds() / float64(p.Instances) / OpenBatchCount(spec, p)
 	perBatch := max(1+float64(rate*p.Config.Linger.Seconds()), rate*minRequestInterval.Seconds())
 	return traffic{records, records / perRange, records / limitToBatchSize(p, perBatch)}
 }
 
-// openBatchCount returns how many batches a producer instance fills at a time. With keys, it has
+// EstimateBatchRate returns about how many batches per second all instances of a producer send.
+func EstimateBatchRate(spec *scenario.Spec, p *scenario.Producer) float64 {
+	return estimateTrafficOf(spec, p, 1).batches / spec.Duration.Seconds()
+}
+
+// OpenBatchCount returns how many batches a producer instance fills at a time. With keys, it has
 // one for each partition.
-func openBatchCount(spec *scenario.Spec, p *scenario.Producer) float64 {
+func OpenBatchCount(spec *scenario.Spec, p *scenario.Producer) float64 {
 	if !clientrules.FillsBatchPerPartition(p) {
 		return 1
 	}
-	return float64(partitionsWrittenAtOnce(spec, p) * len(p.TopicIndexes()))
+	return float64(brokerload.PartitionsWrittenAtOnce(spec, p) * len(p.TopicIndexes()))
 }
 
 // limitToBatchSize returns how many of the given records fit into one batch.

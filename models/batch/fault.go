@@ -185,6 +185,7 @@ func (inj *injector) injectFault(now sim.Time, f *scenario.Fault, n nodeID) {
 func (inj *injector) onFaultEnd(now sim.Time, i int32) {
 	f := &inj.topology.spec.Faults[i]
 	a := &inj.faults.progressByFault[i]
+	inj.servers.addWritesMissedBeforeRun(f, a)
 	if len(a.linkIndexes) > 0 {
 		inj.logInjectedFault(now, i, nodeID(eventlog.NoIndex), false)
 		inj.healLinks(now, f, a)
@@ -354,6 +355,7 @@ func (inj *injector) wipeDisk(b nodeID) {
 		inj.cluster.noteDataLoss(r, way.DiskLoss)
 		end := rep.log.endOffset
 		rep.log.reset(0)
+		inj.servers.dropPriorData(rep)
 		inj.logTruncationEvent(r, end, eventlog.DisksLost)
 		rep.highWatermark = 0
 		rep.checkpointedHW = 0

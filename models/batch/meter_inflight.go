@@ -13,12 +13,17 @@ import (
 // during a run. A fault injected at such a time would lose or delay them.
 type InFlightRecords struct {
 	// UnreplicatedIntervals holds the time intervals in which acknowledged records exist only on
-	// the leader. Those records are lost if the leader's process dies during the interval.
+	// the leader. Those records are lost if the leader's process dies during the interval. It ends at
+	// scenario.Forever if the run ends first.
 	UnreplicatedIntervals []InFlightInterval
+	// UnappendedIntervals is like UnreplicatedIntervals, but includes the time on the way to the follower. Those
+	// records are lost if the follower dies together with the leader, and then becomes the next leader.
+	UnappendedIntervals []InFlightInterval
 	// UnprocessedIntervalsByGroup holds, for each consumer group that reads the topic, the time
 	// intervals in which records are written but not processed yet. Those records are delayed if
 	// the leader becomes unresponsive during the interval.
 	UnprocessedIntervalsByGroup [][]InFlightInterval
+	WrittenRecords              int64 // appended after the warm-up
 }
 
 // An InFlightInterval is a time interval during which a number of records are unreplicated or
@@ -52,6 +57,7 @@ type inFlightMeter struct {
 	// happened.
 	// when the leader sent the batch's acknowledgement, and when it sent the batch to the next leader
 	ackSentAt, replicatedAt []sim.Time
+	appendedAt              []sim.Time   // when the next leader appended the batch
 	processedAt             [][]sim.Time // when each batch's last record was processed, by consumer group and batch ID
 }
 
@@ -66,6 +72,7 @@ func (x *inFlightMeter) recordSendTimes(m *message) {
 	w := x.world
 	x.ackSentAt = padWithNever(x.ackSentAt, len(w.cluster.batches))
 	x.replicatedAt = padWithNever(x.replicatedAt, len(w.cluster.batches))
+	x.appendedAt = padWithNever(x.appendedAt, len(w.cluster.batches))
 	for k := range m.partitions {
 		p := &m.partitions[k]
 		switch {
@@ -76,6 +83,15 @@ func (x *inFlightMeter) recordSendTimes(m *message) {
 			for _, e := range m.logEntries[p.firstEntryIndex:p.endEntryIndex] {
 				x.replicatedAt[e.batch] = min(x.replicatedAt[e.batch], m.sentAt)
 			}
+		}
+	}
+}
+
+// onFollowerAppend records that a follower has appended the batches of a fetch response.
+func (x *inFlightMeter) onFollowerAppend(now sim.Time, follower *replica, entries []logEntry) {
+	if x != nil && x.world.cluster.isNextLeader(follower.partition, follower.broker) {
+		for _, e := range entries {
+			x.appendedAt[e.batch] = min(x.appendedAt[e.batch], now)
 		}
 	}
 }
@@ -98,7 +114,7 @@ func (x *inFlightMeter) onProcessed(group int, batch batchID, at sim.Time) {
 }
 
 // inFlightRecordsByPartition returns, for each partition, the time intervals in which records were in flight. It omits
-// intervals that never ended or that have no positive length.
+// intervals that have no positive length, and those of records that were never processed.
 func (x *inFlightMeter) inFlightRecordsByPartition() []InFlightRecords {
 	w := x.world
 	partitions := make([]InFlightRecords, 0, len(w.topology.partitions))
@@ -115,20 +131,27 @@ func (x *inFlightMeter) inFlightRecordsByPartition() []InFlightRecords {
 		if b.outcome == batchFromGroupCoordinator {
 			continue
 		}
-		add := func(to *[]InFlightInterval, from, until sim.Time) {
-			if from < until && until != sim.Never {
-				*to = append(*to, InFlightInterval{
-					Interval{timeSinceScenarioStart(from), timeSinceScenarioStart(until)}, int64(b.recordCount),
-				})
-			}
-		}
 		p := &partitions[b.partition]
-		add(&p.UnreplicatedIntervals, x.ackSentAt[id], x.replicatedAt[id])
+		addInFlight(&p.UnreplicatedIntervals, b, x.ackSentAt[id], x.replicatedAt[id])
+		addInFlight(&p.UnappendedIntervals, b, x.ackSentAt[id], x.appendedAt[id])
+		if b.appendCount > 0 && timeSinceScenarioStart(b.firstAppendAt) >= w.topology.spec.Warmup {
+			p.WrittenRecords += int64(b.recordCount)
+		}
 		for i, r := range w.topology.topics[w.topology.partitions[b.partition].topicIndex].subscribers {
-			if done := x.processedAt[r.groupIndex]; id < len(done) && b.appendCount > 0 {
-				add(&p.UnprocessedIntervalsByGroup[i], b.firstAppendAt, done[id])
+			if done := x.processedAt[r.groupIndex]; id < len(done) && done[id] != sim.Never && b.appendCount > 0 {
+				addInFlight(&p.UnprocessedIntervalsByGroup[i], b, b.firstAppendAt, done[id])
 			}
 		}
 	}
 	return partitions
+}
+
+func addInFlight(to *[]InFlightInterval, b *batchState, from, until sim.Time) {
+	span := Interval{timeSinceScenarioStart(from), scenario.Forever}
+	if until != sim.Never {
+		span.To = timeSinceScenarioStart(until)
+	}
+	if from < until {
+		*to = append(*to, InFlightInterval{span, int64(b.recordCount)})
+	}
 }

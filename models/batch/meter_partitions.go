@@ -34,6 +34,9 @@ type PartitionImpact struct {
 	FirstISRShrinkAt   time.Duration // when the ISR first shrank, or 0 if it never did
 	FirstUnderMinISRAt time.Duration // when the ISR first fell below min.insync.replicas, or 0 if it never did
 	FailoverTime       time.Duration // time from the first leader's failure to the next election, or 0
+	// IsTakenOver is true if the first replica to act as a new leader after the first fault is not the preferred one.
+	// Elections do not show this, because the controller also elects dead brokers that it has not fenced yet.
+	IsTakenOver bool
 
 	// numbers of the partition's records with each of these outcomes
 	LostAcked, Truncated, FailedButWritten, Duplicated int64
@@ -135,6 +138,7 @@ type partitionMeter struct {
 }
 
 type partitionChangeStats struct {
+	hasNewLeader, isTakenOver                                                    bool
 	writeStalls                                                                  []Interval
 	stallPhases                                                                  []WaitPhase
 	hasOnlyShortStall                                                            bool
@@ -178,6 +182,17 @@ func FaultBoundaryTimes(faults []scenario.Fault) []time.Duration {
 func (m *partitionMeter) onFailover(p kafka.PartitionID, after time.Duration) {
 	if m != nil && m.changeStatsByPartition[p].failoverTime == 0 {
 		m.changeStatsByPartition[p].failoverTime = after
+	}
+}
+
+// onBecomeLeader records which replica is the first to start a leader epoch after the first fault.
+func (m *partitionMeter) onBecomeLeader(now sim.Time, rep *replica) {
+	if m == nil || len(m.faultBoundaryTimes) == 0 || now < m.faultBoundaryTimes[0] {
+		return
+	}
+	if c := &m.changeStatsByPartition[rep.partition]; !c.hasNewLeader {
+		c.hasNewLeader = true
+		c.isTakenOver = rep.indexInAssignment != 0
 	}
 }
 
@@ -487,6 +502,7 @@ func (m *partitionMeter) partitionImpacts(w *world) []PartitionImpact {
 			UnderReplicated:    v.underReplicatedTime,
 			UnderMinISR:        v.underMinISRTime,
 			Unavailable:        v.unavailableTime,
+			IsTakenOver:        c.isTakenOver,
 			CleanElections:     c.cleanElections,
 			PreferredElections: c.preferredElections,
 			UncleanElections:   c.uncleanElections,

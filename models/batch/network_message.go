@@ -119,6 +119,7 @@ type partitionData struct {
 	baseSequence                   int32
 	kafkaProducerID                int64
 	producerEpoch                  int16
+	priorBytes                     int32 // data from before the run, which a follower gets instead of batches
 }
 
 // newMessage takes a message from the free list and resets it, keeping the capacity of its slices.

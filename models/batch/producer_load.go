@@ -3,6 +3,7 @@ package batch
 import (
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/brokerload"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
@@ -71,7 +72,7 @@ func possibleRecordsPerRange(spec *scenario.Spec, p *scenario.Producer) float64 
 	// A few records make up most of a batch if sizes vary widely.
 	limit := producer.RecordsPerFullBatch(p.Client, &p.Config, p.RecordSize.Mean) / max(1, sizes.RelativeVariance())
 	if hasKeys {
-		rate /= float64(partitionsWrittenAtOnce(spec, p))
+		rate /= float64(brokerload.PartitionsWrittenAtOnce(spec, p))
 	} else if clientrules.ProducerOf(p.Client).Keyless != clientrules.StickyByBatch {
 		limit = min(limit, producer.StickyRunAtRate(p.Client, &p.Config, p.RecordSize.Mean, rate))
 	}
@@ -83,18 +84,6 @@ func possibleRecordsPerRange(spec *scenario.Spec, p *scenario.Producer) float64 
 func hasStreamPerPartition(p *scenario.Producer) bool {
 	return p.Keys.Count > 0 || (p.Partitioner == scenario.DefaultPartitioner &&
 		clientrules.ProducerOf(p.Client).Keyless == clientrules.RoundRobin)
-}
-
-// partitionsWrittenAtOnce returns for how many partitions of its first topic a producer instance
-// fills batches at a time.
-func partitionsWrittenAtOnce(spec *scenario.Spec, p *scenario.Producer) int {
-	switch partitions := spec.Topics[p.Topic].Partitions; {
-	case p.Keys.Count > 0 && p.Keys.Hash != kafkaconfig.NoKeyHash:
-		return min(p.Keys.Count, partitions)
-	case clientrules.ProducerOf(p.Client).Keyless.IsPerRecord():
-		return partitions
-	}
-	return 1
 }
 
 // startLoad schedules the first record of a producer instance.

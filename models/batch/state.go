@@ -140,6 +140,7 @@ type replica struct {
 	// whether the follower replication throttle kept the replica out of the last fetch request
 	skippedByThrottle bool
 	backoffGeneration int32 // identifies the current backoff, so that stale timers are ignored
+	missingPriorBytes int64 // of the data from before the run; see priorLogs
 
 	// State used while the replica is the leader.
 	leaderState           replication.Leader

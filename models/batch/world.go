@@ -230,6 +230,7 @@ type servers struct {
 	share shareBrokers
 
 	tiered *tieredStorage // nil if no topic is tiered
+	prior  priorLogs
 }
 
 // A clientNotifier lets a broker affect clients directly, in the few cases that are not modeled

@@ -183,6 +183,7 @@ func (w *world) reset(s *preparedScenario, runIndex int) {
 	w.scheduleInitialEvents()
 	w.servers.startTieredStorage()
 	w.servers.resetCleaners()
+	w.servers.resetPriorLogs(s.keyShares)
 }
 
 // ReplicaFetcherIndex returns which of the n replica fetchers between two brokers fetches a partition

@@ -21,10 +21,10 @@ const second = work.PerCPUSecond
 
 // total is the budget at normal effort. Most answers need a small part of it. Three shares grow with the scenario:
 // Continuation, RunsWithoutELR, and the worst case with the square root of the number of configurations.
-const total = 230 * second
+const total = 250 * second
 
 // The shares must fit into the total, or this does not compile.
-const _ = uint64(total - AddedRuns - Continuation*ContinuationRounds - WindowsIfUndecided -
+const _ = uint64(total - AddedRuns - Continuation*ContinuationRounds - Windows -
 	Year*(2<<YearRounds-1) - OneFault - TwoFaults - Search - Confirmations)
 
 // The shares of study.Judge, in the order of its steps.
@@ -37,8 +37,12 @@ const (
 	ContinuationWithoutGrowth = 1 * second // Only at low rates can chance hide the growth of a backlog.
 	ContinuationRounds        = 4
 
-	Windows            = 2 * second
-	WindowsIfUndecided = 10 * second
+	// Windows is for the peak, the faults, and the test of a fix in a window, which gets what the others have left.
+	Windows          = 30 * second
+	PeakWindow       = 8 * second
+	FaultWindow      = 8 * second  // for one run of one window, unless it is extended or has no cheaper version
+	WindowsOfVerdict = 27 * second // the peak and the faults
+	SettledWindows   = 2 * second  // for the faults, if no objective depends on them
 
 	Year       = 12 * second // doubles with each added round
 	YearRounds = 2           // added for undecided objectives
@@ -87,4 +91,9 @@ const (
 	Audit           = 12 * second // for the findings, and again for the ordinary failures
 	AuditRun        = 2 * second  // A larger run of an audit uses the flow model.
 	MaxYearRounds   = 5           // for check and the key precision
+)
+
+// The flow and yearly models have this share as a part of the scenario's own runs.
+const (
+	UnreplicatedRecords = 4 * second // for measuring them at full size, if a leader with acks=1 writes fails
 )

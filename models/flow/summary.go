@@ -22,8 +22,8 @@ type Summary struct {
 	// RecordsPerAveragedLoss is the size of the occasional losses that Counts has as their mean, or 0 if there are none.
 	RecordsPerAveragedLoss float64
 	LossWays               [][]way.Writes // not rounded; indexed like Counts.Producers and their ByTopic
-	// TransitTimes has, by group, the lag that links and forwarding cause. It is nil in a run with faults.
-	TransitTimes []time.Duration
+	// TransitTimes samples, by group, the lag that links and forwarding cause. Call it before the Runner runs again.
+	TransitTimes func() ([]time.Duration, error)
 }
 
 // An Outage is a period in which brokers were out of sync: first down, then catching up.
@@ -41,15 +41,12 @@ func (r *Runner) Summarize(ctx context.Context, number, sample int) (Summary, er
 	}
 	s.latency.Collect()
 
-	summary := Summary{
+	return Summary{
 		Counts: s.results.SummaryCounts(), Outages: s.outages(), Overloads: s.overload.Overloads(),
 		RecordsPerAveragedLoss: s.incidents.RecordsPerAveragedLoss(),
 		LossWays:               s.effects.LossWays(),
-	}
-	if len(s.Spec.Faults) == 0 {
-		summary.TransitTimes, err = s.regions.TransitTimes()
-	}
-	return summary, err
+		TransitTimes:           s.regions.TransitTimes,
+	}, nil
 }
 
 // SimulateRecordCounts runs one replication and returns only its record counts and stall times, as

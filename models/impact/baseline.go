@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/pending"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -25,14 +26,14 @@ type Baseline struct {
 	DeliveryLatencyByGroup []*stats.Sketch
 	LagTimeByGroup         []*stats.Sketch // time lag of each consumer group, in nanoseconds
 	MeanLagRecordsByGroup  []float64       // mean lag of each consumer group on one partition, in records
-	UnreplicatedRecords    PendingRecordsDistribution
+	UnreplicatedRecords    pending.Unreplicated
 	LongestProduceStall    time.Duration    // far below the longest latency if records queue in the producer
 	LatencyWaitsByProducer []LatencyWaits   // explains ProduceLatencyByProducer; see selectWaits
 	StallWait              wait.Observation // explains LongestProduceStall
 	WaitsByGroup           []GroupWaits     // explains DeliveryLatencyByGroup and LagTimeByGroup
 
 	// for each consumer group, how many of a partition's records are written but not yet consumed
-	unconsumedRecordsByGroup []PendingRecordsDistribution
+	unconsumedRecordsByGroup []pending.Distribution
 }
 
 const (
@@ -172,11 +173,10 @@ func stratifyWriteStalls(spec *scenario.Spec) {
 // probability of in-flight records are multiplied by factor.
 func (b *Baseline) withEntryPerClient(factor float64, c *topicClients) Baseline {
 	scaled := Baseline{
-		UnreplicatedRecords: b.UnreplicatedRecords,
+		UnreplicatedRecords: b.UnreplicatedRecords.MoreOften(factor),
 		LongestProduceStall: b.LongestProduceStall,
 		StallWait:           c.names.translate(b.StallWait),
 	}
-	scaled.UnreplicatedRecords.probabilityScale = factor
 	for _, kind := range c.configIndexByProducer {
 		scaled.ProduceLatencyByProducer = append(scaled.ProduceLatencyByProducer, b.ProduceLatencyByProducer[kind])
 		scaled.LatencyWaitsByProducer = append(scaled.LatencyWaitsByProducer, LatencyWaits{
@@ -188,8 +188,7 @@ func (b *Baseline) withEntryPerClient(factor float64, c *topicClients) Baseline 
 		scaled.LagTimeByGroup = append(scaled.LagTimeByGroup, b.LagTimeByGroup[kind])
 		scaled.MeanLagRecordsByGroup = append(scaled.MeanLagRecordsByGroup, b.MeanLagRecordsByGroup[kind]*factor)
 		scaled.WaitsByGroup = append(scaled.WaitsByGroup, b.WaitsByGroup[kind].withNames(c.names))
-		unread := b.unconsumedRecordsByGroup[kind]
-		unread.probabilityScale = factor
+		unread := b.unconsumedRecordsByGroup[kind].MoreOften(factor)
 		scaled.unconsumedRecordsByGroup = append(scaled.unconsumedRecordsByGroup, unread)
 	}
 	return scaled
@@ -248,13 +247,13 @@ func mergedLatencyWaits(runs []baselineRun, producer int) (all LatencyWaits) {
 
 // mergeBaselineRuns combines the fault-free runs of a scaled-down scenario into one Baseline.
 func mergeBaselineRuns(spec *scenario.Spec, runs []baselineRun) *Baseline {
+	var partitions []batch.InFlightRecords
 	for i := range runs { // Drop the partitions of the second topic, which only generates reassignment traffic.
-		runs[i].inFlightRecordsByPartition = runs[i].inFlightRecordsByPartition[:spec.Topics[0].Partitions]
+		partitions = append(partitions, runs[i].inFlightRecordsByPartition[:spec.Topics[0].Partitions]...)
 	}
-	b := &Baseline{
-		UnreplicatedRecords: pendingRecordsDistributionOf(runs,
-			func(u *batch.InFlightRecords) []batch.InFlightInterval { return u.UnreplicatedIntervals }),
-	}
+	period := batch.Interval{From: baselineWarmup, To: baselineWarmup + baselineDuration}
+
+	b := &Baseline{UnreplicatedRecords: pending.UnreplicatedOf(partitions, period)}
 	for i := range runs {
 		stall := totalCount(runs[i:i+1], metricname.ProduceStall+metricname.OfTopic(spec.Topics[0].Name))
 		b.LongestProduceStall = max(b.LongestProduceStall, time.Duration(stall*float64(time.Second)))
@@ -273,7 +272,7 @@ func mergeBaselineRuns(spec *scenario.Spec, runs []baselineRun) *Baseline {
 		b.WaitsByGroup = append(b.WaitsByGroup, mergedGroupWaits(runs, i))
 		b.MeanLagRecordsByGroup = append(b.MeanLagRecordsByGroup,
 			mergedDistribution(runs, metricname.LagRecords+label).Mean()/float64(spec.Topics[0].Partitions))
-		b.unconsumedRecordsByGroup = append(b.unconsumedRecordsByGroup, pendingRecordsDistributionOf(runs,
+		b.unconsumedRecordsByGroup = append(b.unconsumedRecordsByGroup, pending.DistributionOf(partitions, period,
 			func(u *batch.InFlightRecords) []batch.InFlightInterval { return u.UnprocessedIntervalsByGroup[i] }))
 	}
 	return b

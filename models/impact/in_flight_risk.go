@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/pending"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -11,24 +12,22 @@ import (
 // the first fault starts. A simulated incident starts at a single instant, when usually no record
 // is in flight. The distribution is therefore taken from fault-free runs.
 func (s *Sampler) addInFlightRecordRisk(ctx context.Context, incident *Incident, outcomes []Outcome) error {
-	crashed := allBrokerFaultsMatchAndStartTogether(incident.Faults, isAbruptFailure)
-	paused := allBrokerFaultsMatchAndStartTogether(incident.Faults, isPause)
 	clients := &s.topicClientsByIndex[incident.TopicIndex]
-	if (!crashed && !paused) || !clients.hasAcksOneProducer() {
+	switch {
+	case !clients.hasAcksOneProducer():
+		return nil
+	case allBrokerFaultsMatchAndStartTogether(incident.Faults, isAbruptFailure):
+		return s.addUnreplicatedRecords(ctx, incident, outcomes)
+	case !allBrokerFaultsMatchAndStartTogether(incident.Faults, isPause):
 		return nil
 	}
+
 	baseline, err := s.Baseline(ctx, incident.TopicIndex, incident.RatePerPartition, incident.Utilization)
 	if err != nil {
 		return err
 	}
 	for i, c := range incident.PlacementClasses {
-		switch {
-		case c[0] == 0 || !c.HasUnaffectedReplica():
-		case crashed:
-			outcomes[i].LostAckedRecords = 0
-			outcomes[i].TruncatedRecords = 0
-			outcomes[i].UnreplicatedRecords = baseline.UnreplicatedRecords
-		default:
+		if c[0] != 0 && c.HasUnaffectedReplica() {
 			for g := range outcomes[i].ConsumerGroupOutcomes {
 				outcomes[i].ConsumerGroupOutcomes[g].setUnconsumedRecords(baseline.unconsumedRecordsByGroup[g],
 					clients.hasAcksAllProducer())
@@ -38,16 +37,65 @@ func (s *Sampler) addInFlightRecordRisk(ctx context.Context, incident *Incident,
 	return nil
 }
 
+// addUnreplicatedRecords replaces the sampled losses of failed leaders with their distribution. If all replicas fail,
+// the records survive where the old leader leads again, and the losses of destroyed logs already include them.
+func (s *Sampler) addUnreplicatedRecords(ctx context.Context, incident *Incident, outcomes []Outcome) error {
+	records, err := s.unreplicatedRecords(ctx, incident)
+	if err != nil {
+		return err
+	}
+
+	isCrash := func(f scenario.Fault) bool { return f.Kind == scenario.BrokerCrash }
+	keepsLogs := allBrokerFaultsMatchAndStartTogether(incident.Faults, isCrash)
+	for i, c := range incident.PlacementClasses {
+		o := &outcomes[i]
+		switch {
+		case c[0] == 0:
+			continue
+		case c.HasUnaffectedReplica():
+			o.UnreplicatedRecords = records.Unsent
+		case o.takenOverShare > 0 && (keepsLogs || o.TruncatedRecords == 0):
+			o.UnreplicatedRecords = records.Unappended.MoreOften(o.takenOverShare)
+		default:
+			continue
+		}
+		o.LostAckedRecords = 0
+		o.TruncatedRecords = 0
+	}
+	return nil
+}
+
+// unreplicatedRecords returns the records that only a partition's leader has at the load of an incident. They come
+// from the full-size peak if it can measure them, and otherwise from the baseline.
+func (s *Sampler) unreplicatedRecords(ctx context.Context, incident *Incident) (pending.Unreplicated, error) {
+	peak := s.peak()
+	if i := peak.IndexOf(&s.spec.Topics[incident.TopicIndex]); i >= 0 {
+		tails, err := s.tails.get(ctx, peak.Key, func(ctx context.Context) ([]*pending.Tail, error) {
+			defer s.pool.acquire("replication at the peak")()
+			return peak.Measure(ctx)
+		})
+		if err != nil {
+			return pending.Unreplicated{}, err
+		}
+		if tails[i] != nil {
+			return tails[i].At(incident.RatePerPartition), nil
+		}
+	}
+
+	baseline, err := s.Baseline(ctx, incident.TopicIndex, incident.RatePerPartition, incident.Utilization)
+	return baseline.UnreplicatedRecords, err
+}
+
 // UnconsumedRecords returns the distribution of the number of records in a partition that are written
 // but not yet consumed when an incident begins. group is a position among the topic's groups.
 func (s *Sampler) UnconsumedRecords(
 	ctx context.Context,
 	incident *Incident,
 	group int,
-) (PendingRecordsDistribution, error) {
+) (pending.Distribution, error) {
 	baseline, err := s.Baseline(ctx, incident.TopicIndex, incident.RatePerPartition, incident.Utilization)
 	if err != nil {
-		return PendingRecordsDistribution{}, err
+		return pending.Distribution{}, err
 	}
 	return baseline.unconsumedRecordsByGroup[group], nil
 }
@@ -78,7 +126,7 @@ func isAbruptFailure(f scenario.Fault) bool {
 // setUnconsumedRecords sets the distribution of records that were written but not yet consumed when the
 // leader was paused; consumers have to wait for them. Unless a producer uses acks=all, records
 // offered during the pause are lost, so the simulated waits for those records are cleared.
-func (g *GroupOutcome) setUnconsumedRecords(unread PendingRecordsDistribution, hasAcksAll bool) {
+func (g *GroupOutcome) setUnconsumedRecords(unread pending.Distribution, hasAcksAll bool) {
 	g.UnconsumedRecords = unread
 	for i := range g.DeliveryDelays {
 		if g.DeliveryDelays[i].From == 0 && !hasAcksAll {

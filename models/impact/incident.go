@@ -11,6 +11,7 @@ package impact
 import (
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/pending"
 	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -89,7 +90,7 @@ type Outcome struct {
 	// UnreplicatedRecords is the distribution of the number of acknowledged records that only the
 	// leader had when it failed. They are lost in addition to LostAckedRecords. The number is drawn
 	// independently for each partition.
-	UnreplicatedRecords PendingRecordsDistribution
+	UnreplicatedRecords pending.Distribution
 
 	// Counts of records, elections and ISR changes, averaged over the partitions with this replica
 	// placement.
@@ -101,7 +102,8 @@ type Outcome struct {
 	// Ways holds the proportions in which the record counts divide among ways, and when those began.
 	Ways way.Writes
 
-	failedSends []FailedSends
+	failedSends    []FailedSends
+	takenOverShare float64 // of the partitions, in which a follower becomes the next leader
 }
 
 // A GroupOutcome is the effect of an incident on the consumers of one group. Its slices have one
@@ -123,7 +125,7 @@ type GroupOutcome struct {
 	// UnconsumedRecords is the distribution of the number of records that were not yet consumed
 	// when the leader became unresponsive. The number is drawn independently for each partition.
 	// The records wait until the fetch stall ends.
-	UnconsumedRecords PendingRecordsDistribution
+	UnconsumedRecords pending.Distribution
 }
 
 // A TimeInterval is a period of time relative to the start of the first fault. An empty interval

@@ -74,6 +74,9 @@ func mergePartitionImpacts(partitions []batch.PartitionImpact, t *compressedTime
 			o.FailoverTime = max(o.FailoverTime,
 				p.FailoverTime+t.skippedTimeInState(p, isLeaderless))
 		}
+		if p.IsTakenOver {
+			o.takenOverShare += share
+		}
 		acked, truncated := t.extrapolatedLosses(p, rate)
 		o.LastReadDelay = max(o.LastReadDelay, t.lastReadDelay(p))
 		o.LostAckedRecords += share * acked

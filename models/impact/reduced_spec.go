@@ -106,6 +106,7 @@ func (s *Sampler) reducedSpec(k *sampleKey) *scenario.Spec {
 	s.placeFollowerReaders(spec, k)
 	for _, f := range k.faults {
 		f.At += k.warmup
+		f.Elapsed = 0
 		f.Between = [2][]scenario.Target{
 			k.expandWildcardTargets(f.Between[0], spec), k.expandWildcardTargets(f.Between[1], spec),
 		}

@@ -1,12 +1,15 @@
 package impact
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strconv"
+	"sync"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/pending"
 	"github.com/kafkasim/kafkasim/models/services/timelapse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/progress"
@@ -26,6 +29,8 @@ type Options struct {
 	// from all other servers. See stale_metadata.go.
 	AveragesMetadataAge bool
 	Cache               *Cache // simulation results shared with other samplers; may be nil
+	// PeakOf is the scenario whose peak provides the unreplicated records. If it is nil, that is the sampled scenario.
+	PeakOf *scenario.Spec
 }
 
 // Cache holds simulation results, keyed by the reduced scenario that produced them, so that similar
@@ -37,6 +42,7 @@ type Cache struct {
 	degradations   memo[*degradationSample]
 	saturations    memo[baselineRun]
 	steadyStates   memo[*timelapse.SteadyState]
+	tails          memo[[]*pending.Tail]
 }
 
 const (
@@ -57,6 +63,7 @@ type Sampler struct {
 	keptWaits           batch.WaitSelection // of baselines; it is part of their keys in the Cache
 	representatives     representatives
 	pool                runnerPool
+	peak                func() *pending.Peak
 	// These caches are keyed by the arguments of the Sampler's methods. Their values come from the
 	// shared Cache, where topics with the same settings share one simulation.
 	sampleSetsByRequest     memo[*incidentSampleSet]
@@ -78,6 +85,8 @@ type incidentSampleSet struct {
 
 // NewSampler returns a Sampler for spec. It does not modify spec.
 func NewSampler(spec *scenario.Spec, options Options) *Sampler {
+	spec = withoutInitialAges(spec)
+	whole := cmp.Or(options.PeakOf, spec)
 	spec, _ = spec.WithStandbyGroups() // The flow model simulates them, and refers to them by index.
 	sampleCount := options.SamplesPerIncident
 	if sampleCount == 0 {
@@ -96,6 +105,7 @@ func NewSampler(spec *scenario.Spec, options Options) *Sampler {
 		spec:                spec,
 		sampleCount:         max(minSampleCount, sampleCount),
 		unroundedWaitTimes:  configuredFaultIntervals(spec),
+		peak:                sync.OnceValue(func() *pending.Peak { return pending.NewPeak(whole) }),
 		pool: runnerPool{
 			semaphore: make(chan struct{}, max(1, options.Workers)), onProgress: options.Progress,
 		},
@@ -103,6 +113,16 @@ func NewSampler(spec *scenario.Spec, options Options) *Sampler {
 	s.representatives = s.findRepresentatives()
 	s.transactionState = s.newTransactionStateSampler(options)
 	return s
+}
+
+// withoutInitialAges lets an excerpt share the samples of its long run. The flow model copies old data itself.
+func withoutInitialAges(original *scenario.Spec) *scenario.Spec {
+	spec := new(*original)
+	spec.Topics = slices.Clone(spec.Topics)
+	for i := range spec.Topics {
+		spec.Topics[i].InitialAge = 0
+	}
+	return spec
 }
 
 // SampleCount returns how many different simulations are available for each kind of incident.

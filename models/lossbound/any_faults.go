@@ -117,6 +117,9 @@ func (s *sequences) terms(
 	terms[result.TotalLoss] = s.totalTerms(recent, readers)
 
 	for m := range result.LossMeasureCount {
+		if len(terms[m]) > 0 || m == result.TotalLoss {
+			terms[m] = slices.Concat(terms[m], s.backlogTerms(stored.ofRun[m].backlog))
+		}
 		terms[m] = slices.Concat(terms[m], s.olderTerms(stored, m))
 	}
 	return terms
@@ -152,12 +155,21 @@ func (s *sequences) truncatedTerms() []guarantee.Term {
 	if s.canFenceSeveralBrokers() {
 		return s.exposureTerms("all records, because one controller can fence several leaders", "", s.everything())
 	}
+	if s.canDelayOutbox() {
+		return s.exposureTerms("all records, because an outbox can send its backlog at once", "", s.everything())
+	}
+
 	divergence := s.divergence()
 	wipe := s.wipe()
 	if s.limit(sumExposures(wipe)) > s.limit(sumExposures(divergence)) {
 		return s.exposureTerms("logs that are replaced by an empty one", "", wipe)
 	}
 	return s.exposureTerms(missingRecords, "", divergence)
+}
+
+// canDelayOutbox reports whether a sequence can both interrupt the relay of an outbox and hit a broker.
+func (s *sequences) canDelayOutbox() bool {
+	return s.source.HasOutbox && (s.budget.Faults > 1 || s.budget.Zones || s.source.Standby != nil)
 }
 
 // canFenceSeveralBrokers reports whether one cut can separate the active controller from several brokers while it keeps
@@ -345,7 +357,5 @@ func (s *sequences) totalTerms(acked []guarantee.Term, readers []*scenario.Group
 
 // mayMissRecords reports whether a group can skip records of the topic, or lose them to retention.
 func (s *sequences) mayMissRecords(readers []*scenario.Group) bool {
-	config := &s.topic.Config
-	return len(readers) > 0 && (!s.preservesCommitted() || slices.ContainsFunc(readers, guarantee.MaySkipRecords) ||
-		config.RetentionTime < s.recoveredAt() || config.RetentionBytes != scenario.Unbounded)
+	return len(readers) > 0 && (!s.preservesCommitted() || s.mayMissBacklog(readers, s.recoveredAt()))
 }

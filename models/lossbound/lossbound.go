@@ -13,6 +13,7 @@
 //   - chance.go adds the allowance for random arrivals and partitioning.
 //   - own_faults.go lowers the result to that of ForAnyFaults, if the faults are within its limits.
 //
+// retained.go counts the records of a run that precede its faults, and reading.go finds the groups that have read them.
 // stalls.go counts the records that producers lose before an acknowledgement.
 package lossbound
 
@@ -22,6 +23,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -99,7 +101,7 @@ func (r *Run) recordsAtRisk(spec *scenario.Spec, generated []int64, groups []tal
 		for i := range writers {
 			w := &writers[i]
 			limit := r.limitOf(w, r.worstExposures(w, risks))
-			if b, isLower := sequence.boundBelow(limit, w, t); isLower {
+			if b, isLower := sequence.boundBelow(limit, result.AckedLoss, w); isLower {
 				limit = b.Value
 			}
 			total[w.producer][w.position] += limit

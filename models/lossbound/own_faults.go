@@ -6,21 +6,17 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/guarantee"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // An ownSequence is a scenario whose faults are within the limits of worst_case. The bound for any sequence of that many
 // faults holds for it too, and can be lower than the one that follows from their times and targets.
 type ownSequence struct {
-	spec      *scenario.Spec
-	budget    FaultBudget
-	firstAt   time.Duration
-	isRead    []bool // by topic; see promptlyReadTopics
-	spreads   spreadCache
-	keyShares *workload.PartitionFractionCache
-	groups    []tally.Group // nil without a run
+	*reading
+	budget  FaultBudget
+	spreads spreadCache
 }
 
 // ownSequenceOf returns nil if the faults exceed the limits, or if a run had further outages.
@@ -36,11 +32,13 @@ func (r *Run) ownSequenceOf(
 		}
 	}
 
-	return &ownSequence{
-		spec: spec, budget: ownBudget(spec), firstAt: slices.MinFunc(spec.Faults, compareStarts).At,
-		isRead: promptlyReadTopics(spec, writers, r.KeyShares), spreads: spreadCache{}, keyShares: r.KeyShares,
-		groups: groups,
+	lags := make([]time.Duration, len(groups))
+	for i := range groups {
+		if lag := groups[i].LagTime; lag != nil {
+			lags[i] = time.Duration(lag.Max())
+		}
 	}
+	return &ownSequence{newReading(spec, writers, lags, r.KeyShares), ownBudget(spec), spreadCache{}}
 }
 
 func compareStarts(a, b scenario.Fault) int { return cmp.Compare(a.At, b.At) }
@@ -103,32 +101,22 @@ func isOneController(t scenario.Target) bool {
 	return t.Kind == scenario.TargetController || t.Kind == scenario.TargetActiveController
 }
 
-// boundBelow returns the bound on the acknowledged records that a writer loses in a topic, and whether it is below a
-// limit. q may be nil.
-func (q *ownSequence) boundBelow(limit float64, w *writer, topic int) (guarantee.Bound, bool) {
-	if q == nil || limit == 0 || w.untimedFeature() != "" || len(w.backlogs) > 0 {
+// boundBelow returns the bound on a measure for a writer's records, and whether it is below a limit. q may be nil.
+func (q *ownSequence) boundBelow(limit float64, m result.LossMeasure, w *writer) (guarantee.Bound, bool) {
+	if q == nil || limit == 0 {
 		return guarantee.Bound{}, false
 	}
 
 	s := newSequences(q.spec, w, q.budget, q.spreads, q.keyShares)
-	terms := s.truncatedTerms()
-	if wipe := s.wipe(); len(wipe) > 0 && (!q.isRead[topic] || q.hasGroupLagged(topic, wipe[0].duration)) {
-		terms = append(terms, s.retainedTerms(w.mostRetained(s.cluster, q.firstAt-latestFirstFault))...)
-	}
-	b := guarantee.SumTerms("", "", "", terms)
+	terms := s.terms(&StoredRecords{ofRun: w.earlierRecords(q.reading)}, q.readers[w.topicIndex])
+	b := guarantee.SumTerms("", "", "", terms[m])
 	return b, b.Known && b.Value < limit
 }
 
-// hasGroupLagged reports whether a group of a topic has exceeded a lag in the run. Its largest size may
-// suffice, but only a run shows whether it grows in time, and keeps fetching.
-func (q *ownSequence) hasGroupLagged(topic int, limit time.Duration) bool {
-	for i := range q.groups {
-		g := &q.spec.Groups[i]
-		lag := q.groups[i].LagTime
-		if slices.Contains(g.Topics, topic) && lag != nil &&
-			float64(lag.Max()) > float64(limit) {
-			return true
-		}
+// capped returns the terms of a loss that a measure includes, or those of boundBelow if they are lower.
+func (q *ownSequence) capped(own []guarantee.Term, m result.LossMeasure, w *writer) []guarantee.Term {
+	if b, isLower := q.boundBelow(sumOf(own), m, w); isLower {
+		return b.Terms
 	}
-	return false
+	return own
 }

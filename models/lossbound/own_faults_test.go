@@ -15,9 +15,10 @@ import (
 )
 
 // boundsForAsManyFaults returns the bounds that the search reports for the number of a scenario's faults.
-func boundsForAsManyFaults(spec *scenario.Spec) lossbound.WorstCase {
+func boundsForAsManyFaults(spec *scenario.Spec, lags ...time.Duration) lossbound.WorstCase {
 	limits := spec.WorstCase.OrDefault()
-	stored := lossbound.StoredIn(spec, func(p *scenario.Producer) float64 { return p.Rate.MeanRate(0, spec.Duration) })
+	meanRate := func(p *scenario.Producer) float64 { return p.Rate.MeanRate(0, spec.Duration) }
+	stored := lossbound.StoredIn(spec, meanRate, lags)
 	return lossbound.ForAnyFaults(spec, lossbound.FaultBudget{
 		Faults: len(spec.Faults), Duration: limits.Duration, Zones: limits.Zones, Stored: stored,
 	})
@@ -57,6 +58,7 @@ func TestOwnBoundsStayWithinTheBoundForAsManyFaults(t *testing.T) {
 			t.Errorf("seed %d, delayed by %v: the bounds are %g and %g in a run, but %g for any faults\n%s",
 				seed, delay, own, ofRun, limit, text)
 		}
+		checkProducerBounds(t, spec)
 		if own > 0 {
 			compared++
 		}
@@ -73,8 +75,15 @@ func TestLateWipeStaysWithinAllBounds(t *testing.T) {
 		config, groups string
 		isRead         bool
 	}{
-		"a group that keeps up":       {groups: fast, isRead: true},
-		"a group that lags":           {groups: "{group: slow, topics: [t], members: 1, processing: 1 s}, " + fast},
+		"a group that keeps up": {groups: fast, isRead: true},
+		"a group that lags":     {groups: "{group: slow, topics: [t], members: 1, processing: 1 s}, " + fast},
+		"a group that keeps rebalancing": {
+			groups: "{group: g, topics: [t], members: 1, processing: 300 ms, config: {max.poll.interval.ms: 1000}}",
+		},
+		"a long wait for fetches": {
+			groups: "{group: g, topics: [t], members: 1, processing: 1 ms, " +
+				"config: {fetch.min.bytes: 1000000, fetch.max.wait.ms: 2000000, request.timeout.ms: 3000000}}",
+		},
 		"a segment outlasts its data": {config: "retention.ms: 60000"},
 	} {
 		spec := load(t, "testdata/late-wipe.yaml", "config: {}", "config: {"+c.config+"}", "[]", "["+c.groups+"]")
@@ -100,5 +109,87 @@ func TestBoundOfRunCoversAutoscalerThatLags(t *testing.T) {
 	values := simulate(t, spec, 0)
 	if lost, bound := values["records.lost.acked"], values["loss.bound.acked"]; !(1000 < lost && lost <= bound) {
 		t.Errorf("%g records are lost, with a bound of %g", lost, bound)
+	}
+	if own, limit := values["loss.bound.acked"], boundsForAsManyFaults(spec).Acked.Value; !(own <= limit) {
+		t.Errorf("the run's bound is %g, but that for any fault is %g", own, limit)
+	}
+}
+
+func checkProducerBounds(t *testing.T, spec *scenario.Spec) {
+	t.Helper()
+	total := boundsForAsManyFaults(spec).Total
+	for _, metric := range []string{"records.lost.buffer", "records.lost.expired", "records.lost.client_crash"} {
+		if own := scenarioBound(spec, metric); own.Known && total.IsExceededBy(own.Value) {
+			t.Errorf("seed %d: the bound on %s is %g, but the total is %g", spec.Seed, metric, own.Value, total.Value)
+		}
+	}
+}
+
+// Records from long before the fault can still be on their way to the log.
+func TestDelayedWritesStayWithinAllBounds(t *testing.T) {
+	const fast = "{group: g, topics: [t], members: 1, processing: 1 ms}"
+	forwarded := func(processing string) []string {
+		return []string{
+			"topics: [{", "topics: [{name: in, partitions: 1, replication_factor: 1}, {", "topic: t,", "topic: in,",
+			"[]", "[{group: f, topics: [in], members: 1, forward: t, processing: " + processing + "}, " + fast + "]",
+		}
+	}
+	for name, edits := range map[string][]string{
+		"a quota":          {"[]", "[" + fast + "]", "100 B", "100 B, config: {producer_byte_rate: 100}"},
+		"a fast forwarder": forwarded("1 ms"),
+		"a slow forwarder": forwarded("500 ms"),
+		"an outbox": {
+			"[]", "[" + fast + "]", "100 B", "100 B, source: outbox",
+			"faults: [",
+			"faults: [{at: 979 s, kind: producer_crash, target: instance 1 of producer p, duration: 20 s}, ",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			spec := load(t, "testdata/late-wipe.yaml", edits...)
+			values := simulate(t, spec, 0)
+			worst := boundsForAsManyFaults(spec)
+
+			violations := violationsOf(spec, values)
+			violations = append(violations, exceeded("any faults", values, worst.Acked, worst.Total)...)
+			if len(violations) > 0 {
+				t.Error(violations)
+			}
+			own := max(values["loss.bound.acked"], scenarioBound(spec, "records.lost.acked").Value)
+			if !(0 < own && own <= worst.Acked.Value) {
+				t.Errorf("the own bound is %g, and that for any faults %g", own, worst.Acked.Value)
+			}
+		})
+	}
+}
+
+func TestEarlierRecordsCountUnlessTheGroupKeepsUp(t *testing.T) {
+	for name, c := range map[string]struct {
+		edits  []string
+		lag    time.Duration
+		isRead bool
+	}{
+		"an autoscaler with headroom":  {isRead: true},
+		"lag that the faults explain":  {lag: 10 * time.Minute, isRead: true},
+		"more lag in a run":            {lag: time.Hour},
+		"a target above the capacity":  {edits: []string{"1600/s", "6000/s"}},
+		"too few members at the start": {edits: []string{"min: 24", "min: 2"}},
+		"a late scale-out":             {edits: []string{"min: 24", "min: 24, high_points: 600"}},
+		"a node pool":                  {edits: []string{"protocol: cooperative", "nodes: {members: 4, start: 5 h}"}},
+	} {
+		worst := boundsForAsManyFaults(load(t, "../../docs/examples/day.yaml", c.edits...), c.lag)
+		if acked, all := worst.Acked.Value, worst.Truncated.Value; !(acked > 0) || (acked < all) != c.isRead {
+			t.Errorf("%s: %g of %g records may be unread", name, acked, all)
+		}
+	}
+}
+
+// Without retries, the stall of the file's own fault is taken to last until the leadership has returned.
+func TestProducerBoundStaysWithinTheTotal(t *testing.T) {
+	spec := load(t, "testdata/late-wipe.yaml", "1030 s", "1 h", "disk_loss", "broker_crash",
+		"brokers: 1", "brokers: 2", "replication_factor: 1", "replication_factor: 2",
+		"100 B", "100 B, config: {acks: 1, retries: 0}")
+	own, total := scenarioBound(spec, "records.lost.expired").Value, boundsForAsManyFaults(spec).Total.Value
+	if !(own > 0) || own != total {
+		t.Errorf("the bound on expired records is %g, want the total of %g", own, total)
 	}
 }

@@ -1,10 +1,11 @@
 package lossbound
 
 import (
+	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/guarantee"
-	"github.com/kafkasim/kafkasim/models/workload"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -37,38 +38,65 @@ func (s *sequences) retainedTerms(records float64) []guarantee.Term {
 	}}
 }
 
-// promptlyReadTopics reports for each topic whether it has groups, and all of them can keep up with the peak.
-func promptlyReadTopics(spec *scenario.Spec, writers [][]writer, keyShares *workload.PartitionFractionCache) []bool {
-	isRead := make([]bool, len(spec.Topics))
-	mayLag := make([]bool, len(spec.Topics))
-	for i := range spec.Groups {
-		g := &spec.Groups[i]
-		keepsUp := canKeepUp(spec, g, writers, keyShares)
-		for _, t := range g.Topics {
-			mayLag[t] = mayLag[t] || !keepsUp
-			isRead[t] = !mayLag[t]
+// mostDelayed returns the most records that a run generates until the given time, and has not yet written to the topic.
+func (w *writer) mostDelayed(r *reading, until time.Duration) float64 {
+	delay := time.Duration(0)
+	for _, g := range w.forwarders {
+		if !r.keepsUp[g] {
+			delay = scenario.Forever
 		}
 	}
-	return isRead
+	if w.source.HasOutbox { // A restarted relay sends these again. latestFirstFault covers the usual intervals.
+		delay = addTimes(delay, max(0, w.source.CheckpointInterval-latestFirstFault))
+	}
+
+	config := &w.source.Config
+	switch isThrottled := config.Quota.LimitsProducers(); {
+	case guarantee.MayReuseSequences(w.client), isThrottled && w.source.HasOutbox:
+		delay = scenario.Forever
+	case isThrottled:
+		delay = addTimes(delay, config.MaxBlock, config.DeliveryTimeout)
+	}
+	return min(w.recordsIn(guarantee.TimeWindow{To: until}), w.peak*delay.Seconds())
 }
 
-// canKeepUp reports whether, at a group's largest size, a member with the busiest partitions can process their peak.
-func canKeepUp(
-	spec *scenario.Spec, g *scenario.Group, writers [][]writer, keyShares *workload.PartitionFractionCache,
-) bool {
-	members := g.MaxMembers()
-	if members == 0 || g.Processing.Failing != nil || g.Config.Quota.LimitsConsumers() ||
-		spec.EstimateFetchWait(g, members).LimitsThroughput {
-		return false
+// earlierRecords are those that a run generates before a sequence begins, and that the sequence can still lose.
+type earlierRecords struct {
+	retained float64 // at risk only in wiped partitions
+	backlog  float64 // at risk in any partition
+}
+
+// earlierRecords returns those of each measure, for a sequence that begins anywhere in the scenario's run.
+func (w *writer) earlierRecords(r *reading) (all [result.LossMeasureCount]earlierRecords) {
+	until := r.spec.Duration - latestFirstFault
+	generated := w.recordsIn(guarantee.TimeWindow{To: until})
+	delayed := w.mostDelayed(r, until)
+	retained := min(generated-delayed, w.mostRetained(&r.spec.Clusters[w.topic.Cluster], until))
+
+	unread := earlierRecords{backlog: delayed}
+	if len(r.readers[w.topicIndex]) == 0 || r.mayLag(w.topicIndex) {
+		unread.retained = retained
+	}
+	if w.client.Config.Acks != scenario.AcksNone {
+		all[result.Truncation] = earlierRecords{retained, delayed}
+		all[result.AckedLoss] = unread
 	}
 
-	rate := 0.0
-	for _, t := range g.Topics {
-		assigned := (spec.Topics[t].Partitions + members - 1) / members
-		for i := range writers[t] {
-			w := &writers[t][i]
-			rate += float64(w.peak * w.hottestShare(keyShares, assigned))
-		}
+	all[result.TotalLoss] = unread
+	if r.mayLag(w.topicIndex) && w.mayMissBacklog(r.readers[w.topicIndex], r.spec.Duration) {
+		all[result.TotalLoss] = earlierRecords{backlog: generated}
 	}
-	return rate*g.Processing.TotalTimePerRecord().Seconds() < float64(max(1, g.Processing.Threads))
+	return all
+}
+
+// mayMissBacklog reports whether a group that lags for so long can skip records, or lose them to retention.
+func (w *writer) mayMissBacklog(readers []*scenario.Group, lag time.Duration) bool {
+	config := &w.topic.Config
+	return slices.ContainsFunc(readers, guarantee.MaySkipRecords) ||
+		config.RetentionTime < lag || config.RetentionBytes != scenario.Unbounded
+}
+
+func (s *sequences) backlogTerms(records float64) []guarantee.Term {
+	return s.countTerms("earlier records of the run that may still be on their way",
+		"records sent during the longest delay", records, s.limitArrivals(records))
 }

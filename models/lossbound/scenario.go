@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/guarantee"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -16,9 +17,11 @@ import (
 func ForScenario(spec *scenario.Spec) []guarantee.Bound {
 	l := newLayoutOfAnySeed(spec)
 	s := scenarioBounds{layout: l, writers: writersByTopic(spec, make([]int64, len(spec.Producers)))}
+	s.run.KeyShares = new(workload.PartitionFractionCache)
 	s.feature = unscheduledFeature(spec)
 	if s.feature == "" {
 		s.cases = l.casesByCluster(nil)
+		s.sequence = s.run.ownSequenceOf(spec, s.cases, s.writers, nil)
 	}
 	all := guarantee.Bounds(spec)
 	for _, b := range append([]guarantee.Bound{s.ackedBound()}, s.producerBounds()...) {
@@ -45,6 +48,9 @@ type scenarioBounds struct {
 	writers [][]writer         // by topic
 	cases   [][]disruptionCase // by cluster; nil if feature is set
 	feature string             // see unscheduledFeature
+
+	run      Run
+	sequence *ownSequence // may be nil
 }
 
 // unscheduledFeature names a feature whose outages only a run determines, or returns "".
@@ -71,8 +77,6 @@ func (s *scenarioBounds) ackedBound() guarantee.Bound {
 }
 
 func (s *scenarioBounds) ackedTerms() (terms []guarantee.Term) {
-	run := Run{KeyShares: new(workload.PartitionFractionCache)}
-	sequence := run.ownSequenceOf(s.spec, s.cases, s.writers, nil)
 	for t, writers := range s.writers {
 		var risks []*topicRisk
 		for i := range writers {
@@ -83,11 +87,8 @@ func (s *scenarioBounds) ackedTerms() (terms []guarantee.Term) {
 			if risks == nil {
 				risks = s.topicRisks(t, s.cases[w.topic.Cluster])
 			}
-			own := w.exposureTerms(missingRecords, w.untimedFeature(), run.worstExposures(w, risks))
-			if b, isLower := sequence.boundBelow(sumOf(own), w, t); isLower {
-				own = b.Terms
-			}
-			terms = append(terms, own...)
+			own := w.exposureTerms(missingRecords, w.untimedFeature(), s.run.worstExposures(w, risks))
+			terms = append(terms, s.sequence.capped(own, result.AckedLoss, w)...)
 		}
 	}
 	return terms
@@ -109,14 +110,19 @@ func (s *scenarioBounds) producerBounds() []guarantee.Bound {
 			crashed = dropped
 			break
 		}
+
 		periods := s.stallPeriodsOf(&w)
 		stalls := w.exposuresIn(periods)
-		dropped = append(dropped, w.droppedTerms(stalls)...)
-		expired = append(expired, w.expiredTerms(stalls)...)
 		outages := s.producerOutagesOf(&w, periods)
-		crashed = append(crashed, w.crashTerms(outages)...)
-		dropped = append(dropped, w.startupTerms(1+len(outages), stalls)...)
+
+		capped := func(terms ...[]guarantee.Term) []guarantee.Term {
+			return s.sequence.capped(slices.Concat(terms...), result.TotalLoss, &w)
+		}
+		dropped = append(dropped, capped(w.droppedTerms(stalls), w.startupTerms(1+len(outages), stalls))...)
+		expired = append(expired, capped(w.expiredTerms(stalls))...)
+		crashed = append(crashed, capped(w.crashTerms(outages))...)
 	}
+
 	const ifHealthy = ", if the cluster keeps up with its load"
 	return []guarantee.Bound{
 		guarantee.SumTerms(metricname.RecordsLostBuffer, recordsUnit, "no fault fills a buffer"+ifHealthy, dropped),

@@ -27,22 +27,22 @@ type StoredRecords struct {
 	// CountsAs reports for each measure whether their loss is part of it.
 	CountsAs [result.LossMeasureCount]bool
 
-	ofRun [result.LossMeasureCount]float64 // mostRetained, if those records can count in the measure
+	ofRun [result.LossMeasureCount]earlierRecords
 }
 
 // Rate returns the writer's mean records per second.
 func (r *StoredRecords) Rate() float64 { return r.Records / max(1, r.Age).Seconds() }
 
 // StoredIn returns what retention keeps at the mean rates, or 7 days if it is unlimited. Compaction removes nothing, so
-// that it never improves durability. meanRate returns the records per second of a producer.
-func StoredIn(spec *scenario.Spec, meanRate func(*scenario.Producer) float64) Stored {
+// that it never improves durability. meanRate returns the records per second of a producer. lags has the peak
+// lag of each group in the scenario's runs, and may be nil.
+func StoredIn(spec *scenario.Spec, meanRate func(*scenario.Producer) float64, lags []time.Duration) Stored {
 	healthy := *spec
 	healthy.Faults = nil // as in ForAnyFaults, which must find the same writers
 	keyShares := new(workload.PartitionFractionCache)
-	readers := readersByTopic(spec)
 	stored := make(Stored, len(spec.Topics))
 	byTopic := writersByTopic(&healthy, make([]int64, len(spec.Producers)))
-	isRead := promptlyReadTopics(spec, byTopic, keyShares)
+	read := newReading(spec, byTopic, lags, keyShares)
 
 	for t, writers := range byTopic {
 		topic := &spec.Topics[t]
@@ -67,17 +67,10 @@ func StoredIn(spec *scenario.Spec, meanRate func(*scenario.Producer) float64) St
 			}
 
 			r.CountsAs[result.Truncation] = w.client.Config.Acks != scenario.AcksNone
-			r.CountsAs[result.TotalLoss] = len(readers[t]) == 0
-			r.CountsAs[result.AckedLoss] = r.CountsAs[result.Truncation] && len(readers[t]) == 0
+			r.CountsAs[result.TotalLoss] = len(read.readers[t]) == 0
+			r.CountsAs[result.AckedLoss] = r.CountsAs[result.Truncation] && len(read.readers[t]) == 0
 
-			retained := w.mostRetained(&spec.Clusters[topic.Cluster], spec.Duration-latestFirstFault)
-			if r.CountsAs[result.Truncation] {
-				r.ofRun[result.Truncation] = retained
-			}
-			if !isRead[t] {
-				r.ofRun[result.AckedLoss] = r.ofRun[result.Truncation]
-				r.ofRun[result.TotalLoss] = retained
-			}
+			r.ofRun = w.earlierRecords(read)
 			stored[t] = append(stored[t], r)
 		}
 	}
@@ -113,7 +106,7 @@ func (s *sequences) wipedPartitions() int {
 // olderTerms returns the term for the older records in those partitions. It also covers faults late in the scenario's own
 // run, when the logs may hold more than the stored records, or records that a group has not read.
 func (s *sequences) olderTerms(r *StoredRecords, m result.LossMeasure) []guarantee.Term {
-	stored, ofRun := s.storedTerms(r, m), s.retainedTerms(r.ofRun[m])
+	stored, ofRun := s.storedTerms(r, m), s.retainedTerms(r.ofRun[m].retained)
 	if sumOf(ofRun) > sumOf(stored) {
 		return ofRun
 	}
@@ -130,7 +123,7 @@ func (s *sequences) storedTerms(r *StoredRecords, m result.LossMeasure) []guaran
 		Name: "older records in logs that are lost with a disk", Of: s.name(),
 		Formula: "mean rate × retention × share in those partitions",
 		Inputs: []guarantee.Input{
-			{Name: "mean rate", Value: r.Records / r.Age.Seconds(), Unit: "1/s"},
+			{Name: "mean rate", Value: r.Rate(), Unit: "1/s"},
 			guarantee.DurationInput("retention", r.Age),
 			{Name: "share", Value: share, Unit: "ratio"},
 		},

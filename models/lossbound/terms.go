@@ -11,7 +11,7 @@ func Assumptions() []string {
 	return []string{
 		"Apart from the faults, the cluster is healthy and keeps up with its load: all replicas are in sync, " +
 			"and a write is acknowledged within linger.ms plus 1 s.",
-		"A group that can process the peak at its largest size lags by under 1 min before the faults.",
+		"A group with spare capacity and no other limit lags by under 1 min before the faults.",
 		"A protocol step that is not blocked takes at most 1 s. Examples are answering a request, " +
 			"or committing a metadata record and propagating it to all brokers.",
 		"A broker restarts within 1 min, and catches up in less time than its fault lasted. " +

@@ -18,7 +18,9 @@ type writer struct {
 	position     int // position, among the producer's topics, of the topic at which the path starts
 	source       *scenario.Producer
 	client       *scenario.Producer // writes to the topic: the source, or the producer of a group that forwards records
+	forwarders   []*scenario.Group  // the groups on the path
 	topic        *scenario.Topic
+	topicIndex   int
 	fraction     float64                // fraction of the producer's records that take this path
 	rate         *workload.Curve        // the producer's total rate
 	peak         float64                // highest rate on this path, in records per second
@@ -36,11 +38,14 @@ func writersByTopic(spec *scenario.Spec, generated []int64) [][]writer {
 	var add func(w writer, topic int)
 	add = func(w writer, topic int) {
 		w.topic = &spec.Topics[topic]
+		w.topicIndex = topic
 		all[topic] = append(all[topic], w)
 		for _, g := range readers[topic] {
 			if g.Forward != nil {
-				w.client = clientrules.WithUnlimitedRetries(g.Writer)
-				add(w, *g.Forward)
+				next := w
+				next.client = clientrules.WithUnlimitedRetries(g.Writer)
+				next.forwarders = append(slices.Clip(w.forwarders), g)
+				add(next, *g.Forward)
 			}
 		}
 	}

@@ -1,6 +1,8 @@
 package result
 
 import (
+	"context"
+	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result/wait"
@@ -8,13 +10,21 @@ import (
 	"github.com/kafkasim/kafkasim/sim/work"
 )
 
-// A BatchCheck holds what the batch model found in the windows of Set.Exact, for the metrics that objectives limit.
+// A BatchCheck holds what the batch model found at the peak of the traffic and in the windows of Set.Exact.
 type BatchCheck struct {
 	IsRequested bool          `json:"requested"` // with --exact
 	Figures     []BatchFigure `json:"figures,omitempty"`
 	Work        work.Units    `json:"-"` // estimated
 	// CoversEachFault is true if every run has the windows of every fault, up to the recovery.
-	CoversEachFault bool `json:"covers_each_fault,omitempty"`
+	CoversEachFault bool        `json:"covers_each_fault,omitempty"`
+	Peak            *PeakWindow `json:"peak,omitempty"` // nil in the files of earlier releases
+}
+
+// A PeakWindow is a run of the batch model at the highest traffic, without faults.
+type PeakWindow struct {
+	At      Figure     `json:"at"`                // in seconds from the start of the run
+	Seconds Figure     `json:"seconds,omitempty"` // measured
+	Skipped *ExactSkip `json:"skipped,omitempty"`
 }
 
 // A BatchFigure is a figure of a whole run, in which the batch model has replaced the flow model during the windows.
@@ -32,7 +42,35 @@ type BatchFigure struct {
 	// IsComplete is true if, in addition, no fault lasts beyond its window, and the flow model computes the rest.
 	IsComplete bool `json:"complete"`
 
+	// AtPeak is a lower bound for every run, from the peak window. It is 0 unless it exceeds the flow model's figure.
+	AtPeak float64 `json:"at_peak,omitempty"`
+	// Highest is what the windows cannot rule out, if they were coarse or lacked a part of the run's history.
+	Highest float64 `json:"highest,omitempty"`
+	// Projection can withhold a pass, but never fails an objective. It may be nil.
+	Projection *Projection `json:"projection,omitempty"`
+
+	// IsFarHigher is true if the figure is clearly above the flow model's, which reports then do not show.
+	IsFarHigher bool `json:"far_higher,omitempty"`
+	// Parts has the same figure for each topic and client, by label, as a share of the largest figure in one window.
+	Parts map[string]float64 `json:"parts,omitempty"`
+	// Curves holds the lag in that window.
+	Curves []Curve `json:"curves,omitempty"`
+
 	Worst *WindowRun `json:"-"` // the run with the largest figure in one window
+}
+
+// A Projection is a figure that was calculated instead of simulated.
+type Projection struct {
+	Value  float64 `json:"value"`
+	Reason string  `json:"reason"` // a clause
+}
+
+// A Curve is a part of a time series, on the grid of the whole run.
+type Curve struct {
+	Name   string    `json:"name"`
+	First  int       `json:"first"` // the index of the first value
+	Values []float64 `json:"values"`
+	PeakAt Figure    `json:"peak_at"` // in seconds from the start of the run
 }
 
 // A WindowRun is one run of the batch model in a window.
@@ -41,6 +79,8 @@ type WindowRun struct {
 	Set   *Set
 	Run   int           // the run of the whole scenario, from 1
 	Start time.Duration // when the excerpt begins in that run
+	// Repeat simulates the same window for a changed version of the whole scenario.
+	Repeat func(context.Context, *scenario.Spec) (*Set, error)
 }
 
 // FigureOf returns the figure of a metric, or nil. c may be nil.
@@ -52,6 +92,20 @@ func (c *BatchCheck) FigureOf(metric string, statistic wait.Statistic) *BatchFig
 	}
 	return nil
 }
+
+// Runs returns the figure of each run of the batch model. It is empty if the figure is only projected.
+func (f *BatchFigure) Runs() (runs []float64) {
+	for i := range min(len(f.InWindows), len(f.Outside)) {
+		runs = append(runs, max(f.AtPeak, f.Combine(f.InWindows[i], f.Outside[i])))
+	}
+	if len(runs) == 0 && f.AtPeak > 0 {
+		return []float64{f.AtPeak}
+	}
+	return runs
+}
+
+// Max returns the highest of Runs, or 0.
+func (f *BatchFigure) Max() float64 { return slices.Max(append(f.Runs(), 0)) }
 
 // Combine returns the figure of two parts of a run.
 func (f *BatchFigure) Combine(a, b float64) float64 {

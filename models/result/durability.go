@@ -9,6 +9,9 @@ import (
 // MaxMeaningfulNines is the highest durability that output states. Beyond it, failures that no model covers decide.
 const MaxMeaningfulNines = 12
 
+// MinMeaningfulLoss is the share of the records that is lost at MaxMeaningfulNines.
+const MinMeaningfulLoss = 1e-12
+
 // A Durability is the share of some records that is not lost. Its fields are names of metrics, without labels.
 type Durability struct {
 	Ratio, Nines string

@@ -23,9 +23,8 @@ type Estimate struct {
 // then the 26th and the 975th value in sorted order, each uncertain by about 5 ranks.
 const bootstrapResamples = 1000
 
-// MinRunsWithoutViolation is the number of runs in which an objective must hold to rule out, at 95 % confidence, that
-// it is violated in more than 1 run in 10. It is the smallest n with 0.9ⁿ ≤ 0.05.
-const MinRunsWithoutViolation = 29
+// MinRunsWithoutViolation is the number of runs that decides an objective that must hold in every run.
+const MinRunsWithoutViolation = stats.MinRunsWithoutViolation
 
 // MinRunsForQuantileInterval is the minimum number of replications that gives a distribution-free 95 %
 // confidence interval for a quantile. The extremes of n independent values enclose the true median

@@ -19,8 +19,10 @@ type ExactWindow struct {
 	To     Figure        `json:"to"`
 	// IsUnfinished is true if the cluster or its clients have not recovered a minute before To.
 	IsUnfinished bool `json:"unfinished,omitempty"`
-	FlowRuns     int  `json:"flow_runs,omitempty"`
-	BatchRuns    int  `json:"batch_runs,omitempty"`
+	// IsCoarse is true if the batch model had fewer and larger requests. It then has only large lags, stalls and losses.
+	IsCoarse  bool `json:"coarse,omitempty"`
+	FlowRuns  int  `json:"flow_runs,omitempty"`
+	BatchRuns int  `json:"batch_runs,omitempty"`
 	// OmittedRuns counts the runs that are left out of the figures, because a short run cannot reproduce their state.
 	OmittedRuns int `json:"omitted_runs,omitempty"`
 	// Metrics holds the figures by the name of their metric. It is empty if the window was skipped.
@@ -78,6 +80,7 @@ type ExactSkipKind string
 const (
 	SkipUnsupported     ExactSkipKind = "unsupported"
 	SkipTooLarge        ExactSkipKind = "too_large"
+	SkipOverBudget      ExactSkipKind = "over_budget" // --exact would simulate it
 	SkipConsumerBacklog ExactSkipKind = "consumer_backlog"
 	SkipProducerBacklog ExactSkipKind = "producer_backlog"
 	SkipReplicaBacklog  ExactSkipKind = "replica_backlog"

@@ -49,7 +49,7 @@ type Set struct {
 	// one run over time, for the player in the HTML report; nil if it was not recorded
 	Replay *playback.Replay
 	// Exact compares the flow model with the batch model around each scheduled fault, in chronological order. It
-	// is nil unless the comparison was requested or affordable, and empty if there is no scheduled fault.
+	// is nil if the user chose the model without --exact, and empty if there is no scheduled fault.
 	Exact []ExactWindow
 	// BatchCheck is nil if Exact is, and in the files of earlier releases.
 	BatchCheck *BatchCheck
@@ -275,7 +275,7 @@ type ObjectiveResult struct {
 	// JSON does not store it.
 	IsMissedByEstimate bool
 	// IsMetByFlowModel is true if the objective fails only in the batch model's windows. Window is then the run that
-	// shows why, unless the flow model has most of the harm too. JSON stores neither.
+	// shows why. JSON stores neither.
 	IsMetByFlowModel bool
 	Window           *WindowRun
 }

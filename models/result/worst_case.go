@@ -1,10 +1,8 @@
 package result
 
 import (
-	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/kafkasim/kafkasim/models/result/playback"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -59,7 +57,7 @@ type WorstCase struct {
 	FewestReplicas int     `json:"fewest_replicas"`     // the lowest replication factor of a topic with traffic
 	HasFullLogs    bool    `json:"full_logs,omitempty"` // Earlier releases started with empty logs.
 	// Retentions has the keys of WorstLoss.Older.
-	Retentions map[string]time.Duration `json:"-"`
+	Retentions Retentions `json:"-"`
 
 	SafeTopics []string `json:"safe_topics,omitempty"` // The bound rules out that their records are removed.
 	// SafeTopicsAssumeELR is true if fewer topics are safe without eligible leader replicas that the file only assumes.
@@ -99,10 +97,11 @@ type WorstLoss struct {
 
 // AtShorterRetention returns one of the losses of w if no topic keeps its records for longer than in another case.
 func (w *WorstCase) AtShorterRetention(loss *WorstLoss, other *WorstCase) *WorstLoss {
+	shortest := w.Retentions.ShortestOf(other.Retentions)
 	excess := func(older map[string]float64) (records float64) {
-		for _, topic := range slices.Sorted(maps.Keys(older)) {
-			if retention, found := other.Retentions[topic]; found && retention < w.Retentions[topic] {
-				records += float64(older[topic] * (1 - retention.Seconds()/w.Retentions[topic].Seconds()))
+		for i, own := range w.Retentions {
+			if age := shortest[i].Age; age < own.Age {
+				records += float64(older[own.Topic] * (1 - age.Seconds()/own.Age.Seconds()))
 			}
 		}
 		return records

@@ -15,9 +15,15 @@ type IncidentSample interface {
 	// Harm returns the harm per run from which a metric follows, such as the lost records of a durability. For a
 	// maximum, it is the sum of the incidents' maxima. The result is false if the model does not compute the metric.
 	Harm(metric string) (Harm, bool)
-	// ComparableHarm is like Harm, for a comparison with another version of the scenario. Each topic has the shorter of
-	// its two retentions. The fleet's human error counts as requested, whatever the file selects.
-	ComparableHarm(metric string, other IncidentSample, hasHumanError bool) Harm
+	// ComparableHarm is like Harm at the retentions of ComparedAt. The fleet's human error counts as requested, whatever
+	// the file selects.
+	ComparableHarm(metric string, hasHumanError bool) Harm
+	// Retentions returns those of the scenario.
+	Retentions() Retentions
+	// ComparedAt returns the sample for a comparison at other ages of its Retentions. Refine keeps them.
+	ComparedAt(ctx context.Context, retentions Retentions) (IncidentSample, error)
+	// IsShortened reports whether ComparedAt has changed the harm of a metric.
+	IsShortened(metric string) bool
 	// Refine returns a new result, without verdicts, in which the given metrics have about half the variance. It returns
 	// nil if no more incidents can be added.
 	Refine(ctx context.Context, metrics []string) (*Set, error)

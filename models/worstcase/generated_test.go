@@ -173,7 +173,7 @@ func (g *generator) worstOfRandomPairs(t *testing.T, claims claimChecker) (losse
 
 // olderLossOf returns the stored records that the search would add to the loss of a run.
 func olderLossOf(spec *scenario.Spec, set *result.Set, m result.LossMeasure) (sum float64) {
-	stored := lossbound.StoredIn(spec, func(p *scenario.Producer) float64 { return float64(p.Rate.Peak) })[0][0]
+	stored := lossbound.StoredIn(spec, func(p *scenario.Producer) float64 { return float64(p.Rate.Peak) }, nil)[0][0]
 	for _, p := range set.Wiped {
 		if stored.CountsAs[m] {
 			sum += stored.Records * stored.Shares[p.Number]

@@ -19,6 +19,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"time"
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/budget"
@@ -35,6 +36,8 @@ type Options struct {
 	Faults  int           // the most faults in a sequence, from 1 to scenario.MaxSearchedFaults
 	Cache   *models.Cache // may be nil
 	Workers int           // the most runs at a time; 0 means one for each core
+	// Lags has the peak lag of each group in the scenario's own runs, or is nil. A backlog raises the bounds.
+	Lags []time.Duration
 	// BudgetShare is the fraction of the usual budget to spend; 0 means all of it.
 	BudgetShare float64
 	// OnRun, if set, receives each run of each stage, from one goroutine at a time.
@@ -96,7 +99,7 @@ type copySearch struct {
 // Search returns the worst sequences that it finds within its budget. It ignores the scenario's own faults. The result
 // is the same on every machine.
 func Search(ctx context.Context, spec *scenario.Spec, o Options) (*Outcome, error) {
-	s, err := newSearch(spec, storedIn(spec), o)
+	s, err := newSearch(spec, storedIn(spec, o.Lags), o)
 	if err != nil {
 		return nil, err
 	}

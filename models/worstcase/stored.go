@@ -17,10 +17,10 @@ import (
 
 // storedIn returns what the logs of a scenario hold. Runs start with empty logs, and these records are added to their
 // losses.
-func storedIn(spec *scenario.Spec) lossbound.Stored {
+func storedIn(spec *scenario.Spec, lags []time.Duration) lossbound.Stored {
 	return lossbound.StoredIn(spec, func(p *scenario.Producer) float64 {
 		return min(p.Rate.MeanRate(0, spec.Duration), float64(impact.EstimatePeakRate(spec, p))) * spec.PriorRateShare()
-	})
+	}, lags)
 }
 
 // storedAtRate returns the part of a configuration's stored records that corresponds to some of its peak rate.
@@ -73,11 +73,10 @@ func (s *search) keyOf(topic int) string {
 	return s.original.Clusters[t.Cluster].Name + "/" + t.Name
 }
 
-func (s *search) retentions() map[string]time.Duration {
-	all := map[string]time.Duration{}
+func (s *search) retentions() (all result.Retentions) {
 	for topic, records := range s.stored {
 		if len(records) > 0 {
-			all[s.keyOf(topic)] = records[0].Age
+			all = append(all, result.Retention{Topic: s.keyOf(topic), Age: records[0].Age})
 		}
 	}
 	return all

@@ -16,12 +16,10 @@ import (
 type clusterLayout struct {
 	spec            *scenario.Spec
 	loadCyclePeriod time.Duration // period after which the producers' load repeats
-	// replicaPlacementsByRun holds the brokers of each partition, indexed by run number and partition.
-	replicaPlacementsByRun [][][]int
-	trafficByTopic         []topicTraffic
-	stored                 lossbound.Stored
-	absorbedStall          time.Duration           // the longest stall that the buffers and timeouts of all producers outlast
-	scopeByLabels          map[string]*recordScope // has no entry for the metrics without labels
+	trafficByTopic  []topicTraffic
+	stored          lossbound.Stored
+	absorbedStall   time.Duration           // the longest stall that the buffers and timeouts of all producers outlast
+	scopeByLabels   map[string]*recordScope // has no entry for the metrics without labels
 	// peak records/s of all partitions, except those that an outbox sends again if they fail
 	peakRateWithoutOutbox  float64
 	possibleTargetsByFault [][]scenario.Target // for each random fault, the targets that it can hit
@@ -46,9 +44,6 @@ func withoutOperators(spec *scenario.Spec) *scenario.Spec {
 	}
 	return &plain
 }
-
-// cachedPlacementCount is the length of replicaPlacementsByRun.
-const cachedPlacementCount = 24
 
 // maxLoadPeriod is the longest load curve that is simulated in full.
 const maxLoadPeriod = 14 * 24 * time.Hour
@@ -90,9 +85,6 @@ func (l *clusterLayout) oldestRecordAge() time.Duration {
 // replicaPlacementOfRun returns the brokers of each partition in a run. Brokers are numbered consecutively
 // across all clusters.
 func (l *clusterLayout) replicaPlacementOfRun(number int) [][]int {
-	if number < len(l.replicaPlacementsByRun) {
-		return l.replicaPlacementsByRun[number]
-	}
 	placed := flow.NewWithKeyDistributionCache(l.spec, l.partitionShareCache).ReplicaPlacement(number)
 	sets := make([][]int, len(placed))
 	for i, replicas := range placed {

@@ -102,7 +102,7 @@ func (s *Study) sampleOverlappingFailures(first, n int, rates []float64, catchUp
 		return nil
 	}
 	affected := simulated.affectedBrokers()
-	placed := slices.DeleteFunc(slices.Clone(s.layout.replicaPlacementOfRun(simulated.runIndex)),
+	placed := slices.DeleteFunc(s.layout.replicaPlacementOfRun(simulated.runIndex),
 		func(replicas []int) bool { return countReplicasOn(replicas, affected) == 0 })
 	draws := rng.New(s.layout.spec.Seed, fmt.Sprintf("year/fault %d/%d", first, n), "second ones")
 	total := sumValues(rates)

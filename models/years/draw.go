@@ -3,6 +3,7 @@ package years
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -19,7 +20,7 @@ import (
 // of incident occurs a random number of times. Each occurrence has the impact of a randomly chosen
 // simulated incident of that kind.
 func (s *Study) SampleRunResult(number int) result.Replication {
-	run := make(metricValues, len(s.metrics.columns))
+	run := s.metrics.newValues()
 	copy(run, s.metrics.faultFreeValues)
 	diskUsed := s.metrics.indexOf(metricname.DiskUsed)
 	lossTotals := s.metrics.lossTotalsByColumn()
@@ -67,27 +68,35 @@ func (s *Study) addDrawnLogLosses(run metricValues, number int, lossTotals []int
 	}
 }
 
-// addWithinGenerated adds losses to a run. Wiped logs can hold more records than the run has delivered, so the lost
-// acknowledged records are scaled down to fit.
+// addWithinGenerated adds losses to a run. Wiped logs can hold more records than the run has delivered, so each topic
+// and producer loses at most its own. The topics and the producers still add up to the same total.
 func (t *metricTable) addWithinGenerated(run, lost metricValues) {
-	var acked []int
-	factor := 1.0
+	keys := make([]string, len(lost)) // the name up to the value of its label, for lost acknowledged records
+	sums := map[string]float64{}
 	for c, column := range t.columns {
 		name, labels := result.SplitMetricName(column.name)
 		if name != metricname.RecordsLostAcked || lost[c] == 0 {
-			run[c] += lost[c]
 			continue
 		}
 
 		all := t.lossOf(result.EndToEndDurability, labels)
 		rounding := float64(len(all.columns))
 		delivered := run[t.indexOf(metricname.RecordsGenerated+labels)] - all.valueOf(run) - rounding
-		factor = min(factor, max(0, delivered)/lost[c])
-		acked = append(acked, c)
+		lost[c] = min(lost[c], max(0, delivered))
+		keys[c], _, _ = strings.Cut(column.name, "=")
+		sums[keys[c]] += lost[c]
 	}
 
-	for _, c := range acked {
-		run[c] += float64(factor * lost[c])
+	total := math.Inf(1)
+	for _, sum := range sums { // order: it takes the minimum
+		total = min(total, sum)
+	}
+
+	for c, records := range lost {
+		if sum := sums[keys[c]]; sum > total {
+			records = records * total / sum
+		}
+		run[c] += records
 	}
 }
 

@@ -20,7 +20,10 @@ type exposure struct {
 }
 
 func (l *clusterLayout) exposureOf(x *incident) exposure {
-	placement := l.replicaPlacementOfRun(x.runIndex)
+	return l.exposureIn(x, l.replicaPlacementOfRun(x.runIndex))
+}
+
+func (l *clusterLayout) exposureIn(x *incident, placement [][]int) exposure {
 	e := exposure{make([]float64, len(l.spec.Topics)), l.blockedTimeIn(x.outages, placement)}
 	if len(x.faults) > 1 && x.faults[0].Kind == scenario.NetworkPartition { // A leader may have lost its followers.
 		e.blockedTime = max(e.blockedTime, x.faults[0].Duration)
@@ -139,7 +142,7 @@ func (l *clusterLayout) computeTraffic() {
 func (l *clusterLayout) computeStoredRecords() {
 	period := *l.spec
 	period.Duration = l.loadCyclePeriod
-	l.stored = lossbound.StoredIn(&period, l.meanRate)
+	l.stored = lossbound.StoredIn(&period, l.meanRate, nil)
 }
 
 // meanRate returns a producer's records per second over the period of the load.

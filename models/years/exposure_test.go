@@ -27,7 +27,6 @@ faults:
 	}
 	l := newClusterLayout(spec)
 	l.computeTraffic()
-	l.replicaPlacementsByRun = [][][]int{l.replicaPlacementOfRun(0)}
 	blockedBy := func(faults []scenario.Fault) time.Duration {
 		return l.blockedTimeIn(l.outagesOf(t.Context(), &incident{faults: faults}), l.replicaPlacementOfRun(0))
 	}

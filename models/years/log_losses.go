@@ -54,17 +54,36 @@ func (s *Study) newLogCalculation(maxFailures int) *logCalculation {
 // replicas.
 func (s *Study) addLogLosses(ctx context.Context) error {
 	if s.BaseStudy != nil {
-		s.logLosses = s.newLogCalculation(budget.RoughDrawnFailures).run(ctx)
-		return nil
+		return s.addRoughLogLosses(ctx)
 	}
 
 	s.logLosses = s.newLogCalculation(budget.DrawnFailures).run(ctx)
+	s.comparedLogLosses = s.logLosses
+
 	upgraded := s.newLogCalculation(budget.RoughDrawnFailures)
 	upgraded.spec = guarantee.WithoutAssumedELR(upgraded.spec)
 	if upgraded.spec != nil {
 		s.logLossesWithoutELR = upgraded.run(ctx)
 	}
 	return nil
+}
+
+// addRoughLogLosses calculates the losses at other failure rates once, because further incidents do not change them.
+func (s *Study) addRoughLogLosses(ctx context.Context) error {
+	var rates scenario.FailureRateLevel // the same in all fleets
+	for i := range s.layout.spec.Clusters {
+		rates = max(rates, s.layout.spec.Clusters[i].Fleet.FailureRateLevel)
+	}
+	if cached, found := s.BaseStudy.logLossesByRates.Load(rates); found {
+		s.logLosses, _ = cached.([]*logLoss)
+		return nil
+	}
+
+	s.logLosses = s.newLogCalculation(budget.RoughDrawnFailures).run(ctx)
+	if ctx.Err() == nil {
+		s.BaseStudy.logLossesByRates.Store(rates, s.logLosses)
+	}
+	return ctx.Err()
 }
 
 func (c *logCalculation) run(ctx context.Context) []*logLoss {

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/flow"
 	"github.com/kafkasim/kafkasim/models/logloss"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -179,15 +178,15 @@ func (l *logLoss) estimate(q impactMeasure) stratified.Estimate {
 
 // unreadSecondsByTopic returns the mean age of the oldest unread record in a run without faults. It is infinite without
 // a group. If a mirror reads a topic, only mirrors count, because the records that they have copied survive.
-func (l *clusterLayout) unreadSecondsByTopic(run *flow.Summary) []float64 {
+func (l *clusterLayout) unreadSecondsByTopic(run *tally.Counts, transit []time.Duration) []float64 {
 	ofGroups := make([]float64, len(l.spec.Topics))
 	ofMirrors := make([]float64, len(l.spec.Topics))
 	for i := range l.spec.Groups {
 		g := &l.spec.Groups[i]
 		// The sketch has only the times with a backlog, weighted by their nanoseconds.
-		backlog := time.Duration(run.Counts.Groups[i].LagTime.Sum() / float64(l.loadCyclePeriod))
+		backlog := time.Duration(run.Groups[i].LagTime.Sum() / float64(l.loadCyclePeriod))
 		fetch := l.spec.Clusters[g.Cluster].Brokers[0].Hardware.RTTCrossRack.Median
-		unread := (backlog + max(1, fetch, run.TransitTimes[i])).Seconds()
+		unread := (backlog + max(1, fetch, transit[i])).Seconds()
 		for _, t := range g.Topics {
 			ofGroups[t] = max(ofGroups[t], unread)
 			if l.spec.IsMirror(g) {

@@ -71,8 +71,13 @@ func (s *Study) simulateBaseline(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	transit, err := c.TransitTimes()
+	if err != nil {
+		return err
+	}
+
 	observed := c.Counts.MetricObservations()
-	s.unreadSeconds = s.layout.unreadSecondsByTopic(&c)
+	s.unreadSeconds = s.layout.unreadSecondsByTopic(c.Counts, transit)
 	s.metrics.overloads = c.Overloads
 	periods := float64(s.layout.spec.Duration) / float64(s.layout.loadCyclePeriod)
 	for i := range observed {

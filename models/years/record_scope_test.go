@@ -28,7 +28,7 @@ consumers: [{group: g, topics: [clicks, orders], members: 1, processing: 0.1 ms}
 	l := newClusterLayout(spec)
 	l.computeTraffic()
 	l.computeScopes()
-	l.replicaPlacementsByRun = [][][]int{{{1, 2}, {1, 3}}}
+	placement := [][]int{{1, 2}, {1, 3}}
 	for _, c := range []struct {
 		labels string
 		down   kafka.BrokerID
@@ -36,7 +36,7 @@ consumers: [{group: g, topics: [clicks, orders], members: 1, processing: 0.1 ms}
 	}{{"", 1, 1000}, {"{topic=clicks}", 1, 1000}, {"{topic=clicks}", 2, 0}, {"{producer=ads}", 1, 0}, {"{topic=orders}", 1, 0}} {
 		var x incident
 		x.outages = []flow.Outage{{Brokers: []kafka.BrokerID{c.down}}}
-		if got := l.scopeByLabels[c.labels].leaderRate(new(l.exposureOf(&x))); got != c.want {
+		if got := l.scopeByLabels[c.labels].leaderRate(new(l.exposureIn(&x, placement))); got != c.want {
 			t.Errorf("%+v: %v records/s are at risk", c, got)
 		}
 	}

@@ -141,11 +141,12 @@ func (s *Study) reducibleError(q impactMeasure) (margin float64, sources []error
 	total := square(s.harmPerRun(q).SamplingMargin(tailProbability))
 	for c := range s.incidentClasses {
 		k := &s.incidentClasses[c]
-		e, bound := s.estimateImpact(k, q)
+		bounds := s.unseenLosses(k, q)
+		e, bound := k.estimate(q, bounds)
 		if k.expectedCountPerRun == 0 || (e.Mean == 0 && bound == 0) {
 			continue
 		}
-		bounds := s.unseenLosses(k, q)
+
 		for h, n := range k.countsByStratum() {
 			if n >= maxTrialsWithoutLoss<<s.AddedRounds {
 				bounds[h] = 0

@@ -48,8 +48,9 @@ type Study struct {
 
 	// Simulated incidents leave out the losses that are calculated.
 	logLosses, logLossesWithoutELR []*logLoss
-	logLossesByRetention           *sync.Map // cache of AtShorterRetention
-	unreadSeconds                  []float64 // see unreadSecondsByTopic
+	comparedLogLosses              []*logLoss // see WithComparedRetentions
+	logLossesByRates               *sync.Map  // of the studies based on this one, which its refinements share
+	unreadSeconds                  []float64  // see unreadSecondsByTopic
 	view                           humanErrorView
 }
 
@@ -87,10 +88,10 @@ func New(ctx context.Context, spec *scenario.Spec, options Options) (*Study, err
 		spec = withFaultOrderOf(options.BaseStudy.layout.spec, spec)
 	}
 	s := &Study{
-		Options:              options,
-		faultFreeRuns:        new(sync.Map),
-		logLossesByRetention: new(sync.Map),
-		layout:               newClusterLayout(spec),
+		Options:          options,
+		logLossesByRates: new(sync.Map),
+		faultFreeRuns:    new(sync.Map),
+		layout:           newClusterLayout(spec),
 	}
 	s.layout.computeTraffic()
 	s.layout.computeScopes()
@@ -98,9 +99,6 @@ func New(ctx context.Context, spec *scenario.Spec, options Options) (*Study, err
 	for i := range spec.Faults {
 		s.layout.possibleTargetsByFault = append(s.layout.possibleTargetsByFault,
 			spec.IndependentFailureTargets(&spec.Faults[i]))
-	}
-	for i := range cachedPlacementCount {
-		s.layout.replicaPlacementsByRun = append(s.layout.replicaPlacementsByRun, s.layout.replicaPlacementOfRun(i))
 	}
 	// The shares of the progress are rough. Only the number of single failures is known in advance.
 	for _, step := range []struct {

@@ -204,11 +204,16 @@ func (s *Study) impactPerIncident(k *incidentClass, q impactMeasure) meanWithCon
 // estimateImpact estimates the mean value of the measure q for one incident of kind k. It also returns an upper bound
 // for the strata that can lose records, but have lost none.
 func (s *Study) estimateImpact(k *incidentClass, q impactMeasure) (e stratified.Estimate, bound float64) {
+	return k.estimate(q, s.unseenLosses(k, q))
+}
+
+// estimate is estimateImpact, given the unseenLosses.
+func (k *incidentClass) estimate(q impactMeasure, unseenByStratum []float64) (e stratified.Estimate, bound float64) {
 	hasImpact := slices.ContainsFunc(
 		k.simulatedIncidents,
 		func(x incident) bool { return q.valueOf(x.metricImpacts) != 0 },
 	)
-	for i, unseen := range s.unseenLosses(k, q) {
+	for i, unseen := range unseenByStratum {
 		h := k.strata[i]
 		if hasImpact {
 			e = e.Plus(h.share(), k.meanOfStratum(i, q))

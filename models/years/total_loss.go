@@ -136,7 +136,7 @@ func (l *clusterLayout) incidentOfLossSequence(path *replicaSetLossSequence, at 
 func (l *clusterLayout) replicaSetsByRackSharing() [][][]int {
 	var groups [][][]int
 	var keys []string
-	for _, set := range markov.Copysets(l.replicaPlacementsByRun[0]) {
+	for _, set := range markov.Copysets(l.replicaPlacementOfRun(0)) {
 		key := l.rackSharingKey(set)
 		i := slices.Index(keys, key)
 		if i < 0 {

@@ -54,6 +54,7 @@ func (s *Study) meanRecordsAtRisk(incidents []incident, stratum int, q impactMea
 		stalledRate *= scope.rejectedShare
 	}
 
+	ofStopped, ofAny := s.maxSecondsLostWithLeader()
 	sum := 0.0
 	count := 0.0
 	for i := range incidents {
@@ -63,7 +64,11 @@ func (s *Study) meanRecordsAtRisk(incidents []incident, stratum int, q impactMea
 		}
 		count++
 		if rate := scope.leaderRate(&x.exposure); q.includesAckedLoss && rate > 0 {
-			sum += max(1, rate*s.maxSecondsLostWithLeader(s.layout.canDeposeRunningLeader(x)))
+			seconds := ofStopped
+			if s.layout.canDeposeRunningLeader(x) {
+				seconds = ofAny
+			}
+			sum += max(1, rate*seconds)
 		}
 		if q.includesFailedSends {
 			sum += float64(stalledRate * max(0, x.exposure.blockedTime-absorbed).Seconds())
@@ -82,14 +87,16 @@ func (l *clusterLayout) canDeposeRunningLeader(x *incident) bool {
 }
 
 // maxSecondsLostWithLeader returns the most traffic that a partition lost with its leader in a simulated single failure.
-func (s *Study) maxSecondsLostWithLeader(includesRunningLeaders bool) (longest float64) {
+// ofStopped leaves out the leaders that were deposed while running.
+func (s *Study) maxSecondsLostWithLeader() (ofStopped, ofAny float64) {
 	for i := range s.singleFailureClassCount {
 		for n := range s.incidentClasses[i].simulatedIncidents {
 			x := &s.incidentClasses[i].simulatedIncidents[n]
-			if x.secondsLostWithLeader > longest && (includesRunningLeaders || !s.layout.canDeposeRunningLeader(x)) {
-				longest = x.secondsLostWithLeader
+			ofAny = max(ofAny, x.secondsLostWithLeader)
+			if x.secondsLostWithLeader > ofStopped && !s.layout.canDeposeRunningLeader(x) {
+				ofStopped = x.secondsLostWithLeader
 			}
 		}
 	}
-	return longest
+	return ofStopped, ofAny
 }

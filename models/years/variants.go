@@ -2,13 +2,11 @@ package years
 
 import (
 	"context"
-	"fmt"
 	"iter"
 	"slices"
-	"strings"
-	"time"
 
 	"github.com/kafkasim/kafkasim/models/budget"
+	"github.com/kafkasim/kafkasim/models/lossbound"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -80,41 +78,56 @@ func (s *Study) humanErrorEffect() *result.HumanErrorEffect {
 	return effect
 }
 
-// AtShorterRetention returns the study in which no topic keeps its records longer than in another version.
-func (s *Study) AtShorterRetention(other *Study) *Study {
-	limits := map[string]time.Duration{}
-	for t, label := range tally.TopicLabels(other.layout.spec) {
-		for _, r := range other.layout.stored[t] {
-			limits[label] = r.Age
+// Retentions implements that method of result.IncidentSample.
+func (s *Study) Retentions() (all result.Retentions) {
+	for t, label := range tally.TopicLabels(s.layout.spec) {
+		if records := s.layout.stored[t]; len(records) > 0 {
+			all = append(all, result.Retention{Topic: label, Age: records[0].Age})
 		}
+	}
+	return all
+}
+
+// WithComparedRetentions returns the study whose ComparableHarm has other ages for its Retentions.
+func (s *Study) WithComparedRetentions(ctx context.Context, retentions result.Retentions) (*Study, error) {
+	compared := *s
+	compared.comparedLogLosses = s.logLosses
+	if slices.Equal(retentions, s.Retentions()) {
+		return &compared, nil
 	}
 
 	c := s.newLogCalculation(budget.DrawnFailures)
-	c.stored = slices.Clone(c.stored)
-	var changes strings.Builder
-	for t, label := range tally.TopicLabels(s.layout.spec) {
-		limit, found := limits[label]
-		c.stored[t] = slices.Clone(c.stored[t])
-		for i := range c.stored[t] {
-			if r := &c.stored[t][i]; found && limit < r.Age {
-				r.Records = r.Rate() * limit.Seconds()
-				r.Age = limit
-				fmt.Fprintln(&changes, t, limit)
-			}
+	c.stored = make(lossbound.Stored, len(s.layout.stored))
+	for t, records := range s.layout.stored {
+		if len(records) == 0 {
+			continue
 		}
-	}
-	if changes.Len() == 0 {
-		return s
+		for _, r := range records {
+			if age := retentions[0].Age; age != r.Age {
+				r.Records = r.Rate() * age.Seconds()
+				r.Age = age
+			}
+			c.stored[t] = append(c.stored[t], r)
+		}
+		retentions = retentions[1:]
 	}
 
-	cached, found := s.logLossesByRetention.Load(changes.String())
-	if !found {
-		cached = c.run(context.Background())
-		s.logLossesByRetention.Store(changes.String(), cached)
-	}
-	shorter := *s
-	shorter.logLosses, _ = cached.([]*logLoss)
-	return &shorter
+	compared.comparedLogLosses = c.run(ctx)
+	return &compared, ctx.Err()
+}
+
+// ComparableHarm implements that method of result.IncidentSample.
+func (s *Study) ComparableHarm(metric string, hasHumanError bool) result.Harm {
+	view := s.WithHumanError(hasHumanError)
+	view.logLosses = s.comparedLogLosses
+	harm, _ := view.Harm(metric)
+	return harm
+}
+
+// IsShortened implements that method of result.IncidentSample.
+func (s *Study) IsShortened(metric string) bool {
+	own, _ := s.WithHumanError(true).Harm(metric)
+	return s.ComparableHarm(metric, true).Mean != own.Mean
 }
 
 // lossSavedByELR returns, by metric, how many more records would be lost without assumed eligible leader replicas. The

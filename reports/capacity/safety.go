@@ -50,7 +50,7 @@ const (
 // retention ends. Human error is counted separately, because no option protects against it.
 type Durability struct {
 	Nines               result.Figure `json:"nines"`
-	IsLowerBound        bool          `json:"lower_bound"` // the loss is too rare to estimate
+	IsLowerBound        bool          `json:"lower_bound"` // the loss is too rare to estimate, and at most LostRecords
 	NinesWithHumanError result.Figure `json:"nines_with_human_error"`
 	UnavailableSeconds  result.Figure `json:"unavailable_seconds"` // per year, for writes to an average partition
 	LostRecords         result.Figure `json:"lost_records"`        // per year, without human error
@@ -285,9 +285,6 @@ func (o *SafetyOption) simulateYear(evaluate ScenarioEvaluator) error {
 		return errors.New("the yearly model reported no durability")
 	}
 	lost := metricMean(set, metricname.RecordsAcked) * result.Figure(math.Pow(10, -nines.Mean))
-	if nines.Bound {
-		lost = 0
-	}
 	o.Durability = &Durability{
 		result.Figure(nines.Mean), nines.Bound, metricMean(set, metricname.DurabilityStoredNines),
 		(1 - metricMean(set, metricname.ProduceAvailability)) * result.Figure(scenario.Year.Seconds()), lost,

@@ -79,7 +79,7 @@ func (o *SafetyOption) formatBrokers() string {
 func (o *SafetyOption) tradesLossForUptime(planned *SafetyOption) bool {
 	a, b := o.Durability, planned.Durability
 	return a != nil && b != nil && o.choice != standbyChoice && a.UnavailableSeconds < b.UnavailableSeconds &&
-		a.LostRecords > b.LostRecords
+		!a.IsLowerBound && a.LostRecords > b.LostRecords
 }
 
 // describeStandbyCost itemizes the difference between the plan and the option that adds or removes a standby.
@@ -143,6 +143,9 @@ func (p *Planner) safetyBillsSection() render.Section {
 }
 
 func (d *Durability) formatLostRecords() string {
+	if d.IsLowerBound {
+		return "< " + format.ApproximateQuantity(math.Ceil(float64(d.LostRecords)), "records")
+	}
 	return render.FormatMeanLoss(float64(d.LostRecords))
 }
 
@@ -157,10 +160,10 @@ func durabilityRows(options []SafetyOption) [][]string {
 	}
 	return [][]string{
 		row("records lost per year", (*Durability).formatLostRecords),
-		row("durability (nines)", func(d *Durability) string {
+		row("nines without human error", func(d *Durability) string {
 			return objectives.FormatRoundedNines(float64(d.Nines), d.IsLowerBound)
 		}),
-		row("with human error", func(d *Durability) string {
+		row("nines with human error", func(d *Durability) string {
 			return objectives.FormatRoundedNines(float64(d.NinesWithHumanError), false)
 		}),
 		row("downtime per year", func(d *Durability) string {

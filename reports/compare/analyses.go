@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"math"
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/result"
@@ -43,13 +44,39 @@ func (p *resultPair) rowsOfFurtherAnalyses(o *Options) (rows []*rowWithSamples, 
 
 		if pair.a == nil || pair.b == nil || !isSameSearch {
 			missing = append(missing, SkippedMetric{Metric: metric, Reason: "it was not simulated for both results"})
-		} else if row := pair.newRowOfExpectedValues(name); row != nil {
+			continue
+		}
+
+		heading := pair.a.DescribeScope(analysis)
+		isShortened := a != nil && pair.shortenRetention(name, a, b)
+		if isShortened {
+			heading += " at the shorter retention"
+		}
+		if row := pair.newRowOfExpectedValues(name); row != nil {
 			row.Metric = metric
-			row.CategoryHeading = pair.a.DescribeScope(analysis)
+			row.CategoryHeading = heading
+			row.IsAtShorterRetention = isShortened
 			rows = append(rows, row)
 		}
 	}
 	return append(rows, p.rowsByHumanError(o)...), missing
+}
+
+// shortenRetention scales a worst loss in the sets of two searches to the shorter retention, and reports whether that
+// changed it. A longer retention puts more records at risk, but is no regression.
+func (p *resultPair) shortenRetention(name string, a, b *result.WorstCase) (isShortened bool) {
+	shorten := func(set *result.Set, own, other *result.WorstCase) {
+		found := math.Round(own.AtShorterRetention(own.Loss(result.LossMeasureOf(name)), other).Found)
+		if m, ok := set.Metric(name); ok && found < m.Mean {
+			m.Mean = found
+			m.Samples[0].Values[0] = found
+			isShortened = true
+		}
+	}
+
+	shorten(p.a, a, b)
+	shorten(p.b, b, a)
+	return isShortened
 }
 
 // newRowOfExpectedValues returns the row of a metric of two years, or nil unless both have observed it. The difference

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
@@ -41,7 +42,11 @@ func Compare(a, b Input, o Options) (*Comparison, error) {
 	if !(o.SignificanceLevel > 0 && o.SignificanceLevel < 1) {
 		return nil, fmt.Errorf("the significance level is %v, but must be between 0 and 1", o.SignificanceLevel)
 	}
-	p := resultPair{a: a.Set, b: b.Set, hasPairedReplications: canPairReplications(a.Set, b.Set)}
+	p := resultPair{
+		a:                     objectives.WithPeakFigures(a.Set, b.Set),
+		b:                     objectives.WithPeakFigures(b.Set, a.Set),
+		hasPairedReplications: canPairReplications(a.Set, b.Set),
+	}
 	chosen := p.selectMetrics(o.MetricPatterns)
 	furtherRows, missing := p.rowsOfFurtherAnalyses(&o)
 	if len(chosen)+len(furtherRows)+len(missing) == 0 && len(o.MetricPatterns) > 0 {

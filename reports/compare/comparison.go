@@ -90,8 +90,10 @@ type Row struct {
 	// compared statistic: "p50", "p99", "max" or "mean" of a distribution; otherwise "value"
 	Statistic       string `json:"column"`
 	CategoryHeading string `json:"group"` // heading under which the row is shown
-	Unit            string `json:"unit"`
-	MetricKind      string `json:"kind"`
+	// IsAtShorterRetention is true if a worst loss was scaled, and so differs from that of its result.
+	IsAtShorterRetention bool   `json:"at_shorter_retention,omitempty"`
+	Unit                 string `json:"unit"`
+	MetricKind           string `json:"kind"`
 	// direction in which the metric improves: "less", "more", or "" for neither
 	BetterDirection string   `json:"better"`
 	Estimator       string   `json:"centre"` // how the estimates were computed: "median", "mean" or "pooled"

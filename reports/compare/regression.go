@@ -57,7 +57,8 @@ func (c *Comparison) checkRegressions(rows []*rowWithSamples, missing []SkippedM
 		}
 		// The many runs of a year do not make up for too few runs of the scenario itself, whose rows come first.
 		if scenario.IsOfOwnRuns(r.Metric) == scenario.IsOfOwnRuns(rows[0].Metric) {
-			hasEnoughRuns = hasEnoughRuns ||
+			analysis, _ := scenario.AnalysisOf(r.Metric)
+			hasEnoughRuns = hasEnoughRuns || analysis.SearchedFaults() > 0 ||
 				r.minAttainablePValue*float64(max(c.TestedRowCount, 1)) <= c.SignificanceLevel
 		}
 		if r.Verdict == Worse && 100*r.relativeRegression() > percent {

@@ -2,7 +2,6 @@ package compare
 
 import (
 	"cmp"
-	"math"
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/result"
@@ -63,21 +62,18 @@ func (p *resultPair) isNegligibleInBoth(inA, inB *result.Metric) bool {
 	name, labels := result.SplitMetricName(inA.Name)
 	if name == metricname.RecordsLostAcked || name == metricname.RecordsTruncated {
 		acked := p.b.MeanOrZero(metricname.RecordsAcked + labels)
-		return max(inA.Mean, inB.Mean) < acked*math.Pow10(-result.MaxMeaningfulNines)
+		return max(inA.Mean, inB.Mean) < acked*result.MinMeaningfulLoss
 	}
 	return inA.Unit == "nines" && min(inA.Mean, inB.Mean) > result.MaxMeaningfulNines
 }
 
-// DifferInRetention reports whether a metric of two years would change if both had the shorter retention. It is false for
+// DifferInRetention reports whether result.AlignRetentions has changed a metric of two years. It is false for
 // stored results, which cannot be recalculated.
 func DifferInRetention(a, b *result.Set, metric string) bool {
 	if a.Years == nil || a.Years.Sample == nil || b.Years == nil || b.Years.Sample == nil {
 		return false
 	}
-	changes := func(own, other result.IncidentSample) bool {
-		return own.ComparableHarm(metric, other, true).Mean != own.ComparableHarm(metric, own, true).Mean
-	}
-	return changes(a.Years.Sample, b.Years.Sample) || changes(b.Years.Sample, a.Years.Sample)
+	return a.Years.Sample.IsShortened(metric) || b.Years.Sample.IsShortened(metric)
 }
 
 // differsOnlyByRetention reports whether two years lose about as much at the shorter retention. A longer one puts more
@@ -86,8 +82,8 @@ func (p *resultPair) differsOnlyByRetention(metric string) bool {
 	const toleratedRatio = 1.1
 	return DifferInRetention(p.a, p.b, metric) &&
 		!slices.ContainsFunc([]bool{false, true}, func(hasHumanError bool) bool {
-			inA := p.a.Years.Sample.ComparableHarm(metric, p.b.Years.Sample, hasHumanError).Mean
-			inB := p.b.Years.Sample.ComparableHarm(metric, p.a.Years.Sample, hasHumanError).Mean
+			inA := p.a.Years.Sample.ComparableHarm(metric, hasHumanError).Mean
+			inB := p.b.Years.Sample.ComparableHarm(metric, hasHumanError).Mean
 			return max(inA, inB) > toleratedRatio*min(inA, inB)
 		})
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/brokerload"
 	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
@@ -218,6 +219,17 @@ func (s situation) describeMetadataRefresh() string {
 		return text + ", at most once per " + setting("metadata_min_age", duration(minAge))
 	}
 	return text + ", after an error and " + setting(names.Cite("retry.backoff.ms"), duration(backoff))
+}
+
+func (s situation) describeFilledBuffer() string {
+	text := s.client() + " filled " + s.bufferLimit()
+	c := &s.producer.Config
+	if !brokerload.CanOpenBatchesFillBuffer(s.spec, s.producer) {
+		return text
+	}
+	return fmt.Sprintf("%s. Each open batch reserves %s, so the buffer has room for only %d of its %s", text,
+		s.producerSetting("batch.size", size(c.BatchSize)), c.BufferMemory/int64(c.BatchSize),
+		format.Count(brokerload.ReservedBatchCount(s.spec, s.producer), "partition"))
 }
 
 // bufferLimit formats the setting that limits the producer's buffer.

@@ -6,10 +6,12 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/brokerload"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -223,7 +225,34 @@ func (s situation) describeDiskUse() string {
 	return s.describeDiskContents()
 }
 
+// describeCommitLoad returns "" unless the commits of one group account for most of the busiest broker's utilization.
+// Only the batch model charges the CPU for them.
+func (s situation) describeCommitLoad() string {
+	if s.set.Plane != modelname.Batch || s.largestPart(s.baseMetric(), "resource").value != "cpu" {
+		return ""
+	}
+
+	var most brokerload.PollCommits
+	for i := range s.spec.Groups {
+		if c := brokerload.PollCommitsOf(s.spec, &s.spec.Groups[i]); c.CPUShare > most.CPUShare {
+			most = c
+			s.group = &s.spec.Groups[i]
+		}
+	}
+	if 2*most.CPUShare <= s.valueInRun(s.baseMetric()) {
+		return ""
+	}
+
+	return fmt.Sprintf("group %s commits in every poll of at most %s. At %s, these commits need %s of the CPU of "+
+		"one broker, the group's coordinator", s.group.Name, format.Count(s.group.Config.MaxPollRecords, "record"),
+		format.RoundedRate(most.PerSecond), format.WholePercent(most.CPUShare))
+}
+
 func (s situation) describeBrokerLoad() string {
+	if text := s.describeCommitLoad(); text != "" {
+		return text
+	}
+
 	rates := s.spec.PartitionWriteRatesByTopic(0)
 	largest := 0
 	sum := 0.0

@@ -93,7 +93,7 @@ func objectivesBeyondLimit(set *result.Set) (indexes []int) {
 	for i := range set.Objectives {
 		switch o := &set.Objectives[i]; {
 		case !scenario.IsOfOwnRuns(o.Metric): // The result of its analysis has the cause.
-		case o.Window != nil: // Objectives for which a fix can be searched come first.
+		case o.Window != nil: // The flow model can test more fixes, so its objectives come first.
 			inWindows = append(inWindows, i)
 		case o.IsMissed():
 			indexes = append(indexes, i)
@@ -143,6 +143,14 @@ func metricsByPriority(set *result.Set) []string {
 // labels stands for its worst group, topic or caller. It returns false if the metric is 0 in all runs, or if
 // it is a delay of less than MinReportedDelay.
 func SubjectOf(spec *scenario.Spec, set *result.Set, metric string) (result.Subject, bool) {
+	if f := set.BatchCheck.FigureOf(metric, wait.Max); f != nil && f.IsFarHigher && f.Worst != nil {
+		if subject, found := SubjectOf(f.Worst.Spec, f.Worst.Set, metric); found {
+			subject.Window = f.Worst
+			subject.Run = f.Worst.Run
+			return subject, true
+		}
+	}
+
 	base := baseOf(metric)
 	l := parseLabels(metric)
 	if subject, found := subjectOfWait(spec, set, base, l, wait.Max); found {

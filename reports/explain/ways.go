@@ -218,8 +218,7 @@ func producerWays() map[way.Way]wayRow {
 		return s.producerSetting("delivery.timeout.ms", duration(s.producer.Config.DeliveryTimeout))
 	}
 	return map[way.Way]wayRow{
-		way.FullBuffer: how(func(s situation) string { return s.client() + " filled " + s.bufferLimit() },
-			bufferRule).afterQueueing(),
+		way.FullBuffer: how(situation.describeFilledBuffer, bufferRule).afterQueueing(),
 		way.NoMetadata: how(func(s situation) string {
 			return s.client() + " got no metadata for its topic within " +
 				s.producerSetting("max.block.ms", duration(s.producer.Config.MaxBlock))

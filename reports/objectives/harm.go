@@ -54,6 +54,14 @@ func lossesOfShare(metric string) []string {
 	return nil
 }
 
+// totalOfShare returns the count of records of which a metric is a share.
+func totalOfShare(metric string) string {
+	if d := result.DurabilityOf(metric); d != nil {
+		return d.Total
+	}
+	return metricname.RecordsGenerated
+}
+
 // limitOnMetric returns the comparison that an objective applies to its metric, which for P() is the inner one.
 func limitOnMetric(o *scenario.Objective) (*scenario.ComparisonOp, *float64) {
 	if o.Aggregate == scenario.AggregateProbability {
@@ -87,11 +95,7 @@ func (ev *objectiveEvaluator) newHarmLimit() *harmLimit {
 		return h
 	}
 	name, label := result.SplitMetricName(o.Metric)
-	total := metricname.RecordsGenerated
-	if d := result.DurabilityOf(name); d != nil {
-		total = d.Total
-	}
-	if h.records = ev.results.MeanOrZero(total + label); h.records == 0 {
+	if h.records = ev.results.MeanOrZero(totalOfShare(name) + label); h.records == 0 {
 		return nil
 	}
 	op, value := limitOnMetric(o)

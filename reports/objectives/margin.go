@@ -127,28 +127,52 @@ func (ev *objectiveEvaluator) recordsExpiringWithinMargin(metric string) (record
 
 // batchModelAdvice returns a clause to append to a reason, or "" if the batch model cannot help.
 func (ev *objectiveEvaluator) batchModelAdvice() string {
-	spec := ev.trafficCoverage.spec
-	if ev.results.Years != nil || len(spec.UnsupportedBy(scenario.BatchModel)) > 0 {
+	switch {
+	case ev.results.Years != nil:
+		return ""
+	case ev.canExactSettle():
+		return "; to settle it, use kafkasim run --exact"
+	case len(ev.trafficCoverage.spec.UnsupportedBy(scenario.BatchModel)) > 0:
 		return ""
 	}
-	isCutShort := func(w result.ExactWindow) bool {
-		if w.Skipped != nil {
-			return w.Skipped.Kind == result.SkipTooLarge
-		}
-		return w.BatchRuns < min(ev.results.Replications, minRunsToReplaceFlowModel)
-	}
+	return "; to settle it, simulate the worst minutes with --plane batch"
+}
+
+// canExactSettle reports whether only the budget has kept the windows from deciding the objective.
+func (ev *objectiveEvaluator) canExactSettle() bool {
+	spec := ev.trafficCoverage.spec
 	check := ev.results.BatchCheck
-	isUntried := check == nil || (!check.IsRequested && slices.ContainsFunc(ev.results.Exact, isCutShort))
 	isOmitted := ev.results.FindOmission(ev.metric.Name) != nil
+	isPeak := ev.objective.Aggregate == scenario.AggregateMax && ev.metric.Kind != result.Count
 	escapesWindows := func(f scenario.Fault) bool {
 		isLong := min(f.Duration, spec.Duration-f.At) > result.MaxFaultInOneWindow
-		return f.Process != nil || (isLong && (isOmitted || f.Kind.Traits().IsOngoing))
+		return f.Process != nil || (isLong && (isOmitted || (f.Kind.Traits().IsOngoing && !isPeak)))
 	}
-	if isUntried && len(spec.Faults) > 0 && !slices.ContainsFunc(spec.Faults, escapesWindows) &&
-		CanWindowsDecide(ev.objective) {
-		return "; to settle it, use kafkasim run --exact"
+	canCover := len(spec.Faults) > 0 && !slices.ContainsFunc(spec.Faults, escapesWindows) &&
+		CanWindowsDecide(ev.objective)
+
+	switch {
+	case check == nil:
+		return canCover && len(spec.UnsupportedBy(scenario.BatchModel)) == 0
+	case check.IsRequested:
+		return false
+	case check.Peak != nil && check.Peak.Skipped != nil && len(ev.results.Exact) == 0:
+		return check.Peak.Skipped.Kind == result.SkipOverBudget && len(check.Figures) > 0
 	}
-	return "; to settle it, simulate the worst minutes with --plane batch"
+
+	// No window removes the margin of the time outside the windows.
+	if h := ev.newHarmLimit(); h != nil && slices.ContainsFunc(ev.batchFigures(h), func(f *result.BatchFigure) bool {
+		return len(f.Outside) > 0 && !h.allows(ev.highestRealFigure(f.Metric, slices.Max(f.Outside), false))
+	}) {
+		return false
+	}
+
+	isImpossible := func(w result.ExactWindow) bool { return w.Skipped != nil && w.Skipped.Kind != result.SkipOverBudget }
+	isCutShort := func(w result.ExactWindow) bool {
+		return w.IsCoarse || w.BatchRuns < min(ev.results.Replications, minRunsToReplaceFlowModel)
+	}
+	return canCover && !slices.ContainsFunc(ev.results.Exact, isImpossible) &&
+		slices.ContainsFunc(ev.results.Exact, isCutShort)
 }
 
 // ClosestStatistics returns the per-run statistics of a metric, such as "p99", that are closest to the

@@ -1,11 +1,14 @@
 package objectives
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
 	"strings"
+	"sync"
 
+	"github.com/kafkasim/kafkasim/models/excerpt"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -31,49 +34,131 @@ func CanWindowsDecide(o *scenario.Objective) bool {
 		// The ends of an excerpt cut off sessions and the work in flight.
 		return !strings.HasPrefix(name, "windows.") && !strings.HasSuffix(name, ".in_flight_at_end")
 	}
-	return result.IsPartitionTime(name) || slices.Contains(peakMetrics, name)
+	return result.IsPartitionTime(name) || IsUtilization(name) || slices.Contains(peakMetrics, name)
 }
 
-// minRunsToReplaceFlowModel is how many automatic runs it takes to lift an omission or overrule a failure.
-const minRunsToReplaceFlowModel = result.MinRunsForQuantileInterval
+// IsUtilization reports whether a metric is the brokers' utilization.
+func IsUtilization(metric string) bool {
+	name, _ := result.SplitMetricName(metric)
+	return name == metricname.BrokerUtilization || name == metricname.BrokerUtilizationPeak
+}
+
+const (
+	// minRunsToReplaceFlowModel is how many automatic runs it takes to lift an omission or overrule a failure.
+	minRunsToReplaceFlowModel = result.MinRunsForQuantileInterval
+	// A peak that holds with this factor needs no further run to pass. A closer one gets runsNearLimit.
+	safeFactor, runsNearLimit = 2, 3
+)
 
 // batchRuns holds the harm of the runs in which the batch model has simulated the windows.
 type batchRuns struct {
 	harms []float64
-	// withMargin is like harms, but with the flow model's margin for the time outside the windows.
+	// withMargin is like harms, but with the flow model's margin for the time outside the windows, and with what the
+	// windows cannot rule out.
 	withMargin      []float64
 	coversEachFault bool
 	isComplete      bool
+	isFarHigher     bool // than the flow model
+	isOfPeak        bool // the peak has more harm than any fault
 	worst           *result.WindowRun
+}
+
+// batchFigures returns the figure of each metric of a harm. It is empty for a metric without one.
+func (ev *objectiveEvaluator) batchFigures(h *harmLimit) (all []*result.BatchFigure) {
+	_, statistic := HarmMetrics(ev.objective)
+	for _, metric := range h.metrics {
+		all = append(all, cmp.Or(ev.results.BatchCheck.FigureOf(metric, statistic), new(result.BatchFigure)))
+	}
+	return all
 }
 
 // collectBatchRuns returns nil if no window has measured the harm.
 func (ev *objectiveEvaluator) collectBatchRuns(h *harmLimit) *batchRuns {
-	_, statistic := HarmMetrics(ev.objective)
 	b := &batchRuns{coversEachFault: true, isComplete: true}
 	largest := 0.0
-	for i, metric := range h.metrics {
-		f := ev.results.BatchCheck.FigureOf(metric, statistic)
-		if f == nil || len(f.InWindows) == 0 || len(f.Outside) != len(f.InWindows) ||
-			(i > 0 && len(f.InWindows) != len(b.harms)) {
-			return nil
+	for _, f := range ev.batchFigures(h) {
+		for run, harm := range f.Runs() {
+			if run == len(b.harms) {
+				b.harms = append(b.harms, 0)
+				b.withMargin = append(b.withMargin, 0)
+			}
+			b.harms[run] += harm
+			if run < min(len(f.InWindows), len(f.Outside)) {
+				harm = max(harm, f.Combine(f.InWindows[run], ev.highestRealFigure(f.Metric, f.Outside[run], false)))
+			}
+			b.withMargin[run] += max(harm, f.Highest)
 		}
-		if i == 0 {
-			b.harms = make([]float64, len(f.InWindows))
-			b.withMargin = make([]float64, len(f.InWindows))
-		}
-		for run, harm := range f.InWindows {
-			b.harms[run] += f.Combine(harm, f.Outside[run])
-			b.withMargin[run] += f.Combine(harm, ev.highestRealFigure(metric, f.Outside[run], false))
-		}
+
 		b.coversEachFault = b.coversEachFault && f.CoversEachFault
 		b.isComplete = b.isComplete && f.IsComplete
-		if peak := slices.Max(f.InWindows); peak > largest {
-			largest = peak
+		if f.Max() > largest {
+			largest = f.Max()
 			b.worst = f.Worst
+			b.isFarHigher = f.IsFarHigher
+			b.isOfPeak = f.AtPeak == largest
 		}
 	}
+	if len(b.harms) == 0 {
+		return nil
+	}
+	if b.isOfPeak { // It runs only once.
+		b.harms = b.harms[:1]
+	}
 	return b
+}
+
+// isFarWithinLimit reports whether a further run is unlikely to miss the limit. A count of 0 can hide a rare event.
+func (b *batchRuns) isFarWithinLimit(h *harmLimit) bool {
+	return h.allows(safeFactor*slices.Max(b.harms)) && slices.Max(b.harms) > 0
+}
+
+// projections returns a limitation if a growth that a window could not follow to its end may overturn a pass.
+func (ev *objectiveEvaluator) projections(h *harmLimit) []limitation {
+	for _, f := range ev.batchFigures(h) {
+		if p := f.Projection; p != nil && !h.allows(p.Value) {
+			reason := p.Reason + ", so " + ev.describeRealHarm(h, p.Value)
+			return []limitation{{status: guessed, reason: reason + ev.batchModelAdvice()}}
+		}
+	}
+	return nil
+}
+
+// WantedBatchRuns returns how many runs of the windows the objectives need, given those in set.BatchCheck. It is 0 if
+// each objective is proven, or has failed in a window. The flow model's figure alone never settles one.
+func WantedBatchRuns(set *result.Set, spec *scenario.Spec) (wanted int) {
+	coverage := sync.OnceValue(func() *trafficCoverage { return new(newTrafficCoverage(set, spec)) })
+	for i := range spec.Objectives {
+		o := &spec.Objectives[i]
+		if metric, found := set.Metric(o.Metric); found && CanWindowsDecide(o) {
+			ev := objectiveEvaluator{results: set, trafficCoverage: coverage(), objective: o, metric: metric}
+			wanted = max(wanted, ev.wantedBatchRuns())
+		}
+	}
+	return wanted
+}
+
+func (ev *objectiveEvaluator) wantedBatchRuns() int {
+	h := ev.newHarmLimit()
+	if _, isProven := ev.evaluateByProof(); isProven || h == nil {
+		return 0
+	}
+	b := ev.collectBatchRuns(h)
+	if b == nil {
+		return 1
+	}
+
+	_, isWithinLimit := ev.evaluateHarms(h, b.harms)
+	out, limitations := ev.applyBatchModel(ev.evaluateRuns())
+	isOmitted := slices.ContainsFunc(limitations, func(l limitation) bool { return l.status == notComputed })
+	switch {
+	case !isWithinLimit && out.verdict == result.Fail:
+		return 0
+	case !isWithinLimit, b.isComplete && (isOmitted || !out.isMetSoFar()):
+		return max(minRunsToReplaceFlowModel, 2*len(b.harms))
+	case out.isMetSoFar() && !IsUtilization(ev.metric.Name) && !h.allows(safeFactor*slices.Max(b.harms)):
+		return runsNearLimit
+	}
+	return 1
 }
 
 // evaluateHarms evaluates the objective by the usual rules on other runs than the result's. isWithinLimit is true if
@@ -115,7 +200,8 @@ func (ev *objectiveEvaluator) applyBatchModel(flow objectiveOutcome) (objectiveO
 	if h == nil {
 		return flow, ev.omissions()
 	}
-	all := append(ev.omissions(), ev.margins(h, flow)...)
+	projected := ev.projections(h)
+	all := slices.Concat(ev.omissions(), projected, ev.margins(h, flow))
 	b := ev.collectBatchRuns(h)
 	if b == nil {
 		return flow, all
@@ -126,15 +212,17 @@ func (ev *objectiveEvaluator) applyBatchModel(flow objectiveOutcome) (objectiveO
 	}
 
 	_, holds := ev.evaluateHarms(h, b.withMargin)
-	replacesMargins := holds && b.coversEachFault
+	replacesMargins := holds && b.coversEachFault && len(projected) == 0
 	if flow.isMetSoFar() {
-		flow = flow.withBatchEvidence(h, batch, replacesMargins && len(all) > 0)
+		flow = flow.withBatchEvidence(h, batch, b.isFarHigher || (replacesMargins && len(all) > 0))
 	}
 
+	hasEnoughRuns := len(b.harms) >= minRunsToReplaceFlowModel || ev.results.BatchCheck.IsRequested ||
+		(flow.isMetSoFar() && b.isFarWithinLimit(h))
 	switch {
 	case !replacesMargins:
 		return flow, all
-	case !b.isComplete, len(b.harms) < minRunsToReplaceFlowModel && !ev.results.BatchCheck.IsRequested:
+	case !b.isComplete, !hasEnoughRuns:
 		return flow, ev.omissions()
 	case flow.isMetSoFar() || !ev.canOverrule(h, b, batch):
 		return flow, nil
@@ -148,7 +236,7 @@ func (ev *objectiveEvaluator) applyBatchModel(flow objectiveOutcome) (objectiveO
 }
 
 // withBatchEvidence adds the batch model's runs to an outcome that both models meet. Their figure is shown if it is
-// closer to the limit. The mean of a few runs may be closer by chance, so it is shown only if the verdict needs them.
+// closer to the limit. The mean of a few runs may be closer by chance, so it is shown only if isNeeded is true.
 func (out objectiveOutcome) withBatchEvidence(h *harmLimit, batch objectiveOutcome, isNeeded bool) objectiveOutcome {
 	aggregate := h.objective.Aggregate
 	isCloser := aggregate != scenario.AggregateProbability && batch.estimate.RunCount > 0 &&
@@ -178,12 +266,17 @@ func (ev *objectiveEvaluator) applyViolation(
 	b *batchRuns,
 	flow, batch objectiveOutcome,
 ) objectiveOutcome {
-	const similarFactor, explainingShare = 1.25, 0.25
+	const similarFactor = 1.25
 	worstInFlow := slices.Max(append(ev.harmOfEachRun(h), 0))
 	least, worst := slices.Min(b.harms), slices.Max(b.harms)
 	// A few runs give no useful interval, but the flow model's runs show how far chance reaches.
 	isBeyondChance := !h.allows(least) && least > worstInFlow && h.objective.Aggregate != scenario.AggregateProbability
+	isCoarse := !b.isOfPeak &&
+		slices.ContainsFunc(ev.results.Exact, func(w result.ExactWindow) bool { return w.IsCoarse })
 	switch {
+	case flow.verdict != result.Fail && isCoarse && h.allows(worst/excerpt.Tolerance):
+		batch.verdict = result.Inconclusive
+		batch.reason += ", whose larger requests may cause that" + ev.batchModelAdvice()
 	case flow.verdict == result.Fail && worst <= similarFactor*worstInFlow:
 		return flow
 	case flow.verdict == result.Fail || isBeyondChance:
@@ -193,7 +286,7 @@ func (ev *objectiveEvaluator) applyViolation(
 	}
 	batch.runsNeeded = 0
 	batch.isMetByFlowModel = flow.verdict != result.Fail
-	if batch.isMetByFlowModel && worstInFlow < explainingShare*worst {
+	if batch.isMetByFlowModel {
 		batch.window = b.worst
 	}
 	return batch

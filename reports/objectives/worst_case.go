@@ -67,7 +67,7 @@ func newWorstCaseJudge(set *result.Set, spec *scenario.Spec, whole *result.Worst
 }
 
 // lossOfOwnFaults returns the most acknowledged records that a run lost, if the worst case covers its faults. The search
-// and the bound assume that consumers keep up, which a run can disprove.
+// starts without a backlog, so it can find less.
 func lossOfOwnFaults(set *result.Set, spec *scenario.Spec, w *result.WorstCase, measure result.LossMeasure) float64 {
 	name := metricname.RecordsLostAcked
 	if measure == result.Truncation {

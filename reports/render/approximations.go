@@ -3,6 +3,7 @@ package render
 import (
 	"github.com/kafkasim/kafkasim/models/evidence"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -75,6 +76,9 @@ func describeApproximations(sets ...*result.Set) string {
 		for _, set := range sets {
 			figure := set.MaxOrZero(m.metric)
 			isApproximate := len(set.Approximations) > 0 && (set.BatchCheck == nil || !set.BatchCheck.CoversEachFault)
+			if f := set.BatchCheck.FigureOf(m.metric, wait.Max); f != nil && (f.CoversEachFault || f.IsFarHigher) {
+				continue
+			}
 			withMargin := max(set.HighestRealFigure(m.metric, m.statistic, figure, true),
 				evidence.HighestOnRealKafka(set.Plane, m.metric, figure))
 			if isApproximate && figure > 0 && withMargin >= figure+1 {

@@ -134,12 +134,7 @@ func describeNinesChange(
 
 func describeNinesWithInterval(m *result.Metric) string {
 	nines, isLowerBound := m.SingleValue()
-	text := objectives.FormatNines(nines, isLowerBound)
-	if isLowerBound || nines > result.MaxMeaningfulNines ||
-		format.RoundedQuantity(m.CI95.Low, "") == format.RoundedQuantity(m.CI95.High, "") {
-		return text
-	}
-	return text + " (" + objectives.FormatNinesInterval(m.CI95) + ")"
+	return objectives.FormatNines(nines, isLowerBound) + ninesIntervalSuffix(m.CI95, isLowerBound)
 }
 
 func describeTotalLoss(set *result.Set, labels string) string {

@@ -387,6 +387,8 @@ func describeOmittedComparisonRows(c *compare.Comparison) []string {
 		case r.EstimateA.Value == 0:
 			// An estimate of 0 means 0 in every run, because a mostly zero metric is estimated by its mean.
 			zero = append(zero, comparisonRowTitle(r))
+		case r.IsAtShorterRetention:
+			same = append(same, comparisonRowTitle(r)+" at the shorter retention")
 		default:
 			same = append(same, comparisonRowTitle(r)+" "+formatEstimate(&r.EstimateA, r.Unit))
 		}

@@ -99,6 +99,9 @@ func keyRows(c *compare.Comparison) (rows []difference) {
 	for _, key := range keyComparisonMetrics(c.A.ConsumerHoursUnit) {
 		for i := range c.Rows {
 			if r := &c.Rows[i]; r.Metric == key.metricName && r.Statistic == key.statistic && !isSmallSideEffect(r) {
+				if r.IsAtShorterRetention {
+					key.title += " at the shorter retention"
+				}
 				rows = append(rows, difference{key.title, r})
 			}
 		}

@@ -3,6 +3,8 @@ package render
 import (
 	"fmt"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -13,7 +15,7 @@ import (
 // exactSection shows the figures of the flow and batch models side by side, for each window of `run --exact`.
 func exactSection(set *result.Set) section {
 	s := section{id: "exact", title: "Flow and batch models around each fault"}
-	if set.Exact == nil {
+	if set.Exact == nil || (len(set.Exact) == 0 && hasAutomaticWindows(set)) {
 		return s
 	}
 	if hasAutomaticWindows(set) {
@@ -48,45 +50,70 @@ func hasAutomaticWindows(set *result.Set) bool {
 	return set.BatchCheck != nil && !set.BatchCheck.IsRequested
 }
 
-// summarizeBatchModel returns a line with the figures of the lines above it that are far higher in the batch model.
-func summarizeBatchModel(set *result.Set) []summaryLine {
-	var clauses []string
-	for _, name := range append([]string{
-		metricname.ProduceStall,
-		metricname.LagTime,
-		metricname.RecordsDuplicatedProduced,
-		metricname.RecordsDuplicatedConsumed,
-	}, result.LostRecordMetricNames...) {
-		f := worstExactFigures(set, name)
-		isDifferent := f.Outcome == result.ExactDiffers || !(f.Flow > 0)
-		// A lower figure contradicts nothing, because the peak may be outside the windows.
-		if isDifferent && float64(f.BatchMax) > result.ExactFactor*set.MaxOrZero(name) {
-			m, _ := scenario.MetricByName(name)
-			clauses = append(clauses,
-				name+" is up to "+format.ApproximateQuantity(float64(f.BatchMax), m.Unit))
-		}
+// describeBatchCheck states what the batch model has checked in a result of the flow model, or is "".
+func describeBatchCheck(set *result.Set) string {
+	if set.BatchCheck == nil {
+		return ""
 	}
-	if len(clauses) == 0 {
-		return nil
+
+	var checked, unchecked []string
+	if peak := set.BatchCheck.Peak; peak != nil && peak.Seconds > 0 {
+		checked = append(checked, "the peak")
+	} else {
+		unchecked = append(unchecked, "the peak")
 	}
-	text := "around one fault, " + format.List(clauses) + " in the batch model, which is more exact"
-	return []summaryLine{{label: "But", text: text, style: styleWarning}}
+
+	parts := func(isListed func(*result.ExactWindow) bool) []string { return describeFaultParts(set.Exact, isListed) }
+	checked = append(checked, parts(func(w *result.ExactWindow) bool { return w.Skipped == nil })...)
+	unchecked = append(unchecked, parts(func(w *result.ExactWindow) bool { return w.Skipped != nil })...)
+	if len(set.About.Random) > 0 {
+		unchecked = append(unchecked, "random faults")
+	}
+	if len(checked) == 0 {
+		return "The batch model did not check this result."
+	}
+
+	text := "The batch model checked " + format.List(checked)
+	if slices.ContainsFunc(set.Exact, func(w result.ExactWindow) bool { return w.IsCoarse }) {
+		text += " (partly with larger requests)"
+	}
+	text += prefixIfAny(", but not ", format.List(unchecked)) + "."
+
+	isScaledLoss := func(f result.BatchFigure) bool { return f.AtPeak > 0 && strings.HasPrefix(f.Metric, "records.") }
+	if slices.ContainsFunc(set.BatchCheck.Figures, isScaledLoss) {
+		text += " Dropped records are extrapolated for the peak hours only."
+	}
+	return text
 }
 
-// worstExactFigures returns the figures of the window in which a metric is highest in the batch model.
-func worstExactFigures(set *result.Set, metric string) (worst result.ExactFigures) {
-	for i := range set.Exact {
-		if f := set.Exact[i].Metrics[metric]; f.Outcome != "" && f.Batch >= worst.Batch {
-			worst = f
+// describeFaultParts returns phrases such as "faults 1 and 3" and "the start of fault 2" for some of the windows.
+func describeFaultParts(windows []result.ExactWindow, isListed func(*result.ExactWindow) bool) (phrases []string) {
+	const whole, start, end = "", "the start of ", "the end of "
+	numbers := map[string][]string{}
+	for i := range windows {
+		w := &windows[i]
+		isOtherPart := func(other result.ExactWindow) bool { return other.Fault == w.Fault && other.Covers != w.Covers }
+		other := slices.IndexFunc(windows, isOtherPart)
+		isDivided := other >= 0 && !isListed(&windows[other])
+
+		part := whole
+		switch {
+		case !isListed(w), w.Covers == result.CoversEnd && !isDivided:
+			continue
+		case w.Covers == result.CoversEnd:
+			part = end
+		case isDivided, other < 0 && w.IsUnfinished && w.Covers == result.CoversStart:
+			part = start
+		}
+		numbers[part] = append(numbers[part], strconv.Itoa(w.Fault))
+	}
+
+	for _, part := range []string{whole, start, end} {
+		if len(numbers[part]) > 0 {
+			phrases = append(phrases, part+format.Names("fault", numbers[part]))
 		}
 	}
-	return worst
-}
-
-func losesRecordsInWindow(set *result.Set) bool {
-	return slices.ContainsFunc(result.LostRecordMetricNames, func(name string) bool {
-		return worstExactFigures(set, name).Batch > 0
-	})
+	return phrases
 }
 
 // exactMetricsWith returns the metrics of a window that have an outcome, in the order of the catalogue.
@@ -167,6 +194,9 @@ func exactWindowBlocks(set *result.Set, entries []result.ExactWindow) (blocks []
 			t.rows = append(t.rows, exactRow(m, f))
 		}
 	}
+	if len(t.rows) == 0 && w.IsCoarse {
+		return append(blocks, plainParagraph(period+": no delay reaches 5 s in the batch model."))
+	}
 	return append(blocks, t, faintParagraph(describeExactNotes(w)))
 }
 
@@ -217,6 +247,9 @@ func describeExactNotes(w *result.ExactWindow) string {
 	if w.OmittedRuns > 0 {
 		text += " The means leave out " + format.Count(w.OmittedRuns, "run") +
 			" whose state could not be reproduced and whose figures may be worse."
+	}
+	if w.IsCoarse {
+		text += " With its larger requests, the batch model measures only delays of 5 s or more."
 	}
 	if w.IsUnfinished {
 		text += " The effects may continue after this window."

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -17,7 +18,7 @@ func SummaryHTML(set, previous *result.Set) string {
 	d.chart = nil
 	d.lead = nil
 	if previous != nil {
-		d.keyFigures = addPreviousValues(d.keyFigures, set, previous)
+		d.keyFigures = addPreviousValues(d.keyFigures, set, objectives.WithDecidingFigures(previous))
 		d.verdict = leadWithOutcome(d.verdict, set, previous)
 	}
 	h := &htmlWriter{headingLevel: 1}

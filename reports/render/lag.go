@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -60,9 +61,6 @@ func summarizePeakLag(set *result.Set) []summaryLine {
 		return nil
 	}
 	if lag < minNoticeableSeconds {
-		if worstExactFigures(set, metricname.LagTime).Outcome == result.ExactDiffers {
-			return nil // summarizeBatchModel has the lag.
-		}
 		if o := set.FindOmission(metricname.LagTime); o != nil {
 			return []summaryLine{{"Consumers", "lag is unknown, because " + o.Reason, styleWarning}}
 		}
@@ -111,11 +109,25 @@ func mostLaggingGroupLabel(set *result.Set) string {
 // timeOfPeakLag returns the measured time of a group's peak lag, or else the time that its time series shows. The time
 // is unknown if faults occur at random times.
 func timeOfPeakLag(set *result.Set, label string) (at time.Duration, known bool) {
+	if c := lagOfWindow(set, label); c != nil {
+		return time.Duration(float64(c.PeakAt) * float64(time.Second)), true
+	}
 	if w := plot.PeakLagWait(set, label); w != nil && len(set.About.Random) == 0 {
 		_, at = w.Period()
 		return at, true
 	}
 	return timeOfPeakValue(set, metricname.LagTime+label)
+}
+
+// lagOfWindow returns the lag of a group in the batch model if that has replaced the flow model's peak, or nil.
+func lagOfWindow(set *result.Set, label string) *result.Curve {
+	f := set.BatchCheck.FigureOf(metricname.LagTime, wait.Max)
+	for i := 0; f != nil && f.IsFarHigher && i < len(f.Curves); i++ {
+		if f.Curves[i].Name == metricname.LagTime+label {
+			return &f.Curves[i]
+		}
+	}
+	return nil
 }
 
 // timeOfPeakValue returns the time at which a metric's time series was highest. The time is unknown if
@@ -161,6 +173,9 @@ func describePeakTime(set *result.Set, at time.Duration, isMeasured bool) string
 // catchUpTime returns the time at which the lag chart marks that a consumer group has caught up. It
 // returns false unless the samples show the peak lag before that time.
 func catchUpTime(set *result.Set, label string) (time.Duration, bool) {
+	if lagOfWindow(set, label) != nil { // The window may end before the recovery.
+		return 0, false
+	}
 	_, isPeakSampled := timeOfPeakValue(set, metricname.LagTime+label)
 	peak, _ := timeOfPeakLag(set, label)
 	at, found := plot.CatchUpTime(set, label)

@@ -190,7 +190,7 @@ func durabilityTable(set *result.Set) *table {
 }
 
 func durabilityCells(m *result.Metric) []string {
-	const maxRatio = 1 - 1e-12 // result.MaxMeaningfulNines
+	const maxRatio = 1 - result.MinMeaningfulLoss
 	switch {
 	case m.Unit == "nines" && (m.Mean > result.MaxMeaningfulNines || m.CI95.High > result.MaxMeaningfulNines):
 		return []string{objectives.FormatNines(m.Mean, m.Bound), objectives.FormatNinesInterval(m.CI95)}

@@ -36,6 +36,7 @@ func WriteHTML(w io.Writer, set *result.Set) error { return resultReport(set).wr
 
 // ReportFigures returns the charts in a result's report.
 func ReportFigures(set *result.Set) []*plot.Figure {
+	set = objectives.WithDecidingFigures(set)
 	var overview []*plot.Figure
 	if f := dayChart(set); f != nil {
 		overview = append(overview, f)
@@ -46,12 +47,13 @@ func ReportFigures(set *result.Set) []*plot.Figure {
 
 // resultReport builds the report document for a result.
 func resultReport(set *result.Set) *document {
+	set = objectives.WithDecidingFigures(set)
 	findings := collectFindings(set)
 	d := &document{
 		title:             set.Scenario,
 		description:       set.About.Description,
 		metadata:          runMetadata(set),
-		basis:             describeBasis(set),
+		basis:             describeBasis(set) + prefixIfAny(" ", describeBatchCheck(set)),
 		verdict:           resultVerdict(set, findings),
 		breakdowns:        mainBreakdowns(set),
 		keyFigures:        resultKeyFigures(set, findings),

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
@@ -11,6 +12,7 @@ import (
 // shortReport builds the document that the terminal shows without --full: the verdict, a line for each outcome, the
 // objectives, and the cause with its best fix. It has every kind of loss and every warning of resultReport.
 func shortReport(set *result.Set) *document {
+	set = objectives.WithDecidingFigures(set)
 	findings := collectFindings(set)
 	d := &document{
 		title:    set.Scenario,
@@ -59,7 +61,11 @@ func shortObjectiveOutcomes(set *result.Set) outcomeList {
 
 // shortFootnotes returns the limits of a result.
 func shortFootnotes(set *result.Set) []block {
-	limits := []string{describeMissingEvidence(result.ListUnmeasured(set)), describeApproximations(set)}
+	limits := []string{
+		describeBatchCheck(set),
+		describeMissingEvidence(result.ListUnmeasured(set)),
+		describeApproximations(set),
+	}
 	return append([]block{
 		faintParagraph(yearlyFootnote(set)),
 		faintParagraph(joinNonEmpty(limits, " ")),

@@ -50,7 +50,7 @@ var leadingFeatureLineBuilders = []summaryLineBuilder{
 var trailingFeatureLineBuilders = []summaryLineBuilder{
 	summarizeReordering, summarizeCommitOutage,
 	summarizeProcessingFailures, summarizeLeaderImbalance, summarizeCompaction, summarizeThrottling,
-	summarizeWaitsForNodes, summarizeAlerts, summarizeZoneLossAssumption, summarizeBatchModel,
+	summarizeWaitsForNodes, summarizeAlerts, summarizeZoneLossAssumption,
 }
 
 // buildSummary returns the lines of all builders, or nil if no run finished.

@@ -29,9 +29,6 @@ func resultVerdict(set *result.Set, findings []finding) verdict {
 	if headline := describeEndlessFailure(set); headline != "" {
 		sentences = append([]string{headline}, findingSentences(findings)...)
 		s = styleError
-	} else if headline := describeFailureInWindow(set); headline != "" {
-		sentences = []string{headline}
-		s = styleError
 	} else if stall >= 0 && set.UnsurvivedFault() != "" {
 		sentences, s = describeUnsurvivedFault(set, findings, stall)
 	} else if failed := objectivesWithVerdict(set, result.Fail); len(failed) > 0 {
@@ -62,18 +59,6 @@ func describeEndlessFailure(set *result.Set) string {
 		}
 		if o.Basis == result.ByOpenEnd {
 			return start + o.Words + "."
-		}
-	}
-	return ""
-}
-
-// describeFailureInWindow returns a headline if the batch model's figure fails an objective, and otherwise "".
-func describeFailureInWindow(set *result.Set) string {
-	failed := objectivesWithVerdict(set, result.Fail)
-	for i := range failed {
-		if o := &failed[i]; o.Basis == result.ByBatchModel {
-			return describeObjectiveCount(len(failed), len(set.Objectives), "fails: ", "fail: ") +
-				describeObservedValue(set, o) + "."
 		}
 	}
 	return ""
@@ -268,10 +253,6 @@ func describeFindings(set *result.Set, findings []finding) ([]string, style) {
 	caveat := slices.IndexFunc(findings, func(f finding) bool { return f.isAboutLoss })
 	if caveat < 0 {
 		caveat = slices.IndexFunc(findings, func(f finding) bool { return f.isAboutOfflineTopics })
-	}
-	if caveat < 0 && losesRecordsInWindow(set) {
-		caveat = len(findings)
-		findings = append(findings, finding{clause: "records are lost in the batch model", style: styleWarning})
 	}
 	o := set.FindOmission(result.LostRecordMetricNames...)
 	if o != nil && set.Years == nil && caveat < 0 && (survived != "" || len(findings) == 0) {

@@ -273,7 +273,7 @@ func lossByCauseChart(set *result.Set) *plot.Figure {
 // describeLossCause returns the cause of a loss and how the records are lost, as in "a bad roll-out
 // (buffer full)".
 func describeLossCause(p *result.LossByCause) string {
-	if p.Lost == "truncated" { // These causes are never listed beside other kinds of loss.
+	if "records."+p.Lost == metricname.RecordsTruncated { // These causes are never listed beside other kinds of loss.
 		return scenario.FailureCauseTitle(p.Cause)
 	}
 	kinds := map[string]string{
@@ -343,13 +343,17 @@ func describeNinesMetric(set *result.Set, name, qualifier string) string {
 	if !found || math.IsNaN(m.Mean) {
 		return "no loss " + qualifier
 	}
-	text := objectives.FormatNines(m.Mean, m.Bound) + " nines " + qualifier
-	interval := objectives.FormatNinesInterval(m.CI95)
-	if m.Bound || interval == "" ||
-		objectives.FormatNines(m.CI95.Low, false) == objectives.FormatNines(m.CI95.High, false) {
-		return text
+	return objectives.FormatNines(m.Mean, m.Bound) + " nines " + qualifier + ninesIntervalSuffix(m.CI95, m.Bound)
+}
+
+// ninesIntervalSuffix returns an interval in parentheses after a space, or "" if it adds nothing to the figure.
+func ninesIntervalSuffix(ci result.Interval, isLowerBound bool) string {
+	interval := objectives.FormatNinesInterval(ci)
+	if isLowerBound || interval == "" ||
+		objectives.FormatNines(ci.Low, false) == objectives.FormatNines(ci.High, false) {
+		return ""
 	}
-	return text + " (" + interval + ")"
+	return " (" + interval + ")"
 }
 
 // describeTypicalYearlyLoss describes the probability of losing an acknowledged record in the

@@ -60,7 +60,7 @@ func (s *resolver) warnAboutQueuingRequests() {
 		if p := &s.spec.Producers[i]; s.spec.HasQueuingRequests(p) {
 			s.warnCaveat("requests_may_queue", s.file.producers.val[i].node.Position,
 				"the requests of producer %s may queue for seconds, because librdkafka sends one per partition. "+
-					"Only --plane batch simulates this latency; a longer linger.ms avoids it", p.Name)
+					"A longer linger.ms avoids this", p.Name)
 			return
 		}
 	}

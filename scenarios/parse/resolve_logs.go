@@ -31,13 +31,14 @@ func firstLogCopy(s *scenario.Spec, cluster int) (at time.Duration, cause string
 }
 
 // checkFullLogsSupport requires the flow model if the results depend on the data that full logs
-// hold at the start. The batch model never copies that data to another broker, and tracks its disk
+// hold at the start. The batch model copies that data as bytes without records, and tracks its disk
 // space and retention only for topics that are tiered from the start.
 func (s *resolver) checkFullLogsSupport(cluster int) {
 	if !s.spec.Clusters[cluster].FullLogs {
 		return
 	}
 	_, cause := firstLogCopy(s.spec, cluster)
+	allowsExcerpts := !enablesTieredStorage(s.spec) && !mayDeleteUnreadRecords(s.spec, cluster)
 	switch {
 	case cause != "":
 	case !slices.ContainsFunc(s.spec.Topics, func(t scenario.Topic) bool { return !t.Config.IsTiered() }):
@@ -51,7 +52,12 @@ func (s *resolver) checkFullLogsSupport(cluster int) {
 	default:
 		return
 	}
+
+	first := len(s.spec.Unsupported)
 	s.requireFlowModel(s.rawClusterAt(cluster).val.hasFullLogs.node, "logs: full together with "+cause)
+	for i := first; i < len(s.spec.Unsupported); i++ {
+		s.spec.Unsupported[i].AllowsExcerpts = allowsExcerpts
+	}
 }
 
 // enablesTieredStorage reports whether a topic becomes tiered during the run.

@@ -29,9 +29,11 @@ func (t *Topic) HasUnlimitedRetention() bool {
 }
 
 // InitialLogAge returns how long a topic has received its mean rate before the run starts. It is 0
-// unless the cluster has logs: full. Retention limits how much of that traffic the logs still hold.
+// unless the cluster has logs: full, or the run is an excerpt. Retention limits how much of it the logs still hold.
 func (s *Spec) InitialLogAge(topic int) time.Duration {
 	switch t := &s.Topics[topic]; {
+	case t.InitialAge > 0:
+		return t.InitialAge
 	case !s.Clusters[t.Cluster].FullLogs:
 		return 0
 	case t.HasUnlimitedRetention() && !s.IsCleaned(topic):

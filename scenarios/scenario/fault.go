@@ -37,6 +37,8 @@ type Fault struct {
 	Process *FaultProcess // distribution of a random fault's occurrences; nil if it occurs once, at At
 	// IsSampled is true if the fault was sampled from a random fault process for a single run.
 	IsSampled bool `json:"-"`
+	// Elapsed is how long the fault has already lasted at At. Only the excerpts of a longer run set it.
+	Elapsed time.Duration `json:",omitempty"`
 
 	Move   *ReplicaMove  `json:",omitempty"` // reassignment parameters; nil unless the fault moves replicas
 	Switch *MirrorSwitch `json:",omitempty"` // mirror failover parameters; nil unless Kind is GroupSwitchToMirror

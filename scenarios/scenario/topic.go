@@ -18,6 +18,8 @@ type Topic struct {
 	Settings          []Setting `json:",omitempty"` // topic settings as written, for real brokers; not hashed
 	// Kafka settings that were converted to scenario keys or are not simulated
 	OtherSettings []Setting `json:"-"`
+	// InitialAge replaces Spec.InitialLogAge if it is not 0. Only the excerpts of a longer run set it.
+	InitialAge time.Duration `json:",omitempty"`
 }
 
 // EffectiveMinISR returns how many replicas must be in sync for acks=all: min.insync.replicas,

@@ -7,6 +7,10 @@ import (
 	"gonum.org/v1/gonum/stat/distuv"
 )
 
+// MinRunsWithoutViolation is the number of runs in which an objective must hold to rule out, at 95 % confidence, that
+// it is violated in more than 1 run in 10. It is the smallest n with 0.9ⁿ ≤ 0.05.
+const MinRunsWithoutViolation = 29
+
 // An Interval is a confidence interval that includes its endpoints. An endpoint that the data
 // cannot bound is infinite.
 type Interval struct{ Low, High float64 }

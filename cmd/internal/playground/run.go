@@ -93,7 +93,7 @@ func (s *Server) run(ctx context.Context, spec *scenario.Spec, previous []string
 		stored = storedResult{id: id, set: judged.Set}
 	}
 
-	comparison, earlier := s.compareWithPrevious(stored.set, previous)
+	comparison, earlier := s.compareWithPrevious(ctx, stored.set, previous)
 	s.cache.add(stored)
 	out.send(event{Result: &resultView{id, earlier.id, render.SummaryHTML(stored.set, earlier.set), stored.set.Replay}})
 	out.send(event{Details: render.DetailsHTML(stored.set, comparison)})
@@ -133,14 +133,22 @@ func (s *Server) judge(ctx context.Context, spec *scenario.Spec, out *stream) (*
 
 // compareWithPrevious compares set with the first of the given results whose scenario differs, so that
 // editing a comment or reloading the page keeps the comparison. It returns nil if there is none.
-func (s *Server) compareWithPrevious(set *result.Set, ids []string) (*compare.Comparison, storedResult) {
+func (s *Server) compareWithPrevious(
+	ctx context.Context, set *result.Set, ids []string,
+) (*compare.Comparison, storedResult) {
 	for _, id := range ids {
 		previous := s.cache.find(id).set
 		if previous == nil || previous.SpecSHA256 == set.SpecSHA256 {
 			continue
 		}
+		aligned, err := result.AlignRetentions(ctx, previous, set)
+		if err != nil {
+			break
+		}
+
+		a, b := compare.Input{Set: aligned[0]}, compare.Input{Set: aligned[1]}
 		options := compare.Options{KafkasimVersion: kafkasim.Version, SignificanceLevel: 0.05}
-		if c, err := compare.Compare(compare.Input{Set: previous}, compare.Input{Set: set}, options); err == nil {
+		if c, err := compare.Compare(a, b, options); err == nil {
 			return c, storedResult{id: id, set: previous}
 		}
 	}

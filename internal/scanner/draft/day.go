@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/suggested"
 	"github.com/kafkasim/kafkasim/scenarios/failure"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // AssumedDailyPeak replaces AssumedRate in a day. The search for the worst case simulates every request of many long
@@ -17,9 +18,6 @@ const AssumedDailyPeak = 100
 
 // usualPeakToTrough is the guess for the daily curve of unknown traffic. It is a judgement call.
 const usualPeakToTrough = 3
-
-// runsWithoutProof decides whether a count is always 0. The scanner may not import result.MinRunsWithoutViolation.
-const runsWithoutProof = 29
 
 // crashObjectives are what a cluster should meet when one leader crashes.
 var crashObjectives = []string{"records.lost.acked == 0", "max(produce.stall) < 30 s"}
@@ -39,7 +37,8 @@ func (b *builder) writeHeader() {
 
 	switch {
 	case b.needs.moreRuns:
-		b.out.Commented("runs: "+strconv.Itoa(runsWithoutProof), "# needed to decide records.lost.acked with acks=1")
+		b.out.Commented("runs: "+strconv.Itoa(stats.MinRunsWithoutViolation),
+			"# needed to decide records.lost.acked with acks=1")
 	case b.IsDay:
 		b.out.Linef("runs: %d", suggested.Runs)
 	}

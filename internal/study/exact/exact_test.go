@@ -175,9 +175,6 @@ func TestWindowThatCannotBeReproducedHasNoFigures(t *testing.T) {
 			"cluster.brokers=4",
 			"faults=[{at: 170 min, kind: reassign, to: [2, 3, 4], throttle: 50 KB/s}, " + pause + "]",
 		},
-		result.SkipReplicaBacklog: {
-			"faults=[{at: 3 h, kind: replace_broker, target: broker 1, duration: 10 s, throttle: 1 MB/s}]",
-		},
 		result.SkipFullDisk: {"cluster.hardware={profile: m7g.xlarge, disk: 500 MB}", "faults=[" + pause + "]"},
 		result.SkipUnsupported: {
 			"consumers.readers.state={size: 1 GB, checkpoint: 1 min}", "faults=[" + pause + "]",
@@ -196,6 +193,15 @@ func TestWindowThatCannotBeReproducedHasNoFigures(t *testing.T) {
 				t.Errorf("got %+v, skipped for %+v", w, w.Skipped)
 			}
 		})
+	}
+}
+
+// The logs hold 740 MB after three hours, which take over 12 minutes to copy at the throttle.
+func TestReplacedBrokerCopiesTheDataOfEarlierHours(t *testing.T) {
+	t.Parallel()
+	w := compareWith(t, "faults=[{at: 3 h, kind: replace_broker, target: broker 1, duration: 10 s, throttle: 1 MB/s}]")[0]
+	if w.BatchRuns != 1 || !w.IsUnfinished {
+		t.Errorf("got %+v, skipped for %+v", w, w.Skipped)
 	}
 }
 

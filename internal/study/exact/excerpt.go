@@ -4,10 +4,11 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/study/rerun"
 	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/excerpt"
 	"github.com/kafkasim/kafkasim/models/placement"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/playback"
@@ -20,6 +21,7 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/progress"
 	"github.com/kafkasim/kafkasim/sim/rng"
+	"github.com/kafkasim/kafkasim/sim/unit"
 	"github.com/kafkasim/kafkasim/sim/work"
 )
 
@@ -30,11 +32,11 @@ const (
 	// longWarmup replaces shortWarmup if an earlier fault is still in effect. That fault begins again at
 	// earlierFaultStart. By default, sessions expire and ISRs shrink within 45 s, which leaves time to catch up.
 	longWarmup, earlierFaultStart = 90 * time.Second, 5 * time.Second
+	// failoverWarmup is enough if the broker has closed its connections, because no client then waits for a timeout.
+	failoverWarmup = 35 * time.Second
 	// earlierFailoverDuration replaces the duration of a group's failover that is over. The excerpt
 	// repeats that failover at earlierFaultStart, so that the group runs on its standby.
 	earlierFailoverDuration = time.Second
-	// rateSampleInterval is the longest time between two points of an excerpt's rate curve.
-	rateSampleInterval = 10 * time.Second
 )
 
 // A longRun is one run of the whole scenario in the flow model.
@@ -43,16 +45,17 @@ type longRun struct {
 	spec       *scenario.Spec // with the random faults and the targets of this run
 	scene      *playback.Scene
 	decisions  []result.Decision
-	samples    []result.SampleChoice
+	choices    result.Choices
+	account    *work.Account
 	diskFullAt time.Duration // scenario.Forever if no disk fills up
 	work       work.Units    // of repeating the run
 
 	producerRates []*workload.Curve
 }
 
-func (s *comparison) recordLongRun(ctx context.Context, number int) (*longRun, error) {
+func (s *comparison) recordLongRun(ctx context.Context, spec *scenario.Spec, number int) (*longRun, error) {
 	ctx, account := work.Open(ctx)
-	recording, err := models.RecordScene(progress.NextPart(ctx), s.spec, s.optionsFor(modelname.Flow), number)
+	recording, err := models.RecordScene(progress.NextPart(ctx), spec, s.optionsFor(modelname.Flow), number)
 	if err != nil {
 		return nil, err
 	}
@@ -60,40 +63,95 @@ func (s *comparison) recordLongRun(ctx context.Context, number int) (*longRun, e
 	out := &recording.Replication
 	run := &longRun{
 		number:     number,
-		spec:       new(*s.spec),
+		spec:       new(*spec),
 		scene:      recording.Scene,
 		decisions:  out.Decisions,
-		samples:    out.Choices.Samples,
+		choices:    out.Choices,
+		account:    account,
 		diskFullAt: scenario.Forever,
 		work:       account.Own(),
 	}
-	run.spec.Faults, _ = models.FaultsOfRun(s.spec, number, out.Choices)
+	run.spec.Faults, _ = models.FaultsOfRun(spec, number, out.Choices)
 
 	for i := range out.Observations {
 		if o := &out.Observations[i]; o.Name == metricname.DiskFullAfter && o.Observed {
 			run.diskFullAt = time.Duration(o.Value * float64(time.Second))
 		}
 	}
-	for i := range s.spec.Producers {
-		run.producerRates = append(run.producerRates, workload.NewCurve(s.spec.Producers[i].Rate, s.spec.Duration))
+	for i := range spec.Producers {
+		run.producerRates = append(run.producerRates, workload.NewCurve(spec.Producers[i].Rate, spec.Duration))
 	}
 	return run, nil
 }
 
-// An excerpt is a scenario that consists of a warm-up and one window of a long run. With the run's number, it has the
+// A shortRun is an excerpt that consists of a warm-up and one window of a long run. With the run's number, it has the
 // same seed, and therefore the same replica placement and group coordinators.
-type excerpt struct {
+type shortRun struct {
 	spec    *scenario.Spec
 	number  int
 	start   time.Duration         // the time in the long run at which the excerpt begins
 	samples []result.SampleChoice // of the long run, at their times in the excerpt
-	work    work.Units            // estimated for the batch model
+	groups  []scenario.Group      // of the whole scenario
 	// hasMovingReplicas is true if a reassignment is in progress at the start, which a scenario cannot express.
 	hasMovingReplicas bool
 }
 
 // measured returns the window in the excerpt's own time.
-func (x *excerpt) measured() span { return span{x.spec.Warmup, x.spec.Duration} }
+func (x *shortRun) measured() span { return span{From: x.spec.Warmup, To: x.spec.Duration} }
+
+// forBatchModel returns the scenario that the batch model simulates. An autoscaler on lag decides for itself there,
+// because the models' lags differ. It lacks the history that delays a scale-down, so it gets the long run's lowest size
+// as its minimum.
+func (x *shortRun) forBatchModel(c excerpt.Coarseness) *scenario.Spec {
+	spec := new(*x.spec)
+	spec.Groups = slices.Clone(spec.Groups)
+	isLag := func(metric string) bool { return strings.Contains(metric, "lag") }
+	for i := range spec.Groups {
+		g := &spec.Groups[i]
+		own := x.groups[i].Autoscaler
+		if own == nil || !slices.ContainsFunc(own.Metrics(), isLag) {
+			continue
+		}
+
+		lowest := own.Max
+		for _, step := range g.Autoscaler.Steps {
+			lowest = min(lowest, step.Members)
+		}
+		g.Autoscaler = new(*own)
+		g.Autoscaler.Min = max(own.Min, lowest)
+	}
+	return excerpt.Coarsen(spec, c)
+}
+
+// setLogAges gives the logs of an excerpt the size that they have in the long run at its start.
+func (r *longRun) setLogAges(spec *scenario.Spec, start time.Duration) {
+	past := new(*r.spec)
+	past.Producers = slices.Clone(past.Producers)
+	for i, curve := range r.producerRates {
+		mean := unit.Rate(curve.Integral(sim.Time(start)) / max(start, 1).Seconds())
+		past.Producers[i].Rate = scenario.RateCurve{Shape: scenario.ConstantRate, Peak: mean}
+	}
+
+	before := r.spec.PriorWriteRatesByTopic()
+	during := past.PartitionWriteRatesByTopic(0)
+	for t, rate := range spec.PriorWriteRatesByTopic() {
+		bytes := r.spec.RetainedBytes(t, before[t], 0, 0) + float64(during[t]*start.Seconds())
+		if r.spec.InitialLogAge(t) > 0 && r.spec.IsCleaned(t) { // Its size follows from its keys.
+			spec.Topics[t].InitialAge = r.spec.InitialLogAge(t)
+		} else if rate > 0 {
+			spec.Topics[t].InitialAge = time.Duration(min(bytes/rate, scenario.Year.Seconds()) * float64(time.Second))
+		}
+	}
+}
+
+func (x *shortRun) hasOldData() bool {
+	return slices.ContainsFunc(x.spec.Topics, func(t scenario.Topic) bool { return t.InitialAge > 0 })
+}
+
+// hasEarlierFault reports whether the excerpt repeats a fault that began before it.
+func (x *shortRun) hasEarlierFault() bool {
+	return slices.ContainsFunc(x.spec.Faults, func(f scenario.Fault) bool { return f.Elapsed > 0 })
+}
 
 // isInEffect reports whether a fault has begun before a time, and is a condition that still holds then. The effects of
 // operations and topic changes are part of an excerpt's topics and groups instead.
@@ -113,79 +171,73 @@ func (r *longRun) hasFailedOver(f *scenario.Fault, at time.Duration) bool {
 
 // startOfExcerpt returns when the warm-up of a window begins.
 func (r *longRun) startOfExcerpt(measured span) time.Duration {
-	start := measured.from - shortWarmup
+	start := measured.From - shortWarmup
 	for i := range r.spec.Faults {
 		// MirrorMaker 2 translates an offset within one interval, and writes it to the other cluster within another.
 		f := &r.spec.Faults[i]
-		if f.Switch != nil && f.Switch.Offsets == scenario.TranslatedOffsets && f.At >= measured.from &&
-			f.At < measured.to {
-			start = min(start, measured.from-shortWarmup-2*f.Switch.Every)
+		if f.Switch != nil && f.Switch.Offsets == scenario.TranslatedOffsets && f.At >= measured.From &&
+			f.At < measured.To {
+			start = min(start, measured.From-shortWarmup-2*f.Switch.Every)
 		}
 	}
 
-	isActive := func(f scenario.Fault) bool { return isInEffect(&f, start) || r.hasFailedOver(&f, start) }
-	if slices.ContainsFunc(r.spec.Faults, isActive) {
-		start = min(start, measured.from-longWarmup)
+	earliest := start
+	for i := range r.spec.Faults {
+		if f := &r.spec.Faults[i]; isInEffect(f, start) || r.hasFailedOver(f, start) {
+			earliest = min(earliest, measured.From-warmupOf(f))
+		}
 	}
-	return max(0, start)
+	return max(0, earliest)
+}
+
+// warmupOf returns the warm-up of an excerpt that repeats an earlier fault.
+func warmupOf(f *scenario.Fault) time.Duration {
+	if f.Kind == scenario.BrokerCrash || f.Kind == scenario.BrokerStop || f.Kind == scenario.DiskLoss {
+		return failoverWarmup
+	}
+	return longWarmup
 }
 
 // newExcerpt returns the excerpt for a window of the run.
-func (r *longRun) newExcerpt(measured span) *excerpt {
+func (r *longRun) newExcerpt(measured span) *shortRun {
 	start := r.startOfExcerpt(measured)
-	whole := span{start, measured.to}
-	spec := withLoadOf(r.spec, whole)
-	x := &excerpt{spec: spec, number: r.number, start: start, samples: slices.Clone(r.samples)}
+	whole := span{From: start, To: measured.To}
+	spec := excerpt.WithLoadOf(r.spec, whole)
+	x := &shortRun{
+		spec:    spec,
+		number:  r.number,
+		start:   start,
+		groups:  r.spec.Groups,
+		samples: slices.Clone(r.choices.Samples),
+	}
 	for i := range x.samples {
 		x.samples[i].At -= start
 	}
 
-	spec.Warmup = measured.from - start
+	spec.Warmup = measured.From - start
 	spec.Faults, spec.Groups = r.faultsIn(whole), r.groupsIn(whole)
 	spec.Clusters = slices.Clone(spec.Clusters)
 	for i := range spec.Clusters {
 		spec.Clusters[i].RandomMetadataAges = r.spec.HasRandomMetadataAges()
 	}
 
+	spec.Topics = topicsAt(r.spec, start)
+	r.setLogAges(spec, start)
 	if start > 0 {
 		for i := range spec.Clusters {
 			spec.Clusters[i].EstablishedProducers = true
 		}
-		spec.Topics = r.topicsAt(start)
 		x.hasMovingReplicas = !r.assignReplicas(spec.Topics, start)
 	}
-
-	x.work = rerun.BatchCost(spec)
 	return x
-}
-
-// withLoadOf returns a scenario with the duration and the traffic of a period. Only the last period has a drain.
-func withLoadOf(long *scenario.Spec, period span) *scenario.Spec {
-	spec := new(*long)
-	spec.Duration = period.to - period.from
-	if period.to < long.Duration {
-		spec.Drain = 0
-	}
-
-	spec.Producers = slices.Clone(spec.Producers)
-	spec.Requests = slices.Clone(spec.Requests)
-	for i := range spec.Producers {
-		spec.Producers[i].Rate = rateIn(spec.Producers[i].Rate, period)
-	}
-	for i := range spec.Requests {
-		q := &spec.Requests[i]
-		q.Rate = rateIn(q.Rate, period)
-		q.Rollout = rolloutFrom(q.Rollout, period.from)
-	}
-	return spec
 }
 
 // faultsIn returns the faults that begin during a period or are in effect at its start, with times from that start.
 func (r *longRun) faultsIn(period span) (faults []scenario.Fault) {
 	for i := range r.spec.Faults {
 		f := r.spec.Faults[i]
-		switch restart := period.from + earlierFaultStart; {
-		case f.At >= period.from:
+		switch restart := period.From + earlierFaultStart; {
+		case f.At >= period.From:
 		case r.hasFailedOver(&f, restart):
 			f.At = restart
 			f.Duration = earlierFailoverDuration
@@ -193,11 +245,12 @@ func (r *longRun) faultsIn(period span) (faults []scenario.Fault) {
 			if f.Duration != scenario.Forever {
 				f.Duration -= restart - f.At
 			}
+			f.Elapsed = restart - f.At
 			f.At = restart
 		}
 
-		if f.At >= period.from && f.At < period.to {
-			f.At -= period.from
+		if f.At >= period.From && f.At < period.To {
+			f.At -= period.From
 			faults = append(faults, f)
 		}
 	}
@@ -210,7 +263,7 @@ func (r *longRun) groupsIn(period span) []scenario.Group {
 	groups := slices.Clone(r.spec.Groups)
 	for i := range groups {
 		g := &groups[i]
-		if r.spec.ProtocolMigrationTime(i) < period.from {
+		if r.spec.ProtocolMigrationTime(i) < period.From {
 			*g = r.spec.GroupAfterProtocolMigration(i)
 		}
 		if g.Autoscaler == nil {
@@ -220,11 +273,11 @@ func (r *longRun) groupsIn(period span) []scenario.Group {
 		steps := []autoscale.ScheduleStep{{Members: g.InitialPodCount()}}
 		for k := range r.decisions {
 			switch d := &r.decisions[k]; {
-			case d.Group != g.Name || d.From == d.To || d.At >= period.to:
-			case d.At <= period.from:
+			case d.Group != g.Name || d.From == d.To || d.At >= period.To:
+			case d.At <= period.From:
 				steps[0].Members = d.To
 			default:
-				steps = append(steps, autoscale.ScheduleStep{At: d.At - period.from, Members: d.To})
+				steps = append(steps, autoscale.ScheduleStep{At: d.At - period.From, Members: d.To})
 			}
 		}
 
@@ -235,50 +288,10 @@ func (r *longRun) groupsIn(period span) []scenario.Group {
 	return groups
 }
 
-// rateIn returns the part of a rate curve in a period, with times from the start of that period.
-func rateIn(rate scenario.RateCurve, period span) scenario.RateCurve {
-	curve := workload.NewCurve(rate, period.to+1)
-	breakpoints := curve.Breakpoints()
-	if rate.Shape == scenario.ConstantRate && len(breakpoints) == 1 {
-		return rate
-	}
-
-	from, to := sim.Time(period.from), sim.Time(period.to)
-	times := []sim.Time{to}
-	for at := from; at < to; at = at.Add(rateSampleInterval) {
-		times = append(times, at)
-	}
-	for _, at := range breakpoints {
-		if before := at.Add(-time.Millisecond); before > from { // The rate may jump, so both sides need a point.
-			times = append(times, before, at)
-		}
-	}
-	slices.Sort(times)
-
-	part := scenario.RateCurve{Shape: scenario.TraceRate, Weekend: 1}
-	for _, at := range slices.Compact(times) {
-		part.Points = append(part.Points, scenario.RatePoint{At: at.Sub(from), Rate: curve.Rate(at)})
-	}
-	return part
-}
-
-// rolloutFrom returns the rest of a rollout, with times from start. The rollout may be nil.
-func rolloutFrom(rollout *scenario.Rollout, start time.Duration) *scenario.Rollout {
-	if rollout == nil {
-		return nil
-	}
-	rest := new(*rollout)
-	rest.Steps = slices.Clone(rollout.Steps[max(0, rollout.StepAt(start)):])
-	for i := range rest.Steps {
-		rest.Steps[i].At = max(0, rest.Steps[i].At-start)
-	}
-	return rest
-}
-
 // topicsAt returns the topics with the settings and partition counts that the faults before a time have given them.
-func (r *longRun) topicsAt(at time.Duration) []scenario.Topic {
-	topics := slices.Clone(r.spec.Topics)
-	faults := slices.Clone(r.spec.Faults)
+func topicsAt(spec *scenario.Spec, at time.Duration) []scenario.Topic {
+	topics := slices.Clone(spec.Topics)
+	faults := slices.Clone(spec.Faults)
 	slices.SortStableFunc(faults, func(a, b scenario.Fault) int { return cmp.Compare(a.At, b.At) })
 	for i := range faults {
 		if f := &faults[i]; f.At < at && f.Kind.Traits().Scope == scenario.AffectsTopics {

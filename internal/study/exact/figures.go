@@ -1,12 +1,16 @@
 package exact
 
 import (
+	"cmp"
 	"math"
 	"slices"
+	"time"
 
 	"github.com/kafkasim/kafkasim/internal/study/rerun"
+	"github.com/kafkasim/kafkasim/models/excerpt"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/wait"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
@@ -17,6 +21,7 @@ const (
 	trivialSeconds        = 1 // the flow model times the steps of an incident to about a second
 	trivialLatencySeconds = 0.02
 	trivialLagRecords     = 200
+	trivialUtilization    = 0.02
 )
 
 const (
@@ -45,11 +50,12 @@ const (
 	recoveryFigure                       // describes all failovers since the start of the run
 )
 
+const p99 wait.Statistic = 0.99
+
 // comparedMetrics leaves out requests.latency, from which the flow model does not exclude the warm-up.
 var comparedMetrics = buildComparedMetrics()
 
 func buildComparedMetrics() []comparedMetric {
-	const p99 wait.Statistic = 0.99
 	of := func(name string, statistic wait.Statistic, trivial float64) comparedMetric {
 		return comparedMetric{Measure: rerun.Measure{Metric: name, Statistic: statistic}, trivial: trivial}
 	}
@@ -93,7 +99,8 @@ type figures []figure
 
 // measure returns the figures of a period of a scenario. It ends the run with the period, and makes the time before
 // it the warm-up. A second run that ends at the start of the period provides the counts to subtract.
-func (w *window) measure(
+func measure(
+	metrics []comparedMetric,
 	spec *scenario.Spec,
 	period span,
 	simulate func(*scenario.Spec) (*result.Set, error),
@@ -105,7 +112,7 @@ func (w *window) measure(
 
 	var before *result.Set
 	var all figures
-	for _, m := range w.metrics {
+	for _, m := range metrics {
 		f := figure{math.NaN(), set.FindOmission(m.Metric) != nil}
 		if _, found := set.Metric(m.Metric); found && m.kind == countFigure {
 			f.value = m.InOrZero(rerun.Run{Set: set})
@@ -114,9 +121,9 @@ func (w *window) measure(
 		}
 
 		if ((m.kind == countFigure && f.value > 0) || (m.kind == recoveryFigure && !math.IsNaN(f.value))) &&
-			period.from > 0 {
+			period.From > 0 {
 			if before == nil {
-				before, err = simulate(limitedTo(spec, span{max(0, period.from-leadTime), period.from}))
+				before, err = simulate(limitedTo(spec, span{From: max(0, period.From-leadTime), To: period.From}))
 				if err != nil {
 					return nil, nil, err
 				}
@@ -143,12 +150,12 @@ func (m *comparedMetric) since(before rerun.Run, value float64) float64 {
 // limitedTo returns a scenario whose warm-up ends at the start of a period, and whose run ends with the period.
 func limitedTo(spec *scenario.Spec, period span) *scenario.Spec {
 	part := new(*spec)
-	part.Warmup = period.from
-	part.Duration = period.to
-	if period.to < spec.Duration {
+	part.Warmup = period.From
+	part.Duration = period.To
+	if period.To < spec.Duration {
 		part.Drain = 0
 	}
-	part.Faults = slices.DeleteFunc(slices.Clone(spec.Faults), func(f scenario.Fault) bool { return f.At >= period.to })
+	part.Faults = slices.DeleteFunc(slices.Clone(spec.Faults), func(f scenario.Fault) bool { return f.At >= period.To })
 	return part
 }
 
@@ -156,11 +163,46 @@ func limitedTo(spec *scenario.Spec, period span) *scenario.Spec {
 func compareFigures(trials []*trial) map[string]result.ExactFigures {
 	byName := map[string]result.ExactFigures{}
 	for i, m := range comparedMetrics {
-		if f := m.compareTrials(trials, i); f.Flow.Known() || f.Batch.Known() {
+		if f := m.compareTrials(trials, i); (f.Flow.Known() || f.Batch.Known()) &&
+			(f.Outcome == result.ExactNotReproduced || trials[0].resolves(&m, float64(f.Batch), float64(f.Flow))) {
 			byName[m.Metric] = f
 		}
 	}
 	return byName
+}
+
+// isDelay reports whether a metric is a lag, a stall or a latency.
+func (m *comparedMetric) isDelay() bool { return m.kind == distributionFigure && !m.isUtilization() }
+
+func (m *comparedMetric) isUtilization() bool { return objectives.IsUtilization(m.Metric) }
+
+// resolves reports whether a figure of the batch model stands for the real cluster. A coarse copy has only large
+// delays, and losses that exceed the flow model's by a second of traffic.
+func (t *trial) resolves(m *comparedMetric, batch, flow float64) bool {
+	switch {
+	case !t.window.isCoarse():
+		return true
+	case m.isDelay():
+		return batch >= t.inUnitOf(m, excerpt.Resolution)
+	}
+	isLoss := slices.Contains(result.LostRecordMetricNames, m.Name()) || m.Name() == metricname.RecordsTruncated
+	return isLoss && batch > flow+rateOf(t.batchSpec, t.batchResult, m.Metric)
+}
+
+// inUnitOf returns a delay in the unit of a metric.
+func (t *trial) inUnitOf(m *comparedMetric, delay time.Duration) float64 {
+	if m.Definition().Unit == "records" {
+		return float64(delay.Seconds() * rateOf(t.batchSpec, t.batchResult, m.Metric))
+	}
+	return delay.Seconds()
+}
+
+// rateOf returns the records per second of the topic or client that a metric's label names, or else of all.
+func rateOf(spec *scenario.Spec, set *result.Set, metric string) float64 {
+	_, label := result.SplitMetricName(metric)
+	records := cmp.Or(set.MeanOrZero(metricname.RecordsGenerated+label),
+		set.MeanOrZero(metricname.RecordsDelivered+label), set.MeanOrZero(metricname.RecordsGenerated))
+	return records / spec.Duration.Seconds()
 }
 
 // compareTrials compares the figures with the index i.
@@ -241,4 +283,15 @@ func summarize(values []float64) summary {
 		s.variance += (v - s.mean) * (v - s.mean) / max(1, s.count-1)
 	}
 	return s
+}
+
+// exceeds reports whether a figure is clearly higher than the flow model's. The factor applies to those that vary.
+func (m *comparedMetric) exceeds(value, flow, factor float64) bool {
+	switch {
+	case m.isUtilization():
+		return value > flow+m.trivial
+	case m.kind == countFigure && flow == 0:
+		return value > 0
+	}
+	return value > flow && isApart(value, flow, factor, m.trivial)
 }

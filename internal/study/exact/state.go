@@ -1,6 +1,7 @@
 package exact
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -10,7 +11,6 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/playback"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/progress"
@@ -22,6 +22,9 @@ const (
 	// trivialCopySeconds is the difference in the time of copying replicas that does not matter. Each of the two
 	// times can be wrong by one stateInterval.
 	trivialCopySeconds = 10
+	// maxMissingLagSeconds is the backlog that a window may lack, in seconds of traffic. An autoscaler on lag always
+	// leaves one. The control shows how much it adds to each figure.
+	maxMissingLagSeconds = 30
 )
 
 // A view is a period of a scene.
@@ -31,16 +34,16 @@ type view struct {
 }
 
 // atStart returns the value of a track at the start of the period.
-func (v view) atStart(t playback.Track) float64 { return float64(t.At(playback.MillisOf(v.from))) }
+func (v view) atStart(t playback.Track) float64 { return float64(t.At(playback.MillisOf(v.From))) }
 
 // hasValue reports whether a track has one of the values at any time in the period.
 func (v view) hasValue(t playback.Track, values ...int64) bool {
-	return slices.Contains(values, t.At(playback.MillisOf(v.from))) || v.changesTo(t, values...)
+	return slices.Contains(values, t.At(playback.MillisOf(v.From))) || v.changesTo(t, values...)
 }
 
 // changesTo reports whether a track changes to one of the values in the period.
 func (v view) changesTo(t playback.Track, values ...int64) bool {
-	from, to := playback.MillisOf(v.from), playback.MillisOf(v.to)
+	from, to := playback.MillisOf(v.From), playback.MillisOf(v.To)
 	return slices.ContainsFunc(t, func(p playback.Point) bool {
 		return from < p.At && p.At < to && slices.Contains(values, p.Value)
 	})
@@ -74,7 +77,7 @@ func (v view) broker(cluster string, id int) *playback.Node {
 
 // copySeconds returns for how long in the period a running broker catches up or copies replicas.
 func (v view) copySeconds() (seconds float64) {
-	for at := v.from; at < v.to; at += stateInterval {
+	for at := v.From; at < v.To; at += stateInterval {
 		if v.hasReplicaBehind(at, playback.Running) {
 			seconds += stateInterval.Seconds()
 		}
@@ -129,7 +132,7 @@ func (r *longRun) trivialBacklogs(at time.Duration) (byGroup, byProducer []float
 // is earlier. It also reports whether the run has been undisturbed for quietTime by then. A shorter time proves
 // nothing, because the effects of a fault can begin later.
 func (r *longRun) recoveryAfter(m moment, limit time.Duration) (at time.Duration, hasRecovered bool) {
-	before := view{r.scene, span{from: max(0, m.fault.At-leadTime)}}
+	before := view{r.scene, span{From: max(0, m.fault.At-leadTime)}}
 	lags, buffers := r.trivialBacklogs(m.at)
 	for i := range lags {
 		lags[i] += float64(result.ExactFactor * before.atStart(r.scene.Groups[i].Lag))
@@ -138,8 +141,10 @@ func (r *longRun) recoveryAfter(m moment, limit time.Duration) (at time.Duration
 		buffers[i] += float64(result.ExactFactor * before.atStart(r.scene.Producers[i].Buffered))
 	}
 
-	// A rolling restart continues after each pause.
-	needed := quietTime + m.fault.Pause
+	needed := quietTime
+	if m.fault.Kind == scenario.RollingRestart { // It continues after each downtime and each pause.
+		needed += max(m.fault.Duration, m.fault.Pause)
+	}
 	quiet := time.Duration(0)
 	// Clients discover new partitions only when they refresh their metadata, by default within 5 min.
 	if m.fault.Kind == scenario.AddPartitions {
@@ -148,11 +153,11 @@ func (r *longRun) recoveryAfter(m moment, limit time.Duration) (at time.Duration
 
 	for at = m.at; at < limit && quiet < needed; at += stateInterval {
 		quiet += stateInterval
-		if (view{r.scene, span{at, min(limit, at+stateInterval)}}).isDisturbed(lags, buffers) {
+		if (view{r.scene, span{From: at, To: min(limit, at+stateInterval)}}).isDisturbed(lags, buffers) {
 			quiet = 0
 		}
 	}
-	return min(at, limit), quiet >= quietTime
+	return min(at, limit), quiet >= needed || (quiet >= quietTime && m.fault.Kind != scenario.RollingRestart)
 }
 
 // isDisturbed reports whether writes stall, a group rebalances, replicas catch up, or a backlog exceeds its normal
@@ -169,32 +174,31 @@ func (v view) isDisturbed(normalLags, normalBuffers []float64) bool {
 		}
 	}
 	return slices.ContainsFunc(v.Partitions, func(p playback.Partition) bool { return v.hasValue(p.Stalled, 1) }) ||
-		v.hasReplicaBehind(v.from, playback.Running, playback.Starting)
+		v.hasReplicaBehind(v.From, playback.Running, playback.Starting)
 }
 
-// reproduce returns the excerpt for a window of a run, and the reason if its state in the flow model differs from
-// that of the long run.
-func (s *comparison) reproduce(ctx context.Context, run *longRun, measured span) (*excerpt, *result.ExactSkip, error) {
-	x := run.newExcerpt(measured)
-	if x.hasMovingReplicas {
-		return x, skipf(result.SkipReassignment, "A reassignment is in progress"), nil
+// reproduce returns the reason if the state of an excerpt in the flow model differs from that of the long run.
+func (s *comparison) reproduce(ctx context.Context, run *longRun, x *shortRun) (skip *result.ExactSkip, err error) {
+	long := view{run.scene, span{From: x.start + x.spec.Warmup, To: x.start + x.spec.Duration}}
+	switch {
+	case x.hasMovingReplicas:
+		return skipf(result.SkipReassignment, "A reassignment is in progress"), nil
+	case x.hasOldData() && run.diskFullAt < long.To:
+		return skipf(result.SkipFullDisk, "A full disk has stopped a broker"), nil
 	}
 
-	recording, err := models.RecordScene(progress.NextPart(ctx), x.spec, s.optionsFor(modelname.Flow), run.number)
+	recording, err := models.RecordScene(progress.NextPart(ctx), x.spec, s.optionsForPart(), run.number)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-
-	long := view{run.scene, measured}
 	control := view{recording.Scene, x.measured()}
-	for _, find := range []func(long, control view) *result.ExactSkip{
-		run.findOtherNodes, run.findOtherBacklogs, findOtherReplicas, findOtherMembers,
-	} {
-		if skip := find(long, control); skip != nil {
-			return x, skip, nil
-		}
+
+	skip = cmp.Or(findOtherNodes(long, control), run.findOtherBacklogs(long, control), findOtherReplicas(long, control),
+		findOtherMembers(long, control))
+	if skip == nil && !x.hasEarlierFault() { // Only the batch model adds what a broker has missed.
+		skip = findOtherCopies(long, control)
 	}
-	return x, nil, nil
+	return skip, nil
 }
 
 // skipf returns the reason for a state of the long run that is described by a clause, followed by the next step.
@@ -210,26 +214,24 @@ func skipf(kind result.ExactSkipKind, clause string, args ...any) *result.ExactS
 	}
 }
 
-func (r *longRun) findOtherNodes(long, control view) *result.ExactSkip {
+func findOtherNodes(long, control view) *result.ExactSkip {
 	for i := range long.Nodes {
 		a, b := long.Nodes[i].State, control.Nodes[i].State
-		switch {
-		case long.atStart(a) == control.atStart(b) && long.becomesImpaired(a) == control.becomesImpaired(b):
-		case r.diskFullAt < long.to:
-			return skipf(result.SkipFullDisk, "A full disk has stopped a broker")
-		default:
-			name := fmt.Sprintf("node %d", long.Nodes[i].ID)
-			if cluster := long.Nodes[i].Cluster; cluster != "" {
-				name += " in " + cluster
-			}
-			return skipf(result.SkipClusterState, "The state of %s follows from an earlier fault or operation", name)
+		if long.atStart(a) == control.atStart(b) && long.becomesImpaired(a) == control.becomesImpaired(b) {
+			continue
 		}
+
+		name := fmt.Sprintf("node %d", long.Nodes[i].ID)
+		if cluster := long.Nodes[i].Cluster; cluster != "" {
+			name += " in " + cluster
+		}
+		return skipf(result.SkipClusterState, "The state of %s follows from an earlier fault or operation", name)
 	}
 	return nil
 }
 
 func (r *longRun) findOtherBacklogs(long, control view) *result.ExactSkip {
-	trivialLags, trivialBuffers := r.trivialBacklogs(long.from)
+	trivialLags, trivialBuffers := r.trivialBacklogs(long.From)
 	for i := range long.Producers {
 		p := &long.Producers[i]
 		n := long.atStart(p.Buffered)
@@ -243,7 +245,7 @@ func (r *longRun) findOtherBacklogs(long, control view) *result.ExactSkip {
 		g := &long.Groups[i]
 		n := long.atStart(g.Lag)
 		short := control.atStart(control.Groups[i].Lag)
-		if isApart(n, short, result.ExactFactor, trivialLags[i]) {
+		if isApart(n, short, result.ExactFactor, maxMissingLagSeconds*trivialLags[i]) {
 			return skipForBacklog(result.SkipConsumerBacklog, "Group "+g.Name, n, short)
 		}
 	}
@@ -264,10 +266,14 @@ func skipForBacklog(kind result.ExactSkipKind, client string, long, short float6
 	}
 }
 
-func findOtherReplicas(long, control view) *result.ExactSkip {
+func findOtherCopies(long, control view) *result.ExactSkip {
 	if isApart(long.copySeconds(), control.copySeconds(), result.ExactFactor, trivialCopySeconds) {
-		return skipf(result.SkipReplicaBacklog, "Brokers copy data that was written before this window")
+		return skipf(result.SkipReplicaBacklog, "The data that brokers copy depends on earlier events")
 	}
+	return nil
+}
+
+func findOtherReplicas(long, control view) *result.ExactSkip {
 	if n := long.degradedPartitions(); isApart(n, control.degradedPartitions(), result.ExactFactor, 0) {
 		return skipf(result.SkipReplicaBacklog, "Earlier events have left %s under-replicated",
 			format.Count(int(n), "partition"))

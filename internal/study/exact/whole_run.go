@@ -1,13 +1,13 @@
 package exact
 
 import (
-	"context"
+	"fmt"
 	"math"
 	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/study/rerun"
-	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/excerpt"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/reports/objectives"
@@ -16,20 +16,31 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// decisiveMetrics returns the figures that the objectives limit.
-func decisiveMetrics(spec *scenario.Spec) (all []comparedMetric) {
-	for i := range spec.Objectives {
-		if !objectives.CanWindowsDecide(&spec.Objectives[i]) {
-			continue
-		}
-		metrics, statistic := objectives.HarmMetrics(&spec.Objectives[i])
+// decisiveMetrics returns the figures that the objectives limit and their number, followed by those that a summary
+// shows.
+func decisiveMetrics(spec *scenario.Spec) (all []comparedMetric, ofObjectives int) {
+	add := func(statistic wait.Statistic, metrics ...string) {
 		for _, metric := range metrics {
 			if m := newDecisiveMetric(rerun.Measure{Metric: metric, Statistic: statistic}); !slices.Contains(all, m) {
 				all = append(all, m)
 			}
 		}
 	}
-	return all
+
+	for i := range spec.Objectives {
+		if o := &spec.Objectives[i]; objectives.CanWindowsDecide(o) {
+			metrics, statistic := objectives.HarmMetrics(o)
+			add(statistic, metrics...)
+		}
+	}
+	ofObjectives = len(all)
+
+	add(wait.Max, metricname.ProduceStall, metricname.LagTime, metricname.LagRecords, metricname.BrokerUtilizationPeak,
+		metricname.RecordsTruncated, metricname.RecordsDuplicatedProduced, metricname.RecordsDuplicatedConsumed)
+	add(wait.Max, result.LostRecordMetricNames...)
+	add(wait.Max, metricname.ProduceLatency, metricname.DeliveryLatency)
+	add(p99, metricname.ProduceLatency, metricname.DeliveryLatency)
+	return all, ofObjectives
 }
 
 func newDecisiveMetric(measure rerun.Measure) comparedMetric {
@@ -40,17 +51,25 @@ func newDecisiveMetric(measure rerun.Measure) comparedMetric {
 		m.trivial = trivialCount
 	case definition.Unit == "records":
 		m.trivial = trivialLagRecords
+	case m.isUtilization():
+		m.trivial = trivialUtilization
+	case m.Statistic != wait.Max && !m.isSampledInTime():
+		m.trivial = trivialLatencySeconds
 	}
 	return m
 }
 
-// decisiveMetricsIn returns what to measure in a period. If it has a tenth of the observations, its mean counts a
-// tenth, and its p90 is a lower bound for the p99 of the run.
 func (s *comparison) decisiveMetricsIn(period span) []comparedMetric {
-	all := slices.Clone(s.decisive)
+	return weigh(s.decisive, func(m *comparedMetric) float64 { return s.shareOfObservations(m, period) })
+}
+
+// weigh returns what to measure in a part of a run. If it has a tenth of the observations, its mean counts a
+// tenth, and its p90 is a lower bound for the p99 of the run.
+func weigh(metrics []comparedMetric, shareOf func(*comparedMetric) float64) []comparedMetric {
+	all := slices.Clone(metrics)
 	for i := range all {
 		m := &all[i]
-		share := s.shareOfObservations(m, period)
+		share := shareOf(m)
 		switch tail := 1 - float64(m.Statistic); {
 		case m.Statistic == wait.Max:
 		case m.Statistic == wait.Mean:
@@ -64,87 +83,161 @@ func (s *comparison) decisiveMetricsIn(period span) []comparedMetric {
 	return all
 }
 
-// shareOfObservations returns the part of a distribution that comes from a period. Lag is observed at regular times,
-// and latency for each record.
+// isSampledInTime reports whether a metric is observed at regular times, and not for each record.
+func (m *comparedMetric) isSampledInTime() bool {
+	return strings.HasPrefix(m.Metric, "lag.") || m.isUtilization()
+}
+
+// shareOfObservations returns the part of a distribution that comes from a period.
 func (s *comparison) shareOfObservations(m *comparedMetric, period span) float64 {
 	count := func(p span) (records float64) {
-		if strings.HasPrefix(m.Metric, "lag.") {
-			return (p.to - p.from).Seconds()
+		if m.isSampledInTime() {
+			return (p.To - p.From).Seconds()
 		}
 		for _, curve := range s.firstRun.producerRates {
-			records += curve.Integral(sim.Time(p.to)) - curve.Integral(sim.Time(p.from))
+			records += curve.Integral(sim.Time(p.To)) - curve.Integral(sim.Time(p.From))
 		}
 		return records
 	}
-	return min(1, count(period)/max(1, count(span{s.spec.Warmup, s.spec.Duration})))
+	return min(1, count(period)/max(1, count(span{From: s.spec.Warmup, To: s.spec.Duration})))
 }
 
-// figuresOfWholeRun combines the windows for each decisive metric.
-func (s *comparison) figuresOfWholeRun(ctx context.Context) (all []result.BatchFigure, err error) {
-	windows := s.openWindows()
-	if len(windows) == 0 || len(s.decisive) == 0 {
-		return nil, nil
+// figuresOfWholeRun combines the windows for each decisive metric. A figure without an objective is left out unless it
+// changes the summary.
+func (s *comparison) figuresOfWholeRun() (all []result.BatchFigure) {
+	for i := range s.decisive {
+		m := &s.decisive[i]
+		flow := s.highestInFlowModel(m)
+		f := s.combineWindows(i, flow)
+		s.addPeak(&f, i, flow)
+
+		f.IsFarHigher = f.AtPeak > 0 || m.exceeds(f.Max(), flow, result.ExactFactor)
+		if f.IsFarHigher || (i < s.objectiveMetricCount && (len(f.Runs()) > 0 || f.Projection != nil)) {
+			s.addDetails(&f, m)
+			all = append(all, f)
+		} else if f.CoversEachFault && (m.Metric == metricname.ProduceStall || m.Metric == metricname.LagTime) {
+			all = append(all, f) // The summary then needs no margin.
+		}
+	}
+	return all
+}
+
+func (s *comparison) highestInFlowModel(m *comparedMetric) (highest float64) {
+	if metric, found := s.set.Metric(m.Metric); found && metric.PerRunValues(m.StatisticName()) == nil &&
+		metric.Kind == result.Distribution {
+		return m.InOrZero(rerun.Run{Set: s.set}) // All runs share this percentile.
+	}
+	for run := range s.set.Replications {
+		highest = max(highest, m.InOrZero(rerun.Run{Set: s.set, Index: run}))
+	}
+	return highest
+}
+
+// combineWindows returns the figure of a decisive metric in all windows of faults. flow is the flow model's highest.
+func (s *comparison) combineWindows(decisive int, flow float64) result.BatchFigure {
+	m := &s.decisive[decisive]
+	i := len(comparedMetrics) + decisive
+	f := result.BatchFigure{
+		Metric: m.Metric, Statistic: m.StatisticName(), IsSum: m.kind == countFigure || m.Statistic == wait.Mean,
+		InWindows: []float64{}, Outside: []float64{},
+	}
+	windows := slices.DeleteFunc(s.openWindows(), func(w *window) bool { return w.batchRunCount() == 0 })
+	if m.Name() == metricname.BrokerUtilizationPeak {
+		s.addUtilization(&f, windows, flow)
+	}
+	if len(windows) == 0 || m.isUtilization() {
+		return f
 	}
 
 	runs := result.MinRunsWithoutViolation
 	for _, w := range windows {
 		runs = min(runs, w.batchRunCount())
 	}
+	f.InWindows = make([]float64, runs)
+	f.Outside = make([]float64, runs)
+	inFlowModel := make([]float64, runs)
 
-	var withoutFaults *result.Set
-	if s.coversEachFault() {
-		if withoutFaults, err = models.RerunWithoutFaults(ctx, s.spec, s.options, s.set, 0); err != nil {
-			return nil, err
-		}
-	}
-
-	for i := range s.decisive {
-		m := &s.decisive[i]
-		f, inFlowModel := s.combineWindows(i, runs)
-		f.CoversEachFault = f.CoversEachFault && withoutFaults != nil && s.coversStatistic(m)
-		if f.CoversEachFault {
-			s.setOutside(&f, m, inFlowModel, withoutFaults)
-			f.IsComplete = len(s.faultsBetweenWindows()) == 0 && withoutFaults.FindOmission(m.Metric) == nil
-		}
-		all = append(all, f)
-	}
-	return all, nil
-}
-
-// combineWindows returns the figure of all windows that have reproduced a decisive metric, and the flow model's figure
-// for the same windows and runs.
-func (s *comparison) combineWindows(decisive, runs int) (f result.BatchFigure, inFlowModel []float64) {
-	m := &s.decisive[decisive]
-	i := len(comparedMetrics) + decisive
-	f = result.BatchFigure{
-		Metric:          m.Metric,
-		Statistic:       m.StatisticName(),
-		IsSum:           m.kind == countFigure || m.Statistic == wait.Mean,
-		InWindows:       make([]float64, runs),
-		Outside:         make([]float64, runs),
-		CoversEachFault: true,
-	}
-	inFlowModel = make([]float64, runs)
+	f.IsComplete = s.reachesEachRecovery()
+	f.CoversEachFault = s.reachesEachFault() && s.coversStatistic(m)
 
 	worst := 0.0
-	for _, w := range s.openWindows() {
-		isInWarmup := m.kind != countFigure && w.from < s.spec.Warmup
-		if isInWarmup || !m.compareTrials(w.trials, i).Batch.Known() {
-			f.CoversEachFault = false
+	for _, w := range windows {
+		isMeasured, isReproduced := s.limitCoverage(&f, w, decisive)
+		if !isMeasured {
 			continue
 		}
 
 		for run, t := range w.trials[:runs] {
-			value := t.batch[i].times(w.metrics[i].weight)
+			value := t.lowest(i, isReproduced)
 			f.InWindows[run] = f.Combine(f.InWindows[run], value)
 			inFlowModel[run] = f.Combine(inFlowModel[run], t.flow[i].times(w.metrics[i].weight))
-			if x := t.excerpt; value > worst {
+			if value > worst {
 				worst = value
-				f.Worst = &result.WindowRun{Spec: x.spec, Set: t.batchResult, Run: x.number + 1, Start: x.start}
+				f.Worst = s.windowRunOf(t)
 			}
+			f.Highest = max(f.Highest, s.highest(t, i, flow))
+			project(&f, s.projectGrowth(t, m, max(value, flow)))
 		}
 	}
-	return f, inFlowModel
+
+	f.IsComplete = f.IsComplete && f.CoversEachFault && len(s.faultsBetweenWindows()) == 0 &&
+		s.withoutFaults.FindOmission(m.Metric) == nil
+	if f.CoversEachFault {
+		s.setOutside(&f, m, inFlowModel)
+	}
+	return f
+}
+
+// addUtilization adds the highest mean utilization of a window to the figure of the peak utilization, if it exceeds the
+// flow model's. A coarse copy has only about the right cost of its requests.
+func (s *comparison) addUtilization(f *result.BatchFigure, windows []*window, flow float64) {
+	_, label := result.SplitMetricName(f.Metric)
+	for _, w := range windows {
+		t := w.trials[0]
+		switch value := t.batchResult.MeanOrZero(metricname.BrokerUtilization + label); {
+		case value <= max(flow+trivialUtilization, f.Max()):
+		case w.isCoarse():
+			reason := fmt.Sprintf("brokers are busier in the batch model during fault %d", w.moments[0].number)
+			project(f, &result.Projection{Value: value, Reason: reason})
+		default:
+			f.InWindows = []float64{value}
+			f.Outside = []float64{0}
+			f.Worst = s.windowRunOf(t)
+		}
+	}
+}
+
+// lowest returns the least that a trial shows for the figure with the index i.
+func (t *trial) lowest(i int, isReproduced bool) float64 {
+	m := &t.window.metrics[i]
+	batch := t.batch[i].times(1)
+	flow := t.flow[i].times(1)
+	hasAddedHarm := !isReproduced && t.control[i].times(1) > flow
+	if hasAddedHarm || !t.resolves(m, batch, flow) {
+		batch = min(batch, flow)
+	} else if m.isDelay() {
+		batch = max(min(batch, flow), batch-t.inUnitOf(m, t.addedDelay))
+	}
+	return float64(batch * m.weight)
+}
+
+// highest returns the most that a trial leaves possible for the peak with the index i. whole is the flow model's peak.
+func (s *comparison) highest(t *trial, i int, whole float64) float64 {
+	if !s.decisive[i-len(comparedMetrics)].isPeak() {
+		return 0
+	}
+
+	batch := t.batch[i].times(1)
+	if t.window.isCoarse() {
+		batch = max(batch*excerpt.Tolerance, t.inUnitOf(&t.window.metrics[i], excerpt.Resolution))
+	}
+
+	// The flow model shows what the time before and after the window adds.
+	flow := t.flow[i].times(1)
+	if s.isCutOff(t.window) {
+		flow = whole
+	}
+	return batch + max(0, flow-t.control[i].times(1))
 }
 
 // times returns the weighted value. A figure without observations counts as 0.
@@ -157,75 +250,17 @@ func (f figure) times(weight float64) float64 {
 
 // setOutside sets the flow model's figures for the time outside the windows. If a run has its peak in a window, the
 // peak of its other time is not known, and that of a run without faults is used.
-func (s *comparison) setOutside(
-	f *result.BatchFigure,
-	m *comparedMetric,
-	inWindows []float64,
-	withoutFaults *result.Set,
-) {
+func (s *comparison) setOutside(f *result.BatchFigure, m *comparedMetric, inWindows []float64) {
 	const samePeak = 1.05 // A repeated part of a run has other time steps, so its peak differs slightly.
 	for run, inside := range inWindows {
-		switch whole := m.InOrZero(rerun.Run{Set: s.set, Index: run}); {
+		number := (s.firstNumber + run) % s.set.Replications
+		switch whole := m.InOrZero(rerun.Run{Set: s.set, Index: number}); {
 		case f.IsSum:
 			f.Outside[run] = max(0, whole-inside)
 		case whole > samePeak*inside:
 			f.Outside[run] = whole
 		default:
-			f.Outside[run] = min(whole, m.InOrZero(rerun.Run{Set: withoutFaults}))
+			f.Outside[run] = min(whole, m.InOrZero(rerun.Run{Set: s.withoutFaults}))
 		}
 	}
-}
-
-func (s *comparison) shareOfWindows(m *comparedMetric) (share float64) {
-	for _, w := range s.windows {
-		share += s.shareOfObservations(m, w.span)
-	}
-	return share
-}
-
-// coversEachFault reports whether every run has every window, up to the recovery or the end of the run. A fault
-// that keeps doing harm, such as a slow disk, must end within its window.
-func (s *comparison) coversEachFault() bool {
-	isOngoing := func(f *scenario.Fault) bool { return f.Kind.Traits().IsOngoing }
-	if len(s.set.About.Random) > 0 || slices.ContainsFunc(s.faultsBetweenWindows(), isOngoing) {
-		return false
-	}
-	return !slices.ContainsFunc(s.windows, func(w *window) bool {
-		isCutOff := w.to < s.spec.Duration && (w.isUnfinished || slices.ContainsFunc(w.trials, endsWithBacklog))
-		return w.skip != nil || w.omittedRuns > 0 || isCutOff
-	})
-}
-
-// endsWithBacklog reports whether the batch model has not recovered when the flow model has.
-func endsWithBacklog(t *trial) bool {
-	const normalSeconds = 2 // Lingering batches and waiting fetches hold less traffic than that.
-	if t.batchResult == nil {
-		return false
-	}
-	rate := t.batchResult.MeanOrZero(metricname.RecordsGenerated) / t.excerpt.spec.Duration.Seconds()
-	excess := t.batchResult.MeanOrZero(metricname.RecordsInFlightAtEnd) -
-		t.controlResult.MeanOrZero(metricname.RecordsInFlightAtEnd)
-	return excess > max(normalSeconds*rate, trivialCount)
-}
-
-// coversStatistic reports whether the windows show how far the faults move a mean or a quantile. Several windows
-// together can raise a quantile further than each of them.
-func (s *comparison) coversStatistic(m *comparedMetric) bool {
-	if m.Statistic == wait.Max {
-		return true
-	}
-	return len(s.faultsBetweenWindows()) == 0 &&
-		(m.Statistic == wait.Mean || len(s.windows) == 1 || s.shareOfWindows(m) <= 1-float64(m.Statistic))
-}
-
-// faultsBetweenWindows returns the faults that are still in effect after one of their windows.
-func (s *comparison) faultsBetweenWindows() (faults []*scenario.Fault) {
-	for _, w := range s.windows {
-		for _, m := range w.moments {
-			if w.to < s.spec.Duration && m.fault.Kind != scenario.RollingRestart && endOf(m.fault) > w.to {
-				faults = append(faults, m.fault)
-			}
-		}
-	}
-	return faults
 }

@@ -8,8 +8,11 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/study/rerun"
 	"github.com/kafkasim/kafkasim/models/budget"
+	"github.com/kafkasim/kafkasim/models/excerpt"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/work"
 )
 
 const (
@@ -31,8 +34,7 @@ const (
 	minGapToDivide = 30 * time.Second
 )
 
-// A span is a period of a run.
-type span struct{ from, to time.Duration }
+type span = excerpt.Span
 
 // A moment is the start or the end of a scheduled fault.
 type moment struct {
@@ -46,7 +48,10 @@ type moment struct {
 type window struct {
 	span
 	moments      []moment
+	limit        time.Duration // the latest end
 	isUnfinished bool
+	coarseness   excerpt.Coarseness
+	work         work.Units        // estimated, of one run in the batch model
 	skip         *result.ExactSkip // nil if the window is simulated
 	metrics      []comparedMetric  // comparedMetrics, followed by comparison.decisive
 	trials       []*trial
@@ -82,24 +87,69 @@ func shortestSpan(spec *scenario.Spec, m moment) span {
 	if m.at >= spec.Warmup {
 		from = max(from, spec.Warmup)
 	}
-	return span{from, min(m.at+quietTime, spec.Duration)}
+	return span{From: from, To: min(m.at+quietTime, spec.Duration)}
 }
 
-// chooseWindows sets the windows from the first run. Moments share a window if one follows before the run has
-// recovered from the other, or if they belong to one short fault.
+// chooseWindows sets the windows from the first run. The most important ones get their work first.
 func (s *comparison) chooseWindows(ctx context.Context) (err error) {
 	moments := momentsOf(s.spec)
-	if skip := checkSupport(s.spec); skip != nil || len(moments) == 0 {
+	left := s.workLimit() - s.spent
+	if skip := cmp.Or(checkSupport(s.spec), s.checkSmallestWindow(moments, left)); skip != nil || len(moments) == 0 {
 		for _, m := range slices.DeleteFunc(moments, func(m moment) bool { return m.isEnd }) {
 			s.windows = append(s.windows, &window{span: shortestSpan(s.spec, m), moments: []moment{m}, skip: skip})
 		}
 		return nil
 	}
 
-	if s.firstRun, err = s.recordLongRun(ctx, 0); err != nil {
+	if s.firstRun, err = s.recordLongRun(ctx, s.spec, s.firstNumber); err != nil {
 		return err
 	}
 
+	for pending := s.groupMoments(moments); len(pending) > 0; {
+		i := s.indexOfMostHarmful(pending)
+		w := pending[i]
+		pending = slices.Delete(pending, i, i+1)
+
+		second := indexAfterLongestGap(w.moments)
+		w = s.fit(w, left-s.firstRun.work, 1+len(pending), second)
+		if w.skip == nil {
+			if w.skip, err = s.reproduce(ctx, s.firstRun, s.firstRun.newExcerpt(w.span)); err != nil {
+				return err
+			}
+		}
+		if w.skip != nil && second > 0 {
+			pending = append(pending, s.newWindow(w.moments[:second], w.moments[second].at, maxRecoveryTime),
+				s.newWindow(w.moments[second:], w.limit, maxRecoveryTime))
+			continue
+		}
+
+		s.windows = append(s.windows, w)
+		if w.skip == nil {
+			left -= w.work + s.firstRun.work
+		}
+	}
+	return nil
+}
+
+// checkSmallestWindow returns a reason if no window can fit into an allowance. It needs no simulation.
+func (s *comparison) checkSmallestWindow(moments []moment, allowance work.Units) (skip *result.ExactSkip) {
+	for _, m := range moments {
+		spec := excerpt.WithLoadOf(s.spec, shortestSpan(s.spec, m))
+		cheapest := excerpt.Coarsen(spec, excerpt.Coarsenesses[len(excerpt.Coarsenesses)-1])
+		if skip = s.checkSize(
+			spec,
+			allowance,
+		); skip == nil ||
+			(!s.isRequested && s.checkSize(cheapest, allowance) == nil) {
+			return nil
+		}
+	}
+	return skip
+}
+
+// groupMoments returns a window for each group of moments. Moments share one if one follows before the run has
+// recovered from the other, or if they belong to one short fault.
+func (s *comparison) groupMoments(moments []moment) (windows []*window) {
 	first := 0
 	reach := time.Duration(0)
 	for i, m := range moments {
@@ -110,64 +160,83 @@ func (s *comparison) chooseWindows(ctx context.Context) (err error) {
 		}
 
 		if i+1 == len(moments) || moments[i+1].at > reach {
-			if err := s.addWindows(ctx, moments[first:i+1], s.spec.Duration); err != nil {
-				return err
-			}
+			windows = append(windows, s.newWindow(moments[first:i+1], s.spec.Duration, maxRecoveryTime))
 			first = i + 1
 		}
 	}
-	return nil
+	return windows
 }
 
-// addWindows adds one window for the moments, which ends by limit. If that window is too large or cannot be
-// reproduced, it divides the moments at their longest gap instead.
-func (s *comparison) addWindows(ctx context.Context, moments []moment, limit time.Duration) (err error) {
-	w := s.newWindow(moments, limit, maxRecoveryTime)
-	second := indexAfterLongestGap(moments)
+// fit returns the longest version of a window that fits into an even share of the work that is left for a number of
+// windows. second is the moment at which it can be divided. If that is 0, its shortest version may exceed the share.
+func (s *comparison) fit(w *window, left work.Units, count, second int) *window {
+	share := min(budget.FaultWindow, left/work.Units(count))
+	mayBeCoarse := true
+	recoveries := []time.Duration{maxRecoveryTime, shortRecoveryTime, quietTime}
+	switch {
+	case second > 0 && w.Length() > maxWindowLength:
+		w.skip = skipForBudget()
+		return w
+	case s.isRequested:
+		share = min(budget.ExactWindows, left)
+		mayBeCoarse = false
+		recoveries = recoveries[:2]
+	case second > 0 && s.isGapIdle(w, second):
+		share = min(share, budget.SettledWindows)
+		mayBeCoarse = false
+	}
+
+	for _, recovery := range recoveries {
+		w = s.newWindow(w.moments, w.limit, recovery)
+		if s.chooseCoarseness(w, share, mayBeCoarse); w.skip == nil {
+			return w
+		}
+	}
+	if second == 0 {
+		s.chooseCoarseness(w, left, !s.isRequested)
+	}
+	return w
+}
+
+// isGapIdle reports whether dividing a window saves work without leaving an objective undecided. A mean, a percentile
+// and a figure that the flow model omits need each fault from its start to its end.
+func (s *comparison) isGapIdle(w *window, second int) bool {
+	needsWholeFaults := func(m comparedMetric) bool {
+		return m.Statistic != wait.Max || s.set.FindOmission(m.Metric) != nil
+	}
+	next := w.moments[second].at
+	first := s.newWindow(w.moments[:second], next, maxRecoveryTime)
+	return !s.isCutOff(first) && first.To+warmupOf(w.moments[0].fault)+leadTime < next &&
+		!slices.ContainsFunc(s.decisive[:s.objectiveMetricCount], needsWholeFaults)
+}
+
+// chooseCoarseness gives a window the most exact copy that fits into an allowance, or else a reason to skip it.
+func (s *comparison) chooseCoarseness(w *window, allowance work.Units, mayBeCoarse bool) {
 	x := s.firstRun.newExcerpt(w.span)
-	isLarge := w.to-w.from > maxWindowLength || x.work > budget.ExactWindows
-	if isLarge && second == 0 {
-		w = s.newWindow(moments, limit, shortRecoveryTime)
-		x = s.firstRun.newExcerpt(w.span)
-		isLarge = false
+	options := []excerpt.Coarseness{{}}
+	if mayBeCoarse && excerpt.CanCoarsen(x.spec) {
+		options = append(options, excerpt.Coarsenesses...)
 	}
 
-	w.skip = s.checkSize(x)
-	if w.skip == nil && !isLarge {
-		if _, w.skip, err = s.reproduce(ctx, s.firstRun, w.span); err != nil {
-			return err
+	for _, w.coarseness = range options {
+		spec := x.forBatchModel(w.coarseness)
+		w.work = rerun.BatchCost(spec)
+		if w.skip = s.checkSize(spec, allowance); w.skip == nil {
+			return
 		}
 	}
-
-	if second > 0 && (isLarge || w.skip != nil) {
-		count := len(s.windows)
-		if err = s.addWindows(ctx, moments[:second], moments[second].at); err == nil {
-			err = s.addWindows(ctx, moments[second:], limit)
-		}
-		hasOtherOutcome := func(part *window) bool {
-			return w.skip == nil || part.skip == nil || part.skip.Kind != w.skip.Kind
-		}
-		if err != nil || slices.ContainsFunc(s.windows[count:], hasOtherOutcome) {
-			return err
-		}
-		s.windows = s.windows[:count] // All parts are skipped for the same reason as the whole window.
-	}
-
-	s.windows = append(s.windows, w)
-	if w.skip == nil {
-		// The long run is repeated up to the start and up to the end of the window, on average half of it each time.
-		s.batchWork += x.work
-		s.flowWork += s.firstRun.work
-	}
-	return nil
 }
 
 // newWindow returns the window that lasts until the first run has recovered from the moments.
 func (s *comparison) newWindow(moments []moment, limit, maxRecovery time.Duration) *window {
-	w := &window{span: span{from: shortestSpan(s.spec, moments[0]).from}, moments: moments}
+	w := &window{span: span{From: shortestSpan(s.spec, moments[0]).From}, moments: moments, limit: limit}
 	for _, m := range moments {
-		if to, hasRecovered := s.firstRun.recoveryAfter(m, min(m.at+maxRecovery, limit)); to >= w.to {
-			w.to = to
+		longest := maxRecovery
+		if m.fault.Kind == scenario.RollingRestart { // One step includes the return of the first node.
+			longest = max(longest, m.fault.Duration+quietTime)
+		}
+		if to, hasRecovered := s.firstRun.recoveryAfter(m, min(m.at+longest, limit)); to >= w.To {
+			w.To = to
 			w.isUnfinished = !hasRecovered
 		}
 	}
@@ -188,6 +257,10 @@ func indexAfterLongestGap(moments []moment) (index int) {
 	return index
 }
 
+func (w *window) isCoarse() bool { return w.coarseness.Factor > 0 }
+
+func (w *window) runCount() int { return len(w.trials) + w.omittedRuns }
+
 func (w *window) batchRunCount() (count int) {
 	for _, t := range w.trials {
 		if t.batch != nil {
@@ -200,9 +273,10 @@ func (w *window) batchRunCount() (count int) {
 // entries returns the result of the window for each of its faults.
 func (w *window) entries(spec *scenario.Spec) (entries []result.ExactWindow) {
 	shared := result.ExactWindow{
-		From:         result.Figure(w.from.Seconds()),
-		To:           result.Figure(w.to.Seconds()),
+		From:         result.Figure(w.From.Seconds()),
+		To:           result.Figure(w.To.Seconds()),
 		IsUnfinished: w.isUnfinished && w.skip == nil,
+		IsCoarse:     w.isCoarse() && w.skip == nil,
 		FlowRuns:     len(w.trials),
 		BatchRuns:    w.batchRunCount(),
 		OmittedRuns:  w.omittedRuns,

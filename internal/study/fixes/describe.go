@@ -35,7 +35,7 @@ func (s *search) describeSeries(series []*step) (all []result.Fix) {
 		if i > 0 {
 			fix.Setting = "in addition, " + fix.Setting
 		}
-		fix.Improvement = describeEffect(fix.Effect, m) + describePreventedLoss(st, m)
+		fix.Improvement = s.describeEffect(fix.Effect, m) + describePreventedLoss(st, m)
 
 		furtherFlags := c.describeFurtherFlags(st.rung, fix.Overrides, namedKeys)
 		sentences := []string{tradeOff, furtherFlags, describeAckLatency(st), describeDependency(st)}
@@ -423,8 +423,11 @@ func describeSideEffects(all []result.SideEffect) string {
 }
 
 // describeEffect describes how a fix changes its figure, as in "writes stall for up to 2 s instead of 9 s".
-func describeEffect(e *result.FixEffect, m rerun.Measure) string {
+func (s *search) describeEffect(e *result.FixEffect, m rerun.Measure) string {
 	runs := format.Count(e.Runs, "test run")
+	if s.rerunner.WindowLength > 0 {
+		runs += " of " + format.RoundedSeconds(s.rerunner.WindowLength.Seconds())
+	}
 	before := result.FormatFigure(e.Metric, e.ValueBeforeFix)
 	after := result.FormatFigure(e.Metric, e.ValueAfterFix)
 

@@ -116,11 +116,15 @@ func (s *search) solve(
 		}
 	}
 
+	if ctx.Err() != nil { // The search has not reached its limit.
+		return outcome, ctx.Err()
+	}
+
 	none := first.describeNoFix()
 	if len(outcome.Cures) == 0 && (subject.Objective >= 0 || len(none.Tried)+none.Untried > 0 || none.Advice != "") {
 		outcome.NoFix = none
 	}
-	return outcome, ctx.Err()
+	return outcome, nil
 }
 
 // solveOther is solve for a further objective, unless an earlier fix meets it or the search has already worked on it.

@@ -77,7 +77,7 @@ var settings = slices.Concat(
 	pollSettings(), membershipSettings(), rebalanceSettings(), fetchSettings(), commitSettings(), offsetSettings(),
 	pipelineSettings(), failingRecordSettings(), stateSettings(), shareSettings(),
 	autoscalerLimitSettings(), autoscalerSpeedSettings(), groupSizeSettings(), longerRetentionSettings(),
-	partitionCountSettings(), podSettings(), parallelismSettings(),
+	partitionCountSettings(), podSettings(), parallelismSettings(), commitLoadSettings(),
 	brokerLoadSettings(), hardwareSettings(), cleanerSettings(), tieredSettings(), shorterRetentionSettings(),
 	serviceSettings(), callerSettings, rolloutSettings(),
 )

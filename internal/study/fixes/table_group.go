@@ -3,6 +3,7 @@ package fixes
 import (
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/brokerload"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
@@ -103,6 +104,24 @@ func pollSettings() []setting {
 			tradeOff: "every update is written to the changelog and sent downstream",
 		},
 	}
+}
+
+// commitLoadSettings repeats the rows that avoid synchronous commits, for a coordinator whose CPU they keep busy.
+func commitLoadSettings() []setting {
+	rows := slices.DeleteFunc(slices.Concat(libraryCommitSettings, pollSettings()), func(row setting) bool {
+		return !slices.Contains(row.events, wait.SyncCommit) || row.key == "config."+kafkaconfig.StreamsCacheSetting
+	})
+	for i := range rows {
+		row := &rows[i]
+		applies := row.when
+		row.events = nil
+		row.metrics = metrics{metricname.BrokerUtilization}
+		row.when = func(t *target) bool {
+			return applies(t) && brokerload.PollCommitsOf(t.spec, t.group).CPUShare >= minShare
+		}
+		row.benefit = "its coordinator then handles fewer commits"
+	}
+	return rows
 }
 
 // storeOffsetsAfterProcessing keeps librdkafka from committing records that are still being processed.

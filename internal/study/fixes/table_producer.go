@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/brokerload"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
@@ -28,6 +29,17 @@ const (
 )
 
 var batchingSettings = []setting{
+	{
+		events: events{wait.Lingering}, ways: ways{way.FullBuffer}, scope: ofProducer,
+		when: func(t *target) bool { return brokerload.CanOpenBatchesFillBuffer(t.spec, t.producer) },
+		key:  "config.batch.size", unit: bytes,
+		ladder: down(256*kib, 128*kib, 64*kib, 16*kib, 4*kib, 1*kib).where(func(t *target, n float64) bool {
+			batches := 2 * brokerload.ReservedBatchCount(t.spec, t.producer) // one open and one in flight
+			return n*float64(batches) <= float64(t.producer.Config.BufferMemory)
+		}).first(2),
+		benefit:  "the batches of all partitions then fit into the buffer",
+		tradeOff: "a busy partition needs more requests",
+	},
 	{
 		events: events{wait.Lingering}, ways: ways{way.ProducerCrash}, scope: ofProducer,
 		key: "config.linger.ms", unit: millis, ladder: down(500*ms, 100*ms, 20*ms, 5*ms),

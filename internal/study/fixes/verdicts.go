@@ -103,6 +103,7 @@ func (s *search) describeObjectives(series []*step) (text string) {
 
 		switch {
 		case verdict == result.Pass:
+		case s.rerunner.WindowLength > 0 && !o.IsBeyondLimit(): // Its limit is for a whole run.
 		case verdict == result.Fail && v.full.Objectives[i].IsMetByFlowModel:
 			inBatchModel = append(inBatchModel, o.Expression)
 		case verdict == result.Fail && o.IsBeyondLimit():

@@ -78,15 +78,15 @@ func (r *Replayer) resultOfRun(ctx context.Context, n int) (*result.Set, error) 
 // fixesOf returns the tested fixes of the subject's cause, followed by untested suggestions for other
 // settings.
 func (r *Replayer) fixesOf(set *result.Set, subject *result.Subject) []result.Fix {
-	if subject.Window != nil {
-		return nil
-	}
 	var tested []result.Fix
 	if r.Set.Cause != nil {
 		all := r.Set.Cause.WithOthers()
 		if i := slices.IndexFunc(all, func(c *result.Cause) bool { return c.Subject == subject.Metric }); i >= 0 {
 			tested = all[i].Cures
 		}
+	}
+	if subject.Window != nil {
+		return tested
 	}
 	return slices.Concat(tested, slices.DeleteFunc(fixes.Suggest(r.Spec, set, subject), func(f result.Fix) bool {
 		return len(f.Overrides) > 0 &&

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/budget"
@@ -52,8 +53,10 @@ type Rerunner struct {
 	Simulate func(context.Context, Job) (*result.Set, error)
 	Trials   trials.Runner
 	Cache    *models.Cache // the one that Simulate uses
-	// Judge returns the verdicts that the user's command gives for the own runs of a changed scenario.
+	// Judge returns the verdicts that the user's command gives for the own runs of a changed scenario. It may be nil.
 	Judge func(context.Context, *scenario.Spec) (*result.Set, error)
+	// WindowLength is the simulated time of each run, or 0 if the runs are whole.
+	WindowLength time.Duration
 
 	spec *scenario.Spec
 	set  *result.Set
@@ -86,6 +89,28 @@ func New(spec *scenario.Spec, set *result.Set, cache *models.Cache) *Rerunner {
 	return &Rerunner{
 		Simulate: simulate, Cache: cache, spec: spec, set: set, spending: spending{limit: budget.Search},
 	}
+}
+
+// NewInWindow returns a Rerunner that simulates changed scenarios in one window of a result, and the result to compare
+// them with. It cannot leave out faults or judge a change.
+func NewInWindow(
+	spec *scenario.Spec, whole *result.Set, w *result.WindowRun, allowance work.Units,
+) (*Rerunner, *result.Set) {
+	set := new(*w.Set)
+	set.Objectives = whole.Objectives
+	set.Continuation = new(result.Continuation)
+
+	simulate := func(ctx context.Context, job Job) (*result.Set, error) {
+		changed, err := w.Repeat(ctx, job.Changed)
+		if err == nil {
+			changed.Continuation = set.Continuation // The end of a window is not that of the run.
+		}
+		return changed, err
+	}
+	return &Rerunner{
+		Simulate: simulate, WindowLength: w.Spec.Duration, spec: spec, set: set,
+		spending: spending{limit: max(0, allowance)},
+	}, set
 }
 
 // KeepResults makes the Rerunner keep the results of Run, so that repeating a job is free. Each run measures all
@@ -199,8 +224,11 @@ func (r *Rerunner) RunInFull(ctx context.Context, changed *scenario.Spec, allowa
 	cost := work.Units(changed.Replications)*r.costOfChangedRun() + r.baselineCost
 	if r.set.BatchCheck != nil && len(changed.Objectives) > 0 {
 		cost += r.set.BatchCheck.Work
+		if result.IsAnyBeyondLimit(r.set.Objectives) {
+			allowance += max(0, budget.Windows-r.set.BatchCheck.Work)
+		}
 	}
-	if r.workOfFullRuns+cost > allowance || changed.Precision != nil {
+	if r.Judge == nil || r.workOfFullRuns+cost > allowance || changed.Precision != nil {
 		return nil
 	}
 

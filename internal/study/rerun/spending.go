@@ -120,6 +120,9 @@ func (s *spending) TryCharge(cost work.Units) bool {
 	return true
 }
 
+// Spent returns the work that has been charged.
+func (s *spending) Spent() work.Units { return s.spent }
+
 // SpareRuns returns how many more runs like the original ones fit into the budget.
 func (s *spending) SpareRuns() int { return int(max(0, s.regular-s.spent) / s.runCost) }
 

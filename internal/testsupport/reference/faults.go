@@ -19,7 +19,7 @@ type fault func(at, duration int) (end int)
 
 // addFaults writes the faults and the duration of the scenario. Consecutive seeds take turns with the first fault, so
 // that a short range of seeds covers all kinds.
-func (g *generator) addFaults(seed int) {
+func (g *generator) addFaults(seed int, durations ...int) {
 	const member = "target: member 1 of g1"
 	combinable := []fault{
 		g.onBroker("broker_crash"),
@@ -47,12 +47,13 @@ func (g *generator) addFaults(seed int) {
 		g.restartConsumers,
 	}
 	all := slices.Concat(combinable, []fault{g.restartBrokers, g.addBrokers, g.electUnclean, g.overloadSurvivors})
+	at := int(g.age.Seconds()) + firstFaultAt
 	first := seed % len(all)
 	g.Linef("faults:")
-	end := all[first](firstFaultAt, g.PickInt(20, 60, 90))
+	end := all[first](at, g.PickInt(durations...))
 	if first < len(combinable) && g.Bernoulli(0.4) {
 		second := builder.Pick(g, slices.Delete(combinable, first, first+1)...)
-		end = max(end, second(firstFaultAt+g.PickInt(10, 40), g.PickInt(20, 60)))
+		end = max(end, second(at+g.PickInt(10, 40), g.PickInt(20, 60)))
 	}
 	g.Linef("duration: %d s", end+recoveryTime)
 }

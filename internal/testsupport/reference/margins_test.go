@@ -54,29 +54,6 @@ func verdictAt(p Pair, f Figure, multiple float64) (result.ObjectiveResult, bool
 	return objectives.Evaluate(p.Flow, &spec)[0], math.Abs(o.Value-truth) >= f.Negligible
 }
 
-func TestRateOfVerdicts(t *testing.T) {
-	pairs := selectedPairs(t)
-	for _, multiple := range []float64{1.0 / 3, 2.0 / 3, 3} {
-		counts := map[result.Verdict]int{}
-		for _, p := range pairs {
-			for _, f := range slices.DeleteFunc(slices.Clone(AllFigures), func(f Figure) bool {
-				return !isHeadline(f)
-			}) {
-				o, isCounted := verdictAt(p, f, multiple)
-				if !isCounted {
-					continue
-				}
-				counts[o.Verdict]++
-				if (o.Verdict == result.Pass) != (multiple > 1) {
-					t.Logf("seed %d: %s < %.0f: %s at %.0f; %s",
-						p.Scenario.Seed, f, o.Limit, o.Verdict, o.Observed, o.Words)
-				}
-			}
-		}
-		t.Logf("limits at %.2f times the batch model's figure: %v", multiple, counts)
-	}
-}
-
 func TestMarginsCoverTheirScenarios(t *testing.T) {
 	const crash, stop = 0, 1 // seeds
 	pairOf := func(seed int, flow, batch float64) Pair {

@@ -8,6 +8,7 @@ package reference
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
@@ -25,10 +26,14 @@ type Scenario struct {
 func Generate(seed int) *Scenario {
 	g := newGenerator(seed)
 	g.Linef("scenario: reference-%d\nruns: %d\nwarmup: 15 s", seed, FlowRuns)
-	g.addFaults(seed)
+	g.addFaults(seed, 20, 60, 90)
 	g.addCluster()
 	g.addProducer()
 	g.addGroups()
+	return g.parse(seed)
+}
+
+func (g *generator) parse(seed int) *Scenario {
 	spec, problems := parse.Scenario("reference.yaml", []byte(g.YAML()), parse.Options{})
 	if len(problems) > 0 {
 		panic(fmt.Sprintf("reference: %s in\n%s", problems[0].Message, g.YAML()))
@@ -68,7 +73,8 @@ type generator struct {
 	recordBytes                           int
 	acks                                  string
 	groups                                int
-	unharmedBrokers                       []int // IDs that no fault has named yet
+	age                                   time.Duration // the healthy time that precedes the scenario
+	unharmedBrokers                       []int         // IDs that no fault has named yet
 }
 
 func newGenerator(seed int) *generator {

@@ -6,8 +6,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/breakdown"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
-	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/pending"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -77,7 +77,7 @@ type MemberCut struct {
 	// for each of the group's partitions, the sampled stalls of several consumers; nil if it stays reachable
 	FetchStalls [][]timespan.Span
 	Draw        int
-	Unconsumed  impact.PendingRecordsDistribution // records that a partition holds for a member when it is cut off
+	Unconsumed  pending.Distribution // records that a partition holds for a member when it is cut off
 }
 
 // StallOf returns the period in which a member cannot fetch a partition. It is empty if the member

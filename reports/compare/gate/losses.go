@@ -247,12 +247,12 @@ func judgesHumanError(year *result.Set) bool {
 
 // judgeShares compares the lost shares of the records, from which the nines follow.
 func (t lossTest) judgeShares(c *lossChange, before, after *result.Set, hasHumanError bool) lossVerdict {
-	was := before.Years.Sample.ComparableHarm(c.kind.metric+c.labels, after.Years.Sample, hasHumanError)
-	now := after.Years.Sample.ComparableHarm(c.kind.metric+c.labels, before.Years.Sample, hasHumanError)
+	was := before.Years.Sample.ComparableHarm(c.kind.metric+c.labels, hasHumanError)
+	now := after.Years.Sample.ComparableHarm(c.kind.metric+c.labels, hasHumanError)
 	records := max(1, after.MeanOrZero(c.kind.total+c.labels))
 	growth := records / max(1, before.MeanOrZero(c.kind.total+c.labels))
 
-	if max(now.Mean+now.BoundBeyond(was), was.Mean*growth) < records*math.Pow10(-result.MaxMeaningfulNines) {
+	if max(now.Mean+now.BoundBeyond(was), was.Mean*growth) < records*result.MinMeaningfulLoss {
 		return lossAcceptable
 	}
 	if now.Mean == was.Mean*growth { // The change does not affect the incidents.

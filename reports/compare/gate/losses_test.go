@@ -131,7 +131,7 @@ type uniformSample struct{ result.IncidentSample }
 
 func (uniformSample) Harm(string) (result.Harm, bool) { return result.Harm{}, true }
 
-func (uniformSample) ComparableHarm(string, result.IncidentSample, bool) result.Harm {
+func (uniformSample) ComparableHarm(string, bool) result.Harm {
 	return result.Harm{}
 }
 

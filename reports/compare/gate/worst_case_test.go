@@ -44,7 +44,7 @@ func TestRetentionAloneDoesNotChangeTheWorstCase(t *testing.T) {
 	t.Parallel()
 	const week = 7 * 24 * time.Hour
 	retaining := func(d time.Duration, loss result.WorstLoss) []result.WorstCase {
-		return []result.WorstCase{{Acked: loss, Retentions: map[string]time.Duration{"t": d}}}
+		return []result.WorstCase{{Acked: loss, Retentions: result.Retentions{{Topic: "t", Age: d}}}}
 	}
 	older := map[string]float64{"t": week.Seconds()} // at one record per second
 	in := Input{Current: ScenarioResult{Spec: new(scenario.Spec)}}

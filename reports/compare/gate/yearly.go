@@ -71,8 +71,8 @@ func isWorseInIncidents(a, b *result.Set, metric string, level float64) bool {
 		ratio = math.Pow(10, ninesTolerance)
 	}
 	hasHumanError := judgesHumanError(a) && judgesHumanError(b)
-	inA := a.Years.Sample.ComparableHarm(metric, b.Years.Sample, hasHumanError)
-	inB := b.Years.Sample.ComparableHarm(metric, a.Years.Sample, hasHumanError)
+	inA := a.Years.Sample.ComparableHarm(metric, hasHumanError)
+	inB := b.Years.Sample.ComparableHarm(metric, hasHumanError)
 	return exceeds(inA, ratio, inB, level)
 }
 
@@ -121,13 +121,13 @@ func (in *Input) unconfirmedDoublings(analysis scenario.Analysis) (metrics []str
 // of the results.
 func (c *lossChange) describeNines(before, after *result.Set) string {
 	hasHumanError := judgesHumanError(after) != c.hasOtherHumanError
-	describe := func(year, other *result.Set) string {
-		harm := year.Years.Sample.ComparableHarm(c.kind.metric+c.labels, other.Years.Sample, hasHumanError)
+	describe := func(year *result.Set) string {
+		harm := year.Years.Sample.ComparableHarm(c.kind.metric+c.labels, hasHumanError)
 		lost := cmp.Or(max(0, harm.Mean), harm.BoundBeyond(result.Harm{}))
 		return objectives.FormatNines(max(0, math.Log10(year.MeanOrZero(c.kind.total+c.labels)/lost)), harm.Mean <= 0)
 	}
 
-	text := describe(before, after) + " → " + describe(after, before)
+	text := describe(before) + " → " + describe(after)
 	if c.hasOtherHumanError {
 		text += " " + compare.HumanErrorStatistic(hasHumanError)
 	}

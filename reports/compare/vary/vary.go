@@ -23,8 +23,6 @@ type VariantRun struct {
 	Spec            *scenario.Spec
 	Set             *result.Set
 	MonthlyPriceUSD float64 // monthly price of the cluster; 0 if unknown
-
-	years []*result.YearlyResult // of all variants
 }
 
 // A Table compares the results of several variants of a scenario, one per row. `kafkasim compare
@@ -106,7 +104,6 @@ func NewTable(keys []string, runs []VariantRun, notes []string) *Table {
 		Warnings:     []string{},
 		Runs:         runs,
 	}
-	shareYears(runs)
 	t.Columns = selectColumns(keys, runs)
 	t.Notes = append(t.Notes, scopeOf(keys, runs[0].Spec).notes(t.Columns)...)
 	t.Notes = append(t.Notes, upgradeNotes(runs)...)

@@ -1,6 +1,7 @@
 package vary
 
 import (
+	"context"
 	"math"
 	"strings"
 
@@ -17,7 +18,7 @@ func valueInYear(valueOf func(*VariantRun) float64) func(*VariantRun) float64 {
 		if run.Set.Yearly == nil {
 			return math.NaN()
 		}
-		return valueOf(&VariantRun{Spec: run.Spec, Set: run.Set.Yearly, years: run.years})
+		return valueOf(&VariantRun{Spec: run.Spec, Set: run.Set.Yearly})
 	}
 }
 
@@ -68,7 +69,7 @@ func humanErrorColumn(hasHumanError bool) Column {
 }
 
 // storedLossCriterion ranks options by the records that their year removes from the log, with or without the human error.
-// It counts them at the shortest retention, so that keeping less is no advantage.
+// After AlignRetentions, keeping less is no advantage.
 func storedLossCriterion(hasHumanError bool) rankingCriterion {
 	c := silentLossCriterion
 	c.valueFormat = "loses %s from the log"
@@ -92,11 +93,8 @@ func storedLossCriterion(hasHumanError bool) rankingCriterion {
 			return math.NaN()
 		}
 
-		lost := math.Inf(1)
-		for _, other := range run.years {
-			lost = min(lost, own.Sample.ComparableHarm(metricname.RecordsTruncated, other.Sample, hasHumanError).Mean)
-		}
-		if lost < run.Set.MeanOrZero(metricname.RecordsAcked)*math.Pow10(-result.MaxMeaningfulNines) {
+		lost := own.Sample.ComparableHarm(metricname.RecordsTruncated, hasHumanError).Mean
+		if lost < run.Set.MeanOrZero(metricname.RecordsAcked)*result.MinMeaningfulLoss {
 			return 0
 		}
 		return format.RoundSignificant(lost, 2) // Further digits are noise, which must not decide a tie.
@@ -104,14 +102,16 @@ func storedLossCriterion(hasHumanError bool) rankingCriterion {
 	return c
 }
 
-func shareYears(runs []VariantRun) {
-	var years []*result.YearlyResult
+// AlignRetentions lets NewTable rank the runs at each topic's shortest retention in any of them.
+func AlignRetentions(ctx context.Context, runs []VariantRun) error {
+	sets := make([]*result.Set, len(runs))
 	for i := range runs {
-		if y := runs[i].Set.YearlyBreakdown(); y != nil {
-			years = append(years, y)
-		}
+		sets[i] = runs[i].Set
 	}
-	for i := range runs {
-		runs[i].years = years
+
+	aligned, err := result.AlignRetentions(ctx, sets...)
+	for i, set := range aligned {
+		runs[i].Set = set
 	}
+	return err
 }

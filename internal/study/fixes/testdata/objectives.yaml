@@ -303,3 +303,29 @@ topics:
 producers: [{name: app, topic: feed, cluster: src, rate: 2500/s, record_size: 2 KB}]
 consumers: [{group: mm2, cluster: src, topics: [feed], framework: connect, members: 3, processing: 0.02 ms, location: src, forward: {topic: feed, cluster: dst}}]
 objectives: [max(lag.time) < 5 s]
+---
+# long: true
+# fix: consumers.workers.config.enable.auto.commit=true
+# models: batch
+scenario: commits-load-the-coordinator
+duration: 2 s
+runs: 2
+cluster: {brokers: 6, racks: 3, hardware: m5.large}
+topics: [{name: events, partitions: 120, replication_factor: 3}]
+producers: [{name: app, topic: events, instances: 4, rate: 20000/s, record_size: 300 B, config: {linger.ms: 50}}]
+consumers:
+  - {group: workers, topics: [events], members: 120, processing: 0.5 ms, commit: after_each_poll,
+     config: {max.poll.records: 1, enable.auto.commit: false}}
+objectives: [broker.utilization.peak < 60 %]
+---
+# fix: producers.app.config.batch.size=
+# models: batch
+scenario: open-batches-fill-the-buffer
+duration: 3 s
+runs: 2
+cluster: {brokers: 3, racks: 3, hardware: m5.2xlarge}
+topics: [{name: events, partitions: 120, replication_factor: 3}]
+producers:
+  - {name: app, topic: events, rate: 2000/s, record_size: 500 B, keys: {count: 100000},
+     config: {acks: 1, batch.size: 1000000, linger.ms: 100, max.block.ms: 0}}
+objectives: [records.lost.buffer == 0]

@@ -1,0 +1,118 @@
+package study_test
+
+import (
+	"path/filepath"
+	"testing"
+
+	"github.com/kafkasim/kafkasim/internal/study"
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
+	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/budget"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
+)
+
+func windowCase(name string) string { return filepath.Join("testdata", "windows", name+".yaml") }
+
+// The flow model passes each of these. The ranges are those of longer runs with --plane batch.
+func TestWindowDecidesExplainsAndFixes(t *testing.T) {
+	t.Parallel()
+	for _, c := range effort.Cases(3, []struct {
+		name      string
+		low, high float64
+	}{
+		{"commits-cost-no-cpu", 0.75, 0.9},
+		{"known-request-queue-passes", 0.5, 3},
+		{"open-batches-fill-the-buffer", 0.5 * 2000 * 86400, 0.6 * 2000 * 86400},
+		{"window-over-budget", 83, 390}, // 83 to 98 s in the first minutes, and rising until the window ends
+	}) {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			set := runWith(t, windowCase(c.name), study.Options{})
+			wantVerdicts(t, set, fail)
+			checkAgreesWithItself(t, set)
+
+			o := &set.Objectives[0]
+			if set.Plane != modelname.Flow || !(c.low <= o.Observed && o.Observed <= c.high) {
+				t.Errorf("the %s model observes %v, want %v to %v", set.Plane, o.Observed, c.low, c.high)
+			}
+			if shown := objectives.WithDecidingFigures(set).MaxOrZero(o.Metric); !(shown >= o.Observed) {
+				t.Errorf("the report shows at most %v beside the objective's %v", shown, o.Observed)
+			}
+
+			steps := nonempty.List(t, fixesOf(set))
+			for len(steps) > 1 && steps[1].StepNumber > 1 { // The last step has the flags of all.
+				steps = steps[1:]
+			}
+			fix := steps[0]
+			wantVerdicts(t, runWith(t, windowCase(c.name), study.Options{SkipCause: true}, fix.Overrides...), pass)
+		})
+	}
+}
+
+// A stateful group needs the flow model, so the peak cannot be simulated.
+func TestArithmeticReplacesThePeakWindow(t *testing.T) {
+	t.Parallel()
+	const state = "state: {size: 1 MB, checkpoint: 1 min}"
+	const stateful = "{group: job, topics: [events], members: 2, processing: 0.01 ms, " + state + "}"
+	const committing = "{group: workers, topics: [events], members: 120, processing: 0.5 ms, commit: after_each_poll, " +
+		"config: {max.poll.records: 1}}, "
+	for _, c := range []struct{ name, groups, fix string }{
+		{"commits-cost-no-cpu", committing + stateful, "consumers.workers.config.max.poll.records=100"},
+		{"known-request-queue-passes", stateful, "producers.app.config.linger.ms=100"},
+		{"open-batches-fill-the-buffer", stateful, "producers.app.config.batch.size=16384"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			o := study.Options{SkipCause: true, Model: models.Options{Cache: new(models.Cache)}}
+			flags := []string{"consumers=[" + c.groups + "]", "duration=20 min"}
+			wantVerdicts(t, runWith(t, windowCase(c.name), o, flags...), result.Inconclusive)
+			wantVerdicts(t, runWith(t, windowCase(c.name), o, append(flags, c.fix)...), pass)
+		})
+	}
+}
+
+// The queue reaches the limit only after the first seconds.
+func TestGrowingQueueAtThePeakDoesNotPass(t *testing.T) {
+	t.Parallel()
+	set := runWith(t, windowCase("known-request-queue-passes"), study.Options{SkipCause: true},
+		"objectives=[max(produce.latency) < 2 s]")
+	if o := &set.Objectives[0]; o.Verdict == pass {
+		t.Errorf("it passes: %+v", o)
+	}
+}
+
+// A second producer moves the peak of the cluster, or makes it brief.
+func TestOtherTrafficDoesNotHideAProblem(t *testing.T) {
+	t.Parallel()
+	const queuing = "client: librdkafka, record_size: 200 B, keys: {count: 100000}, rate: "
+	for _, rates := range [][2]string{
+		{"6000/s", "{shape: steps, steps: [{at: 0 s, rate: 100/s}, {at: 3590 s, rate: 200/s}]}"},
+		{
+			"{shape: steps, steps: [{at: 0 s, rate: 6000/s}, {at: 30 min, rate: 100/s}]}",
+			"{shape: steps, steps: [{at: 0 s, rate: 100/s}, {at: 30 min, rate: 9000/s}]}",
+		},
+	} {
+		set := runWith(t, windowCase("known-request-queue-passes"), study.Options{SkipCause: true},
+			"producers=[{name: app, topic: events, "+queuing+rates[0]+"}, "+
+				"{name: other, topic: events, record_size: 200 B, rate: "+rates[1]+"}]")
+		wantVerdicts(t, set, result.Inconclusive)
+	}
+}
+
+func TestWindowStartsWithOldData(t *testing.T) {
+	effort.Long(t)
+	t.Parallel()
+	set := runWith(
+		t,
+		windowCase("window-skipped-for-old-data"),
+		study.Options{Effort: budget.Thorough, SkipCause: true},
+		"runs=1",
+	)
+	if w := nonempty.List(t, set.Exact)[0]; w.BatchRuns != 1 || w.Covers != result.CoversStartAndEnd ||
+		!w.IsUnfinished {
+		t.Errorf("got %+v, skipped for %+v, want a window that ends during the copy", w, w.Skipped)
+	}
+}

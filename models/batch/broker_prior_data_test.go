@@ -1,0 +1,60 @@
+package batch
+
+import (
+	"math"
+	"testing"
+	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+)
+
+// One partition has received 100 KB/s for 10,000 s, so its log holds 1,000 MB. The tolerance of 15 % covers the records
+// of the run, a broker's start, and the throttle's window of 11 s.
+func TestCopyOfPriorDataTakesItsBytesOverTheLimitingRate(t *testing.T) {
+	t.Parallel()
+	const (
+		slowLink = "network: 10 MB/s"
+		slowDisk = "disk_read: 10 MB/s, page_cache: 100 MB"
+		crash    = "kind: broker_crash, target: broker 2, duration: 15 s"
+		cut      = "kind: partition, between: [[broker 2], [broker 1, controller 101]], duration: 12 s"
+	)
+	for name, c := range map[string]struct {
+		hardware, fault string
+		elapsed         time.Duration
+		seconds         float64
+	}{
+		"throttle":    {"", "kind: reassign, to: [1, 3], throttle: 10 MB/s", 0, 100},
+		"replacement": {slowLink, "kind: replace_broker, target: broker 2, duration: 1 s", 0, 100},
+		"link":        {slowLink, "kind: disk_loss, target: broker 2, duration: 10 s", 0, 100},
+		"disk":        {slowDisk, "kind: disk_loss, target: broker 2, duration: 10 s", 0, 100},
+		"crash":       {slowLink, crash, 8000 * time.Second, 6 + 80}, // It is fenced for the last 6 s of the fault.
+		"partition":   {slowLink, cut, 8000 * time.Second, 3 + 80},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			spec := mustParse(t, `scenario: prior-data
+duration: 150 s
+cluster: {brokers: 3, controllers: 1, logs: empty, hardware: {profile: i3en.2xlarge, `+c.hardware+`}}
+topics: [{name: events, assignment: [[1, 2]], config: {min.insync.replicas: 1, segment.bytes: 10000000}}]
+producers: [{name: app, topic: events, rate: 10/s, record_size: 10 KB}]
+faults: [{at: 1 s, `+c.fault+`}]
+`)
+			spec.Topics[0].InitialAge = 10_000 * time.Second
+			spec.Faults[0].Elapsed = c.elapsed
+			model, err := New(spec)
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			metric := metricname.UnderReplicatedTime
+			if name == "throttle" {
+				metric = metricname.ReassignTime
+			}
+			got := (&testRunner{t, model.NewRunner()}).run(0).metricValue(metric)
+			t.Logf("%s is %.1f s", metric, got)
+			if !(math.Abs(got/c.seconds-1) <= 0.15) {
+				t.Errorf("want %g s", c.seconds)
+			}
+		})
+	}
+}
