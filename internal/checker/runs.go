@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models"
@@ -45,7 +46,7 @@ func (ck *scenarioChecker) simulateCurrentAndBaseline(ctx context.Context, b *Sc
 	aligned, renamed := b.changeFromBaseline.ApplyRenames(b.baselineSpec, b.Spec)
 	before := set
 	if paired {
-		if before, err = ck.simulateBaseline(ctx, b, aligned, renamed, set.Replications); err != nil {
+		if before, err = ck.simulateBaseline(ctx, b, aligned, renamed, set); err != nil {
 			return err
 		}
 	}
@@ -67,12 +68,18 @@ func (ck *scenarioChecker) simulateBaseline(
 	b *Scenario,
 	aligned *scenario.Spec,
 	renamed bool,
-	runs int,
+	current *result.Set,
 ) (*result.Set, error) {
+	// Windows affect only verdicts, and the baseline's verdicts only show whether a problem is already known.
+	needsWindows := slices.ContainsFunc(current.Objectives, func(o result.ObjectiveResult) bool {
+		return o.Verdict != result.Pass
+	})
+
 	run := func(spec scenario.Spec) (*result.Set, error) {
-		request := ck.pairedSimulation(spec, b.Spec, runs)
+		request := ck.pairedSimulation(spec, b.Spec, current.Replications)
 		request.DisplayName += " (baseline)"
 		request.Options.Analyses = ck.analyses
+		request.Options.IsModelAutomatic = request.Options.IsModelAutomatic && needsWindows
 		return ck.simulate(ctx, request)
 	}
 
