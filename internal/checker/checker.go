@@ -182,6 +182,7 @@ func (ck *scenarioChecker) evaluateScenario(
 		return nil, gate.BaselineEntry{}, err
 	}
 	report, err := gate.Evaluate(&in)
+	report.IsNew = b.baselineSpec == nil // An update has no result of the old version either.
 	report.ElapsedSeconds = ck.opts.Now().Sub(start).Seconds()
 	ck.queueIfUnsettled(b, &in, &report, 0)
 

@@ -25,9 +25,9 @@ var errMaxTimeExceeded = errors.New("the time limit expired before the first run
 
 // simulateCurrentAndBaseline simulates a scenario and stores the results in the in parameter. If
 // the scenario's version in the baseline file differs, that version is also simulated, with the
-// same number of runs.
+// same number of runs. An update accepts every change, so it needs only the current version.
 func (ck *scenarioChecker) simulateCurrentAndBaseline(ctx context.Context, b *Scenario, in *gate.Input) error {
-	paired := b.baselineSpec != nil && !in.IsUnchanged
+	paired := b.baselineSpec != nil && !in.IsUnchanged && !ck.opts.UpdatesBaseline
 	ck.modelName = ck.chooseModel(b, paired)
 	ck.analyses = b.Spec.FurtherAnalyses()
 
@@ -40,7 +40,7 @@ func (ck *scenarioChecker) simulateCurrentAndBaseline(ctx context.Context, b *Sc
 	}
 	in.Current.Set, in.CurrentKeyMetrics = set, gate.KeyMetricValues(first)
 
-	if b.baselineSpec == nil {
+	if !paired && !in.IsUnchanged {
 		return nil
 	}
 	aligned, renamed := b.changeFromBaseline.ApplyRenames(b.baselineSpec, b.Spec)

@@ -26,8 +26,8 @@ type Input struct {
 	// baseline file.
 	CurrentKeyMetrics []KeyMetricValue
 	// Baseline is the stored version of the scenario, rerun with this version of kafkasim, or nil
-	// if the baseline file does not contain the scenario. IsUnchanged is true if the stored and
-	// current versions give the same results.
+	// if the baseline file does not contain the scenario or an update replaces it. IsUnchanged is true if the
+	// stored and current versions give the same results.
 	Baseline           *ScenarioResult
 	IsUnchanged        bool
 	BaselineKeyMetrics map[string]string // key metric values stored in the baseline file, by metric name
@@ -91,9 +91,9 @@ func Evaluate(in *Input) (ScenarioReport, error) {
 	c.noteAssumedELR(in)
 	c.checkAlerts(in)
 	switch {
-	case in.Baseline == nil, in.ComparisonScope == ScopeNone:
-	case in.IsUnchanged:
-		c.checkKafkasimVersionDrift(in)
+	case in.ComparisonScope == ScopeNone:
+	case in.Baseline == nil, in.IsUnchanged:
+		c.compareStoredFigures(in)
 	case in.comparesFigures():
 		if err := c.compareKeyMetrics(in); err != nil {
 			return c, err
@@ -229,9 +229,9 @@ func findObjectiveLine(text, expression string) int {
 	return strings.Count(before, "\n") + 1
 }
 
-// checkKafkasimVersionDrift reports key metric values that differ from those in the baseline file although
-// the scenario is unchanged. Such differences are caused by a different kafkasim version.
-func (c *ScenarioReport) checkKafkasimVersionDrift(in *Input) {
+// compareStoredFigures reports key metric values that differ from those in the baseline file. If the scenario is
+// unchanged, the cause is a different kafkasim version.
+func (c *ScenarioReport) compareStoredFigures(in *Input) {
 	if in.BaselineKeyMetrics == nil || in.IsUnfinished() {
 		return
 	}
@@ -244,7 +244,9 @@ func (c *ScenarioReport) checkKafkasimVersionDrift(in *Input) {
 		Message:  "the scenario is unchanged, but this version of kafkasim gives different figures",
 		Detail:   strings.Join(differences, "; "),
 	}
-	if in.FailOnVersionDrift {
+	if !in.IsUnchanged {
+		f.Message = "the baseline's figures change"
+	} else if in.FailOnVersionDrift {
 		f.Severity = SeverityFailure
 	}
 	c.Findings = append(c.Findings, f)
