@@ -14,6 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/internal/checker"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
@@ -234,7 +235,13 @@ func (t scenarioText) parseWithFiles(read parse.ReadFile) *scenario.Spec {
 }
 
 func (s *session) checkerOptions(o *checkOptions) *checker.Options {
+	build := ""
+	if isExactVersion(kafkasim.Version) {
+		build = sourceOfVersion(kafkasim.Version)
+	}
+
 	return &checker.Options{
+		Build:              build,
 		HasBaselineFile:    o.baselinePath != "",
 		UpdatesBaseline:    o.updateBaseline,
 		UsesStandardFaults: o.faultSetName == "standard",

@@ -1,12 +1,12 @@
 // Package checker runs the simulations of `kafkasim check`. A Matcher pairs each scenario with its
 // version in the baseline. Evaluate then simulates both versions until the verdicts are conclusive
 // or the time is spent, and passes the results to package gate, which decides what is a regression.
+// It does not simulate a scenario whose verdicts in the baseline still apply.
 package checker
 
 import (
 	"context"
 	"errors"
-	"path/filepath"
 	"slices"
 	"time"
 
@@ -14,6 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
+	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
@@ -27,6 +28,7 @@ type Options struct {
 	GuaranteesOnly     bool // compare the guarantees with the baseline, without simulating
 	FailOnVersionDrift bool
 	ModelName          string
+	Build              string        // see gate.Conditions
 	MetricPatterns     []string      // see gate.Input
 	MaxTime            time.Duration // for all scenarios together
 	TimePerAnalysis    time.Duration // added to MaxTime for each year or further analysis of each scenario
@@ -60,6 +62,11 @@ type Scenario struct {
 	baselineSpec *scenario.Spec
 	// how the scenario differs from its version in the baseline file; nil if it has none
 	changeFromBaseline *gate.ScenarioChange
+	hasStoredVerdicts  bool // whether the baseline's verdicts replace the simulation
+}
+
+func (b *Scenario) isUnchanged() bool {
+	return b.baselineSpec != nil && gate.IsScenarioUnchanged(b.baselineSpec, b.Spec)
 }
 
 // Evaluate evaluates the scenarios in order, adds their results to report, and returns the
@@ -72,7 +79,7 @@ func Evaluate(
 ) ([]gate.BaselineEntry, error) {
 	changed := 0
 	for i := range candidates {
-		if b := &candidates[i]; b.baselineSpec != nil && !gate.IsScenarioUnchanged(b.baselineSpec, b.Spec) {
+		if b := &candidates[i]; b.baselineSpec != nil && !b.isUnchanged() {
 			changed++
 		}
 	}
@@ -93,17 +100,27 @@ func Evaluate(
 		significanceLevel: familywiseAlpha / float64(max(changed, 1)),
 	}
 
+	for i := range candidates {
+		b := &candidates[i]
+		b.hasStoredVerdicts = o.canReuseVerdicts(b)
+		if !b.hasStoredVerdicts {
+			ck.remainingScenarioCount++
+		}
+	}
+
 	var entries []gate.BaselineEntry
 	for i := range candidates {
-		ck.remainingEvaluationCount = len(candidates) - i
-		ck.remainingScenarioCount = len(candidates) - i - 1
+		b := &candidates[i]
+		if !b.hasStoredVerdicts {
+			ck.remainingEvaluationCount = ck.remainingScenarioCount
+			ck.remainingScenarioCount--
+		}
 		ck.reportCount = len(report.Scenarios)
-		reports, entry, err := ck.evaluateScenario(ctx, &candidates[i])
+		reports, entry, err := ck.evaluateScenario(ctx, b)
 		if err != nil {
 			return nil, err
 		}
 
-		b := &candidates[i]
 		for i := range reports { // Mark a scenario as new only if a baseline file was given.
 			reports[i].IsNew = (reports[i].IsNew || b.baselineSpec == nil) && o.HasBaselineFile
 			reports[i].SetFindingLocations(b.baselineSpec, b.Spec)
@@ -133,20 +150,15 @@ type scenarioChecker struct {
 	significanceLevel float64
 	// simulations left that share the time limit (one per scenario or standard fault), including the current one
 	remainingEvaluationCount int
-	remainingScenarioCount   int // number of scenarios after the one being evaluated
+	remainingScenarioCount   int // number of scenarios to simulate after the one being evaluated
 	reportCount              int // number of reports before those of the scenario being evaluated
 	unsettled                []unsettledCheck
 	reportNotes              []string
 	modelName                string // for both versions of the scenario being evaluated
 }
 
-// evaluateScenario evaluates a scenario and returns its check reports and the entry to store in the
-// baseline file. The entry is empty if not all runs finished.
-func (ck *scenarioChecker) evaluateScenario(
-	ctx context.Context,
-	b *Scenario,
-) ([]gate.ScenarioReport, gate.BaselineEntry, error) {
-	start := ck.opts.Now()
+// newInput returns what is known about a scenario before it is simulated.
+func (ck *scenarioChecker) newInput(b *Scenario) gate.Input {
 	in := gate.Input{
 		ScenarioPath:       b.Path,
 		Current:            gate.ScenarioResult{Spec: b.Spec},
@@ -159,7 +171,7 @@ func (ck *scenarioChecker) evaluateScenario(
 		in.StrengthenedGuarantees = b.changeFromBaseline.StrengthenedGuarantees
 		in.Notes = b.changeFromBaseline.Notes
 		in.ComparisonScope = b.changeFromBaseline.ComparisonScope
-		in.IsUnchanged = gate.IsScenarioUnchanged(b.baselineSpec, b.Spec)
+		in.IsUnchanged = b.isUnchanged()
 		in.BaselineKeyMetrics = b.changeFromBaseline.Entry.KeyMetricsByName
 		// Treat injected faults that are no longer tested as a regression, unless --faults standard
 		// replaces them anyway.
@@ -167,7 +179,22 @@ func (ck *scenarioChecker) evaluateScenario(
 			in.WeakenedGuarantees = slices.Concat(in.WeakenedGuarantees, b.changeFromBaseline.UntestedFaults)
 		}
 	}
+	return in
+}
 
+// evaluateScenario evaluates a scenario and returns its check reports and the entry to store in the
+// baseline file. The entry is empty if not all runs finished.
+func (ck *scenarioChecker) evaluateScenario(
+	ctx context.Context,
+	b *Scenario,
+) ([]gate.ScenarioReport, gate.BaselineEntry, error) {
+	start := ck.opts.Now()
+	in := ck.newInput(b)
+
+	if b.hasStoredVerdicts {
+		entry := b.entryWithoutRuns(ck.opts.ModelName)
+		return []gate.ScenarioReport{gate.EvaluateStored(&in, entry.Verdicts)}, entry, nil
+	}
 	if ck.opts.GuaranteesOnly {
 		return []gate.ScenarioReport{gate.EvaluateWithoutRuns(&in)}, gate.BaselineEntry{}, nil
 	}
@@ -190,9 +217,9 @@ func (ck *scenarioChecker) evaluateScenario(
 	if in.IsUnfinished() {
 		return []gate.ScenarioReport{report}, gate.BaselineEntry{}, err
 	}
-	entry := gate.NewEntry(filepath.ToSlash(b.Path), b.Spec, gate.GuaranteeLines(b.Spec), in.CurrentKeyMetrics)
-	if model := in.Current.Set.Plane; model != models.ModelOfEarlierReleases(b.Spec) {
-		entry.Model = model
+	entry := b.newEntry(in.Current.Set.Plane, in.CurrentKeyMetrics)
+	if ck.opts.UpdatesBaseline {
+		entry.StoreVerdicts(&in, ck.opts.conditions(), render.SummarizeCheckedYear)
 	}
 	return []gate.ScenarioReport{report}, entry, err
 }

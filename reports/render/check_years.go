@@ -26,13 +26,20 @@ func checkedYears(r *gate.Report) (sections []section) {
 		if len(r.Scenarios) > 1 {
 			lines = append(lines, summaryLine{label: "Scenario", text: c.Name})
 		}
-		lines = append(lines, summarizeCheckedYear(c.Year)...)
+		for _, line := range SummarizeCheckedYear(c.Year) {
+			lines = append(lines, summaryLine{label: line.Label, text: line.Text})
+		}
 		sections = append(sections, section{blocks: []block{lines}})
 	}
 	return sections
 }
 
-func summarizeCheckedYear(y *gate.YearSummary) []summaryLine {
+// SummarizeCheckedYear returns the lines on a scenario's year in the report of `kafkasim check`.
+func SummarizeCheckedYear(y *gate.YearSummary) []gate.YearLine {
+	if len(y.StoredLines) > 0 {
+		return y.StoredLines
+	}
+
 	both := func(describe func(*result.Set, string) string, metric string) string {
 		if y.Before == nil {
 			return describe(y.After, metric)
@@ -41,45 +48,46 @@ func summarizeCheckedYear(y *gate.YearSummary) []summaryLine {
 	}
 	period := y.After.Years.DescribePeriod()
 	stored := describeNinesChange(y, metricname.DurabilityStoredNines, (*result.Set).Metric)
-	lines := []summaryLine{{label: "Nines", text: stored + " for stored records"}}
+	lines := []gate.YearLine{{Label: "Nines", Text: stored + " for stored records"}}
 	if effect := y.After.Years.HumanError; effect != nil {
 		other := func(set *result.Set, name string) (*result.Metric, bool) {
 			return set.NinesByHumanError(name, effect.IsExcluded)
 		}
-		lines = append(lines, summaryLine{
-			text: describeNinesChange(y, metricname.DurabilityStoredNines, other) +
+		lines = append(lines, gate.YearLine{
+			Text: describeNinesChange(y, metricname.DurabilityStoredNines, other) +
 				" " + compare.HumanErrorStatistic(effect.IsExcluded),
 		})
 	}
 	for _, labels := range y.NamedLabels {
 		change := describeNinesChange(y, metricname.DurabilityStoredNines+labels, (*result.Set).Metric)
-		lines = append(lines, summaryLine{text: change + " for " + labels})
+		lines = append(lines, gate.YearLine{Text: change + " for " + labels})
 	}
 	if acked := describeNinesChange(y, metricname.DurabilityAckedNines, (*result.Set).Metric); acked != stored {
-		lines = append(lines, summaryLine{text: acked + " before being read"})
+		lines = append(lines, gate.YearLine{Text: acked + " before being read"})
 	}
-	lines = append(lines, summaryLine{
-		label: "Lost", text: both(describeYearlyFigure, metricname.RecordsTruncated) + " stored records " + period,
+	lines = append(lines, gate.YearLine{
+		Label: "Lost", Text: both(describeYearlyFigure, metricname.RecordsTruncated) + " stored records " + period,
 	})
 	if y.Before != nil && compare.DifferInRetention(y.Before, y.After, metricname.RecordsTruncated) {
 		lines = append(
 			lines,
-			summaryLine{
-				label: "Retention",
-				text:  "a longer one puts more records at risk, which objectives count. Regressions are judged at the shorter one",
+			gate.YearLine{
+				Label: "Retention",
+				Text: "a longer one puts more records at risk, which objectives count. " +
+					"Regressions are judged at the shorter one",
 			},
 		)
 	}
 
 	if all := describeNinesChange(y, metricname.DurabilityEndToEndNines, (*result.Set).Metric); all != stored {
-		lines = append(lines, summaryLine{label: "End to end", text: all + " nines for delivery"})
+		lines = append(lines, gate.YearLine{Label: "End to end", Text: all + " nines for delivery"})
 		lines = append(
 			lines,
-			summaryLine{label: "Undelivered", text: both(describeTotalLoss, "") + " records " + period},
+			gate.YearLine{Label: "Undelivered", Text: both(describeTotalLoss, "") + " records " + period},
 		)
 	}
 	if len(y.ChangedSettings) > 0 {
-		lines = append(lines, summaryLine{label: "Changed", text: listSettingChanges(y.ChangedSettings)})
+		lines = append(lines, gate.YearLine{Label: "Changed", Text: listSettingChanges(y.ChangedSettings)})
 	}
 	isOnlyRepetition := len(y.Gains) == 0 && slices.Equal(y.Costs, result.StoredDurability.Losses)
 	if len(y.Costs) == 0 || isOnlyRepetition {
@@ -93,9 +101,9 @@ func summarizeCheckedYear(y *gate.YearSummary) []summaryLine {
 		return strings.Join(parts, "; ") + " " + period
 	}
 	if len(y.Gains) > 0 {
-		lines = append(lines, summaryLine{label: "Gain", text: list(y.Gains)})
+		lines = append(lines, gate.YearLine{Label: "Gain", Text: list(y.Gains)})
 	}
-	return append(lines, summaryLine{label: "Cost", text: list(y.Costs)})
+	return append(lines, gate.YearLine{Label: "Cost", Text: list(y.Costs)})
 }
 
 var tradedFigureTitles = map[string]string{

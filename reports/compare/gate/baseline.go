@@ -35,7 +35,8 @@ type BaselineEntry struct {
 	// of the key metrics; "" if it is models.ModelOfEarlierReleases
 	Model            string            `yaml:"model,omitempty"`
 	KeyMetricsByName map[string]string `yaml:"figures"`
-	Overrides        []string          `yaml:"set"` // the scenario's --set overrides, each as PATH=VALUE
+	Verdicts         *Verdicts         `yaml:"verdicts"` // may be nil
+	Overrides        []string          `yaml:"set"`      // the scenario's --set overrides, each as PATH=VALUE
 	ScenarioText     string            `yaml:"text"`
 	Files            []scenario.File   `yaml:"files"` // files that the scenario reads, such as Kafka settings
 	// HasDetectedClients is true if Files record the client libraries that dependency files select. Earlier
@@ -145,7 +146,7 @@ func hasTopLevelKey(source []byte, key string) bool {
 
 // fileHeader is the explanatory comment at the top of a baseline file.
 const fileHeader = `# Baseline of accepted results, written by ` + "`kafkasim check --update-baseline`" + `.
-# Guarantees and figures are listed for reviewers; ` + "`kafkasim check`" + ` recomputes them.
+# Guarantees and figures are listed for reviewers. Verdicts are reused while nothing changes.
 `
 
 // Write writes the baseline as YAML, sorted by scenario name. Equal baselines produce identical
@@ -167,7 +168,7 @@ func (b *Baseline) Write(w io.Writer) error {
 
 func (e *BaselineEntry) write(out *strings.Builder) {
 	fmt.Fprintf(out, "\n- scenario: %s\n  source: %s\n", quoteYAML(e.Name), quoteYAML(e.ScenarioPath))
-	writeYAMLList(out, "guarantees", e.Guarantees)
+	writeYAMLList(out, "  ", "guarantees", e.Guarantees)
 	if e.Model != "" {
 		fmt.Fprintf(out, "  model: %s\n", quoteYAML(e.Model))
 	}
@@ -179,7 +180,10 @@ func (e *BaselineEntry) write(out *strings.Builder) {
 			}
 		}
 	}
-	writeYAMLList(out, "set", e.Overrides)
+	if e.Verdicts != nil {
+		e.Verdicts.write(out)
+	}
+	writeYAMLList(out, "  ", "set", e.Overrides)
 	fmt.Fprintf(out, "  text: %s\n", formatBlockScalar(e.ScenarioText, "    "))
 	if e.HasDetectedClients {
 		out.WriteString("  detected_clients: true\n")
@@ -192,13 +196,13 @@ func (e *BaselineEntry) write(out *strings.Builder) {
 	}
 }
 
-func writeYAMLList(out *strings.Builder, key string, values []string) {
+func writeYAMLList(out *strings.Builder, indent, key string, values []string) {
 	if len(values) == 0 {
 		return
 	}
-	fmt.Fprintf(out, "  %s:\n", key)
+	fmt.Fprintf(out, "%s%s:\n", indent, key)
 	for _, v := range values {
-		fmt.Fprintf(out, "  - %s\n", quoteYAML(v))
+		fmt.Fprintf(out, "%s- %s\n", indent, quoteYAML(v))
 	}
 }
 

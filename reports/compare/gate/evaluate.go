@@ -75,20 +75,10 @@ const regressionTolerancePercent = 5
 // Evaluate checks one simulated scenario against its objectives and its baseline.
 func Evaluate(in *Input) (ScenarioReport, error) {
 	c := EvaluateWithoutRuns(in)
-	c.RunCount = in.Current.Set.Replications
 	c.IsNew = in.Baseline == nil
-	c.TotalObjectiveCount = len(in.Current.Set.Objectives)
-	// A weakened guarantee is a change even if the results are equal, as when compaction is enabled.
-	c.IsUnchanged = in.Baseline != nil && in.IsUnchanged && len(in.WeakenedGuarantees) == 0
-	c.Coverage = in.Current.Set.YearlyBreakdown().DescribeCoverage()
-	c.Year = summarizeYear(in)
-	c.unusedPatterns = in.unusedPatterns()
-	if in.ViolatedGuarantee != "" {
-		c.Findings = append(c.Findings, Finding{Severity: SeverityFailure, Message: in.ViolatedGuarantee})
-	}
-	c.checkHardwareGuess(in)
-	c.checkObjectives(in)
-	c.noteAssumedELR(in)
+	c.IsUnchanged = in.Baseline != nil && in.isReportedAsUnchanged()
+	c.addVerdicts(in)
+
 	c.checkAlerts(in)
 	switch {
 	case in.ComparisonScope == ScopeNone:
@@ -107,6 +97,28 @@ func Evaluate(in *Input) (ScenarioReport, error) {
 	}
 	c.sortFindings()
 	return c, nil
+}
+
+// isReportedAsUnchanged counts a weakened guarantee as a change even if the results are equal, as when compaction is
+// enabled.
+func (in *Input) isReportedAsUnchanged() bool {
+	return in.IsUnchanged && len(in.WeakenedGuarantees) == 0
+}
+
+// addVerdicts adds the outcome of the current version's runs. Everything that it sets needs a place in Verdicts.
+func (c *ScenarioReport) addVerdicts(in *Input) {
+	c.RunCount = in.Current.Set.Replications
+	c.TotalObjectiveCount = len(in.Current.Set.Objectives)
+	c.Coverage = in.Current.Set.YearlyBreakdown().DescribeCoverage()
+	c.Year = summarizeYear(in)
+	c.unusedPatterns = in.unusedPatterns()
+
+	if in.ViolatedGuarantee != "" {
+		c.Findings = append(c.Findings, newFailure(in.ViolatedGuarantee))
+	}
+	c.checkHardwareGuess(in)
+	c.checkObjectives(in)
+	c.noteAssumedELR(in)
 }
 
 // EvaluateWithoutRuns returns the findings that need no simulation: scenario warnings, changed

@@ -97,6 +97,7 @@ type ScenarioReport struct {
 	IsUnchanged          bool // whether the scenario gives the same results as its baseline version
 	IsInvalid            bool
 	IsStandardFault      bool
+	IsStored             bool                  // whether the verdicts and RunCount come from the baseline file
 	IsTimedOut           bool                  // whether the time limit expired before there was any run to evaluate
 	HardwareGuess        *result.HardwareGuess // nil unless the default hardware is the bottleneck
 	Coverage             string                // sentences on the failures that a yearly result covers; otherwise ""
@@ -150,10 +151,10 @@ type Report struct {
 }
 
 // LacksRequiredRuns reports whether runs are required, and the time limit expired before any scenario
-// had one.
+// had one. Stored verdicts do not count, because they would hide that no change was simulated.
 func (r *Report) LacksRequiredRuns() bool {
 	return r.RequiresRuns && slices.ContainsFunc(r.Scenarios, func(c ScenarioReport) bool { return c.IsTimedOut }) &&
-		!slices.ContainsFunc(r.Scenarios, func(c ScenarioReport) bool { return c.RunCount > 0 })
+		!slices.ContainsFunc(r.Scenarios, func(c ScenarioReport) bool { return c.RunCount > 0 && !c.IsStored })
 }
 
 // CountScenariosInState returns the number of scenarios in the given state.

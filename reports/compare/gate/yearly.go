@@ -22,6 +22,8 @@ type YearSummary struct {
 	ChangedSettings []compare.SettingChange
 	// Gains and Costs are the metrics of the year that are significantly better and worse.
 	Gains, Costs []string
+
+	StoredLines []YearLine // from the baseline file; if set, all other fields are empty
 }
 
 // summarizeYear returns nil if the scenario has no result of the yearly model.
