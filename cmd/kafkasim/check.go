@@ -253,6 +253,11 @@ func (s *session) checkerOptions(o *checkOptions) *checker.Options {
 		TimePerAnalysis:    o.timePerAnalysis,
 		TimeForWindows:     o.timeForWindows,
 		Now:                time.Now,
+		Announce: func(scenarioName, message string) {
+			if !o.quiet {
+				s.logProblems(scenarioName + ": " + message)
+			}
+		},
 		Simulate: func(ctx context.Context, run checker.Simulation) (*result.Set, error) {
 			return s.simulateForCheck(ctx, run, o)
 		},

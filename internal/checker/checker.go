@@ -20,7 +20,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
-// Options configure Evaluate. Its functions are required.
+// Options configure Evaluate. Its functions are required, except Announce.
 type Options struct {
 	HasBaselineFile    bool // only then is a scenario reported as new
 	UpdatesBaseline    bool
@@ -35,6 +35,8 @@ type Options struct {
 	TimeForWindows     time.Duration // added for each scenario of the flow model
 
 	Now func() time.Time
+	// Announce receives what is known about the scenarios before the first simulation starts.
+	Announce func(scenarioName, message string)
 	// Simulate returns the runs that finish before the deadline, or nil. A missed deadline is not an error.
 	Simulate func(context.Context, Simulation) (*result.Set, error)
 	// ShowProgress calls work, and may show its progress.
@@ -106,6 +108,7 @@ func Evaluate(
 		if !b.hasStoredVerdicts {
 			ck.remainingScenarioCount++
 		}
+		ck.announce(b)
 	}
 
 	var entries []gate.BaselineEntry
@@ -155,6 +158,26 @@ type scenarioChecker struct {
 	unsettled                []unsettledCheck
 	reportNotes              []string
 	modelName                string // for both versions of the scenario being evaluated
+}
+
+// announce reports the answers that need no simulation: stored verdicts, and failures such as a lost guarantee.
+func (ck *scenarioChecker) announce(b *Scenario) {
+	if ck.opts.Announce == nil || ck.opts.GuaranteesOnly {
+		return
+	}
+	if b.hasStoredVerdicts {
+		ck.opts.Announce(b.Spec.Name, "unchanged, so the verdicts come from the baseline")
+	}
+	if ck.opts.UpdatesBaseline {
+		return
+	}
+
+	in := ck.newInput(b)
+	for _, f := range gate.EvaluateWithoutRuns(&in).Findings {
+		if f.Severity == gate.SeverityFailure {
+			ck.opts.Announce(b.Spec.Name, "fails the check: "+f.Message)
+		}
+	}
 }
 
 // newInput returns what is known about a scenario before it is simulated.
