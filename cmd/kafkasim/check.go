@@ -116,8 +116,8 @@ func (o *checkOptions) validate() error {
 		))
 	case o.maxTime <= 0:
 		return usageError(fmt.Errorf("--max-time %v is out of range; use a positive duration such as 60s", o.maxTime))
-	case o.guaranteesOnly && (o.updateBaseline || o.faultSetName == "standard"):
-		return usageError(errors.New("--guarantees does not simulate; remove --update-baseline and --faults"))
+	case o.guaranteesOnly && o.faultSetName == "standard":
+		return usageError(errors.New("--guarantees does not simulate; remove --faults"))
 	case o.guaranteesOnly && o.baselinePath == "":
 		return usageError(errors.New("--guarantees needs a baseline to compare with; add --baseline FILE"))
 	case o.updateBaseline && o.faultSetName == "standard":
@@ -342,6 +342,9 @@ func (s *session) updateBaseline(
 		current, err := s.readBaseline(o.baselinePath, true)
 		if err != nil {
 			return err
+		}
+		if o.guaranteesOnly {
+			report.Notes = append(report.Notes, checker.DescribeDiscardedResults(current, entries)...)
 		}
 		next = checker.MergeBaseline(current, removed, entries)
 		return out.baselineFile.commitWith(next.Write)

@@ -219,7 +219,7 @@ func (ck *scenarioChecker) evaluateScenario(
 		return []gate.ScenarioReport{gate.EvaluateStored(&in, entry.Verdicts)}, entry, nil
 	}
 	if ck.opts.GuaranteesOnly {
-		return []gate.ScenarioReport{gate.EvaluateWithoutRuns(&in)}, gate.BaselineEntry{}, nil
+		return []gate.ScenarioReport{gate.EvaluateWithoutRuns(&in)}, b.entryWithoutRuns(ck.opts.ModelName), nil
 	}
 	if ck.opts.UsesStandardFaults {
 		reports, err := ck.evaluateStandardFaults(ctx, b, &in)
@@ -231,6 +231,10 @@ func (ck *scenarioChecker) evaluateScenario(
 	} else if err != nil {
 		return nil, gate.BaselineEntry{}, err
 	}
+	if in.FailOnVersionDrift && in.IsUnchanged && len(in.BaselineKeyMetrics) == 0 && !ck.opts.UpdatesBaseline {
+		in.Notes = append(slices.Clip(in.Notes), "the baseline has no figures; update it without --guarantees")
+	}
+
 	report, err := gate.Evaluate(&in)
 	report.IsNew = b.baselineSpec == nil // An update has no result of the old version either.
 	report.ElapsedSeconds = ck.opts.Now().Sub(start).Seconds()
