@@ -27,7 +27,7 @@ type Verdicts struct {
 	UnusedPatterns       []string        `yaml:"unmatched_metrics"`
 	Year                 []YearLine      `yaml:"year"`
 	Coverage             string          `yaml:"coverage"`
-	// Checksum covers the whole entry, because a merge of two branches can combine one's verdicts with the other's text.
+	// Checksum covers the whole entry, because a merge can combine one branch's verdicts with another's text.
 	Checksum string `yaml:"checksum"`
 }
 

@@ -1,0 +1,110 @@
+package main
+
+import (
+	"context"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/kafkasim/kafkasim"
+	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/compare/gate"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+const tinyCheckedScenario = `scenario: tiny
+duration: 3 s
+warmup: 1 s
+runs: 2
+cluster: {brokers: 1}
+topics: [{name: t, partitions: 1, replication_factor: 1}]
+producers: [{name: p, topic: t, rate: 1/s, record_size: 100 B}]
+`
+
+// writeTinyBaseline returns the arguments that check a tiny scenario against its new baseline.
+func writeTinyBaseline(t *testing.T, flags ...string) []string {
+	t.Helper()
+	file := filepath.Join(writeScenario(t, nil, tinyCheckedScenario), generatedScenarioFile)
+	check := []string{"check", file, "--baseline", file + ".baseline"}
+
+	got := executeCommand(models.Simulate, slices.Concat(check, flags, []string{"--update-baseline"})...)
+	if got.exitCode != exitOK {
+		t.Fatalf("%+v", got)
+	}
+	return check
+}
+
+// recordCheck executes a check that must pass, and returns the results of its simulations.
+func recordCheck(t *testing.T, args []string) (sets []*result.Set) {
+	t.Helper()
+	simulate := func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
+		set, err := models.Simulate(ctx, spec, o)
+		sets = append(sets, set)
+		return set, err
+	}
+
+	got := executeCommand(simulate, args...)
+	if got.exitCode != exitOK {
+		t.Fatalf("%+v", got)
+	}
+	return sets
+}
+
+// This test changes kafkasim.Version, so it must not run in parallel.
+func TestCheckReusesVerdictsOnlyOfTheSameBuild(t *testing.T) {
+	original := kafkasim.Version
+	t.Cleanup(func() { kafkasim.Version = original })
+
+	for _, c := range []struct {
+		writer, reader string
+		simulations    int
+	}{
+		{"1.2.0", "1.2.0", 0},
+		{"1.2.1-dev.g40f4ff0", "0.0.0-dev.g40f4ff0", 0}, // The GitHub action has no tags.
+		{"1.2.0", "1.2.1", 1},
+		{"1.2.0", "1.2.0-dirty", 1},
+		{"1.2.1-dev.g40f4ff0.dirty", "1.2.1-dev.g40f4ff0.dirty", 1},
+		{"0.0.0-dev", "0.0.0-dev", 1},
+	} {
+		kafkasim.Version = c.writer
+		check := writeTinyBaseline(t)
+
+		kafkasim.Version = c.reader
+		if got := len(recordCheck(t, check)); got != c.simulations {
+			t.Errorf("%+v: got %d simulations", c, got)
+		}
+	}
+}
+
+func TestCheckSimulatesOldWindowsOnlyForAMissedObjective(t *testing.T) {
+	t.Parallel()
+	for limit, wantsWindows := range map[string]bool{"1 min": false, "0.001 ms": true} {
+		flags := []string{"--set", "objectives=[p50(produce.latency) < " + limit + "]", "--max-time", "1h"}
+		check := writeTinyBaseline(t, append(flags, "--guarantees", "--plane", "flow")...)
+
+		sets := recordCheck(t, slices.Concat(check, flags, []string{"--seed", "7"}))
+		if len(sets) != 2 || sets[0].BatchCheck == nil || (sets[1].BatchCheck != nil) != wantsWindows {
+			t.Errorf("limit %s: want two simulations, the second with windows: %t", limit, wantsWindows)
+		}
+	}
+}
+
+func TestStoredBaselineKeepsItsVerdicts(t *testing.T) {
+	t.Parallel()
+	stored := mustReadFile(t, factsTestdataDir+"baseline.yaml")
+	b, err := gate.Read([]byte(stored))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	var written strings.Builder
+	if err := b.Write(&written); err != nil {
+		t.Fatal(err)
+	}
+	_, entries, _ := strings.Cut(stored, "\nscenarios:\n")
+	if b.Scenarios[0].Verdicts == nil || !strings.HasSuffix(written.String(), entries) {
+		t.Errorf("the baseline was rewritten as\n%s", &written)
+	}
+}
