@@ -184,9 +184,9 @@ func newTopology(spec *scenario.Spec) (*topology, error) {
 }
 
 // maxPartitionInvariantChecks limits the number of per-partition invariant checks in a run. Without a limit,
-// the checks would dominate long, mostly idle runs with many partitions. They still run at least
+// the checks would take a tenth of a mostly idle run, and more with many partitions. They still run at least
 // once per simulated second.
-const maxPartitionInvariantChecks = 2_000_000
+const maxPartitionInvariantChecks = 4000
 
 // withRandomFaults returns a copy of the topology whose spec includes the random faults drawn for seed.
 func (p *topology) withRandomFaults(seed uint64) *topology {
