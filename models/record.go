@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/batch"
-	"github.com/kafkasim/kafkasim/models/flow"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
@@ -181,7 +180,7 @@ func replayOfFirstIncident(
 	number int,
 ) (*impact.Replay, error) {
 	sampler := newSampler(spec, options)
-	drawn, err := flow.New(spec).NewRunner(sampler).FirstIncident(ctx, number)
+	drawn, err := newFlowModel(spec, sampler).NewRunner(sampler).FirstIncident(ctx, number)
 	switch {
 	case err != nil:
 		return nil, err

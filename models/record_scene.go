@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/kafkasim/kafkasim/models/batch"
-	"github.com/kafkasim/kafkasim/models/flow"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/playback"
@@ -34,7 +33,7 @@ func RecordScene(ctx context.Context, spec *scenario.Spec, options Options, numb
 		return recordBatchScene(ctx, &impact.Replay{Spec: spec, SpecWithOriginalNames: spec, RunIndex: number})
 	}
 	sampler := newSampler(spec, options)
-	replication, run, err := flow.New(spec).NewRunner(sampler).RecordScene(ctx, number)
+	replication, run, err := newFlowModel(spec, sampler).NewRunner(sampler).RecordScene(ctx, number)
 	if err != nil {
 		return nil, err
 	}

@@ -3,7 +3,6 @@ package models
 import (
 	"context"
 
-	"github.com/kafkasim/kafkasim/models/flow"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
@@ -40,8 +39,9 @@ func RerunCountsOnly(ctx context.Context, spec *scenario.Spec, options Options, 
 		return Rerun(ctx, spec, options, number)
 	}
 	ctx, account := work.Open(ctx)
-	flowModel := flow.New(spec)
-	counts, err := flowModel.NewRunner(newSampler(spec, options)).SimulateRecordCounts(ctx, number)
+	sampler := newSampler(spec, options)
+	flowModel := newFlowModel(spec, sampler)
+	counts, err := flowModel.NewRunner(sampler).SimulateRecordCounts(ctx, number)
 	if err != nil {
 		return nil, err
 	}

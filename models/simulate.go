@@ -48,6 +48,8 @@ type Options struct {
 	KeepsSamples bool
 	// OmitsMargins leaves the margins out of a result of the flow model.
 	OmitsMargins bool
+	// OmitsHealthyLatency makes the flow model faster. Its latencies and lags then cover only delayed records.
+	OmitsHealthyLatency bool
 	// EvaluateAlerts evaluates alert rules on what Prometheus would have scraped from a
 	// replication. It is called concurrently. If it is nil, nothing is scraped. The yearly model
 	// has no scrapes.
@@ -178,13 +180,14 @@ func prepareModel(spec *scenario.Spec, name string, options Options) (preparedMo
 	if name == modelname.Flow {
 		repeats := cmp.Or(options.repeats, &repeatedRun{declared: spec})
 		sampler := newSampler(repeats.declared, options)
-		flowModel := flow.New(spec)
+		flowModel := newFlowModel(spec, sampler)
 		return preparedModel{
 			timeSeriesGrid: flowModel.TimeGrid(),
 			sharedWork:     sharedWorkOfFlowRuns,
 			newRunFunc: func() func(context.Context, int) (result.Replication, error) {
 				runner := flowModel.NewRunner(sampler)
 				runner.RepeatedSamples = repeats.samples
+				runner.OmitsHealthyLatency = options.OmitsHealthyLatency
 				return withAlerts(runner, runControl, &options)
 			},
 			sampledIncidents: sampler.SampledIncidents,
@@ -240,6 +243,11 @@ func newSampler(spec *scenario.Spec, options Options) *impact.Sampler {
 		Cache:              options.Cache,
 		PeakOf:             options.PeakOf,
 	})
+}
+
+// newFlowModel returns a flow model that shares the sampler's cache, because hashing a million keys is slow.
+func newFlowModel(spec *scenario.Spec, sampler *impact.Sampler) *flow.Model {
+	return flow.NewWithKeyDistributionCache(spec, &sampler.KeyShares)
 }
 
 // A runOutcome is the result or the error of one replication.

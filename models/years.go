@@ -183,13 +183,13 @@ func newYearlyStudy(
 ) (*years.Study, error) {
 	return years.New(ctx, spec, years.Options{
 		Sampler: impact.NewSampler(spec, impact.Options{
-			Workers:             options.Workers,
-			SamplesPerIncident:  math.MaxInt32, // Samples are simulated on demand, and no two draws may share one.
-			Progress:            options.SamplingProgress,
-			Cache:               options.Cache,
-			PeakOf:              options.PeakOf,
-			CoarseStalls:        years.StallsLoseNoRecords(spec),
-			AveragesMetadataAge: true,
+			Workers:            options.Workers,
+			SamplesPerIncident: math.MaxInt32, // Samples are simulated on demand, and no two draws may share one.
+			Progress:           options.SamplingProgress,
+			Cache:              options.Cache,
+			PeakOf:             options.PeakOf,
+			CoarseStalls:       years.StallsLoseNoRecords(spec),
+			NeedsOnlyMeans:     true,
 		}),
 		SamplesPerIncidentClass: max(defaultSamplesPerIncidentClass, options.SamplesPerIncident),
 		ParallelFor:             parallel.For,

@@ -15,6 +15,8 @@ type Runner struct {
 	observe func(*simulation) // called before each pass; nil unless the run is recorded
 	// RepeatedSamples makes runs use the samples that an earlier run chose for the same incidents.
 	RepeatedSamples []result.SampleChoice
+	// OmitsHealthyLatency saves the samples of latency and lag, for a caller that needs only the losses and their causes.
+	OmitsHealthyLatency bool
 	// measuresWaits is set only by Run, because no other result has waits.
 	measuresWaits bool
 }
@@ -34,6 +36,7 @@ func (r *Runner) Run(ctx context.Context, number int) (result.Replication, error
 	if err != nil {
 		return result.Replication{}, err
 	}
+	s.latency.OmitsSamples = r.OmitsHealthyLatency
 	return s.finish(number)
 }
 

@@ -86,6 +86,8 @@ func (s *Sampler) sampleBaseline(
 		log2Rate:                 min(int(math.Round(load)), baselineMaxLog2Rate),
 	}
 	if traffic.Rate == 0 {
+		peakLoad := clients.log2Rate(unit.Rate(s.peakPartitionRate(sampled) * clients.simulatedProducerFraction()))
+		k.isOffPeak = k.log2Rate < min(int(peakLoad), baselineMaxLog2Rate)
 		s.lowerRateToCapacity(&k)
 		k = s.withRealLoad(k, s.representedRate(topic, sampled, rate))
 	}
@@ -125,7 +127,7 @@ func (s *Sampler) sampleBaseline(
 // baselineSpec returns the scaled-down scenario of a baseline.
 func (s *Sampler) baselineSpec(k *sampleKey) *scenario.Spec {
 	spec := s.reducedSpec(k)
-	spec.Replications = s.baselineRuns()
+	spec.Replications = s.baselineRuns(k)
 	spec.Duration = baselineWarmup + baselineDuration
 	return spec
 }

@@ -25,6 +25,7 @@ type topicClients struct {
 	isForwardedTo           bool  // the producers stand for a forwarding group
 	drawsRanges             bool  // the batch model would draw the records of all producers as ranges
 	distinctConsumerGroups  []scenario.Group
+	maxMembers              int           // of the largest group
 	needsShortFetches       []bool        // for each of distinctConsumerGroups; see waitsOnlyInReducedCluster
 	configIndexByGroup      []int         // for each group of the topic, an index into distinctConsumerGroups
 	names                   originalNames // of the first client with each configuration
@@ -148,6 +149,7 @@ const evenSpreadKeyCount = 10_000
 // addGroup adds the consumer group g to the topic's clients, with zero processing time and a
 // session timeout that never expires.
 func (c *topicClients) addGroup(g scenario.Group, needsShortFetches bool) {
+	c.maxMembers = max(c.maxMembers, g.MaxMembers())
 	g = StandaloneGroup(g)
 	g.Config.SessionTimeout = unreachableSessionTimeout
 	kind := 0

@@ -206,6 +206,9 @@ func (s *Sampler) groupBaselineSpec(
 	partitions := perMember * members
 	duration := s.groupBaselineDurationOf(topic, &g)
 	maxRuns := groupBaselineRunCount
+	if float64(rate)*math.Sqrt2 < s.peakPartitionRate(topic) { // A day averages over several such loads.
+		maxRuns = 1
+	}
 	if share < 1 { // Keep the number of members that share a partition.
 		partitions = min(t.Partitions, groupBaselineMemberCount)
 		// The partition with the worst assignment collapses first, so keep as many as possible.

@@ -24,12 +24,7 @@ func (s *Sampler) setMemberLayout(k *sampleKey) {
 		return
 	}
 	topic := &s.spec.Topics[k.topicIndex]
-	members := 0
-	for i := range s.spec.Groups {
-		if g := &s.spec.Groups[i]; slices.Contains(g.Topics, k.topicIndex) {
-			members = max(members, g.MaxMembers())
-		}
-	}
+	members := s.topicClientsByIndex[k.topicIndex].maxMembers
 	if members > 0 && members < topic.Partitions && k.affectedBrokersShareRack && !k.isRateSensitive && !k.isSteered {
 		k.unaffectedPartitionCount = k.partitionsForLeaderShare(min(len(s.spec.Clusters[topic.Cluster].Brokers),
 			minReducedBrokers))
@@ -39,6 +34,13 @@ func (s *Sampler) setMemberLayout(k *sampleKey) {
 	if n < partitions {
 		k.sharingMemberCount = n
 	}
+}
+
+// partitionsPerMember returns how many of a topic's partitions a member of its largest group owns, as far as a reduced
+// scenario can show that.
+func (s *Sampler) partitionsPerMember(topic int) float64 {
+	members := max(1, s.topicClientsByIndex[topic].maxMembers)
+	return min(defaultHealthyPartitions, max(1, float64(s.spec.Topics[topic].Partitions)/float64(members)))
 }
 
 // partitionsForLeaderShare returns how many unaffected partitions it takes for the failed brokers to lead

@@ -93,7 +93,7 @@ func (s *Sampler) reducedSpec(k *sampleKey) *scenario.Spec {
 	topic.Partitions = len(topic.Assignment)
 	s.matchShareOfStaleRefreshes(k, topic.Assignment, len(cluster.Brokers))
 	cluster.RandomMetadataAges = s.spec.HasRandomMetadataAges() && slices.ContainsFunc(k.faults, isPartition) &&
-		!s.averagesMetadataAge
+		!s.needsOnlyMeans
 	cluster.OmittedReplicasPerBroker = s.omittedReplicasPerBroker(k)
 	spec := &scenario.Spec{
 		Name: "slice", Source: "slice", Warmup: k.warmup, Drain: time.Minute, Replications: 1,

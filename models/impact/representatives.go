@@ -12,6 +12,7 @@ import (
 
 // In a large scenario (Spec.IsLarge), a few topics and groups are sampled in place of all others. A representative has
 // the same settings, and a similar load and size. Its sample is scaled to the rate of each topic that uses it.
+// In any scenario, topics whose writes can only stall share the samples of incidents (stall_profile.go).
 
 // These limits give each kind of sample a few CPU seconds. An incident is simulated once for each run.
 const (
@@ -36,49 +37,50 @@ const largeLog2RateStep = 3
 type representatives struct {
 	ofIncidents, ofBaselines, ofContention []int // by topic
 	ofGroups                               []int // by group, for its first topic
+
+	sharesIncidents []bool // by topic
 }
 
-// findRepresentatives returns the representatives of the scenario. In a small one, each topic and group is its own.
+// findRepresentatives returns the representatives of the scenario.
 func (s *Sampler) findRepresentatives() representatives {
 	if !s.spec.IsLarge() {
 		topics := allIndexes(len(s.spec.Topics))
-		return representatives{topics, topics, topics, allIndexes(len(s.spec.Groups))}
+		r := representatives{ofBaselines: topics, ofContention: topics, ofGroups: allIndexes(len(s.spec.Groups))}
+		r.ofIncidents = s.shareStalls(topics)
+		r.sharesIncidents = make([]bool, len(topics))
+		for t, sampled := range r.ofIncidents {
+			if sampled != t {
+				r.sharesIncidents[t] = true
+				r.sharesIncidents[sampled] = true
+			}
+		}
+		return r
 	}
+
 	writes := make([]profile, len(s.spec.Topics))
 	groups := make([]profile, len(s.spec.Groups))
 	incidents := slices.Clone(writes)
 	baselines := slices.Clone(writes)
-	members := make([]int, len(s.spec.Topics))
-	for g := range s.spec.Groups {
-		for _, t := range s.spec.Groups[g].Topics {
-			members[t] = max(members[t], s.spec.Groups[g].MaxMembers())
-		}
-	}
 	for t := range s.spec.Topics {
 		writes[t] = s.writeProfile(t)
-		incidents[t], baselines[t] = s.topicProfiles(t, writes[t], members[t])
+		incidents[t], baselines[t] = s.topicProfiles(t, writes[t])
 	}
 	for g := range groups {
 		groups[g] = s.groupProfile(g, writes[s.spec.Groups[g].Topics[0]])
 	}
 	return representatives{
-		ofIncidents:  chooseRepresentatives(incidents, maxIncidentRepresentatives),
-		ofBaselines:  chooseRepresentatives(baselines, maxBaselineRepresentatives),
-		ofContention: chooseRepresentatives(baselines, maxContentionRepresentatives),
-		ofGroups:     chooseRepresentatives(groups, maxGroupRepresentatives),
+		sharesIncidents: slices.Repeat([]bool{true}, len(incidents)),
+		ofIncidents:     s.shareStalls(chooseRepresentatives(incidents, maxIncidentRepresentatives)),
+		ofBaselines:     chooseRepresentatives(baselines, maxBaselineRepresentatives),
+		ofContention:    chooseRepresentatives(baselines, maxContentionRepresentatives),
+		ofGroups:        chooseRepresentatives(groups, maxGroupRepresentatives),
 	}
 }
 
 // writeProfile describes the settings of a topic and its producers, without their total rate.
 func (s *Sampler) writeProfile(topic int) (p profile) {
-	t := s.spec.Topics[topic]
 	clients := &s.topicClientsByIndex[topic]
-	t.Name = ""
-	t.Partitions = 0
-	t.Assignment = nil
-	t.Settings = nil
-	t.Config = WithoutUnusedSettings(WithoutLogCleanup(t.Config), clients.distinctProducerConfigs...)
-	p.addSettings(&t, clients.isForwardedTo)
+	p.addSettings(s.comparableTopic(topic), clients.isForwardedTo)
 	for _, x := range clients.distinctProducerConfigs {
 		c := &x.Config
 		p.addSize(compressedRecordBytes(&x), moderateInfluence)
@@ -98,6 +100,17 @@ func (s *Sampler) writeProfile(topic int) (p profile) {
 	return p
 }
 
+// comparableTopic returns a topic without its name, its size, and the settings that no sample uses.
+func (s *Sampler) comparableTopic(topic int) *scenario.Topic {
+	t := s.spec.Topics[topic]
+	t.Name = ""
+	t.Partitions = 0
+	t.Assignment = nil
+	t.Settings = nil
+	t.Config = WithoutUnusedSettings(WithoutLogCleanup(t.Config), s.topicClientsByIndex[topic].distinctProducerConfigs...)
+	return &t
+}
+
 // WithoutUnusedSettings returns a topic's settings in a form for comparison. Topics then do not differ in the details
 // of a feature that is off, or in a size limit that no request of their producers can reach.
 func WithoutUnusedSettings(c scenario.TopicConfig, producers ...scenario.Producer) scenario.TopicConfig {
@@ -115,9 +128,8 @@ func WithoutUnusedSettings(c scenario.TopicConfig, producers ...scenario.Produce
 	return c
 }
 
-// topicProfiles adds the consumers and the load to the profile of a topic's writes. members is the size of its largest
-// group.
-func (s *Sampler) topicProfiles(topic int, writes profile, members int) (incident, baseline profile) {
+// topicProfiles adds the consumers and the load to the profile of a topic's writes.
+func (s *Sampler) topicProfiles(topic int, writes profile) (incident, baseline profile) {
 	clients := &s.topicClientsByIndex[topic]
 	partitions := s.spec.Topics[topic].Partitions
 	writes.addSettings(clients.distinctConsumerGroups)
@@ -127,8 +139,7 @@ func (s *Sampler) topicProfiles(topic int, writes profile, members int) (inciden
 	incident = profile{writes.settings, slices.Clone(writes.sizes)}
 	baseline = profile{writes.settings, slices.Clone(writes.sizes)}
 	if len(clients.distinctConsumerGroups) > 0 { // See setMemberLayout.
-		incident.addSize(min(defaultHealthyPartitions, max(1, float64(partitions)/float64(max(1, members)))),
-			strongInfluence)
+		incident.addSize(s.partitionsPerMember(topic), strongInfluence)
 	}
 	rate := s.peakPartitionRate(topic) * clients.simulatedProducerFraction()
 	baseline.addSize(math.Exp2(min(clients.log2Rate(unit.Rate(rate)), baselineMaxLog2Rate)), strongInfluence)
@@ -239,7 +250,9 @@ func (s *Sampler) representGroup(l groupLoad) groupLoad {
 
 // representIncident returns the incident that is sampled in place of x, and the factor for its record counts.
 func (s *Sampler) representIncident(x *Incident) (sampled *Incident, factor float64) {
-	if !s.spec.IsLarge() {
+	// Brokers that fail in turn catch up at other times for each topic, so a few topics would share no timeline.
+	isCheaperAlone := !s.spec.IsLarge() && len(x.PlacementsOfAllTopics) > manyPlacementsThreshold
+	if !s.representatives.sharesIncidents[x.TopicIndex] || isCheaperAlone {
 		return x, 1
 	}
 	sampled = new(*x)
@@ -279,9 +292,9 @@ func (s *Sampler) sampledLog2RateBelow(log2Rate float64) int {
 }
 
 // baselineRuns returns how often the baseline of a topic is simulated. Once is enough in a large scenario, whose totals
-// average over many baselines.
-func (s *Sampler) baselineRuns() int {
-	if s.spec.IsLarge() {
+// average over many baselines, and below the peak, where a day averages over several loads.
+func (s *Sampler) baselineRuns(k *sampleKey) int {
+	if s.spec.IsLarge() || k.isOffPeak {
 		return 1
 	}
 	return baselineRunCount

@@ -34,6 +34,7 @@ type sampleKey struct {
 	log2PartitionLoad         int           // the same for the load of a producer instance on a partition
 	utilizationPercent        int           // percentage of broker capacity used by other load
 	warmup                    time.Duration // simulated time before the first fault
+	isOffPeak                 bool          // the load of a baseline is at most half of the peak
 	startsWithFirstController bool
 	partitionsPerLeader       map[PlacementClass]int // replaces the usual number of partitions of a placement
 }
@@ -128,8 +129,12 @@ func (s *Sampler) recordRateBracketFor(incident *Incident, t *compressedTimeline
 		low.log2Rate = minLog2Rate
 	}
 	if !s.isRateSensitive(incident) {
-		if s.hasCoarseStalls {
+		// The errors of many placements average out.
+		if s.hasCoarseStalls || (len(low.placementClasses) > manyPlacementsThreshold && clients.canOnlyStall()) {
 			low.log2Rate -= coarseRateHalvings
+		}
+		if s.needsOnlyMeans && clients.canOnlyStall() { // A mean over many incidents needs no finer stalls.
+			low.log2Rate = min(low.log2Rate, minLog2Rate)
 		}
 		s.scaleUpShutdown(incident, &low)
 		s.matchConnectionLoad(incident, &low)

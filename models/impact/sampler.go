@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/pending"
 	"github.com/kafkasim/kafkasim/models/services/timelapse"
+	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/progress"
 )
@@ -25,10 +26,10 @@ type Options struct {
 	// CoarseStalls saves time for callers whose losses do not depend on the length of a stall. Incidents are then
 	// simulated at a quarter of the usual record rate, so a partition gets a record every 0.5 s or more often.
 	CoarseStalls bool
-	// AveragesMetadataAge is for callers that need only mean losses, and whose network partitions cut one broker off
-	// from all other servers. See stale_metadata.go.
-	AveragesMetadataAge bool
-	Cache               *Cache // simulation results shared with other samplers; may be nil
+	// NeedsOnlyMeans is for callers that need only mean losses, and whose network partitions cut one broker off
+	// from all other servers. It averages over the age of metadata (stale_metadata.go), and samples fewer records.
+	NeedsOnlyMeans bool
+	Cache          *Cache // simulation results shared with other samplers; may be nil
 	// PeakOf is the scenario whose peak provides the unreplicated records. If it is nil, that is the sampled scenario.
 	PeakOf *scenario.Spec
 }
@@ -43,6 +44,8 @@ type Cache struct {
 	saturations    memo[baselineRun]
 	steadyStates   memo[*timelapse.SteadyState]
 	tails          memo[[]*pending.Tail]
+
+	KeyShares workload.PartitionFractionCache
 }
 
 const (
@@ -57,7 +60,7 @@ type Sampler struct {
 	spec                *scenario.Spec
 	sampleCount         int
 	hasCoarseStalls     bool
-	averagesMetadataAge bool
+	needsOnlyMeans      bool
 	unroundedWaitTimes  map[time.Duration]bool
 	topicClientsByIndex []topicClients      // clients of each topic, indexed like Spec.Topics
 	keptWaits           batch.WaitSelection // of baselines; it is part of their keys in the Cache
@@ -99,7 +102,7 @@ func NewSampler(spec *scenario.Spec, options Options) *Sampler {
 	s := &Sampler{
 		Cache:               cache,
 		hasCoarseStalls:     options.CoarseStalls,
-		averagesMetadataAge: options.AveragesMetadataAge,
+		needsOnlyMeans:      options.NeedsOnlyMeans,
 		keptWaits:           selectWaits(spec),
 		topicClientsByIndex: clientsByTopic(spec),
 		spec:                spec,

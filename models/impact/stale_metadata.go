@@ -8,7 +8,7 @@ import (
 )
 
 // A leader that is cut off from its cluster acknowledges acks=1 writes until each producer instance refreshes its
-// metadata, by default every 5 min. Simulating that wait is slow. With Options.AveragesMetadataAge, a short sample has
+// metadata, by default every 5 min. Simulating that wait is slow. With Options.NeedsOnlyMeans, a short sample has
 // no refresh, and its losses are scaled instead.
 
 // simulatesRefreshes reports whether the losses of a sample depend on its producers' periodic metadata refreshes.
@@ -66,7 +66,7 @@ func (s *Sampler) matchShareOfStaleRefreshes(k *sampleKey, assignment [][]int, b
 }
 
 func (s *Sampler) averagesRefreshes(topic int, faults []scenario.Fault) bool {
-	return s.averagesMetadataAge && len(faults) == 1 && isPartition(faults[0]) &&
+	return s.needsOnlyMeans && len(faults) == 1 && isPartition(faults[0]) &&
 		s.topicClientsByIndex[topic].longestTimerRefresh() == 0
 }
 

@@ -172,7 +172,10 @@ func (st *Stage) resampleOfflinePartitions(
 	offlineIncident.PlacementClasses = nil
 	offlineIncident.PlacementsOfAllTopics = nil
 	for i := range classes {
-		if c := &classes[i]; c.timesInSyncBeforeSlowest != nil && !c.placement.HasUnaffectedReplica() {
+		c := &classes[i]
+		// Replicas that fail in turn, as in a rolling restart, can leave the partition available.
+		isOffline := !c.placement.HasUnaffectedReplica() && outcomes[i].LeaderlessTime+outcomes[i].UnderMinISRTime > 0
+		if c.timesInSyncBeforeSlowest != nil && isOffline {
 			offline = append(offline, i)
 			partitions = append(partitions, c.partitions...)
 			offlineIncident.PlacementClasses = append(offlineIncident.PlacementClasses, c.placement)

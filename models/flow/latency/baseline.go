@@ -17,6 +17,10 @@ import (
 // addSampledProduceLatency adds the latencies of a producer's records that were not delayed. The baseline
 // covers those that met neither catch-up traffic nor a degraded cluster.
 func (st *Stage) addSampledProduceLatency(producer int) error {
+	if st.OmitsSamples {
+		return nil
+	}
+
 	p := st.Producers.Outcome(producer)
 	topic := p.Spec.Topic
 	partitions := float64(st.Spec.Topics[p.Spec.Topic].Partitions)
@@ -87,6 +91,10 @@ type slowedShares struct {
 
 // addSampledGroupMetrics adds a group's lag and latencies for the periods in which it kept up.
 func (st *Stage) addSampledGroupMetrics(g *Group) (err error) {
+	if st.OmitsSamples {
+		return nil
+	}
+
 	if g.baselines, err = st.sampleBaselines(g.outcome); err != nil {
 		return err
 	}

@@ -50,6 +50,7 @@ type Input struct {
 // groups have been simulated.
 type Stage struct {
 	Input
+	OmitsSamples           bool                     // Estimate then adds nothing for the records that no fault has delayed.
 	produceLatencies       []stats.Sketch           // by producer
 	produceWaits           []producers.LatencyWaits // the parts of produceLatencies; set by Estimate
 	groups                 []Group
