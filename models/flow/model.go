@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/limitations"
 	"github.com/kafkasim/kafkasim/models/flow/producers"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -45,6 +46,14 @@ func (m *Model) WithHistory(past, age time.Duration) *Model {
 	later.precomputed.PriorUptime = past
 	later.precomputed.ClusterLifetime = age
 	return &later
+}
+
+// WithScaledPeriods returns a model in which some autoscaled groups, by index, keep their size and have no lag outside
+// a period. A backlog that remains at its end is still simulated.
+func (m *Model) WithScaledPeriods(periods map[int]timespan.Span) *Model {
+	limited := *m
+	limited.precomputed.ScaledPeriodByGroup = periods
+	return &limited
 }
 
 // TimeGrid returns the time grid that all time series share.

@@ -19,6 +19,7 @@ type Summary struct {
 	Counts    *tally.Counts // record counts and stall times of the run, without latencies and broker load
 	Outages   []Outage      // broker outages of the run, sorted by time
 	Overloads []result.Overload
+	Decisions []result.Decision
 	// RecordsPerAveragedLoss is the size of the occasional losses that Counts has as their mean, or 0 if there are none.
 	RecordsPerAveragedLoss float64
 	LossWays               [][]way.Writes // not rounded; indexed like Counts.Producers and their ByTopic
@@ -44,6 +45,7 @@ func (r *Runner) Summarize(ctx context.Context, number, sample int) (Summary, er
 	return Summary{
 		Counts: s.results.SummaryCounts(), Outages: s.outages(), Overloads: s.overload.Overloads(),
 		RecordsPerAveragedLoss: s.incidents.RecordsPerAveragedLoss(),
+		Decisions:              s.consumers.ScalingDecisions(),
 		LossWays:               s.effects.LossWays(),
 		TransitTimes:           s.regions.TransitTimes,
 	}, nil

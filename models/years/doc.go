@@ -9,6 +9,7 @@
 // clusterLayout type holds the scenario's brokers, partitions and faults, and metricTable holds the
 // metrics of a run.
 //   - incident_simulation.go simulates one incident as some hours of the flow model.
+//   - scaled_groups.go limits the simulation of autoscaled groups to the time around it.
 //   - single_failures.go covers failures that occur alone.
 //   - double_failures.go covers overlapping failures that a replica set survives.
 //   - total_loss.go covers the stalls while all replicas are down, using outage sequences from package markov.

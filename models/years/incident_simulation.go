@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/logloss"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
@@ -47,15 +48,9 @@ func (x *incidentImpact) chanceOfLoss(records float64) float64 {
 	return min(records, 1-math.Pow(1-1/max(1, x.recordsPerAveragedLoss), records))
 }
 
-// simulateWithFaults runs the flow model once, for the given duration and with only the given
-// faults. It returns the run's summary and metric values.
-func (s *Study) simulateWithFaults(
-	ctx context.Context,
-	faults []scenario.Fault,
-	duration time.Duration,
-	number, sample int,
-) (flow.Summary, metricValues, error) {
-	c, err := s.layout.flowModelWithFaults(faults, duration).NewRunner(s.Sampler).Summarize(ctx, number, sample)
+// summarize runs a flow model once, and returns the run's summary and metric values.
+func (s *Study) summarize(ctx context.Context, model *flow.Model, number, sample int) (flow.Summary, metricValues, error) {
+	c, err := model.NewRunner(s.Sampler).Summarize(ctx, number, sample)
 	if err != nil {
 		return c, nil, err
 	}
@@ -123,12 +118,13 @@ func (s *Study) measureImpact(ctx context.Context, x *incident) error {
 		x.exposure = s.layout.exposureOf(x)
 		return nil
 	}
-	s.extendRunForCatchUp(ctx, x)
+	inSyncAt := s.extendRunForCatchUp(ctx, x)
+	period := s.scaling.periodAround(x, inSyncAt)
 	duration := x.simulationDuration()
 	charged, account := work.Open(ctx)
 	work.Use(ctx, account)
 	x.work = account
-	c, values, err := s.simulateWithFaults(charged, x.faults, duration, x.runIndex, x.draw())
+	c, values, err := s.summarize(charged, s.flowModelAround(x.faults, duration, period), x.runIndex, x.draw())
 	if err != nil {
 		return err
 	}
@@ -138,7 +134,7 @@ func (s *Study) measureImpact(ctx context.Context, x *incident) error {
 	for i := range c.Outages {
 		c.Outages[i].To = min(c.Outages[i].To, sim.Time(duration))
 	}
-	baseline, err := s.faultFreeRun(ctx, duration, x.runIndex)
+	baseline, err := s.faultFreeRun(ctx, duration, period, x.runIndex)
 	if err != nil {
 		return err
 	}
@@ -155,16 +151,19 @@ func (s *Study) measureImpact(ctx context.Context, x *incident) error {
 // faultFreeRun returns the metric values of a run without faults. Incidents of different classes
 // often have the same duration and run number, so the values are cached. Callers must not modify
 // them.
-func (s *Study) faultFreeRun(ctx context.Context, duration time.Duration, number int) (metricValues, error) {
+func (s *Study) faultFreeRun(
+	ctx context.Context, duration time.Duration, period timespan.Span, number int,
+) (metricValues, error) {
 	key := struct {
 		duration time.Duration
+		period   timespan.Span
 		number   int
-	}{duration, number}
+	}{duration, period, number}
 	cached, _ := s.faultFreeRuns.Load(key)
 	if values, ok := cached.(metricValues); ok {
 		return values, nil
 	}
-	_, values, err := s.simulateWithFaults(ctx, nil, duration, number, 0)
+	_, values, err := s.summarize(ctx, s.flowModelAround(nil, duration, period), number, 0)
 	if err == nil {
 		s.faultFreeRuns.Store(key, values)
 	}
@@ -172,8 +171,8 @@ func (s *Study) faultFreeRun(ctx context.Context, duration time.Duration, number
 }
 
 // extendRunForCatchUp makes the simulation of an incident long enough for its brokers to recover
-// and catch up.
-func (s *Study) extendRunForCatchUp(ctx context.Context, x *incident) {
+// and catch up, and returns that time.
+func (s *Study) extendRunForCatchUp(ctx context.Context, x *incident) sim.Time {
 	inSyncAt := func(duration time.Duration) (at sim.Time) {
 		for _, o := range s.layout.flowModelWithFaults(x.faults, duration).Outages(ctx, x.runIndex) {
 			at = max(at, o.To)
@@ -181,10 +180,13 @@ func (s *Study) extendRunForCatchUp(ctx context.Context, x *incident) {
 		return at
 	}
 	x.extraRunTime = 0
-	if duration := x.simulationDuration(); inSyncAt(duration) > sim.Time(duration) {
-		x.extraRunTime = min(inSyncAt(duration+maxCatchUpTime).Sub(0)-duration, maxCatchUpTime-incidentCooldownTime) +
-			incidentCooldownTime
+	duration := x.simulationDuration()
+	at := inSyncAt(duration)
+	if at > sim.Time(duration) {
+		at = inSyncAt(duration + maxCatchUpTime)
+		x.extraRunTime = min(at.Sub(0)-duration, maxCatchUpTime-incidentCooldownTime) + incidentCooldownTime
 	}
+	return at
 }
 
 // progressCounter returns a function that reports one more finished incident. The function is safe

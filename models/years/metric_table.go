@@ -67,7 +67,14 @@ func aggregationOf(metric *scenario.Metric) aggregation {
 // creates the metric table's columns from the result, and scales the values up to the duration of a
 // whole run.
 func (s *Study) simulateBaseline(ctx context.Context) error {
-	c, _, err := s.simulateWithFaults(ctx, nil, s.layout.loadCyclePeriod, 0, 0)
+	if base := s.BaseStudy; base != nil {
+		s.metrics = base.metrics
+		s.unreadSeconds = base.unreadSeconds
+		s.scaling = base.scaling
+		return nil
+	}
+
+	c, _, err := s.summarize(ctx, s.layout.flowModelWithFaults(nil, s.layout.loadCyclePeriod), 0, 0)
 	if err != nil {
 		return err
 	}
@@ -78,6 +85,7 @@ func (s *Study) simulateBaseline(ctx context.Context) error {
 
 	observed := c.Counts.MetricObservations()
 	s.unreadSeconds = s.layout.unreadSecondsByTopic(c.Counts, transit)
+	s.scaling = newScalingHistory(s.layout.spec, &c)
 	s.metrics.overloads = c.Overloads
 	periods := float64(s.layout.spec.Duration) / float64(s.layout.loadCyclePeriod)
 	for i := range observed {
@@ -97,7 +105,7 @@ func (s *Study) simulateBaseline(ctx context.Context) error {
 		s.metrics.addColumn(col)
 	}
 	s.metrics.faultFreeValues = s.metrics.valuesOf(observed)
-	if i := s.metrics.indexOf(metricname.DiskUsed); i >= 0 && s.BaseStudy == nil {
+	if i := s.metrics.indexOf(metricname.DiskUsed); i >= 0 {
 		s.metrics.faultFreeValues[i] = FaultFreeDiskUsage(ctx, s.layout.spec)
 	}
 	for i, c := range s.metrics.columns {

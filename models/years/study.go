@@ -40,6 +40,7 @@ type Study struct {
 	AddedRounds             int // how often the study has been refined
 	layout                  clusterLayout
 	metrics                 metricTable
+	scaling                 scalingHistory
 	produceLatency          *stats.Sketch // produce latency without faults, in nanoseconds; nil if not sampled
 	faultFreeRuns           *sync.Map     // cache of faultFreeRun
 	incidentClasses         []incidentClass
@@ -93,6 +94,7 @@ func New(ctx context.Context, spec *scenario.Spec, options Options) (*Study, err
 		faultFreeRuns:    new(sync.Map),
 		layout:           newClusterLayout(spec),
 	}
+	s.layout.partitionShareCache = &options.Sampler.KeyShares
 	s.layout.computeTraffic()
 	s.layout.computeScopes()
 	s.layout.computeStoredRecords()

@@ -30,6 +30,7 @@ type autoscalerState struct {
 	totalOffsets             [1]autoscale.PartitionOffsets
 	// the current and future periods in which some offsets cannot be read, in order
 	missingOffsets []timespan.Span
+	period         timespan.Span // outside it, the group is assumed to keep up at its size
 }
 
 // newAutoscalerState returns the autoscaler of a group, or nil if the group has none.
@@ -39,6 +40,7 @@ func newAutoscalerState(config *scenario.Group, streams, partitions int, seed ui
 	}
 	s := &autoscalerState{
 		scaler:                 autoscale.NewForGroup(config.Name, config.Autoscaler, seed),
+		period:                 timespan.Span{To: sim.Never},
 		desiredPodCount:        config.InitialPodCount(),
 		arrivedRecordsByStream: make([]float64, streams), ratesByStream: make([]float64, streams),
 		secondsSinceCommitByMember: make([]float64, config.MaxMembers()),
@@ -79,11 +81,17 @@ func (s *autoscalerState) nextEvaluation() sim.Time {
 	return sim.Time(s.scaler.NextEvaluationAt())
 }
 
+// isAssumedToKeepUp reports whether an autoscaled group is outside its simulated period, and has no backlog left.
+func (g *group) isAssumedToKeepUp() bool {
+	return g.autoscaler != nil && !g.autoscaler.period.Contains(g.now) &&
+		len(g.laggingMembers)+len(g.blockedPartitions) == 0
+}
+
 // evaluate runs the autoscaler once and starts or stops pods according to its decision.
 func (s *autoscalerState) evaluate(g *group) {
 	s.observeGroup(g)
 	d := s.scaler.Evaluate(&s.observedState)
-	if !g.residence.running.Contains(g.now) {
+	if !g.residence.running.Contains(g.now) || g.isAssumedToKeepUp() {
 		return
 	}
 	s.decisionHistory.AddIfChanged(time.Duration(g.now), s.desiredPodCount, d)

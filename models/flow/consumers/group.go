@@ -253,6 +253,9 @@ func newGroup(run *setup.Run, index int) *group {
 	g.state = statestore.New(config, g.membership, groupTasks{g}, len(g.partitions), g.meanRecordBytes)
 	g.retentionByTopic = newRetentionLogs(spec, g, run.Seed)
 	g.autoscaler = newAutoscalerState(config, len(g.streams), len(g.partitions), run.Seed)
+	if period, found := run.ScaledPeriodByGroup[index]; found {
+		g.autoscaler.period = period
+	}
 	g.attachShareGroup(run)
 	g.merger = newPartitionMerger(run.Scenario, g)
 	return g

@@ -166,7 +166,7 @@ func (g *group) lagFreeUntil(end sim.Time) sim.Time {
 	if len(g.laggingMembers) > 0 || len(g.blockedPartitions) > 0 || !g.membership.IsQuiescent() {
 		return g.now
 	}
-	if end <= g.keepsUpUntil {
+	if end <= g.keepsUpUntil || g.isAssumedToKeepUp() {
 		return end
 	}
 	if ahead := g.now.Add(keepUpLookahead); end < ahead && g.canKeepUpUntil(ahead) {

@@ -6,6 +6,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/compaction"
 	"github.com/kafkasim/kafkasim/models/flow/quota"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/models/services/timelapse"
@@ -58,7 +59,9 @@ type Scenario struct {
 	PriorUptime time.Duration // how long the clusters ran before the start of the run
 	// upper bound on the random cluster age at the start of the run; 0 for new clusters
 	ClusterLifetime time.Duration
-	ActivityByGroup [][]timelapse.GroupActivity // how the groups called services in the previous pass; nil in the first
+	// ScaledPeriodByGroup, if not nil, has the only period in which each autoscaled group is simulated.
+	ScaledPeriodByGroup map[int]timespan.Span
+	ActivityByGroup     [][]timelapse.GroupActivity // how the groups called services in the previous pass; nil in the first
 }
 
 // targetSeriesPointCount is the approximate number of time series points during the load.

@@ -1,0 +1,74 @@
+package years
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/autoscale"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// A group that scales on its lag rebalances all day, which would take most of an incident's simulation. It is therefore
+// simulated only around the incident, starting with its size in a day without faults.
+
+// scalingMargin is simulated before and after an incident. It is twice the HPA's default stabilization window.
+const scalingMargin = 10 * time.Minute
+
+// scalingHistory holds the decisions of a load period without faults, by the index of each such group.
+type scalingHistory map[int][]result.Decision
+
+// newScalingHistory leaves out the groups whose state depends on more than the margin, or affects other groups.
+func newScalingHistory(spec *scenario.Spec, day *flow.Summary) scalingHistory {
+	history := scalingHistory{}
+	for i := range spec.Groups {
+		g := &spec.Groups[i]
+		scalesOnLag := g.Autoscaler != nil && autoscale.NeedsOffsets(g.Autoscaler)
+		isIndependent := g.Forward == nil && g.Nodes == nil && g.State == nil && !g.IsShareGroup() && !spec.HasStandby()
+		if scalesOnLag && isIndependent && time.Duration(day.Counts.Groups[i].LagTime.Max()) < scalingMargin/2 {
+			history[i] = slices.DeleteFunc(slices.Clone(day.Decisions), func(d result.Decision) bool {
+				return d.Group != g.Name
+			})
+		}
+	}
+	return history
+}
+
+// periodAround returns the period in which the groups are simulated. It is rounded, so that incidents can share their
+// runs without faults.
+func (h scalingHistory) periodAround(x *incident, inSyncAt sim.Time) timespan.Span {
+	if len(h) == 0 {
+		return timespan.Span{}
+	}
+
+	start := x.faults[0].At
+	end := min(inSyncAt.Sub(0), x.simulationDuration())
+	for i := range x.faults {
+		start = min(start, x.faults[i].At)
+		end = max(end, x.faults[i].At+x.faults[i].Duration)
+	}
+	return timespan.Span{
+		From: sim.Time(max(0, start-scalingMargin)),
+		To:   sim.Time(start + (end - start).Truncate(scalingMargin) + 2*scalingMargin),
+	}
+}
+
+// flowModelAround is like flowModelWithFaults, and simulates the groups of the scaling history only in a period.
+func (s *Study) flowModelAround(faults []scenario.Fault, duration time.Duration, period timespan.Span) *flow.Model {
+	layout := s.layout
+	layout.spec = new(*layout.spec)
+	layout.spec.Groups = slices.Clone(layout.spec.Groups)
+
+	periods := map[int]timespan.Span{}
+	for i, decisions := range s.scaling { // order: the groups are independent
+		periods[i] = period
+		g := &layout.spec.Groups[i]
+		for k := 0; k < len(decisions) && decisions[k].At <= period.From.Sub(0)%layout.loadCyclePeriod; k++ {
+			g.Members = max(1, decisions[k].To) * g.ConsumersPerPod()
+		}
+	}
+	return layout.flowModelWithFaults(faults, duration).WithScaledPeriods(periods)
+}
