@@ -21,7 +21,7 @@ func (r *Result) searchWorstCases(ctx context.Context) (*worstcase.Outcome, erro
 		return &worstcase.Outcome{Cases: earlier.Set.WorstCases, Runs: earlier.WorstRuns}, nil
 	}
 
-	o := worstcase.Options{Faults: faults, Cache: r.Cache, Workers: r.options.Model.Workers}
+	o := worstcase.Options{Faults: faults, Cache: r.Cache, Workers: r.options.Model.Workers, TrustsBounds: true}
 	for i := range r.Spec.Groups {
 		seconds := r.Set.MaxOrZero(metricname.LagTime + metricname.OfGroup(r.Spec.Groups[i].Name))
 		o.Lags = append(o.Lags, time.Duration(seconds*float64(time.Second)))

@@ -65,7 +65,7 @@ func findConfigurations(peak *scenario.Spec, limits scenario.WorstCaseLimits, na
 		t, p := &peak.Topics[s.topicIndex], &s.writer
 		settings := impact.WithoutUnusedSettings(withoutSlowCleanup(t.Config, limits.Duration), *p)
 		key := configurationKey{
-			t.Cluster, t.ReplicationFactor, settings, p.Config, p.Client,
+			t.Cluster, t.ReplicationFactor, settings, impact.WithoutBatching(p.Config), p.Client,
 			p.ClientVersion, p.Partitioner, p.Keys.Count > 0, p.HasOutbox, readers[s.topicIndex] != nil, "",
 		}
 		if slices.Contains(named, t.Name) {

@@ -135,13 +135,14 @@ func (s sequence) fullSize() (*scenario.Spec, error) {
 	return parseWithFilesOf(peak, text)
 }
 
-// simulateAtFullSize runs a sequence in the model that `kafkasim run` chooses for it.
+// simulateAtFullSize runs a sequence at the user's size.
 func (s *search) simulateAtFullSize(ctx context.Context, q sequence) (t trial, err error) {
 	t.sequence = q
 	if t.spec, err = q.fullSize(); err != nil {
 		return t, err
 	}
-	if t.set, err = models.Rerun(ctx, t.spec, models.Options{Workers: 1, Cache: s.Cache}, 0); err != nil {
+	options := models.Options{Plane: s.modelFor(q, t.spec), Workers: 1, Cache: s.Cache, OmitsHealthyLatency: true}
+	if t.set, err = models.Rerun(ctx, t.spec, options, 0); err != nil {
 		return t, err
 	}
 	t.losses, t.older = s.lossesOf(t.set, "")

@@ -10,7 +10,7 @@
 //
 // A sequence that wipes a partition also loses the records that were stored before the run (stored.go).
 //
-// The search never consults a bound or a guarantee, so it can test them.
+// Unless Options.TrustsBounds is set (proven.go), the search consults no bound or guarantee, so it can test them.
 package worstcase
 
 import (
@@ -36,8 +36,10 @@ type Options struct {
 	Faults  int           // the most faults in a sequence, from 1 to scenario.MaxSearchedFaults
 	Cache   *models.Cache // may be nil
 	Workers int           // the most runs at a time; 0 means one for each core
-	// Lags has the peak lag of each group in the scenario's own runs, or is nil. A backlog raises the bounds.
+	// Lags has the lossbound.UnexplainedLag of each group in the own runs, or is nil. A backlog raises the bounds.
 	Lags []time.Duration
+	// TrustsBounds skips the search for losses whose bound is 0.
+	TrustsBounds bool
 	// BudgetShare is the fraction of the usual budget to spend; 0 means all of it.
 	BudgetShare float64
 	// OnRun, if set, receives each run of each stage, from one goroutine at a time.
@@ -94,6 +96,7 @@ type copySearch struct {
 	*configuration
 	small                *smallCopy
 	screening, extension stage
+	provenFaults         int // up to this many, the search trusts that no acknowledged record is lost
 }
 
 // Search returns the worst sequences that it finds within its budget. It ignores the scenario's own faults. The result
@@ -141,8 +144,9 @@ func newSearch(spec *scenario.Spec, stored lossbound.Stored, o Options) (*search
 		})
 	}
 	for n := 1; n <= o.Faults; n++ {
+		s.markProven(n)
 		b := s.budgetFor(n)
-		s.expected += work.Units(len(s.copies))*(b.screening+b.extension) + 2*b.fullSize // The last run overshoots.
+		s.expected += work.Units(s.unprovenCount(n))*(b.screening+b.extension) + 2*b.fullSize // The last run overshoots.
 	}
 	return s, nil
 }
@@ -150,7 +154,14 @@ func newSearch(spec *scenario.Spec, stored lossbound.Stored, o Options) (*search
 // runStages runs all stages for the sequences of n faults.
 func (s *search) runStages(ctx context.Context, n int, b stageBudget) {
 	for _, c := range s.copies {
-		c.search(ctx, n, b)
+		if n <= c.provenFaults {
+			c.findFailedSends(ctx, n)
+		} else {
+			c.search(ctx, n, b)
+		}
+	}
+	if s.unprovenCount(n) == 0 {
+		b.fullSize = 0
 	}
 	s.measure(ctx, n, b)
 }
