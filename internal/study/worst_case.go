@@ -3,8 +3,8 @@ package study
 import (
 	"cmp"
 	"context"
-	"time"
 
+	"github.com/kafkasim/kafkasim/models/lossbound"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/worstcase"
 	"github.com/kafkasim/kafkasim/reports/explain"
@@ -23,8 +23,7 @@ func (r *Result) searchWorstCases(ctx context.Context) (*worstcase.Outcome, erro
 
 	o := worstcase.Options{Faults: faults, Cache: r.Cache, Workers: r.options.Model.Workers, TrustsBounds: true}
 	for i := range r.Spec.Groups {
-		seconds := r.Set.MaxOrZero(metricname.LagTime + metricname.OfGroup(r.Spec.Groups[i].Name))
-		o.Lags = append(o.Lags, time.Duration(seconds*float64(time.Second)))
+		o.Lags = append(o.Lags, lossbound.UnexplainedLag(r.Spec, r.Set, r.Spec.Groups[i].Name))
 	}
 	return FindWorstCases(ctx, r.Spec, o)
 }

@@ -35,7 +35,7 @@ func (r *Run) ownSequenceOf(
 	lags := make([]time.Duration, len(groups))
 	for i := range groups {
 		if lag := groups[i].LagTime; lag != nil {
-			lags[i] = time.Duration(lag.Max())
+			lags[i] = lagBeyondFaults(spec, time.Duration(lag.Max()))
 		}
 	}
 	return &ownSequence{newReading(spec, writers, lags, r.KeyShares), ownBudget(spec), spreadCache{}}

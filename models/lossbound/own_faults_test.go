@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/survey"
 	"github.com/kafkasim/kafkasim/models/lossbound"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -162,21 +163,36 @@ func TestDelayedWritesStayWithinAllBounds(t *testing.T) {
 	}
 }
 
+// dayWithLags returns a run with the given lags of group history at 11:00 and 13:00.
+func dayWithLags(early, late time.Duration) *result.Set {
+	const name = "lag.time{group=history}"
+	peak := max(early, late).Seconds()
+
+	set := &result.Set{Replications: 1}
+	set.Grid = result.Grid{Start: 11 * time.Hour, Step: 2 * time.Hour, Count: 2}
+	set.Series = []result.SeriesSummary{{Name: name, Max: []float64{early.Seconds(), late.Seconds()}}}
+	set.Metrics = []result.Metric{{Name: name, Kind: result.Gauge}}
+	set.Metrics[0].SetValues([]float64{peak})
+	return set
+}
+
 func TestEarlierRecordsCountUnlessTheGroupKeepsUp(t *testing.T) {
 	for name, c := range map[string]struct {
-		edits  []string
-		lag    time.Duration
-		isRead bool
+		edits         []string
+		earlyLag, lag time.Duration
+		isRead        bool
 	}{
-		"an autoscaler with headroom":  {isRead: true},
-		"lag that the faults explain":  {lag: 10 * time.Minute, isRead: true},
-		"more lag in a run":            {lag: time.Hour},
-		"a target above the capacity":  {edits: []string{"1600/s", "6000/s"}},
-		"too few members at the start": {edits: []string{"min: 24", "min: 2"}},
-		"a late scale-out":             {edits: []string{"min: 24", "min: 24, high_points: 600"}},
-		"a node pool":                  {edits: []string{"protocol: cooperative", "nodes: {members: 4, start: 5 h}"}},
+		"an autoscaler with headroom":   {isRead: true},
+		"lag that the faults explain":   {lag: 10 * time.Minute, isRead: true},
+		"as much lag before the faults": {earlyLag: 10 * time.Minute},
+		"more lag in a run":             {lag: time.Hour},
+		"a target above the capacity":   {edits: []string{"1600/s", "6000/s"}},
+		"too few members at the start":  {edits: []string{"min: 24", "min: 2"}},
+		"a late scale-out":              {edits: []string{"min: 24", "min: 24, high_points: 600"}},
+		"a node pool":                   {edits: []string{"protocol: cooperative", "nodes: {members: 4, start: 5 h}"}},
 	} {
-		worst := boundsForAsManyFaults(load(t, "../../docs/examples/day.yaml", c.edits...), c.lag)
+		spec := load(t, "../../docs/examples/day.yaml", c.edits...)
+		worst := boundsForAsManyFaults(spec, lossbound.UnexplainedLag(spec, dayWithLags(c.earlyLag, c.lag), "history"))
 		if acked, all := worst.Acked.Value, worst.Truncated.Value; !(acked > 0) || (acked < all) != c.isRead {
 			t.Errorf("%s: %g of %g records may be unread", name, acked, all)
 		}

@@ -5,9 +5,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -23,16 +25,15 @@ type reading struct {
 	keepsUp   map[*scenario.Group]bool
 }
 
-// newReading takes the peak lag of each group in the scenario's runs, or nil. Runs can only refute that a group keeps
-// up, so that `bounds` and `run` otherwise agree.
+// newReading takes the UnexplainedLag of each group, or nil. Runs can only refute that a group keeps up, so
+// that `bounds` and `run` otherwise agree.
 func newReading(
 	spec *scenario.Spec, writers [][]writer, lags []time.Duration, keyShares *workload.PartitionFractionCache,
 ) *reading {
 	r := &reading{spec, writers, readersByTopic(spec), keyShares, map[*scenario.Group]bool{}}
-	explained := lagExplainedByFaults(spec)
 	for i := range spec.Groups {
 		g := &spec.Groups[i]
-		hasLagged := i < len(lags) && lags[i] > explained
+		hasLagged := i < len(lags) && lags[i] > promptLag
 		r.keepsUp[g] = !hasLagged && r.isLimitedOnlyByProcessing(g) && r.hasCapacityAtEverySize(g)
 	}
 	return r
@@ -42,17 +43,37 @@ func (r *reading) mayLag(topic int) bool {
 	return slices.ContainsFunc(r.readers[topic], func(g *scenario.Group) bool { return !r.keepsUp[g] })
 }
 
-// lagExplainedByFaults returns the highest lag in a run that is no sign of a backlog before its faults.
-func lagExplainedByFaults(spec *scenario.Spec) time.Duration {
-	if len(spec.Faults) > 0 && !HasSearchedFaults(spec, scenario.MaxSearchedFaults) {
-		return scenario.Forever
+// UnexplainedLag returns the highest lag of a group in a scenario's runs that the faults cannot have caused.
+func UnexplainedLag(spec *scenario.Spec, set *result.Set, group string) time.Duration {
+	metric := metricname.LagTime + metricname.OfGroup(group)
+	toDuration := func(seconds float64) time.Duration { return time.Duration(seconds * float64(time.Second)) }
+	lag := lagBeyondFaults(spec, toDuration(set.MaxOrZero(metric)))
+	series, found := set.SeriesByName(metric)
+	if !found || len(spec.Faults) == 0 {
+		return lag
 	}
 
-	lag := promptLag
-	for i := range spec.Faults {
-		lag = addTimes(lag, spec.Faults[i].Duration, rejoinTime)
+	firstFault := slices.MinFunc(spec.Faults, compareStarts).At
+	for i, seconds := range series.Max {
+		at := set.Grid.At(i)
+		if at > spec.Warmup && at <= firstFault && !math.IsNaN(seconds) {
+			lag = max(lag, toDuration(seconds))
+		}
 	}
 	return lag
+}
+
+// lagBeyondFaults returns what remains of a run's peak lag without the most that its faults can add.
+func lagBeyondFaults(spec *scenario.Spec, peak time.Duration) time.Duration {
+	if len(spec.Faults) > 0 && !HasSearchedFaults(spec, scenario.MaxSearchedFaults) {
+		return 0
+	}
+
+	var added time.Duration
+	for i := range spec.Faults {
+		added = addTimes(added, spec.Faults[i].Duration, rejoinTime)
+	}
+	return max(0, peak-added)
 }
 
 // isLimitedOnlyByProcessing reports whether a group consumes steadily, and waits for nothing outside its cluster.

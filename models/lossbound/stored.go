@@ -34,8 +34,8 @@ type StoredRecords struct {
 func (r *StoredRecords) Rate() float64 { return r.Records / max(1, r.Age).Seconds() }
 
 // StoredIn returns what retention keeps at the mean rates, or 7 days if it is unlimited. Compaction removes nothing, so
-// that it never improves durability. meanRate returns the records per second of a producer. lags has the peak
-// lag of each group in the scenario's runs, and may be nil.
+// that it never improves durability. meanRate returns the records per second of a producer. lags has the
+// UnexplainedLag of each group, and may be nil.
 func StoredIn(spec *scenario.Spec, meanRate func(*scenario.Producer) float64, lags []time.Duration) Stored {
 	healthy := *spec
 	healthy.Faults = nil // as in ForAnyFaults, which must find the same writers
