@@ -35,7 +35,7 @@ func (s *search) describeSeries(series []*step) (all []result.Fix) {
 		if i > 0 {
 			fix.Setting = "in addition, " + fix.Setting
 		}
-		fix.Improvement = s.describeEffect(fix.Effect, m) + describePreventedLoss(st, m)
+		fix.Improvement = describeEffect(fix.Effect, m, s.describeTestRuns(st, m)) + describePreventedLoss(st, m)
 
 		furtherFlags := c.describeFurtherFlags(st.rung, fix.Overrides, namedKeys)
 		sentences := []string{tradeOff, furtherFlags, describeAckLatency(st), describeDependency(st)}
@@ -422,12 +422,22 @@ func describeSideEffects(all []result.SideEffect) string {
 	return "Side effect: " + format.List(clauses)
 }
 
-// describeEffect describes how a fix changes its figure, as in "writes stall for up to 2 s instead of 9 s".
-func (s *search) describeEffect(e *result.FixEffect, m rerun.Measure) string {
-	runs := format.Count(e.Runs, "test run")
-	if s.rerunner.WindowLength > 0 {
-		runs += " of " + format.RoundedSeconds(s.rerunner.WindowLength.Seconds())
+// describeTestRuns names the runs behind a step's figure, and their model if the figure before it is from another.
+func (s *search) describeTestRuns(st *step, m rerun.Measure) string {
+	runs := format.Count(len(st.variant.runs), "test run")
+	from := st.round.from
+
+	switch {
+	case s.rerunner.WindowLength > 0:
+		return runs + " of " + format.RoundedSeconds(s.rerunner.WindowLength.Seconds())
+	case !st.variant.hasWindows() && from.asReported().estimate(m) != from.estimate(m):
+		return runs + " of the flow model alone"
 	}
+	return runs
+}
+
+// describeEffect describes how a fix changes its figure, as in "writes stall for up to 2 s instead of 9 s".
+func describeEffect(e *result.FixEffect, m rerun.Measure, runs string) string {
 	before := result.FormatFigure(e.Metric, e.ValueBeforeFix)
 	after := result.FormatFigure(e.Metric, e.ValueAfterFix)
 

@@ -44,10 +44,13 @@ func (st *step) measureOf() rerun.Measure {
 
 // measureEffect compares a figure before and after a step, and lists what remains or gets worse.
 func (s *search) measureEffect(st *step, m rerun.Measure) *result.FixEffect {
-	v := st.variant
+	v := st.variant.asReported()
+	before := st.round.from.asReported().estimate(m)
+	after := v.estimate(m)
+
 	e := &result.FixEffect{
 		Metric: m.Name(), Statistic: m.StatisticName(), Runs: len(v.runs), IsProvenLossless: v.isProvenLossless(m),
-		ValueBeforeFix: result.Figure(st.round.from.estimate(m)), ValueAfterFix: result.Figure(v.estimate(m)),
+		ValueBeforeFix: result.Figure(before), ValueAfterFix: result.Figure(after),
 		FailsObjective: st.round.goal.objective > 0 && !st.meetsGoal, HidesProblem: st.remainder != "",
 		SideEffects: s.findSideEffects(v, m), MetObjectives: s.metObjectives(v),
 	}
@@ -62,7 +65,9 @@ func (s *search) measureEffect(st *step, m rerun.Measure) *result.FixEffect {
 		})
 	} else {
 		interval := s.predictionInterval(st, m)
-		e.PredictionInterval = [2]result.Figure{result.Figure(interval.Low), result.Figure(interval.High)}
+		e.PredictionInterval = [2]result.Figure{
+			result.Figure(min(interval.Low, after)), result.Figure(max(interval.High, after)),
+		}
 	}
 
 	var sets []*result.Set
@@ -109,16 +114,17 @@ func (s *search) findSideEffects(v *variant, fixed rerun.Measure) (all []result.
 		headlines = append(headlines, headline{rerun.MeasureOf(name, wait.Mean), negligibleCount})
 	}
 
+	original := s.original.asReported()
 	for _, h := range headlines {
 		// The delivery latency includes the three delays before it, so it would repeat any of them.
 		if v.lacksLatency(h.Measure) || (h.Metric == metricname.DeliveryLatency && len(all) > 0) {
 			continue
 		}
 
-		before := s.original.estimate(h.Measure)
+		before := original.estimate(h.Measure)
 		after := v.estimate(h.Measure)
 		if h.Metric != fixed.Metric && after >= worseFactor*before && after >= before+h.negligible &&
-			exceedsVariation(after, s.original.values(h.InOrZero)) {
+			exceedsVariation(after, original.values(h.InOrZero)) {
 			all = append(all, result.SideEffect{
 				Metric:    h.Metric,
 				Statistic: h.StatisticName(),

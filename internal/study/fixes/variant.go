@@ -51,6 +51,25 @@ func (v *variant) run(number int) (rerun.Run, bool) {
 	return rerun.Run{}, false
 }
 
+// hasWindows reports whether the batch model has checked the runs. They then all belong to one result.
+func (v *variant) hasWindows() bool { return v.runs[0].Set.BatchCheck != nil }
+
+// asReported returns the variant with the figures that a report on it shows. The search itself compares those of the
+// runs, because only they are paired.
+func (v *variant) asReported() *variant {
+	if !v.hasWindows() {
+		return v
+	}
+
+	set := objectives.WithDecidingFigures(v.runs[0].Set)
+	reported := new(*v)
+	reported.runs = slices.Clone(v.runs)
+	for i := range reported.runs {
+		reported.runs[i].Set = set
+	}
+	return reported
+}
+
 func (v *variant) values(figure func(rerun.Run) float64) []float64 {
 	values := make([]float64, len(v.runs))
 	for i, run := range v.runs {

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -91,6 +92,11 @@ type ObjectiveOutcome struct {
 // NewTable builds the comparison table from runs. There must be at least one run, and all runs must
 // have the same objectives.
 func NewTable(keys []string, runs []VariantRun, notes []string) *Table {
+	runs = slices.Clone(runs)
+	for i := range runs {
+		runs[i].Set = objectives.WithDecidingFigures(runs[i].Set)
+	}
+
 	first := runs[0].Set
 	t := &Table{
 		Version:      first.Version,
@@ -159,10 +165,10 @@ func combinedObjectiveVerdict(run *VariantRun) result.Verdict {
 
 // worstVerdict returns the worst verdict among the objectives, in the order Fail, Inconclusive,
 // NoData, Pass.
-func worstVerdict(objectives []result.ObjectiveResult) result.Verdict {
+func worstVerdict(outcomes []result.ObjectiveResult) result.Verdict {
 	all := result.Pass
-	for i := range objectives {
-		switch v := objectives[i].Verdict; v {
+	for i := range outcomes {
+		switch v := outcomes[i].Verdict; v {
 		case result.Fail:
 			return result.Fail
 		case result.Inconclusive:
