@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/brokerload"
+	"github.com/kafkasim/kafkasim/models/excerpt"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -253,7 +254,14 @@ func (s situation) describeBrokerLoad() string {
 		return text
 	}
 
-	rates := s.spec.PartitionWriteRatesByTopic(0)
+	load := s.spec
+	isPeak := s.baseMetric() == metricname.BrokerUtilizationPeak
+	if isPeak {
+		at := excerpt.FindPeak(s.spec).At
+		load = excerpt.WithLoadOf(s.spec, excerpt.Span{From: at, To: at + time.Second})
+	}
+
+	rates := load.PartitionWriteRatesByTopic(0)
 	largest := 0
 	sum := 0.0
 	for i := range rates {
@@ -267,7 +275,9 @@ func (s situation) describeBrokerLoad() string {
 			largest = i
 		}
 	}
-	text := fmt.Sprintf("%s write %s including replicas", format.Count(len(s.cluster().Brokers), "broker"),
+
+	text := textIf(isPeak, "at the peak, ")
+	text += fmt.Sprintf("%s write %s including replicas", format.Count(len(s.cluster().Brokers), "broker"),
 		format.ByteRateInKBOrMB(sum))
 	if sum > 0 && rates[largest] < sum {
 		text += fmt.Sprintf(", %s of it for topic %s",
