@@ -42,11 +42,8 @@ func Compare(a, b Input, o Options) (*Comparison, error) {
 	if !(o.SignificanceLevel > 0 && o.SignificanceLevel < 1) {
 		return nil, fmt.Errorf("the significance level is %v, but must be between 0 and 1", o.SignificanceLevel)
 	}
-	p := resultPair{
-		a:                     objectives.WithPeakFigures(a.Set, b.Set),
-		b:                     objectives.WithPeakFigures(b.Set, a.Set),
-		hasPairedReplications: canPairReplications(a.Set, b.Set),
-	}
+	p := resultPair{hasPairedReplications: canPairReplications(a.Set, b.Set)}
+	p.a, p.b = objectives.WithPeakFigures(a.Set, b.Set)
 	chosen := p.selectMetrics(o.MetricPatterns)
 	furtherRows, missing := p.rowsOfFurtherAnalyses(&o)
 	if len(chosen)+len(furtherRows)+len(missing) == 0 && len(o.MetricPatterns) > 0 {

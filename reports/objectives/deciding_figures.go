@@ -25,14 +25,44 @@ func WithDecidingFigures(set *result.Set) *result.Set {
 	})
 }
 
-// WithPeakFigures returns a result for a comparison with another. It has the figures of the peak window that are at
-// least twice the other result's. A smaller difference between two single runs may be chance.
-func WithPeakFigures(set, other *result.Set) *result.Set {
-	shown := WithDecidingFigures(other)
-	return withBatchFigures(set, func(f *result.BatchFigure) bool {
-		m, found := shown.Metric(f.Metric)
-		return found && f.AtPeak > safeFactor*slices.Max(append(result.DropNaN(m.PerRunValues(statisticOf(m, f))), 0))
-	})
+// WithPeakFigures returns two results for a comparison. Both have the batch model's figure wherever the peak window of
+// one has twice the figure of the other. A smaller difference between two single runs may be chance.
+func WithPeakFigures(a, b *result.Set) (shownA, shownB *result.Set) {
+	doubled := slices.Concat(doubledAtPeak(a, b), doubledAtPeak(b, a))
+	isShown := func(f *result.BatchFigure) bool {
+		return f.IsFarHigher && slices.ContainsFunc(doubled, func(d *result.BatchFigure) bool {
+			return d.Metric == f.Metric && d.Statistic == f.Statistic
+		})
+	}
+	return withBatchFigures(a, isShown), withBatchFigures(b, isShown)
+}
+
+// doubledAtPeak returns the figures of a result's peak window that are over twice those of another result.
+func doubledAtPeak(set, other *result.Set) (doubled []*result.BatchFigure) {
+	if set.BatchCheck == nil {
+		return nil
+	}
+
+	other = WithDecidingFigures(other)
+	for i := range set.BatchCheck.Figures {
+		f := &set.BatchCheck.Figures[i]
+		m, found := other.Metric(f.Metric)
+		if !found {
+			continue
+		}
+
+		// A result does not store a peak that is only trivially above the flow model's figure.
+		highest := highestRun(m, f) + TrivialDifference(f.Metric, f.Statistic)
+		if f.AtPeak > safeFactor*highest {
+			doubled = append(doubled, f)
+		}
+	}
+	return doubled
+}
+
+// highestRun returns the largest of the values that a figure replaces, or 0.
+func highestRun(m *result.Metric, f *result.BatchFigure) float64 {
+	return slices.Max(append(result.DropNaN(m.PerRunValues(statisticOf(m, f))), 0))
 }
 
 func withBatchFigures(set *result.Set, isShown func(*result.BatchFigure) bool) *result.Set {
@@ -95,7 +125,7 @@ func showFigure(set *result.Set, f *result.BatchFigure) {
 	set.Waits = slices.DeleteFunc(slices.Clone(set.Waits), func(w wait.Wait) bool {
 		return f.IsFarHigher && strings.HasPrefix(w.Metric, f.Metric) && w.Statistic.String() == f.Statistic
 	})
-	if slices.Contains(result.LostRecordMetricNames, name) || name == metricname.RecordsTruncated {
+	if IsLoss(name) {
 		moveRecords(set, name, set.MeanOrZero(name)-before)
 	}
 }
@@ -105,7 +135,7 @@ func replaceValues(m *result.Metric, f *result.BatchFigure, share, ceiling float
 	statistic := statisticOf(m, f)
 	values := slices.Clone(m.PerRunValues(statistic))
 	highest := share * f.Max()
-	if own := slices.Max(append(result.DropNaN(values), 0)); own >= highest && own <= ceiling {
+	if own := highestRun(m, f); own >= highest && own <= ceiling {
 		return
 	}
 

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // An objectiveEvaluator holds one objective and the results that it is evaluated against.
@@ -113,7 +114,7 @@ func (ev *objectiveEvaluator) evaluateValueInEveryRun(e result.Estimate, require
 		}
 	}
 	if exceptions == 0 {
-		return ev.outcomeIfHeldInEveryRun(e, result.MinRunsWithoutViolation)
+		return ev.outcomeIfHeldInEveryRun(e, stats.MinRunsWithoutViolation)
 	}
 	reason := "exceeded"
 	basis := result.ByExceedingRuns

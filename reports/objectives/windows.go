@@ -37,12 +37,6 @@ func CanWindowsDecide(o *scenario.Objective) bool {
 	return result.IsPartitionTime(name) || IsUtilization(name) || slices.Contains(peakMetrics, name)
 }
 
-// IsUtilization reports whether a metric is the brokers' utilization.
-func IsUtilization(metric string) bool {
-	name, _ := result.SplitMetricName(metric)
-	return name == metricname.BrokerUtilization || name == metricname.BrokerUtilizationPeak
-}
-
 const (
 	// minRunsToReplaceFlowModel is how many automatic runs it takes to lift an omission or overrule a failure.
 	minRunsToReplaceFlowModel = result.MinRunsForQuantileInterval

@@ -33,6 +33,31 @@ func (p *peakWindow) hasSimulated(producer int) bool {
 		p.run.Spec.Producers[producer].Rate.Peak >= excerpt.NearPeak*p.atOwnPeaks.Producers[producer].Rate.Peak
 }
 
+// An unsimulatedLoad describes the clients that the peak window has not had at their highest rates.
+type unsimulatedLoad struct {
+	bottlenecks []string // by producer; see describeBottleneck
+	commitShare float64  // the most of a broker's CPU that the commits of one group need
+}
+
+func (p *peakWindow) findUnsimulatedLoad() unsimulatedLoad {
+	spec := p.atOwnPeaks
+	load := unsimulatedLoad{bottlenecks: make([]string, len(spec.Producers))}
+	for i := range spec.Producers {
+		if !p.hasSimulated(i) {
+			load.bottlenecks[i] = describeBottleneck(spec, &spec.Producers[i])
+		}
+	}
+
+	for i := range spec.Groups {
+		g := &spec.Groups[i]
+		share := brokerload.PollCommitsOf(spec, g).CPUShare
+		if p.run == nil || excerpt.NearPeak*share > brokerload.PollCommitsOf(p.run.Spec, g).CPUShare {
+			load.commitShare = max(load.commitShare, share)
+		}
+	}
+	return load
+}
+
 // calculatePeak returns what a figure can reach through the clients whose peak was not simulated, or nil. flow is the
 // flow model's figure.
 func (s *comparison) calculatePeak(m *comparedMetric, flow float64) *result.Projection {
@@ -45,9 +70,9 @@ func (s *comparison) calculateProducers(m *comparedMetric, flow float64) *result
 	seconds := spec.Duration.Seconds()
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
-		reason := describeBottleneck(spec, p)
+		reason := s.peak.unsimulated.bottlenecks[i]
 		switch name := m.Name(); {
-		case reason == "" || s.peak.hasSimulated(i) || !concerns(spec, m.Metric, p):
+		case reason == "" || !concerns(spec, m.Metric, p):
 		case name == metricname.ProduceLatency || name == metricname.DeliveryLatency:
 			timeout := p.Config.DeliveryTimeout.Seconds() + p.Config.MaxBlock.Seconds()
 			return &result.Projection{Value: flow + min(timeout, seconds), Reason: reason}
@@ -66,16 +91,7 @@ func (s *comparison) calculateCommits(m *comparedMetric, flow float64) *result.P
 		return nil
 	}
 
-	p := &s.peak
-	share := 0.0
-	for i := range p.atOwnPeaks.Groups {
-		g := &p.atOwnPeaks.Groups[i]
-		own := brokerload.PollCommitsOf(p.atOwnPeaks, g).CPUShare
-		if p.run == nil || excerpt.NearPeak*own > brokerload.PollCommitsOf(p.run.Spec, g).CPUShare {
-			share = max(share, own)
-		}
-	}
-
+	share := s.peak.unsimulated.commitShare
 	const reason = "the flow model omits the CPU time of commits"
 	switch {
 	case isLag && share > 1:

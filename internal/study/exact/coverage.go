@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/wait"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
@@ -41,7 +42,7 @@ func endsWithBacklog(t *trial) bool {
 	rate := rateOf(t.batchSpec, t.batchResult, "")
 	excess := t.batchResult.MeanOrZero(metricname.RecordsInFlightAtEnd) -
 		t.controlResult.MeanOrZero(metricname.RecordsInFlightAtEnd)
-	return excess > max(normalSeconds*rate, trivialCount)
+	return excess > max(normalSeconds*rate, objectives.TrivialCount)
 }
 
 // coversStatistic reports whether the windows show how far the faults move a mean or a quantile. Several windows

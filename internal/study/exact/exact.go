@@ -34,6 +34,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/progress"
+	"github.com/kafkasim/kafkasim/sim/stats"
 	"github.com/kafkasim/kafkasim/sim/unit"
 	"github.com/kafkasim/kafkasim/sim/work"
 )
@@ -102,6 +103,7 @@ type comparison struct {
 	firstNumber          int         // of the first run that gets windows
 
 	spent         work.Units
+	wantedRuns    int // of the windows; 0 if proofs and windows have settled the objectives
 	peak          peakWindow
 	withoutFaults *result.Set // one run of the flow model; nil until it is needed
 	firstRun      *longRun    // determines the windows
@@ -120,11 +122,11 @@ func (s *comparison) result() *result.BatchCheck {
 	}
 }
 
-// wantedRuns returns how many runs of the windows the objectives need. It is 0 if proofs and windows have settled them.
-func (s *comparison) wantedRuns() int {
+// evaluateObjectives updates wantedRuns. It must follow each simulation in the batch model.
+func (s *comparison) evaluateObjectives() {
 	soFar := *s.set
 	soFar.BatchCheck = s.result()
-	return objectives.WantedBatchRuns(&soFar, s.spec)
+	s.wantedRuns = objectives.WantedBatchRuns(&soFar, s.spec)
 }
 
 // workLimit returns the limit for all windows together.
@@ -132,7 +134,7 @@ func (s *comparison) workLimit() work.Units {
 	switch {
 	case s.isRequested:
 		return budget.MaxExactWindows
-	case s.wantedRuns() == 0:
+	case s.wantedRuns == 0:
 		return s.peak.work + budget.SettledWindows
 	}
 	return budget.WindowsOfVerdict
@@ -197,7 +199,7 @@ func (s *comparison) simulateUntilSettled(ctx context.Context) error {
 		perRun := batchWorkOf(windows) + s.firstRun.work*work.Units(1+len(windows))
 		cheap := int(budget.SettledWindows / perRun)
 		affordable := done + int((budget.WindowsOfVerdict-s.spent)/perRun)
-		runs := min(s.maxRuns(), affordable, max(cheap, s.wantedRuns()))
+		runs := min(s.maxRuns(), affordable, max(cheap, s.wantedRuns))
 		if runs <= done {
 			break
 		}
@@ -210,7 +212,7 @@ func (s *comparison) simulateUntilSettled(ctx context.Context) error {
 	return nil
 }
 
-func (s *comparison) maxRuns() int { return min(s.set.Replications, result.MinRunsWithoutViolation) }
+func (s *comparison) maxRuns() int { return min(s.set.Replications, stats.MinRunsWithoutViolation) }
 
 func (s *comparison) simulateWithoutFaults(ctx context.Context) (err error) {
 	if s.withoutFaults == nil {

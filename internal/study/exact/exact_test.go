@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -286,7 +287,7 @@ func TestOutcomeOfComparison(t *testing.T) {
 		"noise in control":    {[]float64{100, 100}, []float64{100, 200}, []float64{100}, result.ExactAgrees},
 		"nothing was counted": {[]float64{100}, []float64{100}, []float64{math.NaN()}, result.ExactNotComputed},
 	} {
-		m := comparedMetric{trivial: trivialCount}
+		m := comparedMetric{trivial: objectives.TrivialCount}
 		got := m.compare(c.flow, c.control, c.batch, true)
 		if got.Outcome != c.want || (got.Outcome == result.ExactNotReproduced && got.Batch.Known()) {
 			t.Errorf("%s: got %+v, want %s", name, got, c.want)

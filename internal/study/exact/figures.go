@@ -15,15 +15,6 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
-// Differences up to these sizes are trivial.
-const (
-	trivialCount          = 5 // about what one request in flight holds
-	trivialSeconds        = 1 // the flow model times the steps of an incident to about a second
-	trivialLatencySeconds = 0.02
-	trivialLagRecords     = 200
-	trivialUtilization    = 0.02
-)
-
 const (
 	// controlFactor is the largest ratio between the long run and the control at which a figure is reproduced. It is
 	// about half of result.ExactFactor, so that the excerpt alone cannot make the models differ.
@@ -61,28 +52,28 @@ func buildComparedMetrics() []comparedMetric {
 	}
 
 	all := []comparedMetric{
-		of(metricname.ProduceStall, wait.Max, trivialSeconds),
-		of(metricname.LagTime, wait.Max, trivialSeconds),
-		of(metricname.LagRecords, wait.Max, trivialLagRecords),
-		of(metricname.ProduceLatency, p99, trivialLatencySeconds),
-		of(metricname.DeliveryLatency, p99, trivialLatencySeconds),
+		of(metricname.ProduceStall, wait.Max, objectives.TrivialSeconds),
+		of(metricname.LagTime, wait.Max, objectives.TrivialSeconds),
+		of(metricname.LagRecords, wait.Max, objectives.TrivialLagRecords),
+		of(metricname.ProduceLatency, p99, objectives.TrivialLatencySeconds),
+		of(metricname.DeliveryLatency, p99, objectives.TrivialLatencySeconds),
 	}
 
 	for _, name := range append(slices.Clip(result.LostRecordMetricNames), metricname.RecordsTruncated,
 		metricname.RecordsDuplicatedProduced,
 		metricname.RecordsDuplicatedConsumed, metricname.RequestsFailed, metricname.RequestsDropped) {
 		all = append(all, comparedMetric{
-			Measure: rerun.Measure{Metric: name}, trivial: trivialCount, kind: countFigure,
+			Measure: rerun.Measure{Metric: name}, trivial: objectives.TrivialCount, kind: countFigure,
 		})
 	}
 	for _, name := range []string{metricname.RPORecords, metricname.RPOAcked} {
 		all = append(all, comparedMetric{
-			Measure: rerun.Measure{Metric: name}, trivial: trivialCount, kind: recoveryFigure,
+			Measure: rerun.Measure{Metric: name}, trivial: objectives.TrivialCount, kind: recoveryFigure,
 		})
 	}
 	for _, name := range []string{metricname.RPOTime, metricname.RTOProducers, metricname.RTOConsumers} {
 		all = append(all, comparedMetric{
-			Measure: rerun.Measure{Metric: name}, trivial: trivialSeconds, kind: recoveryFigure,
+			Measure: rerun.Measure{Metric: name}, trivial: objectives.TrivialSeconds, kind: recoveryFigure,
 		})
 	}
 	return all
@@ -176,6 +167,8 @@ func (m *comparedMetric) isDelay() bool { return m.kind == distributionFigure &&
 
 func (m *comparedMetric) isUtilization() bool { return objectives.IsUtilization(m.Metric) }
 
+func (m *comparedMetric) isLoss() bool { return objectives.IsLoss(m.Metric) }
+
 // resolves reports whether a figure of the batch model stands for the real cluster. A coarse copy has only large
 // delays, and losses that exceed the flow model's by a second of traffic.
 func (t *trial) resolves(m *comparedMetric, batch, flow float64) bool {
@@ -185,8 +178,7 @@ func (t *trial) resolves(m *comparedMetric, batch, flow float64) bool {
 	case m.isDelay():
 		return batch >= t.inUnitOf(m, excerpt.Resolution)
 	}
-	isLoss := slices.Contains(result.LostRecordMetricNames, m.Name()) || m.Name() == metricname.RecordsTruncated
-	return isLoss && batch > flow+rateOf(t.batchSpec, t.batchResult, m.Metric)
+	return m.isLoss() && batch > flow+rateOf(t.batchSpec, t.batchResult, m.Metric)
 }
 
 // inUnitOf returns a delay in the unit of a metric.

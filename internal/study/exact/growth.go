@@ -109,12 +109,16 @@ func steadyGrowth(grid result.Grid, values []float64, period span) float64 {
 
 // addedTo returns how much a figure rises if the growth continues for some time.
 func (g *growth) addedTo(spec *scenario.Spec, m *comparedMetric, d time.Duration) float64 {
+	unacked := float64(g.unacked * d.Seconds())
+	if isDrop(m.Name()) {
+		return max(0, unacked-smallestBuffer(spec))
+	}
+
 	label := ""
 	if group, found := result.LabelValue(m.Metric, "group"); found {
 		label = metricname.OfGroup(group)
 	}
 	lag := float64(g.lag[metricname.LagTime+label] * d.Seconds())
-	unacked := float64(g.unacked * d.Seconds())
 	delay := unacked / max(1, g.rate)
 
 	switch m.Name() {
@@ -126,8 +130,6 @@ func (g *growth) addedTo(spec *scenario.Spec, m *comparedMetric, d time.Duration
 		return delay
 	case metricname.DeliveryLatency:
 		return lag + delay
-	case metricname.RecordsLostBuffer, metricname.RecordsLostExpired:
-		return max(0, unacked-smallestBuffer(spec))
 	}
 	return 0
 }
@@ -175,10 +177,11 @@ func (s *comparison) projectGrowth(t *trial, m *comparedMetric, figure float64) 
 func (s *comparison) extendWindows(ctx context.Context) error {
 	for i := range s.windows {
 		for longer := s.extensionOf(s.windows[i]); longer != nil; longer = s.extensionOf(longer) {
-			if err := s.simulate(ctx, []*window{longer}, s.windows[i].batchRunCount()); err != nil {
+			runs := s.windows[i].batchRunCount()
+			s.windows[i] = longer
+			if err := s.simulate(ctx, []*window{longer}, runs); err != nil {
 				return err
 			}
-			s.windows[i] = longer
 		}
 	}
 	return nil
@@ -186,7 +189,7 @@ func (s *comparison) extendWindows(ctx context.Context) error {
 
 // extensionOf returns the longer version of a window, or nil.
 func (s *comparison) extensionOf(w *window) *window {
-	if !slices.ContainsFunc(w.trials, func(t *trial) bool { return t.growth.isFaster() }) || s.wantedRuns() == 0 {
+	if !slices.ContainsFunc(w.trials, func(t *trial) bool { return t.growth.isFaster() }) || s.wantedRuns == 0 {
 		return nil
 	}
 

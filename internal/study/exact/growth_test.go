@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/study/rerun"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 )
 
 // lagging returns a run of a minute in which the lag of group readers follows a function of the time.
@@ -37,7 +38,7 @@ func TestOnlySteadyAndFasterGrowthIsProjected(t *testing.T) {
 		{"sawtooth", func(s float64) float64 { return math.Mod(s, 7) }, 0},
 		{"late stall", func(s float64) float64 { return max(0, s-40) }, 0},
 	} {
-		g := compareGrowth(spec, lagging(c.lag), flow, trivialCount)
+		g := compareGrowth(spec, lagging(c.lag), flow, objectives.TrivialCount)
 		if got := g.addedTo(spec, &m, 800*time.Second); got != c.want {
 			t.Errorf("%s: got %v s, want %v", c.name, got, c.want)
 		}

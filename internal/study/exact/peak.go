@@ -12,6 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/budget"
 	"github.com/kafkasim/kafkasim/models/excerpt"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
@@ -33,13 +34,14 @@ const (
 // the flow model's small samples cannot: the effect of all batches, requests and commits together.
 type peakWindow struct {
 	result.PeakWindow
-	traffic    excerpt.Peak
-	atOwnPeaks *scenario.Spec   // for arithmetic
-	metrics    []comparedMetric // like comparison.decisive
-	figures    figures          // nil if the window was skipped
-	run        *result.WindowRun
-	growth     growth
-	work       work.Units
+	traffic     excerpt.Peak
+	atOwnPeaks  *scenario.Spec   // for arithmetic
+	metrics     []comparedMetric // like comparison.decisive
+	figures     figures          // nil if the window was skipped
+	run         *result.WindowRun
+	growth      growth
+	unsimulated unsimulatedLoad
+	work        work.Units
 }
 
 func (s *comparison) checkPeak(ctx context.Context) error {
@@ -48,6 +50,9 @@ func (s *comparison) checkPeak(ctx context.Context) error {
 	p.atOwnPeaks = withOwnPeaks(s.spec, p.traffic.At)
 	p.At = result.Figure(p.traffic.At.Seconds())
 	p.metrics = weigh(s.decisive, s.shareOfPeak)
+	p.unsimulated = p.findUnsimulatedLoad()
+	s.evaluateObjectives()
+
 	allowance := budget.PeakWindow
 	if s.isRequested {
 		allowance = budget.ExactWindows
@@ -71,11 +76,12 @@ func (s *comparison) checkPeak(ctx context.Context) error {
 		if err := s.simulatePeak(progress.NextPart(ctx), length); err != nil {
 			return err
 		}
+		s.evaluateObjectives()
 
 		length *= extensionFactor
 		if !p.growth.isFaster() || length > min(p.traffic.Longest, shortRecoveryTime) ||
 			s.checkSize(s.peakOf(s.spec, s.withoutFaults, length), min(allowance, s.workLimit())-s.spent) != nil ||
-			s.wantedRuns() == 0 {
+			s.wantedRuns == 0 {
 			return nil
 		}
 	}
@@ -145,8 +151,9 @@ func (s *comparison) simulatePeak(ctx context.Context, length time.Duration) err
 	p.Seconds = result.Figure(length.Seconds())
 	p.figures = run.figures
 	p.run = s.windowRunOfPeak(spec, run.set)
+	p.unsimulated = p.findUnsimulatedLoad()
 
-	p.growth = compareGrowth(spec, run.set, nil, trivialLagRecords)
+	p.growth = compareGrowth(spec, run.set, nil, objectives.TrivialLagRecords)
 	if !p.growth.isFaster() {
 		return nil
 	}
@@ -155,7 +162,7 @@ func (s *comparison) simulatePeak(ctx context.Context, length time.Duration) err
 		return err
 	}
 
-	p.growth = compareGrowth(spec, run.set, control, trivialLagRecords)
+	p.growth = compareGrowth(spec, run.set, control, objectives.TrivialLagRecords)
 	if run.set.MeanOrZero(metricname.RecordsLostBuffer) >= minDropsToScale { // A full buffer has stopped growing.
 		p.growth.unacked = 0
 	}

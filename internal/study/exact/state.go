@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/playback"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -110,20 +111,20 @@ func (v view) members(group int) (running, impaired float64) {
 }
 
 // trivialBacklogs returns the backlog of each group and producer that does not matter at a time: one second of its
-// traffic, and at least trivialLagRecords.
+// traffic, and at least objectives.TrivialLagRecords.
 func (r *longRun) trivialBacklogs(at time.Duration) (byGroup, byProducer []float64) {
 	byTopic := make([]float64, len(r.spec.Topics))
 	for i, curve := range r.producerRates {
 		rate := float64(curve.Rate(sim.Time(at)))
 		byTopic[r.spec.Producers[i].Topic] += rate
-		byProducer = append(byProducer, max(rate, trivialLagRecords))
+		byProducer = append(byProducer, max(rate, objectives.TrivialLagRecords))
 	}
 	for i := range r.spec.Groups {
 		rate := 0.0
 		for _, t := range r.spec.TopicsReaching(&r.spec.Groups[i]) {
 			rate += byTopic[t]
 		}
-		byGroup = append(byGroup, max(rate, trivialLagRecords))
+		byGroup = append(byGroup, max(rate, objectives.TrivialLagRecords))
 	}
 	return byGroup, byProducer
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -14,8 +13,8 @@ import (
 	"github.com/kafkasim/kafkasim/models/budget"
 	"github.com/kafkasim/kafkasim/models/excerpt"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/bug"
 	"github.com/kafkasim/kafkasim/sim/progress"
@@ -145,7 +144,7 @@ func (s *comparison) simulateBatchModel(
 	}
 	advance(0, 0)
 
-	return forEach(ctx, len(trials), workers, func(ctx context.Context, i int) error {
+	err = forEach(ctx, len(trials), workers, func(ctx context.Context, i int) error {
 		t := trials[i]
 		run, err := s.measureBatchModel(ctx, t.window.metrics, t.batchSpec, t.excerpt.number)
 		if err != nil {
@@ -155,19 +154,23 @@ func (s *comparison) simulateBatchModel(
 		t.batch = run.figures
 		t.batchResult = run.set
 		t.omitWipedRecords()
-		t.growth = compareGrowth(t.batchSpec, t.batchResult, t.controlResult, trivialCount)
+		t.growth = compareGrowth(t.batchSpec, t.batchResult, t.controlResult, objectives.TrivialCount)
 		advance(1, run.work)
 		return nil
 	})
+	if err != nil {
+		return err
+	}
+
+	s.evaluateObjectives()
+	return nil
 }
 
 // omitWipedRecords withholds the batch model's losses if a log is wiped, because its old data has no records.
 func (t *trial) omitWipedRecords() {
 	isWiped := t.excerpt.hasOldData() && len(t.batchResult.Wiped)+len(t.controlResult.Wiped) > 0
 	for i := range t.batch {
-		name := t.window.metrics[i].Name()
-		isStored := name == metricname.RecordsTruncated || strings.HasPrefix(name, "records.lost.")
-		if isWiped && isStored && t.batch[i].value < t.flow[i].value {
+		if isWiped && t.window.metrics[i].isLoss() && t.batch[i].value < t.flow[i].value {
 			t.batch[i].isOmitted = true
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // decisiveMetrics returns the figures that the objectives limit and their number, followed by those that a summary
@@ -44,17 +45,10 @@ func decisiveMetrics(spec *scenario.Spec) (all []comparedMetric, ofObjectives in
 }
 
 func newDecisiveMetric(measure rerun.Measure) comparedMetric {
-	m := comparedMetric{Measure: measure, trivial: trivialSeconds, weight: 1}
-	switch definition := m.Definition(); {
-	case definition.Kind == scenario.CountMetric, result.IsPartitionTime(definition.Name):
+	m := comparedMetric{Measure: measure, weight: 1}
+	m.trivial = objectives.TrivialDifference(m.Metric, m.StatisticName())
+	if objectives.IsSum(m.Metric) {
 		m.kind = countFigure
-		m.trivial = trivialCount
-	case definition.Unit == "records":
-		m.trivial = trivialLagRecords
-	case m.isUtilization():
-		m.trivial = trivialUtilization
-	case m.Statistic != wait.Max && !m.isSampledInTime():
-		m.trivial = trivialLatencySeconds
 	}
 	return m
 }
@@ -149,7 +143,7 @@ func (s *comparison) combineWindows(decisive int, flow float64) result.BatchFigu
 		return f
 	}
 
-	runs := result.MinRunsWithoutViolation
+	runs := stats.MinRunsWithoutViolation
 	for _, w := range windows {
 		runs = min(runs, w.batchRunCount())
 	}
@@ -195,7 +189,7 @@ func (s *comparison) addUtilization(f *result.BatchFigure, windows []*window, fl
 	for _, w := range windows {
 		t := w.trials[0]
 		switch value := t.batchResult.MeanOrZero(metricname.BrokerUtilization + label); {
-		case value <= max(flow+trivialUtilization, f.Max()):
+		case value <= max(flow+objectives.TrivialUtilization, f.Max()):
 		case w.isCoarse():
 			reason := fmt.Sprintf("brokers are busier in the batch model during fault %d", w.moments[0].number)
 			project(f, &result.Projection{Value: value, Reason: reason})
