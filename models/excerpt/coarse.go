@@ -90,27 +90,15 @@ func Coarsen(full *scenario.Spec, c Coarseness) *scenario.Spec {
 	return spec
 }
 
-// AddedCatchUpDelay returns how much longer a record can wait in a coarse copy while a broker catches up. It waits for
-// the replica fetch in progress and for its own, and all fetchers share that broker's disk and network.
-func AddedCatchUpDelay(full, coarse *scenario.Spec) (longest time.Duration) {
-	for i := range full.Clusters {
-		replicas := 0
-		for t := range full.Topics {
-			if topic := &full.Topics[t]; topic.Cluster == i {
-				replicas += topic.Partitions * topic.ReplicationFactor
-			}
-		}
-		brokers := full.Clusters[i].Brokers
-		bytesPerRound := func(c *scenario.BrokerConfig) float64 {
-			return min(float64(c.ReplicaFetchMaxBytes)*float64(replicas/len(brokers)),
-				float64(c.ReplicaFetchResponseMax)*float64(c.ReplicaFetchers*(len(brokers)-1)))
-		}
-
-		added := bytesPerRound(&coarse.Clusters[i].Config) - bytesPerRound(&full.Clusters[i].Config)
-		rate := min(brokers[0].Hardware.DiskWrite, brokers[0].Hardware.NetworkBase)
-		longest = max(longest, time.Duration(2*added/float64(rate)*float64(time.Second)))
+// AddedCatchUpDelay returns how much longer a record can wait in a coarse copy while replicas catch up for some time.
+// Writes and reads queue behind the larger replica fetches, often several times over, until the copying ends or the
+// follower leaves the ISR. Fetches of the original size would understate the lag by up to half instead.
+func AddedCatchUpDelay(spec *scenario.Spec, catchUp time.Duration) time.Duration {
+	var inISR time.Duration
+	for i := range spec.Clusters {
+		inISR = max(inISR, spec.Clusters[i].Config.ReplicaLagTimeMax)
 	}
-	return longest
+	return min(catchUp, inISR)
 }
 
 // needsEachInstance reports whether a fault hits one instance, or makes the CPU time of their requests matter.

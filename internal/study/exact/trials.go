@@ -97,8 +97,9 @@ func (s *comparison) startTrial(ctx context.Context, run *longRun, w *window) (t
 	}
 
 	t = &trial{window: w, run: run, excerpt: x, batchSpec: x.forBatchModel(w.coarseness)}
-	if w.isCoarse() && (view{run.scene, w.span}).copySeconds() > 0 {
-		t.addedDelay = excerpt.AddedCatchUpDelay(x.spec, t.batchSpec)
+	if w.isCoarse() {
+		seconds := view{run.scene, w.span}.copySeconds()
+		t.addedDelay = excerpt.AddedCatchUpDelay(x.spec, time.Duration(seconds*float64(time.Second)))
 	}
 
 	options := s.optionsForPart()

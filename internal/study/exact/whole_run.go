@@ -162,15 +162,20 @@ func (s *comparison) combineWindows(decisive int, flow float64) result.BatchFigu
 		}
 
 		for run, t := range w.trials[:runs] {
-			value := t.lowest(i, isReproduced)
+			measured, value := t.valuesOf(i, isReproduced)
 			f.InWindows[run] = f.Combine(f.InWindows[run], value)
 			inFlowModel[run] = f.Combine(inFlowModel[run], t.flow[i].times(w.metrics[i].weight))
 			if value > worst {
 				worst = value
 				f.Worst = s.windowRunOf(t)
 			}
+
 			f.Highest = max(f.Highest, s.highest(t, i, flow))
-			project(&f, s.projectGrowth(t, m, max(value, flow)))
+			project(&f, s.projectGrowth(t, m, max(measured, flow)))
+			if measured > value {
+				const reason = "the batch model's figure is higher with larger requests"
+				project(&f, &result.Projection{Value: f.Combine(flow, measured), Reason: reason})
+			}
 		}
 	}
 
@@ -201,18 +206,21 @@ func (s *comparison) addUtilization(f *result.BatchFigure, windows []*window, fl
 	}
 }
 
-// lowest returns the least that a trial shows for the figure with the index i.
-func (t *trial) lowest(i int, isReproduced bool) float64 {
+// valuesOf returns the figure with the index i as a trial has measured it, and without what a coarse copy can add.
+func (t *trial) valuesOf(i int, isReproduced bool) (measured, lowest float64) {
 	m := &t.window.metrics[i]
-	batch := t.batch[i].times(1)
+	measured = t.batch[i].times(1)
 	flow := t.flow[i].times(1)
 	hasAddedHarm := !isReproduced && t.control[i].times(1) > flow
-	if hasAddedHarm || !t.resolves(m, batch, flow) {
-		batch = min(batch, flow)
-	} else if m.isDelay() {
-		batch = max(min(batch, flow), batch-t.inUnitOf(m, t.addedDelay))
+	if hasAddedHarm || !t.resolves(m, measured, flow) {
+		measured = min(measured, flow)
 	}
-	return float64(batch * m.weight)
+
+	lowest = measured
+	if m.isDelay() {
+		lowest = max(min(measured, flow), measured-t.inUnitOf(m, t.addedDelay))
+	}
+	return float64(measured * m.weight), float64(lowest * m.weight)
 }
 
 // highest returns the most that a trial leaves possible for the peak with the index i. whole is the flow model's peak.

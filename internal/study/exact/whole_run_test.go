@@ -1,0 +1,42 @@
+package exact
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/kafkasim/kafkasim/internal/study/rerun"
+	"github.com/kafkasim/kafkasim/models/excerpt"
+	"github.com/kafkasim/kafkasim/models/result/wait"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
+)
+
+// The first two coarse figures are from keyed clusters after a crash of 10 min, where full size gave 4 and 12 s.
+func TestCoarseDelayDuringCatchUpOnlyWithholdsAPass(t *testing.T) {
+	t.Parallel()
+	const flow = 2
+	spec := parseWith(t)
+	m := newDecisiveMetric(rerun.MeasureOf(metricname.LagTime, wait.Max))
+	count := len(comparedMetrics) + 1
+	all := func(value float64) figures { return slices.Repeat(figures{{value: value}}, count) }
+
+	for _, c := range []struct {
+		catchUp      time.Duration
+		coarse, want float64
+	}{{time.Minute, 11, flow}, {time.Minute, 22, flow}, {time.Minute, 300, 270}, {5 * time.Second, 22, 17}} {
+		w := &window{coarseness: excerpt.Coarsenesses[0], metrics: slices.Repeat([]comparedMetric{m}, count)}
+		w.isUnfinished = true
+		w.trials = []*trial{{
+			window: w, excerpt: new(shortRun), flow: all(flow), control: all(flow), batch: all(c.coarse),
+			addedDelay: excerpt.AddedCatchUpDelay(spec, c.catchUp),
+		}}
+		set := resultOf(spec, modelname.Flow)
+		s := &comparison{spec: spec, set: set, withoutFaults: set, decisive: w.metrics[:1], windows: []*window{w}}
+
+		f := s.combineWindows(0, flow)
+		if f.Max() != c.want || f.Projection == nil || f.Projection.Value != c.coarse {
+			t.Errorf("%+v: got %v, and the projection %+v", c, f.Max(), f.Projection)
+		}
+	}
+}
