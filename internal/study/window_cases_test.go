@@ -2,15 +2,22 @@ package study_test
 
 import (
 	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
 
+	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/budget"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/compare"
+	"github.com/kafkasim/kafkasim/reports/compare/gate"
+	"github.com/kafkasim/kafkasim/reports/compare/vary"
 	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
@@ -114,5 +121,102 @@ func TestWindowStartsWithOldData(t *testing.T) {
 	if w := nonempty.List(t, set.Exact)[0]; w.BatchRuns != 1 || w.Covers != result.CoversStartAndEnd ||
 		!w.IsUnfinished {
 		t.Errorf("got %+v, skipped for %+v, want a window that ends during the copy", w, w.Skipped)
+	}
+}
+
+// The window would have the partitions from before the operation, whose open batches fit into the buffer.
+func TestOperationBeforeThePeakLeavesItToArithmetic(t *testing.T) {
+	t.Parallel()
+	set := runWith(t, windowCase("open-batches-fill-the-buffer"), study.Options{SkipCause: true},
+		"runs=1", "topics.events.partitions=12",
+		"producers.app.rate={shape: steps, steps: [{at: 0 s, rate: 10/s}, {at: 12 h, rate: 2000/s}]}",
+		"faults=[{at: 1 h, kind: add_partitions, topic: events, partitions: 120}]")
+
+	wantVerdicts(t, set, result.Inconclusive)
+	if skip := set.BatchCheck.Peak.Skipped; skip == nil || skip.Kind != result.SkipClusterState {
+		t.Errorf("the peak is skipped for %+v, want the state of the cluster", skip)
+	}
+	if f := nonempty.List(t, set.BatchCheck.Figures)[0]; f.Projection == nil {
+		t.Errorf("no drops are calculated: %+v", f)
+	}
+}
+
+func judgeWith(t *testing.T, path string, flags ...string) gate.ScenarioResult {
+	t.Helper()
+	spec, err := kafkasim.Load(path, flags...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return gate.ScenarioResult{Spec: spec, Set: runWith(t, path, study.Options{SkipCause: true}, flags...)}
+}
+
+func TestComparisonsSeeDropsThatOnlyThePeakShows(t *testing.T) {
+	t.Parallel()
+	const drops = metricname.RecordsLostBuffer
+	path := windowCase("open-batches-fill-the-buffer")
+	before := judgeWith(t, path, "objectives=[]", "producers.app.config.batch.size=16384")
+	after := judgeWith(t, path, "objectives=[]")
+	if own := after.Set.MeanOrZero(drops); own != 0 {
+		t.Fatalf("the flow model drops %v records itself", own)
+	}
+
+	options := compare.Options{SignificanceLevel: 0.05, FailOnRegression: true, MetricPatterns: []string{drops}}
+	c, err := compare.Compare(compare.Input{Set: before.Set}, compare.Input{Set: after.Set}, options)
+	if err != nil || c.RegressionCheck.Verdict != compare.RegressionCheckFail {
+		t.Errorf("compare: got %+v, %v, want a regression", c, err)
+	}
+
+	report, err := gate.Evaluate(&gate.Input{
+		Baseline: &before, Current: after, SignificanceLevel: 0.05, MetricPatterns: []string{drops},
+	})
+	isFailure := func(f gate.Finding) bool { return f.Severity == gate.SeverityFailure }
+	if err != nil || !slices.ContainsFunc(report.Findings, isFailure) {
+		t.Errorf("check: got %+v, %v, want a regression", report.Findings, err)
+	}
+
+	table := vary.NewTable([]string{"producers.app.config.batch.size"}, []vary.VariantRun{
+		{VariedValues: []string{"16384"}, Spec: before.Spec, Set: before.Set},
+		{VariedValues: []string{"1000000"}, Spec: after.Spec, Set: after.Set},
+	}, nil)
+	want := result.Figure(objectives.WithDecidingFigures(after.Set).MeanOrZero(drops))
+	if got := table.Rows[1].ColumnValues; !(want > 0) || !slices.Contains(got, want) {
+		t.Errorf("compare --vary: got %v, want %v drops among them", got, want)
+	}
+}
+
+// Commits need little of a healthy broker's CPU, and the flow model omits them.
+func TestWindowShowsUtilizationOfSlowCPU(t *testing.T) {
+	t.Parallel()
+	set := runWith(t, windowCase("commits-on-a-slow-cpu"), study.Options{SkipCause: true})
+
+	wantVerdicts(t, set, fail)
+	if o := &set.Objectives[0]; o.Window == nil || len(o.Window.Spec.Faults) == 0 {
+		t.Errorf("the window of the fault has not decided: %+v", o)
+	}
+}
+
+func TestPassShowsTheFigureOfTheBatchModel(t *testing.T) {
+	t.Parallel()
+	set := runWith(t, windowCase("commits-cost-no-cpu"), study.Options{SkipCause: true},
+		"producers.app.rate=4000/s")
+	wantVerdicts(t, set, pass)
+
+	o := &set.Objectives[0]
+	flow := set.MaxOrZero(o.Metric)
+	shown := objectives.WithDecidingFigures(set).MaxOrZero(o.Metric)
+	if !(o.Observed > flow) || shown != o.Observed {
+		t.Errorf("the objective has %v, the report %v and the flow model %v", o.Observed, shown, flow)
+	}
+}
+
+// At noon, three replicas each write 100 records of 1 KB per second. The mean rate is 60/s.
+func TestCauseOfPeakUtilizationHasThePeakRate(t *testing.T) {
+	t.Parallel()
+	o := study.Options{SkipSearch: true, Model: models.Options{Plane: modelname.Flow}}
+	set := runWith(t, flowCase("hours-slower-than-days"), o, "duration=24 h", "runs=2", "faults=[]",
+		"producers.shop.rate={shape: diurnal, peak: 100/s, peak_to_trough: 5}", "producers.shop.record_size=1000 B",
+		"objectives=[broker.utilization.peak < 0.001 %]")
+	if set.Cause == nil || !strings.Contains(set.Cause.Why, "300 KB/s") {
+		t.Errorf("got the cause %+v, want 300 KB/s in it", set.Cause)
 	}
 }
