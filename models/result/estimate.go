@@ -23,9 +23,6 @@ type Estimate struct {
 // then the 26th and the 975th value in sorted order, each uncertain by about 5 ranks.
 const bootstrapResamples = 1000
 
-// MinRunsWithoutViolation is the number of runs that decides an objective that must hold in every run.
-const MinRunsWithoutViolation = stats.MinRunsWithoutViolation
-
 // MinRunsForQuantileInterval is the minimum number of replications that gives a distribution-free 95 %
 // confidence interval for a quantile. The extremes of n independent values enclose the true median
 // with probability 1 − 2^(1−n), which is 96.9 % for n = 6 and 93.8 % for n = 5.
