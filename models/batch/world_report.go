@@ -89,6 +89,12 @@ func (w *world) addProducerCounts(s *tally.Counts) {
 // fillLossBound adds the worst-case loss of acknowledged records to s.
 func (w *world) fillLossBound(s *tally.Counts) {
 	run := lossbound.Run{Seed: w.seed, Outages: w.cluster.metrics.outages, KeyShares: w.preparedScenario.keyShares}
+	sampled := &w.cluster.metrics.timeSeries
+	run.Grid = result.Grid{Step: sampled.grid.step, Count: sampled.pointCount}
+	for g := range w.topology.originalSpec.Groups {
+		index := sampled.layout.GroupSeriesIndex(g, tally.SeriesLagTime)
+		run.LagSeries = append(run.LagSeries, sampled.series[index].Values)
+	}
 	run.Fill(s)
 }
 

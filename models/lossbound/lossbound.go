@@ -37,6 +37,10 @@ type Run struct {
 	// determine: an outage without a fault, such as that of a full disk, and a long catch-up.
 	Outages   []Outage
 	KeyShares *workload.PartitionFractionCache
+
+	// LagSeries has the lag.time of each declared group, in seconds at the points of Grid.
+	LagSeries [][]float64
+	Grid      result.Grid
 }
 
 // An Outage is a period in which a broker was down or fenced. Times are measured from the start of

@@ -3,7 +3,6 @@ package lossbound
 import (
 	"cmp"
 	"slices"
-	"time"
 
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -32,12 +31,7 @@ func (r *Run) ownSequenceOf(
 		}
 	}
 
-	lags := make([]time.Duration, len(groups))
-	for i := range groups {
-		if lag := groups[i].LagTime; lag != nil {
-			lags[i] = lagBeyondFaults(spec, time.Duration(lag.Max()))
-		}
-	}
+	lags := r.unexplainedLags(spec, groups)
 	return &ownSequence{newReading(spec, writers, lags, r.KeyShares), ownBudget(spec), spreadCache{}}
 }
 

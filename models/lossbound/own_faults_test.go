@@ -116,6 +116,22 @@ func TestBoundOfRunCoversAutoscalerThatLags(t *testing.T) {
 	}
 }
 
+// Two groups need 60 KB/s and get 50, so a sixth of the 3,000 records is unread at the wipe. Only the run shows that
+// lag, and it is shorter than the fault.
+func TestBoundOfRunCoversBacklogBeforeTheFault(t *testing.T) {
+	const settings = "topics: [t], members: 1, processing: 1 ms, config: {max.partition.fetch.bytes: 50000}"
+	spec := load(t, "testdata/late-wipe.yaml",
+		"duration: 20 s", "duration: 5 min",
+		"duration: 5 s", "duration: 5 min",
+		"100 B", "10 KB",
+		"controllers: 1,", "controllers: 1, hardware: {profile: i3en.2xlarge, network: 50 KB/s},",
+		"[]", "[{group: g, "+settings+"}, {group: h, "+settings+"}]")
+	values := simulate(t, spec, 0)
+	if lost, bound := values["records.lost.acked"], values["loss.bound.acked"]; !(500 <= lost && lost <= bound) {
+		t.Errorf("%g records are lost, with a bound of %g", lost, bound)
+	}
+}
+
 func checkProducerBounds(t *testing.T, spec *scenario.Spec) {
 	t.Helper()
 	total := boundsForAsManyFaults(spec).Total
@@ -151,7 +167,8 @@ func TestDelayedWritesStayWithinAllBounds(t *testing.T) {
 			worst := boundsForAsManyFaults(spec)
 
 			violations := violationsOf(spec, values)
-			violations = append(violations, exceeded("any faults", values, worst.Acked, worst.Total)...)
+			violations = append(violations,
+				exceeded("any faults", values, worst.Acked, worst.Truncated, worst.Total)...)
 			if len(violations) > 0 {
 				t.Error(violations)
 			}

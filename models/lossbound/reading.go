@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -46,22 +47,44 @@ func (r *reading) mayLag(topic int) bool {
 // UnexplainedLag returns the highest lag of a group in a scenario's runs that the faults cannot have caused.
 func UnexplainedLag(spec *scenario.Spec, set *result.Set, group string) time.Duration {
 	metric := metricname.LagTime + metricname.OfGroup(group)
-	toDuration := func(seconds float64) time.Duration { return time.Duration(seconds * float64(time.Second)) }
-	lag := lagBeyondFaults(spec, toDuration(set.MaxOrZero(metric)))
-	series, found := set.SeriesByName(metric)
-	if !found || len(spec.Faults) == 0 {
-		return lag
+	lag := lagBeyondFaults(spec, durationOf(set.MaxOrZero(metric)))
+	if series, found := set.SeriesByName(metric); found {
+		lag = max(lag, lagBeforeFaults(spec, set.Grid, series.Max))
+	}
+	return lag
+}
+
+// unexplainedLags is like UnexplainedLag, for each group of a single run.
+func (r *Run) unexplainedLags(spec *scenario.Spec, groups []tally.Group) []time.Duration {
+	lags := make([]time.Duration, len(groups))
+	for i := range groups {
+		if lag := groups[i].LagTime; lag != nil {
+			lags[i] = lagBeyondFaults(spec, time.Duration(lag.Max()))
+		}
+	}
+	for i, series := range r.LagSeries {
+		lags[i] = max(lags[i], lagBeforeFaults(spec, r.Grid, series))
+	}
+	return lags
+}
+
+// lagBeforeFaults returns the peak of a lag.time series between the warm-up and the first fault, if there is one.
+func lagBeforeFaults(spec *scenario.Spec, grid result.Grid, series []float64) (lag time.Duration) {
+	if len(spec.Faults) == 0 {
+		return 0
 	}
 
 	firstFault := slices.MinFunc(spec.Faults, compareStarts).At
-	for i, seconds := range series.Max {
-		at := set.Grid.At(i)
+	for i, seconds := range series {
+		at := grid.At(i)
 		if at > spec.Warmup && at <= firstFault && !math.IsNaN(seconds) {
-			lag = max(lag, toDuration(seconds))
+			lag = max(lag, durationOf(seconds))
 		}
 	}
 	return lag
 }
+
+func durationOf(seconds float64) time.Duration { return time.Duration(seconds * float64(time.Second)) }
 
 // lagBeyondFaults returns what remains of a run's peak lag without the most that its faults can add.
 func lagBeyondFaults(spec *scenario.Spec, peak time.Duration) time.Duration {
@@ -134,7 +157,7 @@ func (r *reading) hasCapacityAtEverySize(g *scenario.Group) bool {
 func scaleOutTime(a *autoscale.Config) (reaction time.Duration, tracksRate bool) {
 	point := max(a.Interval.Seconds(), a.Parameters["point"], time.Minute.Seconds())
 	seconds := float64((1+a.Parameters["high_points"])*point) + a.Parameters["scale_out_cooldown"]
-	alarm := time.Duration(min(seconds, scenario.Year.Seconds()) * float64(time.Second))
+	alarm := durationOf(min(seconds, scenario.Year.Seconds()))
 	return addTimes(a.MetricDelay, alarm, a.Startup), a.Kind == "target_tracking" && a.Metric == "records_per_second"
 }
 

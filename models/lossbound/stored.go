@@ -84,7 +84,7 @@ func retainedTime(t *scenario.Topic, byteRate float64) time.Duration {
 	}
 	bySize := float64(t.Config.RetentionBytes) * float64(t.Partitions) / byteRate
 	if bySize < t.Config.RetentionTime.Seconds() {
-		return time.Duration(bySize * float64(time.Second))
+		return durationOf(bySize)
 	}
 	return t.Config.RetentionTime
 }

@@ -195,5 +195,10 @@ func (st *Stage) fillLossBound(counts *tally.Counts) {
 			})
 		}
 	}
+
+	run.Grid = st.TimeGrid
+	for g := range st.DeclaredSpec().Groups {
+		run.LagSeries = append(run.LagSeries, st.lagSecondsOf(g))
+	}
 	run.Fill(counts)
 }

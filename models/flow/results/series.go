@@ -97,6 +97,16 @@ func (st *Stage) lagSeriesOf(group int) []consumers.LagPoint {
 	return all
 }
 
+// lagSecondsOf returns the age of the oldest record at each point of lagSeriesOf.
+func (st *Stage) lagSecondsOf(group int) []float64 {
+	points := st.lagSeriesOf(group)
+	seconds := make([]float64, len(points))
+	for k := range points {
+		seconds[k] = points[k].OldestRecordAge.Seconds()
+	}
+	return seconds
+}
+
 // fillCommittedLagSeries fills in the series for the lag of a group's committed offsets. A standby group continues the
 // series of the topics that it has left.
 func (st *Stage) fillCommittedLagSeries(group int, series []result.Series) {
