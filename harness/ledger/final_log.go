@@ -203,6 +203,7 @@ func (a *runAnalyzer) classifyRecords() error {
 	a.forEachPartition(func(at Partition, _ *partitionLedger) { a.classifyLoggedRecords(at) })
 	a.forEachRecord(a.classifyMissingRecord)
 	a.forEachRecord(a.classifyAlongRoutes)
+	a.countTruncatedCopies()
 	for p := range a.producerLedgers {
 		s := &a.producerLedgers[p].recordCounts
 		classified := s.Delivered + s.LostAcked + s.LostToFullBuffer + s.LostExpired + s.LostUnconfirmed +
@@ -233,7 +234,7 @@ func (a *runAnalyzer) classifyLoggedRecords(at Partition) {
 		}
 		missing := mask &^ r.processedByGroupMask
 		if a.partitionLedgerOf(at).isDestroyed && a.isConfirmed(r) && a.isLostWithCluster(int(at.Topic), missing) {
-			s.Truncated++
+			a.countTruncated(r)
 		}
 		switch {
 		case a.hasRoutes(r):
@@ -272,22 +273,34 @@ func (a *runAnalyzer) classifyMissingRecord(p int, r *trackedRecord) {
 	}
 	s := &a.producerLedgers[p].recordCounts
 	mask := a.topicLedgers[r.topicIndex].consumerGroupMask
-	deletedByRetention := a.isDeletedByRetention(r)
-	if a.isConfirmed(r) && r.offset >= 0 && !deletedByRetention && !a.isInAbortedTransaction(p, r) {
-		s.Truncated++
+	if a.isExpectedInLog(r) {
+		a.countTruncated(r)
 	}
 	switch {
 	case a.hasRoutes(r):
-	case mask != 0 && r.processedByGroupMask&mask == mask, deletedByRetention && mask == 0:
+	case mask != 0 && r.processedByGroupMask&mask == mask, a.isDeletedByRetention(r) && mask == 0:
 		s.Delivered++
 	default:
 		a.countUndelivered(r)
 	}
 }
 
-// isConfirmed reports whether a broker acknowledged a producer's record.
+// countTruncated counts a producer's record as truncated, once for all of its copies.
+func (a *runAnalyzer) countTruncated(r *trackedRecord) {
+	if !r.isTruncated {
+		r.isTruncated = true
+		a.producerCountsOf(r).Truncated++
+	}
+}
+
+// isExpectedInLog reports whether only a truncation or a wipe can explain that the final log lacks a record or a copy.
+func (a *runAnalyzer) isExpectedInLog(r *trackedRecord) bool {
+	return a.isConfirmed(r) && r.offset >= 0 && !a.isDeletedByRetention(r) && !a.isInAbortedTransaction(r)
+}
+
+// isConfirmed reports whether a broker acknowledged a record or a copy.
 func (a *runAnalyzer) isConfirmed(r *trackedRecord) bool {
-	return r.status == sendAcked && a.spec.Producers[r.producerIndex].Config.Acks != scenario.AcksNone
+	return r.status == sendAcked && a.writerOf(r).Config.Acks != scenario.AcksNone
 }
 
 func (a *runAnalyzer) isDeletedByRetention(r *trackedRecord) bool {
@@ -306,7 +319,7 @@ func (a *runAnalyzer) countUndelivered(r *trackedRecord) {
 		s.LostToFullBuffer++
 	case r.status == sendFailed:
 		s.LostExpired++
-	case r.status == sendLostInCrash, a.isInAbortedTransaction(int(r.producerIndex), r):
+	case r.status == sendLostInCrash, a.isInAbortedTransaction(r):
 		s.LostToClientCrash++
 	case a.isConfirmed(r):
 		s.LostAcked++
@@ -318,9 +331,9 @@ func (a *runAnalyzer) countUndelivered(r *trackedRecord) {
 // isInAbortedTransaction reports whether a record that is missing from the final logs belonged to
 // an aborted transaction. An aborted record leaves an empty offset below the log end offset. A
 // truncated record does not, because another record or a transaction marker takes its offset.
-func (a *runAnalyzer) isInAbortedTransaction(p int, r *trackedRecord) bool {
+func (a *runAnalyzer) isInAbortedTransaction(r *trackedRecord) bool {
 	at := Partition{r.topicIndex, r.partition}
-	if !a.spec.Producers[p].Config.Transactional || r.status != sendAcked || !a.hasPartition(at) {
+	if !a.writerOf(r).Config.Transactional || r.status != sendAcked || !a.hasPartition(at) {
 		return false
 	}
 	log := &a.partitionLedgerOf(at).log

@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/kafkasim/kafkasim/harness/journal"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -105,6 +106,33 @@ func (a *runAnalyzer) originalOf(id journal.RecordID) *trackedRecord {
 		return a.forwardedRecords[c].sourceRecord
 	}
 	return a.recordByID(id)
+}
+
+// writerOf returns the client that sent r: its producer or, for a copy, that of the forwarding group.
+func (a *runAnalyzer) writerOf(r *trackedRecord) *scenario.Producer {
+	if group := int(r.producerIndex) - len(a.spec.Producers); group >= 0 {
+		return a.spec.Groups[group].Writer
+	}
+	return &a.spec.Producers[r.producerIndex]
+}
+
+// countTruncatedCopies counts the records of which an acknowledged copy was truncated or wiped.
+func (a *runAnalyzer) countTruncatedCopies() {
+	for _, c := range a.forwardedRecords {
+		if a.isCopyTruncated(&c.trackedRecord) {
+			a.countTruncated(c.sourceRecord)
+		}
+	}
+	for source, sends := range a.lineage.mirrorSends {
+		if slices.ContainsFunc(sends, a.isCopyTruncated) {
+			a.countTruncated(source.record)
+		}
+	}
+}
+
+func (a *runAnalyzer) isCopyTruncated(c *trackedRecord) bool {
+	at := Partition{c.topicIndex, c.partition}
+	return a.isExpectedInLog(c) && a.partitionLedgerOf(at).log.recordAt(c.offset) != c
 }
 
 // isExactlyOnce reports whether a group uses exactly-once delivery, in which a record counts as

@@ -183,6 +183,27 @@ func TestSecondWriterOfATopicCreatesTheDuplicate(t *testing.T) {
 	s.checkPath(got, 1, map[string]result.StepCounts{"a": {Duplicated: 1}})
 }
 
+func TestRecordWithWipedCopiesIsTruncatedOnce(t *testing.T) {
+	t.Parallel()
+	for name, wiped := range map[string][]ledger.Partition{
+		"both copies":      {{Topic: 1}},
+		"the original too": {{Topic: 0}, {Topic: 1}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			source := strings.Replace(twoForwardersScenario, "DELIVERY", "at_least_once", 1)
+			s, _ := newTwoForwardersRun(t, source, 0, 1)
+			for _, at := range wiped {
+				s.observations.FinalLogsByPartition[at] = nil
+				s.observations.LogEndOffsets[at] = 0
+			}
+
+			got := s.analyze()
+			got.checkRecordCounts(map[string]float64{"generated": 1, "acked": 1, "lost.acked": 1, "truncated": 1})
+		})
+	}
+}
+
 // TestFinalGroupIsJudgedByItsOwnCopies has one path for each group, whose third step is the group.
 func TestFinalGroupIsJudgedByItsOwnCopies(t *testing.T) {
 	t.Parallel()

@@ -230,7 +230,7 @@ func (a *runAnalyzer) lastStepReached(r *trackedRecord, x *route) (last int, can
 // wasAppended reports whether a record has entered a topic along a route, even if it was truncated or deleted later.
 func (a *runAnalyzer) wasAppended(r *trackedRecord, topic int, x *route) bool {
 	if topic == int(r.topicIndex) {
-		return (a.isConfirmed(r) && !a.isInAbortedTransaction(int(r.producerIndex), r)) ||
+		return (a.isConfirmed(r) && !a.isInAbortedTransaction(r)) ||
 			(r.timesInLog > 0 && !a.isDestroyed(topic))
 	}
 	return slices.ContainsFunc(x.Steps, func(s scenario.Step) bool {

@@ -42,6 +42,7 @@ type trackedRecord struct {
 	sent                 bool   // true if the producer passed the record to the Kafka client
 	sentBeforeEnd        bool   // true if the record was passed to the Kafka client before the run ended
 	isCompacted          bool   // true if compaction removed the record from the log
+	isTruncated          bool   // true if the record counts in records.truncated
 	timesInLog           uint8  // number of times that the record occurs in the final log, capped at 255
 	processedByGroupMask uint32 // bit mask of the groups that processed the record
 }

@@ -71,8 +71,8 @@ func (w *world) settle(c *outcomeCounts, x *finalPlace) {
 	r := &w.cluster.records[x.record]
 	v := w.verdictInTopic(x)
 	w.logRecordOutcome(x.record, v.outcome, v.way)
-	if w.isDestroyed(x, &v) && !w.cluster.lineage.isSentAgain(x.record) {
-		w.countDestroyed(c, x, &v)
+	if w.isLastSendDestroyed(x, &v) {
+		w.countTruncated(c, r.count, &v)
 	}
 	if v.outcome == eventlog.InFlight && w.cluster.windows != nil {
 		w.cluster.windows.markPending(x.record)
@@ -94,8 +94,27 @@ func (w *world) isDestroyed(x *finalPlace, v *verdict) bool {
 		(x.isInLog() || (w.cluster.isLostWithCluster(x.batch) && !w.cluster.isMirrored(x, v.way)))
 }
 
-func (w *world) countDestroyed(c *outcomeCounts, x *finalPlace, v *verdict) {
-	n := w.cluster.records[x.record].count
+func (w *world) isLastSendDestroyed(x *finalPlace, v *verdict) bool {
+	return w.isDestroyed(x, v) && !w.cluster.lineage.isSentAgain(x.record)
+}
+
+// isRemovedEarly reports whether a batch was sent and appended, but left its log before retention deleted it. It is
+// valid after determineOutcomesInLog.
+func (b *batchState) isRemovedEarly() bool {
+	return b.outcome == batchAcked && b.appendCount > 0 && b.occurrencesInFinalLog == 0 && !b.deletedByRetention
+}
+
+// isTruncated reports whether a batch that a broker acknowledged was truncated or wiped while its cluster existed.
+func (c *cluster) isTruncated(id batchID) bool {
+	b := &c.batches[id]
+	return b.isRemovedEarly() && c.producers[b.producer].config.Acks != acksNone && !c.isLostWithCluster(id)
+}
+
+func (c *cluster) truncationOf(id batchID) verdict {
+	return verdict{eventlog.LostAcked, c.removalOf(id), noGroup}
+}
+
+func (w *world) countTruncated(c *outcomeCounts, n int32, v *verdict) {
 	c.truncatedRecords += int64(n)
 	c.ways.Truncated.Add(v.countOf(n, w.topology.nameOfGroup(v.group)))
 }
@@ -141,7 +160,7 @@ func (w *world) verdictOutsideLog(x *finalPlace, missing uint32) verdict {
 	case b.outcome == batchProducerCrashed:
 		return verdict{eventlog.LostToClientCrash, b.notedLoss(), noGroup}
 	case w.cluster.producers[b.producer].config.Acks != acksNone:
-		return w.verdictUnlessDestroyed(x, missing, verdict{eventlog.LostAcked, w.cluster.removalOf(x.batch), noGroup})
+		return w.verdictUnlessDestroyed(x, missing, w.cluster.truncationOf(x.batch))
 	}
 	return w.verdictUnlessDestroyed(x, missing, verdict{
 		eventlog.LostUnconfirmed, w.cluster.removalOf(x.batch), noGroup,
@@ -325,26 +344,22 @@ func (w *world) nextOffsetToProcess(g int, groupPartition int32) kafka.Offset {
 // determines the outcomes of its records.
 func (w *world) determineBatchOutcomes(c *outcomeCounts, id batchID) {
 	b := &w.cluster.batches[id]
-	n := int64(b.recordCount)
-	acked := b.outcome == batchAcked
-	confirmed := acked && w.cluster.producers[b.producer].config.Acks != acksNone
-	if acked {
-		c.ackedRecords += n
+	if b.outcome == batchAcked {
+		c.ackedRecords += int64(b.recordCount)
 	}
 	if b.occurrencesInFinalLog > 0 {
 		return
 	}
 
-	if acked && b.appendCount > 0 && !b.deletedByRetention {
-		removal := w.cluster.removalOf(id)
+	if b.isRemovedEarly() {
+		removal := w.cluster.truncationOf(id)
 		if removal.way == way.DiskLoss {
 			w.cluster.metrics.partitions[b.partition].history.isWiped = true
 		}
-		if confirmed {
-			if !w.cluster.isLostWithCluster(id) {
-				c.truncatedRecords += n
-				c.ways.Truncated.Add(removal.countOf(b.recordCount, ""))
-			}
+		if w.cluster.isTruncated(id) {
+			w.countTruncated(c, b.recordCount, &removal)
+		}
+		if w.cluster.producers[b.producer].config.Acks != acksNone {
 			w.cluster.checkLossIsExplained(b)
 		}
 	}

@@ -42,30 +42,56 @@ func (w *world) settleFamilies(counts []outcomeCounts) {
 		if link := &l.links[i]; link.source == noRecord && link.newestCopy != noRecord {
 			w.settleOnRoutes(&counts[link.producer], int(link.producer), &w.finalPlaces[i])
 			finder.countFamily(&counts[link.producer], recordID(i))
-			w.countDestroyedOutput(&counts[link.producer], recordID(i))
+			w.countRemovedOutput(&counts[link.producer], recordID(i))
 		}
 	}
 }
 
-// countDestroyedOutput counts an original as truncated if a group's output for it was lost with its
-// cluster, and the group has not written it again. An original counts at most once.
-func (w *world) countDestroyedOutput(c *outcomeCounts, original recordID) {
-	l := &w.cluster.lineage
-	for id := range l.family(original) {
-		x := &w.finalPlaces[id]
-		group := l.links[id].group
-		if x.batch == noBatch || w.cluster.destroyedAt(x.partition) == sim.Never {
-			continue
-		}
-		switch v := w.verdictInTopic(x); {
-		case !w.isDestroyed(x, &v):
-		case group == noGroup && !l.isSentAgain(id): // settle has counted it.
-			return
-		case group != noGroup && !w.cluster.isInOpenTransaction(x.batch) && !w.hasSurvivingOutput(original, int(group)):
-			w.countDestroyed(c, x, &v)
+// countRemovedOutput counts an original as truncated if a group's output for it was removed from its log. It counts an
+// original at most once, and not if one of its producer's sends has counted already.
+func (w *world) countRemovedOutput(c *outcomeCounts, original recordID) {
+	for id := range w.cluster.lineage.family(original) {
+		removal, isRemoved := w.removalOfOutput(original, id)
+		if isRemoved && !w.hasTruncatedSend(original) {
+			w.countTruncated(c, w.cluster.records[id].count, &removal)
 			return
 		}
 	}
+}
+
+// removalOfOutput reports whether a record is a group's committed output that was truncated or wiped, and how. Output
+// that was lost with its cluster counts only if the group has not written it again.
+func (w *world) removalOfOutput(original, id recordID) (removal verdict, isRemoved bool) {
+	link := &w.cluster.lineage.links[id]
+	x := &w.finalPlaces[id]
+	switch {
+	case link.group == noGroup, x.batch == noBatch:
+		return verdict{}, false
+	case w.cluster.batches[x.batch].aborted, w.cluster.isInOpenTransaction(x.batch):
+		return verdict{}, false
+	case w.cluster.isTruncated(x.batch) && !w.topology.isRetryTopic(int(link.topic)):
+		return w.cluster.truncationOf(x.batch), true
+	case w.cluster.destroyedAt(x.partition) == sim.Never:
+		return verdict{}, false
+	}
+
+	removal = w.verdictInTopic(x)
+	return removal, w.isDestroyed(x, &removal) && !w.hasSurvivingOutput(original, int(link.group))
+}
+
+// hasTruncatedSend reports whether an original, or a later send of it, counts as truncated in its own topic.
+func (w *world) hasTruncatedSend(original recordID) bool {
+	for id := range w.cluster.lineage.family(original) {
+		x := &w.finalPlaces[id]
+		if w.cluster.lineage.links[id].group != noGroup || x.batch == noBatch {
+			continue
+		}
+		v := w.verdictInTopic(x)
+		if w.cluster.isTruncated(x.batch) || w.isLastSendDestroyed(x, &v) {
+			return true
+		}
+	}
+	return false
 }
 
 // hasSurvivingOutput reports whether a group has written a copy of an original that was not lost with its cluster.
