@@ -301,7 +301,7 @@ func runInParallel(
 				o := runOutcome{runIndex: i}
 				ofRun := progress.Part(ctx, model.shareOfRun(i-first, total-first, workers))
 				o.err = bug.Catch(func() (err error) {
-					o.runResult, err = run(ofRun, i)
+					parallel.PoolOf(ctx).Do(func() { o.runResult, err = run(ofRun, i) })
 					return err
 				})
 				progress.Finish(ofRun)

@@ -192,7 +192,7 @@ func newYearlyStudy(
 			NeedsOnlyMeans:     true,
 		}),
 		SamplesPerIncidentClass: max(defaultSamplesPerIncidentClass, options.SamplesPerIncident),
-		ParallelFor:             parallel.For,
+		ParallelFor:             parallel.PoolOf(ctx).For,
 		BaseStudy:               base,
 		Progress:                options.SamplingProgress,
 	})
