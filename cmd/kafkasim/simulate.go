@@ -21,6 +21,7 @@ func (s *session) runStudy(
 	o.Simulate = s.simulate
 	o.Alerts = loadAlerts
 	o.OnRunsEnd = p.endRuns
+	o.HasTimeLimit = s.toolScenario != nil // The server of mcp cancels a slow call.
 	o.SkipSearch = s.skipSearch
 	return study.Run(ctx, spec, o)
 }

@@ -20,6 +20,8 @@ type Options struct {
 	Model models.Options
 	// IsModelAutomatic is true if the caller has chosen Model.Plane. A model that the user chose gets no windows.
 	IsModelAutomatic bool
+	// HasTimeLimit is true if a time limit cancels the context, although the context has no deadline.
+	HasTimeLimit bool
 
 	Runs    *result.Set // the scenario's own runs, if they have already been simulated
 	Extends *Result     // the same scenario with fewer runs, whose year and worst case are reused
@@ -36,12 +38,19 @@ type Options struct {
 	Alerts      models.AlertLoader // if nil, alert rules are ignored
 	MemoryGuard exact.MemoryGuard  // may be nil
 	OnRunsEnd   func()             // may be nil
+
+	// OnVerdict receives each verdict once the step that decides it has finished. Later steps can only add caveats.
+	// It is never called concurrently, and may be nil.
+	OnVerdict func(result.ObjectiveResult)
+	// OnProgress receives the estimated fraction of Run that is done. It is never called concurrently, and may be nil.
+	OnProgress func(fraction float64)
 }
 
 // A Result is a judged scenario, whose runs can be replayed.
 type Result struct {
 	replay.Replayer
-	options Options
+	options  Options
+	progress *progressTracker
 }
 
 func newResult(spec *scenario.Spec, o Options) *Result {
@@ -55,7 +64,7 @@ func newResult(spec *scenario.Spec, o Options) *Result {
 		o.Simulate = models.Simulate
 	}
 
-	return &Result{replay.Replayer{Spec: spec, Cache: o.Model.Cache}, o}
+	return &Result{replay.Replayer{Spec: spec, Cache: o.Model.Cache}, o, newProgressTracker(spec, &o)}
 }
 
 // clone returns a copy in whose Set a step can store its part.

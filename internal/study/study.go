@@ -10,7 +10,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"slices"
 
 	"github.com/kafkasim/kafkasim/internal/study/continuation"
 	"github.com/kafkasim/kafkasim/internal/study/replay"
@@ -31,7 +30,8 @@ func Judge(ctx context.Context, spec *scenario.Spec, o Options) (*Result, error)
 
 	// The scenario's own runs, and more while an objective is undecided (budget.AddedRuns), or until the key
 	// precision is met.
-	set, err := r.simulateRuns(ctx)
+	set, err := r.simulateRuns(r.progress.begin(ctx, runsStep))
+	r.progress.end(runsStep)
 	if set == nil || set.Replications == 0 {
 		return r, err
 	}
@@ -48,6 +48,7 @@ func Judge(ctx context.Context, spec *scenario.Spec, o Options) (*Result, error)
 
 // addEvidence adds what the scenario's own runs cannot show.
 func (r *Result) addEvidence(ctx context.Context) (err error) {
+	defer r.progress.end(windowsStep, yearStep, worstCaseStep)
 	set := r.Set
 	set.LossBoundAssumesELR = objectives.IsLosslessByAssumedELR(set, r.Spec, "")
 
@@ -57,41 +58,35 @@ func (r *Result) addEvidence(ctx context.Context) (err error) {
 		set.Partial = true
 		return err
 	}
+	r.announceVerdicts(runsStep)
 	if set.IsScreening {
 		return nil
 	}
 
+	// The next three steps run side by side if they can; see canOverlapSteps.
+	steps, ctx := r.newStepGroup(ctx)
+
 	// Does the batch model confirm the flow model at the peak and around each fault (budget.Windows, or
 	// ExactWindows if thorough)? At normal effort, a model that the user has chosen is not checked.
-	set.Exact, set.BatchCheck, err = r.simulateWindows(ctx)
-	if err != nil {
-		set.Warnings = append(slices.Clip(set.Warnings), unfinishedWindowsWarning(ctx))
-		if r.options.Effort == budget.Thorough || ctx.Err() != nil {
-			return cmp.Or(ctx.Err(), err)
-		}
-	}
+	steps.start(ctx, windowsStep, (*Result).windowsPart)
 
 	// A year on overloaded default hardware takes minutes to simulate, and describes no real cluster.
 	if r.options.OnlyOwnRuns || set.HardwareGuess != nil {
-		return nil
+		return steps.wait()
 	}
 	if r.options.StopsAtFailure && result.IsAnyBeyondLimit(objectives.Verdicts(set, r.Spec)) {
-		return nil
+		return steps.wait()
 	}
 
 	// What does a year of random faults cost (budget.Year)?
-	set.Yearly, set.WhyNoYear, err = r.simulateYear(ctx)
-	if err != nil {
-		return err
-	}
+	steps.start(ctx, yearStep, (*Result).yearPart)
 
 	// Which sequence of faults loses the most (budget.OneFault, TwoFaults and ThreeFaults)?
-	worst, err := r.searchWorstCases(ctx)
-	if err != nil {
+	steps.start(ctx, worstCaseStep, (*Result).worstCasePart)
+
+	if err := steps.wait(); err != nil {
 		return err
 	}
-	set.WorstCases = worst.Cases
-	r.WorstRuns = worst.Runs
 
 	// Does a pass need eligible leader replicas that the file does not state (budget.RunsWithoutELR)?
 	set.WithoutELR, err = r.simulateWithoutELR(ctx)
@@ -156,6 +151,7 @@ func Run(ctx context.Context, spec *scenario.Spec, o Options) (*Result, error) {
 		return r, err
 	}
 
+	ctx = r.progress.begin(ctx, explanationStep)
 	r, err = Explain(ctx, r)
 	if o.Runs != nil && errors.Is(err, rerun.ErrNotRepeatable) {
 		err = nil // The parts of an earlier release are merged without a complete cause.

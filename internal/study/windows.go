@@ -1,8 +1,10 @@
 package study
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/kafkasim/kafkasim/internal/study/exact"
 	"github.com/kafkasim/kafkasim/internal/study/fixes"
@@ -15,15 +17,29 @@ import (
 	"github.com/kafkasim/kafkasim/sim/work"
 )
 
-func (r *Result) simulateWindows(ctx context.Context) ([]result.ExactWindow, *result.BatchCheck, error) {
+func (o *Options) wantsWindows() bool { return o.Effort == budget.Thorough || o.IsModelAutomatic }
+
+// windowsPart simulates the windows. Unless they were requested, their failure is only a warning.
+func (r *Result) windowsPart(ctx context.Context) (part, error) {
 	o := &r.options
-	isRequested := o.Effort == budget.Thorough
-	if !isRequested && !o.IsModelAutomatic {
-		return nil, nil, nil
+	if !o.wantsWindows() {
+		return noPart, nil
 	}
 
-	options := exact.Options{IsRequested: isRequested, Guard: o.MemoryGuard, Model: o.Model}
-	return exact.Compare(ctx, r.Spec, r.Set, options)
+	options := exact.Options{IsRequested: o.Effort == budget.Thorough, Guard: o.MemoryGuard, Model: o.Model}
+	windows, check, err := exact.Compare(ctx, r.Spec, r.Set, options)
+	store := func(to *Result) {
+		to.Set.Exact = windows
+		to.Set.BatchCheck = check
+		if err != nil {
+			to.Set.Warnings = append(slices.Clip(to.Set.Warnings), unfinishedWindowsWarning(ctx))
+		}
+	}
+
+	if err != nil && (options.IsRequested || ctx.Err() != nil) {
+		return store, cmp.Or(ctx.Err(), err)
+	}
+	return store, nil
 }
 
 // searchInWindows adds fixes to the causes that only a window shows, from the work that the windows have left.

@@ -12,6 +12,17 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
+func (r *Result) worstCasePart(ctx context.Context) (part, error) {
+	worst, err := r.searchWorstCases(ctx)
+	if err != nil {
+		return noPart, err
+	}
+	return func(to *Result) {
+		to.Set.WorstCases = worst.Cases
+		to.WorstRuns = worst.Runs
+	}, nil
+}
+
 func (r *Result) searchWorstCases(ctx context.Context) (*worstcase.Outcome, error) {
 	faults := r.Spec.SearchedFaults(r.options.Analyses...)
 	if faults == 0 {

@@ -24,6 +24,14 @@ func CheckYear(spec *scenario.Spec, requested ...scenario.Analysis) error {
 	return nil
 }
 
+func (r *Result) yearPart(ctx context.Context) (part, error) {
+	year, whyNot, err := r.simulateYear(ctx)
+	return func(to *Result) {
+		to.Set.Yearly = year
+		to.Set.WhyNoYear = whyNot
+	}, err
+}
+
 // simulateYear returns the year, if one is needed, or the reason why it cannot be simulated. It adds rounds of
 // incidents while an objective is undecided. After an error, it returns the last complete round.
 func (r *Result) simulateYear(ctx context.Context) (set *result.Set, whyNot string, err error) {

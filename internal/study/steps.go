@@ -1,0 +1,119 @@
+package study
+
+import (
+	"cmp"
+	"context"
+	"sync"
+
+	"github.com/kafkasim/kafkasim/models/budget"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/bug"
+	"github.com/kafkasim/kafkasim/sim/parallel"
+)
+
+// A step identifies one of the long parts of a study.
+type step int
+
+const (
+	runsStep step = iota
+	windowsStep
+	yearStep
+	worstCaseStep
+	explanationStep
+	stepCount
+)
+
+// A part stores what a step has found in a result.
+type part func(*Result)
+
+func noPart(*Result) {}
+
+// A stepGroup runs steps that depend only on the scenario's own runs.
+type stepGroup struct {
+	isConcurrent bool
+	input        *Result // what the steps read; it never changes
+	running      bug.WaitGroup
+
+	mutex  sync.Mutex // guards the following
+	output *Result
+	errs   [stepCount]error
+}
+
+// newStepGroup returns a group that adds its parts to r, and the context for its steps.
+func (r *Result) newStepGroup(ctx context.Context) (*stepGroup, context.Context) {
+	g := &stepGroup{isConcurrent: r.options.canOverlapSteps(ctx), input: r.clone(), output: r}
+	if g.isConcurrent {
+		ctx = parallel.WithPool(ctx, r.options.Model.Workers)
+	}
+	return g, ctx
+}
+
+// canOverlapSteps reports whether steps may run side by side.
+func (o *Options) canOverlapSteps(ctx context.Context) bool {
+	_, hasDeadline := ctx.Deadline()
+	switch {
+	case hasDeadline, o.HasTimeLimit: // Steps that share the time could all remain unfinished.
+		return false
+	case o.StopsAtFailure: // The windows decide whether the other steps run.
+		return false
+	case o.Effort == budget.Thorough: // The memory guard gives all free memory to the windows.
+		return false
+	}
+	return o.Model.Workers > 1
+}
+
+// start begins a step. Unless the group is concurrent, it waits for the step, and skips it after an earlier error.
+func (g *stepGroup) start(ctx context.Context, s step, find func(*Result, context.Context) (part, error)) {
+	run := func() {
+		store, err := find(g.input, g.input.progress.begin(ctx, s))
+		g.input.progress.end(s)
+
+		g.mutex.Lock()
+		defer g.mutex.Unlock()
+		store(g.output)
+		g.errs[s] = err
+		if err == nil {
+			g.output.announceVerdicts(s)
+		}
+	}
+
+	if g.isConcurrent {
+		g.running.Go(run)
+	} else if g.wait() == nil {
+		run()
+	}
+}
+
+// wait returns when the started steps have ended, with the first error in the order of the steps.
+func (g *stepGroup) wait() error {
+	g.running.Wait()
+	return cmp.Or(g.errs[:]...)
+}
+
+// announceVerdicts passes the verdicts that a finished step has decided to Options.OnVerdict.
+func (r *Result) announceVerdicts(finished step) {
+	if r.options.OnVerdict == nil {
+		return
+	}
+	for _, o := range objectives.Verdicts(r.Set, r.Spec) {
+		if decidingStep(&o) == finished {
+			r.options.OnVerdict(o)
+		}
+	}
+}
+
+// decidingStep returns the last step that can change a verdict.
+func decidingStep(o *result.ObjectiveResult) step {
+	analysis, _ := scenario.AnalysisOf(o.Metric)
+	switch {
+	case analysis == scenario.OneYear:
+		return yearStep
+	case analysis.SearchedFaults() > 0:
+		return worstCaseStep
+	case o.Basis == result.ByProof:
+		return runsStep
+	}
+	return windowsStep
+}
