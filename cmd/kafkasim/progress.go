@@ -8,6 +8,8 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/kafkasim/kafkasim/internal/study"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/bug"
@@ -38,6 +40,10 @@ type progressDisplay struct {
 	startedAt time.Time
 	mutex     sync.Mutex
 	state     progressState
+
+	studyFraction      float64                  // of all phases together; 0 unless followStudy was called
+	verdicts           []result.ObjectiveResult // final, but not yet printed
+	hasPrintedVerdicts bool
 }
 
 // progressState holds what a progressDisplay shows.
@@ -78,6 +84,37 @@ func (p *progressDisplay) named(name string) *progressDisplay {
 	return p
 }
 
+// followStudy makes a display on a terminal show the progress of a whole study, and its verdicts as they arrive.
+func (p *progressDisplay) followStudy(o *study.Options) {
+	if p.style != barProgress {
+		return
+	}
+
+	o.OnProgress = func(fraction float64) {
+		p.mutex.Lock()
+		defer p.mutex.Unlock()
+		p.studyFraction = fraction
+	}
+	o.OnVerdict = func(verdict result.ObjectiveResult) {
+		p.mutex.Lock()
+		defer p.mutex.Unlock()
+		p.verdicts = append(p.verdicts, verdict)
+	}
+}
+
+// printVerdicts prints the verdicts that have arrived since the last call.
+func (p *progressDisplay) printVerdicts() {
+	p.mutex.Lock()
+	verdicts := p.verdicts
+	p.verdicts = nil
+	p.mutex.Unlock()
+
+	for _, o := range verdicts {
+		p.session.logWrapped(o.Verdict.String()+": ", o.Expression)
+		p.hasPrintedVerdicts = true
+	}
+}
+
 // start shows the progress of the work that runs in the returned context, until stop is called.
 func (p *progressDisplay) start(ctx context.Context) (observed context.Context, stop func()) {
 	if p.style == noProgress {
@@ -105,13 +142,30 @@ func (p *progressDisplay) start(ctx context.Context) (observed context.Context, 
 		cancel()
 		wg.Wait()
 		p.session.stderr.status.clear()
+		if p.hasPrintedVerdicts { // Otherwise the report alone is as quick.
+			p.printVerdicts()
+			p.session.logf("")
+		}
 	}
 }
 
-func (p *progressDisplay) show(now time.Time) {
+// currentState returns what to show. A study that the display follows appears as one phase with a changing name.
+func (p *progressDisplay) currentState() progressState {
 	p.mutex.Lock()
+	defer p.mutex.Unlock()
+
 	state := p.state
-	p.mutex.Unlock()
+	if p.studyFraction > 0 {
+		state.fraction = p.studyFraction
+		state.phaseStartedAt = p.startedAt
+		state.phase.MayEndEarly = false
+		state.sample = "" // It may belong to another step than the name.
+	}
+	return state
+}
+
+func (p *progressDisplay) show(now time.Time) {
+	state := p.currentState()
 	switch s := p.session; {
 	case state.phase == progress.Phase{}:
 	case p.style == plainProgress && state.hasOnlySteps:
@@ -119,6 +173,7 @@ func (p *progressDisplay) show(now time.Time) {
 	case p.style == plainProgress:
 		s.logf("%s: %s, %s", state.name, state.percent(), state.describe(now))
 	case now.Sub(s.startedAt) >= progressBarDelay:
+		p.printVerdicts()
 		columns, _ := terminalWidth(s.stderr.dest)
 		s.stderr.status.show(state.bar(now, columns))
 	}
@@ -269,16 +324,22 @@ func (s *progressState) bar(now time.Time, columns int) string {
 }
 
 // layOutBar returns the name, the bar and the description. The name gets the columns that the others leave, and at
-// least a fifth of all. The time left and the sample are omitted if they do not fit.
+// least a fifth of all. A long phase is shortened. The time left and the sample are omitted if they do not fit.
 func (s *progressState) layOutBar(now time.Time, columns int) string {
 	const columnsPerNameColumn, columnsPerCell, maxCells = 5, 7, 30
+	const minPhase = 20
 	cells := min(columns/columnsPerCell, maxCells)
 	minName := min(utf8.RuneCountInString(s.name), columns/columnsPerNameColumn)
 	bar := fmt.Sprintf(" [%-*s] %4s  ", cells, strings.Repeat("=", int(s.fraction*float64(cells))), s.percent())
-	rest := bar + s.describe(now)
-	if minName+len(rest) >= columns {
+
+	fitted := *s
+	excess := minName + len(bar+s.describe(now)) - (columns - 1)
+	fitted.phase.Name = shorten(s.phase.Name, max(minPhase, len(s.phase.Name)-excess))
+	rest := bar + fitted.describe(now)
+	if minName+utf8.RuneCountInString(rest) >= columns {
 		rest = bar + s.describe(s.phaseStartedAt) // There is no estimate at the start of a phase.
 	}
+
 	line := shortenName(s.name, max(minName, columns-1-len(rest))) + rest
 	if withSample := line + " (" + s.sample + ")"; s.sample != "" && len(withSample) < columns {
 		return withSample

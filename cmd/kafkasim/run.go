@@ -212,7 +212,11 @@ func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOpt
 		collectGarbageEagerly()
 	}
 
-	r, runError := s.runStudy(ctx, spec, s.studyOptions(spec, &o), s.newProgressDisplay(spec, o.quiet))
+	options := s.studyOptions(spec, &o)
+	display := s.newProgressDisplay(spec, o.quiet)
+	display.followStudy(&options)
+
+	r, runError := s.runStudy(ctx, spec, options, display)
 	set := r.Set
 	interrupted := ctx.Err() != nil && errors.Is(runError, ctx.Err())
 	isReportable := interrupted || (set != nil && set.HasWarning(diag.ExactUnfinished))
