@@ -1,5 +1,5 @@
 // Package excerpt derives scenarios that the batch model can afford from a long or large one. They have the whole
-// cluster, but only a period of the run, its peak, or fewer and larger requests.
+// cluster, but only a period of the run, or its peak.
 package excerpt
 
 import (

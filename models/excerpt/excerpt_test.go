@@ -29,3 +29,16 @@ func TestRateOfExcerptFollowsOriginalCurve(t *testing.T) {
 		}
 	}
 }
+
+// A day with a ratio of 5 has the rate 0.6 + 0.4 cos x, which is above 0.98 while cos x is above 0.95.
+func TestPeakOfADay(t *testing.T) {
+	t.Parallel()
+	rate := scenario.RateCurve{Shape: scenario.DiurnalRate, Peak: 1000, Trough: 200, Period: scenario.Day, Weekend: 1}
+	peak := FindPeak(&scenario.Spec{Duration: scenario.Day, Producers: []scenario.Producer{{Rate: rate}}})
+
+	const step = 0.024 // hours
+	want := 24 * math.Acos(0.95) / math.Pi
+	if !(math.Abs(peak.At.Hours()-12) <= step && math.Abs(peak.Longest.Hours()-want) <= 2*step) {
+		t.Errorf("got %+v, want %.2f h around noon", peak, want)
+	}
+}

@@ -136,14 +136,14 @@ func Steady(long *scenario.Spec, at time.Duration, measured Span, pods func(*sce
 
 // WithoutPauses returns a scenario without the brokers' rare pauses, of which a few seconds have none or far too many.
 func WithoutPauses(spec *scenario.Spec) *scenario.Spec {
-	return withHardware(spec, func(h *scenario.Hardware) {
+	return WithHardware(spec, func(h *scenario.Hardware) {
 		h.WriteStall = scenario.Latency{}
 		h.GCEvery = scenario.Latency{}
 	})
 }
 
-// withHardware returns a scenario with its own clusters, in which each kind of hardware is changed.
-func withHardware(original *scenario.Spec, change func(*scenario.Hardware)) *scenario.Spec {
+// WithHardware returns a scenario with its own clusters, in which each kind of hardware is changed.
+func WithHardware(original *scenario.Spec, change func(*scenario.Hardware)) *scenario.Spec {
 	spec := new(*original)
 	spec.Clusters = slices.Clone(spec.Clusters)
 	changed := map[*scenario.Hardware]*scenario.Hardware{}

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/kafkasim/kafkasim/models/excerpt"
+	"github.com/kafkasim/kafkasim/models/coarse"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -268,7 +268,7 @@ func (ev *objectiveEvaluator) applyViolation(
 	isCoarse := !b.isOfPeak &&
 		slices.ContainsFunc(ev.results.Exact, func(w result.ExactWindow) bool { return w.IsCoarse })
 	switch {
-	case flow.verdict != result.Fail && isCoarse && h.allows(worst/excerpt.Tolerance):
+	case flow.verdict != result.Fail && isCoarse && h.allows(worst/coarse.Tolerance):
 		batch.verdict = result.Inconclusive
 		batch.reason += ", whose larger requests may cause that" + ev.batchModelAdvice()
 	case flow.verdict == result.Fail && worst <= similarFactor*worstInFlow:

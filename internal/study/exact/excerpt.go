@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/coarse"
 	"github.com/kafkasim/kafkasim/models/excerpt"
 	"github.com/kafkasim/kafkasim/models/placement"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -102,7 +103,7 @@ func (x *shortRun) measured() span { return span{From: x.spec.Warmup, To: x.spec
 // forBatchModel returns the scenario that the batch model simulates. An autoscaler on lag decides for itself there,
 // because the models' lags differ. It lacks the history that delays a scale-down, so it gets the long run's lowest size
 // as its minimum.
-func (x *shortRun) forBatchModel(c excerpt.Coarseness) *scenario.Spec {
+func (x *shortRun) forBatchModel(c coarse.Level) *scenario.Spec {
 	spec := new(*x.spec)
 	spec.Groups = slices.Clone(spec.Groups)
 	isLag := func(metric string) bool { return strings.Contains(metric, "lag") }
@@ -120,7 +121,7 @@ func (x *shortRun) forBatchModel(c excerpt.Coarseness) *scenario.Spec {
 		g.Autoscaler = new(*own)
 		g.Autoscaler.Min = max(own.Min, lowest)
 	}
-	return excerpt.Coarsen(spec, c)
+	return coarse.Copy(spec, c)
 }
 
 // setLogAges gives the logs of an excerpt the size that they have in the long run at its start.

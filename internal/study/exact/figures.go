@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/internal/study/rerun"
-	"github.com/kafkasim/kafkasim/models/excerpt"
+	"github.com/kafkasim/kafkasim/models/coarse"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/reports/objectives"
@@ -176,7 +176,7 @@ func (t *trial) resolves(m *comparedMetric, batch, flow float64) bool {
 	case !t.window.isCoarse():
 		return true
 	case m.isDelay():
-		return batch >= t.inUnitOf(m, excerpt.Resolution)
+		return batch >= t.inUnitOf(m, coarse.Resolution)
 	}
 	return m.isLoss() && batch > flow+rateOf(t.batchSpec, t.batchResult, m.Metric)
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/budget"
-	"github.com/kafkasim/kafkasim/models/excerpt"
+	"github.com/kafkasim/kafkasim/models/coarse"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -99,7 +99,7 @@ func (s *comparison) startTrial(ctx context.Context, run *longRun, w *window) (t
 	t = &trial{window: w, run: run, excerpt: x, batchSpec: x.forBatchModel(w.coarseness)}
 	if w.isCoarse() {
 		seconds := view{run.scene, w.span}.copySeconds()
-		t.addedDelay = excerpt.AddedCatchUpDelay(x.spec, time.Duration(seconds*float64(time.Second)))
+		t.addedDelay = coarse.AddedCatchUpDelay(x.spec, time.Duration(seconds*float64(time.Second)))
 	}
 
 	options := s.optionsForPart()

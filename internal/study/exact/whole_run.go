@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/study/rerun"
-	"github.com/kafkasim/kafkasim/models/excerpt"
+	"github.com/kafkasim/kafkasim/models/coarse"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/reports/objectives"
@@ -231,7 +231,7 @@ func (s *comparison) highest(t *trial, i int, whole float64) float64 {
 
 	batch := t.batch[i].times(1)
 	if t.window.isCoarse() {
-		batch = max(batch*excerpt.Tolerance, t.inUnitOf(&t.window.metrics[i], excerpt.Resolution))
+		batch = max(batch*coarse.Tolerance, t.inUnitOf(&t.window.metrics[i], coarse.Resolution))
 	}
 
 	// The flow model shows what the time before and after the window adds.

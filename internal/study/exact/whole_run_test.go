@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/internal/study/rerun"
-	"github.com/kafkasim/kafkasim/models/excerpt"
+	"github.com/kafkasim/kafkasim/models/coarse"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
@@ -23,19 +23,19 @@ func TestCoarseDelayDuringCatchUpOnlyWithholdsAPass(t *testing.T) {
 
 	for _, c := range []struct {
 		catchUp      time.Duration
-		coarse, want float64
+		ofCopy, want float64
 	}{{time.Minute, 11, flow}, {time.Minute, 22, flow}, {time.Minute, 300, 270}, {5 * time.Second, 22, 17}} {
-		w := &window{coarseness: excerpt.Coarsenesses[0], metrics: slices.Repeat([]comparedMetric{m}, count)}
+		w := &window{coarseness: coarse.Levels[0], metrics: slices.Repeat([]comparedMetric{m}, count)}
 		w.isUnfinished = true
 		w.trials = []*trial{{
-			window: w, excerpt: new(shortRun), flow: all(flow), control: all(flow), batch: all(c.coarse),
-			addedDelay: excerpt.AddedCatchUpDelay(spec, c.catchUp),
+			window: w, excerpt: new(shortRun), flow: all(flow), control: all(flow), batch: all(c.ofCopy),
+			addedDelay: coarse.AddedCatchUpDelay(spec, c.catchUp),
 		}}
 		set := resultOf(spec, modelname.Flow)
 		s := &comparison{spec: spec, set: set, withoutFaults: set, decisive: w.metrics[:1], windows: []*window{w}}
 
 		f := s.combineWindows(0, flow)
-		if f.Max() != c.want || f.Projection == nil || f.Projection.Value != c.coarse {
+		if f.Max() != c.want || f.Projection == nil || f.Projection.Value != c.ofCopy {
 			t.Errorf("%+v: got %v, and the projection %+v", c, f.Max(), f.Projection)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/study/rerun"
 	"github.com/kafkasim/kafkasim/models/budget"
+	"github.com/kafkasim/kafkasim/models/coarse"
 	"github.com/kafkasim/kafkasim/models/excerpt"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/wait"
@@ -50,7 +51,7 @@ type window struct {
 	moments      []moment
 	limit        time.Duration // the latest end
 	isUnfinished bool
-	coarseness   excerpt.Coarseness
+	coarseness   coarse.Level
 	work         work.Units        // estimated, of one run in the batch model
 	skip         *result.ExactSkip // nil if the window is simulated
 	metrics      []comparedMetric  // comparedMetrics, followed by comparison.decisive
@@ -135,7 +136,7 @@ func (s *comparison) chooseWindows(ctx context.Context) (err error) {
 func (s *comparison) checkSmallestWindow(moments []moment, allowance work.Units) (skip *result.ExactSkip) {
 	for _, m := range moments {
 		spec := excerpt.WithLoadOf(s.spec, shortestSpan(s.spec, m))
-		cheapest := excerpt.Coarsen(spec, excerpt.Coarsenesses[len(excerpt.Coarsenesses)-1])
+		cheapest := coarse.Copy(spec, coarse.Levels[len(coarse.Levels)-1])
 		if skip = s.checkSize(
 			spec,
 			allowance,
@@ -213,9 +214,9 @@ func (s *comparison) isGapIdle(w *window, second int) bool {
 // chooseCoarseness gives a window the most exact copy that fits into an allowance, or else a reason to skip it.
 func (s *comparison) chooseCoarseness(w *window, allowance work.Units, mayBeCoarse bool) {
 	x := s.firstRun.newExcerpt(w.span)
-	options := []excerpt.Coarseness{{}}
-	if mayBeCoarse && excerpt.CanCoarsen(x.spec) {
-		options = append(options, excerpt.Coarsenesses...)
+	options := []coarse.Level{{}}
+	if mayBeCoarse && coarse.CanCopy(x.spec) {
+		options = append(options, coarse.Levels...)
 	}
 
 	for _, w.coarseness = range options {

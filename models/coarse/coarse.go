@@ -1,4 +1,5 @@
-package excerpt
+// Package coarse makes a scenario cheaper for the batch model, by giving it fewer and larger requests.
+package coarse
 
 import (
 	"math"
@@ -6,21 +7,22 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/excerpt"
 	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// A Coarseness describes a copy of a scenario with fewer and larger requests. The zero value is the full size.
-type Coarseness struct {
+// A Level describes a copy of a scenario with fewer and larger requests. The zero value is the full size.
+type Level struct {
 	Factor float64 // on the size of a request, and on the time that it takes
 	// Merged is how many instances of a producer with keys become one. Each instance has a batch for each partition,
 	// so their batches stay small otherwise.
 	Merged int
 }
 
-// Coarsenesses lists the copies from the most exact to the cheapest. Larger factors distort stalls and losses.
-var Coarsenesses = []Coarseness{{4, 1}, {8, 1}, {8, 4}, {16, 4}, {16, 64}}
+// Levels lists the copies from the most exact to the cheapest. Larger factors distort stalls and losses.
+var Levels = []Level{{4, 1}, {8, 1}, {8, 4}, {16, 4}, {16, 64}}
 
 // Resolution is the shortest lag or stall that a coarse copy measures. Its larger requests can cause shorter ones.
 const Resolution = 5 * time.Second
@@ -38,9 +40,9 @@ const (
 	maxOpenShare = 0.25
 )
 
-// CanCoarsen reports whether the throughput of a scenario stays the same with larger requests. It does not if a round
+// CanCopy reports whether the throughput of a scenario stays the same with larger requests. It does not if a round
 // trip, a quota or a transaction limits the number of requests.
-func CanCoarsen(spec *scenario.Spec) bool {
+func CanCopy(spec *scenario.Spec) bool {
 	slowsRequests := func(f scenario.Fault) bool {
 		return f.Kind == scenario.NetworkDelay || f.Kind == scenario.NetworkLoss
 	}
@@ -53,9 +55,9 @@ func CanCoarsen(spec *scenario.Spec) bool {
 		!slices.ContainsFunc(spec.Producers, countsRequests) && !slices.ContainsFunc(spec.Groups, isLimited)
 }
 
-// Coarsen returns a copy with the same brokers, partitions, rates, buffers and timeouts. Each request carries more, and
+// Copy returns a copy with the same brokers, partitions, rates, buffers and timeouts. Each request carries more, and
 // costs and takes as much more, so that connections and brokers keep their capacity.
-func Coarsen(full *scenario.Spec, c Coarseness) *scenario.Spec {
+func Copy(full *scenario.Spec, c Level) *scenario.Spec {
 	if c.Factor == 0 {
 		return full
 	}
@@ -75,7 +77,7 @@ func Coarsen(full *scenario.Spec, c Coarseness) *scenario.Spec {
 
 	// Batches that are large already, or that get few records, grow by less than the factor.
 	k := max(1, min(c.Factor, before/max(1, after)))
-	spec := withHardware(full, func(h *scenario.Hardware) { slowRequests(h, k) })
+	spec := excerpt.WithHardware(full, func(h *scenario.Hardware) { slowRequests(h, k) })
 	spec.Producers = producers
 	for i := range spec.Clusters {
 		config := &spec.Clusters[i].Config
