@@ -108,3 +108,17 @@ func TestStoredBaselineKeepsItsVerdicts(t *testing.T) {
 		t.Errorf("the baseline was rewritten as\n%s", &written)
 	}
 }
+
+func TestCheckAcceptsKnownDropsThatOnlyThePeakShows(t *testing.T) {
+	t.Parallel()
+	check := []string{
+		"check", repoRoot + "/internal/study/testdata/windows/open-batches-fill-the-buffer.yaml",
+		"--baseline", filepath.Join(t.TempDir(), "baseline.yaml"), "--set", "objectives=[]", "--max-time", "1h",
+	}
+	recordCheck(t, slices.Concat(check, []string{"--guarantees", "--update-baseline"}))
+
+	sets := recordCheck(t, slices.Concat(check, []string{"--seed", "7"}))
+	if len(sets) < 2 || sets[1].BatchCheck == nil {
+		t.Error("the baseline has no window at the peak")
+	}
+}

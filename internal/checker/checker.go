@@ -148,6 +148,7 @@ const familywiseAlpha = 0.05
 // A scenarioChecker evaluates the scenarios of one `kafkasim check` invocation.
 type scenarioChecker struct {
 	analyses          []scenario.Analysis // for both versions of the scenario being evaluated
+	searchesInFull    bool                // for both versions, so that their worst cases are comparable
 	opts              *Options
 	deadline          time.Time
 	significanceLevel float64

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
@@ -30,6 +31,7 @@ func (ck *scenarioChecker) simulateCurrentAndBaseline(ctx context.Context, b *Sc
 	paired := b.baselineSpec != nil && !in.IsUnchanged && !ck.opts.UpdatesBaseline
 	ck.modelName = ck.chooseModel(b, paired)
 	ck.analyses = b.Spec.FurtherAnalyses()
+	ck.searchesInFull = paired && (study.LimitsWorstTotal(b.Spec) || study.LimitsWorstTotal(b.baselineSpec))
 
 	start := ck.opts.Now()
 	// Give this scenario an equal share of the time that is left for all remaining simulations.
@@ -70,16 +72,11 @@ func (ck *scenarioChecker) simulateBaseline(
 	renamed bool,
 	current *result.Set,
 ) (*result.Set, error) {
-	// Windows affect only verdicts, and the baseline's verdicts only show whether a problem is already known.
-	needsWindows := slices.ContainsFunc(current.Objectives, func(o result.ObjectiveResult) bool {
-		return o.Verdict != result.Pass
-	})
-
 	run := func(spec scenario.Spec) (*result.Set, error) {
 		request := ck.pairedSimulation(spec, b.Spec, current.Replications)
 		request.DisplayName += " (baseline)"
 		request.Options.Analyses = ck.analyses
-		request.Options.IsModelAutomatic = request.Options.IsModelAutomatic && needsWindows
+		request.Options.IsModelAutomatic = request.Options.IsModelAutomatic && needsWindowsOfBaseline(current)
 		return ck.simulate(ctx, request)
 	}
 
@@ -102,6 +99,15 @@ func (ck *scenarioChecker) simulateBaseline(
 		set.Partial = set.Partial || original.Partial
 	}
 	return set, err
+}
+
+// needsWindowsOfBaseline reports whether the current version has a problem that those windows could show to be known: an
+// objective that does not pass, or a figure that only its peak window shows.
+func needsWindowsOfBaseline(current *result.Set) bool {
+	isOpen := func(o result.ObjectiveResult) bool { return o.Verdict != result.Pass }
+	isFromPeak := func(f result.BatchFigure) bool { return f.IsFarHigher && f.AtPeak > 0 }
+	return slices.ContainsFunc(current.Objectives, isOpen) ||
+		(current.BatchCheck != nil && slices.ContainsFunc(current.BatchCheck.Figures, isFromPeak))
 }
 
 // withVerdicts returns a shallow copy of the simulation results in which the objectives of spec
@@ -181,6 +187,7 @@ func (ck *scenarioChecker) pairedSimulation(version scenario.Spec, current *scen
 	version.Seed = current.Seed
 	request := Simulation{Spec: version.WithRuns(runs), DisplayName: current.Name, Deadline: ck.deadline}
 	request.Options.Model.Plane = ck.modelName
+	request.Options.SearchesInFull = ck.searchesInFull
 	request.Options.IsModelAutomatic = ck.opts.ModelName == modelname.Auto
 	if runs > current.Replications { // The flow model has added samples with the runs.
 		request.Options.Model.SamplesPerIncident = runs

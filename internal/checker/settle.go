@@ -139,7 +139,7 @@ func (ck *scenarioChecker) withMoreRuns(
 	request := ck.pairedSimulation(*v.Spec, current, 2*v.Set.Replications)
 	request.Spec.Alerts = nil
 	request.Spec.Objectives = nil            // They would add the further analyses.
-	request.Options.IsModelAutomatic = false // It would add windows, which affect only verdicts.
+	request.Options.IsModelAutomatic = false // It would repeat the windows.
 	request.Deadline = deadline
 	set, err := ck.simulate(ctx, request)
 	if err != nil {
@@ -149,5 +149,6 @@ func (ck *scenarioChecker) withMoreRuns(
 		return nil, errMaxTimeExceeded
 	}
 	set.ShareAnalysesOf(v.Set)
+	set.BatchCheck = v.Set.BatchCheck
 	return set, nil
 }

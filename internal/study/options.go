@@ -27,6 +27,7 @@ type Options struct {
 	Extends *Result     // the same scenario with fewer runs, whose year and worst case are reused
 
 	Analyses       []scenario.Analysis // to run even if no objective needs them
+	SearchesInFull bool                // also for the losses whose bound is 0
 	OnlyOwnRuns    bool                // no year and no worst case, so their objectives have no data
 	StopsAtFailure bool                // the same, but only if an objective is already missed
 

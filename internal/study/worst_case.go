@@ -3,6 +3,7 @@ package study
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"github.com/kafkasim/kafkasim/models/lossbound"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -32,11 +33,20 @@ func (r *Result) searchWorstCases(ctx context.Context) (*worstcase.Outcome, erro
 		return &worstcase.Outcome{Cases: earlier.Set.WorstCases, Runs: earlier.WorstRuns}, nil
 	}
 
-	o := worstcase.Options{Faults: faults, Cache: r.Cache, Workers: r.options.Model.Workers, TrustsBounds: true}
+	o := worstcase.Options{Faults: faults, Cache: r.Cache, Workers: r.options.Model.Workers}
+	o.TrustsBounds = !r.options.SearchesInFull && !LimitsWorstTotal(r.Spec)
 	for i := range r.Spec.Groups {
 		o.Lags = append(o.Lags, lossbound.UnexplainedLag(r.Spec, r.Set, r.Spec.Groups[i].Name))
 	}
 	return FindWorstCases(ctx, r.Spec, o)
+}
+
+// LimitsWorstTotal reports whether an objective needs the whole search, because no bound rules out failed sends.
+func LimitsWorstTotal(spec *scenario.Spec) bool {
+	return slices.ContainsFunc(spec.Objectives, func(o scenario.Objective) bool {
+		base, _ := result.SplitMetricName(o.Metric)
+		return base == metricname.LossWorstTotal
+	})
 }
 
 // FindWorstCases searches for the worst sequences of faults, and adds the cause of each loss.

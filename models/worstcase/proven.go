@@ -12,29 +12,19 @@ import (
 	"github.com/kafkasim/kafkasim/sim/work"
 )
 
-// markProven notes the configurations whose bound for n faults is 0. An objective on the total loss needs the whole
-// search, because failed sends are never ruled out.
-func (s *search) markProven(n int) {
-	limitsTotal := slices.ContainsFunc(s.original.Objectives, func(o scenario.Objective) bool {
-		base, _ := result.SplitMetricName(o.Metric)
-		return base == result.TotalLoss.Metric()
-	})
-	if !s.TrustsBounds || limitsTotal {
-		return
-	}
-
-	_, safe := s.calculateBounds(s.peak, &result.WorstCase{Faults: n})
+// markProven notes the configurations whose bound is 0 for the most faults. The others need the whole search for fewer
+// faults too, because each search extends the previous one.
+func (s *search) markProven() {
+	_, safe := s.calculateBounds(s.peak, &result.WorstCase{Faults: s.Faults})
 	isAtRisk := func(x stream) bool { return !slices.Contains(safe, s.peak.Topics[x.topicIndex].Name) }
 	for _, c := range s.copies {
-		if !slices.ContainsFunc(c.streams, isAtRisk) {
-			c.provenFaults = n
-		}
+		c.isProven = !slices.ContainsFunc(c.streams, isAtRisk)
 	}
 }
 
-func (s *search) unprovenCount(n int) (count int) {
+func (s *search) unprovenCount() (count int) {
 	for _, c := range s.copies {
-		if n > c.provenFaults {
+		if !c.isProven {
 			count++
 		}
 	}
@@ -71,9 +61,9 @@ func (c *copySearch) findFailedSends(ctx context.Context, n int) {
 
 // modelFor returns the model for a sequence at full size. It is the one that `kafkasim run` chooses, unless that is slow
 // and only sends can fail: their number over minutes is a matter of rates.
-func (s *search) modelFor(q sequence, spec *scenario.Spec) string {
+func (s *search) modelFor(spec *scenario.Spec) string {
 	isSlow := batch.EstimateWork(spec) > float64(work.PerCPUSecond)
-	if _, err := models.ChooseModel(spec, modelname.Flow); err == nil && isSlow && s.unprovenCount(len(q.steps)) == 0 {
+	if _, err := models.ChooseModel(spec, modelname.Flow); err == nil && isSlow && s.unprovenCount() == 0 {
 		return modelname.Flow
 	}
 	return modelname.Auto

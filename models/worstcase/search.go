@@ -96,7 +96,7 @@ type copySearch struct {
 	*configuration
 	small                *smallCopy
 	screening, extension stage
-	provenFaults         int // up to this many, the search trusts that no acknowledged record is lost
+	isProven             bool // the search trusts that no acknowledged record is lost
 }
 
 // Search returns the worst sequences that it finds within its budget. It ignores the scenario's own faults. The result
@@ -143,10 +143,13 @@ func newSearch(spec *scenario.Spec, stored lossbound.Stored, o Options) (*search
 			extension:     stage{search: s, batchSize: 8, simulate: small.simulate},
 		})
 	}
+	if o.TrustsBounds {
+		s.markProven()
+	}
+
 	for n := 1; n <= o.Faults; n++ {
-		s.markProven(n)
 		b := s.budgetFor(n)
-		s.expected += work.Units(s.unprovenCount(n))*(b.screening+b.extension) + 2*b.fullSize // The last run overshoots.
+		s.expected += work.Units(s.unprovenCount())*(b.screening+b.extension) + 2*b.fullSize // The last run overshoots.
 	}
 	return s, nil
 }
@@ -154,13 +157,13 @@ func newSearch(spec *scenario.Spec, stored lossbound.Stored, o Options) (*search
 // runStages runs all stages for the sequences of n faults.
 func (s *search) runStages(ctx context.Context, n int, b stageBudget) {
 	for _, c := range s.copies {
-		if n <= c.provenFaults {
+		if c.isProven {
 			c.findFailedSends(ctx, n)
 		} else {
 			c.search(ctx, n, b)
 		}
 	}
-	if s.unprovenCount(n) == 0 {
+	if s.unprovenCount() == 0 {
 		b.fullSize = 0
 	}
 	s.measure(ctx, n, b)

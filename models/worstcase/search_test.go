@@ -2,6 +2,7 @@ package worstcase_test
 
 import (
 	"encoding/json"
+	"fmt"
 	"runtime"
 	"slices"
 	"strings"
@@ -23,8 +24,8 @@ topics: [{name: t, partitions: 1, replication_factor: 3, config: {min.insync.rep
 producers: [{name: p, topic: t, rate: 5/s, arrivals: even, record_size: 100 B, config: {acks: all}}]
 `
 
-func mustParse(t *testing.T, text string, changes ...string) *scenario.Spec {
-	t.Helper()
+func mustParse(tb testing.TB, text string, changes ...string) *scenario.Spec {
+	tb.Helper()
 	var o parse.Options
 	for _, change := range changes {
 		path, value, _ := strings.Cut(change, "=")
@@ -32,16 +33,16 @@ func mustParse(t *testing.T, text string, changes ...string) *scenario.Spec {
 	}
 	spec, problems := parse.Scenario("test.yaml", []byte(text), o)
 	if len(problems) > 0 {
-		t.Fatalf("%v\n%s%v", problems, text, changes)
+		tb.Fatalf("%v\n%s%v", problems, text, changes)
 	}
 	return spec
 }
 
-func mustSearch(t *testing.T, spec *scenario.Spec, o worstcase.Options) []result.WorstCase {
-	t.Helper()
-	outcome, err := worstcase.Search(t.Context(), spec, o)
+func mustSearch(tb testing.TB, spec *scenario.Spec, o worstcase.Options) []result.WorstCase {
+	tb.Helper()
+	outcome, err := worstcase.Search(tb.Context(), spec, o)
 	if err != nil {
-		t.Fatalf("%v\n%s", err, spec.Text)
+		tb.Fatalf("%v\n%s", err, spec.Text)
 	}
 	return outcome.Cases
 }
@@ -180,5 +181,40 @@ func TestSearchFindsTheLeaderOfAStickyPartition(t *testing.T) {
 		if got := mustSearch(t, spec, worstcase.Options{Faults: 1})[0].Truncated.Found; !(got >= 5*40/2) {
 			t.Errorf("%s: %g records are truncated, want at least half of those sent during the fault", seed, got)
 		}
+	}
+}
+
+// The copies count ten minutes to within 4 %, and these faults are shorter.
+func TestProvenBoundsSaveTheSearchButKeepTheTotal(t *testing.T) {
+	t.Parallel()
+	effort.Long(t)
+	spec := mustParse(t, safeScenario, "producers.p.config.delivery.timeout.ms=31000")
+	full := mustSearch(t, spec, worstcase.Options{Faults: 2, BudgetShare: 0.2})
+	short := mustSearch(t, spec, worstcase.Options{Faults: 2, BudgetShare: 0.2, TrustsBounds: true})
+	for i, want := range full {
+		if got := short[i]; !(got.Total.Found > 0.9*want.Total.Found) || 4*got.Tried > want.Tried {
+			t.Errorf("%d sequences lose %g records, and %d lose %g with %q",
+				got.Tried, got.Total.Found, want.Tried, want.Total.Found, want.Total.Story)
+		}
+	}
+}
+
+func TestBoundForFewerFaultsDoesNotEndTheSearch(t *testing.T) {
+	t.Parallel()
+	spec := mustParse(t, safeScenario, "topics.t.replication_factor=2")
+	cases := mustSearch(t, spec, worstcase.Options{Faults: 2, BudgetShare: 0.01, TrustsBounds: true})
+	if got := result.FewestFaults(cases, result.Truncation); got != 2 || cases[0].Truncated.Bound != 0 {
+		t.Errorf("it takes %d faults, and the bound for one is %g", got, cases[0].Truncated.Bound)
+	}
+}
+
+func BenchmarkSearch(b *testing.B) {
+	spec := mustParse(b, safeScenario)
+	for _, trusts := range []bool{false, true} {
+		b.Run(fmt.Sprint("TrustsBounds=", trusts), func(b *testing.B) {
+			for b.Loop() {
+				mustSearch(b, spec, worstcase.Options{Faults: 2, BudgetShare: 0.2, TrustsBounds: trusts})
+			}
+		})
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -50,7 +51,10 @@ func (e *BaselineEntry) StoreVerdicts(in *Input, conditions Conditions, describe
 	var c ScenarioReport
 	c.addVerdicts(&Input{Current: in.Current, MetricPatterns: in.MetricPatterns})
 	isInconclusive := func(f Finding) bool { return f.Severity == SeverityInconclusive }
-	if conditions.Build == "" || slices.ContainsFunc(c.Findings, isInconclusive) {
+	lacksWindows := slices.ContainsFunc(in.Current.Set.Warnings, func(w diag.Warning) bool {
+		return w.Kind == diag.ExactUnfinished
+	})
+	if conditions.Build == "" || lacksWindows || slices.ContainsFunc(c.Findings, isInconclusive) {
 		return
 	}
 
