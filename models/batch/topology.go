@@ -178,15 +178,17 @@ func newTopology(spec *scenario.Spec) (*topology, error) {
 		return nil, err
 	}
 	ticks := int64((spec.Duration + spec.Drain) / metricSampleInterval)
-	p.ticksPerInvariantCheck = min(1+ticks*int64(len(p.partitions))/maxPartitionInvariantChecks,
-		int64(time.Second/metricSampleInterval))
+	skipped := max(ticks/maxInvariantChecks, ticks*int64(len(p.partitions))/maxPartitionInvariantChecks)
+	p.ticksPerInvariantCheck = min(1+skipped, int64(time.Second/metricSampleInterval))
 	return p, nil
 }
 
-// maxPartitionInvariantChecks limits the number of per-partition invariant checks in a run. Without a limit,
-// the checks would take a tenth of a mostly idle run, and more with many partitions. They still run at least
-// once per simulated second.
-const maxPartitionInvariantChecks = 4000
+// These limit the invariant checks of a run, and their sum over its partitions. Without them, the checks would take a
+// tenth of a long, mostly idle run, and more with many partitions. They still run at least once per simulated second.
+const (
+	maxInvariantChecks          = 4000
+	maxPartitionInvariantChecks = 2_000_000
+)
 
 // withRandomFaults returns a copy of the topology whose spec includes the random faults drawn for seed.
 func (p *topology) withRandomFaults(seed uint64) *topology {

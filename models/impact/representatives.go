@@ -38,23 +38,14 @@ type representatives struct {
 	ofIncidents, ofBaselines, ofContention []int // by topic
 	ofGroups                               []int // by group, for its first topic
 
-	sharesIncidents []bool // by topic
+	ofStalls map[int]int // replaces some of ofIncidents; see shareStalls
 }
 
 // findRepresentatives returns the representatives of the scenario.
 func (s *Sampler) findRepresentatives() representatives {
 	if !s.spec.IsLarge() {
 		topics := allIndexes(len(s.spec.Topics))
-		r := representatives{ofBaselines: topics, ofContention: topics, ofGroups: allIndexes(len(s.spec.Groups))}
-		r.ofIncidents = s.shareStalls(topics)
-		r.sharesIncidents = make([]bool, len(topics))
-		for t, sampled := range r.ofIncidents {
-			if sampled != t {
-				r.sharesIncidents[t] = true
-				r.sharesIncidents[sampled] = true
-			}
-		}
-		return r
+		return representatives{topics, topics, topics, allIndexes(len(s.spec.Groups)), s.shareStalls(topics)}
 	}
 
 	writes := make([]profile, len(s.spec.Topics))
@@ -68,12 +59,14 @@ func (s *Sampler) findRepresentatives() representatives {
 	for g := range groups {
 		groups[g] = s.groupProfile(g, writes[s.spec.Groups[g].Topics[0]])
 	}
+
+	ofIncidents := chooseRepresentatives(incidents, maxIncidentRepresentatives)
 	return representatives{
-		sharesIncidents: slices.Repeat([]bool{true}, len(incidents)),
-		ofIncidents:     s.shareStalls(chooseRepresentatives(incidents, maxIncidentRepresentatives)),
-		ofBaselines:     chooseRepresentatives(baselines, maxBaselineRepresentatives),
-		ofContention:    chooseRepresentatives(baselines, maxContentionRepresentatives),
-		ofGroups:        chooseRepresentatives(groups, maxGroupRepresentatives),
+		ofIncidents:  ofIncidents,
+		ofStalls:     s.shareStalls(ofIncidents),
+		ofBaselines:  chooseRepresentatives(baselines, maxBaselineRepresentatives),
+		ofContention: chooseRepresentatives(baselines, maxContentionRepresentatives),
+		ofGroups:     chooseRepresentatives(groups, maxGroupRepresentatives),
 	}
 }
 
@@ -250,14 +243,16 @@ func (s *Sampler) representGroup(l groupLoad) groupLoad {
 
 // representIncident returns the incident that is sampled in place of x, and the factor for its record counts.
 func (s *Sampler) representIncident(x *Incident) (sampled *Incident, factor float64) {
-	// Brokers that fail in turn catch up at other times for each topic, so a few topics would share no timeline.
-	isCheaperAlone := !s.spec.IsLarge() && len(x.PlacementsOfAllTopics) > manyPlacementsThreshold
-	if !s.representatives.sharesIncidents[x.TopicIndex] || isCheaperAlone {
+	topic := s.representatives.ofIncidents[x.TopicIndex]
+	if shared, found := s.representatives.ofStalls[topic]; found && s.canShareStalls(x) {
+		topic = shared
+	} else if !s.spec.IsLarge() {
 		return x, 1
 	}
+
 	sampled = new(*x)
 	factor = 1
-	sampled.TopicIndex = s.representatives.ofIncidents[x.TopicIndex]
+	sampled.TopicIndex = topic
 	sampled.PlacementClasses = sortedUniquePlacements(slices.Concat(x.PlacementClasses, x.PlacementsOfAllTopics))
 	sampled.AffectedLeaderFraction = math.Exp2(math.Round(math.Log2(x.AffectedLeaderFraction)))
 	if x.PartitionsPerLeader != nil {

@@ -129,7 +129,7 @@ func (s *Sampler) recordRateBracketFor(incident *Incident, t *compressedTimeline
 		low.log2Rate = minLog2Rate
 	}
 	if !s.isRateSensitive(incident) {
-		// The errors of many placements average out.
+		// With many placements, some partition still gets a record right at the start of a stall.
 		if s.hasCoarseStalls || (len(low.placementClasses) > manyPlacementsThreshold && clients.canOnlyStall()) {
 			low.log2Rate -= coarseRateHalvings
 		}

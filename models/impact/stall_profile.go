@@ -18,32 +18,46 @@ import (
 const negligibleLinger = 100 * time.Millisecond
 
 // WithoutBatching returns a producer's settings in a form for comparing the effects of faults that last for seconds.
+// Without acks=all, the size of the batches in flight determines a loss, so it stays.
 func WithoutBatching(c scenario.ProducerConfig) scenario.ProducerConfig {
 	c.Linger = max(c.Linger, negligibleLinger)
-	c.BatchSize = 0
-	c.CompressionRatio = 0
+	if c.Acks == scenario.AcksAll {
+		c.BatchSize = 0
+		c.CompressionRatio = 0
+	}
 	return c
 }
 
+// canShareStalls reports whether the topics of an incident may share a sample if their writes stall alike.
+func (s *Sampler) canShareStalls(x *Incident) bool {
+	switch {
+	case x.PartitionsPerLeader != nil: // These stalls depend on the requests in flight; see reducedPartitionsPerLeader.
+		return false
+	case len(x.PlacementsOfAllTopics) > manyPlacementsThreshold:
+		// Brokers that fail in turn catch up at other times for each topic, so a few topics would share no timeline.
+		return s.spec.IsLarge()
+	}
+	return true
+}
+
 // shareStalls takes the representative of each topic, and merges those whose writes stall alike. The one with the most
-// producer instances remains, because a stall lasts until the last instance has recovered.
-func (s *Sampler) shareStalls(sampled []int) []int {
+// producer instances remains, because a stall lasts until the last instance has recovered. The result has
+// only the topics that this merges with others.
+func (s *Sampler) shareStalls(sampled []int) map[int]int {
 	instances := func(topic int) int { return s.topicClientsByIndex[topic].producerInstanceCount }
 	distinct := slices.Compact(slices.Sorted(slices.Values(sampled)))
 
 	replacements := map[int]int{}
 	for _, cell := range divideIntoCells([][]int{distinct}, s.stallProfile) {
+		if len(cell) == 1 {
+			continue
+		}
 		largest := slices.MaxFunc(cell, func(a, b int) int { return instances(a) - instances(b) })
 		for _, topic := range cell {
 			replacements[topic] = largest
 		}
 	}
-
-	merged := make([]int, len(sampled))
-	for t, topic := range sampled {
-		merged[t] = replacements[topic]
-	}
-	return merged
+	return replacements
 }
 
 // stallProfile returns a text that is equal for topics whose writes stall alike. It is unique if they can do more harm.

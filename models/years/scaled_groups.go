@@ -26,15 +26,29 @@ func newScalingHistory(spec *scenario.Spec, day *flow.Summary) scalingHistory {
 	history := scalingHistory{}
 	for i := range spec.Groups {
 		g := &spec.Groups[i]
-		scalesOnLag := g.Autoscaler != nil && autoscale.NeedsOffsets(g.Autoscaler)
-		isIndependent := g.Forward == nil && g.Nodes == nil && g.State == nil && !g.IsShareGroup() && !spec.HasStandby()
-		if scalesOnLag && isIndependent && time.Duration(day.Counts.Groups[i].LagTime.Max()) < scalingMargin/2 {
-			history[i] = slices.DeleteFunc(slices.Clone(day.Decisions), func(d result.Decision) bool {
-				return d.Group != g.Name
-			})
+		changes := slices.DeleteFunc(slices.Clone(day.Decisions), func(d result.Decision) bool {
+			return d.Group != g.Name || d.To == d.From
+		})
+
+		scalesOften := scalesInPromptly(changes) && autoscale.NeedsOffsets(g.Autoscaler)
+		keepsUp := time.Duration(day.Counts.Groups[i].LagTime.Max()) < scalingMargin/2
+		isIndependent := g.Forward == nil && g.Nodes == nil && g.State == nil && !g.IsShareGroup()
+		if scalesOften && keepsUp && isIndependent && g.Autoscaler.Min > 0 && !spec.HasStandby() {
+			history[i] = changes
 		}
 	}
 	return history
+}
+
+// scalesInPromptly reports whether a group has shrunk soon after growing, which a long cooldown would prevent.
+func scalesInPromptly(changes []result.Decision) bool {
+	for i := 1; i < len(changes); i++ {
+		out, in := &changes[i-1], &changes[i]
+		if out.To > out.From && in.To < in.From && in.At-out.At < scalingMargin {
+			return true
+		}
+	}
+	return false
 }
 
 // periodAround returns the period in which the groups are simulated. It is rounded, so that incidents can share their
@@ -67,7 +81,7 @@ func (s *Study) flowModelAround(faults []scenario.Fault, duration time.Duration,
 		periods[i] = period
 		g := &layout.spec.Groups[i]
 		for k := 0; k < len(decisions) && decisions[k].At <= period.From.Sub(0)%layout.loadCyclePeriod; k++ {
-			g.Members = max(1, decisions[k].To) * g.ConsumersPerPod()
+			g.Members = decisions[k].To * g.ConsumersPerPod()
 		}
 	}
 	return layout.flowModelWithFaults(faults, duration).WithScaledPeriods(periods)

@@ -91,7 +91,7 @@ func (g *group) isAssumedToKeepUp() bool {
 func (s *autoscalerState) evaluate(g *group) {
 	s.observeGroup(g)
 	d := s.scaler.Evaluate(&s.observedState)
-	if !g.residence.running.Contains(g.now) || g.isAssumedToKeepUp() {
+	if !g.residence.running.Contains(g.now) || g.now < s.period.From || g.isAssumedToKeepUp() {
 		return
 	}
 	s.decisionHistory.AddIfChanged(time.Duration(g.now), s.desiredPodCount, d)
