@@ -22,7 +22,10 @@ func (s *session) noteUnusedExactFlag(set *result.Set) {
 
 func (s *session) exactMemoryGuard(spec *scenario.Spec) exact.MemoryGuard {
 	return func(bytesPerRun unit.Bytes, workers int) (int, error) {
-		collectGarbageEagerly()
+		const largeWindow = 256 * unit.MiB // Smaller ones do not justify slowing down all other steps.
+		if bytesPerRun > largeWindow {
+			collectGarbageEagerly()
+		}
 		return s.admitRuns(memoryDemand{
 			name:        spec.Name + " --exact",
 			bytesPerRun: bytesPerRun,

@@ -328,7 +328,8 @@ func (s *Sampler) affectedBrokerCount(incident *Incident) (brokers int, sameRack
 // avoided the stalled partitions. Each producer therefore loses about one batch, regardless of the
 // rate. A Python producer loses only as much of its backlog as it can send in time.
 func (s *Sampler) isRateSensitive(incident *Incident) bool {
-	paused := slices.ContainsFunc(incident.Faults, isPause)
+	losesLeader := slices.ContainsFunc(incident.PlacementClasses, func(c PlacementClass) bool { return c[0] != 0 })
+	paused := losesLeader && slices.ContainsFunc(incident.Faults, isPause)
 	clients := &s.topicClientsByIndex[incident.TopicIndex]
 	return paused && (clients.canAvoidSlowPartitions() || clients.sendsBacklogSlowly())
 }

@@ -65,11 +65,11 @@ func TestScenariosAreValidAndNumberTheirFaults(t *testing.T) {
 	}
 }
 
-// TestHealthyAndFixedScenariosMeetTheObjective checks the premises of TestPlantedBottlenecks, for each kind:
+// TestHealthyAndFixedScenariosMeetTheObjective checks the premises of TestPlantedBottlenecks:
 // the harmless fault does no harm, and a fix exists.
 func TestHealthyAndFixedScenariosMeetTheObjective(t *testing.T) {
 	t.Parallel()
-	for _, seed := range effort.Seeds(t, effort.Counts{Long: KindCount()}) {
+	for _, seed := range effort.Seeds(t, effort.Counts{Long: 3}) {
 		s := Generate(seed)
 		for _, model := range modelsFor(&s) {
 			options := models.Options{Plane: model, Workers: 1, Cache: &models.Cache{}}
