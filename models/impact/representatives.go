@@ -100,7 +100,9 @@ func (s *Sampler) comparableTopic(topic int) *scenario.Topic {
 	t.Partitions = 0
 	t.Assignment = nil
 	t.Settings = nil
-	t.Config = WithoutUnusedSettings(WithoutLogCleanup(t.Config), s.topicClientsByIndex[topic].distinctProducerConfigs...)
+	t.Config = WithoutUnusedSettings(
+		WithoutLogCleanup(t.Config),
+		s.topicClientsByIndex[topic].distinctProducerConfigs...)
 	return &t
 }
 

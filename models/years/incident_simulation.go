@@ -49,7 +49,11 @@ func (x *incidentImpact) chanceOfLoss(records float64) float64 {
 }
 
 // summarize runs a flow model once, and returns the run's summary and metric values.
-func (s *Study) summarize(ctx context.Context, model *flow.Model, number, sample int) (flow.Summary, metricValues, error) {
+func (s *Study) summarize(
+	ctx context.Context,
+	model *flow.Model,
+	number, sample int,
+) (flow.Summary, metricValues, error) {
 	c, err := model.NewRunner(s.Sampler).Summarize(ctx, number, sample)
 	if err != nil {
 		return c, nil, err
