@@ -86,19 +86,9 @@ func Evaluate(
 		}
 	}
 
-	maxTime := o.MaxTime
-	for i := range candidates {
-		maxTime += o.TimePerAnalysis * time.Duration(countAnalyses(candidates[i].Spec))
-		if candidates[i].Spec.NeedsYearlyModel() {
-			maxTime += o.TimePerAnalysis
-		}
-		if model, _ := models.ChooseModel(candidates[i].Spec, o.ModelName); model == modelname.Flow {
-			maxTime += o.TimeForWindows
-		}
-	}
 	ck := scenarioChecker{
 		opts:              o,
-		deadline:          o.Now().Add(maxTime),
+		deadline:          o.Now().Add(o.timeLimitFor(candidates)),
 		significanceLevel: familywiseAlpha / float64(max(changed, 1)),
 	}
 
@@ -139,6 +129,21 @@ func Evaluate(
 	report.AddUnusedPatterns()
 	report.Notes = append(report.Notes, ck.reportNotes...)
 	return entries, nil
+}
+
+// timeLimitFor returns MaxTime plus the time for the years, worst cases and windows of the scenarios.
+func (o *Options) timeLimitFor(candidates []Scenario) time.Duration {
+	maxTime := o.MaxTime
+	for i := range candidates {
+		maxTime += o.TimePerAnalysis * time.Duration(countAnalyses(candidates[i].Spec))
+		if candidates[i].Spec.NeedsYearlyModel() {
+			maxTime += o.TimePerAnalysis
+		}
+		if model, _ := models.ChooseModel(candidates[i].Spec, o.ModelName); model == modelname.Flow {
+			maxTime += o.TimeForWindows
+		}
+	}
+	return maxTime
 }
 
 // familywiseAlpha is the family-wise significance level of `kafkasim check`: the accepted

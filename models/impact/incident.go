@@ -40,8 +40,8 @@ type Incident struct {
 	// fraction of the topic's partitions led by the affected brokers; 0 if unknown
 	AffectedLeaderFraction float64
 	HasUnaffectedPartition bool // whether a partition of the topic has no replica on an affected broker
-	// PlacementsOfAllTopics holds the placements of all affected partitions with this replication factor. A large
-	// scenario simulates them together, so that its topics can share the sample. It may be nil.
+	// PlacementsOfAllTopics holds the placements of all affected partitions with this replication factor. Topics that
+	// share a sample simulate them together. It may be nil.
 	PlacementsOfAllTopics []PlacementClass
 	// PartitionsPerLeader holds the most partitions of each placement that one broker leads. It is set only
 	// if leaders must remove unreachable followers from the ISR themselves.
