@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -236,8 +237,8 @@ func (t scenarioText) parseWithFiles(read parse.ReadFile) *scenario.Spec {
 
 func (s *session) checkerOptions(o *checkOptions) *checker.Options {
 	build := ""
-	if isExactVersion(kafkasim.Version) {
-		build = sourceOfVersion(kafkasim.Version)
+	if version := cmp.Or(s.checkedVersion, kafkasim.Version); isExactVersion(version) {
+		build = sourceOfVersion(version)
 	}
 
 	return &checker.Options{

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
@@ -24,20 +23,17 @@ producers: [{name: p, topic: t, rate: 1/s, record_size: 100 B}]
 `
 
 // writeTinyBaseline returns the arguments that check a tiny scenario against its new baseline.
-func writeTinyBaseline(t *testing.T, flags ...string) []string {
+func writeTinyBaseline(t *testing.T, version string, flags ...string) []string {
 	t.Helper()
 	file := filepath.Join(writeScenario(t, nil, tinyCheckedScenario), generatedScenarioFile)
 	check := []string{"check", file, "--baseline", file + ".baseline"}
 
-	got := executeCommand(models.Simulate, slices.Concat(check, flags, []string{"--update-baseline"})...)
-	if got.exitCode != exitOK {
-		t.Fatalf("%+v", got)
-	}
+	recordCheck(t, version, slices.Concat(check, flags, []string{"--update-baseline"}))
 	return check
 }
 
 // recordCheck executes a check that must pass, and returns the results of its simulations.
-func recordCheck(t *testing.T, args []string) (sets []*result.Set) {
+func recordCheck(t *testing.T, version string, args []string) (sets []*result.Set) {
 	t.Helper()
 	simulate := func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
 		set, err := models.Simulate(ctx, spec, o)
@@ -45,18 +41,15 @@ func recordCheck(t *testing.T, args []string) (sets []*result.Set) {
 		return set, err
 	}
 
-	got := executeCommand(simulate, args...)
+	got := executeProgram(program{simulate: simulate, checkedVersion: version}, args...)
 	if got.exitCode != exitOK {
 		t.Fatalf("%+v", got)
 	}
 	return sets
 }
 
-// This test changes kafkasim.Version, so it must not run in parallel.
 func TestCheckReusesVerdictsOnlyOfTheSameBuild(t *testing.T) {
-	original := kafkasim.Version
-	t.Cleanup(func() { kafkasim.Version = original })
-
+	t.Parallel()
 	for _, c := range []struct {
 		writer, reader string
 		simulations    int
@@ -68,11 +61,8 @@ func TestCheckReusesVerdictsOnlyOfTheSameBuild(t *testing.T) {
 		{"1.2.1-dev.g40f4ff0.dirty", "1.2.1-dev.g40f4ff0.dirty", 1},
 		{"0.0.0-dev", "0.0.0-dev", 1},
 	} {
-		kafkasim.Version = c.writer
-		check := writeTinyBaseline(t)
-
-		kafkasim.Version = c.reader
-		if got := len(recordCheck(t, check)); got != c.simulations {
+		check := writeTinyBaseline(t, c.writer)
+		if got := len(recordCheck(t, c.reader, check)); got != c.simulations {
 			t.Errorf("%+v: got %d simulations", c, got)
 		}
 	}
@@ -82,9 +72,9 @@ func TestCheckSimulatesOldWindowsOnlyForAMissedObjective(t *testing.T) {
 	t.Parallel()
 	for limit, wantsWindows := range map[string]bool{"1 min": false, "0.001 ms": true} {
 		flags := []string{"--set", "objectives=[p50(produce.latency) < " + limit + "]", "--max-time", "1h"}
-		check := writeTinyBaseline(t, append(flags, "--guarantees", "--plane", "flow")...)
+		check := writeTinyBaseline(t, "", append(flags, "--guarantees", "--plane", "flow")...)
 
-		sets := recordCheck(t, slices.Concat(check, flags, []string{"--seed", "7"}))
+		sets := recordCheck(t, "", slices.Concat(check, flags, []string{"--seed", "7"}))
 		if len(sets) != 2 || sets[0].BatchCheck == nil || (sets[1].BatchCheck != nil) != wantsWindows {
 			t.Errorf("limit %s: want two simulations, the second with windows: %t", limit, wantsWindows)
 		}
@@ -115,9 +105,9 @@ func TestCheckAcceptsKnownDropsThatOnlyThePeakShows(t *testing.T) {
 		"check", repoRoot + "/internal/study/testdata/windows/open-batches-fill-the-buffer.yaml",
 		"--baseline", filepath.Join(t.TempDir(), "baseline.yaml"), "--set", "objectives=[]", "--max-time", "1h",
 	}
-	recordCheck(t, slices.Concat(check, []string{"--guarantees", "--update-baseline"}))
+	recordCheck(t, "", slices.Concat(check, []string{"--guarantees", "--update-baseline"}))
 
-	sets := recordCheck(t, slices.Concat(check, []string{"--seed", "7"}))
+	sets := recordCheck(t, "", slices.Concat(check, []string{"--seed", "7"}))
 	if len(sets) < 2 || sets[1].BatchCheck == nil {
 		t.Error("the baseline has no window at the peak")
 	}
