@@ -394,11 +394,11 @@ func mainForDocCommands() {
 	few := map[string]string{
 		"run": "--runs=2", "compare": "--runs=2", "verify": "--runs=40", "check": "--set=replications=2",
 	}
-	// What a page shows must not depend on the speed of the machine. A limit that the page sets takes precedence.
-	if _, isFromPage := os.LookupEnv("KAFKASIM_BRIEF"); isFromPage && len(os.Args) >= 2 &&
-		slices.Contains([]string{"plan", "check"}, os.Args[1]) {
-		os.Args = slices.Insert(os.Args, 2, "--max-time=1h")
+	unlimited := []string{"plan"}
+	if _, isFromPage := os.LookupEnv("KAFKASIM_BRIEF"); isFromPage {
+		unlimited = append(unlimited, "check")
 	}
+	os.Args = slices.Concat(os.Args[:1], withoutDefaultTimeLimit(os.Args[1:], unlimited...))
 
 	switch isBrief := os.Getenv("KAFKASIM_BRIEF") != "" && len(os.Args) >= 2; {
 	case isBrief:

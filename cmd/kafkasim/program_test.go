@@ -11,6 +11,7 @@ import (
 	"os/signal"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -44,8 +45,17 @@ func executeWithoutSearch(simulate models.Simulator, args ...string) commandResu
 func executeProgram(p program, args ...string) commandResult {
 	var stdout, stderr bytes.Buffer
 	p.getenv = func(string) string { return "" }
-	code := p.run(context.Background(), args, strings.NewReader(""), &stdout, &stderr)
+	code := p.run(context.Background(), withoutDefaultTimeLimit(args, "plan"), strings.NewReader(""), &stdout, &stderr)
 	return commandResult{code, stdout.String(), stderr.String()}
+}
+
+// withoutDefaultTimeLimit keeps the result of the given commands from depending on the speed of the machine. A limit
+// in args takes precedence.
+func withoutDefaultTimeLimit(args []string, commands ...string) []string {
+	if len(args) == 0 || !slices.Contains(commands, args[0]) {
+		return args
+	}
+	return slices.Concat(args[:1], []string{"--max-time=1h"}, args[1:])
 }
 
 // sendInterrupt sends SIGINT to this process, as Ctrl-C does.

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/capacity"
@@ -175,8 +176,14 @@ func (r *Runner) compareSafetyOptions(ctx context.Context, p *Provider) error {
 	}
 
 	isComplete := p.SimulateSafetyOptions(func(spec *scenario.Spec) (*result.Set, error) {
+		// A chosen model gets no windows. They affect only verdicts, and the options are compared by their figures.
+		model, err := models.ChooseModel(spec, modelname.Auto)
+		if err != nil {
+			return nil, err
+		}
+
 		if ctx.Err() == nil {
-			judged, err := r.judgeWithoutMargins(ctx, spec, modelname.Auto, samplesPerComparedIncident)
+			judged, err := r.judgeWithoutMargins(ctx, spec, model, samplesPerComparedIncident)
 			if ctx.Err() == nil {
 				return judged.Set, err
 			}
