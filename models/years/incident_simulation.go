@@ -2,13 +2,13 @@ package years
 
 import (
 	"context"
+	"fmt"
 	"math"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow"
-	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/logloss"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
@@ -123,12 +123,12 @@ func (s *Study) measureImpact(ctx context.Context, x *incident) error {
 		return nil
 	}
 	inSyncAt := s.extendRunForCatchUp(ctx, x)
-	period := s.scaling.periodAround(x, inSyncAt)
+	periods := s.scaling.periodsAround(s.layout.spec, x, inSyncAt)
 	duration := x.simulationDuration()
 	charged, account := work.Open(ctx)
 	work.Use(ctx, account)
 	x.work = account
-	c, values, err := s.summarize(charged, s.flowModelAround(x.faults, duration, period), x.runIndex, x.draw())
+	c, values, err := s.summarize(charged, s.flowModelAround(x.faults, duration, periods), x.runIndex, x.draw())
 	if err != nil {
 		return err
 	}
@@ -138,7 +138,7 @@ func (s *Study) measureImpact(ctx context.Context, x *incident) error {
 	for i := range c.Outages {
 		c.Outages[i].To = min(c.Outages[i].To, sim.Time(duration))
 	}
-	baseline, err := s.faultFreeRun(ctx, duration, period, x.runIndex)
+	baseline, err := s.faultFreeRun(ctx, duration, periods, x.runIndex)
 	if err != nil {
 		return err
 	}
@@ -156,18 +156,14 @@ func (s *Study) measureImpact(ctx context.Context, x *incident) error {
 // often have the same duration and run number, so the values are cached. Callers must not modify
 // them.
 func (s *Study) faultFreeRun(
-	ctx context.Context, duration time.Duration, period timespan.Span, number int,
+	ctx context.Context, duration time.Duration, periods scaledPeriods, number int,
 ) (metricValues, error) {
-	key := struct {
-		duration time.Duration
-		period   timespan.Span
-		number   int
-	}{duration, period, number}
+	key := fmt.Sprintf("%d %d %d", duration, periods, number)
 	cached, _ := s.faultFreeRuns.Load(key)
 	if values, ok := cached.(metricValues); ok {
 		return values, nil
 	}
-	_, values, err := s.summarize(ctx, s.flowModelAround(nil, duration, period), number, 0)
+	_, values, err := s.summarize(ctx, s.flowModelAround(nil, duration, periods), number, 0)
 	if err == nil {
 		s.faultFreeRuns.Store(key, values)
 	}

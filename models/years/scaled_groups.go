@@ -51,13 +51,36 @@ func scalesInPromptly(changes []result.Decision) bool {
 	return false
 }
 
-// periodAround returns the period in which the groups are simulated. It is rounded, so that incidents can share their
-// runs without faults.
-func (h scalingHistory) periodAround(x *incident, inSyncAt sim.Time) timespan.Span {
-	if len(h) == 0 {
-		return timespan.Span{}
-	}
+// scaledPeriods holds the period in which each group of a scalingHistory is simulated, by its index.
+type scaledPeriods map[int]timespan.Span
 
+// periodsAround returns the periods for an incident. They are empty for the groups that it cannot affect.
+func (h scalingHistory) periodsAround(spec *scenario.Spec, x *incident, inSyncAt sim.Time) scaledPeriods {
+	periods := scaledPeriods{}
+	for i := range h { // order: the groups are independent
+		periods[i] = timespan.Span{}
+		if slices.ContainsFunc(x.faults, func(f scenario.Fault) bool { return canAffect(spec, &f, &spec.Groups[i]) }) {
+			periods[i] = x.roundedPeriod(inSyncAt)
+		}
+	}
+	return periods
+}
+
+// canAffect reports false if a fault only stops a producer whose records do not reach a group.
+func canAffect(spec *scenario.Spec, f *scenario.Fault, g *scenario.Group) bool {
+	if f.Kind != scenario.ProducerCrash || f.Target.Kind != scenario.TargetProducer || len(spec.Services) > 0 {
+		return true
+	}
+	return slices.ContainsFunc(g.Topics, func(topic int) bool {
+		forwardsToTopic := func(other scenario.Group) bool { return other.Forward != nil && *other.Forward == topic }
+		return slices.Contains(spec.Producers[f.Target.Producer].TopicIndexes(), topic) ||
+			slices.ContainsFunc(spec.Groups, forwardsToTopic)
+	})
+}
+
+// roundedPeriod returns the time of an incident with its margins. It is rounded, so that incidents can share their runs
+// without faults.
+func (x *incident) roundedPeriod(inSyncAt sim.Time) timespan.Span {
 	start := x.faults[0].At
 	end := min(inSyncAt.Sub(0), x.simulationDuration())
 	for i := range x.faults {
@@ -70,17 +93,15 @@ func (h scalingHistory) periodAround(x *incident, inSyncAt sim.Time) timespan.Sp
 	}
 }
 
-// flowModelAround is like flowModelWithFaults, and simulates the groups of the scaling history only in a period.
-func (s *Study) flowModelAround(faults []scenario.Fault, duration time.Duration, period timespan.Span) *flow.Model {
+// flowModelAround is like flowModelWithFaults, and simulates the groups of the scaling history only in their periods.
+func (s *Study) flowModelAround(faults []scenario.Fault, duration time.Duration, periods scaledPeriods) *flow.Model {
 	layout := s.layout
 	layout.spec = new(*layout.spec)
 	layout.spec.Groups = slices.Clone(layout.spec.Groups)
 
-	periods := map[int]timespan.Span{}
 	for i, decisions := range s.scaling { // order: the groups are independent
-		periods[i] = period
 		g := &layout.spec.Groups[i]
-		for k := 0; k < len(decisions) && decisions[k].At <= period.From.Sub(0)%layout.loadCyclePeriod; k++ {
+		for k := 0; k < len(decisions) && decisions[k].At <= periods[i].From.Sub(0)%layout.loadCyclePeriod; k++ {
 			g.Members = decisions[k].To * g.ConsumersPerPod()
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -37,7 +38,7 @@ func TestAutoscaledGroupIsSimulatedOnlyAroundAnIncident(t *testing.T) {
 	}
 
 	period := timespan.Span{From: sim.Time(4 * time.Hour), To: sim.Time(6 * time.Hour)}
-	run, _, err := s.summarize(t.Context(), s.flowModelAround(nil, 12*time.Hour, period), 0, 0)
+	run, _, err := s.summarize(t.Context(), s.flowModelAround(nil, 12*time.Hour, scaledPeriods{0: period}), 0, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -60,5 +61,27 @@ func TestAutoscaledGroupIsSimulatedOnlyAroundAnIncident(t *testing.T) {
 	// The size oscillates by a third, with another phase in each run.
 	if got, want := meanSize(run.Decisions), meanSize(s.scaling[0]); !(math.Abs(got/want-1) < 0.2) {
 		t.Errorf("the mean size is %.1f, and %.1f in the whole day", got, want)
+	}
+}
+
+func TestProducerCrashSimulatesOnlyTheGroupsThatItReaches(t *testing.T) {
+	t.Parallel()
+	spec := &scenario.Spec{
+		Producers: []scenario.Producer{{Topic: 0}},
+		Groups:    []scenario.Group{{Topics: []int{0}, Forward: new(1)}, {Topics: []int{1}}, {Topics: []int{2}}},
+	}
+	history := scalingHistory{0: nil, 1: nil, 2: nil}
+
+	for kind, want := range map[scenario.FaultKind][]bool{
+		scenario.ProducerCrash: {true, true, false},
+		scenario.BrokerCrash:   {true, true, true},
+	} {
+		f := scenario.Fault{Kind: kind, At: time.Hour, Target: scenario.Target{Kind: scenario.TargetProducer}}
+		periods := history.periodsAround(spec, &incident{faults: []scenario.Fault{f}}, 0)
+		for g := range want {
+			if periods[g].Contains(sim.Time(f.At)) != want[g] {
+				t.Errorf("%v: group %d is simulated in %v", kind, g, periods[g])
+			}
+		}
 	}
 }
