@@ -7,7 +7,6 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/excerpt"
-	"github.com/kafkasim/kafkasim/models/flow"
 	"github.com/kafkasim/kafkasim/models/result/scrape"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
@@ -24,7 +23,7 @@ func newFaultFreeRunner(spec *scenario.Spec, model string, options Options) faul
 		faultless := excerpt.WithoutFaults(spec)
 		if model == modelname.Flow {
 			sampler := newSampler(faultless, options)
-			flowModel := flow.New(faultless)
+			flowModel := newFlowModel(faultless, sampler)
 			return func() modelRunner { return flowModel.NewRunner(sampler) }, nil
 		}
 		p, err := batch.New(faultless)

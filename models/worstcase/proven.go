@@ -62,9 +62,11 @@ func (c *copySearch) findFailedSends(ctx context.Context, n int) {
 // modelFor returns the model for a sequence at full size. It is the one that `kafkasim run` chooses, unless that is slow
 // and only sends can fail: their number over minutes is a matter of rates.
 func (s *search) modelFor(spec *scenario.Spec) string {
-	isSlow := batch.EstimateWork(spec) > float64(work.PerCPUSecond)
-	if _, err := models.ChooseModel(spec, modelname.Flow); err == nil && isSlow && s.unprovenCount() == 0 {
-		return modelname.Flow
+	if s.unprovenCount() > 0 || batch.EstimateWork(spec) <= float64(work.PerCPUSecond) {
+		return modelname.Auto
 	}
-	return modelname.Auto
+	if _, err := models.ChooseModel(spec, modelname.Flow); err != nil {
+		return modelname.Auto
+	}
+	return modelname.Flow
 }
