@@ -123,7 +123,7 @@ func (y *YearlyStudy) RecordTypicalIncident(ctx context.Context, metric string) 
 	log.IsSample = true
 	replication.Series = nil
 	restoreNames(&replication, replay.Spec, log.Spec)
-	builder := result.NewBuilder(newHeader(log.Spec, modelname.Batch, Options{}, result.Grid{}))
+	builder := result.NewBuilder(newHeader(replay.SpecWithOriginalNames, modelname.Batch, Options{}, result.Grid{}))
 	if err := builder.Add(replication); err != nil {
 		return nil, err
 	}

@@ -53,6 +53,15 @@ func TestYearOfAMirrorGetsAVerdict(t *testing.T) {
 	}
 }
 
+func TestYearOfAPipelineIsExplained(t *testing.T) {
+	t.Parallel()
+	set := runWith(t, "../../models/testdata/regressions/year-of-wiped-copies.yaml", study.Options{SkipReplay: true})
+	checkAgreesWithItself(t, set)
+	if set.Cause == nil || set.Cause.Why == "" {
+		t.Errorf("the cause is %+v", set.Cause)
+	}
+}
+
 const onlyTheYearLoses = "testdata/consistency/only-the-year-loses.yaml"
 
 func TestHeadlineDoesNotDenyTheLossBelowIt(t *testing.T) {
