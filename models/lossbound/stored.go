@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/guarantee"
+	"github.com/kafkasim/kafkasim/models/overlap"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -27,7 +28,24 @@ type StoredRecords struct {
 	// CountsAs reports for each measure whether their loss is part of it.
 	CountsAs [result.LossMeasureCount]bool
 
-	ofRun [result.LossMeasureCount]earlierRecords
+	ofRun           [result.LossMeasureCount]earlierRecords
+	hasKeys, isRead bool
+}
+
+// An Origin identifies the records that one producer has sent to one topic.
+type Origin struct {
+	Source string
+	Topic  int
+}
+
+// RemovalFrom returns the removal of the newest records from one partition, and their origin.
+func (r *StoredRecords) RemovalFrom(partition int, loss overlap.Loss) (Origin, overlap.Removal) {
+	return Origin{r.Source, r.Origin}, overlap.Removal{
+		Log:       overlap.Log{ID: r, Partitions: len(r.Shares), HasKeys: r.hasKeys, IsRead: r.isRead},
+		Partition: partition,
+		Share:     r.Shares[partition],
+		Loss:      loss,
+	}
 }
 
 // Rate returns the writer's mean records per second.
@@ -62,13 +80,15 @@ func StoredIn(spec *scenario.Spec, meanRate func(*scenario.Producer) float64, la
 			r.Source = w.source.Name
 			r.Acks = w.client.Config.Acks
 			r.Shares = slices.Repeat([]float64{1 / float64(topic.Partitions)}, topic.Partitions)
-			if w.source.Keys.Count > 0 {
+			r.hasKeys = w.source.Keys.Count > 0
+			if r.hasKeys {
 				r.Shares = keyShares.RecordFractionsByPartition(w.source.Keys, topic.Partitions)
 			}
 
+			r.isRead = len(read.readers[t]) > 0
 			r.CountsAs[result.Truncation] = w.client.Config.Acks != scenario.AcksNone
-			r.CountsAs[result.TotalLoss] = len(read.readers[t]) == 0
-			r.CountsAs[result.AckedLoss] = r.CountsAs[result.Truncation] && len(read.readers[t]) == 0
+			r.CountsAs[result.TotalLoss] = !r.isRead
+			r.CountsAs[result.AckedLoss] = r.CountsAs[result.Truncation] && !r.isRead
 
 			r.ofRun = w.earlierRecords(read)
 			stored[t] = append(stored[t], r)

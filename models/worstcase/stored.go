@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/lossbound"
+	"github.com/kafkasim/kafkasim/models/overlap"
 	"github.com/kafkasim/kafkasim/models/placement"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -89,16 +90,22 @@ func (s *search) olderLosses(
 	m result.LossMeasure,
 ) (all map[string]float64, sum float64) {
 	all = map[string]float64{}
+	var counted overlap.Counter[lossbound.Origin]
 	for _, p := range set.Wiped {
 		if p.Topic >= len(s.stored) { // A model may add topics of its own.
 			continue
 		}
-		for _, r := range s.stored[p.Topic] {
-			if r.CountsAs[m] && (topic == "" || s.peak.Topics[r.Origin].Name == topic) {
-				records := float64(r.Records * r.Shares[p.Number])
-				all[s.keyOf(p.Topic)] += records
-				sum += records
+		for i := range s.stored[p.Topic] {
+			r := &s.stored[p.Topic][i]
+			if !r.CountsAs[m] || r.Records == 0 || (topic != "" && s.peak.Topics[r.Origin].Name != topic) {
+				continue
 			}
+
+			age := r.Age.Seconds()
+			distinct := counted.Add(r.RemovalFrom(p.Number, overlap.Loss{Truncated: age}))
+			records := float64(r.Records * r.Shares[p.Number] * (distinct.Truncated / age))
+			all[s.keyOf(p.Topic)] += records
+			sum += records
 		}
 	}
 	return all, math.Round(sum)

@@ -63,6 +63,19 @@ func TestLostDiskLosesWhatThePartitionRetains(t *testing.T) {
 	}
 }
 
+func TestWipedPipelineLosesEachStoredRecordOnce(t *testing.T) {
+	t.Parallel()
+	spec := mustParse(t, safeScenario,
+		"topics=[{name: t, partitions: 1, replication_factor: 1, assignment: [[1]]}, "+
+			"{name: copy, partitions: 1, replication_factor: 1, assignment: [[1]]}]",
+		"consumers=[{group: g, topics: [t], members: 1, processing: 1 ms, forward: copy}]")
+	loss := mustSearch(t, spec, worstcase.Options{Faults: 1, BudgetShare: 0.01})[0].Truncated
+
+	if want := 5.0 * 7 * 24 * 3600; loss.OlderRecords != want {
+		t.Errorf("%q wipes %g records, want %g", loss.Story, loss.OlderRecords, want)
+	}
+}
+
 func TestReplayIgnoresObjectivesOnTopics(t *testing.T) {
 	t.Parallel()
 	spec := mustParse(t, safeScenario, "producers.p.config.acks=1", "worst_case={duration: 20 s}",

@@ -40,7 +40,7 @@ type partitionClass struct {
 type classMember struct {
 	records *lossbound.StoredRecords
 	topic   int
-	share   float64
+	number  int
 	brokers []int // numbered within the cluster
 }
 
@@ -129,7 +129,7 @@ func (c *logCalculation) classifyPartitions(recoveries []logloss.Recovery) ([]*p
 					byKey[key] = &partitionClass{Partition: key.Partition, cluster: topic.Cluster}
 					classes = append(classes, byKey[key])
 				}
-				byKey[key].members = append(byKey[key].members, classMember{r, t, r.Shares[number], brokers})
+				byKey[key].members = append(byKey[key].members, classMember{r, t, number, brokers})
 			}
 		}
 		remaining = remaining[topic.Partitions:]

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/logloss"
+	"github.com/kafkasim/kafkasim/models/lossbound"
+	"github.com/kafkasim/kafkasim/models/overlap"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -58,8 +60,9 @@ func (c *logCalculation) countRecords(classes []*partitionClass) (all []*logLoss
 
 	for _, l := range all {
 		counter := incidentCounter{l.incidents, map[incidentKey]float64{}}
+		var removals overlap.Counter[originOnBrokers]
 		for _, k := range classes {
-			c.addClass(l, k, counter)
+			c.addClass(l, k, counter, &removals)
 		}
 		limit := c.maxIncidentsOf(l)
 		for i := range l.incidents {
@@ -82,7 +85,9 @@ func (c *logCalculation) causeOf(l *logloss.Loss) lossCause {
 
 // addClass adds the records of one class to a loss. A wipe loses the stored records, and a tail those of its length. Of
 // those, the consumers lose the ones that they have not read.
-func (c *logCalculation) addClass(l *logLoss, k *partitionClass, counter incidentCounter) {
+func (c *logCalculation) addClass(
+	l *logLoss, k *partitionClass, counter incidentCounter, removals *overlap.Counter[originOnBrokers],
+) {
 	ofClass := c.metrics.newValues()
 	sum := l.mergeTerms(k, ofClass)
 	if sum.PerYear == 0 {
@@ -90,26 +95,26 @@ func (c *logCalculation) addClass(l *logLoss, k *partitionClass, counter inciden
 	}
 	perRun := sum.PerYear * float64(c.spec.Duration) / float64(scenario.Year)
 	topicLabels := tally.TopicLabels(c.spec)
-	hitsOneBroker := len(sum.Faults) == 1 && sum.Example[0].PriorCut > 0
 
 	for _, m := range k.members {
 		age := m.records.Age.Seconds()
 		truncated := min(age, float64(sum.Mean.WipedShare*age)+sum.Mean.TailSeconds)
 		unread := min(truncated, sum.Mean.UncommittedSeconds+c.unreadSeconds[m.topic])
-		brokers := fmt.Sprint(k.cluster, slices.Sorted(slices.Values(m.brokers)))
-		if hitsOneBroker {
-			brokers = fmt.Sprint(k.cluster, m.brokers[0])
-		}
+		brokers := c.failedBrokersKey(&sum, k.cluster, m.brokers)
+
+		origin, removal := m.records.RemovalFrom(m.number, overlap.Loss{Truncated: truncated, Unread: unread})
+		removal.Frequency = perRun
+		distinct := removals.Add(originOnBrokers{origin, brokers}, removal)
 
 		add := func(metric string, seconds float64) {
-			records := seconds * m.records.Rate() * m.share
+			records := seconds * m.records.Rate() * removal.Share
 			for _, i := range c.metrics.columnsOf(metric, topicLabels[m.records.Origin], m.records.Source) {
 				ofClass[i] += float64(perRun * records)
 				counter.raise(incidentKey{i, brokers}, perRun*-math.Expm1(-records))
 			}
 		}
-		add(metricname.RecordsTruncated, truncated)
-		add(metricname.RecordsLostAcked, unread)
+		add(metricname.RecordsTruncated, distinct.Truncated)
+		add(metricname.RecordsLostAcked, distinct.Unread)
 		add(metricname.LossBoundAcked, truncated)
 	}
 
@@ -117,6 +122,27 @@ func (c *logCalculation) addClass(l *logLoss, k *partitionClass, counter inciden
 		l.records[i] += records
 		l.standardErrors[i] += float64(records * sum.RelativeError)
 	}
+}
+
+// An originOnBrokers identifies the copies of one origin's records that are lost together.
+type originOnBrokers struct {
+	lossbound.Origin
+	brokers string
+}
+
+// failedBrokersKey returns a text that is equal for the replica sets that one occurrence of a loss hits together.
+func (c *logCalculation) failedBrokersKey(l *logloss.Loss, cluster int, replicas []int) string {
+	hitsAll := func(fault int) bool {
+		return c.spec.Faults[fault].Process.Together.Brokers >= len(c.spec.Clusters[cluster].Brokers)
+	}
+
+	switch {
+	case len(l.Faults) == 1 && l.Example[0].PriorCut > 0: // Only the leader fails.
+		return fmt.Sprint(cluster, replicas[0])
+	case slices.ContainsFunc(l.Faults, hitsAll):
+		return fmt.Sprint(cluster)
+	}
+	return fmt.Sprint(cluster, slices.Sorted(slices.Values(replicas)))
 }
 
 // mergeTerms returns the terms of a class as one loss, and sets their shares of its records.

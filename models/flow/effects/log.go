@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/overlap"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/models/result/way"
@@ -40,6 +41,7 @@ type Log struct {
 	truncations     []Truncation
 	partitionLosses []PartitionLoss
 	wiped           []int32
+	removals        overlap.Counter[*recordstream.Stream]
 
 	topicResults       []tally.Topic
 	stallWaitsByTopic  []wait.Recorder                        // nil until a stall is explained

@@ -80,7 +80,8 @@ func (log *Log) DistributeLosses(p int32, safe []bool, times LossTimes, o Record
 		if log.IsRelayed(s) {
 			log.relayFailedRecordsAgain(s, &own, at)
 		}
-		log.AddLosses(s, own, ways)
+		log.addToStream(s, own, ways)
+		log.addToOrigin(s, log.withoutCountedCopies(s, number, times, own), ways)
 		log.noteTruncation(number, Truncation{
 			Stream: s, At: at, LastRead: times.LastRead, RecordFraction: share,
 			Truncated: own.Truncated, Lost: own.LostAcked,
@@ -161,6 +162,12 @@ func (log *Log) DistributeUnconfirmedLosses(p int32, at sim.Time, records float6
 // AddLosses adds to the counts of one stream. Unlike DistributeLosses, it records no time or partition.
 // The lost, truncated and duplicated records are divided among ways in the given proportions.
 func (log *Log) AddLosses(s *recordstream.Stream, more RecordLosses, ways way.Writes) {
+	log.addToStream(s, more, ways)
+	log.addToOrigin(s, more, ways)
+}
+
+// divide returns the records of more, divided among ways in the given proportions.
+func (log *Log) divide(s *recordstream.Stream, more RecordLosses, ways way.Writes) way.Writes {
 	ways = way.Writes{
 		LostAcked:       ways.LostAcked.ScaledTo(more.LostAcked),
 		LostUnconfirmed: ways.LostUnconfirmed.ScaledTo(more.LostUnconfirmed),
@@ -170,17 +177,30 @@ func (log *Log) AddLosses(s *recordstream.Stream, more RecordLosses, ways way.Wr
 	for i := 0; i < len(ways.Duplicated) && s.ForwardingGroupIndex != setup.NoIndex; i++ {
 		ways.Duplicated[i].Where = log.Spec.Groups[s.ForwardingGroupIndex].Name
 	}
+	return ways
+}
+
+// addToStream adds to the result of WritesOf.
+func (log *Log) addToStream(s *recordstream.Stream, more RecordLosses, ways way.Writes) {
+	ways = log.divide(s, more, ways)
+	keepsTimes := len(log.StandbyGroups) > 0
+
+	ofStream := log.writesByStream[s]
+	ofStream.LostAcked.Note(keepsTimes, ways.LostAcked...)
+	ofStream.LostUnconfirmed.Note(keepsTimes, ways.LostUnconfirmed...)
+	ofStream.Duplicated.Note(keepsTimes, ways.Duplicated...)
+	log.writesByStream[s] = ofStream
+}
+
+// addToOrigin adds to the results of Losses and LossWays.
+func (log *Log) addToOrigin(s *recordstream.Stream, more RecordLosses, ways way.Writes) {
+	ways = log.divide(s, more, ways)
 	w := log.lossWays.Of(log.Scenario, s)
 	w.LostAcked.Merge(ways.LostAcked)
 	w.LostUnconfirmed.Merge(ways.LostUnconfirmed)
 	w.Truncated.Merge(ways.Truncated)
 	w.Duplicated.Merge(ways.Duplicated)
-	ofStream := log.writesByStream[s]
-	keepsTimes := len(log.StandbyGroups) > 0
-	ofStream.LostAcked.Note(keepsTimes, ways.LostAcked...)
-	ofStream.LostUnconfirmed.Note(keepsTimes, ways.LostUnconfirmed...)
-	ofStream.Duplicated.Note(keepsTimes, ways.Duplicated...)
-	log.writesByStream[s] = ofStream
+
 	l := log.losses.Of(log.Scenario, s)
 	l.LostAcked += more.LostAcked
 	l.Truncated += more.Truncated

@@ -1,6 +1,6 @@
 # Broker 1 has the only replica of every topic, and is wiped after 60 s x 10/s = 600 records, give or
 # take 100 (four standard deviations). Each is removed from three logs, and counts once.
-# model: batch
+# model: batch flow
 scenario: wipe-of-a-record-and-its-copies
 duration: 100 s
 runs: 1

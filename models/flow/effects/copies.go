@@ -1,0 +1,43 @@
+package effects
+
+import (
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/overlap"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// withoutCountedCopies returns the losses of a stream in one partition, without the records that another log of their
+// pipeline has lost too.
+func (log *Log) withoutCountedCopies(
+	s *recordstream.Stream, partition int, times LossTimes, own RecordLosses,
+) RecordLosses {
+	share := s.RecordFractionOfPartition(partition)
+	rate := share * s.RateAt(times.Start)
+	forwards := func(g scenario.Group) bool { return g.Forward != nil }
+	if own.Truncated == 0 || rate == 0 || !slices.ContainsFunc(log.Spec.Groups, forwards) {
+		return own
+	}
+
+	reads := func(g scenario.Group) bool { return slices.Contains(g.Topics, s.TopicIndex) }
+	removal := overlap.Removal{
+		Log: overlap.Log{
+			ID:         s,
+			Partitions: s.PartitionCount(),
+			HasKeys:    log.Spec.Producers[s.ProducerIndex].Keys.Count > 0,
+			IsRead:     slices.ContainsFunc(log.Spec.Groups, reads),
+		},
+		Partition: partition,
+		Share:     share,
+		End:       max(times.Start, times.LastRead).Sub(0).Seconds(),
+		Loss:      overlap.Loss{Truncated: own.Truncated / rate, Unread: own.LostAcked / rate},
+	}
+	distinct := log.removals.Add(log.OriginalStreamOf(s), removal)
+
+	own.Truncated *= distinct.Truncated / removal.Truncated
+	if removal.Unread > 0 {
+		own.LostAcked *= distinct.Unread / removal.Unread
+	}
+	return own
+}
