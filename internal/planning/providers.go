@@ -176,7 +176,7 @@ func (r *Runner) compareSafetyOptions(ctx context.Context, p *Provider) error {
 	}
 
 	isComplete := p.SimulateSafetyOptions(func(spec *scenario.Spec) (*result.Set, error) {
-		// A chosen model gets no windows. They affect only verdicts, and the options are compared by their figures.
+		// Naming the model skips the windows. They affect only verdicts, and the options are compared by their figures.
 		model, err := models.ChooseModel(spec, modelname.Auto)
 		if err != nil {
 			return nil, err

@@ -41,7 +41,7 @@ type Origin struct {
 // RemovalFrom returns the removal of the newest records from one partition, and their origin.
 func (r *StoredRecords) RemovalFrom(partition int, loss overlap.Loss) (Origin, overlap.Removal) {
 	return Origin{r.Source, r.Origin}, overlap.Removal{
-		Log:       overlap.Log{ID: r, Partitions: len(r.Shares), HasKeys: r.hasKeys, IsRead: r.isRead},
+		Log:       overlap.Log{ID: r, Partitions: len(r.Shares), Rate: r.Rate(), HasKeys: r.hasKeys, IsRead: r.isRead},
 		Partition: partition,
 		Share:     r.Shares[partition],
 		Loss:      loss,

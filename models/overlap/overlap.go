@@ -1,8 +1,8 @@
 // Package overlap counts a record once if several logs lose a copy of it, as in a pipeline whose topics are wiped
 // together. The batch model follows single records. This package serves the models that only have amounts.
 //
-// Records with keys are in the partition with the same number in all topics of the same size. Otherwise, the partitions
-// of a record's copies are independent. A copy is taken to have the time of its original.
+// The partition of a record with a key is its hash modulo the topic's size. Without keys, the partitions of a record's
+// copies are independent. A copy is taken to have the time of its original.
 package overlap
 
 import "slices"
@@ -11,6 +11,7 @@ import "slices"
 type Log struct {
 	ID         any // comparable
 	Partitions int
+	Rate       float64 // in records per second; a log with a lower rate has a subset of the records
 	HasKeys    bool
 	IsRead     bool // If a group reads the log, the records that it has not read have no further copies.
 }
@@ -22,8 +23,8 @@ type Removal struct {
 	Share     float64 // of the log's records, in that partition
 	End       float64 // the time of the newest record, in seconds
 	Loss
-	// Frequency is how often the removal occurs, or 0 in a single run. A rarer removal always coincides with a more
-	// frequent one.
+	// Frequency is how often the removal occurs, or 0 in a single run. The caller adds only those under one origin
+	// that have a common cause, so that a rarer removal coincides with a more frequent one.
 	Frequency float64
 }
 
@@ -71,11 +72,12 @@ type removedFromLog struct {
 
 // A part is a fraction of the records that a partition has received in a period.
 type part struct {
-	partition        int
-	share, frequency float64
-	from, to         float64
-	removedAt        float64
-	fraction         float64
+	partition   int
+	share, rate float64
+	frequency   float64
+	from, to    float64
+	removedAt   float64
+	fraction    float64
 }
 
 // add adds the records of a removal's partition in a period, and returns the fraction of them that is new.
@@ -85,7 +87,7 @@ func (u *union) add(r *Removal, from, to float64) float64 {
 	}
 
 	added := part{
-		partition: r.Partition, share: r.Share, frequency: r.Frequency,
+		partition: r.Partition, share: r.Share, rate: r.Log.Rate, frequency: r.Frequency,
 		from: from, to: to, removedAt: r.End, fraction: 1,
 	}
 	for i := range *u {
@@ -106,7 +108,7 @@ func (u *union) add(r *Removal, from, to float64) float64 {
 
 // fractionOf returns how much of a part of another log is in the parts of l.
 func (l *removedFromLog) fractionOf(x *part, of Log) (sum float64) {
-	isAligned := l.HasKeys && l.Partitions == of.Partitions
+	modulus := gcd(l.Partitions, of.Partitions) // A key's partitions in the two logs are congruent modulo this.
 	for _, p := range slices.Backward(l.parts) {
 		if p.removedAt <= x.from {
 			break
@@ -114,10 +116,15 @@ func (l *removedFromLog) fractionOf(x *part, of Log) (sum float64) {
 
 		common := p.fraction * max(0, min(p.to, x.to)-max(p.from, x.from)) / (x.to - x.from)
 		switch {
-		case !isAligned:
+		case !l.HasKeys:
 			common *= p.share
-		case p.partition != x.partition:
+		case p.partition%modulus == x.partition%modulus:
+			common *= float64(modulus) / float64(l.Partitions)
+		default:
 			continue
+		}
+		if p.rate < x.rate {
+			common *= p.rate / x.rate
 		}
 		if p.frequency < x.frequency {
 			common *= p.frequency / x.frequency
@@ -125,4 +132,11 @@ func (l *removedFromLog) fractionOf(x *part, of Log) (sum float64) {
 		sum += float64(common)
 	}
 	return sum
+}
+
+func gcd(a, b int) int {
+	for b > 0 {
+		a, b = b, a%b
+	}
+	return a
 }

@@ -56,7 +56,7 @@ type WorstCase struct {
 	HasZoneLoss    bool    `json:"zones"`
 	FewestReplicas int     `json:"fewest_replicas"`     // the lowest replication factor of a topic with traffic
 	HasFullLogs    bool    `json:"full_logs,omitempty"` // Earlier releases started with empty logs.
-	// Retentions has the keys of WorstLoss.Older.
+	// Retentions has the topics of WorstLoss.Older.
 	Retentions Retentions `json:"-"`
 
 	SafeTopics []string `json:"safe_topics,omitempty"` // The bound rules out that their records are removed.
@@ -89,8 +89,8 @@ type WorstLoss struct {
 
 	// If the sequence destroys the disk of every replica, Other is the worst one that does not.
 	Other *WorstLoss `json:"other,omitempty"`
-	// Older divides OlderRecords among the topics.
-	Older map[string]float64 `json:"-"`
+	// Older has the parts of OlderRecords.
+	Older OlderLosses `json:"-"`
 
 	Unconfirmed *UnconfirmedLoss `json:"unconfirmed,omitempty"`
 }
@@ -98,14 +98,7 @@ type WorstLoss struct {
 // AtShorterRetention returns one of the losses of w if no topic keeps its records for longer than in another case.
 func (w *WorstCase) AtShorterRetention(loss *WorstLoss, other *WorstCase) *WorstLoss {
 	shortest := w.Retentions.ShortestOf(other.Retentions)
-	excess := func(older map[string]float64) (records float64) {
-		for i, own := range w.Retentions {
-			if age := shortest[i].Age; age < own.Age {
-				records += float64(older[own.Topic] * (1 - age.Seconds()/own.Age.Seconds()))
-			}
-		}
-		return records
-	}
+	excess := func(older OlderLosses) float64 { return older.Records(nil) - older.Records(shortest) }
 
 	shorter := *loss
 	shorter.Found -= excess(loss.Older)
@@ -166,7 +159,7 @@ type UnconfirmedLoss struct {
 	Estimate float64  `json:"estimate"` // scaled to the user's size
 	Story    []string `json:"story"`
 	// Older holds the stored records in Estimate, like WorstLoss.Older.
-	Older map[string]float64 `json:"-"`
+	Older OlderLosses `json:"-"`
 }
 
 // Loss returns the largest loss of a measure.

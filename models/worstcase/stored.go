@@ -51,7 +51,7 @@ func (x *stream) storedRecords(stored lossbound.Stored) (records losses) {
 }
 
 // divideOlder divides the stored records that a trial in a small copy has wiped among the topics of its configuration.
-func (s *search) divideOlder(t *trial, m result.LossMeasure) map[string]float64 {
+func (s *search) divideOlder(t *trial, m result.LossMeasure) (all result.OlderLosses) {
 	if t.older[m] == 0 {
 		return nil
 	}
@@ -60,12 +60,16 @@ func (s *search) divideOlder(t *trial, m result.LossMeasure) map[string]float64 
 		total += t.on.streams[i].storedRecords(s.stored)[m]
 	}
 
-	byTopic := map[string]float64{}
 	for i := range t.on.streams {
 		x := &t.on.streams[i]
-		byTopic[s.keyOf(x.topicIndex)] += t.older[m] * x.storedRecords(s.stored)[m] / total
+		if records := t.older[m] * x.storedRecords(s.stored)[m] / total; records > 0 {
+			age := s.stored[x.topicIndex][0].Age.Seconds()
+			all = append(all, result.OlderLoss{Topic: s.keyOf(x.topicIndex), Origin: x, Removal: overlap.Removal{
+				Log: overlap.Log{Rate: records / age}, Share: 1, Loss: overlap.Loss{Truncated: age},
+			}})
+		}
 	}
-	return byTopic
+	return all
 }
 
 // keyOf identifies a topic in two versions of a scenario.
@@ -88,27 +92,20 @@ func (s *search) olderLosses(
 	set *result.Set,
 	topic string,
 	m result.LossMeasure,
-) (all map[string]float64, sum float64) {
-	all = map[string]float64{}
-	var counted overlap.Counter[lossbound.Origin]
+) (all result.OlderLosses, sum float64) {
 	for _, p := range set.Wiped {
 		if p.Topic >= len(s.stored) { // A model may add topics of its own.
 			continue
 		}
 		for i := range s.stored[p.Topic] {
 			r := &s.stored[p.Topic][i]
-			if !r.CountsAs[m] || r.Records == 0 || (topic != "" && s.peak.Topics[r.Origin].Name != topic) {
-				continue
+			if r.CountsAs[m] && (topic == "" || s.peak.Topics[r.Origin].Name == topic) {
+				origin, removal := r.RemovalFrom(p.Number, overlap.Loss{Truncated: r.Age.Seconds()})
+				all = append(all, result.OlderLoss{Topic: s.keyOf(p.Topic), Origin: origin, Removal: removal})
 			}
-
-			age := r.Age.Seconds()
-			distinct := counted.Add(r.RemovalFrom(p.Number, overlap.Loss{Truncated: age}))
-			records := float64(r.Records * r.Shares[p.Number] * (distinct.Truncated / age))
-			all[s.keyOf(p.Topic)] += records
-			sum += records
 		}
 	}
-	return all, math.Round(sum)
+	return all, math.Round(all.Records(nil))
 }
 
 // lossesOf returns all records that a run at full size loses, and the older ones among them. An empty topic selects all.

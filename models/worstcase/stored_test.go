@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/worstcase"
 )
 
@@ -69,10 +70,18 @@ func TestWipedPipelineLosesEachStoredRecordOnce(t *testing.T) {
 		"topics=[{name: t, partitions: 1, replication_factor: 1, assignment: [[1]]}, "+
 			"{name: copy, partitions: 1, replication_factor: 1, assignment: [[1]]}]",
 		"consumers=[{group: g, topics: [t], members: 1, processing: 1 ms, forward: copy}]")
-	loss := mustSearch(t, spec, worstcase.Options{Faults: 1, BudgetShare: 0.01})[0].Truncated
-
+	w := mustSearch(t, spec, worstcase.Options{Faults: 1, BudgetShare: 0.01})[0]
+	loss := &w.Truncated
 	if want := 5.0 * 7 * 24 * 3600; loss.OlderRecords != want {
 		t.Errorf("%q wipes %g records, want %g", loss.Story, loss.OlderRecords, want)
+	}
+
+	// The other log still has the same records.
+	for _, retention := range w.Retentions {
+		other := &result.WorstCase{Retentions: result.Retentions{{Topic: retention.Topic, Age: time.Hour}}}
+		if got := w.AtShorterRetention(loss, other).Found; !(math.Abs(got-loss.Found) < 1) {
+			t.Errorf("a shorter retention of %s changes the loss from %g to %g", retention.Topic, loss.Found, got)
+		}
 	}
 }
 

@@ -78,10 +78,15 @@ func failuresByCluster(spec *scenario.Spec) [][]result.Failure {
 	return byCluster
 }
 
+// sparesNoBroker reports whether a failure of a whole cluster always hits all of its brokers.
+func sparesNoBroker(p *scenario.FaultProcess, c *scenario.Cluster) bool {
+	return p.Together.Share == 1 || p.Together.Brokers >= len(c.Brokers)
+}
+
 // classifyFailure returns the class of a random fault that hits one unit of a cluster, such as a broker or a rack.
 func classifyFailure(f *scenario.Fault, unit scenario.TargetKind, c *scenario.Cluster) result.Failure {
 	p := f.Process
-	hitsAll := p.Law == scenario.TraceFileFaults || p.Together.Share == 1 || p.Together.Brokers >= len(c.Brokers)
+	hitsAll := p.Law == scenario.TraceFileFaults || sparesNoBroker(p, c)
 	// A preset treats a cluster without racks as one zone, so only the user's own faults destroy a region.
 	isRegion := unit == scenario.TargetCluster && hitsAll
 	isPreset := p.Cause != ""

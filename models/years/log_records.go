@@ -74,13 +74,21 @@ func (c *logCalculation) countRecords(classes []*partitionClass) (all []*logLoss
 
 func (c *logCalculation) causeOf(l *logloss.Loss) lossCause {
 	cause := lossCause{name: lostInSuccession, isWipe: l.Mean.WipedShare > 0, isHumanError: l.IsHumanError}
+	if f := c.decisiveFaultOf(l); f != nil {
+		cause.name = faultIdentifier(f)
+	}
+	cause.isExcluded = slices.ContainsFunc(l.Faults, func(i int) bool { return i >= len(c.layout.spec.Faults) })
+	return cause
+}
+
+// decisiveFaultOf returns the only fault of a loss, or its human error. Otherwise it returns nil.
+func (c *logCalculation) decisiveFaultOf(l *logloss.Loss) (decisive *scenario.Fault) {
 	for _, i := range l.Faults {
 		if f := &c.spec.Faults[i]; f.Process.Human || len(l.Faults) == 1 {
-			cause.name = faultIdentifier(f)
+			decisive = f
 		}
-		cause.isExcluded = cause.isExcluded || i >= len(c.layout.spec.Faults)
 	}
-	return cause
+	return decisive
 }
 
 // addClass adds the records of one class to a loss. A wipe loses the stored records, and a tail those of its length. Of
@@ -95,12 +103,13 @@ func (c *logCalculation) addClass(
 	}
 	perRun := sum.PerYear * float64(c.spec.Duration) / float64(scenario.Year)
 	topicLabels := tally.TopicLabels(c.spec)
+	decidingBrokers := c.decidingBrokersOf(l, k)
 
 	for _, m := range k.members {
 		age := m.records.Age.Seconds()
 		truncated := min(age, float64(sum.Mean.WipedShare*age)+sum.Mean.TailSeconds)
 		unread := min(truncated, sum.Mean.UncommittedSeconds+c.unreadSeconds[m.topic])
-		brokers := c.failedBrokersKey(&sum, k.cluster, m.brokers)
+		brokers := fmt.Sprint(k.cluster, decidingBrokers(m.brokers))
 
 		origin, removal := m.records.RemovalFrom(m.number, overlap.Loss{Truncated: truncated, Unread: unread})
 		removal.Frequency = perRun
@@ -130,19 +139,27 @@ type originOnBrokers struct {
 	brokers string
 }
 
-// failedBrokersKey returns a text that is equal for the replica sets that one occurrence of a loss hits together.
-func (c *logCalculation) failedBrokersKey(l *logloss.Loss, cluster int, replicas []int) string {
-	hitsAll := func(fault int) bool {
-		return c.spec.Faults[fault].Process.Together.Brokers >= len(c.spec.Clusters[cluster].Brokers)
+// decidingBrokersOf returns a function whose result is equal for the replica sets that a loss hits together.
+func (c *logCalculation) decidingBrokersOf(l *logLoss, k *partitionClass) func(replicas []int) []int {
+	isAlways := func(holds func(*scenario.FaultProcess) bool) bool {
+		return !slices.ContainsFunc(l.terms, func(t lossTerm) bool {
+			f := c.decisiveFaultOf(t.Loss)
+			return t.class == k && (f == nil || !holds(f.Process))
+		})
+	}
+	hitsLeader := func(p *scenario.FaultProcess) bool { return p.PriorCut > 0 }
+	hitsCluster := func(p *scenario.FaultProcess) bool {
+		wipesOnlySome := l.isWipe && p.Emptied > 0 && p.Emptied < 1
+		return p.Each == "cluster" && sparesNoBroker(p, &c.spec.Clusters[k.cluster]) && !wipesOnlySome
 	}
 
 	switch {
-	case len(l.Faults) == 1 && l.Example[0].PriorCut > 0: // Only the leader fails.
-		return fmt.Sprint(cluster, replicas[0])
-	case slices.ContainsFunc(l.Faults, hitsAll):
-		return fmt.Sprint(cluster)
+	case isAlways(hitsLeader):
+		return func(replicas []int) []int { return replicas[:1] }
+	case isAlways(hitsCluster):
+		return func([]int) []int { return nil }
 	}
-	return fmt.Sprint(cluster, slices.Sorted(slices.Values(replicas)))
+	return func(replicas []int) []int { return slices.Sorted(slices.Values(replicas)) }
 }
 
 // mergeTerms returns the terms of a class as one loss, and sets their shares of its records.

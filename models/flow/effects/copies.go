@@ -13,10 +13,18 @@ import (
 func (log *Log) withoutCountedCopies(
 	s *recordstream.Stream, partition int, times LossTimes, own RecordLosses,
 ) RecordLosses {
-	share := s.RecordFractionOfPartition(partition)
-	rate := share * s.RateAt(times.Start)
 	forwards := func(g scenario.Group) bool { return g.Forward != nil }
-	if own.Truncated == 0 || rate == 0 || !slices.ContainsFunc(log.Spec.Groups, forwards) {
+	if own.Truncated == 0 || !slices.ContainsFunc(log.Spec.Groups, forwards) {
+		return own
+	}
+
+	// The rate varies, so the origin's records serve as the clock, one for each second.
+	origin := log.OriginalStreamOf(s)
+	end := max(times.Start, times.LastRead)
+	now := origin.RecordsBetween(0, end)
+	rate := s.RecordsBetween(0, end) / now
+	share := s.RecordFractionOfPartition(partition)
+	if now == 0 || rate == 0 {
 		return own
 	}
 
@@ -25,15 +33,16 @@ func (log *Log) withoutCountedCopies(
 		Log: overlap.Log{
 			ID:         s,
 			Partitions: s.PartitionCount(),
+			Rate:       rate,
 			HasKeys:    log.Spec.Producers[s.ProducerIndex].Keys.Count > 0,
 			IsRead:     slices.ContainsFunc(log.Spec.Groups, reads),
 		},
 		Partition: partition,
 		Share:     share,
-		End:       max(times.Start, times.LastRead).Sub(0).Seconds(),
-		Loss:      overlap.Loss{Truncated: own.Truncated / rate, Unread: own.LostAcked / rate},
+		End:       now,
+		Loss:      overlap.Loss{Truncated: own.Truncated / (share * rate), Unread: own.LostAcked / (share * rate)},
 	}
-	distinct := log.removals.Add(log.OriginalStreamOf(s), removal)
+	distinct := log.removals.Add(origin, removal)
 
 	own.Truncated *= distinct.Truncated / removal.Truncated
 	if removal.Unread > 0 {

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/overlap"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -46,7 +47,9 @@ func TestRetentionAloneDoesNotChangeTheWorstCase(t *testing.T) {
 	retaining := func(d time.Duration, loss result.WorstLoss) []result.WorstCase {
 		return []result.WorstCase{{Acked: loss, Retentions: result.Retentions{{Topic: "t", Age: d}}}}
 	}
-	older := map[string]float64{"t": week.Seconds()} // at one record per second
+	older := result.OlderLosses{{Topic: "t", Removal: overlap.Removal{
+		Log: overlap.Log{Rate: 1}, Share: 1, Loss: overlap.Loss{Truncated: week.Seconds()},
+	}}}
 	in := Input{Current: ScenarioResult{Spec: new(scenario.Spec)}}
 
 	for name, c := range map[string]struct{ ofMinute, ofWeek result.WorstLoss }{
