@@ -116,7 +116,13 @@ func (s *search) describeWorst(
 ) result.WorstLoss {
 	loss, t := s.full.worstLoss(w, m, runs)
 	if t != nil {
-		loss.Prevention = namesOf(s.findPrevention(ctx, s.copies[t.on.index].small, t.sequence, m))
+		for _, q := range s.sequencesForPrevention(t.sequence, w.Topic) {
+			if remedies := s.findPrevention(ctx, s.copies[q.on.index].small, q, m); len(remedies) > 0 {
+				loss.Prevention = namesOf(remedies)
+				loss.Subject = q.on.describeStreams()
+				break
+			}
+		}
 	}
 
 	if ofDisks, _ := s.allDisks.worstLoss(w, m, runs); ofDisks.Found > loss.Found {

@@ -41,3 +41,15 @@ func (s *search) copiesOf(topic string) []*copySearch {
 		return !s.carries(c.configuration, topic)
 	})
 }
+
+// sequencesForPrevention returns a sequence, preceded by the same faults on a named topic if it was aimed at others.
+// A fault hits all topics of a broker, but the advice must be for the topic's own producers.
+func (s *search) sequencesForPrevention(q sequence, topic string) (all []sequence) {
+	for _, c := range s.copies {
+		retargeted := sequence{c.configuration, q.steps}
+		if _, isTried := s.tried[retargeted.key()]; isTried && c.topic.Name == topic && q.on.topic.Name != topic {
+			all = append(all, retargeted)
+		}
+	}
+	return append(all, q)
+}
