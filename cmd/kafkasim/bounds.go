@@ -35,7 +35,7 @@ func (s *session) boundsCommand() *cobra.Command {
 			"The output also shows the network traffic and disk usage per broker.\n\n" +
 			"With --faults N, ignore the file's faults, and search for the sequences of up to N faults that lose " +
 			"the most records at the peak. The output has each loss beside its bound, the sequence, its cause, and " +
-			"the settings that prevent it. Two faults take about 20 s, and three about 2 min.\n\n" +
+			"the settings that prevent it. Two faults take about a minute, and three about five.\n\n" +
 			"With --json -, stdout contains only the JSON.",
 		Example: "  kafkasim bounds leader-crash-acks-1\n" +
 			"  kafkasim bounds mine.yaml --set producers.playback.config.acks=all\n" +

@@ -100,7 +100,12 @@ func (l summaryList) writeMarkdown(m *markdownWriter) {
 		if line.label == ruleLabel {
 			text = "[" + text + "](" + audit.HelpURL(line.text) + ")"
 		}
-		lines = append(lines, "- "+markdownBold(line.label)+": "+text)
+
+		marker := "- " + markdownBold(line.label) + ": "
+		if line.label == "" { // It continues the line above.
+			marker = "  - "
+		}
+		lines = append(lines, marker+text)
 	}
 	m.writeParagraph(strings.Join(lines, "\n"))
 }
