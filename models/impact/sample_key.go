@@ -78,6 +78,10 @@ const stallTimingLog2Rate = 5
 // fetches, so little more time would be saved.
 const coarseRateHalvings = 2
 
+// meanStallLog2Rate is for a mean over many incidents that can only stall writes. A stall then begins with a record
+// that arrives 0.25 s after the fault on average, which is 3 % of a failover.
+const meanStallLog2Rate = 2
+
 // An incident that exceeds either of these limits would take minutes to simulate, so it is
 // simulated at the lowest load.
 const (
@@ -133,8 +137,8 @@ func (s *Sampler) recordRateBracketFor(incident *Incident, t *compressedTimeline
 		if s.hasCoarseStalls || (len(low.placementClasses) > manyPlacementsThreshold && clients.canOnlyStall()) {
 			low.log2Rate -= coarseRateHalvings
 		}
-		if s.needsOnlyMeans && clients.canOnlyStall() { // A mean over many incidents needs no finer stalls.
-			low.log2Rate = min(low.log2Rate, minLog2Rate)
+		if s.needsOnlyMeans && clients.canOnlyStall() {
+			low.log2Rate = min(low.log2Rate, meanStallLog2Rate)
 		}
 		s.scaleUpShutdown(incident, &low)
 		s.matchConnectionLoad(incident, &low)

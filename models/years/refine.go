@@ -31,7 +31,8 @@ type precisionTarget struct {
 	marginAt func(mean float64) float64
 }
 
-// refineLosses simulates incidents until both durabilities are known to ± 0.1 nines, or the budget is spent.
+// refineLosses simulates incidents until the durabilities are known to ± 0.1 nines, or the budget is spent. With
+// acks=all, failed sends would take the whole budget, so they get none if no objective depends on them.
 func (s *Study) refineLosses(ctx context.Context) error {
 	if s.BaseStudy != nil {
 		return nil
@@ -44,13 +45,26 @@ func (s *Study) refineLosses(ctx context.Context) error {
 	}
 	var targets []precisionTarget
 	for _, q := range s.metrics.lossMeasures() {
-		targets = append(targets, precisionTarget{q, marginAt})
+		if q.isOfAckedLoss() || !s.limitsOnlyAckedLosses() {
+			targets = append(targets, precisionTarget{q, marginAt})
+		}
 	}
+
 	limit := budget.Year
 	if !s.isFarAboveObjectives() { // Otherwise only a cheap year is worth refining.
 		limit += s.spentWork()
 	}
 	return s.sampleUntilPrecise(ctx, targets, limit)
+}
+
+// limitsOnlyAckedLosses reports whether the scenario has objectives, and all are about acknowledged records.
+func (s *Study) limitsOnlyAckedLosses() bool {
+	isOther := func(o scenario.Objective) bool {
+		_, name := scenario.AnalysisOf(o.Metric)
+		q, found := s.metrics.measureOf(name)
+		return !found || !q.isOfAckedLoss()
+	}
+	return len(s.layout.spec.Objectives) > 0 && !slices.ContainsFunc(s.layout.spec.Objectives, isOther)
 }
 
 // isFarAboveObjectives reports whether the scenario has objectives on nines, and exceeds each by two nines.

@@ -30,6 +30,9 @@ func (q *impactMeasure) valueOf(values metricValues) (sum float64) {
 	return sum
 }
 
+// isOfAckedLoss reports whether the measure counts only records that a broker has acknowledged.
+func (q *impactMeasure) isOfAckedLoss() bool { return q.includesAckedLoss && !q.includesFailedSends }
+
 func isAckedLoss(name string) bool {
 	return name == metricname.RecordsLostAcked || name == metricname.RecordsTruncated
 }
