@@ -28,13 +28,17 @@ func TestMain(m *testing.M) {
 }
 
 // skipSearchVariable is set for the subprocesses whose output is checked for neither the faults that matter nor the
-// fixes. They skip the search for these, which often takes longer than the simulation.
+// fixes. They skip the search for these, which often takes longer than the simulation, and give the worst case a
+// small budget.
 const skipSearchVariable = "KAFKASIM_TEST_SKIP_SEARCH"
 
 // subprocessProgram returns the program that the tests start as a subprocess.
 func subprocessProgram() program {
 	p := newProgram()
-	p.skipSearch = os.Getenv(skipSearchVariable) != ""
+	if os.Getenv(skipSearchVariable) != "" {
+		p.skipSearch = true
+		p.worstCaseShare = 0.2
+	}
 	return p
 }
 

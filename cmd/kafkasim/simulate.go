@@ -23,6 +23,7 @@ func (s *session) runStudy(
 	o.OnRunsEnd = p.endRuns
 	o.HasTimeLimit = s.toolScenario != nil // The server of mcp cancels a slow call.
 	o.SkipSearch = s.skipSearch
+	o.WorstCaseShare = s.worstCaseShare
 	return study.Run(ctx, spec, o)
 }
 

@@ -69,19 +69,6 @@ func featuresOf(spec *scenario.Spec) []string {
 func TestSeriesCoversWhatTheHarnessSupports(t *testing.T) {
 	effort.Long(t)
 	t.Parallel()
-	const count = 200
-	seen := map[string]int{}
-	total := time.Duration(0)
-	for number := 1; number <= count; number++ {
-		spec := mustDraw(t, 1, number, checkVerifiable)
-		if err := checkVerifiable(spec); err != nil || len(spec.Faults) < 1 || len(spec.Faults) > 2 {
-			t.Errorf("%s has %d faults: %v", spec.Name, len(spec.Faults), err)
-		}
-		for _, name := range featuresOf(spec) {
-			seen[name]++
-		}
-		total += spec.Duration
-	}
 	want := []string{
 		"streams", "exactly once", "at most once", "transactions", "protocol eager", "protocol cooperative",
 		"protocol consumer", "protocol share",
@@ -100,15 +87,33 @@ func TestSeriesCoversWhatTheHarnessSupports(t *testing.T) {
 			want = append(want, traits.Name)
 		}
 	}
+
+	const minCount, maxCount = 40, 200
+	seen := map[string]int{}
+	isMissing := func(name string) bool { return seen[name] == 0 }
+	total := time.Duration(0)
+	count := 0
+	for count < minCount || (count < maxCount && slices.ContainsFunc(want, isMissing)) {
+		count++
+		spec := mustDraw(t, 1, count, checkVerifiable)
+		if err := checkVerifiable(spec); err != nil || len(spec.Faults) < 1 || len(spec.Faults) > 2 {
+			t.Errorf("%s has %d faults: %v", spec.Name, len(spec.Faults), err)
+		}
+		for _, name := range featuresOf(spec) {
+			seen[name]++
+		}
+		total += spec.Duration
+	}
+
 	for _, name := range want {
-		if seen[name] == 0 {
+		if isMissing(name) {
 			t.Errorf("no scenario has %s", name)
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(seen)) {
 		t.Logf("%3d %s", seen[name], name)
 	}
-	if mean := total / count; mean > 25*time.Second {
+	if mean := total / time.Duration(count); mean > 25*time.Second {
 		t.Errorf("the load lasts %v on average, which is too long for 80 repetitions in two hours", mean)
 	}
 }

@@ -34,6 +34,7 @@ func (r *Result) searchWorstCases(ctx context.Context) (*worstcase.Outcome, erro
 	}
 
 	o := worstcase.Options{Faults: faults, Cache: r.Cache, Workers: r.options.Model.Workers}
+	o.BudgetShare = r.options.WorstCaseShare
 	o.TrustsBounds = !r.options.SearchesInFull && !LimitsWorstTotal(r.Spec)
 	for i := range r.Spec.Groups {
 		o.Lags = append(o.Lags, lossbound.UnexplainedLag(r.Spec, r.Set, r.Spec.Groups[i].Name))

@@ -8,3 +8,5 @@ producers:
   - {name: shop, topic: orders, rate: 100/s, record_size: 1 KiB, config: {acks: all, linger.ms: 50}}
 faults:
   - {fleet: aws_nvme, include: [network, producers], exclude: [human_error]}
+objectives:
+  - durability.stored.nines >= 9
