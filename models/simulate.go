@@ -50,6 +50,8 @@ type Options struct {
 	OmitsMargins bool
 	// OmitsHealthyLatency makes the flow model faster. Its latencies and lags then cover only delayed records.
 	OmitsHealthyLatency bool
+	// RefinesFailedSends makes the yearly model estimate them precisely even if no objective depends on them.
+	RefinesFailedSends bool
 	// EvaluateAlerts evaluates alert rules on what Prometheus would have scraped from a
 	// replication. It is called concurrently. If it is nil, nothing is scraped. The yearly model
 	// has no scrapes.

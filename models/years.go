@@ -194,6 +194,7 @@ func newYearlyStudy(
 		SamplesPerIncidentClass: max(defaultSamplesPerIncidentClass, options.SamplesPerIncident),
 		ParallelFor:             parallel.PoolOf(ctx).For,
 		BaseStudy:               base,
+		RefinesFailedSends:      options.RefinesFailedSends,
 		Progress:                options.SamplingProgress,
 	})
 }

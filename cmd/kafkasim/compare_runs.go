@@ -94,5 +94,5 @@ func (s *session) simulateFigures(
 }
 
 func (o *compareOptions) model() models.Options {
-	return models.Options{Plane: o.modelName, Workers: o.parallelism}
+	return models.Options{Plane: o.modelName, Workers: o.parallelism, RefinesFailedSends: o.regressionThreshold != ""}
 }

@@ -187,6 +187,7 @@ func (ck *scenarioChecker) pairedSimulation(version scenario.Spec, current *scen
 	version.Seed = current.Seed
 	request := Simulation{Spec: version.WithRuns(runs), DisplayName: current.Name, Deadline: ck.deadline}
 	request.Options.Model.Plane = ck.modelName
+	request.Options.Model.RefinesFailedSends = true // A rise is a regression, with or without an objective.
 	request.Options.SearchesInFull = ck.searchesInFull
 	request.Options.IsModelAutomatic = ck.opts.ModelName == modelname.Auto
 	if runs > current.Replications { // The flow model has added samples with the runs.

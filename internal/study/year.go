@@ -49,6 +49,7 @@ func (r *Result) simulateYear(ctx context.Context) (set *result.Set, whyNot stri
 	year := r.Spec.ForAnalysis(scenario.OneYear)
 	options := o.modelOptions(modelname.Yearly)
 	options.SamplingProgress = o.Model.SamplingProgress
+	options.RefinesFailedSends = o.Model.RefinesFailedSends
 	var previous *result.Set
 	options.DesiredRunCount = func(done *result.Set) int {
 		// The model reads the stored verdicts to choose what it refines.

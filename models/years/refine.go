@@ -45,7 +45,7 @@ func (s *Study) refineLosses(ctx context.Context) error {
 	}
 	var targets []precisionTarget
 	for _, q := range s.metrics.lossMeasures() {
-		if q.isOfAckedLoss() || !s.limitsOnlyAckedLosses() {
+		if q.isOfAckedLoss() || s.RefinesFailedSends || !s.limitsOnlyAckedLosses() {
 			targets = append(targets, precisionTarget{q, marginAt})
 		}
 	}

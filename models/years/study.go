@@ -23,6 +23,8 @@ type Options struct {
 	// SamplesPerIncidentClass is about how many incidents of each kind are simulated at first. A scenario with many
 	// random faults starts with half as many.
 	SamplesPerIncidentClass int
+	// RefinesFailedSends gives them a part of the budget even if no objective depends on them.
+	RefinesFailedSends bool
 	// ParallelFor calls do for 0..n-1 with any degree of concurrency, which does not affect the
 	// result.
 	ParallelFor func(n int, do func(i int))
