@@ -46,7 +46,7 @@ const generatedScenarioFile = "generated.yaml"
 func TestGeneratedPairs(t *testing.T) {
 	t.Parallel()
 	for name, counts := range map[string]effort.Counts{
-		"batch": {Quick: 1, Long: 2}, "flow": {Long: 1}, "years": {Long: 1}, planTarget: {Quick: 1, Long: 2},
+		"batch": {Quick: 1}, "flow": {Long: 1}, "years": {Long: 1}, planTarget: {Quick: 1, Long: 2},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
