@@ -795,14 +795,14 @@ scenarios:
   figures:
     records.generated: "378,432,000,000"
     records.lost.acked: "5.0e-07"
-    records.lost.buffer: "7,566"
-    records.lost.expired: "3,481"
+    records.lost.buffer: "8,125"
+    records.lost.expired: "3,388"
     produce.availability: "99.999936 %"
-    produce.stall: "9.853 s"
+    produce.stall: "9.839 s"
     consumers.time: "567,648,000 member-s"
     durability.stored.nines: "8.835"
     durability.acked.nines: "15"
-    durability.end_to_end.nines: "7.535"
+    durability.end_to_end.nines: "7.517"
   text: |
     # Question: How durable is a cluster over a year?
     #
