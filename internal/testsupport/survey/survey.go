@@ -24,12 +24,11 @@ type Survey struct {
 	rates Rates
 }
 
-// New returns a survey that logs its rates when the test ends. make long also runs the seeds of its first known gaps.
+// New returns a survey that logs its rates when the test ends. make long also runs the seeds of the test's known gaps.
 func New(tb testing.TB, counts effort.Counts) *Survey {
 	tb.Helper()
 	s := &Survey{Seeds: effort.Seeds(tb, counts), known: knownGaps[tb.Name()], rates: Rates{}}
-	const checkedGaps = 2 // make measure with FROM and COUNT repeats the others.
-	for _, gap := range s.known[:min(len(s.known), checkedGaps)] {
+	for _, gap := range s.known {
 		isQuick := counts.First <= gap.seed && gap.seed < counts.First+counts.Quick
 		if effort.IsLong() && !isQuick && !slices.Contains(s.Seeds, gap.seed) {
 			s.Seeds = append(s.Seeds, gap.seed)
