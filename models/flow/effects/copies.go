@@ -28,14 +28,13 @@ func (log *Log) withoutCountedCopies(
 		return own
 	}
 
-	reads := func(g scenario.Group) bool { return slices.Contains(g.Topics, s.TopicIndex) }
 	removal := overlap.Removal{
 		Log: overlap.Log{
 			ID:         s,
 			Partitions: s.PartitionCount(),
 			Rate:       rate,
 			HasKeys:    log.Spec.Producers[s.ProducerIndex].Keys.Count > 0,
-			IsRead:     slices.ContainsFunc(log.Spec.Groups, reads),
+			IsRead:     log.isRead(s),
 		},
 		Partition: partition,
 		Share:     share,

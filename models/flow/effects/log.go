@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/models/result/way"
+	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -40,7 +41,7 @@ type Log struct {
 	resends         []Resend
 	truncations     []Truncation
 	partitionLosses []PartitionLoss
-	wiped           []int32
+	lastWipes       map[int32]sim.Time // by partition
 	removals        overlap.Counter[*recordstream.Stream]
 
 	topicResults       []tally.Topic
@@ -62,6 +63,7 @@ func (log *Log) Start() {
 	}
 	log.losses = setup.NewByProducerTopic[RecordLosses](log.Spec)
 	log.lossWays = setup.NewByProducerTopic[way.Writes](log.Spec)
+	log.lastWipes = map[int32]sim.Time{}
 	log.writesByStream = map[*recordstream.Stream]StreamWrites{}
 	log.readOutagesByGroup = make([][]ReadOutage, groups)
 	log.forwardingStallsByGroup = make([][]StreamStall, groups)

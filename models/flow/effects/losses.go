@@ -7,7 +7,6 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/models/windows"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -27,6 +26,8 @@ type RecordLosses struct {
 type LossTimes struct {
 	Start, LastWrite sim.Time
 	LastRead         sim.Time // when the leader that has the truncated records fails
+	// WipedLogAge is the age of the log in the incident's sample, or 0 unless the log is lost with a disk.
+	WipedLogAge time.Duration
 }
 
 // DistributeLosses divides the records that an incident loses in one partition among the
@@ -57,6 +58,8 @@ func (log *Log) DistributeLosses(p int32, safe []bool, times LossTimes, o Record
 				lossFraction = 0
 			}
 		}
+		o := log.scaledToWipedLog(s, p, times, o)
+
 		// Cap the loss at the records in the partition's log, which the batch model may exceed.
 		available := share * (s.RecordsBetween(0, times.LastWrite) + s.RateAt(at)*log.PriorUptime.Seconds())
 		if lossFraction*o.LostAcked > available {
@@ -80,11 +83,13 @@ func (log *Log) DistributeLosses(p int32, safe []bool, times LossTimes, o Record
 		if log.IsRelayed(s) {
 			log.relayFailedRecordsAgain(s, &own, at)
 		}
+
+		distinct := log.withoutCountedCopies(s, number, times, own)
 		log.addToStream(s, own, ways)
-		log.addToOrigin(s, log.withoutCountedCopies(s, number, times, own), ways)
+		log.addToOrigin(s, distinct, ways)
 		log.noteTruncation(number, Truncation{
 			Stream: s, At: at, LastRead: times.LastRead, RecordFraction: share,
-			Truncated: own.Truncated, Lost: own.LostAcked,
+			Truncated: own.Truncated, Distinct: distinct.Truncated, Lost: own.LostAcked,
 		})
 		log.notePartitionLoss(PartitionLoss{s, number, at, own.LostAcked, own.Duplicated})
 	}
@@ -136,10 +141,11 @@ func mayWriteTwice(s *recordstream.Stream) bool {
 
 // DistributeUnconfirmedLosses divides a partition's lost records among the producers that write to
 // it with acks=0.
-func (log *Log) DistributeUnconfirmedLosses(p int32, at sim.Time, records float64, ways way.Counts) {
+func (log *Log) DistributeUnconfirmedLosses(p int32, times LossTimes, records float64, ways way.Counts) {
 	if records == 0 {
 		return
 	}
+	at := times.Start
 	topic, number := log.Cluster.TopicOf(p)
 	rates := make([]float64, len(log.StreamIndexesByTopic[topic]))
 	total := 0.0
@@ -152,9 +158,9 @@ func (log *Log) DistributeUnconfirmedLosses(p int32, at sim.Time, records float6
 	for k, i := range log.StreamIndexesByTopic[topic] {
 		if rates[k] > 0 {
 			s := &log.Streams[i]
-			lost := records * rates[k] / total
-			log.AddLosses(s, RecordLosses{LostUnconfirmed: lost}, way.Writes{LostUnconfirmed: ways})
-			log.notePartitionLoss(PartitionLoss{Stream: s, partitionNumber: number, at: at, Lost: lost})
+			own := log.scaledToWipedLog(s, p, times, RecordLosses{LostUnconfirmed: records * rates[k] / total})
+			log.AddLosses(s, own, way.Writes{LostUnconfirmed: ways})
+			log.notePartitionLoss(PartitionLoss{Stream: s, partitionNumber: number, at: at, Lost: own.LostUnconfirmed})
 		}
 	}
 }
@@ -245,6 +251,7 @@ type Truncation struct {
 	At, LastRead    sim.Time        // see LossTimes
 	RecordFraction  float64         // share of the stream's records that go to the truncated partitions
 	Truncated, Lost float64         // Lost is the part that the sampled incident counts as lost
+	Distinct        float64         // the part of Truncated that no other log has lost before
 	Unfetched       float64         // the stream's records that the slowest group had yet to fetch from those partitions
 	ByPartition     map[int]float64 // truncated records by partition number
 }
@@ -258,6 +265,7 @@ func (log *Log) noteTruncation(partition int, t Truncation) {
 		if x := &log.truncations[i]; x.Stream == t.Stream && x.LastRead == t.LastRead {
 			x.RecordFraction += t.RecordFraction
 			x.Truncated += t.Truncated
+			x.Distinct += t.Distinct
 			x.Lost += t.Lost
 			x.ByPartition[partition] += t.Truncated
 			return
@@ -315,15 +323,3 @@ func (log *Log) notePartitionLoss(l PartitionLoss) {
 // PartitionLosses returns when and where incidents lost or duplicated records. It is empty unless the
 // scenario has windows.
 func (log *Log) PartitionLosses() []PartitionLoss { return log.partitionLosses }
-
-// NoteWipe notes that a partition has lost its log with a disk.
-func (log *Log) NoteWipe(p int32) { log.wiped = append(log.wiped, p) }
-
-// WipedPartitions returns each partition of NoteWipe once.
-func (log *Log) WipedPartitions() (wiped []result.TopicPartition) {
-	for _, p := range slices.Compact(slices.Sorted(slices.Values(log.wiped))) {
-		topic, number := log.Cluster.TopicOf(p)
-		wiped = append(wiped, result.TopicPartition{Topic: topic, Number: number})
-	}
-	return wiped
-}

@@ -73,19 +73,10 @@ func (st *Stage) countLosses(p int32, class *partitionClass, at sim.Time, o *imp
 		LastRead:  at.Add(o.LastReadDelay),
 	}
 
-	unconfirmed := weight * o.LostAcksZeroRecords
-
 	ways := waysInRun(o, at)
-	if ways.Truncated.Has(way.DiskLoss) || ways.LostUnconfirmed.Has(way.DiskLoss) {
-		st.Effects.NoteWipe(p)
-
-		factor := st.relativeRateOfLog(class.topicIndex, at)
-		truncated *= factor
-		if len(o.ConsumerGroupOutcomes) == 0 { // Otherwise only recent records are lost before being read.
-			lost *= factor
-			unconfirmed *= factor
-		}
-		truncated = max(truncated, lost)
+	isWipe := ways.Truncated.Has(way.DiskLoss) || ways.LostUnconfirmed.Has(way.DiskLoss)
+	if isWipe {
+		times.WipedLogAge = st.logAgeAt(class.topicIndex, at)
 	}
 
 	ways.LostAcked = ways.LostAcked.ScaledTo(lost)
@@ -96,7 +87,15 @@ func (st *Stage) countLosses(p int32, class *partitionClass, at sim.Time, o *imp
 		LostAcked: lost + tail, Truncated: truncated + tail,
 		WrittenButReportedFailed: o.PhantomRecords, Duplicated: o.DuplicatedRecords,
 	}, ways)
-	st.Effects.DistributeUnconfirmedLosses(p, at, unconfirmed, ways.LostUnconfirmed)
+	st.Effects.DistributeUnconfirmedLosses(p, times, weight*o.LostAcksZeroRecords, ways.LostUnconfirmed)
+	if isWipe {
+		st.Effects.NoteWipe(p, at)
+	}
+}
+
+// logAgeAt returns the age of a topic's oldest records in the samples of an incident.
+func (st *Stage) logAgeAt(topic int, at sim.Time) time.Duration {
+	return min(st.PriorUptime+at.Sub(0), st.Spec.Topics[topic].Config.RetentionTime)
 }
 
 // relativeRateOf returns a partition's rate as a multiple of the mean of its topic. Only keys make it differ from 1.
@@ -116,24 +115,6 @@ func (st *Stage) relativeRateOf(p int32, at sim.Time) float64 {
 		return 1
 	}
 	return own / mean
-}
-
-// relativeRateOfLog returns the mean rate at which a topic's log was written, as a multiple of the rate at a time. A
-// sample assumes that they are equal.
-func (st *Stage) relativeRateOfLog(topic int, at sim.Time) float64 {
-	age := min(st.PriorUptime+at.Sub(0), st.Spec.Topics[topic].Config.RetentionTime)
-	inRun := min(age, at.Sub(0))
-
-	var written, rate float64
-	for _, i := range st.StreamIndexesByTopic[topic] {
-		s := &st.Streams[i]
-		written += s.RecordsBetween(at.Add(-inRun), at) + float64(s.TypicalRate*(age-inRun).Seconds())
-		rate += s.RateAt(at)
-	}
-	if rate == 0 || age == 0 {
-		return 1
-	}
-	return written / (rate * age.Seconds())
 }
 
 // waysInRun returns the ways of an incident that begins at the given time, on the clock of the run.

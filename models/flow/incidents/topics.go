@@ -59,7 +59,7 @@ func (st *Stage) applyIncidentToTopics(
 		request := impact.Incident{
 			TopicIndex: topic, Faults: faults, AffectedBrokerCount: brokers,
 			RatePerPartition: st.MeanPartitionRate(topic, at),
-			LogAge:           min(st.PriorUptime+at.Sub(0), st.Spec.Topics[topic].Config.RetentionTime),
+			LogAge:           st.logAgeAt(topic, at),
 			Rack:             x.firstFailedRack(&st.Cluster),
 		}
 		request.PlacementClasses, request.AffectedLeaderFraction = st.affectedPlacementClasses(classes[:n])

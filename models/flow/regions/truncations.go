@@ -30,7 +30,7 @@ func (st *Stage) RecountDestroyedLogs(counts *tally.Counts) {
 		isLater := func(t effects.Truncation) bool { return t.Stream == s && t.At != all[i].At }
 		if !st.Faults.IsClusterDestroyed(st.Spec.Topics[s.TopicIndex].Cluster, last) ||
 			slices.ContainsFunc(all[i+1:], isLater) {
-			*truncated.Of(st.Scenario, s) += all[i].Truncated
+			*truncated.Of(st.Scenario, s) += all[i].Distinct
 			continue
 		}
 		*isDestroyed.Of(st.Scenario, s) = true
