@@ -39,7 +39,8 @@ func TestRegressions(t *testing.T) {
 				set := simulateRegression(t, spec, plane)
 				for _, o := range objectives.EvaluateExpectations(set, spec) {
 					if o.Verdict != result.Pass {
-						t.Errorf("%s model: %s: %s: %s", set.Plane, o.Verdict, o.Expression, o.Words)
+						t.Errorf("%s model: %s: %s: observed %g %s",
+							set.Plane, o.Verdict, o.Expression, o.Observed, o.Words)
 					}
 				}
 			}

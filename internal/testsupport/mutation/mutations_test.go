@@ -390,6 +390,13 @@ func mutations() []mutation {
 			pkg:         "./models/worstcase",
 		},
 		{
+			description: "copies without keys are in the same partition as their originals",
+			file:        "models/overlap/overlap.go",
+			old:         "common *= p.share",
+			new:         "common *= 1",
+			pkg:         "./models/overlap",
+		},
+		{
 			description: "a bound ignores chance",
 			file:        "models/lossbound/chance.go",
 			old:         "return mean + skew + math.Sqrt(float64(skew*skew)+float64(6*skew*mean))",
