@@ -58,7 +58,7 @@ func (log *Log) DistributeLosses(p int32, safe []bool, times LossTimes, o Record
 				lossFraction = 0
 			}
 		}
-		o := log.scaledToWipedLog(s, p, times, o)
+		o, ways := log.scaledToWipedLog(s, p, times, o, ways)
 
 		// Cap the loss at the records in the partition's log, which the batch model may exceed.
 		available := share * (s.RecordsBetween(0, times.LastWrite) + s.RateAt(at)*log.PriorUptime.Seconds())
@@ -158,7 +158,8 @@ func (log *Log) DistributeUnconfirmedLosses(p int32, times LossTimes, records fl
 	for k, i := range log.StreamIndexesByTopic[topic] {
 		if rates[k] > 0 {
 			s := &log.Streams[i]
-			own := log.scaledToWipedLog(s, p, times, RecordLosses{LostUnconfirmed: records * rates[k] / total})
+			own := RecordLosses{LostUnconfirmed: records * rates[k] / total}
+			own, _ = log.scaledToWipedLog(s, p, times, own, way.Writes{})
 			log.AddLosses(s, own, way.Writes{LostUnconfirmed: ways})
 			log.notePartitionLoss(PartitionLoss{Stream: s, partitionNumber: number, at: at, Lost: own.LostUnconfirmed})
 		}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -22,12 +23,39 @@ func (log *Log) WipedPartitions() (wiped []result.TopicPartition) {
 	return wiped
 }
 
-// scaledToWipedLog corrects the losses of a stream if its partition is wiped. A sample fills the log at the current
-// rate, and has no earlier wipe.
-func (log *Log) scaledToWipedLog(s *recordstream.Stream, p int32, times LossTimes, own RecordLosses) RecordLosses {
+// scaledToWipedLog corrects the losses of a stream if its partition is wiped. ways must add up to those losses.
+func (log *Log) scaledToWipedLog(
+	s *recordstream.Stream, p int32, times LossTimes, o RecordLosses, ways way.Writes,
+) (RecordLosses, way.Writes) {
+	factor := log.wipedOverSampled(s, p, times)
+	if factor == 1 {
+		return o, ways
+	}
+
+	scale := func(total *float64, counts *way.Counts) {
+		*counts = slices.Clone(*counts)
+		for i := range *counts {
+			if x := &(*counts)[i]; x.Way != way.UnreplicatedTail { // The tail was written at the current rate.
+				*total = max(0, *total+float64(x.Records*(factor-1)))
+				x.Records *= factor
+			}
+		}
+	}
+	scale(&o.Truncated, &ways.Truncated)
+	if !log.isRead(s) { // Otherwise only recent records are lost before being read.
+		scale(&o.LostAcked, &ways.LostAcked)
+		o.LostUnconfirmed *= factor
+	}
+	o.Truncated = max(o.Truncated, o.LostAcked)
+	return o, ways
+}
+
+// wipedOverSampled returns a stream's records in a wiped partition, as a multiple of those in the sample. A sample fills
+// the log at the current rate, and has no earlier wipe. Without a wipe, the result is 1.
+func (log *Log) wipedOverSampled(s *recordstream.Stream, p int32, times LossTimes) float64 {
 	sampled := s.RateAt(times.Start) * times.WipedLogAge.Seconds()
 	if sampled == 0 {
-		return own
+		return 1
 	}
 
 	from := times.Start.Add(-times.WipedLogAge)
@@ -35,15 +63,7 @@ func (log *Log) scaledToWipedLog(s *recordstream.Stream, p int32, times LossTime
 		from = max(from, previous)
 	}
 	beforeRun := float64(s.TypicalRate * max(0, -from.Sub(0).Seconds()))
-	factor := (beforeRun + s.RecordsBetween(max(0, from), times.Start)) / sampled
-
-	own.Truncated *= factor
-	if !log.isRead(s) { // Otherwise only recent records are lost before being read.
-		own.LostAcked *= factor
-		own.LostUnconfirmed *= factor
-	}
-	own.Truncated = max(own.Truncated, own.LostAcked)
-	return own
+	return (beforeRun + s.RecordsBetween(max(0, from), times.Start)) / sampled
 }
 
 func (log *Log) isRead(s *recordstream.Stream) bool {
