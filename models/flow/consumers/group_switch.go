@@ -163,8 +163,8 @@ func (s *groupSwitch) rewindBeforeRun(p int32) {
 	if log.PriorRate() == 0 || log.Start() > 0 || x.partitionNumber >= run.TopicAt(topic, -1).Partitions {
 		return
 	}
-	bytes := run.SpecAt(g.now).RetainedBytes(topic, log.PriorRate(), g.now.Sub(0), disks.MeanRetentionExcess)
-	bytes = s.disks.LimitByEarlierRetention(bytes, topic, log.PriorRate(), g.now, disks.MeanRetentionExcess)
+	bytes := run.SpecAt(g.now).RetainedBytes(topic, log.PriorRate(), g.now.Sub(0), setup.MeanRetentionExcess)
+	bytes = s.disks.LimitByEarlierRetention(bytes, topic, log.PriorRate(), g.now, setup.MeanRetentionExcess)
 	seconds := bytes/log.PriorRate() - g.now.Sub(0).Seconds()
 	if l := s.cleaners.CleanedLog(topic, x.partitionNumber); l != nil && l.Bytes.PriorRate > 0 {
 		seconds = (l.Size(g.now.Seconds()) - l.SizeSince(0, g.now.Seconds())) / l.Bytes.PriorRate

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
-	"github.com/kafkasim/kafkasim/models/flow/disks"
 	"github.com/kafkasim/kafkasim/models/flow/remotereads"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
@@ -19,7 +19,7 @@ func (st *Stage) newRemoteReaders() *remotereads.Pool {
 		Run:           st.Run,
 		UploadBacklog: func(topic int, at sim.Time) float64 { return st.Uploads.History().TopicBacklog(topic, at) },
 		LocalBytes: func(topic int, rate, uploadBacklog float64, at sim.Time) float64 {
-			return st.Disks.Tiered().LocalBytes(topic, rate, uploadBacklog, at, disks.MeanRetentionExcess)
+			return st.Disks.Tiered().LocalBytes(topic, rate, uploadBacklog, at, setup.MeanRetentionExcess)
 		},
 	})
 }

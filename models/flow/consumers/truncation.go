@@ -6,7 +6,6 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/effects"
-	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -166,19 +165,4 @@ func (g *group) backlogOfOwner(p int32) (records float64) {
 		}
 	}
 	return records
-}
-
-// LostWithUnfetchedTruncations returns the acknowledged records that each producer loses in incidents,
-// including the truncated records that a lagging group had not fetched.
-func (st *Stage) LostWithUnfetchedTruncations() setup.ByProducerTopic[float64] {
-	lost := make(setup.ByProducerTopic[float64], len(st.Effects.Losses()))
-	for i := range lost {
-		for _, l := range st.Effects.Losses()[i] {
-			lost[i] = append(lost[i], l.LostAcked)
-		}
-	}
-	for _, t := range st.Effects.Truncations() {
-		*lost.Of(st.Scenario, t.Stream) += t.ExtraLoss(t.Unfetched)
-	}
-	return lost
 }

@@ -10,15 +10,11 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// These constants are arguments for Spec.RetainedBytes. They specify how far a log exceeds its
-// retention limit, on average and at most.
-const (
-	MeanRetentionExcess = 0.5
-	maxRetentionExcess  = 1
-)
+// maxRetentionExcess is like setup.MeanRetentionExcess, just before a segment is deleted.
+const maxRetentionExcess = 1
 
 // LogSizes returns the mean size of each partition's local log in bytes.
-func (st *Stage) LogSizes(at sim.Time) []float64 { return st.logSizes(at, MeanRetentionExcess) }
+func (st *Stage) LogSizes(at sim.Time) []float64 { return st.logSizes(at, setup.MeanRetentionExcess) }
 
 // logSizes is like LogSizes, with the given excess over the retention limits.
 func (st *Stage) logSizes(at sim.Time, excess float64) []float64 {
@@ -57,11 +53,11 @@ func (st *Stage) LogSizesIncludingPriorData(at sim.Time) []float64 {
 	})
 	for p, rate := range logs {
 		if topic, _ := st.Cluster.TopicOf(int32(p)); !st.IsCleaned(topic) {
-			logs[p] = st.Spec.RetainedBytes(topic, rate, st.PriorUptime+at.Sub(0), MeanRetentionExcess)
+			logs[p] = st.Spec.RetainedBytes(topic, rate, st.PriorUptime+at.Sub(0), setup.MeanRetentionExcess)
 		}
 	}
 	st.Cleaners.CleanedLogs().ReplaceSizes(logs, at)
-	return st.withLocalSizes(logs, at, MeanRetentionExcess)
+	return st.withLocalSizes(logs, at, setup.MeanRetentionExcess)
 }
 
 // replicaDiskSizes returns the maximum bytes that a replica of each partition occupies. Deleted
@@ -95,10 +91,10 @@ func (st *Stage) replicaDiskSizes(at sim.Time) []float64 {
 func (st *Stage) LocalBytesAtRate(topic, p int, rate float64, at sim.Time) float64 {
 	if st.TopicAt(topic, at).Config.IsTiered() {
 		return min(rate*st.LogAge(topic, at).Seconds(),
-			st.Tiered().partitionBytes(topic, p, rate, at, MeanRetentionExcess))
+			st.Tiered().partitionBytes(topic, p, rate, at, setup.MeanRetentionExcess))
 	}
-	retained := st.SpecAt(at).RetainedBytes(topic, rate, at.Sub(0), MeanRetentionExcess)
-	return st.LimitByEarlierRetention(retained, topic, rate, at, MeanRetentionExcess)
+	retained := st.SpecAt(at).RetainedBytes(topic, rate, at.Sub(0), setup.MeanRetentionExcess)
+	return st.LimitByEarlierRetention(retained, topic, rate, at, setup.MeanRetentionExcess)
 }
 
 // LimitByEarlierRetention limits the size of a partition's log, in bytes, to its size at each

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/faults"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -94,7 +95,7 @@ func (st *Stage) addRemoteLog(c *tally.TieredStorage, s *tieredSnapshot, t, p in
 	total := min(retained*st.LogAge(t, s.at).Seconds(),
 		min(retained*topic.Config.RetentionTime.Seconds(), float64(topic.Config.RetentionBytes))+segment/2)
 	c.RemoteBytes += max(0,
-		math.Round(st.LimitByEarlierRetention(total, t, retained, s.at, MeanRetentionExcess)-pending))
+		math.Round(st.LimitByEarlierRetention(total, t, retained, s.at, setup.MeanRetentionExcess)-pending))
 	c.UploadedBytes += s.writtenBytes[p] - pending
 	if total >= segment {
 		c.PeakUploadLagBytes += float64(recent * st.SpecAt(s.at).UploadDelaySeconds(t, recent))

@@ -3,8 +3,11 @@ package effects
 import (
 	"maps"
 	"slices"
+	"sort"
+	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -42,7 +45,7 @@ func (log *Log) scaledToWipedLog(
 		}
 	}
 	scale(&o.Truncated, &ways.Truncated)
-	if !log.isRead(s) { // Otherwise only recent records are lost before being read.
+	if !log.IsConsumed(s.TopicIndex) { // Otherwise only recent records are lost before being read.
 		scale(&o.LostAcked, &ways.LostAcked)
 		o.LostUnconfirmed *= factor
 	}
@@ -51,7 +54,8 @@ func (log *Log) scaledToWipedLog(
 }
 
 // wipedOverSampled returns a stream's records in a wiped partition, as a multiple of those in the sample. A sample fills
-// the log at the current rate, and has no earlier wipe. Without a wipe, the result is 1.
+// the log at the current rate, and has no earlier wipe and no retention.bytes.
+// Without a wipe, the result is 1.
 func (log *Log) wipedOverSampled(s *recordstream.Stream, p int32, times LossTimes) float64 {
 	sampled := s.RateAt(times.Start) * times.WipedLogAge.Seconds()
 	if sampled == 0 {
@@ -62,11 +66,33 @@ func (log *Log) wipedOverSampled(s *recordstream.Stream, p int32, times LossTime
 	if previous, found := log.lastWipes[p]; found {
 		from = max(from, previous)
 	}
-	beforeRun := float64(s.TypicalRate * max(0, -from.Sub(0).Seconds()))
-	return (beforeRun + s.RecordsBetween(max(0, from), times.Start)) / sampled
+	from = log.oldestWithinSizeLimit(p, from, times.Start)
+	return recordsSince(s, from, times.Start) / sampled
 }
 
-func (log *Log) isRead(s *recordstream.Stream) bool {
-	reads := func(g scenario.Group) bool { return slices.Contains(g.Topics, s.TopicIndex) }
-	return slices.ContainsFunc(log.Spec.Groups, reads)
+// oldestWithinSizeLimit returns the time of the oldest record since from that retention.bytes leaves in a partition.
+func (log *Log) oldestWithinSizeLimit(p int32, from, at sim.Time) sim.Time {
+	topic, number := log.Cluster.TopicOf(p)
+	age := at.Sub(from)
+	if age <= 0 || log.Spec.Topics[topic].Config.RetentionBytes == scenario.Unbounded {
+		return from
+	}
+
+	bytesSince := func(start sim.Time) (bytes float64) {
+		for _, i := range log.StreamIndexesByTopic[topic] {
+			s := &log.Streams[i]
+			bytes += float64(recordsSince(s, start, at) * s.RecordFractionOfPartition(number) * float64(s.MeanRecordBytes))
+		}
+		return bytes
+	}
+	retained := log.Spec.RetainedBytes(topic, bytesSince(from)/age.Seconds(), age, setup.MeanRetentionExcess)
+
+	after := func(millis int) sim.Time { return from.Add(time.Duration(millis) * time.Millisecond) }
+	return after(sort.Search(int(age.Milliseconds()), func(i int) bool { return bytesSince(after(i)) <= retained }))
+}
+
+// recordsSince returns the records that a stream writes between two times, of which the first may be before the run.
+func recordsSince(s *recordstream.Stream, from, to sim.Time) float64 {
+	beforeRun := float64(s.TypicalRate * max(0, -from.Sub(0).Seconds()))
+	return beforeRun + s.RecordsBetween(max(0, from), to)
 }

@@ -41,7 +41,7 @@ func (st *Stage) countUnreadLosses(counts *tally.Counts) {
 	}
 	unreadByStream := st.destroyedBacklogs(false)
 	destroyedWays := setup.NewByProducerTopic[way.Counts](st.Spec)
-	unfetched := st.Consumers.LostWithUnfetchedTruncations()
+	unfetched := st.Effects.LostWithUnfetchedTruncations()
 	for i := range st.Streams {
 		s := &st.Streams[i]
 		*unfetched.Of(p, s) = st.Unreplaced(s, *unfetched.Of(p, s))

@@ -32,6 +32,9 @@ func (run *Run) GroupPartitionCount(group int) (n int) {
 	return n
 }
 
+// IsConsumed reports whether any group reads a topic.
+func (run *Run) IsConsumed(topic int) bool { return len(run.groupIndexesByTopic[topic]) > 0 }
+
 // GroupsConsuming yields each group that consumes a partition of a topic, and the index of the
 // partition among all partitions of that group.
 func (run *Run) GroupsConsuming(topic, partition int) iter.Seq2[int, int32] {

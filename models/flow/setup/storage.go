@@ -10,6 +10,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
+// MeanRetentionExcess is an argument for Spec.RetainedBytes: how far a log exceeds its retention limit on average.
+const MeanRetentionExcess = 0.5
+
 // PriorLogAge returns for how long a topic received records before the run. Disks in the yearly model
 // must hold the logs until the end of the cluster's lifetime.
 func (run *Run) PriorLogAge(topic int) time.Duration {
