@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -71,6 +72,9 @@ func (m *measurement) run(ctx context.Context, tests []test, out io.Writer) (err
 	ctx, cancel := context.WithTimeoutCause(ctx, m.timeLimit, errTimeLimit)
 	defer cancel()
 	for j := m.nextJob(jobs); j != nil && ctx.Err() == nil; j = m.nextJob(jobs) {
+		if j.spent == 0 {
+			_, _ = fmt.Fprintf(out, "Compiling and starting %s.\n", j.name)
+		}
 		progress := m.runBlock(ctx, j, log)
 		if err := m.checkSubtests(jobs); err != nil {
 			return err
@@ -141,7 +145,8 @@ func (m *measurement) runBlock(ctx context.Context, j *job, log io.Writer) strin
 	j.spent += time.Since(start)
 	if ctx.Err() != nil && !result.hasFailed {
 		j.stopped = &result
-		return fmt.Sprintf("Stopped (%v). To run the unfinished test again: %s", context.Cause(ctx), repeat)
+		return fmt.Sprintf("Stopped (%v). To run the unfinished test again: %s TIME=%.0fm",
+			context.Cause(ctx), repeat, math.Ceil(2*m.timeLimit.Minutes()))
 	}
 
 	j.seedsDone += count

@@ -159,7 +159,9 @@ exec sleep 60
 		t.Error("an incomplete measurement passes")
 	}
 
-	for _, want := range []string{"RUN='^TestOnce$'\n", "unfinished  TestOnce", "ok: first", "not started TestLater"} {
+	for _, want := range []string{
+		"starting TestOnce", "RUN='^TestOnce$' TIME=120m\n", "unfinished  TestOnce", "ok: first", "not started TestLater",
+	} {
 		if strings.Count(out.String(), want) != 1 {
 			t.Errorf("want %q once in:\n%s", want, &out)
 		}
