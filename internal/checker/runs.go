@@ -76,7 +76,7 @@ func (ck *scenarioChecker) simulateBaseline(
 		request := ck.pairedSimulation(spec, b.Spec, current.Replications)
 		request.DisplayName += " (baseline)"
 		request.Options.Analyses = ck.analyses
-		request.Options.IsModelAutomatic = request.Options.IsModelAutomatic && needsWindowsOfBaseline(current)
+		request.Options.SkipWindows = !needsWindowsOfBaseline(current)
 		return ck.simulate(ctx, request)
 	}
 

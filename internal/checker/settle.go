@@ -138,8 +138,8 @@ func (ck *scenarioChecker) withMoreRuns(
 ) (*result.Set, error) {
 	request := ck.pairedSimulation(*v.Spec, current, 2*v.Set.Replications)
 	request.Spec.Alerts = nil
-	request.Spec.Objectives = nil            // They would add the further analyses.
-	request.Options.IsModelAutomatic = false // It would repeat the windows.
+	request.Spec.Objectives = nil // They would add the further analyses.
+	request.Options.SkipWindows = true
 	request.Deadline = deadline
 	set, err := ck.simulate(ctx, request)
 	if err != nil {

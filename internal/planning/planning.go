@@ -36,6 +36,7 @@ func (r *Runner) judgeWithoutMargins(
 ) (*study.Result, error) {
 	return r.Judge(ctx, spec.WithRuns(spec.Replications), study.Options{
 		Model:       models.Options{Plane: model, SamplesPerIncident: samples, OmitsMargins: true},
+		SkipWindows: true,
 		OnlyOwnRuns: true,
 	})
 }

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/capacity"
@@ -176,14 +175,8 @@ func (r *Runner) compareSafetyOptions(ctx context.Context, p *Provider) error {
 	}
 
 	isComplete := p.SimulateSafetyOptions(func(spec *scenario.Spec) (*result.Set, error) {
-		// Naming the model skips the windows. They affect only verdicts, and the options are compared by their figures.
-		model, err := models.ChooseModel(spec, modelname.Auto)
-		if err != nil {
-			return nil, err
-		}
-
 		if ctx.Err() == nil {
-			judged, err := r.judgeWithoutMargins(ctx, spec, model, samplesPerComparedIncident)
+			judged, err := r.judgeWithoutMargins(ctx, spec, modelname.Auto, samplesPerComparedIncident)
 			if ctx.Err() == nil {
 				return judged.Set, err
 			}

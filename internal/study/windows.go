@@ -17,7 +17,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim/work"
 )
 
-func (o *Options) wantsWindows() bool { return o.Effort == budget.Thorough || o.IsModelAutomatic }
+func (o *Options) wantsWindows() bool {
+	return !o.SkipWindows && (o.Effort == budget.Thorough || o.IsModelAutomatic)
+}
 
 // windowsPart simulates the windows. Unless they were requested, their failure is only a warning.
 func (r *Result) windowsPart(ctx context.Context) (part, error) {
