@@ -2,6 +2,7 @@ package worstcase_test
 
 import (
 	"math"
+	"strings"
 	"testing"
 	"time"
 
@@ -92,5 +93,20 @@ func TestReplayIgnoresObjectivesOnTopics(t *testing.T) {
 	replay, err := worstcase.FindReplay(t.Context(), spec, worstcase.ReplayOptions{Faults: 1, FirstAt: 5 * time.Second})
 	if err != nil || len(replay.Faults) == 0 {
 		t.Errorf("got %+v, %v", replay, err)
+	}
+}
+
+// The same fault hits both topics, and is found for the busier one first.
+func TestPreventionIsForTheProducersOfANamedTopic(t *testing.T) {
+	t.Parallel()
+	spec := mustParse(t, safeScenario, "worst_case={duration: 20 s}",
+		"topics=[{name: busy, partitions: 3, replication_factor: 3}, {name: t, partitions: 3, replication_factor: 3}]",
+		"producers=[{name: other, topic: busy, rate: 20/s, record_size: 100 B, config: {acks: 1, linger.ms: 50}},"+
+			"{name: own, topic: t, rate: 5/s, record_size: 100 B, config: {acks: 1, request.timeout.ms: 10000}}]",
+		`objectives=["loss.worst.truncated{topic=t,faults=1} == 0"]`)
+
+	loss := mustSearch(t, spec, worstcase.Options{Faults: 1, BudgetShare: 0.2})[0].Topics[0].Truncated
+	if len(loss.Prevention) == 0 || !strings.Contains(loss.Subject, "own") {
+		t.Errorf("the prevention %q is for %q, want one for the producer own", loss.Prevention, loss.Subject)
 	}
 }

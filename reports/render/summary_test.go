@@ -117,3 +117,14 @@ func TestSuggestedFlagIsNotSplitAcrossLines(t *testing.T) {
 		t.Errorf("the flag is split:\n%s", got)
 	}
 }
+
+func TestUnlabelledSummaryLineIsNestedInMarkdown(t *testing.T) {
+	t.Parallel()
+	list := summaryList{{label: "Lost", text: "nothing"}, {text: "in any run"}}
+
+	var markdown strings.Builder
+	err := (&document{sections: []section{{blocks: []block{list}}}}).writeMarkdown(&markdown)
+	if want := "- **Lost**: nothing\n  - in any run\n"; err != nil || !strings.Contains(markdown.String(), want) {
+		t.Errorf("got %q, %v, want %q", &markdown, err, want)
+	}
+}
