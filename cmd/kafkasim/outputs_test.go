@@ -48,7 +48,7 @@ func setUpInputFiles(t *testing.T) map[string]string {
 	}
 	chdirToTempDirWith(t, all)
 	for name, args := range map[string][]string{
-		"result.json":   {"run", "small.yaml", "--quiet", "--json", "-"},
+		"result.json":   {"run", "small.yaml", "--quiet", "--json", "-", "--set", "duration=1s"},
 		"baseline.yaml": {"check", "small.yaml", "--quiet", "--update-baseline", "--baseline", "baseline.yaml"},
 	} {
 		got := executeCommand(simulateEmptyResult, args...)

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
@@ -65,7 +66,10 @@ func TestUnfinishedVerdictIsNoPass(t *testing.T) {
 	t.Parallel()
 	simulate := func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
 		<-ctx.Done()
-		return models.Simulate(context.WithoutCancel(ctx), spec, o)
+		if spec.Duration == 48*time.Hour { // The scenario's own runs finish, but no later step does.
+			ctx = context.WithoutCancel(ctx)
+		}
+		return models.Simulate(ctx, spec, o)
 	}
 	dir := writeScenario(t, nil, `scenario: late
 duration: 2 d
