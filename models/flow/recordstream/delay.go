@@ -28,9 +28,9 @@ type DelaySample struct {
 	timespan.Span
 	Longest        time.Duration
 	HasSlowFetches bool // fetches are slow too, so some delayed record is always on its way to a consumer
-	// Repeated is the number of records that an outbox relay sends again when the period begins.
+	// IsRepeat is true for the records that an outbox relay sends again when the period begins.
 	// They are not in the rate.
-	Repeated float64
+	IsRepeat bool
 	Cause    *breakdown.Cause // replaces that of the Delay for these records; may be nil
 }
 
