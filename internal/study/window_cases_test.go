@@ -220,14 +220,3 @@ func TestCauseOfPeakUtilizationHasThePeakRate(t *testing.T) {
 		t.Errorf("got the cause %+v, want 300 KB/s in it", set.Cause)
 	}
 }
-
-// A poll has 500 records, and sink needs a quarter of the time until the next one. The flow model has an even flow.
-func TestWindowShowsTheBurstsOfAForwardingGroup(t *testing.T) {
-	t.Parallel()
-	set := runWith(t, windowCase("forwarder-catches-up"), study.Options{SkipCause: true})
-	wantVerdicts(t, set, fail)
-
-	if o := &set.Objectives[0]; set.Plane != modelname.Flow || !(400 <= o.Observed && o.Observed <= 600) {
-		t.Errorf("the %s model observes %v, want about 500", set.Plane, o.Observed)
-	}
-}

@@ -47,6 +47,8 @@ func TestModelsAgreeAroundForwardingGroup(t *testing.T) {
 	}{
 		{"lag ends with its cluster", stop + ", " + loss, "lag.time{group=mirror}", nil, 9, 11},
 		{"a lost producer has no stall", loss, "produce.stall", standby, 0, 1},
+		// A poll has 500 records, and sink needs a quarter of the time until the next one.
+		{"a poll arrives at once", stop, "lag.records{group=sink}", nil, 400, 600},
 		// The outbox sends the records of the outage to west, so only those behind the link are left in east.
 		{
 			"records wait behind the link",

@@ -38,7 +38,7 @@
 // # Other packages
 //
 // Package consumers drives the features of groups, which cannot access the fields of a group: rebalance, coldreads,
-// retention, remotereads, statestore, forwarding and sharegroup. Package limitations lists the
+// bursts, retention, remotereads, statestore, forwarding and sharegroup. Package limitations lists the
 // omissions of a result and margins its errors, and flowtest and stagetest support tests. The remaining packages take
 // neither the Run nor a stage, and work only on their arguments.
 package flow

@@ -71,6 +71,6 @@
 // The other features are packages that cannot access the fields of a group. One file here connects
 // each of them and applies its results to members and partitions: coldreads (cold_reads.go),
 // remotereads (remote_reads.go), retention (retention.go), statestore (state.go), forwarding
-// (forward.go) and sharegroup (share_group.go). Two of them change a group
+// (forward.go), bursts (bursts.go) and sharegroup (share_group.go). Two of them change a group
 // themselves, through an interface: statestore.Tasks and sharegroup.Operations.
 package consumers

@@ -81,6 +81,7 @@ type group struct {
 	services         serviceCalls
 	transactions     *openTransactions
 	forwardBacklog   forwarding.Backlog
+	bursts           groupBursts
 	unsent           *unsentCopies
 	merger           *partitionMerger // nil unless the group merges partitions for a group with windows
 	autoscaler       *autoscalerState // nil if the group has no autoscaler

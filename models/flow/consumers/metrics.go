@@ -307,6 +307,7 @@ func (gm *groupMetrics) recordPoll(g *group, member int32, at sim.Time) {
 	if m.pollRecordCount <= 0 {
 		return
 	}
+	g.bursts.notePoll(g, m)
 	took := m.pollEnd.Sub(at)
 	for k := range m.currentPollRecords {
 		l := &m.currentPollRecords[k]

@@ -57,8 +57,7 @@ func (st *Stage) attachFeatures(g *group) error {
 	g.coldReads = st.newColdReader(g.spec.Cluster)
 	g.fetchLimits = fetchLimiter{limits: st.fetchLimitsOf(g.index)}
 	g.quota = st.newQuota(g)
-	g.transactions = st.newOpenTransactions(g)
-	g.unsent = st.newUnsentCopies(g)
+	g.transactions, g.unsent, g.bursts = st.newOpenTransactions(g), st.newUnsentCopies(g), st.newBursts(g)
 	st.attachCompactedLogs(g)
 	st.attachChangelog(g)
 	st.attachMissingOffsets(g)

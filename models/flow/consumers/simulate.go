@@ -59,6 +59,7 @@ func (st *Stage) finishGroups(set ...int) {
 		st.Load.AddExtra(st.groups[i].coldReads.DiskReadLoads...)
 		st.Load.AddExtra(st.groups[i].state.Loads()...)
 		st.updateForwardedStreams(i)
+		st.replayBursts(st.groups[i])
 		if d := st.groups[i].departure; d != nil {
 			st.finishDeparture(d)
 		}

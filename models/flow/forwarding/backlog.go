@@ -115,6 +115,12 @@ func (b *Backlog) OutputRate(k int, input func(from, to sim.Time) float64, input
 	return workload.NewCurve(c, time.Duration(at))
 }
 
+// IsLaggingAt reports whether the group had a backlog at the given time.
+func (b *Backlog) IsLaggingAt(at sim.Time) bool {
+	next := b.nextSample(at)
+	return next > 0 && b.Samples[next-1].IsLagging
+}
+
 // nextSample returns the index of the first sample after the given time.
 func (b *Backlog) nextSample(at sim.Time) int {
 	next, _ := slices.BinarySearchFunc(b.Samples, at+1, func(x Sample, at sim.Time) int { return int(x.At - at) })

@@ -65,7 +65,7 @@ func (g *Group) addDelayToLagTime(delay *recordstream.Delay, processingSeconds f
 	var fast, slow time.Duration
 	for _, x := range delay.Samples {
 		length := x.To.Sub(x.From)
-		if x.HasSlowFetches || x.IsRepeat {
+		if x.HasSlowFetches || x.Repeated > 0 {
 			slow += length
 			ages.Add(int64(x.Longest), uint64(length))
 		} else {

@@ -15,6 +15,7 @@
 //   - degradation.go: a slow network, disk or CPU.
 //   - producer_delay.go: the time that records waited in a producer's backlog, as consumers see it.
 //   - backlog_stalls.go: appends that stall while consumers read from disk.
+//   - bursts.go: the brief lag behind a forwarding group or an outbox relay that catches up.
 //   - link.go: links between regions, which also add to the lag.
 //
 // Each change of a sketch is also applied to its waits. waits.go divides the sampled values among wait events.
@@ -129,6 +130,7 @@ func (st *Stage) Estimate() error {
 	}
 	for i := range st.groups {
 		st.addProducerDelay(&st.groups[i])
+		st.addBurstLag(&st.groups[i])
 		st.groups[i].Compact()
 	}
 	st.addBacklogStalls()

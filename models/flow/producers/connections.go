@@ -121,6 +121,11 @@ func (st *Stage) applyMaxThroughput(p *scenario.Producer) {
 	}
 }
 
+// MaxRecordRate returns maxProducerThroughput in records per second, for records of the given compressed size.
+func MaxRecordRate(spec *scenario.Spec, p *scenario.Producer, recordBytes float64) float64 {
+	return maxProducerThroughput(spec, p) / recordBytes
+}
+
 // maxProducerThroughput estimates the bytes/s that a producer's connections carry at most, with full
 // requests and idle brokers.
 func maxProducerThroughput(spec *scenario.Spec, p *scenario.Producer) float64 {

@@ -127,7 +127,7 @@ func (r *relay) repeat(x *rewind, sinceCheckpoint, inFlight time.Duration) {
 			r.Effects.AddResend(effects.Resend{From: from, To: to, Sent: sent, Records: records, At: x.resentAt})
 		}
 		if sinceCheckpoint > inFlight {
-			r.addLagOfRepeats(to, timespan.Span{From: sent.From, To: x.resentAt}, x.sentUpTo)
+			r.addLagOfRepeats(to, records, timespan.Span{From: sent.From, To: x.resentAt}, x.sentUpTo)
 		}
 	}
 }
@@ -135,14 +135,14 @@ func (r *relay) repeat(x *rewind, sinceCheckpoint, inFlight time.Duration) {
 // addLagOfRepeats lets repeated records count as lag. The oldest one was created at the start of
 // age, and is sent at its end. Until stoppedAt, it stayed in the outbox only for want of a
 // checkpoint.
-func (r *relay) addLagOfRepeats(s *recordstream.Stream, age timespan.Span, stoppedAt sim.Time) {
+func (r *relay) addLagOfRepeats(s *recordstream.Stream, records float64, age timespan.Span, stoppedAt sim.Time) {
 	if s.Delay() != nil && age.To >= sim.Time(r.Spec.Warmup) {
 		sending := timespan.Span{From: age.To, To: age.To.Add(setup.ShortestGroupStep)}
 		stopped := breakdown.Stall{Span: timespan.Span{From: stoppedAt, To: sending.To}, Cause: s.Delay().Cause}
 		s.SetAcceptedRate(s.RateCurve(), s.Delay().With(recordstream.DelaySample{
 			Span:     sending,
 			Longest:  age.Length(),
-			IsRepeat: true,
+			Repeated: records,
 			Cause:    breakdown.Overlay([]breakdown.Stall{stopped}, wait.RelayRepeat),
 		}))
 	}

@@ -28,9 +28,9 @@ type DelaySample struct {
 	timespan.Span
 	Longest        time.Duration
 	HasSlowFetches bool // fetches are slow too, so some delayed record is always on its way to a consumer
-	// IsRepeat is true for the records that an outbox relay sends again when the period begins.
+	// Repeated is the number of records that an outbox relay sends again when the period begins.
 	// They are not in the rate.
-	IsRepeat bool
+	Repeated float64
 	Cause    *breakdown.Cause // replaces that of the Delay for these records; may be nil
 }
 
