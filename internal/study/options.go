@@ -29,7 +29,7 @@ type Options struct {
 	Analyses       []scenario.Analysis // to run even if no objective needs them
 	SearchesInFull bool                // also for the losses whose bound is 0
 	WorstCaseShare float64             // of the usual budget for the worst case; 0 means all of it
-	SkipWindows    bool                // Windows affect only verdicts, so a comparison of figures needs none.
+	SkipWindows    bool                // for a caller that needs only the flow model's figures
 	OnlyOwnRuns    bool                // no year and no worst case, so their objectives have no data
 	StopsAtFailure bool                // the same, but only if an objective is already missed
 

@@ -220,3 +220,15 @@ func TestCauseOfPeakUtilizationHasThePeakRate(t *testing.T) {
 		t.Errorf("got the cause %+v, want 300 KB/s in it", set.Cause)
 	}
 }
+
+// The flow model gives 8 ms, and longer runs of the batch model 16 to 19 ms.
+func TestPeakDecidesALimitBetweenSimilarFigures(t *testing.T) {
+	t.Parallel()
+	set := runWith(t, windowCase("known-request-queue-passes"), study.Options{SkipCause: true},
+		"duration=24h", "producers.app.rate=3000/s", "objectives.0=p99(produce.latency) < 12 ms")
+	wantVerdicts(t, set, fail)
+
+	if o := &set.Objectives[0]; set.Plane != modelname.Flow || o.Basis != result.ByBatchModel {
+		t.Errorf("the %s model ran, and the verdict's basis is %v", set.Plane, o.Basis)
+	}
+}

@@ -2,9 +2,11 @@ package exact
 
 import (
 	"math"
+	"slices"
 
 	"github.com/kafkasim/kafkasim/internal/study/rerun"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
@@ -26,13 +28,13 @@ func (s *comparison) addPeak(f *result.BatchFigure, i int, flow float64) {
 	}
 
 	value := s.figureAtPeak(i)
-	if m.exceeds(value, flow, controlFactor) {
+	if s.mattersAtPeak(i, value, flow) {
 		if value > f.Max() {
 			f.Worst = p.run
 		}
 		f.AtPeak = value
 	}
-	if most := s.figureIfAlwaysAtPeak(i, flow); most > f.AtPeak && m.exceeds(most, flow, controlFactor) {
+	if most := s.figureIfAlwaysAtPeak(i, flow); most > f.AtPeak && s.mattersAtPeak(i, most, flow) {
 		project(f, &result.Projection{Value: most, Reason: "the batch model's figure is higher at the peak"})
 	}
 
@@ -42,6 +44,17 @@ func (s *comparison) addPeak(f *result.BatchFigure, i int, flow float64) {
 			Value: max(value, flow) + added, Reason: "a queue keeps growing at the peak in the batch model",
 		})
 	}
+}
+
+// mattersAtPeak reports whether a value of the decisive metric i is clearly above the flow model's, or is a delay that
+// misses a limit which the flow model meets.
+func (s *comparison) mattersAtPeak(i int, value, flow float64) bool {
+	m := &s.decisive[i]
+	isMissed := func(o scenario.Objective) bool {
+		limit, isLimit := rerun.LimitOf(&o)
+		return isLimit && limit.Measure == m.Measure && flow <= limit.Bound && limit.Bound < value
+	}
+	return m.exceeds(value, flow, controlFactor) || (m.isDelay() && slices.ContainsFunc(s.spec.Objectives, isMissed))
 }
 
 // figureIfAlwaysAtPeak returns the most that the peak can contribute to the decisive metric i. A problem that the flow

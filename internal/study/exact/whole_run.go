@@ -161,7 +161,12 @@ func (s *comparison) combineWindows(decisive int, flow float64) result.BatchFigu
 			continue
 		}
 
-		for run, t := range w.trials[:runs] {
+		trials := w.trials[:w.batchRunCount()]
+		if f.IsSum {
+			trials = trials[:runs]
+		}
+		for number, t := range trials {
+			run := min(number, runs-1) // A peak also counts if another window lacks that run.
 			measured, value := t.valuesOf(i, isReproduced)
 			f.InWindows[run] = f.Combine(f.InWindows[run], value)
 			inFlowModel[run] = f.Combine(inFlowModel[run], t.flow[i].times(w.metrics[i].weight))

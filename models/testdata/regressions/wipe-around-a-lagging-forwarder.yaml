@@ -1,5 +1,6 @@
 # The group has forwarded half of 120 s x 10/s = 1,200 records, give or take 140 (four standard
-# deviations), when its input and output are wiped. No record counts twice.
+# deviations), when its input and output are wiped. No record counts twice. The forwarded half,
+# give or take 100, has no reader and is lost.
 # model: batch flow
 scenario: wipe-around-a-lagging-forwarder
 duration: 600 s
@@ -14,4 +15,5 @@ faults: [{at: 120 s, kind: disk_loss, target: broker 1, duration: 5 s}]
 expect:
   - "min(records.truncated) >= 1060"
   - "max(records.truncated) <= 1340"
+  - "min(records.lost.acked) >= 500"
   - "max(records.lost.acked) <= 1340"
