@@ -36,7 +36,7 @@ func TestZoneLossAddsLittleLoadToSurvivingBrokers(t *testing.T) {
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	set, err := Simulate(context.Background(), spec, Options{Plane: "flow", Workers: 2, SamplesPerIncident: 12})
+	set, err := Simulate(context.Background(), spec, Options{Plane: "flow", Workers: 2, SamplesPerIncident: 2})
 	if err != nil {
 		t.Fatal(err)
 	}

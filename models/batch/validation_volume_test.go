@@ -5,8 +5,6 @@ import (
 	"math"
 	"testing"
 	"time"
-
-	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
 // balancedScenario has one partition led by each broker, each written at the same constant rate and
@@ -77,15 +75,15 @@ func (v *batchBytesByBroker) addMessage(w *world, m *message) {
 	}
 }
 
-// CheckTrafficVolumes checks that in a healthy, balanced cluster, the total
-// bytes of record batches received, sent and written match the capacity formulas exactly.
+// TestTrafficVolumesMatchCapacityFormulas checks that in a healthy, balanced cluster, the total
+// bytes of record batches received, sent and written match the capacity formulas exactly: R, R−1+G
+// and R times the produced bytes, for R replicas and G groups.
 //
 // The metrics network.in and network.out count all Kafka traffic of a broker: record batches with
 // their 61-byte headers, and the overhead of requests, responses, fetches, heartbeats and commits.
 // They exclude TCP and IP headers. disk.write counts the record batches appended to all logs,
 // including __consumer_offsets.
-func CheckTrafficVolumes(t *testing.T, perBroker func(ingress unit.ByteRate) (in, out, disk unit.ByteRate)) {
-	t.Helper()
+func TestTrafficVolumesMatchCapacityFormulas(t *testing.T) {
 	model, err := New(mustParse(t, balancedScenario))
 	if err != nil {
 		t.Fatal(err)
@@ -108,28 +106,27 @@ func CheckTrafficVolumes(t *testing.T, perBroker func(ingress unit.ByteRate) (in
 			written[r.broker] += r.log.sizeBytes
 		}
 	}
-	in, out, disk := perBroker(unit.ByteRate(produced) / unit.ByteRate(model.prepared.topology.spec.Duration.Seconds()))
 	forms := []struct {
 		name       string
 		bytes      []int64
-		rate       unit.ByteRate
 		multiplier int64
 		metric     string
 	}{
-		{"received", v.receivedBytes, in, 3, "network.in"},
-		{"sent", v.sentBytes, out, 2 + 2, "network.out"},
-		{"written", written, disk, 3, "disk.write"},
+		{"received", v.receivedBytes, 3, "network.in"},
+		{"sent", v.sentBytes, 2 + 2, "network.out"},
+		{"written", written, 3, "disk.write"},
 	}
 	seconds := model.prepared.topology.spec.Duration.Seconds()
 	seen, _ := w.collectMetricValues()
 	for _, f := range forms {
+		rate := float64(f.multiplier*produced) / float64(len(f.bytes)) / seconds
 		sum := int64(0)
 		for b, n := range f.bytes {
 			sum += n
 			// Allow 0.1 %, because the producers start at different times and the partitions'
 			// totals can differ by one batch.
-			if got := float64(n) / seconds; !(math.Abs(got/float64(f.rate)-1) <= 1e-3) {
-				t.Errorf("broker %d: %s %.0f bytes/s, closed form %.0f", b+1, f.name, got, float64(f.rate))
+			if got := float64(n) / seconds; !(math.Abs(got/rate-1) <= 1e-3) {
+				t.Errorf("broker %d: %s %.0f bytes/s, closed form %.0f", b+1, f.name, got, rate)
 			}
 			for _, o := range seen {
 				if o.Name != fmt.Sprintf("%s{broker=%d}", f.metric, b+1) {
@@ -138,7 +135,7 @@ func CheckTrafficVolumes(t *testing.T, perBroker func(ingress unit.ByteRate) (in
 				// Allow the metric to exceed the formula by 2 %, which covers the protocol overhead
 				// of 80 KiB batches. Allow it to be 0.5 % lower, because a sampled second may miss
 				// one of its roughly 100 batches.
-				if over := o.Distribution.Mean()/float64(f.rate) - 1; !(over >= -0.005 && over <= 0.02) {
+				if over := o.Distribution.Mean()/rate - 1; !(over >= -0.005 && over <= 0.02) {
 					t.Errorf("%s: %.0f bytes/s, %.2f %% over the closed form of the batches",
 						o.Name, o.Distribution.Mean(), 100*over)
 				}
