@@ -75,7 +75,7 @@ func describeBatchCheck(set *result.Set) string {
 
 	text := "The batch model checked " + format.List(checked)
 	if slices.ContainsFunc(set.Exact, func(w result.ExactWindow) bool { return w.IsCoarse }) {
-		text += " (partly with larger requests)"
+		text += " (partly only lags and stalls)"
 	}
 	text += prefixIfAny(", but not ", format.List(unchecked)) + "."
 
