@@ -161,12 +161,8 @@ func (s *comparison) combineWindows(decisive int, flow float64) result.BatchFigu
 			continue
 		}
 
-		trials := w.trials[:w.batchRunCount()]
-		if f.IsSum {
-			trials = trials[:runs]
-		}
-		for number, t := range trials {
-			run := min(number, runs-1) // A peak also counts if another window lacks that run.
+		for number, t := range w.trialsToCombine(&f) {
+			run := min(number, runs-1)
 			measured, value := t.valuesOf(i, isReproduced)
 			f.InWindows[run] = f.Combine(f.InWindows[run], value)
 			inFlowModel[run] = f.Combine(inFlowModel[run], t.flow[i].times(w.metrics[i].weight))
@@ -190,6 +186,15 @@ func (s *comparison) combineWindows(decisive int, flow float64) result.BatchFigu
 		s.setOutside(&f, m, inFlowModel)
 	}
 	return f
+}
+
+// trialsToCombine returns the trials that count in a figure. A sum needs the same runs of each window, but a peak also
+// counts if another window lacks that run.
+func (w *window) trialsToCombine(f *result.BatchFigure) []*trial {
+	if f.IsSum {
+		return w.trials[:len(f.InWindows)]
+	}
+	return w.trials[:w.batchRunCount()]
 }
 
 // addUtilization adds the highest mean utilization of a window to the figure of the peak utilization, if it exceeds the

@@ -81,7 +81,9 @@ func (log *Log) oldestWithinSizeLimit(p int32, from, at sim.Time) sim.Time {
 	bytesSince := func(start sim.Time) (bytes float64) {
 		for _, i := range log.StreamIndexesByTopic[topic] {
 			s := &log.Streams[i]
-			bytes += float64(recordsSince(s, start, at) * s.RecordFractionOfPartition(number) * float64(s.MeanRecordBytes))
+			bytes += float64(
+				recordsSince(s, start, at) * s.RecordFractionOfPartition(number) * float64(s.MeanRecordBytes),
+			)
 		}
 		return bytes
 	}
