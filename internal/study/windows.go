@@ -88,5 +88,5 @@ func unfinishedWindowsWarning(ctx context.Context) diag.Warning {
 		outcome = "was interrupted"
 	}
 	return diag.ExactUnfinished.Warningf(
-		"the check in the batch model %s, so the figures for the faults come from the flow model alone", outcome)
+		"the check in the batch model %s, so some figures come from the flow model alone", outcome)
 }

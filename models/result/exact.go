@@ -81,6 +81,7 @@ const (
 	SkipUnsupported     ExactSkipKind = "unsupported"
 	SkipTooLarge        ExactSkipKind = "too_large"
 	SkipOverBudget      ExactSkipKind = "over_budget" // --exact would simulate it
+	SkipUnfinished      ExactSkipKind = "unfinished"  // the check was interrupted or failed
 	SkipConsumerBacklog ExactSkipKind = "consumer_backlog"
 	SkipProducerBacklog ExactSkipKind = "producer_backlog"
 	SkipReplicaBacklog  ExactSkipKind = "replica_backlog"

@@ -58,7 +58,7 @@ type Options struct {
 }
 
 // Compare simulates the windows of set, which is a result of spec. It returns nil if set is not from the flow model.
-// After an error, it returns only what is known about the peak.
+// After an error, it also returns what the finished runs have shown.
 func Compare(
 	ctx context.Context, spec *scenario.Spec, set *result.Set, o Options,
 ) ([]result.ExactWindow, *result.BatchCheck, error) {
@@ -77,8 +77,14 @@ func Compare(
 		err = s.checkFaults(ctx, o.Model.Progress)
 	}
 	if err != nil {
-		s.windows = nil
-		return nil, s.result(), fmt.Errorf("scenario %s: comparing the flow and batch models: %w", spec.Name, err)
+		err = fmt.Errorf("scenario %s: comparing the flow and batch models: %w", spec.Name, err)
+		for _, w := range s.openWindows() {
+			w.dropUnfinishedTrials()
+		}
+		if len(s.openWindows()) == 0 {
+			s.windows = nil
+			return nil, s.result(), err
+		}
 	}
 
 	slices.SortFunc(s.windows, func(a, b *window) int { return cmp.Compare(a.moments[0].at, b.moments[0].at) })
@@ -86,7 +92,7 @@ func Compare(
 	for _, w := range s.windows {
 		windows = append(windows, w.entries(spec)...)
 	}
-	return windows, s.result(), nil
+	return windows, s.result(), err
 }
 
 // A comparison holds the windows of one result, and the work spent on them.

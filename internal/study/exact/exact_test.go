@@ -271,6 +271,27 @@ func TestMemoryGuardEndsComparison(t *testing.T) {
 	}
 }
 
+func TestFinishedWindowSurvivesALaterError(t *testing.T) {
+	t.Parallel()
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	spec := parseWith(t, "faults=[{at: 1 min, kind: producer_crash, target: app, duration: 10 s},"+
+		"{at: 1 h, kind: producer_crash, target: app, duration: 10 s}]")
+	cancelAfterOne := func(done, _ int) {
+		if done == 1 {
+			cancel()
+		}
+	}
+
+	windows, err := compare(ctx, spec, resultOf(spec, "flow"), models.Options{Workers: 1, Progress: cancelAfterOne}, nil)
+	isFinished := func(w result.ExactWindow) bool { return w.BatchRuns == 1 && len(w.Metrics) > 0 }
+	isSkipped := func(w result.ExactWindow) bool { return w.Skipped != nil && w.Skipped.Kind == result.SkipUnfinished }
+	if !errors.Is(err, context.Canceled) || !slices.ContainsFunc(windows, isFinished) ||
+		!slices.ContainsFunc(windows, isSkipped) {
+		t.Errorf("got %+v and %v, want one finished and one skipped window", windows, err)
+	}
+}
+
 func TestOutcomeOfComparison(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct { // order: the cases are independent

@@ -177,9 +177,10 @@ func (s *comparison) projectGrowth(t *trial, m *comparedMetric, figure float64) 
 func (s *comparison) extendWindows(ctx context.Context) error {
 	for i := range s.windows {
 		for longer := s.extensionOf(s.windows[i]); longer != nil; longer = s.extensionOf(longer) {
-			runs := s.windows[i].batchRunCount()
+			shorter := s.windows[i]
 			s.windows[i] = longer
-			if err := s.simulate(ctx, []*window{longer}, runs); err != nil {
+			if err := s.simulate(ctx, []*window{longer}, shorter.batchRunCount()); err != nil {
+				s.windows[i] = shorter
 				return err
 			}
 		}

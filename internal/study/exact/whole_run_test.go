@@ -40,3 +40,26 @@ func TestCoarseDelayDuringCatchUpOnlyWithholdsAPass(t *testing.T) {
 		}
 	}
 }
+
+func TestPeakCountsInARunThatAnotherWindowLacks(t *testing.T) {
+	t.Parallel()
+	m := newDecisiveMetric(rerun.MeasureOf(metricname.LagTime, wait.Max))
+	count := len(comparedMetrics) + 1
+	all := func(value float64) figures { return slices.Repeat(figures{{value: value}}, count) }
+	withLags := func(lags ...float64) *window {
+		w := &window{metrics: slices.Repeat([]comparedMetric{m}, count), isUnfinished: true}
+		for _, lag := range lags {
+			w.trials = append(w.trials,
+				&trial{window: w, excerpt: new(shortRun), flow: all(2), control: all(2), batch: all(lag)})
+		}
+		return w
+	}
+
+	spec := parseWith(t)
+	set := resultOf(spec, modelname.Flow)
+	s := &comparison{spec: spec, set: set, withoutFaults: set, decisive: []comparedMetric{m}}
+	s.windows = []*window{withLags(3), withLags(4, 50)}
+	if f := s.combineWindows(0, 2); f.Max() != 50 {
+		t.Errorf("got a peak of %v, want the 50 s of the second run", f.Max())
+	}
+}

@@ -271,6 +271,14 @@ func (w *window) batchRunCount() (count int) {
 	return count
 }
 
+// dropUnfinishedTrials keeps the trials that the batch model has finished, and skips the window if there are none.
+func (w *window) dropUnfinishedTrials() {
+	w.trials = slices.DeleteFunc(w.trials, func(t *trial) bool { return t.batch == nil })
+	if len(w.trials) == 0 {
+		w.skip = skipf(result.SkipUnfinished, "The check stopped before this window")
+	}
+}
+
 // entries returns the result of the window for each of its faults.
 func (w *window) entries(spec *scenario.Spec) (entries []result.ExactWindow) {
 	shared := result.ExactWindow{
