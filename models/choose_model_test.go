@@ -1,4 +1,4 @@
-package models
+package models_test
 
 import (
 	"fmt"
@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
+	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -29,13 +30,13 @@ func TestHighRateDayUsesFlowModel(t *testing.T) {
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	if model, err := ChooseModel(spec, "auto"); model != "flow" || err != nil {
+	if model, err := models.ChooseModel(spec, "auto"); model != "flow" || err != nil {
 		t.Errorf("a day at 200,000 records/s gets %q, %v", model, err)
 	}
-	if model, err := ChooseModel(spec, "batch"); model != "batch" || err != nil {
+	if model, err := models.ChooseModel(spec, "batch"); model != "batch" || err != nil {
 		t.Errorf("--plane batch gets %q, %v", model, err)
 	}
-	_, err := ChooseModel(spec, "fluid") // name: invalid on purpose
+	_, err := models.ChooseModel(spec, "fluid") // name: invalid on purpose
 	if err == nil {
 		t.Fatal("no error")
 	}
@@ -51,7 +52,7 @@ func TestIntroductoryScenarioUsesBatchModel(t *testing.T) {
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	if model, err := ChooseModel(spec, "auto"); model != "batch" || err != nil {
+	if model, err := models.ChooseModel(spec, "auto"); model != "batch" || err != nil {
 		t.Errorf("got %q, %v", model, err)
 	}
 }
@@ -82,10 +83,10 @@ faults: [{at: 8 s, kind: add_partitions, topic: t, partitions: 6}]
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}
-		if model, err := ChooseModel(spec, "auto"); err != nil || model != c.want {
+		if model, err := models.ChooseModel(spec, "auto"); err != nil || model != c.want {
 			t.Errorf("%s=%s: got %q and %v, want %q", c.path, c.value, model, err, c.want)
 		}
-		if _, err := ChooseModel(spec, "batch"); err != nil && !strings.Contains(err.Error(), "--plane batch") {
+		if _, err := models.ChooseModel(spec, "batch"); err != nil && !strings.Contains(err.Error(), "--plane batch") {
 			t.Errorf("%s=%s: the error %q does not show the correction", c.path, c.value, err)
 		} else if err != nil {
 			messages.Check(t, c.path+"="+c.value, err.Error())
@@ -94,7 +95,7 @@ faults: [{at: 8 s, kind: add_partitions, topic: t, partitions: 6}]
 }
 
 // busyScenario returns a scenario with a million records/s in large batches. flags have the form PATH=VALUE.
-func busyScenario(t *testing.T, flags ...string) *scenario.Spec {
+func parseBusyDay(t *testing.T, flags ...string) *scenario.Spec {
 	t.Helper()
 	var overrides []scenario.Override
 	for _, flag := range flags {
@@ -137,11 +138,11 @@ func TestChoiceFollowsWorkAndMemory(t *testing.T) {
 		{"consumers.g.config.max.poll.records=2", "flow", false},
 		{"consumers.g.config.max.poll.records=100", "batch", true},
 	} {
-		spec := busyScenario(t, strings.Fields(c.flags)...)
-		if model, err := ChooseModel(spec, "auto"); err != nil || model != c.want {
+		spec := parseBusyDay(t, strings.Fields(c.flags)...)
+		if model, err := models.ChooseModel(spec, "auto"); err != nil || model != c.want {
 			t.Errorf("%+v: got %q and %v", c, model, err)
 		}
-		if DependsOnRunCount(spec, "auto") != c.dependsOnRuns || DependsOnRunCount(spec, "batch") {
+		if models.DependsOnRunCount(spec, "auto") != c.dependsOnRuns || models.DependsOnRunCount(spec, "batch") {
 			t.Errorf("%+v: DependsOnRunCount is wrong", c)
 		}
 	}
@@ -160,8 +161,8 @@ func TestModelOfEarlierReleasesKeepsItsLimits(t *testing.T) {
 		{1104, []string{"producers.p.rate=2000/s", "faults=[{at: 5 s, kind: broker_crash, target: broker 1}]"}},
 	} {
 		for more, want := range []string{"batch", "flow"} {
-			spec := busyScenario(t, append(c.flags, fmt.Sprintf("duration=%d s", c.seconds+more))...)
-			if got := ModelOfEarlierReleases(spec); got != want {
+			spec := parseBusyDay(t, append(c.flags, fmt.Sprintf("duration=%d s", c.seconds+more))...)
+			if got := models.ModelOfEarlierReleases(spec); got != want {
 				t.Errorf("%v for %v: got %q, want %q", c.flags, spec.Duration, got, want)
 			}
 		}
@@ -172,7 +173,7 @@ func TestModelOfEarlierReleasesKeepsItsLimits(t *testing.T) {
 func TestModelOfEarlierReleasesKeepsItsUnsupportedFeatures(t *testing.T) {
 	const small = "duration=10 s;producers.p.rate=10/s;" +
 		"topics=[{name: t, partitions: 3, replication_factor: 3}, {name: u, partitions: 3, replication_factor: 3}];"
-	if got := ModelOfEarlierReleases(busyScenario(t, strings.Split(small+"seed=1", ";")...)); got != "batch" {
+	if got := models.ModelOfEarlierReleases(parseBusyDay(t, strings.Split(small+"seed=1", ";")...)); got != "batch" {
 		t.Fatalf("without these features, the scenario gets %q", got)
 	}
 	for _, flags := range []string{
@@ -184,7 +185,7 @@ func TestModelOfEarlierReleasesKeepsItsUnsupportedFeatures(t *testing.T) {
 		"cluster.logs=full;faults=[{at: 5 s, kind: disk_loss, target: broker 1, duration: 1 s}]",
 		"cluster={brokers: 65, hardware: container}",
 	} {
-		if got := ModelOfEarlierReleases(busyScenario(t, strings.Split(small+flags, ";")...)); got != "flow" {
+		if got := models.ModelOfEarlierReleases(parseBusyDay(t, strings.Split(small+flags, ";")...)); got != "flow" {
 			t.Errorf("%s: got %q", flags, got)
 		}
 	}
@@ -197,14 +198,14 @@ producers: [{name: p, topic: t, rate: 10/s, record_size: 100 B}]
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	if got := ModelOfEarlierReleases(spec); got != "flow" {
+	if got := models.ModelOfEarlierReleases(spec); got != "flow" {
 		t.Errorf("two clusters get %q", got)
 	}
 }
 
 // With keys, a request carries many batches, so the events of a run are only a quarter of its work.
 func TestKeyedBatchesAreChargedAsEstimated(t *testing.T) {
-	spec := busyScenario(t, "duration=2 s", "drain=0 s", "producers.p.keys={count: 100000}",
+	spec := parseBusyDay(t, "duration=2 s", "drain=0 s", "producers.p.keys={count: 100000}",
 		"producers.p.config.linger.ms=50")
 	model, err := batch.New(spec)
 	if err != nil {
@@ -220,8 +221,8 @@ func TestKeyedBatchesAreChargedAsEstimated(t *testing.T) {
 }
 
 func TestComparedScenariosShareAModel(t *testing.T) {
-	short := busyScenario(t)
-	long := busyScenario(t, "duration=1 h")
+	short := parseBusyDay(t)
+	long := parseBusyDay(t, "duration=1 h")
 	for i, c := range []struct {
 		other                   *scenario.Spec
 		requested, stored, want string
@@ -229,12 +230,12 @@ func TestComparedScenariosShareAModel(t *testing.T) {
 		{short, "auto", "", "batch"},
 		{long, "auto", "", "flow"},
 		{short, "auto", "flow", "flow"},
-		{short, "auto", ModelOfEarlierReleases(short), "flow"},
+		{short, "auto", models.ModelOfEarlierReleases(short), "flow"},
 		{long, "auto", "batch", "batch"},
-		{busyScenario(t, "consumers.g.state={size: 1 GB}"), "auto", "batch", "flow"},
+		{parseBusyDay(t, "consumers.g.state={size: 1 GB}"), "auto", "batch", "flow"},
 		{long, "batch", "flow", "batch"},
 	} {
-		if got := ChooseCommonModel([]*scenario.Spec{short, c.other}, c.requested, c.stored); got != c.want {
+		if got := models.ChooseCommonModel([]*scenario.Spec{short, c.other}, c.requested, c.stored); got != c.want {
 			t.Errorf("case %d: got %q, want %q", i, got, c.want)
 		}
 	}
@@ -271,7 +272,7 @@ faults: [{kind: broker_crash, each: broker, process: exponential, mtbf: 4000 h, 
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}
-		if _, err := ChooseModel(spec, "auto"); (err != nil) != c.isRejected {
+		if _, err := models.ChooseModel(spec, "auto"); (err != nil) != c.isRejected {
 			t.Errorf("%s=%s: got the error %v", c.path, c.value, err)
 		} else if err != nil {
 			messages.Check(t, c.path, err.Error())

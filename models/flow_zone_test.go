@@ -1,4 +1,4 @@
-package models
+package models_test
 
 import (
 	"context"
@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
@@ -36,7 +37,11 @@ func TestZoneLossAddsLittleLoadToSurvivingBrokers(t *testing.T) {
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	set, err := Simulate(context.Background(), spec, Options{Plane: "flow", Workers: 2, SamplesPerIncident: 2})
+	set, err := models.Simulate(
+		context.Background(),
+		spec,
+		models.Options{Plane: "flow", Workers: 2, SamplesPerIncident: 2},
+	)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-package models
+package models_test
 
 import (
 	"fmt"
@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios"
@@ -34,7 +35,7 @@ func checkRanges(t *testing.T, text string, planes []string, ranges ...expectedR
 		t.Fatal(problems)
 	}
 	for _, plane := range planes {
-		set, err := Simulate(t.Context(), spec, Options{Plane: plane, Workers: 1})
+		set, err := models.Simulate(t.Context(), spec, models.Options{Plane: plane, Workers: 1})
 		if err != nil {
 			t.Fatal(err)
 		}

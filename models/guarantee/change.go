@@ -63,7 +63,7 @@ func Compare(before, after *Setup, topics []Pair) Diff {
 	c.compareProducerGuarantees()
 	c.compareGroupGuarantees()
 	c.compareSubscriptions(slices.Concat(topics, c.movedProducerTopicPairs))
-	order := append(slices.Clip(allGuaranteeKinds), Subscription, Compaction, RetentionTime, RetentionBytes)
+	order := append(slices.Clip(Kinds), Subscription, Compaction, RetentionTime, RetentionBytes)
 	slices.SortStableFunc(c.deltas, func(a, b guaranteeDelta) int {
 		return cmp.Compare(slices.Index(order, a.Kind), slices.Index(order, b.Kind))
 	})

@@ -32,8 +32,8 @@ const (
 	OffsetReset      = "from_positions" // which records a consumer group skips when auto.offset.reset applies
 )
 
-// allGuaranteeKinds lists the kinds of guarantees in the order in which they are listed.
-var allGuaranteeKinds = []string{
+// Kinds lists the kinds of guarantees in the order in which they are listed.
+var Kinds = []string{
 	AckedReplicas, RackLossTolerance, BrokerOutageTolerance, RackOutageTolerance, PowerLossSafety, CleanElections,
 	NoDuplicates, OrderedRetries, NoSkippedRecords, OffsetReset,
 }
@@ -182,7 +182,7 @@ func (l *guaranteeListBuilder) add(subject string, guarantees ...Guarantee) (ind
 // sorted returns all guarantees, ordered by kind and level.
 func (l *guaranteeListBuilder) sorted() []Guarantee {
 	slices.SortStableFunc(l.guarantees, func(a, b Guarantee) int {
-		return cmp.Or(cmp.Compare(slices.Index(allGuaranteeKinds, a.Kind), slices.Index(allGuaranteeKinds, b.Kind)),
+		return cmp.Or(cmp.Compare(slices.Index(Kinds, a.Kind), slices.Index(Kinds, b.Kind)),
 			cmp.Compare(a.Level, b.Level))
 	})
 	return l.guarantees

@@ -40,8 +40,8 @@ func mustParse(tb testing.TB, source string, set ...string) *scenario.Spec {
 func TestAllGuaranteesHoldInSafeSetup(t *testing.T) {
 	t.Parallel()
 	all := ForScenario(mustParse(t, safeScenario))
-	if len(all) != len(allGuaranteeKinds) {
-		t.Errorf("%d guarantees of %d kinds", len(all), len(allGuaranteeKinds))
+	if len(all) != len(Kinds) {
+		t.Errorf("%d guarantees of %d kinds", len(all), len(Kinds))
 	}
 	for i := range all {
 		g := &all[i]
@@ -130,8 +130,8 @@ consumers: [{group: readers-*, count: 300, topics: [events-*], members: 1, proce
 func TestTopicsAndClientsWithSameSettingsShareWildcardLabel(t *testing.T) {
 	t.Parallel()
 	before := ForScenario(mustParse(t, manyTopicsScenario))
-	if len(before) != len(allGuaranteeKinds) {
-		t.Errorf("%d guarantees of %d kinds, though all topics are alike", len(before), len(allGuaranteeKinds))
+	if len(before) != len(Kinds) {
+		t.Errorf("%d guarantees of %d kinds, though all topics are alike", len(before), len(Kinds))
 	}
 	want := []string{"app-* → events-*", "copier → events-*", "copier → audit"}
 	if !slices.Equal(before[0].Subjects, want) {

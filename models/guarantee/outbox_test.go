@@ -1,11 +1,10 @@
-package guarantee_test
+package guarantee
 
 import (
 	"fmt"
 	"slices"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
@@ -27,11 +26,11 @@ faults: [{at: 5 s, kind: producer_crash, target: p, duration: 5 s}]}`, c.keys), 
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}
-		mayLose := slices.ContainsFunc(guarantee.Bounds(spec), func(b guarantee.Bound) bool {
+		mayLose := slices.ContainsFunc(Bounds(spec), func(b Bound) bool {
 			return b.Metric == metricname.RecordsLostClientCrash && b.None != ""
 		})
-		mayDuplicate := slices.ContainsFunc(guarantee.ForScenario(spec), func(g guarantee.Guarantee) bool {
-			return g.Kind == guarantee.NoDuplicates && g.Level == 0
+		mayDuplicate := slices.ContainsFunc(ForScenario(spec), func(g Guarantee) bool {
+			return g.Kind == NoDuplicates && g.Level == 0
 		})
 		if mayLose != c.mayLose || mayDuplicate != c.mayDuplicate {
 			t.Errorf("with %s, a crash may lose records: %t, and duplicate them: %t", c.keys, mayLose, mayDuplicate)

@@ -12,7 +12,7 @@ type mutation struct {
 const (
 	batchTestPackage       = "./models/batch"
 	flowTestPackage        = "./models/agreement"
-	guaranteeTestPackage   = "./models/guarantee"
+	guaranteeTestPackage   = "./models/guarantee/simulated"
 	swarmTestPattern       = "TestSwarm$"
 	flowVsBatchTestPattern = "TestFlowModelAccuracy/"
 )
@@ -408,14 +408,14 @@ func mutations() []mutation {
 			file:        "models/lossbound/any_faults.go",
 			old:         "if stopped >= s.topic.ReplicationFactor {",
 			new:         "if stopped > s.topic.ReplicationFactor {",
-			pkg:         "./models/lossbound",
+			pkg:         "./models/lossbound/cases",
 		},
 		{
 			description: "a bound treats acks=1 like acks=all",
 			file:        "models/lossbound/any_faults.go",
 			old:         "(acks == scenario.AcksAll && s.preservesCommitted() && !",
 			new:         "(s.preservesCommitted() && !",
-			pkg:         "./models/lossbound",
+			pkg:         "./models/lossbound/cases",
 		},
 		{
 			description: "a pass that rests on a guess is not withheld",

@@ -1,4 +1,4 @@
-package lossbound_test
+package cases
 
 import (
 	"cmp"

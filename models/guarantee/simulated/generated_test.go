@@ -1,4 +1,4 @@
-package guarantee_test
+package simulated
 
 import (
 	"fmt"
@@ -35,7 +35,7 @@ func TestNoRunContradictsGuarantee(t *testing.T) {
 	wasHarmed := map[string]bool{}
 	for _, seed := range effort.Seeds(t, effort.Counts{Long: 30}) {
 		s := generateSetup(seed)
-		for _, g := range guarantee.ForScenario(guarantee.Parse(t, s.YAML())) {
+		for _, g := range guarantee.ForScenario(mustParse(t, s.YAML())) {
 			_, holds := g.Summary("rack")
 			wasGiven[g.Kind] = wasGiven[g.Kind] || holds
 			if s.tryToContradict(t, &g, !wasHarmed[g.Kind]) {
@@ -66,7 +66,7 @@ func (s *generatedSetup) tryToContradict(t *testing.T, g *guarantee.Guarantee, r
 		if c.harm == unacknowledged { // A client can take minutes to find the new leader; see docs/guarantees.md.
 			flags = append(flags, "drain=30 min", "producers.p.config.delivery.timeout.ms=1800000", "consumers=[]")
 		}
-		harm := measure(t, guarantee.Parse(t, s.YAML(), flags...), c.harm)
+		harm := measure(t, mustParse(t, s.YAML(), flags...), c.harm)
 		isHarmed = isHarmed || harm > 0
 		if isPromised && harm != 0 {
 			t.Errorf("%q is contradicted: %s is %g\n%s%s", promise, c.harm, harm, s.YAML(), flags)
@@ -236,7 +236,7 @@ func TestNoStallExceedsItsBound(t *testing.T) {
 		)
 		b.Linef("faults: [{at: 10 s, kind: %s, target: leader of t-0, duration: %d s}]",
 			b.Pick("broker_crash", "broker_crash", "broker_stop"), b.PickInt(3, 50, 150))
-		checkStallBound(t, guarantee.Parse(t, b.YAML()))
+		checkStallBound(t, mustParse(t, b.YAML()))
 	}
 }
 

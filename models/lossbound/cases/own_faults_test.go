@@ -1,4 +1,4 @@
-package lossbound_test
+package cases
 
 import (
 	"fmt"
@@ -208,7 +208,7 @@ func TestEarlierRecordsCountUnlessTheGroupKeepsUp(t *testing.T) {
 		"a late scale-out":              {edits: []string{"min: 24", "min: 24, high_points: 600"}},
 		"a node pool":                   {edits: []string{"protocol: cooperative", "nodes: {members: 4, start: 5 h}"}},
 	} {
-		spec := load(t, "../../docs/examples/day.yaml", c.edits...)
+		spec := load(t, "../../../docs/examples/day.yaml", c.edits...)
 		worst := boundsForAsManyFaults(spec, lossbound.UnexplainedLag(spec, dayWithLags(c.earlyLag, c.lag), "history"))
 		if acked, all := worst.Acked.Value, worst.Truncated.Value; !(acked > 0) || (acked < all) != c.isRead {
 			t.Errorf("%s: %g of %g records may be unread", name, acked, all)

@@ -1,4 +1,4 @@
-package lossbound_test
+package cases
 
 import (
 	"os"
@@ -147,7 +147,7 @@ func TestFaultsNeededToLoseCommittedRecords(t *testing.T) {
 }
 
 func TestNoSettingProtectsAgainstTheLossOfEveryReplica(t *testing.T) {
-	spec := load(t, "../../docs/examples/day.yaml",
+	spec := load(t, "../../../docs/examples/day.yaml",
 		"acks: 1", "acks: all", "replicas: 1", "replicas: 3", "enable: true", "enable: false")
 	for faults := 2; faults <= 3; faults++ {
 		b := lossbound.ForAnyFaults(spec, lossbound.FaultBudget{Faults: faults, Duration: time.Minute}).Truncated
@@ -160,7 +160,7 @@ func TestNoSettingProtectsAgainstTheLossOfEveryReplica(t *testing.T) {
 func TestBoundForTwoFaultsFollowsTheSettings(t *testing.T) {
 	bound := func(edits ...string) float64 {
 		budget := lossbound.FaultBudget{Faults: 2, Duration: 10 * time.Minute}
-		return lossbound.ForAnyFaults(load(t, "../../docs/examples/day.yaml", edits...), budget).Truncated.Value
+		return lossbound.ForAnyFaults(load(t, "../../../docs/examples/day.yaml", edits...), budget).Truncated.Value
 	}
 	// Cutting off broker 1 at 60 s and broker 4 at 620 s truncated 97 s of traffic in a copy with a low rate.
 	const found = 97 * 400_000

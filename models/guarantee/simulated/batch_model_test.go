@@ -1,4 +1,4 @@
-package guarantee_test
+package simulated
 
 import (
 	"context"
@@ -39,7 +39,7 @@ faults: [%s]
 // after being acknowledged.
 func (s *randomClusterConfig) run(t *testing.T, seed int, faults []string) (offered, acked, lost float64) {
 	t.Helper()
-	spec := guarantee.Parse(t, s.scenarioYAML(faults), fmt.Sprintf("seed=%d", seed))
+	spec := mustParse(t, s.scenarioYAML(faults), fmt.Sprintf("seed=%d", seed))
 	model, err := batch.New(spec)
 	if err != nil {
 		t.Fatal(err)
@@ -113,7 +113,7 @@ func TestGuaranteesHoldInBatchModel(t *testing.T) {
 		s.racks = draw.IntN(s.brokers + 1)
 		s.replicationFactor = 1 + draw.IntN(3)
 		s.minISR = 1 + draw.IntN(s.replicationFactor)
-		all := guarantee.ForScenario(guarantee.Parse(t, s.scenarioYAML(nil)))
+		all := guarantee.ForScenario(mustParse(t, s.scenarioYAML(nil)))
 		first := draw.IntN(s.brokers)
 
 		safe := func(what string, faults []string) {
@@ -139,7 +139,7 @@ func TestGuaranteesHoldInBatchModel(t *testing.T) {
 			t.Errorf("%+v, seed %d: %d brokers may be away, and writes stop without them", s, i, n)
 		}
 		if !stops(replicaFaults("broker_crash", n+1)) &&
-			!stops(controllerCrashFaults(guarantee.Parse(t, s.scenarioYAML(nil)), n+1)) {
+			!stops(controllerCrashFaults(mustParse(t, s.scenarioYAML(nil)), n+1)) {
 			t.Errorf("%+v, seed %d: no more than %d brokers may be away, and writes go on without one more", s, i, n)
 		}
 		if s.racks == 0 {

@@ -1,4 +1,4 @@
-package rerun_test
+package reruntest_test
 
 import (
 	"testing"

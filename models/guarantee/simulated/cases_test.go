@@ -1,4 +1,4 @@
-package guarantee_test
+package simulated
 
 import (
 	"os"
@@ -8,8 +8,28 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models/guarantee"
+	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
+
+func mustParse(t *testing.T, source string, flags ...string) *scenario.Spec {
+	t.Helper()
+	var overrides []scenario.Override
+	for _, flag := range flags {
+		o, err := parse.OverrideFlag(flag)
+		if err != nil {
+			t.Fatal(err)
+		}
+		overrides = append(overrides, o)
+	}
+
+	spec, problems := scenarios.Parse("test.yaml", []byte(source), overrides)
+	if len(problems) > 0 {
+		t.Fatal(parse.RenderProblems([]byte(source), problems))
+	}
+	return spec
+}
 
 func readCase(t *testing.T, name string, flags ...string) *scenario.Spec {
 	t.Helper()
@@ -17,7 +37,7 @@ func readCase(t *testing.T, name string, flags ...string) *scenario.Spec {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return guarantee.Parse(t, string(text), flags...)
+	return mustParse(t, string(text), flags...)
 }
 
 func TestFlushingProtectsOnlyWhatTheNextLeaderHas(t *testing.T) {

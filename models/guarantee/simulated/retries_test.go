@@ -1,4 +1,4 @@
-package guarantee_test
+package simulated
 
 import (
 	"context"
@@ -47,7 +47,7 @@ producers: [{name: p, topic: t, rate: 200/s, record_size: 1 KiB, keys: {count: 1
 consumers: [{group: g, topics: [t], members: 1, processing: {time: 0.1 ms}, client: java, config: {auto.offset.reset: earliest}}]
 faults: [{at: 6 s, kind: %s, duration: %d s}]
 `, client, config, fault, 5+draw.IntN(20))
-		spec := guarantee.Parse(t, source, fmt.Sprintf("seed=%d", i))
+		spec := mustParse(t, source, fmt.Sprintf("seed=%d", i))
 		model, err := batch.New(spec)
 		if err != nil {
 			t.Fatal(err)
