@@ -2,6 +2,7 @@ package batch
 
 import (
 	"math"
+	"sync"
 	"time"
 
 	"gonum.org/v1/gonum/stat/distuv"
@@ -44,6 +45,15 @@ func (t latencyQuantileTable) at(bits uint64) time.Duration {
 	return time.Duration(t[int(bits>>(64-latencyTableIndexBits))&(len(t)-1)])
 }
 
+// normalQuantiles returns the standard normal quantile of each entry of a table. Every scenario needs several tables.
+var normalQuantiles = sync.OnceValue(func() []float64 {
+	quantiles := make([]float64, latencyQuantileCount)
+	for i := range quantiles {
+		quantiles[i] = distuv.UnitNormal.Quantile((float64(i) + 0.5) / latencyQuantileCount)
+	}
+	return quantiles
+})
+
 func newLatencyTable(latency scenario.Latency, scale float64) latencyQuantileTable {
 	sigma := 0.0
 	count := 1
@@ -52,8 +62,7 @@ func newLatencyTable(latency scenario.Latency, scale float64) latencyQuantileTab
 		count = latencyQuantileCount
 	}
 	t := make(latencyQuantileTable, count)
-	for i := range t {
-		z := distuv.UnitNormal.Quantile((float64(i) + 0.5) / latencyQuantileCount)
+	for i, z := range normalQuantiles()[:count] {
 		t[i] = int32(min(math.MaxInt32, scale*float64(latency.Median)*math.Exp(sigma*z)))
 	}
 	return t

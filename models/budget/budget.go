@@ -54,7 +54,7 @@ const (
 
 	// The search for the worst case has a share for each number of faults.
 	OneFault  = 6 * second
-	TwoFaults = 26 * second
+	TwoFaults = 20 * second
 
 	RunsWithoutELR = 4 // repetitions of the scenario's own runs
 )
@@ -87,7 +87,7 @@ const (
 const (
 	ExactWindows    = 30 * second      // for each model; a larger window is shortened if possible
 	MaxExactWindows = 15 * 60 * second // for one run of all windows
-	ThreeFaults     = 130 * second
+	ThreeFaults     = 100 * second
 	Audit           = 12 * second // for the findings, and again for the ordinary failures
 	AuditRun        = 2 * second  // A larger run of an audit uses the flow model.
 	MaxYearRounds   = 5           // for check and the key precision

@@ -55,6 +55,19 @@ func BenchmarkAutoscaledDayRun(b *testing.B) {
 	benchmarkRuns(b, text, nil)
 }
 
+// BenchmarkDayScaledOnLag is BenchmarkAutoscaledDayRun with KEDA, under which some members always lag.
+func BenchmarkDayScaledOnLag(b *testing.B) {
+	text, err := os.ReadFile("testdata/autoscaled-day.yaml")
+	if err != nil {
+		b.Fatal(err)
+	}
+	keda := scenario.Override{
+		Path:  "consumers.0.autoscaler",
+		Value: "{kind: keda, lag_threshold: 10000, min: 60, max: 600}",
+	}
+	benchmarkRuns(b, text, []scenario.Override{keda})
+}
+
 func benchmarkRuns(b *testing.B, text []byte, changes []scenario.Override) {
 	b.Helper()
 	spec, problems := scenarios.Parse("day.yaml", text, changes)

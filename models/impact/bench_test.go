@@ -20,3 +20,14 @@ func BenchmarkOutcomes(b *testing.B) {
 		}
 	}
 }
+
+// BenchmarkSampling measures the runs of the batch model for an incident that is not cached.
+func BenchmarkSampling(b *testing.B) {
+	spec := mustParse(b, lowLoadScenario)
+	for b.Loop() {
+		sampler := NewSampler(spec, Options{SamplesPerIncident: 12, Workers: 1})
+		if _, err := sampler.Outcomes(b.Context(), crashIncident(0, 100, time.Hour), 0); err != nil {
+			b.Fatal(err)
+		}
+	}
+}

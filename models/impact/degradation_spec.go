@@ -393,7 +393,7 @@ func (r *reducedDegradation) addGroups() {
 		partitions := 0
 		g.Name = reducedGroupName(len(r.groupIndexes))
 		g.Topics = nil
-		g.Config = WithLongPollFetch(g.Config)
+		g.Config = WithLongPollFetch(g.Config, defaultFetchMaxWait)
 		r.placeFollowerReader(&g, original)
 		for t := range r.Topics {
 			if slices.Contains(original.Topics, r.Topics[t].TopicIndex) && groupCounts[t] < maxSimulatedGroupsPerTopic {

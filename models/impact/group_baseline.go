@@ -252,7 +252,7 @@ func (s *Sampler) groupBaselineSpec(
 	g.State = nil
 	g.Nodes = nil
 	g.Startup = 0
-	g.Config = WithLongPollFetch(g.Config)
+	g.Config = WithLongPollFetch(g.Config, defaultFetchMaxWait)
 	g.Config.Quota = scenario.Quota{}
 	g.Concurrency = 0
 	g.MembersAreConsumers = false

@@ -305,7 +305,7 @@ func (s *Sampler) reducedCluster(clusterIndex, brokers, utilizationPercent int) 
 	c.Config.AutoLeaderRebalance = false // Disable preferred leader election here, because the flow model schedules it.
 	// Groups must have formed when the sample begins. The flow model applies a longer delay itself.
 	c.Config.GroupInitialRebalance = min(c.Config.GroupInitialRebalance, defaultInitialRebalanceDelay)
-	c.Config = WithLongPollFollowers(c.Config)
+	c.Config = WithLongPollFollowers(c.Config, defaultFetchMaxWait)
 	return c
 }
 
@@ -473,27 +473,27 @@ func (s *Sampler) reducedGroups(topic, partitions int) []scenario.Group {
 	for i := range groups {
 		groups[i].Name = reducedGroupName(i)
 		groups[i].Members = partitions
-		groups[i].Config = WithLongPollFetch(groups[i].Config)
+		groups[i].Config = WithLongPollFetch(groups[i].Config, defaultFetchMaxWait)
 	}
 	return groups
 }
 
 // WithLongPollFollowers returns c with follower fetches that wait at the leader for the next
-// record. This avoids simulating many empty fetches.
-func WithLongPollFollowers(c scenario.BrokerConfig) scenario.BrokerConfig {
+// record, for at least the given time. This avoids simulating many empty fetches.
+func WithLongPollFollowers(c scenario.BrokerConfig, wait time.Duration) scenario.BrokerConfig {
 	if c.ReplicaFetchMinBytes <= 1 {
 		c.ReplicaFetchMinBytes = 1
-		c.ReplicaFetchWaitMax = max(c.ReplicaFetchWaitMax, min(defaultFetchMaxWait, c.ReplicaLagTimeMax/2))
+		c.ReplicaFetchWaitMax = max(c.ReplicaFetchWaitMax, min(wait, c.ReplicaLagTimeMax/2))
 	}
 	return c
 }
 
 // WithLongPollFetch returns c with fetches that wait at the broker for the next record. A consumer
 // that polls in a tight loop gets the record no sooner and causes a thousand times as many events.
-func WithLongPollFetch(c scenario.ConsumerConfig) scenario.ConsumerConfig {
+func WithLongPollFetch(c scenario.ConsumerConfig, wait time.Duration) scenario.ConsumerConfig {
 	if c.FetchMinBytes <= 1 {
 		c.FetchMinBytes = 1
-		c.FetchMaxWait = max(c.FetchMaxWait, defaultFetchMaxWait)
+		c.FetchMaxWait = max(c.FetchMaxWait, wait)
 	}
 	return c
 }

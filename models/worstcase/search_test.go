@@ -212,9 +212,15 @@ func BenchmarkSearch(b *testing.B) {
 	spec := mustParse(b, safeScenario)
 	for _, trusts := range []bool{false, true} {
 		b.Run(fmt.Sprint("TrustsBounds=", trusts), func(b *testing.B) {
+			sequences := 0
 			for b.Loop() {
-				mustSearch(b, spec, worstcase.Options{Faults: 2, BudgetShare: 0.2, TrustsBounds: trusts})
+				cases := mustSearch(b, spec, worstcase.Options{Faults: 2, BudgetShare: 0.2, TrustsBounds: trusts})
+				sequences += cases[1].Tried
 			}
+			b.ReportMetric(
+				float64(b.Elapsed().Milliseconds())/float64(sequences),
+				"ms/sequence",
+			) // The budget is fixed.
 		})
 	}
 }

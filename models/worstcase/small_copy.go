@@ -15,6 +15,13 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
+const (
+	rateOfBusiestLeader = 1.0 // records per second; ten minutes then give a loss to within 4 %
+	// fetchWait covers the gaps between records, so that few fetches return empty. It delays a follower's removal from
+	// the ISR by as much, so followers wait for at most a tenth of replica.lag.time.max.ms.
+	fetchWait = 3 * time.Second
+)
+
 // A smallCopy is a scenario with the settings and placement of a configuration, but with a few partitions and a few
 // records per second. Its buffers take as long to fill as the real ones.
 type smallCopy struct {
@@ -46,7 +53,6 @@ func (c *configuration) newSmallCopy(stored lossbound.Stored) *smallCopy {
 			ofBusiest++
 		}
 	}
-	const rateOfBusiestLeader = 1.0 // records per second; ten minutes then give a loss to within 4 %
 	rate := rateOfBusiestLeader * float64(len(assignment)) / float64(ofBusiest)
 	s := &smallCopy{
 		site:          site{brokers: targets, activeVoter: c.activeVoter, timing: c.timing},
@@ -71,7 +77,7 @@ func (c *configuration) newSmallCopy(stored lossbound.Stored) *smallCopy {
 		g.Name = c.reader.Name
 		g.Members = 1
 		g.Location = nil
-		g.Config = impact.WithLongPollFetch(g.Config)
+		g.Config = impact.WithLongPollFetch(g.Config, fetchWait)
 		s.spec.Groups = []scenario.Group{g}
 	}
 	return s
@@ -102,7 +108,7 @@ func (c *configuration) copyCluster(kept []int) scenario.Cluster {
 	cluster.Brokers = brokers
 	cluster.Name = ""
 	cluster.FirstActiveVoter = c.activeVoter + 1
-	cluster.Config = impact.WithLongPollFollowers(cluster.Config)
+	cluster.Config = impact.WithLongPollFollowers(cluster.Config, min(fetchWait, cluster.Config.ReplicaLagTimeMax/10))
 	return cluster
 }
 
