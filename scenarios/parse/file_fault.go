@@ -135,8 +135,8 @@ func faultSchema(f *rawFault) mapSchema {
 		}.toDecoder()},
 		{
 			"between",
-			"partition, network_delay, network_loss: the two sides, such as [[broker 1], [broker 2, broker 3]]; " +
-				"a rack includes its brokers and controllers",
+			"partition, network_delay, network_loss: the two sides, such as [[broker 1], [broker 2, broker 3]] " +
+				"or [[broker 1], [other brokers, controllers]]; a rack includes its brokers and controllers",
 			false,
 			listDecoder(&f.endpointsByNetworkSide, 2, func(side *yamlValue[[]yamlValue[string]]) decoder {
 				return listDecoder(side, maxBrokers, stringDecoder)

@@ -263,59 +263,6 @@ func formatTargetKinds(kinds []scenario.TargetKind) string {
 	return strings.Join(words, ", ")
 }
 
-// resolveNetworkSides resolves the two lists of targets in a network fault's between key.
-func (s *resolver) resolveNetworkSides(f *rawFault, cluster int) (sides [2][]scenario.Target) {
-	if !f.endpointsByNetworkSide.valid {
-		return sides
-	}
-	if len(f.endpointsByNetworkSide.val) != 2 {
-		s.errorf(f.endpointsByNetworkSide.node.Position, "between has %s; it needs two sides, such as %s",
-			format.Count(len(f.endpointsByNetworkSide.val), "list"), faultKeyExample("between"))
-		return sides
-	}
-	for i := range f.endpointsByNetworkSide.val {
-		side := &f.endpointsByNetworkSide.val[i]
-		if side.valid && len(side.val) == 0 {
-			s.errorf(side.node.Position,
-				"between: one side is empty; list at least one target on each side, such as %s",
-				faultKeyExample("between"))
-		}
-		for j := range side.val {
-			text := &side.val[j]
-			if !text.valid {
-				continue
-			}
-			target, err := s.resolveEndpoint(text.val, cluster)
-			switch {
-			case err != nil:
-				s.errorf(text.node.Position, "between: %s %v", quantity.Quote(text.val), err)
-			case target.Kind == scenario.TargetEachBroker || target.Kind == scenario.TargetRandomBroker:
-				s.errorf(text.node.Position, "between: %s is ambiguous; list specific brokers",
-					quantity.Quote(text.val))
-			case slices.Contains(sides[0], target) || slices.Contains(sides[1], target):
-				s.errorf(text.node.Position, "between: %s appears twice; it can be on only one side", text.val)
-			default:
-				sides[i] = append(sides[i], target)
-			}
-		}
-	}
-	return sides
-}
-
-// resolveEndpoint is resolveTarget for an entry of between. Its error shows the full form of a bare name.
-func (s *resolver) resolveEndpoint(text string, cluster int) (scenario.Target, error) {
-	target, err := s.resolveTarget(text, cluster)
-	if target.IsProducerInstance() {
-		return target, errInstanceCanOnlyCrash
-	}
-	if errors.Is(err, errNotATarget) {
-		if meant := s.suggestTarget(text, cluster, nil, false); meant != "" {
-			err = errors.New("is not a valid target; write " + meant)
-		}
-	}
-	return target, err
-}
-
 // resolveConfigChange resolves the topic of a config_change, given as topic: NAME or target: topic
 // NAME, and validates the new settings.
 func (s *resolver) resolveConfigChange(out *scenario.Fault, v *yamlValue[rawFault], cluster int) {

@@ -26,6 +26,10 @@ func (s *resolver) warnAboutProducer(p *scenario.Producer, f *yamlValue[rawProdu
 	}
 	s.warnAboutTransactionTimeout("producer "+p.Name, p, f.node)
 	s.warnAboutSingleInstance(p, f.node.Position)
+	if p.Partitioner != scenario.DefaultPartitioner {
+		s.warn("custom_partitioner", f.node.Position,
+			"no Kafka client ships the partitioner of producer %s, so the application must supply it as code", p.Name)
+	}
 	if p.Config.Transactional {
 		if !f.val.transactions.val.commitInterval.isSet() {
 			s.warn("transaction_interval_assumed", f.node.Position,

@@ -83,3 +83,14 @@ consumers: [{group: g, topics: [t], members: 1, processing: {time: 1 ms}, forwar
 		checkSingleWarning(t, messages, x.set, mustParse(t, source, x.set).Warnings, x.want)
 	}
 }
+
+func TestWarnsThatAPartitionerIsApplicationCode(t *testing.T) {
+	t.Parallel()
+	spec := mustParse(t, `scenario: test
+duration: 10 s
+cluster: {brokers: 3}
+topics: [{name: t, partitions: 1, replication_factor: 3}]
+producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KB, partitioner: avoid_unavailable}]
+`)
+	checkWarning(t, golden.NewMessages(t), "avoid_unavailable", spec.Warnings, "custom_partitioner")
+}

@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -32,7 +33,7 @@ func (s *Spec) DescribeFault(f *Fault) string {
 // and the delay, loss or factor of a degradation. Each is "" if the fault has none.
 func (s *Spec) DescribeFaultParts(f *Fault) (target, peers, severity string) {
 	if f.Process == nil && len(f.Between[0]) > 0 {
-		return s.describeTargets(f.Between[0]), s.describeTargets(f.Between[1]), describeSeverity(f)
+		return s.describeTargets(f.Between[0]), s.describePeers(f), describeSeverity(f)
 	}
 	if f.Kind == NetworkPartition {
 		peers = "the rest of the cluster"
@@ -43,6 +44,17 @@ func (s *Spec) DescribeFaultParts(f *Fault) (target, peers, severity string) {
 		}
 	}
 	return s.describeFaultTarget(f), peers, describeSeverity(f)
+}
+
+// describePeers names the second side of a network fault. It does not list many brokers if they are all the others.
+func (s *Spec) describePeers(f *Fault) string {
+	const minUnlisted = 3
+	all := slices.Concat(f.Between[:]...)
+	areBrokers := !slices.ContainsFunc(all, func(t Target) bool { return t.Kind != TargetBroker })
+	if areBrokers && len(f.Between[1]) >= minUnlisted && len(all) == len(s.Clusters[all[0].Cluster].Brokers) {
+		return "the other brokers"
+	}
+	return s.describeTargets(f.Between[1])
 }
 
 // describeSeverity returns the delay, loss or factor of a degradation, or "" for other faults.

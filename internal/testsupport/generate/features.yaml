@@ -323,6 +323,8 @@ features:
     consumers: {readers: {location: main}}
     faults: {region: {kind: machine_loss, target: cluster main, duration: $outage}}
   controller machine lost: {faults: {controller machine: {kind: machine_loss, target: active controller, duration: $outage}}}
+  cut off from the brokers: {faults: {broker cut: {kind: partition, between: [[broker 1], [other brokers]], duration: $outage}}}
+  cut off from the controllers: {faults: {controller cut: {kind: partition, between: [[broker 1], [controllers]], duration: $outage}}}
   client cut off: {faults: {client cut: {kind: partition, between: [[$client], [broker 1, broker 2, broker 3]], duration: $outage}}}
   client delayed: {faults: {client delay: {kind: network_delay, target: $client, delay: 300 ms, duration: $outage}}}
   deploy: {faults: {deploy: {kind: rolling_restart, target: members of readers, duration: 3 s, pause: 2 s}}}
