@@ -102,6 +102,21 @@ func (c *Cause) WithOthers() []*Cause {
 	return all
 }
 
+// MetObjectives returns the missed objectives that the first fix of a cause or of its other causes meets. c may be nil.
+func (c *Cause) MetObjectives() (expressions []string) {
+	if c == nil {
+		return nil
+	}
+	for _, cause := range c.WithOthers() {
+		for i := 0; i < len(cause.Cures) && cause.Cures[i].StepNumber == i+1; i++ {
+			if e := cause.Cures[i].Effect; e != nil {
+				expressions = append(expressions, e.MetObjectives...)
+			}
+		}
+	}
+	return expressions
+}
+
 // CauseFacts records what the words of a root cause state, so that reports need not search them. This
 // release sets only the form NamesStall. The other facts are those of results from earlier releases.
 type CauseFacts struct {

@@ -48,6 +48,8 @@ type FixEffect struct {
 	// MetObjectives lists the missed objectives that pass when the whole scenario is run with the fix. It is empty
 	// if that was not run.
 	MetObjectives []string `json:"meets,omitempty"`
+	// Caveat has sentences on how real Kafka may still miss the objectives that the fix meets. It is usually empty.
+	Caveat string `json:"caveat,omitempty"`
 	// HidesProblem is true if the figure meets its goal although the problem behind it remains, such as a disk that
 	// fills after the run. Fix.Improvement describes what remains.
 	HidesProblem bool `json:"hides_problem,omitempty"`

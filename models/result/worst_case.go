@@ -1,6 +1,7 @@
 package result
 
 import (
+	"math"
 	"slices"
 	"strings"
 
@@ -63,6 +64,10 @@ type WorstCase struct {
 	// SafeTopicsAssumeELR is true if fewer topics are safe without eligible leader replicas that the file only assumes.
 	SafeTopicsAssumeELR bool `json:"safe_topics_assume_elr,omitempty"`
 
+	// ByTopic has the largest losses of each topic, by its labels and in the order of LossMeasure. It omits a topic
+	// whose own worst sequences were not simulated at full size.
+	ByTopic map[string][LossMeasureCount]float64 `json:"by_topic,omitempty"`
+
 	Topic  string      `json:"topic,omitempty"`  // set only in the entries of Topics
 	Topics []WorstCase `json:"topics,omitempty"` // for each topic that an objective names
 }
@@ -93,6 +98,10 @@ type WorstLoss struct {
 	Older OlderLosses `json:"-"`
 
 	Unconfirmed *UnconfirmedLoss `json:"unconfirmed,omitempty"`
+
+	// These are as in Cause, and are set only for a loss that fails an objective.
+	Cures []Fix  `json:"cures,omitempty"`
+	NoFix *NoFix `json:"no_fix,omitempty"`
 }
 
 // AtShorterRetention returns one of the losses of w if no topic keeps its records for longer than in another case.
@@ -119,6 +128,22 @@ func (w *WorstCase) Labels() string {
 		return ""
 	}
 	return metricname.OfTopic(w.Topic)
+}
+
+// LossOfTopic returns the largest loss of the records that are sent to the topic with the given labels, and whether a bound proves that it is 0.
+// The loss is NaN if it is unknown.
+func (w *WorstCase) LossOfTopic(labels string, m LossMeasure) (records float64, isProven bool) {
+	topic, _ := LabelValue(labels, "topic")
+	if m != TotalLoss && slices.Contains(w.SafeTopics, topic) {
+		return 0, true
+	}
+	if scope := w.ScopeOf(labels); scope != nil {
+		return scope.Loss(m).Found, scope.Loss(m).Bound == 0
+	}
+	if losses, found := w.ByTopic[labels]; found {
+		return losses[m], w.Loss(m).Bound == 0
+	}
+	return math.NaN(), false
 }
 
 // Scopes returns w and its Topics.

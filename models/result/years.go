@@ -1,7 +1,9 @@
 package result
 
 import (
+	"maps"
 	"math"
+	"slices"
 
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -9,10 +11,13 @@ import (
 // YearlyResult holds the additional results of the yearly model, which estimates durability from
 // how often incidents occur. Its ordinary metrics are in Set.Metrics.
 type YearlyResult struct {
-	Span        float64           // simulated time per run, in years
-	Sets        int               // number of distinct replica sets; partitions with the same replica set are lost together
-	Parts       []LossByCause     // expected record losses for each kind of incident, largest first
-	Truncations []LossByCause     // the same for records.truncated, which overlaps the lost acknowledged records
+	Span        float64       // simulated time per run, in years
+	Sets        int           // number of distinct replica sets; partitions with the same replica set are lost together
+	Parts       []LossByCause // expected record losses for each kind of incident, largest first
+	Truncations []LossByCause // the same for records.truncated, which overlaps the lost acknowledged records
+	// TopicLosses has the same for the stored and the acknowledged loss of each topic, by its metric with the label. It
+	// is nil if there is only one topic.
+	TopicLosses map[string][]LossByCause
 	HumanError  *HumanErrorEffect // nil without a fleet
 	Cases       []SensitivityCase // durability recomputed under alternative assumptions, such as high failure rates
 	// Effective is the effective sample size: the number of equally weighted incidents that would
@@ -65,19 +70,20 @@ type (
 		CI95 numbers `json:"ci95"`
 	}
 	yearlyResultJSON struct {
-		YearsPerRun                 Figure                `json:"span"`
-		ReplicaSetCount             int                   `json:"replica_sets"`
-		EffectiveSampleSize         Figure                `json:"effective_incidents"`
-		LargestIncidentLossFraction Figure                `json:"largest_incident"`
-		BaselineProduceLatency      baselineLatencyJSON   `json:"quiet_produce_latency"`
-		LossesByCause               []lossByCauseJSON     `json:"parts"`
-		Truncations                 []lossByCauseJSON     `json:"truncated_parts,omitempty"`
-		HumanError                  *HumanErrorEffect     `json:"human_error,omitempty"`
-		SensitivityCases            []sensitivityCaseJSON `json:"cases"`
-		Covered                     []FailureScope        `json:"covered,omitempty"`
-		LeftOut                     []FailureScope        `json:"left_out,omitempty"`
-		UncountedDuplicates         []string              `json:"uncounted_duplicates,omitempty"`
-		RateEffects                 []RateEffect          `json:"rate_effects,omitempty"`
+		YearsPerRun                 Figure                       `json:"span"`
+		ReplicaSetCount             int                          `json:"replica_sets"`
+		EffectiveSampleSize         Figure                       `json:"effective_incidents"`
+		LargestIncidentLossFraction Figure                       `json:"largest_incident"`
+		BaselineProduceLatency      baselineLatencyJSON          `json:"quiet_produce_latency"`
+		LossesByCause               []lossByCauseJSON            `json:"parts"`
+		Truncations                 []lossByCauseJSON            `json:"truncated_parts,omitempty"`
+		TopicLosses                 map[string][]lossByCauseJSON `json:"topic_parts,omitempty"`
+		HumanError                  *HumanErrorEffect            `json:"human_error,omitempty"`
+		SensitivityCases            []sensitivityCaseJSON        `json:"cases"`
+		Covered                     []FailureScope               `json:"covered,omitempty"`
+		LeftOut                     []FailureScope               `json:"left_out,omitempty"`
+		UncountedDuplicates         []string                     `json:"uncounted_duplicates,omitempty"`
+		RateEffects                 []RateEffect                 `json:"rate_effects,omitempty"`
 	}
 	baselineLatencyJSON struct {
 		Median Figure `json:"p50"`
@@ -118,6 +124,10 @@ func (y *YearlyResult) toJSON() *yearlyResultJSON {
 		UncountedDuplicates:         y.UncountedDuplicates,
 		RateEffects:                 y.RateEffects,
 	}
+	f.TopicLosses = map[string][]lossByCauseJSON{}
+	for metric, losses := range y.TopicLosses { // order: JSON sorts the keys
+		f.TopicLosses[metric] = lossesToJSON(losses)
+	}
 	for _, x := range y.Cases {
 		estimate := func(mean float64, ci Interval) estimateJSON { return estimateJSON{Figure(mean), ci.toJSON()} }
 		var stored *estimateJSON
@@ -155,6 +165,9 @@ func (f *resultJSON) decodeYearlyResult(errs *decodeErrors) *YearlyResult {
 		Parts:               decodeLosses(f.YearlyResult.LossesByCause, errs),
 		Truncations:         decodeLosses(f.YearlyResult.Truncations, errs),
 	}
+	for _, metric := range slices.Sorted(maps.Keys(f.YearlyResult.TopicLosses)) {
+		y.SetTopicLosses(metric, decodeLosses(f.YearlyResult.TopicLosses[metric], errs))
+	}
 	for i := range f.YearlyResult.SensitivityCases {
 		in := &f.YearlyResult.SensitivityCases[i]
 		nines := func(e *estimateJSON) NinesEstimate {
@@ -174,6 +187,17 @@ func (f *resultJSON) decodeYearlyResult(errs *decodeErrors) *YearlyResult {
 		})
 	}
 	return y
+}
+
+// SetTopicLosses stores an entry of TopicLosses, unless it has no cause.
+func (y *YearlyResult) SetTopicLosses(metric string, causes []LossByCause) {
+	if len(causes) == 0 {
+		return
+	}
+	if y.TopicLosses == nil {
+		y.TopicLosses = map[string][]LossByCause{}
+	}
+	y.TopicLosses[metric] = causes
 }
 
 func lossesToJSON(losses []LossByCause) []lossByCauseJSON {

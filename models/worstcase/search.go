@@ -66,7 +66,7 @@ type stageBudget struct{ screening, extension, fullSize work.Units }
 // their sum grows with the square root of their number.
 func (s *search) budgetFor(n int) stageBudget {
 	total := [...]work.Units{1: budget.OneFault, 2: budget.TwoFaults, 3: budget.ThreeFaults}[n]
-	parts := [...]stageBudget{1: {1, 3, 2}, 2: {7, 14, 5}, 3: {45, 70, 15}}[n]
+	parts := [...]stageBudget{1: {1, 3, 2}, 2: {5, 10, 5}, 3: {33, 52, 15}}[n]
 
 	part := cmp.Or(s.BudgetShare, 1) * float64(total/(parts.screening+parts.extension+parts.fullSize))
 	perCopy := work.Units(part / math.Sqrt(float64(max(1, len(s.copies)))))
@@ -243,6 +243,7 @@ func (s *search) measure(ctx context.Context, n int, b stageBudget) {
 	for _, topic := range s.topics {
 		s.full.run(ctx, worstShapes(s.estimates(topic), n, 1))
 	}
+	s.full.run(ctx, s.worstOfEachConfiguration(n))
 
 	finalists := worstShapes(s.estimates(""), n, measuredShapes)
 	var retargeted [][]sequence // At a low rate, a sticky partitioner may send nothing to the busiest leader.

@@ -16,6 +16,7 @@ func (s *search) summarize(ctx context.Context) *Outcome {
 	outcome := &Outcome{Runs: map[string]Run{}}
 	for n := 1; n <= s.Faults; n++ {
 		w, bounds := s.summarizeScope(ctx, n, "", outcome.Runs)
+		w.ByTopic = s.lossesByTopic(n)
 		for _, topic := range s.topics {
 			ofTopic, _ := s.summarizeScope(ctx, n, topic, outcome.Runs)
 			ofTopic.Topic = translateTopic(topic, s.peak, s.original)

@@ -1,10 +1,12 @@
 package worstcase
 
 import (
+	"math"
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/lossbound"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -52,4 +54,50 @@ func (s *search) sequencesForPrevention(q sequence, topic string) (all []sequenc
 		}
 	}
 	return append(all, q)
+}
+
+// worstOfEachConfiguration returns the sequence that removes the most records from the log, for each of the few
+// configurations that can lose the most. It gives their topics a figure of their own.
+func (s *search) worstOfEachConfiguration(n int) (all []sequence) {
+	const maxConfigurations = 6
+	if n < s.Faults { // Reports show the most faults.
+		return nil
+	}
+	for _, t := range rank(s.estimates(""), result.Truncation, n) {
+		isTaken := slices.ContainsFunc(all, func(q sequence) bool { return q.on == t.on })
+		if !isTaken && len(all) < maxConfigurations {
+			all = append(all, t.sequence)
+		}
+	}
+	return all
+}
+
+// lossesByTopic returns the value of WorstCase.ByTopic for n faults.
+func (s *search) lossesByTopic(n int) map[string][result.LossMeasureCount]float64 {
+	trials := slices.DeleteFunc(slices.Concat(s.full.trials, s.allDisks.trials), func(t trial) bool {
+		return len(t.steps) > n
+	})
+
+	byTopic := map[string][result.LossMeasureCount]float64{}
+	labels := tally.TopicLabels(s.peak)
+	for i, reported := range tally.TopicLabels(s.original) {
+		topic := s.peak.Topics[i].Name
+		isAimed := func(t trial) bool { return s.carries(t.on, topic) }
+		isHarmless := len(rank(s.estimates(topic), result.Truncation, n)) == 0
+		if len(s.copiesOf(topic)) == 0 || (!isHarmless && !slices.ContainsFunc(trials, isAimed)) {
+			continue
+		}
+
+		var worst [result.LossMeasureCount]float64
+		for k := range trials {
+			set := trials[k].set
+			losses := countLosses(func(metric string) float64 { return set.MaxOrZero(metric + labels[i]) })
+			for m := range result.LossMeasureCount {
+				_, older := s.olderLosses(set, topic, m)
+				worst[m] = max(worst[m], math.Ceil(losses[m]+older))
+			}
+		}
+		byTopic[reported] = worst
+	}
+	return byTopic
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
@@ -29,14 +30,31 @@ func (s *Study) Report() *result.YearlyResult {
 	}
 	y.Parts = s.lossesByCause(result.LostRecordMetricNames)
 	y.Truncations = s.lossesByCause(result.StoredDurability.Losses)
+	for _, labels := range tally.TopicLabels(s.layout.spec) {
+		for _, name := range []string{metricname.RecordsTruncated, metricname.RecordsLostAcked} {
+			if len(s.layout.spec.Topics) > 1 {
+				y.SetTopicLosses(name+labels, s.largestCauses(name+labels))
+			}
+		}
+	}
 	y.HumanError = s.humanErrorEffect()
 	return y
+}
+
+// largestCauses returns the few causes that lose the most records of one count.
+func (s *Study) largestCauses(metric string) []result.LossByCause {
+	const maxCauses = 6
+	causes := slices.DeleteFunc(s.lossesByCause([]string{metric}), func(c result.LossByCause) bool {
+		return !(c.Records > 0)
+	})
+	return causes[:min(len(causes), maxCauses)]
 }
 
 // lossesByCause returns what each cause adds to the given counts of records, largest first.
 func (s *Study) lossesByCause(metrics []string) (parts []result.LossByCause) {
 	for _, name := range metrics {
 		q := s.metrics.measureOfColumn(s.metrics.indexOf(name))
+		unlabelled, _ := result.SplitMetricName(name)
 		add := func(cause string, count float64, e meanWithConfidenceInterval) {
 			if count*e.mean <= 0 && count*e.high < 1 {
 				return
@@ -44,7 +62,7 @@ func (s *Study) lossesByCause(metrics []string) (parts []result.LossByCause) {
 			parts = append(parts, result.LossByCause{
 				Cause:   cause,
 				Often:   s.causeFrequency(cause),
-				Lost:    strings.TrimPrefix(name, "records."),
+				Lost:    strings.TrimPrefix(unlabelled, "records."),
 				Records: count * e.mean,
 				CI95:    result.Interval{Low: count * max(0, e.low), High: count * max(0, e.high)},
 			})

@@ -137,3 +137,21 @@ func joinEnds(low, high string) string {
 	}
 	return low + " … " + high
 }
+
+// UpperBound is like ApproximateQuantity for a count or a time, but never shows less than the value.
+func UpperBound(value float64, unit string) string {
+	if !(value > 0) || math.IsInf(value, 0) {
+		return ApproximateQuantity(value, unit)
+	}
+	if unit != "s" {
+		return ApproximateQuantity(RoundUpSignificant(math.Ceil(value), 2), unit)
+	}
+
+	// A time is rounded in the unit in which it is shown.
+	const step = 1.005
+	raised := value
+	for RoundSeconds(raised) < value {
+		raised *= step
+	}
+	return ApproximateQuantity(raised, unit)
+}
