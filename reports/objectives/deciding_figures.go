@@ -102,15 +102,15 @@ func showFigure(set *result.Set, f *result.BatchFigure) {
 	}
 
 	if m, found := set.Metric(f.Metric); found {
-		replaceValues(m, f, 1, ceiling)
+		replaceValues(m, f, ceiling)
 	}
 	if total, found := set.Metric(name); found && label != "" && f.Statistic == wait.Max.String() {
-		replaceValues(total, f, 1, math.Inf(1))
+		replaceValues(total, f, math.Inf(1))
 	}
 	parts := set.LabelledMetrics(f.Metric)
 	for i := range parts {
 		_, label := result.SplitMetricName(parts[i].Name)
-		replaceValues(&parts[i], f, f.Parts[label], ceiling)
+		replaceValues(&parts[i], figureOfPart(f, f.Parts[label], highestRun(&parts[i], f) > ceiling), ceiling)
 	}
 
 	for _, c := range f.Curves {
@@ -130,18 +130,40 @@ func showFigure(set *result.Set, f *result.BatchFigure) {
 	}
 }
 
-// replaceValues gives a metric a share of the batch model's figure, if that is higher or the metric exceeds a ceiling.
-func replaceValues(m *result.Metric, f *result.BatchFigure, share, ceiling float64) {
+// figureOfPart returns the figure of a topic or client that has a share of the figure in the windows. A peak outside
+// them may belong to any other part, so it counts only for a part whose own figure the windows lower.
+func figureOfPart(f *result.BatchFigure, share float64, isLowered bool) *result.BatchFigure {
+	part := *f
+	part.AtPeak *= share
+	part.InWindows = scaled(f.InWindows, share)
+	if f.IsSum {
+		part.Outside = scaled(f.Outside, share)
+	} else if !isLowered {
+		part.Outside = make([]float64, len(f.Outside))
+	}
+	return &part
+}
+
+func scaled(values []float64, factor float64) []float64 {
+	values = slices.Clone(values)
+	for i := range values {
+		values[i] *= factor
+	}
+	return values
+}
+
+// replaceValues gives a metric the batch model's figure, if that is higher or the metric exceeds a ceiling.
+func replaceValues(m *result.Metric, f *result.BatchFigure, ceiling float64) {
 	statistic := statisticOf(m, f)
 	values := slices.Clone(m.PerRunValues(statistic))
-	highest := share * f.Max()
+	highest := f.Max()
 	if own := highestRun(m, f); own >= highest && own <= ceiling {
 		return
 	}
 
-	runs := f.Runs()
+	runs := append(f.Runs(), 0) // A part can lack any figure.
 	for i := range values {
-		values[i] = share * runs[i%len(runs)]
+		values[i] = runs[i%max(1, len(runs)-1)]
 	}
 	if m.Kind != result.Distribution {
 		m.SetValues(values)

@@ -36,3 +36,24 @@ func TestComparisonHasPeakFiguresOnlyIfTheyDouble(t *testing.T) {
 		}
 	}
 }
+
+func TestGroupDoesNotInheritAnotherGroupsPeakOutsideTheWindows(t *testing.T) {
+	t.Parallel()
+	gauge := func(name string, value float64) result.Metric {
+		m := result.Metric{Name: name, Kind: result.Gauge, Samples: []result.PerRunValues{{Name: "value"}}}
+		m.SetValues([]float64{value})
+		return m
+	}
+	set := &result.Set{Replications: 1, Metrics: []result.Metric{
+		gauge("lag.time", 370), gauge("lag.time{group=a}", 370), gauge("lag.time{group=b}", 10),
+	}}
+	set.BatchCheck = &result.BatchCheck{Figures: []result.BatchFigure{{
+		Metric: metricname.LagTime, Statistic: "max", InWindows: []float64{80}, Outside: []float64{370},
+		IsFarHigher: true, Parts: map[string]float64{"{group=a}": 1, "{group=b}": 0.5},
+	}}}
+
+	shown := objectives.WithDecidingFigures(set)
+	if a, b := shown.MaxOrZero("lag.time{group=a}"), shown.MaxOrZero("lag.time{group=b}"); a != 370 || b != 40 {
+		t.Errorf("the groups lag by %v and %v, want 370 and half of the window's 80", a, b)
+	}
+}

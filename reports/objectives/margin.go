@@ -29,7 +29,7 @@ func (ev *objectiveEvaluator) margins(h *harmLimit, out objectiveOutcome) []limi
 		return nil
 	}
 	highest = max(highest, evidence.HighestOnRealKafka(ev.results.Plane, h.metrics[0], harm))
-	reason := ev.describeRealHarm(h, highest) + ", and even the batch model may miss the limit"
+	reason := ev.describeRealHarm(h, highest) + ", and a simulation of every request may miss the limit"
 	if harm == 0 && ev.metric.Kind == result.Count {
 		reason = "the batch model has not confirmed that it is 0"
 	}
@@ -82,7 +82,7 @@ func (ev *objectiveEvaluator) describeRealHarm(h *harmLimit, harm float64) strin
 
 // DescribeRealFigure returns the clause for a figure that includes its margin.
 func DescribeRealFigure(highest float64, unit string) string {
-	return "real Kafka could reach " + format.ApproximateQuantity(highest, unit)
+	return "real Kafka could reach " + format.UpperBound(highest, unit)
 }
 
 // highestRealFigure applies the margins of the statistics that are closest to the objective's.

@@ -73,8 +73,7 @@ func (ev *objectiveEvaluator) addStoredNinesCaveat(r *result.ObjectiveResult, o 
 	if stored.Unit == "nines" { // The objective may have an aggregate, such as min().
 		value = stored.Observed
 	}
-	addCaveat(r, "durability.stored misses this limit, with "+FormatNines(value, false)+
-		" nines, because it also counts records that were already read")
+	addCaveat(r, "only "+FormatRoundedNines(value, false)+" nines if records that are lost after being read count too")
 }
 
 func addCaveat(r *result.ObjectiveResult, caveat string) {
