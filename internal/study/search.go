@@ -40,6 +40,16 @@ func (r *Result) findFaultsAndFixes(ctx context.Context, causes []*explain.Expla
 	return cause, nil
 }
 
+// needsFix reports whether the scenario's own runs miss an objective. If no objective is missed, it reports whether none
+// confirms that their problem is acceptable.
+func (r *Result) needsFix() bool {
+	all := r.Set.Objectives
+	isAnyMissed := result.IsAnyBeyondLimit(all)
+	return len(all) == 0 || slices.ContainsFunc(all, func(o result.ObjectiveResult) bool {
+		return scenario.IsOfOwnRuns(o.Metric) && (o.IsBeyondLimit() || (!isAnyMissed && o.Verdict != result.Pass))
+	})
+}
+
 // canTestChanges reports whether extra runs can show an effect on the first cause, or on another failed objective.
 func canTestChanges(causes []*explain.Explanation) bool {
 	return slices.ContainsFunc(causes, func(e *explain.Explanation) bool {
@@ -74,6 +84,10 @@ func (r *Result) search(ctx context.Context, cause *result.Cause, causes []*expl
 		cause.Without.Scheduled = scheduledIndexes(r.Spec, cause.Faults)
 	}
 
+	if !r.needsFix() {
+		return nil
+	}
+
 	ctx = progress.BeginSearch(ctx, "searching for a fix")
 	outcome, err := fixes.Search(ctx, rerunner, r.Spec, r.Set, first, subjects...)
 	cause.Cures = r.explainRemainingLosses(outcome.Cures, cause)
@@ -105,6 +119,11 @@ func NewRerunner(spec *scenario.Spec, set *result.Set, o Options) *rerun.Rerunne
 	rerunner.Judge = func(ctx context.Context, changed *scenario.Spec) (*result.Set, error) {
 		fixed, err := Judge(ctx, changed, ofFix)
 		return fixed.Set, err
+	}
+	rerunner.JudgeAnalyses = func(
+		ctx context.Context, changed *scenario.Spec, objectives []int,
+	) ([]result.ObjectiveResult, error) {
+		return judgeAnalyses(ctx, set, o, changed, objectives)
 	}
 	return rerunner
 }

@@ -108,8 +108,10 @@ func Explain(ctx context.Context, judged *Result) (r *Result, err error) {
 		return r, err
 	}
 	if set.Plane == modelname.Yearly {
-		set.Cause, err = replay.YearlyCause(ctx, set, set.Objectives)
-		return r, err
+		if set.Cause, err = replay.YearlyCause(ctx, set, set.Objectives); err != nil {
+			return r, err
+		}
+		return r, r.addDurabilityFix(ctx)
 	}
 
 	// The runs have measured their causes, except in the parts of an earlier release.
@@ -127,8 +129,12 @@ func Explain(ctx context.Context, judged *Result) (r *Result, err error) {
 	}
 
 	// Further runs leave out faults and test fixes (budget.Search), and Judge confirms those (budget.Confirmations).
-	set.Cause, err = r.findFaultsAndFixes(ctx, causes)
-	return r, err
+	if set.Cause, err = r.findFaultsAndFixes(ctx, causes); err != nil {
+		return r, err
+	}
+
+	// The year and the worst case are repeated with safeguards, if they miss an objective.
+	return r, r.addDurabilityFix(ctx)
 }
 
 // RecordReplays returns a copy of a result with the replays for its HTML report.

@@ -49,7 +49,7 @@ func (r *Result) searchInWindows(ctx context.Context, cause *result.Cause, cause
 	var spent work.Units
 	for i, e := range causes {
 		subject := e.Subject
-		if subject.Window == nil || (i > 0 && subject.Objective < 0) {
+		if subject.Window == nil || (i > 0 && subject.Objective < 0) || !r.needsFix() {
 			continue
 		}
 
@@ -58,6 +58,7 @@ func (r *Result) searchInWindows(ctx context.Context, cause *result.Cause, cause
 			allowance = budget.Search
 		}
 		rerunner, set := rerun.NewInWindow(r.Spec, r.Set, subject.Window, allowance-spent)
+		rerunner.JudgeAnalyses = NewRerunner(r.Spec, r.Set, r.options).JudgeAnalyses
 
 		// The limit of the whole run is the goal only if the window alone exceeds it.
 		subject.Run = 1

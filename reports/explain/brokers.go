@@ -108,7 +108,19 @@ func (s situation) describeResource(resource wait.Reason) string {
 	return fmt.Sprintf("%s cause%s %s of the load on %s", s.describeUser(&u), textIf(u.Count == 0, "s"),
 		format.WholePercent(u.Share), cmp.Or(broker, "the brokers")) +
 		textIf(u != mainUser(s.wait.Users, resource), ", on top of the usual traffic") +
-		textIf(len(s.wait.DownBrokers) > 0 && !s.isSample, ", with "+nameBrokers(s.wait.DownBrokers)+" down")
+		textIf(len(s.wait.DownBrokers) > 0 && !s.isSample, ", with "+nameBrokers(s.wait.DownBrokers)+" down") +
+		s.describeBurstCredit(resource)
+}
+
+// describeBurstCredit returns a sentence if a disk can burst, and a wait for it begins after its credit could run out.
+func (s situation) describeBurstCredit(resource wait.Reason) string {
+	h := s.cluster().Brokers[0].Hardware
+	_, at := s.wait.Period()
+	if resource != wait.BrokerDisk || h.DiskBurst <= h.DiskWrite || at < h.DiskCredit {
+		return ""
+	}
+	return ". Without burst credit, its disk writes only " + format.ByteRateInKBOrMB(float64(h.DiskWrite)) +
+		" instead of " + format.ByteRateInKBOrMB(float64(h.DiskBurst))
 }
 
 // describeCPU is describeResource for the CPU. It adds the cores that are needed, if the broker has fewer.

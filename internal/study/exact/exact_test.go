@@ -283,7 +283,13 @@ func TestFinishedWindowSurvivesALaterError(t *testing.T) {
 		}
 	}
 
-	windows, err := compare(ctx, spec, resultOf(spec, "flow"), models.Options{Workers: 1, Progress: cancelAfterOne}, nil)
+	windows, err := compare(
+		ctx,
+		spec,
+		resultOf(spec, "flow"),
+		models.Options{Workers: 1, Progress: cancelAfterOne},
+		nil,
+	)
 	isFinished := func(w result.ExactWindow) bool { return w.BatchRuns == 1 && len(w.Metrics) > 0 }
 	isSkipped := func(w result.ExactWindow) bool { return w.Skipped != nil && w.Skipped.Kind == result.SkipUnfinished }
 	if !errors.Is(err, context.Canceled) || !slices.ContainsFunc(windows, isFinished) ||

@@ -72,6 +72,9 @@ func (s *comparison) simulateFlowModel(ctx context.Context, windows []*window, r
 		}
 		return err
 	})
+	if err != nil {
+		return err
+	}
 
 	// The long run is repeated up to the start and up to the end of a window, on average half of it each time.
 	s.spent += s.firstRun.work * work.Units(len(added)*len(windows)+runs-max(1, done))
@@ -84,7 +87,7 @@ func (s *comparison) simulateFlowModel(ctx context.Context, windows []*window, r
 			}
 		}
 	}
-	return err
+	return nil
 }
 
 // startTrial simulates a window of a run in the flow model. It returns nil if the state cannot be reproduced.

@@ -73,17 +73,21 @@ func findCandidates(sites []*site, g *goal) (all []*candidate) {
 	}
 
 	for _, c := range all {
-		c.top = len(slices.MaxFunc(c.changes, func(a, b change) int { return len(a.values) - len(b.values) }).values) -
-			1
-		if c.class == result.FreeFix && addsReplicasOrBrokers(c.overridesAt(c.top)) {
-			c.class = result.PaidFix
-		}
-		c.variants = map[int]*variant{}
-		c.trials = map[int]*trial{}
+		c.initialize()
 	}
-
 	sortCandidates(all, sites[0].largestShare())
 	return all
+}
+
+// initialize completes a candidate that has all its targets.
+func (c *candidate) initialize() {
+	longest := slices.MaxFunc(c.changes, func(a, b change) int { return len(a.values) - len(b.values) })
+	c.top = len(longest.values) - 1
+	if c.class == result.FreeFix && addsReplicasOrBrokers(c.overridesAt(c.top)) {
+		c.class = result.PaidFix
+	}
+	c.variants = map[int]*variant{}
+	c.trials = map[int]*trial{}
 }
 
 // sortCandidates orders candidates by class, and within a class puts those first that govern the largest part. The
@@ -98,7 +102,7 @@ func sortCandidates(all []*candidate, largestShare float64) {
 	}
 	slices.SortStableFunc(all, func(a, b *candidate) int {
 		return cmp.Or(
-			isBelow(a, largestShare/2)-isBelow(b, largestShare/2), rankOf(a.class)-rankOf(b.class),
+			isBelow(a, largestShare/2)-isBelow(b, largestShare/2), a.rank()-b.rank(),
 			isBelow(a, largestShare)-isBelow(b, largestShare),
 		)
 	})

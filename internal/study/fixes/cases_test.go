@@ -28,6 +28,7 @@ type testCase struct {
 //	fix:         the starts of flags that the first step must have
 //	then:        the same for the second step
 //	alternative: the same for the alternative
+//	not:         a flag that no fix may have
 //	priced:      the first step must state its monthly price
 //	long:        the case takes more than a second
 func readCases(t *testing.T) (all []testCase) {
@@ -125,6 +126,11 @@ func TestEachCaseGetsItsFix(t *testing.T) {
 				checkFlags(t, steps, 0, tc.notes["fix"])
 				checkFlags(t, steps, 1, tc.notes["then"])
 				checkFlags(t, other, 0, tc.notes["alternative"])
+				for _, fix := range slices.Concat(steps, other) {
+					if slices.Contains(fix.Overrides, tc.notes["not"]) {
+						t.Errorf("got the fix %v", fix.Overrides)
+					}
+				}
 				if !t.Failed() && tc.notes["priced"] != "" && !(steps[0].USDPerMonth > 0) {
 					t.Errorf("%v has no price", steps[0].Overrides)
 				}

@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/study/rerun"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/wait"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
@@ -121,7 +122,7 @@ func (r *round) confirm(ctx context.Context, c *candidate, rung int) *step {
 		return nil
 	}
 
-	if !r.helpsInFurtherRuns(c, v) {
+	if !r.helpsInFurtherRuns(c, v) || r.failsMetObjective(v) {
 		return nil
 	}
 	postpones, err := r.onlyPostpones(ctx, v)
@@ -230,7 +231,7 @@ func lossIn(run rerun.Run) float64 {
 }
 
 // movesProblem reports whether a change only trades the problem for lost records, for another kind of loss, or for
-// records that are still waiting when the run ends. A smaller harm is reported as a side effect instead.
+// records or an operation that are still waiting when the run ends. A smaller harm is reported as a side effect instead.
 func (r *round) movesProblem(c *candidate, before, after rerun.Run) bool {
 	const (
 		// noiseFactor is how much a loss that the change does not aim at may exceed that of the worst run.
@@ -248,6 +249,8 @@ func (r *round) movesProblem(c *candidate, before, after rerun.Run) bool {
 	}
 
 	switch name := r.goal.reported.Name(); {
+	case stopsOperation(before, after):
+		return true
 	case c.losesRecords:
 		return false
 	case name == metricname.RecordsLostAcked, name == metricname.RecordsTruncated:
@@ -263,6 +266,12 @@ func (r *round) movesProblem(c *candidate, before, after rerun.Run) bool {
 		return saved > 0 && max(0, lossIn(after)-lossIn(before)+saved)+stuck > largeGain*saved
 	}
 	return losesMoreThan(negligibleLoss) || (leftWaiting > negligibleShare*traffic && written <= 0)
+}
+
+// stopsOperation reports whether a change keeps a reassignment or a rolling restart from finishing.
+func stopsOperation(before, after rerun.Run) bool {
+	isNew := func(kind diag.Kind) bool { return after.Set.HasWarning(kind) && !before.Set.HasWarning(kind) }
+	return isNew(diag.ReassignmentUnfinished) || isNew(diag.RestartUnfinished) || isNew(diag.ThrottleTooLow)
 }
 
 // losesFarMore reports whether a fix for a loss adds far more to all losses together than it saves. Unlike

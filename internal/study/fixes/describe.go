@@ -40,7 +40,7 @@ func (s *search) describeSeries(series []*step) (all []result.Fix) {
 		furtherFlags := c.describeFurtherFlags(st.rung, fix.Overrides, namedKeys)
 		sentences := []string{tradeOff, furtherFlags, describeAckLatency(st), describeDependency(st)}
 		if c.class == result.PaidFix {
-			sentences = append(sentences, s.describeConsumerHours(st), describeCost(st))
+			sentences = append(sentences, cmp.Or(describeCost(st), s.describeConsumerHours(st)))
 		}
 		if fix.NeedsHardware {
 			total := costOf(s.original, st.variant)
@@ -49,7 +49,8 @@ func (s *search) describeSeries(series []*step) (all []result.Fix) {
 		sentences = append(sentences, describeWindowCosts(st))
 
 		if i == len(series)-1 {
-			fix.Improvement += s.describeObjectives(series) + s.describeCaveats(series)
+			fix.Effect.Caveat = s.describeCaveats(series)
+			fix.Improvement = joinSentences(fix.Improvement+s.describeObjectives(series), fix.Effect.Caveat)
 			sentences = append(sentences, describeSideEffects(fix.Effect.SideEffects))
 			if st.variant.isQuick {
 				sentences = append(sentences, "Its effect on latency was not simulated")
@@ -137,6 +138,10 @@ func (c *candidate) describe(rung int, before, after *scenario.Spec) (text, trad
 			text += " in " + format.Count(racks, "new "+result.RackNounOf(before))
 		}
 		tradeOff += ". You also run and pay for " + format.Count(brokers, "more broker")
+	}
+
+	if setsKey(c.overridesAt(rung), "replication_factor") && c.tradeOff != extraReplica {
+		tradeOff = joinSentences(tradeOff, "Another replica needs a reassignment, and more disk space")
 	}
 
 	if c.benefit != "" {
@@ -345,7 +350,7 @@ func describeCost(st *step) string {
 
 	var items []string
 	if extra.clusterPrice >= 1 {
-		items = append(items, format.Money(extra.clusterPrice, "USD")+" more per month for the cluster")
+		items = append(items, describeClusterPrice(extra.clusterPrice))
 	}
 
 	// describeConsumerHours covers the rest.
@@ -365,6 +370,10 @@ func describeCost(st *step) string {
 		return ""
 	}
 	return "Cost: " + format.List(items)
+}
+
+func describeClusterPrice(added float64) string {
+	return format.Money(added, "USD") + " more per month for the cluster"
 }
 
 // describeConsumerHours returns a sentence about the running time of the consumers after a change to an autoscaled

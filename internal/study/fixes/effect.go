@@ -214,13 +214,18 @@ type cost struct {
 	clusterPrice, podPrice float64
 }
 
-func costOf(before, after *variant) (c cost) {
-	for i := range before.spec.Clusters {
-		if price := plan.ScenarioClusterPrice(before.spec, i); price > 0 {
-			c.clusterPrice += plan.ScenarioClusterPrice(after.spec, i) - price
+// clusterPriceOf returns what a change adds to the monthly price of the clusters.
+func clusterPriceOf(before, after *scenario.Spec) (added float64) {
+	for i := range before.Clusters {
+		if price := plan.ScenarioClusterPrice(before, i); price > 0 {
+			added += plan.ScenarioClusterPrice(after, i) - price
 		}
 	}
+	return added
+}
 
+func costOf(before, after *variant) (c cost) {
+	c.clusterPrice = clusterPriceOf(before.spec, after.spec)
 	for i := range before.spec.Groups {
 		was := &before.spec.Groups[i]
 		is := &after.spec.Groups[i]

@@ -239,8 +239,8 @@ func (r *round) probeNext(ctx context.Context, canProbe func() bool, isEligible 
 	best, bestRung := r.best(isEligible)
 	isSolved := best != nil && best.trials[bestRung].grade == meets
 	cannotWin := func(c *candidate) bool {
-		return (isSolved && c.class == best.class) ||
-			(best != nil && best.trials[bestRung].grade >= barelyMeets && rankOf(c.class) > rankOf(best.class))
+		return (isSolved && c.rank() == best.rank()) ||
+			(best != nil && best.trials[bestRung].grade >= barelyMeets && c.rank() > best.rank())
 	}
 
 	var batch []probe
@@ -317,14 +317,14 @@ func (r *round) best(isEligible func(*candidate) bool) (best *candidate, bestRun
 
 func isBetter(c *candidate, t *trial, other *candidate, than *trial) bool {
 	switch {
-	case c.class != other.class && min(t.grade, than.grade) >= barelyMeets: // A thin margin does not justify a cost.
-		return rankOf(c.class) < rankOf(other.class)
+	case c.rank() != other.rank() && min(t.grade, than.grade) >= barelyMeets: // A thin margin does not justify a cost.
+		return c.rank() < other.rank()
 	case t.grade != than.grade:
 		return t.grade > than.grade
 	case c.row == other.row && len(c.changes) > len(other.changes): // See widen.
 		return t.figure < (1-minGain)*than.figure
-	case c.class != other.class && (t.grade > helps || min(t.gain, than.gain) >= largeGain):
-		return rankOf(c.class) < rankOf(other.class)
+	case c.rank() != other.rank() && (t.grade > helps || min(t.gain, than.gain) >= largeGain):
+		return c.rank() < other.rank()
 	}
 	return t.grade != meets && 1-t.gain < (1-minGain)*(1-than.gain)
 }

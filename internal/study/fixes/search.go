@@ -15,6 +15,9 @@
 // fix of its own, which starts from the original scenario and uses the rest of the budget. If no series meets an
 // objective, the search tries pairs of settings (pairs.go).
 //
+// A change is rejected if it stops an operation from finishing, or fails an objective that was met. Objectives on the
+// year and the worst case have a search of their own (durability.go), because each test repeats that analysis.
+//
 // A new fix is one row of the table, with its trade-off and whether it costs money or weakens a guarantee, and a
 // scenario in testdata. Rows use the Java client's setting names, and convert them with a kafkaconfig.Vocabulary.
 // They read models/kafka/clientrules instead of comparing libraries.
@@ -109,9 +112,16 @@ func (s *search) solve(
 	}
 
 	var outcome Outcome
-	for i, series := range find(ctx, first) {
+	for _, series := range find(ctx, first) {
+		// An alternative is not worth another year, unless it weakens a guarantee.
+		isBest := len(outcome.Cures) == 0
+		isChecked := isBest || highestClass(series) == result.WeakeningFix
+		if len(series) == 0 || (isChecked && !s.keepsAnalyses(ctx, series)) {
+			continue
+		}
+
 		outcome.Cures = append(outcome.Cures, s.describeSeries(series)...)
-		if i == 0 && len(series) > 0 {
+		if isBest {
 			s.chosen = append(s.chosen, series)
 		}
 	}
@@ -136,8 +146,7 @@ func (s *search) solveOther(ctx context.Context, subject *result.Subject) (Outco
 			(canEvaluate(series, &limit) && series[len(series)-1].variant.shortfall(&limit) <= limit.Bound)
 	}
 	passes := func(series []*step) bool {
-		full := series[len(series)-1].variant.full
-		return full != nil && full.Objectives[subject.Objective].Verdict == result.Pass
+		return series[len(series)-1].variant.verdictOn(subject.Objective).Verdict == result.Pass
 	}
 
 	if slices.ContainsFunc(s.chosen, passes) || (hasLimit && slices.ContainsFunc(s.chosen, covers)) {

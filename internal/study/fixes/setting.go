@@ -59,11 +59,15 @@ type setting struct {
 	// acksTradeOff replaces tradeOff if the change has to set acks=all.
 	acksTradeOff string
 	namedKeys    []string // keys of with that the action or the trade-off already names
-	isPaid       bool     // a change of brokers or replicas is paid even without this
-	weakens      string   // the guarantee that the change weakens, or the data that it deletes
+	// isHardToDeploy is true if the change needs application code, or cannot be undone.
+	isHardToDeploy bool
+	isPaid         bool   // a change of brokers or replicas is paid even without this
+	weakens        string // the guarantee that the change weakens, or the data that it deletes
 	// losesRecords is true if the purpose of the change is to accept the loss of records.
 	losesRecords bool
 	movesBrokers bool // its purpose is to put brokers into other racks
+	// safeguard is the stage in which SearchDurability tries the row, if it does.
+	safeguard safeguard
 }
 
 // settings lists the table. Among rows of the same class that govern equally large parts of a problem, the
@@ -336,6 +340,15 @@ func (s *setting) class() result.FixClass {
 		return result.PaidFix
 	}
 	return result.FreeFix
+}
+
+// rank returns the position of a candidate in the order of preference. A change that is hard to deploy comes after the
+// paid ones.
+func (c *candidate) rank() int {
+	if c.isHardToDeploy {
+		return 2*max(rankOf(c.class), rankOf(result.PaidFix)) + 1
+	}
+	return 2 * rankOf(c.class)
 }
 
 // rankOf returns the position of a class in the order of preference.

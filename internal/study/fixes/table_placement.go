@@ -28,8 +28,9 @@ var placementSettings = []setting{
 		actionFor: func(t *target) string {
 			return "spread the replicas of each partition of {target} over the " + result.RackNounOf(t.spec) + "s"
 		},
-		benefit:  "one outage then takes fewer of them",
-		tradeOff: "a reassignment has to copy the replicas that move",
+		benefit:   "one outage then takes fewer of them",
+		tradeOff:  "a reassignment has to copy the replicas that move",
+		safeguard: saferReplicas,
 	},
 	{
 		events: events{wait.NoReplica, wait.TooFewReplicas, wait.NoQuorum, wait.FrozenISR},

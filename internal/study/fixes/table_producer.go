@@ -108,17 +108,34 @@ var batchingSettings = []setting{
 		isPaid:   true,
 	},
 	{
+		events: events{wait.RequestTimeout, wait.PacketLoss},
+		scope:  ofProducer,
+		when: func(t *target) bool {
+			c := &t.producer.Config
+			return t.producer.Keys.Count == 0 && t.producer.Partitioner == scenario.DefaultPartitioner &&
+				c.AdaptivePartitioner && c.AvailabilityTimeout == scenario.Forever
+		},
+		key:      "config.partitioner.availability.timeout.ms",
+		unit:     millis,
+		current:  func(t *target) float64 { return t.producer.Config.AvailabilityTimeout.Seconds() },
+		ladder:   down(500 * ms),
+		action:   "set {key} to {to} for {target}",
+		benefit:  "records without a key avoid a broker that does not respond",
+		tradeOff: "uneven load on the partitions",
+	},
+	{
 		events: events{wait.RequestTimeout, wait.PacketLoss, wait.NoReplica},
 		scope:  ofProducer,
 		when: func(t *target) bool {
 			return t.producer.Keys.Count == 0 && t.producer.Partitioner != scenario.AvoidUnavailable &&
 				!t.producer.Client.HasOwnNames() // Those libraries have no partitioner that observes the brokers.
 		},
-		key:      "partitioner",
-		ladder:   to("avoid_unavailable"),
-		action:   "use the avoid_unavailable partitioner for {target}",
-		benefit:  "records without a key go to responsive partitions",
-		tradeOff: "uneven load on the partitions",
+		key:            "partitioner",
+		ladder:         to("avoid_unavailable"),
+		action:         "write a partitioner that avoids unavailable partitions for {target}",
+		benefit:        "records without a key go to responsive partitions",
+		tradeOff:       "no client ships avoid_unavailable, so the application must supply it as code. The load becomes uneven",
+		isHardToDeploy: true,
 	},
 	{
 		reasons: reasons{wait.Processing, wait.BrokerDisk, wait.BrokerCPU, wait.Link},
@@ -244,7 +261,7 @@ var producerTimeoutSettings = []setting{
 func outboxSettings() []setting {
 	addOutbox := func(lost ways, when func(*scenario.Producer) bool) setting {
 		return setting{
-			ways: lost, scope: ofProducer, key: "source", ladder: to("outbox"), isPaid: true,
+			ways: lost, scope: ofProducer, key: "source", ladder: to("outbox"), isPaid: true, isHardToDeploy: true,
 			when: func(t *target) bool {
 				return !t.producer.HasOutbox && t.producer.Arrivals.IsOpenLoop() && when(t.producer)
 			},
@@ -255,10 +272,12 @@ func outboxSettings() []setting {
 		}
 	}
 
+	forCrashes := addOutbox(ways{way.ProducerCrash, way.ProducerDown, way.AbandonedTransaction},
+		func(*scenario.Producer) bool { return true })
+	forCrashes.safeguard = durableSource
+
 	return []setting{
-		addOutbox(ways{way.ProducerCrash, way.ProducerDown, way.AbandonedTransaction}, func(*scenario.Producer) bool {
-			return true
-		}),
+		forCrashes,
 		// No timeout or buffer saves the records that wait for a cluster from which their producer has failed over.
 		addOutbox(ways{way.FullBuffer, way.DeliveryTimeout}, func(p *scenario.Producer) bool {
 			return p.Standby != nil
@@ -317,8 +336,9 @@ func producerBufferSettings() []setting {
 			with: func(t *target, v value) overrides {
 				return bufferForOutage(t, min(v.number, t.spec.Duration.Seconds()))
 			},
-			benefit:  "records then outlast the outage",
-			tradeOff: "failures are reported later, and the buffer must hold the records until then",
+			benefit:   "records then outlast the outage",
+			tradeOff:  "failures are reported later, and the buffer must hold the records until then",
+			safeguard: longerRetries,
 		},
 		{
 			ways: ways{way.FullBuffer, way.NoMetadata}, scope: ofProducer, when: hasSetting("max.block.ms"),
@@ -403,25 +423,36 @@ func durabilitySettings() []setting {
 			benefit:      "records are replicated before they are acknowledged",
 			tradeOff:     "writes stop while fewer than min.insync.replicas replicas are in sync",
 			acksTradeOff: waitsForReplicas,
+			safeguard:    safeWrites,
 		},
 		{
-			ways:     ways{way.UncleanElection, way.OffsetsReused},
-			metrics:  lossRisk,
-			scope:    ofTopic,
-			when:     func(t *target) bool { return t.topic.Config.UncleanElection },
-			key:      "config.unclean.leader.election.enable",
-			ladder:   to("false"),
-			benefit:  "only a replica with all acknowledged records can become the leader",
-			tradeOff: "a partition stays offline while its ISR is down",
+			ways:      ways{way.UncleanElection, way.OffsetsReused},
+			metrics:   lossRisk,
+			scope:     ofTopic,
+			when:      func(t *target) bool { return t.topic.Config.UncleanElection },
+			key:       "config.unclean.leader.election.enable",
+			ladder:    to("false"),
+			benefit:   "only a replica with all acknowledged records can become the leader",
+			tradeOff:  "a partition stays offline while its ISR is down",
+			safeguard: safeWrites,
 		},
 		{
-			ways:     ways{way.MachineLoss, way.LastKnownLeader},
-			scope:    ofTopic,
-			key:      "config.flush.messages",
-			ladder:   down(1),
-			action:   "set flush.messages=1 for {target}",
-			benefit:  "every append is flushed to disk before it is acknowledged",
-			tradeOff: "an fsync for each append on every replica",
+			ways: ways{way.LastKnownLeader}, scope: ofCluster, safeguard: safeWrites,
+			when: func(t *target) bool { return !t.cluster.ELR && !t.cluster.Version.IsBefore(scenario.V41) },
+			key:  "features.eligible_leader_replicas", ladder: to("true"),
+			action:   "enable eligible leader replicas for {target}",
+			benefit:  "a replica that has all acknowledged records then leads, even if it has left the ISR",
+			tradeOff: "min.insync.replicas can then no longer be set for single brokers",
+		},
+		{
+			ways:      ways{way.MachineLoss, way.LastKnownLeader},
+			scope:     ofTopic,
+			key:       "config.flush.messages",
+			ladder:    down(1),
+			action:    "set flush.messages=1 for {target}",
+			benefit:   "every append is flushed to disk before it is acknowledged",
+			tradeOff:  "an fsync for each append on every replica",
+			safeguard: flushedWrites,
 		},
 		{
 			ways: ways{way.MachineLoss, way.DiskLoss, way.LastKnownLeader}, metrics: lossRisk, scope: ofTopic,
@@ -432,6 +463,7 @@ func durabilitySettings() []setting {
 			},
 			action:  "raise replication_factor of {target} from {from} to {to}, and min.insync.replicas with it",
 			benefit: "more brokers have each acknowledged record than fail together", tradeOff: extraReplica,
+			safeguard: saferReplicas,
 		},
 		{
 			ways:         ways{way.SentAgain, way.SentAgainToNewLeader},

@@ -101,18 +101,55 @@ func autoscalerLimitSettings() []setting {
 			isPaid:   true,
 		},
 		{
-			events:   busyConsumers,
-			scope:    ofGroup,
-			key:      "autoscaler.target",
-			ladder:   times(0.75, 0.5),
-			when:     func(t *target) bool { return isAutoscaled(t) && t.group.Autoscaler.Metric == "cpu" },
-			current:  func(t *target) float64 { return t.group.Autoscaler.Target },
-			action:   "lower the CPU target of {name} from {from} to {to}",
+			events: busyConsumers, scope: ofGroup, ladder: lowerTargets, with: setAutoscalerTarget,
+			when:     func(t *target) bool { return isAutoscaled(t) && !scalesOnLag(t) && autoscalerTarget(t) > 0 },
+			current:  autoscalerTarget,
+			action:   "lower the autoscaler's target of {name} from {from} to {to}",
 			benefit:  "the group then has headroom for a spike",
 			tradeOff: "more consumers to run, even at low load",
 			isPaid:   true,
 		},
 	}
+}
+
+// autoscalerTargetKey returns the key and value of an autoscaler's target. The value is 0 if it has none.
+func autoscalerTargetKey(t *target) (key string, value float64) {
+	const flinkKey = "utilization_target" // of the whole job, and not of a metric
+	a := t.group.Autoscaler
+	if value, found := a.Parameters[flinkKey]; found {
+		return flinkKey, value
+	}
+	return a.TargetKeyAndValue()
+}
+
+func autoscalerTarget(t *target) float64 {
+	_, value := autoscalerTargetKey(t)
+	return value
+}
+
+// lowerTargets is the ladder of an autoscaler's target. A target for a load only needs some headroom, whereas one for
+// a backlog can be many times too high.
+func lowerTargets(t *target, from float64, u valueUnit) []value {
+	if strings.Contains(t.group.Autoscaler.Metric, "lag") {
+		return times(0.5, 0.3, 0.15)(t, from, u)
+	}
+	return times(0.75, 0.5)(t, from, u)
+}
+
+// setAutoscalerTarget writes a target in the unit of its metric. A threshold for scaling down keeps its proportion.
+func setAutoscalerTarget(t *target, v value) overrides {
+	a := t.group.Autoscaler
+	suffix := map[string]string{"records_per_second": "/s", "lag_time": "s"}[a.Metric]
+	set := func(key string, n float64) scenario.Override {
+		return t.set("autoscaler."+key, count.write(value{number: n})+suffix)
+	}
+
+	key, from := autoscalerTargetKey(t)
+	all := overrides{set(key, v.number)}
+	if low := a.Parameters["scale_down_below"]; low > 0 {
+		all = append(all, set("scale_down_below", count.round(low*v.number/from)))
+	}
+	return all
 }
 
 func autoscalerSpeedSettings() []setting {
@@ -250,7 +287,8 @@ func partitionCountSettings() []setting {
 			},
 			current: func(t *target) float64 { return float64(t.partitionCount()) },
 			action:  "give {name} {to} partitions instead of {from}, with a consumer for each", isPaid: true,
-			tradeOff: "the partition count cannot be reduced later, and keys move to other partitions",
+			tradeOff:       "the partition count cannot be reduced later, and keys move to other partitions",
+			isHardToDeploy: true,
 		},
 	}
 }
@@ -262,14 +300,15 @@ func podSettings() []setting {
 
 	return []setting{
 		{
-			events:   events{wait.MemberStarting},
-			scope:    ofGroup,
-			key:      "startup",
-			unit:     duration,
-			ladder:   times(0.5, 0.25, 0.1),
-			current:  func(t *target) float64 { return t.group.Startup.Seconds() },
-			action:   "cut the startup time of {name} from {from} to {to}",
-			tradeOff: "work on the application and its image",
+			events:         events{wait.MemberStarting},
+			scope:          ofGroup,
+			key:            "startup",
+			unit:           duration,
+			ladder:         times(0.5, 0.25, 0.1),
+			current:        func(t *target) float64 { return t.group.Startup.Seconds() },
+			action:         "cut the startup time of {name} from {from} to {to}",
+			tradeOff:       "work on the application and its image",
+			isHardToDeploy: true,
 		},
 		{
 			events: events{wait.MembersDown, wait.NoNode, wait.SessionTimeout},

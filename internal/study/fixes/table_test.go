@@ -1,16 +1,19 @@
 package fixes
 
 import (
+	"fmt"
 	"os"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 func TestEveryEventHasASetting(t *testing.T) {
@@ -71,6 +74,38 @@ func TestEveryRowIsComplete(t *testing.T) {
 		if kafkaName, found := strings.CutPrefix(s.key, "config."); found && s.current == nil && s.unit != count {
 			if rule, _ := kafkaconfig.FindRule(rules, kafkaName); rule.Get == nil {
 				t.Errorf("row %d (%s): the current value cannot be read", i, name)
+			}
+		}
+	}
+}
+
+func TestTargetOfEachAutoscalerCanBeLowered(t *testing.T) {
+	t.Parallel()
+	const text = `
+scenario: test
+duration: 1 h
+cluster: {brokers: 3}
+topics: [{name: t, partitions: 12, replication_factor: 3}]
+producers: [{name: p, topic: t, rate: 100/s, record_size: 1 KiB}]
+consumers: [{group: g, topics: [t], processing: 1 ms, autoscaler: {min: 1, max: 12, kind: %s}}]
+`
+	for _, kind := range []string{
+		"hpa, metric: lag, target: 1000", "hpa, metric: lag_time, target: 30 s", "keda, metric: lag_time, lag_threshold: 30 s",
+		"target_tracking, metric: records_per_second, target: 800/s", "clutch", "flink",
+		"threshold, metric: cpu, scale_up_above: 80 %, scale_down_below: 70 %",
+	} {
+		spec, problems := parse.Scenario("test.yaml", fmt.Appendf(nil, text, kind), parse.Options{})
+		if len(problems) > 0 {
+			t.Fatal(kind, problems)
+		}
+
+		group := groupTarget(spec, &spec.Groups[0])
+		from := autoscalerTarget(group)
+		for _, v := range nonempty.List(t, lowerTargets(group, from, count)) {
+			changed := applyOverrides(spec, setAutoscalerTarget(group, v))
+			if changed == nil || !(v.number < from) ||
+				autoscalerTarget(groupTarget(changed, &changed.Groups[0])) != v.number {
+				t.Errorf("%s: %v does not lower the target from %v", kind, setAutoscalerTarget(group, v), from)
 			}
 		}
 	}

@@ -28,6 +28,19 @@ type variant struct {
 	isQuick  bool // whether the runs are quick ones, which have no waits
 	// full is the evaluated result of all runs, or nil if they were too expensive.
 	full *result.Set
+	// analyses has the verdicts of Rerunner.JudgeAnalyses, or is nil if the year and the worst case were not repeated.
+	analyses []result.ObjectiveResult
+}
+
+// verdictOn returns the verdict on an objective, by its index. It is NoData if that was not evaluated.
+func (v *variant) verdictOn(objective int) *result.ObjectiveResult {
+	switch {
+	case v.analyses != nil && v.analyses[objective].Verdict != result.NoData:
+		return &v.analyses[objective]
+	case v.full != nil:
+		return &v.full.Objectives[objective]
+	}
+	return new(result.ObjectiveResult)
 }
 
 func originalVariant(spec *scenario.Spec, set *result.Set) *variant {

@@ -10,8 +10,10 @@ import (
 	"github.com/kafkasim/kafkasim/internal/study/rerun"
 	"github.com/kafkasim/kafkasim/models/budget"
 	"github.com/kafkasim/kafkasim/models/evidence"
+	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/progress"
 )
@@ -51,6 +53,58 @@ func (g *goal) isMetBy(v *variant) bool {
 	return v.shortfall(&g.Limit) <= g.Bound
 }
 
+// failsMetObjective reports whether a variant misses an objective that the original scenario does not.
+func (s *search) failsMetObjective(v *variant) bool {
+	for i := range s.set.Objectives {
+		if s.set.Objectives[i].IsBeyondLimit() {
+			continue
+		}
+		if after := v.verdictOn(i); after.Verdict != result.NoData {
+			if after.IsMissed() {
+				return true
+			}
+			continue
+		}
+
+		// The limit is for a whole run, so a window cannot judge it.
+		limit, hasLimit := rerun.LimitOf(&s.spec.Objectives[i])
+		if hasLimit && len(v.runs) > 0 && s.rerunner.WindowLength == 0 && !v.lacksLatency(limit.Measure) &&
+			v.shortfall(&limit) > limit.Bound && s.original.shortfall(&limit) <= limit.Bound {
+			return true
+		}
+	}
+	return false
+}
+
+// keepsAnalyses repeats the year and the worst case with a fix for a missed objective, if it can affect them. It reports
+// whether their objectives that were met still are.
+func (s *search) keepsAnalyses(ctx context.Context, series []*step) bool {
+	v := series[len(series)-1].variant
+	changesDurability := func(o scenario.Override) bool {
+		return !hasPrefix(o.Path, "consumers.", "faults.", "services.", "requests.")
+	}
+	canAffect := slices.ContainsFunc(v.overrides, changesDurability) || guarantee.IsRiskier(s.spec, v.spec)
+	all := s.analysedObjectives(func(*result.ObjectiveResult) bool { return true })
+	if !canAffect || len(all) == 0 || s.rerunner.JudgeAnalyses == nil || !result.IsAnyBeyondLimit(s.set.Objectives) {
+		return true
+	}
+
+	var err error
+	v.analyses, err = s.rerunner.JudgeAnalyses(ctx, v.spec, all)
+	return err == nil && !s.failsMetObjective(v)
+}
+
+// analysedObjectives returns the indexes of some objectives on the year and the worst case.
+func (s *search) analysedObjectives(isWanted func(*result.ObjectiveResult) bool) (indexes []int) {
+	for i := range s.set.Objectives {
+		o := &s.set.Objectives[i]
+		if (s.set.Years != nil || !scenario.IsOfOwnRuns(o.Metric)) && o.Verdict != result.NoData && isWanted(o) {
+			indexes = append(indexes, i)
+		}
+	}
+	return indexes
+}
+
 // onlyPostpones reports whether a variant is within the limit of the goal's objective only because its runs end.
 func (r *round) onlyPostpones(ctx context.Context, v *variant) (bool, error) {
 	if r.goal.objective == 0 {
@@ -79,8 +133,7 @@ func (r *round) onlyPostpones(ctx context.Context, v *variant) (bool, error) {
 // metObjectives returns the objectives that the original scenario misses, and that pass in all runs of a variant.
 func (s *search) metObjectives(v *variant) (expressions []string) {
 	for i := range s.set.Objectives {
-		if o := &s.set.Objectives[i]; o.IsBeyondLimit() && v.full != nil &&
-			v.full.Objectives[i].Verdict == result.Pass {
+		if o := &s.set.Objectives[i]; o.IsBeyondLimit() && v.verdictOn(i).Verdict == result.Pass {
 			expressions = append(expressions, o.Expression)
 		}
 	}
@@ -90,29 +143,27 @@ func (s *search) metObjectives(v *variant) (expressions []string) {
 // describeObjectives returns sentences about the objectives that the original scenario or a fix misses. Unless the fix
 // was run in full, they state only what the test runs measured.
 func (s *search) describeObjectives(series []*step) (text string) {
-	var failing, broken, undecided, within, beyond, untested, needRuns, inBatchModel []string
+	var failing, undecided, within, beyond, untested, needRuns, inBatchModel []string
 	v := series[len(series)-1].variant
+	passed := 0
 	for i := range s.set.Objectives {
 		o := &s.set.Objectives[i]
-		verdict := result.NoData
-		if v.full != nil {
-			verdict = v.full.Objectives[i].Verdict
-		}
+		after := v.verdictOn(i)
+		verdict := after.Verdict
 		limit, hasLimit := rerun.LimitOf(&s.spec.Objectives[i])
 		isMeasured := hasLimit && canEvaluate(series, &limit)
 
 		switch {
 		case verdict == result.Pass:
+			passed++
 		case s.rerunner.WindowLength > 0 && !o.IsBeyondLimit(): // Its limit is for a whole run.
-		case verdict == result.Fail && v.full.Objectives[i].IsMetByFlowModel:
+		case verdict == result.Fail && after.IsMetByFlowModel:
 			inBatchModel = append(inBatchModel, o.Expression)
-		case verdict == result.Fail && o.IsBeyondLimit():
-			failing = append(failing, o.Expression)
 		case verdict == result.Fail:
-			broken = append(broken, o.Expression)
+			failing = append(failing, o.Expression)
 		case isMeasured && v.shortfall(&limit) > limit.Bound:
 			beyond = append(beyond, o.Expression)
-		case verdict == result.Inconclusive && o.IsBeyondLimit() && v.full.Objectives[i].Needs > 0:
+		case verdict == result.Inconclusive && o.IsBeyondLimit() && after.Needs > 0:
 			needRuns = append(needRuns, o.Expression)
 		case verdict == result.Inconclusive && (o.IsBeyondLimit() || o.Verdict == result.Pass):
 			undecided = append(undecided, o.Expression)
@@ -124,7 +175,7 @@ func (s *search) describeObjectives(series []*step) (text string) {
 	}
 
 	met := s.metObjectives(v)
-	if len(met) > 1 && objectives.ExitCode(v.full.Objectives) == 0 {
+	if len(met) > 0 && passed > 1 && passed == len(s.set.Objectives) {
 		return ". The fix meets all objectives"
 	}
 
@@ -139,13 +190,16 @@ func (s *search) describeObjectives(series []*step) (text string) {
 	add("The fix leaves the %s inconclusive", undecided)
 	add("The test runs miss the limit of the %s", beyond)
 	add("The batch model is more exact, and fails the %s", inBatchModel)
-	text += describeFailing(failing, "still") + describeFailing(broken, "then")
+	text += describeFailing(failing)
 	add("The test runs do not evaluate the %s", untested)
 	return text
 }
 
 // describeCaveats returns a sentence for each objective that a fix meets in the model, but may miss on real Kafka.
 func (s *search) describeCaveats(series []*step) (text string) {
+	missed := len(slices.DeleteFunc(slices.Clone(s.set.Objectives), func(o result.ObjectiveResult) bool {
+		return !o.IsBeyondLimit()
+	}))
 	for i := range s.set.Objectives {
 		o := &s.set.Objectives[i]
 		if !o.IsBeyondLimit() {
@@ -153,10 +207,10 @@ func (s *search) describeCaveats(series []*step) (text string) {
 		}
 		switch caveat := s.caveatAfter(series, i); {
 		case caveat == "":
-		case len(s.set.Objectives) == 1:
-			text += ". " + format.Capitalize(caveat)
+		case missed == 1:
+			text = format.Capitalize(caveat)
 		default:
-			text += ". For " + o.Expression + ", " + caveat
+			text = joinSentences(text, "For "+o.Expression+", "+caveat)
 		}
 	}
 	return text
@@ -165,10 +219,8 @@ func (s *search) describeCaveats(series []*step) (text string) {
 // caveatAfter returns the caveat of an objective after a fix, or "". Without a verdict, it uses the test runs.
 func (s *search) caveatAfter(series []*step, objective int) string {
 	v := series[len(series)-1].variant
-	if v.full != nil {
-		if o := &v.full.Objectives[objective]; o.Verdict == result.Pass || o.Verdict == result.Fail {
-			return o.Caveat
-		}
+	if o := v.verdictOn(objective); o.Verdict == result.Pass || o.Verdict == result.Fail {
+		return o.Caveat
 	}
 
 	limit, hasLimit := rerun.LimitOf(&s.spec.Objectives[objective])
@@ -193,12 +245,12 @@ func canEvaluate(series []*step, l *rerun.Limit) bool {
 	return !math.IsNaN(v.shortfall(l)) && (isGoal || !v.lacksLatency(l.Measure))
 }
 
-func describeFailing(expressions []string, adverb string) string {
+func describeFailing(expressions []string) string {
 	switch len(expressions) {
 	case 0:
 		return ""
 	case 1:
-		return ". The " + format.Names("objective", expressions) + " " + adverb + " fails"
+		return ". The " + format.Names("objective", expressions) + " still fails"
 	}
-	return ". The " + format.Names("objective", expressions) + " " + adverb + " fail"
+	return ". The " + format.Names("objective", expressions) + " still fail"
 }

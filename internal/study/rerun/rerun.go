@@ -55,6 +55,9 @@ type Rerunner struct {
 	Cache    *models.Cache // the one that Simulate uses
 	// Judge returns the verdicts that the user's command gives for the own runs of a changed scenario. It may be nil.
 	Judge func(context.Context, *scenario.Spec) (*result.Set, error)
+	// JudgeAnalyses returns a verdict for each objective of a changed scenario. It evaluates only those with the given
+	// indexes, which are about the year or the worst case. It may be nil.
+	JudgeAnalyses func(ctx context.Context, changed *scenario.Spec, objectives []int) ([]result.ObjectiveResult, error)
 	// WindowLength is the simulated time of each run, or 0 if the runs are whole.
 	WindowLength time.Duration
 

@@ -1,0 +1,415 @@
+package fixes
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/internal/study/rerun"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/sim/format"
+)
+
+// A safeguard is a stage of SearchDurability. No row that deletes data, such as a shorter retention, has one.
+type safeguard uint8
+
+// The safeguards of acknowledged records, and then those of records that a producer fails to send.
+const (
+	safeWrites safeguard = iota + 1
+	saferReplicas
+	flushedWrites
+	longerRetries
+	durableSource
+)
+
+// maxRemovals is the number of tests that look for a change that a fix does not need.
+const maxRemovals = 2
+
+// A durabilitySearch looks for one fix for all missed objectives on the year and the worst case.
+type durabilitySearch struct {
+	*search
+	missed, judged []int // indexes of objectives
+	topics         []int // those whose loss must fall
+}
+
+// A safeguardTest is a scenario with some safeguards, each of which builds on the earlier ones.
+type safeguardTest struct {
+	steps   []*step
+	variant *variant
+}
+
+// SearchDurability returns one fix for the missed objectives on the losses of the year and the worst case, except for
+// those that are listed as met. The outcomes are indexed like the objectives, and empty for all others.
+func SearchDurability(
+	ctx context.Context, rerunner *rerun.Rerunner, spec *scenario.Spec, set *result.Set, met []string,
+) ([]Outcome, error) {
+	s := &durabilitySearch{
+		search: &search{rerunner: rerunner, spec: spec, set: set, original: originalVariant(spec, set)},
+	}
+	isMissed := func(o *result.ObjectiveResult) bool {
+		return o.IsBeyondLimit() && len(countedLosses(o)) > 0 && !slices.Contains(met, o.Expression)
+	}
+
+	outcomes := make([]Outcome, len(set.Objectives))
+	for _, i := range s.analysedObjectives(isMissed) {
+		if s.isMissedByHumanError(i) {
+			outcomes[i].NoFix = &result.NoFix{
+				Advice: "no Kafka setting helps, because a human error that wipes disks " +
+					"misses the limit by itself. Keep a copy outside the cluster",
+			}
+		} else {
+			s.missed = append(s.missed, i)
+		}
+	}
+	if len(s.missed) == 0 {
+		return outcomes, nil
+	}
+
+	outcome, err := s.findFix(ctx)
+	for _, i := range s.missed {
+		outcomes[i] = outcome
+	}
+	return outcomes, err
+}
+
+// findFix adds stages of safeguards until the objectives pass, and then removes those that are not needed.
+func (s *durabilitySearch) findFix(ctx context.Context) (Outcome, error) {
+	// A safeguard loses no more acknowledged records, but it can stall writes.
+	s.judged = s.analysedObjectives(func(o *result.ObjectiveResult) bool {
+		return o.IsBeyondLimit() || !countsOnlyAckedRecords(o)
+	})
+	s.topics = s.topicsAtRisk()
+
+	best, tried, err := s.addStages(ctx)
+	if err == nil && best != nil {
+		best, err = s.removeNeedless(ctx, best)
+	}
+	if err != nil {
+		return Outcome{}, err
+	}
+	if best == nil {
+		return Outcome{NoFix: &result.NoFix{Tried: tried}}, nil
+	}
+
+	if err := s.testOwnRuns(ctx, best.variant); err != nil {
+		return Outcome{}, err
+	}
+	if s.failsMetObjective(best.variant) {
+		advice := "none found. This change helps, but fails another objective: " + describeActions(best.steps)
+		return Outcome{NoFix: &result.NoFix{Advice: advice}}, nil
+	}
+	return Outcome{Cures: []result.Fix{s.describe(best)}}, nil
+}
+
+// countedLosses returns the counts of records that an objective on the year or the worst case limits, or nil.
+func countedLosses(o *result.ObjectiveResult) []string {
+	name, _ := result.SplitMetricName(o.Metric)
+	switch d := result.DurabilityOf(o.Metric); {
+	case d != nil:
+		return d.Losses
+	case strings.HasPrefix(name, "loss.worst."):
+		return result.LossMeasureOf(name).CountedMetrics()
+	case name == metricname.LossProbability:
+		return result.AckedDurability.Losses
+	case isLoss(name), name == metricname.RecordsTruncated:
+		return []string{name}
+	}
+	return nil
+}
+
+func countsOnlyAckedRecords(o *result.ObjectiveResult) bool {
+	losses := countedLosses(o)
+	return len(losses) == 1 && countsAckedLoss(rerun.Measure{Metric: losses[0]})
+}
+
+// harmOf converts a figure of an objective to a number that grows with the lost records.
+func harmOf(o *result.ObjectiveResult, figure float64) float64 {
+	switch {
+	case o.Unit == "nines":
+		return math.Pow(10, -figure)
+	case result.DurabilityOf(o.Metric) != nil:
+		return 1 - figure
+	}
+	return figure
+}
+
+func (s *durabilitySearch) isMissedByHumanError(objective int) bool {
+	o := &s.set.Objectives[objective]
+	year, name := s.set.Source(o.Metric)
+	without, found := year.NinesByHumanError(name, false)
+	return found && harmOf(o, o.Observed)-harmOf(o, without.Mean) > harmOf(o, o.Limit)
+}
+
+// topicsAtRisk returns the topics that the missed objectives name, or else those that lose the most. The others
+// together use at most half of a limit.
+func (s *durabilitySearch) topicsAtRisk() (topics []int) {
+	for _, objective := range s.missed {
+		o := &s.set.Objectives[objective]
+		losses := make([]float64, len(s.spec.Topics))
+		order := make([]int, len(losses))
+		for i, labels := range tally.TopicLabels(s.spec) {
+			losses[i] = s.lossOfTopic(o, i, labels)
+			order[i] = i
+		}
+		slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(losses[b], losses[a]) })
+
+		rest := sum(losses)
+		allowed := rest * harmOf(o, o.Limit) / harmOf(o, o.Observed) / 2
+		for _, i := range order {
+			if losses[i] > 0 && !(rest <= allowed) {
+				topics = append(topics, i)
+				rest -= losses[i]
+			}
+		}
+	}
+	slices.Sort(topics)
+	return slices.Compact(topics)
+}
+
+// lossOfTopic returns the records of a topic that an objective counts.
+func (s *durabilitySearch) lossOfTopic(o *result.ObjectiveResult, topic int, labels string) (records float64) {
+	name := s.spec.Topics[topic].Name
+	analysis, metric := scenario.AnalysisOf(o.Metric)
+	if named, found := result.LabelValue(metric, "topic"); found && named != name {
+		return 0
+	}
+	if named, found := result.LabelValue(metric, "producer"); found &&
+		!s.spec.TopicsReceivingRecords(func(i int) bool { return s.spec.Producers[i].Name == named })[topic] {
+		return 0
+	}
+
+	if w := s.set.WorstCaseOf(analysis); w != nil {
+		if records, _ = w.LossOfTopic(labels, result.LossMeasureOf(metric)); math.IsNaN(records) {
+			return 0
+		}
+		return records
+	}
+	year, _ := s.set.Source(o.Metric)
+	for _, loss := range countedLosses(o) {
+		records += year.MeanOrZero(loss + labels)
+	}
+	return records
+}
+
+// stages returns the safeguards for the kinds of loss that the missed objectives count.
+func (s *durabilitySearch) stages() (all []safeguard) {
+	var counted []string
+	for _, i := range s.missed {
+		counted = append(counted, countedLosses(&s.set.Objectives[i])...)
+	}
+	isAcked := func(name string) bool { return countsAckedLoss(rerun.Measure{Metric: name}) }
+
+	switch {
+	case !slices.ContainsFunc(counted, isAcked):
+		return []safeguard{longerRetries, durableSource}
+	case slices.Contains(counted, metricname.RecordsLostBuffer):
+		return []safeguard{safeWrites, longerRetries, durableSource}
+	}
+	return []safeguard{safeWrites, saferReplicas, flushedWrites}
+}
+
+// addStages returns the first test that meets the objectives, or else the first that removes most of the loss. It
+// returns nil and the changes that it has tried if there is none.
+func (s *durabilitySearch) addStages(ctx context.Context) (best *safeguardTest, tried []string, err error) {
+	var rows []int
+	last := new(safeguardTest)
+	for _, stage := range s.stages() {
+		for i := range settings {
+			if settings[i].safeguard == stage {
+				rows = append(rows, i)
+			}
+		}
+
+		t := s.apply(rows)
+		if len(t.steps) == len(last.steps) {
+			continue
+		}
+		if err := s.judge(ctx, t); err != nil {
+			return nil, nil, err
+		}
+		if s.meetsObjectives(t) {
+			return t, nil, nil
+		}
+		if best == nil && s.removesMostLoss(t) {
+			best = t
+		}
+		last = t
+	}
+
+	for _, st := range last.steps {
+		tried = append(tried, st.candidate.describeAction(st.rung))
+	}
+	return best, tried, nil
+}
+
+// removeNeedless leaves out each of the first changes of a complete fix, if the objectives still pass without it.
+func (s *durabilitySearch) removeNeedless(ctx context.Context, t *safeguardTest) (*safeguardTest, error) {
+	for _, removed := range t.steps[:min(len(t.steps), maxRemovals)] {
+		var rows []int
+		for _, st := range t.steps {
+			if st.candidate.row != removed.candidate.row {
+				rows = append(rows, st.candidate.row)
+			}
+		}
+
+		fewer := s.apply(rows)
+		if len(fewer.steps) == 0 || !s.meetsObjectives(t) {
+			break
+		}
+		if err := s.judge(ctx, fewer); err != nil {
+			return nil, err
+		}
+		if s.meetsObjectives(fewer) {
+			t = fewer
+		}
+	}
+	return t, nil
+}
+
+// apply makes the changes of those rows of the table that suit the topics at risk.
+func (s *durabilitySearch) apply(rows []int) *safeguardTest {
+	t := &safeguardTest{variant: s.original}
+	for _, row := range rows {
+		c := &candidate{setting: &settings[row], row: row, class: settings[row].class(), hasTarget: map[string]bool{}}
+		for _, target := range s.targetsOf(c.scope, t.variant.spec) {
+			target.maxDelay = math.Inf(1)
+			c.addTarget(target)
+		}
+		if len(c.changes) == 0 {
+			continue
+		}
+
+		c.initialize()
+		if c.safeguard != longerRetries { // A timeout must outlast the faults. Otherwise the least change will do.
+			c.top = 0
+		}
+		if c.prepare(t.variant) && c.class != result.WeakeningFix {
+			r := &round{search: s.search, from: t.variant, goal: new(goal)}
+			t.variant = c.variants[c.top]
+			t.steps = append(t.steps, &step{round: r, candidate: c, rung: c.top, variant: t.variant})
+		}
+	}
+	return t
+}
+
+// targetsOf returns the producers of the topics at risk, every topic that their records reach, or its cluster.
+func (s *durabilitySearch) targetsOf(sc scope, spec *scenario.Spec) (all []*target) {
+	isAtRisk := func(producer int) bool {
+		return slices.ContainsFunc(spec.Producers[producer].TopicIndexes(), func(topic int) bool {
+			return slices.Contains(s.topics, topic)
+		})
+	}
+	for i := range spec.Producers {
+		if sc == ofProducer && isAtRisk(i) {
+			all = append(all, producerTarget(spec, &spec.Producers[i]))
+		}
+	}
+	for i, isReached := range spec.TopicsReceivingRecords(isAtRisk) {
+		if isReached && sc == ofTopic {
+			all = append(all, topicTarget(spec, i))
+		} else if isReached && sc == ofCluster {
+			all = append(all, clusterTarget(spec, spec.Topics[i].Cluster))
+		}
+	}
+	return all
+}
+
+func (s *durabilitySearch) judge(ctx context.Context, t *safeguardTest) (err error) {
+	t.variant.analyses, err = s.rerunner.JudgeAnalyses(ctx, t.variant.spec, s.judged)
+	return err
+}
+
+func (s *durabilitySearch) meetsObjectives(t *safeguardTest) bool {
+	return !slices.ContainsFunc(s.missed, func(i int) bool {
+		after := t.variant.verdictOn(i)
+		return after.IsBeyondLimit() || after.Verdict == result.NoData
+	})
+}
+
+func (s *durabilitySearch) removesMostLoss(t *safeguardTest) bool {
+	o := &s.set.Objectives[s.missed[0]]
+	return harmOf(o, t.variant.verdictOn(s.missed[0]).Observed) <= (1-majorGain)*harmOf(o, o.Observed)
+}
+
+// testOwnRuns simulates the scenario's own runs with a fix, or a few of them, for its effect on their objectives.
+func (s *durabilitySearch) testOwnRuns(ctx context.Context, v *variant) error {
+	if s.set.Years != nil {
+		return nil
+	}
+	if err := s.rerunner.Start(ctx, 0); err != nil {
+		return err
+	}
+	if r := (&round{search: s.search}); !r.runInFull(ctx, v) {
+		r.extend(ctx, v, rerun.BatchSize)
+	}
+	return ctx.Err()
+}
+
+func describeActions(steps []*step) string {
+	var actions []string
+	for _, st := range steps {
+		actions = append(actions, st.candidate.describeAction(st.rung))
+	}
+	return strings.Join(actions, ", and ")
+}
+
+// describe returns all changes of a test as one fix.
+func (s *durabilitySearch) describe(t *safeguardTest) result.Fix {
+	v := t.variant
+	o := &s.set.Objectives[s.missed[0]]
+	after := v.verdictOn(s.missed[0]).Observed
+	name, _ := result.SplitMetricName(o.Metric)
+	fix := result.Fix{
+		Setting: describeActions(t.steps), Overrides: flagsOf(s.spec, v), StepNumber: 1, Class: highestClass(t.steps),
+		Improvement: describeAnalysedEffect(o, after) + s.describeObjectives(t.steps),
+		Effect: &result.FixEffect{
+			Metric: name, Subject: o.Metric, Statistic: "mean", Runs: len(v.runs),
+			ValueBeforeFix: result.Figure(o.Observed), ValueAfterFix: result.Figure(after),
+			PredictionInterval: [2]result.Figure{result.UnknownFigure(), result.UnknownFigure()},
+			FailsObjective:     !s.meetsObjectives(t), MetObjectives: s.metObjectives(v),
+		},
+	}
+	fix.NeedsHardware = fix.Class == result.PaidFix
+
+	var sentences []string
+	for _, st := range t.steps {
+		_, tradeOff, namedKeys := st.candidate.describe(st.rung, st.round.from.spec, st.variant.spec)
+		if len(sentences) > 0 {
+			tradeOff = format.Capitalize(tradeOff)
+		}
+		sentences = append(sentences, tradeOff, st.candidate.describeFurtherFlags(st.rung, fix.Overrides, namedKeys))
+	}
+	if len(v.runs) > 0 {
+		whole := *t.steps[0]
+		whole.variant = v
+		fix.Effect.SideEffects = s.findSideEffects(v.asReported(), rerun.Measure{})
+		sentences = append(sentences, describeAckLatency(&whole), describeSideEffects(fix.Effect.SideEffects))
+	}
+	if price := clusterPriceOf(s.spec, v.spec); price >= 1 {
+		fix.USDPerMonth = math.Round(price)
+		sentences = append(sentences, "Cost: "+describeClusterPrice(price))
+	}
+	fix.TradeOff = joinSentences(sentences...)
+	return fix
+}
+
+// describeAnalysedEffect states the figure of an objective on the year or the worst case after a fix.
+func describeAnalysedEffect(o *result.ObjectiveResult, after float64) string {
+	analysis, name := scenario.AnalysisOf(o.Metric)
+	before := format.ApproximateQuantity(o.Observed, o.Unit)
+	switch {
+	case o.Unit == "nines":
+		return fmt.Sprintf("the nines rise from %s to %s", objectives.FormatRoundedNines(o.Observed, false),
+			objectives.FormatRoundedNines(after, false))
+	case analysis.SearchedFaults() > 0:
+		name = "the worst loss"
+	}
+	return fmt.Sprintf("%s goes from %s to %s", name, before, format.ApproximateQuantity(after, o.Unit))
+}
