@@ -22,6 +22,7 @@ import (
 type boundsOptions struct {
 	overrides        []string
 	jsonPath, folder string
+	isFull           bool
 	faults           int // 0 without a search
 }
 
@@ -31,7 +32,7 @@ func (s *session) boundsCommand() *cobra.Command {
 		Use:   "bounds FILE|NAME",
 		Short: "Calculate upper bounds on loss, and search for the worst faults",
 		Long: "Calculate upper bounds on the loss and the stall that a scenario's faults can cause, without " +
-			"running it. Each bound is shown with its formula and inputs, or with the reason why there is none. " +
+			"running it. --full adds the formula and inputs of each bound. " +
 			"The output also shows the network traffic and disk usage per broker.\n\n" +
 			"With --faults N, ignore the file's faults, and search for the sequences of up to N faults that lose " +
 			"the most records at the peak. The output has each loss beside its bound, the sequence, its cause, and " +
@@ -53,6 +54,7 @@ func (s *session) boundsCommand() *cobra.Command {
 	}
 	addOverrideFlag(cmd, &o.overrides)
 	cmd.Flags().IntVar(&o.faults, "faults", 0, "search for the worst sequences of up to `N` faults, from 1 to 3")
+	cmd.Flags().BoolVar(&o.isFull, "full", false, "print the formulas and their assumptions")
 	cmd.Flags().StringVar(&o.folder, "write", "", "save each sequence as a scenario file in `DIR`")
 	cmd.Flags().StringVar(&o.jsonPath, "json", "", "write the bounds as JSON to `FILE` (- for stdout)")
 	return cmd
@@ -85,7 +87,7 @@ func (s *session) runBounds(ctx context.Context, names []string, o *boundsOption
 		err = s.printJSON(report)
 	} else {
 		err = file.commitWith(func(w io.Writer) error { return writeIndentedJSON(w, report) })
-		err = errors.Join(err, s.print(report.Text(s.outputWidth())))
+		err = errors.Join(err, s.print(report.Text(s.outputWidth(), o.isFull)))
 	}
 	if o.folder != "" {
 		err = errors.Join(err, s.writeSequences(o.folder, specs[0], report.WorstCases))

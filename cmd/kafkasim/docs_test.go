@@ -122,8 +122,12 @@ func commandStubs() []commandStub {
 		},
 		{`^make build$`, "bin/kafkasim is there", ""},
 		{`^make run +#`, "docs/guide.md runs its scenario", ""},
-		{`^bin/kafkasim check docs/examples/day.yaml --baseline baseline`, "docs/guide.md checks that file", ""},
-		{`^bin/kafkasim bounds docs/examples/day.yaml --faults 2 --write`, "docs/guide.md searches that file", ""},
+		{`^bin/kafkasim check docs/examples/cluster.yaml --baseline baseline`, "docs/guide.md checks that file", ""},
+		{
+			`^bin/kafkasim bounds docs/examples/cluster.yaml --faults 2 --write`,
+			"docs/worst-case.md searches that file",
+			"",
+		},
 		{`^make test +#`, ".ci/run runs it", ""},
 		{
 			`^bin/kafkasim init --from-cluster .* --look 10s mine.yaml$`,
@@ -218,9 +222,8 @@ func (p docPage) runCommandsAndCheckOutput(t *testing.T, update bool) []string {
 			c.text,
 		) &&
 			(c.exitCode == "99" || c.exitCode == "98")
-		isMainExample := c.isOutputShown &&
-			strings.HasPrefix(c.text, "bin/kafkasim run docs/examples/day.yaml --report")
-		if c.exitCode != "0" && (!isVerdict || isMainExample) {
+		isFixedExample := strings.HasPrefix(c.text, "bin/kafkasim run docs/examples/cluster.yaml --set")
+		if c.exitCode != "0" && (!isVerdict || isFixedExample) {
 			addProblem(c.lineNumber, "%s\nends with %s: %s%s",
 				c.text, cmp.Or(c.exitCode, "the shell"), c.stderr, c.stdout)
 		}

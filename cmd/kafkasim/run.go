@@ -285,10 +285,11 @@ func (s *session) writeRunOutputs(set *result.Set, o *runOptions, out runOutputs
 // renderResult writes the result to w as text for the terminal.
 func (s *session) renderResult(w io.Writer, set *result.Set) error {
 	options := s.terminalOptions()
+	options.Footer = "Details: --full."
 	// Omit the --explain hint if a flow model result has no incident, autoscaler decision or root cause.
 	uneventful := set.Plane == modelname.Flow && len(set.Incidents)+len(set.Decisions) == 0 && set.Cause == nil
 	if set.Origin == result.Simulated && !uneventful {
-		options.Footer += " For a timeline, use kafkasim run --explain."
+		options.Footer = "Details: --full, --explain."
 	}
 	return render.WriteTerminal(w, set, options)
 }

@@ -57,11 +57,8 @@ func Compute(spec *scenario.Spec, search *worstcase.Outcome) Report {
 		r.WorstCaseBounds = search.Bounds
 	}
 	if metrics := r.metricsAssumingELR(spec); len(metrics) > 0 {
-		r.Assumptions = slices.Insert(
-			r.Assumptions,
-			0,
-			result.DescribeAssumedELR("The calculation for "+format.List(metrics))+".",
-		)
+		assumedELR := result.DescribeAssumedELR("The calculation for "+format.List(metrics)) + "."
+		r.Assumptions = slices.Insert(r.Assumptions, 0, assumedELR)
 	}
 	if note := spec.DescribeCompressionRatios(); note != "" {
 		r.Assumptions = append(r.Assumptions, note)
@@ -93,9 +90,9 @@ func (r *Report) metricsAssumingELR(spec *scenario.Spec) (metrics []string) {
 	return metrics
 }
 
-// Text formats the report as text. Each upper bound is followed by the terms from which it is
+// Text formats the report as text. With showsFormulas, each upper bound is followed by the terms from which it is
 // calculated, and each term by its formula and input values.
-func (r *Report) Text(width int) []byte {
+func (r *Report) Text(width int, showsFormulas bool) []byte {
 	var head, note, assumptions render.Section
 	head.AddUnwrappedText(r.Scenario + ": upper bounds")
 	for _, warning := range r.InputWarnings {
@@ -112,17 +109,35 @@ func (r *Report) Text(width int) []byte {
 	for _, a := range r.Assumptions {
 		assumptions.AddHangingText("  - ", a)
 	}
+	if !showsFormulas {
+		assumptions = r.shortFooter()
+	}
+
 	if n := len(r.WorstCases); n > 0 {
-		formulas := boundSection("UPPER BOUNDS FOR ANY "+strings.ToUpper(format.Count(n, "fault")),
-			withMainTerms(r.WorstCaseBounds))
+		var formulas render.Section
+		if showsFormulas {
+			formulas = boundSection("UPPER BOUNDS FOR ANY "+strings.ToUpper(format.Count(n, "fault")),
+				withMainTerms(r.WorstCaseBounds), true)
+		}
 		return render.PlainText(width, head, render.WorstCaseSection(r.WorstCases), formulas, assumptions)
 	}
 	return render.PlainText(width,
 		head,
-		boundSection("WORST CASE IN ANY RUN", r.UpperBounds),
+		boundSection("WORST CASE IN ANY RUN", r.UpperBounds, showsFormulas),
 		note,
-		boundSection("AVERAGE TRAFFIC AND STORAGE PER BROKER AT PEAK LOAD", r.BrokerTrafficAndStorage),
+		boundSection("AVERAGE TRAFFIC AND STORAGE PER BROKER AT PEAK LOAD", r.BrokerTrafficAndStorage, showsFormulas),
 		assumptions)
+}
+
+// shortFooter has the assumptions that the scenario could settle, and refers to the others.
+func (r *Report) shortFooter() (s render.Section) {
+	for _, a := range r.Assumptions {
+		if !slices.Contains(lossbound.Assumptions(), a) {
+			s.AddHangingText("", a)
+		}
+	}
+	s.AddHangingText("", "Add --full for the formulas and their assumptions.")
+	return s
 }
 
 // withMainTerms keeps the largest terms of each bound, or none if the previous bound has the same.
@@ -143,16 +158,21 @@ func withMainTerms(bounds []guarantee.Bound) []guarantee.Bound {
 	return short
 }
 
-func boundSection(title string, bounds []guarantee.Bound) (s render.Section) {
+func boundSection(title string, bounds []guarantee.Bound, showsFormulas bool) (s render.Section) {
 	s.AddUnwrappedText(title)
 	for i := range bounds {
-		addBound(&s, &bounds[i])
+		b := &bounds[i]
+		addBound(&s, b)
+		for k := range b.Terms {
+			if t := &b.Terms[k]; showsFormulas && (t.None == "" || t.None != b.None) {
+				addBoundTerm(&s, t, b.Unit)
+			}
+		}
 	}
 	return s
 }
 
-// addBound adds the upper bound on one metric, followed by the terms from which it is
-// calculated.
+// addBound adds the upper bound on one metric.
 func addBound(s *render.Section, b *guarantee.Bound) {
 	prefix := fmt.Sprintf("%-28s ", b.Metric)
 	switch {
@@ -162,11 +182,6 @@ func addBound(s *render.Section, b *guarantee.Bound) {
 		s.AddHangingText(prefix, formatValueWithUnit(b.Value, b.Unit)+": "+b.Why)
 	default:
 		s.AddHangingText(prefix, formatValueWithUnit(b.Value, b.Unit))
-	}
-	for i := range b.Terms {
-		if t := &b.Terms[i]; t.None == "" || t.None != b.None {
-			addBoundTerm(s, t, b.Unit)
-		}
 	}
 }
 

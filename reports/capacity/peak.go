@@ -225,9 +225,12 @@ func (p *PeakPage) details() (sentences []string) {
 	a := p.Answer
 	load := p.PlanningRequest.Demand.PeakIngress
 	add := func(text string, args ...any) { sentences = append(sentences, fmt.Sprintf(text, args...)) }
-	add("The peak load on %s goes from %s to %s.",
-		describeBrokers(p.brokerCount(), p.hardwareName(a.Today)), formatLoad(load, 1),
-		formatLoad(load, a.Traffic.Factor))
+	brokers := describeBrokers(p.brokerCount(), p.hardwareName(a.Today))
+	if before, after := formatLoad(load, 1), formatLoad(load, a.Traffic.Factor); before == after {
+		add("The peak load on %s is %s.", brokers, before)
+	} else {
+		add("The peak load on %s goes from %s to %s.", brokers, before, after)
+	}
 	if t := a.Today.Trial; t != nil && t.Failure != "" {
 		add("No calculated limit is reached, but in the simulation, %s.", strings.TrimSuffix(t.Failure, "."))
 	} else if len(a.Today.Limits) > 0 {

@@ -10,17 +10,18 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // The layout of a DayChart, in points.
 const (
-	dayTitleHeight  = 15
+	dayTitleHeight  = 20
 	dayCurveHeight  = 32
 	dayEventsHeight = 9
 	dayPanelHeight  = dayTitleHeight + dayCurveHeight + dayEventsHeight
-	dayAxisHeight   = 24
-	dayLeftMargin   = 36
+	dayAxisHeight   = 27
+	dayLeftMargin   = 43
 	dayRightMargin  = 4
 )
 
@@ -37,24 +38,36 @@ type dayChart struct {
 // rebalances and unclean elections. It shows the highest value of any run, as the key figures do. lagLabel selects a
 // group, as in "{group=billing}". DayChart returns nil for a short run, and for a result without time series.
 func DayChart(set *result.Set, lagLabel string) *Figure {
-	if set.About.Duration < result.MinLongRun || set.Grid.Count < 2 {
+	if !HasDayChart(set) {
 		return nil
 	}
 	ch := &dayChart{timeChart: newTimeChart(&set.About, ""), grid: set.Grid, panels: dayPanels(set, lagLabel)}
-	if len(ch.panels) == 0 {
-		return nil
-	}
-	ch.scale = plot.New()
-	ch.scale.X.Min = 0
-	ch.scale.X.Max = ch.timeOf(set.Grid.Count - 1)
-	ch.lane = newLabelLaneOfWidth(ch.scale, ch.markers, figureWidth-2*marginPoints-dayLeftMargin-dayRightMargin)
 	caption := "Steps of " + format.RoundedDuration(set.Grid.Step)
 	if set.Replications > 1 {
 		caption += ", each with the highest value of " + format.Count(set.Replications, runNoun(set))
 	}
+	return ch.figure("day", "Traffic, consumers, lag and replication", caption, 0)
+}
+
+// HasDayChart reports whether a result is long, and has a time series of its traffic.
+func HasDayChart(set *result.Set) bool {
+	return set.About.Duration >= result.MinLongRun && set.Grid.Count >= 2 &&
+		maxOrZero(highestValues(set, metricname.RecordsGenerated, nil)) > 0
+}
+
+// figure returns the chart from the given second on, or nil if it has no panels.
+func (ch *dayChart) figure(name, title, caption string, from float64) *Figure {
+	if len(ch.panels) == 0 {
+		return nil
+	}
+	ch.scale = plot.New()
+	ch.scale.X.Min = from
+	ch.scale.X.Max = ch.timeOf(ch.grid.Count - 1)
+	ch.lane = newLabelLaneOfWidth(ch.scale, ch.markers, figureWidth-2*marginPoints-dayLeftMargin-dayRightMargin)
+
 	f := &Figure{
-		Name:        "day",
-		Title:       "Traffic, consumers, lag and replication",
+		Name:        name,
+		Title:       title,
 		Subtitle:    caption,
 		HTMLCaption: caption,
 		width:       figureWidth,
@@ -82,7 +95,7 @@ func (ch *dayChart) areaOfPanels(c draw.Canvas) draw.Canvas {
 func (ch *dayChart) timeOf(point int) float64 { return max(0, ch.grid.At(point).Seconds()) }
 
 func (ch *dayChart) xOf(c draw.Canvas, point int) vg.Length {
-	return c.X(ch.scale.X.Norm(ch.timeOf(point)))
+	return c.X(max(0, ch.scale.X.Norm(ch.timeOf(point))))
 }
 
 func (ch *dayChart) draw(area draw.Canvas) {
@@ -107,7 +120,7 @@ func (ch *dayChart) drawTimeAxis(area draw.Canvas) {
 		area.StrokeLine2(draw.LineStyle{Color: gridColour, Width: 0.4}, x, area.Min.Y, x, area.Max.Y)
 		area.FillText(style, vg.Point{X: min(x, figureWidth-style.Width(tick.Label)/2), Y: area.Min.Y - 1}, tick.Label)
 	}
-	area.FillText(style, vg.Point{X: area.Center().X, Y: area.Min.Y - 13}, ch.xAxis.label)
+	area.FillText(style, vg.Point{X: area.Center().X, Y: area.Min.Y - 15}, ch.xAxis.label)
 }
 
 // drawPanel draws a panel's curve in c, its title above c and its events below c.
@@ -148,8 +161,9 @@ func (ch *dayChart) drawPanel(c draw.Canvas, p *dayPanel) {
 func drawValueAxis(c draw.Canvas, top float64, unit string) {
 	style := textStyle(tickFontSize, mutedColour, false)
 	style.XAlign = draw.XRight
+	style.YAlign = draw.YCenter
 	c.StrokeLine2(draw.LineStyle{Color: mutedColour, Width: 0.5}, c.Min.X, c.Min.Y, c.Max.X, c.Min.Y)
-	c.FillText(style, vg.Point{X: c.Min.X - 3, Y: c.Min.Y + tickFontSize - 2}, "0")
+	c.FillText(style, vg.Point{X: c.Min.X - 3, Y: c.Min.Y}, "0")
 	if top == 0 {
 		return
 	}
@@ -157,13 +171,13 @@ func drawValueAxis(c draw.Canvas, top float64, unit string) {
 	switch {
 	case unit == "s":
 		label = format.ApproximateQuantity(top, unit)
-	case unit == "records/s" && format.RoundSignificant(top, 2) >= 1e6:
+	case strings.HasPrefix(unit, "records") && format.RoundSignificant(top, 2) >= 1e6:
 		label = format.Significant(top/1e6, 2) + " M"
-	case unit == "records/s":
+	case strings.HasPrefix(unit, "records"):
 		label = format.Significant(top, 2)
 	}
 	c.StrokeLine2(draw.LineStyle{Color: gridColour, Width: 0.4}, c.Min.X, c.Max.Y, c.Max.X, c.Max.Y)
-	c.FillText(style, vg.Point{X: c.Min.X - 3, Y: c.Max.Y + 1}, label)
+	c.FillText(style, vg.Point{X: c.Min.X - 3, Y: c.Max.Y}, label)
 }
 
 // drawPanelKey writes text at the right end of a panel's title, and returns the place for its symbol.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/playback"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
 	"github.com/kafkasim/kafkasim/reports/plot"
 )
@@ -42,4 +43,18 @@ func TestWritesChartWithoutShortfallShowsOnlyInput(t *testing.T) {
 			t.Errorf("with a dip to %v records/s, ShowsOnlyInput is %v", lowest, got)
 		}
 	}
+}
+
+func TestCloseUpShowsTheIncidentThatLosesRecords(t *testing.T) {
+	t.Parallel()
+	set := &result.Set{Replications: 1, Replay: &playback.Replay{Run: 1}}
+	set.About.Duration = 24 * time.Hour
+	for at := time.Hour; at <= 6*time.Hour; at += time.Hour {
+		set.About.Faults = append(set.About.Faults, result.Fault{At: at, Until: at + 10*time.Minute})
+	}
+	set.Replay.Main.Totals.Lost.Set(playback.MillisOf(time.Hour), 100)
+	set.Replay.Main.Totals.Lost.Set(playback.MillisOf(6*time.Hour), 800)
+
+	chart := plot.IncidentChart(set)
+	checkContains(t, chart.Title+renderInline(t, chart), "from 05:58 to 06:15", ">up to 700<")
 }

@@ -28,12 +28,9 @@ type dayEvents struct {
 	isRare bool // whether each event gets a prominent symbol instead of a tick
 }
 
-// dayPanels returns the panels for which a result has data, or nil if it has no traffic.
+// dayPanels returns the panels for which a result has data.
 func dayPanels(set *result.Set, lagLabel string) []dayPanel {
 	traffic := highestValues(set, metricname.RecordsGenerated, nil)
-	if maxOrZero(traffic) == 0 {
-		return nil
-	}
 	if set.Grid.Start == 0 { // No step ends at the start of the run, so the first point has no rate.
 		traffic[0] = math.NaN()
 	}

@@ -64,9 +64,9 @@ func (f *Figure) WritePNG(w io.Writer) error {
 const (
 	marginPoints     = 10
 	titleFontSize    = 13
-	subtitleFontSize = 9.5
-	labelFontSize    = 9.5
-	tickFontSize     = 8.5
+	subtitleFontSize = 10.5
+	labelFontSize    = 10.5
+	tickFontSize     = 10
 )
 
 // render draws the optional title, the legend and the body of the figure, and returns its tooltips.

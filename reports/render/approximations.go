@@ -42,13 +42,17 @@ func approximationSection(set *result.Set) section {
 
 // describeBasis states whether results of one kind were measured or simulated, and their margins.
 func describeBasis(sets ...*result.Set) string {
+	return describeOrigin(sets[0]) + prefixIfAny(" ", describeApproximations(sets...))
+}
+
+func describeOrigin(set *result.Set) string {
 	origin := "simulated"
-	if sets[0].Origin == result.Measured {
+	if set.Origin == result.Measured {
 		origin = "measured on real Kafka"
-	} else if sets[0].Years != nil {
+	} else if set.Years != nil {
 		origin = "estimated from simulated incidents and assumed failure rates"
 	}
-	return "These results were " + origin + "." + prefixIfAny(" ", describeApproximations(sets...))
+	return "These results were " + origin + "."
 }
 
 // missingEvidenceFootnote returns the footnote that lists the words of result.ListUnmeasured.
@@ -86,7 +90,7 @@ func describeApproximations(sets ...*result.Set) string {
 			}
 		}
 		if highest > 0 {
-			clauses = append(clauses, format.ApproximateQuantity(highest, m.unit)+" "+m.subject)
+			clauses = append(clauses, format.UpperBound(highest, m.unit)+" "+m.subject)
 		}
 	}
 	if len(clauses) == 0 {

@@ -11,11 +11,13 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
+const assumedLabel = "Assumed"
+
 // summarizeZoneLossAssumption returns a summary line that states what happens to clients when an
 // availability zone is lost. It returns nil if no zone is lost.
 func summarizeZoneLossAssumption(set *result.Set) []summaryLine {
 	if set.About.ZoneClients != "" {
-		return []summaryLine{{label: "Assumed", text: set.About.ZoneClients}}
+		return []summaryLine{{label: assumedLabel, text: set.About.ZoneClients}}
 	}
 	if !set.About.HasFault(scenario.RackLoss) {
 		return nil
@@ -25,25 +27,27 @@ func summarizeZoneLossAssumption(set *result.Set) []summaryLine {
 		text += ", unless another fault stops them"
 	}
 	return []summaryLine{
-		{label: "Assumed", text: text + "; if they run in the cluster's zones, add `zones: all` to them"},
+		{label: assumedLabel, text: text + "; if they run in the cluster's zones, add `zones: all` to them"},
 	}
 }
 
-// assumedELRSection has a line if a pass, or a proof that the summary shows, needs eligible leader replicas that the
-// scenario does not state.
-func assumedELRSection(set *result.Set) section {
+// summarizeAssumedELR returns a line if a pass or a proof needs eligible leader replicas that the scenario does not
+// state.
+func summarizeAssumedELR(set *result.Set, showsLossBound bool) summaryList {
 	assumesELR := func(f result.Fix) bool { return f.Effect != nil && f.Effect.AssumesELR }
 	text := set.DescribeObjectivesAssumingELR()
 	switch {
 	case text != "":
-	case set.LossBoundAssumesELR && (isDay(set) || len(set.Paths) > 0):
+	case set.LossBoundAssumesELR && ((isDay(set) && showsLossBound) || len(set.Paths) > 0):
 		text = result.DescribeAssumedELR("the loss bound of 0")
+	case set.MainWorstLoss() != nil && set.WorstCases[len(set.WorstCases)-1].SafeTopicsAssumeELR:
+		text = result.DescribeAssumedELR("a proven loss of 0")
 	case set.Cause != nil && slices.ContainsFunc(reportableFixes(set, set.Cause), assumesELR):
 		text = result.DescribeAssumedELR("the proof of the fix")
 	default:
-		return section{}
+		return nil
 	}
-	return section{blocks: []block{summaryList{{label: "Assumed", text: text}}}}
+	return summaryList{{label: assumedLabel, text: text}}
 }
 
 // summarizeLeaderImbalance returns a summary line if a cluster's busiest broker starts with far

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -70,10 +71,28 @@ func checkReport(r *gate.Report, outcomes outcomeList, notes []string) *document
 		title: "Result of kafkasim check", verdict: checkVerdict(r),
 		sections: append(checkedYears(r), []section{
 			{blocks: []block{outcomes}},
+			checkedOverviews(r),
 			{blocks: paragraphs(faintParagraph, notes...)},
 			{visibility: inPagesOnly, blocks: []block{paragraph{"Baseline: ", styleFaint, r.BaselinePath}}},
 		}...),
 	}
+}
+
+// checkedOverviews has the tables of topics and groups for the first few scenarios that have changed.
+func checkedOverviews(r *gate.Report) section {
+	const maxScenarios = 3
+	all := section{visibility: inPagesOnly}
+	for _, c := range r.ScenariosWorstFirst() {
+		if c.Result == nil || len(all.blocks) == maxScenarios {
+			continue
+		}
+		s := section{title: c.Name}
+		for _, part := range overviewSections(objectives.WithDecidingFigures(c.Result), shortensLag) {
+			s.blocks = append(s.blocks, part)
+		}
+		all.blocks = append(all.blocks, s)
+	}
+	return all
 }
 
 // checkVerdict states whether the check passes. The worst state of any scenario decides.
@@ -134,6 +153,9 @@ func checkOutcomes(r *gate.Report, showsAllFindings bool) (list outcomeList) {
 		state := c.State()
 		o := outcome{
 			label: state.String(), style: checkStateStyle(state), name: c.Name, evidence: describeCheckedScenario(&c),
+		}
+		if c.IsNew && state == gate.StateRegressed { // There is nothing to be worse than.
+			o.label = "fails"
 		}
 		for _, f := range c.Findings {
 			isRoutine := state == gate.StateOK && f.Severity == gate.SeverityInfo && f.Detail == ""

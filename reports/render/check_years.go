@@ -44,7 +44,7 @@ func SummarizeCheckedYear(y *gate.YearSummary) []gate.YearLine {
 		if y.Before == nil {
 			return describe(y.After, metric)
 		}
-		return describe(y.Before, metric) + " → " + describe(y.After, metric)
+		return describeChange(describe(y.Before, metric), describe(y.After, metric))
 	}
 	period := y.After.Years.DescribePeriod()
 	stored := describeNinesChange(y, metricname.DurabilityStoredNines, (*result.Set).Metric)
@@ -134,10 +134,14 @@ func describeNinesChange(
 	if !found || math.IsNaN(was.Mean) || (was.Bound && was.Mean < now.Mean) {
 		return describeNinesWithInterval(now) + " (no estimate in the baseline)"
 	}
-	if min(was.CI95.Low, now.CI95.Low) > result.MaxMeaningfulNines {
-		return "still " + describeNinesWithInterval(now)
+	return describeChange(describeNinesWithInterval(was), describeNinesWithInterval(now))
+}
+
+func describeChange(before, after string) string {
+	if before == after {
+		return "still " + after
 	}
-	return describeNinesWithInterval(was) + " → " + describeNinesWithInterval(now)
+	return before + " → " + after
 }
 
 func describeNinesWithInterval(m *result.Metric) string {

@@ -55,7 +55,7 @@ func compactionFindings(set *result.Set) (all []finding) {
 				metricname.CompactionBacklog, metricname.CompactionSize,
 				metricname.CleanerUtilization,
 			}, style: styleWarning,
-			figures: []keyFigure{{label: "Cleaner backlog", value: backlog, style: styleWarning}},
+			figures: []keyFigure{{label: "Cleaner backlog", value: backlog}},
 		})
 	}
 	if n := set.MeanOrZero(metricname.RecordsSuperseded); n >= 1 {
@@ -75,7 +75,6 @@ func compactionFindings(set *result.Set) (all []finding) {
 				{
 					label: "Lag beyond tombstone retention",
 					value: format.ApproximateQuantity(overrun, "s"),
-					style: styleWarning,
 				},
 			},
 		})

@@ -22,7 +22,8 @@
 // size, and a desktop shows two side by side. TestReportsRenderInBrowser (cmd/kafkasim) opens every
 // kind of page in Chromium at widths of 400 and 1280 pixels.
 //
-// The terminal shows a shortReport (short_*.go), while --full and the pages show a resultReport. A feature's
-// summary line appears in both if it is in leadingFeatureLineBuilders or trailingFeatureLineBuilders. day.go has
-// the key figures of runs of an hour or more, and lead_chart.go chooses the first chart.
+// The terminal shows a shortReport (short_*.go), while --full and the pages show a resultReport. Both start with the
+// tables of topics and groups (overview*.go). A short report leaves out lines until it fits on a screen (brevity).
+// day.go has the first charts of runs of an hour or more, and lead_chart.go chooses
+// that of shorter ones.
 package render

@@ -17,17 +17,20 @@ type document struct {
 	description string // the report's subject in a sentence; not shown in the terminal
 	verdict     verdict
 	// where the figures come from and which are approximate; only on the first screen of an HTML page
-	basis             string
-	breakdowns        breakdownList       // not shown in the terminal, where the lead has the first of them
-	keyFigures        []keyFigure         // not shown in the terminal, where the details fit on the same screen
-	chart             func() *plot.Figure // builds the chart on the first screen of an HTML page; may be nil or return nil
-	lead              []block             // what follows from the verdict, such as the cause and the fix
-	caveats           []string            // warnings that the result may not apply, such as unread settings
-	sections          []section
-	metadata          []string // how the result was produced, such as the model, run count and seed
-	hasBreakdownsLast bool     // an HTML page shows the breakdowns after the lead, which leaves room for a tall chart
-	stylesheet        string   // CSS that only some blocks of the sections need
-	hasPaths          bool     // the terminal does not split a word that is longer than a line, so that paths can be clicked
+	basis      string
+	overview   []section           // the tables of topics and groups
+	breakdowns breakdownList       // not shown in the terminal, where the lead has the first of them
+	keyFigures []keyFigure         // not shown in the terminal, where the details fit on the same screen
+	chart      func() *plot.Figure // builds the chart on the first screen of an HTML page; may be nil or return nil
+	lead       []block             // what follows from the verdict, such as the cause and the fix
+	caveats    []string            // warnings that the result may not apply, such as unread settings
+	sections   []section
+	footnote   string   // precedes the footer in a terminal
+	metadata   []string // how the result was produced, such as the model, run count and seed
+	// If leadCharts is set, an HTML page shows them below the lead instead of chart, followed by the breakdowns.
+	leadCharts func() []*plot.Figure
+	stylesheet string // CSS that only some blocks of the sections need
+	hasPaths   bool   // the terminal does not split a word that is longer than a line, so that paths can be clicked
 }
 
 // A verdict answers the user's question.
@@ -218,7 +221,8 @@ type outcome struct {
 	label        string // such as "pass" or "worse"
 	style        style
 	name         string
-	isExpression bool // whether name is an objective, which is shown as code
+	isExpression bool   // whether name is an objective, which is shown as code
+	value        string // follows the name on its line; may be empty
 	evidence     string
 	sectionID    string // section with the details; may be empty
 	notes        []outcomeNote

@@ -70,10 +70,10 @@ func describeBatchCheck(set *result.Set) string {
 		unchecked = append(unchecked, "random faults")
 	}
 	if len(checked) == 0 {
-		return "The batch model did not check this result."
+		return "This result was not checked request by request."
 	}
 
-	text := "The batch model checked " + format.List(checked)
+	text := "Checked request by request: " + format.List(checked)
 	if slices.ContainsFunc(set.Exact, func(w result.ExactWindow) bool { return w.IsCoarse }) {
 		text += " (partly only lags and stalls)"
 	}

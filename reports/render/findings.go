@@ -43,17 +43,23 @@ func (f *finding) explains(o result.ObjectiveResult) bool {
 	return slices.Contains(f.metrics, name) && ((labels == "" && !f.isOfFurtherAnalysis) || labels == f.labels)
 }
 
+// colourFigures gives the first key figure the style of the worst verdict on it, if an objective judges it.
+func (f *finding) colourFigures(verdicts []result.ObjectiveResult) {
+	verdicts = objectivesByUrgency(verdicts)
+	if i := slices.IndexFunc(verdicts, f.explains); i >= 0 && len(f.figures) > 0 {
+		f.figures[0].style = verdictStyle(verdicts[i].Verdict)
+	}
+}
+
 // mainFigures returns the key figures that precede the further figures of all findings.
 func (f *finding) mainFigures() []keyFigure {
 	if len(f.figures) == 0 {
 		return nil
 	}
-	figures := slices.Clone(f.figures)
-	figures[0].style = f.style
 	if f.hasTwoMainFigures {
-		return figures
+		return f.figures
 	}
-	return figures[:1]
+	return f.figures[:1]
 }
 
 // collectFindings returns a result's findings, most important first. Those that explain a failed
@@ -69,6 +75,7 @@ func collectFindings(set *result.Set) []finding {
 	failed := objectivesWithVerdict(set, result.Fail)
 	var first, rest []finding
 	for _, f := range all {
+		f.colourFigures(set.Objectives)
 		if slices.ContainsFunc(failed, f.explains) {
 			f.isMinor = false
 			f.style = styleError
@@ -111,10 +118,10 @@ func lossFindings(set *result.Set) (all []finding) {
 		runs := ""
 		worstRunNote := ""
 		// Report the worst run, because the mean of a rare loss is not typical of any run.
-		if n := countNonZeroRuns(m); n > 0 && (2*n < set.Replications || m.Mean < 1) {
+		if isRare(set, m) {
 			count = worstRunValue(m, false)
 			qualifier = "up to "
-			runs = fmt.Sprintf(" in %d of %d runs", n, set.Replications)
+			runs = fmt.Sprintf(" in %d of %d runs", countNonZeroRuns(m), set.Replications)
 			worstRunNote = fmt.Sprintf("in the worst of %d runs", set.Replications)
 		}
 		topics := formatTopicNames(set, set.TopicsWithLoss(kind.metricName))
@@ -133,14 +140,13 @@ func lossFindings(set *result.Set) (all []finding) {
 					kind.title,
 					format.ApproximateQuantity(count, "records"),
 					cmp.Or(worstRunNote, topics, strings.TrimSpace(perRunSuffix(set))),
-					styleError,
+					styleNormal,
 				},
 			},
 			chart: plot.WritesLeadChart,
 		}
 		switch kind.metricName {
 		case metricname.RecordsLostAcked:
-			f.figures[0].note = withLossBound(set, f.figures[0].note)
 			f.metrics = append(f.metrics, metricname.DurabilityAcked, metricname.DurabilityAckedNines,
 				metricname.LossProbability)
 			if set.TruncatedAfterReading() == 0 {
@@ -185,7 +191,7 @@ func riskFindings(set *result.Set) []finding {
 		f.metrics = []string{metricname.RecordsTruncated, metricname.DurabilityStored, metricname.DurabilityStoredNines}
 		f.figures = []keyFigure{{
 			title, value,
-			"after they were read", styleWarning,
+			"after they were read", styleNormal,
 		}}
 	case set.MaxOrZero(metricname.LossBoundAcked) > 0 && !guarantee.LacksOnlyELR(set):
 		atRisk, topics, isFromAcksOne := guarantee.RecordsAtRisk(set)
@@ -197,7 +203,7 @@ func riskFindings(set *result.Set) []finding {
 		} else if set.MaxOrZero(metricname.DiskUsed) >= 1 {
 			remedy = " Full disks can stop every replica of a partition, which leaves its records unreadable."
 		}
-		value := format.ApproximateQuantity(atRisk, "records")
+		value := format.UpperBound(atRisk, "records")
 		f.clause = clause + prefixIfAny(" on ", formatTopicNames(set, topics))
 		f.nextSentence = "That did not happen" + cmp.Or(runCountSuffix(set), " in this run") +
 			", but in the worst case " + value + " records could be lost." + remedy
@@ -205,7 +211,7 @@ func riskFindings(set *result.Set) []finding {
 		f.metrics = []string{metricname.LossBoundAcked}
 		f.figures = []keyFigure{{
 			"Records at risk", value,
-			"none lost" + runCountSuffix(set), styleWarning,
+			"none lost" + runCountSuffix(set), styleNormal,
 		}}
 	default:
 		return nil
@@ -227,7 +233,7 @@ func requestFindings(set *result.Set) []finding {
 				"Unanswered requests",
 				share,
 				"about " + format.ApproximateQuantity(unanswered, "records") + perRunSuffix(set),
-				styleError,
+				styleNormal,
 			},
 		},
 	}}
@@ -241,7 +247,7 @@ func operationFindings(set *result.Set) (all []finding) {
 			clause:  "a full disk stops a broker " + after + " into the run" + observedRunsSuffix(set, m),
 			metrics: []string{m.Name, metricname.DiskUsed},
 			style:   styleError,
-			figures: []keyFigure{{label: "First disk full after", value: after, style: styleError}},
+			figures: []keyFigure{{label: "First disk full after", value: after}},
 			chart:   plot.WritesLeadChart,
 		})
 	}
@@ -260,7 +266,7 @@ func operationFindings(set *result.Set) (all []finding) {
 			f.clause = "the " + op.name + " does not finish within " +
 				format.ApproximateQuantity(set.About.Duration.Seconds(), "s")
 			f.style = styleWarning
-			f.figures = []keyFigure{{label: format.Capitalize(op.name), value: "unfinished", style: styleWarning}}
+			f.figures = []keyFigure{{label: format.Capitalize(op.name), value: "unfinished"}}
 		default:
 			continue
 		}
@@ -280,7 +286,7 @@ func delayFindings(set *result.Set) (all []finding) {
 		all = append(all, finding{
 			clause:  "writes" + prefixIfAny(" to ", topics) + " stall for up to " + value,
 			metrics: []string{metricname.ProduceStall}, style: styleWarning, hasOutcomeLine: true,
-			figures: []keyFigure{{"Longest write stall", value, topics, styleWarning}}, chart: plot.WritesLeadChart,
+			figures: []keyFigure{{"Longest write stall", value, topics, styleNormal}}, chart: plot.WritesLeadChart,
 		})
 	}
 	label := reportedLagLabel(set)
@@ -315,11 +321,11 @@ func lagFinding(set *result.Set, label string) finding {
 	when := peakLagTimeSuffix(set, label)
 	group, _ := result.LabelValue(label, "group")
 	f := finding{
-		clause:  "consumer lag" + prefixIfAny(" of group ", group) + " peaks at " + value + when,
+		clause:  "consumer lag" + prefixIfAny(" of group ", group) + " peaks at " + value,
 		metrics: []string{metricname.LagTime}, labels: label, style: styleWarning,
 		hasOutcomeLine: label == mostLaggingGroupLabel(set),
 		figures: []keyFigure{
-			{"Peak consumer lag", value, strings.TrimSpace(prefixIfAny("group ", group) + when), styleWarning},
+			{"Peak consumer lag", value, strings.TrimSpace(prefixIfAny("group ", group) + when), styleNormal},
 		},
 	}
 	if at, found := catchUpTime(set, label); found {
@@ -370,9 +376,6 @@ func duplicateFindings(set *result.Set) (all []finding) {
 // resultKeyFigures returns the key figures of a result: a failed objective that no finding explains,
 // the main figure of each finding, their further figures, and general figures to fill the row.
 func resultKeyFigures(set *result.Set, findings []finding) []keyFigure {
-	if isDay(set) {
-		return dayKeyFigures(set, findings)
-	}
 	main := unexplainedObjectiveFigures(set, findings)
 	var further []keyFigure
 	for i := range findings {
@@ -381,8 +384,7 @@ func resultKeyFigures(set *result.Set, findings []finding) []keyFigure {
 		further = append(further, findings[i].figures[len(first):]...)
 	}
 	all := slices.Concat(main, further, generalKeyFigures(set, findings))
-	added := append(yearlyKeyFigures(set), worstCaseKeyFigures(set)...)
-	return append(all[:min(len(all), maxKeyFigures-len(added))], added...)
+	return all[:min(len(all), maxKeyFigures)]
 }
 
 // unexplainedObjectiveFigures returns the observed values of up to two failed objectives that no finding explains.
@@ -405,6 +407,9 @@ const noLossLabel = "Records lost"
 func generalKeyFigures(set *result.Set, findings []finding) (all []keyFigure) {
 	if set.Years != nil {
 		return nil
+	}
+	if hours := formatAutoscaledHours(set); hours != "" {
+		all = append(all, keyFigure{label: format.Capitalize(set.ConsumerHoursUnit()), value: hours})
 	}
 	hasLoss := slices.ContainsFunc(findings, func(f finding) bool { return f.isAboutLoss })
 	generated := set.MeanOrZero(metricname.RecordsGenerated)

@@ -12,30 +12,12 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-const tradeOffLabel = "Trade-off"
-
-// causeAndFixBlocks returns the summary of the cause and its fixes. If a fix has several steps, pages
-// leave the trade-offs and flags to the root cause section, so that all steps fit on the first screen.
-// Pages start with the short form, because their later sections have the rest.
-func causeAndFixBlocks(set *result.Set) []block {
-	all := buildSummary(set, causeLineBuilders)
-	hasSteps := set.Cause != nil &&
-		slices.ContainsFunc(reportableFixes(set, set.Cause), func(f result.Fix) bool { return f.StepNumber > 1 })
-	var brief summaryList
-	isDetail := false
-	for _, line := range buildSummary(set, shortCauseLineBuilders) {
-		if line.label != "" { // A line without a label continues the previous one.
-			isDetail = hasSteps && (line.label == tradeOffLabel || line.label == suggestedFlagLabel)
-		}
-		if !isDetail {
-			brief = append(brief, line)
-		}
-	}
-	return []block{
-		section{visibility: inTerminalOnly, blocks: []block{all}},
-		section{visibility: inPagesOnly, blocks: []block{brief}},
-	}
-}
+const (
+	fixLabel           = "Fix"
+	remainingLossLabel = "Still lost"
+	effectLabel        = "Effect"
+	tradeOffLabel      = "Trade-off"
+)
 
 // summarizeFixes returns summary lines for the configuration changes (fixes) that were tested
 // against a cause. Each fix is shown with its benefit, its trade-off and the command-line
@@ -46,7 +28,7 @@ func summarizeFixes(set *result.Set, c *result.Cause) []summaryLine {
 	fixes := reportableFixes(set, c)
 	if none := c.NoFix; len(fixes) == 0 && none != nil {
 		const maxTried = 4
-		return []summaryLine{{label: "Fix", text: describeNoFix(none, maxTried)}}
+		return []summaryLine{{label: fixLabel, text: describeNoFix(none, maxTried)}}
 	}
 	for i := range fixes {
 		fix := &fixes[i]
@@ -55,7 +37,7 @@ func summarizeFixes(set *result.Set, c *result.Cause) []summaryLine {
 			// best that does not.
 			continue
 		}
-		line := summaryLine{label: "Fix", text: fix.Headline(), style: styleSuccess}
+		line := summaryLine{label: fixLabel, text: fix.Headline(), style: styleSuccess}
 		if i > 0 && fix.StepNumber == 1 {
 			line.text = "alternatively, " + line.text
 		}
@@ -67,11 +49,11 @@ func summarizeFixes(set *result.Set, c *result.Cause) []summaryLine {
 		}
 		lines = append(lines, line)
 		if fix.Improvement != "" {
-			lines = append(lines, summaryLine{"Effect", fix.Improvement, line.style})
+			lines = append(lines, summaryLine{effectLabel, fix.Improvement, line.style})
 		}
 		isLast := i == last
 		if isLast && remaining != "" {
-			lines = append(lines, summaryLine{"Still lost", remaining, styleError})
+			lines = append(lines, summaryLine{remainingLossLabel, remaining, styleError})
 		}
 		lines = append(lines, summaryLine{label: tradeOffLabel, text: fix.TradeOff})
 		if isLast {

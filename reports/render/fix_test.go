@@ -1,7 +1,6 @@
 package render
 
 import (
-	"errors"
 	"strings"
 	"testing"
 
@@ -77,27 +76,6 @@ func TestFixListsItsFlagsOnceAndShortensLongLists(t *testing.T) {
 		}
 	}
 	messages.Check(t, "ten flags", strings.Join(lines, " "))
-}
-
-// All steps of a fix must fit on the first screen of a page, but the terminal has no other place for
-// their flags.
-func TestPagesOpenWithAllFixStepsAndTerminalKeepsTheirFlags(t *testing.T) {
-	t.Parallel()
-	set := &result.Set{Replications: 1, Cause: &result.Cause{Cures: []result.Fix{
-		{Setting: "first", StepNumber: 1, TradeOff: "costs more"},
-		{Setting: "in addition, second", StepNumber: 2, TradeOff: "costs even more"},
-	}}}
-	var terminal, page strings.Builder
-	if err := errors.Join(WriteTerminal(&terminal, set, TerminalOptions{}), WriteMarkdown(&page, set)); err != nil {
-		t.Fatal(err)
-	}
-	for name, text := range map[string]string{"terminal": terminal.String(), "page": page.String()} {
-		opening, _, found := strings.Cut(text, "in addition, second")
-		if !found || strings.Contains(opening, "costs more") != (name == "terminal") ||
-			!strings.Contains(text, "costs even more") {
-			t.Errorf("%s:\n%s", name, text)
-		}
-	}
 }
 
 func TestAllStepsOfSuccessfulFixAreHighlighted(t *testing.T) {

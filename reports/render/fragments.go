@@ -16,7 +16,10 @@ import (
 func SummaryHTML(set, previous *result.Set) string {
 	d := resultReport(set)
 	d.chart = nil
+	d.leadCharts = nil
 	d.lead = nil
+	set = objectives.WithDecidingFigures(set)
+	d.keyFigures = resultKeyFigures(set, collectFindings(set)) // Unlike the tables, they can show a change.
 	if previous != nil {
 		d.keyFigures = addPreviousValues(d.keyFigures, set, objectives.WithDecidingFigures(previous))
 		d.verdict = leadWithOutcome(d.verdict, set, previous)
@@ -56,10 +59,6 @@ func leadWithOutcome(v verdict, set, previous *result.Set) verdict {
 // addPreviousValues returns the key figures of set as changes from previous. A kind of loss that no
 // longer occurs follows the first figure.
 func addPreviousValues(figures []keyFigure, set, previous *result.Set) []keyFigure {
-	limit := maxKeyFigures
-	if isDay(set) {
-		limit = maxDayKeyFigures
-	}
 	for _, kind := range recordLossKinds {
 		isShown := slices.ContainsFunc(figures, func(f keyFigure) bool { return f.label == kind.title })
 		if !isShown && previous.MeanOrZero(kind.metricName) > 0 && set.MeanOrZero(kind.metricName) == 0 {
@@ -73,7 +72,7 @@ func addPreviousValues(figures []keyFigure, set, previous *result.Set) []keyFigu
 			figures[i].value = value + " → " + f.value
 		}
 	}
-	return figures[:min(len(figures), limit)]
+	return figures[:min(len(figures), maxKeyFigures)]
 }
 
 // keyFigureValues returns a result's figures by label, including those that its report omits.
@@ -87,9 +86,6 @@ func keyFigureValues(set *result.Set) map[string]string {
 	figures := generalKeyFigures(set, nil)
 	for _, f := range collectFindings(set) {
 		figures = append(figures, f.figures...)
-	}
-	if isDay(set) {
-		figures = append(figures, dayKeyFigures(set, collectFindings(set))...)
 	}
 	for _, f := range figures {
 		values[f.label] = f.value

@@ -27,10 +27,7 @@ faults: [{at: 20 s, kind: broker_crash, target: broker 2, duration: 90 s}]
 `
 	for model, labels := range map[string][]string{"batch": {"Reordered", "Commits"}, "flow": {"Commits"}} {
 		set := reruntest.Simulate(t, text, model).Set
-		var lines []summaryLine
-		for _, build := range outcomeLineBuilders(set, nil) {
-			lines = append(lines, build(set)...)
-		}
+		lines := shortOutcomes(set, complete)
 		for _, label := range labels {
 			if !slices.ContainsFunc(lines, func(l summaryLine) bool { return l.label == label }) {
 				t.Errorf("%s model: the summary has no line %q: %v", model, label, lines)

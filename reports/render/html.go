@@ -119,11 +119,18 @@ func (d *document) writeFirstScreen(h *htmlWriter) {
 	h.writeElement("p", "normal", d.verdict.details)
 	h.writeElement("p", "basis", d.basis)
 	h.writef("</div>\n")
-	if !d.hasBreakdownsLast {
-		d.breakdowns.writeHTML(h)
+	if len(d.overview) > 0 {
+		h.writef("<div class=\"overview\">\n")
+		for _, s := range d.overview {
+			s.writeHTML(h)
+		}
+		h.writef("</div>\n")
 	}
+
 	layout := "with-text"
-	if len(d.lead) == 0 { // A wide screen then has room for the key figures next to the chart.
+	if d.leadCharts != nil {
+		layout = "text-only"
+	} else if len(d.lead) == 0 { // A wide screen then has room for the key figures next to the chart.
 		layout = "chart-only"
 	}
 	h.writef("<div class=\"lead %s\">\n<dl class=\"key-figures\">\n", layout)
@@ -139,9 +146,10 @@ func (d *document) writeFirstScreen(h *htmlWriter) {
 	}
 	section{blocks: d.lead}.writeHTML(h)
 	h.writef("</div>\n")
-	if d.hasBreakdownsLast {
-		d.breakdowns.writeHTML(h)
+	if d.leadCharts != nil {
+		chartGrid{build: d.leadCharts}.writeHTML(h)
 	}
+	d.breakdowns.writeHTML(h)
 }
 
 // colourVariablesCSS returns the CSS rules that define the chart colours for the light and dark
@@ -255,10 +263,11 @@ func (l outcomeList) writeHTML(h *htmlWriter) {
 		case o.sectionID != "":
 			h.writef("<a href=\"#%s\">%s</a>", o.sectionID, o.name)
 		case o.isExpression:
-			h.writef("<code>%s</code>", o.name)
+			h.writef("<code>%s</code>", breakableHeading(o.name))
 		default:
 			h.writef("%s", o.name)
 		}
+		h.writeElement("b", "value", o.value)
 		h.writeElement("p", "faint", o.evidence)
 		for _, note := range o.notes {
 			h.writeElement("p", "faint", note.fullText())
@@ -312,16 +321,16 @@ func (t *table) writeHTML(h *htmlWriter) {
 		return
 	}
 	classes := make([]string, len(t.headers))
-	total := t.rowNameColumnWidth()
-	layout := "narrow"
 	for i := range t.headers {
 		if slices.ContainsFunc(t.rows, func(r tableRow) bool { return displayWidth(r.cells[i]) > maxNumberWidth }) {
 			classes[i] = ` class="text"`
 		}
-		total += spacesBetweenColumns + t.columnWidths([]int{i})[0]
-		if total > maxPhoneWidth {
-			layout = "wide"
-		}
+	}
+	layout := "narrow"
+	if t.staysTableOnPhone {
+		layout = "compact"
+	} else if t.width() > maxPhoneWidth {
+		layout = "wide"
 	}
 	h.writef("<div class=\"table %s\"><table>\n<thead><tr><th>%s</th>", layout, t.title)
 	for i, header := range t.headers {
@@ -335,7 +344,11 @@ func (t *table) writeHTML(h *htmlWriter) {
 		}
 		h.writef(">%s</th>", r.name)
 		for i, cell := range r.cells {
-			h.writef("<td"+classes[i]+" data-of=\"%s\">%s</td>", t.headers[i].text, cell)
+			class := classes[i]
+			if s := r.styleOf(i); s != r.style {
+				class = ` class="` + s.cssClass() + `"`
+			}
+			h.writef("<td"+class+" data-of=\"%s\">%s</td>", t.headers[i].text, cell)
 		}
 		h.writef("</tr>\n")
 	}

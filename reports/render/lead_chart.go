@@ -8,10 +8,10 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
-// leadChart returns the chart for the first screen of a page. That is the overview of a day, or else the chart of the
-// most urgent objective or finding. It returns nil if every chart would only repeat the scenario's load.
+// leadChart returns the chart for the first screen of a page. That is the chart of the most urgent objective or
+// finding. It returns nil if every chart would only repeat the scenario's load.
 func leadChart(set *result.Set, findings []finding) *plot.Figure {
-	charts := []chartBuilder{dayChart}
+	var charts []chartBuilder
 	for _, o := range objectivesByUrgency(set.Objectives) {
 		for i := range findings {
 			if findings[i].explains(o) {

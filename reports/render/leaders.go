@@ -71,7 +71,7 @@ func offlineFindings(set *result.Set) []finding {
 		style:                styleWarning,
 		hasOutcomeLine:       true,
 		isAboutOfflineTopics: true,
-		figures:              []keyFigure{{"Longest time offline", value, names, styleWarning}},
+		figures:              []keyFigure{{"Longest time offline", value, names, styleNormal}},
 	}}
 }
 

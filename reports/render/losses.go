@@ -210,16 +210,3 @@ func describeDurabilityNines(set *result.Set) string {
 			format.RoundedInterval(m.CI95.Low, m.CI95.High, m.Unit) + ")."
 	}
 }
-
-// withLossBound adds the calculated bound, if there is one, to the note of a key figure on acknowledged records.
-func withLossBound(set *result.Set, note string) string {
-	bound, isKnown := guarantee.LossBound(set)
-	if !isKnown {
-		return note
-	}
-	text := "calculated bound: " + format.ApproximateQuantity(bound, "records")
-	if bound > 0 {
-		text += " (loose)"
-	}
-	return joinNonEmpty([]string{note, text}, "; ")
-}

@@ -35,6 +35,9 @@ func (d *document) writeMarkdown(w io.Writer) error {
 		headline = format.Capitalize(d.verdict.label) + ": " + headline
 	}
 	m.writeParagraph(strings.TrimSpace(markdownBold(headline) + " " + escapeMarkdown(d.verdict.details)))
+	for _, s := range d.overview {
+		s.writeMarkdown(m)
+	}
 	m.writeKeyFigures(d.keyFigures)
 	for _, s := range append([]section{d.caveatSection(), {blocks: d.lead}, d.breakdowns.tableSection()},
 		d.sections...) {
@@ -125,7 +128,7 @@ func (o *outcome) markdown() string {
 	if o.isExpression {
 		text = "- " + icon + " " + markdownBold(o.label) + " " + markdownCodeSpan(o.name)
 	}
-	text += prefixIfAny(": ", escapeMarkdown(o.evidence))
+	text += prefixIfAny(": ", escapeMarkdown(joinNonEmpty([]string{o.value, o.evidence}, "; ")))
 	var minor []string
 	for _, note := range o.notes {
 		if note.isMinor {

@@ -3,10 +3,8 @@ package render
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -14,7 +12,7 @@ import (
 
 // ninesSection shows the yearly result that `run --nines` has added to a result. It repeats no warning of that result.
 func ninesSection(set *result.Set) section {
-	s := section{id: "nines", title: "Durability over a year"}
+	s := section{id: "nines", title: "Durability over a year", isCollapsed: true}
 	yearly := set.Yearly
 	if yearly == nil {
 		return s
@@ -23,7 +21,7 @@ func ninesSection(set *result.Set) section {
 	tables := yearlyModelSection(yearly)
 	tables.visibility = inFullOutputAndPages
 	tables.isCollapsed = true
-	basis := "These figures come from random failures, without the scheduled faults." + groupFailoverNote(set)
+	basis := yearlyFootnote(set) + groupFailoverNote(set)
 	s.blocks = []block{
 		plainParagraph(joinNonEmpty([]string{v.headline, v.details}, " ")),
 		buildSummary(yearly, []summaryLineBuilder{summarizeYearlyModelResult}),
@@ -60,26 +58,7 @@ func groupFailoverNote(set *result.Set) string {
 	return " Groups do not fail over in the yearly model, but wait for their own cluster."
 }
 
-const ninesHint = "add an objective on nines with the label {period=year}"
-
-// yearlyKeyFigures returns the durability of the year beside a result, if it is known. For a day without a year, the
-// figure explains how to get it.
-func yearlyKeyFigures(set *result.Set) []keyFigure {
-	if set.Yearly == nil {
-		if needsNinesHint(set) {
-			return []keyFigure{{label: "Durability", value: "unknown", note: ninesHint}}
-		}
-		return nil
-	}
-	hasAckedProducers, _ := set.Yearly.ProducerAckModes()
-	nines, isKnown := ninesKeyFigure(set.Yearly)
-	if !isKnown || !hasAckedProducers {
-		return nil
-	}
-	nines.note += describeOmittedRegionLoss(set.Yearly.Years)
-	nines.style = styleOfObjectives(set, set.Yearly, objectives.LeadingDurability(set.Yearly).Nines)
-	return []keyFigure{nines}
-}
+const ninesHint = "add an objective on nines with {period=year}"
 
 // failedYearlyFindings returns the findings of the year beside a result that explain a failed objective.
 func failedYearlyFindings(set *result.Set) (all []finding) {
@@ -93,10 +72,8 @@ func failedYearlyFindings(set *result.Set) (all []finding) {
 			}
 			_, f.labels = result.SplitMetricName(o.Metric)
 			f.isOfFurtherAnalysis = true
-			nines, _ := ninesKeyFigure(set.Yearly) // yearlyKeyFigures already shows this one.
-			f.figures = slices.DeleteFunc(f.figures, func(k keyFigure) bool { return k == nines })
-			f.figures = f.mainFigures()
-			f.chart = nil // It would be built from the wrong result.
+			f.figures = nil // The table of topics has them.
+			f.chart = nil   // It would be built from the wrong result.
 			all = append(all, f)
 			break
 		}
@@ -109,12 +86,15 @@ func summarizeYearlyCause(set *result.Set) []summaryLine {
 	if set.Yearly == nil || set.Yearly.Cause == nil {
 		return nil
 	}
-	yearly := set.Yearly
+	return append(listYearlyCause(set.Yearly), summarizeFixes(set.Yearly, set.Yearly.Cause)...)
+}
+
+func listYearlyCause(yearly *result.Set) []summaryLine {
 	text := "in one simulated incident, " + cmp.Or(yearly.Cause.Why, "the cause is unknown")
 	if causes := describeLargestYearlyCauses(yearly, true); causes != "" {
 		text += ". Share of the year's losses: " + causes
 	}
-	return append([]summaryLine{{label: "Why (year)", text: text}}, summarizeFixes(yearly, yearly.Cause)...)
+	return []summaryLine{{label: "Why (year)", text: text}}
 }
 
 // describePeriod returns the period that the nines of a result cover, as in "per year" or "over the simulated 24 h".
@@ -148,21 +128,6 @@ func unreadSuffix(metric string) string {
 // hasCappedNines reports whether an objective's nines can print as "over 12". A higher limit needs the digits.
 func hasCappedNines(o *result.ObjectiveResult) bool {
 	return o.Unit == "nines" && o.Limit <= result.MaxMeaningfulNines
-}
-
-// describeOmittedRegionLoss returns a phrase for nines that leave out the loss of a region, or else "". They can appear
-// next to the RPO of such a loss.
-func describeOmittedRegionLoss(y *result.YearlyResult) string {
-	for _, scope := range y.LeftOut {
-		switch {
-		case scope.Failure != result.RegionLoss:
-		case len(scope.Clusters) == 0:
-			return ", without the loss of a region"
-		default:
-			return ", without the loss of region " + strings.Join(scope.Clusters, " or ")
-		}
-	}
-	return ""
 }
 
 // needsNinesHint reports whether a result without a year could have one, and is long enough for readers to expect it.

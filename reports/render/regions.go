@@ -58,7 +58,7 @@ func recoveryFindings(set *result.Set) []finding {
 		style: styleWarning,
 		chart: plot.WritesLeadChart,
 		figures: []keyFigure{
-			{"RPO", period, withNoun(records, "record"), styleWarning}, {"RTO", rto, clients, styleWarning},
+			{"RPO", period, withNoun(records, "record"), styleNormal}, {"RTO", rto, clients, styleNormal},
 		},
 		hasTwoMainFigures: true,
 	}}
@@ -189,7 +189,7 @@ func crossRegionFindings(set *result.Set) []finding {
 				"Longest delay between regions",
 				delay,
 				format.ApproximateQuantity(late, "records") + " records late",
-				styleWarning,
+				styleNormal,
 			},
 		},
 	}
@@ -206,7 +206,7 @@ func crossRegionFindings(set *result.Set) []finding {
 	f.style = styleError
 	f.isAboutLoss = true
 	f.chart = plot.WritesLeadChart
-	f.figures = slices.Insert(f.figures, 0, keyFigure{"Lost between regions", lostText, "records", styleError})
+	f.figures = slices.Insert(f.figures, 0, keyFigure{"Lost between regions", lostText, "records", styleNormal})
 	if late >= 1 {
 		f.nextSentence = format.Capitalize(lateText) + "."
 		f.hasTwoMainFigures = true
@@ -225,7 +225,7 @@ func movedSessionFindings(set *result.Set) []finding {
 		nextSentence: "No router brings their events together in one cluster.",
 		metrics:      []string{metricname.SessionsSplit},
 		style:        styleError,
-		figures:      []keyFigure{{"Sessions split between regions", value, "", styleError}},
+		figures:      []keyFigure{{"Sessions split between regions", value, "", styleNormal}},
 	}}
 }
 

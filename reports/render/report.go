@@ -15,7 +15,7 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-// WriteTerminal writes a result as text: the verdict, the outcomes, the objectives, the cause with its best fix,
+// WriteTerminal writes a result as text: the verdict, the topics and groups, the objectives, the cause with its best fix,
 // and the warnings. With options.ShowAllTables it writes all findings and the tables of all metrics.
 // Table columns that do not fit in options.Width are omitted, least important first, and row names
 // are shortened only as a last resort. It fails only if writing to w fails.
@@ -37,11 +37,7 @@ func WriteHTML(w io.Writer, set *result.Set) error { return resultReport(set).wr
 // ReportFigures returns the charts in a result's report.
 func ReportFigures(set *result.Set) []*plot.Figure {
 	set = objectives.WithDecidingFigures(set)
-	var overview []*plot.Figure
-	if f := dayChart(set); f != nil {
-		overview = append(overview, f)
-	}
-	return slices.Concat(overview, waitCharts(set), plot.ResultTimeCharts(set), plot.ResultDistributions(set),
+	return slices.Concat(dayCharts(set), waitCharts(set), plot.ResultTimeCharts(set), plot.ResultDistributions(set),
 		rateEffectCharts(set))
 }
 
@@ -50,44 +46,66 @@ func resultReport(set *result.Set) *document {
 	set = objectives.WithDecidingFigures(set)
 	findings := collectFindings(set)
 	d := &document{
-		title:             set.Scenario,
-		description:       set.About.Description,
-		metadata:          runMetadata(set),
-		basis:             describeBasis(set) + prefixIfAny(" ", describeBatchCheck(set)),
-		verdict:           resultVerdict(set, findings),
-		breakdowns:        mainBreakdowns(set),
-		keyFigures:        resultKeyFigures(set, findings),
-		hasBreakdownsLast: isDay(set),
-		chart:             func() *plot.Figure { return leadChart(set, findings) },
-		lead:              causeAndFixBlocks(set),
+		title:       set.Scenario,
+		description: set.About.Description,
+		metadata:    runMetadata(set),
+		basis:       describeOrigin(set) + prefixIfAny(" ", describeBatchCheck(set)),
+		overview:    overviewSections(set, complete),
+		breakdowns:  mainBreakdowns(set),
+	}
+	cause := shortCause(set, complete)
+	var outcomes summaryList
+	if isDay(set) && plot.HasDayChart(set) {
+		d.verdict = resultVerdict(set, withoutListedOutcomes(findings, complete))
+		d.leadCharts = func() []*plot.Figure { return dayCharts(set) }
+		cause = shortCause(set, omitsFaults|shortensEffect)
+		outcomes = append(listFaults(set), shortOutcomes(set, complete)...)
+	} else {
+		d.verdict = resultVerdict(set, findings)
+		d.keyFigures = resultKeyFigures(set, findings)
+		d.chart = func() *plot.Figure { return leadChart(set, findings) }
+	}
+	d.lead = []block{
+		section{visibility: inTerminalOnly, blocks: []block{buildSummary(set, causeLineBuilders)}},
+		section{visibility: inPagesOnly, blocks: []block{shortObjectiveOutcomes(set, complete)}},
+		section{visibility: inPagesOnly, blocks: []block{cause}},
+		section{visibility: inPagesOnly, blocks: []block{outcomes}},
 	}
 	d.qualifyVerdict(set)
 	if len(set.Paths) > 0 {
 		d.stylesheet = pathStylesheet
 	}
 	d.sections = slices.Concat([]section{
-		{id: "objectives", title: "Objectives", blocks: []block{objectiveOutcomes(set.Objectives)}},
-		assumedELRSection(set),
-		exactSection(set),
+		{blocks: []block{summarizeAssumedELR(set, true)}},
+		warningSection(diag.Texts(set.WarningsWithoutCaveats()), nil),
 		replaySection(set),
-		WorstCaseSection(set.WorstCases),
 		worstReplaySection(set),
-		{
-			id:     "waits-over-time",
-			title:  "Waits over time",
-			blocks: []block{chartGrid{build: func() []*plot.Figure { return waitCharts(set) }}},
-		},
-		{id: "details", title: "Details", blocks: []block{buildSummary(set, detailLineBuilders(set))}},
 		pathSection(set),
+		{id: "objectives", title: "Objectives", isCollapsed: true, blocks: []block{objectiveOutcomes(set.Objectives)}},
+		allRowsSection(set),
+		exactSection(set),
+		worstCaseSectionWithFix(set),
+		{
+			id:          "waits-over-time",
+			title:       "Waits over time",
+			isCollapsed: true,
+			blocks:      []block{chartGrid{build: func() []*plot.Figure { return waitCharts(set) }}},
+		},
+		{
+			id:          "details",
+			title:       "Details",
+			isCollapsed: true,
+			blocks:      []block{buildSummary(set, detailLineBuilders(set))},
+		},
 		ninesSection(set),
 		yearlyModelSection(set),
 		rateEffectSection(set),
-		warningSection(diag.Texts(set.WarningsWithoutCaveats()), nil),
 		{
-			id:         "cause",
-			title:      "Root cause",
-			visibility: inPagesOnly,
-			blocks:     rootCauseBlocks(set),
+			id:          "cause",
+			isCollapsed: true,
+			title:       "Root cause",
+			visibility:  inPagesOnly,
+			blocks:      rootCauseBlocks(set),
 		},
 		furtherCausesSection(set),
 		lossSection(set),
@@ -106,7 +124,7 @@ func resultReport(set *result.Set) *document {
 		},
 		guaranteeSection(set),
 		approximationSection(set),
-		{id: "assumptions", blocks: assumptionBlocks(set)},
+		{id: "assumptions", title: "Assumptions", isCollapsed: true, blocks: assumptionBlocks(set)},
 		scenarioTextSection(scenarioBlocks(&set.About, set.SpecSHA256)...),
 	})
 	return d
@@ -227,7 +245,7 @@ func timeChartSections(set *result.Set) []section {
 		}}
 	}
 	return []section{
-		{id: "time", title: "Over time", blocks: []block{grid(true)}},
+		{id: "time", title: "Over time", isCollapsed: isDay(set), blocks: []block{grid(true)}},
 		{id: "more-time", title: "More charts over time", isCollapsed: true, blocks: []block{grid(false)}},
 	}
 }
@@ -260,9 +278,10 @@ func distributionSection(set *result.Set) section {
 	}}
 }
 
-// assumptionBlocks returns the footnotes on a result's evidence, compression and settings.
+// assumptionBlocks returns the footnotes on a result's margins, evidence, compression and settings.
 func assumptionBlocks(set *result.Set) []block {
-	return append([]block{missingEvidenceFootnote(result.ListUnmeasured(set))}, settingsFootnotes(set)...)
+	limits := []block{faintParagraph(describeApproximations(set)), missingEvidenceFootnote(result.ListUnmeasured(set))}
+	return append(limits, settingsFootnotes(set)...)
 }
 
 func settingsFootnotes(set *result.Set) []block {

@@ -30,7 +30,7 @@ func rolloutFindings(set *result.Set) []finding {
 		f.clause = "users get " + formatMeanCount(wrong, "wrong result")
 		f.chart = plot.WrongResultsLeadChart
 		f.figures = []keyFigure{
-			{"Wrong results", format.ApproximateQuantity(wrong, "records"), "reached users", styleError},
+			{"Wrong results", format.ApproximateQuantity(wrong, "records"), "reached users", styleNormal},
 		}
 	case users > 0:
 		f.clause = "the new path fails to answer " + formatMeanCount(users, "user")

@@ -4,16 +4,106 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-// shortCauseLineBuilders lists the functions that produce the causes and fixes of a short report, and of the first
-// screen of a page.
-var shortCauseLineBuilders = []summaryLineBuilder{
-	summarizeYearlyCause, summarizeFailedWorstCase, summarizeFaults, listRootCause, listMajorCauses,
+// A listedCause is a cause with the lines that describe it.
+type listedCause struct {
+	*result.Cause
+	source *result.Set // the result whose runs tested the fixes
+	lines  []summaryLine
 }
 
-// listRootCause returns the lines on the root cause and its best fix.
+// causesOfMissedObjectives returns those of the scenario's own runs, of the year and of the worst case.
+func causesOfMissedObjectives(set *result.Set) (all []listedCause) {
+	if set.Cause != nil && missesObjectiveOn(set, set) {
+		all = append(all, listedCause{set.Cause, set, listRootCause(set)})
+		for _, other := range reportedOtherCauses(set) {
+			if other.Objective > 0 {
+				lines := []summaryLine{{label: "Why", text: describeProblemAndCause(set, other)}}
+				all = append(all, listedCause{other.AsCause(), set, lines})
+			}
+		}
+	}
+	if year := set.Yearly; year != nil && year.Cause != nil {
+		all = append(all, listedCause{year.Cause, year, listYearlyCause(year)})
+	}
+	if c := worstCaseCause(set); c != nil {
+		lines := summarizeSequence(failedWorstLoss(set).WorstLoss)
+		if len(c.Cures) > 0 { // A tested fix replaces the prevention.
+			lines = lines[:len(lines)-1]
+		}
+		all = append(all, listedCause{c, set, lines})
+	}
+	return all
+}
+
+// missesObjectiveOn is like failsObjectiveOn, but includes the objectives that a figure misses without a definite
+// verdict. A result that was read from a file records those only in its cause.
+func missesObjectiveOn(set, source *result.Set) bool {
+	o := set.ObjectiveOf(source.Cause)
+	return failsObjectiveOn(set, source) || (o != nil && o.Verdict != result.Pass)
+}
+
+// leadsWith reports whether shortCause describes a cause of the scenario's own runs.
+func leadsWith(set *result.Set, c *result.Cause) bool {
+	missed := causesOfMissedObjectives(set)
+	return c == set.Cause && (len(missed) == 0 || missed[0].Cause == c)
+}
+
+// shortCause returns the lines on the cause of the first missed objective and on its fix, followed by the fixes that
+// other objectives need. If none is missed, it returns the root cause, with a fix only if there are no objectives.
+func shortCause(set *result.Set, b brevity) summaryList {
+	if set.Replications == 0 {
+		return nil
+	}
+	missed := causesOfMissedObjectives(set)
+
+	lines := summarizeTraffic(&set.About)
+	if !b.has(omitsFaults) && (len(missed) == 0 || missed[0].Cause == set.Cause) {
+		lines = summarizeFaults(set)
+		if c := set.Cause; c != nil && c.Faults != nil && len(c.Faults) == 0 { // Otherwise they would seem to matter.
+			lines = append(lines, summarizeFaultsLeftOut(set, c)...)
+		}
+	}
+
+	switch {
+	case len(missed) > 0:
+		lines = slices.Concat(lines, missed[0].lines, listBestFix(missed[0].source, missed[0].Cause, b))
+		for _, other := range missed[1:] {
+			lines = append(lines, listFurtherFix(other, lines)...)
+		}
+	case set.Cause == nil:
+		lines = append(lines, summarizeRootCause(set)...)
+	case len(set.Objectives) == 0:
+		lines = slices.Concat(lines, listRootCause(set), listBestFix(set, set.Cause, b))
+	default:
+		lines = append(lines, listRootCause(set)...)
+	}
+	return lines
+}
+
+// listFurtherFix returns the changes, trade-offs and flags of a cause's first fix, unless the earlier lines have all its flags.
+func listFurtherFix(c listedCause, earlier []summaryLine) (lines []summaryLine) {
+	isNew := false
+	for _, line := range listBestFix(c.source, c.Cause, complete) {
+		switch line.label {
+		case fixLabel:
+			lines = append(lines, summaryLine{label: otherCauseLabel, text: line.text})
+		case tradeOffLabel, "":
+			lines = append(lines, line)
+		case suggestedFlagLabel:
+			lines = append(lines, line)
+			isNew = isNew || !slices.Contains(earlier, line)
+		}
+	}
+	if !isNew {
+		return nil
+	}
+	return lines
+}
+
+// listRootCause returns the lines on the root cause.
 func listRootCause(set *result.Set) []summaryLine {
 	c := set.Cause
 	if c == nil {
@@ -24,58 +114,62 @@ func listRootCause(set *result.Set) []summaryLine {
 		slices.Contains(losses[0].metrics, c.Metric) { // The only loss needs no introduction.
 		lines = []summaryLine{{label: "Why lost", text: c.Why + causeTopicsSuffix(set)}}
 	}
-	if c.Faults != nil && len(c.Faults) == 0 { // Otherwise the faults above the cause would seem to matter.
-		lines = append(lines, summarizeFaultsLeftOut(set, c)...)
-	}
-	return append(lines, listBestFix(set, c)...)
-}
-
-// isMinorCause reports whether a cause belongs to no objective, and the line on its outcome describes it well enough.
-func isMinorCause(c *result.OtherCause) bool {
-	return c.Objective == 0 && len(c.Cures) == 0 && slices.Contains([]string{
-		metricname.ProduceStall, metricname.LagTime, metricname.RecordsLostBuffer, metricname.RecordsLostExpired,
-		metricname.RecordsDuplicatedProduced, metricname.RecordsDuplicatedConsumed,
-	}, c.Metric)
-}
-
-// listMajorCauses returns a line for each further loss or missed objective, followed by its best fix if it needs one
-// of its own.
-func listMajorCauses(set *result.Set) (lines []summaryLine) {
-	for _, other := range reportedOtherCauses(set) {
-		if !isMinorCause(other) {
-			lines = append(lines, summaryLine{label: otherCauseLabel, text: describeProblemAndCause(set, other)})
-			lines = append(lines, listBestFix(set, other.AsCause())...)
-		}
-	}
 	return lines
 }
 
-// listBestFix returns the lines of all steps of a cause's first fix, and a line that counts the alternatives.
-func listBestFix(set *result.Set, c *result.Cause) []summaryLine {
+// listBestFix returns the lines of all steps of a cause's first fix.
+func listBestFix(set *result.Set, c *result.Cause, b brevity) []summaryLine {
 	fixes := reportableFixes(set, c)
 	if len(fixes) == 0 {
 		return summarizeFixes(set, c)
 	}
 	best := *c
 	best.Cures = fixes[:lastStepIndex(fixes, 0)+1]
+	if b.has(shortensEffect) {
+		best.Cures = withShortEffect(best.Cures)
+	}
+
 	lines := summarizeFixes(set, &best)
-	if len(summarizeFixes(set, c)) > len(lines) {
-		lines = append(lines, summaryLine{
-			label: "Or", text: "there is another fix; see --full, or Root cause in the report",
-		})
+	if !slices.Contains(result.LostRecordMetricNames, c.Metric) { // The trade-off names a loss that the fix adds.
+		lines = slices.DeleteFunc(lines, func(line summaryLine) bool { return line.label == remainingLossLabel })
 	}
 	return lines
+}
+
+// withShortEffect returns the steps of a fix with a single short effect, unless there is more to say than that it meets
+// its objectives.
+func withShortEffect(steps []result.Fix) []result.Fix {
+	first, last := steps[0].Effect, steps[len(steps)-1].Effect
+	if first == nil || last == nil || len(last.MetObjectives) == 0 || last.FailsObjective || last.HidesProblem ||
+		first.Metric != last.Metric {
+		return steps
+	}
+
+	steps = slices.Clone(steps)
+	for i := range steps {
+		steps[i].Improvement = ""
+	}
+	met := "the objective"
+	if n := len(last.MetObjectives); n > 1 {
+		met = format.Count(n, "objective")
+	}
+	steps[len(steps)-1].Improvement = result.FormatFigure(last.Metric, last.ValueAfterFix) + " instead of " +
+		result.FormatFigure(
+			first.Metric,
+			first.ValueBeforeFix,
+		) + ", which meets " + met + prefixIfAny(". ", last.Caveat)
+	return steps
 }
 
 // furtherCausesSection has the lines of causeLineBuilders that neither the first screen of a page nor its section on the
 // root cause shows.
 func furtherCausesSection(set *result.Set) section {
-	s := section{id: "further-causes", title: "Further findings", visibility: inPagesOnly}
+	s := section{id: "further-causes", title: "Further findings", visibility: inPagesOnly, isCollapsed: true}
 	if set.Cause == nil {
 		return s
 	}
 	var texts []string
-	shown := listRootCause(set)
+	shown := shortCause(set, omitsFaults)
 	for i, c := range set.Cause.WithOthers() {
 		for _, line := range summarizeFaultsLeftOut(set, c) {
 			if o := set.ObjectiveOf(c); i > 0 && o != nil {
@@ -87,9 +181,7 @@ func furtherCausesSection(set *result.Set) section {
 		}
 	}
 	for _, other := range reportedOtherCauses(set) {
-		if isMinorCause(other) {
-			texts = append(texts, capitalizeWords(describeProblemAndCause(set, other))+".")
-		}
+		texts = append(texts, capitalizeWords(describeProblemAndCause(set, other))+".")
 	}
 	s.blocks = []block{bullets(styleNormal, texts...)}
 	return s

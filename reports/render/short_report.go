@@ -2,72 +2,156 @@ package render
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-// shortReport builds the document that the terminal shows without --full: the verdict, a line for each outcome, the
-// objectives, and the cause with its best fix. It has every kind of loss and every warning of resultReport.
+// A brevity is a set of the parts that a short report leaves to --full.
+type brevity uint16
+
+// The parts, in the order in which they are left out.
+const (
+	omitsSettings       brevity = 1 << iota // the notes on compression and on imported settings
+	omitsSideOutcomes                       // such as the consumer-hours
+	omitsFaults                             // the list of faults, and which of them matter
+	omitsRisk                               // the loss that did not occur, beside a headline on another problem
+	shortensEffect                          // only the figures of a fix that meets its objective
+	shortensLag                             // only the kind of wait for the group that lags most
+	shortensAssumptions                     // only their first sentences
+	omitsFeatures                           // the lines of trailingFeatureLineBuilders
+	foldsWarnings                           // a count of the warnings that are no caveats
+	foldsLists                              // a count of the plain passes and of the groups that lag less
+	omitsNotes                              // those below the tables
+	omitsPath                               // the diagram of a pipeline
+	shortensTradeOff                        // only its first sentence
+	shortensCause                           // the same, although a cause can end with its root
+
+	complete brevity = 0
+	always           = complete // as a part, it is never left out
+)
+
+func (b brevity) has(part brevity) bool { return b&part != 0 }
+
+// The lines that a short report may have at the default width, with up to fewTopics topics and with more.
+const (
+	fewTopics        = 3
+	maxLines         = 30
+	maxLinesWithMany = 60
+)
+
+// shortReport builds the document that the terminal shows without --full: the verdict, a row for each topic and group,
+// the objectives, and one cause with its fix. It is the most detailed one that fits on a screen.
 func shortReport(set *result.Set) *document {
 	set = objectives.WithDecidingFigures(set)
+	limit := maxLines
+	if len(labelsWithKey(set, metricname.RecordsGenerated, "topic")) > fewTopics {
+		limit = maxLinesWithMany
+	}
+
+	fits := func(b brevity) bool { return shortReportAt(set, b).lineCount() <= limit }
+	b := complete
+	var omitted []brevity
+	for part := omitsSettings; part <= shortensCause && !fits(b); part <<= 1 {
+		b |= part
+		omitted = append(omitted, part)
+	}
+
+	// A large part can make room for smaller ones.
+	for _, part := range slices.Backward(omitted) {
+		if fits(b &^ part) {
+			b &^= part
+		}
+	}
+	return shortReportAt(set, b)
+}
+
+// lineCount returns the lines of a document in a terminal of the default width, with the longest footer.
+func (d *document) lineCount() int {
+	var text strings.Builder
+	_ = d.writeTerminal(&text, TerminalOptions{Footer: "Details: --full, --explain."}) // Writing to memory cannot fail.
+	return strings.Count(text.String(), "\n")
+}
+
+func shortReportAt(set *result.Set, b brevity) *document {
+	const shortMetadata = 4 // without the hash and the version
 	findings := collectFindings(set)
 	d := &document{
 		title:    set.Scenario,
-		metadata: runMetadata(set),
-		verdict:  resultVerdict(set, withoutListedOutcomes(findings)),
-		lead:     []block{buildSummary(set, outcomeLineBuilders(set, findings))},
+		verdict:  resultVerdict(set, withoutListedOutcomes(findings, b)),
+		overview: overviewSections(set, b),
+		lead:     []block{shortOutcomes(set, b)},
+		footnote: joinNonEmpty(
+			runMetadata(set)[:shortMetadata],
+			" · ",
+		) + "." + prefixIfAny(
+			" ",
+			describeBatchCheck(set),
+		),
 	}
 	d.qualifyVerdict(set)
+
+	path := worstPathSection(set)
+	if b.has(omitsPath) {
+		path = section{}
+	}
+	var settings section
+	if !b.has(omitsSettings) {
+		settings.blocks = settingsFootnotes(set)
+	}
 	d.sections = []section{
-		{title: "Objectives", blocks: []block{shortObjectiveOutcomes(set)}},
-		{blocks: []block{buildSummary(set, shortCauseLineBuilders)}},
-		assumedELRSection(set),
+		{blocks: []block{shortObjectiveOutcomes(set, b)}},
+		{blocks: []block{shortenCause(append(shortCause(set, b), summarizeAssumedELR(set, false)...), b)}},
 		exactSection(set),
-		worstPathSection(set),
-		warningSection(slices.Concat(diag.Texts(set.WarningsWithoutCaveats()), yearlyWarnings(set)), nil),
-		{blocks: shortFootnotes(set)},
+		path,
+		shortWarningSection(set, b),
+		settings,
 		{visibility: inFullOutputAndPages}, // Stands for the rest of resultReport, to which the footer refers.
 	}
 	return d
 }
 
-// withoutListedOutcomes returns findings for a verdict that does not repeat the lines of outcomeLineBuilders.
-func withoutListedOutcomes(findings []finding) []finding {
+// withoutListedOutcomes returns findings for a verdict that does not repeat the tables and the lines of shortOutcomes.
+func withoutListedOutcomes(findings []finding, b brevity) []finding {
 	findings = slices.Clone(findings)
 	for i := range findings {
 		f := &findings[i]
 		f.isOnlyForHeadline = f.hasOutcomeLine
-		if slices.Contains(f.metrics, metricname.LossBoundAcked) { // The line on losses has the bound.
+		if slices.Contains(f.metrics, metricname.LossBoundAcked) { // The bound is one of the details.
 			f.nextSentence = f.remedy
+			f.isOnlyForHeadline = b.has(omitsRisk)
 		}
 	}
 	return findings
 }
 
-// shortObjectiveOutcomes lists the objectives, without the confidence interval of those that have an explanation.
-func shortObjectiveOutcomes(set *result.Set) outcomeList {
-	short := slices.Clone(set.Objectives)
-	for i := range short {
-		// Only the interval shows whether nines are a lower bound.
-		if short[i].Words != "" && short[i].Unit != "nines" {
-			short[i].CI95 = result.UnknownInterval()
-		}
+func shortWarningSection(set *result.Set, b brevity) section {
+	warnings := slices.Concat(diag.Texts(set.WarningsWithoutCaveats()), yearlyWarnings(set))
+	if b.has(foldsWarnings) && len(warnings) > 0 {
+		warnings = []string{format.Count(len(warnings), "warning") + "; see --full"}
 	}
-	return objectiveOutcomes(short)
+	return section{blocks: []block{bullets(styleWarning, warnings...)}}
 }
 
-// shortFootnotes returns the limits of a result.
-func shortFootnotes(set *result.Set) []block {
-	limits := []string{
-		describeBatchCheck(set),
-		describeMissingEvidence(result.ListUnmeasured(set)),
-		describeApproximations(set),
+// shortenCause keeps only the first sentence of the lines that b selects.
+func shortenCause(lines summaryList, b brevity) summaryList {
+	for i := range lines {
+		part := shortensCause
+		switch lines[i].label {
+		case fixLabel, effectLabel, suggestedFlagLabel:
+			part = always
+		case assumedLabel:
+			part = shortensAssumptions
+		case tradeOffLabel:
+			part = shortensTradeOff
+		}
+		if b.has(part) {
+			lines[i].text = strings.TrimSuffix(verdictFromText(lines[i].text, styleNormal).headline, ".")
+		}
 	}
-	return append([]block{
-		faintParagraph(yearlyFootnote(set)),
-		faintParagraph(joinNonEmpty(limits, " ")),
-	}, settingsFootnotes(set)...)
+	return lines
 }

@@ -1,7 +1,6 @@
 package render
 
 import (
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -23,11 +22,14 @@ func shortText(t *testing.T, set *result.Set) string {
 func dayWithYear(v result.Verdict) *result.Set {
 	set := zoneLossResult(map[string]float64{
 		"records.lost.acked": 120, "records.truncated": 460, "loss.bound.acked": 5600,
-		"lag.time": 45, "consumers.time": 78 * 3600,
+		"records.lost.acked{topic=clickstream}": 120, "records.lost.acked{topic=payments}": 0,
+		"lag.time{group=billing}": 45, "lag.time": 45, "consumers.time": 78 * 3600,
 	})
 	set.Origin = result.Simulated
 	set.About.Duration = 24 * time.Hour
-	set.Yearly = resultWithMetrics(gaugeMetric("durability.acked.nines", 7.4), gaugeMetric("loss.probability", 1),
+	set.Yearly = resultWithMetrics(gaugeMetric("durability.acked.nines", 7.4),
+		gaugeMetric("durability.acked.nines{topic=clickstream}", 7.3),
+		gaugeMetric("durability.acked.nines{topic=payments}", 13), gaugeMetric("loss.probability", 1),
 		gaugeMetric("records.lost.acked", 9100))
 	set.Yearly.Years = &result.YearlyResult{Span: 1}
 	set.Yearly.Guarantees = []result.Guarantee{{Kind: "copies", Settings: []string{"acks=1"}}}
@@ -47,13 +49,6 @@ func TestFirstScreenOfDayHasTheAnswer(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	set := dayWithYear(result.Pass)
-	var values []string
-	for _, f := range resultReport(set).keyFigures {
-		values = append(values, f.value)
-	}
-	if want := []string{"7.4 nines", "120", "340", "45 s", "78"}; !slices.Equal(values, want) {
-		t.Errorf("the key figures are %q, want %q", values, want)
-	}
 	messages.Check(t, "the year passes", shortText(t, set))
 	messages.Check(t, "the year fails", shortText(t, dayWithYear(result.Fail)))
 	set.Yearly = nil
@@ -82,8 +77,12 @@ func TestShortReportHasEveryKindOfLoss(t *testing.T) {
 	for i, name := range result.LostRecordMetricNames {
 		values[name] = float64(10 + i)
 	}
+	values["records.lost.acked{topic=clickstream}"] = 10
 	text := strings.Join(strings.Fields(shortText(t, zoneLossResult(values))), " ")
-	for _, kind := range recordLossKinds {
+	if !strings.Contains(text, "clickstream 10 ") {
+		t.Errorf("the table lacks the acknowledged records:\n%s", text)
+	}
+	for _, kind := range recordLossKinds[1:] {
 		if !strings.Contains(text, kind.pluralDescription.String()+" (") {
 			t.Errorf("the summary lacks %s:\n%s", kind.metricName, text)
 		}

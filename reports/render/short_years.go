@@ -10,33 +10,6 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-// listYearlyDurability returns the line with the nines of the year beside a result. For a day without a year, the line
-// explains how to get them.
-func listYearlyDurability(set *result.Set) []summaryLine {
-	yearly := set.Yearly
-	if yearly == nil {
-		if needsNinesHint(set) {
-			return []summaryLine{{label: "Durability", text: "not estimated; " + ninesHint}}
-		}
-		return nil
-	}
-	loss := yearlyLossFinding(yearly)
-	nines, isKnown := ninesKeyFigure(yearly)
-	if hasAckedProducers, _ := yearly.ProducerAckModes(); !isKnown || !hasAckedProducers {
-		return []summaryLine{{"Durability", loss.clause, styleWarning}}
-	}
-	text := nines.value + " " + yearly.Years.DescribePeriod()
-	leading := objectives.LeadingDurability(yearly)
-	switch unread := formatNinesOf(yearly, result.AckedDurability); {
-	case leading == result.AckedDurability:
-		text += " " + beforeBeingRead
-	case unread != "" && unread != formatNinesOf(yearly, leading):
-		text += " (" + unread + " for loss " + beforeBeingRead + ")"
-	}
-	line := summaryLine{"Durability", text, styleOfObjectives(set, yearly, leading.Nines)}
-	return slices.Concat([]summaryLine{line}, summarizeHumanError(yearly), summarizeUncountedRecords(yearly))
-}
-
 // yearlyFootnote states what the nines of the year beside a result leave out. It returns "" if there is no year.
 func yearlyFootnote(set *result.Set) string {
 	yearly := set.Yearly
@@ -52,12 +25,11 @@ func yearlyFootnote(set *result.Set) string {
 			uncounted = append(uncounted, format.ApproximateQuantity(n, "records")+" "+kind.pluralDescription.String())
 		}
 	}
-	text := "The year has random failures instead of the scheduled faults." +
-		prefixIfAny(" ", yearly.Years.DescribeOmittedFailures())
+	text := "The year has random failures instead of the scheduled faults."
 	if len(uncounted) > 0 {
 		text += " Its nines exclude an average of " + format.List(uncounted) + "."
 	}
-	return text + groupFailoverNote(set)
+	return text
 }
 
 // summarizeYearlyTables returns the main facts of yearlyModelTables: the largest causes, and the range of the nines.

@@ -20,6 +20,7 @@ type summaryLineBuilder func(*result.Set) []summaryLine
 // causeLineBuilders lists the functions that produce the lines directly below the verdict.
 var causeLineBuilders = []summaryLineBuilder{
 	summarizeYearlyCause,
+	summarizeWorstCaseFix,
 	summarizeFaults,
 	summarizeRootCauseWithWait,
 	summarizeOtherCauses,
@@ -34,8 +35,16 @@ func detailLineBuilders(set *result.Set) []summaryLineBuilder {
 		}
 	}
 	return slices.Concat(leadingFeatureLineBuilders, []summaryLineBuilder{
-		summarizeLosses, summarizeDuplicates, summarizeWriteStalls, summarizeUncleanElections, summarizeLag,
-		summarizeAutoscalers, summarizeConsumerCost,
+		summarizeLosses,
+		summarizeLossBound,
+		summarizeDuplicates,
+		summarizeWriteStalls,
+		summarizeUncleanElections,
+		summarizeLag,
+		summarizeAutoscalers,
+		summarizeConsumerCost,
+		summarizeCompaction,
+		summarizeAlerts,
 	}, trailingFeatureLineBuilders)
 }
 
@@ -49,8 +58,8 @@ var leadingFeatureLineBuilders = []summaryLineBuilder{
 // trailingFeatureLineBuilders is like leadingFeatureLineBuilders, for the last lines.
 var trailingFeatureLineBuilders = []summaryLineBuilder{
 	summarizeReordering, summarizeCommitOutage,
-	summarizeProcessingFailures, summarizeLeaderImbalance, summarizeCompaction, summarizeThrottling,
-	summarizeWaitsForNodes, summarizeAlerts, summarizeZoneLossAssumption,
+	summarizeProcessingFailures, summarizeLeaderImbalance, summarizeThrottling,
+	summarizeWaitsForNodes, summarizeZoneLossAssumption,
 }
 
 // buildSummary returns the lines of all builders, or nil if no run finished.
@@ -73,7 +82,10 @@ func summarizeTraffic(about *result.About) []summaryLine {
 }
 
 func summarizeFaults(set *result.Set) []summaryLine {
-	lines := summarizeTraffic(&set.About)
+	return append(summarizeTraffic(&set.About), listFaults(set)...)
+}
+
+func listFaults(set *result.Set) (lines []summaryLine) {
 	var blamed []int
 	if set.Cause != nil && set.Cause.Without != nil {
 		blamed = set.Cause.Without.Scheduled
@@ -107,7 +119,7 @@ func summarizeLosses(set *result.Set) []summaryLine {
 	if !known || generated.Mean == 0 {
 		return nil
 	}
-	lost := summarizeEachLoss(set, format.RoundedQuantity)
+	lost := summarizeEachLoss(set, recordLossKinds, format.RoundedQuantity)
 	if len(lost) > 0 {
 		lost[0].text += set.DescribeTruncatedRecords()
 		if guarantee.LacksOnlyELR(set) && set.MeanOrZero(metricname.RecordsLostAcked) == 0 &&
@@ -127,11 +139,29 @@ func summarizeLosses(set *result.Set) []summaryLine {
 	return []summaryLine{{label: "Lost", text: "nothing" + runCountSuffix(set) + recordsAtRiskSuffix(set)}}
 }
 
+// summarizeLossBound returns a line with the calculated bound, beside a loss of acknowledged records.
+func summarizeLossBound(set *result.Set) []summaryLine {
+	bound, isKnown := guarantee.LossBound(set)
+	worst := set.MaxOrZero(metricname.RecordsLostAcked)
+	if !isKnown || worst == 0 {
+		return nil
+	}
+	text := format.UpperBound(bound, "records") + " acknowledged records (calculated, loose)"
+	if set.Replications > 1 {
+		text += "; the worst run lost " + format.ApproximateQuantity(worst, "records")
+	}
+	return []summaryLine{{label: "Loss bound", text: text}}
+}
+
 // summarizeEachLoss returns a line for each kind of loss that occurred.
-func summarizeEachLoss(set *result.Set, formatQuantity func(value float64, unit string) string) []summaryLine {
+func summarizeEachLoss(
+	set *result.Set,
+	kinds []recordLossKind,
+	formatQuantity func(value float64, unit string) string,
+) []summaryLine {
 	generated := set.MeanOrZero(metricname.RecordsGenerated)
 	var lost []summaryLine
-	for _, l := range recordLossKinds {
+	for _, l := range kinds {
 		m, found := set.Metric(l.metricName)
 		if !found || !(m.Mean > 0) {
 			continue
@@ -151,7 +181,7 @@ func summarizeEachLoss(set *result.Set, formatQuantity func(value float64, unit 
 			text += fmt.Sprintf(". The loss occurred in %s of %s",
 				format.Number(float64(n)), format.Count(set.Replications, "run"))
 		}
-		lost = append(lost, summaryLine{"Lost", text, styleError})
+		lost = append(lost, summaryLine{"Lost", text, styleOfObjectives(set, set, l.metricName)})
 	}
 	return lost
 }
@@ -235,8 +265,12 @@ var duplicateKinds = []duplicateKind{
 // summarizeDuplicates returns a summary line with the number of records that were written or
 // processed more than once.
 func summarizeDuplicates(set *result.Set) []summaryLine {
+	return summarizeDuplicatesOf(set, duplicateKinds)
+}
+
+func summarizeDuplicatesOf(set *result.Set, kinds []duplicateKind) []summaryLine {
 	var parts []string
-	for _, d := range duplicateKinds {
+	for _, d := range kinds {
 		if n := set.MeanOrZero(d.metric); n > 0 {
 			count := withNoun(format.ApproximateQuantity(n, "records"), "record")
 			parts = append(parts, count+" "+d.verb+" twice"+perRunSuffix(set)+divideAmongGroups(set, d.metric))

@@ -14,6 +14,7 @@ type table struct {
 	rows              []tableRow
 	hasTwoLineHeaders bool // if true, terminal output splits multi-word column headers over two lines
 	isSplitToFit      bool // if true, terminal output continues columns that do not fit in a further table
+	staysTableOnPhone bool // if true, a narrow page wraps the cells instead of showing each row as a card
 }
 
 // A columnHeader is the heading of a table column. If the table is too wide, the columns with the
@@ -23,15 +24,16 @@ type columnHeader struct {
 	dropPriority int
 }
 
-// splitInTwoLines splits the heading before its last word, or a long one in the middle.
+// splitInTwoLines splits the heading at the space that makes it narrowest.
 func (h columnHeader) splitInTwoLines() (upper, lower string) {
-	const maxShortWords = 5
-	words := strings.Split(h.text, " ")
-	at := len(words) - 1
-	if len(words) > maxShortWords {
-		at = len(words) / 2
+	lower = h.text
+	for i, r := range h.text {
+		before, after := h.text[:i], strings.TrimPrefix(h.text[i:], " ")
+		if r == ' ' && max(displayWidth(before), displayWidth(after)) < max(displayWidth(upper), displayWidth(lower)) {
+			upper, lower = before, after
+		}
 	}
-	return strings.Join(words[:at], " "), strings.Join(words[at:], " ")
+	return upper, lower
 }
 
 // A tableRow has a name and one cell per column header.
@@ -40,6 +42,14 @@ type tableRow struct {
 	indentWidth int
 	cells       []string
 	style       style
+	cellStyles  []style // nil if all cells have the style of the row
+}
+
+func (r *tableRow) styleOf(column int) style {
+	if r.cellStyles == nil {
+		return r.style
+	}
+	return r.cellStyles[column]
 }
 
 const spacesBetweenColumns = 2
@@ -131,7 +141,9 @@ func (out *terminalWriter) writeTable(t *table) {
 		b.WriteString(out.colourize(r.style, name) + spaces(nameWidth-displayWidth(name)))
 		for i, column := range shown {
 			cell := r.cells[column]
-			b.WriteString(spaces(spacesBetweenColumns+widths[i]-displayWidth(cell)) + out.colourize(r.style, cell))
+			b.WriteString(
+				spaces(spacesBetweenColumns+widths[i]-displayWidth(cell)) + out.colourize(r.styleOf(column), cell),
+			)
 		}
 		out.writeLine(b.String())
 	}
@@ -187,6 +199,15 @@ func (t *table) columnWidths(shown []int) []int {
 		}
 	}
 	return widths
+}
+
+// width returns the width of the table with all its columns.
+func (t *table) width() int {
+	total := t.rowNameColumnWidth()
+	for i := range t.headers {
+		total += spacesBetweenColumns + t.columnWidths([]int{i})[0]
+	}
+	return total
 }
 
 func (t *table) rowNameColumnWidth() int {

@@ -40,20 +40,20 @@ func (d *document) writeTerminal(w io.Writer, options TerminalOptions) error {
 	out.writeStyled("", styleFaint, d.title)
 	out.writeStyled("", styleWarning, d.verdict.notice)
 	out.writeVerdict(&d.verdict)
-	for _, s := range append([]section{d.caveatSection(), {blocks: d.lead}}, d.sections...) {
+	for _, s := range slices.Concat([]section{d.caveatSection()}, d.overview, []section{{blocks: d.lead}}, d.sections) {
 		s.writeTerminal(out)
 	}
 	if options.ShowAllTables ||
 		!slices.ContainsFunc(d.sections, func(s section) bool { return s.visibility == inFullOutputAndPages }) {
 		options.Footer = ""
 	}
-	if len(d.metadata) > 0 || options.Footer != "" {
+	if len(d.metadata) > 0 || d.footnote != "" || options.Footer != "" {
 		out.writeBlankLine()
 	}
 	for _, line := range joinAndWrap(d.metadata, " · ", out.Width) {
 		out.writeLine(out.colourize(styleFaint, line))
 	}
-	out.writeStyled("", styleFaint, options.Footer)
+	out.writeStyled("", styleFaint, joinNonEmpty([]string{d.footnote, options.Footer}, " "))
 	if _, err := io.WriteString(w, out.text.String()); err != nil {
 		return fmt.Errorf("writing the report: %w", err)
 	}
@@ -169,8 +169,10 @@ const minWidthForTwoColumns = 60
 
 func (l outcomeList) writeTerminal(out *terminalWriter) {
 	widest := 0
+	widestName := 0
 	for i := range l {
 		widest = max(widest, displayWidth(l[i].label))
+		widestName = max(widestName, displayWidth(sanitizeLine(l[i].name)))
 	}
 	for i := range l {
 		o := &l[i]
@@ -181,7 +183,7 @@ func (l outcomeList) writeTerminal(out *terminalWriter) {
 		}
 		indent := spaces(displayWidth(label))
 		if o.isExpression || o.evidence == "" {
-			out.writeParagraph(label, o.style, o.name)
+			out.writeNameAndValue(label, o, widestName)
 			out.writeParagraph(indent, styleNormal, o.evidence)
 		} else {
 			out.writeParagraph(label, o.style, o.name+": "+o.evidence)
@@ -190,6 +192,18 @@ func (l outcomeList) writeTerminal(out *terminalWriter) {
 			out.writeParagraph(indent+"- ", styleNormal, note.fullText())
 		}
 	}
+}
+
+// writeNameAndValue writes the first line of an outcome. It aligns the value after names of the given width, as far as
+// that fits.
+func (out *terminalWriter) writeNameAndValue(label string, o *outcome, nameWidth int) {
+	name, value := sanitizeLine(o.name), sanitizeLine(o.value)
+	room := out.Width - displayWidth(label) - spacesBetweenColumns - displayWidth(value)
+	if value == "" || displayWidth(name) > room {
+		out.writeParagraph(label, o.style, name+prefixIfAny(": ", value))
+		return
+	}
+	out.writeLine(out.colourize(o.style, label) + padRight(name, min(nameWidth, room)+spacesBetweenColumns) + value)
 }
 
 func (l timeline) writeTerminal(out *terminalWriter) {

@@ -73,6 +73,12 @@ func addUnfailedObjectives(set *result.Set, findings []finding, sentences []stri
 		sentences[0] = strings.TrimSuffix(sentence, ".") + ": " + strings.ToLower(sentences[0][:1]) + sentences[0][1:]
 		return sentences, objectivesStyle
 	}
+	isLoss := func(f finding) bool { return f.isAboutLoss && f.hasOutcomeLine }
+	if i := slices.IndexFunc(findings, isLoss); i >= 0 && objectivesStyle == styleSuccess {
+		headline := strings.TrimSuffix(sentence, ".") + ", although " + findings[i].clause + "."
+		return append([]string{headline}, findingSentences(slices.Delete(slices.Clone(findings), i, i+1))...),
+			objectivesStyle
+	}
 	if set.SurvivedFault() != "" || isOutageUndecided(set) {
 		return colourByObjectives(set, sentences, s)
 	}
@@ -95,6 +101,15 @@ func colourByObjectives(set *result.Set, sentences []string, s style) ([]string,
 		return sentences, s
 	}
 	sentence, objectivesStyle := describeUnfailedObjectives(set)
+	if objectivesStyle == styleSuccess && set.UnsurvivedFault() != "" {
+		sentences[0] = strings.TrimSuffix(
+			sentence,
+			".",
+		) + ", although " + strings.ToLower(
+			sentences[0][:1],
+		) + sentences[0][1:]
+		return sentences, objectivesStyle
+	}
 	if objectivesStyle == styleSuccess && s != styleSuccess {
 		return slices.Insert(sentences, 0, sentence), objectivesStyle
 	}

@@ -235,7 +235,7 @@ func TestLagReportOpensWithLagAtTimeOfDay(t *testing.T) {
 	d := resultReport(set)
 	messages.Check(t, "headline", d.verdict.headline)
 	messages.Check(t, "chart", d.chart().Title)
-	if d.keyFigures[1].value != "34 min" || d.verdict.style == styleSuccess {
+	if d.keyFigures[0].value != "34 min" || d.verdict.style == styleSuccess {
 		t.Errorf("the first screen has %+v and the verdict %+v", d.keyFigures, d.verdict)
 	}
 }

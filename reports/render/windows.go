@@ -41,7 +41,7 @@ func windowFindings(set *result.Set) []finding {
 		}
 	}
 	if wrong+missing == 0 {
-		f.figures = []keyFigure{{"Wrong results", "0", note, styleSuccess}}
+		f.figures = []keyFigure{{"Wrong results", "0", note, styleNormal}}
 		return []finding{f}
 	}
 	f.style = styleError
@@ -61,11 +61,11 @@ func windowFindings(set *result.Set) []finding {
 	if wrong > 0 {
 		f.clause = "about " + format.ApproximateQuantity(wrong, "records") + " window results (" +
 			format.ApproximateQuantity(wrong/total, "ratio") + ") are wrong"
-		f.figures = []keyFigure{{"Wrong results", format.ApproximateQuantity(wrong, "records"), note, styleError}}
+		f.figures = []keyFigure{{"Wrong results", format.ApproximateQuantity(wrong, "records"), note, styleNormal}}
 	}
 	if missing > 0 {
 		f.figures = append(f.figures, keyFigure{
-			"Missing results", format.ApproximateQuantity(missing, "records"), "never emitted", styleError,
+			"Missing results", format.ApproximateQuantity(missing, "records"), "never emitted", styleNormal,
 		})
 	}
 	if wrong > 0 && missing > 0 {

@@ -2,6 +2,7 @@ package render
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -13,7 +14,7 @@ import (
 // WorstCaseSection returns the outcome of the search for the worst faults: the losses beside their bounds, each
 // sequence with its cause, and what was not tried.
 func WorstCaseSection(cases []result.WorstCase) Section {
-	s := section{id: "worst-case", title: "Worst case at the peak"}
+	s := section{id: "worst-case", title: "Worst case at the peak", isCollapsed: true}
 	if len(cases) == 0 {
 		return s
 	}
@@ -42,7 +43,7 @@ func WorstCaseSection(cases []result.WorstCase) Section {
 // addWorstLossRows returns a note for each loss without a bound.
 func addWorstLossRows(s *section, cases []result.WorstCase) (notes []string) {
 	for m := range result.LossMeasureCount {
-		name := [...]string{"removed before being read", "removed from the log", "lost in any way"}[m]
+		name := [...]string{"removed before being read", "removed from the log", "never delivered"}[m]
 		name = joinNonEmpty([]string{cases[0].Topic, name}, ": ")
 		for i := range cases {
 			loss := cases[i].Loss(m)
@@ -101,7 +102,7 @@ func formatWorstBound(l *result.WorstLoss) string {
 	if !l.Bound.Known() {
 		return "unknown"
 	}
-	return format.ApproximateQuantity(float64(format.RoundUpToTwoDigits(int64(l.Bound))), "records")
+	return format.UpperBound(float64(l.Bound), "records")
 }
 
 func joinStory(story []string) string { return format.Capitalize(strings.Join(story, "; ")) + "." }
@@ -112,7 +113,7 @@ func describeWorstLoss(records float64, m result.LossMeasure) string {
 	return [...]string{
 		"lose " + withNoun(count, "acknowledged record"),
 		"remove " + withNoun(count, "acknowledged record") + " from the log",
-		"lose " + withNoun(count, "record") + " in all",
+		"keep " + withNoun(count, "record") + " from being delivered",
 	}[m]
 }
 
@@ -132,19 +133,25 @@ func describeFewestFaults(cases []result.WorstCase) string {
 	return text + ". That is not a proof."
 }
 
-// worstSequenceBlocks describes each sequence once, with the first loss for which it is the worst.
+// worstSequenceBlocks describes each sequence, cause and prevention once. The loss of acknowledged records comes first,
+// with the most faults.
 func worstSequenceBlocks(cases []result.WorstCase) (blocks []block) {
 	isListed := map[string]bool{joinStory(nil): true}
+	var told []summaryLine
 	add := func(story []string, harm string, lines summaryList) {
-		if !isListed[joinStory(story)] {
-			isListed[joinStory(story)] = true
-			blocks = append(blocks, section{
-				title: format.Count(len(story), "fault") + " " + harm, blocks: []block{lines},
-			})
+		if isListed[joinStory(story)] {
+			return
 		}
+		for n := range story { // The first faults of a sequence need no entry of their own.
+			isListed[joinStory(story[:n+1])] = true
+		}
+
+		lines = slices.DeleteFunc(lines, func(line summaryLine) bool { return slices.Contains(told, line) })
+		told = append(told, lines...)
+		blocks = append(blocks, section{title: format.Count(len(story), "fault") + " " + harm, blocks: []block{lines}})
 	}
-	for i := range cases {
-		for m := range result.LossMeasureCount {
+	for m := range result.LossMeasureCount {
+		for i := range slices.Backward(cases) {
 			loss := cases[i].Loss(m)
 			for l := loss; l != nil; l = l.Other {
 				add(l.Story, "can "+describeWorstLoss(l.Found, m)+inTopic(&cases[i]), summarizeSequence(l))
@@ -201,38 +208,6 @@ func describeSearch(w *result.WorstCase) []string {
 	}
 }
 
-// listWorstCase returns the line on the worst case for the first screen.
-func listWorstCase(set *result.Set) []summaryLine {
-	loss := set.MainWorstLoss()
-	if loss == nil {
-		return nil
-	}
-	text := format.Count(loss.Case.Faults, "fault") + " can " + describeWorstLoss(loss.Found, loss.Measure)
-	if loss.Found == 0 {
-		text = "found no " + describeCounted(loss.Measure) + " with " + format.Count(loss.Case.Faults, "fault")
-	}
-	text += inTopic(loss.Case) + " (upper bound: " + formatWorstBound(loss.WorstLoss) + ")"
-	if n := result.FewestFaults(result.WorstCasesIn(set.WorstCases, loss.Case.Labels()), result.Truncation); n > 0 {
-		text += "; it takes " + format.Count(n, "fault") + " to remove one from the log"
-	}
-	return []summaryLine{{"Worst case", text, verdictStyle(loss.Verdict)}}
-}
-
-func worstCaseKeyFigures(set *result.Set) []keyFigure {
-	loss := set.MainWorstLoss()
-	if loss == nil {
-		return nil
-	}
-
-	counted := describeCounted(loss.Measure) + inTopic(loss.Case)
-	return []keyFigure{{
-		label: "Worst found with " + format.Count(loss.Case.Faults, "fault"),
-		value: formatWorstLoss(loss.WorstLoss),
-		note:  counted + "; upper bound: " + formatWorstBound(loss.WorstLoss),
-		style: verdictStyle(loss.Verdict),
-	}}
-}
-
 // failedWorstLoss is like Set.MainWorstLoss, but returns nil unless a sequence fails an objective.
 func failedWorstLoss(set *result.Set) *result.JudgedLoss {
 	loss := set.MainWorstLoss()
@@ -247,9 +222,17 @@ func failedWorstCaseFindings(set *result.Set) []finding {
 	if loss == nil {
 		return nil
 	}
+	where := inTopic(loss.Case)
+	hasWholeLoss := func(labels string) bool { return loss.Case.ByTopic[labels][loss.Measure] >= loss.Found }
+	if topics := slices.Sorted(
+		maps.Keys(loss.Case.ByTopic),
+	); len(topics) > 1 &&
+		!slices.ContainsFunc(topics, hasWholeLoss) {
+		where = " in several topics together"
+	}
 	return []finding{{
 		clause: format.Count(loss.Case.Faults, "fault") + " at the peak can " +
-			describeWorstLoss(loss.Found, loss.Measure) + inTopic(loss.Case),
+			describeWorstLoss(loss.Found, loss.Measure) + where,
 		metrics:             []string{loss.Measure.Metric()},
 		labels:              scenario.WorstOf(loss.Case.Faults).Label(loss.Case.Labels()),
 		hasOutcomeLine:      true,
@@ -257,14 +240,29 @@ func failedWorstCaseFindings(set *result.Set) []finding {
 	}}
 }
 
-func summarizeFailedWorstCase(set *result.Set) []summaryLine {
+// worstCaseCause returns the sequence that fails an objective as a cause with its fixes, or nil.
+func worstCaseCause(set *result.Set) *result.Cause {
 	loss := failedWorstLoss(set)
 	if loss == nil {
 		return nil
 	}
-	return summarizeSequence(loss.WorstLoss)
+	return &result.Cause{Metric: loss.Measure.Metric(), Why: loss.Cause, Cures: loss.Cures, NoFix: loss.NoFix}
 }
 
-func describeCounted(m result.LossMeasure) string {
-	return [...]string{"acknowledged records lost", "records removed from the log", "records lost in any way"}[m]
+// summarizeWorstCaseFix returns the lines on the fix of a failed worst case, unless the year has the same.
+func summarizeWorstCaseFix(set *result.Set) []summaryLine {
+	c := worstCaseCause(set)
+	if year := yearOf(set); c == nil || (year != nil && year.Cause != nil && len(year.Cause.Cures) > 0) {
+		return nil
+	}
+	return summarizeFixes(set, c)
+}
+
+// worstCaseSectionWithFix is WorstCaseSection, followed in pages by the whole fix of a failed objective.
+func worstCaseSectionWithFix(set *result.Set) section {
+	s := WorstCaseSection(set.WorstCases)
+	if c := worstCaseCause(set); c != nil {
+		s.blocks = append(s.blocks, section{title: "Fix", visibility: inPagesOnly, blocks: fixParagraphs(set, c)})
+	}
+	return s
 }

@@ -249,13 +249,18 @@ func leadingYearlyCauses(set *result.Set, hasFailedObjective bool) []result.Loss
 // lossByCauseChart plots the kinds of incident that lose the most records, with their frequency. It
 // returns nil if none loses any.
 func lossByCauseChart(set *result.Set) *plot.Figure {
+	causes := leadingYearlyCauses(set, result.IsAnyBeyondLimit(set.Objectives))
+	return plotLossByCause(set, "Largest causes of lost and rejected records", causes)
+}
+
+func plotLossByCause(set *result.Set, title string, causes []result.LossByCause) *plot.Figure {
 	const maxRows = 6
 	period := set.Years.DescribePeriod()
 	chart := plot.BarChart{
-		Title:   "Largest causes of lost and rejected records",
+		Title:   title,
 		Columns: []plot.BarColumn{{Title: "records " + period}, {Title: "incidents " + period}},
 	}
-	for _, p := range leadingYearlyCauses(set, result.IsAnyBeyondLimit(set.Objectives)) {
+	for _, p := range causes {
 		if p.Records < minShownRecords || len(chart.Rows) == maxRows {
 			continue
 		}
@@ -307,9 +312,12 @@ func summarizeYearlyModelResult(set *result.Set) []summaryLine {
 	add("Lost", describeTypicalYearlyLoss(set))
 	add("Monitoring", describeDurabilitySeenByProducers(set))
 	if hasAcksZeroProducers && !hasAckedProducers {
-		lines = []summaryLine{{"Durability", "unknown: " + acksZeroNote, styleWarning}}
+		lines = nil
 	}
-	lines = append(lines, summarizeUncountedRecords(set)...)
+	return slices.Concat(lines, summarizeUncountedRecords(set), summarizeYearlyDowntime(set))
+}
+
+func summarizeYearlyDowntime(set *result.Set) (lines []summaryLine) {
 	if m, found := set.Metric(metricname.ProduceAvailability); found && m.Mean < 1 {
 		interval := result.Interval{
 			Low: unavailableSeconds(set, m.CI95.High), High: unavailableSeconds(set, m.CI95.Low),
@@ -326,7 +334,7 @@ func summarizeYearlyModelResult(set *result.Set) []summaryLine {
 
 // summarizeUncountedRecords returns lines on the losses and duplicates that the figures of a yearly result omit.
 func summarizeUncountedRecords(set *result.Set) (lines []summaryLine) {
-	if hasAckedProducers, hasAcksZeroProducers := set.ProducerAckModes(); hasAckedProducers && hasAcksZeroProducers {
+	if _, hasAcksZeroProducers := set.ProducerAckModes(); hasAcksZeroProducers {
 		lines = append(lines, summaryLine{"Not counted", acksZeroNote, styleWarning})
 	}
 	if groups := set.Years.UncountedDuplicates; len(groups) > 0 {
@@ -526,7 +534,7 @@ func yearlyModelSection(set *result.Set) section {
 
 // rateEffectSection shows which failure rate decides the nines of a result, or of the year beside it.
 func rateEffectSection(set *result.Set) section {
-	s := section{id: "rates", title: "Which assumption decides the nines", visibility: inPagesOnly}
+	s := section{id: "rates", title: "Which assumption decides the nines", visibility: inPagesOnly, isCollapsed: true}
 	if y := set.YearlyBreakdown(); y != nil && len(rateEffectCharts(set)) > 0 {
 		s.blocks = []block{chartGrid{build: func() []*plot.Figure { return rateEffectCharts(set) }}}
 	}

@@ -54,11 +54,10 @@ func TestNinesBesideFailoverStateWhatTheyLeaveOut(t *testing.T) {
 		}
 		yearly.Guarantees = []result.Guarantee{{Kind: "copies", Settings: []string{"acks=all"}}}
 		set := &result.Set{Yearly: yearly}
-		messages.Check(t, name, yearlyKeyFigures(set)[0].note)
 		if name == "all regions" {
 			set.About.Faults = []result.Fault{{Kind: scenario.GroupSwitchToMirror, Peers: "cluster west"}}
-			messages.Check(t, "section", sectionText(t, ninesSection(set), TerminalOptions{}))
 		}
+		messages.Check(t, name, sectionText(t, ninesSection(set), TerminalOptions{}))
 	}
 }
 
@@ -158,7 +157,7 @@ func TestYearLeadsWithStoredNines(t *testing.T) {
 			}},
 		}
 		yearly.Guarantees = []result.Guarantee{{Kind: "copies", Settings: []string{"acks=all"}}}
-		messages.Check(t, name, labelledLines(listYearlyDurability(&result.Set{Yearly: yearly})))
+		messages.Check(t, name, describeNines(&result.Set{Yearly: yearly}))
 	}
 }
 

@@ -47,7 +47,7 @@ func Build(run *models.Recording, about *result.About, title, note string) playb
 	}
 
 	s.Title, s.Note = title, strings.Join(strings.Fields(focus(s)+" "+note), " ")
-	thin(s, maxPoints)
+	thin(s, maxPoints, about.CloseUp(&s.Totals))
 	return *s
 }
 

@@ -3,6 +3,7 @@ package scenes
 import (
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/playback"
 )
 
@@ -10,14 +11,14 @@ import (
 const maxPointsPerTrack = 480
 
 // thin lowers the resolution of a scene's longest tracks until all tracks have at most maxPoints
-// together. The totals, which the timeline draws, keep their resolution.
-func thin(s *playback.Scene, maxPoints int) {
+// together. The totals, which the timeline draws, keep their resolution, and a higher one in the close-up.
+func thin(s *playback.Scene, maxPoints int, closeUp result.Period) {
 	totals := []*playback.Track{&s.Totals.Buffered, &s.Totals.UnderReplicated, &s.Totals.Lag, &s.Totals.Lost}
 	for i := range s.Losses {
 		totals = append(totals, &s.Losses[i].Records)
 	}
 	for _, t := range totals {
-		*t = thinTrack(*t, maxPointsPerTrack, s)
+		*t = thinTrack(*t, maxPointsPerTrack, s, closeUp)
 	}
 
 	const minLimit = 16
@@ -34,14 +35,14 @@ func thin(s *playback.Scene, maxPoints int) {
 	}
 
 	for _, t := range tracks {
-		*t = thinTrack(*t, limit, s)
+		*t = thinTrack(*t, limit, s, result.Period{})
 	}
 }
 
 // thinTrack reduces a track to about limit points. It divides the scene into equal periods, and keeps
 // the highest and the last point of each. It also keeps the values at the events, where the player
 // stops, unless there are too many.
-func thinTrack(t playback.Track, limit int, s *playback.Scene) (out playback.Track) {
+func thinTrack(t playback.Track, limit int, s *playback.Scene, closeUp result.Period) (out playback.Track) {
 	if len(t) <= limit {
 		return t
 	}
@@ -52,8 +53,15 @@ func thinTrack(t playback.Track, limit int, s *playback.Scene) (out playback.Tra
 	for _, e := range events {
 		times = append(times, e.At)
 	}
+	periodOf := func(at playback.Millis) playback.Millis { // by its start
+		const periodsPerCloseUp = 100
+		if closeUp.From <= at.Duration() && at.Duration() < closeUp.To {
+			return at - at%(playback.MillisOf(closeUp.To-closeUp.From)/periodsPerCloseUp+1)
+		}
+		return at - at%width
+	}
 	for first, i := 0, 0; i < len(t); i++ {
-		if i+1 == len(t) || t[i+1].At/width != t[i].At/width {
+		if i+1 == len(t) || periodOf(t[i+1].At) != periodOf(t[i].At) {
 			times = append(times, t[first:i+1].Peak().At, t[i].At)
 			first = i + 1
 		}

@@ -111,6 +111,9 @@ func (c *ScenarioReport) addVerdicts(in *Input) {
 	c.TotalObjectiveCount = len(in.Current.Set.Objectives)
 	c.Coverage = in.Current.Set.YearlyBreakdown().DescribeCoverage()
 	c.Year = summarizeYear(in)
+	if !in.isReportedAsUnchanged() {
+		c.Result = in.Current.Set
+	}
 	c.unusedPatterns = in.unusedPatterns()
 
 	if in.ViolatedGuarantee != "" {

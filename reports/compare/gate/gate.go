@@ -101,6 +101,7 @@ type ScenarioReport struct {
 	IsTimedOut           bool                  // whether the time limit expired before there was any run to evaluate
 	HardwareGuess        *result.HardwareGuess // nil unless the default hardware is the bottleneck
 	Coverage             string                // sentences on the failures that a yearly result covers; otherwise ""
+	Result               *result.Set           // nil if the scenario is unchanged or was not simulated
 	Year                 *YearSummary          // nil without a yearly result
 	Findings             []Finding             // findings of the check, sorted by descending severity
 	ElapsedSeconds       float64               // wall-clock duration of the check

@@ -1,0 +1,90 @@
+package render
+
+import (
+	"math"
+
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/plot"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/sim/format"
+)
+
+// groupTable has a row for each consumer group of the scenario's own runs.
+func groupTable(set *result.Set) *overviewTable {
+	if set.Years != nil {
+		return new(overviewTable)
+	}
+	count := func(header, metric string) overviewColumn {
+		cell := func(labels string) (string, float64) { return countCell(set, metric+labels) }
+		return overviewColumn{header: header, metric: metric, cell: cell}
+	}
+	return newOverviewTable(set, "group", labelsWithKey(set, metricname.LagTime, "group"), []overviewColumn{
+		lagColumn(set), membersColumn(set), count("rebalances", metricname.Rebalances),
+		count("processed twice", metricname.RecordsDuplicatedConsumed),
+	})
+}
+
+func lagColumn(set *result.Set) overviewColumn {
+	cell := func(labels string) (string, float64) {
+		lag := set.MaxOrZero(metricname.LagTime + labels)
+		switch {
+		case plot.IsStranded(set, labels):
+			return "stranded", math.Inf(1)
+		case hasEndlessLag(set, labels):
+			return formatDelay(lag) + " and rising", lag
+		case lag >= minNoticeableSeconds:
+			return formatDelay(lag) + peakLagTimeSuffix(set, labels), lag
+		case set.FindOmission(metricname.LagTime+labels) != nil:
+			return "unknown", lag
+		}
+		return formatDelay(lag), lag
+	}
+	return overviewColumn{header: "peak lag", metric: metricname.LagTime, isPeak: true, cell: cell}
+}
+
+func membersColumn(set *result.Set) overviewColumn {
+	cell := func(labels string) (string, float64) {
+		m, found := set.Metric(metricname.ConsumersMembers + labels)
+		if !found {
+			return "", 0
+		}
+		least := format.WholeNumber(set.EstimateMin(m).Value)
+		most := format.WholeNumber(set.MaxOrZero(m.Name))
+		if least == most {
+			return most, 0
+		}
+		return least + " to " + most, 0
+	}
+	return overviewColumn{header: "members", cell: cell}
+}
+
+// lagCause returns the cause of the lag of the group that lags most, or nil.
+func lagCause(set *result.Set) *result.Cause {
+	if set.Cause == nil {
+		return nil
+	}
+	for _, c := range set.Cause.WithOthers() {
+		if c.Subject == metricname.LagTime+mostLaggingGroupLabel(set) {
+			return c
+		}
+	}
+	return nil
+}
+
+// describeHighestLag returns why the first group of the table lags, unless the report leads with that.
+func describeHighestLag(set *result.Set, b brevity) string {
+	c := lagCause(set)
+	labels := mostLaggingGroupLabel(set)
+	w := plot.PeakLagWait(set, labels)
+
+	switch {
+	case c != nil && leadsWith(set, c):
+		return ""
+	case c != nil && !b.has(shortensLag):
+		return c.Why
+	case w == nil || len(w.Parts) == 0:
+		return ""
+	}
+	longest := w.Parts.ByReason()[0].Reason
+	return nameInLabels(labels, "group") + " falls behind mainly while " + plot.StyleOfReason(longest).Label
+}

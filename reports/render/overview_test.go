@@ -1,0 +1,118 @@
+package render
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/compare/gate"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
+)
+
+func TestWorstTopicComesFirstAndOnlyJudgedCellsHaveColour(t *testing.T) {
+	t.Parallel()
+	set := zoneLossResult(map[string]float64{
+		"records.lost.acked": 30, "records.lost.acked{topic=clickstream}": 10, "records.lost.acked{topic=payments}": 20,
+		"produce.stall": 9, "produce.stall{topic=clickstream}": 9, "produce.stall{topic=payments}": 5,
+	})
+	set.Objectives = []result.ObjectiveResult{
+		{Metric: "records.lost.acked{topic=clickstream}", Verdict: result.Pass},
+		{Expression: "max(produce.stall) < 6 s", Metric: "produce.stall", Verdict: result.Fail},
+		{
+			Expression: "p50(produce.stall{topic=payments}) < 1 s",
+			Metric:     "produce.stall{topic=payments}",
+			Verdict:    result.Pass,
+		},
+	}
+
+	rows := topicTable(set).rows
+	if len(rows) != 2 || rows[0].name != "payments" || !slices.Equal(rows[0].cells, []string{"20", "5 s"}) ||
+		!slices.Equal(rows[0].cellStyles, []style{styleNormal, styleNormal}) ||
+		!slices.Equal(rows[1].cellStyles, []style{styleSuccess, styleError}) {
+		t.Errorf("got the rows %+v", rows)
+	}
+}
+
+func TestLongListIsFoldedOnlyOnTheFirstScreen(t *testing.T) {
+	t.Parallel()
+	values := map[string]float64{"lag.time": 21}
+	for i := range 20 {
+		values[fmt.Sprintf("lag.time{group=g%02d}", i)] = float64(2 + i)
+	}
+	set := zoneLossResult(values)
+
+	short := shortText(t, set)
+	if !strings.Contains(short, "\ng19 ") || strings.Contains(short, "g00") || !strings.Contains(short, "and 16 more") {
+		t.Errorf("want the four groups that lag most:\n%s", short)
+	}
+	if all := sectionText(t, allRowsSection(set), TerminalOptions{ShowAllTables: true}); !strings.Contains(all, "g00") {
+		t.Errorf("the full list lacks a group:\n%s", all)
+	}
+}
+
+func TestMetObjectivesDoNotHideALoss(t *testing.T) {
+	t.Parallel()
+	for _, d := range []*document{shortReport(dayWithYear(result.Pass)), resultReport(dayWithYear(result.Pass))} {
+		if !strings.Contains(d.verdict.headline, "met, although about 120 acknowledged records are lost") {
+			t.Errorf("got the headline %q", d.verdict.headline)
+		}
+	}
+}
+
+func TestSummaryHasNoFixIfAllObjectivesPass(t *testing.T) {
+	t.Parallel()
+	set := dayWithYear(result.Pass)
+	set.Cause = &result.Cause{
+		Metric: "records.lost.acked", Why: "the leader died",
+		Cures: []result.Fix{{Setting: "use acks=all", Overrides: []string{"producers.app.config.acks=all"}}},
+	}
+	if text := shortText(t, set); strings.Contains(text, "acks=all") || !strings.Contains(text, "the leader died") {
+		t.Errorf("want the cause without its fix:\n%s", text)
+	}
+
+	set.Objectives = nil
+	if text := shortText(t, set); !strings.Contains(text, "--set producers.app.config.acks=all") {
+		t.Errorf("want the fix if there are no objectives:\n%s", text)
+	}
+}
+
+func TestCrowdedSummaryKeepsItsFailureAndFitsTheScreen(t *testing.T) {
+	t.Parallel()
+	set := dayWithYear(result.Fail)
+	for i := range 20 {
+		set.Warnings = append(set.Warnings, diag.FaultSkipped.Warningf("fault %d was skipped", i))
+		set.Objectives = append(set.Objectives, result.ObjectiveResult{
+			Expression: fmt.Sprint("rebalances < ", 10+i), Metric: "rebalances", Verdict: result.Pass,
+		})
+	}
+
+	text := shortText(t, set)
+	if strings.Count(text, "\n") > maxLines || !strings.Contains(text, "fail  "+set.Objectives[0].Expression) ||
+		!strings.Contains(text, "20 other objectives") || !strings.Contains(text, "20 warnings") {
+		t.Errorf("got:\n%s", text)
+	}
+}
+
+func TestPullRequestHasTheRowsOfAChangedScenario(t *testing.T) {
+	t.Parallel()
+	report := &gate.Report{Scenarios: []gate.ScenarioReport{{Name: "day", Result: dayWithYear(result.Pass)}}}
+	var page strings.Builder
+	err := WriteCheckMarkdown(&page, report)
+	if err != nil || !strings.Contains(page.String(), "| clickstream | 7.3 | 120 |") {
+		t.Errorf("got %v and:\n%s", err, &page)
+	}
+}
+
+func TestChartOfTheYearShowsTheWeakestTopic(t *testing.T) {
+	t.Parallel()
+	set := dayWithYear(result.Pass)
+	for _, topic := range []string{"clickstream", "payments"} {
+		set.Yearly.Years.SetTopicLosses("records.lost.acked{topic="+topic+"}",
+			[]result.LossByCause{{Cause: "a broker freezes", Lost: "lost.acked", Records: 5, Often: 1}})
+	}
+	if chart := weakestTopicChart(set); chart == nil || !strings.Contains(chart.Title, "clickstream") {
+		t.Errorf("got the chart %+v", chart)
+	}
+}

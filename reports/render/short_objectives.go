@@ -1,0 +1,79 @@
+package render
+
+import (
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
+)
+
+// shortObjectiveOutcomes lists each objective with its observed value, and with what else decides or qualifies its
+// verdict. Those that did not pass come first.
+func shortObjectiveOutcomes(set *result.Set, b brevity) (list outcomeList) {
+	for _, o := range objectivesByUrgency(set.Objectives) {
+		item := outcome{
+			label: o.Verdict.String(), style: verdictStyle(o.Verdict), name: o.Expression, isExpression: true,
+			value: describeObservedBriefly(set, &o), evidence: prefixIfAny("caveat: ", o.Caveat),
+		}
+		if item.value == "" || !isDecidedByValue(&o) {
+			item.evidence = joinNonEmpty([]string{o.Words, item.evidence}, "; ")
+		}
+		list = append(list, item)
+	}
+
+	isPlainPass := func(o outcome) bool { return o.style == styleSuccess && o.evidence == "" }
+	notable := slices.DeleteFunc(slices.Clone(list), isPlainPass)
+	passes := len(list) - len(notable)
+	if !b.has(foldsLists) || passes < 2 {
+		return list
+	}
+	name := format.Count(passes, "objective")
+	if len(notable) > 0 {
+		name = format.Count(passes, "other objective")
+	}
+	return append(notable, outcome{label: result.Pass.String(), style: styleSuccess, name: name})
+}
+
+// isDecidedByValue reports whether a reader can check a verdict by comparing the observed value with the limit.
+func isDecidedByValue(o *result.ObjectiveResult) bool {
+	if o.Verdict != result.Fail || o.Basis == result.ByOpenEnd || o.Basis == result.ByProof {
+		return o.Verdict == result.Pass
+	}
+	if _, condition := splitObjective(o.Expression); strings.HasPrefix(condition, ">") {
+		return o.Observed <= o.Limit
+	}
+	return o.Observed >= o.Limit && o.Observed > 0
+}
+
+// describeObservedBriefly returns the observed value of an objective with its unit, or "" if that would only confuse.
+func describeObservedBriefly(set *result.Set, o *result.ObjectiveResult) string {
+	if math.IsNaN(o.Observed) || (o.Unit == "records" && o.Observed > 0 && o.Observed < 1) {
+		return ""
+	}
+
+	rounded := format.ApproximateQuantity(o.Observed, o.Unit)
+	limit := format.ApproximateQuantity(o.Limit, o.Unit)
+	if o.Unit == "nines" {
+		rounded = objectives.FormatRoundedNines(o.Observed, math.IsNaN(o.CI95.High) && o.Observed == o.CI95.Low)
+		limit = objectives.FormatRoundedNines(o.Limit, false)
+	}
+	if rounded == limit || o.Unit == "ratio" {
+		rounded = formatObserved(o)
+	}
+
+	analysis, name := scenario.AnalysisOf(o.Metric)
+	worst := set.WorstCaseOf(analysis).ScopeOf(name)
+	switch {
+	case o.Observed == 0 && (o.Basis == result.ByProof || (worst != nil && worst.Loss(result.LossMeasureOf(name)).Bound == 0)):
+		return rounded + " (proven)"
+	case worst != nil && o.Verdict == result.Pass:
+		return rounded + " found"
+	case o.Basis == result.ByOpenEnd:
+		return rounded + " so far"
+	}
+	return rounded
+}
