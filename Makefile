@@ -2,7 +2,7 @@
 # module proxy on first use.
 
 # The scenario that `make run` runs: a file, or a name from `kafkasim list`.
-SCENARIO ?= docs/examples/day.yaml
+SCENARIO ?= docs/examples/cluster.yaml
 # How long each fuzz target runs in `make fuzz`.
 FUZZTIME ?= 30s
 # The benchmarks that `make bench` runs, as a regular expression.

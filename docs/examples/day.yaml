@@ -1,4 +1,4 @@
-# A day of traffic with a failure at the peak. Copy this file, and enter your own figures.
+# Netflix's design, with a failure at the peak; see docs/netflix.md. To start your own, copy cluster.yaml.
 scenario: day
 duration: 24 h
 runs: 8
