@@ -168,6 +168,9 @@ func expectedWarnings(name string) []diag.Kind {
 		return []diag.Kind{diag.DisksTooSmall, diag.DiskFull}
 	case "playback-migration":
 		return []diag.Kind{diag.ServiceBacklog}
+	case "netflix-incident-cured", "viewing-history-year", "viewing-history-year-acks-all",
+		"partitioner-avoid-unavailable":
+		return []diag.Kind{"custom_partitioner"}
 	case "never-woken":
 		return []diag.Kind{"autoscaler_never_starts", diag.LagNotDrained}
 	}

@@ -130,8 +130,8 @@ func (w *WorstCase) Labels() string {
 	return metricname.OfTopic(w.Topic)
 }
 
-// LossOfTopic returns the largest loss of the records that are sent to the topic with the given labels, and whether a bound proves that it is 0.
-// The loss is NaN if it is unknown.
+// LossOfTopic returns the largest loss of the records that are sent to the topic with the given labels, and whether a
+// bound proves that it is 0. The loss is NaN if it is unknown.
 func (w *WorstCase) LossOfTopic(labels string, m LossMeasure) (records float64, isProven bool) {
 	topic, _ := LabelValue(labels, "topic")
 	if m != TotalLoss && slices.Contains(w.SafeTopics, topic) {

@@ -15,8 +15,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-// WriteTerminal writes a result as text: the verdict, the topics and groups, the objectives, the cause with its best fix,
-// and the warnings. With options.ShowAllTables it writes all findings and the tables of all metrics.
+// WriteTerminal writes a result as text: the verdict, the topics and groups, the objectives, the cause with its best
+// fix, and the warnings. With options.ShowAllTables it writes all findings and the tables of all metrics.
 // Table columns that do not fit in options.Width are omitted, least important first, and row names
 // are shortened only as a last resort. It fails only if writing to w fails.
 func WriteTerminal(w io.Writer, set *result.Set, options TerminalOptions) error {

@@ -83,7 +83,8 @@ func shortCause(set *result.Set, b brevity) summaryList {
 	return lines
 }
 
-// listFurtherFix returns the changes, trade-offs and flags of a cause's first fix, unless the earlier lines have all its flags.
+// listFurtherFix returns the changes, trade-offs and flags of a cause's first fix, unless the earlier lines have all
+// its flags.
 func listFurtherFix(c listedCause, earlier []summaryLine) (lines []summaryLine) {
 	isNew := false
 	for _, line := range listBestFix(c.source, c.Cause, complete) {
@@ -125,9 +126,7 @@ func listBestFix(set *result.Set, c *result.Cause, b brevity) []summaryLine {
 	}
 	best := *c
 	best.Cures = fixes[:lastStepIndex(fixes, 0)+1]
-	if b.has(shortensEffect) {
-		best.Cures = withShortEffect(best.Cures)
-	}
+	best.Cures = withShortEffect(best.Cures, b)
 
 	lines := summarizeFixes(set, &best)
 	if !slices.Contains(result.LostRecordMetricNames, c.Metric) { // The trade-off names a loss that the fix adds.
@@ -136,12 +135,22 @@ func listBestFix(set *result.Set, c *result.Cause, b brevity) []summaryLine {
 	return lines
 }
 
-// withShortEffect returns the steps of a fix with a single short effect, unless there is more to say than that it meets
-// its objectives.
-func withShortEffect(steps []result.Fix) []result.Fix {
+// withShortEffect returns the steps of a fix with a single short effect, if b asks for that and the fix leaves no
+// problem.
+func withShortEffect(steps []result.Fix, b brevity) []result.Fix {
 	first, last := steps[0].Effect, steps[len(steps)-1].Effect
-	if first == nil || last == nil || len(last.MetObjectives) == 0 || last.FailsObjective || last.HidesProblem ||
-		first.Metric != last.Metric {
+	if first == nil || last == nil || last.FailsObjective || last.HidesProblem || first.Metric != last.Metric {
+		return steps
+	}
+
+	part, outcome := shortensEffect, ", which meets the objective"
+	switch n := len(last.MetObjectives); {
+	case n == 0:
+		part, outcome = shortensOpenEffect, " in "+format.Count(last.Runs, "test run")
+	case n > 1:
+		outcome = ", which meets " + format.Count(n, "objective")
+	}
+	if !b.has(part) {
 		return steps
 	}
 
@@ -149,15 +158,9 @@ func withShortEffect(steps []result.Fix) []result.Fix {
 	for i := range steps {
 		steps[i].Improvement = ""
 	}
-	met := "the objective"
-	if n := len(last.MetObjectives); n > 1 {
-		met = format.Count(n, "objective")
-	}
-	steps[len(steps)-1].Improvement = result.FormatFigure(last.Metric, last.ValueAfterFix) + " instead of " +
-		result.FormatFigure(
-			first.Metric,
-			first.ValueBeforeFix,
-		) + ", which meets " + met + prefixIfAny(". ", last.Caveat)
+	before := result.FormatFigure(first.Metric, first.ValueBeforeFix)
+	after := result.FormatFigure(last.Metric, last.ValueAfterFix)
+	steps[len(steps)-1].Improvement = after + " instead of " + before + outcome + prefixIfAny(". ", last.Caveat)
 	return steps
 }
 

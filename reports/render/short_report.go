@@ -12,7 +12,7 @@ import (
 )
 
 // A brevity is a set of the parts that a short report leaves to --full.
-type brevity uint16
+type brevity uint32
 
 // The parts, in the order in which they are left out.
 const (
@@ -29,7 +29,9 @@ const (
 	omitsNotes                              // those below the tables
 	omitsPath                               // the diagram of a pipeline
 	shortensTradeOff                        // only its first sentence
-	shortensCause                           // the same, although a cause can end with its root
+	shortensOpenEffect                      // only the figures of a fix whose test gave no verdict
+	omitsFindings                           // the problems that follow the headline
+	shortensCause                           // only its first sentence, although a cause can end with its root
 
 	complete brevity = 0
 	always           = complete // as a part, it is never left out
@@ -79,19 +81,14 @@ func (d *document) lineCount() int {
 
 func shortReportAt(set *result.Set, b brevity) *document {
 	const shortMetadata = 4 // without the hash and the version
+	metadata := joinNonEmpty(runMetadata(set)[:shortMetadata], " · ")
 	findings := collectFindings(set)
 	d := &document{
 		title:    set.Scenario,
 		verdict:  resultVerdict(set, withoutListedOutcomes(findings, b)),
 		overview: overviewSections(set, b),
 		lead:     []block{shortOutcomes(set, b)},
-		footnote: joinNonEmpty(
-			runMetadata(set)[:shortMetadata],
-			" · ",
-		) + "." + prefixIfAny(
-			" ",
-			describeBatchCheck(set),
-		),
+		footnote: metadata + "." + prefixIfAny(" ", describeBatchCheck(set)),
 	}
 	d.qualifyVerdict(set)
 
@@ -125,6 +122,7 @@ func withoutListedOutcomes(findings []finding, b brevity) []finding {
 			f.nextSentence = f.remedy
 			f.isOnlyForHeadline = b.has(omitsRisk)
 		}
+		f.isOnlyForHeadline = f.isOnlyForHeadline || b.has(omitsFindings)
 	}
 	return findings
 }

@@ -102,12 +102,8 @@ func colourByObjectives(set *result.Set, sentences []string, s style) ([]string,
 	}
 	sentence, objectivesStyle := describeUnfailedObjectives(set)
 	if objectivesStyle == styleSuccess && set.UnsurvivedFault() != "" {
-		sentences[0] = strings.TrimSuffix(
-			sentence,
-			".",
-		) + ", although " + strings.ToLower(
-			sentences[0][:1],
-		) + sentences[0][1:]
+		outage := strings.ToLower(sentences[0][:1]) + sentences[0][1:]
+		sentences[0] = strings.TrimSuffix(sentence, ".") + ", although " + outage
 		return sentences, objectivesStyle
 	}
 	if objectivesStyle == styleSuccess && s != styleSuccess {

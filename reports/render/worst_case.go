@@ -224,10 +224,8 @@ func failedWorstCaseFindings(set *result.Set) []finding {
 	}
 	where := inTopic(loss.Case)
 	hasWholeLoss := func(labels string) bool { return loss.Case.ByTopic[labels][loss.Measure] >= loss.Found }
-	if topics := slices.Sorted(
-		maps.Keys(loss.Case.ByTopic),
-	); len(topics) > 1 &&
-		!slices.ContainsFunc(topics, hasWholeLoss) {
+	topics := slices.Sorted(maps.Keys(loss.Case.ByTopic))
+	if len(topics) > 1 && !slices.ContainsFunc(topics, hasWholeLoss) {
 		where = " in several topics together"
 	}
 	return []finding{{
