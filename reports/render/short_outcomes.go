@@ -108,6 +108,12 @@ func listConsumers(set *result.Set) []summaryLine {
 	if nodes := set.MeanOrZero(metricname.NodesTime); nodes > 0 {
 		text += ", " + format.RoundedQuantity(nodes/time.Hour.Seconds(), "") + " node-hours"
 	}
+	for _, group := range autoscaledGroups(set) { // The table of groups counts consumers.
+		if decisions, _ := scalingDecisionsOfGroup(set, group); decisions[0].Concurrency > 1 {
+			_, most := groupSizeRange(set, decisions)
+			text += "; " + group + " has up to " + decisions[0].DescribeGroupSize(most)
+		}
+	}
 	return []summaryLine{{label: "Consumers", text: text}}
 }
 

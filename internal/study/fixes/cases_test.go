@@ -127,7 +127,7 @@ func TestEachCaseGetsItsFix(t *testing.T) {
 				checkFlags(t, steps, 1, tc.notes["then"])
 				checkFlags(t, other, 0, tc.notes["alternative"])
 				for _, fix := range slices.Concat(steps, other) {
-					if slices.Contains(fix.Overrides, tc.notes["not"]) {
+					if flag := tc.notes["not"]; flag != "" && strings.Contains(strings.Join(fix.Overrides, " "), flag) {
 						t.Errorf("got the fix %v", fix.Overrides)
 					}
 				}
