@@ -112,12 +112,14 @@ func autoscalerLimitSettings() []setting {
 	}
 }
 
+// flinkTargetKey is the utilization of a whole job, so it does not have the unit of the autoscaler's metric.
+const flinkTargetKey = "utilization_target"
+
 // autoscalerTargetKey returns the key and value of an autoscaler's target. The value is 0 if it has none.
 func autoscalerTargetKey(t *target) (key string, value float64) {
-	const flinkKey = "utilization_target" // of the whole job, and not of a metric
 	a := t.group.Autoscaler
-	if value, found := a.Parameters[flinkKey]; found {
-		return flinkKey, value
+	if value, found := a.Parameters[flinkTargetKey]; found {
+		return flinkTargetKey, value
 	}
 	return a.TargetKeyAndValue()
 }
@@ -139,12 +141,15 @@ func lowerTargets(t *target, from float64, u valueUnit) []value {
 // setAutoscalerTarget writes a target in the unit of its metric. A threshold for scaling down keeps its proportion.
 func setAutoscalerTarget(t *target, v value) overrides {
 	a := t.group.Autoscaler
-	suffix := map[string]string{"records_per_second": "/s", "lag_time": "s"}[a.Metric]
+	key, from := autoscalerTargetKey(t)
+	suffix := ""
+	if key != flinkTargetKey {
+		suffix = map[string]string{"records_per_second": "/s", "lag_time": "s"}[a.Metric]
+	}
 	set := func(key string, n float64) scenario.Override {
 		return t.set("autoscaler."+key, count.write(value{number: n})+suffix)
 	}
 
-	key, from := autoscalerTargetKey(t)
 	all := overrides{set(key, v.number)}
 	if low := a.Parameters["scale_down_below"]; low > 0 {
 		all = append(all, set("scale_down_below", count.round(low*v.number/from)))
