@@ -204,7 +204,8 @@ faults: [{at: 1 min, kind: broker_crash, target: broker 1}]
 objectives: [produce.success >= 99.9 %]
 ---
 # models: flow
-# fix: faults.0.throttle=
+# fix: producers.app.config.compression.type=
+# not: faults.0.throttle=
 scenario: new-broker
 duration: 4 h
 runs: 6
