@@ -3,6 +3,7 @@ package render
 import (
 	"cmp"
 	"math"
+	"strings"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
@@ -108,13 +109,15 @@ func listConsumers(set *result.Set) []summaryLine {
 	if nodes := set.MeanOrZero(metricname.NodesTime); nodes > 0 {
 		text += ", " + format.RoundedQuantity(nodes/time.Hour.Seconds(), "") + " node-hours"
 	}
+
+	parts := []string{text}
 	for _, group := range autoscaledGroups(set) { // The table of groups counts consumers.
 		if decisions, _ := scalingDecisionsOfGroup(set, group); decisions[0].Concurrency > 1 {
 			_, most := groupSizeRange(set, decisions)
-			text += "; " + group + " has up to " + decisions[0].DescribeGroupSize(most)
+			parts = append(parts, group+" has up to "+decisions[0].DescribeGroupSize(most))
 		}
 	}
-	return []summaryLine{{label: "Consumers", text: text}}
+	return []summaryLine{{label: "Consumers", text: strings.Join(parts, "; ")}}
 }
 
 // formatAutoscaledHours returns the mean running time of all consumers in hours, or "" without an autoscaler.
