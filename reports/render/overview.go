@@ -59,6 +59,9 @@ func newOverviewTable(set *result.Set, key string, labels []string, columns []ov
 			row.cells = append(row.cells, cmp.Or(text, format.Missing))
 			harms[l] = append(harms[l], harm)
 			worst[i] = max(worst[i], harm)
+			if text == "" { // The missing figure may be the worst, so no zero decides the whole.
+				worst[i] = max(worst[i], math.SmallestNonzeroFloat64)
+			}
 		}
 		rows[l] = row
 	}
