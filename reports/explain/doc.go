@@ -20,7 +20,7 @@
 //
 // # Adding a wait event or a way
 //
-// Measure a cause where the model delays or loses the record. docs/causes.md has the accounting rule. Tests fail
+// Measure a cause where the model delays or loses the record. docs/results.md has the accounting rule. Tests fail
 // until each event and way has a sentence here and a fix in internal/study/fixes.
 //
 //  1. Declare it in models/result/wait/event.go or models/result/way/way.go. Add an event only if other settings
@@ -33,5 +33,5 @@
 //  5. Test an event in testdata/cases.txt, and a way in models/result/way/testdata.
 //
 // An event of a new reason also needs an entry in wait.Reasons, an activity in wait.go, a label and a colour in
-// reports/plot/reasons.go, a bottleneck in internal/testsupport/planted and a row in docs/causes.md.
+// reports/plot/reasons.go, a bottleneck in internal/testsupport/planted and a row in docs/results.md.
 package explain

@@ -16,7 +16,7 @@ type ObjectStore struct {
 }
 
 // DefaultObjectStore returns the assumed speed of a service such as Amazon S3 Standard
-// (docs/storage.md).
+// (docs/operations.md).
 func DefaultObjectStore() ObjectStore {
 	return ObjectStore{Latency: 100 * time.Millisecond, Throughput: 80e6}
 }

@@ -5,7 +5,7 @@
 # What happens: the record stays locked for 30 s (share.record.lock.duration.ms). The other
 # consumers of its partition can get at most 2,000 offsets ahead of it
 # (share.partition.max.record.locks), which takes 20 s. The partition then stalls until the lock
-# expires (docs/share-groups.md).
+# expires (docs/consumers.md).
 #
 # Look at:
 # - lag.time, which reaches the lock duration.

@@ -4,7 +4,7 @@
 #
 # What happens: a job takes 20 ms on average, so a consumer handles 50/s. A consumer group can use
 # only one consumer per partition, which handles half of the load. A share group assigns each
-# partition to 4 of the 12 consumers and keeps up (docs/share-groups.md).
+# partition to 4 of the 12 consumers and keeps up (docs/consumers.md).
 #
 # Look at:
 # - lag.time, which stays below a second.

@@ -397,7 +397,7 @@ func parallelismSettings() []setting {
 }
 
 // canShare reports whether a group could become a share group. An autoscaler's limits and metric would have to
-// change too (docs/share-groups.md).
+// change too (docs/consumers.md).
 func canShare(t *target) bool {
 	g := t.group
 	needsOwnership := g.State != nil || g.Windows != nil || g.Config.Streams != scenario.StreamsConfig{} ||

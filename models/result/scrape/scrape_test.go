@@ -13,11 +13,11 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// TestSeriesDocIsUpToDate checks that docs/series.md matches scrape.MetricFamilies. GOLDEN=update
+// TestSeriesDocIsUpToDate checks that docs/alerts.md matches scrape.MetricFamilies. GOLDEN=update
 // regenerates the page.
 func TestSeriesDocIsUpToDate(t *testing.T) {
 	t.Parallel()
-	const page, mark = "../../../docs/series.md", "<!-- series: written by a test -->\n"
+	const page, mark = "../../../docs/alerts.md", "<!-- series: written by a test -->\n"
 	text, err := os.ReadFile(page)
 	if err != nil {
 		t.Fatal(err)
@@ -32,7 +32,7 @@ func TestSeriesDocIsUpToDate(t *testing.T) {
 			if job == "" {
 				heading = "All jobs"
 			}
-			want += "\n## " + heading + "\n\n| series | labels | |\n|---|---|---|\n"
+			want += "\n### " + heading + "\n\n| series | labels | |\n|---|---|---|\n"
 		}
 		want += fmt.Sprintf("| `%s` | %s | %s |\n", f.Name, strings.Join(f.LabelNames, ", "), f.Description)
 	}
