@@ -11,7 +11,7 @@ import { createClient, sleepUntil } from "./plan.js";
 const MAX_OVERSLEEP_NANOS = 2_000_000n;
 
 /**
- * Runs one consumer with eachMessage until a shutdown is requested. After an error, KafkaJS itself
+ * Runs one consumer until a shutdown is requested. After an error, KafkaJS itself
  * decides whether the consumer restarts.
  * @param {Plan} plan
  * @param {Journal} journal
@@ -28,22 +28,52 @@ export async function runConsumer(plan, journal, control) {
   await consumer.connect();
   await consumer.subscribe({ ...options, topics: plan.reads });
   journal.reportReady();
-  const commitsFirst = plan.commits === "before";
-  void consumer.run({
-    ...options,
-    autoCommit: !commitsFirst,
-    eachMessage: async ({ topic, partition, message }) => {
-      const offset = BigInt(message.offset);
-      if (commitsFirst) {
-        await consumer.commitOffsets([{ topic, partition, offset: String(offset + 1n) }]);
-      }
-      await member.process(plan.topics.indexOf(topic), partition, offset, message.value);
-    },
-  });
+  void consumer.run({ ...options, autoCommit: plan.commits === "client", ...createHandler(plan, consumer, member) });
   await control.stopped;
   await consumer.disconnect();
   member.release(Kind.revoked);
   journal.append({ kind: Kind.ended });
+}
+
+/**
+ * Returns the callback that processes records, with the application's own commits.
+ * @param {Plan} plan
+ * @param {import("kafkajs").Consumer} consumer
+ * @param {Member} member
+ * @returns {import("kafkajs").ConsumerRunConfig}
+ */
+function createHandler(plan, consumer, member) {
+  /** @type {(topic: string, partition: number, offset: string) => Promise<void>} */
+  const commitAfter = (topic, partition, offset) =>
+    consumer.commitOffsets([{ topic, partition, offset: String(BigInt(offset) + 1n) }]);
+
+  if (plan.commits !== "after") {
+    return {
+      eachMessage: async ({ topic, partition, message }) => {
+        if (plan.commits === "before") {
+          await commitAfter(topic, partition, message.offset);
+        }
+        await member.process(plan.topics.indexOf(topic), partition, BigInt(message.offset), message.value);
+      },
+    };
+  }
+
+  return {
+    eachBatchAutoResolve: false,
+    eachBatch: async ({ batch, resolveOffset, heartbeat, isRunning }) => {
+      const { topic, partition } = batch;
+      for (const message of batch.messages) {
+        if (!isRunning()) {
+          return;
+        }
+        await member.process(plan.topics.indexOf(topic), partition, BigInt(message.offset), message.value);
+        resolveOffset(message.offset);
+        await heartbeat();
+      }
+      await commitAfter(topic, partition, batch.lastOffset());
+      resolveOffset(batch.lastOffset());
+    },
+  };
 }
 
 /** The application of one consumer. */

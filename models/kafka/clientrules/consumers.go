@@ -3,6 +3,7 @@ package clientrules
 import (
 	"time"
 
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -135,17 +136,33 @@ const KgoRetryTimeout = 30 * time.Second
 // javaAPITimeout is the default of default.api.timeout.ms.
 const javaAPITimeout = time.Minute
 
+// longestCommitRetry keeps an almost unlimited number of retries within a time.Duration.
+const longestCommitRetry = 365 * 24 * time.Hour
+
 // SyncCommitTimeout returns how long a group's library retries a synchronous commit while the coordinator is unknown
-// or unavailable. It is 0 for the libraries that end their session instead (Group.EndsSessionOnDisconnect).
+// or unavailable. It is 0 for the libraries that do not retry. With Group.EndsSessionOnDisconnect, a member may lose
+// its partitions before that time has passed.
 func SyncCommitTimeout(g *scenario.Group) time.Duration {
 	switch g.Client {
-	case scenario.Sarama, scenario.KafkaGo, scenario.KafkaJS:
+	case scenario.Sarama, scenario.KafkaGo:
 		return 0
+	case scenario.KafkaJS:
+		if g.Commit == scenario.CommitAfterProcessing { // The fetch loop retries the library's own commits.
+			return 0
+		}
+		c := &g.Config // Runner.commitOffsets
+		seconds := CompoundingBackoff.Total(c.Library.FetchRetries, c.RetryBackoff, c.RetryBackoffMax)
+		return time.Duration(min(seconds, longestCommitRetry.Seconds()) * float64(time.Second))
 	case scenario.FranzGo:
 		return KgoRetryTimeout
 	case scenario.Librdkafka: // rd_kafka_cgrp_defer_offset_commit
 		return g.Config.SessionTimeout
-	case scenario.KafkaPython, scenario.AIOKafka: // commit_offsets_sync and commit_offsets
+	case scenario.KafkaPython: // commit_offsets_sync
+		if g.ClientVersion.IsBefore(kafkaconfig.LibraryVersion{3}) {
+			return scenario.Forever
+		}
+		return g.Config.RequestTimeout
+	case scenario.AIOKafka: // commit_offsets
 		return scenario.Forever
 	case scenario.Java: // ConsumerCoordinator.commitOffsetsSync
 	}

@@ -3,6 +3,7 @@ package clientrules_test
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"gonum.org/v1/gonum/stat"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // consumerScenario has one partition on each of three brokers, each with 10 records/s.
@@ -267,6 +269,26 @@ func TestSettingsAndRulesAgreeOnFetchTimeouts(t *testing.T) {
 		if library.HasFixedFetchTimeout() == (r.AddsWaitToFetchTimeout || r.TimesOutAtMaxWait) {
 			t.Errorf("%s has a fixed fetch timeout: %t, but its rules say otherwise",
 				library.Name(), library.HasFixedFetchTimeout())
+		}
+	}
+}
+
+func TestSyncCommitTimeouts(t *testing.T) {
+	t.Parallel()
+	for group, want := range map[string]time.Duration{
+		"client: kafka-python, config: {request_timeout_ms: 40000}": 40 * time.Second,
+		`client: kafka-python, client_version: "2.3"`:               scenario.Forever,
+		"client: kafkajs": (300 + 600 + 1200 + 2400 + 4800) * time.Millisecond,
+		"client: kafkajs, config: {retry.retries: 1}": 300 * time.Millisecond,
+	} {
+		text := fmt.Appendf(nil, consumerScenario, 3, "commit: after_each_poll, processing: 1 ms, "+group,
+			"kind: broker_crash, target: broker 1")
+		spec, problems := parse.Scenario("s.yaml", text, parse.Options{})
+		if len(problems) > 0 {
+			t.Fatal(problems)
+		}
+		if got := clientrules.SyncCommitTimeout(&spec.Groups[0]); (got - want).Abs() > time.Microsecond {
+			t.Errorf("%s: a commit is retried for %v, want %v", group, got, want)
 		}
 	}
 }
