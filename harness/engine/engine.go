@@ -84,17 +84,34 @@ func checkEngine(ctx context.Context, docker client.APIClient) (system.Info, err
 	return info.Info, ExplainError(err)
 }
 
-// EnsureImage returns the engine's information about an image. If the image is missing, it is
-// pulled with the credentials that docker login stored for its registry.
+// EnsureImage returns the engine's information about an image. If the image is missing, it is pulled with the
+// credentials that docker login stored for its registry, or from testcontainers' mirror of Docker Hub.
 func EnsureImage(ctx context.Context, docker client.APIClient, name string) (client.ImageInspectResult, error) {
-	return inspectOrPullImage(ctx, docker, name, func() string {
-		_, auth, err := testcontainers.DockerImageAuth(ctx, name)
+	return ensureImageFrom(ctx, docker, name, mirroredName(hubMirror(), name))
+}
+
+// ensureImageFrom pulls a missing image from source, and gives it its own name.
+func ensureImageFrom(
+	ctx context.Context, docker client.APIClient, name, source string,
+) (client.ImageInspectResult, error) {
+	if found, err := docker.ImageInspect(ctx, name); !errdefs.IsNotFound(err) {
+		return found, ExplainError(err)
+	}
+
+	found, err := inspectOrPullImage(ctx, docker, source, func() string {
+		_, auth, err := testcontainers.DockerImageAuth(ctx, source)
 		if err != nil {
 			return "" // Pull anonymously, because no credentials are stored for the registry.
 		}
 		encoded, _ := authconfig.Encode(auth) // The error is ignored because encoding plain strings cannot fail.
 		return encoded
 	})
+	if err != nil || source == name {
+		return found, err
+	}
+
+	_, err = docker.ImageTag(ctx, client.ImageTagOptions{Source: source, Target: name})
+	return found, ExplainError(err)
 }
 
 func inspectOrPullImage(

@@ -7,6 +7,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"strings"
 	"time"
@@ -112,12 +113,34 @@ func (r *Resolver) build(ctx context.Context, request testcontainers.FromDockerf
 	var output strings.Builder
 	request.BuildLogWriter = &output
 	request.BuildArgs["BASE_IMAGE"] = &base
-	if _, err = r.Engine.BuildImage(ctx, &testcontainers.ContainerRequest{FromDockerfile: request}); err == nil {
+	if _, err = r.Engine.BuildImage(ctx, newLocalBuild(request)); err == nil {
 		return nil
 	}
 	lines := strings.Split(strings.TrimSpace(colourPattern().ReplaceAllString(output.String(), "")), "\n")
 	return fmt.Errorf("%w\nCheck that containers can download packages. The build's output ends with:\n  %s",
 		engine.ExplainError(err), strings.Join(lines[max(0, len(lines)-reportedLogLines):], "\n  "))
+}
+
+// A localBuild is a build whose base image the engine already has. It therefore needs no credentials, for which
+// testcontainers would run the login helper of every registry, and fail if any of them does.
+type localBuild struct {
+	*testcontainers.ContainerRequest
+}
+
+func newLocalBuild(request testcontainers.FromDockerfile) localBuild {
+	return localBuild{&testcontainers.ContainerRequest{FromDockerfile: request}}
+}
+
+// BuildOptions implements testcontainers.ImageBuildInfo.
+func (b localBuild) BuildOptions() (client.ImageBuildOptions, error) {
+	o := client.ImageBuildOptions{
+		Tags: []string{b.Repo + ":" + b.Tag}, BuildArgs: b.BuildArgs, Context: b.ContextArchive,
+		Remove: true, ForceRemove: true,
+	}
+	b.BuildOptionsModifier(&o)
+
+	_, err := b.ContextArchive.Seek(0, io.SeekStart) // An earlier attempt may have read it.
+	return o, err
 }
 
 // colourPattern matches the escape sequences with which the engine marks a build's standard error.

@@ -16,6 +16,7 @@ import (
 	"github.com/moby/moby/client"
 	"github.com/testcontainers/testcontainers-go"
 
+	"github.com/kafkasim/kafkasim/harness/clients"
 	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
@@ -155,5 +156,22 @@ func TestVersionFromImageTag(t *testing.T) {
 		if got := versionFromTag(name); got != want {
 			t.Errorf("%s: %q, want %q", name, got, want)
 		}
+	}
+}
+
+func TestBuildRunsNoLoginHelper(t *testing.T) {
+	t.Setenv("DOCKER_AUTH_CONFIG", `{"credHelpers": {"registry.example": "missing"}, "auths": "unreadable"}`)
+	request, err := newBuildRequest(clients.Sources, JavaProgram, "4.3.1")
+	if err != nil {
+		t.Fatal(err)
+	}
+	build := newLocalBuild(request)
+
+	if _, err := build.ContainerRequest.BuildOptions(); err == nil {
+		t.Fatal("testcontainers accepts these credentials, so they test nothing")
+	}
+	options, err := build.BuildOptions()
+	if err != nil || options.Tags[0] != request.Repo+":"+request.Tag || len(options.Labels) != 1 {
+		t.Errorf("got %+v and %v", options, err)
 	}
 }
