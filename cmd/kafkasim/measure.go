@@ -85,7 +85,7 @@ func (s *session) measureCommand() *cobra.Command {
 	o.formats.addFlags(cmd, "the result")
 	o.report.addFlags(cmd)
 	flags.StringVar(&o.artifactDir, "keep", "",
-		"save the client journals, metadata logs, and broker and controller logs in `DIR`")
+		"save the logs of Kafka and, for up to a million records, the client journals in `DIR`")
 	flags.BoolVar(&o.quiet, "quiet", false, "hide progress messages")
 	s.addFullOutputFlag(cmd)
 	return cmd

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"bytes"
+	"cmp"
 	"net"
 	"slices"
 	"strconv"
@@ -128,9 +129,11 @@ func (s *clusterFixture) checkKillAndStart() {
 		s.Error("a dead process was killed")
 	}
 	s.checkPortState(peer, n, interBrokerPort, "refused")
-	if !s.cluster.UsesPortProxy() {
-		if err := s.dial(n); err == nil {
-			s.Error("a killed broker's published port accepts a connection")
+	if routes := s.cluster.RoutesAroundProxy(); routes != nil || !s.cluster.UsesPortProxy() {
+		dialer := net.Dialer{Timeout: time.Second}
+		_, err := dialer.DialContext(s.Context(), "tcp", cmp.Or(routes[n.Address()], n.Address()))
+		if err == nil {
+			s.Error("a killed broker accepts a client's connection")
 		}
 	}
 	if log, err := n.MetadataLog(s.Context()); err != nil || len(log) == 0 {

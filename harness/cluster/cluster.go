@@ -20,6 +20,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
+	"net/netip"
 	"slices"
 	"strings"
 	"sync"
@@ -217,6 +219,29 @@ func (c *Cluster) runOnBrokers(ctx context.Context, script string) ([]string, er
 // proxy accepts connections even while the broker is down, so clients see a broker that drops
 // connections instead of one that refuses them (kafka.md J.10).
 func (c *Cluster) UsesPortProxy() bool { return c.usesPortProxy }
+
+// RoutesAroundProxy maps each broker's published address to that of its container, if a proxy serves the first and this
+// host is on the containers' network. With Docker Desktop and rootless Docker it is not, and the result is nil.
+func (c *Cluster) RoutesAroundProxy() map[string]string {
+	if !c.usesPortProxy || !isOwnAddress(gatewayAddress(c.layout.clientSubnet)) {
+		return nil
+	}
+
+	routes := map[string]string{}
+	for _, n := range c.brokers() {
+		routes[n.Address()] = netip.AddrPortFrom(nodeAddress(c.layout.clientSubnet, n.config.id), clientPort).String()
+	}
+	return routes
+}
+
+// isOwnAddress reports whether a network interface of this host has an address.
+func isOwnAddress(address netip.Addr) bool {
+	all, _ := net.InterfaceAddrs() // Without the list, the published addresses still work.
+	return slices.ContainsFunc(all, func(own net.Addr) bool {
+		prefix, err := netip.ParsePrefix(own.String())
+		return err == nil && prefix.Addr() == address
+	})
+}
 
 // jvmOptions returns the JVM options of a node. They select Kafka's default garbage collector
 // settings (kafka-run-class.sh), log GC pauses and keep the heap small enough to leave room for the

@@ -1,12 +1,13 @@
 package journal
 
 import (
+	"bufio"
 	"bytes"
 	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
+	"iter"
 	"os"
 	"sync"
 )
@@ -102,12 +103,8 @@ func (w *Writer) Close() error {
 // Read parses a journal file. It drops an incomplete last entry, which a killed process may leave
 // behind.
 func Read(path string) (File, error) {
-	file, err := os.Open(path)
+	data, err := os.ReadFile(path)
 	if err != nil {
-		return File{}, fmt.Errorf("journal: %w", err)
-	}
-	data, err := io.ReadAll(file)
-	if err = errors.Join(err, file.Close()); err != nil {
 		return File{}, fmt.Errorf("journal: %w", err)
 	}
 	read, err := decode(data)
@@ -142,15 +139,20 @@ func decode(data []byte) (File, error) {
 	return f, nil
 }
 
-// EncodeEntries returns entries in the binary format that follows a journal's header.
-func EncodeEntries(entries []Entry) []byte {
-	all := make([]byte, 0, len(entries)*entrySize)
-	var one [entrySize]byte
-	for i := range entries {
-		entries[i].encode(&one)
-		all = append(all, one[:]...)
+// WriteEntries creates a file with entries in the binary format that follows a journal's header.
+func WriteEntries(path string, entries iter.Seq[Entry]) error {
+	file, err := os.OpenFile(path, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
+	if err != nil {
+		return fmt.Errorf("journal: %w", err)
 	}
-	return all
+
+	w := bufio.NewWriterSize(file, 1024*entrySize)
+	var one [entrySize]byte
+	for e := range entries {
+		e.encode(&one)
+		_, _ = w.Write(one[:]) // Flush returns the first error.
+	}
+	return errors.Join(w.Flush(), file.Close())
 }
 
 // encode writes the entry to b in little-endian order. Bytes 1, 10 and 11 are unused and stay 0.

@@ -32,22 +32,22 @@ const (
 // A containerClientConfig is the configuration of a process that uses a library other than franz-go.
 // harness/clients/javaclient/Plan.java and harness/clients/pythonclient/plan.py document the JSON fields.
 type containerClientConfig struct {
-	Library               string              `json:"library,omitempty"`
-	Release               string              `json:"release,omitempty"`
-	JournalPath           string              `json:"journal"`
-	SpecIndex             int                 `json:"index"`
-	PropertiesPerClient   []map[string]string `json:"clients"`
-	Topics                []string            `json:"topics"`
-	EncodedRecordSchedule []byte              `json:"records"`
-	RestartedAtNanos      int64               `json:"since"`
-	SubscribedTopics      []string            `json:"reads"`
-	StartAtNanos          int64               `json:"begins"`
-	CommitMode            string              `json:"commits"`
-	Assignor              string              `json:"assignor,omitempty"`
-	WaitsForCommit        bool                `json:"waits,omitempty"`
-	TransactionInterval   time.Duration       `json:"every,omitempty"`
-	ProcessingThreads     int                 `json:"threads"`
-	ProcessingTimesNanos  []int64             `json:"work"`
+	Library              string              `json:"library,omitempty"`
+	Release              string              `json:"release,omitempty"`
+	JournalPath          string              `json:"journal"`
+	SpecIndex            int                 `json:"index"`
+	PropertiesPerClient  []map[string]string `json:"clients"`
+	Topics               []string            `json:"topics"`
+	SchedulePaths        []string            `json:"schedules"`
+	RestartedAtNanos     int64               `json:"since"`
+	SubscribedTopics     []string            `json:"reads"`
+	StartAtNanos         int64               `json:"begins"`
+	CommitMode           string              `json:"commits"`
+	Assignor             string              `json:"assignor,omitempty"`
+	WaitsForCommit       bool                `json:"waits,omitempty"`
+	TransactionInterval  time.Duration       `json:"every,omitempty"`
+	ProcessingThreads    int                 `json:"threads"`
+	ProcessingTimesNanos []int64             `json:"work"`
 	// nil for the client's own partitioner
 	Partitioner *javaPartitionerConfig `json:"partitioner,omitempty"`
 	// how a consumer forwards records to an output topic; nil if it does not
@@ -96,6 +96,9 @@ func (p *ClientProcessConfig) newContainerClientConfig() (*containerClientConfig
 	switch {
 	case p.Role == journal.RoleProducer:
 		p.fillProducerConfig(j)
+		if err := p.writeSchedules(); err != nil {
+			return nil, err
+		}
 	case p.Mirror != nil:
 		p.fillProcessingConfig(j)
 		p.fillMirrorConfig(j)
@@ -136,7 +139,6 @@ func (p *ClientProcessConfig) clientProperties(
 
 func (p *ClientProcessConfig) fillProducerConfig(j *containerClientConfig) {
 	spec := &p.Spec.Producers[p.Index]
-	noise := incompressibleFractionFor(spec)
 	given := spec.Settings
 	if spec.Client.HasOwnNames() {
 		given = writtenSettings(spec.Client, kafkaconfig.ProducerScope, given)
@@ -149,8 +151,8 @@ func (p *ClientProcessConfig) fillProducerConfig(j *containerClientConfig) {
 			BatchBytes:            int64(spec.Config.BatchSize),
 		}
 	}
-	var records []journal.Entry
-	for i, s := range newRecordSchedules(p.Spec, p.Index, p.Seed) {
+	j.SchedulePaths = p.schedulePaths()
+	for i := range spec.Instances {
 		j.PropertiesPerClient = append(j.PropertiesPerClient,
 			p.clientProperties(given, &spec.Config.Quota, i, p.ProducerSeedsByRack))
 		if spec.Client.HasOwnNames() {
@@ -161,27 +163,7 @@ func (p *ClientProcessConfig) fillProducerConfig(j *containerClientConfig) {
 			j.PropertiesPerClient[i]["transactional.id"] = j.PropertiesPerClient[i]["transactional.id"] + "-" +
 				strconv.Itoa(i)
 		}
-		for o, more := s.next(); more; o, more = s.next() {
-			key := int64(-1)
-			size := valueLengthForRecordSize(o.sizeBytes, len(o.key))
-			if o.key != nil {
-				// Ignore the error, because generated keys are always decimal numbers.
-				key, _ = strconv.ParseInt(string(o.key), 10, 64)
-			}
-			records = append(records, journal.Entry{
-				Kind: journal.RecordSent,
-				RecordID: journal.RecordID{
-					ProducerIndex: uint16(p.Index), InstanceIndex: uint16(i), SequenceNumber: o.sequence,
-				},
-				TopicIndex:           uint16(spec.Topic),
-				ScheduledAtUnixNanos: p.unixNanosAt(o.dueAt),
-				Offset:               key,
-				Count:                int32(size),
-				GroupGeneration:      int32(randomBytesEnd(size, noise)),
-			})
-		}
 	}
-	j.EncodedRecordSchedule = journal.EncodeEntries(records)
 }
 
 // selectRelease names the library and release to run, unless the client is the Java client.

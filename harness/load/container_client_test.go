@@ -65,9 +65,12 @@ consumers:
 		t.Error(diff)
 	}
 	offered := ScheduledSendTimes(spec, 0, 0)
-	if got, want := len(producer.EncodedRecordSchedule),
-		len(journal.EncodeEntries(make([]journal.Entry, len(offered[0])+len(offered[1])))); got != want || got == 0 {
-		t.Errorf("%d bytes of records, want %d", got, want)
+	const bytesPerRecord = 64
+	for i := range offered {
+		schedule, err := os.ReadFile(producer.SchedulePaths[i])
+		if want := bytesPerRecord * len(offered[i]); err != nil || len(schedule) != want || want == 0 {
+			t.Errorf("instance %d has %d bytes of records, want %d: %v", i, len(schedule), want, err)
+		}
 	}
 	for index, want := range []map[string]string{
 		{"group.id": "defaults", "enable.auto.commit": "true"},

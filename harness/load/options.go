@@ -1,6 +1,8 @@
 package load
 
 import (
+	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -56,7 +58,9 @@ func (s *clientOptions) setCommonOptions(p *ClientProcessConfig, clientID string
 	s.set("AlwaysRetryEOF", true, kgo.AlwaysRetryEOF())
 	s.addJournalNote("client", "franz-go "+kgoVersion())
 	dialer := &net.Dialer{Timeout: 10 * time.Second, Control: useReno}
-	s.options = append(s.options, kgo.Dialer(dialer.DialContext))
+	s.options = append(s.options, kgo.Dialer(func(ctx context.Context, network, address string) (net.Conn, error) {
+		return dialer.DialContext(ctx, network, cmp.Or(p.Routes[address], address))
+	}))
 }
 
 // useReno gives a socket the congestion control of the containers (see package cluster), because

@@ -97,13 +97,13 @@ func Start(ctx context.Context, launch ProcessLauncher, p ClientProcessConfig) (
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("load: start %s: %w", proc.name, err), os.Remove(file))
 	}
-	go proc.readStatusUntilExit(out, file)
+	go proc.readStatusUntilExit(out, append(p.schedulePaths(), file))
 	return proc, nil
 }
 
 // readStatusUntilExit reads the child's status lines until it exits, then stores its exit error and
-// removes its configuration file.
-func (p *Process) readStatusUntilExit(out io.Reader, file string) {
+// removes its input files.
+func (p *Process) readStatusUntilExit(out io.Reader, files []string) {
 	lines := bufio.NewScanner(out)
 	ready := sync.OnceFunc(func() { close(p.ready) })
 	for lines.Scan() {
@@ -116,7 +116,9 @@ func (p *Process) readStatusUntilExit(out io.Reader, file string) {
 	}
 	_, _ = io.Copy(io.Discard, out) // Discard any remaining output until the child exits.
 	err := p.child.Wait()
-	_ = os.Remove(file) // Remove the configuration file. Ignore errors, because its directory may already be gone.
+	for _, file := range files {
+		_ = os.Remove(file) // Its directory may already be gone.
+	}
 	p.mutex.Lock()
 	if p.killed {
 		err = nil

@@ -37,6 +37,9 @@ type ClientProcessConfig struct {
 	GroupID string    // overrides the consumer's group.id; "" uses the group's name in the scenario
 	JoinAt  time.Time // when a consumer that an autoscaler has started joins its group; otherwise zero
 
+	// Routes maps the address that a broker advertises to the one that franz-go dials instead. It may be nil.
+	Routes map[string]string
+
 	// These addresses replace Seeds if the cluster counts the traffic between racks.
 	ProducerSeedsByRack, ConsumerSeedsByRack map[string][]string
 

@@ -89,6 +89,7 @@ func Check(spec *scenario.Spec) error {
 		}
 	}
 	reasons = append(reasons, unsupportedLibraryReasons(spec)...)
+	reasons = append(reasons, unsupportedRateReasons(spec)...)
 	reasons = append(reasons, unsupportedCompactionReasons(spec)...)
 	reasons = append(reasons, unsupportedBufferReasons(spec)...)
 	reasons = append(reasons, unsupportedWindowReasons(spec)...)

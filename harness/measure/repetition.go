@@ -104,7 +104,7 @@ func (r *repetition) timeBeforeLoadStart() time.Duration {
 	if r.spec.HasWindows() {
 		headStart += streamsExtraHeadStart
 	}
-	return headStart + libraryHeadStart(r.spec)
+	return headStart + libraryHeadStart(r.spec) + scheduleHeadStart(r.spec)
 }
 
 // maxLoadStartJitter returns the maximum random delay before the load starts. Brokers check for
@@ -190,15 +190,14 @@ func removeStaleTempDirs(log io.Writer) {
 	}
 }
 
-// userlandProxyWarning is added to the result if the container engine publishes ports through a
-// userland proxy.
-const userlandProxyWarning = "the container engine's userland proxy accepts connections for dead brokers, " +
-	`so franz-go clients fail over later than they normally would; set "userland-proxy": false in daemon.json ` +
-	"and restart the engine, or use another client with Docker Desktop or rootless Docker"
+// userlandProxyWarning is added to the result if franz-go can reach the brokers only through a proxy.
+const userlandProxyWarning = "Docker Desktop and rootless Docker accept connections for dead brokers, " +
+	"so franz-go clients fail over later than they normally would; write client: java"
 
 // prepare warms up the cluster, creates the topics and starts the clients.
 func (r *repetition) prepare(ctx context.Context) error {
-	if r.testbed.cluster.UsesPortProxy() && r.spec.UsesClient(scenario.FranzGo) {
+	c := r.testbed.cluster
+	if c.UsesPortProxy() && c.RoutesAroundProxy() == nil && r.spec.UsesClient(scenario.FranzGo) {
 		r.warnings = append(r.warnings, diag.UserlandProxy.Warning(userlandProxyWarning))
 	}
 	r.warnings = append(r.warnings, streamsWarnings(r.spec)...)
@@ -489,6 +488,10 @@ func (r *repetition) saveRawData(ctx context.Context) error {
 		}
 	}
 	r.saveRawFile("faults.log", r.faultLog.Bytes())
+	if countRecords(r.spec) > maxRecordsInKeptJournals {
+		r.options.logWarning(r.spec, "the client journals are not kept, because they have over a million records")
+		return nil
+	}
 	return r.saveJournals()
 }
 

@@ -62,7 +62,9 @@ func (o *Options) checkEngine(ctx context.Context, spec *scenario.Spec) error {
 		return err
 	}
 	for _, s := range append([]*scenario.Spec{spec}, o.LaterScenarios...) {
-		if err := errors.Join(checkLimitations(s, &o.limitations), checkImage(s, &o.Image)); err != nil {
+		err := errors.Join(
+			checkLimitations(s, &o.limitations), checkImage(s, &o.Image), checkMemory(s, o.Engine.MemoryBytes))
+		if err != nil {
 			return fmt.Errorf("%s cannot run on this machine: %w", s.Name, err)
 		}
 	}

@@ -189,6 +189,7 @@ func (s *testbed) placeClient(c *client) {
 	brokers := s.regions[used].cluster
 	if library == scenario.FranzGo {
 		plan.Seeds = brokers.BootstrapServers()
+		plan.Routes = brokers.RoutesAroundProxy()
 		return
 	}
 	plan.Seeds = brokers.ContainerBootstrapServers()

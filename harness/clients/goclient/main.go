@@ -22,14 +22,14 @@ const connectBackoff = 100 * time.Millisecond
 // A plan is the JSON file that configures the process. Points in time are Unix nanoseconds.
 type plan struct {
 	Library     string          `json:"library"`
-	JournalPath string          `json:"journal"` // the journal already contains its header
-	Index       uint16          `json:"index"`   // index of the producer or consumer group in the scenario
-	Clients     []settings      `json:"clients"` // of each producer instance, or of the consumer
-	Topics      []string        `json:"topics"`  // names of the scenario's topics, by index
-	Records     []byte          `json:"records"` // a producer's schedule, as journal entries; nil for a consumer
-	RestartedAt int64           `json:"since"`   // records that were due earlier are skipped
-	Reads       []string        `json:"reads"`   // topics that a consumer subscribes to
-	StartAt     int64           `json:"begins"`  // when a consumer starts its client
+	JournalPath string          `json:"journal"`   // the journal already contains its header
+	Index       uint16          `json:"index"`     // index of the producer or consumer group in the scenario
+	Clients     []settings      `json:"clients"`   // of each producer instance, or of the consumer
+	Topics      []string        `json:"topics"`    // names of the scenario's topics, by index
+	Schedules   []string        `json:"schedules"` // each producer instance's file of entries; nil for a consumer
+	RestartedAt int64           `json:"since"`     // records that were due earlier are skipped
+	Reads       []string        `json:"reads"`     // topics that a consumer subscribes to
+	StartAt     int64           `json:"begins"`    // when a consumer starts its client
 	Commits     commitMode      `json:"commits"`
 	Assignor    string          `json:"assignor"` // protocol name of the assignor; "" for the library's default
 	Work        []time.Duration `json:"work"`     // processing times of successive records, repeated
@@ -86,7 +86,7 @@ func run(planPath string) error {
 	ctx, leave := context.WithCancel(context.Background())
 	defer leave()
 	go a.executeCommands(leave)
-	if a.Records == nil {
+	if a.Schedules == nil {
 		return a.runConsumer(ctx, l)
 	}
 	return a.runProducer(ctx, l)

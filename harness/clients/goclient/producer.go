@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"encoding/binary"
 	"strconv"
 	"sync"
 	"time"
@@ -15,27 +14,23 @@ type sendFunc func(ctx context.Context, record *entry, key, value []byte)
 // runProducer runs all instances of one producer until ctx is done. It does not flush, because the
 // ledger ignores outcomes after the end of the run.
 func (a *application) runProducer(ctx context.Context, l library) error {
-	records := make([]entry, len(a.Records)/binary.Size(entry{}))
-	if _, err := binary.Decode(a.Records, binary.LittleEndian, records); err != nil {
-		return err
-	}
-	schedules := make([][]entry, len(a.Clients))
-	for _, record := range records {
-		schedules[record.Instance] = append(schedules[record.Instance], record)
-	}
 	var instances sync.WaitGroup
-	for i, schedule := range schedules {
-		if len(schedule) == 0 {
+	for i, path := range a.Schedules {
+		s, err := openSchedule(path)
+		if err != nil {
+			return err
+		}
+		if s.current == nil {
 			continue
 		}
-		send, err := l.newProducer(ctx, a.Clients[i], a.Topics[schedule[0].Topic], a.journal)
+		send, err := l.newProducer(ctx, a.Clients[i], a.Topics[s.current.Topic], a.journal)
 		if err != nil {
 			return err
 		}
 		instances.Go(func() {
-			next := a.generate(ctx, schedule, send)
+			a.generate(ctx, s, send)
 			<-ctx.Done()
-			a.journal.append(entry{Kind: kindEnded, Producer: a.Index, Instance: uint16(i), Sequence: int64(next)})
+			a.journal.append(entry{Kind: kindEnded, Producer: a.Index, Instance: uint16(i), Sequence: s.position})
 		})
 	}
 	a.journal.reportReady()
@@ -44,17 +39,16 @@ func (a *application) runProducer(ctx context.Context, l library) error {
 	return nil
 }
 
-// generate sends each record when it is due, and returns the position of the first unsent one. In
-// a scheduled record, Offset is the key, or -1.
-func (a *application) generate(ctx context.Context, schedule []entry, send sendFunc) int {
+// generate sends each record when it is due. In a scheduled record, Offset is the key, or -1.
+func (a *application) generate(ctx context.Context, s *schedule, send sendFunc) {
 	idleSince := time.Now().UnixNano()
-	for i := range schedule {
-		record := &schedule[i]
+	for ; s.current != nil; s.advance() {
+		record := s.current
 		if record.ScheduledAt < a.RestartedAt {
 			continue
 		}
 		if !sleepUntil(ctx, record.ScheduledAt) {
-			return i
+			return
 		}
 		var key []byte
 		if record.Offset >= 0 {
@@ -66,5 +60,4 @@ func (a *application) generate(ctx context.Context, schedule []entry, send sendF
 		send(ctx, record, key, buildValue(record))
 		idleSince = time.Now().UnixNano()
 	}
-	return len(schedule)
 }

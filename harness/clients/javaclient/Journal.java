@@ -6,8 +6,6 @@ import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
-import java.util.List;
 
 /** The event log of this process. Each entry is a separate write call, so no entry is lost if the process is killed. */
 final class Journal {
@@ -28,15 +26,5 @@ final class Journal {
 		} catch (IOException failure) {
 			Main.abort(failure);
 		}
-	}
-
-	/** Decodes a sequence of entries without the journal header. */
-	static List<JournalEntry> read(byte[] entries) {
-		ByteBuffer input = ByteBuffer.wrap(entries).order(ByteOrder.LITTLE_ENDIAN);
-		List<JournalEntry> result = new ArrayList<>(input.remaining() / JournalEntry.SIZE);
-		while (input.hasRemaining()) {
-			result.add(new JournalEntry(input));
-		}
-		return result;
 	}
 }

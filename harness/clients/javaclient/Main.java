@@ -57,7 +57,7 @@ public final class Main {
 	}
 
 	private static Workload newWorkload(Plan plan, Journal journal) {
-		if (plan.records() != null) {
+		if (plan.schedules() != null) {
 			return new ProducerWorkload(plan, journal);
 		}
 		if (plan.mirror() != null) {

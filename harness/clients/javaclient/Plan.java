@@ -12,7 +12,7 @@ import java.util.Map;
  * @param index            the index of the producer or consumer group in the scenario
  * @param clientConfigs    the Kafka client properties: one map for each producer instance, or a single map for a consumer
  * @param topics           the names of the scenario's topics, by index; empty for those of another cluster
- * @param records          a producer's scheduled records, encoded as journal entries; null for a consumer
+ * @param schedules        the path of each producer instance's schedule, a file of journal entries; null for a consumer
  * @param partitioner      how a producer avoids unhealthy partitions, or null for the client's own partitioner
  * @param restartTime      when the process was restarted, or 0 on its first start; records due earlier are skipped
  * @param subscriptions    the topics that a consumer subscribes to
@@ -33,7 +33,7 @@ record Plan(
 	int index,
 	@JsonProperty("clients") List<Map<String, Object>> clientConfigs,
 	List<String> topics,
-	byte[] records,
+	List<String> schedules,
 	Partitioner partitioner,
 	@JsonProperty("since") long restartTime,
 	@JsonProperty("reads") List<String> subscriptions,

@@ -2,8 +2,6 @@ package kafkasim;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.producer.Callback;
@@ -34,11 +32,12 @@ final class ProducerInstance {
 	private final HealthAwarePartitioner partitioner;
 	private final int producer;
 	private final int instanceIndex;
-	private final List<String> topics;
 	private final Journal journal;
 	private final long restartTime;
 	private final BooleanSupplier stopping;
-	private final List<JournalEntry> records = new ArrayList<>();
+	private final Schedule schedule;
+	/** Null if the instance has no records. */
+	private final String topic;
 	private final long transactionNanos;
 	private boolean transactionsInitialized;
 	/** When to commit the open transaction, or 0 if none is open. */
@@ -53,23 +52,20 @@ final class ProducerInstance {
 		this.partitioner = plan.partitioner() == null ? null : new HealthAwarePartitioner(plan.partitioner());
 		this.producer = plan.index();
 		this.instanceIndex = instanceIndex;
-		this.topics = plan.topics();
 		this.journal = journal;
 		this.restartTime = plan.restartTime();
 		this.transactionNanos = plan.transactionNanos();
 		this.stopping = stopping;
-	}
-
-	void addRecord(JournalEntry record) {
-		records.add(record);
+		this.schedule = new Schedule(plan.schedules().get(instanceIndex));
+		this.topic = schedule.current() == null ? null : plan.topics().get(schedule.current().topic);
 	}
 
 	/** Blocks until the client has its topic's metadata. */
 	void connect() {
 		initTransactionsOnce();
-		while (!records.isEmpty()) {
+		while (topic != null) {
 			try {
-				client.partitionsFor(topics.get(records.get(0).topic));
+				client.partitionsFor(topic);
 				return;
 			} catch (TimeoutException timeout) {
 				// Retry until a broker responds.
@@ -91,14 +87,15 @@ final class ProducerInstance {
 
 	void generate() {
 		generator = Thread.currentThread();
-		while (nextIndex < records.size() && records.get(nextIndex).intended < restartTime) {
+		while (schedule.current() != null && schedule.current().intended < restartTime) {
+			schedule.advance();
 			nextIndex++;
 		}
 		initTransactionsOnce();
 		idleSince = Clock.now();
-		for (; nextIndex < records.size(); nextIndex++) {
-			JournalEntry scheduled = records.get(nextIndex);
-			var record = new ProducerRecord<>(topics.get(scheduled.topic), scheduled.offset < 0 ? null : Long.toString(scheduled.offset).getBytes(), buildValue(scheduled));
+		while (schedule.current() != null) {
+			JournalEntry scheduled = schedule.current();
+			var record = new ProducerRecord<>(topic, scheduled.offset < 0 ? null : Long.toString(scheduled.offset).getBytes(), buildValue(scheduled));
 			if (commitDeadline > 0 && commitDeadline <= Math.max(scheduled.intended, Clock.now())) {
 				endTransaction();
 			}
@@ -111,6 +108,8 @@ final class ProducerInstance {
 				commitDeadline = Clock.now() + transactionNanos;
 			}
 			send(scheduled, record);
+			schedule.advance();
+			nextIndex++;
 		}
 		if (commitDeadline > 0) {
 			endTransaction();
@@ -211,7 +210,10 @@ final class ProducerInstance {
 		e.producer = producer;
 		e.instance = instanceIndex;
 		e.sequence = nextIndex;
-		e.count = (int) records.stream().skip(nextIndex).filter(r -> r.intended <= e.at).count();
+		while (schedule.current() != null && schedule.current().intended <= e.at) {
+			schedule.advance();
+			e.count++;
+		}
 		journal.append(e);
 	}
 }

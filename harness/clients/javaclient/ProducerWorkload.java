@@ -19,9 +19,6 @@ final class ProducerWorkload implements Main.Workload {
 			var client = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
 			instances.add(new ProducerInstance(client, instances.size(), plan, journal, () -> stopping));
 		}
-		for (JournalEntry record : Journal.read(plan.records())) {
-			instances.get(record.instance).addRecord(record);
-		}
 	}
 
 	@Override

@@ -2,7 +2,7 @@
 // record values of harness/load (value.go).
 
 import { randomFillSync } from "node:crypto";
-import { openSync, writeSync } from "node:fs";
+import { closeSync, openSync, readSync, writeSync } from "node:fs";
 
 const ENTRY_BYTES = 64;
 const VALUE_HEADER_BYTES = 24;
@@ -86,27 +86,29 @@ export class Journal {
 }
 
 /**
- * Decodes a producer's schedule.
- * @param {Buffer} entries
- * @returns {ScheduledRecord[]}
+ * Yields the records of a producer instance, without holding them all in memory.
+ * @param {string} path
+ * @returns {Generator<ScheduledRecord>}
  */
-export function decodeSchedule(entries) {
-  return Array.from({ length: entries.length / ENTRY_BYTES }, (_, i) => {
-    const b = entries.subarray(i * ENTRY_BYTES);
+export function* readSchedule(path) {
+  const file = openSync(path, "r");
+  const b = Buffer.alloc(ENTRY_BYTES);
+  while (readSync(file, b) === ENTRY_BYTES) {
     const id = {
       producer: b.readUInt16LE(4),
       instance: b.readUInt16LE(6),
       sequence: b.readBigInt64LE(32),
       scheduledAt: b.readBigInt64LE(40),
     };
-    return {
+    yield {
       id,
       topic: b.readUInt16LE(8),
       key: b.readBigInt64LE(48),
       size: b.readInt32LE(16),
       randomEnd: b.readInt32LE(20),
     };
-  });
+  }
+  closeSync(file);
 }
 
 /**

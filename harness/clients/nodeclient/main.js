@@ -26,5 +26,5 @@ createInterface({ input: process.stdin })
   })
   .on("close", () => process.exit(1)); // The parent process has exited.
 
-await (plan.records === null ? runConsumer : runProducer)(plan, journal, control);
+await (plan.schedules === null ? runConsumer : runProducer)(plan, journal, control);
 process.exit(0);

@@ -14,7 +14,7 @@ const NANOS_PER_MILLI = 1e6;
  * @property {number} index the index of the producer or consumer group in the scenario
  * @property {Record<string, string>[]} clients the settings of each producer instance, or of the consumer
  * @property {string[]} topics the names of the scenario's topics, by index
- * @property {string | null} records a producer's schedule, as journal entries in base64; null for a consumer
+ * @property {string[] | null} schedules each producer instance's file of journal entries; null for a consumer
  * @property {number} since when the process was restarted, or 0; records that were due earlier are skipped
  * @property {string[]} reads the topics that a consumer subscribes to
  * @property {number} begins when a consumer starts its client

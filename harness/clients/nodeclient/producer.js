@@ -1,7 +1,7 @@
 // Producers that send the scenario's records on schedule and journal each record's outcome.
 
 import kafkajs from "kafkajs";
-import { buildValue, Code, decodeSchedule, describeValue, Kind, now } from "./journal.js";
+import { buildValue, Code, describeValue, Kind, now, readSchedule } from "./journal.js";
 import { createClient } from "./plan.js";
 
 /** @import { Journal, ScheduledRecord } from "./journal.js" */
@@ -15,13 +15,13 @@ import { createClient } from "./plan.js";
  * @param {Control} control
  */
 export async function runProducer(plan, journal, control) {
-  const records = decodeSchedule(Buffer.from(plan.records ?? "", "base64"));
+  const schedules = plan.schedules ?? [];
   const senders = await Promise.all(plan.clients.map((settings) => connect(settings, plan.topics, journal)));
   journal.reportReady();
   const instances = senders.map(async (send, instance) => {
     let [idleSince, cpuUsage] = [now(), process.cpuUsage()];
     let sequence = 0n;
-    for (const record of records.filter(({ id }) => id.instance === instance)) {
+    for (const record of readSchedule(schedules[instance])) {
       const due = record.id.scheduledAt;
       if (due >= plan.since) {
         if (!(await control.sleepUntil(due))) {

@@ -5,6 +5,7 @@ import os
 import struct
 import time
 from collections.abc import Iterator
+from pathlib import Path
 from typing import NamedTuple
 
 ENTRY_LAYOUT = struct.Struct("<BxhHHHxxiiiqqqqq")
@@ -86,6 +87,9 @@ def describe_value(kind: Kind, value: bytes) -> Entry:
     return Entry(kind, producer=producer, instance=instance, sequence=sequence, scheduled_at=due)
 
 
-def decode(entries: bytes) -> Iterator[Entry]:
-    """Decode a sequence of entries without the journal's header."""
-    return map(Entry._make, ENTRY_LAYOUT.iter_unpack(entries))
+def read_schedule(path: str, first: int = 0) -> Iterator[Entry]:
+    """Yield the records of a producer instance, without holding them all in memory."""
+    with Path(path).open("rb") as file:
+        file.seek(first * ENTRY_LAYOUT.size)
+        while entries := file.read(1024 * ENTRY_LAYOUT.size):
+            yield from map(Entry._make, ENTRY_LAYOUT.iter_unpack(entries))

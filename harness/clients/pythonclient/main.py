@@ -28,7 +28,7 @@ def run(plan: Plan, control: Control) -> None:
     sys.path.append(f"{os.path.dirname(__file__)}/{plan['library']}-{plan['release']}")
     library = importlib.import_module("with_" + plan["library"].replace("-", "_"))
     journal = Journal(plan["journal"])
-    if plan["records"] is None:
+    if plan["schedules"] is None:
         Member(plan, journal, control).run(library.Consumer)
     else:
         run_producer(plan, journal, control, library.Producer)

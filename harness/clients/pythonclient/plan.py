@@ -16,7 +16,7 @@ class Plan(TypedDict):
     index: int  # the index of the producer or consumer group in the scenario
     clients: list[dict[str, str]]  # the settings of each producer instance, or of the consumer
     topics: list[str]  # the names of the scenario's topics, by index
-    records: str | None  # a producer's schedule, as journal entries in base64; None for a consumer
+    schedules: list[str] | None  # each producer instance's file of entries; None for a consumer
     since: int  # when the process was restarted, or 0; records that were due earlier are skipped
     reads: list[str]  # the topics that a consumer subscribes to
     begins: int  # when a consumer starts its client

@@ -1,6 +1,5 @@
 """Producers that send the scenario's records on schedule and journal each record's outcome."""
 
-import base64
 import functools
 import os
 import threading
@@ -9,7 +8,7 @@ from collections.abc import Callable
 from typing import NamedTuple, Protocol
 
 from child_process import ChildProcess
-from journal import VALUE_HEADER, VALUE_MAGIC, Entry, Journal, Kind, decode
+from journal import VALUE_HEADER, VALUE_MAGIC, Entry, Journal, Kind, read_schedule
 from plan import Control, Plan
 
 
@@ -47,7 +46,7 @@ class Client(Protocol):
 
 
 ClientFactory = Callable[[dict[str, str], Journal, Control], Client]
-Schedules = list[tuple[int, list[Entry]]]  # the index and the records of each instance
+Schedules = list[tuple[int, str]]  # the index of each instance, and the path of its schedule
 
 
 def run_producer(plan: Plan, journal: Journal, control: Control, create: ClientFactory) -> None:
@@ -56,10 +55,7 @@ def run_producer(plan: Plan, journal: Journal, control: Control, create: ClientF
     Instances represent separate processes, so they must not wait for each other's interpreter
     lock while a core is free.
     """
-    schedules: Schedules = [(i, []) for i in range(len(plan["clients"]))]
-    for record in decode(base64.b64decode(plan["records"] or "")):
-        _, schedule = schedules[record.instance]
-        schedule.append(record)
+    schedules = list(enumerate(plan["schedules"] or []))
     processes = min(len(schedules), len(os.sched_getaffinity(0)))
     start = functools.partial(start_instances, plan, journal, control, create)
     children = [
@@ -85,7 +81,7 @@ def start_instances(
     instances = []
     for i, schedule in schedules:
         instance = Instance(plan, journal, control, i, create(plan["clients"][i], journal, control))
-        instance.schedule = schedule
+        instance.schedule_path = schedule
         instances.append(instance)
     threads = [threading.Thread(target=instance.run) for instance in instances]
     for thread in threads:
@@ -105,7 +101,7 @@ class Instance:
     def __init__(
         self, plan: Plan, journal: Journal, control: Control, index: int, client: Client
     ) -> None:
-        self.schedule: list[Entry] = []
+        self.schedule_path = ""
         self._plan = plan
         self._journal = journal
         self._control = control
@@ -114,8 +110,8 @@ class Instance:
         self._next_sequence = 0
 
     def connect(self) -> None:
-        if self.schedule:
-            self._client.connect(self._plan["topics"][self.schedule[0].topic])
+        if first := next(read_schedule(self.schedule_path), None):
+            self._client.connect(self._plan["topics"][first.topic])
 
     def run(self) -> None:
         """Serve delivery reports while another thread sends, so that their times are accurate."""
@@ -125,7 +121,8 @@ class Instance:
         generator.join()
         self._client.flush()
         now = time.time_ns()
-        unsent = sum(r.scheduled_at <= now for r in self.schedule[self._next_sequence :])
+        rest = read_schedule(self.schedule_path, self._next_sequence)
+        unsent = sum(r.scheduled_at <= now for r in rest)
         ended = Entry(Kind.ENDED, producer=self._plan["index"], instance=self._index)
         self._journal.append(ended._replace(sequence=self._next_sequence, size=unsent))
 
@@ -136,7 +133,7 @@ class Instance:
         interpreter lock. kafka-python 3 spins while a broker accepts no more requests.
         """
         idle_since, cpu_time = time.time_ns(), time.process_time_ns()
-        for record in self.schedule:
+        for record in read_schedule(self.schedule_path):
             if record.scheduled_at >= self._plan["since"]:
                 if not self._control.sleep_until(record.scheduled_at):
                     return
