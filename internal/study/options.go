@@ -33,6 +33,9 @@ type Options struct {
 	OnlyOwnRuns    bool                // no year and no worst case, so their objectives have no data
 	StopsAtFailure bool                // the same, but only if an objective is already missed
 
+	// ForcesCoarseWindows uses a coarse copy even if the full size fits, to score what a larger cluster gets.
+	ForcesCoarseWindows bool
+
 	SkipCause  bool // Run only judges
 	SkipSearch bool // Explain tests neither faults nor fixes
 	SkipReplay bool // Run records no replay

@@ -232,3 +232,15 @@ func TestPeakDecidesALimitBetweenSimilarFigures(t *testing.T) {
 		t.Errorf("the %s model ran, and the verdict's basis is %v", set.Plane, o.Basis)
 	}
 }
+
+func TestWindowShowsARebalancePauseWithoutAnObjectiveOnIt(t *testing.T) {
+	t.Parallel()
+	o := study.Options{SkipCause: true, IsModelAutomatic: true, Model: models.Options{Plane: modelname.Flow}}
+	set := runWith(t, windowCase("coordinator-is-cut-off"), o)
+
+	const least = 25 / 1.5 // real Kafka's figure, within the factor of verify --suite loaded
+	flow := set.MaxOrZero(metricname.RebalancePause)
+	if shown := objectives.WithDecidingFigures(set).MaxOrZero(metricname.RebalancePause); !(shown > max(least, flow)) {
+		t.Errorf("the report shows a pause of %v s, and the flow model has %v s", shown, flow)
+	}
+}

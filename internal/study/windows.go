@@ -28,7 +28,12 @@ func (r *Result) windowsPart(ctx context.Context) (part, error) {
 		return noPart, nil
 	}
 
-	options := exact.Options{IsRequested: o.Effort == budget.Thorough, Guard: o.MemoryGuard, Model: o.Model}
+	options := exact.Options{
+		IsRequested:  o.Effort == budget.Thorough,
+		ForcesCoarse: o.ForcesCoarseWindows,
+		Guard:        o.MemoryGuard,
+		Model:        o.Model,
+	}
 	windows, check, err := exact.Compare(ctx, r.Spec, r.Set, options)
 	store := func(to *Result) {
 		to.Set.Exact = windows

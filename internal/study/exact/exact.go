@@ -51,8 +51,9 @@ type MemoryGuard func(bytesPerRun unit.Bytes, workers int) (int, error)
 
 // Options configure Compare.
 type Options struct {
-	IsRequested bool        // by --exact
-	Guard       MemoryGuard // may be nil
+	IsRequested  bool        // by --exact
+	ForcesCoarse bool        // no fault gets a full-size window if it can get a coarse copy
+	Guard        MemoryGuard // may be nil
 	// Model.Progress counts the requested runs of the batch model, and Model.Plane is ignored.
 	Model models.Options
 }
@@ -66,7 +67,7 @@ func Compare(
 		return nil, nil, nil
 	}
 
-	s := &comparison{spec: spec, set: set, guard: o.Guard, isRequested: o.IsRequested}
+	s := &comparison{spec: spec, set: set, guard: o.Guard, isRequested: o.IsRequested, forcesCoarse: o.ForcesCoarse}
 	s.options = models.Options{Workers: o.Model.Workers, Cache: cmp.Or(o.Model.Cache, &models.Cache{})}
 	s.decisive, s.objectiveMetricCount = decisiveMetrics(spec)
 	s.focus = closestLimit(spec, set)
@@ -97,11 +98,12 @@ func Compare(
 
 // A comparison holds the windows of one result, and the work spent on them.
 type comparison struct {
-	spec        *scenario.Spec
-	set         *result.Set
-	options     models.Options
-	guard       MemoryGuard // may be nil
-	isRequested bool
+	spec         *scenario.Spec
+	set          *result.Set
+	options      models.Options
+	guard        MemoryGuard // may be nil
+	isRequested  bool
+	forcesCoarse bool
 
 	decisive             []comparedMetric // what the objectives limit, followed by the figures of the summary
 	objectiveMetricCount int

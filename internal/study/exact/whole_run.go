@@ -17,8 +17,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// decisiveMetrics returns the figures that the objectives limit and their number, followed by those that a summary
-// shows.
+// decisiveMetrics returns the figures that the objectives limit and their number, followed by the losses and delays
+// that a report shows.
 func decisiveMetrics(spec *scenario.Spec) (all []comparedMetric, ofObjectives int) {
 	add := func(statistic wait.Statistic, metrics ...string) {
 		for _, metric := range metrics {
@@ -39,6 +39,7 @@ func decisiveMetrics(spec *scenario.Spec) (all []comparedMetric, ofObjectives in
 	add(wait.Max, metricname.ProduceStall, metricname.LagTime, metricname.LagRecords, metricname.BrokerUtilizationPeak,
 		metricname.RecordsTruncated, metricname.RecordsDuplicatedProduced, metricname.RecordsDuplicatedConsumed)
 	add(wait.Max, result.LostRecordMetricNames...)
+	add(wait.Max, metricname.RebalancePause)
 	add(wait.Max, metricname.ProduceLatency, metricname.DeliveryLatency)
 	add(p99, metricname.ProduceLatency, metricname.DeliveryLatency)
 	return all, ofObjectives

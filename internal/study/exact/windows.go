@@ -215,7 +215,11 @@ func (s *comparison) isGapIdle(w *window, second int) bool {
 func (s *comparison) chooseCoarseness(w *window, allowance work.Units, mayBeCoarse bool) {
 	x := s.firstRun.newExcerpt(w.span)
 	options := []coarse.Level{{}}
-	if mayBeCoarse && coarse.CanCopy(x.spec) {
+	switch {
+	case !coarse.CanCopy(x.spec):
+	case s.forcesCoarse:
+		options = coarse.Levels
+	case mayBeCoarse:
 		options = append(options, coarse.Levels...)
 	}
 
