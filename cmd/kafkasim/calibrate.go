@@ -349,6 +349,7 @@ func sampleHardwareFromProfile(p *calibrate.Profile, o verifyCalibrationOptions,
 	}
 	return &calibratedHardware{
 		hardwareSamples: p.SampleHardware(draws, o.seed),
+		fitted:          p.Hardware,
 		provenance:      verify.Calibration{Profile: p.Hardware.Name, Source: source, Provenance: p.SummaryLines()},
 	}
 }

@@ -168,12 +168,7 @@ func commandStubs() []commandStub {
 		{`^kafka-producer-perf-test.sh `, "it needs a cluster", ""},
 		{`^promtool `, "it needs Prometheus", ""},
 		{`^curl .* http://prometheus:9090/`, "it needs a cluster's Prometheus", ""},
-		{`^bin/kafkasim verify ([a-z-]+$|--suite (day|generated) )`, "it runs real Kafka", ""},
-		{
-			`^bin/kafkasim verify (docs/examples/day.yaml --keep|--suite losses --seed \d+ --keep) `,
-			"it runs real Kafka",
-			"",
-		},
+		{`^bin/kafkasim verify ([a-z-]+$|--suite [a-z]+ --seed |docs/examples/\S+ --keep )`, "it runs real Kafka", ""},
 	}
 }
 
@@ -403,7 +398,8 @@ func mainForDocCommands() {
 	}
 	os.Args = slices.Concat(os.Args[:1], withoutDefaultTimeLimit(os.Args[1:], unlimited...))
 
-	switch isBrief := os.Getenv("KAFKASIM_BRIEF") != "" && len(os.Args) >= 2; {
+	needsSeries := slices.Contains(os.Args, "--with") // A brief run of the flow model has none to compare.
+	switch isBrief := os.Getenv("KAFKASIM_BRIEF") != "" && len(os.Args) >= 2 && !needsSeries; {
 	case isBrief:
 	case os.Getenv(skipSearchVariable) == "":
 		main()

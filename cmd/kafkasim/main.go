@@ -34,6 +34,7 @@ func newProgram() program {
 		simulateRunRange:      models.SimulateRunRange,
 		process:               memory.CurrentProcess(),
 		measureOnRealKafka:    measureKafka,
+		findCapacity:          findCapacity,
 		checkMeasurable:       checkMeasurable,
 		measureHealthyCluster: measureHealthy,
 		getenv:                os.Getenv,

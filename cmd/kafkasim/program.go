@@ -17,6 +17,7 @@ import (
 
 	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/cmd/internal/memory"
+	"github.com/kafkasim/kafkasim/harness/verifier"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result/part"
 	"github.com/kafkasim/kafkasim/reports/render"
@@ -33,9 +34,10 @@ type program struct {
 	simulateRunRange      simulateRunRangeFunc
 	measureOnRealKafka    measureKafkaFunc           // runs a scenario on real Kafka
 	checkMeasurable       func(*scenario.Spec) error // returns an error if real Kafka cannot run the scenario
-	calibrateHardware     calibrateFunc              // finds the local machine's hardware profile
-	measureHealthyCluster measureHealthyClusterFunc  // measures a healthy cluster for a calibration
-	process               *memory.Process            // if nil, memory is not guarded
+	findCapacity          verifier.CapacityFinder
+	calibrateHardware     calibrateFunc             // finds the local machine's hardware profile
+	measureHealthyCluster measureHealthyClusterFunc // measures a healthy cluster for a calibration
+	process               *memory.Process           // if nil, memory is not guarded
 	getenv                func(string) string
 	skipSearch            bool    // for tests; see study.Options.SkipSearch
 	worstCaseShare        float64 // for tests; see study.Options.WorstCaseShare

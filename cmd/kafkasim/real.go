@@ -126,6 +126,15 @@ func (o *realKafkaOptions) resolveImage(ctx context.Context, e image.Engine, spe
 // checkMeasurable returns an error if spec cannot be run on real Kafka on this machine.
 func checkMeasurable(spec *scenario.Spec) error { return measure.Check(spec) }
 
+// findCapacity returns a check of whether the container engine carries a scenario's load.
+func findCapacity(ctx context.Context) (func(*scenario.Spec) error, error) {
+	e, err := engine.Connect(ctx, io.Discard)
+	if err != nil {
+		return nil, testbedError{err}
+	}
+	return func(spec *scenario.Spec) error { return measure.CheckCapacity(spec, e.CPUCount, e.MemoryBytes) }, nil
+}
+
 // runClientProcess runs one Kafka client process during a measurement on real Kafka. The file at
 // the path plan describes what the client does.
 func runClientProcess(ctx context.Context, plan string, stdin io.Reader, stdout, stderr io.Writer) error {

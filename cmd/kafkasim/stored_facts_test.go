@@ -57,9 +57,12 @@ func TestStoredVerificationKeepsItsFacts(t *testing.T) {
 	}
 }
 
-func TestStoredSmallCopyAndLossesKeepTheirKeys(t *testing.T) {
+func TestStoredSmallCopyAndSeriesKeepTheirKeys(t *testing.T) {
 	t.Parallel()
-	samples := map[string]any{smallCopyOriginFile: &verify.SmallCopy{}, "losses-series.json": &verify.Series{}}
+	samples := map[string]any{
+		smallCopyOriginFile: &verify.SmallCopy{}, "losses-series.json": &verify.Series{},
+		"loaded-series.json": &verify.Series{},
+	}
 	for name, value := range samples {
 		if err := json.Unmarshal([]byte(mustReadFile(t, factsTestdataDir+name)), value); err != nil {
 			t.Fatal(err)

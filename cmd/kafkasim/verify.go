@@ -90,7 +90,9 @@ func (s *session) verifyCommand() *cobra.Command {
 			"It saves every repetition " +
 			"in the --keep directory (default generated-SEED), so the same command resumes a series that was " +
 			"stopped. --suite losses is resumed in the same way. It runs each sequence once, and once more with the " +
-			"suggested fix. Only the lost records decide its verdict.\n\n" +
+			"suggested fix. Only the lost records decide its verdict. --suite loaded is also resumed. It has " +
+			"faults of minutes at 10,000 to 30,000 records/s, and its verdict is on the figures that `kafkasim run` " +
+			"shows for a day.\n\n" +
 			"Exit codes: 0 the predictions hold; 98 too few measurements to decide; 99 a prediction missed; 104 " +
 			"a scenario is invalid or cannot be measured. A correct model exits with 99 at most 1 time in 20.",
 		Example: "  kafkasim verify leader-crash-acks-1\n" +
@@ -108,16 +110,16 @@ func (s *session) verifyCommand() *cobra.Command {
 			"kafka-python and aiokafka), cloud (zones, links and storage), "+
 			"day (a daily curve, autoscalers and a zone outage), generated (random scenarios, "+
 			"drawn from --seed), java (scenarios with Java clients), kafka3 (Kafka 3.9), librdkafka, "+
-			"losses (sequences of faults from the worst-case search), "+
+			"loaded (busy clusters, drawn from --seed), losses (sequences of faults from the worst-case search), "+
 			"regions (two clusters and MirrorMaker 2), share (share groups), streams (Kafka Streams) or all")
 	flags.IntVar(&o.seriesCount, "count", defaultSeriesCount,
-		fmt.Sprintf("draw `N` scenarios for --suite generated, or sequences for --suite losses, which has %d",
-			defaultLossCount))
+		fmt.Sprintf("draw `N` cases for --suite generated; the default is %d for --suite loaded, and %d for losses",
+			verify.MinLoadedScenarios, defaultLossCount))
 	flags.IntVar(&o.measuredRepetitions, "repetitions", defaultMeasuredRepetitions,
 		"run each scenario `N` times on real Kafka")
 	flags.IntVar(&o.maxRetries, "repeat-disturbed", 2,
 		"per scenario, retry up to `N` repetitions that other activity on the machine disturbed; "+
-			"--suite losses retries none by default")
+			"--suite loaded and losses retry none by default")
 	flags.IntVar(&o.simulatedRunCount, "replications",
 		0, fmt.Sprintf("simulate `N` runs per scenario (default %d, or %d for a single scenario)",
 			defaultVerifyRunCount, singleScenarioVerifyRunCount))
@@ -168,7 +170,9 @@ func (s *session) runVerify(cmd *cobra.Command, args []string, o *verifyOptions)
 		o.setSeriesDefaults(isSet)
 		return s.verifySeries(cmd.Context(), o)
 	case isSet("count"):
-		return usageError(errors.New("--count applies only to generated scenarios; add --suite generated or losses"))
+		return usageError(
+			errors.New("--count applies only to generated scenarios; add --suite generated, loaded or losses"),
+		)
 	case isSet("seed"):
 		o.overrides = append(o.overrides, "seed="+strconv.FormatUint(o.seed, 10))
 	}
@@ -186,8 +190,8 @@ func (o *verifyOptions) scenarioNames(args []string) ([]string, error) {
 			return names, nil
 		}
 		return nil, usageError(fmt.Errorf(
-			"--suite %s is not valid; use short, clients, cloud, day, generated, java, kafka3, librdkafka, losses, "+
-				"regions, share, streams or all", o.suiteName))
+			"--suite %s is not valid; use short, clients, cloud, day, generated, java, kafka3, librdkafka, loaded, "+
+				"losses, regions, share, streams or all", o.suiteName))
 	case len(args) == 0:
 		return nil, usageError(
 			errors.New("missing argument; usage: kafkasim verify FILE|NAME...|--suite SUITE [flags]"),
@@ -207,11 +211,16 @@ func (o *verifyOptions) validate() error {
 		return usageError(fmt.Errorf("--plane %s cannot be verified; use batch or flow", o.model))
 	case o.requiredCoveragePercent != "" && o.suiteName == string(suite.Losses):
 		return usageError(errors.New("--pooled does not apply to --suite losses, which judges only lost records"))
+	case o.isLoadedSuite() && (o.requiredCoveragePercent != "" || o.model != modelname.Batch):
+		return usageError(errors.New("--suite loaded scores the default answer and the batch model; " +
+			"remove --pooled and --plane"))
 	case o.seriesCount < 1:
 		return usageError(fmt.Errorf("--count %d is out of range; use 1 or more", o.seriesCount))
 	case o.maxRetries < 0:
 		return usageError(fmt.Errorf("--repeat-disturbed %d is out of range; use 0 or more", o.maxRetries))
-	case o.simulatedRunCount < method.MinReplications:
+	case o.simulatedRunCount < 1:
+		return usageError(fmt.Errorf("--runs %d is out of range; use 1 or more", o.simulatedRunCount))
+	case o.simulatedRunCount < method.MinReplications && !o.isLoadedSuite():
 		return usageError(fmt.Errorf("--runs %d is too low; a 95 %% prediction interval needs at least %d runs",
 			o.simulatedRunCount, method.MinReplications))
 	case o.parallelism < 1:
@@ -409,6 +418,8 @@ func (s *session) newPredictionVerifier(o *verifyOptions, hardware *calibratedHa
 		MinCoverage: coverage,
 		Calibration: hardware.provenance,
 		Image:       o.kafkaImage,
+		Hardware:    hardware.fitted,
+		Workers:     o.parallelism,
 	}
 	v.Calibration.HardwareProfileCount = len(hardware.hardwareSamples)
 	return v

@@ -31,6 +31,7 @@ type calibratedHardware struct {
 	// hardwareSamples holds hardware configurations that are equally likely given the calibration
 	// measurements. It has one element if the hardware profile is treated as exact.
 	hardwareSamples []scenario.Hardware
+	fitted          scenario.Hardware // the most likely configuration
 	// origin of the hardware profile; its HardwareProfileCount is set by newPredictionVerifier
 	provenance verify.Calibration
 }

@@ -132,5 +132,9 @@ func (v *predictionVerifier) writePlots(compared *verify.Verification) error {
 			return err
 		}
 	}
+
+	if figure := plot.DefaultAnswerFigure(compared.Series); figure != nil {
+		return v.writeFigures(v.options.plotDir, []*plot.Figure{figure}, formatSVG|formatPNG)
+	}
 	return nil
 }

@@ -25,12 +25,14 @@ const (
 	defaultLossCount = 30
 	// defaultLossRunCount is lower than for other suites, because only the median and the range are needed.
 	defaultLossRunCount = 2 * hardwareSampleCount
+	// defaultLoadedRunCount gives only a median, because each run has millions of records.
+	defaultLoadedRunCount = 5
 )
 
 // isSeries reports whether the scenarios of --suite are drawn from a seed.
-func (o *verifyOptions) isSeries() bool {
-	return o.suiteName == string(suite.Generated) || o.suiteName == string(suite.Losses)
-}
+func (o *verifyOptions) isSeries() bool { return suite.Suite(o.suiteName).IsKnown() }
+
+func (o *verifyOptions) isLoadedSuite() bool { return o.suiteName == string(suite.Loaded) }
 
 // setSeriesDefaults sets the flags whose defaults differ in a series.
 func (o *verifyOptions) setSeriesDefaults(isSet func(flag string) bool) {
@@ -48,12 +50,18 @@ func (o *verifyOptions) setSeriesDefaults(isSet func(flag string) bool) {
 		setDefault("repeat-disturbed", &o.maxRetries, 0) // Timeouts of seconds decide these losses.
 		setDefault("replications", &o.simulatedRunCount, defaultLossRunCount)
 	}
+	if o.isLoadedSuite() {
+		setDefault("count", &o.seriesCount, verify.MinLoadedScenarios)
+		setDefault("repetitions", &o.measuredRepetitions, 1)
+		setDefault("repeat-disturbed", &o.maxRetries, 0) // The load itself delays the clients.
+		setDefault("replications", &o.simulatedRunCount, defaultLoadedRunCount)
+	}
 	if o.savedMeasurementDir != "" {
 		setDefault("count", &o.seriesCount, math.MaxInt)
 	}
 }
 
-// A series is one invocation of `kafkasim verify --suite generated` or `--suite losses`.
+// A series is one invocation of `kafkasim verify` with a suite that is drawn from a seed.
 type series struct {
 	*session
 	verifier.Series
@@ -131,6 +139,7 @@ func (x *series) host() verifier.Host {
 			return scenarioText{name: path, source: text}.parse()
 		},
 		CheckMeasurable: x.checkMeasurable,
+		FindCapacity:    x.findCapacity,
 		RunOnKafka:      x.runAttempt,
 		IsFatal:         func(err error) bool { return errors.As(err, new(testbedError)) },
 		LogProgress:     func(format string, args ...any) { x.options.logProgress(x.session, format, args...) },
@@ -196,7 +205,7 @@ func (x *series) hardware(ctx context.Context) (*calibratedHardware, error) {
 	}
 	return x.resolveHardware(ctx, verifyCalibrationOptions{
 		hardwareProfile:     saved.hardwareProfile,
-		hardwareSampleCount: hardwareSampleCount,
+		hardwareSampleCount: min(hardwareSampleCount, o.simulatedRunCount),
 		seed:                o.seed,
 		parallelism:         o.parallelism,
 		kafkaImage:          o.kafkaImage,

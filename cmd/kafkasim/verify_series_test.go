@@ -10,8 +10,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/kafkasim/kafkasim/harness/verifier"
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -54,6 +56,14 @@ func executeSeries(ctx context.Context, sessionTimeout float64, kafka *fakeSerie
 	p := fakeProgram()
 	p.simulate = fakeLeaderCrashSimulator(sessionTimeout)
 	p.measureOnRealKafka = kafka.measure
+	p.findCapacity = func(context.Context) (func(*scenario.Spec) error, error) {
+		return func(spec *scenario.Spec) error {
+			if spec.Producers[0].Rate.Peak > 10_000 || spec.Duration > 200*time.Second {
+				return errors.New("the machine is too small")
+			}
+			return nil
+		}, nil
+	}
 	p.getenv = func(string) string { return "" }
 	var stdout, stderr bytes.Buffer
 	args = append([]string{
@@ -220,4 +230,22 @@ func TestSuiteOfLossesRunsSequenceAndControlOnce(t *testing.T) {
 		t.Errorf("measured %v, want %v", kafka.attempts, want)
 	}
 	golden.File(t, "testdata/verify-losses.golden", resumed.stdout)
+}
+
+func TestLoadedSuiteScoresTheDefaultAnswer(t *testing.T) {
+	effort.Long(t)
+	kafka := &fakeSeriesKafka{before: func(string) error { return nil }}
+	dir := t.TempDir()
+	args := []string{"--suite", "loaded", "--count", "2", "--runs", "5", "--keep", dir, "--plots", dir}
+	if got := executeSeries(t.Context(), 9, kafka, append(args, "--plane", "flow")...); got.exitCode != exitUsage {
+		t.Errorf("with --plane: %+v", got)
+	}
+
+	got := executeSeries(t.Context(), 9, kafka, append(args, "--json", "-")...)
+	v := parseVerification(t, got.stdout)
+	runs := v.Series.Loaded
+	if v.Verdict == verify.Pass || len(runs) != 2 || !runs[1].IsCoarse || v.Series.LoadedSummary.Answer.Values == 0 {
+		t.Errorf("want two scored runs, the second with a coarse copy, and no pass: %+v", v.Series)
+	}
+	mustReadFile(t, filepath.Join(dir, "default-answer.svg"))
 }

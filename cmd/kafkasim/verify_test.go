@@ -125,6 +125,7 @@ func fakeCalibration(_ context.Context, o verifyCalibrationOptions) (*calibrated
 	o.reportProgress("looked at")
 	return &calibratedHardware{
 		hardwareSamples: []scenario.Hardware{*machine},
+		fitted:          *machine,
 		provenance:      verify.Calibration{Profile: "container", Source: "shipped"},
 	}, nil
 }

@@ -6,10 +6,12 @@
 // parser and the caller's check accept it. The clients and the kinds of faults are drawn first and kept
 // meanwhile, so that those with many restrictions are not drawn less often.
 //
-// In `--suite losses`, the worst-case search chooses the faults instead (losses.go).
+// In `--suite losses`, the worst-case search chooses the faults instead (losses.go). `--suite loaded` has
+// ordinary clusters with heavy traffic and faults of minutes (loaded.go).
 package suite
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -39,7 +41,11 @@ type Suite string
 const (
 	Generated Suite = "generated"
 	Losses    Suite = "losses"
+	Loaded    Suite = "loaded"
 )
+
+// IsKnown reports whether s is one of the suites above.
+func (s Suite) IsKnown() bool { return s == Generated || s == Losses || s == Loaded }
 
 // Names returns the names of a case's scenarios. Cases are numbered from 1.
 func (s Suite) Names(seed uint64, number int) []string {
@@ -57,7 +63,11 @@ func (s Suite) DrawCase(
 	if s == Losses {
 		return drawLoss(ctx, seed, number, check)
 	}
-	text, err := Draw(seed, number, check)
+	draw := Draw
+	if s == Loaded {
+		draw = drawLoaded
+	}
+	text, err := draw(seed, number, check)
 	return []string{text}, err
 }
 
@@ -148,6 +158,12 @@ type draft struct {
 	topics, producers, groups, faults []string
 	members                           int // of the group that faults target
 	lastFaultAt, lastFaultEnd         int // in seconds
+
+	// The following have defaults for short scenarios.
+	warmup, recovery int // in seconds
+	drain            string
+	runs             int
+	objectives       []string
 }
 
 func (d *draft) text() string {
@@ -157,9 +173,12 @@ func (d *draft) text() string {
 		w.Lines("description: " + writer.Text(d.description))
 	}
 	w.Linef("seed: %d", d.seed)
-	w.Linef("duration: %d s", max(warmupSeconds, d.lastFaultEnd)+recoverySeconds)
-	w.Linef("warmup: %d s", warmupSeconds)
-	w.Lines("drain: "+longestDrainPeriod, "cluster: "+d.cluster)
+	w.Linef("duration: %d s", max(warmupSeconds, d.lastFaultEnd)+cmp.Or(d.recovery, recoverySeconds))
+	w.Linef("warmup: %d s", cmp.Or(d.warmup, warmupSeconds))
+	if d.runs > 0 {
+		w.Linef("runs: %d", d.runs)
+	}
+	w.Lines("drain: "+cmp.Or(d.drain, longestDrainPeriod), "cluster: "+d.cluster)
 	if d.services != "" {
 		w.Lines("services: " + d.services)
 	}
@@ -170,6 +189,9 @@ func (d *draft) text() string {
 	}
 	if len(d.faults) > 0 {
 		w.List("faults", d.faults...)
+	}
+	if len(d.objectives) > 0 {
+		w.List("objectives", d.objectives...)
 	}
 	return w.String()
 }

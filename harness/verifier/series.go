@@ -41,6 +41,7 @@ type Host struct {
 
 	Parse           func(path string, text []byte) (*scenario.Spec, []scenario.Problem)
 	CheckMeasurable func(*scenario.Spec) error
+	FindCapacity    CapacityFinder
 	RunOnKafka      func(context.Context, *scenario.Spec, Attempt) error
 	// IsFatal reports whether an error of RunOnKafka prevents every other measurement too.
 	IsFatal func(error) bool
@@ -48,6 +49,9 @@ type Host struct {
 	LogProgress func(format string, args ...any)
 	LogError    func(format string, args ...any)
 }
+
+// A CapacityFinder returns a check of whether the machine carries a scenario's load.
+type CapacityFinder func(context.Context) (func(*scenario.Spec) error, error)
 
 // An Attempt resumes the measurement of a scenario. The fields are those of measure.Options.
 type Attempt struct {
@@ -106,8 +110,16 @@ func (x *Series) drawCase(ctx context.Context, number, count int) error {
 		x.LogProgress("searching for sequence %d of %d", number, count)
 	}
 	members := x.newCase(number)
+	checkCapacity := func(*scenario.Spec) error { return nil }
+	if x.Suite == suite.Loaded {
+		var err error
+		if checkCapacity, err = x.FindCapacity(ctx); err != nil {
+			return err
+		}
+	}
+
 	texts, err := x.Suite.DrawCase(ctx, x.Seed, number, func(spec *scenario.Spec) error {
-		return cmp.Or(models.CheckBatchModelSupport(spec), x.CheckMeasurable(spec))
+		return cmp.Or(models.CheckBatchModelSupport(spec), x.CheckMeasurable(spec), checkCapacity(spec))
 	})
 	if err != nil {
 		return fmt.Errorf("%s: %w", members[0].name, err)

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/harness/suite"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/part"
 	"github.com/kafkasim/kafkasim/reports/verify"
@@ -21,12 +22,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-const (
-	// MaxFailuresPerScenario is how often one invocation lets a scenario fail before it goes on to the next.
-	MaxFailuresPerScenario = 2
-	// typicalRepetitionTime is the estimate for the time left until the first repetition has finished.
-	typicalRepetitionTime = 75 * time.Second
-)
+// MaxFailuresPerScenario is how often one invocation lets a scenario fail before it goes on to the next.
+const MaxFailuresPerScenario = 2
 
 // A seriesScenario is a generated scenario and the attempts to measure it so far.
 type seriesScenario struct {
@@ -195,10 +192,18 @@ type seriesProgress struct {
 	doneBefore int
 }
 
+// typicalRepetitionTime returns the estimate until the first repetition has finished.
+func (p *seriesProgress) typicalRepetitionTime() time.Duration {
+	if p.Suite == suite.Loaded {
+		return 5 * time.Minute
+	}
+	return 75 * time.Second
+}
+
 func (p *seriesProgress) report() {
 	done := p.FinishedRepetitions()
 	measured := time.Duration(done - p.doneBefore)
-	perRepetition := (time.Since(p.began) + typicalRepetitionTime) / (measured + 1)
+	perRepetition := (time.Since(p.began) + p.typicalRepetitionTime()) / (measured + 1)
 	if left := p.PlannedRepetitions() - done; left > 0 {
 		p.LogProgress("series: %d of %d repetitions are done, about %s left",
 			done, p.PlannedRepetitions(),

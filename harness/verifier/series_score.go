@@ -42,12 +42,24 @@ func (x *Series) Score(
 			if err != nil {
 				return err
 			}
-			err = v.Add(ctx, spec)
-			if err == nil && x.Suite == suite.Losses {
-				previous := lossRuns[max(0, i-1)] // A control follows its sequence.
-				lossRuns[i] = verify.NewLossRuns(spec, &v.inputs[len(v.inputs)-1], c.isControl, previous)
+			if err := v.Add(ctx, spec); err != nil {
+				return err
 			}
-			return err
+
+			in := &v.inputs[len(v.inputs)-1]
+			switch x.Suite {
+			case suite.Losses:
+				previous := lossRuns[max(0, i-1)] // A control follows its sequence.
+				lossRuns[i] = verify.NewLossRuns(spec, in, c.isControl, previous)
+			case suite.Loaded:
+				answer, err := v.defaultAnswer(ctx, spec, suite.HasCoarseWindows(i+1))
+				if err != nil {
+					return err
+				}
+				summary.Loaded = append(summary.Loaded, verify.NewLoadedRuns(spec, in, answer)...)
+			case suite.Generated:
+			}
+			return nil
 		})
 		switch {
 		case ctx.Err() != nil:
@@ -68,7 +80,11 @@ func (x *Series) Score(
 			x.Dir, first.Scenario, first.Reason)
 	}
 	summary.Losses = slices.Concat(lossRuns...)
-	summary.Score(v.inputs)
+	if x.Suite == suite.Loaded { // Its few simulated runs give no intervals.
+		summary.ListFlawedRuns(v.inputs)
+	} else {
+		summary.Score(v.inputs)
+	}
 	return summary, nil
 }
 

@@ -28,6 +28,9 @@ type Verifier struct {
 	MinCoverage float64
 	Calibration verify.Calibration
 	Image       string // the Kafka image; "" for the default
+	// Hardware is the most likely configuration of the machine. The default answer is simulated on it, with Workers.
+	Hardware scenario.Hardware
+	Workers  int
 
 	inputs        []verify.ScenarioInput
 	kafkaVersions []string

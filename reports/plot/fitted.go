@@ -23,6 +23,21 @@ type CalibrationPoint struct {
 // equality, and the band around it a difference of at most 10 %. Points that are not positive and
 // finite are omitted. It returns nil if no points remain.
 func FittedVsMeasured(title, subtitle, unit string, fitPoints []CalibrationPoint) *Figure {
+	return agreementChart{
+		name: "fitted", title: title, subtitle: subtitle, unit: unit, xLabel: "measured", yLabel: "fitted",
+		bandFactor: 1.1, bandLabel: "within 10 %",
+	}.figure(fitPoints)
+}
+
+// An agreementChart plots predictions against measurements, with a band around the diagonal.
+type agreementChart struct {
+	name, title, subtitle string
+	unit, xLabel, yLabel  string
+	bandFactor            float64
+	bandLabel             string
+}
+
+func (a agreementChart) figure(fitPoints []CalibrationPoint) *Figure {
 	low, high := math.Inf(1), 0.0
 	var groups []string
 	var kept []CalibrationPoint
@@ -41,22 +56,28 @@ func FittedVsMeasured(title, subtitle, unit string, fitPoints []CalibrationPoint
 		return nil
 	}
 	p := newPanel()
-	p.X.Label.Text = "measured"
-	p.Y.Label.Text = "fitted"
+	p.X.Label.Text = a.xLabel
+	p.Y.Label.Text = a.yLabel
 	p.X.Scale = plot.LogScale{}
 	p.Y.Scale = plot.LogScale{}
-	p.X.Tick.Marker = logTicks{unit}
-	p.Y.Tick.Marker = logTicks{unit}
+	p.X.Tick.Marker = logTicks{a.unit}
+	p.Y.Tick.Marker = logTicks{a.unit}
 	low, high = low/1.3, high*1.3
 	p.X.Min = low
 	p.X.Max = high
 	p.Y.Min = low
 	p.Y.Max = high
+	band := a.bandFactor
 	p.Add(
 		newGrid(),
 		&plotter.Polygon{
 			XYs: []plotter.XYs{
-				{{X: low, Y: low / 1.1}, {X: high, Y: high / 1.1}, {X: high, Y: high * 1.1}, {X: low, Y: low * 1.1}},
+				{
+					{X: low, Y: low / band},
+					{X: high, Y: high / band},
+					{X: high, Y: high * band},
+					{X: low, Y: low * band},
+				},
 			},
 			Color: translucentBlue,
 		},
@@ -65,14 +86,14 @@ func FittedVsMeasured(title, subtitle, unit string, fitPoints []CalibrationPoint
 			LineStyle: draw.LineStyle{Color: mutedColour, Width: 0.8},
 		},
 	)
-	// Restore the axis ranges, because adding the 10 % band widened them.
+	// Restore the axis ranges, because adding the band widened them.
 	p.X.Min = low
 	p.X.Max = high
 	p.Y.Min = low
 	p.Y.Max = high
 	f := &Figure{
-		Name: "fitted", Title: title, Subtitle: subtitle, width: 560, height: 560,
-		legendEntries: []legendEntry{areaLegend("within 10 %", translucentBlue)},
+		Name: a.name, Title: a.title, Subtitle: a.subtitle, width: 560, height: 560,
+		legendEntries: []legendEntry{areaLegend(a.bandLabel, translucentBlue)},
 		draw:          func(c draw.Canvas) { p.Draw(c) },
 	}
 	for i, g := range groups {

@@ -57,14 +57,21 @@ func lossSuiteGoals(series *verify.Series) outcomeList {
 				"real Kafka, within a factor of %g or %d records",
 				format.WholePercent(verify.MinConfirmedShare), verify.LossFactor, verify.LossRecords),
 			fmt.Sprintf("observed %d of %d", s.Confirmed, s.Certain)),
-		goalOutcomeIfTested(s.Bounded > 0, s.AboveBound == 0, "no real run exceeds a calculated bound",
-			fmt.Sprintf("observed %d of %s that could", s.AboveBound, format.Count(s.Bounded, "run"))),
+		boundGoal(s.AboveBound, s.Bounded),
 		goalOutcomeIfTested(s.SafeControls > 0, s.FailedControls == 0,
 			"no control that is predicted to lose nothing loses a record",
 			fmt.Sprintf("observed %d of %d", s.FailedControls, s.SafeControls)),
-		goalOutcome(len(series.NotCompared) == 0, "every scenario is compared",
-			fmt.Sprintf("observed %d of %d, with %s",
-				series.ScenarioCount-len(series.NotCompared), series.ScenarioCount,
-				format.Count(len(series.Discarded), "discarded run"))),
+		comparedGoal(series),
 	}
+}
+
+func boundGoal(above, bounded int) outcome {
+	return goalOutcomeIfTested(bounded > 0, above == 0, "no real run exceeds a calculated bound",
+		fmt.Sprintf("observed %d of %s that could", above, format.Count(bounded, "run")))
+}
+
+func comparedGoal(s *verify.Series) outcome {
+	return goalOutcome(len(s.NotCompared) == 0, "every scenario is compared",
+		fmt.Sprintf("observed %d of %d, with %s",
+			s.ScenarioCount-len(s.NotCompared), s.ScenarioCount, format.Count(len(s.Discarded), "discarded run")))
 }

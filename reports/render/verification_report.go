@@ -86,14 +86,7 @@ func verificationReport(v *verify.Verification) *document {
 		}})
 	}
 	if v.Series != nil {
-		d.lead = nil
-		if v.Series.LossSummary == nil {
-			d.sections = slices.Concat(seriesSections(v.Series, v.WithMargin), irregularRunSections(v.Series),
-				d.sections)
-		} else {
-			d.sections = slices.Concat(lossSuiteSections(v.Series), irregularRunSections(v.Series))
-			d.sections = append(d.sections, warningSection(v.Warnings, nil))
-		}
+		d.leadWithSeries(v)
 	}
 	if v.Series != nil && v.Series.Suite == "" { // Dozens of scenarios would push the series' figures off the screen.
 		for i := range scenarios {
@@ -112,6 +105,24 @@ func verificationReport(v *verify.Verification) *document {
 		})
 	}
 	return d
+}
+
+// leadWithSeries puts the figures of a series first. If they decide the verdict, they replace those of the intervals.
+func (d *document) leadWithSeries(v *verify.Verification) {
+	s := v.Series
+	d.lead = nil
+	warnings := []section{warningSection(v.Warnings, nil)}
+
+	switch {
+	case s.LossSummary != nil:
+		d.sections = slices.Concat(lossSuiteSections(s), irregularRunSections(s), warnings)
+	case s.LoadedSummary != nil:
+		d.sections = slices.Concat(loadedSuiteSections(s), irregularRunSections(s), warnings)
+		d.keyFigures = nil
+		d.chart = func() *plot.Figure { return plot.DefaultAnswerFigure(s) }
+	default:
+		d.sections = slices.Concat(seriesSections(s, v.WithMargin), irregularRunSections(s), d.sections)
+	}
 }
 
 // addSmallCopies adds a notice to the verdict for each scenario that was scaled down, and lists the changes first.

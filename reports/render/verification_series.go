@@ -67,11 +67,11 @@ func irregularRunSections(s *verify.Series) []section {
 		discarded = append(discarded,
 			fmt.Sprintf("%s, repetition %d, %s: %s", d.Scenario, d.Repetition, d.Kind, d.Reason))
 	}
-	var flawed []block
-	if len(s.Flawed) > 0 {
-		flawed = []block{bullets(styleWarning, describeScenarioProblems(s.Flawed)...), faintParagraph(fmt.Sprintf(
+	flawed := []block{bullets(styleWarning, describeScenarioProblems(s.Flawed)...)}
+	if len(s.Flawed) > 0 && s.Total.All.MeasuredValueCount > 0 {
+		flawed = append(flawed, faintParagraph(fmt.Sprintf(
 			"Without the disturbed runs and the zeros, %s values are inside their intervals.",
-			describeCoverageCount(s.Total.Undisturbed)))}
+			describeCoverageCount(s.Total.Undisturbed))))
 	}
 	return []section{
 		{id: "flawed", title: "Runs with a disturbance, a skipped fault or no recovery", blocks: flawed},

@@ -60,6 +60,10 @@ func (in *ScenarioInput) validate() error {
 	return nil
 }
 
+func (in *ScenarioInput) hasSkippedFault() bool {
+	return diag.Index(in.Measured.Warnings, diag.FaultSkipped) >= 0
+}
+
 // totalReplications returns the total number of simulated runs in the prediction.
 func (in *ScenarioInput) totalReplications() int {
 	n := 0

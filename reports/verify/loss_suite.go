@@ -9,7 +9,6 @@ import (
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/lossbound"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -88,9 +87,6 @@ func lossLimits(spec *scenario.Spec) []lossLimit {
 // NewLossRuns compares each repetition's losses with the prediction and the calculated bounds. For a control,
 // sequence has the runs of its sequence.
 func NewLossRuns(spec *scenario.Spec, in *ScenarioInput, isControl bool, sequence []LossRun) (runs []LossRun) {
-	hasSkippedFault := slices.ContainsFunc(in.Measured.Warnings, func(w diag.Warning) bool {
-		return w.Kind == diag.FaultSkipped
-	})
 	hasSequenceLost := slices.ContainsFunc(sequence, func(r LossRun) bool { return r.Measured > 0 })
 	predicted := in.predictedCounts(metricname.RecordsLostAcked)
 	limits := lossLimits(spec)
@@ -99,7 +95,7 @@ func NewLossRuns(spec *scenario.Spec, in *ScenarioInput, isControl bool, sequenc
 			Scenario:    spec.Name,
 			Description: spec.Description,
 			IsControl:   isControl,
-			IsUntested:  isControl && (hasSkippedFault || !hasSequenceLost),
+			IsUntested:  isControl && (in.hasSkippedFault() || !hasSequenceLost),
 			Measured:    result.Figure(measured),
 			Least:       result.Figure(predicted[0]),
 			Median:      result.Figure(stats.Median(predicted)),
@@ -217,13 +213,8 @@ func countScenarios(runs []LossRun, matches func(*LossRun) bool) int {
 	return len(names)
 }
 
-// SetSeries adds the figures of a series, which may be nil. In the suite of losses they replace the verdict, because
-// one repetition is too few for the tests of the intervals.
-func (v *Verification) SetSeries(series *Series) {
-	v.Series = series
-	if series == nil || len(series.Losses) == 0 {
-		return
-	}
+// judgeLossSuite replaces the verdict of the intervals with that of the lost records.
+func (v *Verification) judgeLossSuite(series *Series) {
 	s := summarizeLosses(series.Losses)
 	series.LossSummary = s
 	v.Explanation = []string{"Only the lost records decide the verdict of this suite."}

@@ -42,6 +42,10 @@ type Series struct {
 	// Only the suite of losses has the following fields.
 	Losses      []LossRun    `json:"losses,omitempty"`
 	LossSummary *LossSummary `json:"loss_summary,omitempty"`
+
+	// Only the loaded suite has the following fields.
+	Loaded        []LoadedRun    `json:"loaded,omitempty"`
+	LoadedSummary *LoadedSummary `json:"loaded_summary,omitempty"`
 }
 
 // SeriesCoverage describes the measured values of some metrics and their prediction intervals.
@@ -104,6 +108,19 @@ type ScenarioProblem struct {
 	Reason   string `json:"reason"`
 }
 
+// SetSeries adds the figures of a series, which may be nil. In the loaded suite and that of losses they replace the
+// verdict, because one repetition is too few for the tests of the intervals.
+func (v *Verification) SetSeries(series *Series) {
+	v.Series = series
+	switch {
+	case series == nil:
+	case len(series.Losses) > 0:
+		v.judgeLossSuite(series)
+	case len(series.Loaded) > 0:
+		v.judgeLoadedSuite(series)
+	}
+}
+
 // ScoreSuite scores the named scenarios of a shipped suite. If it ended early, only the first ones have inputs.
 func ScoreSuite(suite string, names []string, inputs []ScenarioInput, discarded []DiscardedRun) *Series {
 	s := &Series{
@@ -137,6 +154,13 @@ func (s *Series) Score(inputs []ScenarioInput) {
 		group.WidthRatio = finiteMedian(group.widthRatios)
 		s.Groups = append(s.Groups, group)
 	}
+	s.ListFlawedRuns(inputs)
+	s.Total.WidthRatio = finiteMedian(s.Total.widthRatios)
+	slices.SortStableFunc(s.Misses, func(a, b Miss) int { return cmp.Compare(b.size(), a.size()) })
+}
+
+// ListFlawedRuns sets Flawed.
+func (s *Series) ListFlawedRuns(inputs []ScenarioInput) {
 	for i := range inputs {
 		for _, w := range inputs[i].Measured.Warnings {
 			if w.Kind == diag.MeasurementDisturbed || w.Kind == diag.FaultSkipped ||
@@ -145,17 +169,20 @@ func (s *Series) Score(inputs []ScenarioInput) {
 			}
 		}
 	}
-	s.Total.WidthRatio = finiteMedian(s.Total.widthRatios)
-	slices.SortStableFunc(s.Misses, func(a, b Miss) int { return cmp.Compare(b.size(), a.size()) })
+}
+
+// scoredStatistic returns the name of the total or the peak of a kind of metric.
+func scoredStatistic(kind result.Kind) string {
+	if kind == result.Distribution {
+		return "max"
+	}
+	return "value"
 }
 
 // newSeriesRow compares the total or the peak of a metric. It returns nil if neither side has a value.
 func newSeriesRow(in *ScenarioInput, name string) *metricRowState {
 	metric, _ := scenario.MetricByName(name)
-	column := "value"
-	if metric.Kind == result.Distribution {
-		column = "max"
-	}
+	column := scoredStatistic(metric.Kind)
 	isObserved := false
 	r := newMetricRowState(metric, name, column, in, func(set *result.Set) []float64 {
 		values := slices.Clone(statisticValuesPerRun(set, name, column))

@@ -1,0 +1,42 @@
+package plot
+
+import (
+	"fmt"
+
+	"github.com/kafkasim/kafkasim/reports/verify"
+	"github.com/kafkasim/kafkasim/sim/format"
+)
+
+// shortestPlottedSeconds replaces smaller values, because a logarithmic axis has no 0.
+const shortestPlottedSeconds = 0.1
+
+// DefaultAnswerFigure plots the default answer's losses, stalls and lags against real Kafka. It returns nil unless s is
+// a series of the loaded suite.
+func DefaultAnswerFigure(s *verify.Series) *Figure {
+	if s == nil {
+		return nil
+	}
+
+	var points []CalibrationPoint
+	for i := range s.Loaded {
+		r := &s.Loaded[i]
+		for k := range r.Values {
+			if v := &r.Values[k]; max(v.Measured, v.Answer) > 0 {
+				points = append(points, CalibrationPoint{
+					Category: v.Group,
+					Measured: max(shortestPlottedSeconds, r.InSeconds(v, v.Measured)),
+					Fitted:   max(shortestPlottedSeconds, r.InSeconds(v, v.Answer)),
+				})
+			}
+		}
+	}
+
+	return agreementChart{
+		name:  "default-answer",
+		title: "Predicted against real Kafka, in " + format.Count(len(s.Loaded), "run") + " under load",
+		subtitle: "Points below the band are optimistic. Records count as seconds of traffic. " +
+			"Values below 100 ms are drawn there.",
+		unit: "s", xLabel: "real Kafka", yLabel: "predicted",
+		bandFactor: verify.CloseFactor, bandLabel: fmt.Sprint("within a factor of ", verify.CloseFactor),
+	}.figure(points)
+}
