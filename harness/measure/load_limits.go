@@ -49,14 +49,14 @@ func unsupportedRateReasons(spec *scenario.Spec) (reasons []string) {
 
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
-		check("producer "+p.Name, p.Client, reduction.PeakRate(&p.Rate, spec.Duration))
+		check("producer "+p.Name, p.Client, peakRateOf(spec, p))
 	}
 	for i := range spec.Groups {
 		g := &spec.Groups[i]
 		rate := 0.0
 		for k := range spec.Producers {
 			if p := &spec.Producers[k]; receivesRecordsOf(spec, g, p) {
-				rate += reduction.PeakRate(&p.Rate, spec.Duration)
+				rate += peakRateOf(spec, p)
 			}
 		}
 		check("each consumer of group "+g.Name, g.Client, rate/float64(maxActiveMembers(spec, g)))
@@ -93,7 +93,20 @@ func maxActiveMembers(spec *scenario.Spec, g *scenario.Group) int {
 	return min(members, partitions)
 }
 
+// peakRateOf returns 0 for a producer without a schedule, which sends only as fast as it can.
+func peakRateOf(spec *scenario.Spec, p *scenario.Producer) float64 {
+	if !p.Arrivals.IsOpenLoop() {
+		return 0
+	}
+	return reduction.PeakRate(&p.Rate, spec.Duration)
+}
+
+// countRecordsOf returns the number of a producer's scheduled records.
 func countRecordsOf(spec *scenario.Spec, p *scenario.Producer) float64 {
+	if !p.Arrivals.IsOpenLoop() {
+		return 0
+	}
+
 	curve := workload.NewCurve(p.Rate, spec.Duration)
 	return curve.Integral(curve.End())
 }
