@@ -23,7 +23,7 @@ func TestLoadedScenariosAreBusyAndRunAtFullSize(t *testing.T) {
 		if small, err := smallcopy.NewIfNeeded(spec, checkVerifiable); small != nil || err != nil {
 			t.Errorf("%s does not run as it is: %v", spec.Name, err)
 		}
-		if rate := spec.Producers[0].Rate.Peak + spec.Producers[1].Rate.Peak; rate < 10_000 || rate > 30_000 {
+		if rate := spec.Producers[0].Rate.Peak + spec.Producers[1].Rate.Peak; !(rate >= 10_000 && rate <= 30_000) {
 			t.Errorf("%s has %v records/s", spec.Name, rate)
 		}
 		if faults := spec.Duration - (loadedFaultAt+loadedRecovery)*time.Second; faults < 2*time.Minute ||
