@@ -213,10 +213,8 @@ func (p docPage) runCommandsAndCheckOutput(t *testing.T, update bool) []string {
 	for _, c := range all {
 		// Exit codes 99 (an objective failed) and 98 (too few runs to decide an objective) are
 		// valid outcomes for a documented command.
-		isVerdict := regexp.MustCompile(`kafkasim (run|verify|audit|plan .* --traffic|check .* --set) `).MatchString(
-			c.text,
-		) &&
-			(c.exitCode == "99" || c.exitCode == "98")
+		judges := regexp.MustCompile(`(?s)kafkasim (run|verify|audit|plan .* --traffic|check .* --set) `)
+		isVerdict := judges.MatchString(c.text) && (c.exitCode == "99" || c.exitCode == "98")
 		isFixedExample := strings.HasPrefix(c.text, "bin/kafkasim run docs/examples/cluster.yaml --set")
 		if c.exitCode != "0" && (!isVerdict || isFixedExample) {
 			addProblem(c.lineNumber, "%s\nends with %s: %s%s",
