@@ -140,11 +140,8 @@ func checkMemory(spec *scenario.Spec, available int64) error {
 		p := &spec.Producers[i]
 		perRecord := 0.0
 		for _, topic := range topicsOf(spec, p) {
-			perRecord += float64(
-				spec.Topics[topic].ReplicationFactor,
-			)*float64(
-				p.RecordSize.Mean,
-			) + 2*bytesPerObservation
+			replicas := float64(spec.Topics[topic].ReplicationFactor)
+			perRecord += replicas*float64(p.RecordSize.Mean) + 2*bytesPerObservation
 		}
 		for k := range spec.Groups {
 			if receivesRecordsOf(spec, &spec.Groups[k], p) {
