@@ -67,10 +67,16 @@ func (x *Series) ScenarioCount() int { return len(x.scenarios) }
 // Load reads the scenarios of up to count cases. It draws those that the directory lacks if drawsMissing is set,
 // and otherwise stops at the first of them.
 func (x *Series) Load(ctx context.Context, count int, drawsMissing bool) error {
+	var checkCapacity func(*scenario.Spec) error // nil until a case is missing, so that stored cases need no engine
 	for number := 1; number <= count; number++ {
 		members, err := x.readCase(number)
 		if errors.Is(err, fs.ErrNotExist) && drawsMissing {
-			if err := x.drawCase(ctx, number, count); err != nil {
+			if checkCapacity == nil {
+				if checkCapacity, err = x.findCapacityCheck(ctx); err != nil {
+					return err
+				}
+			}
+			if err := x.drawCase(ctx, number, count, checkCapacity); err != nil {
 				return err
 			}
 			members, err = x.readCase(number)
@@ -104,20 +110,20 @@ func (x *Series) readCase(number int) (members []*seriesScenario, err error) {
 	return members, nil
 }
 
+// findCapacityCheck returns a check of a scenario's load. Only the loaded suite depends on the machine.
+func (x *Series) findCapacityCheck(ctx context.Context) (func(*scenario.Spec) error, error) {
+	if x.Suite != suite.Loaded {
+		return func(*scenario.Spec) error { return nil }, nil
+	}
+	return x.FindCapacity(ctx)
+}
+
 // drawCase writes the scenarios of a case.
-func (x *Series) drawCase(ctx context.Context, number, count int) error {
+func (x *Series) drawCase(ctx context.Context, number, count int, checkCapacity func(*scenario.Spec) error) error {
 	if x.Suite == suite.Losses {
 		x.LogProgress("searching for sequence %d of %d", number, count)
 	}
 	members := x.newCase(number)
-	checkCapacity := func(*scenario.Spec) error { return nil }
-	if x.Suite == suite.Loaded {
-		var err error
-		if checkCapacity, err = x.FindCapacity(ctx); err != nil {
-			return err
-		}
-	}
-
 	texts, err := x.Suite.DrawCase(ctx, x.Seed, number, func(spec *scenario.Spec) error {
 		return cmp.Or(models.CheckBatchModelSupport(spec), x.CheckMeasurable(spec), checkCapacity(spec))
 	})
