@@ -2,7 +2,6 @@ package verify
 
 import (
 	"fmt"
-	"math"
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/evidence"
@@ -101,24 +100,16 @@ func newLoadedValue(in *ScenarioInput, answer *result.Set, name string, repetiti
 		v.Answer = answer.MeanOrZero(name)
 	}
 
+	column := scoredStatistic(metric.Kind)
 	var simulated []float64
 	for _, set := range in.Predicted {
 		for run := range set.Replications {
-			simulated = append(simulated, totalOrPeak(set, name, metric.Kind, run))
+			simulated = append(simulated, statisticInRun(set, name, column, run))
 		}
 	}
 	v.Batch = stats.Median(simulated)
-	v.Measured = totalOrPeak(in.Measured, name, metric.Kind, repetition)
+	v.Measured = statisticInRun(in.Measured, name, column, repetition)
 	return v
-}
-
-// totalOrPeak returns a metric's figure in a run, or 0 if the run has none.
-func totalOrPeak(set *result.Set, name string, kind result.Kind, run int) float64 {
-	values := statisticValuesPerRun(set, name, scoredStatistic(kind))
-	if run < len(values) && !math.IsNaN(values[run]) {
-		return values[run]
-	}
-	return 0
 }
 
 // InSeconds converts a figure of v to seconds. Records count as the time in which the producers generate them.
@@ -135,9 +126,7 @@ func (r *LoadedRun) IsClose(v *LoadedValue, predicted float64) bool {
 	if v.Unit == "s" {
 		negligible = CloseSeconds
 	}
-
-	low, high := min(predicted, v.Measured), max(predicted, v.Measured)
-	return high <= max(CloseFactor*low, low+negligible)
+	return isWithinFactorOrDifference(predicted, v.Measured, CloseFactor, negligible)
 }
 
 func (c *Closeness) add(r *LoadedRun, v *LoadedValue, predicted float64) {

@@ -143,9 +143,7 @@ func (in *ScenarioInput) predictedCounts(metric string) (counts []float64) {
 // countInRun returns the sum of those metrics that a run has.
 func countInRun(set *result.Set, run int, metrics ...string) (count float64) {
 	for _, name := range metrics {
-		if values := statisticValuesPerRun(set, name, "value"); run < len(values) && !math.IsNaN(values[run]) {
-			count += values[run]
-		}
+		count += statisticInRun(set, name, "value", run)
 	}
 	return count
 }
@@ -174,8 +172,14 @@ func (r *LossRun) IsConfirmed() bool {
 }
 
 func areLossesSimilar(a, b float64) bool {
+	return min(a, b) > 0 && isWithinFactorOrDifference(a, b, LossFactor, LossRecords)
+}
+
+// isWithinFactorOrDifference reports whether a and b differ by at most factor, or by at most difference. It is false
+// for NaN.
+func isWithinFactorOrDifference(a, b, factor, difference float64) bool {
 	low, high := min(a, b), max(a, b)
-	return low > 0 && high <= max(LossFactor*low, low+LossRecords)
+	return high <= max(factor*low, low+difference)
 }
 
 // HasEnoughConfirmed reports whether MinConfirmedShare of the certain losses are confirmed.

@@ -112,6 +112,15 @@ func statisticValuesPerRun(set *result.Set, name, column string) []float64 {
 	return values
 }
 
+// statisticInRun returns a metric's statistic in one run, or 0 if the run has none.
+func statisticInRun(set *result.Set, name, column string, run int) float64 {
+	values := statisticValuesPerRun(set, name, column)
+	if run < len(values) && !math.IsNaN(values[run]) {
+		return values[run]
+	}
+	return 0
+}
+
 // newMetricRowState returns the row of a metric's statistic. valuesPerRun returns the statistic in
 // each run of a result.
 func newMetricRowState(
