@@ -94,22 +94,25 @@ func EnsureImage(ctx context.Context, docker client.APIClient, name string) (cli
 func ensureImageFrom(
 	ctx context.Context, docker client.APIClient, name, source string,
 ) (client.ImageInspectResult, error) {
-	if found, err := docker.ImageInspect(ctx, name); !errdefs.IsNotFound(err) {
-		return found, ExplainError(err)
-	}
-
-	found, err := inspectOrPullImage(ctx, docker, source, func() string {
+	registryAuth := func() string {
 		_, auth, err := testcontainers.DockerImageAuth(ctx, source)
 		if err != nil {
 			return "" // Pull anonymously, because no credentials are stored for the registry.
 		}
 		encoded, _ := authconfig.Encode(auth) // The error is ignored because encoding plain strings cannot fail.
 		return encoded
-	})
-	if err != nil || source == name {
-		return found, err
+	}
+	if source == name {
+		return inspectOrPullImage(ctx, docker, name, registryAuth)
 	}
 
+	if found, err := docker.ImageInspect(ctx, name); !errdefs.IsNotFound(err) {
+		return found, ExplainError(err)
+	}
+	found, err := inspectOrPullImage(ctx, docker, source, registryAuth)
+	if err != nil {
+		return found, err
+	}
 	_, err = docker.ImageTag(ctx, client.ImageTagOptions{Source: source, Target: name})
 	return found, ExplainError(err)
 }

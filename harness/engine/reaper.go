@@ -6,7 +6,6 @@ import (
 	"io"
 	"net/netip"
 	"os"
-	"path"
 
 	"github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/api/types/network"
@@ -22,9 +21,9 @@ func disableReaperIfUnavailable(ctx context.Context, docker client.APIClient, ou
 	if os.Getenv(disableVar) != "" {
 		return nil
 	}
+	// Calling hubMirror or looking up credentials would load testcontainers' configuration too early.
 	//nolint:staticcheck // only this deprecated constant has the reaper's image name
-	name := path.Join(os.Getenv("TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX"), testcontainers.ReaperDefaultImage)
-	// Pull without credentials, because looking them up would load testcontainers' configuration too early.
+	name := mirroredName(os.Getenv("TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX"), testcontainers.ReaperDefaultImage)
 	noAuth := func() string { return "" }
 	if _, err := inspectOrPullImage(ctx, docker, name, noAuth); err == nil || ctx.Err() != nil {
 		return ctx.Err()
