@@ -13,6 +13,9 @@ const (
 	maxLoadedRate = 30_000
 )
 
+// maxLoadedDraws limits the draws of a loaded scenario. It is high because a small machine accepts few of them.
+const maxLoadedDraws = 1200
+
 // The course of a loaded scenario, in seconds.
 const (
 	loadedWarmup   = 15 // Client JVMs compile their code meanwhile.
@@ -50,15 +53,10 @@ func drawLoaded(seed uint64, number int, check func(*scenario.Spec) error) (stri
 		objectives: []string{"max(lag.time) < 1 min", "max(produce.stall) < 30 s", "records.lost.acked == 0"},
 	}
 
-	add := func(d *draft) {
+	d, err := g.drawUntilAccepted(base, maxLoadedDraws, func(d *draft) {
 		g.addLoadedWorkload(d, kind, number)
 		g.addIncident(d, kind)
-	}
-
-	d, err := g.drawUntilAccepted(base, add)
-	for i := 1; i < maxDrawsOfClients && err != nil; i++ { // A small machine accepts few of the draws.
-		d, err = g.drawUntilAccepted(base, add)
-	}
+	})
 	return d.text(), err
 }
 

@@ -72,7 +72,8 @@ func drawLoss(ctx context.Context, seed uint64, number int, check func(*scenario
 	names := Losses.Names(seed, number)
 	w := &weaknesses[(number-1)%len(weaknesses)]
 	for range maxSearchesPerCase {
-		d, err := g.drawUntilAccepted(draft{name: names[0], seed: seed}, func(d *draft) { g.addWeakWorkload(d, w) })
+		base := draft{name: names[0], seed: seed}
+		d, err := g.drawUntilAccepted(base, maxDrawsPerPart, func(d *draft) { g.addWeakWorkload(d, w) })
 		if err != nil {
 			return nil, err
 		}

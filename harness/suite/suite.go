@@ -96,17 +96,17 @@ type generator struct {
 func (g *generator) complete(d draft, kinds []scenario.FaultKind) (draft, error) {
 	producer := g.client()
 	consumer := g.client()
-	d, err := g.drawUntilAccepted(d, func(d *draft) { g.addWorkload(d, producer, consumer, kinds) })
+	d, err := g.drawUntilAccepted(d, maxDrawsPerPart, func(d *draft) { g.addWorkload(d, producer, consumer, kinds) })
 	for i := 0; i < len(kinds) && err == nil; i++ {
-		d, err = g.drawUntilAccepted(d, func(d *draft) { g.addFault(d, kinds[i]) })
+		d, err = g.drawUntilAccepted(d, maxDrawsPerPart, func(d *draft) { g.addFault(d, kinds[i]) })
 	}
 	return d, err
 }
 
-// drawUntilAccepted returns the first valid scenario that add makes of a copy of d, or else the last error.
-func (g *generator) drawUntilAccepted(d draft, add func(*draft)) (_ draft, err error) {
+// drawUntilAccepted returns the first valid scenario that add makes of a copy of d, or the last error after maxDraws.
+func (g *generator) drawUntilAccepted(d draft, maxDraws int, add func(*draft)) (_ draft, err error) {
 	rejected := map[string]bool{}
-	for range maxDrawsPerPart {
+	for range maxDraws {
 		next := d
 		next.faults = slices.Clone(d.faults)
 		add(&next)
