@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafkasim/kafkasim"
+	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/budget"
@@ -80,7 +81,7 @@ func (s *session) auditCommand() *cobra.Command {
 			return s.runAudit(cmd.Context(), paths, &o)
 		},
 	}
-	o.files.addFlags(cmd)
+	o.files.addFlags(cmd, fmt.Sprintf("%d/s", draft.AssumedRate))
 	o.live.addFlags(cmd)
 	o.report.addFlags(cmd)
 	addOverrideFlag(cmd, &o.overrides)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
@@ -92,7 +93,7 @@ func (s *session) initCommand() *cobra.Command {
 		},
 	}
 	from.addFlags(cmd)
-	files.addFlags(cmd)
+	files.addFlags(cmd, fmt.Sprintf("usually %d/s", draft.AssumedDailyPeak))
 	cmd.Flags().StringArrayVar(&paths, "from", nil,
 		"import the configuration files in `PATH`, a file or a folder; repeatable")
 	cmd.Flags().StringArrayVar(&properties, "from-properties", nil, "import the broker settings in `FILE`, like --from")

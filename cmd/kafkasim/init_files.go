@@ -29,7 +29,8 @@ import (
 // fromFilesFlags holds the flags that supply what configuration files leave open.
 type fromFilesFlags struct{ environment, cluster, profile, rate string }
 
-func (f *fromFilesFlags) addFlags(cmd *cobra.Command) {
+// addFlags registers the flags. assumedRate describes the traffic that the command assumes if the files give none.
+func (f *fromFilesFlags) addFlags(cmd *cobra.Command, assumedRate string) {
 	cmd.Flags().StringVar(&f.environment, "environment", "",
 		"use only the environment with this `NAME`, and treat it as production")
 	cmd.Flags().StringVar(&f.cluster, "cluster", "",
@@ -37,7 +38,8 @@ func (f *fromFilesFlags) addFlags(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.profile, "profile", "",
 		"read the Spring, Quarkus or .NET profile with this `NAME` (default: that of each environment)")
 	cmd.Flags().StringVar(&f.rate, "rate", "",
-		"total `RATE` of all topics, such as 20MB/s (default: the peak of a traffic CSV among the files, or 1000/s)")
+		"total `RATE` of all topics, such as 20MB/s (default: the peak of a traffic CSV among the files, or "+
+			assumedRate+")")
 }
 
 // recordsPerSecond returns the value of --rate, or 0.
