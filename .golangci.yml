@@ -99,7 +99,7 @@ linters:
         engine:
           list-mode: original
           files: ["**/sim/**/*.go", "!$test"]
-          allow: [$gostd, github.com/kafkasim/kafkasim/sim, gonum.org/v1/gonum, github.com/DataDog/sketches-go]
+          allow: [$gostd, github.com/kafkasim/kafkasim/sim, gonum.org/v1/gonum]
           deny: &noOutside
             - {pkg: net$, desc: the core has no network}
             - {pkg: net/, desc: the core has no network}
