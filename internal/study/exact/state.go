@@ -86,6 +86,20 @@ func (v view) copySeconds() (seconds float64) {
 	return seconds
 }
 
+// longestCopy is like copySeconds, but returns the longest time without a break. A rolling restart has one for each
+// broker, and no record waits behind them all.
+func (v view) longestCopy() (longest time.Duration) {
+	var current time.Duration
+	for at := v.From; at < v.To; at += stateInterval {
+		current += stateInterval
+		if !v.hasReplicaBehind(at, playback.Running) {
+			current = 0
+		}
+		longest = max(longest, current)
+	}
+	return longest
+}
+
 // degradedPartitions returns the number of partitions that are under-replicated at the start.
 func (v view) degradedPartitions() (count float64) {
 	for i := range v.Partitions {

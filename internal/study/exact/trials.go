@@ -101,8 +101,7 @@ func (s *comparison) startTrial(ctx context.Context, run *longRun, w *window) (t
 
 	t = &trial{window: w, run: run, excerpt: x, batchSpec: x.forBatchModel(w.coarseness)}
 	if w.isCoarse() {
-		seconds := view{run.scene, w.span}.copySeconds()
-		t.addedDelay = coarse.AddedCatchUpDelay(x.spec, time.Duration(seconds*float64(time.Second)))
+		t.addedDelay = coarse.AddedCatchUpDelay(x.spec, view{run.scene, w.span}.longestCopy())
 	}
 
 	options := s.optionsForPart()

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/study/rerun"
 	"github.com/kafkasim/kafkasim/models/coarse"
+	"github.com/kafkasim/kafkasim/models/result/playback"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
@@ -38,6 +39,23 @@ func TestCoarseDelayDuringCatchUpOnlyWithholdsAPass(t *testing.T) {
 		if f.Max() != c.want || f.Projection == nil || f.Projection.Value != c.ofCopy {
 			t.Errorf("%+v: got %v, and the projection %+v", c, f.Max(), f.Projection)
 		}
+	}
+}
+
+func TestSeparateCatchUpsDoNotAddUp(t *testing.T) {
+	t.Parallel()
+	replica := playback.Replica{Broker: 1}
+	for _, catchUp := range []span{{From: 0, To: 10 * time.Second}, {From: time.Minute, To: 75 * time.Second}} {
+		replica.State.Set(playback.MillisOf(catchUp.From), playback.OutOfSync)
+		replica.State.Set(playback.MillisOf(catchUp.To), playback.InSync)
+	}
+	scene := &playback.Scene{
+		Nodes:      []playback.Node{{ID: 1}},
+		Partitions: []playback.Partition{{Replicas: []playback.Replica{replica}}},
+	}
+
+	if got := (view{scene, span{To: 2 * time.Minute}}).longestCopy(); got != 15*time.Second {
+		t.Errorf("the longest of two catch-ups of 10 and 15 s takes %v", got)
 	}
 }
 
