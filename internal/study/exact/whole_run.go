@@ -39,7 +39,7 @@ func decisiveMetrics(spec *scenario.Spec) (all []comparedMetric, ofObjectives in
 	add(wait.Max, metricname.ProduceStall, metricname.LagTime, metricname.LagRecords, metricname.BrokerUtilizationPeak,
 		metricname.RecordsTruncated, metricname.RecordsDuplicatedProduced, metricname.RecordsDuplicatedConsumed)
 	add(wait.Max, result.LostRecordMetricNames...)
-	add(wait.Max, metricname.RebalancePause)
+	add(wait.Max, metricname.RebalancePause, metricname.LagCommitted)
 	add(wait.Max, metricname.ProduceLatency, metricname.DeliveryLatency)
 	add(p99, metricname.ProduceLatency, metricname.DeliveryLatency)
 	return all, ofObjectives
