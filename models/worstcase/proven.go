@@ -31,15 +31,11 @@ func (s *search) unprovenCount() (count int) {
 	return count
 }
 
-// findFailedSends simulates the few sequences of n faults that decide the total loss if acknowledged records are safe.
-// Sends fail while a leader keeps its partitions but cannot serve them, while too few replicas are left, and in a
-// crashed producer.
-func (c *copySearch) findFailedSends(ctx context.Context, n int) {
+// findOtherLosses simulates the few sequences of n faults that decide the total loss if acknowledged records are safe.
+func (c *copySearch) findOtherLosses(ctx context.Context, n int) {
 	var candidates []sequence
 	for _, e := range c.events {
-		blocksWrites := e == cut(producers) || e == cut(otherBrokers) || e == event{kind: scenario.BrokerCrash} ||
-			(c.fencesSeveralBrokers(e) && e.spared <= 1)
-		if !blocksWrites && e.role != producer && e.role != zone {
+		if !c.canLoseWithoutTruncation(e) {
 			continue
 		}
 
@@ -51,12 +47,32 @@ func (c *copySearch) findFailedSends(ctx context.Context, n int) {
 	}
 
 	// The worst single fault can also strike again.
-	if singles := rank(c.extension.trials, result.TotalLoss, 1); len(singles) > 0 {
+	singles := rank(c.extension.trials, result.TotalLoss, 1)
+	if len(singles) > 0 {
 		again := singles[0].steps[0]
 		again.start = afterRecovery
 		candidates = append(candidates, c.newSequence(slices.Repeat([]step{again}, n)...))
 	}
+
+	// Clients that have not recovered from a broker's fault yet also wait for it if it then stops answering.
+	if i := slices.IndexFunc(singles, func(t trial) bool { return t.steps[0].role == broker }); i >= 0 {
+		outage := step{event: event{kind: scenario.MachineLoss}, start: afterEnd}
+		steps := slices.Concat(singles[i].steps, slices.Repeat([]step{outage}, n-1))
+		candidates = append(candidates, c.newSequence(steps...))
+	}
 	c.extension.run(ctx, candidates)
+}
+
+// canLoseWithoutTruncation reports whether an event makes sends fail, or lets retention overtake a consumer. Sends fail
+// while a leader keeps its partitions but cannot serve them, while too few replicas are left, and in a crashed producer.
+func (c *copySearch) canLoseWithoutTruncation(e event) bool {
+	switch e {
+	case cut(producers), cut(otherBrokers), event{kind: scenario.BrokerCrash}:
+		return true
+	case cut(consumers):
+		return c.reader != nil
+	}
+	return e.role == producer || e.role == zone || (c.fencesSeveralBrokers(e) && e.spared <= 1)
 }
 
 // modelFor returns the model for a sequence at full size. It is the one that `kafkasim run` chooses, unless that is slow

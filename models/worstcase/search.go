@@ -158,7 +158,7 @@ func newSearch(spec *scenario.Spec, stored lossbound.Stored, o Options) (*search
 func (s *search) runStages(ctx context.Context, n int, b stageBudget) {
 	for _, c := range s.copies {
 		if c.isProven {
-			c.findFailedSends(ctx, n)
+			c.findOtherLosses(ctx, n)
 		} else {
 			c.search(ctx, n, b)
 		}

@@ -188,14 +188,30 @@ func TestSearchFindsTheLeaderOfAStickyPartition(t *testing.T) {
 func TestProvenBoundsSaveTheSearchButKeepTheTotal(t *testing.T) {
 	t.Parallel()
 	effort.Long(t)
-	spec := mustParse(t, safeScenario, "producers.p.config.delivery.timeout.ms=31000")
-	full := mustSearch(t, spec, worstcase.Options{Faults: 2, BudgetShare: 0.2})
-	short := mustSearch(t, spec, worstcase.Options{Faults: 2, BudgetShare: 0.2, TrustsBounds: true})
-	for i, want := range full {
-		if got := short[i]; !(got.Total.Found > 0.9*want.Total.Found) || 4*got.Tried > want.Tried {
-			t.Errorf("%d sequences lose %g records, and %d lose %g with %q",
-				got.Tried, got.Total.Found, want.Tried, want.Total.Found, want.Total.Story)
-		}
+	shortRetention := []string{
+		"producers.p.config.delivery.timeout.ms=2147483647",
+		"consumers=[{group: g, topics: [t], members: 1, processing: 1 ms}]",
+		"topics.t.config.retention.ms=10000", "topics.t.config.segment.ms=5000",
+		"cluster.config.log.retention.check.interval.ms=5000",
+	}
+	for name, changes := range map[string][]string{
+		"sends expire":       {"producers.p.config.delivery.timeout.ms=31000"},
+		"retention is short": shortRetention,
+		"five instances":     append(slices.Clone(shortRetention), "producers.p.instances=5"),
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			spec := mustParse(t, safeScenario, changes...)
+			full := mustSearch(t, spec, worstcase.Options{Faults: 2, BudgetShare: 0.2})
+			short := mustSearch(t, spec, worstcase.Options{Faults: 2, BudgetShare: 0.2, TrustsBounds: true})
+
+			for i, want := range full {
+				if got := short[i]; !(got.Total.Found > 0.9*want.Total.Found) || 4*got.Tried > want.Tried {
+					t.Errorf("%d sequences lose %g records, and %d lose %g with %q",
+						got.Tried, got.Total.Found, want.Tried, want.Total.Found, want.Total.Story)
+				}
+			}
+		})
 	}
 }
 

@@ -17,8 +17,8 @@ import (
 
 const (
 	rateOfBusiestLeader = 1.0 // records per second; ten minutes then give a loss to within 4 %
-	// fetchWait covers the gaps between records, so that few fetches return empty. It delays a follower's removal from
-	// the ISR by as much, so followers wait for at most a tenth of replica.lag.time.max.ms.
+	// fetchWait covers the gaps between records, so that few fetches return empty. A follower can leave the ISR that
+	// much earlier, so followers wait for at most a tenth of replica.lag.time.max.ms.
 	fetchWait = 3 * time.Second
 )
 
