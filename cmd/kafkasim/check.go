@@ -344,9 +344,6 @@ func (s *session) updateBaseline(
 		if err != nil {
 			return err
 		}
-		if o.guaranteesOnly {
-			report.Notes = append(report.Notes, checker.DescribeDiscardedResults(current, entries)...)
-		}
 		next = checker.MergeBaseline(current, removed, entries)
 		return out.baselineFile.commitWith(next.Write)
 	}); err != nil {

@@ -168,28 +168,3 @@ func MergeBaseline(b *gate.Baseline, removed []string, entries []gate.BaselineEn
 	}
 	return out
 }
-
-// DescribeDiscardedResults returns a note for each entry that lacks the figures or the verdicts that b has for its
-// scenario. The baseline b may be nil.
-func DescribeDiscardedResults(b *gate.Baseline, entries []gate.BaselineEntry) (notes []string) {
-	for i := range entries {
-		now := &entries[i]
-		before := b.FindEntry(now.Name)
-		if before == nil {
-			continue
-		}
-
-		var discarded []string
-		if len(before.KeyMetricsByName) > 0 && len(now.KeyMetricsByName) == 0 {
-			discarded = append(discarded, "figures")
-		}
-		if before.Verdicts != nil && now.Verdicts == nil {
-			discarded = append(discarded, "verdicts")
-		}
-		if len(discarded) > 0 {
-			notes = append(notes, fmt.Sprintf("Removed the stored %s of %s, because the scenario has changed. "+
-				"To store new ones, update without --guarantees.", strings.Join(discarded, " and "), now.Name))
-		}
-	}
-	return notes
-}

@@ -225,7 +225,9 @@ func (ck *scenarioChecker) evaluateScenario(
 		return []gate.ScenarioReport{gate.EvaluateStored(&in, entry.Verdicts)}, entry, nil
 	}
 	if ck.opts.GuaranteesOnly {
-		return []gate.ScenarioReport{gate.EvaluateWithoutRuns(&in)}, b.entryWithoutRuns(ck.opts.ModelName), nil
+		entry := b.entryWithoutRuns(ck.opts.ModelName)
+		ck.noteDiscardedResults(b, &entry)
+		return []gate.ScenarioReport{gate.EvaluateWithoutRuns(&in)}, entry, nil
 	}
 	if ck.opts.UsesStandardFaults {
 		reports, err := ck.evaluateStandardFaults(ctx, b, &in)

@@ -1,7 +1,9 @@
 package checker
 
 import (
+	"fmt"
 	"path/filepath"
+	"strings"
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
@@ -53,4 +55,25 @@ func (b *Scenario) entryWithoutRuns(requestedModel string) gate.BaselineEntry {
 		entry.Verdicts = stored.Verdicts
 	}
 	return entry
+}
+
+// noteDiscardedResults adds a note if the new entry of a scenario lacks the figures or the verdicts of its old one.
+func (ck *scenarioChecker) noteDiscardedResults(b *Scenario, now *gate.BaselineEntry) {
+	if b.baselineSpec == nil || !ck.opts.UpdatesBaseline {
+		return
+	}
+
+	before := b.changeFromBaseline.Entry
+	var discarded []string
+	if len(before.KeyMetricsByName) > 0 && len(now.KeyMetricsByName) == 0 {
+		discarded = append(discarded, "figures")
+	}
+	if before.Verdicts != nil && now.Verdicts == nil {
+		discarded = append(discarded, "verdicts")
+	}
+	if len(discarded) > 0 {
+		note := fmt.Sprintf("Removed the stored %s of %s, because the scenario has changed. "+
+			"To store new ones, update without --guarantees.", strings.Join(discarded, " and "), now.Name)
+		ck.reportNotes = append(ck.reportNotes, note)
+	}
 }
