@@ -44,8 +44,8 @@ type stepGroup struct {
 // newStepGroup returns a group that adds its parts to r, and the context for its steps.
 func (r *Result) newStepGroup(ctx context.Context) (*stepGroup, context.Context) {
 	g := &stepGroup{isConcurrent: r.options.canOverlapSteps(ctx), input: r.clone(), output: r}
-	if g.isConcurrent {
-		ctx = parallel.WithPool(ctx, r.options.Model.Workers)
+	if workers := r.options.Model.Workers; workers > 0 {
+		ctx = parallel.WithPool(ctx, workers)
 	}
 	return g, ctx
 }

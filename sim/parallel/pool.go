@@ -4,8 +4,8 @@ import "context"
 
 // A Pool limits how many simulations of several computations run at once. A nil Pool has no limit.
 //
-// Work that holds a slot must not wait for another. A run therefore computes its samples in its own slot, which also
-// makes it safe to wait for a sample that another run is computing.
+// Work that holds a slot must not wait for another. A run's samples therefore take no slots, and have a limit of their
+// own. That also makes it safe to wait for a sample that another run is computing.
 type Pool struct{ slots chan struct{} }
 
 type poolKey struct{}
