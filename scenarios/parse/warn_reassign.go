@@ -136,7 +136,8 @@ func (s *resolver) warnIfThrottleTooLow(t *throttledTraffic, pos *position, thro
 	}
 	if throttle <= needs {
 		s.warnCaveat(diag.ThrottleTooLow, *pos,
-			"the throttle of %s is below the traffic, so the reassignment never finishes: %s; raise it to about %s",
+			"the throttle of %s is below the traffic, so the reassignment cannot finish at this load: %s; "+
+				"raise it to about %s",
 			format.ByteRateInKBOrMB(throttle), fmt.Sprintf(reason, format.ByteRateInKBOrMB(needs)),
 			format.ByteRateInKBOrMB(2*needs))
 	}
