@@ -86,8 +86,7 @@ func (v view) copySeconds() (seconds float64) {
 	return seconds
 }
 
-// longestCopy is like copySeconds, but returns the longest time without a break. A rolling restart has one for each
-// broker, and no record waits behind them all.
+// longestCopy is like copySeconds, but returns the longest time without a break.
 func (v view) longestCopy() (longest time.Duration) {
 	var current time.Duration
 	for at := v.From; at < v.To; at += stateInterval {

@@ -31,7 +31,7 @@ type trial struct {
 	controlResult, batchResult *result.Set
 	batchSpec                  *scenario.Spec
 	growth                     growth
-	addedDelay                 time.Duration // the most that a coarse copy adds
+	addedDelay, addedStall     time.Duration // the most that a coarse copy adds
 }
 
 func batchWorkOf(windows []*window) work.Units {
@@ -101,7 +101,9 @@ func (s *comparison) startTrial(ctx context.Context, run *longRun, w *window) (t
 
 	t = &trial{window: w, run: run, excerpt: x, batchSpec: x.forBatchModel(w.coarseness)}
 	if w.isCoarse() {
-		t.addedDelay = coarse.AddedCatchUpDelay(x.spec, view{run.scene, w.span}.longestCopy())
+		v := view{run.scene, w.span}
+		t.addedDelay = coarse.AddedCatchUpDelay(x.spec, time.Duration(v.copySeconds()*float64(time.Second)))
+		t.addedStall = coarse.AddedCatchUpDelay(x.spec, v.longestCopy())
 	}
 
 	options := s.optionsForPart()

@@ -229,7 +229,11 @@ func (t *trial) valuesOf(i int, isReproduced bool) (measured, lowest float64) {
 
 	lowest = measured
 	if m.isDelay() {
-		lowest = max(min(measured, flow), measured-t.inUnitOf(m, t.addedDelay))
+		added := t.addedDelay
+		if m.Name() == metricname.ProduceStall { // A backlog can outlast a catch-up, but a stall ends with it.
+			added = t.addedStall
+		}
+		lowest = max(min(measured, flow), measured-t.inUnitOf(m, added))
 	}
 	return float64(measured * m.weight), float64(lowest * m.weight)
 }

@@ -215,14 +215,15 @@ func (s *comparison) isGapIdle(w *window, second int) bool {
 func (s *comparison) chooseCoarseness(w *window, allowance work.Units, mayBeCoarse bool) {
 	x := s.firstRun.newExcerpt(w.span)
 	options := []coarse.Level{{}}
-	switch {
-	case !coarse.CanCopy(x.spec):
-	case s.forcesCoarse:
-		options = coarse.Levels
-	case mayBeCoarse:
+	canCopy := coarse.CanCopy(x.spec)
+	if canCopy && s.forcesCoarse {
+		options = nil
+	}
+	if canCopy && mayBeCoarse {
 		options = append(options, coarse.Levels...)
 	}
 
+	w.skip = skipForBudget()
 	for _, w.coarseness = range options {
 		spec := x.forBatchModel(w.coarseness)
 		w.work = rerun.BatchCost(spec)
