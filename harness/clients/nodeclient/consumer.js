@@ -47,31 +47,15 @@ function createHandler(plan, consumer, member) {
   const commitAfter = (topic, partition, offset) =>
     consumer.commitOffsets([{ topic, partition, offset: String(BigInt(offset) + 1n) }]);
 
-  if (plan.commits !== "after") {
-    return {
-      eachMessage: async ({ topic, partition, message }) => {
-        if (plan.commits === "before") {
-          await commitAfter(topic, partition, message.offset);
-        }
-        await member.process(plan.topics.indexOf(topic), partition, BigInt(message.offset), message.value);
-      },
-    };
-  }
-
   return {
-    eachBatchAutoResolve: false,
-    eachBatch: async ({ batch, resolveOffset, heartbeat, isRunning }) => {
-      const { topic, partition } = batch;
-      for (const message of batch.messages) {
-        if (!isRunning()) {
-          return;
-        }
-        await member.process(plan.topics.indexOf(topic), partition, BigInt(message.offset), message.value);
-        resolveOffset(message.offset);
-        await heartbeat();
+    eachMessage: async ({ topic, partition, message }) => {
+      if (plan.commits === "before") {
+        await commitAfter(topic, partition, message.offset);
       }
-      await commitAfter(topic, partition, batch.lastOffset());
-      resolveOffset(batch.lastOffset());
+      await member.process(plan.topics.indexOf(topic), partition, BigInt(message.offset), message.value);
+      if (plan.commits === "after") {
+        await commitAfter(topic, partition, message.offset);
+      }
     },
   };
 }
