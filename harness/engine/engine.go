@@ -87,13 +87,7 @@ func checkEngine(ctx context.Context, docker client.APIClient) (system.Info, err
 // EnsureImage returns the engine's information about an image. If the image is missing, it is pulled with the
 // credentials that docker login stored for its registry, or from testcontainers' mirror of Docker Hub.
 func EnsureImage(ctx context.Context, docker client.APIClient, name string) (client.ImageInspectResult, error) {
-	return ensureImageFrom(ctx, docker, name, mirroredName(hubMirror(), name))
-}
-
-// ensureImageFrom pulls a missing image from source, and gives it its own name.
-func ensureImageFrom(
-	ctx context.Context, docker client.APIClient, name, source string,
-) (client.ImageInspectResult, error) {
+	source := mirroredName(hubMirror(), name)
 	registryAuth := func() string {
 		_, auth, err := testcontainers.DockerImageAuth(ctx, source)
 		if err != nil {
@@ -102,6 +96,13 @@ func ensureImageFrom(
 		encoded, _ := authconfig.Encode(auth) // The error is ignored because encoding plain strings cannot fail.
 		return encoded
 	}
+	return ensureImageFrom(ctx, docker, name, source, registryAuth)
+}
+
+// ensureImageFrom pulls a missing image from source, and gives it its own name.
+func ensureImageFrom(
+	ctx context.Context, docker client.APIClient, name, source string, registryAuth func() string,
+) (client.ImageInspectResult, error) {
 	if source == name {
 		return inspectOrPullImage(ctx, docker, name, registryAuth)
 	}

@@ -8,6 +8,8 @@ import (
 	"github.com/testcontainers/testcontainers-go"
 )
 
+const hubPrefix = "docker.io/"
+
 // hubMirror returns TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX, or its setting in testcontainers' properties file.
 func hubMirror() string { return testcontainers.ReadConfig().Config.HubImageNamePrefix }
 
@@ -19,19 +21,21 @@ func hasRegistry(name string) bool {
 
 // mirroredName returns the name under which an image is pulled. A name with a digest cannot be given to a copy.
 func mirroredName(mirror, name string) string {
-	if hasRegistry(name) || strings.Contains(name, "@") {
+	short := strings.TrimPrefix(name, hubPrefix)
+	if mirror == "" || hasRegistry(short) || strings.Contains(name, "@") {
 		return name
 	}
-	return path.Join(mirror, name)
+	return path.Join(mirror, short)
 }
 
 // localName returns another name of the same local image. testcontainers would look for a name without a registry in
 // the mirror, which lacks the images that were built here. It does not count docker.io as a registry.
 func localName(mirror, name string) string {
-	if mirror == "" || hasRegistry(name) {
+	short := strings.TrimPrefix(name, hubPrefix)
+	if mirror == "" || hasRegistry(short) {
 		return name
 	}
-	return "index.docker.io/" + name
+	return "index." + hubPrefix + short
 }
 
 // CreateContainer creates a container from an image that the engine already has.

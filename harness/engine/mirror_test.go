@@ -16,24 +16,20 @@ func TestMirrorServesOnlyPullsFromDockerHub(t *testing.T) {
 		{"", "debian:bookworm", "debian:bookworm", "debian:bookworm"},
 		{"mirror.example/hub/", "debian:bookworm", "mirror.example/hub/debian:bookworm", "index.docker.io/debian:bookworm"},
 		{"mirror.example", "apache/kafka:4", "mirror.example/apache/kafka:4", "index.docker.io/apache/kafka:4"},
+		{"mirror.example", "docker.io/apache/kafka", "mirror.example/apache/kafka", "index.docker.io/apache/kafka"},
 		{"mirror.example", "kafka@sha256:1", "kafka@sha256:1", "index.docker.io/kafka@sha256:1"},
 		{"mirror.example", "registry.example/kafka", "registry.example/kafka", "registry.example/kafka"},
 	} {
-		if pulled, run := mirroredName(
-			c.mirror,
-			c.name,
-		), localName(
-			c.mirror,
-			c.name,
-		); pulled != c.pulled ||
-			run != c.run {
+		pulled := mirroredName(c.mirror, c.name)
+		run := localName(c.mirror, c.name)
+		if pulled != c.pulled || run != c.run {
 			t.Errorf("%+v: pulled as %s, and run as %s", c, pulled, run)
 		}
 	}
 }
 
 func TestMirroredImageGetsItsOwnName(t *testing.T) {
-	t.Setenv("DOCKER_AUTH_CONFIG", "{}")
+	t.Parallel()
 	var changes []string
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		query := r.URL.Query()
@@ -54,7 +50,8 @@ func TestMirroredImageGetsItsOwnName(t *testing.T) {
 	}
 	defer func() { _ = docker.Close() }()
 
-	_, err = ensureImageFrom(t.Context(), docker, "debian:bookworm", "mirror.example/debian:bookworm")
+	noLogin := func() string { return "" }
+	_, err = ensureImageFrom(t.Context(), docker, "debian:bookworm", "mirror.example/debian:bookworm", noLogin)
 	if want := []string{"pull mirror.example/debian", "tag docker.io/library/debian"}; err != nil ||
 		!slices.Equal(changes, want) {
 		t.Errorf("got %q and %v, want %q", changes, err, want)
