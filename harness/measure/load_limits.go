@@ -126,16 +126,21 @@ func scheduleHeadStart(spec *scenario.Spec) time.Duration {
 // CheckCapacity returns an error if a scenario would leave an engine no spare CPU time or memory. It is for choosing
 // a load, and is stricter than what a measurement accepts.
 func CheckCapacity(spec *scenario.Spec, cores int, memory int64) error {
+	const spareMemoryFactor = 1.5
+	if needed := spareMemoryFactor * estimateMemory(spec); needed > float64(memory) {
+		return fmt.Errorf("this load needs an engine with about %s of memory, and it has %s",
+			format.RoundedBytes(needed), format.RoundedBytes(float64(memory)))
+	}
+
 	rate := countRecords(spec) / spec.Duration.Seconds()
 	if limit := carriedRatePerCore * float64(cores); math.Round(rate) > limit {
 		return fmt.Errorf("the engine's cores carry only %s records/s", format.Number(limit))
 	}
-	return checkMemory(spec, memory*2/3)
+	return nil
 }
 
-// checkMemory returns an error if the logs and the journals of a repetition do not fit in memory.
-func checkMemory(spec *scenario.Spec, available int64) error {
-	needed := 0.0
+// estimateMemory returns the bytes that the logs and the journals of a repetition need.
+func estimateMemory(spec *scenario.Spec) (needed float64) {
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
 		perRecord := 0.0
@@ -150,7 +155,12 @@ func checkMemory(spec *scenario.Spec, available int64) error {
 		}
 		needed += countRecordsOf(spec, p) * perRecord
 	}
+	return needed
+}
 
+// checkMemory returns an error if a repetition does not fit in memory.
+func checkMemory(spec *scenario.Spec, available int64) error {
+	needed := estimateMemory(spec)
 	if needed <= float64(available) {
 		return nil
 	}

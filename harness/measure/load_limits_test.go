@@ -4,6 +4,7 @@ package measure
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/kafkasim/kafkasim/scenarios"
@@ -61,6 +62,14 @@ func TestMembersWithoutAPartitionShareNoLoad(t *testing.T) {
 	spec := parseLoad(t, scenario.FranzGo, scenario.KafkaJS, (partitions+1)*maxRates[scenario.KafkaJS], 2*partitions)
 	if got := unsupportedRateReasons(spec); len(got) != 1 {
 		t.Errorf("got %q, want the group", got)
+	}
+}
+
+func TestCapacityNamesTheMemoryBeforeTheCores(t *testing.T) {
+	t.Parallel()
+	spec := parseLoad(t, scenario.Java, scenario.Java, 20_000, 1)
+	if err := CheckCapacity(spec, 1, 1<<20); err == nil || !strings.Contains(err.Error(), "it has 1 MiB") {
+		t.Errorf("got %v, want the engine's memory", err)
 	}
 }
 
