@@ -94,7 +94,9 @@ func verificationReport(v *verify.Verification) *document {
 		}
 	}
 	d.addSmallCopies(v)
-	d.sections = append(d.sections, scenarios...)
+	if v.Series == nil || v.Series.LoadedSummary == nil { // The loaded suite has its own section for each scenario.
+		d.sections = append(d.sections, scenarios...)
+	}
 	if c := v.Calibration; c != nil {
 		d.sections = append(d.sections, section{
 			id:          "calibration",

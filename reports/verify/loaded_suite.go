@@ -169,6 +169,7 @@ func summarizeLoadedRuns(runs []LoadedRun) *LoadedSummary {
 func (v *Verification) judgeLoadedSuite(series *Series) {
 	s := summarizeLoadedRuns(series.Loaded)
 	series.LoadedSummary = s
+	v.WithMargin = nil // The suite simulates too few runs for an interval.
 	v.Explanation = []string{"The default answer's losses, stalls and peak lags decide the verdict of this suite."}
 
 	switch gap := series.describeMissingLoadedRuns(); {
