@@ -1,5 +1,5 @@
-scenario: loaded-4098-01
-seed: 4098
+scenario: loaded-4226-06
+seed: 4226
 duration: 190 s
 warmup: 15 s
 runs: 6
@@ -9,11 +9,11 @@ topics:
   - {name: clicks, partitions: 12, replication_factor: 3}
   - {name: payments, partitions: 6, replication_factor: 3}
 producers:
-  - {name: web, topic: clicks, instances: 2, rate: 14000/s, record_size: 100 B, client: franz-go, keys: {count: 100000}, config: {acks: 1, linger.ms: 50}}
+  - {name: web, topic: clicks, instances: 2, rate: 13000/s, record_size: 100 B, client: java, config: {acks: all, linger.ms: 50, partitioner.availability.timeout.ms: 1000}}
   - {name: checkout, topic: payments, rate: 1000/s, record_size: 200 B, client: franz-go, keys: {count: 10000}, config: {acks: all, linger.ms: 20}}
 consumers:
-  - {group: sessions, topics: [clicks], client: java, members: 2, protocol: cooperative, startup: 10 s, processing: 0.114 ms, autoscaler: {kind: keda, lag_threshold: 42000, min: 2, max: 4}}
-  - {group: ledger, topics: [payments], client: franz-go, members: 1, protocol: cooperative, startup: 10 s, processing: 0.6 ms}
+  - {group: sessions, topics: [clicks], client: java, members: 2, startup: 10 s, processing: 0.115 ms}
+  - {group: ledger, topics: [payments], client: java, members: 1, startup: 10 s, processing: 0.85 ms}
 faults:
   - {at: 25 s, kind: broker_crash, target: broker 3, duration: 120 s}
 objectives:

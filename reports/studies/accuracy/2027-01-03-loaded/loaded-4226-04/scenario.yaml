@@ -1,5 +1,5 @@
-scenario: loaded-4098-06
-seed: 4098
+scenario: loaded-4226-04
+seed: 4226
 duration: 190 s
 warmup: 15 s
 runs: 6
@@ -9,13 +9,13 @@ topics:
   - {name: clicks, partitions: 12, replication_factor: 3}
   - {name: payments, partitions: 6, replication_factor: 3}
 producers:
-  - {name: web, topic: clicks, instances: 2, rate: 19000/s, record_size: 100 B, client: java, config: {acks: all, linger.ms: 50, partitioner.availability.timeout.ms: 1000}}
+  - {name: web, topic: clicks, instances: 2, rate: 11000/s, record_size: 100 B, client: java, keys: {count: 100000}, config: {acks: 1, linger.ms: 50}}
   - {name: checkout, topic: payments, rate: 1000/s, record_size: 200 B, client: franz-go, keys: {count: 10000}, config: {acks: all, linger.ms: 20}}
 consumers:
-  - {group: sessions, topics: [clicks], client: franz-go, members: 2, startup: 10 s, processing: 0.0842 ms}
-  - {group: ledger, topics: [payments], client: franz-go, members: 1, protocol: cooperative, startup: 10 s, processing: 0.6 ms}
+  - {group: sessions, topics: [clicks], client: franz-go, members: 2, protocol: cooperative, startup: 10 s, processing: 0.109 ms, autoscaler: {kind: keda, lag_threshold: 33000, min: 2, max: 4}}
+  - {group: ledger, topics: [payments], client: franz-go, members: 1, startup: 10 s, processing: 0.6 ms}
 faults:
-  - {at: 25 s, kind: broker_crash, target: broker 1, duration: 120 s}
+  - {at: 25 s, kind: rolling_restart, duration: 20 s, pause: 20 s}
 objectives:
   - max(lag.time) < 1 min
   - max(produce.stall) < 30 s

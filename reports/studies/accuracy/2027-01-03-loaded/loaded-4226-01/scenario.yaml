@@ -1,5 +1,5 @@
-scenario: loaded-4098-08
-seed: 4098
+scenario: loaded-4226-01
+seed: 4226
 duration: 220 s
 warmup: 15 s
 runs: 6
@@ -9,13 +9,13 @@ topics:
   - {name: clicks, partitions: 12, replication_factor: 3}
   - {name: payments, partitions: 6, replication_factor: 3}
 producers:
-  - {name: web, topic: clicks, instances: 2, rate: 16000/s, record_size: 100 B, client: java, keys: {count: 100000}, config: {acks: all, linger.ms: 50}}
+  - {name: web, topic: clicks, instances: 2, rate: 10000/s, record_size: 100 B, client: franz-go, keys: {count: 100000}, config: {acks: 1, linger.ms: 20}}
   - {name: checkout, topic: payments, rate: 1000/s, record_size: 200 B, client: librdkafka, keys: {count: 10000}, config: {acks: all, linger.ms: 20}}
 consumers:
-  - {group: sessions, topics: [clicks], client: franz-go, members: 2, protocol: cooperative, startup: 10 s, processing: 0.075 ms}
-  - {group: ledger, topics: [payments], client: java, members: 1, protocol: cooperative, startup: 10 s, processing: 0.8 ms}
+  - {group: sessions, topics: [clicks], client: java, members: 2, protocol: cooperative, startup: 10 s, processing: 0.16 ms, autoscaler: {kind: keda, lag_threshold: 30000, min: 2, max: 4}}
+  - {group: ledger, topics: [payments], client: java, members: 1, startup: 10 s, processing: 0.8 ms}
 faults:
-  - {at: 25 s, kind: disk_loss, target: broker 1, duration: 150 s}
+  - {at: 25 s, kind: broker_crash, target: broker 3, duration: 150 s}
 objectives:
   - max(lag.time) < 1 min
   - max(produce.stall) < 30 s

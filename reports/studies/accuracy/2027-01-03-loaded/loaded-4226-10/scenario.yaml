@@ -1,5 +1,5 @@
-scenario: loaded-4098-10
-seed: 4098
+scenario: loaded-4226-10
+seed: 4226
 duration: 190 s
 warmup: 15 s
 runs: 6
@@ -9,11 +9,11 @@ topics:
   - {name: clicks, partitions: 12, replication_factor: 3, config: {min.insync.replicas: 1, unclean.leader.election.enable: true}}
   - {name: payments, partitions: 6, replication_factor: 3}
 producers:
-  - {name: web, topic: clicks, instances: 2, rate: 11000/s, record_size: 100 B, client: franz-go, keys: {count: 100000}, config: {acks: all, linger.ms: 50}}
-  - {name: checkout, topic: payments, rate: 1000/s, record_size: 200 B, client: java, keys: {count: 10000}, config: {acks: all, linger.ms: 20}}
+  - {name: web, topic: clicks, instances: 2, rate: 11000/s, record_size: 100 B, client: franz-go, keys: {count: 100000}, config: {acks: all, linger.ms: 20}}
+  - {name: checkout, topic: payments, rate: 1000/s, record_size: 200 B, client: librdkafka, keys: {count: 10000}, config: {acks: all, linger.ms: 20}}
 consumers:
-  - {group: sessions, topics: [clicks], client: franz-go, members: 2, protocol: cooperative, startup: 10 s, processing: 0.118 ms, autoscaler: {kind: keda, lag_threshold: 33000, min: 2, max: 4}}
-  - {group: ledger, topics: [payments], client: java, members: 1, protocol: cooperative, startup: 10 s, processing: 0.75 ms}
+  - {group: sessions, topics: [clicks], client: java, members: 2, protocol: cooperative, startup: 10 s, processing: 0.109 ms, autoscaler: {kind: keda, lag_threshold: 33000, min: 2, max: 4}}
+  - {group: ledger, topics: [payments], client: java, members: 1, startup: 10 s, processing: 0.6 ms}
 faults:
   - {at: 25 s, kind: partition, between: [[broker 1], [other brokers]], duration: 60 s}
   - {at: 85 s, kind: broker_crash, target: broker 1, duration: 60 s}

@@ -1,6 +1,6 @@
-scenario: loaded-4098-02
-seed: 4098
-duration: 250 s
+scenario: loaded-4226-03
+seed: 4226
+duration: 190 s
 warmup: 15 s
 runs: 6
 drain: 2 min
@@ -9,13 +9,13 @@ topics:
   - {name: clicks, partitions: 12, replication_factor: 3}
   - {name: payments, partitions: 6, replication_factor: 3}
 producers:
-  - {name: web, topic: clicks, instances: 2, rate: 13000/s, record_size: 100 B, client: franz-go, keys: {count: 100000}, config: {acks: 1, linger.ms: 50}}
+  - {name: web, topic: clicks, instances: 2, rate: 17000/s, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 50, partitioner.availability.timeout.ms: 1000}}
   - {name: checkout, topic: payments, rate: 1000/s, record_size: 200 B, client: java, keys: {count: 10000}, config: {acks: all, linger.ms: 20}}
 consumers:
-  - {group: sessions, topics: [clicks], client: franz-go, members: 2, startup: 10 s, processing: 0.131 ms}
-  - {group: ledger, topics: [payments], client: java, members: 1, protocol: cooperative, startup: 10 s, processing: 0.65 ms}
+  - {group: sessions, topics: [clicks], client: java, members: 2, startup: 10 s, processing: 0.0765 ms}
+  - {group: ledger, topics: [payments], client: java, members: 1, protocol: cooperative, startup: 10 s, processing: 0.8 ms}
 faults:
-  - {at: 25 s, kind: partition, between: [[broker 3], [other brokers]], duration: 180 s}
+  - {at: 25 s, kind: disk_loss, target: broker 2, duration: 120 s}
 objectives:
   - max(lag.time) < 1 min
   - max(produce.stall) < 30 s
