@@ -73,7 +73,9 @@ func (ck *scenarioChecker) noteDiscardedResults(b *Scenario, now *gate.BaselineE
 	}
 	if len(discarded) > 0 {
 		note := fmt.Sprintf("Removed the stored %s of %s, because the scenario has changed. "+
-			"To store new ones, update without --guarantees.", strings.Join(discarded, " and "), now.Name)
+			"Its objectives were not evaluated, so later checks accept any that this change breaks. "+
+			"To see those and store new results, update without --guarantees.",
+			strings.Join(discarded, " and "), now.Name)
 		ck.reportNotes = append(ck.reportNotes, note)
 	}
 }
