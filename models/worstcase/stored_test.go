@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/worstcase"
 )
@@ -93,6 +94,29 @@ func TestReplayIgnoresObjectivesOnTopics(t *testing.T) {
 	replay, err := worstcase.FindReplay(t.Context(), spec, worstcase.ReplayOptions{Faults: 1, FirstAt: 5 * time.Second})
 	if err != nil || len(replay.Faults) == 0 {
 		t.Errorf("got %+v, %v", replay, err)
+	}
+}
+
+// The worst sequence is found for the producer with acks=1, but wipes the other topics, which have stored far more.
+func TestPreventionIsForTheTopicThatLosesMost(t *testing.T) {
+	t.Parallel()
+	effort.Long(t)
+	spec := mustParse(t, `scenario: my-cluster
+duration: 24 h
+cluster: {kafka: 3.9, brokers: 6, controllers: 3, racks: 3, config: {min.insync.replicas: 2}}
+topics:
+  - {name: orders, partitions: 12, replication_factor: 3}
+  - {name: page-views, partitions: 24, replication_factor: 3, config: {retention.ms: 86400000}}
+  - {name: order-audit, partitions: 6, replication_factor: 3}
+producers:
+  - {name: shop, topic: orders, rate: 3000/s, record_size: 1 KiB}
+  - {name: tracker, topic: page-views, rate: 3000/s, record_size: 1 KiB, config: {acks: 1, linger.ms: 20}}
+  - {name: auditor, topic: order-audit, rate: 3000/s, record_size: 1 KiB}
+`)
+
+	loss := mustSearch(t, spec, worstcase.Options{Faults: 2, BudgetShare: 0.2})[1].Acked
+	if len(loss.Prevention) == 0 || strings.Contains(loss.Subject, "tracker") {
+		t.Errorf("the prevention %q is for %q, want one for the topics with acks=all", loss.Prevention, loss.Subject)
 	}
 }
 

@@ -1,6 +1,7 @@
 package worstcase
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -117,7 +118,8 @@ func (s *search) describeWorst(
 ) result.WorstLoss {
 	loss, t := s.full.worstLoss(w, m, runs)
 	if t != nil {
-		for _, q := range s.sequencesForPrevention(t.sequence, w.Topic) {
+		topic := cmp.Or(w.Topic, s.worstTopic(t.set, m))
+		for _, q := range s.sequencesForPrevention(t.sequence, topic) {
 			if remedies := s.findPrevention(ctx, s.copies[q.on.index].small, q, m); len(remedies) > 0 {
 				loss.Prevention = namesOf(remedies)
 				loss.Subject = q.on.describeStreams()

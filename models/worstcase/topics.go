@@ -44,16 +44,28 @@ func (s *search) copiesOf(topic string) []*copySearch {
 	})
 }
 
-// sequencesForPrevention returns a sequence, preceded by the same faults on a named topic if it was aimed at others.
-// A fault hits all topics of a broker, but the advice must be for the topic's own producers.
+// sequencesForPrevention returns a sequence, preceded by the same faults on a topic if it was aimed at others. A fault
+// hits all topics of a broker, but the advice must be for the topic's own producers.
 func (s *search) sequencesForPrevention(q sequence, topic string) (all []sequence) {
-	for _, c := range s.copies {
+	for _, c := range s.copiesOf(topic) {
 		retargeted := sequence{c.configuration, q.steps}
-		if _, isTried := s.tried[retargeted.key()]; isTried && c.topic.Name == topic && q.on.topic.Name != topic {
+		if !s.carries(q.on, topic) && retargeted.isAllowed(false) {
 			all = append(all, retargeted)
 		}
 	}
 	return append(all, q)
+}
+
+// worstTopic returns the topic that loses the most in a run.
+func (s *search) worstTopic(set *result.Set, m result.LossMeasure) (name string) {
+	most := 0.0
+	for i := range s.peak.Topics {
+		if lost, _ := s.lossesOf(set, s.peak.Topics[i].Name); lost[m] > most {
+			most = lost[m]
+			name = s.peak.Topics[i].Name
+		}
+	}
+	return name
 }
 
 // worstOfEachConfiguration returns the sequence that removes the most records from the log, for each of the few
