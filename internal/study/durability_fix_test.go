@@ -55,6 +55,17 @@ func TestFailedWorstCaseGetsATestedFix(t *testing.T) {
 	}
 }
 
+func TestFixUpgradesKafkaIfOnlyEligibleLeaderReplicasHelp(t *testing.T) {
+	t.Parallel()
+	effort.Long(t)
+	set := explainTwoTopics(t, "cluster.kafka=3.9", "objectives=['loss.worst.acked{topic=payments,faults=2} == 0']")
+
+	cures := set.WorstCases[1].Topics[0].Acked.Cures
+	if len(cures) != 1 || !slices.Contains(cures[0].Overrides, "cluster.kafka=4.1") {
+		t.Errorf("got the fixes %+v for %+v", cures, set.Objectives)
+	}
+}
+
 func TestFixIsRejectedIfItFailsAnotherObjective(t *testing.T) {
 	t.Parallel()
 	effort.Long(t)

@@ -445,6 +445,15 @@ func durabilitySettings() []setting {
 			tradeOff: "min.insync.replicas can then no longer be set for single brokers",
 		},
 		{
+			ways: ways{way.LastKnownLeader}, scope: ofCluster, safeguard: safeWrites,
+			when: func(t *target) bool { return t.cluster.Version.IsBefore(scenario.V41) },
+			key:  "features.eligible_leader_replicas", ladder: to("true"),
+			with:     func(t *target, _ value) overrides { return overrides{t.set("kafka", "4.1")} },
+			action:   "upgrade {target} to Kafka 4.1, and enable eligible leader replicas",
+			benefit:  "a replica that has all acknowledged records then leads, even if it has left the ISR",
+			tradeOff: "it needs an upgrade of the brokers",
+		},
+		{
 			ways:      ways{way.MachineLoss, way.LastKnownLeader},
 			scope:     ofTopic,
 			key:       "config.flush.messages",
