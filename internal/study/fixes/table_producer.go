@@ -449,7 +449,7 @@ func durabilitySettings() []setting {
 			when: func(t *target) bool { return t.cluster.Version.IsBefore(scenario.V41) },
 			key:  "features.eligible_leader_replicas", ladder: to("true"),
 			with:     func(t *target, _ value) overrides { return overrides{t.set("kafka", "4.1")} },
-			action:   "upgrade {target} to Kafka 4.1, and enable eligible leader replicas",
+			action:   "upgrade the brokers of {target} to Kafka 4.1 with eligible leader replicas",
 			benefit:  "a replica that has all acknowledged records then leads, even if it has left the ISR",
 			tradeOff: "it needs an upgrade of the brokers",
 		},
