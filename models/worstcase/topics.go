@@ -47,9 +47,13 @@ func (s *search) copiesOf(topic string) []*copySearch {
 // sequencesForPrevention returns a sequence, preceded by the same faults on a topic if it was aimed at others. A fault
 // hits all topics of a broker, but the advice must be for the topic's own producers.
 func (s *search) sequencesForPrevention(q sequence, topic string) (all []sequence) {
+	if s.carries(q.on, topic) {
+		return []sequence{q}
+	}
+
 	for _, c := range s.copiesOf(topic) {
 		retargeted := sequence{c.configuration, q.steps}
-		if !s.carries(q.on, topic) && retargeted.isAllowed(false) {
+		if retargeted.isAllowed(false) {
 			all = append(all, retargeted)
 		}
 	}
