@@ -113,7 +113,7 @@ func (s *session) printNewScenario(text []byte) error {
 func checkNotExists(path string) error {
 	switch _, err := os.Lstat(path); {
 	case err == nil:
-		return usageError(fmt.Errorf("%s already exists and was not changed; choose another file name", path))
+		return usageError(fmt.Errorf("%s already exists and was not changed; delete it, or choose another name", path))
 	case !errors.Is(err, fs.ErrNotExist):
 		return fmt.Errorf("cannot write: %w", err)
 	}

@@ -63,7 +63,7 @@ func Compare(before, after *Setup, topics []Pair) Diff {
 	c.compareProducerGuarantees()
 	c.compareGroupGuarantees()
 	c.compareSubscriptions(slices.Concat(topics, c.movedProducerTopicPairs))
-	order := append(slices.Clip(Kinds), Subscription, Compaction, RetentionTime, RetentionBytes)
+	order := append(slices.Clip(Kinds), Subscription, Storage, Compaction, RetentionTime, RetentionBytes)
 	slices.SortStableFunc(c.deltas, func(a, b guaranteeDelta) int {
 		return cmp.Compare(slices.Index(order, a.Kind), slices.Index(order, b.Kind))
 	})
@@ -152,6 +152,8 @@ func (c *setupComparison) compareTopics(t Pair) {
 	now := &c.after.Spec.Topics[t.NewIndex]
 	deltas = append(deltas,
 		addCompactionChange(retentionChanges(old, now, keepsLoad), compactionSetting(old), compactionSetting(now))...)
+	deltas = append(deltas,
+		storageChanges(&c.before.Spec.Clusters[old.Cluster], &c.after.Spec.Clusters[now.Cluster])...)
 	if len(c.before.producerTopics.itemIndicesByTopic[t.OldIndex]) == 0 ||
 		len(c.after.producerTopics.itemIndicesByTopic[t.NewIndex]) == 0 {
 		standard := producerTraits{acks: scenario.AcksAll, idempotence: true}

@@ -16,6 +16,7 @@ const (
 	RetentionTime  = "retention.time"
 	RetentionBytes = "retention.bytes"
 	Compaction     = "retention.compaction"
+	Storage        = "retention.storage"
 )
 
 // DescribeRetention describes how long and how much each topic retains. Topics with equal limits
@@ -137,4 +138,23 @@ func addCompactionChange(limits []guaranteeDelta, was, is string) []guaranteeDel
 		})
 	}
 	return limits
+}
+
+// storageChanges compares whether the logs of two clusters outlive their pods.
+//
+// Source: "Ephemeral storage" in Strimzi's documentation, which uses an emptyDir volume.
+func storageChanges(before, after *scenario.Cluster) []guaranteeDelta {
+	const ephemeral = "a restarted pod loses all its records"
+	const persistent = "records survive the restart of a pod"
+
+	switch {
+	case before.HasEphemeralStorage == after.HasEphemeralStorage:
+		return nil
+	case after.HasEphemeralStorage:
+		const setting = "storage.type=ephemeral"
+		return []guaranteeDelta{{true, Change{
+			Kind: Storage, Settings: []string{setting}, Description: ephemeral + " (" + setting + "); before: " + persistent,
+		}}}
+	}
+	return []guaranteeDelta{{false, Change{Kind: Storage, Description: persistent + "; before: " + ephemeral}}}
 }

@@ -30,6 +30,8 @@ type manifestImport struct {
 	// name of the manifest metric whose meaning the scenario's metric: key overrides
 	overriddenMetric   *node
 	importPodResources func(target *node) // callback that imports the CPU requests of the scaled workload
+
+	hasEphemeralStorage bool // whether a Strimzi node loses its logs with its pod
 }
 
 // A positionedMessage is a message about a position in a file.

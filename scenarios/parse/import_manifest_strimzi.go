@@ -57,6 +57,9 @@ func (r *parser) importStrimziCluster(cluster *node, name string) {
 		r.strimziNamesByCluster = map[string]*scenario.StrimziNames{}
 	}
 	r.strimziNamesByCluster[name] = readStrimziNames(kafka, pools)
+	if m.hasEphemeralStorage {
+		r.ephemeralClusters = append(r.ephemeralClusters, name)
+	}
 	r.reportUnmodelledKeys(m, from)
 	merged := withDefaults(cluster, m.translatedEntries)
 	if zookeeper := zooKeeperReplicas(kafka); zookeeper != nil && zookeeper.Kind == scalarNode {
@@ -301,8 +304,8 @@ func zooKeeperReplicas(n *node) *node {
 func (m *manifestImport) warnAboutEphemeralStorage(n *node) {
 	const lost = "ephemeral storage is lost when Strimzi restarts a broker, but simulated brokers keep their logs; " +
 		"use a disk_loss fault to simulate the loss"
-	if n != nil && isEphemeralStorage(n) &&
-		!slices.ContainsFunc(m.warnings, func(n positionedMessage) bool { return n.text == lost }) {
+	if n != nil && isEphemeralStorage(n) && !m.hasEphemeralStorage {
+		m.hasEphemeralStorage = true
 		m.warnings = append(m.warnings, positionedMessage{pos: n.Position, text: lost})
 	}
 }

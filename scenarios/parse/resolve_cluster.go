@@ -2,6 +2,7 @@ package parse
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -53,6 +54,7 @@ func (s *resolver) resolveClusters() {
 func (s *resolver) resolveCluster(name string, v *yamlValue[rawCluster]) scenario.Cluster {
 	f := &v.val
 	c := scenario.Cluster{Name: name, Strimzi: s.strimziNamesByCluster[name]}
+	c.HasEphemeralStorage = slices.Contains(s.ephemeralClusters, name)
 	s.fillLogsBeforePeak(f)
 	c.BalancedLeaders = f.isBalanced.val
 	c.FullLogs = f.hasFullLogs.val

@@ -84,7 +84,7 @@ type Inventory struct {
 	Autoscalers   []Autoscaler
 	Ineffective   []IneffectiveSetting // those that belong to no cluster
 	AlertFiles    []string             // paths of Prometheus rule files
-	ScenarioFiles []string             // paths of scenarios, which are not part of the setup
+	ScenarioFiles []string             // paths of scenarios and their baselines, which are not part of the setup
 	TrafficFiles  []File               // CSV files, which may hold a traffic trace
 	Notes         []Note
 }

@@ -271,7 +271,7 @@ func (r *reader) importDocument(f File, n *yamltree.Node) bool {
 		}
 	case n.Get("kind").TrimmedText() != "" && (n.Get("apiVersion") != nil || n.Get("metadata") != nil):
 		r.resources = append(r.resources, n)
-	case n.Get("scenario") != nil && n.Get("duration") != nil: // A scenario is not part of the user's setup.
+	case n.Get("scenario") != nil && n.Get("duration") != nil, n.Get("baseline") != nil && n.Get("scenarios") != nil:
 		r.imported[f.Path] = true
 		r.ScenarioFiles = append(r.ScenarioFiles, f.Path)
 	case slices.ContainsFunc(n.Get("groups").Values(), func(group *yamltree.Node) bool {
