@@ -49,10 +49,14 @@ func remediesFor(c *configuration) []remedy {
 		setting(ofTopic, "unclean.leader.election.enable", "false", func(s *scenario.Spec) {
 			s.Topics[0].Config.UncleanElection = false
 		}),
-		{name: "eligible leader replicas (Kafka 4.1 or later)", metrics: fromLog, apply: func(s *scenario.Spec) {
-			s.Clusters[0].Version = max(s.Clusters[0].Version, scenario.V41)
-			s.Clusters[0].ELR = true
-		}},
+		{
+			name:    "the cluster feature eligible_leader_replicas (Kafka 4.1 or later)",
+			metrics: fromLog,
+			apply: func(s *scenario.Spec) {
+				s.Clusters[0].Version = max(s.Clusters[0].Version, scenario.V41)
+				s.Clusters[0].ELR = true
+			},
+		},
 		minISR(t.ReplicationFactor),
 		setting(ofTopic, "flush.messages", "1", func(s *scenario.Spec) { s.Topics[0].Config.FlushMessages = 1 }),
 		{

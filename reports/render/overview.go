@@ -133,9 +133,6 @@ func (t *overviewTable) folded(maxRows int) *table {
 // overviewSections returns the tables of topics and groups with their notes.
 func overviewSections(set *result.Set, b brevity) (all []section) {
 	add := func(t *overviewTable, maxRows int, note paragraph) {
-		if b.has(omitsNotes) {
-			note = paragraph{}
-		}
 		if len(t.rows) > 0 && set.Replications > 0 {
 			all = append(all, section{blocks: []block{t.folded(maxRows), note}})
 		}
@@ -145,8 +142,16 @@ func overviewSections(set *result.Set, b brevity) (all []section) {
 	if b.has(foldsLists) {
 		groupRows = fewTopics
 	}
-	add(topicTable(set), maxTopicRows, faintParagraph(describeNines(set)))
-	add(groupTable(set), groupRows, paragraph{label: "Lag: ", text: describeHighestLag(set, b)})
+
+	topicNote := describeWorstTruncation(set) // Without it, the table would understate a loss.
+	var groupNote paragraph
+	if !b.has(omitsNotes) {
+		topicNote = joinNonEmpty([]string{describeNines(set), topicNote}, " ")
+		groupNote = paragraph{label: "Lag: ", text: describeHighestLag(set, b)}
+	}
+
+	add(topicTable(set), maxTopicRows, faintParagraph(topicNote))
+	add(groupTable(set), groupRows, groupNote)
 	return all
 }
 

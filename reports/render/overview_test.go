@@ -52,6 +52,21 @@ func TestLongListIsFoldedOnlyOnTheFirstScreen(t *testing.T) {
 	}
 }
 
+func TestWorstCaseDoesNotHideRecordsThatWereRead(t *testing.T) {
+	t.Parallel()
+	set := zoneLossResult(map[string]float64{"records.generated{topic=payments}": 1})
+	set.Objectives = []result.ObjectiveResult{{Metric: "loss.worst.acked{faults=1}", Verdict: result.Fail}}
+
+	for truncated, want := range map[float64]string{150: "", 9000: "remove 9,000 from payments"} {
+		byTopic := map[string][result.LossMeasureCount]float64{"{topic=payments}": {100, truncated, 100}}
+		set.WorstCases = []result.WorstCase{{Faults: 1, ByTopic: byTopic}}
+
+		if got := describeWorstTruncation(set); !strings.Contains(got, want) || (want == "") != (got == "") {
+			t.Errorf("%v removed records got the note %q", truncated, got)
+		}
+	}
+}
+
 func TestMetObjectivesDoNotHideALoss(t *testing.T) {
 	t.Parallel()
 	for _, d := range []*document{shortReport(dayWithYear(result.Pass)), resultReport(dayWithYear(result.Pass))} {

@@ -163,6 +163,31 @@ func describeNines(set *result.Set) string {
 		objectives.FormatRoundedNines(without.SingleValue()) + " nines."
 }
 
+// describeWorstTruncation returns a note if the column of the worst case omits most of a topic's loss, because the
+// records had been read. It names the topic that loses most.
+func describeWorstTruncation(set *result.Set) string {
+	const minFactor = 2
+	if loss := set.MainWorstLoss(); loss == nil || loss.Measure != result.AckedLoss {
+		return ""
+	}
+
+	w := &set.WorstCases[len(set.WorstCases)-1]
+	var topic string
+	var most float64
+	for _, labels := range labelsWithKey(set, metricname.RecordsGenerated, "topic") {
+		unread, _ := w.LossOfTopic(labels, result.AckedLoss)
+		if all, _ := w.LossOfTopic(labels, result.Truncation); all > minFactor*unread && all > most {
+			topic, _ = result.LabelValue(labels, "topic")
+			most = all
+		}
+	}
+	if most == 0 {
+		return ""
+	}
+	return "Counting records already read, the worst faults remove " + format.ApproximateQuantity(most, "records") +
+		" from " + topic + "."
+}
+
 // weakestTopicChart plots the yearly loss of the least durable topic by cause. It returns nil if there is no loss.
 func weakestTopicChart(set *result.Set) *plot.Figure {
 	year := yearOf(set)
