@@ -38,9 +38,7 @@ func SimulateOnHardwareProfiles(
 		if report != nil {
 			o.Progress = func(done, _ int) { report(i*runsPerMachine+done, runsPerMachine*len(machines)) }
 		}
-		set, err := simulate(progress.Observe(ctx, func(_ progress.Phase, done float64) {
-			progress.Report(ctx, (float64(i)+done)/float64(len(machines)))
-		}), variant, o)
+		set, err := simulate(progress.Merge(ctx, 1/float64(len(machines))), variant, o)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", spec.Name, err)
 		}

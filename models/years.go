@@ -118,7 +118,7 @@ type incidentSample struct {
 }
 
 func (s *incidentSample) Refine(ctx context.Context, metrics []string) (*result.Set, error) {
-	ctx = progress.BeginPhase(ctx, "simulating years more precisely")
+	ctx = progress.BeginPhase(ctx, "refining the nines")
 	study, err := s.Refined(progress.Part(ctx, shareOfStudy), metrics)
 	if study == nil || err != nil {
 		return nil, err

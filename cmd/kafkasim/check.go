@@ -277,7 +277,9 @@ func (s *session) simulateForCheck(ctx context.Context, run checker.Simulation, 
 	limited, cancel := context.WithDeadline(ctx, run.Deadline)
 	defer cancel()
 	run.Options.Model.Workers = o.parallelism
-	r, err := s.judge(limited, run.Spec, run.Options, s.newProgressDisplay(run.Spec, o.quiet).named(run.DisplayName))
+	display := s.newProgressDisplay(run.Spec, o.quiet).named(run.DisplayName)
+	display.laterStudyCount = run.LaterCount
+	r, err := s.judge(limited, run.Spec, run.Options, display)
 
 	switch {
 	case ctx.Err() != nil:

@@ -48,6 +48,18 @@ func recordCheck(t *testing.T, version string, args []string) (sets []*result.Se
 	return sets
 }
 
+func TestUpdateSaysIfItsBuildCannotStoreVerdicts(t *testing.T) {
+	t.Parallel()
+	update := append(writeTinyBaseline(t, "1.2.0"), "--update-baseline")
+
+	for version, want := range map[string]bool{"1.2.0": false, "1.2.0-dirty": true} {
+		got := executeProgram(program{simulate: models.Simulate, checkedVersion: version}, update...)
+		if strings.Contains(got.stderr, "verdicts are not stored") != want {
+			t.Errorf("version %s printed %q", version, got.stderr)
+		}
+	}
+}
+
 func TestCheckReusesVerdictsOnlyOfTheSameBuild(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {

@@ -41,7 +41,8 @@ type progressDisplay struct {
 	mutex     sync.Mutex
 	state     progressState
 
-	studyFraction      float64                  // of all phases together; 0 unless followStudy was called
+	estimate           *study.TimeEstimate      // nil unless the display follows a study
+	laterStudyCount    int                      // similar studies that the time left includes
 	verdicts           []result.ObjectiveResult // final, but not yet printed
 	hasPrintedVerdicts bool
 }
@@ -84,17 +85,20 @@ func (p *progressDisplay) named(name string) *progressDisplay {
 	return p
 }
 
-// followStudy makes a display on a terminal show the progress of a whole study, and its verdicts as they arrive.
+// followStudy makes a display on a terminal show the progress of a whole study. It must not have started.
 func (p *progressDisplay) followStudy(o *study.Options) {
+	if p.style == barProgress {
+		p.estimate = study.NewTimeEstimate(time.Now)
+		o.TimeEstimate = p.estimate
+	}
+}
+
+// followVerdicts makes a display on a terminal print the verdicts of a study as they arrive.
+func (p *progressDisplay) followVerdicts(o *study.Options) {
 	if p.style != barProgress {
 		return
 	}
 
-	o.OnProgress = func(fraction float64) {
-		p.mutex.Lock()
-		defer p.mutex.Unlock()
-		p.studyFraction = fraction
-	}
 	o.OnVerdict = func(verdict result.ObjectiveResult) {
 		p.mutex.Lock()
 		defer p.mutex.Unlock()
@@ -150,22 +154,27 @@ func (p *progressDisplay) start(ctx context.Context) (observed context.Context, 
 }
 
 // currentState returns what to show. A study that the display follows appears as one phase with a changing name.
-func (p *progressDisplay) currentState() progressState {
+func (p *progressDisplay) currentState(now time.Time) progressState {
 	p.mutex.Lock()
-	defer p.mutex.Unlock()
-
 	state := p.state
-	if p.studyFraction > 0 {
-		state.fraction = p.studyFraction
-		state.phaseStartedAt = p.startedAt
-		state.phase.MayEndEarly = false
-		state.sample = "" // It may belong to another step than the name.
+	p.mutex.Unlock()
+	if p.estimate == nil {
+		return state
 	}
+
+	elapsed := now.Sub(p.startedAt)
+	left := p.estimate.Left()
+	left += time.Duration(p.laterStudyCount) * (elapsed + left)
+
+	state.fraction = elapsed.Seconds() / (elapsed + left).Seconds()
+	state.phaseStartedAt = p.startedAt
+	state.phase.MayEndEarly = false
+	state.sample = "" // It may belong to another step than the name.
 	return state
 }
 
 func (p *progressDisplay) show(now time.Time) {
-	state := p.currentState()
+	state := p.currentState(now)
 	switch s := p.session; {
 	case state.phase == progress.Phase{}:
 	case p.style == plainProgress && state.hasOnlySteps:
@@ -305,10 +314,22 @@ func (s *progressState) describe(now time.Time) string {
 	if elapsed < time.Second || s.fraction < minFraction {
 		return text
 	}
-	if left := time.Duration(float64(elapsed) * (1 - s.fraction) / s.fraction).Round(time.Second); left > 0 {
+	if left := roundEstimate(elapsed.Seconds() * (1 - s.fraction) / s.fraction); left > 0 {
 		text += fmt.Sprintf(", %s %s left", estimate, format.RoundedDuration(left))
 	}
 	return text
+}
+
+// roundEstimate drops the digits that an estimate of the time left cannot know.
+func roundEstimate(seconds float64) time.Duration {
+	left := time.Duration(seconds * float64(time.Second))
+	switch {
+	case left < 10*time.Second:
+		return left.Round(time.Second)
+	case left < 100*time.Second:
+		return left.Round(10 * time.Second)
+	}
+	return left.Round(time.Minute)
 }
 
 // bar returns a line that is narrower than the given columns, because a terminal may wrap a full line.

@@ -213,8 +213,12 @@ func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOpt
 	}
 
 	options := s.studyOptions(spec, &o)
+	if err := study.CheckYear(spec, options.Analyses...); err != nil && !o.quiet {
+		s.logWrapped("warning: ", err.Error()) // The other steps can take minutes.
+	}
+
 	display := s.newProgressDisplay(spec, o.quiet)
-	display.followStudy(&options)
+	display.followVerdicts(&options)
 
 	r, runError := s.runStudy(ctx, spec, options, display)
 	set := r.Set

@@ -14,6 +14,7 @@ import (
 func (s *session) runStudy(
 	ctx context.Context, spec *scenario.Spec, o study.Options, p *progressDisplay,
 ) (*study.Result, error) {
+	p.followStudy(&o)
 	ctx, stop := p.start(ctx)
 	defer stop()
 

@@ -49,6 +49,7 @@ type Simulation struct {
 	Options     study.Options
 	DisplayName string
 	Deadline    time.Time
+	LaterCount  int // further versions of the scenario that will be simulated
 }
 
 // A Scenario is a scenario that `kafkasim check` evaluates, together with its version in the
@@ -175,14 +176,22 @@ func (ck *scenarioChecker) announce(b *Scenario) {
 		ck.opts.Announce(b.Spec.Name, "unchanged, so the verdicts come from the baseline")
 	}
 	if ck.opts.UpdatesBaseline {
+		if ck.opts.Build == "" {
+			ck.opts.Announce(b.Spec.Name, "verdicts are not stored, because this kafkasim build has no clean commit")
+		}
 		return
 	}
 
 	in := ck.newInput(b)
+	hasFailed := false
 	for _, f := range gate.EvaluateWithoutRuns(&in).Findings {
 		if f.Severity == gate.SeverityFailure {
 			ck.opts.Announce(b.Spec.Name, "fails the check: "+f.Message)
+			hasFailed = true
 		}
+	}
+	if hasFailed && !b.hasStoredVerdicts {
+		ck.opts.Announce(b.Spec.Name, "simulating the effect; --guarantees skips this")
 	}
 }
 

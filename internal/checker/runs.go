@@ -161,6 +161,9 @@ func (ck *scenarioChecker) simulateUntilConclusive(
 
 	request := ck.pairedSimulation(*spec, spec, spec.Replications)
 	request.Options.Model.DesiredRunCount = nextRunCount
+	if paired {
+		request.LaterCount = 1
+	}
 	set, err = ck.simulate(ctx, request)
 	if err != nil {
 		return nil, nil, err

@@ -61,7 +61,7 @@ func judgeAnalyses(
 	}
 
 	options := Options{Model: o.modelOptions(judged.Plane), WorstCaseShare: o.WorstCaseShare}
-	set, err := repeatAnalyses(progress.Silence(ctx), spec, judged, options)
+	set, err := repeatAnalyses(ctx, spec, judged, options)
 	if err != nil {
 		return nil, err
 	}
@@ -77,7 +77,7 @@ func judgeAnalyses(
 // the bounds of the worst case remain those of the result's runs.
 func repeatAnalyses(ctx context.Context, changed *scenario.Spec, judged *result.Set, o Options) (*result.Set, error) {
 	if judged.Plane == modelname.Yearly {
-		r, err := Judge(ctx, changed, o)
+		r, err := Judge(progress.Merge(ctx, 1), changed, o)
 		return r.Set, err
 	}
 
@@ -89,7 +89,7 @@ func repeatAnalyses(ctx context.Context, changed *scenario.Spec, judged *result.
 		return name == metricname.RecordsLostAcked || name == metricname.RecordsTruncated
 	})
 	for _, step := range []func(context.Context) (part, error){r.yearPart, r.worstCasePart} {
-		store, err := step(ctx)
+		store, err := step(progress.Merge(ctx, 0.5))
 		if err != nil {
 			return nil, err
 		}

@@ -1,14 +1,18 @@
 package study_test
 
 import (
+	"context"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/internal/study"
+	"github.com/kafkasim/kafkasim/internal/study/fixes"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/progress"
 )
 
 // explainTwoTopics runs a scenario with a safe topic and one with acks=1, with a small search for the worst case.
@@ -52,6 +56,36 @@ func TestFailedWorstCaseGetsATestedFix(t *testing.T) {
 	safe, isProven := w.LossOfTopic("{topic=payments}", result.AckedLoss)
 	if atRisk != w.Acked.Found || safe != 0 || !isProven {
 		t.Errorf("the topics lose %v and %v of %v records", atRisk, safe, w.Acked.Found)
+	}
+}
+
+func TestOnlyProvenFixesOfTheWorstCaseAreSimulated(t *testing.T) {
+	t.Parallel()
+	spec, err := kafkasim.Load("testdata/two-topics.yaml", "runs=1", "objectives=['loss.worst.acked{faults=1} == 0']")
+	if err != nil {
+		t.Fatal(err)
+	}
+	options := study.Options{WorstCaseShare: 0.02}
+	judged, err := study.Judge(t.Context(), spec, options)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	rerunner := study.NewRerunner(spec, judged.Set, options)
+	judge := rerunner.JudgeAnalyses
+	rerunner.JudgeAnalyses = func(ctx context.Context, s *scenario.Spec, i []int) ([]result.ObjectiveResult, error) {
+		verdicts, err := judge(ctx, s, i)
+		if err == nil && verdicts[0].Basis != result.ByProof {
+			t.Errorf("the search was repeated for %v", s.Overrides)
+		}
+		return verdicts, err
+	}
+
+	var fraction float64
+	ctx := progress.Observe(t.Context(), func(_ progress.Phase, done float64) { fraction = done })
+	outcomes, err := fixes.SearchDurability(progress.BeginSearch(ctx, "fix"), rerunner, spec, judged.Set, nil)
+	if err != nil || len(outcomes[0].Cures) != 1 || fraction == 0 {
+		t.Errorf("got %+v with the progress %v and the error %v", outcomes, fraction, err)
 	}
 }
 

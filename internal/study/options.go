@@ -48,8 +48,8 @@ type Options struct {
 	// OnVerdict receives each verdict once the step that decides it has finished. Later steps can only add caveats.
 	// It is never called concurrently, and may be nil.
 	OnVerdict func(result.ObjectiveResult)
-	// OnProgress receives the estimated fraction of Run that is done. It is never called concurrently, and may be nil.
-	OnProgress func(fraction float64)
+	// TimeEstimate follows the study. It may be nil.
+	TimeEstimate *TimeEstimate
 }
 
 // A Result is a judged scenario, whose runs can be replayed.
@@ -70,7 +70,8 @@ func newResult(spec *scenario.Spec, o Options) *Result {
 		o.Simulate = models.Simulate
 	}
 
-	return &Result{replay.Replayer{Spec: spec, Cache: o.Model.Cache}, o, newProgressTracker(spec, &o)}
+	o.TimeEstimate.expect(spec, &o)
+	return &Result{replay.Replayer{Spec: spec, Cache: o.Model.Cache}, o, &progressTracker{estimate: o.TimeEstimate}}
 }
 
 // clone returns a copy in whose Set a step can store its part.

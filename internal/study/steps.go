@@ -92,14 +92,22 @@ func (g *stepGroup) wait() error {
 	return cmp.Or(g.errs[:]...)
 }
 
-// announceVerdicts passes the verdicts that a finished step has decided to Options.OnVerdict.
+// announceVerdicts passes the verdicts that a finished step has decided to Options.OnVerdict, and to the estimate.
 func (r *Result) announceVerdicts(finished step) {
-	if r.options.OnVerdict == nil {
+	options := &r.options
+	if options.OnVerdict == nil && options.TimeEstimate == nil {
 		return
 	}
+
 	for _, o := range objectives.Verdicts(r.Set, r.Spec) {
-		if decidingStep(&o) == finished {
-			r.options.OnVerdict(o)
+		if decidingStep(&o) != finished {
+			continue
+		}
+		if o.IsBeyondLimit() && !options.SkipCause && !options.SkipSearch {
+			options.TimeEstimate.expectFix(finished)
+		}
+		if options.OnVerdict != nil {
+			options.OnVerdict(o)
 		}
 	}
 }

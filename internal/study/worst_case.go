@@ -25,21 +25,29 @@ func (r *Result) worstCasePart(ctx context.Context) (part, error) {
 }
 
 func (r *Result) searchWorstCases(ctx context.Context) (*worstcase.Outcome, error) {
-	faults := r.Spec.SearchedFaults(r.options.Analyses...)
-	if faults == 0 {
+	o := r.options.worstCaseOptions(r.Spec)
+	if o.Faults == 0 {
 		return new(worstcase.Outcome), nil
 	}
 	if earlier := r.options.Extends; earlier != nil {
 		return &worstcase.Outcome{Cases: earlier.Set.WorstCases, Runs: earlier.WorstRuns}, nil
 	}
 
-	o := worstcase.Options{Faults: faults, Cache: r.Cache, Workers: r.options.Model.Workers}
-	o.BudgetShare = r.options.WorstCaseShare
-	o.TrustsBounds = !r.options.SearchesInFull && !LimitsWorstTotal(r.Spec)
 	for i := range r.Spec.Groups {
 		o.Lags = append(o.Lags, lossbound.UnexplainedLag(r.Spec, r.Set, r.Spec.Groups[i].Name))
 	}
 	return FindWorstCases(ctx, r.Spec, o)
+}
+
+// worstCaseOptions returns the options of the search, without the lags.
+func (o *Options) worstCaseOptions(spec *scenario.Spec) worstcase.Options {
+	return worstcase.Options{
+		Faults:       spec.SearchedFaults(o.Analyses...),
+		Cache:        o.Model.Cache,
+		Workers:      o.Model.Workers,
+		BudgetShare:  o.WorstCaseShare,
+		TrustsBounds: !o.SearchesInFull && !LimitsWorstTotal(spec),
+	}
 }
 
 // LimitsWorstTotal reports whether an objective needs the whole search, because no bound rules out failed sends.

@@ -22,6 +22,14 @@ func (s *search) markProven() {
 	}
 }
 
+// RulesOutLoss reports whether the bound of a loss is 0 for up to the given number of faults, if no group lags. An empty
+// topic stands for all. It simulates nothing.
+func RulesOutLoss(spec *scenario.Spec, faults int, topic string, m result.LossMeasure) bool {
+	s := &search{limits: spec.WorstCase.OrDefault(), stored: storedIn(spec, nil)}
+	bounds, _ := s.calculateBounds(spec, &result.WorstCase{Faults: faults, Topic: topic})
+	return bounds[m].Known && bounds[m].Value == 0
+}
+
 func (s *search) unprovenCount() (count int) {
 	for _, c := range s.copies {
 		if !c.isProven {

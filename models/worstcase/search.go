@@ -106,7 +106,7 @@ func Search(ctx context.Context, spec *scenario.Spec, o Options) (*Outcome, erro
 	if err != nil {
 		return nil, err
 	}
-	ctx = progress.BeginSearch(ctx, "searching for the worst faults")
+	ctx = progress.BeginPhase(ctx, "searching for the worst faults")
 	for n := 1; n <= o.Faults; n++ {
 		s.runStages(ctx, n, s.budgetFor(n))
 		s.loseAllDisks(ctx, n)
@@ -146,12 +146,31 @@ func newSearch(spec *scenario.Spec, stored lossbound.Stored, o Options) (*search
 	if o.TrustsBounds {
 		s.markProven()
 	}
-
-	for n := 1; n <= o.Faults; n++ {
-		b := s.budgetFor(n)
-		s.expected += work.Units(s.unprovenCount())*(b.screening+b.extension) + 2*b.fullSize // The last run overshoots.
-	}
+	s.expected = s.expectedWork()
 	return s, nil
+}
+
+// ExpectedWork estimates the work of Search. It is 0 if the search cannot start.
+func ExpectedWork(spec *scenario.Spec, o Options) work.Units {
+	s, err := newSearch(spec, storedIn(spec, o.Lags), o)
+	if err != nil {
+		return 0
+	}
+	return s.expected
+}
+
+func (s *search) expectedWork() (total work.Units) {
+	const perProvenCopy = work.PerCPUSecond / 4
+	const overshoot = 3 // of the runs at full size, which are large and include required ones
+
+	unproven := s.unprovenCount()
+	for n := 1; n <= s.Faults; n++ {
+		total += work.Units(len(s.copies)-unproven) * perProvenCopy
+		if b := s.budgetFor(n); unproven > 0 {
+			total += work.Units(unproven)*(b.screening+b.extension) + overshoot*b.fullSize
+		}
+	}
+	return total
 }
 
 // runStages runs all stages for the sequences of n faults.
@@ -169,6 +188,9 @@ func (s *search) runStages(ctx context.Context, n int, b stageBudget) {
 	s.measure(ctx, n, b)
 }
 
+// shareOfStages is the progress before the tests of what prevents each loss.
+const shareOfStages = 0.9
+
 // record notes a finished trial, and returns its work.
 func (s *search) record(ctx context.Context, t *trial) work.Units {
 	if s.OnRun != nil {
@@ -177,7 +199,7 @@ func (s *search) record(ctx context.Context, t *trial) work.Units {
 	s.tried[t.key()] = t.sequence
 	cost := s.meter.Add(t.set.Work)
 	s.spent += cost
-	progress.Report(ctx, float64(s.spent)/float64(s.expected))
+	progress.Report(ctx, shareOfStages*min(1, float64(s.spent)/float64(s.expected)))
 	return cost
 }
 

@@ -111,12 +111,12 @@ func New(ctx context.Context, spec *scenario.Spec, options Options) (*Study, err
 	}{
 		{s.simulateBaseline, 0.02},
 		{s.sampleProduceLatencyOnce, 0.03},
-		{s.addLogLosses, 0.05},
-		{s.addSingleFailures, 0.35},
+		{s.addLogLosses, 0.12},
+		{s.addSingleFailures, 0.5},
 		{s.addDoubleFailures, 0.1},
-		{s.addAllReplicasLostIncidents, 0.1},
-		{s.addObjectStoreOutages, 0.05},
-		{s.refineLosses, 0.3},
+		{s.addAllReplicasLostIncidents, 0.04},
+		{s.addObjectStoreOutages, 0.01},
+		{s.refineLosses, 0.18},
 	} {
 		ofStep := progress.Part(ctx, step.share)
 		if err := cmp.Or(step.run(ofStep), ctx.Err()); err != nil {

@@ -121,6 +121,12 @@ func Report(ctx context.Context, fraction float64) {
 // Finish notes that the task of ctx is complete.
 func Finish(ctx context.Context) { Report(ctx, 1) }
 
+// Merge is Part for work that begins its own phases. They all report to that part, and do not end the phase of ctx.
+func Merge(ctx context.Context, share float64) context.Context {
+	part := Part(ctx, share)
+	return Observe(ctx, func(_ Phase, fraction float64) { Report(part, fraction) })
+}
+
 // Silence returns a context whose work reports no progress, so that its phases do not end the current one.
 func Silence(ctx context.Context) context.Context {
 	return context.WithValue(ctx, taskKey{}, (*task)(nil))

@@ -54,3 +54,16 @@ func TestNextPartAlwaysLeavesRoom(t *testing.T) {
 		t.Errorf("%d reports end at %v", len(*got), last)
 	}
 }
+
+func TestMergedPhasesAdvanceTheCurrentOne(t *testing.T) {
+	t.Parallel()
+	ctx, got := observed(t.Context())
+	ctx = BeginPhase(ctx, "outer")
+
+	Report(BeginPhase(Merge(ctx, 0.5), "first"), 1)
+	Report(BeginPhase(Merge(ctx, 0.5), "second"), 0.5)
+
+	if want := []report{{"outer", 0}, {"outer", 0.5}, {"outer", 0.75}}; !slices.Equal(*got, want) {
+		t.Errorf("got %v, want %v", *got, want)
+	}
+}

@@ -73,7 +73,7 @@ func Compare(
 	s.focus = closestLimit(spec, set)
 	s.firstNumber = s.worstRun()
 
-	err := s.checkPeak(progress.BeginPhase(ctx, "simulating every request at the peak"))
+	err := s.checkPeak(progress.BeginPhase(ctx, "checking the peak"))
 	if err == nil {
 		err = s.checkFaults(ctx, o.Model.Progress)
 	}
@@ -149,7 +149,7 @@ func (s *comparison) workLimit() work.Units {
 }
 
 func (s *comparison) checkFaults(ctx context.Context, onProgress func(done, total int)) error {
-	if err := s.chooseWindows(progress.BeginPhase(ctx, "choosing the windows")); err != nil {
+	if err := s.chooseWindows(progress.BeginPhase(ctx, "choosing faults to check")); err != nil {
 		return err
 	}
 	if len(s.openWindows()) == 0 {
@@ -162,7 +162,7 @@ func (s *comparison) checkFaults(ctx context.Context, onProgress func(done, tota
 	if s.isRequested {
 		return s.simulateAllWindows(ctx, onProgress)
 	}
-	return s.simulateUntilSettled(progress.BeginSearch(ctx, "simulating every request around the faults"))
+	return s.simulateUntilSettled(progress.BeginSearch(ctx, "checking the faults"))
 }
 
 // simulateAllWindows gives each model as many runs as budget.ExactWindows allows.
@@ -171,7 +171,7 @@ func (s *comparison) simulateAllWindows(ctx context.Context, onProgress func(don
 	flowWork := s.firstRun.work * work.Units(1+len(windows))
 	runs := min(s.maxRuns(), max(1, int(budget.ExactWindows/max(1, flowWork))))
 	if err := s.simulateFlowModel(
-		progress.BeginPhase(ctx, "simulating the windows as rates"),
+		progress.BeginPhase(ctx, "repeating the faults"),
 		windows,
 		runs,
 	); err != nil {
@@ -179,11 +179,11 @@ func (s *comparison) simulateAllWindows(ctx context.Context, onProgress func(don
 	}
 
 	runs = max(1, int(budget.ExactWindows/batchWorkOf(windows)))
-	err := s.simulateBatchModel(progress.BeginPhase(ctx, "simulating every request"), windows, runs, onProgress)
+	err := s.simulateBatchModel(progress.BeginPhase(ctx, "checking the faults"), windows, runs, onProgress)
 	if err != nil {
 		return err
 	}
-	return s.extendWindows(progress.BeginSearch(ctx, "extending the windows"))
+	return s.extendWindows(progress.BeginSearch(ctx, "checking the recovery"))
 }
 
 // simulateUntilSettled simulates one run of the windows, the most important first, and then the runs that the

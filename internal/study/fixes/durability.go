@@ -11,10 +11,12 @@ import (
 	"github.com/kafkasim/kafkasim/internal/study/rerun"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/models/worstcase"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/progress"
 )
 
 // A safeguard is a stage of SearchDurability. No row that deletes data, such as a shorter retention, has one.
@@ -37,6 +39,7 @@ type durabilitySearch struct {
 	*search
 	missed, judged []int // indexes of objectives
 	topics         []int // those whose loss must fall
+	needsProof     bool  // all safeguards together are proven, so a test without a proof is not simulated
 }
 
 // A safeguardTest is a scenario with some safeguards, each of which builds on the earlier ones.
@@ -86,6 +89,7 @@ func (s *durabilitySearch) findFix(ctx context.Context) (Outcome, error) {
 		return o.IsBeyondLimit() || !countsOnlyAckedRecords(o)
 	})
 	s.topics = s.topicsAtRisk()
+	s.needsProof = s.isProven(s.apply(rowsOf(s.stages())))
 
 	best, tried, err := s.addStages(ctx)
 	if err == nil && best != nil {
@@ -215,20 +219,41 @@ func (s *durabilitySearch) stages() (all []safeguard) {
 	return []safeguard{safeWrites, saferReplicas, flushedWrites}
 }
 
-// addStages returns the first test that meets the objectives, or else the first that removes most of the loss. It
-// returns nil and the changes that it has tried if there is none.
-func (s *durabilitySearch) addStages(ctx context.Context) (best *safeguardTest, tried []string, err error) {
-	var rows []int
-	last := new(safeguardTest)
-	for _, stage := range s.stages() {
+// rowsOf returns the rows of the table that belong to some stages, in their order.
+func rowsOf(stages []safeguard) (rows []int) {
+	for _, stage := range stages {
 		for i := range settings {
 			if settings[i].safeguard == stage {
 				rows = append(rows, i)
 			}
 		}
+	}
+	return rows
+}
 
-		t := s.apply(rows)
-		if len(t.steps) == len(last.steps) {
+// isProven reports whether bounds rule out the losses of all missed objectives that allow none in the worst case.
+func (s *durabilitySearch) isProven(t *safeguardTest) bool {
+	return !slices.ContainsFunc(s.missed, func(i int) bool {
+		o := &s.set.Objectives[i]
+		analysis, metric := scenario.AnalysisOf(o.Metric)
+		topic, _ := result.LabelValue(metric, "topic")
+		faults := analysis.SearchedFaults()
+		return faults > 0 && o.Limit == 0 &&
+			!worstcase.RulesOutLoss(t.variant.spec, faults, topic, result.LossMeasureOf(metric))
+	})
+}
+
+// lacksProof reports whether a test can be skipped. Its search would take minutes, and could at best fail to find a loss.
+func (s *durabilitySearch) lacksProof(t *safeguardTest) bool { return s.needsProof && !s.isProven(t) }
+
+// addStages returns the first test that meets the objectives, or else the first that removes most of the loss. It
+// returns nil and the changes that it has tried if there is none.
+func (s *durabilitySearch) addStages(ctx context.Context) (best *safeguardTest, tried []string, err error) {
+	stages := s.stages()
+	last := new(safeguardTest)
+	for i := range stages {
+		t := s.apply(rowsOf(stages[:i+1]))
+		if len(t.steps) == len(last.steps) || s.lacksProof(t) {
 			continue
 		}
 		if err := s.judge(ctx, t); err != nil {
@@ -251,7 +276,8 @@ func (s *durabilitySearch) addStages(ctx context.Context) (best *safeguardTest, 
 
 // removeNeedless leaves out each of the first changes of a complete fix, if the objectives still pass without it.
 func (s *durabilitySearch) removeNeedless(ctx context.Context, t *safeguardTest) (*safeguardTest, error) {
-	for _, removed := range t.steps[:min(len(t.steps), maxRemovals)] {
+	tests := 0
+	for _, removed := range t.steps {
 		var rows []int
 		for _, st := range t.steps {
 			if st.candidate.row != removed.candidate.row {
@@ -260,9 +286,14 @@ func (s *durabilitySearch) removeNeedless(ctx context.Context, t *safeguardTest)
 		}
 
 		fewer := s.apply(rows)
-		if len(fewer.steps) == 0 || !s.meetsObjectives(t) {
+		if tests == maxRemovals || len(fewer.steps) == 0 || !s.meetsObjectives(t) {
 			break
 		}
+		if s.lacksProof(fewer) {
+			continue
+		}
+
+		tests++
 		if err := s.judge(ctx, fewer); err != nil {
 			return nil, err
 		}
@@ -322,6 +353,8 @@ func (s *durabilitySearch) targetsOf(sc scope, spec *scenario.Spec) (all []*targ
 }
 
 func (s *durabilitySearch) judge(ctx context.Context, t *safeguardTest) (err error) {
+	ctx = progress.NextPart(ctx)
+	defer progress.Finish(ctx)
 	t.variant.analyses, err = s.rerunner.JudgeAnalyses(ctx, t.variant.spec, s.judged)
 	return err
 }
