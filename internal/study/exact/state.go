@@ -76,27 +76,20 @@ func (v view) broker(cluster string, id int) *playback.Node {
 	return &v.Nodes[slices.IndexFunc(v.Nodes, func(n playback.Node) bool { return n.Cluster == cluster })+id-1]
 }
 
-// copySeconds returns for how long in the period a running broker catches up or copies replicas.
-func (v view) copySeconds() (seconds float64) {
-	for at := v.From; at < v.To; at += stateInterval {
-		if v.hasReplicaBehind(at, playback.Running) {
-			seconds += stateInterval.Seconds()
-		}
-	}
-	return seconds
-}
-
-// longestCopy is like copySeconds, but returns the longest time without a break.
-func (v view) longestCopy() (longest time.Duration) {
+// copyTimes returns for how long in the period a running broker catches up or copies replicas: in all, and at most
+// without a break.
+func (v view) copyTimes() (total, longest time.Duration) {
 	var current time.Duration
 	for at := v.From; at < v.To; at += stateInterval {
-		current += stateInterval
 		if !v.hasReplicaBehind(at, playback.Running) {
 			current = 0
+			continue
 		}
+		total += stateInterval
+		current += stateInterval
 		longest = max(longest, current)
 	}
-	return longest
+	return total, longest
 }
 
 // degradedPartitions returns the number of partitions that are under-replicated at the start.
@@ -281,7 +274,9 @@ func skipForBacklog(kind result.ExactSkipKind, client string, long, short float6
 }
 
 func findOtherCopies(long, control view) *result.ExactSkip {
-	if isApart(long.copySeconds(), control.copySeconds(), result.ExactFactor, trivialCopySeconds) {
+	longCopy, _ := long.copyTimes()
+	controlCopy, _ := control.copyTimes()
+	if isApart(longCopy.Seconds(), controlCopy.Seconds(), result.ExactFactor, trivialCopySeconds) {
 		return skipf(result.SkipReplicaBacklog, "The data that brokers copy depends on earlier events")
 	}
 	return nil

@@ -102,8 +102,9 @@ func (s *comparison) startTrial(ctx context.Context, run *longRun, w *window) (t
 	t = &trial{window: w, run: run, excerpt: x, batchSpec: x.forBatchModel(w.coarseness)}
 	if w.isCoarse() {
 		v := view{run.scene, w.span}
-		t.addedDelay = coarse.AddedCatchUpDelay(x.spec, time.Duration(v.copySeconds()*float64(time.Second)))
-		t.addedStall = coarse.AddedCatchUpDelay(x.spec, v.longestCopy())
+		total, longest := v.copyTimes()
+		t.addedDelay = coarse.AddedCatchUpDelay(x.spec, total)
+		t.addedStall = coarse.AddedCatchUpDelay(x.spec, longest)
 	}
 
 	options := s.optionsForPart()

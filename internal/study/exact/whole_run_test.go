@@ -54,7 +54,7 @@ func TestSeparateCatchUpsDoNotAddUp(t *testing.T) {
 		Partitions: []playback.Partition{{Replicas: []playback.Replica{replica}}},
 	}
 
-	if got := (view{scene, span{To: 2 * time.Minute}}).longestCopy(); got != 15*time.Second {
+	if _, got := (view{scene, span{To: 2 * time.Minute}}).copyTimes(); got != 15*time.Second {
 		t.Errorf("the longest of two catch-ups of 10 and 15 s takes %v", got)
 	}
 }
