@@ -59,9 +59,10 @@ func TestFailedWorstCaseGetsATestedFix(t *testing.T) {
 	}
 }
 
-func TestOnlyProvenFixesOfTheWorstCaseAreSimulated(t *testing.T) {
+func TestFixOfTheWorstCaseKeepsItsProofWithoutASearch(t *testing.T) {
 	t.Parallel()
-	spec, err := kafkasim.Load("testdata/two-topics.yaml", "runs=1", "objectives=['loss.worst.acked{faults=1} == 0']")
+	spec, err := kafkasim.Load("testdata/two-topics.yaml", "runs=1", "objectives=['loss.worst.acked{faults=1} == 0']",
+		"topics.clicks.config.unclean.leader.election.enable=true")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -71,21 +72,26 @@ func TestOnlyProvenFixesOfTheWorstCaseAreSimulated(t *testing.T) {
 		t.Fatal(err)
 	}
 
+	var fraction float64
+	ctx := progress.Observe(t.Context(), func(_ progress.Phase, done float64) { fraction = done })
+
 	rerunner := study.NewRerunner(spec, judged.Set, options)
 	judge := rerunner.JudgeAnalyses
 	rerunner.JudgeAnalyses = func(ctx context.Context, s *scenario.Spec, i []int) ([]result.ObjectiveResult, error) {
+		before := fraction
 		verdicts, err := judge(ctx, s, i)
 		if err == nil && verdicts[0].Basis != result.ByProof {
 			t.Errorf("the search was repeated for %v", s.Overrides)
 		}
+		if fraction == before {
+			t.Error("a test has reported no progress")
+		}
 		return verdicts, err
 	}
 
-	var fraction float64
-	ctx := progress.Observe(t.Context(), func(_ progress.Phase, done float64) { fraction = done })
 	outcomes, err := fixes.SearchDurability(progress.BeginSearch(ctx, "fix"), rerunner, spec, judged.Set, nil)
-	if err != nil || len(outcomes[0].Cures) != 1 || fraction == 0 {
-		t.Errorf("got %+v with the progress %v and the error %v", outcomes, fraction, err)
+	if err != nil || len(outcomes[0].Cures) != 1 {
+		t.Errorf("got %+v and the error %v", outcomes, err)
 	}
 }
 

@@ -80,10 +80,12 @@ func (e *TimeEstimate) update(change func()) {
 	e.updatedAt = now
 
 	if runs := &e.steps[runsStep]; runs.isRunning && e.isYearLikeRuns {
-		e.steps[yearStep].expectedOfRound = yearPerRuns * (runs.spent + runs.left())
+		e.steps[yearStep].expectedOfRound = yearPerRuns * runs.total()
 	}
 	change()
 }
+
+func (s *stepTime) total() float64 { return s.spent + s.left() }
 
 // left counts down from the expected time, until the step's own speed is known.
 func (s *stepTime) left() float64 {
@@ -102,16 +104,21 @@ func (s *stepTime) left() float64 {
 
 // expect sets the time of each step from its expected work.
 func (e *TimeEstimate) expect(spec *scenario.Spec, o *Options) {
-	e.update(func() {
-		// The largest simulations of a step leave cores idle, so the speed grows more slowly than their number.
-		cores := min(o.Model.Workers, runtime.GOMAXPROCS(0))
-		perSecond := float64(work.PerCPUSecond) * math.Sqrt(float64(cores))
+	if e == nil {
+		return
+	}
+	model, _ := models.ChooseModel(spec, o.Model.Plane) // The runs report the error.
+	expected := expectedWork(spec, model, o)
 
-		model, _ := models.ChooseModel(spec, o.Model.Plane) // The runs report the error.
-		for s, units := range expectedWork(spec, model, o) {
+	// The largest simulations of a step leave cores idle, so the speed grows more slowly than their number.
+	cores := min(o.Model.Workers, runtime.GOMAXPROCS(0))
+	perSecond := float64(work.PerCPUSecond) * math.Sqrt(float64(cores))
+
+	e.update(func() {
+		for s, units := range expected {
 			e.steps[s].expectedOfRound = float64(units) / perSecond
 		}
-		e.isYearLikeRuns = model == modelname.Flow && o.Runs == nil && e.steps[yearStep].expectedOfRound > 0
+		e.isYearLikeRuns = model == modelname.Flow && o.Runs == nil && expected[yearStep] > 0
 	})
 }
 
@@ -143,17 +150,17 @@ func expectedWork(spec *scenario.Spec, model string, o *Options) (expected [step
 	return expected
 }
 
-// expectFix adds the search for a fix, after a step has found a missed objective. Most fixes take about two tests, and
-// each test repeats the year, or else the step that has failed.
+// expectFix adds the search for a fix, after a step has found a missed objective. A fix of the scenario's own runs is
+// confirmed by repeating them. Other fixes take about two tests, which repeat the year; a bound proves most worst cases.
 func (e *TimeEstimate) expectFix(failed step) {
-	const tests = 2
 	e.update(func() {
-		repeated := &e.steps[failed]
-		if failed == worstCaseStep { // A bound proves most of its fixes.
-			repeated = &e.steps[yearStep]
+		seconds := e.steps[runsStep].total() + e.steps[windowsStep].total()
+		if failed == yearStep || failed == worstCaseStep {
+			seconds = 2 * e.steps[yearStep].total()
 		}
+
 		explanation := &e.steps[explanationStep]
-		explanation.expectedOfRound = max(explanation.expectedOfRound, tests*(repeated.spent+repeated.left()))
+		explanation.expectedOfRound = max(explanation.expectedOfRound, seconds)
 	})
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/budget"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/work"
@@ -63,6 +64,17 @@ func TestStepsSideBySideShareTheElapsedTime(t *testing.T) {
 
 	wait(35)
 	checkSecondsLeft(t, e, "overdue", 10)
+}
+
+func TestFixOfTheBatchModelIsExpectedToRepeatItsRuns(t *testing.T) {
+	t.Parallel()
+	e, wait := newTestEstimate([stepCount]float64{})
+	e.begin(runsStep)
+	wait(30)
+	e.end(runsStep)
+
+	e.expectFix(decidingStep(&result.ObjectiveResult{Metric: "produce.stall", Basis: result.ByRuns}))
+	checkSecondsLeft(t, e, "after a failed stall", 30)
 }
 
 func TestProvenWorstCaseIsExpectedToBeQuick(t *testing.T) {

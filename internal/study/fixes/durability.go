@@ -39,7 +39,6 @@ type durabilitySearch struct {
 	*search
 	missed, judged []int // indexes of objectives
 	topics         []int // those whose loss must fall
-	needsProof     bool  // all safeguards together are proven, so a test without a proof is not simulated
 }
 
 // A safeguardTest is a scenario with some safeguards, each of which builds on the earlier ones.
@@ -89,7 +88,6 @@ func (s *durabilitySearch) findFix(ctx context.Context) (Outcome, error) {
 		return o.IsBeyondLimit() || !countsOnlyAckedRecords(o)
 	})
 	s.topics = s.topicsAtRisk()
-	s.needsProof = s.isProven(s.apply(rowsOf(s.stages())))
 
 	best, tried, err := s.addStages(ctx)
 	if err == nil && best != nil {
@@ -219,41 +217,20 @@ func (s *durabilitySearch) stages() (all []safeguard) {
 	return []safeguard{safeWrites, saferReplicas, flushedWrites}
 }
 
-// rowsOf returns the rows of the table that belong to some stages, in their order.
-func rowsOf(stages []safeguard) (rows []int) {
-	for _, stage := range stages {
+// addStages returns the first test that meets the objectives, or else the first that removes most of the loss. It
+// returns nil and the changes that it has tried if there is none.
+func (s *durabilitySearch) addStages(ctx context.Context) (best *safeguardTest, tried []string, err error) {
+	var rows []int
+	last := new(safeguardTest)
+	for _, stage := range s.stages() {
 		for i := range settings {
 			if settings[i].safeguard == stage {
 				rows = append(rows, i)
 			}
 		}
-	}
-	return rows
-}
 
-// isProven reports whether bounds rule out the losses of all missed objectives that allow none in the worst case.
-func (s *durabilitySearch) isProven(t *safeguardTest) bool {
-	return !slices.ContainsFunc(s.missed, func(i int) bool {
-		o := &s.set.Objectives[i]
-		analysis, metric := scenario.AnalysisOf(o.Metric)
-		topic, _ := result.LabelValue(metric, "topic")
-		faults := analysis.SearchedFaults()
-		return faults > 0 && o.Limit == 0 &&
-			!worstcase.RulesOutLoss(t.variant.spec, faults, topic, result.LossMeasureOf(metric))
-	})
-}
-
-// lacksProof reports whether a test can be skipped. Its search would take minutes, and could at best fail to find a loss.
-func (s *durabilitySearch) lacksProof(t *safeguardTest) bool { return s.needsProof && !s.isProven(t) }
-
-// addStages returns the first test that meets the objectives, or else the first that removes most of the loss. It
-// returns nil and the changes that it has tried if there is none.
-func (s *durabilitySearch) addStages(ctx context.Context) (best *safeguardTest, tried []string, err error) {
-	stages := s.stages()
-	last := new(safeguardTest)
-	for i := range stages {
-		t := s.apply(rowsOf(stages[:i+1]))
-		if len(t.steps) == len(last.steps) || s.lacksProof(t) {
+		t := s.apply(rows)
+		if len(t.steps) == len(last.steps) {
 			continue
 		}
 		if err := s.judge(ctx, t); err != nil {
@@ -289,7 +266,7 @@ func (s *durabilitySearch) removeNeedless(ctx context.Context, t *safeguardTest)
 		if tests == maxRemovals || len(fewer.steps) == 0 || !s.meetsObjectives(t) {
 			break
 		}
-		if s.lacksProof(fewer) {
+		if s.losesProof(t, fewer) {
 			continue
 		}
 
@@ -302,6 +279,20 @@ func (s *durabilitySearch) removeNeedless(ctx context.Context, t *safeguardTest)
 		}
 	}
 	return t, nil
+}
+
+// losesProof reports whether a smaller fix can no longer prove a worst case without loss. Its search would take minutes,
+// and could at best fail to find a loss. Higher limits need that search, because a bound above 0 is far too high.
+func (s *durabilitySearch) losesProof(whole, fewer *safeguardTest) bool {
+	return slices.ContainsFunc(s.missed, func(i int) bool {
+		o := &s.set.Objectives[i]
+		analysis, metric := scenario.AnalysisOf(o.Metric)
+		topic, _ := result.LabelValue(metric, "topic")
+		isProven := func(t *safeguardTest) bool {
+			return worstcase.RulesOutLoss(t.variant.spec, analysis.SearchedFaults(), topic, result.LossMeasureOf(metric))
+		}
+		return analysis.SearchedFaults() > 0 && o.Limit <= 1 && isProven(whole) && !isProven(fewer)
+	})
 }
 
 // apply makes the changes of those rows of the table that suit the topics at risk.
