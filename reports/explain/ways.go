@@ -164,8 +164,9 @@ func logWays() map[way.Way]wayRow {
 		way.MachineLoss: how(fixed("a broker's host failed while acknowledged records were only in its page cache"),
 			pageCacheRule, electionRule).afterShrink(),
 		way.DiskLoss: how(func(s situation) string {
+			lacksELR := s.topic.ReplicationFactor > 1 && !s.spec.Clusters[s.topic.Cluster].ELR
 			return fmt.Sprintf("a broker lost its disks, and no other in-sync replica had the records "+
-				"(replication factor %d)", s.topic.ReplicationFactor)
+				"(replication factor %d%s)", s.topic.ReplicationFactor, textIf(lacksELR, ", no eligible leader replicas"))
 		}, pageCacheRule, electionRule).afterShrink(),
 		way.FalseDuplicate: how(fixed("the leader discarded a batch as a duplicate, because an expired batch had "+
 			"used its sequence numbers"), sequenceRule),
