@@ -187,6 +187,8 @@ func (s *session) runCheck(ctx context.Context, names []string, o *checkOptions)
 	if o.baselinePath != "" && report.CountScenariosInState(gate.StateRegressed) > 0 {
 		report.Notes = append(report.Notes,
 			"If the change is intended, run check with --update-baseline and commit "+o.baselinePath+".")
+	} else if o.guaranteesOnly {
+		report.Notes = append(report.Notes, "Only guarantees were compared. Nines, stalls and lag were not simulated.")
 	}
 	return errors.Join(s.writeCheckReport(report, out), silentExitError(report.ExitCode()))
 }

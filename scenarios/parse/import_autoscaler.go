@@ -31,7 +31,7 @@ type manifestImport struct {
 	overriddenMetric   *node
 	importPodResources func(target *node) // callback that imports the CPU requests of the scaled workload
 
-	hasEphemeralStorage bool // whether a Strimzi node loses its logs with its pod
+	hasEphemeralBrokers bool // whether a Strimzi broker loses its logs with its pod
 }
 
 // A positionedMessage is a message about a position in a file.

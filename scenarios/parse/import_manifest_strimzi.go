@@ -57,7 +57,7 @@ func (r *parser) importStrimziCluster(cluster *node, name string) {
 		r.strimziNamesByCluster = map[string]*scenario.StrimziNames{}
 	}
 	r.strimziNamesByCluster[name] = readStrimziNames(kafka, pools)
-	if m.hasEphemeralStorage {
+	if m.hasEphemeralBrokers {
 		r.ephemeralClusters = append(r.ephemeralClusters, name)
 	}
 	r.reportUnmodelledKeys(m, from)
@@ -304,8 +304,8 @@ func zooKeeperReplicas(n *node) *node {
 func (m *manifestImport) warnAboutEphemeralStorage(n *node) {
 	const lost = "ephemeral storage is lost when Strimzi restarts a broker, but simulated brokers keep their logs; " +
 		"use a disk_loss fault to simulate the loss"
-	if n != nil && isEphemeralStorage(n) && !m.hasEphemeralStorage {
-		m.hasEphemeralStorage = true
+	if n != nil && isEphemeralStorage(n) &&
+		!slices.ContainsFunc(m.warnings, func(n positionedMessage) bool { return n.text == lost }) {
 		m.warnings = append(m.warnings, positionedMessage{pos: n.Position, text: lost})
 	}
 }
@@ -341,6 +341,7 @@ type placedNodePool struct {
 	strimzi.NodePool
 	nodeCount    int
 	pos          position
+	isEphemeral  bool     // whether the nodes lose their logs with their pods
 	racks        []string // zones to which the pool's nodes are assigned in turn; empty if the manifest names none
 	minZoneCount *node    // minimum number of zones that the pool spreads over; nil if unspecified
 }
@@ -354,6 +355,7 @@ func (m *manifestImport) placeNodePool(pool strimzi.NodePool, kafka *node) place
 	}
 	handlers := map[string]keyHandler{"storage": m.warnAboutEphemeralStorage}
 	m.handleSpec(pool.Spec, addIgnoredKeys(handlers, "replicas roles template"+ignoredHardwareKeys))
+	p.isEphemeral = isEphemeralStorage(pool.Spec.Use("storage"))
 	p.assignRacks(kafka)
 	return p
 }
@@ -379,8 +381,13 @@ func (m *manifestImport) translateNodePools(declared []strimzi.NodePool, kafka *
 		implicit.nodeCount, _ = strconv.Atoi(replicas.Text)
 		implicit.assignRacks(kafka)
 		m.warnAboutEphemeralStorage(kafka.Use("spec", "kafka", "storage"))
+		implicit.isEphemeral = isEphemeralStorage(kafka.Use("spec", "kafka", "storage"))
 		pools = append(pools, implicit)
 	}
+	m.hasEphemeralBrokers = slices.ContainsFunc(pools, func(p placedNodePool) bool {
+		return p.isEphemeral && p.IsBroker && p.nodeCount > 0
+	})
+
 	if m.scenarioNode.Use("racks") != nil ||
 		!slices.ContainsFunc(pools, func(p placedNodePool) bool { return p.IsBroker && len(p.racks) > 0 }) {
 		m.setRackCount(pools, kafka.Use("spec", "kafka", "rack"))

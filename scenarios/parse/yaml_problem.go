@@ -119,7 +119,7 @@ type parser struct {
 	compactedConfigs []*node
 	// pod and cluster names from Strimzi manifests, by the scenario's cluster name
 	strimziNamesByCluster map[string]*scenario.StrimziNames
-	ephemeralClusters     []string // names of the clusters whose manifests have ephemeral storage
+	ephemeralClusters     []string // names of the clusters whose brokers have ephemeral storage
 }
 
 // A problemKey identifies a problem by its position and its format string, so that messages that

@@ -34,7 +34,7 @@ type Cluster struct {
 	Operator *operator.Config `json:",omitempty"`
 	// Kubernetes names from the imported Strimzi manifests; nil if none were imported
 	Strimzi *StrimziNames `json:"-"`
-	// HasEphemeralStorage is true if the real cluster's nodes lose their logs with their pods. Simulated ones keep them.
+	// HasEphemeralStorage is true if the real brokers lose their logs with their pods. Simulated ones keep them.
 	HasEphemeralStorage bool `json:"-"`
 	// UsesZooKeeper is true if the real cluster does. It is simulated with KRaft controllers, and the
 	// parser has already applied the differences to Config and to the topics.

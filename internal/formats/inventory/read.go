@@ -258,6 +258,9 @@ func (r *reader) readYAML(f File) error {
 
 // importDocument imports a YAML document, and reports whether it has one of the known formats.
 func (r *reader) importDocument(f File, n *yamltree.Node) bool {
+	isScenario := n.Get("scenario") != nil && n.Get("duration") != nil
+	isBaseline := n.Get("baseline") != nil && n.Get("scenarios") != nil
+
 	switch {
 	case strings.HasPrefix(path.Base(f.Path), "kustomization."): // Only its rendering has settings.
 	case nodeAt(n, "openapi swagger").TrimmedText() != "" && n.Get("info").IsMap():
@@ -271,7 +274,7 @@ func (r *reader) importDocument(f File, n *yamltree.Node) bool {
 		}
 	case n.Get("kind").TrimmedText() != "" && (n.Get("apiVersion") != nil || n.Get("metadata") != nil):
 		r.resources = append(r.resources, n)
-	case n.Get("scenario") != nil && n.Get("duration") != nil, n.Get("baseline") != nil && n.Get("scenarios") != nil:
+	case isScenario, isBaseline: // They are not part of the user's setup.
 		r.imported[f.Path] = true
 		r.ScenarioFiles = append(r.ScenarioFiles, f.Path)
 	case slices.ContainsFunc(n.Get("groups").Values(), func(group *yamltree.Node) bool {

@@ -316,6 +316,7 @@ func (b *builder) writeProducers() {
 		b.out.Linef("  - name: %s", writer.Value(p.name))
 		b.writeClientTopics(p)
 		b.writeClientLibrary(p)
+		b.writeInstances(p)
 		if traffic.shares != nil && (p.application == nil || (len(p.topics) == 1 && p.topicDoubt == "")) {
 			b.cite("    rate: "+b.formatRate(rate), traffic.file)
 		} else {
@@ -333,6 +334,16 @@ func (b *builder) writeProducers() {
 		}
 		b.writeDefaultAcks(p, settings)
 		b.writeConfig("    ", kafkaconfig.ProducerScope, b.withRequiredTLS(p, settings))
+	}
+}
+
+// writeInstances writes the number of a producer's pods, each of which has its own buffer and batches.
+func (b *builder) writeInstances(p *client) {
+	if p.application == nil {
+		return
+	}
+	if pods, _ := inventory.Count(p.application.Replicas); pods > 1 {
+		b.value("    instances", p.application.Replicas)
 	}
 }
 
