@@ -162,8 +162,12 @@ func (p *progressDisplay) currentState(now time.Time) progressState {
 		return state
 	}
 
-	elapsed := now.Sub(p.startedAt)
 	left := p.estimate.Left()
+	if left == 0 { // The study is still being prepared, or is in a short step.
+		return state
+	}
+
+	elapsed := now.Sub(p.startedAt)
 	left += time.Duration(p.laterStudyCount) * (elapsed + left)
 
 	state.fraction = elapsed.Seconds() / (elapsed + left).Seconds()

@@ -72,7 +72,7 @@ func (ck *scenarioChecker) noteDiscardedResults(b *Scenario, now *gate.BaselineE
 		discarded = append(discarded, "verdicts")
 	}
 	if len(discarded) > 0 {
-		note := fmt.Sprintf("Removed the stored %s of %s, because the scenario has changed. "+
+		note := fmt.Sprintf("Removed the stored %s of %s, because it or a flag has changed. "+
 			"Its objectives were not evaluated, so later checks accept any that this change breaks. "+
 			"To see those and store new results, update without --guarantees.",
 			strings.Join(discarded, " and "), now.Name)

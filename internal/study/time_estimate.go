@@ -26,6 +26,8 @@ type TimeEstimate struct {
 	mutex     sync.Mutex
 	updatedAt time.Time
 	steps     [stepCount]stepTime
+	// longestSearch is the budget of the search for a fix, in seconds.
+	longestSearch float64
 	// isYearLikeRuns is true if the year's expected time follows that of the runs, because both sample the same cluster.
 	isYearLikeRuns bool
 }
@@ -118,6 +120,7 @@ func (e *TimeEstimate) expect(spec *scenario.Spec, o *Options) {
 		for s, units := range expected {
 			e.steps[s].expectedOfRound = float64(units) / perSecond
 		}
+		e.longestSearch = float64(budget.Search) / perSecond
 		e.isYearLikeRuns = model == modelname.Flow && o.Runs == nil && expected[yearStep] > 0
 	})
 }
@@ -150,12 +153,12 @@ func expectedWork(spec *scenario.Spec, model string, o *Options) (expected [step
 	return expected
 }
 
-// expectFix adds the search for a fix, after a step has found a missed objective. A fix of the scenario's own runs is
-// confirmed by repeating them. Other fixes take about two tests, which repeat the year; a bound proves most worst cases.
+// expectFix adds the search for a fix, after a step has found a missed objective. A fix is confirmed by repeating the
+// runs, within a budget. A fix of the nines takes about two tests, which repeat the year.
 func (e *TimeEstimate) expectFix(failed step) {
 	e.update(func() {
-		seconds := e.steps[runsStep].total() + e.steps[windowsStep].total()
-		if failed == yearStep || failed == worstCaseStep {
+		seconds := min(e.steps[runsStep].total()+e.steps[windowsStep].total(), e.longestSearch)
+		if failed == yearStep {
 			seconds = 2 * e.steps[yearStep].total()
 		}
 

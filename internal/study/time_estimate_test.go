@@ -13,13 +13,13 @@ import (
 )
 
 // newTestEstimate returns an estimate with the expected seconds of each step, and a function that advances its clock.
-func newTestEstimate(expected [stepCount]float64) (e *TimeEstimate, wait func(seconds time.Duration)) {
+func newTestEstimate(expected [stepCount]float64) (e *TimeEstimate, wait func(seconds int)) {
 	var now time.Time
 	e = NewTimeEstimate(func() time.Time { return now })
 	for s, seconds := range expected {
 		e.steps[s].expectedOfRound = seconds
 	}
-	return e, func(seconds time.Duration) { now = now.Add(seconds * time.Second) }
+	return e, func(seconds int) { now = now.Add(time.Duration(seconds) * time.Second) }
 }
 
 func checkSecondsLeft(t *testing.T, e *TimeEstimate, when string, want float64) {
@@ -69,6 +69,7 @@ func TestStepsSideBySideShareTheElapsedTime(t *testing.T) {
 func TestFixOfTheBatchModelIsExpectedToRepeatItsRuns(t *testing.T) {
 	t.Parallel()
 	e, wait := newTestEstimate([stepCount]float64{})
+	e.longestSearch = 40
 	e.begin(runsStep)
 	wait(30)
 	e.end(runsStep)

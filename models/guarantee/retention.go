@@ -153,7 +153,8 @@ func storageChanges(before, after *scenario.Cluster) []guaranteeDelta {
 	case after.HasEphemeralStorage:
 		const setting = "storage.type=ephemeral"
 		return []guaranteeDelta{{true, Change{
-			Kind: Storage, Settings: []string{setting}, Description: ephemeral + " (" + setting + "); before: " + persistent,
+			Kind: Storage, Settings: []string{setting},
+			Description: ephemeral + " (" + setting + "); before: " + persistent,
 		}}}
 	}
 	return []guaranteeDelta{{false, Change{Kind: Storage, Description: persistent + "; before: " + ephemeral}}}

@@ -150,29 +150,6 @@ func newSearch(spec *scenario.Spec, stored lossbound.Stored, o Options) (*search
 	return s, nil
 }
 
-// ExpectedWork estimates the work of Search. It is 0 if the search cannot start.
-func ExpectedWork(spec *scenario.Spec, o Options) work.Units {
-	s, err := newSearch(spec, storedIn(spec, o.Lags), o)
-	if err != nil {
-		return 0
-	}
-	return s.expected
-}
-
-func (s *search) expectedWork() (total work.Units) {
-	const perProvenCopy = work.PerCPUSecond / 4
-	const overshoot = 3 // of the runs at full size, which are large and include required ones
-
-	unproven := s.unprovenCount()
-	for n := 1; n <= s.Faults; n++ {
-		total += work.Units(len(s.copies)-unproven) * perProvenCopy
-		if b := s.budgetFor(n); unproven > 0 {
-			total += work.Units(unproven)*(b.screening+b.extension) + overshoot*b.fullSize
-		}
-	}
-	return total
-}
-
 // runStages runs all stages for the sequences of n faults.
 func (s *search) runStages(ctx context.Context, n int, b stageBudget) {
 	for _, c := range s.copies {
@@ -188,9 +165,6 @@ func (s *search) runStages(ctx context.Context, n int, b stageBudget) {
 	s.measure(ctx, n, b)
 }
 
-// shareOfStages is the progress before the tests of what prevents each loss.
-const shareOfStages = 0.9
-
 // record notes a finished trial, and returns its work.
 func (s *search) record(ctx context.Context, t *trial) work.Units {
 	if s.OnRun != nil {
@@ -199,7 +173,7 @@ func (s *search) record(ctx context.Context, t *trial) work.Units {
 	s.tried[t.key()] = t.sequence
 	cost := s.meter.Add(t.set.Work)
 	s.spent += cost
-	progress.Report(ctx, shareOfStages*min(1, float64(s.spent)/float64(s.expected)))
+	progress.Report(ctx, s.shareOf(s.spent))
 	return cost
 }
 
@@ -260,6 +234,7 @@ func (s *search) estimates(topic string) (all []trial) {
 func (s *search) measure(ctx context.Context, n int, b stageBudget) {
 	const measuredShapes = 4
 	s.full.budget = b.fullSize
+	s.full.shareOfRun = s.shareOf(s.workOfLongRun(n))
 	s.full.run(ctx, worstShapes(s.estimates(""), n, 1))
 	s.full.run(ctx, s.worstOfOtherConfigurations(n))
 	for _, topic := range s.topics {

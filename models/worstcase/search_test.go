@@ -10,10 +10,12 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/budget"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/worstcase"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/work"
 )
 
 const safeScenario = `scenario: s
@@ -45,6 +47,18 @@ func mustSearch(tb testing.TB, spec *scenario.Spec, o worstcase.Options) []resul
 		tb.Fatalf("%v\n%s", err, spec.Text)
 	}
 	return outcome.Cases
+}
+
+func TestExpectedWorkExceedsTheBudgetOnlyWithLongRuns(t *testing.T) {
+	t.Parallel()
+	expect := func(rate string) work.Units {
+		spec := mustParse(t, safeScenario, "worst_case.duration=10 min", "producers.p.rate="+rate)
+		return worstcase.ExpectedWork(spec, worstcase.Options{Faults: 1})
+	}
+
+	if light, busy := expect("5/s"), expect("2000/s"); light > budget.OneFault || busy <= budget.OneFault {
+		t.Errorf("expected %d units at a low rate, and %d at a high one", light, busy)
+	}
 }
 
 func mustSimulate(t *testing.T, spec *scenario.Spec) *result.Set {

@@ -44,6 +44,7 @@ type stage struct {
 	batchSize    int // It does not depend on the number of cores, because the results must not.
 	keepsSets    bool
 	isOfAllDisks bool
+	shareOfRun   float64 // of the search's progress; 0 if only finished runs count
 
 	trials  []trial
 	isTried map[string]bool
@@ -79,7 +80,7 @@ func (s *stage) runBatch(ctx context.Context, batch []sequence) {
 	jobs := make([]trials.Trial, len(batch))
 	for i, q := range batch {
 		jobs[i].Simulate = func() (_ *result.Set, err error) {
-			done[i], err = s.simulate(progress.Silence(ctx), q)
+			done[i], err = s.simulate(progress.Part(ctx, s.shareOfRun), q)
 			return done[i].set, err
 		}
 	}

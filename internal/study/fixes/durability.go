@@ -288,10 +288,12 @@ func (s *durabilitySearch) losesProof(whole, fewer *safeguardTest) bool {
 		o := &s.set.Objectives[i]
 		analysis, metric := scenario.AnalysisOf(o.Metric)
 		topic, _ := result.LabelValue(metric, "topic")
+		faults := analysis.SearchedFaults()
+
 		isProven := func(t *safeguardTest) bool {
-			return worstcase.RulesOutLoss(t.variant.spec, analysis.SearchedFaults(), topic, result.LossMeasureOf(metric))
+			return worstcase.RulesOutLoss(t.variant.spec, faults, topic, result.LossMeasureOf(metric))
 		}
-		return analysis.SearchedFaults() > 0 && o.Limit <= 1 && isProven(whole) && !isProven(fewer)
+		return faults > 0 && o.Limit <= 1 && isProven(whole) && !isProven(fewer)
 	})
 }
 
