@@ -255,6 +255,10 @@ func (s *durabilitySearch) addStages(ctx context.Context) (best *safeguardTest, 
 func (s *durabilitySearch) removeNeedless(ctx context.Context, t *safeguardTest) (*safeguardTest, error) {
 	tests := 0
 	for _, removed := range t.steps {
+		if tests == maxRemovals || !s.meetsObjectives(t) {
+			break
+		}
+
 		var rows []int
 		for _, st := range t.steps {
 			if st.candidate.row != removed.candidate.row {
@@ -263,7 +267,7 @@ func (s *durabilitySearch) removeNeedless(ctx context.Context, t *safeguardTest)
 		}
 
 		fewer := s.apply(rows)
-		if tests == maxRemovals || len(fewer.steps) == 0 || !s.meetsObjectives(t) {
+		if len(fewer.steps) == 0 {
 			break
 		}
 		if s.losesProof(t, fewer) {

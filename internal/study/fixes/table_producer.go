@@ -404,6 +404,8 @@ func bufferForOutage(t *target, seconds float64) overrides {
 }
 
 func durabilitySettings() []setting {
+	const elrBenefit = "a replica that has all acknowledged records then leads, even if it has left the ISR"
+
 	leaderLoss := ways{
 		way.UnreplicatedTail, way.LaggingFollower, way.PlannedLeaderChange, way.ZombieLeader, way.NeverAppended,
 		way.MachineLoss, way.DiskLoss, way.LastKnownLeader, way.UncleanElection, way.OffsetsReused, way.ShrunkenISR,
@@ -441,7 +443,7 @@ func durabilitySettings() []setting {
 			when: func(t *target) bool { return !t.cluster.ELR && !t.cluster.Version.IsBefore(scenario.V41) },
 			key:  "features.eligible_leader_replicas", ladder: to("true"),
 			action:   "enable eligible leader replicas for {target}",
-			benefit:  "a replica that has all acknowledged records then leads, even if it has left the ISR",
+			benefit:  elrBenefit,
 			tradeOff: "min.insync.replicas can then no longer be set for single brokers",
 		},
 		{
@@ -450,7 +452,7 @@ func durabilitySettings() []setting {
 			key:  "features.eligible_leader_replicas", ladder: to("true"),
 			with:     func(t *target, _ value) overrides { return overrides{t.set("kafka", "4.1")} },
 			action:   "upgrade the brokers of {target} to Kafka 4.1 with eligible leader replicas",
-			benefit:  "a replica that has all acknowledged records then leads, even if it has left the ISR",
+			benefit:  elrBenefit,
 			tradeOff: "it needs an upgrade of the brokers",
 		},
 		{
