@@ -30,18 +30,20 @@ export class Control {
   /** Resolves when a shutdown begins. */
   stopped = once(this.#shutdown.signal, "abort");
 
+  get isStopping() {
+    return this.#shutdown.signal.aborted;
+  }
+
   stop() {
     this.#shutdown.abort();
   }
 
   /**
-   * Sleeps until a Unix time in nanoseconds. Returns false as soon as a shutdown begins.
+   * Sleeps until a Unix time in nanoseconds, or until a shutdown begins.
    * @param {bigint} deadline
    */
   async sleepUntil(deadline) {
-    const { signal } = this.#shutdown;
-    await sleepUntil(deadline, signal).catch(() => {}); // It is rejected only by the signal.
-    return !signal.aborted;
+    await sleepUntil(deadline, this.#shutdown.signal).catch(() => {}); // It is rejected only by the signal.
   }
 }
 

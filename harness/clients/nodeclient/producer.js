@@ -1,5 +1,6 @@
 // Producers that send the scenario's records on schedule and journal each record's outcome.
 
+import { setImmediate as nextTurn } from "node:timers/promises";
 import kafkajs from "kafkajs";
 import { buildValue, Code, describeValue, Kind, now, readSchedule } from "./journal.js";
 import { createClient } from "./plan.js";
@@ -21,10 +22,17 @@ export async function runProducer(plan, journal, control) {
   const instances = senders.map(async (send, instance) => {
     let [idleSince, cpuUsage] = [now(), process.cpuUsage()];
     let sequence = 0n;
+    let turnBegan = now();
     for (const record of readSchedule(schedules[instance])) {
       const due = record.id.scheduledAt;
       if (due >= plan.since) {
-        if (!(await control.sleepUntil(due))) {
+        // Each turn of the event loop sends the records that were due at its start. A generator that is behind schedule
+        // never sleeps, so it must yield for KafkaJS to read responses.
+        if (due > turnBegan) {
+          await (due > now() ? control.sleepUntil(due) : nextTurn());
+          turnBegan = now();
+        }
+        if (control.isStopping) {
           break;
         }
         // biome-ignore lint/complexity/useMathMinMax: Math.max rejects bigints.
