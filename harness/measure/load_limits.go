@@ -6,15 +6,19 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/harness/clients"
 	"github.com/kafkasim/kafkasim/models/reduction"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 const (
-	// carriedRatePerCore is the small records per second that brokers and batching clients handle on each shared core.
-	carriedRatePerCore = 10_000
+	// maxRatePerCore is the small records per second that brokers and batching clients handle on each shared core.
+	// At comfortableRatePerCore, they also have time to catch up after a fault.
+	maxRatePerCore         = 15_000
+	comfortableRatePerCore = 10_000
 	// maxRecordsInKeptJournals limits the raw data of a repetition to about 200 MB.
 	maxRecordsInKeptJournals = 1e6
 	// scheduleTimePerRecord covers drawing and writing a record's schedule, on a busy machine.
@@ -24,23 +28,10 @@ const (
 	bytesPerObservation = 500
 )
 
-// maxRates has the records per second that one process of a library's client program may send or process. It
-// journals each of them.
-var maxRates = map[scenario.Client]float64{
-	scenario.FranzGo:     100_000,
-	scenario.Java:        50_000,
-	scenario.Sarama:      20_000,
-	scenario.KafkaGo:     20_000,
-	scenario.Librdkafka:  5000,
-	scenario.KafkaPython: 2000,
-	scenario.AIOKafka:    2000,
-	scenario.KafkaJS:     600, // the rate of a small copy
-}
-
 // unsupportedRateReasons describes each client whose program cannot keep up with its traffic.
 func unsupportedRateReasons(spec *scenario.Spec) (reasons []string) {
-	check := func(client string, library scenario.Client, rate float64) {
-		if limit := maxRates[library]; rate > limit {
+	check := func(client string, library scenario.Client, rate, limit float64) {
+		if rate > limit {
 			reasons = append(reasons, fmt.Sprintf(
 				"%s has %s records/s, and the harness carries %s with %s; lower the rate",
 				client, format.Number(rate), format.Number(limit), library.Name()))
@@ -49,7 +40,7 @@ func unsupportedRateReasons(spec *scenario.Spec) (reasons []string) {
 
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
-		check("producer "+p.Name, p.Client, peakRateOf(spec, p))
+		check("producer "+p.Name, p.Client, peakRateOf(spec, p), clients.MaxRates(p.Client).Send)
 	}
 	for i := range spec.Groups {
 		g := &spec.Groups[i]
@@ -59,7 +50,8 @@ func unsupportedRateReasons(spec *scenario.Spec) (reasons []string) {
 				rate += peakRateOf(spec, p)
 			}
 		}
-		check("each consumer of group "+g.Name, g.Client, rate/float64(maxActiveMembers(spec, g)))
+		rate /= float64(maxActiveMembers(spec, g))
+		check("each consumer of group "+g.Name, g.Client, rate, clients.MaxRates(g.Client).Process)
 	}
 	return reasons
 }
@@ -132,11 +124,38 @@ func CheckCapacity(spec *scenario.Spec, cores int, memory int64) error {
 			format.RoundedBytes(needed), format.RoundedBytes(float64(memory)))
 	}
 
-	rate := countRecords(spec) / spec.Duration.Seconds()
-	if limit := carriedRatePerCore * float64(cores); math.Round(rate) > limit {
-		return fmt.Errorf("the engine's cores carry only %s records/s", format.Number(limit))
+	return checkCores(spec, cores, comfortableRatePerCore)
+}
+
+// checkCores returns an error if all producers together exceed a rate per core.
+func checkCores(spec *scenario.Spec, cores int, ratePerCore float64) error {
+	rate := math.Round(highestTotalRate(spec))
+	limit := ratePerCore * float64(cores)
+	if rate <= limit {
+		return nil
 	}
-	return nil
+	return fmt.Errorf("it has up to %s records/s, and an engine with %s carries %s; lower the rate",
+		format.Number(rate), format.Count(cores, "core"), format.Number(limit))
+}
+
+// highestTotalRate returns the scheduled records of all producers in the busiest second.
+func highestTotalRate(spec *scenario.Spec) (highest float64) {
+	var curves []*workload.Curve
+	for i := range spec.Producers {
+		if p := &spec.Producers[i]; p.Arrivals.IsOpenLoop() {
+			curves = append(curves, workload.NewCurve(p.Rate, spec.Duration))
+		}
+	}
+
+	for at := time.Duration(0); at < spec.Duration; at += time.Second {
+		end := min(at+time.Second, spec.Duration)
+		records := 0.0
+		for _, curve := range curves {
+			records += curve.Integral(sim.Time(end)) - curve.Integral(sim.Time(at))
+		}
+		highest = max(highest, records)
+	}
+	return highest
 }
 
 // estimateMemory returns the bytes that the logs and the journals of a repetition need.

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/harness/clients"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -30,14 +31,16 @@ consumers: [{group: g, topics: [t], members: %d, client: %s, processing: 0.001 m
 func TestRateAboveTheLimitOfAClientIsRejected(t *testing.T) {
 	t.Parallel()
 	for _, library := range kafkaconfig.ClientLibraries {
-		limit := maxRates[library]
-		if err := Check(parseLoad(t, library, library, limit, 1)); err != nil {
+		limits := clients.MaxRates(library)
+		lower := min(limits.Send, limits.Process)
+		higher := max(limits.Send, limits.Process)
+		if err := Check(parseLoad(t, library, library, lower, 1)); err != nil {
 			t.Errorf("%s at its limit: %v", library.Name(), err)
 		}
-		if got := unsupportedRateReasons(parseLoad(t, library, library, limit+1, 1)); len(got) != 2 {
-			t.Errorf("%s above its limit: %q, want the producer and the group", library.Name(), got)
+		if got := unsupportedRateReasons(parseLoad(t, library, library, higher+1, 1)); len(got) != 2 {
+			t.Errorf("%s above its limits: %q, want the producer and the group", library.Name(), got)
 		}
-		if got := unsupportedRateReasons(parseLoad(t, library, library, limit+1, 2)); len(got) != 1 {
+		if got := unsupportedRateReasons(parseLoad(t, library, library, limits.Send+1, 2)); len(got) != 1 {
 			t.Errorf("%s with two consumers: %q, want only the producer", library.Name(), got)
 		}
 	}
@@ -59,7 +62,8 @@ func TestLoadThatExceedsTheMemoryIsRejected(t *testing.T) {
 func TestMembersWithoutAPartitionShareNoLoad(t *testing.T) {
 	t.Parallel()
 	const partitions = 6
-	spec := parseLoad(t, scenario.FranzGo, scenario.KafkaJS, (partitions+1)*maxRates[scenario.KafkaJS], 2*partitions)
+	rate := (partitions + 1) * clients.MaxRates(scenario.KafkaJS).Process
+	spec := parseLoad(t, scenario.FranzGo, scenario.KafkaJS, rate, 2*partitions)
 	if got := unsupportedRateReasons(spec); len(got) != 1 {
 		t.Errorf("got %q, want the group", got)
 	}
@@ -78,5 +82,26 @@ func TestCapacityDependsOnTheCores(t *testing.T) {
 	spec := parseLoad(t, scenario.Java, scenario.Java, 20_000, 1)
 	if one, two := CheckCapacity(spec, 1, 1<<40), CheckCapacity(spec, 2, 1<<40); one == nil || two != nil {
 		t.Errorf("one core: %v; two cores: %v", one, two)
+	}
+}
+
+func TestCoresMustCarryTheBusiestSecondOfAllProducers(t *testing.T) {
+	t.Parallel()
+	// The first producer sends until 10 s. Each fits on one core, and so does their mean.
+	for secondStart, isCarried := range map[string]bool{"9 s": false, "10 s": true} {
+		spec, problems := scenarios.Parse("turns.yaml", fmt.Appendf(nil, `scenario: turns
+duration: 20 s
+cluster: {brokers: 3, controllers: 1, hardware: container}
+topics: [{name: t, partitions: 6, replication_factor: 3}]
+producers:
+  - {name: a, topic: t, record_size: 100 B, rate: {shape: steps, steps: [{at: 0 s, rate: 9000/s}, {at: 10 s, rate: 0/s}]}}
+  - {name: b, topic: t, record_size: 100 B, rate: {shape: steps, steps: [{at: 0 s, rate: 0/s}, {at: %s, rate: 9000/s}]}}
+`, secondStart), nil)
+		if len(problems) > 0 {
+			t.Fatal(problems)
+		}
+		if err := checkCores(spec, 1, maxRatePerCore); (err == nil) != isCarried {
+			t.Errorf("with the second producer from %s: %v", secondStart, err)
+		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kafkasim/kafkasim/harness/clients"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 	"github.com/kafkasim/kafkasim/models/reduction"
 	"github.com/kafkasim/kafkasim/models/workload"
@@ -49,6 +50,7 @@ func (c *copier) rateFactor(p *scenario.Producer) float64 {
 		return c.requestFactor()
 	}
 	share := min(copiedRate, copiedByteRate/float64(p.RecordSize.Mean)) / float64(len(c.spec.Producers))
+	share = min(share, clients.MaxRates(p.Client).Send)
 	return min(1, share/reduction.PeakRate(&p.Rate, c.spec.Duration))
 }
 

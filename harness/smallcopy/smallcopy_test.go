@@ -7,8 +7,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/harness/clients"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/reduction"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -52,6 +54,24 @@ func TestCopyOfDayKeepsItsUncleanElectionAndItsScaling(t *testing.T) {
 		if !(set.MaxOrZero(metric) > 1) {
 			t.Errorf("%s is %g", metric, set.MaxOrZero(metric))
 		}
+	}
+}
+
+func TestCopyStaysWithinTheRateOfItsClientProgram(t *testing.T) {
+	t.Parallel()
+	small, err := NewIfNeeded(mustParse(t, []byte(`scenario: node
+duration: 24 h
+cluster: {brokers: 3, controllers: 1, hardware: container}
+topics: [{name: t, partitions: 6, replication_factor: 3}]
+producers: [{name: p, topic: t, client: kafkajs, rate: 5000/s, record_size: 100 B}]
+`)), acceptAll)
+	if small == nil {
+		t.Fatalf("no copy: %v", err)
+	}
+
+	got := reduction.PeakRate(&small.Spec.Producers[0].Rate, small.Spec.Duration)
+	if want := clients.MaxRates(scenario.KafkaJS).Send; got != want {
+		t.Errorf("the copy sends %g records/s, want %g", got, want)
 	}
 }
 
