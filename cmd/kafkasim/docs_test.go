@@ -411,6 +411,7 @@ func mainForDocCommands() {
 	p := program{
 		simulateRunRange: models.SimulateRunRange,
 		checkMeasurable:  checkMeasurable,
+		checkEngineLoad:  acceptAnyLoad,
 		getenv:           os.Getenv,
 		skipSearch:       true,
 	}

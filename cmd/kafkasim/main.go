@@ -36,6 +36,7 @@ func newProgram() program {
 		measureOnRealKafka:    measureKafka,
 		findCapacity:          findCapacity,
 		checkMeasurable:       checkMeasurable,
+		checkEngineLoad:       checkEngineLoad,
 		measureHealthyCluster: measureHealthy,
 		getenv:                os.Getenv,
 		startGracePeriod:      func() <-chan time.Time { return time.After(interruptGracePeriod) },

@@ -34,6 +34,7 @@ type program struct {
 	simulateRunRange      simulateRunRangeFunc
 	measureOnRealKafka    measureKafkaFunc           // runs a scenario on real Kafka
 	checkMeasurable       func(*scenario.Spec) error // returns an error if real Kafka cannot run the scenario
+	checkEngineLoad       func(context.Context, *scenario.Spec, io.Writer) error
 	findCapacity          verifier.CapacityFinder
 	calibrateHardware     calibrateFunc             // finds the local machine's hardware profile
 	measureHealthyCluster measureHealthyClusterFunc // measures a healthy cluster for a calibration

@@ -84,6 +84,9 @@ func (o *realKafkaOptions) harnessOptions(ctx context.Context, spec *scenario.Sp
 	if err != nil {
 		return measure.Options{}, testbedError{err}
 	}
+	if err := measure.CheckLoad(spec, e.CPUCount, e.MemoryBytes); err != nil {
+		return measure.Options{}, &exitError{exitInvalidInput, err}
+	}
 	kafkaImage, err := o.resolveImage(ctx, e, spec)
 	if err != nil {
 		return measure.Options{}, testbedError{err}
@@ -123,8 +126,17 @@ func (o *realKafkaOptions) resolveImage(ctx context.Context, e image.Engine, spe
 	return resolver.Resolve(ctx, measure.ContainerLibraries(spec))
 }
 
-// checkMeasurable returns an error if spec cannot be run on real Kafka on this machine.
+// checkMeasurable returns an error if spec cannot be run on real Kafka on any engine.
 func checkMeasurable(spec *scenario.Spec) error { return measure.Check(spec) }
+
+// checkEngineLoad returns an error if the container engine is too small for spec. An unavailable engine is left for
+// the measurement to report.
+func checkEngineLoad(ctx context.Context, spec *scenario.Spec, log io.Writer) error {
+	if e, err := engine.Connect(ctx, log); err == nil {
+		return measure.CheckLoad(spec, e.CPUCount, e.MemoryBytes)
+	}
+	return nil
+}
 
 // findCapacity returns a check of whether the container engine carries a scenario's load.
 func findCapacity(ctx context.Context) (func(*scenario.Spec) error, error) {

@@ -24,6 +24,8 @@ func measureHealthy(context.Context, *scenario.Spec, realKafkaOptions) (calibrat
 
 func checkMeasurable(*scenario.Spec) error { return errNoKafka }
 
+func checkEngineLoad(context.Context, *scenario.Spec, io.Writer) error { return errNoKafka }
+
 func findCapacity(context.Context) (func(*scenario.Spec) error, error) { return nil, errNoKafka }
 
 func runClientProcess(context.Context, string, io.Reader, io.Writer, io.Writer) error {

@@ -252,7 +252,7 @@ func (s *session) verifyScenarios(ctx context.Context, names []string, o *verify
 	if err := o.validate(); err != nil {
 		return err
 	}
-	in, err := s.readVerifyInputs(names, o)
+	in, err := s.readVerifyInputs(ctx, names, o)
 	if err != nil {
 		return err
 	}
@@ -354,7 +354,7 @@ type verifyInputs struct {
 
 // readVerifyInputs reads the scenarios to verify, and replaces those that are too large with small copies. It returns
 // an error if a scenario is listed twice or cannot be verified.
-func (s *session) readVerifyInputs(names []string, o *verifyOptions) (*verifyInputs, error) {
+func (s *session) readVerifyInputs(ctx context.Context, names []string, o *verifyOptions) (*verifyInputs, error) {
 	if o.savedMeasurementDir != "" {
 		if err := s.findSavedProfile(o); err != nil {
 			return nil, err
@@ -370,9 +370,10 @@ func (s *session) readVerifyInputs(names []string, o *verifyOptions) (*verifyInp
 		return nil, err
 	}
 	in := &verifyInputs{specs: specs, smallCopies: map[string]*verify.SmallCopy{}}
+	check := func(spec *scenario.Spec) error { return s.checkVerifiable(ctx, spec, o) }
 	var problems []error
 	for i, spec := range specs {
-		small, err := smallcopy.NewIfNeeded(spec, s.checkVerifiable)
+		small, err := smallcopy.NewIfNeeded(spec, check)
 		if err != nil {
 			problems = append(problems, fmt.Errorf("%s: %w", spec.Name, err))
 		} else if small != nil {
@@ -392,11 +393,14 @@ func (s *session) readVerifyInputs(names []string, o *verifyOptions) (*verifyInp
 }
 
 // checkVerifiable returns an error if a scenario cannot be simulated by the batch model or run on real Kafka.
-func (s *session) checkVerifiable(spec *scenario.Spec) error {
+func (s *session) checkVerifiable(ctx context.Context, spec *scenario.Spec, o *verifyOptions) error {
 	if err := models.CheckBatchModelSupport(spec); err != nil {
 		return err
 	}
-	return s.checkMeasurable(spec)
+	if err := s.checkMeasurable(spec); err != nil {
+		return err
+	}
+	return s.checkEngineLoad(ctx, spec, o.progressLog(s))
 }
 
 // A predictionVerifier connects a verifier.Verifier to the session's simulator, testbed and files.
@@ -447,20 +451,23 @@ func (v *predictionVerifier) measureOrReuse(ctx context.Context, spec *scenario.
 
 // realKafkaOptions returns the options for measuring a scenario.
 func (o *verifyOptions) realKafkaOptions(s *session, spec *scenario.Spec) realKafkaOptions {
-	kafka := realKafkaOptions{
+	return realKafkaOptions{
 		image:           o.kafkaImage,
 		repetitions:     o.measuredRepetitions,
 		maxRetries:      o.maxRetries,
 		artifactDir:     joinOptionalDir(o.artifactDir, sanitizeFileName(spec.Name)),
-		progressLog:     s.stderr,
+		progressLog:     o.progressLog(s),
 		imageWarningLog: s.stderr,
 		progress:        s.newProgressDisplay(spec, o.quiet),
 		seed:            verifier.MeasurementSeed(spec),
 	}
+}
+
+func (o *verifyOptions) progressLog(s *session) io.Writer {
 	if o.quiet {
-		kafka.progressLog = io.Discard
+		return io.Discard
 	}
-	return kafka
+	return s.stderr
 }
 
 // predict simulates a scenario on each hardware configuration that was drawn from the calibrated

@@ -1,12 +1,41 @@
 package main
 
 import (
+	"context"
+	"errors"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
+
+func acceptAnyLoad(context.Context, *scenario.Spec, io.Writer) error { return nil }
+
+func TestVerifyChecksTheEngineBeforeAnySimulation(t *testing.T) {
+	t.Parallel()
+	p := fakeProgram()
+	p.checkEngineLoad = func(_ context.Context, spec *scenario.Spec, _ io.Writer) error {
+		if strings.HasSuffix(spec.Name, "-small-copy") {
+			return nil
+		}
+		return errors.New("too few cores")
+	}
+
+	got, _ := executeVerify(t, p, "--set", "duration=10 min", "--runs", "40", "--quiet", "--json", "-")
+	if parseVerification(t, got.stdout).Scenarios[0].SmallCopy == nil {
+		t.Error("a large scenario that the engine cannot carry got no small copy")
+	}
+
+	p.simulate = nil
+	p.calibrateHardware = nil
+	if got, _ = executeVerify(t, p); got.exitCode != exitInvalidInput || !strings.Contains(got.stderr, "too few cores") {
+		t.Errorf("a small scenario that the engine cannot carry: %+v", got)
+	}
+}
 
 func TestVerifyChecksAndKeepsSmallCopyOfLongScenario(t *testing.T) {
 	t.Parallel()

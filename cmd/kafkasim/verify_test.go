@@ -149,6 +149,7 @@ func fakeProgram() program {
 		simulate:           fakeLeaderCrashSimulator(9),
 		measureOnRealKafka: fakeKafkaMeasurement,
 		checkMeasurable:    rejectTransactionalProducers,
+		checkEngineLoad:    acceptAnyLoad,
 		calibrateHardware:  fakeCalibration,
 		getenv:             os.Getenv,
 	}

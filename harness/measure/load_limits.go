@@ -1,6 +1,7 @@
 package measure
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -26,21 +27,23 @@ const (
 	// bytesPerObservation is the memory for a record being sent, acknowledged or processed: its entry in a journal,
 	// which is kept in memory, and the analysis of that entry.
 	bytesPerObservation = 500
+	// bytesPerJavaClient is the resident memory of a Java client's container. Other clients need far less.
+	bytesPerJavaClient = 150e6
 )
 
 // unsupportedRateReasons describes each client whose program cannot keep up with its traffic.
 func unsupportedRateReasons(spec *scenario.Spec) (reasons []string) {
-	check := func(client string, library scenario.Client, rate, limit float64) {
+	check := func(client string, library scenario.Client, rate, limit float64, advice string) {
 		if rate > limit {
 			reasons = append(reasons, fmt.Sprintf(
-				"%s has %s records/s, and the harness carries %s with %s; lower the rate",
-				client, format.Number(rate), format.Number(limit), library.Name()))
+				"%s has up to %s records/s, and the limit for %s is %s records/s; %s",
+				client, format.Number(rate), library.Name(), format.Number(limit), advice))
 		}
 	}
 
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
-		check("producer "+p.Name, p.Client, peakRateOf(spec, p), clients.MaxRates(p.Client).Send)
+		check("producer "+p.Name, p.Client, peakRateOf(spec, p), clients.MaxRates(p.Client).Send, "lower the rate")
 	}
 	for i := range spec.Groups {
 		g := &spec.Groups[i]
@@ -51,7 +54,8 @@ func unsupportedRateReasons(spec *scenario.Spec) (reasons []string) {
 			}
 		}
 		rate /= float64(maxActiveMembers(spec, g))
-		check("each consumer of group "+g.Name, g.Client, rate, clients.MaxRates(g.Client).Process)
+		check("each consumer of group "+g.Name, g.Client, rate, clients.MaxRates(g.Client).Process,
+			"lower the rate, or add members and partitions")
 	}
 	return reasons
 }
@@ -115,8 +119,16 @@ func scheduleHeadStart(spec *scenario.Spec) time.Duration {
 	return time.Duration(countRecords(spec)) * scheduleTimePerRecord
 }
 
+// CheckLoad returns an error if an engine has too little memory or too few cores for a scenario.
+func CheckLoad(spec *scenario.Spec, cores int, memory int64) error {
+	if err := errors.Join(checkMemory(spec, memory), checkCores(spec, cores, maxRatePerCore)); err != nil {
+		return fmt.Errorf("this scenario cannot run on this machine: %w", err)
+	}
+	return nil
+}
+
 // CheckCapacity returns an error if a scenario would leave an engine no spare CPU time or memory. It is for choosing
-// a load, and is stricter than what a measurement accepts.
+// a load, and is stricter than CheckLoad.
 func CheckCapacity(spec *scenario.Spec, cores int, memory int64) error {
 	const spareMemoryFactor = 1.5
 	if needed := spareMemoryFactor * estimateMemory(spec); needed > float64(memory) {
@@ -179,10 +191,26 @@ func estimateMemory(spec *scenario.Spec) (needed float64) {
 
 // checkMemory returns an error if a repetition does not fit in memory.
 func checkMemory(spec *scenario.Spec, available int64) error {
-	needed := estimateMemory(spec)
+	needed := estimateMemory(spec) + bytesPerJavaClient*float64(countJavaClients(spec))
 	if needed <= float64(available) {
 		return nil
 	}
-	return fmt.Errorf("its records need about %s of memory, and the engine has %s; lower the rate or the duration",
+	return fmt.Errorf("its records and clients need about %s of memory, and the engine has %s; "+
+		"lower the rate, the duration or the number of consumers",
 		format.RoundedBytes(needed), format.RoundedBytes(float64(available)))
+}
+
+// countJavaClients returns the most Java containers that run at one time. The instances of a producer share one.
+func countJavaClients(spec *scenario.Spec) (count int) {
+	for i := range spec.Producers {
+		if spec.Producers[i].Client == scenario.Java {
+			count++
+		}
+	}
+	for i := range spec.Groups {
+		if g := &spec.Groups[i]; g.Client == scenario.Java {
+			count += g.MaxMembers()
+		}
+	}
+	return count
 }

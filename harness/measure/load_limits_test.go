@@ -48,8 +48,8 @@ func TestRateAboveTheLimitOfAClientIsRejected(t *testing.T) {
 
 func TestLoadThatExceedsTheMemoryIsRejected(t *testing.T) {
 	t.Parallel()
-	spec := parseLoad(t, scenario.Java, scenario.Java, 10_000, 1)
-	const needed = 1e6 * (3*100 + 3*bytesPerObservation)
+	spec := parseLoad(t, scenario.Java, scenario.Java, 10_000, 4)
+	const needed = 1e6*(3*100+3*bytesPerObservation) + (1+4)*bytesPerJavaClient
 
 	if err := checkMemory(spec, 1.01*needed); err != nil {
 		t.Error(err)

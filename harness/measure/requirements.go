@@ -62,9 +62,7 @@ func (o *Options) checkEngine(ctx context.Context, spec *scenario.Spec) error {
 		return err
 	}
 	for _, s := range append([]*scenario.Spec{spec}, o.LaterScenarios...) {
-		err := errors.Join(checkLimitations(s, &o.limitations), checkImage(s, &o.Image),
-			checkMemory(s, o.Engine.MemoryBytes), checkCores(s, o.Engine.CPUCount, maxRatePerCore))
-		if err != nil {
+		if err := errors.Join(checkLimitations(s, &o.limitations), checkImage(s, &o.Image)); err != nil {
 			return fmt.Errorf("%s cannot run on this machine: %w", s.Name, err)
 		}
 	}

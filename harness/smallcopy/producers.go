@@ -50,7 +50,7 @@ func (c *copier) rateFactor(p *scenario.Producer) float64 {
 		return c.requestFactor()
 	}
 	share := min(copiedRate, copiedByteRate/float64(p.RecordSize.Mean)) / float64(len(c.spec.Producers))
-	share = min(share, clients.MaxRates(p.Client).Send)
+	share = min(share, clients.MaxRates(p.Client).Send/2) // The other half is for catching up after a fault.
 	return min(1, share/reduction.PeakRate(&p.Rate, c.spec.Duration))
 }
 

@@ -57,7 +57,7 @@ func TestCopyOfDayKeepsItsUncleanElectionAndItsScaling(t *testing.T) {
 	}
 }
 
-func TestCopyStaysWithinTheRateOfItsClientProgram(t *testing.T) {
+func TestCopyUsesHalfTheRateOfItsClientProgram(t *testing.T) {
 	t.Parallel()
 	small, err := NewIfNeeded(mustParse(t, []byte(`scenario: node
 duration: 24 h
@@ -70,7 +70,7 @@ producers: [{name: p, topic: t, client: kafkajs, rate: 5000/s, record_size: 100 
 	}
 
 	got := reduction.PeakRate(&small.Spec.Producers[0].Rate, small.Spec.Duration)
-	if want := clients.MaxRates(scenario.KafkaJS).Send; got != want {
+	if want := clients.MaxRates(scenario.KafkaJS).Send / 2; got != want {
 		t.Errorf("the copy sends %g records/s, want %g", got, want)
 	}
 }
