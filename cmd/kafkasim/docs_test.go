@@ -411,7 +411,7 @@ func mainForDocCommands() {
 	p := program{
 		simulateRunRange: models.SimulateRunRange,
 		checkMeasurable:  checkMeasurable,
-		checkEngineLoad:  acceptAnyLoad,
+		findLoadCheck:    acceptAnyLoad,
 		getenv:           os.Getenv,
 		skipSearch:       true,
 	}

@@ -36,7 +36,7 @@ func newProgram() program {
 		measureOnRealKafka:    measureKafka,
 		findCapacity:          findCapacity,
 		checkMeasurable:       checkMeasurable,
-		checkEngineLoad:       checkEngineLoad,
+		findLoadCheck:         findLoadCheck,
 		measureHealthyCluster: measureHealthy,
 		getenv:                os.Getenv,
 		startGracePeriod:      func() <-chan time.Time { return time.After(interruptGracePeriod) },

@@ -28,13 +28,16 @@ import (
 // A simulateRunRangeFunc simulates a range of a scenario's replications. See models.SimulateRunRange.
 type simulateRunRangeFunc func(context.Context, *scenario.Spec, models.Options, part.RunRange) (*part.PartialResultRecorder, error)
 
+// A findLoadCheckFunc connects to the container engine, and returns a check of whether it is large enough for a scenario.
+type findLoadCheckFunc func(ctx context.Context, log io.Writer) func(*scenario.Spec) error
+
 // A program holds the external dependencies of kafkasim, so that tests can replace them.
 type program struct {
 	simulate              models.Simulator // runs every replication of a scenario
 	simulateRunRange      simulateRunRangeFunc
 	measureOnRealKafka    measureKafkaFunc           // runs a scenario on real Kafka
 	checkMeasurable       func(*scenario.Spec) error // returns an error if real Kafka cannot run the scenario
-	checkEngineLoad       func(context.Context, *scenario.Spec, io.Writer) error
+	findLoadCheck         findLoadCheckFunc
 	findCapacity          verifier.CapacityFinder
 	calibrateHardware     calibrateFunc             // finds the local machine's hardware profile
 	measureHealthyCluster measureHealthyClusterFunc // measures a healthy cluster for a calibration

@@ -129,16 +129,17 @@ func (o *realKafkaOptions) resolveImage(ctx context.Context, e image.Engine, spe
 // checkMeasurable returns an error if spec cannot be run on real Kafka on any engine.
 func checkMeasurable(spec *scenario.Spec) error { return measure.Check(spec) }
 
-// checkEngineLoad returns an error if the container engine is too small for spec. An unavailable engine is left for
-// the measurement to report.
-func checkEngineLoad(ctx context.Context, spec *scenario.Spec, log io.Writer) error {
-	if e, err := engine.Connect(ctx, log); err == nil {
-		return measure.CheckLoad(spec, e.CPUCount, e.MemoryBytes)
+// findLoadCheck returns a check of whether the container engine is large enough for a scenario. If the engine is
+// unavailable, the check accepts every scenario, and the measurement reports the cause.
+func findLoadCheck(ctx context.Context, log io.Writer) func(*scenario.Spec) error {
+	e, err := engine.Connect(ctx, log)
+	if err != nil {
+		return func(*scenario.Spec) error { return nil }
 	}
-	return nil
+	return func(spec *scenario.Spec) error { return measure.CheckLoad(spec, e.CPUCount, e.MemoryBytes) }
 }
 
-// findCapacity returns a check of whether the container engine carries a scenario's load.
+// findCapacity returns a check of whether the container engine carries a scenario's load with room to spare.
 func findCapacity(ctx context.Context) (func(*scenario.Spec) error, error) {
 	e, err := engine.Connect(ctx, io.Discard)
 	if err != nil {

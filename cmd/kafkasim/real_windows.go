@@ -24,7 +24,7 @@ func measureHealthy(context.Context, *scenario.Spec, realKafkaOptions) (calibrat
 
 func checkMeasurable(*scenario.Spec) error { return errNoKafka }
 
-func checkEngineLoad(context.Context, *scenario.Spec, io.Writer) error { return errNoKafka }
+func findLoadCheck(context.Context, io.Writer) func(*scenario.Spec) error { return checkMeasurable }
 
 func findCapacity(context.Context) (func(*scenario.Spec) error, error) { return nil, errNoKafka }
 

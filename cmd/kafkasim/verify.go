@@ -370,7 +370,7 @@ func (s *session) readVerifyInputs(ctx context.Context, names []string, o *verif
 		return nil, err
 	}
 	in := &verifyInputs{specs: specs, smallCopies: map[string]*verify.SmallCopy{}}
-	check := func(spec *scenario.Spec) error { return s.checkVerifiable(ctx, spec, o) }
+	check := s.newVerifiableCheck(ctx, o)
 	var problems []error
 	for i, spec := range specs {
 		small, err := smallcopy.NewIfNeeded(spec, check)
@@ -392,15 +392,23 @@ func (s *session) readVerifyInputs(ctx context.Context, names []string, o *verif
 	return in, nil
 }
 
-// checkVerifiable returns an error if a scenario cannot be simulated by the batch model or run on real Kafka.
-func (s *session) checkVerifiable(ctx context.Context, spec *scenario.Spec, o *verifyOptions) error {
-	if err := models.CheckBatchModelSupport(spec); err != nil {
-		return err
+// newVerifiableCheck returns a check of whether the batch model can simulate a scenario, and real Kafka can run it on
+// this machine. Only the first scenario that passes the other checks connects to the engine.
+func (s *session) newVerifiableCheck(ctx context.Context, o *verifyOptions) func(*scenario.Spec) error {
+	var checkLoad func(*scenario.Spec) error
+	return func(spec *scenario.Spec) error {
+		if err := models.CheckBatchModelSupport(spec); err != nil {
+			return err
+		}
+		if err := s.checkMeasurable(spec); err != nil {
+			return err
+		}
+
+		if checkLoad == nil {
+			checkLoad = s.findLoadCheck(ctx, o.progressLog(s))
+		}
+		return checkLoad(spec)
 	}
-	if err := s.checkMeasurable(spec); err != nil {
-		return err
-	}
-	return s.checkEngineLoad(ctx, spec, o.progressLog(s))
 }
 
 // A predictionVerifier connects a verifier.Verifier to the session's simulator, testbed and files.

@@ -13,17 +13,20 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-func acceptAnyLoad(context.Context, *scenario.Spec, io.Writer) error { return nil }
+func acceptAnyLoad(context.Context, io.Writer) func(*scenario.Spec) error {
+	return func(*scenario.Spec) error { return nil }
+}
 
 func TestVerifyChecksTheEngineBeforeAnySimulation(t *testing.T) {
 	t.Parallel()
 	p := fakeProgram()
-	p.checkEngineLoad = func(_ context.Context, spec *scenario.Spec, _ io.Writer) error {
+	acceptOnlyCopies := func(spec *scenario.Spec) error {
 		if strings.HasSuffix(spec.Name, "-small-copy") {
 			return nil
 		}
 		return errors.New("too few cores")
 	}
+	p.findLoadCheck = func(context.Context, io.Writer) func(*scenario.Spec) error { return acceptOnlyCopies }
 
 	got, _ := executeVerify(t, p, "--set", "duration=10 min", "--runs", "40", "--quiet", "--json", "-")
 	if parseVerification(t, got.stdout).Scenarios[0].SmallCopy == nil {
@@ -32,7 +35,8 @@ func TestVerifyChecksTheEngineBeforeAnySimulation(t *testing.T) {
 
 	p.simulate = nil
 	p.calibrateHardware = nil
-	if got, _ = executeVerify(t, p); got.exitCode != exitInvalidInput || !strings.Contains(got.stderr, "too few cores") {
+	got, _ = executeVerify(t, p)
+	if got.exitCode != exitInvalidInput || !strings.Contains(got.stderr, "too few cores") {
 		t.Errorf("a small scenario that the engine cannot carry: %+v", got)
 	}
 }

@@ -149,7 +149,7 @@ func fakeProgram() program {
 		simulate:           fakeLeaderCrashSimulator(9),
 		measureOnRealKafka: fakeKafkaMeasurement,
 		checkMeasurable:    rejectTransactionalProducers,
-		checkEngineLoad:    acceptAnyLoad,
+		findLoadCheck:      acceptAnyLoad,
 		calibrateHardware:  fakeCalibration,
 		getenv:             os.Getenv,
 	}

@@ -14,7 +14,7 @@ var maxRates = map[scenario.Client]Rates{
 	scenario.Librdkafka:  {5000, 5000},
 	scenario.KafkaPython: {2000, 2000},
 	scenario.AIOKafka:    {2000, 2000},
-	scenario.KafkaJS:     {200, 600}, // Each record is a request, and 400 per second saturate a core of 2 GHz.
+	scenario.KafkaJS:     {200, 600}, // Each record is a request. A core of 2 GHz completes about 250 per second.
 }
 
 // MaxRates returns the limits of a library's client program.

@@ -1,7 +1,6 @@
 package measure
 
 import (
-	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -121,14 +120,18 @@ func scheduleHeadStart(spec *scenario.Spec) time.Duration {
 
 // CheckLoad returns an error if an engine has too little memory or too few cores for a scenario.
 func CheckLoad(spec *scenario.Spec, cores int, memory int64) error {
-	if err := errors.Join(checkMemory(spec, memory), checkCores(spec, cores, maxRatePerCore)); err != nil {
+	err := checkMemory(spec, memory)
+	if err == nil {
+		err = checkCores(spec, cores, maxRatePerCore)
+	}
+	if err != nil {
 		return fmt.Errorf("this scenario cannot run on this machine: %w", err)
 	}
 	return nil
 }
 
 // CheckCapacity returns an error if a scenario would leave an engine no spare CPU time or memory. It is for choosing
-// a load, and is stricter than CheckLoad.
+// the rate of a scenario with few clients.
 func CheckCapacity(spec *scenario.Spec, cores int, memory int64) error {
 	const spareMemoryFactor = 1.5
 	if needed := spareMemoryFactor * estimateMemory(spec); needed > float64(memory) {
@@ -146,7 +149,7 @@ func checkCores(spec *scenario.Spec, cores int, ratePerCore float64) error {
 	if rate <= limit {
 		return nil
 	}
-	return fmt.Errorf("it has up to %s records/s, and an engine with %s carries %s; lower the rate",
+	return fmt.Errorf("its producers send up to %s records/s, and the limit for %s is %s records/s; lower the rate",
 		format.Number(rate), format.Count(cores, "core"), format.Number(limit))
 }
 

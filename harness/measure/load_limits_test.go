@@ -32,16 +32,25 @@ func TestRateAboveTheLimitOfAClientIsRejected(t *testing.T) {
 	t.Parallel()
 	for _, library := range kafkaconfig.ClientLibraries {
 		limits := clients.MaxRates(library)
-		lower := min(limits.Send, limits.Process)
-		higher := max(limits.Send, limits.Process)
-		if err := Check(parseLoad(t, library, library, lower, 1)); err != nil {
-			t.Errorf("%s at its limit: %v", library.Name(), err)
+		for _, c := range []struct {
+			name               string
+			producer, consumer scenario.Client
+			rate               float64
+			members, reasons   int
+		}{
+			{"a producer at its limit", library, scenario.FranzGo, limits.Send, 1, 0},
+			{"a producer above its limit", library, scenario.FranzGo, limits.Send + 1, 2, 1},
+			{"a consumer at its limit", scenario.FranzGo, library, limits.Process, 1, 0},
+		} {
+			got := unsupportedRateReasons(parseLoad(t, c.producer, c.consumer, c.rate, c.members))
+			if len(got) != c.reasons {
+				t.Errorf("%s, %s: %q, want %d reasons", library.Name(), c.name, got, c.reasons)
+			}
 		}
-		if got := unsupportedRateReasons(parseLoad(t, library, library, higher+1, 1)); len(got) != 2 {
-			t.Errorf("%s above its limits: %q, want the producer and the group", library.Name(), got)
-		}
-		if got := unsupportedRateReasons(parseLoad(t, library, library, limits.Send+1, 2)); len(got) != 1 {
-			t.Errorf("%s with two consumers: %q, want only the producer", library.Name(), got)
+
+		overloaded := parseLoad(t, library, library, limits.Process+1, 1)
+		if got := unsupportedRateReasons(overloaded); len(got) != 2 || Check(overloaded) == nil {
+			t.Errorf("%s above both limits: %q, want the producer and the group", library.Name(), got)
 		}
 	}
 }
@@ -51,10 +60,10 @@ func TestLoadThatExceedsTheMemoryIsRejected(t *testing.T) {
 	spec := parseLoad(t, scenario.Java, scenario.Java, 10_000, 4)
 	const needed = 1e6*(3*100+3*bytesPerObservation) + (1+4)*bytesPerJavaClient
 
-	if err := checkMemory(spec, 1.01*needed); err != nil {
+	if err := CheckLoad(spec, 1, 1.01*needed); err != nil {
 		t.Error(err)
 	}
-	if checkMemory(spec, 0.99*needed) == nil {
+	if CheckLoad(spec, 1, 0.99*needed) == nil {
 		t.Error("a load that needs more than the engine's memory was accepted")
 	}
 }
@@ -100,7 +109,7 @@ producers:
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}
-		if err := checkCores(spec, 1, maxRatePerCore); (err == nil) != isCarried {
+		if err := CheckLoad(spec, 1, 1<<40); (err == nil) != isCarried {
 			t.Errorf("with the second producer from %s: %v", secondStart, err)
 		}
 	}
