@@ -411,7 +411,7 @@ func mainForDocCommands() {
 	p := program{
 		simulateRunRange: models.SimulateRunRange,
 		checkMeasurable:  checkMeasurable,
-		findLoadCheck:    acceptAnyLoad,
+		findEngineSize:   fakeEngine{}.findSize,
 		getenv:           os.Getenv,
 		skipSearch:       true,
 	}

@@ -17,7 +17,6 @@ import (
 
 	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/cmd/internal/memory"
-	"github.com/kafkasim/kafkasim/harness/verifier"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result/part"
 	"github.com/kafkasim/kafkasim/reports/render"
@@ -28,8 +27,11 @@ import (
 // A simulateRunRangeFunc simulates a range of a scenario's replications. See models.SimulateRunRange.
 type simulateRunRangeFunc func(context.Context, *scenario.Spec, models.Options, part.RunRange) (*part.PartialResultRecorder, error)
 
-// A findLoadCheckFunc connects to the container engine, and returns a check of whether it is large enough for a scenario.
-type findLoadCheckFunc func(ctx context.Context, log io.Writer) func(*scenario.Spec) error
+// An engineSize checks whether the container engine is large enough for a scenario. See measure.EngineSize.
+type engineSize interface {
+	CheckLoad(spec *scenario.Spec) error
+	CheckCapacity(spec *scenario.Spec) error
+}
 
 // A program holds the external dependencies of kafkasim, so that tests can replace them.
 type program struct {
@@ -37,8 +39,7 @@ type program struct {
 	simulateRunRange      simulateRunRangeFunc
 	measureOnRealKafka    measureKafkaFunc           // runs a scenario on real Kafka
 	checkMeasurable       func(*scenario.Spec) error // returns an error if real Kafka cannot run the scenario
-	findLoadCheck         findLoadCheckFunc
-	findCapacity          verifier.CapacityFinder
+	findEngineSize        func(ctx context.Context, log io.Writer) (engineSize, error)
 	calibrateHardware     calibrateFunc             // finds the local machine's hardware profile
 	measureHealthyCluster measureHealthyClusterFunc // measures a healthy cluster for a calibration
 	process               *memory.Process           // if nil, memory is not guarded

@@ -84,7 +84,7 @@ func (o *realKafkaOptions) harnessOptions(ctx context.Context, spec *scenario.Sp
 	if err != nil {
 		return measure.Options{}, testbedError{err}
 	}
-	if err := measure.CheckLoad(spec, e.CPUCount, e.MemoryBytes); err != nil {
+	if err := sizeOf(e).CheckLoad(spec); err != nil {
 		return measure.Options{}, &exitError{exitInvalidInput, err}
 	}
 	kafkaImage, err := o.resolveImage(ctx, e, spec)
@@ -129,23 +129,17 @@ func (o *realKafkaOptions) resolveImage(ctx context.Context, e image.Engine, spe
 // checkMeasurable returns an error if spec cannot be run on real Kafka on any engine.
 func checkMeasurable(spec *scenario.Spec) error { return measure.Check(spec) }
 
-// findLoadCheck returns a check of whether the container engine is large enough for a scenario. If the engine is
-// unavailable, the check accepts every scenario, and the measurement reports the cause.
-func findLoadCheck(ctx context.Context, log io.Writer) func(*scenario.Spec) error {
+// findEngineSize connects to the container engine and returns its size.
+func findEngineSize(ctx context.Context, log io.Writer) (engineSize, error) {
 	e, err := engine.Connect(ctx, log)
-	if err != nil {
-		return func(*scenario.Spec) error { return nil }
-	}
-	return func(spec *scenario.Spec) error { return measure.CheckLoad(spec, e.CPUCount, e.MemoryBytes) }
-}
-
-// findCapacity returns a check of whether the container engine carries a scenario's load with room to spare.
-func findCapacity(ctx context.Context) (func(*scenario.Spec) error, error) {
-	e, err := engine.Connect(ctx, io.Discard)
 	if err != nil {
 		return nil, testbedError{err}
 	}
-	return func(spec *scenario.Spec) error { return measure.CheckCapacity(spec, e.CPUCount, e.MemoryBytes) }, nil
+	return sizeOf(e), nil
+}
+
+func sizeOf(e *engine.Engine) measure.EngineSize {
+	return measure.EngineSize{Cores: e.CPUCount, MemoryBytes: e.MemoryBytes}
 }
 
 // runClientProcess runs one Kafka client process during a measurement on real Kafka. The file at

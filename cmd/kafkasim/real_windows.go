@@ -24,9 +24,7 @@ func measureHealthy(context.Context, *scenario.Spec, realKafkaOptions) (calibrat
 
 func checkMeasurable(*scenario.Spec) error { return errNoKafka }
 
-func findLoadCheck(context.Context, io.Writer) func(*scenario.Spec) error { return checkMeasurable }
-
-func findCapacity(context.Context) (func(*scenario.Spec) error, error) { return nil, errNoKafka }
+func findEngineSize(context.Context, io.Writer) (engineSize, error) { return nil, errNoKafka }
 
 func runClientProcess(context.Context, string, io.Reader, io.Writer, io.Writer) error {
 	return errNoKafka

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/spf13/cobra"
 
@@ -395,7 +396,7 @@ func (s *session) readVerifyInputs(ctx context.Context, names []string, o *verif
 // newVerifiableCheck returns a check of whether the batch model can simulate a scenario, and real Kafka can run it on
 // this machine. Only the first scenario that passes the other checks connects to the engine.
 func (s *session) newVerifiableCheck(ctx context.Context, o *verifyOptions) func(*scenario.Spec) error {
-	var checkLoad func(*scenario.Spec) error
+	findSize := sync.OnceValues(func() (engineSize, error) { return s.findEngineSize(ctx, o.progressLog(s)) })
 	return func(spec *scenario.Spec) error {
 		if err := models.CheckBatchModelSupport(spec); err != nil {
 			return err
@@ -404,10 +405,11 @@ func (s *session) newVerifiableCheck(ctx context.Context, o *verifyOptions) func
 			return err
 		}
 
-		if checkLoad == nil {
-			checkLoad = s.findLoadCheck(ctx, o.progressLog(s))
+		size, err := findSize()
+		if err != nil {
+			return nil //nolint:nilerr // the measurement reports why the engine is unavailable
 		}
-		return checkLoad(spec)
+		return size.CheckLoad(spec)
 	}
 }
 

@@ -147,6 +147,14 @@ func (x *series) host() verifier.Host {
 	}
 }
 
+func (x *series) findCapacity(ctx context.Context) (func(*scenario.Spec) error, error) {
+	size, err := x.findEngineSize(ctx, io.Discard)
+	if err != nil {
+		return nil, err
+	}
+	return size.CheckCapacity, nil
+}
+
 func (x *series) runAttempt(ctx context.Context, spec *scenario.Spec, attempt verifier.Attempt) error {
 	kafka := x.options.realKafkaOptions(x.session, spec)
 	kafka.firstRepetition = attempt.FirstRepetition

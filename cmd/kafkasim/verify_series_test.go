@@ -56,14 +56,13 @@ func executeSeries(ctx context.Context, sessionTimeout float64, kafka *fakeSerie
 	p := fakeProgram()
 	p.simulate = fakeLeaderCrashSimulator(sessionTimeout)
 	p.measureOnRealKafka = kafka.measure
-	p.findCapacity = func(context.Context) (func(*scenario.Spec) error, error) {
-		return func(spec *scenario.Spec) error {
-			if spec.Producers[0].Rate.Peak > 10_000 || spec.Duration > 200*time.Second {
-				return errors.New("the machine is too small")
-			}
-			return nil
-		}, nil
+	checkCapacity := func(spec *scenario.Spec) error {
+		if spec.Producers[0].Rate.Peak > 10_000 || spec.Duration > 200*time.Second {
+			return errors.New("the machine is too small")
+		}
+		return nil
 	}
+	p.findEngineSize = fakeEngine{checkCapacity: checkCapacity}.findSize
 	p.getenv = func(string) string { return "" }
 	var stdout, stderr bytes.Buffer
 	args = append([]string{

@@ -13,8 +13,23 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-func acceptAnyLoad(context.Context, io.Writer) func(*scenario.Spec) error {
-	return func(*scenario.Spec) error { return nil }
+// A fakeEngine carries every load that its checks do not reject. Either may be nil.
+type fakeEngine struct{ checkLoad, checkCapacity func(*scenario.Spec) error }
+
+func (e fakeEngine) findSize(context.Context, io.Writer) (engineSize, error) { return e, nil }
+
+func (e fakeEngine) CheckLoad(spec *scenario.Spec) error {
+	if e.checkLoad == nil {
+		return nil
+	}
+	return e.checkLoad(spec)
+}
+
+func (e fakeEngine) CheckCapacity(spec *scenario.Spec) error {
+	if e.checkCapacity == nil {
+		return nil
+	}
+	return e.checkCapacity(spec)
 }
 
 func TestVerifyChecksTheEngineBeforeAnySimulation(t *testing.T) {
@@ -26,7 +41,7 @@ func TestVerifyChecksTheEngineBeforeAnySimulation(t *testing.T) {
 		}
 		return errors.New("too few cores")
 	}
-	p.findLoadCheck = func(context.Context, io.Writer) func(*scenario.Spec) error { return acceptOnlyCopies }
+	p.findEngineSize = fakeEngine{checkLoad: acceptOnlyCopies}.findSize
 
 	got, _ := executeVerify(t, p, "--set", "duration=10 min", "--runs", "40", "--quiet", "--json", "-")
 	if parseVerification(t, got.stdout).Scenarios[0].SmallCopy == nil {

@@ -149,7 +149,7 @@ func fakeProgram() program {
 		simulate:           fakeLeaderCrashSimulator(9),
 		measureOnRealKafka: fakeKafkaMeasurement,
 		checkMeasurable:    rejectTransactionalProducers,
-		findLoadCheck:      acceptAnyLoad,
+		findEngineSize:     fakeEngine{}.findSize,
 		calibrateHardware:  fakeCalibration,
 		getenv:             os.Getenv,
 	}

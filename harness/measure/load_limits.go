@@ -118,11 +118,17 @@ func scheduleHeadStart(spec *scenario.Spec) time.Duration {
 	return time.Duration(countRecords(spec)) * scheduleTimePerRecord
 }
 
-// CheckLoad returns an error if an engine has too little memory or too few cores for a scenario.
-func CheckLoad(spec *scenario.Spec, cores int, memory int64) error {
-	err := checkMemory(spec, memory)
+// An EngineSize holds the resources of a container engine.
+type EngineSize struct {
+	Cores       int
+	MemoryBytes int64
+}
+
+// CheckLoad returns an error if the engine has too little memory or too few cores for a scenario.
+func (e EngineSize) CheckLoad(spec *scenario.Spec) error {
+	err := checkMemory(spec, e.MemoryBytes)
 	if err == nil {
-		err = checkCores(spec, cores, maxRatePerCore)
+		err = checkCores(spec, e.Cores, maxRatePerCore)
 	}
 	if err != nil {
 		return fmt.Errorf("this scenario cannot run on this machine: %w", err)
@@ -130,16 +136,16 @@ func CheckLoad(spec *scenario.Spec, cores int, memory int64) error {
 	return nil
 }
 
-// CheckCapacity returns an error if a scenario would leave an engine no spare CPU time or memory. It is for choosing
+// CheckCapacity returns an error if a scenario would leave the engine no spare CPU time or memory. It is for choosing
 // the rate of a scenario with few clients.
-func CheckCapacity(spec *scenario.Spec, cores int, memory int64) error {
+func (e EngineSize) CheckCapacity(spec *scenario.Spec) error {
 	const spareMemoryFactor = 1.5
-	if needed := spareMemoryFactor * estimateMemory(spec); needed > float64(memory) {
+	if needed := spareMemoryFactor * estimateMemory(spec); needed > float64(e.MemoryBytes) {
 		return fmt.Errorf("this load needs an engine with about %s of memory, and it has %s",
-			format.RoundedBytes(needed), format.RoundedBytes(float64(memory)))
+			format.RoundedBytes(needed), format.RoundedBytes(float64(e.MemoryBytes)))
 	}
 
-	return checkCores(spec, cores, comfortableRatePerCore)
+	return checkCores(spec, e.Cores, comfortableRatePerCore)
 }
 
 // checkCores returns an error if all producers together exceed a rate per core.

@@ -28,6 +28,8 @@ consumers: [{group: g, topics: [t], members: %d, client: %s, processing: 0.001 m
 	return spec
 }
 
+func withAmpleMemory(cores int) EngineSize { return EngineSize{Cores: cores, MemoryBytes: 1 << 40} }
+
 func TestRateAboveTheLimitOfAClientIsRejected(t *testing.T) {
 	t.Parallel()
 	for _, library := range kafkaconfig.ClientLibraries {
@@ -48,6 +50,10 @@ func TestRateAboveTheLimitOfAClientIsRejected(t *testing.T) {
 			}
 		}
 
+		if err := Check(parseLoad(t, library, library, limits.Send, 1)); err != nil {
+			t.Errorf("%s at its limit: %v", library.Name(), err)
+		}
+
 		overloaded := parseLoad(t, library, library, limits.Process+1, 1)
 		if got := unsupportedRateReasons(overloaded); len(got) != 2 || Check(overloaded) == nil {
 			t.Errorf("%s above both limits: %q, want the producer and the group", library.Name(), got)
@@ -60,10 +66,10 @@ func TestLoadThatExceedsTheMemoryIsRejected(t *testing.T) {
 	spec := parseLoad(t, scenario.Java, scenario.Java, 10_000, 4)
 	const needed = 1e6*(3*100+3*bytesPerObservation) + (1+4)*bytesPerJavaClient
 
-	if err := CheckLoad(spec, 1, 1.01*needed); err != nil {
+	if err := (EngineSize{Cores: 1, MemoryBytes: 1.01 * needed}).CheckLoad(spec); err != nil {
 		t.Error(err)
 	}
-	if CheckLoad(spec, 1, 0.99*needed) == nil {
+	if (EngineSize{Cores: 1, MemoryBytes: 0.99 * needed}).CheckLoad(spec) == nil {
 		t.Error("a load that needs more than the engine's memory was accepted")
 	}
 }
@@ -81,7 +87,8 @@ func TestMembersWithoutAPartitionShareNoLoad(t *testing.T) {
 func TestCapacityNamesTheMemoryBeforeTheCores(t *testing.T) {
 	t.Parallel()
 	spec := parseLoad(t, scenario.Java, scenario.Java, 20_000, 1)
-	if err := CheckCapacity(spec, 1, 1<<20); err == nil || !strings.Contains(err.Error(), "it has 1 MiB") {
+	small := EngineSize{Cores: 1, MemoryBytes: 1 << 20}
+	if err := small.CheckCapacity(spec); err == nil || !strings.Contains(err.Error(), "it has 1 MiB") {
 		t.Errorf("got %v, want the engine's memory", err)
 	}
 }
@@ -89,7 +96,9 @@ func TestCapacityNamesTheMemoryBeforeTheCores(t *testing.T) {
 func TestCapacityDependsOnTheCores(t *testing.T) {
 	t.Parallel()
 	spec := parseLoad(t, scenario.Java, scenario.Java, 20_000, 1)
-	if one, two := CheckCapacity(spec, 1, 1<<40), CheckCapacity(spec, 2, 1<<40); one == nil || two != nil {
+	one := withAmpleMemory(1).CheckCapacity(spec)
+	two := withAmpleMemory(2).CheckCapacity(spec)
+	if one == nil || two != nil {
 		t.Errorf("one core: %v; two cores: %v", one, two)
 	}
 }
@@ -109,7 +118,7 @@ producers:
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}
-		if err := CheckLoad(spec, 1, 1<<40); (err == nil) != isCarried {
+		if err := withAmpleMemory(1).CheckLoad(spec); (err == nil) != isCarried {
 			t.Errorf("with the second producer from %s: %v", secondStart, err)
 		}
 	}
