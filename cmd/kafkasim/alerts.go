@@ -112,7 +112,7 @@ func (s *session) runAlerts(ctx context.Context, names []string, o *alertsOption
 	}
 	text, q, err := o.generateOrEvaluateRules(ctx, spec)
 	if err != nil {
-		return wrapIfInterrupted(ctx, err)
+		return err
 	}
 	writeJSON := func(w io.Writer) error {
 		encoder := json.NewEncoder(w)

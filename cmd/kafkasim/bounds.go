@@ -108,7 +108,7 @@ func (s *session) findWorstCases(
 	var outcome *worstcase.Outcome
 	err := s.showLaterPhases(ctx, spec, false, func(ctx context.Context) (err error) {
 		outcome, err = study.FindWorstCases(ctx, spec, worstcase.Options{Faults: o.faults})
-		return wrapIfInterrupted(ctx, err)
+		return err
 	})
 	return outcome, err
 }

@@ -136,7 +136,7 @@ func (s *session) runCalibrate(ctx context.Context, o *calibrateFlags) error {
 	var measured []calibrate.Measurement
 	if previous == nil {
 		if measured, err = s.readOrTakeMeasurements(ctx, o); err != nil {
-			return wrapIfInterrupted(ctx, err)
+			return err
 		}
 		// Save the measurement before fitting, so that a failed fit can be repeated without
 		// measuring again.
@@ -159,7 +159,7 @@ func (s *session) runCalibrate(ctx context.Context, o *calibrateFlags) error {
 		p, err = calibrate.Refit(ctx, previous, options)
 	}
 	if err != nil {
-		return wrapIfInterrupted(ctx, fmt.Errorf("calibration: %w", err))
+		return fmt.Errorf("calibration: %w", err)
 	}
 	return s.writeProfile(p, o, outputs)
 }

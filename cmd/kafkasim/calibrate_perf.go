@@ -39,7 +39,7 @@ func (s *session) calibrateFromPerfTest(ctx context.Context, o *calibrateFlags, 
 	}
 	fit, err := perftest.Fit(ctx, specs[0], summary)
 	if err != nil {
-		return wrapIfInterrupted(ctx, &exitError{exitInvalidInput, err})
+		return &exitError{exitInvalidInput, err}
 	}
 	if o.profilePath == "-" {
 		return fit.WriteProfile(s.stdout)

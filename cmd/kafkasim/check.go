@@ -265,7 +265,7 @@ func (s *session) checkerOptions(o *checkOptions) *checker.Options {
 			return s.simulateForCheck(ctx, run, o)
 		},
 		ShowProgress: func(ctx context.Context, spec *scenario.Spec, work func(context.Context) error) error {
-			return wrapIfInterrupted(ctx, s.showLaterPhases(ctx, spec, o.quiet, work))
+			return s.showLaterPhases(ctx, spec, o.quiet, work)
 		},
 	}
 }
@@ -285,7 +285,7 @@ func (s *session) simulateForCheck(ctx context.Context, run checker.Simulation, 
 
 	switch {
 	case ctx.Err() != nil:
-		return nil, &exitError{exitInterrupted, errors.New("interrupted")}
+		return nil, ctx.Err()
 	case err != nil && !errors.Is(err, context.DeadlineExceeded):
 		return nil, fmt.Errorf("%s: %w", run.DisplayName, err)
 	}

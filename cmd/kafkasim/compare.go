@@ -175,7 +175,7 @@ func (s *session) compareResults(ctx context.Context, names []string, o *compare
 
 	aligned, err := result.AlignRetentions(ctx, sides[0].Set, sides[1].Set)
 	if err != nil {
-		return wrapIfInterrupted(ctx, err)
+		return err
 	}
 	sides[0].Set, sides[1].Set = aligned[0], aligned[1]
 

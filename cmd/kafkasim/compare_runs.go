@@ -40,7 +40,7 @@ func (s *session) studySides(ctx context.Context, sides []comparisonInput, o *co
 			side.Set, err = s.explain(ctx, judged[i], o.quiet)
 		}
 	}
-	return wrapIfInterrupted(ctx, err)
+	return err
 }
 
 // judgeVariants judges scenarios so that their runs can be paired. After an error, it may return the first few.
@@ -88,7 +88,7 @@ func (s *session) simulateFigures(
 
 	set, err := s.simulate.WithAlerts(loadAlerts)(ctx, spec, s.modelOptions(o.model(), p))
 	if err != nil {
-		return nil, wrapIfInterrupted(ctx, fmt.Errorf("%s: %w", spec.Name, err))
+		return nil, fmt.Errorf("%s: %w", spec.Name, err)
 	}
 	return set, nil
 }

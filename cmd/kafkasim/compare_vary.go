@@ -149,7 +149,7 @@ func (s *session) compareScenarioVariants(ctx context.Context, names []string, o
 		ctx = context.WithoutCancel(ctx)
 	}
 	if err := vary.AlignRetentions(ctx, runs); err != nil {
-		return wrapIfInterrupted(ctx, err)
+		return err
 	}
 
 	t := vary.NewTable(keys, runs, notes)
@@ -198,7 +198,7 @@ func (s *session) simulateScenarioVariants(
 	judged, err := s.judgeVariants(ctx, variants, nil, o)
 	if err != nil {
 		if ctx.Err() == nil || len(judged) < 2 {
-			return nil, nil, wrapIfInterrupted(ctx, err)
+			return nil, nil, err
 		}
 		interrupted = &exitError{
 			exitInterrupted,

@@ -105,11 +105,28 @@ func (s *session) logWithoutBlocking(line string) {
 
 // errorAfterInterrupt returns the error with which a command ends if it returns err after an interrupt.
 func errorAfterInterrupt(err error) error {
-	switch {
-	case exitCode(err) == exitInterrupted:
+	if exitCode(err) == exitInterrupted {
 		return err
-	case err == nil || err.Error() == "" || errors.Is(err, context.Canceled):
+	}
+
+	err = withoutCancellations(err)
+	if err == nil || err.Error() == "" {
 		err = errors.New("interrupted")
 	}
 	return &exitError{exitInterrupted, err}
+}
+
+// withoutCancellations returns those of the errors joined in err that do not report a canceled context, or nil.
+func withoutCancellations(err error) error {
+	if joined, isJoined := err.(interface{ Unwrap() []error }); isJoined {
+		var others []error
+		for _, e := range joined.Unwrap() {
+			others = append(others, withoutCancellations(e))
+		}
+		return errors.Join(others...)
+	}
+	if errors.Is(err, context.Canceled) {
+		return nil
+	}
+	return err
 }

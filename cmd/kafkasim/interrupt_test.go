@@ -2,6 +2,8 @@ package main
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -144,5 +146,24 @@ func TestCleanupOfContainersEndsOnlyWithSecondInterrupt(t *testing.T) {
 	args := []string{"measure", "leader-crash-acks-1"}
 	if code := p.run(t.Context(), args, nil, io.Discard, io.Discard); code != exitInterrupted {
 		t.Errorf("exit code %d, want %d", code, exitInterrupted)
+	}
+}
+
+func TestInterruptHidesOnlyItsOwnErrors(t *testing.T) {
+	t.Parallel()
+	canceled := fmt.Errorf("calibration: %w", context.Canceled)
+	failedWrite := errors.New("the disk is full")
+	for _, c := range []struct {
+		err  error
+		want string
+	}{
+		{nil, "interrupted"},
+		{canceled, "interrupted"},
+		{errors.Join(canceled, silentExitError(exitRuntimeError)), "interrupted"},
+		{errors.Join(canceled, failedWrite), failedWrite.Error()},
+	} {
+		if got := errorAfterInterrupt(c.err); got.Error() != c.want || exitCode(got) != exitInterrupted {
+			t.Errorf("%v: %q with exit code %d, want %q", c.err, got, exitCode(got), c.want)
+		}
 	}
 }

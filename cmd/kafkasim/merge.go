@@ -79,7 +79,7 @@ func (s *session) runMerge(ctx context.Context, names []string, o *runOptions) e
 		IsModelAutomatic: !parts[0].SharedRunInfo.IsModelFixed,
 		SkipReplay:       !o.needsReplay(),
 	}, s.newProgressDisplay(spec, o.quiet))
-	if err := errors.Join(wrapIfInterrupted(ctx, err), s.writeRunOutputs(r.Set, o, out)); err != nil {
+	if err := errors.Join(err, s.writeRunOutputs(r.Set, o, out)); err != nil {
 		return err
 	}
 	return silentExitError(objectives.ExitCode(r.Set.Objectives))

@@ -278,7 +278,7 @@ func (s *session) verifyScenarios(ctx context.Context, names []string, o *verify
 		scenarios:      specs,
 	})
 	if err != nil {
-		return wrapIfInterrupted(ctx, fmt.Errorf("calibration: %w", err))
+		return fmt.Errorf("calibration: %w", err)
 	}
 	v := s.newPredictionVerifier(o, hardware)
 	v.verifyInputs = *in
@@ -288,23 +288,14 @@ func (s *session) verifyScenarios(ctx context.Context, names []string, o *verify
 		}
 	}
 	if len(v.Inputs()) == 0 {
-		return wrapIfInterrupted(ctx, err)
+		return err
 	}
 	defer s.useInterruptPolicy(awaitOutput)() // The measurements may have taken hours.
 	code, reportError := v.writeReport(out, len(specs))
 	if err != nil || reportError != nil {
-		return wrapIfInterrupted(ctx, errors.Join(err, reportError))
+		return errors.Join(err, reportError)
 	}
 	return silentExitError(code)
-}
-
-// wrapIfInterrupted wraps err with exitInterrupted if it was caused by the cancellation of ctx, and
-// returns it unchanged otherwise.
-func wrapIfInterrupted(ctx context.Context, err error) error {
-	if ctx.Err() != nil && errors.Is(err, ctx.Err()) {
-		return &exitError{exitInterrupted, fmt.Errorf("interrupted; %w", err)}
-	}
-	return err
 }
 
 // joinOptionalDir joins dir and name, or returns "" if dir is empty.

@@ -96,7 +96,7 @@ func (s *session) verifySeries(ctx context.Context, o *verifyOptions) error {
 		return err
 	}
 	if err := x.Load(ctx, o.seriesCount, o.savedMeasurementDir == ""); err != nil {
-		return wrapIfInterrupted(ctx, err)
+		return err
 	}
 	if x.ScenarioCount() == 0 {
 		return usageError(
@@ -106,7 +106,7 @@ func (s *session) verifySeries(ctx context.Context, o *verifyOptions) error {
 	}
 	hardware, err := x.hardware(ctx)
 	if err != nil {
-		return wrapIfInterrupted(ctx, fmt.Errorf("calibration: %w", err))
+		return fmt.Errorf("calibration: %w", err)
 	}
 	if o.savedMeasurementDir == "" {
 		if err := x.measureUntilInterrupted(ctx); err != nil {
@@ -117,7 +117,7 @@ func (s *session) verifySeries(ctx context.Context, o *verifyOptions) error {
 	v := s.newPredictionVerifier(o, hardware)
 	v.series, err = x.Score(ctx, &v.Verifier, v.loadSavedScenario)
 	if err != nil {
-		return wrapIfInterrupted(ctx, err)
+		return err
 	}
 	defer s.useInterruptPolicy(awaitOutput)()
 	missErr := x.keepMisses(v.series)
