@@ -73,7 +73,7 @@ func leavesProblem(set *result.Set, fix *result.Fix) bool {
 // describeNoFix states that the search found no fix, and names up to maxTried of the changes that it tried.
 func describeNoFix(none *result.NoFix, maxTried int) string {
 	if none.IsSkipped {
-		return "faults and fixes were not tested, because the runs are slow and no objective failed. " +
+		return "faults and fixes were not tested, because no objective failed and tests could take long. " +
 			"To test them, add an objective that fails, and keep a run below 20 CPU seconds"
 	}
 	text := cmp.Or(none.Advice, "none found")
