@@ -116,17 +116,20 @@ func errorAfterInterrupt(err error) error {
 	return &exitError{exitInterrupted, err}
 }
 
-// withoutCancellations returns those of the errors joined in err that do not report a canceled context, or nil.
+// withoutCancellations returns those of the errors in err's tree that do not report a canceled context, or nil.
 func withoutCancellations(err error) error {
-	if joined, isJoined := err.(interface{ Unwrap() []error }); isJoined {
-		var others []error
-		for _, e := range joined.Unwrap() {
-			others = append(others, withoutCancellations(e))
-		}
-		return errors.Join(others...)
+	if !errors.Is(err, context.Canceled) {
+		return err
 	}
-	if errors.Is(err, context.Canceled) {
-		return nil
+
+	joined, isJoined := err.(interface{ Unwrap() []error })
+	if !isJoined {
+		return withoutCancellations(errors.Unwrap(err))
 	}
-	return err
+
+	var others []error
+	for _, e := range joined.Unwrap() {
+		others = append(others, withoutCancellations(e))
+	}
+	return errors.Join(others...)
 }

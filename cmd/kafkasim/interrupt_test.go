@@ -161,6 +161,7 @@ func TestInterruptHidesOnlyItsOwnErrors(t *testing.T) {
 		{canceled, "interrupted"},
 		{errors.Join(canceled, silentExitError(exitRuntimeError)), "interrupted"},
 		{errors.Join(canceled, failedWrite), failedWrite.Error()},
+		{fmt.Errorf("scenario: %w", errors.Join(canceled, failedWrite)), failedWrite.Error()},
 	} {
 		if got := errorAfterInterrupt(c.err); got.Error() != c.want || exitCode(got) != exitInterrupted {
 			t.Errorf("%v: %q with exit code %d, want %q", c.err, got, exitCode(got), c.want)
