@@ -263,11 +263,11 @@ scenarios:
     durability.acked: "100 %"
     durability.end_to_end: "100 %"
     produce.availability: "80.89 %"
-    produce.stall: "8.989 s"
-    produce.latency p99: "8.581 s"
-    delivery.latency p99: "9.261 s"
+    produce.stall: "8.936 s"
+    produce.latency p99: "8.583 s"
+    delivery.latency p99: "9.266 s"
     lag.time max: "15.78 s"
-    lag.drain: "665 ms"
+    lag.drain: "648.3 ms"
     consumers.time: "235.5 member-s"
   text: |
     # Question: How far do consumers lag, and what is processed twice?
@@ -346,11 +346,11 @@ scenarios:
     durability.acked: "100 %"
     durability.end_to_end: "100 %"
     produce.availability: "80.89 %"
-    produce.stall: "9.003 s"
-    produce.latency p99: "8.602 s"
-    delivery.latency p99: "10.48 s"
+    produce.stall: "8.929 s"
+    produce.latency p99: "8.567 s"
+    delivery.latency p99: "10.51 s"
     lag.time max: "19.62 s"
-    lag.drain: "1.47 s"
+    lag.drain: "1.418 s"
     consumers.time: "235.8 member-s"
   text: |
     # Question: How far do consumers lag, and what is processed twice?
@@ -443,8 +443,8 @@ scenarios:
     durability.acked: "99.99937 %"
     durability.end_to_end: "99.99937 %"
     produce.availability: "93.47 %"
-    produce.stall: "19.05 s"
-    produce.latency p99: "14.71 s"
+    produce.stall: "18.89 s"
+    produce.latency p99: "14.66 s"
     consumers.time: "0 member-s"
   text: |
     # Question: What is lost when a broker crashes or stops responding?
@@ -530,8 +530,8 @@ scenarios:
     durability.acked: "71.44 %"
     durability.end_to_end: "71.44 %"
     produce.availability: "46.31 %"
-    produce.stall: "41.09 s"
-    produce.latency p99: "40.51 s"
+    produce.stall: "41.15 s"
+    produce.latency p99: "40.58 s"
     consumers.time: "0 member-s"
   text: |
     # Question: What is lost when a broker crashes or stops responding?
@@ -659,8 +659,8 @@ scenarios:
     produce.stall: "16.35 s"
     produce.latency p99: "12.97 s"
     delivery.latency p99: "13.4 s"
-    lag.time max: "26.52 s"
-    lag.drain: "1.458 s"
+    lag.time max: "26.78 s"
+    lag.drain: "1.471 s"
     consumers.time: "135.3 member-s"
   text: |
     # Question: What is lost when a broker crashes or stops responding?
@@ -795,8 +795,8 @@ scenarios:
   figures:
     records.generated: "378,432,000,000"
     records.lost.acked: "5.0e-07"
-    records.lost.buffer: "8,125"
-    records.lost.expired: "3,388"
+    records.lost.buffer: "8,129"
+    records.lost.expired: "3,387"
     produce.availability: "99.999936 %"
     produce.stall: "9.839 s"
     consumers.time: "567,648,000 member-s"
@@ -873,15 +873,15 @@ scenarios:
   - "topic playback: records are retained for 7 days"
   figures:
     records.generated: "75,894"
-    records.lost.expired: "1,912"
+    records.lost.expired: "1,909"
     durability.acked: "100 %"
     durability.end_to_end: "97.48 %"
     produce.availability: "73.12 %"
     produce.stall: "154.1 s"
-    produce.latency p99: "29.51 s"
-    delivery.latency p99: "29.55 s"
+    produce.latency p99: "29.47 s"
+    delivery.latency p99: "29.5 s"
     lag.time max: "153.1 s"
-    lag.drain: "1.388 s"
+    lag.drain: "956.3 ms"
     consumers.time: "570.3 member-s"
   text: |
     # Question: Does a publish buffer or another partitioner help?
@@ -1274,10 +1274,10 @@ scenarios:
     durability.end_to_end: "100 %"
     produce.availability: "75.7 %"
     produce.stall: "23.3 s"
-    produce.latency p99: "22.32 s"
-    delivery.latency p99: "23.38 s"
+    produce.latency p99: "22.45 s"
+    delivery.latency p99: "23.5 s"
     lag.time max: "25.7 s"
-    lag.drain: "2.26 s"
+    lag.drain: "2.305 s"
     consumers.time: "180.3 member-s"
   text: |
     # Question: How long do writes stall?

@@ -47,7 +47,7 @@ type brokerConnection struct {
 	newestRequestIndex   int32
 	nextDrainPartition   int32    // partition from which the next produce request starts collecting batches
 	backoffUntil         sim.Time // end of the backoff for connections (Java) or requests (kgo)
-	// time to wake up for a batch that is waiting for the backoff to end; sim.Never if none is waiting
+	// time to wake up for a batch or a metadata request that waits for the backoff to end; sim.Never if none waits
 	backoffWakeAt sim.Time
 	// end of the quota throttle, during which the broker reads no request from this client
 	throttledUntil sim.Time
@@ -92,7 +92,7 @@ func (c *connections) reset() {
 	c.firstFreeRequestIndex = noRequest
 }
 
-// nextDeadline returns when the next request or write times out, or a backoff ends for which a batch waits.
+// nextDeadline returns when the next request or write times out, or an awaited backoff ends.
 func (c *connections) nextDeadline() sim.Time {
 	at := sim.Never
 	for id := range c.timedBrokers.members {
@@ -107,12 +107,43 @@ func (c *connections) nextDeadline() sim.Time {
 	return at
 }
 
+// hasOpenListedBroker reports whether the client has an open connection to any broker in its metadata.
+func (c *connections) hasOpenListedBroker() bool {
+	for id := range c.brokers {
+		if b := &c.brokers[id]; b.state == connectionOpen && !b.missingFromMetadata {
+			return true
+		}
+	}
+	return false
+}
+
+// wakeAfterBackoffs requests a wake-up at the end of each current backoff.
+func (c *connections) wakeAfterBackoffs(now sim.Time) {
+	for id := range c.brokers {
+		if b := &c.brokers[id]; now < b.backoffUntil {
+			b.backoffWakeAt = b.backoffUntil
+			c.timedBrokers.add(int32(id))
+		}
+	}
+}
+
 // isUnreachable reports whether the custom partitioners take the broker to be down.
 func (b *brokerConnection) isUnreachable() bool { return b.unreachable }
 
 // HasRequestsInFlight reports whether any request to the broker is awaiting a response.
 func (p *Producer) HasRequestsInFlight(id kafka.BrokerID) bool {
 	return p.connections.brokers[id].inFlightRequestCount > 0 || p.metadata.isInFlightTo(id)
+}
+
+// canSendMore reports whether the connection to a broker has room for another request. A Java client's metadata
+// request counts towards the limit (InFlightRequests.canSendMore).
+func (p *Producer) canSendMore(id kafka.BrokerID) bool {
+	b := &p.connections.brokers[id]
+	count := b.inFlightRequestCount
+	if p.rules.Steps == clientrules.JavaSteps && p.metadata.isInFlightTo(id) {
+		count++
+	}
+	return count < b.maxInFlight && !p.isSocketFull(b)
 }
 
 // OnThrottle notifies the producer that the next response carries a throttle time. Java sends

@@ -26,8 +26,8 @@ type producerMetadata struct {
 	initialAge time.Duration
 	// broker that the client chose for the metadata request in flight, or NoBroker
 	requestBroker kafka.BrokerID
-	// true while a Java client's metadata request waits for a connection attempt to finish
-	awaitingConnection bool
+	// true while a Java client's metadata request waits for a connection to open or to have room for a request
+	awaitingBroker bool
 	// number of consecutive requests that were repeated because a partition had no leader
 	lookupRetries int32
 	lookupBackoff time.Duration // wait before the latest of them
@@ -56,7 +56,7 @@ func (m *producerMetadata) nextUpdateAt(now sim.Time, maxAge time.Duration) sim.
 // after a response that lists a leaderless partition.
 func (p *Producer) refreshMetadata(now sim.Time, out []Effect) []Effect {
 	m := &p.metadata
-	m.awaitingConnection = false
+	m.awaitingBroker = false
 	if p.rules.Steps == clientrules.CommonSteps {
 		if m.nextUpdateAt(now, p.config.MetadataMaxAge) > now {
 			return out
@@ -73,7 +73,7 @@ func (p *Producer) refreshMetadata(now sim.Time, out []Effect) []Effect {
 	node := kafka.NoBroker
 	if p.rules.Metadata == clientrules.MetadataFromLeastLoaded && m.hasReceivedMetadata {
 		node, out = p.chooseMetadataNode(now, out)
-		if m.awaitingConnection {
+		if m.awaitingBroker {
 			return out
 		}
 	}
@@ -86,19 +86,20 @@ func (p *Producer) refreshMetadata(now sim.Time, out []Effect) []Effect {
 	return append(out, Effect{Kind: RequestMetadata, Broker: node})
 }
 
-// chooseMetadataNode returns the broker from which a Java client requests metadata. Without an open
-// connection, the client first connects to one broker and tries no other meanwhile. If all brokers
-// have just failed, it returns NoBroker to fall back to the bootstrap servers
-// (DefaultMetadataUpdater.maybeUpdate, rebootstrap).
+// chooseMetadataNode returns the broker from which a Java client requests metadata, or sets awaitingBroker. Without an
+// open connection, the client first connects to one broker and tries no other meanwhile. If its open connections are
+// full, it waits for a response or for the end of a reconnect backoff. If all brokers have just failed, it returns
+// NoBroker to fall back to the bootstrap servers (DefaultMetadataUpdater.maybeUpdate, LeastLoadedNode).
 func (p *Producer) chooseMetadataNode(now sim.Time, out []Effect) (kafka.BrokerID, []Effect) {
 	n := len(p.connections.brokers) - p.connections.firstBrokerID
 	at := kafka.LeastLoadedNode(n, p.rng.IntN(n), func(i int) kafka.NodeConnectionState {
-		b := &p.connections.brokers[p.connections.firstBrokerID+i]
+		id := kafka.BrokerID(p.connections.firstBrokerID + i)
+		b := &p.connections.brokers[id]
 		if b.missingFromMetadata {
 			return kafka.NodeConnectionState{Unavailable: true}
 		}
 		return kafka.NodeConnectionState{
-			Ready:              b.state == connectionOpen && b.inFlightRequestCount < b.maxInFlight,
+			Ready:              b.state == connectionOpen && p.canSendMore(id),
 			Connecting:         b.state == connectionPending,
 			InFlightRequests:   b.inFlightRequestCount,
 			LastConnectAttempt: b.lastAttemptAt,
@@ -106,11 +107,16 @@ func (p *Producer) chooseMetadataNode(now sim.Time, out []Effect) (kafka.BrokerI
 		}
 	})
 	if at < 0 {
+		if p.connections.hasOpenListedBroker() {
+			p.metadata.awaitingBroker = true
+			p.connections.wakeAfterBackoffs(now)
+		}
 		return kafka.NoBroker, out
 	}
+
 	id := kafka.BrokerID(p.connections.firstBrokerID + at)
 	state := p.connections.brokers[id].state
-	p.metadata.awaitingConnection = state != connectionOpen
+	p.metadata.awaitingBroker = state != connectionOpen
 	if state == connectionNone {
 		out = p.connect(now, id, out)
 	}
@@ -205,6 +211,9 @@ func (p *Producer) applyMetadataJava(now sim.Time, partitions []PartitionMetadat
 	m := &p.metadata
 	m.needsUpdate = false
 	m.unchangedResponseCount++
+	if m.requestBroker != kafka.NoBroker {
+		p.acc.markBrokerForDrain(m.requestBroker) // Its connection has room again.
+	}
 	for i := range partitions {
 		partition := int32(i)
 		v := &partitions[i]

@@ -296,7 +296,7 @@ func (p *Producer) nextDeadline(now sim.Time) sim.Time {
 	for part := range p.acc.partitionsInBackoff.members {
 		at = min(at, p.acc.batches[p.acc.partitions[part].queue.head].retryAt)
 	}
-	if p.metadata.awaitingConnection {
+	if p.metadata.awaitingBroker {
 		return at
 	}
 	return min(at, p.metadata.nextUpdateAt(now, p.config.MetadataMaxAge))

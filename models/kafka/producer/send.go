@@ -2,6 +2,7 @@ package producer
 
 import (
 	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -42,7 +43,10 @@ func (p *Producer) sendToBroker(now sim.Time, id kafka.BrokerID, out []Effect) [
 			return out
 		case connectionOpen:
 		}
-		if b.inFlightRequestCount >= b.maxInFlight || p.isSocketFull(b) {
+		if p.rules.Steps == clientrules.JavaSteps && p.canSendMore(id) {
+			out = p.refreshMetadata(now, out) // A due update precedes all produce requests (NetworkClient.isReady).
+		}
+		if !p.canSendMore(id) {
 			return out
 		}
 		b.lastDrainedAt = now
