@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"image/color"
 	"io"
+	"strings"
 
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/font"
@@ -37,11 +38,22 @@ type legendEntry struct {
 	drawSymbol func(c draw.Canvas, box vg.Rectangle) // draws the entry's line, dot or swatch
 }
 
+// svgFont is the font declaration that vgsvg writes for each text.
+const svgFont = "font-family:Liberation Sans;"
+
 // WriteSVG writes the figure as SVG. It fails only if writing to w fails.
 func (f *Figure) WriteSVG(w io.Writer) error {
 	c := vgsvg.New(f.width, f.height)
 	f.render(c, true)
-	if _, err := c.WriteTo(w); err != nil {
+
+	var svg strings.Builder
+	if _, err := c.WriteTo(&svg); err != nil {
+		return fmt.Errorf("drawing %s: %w", f.Name, err)
+	}
+
+	// The layout uses the metrics of Liberation Sans, which Arial and Helvetica share.
+	text := strings.ReplaceAll(svg.String(), svgFont, "font-family:Liberation Sans,Arial,Helvetica,sans-serif;")
+	if _, err := io.WriteString(w, text); err != nil {
 		return fmt.Errorf("writing %s: %w", f.Name, err)
 	}
 	return nil

@@ -82,7 +82,7 @@ func addTextLengths(svg string) string {
 func inlineStyleReplacer() *strings.Replacer {
 	pairs := []string{
 		"font-variant:normal;", "", "font-weight:normal;", "", "font-style:normal;", "",
-		"font-family:Liberation Sans;", "",
+		svgFont, "",
 	}
 	for _, v := range CSSVariables() {
 		pairs = append(pairs, v.LightThemeColour, "var(--"+v.Name+")")
