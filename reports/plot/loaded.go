@@ -32,11 +32,10 @@ func DefaultAnswerFigure(s *verify.Series) *Figure {
 	}
 
 	return agreementChart{
-		name:  "default-answer",
-		title: "Predicted against real Kafka, in " + format.Count(len(s.Loaded), "run") + " under load",
-		subtitle: "Points below the band are optimistic. Records count as seconds of traffic. " +
-			"Values below 100 ms are drawn there.",
-		unit: "s", xLabel: "real Kafka", yLabel: "predicted",
+		name:     "default-answer",
+		title:    "Predicted against real Kafka, in " + format.Count(len(s.Loaded), "run") + " under load",
+		subtitle: "Below the band is optimistic. Records count as seconds of traffic. The axes start at 100 ms.",
+		unit:     "s", xLabel: "real Kafka", yLabel: "predicted",
 		bandFactor: verify.CloseFactor, bandLabel: fmt.Sprint("within a factor of ", verify.CloseFactor),
 	}.figure(points)
 }
