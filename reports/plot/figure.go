@@ -41,18 +41,26 @@ type legendEntry struct {
 // svgFont is the font declaration that vgsvg writes for each text.
 const svgFont = "font-family:Liberation Sans;"
 
+// svgText returns the SVG document of a canvas on which the figure was drawn.
+func (f *Figure) svgText(c *vgsvg.Canvas) (string, error) {
+	var svg strings.Builder
+	if _, err := c.WriteTo(&svg); err != nil {
+		return "", fmt.Errorf("drawing %s: %w", f.Name, err)
+	}
+	return svg.String(), nil
+}
+
 // WriteSVG writes the figure as SVG. It fails only if writing to w fails.
 func (f *Figure) WriteSVG(w io.Writer) error {
 	c := vgsvg.New(f.width, f.height)
 	f.render(c, true)
-
-	var svg strings.Builder
-	if _, err := c.WriteTo(&svg); err != nil {
-		return fmt.Errorf("drawing %s: %w", f.Name, err)
+	text, err := f.svgText(c)
+	if err != nil {
+		return err
 	}
 
 	// The layout uses the metrics of Liberation Sans, which Arial and Helvetica share.
-	text := strings.ReplaceAll(svg.String(), svgFont, "font-family:Liberation Sans,Arial,Helvetica,sans-serif;")
+	text = strings.ReplaceAll(text, svgFont, "font-family:Liberation Sans,Arial,Helvetica,sans-serif;")
 	if _, err := io.WriteString(w, text); err != nil {
 		return fmt.Errorf("writing %s: %w", f.Name, err)
 	}

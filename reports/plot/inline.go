@@ -1,7 +1,6 @@
 package plot
 
 import (
-	"bytes"
 	"fmt"
 	"html"
 	"image/color"
@@ -29,11 +28,11 @@ func (f *Figure) WriteInlineSVG(w io.Writer) error {
 	height := f.height - f.titleHeight()
 	c := vgsvg.New(f.width, height)
 	tooltips := f.render(c, false)
-	var drawn bytes.Buffer
-	if _, err := c.WriteTo(&drawn); err != nil {
-		return fmt.Errorf("drawing %s: %w", f.Name, err)
+	text, err := f.svgText(c)
+	if err != nil {
+		return err
 	}
-	text := drawn.String()
+
 	text = text[strings.Index(text, "<g"):strings.LastIndex(text, "</svg>")]
 	var b strings.Builder
 	fmt.Fprintf(&b, `<svg viewBox="0 0 %.5g %.5g" role="img" aria-label="%s" xmlns="http://www.w3.org/2000/svg">`+"\n",
