@@ -183,8 +183,8 @@ linters:
       # The command line, the harness and the reader of repositories are the impure shell: they read the clock and the environment.
       - {path: ^(cmd|harness|internal/scanner/repository)/, linters: [forbidigo], text: (wall clock|environment)}
       - {path: '^(cmd/kafkasim|harness/clients/goclient|harness/image/prebuild)/main\.go$', linters: [forbidigo], text: only main may exit}
-      # Commands access users' files only in files.go and package folder.
-      - {path: '^(harness/|internal/scanner/folder/|cmd/kafkasim/files\.go$)', linters: [forbidigo], text: by session.files alone}
+      # Commands access users' files only in files.go, files_dirs.go and package folder.
+      - {path: '^(harness/|internal/scanner/folder/|cmd/kafkasim/files(_dirs)?\.go$)', linters: [forbidigo], text: by session.files alone}
       # The browser driver and the runner of tests are test code.
       - {path: ^internal/testsupport/(browser|suite)/, linters: [forbidigo]}
       # Sorting the keys of a map makes their order deterministic.

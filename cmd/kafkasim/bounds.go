@@ -101,7 +101,7 @@ func (s *session) findWorstCases(
 	o *boundsOptions,
 ) (*worstcase.Outcome, error) {
 	if o.folder != "" {
-		if err := makeOutputDir(o.folder); err != nil {
+		if err := s.files.createDir(o.folder); err != nil {
 			return nil, err
 		}
 	}

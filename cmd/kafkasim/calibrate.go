@@ -334,7 +334,7 @@ func (s *session) saveProfile(p *calibrate.Profile, dir string) error {
 	if dir == "" {
 		return nil
 	}
-	if err := makeOutputDir(dir); err != nil {
+	if err := s.files.createDir(dir); err != nil {
 		return err
 	}
 	return s.writeFile(filepath.Join(dir, "profile.yaml"), p.Write)

@@ -35,6 +35,7 @@ type fileManager struct {
 	uncommittedFiles map[*outputFile]bool
 	closed           bool // true after shutdown has begun, when no more files may be created or committed
 	protectedFiles   []protectedFile
+	createdDirs      []string   // each before its subdirectories
 	stdStreams       []*os.File // files behind stdout and stderr
 	isResultPartial  bool       // true if the output files hold an incomplete result, as after an interrupt
 	// skipSync disables fsync after an interrupt, when the user is waiting for the program to exit.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -92,6 +93,39 @@ func TestAbortAllRemovesUncommittedFiles(t *testing.T) {
 	}
 	if got := listDir(t, dir); len(got) != 0 {
 		t.Errorf("the folder holds %v in the end", got)
+	}
+}
+
+func TestInterruptRemovesOnlyTheEmptyDirectoriesThatItCreated(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	if err := os.Mkdir(filepath.Join(dir, "existing"), 0o750); err != nil {
+		t.Fatal(err)
+	}
+
+	var manager fileManager
+	for _, path := range []string{"existing", "existing/new", "new/deeper", "unfinished", "written"} {
+		if err := manager.createDir(filepath.Join(dir, path)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if _, err := manager.createOutput(filepath.Join(dir, "unfinished", "result.json")); err != nil {
+		t.Fatal(err)
+	}
+	written, err := manager.createOutput(filepath.Join(dir, "written", "result.json"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := written.commit([]byte("{}")); err != nil {
+		t.Fatal(err)
+	}
+
+	manager.abortWithDirs()
+	if got, want := listDir(t, dir), []string{"existing", "written"}; !slices.Equal(got, want) {
+		t.Errorf("the folder holds %v, want %v", got, want)
+	}
+	if got := listDir(t, filepath.Join(dir, "existing")); len(got) != 0 {
+		t.Errorf("the existing folder holds %v", got)
 	}
 }
 

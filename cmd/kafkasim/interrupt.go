@@ -52,6 +52,7 @@ func (s *session) executeUntilInterrupted(ctx context.Context, args []string) in
 		return code
 	case <-signals:
 	}
+	defer s.files.abortWithDirs()
 
 	var deadline <-chan time.Time
 	switch s.interruptPolicy.Load() {

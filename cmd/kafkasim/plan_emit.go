@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"strings"
 
@@ -96,10 +95,7 @@ func (s *session) checkEmitDirectory(p *planning.Provider, o *planOptions) error
 			))
 		}
 	}
-	if err := os.MkdirAll(o.emitDirectory, 0o777); err != nil {
-		return wrapWriteError(err)
-	}
-	return nil
+	return s.files.createDir(o.emitDirectory)
 }
 
 // emitDeployment writes the files of --emit, unless the plan failed or the command was interrupted.

@@ -106,7 +106,7 @@ func (s *session) runReport(ctx context.Context, name string, o *reportOptions) 
 func (s *session) writePNGFigures(o *reportOptions, r *reportRenderers) error {
 	for _, folder := range r.figureFolders {
 		dir := filepath.Join(o.pngDir, sanitizeFileName(folder.name))
-		if err := makeOutputDir(dir); err != nil {
+		if err := s.files.createDir(dir); err != nil {
 			return err
 		}
 		if err := s.writeFigures(dir, folder.figures, formatPNG); err != nil {

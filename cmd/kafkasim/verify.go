@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"math"
-	"os"
 	"path/filepath"
 	"runtime"
 	"slices"
@@ -485,16 +484,4 @@ func (v *predictionVerifier) predict(ctx context.Context, spec *scenario.Spec) (
 			Version:  kafkasim.Version,
 			Progress: p.setRunProgress,
 		})
-}
-
-// makeOutputDir creates an output directory and any missing parents. It rejects "-", because
-// several files cannot go to stdout.
-func makeOutputDir(path string) error {
-	if path == "-" {
-		return usageError(errors.New("cannot write several files to stdout; give a directory instead of -"))
-	}
-	if err := os.MkdirAll(path, 0o777); err != nil {
-		return fmt.Errorf("cannot write: %w", err)
-	}
-	return nil
 }

@@ -28,7 +28,7 @@ func (s *session) createVerifyOutputs(o *verifyOptions) (*verifyOutputs, error) 
 		if dir == "" {
 			continue
 		}
-		if err := makeOutputDir(dir); err != nil {
+		if err := s.files.createDir(dir); err != nil {
 			return nil, err
 		}
 	}
@@ -83,7 +83,7 @@ func (v *predictionVerifier) saveArtifacts(compared *verify.Verification) error 
 	for i := range v.Inputs() {
 		in := &v.Inputs()[i]
 		dir := filepath.Join(v.options.artifactDir, sanitizeFileName(in.Measured.Scenario))
-		if err := makeOutputDir(dir); err != nil {
+		if err := v.files.createDir(dir); err != nil {
 			return err
 		}
 		// Save the measurement, unless it was read from this same directory.
@@ -123,7 +123,7 @@ func (v *predictionVerifier) writePlots(compared *verify.Verification) error {
 	}
 	for i := range v.Inputs() {
 		dir := filepath.Join(v.options.plotDir, sanitizeFileName(v.Inputs()[i].Measured.Scenario))
-		if err := makeOutputDir(dir); err != nil {
+		if err := v.files.createDir(dir); err != nil {
 			return err
 		}
 		v.files.setResultPartial(compared.Scenarios[i].Partial)

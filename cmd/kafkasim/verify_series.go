@@ -130,7 +130,7 @@ func (x *series) host() verifier.Host {
 		ReadFile:   x.files.readUnprotected,
 		RemoveFile: x.files.removeIfExists,
 		WriteFile: func(path string, write func(io.Writer) error) error {
-			if err := makeOutputDir(filepath.Dir(path)); err != nil {
+			if err := x.files.createDir(filepath.Dir(path)); err != nil {
 				return err
 			}
 			return x.writeFile(path, write)
