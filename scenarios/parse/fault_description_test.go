@@ -36,3 +36,25 @@ faults:
 	}
 	messages.Check(t, "faults", strings.Join(got, "\n"))
 }
+
+func TestFaultDescriptionDoesNotListManyNodes(t *testing.T) {
+	t.Parallel()
+	for sides, want := range map[string]string{
+		"[broker 1], [other brokers, controllers]":                      "broker 1 from the controllers, the other brokers",
+		"[broker 2, broker 1, broker 3], [broker 9]":                    "brokers 1 to 3 from broker 9",
+		"[broker 1, broker 4, broker 7], [other brokers]":               "broker 1, broker 4, broker 7 from the other brokers",
+		"[broker 5], [broker 1, broker 2, controller 101]":              "broker 5 from broker 1, broker 2, controller 101",
+		"[broker 1, broker 3, broker 5, broker 7, broker 9], [clients]": "5 of the brokers from clients",
+	} {
+		spec := mustParse(t, `scenario: sides
+duration: 1 min
+cluster: {brokers: 9, controllers: 3}
+topics: [{name: events, partitions: 2, replication_factor: 3}]
+producers: [{name: playback, topic: events, rate: 10/s, record_size: 1 KiB}]
+faults: [{at: 1 s, kind: partition, between: [`+sides+`]}]
+`)
+		if got := spec.DescribeFault(&spec.Faults[0]); got != "partition: "+want {
+			t.Errorf("%s: got %q, want %q", sides, got, want)
+		}
+	}
+}

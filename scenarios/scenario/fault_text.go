@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -33,7 +34,7 @@ func (s *Spec) DescribeFault(f *Fault) string {
 // and the delay, loss or factor of a degradation. Each is "" if the fault has none.
 func (s *Spec) DescribeFaultParts(f *Fault) (target, peers, severity string) {
 	if f.Process == nil && len(f.Between[0]) > 0 {
-		return s.describeTargets(f.Between[0]), s.describePeers(f), describeSeverity(f)
+		return s.describeSide(f.Between[0], nil), s.describeSide(f.Between[1], f.Between[0]), describeSeverity(f)
 	}
 	if f.Kind == NetworkPartition {
 		peers = "the rest of the cluster"
@@ -44,17 +45,6 @@ func (s *Spec) DescribeFaultParts(f *Fault) (target, peers, severity string) {
 		}
 	}
 	return s.describeFaultTarget(f), peers, describeSeverity(f)
-}
-
-// describePeers names the second side of a network fault. It does not list many brokers if they are all the others.
-func (s *Spec) describePeers(f *Fault) string {
-	const minUnlisted = 3
-	all := slices.Concat(f.Between[:]...)
-	areBrokers := !slices.ContainsFunc(all, func(t Target) bool { return t.Kind != TargetBroker })
-	if areBrokers && len(f.Between[1]) >= minUnlisted && len(all) == len(s.Clusters[all[0].Cluster].Brokers) {
-		return "the other brokers"
-	}
-	return s.describeTargets(f.Between[1])
 }
 
 // describeSeverity returns the delay, loss or factor of a degradation, or "" for other faults.
@@ -100,12 +90,54 @@ func (s *Spec) describeFaultTarget(f *Fault) string {
 	return s.DescribeTarget(&f.Target)
 }
 
-func (s *Spec) describeTargets(targets []Target) string {
-	names := make([]string, len(targets))
-	for i := range targets {
-		names[i] = s.DescribeTarget(&targets[i])
+// describeSide lists the targets on one side of a network fault. The side that was named before it may be nil.
+func (s *Spec) describeSide(side, earlier []Target) string {
+	var names []string
+	for i := range side {
+		name := cmp.Or(s.describeNodesLike(&side[i], side, earlier), s.DescribeTarget(&side[i]))
+		if !slices.Contains(names, name) {
+			names = append(names, name)
+		}
 	}
 	return strings.Join(names, ", ")
+}
+
+// describeNodesLike returns one name for the brokers or controllers of a side that are of the same kind as t, such as
+// "brokers 1 to 5". It returns "" if they are few enough to list.
+func (s *Spec) describeNodesLike(t *Target, side, earlier []Target) string {
+	const minJoined, maxListed = 3, 4
+	nodes := nodesLike(t, side)
+	if len(nodes) < minJoined || (t.Kind != TargetBroker && t.Kind != TargetController) {
+		return ""
+	}
+
+	noun, total := "brokers", len(s.Clusters[t.Cluster].Brokers)
+	if t.Kind == TargetController {
+		noun, total = "controllers", s.Clusters[t.Cluster].Controllers
+	}
+
+	first, last := slices.Min(nodes), slices.Max(nodes)
+	switch {
+	case len(nodes) == total:
+		return "the " + noun
+	case len(nodes)+len(nodesLike(t, earlier)) == total:
+		return "the other " + noun
+	case last-first+1 == len(nodes):
+		return fmt.Sprintf("%s %d to %d", noun, first, last)
+	case len(nodes) > maxListed:
+		return fmt.Sprintf("%d of the %s", len(nodes), noun)
+	}
+	return ""
+}
+
+// nodesLike returns the node IDs of the targets that have the kind and the cluster of t.
+func nodesLike(t *Target, targets []Target) (nodes []int) {
+	for i := range targets {
+		if other := &targets[i]; other.Kind == t.Kind && other.Cluster == t.Cluster {
+			nodes = append(nodes, other.Node)
+		}
+	}
+	return nodes
 }
 
 // DescribeTarget returns a target as it is written in a scenario file, or "" if there is no target.
