@@ -66,7 +66,7 @@ func SummarizeCheckedYear(y *gate.YearSummary) []gate.YearLine {
 		lines = append(lines, gate.YearLine{Text: acked + " before being read"})
 	}
 	lines = append(lines, gate.YearLine{
-		Label: "Lost", Text: both(describeYearlyFigure, metricname.RecordsTruncated) + " stored records " + period,
+		Label: "Lost", Text: both(describeYearlyLoss, metricname.DurabilityStoredNines) + " stored records " + period,
 	})
 	if y.Before != nil && compare.DifferInRetention(y.Before, y.After, metricname.RecordsTruncated) {
 		lines = append(
@@ -81,29 +81,39 @@ func SummarizeCheckedYear(y *gate.YearSummary) []gate.YearLine {
 
 	if all := describeNinesChange(y, metricname.DurabilityEndToEndNines, (*result.Set).Metric); all != stored {
 		lines = append(lines, gate.YearLine{Label: "End to end", Text: all + " nines for delivery"})
-		lines = append(
-			lines,
-			gate.YearLine{Label: "Undelivered", Text: both(describeTotalLoss, "") + " records " + period},
-		)
+		undelivered := both(describeYearlyLoss, metricname.DurabilityEndToEndNines)
+		lines = append(lines, gate.YearLine{Label: "Undelivered", Text: undelivered + " records " + period})
 	}
 	if len(y.ChangedSettings) > 0 {
 		lines = append(lines, gate.YearLine{Label: "Changed", Text: listSettingChanges(y.ChangedSettings)})
 	}
-	isOnlyRepetition := len(y.Gains) == 0 && slices.Equal(y.Costs, result.StoredDurability.Losses)
-	if len(y.Costs) == 0 || isOnlyRepetition {
-		return lines
+	return append(lines, summarizeTrade(y)...)
+}
+
+// summarizeTrade returns the lines on what a change gains and costs. It omits differences that are too small to show.
+func summarizeTrade(y *gate.YearSummary) (lines []gate.YearLine) {
+	isHidden := func(metric string) bool {
+		return describeYearlyFigure(y.Before, metric) == describeYearlyFigure(y.After, metric)
 	}
+	gains := slices.DeleteFunc(slices.Clone(y.Gains), isHidden)
+	costs := slices.DeleteFunc(slices.Clone(y.Costs), isHidden)
+	isOnlyRepetition := len(gains) == 0 && slices.Equal(costs, result.StoredDurability.Losses)
+	if len(costs) == 0 || isOnlyRepetition {
+		return nil
+	}
+
 	list := func(metrics []string) string {
 		var parts []string
 		for _, metric := range metrics {
-			parts = append(parts, tradedFigureTitles[metric]+" "+both(describeYearlyFigure, metric))
+			change := describeChange(describeYearlyFigure(y.Before, metric), describeYearlyFigure(y.After, metric))
+			parts = append(parts, tradedFigureTitles[metric]+" "+change)
 		}
-		return strings.Join(parts, "; ") + " " + period
+		return strings.Join(parts, "; ") + " " + y.After.Years.DescribePeriod()
 	}
-	if len(y.Gains) > 0 {
-		lines = append(lines, gate.YearLine{Label: "Gain", Text: list(y.Gains)})
+	if len(gains) > 0 {
+		lines = append(lines, gate.YearLine{Label: "Gain", Text: list(gains)})
 	}
-	return append(lines, gate.YearLine{Label: "Cost", Text: list(y.Costs)})
+	return append(lines, gate.YearLine{Label: "Cost", Text: list(costs)})
 }
 
 var tradedFigureTitles = map[string]string{
@@ -149,12 +159,32 @@ func describeNinesWithInterval(m *result.Metric) string {
 	return objectives.FormatNines(nines, isLowerBound) + ninesIntervalSuffix(m.CI95, isLowerBound)
 }
 
-func describeTotalLoss(set *result.Set, labels string) string {
-	sum := 0.0
-	for _, name := range result.LostRecordMetricNames {
-		sum += set.MeanOrZero(name + labels)
+// describeYearlyLoss returns the lost records behind a metric of nines. It adds their interval if that is wide, because
+// each check samples as many incidents as it needs, so two checks can have different estimates of one baseline.
+func describeYearlyLoss(set *result.Set, ninesMetric string) string {
+	const minShownRatio = 2 // between the ends of the interval
+	d := result.DurabilityOf(ninesMetric)
+	lost := 0.0
+	for _, name := range d.Losses {
+		lost += set.MeanOrZero(name)
 	}
-	return FormatMeanLoss(sum)
+
+	nines, found := set.Metric(ninesMetric)
+	if !found || nines.Bound || nines.Mean > result.MaxMeaningfulNines {
+		return FormatMeanLoss(lost)
+	}
+	recordsAt := func(end float64) float64 {
+		if math.IsNaN(end) { // The interval includes no loss at all.
+			return 0
+		}
+		return set.MeanOrZero(d.Total) * math.Pow(10, -end)
+	}
+
+	low, high := recordsAt(nines.CI95.High), recordsAt(nines.CI95.Low)
+	if high <= minShownRatio*low {
+		return FormatMeanLoss(lost)
+	}
+	return fmt.Sprintf("%s (%s … %s)", FormatMeanLoss(lost), FormatMeanLoss(low), FormatMeanLoss(high))
 }
 
 func describeYearlyFigure(set *result.Set, metric string) string {

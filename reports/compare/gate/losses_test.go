@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/kafkasim/kafkasim/models/result"
@@ -147,6 +148,48 @@ func TestUnconfirmedRegressionOfYearIsReported(t *testing.T) {
 		got := in.findingIfWorse(scenario.OwnRuns, &row, &compare.Comparison{Rows: []compare.Row{row}})
 		if got.Severity != want {
 			t.Errorf("30 s → %v s: got %v, want severity %d", stall, got, want)
+		}
+	}
+}
+
+// A fixedSample has a harm for each metric, which is 0 without the human error.
+type fixedSample struct {
+	result.IncidentSample
+	withHumanError map[string]float64
+}
+
+func (s fixedSample) ComparableHarm(metric string, hasHumanError bool) (harm result.Harm) {
+	if hasHumanError {
+		harm.Mean = s.withHumanError[metric]
+	}
+	return harm
+}
+
+func TestWorseAckedNinesAreExplained(t *testing.T) {
+	t.Parallel()
+	year := func(stored, ofListedCause float64) *result.Set {
+		set := &result.Set{}
+		set.Years = &result.YearlyResult{
+			Span: 1, HumanError: &result.HumanErrorEffect{IsExcluded: true},
+			Sample: fixedSample{withHumanError: map[string]float64{storedLoss.metric: stored}},
+			Parts:  []result.LossByCause{{Cause: "disk", Lost: "lost.acked", Records: ofListedCause}},
+		}
+		return set
+	}
+
+	for _, c := range []struct {
+		storedAfter          float64
+		isDueToHumanError    bool
+		namesLag, namesCause bool
+	}{
+		{storedAfter: 1000, namesLag: true, namesCause: true},
+		{storedAfter: 2000, namesCause: true},
+		{storedAfter: 1000, isDueToHumanError: true, namesLag: true},
+	} {
+		change := lossChange{kind: ackedLoss, hasOtherHumanError: c.isDueToHumanError}
+		got := change.explainIncrease(year(1000, 1), year(c.storedAfter, 10))
+		if strings.Contains(got, "lag") != c.namesLag || strings.Contains(got, "1 → 10") != c.namesCause {
+			t.Errorf("%+v: got %q", c, got)
 		}
 	}
 }

@@ -127,11 +127,9 @@ func (c *ScenarioReport) addLossChanges(in *Input, analysis scenario.Analysis, c
 		switch {
 		case in.isRepetition(analysis, change, changes):
 		case change.verdict == lossWorse:
-			f := Finding{Severity: SeverityFailure, Message: "worse: " + message, Detail: describePairedRuns(after)}
-			if isYear && change.labels == "" { // The causes cover all topics.
-				f.Detail = describeLargestLossIncrease(before.Years, after.Years, change.kind)
-			}
-			c.Findings = append(c.Findings, f)
+			c.Findings = append(c.Findings, Finding{
+				Severity: SeverityFailure, Message: "worse: " + message, Detail: change.explainIncrease(before, after),
+			})
 		case change.verdict == lossBetter && isYear:
 			c.Findings = append(c.Findings, Finding{Severity: SeverityInfo, Message: "better: " + message})
 		}

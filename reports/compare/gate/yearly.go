@@ -139,6 +139,35 @@ func (c *lossChange) describeNines(before, after *result.Set) string {
 	return text
 }
 
+// explainIncrease returns the details of a loss that is worse.
+func (c *lossChange) explainIncrease(before, after *result.Set) string {
+	if !haveIncidents(before, after) {
+		return describePairedRuns(after)
+	}
+
+	var details []string
+	isDueToExcludedError := c.hasOtherHumanError && !judgesHumanError(after)
+	if c.labels == "" && !isDueToExcludedError { // The causes cover all topics, and no excluded human error.
+		details = append(details, describeLargestLossIncrease(before.Years, after.Years, c.kind))
+	}
+	if c.kind == ackedLoss && !losesMoreStoredRecords(before, after, c.labels) {
+		details = append(details, "the stored nines are no worse, but these nines count only unread records, "+
+			"and so depend on the consumers' lag")
+	}
+
+	details = slices.DeleteFunc(details, func(text string) bool { return text == "" })
+	return strings.Join(details, "; ")
+}
+
+// losesMoreStoredRecords reports whether a year loses more stored records than another, with or without the human error.
+func losesMoreStoredRecords(before, after *result.Set, labels string) bool {
+	return slices.ContainsFunc([]bool{false, true}, func(hasHumanError bool) bool {
+		was := before.Years.Sample.ComparableHarm(storedLoss.metric+labels, hasHumanError)
+		now := after.Years.Sample.ComparableHarm(storedLoss.metric+labels, hasHumanError)
+		return now.Mean > toleratedRatio*was.Mean
+	})
+}
+
 // describeLargestLossIncrease describes the cause whose expected losses grew most.
 func describeLargestLossIncrease(before, now *result.YearlyResult, kind *lossKind) string {
 	largest := 0.0

@@ -1,0 +1,49 @@
+package render
+
+import (
+	"math"
+	"testing"
+
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/compare/gate"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+)
+
+// yearWithFailedSends returns a year of a billion records, whose end-to-end nines have the given interval.
+func yearWithFailedSends(failed float64, nines result.Interval) *result.Set {
+	set := &result.Set{Metrics: []result.Metric{
+		{Name: metricname.DurabilityEndToEndNines, Mean: 9 - math.Log10(failed), CI95: nines},
+		{Name: metricname.RecordsGenerated, Mean: 1e9},
+		{Name: metricname.RecordsLostBuffer, Mean: failed},
+	}}
+	set.Years = &result.YearlyResult{Span: 1}
+	return set
+}
+
+func TestUncertainYearlyLossHasItsInterval(t *testing.T) {
+	t.Parallel()
+	for want, nines := range map[string]result.Interval{
+		"1,000":                {Low: 5.9, High: 6.1},
+		"1,000 (100 … 10,000)": {Low: 5, High: 7},
+		"1,000 (0 … 10,000)":   {Low: 5, High: math.NaN()},
+	} {
+		got := describeYearlyLoss(yearWithFailedSends(1000, nines), metricname.DurabilityEndToEndNines)
+		if got != want {
+			t.Errorf("%v nines: got %q, want %q", nines, got, want)
+		}
+	}
+}
+
+func TestCostThatRoundsToNothingIsOmitted(t *testing.T) {
+	t.Parallel()
+	for after, want := range map[float64]int{1001: 0, 1500: 1} {
+		lines := summarizeTrade(&gate.YearSummary{
+			Before: yearWithFailedSends(1000, result.Interval{}),
+			After:  yearWithFailedSends(after, result.Interval{}),
+			Costs:  []string{metricname.RecordsLostBuffer},
+		})
+		if len(lines) != want {
+			t.Errorf("1,000 → %v failed sends: got %v, want %d lines", after, lines, want)
+		}
+	}
+}
