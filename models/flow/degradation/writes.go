@@ -24,6 +24,10 @@ const recoveryLimitDuration = 10 * time.Minute
 func (st *Stage) applyDegradedWrites(x *Period) {
 	offsetByStream := map[int]float64{}
 	slowsFetches := slices.ContainsFunc(x.Request.Faults, affectsFetches)
+	isOnlyDelayed := !slices.ContainsFunc(x.Request.Faults, func(f scenario.Fault) bool {
+		return f.Kind != scenario.NetworkDelay
+	})
+
 	for w, i := range x.StreamIndexesByWriter {
 		offset := offsetByStream[i]
 		for _, l := range x.AtPeakLoad.Writers[w].Limits {
@@ -31,6 +35,7 @@ func (st *Stage) applyDegradedWrites(x *Period) {
 			limit := sendqueue.Limit{
 				Span: x.Span, StreamIndex: i, RecordFraction: fraction, MaxRecordsPerSecond: l.RecordsPerSecond,
 				FractionOffset: offset, SlowsFetches: slowsFetches, Cause: st.limitCause(x, w, &l),
+				HasSteadyPace: isOnlyDelayed,
 			}
 			limit.HasSampledAckGap = l.RecordsPerSecond > 0 // Without any acknowledgement, the gap outlasts the sample.
 			if x.saturation != nil && x.saturation.IsComplete {
@@ -41,6 +46,7 @@ func (st *Stage) applyDegradedWrites(x *Period) {
 			limit.Span = timespan.Span{From: x.To, To: x.To.Add(recoveryLimitDuration)}
 			limit.MaxRecordsPerSecond = l.RecoveryRecordsPerSecond
 			limit.SlowsFetches = false
+			limit.HasSteadyPace = false
 			limit.Cause = breakdown.CauseOf(wait.EarlierRequests)
 			// A lower rate is noise, or an overload that package overload covers.
 			if limit.MaxRecordsPerSecond > fraction*st.Streams[i].PeakRate(limit.From, limit.To) {

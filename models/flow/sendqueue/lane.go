@@ -18,6 +18,7 @@ type writeLane struct {
 	brokerDelay      time.Duration // least time until a record is accepted
 	hasSampledAckGap bool          // copied from the tightest Limit
 	hasSampledStalls bool          // copied from the tightest Limit
+	hasSteadyPace    bool          // copied from the tightest Limit
 	slowsFetches     bool          // set by any Limit
 	queued           float64       // number of records in the buffer
 	settled          float64       // number of queued records from which an adaptive partitioner diverts new ones
@@ -35,6 +36,7 @@ func (l *writeLane) apply(limit *Limit) {
 		l.rateCause = limit.Cause
 		l.hasSampledAckGap = limit.HasSampledAckGap
 		l.hasSampledStalls = limit.HasSampledStalls
+		l.hasSteadyPace = limit.HasSteadyPace
 	}
 	if limit.BrokerDelay > l.brokerDelay {
 		l.brokerDelay = limit.BrokerDelay
@@ -198,9 +200,10 @@ func (s *Stream) expiresInFlight(l *writeLane, step timespan.Span, expired float
 // per delivery.timeout.ms: the records that entered at the offered rate expire, and new ones replace
 // them just as quickly. Between waves, records enter as fast as they leave, so the time that the next
 // batch has left is a random walk. It takes n² requests on average to cover n requests in flight.
-// If that fits between two waves, the stall ends there.
+// If that fits between two waves, the stall ends there. At a steady pace, that time hardly changes, so
+// the stall lasts.
 func (s *Stream) expiryStall(l *writeLane, step timespan.Span, isBufferFull bool) time.Duration {
-	if !isBufferFull || l.expiringFor == 0 || l.capacity == 0 {
+	if !isBufferFull || l.hasSteadyPace || l.expiringFor == 0 || l.capacity == 0 {
 		return l.expiringFor
 	}
 	seconds := step.To.Sub(step.From).Seconds()

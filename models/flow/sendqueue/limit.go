@@ -28,6 +28,7 @@ type Limit struct {
 	// the gaps between acknowledgements were sampled, so the backlog does not estimate them
 	HasSampledAckGap bool
 	HasSampledStalls bool // the sample also covers the stalls in which batches expire in flight
+	HasSteadyPace    bool // a round trip limits the rate, so all requests take about the same time
 	SlowsFetches     bool // the cause of the limit also slows down the fetches of consumers
 }
 

@@ -12,9 +12,15 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// simulate runs a producer that sends 100 records/s for 100 s into a buffer of 1000 records, under the given
-// limits. It returns the outcome and the number of accepted records.
+// simulate returns the outcome of drainedQueue and the number of accepted records.
 func simulate(limits []Limit, config scenario.ProducerConfig, crashes ...Crash) (*Outcome, float64) {
+	outcome, accepted := drainedQueue(limits, config, crashes...).Finish(func(*recordstream.Stream) int { return 0 })
+	return outcome, accepted.Integral(accepted.End())
+}
+
+// drainedQueue runs a producer that sends 100 records/s for 100 s into a buffer of 1000 records, under the given
+// limits.
+func drainedQueue(limits []Limit, config scenario.ProducerConfig, crashes ...Crash) *Queue {
 	spec := &scenario.Spec{
 		Duration: 100 * time.Second, Topics: []scenario.Topic{{Partitions: 2}},
 		Clusters:  []scenario.Cluster{{Brokers: make([]scenario.Broker, 1)}},
@@ -30,8 +36,29 @@ func simulate(limits []Limit, config scenario.ProducerConfig, crashes ...Crash) 
 	q.AddStream(0, &stream)
 	q.AddLimits(limits)
 	q.AdvanceTo(sim.Time(time.Hour), nil)
-	outcome, accepted := q.Finish(func(*recordstream.Stream) int { return 0 })
-	return outcome, accepted.Integral(accepted.End())
+	return q
+}
+
+// The oldest record expires after 20 s. From then on, every batch is sent too late for its acknowledgement, unless the
+// requests vary in length.
+func TestStallAtSteadyPaceLastsAsLongAsTheLimit(t *testing.T) {
+	t.Parallel()
+	stall := func(isSteady bool) time.Duration {
+		q := drainedQueue([]Limit{{
+			Span:           timespan.Span{To: sim.Time(90 * time.Second)},
+			RecordFraction: 1, MaxRecordsPerSecond: 5, HasSteadyPace: isSteady,
+		}}, scenario.ProducerConfig{Acks: scenario.AcksAll, DeliveryTimeout: 20 * time.Second, MaxInFlight: 1})
+		gap := q.streams[0].LongestAckGap()
+		return gap.To.Sub(gap.From)
+	}
+
+	// The tolerance is the 4 s of one request.
+	if got := stall(true); (got - 70*time.Second).Abs() > 4*time.Second {
+		t.Errorf("at a steady pace, the stall takes %v, want 70s", got)
+	}
+	if got := stall(false); got >= 20*time.Second {
+		t.Errorf("at a varying pace, the stall takes %v, want less than one timeout", got)
+	}
 }
 
 func TestQueueAccountsForEveryRecord(t *testing.T) {
