@@ -1,6 +1,7 @@
 package result
 
 import (
+	"strconv"
 	"strings"
 	"time"
 
@@ -195,11 +196,14 @@ func (f *Fix) Headline() string {
 	return headline
 }
 
-// OverrideFlags returns the --set flags that apply the fix, quoted for a shell.
+// OverrideFlags returns the flags that apply the fix and give it enough runs to pass, quoted for a shell.
 func (f *Fix) OverrideFlags() []string {
 	flags := make([]string, len(f.Overrides))
 	for i, override := range f.Overrides {
 		flags[i] = "--set " + ShellQuote(override)
+	}
+	if f.Effect != nil && f.Effect.RunsNeeded > 0 {
+		flags = append(flags, "--runs "+strconv.Itoa(f.Effect.RunsNeeded))
 	}
 	return flags
 }

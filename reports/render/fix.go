@@ -99,7 +99,7 @@ func lastStepIndex(fixes []result.Fix, i int) int {
 	return i
 }
 
-// summarizeFlags returns a summary line for each --set flag. It shortens a long list.
+// summarizeFlags returns a summary line for each flag. It shortens a long list.
 func summarizeFlags(flags []string) (lines []summaryLine) {
 	const maxListed, listedIfShortened = 8, 4
 	for i, flag := range flags {

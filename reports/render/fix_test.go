@@ -62,6 +62,19 @@ func TestFixThatFailsAnObjectiveIsNotHighlighted(t *testing.T) {
 	}
 }
 
+func TestFixFlagsEndWithTheRunsThatAPassNeeds(t *testing.T) {
+	t.Parallel()
+	for runs, want := range map[int]string{0: "--set a=1", 6: "--runs 6"} {
+		set := &result.Set{Cause: &result.Cause{Cures: []result.Fix{
+			{StepNumber: 1, Overrides: []string{"a=1"}, Effect: &result.FixEffect{RunsNeeded: runs}},
+		}}}
+		lines := summarizeFixes(set, set.Cause)
+		if got := lines[len(lines)-1].text; got != want {
+			t.Errorf("%d runs needed: the last line is %q, want %q", runs, got, want)
+		}
+	}
+}
+
 func TestFixListsItsFlagsOnceAndShortensLongLists(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)

@@ -29,7 +29,7 @@ func summarizeMainCauses(set *result.Set) []summaryLine {
 	}
 	isOneOfSeveralLosses := c.Metric == metricname.RecordsLostSkipped && set.MeanOrZero(metricname.RecordsLostAcked) > 0
 	if (len(set.Objectives) > 0 || isOneOfSeveralLosses) && !failsObjectiveOn(set, set) {
-		if c.Metric == metricname.LagTime && hasObjectiveOnLag(set) {
+		if c.Metric == metricname.LagTime && isLagWithinObjective(set) {
 			return []summaryLine{{label: "Problem", text: "some lag remains, within the objective. Cause: " + c.Why}}
 		}
 		return []summaryLine{
@@ -89,9 +89,12 @@ func isAboutLessLaggingGroup(set *result.Set, other *result.OtherCause) bool {
 	return found && other.Facts.Form.IsAboutLag() && !slices.Contains(other.Facts.Groups, group)
 }
 
-func hasObjectiveOnLag(set *result.Set) bool {
-	return slices.ContainsFunc(objectivesWithVerdict(set, result.Pass),
-		func(o result.ObjectiveResult) bool { return o.Metric == metricname.LagTime })
+// isLagWithinObjective reports whether an objective on lag passes, or lacks only the runs to pass.
+func isLagWithinObjective(set *result.Set) bool {
+	return slices.ContainsFunc(set.Objectives, func(o result.ObjectiveResult) bool {
+		lacksOnlyRuns := o.Needs > 0 && !o.IsBeyondLimit()
+		return o.Metric == metricname.LagTime && (o.Verdict == result.Pass || lacksOnlyRuns)
+	})
 }
 
 // indexOfLeadingLoss returns the index of the other cause that is shown before the root cause, or -1. That is the first

@@ -49,6 +49,7 @@ func (s *search) describeSeries(series []*step) (all []result.Fix) {
 		sentences = append(sentences, describeWindowCosts(st))
 
 		if i == len(series)-1 {
+			fix.Effect.RunsNeeded = s.runsNeededToPass(st.variant)
 			fix.Effect.Caveat = s.describeCaveats(series)
 			fix.Improvement = joinSentences(fix.Improvement+s.describeObjectives(series), fix.Effect.Caveat)
 			sentences = append(sentences, describeSideEffects(fix.Effect.SideEffects))

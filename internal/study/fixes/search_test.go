@@ -50,6 +50,16 @@ func TestFixHasTheFewestConsumersThatKeepUp(t *testing.T) {
 	}
 }
 
+func TestFixStatesTheRunsThatAPassNeeds(t *testing.T) {
+	t.Parallel()
+	for runs, want := range map[string]int{"runs=1": result.MinRunsForQuantileInterval, "runs=6": 0} {
+		all := search(t, reruntest.Simulate(t, slowGroup, "flow", runs), "").Cures
+		if len(all) == 0 || all[0].Effect.RunsNeeded != want {
+			t.Errorf("%s: got %+v, want a fix that needs %d runs", runs, all, want)
+		}
+	}
+}
+
 func TestLargerDisksComeBeforeDeletingData(t *testing.T) {
 	t.Parallel()
 	steps, other := splitAlternatives(search(t, reruntest.Simulate(t, fullDisk, "flow"), "").Cures)

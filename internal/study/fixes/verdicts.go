@@ -140,6 +140,26 @@ func (s *search) metObjectives(v *variant) (expressions []string) {
 	return expressions
 }
 
+// runsNeededToPass returns how many runs the missed objectives need to pass with a variant, or 0 if the user has not
+// set fewer.
+func (s *search) runsNeededToPass(v *variant) (runs int) {
+	for i := range s.set.Objectives {
+		o := &s.set.Objectives[i]
+		switch after := v.verdictOn(i); {
+		case !o.IsBeyondLimit() || !scenario.IsOfOwnRuns(o.Metric) || after.IsBeyondLimit():
+		case after.Basis == result.ByRuns:
+			runs = max(runs, after.Needs)
+		case after.Verdict == result.NoData && s.spec.Objectives[i].Aggregate == scenario.AggregateMax:
+			runs = max(runs, result.MinRunsForQuantileInterval)
+		}
+	}
+
+	if s.spec.MayAddRuns || runs <= s.set.Replications {
+		return 0
+	}
+	return runs
+}
+
 // describeObjectives returns sentences about the objectives that the original scenario or a fix misses. Unless the fix
 // was run in full, they state only what the test runs measured.
 func (s *search) describeObjectives(series []*step) (text string) {
