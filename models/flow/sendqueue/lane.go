@@ -199,11 +199,14 @@ func (s *Stream) expiresInFlight(l *writeLane, step timespan.Span, expired float
 // While the buffer has space, they get none at all. A full buffer makes records expire in waves, one
 // per delivery.timeout.ms: the records that entered at the offered rate expire, and new ones replace
 // them just as quickly. Between waves, records enter as fast as they leave, so the time that the next
-// batch has left is a random walk. It takes n² requests on average to cover n requests in flight.
-// If that fits between two waves, the stall ends there. At a steady pace, that time hardly changes, so
-// the stall lasts.
+// batch has left is a random walk. To cover n requests in flight, it takes n²/v requests on average,
+// where v is the variance of a step in units of a request's duration. If that fits between two waves,
+// the stall ends there.
+//
+// Requests that compete for a resource or lose packets have a v of about 1. At a steady pace, only the
+// time to fill a batch varies. That is the sum of k exponential gaps for k records, so v is 1/k.
 func (s *Stream) expiryStall(l *writeLane, step timespan.Span, isBufferFull bool) time.Duration {
-	if !isBufferFull || l.hasSteadyPace || l.expiringFor == 0 || l.capacity == 0 {
+	if !isBufferFull || l.expiringFor == 0 || l.capacity == 0 {
 		return l.expiringFor
 	}
 	seconds := step.To.Sub(step.From).Seconds()
@@ -214,7 +217,12 @@ func (s *Stream) expiryStall(l *writeLane, step timespan.Span, isBufferFull bool
 	if excessRate <= 0 { // The load has fallen, so the earlier steps have the longest stall.
 		return 0
 	}
-	if stall := perWave/excessRate + float64(inFlight*inFlight*s.requestInterval(l, step)); stall < timeout {
+
+	requests := inFlight * inFlight
+	if l.hasSteadyPace {
+		requests *= max(1, s.recordsPerBatch)
+	}
+	if stall := perWave/excessRate + float64(requests*s.requestInterval(l, step)); stall < timeout {
 		return min(l.expiringFor, time.Duration(stall*float64(time.Second)))
 	}
 	return l.expiringFor

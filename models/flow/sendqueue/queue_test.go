@@ -39,8 +39,8 @@ func drainedQueue(limits []Limit, config scenario.ProducerConfig, crashes ...Cra
 	return q
 }
 
-// The oldest record expires after 20 s. From then on, every batch is sent too late for its acknowledgement, unless the
-// requests vary in length.
+// The oldest record expires after 20 s. From then on, every batch is sent too late for its acknowledgement. The random
+// walk that ends this takes one request of 4 s, or ten at a steady pace, which outlast the next wave.
 func TestStallAtSteadyPaceLastsAsLongAsTheLimit(t *testing.T) {
 	t.Parallel()
 	stall := func(isSteady bool) time.Duration {
