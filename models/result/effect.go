@@ -48,7 +48,7 @@ type FixEffect struct {
 	// MetObjectives lists the missed objectives that pass when the whole scenario is run with the fix. It is empty
 	// if that was not run.
 	MetObjectives []string `json:"meets,omitempty"`
-	// RunsNeeded is the number of runs that a pass requires, if the user has set fewer. Otherwise it is 0.
+	// RunsNeeded is the number of runs that a pass is known to require, if the user has set fewer. Otherwise it is 0.
 	RunsNeeded int `json:"runs_needed,omitempty"`
 	// Caveat has sentences on how real Kafka may still miss the objectives that the fix meets. It is usually empty.
 	Caveat string `json:"caveat,omitempty"`

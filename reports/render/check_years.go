@@ -181,7 +181,7 @@ func describeYearlyLoss(set *result.Set, ninesMetric string) string {
 	}
 
 	low, high := recordsAt(nines.CI95.High), recordsAt(nines.CI95.Low)
-	if high <= minShownRatio*low {
+	if high <= minShownRatio*low || high < minShownRecords {
 		return FormatMeanLoss(lost)
 	}
 	return fmt.Sprintf("%s (%s … %s)", FormatMeanLoss(lost), FormatMeanLoss(low), FormatMeanLoss(high))

@@ -64,7 +64,7 @@ func explainedBehaviorSection(e *explain.Explanation) section {
 	return s
 }
 
-// explainedFixSections lists fixes under their headings, with the --set flags that apply them.
+// explainedFixSections lists fixes under their headings, with the flags that apply them.
 func explainedFixSections(fixes []result.Fix) (sections []section) {
 	for i := range fixes {
 		fix := &fixes[i]

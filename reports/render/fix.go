@@ -57,7 +57,7 @@ func summarizeFixes(set *result.Set, c *result.Cause) []summaryLine {
 		}
 		lines = append(lines, summaryLine{label: tradeOffLabel, text: fix.TradeOff})
 		if isLast {
-			lines = append(lines, summarizeFlags(fix.OverrideFlags())...)
+			lines = append(lines, summarizeFlags(fix)...)
 		}
 	}
 	return lines
@@ -99,11 +99,12 @@ func lastStepIndex(fixes []result.Fix, i int) int {
 	return i
 }
 
-// summarizeFlags returns a summary line for each flag. It shortens a long list.
-func summarizeFlags(flags []string) (lines []summaryLine) {
+// summarizeFlags returns a summary line for each flag of a fix. It shortens a long list of overrides.
+func summarizeFlags(fix *result.Fix) (lines []summaryLine) {
 	const maxListed, listedIfShortened = 8, 4
+	flags := fix.OverrideFlags()
 	for i, flag := range flags {
-		if i == listedIfShortened && len(flags) > maxListed {
+		if i == listedIfShortened && len(fix.Overrides) > maxListed {
 			return append(lines, summaryLine{
 				text: fmt.Sprintf("and %d more flags, which the HTML, Markdown and JSON reports list", len(flags)-i),
 			})

@@ -75,6 +75,18 @@ func TestFixFlagsEndWithTheRunsThatAPassNeeds(t *testing.T) {
 	}
 }
 
+func TestLagIsWithinItsObjectiveIfOnlyRunsAreLacking(t *testing.T) {
+	t.Parallel()
+	for basis, want := range map[result.VerdictBasis]bool{result.ByRuns: true, result.ByEstimate: false} {
+		set := &result.Set{Objectives: []result.ObjectiveResult{{
+			Metric: "lag.time", Verdict: result.Inconclusive, Needs: 6, Basis: basis, CI95: result.Interval{High: 9},
+		}}}
+		if got := isLagWithinObjective(set); got != want {
+			t.Errorf("basis %v: got %v, want %v", basis, got, want)
+		}
+	}
+}
+
 func TestFixListsItsFlagsOnceAndShortensLongLists(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)

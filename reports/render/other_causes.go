@@ -92,7 +92,7 @@ func isAboutLessLaggingGroup(set *result.Set, other *result.OtherCause) bool {
 // isLagWithinObjective reports whether an objective on lag passes, or lacks only the runs to pass.
 func isLagWithinObjective(set *result.Set) bool {
 	return slices.ContainsFunc(set.Objectives, func(o result.ObjectiveResult) bool {
-		lacksOnlyRuns := o.Needs > 0 && !o.IsBeyondLimit()
+		lacksOnlyRuns := o.Needs > 0 && !o.IsBeyondLimit() && (o.Basis == result.ByRuns || !o.CI95.Known())
 		return o.Metric == metricname.LagTime && (o.Verdict == result.Pass || lacksOnlyRuns)
 	})
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/way"
+	"github.com/kafkasim/kafkasim/sim/stats"
 	"github.com/kafkasim/kafkasim/sim/work"
 )
 
@@ -52,10 +53,18 @@ func TestFixHasTheFewestConsumersThatKeepUp(t *testing.T) {
 
 func TestFixStatesTheRunsThatAPassNeeds(t *testing.T) {
 	t.Parallel()
-	for runs, want := range map[string]int{"runs=1": result.MinRunsForQuantileInterval, "runs=6": 0} {
-		all := search(t, reruntest.Simulate(t, slowGroup, "flow", runs), "").Cures
-		if len(all) == 0 || all[0].Effect.RunsNeeded != want {
-			t.Errorf("%s: got %+v, want a fix that needs %d runs", runs, all, want)
+	for _, c := range []struct {
+		runs, objective string
+		want            int
+	}{
+		{"1", "max(lag.time) < 10 s", result.MinRunsForQuantileInterval},
+		{"6", "max(lag.time) < 10 s, rebalances == 0", stats.MinRunsWithoutViolation},
+		{"6", "max(lag.time) < 10 s", 0},
+	} {
+		set := reruntest.Simulate(t, slowGroup, "flow", "runs="+c.runs, "objectives=["+c.objective+"]")
+		all := search(t, set, "").Cures
+		if len(all) == 0 || all[0].Effect.RunsNeeded != c.want {
+			t.Errorf("%+v: got %+v", c, all)
 		}
 	}
 }

@@ -140,17 +140,13 @@ func (s *search) metObjectives(v *variant) (expressions []string) {
 	return expressions
 }
 
-// runsNeededToPass returns how many runs the missed objectives need to pass with a variant, or 0 if the user has not
-// set fewer.
+// runsNeededToPass returns how many runs the objectives are known to need with a variant, or 0 if the user has not set
+// fewer. It ignores an objective that needs too many to suggest.
 func (s *search) runsNeededToPass(v *variant) (runs int) {
+	const maxSuggested = 2 * scenario.DefaultRuns
 	for i := range s.set.Objectives {
-		o := &s.set.Objectives[i]
-		switch after := v.verdictOn(i); {
-		case !o.IsBeyondLimit() || !scenario.IsOfOwnRuns(o.Metric) || after.IsBeyondLimit():
-		case after.Basis == result.ByRuns:
-			runs = max(runs, after.Needs)
-		case after.Verdict == result.NoData && s.spec.Objectives[i].Aggregate == scenario.AggregateMax:
-			runs = max(runs, result.MinRunsForQuantileInterval)
+		if needed := s.runsNeededBy(v, i); needed <= maxSuggested {
+			runs = max(runs, needed)
 		}
 	}
 
@@ -158,6 +154,23 @@ func (s *search) runsNeededToPass(v *variant) (runs int) {
 		return 0
 	}
 	return runs
+}
+
+// runsNeededBy returns the runs that an objective needs to pass with a variant, or 0 if they are unknown.
+func (s *search) runsNeededBy(v *variant, objective int) int {
+	before, after := &s.set.Objectives[objective], v.verdictOn(objective)
+	aggregate := s.spec.Objectives[objective].Aggregate
+	switch {
+	case !scenario.IsOfOwnRuns(before.Metric) || after.IsBeyondLimit():
+		return 0
+	case after.Verdict != result.NoData:
+		return after.Needs
+	case !before.IsBeyondLimit():
+		return before.Needs
+	case aggregate == scenario.AggregateMax || aggregate == scenario.AggregateQuantile:
+		return result.MinRunsForQuantileInterval
+	}
+	return 0
 }
 
 // describeObjectives returns sentences about the objectives that the original scenario or a fix misses. Unless the fix

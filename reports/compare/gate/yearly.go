@@ -147,12 +147,12 @@ func (c *lossChange) explainIncrease(before, after *result.Set) string {
 
 	var details []string
 	isDueToExcludedError := c.hasOtherHumanError && !judgesHumanError(after)
-	if c.labels == "" && !isDueToExcludedError { // The causes cover all topics, and no excluded human error.
+	if c.labels == "" && !isDueToExcludedError { // The causes cover all topics, and omit an excluded human error.
 		details = append(details, describeLargestLossIncrease(before.Years, after.Years, c.kind))
 	}
 	if c.kind == ackedLoss && !losesMoreStoredRecords(before, after, c.labels) {
-		details = append(details, "the stored nines are no worse, but these nines count only unread records, "+
-			"and so depend on the consumers' lag")
+		details = append(details, "no more stored records are lost, but the acknowledged nines count only "+
+			"unread records, so they depend on consumer lag")
 	}
 
 	details = slices.DeleteFunc(details, func(text string) bool { return text == "" })
