@@ -14,6 +14,9 @@ const (
 	// interruptGracePeriod is how long a command may take to report its partial results. Together with
 	// lastMessageTimeout and the release of a large heap, it stays below a second.
 	interruptGracePeriod = 750 * time.Millisecond
+	// signalEchoPeriod is how soon after the first signal another one is taken for a copy of it. The timeout command
+	// sends its signal to the process, and then to its process group.
+	signalEchoPeriod = 100 * time.Millisecond
 	// lastMessageTimeout limits the wait for a stderr that accepts no output, such as a full pipe.
 	lastMessageTimeout = 100 * time.Millisecond
 )
@@ -63,6 +66,7 @@ func (s *session) executeUntilInterrupted(ctx context.Context, args []string) in
 			deadline = s.startGracePeriod()
 		}
 	}
+	echoEnd := time.Now().Add(s.signalEchoPeriod)
 	s.files.disableSync()
 	cancel()
 	// Scanning a large heap can take as long as writing the partial results. GOMEMLIMIT still applies.
@@ -72,6 +76,9 @@ func (s *session) executeUntilInterrupted(ctx context.Context, args []string) in
 		case code := <-done:
 			return code
 		case <-signals:
+			if time.Now().Before(echoEnd) {
+				continue
+			}
 		case <-deadline:
 			if s.interruptPolicy.Load() == awaitOutput {
 				s.logWithoutBlocking("kafkasim: interrupted; writing the result. Press Ctrl-C again to exit at once.")

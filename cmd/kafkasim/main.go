@@ -38,6 +38,7 @@ func newProgram() program {
 		findEngineSize:        findEngineSize,
 		measureHealthyCluster: measureHealthy,
 		getenv:                os.Getenv,
+		signalEchoPeriod:      signalEchoPeriod,
 		startGracePeriod:      func() <-chan time.Time { return time.After(interruptGracePeriod) },
 	}
 }

@@ -50,6 +50,7 @@ type program struct {
 	// startGracePeriod returns a channel that receives when an interrupted command is abandoned. If it is nil, only a
 	// second interrupt abandons the command.
 	startGracePeriod func() <-chan time.Time
+	signalEchoPeriod time.Duration // further signals are ignored for this long after the first
 }
 
 // A session holds the streams, files and shared state that subcommands use during one execution of

@@ -15,6 +15,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 	"unicode"
 	"unicode/utf8"
 
@@ -128,6 +129,22 @@ func TestSecondInterruptExitsImmediately(t *testing.T) {
 	}
 	if left := listDir(t, dir); len(left) != 0 {
 		t.Errorf("the folder holds %v, want nothing", left)
+	}
+}
+
+func TestRepeatedSignalDoesNotDiscardFinishedRuns(t *testing.T) {
+	p := program{signalEchoPeriod: time.Hour}
+	p.simulate = func(ctx context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
+		sendInterrupt(t)
+		<-ctx.Done()
+		sendInterrupt(t)
+		time.Sleep(100 * time.Millisecond) // The signal must arrive while the command runs.
+		return emptyPartialResult(spec, 2), ctx.Err()
+	}
+
+	got := executeProgram(p, "run", "leader-crash-acks-1")
+	if got.exitCode != exitInterrupted || got.stdout == "" {
+		t.Errorf("exit code %d, stdout %q; want the partial result", got.exitCode, got.stdout)
 	}
 }
 
