@@ -122,7 +122,7 @@ var tradedFigureTitles = map[string]string{
 	metricname.RecordsLostExpired:     "failed sends (timed out)",
 	metricname.RecordsLostClientCrash: "records lost in producer crashes",
 	metricname.ProduceAvailability:    "write downtime of an average partition",
-	metricname.ProduceStall:           "longest write stall",
+	metricname.ProduceStall:           "mean longest write stall",
 }
 
 // describeNinesChange returns a durability of both versions. It omits a lower bound of the baseline that would make

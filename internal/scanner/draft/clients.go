@@ -394,7 +394,7 @@ func (b *builder) writeGroupSize(g *client) {
 	if g.application != nil {
 		size = cmp.Or(size, g.application.Replicas)
 	}
-	b.count("    members", size, usualNodeCount, "the files do not give the number of pods")
+	b.count("    members", size, usualNodeCount, "number of pods; the file of these settings does not give it")
 }
 
 // writeAutoscaler adds one line, which refers to the manifest or, if that is not on disk, has its values.
