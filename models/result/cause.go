@@ -198,9 +198,9 @@ func (f *Fix) Headline() string {
 
 // OverrideFlags returns the flags that apply the fix and give it enough runs to pass, quoted for a shell.
 func (f *Fix) OverrideFlags() []string {
-	flags := make([]string, len(f.Overrides))
-	for i, override := range f.Overrides {
-		flags[i] = "--set " + ShellQuote(override)
+	var flags []string
+	for _, override := range f.Overrides {
+		flags = append(flags, "--set "+ShellQuote(override))
 	}
 	if f.Effect != nil && f.Effect.RunsNeeded > 0 {
 		flags = append(flags, "--runs "+strconv.Itoa(f.Effect.RunsNeeded))
