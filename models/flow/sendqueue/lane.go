@@ -205,8 +205,8 @@ func (s *Stream) expiresInFlight(l *writeLane, step timespan.Span, expired float
 //
 // Requests that compete for a resource or lose packets have a v of about 1. At a steady pace, only the
 // time to fill a batch varies. That is the sum of k exponential gaps for k records, so v is 1/k.
-func (s *Stream) expiryStall(l *writeLane, step timespan.Span, isBufferFull bool) time.Duration {
-	if !isBufferFull || l.expiringFor == 0 || l.capacity == 0 {
+func (q *Queue) expiryStall(s *Stream, l *writeLane, step timespan.Span) time.Duration {
+	if !q.isFull || l.expiringFor == 0 || l.capacity == 0 {
 		return l.expiringFor
 	}
 	seconds := step.To.Sub(step.From).Seconds()
@@ -220,7 +220,7 @@ func (s *Stream) expiryStall(l *writeLane, step timespan.Span, isBufferFull bool
 
 	requests := inFlight * inFlight
 	if l.hasSteadyPace {
-		requests *= max(1, s.recordsPerBatch)
+		requests *= max(1, q.recordsPerBatch)
 	}
 	if stall := perWave/excessRate + float64(requests*s.requestInterval(l, step)); stall < timeout {
 		return min(l.expiringFor, time.Duration(stall*float64(time.Second)))

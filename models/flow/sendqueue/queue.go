@@ -124,7 +124,6 @@ func (q *Queue) AddStream(index int, s *recordstream.Stream) {
 	x := Stream{
 		index: index, producer: q.spec, rules: rules, offered: *s, lanes: []writeLane{{width: 1, maxRate: math.Inf(1)}},
 		isAdaptive:      clientrules.AvoidsSlowPartitions(q.spec),
-		recordsPerBatch: q.recordsPerBatch,
 		recordsPerRound: q.recordsPerBatch * float64(s.PartitionCount()*q.spec.Instances),
 	}
 	x.delay.Cause = q.outcome.Cause

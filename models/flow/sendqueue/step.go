@@ -148,7 +148,7 @@ func (q *Queue) acceptRecords(s *Stream, step, created timespan.Span) float64 {
 		}
 		if !l.hasSampledStalls {
 			s.longestAckGap = timespan.Longer(s.longestAckGap,
-				timespan.Ending(step.To, s.expiryStall(l, step, q.isFull)))
+				timespan.Ending(step.To, q.expiryStall(s, l, step)))
 		}
 		if accepted > 0 && max(before, l.delay) > 0 {
 			s.delay.AddRecords(before, l.delay, accepted)

@@ -19,9 +19,8 @@ type Stream struct {
 	lanes               []writeLane
 	spareLanes          []writeLane // memory for rebuildLanes
 	isAdaptive          bool        // the partitioner prefers partitions with short queues
-	recordsPerBatch     float64
-	recordsPerRound     float64 // records in one batch per partition and producer instance
-	share               float64 // fraction of the client's new records that belong to the stream
+	recordsPerRound     float64     // records in one batch per partition and producer instance
+	share               float64     // fraction of the client's new records that belong to the stream
 	offeredInStep       float64
 	acceptedInStep      float64
 	acceptedSinceCharge float64 // accepted records that TakeAccepted has not yet returned
