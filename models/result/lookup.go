@@ -19,3 +19,11 @@ func (s *Set) MeanOrZero(name string) float64 {
 	}
 	return 0
 }
+
+// SumOfMeans returns the sum of MeanOrZero over several metrics with the same labels.
+func (s *Set) SumOfMeans(names []string, labels string) (sum float64) {
+	for _, name := range names {
+		sum += s.MeanOrZero(name + labels)
+	}
+	return sum
+}

@@ -164,10 +164,7 @@ func describeNinesWithInterval(m *result.Metric) string {
 func describeYearlyLoss(set *result.Set, ninesMetric string) string {
 	const minShownRatio = 2 // between the ends of the interval
 	d := result.DurabilityOf(ninesMetric)
-	lost := 0.0
-	for _, name := range d.Losses {
-		lost += set.MeanOrZero(name)
-	}
+	lost := set.SumOfMeans(d.Losses, "")
 
 	nines, found := set.Metric(ninesMetric)
 	if !found || nines.Bound || nines.Mean > result.MaxMeaningfulNines {

@@ -323,9 +323,6 @@ func harmOfRuns(set *result.Set, losses []stratified.Observation, configuredRuns
 }
 
 // meanIn returns the lost records per run.
-func (k *lossKind) meanIn(set *result.Set, labels string) (sum float64) {
-	for _, name := range k.counts {
-		sum += set.MeanOrZero(name + labels)
-	}
-	return sum
+func (k *lossKind) meanIn(set *result.Set, labels string) float64 {
+	return set.SumOfMeans(k.counts, labels)
 }
