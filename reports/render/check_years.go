@@ -48,22 +48,13 @@ func SummarizeCheckedYear(y *gate.YearSummary) []gate.YearLine {
 	}
 	period := y.After.Years.DescribePeriod()
 	stored := describeNinesChange(y, metricname.DurabilityStoredNines, (*result.Set).Metric)
-	lines := []gate.YearLine{{Label: "Nines", Text: stored + " for stored records"}}
-	if effect := y.After.Years.HumanError; effect != nil {
-		other := func(set *result.Set, name string) (*result.Metric, bool) {
-			return set.NinesByHumanError(name, effect.IsExcluded)
-		}
-		lines = append(lines, gate.YearLine{
-			Text: describeNinesChange(y, metricname.DurabilityStoredNines, other) +
-				" " + compare.HumanErrorStatistic(effect.IsExcluded),
-		})
-	}
+	lines := listNinesChange(y, metricname.DurabilityStoredNines, "for stored records")
+	lines[0].Label = "Nines"
 	for _, labels := range y.NamedLabels {
-		change := describeNinesChange(y, metricname.DurabilityStoredNines+labels, (*result.Set).Metric)
-		lines = append(lines, gate.YearLine{Text: change + " for " + labels})
+		lines = append(lines, listNinesChange(y, metricname.DurabilityStoredNines+labels, "for "+labels)...)
 	}
 	if acked := describeNinesChange(y, metricname.DurabilityAckedNines, (*result.Set).Metric); acked != stored {
-		lines = append(lines, gate.YearLine{Text: acked + " before being read"})
+		lines = append(lines, listNinesChange(y, metricname.DurabilityAckedNines, beforeBeingRead)...)
 	}
 	lines = append(lines, gate.YearLine{
 		Label: "Lost", Text: both(describeYearlyLoss, metricname.DurabilityStoredNines) + " stored records " + period,
@@ -88,6 +79,26 @@ func SummarizeCheckedYear(y *gate.YearSummary) []gate.YearLine {
 		lines = append(lines, gate.YearLine{Label: "Changed", Text: listSettingChanges(y.ChangedSettings)})
 	}
 	return append(lines, summarizeTrade(y)...)
+}
+
+// listNinesChange returns the line on a durability. A second line has the figures with or without the human error,
+// whichever the first lacks, because either can fail the check.
+func listNinesChange(y *gate.YearSummary, metric, scope string) []gate.YearLine {
+	change := describeNinesChange(y, metric, (*result.Set).Metric)
+	lines := []gate.YearLine{{Text: change + " " + scope}}
+	effect := y.After.Years.HumanError
+	if effect == nil {
+		return lines
+	}
+
+	findOther := func(set *result.Set, name string) (*result.Metric, bool) {
+		return set.NinesByHumanError(name, effect.IsExcluded)
+	}
+	_, hasOther := findOther(y.After, metric)
+	if other := describeNinesChange(y, metric, findOther); hasOther && other != change {
+		lines = append(lines, gate.YearLine{Text: other + " " + compare.HumanErrorStatistic(effect.IsExcluded)})
+	}
+	return lines
 }
 
 // summarizeTrade returns the lines on what a change gains and costs. It omits differences that are too small to show.

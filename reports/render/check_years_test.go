@@ -2,6 +2,7 @@ package render
 
 import (
 	"math"
+	"strings"
 	"testing"
 
 	"github.com/kafkasim/kafkasim/models/result"
@@ -31,6 +32,26 @@ func TestUncertainYearlyLossHasItsInterval(t *testing.T) {
 		if got != want {
 			t.Errorf("%v nines: got %q, want %q", nines, got, want)
 		}
+	}
+}
+
+func TestCheckShowsTheNinesWithTheOtherHumanError(t *testing.T) {
+	t.Parallel()
+	year := func(withError float64) *result.Set {
+		set := resultWithMetrics(gaugeMetric(metricname.DurabilityAckedNines, 11),
+			gaugeMetric(metricname.DurabilityStoredNines, 10))
+		nines := result.NinesInterval{Mean: result.Figure(withError)}
+		set.Years = &result.YearlyResult{Span: 1, HumanError: &result.HumanErrorEffect{
+			IsExcluded: true, OtherNines: map[string]result.NinesInterval{metricname.DurabilityAckedNines: nines},
+		}}
+		return set
+	}
+
+	lines := SummarizeCheckedYear(&gate.YearSummary{Before: year(8.35), After: year(8.21)})
+	acked, other := lines[1].Text, lines[2].Text
+	hasFigures := strings.HasPrefix(other, "8.35") && strings.Contains(other, "→ 8.21")
+	if !strings.HasSuffix(acked, beforeBeingRead) || !hasFigures || !strings.HasSuffix(other, "with human error") {
+		t.Errorf("got the lines %+v", lines)
 	}
 }
 

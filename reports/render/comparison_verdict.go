@@ -221,16 +221,7 @@ func (d difference) values() (a, b string) {
 		return format.RoundedQuantity(float64(d.EstimateA.Value)/3600, ""),
 			format.RoundedQuantity(float64(d.EstimateB.Value)/3600, "")
 	}
-	for _, formatValue := range []func(float64, string) string{
-		format.ApproximateQuantity, format.RoundedQuantity, format.Quantity,
-	} {
-		a, b = formatValue(float64(d.EstimateA.Value), d.Unit), formatValue(float64(d.EstimateB.Value), d.Unit)
-		if a != b {
-			return a, b
-		}
-	}
-	return format.ApproximateQuantity(float64(d.EstimateA.Value), d.Unit),
-		format.ApproximateQuantity(float64(d.EstimateB.Value), d.Unit)
+	return format.DistinctQuantities(float64(d.EstimateA.Value), float64(d.EstimateB.Value), d.Unit)
 }
 
 // isInHours reports whether the values are shown in hours. The title then has the unit, as in "pod-hours".

@@ -43,10 +43,10 @@ func RoundedNumber(v float64) string {
 // RoundedCount formats a count with two significant digits, such as "2,800" or "5.5 million".
 func RoundedCount(n float64) string {
 	n = RoundSignificant(n, 2)
-	switch {
-	case n >= 1e9:
+	switch whole := math.Round(n); { // The rounded value can be slightly below a power of ten.
+	case whole >= 1e9:
 		return Number(n/1e9) + " billion"
-	case n >= 1e6:
+	case whole >= 1e6:
 		return Number(n/1e6) + " million"
 	}
 	return Number(n)

@@ -59,13 +59,27 @@ func ApproximateQuantity(value float64, unit string) string {
 		return roundedInDisplayUnit(value, unit, 2)
 	}
 	value = RoundSignificant(value, 2)
-	switch {
-	case value >= 1e6:
-		return RoundedCount(value)
-	case value >= 1:
-		value = math.Round(value)
+	if value >= 1 {
+		return RoundedCount(math.Round(value))
 	}
 	return Quantity(value, unit)
+}
+
+// DistinctQuantities formats two quantities like ApproximateQuantity, with more digits if they would look equal. Nines
+// have at least three digits, because they are a logarithm.
+func DistinctQuantities(a, b float64, unit string) (textOfA, textOfB string) {
+	formats := []func(float64, string) string{ApproximateQuantity, RoundedQuantity, Quantity}
+	if unit == "nines" {
+		formats = formats[1:]
+	}
+
+	for _, formatValue := range formats {
+		textOfA, textOfB = formatValue(a, unit), formatValue(b, unit)
+		if textOfA != textOfB {
+			return textOfA, textOfB
+		}
+	}
+	return formats[0](a, unit), formats[0](b, unit)
 }
 
 // roundedInDisplayUnit formats a quantity that is rounded in the unit in which it is shown, such as

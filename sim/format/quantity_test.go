@@ -66,6 +66,7 @@ func TestQuantitiesAreRoundedInTheUnitThatIsShown(t *testing.T) {
 		{5.2, "records", "5.2", "5"},
 		{0.33, "records", "0.33", "0.33"},
 		{1667633, "records", "1,667,633", "1.7 million"},
+		{1000400, "records", "1,000,400", "1 million"},
 		{0.9996, "ratio", "99.960 %", "99.960 %"},
 		{0.12345, "ratio", "12.4 %", "12 %"},
 		{40858, "bytes", "39.9 KiB", "40 KiB"},
@@ -100,4 +101,23 @@ func TestIntervals(t *testing.T) {
 		{Range(10.0101, 10.0141, "s"), "10.01 s ± 2 ms"},
 		{Range(12, 12, "s"), "12 s"},
 	})
+}
+
+func TestDistinctQuantitiesHaveOnlyTheDigitsThatTellThemApart(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		a, b       float64
+		unit, want string
+	}{
+		{36_305_720, 1200, "records", "36 million, 1,200"},
+		{1_000_400, 1_000_000, "records", "1,000,400, 1,000,000"},
+		{8.996, 9, "nines", "8.996, 9"},
+		{10.6, 12, "nines", "10.6, 12"},
+		{60.2, 60, "s", "60.2 s, 60 s"},
+		{5350.2, 5350.2, "s", "89 min, 89 min"},
+	} {
+		if a, b := DistinctQuantities(c.a, c.b, c.unit); a+", "+b != c.want {
+			t.Errorf("got %q and %q, want %s", a, b, c.want)
+		}
+	}
 }

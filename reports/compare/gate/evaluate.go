@@ -201,7 +201,7 @@ func (c *ScenarioReport) checkObjectives(in *Input) {
 		if o.Verdict == result.Fail {
 			f.Message = o.Expression + " does not hold"
 			if !math.IsNaN(o.Observed) && o.Basis != result.ByOpenEnd {
-				f.Message += ": it is " + format.Quantity(o.Observed, o.Unit)
+				f.Message += ": it is " + formatObserved(o)
 			}
 		} else {
 			f.Severity = SeverityInconclusive
@@ -211,6 +211,15 @@ func (c *ScenarioReport) checkObjectives(in *Input) {
 		}
 		c.Findings = append(c.Findings, f)
 	}
+}
+
+// formatObserved rounds the figure of an objective only as far as it can still be compared with the limit.
+func formatObserved(o *result.ObjectiveResult) string {
+	if o.Observed == o.Limit {
+		return format.Quantity(o.Observed, o.Unit)
+	}
+	observed, _ := format.DistinctQuantities(o.Observed, o.Limit, o.Unit)
+	return observed
 }
 
 // noteAssumedELR adds one notice for the passes that need eligible leader replicas that the scenario does not state.

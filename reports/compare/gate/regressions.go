@@ -177,13 +177,35 @@ func (in *Input) describeLossChange(analysis scenario.Analysis, c lossChange) st
 	if haveIncidents(before, after) && result.DurabilityOf(c.kind.metric) != nil {
 		return analysis.Label(c.kind.metric+c.labels) + " " + c.describeNines(before, after)
 	}
-	return fmt.Sprintf("%s %s → %s", analysis.Label(c.kind.title+c.labels),
-		format.Quantity(c.kind.meanIn(before, c.labels), "records"),
-		format.Quantity(c.kind.meanIn(after, c.labels), "records"))
+	was, now := c.kind.meanIn(before, c.labels), c.kind.meanIn(after, c.labels)
+	return analysis.Label(c.kind.title+c.labels) + " " + formatChange(was, now, "records")
+}
+
+// describeRow returns the figure of a row and its change. It names the median of runs that differ, because other
+// reports show their mean or peak.
+func describeRow(r *compare.Row) string {
+	title := r.Title()
+	if r.Estimator == "median" && (r.EstimateA.Low != r.EstimateA.High || r.EstimateB.Low != r.EstimateB.High) {
+		title += " (median run)"
+	}
+	return title + " " + formatChange(float64(r.EstimateA.Value), float64(r.EstimateB.Value), r.Unit)
+}
+
+func formatChange(before, after float64, unit string) string {
+	was, now := format.DistinctQuantities(before, after, unit)
+	return was + " → " + now
 }
 
 // minReportedImprovement is the relative change below which an improvement is not worth a line.
 const minReportedImprovement = 0.001
+
+// isWorthReporting reports whether an improvement is large enough for a line. A ratio has no relative change, so the
+// digits that would be shown decide.
+func isWorthReporting(r *compare.Row) bool {
+	was, now := format.DistinctQuantities(float64(r.EstimateA.Value), float64(r.EstimateB.Value), r.Unit)
+	isTiny := math.Abs(float64(r.RelativeChange)) < minReportedImprovement
+	return was != now && !isTiny
+}
 
 // addDifferences adds a finding for each regression in a comparison, and one for all improvements.
 func (c *ScenarioReport) addDifferences(in *Input, comparison *compare.Comparison, analysis scenario.Analysis) {
@@ -196,14 +218,12 @@ func (c *ScenarioReport) addDifferences(in *Input, comparison *compare.Compariso
 		worse := in.findingIfWorse(analysis, &r, comparison)
 		isBetter := r.Verdict == compare.Better && !in.isExplainedBySample(analysis, &r, comparison)
 		r.Metric = analysis.Label(r.Metric)
-		message := fmt.Sprintf("%s %s → %s", r.Title(),
-			format.Quantity(float64(r.EstimateA.Value), r.Unit), format.Quantity(float64(r.EstimateB.Value), r.Unit))
-		isTiny := math.Abs(float64(r.RelativeChange)) < minReportedImprovement
+		message := describeRow(&r)
 		switch {
 		case r.IsRegression && !isNegligibleDurabilityDrop(&r):
 			worse.Message += message
 			c.Findings = append(c.Findings, worse)
-		case isBetter && r.DuplicateOf == "" && !isTiny:
+		case isBetter && r.DuplicateOf == "" && isWorthReporting(&r):
 			better = append(better, message)
 		}
 	}

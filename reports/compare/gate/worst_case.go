@@ -2,13 +2,11 @@ package gate
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // compareWorstCases fails a change after which fewer faults lose a record, or the worst loss is clearly larger. It
@@ -86,8 +84,10 @@ func (in *Input) compareWorstLosses(before, after []result.WorstCase, m result.L
 		was := before[i].AtShorterRetention(before[i].Loss(m), &after[i])
 		now := after[i].AtShorterRetention(after[i].Loss(m), &before[i])
 		metric := m.Metric() + after[i].Labels()
-		change := fmt.Sprintf("%s %s → %s", scenario.WorstOf(i+1).Label(metric),
-			format.RoundedQuantity(was.Suspected(), "records"), format.RoundedQuantity(now.Suspected(), "records"))
+		change := scenario.WorstOf(i+1).Label(metric) + " " + formatChange(was.Suspected(), now.Suspected(), "records")
+		if m == result.TotalLoss { // It can be large although no acknowledged record is lost.
+			change += " including failed sends"
+		}
 
 		// With fewer replicas, a smaller loss comes only from another placement.
 		hasFewerReplicas := after[i].FewestReplicas < before[i].FewestReplicas
