@@ -1,12 +1,15 @@
 package worstcase
 
 import (
+	"context"
+	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
+	"github.com/kafkasim/kafkasim/sim/progress"
 	"github.com/kafkasim/kafkasim/sim/work"
 )
 
@@ -33,15 +36,57 @@ func (s *search) expectedWork() (total work.Units) {
 	return total
 }
 
-// workOfLongRun estimates one run of n faults at full size in the batch model, which can exceed the whole budget. It is
-// 0 if the flow model simulates such a run.
+// workOfLongRun is workInBatchModel for n faults of the full duration.
 func (s *search) workOfLongRun(n int) work.Units {
 	spec := s.peak.WithRuns(1)
 	spec.Duration = time.Duration(n) * s.limits.Duration
+	return s.workInBatchModel(spec)
+}
+
+// workOfSequence is workInBatchModel for a sequence.
+func (s *search) workOfSequence(q sequence) work.Units {
+	spec, err := q.fullSize()
+	if err != nil {
+		return 0 // The run reports the error.
+	}
+	return s.workInBatchModel(spec)
+}
+
+// workOfUntried sums workOfSequence over the distinct candidates that the stage has not simulated.
+func (s *stage) workOfUntried(candidates []sequence) (total work.Units) {
+	isCounted := map[string]bool{}
+	for _, q := range candidates {
+		if key := q.key(); !isCounted[key] && !s.isTried[key] {
+			isCounted[key] = true
+			total += s.workOfSequence(q)
+		}
+	}
+	return total
+}
+
+// workInBatchModel estimates one run at full size, which can exceed the whole budget. It is 0 if the flow model
+// simulates the run.
+func (s *search) workInBatchModel(spec *scenario.Spec) work.Units {
 	if model, _ := models.ChooseModel(spec, s.modelFor(spec)); model != modelname.Batch {
 		return 0
 	}
 	return work.Units(batch.EstimateWork(spec))
+}
+
+// beginPhaseOfLongRuns starts a new phase for the rest of the search, if the required runs of n faults at full size may
+// need much more than the expected work. That is known only now, because the duration of a sequence decides its model.
+func (s *search) beginPhaseOfLongRuns(ctx context.Context, n int) context.Context {
+	const minExcess = 5 * work.PerCPUSecond
+
+	required := s.full.workOfUntried(slices.Concat(worstShapes(s.estimates(""), n, 1), s.otherRequiredSequences(n)))
+	required += s.allDisks.workOfUntried(s.lossesOfAllDisks(n))
+	left := max(0, s.expected-s.spent)
+	if required < left+minExcess {
+		return ctx
+	}
+	s.spent = 0
+	s.expected = required + left
+	return progress.BeginSearch(ctx, "continuing the search for the worst faults")
 }
 
 // shareOf converts work to a share of the search's progress.

@@ -45,7 +45,9 @@ func FindReplay(ctx context.Context, spec *scenario.Spec, o ReplayOptions) (Repl
 	ctx = progress.Silence(ctx)
 	const perStage = work.PerCPUSecond / 4
 	for n := 1; n <= o.Faults; n++ {
-		s.runStages(ctx, n, stageBudget{perStage, perStage, perStage})
+		b := stageBudget{perStage, perStage, perStage}
+		s.searchCopies(ctx, n, b)
+		s.measure(ctx, n, b)
 	}
 	worst := rank(s.full.trials, result.AckedLoss, o.Faults)
 	if len(worst) == 0 {

@@ -85,7 +85,7 @@ type search struct {
 	topics   []string // those that an objective names
 
 	meter           work.Meter
-	spent, expected work.Units
+	spent, expected work.Units          // in the current phase of the progress
 	tried           map[string]sequence // by any stage
 	changedTrials   map[string]trial    // see simulateChanged
 	err             error               // the first error, after which nothing is simulated
@@ -108,8 +108,11 @@ func Search(ctx context.Context, spec *scenario.Spec, o Options) (*Outcome, erro
 	}
 	ctx = progress.BeginPhase(ctx, "searching for the worst faults")
 	for n := 1; n <= o.Faults; n++ {
-		s.runStages(ctx, n, s.budgetFor(n))
-		s.loseAllDisks(ctx, n)
+		b := s.budgetFor(n)
+		s.searchCopies(ctx, n, b)
+		ctx = s.beginPhaseOfLongRuns(ctx, n)
+		s.measure(ctx, n, b)
+		s.allDisks.run(ctx, s.lossesOfAllDisks(n))
 	}
 	outcome := s.summarize(progress.Silence(ctx))
 	if s.err != nil {
@@ -131,8 +134,8 @@ func newSearch(spec *scenario.Spec, stored lossbound.Stored, o Options) (*search
 	s.stored = stored
 	s.original = spec
 	s.topics = namedTopics(spec, peak)
-	s.full = stage{search: s, batchSize: 2, keepsSets: true, simulate: s.simulateAtFullSize}
-	s.allDisks = stage{search: s, batchSize: 1, keepsSets: true, isOfAllDisks: true, simulate: s.simulateLossOfDisks}
+	s.full = stage{search: s, batchSize: 2, isAtFullSize: true, simulate: s.simulateAtFullSize}
+	s.allDisks = stage{search: s, batchSize: 2, isAtFullSize: true, isOfAllDisks: true, simulate: s.simulateLossOfDisks}
 
 	for _, c := range findConfigurations(peak, s.limits, s.topics) {
 		small := c.newSmallCopy(s.stored)
@@ -150,8 +153,8 @@ func newSearch(spec *scenario.Spec, stored lossbound.Stored, o Options) (*search
 	return s, nil
 }
 
-// runStages runs all stages for the sequences of n faults.
-func (s *search) runStages(ctx context.Context, n int, b stageBudget) {
+// searchCopies runs the stages in the small copies for the sequences of n faults.
+func (s *search) searchCopies(ctx context.Context, n int, b stageBudget) {
 	for _, c := range s.copies {
 		if c.isProven {
 			c.findOtherLosses(ctx, n)
@@ -159,10 +162,6 @@ func (s *search) runStages(ctx context.Context, n int, b stageBudget) {
 			c.search(ctx, n, b)
 		}
 	}
-	if s.unprovenCount() == 0 {
-		b.fullSize = 0
-	}
-	s.measure(ctx, n, b)
 }
 
 // record notes a finished trial, and returns its work.
@@ -234,13 +233,12 @@ func (s *search) estimates(topic string) (all []trial) {
 func (s *search) measure(ctx context.Context, n int, b stageBudget) {
 	const measuredShapes = 4
 	s.full.budget = b.fullSize
-	s.full.shareOfRun = s.shareOf(s.workOfLongRun(n))
-	s.full.run(ctx, worstShapes(s.estimates(""), n, 1))
-	s.full.run(ctx, s.worstOfOtherConfigurations(n))
-	for _, topic := range s.topics {
-		s.full.run(ctx, worstShapes(s.estimates(topic), n, 1))
+	if s.unprovenCount() == 0 {
+		s.full.budget = 0
 	}
-	s.full.run(ctx, s.worstOfEachConfiguration(n))
+
+	s.full.run(ctx, worstShapes(s.estimates(""), n, 1))
+	s.full.run(ctx, s.otherRequiredSequences(n))
 
 	finalists := worstShapes(s.estimates(""), n, measuredShapes)
 	var retargeted [][]sequence // At a low rate, a sticky partitioner may send nothing to the busiest leader.
@@ -251,6 +249,15 @@ func (s *search) measure(ctx context.Context, n int, b stageBudget) {
 	s.full.explore(ctx, n, func(q sequence) []sequence {
 		return append(q.simplifications(), q.neighbours()...)
 	}, finalists)
+}
+
+// otherRequiredSequences returns the sequences that run at full size after the worst ones, whatever the budget.
+func (s *search) otherRequiredSequences(n int) []sequence {
+	all := s.worstOfOtherConfigurations(n)
+	for _, topic := range s.topics {
+		all = append(all, worstShapes(s.estimates(topic), n, 1)...)
+	}
+	return append(all, s.worstOfEachConfiguration(n)...)
 }
 
 // worstOfOtherConfigurations returns the worst sequences of a few configurations whose estimates come close to the

@@ -34,7 +34,7 @@ type trial struct {
 	losses losses
 	older  losses // the part of losses that was stored before the run
 	spec   *scenario.Spec
-	set    *result.Set // nil unless the stage keeps it
+	set    *result.Set // nil unless the stage is at full size
 }
 
 // A stage simulates sequences at one level of detail, each at most once.
@@ -42,9 +42,8 @@ type stage struct {
 	*search
 	simulate     func(context.Context, sequence) (trial, error)
 	batchSize    int // It does not depend on the number of cores, because the results must not.
-	keepsSets    bool
+	isAtFullSize bool
 	isOfAllDisks bool
-	shareOfRun   float64 // of the search's progress; 0 if only finished runs count
 
 	trials  []trial
 	isTried map[string]bool
@@ -79,8 +78,12 @@ func (s *stage) runBatch(ctx context.Context, batch []sequence) {
 	done := make([]trial, len(batch))
 	jobs := make([]trials.Trial, len(batch))
 	for i, q := range batch {
+		share := 0.0 // Short runs count only when they have finished.
+		if s.isAtFullSize {
+			share = s.shareOf(s.workOfSequence(q))
+		}
 		jobs[i].Simulate = func() (_ *result.Set, err error) {
-			done[i], err = s.simulate(progress.Part(ctx, s.shareOfRun), q)
+			done[i], err = s.simulate(progress.Part(ctx, share), q)
 			return done[i].set, err
 		}
 	}
@@ -94,7 +97,7 @@ func (s *stage) runBatch(ctx context.Context, batch []sequence) {
 			return
 		}
 		s.budget -= s.record(ctx, &done[i])
-		if !s.keepsSets {
+		if !s.isAtFullSize {
 			done[i].set = nil
 		}
 		s.trials = append(s.trials, done[i])

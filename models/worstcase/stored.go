@@ -119,8 +119,9 @@ func (s *search) lossesOf(set *result.Set, topic string) (all, older losses) {
 	return all, older
 }
 
-// loseAllDisks destroys n disks under each named topic, and under the configurations that store the most.
-func (s *search) loseAllDisks(ctx context.Context, n int) {
+// lossesOfAllDisks returns the sequences that destroy n disks under each named topic, and under the configurations that
+// store the most.
+func (s *search) lossesOfAllDisks(n int) (all []sequence) {
 	const maxConfigurations = 3
 	exposed := slices.DeleteFunc(slices.Clone(s.copies), func(c *copySearch) bool {
 		return c.topic.ReplicationFactor > n
@@ -139,10 +140,11 @@ func (s *search) loseAllDisks(ctx context.Context, n int) {
 				return s.carries(c.configuration, topic)
 			})
 			if i < maxConfigurations || isNamed {
-				s.allDisks.run(ctx, []sequence{c.lossOfDisks(n)})
+				all = append(all, c.lossOfDisks(n))
 			}
 		}
 	}
+	return all
 }
 
 // simulateLossOfDisks is simulateAtFullSize for lossOfDisks. It adds the partitions to which the run wrote nothing.

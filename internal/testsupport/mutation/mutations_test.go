@@ -371,8 +371,8 @@ func mutations() []mutation {
 		{
 			description: "the search stops one fault short",
 			file:        "models/worstcase/search.go",
-			old:         "s.runStages(ctx, n, s.budgetFor",
-			new:         "s.runStages(ctx, max(1, n-1), s.budgetFor",
+			old:         "s.searchCopies(ctx, n, b)",
+			new:         "s.searchCopies(ctx, max(1, n-1), b)",
 			pkg:         "./models/worstcase",
 		},
 		{
