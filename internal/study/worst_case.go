@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/lossbound"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/models/worstcase"
 	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -69,12 +70,31 @@ func FindWorstCases(ctx context.Context, spec *scenario.Spec, o worstcase.Option
 		for _, scope := range outcome.Cases[i].Scopes() {
 			for m := range result.LossMeasureCount {
 				for loss := scope.Loss(m); loss != nil && loss.Found > 0; loss = loss.Other {
-					loss.Cause = explainLoss(outcome.Runs[loss.Scenario], m, scope.Labels())
+					run := outcome.Runs[loss.Scenario]
+					loss.Cause = cmp.Or(explainWipe(run, loss, scope), explainLoss(run, m, scope.Labels()))
 				}
 			}
 		}
 	}
 	return outcome, nil
+}
+
+// explainWipe returns the cause of a loss that consists mostly of stored records, or else "". The run does not contain
+// those records, so its own largest loss can have another cause.
+func explainWipe(run worstcase.Run, loss *result.WorstLoss, scope *result.WorstCase) string {
+	if loss.OlderRecords <= loss.Found/2 {
+		return ""
+	}
+	isDiskLoss := func(w result.WaySummary) bool { return w.Way == way.DiskLoss }
+	if !slices.ContainsFunc(run.Set.Ways(metricname.RecordsTruncated+scope.Labels()), isDiskLoss) {
+		return "every replica of a partition lost its disk" // The run wrote nothing to that partition.
+	}
+
+	wipe := result.RemainingLoss{Metric: metricname.RecordsTruncated, Way: way.DiskLoss}
+	if scope.Topic != "" {
+		wipe.Topics = []string{scope.Topic}
+	}
+	return explain.DescribeLoss(run.Spec, run.Set, &wipe)
 }
 
 // explainLoss returns the cause that a run would report for a failed objective on its largest loss.
