@@ -38,6 +38,8 @@ type About struct {
 	StrandedGroups      []scenario.StrandedGroup
 	UnrecoverableGroups []string // the final groups whose pipeline stays broken after a failover
 	ReplacedGroups      []string // those of UnrecoverableGroups that the RTO without a label does not cover
+
+	UnreadTopics []string // the labels of the topics that receive records and that no group reads
 }
 
 // GroupsWithoutRTO returns the UnrecoverableGroups that keep a metric from ever having a value.
@@ -85,6 +87,8 @@ func NewAbout(spec *scenario.Spec) About {
 		RecordSize:  commonRecordSize(spec),
 		Compression: spec.DescribeCompressionRatios(),
 		ZoneClients: zones.Describe(spec),
+
+		UnreadTopics: unreadTopics(spec),
 	}
 	if len(spec.Files) > 0 {
 		if sources, usesFiles := spec.SummarizeSettingSources(); usesFiles {
@@ -117,6 +121,38 @@ func NewAbout(spec *scenario.Spec) About {
 		a.Faults = append(a.Faults, *NewFault(spec, f))
 	}
 	return a
+}
+
+// unreadTopics returns the value of About.UnreadTopics. The labels name the cluster if there are several.
+func unreadTopics(spec *scenario.Spec) (labels []string) {
+	isWritten := make([]bool, len(spec.Topics))
+	for i := range spec.Producers {
+		for _, topic := range spec.Producers[i].TopicIndexes() {
+			isWritten[topic] = true
+		}
+	}
+
+	isRead := make([]bool, len(spec.Topics))
+	for i := range spec.Groups {
+		g := &spec.Groups[i]
+		if g.Forward != nil {
+			isWritten[*g.Forward] = true
+		}
+		for _, topic := range g.Topics {
+			isRead[topic] = true
+		}
+	}
+
+	for i := range spec.Topics {
+		label := metricname.OfTopic(spec.Topics[i].Name)
+		if len(spec.Clusters) > 1 {
+			label = metricname.InCluster(spec.Clusters[spec.Topics[i].Cluster].Name, label)
+		}
+		if isWritten[i] && !isRead[i] {
+			labels = append(labels, label)
+		}
+	}
+	return labels
 }
 
 // appendPodCountsToSummary appends the sizes of up to three consumer groups to the settings

@@ -139,6 +139,7 @@ type (
 		StrandedGroups      []strandedGroupJSON `json:"stranded_groups,omitempty"`
 		UnrecoverableGroups []string            `json:"unrecoverable_groups,omitempty"`
 		ReplacedGroups      []string            `json:"replaced_groups,omitempty"`
+		UnreadTopics        []string            `json:"unread_topics,omitempty"`
 	}
 	strandedGroupJSON struct {
 		Group      string `json:"group"`

@@ -27,6 +27,7 @@ func (f *scenarioInfoJSON) decode(errs *decodeErrors) About {
 		Settings:            f.SettingsSummary,
 		UnrecoverableGroups: f.UnrecoverableGroups,
 		ReplacedGroups:      f.ReplacedGroups,
+		UnreadTopics:        f.UnreadTopics,
 	}
 	for _, g := range f.StrandedGroups {
 		a.StrandedGroups = append(a.StrandedGroups, scenario.StrandedGroup{

@@ -144,6 +144,7 @@ func (a *About) toJSON() *scenarioInfoJSON {
 		Traffic:             a.Traffic,
 		UnrecoverableGroups: a.UnrecoverableGroups,
 		ReplacedGroups:      a.ReplacedGroups,
+		UnreadTopics:        a.UnreadTopics,
 	}
 	for _, g := range a.StrandedGroups {
 		f.StrandedGroups = append(f.StrandedGroups, strandedGroupJSON{

@@ -143,7 +143,8 @@ func overviewSections(set *result.Set, b brevity) (all []section) {
 		groupRows = fewTopics
 	}
 
-	topicNote := describeWorstTruncation(set) // Without it, the table would understate a loss.
+	// These notes always stay, because the rows cannot be compared without them.
+	topicNote := joinNonEmpty([]string{describeUnreadTopics(set), describeWorstTruncation(set)}, " ")
 	var groupNote paragraph
 	if !b.has(omitsNotes) {
 		topicNote = joinNonEmpty([]string{describeNines(set), topicNote}, " ")

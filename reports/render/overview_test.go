@@ -67,6 +67,73 @@ func TestWorstCaseDoesNotHideRecordsThatWereRead(t *testing.T) {
 	}
 }
 
+func TestTopicWithoutGroupIsNamedBesideALossOfUnreadRecords(t *testing.T) {
+	t.Parallel()
+	set := zoneLossResult(map[string]float64{
+		"lag.time": 45, "lag.time{group=billing}": 45, "records.lost.acked{topic=payments}": 0,
+	})
+	set.About.UnreadTopics = []string{"{cluster=west,topic=payments}"}
+	set.WorstCases = []result.WorstCase{{
+		Faults: 1, Acked: result.WorstLoss{Found: 9000}, Truncated: result.WorstLoss{Found: 9000},
+	}}
+
+	for measure, isNamed := range map[string]bool{"acked": true, "truncated": false, "total": false} {
+		set.Objectives = []result.ObjectiveResult{
+			{Metric: "loss.worst." + measure + "{faults=1}", Verdict: result.Pass},
+		}
+		if text := shortText(t, set); strings.Contains(text, "No group reads topic payments in west") != isNamed {
+			t.Errorf("with a limit on the %s loss, got:\n%s", measure, text)
+		}
+	}
+}
+
+func TestSecondFailedObjectiveHasItsCauseAndEffect(t *testing.T) {
+	t.Parallel()
+	fixWith := func(flag string) []result.Fix {
+		return []result.Fix{{Setting: "change it", Improvement: "it helps", Overrides: []string{flag}}}
+	}
+	set := dayWithYear(result.Fail)
+	set.Yearly.Cause.Cures = fixWith("a=1")
+	for range maxLines { // The cause stays although the report cannot fit.
+		set.Objectives = append(set.Objectives, result.ObjectiveResult{Metric: "rebalances", Verdict: result.Fail})
+	}
+	set.Objectives = append(set.Objectives,
+		result.ObjectiveResult{Metric: "loss.worst.acked{faults=1}", Verdict: result.Fail})
+
+	for flag, want := range map[string]int{"a=1": 1, "b=1": 2} { // The same fix is listed once.
+		set.WorstCases = []result.WorstCase{{Faults: 1, Acked: result.WorstLoss{
+			Found: 9000, Story: []string{"broker 1 freezes"}, Cause: "the leader was paused", Cures: fixWith(flag),
+		}}}
+
+		text := strings.Join(strings.Fields(shortText(t, set)), " ")
+		hasCause := strings.Contains(
+			text,
+			"Also 1 fault can lose 9,000 acknowledged records. Cause: the leader was paused",
+		)
+		if strings.Count(text, "Effect it helps") != want || hasCause != (want == 2) {
+			t.Errorf("with the fix %s, got: %s", flag, text)
+		}
+	}
+}
+
+func TestShortEffectDoesNotPromiseAnObjectiveThatItLeaves(t *testing.T) {
+	t.Parallel()
+	judged := []result.ObjectiveResult{
+		{Expression: "lag", Metric: "lag.time", Verdict: result.Fail},
+		{Expression: "stall", Metric: "produce.stall", Verdict: result.Fail},
+	}
+	for want, met := range map[string][]string{
+		"45 s instead of 241 s, which meets only stall":    {"stall"},
+		"45 s instead of 241 s, which meets the objective": {"lag"},
+		"45 s instead of 241 s, which meets 2 objectives":  {"stall", "lag"},
+	} {
+		effect := result.FixEffect{Metric: "lag.time", ValueBeforeFix: 241, ValueAfterFix: 45, MetObjectives: met}
+		if got := withShortEffect([]result.Fix{{Effect: &effect}}, judged, shortensEffect)[0].Improvement; got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
 func TestMetObjectivesDoNotHideALoss(t *testing.T) {
 	t.Parallel()
 	for _, d := range []*document{shortReport(dayWithYear(result.Pass)), resultReport(dayWithYear(result.Pass))} {

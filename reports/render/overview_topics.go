@@ -188,6 +188,24 @@ func describeWorstTruncation(set *result.Set) string {
 		" from " + topic + "."
 }
 
+// describeUnreadTopics returns a note on the topics without a group, if other topics have one and the table shows a
+// loss of stored records that counts only the unread ones.
+func describeUnreadTopics(set *result.Set) string {
+	loss := set.MainWorstLoss()
+	hasWorstLoss := loss != nil && loss.Measure != result.Truncation &&
+		set.WorstCases[len(set.WorstCases)-1].Loss(loss.Measure).Found > 0
+	hasNines := yearOf(set) != nil && judgedDurability(set) == result.AckedDurability
+	if len(set.About.UnreadTopics) == 0 || len(groupTable(set).rows) == 0 || (!hasWorstLoss && !hasNines) {
+		return ""
+	}
+
+	var names []string
+	for _, labels := range set.About.UnreadTopics {
+		names = append(names, nameInLabels(labels, "topic"))
+	}
+	return "No group reads " + format.Names("topic", names) + ", so even old records there count as unread."
+}
+
 // weakestTopicChart plots the yearly loss of the least durable topic by cause. It returns nil if there is no loss.
 func weakestTopicChart(set *result.Set) *plot.Figure {
 	year := yearOf(set)

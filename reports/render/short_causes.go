@@ -12,28 +12,36 @@ type listedCause struct {
 	*result.Cause
 	source *result.Set // the result whose runs tested the fixes
 	lines  []summaryLine
+	brief  string // the problem and then its cause, which replace the lines if another cause comes first
 }
 
 // causesOfMissedObjectives returns those of the scenario's own runs, of the year and of the worst case.
 func causesOfMissedObjectives(set *result.Set) (all []listedCause) {
 	if set.Cause != nil && missesObjectiveOn(set, set) {
-		all = append(all, listedCause{set.Cause, set, listRootCause(set)})
+		all = append(all, listedCause{Cause: set.Cause, source: set, lines: listRootCause(set)})
 		for _, other := range reportedOtherCauses(set) {
 			if other.Objective > 0 {
-				lines := []summaryLine{{label: "Why", text: describeProblemAndCause(set, other)}}
-				all = append(all, listedCause{other.AsCause(), set, lines})
+				short := *other
+				short.Why = firstSentence(other.Why)
+				brief := describeProblemAndCause(set, &short)
+				all = append(all, listedCause{Cause: other.AsCause(), source: set, brief: brief})
 			}
 		}
 	}
 	if year := set.Yearly; year != nil && year.Cause != nil {
-		all = append(all, listedCause{year.Cause, year, listYearlyCause(year)})
+		lines := listYearlyCause(year)
+		brief := "the year misses an objective. " + format.Capitalize(firstSentence(lines[0].text))
+		all = append(all, listedCause{year.Cause, year, lines, brief})
 	}
 	if c := worstCaseCause(set); c != nil {
-		lines := summarizeSequence(failedWorstLoss(set).WorstLoss)
+		loss := failedWorstLoss(set)
+		lines := summarizeSequence(loss.WorstLoss)
 		if len(c.Cures) > 0 { // A tested fix replaces the prevention.
 			lines = lines[:len(lines)-1]
 		}
-		all = append(all, listedCause{c, set, lines})
+		brief := format.Count(len(loss.Story), "fault") + " can " + describeWorstLoss(loss.Found, loss.Measure) +
+			inTopic(loss.Case) + prefixIfAny(". Cause: ", firstSentence(loss.Cause))
+		all = append(all, listedCause{c, set, lines, brief})
 	}
 	return all
 }
@@ -51,8 +59,9 @@ func leadsWith(set *result.Set, c *result.Cause) bool {
 	return c == set.Cause && (len(missed) == 0 || missed[0].Cause == c)
 }
 
-// shortCause returns the lines on the cause of the first missed objective and on its fix, followed by the fixes that
-// other objectives need. If none is missed, it returns the root cause, with a fix only if there are no objectives.
+// shortCause returns the lines on the cause of the first missed objective and on its fix, followed by those on the
+// objectives that need another fix. If none is missed, it returns the root cause, with a fix only if there are no
+// objectives.
 func shortCause(set *result.Set, b brevity) summaryList {
 	if set.Replications == 0 {
 		return nil
@@ -69,39 +78,31 @@ func shortCause(set *result.Set, b brevity) summaryList {
 
 	switch {
 	case len(missed) > 0:
-		lines = slices.Concat(lines, missed[0].lines, listBestFix(missed[0].source, missed[0].Cause, b))
+		lines = slices.Concat(lines, missed[0].lines, missed[0].listBestFix(set.Objectives, b))
 		for _, other := range missed[1:] {
-			lines = append(lines, listFurtherFix(other, lines)...)
+			lines = append(lines, other.listAfter(lines, set.Objectives)...)
 		}
 	case set.Cause == nil:
 		lines = append(lines, summarizeRootCause(set)...)
 	case len(set.Objectives) == 0:
-		lines = slices.Concat(lines, listRootCause(set), listBestFix(set, set.Cause, b))
+		root := listedCause{Cause: set.Cause, source: set}
+		lines = slices.Concat(lines, listRootCause(set), root.listBestFix(nil, b))
 	default:
 		lines = append(lines, listRootCause(set)...)
 	}
 	return lines
 }
 
-// listFurtherFix returns the changes, trade-offs and flags of a cause's first fix, unless the earlier lines have all
-// its flags.
-func listFurtherFix(c listedCause, earlier []summaryLine) (lines []summaryLine) {
-	isNew := false
-	for _, line := range listBestFix(c.source, c.Cause, complete) {
-		switch line.label {
-		case fixLabel:
-			lines = append(lines, summaryLine{label: otherCauseLabel, text: line.text})
-		case tradeOffLabel, "":
-			lines = append(lines, line)
-		case suggestedFlagLabel:
-			lines = append(lines, line)
-			isNew = isNew || !slices.Contains(earlier, line)
-		}
-	}
-	if !isNew {
+// listAfter returns the lines on a further cause and its first fix, unless an earlier fix covers it.
+func (c listedCause) listAfter(earlier []summaryLine, judged []result.ObjectiveResult) []summaryLine {
+	fix := c.listBestFix(judged, shortensEffect|shortensOpenEffect)
+	hasNewFlag := slices.ContainsFunc(fix, func(line summaryLine) bool {
+		return line.label == suggestedFlagLabel && !slices.Contains(earlier, line)
+	})
+	if !hasNewFlag && c.NoFix == nil {
 		return nil
 	}
-	return lines
+	return append([]summaryLine{{label: otherCauseLabel, text: c.brief}}, fix...)
 }
 
 // listRootCause returns the lines on the root cause.
@@ -118,17 +119,17 @@ func listRootCause(set *result.Set) []summaryLine {
 	return lines
 }
 
-// listBestFix returns the lines of all steps of a cause's first fix.
-func listBestFix(set *result.Set, c *result.Cause, b brevity) []summaryLine {
-	fixes := reportableFixes(set, c)
+// listBestFix returns the lines of all steps of a cause's first fix. judged has the objectives of the whole result.
+func (c listedCause) listBestFix(judged []result.ObjectiveResult, b brevity) []summaryLine {
+	fixes := reportableFixes(c.source, c.Cause)
 	if len(fixes) == 0 {
-		return summarizeFixes(set, c)
+		return summarizeFixes(c.source, c.Cause)
 	}
-	best := *c
+	best := *c.Cause
 	best.Cures = fixes[:lastStepIndex(fixes, 0)+1]
-	best.Cures = withShortEffect(best.Cures, b)
+	best.Cures = withShortEffect(best.Cures, judged, b)
 
-	lines := summarizeFixes(set, &best)
+	lines := summarizeFixes(c.source, &best)
 	if !slices.Contains(result.LostRecordMetricNames, c.Metric) { // The trade-off names a loss that the fix adds.
 		lines = slices.DeleteFunc(lines, func(line summaryLine) bool { return line.label == remainingLossLabel })
 	}
@@ -137,18 +138,15 @@ func listBestFix(set *result.Set, c *result.Cause, b brevity) []summaryLine {
 
 // withShortEffect returns the steps of a fix with a single short effect, if b asks for that and the fix leaves no
 // problem.
-func withShortEffect(steps []result.Fix, b brevity) []result.Fix {
+func withShortEffect(steps []result.Fix, judged []result.ObjectiveResult, b brevity) []result.Fix {
 	first, last := steps[0].Effect, steps[len(steps)-1].Effect
 	if first == nil || last == nil || last.FailsObjective || last.HidesProblem || first.Metric != last.Metric {
 		return steps
 	}
 
-	part, outcome := shortensEffect, ", which meets the objective"
-	switch n := len(last.MetObjectives); {
-	case n == 0:
+	part, outcome := shortensEffect, ", which meets "+describeMetObjectives(last, judged)
+	if len(last.MetObjectives) == 0 {
 		part, outcome = shortensOpenEffect, " in "+format.Count(last.Runs, "test run")
-	case n > 1:
-		outcome = ", which meets " + format.Count(n, "objective")
 	}
 	if !b.has(part) {
 		return steps
@@ -162,6 +160,23 @@ func withShortEffect(steps []result.Fix, b brevity) []result.Fix {
 	after := result.FormatFigure(last.Metric, last.ValueAfterFix)
 	steps[len(steps)-1].Improvement = after + " instead of " + before + outcome + prefixIfAny(". ", last.Caveat)
 	return steps
+}
+
+// describeMetObjectives returns a phrase for the objectives that a fix meets. It names them if the fix leaves a missed
+// objective on the figure that the effect shows.
+func describeMetObjectives(e *result.FixEffect, judged []result.ObjectiveResult) string {
+	isLeft := func(o result.ObjectiveResult) bool {
+		name, _ := result.SplitMetricName(o.Metric)
+		return name == e.Metric && o.IsBeyondLimit() && !slices.Contains(e.MetObjectives, o.Expression)
+	}
+
+	switch {
+	case slices.ContainsFunc(judged, isLeft):
+		return "only " + format.List(e.MetObjectives)
+	case len(e.MetObjectives) == 1:
+		return "the objective"
+	}
+	return format.Count(len(e.MetObjectives), "objective")
 }
 
 // furtherCausesSection has the lines of causeLineBuilders that neither the first screen of a page nor its section on the

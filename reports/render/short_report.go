@@ -140,7 +140,7 @@ func shortenCause(lines summaryList, b brevity) summaryList {
 	for i := range lines {
 		part := shortensCause
 		switch lines[i].label {
-		case fixLabel, effectLabel, suggestedFlagLabel:
+		case otherCauseLabel, fixLabel, effectLabel, suggestedFlagLabel:
 			part = always
 		case assumedLabel:
 			part = shortensAssumptions
@@ -148,8 +148,13 @@ func shortenCause(lines summaryList, b brevity) summaryList {
 			part = shortensTradeOff
 		}
 		if b.has(part) {
-			lines[i].text = strings.TrimSuffix(verdictFromText(lines[i].text, styleNormal).headline, ".")
+			lines[i].text = firstSentence(lines[i].text)
 		}
 	}
 	return lines
+}
+
+// firstSentence returns the first sentence of a text without its period.
+func firstSentence(text string) string {
+	return strings.TrimSuffix(verdictFromText(text, styleNormal).headline, ".")
 }
