@@ -70,8 +70,7 @@ func FindWorstCases(ctx context.Context, spec *scenario.Spec, o worstcase.Option
 		for _, scope := range outcome.Cases[i].Scopes() {
 			for m := range result.LossMeasureCount {
 				for loss := scope.Loss(m); loss != nil && loss.Found > 0; loss = loss.Other {
-					run := outcome.Runs[loss.Scenario]
-					loss.Cause = cmp.Or(explainWipe(run, loss, scope), explainLoss(run, m, scope.Labels()))
+					loss.Cause = explainWorstLoss(outcome.Runs[loss.Scenario], scope, m, loss)
 				}
 			}
 		}
@@ -79,12 +78,17 @@ func FindWorstCases(ctx context.Context, spec *scenario.Spec, o worstcase.Option
 	return outcome, nil
 }
 
-// explainWipe returns the cause of a loss that consists mostly of stored records, or else "". The run does not contain
-// those records, so its own largest loss can have another cause.
-func explainWipe(run worstcase.Run, loss *result.WorstLoss, scope *result.WorstCase) string {
-	if loss.OlderRecords <= loss.Found/2 {
-		return ""
+// explainWorstLoss returns the cause of most of a loss. The run does not contain the stored records, so its own largest
+// loss can have another cause.
+func explainWorstLoss(run worstcase.Run, scope *result.WorstCase, m result.LossMeasure, loss *result.WorstLoss) string {
+	if loss.OlderRecords > loss.Found/2 {
+		return explainWipe(run, scope)
 	}
+	return explainLoss(run, m, scope.Labels())
+}
+
+// explainWipe returns the cause of the loss of stored records.
+func explainWipe(run worstcase.Run, scope *result.WorstCase) string {
 	isDiskLoss := func(w result.WaySummary) bool { return w.Way == way.DiskLoss }
 	if !slices.ContainsFunc(run.Set.Ways(metricname.RecordsTruncated+scope.Labels()), isDiskLoss) {
 		return "every replica of a partition lost its disk" // The run wrote nothing to that partition.

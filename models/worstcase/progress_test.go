@@ -19,7 +19,8 @@ func TestLongRunsAtFullSizeHaveTheirOwnPhase(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		phases := map[progress.Phase]bool{}
 		ctx = progress.Observe(ctx, func(phase progress.Phase, _ float64) {
-			if phases[phase] = true; len(phases) > 1 {
+			phases[phase] = true
+			if len(phases) > 1 {
 				cancel() // The runs themselves do not matter.
 			}
 		})
