@@ -148,7 +148,7 @@ type groupPartition struct {
 	backlog            []backlog.Range // unprocessed records left by the previous owner
 	// event times of the backlog's redelivered records, if the previous owner lagged
 	laggingReplay      laggingReplay
-	aboveHighWatermark backlog.Range // records of crashed producers that become visible when the outage ends
+	aboveHighWatermark backlog.Range // unacknowledged records in the log that become visible when the outage ends
 	// records of the backlog that would be in flight anyway and so do not count as lag
 	baselineInFlightRecords float64
 	// why the consumer has no valid offset and skips to the log end; None if it does not

@@ -54,7 +54,7 @@ type groupMetrics struct {
 	committedLags        []float64     // uncommitted records at each time series point, by partition or by topic
 	tracksLagByPartition bool          // committedLags has one value per partition
 	maxLagSinceLastPoint LagPoint      // highest lag since the previous time series point
-	previousStepLag      LagPoint      // lag at the end of the previous step
+	previousStepLag      LagPoint      // lag at the end of the previous step, or a higher one measured since
 
 	unreadAtFailovers []unreadSample
 	heldBehindLink    []heldRecords
@@ -240,8 +240,18 @@ func (gm *groupMetrics) recordStep(g *group, next sim.Time, laggingArrivals floa
 	sizes := &gm.backlogSizesByLagFreeFraction[bucket]
 	backlog.AddUniformDistribution(sizes, time.Duration(before.LagRecords+0.5), time.Duration(lag+0.5), float64(d))
 	backlog.AddUniformDistribution(&gm.LagTime, before.OldestRecordAge, age, float64(d))
+	if before.LagRecords > lag {
+		sizes.Add(int64(before.LagRecords+0.5), peakWeight)
+	}
+	if before.OldestRecordAge > age {
+		gm.LagTime.Add(int64(before.OldestRecordAge), peakWeight)
+	}
 	g.waits.recordLag(g, before.OldestRecordAge, oldest, d)
 }
+
+// peakWeight is the weight, in nanoseconds, of the first value of a step in which the lag falls. The points of a uniform
+// distribution exclude its ends, so a peak needs a sample of its own to reach the maximum.
+const peakWeight = 1
 
 // recordLagAfterUnblock records the lag of members whose partitions have just been unblocked, as
 // the batch model's next periodic lag measurement would observe it. It allows for the round trips and
@@ -281,14 +291,26 @@ func (gm *groupMetrics) recordLagAfterUnblock(g *group, flushTime time.Duration)
 		return
 	}
 	oldest := g.oldestRecord()
-	if age := timespan.Scale(oldest.age, ageShare); age > gm.previousStepLag.OldestRecordAge {
-		gm.previousStepLag.OldestRecordAge = age
-		g.waits.noteOldest(g, oldest)
-	}
+	gm.recordPeakAge(g, oldest, timespan.Scale(oldest.age, ageShare))
 	_, lag := g.totalLag(g.now) // Include the partitions whose owners have not found their leaders yet.
 	lag -= total - remaining
-	gm.previousStepLag.LagRecords = max(gm.previousStepLag.LagRecords, lag)
+	gm.recordPeakBacklog(lag)
 	gm.lagPeak.Observe(time.Duration(g.now), int64(lag+0.5), g.now <= gm.warmupEnd)
+}
+
+// recordPeakAge records the age of the oldest record at a measurement between two steps. The next step starts from it.
+func (gm *groupMetrics) recordPeakAge(g *group, oldest waitingRecord, age time.Duration) {
+	if age > gm.previousStepLag.OldestRecordAge {
+		gm.previousStepLag.OldestRecordAge = age
+		gm.maxLagSinceLastPoint.OldestRecordAge = max(gm.maxLagSinceLastPoint.OldestRecordAge, age)
+		g.waits.noteOldest(g, oldest)
+	}
+}
+
+// recordPeakBacklog is like recordPeakAge for the lag in records.
+func (gm *groupMetrics) recordPeakBacklog(lag float64) {
+	gm.previousStepLag.LagRecords = max(gm.previousStepLag.LagRecords, lag)
+	gm.maxLagSinceLastPoint.LagRecords = max(gm.maxLagSinceLastPoint.LagRecords, lag)
 }
 
 // endRebalancePause ends a partition's rebalance pause, if the partition had no owner.

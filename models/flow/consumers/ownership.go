@@ -337,6 +337,10 @@ func (g *group) nextMeasurementAroundUnblock() sim.Time {
 	return max(first-first%interval, g.now-g.now%interval+interval)
 }
 
+// maxDelayOfWaitingFetch allows for the step length. If a partition is unblocked within this time after its records
+// became visible, its owner's fetch was already waiting for them.
+const maxDelayOfWaitingFetch = 2 * setup.ShortestGroupStep
+
 // unblockPartitions resumes the blocked partitions that have become readable. Their owners receive
 // the accumulated backlog at once.
 func (g *group) unblockPartitions() {
@@ -364,10 +368,9 @@ func (g *group) unblockPartitions() {
 		if g.fetchesAtOnce(m) || (len(x.backlog) == 0 && arrived <= backlog.Epsilon) {
 			g.metrics.endRebalancePause(x, g.now)
 		}
-		m.brokerBacklog.Add(x.aboveHighWatermark)
+		m.brokerBacklog.Add(g.releaseAppendedRecords(p, g.maxThroughput(m)))
 		x.backlog = x.backlog[:0]
 		x.baselineInFlightRecords = 0
-		x.aboveHighWatermark = backlog.Range{}
 		m.brokerBacklog.Add(backlog.Range{
 			Count: arrived, From: max(x.blockedSince, x.earliestAppendTime), To: g.now, Partition: p,
 		})
@@ -375,11 +378,11 @@ func (g *group) unblockPartitions() {
 		x.blockedSince = sim.Never
 		x.fetchesToSkip = g.random.IntN(maxSkippedFetches + 1)
 		switch delay := g.now.Sub(x.recordsVisibleAt); {
-		case delay <= 2*setup.ShortestGroupStep: // The owner's fetch was waiting when writes resumed.
+		case delay <= maxDelayOfWaitingFetch:
 			m.isDrainingWriteStall = true
 			x.fetchesToSkip = 0
 			flushTime = max(flushTime, timespan.Scale(time.Second, arrived*x.flushSecondsPerRecord))
-		case delay <= maxSkippedFetches*g.spec.Config.FetchMaxWait+2*setup.ShortestGroupStep:
+		case delay <= maxSkippedFetches*g.spec.Config.FetchMaxWait+maxDelayOfWaitingFetch:
 			// A sampled consumer waits out its pending fetches, so the delay already includes them.
 			x.fetchesToSkip = max(0,
 				x.fetchesToSkip-int(delay/max(setup.ShortestGroupStep, g.spec.Config.FetchMaxWait))-1)

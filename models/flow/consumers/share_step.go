@@ -150,9 +150,11 @@ func (g *group) releaseStalledRecords() {
 	flushTime := time.Duration(0)
 	for _, p := range g.blockedPartitions {
 		if g.hasJustResumed(p) {
+			x := &g.partitions[p]
+			x.backlog = backlog.Extend(x.backlog, g.releaseAppendedRecords(p, g.share.EvenThroughput(p)))
 			arrived := g.moveArrivalsToSharedBacklog(p, g.now)
 			hasReleased = true
-			flushTime = max(flushTime, timespan.Scale(time.Second, arrived*g.partitions[p].flushSecondsPerRecord))
+			flushTime = max(flushTime, timespan.Scale(time.Second, arrived*x.flushSecondsPerRecord))
 		}
 	}
 	if hasReleased {

@@ -133,6 +133,9 @@ func (w *groupWaits) recordLag(g *group, before time.Duration, oldest waitingRec
 	w.noteOldest(g, oldest)
 	if oldest.age >= before {
 		r = w.previousOldest
+	} else {
+		r.age = before
+		w.lag.Add(r, step, r.age, peakWeight)
 	}
 	for point := range backlog.UniformPoints(before, oldest.age, float64(weight)) {
 		r.age = point.Value

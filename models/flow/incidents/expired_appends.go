@@ -16,12 +16,16 @@ import (
 
 // countExpiredAppends counts the records that reach the log of stalled partitions, but expire before they are
 // acknowledged. Sampled producers have no delivery timeout, so a sample shows these records as appended when the
-// stall begins, or as duplicated by a late request. The former are counted once per leader, because each
-// connection has one request in the purgatory and each sampled partition has a leader of its own.
+// stall begins, or as duplicated by a late request.
+//
+// Records from the start of the stall are counted once per leader, because each connection has one request in the
+// purgatory. A leader that is cut off from its followers also appends the next request after that one has timed out. It
+// has a batch for each partition, so these records are counted per partition.
 func (st *Stage) countExpiredAppends(at sim.Time, class *partitionClass, o *impact.Outcome) {
 	stall := timespan.Span{From: at.Add(o.ProduceStall.From), To: at.Add(o.ProduceStall.To)}
 	_, last := st.LoadAndRunEnd()
 	isNeverRead := stall.To > last && len(o.ConsumerGroupOutcomes) > 0 // The high watermark stays below the records.
+	isLeaderCutOff := class.placement[0] != 0 && o.LeaderlessTime == 0
 	var leaders []kafka.BrokerID
 	for _, p := range class.partitions {
 		topic, number := st.Cluster.TopicOf(p)
@@ -29,7 +33,11 @@ func (st *Stage) countExpiredAppends(at sim.Time, class *partitionClass, o *impa
 			continue
 		}
 		records := o.DuplicatedRecords
-		if leader := st.Cluster.LeaderAt(p, at); !slices.Contains(leaders, leader) {
+		leader := st.Cluster.LeaderAt(p, at)
+		switch {
+		case isLeaderCutOff:
+			records = max(records, st.earlyRecordsOf(p, at, o))
+		case !slices.Contains(leaders, leader):
 			leaders = append(leaders, leader)
 			records = max(records, o.Backlog.EarlyRecords)
 		}
@@ -43,6 +51,24 @@ func (st *Stage) countExpiredAppends(at sim.Time, class *partitionClass, o *impa
 			st.countAppendsWithoutQuorum(p, stall, isNeverRead)
 		}
 	}
+}
+
+// earlyRecordsOf returns how many records a partition's leader appends when an outcome's longest stall begins. A sample
+// may have a higher rate, so they are limited to those that the partition receives until its ISR shrinks.
+func (st *Stage) earlyRecordsOf(p int32, at sim.Time, o *impact.Outcome) float64 {
+	until := o.ProduceStall.To
+	if o.ISRShrinkDelay > o.ProduceStall.From {
+		until = min(until, o.ISRShrinkDelay)
+	}
+
+	topic, number := st.Cluster.TopicOf(p)
+	received := 0.0
+	for _, i := range st.StreamIndexesByTopic[topic] {
+		s := &st.Streams[i]
+		records := s.RecordsBetween(at.Add(o.ProduceStall.From), at.Add(until))
+		received += float64(s.RecordFractionOfPartition(number) * records)
+	}
+	return min(o.Backlog.EarlyRecords, received)
 }
 
 // relaysAgainDuring reports whether the batches of an outbox expire during a stall of a topic.

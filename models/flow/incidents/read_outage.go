@@ -1,7 +1,6 @@
 package incidents
 
 import (
-	"math"
 	"slices"
 	"time"
 
@@ -11,7 +10,6 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
-	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -82,7 +80,7 @@ func (st *Stage) addReadOutagesOfGroup(r groupReading, at sim.Time, o *impact.Ou
 		st.dropFailedRecords(&x, topic, number, writes, st.failureCutoff(topic, at, o))
 		if stall == o.ProduceStall && x.ProducerExpiryCutoff > x.From &&
 			x.From < at.Add(stall.From+setup.MetadataRefreshDelay) {
-			x.AppendedRecords = st.drawObservedRecords(&st.Spec.Groups[g], &x, o.Backlog.EarlyRecords)
+			x.AppendedRecords = st.earlyRecordsOf(p, at, o)
 		}
 		x.ChangesLeader = changesLeader
 		changesLeader = false
@@ -117,24 +115,6 @@ func (st *Stage) dropFailedRecords(
 	if x.ProducerExpiryCutoff > x.From {
 		x.AppendedRecords = 0
 	}
-}
-
-// drawObservedRecords returns the given records, which become visible on their own at the end of an
-// outage, or 0 if a group fetches and processes them between two lag measurements.
-func (st *Stage) drawObservedRecords(g *scenario.Group, x *effects.ReadOutage, records float64) float64 {
-	wait := max(0, effects.MedianResumeTime(x.MemberResumeTimes).At.Sub(x.RecordsVisibleAt))
-	// See awaitFullBatch in package consumers.
-	isHeldByBatchCall := clientrules.OfConsumer(g.Client).WaitsForFullBatch &&
-		records < float64(g.Config.MaxPollRecords)
-	if records == 0 || wait > time.Second || isHeldByBatchCall {
-		return records
-	}
-	seconds := (2 * st.NetworkDelayByCluster[g.Cluster]).Seconds() +
-		float64(math.Ceil(records)*g.Processing.Time.Seconds())
-	if seconds < st.random.Float64()*setup.ShortestGroupStep.Seconds() {
-		return 0
-	}
-	return records
 }
 
 // recordExpiryCutoff returns the time before which all records of a partition's write stall expire in
