@@ -25,7 +25,6 @@ func (st *Stage) countExpiredAppends(at sim.Time, class *partitionClass, o *impa
 	stall := timespan.Span{From: at.Add(o.ProduceStall.From), To: at.Add(o.ProduceStall.To)}
 	_, last := st.LoadAndRunEnd()
 	isNeverRead := stall.To > last && len(o.ConsumerGroupOutcomes) > 0 // The high watermark stays below the records.
-	isLeaderCutOff := class.placement[0] != 0 && o.LeaderlessTime == 0
 	var leaders []kafka.BrokerID
 	for _, p := range class.partitions {
 		topic, number := st.Cluster.TopicOf(p)
@@ -35,7 +34,7 @@ func (st *Stage) countExpiredAppends(at sim.Time, class *partitionClass, o *impa
 		records := o.DuplicatedRecords
 		leader := st.Cluster.LeaderAt(p, at)
 		switch {
-		case isLeaderCutOff:
+		case o.HasIsolatedLeader(class.placement):
 			records = max(records, st.earlyRecordsOf(p, at, o))
 		case !slices.Contains(leaders, leader):
 			leaders = append(leaders, leader)
