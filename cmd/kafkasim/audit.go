@@ -102,6 +102,7 @@ type auditInput struct {
 	run   func(context.Context, audit.Simulator) (*audit.Report, error)
 	setup *audit.Setup // the setup that is priced; may be nil
 	text  []byte       // the scenario for --write
+	paths projectPaths // the zero value for a live cluster
 
 	isMSK bool
 	// writePatch writes the fixes and marks the findings that they cover. It is nil for a live cluster.
@@ -148,7 +149,7 @@ func (s *session) runAudit(ctx context.Context, paths []string, o *auditOptions)
 		patchErr = in.writePatch(report, outputs[o.patchPath])
 	}
 	if err := errors.Join(patchErr, outputs[o.scenarioPath].commit(in.text),
-		s.writeAudit(report, o, outputs)); err != nil {
+		s.writeAudit(in.paths.inReport(report), o, outputs)); err != nil {
 		return err
 	}
 	return silentExitError(
@@ -167,7 +168,7 @@ func (s *session) printUnsimulatedAudit(ctx context.Context, in *auditInput) {
 	report.MarkInterrupted()
 	_ = s.writeFormats(formatPaths{}, nil, formatWriters{ // The session reports an error of stdout.
 		writeTable: func(w io.Writer, options render.TerminalOptions) error {
-			return render.WriteAudit(w, report, options)
+			return render.WriteAudit(w, in.paths.inReport(report), options)
 		},
 	})
 }

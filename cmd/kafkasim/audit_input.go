@@ -32,7 +32,7 @@ func (s *session) auditInputFromFiles(
 		return nil, err
 	}
 	project.IsBrief = s.isAuditBrief(o)
-	in := &auditInput{run: project.Run}
+	in := &auditInput{run: project.Run, paths: project.paths}
 	in.writePatch = func(r *audit.Report, out *outputFile) error { return s.writePatch(ctx, project, r, out) }
 	if first := project.Targets[0]; first.Err == nil && first.Kind == environment.Production {
 		in.setup = first.Setup
@@ -40,15 +40,13 @@ func (s *session) auditInputFromFiles(
 	}
 	if o.scenarioPath != "" {
 		if err := checkHasScenario(project.Targets[0]); err != nil {
-			return nil, err
+			return nil, project.paths.inError(err)
 		}
-		d, err := project.Generate(project.Targets[0], func(path string) string {
-			return pathRelativeToScenario(o.scenarioPath, path)
-		})
+		d, err := project.Generate(project.Targets[0], project.paths.referenceFrom(o.scenarioPath))
 		if err != nil {
 			return nil, err
 		}
-		in.text = d.Text
+		in.text = project.paths.inComments(d.Text)
 		if len(project.Targets) > 1 && !o.quiet {
 			s.logWrapped("", fmt.Sprintf("%s will have the scenario of the environment %s.",
 				o.scenarioPath, project.Targets[0].Name))

@@ -13,14 +13,17 @@ import (
 )
 
 // writePatch writes the fixes as a diff, and prints how to apply it.
-func (s *session) writePatch(ctx context.Context, project *audit.Project, r *audit.Report, out *outputFile) error {
+func (s *session) writePatch(ctx context.Context, project *loadedProject, r *audit.Report, out *outputFile) error {
 	edited, err := project.Patch(ctx, r)
 	if err != nil {
 		return err
 	}
+	edited = edited.Renamed(project.paths.Path)
+	r = project.paths.inReport(r)
+
 	command := "git apply "
 	name := out.displayName
-	if folder := patchFolder(project.Selection.Roots); folder != "" {
+	if folder := patchFolder(project.paths.Given); folder != "" {
 		inFolder := func(path string) string { return pathRelativeToScenario(filepath.Join(folder, "patch"), path) }
 		edited, command, name = edited.Renamed(inFolder), "git -C "+result.ShellQuote(folder)+" apply ", inFolder(name)
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/scanner/auditconfig"
 	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/internal/scanner/environment"
+	"github.com/kafkasim/kafkasim/internal/scanner/folder"
 	"github.com/kafkasim/kafkasim/internal/scanner/repository"
 	"github.com/kafkasim/kafkasim/reports/alerts"
 	"github.com/kafkasim/kafkasim/reports/audit"
@@ -54,45 +55,54 @@ func (f *fromFilesFlags) recordsPerSecond() (float64, error) {
 	return rate, nil
 }
 
+// A loadedProject is a repository with the user's paths to its files.
+type loadedProject struct {
+	*audit.Project
+	paths projectPaths
+}
+
 // loadProject reads the environments that the files below some paths define.
 func (s *session) loadProject(
 	ctx context.Context,
 	paths []string,
 	flags *fromFilesFlags,
 	overrides []scenario.Override,
-) (*audit.Project, error) {
+) (*loadedProject, error) {
 	rate, err := flags.recordsPerSecond()
 	if err != nil {
 		return nil, err
 	}
 	paths = displayPaths(paths)
-	config, err := s.readAuditConfig(paths)
+	tree := folder.NewTree(s.files.root, paths)
+	config := auditconfig.Config{Path: tree.Path}
+	if err := s.readAuditConfig(&config, paths); err != nil {
+		return nil, err
+	}
+	repo, err := s.scanTree(ctx, tree, &config)
 	if err != nil {
 		return nil, err
 	}
-	repo, err := s.scanPaths(ctx, paths, &config)
-	if err != nil {
-		return nil, err
-	}
+
+	shown := newProjectPaths(tree, repo.Names())
 	project, err := audit.Load(ctx, audit.Input{
 		Resolve: repo.Resolve, RecordsPerSecond: rate, Overrides: overrides, Config: config,
-		ReadFile: func(path string) (string, error) {
+		ReadFile: func(name string) (string, error) {
 			// A pipe cannot be read twice.
-			if info, err := s.files.root.Stat(path); err != nil || !info.Mode().IsRegular() {
+			if info, err := tree.Stat(name); err != nil || !info.Mode().IsRegular() {
 				return "", os.ErrNotExist
 			}
-			source, err := s.files.read(path, maxInputBytes)
+			source, err := s.files.read(tree.Path(name), maxInputBytes)
 			return string(source), err
 		},
 		Selection: environment.Options{
-			Roots: paths, Name: flags.environment, Cluster: flags.cluster, Profile: flags.profile,
+			Roots: tree.Names, Name: flags.environment, Cluster: shown.nameOf(flags.cluster), Profile: flags.profile,
 		},
 		CheckAlerts: func(f scenario.RuleFile) []scenario.Problem {
 			_, problems := alerts.Read([]scenario.RuleFile{f})
 			return problems
 		},
 	})
-	return project, withAuditExitCode(err)
+	return &loadedProject{project, shown}, shown.inError(withAuditExitCode(err))
 }
 
 // withAuditExitCode gives an error about the user's files or flags its exit code.
@@ -125,10 +135,10 @@ func displayPaths(paths []string) (names []string) {
 }
 
 // readAuditConfig reads .kafkasim.yaml in the working directory and in each of the given folders.
-func (s *session) readAuditConfig(paths []string) (config auditconfig.Config, err error) {
+func (s *session) readAuditConfig(config *auditconfig.Config, paths []string) error {
 	names := []string{auditconfig.FileName}
-	for _, folder := range paths {
-		if name := path.Join(folder, auditconfig.FileName); !slices.Contains(names, name) {
+	for _, given := range paths {
+		if name := path.Join(given, auditconfig.FileName); !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}
@@ -141,19 +151,20 @@ func (s *session) readAuditConfig(paths []string) (config auditconfig.Config, er
 			err = config.Add(name, textfile.Decode(source))
 		}
 		if err != nil {
-			return config, &exitError{exitInvalidInput, err}
+			return &exitError{exitInvalidInput, err}
 		}
 	}
-	return config, nil
+	return nil
 }
 
-// scanPaths reads the files below some paths.
-func (s *session) scanPaths(
+// scanTree reads the files below the given paths.
+func (s *session) scanTree(
 	ctx context.Context,
-	paths []string,
+	tree folder.Tree,
 	config *auditconfig.Config,
 ) (*repository.Repository, error) {
-	repo, err := repository.Scan(ctx, paths, s.files.root, s.files.read, config.IsExcluded)
+	read := func(name string, maxBytes int64) ([]byte, error) { return s.files.read(tree.Path(name), maxBytes) }
+	repo, err := repository.Scan(ctx, tree.Names, tree, read, config.IsExcluded)
 	if err != nil && ctx.Err() == nil {
 		err = usageError(err)
 	}
@@ -206,14 +217,14 @@ func (s *session) scenarioFromFiles(
 
 	chosen := preferredEnvironment(project.Targets)
 	if err := checkHasScenario(chosen); err != nil {
-		return nil, err
+		return nil, project.paths.inError(err)
 	}
-	d, err := project.GenerateDay(ctx, chosen, func(path string) string { return pathRelativeToScenario(target, path) })
+	d, err := project.GenerateDay(ctx, chosen, project.paths.referenceFrom(target))
 	if err != nil {
 		return nil, err
 	}
 
-	s.logWrapped("Read ", d.Summary()+".")
+	s.logWrapped("Read ", project.paths.inText(d.Summary())+".")
 	var others []string
 	for _, t := range project.Targets {
 		if t != chosen && !isExample(t) {
@@ -226,15 +237,15 @@ func (s *session) scenarioFromFiles(
 	}
 
 	for _, sentence := range d.Assumptions {
-		s.logWrapped("", sentence)
+		s.logWrapped("", project.paths.inText(sentence))
 	}
 	for _, g := range slices.CompactFunc(d.Spec.DecisiveGuesses(), func(a, b scenario.Guess) bool {
 		return a.Reason == b.Reason
 	}) {
-		s.logWrapped("guess: ", g.Path+": "+g.Reason)
+		s.logWrapped("guess: ", g.Path+": "+project.paths.inText(g.Reason))
 	}
-	s.logNotes(d.Notes)
-	return d.TextNamedAfter(target), nil
+	s.logNotes(project.paths.inNotes(d.Notes))
+	return project.paths.inComments(d.TextNamedAfter(target)), nil
 }
 
 // logNotes prints each distinct note once, because hundreds of topics may have the same one.

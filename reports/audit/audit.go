@@ -67,6 +67,8 @@ type Finding struct {
 	isPresumed bool // no known code reads the line
 	// doubt is a clause with the unknown fact that would make this warning critical; "" for other findings.
 	doubt string
+
+	nameInRepository string // what File was before Report.WithPaths
 }
 
 // Location returns where the finding's setting is written.
@@ -76,8 +78,9 @@ func (f *Finding) Location() configfile.Location {
 
 // IsInTest reports whether the path of the finding's file names a test.
 func (f *Finding) IsInTest() bool {
-	s, _ := stage.OfName(f.File)
-	_, isTestFile := stage.OfTestFile(f.File)
+	name := cmp.Or(f.nameInRepository, f.File)
+	s, _ := stage.OfName(name)
+	_, isTestFile := stage.OfTestFile(name)
 	return s.Name == stage.Test || isTestFile
 }
 

@@ -22,6 +22,8 @@ const FileName = ".kafkasim.yaml"
 
 // A Config holds the entries of any number of configuration files. The zero value has none.
 type Config struct {
+	// Path converts the names that the patterns are asked about to paths like those of Add. It may be nil.
+	Path         func(name string) string
 	Excluded     []Pattern
 	Environments []Environment
 	Accepted     []Acceptance
@@ -43,11 +45,17 @@ type Acceptance struct {
 }
 
 // A Pattern is a glob that matches paths relative to the folder of its configuration file.
-type Pattern struct{ folder, glob string }
+type Pattern struct {
+	folder, glob string
+	path         func(name string) string
+}
 
 // Matches reports whether the pattern matches a path, or a folder that contains it. Without a glob, it matches
 // every path in its folder. The working directory counts as containing every path.
 func (p Pattern) Matches(name string) bool {
+	if p.path != nil {
+		name = p.path(name)
+	}
 	if p.folder != "." && p.folder != "" {
 		var isBelow bool
 		if name, isBelow = strings.CutPrefix(name, p.folder+"/"); !isBelow {
@@ -68,7 +76,7 @@ func (c *Config) Add(file, text string) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", file, err)
 	}
-	r := reader{folder: path.Dir(file)}
+	r := reader{folder: path.Dir(file), path: c.Path}
 	for _, root := range documents {
 		r.checkKeys(root, "exclude", "environments", "accept")
 		for _, item := range r.items(root.Get("exclude")) {
@@ -85,6 +93,7 @@ func (c *Config) Add(file, text string) error {
 // A reader collects the problems of one file.
 type reader struct {
 	folder   string
+	path     func(name string) string
 	problems []error
 }
 
@@ -130,13 +139,13 @@ func (r *reader) text(n *yamltree.Node) string {
 func (r *reader) pattern(n *yamltree.Node) Pattern {
 	glob := r.text(n)
 	if glob == "" {
-		return Pattern{folder: r.folder}
+		return Pattern{r.folder, "", r.path}
 	}
 	glob = strings.TrimPrefix(path.Clean(glob), "/")
 	if glob == "" || !doublestar.ValidatePattern(glob) {
 		r.errorf(n.Position, "%q is not a valid pattern; write a path or a glob, such as legacy/**", n.Text)
 	}
-	return Pattern{r.folder, glob}
+	return Pattern{r.folder, glob, r.path}
 }
 
 func (r *reader) environments(n *yamltree.Node) (all []Environment) {

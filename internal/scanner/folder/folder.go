@@ -147,8 +147,12 @@ func (r *Root) Resolve(name string) (string, error) {
 		return "", err
 	}
 	resolved, err := filepath.EvalSymlinks(name)
+	if err != nil || filepath.IsAbs(resolved) {
+		return resolved, err
+	}
+	start, err := os.Getwd() // It may contain symlinks too.
 	if err != nil {
 		return "", err
 	}
-	return filepath.Abs(resolved)
+	return filepath.EvalSymlinks(start + string(filepath.Separator) + resolved)
 }

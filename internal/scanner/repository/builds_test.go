@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
+	"github.com/kafkasim/kafkasim/internal/scanner/folder"
 )
 
 func TestProgramThatNothingBuildsIsATool(t *testing.T) {
@@ -36,9 +37,15 @@ func TestProgramThatNothingBuildsIsATool(t *testing.T) {
 	} {
 		files := maps.Clone(c.base)
 		files[c.name] = c.text
-		repo, err := Scan(t.Context(), []string{writeScannedFiles(t, files)}, nil, readUpToLimit, func(string) bool {
-			return false
-		})
+		repo, err := Scan(
+			t.Context(),
+			[]string{writeScannedFiles(t, files)},
+			folder.Tree{},
+			readUpToLimit,
+			func(string) bool {
+				return false
+			},
+		)
 		if err != nil {
 			t.Fatal(err)
 		}

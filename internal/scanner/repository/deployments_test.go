@@ -19,6 +19,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 	"github.com/kafkasim/kafkasim/internal/scanner/draft"
+	"github.com/kafkasim/kafkasim/internal/scanner/folder"
 	"github.com/kafkasim/kafkasim/internal/scanner/repository/render"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 )
@@ -48,7 +49,7 @@ func loadDeployment(t *testing.T, archive string, more map[string]string) *deplo
 	}
 	maps.Copy(d.files, more)
 	d.root = writeScannedFiles(t, d.files) + "/"
-	if d.Repository, err = Scan(t.Context(), []string{d.root}, nil, readUpToLimit, func(name string) bool {
+	if d.Repository, err = Scan(t.Context(), []string{d.root}, folder.Tree{}, readUpToLimit, func(name string) bool {
 		return strings.HasSuffix(name, "/want")
 	}); err != nil {
 		t.Fatal(err)

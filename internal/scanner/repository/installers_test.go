@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/scanner/environment"
+	"github.com/kafkasim/kafkasim/internal/scanner/folder"
 )
 
 func TestInstallersLeaveADoubt(t *testing.T) {
@@ -48,7 +49,7 @@ func TestInstallersLeaveADoubt(t *testing.T) {
 func findDoubtfulEnvironments(t *testing.T, texts map[string]string) (names []string) {
 	t.Helper()
 	roots := []string{writeScannedFiles(t, texts)}
-	repo, err := Scan(t.Context(), roots, nil, readUpToLimit, func(string) bool { return false })
+	repo, err := Scan(t.Context(), roots, folder.Tree{}, readUpToLimit, func(string) bool { return false })
 	if err != nil {
 		t.Fatal(err)
 	}

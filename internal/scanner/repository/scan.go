@@ -31,8 +31,8 @@ import (
 // A scanner lists the files below some paths. It reads nothing outside them.
 type scanner struct {
 	*Repository
-	disk         *folder.Root // performs all file access except that of read
-	roots        []string     // the given paths, with symlinks resolved
+	disk         folder.Tree // performs all file access except that of read
+	roots        []string    // the given paths, with symlinks resolved
 	isExcluded   func(path string) bool
 	seen         map[string]bool
 	pending      []listedFile // not read yet
@@ -46,17 +46,18 @@ type listedFile struct {
 }
 
 // Scan lists the files below some paths, and reads those that may concern Kafka. A file that is named
-// directly is always read, even if it is excluded. disk may be nil, and read must obey the same restriction.
+// directly is always read, even if it is excluded. paths and read use the names of disk, and read must
+// obey its restriction.
 func Scan(
 	ctx context.Context,
 	paths []string,
-	disk *folder.Root,
+	disk folder.Tree,
 	read ReadFile,
 	isExcluded func(path string) bool,
 ) (*Repository, error) {
 	sc := &scanner{disk: disk, isExcluded: isExcluded, Repository: &Repository{read: read}, seen: map[string]bool{}}
 	for _, name := range paths {
-		if root, err := sc.disk.Resolve(name); err == nil { // Reading the path reports the error.
+		if root, err := sc.disk.Disk.Resolve(sc.disk.Path(name)); err == nil { // Reading the path reports the error.
 			sc.roots = append(sc.roots, root)
 		}
 	}
@@ -65,7 +66,7 @@ func Scan(
 			sc.scanFolder(ctx, filepath.ToSlash(filepath.Clean(name)), nil, gitState{})
 			sc.readPending(ctx)
 		} else if err := sc.addNamedFile(filepath.ToSlash(name)); err != nil {
-			return nil, fmt.Errorf("cannot read the settings: %w%s", err, sc.describeNeighbours(name, err))
+			return nil, fmt.Errorf("cannot read the settings: %w%s", err, sc.describeNeighbours(disk.Path(name), err))
 		}
 	}
 	sc.addRelatedCode(ctx)
@@ -78,7 +79,7 @@ func (sc *scanner) describeNeighbours(name string, err error) string {
 	if !errors.Is(err, fs.ErrNotExist) || parent == filepath.Clean(name) {
 		return ""
 	}
-	entries, err := sc.disk.ReadDir(parent)
+	entries, err := sc.disk.Disk.ReadDir(parent)
 	var folders, files []string
 	for _, e := range entries {
 		switch sibling := filepath.Join(parent, e.Name()); {
@@ -124,7 +125,7 @@ func (sc *scanner) enter(folder string, entries []fs.DirEntry, git gitState) git
 }
 
 func (sc *scanner) readIndex(name string) trackedPaths {
-	if info, err := sc.disk.Lstat(name); err != nil || !info.Mode().IsRegular() {
+	if info, err := sc.disk.Disk.Lstat(sc.disk.Path(name)); err != nil || !info.Mode().IsRegular() {
 		return nil
 	}
 	index, _ := sc.read(name, maxIndexBytes) // Without the index, .gitignore applies to all files.
@@ -138,7 +139,7 @@ func (git *gitState) isTracked(name string, isFolder bool) bool {
 // scanFolder adds the files below a folder. siblings holds the entries of its parent, and is nil for a
 // folder that the user gave, which is never skipped.
 func (sc *scanner) scanFolder(ctx context.Context, folder string, siblings []fs.DirEntry, git gitState) {
-	entries, err := sc.disk.ReadDir(folder)
+	entries, err := sc.disk.Disk.ReadDir(sc.disk.Path(folder))
 	if err != nil {
 		sc.readPending(ctx) // The notes are in the order of the paths.
 		sc.note(folder, true, "not read: %v", errors.Unwrap(err))
@@ -171,7 +172,7 @@ func (sc *scanner) scanFolder(ctx context.Context, folder string, siblings []fs.
 // checkLink reports a symlink that may lead to settings, unless its target is scanned anyway. Links are never followed.
 func (sc *scanner) checkLink(name string) {
 	isSettings := (inventory.IsCandidate(name) || isCode(name)) && !clue.IsProse(name)
-	target, err := sc.disk.Resolve(name)
+	target, err := sc.disk.Disk.Resolve(sc.disk.Path(name))
 	if errors.Is(err, folder.ErrOutside) {
 		sc.note(name,
 			true, "not read: the symlink is absolute or leads outside the server's folder; use the command line")
@@ -187,7 +188,7 @@ func (sc *scanner) checkLink(name string) {
 	isScanned := slices.ContainsFunc(sc.roots, func(root string) bool {
 		return strings.HasPrefix(target+string(filepath.Separator), root+string(filepath.Separator))
 	})
-	if info, err := sc.disk.Stat(target); !isScanned && (isSettings || err != nil || info.IsDir()) {
+	if info, err := sc.disk.Disk.Stat(target); !isScanned && (isSettings || err != nil || info.IsDir()) {
 		sc.note(name,
 			true, "not read: the symlink leads outside the given paths; add its target as a path")
 	}

@@ -17,6 +17,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
+	"github.com/kafkasim/kafkasim/internal/scanner/folder"
 )
 
 const weakProducer = "bootstrap.servers=kafka:9092\nacks=0\n"
@@ -45,7 +46,7 @@ func readUpToLimit(name string, maxBytes int64) ([]byte, error) {
 // scanRoot returns the texts of the files that a scan keeps, by their path below root.
 func scanRoot(t *testing.T, root string) (map[string]string, []inventory.Note) {
 	t.Helper()
-	repo, err := Scan(t.Context(), []string{root}, nil, readUpToLimit, func(string) bool { return false })
+	repo, err := Scan(t.Context(), []string{root}, folder.Tree{}, readUpToLimit, func(string) bool { return false })
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -206,7 +207,7 @@ func TestCanceledScanReadsNoFurtherFile(t *testing.T) {
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	var reads atomic.Int64
-	_, err := Scan(ctx, []string{writeScannedFiles(t, files)}, nil, func(string, int64) ([]byte, error) {
+	_, err := Scan(ctx, []string{writeScannedFiles(t, files)}, folder.Tree{}, func(string, int64) ([]byte, error) {
 		reads.Add(1)
 		cancel()
 		return nil, nil
@@ -223,9 +224,15 @@ func TestScanKeepsTheOrderOfPaths(t *testing.T) {
 	for i := range count {
 		files[fmt.Sprint(i%7, "/", i, ".properties")] = weakProducer
 	}
-	repo, err := Scan(t.Context(), []string{writeScannedFiles(t, files)}, nil, readUpToLimit, func(string) bool {
-		return false
-	})
+	repo, err := Scan(
+		t.Context(),
+		[]string{writeScannedFiles(t, files)},
+		folder.Tree{},
+		readUpToLimit,
+		func(string) bool {
+			return false
+		},
+	)
 	if err != nil {
 		t.Fatal(err)
 	}
