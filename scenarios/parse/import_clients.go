@@ -10,7 +10,6 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/dependency"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
@@ -24,13 +23,11 @@ type ApplicationClient struct {
 	// DefinedLines holds the lines whose keys Kafka or the framework defines, even if another line overrides them.
 	DefinedLines  []configfile.Location
 	SASLMechanism string // "" if it is unknown
-	// GuessedTopics holds those of the Topics whose key may be for another system than Kafka.
-	GuessedTopics []configfile.Property
 	// ShareGroup is a line which shows that the group is a share group; the zero value otherwise.
 	ShareGroup configfile.Location
 	// Location is a line that configures the client.
 	configfile.Location
-	Group       configfile.Property
+	Group       configfile.Property // its name is GuessedGroup if the key may be for another system
 	Topics      []configfile.Property
 	Members     configfile.Property // size of the whole group, as Connect's tasks.max sets it
 	Concurrency configfile.Property // consumers per process
@@ -53,6 +50,8 @@ type ClientSetting struct {
 	Doubt     string // why the value may not be the one in production; "" if it is certain
 	// IsPassedOn reports that the library or a framework parses the value, and not the application's own code.
 	IsPassedOn bool
+	// IsLookalike reports that the application's own key has a name, such as batch_size, that other systems use too.
+	IsLookalike bool
 }
 
 // ApplicationClients returns the producers or the consumer groups of an application. profile selects
@@ -95,6 +94,7 @@ func clientsOfProperties(
 	f := applicationFile{all: all, library: library, filter: filter}
 	f.owner = settingsOwner{scope: scope, modelledSettings: filter.settingsToImport(), kafkaSettings: index}
 	f.classified = classifyProperties(filter, set, index)
+	f.usesKafka = f.findKafkaEvidence()
 	for _, channel := range f.channels() {
 		f.owner.identifyingNames = []string{cmp.Or(channel, "default")}
 		c, isConfigured := f.client(channel)
@@ -155,6 +155,7 @@ type applicationFile struct {
 	filter     settingFilter
 	classified *classifiedProperties
 	owner      settingsOwner
+	usesKafka  bool
 }
 
 // findShareGroupEvidence returns a line which shows that a group is a share group: a setting that
@@ -182,15 +183,16 @@ func (p property) exported(name string) configfile.Property {
 	return configfile.Property{Name: name, Value: p.value, Location: configfile.Location{File: p.file, Line: p.line}}
 }
 
-var outputChannelRegex = regex.Lazy(`(?i)out(put)?\b|produc`)
-
 // channels returns the names of the application's clients of this kind, or "" for its only one.
 func (f *applicationFile) channels() []string {
 	all, configured := f.owner.candidateChannels(f.classified.knownProperties, f.valueOf)
+	if len(all) > 0 && !f.usesKafka && f.hasKey(clue.NamesOtherSystem) { // A framework has other binders too.
+		return nil
+	}
 	all = slices.DeleteFunc(all, func(channel string) bool {
 		_, scope := splitChannelName(channel)
 		isProducer := f.valueOf(channel, "group.id") == "" &&
-			outputChannelRegex().MatchString(channel)
+			directionRegexes[kafkaconfig.ProducerScope]().MatchString(keyWords(channel))
 		return scope == 0 && !slices.Contains(configured, channel) &&
 			isProducer != (f.owner.scope == kafkaconfig.ProducerScope)
 	})
@@ -218,13 +220,12 @@ func (f *applicationFile) channelProperty(channel, kafkaName string) (settingMat
 func (f *applicationFile) client(channel string) (c ApplicationClient, exists bool) {
 	c = ApplicationClient{Channel: channel, Library: f.library, Framework: f.classified.framework.name}
 	extracted := f.owner.extractSettings(f.classified)
-	f.linkClient(&c)
+	isLinked := f.linkClient(&c)
 	c.SASLMechanism = f.findSASLMechanism()
 	for _, h := range f.classified.knownProperties {
 		c.DefinedLines = append(c.DefinedLines, h.exported("").Location)
 	}
-	exists = channel != "" || c.Group.Value != "" || c.Framework == kafkaStreamsName ||
-		(len(c.Topics) > 0 && c.Topics[0].Name == ExplicitTopic)
+	exists = isLinked
 	for _, h := range f.classified.framework.addDefaults(f.owner.scope, extracted.settings) {
 		written := h.property
 		f.expand(&h.property)
@@ -296,6 +297,7 @@ func (f *applicationFile) expand(p *property) {
 
 func (c *ApplicationClient) addSetting(h settingMatch, modelled []string, isPassedOn bool) {
 	setting := ClientSetting{Property: h.exported(h.kafkaName), IsDefault: h.line == 0, IsPassedOn: isPassedOn}
+	setting.IsLookalike = !isPassedOn && !setting.IsDefault && !isKafkaSpecific(h.kafkaName)
 	switch {
 	case h.kafkaName == membersKey:
 		c.Members = setting.Property
@@ -322,111 +324,6 @@ func (c *ApplicationClient) doubt(name string, at configfile.Location, reason st
 		s.Doubt = reason
 		s.Location = at
 	}
-}
-
-// Names of the properties in ApplicationClient.Topics.
-const (
-	ExplicitTopic = "topic"        // the property sets the topic of this kind of client
-	LikelyTopic   = "likelyTopic"  // the property names a topic, but not who writes or reads it
-	DefaultTopic  = "defaultTopic" // source code uses the topic unless a deployment names another
-)
-
-const (
-	producerKeyPattern = `default.?topic|produc|publish|out(put|bound|going)?\b|sink|target`
-	consumerKeyPattern = `consum|listen|subscri|in(put|bound|coming)\b|source|^(spec\.)?(config\.)?topics$`
-)
-
-var (
-	producerKeyRegex        = regex.Lazy(producerKeyPattern)
-	kafkaGoProducerKeyRegex = regex.Lazy(producerKeyPattern + "|" + kafkaGoProducerName)
-	consumerKeyRegex        = regex.Lazy(consumerKeyPattern)
-	kafkaGoConsumerKeyRegex = regex.Lazy(consumerKeyPattern + "|" + kafkaGoConsumerName)
-	topicKeyRegex           = regex.Lazy(`topics?(\.?names?)?$|topics?\.[\w-]+(\.name)?$`)
-	otherSystemKeyRegex     = regex.Lazy(
-		`redis|mqtt|pubsub|rabbit|amqp|pulsar|service.?bus|firebase|\b(sns|nats|jms|fcm)\b`,
-	)
-	topicOptionKeyRegex = regex.Lazy(
-		`storage|schema|history|partition|replica|prefix|regex|pattern|creat|retention|enabled|polic|dlq|dead`,
-	)
-)
-
-// linkClient finds the group and the topics of a client.
-func (f *applicationFile) linkClient(c *ApplicationClient) {
-	isConsumer := f.owner.scope == kafkaconfig.ConsumerScope
-	if isConsumer {
-		c.Group = f.findGroup(c)
-	}
-	if c.Channel != "" && c.Framework != micronautName && c.Framework != mirrorMakerName {
-		h, found := f.channelProperty(c.Channel, channelTopicMarker)
-		if !found { // A channel's topic defaults to its name.
-			h = f.classified.knownProperties[slices.IndexFunc(f.classified.knownProperties, func(h settingMatch) bool {
-				return h.channelName == c.Channel
-			})]
-			h.value = c.Channel
-		}
-		c.Topics = f.splitTopics(h.property, ExplicitTopic)
-		return
-	}
-	own, other := producerKeyRegex(), consumerKeyRegex()
-	if f.filter.library == kafkaconfig.KafkaGo {
-		own, other = kafkaGoProducerKeyRegex(), kafkaGoConsumerKeyRegex()
-	}
-	if isConsumer {
-		own, other = other, own
-	}
-	var likely []configfile.Property
-	for _, p := range f.all {
-		switch name := strings.ToLower(normalizePropertyName(p.name)); {
-		case !topicKeyRegex().MatchString(name) || topicOptionKeyRegex().MatchString(name) || other.MatchString(name):
-		case otherSystemKeyRegex().MatchString(name) && !clue.NamesKafka(name):
-		case own.MatchString(name):
-			topics := f.splitTopics(p, ExplicitTopic)
-			c.Topics = append(c.Topics, topics...)
-			if !clue.NamesKafka(name) && c.Framework != kafkaConnectName {
-				c.GuessedTopics = append(c.GuessedTopics, topics...)
-			}
-		default:
-			likely = append(likely, f.splitTopics(p, LikelyTopic)...)
-		}
-	}
-	if len(c.Topics) == 0 {
-		c.Topics = likely
-	}
-}
-
-var groupKeyRegex = regex.Lazy(`(groupid|consumergroup|consumergroupname|streamsapplicationid|^applicationid)$`)
-
-func (f *applicationFile) findGroup(c *ApplicationClient) (group configfile.Property) {
-	if h, found := f.channelProperty(c.Channel, "group.id"); found && c.Channel != "" {
-		group = h.exported("group")
-	}
-	for _, p := range slices.Backward(f.all) {
-		if group.Value == "" && c.Channel == "" && c.Framework != kafkaConnectName && !isBoolean(p.value) &&
-			groupKeyRegex().MatchString(stripSeparators(p.name)) {
-			group = p.exported("group")
-		}
-	}
-	group.Value, _ = configfile.ExpandPlaceholders(group.Value, lookupProperty(f.all))
-	return group
-}
-
-func isBoolean(value string) bool {
-	return strings.EqualFold(value, "true") || strings.EqualFold(value, "false")
-}
-
-var importedTopicNameRegex = regex.Lazy(`^[A-Za-z][\w.-]{0,200}$`)
-
-// splitTopics returns the valid topic names in a comma-separated property.
-func (f *applicationFile) splitTopics(p property, name string) (topics []configfile.Property) {
-	list, _ := configfile.ExpandPlaceholders(p.value, lookupProperty(f.all))
-	for topic := range strings.SplitSeq(list, ",") {
-		p.value = strings.TrimSpace(topic)
-		if importedTopicNameRegex().MatchString(p.value) && !isBoolean(p.value) &&
-			!diag.ContainsSecretSettingName(p.name) {
-			topics = append(topics, p.exported(name))
-		}
-	}
-	return topics
 }
 
 // findPlaceholderSource returns the property that a placeholder refers to. A secret is never

@@ -101,14 +101,11 @@ func (f settingFilter) hasUnclearUnit(p property, setting string) (n int, isUncl
 		!strings.HasSuffix(stripSeparators(p.name), "ms")
 }
 
-// kafka-go's names for a producer and a consumer, which applications use for the sections of their settings.
-const kafkaGoProducerName, kafkaGoConsumerName = "writer", "reader"
-
 // isForOtherKafkaGoClient reports whether the prefix of a property names kafka-go's other kind of client.
 func (f settingFilter) isForOtherKafkaGoClient(prefix string) bool {
-	other := kafkaGoConsumerName
+	other := "reader"
 	if f.scope == kafkaconfig.ConsumerScope {
-		other = kafkaGoProducerName
+		other = "writer"
 	}
 	return f.fileNames.Library == kafkaconfig.KafkaGo && strings.Contains(strings.ToLower(prefix), other)
 }

@@ -16,6 +16,19 @@ import (
 // NamesKafka reports whether a name, such as that of a key, a file or a chart, contains "kafka" in any case.
 func NamesKafka(name string) bool { return strings.Contains(strings.ToLower(name), "kafka") }
 
+var messagingSystemRegex = regex.Lazy(
+	`(?i)redis|valkey|mqtt|pubsub|rabbit|amqp|rocketmq|pulsar|kinesis|service.?bus|event.?hub|firebase|` +
+		`(^|[^a-z])(sns|sqs|nats|jms|fcm)([^a-z]|$)`,
+)
+
+// workerGroupRegex matches the keys of the groups in which Schema Registry and Connect elect a leader.
+var workerGroupRegex = regex.Lazy(`(?i)(schema.?registry|kafkastore|connect[^a-z]).*group`)
+
+// NamesOtherSystem reports whether a key is for something other than Kafka's clients that has topics or groups too.
+func NamesOtherSystem(key string) bool {
+	return (messagingSystemRegex().MatchString(key) && !NamesKafka(key)) || workerGroupRegex().MatchString(key)
+}
+
 var kafkaPhrases = []phrase{
 	{"bootstrap", regex.Lazy(`bootstrap[._-]?servers`)},
 	{"msk", regex.Lazy(`(?:^|[^a-z0-9+/]|aws|/)msk[^a-z0-9+]`)},

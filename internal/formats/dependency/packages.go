@@ -70,6 +70,7 @@ func packagesOf(system ecosystem) []clientPackage {
 		{ecosystem: jvm, name: "spring-boot-dependencies", library: java, toLibrary: boot, onlySetsVersion: true},
 		{ecosystem: jvm, name: "org.springframework.boot", library: java, toLibrary: boot, onlySetsVersion: true},
 		{ecosystem: jvm, name: "spring-kafka", library: java, toLibrary: spring},
+		{ecosystem: jvm, name: "spring-boot-starter-kafka", library: java, toLibrary: boot},
 
 		{ecosystem: dotNet, name: "Confluent.Kafka", library: librdkafka},
 	}

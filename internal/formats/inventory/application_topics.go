@@ -64,6 +64,38 @@ func (a *Application) Topics(profile string) (topics []Topic) {
 	return topics
 }
 
+// Size returns a topic's CodePartitions or CodeReplicas.
+func (t *Topic) Size(name string) Property {
+	if name == CodePartitions {
+		return t.Partitions
+	}
+	return t.ReplicationFactor
+}
+
+const sizeKeyPrefix = `^(app|spring)?(kafka|topics?|default|num|numberof)*`
+
+// sizeKeyRegexes match the simplified keys of a size that is not for one particular topic.
+var sizeKeyRegexes = map[string]regex.Pattern{
+	CodePartitions: regex.Lazy(sizeKeyPrefix + `partitions?(count|num)?$|binderminpartitioncount$`),
+	CodeReplicas: regex.Lazy(
+		sizeKeyPrefix + `(replication(factor)?|(kafka|topic)replicas)$|binderreplicationfactor$`,
+	),
+}
+
+// FindSizeOfTopic returns a setting with the size of the topics that an application creates, if it names the topic.
+func (a *Application) FindSizeOfTopic(topic, size, profile string) (found Property) {
+	if !slices.ContainsFunc(a.Properties, func(p Property) bool { return configfile.WithDefaults(p.Value) == topic }) {
+		return found
+	}
+	effective, _ := configfile.SelectProfile(a.Properties, profile)
+	for _, p := range effective {
+		if sizeKeyRegexes[size]().MatchString(simplifyName(p.Name)) {
+			found = p
+		}
+	}
+	return found
+}
+
 var (
 	topicPrefixRegex     = regex.Lazy(`(?i)(?:^|\.)topics\.([\w.-]+?)(\.creation)?\.$`)
 	genericTopicKeyRegex = regex.Lazy(`(?i)^(defaults?|config|settings|\d+)$`)

@@ -177,9 +177,4 @@ func (r *reader) addLibraryOf(c *CodeClient, p *Program) {
 			break
 		}
 	}
-	declared := slices.DeleteFunc(slices.Clone(r.Libraries), func(d dependency.Client) bool { return !isLibrary(d) })
-	// A dependency file may be anywhere, as next to a Dockerfile.
-	if len(declared) == 1 && !slices.ContainsFunc(p.Libraries, isLibrary) {
-		p.Libraries = append(p.Libraries, declared[0])
-	}
 }

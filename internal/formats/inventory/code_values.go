@@ -200,26 +200,40 @@ var clientKeyRegex = regex.Lazy(`kafka|produc|consum|topic|broker`)
 func (r *Resolver) withSuffix(suffix string, isExact bool) (found []Property) {
 	for i, name := range r.names {
 		if name == suffix || (!isExact && strings.HasSuffix(name, suffix) &&
-			clientKeyRegex().MatchString(name)) {
+			clientKeyRegex().MatchString(name) && !clue.NamesOtherSystem(r.properties[i].Name)) {
 			found = append(found, r.properties[i])
 		}
 	}
 	return found
 }
 
-var topicNameRegex = regex.Lazy(`^[A-Za-z][\w.-]{1,200}$`)
+var topicNameRegex = regex.Lazy(`^[A-Za-z][\w.-]{0,200}$`)
 
-// TopicNames returns the valid names among the values for a topic. A value may be a comma-separated list.
-func (r *Resolver) TopicNames(values []Property) (names []Property) {
+// IsTopicPattern reports whether a subscription is a regular expression. No topic's name has its operators.
+func IsTopicPattern(value string) bool {
+	return strings.ContainsAny(value, `^*+|\[`) && !clue.ContainsAny(value, "${", "#{", "{{", " ")
+}
+
+// SplitTopics returns a pattern, or the valid names in a comma-separated list.
+func SplitTopics(p Property) (topics []Property) {
+	if IsTopicPattern(p.Value) {
+		return []Property{p}
+	}
+	for name := range strings.SplitSeq(p.Value, ",") {
+		p.Value = strings.TrimSpace(name)
+		if topicNameRegex().MatchString(p.Value) &&
+			!slices.Contains([]string{"true", "false"}, strings.ToLower(p.Value)) {
+			topics = append(topics, p)
+		}
+	}
+	return topics
+}
+
+// TopicNames returns the valid names and patterns among the values for a topic.
+func (r *Resolver) TopicNames(values ...Property) (names []Property) {
 	for _, p := range values {
-		p, ok := r.Resolve(p)
-		for name := range strings.SplitSeq(p.Value, ",") {
-			p.Value = strings.TrimSpace(name)
-			if ok && topicNameRegex().MatchString(p.Value) && p.Value != "true" &&
-				p.Value != "false" &&
-				!slices.ContainsFunc(names, func(known Property) bool { return known.Value == p.Value }) {
-				names = append(names, p)
-			}
+		if p, ok := r.Resolve(p); ok {
+			names = append(names, SplitTopics(p)...)
 		}
 	}
 	return names
@@ -242,13 +256,13 @@ func (p *Program) CreatedTopics(r *Resolver) (topics []Topic, notes []Note) {
 			switch {
 			case s.Name == CodeReplicas:
 				t.ReplicationFactor = value
-			case s.Name != CodePartitions:
-				t.Settings = append(t.Settings, value)
-			case ok:
+			case s.Name == CodePartitions:
 				t.Partitions = value
+			default:
+				t.Settings = append(t.Settings, value)
 			}
 		}
-		names := r.TopicNames(created.Names)
+		names := r.TopicNames(created.Names...)
 		isListed := slices.ContainsFunc(topics, func(other Topic) bool { return other.Location == t.Location })
 		if len(names) == 0 && !isListed && len(t.Settings)+len(t.ReplicationFactor.Value) > 0 {
 			names = []Property{{Value: "created in " + path.Base(created.Location.String())}}

@@ -59,18 +59,18 @@ func declaredName(f File) string {
 	return ""
 }
 
-// librariesOfContainer returns the libraries of the project whose folder has the container's name. Without
-// one, it returns those of the project that contains the container's definition, which may not be its source.
-func (r *reader) librariesOfContainer(a *Application) []dependency.Client {
+// librariesOfContainer returns the libraries of the project that has the name of a container or of its image. Unless
+// source code was read, the project that contains the container's definition is a guess.
+func (r *reader) librariesOfContainer(a *Application) (clients []dependency.Client) {
 	if i := slices.IndexFunc(r.projectRoots, func(root string) bool {
 		return a.runs(path.Base(root)) || a.runs(r.projectNames[root])
 	}); i >= 0 {
-		clients, _ := r.dependencies.ClientsOf(r.projectRoots[i])
-		return clients
-	}
-	clients, _ := r.dependencies.ClientsOf(path.Dir(a.File))
-	for i := range clients {
-		clients[i].Doubt = "the container may not be built from " + clients[i].File
+		clients, _ = r.dependencies.ClientsOf(r.projectRoots[i])
+	} else if len(r.Programs) == 0 {
+		clients, _ = r.dependencies.ClientsOf(path.Dir(a.File))
+		for k := range clients {
+			clients[k].Doubt = "the container may not be built from " + clients[k].File
+		}
 	}
 	return clients
 }

@@ -189,14 +189,18 @@ type Application struct {
 	Owners    Owners
 	// Location is where a container is defined. For an application's own files, it has no line.
 	configfile.Location
-	Properties []Property          // the properties of all profiles, with later ones taking precedence
-	Replicas   Property            // number of processes
-	Libraries  []dependency.Client // the Kafka clients among its dependencies
+	Properties []Property // the properties of all profiles, with later ones taking precedence
+	Replicas   Property   // number of processes
+	// ReplicasDoubt says why the number of processes may differ from Replicas; "" if the files state it.
+	ReplicasDoubt string
+	IsWorkload    bool                // it is a Kubernetes resource that runs pods
+	Libraries     []dependency.Client // the Kafka clients among its dependencies
 }
 
 // An Autoscaler is a KEDA ScaledObject for a consumer group.
 type Autoscaler struct {
 	Group, Topic string
+	Workload     string // the name in scaleTargetRef
 	configfile.Location
 	// Settings holds the keys of a scenario's autoscaler, if the resource is the output of a deployment tool.
 	Settings []Property

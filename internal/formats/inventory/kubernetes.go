@@ -133,9 +133,31 @@ func (r *reader) nearestResource(kind, name, file string) (nearest *yamltree.Nod
 func (r *reader) importScaledObject(n *yamltree.Node) {
 	if targets := keda.Targets(n.Get("spec", "triggers")); len(targets) > 0 {
 		r.Autoscalers = append(r.Autoscalers, Autoscaler{
-			targets[0].Group, targets[0].Topic, configfile.LocationOf(n), r.renderedAutoscalerSettings(n),
+			targets[0].Group, targets[0].Topic, scaleTargetOf(n), configfile.LocationOf(n),
+			r.renderedAutoscalerSettings(n),
 		})
 	}
+}
+
+func scaleTargetOf(autoscaler *yamltree.Node) string {
+	return nodeAt(autoscaler, "spec/scaleTargetRef/name spec/scaleTargetRef/deploymentName").TrimmedText()
+}
+
+// replicasOf returns the number of a workload's pods, and why it may be another. An autoscaler overrides the
+// workload's own number, and then its minimum is returned.
+func (r *reader) replicasOf(w *workload) (replicas Property, doubt string) {
+	for _, kind := range []string{"HorizontalPodAutoscaler", "ScaledObject"} {
+		for _, n := range r.resourceIndex[resourceKey{kind: kind}] {
+			if scaleTargetOf(n) == w.name {
+				pods, _ := Count(configfile.ValueAt(nodeAt(n, "spec/minReplicas spec/minReplicaCount")))
+				return countAt(max(1, pods), configfile.LocationOf(n)), "has a " + kind + ", whose minimum is used"
+			}
+		}
+	}
+	if nodeAt(w.resource, "spec/replicas spec/parallelism replicas") == nil {
+		doubt = "sets no fixed number of replicas"
+	}
+	return w.replicas, doubt
 }
 
 // importConfluentCluster imports a Kafka resource of Confluent for Kubernetes.

@@ -56,9 +56,6 @@ func (a *Application) belongTo(programs []*Program, isCertain bool) {
 		if found && !strings.ContainsAny(name.Value, "$@") && len(programs) == 1 {
 			p.Name = name.Value
 		}
-		if a.Line > 0 && a.isCalled(p.Name) {
-			p.Replicas = a.Replicas
-		}
 	}
 	if a.Line > 0 && len(a.Libraries) == 0 && len(programs) == 1 && isCertain {
 		a.Libraries = slices.DeleteFunc(slices.Clone(programs[0].Libraries), func(c dependency.Client) bool {

@@ -186,11 +186,30 @@ func IsRelevant(f File) bool {
 	}
 
 	return acks > 0 || slices.ContainsFunc([]string{
-		"kafka", "bootstrap", "insync", "replication", "partitions", "broker", "zookeeper", "mp.messaging",
-		"spring.cloud.stream", "connector.class",
-		"consumer-id", "kind: deployment", "kind: configmap", "log.dirs", "group.id", "unclean", "sarama",
-		"start-offset", "type: msk", "lambda::eventsourcemapping",
-		"fluxcd.io/", "argoproj.io/", "helm.cattle.io/",
+		"kafka",
+		"bootstrap",
+		"insync",
+		"replication",
+		"partitions",
+		"broker",
+		"zookeeper",
+		"mp.messaging",
+		"spring.cloud.stream",
+		"connector.class",
+		"scaletargetref",
+		"consumer-id",
+		"kind: deployment",
+		"kind: configmap",
+		"log.dirs",
+		"group.id",
+		"unclean",
+		"sarama",
+		"start-offset",
+		"type: msk",
+		"lambda::eventsourcemapping",
+		"fluxcd.io/",
+		"argoproj.io/",
+		"helm.cattle.io/",
 	}, func(word string) bool { return strings.Contains(text, word) }) || len(clue.RiskySettings(f.Path, f.Text)) > 0
 }
 

@@ -113,13 +113,16 @@ func (r *reader) importApplicationWorkload(w *workload) {
 			slices.Concat(r.variablesOf(container), configfile.Flatten(container.Get("command")),
 				configfile.Flatten(container.Get("args"))))
 	}
+	replicas, doubt := r.replicasOf(w)
 	r.addApplication(Application{
-		Name:       w.name,
-		Namespace:  w.resource.Get("metadata", "namespace").TrimmedText(),
-		Location:   configfile.LocationOf(w.resource),
-		Properties: all,
-		Replicas:   w.replicas,
-		Image:      imageName(w.containers[0].Get("image").TrimmedText()),
+		Name:          w.name,
+		Namespace:     w.resource.Get("metadata", "namespace").TrimmedText(),
+		Location:      configfile.LocationOf(w.resource),
+		Properties:    all,
+		Replicas:      replicas,
+		ReplicasDoubt: doubt,
+		IsWorkload:    true,
+		Image:         imageName(w.containers[0].Get("image").TrimmedText()),
 	})
 }
 

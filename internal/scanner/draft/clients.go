@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -12,14 +13,17 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/writer"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A client is a producer or consumer group of the scenario.
 type client struct {
 	parse.ApplicationClient
 	name        string
-	spelling    string                 // the name in reports; "" if it is the same
-	application *inventory.Application // nil for a client that stands in for unknown ones
+	spelling    string                   // the name in reports; "" if it is the same
+	application *inventory.Application   // nil for a client that stands in for unknown ones
+	workloads   []*inventory.Application // the containers that may run it
+	autoscaler  *inventory.Autoscaler    // nil if no ScaledObject scales the group
 	topics      []string
 	topicDoubt  string // why the topics are a guess; "" if they are not
 
@@ -42,23 +46,17 @@ func (b *builder) collectClients() {
 	groups := b.findClients(kafkaconfig.ConsumerScope)
 	b.checkAllAcksWereRead(producers)
 	for i, s := range producers {
-		a := s.application
 		for _, p := range s.clients {
-			c := client{ApplicationClient: p, application: a}
+			c := client{ApplicationClient: p, application: s.application, workloads: b.workloadsOf(&s, &p)}
 			c.name, c.spelling = s.nameOf(&p)
 			b.producers = b.addClient(b.producers, "producers.", c)
 		}
 		for _, g := range groups[i].clients {
-			b.groups = b.addClient(b.groups, "consumers.", groups[i].newGroup(&g))
+			b.addGroup(&groups[i], g)
 		}
 	}
-	for _, a := range b.found.Autoscalers {
-		if !slices.ContainsFunc(b.groups, func(g client) bool { return g.isScaledBy(a) }) {
-			b.groups = b.addClient(b.groups, "consumers.", client{
-				name: a.Group, ApplicationClient: parse.ApplicationClient{Location: a.Location},
-			})
-		}
-	}
+	b.applyAutoscalers()
+	b.noteDroppedClients()
 }
 
 // newGroup returns a consumer group of the source under its ID, or else under a name for its client.
@@ -92,8 +90,6 @@ func (b *builder) uncheckedGroups() (names []string) {
 	}
 	return names
 }
-
-func (c *client) isScaledBy(a inventory.Autoscaler) bool { return a.Group == c.name }
 
 // addClient appends a client under a valid name that no other has.
 func (b *builder) addClient(all []client, pathPrefix string, c client) []client {
@@ -162,6 +158,9 @@ func (b *builder) linkClients() {
 	for _, c := range all {
 		b.linkBySettings(c)
 	}
+	for _, g := range pointers(b.groups) {
+		b.linkByPatterns(g)
+	}
 	if len(b.topics) == 0 {
 		b.topics = []topic{{Topic: inventory.Topic{Name: "events"}}}
 		b.inventedPaths = append(b.inventedPaths, b.topics[0].path())
@@ -171,7 +170,7 @@ func (b *builder) linkClients() {
 	for _, c := range all {
 		if len(c.topics) == 0 {
 			c.topics = []string{b.mostSimilarTopic(c.name)}
-			c.topicDoubt = "the application's settings name no topic"
+			c.topicDoubt = cmp.Or(c.topicDoubt, "the application's settings name no topic")
 		}
 	}
 	other := client{name: "app"}
@@ -223,30 +222,54 @@ func pointers(all []client) (list []*client) {
 	return list
 }
 
-// linkBySettings assigns the topics that the settings of a client or its autoscaler name.
+// linkBySettings assigns the topics that the settings of a client name.
 func (b *builder) linkBySettings(c *client) {
-	named := c.Topics
-	for _, a := range b.found.Autoscalers {
-		if c.isScaledBy(a) && a.Topic != "" && (len(named) == 0 || named[0].Name == parse.LikelyTopic) {
-			named = []inventory.Property{{Value: toName(a.Topic), Location: a.Location}}
+	for _, p := range c.Topics {
+		// The findings of an audit need a location, and are about the settings rather than the topic.
+		if p.Name == parse.LikelyTopic || (p.Name == parse.DirectedTopic && b.IsDay) {
+			c.topicDoubt = "only the name of the key in " + p.Location.String() + " suggests that this client uses it"
 		}
-	}
-	for _, p := range named {
+		if inventory.IsTopicPattern(p.Value) {
+			continue
+		}
 		if b.topicIndex(p.Value) < 0 {
 			b.topics = append(b.topics, topic{Topic: inventory.Topic{Name: p.Value, Location: p.Location}})
 			b.GuessedTopics["topics."+p.Value] = true
 		}
-		if p.Name != parse.LikelyTopic && !slices.Contains(c.GuessedTopics, p) {
+		if p.Name != parse.LikelyTopic {
 			delete(b.GuessedTopics, "topics."+p.Value)
 		}
-		if !slices.Contains(c.topics, p.Value) {
-			c.topics = append(c.topics, p.Value)
+		c.addTopic(p.Value)
+	}
+}
+
+// linkByPatterns assigns the topics that a group's patterns match. The Java client matches whole names, and
+// librdkafka, whose patterns start with ^, their beginnings.
+func (b *builder) linkByPatterns(g *client) {
+	for _, p := range g.Topics {
+		if !inventory.IsTopicPattern(p.Value) {
+			continue
 		}
-		if p.Name == parse.LikelyTopic {
-			c.topicDoubt = p.Location.String() + " names the topic, but not whether it is read or written"
+		expression := strings.ReplaceAll(p.Value, `\\`, `\`)
+		if expression[0] != '^' {
+			expression = "^(" + expression + ")$"
+		}
+		pattern, err := regexp.Compile(expression)
+		for i := range b.topics {
+			if err == nil && !b.topics[i].IsUnnamed && pattern.MatchString(b.topics[i].Name) {
+				g.addTopic(b.topics[i].Name)
+			}
+		}
+		if len(g.topics) == 0 {
+			g.topicDoubt = "no known topic matches the pattern in " + p.Location.String()
 		}
 	}
-	c.Topics = named
+}
+
+func (c *client) addTopic(name string) {
+	if !slices.Contains(c.topics, name) {
+		c.topics = append(c.topics, name)
+	}
 }
 
 // mostSimilarTopic returns the topic whose name shares the most words with a client's name.
@@ -263,18 +286,33 @@ func (b *builder) mostSimilarTopic(name string) string {
 	return slices.MaxFunc(b.topics, func(x, y topic) int { return cmp.Compare(score(x), score(y)) }).Name
 }
 
+// maxCitedLines is the number of locations after which a comment is shortened.
+const maxCitedLines = 3
+
 func (b *builder) writeClientTopics(c *client) {
 	switch list := writer.FlowList(c.topics, writer.Value); {
 	case c.topicDoubt != "":
 		b.guess("    topics", list, c.topicDoubt)
 	case len(c.Topics) > 0:
-		b.cite("    topics: "+list, c.Topics[0].Location.String())
+		var lines []string
+		for i, p := range c.Topics {
+			isFirst := slices.IndexFunc(
+				c.Topics,
+				func(other inventory.Property) bool { return other.Value == p.Value },
+			) == i
+			if isFirst && !slices.Contains(lines, p.Location.String()) {
+				lines = append(lines, p.Location.String())
+			}
+		}
+		b.cite("    topics: "+list, format.CommaList(lines, maxCitedLines+1, maxCitedLines))
+	case c.isPlaceholder && b.IsDay:
+		b.guess("    topics", list, "the files do not show which topics are read")
 	default:
 		b.out.Linef("    topics: %s", list)
 	}
 }
 
-func (c *client) settings() (all []setting) {
+func (b *builder) settingsOfClient(c *client) (all []setting) {
 	for _, s := range c.Settings {
 		converted := setting{Property: s.Property, doubt: s.Doubt, library: c.Library.Library}
 		if s.IsDefault {
@@ -282,6 +320,8 @@ func (c *client) settings() (all []setting) {
 			converted.Location = c.Location
 		} else if s.Doubt != "" {
 			converted.doubt = s.Location.String() + ": " + s.Doubt
+		} else if s.IsLookalike && b.IsDay {
+			converted.doubt = "only the name of the key in " + s.Location.String() + " suggests this setting"
 		}
 		all = append(all, converted)
 	}
@@ -325,7 +365,7 @@ func (b *builder) writeProducers() {
 		b.guess("    record_size", "1 KiB", "the files do not give it")
 		b.writeKeys(p)
 
-		settings := p.settings()
+		settings := b.settingsOfClient(p)
 		if (len(b.producers) == 1 || b.definedProducers == 0) && p.application == nil {
 			acks := inventory.Property{Name: "acks", Value: p.Library.DefaultAcks().SettingValue()}
 			settings = []setting{
@@ -339,11 +379,12 @@ func (b *builder) writeProducers() {
 
 // writeInstances writes the number of a producer's pods, each of which has its own buffer and batches.
 func (b *builder) writeInstances(p *client) {
-	if p.application == nil {
-		return
-	}
-	if pods, _ := inventory.Count(p.application.Replicas); pods > 1 {
-		b.value("    instances", p.application.Replicas)
+	pods, doubt := p.countPods()
+	switch count, _ := inventory.Count(pods); {
+	case count > 1 && doubt != "":
+		b.guess("    instances", count, doubt)
+	case count > 1:
+		b.value("    instances", pods)
 	}
 }
 
@@ -353,9 +394,16 @@ func (b *builder) writeGroups() {
 	for i := range b.groups {
 		g := &b.groups[i]
 		b.startEntry(g.removeSettings)
-		if g.isPlaceholder {
+		switch {
+		case g.isPlaceholder:
 			b.guess("  - group", writer.Value(g.name), "no consumers were found")
-		} else {
+		case g.Group.Name == parse.GuessedGroup:
+			b.guess(
+				"  - group",
+				writer.Value(g.name),
+				g.Group.Location.String()+" may be for another system than Kafka",
+			)
+		default:
 			b.out.Linef("  - group: %s", writer.Value(g.name))
 		}
 		b.writeClientTopics(g)
@@ -373,7 +421,7 @@ func (b *builder) writeGroups() {
 		}
 		// One consumer at half of its capacity could process the group's traffic.
 		b.guess("    processing", fmt.Sprintf("%.3g ms", min(1, 500/rate)), "time per record; the files do not give it")
-		b.writeConfig("    ", kafkaconfig.ConsumerScope, b.withRequiredTLS(g, g.settings()))
+		b.writeConfig("    ", kafkaconfig.ConsumerScope, b.withRequiredTLS(g, b.settingsOfClient(g)))
 	}
 }
 
@@ -382,23 +430,21 @@ func (b *builder) writeGroupSize(g *client) {
 	if _, ok := inventory.Count(g.Concurrency); ok {
 		b.value("    concurrency", g.Concurrency)
 	}
-	if i := slices.IndexFunc(b.found.Autoscalers, g.isScaledBy); i >= 0 {
-		a := b.found.Autoscalers[i]
-		if id := "autoscaler " + a.Location.String(); !b.rejected[id] {
-			b.writeAutoscaler(a)
-			b.markOptional(id, a.Location)
-			return
-		}
+	if a := g.autoscaler; a != nil && !b.rejected["autoscaler "+a.Location.String()] {
+		b.writeAutoscaler(a)
+		b.markOptional("autoscaler "+a.Location.String(), a.Location)
+		return
 	}
-	size := g.Members
-	if g.application != nil {
-		size = cmp.Or(size, g.application.Replicas)
+	if pods, doubt := g.countPods(); doubt != "" && g.Members.Value == "" {
+		b.guess("    members", pods.Value, doubt)
+	} else {
+		b.count("    members", cmp.Or(g.Members, pods), usualNodeCount,
+			"number of pods; the file of these settings does not give it")
 	}
-	b.count("    members", size, usualNodeCount, "number of pods; the file of these settings does not give it")
 }
 
 // writeAutoscaler adds one line, which refers to the manifest or, if that is not on disk, has its values.
-func (b *builder) writeAutoscaler(a inventory.Autoscaler) {
+func (b *builder) writeAutoscaler(a *inventory.Autoscaler) {
 	if a.Settings == nil {
 		b.out.Lines("    autoscaler: {from: " + writer.Value(b.Reference(a.File)) + "}")
 		return

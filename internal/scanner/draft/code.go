@@ -19,6 +19,7 @@ import (
 type source struct {
 	application *inventory.Application
 	clients     []parse.ApplicationClient
+	program     *inventory.Program // nil for settings files and containers
 }
 
 // nameOf returns the name of a client in the scenario, and as a report shows it. A client in source code is called
@@ -93,14 +94,23 @@ func (b *builder) findClients(scope kafkaconfig.SettingScope) []source {
 	var inFiles, inCode []source
 	for i := range b.found.Applications {
 		a := &b.found.Applications[i]
-		inFiles = append(inFiles, source{a, b.Cache.ApplicationClients(scope, a, b.Profile)})
+		inFiles = append(inFiles, source{application: a, clients: b.Cache.ApplicationClients(scope, a, b.Profile)})
+		for _, c := range inFiles[i].clients {
+			if c.Group.Value != "" && !isUnresolved(c.Group.Value) {
+				b.groupIDs = append(b.groupIDs, c.Group)
+			}
+		}
 	}
 	for _, p := range b.found.Programs {
-		inCode = append(inCode, source{&p.Application, b.clientsOfProgram(scope, p, inFiles)})
+		inCode = append(inCode, source{&p.Application, b.clientsOfProgram(scope, p, inFiles), p})
 	}
 	for i, p := range b.found.Programs {
 		for k, s := range inFiles {
 			inFiles[k].clients = slices.DeleteFunc(slices.Clone(s.clients), func(c parse.ApplicationClient) bool {
+				if !s.application.Owners.IsCertain && s.application.IsContainer() &&
+					hasOtherGroup(&c, inCode[i].clients) {
+					return false
+				}
 				return isReadBy(inCode[i].clients, &c) ||
 					(p.IsConfiguredBy(s.application) && b.isOverruled(&c, s.application)) ||
 					((p.IsConfiguredBy(s.application) || mayRun(s.application, &c, inCode[i].clients)) &&
@@ -112,6 +122,15 @@ func (b *builder) findClients(scope kafkaconfig.SettingScope) []source {
 		}
 	}
 	return append(inFiles, inCode...)
+}
+
+// hasOtherGroup reports whether a consumer has a group ID that none of some others has.
+func hasOtherGroup(c *parse.ApplicationClient, others []parse.ApplicationClient) bool {
+	return c.Group.Value != "" &&
+		!slices.ContainsFunc(
+			others,
+			func(other parse.ApplicationClient) bool { return other.Group.Value == c.Group.Value },
+		)
 }
 
 // markEarlyChannels marks the consumers whose channels a program acknowledges first.
@@ -271,25 +290,27 @@ func (b *builder) clientsOfProgram(
 	p *inventory.Program,
 	inFiles []source,
 ) (all []parse.ApplicationClient) {
+	var found []parse.ApplicationClient
 	for i := range p.Clients {
-		code := &p.Clients[i]
-		if code.Scope != scope {
-			continue
-		}
-		c := b.clientInContainers(code, p, inFiles)
-		// The default in the code is probably for development if the files define other topics.
-		c.Topics = slices.DeleteFunc(slices.Clone(c.Topics), func(t inventory.Property) bool {
-			return t.Name == parse.DefaultTopic && len(b.topics) > 0 && b.topicIndex(t.Value) < 0
-		})
-		for _, s := range code.Settings {
-			if s.Fix != (inventory.Replacement{}) {
-				b.AcksFixes[s.Values[0].Location] = s.Fix
+		if code := &p.Clients[i]; code.Scope == scope {
+			found = append(found, b.clientsByGroup(code, p, inFiles)...)
+			for _, s := range code.Settings {
+				if s.Fix != (inventory.Replacement{}) {
+					b.AcksFixes[s.Values[0].Location] = s.Fix
+				}
 			}
 		}
+	}
+	for _, c := range found {
+		// The default in the code is probably for development if the files define other topics.
+		c.Topics = slices.DeleteFunc(slices.Clone(c.Topics), func(t inventory.Property) bool {
+			return t.Name == parse.DefaultTopic && len(b.topics) > 0 && b.topicIndex(t.Value) < 0 &&
+				!inventory.IsTopicPattern(t.Value)
+		})
 		k := slices.IndexFunc(all, func(other parse.ApplicationClient) bool { return isSameClient(&c, &other) })
 		if k >= 0 {
 			same := &all[k]
-			same.Topics = append(same.Topics, c.Topics...)
+			same.Topics = mergeTopics(same.Topics, c.Topics)
 			same.EarlyCommit = cmp.Or(same.EarlyCommit, c.EarlyCommit)
 			same.Ignored = append(same.Ignored, c.Ignored...)
 			if same.Group.Value == "" {
@@ -302,18 +323,58 @@ func (b *builder) clientsOfProgram(
 	return all
 }
 
+// clientsByGroup returns a client in code once for each group ID that it gets from a container, or from a section
+// of a settings file.
+func (b *builder) clientsByGroup(
+	code *inventory.CodeClient,
+	p *inventory.Program,
+	inFiles []source,
+) (all []parse.ApplicationClient) {
+	var ids []string
+	for _, s := range inFiles {
+		for _, c := range s.clients {
+			if c.Group.Value != "" && p.IsConfiguredBy(s.application) &&
+				(c.Section != "" || s.application.IsContainer()) {
+				ids = append(ids, c.Group.Value)
+			}
+		}
+	}
+	slices.Sort(ids)
+	for _, id := range slices.Compact(ids) {
+		if c := b.clientInContainers(code, p, inFiles, id); c.Group.Value == id {
+			all = append(all, c)
+		}
+	}
+	if len(all) < 2 {
+		return []parse.ApplicationClient{b.clientInContainers(code, p, inFiles, "")}
+	}
+	return all
+}
+
 // clientInContainers returns a client with the variables of all containers that may run it. The files do not show
 // which of them create a client of a shared package, so it gets a note if it is safe only with another's variables.
+// Unless groupID is "", the containers and sections that have only other groups are ignored.
 func (b *builder) clientInContainers(
 	code *inventory.CodeClient,
 	p *inventory.Program,
 	inFiles []source,
+	groupID string,
 ) parse.ApplicationClient {
 	resolver := b.resolvers[p]
-	isForeign := func(a *inventory.Application) bool {
-		return !p.IsConfiguredBy(a) || resolver.RunsOtherCommand(a, code.File)
+	var own []source
+	for _, s := range inFiles {
+		hasClients := len(s.clients) > 0
+		s.clients = slices.DeleteFunc(slices.Clone(s.clients), func(c parse.ApplicationClient) bool {
+			return groupID != "" && c.Group.Value != "" && c.Group.Value != groupID
+		})
+		isForOtherGroup := hasClients && len(s.clients) == 0 && s.application.IsContainer()
+		if p.IsConfiguredBy(s.application) && !resolver.RunsOtherCommand(s.application, code.File) && !isForOtherGroup {
+			own = append(own, s)
+		}
 	}
-	own := slices.DeleteFunc(slices.Clone(inFiles), func(s source) bool { return isForeign(s.application) })
+	isForeign := func(a *inventory.Application) bool {
+		return !slices.ContainsFunc(own, func(s source) bool { return s.application == a })
+	}
 	without := func(isIgnored func(*inventory.Application) bool) parse.ApplicationClient {
 		kept := slices.DeleteFunc(slices.Clone(own), func(s source) bool { return isIgnored(s.application) })
 		return importCodeClient(code, p, resolver.Without(isIgnored), settingsOfProgram(p, kept))
@@ -366,8 +427,11 @@ func mayLoseRecords(c *parse.ApplicationClient, scope kafkaconfig.SettingScope) 
 func isSameClient(a, b *parse.ApplicationClient) bool {
 	haveSameCommits := a.EarlyCommit == b.EarlyCommit ||
 		(b.EarlyCommit.File == "" && a.Location == b.Location && a.Group == b.Group)
+	isFactory := func(c *parse.ApplicationClient) bool {
+		return c.Group.Value == "" && (len(c.Topics) == 0 || parse.IsGuessedTopic(c.Topics[0]))
+	}
 	return haveSameCommits && a.Library.Library == b.Library.Library &&
-		(a.Group.Value == b.Group.Value || a.Group.Value == "" || b.Group.Value == "") &&
+		(a.Group.Value == b.Group.Value || isFactory(a) || isFactory(b)) &&
 		slices.EqualFunc(a.Settings, b.Settings, func(x, y parse.ClientSetting) bool {
 			isWeak := x.Name == "acks" && clue.IsWeakAcks(x.Value)
 			return x.Name == y.Name && strings.EqualFold(x.Value, y.Value) && x.Doubt == y.Doubt &&

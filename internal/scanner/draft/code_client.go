@@ -282,9 +282,8 @@ func (c *codeImporter) inherit() {
 
 // importTopicsAndGroup adds the topics and the group. A topic is only likely if it is the default of a placeholder.
 func (c *codeImporter) importTopicsAndGroup() {
-	const maxTopics = 20
 	for _, p := range c.code.Topics {
-		for _, name := range c.resolver.TopicNames([]configfile.Property{p}) {
+		for _, name := range c.resolver.TopicNames(p) {
 			name.Name = parse.ExplicitTopic
 			if name.Location == p.Location && name.Value != p.Value {
 				name.Name = parse.DefaultTopic
@@ -292,12 +291,8 @@ func (c *codeImporter) importTopicsAndGroup() {
 			c.Topics = append(c.Topics, name)
 		}
 	}
-	c.Topics = c.Topics[:min(len(c.Topics), maxTopics)]
-	if len(c.Topics) == 0 && c.files != nil {
-		c.Topics = c.files.Topics
-	}
 	// A valid name of a topic is also one of a client.
-	if ids := c.resolver.TopicNames(c.code.ID); len(ids) == 1 && len(c.code.ID) == 1 {
+	if ids := c.resolver.TopicNames(c.code.ID...); len(ids) == 1 && len(c.code.ID) == 1 {
 		c.ID = ids[0].Value
 	}
 	if len(c.code.Group) == 1 {
@@ -305,8 +300,15 @@ func (c *codeImporter) importTopicsAndGroup() {
 			c.Group = group
 		}
 	}
-	if c.Group.Value == "" && c.files != nil {
+	if c.files == nil {
+		return
+	}
+
+	if c.Group.Value == "" {
 		c.Group = c.files.Group
+	}
+	if len(c.Topics) == 0 && (c.files.Group.Value == "" || c.files.Group.Value == c.Group.Value) {
+		c.Topics = c.files.Topics
 	}
 }
 

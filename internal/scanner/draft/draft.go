@@ -93,7 +93,8 @@ type builder struct {
 	topicCount        int // in all parts together
 	topics            []topic
 	producers, groups []client
-	brokerOverrides   []string // settings that turn off features of a manifest that are not modelled
+	groupIDs          []inventory.Property // all that settings files and containers have
+	brokerOverrides   []string             // settings that turn off features of a manifest that are not modelled
 	needs             needs
 	traffic           traffic
 }

@@ -16,8 +16,7 @@ type Dependency struct {
 }
 
 // collectDependencies links the libraries to the clients that use them. Any other application
-// creates its clients in code that was not found. If the files have no producer, the only such library is simulated.
-// Otherwise a default that can lose records is reported.
+// creates its clients in code that was not found. A default that can lose records is reported.
 func (b *builder) collectDependencies() {
 	var unused []*dependency.Client
 	for i := range b.found.Libraries {
@@ -43,12 +42,6 @@ func (b *builder) collectDependencies() {
 			!b.isUsedInCode(library) {
 			unused = append(unused, library)
 		}
-	}
-	if len(unused) == 1 && b.definedProducers == 0 {
-		b.producers[0].Library.Client = *unused[0]
-		b.producers[0].Library.Doubt = unused[0].Location.String() +
-			" lists it, but the files have no producer settings"
-		return
 	}
 	for _, library := range unused {
 		if acks := library.DefaultAcks(); acks != kafkaconfig.AcksAll {

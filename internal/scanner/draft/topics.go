@@ -126,7 +126,9 @@ func (b *builder) writeTopics() {
 			// Kafka's default applies.
 			partitions = cmp.Or(partitions, inventory.Property{Value: "1", Location: t.Location})
 		}
-		b.count("    partitions", partitions, usualPartitionCount, "the files do not give it")
+		if !b.guessCreatedSize("    partitions", t, inventory.CodePartitions) {
+			b.count("    partitions", partitions, usualPartitionCount, "the files do not give it")
+		}
 		b.writeReplicationFactor(t)
 		b.writeConfig("    ", kafkaconfig.TopicScope, settingsOf(t.Settings))
 	}
@@ -142,6 +144,7 @@ func (b *builder) writeReplicationFactor(t *topic) {
 		reason = "the brokers have different defaults, such as " + conflict.Location.String()
 	}
 	switch n, _ := inventory.Count(replicas); {
+	case b.brokerCount > 1 && b.guessCreatedSize(key, t, inventory.CodeReplicas):
 	case n > b.brokerCount:
 		b.guess(key, b.brokerCount, fmt.Sprintf("%s has %d, but the cluster has only %s",
 			replicas.Location, n, format.Count(b.brokerCount, "broker")))
@@ -150,6 +153,34 @@ func (b *builder) writeReplicationFactor(t *topic) {
 	default:
 		b.count(key, replicas, min(usualNodeCount, b.brokerCount), reason)
 	}
+}
+
+// guessCreatedSize adds a size as a guess if an application may create the topic with it, and reports whether it
+// did. An audit reports such a size as unread instead.
+func (b *builder) guessCreatedSize(key string, t *topic, size string) bool {
+	if !b.IsDay || (t.isDefined && !t.IsPresumed) {
+		return false
+	}
+	p := t.Size(size)
+	for i := range b.found.Applications {
+		p = cmp.Or(p, b.found.Applications[i].FindSizeOfTopic(t.Name, size, b.Profile))
+	}
+	for i := range b.topics {
+		if other := &b.topics[i]; other.IsUnnamed && other.Partitions.Value != "" {
+			p = cmp.Or(p, other.Size(size))
+		}
+	}
+	if !isSet(p) {
+		return false
+	}
+
+	n, _ := inventory.Count(p)
+	n = cmp.Or(n, usualNodeCount)
+	if size == inventory.CodeReplicas {
+		n = min(n, b.brokerCount)
+	}
+	b.guess(key, n, "an application may create the topic with the value in "+p.Location.String())
+	return true
 }
 
 // replicationOf returns the value that determines a topic's replication factor. If the value is missing,

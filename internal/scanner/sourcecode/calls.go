@@ -19,7 +19,7 @@ const (
 		"ofnullable " +
 		"lower tolower tolowercase lowercase trim strip split asjava asscala tomap tomutablemap tolist toset " +
 		"toarray toproperties " +
-		"clone copy deepcopy build freeze unmodifiablemap requirenonnull stringptr"
+		"clone copy deepcopy build freeze unmodifiablemap requirenonnull stringptr compile regexp"
 	// collections return a list or a map of their receiver and arguments.
 	collections = "listof setof arrayof mutablelistof aslist singletonlist singleton list set seq vector array " +
 		"arraylist hashset tuple append " +

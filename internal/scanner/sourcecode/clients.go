@@ -16,7 +16,7 @@ import (
 // The normalized keys of what is not a setting, in all libraries.
 const (
 	groupKeys     = "groupid groupname consumergroup applicationid"
-	topicKeys     = "topic topics grouptopics consumetopics defaultproducetopic subscription"
+	topicKeys     = "topic topics grouptopics consumetopics defaultproducetopic subscription topicpattern pattern"
 	replicaKeys   = "replicas replicationfactor"
 	partitionKeys = "partitions numpartitions"
 )
@@ -89,6 +89,10 @@ func (s *search) add(at site, homes []*syntax.Node, e *evaluator, config value) 
 			Location: base.Location, Text: "this client serves a health check, so its settings are not audited",
 		})
 		scopes = nil
+	} else if len(scopes) == 0 && at.role == consumer {
+		s.note(inventory.Note{
+			Location: base.Location, Text: "this consumer is left out, because it has no lasting group", IsUnread: true,
+		})
 	}
 	if len(scopes) == 0 {
 		s.clients = append(s.clients, &base)

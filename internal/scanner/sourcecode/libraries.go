@@ -500,7 +500,7 @@ var usePatterns = map[syntax.Language][]pattern{
 		},
 	},
 	syntax.Go: {
-		{role: send, names: "sarama.ProducerMessage kafka.TopicPartition kgo.Record"},
+		{role: send, names: "sarama.ProducerMessage kafka.Message kafka.TopicPartition kgo.Record"},
 		{role: send, names: ".Produce .ProduceSync .TryProduce"},
 		{role: subscribe, names: onConsumer + "Subscribe .SubscribeTopics", parameters: "topic"},
 		{role: subscribe, names: ".Consume", parameters: "- topic"},

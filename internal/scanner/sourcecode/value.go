@@ -198,6 +198,8 @@ func (v value) overridable(name string, n *syntax.Node) value {
 		return v
 	case len(v.texts) == 0 && !v.isRandom:
 		return placeholder(name, n)
+	case v.only() != strings.ToUpper(v.only()) && normalize(v.only()) == normalize("${"+n.Name()+"}"):
+		return placeholder(name, n) // A struct tag has only the last part of the path.
 	case v.only() != "" && !strings.Contains(v.only(), "${"):
 		return placeholder(name, n).orElse(value{texts: v.texts})
 	}

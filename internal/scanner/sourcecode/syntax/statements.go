@@ -447,6 +447,10 @@ func (p *parser) class() *Node {
 func (p *parser) stringLiteral() *Node {
 	raw := p.peek().text
 	p.next++
+	if end := strings.LastIndex(raw, "/"); raw[0] == '/' && end > 0 { // A regular expression may match anywhere.
+		return p.add(&Node{Kind: String, Text: "^.*(" + raw[1:end] + ")"})
+	}
+
 	quote := max(0, strings.IndexAny(raw, "\"'`"))
 	prefix := strings.ToLower(raw[:quote])
 	text := strings.Trim(raw[quote:], raw[quote:quote+1])

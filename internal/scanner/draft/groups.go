@@ -1,0 +1,178 @@
+package draft
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/internal/formats/inventory"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/sim/format"
+)
+
+// This file decides which consumers form a group, and which workloads run a client.
+
+// addGroup adds a consumer to the group with its ID, or else as a new group. The scenario of an audit keeps
+// consumers with other settings apart, because each may need an edit.
+func (b *builder) addGroup(s *source, consumer parse.ApplicationClient) {
+	g := s.newGroup(&consumer)
+	g.workloads = b.workloadsOf(s, &consumer)
+	for _, a := range b.found.Autoscalers {
+		if g.isNamedAfterApplication && len(s.clients) == 1 && g.runsIn(a.Workload) {
+			g.name = a.Group
+			g.spelling = ""
+			g.isNamedAfterApplication = false
+		}
+	}
+	i := slices.IndexFunc(b.groups, func(other client) bool {
+		isEqual := slices.Equal(other.Settings, g.Settings) && other.Library.Client == g.Library.Client &&
+			other.EarlyCommit == g.EarlyCommit && other.IsHandlerRead == g.IsHandlerRead && len(g.Ignored) == 0
+		return other.name == g.name && !g.isNamedAfterApplication && !other.isNamedAfterApplication &&
+			(b.IsDay || isEqual)
+	})
+	if i < 0 {
+		b.groups = b.addClient(b.groups, "consumers.", g)
+		return
+	}
+
+	group := &b.groups[i]
+	topics := mergeTopics(group.Topics, g.Topics)
+	isRiskier := mayLoseRecords(&consumer, kafkaconfig.ConsumerScope)
+	if !mayLoseRecords(&group.ApplicationClient, kafkaconfig.ConsumerScope) &&
+		(isRiskier || len(consumer.Settings) > len(group.Settings) || group.Library.Library == 0) {
+		group.ApplicationClient = consumer
+	}
+	group.Topics = topics
+	group.workloads = append(group.workloads, g.workloads...)
+	for _, n := range g.Ignored {
+		b.Notes = inventory.AppendNote(b.Notes, n)
+	}
+}
+
+// mergeTopics joins two lists. It leaves out a guess that the other list confirms.
+func mergeTopics(a, b []inventory.Property) []inventory.Property {
+	all := slices.Concat(a, b)
+	return slices.DeleteFunc(slices.Clone(all), func(p inventory.Property) bool {
+		return parse.IsGuessedTopic(p) && slices.ContainsFunc(all, func(other inventory.Property) bool {
+			return other.Value == p.Value && !parse.IsGuessedTopic(other)
+		})
+	})
+}
+
+// workloadsOf returns the applications that may run a client. Of a program's containers, those that have the ID of
+// its group come first, and then those that certainly run the program.
+func (b *builder) workloadsOf(s *source, c *parse.ApplicationClient) []*inventory.Application {
+	if s.program == nil {
+		return []*inventory.Application{s.application}
+	}
+	var withID, own []*inventory.Application
+	for i := range b.found.Applications {
+		a := &b.found.Applications[i]
+		if !a.IsContainer() || !s.program.IsConfiguredBy(a) || b.resolvers[s.program].RunsOtherCommand(a, c.File) {
+			continue
+		}
+		if slices.ContainsFunc(a.Properties, func(p inventory.Property) bool {
+			return p.Value == c.Group.Value && strings.Contains(strings.ToLower(p.Name), "group")
+		}) {
+			withID = append(withID, a)
+		} else if a.Owners.IsCertain {
+			own = append(own, a)
+		}
+	}
+	if len(withID) > 0 {
+		return withID
+	}
+	return own
+}
+
+func (c *client) runsIn(workload string) bool {
+	return slices.ContainsFunc(c.workloads, func(a *inventory.Application) bool { return a.Name == workload })
+}
+
+func (c *client) hasWorkload() bool {
+	return slices.ContainsFunc(c.workloads, func(a *inventory.Application) bool { return a.IsWorkload })
+}
+
+// countPods returns the number of a client's processes, and why it is a guess. The number is missing if no
+// container is known.
+func (c *client) countPods() (pods inventory.Property, doubt string) {
+	var names []string
+	total := 0
+	for _, a := range c.workloads {
+		// Compose may define the same services as Kubernetes.
+		if slices.Contains(names, a.Name) || (!a.IsWorkload && c.hasWorkload()) ||
+			(a.Replicas.Value == "" && a.Image == "") {
+			continue
+		}
+		names = append(names, a.Name)
+		count, _ := inventory.Count(a.Replicas)
+		total += max(1, count)
+		pods = a.Replicas
+		if a.ReplicasDoubt != "" || pods.Value == "" {
+			doubt = fmt.Sprintf("%s (%s) %s", a.Name, cmp.Or(pods.Location, a.Location),
+				cmp.Or(a.ReplicasDoubt, "sets no number of replicas"))
+		}
+	}
+	if len(names) > 1 {
+		doubt = "the files do not show whether all pods of " +
+			format.CommaList(names, maxCitedLines+1, maxCitedLines) + " run this client"
+	}
+	if doubt != "" {
+		pods.Value = strconv.Itoa(total)
+	}
+	return pods, doubt
+}
+
+// applyAutoscalers gives each group the ScaledObject that watches its lag and scales its workload. It adds the
+// groups whose application is not among the files.
+func (b *builder) applyAutoscalers() {
+	for i := range b.found.Autoscalers {
+		a := &b.found.Autoscalers[i]
+		k := slices.IndexFunc(b.groups, func(g client) bool { return g.name == a.Group })
+		if k < 0 {
+			k = len(b.groups)
+			b.groups = b.addClient(b.groups, "consumers.", client{
+				name: a.Group, ApplicationClient: parse.ApplicationClient{Location: a.Location},
+			})
+		}
+
+		g := &b.groups[k]
+		if a.Topic != "" {
+			watched := inventory.Property{Name: parse.ExplicitTopic, Value: toName(a.Topic), Location: a.Location}
+			g.Topics = slices.DeleteFunc(mergeTopics(g.Topics, []inventory.Property{watched}), parse.IsGuessedTopic)
+		}
+		if !g.hasWorkload() || a.Workload == "" || g.runsIn(a.Workload) {
+			g.autoscaler = cmp.Or(g.autoscaler, a)
+			continue
+		}
+		text := fmt.Sprintf("the ScaledObject watches group %s, but scales %s, which does not run that group; "+
+			"it is not simulated", a.Group, a.Workload)
+		b.Notes = inventory.AppendNote(b.Notes, inventory.Note{Location: a.Location, Text: text, NeedsAction: true})
+	}
+}
+
+// noteDroppedClients lists the groups in settings that the scenario does not have, and the containers that connect
+// to Kafka but have no known client.
+func (b *builder) noteDroppedClients() {
+	for _, id := range b.groupIDs {
+		if !slices.ContainsFunc(b.groups, func(g client) bool { return g.Group.Value == id.Value }) {
+			b.note(id.Location, false, "consumer group %s is left out, because no consumer in the code has this ID",
+				id.Value)
+		}
+	}
+
+	all := slices.Concat(b.producers, b.groups)
+	for _, a := range b.found.Applications {
+		namesTopic := slices.ContainsFunc(a.Properties, func(p inventory.Property) bool {
+			return strings.HasSuffix(strings.ToLower(p.Name), "topic")
+		})
+		if b.IsDay && a.IsContainer() && connectsToKafka(a) && namesTopic && !a.Owners.IsCertain &&
+			!slices.ContainsFunc(all, func(c client) bool { return c.runsIn(a.Name) }) {
+			b.note(a.Location, false, "%s is left out, because the files do not show which topics it reads or writes",
+				a.Name)
+		}
+	}
+}
