@@ -215,6 +215,9 @@ func (p *Project) Generate(t *Target, reference func(path string) string) (*draf
 // generate completes the options with those of the project.
 func (p *Project) generate(t *Target, o draft.Options) (*draft.Draft, error) {
 	found := *t.Inventory
+	if o.IsDay { // An audit checks all copies.
+		found = environment.WithoutCopies(found)
+	}
 	read := fileReader(t.Files, func(path string) string { return path })
 	found.AlertFiles = slices.DeleteFunc(slices.Clone(found.AlertFiles), func(name string) bool {
 		text, err := read(name)

@@ -18,6 +18,11 @@ func (g *group) environments(files []inventory.File, found *inventory.Inventory)
 		part := *v
 		part.Clusters = clusters
 		part.Topics = topics
+		for _, other := range v.Clusters {
+			if len(clusters) > 0 && other != clusters[0] {
+				leaveOutInstallation(&part, other)
+			}
+		}
 		all = append(all, &Environment{
 			Name: g.name, Path: g.path, Kind: g.kind, Files: files, Inventory: &part, group: g, cluster: cluster,
 			HasOtherClusters: len(v.Clusters) > 1,
@@ -97,5 +102,5 @@ func shortName(c *inventory.Cluster, all []*inventory.Cluster) string {
 	return elements[shared] + "-" + c.Name
 }
 
-// SharesClientsWith reports whether two environments differ only in their cluster and its topics.
+// SharesClientsWith reports whether two environments are the same files with different clusters.
 func (e *Environment) SharesClientsWith(other *Environment) bool { return e.group == other.group }
