@@ -231,13 +231,14 @@ func hasNoKafkaSettings(template render.File, hasAcks bool) bool {
 }
 
 // condense returns one note for each file whose skipped parts may hide a finding. The other skipped parts get one note
-// for each cause, and do not count as unread.
+// together, and do not count as unread.
 func condense(notes []inventory.Note) (condensed []inventory.Note) {
 	var groups [][]inventory.Note
 	for _, n := range notes {
 		i := slices.IndexFunc(groups, func(g []inventory.Note) bool {
 			return g[0].IsUnread == n.IsUnread && g[0].AffectsDurability == n.AffectsDurability &&
-				((n.AffectsDurability && g[0].File == n.File) || (!n.AffectsDurability && g[0].Text == n.Text))
+				((n.AffectsDurability && g[0].File == n.File) ||
+					(!n.AffectsDurability && (n.IsUnread || g[0].Text == n.Text)))
 		})
 		if i < 0 {
 			groups = append(groups, []inventory.Note{n})
@@ -247,13 +248,16 @@ func condense(notes []inventory.Note) (condensed []inventory.Note) {
 	}
 	for _, group := range groups {
 		n := group[0]
-		if len(group) > 1 {
+		isHarmless := n.IsUnread && !n.AffectsDurability
+		switch {
+		case isHarmless && len(group) > 1:
+			n.Text = fmt.Sprintf("the first of %d skipped parts that seem not to affect Kafka", len(group))
+		case isHarmless:
+			n.Text += "; the files suggest no effect on brokers, topics or durability settings"
+		case len(group) > 1:
 			n.Text += fmt.Sprintf(" (the first of %d skipped parts)", len(group))
 		}
-		if n.IsUnread && !n.AffectsDurability {
-			n.Text += "; the files suggest no effect on brokers, topics or durability settings"
-			n.IsUnread = false
-		}
+		n.IsUnread = n.IsUnread && !isHarmless
 		condensed = append(condensed, n)
 	}
 	return condensed
