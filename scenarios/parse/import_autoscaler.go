@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/keda"
 	"github.com/kafkasim/kafkasim/internal/formats/textfile"
+	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
@@ -275,6 +276,11 @@ func (r *parser) loadManifests(
 		if root == nil || len(inner.problems) > 0 {
 			return nil, nil, false
 		}
+		root = root.Transformed(func(n *node) {
+			if !n.Quoted {
+				n.Text = yamltree.WithoutExponent(n.Text)
+			}
+		})
 		setImportPositions(root, name, document.lineOffset, pos)
 		r.importedFileByName(name).addParsedManifest(i, root)
 		roots = append(roots, root)

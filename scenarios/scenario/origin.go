@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,6 +13,10 @@ import (
 const (
 	GuessComment  = "# guess:"  // followed by the reason
 	SourceComment = "# source:" // followed by FILE:LINE
+	// ImpliedComment marks a value that no line states, such as a documented default. It is followed by the basis,
+	// and optionally by SeeAlso and FILE:LINE.
+	ImpliedComment = "# implied:"
+	SeeAlso        = "; see "
 )
 
 // A Guess is a value of a scenario that the user's files did not determine.
@@ -62,14 +67,16 @@ func (s *Spec) DecisiveGuesses() []Guess {
 
 // sourceInComment returns the location that the comment on a line of the scenario names, or "".
 func (s *Spec) sourceInComment(number int) string {
-	if !strings.Contains(s.Text, SourceComment) {
+	if !strings.Contains(s.Text, SourceComment) && !strings.Contains(s.Text, ImpliedComment) {
 		return ""
 	}
 	for line := range strings.Lines(s.Text) {
 		number--
 		if number == 0 {
 			_, location, _ := strings.Cut(line, SourceComment)
-			return strings.TrimSpace(location)
+			_, basis, _ := strings.Cut(line, ImpliedComment)
+			_, related, _ := strings.Cut(basis, SeeAlso)
+			return strings.TrimSpace(cmp.Or(location, related, basis))
 		}
 	}
 	return ""

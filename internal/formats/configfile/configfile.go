@@ -35,6 +35,9 @@ type Property struct {
 	IsArgument bool
 	// IsUnreadFile reports that the value is an embedded file which is invalid or exceeds a limit.
 	IsUnreadFile bool
+	// Basis says where a value comes from if its line does not state it, such as "default of Kafka".
+	Basis   string
+	IsGuess bool // the basis is only a similar name or an assumption
 }
 
 // Find returns the last property that has one of the names.

@@ -164,6 +164,9 @@ func (c *converter) convert(from *yaml.Node, at nesting) *yamltree.Node {
 		n.Text = from.Value
 		n.Quoted = from.Style&^yaml.TaggedStyle != 0
 		n.IsBlock = from.Style&(yaml.LiteralStyle|yaml.FoldedStyle) != 0
+		if from.Tag == "!!float" {
+			n.Text = yamltree.WithoutExponent(n.Text)
+		}
 	}
 	return n
 }

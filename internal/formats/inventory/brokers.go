@@ -3,6 +3,7 @@ package inventory
 import (
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
@@ -165,7 +166,7 @@ func (c *Cluster) setControllers(count Property, isCombined bool) {
 	c.Controllers = count
 	c.Voters = Property{}
 	if isCombined {
-		c.Controllers = countAt(0, count.Location)
+		c.Controllers.Value = "0"
 		c.Voters = count
 	}
 }
@@ -245,10 +246,10 @@ func sumOfSizes(sizes ...Property) Property {
 	for _, size := range sizes {
 		if n, ok := quantity.KubernetesMebibytes(size.Value); ok {
 			mebibytes += n
-			total = countAt(mebibytes, size.Location)
-			total.Value += " MiB"
+			total = size
+			total.Value = strconv.Itoa(mebibytes) + " MiB"
 			if mebibytes%1024 == 0 {
-				total.Value = countAt(mebibytes/1024, size.Location).Value + " GiB"
+				total.Value = strconv.Itoa(mebibytes/1024) + " GiB"
 			}
 		}
 	}

@@ -39,7 +39,7 @@ func (r *reader) importCompose(f File, n *yamltree.Node) bool {
 			})
 			continue
 		}
-		r.importCreateTopics(s.variables)
+		r.importCreateTopics(&s.brokerContainer)
 		count, ok := Count(replicas)
 		if !ok {
 			count = 1
@@ -287,16 +287,24 @@ func (r *reader) readMountedConfig(s *composeService, volumes *yamltree.Node) {
 }
 
 // importCreateTopics imports KAFKA_CREATE_TOPICS, a list of NAME:PARTITIONS:REPLICAS that the
-// wurstmeister image accepts.
-func (r *reader) importCreateTopics(environment []Property) {
-	list, _ := configfile.Find(environment, "KAFKA_CREATE_TOPICS")
+// wurstmeister image accepts. The other known images ignore it.
+func (r *reader) importCreateTopics(c *brokerContainer) {
+	list, _ := configfile.Find(c.variables, "KAFKA_CREATE_TOPICS")
+	if image, _ := findImage(c.image.Value); image.names != "wurstmeister/kafka" {
+		list = guessed("KAFKA_CREATE_TOPICS, which this image may not read", list)
+	}
+	size := func(value string) Property {
+		p := list
+		p.Value = value
+		return p
+	}
 	for _, entry := range splitList(configfile.WithDefaults(list.Value)) {
 		if parts := strings.Split(entry, ":"); len(parts) >= 3 {
 			r.addTopic(Topic{
 				Name:              parts[0],
 				Location:          list.Location,
-				Partitions:        Property{Value: parts[1], Location: list.Location},
-				ReplicationFactor: Property{Value: parts[2], Location: list.Location},
+				Partitions:        size(parts[1]),
+				ReplicationFactor: size(parts[2]),
 			})
 		}
 	}

@@ -3,6 +3,7 @@ package inventory
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
@@ -73,9 +74,24 @@ func (v *chartValues) keysWith(role keyRole) []chartKey {
 // written returns the value that the user gives to a role.
 func (v *chartValues) written(role keyRole) (p Property) {
 	for _, k := range v.keysWith(role) {
-		p = firstPresent(scalarValue(v.at(k.path), ""), p)
+		p = firstPresent(v.scalarAt(k.path, ""), p)
 	}
 	return p
+}
+
+// scalarAt returns the value of a key. Its meaning is a guess unless the chart is known.
+func (v *chartValues) scalarAt(path, name string) Property {
+	p := scalarValue(v.at(path), name)
+	if v.title == "" {
+		return guessed("the key "+path+" of an unknown chart", p)
+	}
+	return p
+}
+
+// asDefault marks a value as the chart's default.
+func (v *chartValues) asDefault(p Property) Property {
+	p.IsGuess = !v.hasDefaults
+	return defaultOf(cmp.Or(v.title, "Kafka"), p)
 }
 
 // get returns the value of a role, or else the chart's default.
@@ -85,7 +101,7 @@ func (v *chartValues) get(role keyRole) Property {
 		// A wrong 1 would be a false alarm.
 		isSmallCount := (role == roleNodes || role == roleZooKeepers) && k.fallback == "1"
 		if v.hasDefaults || !isSmallCount {
-			p = firstPresent(p, Property{Value: k.fallback, Location: v.locate(k.path)})
+			p = firstPresent(p, v.asDefault(Property{Value: k.fallback, Location: v.locate(k.path)}))
 		}
 	}
 	return p
@@ -120,7 +136,7 @@ func (v *chartValues) versionOfTag() Property {
 func (r *reader) importChartValues(v *chartValues) {
 	c := &Cluster{Name: v.name, Format: helmValuesFormat, Location: v.pin, Version: v.versionOfTag()}
 	if v.isPinned && v.written(roleImageTag).Value == "" {
-		c.Version = Property{Value: v.defaultKafkaVersion(), Location: v.pin}
+		c.Version = v.asDefault(Property{Value: v.defaultKafkaVersion(), Location: v.pin})
 	}
 	v.describeNodes(c)
 	c.Location = v.locate(v.keyFor(minISRSetting).path)
@@ -191,12 +207,13 @@ func (v *chartValues) describeNodes(c *Cluster) {
 		c.Controllers = controllers
 	default:
 		c.setControllers(controllers, true)
-		c.Brokers = countAt(nodeCount+controllerCount, controllers.Location)
 		if nodeCount > 0 {
-			c.Brokers.Location = nodes.Location
+			c.Brokers.Basis = "the brokers, and the controllers that are also brokers"
 		} else {
+			c.Brokers = controllers
 			v.pods = "controller"
 		}
+		c.Brokers.Value = strconv.Itoa(nodeCount + controllerCount)
 		if !isNodeCount || !isControllerCount {
 			c.Brokers.Value = unresolvedValue
 		}
@@ -251,7 +268,7 @@ func (v *chartValues) settingsAt(k chartKey) (all []Property, ok bool) {
 	case n == nil:
 		return nil, true
 	case k.role == roleSetting:
-		all = []Property{scalarValue(n, k.setting)}
+		all = []Property{v.scalarAt(k.path, k.setting)}
 	case k.role != roleSettings && k.role != roleConfigFile && k.role != roleVariables:
 	case n.TrimmedText() != "":
 		var err error
@@ -318,7 +335,7 @@ func (r *reader) describeChartSettings(v *chartValues, c *Cluster) {
 	for _, p := range defaults {
 		if _, isSet := configfile.Find(c.Settings, p.Name); !isSet {
 			p.Location = v.locate(v.keyFor(p.Name).path)
-			c.Settings = append(c.Settings, p)
+			c.Settings = append(c.Settings, v.asDefault(p))
 			c.ChartDefaults = append(c.ChartDefaults, p.Name)
 		}
 	}

@@ -103,10 +103,15 @@ func versionOfImage(image Property) Property {
 	if parts == nil {
 		return Property{}
 	}
-	if strings.Contains(image.Value, "confluent") {
-		parts[1] = cmp.Or(map[string]string{"7": "3", "8": "4"}[parts[1]], "2")
+	version := Property{Value: parts[1] + "." + parts[2], Location: image.Location}
+	switch _, isKnown := findImage(reference); {
+	case strings.Contains(image.Value, "confluent"):
+		version.Value = cmp.Or(map[string]string{"7": "3", "8": "4"}[parts[1]], "2") + "." + parts[2]
+		return implied("Confluent Platform "+parts[1]+"."+parts[2], version)
+	case !isKnown:
+		return guessed("the tag of an unknown image", version)
 	}
-	return Property{Value: parts[1] + "." + parts[2], Location: image.Location}
+	return version
 }
 
 // settingOfVariable returns the setting that a variable is named after in any image.
@@ -304,6 +309,6 @@ func (c *brokerContainer) sampleSettings(image brokerImage) []Property {
 	if !image.hasSampleConfig || c.mayHaveOwnConfig || len(c.files) > 0 {
 		return nil
 	}
-	return settingsAt(c.image.Location,
+	return settingsAt(c.image.Location, image.names,
 		"offsets.topic.replication.factor=1 transaction.state.log.replication.factor=1 transaction.state.log.min.isr=1")
 }

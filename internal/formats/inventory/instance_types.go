@@ -4,49 +4,15 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/hashicorp/hcl/v2/hclsyntax"
-
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/strimzi"
 	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
-// definesBrokerInstances reports whether a Terraform block defines virtual machines or Kubernetes
-// nodes for brokers. Only a name such as kafka or kafka_brokers counts, because kafka_ui and
-// kafka_connect run something else.
-func definesBrokerInstances(b *hclsyntax.Block) bool {
-	return slices.Contains([]string{
-		"aws_instance", "aws_launch_template", "aws_eks_node_group",
-		"google_compute_instance", "google_compute_instance_template", "google_container_node_pool",
-		"azurerm_linux_virtual_machine", "azurerm_linux_virtual_machine_scale_set",
-		"azurerm_kubernetes_cluster_node_pool",
-	}, resourceType(b)) && isNameForBrokers(b.Labels[1])
-}
-
 var brokerNameRegex = regex.Lazy(`(?i)(^brokers?|kafka([_-](broker|node|server|pool)s?)?)[_-]?\d*$`)
 
 func isNameForBrokers(name string) bool {
 	return brokerNameRegex().MatchString(name)
-}
-
-// instanceType returns the instance type of a block for which definesBrokerInstances is true.
-func (m *terraformModule) instanceType(b *hclsyntax.Block) Property {
-	list, ok := m.definitionOf(findAttribute(b.Body, "instance_types")).(*hclsyntax.TupleConsExpr)
-	if ok && len(list.Exprs) == 1 {
-		return m.nestedValue(list.Exprs[0])
-	}
-	if resourceType(b) == "google_container_node_pool" {
-		return m.attribute(b.Body, "machine_type") // It is in the node_config block.
-	}
-	return m.attribute(&hclsyntax.Body{Attributes: b.Body.Attributes}, "instance_type", "machine_type", "vm_size",
-		"size", "sku")
-}
-
-// applyBrokerInstanceType gives the instance type from Terraform to the cluster, if both are unambiguous.
-func (r *reader) applyBrokerInstanceType() {
-	if len(r.Clusters) == 1 {
-		r.Clusters[0].InstanceType = firstPresent(r.Clusters[0].InstanceType, commonValue(r.brokerInstanceTypes))
-	}
 }
 
 // describeBrokerHardware sets the instance type and the volume throughput of a Strimzi cluster, if

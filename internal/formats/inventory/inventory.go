@@ -241,6 +241,21 @@ func countAt(n int, at configfile.Location) Property {
 	return Property{Value: strconv.Itoa(n), Location: at}
 }
 
+// implied marks a value that follows from its line by a documented rule.
+func implied(basis string, p Property) Property {
+	p.Basis = basis
+	return p
+}
+
+// defaultOf marks a value as the documented default of a chart, an image or a platform.
+func defaultOf(owner string, p Property) Property { return implied("default of "+owner, p) }
+
+// guessed marks a value that its line only suggests.
+func guessed(basis string, p Property) Property {
+	p.IsGuess = true
+	return implied(basis, p)
+}
+
 // firstPresent returns the first property that has a value.
 func firstPresent(all ...Property) Property {
 	for _, p := range all {

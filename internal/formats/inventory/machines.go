@@ -75,9 +75,6 @@ func (r *reader) importVirtualMachines(m *terraformModule, b *hclsyntax.Block) {
 	default:
 		return
 	}
-	if definesBrokerInstances(b) {
-		r.brokerInstanceTypes = append(r.brokerInstanceTypes, m.instanceType(b))
-	}
 	found.count, found.zone = m.describeInstances(b)
 	*list = append(*list, found)
 }
@@ -164,7 +161,7 @@ func countMachines(all []virtualMachines) Property {
 	if total == 0 {
 		return Property{}
 	}
-	return countAt(total, all[0].count.Location)
+	return guessed("the number of machines named "+all[0].name, countAt(total, all[0].count.Location))
 }
 
 // sharedZone returns the zone of several machines, if they all have the same. Two unresolved zones may differ.
@@ -270,5 +267,5 @@ func (r *reader) countFixedIDs(c *Cluster) Property {
 			}
 		}
 	}
-	return countAt(1, id.Location)
+	return implied("only one broker can have this ID", countAt(1, id.Location))
 }

@@ -30,6 +30,7 @@ type platform struct {
 	name     string
 	defaults string // NAME=VALUE for the settings that the files may change
 	fixed    string // NAME=VALUE for the settings that neither brokers nor topics can change
+	assumed  string // NAME=VALUE for the defaults that it needs on few brokers, but does not document
 	managed  string // the settings that it derives from other fields, and ignores in the configuration
 	// usesMajority reports that a majority of the replicas acknowledges each write, as in Raft.
 	usesMajority bool
@@ -49,7 +50,7 @@ var strimziOperator = platform{
 func confluentOperator(brokers Property) platform {
 	p := platform{hasUnknownDefaults: true}
 	if count, _ := Count(brokers); count > 0 && count < usualReplicas { // Kafka's default would need more brokers.
-		p.defaults = fmt.Sprintf("offsets.topic.replication.factor=%d", count)
+		p.assumed = fmt.Sprintf("offsets.topic.replication.factor=%d", count)
 	}
 	return p
 }
@@ -81,7 +82,7 @@ func amazonMSK(c *Cluster, isTiered, isPlaintext bool) platform {
 		p.defaults = "default.replication.factor=2 min.insync.replicas=1"
 	}
 	if cmp.Or(brokers, zones) == 2 { // The guide omits this setting, but no group could start with Kafka's default.
-		p.defaults += " offsets.topic.replication.factor=2"
+		p.assumed = "offsets.topic.replication.factor=2"
 	}
 	if isTiered {
 		p.defaults = kafkaconfig.TieredClusterSetting + "=true " + p.defaults
@@ -109,18 +110,18 @@ func (p platform) withCatalogueDefaults(provider string, c *Cluster, isTiered, i
 	return p
 }
 
-// settingsAt returns a list of NAME=VALUE as properties at one location.
-func settingsAt(at configfile.Location, list string) (all []Property) {
+// settingsAt returns a list of NAME=VALUE as the defaults of a platform or image, at one location.
+func settingsAt(at configfile.Location, owner, list string) (all []Property) {
 	for pair := range strings.FieldsSeq(list) {
 		name, value, _ := strings.Cut(pair, "=")
-		all = append(all, Property{Name: name, Value: value, Location: at})
+		all = append(all, defaultOf(cmp.Or(owner, "the platform"), Property{Name: name, Value: value, Location: at}))
 	}
 	return all
 }
 
 // applyPlatform sets a cluster's settings from those that the files give.
 func (c *Cluster) applyPlatform(p platform, written []Property) {
-	fixed := settingsAt(c.Location, p.fixed)
+	fixed := settingsAt(c.Location, p.name, p.fixed)
 	managed := strings.Fields(p.managed)
 	var applied []Property
 	ignored := findMisnamed(written)
@@ -135,7 +136,11 @@ func (c *Cluster) applyPlatform(p platform, written []Property) {
 			applied = append(applied, s)
 		}
 	}
-	c.Settings = append(configfile.Override(settingsAt(c.Location, p.defaults), applied), fixed...)
+	defaults := settingsAt(c.Location, p.name, p.defaults)
+	for _, s := range settingsAt(c.Location, p.name, p.assumed) {
+		defaults = append(defaults, guessed("no group could start with Kafka's default", s))
+	}
+	c.Settings = append(configfile.Override(defaults, applied), fixed...)
 	c.platform = p
 	c.HasUnknownDefaults = p.hasUnknownDefaults
 	c.addIneffective(slices.DeleteFunc(ignored, func(s IneffectiveSetting) bool {
@@ -151,8 +156,8 @@ func (p platform) explainFixed(written, own Property) IneffectiveSetting {
 
 // applyTo gives a topic the platform's values, and returns the values of the topic that it ignores.
 func (p platform) applyTo(t *Topic) (ignored []IneffectiveSetting) {
-	fixed := settingsAt(t.Location, p.fixed)
-	for _, own := range append(settingsAt(t.Location, p.defaults), fixed...) {
+	fixed := settingsAt(t.Location, p.name, p.fixed)
+	for _, own := range append(settingsAt(t.Location, p.name, p.defaults), fixed...) {
 		written := t.get(own.Name)
 		isFixed := slices.Contains(fixed, own)
 		isSet := written.Value != "" && written.Value != "-1"
@@ -164,7 +169,7 @@ func (p platform) applyTo(t *Topic) (ignored []IneffectiveSetting) {
 		}
 	}
 	if replicas, isKnown := Count(t.ReplicationFactor); isKnown && p.usesMajority {
-		majority := countAt(replicas/2+1, t.ReplicationFactor.Location)
+		majority := implied("a majority of the replicas", countAt(replicas/2+1, t.ReplicationFactor.Location))
 		majority.Name = minISRSetting
 		t.set(majority)
 	}
@@ -220,12 +225,11 @@ func (r *reader) applyFixedValues() {
 func (r *reader) addAivenCluster(c *Cluster, plan Property, settings []Property) {
 	c.Format = "Aiven"
 	c.RackAwareness = Property{Value: "true", Location: c.Location}
-	c.Controllers = countAt(usualReplicas, c.Location)
 	tier, size, _ := strings.Cut(plan.Value, "-")
 	if count, _, hasCount := strings.Cut(size, "x-"); hasCount {
 		c.Brokers = Property{Value: count, Location: plan.Location}
 	} else if tier == "business" {
-		c.Brokers = countAt(usualReplicas, plan.Location)
+		c.Brokers = defaultOf("this plan", countAt(usualReplicas, plan.Location))
 	}
 	for i := range settings {
 		settings[i].Name = strings.ReplaceAll(settings[i].Name, "_", ".")

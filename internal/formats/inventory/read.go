@@ -54,10 +54,9 @@ type reader struct {
 	baseServices  map[configfile.Location]bool // the Compose services that only complete those of other files
 	composeNodes  map[*Cluster][]node          // the nodes of each cluster in Compose files
 
-	brokerInstanceTypes []Property        // of the virtual machines and node groups that Terraform defines for Kafka
-	machines            []virtualMachines // those that run brokers
-	zooKeeperMachines   []virtualMachines
-	optionalClusters    []optionalCluster
+	machines          []virtualMachines // those that run brokers
+	zooKeeperMachines []virtualMachines
+	optionalClusters  []func() // each imports a resource or module that is turned off
 }
 
 // Read returns the inventory of a set of files.
@@ -101,7 +100,6 @@ func ReadWithCache(files []File, cache *dependency.Cache) *Inventory {
 	r.mergeDeployments()
 	r.linkPrograms()
 	r.countBrokers()
-	r.applyBrokerInstanceType()
 	r.findSingleZones()
 	r.applyTopicAlterations()
 	r.applyFixedValues()

@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/stage"
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // maxModuleDepth limits the nesting of local modules, which may call each other in a cycle.
@@ -33,14 +34,21 @@ func (r *reader) importTerraform() {
 	r.claimFilesOfTopics(firstTopic)
 }
 
+var localSourceRegex = regex.Lazy(`source\s*=\s*"(\.[^"]*)"`)
+
 // findTerraformModules returns the modules that may concern Kafka. roots holds those that no other one calls.
 func (r *reader) findTerraformModules() (roots, modules []*terraformModule) {
 	isSeen := map[string]bool{}
 	files := r.newTerraformFiles()
-	for _, f := range r.terraform {
-		if dir := path.Dir(f.Path); !isSeen[dir] && clue.ContainsAny(f.Text, "kafka", "msk", "redpanda") {
-			isSeen[dir] = true
-			modules = append(modules, r.newTerraformModule(dir, files))
+	for range maxModuleDepth { // A caller supplies inputs even if it does not mention Kafka.
+		for _, f := range r.terraform {
+			dir := path.Dir(f.Path)
+			isCaller := func(source []string) bool { return isSeen[path.Join(dir, source[1])] }
+			if !isSeen[dir] && (clue.ContainsAny(f.Text, "kafka", "msk", "redpanda") ||
+				slices.ContainsFunc(localSourceRegex().FindAllStringSubmatch(f.Text, -1), isCaller)) {
+				isSeen[dir] = true
+				modules = append(modules, r.newTerraformModule(dir, files))
+			}
 		}
 	}
 	isCalled := map[*terraformModule]bool{}
@@ -60,12 +68,23 @@ func (r *reader) importModuleCall(
 	depth int,
 ) {
 	before := len(r.Clusters)
-	if depth >= maxModuleDepth || !caller.forEachInstance(call, func() {
+	optionalCount := len(r.optionalClusters)
+	isCalled := false
+	importInstance := func() {
+		isCalled = true
 		r.importTerraformModule(caller.calledModule(call, modules).withInputs(caller, call), modules, depth+1)
-	}) {
+	}
+	if depth >= maxModuleDepth || !caller.forEachInstance(call, importInstance) {
 		r.note(locationOf(call.TypeRange), true,
 			"the instances of module %s depend on values that are not in the files; "+
 				"pass the output of `kafka-topics --describe`", call.Labels[0])
+	} else if !isCalled && isOptional(call) {
+		r.optionalClusters = append(r.optionalClusters, importInstance)
+	}
+	if slices.ContainsFunc(sortedAttributes(call.Body), func(a *hclsyntax.Attribute) bool {
+		return isCalled && len(a.Expr.Variables()) == 0 && textOf(caller.evaluate(a.Expr)) == "false"
+	}) { // The caller may have chosen to turn the cluster off.
+		r.optionalClusters = r.optionalClusters[:optionalCount]
 	}
 	if len(r.Clusters) == before+1 {
 		r.Clusters[before].Name = call.Labels[0]
@@ -96,11 +115,14 @@ func (r *reader) importTerraformModule(m *terraformModule, modules []*terraformM
 			findAttribute(b.Body, "number_of_broker_nodes", "broker_per_zone") != nil):
 			configuration := configurationOf(b, configurations)
 			used = append(used, configuration)
-			if !m.isDisabled(b) {
+			importCluster := func() {
 				r.importMSKCluster(m, b, configuration)
 				r.importModuleTopics(m, b)
-			} else if depth == 0 && len(b.Body.Attributes["count"].Expr.Variables()) > 0 {
-				r.optionalClusters = append(r.optionalClusters, optionalCluster{m, b, configuration})
+			}
+			if !m.isDisabled(b) {
+				importCluster()
+			} else if isOptional(b) {
+				r.optionalClusters = append(r.optionalClusters, importCluster)
 			}
 		default:
 			r.importTerraformBlock(m, b)
@@ -116,10 +138,10 @@ func (r *reader) importTerraformModule(m *terraformModule, modules []*terraformM
 	}
 }
 
-// An optionalCluster is an MSK cluster in a root module whose count is computed and is 0.
-type optionalCluster struct {
-	module               *terraformModule
-	block, configuration *hclsyntax.Block
+// isOptional reports whether the number of instances of a block is computed.
+func isOptional(b *hclsyntax.Block) bool {
+	instances := cmp.Or(b.Body.Attributes["count"], b.Body.Attributes["for_each"])
+	return instances != nil && len(instances.Expr.Variables()) > 0
 }
 
 // importOptionalClusters imports the clusters that are turned off if the files define nothing else for Kafka, and no
@@ -129,9 +151,10 @@ func (r *reader) importOptionalClusters() {
 		slices.ContainsFunc(r.files, func(f File) bool { return f.Module != "" }) {
 		return
 	}
-	for _, optional := range r.optionalClusters {
-		r.importMSKCluster(optional.module, optional.block, optional.configuration)
-		r.importModuleTopics(optional.module, optional.block)
+	for len(r.optionalClusters) > 0 { // A module may add further ones.
+		importCluster := r.optionalClusters[0]
+		r.optionalClusters = r.optionalClusters[1:]
+		importCluster()
 	}
 	for _, c := range r.Clusters {
 		c.Assumptions = append(c.Assumptions,
@@ -157,8 +180,6 @@ func (r *reader) importTerraformBlock(m *terraformModule, b *hclsyntax.Block) {
 		r.importHostedCluster(m, b, googleManagedKafka)
 	case isVirtualMachine(b):
 		r.importVirtualMachines(m, b)
-	case definesBrokerInstances(b):
-		r.brokerInstanceTypes = append(r.brokerInstanceTypes, m.instanceType(b))
 	case kind == "aws_msk_serverless_cluster":
 		r.note(locationOf(b.TypeRange), false, "MSK Serverless is not supported, because its brokers are not visible")
 	case isTopic && !m.forEachInstance(b, func() { r.importTerraformTopic(m, b, format.platform) }):

@@ -24,10 +24,11 @@ func (c *Cluster) deriveZonesOfMSK() {
 	if c.RackCount.Value != "" || !isKnown || fitsFew == (brokers%many == 0) {
 		return
 	}
-	c.RackCount = countAt(many, c.Brokers.Location)
+	const basis = "the only number of zones that MSK allows for these brokers"
+	c.RackCount = implied(basis, countAt(many, c.Brokers.Location))
 	if fitsFew {
 		// The files do not show whether AWS keeps its controllers in the same two zones.
-		c.RackCount = countAt(few, c.Brokers.Location)
+		c.RackCount = implied(basis, countAt(few, c.Brokers.Location))
 		c.Controllers = Property{}
 	}
 	c.Assumptions = append(c.Assumptions,

@@ -2,7 +2,6 @@ package inventory
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -182,20 +181,10 @@ func (r *reader) readTopic(f *topicFormat, n, item *yamltree.Node) Topic {
 	}
 	for _, p := range configfile.Flatten(cmp.Or(config, fields)) {
 		if p, isSetting := r.asTopicSetting(r.resolveVariables(p, item)); isSetting || config != nil {
-			p.Value = withoutExponent(p.Value)
 			t.Settings = append(t.Settings, p)
 		}
 	}
 	return t
-}
-
-// withoutExponent writes out a whole number such as 3e+9, as YAML's conversion to JSON does.
-func withoutExponent(value string) string {
-	if n, err := strconv.ParseFloat(value, 64); err == nil && strings.ContainsAny(value, "eE") && n == math.Trunc(n) &&
-		math.Abs(n) < math.MaxInt64 {
-		return strconv.FormatInt(int64(n), 10)
-	}
-	return value
 }
 
 // asTopicSetting converts a property such as minInsyncReplicas or min_insync_replicas to Kafka's name and unit.

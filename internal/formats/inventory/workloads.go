@@ -26,7 +26,7 @@ type workload struct {
 // workloadsOf returns the workloads that a resource defines.
 func workloadsOf(n *yamltree.Node) (found []workload) {
 	kind := kindOf(n)
-	one := countAt(1, configfile.LocationOf(n))
+	one := defaultOf("Kubernetes", countAt(1, configfile.LocationOf(n)))
 	w := workload{
 		name: nameOf(n), resource: n, pod: nodeAt(n, "spec/template/spec spec/jobTemplate/spec/template/spec spec"),
 	}
@@ -173,7 +173,7 @@ func (r *reader) readBrokerWorkload(w *workload) (b brokerWorkload, ok bool) {
 			b.settings = configfile.Override(unresolvedSettings(name.Location, defaultReplicasSetting, minISRSetting),
 				b.settings)
 		}
-		r.importCreateTopics(c.variables)
+		r.importCreateTopics(&c)
 		return b, true
 	}
 	return b, false

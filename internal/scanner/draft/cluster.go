@@ -83,7 +83,7 @@ func (b *builder) writeVersion() {
 	version.Value = number
 	switch zooKeeper, hasZooKeeper := b.Cluster.FindZooKeeper(); {
 	case number == "" && hasZooKeeper:
-		b.cite(fmt.Sprintf("  kafka: %q", scenario.V39),
+		b.guess("  kafka", strconv.Quote(scenario.V39.String()),
 			"the last version with ZooKeeper, which "+zooKeeper.String()+" uses")
 	case number != "" && (number < "3.3" || !b.value("  kafka", version)) && number < "4":
 		b.guess("  kafka", scenario.V37,
@@ -152,6 +152,7 @@ func (b *builder) writeHardware() {
 		if rate, err := quantity.ParseThroughput(throughput.Value); err == nil && limit > 0 {
 			if rate > limit {
 				throughput.Value = fmt.Sprintf("%g MB/s", float64(limit)/1e6)
+				throughput.Basis = "the limit of the instance type"
 			}
 			b.value("    disk_write", throughput)
 			b.value("    disk_read", throughput)
@@ -213,6 +214,7 @@ func (b *builder) withZooKeeperSession(all []setting) []setting {
 	if millis, _ := inventory.Count(session); millis <= 0 {
 		session = inventory.Property{
 			Name: kafkaconfig.ZooKeeperSessionSetting, Value: kafkaconfig.DefaultZooKeeperSessionMillis, Location: at,
+			Basis: defaultOfKafka,
 		}
 	}
 	b.note(

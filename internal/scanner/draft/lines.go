@@ -39,19 +39,33 @@ func (b *builder) guess(key string, value any, reason string) {
 // cite adds a line with a comment that gives its source.
 func (b *builder) cite(text, source string) { b.out.Commented(text, scenario.SourceComment+" "+source) }
 
-// sourceOf returns the source to cite for a value. MSK's defaults are located at the cluster's resource. The scenario
-// of an audit cites that line, because its findings need a location.
-func (b *builder) sourceOf(p inventory.Property) string {
-	if b.IsDay && b.Cluster.Format == inventory.FormatMSK && p.Location == b.Cluster.Location {
-		return "default of " + inventory.FormatMSK
+// commentOn returns the comment that says where a value comes from. The scenario of an audit judges a guess that
+// a line suggests, and always names a line, because its findings need a location.
+func (b *builder) commentOn(p inventory.Property) string {
+	if p.Basis == "" && slices.Contains(b.Cluster.OpaqueLines, p.Location) {
+		p.Basis = "a variable that an unknown image or role may read"
+		p.IsGuess = true
 	}
-	return p.Location.String()
+	if b.Cluster.Format == inventory.FormatMSK && p.Location == b.Cluster.Location { // Its defaults are located there.
+		p.Basis = cmp.Or(p.Basis, "default of "+inventory.FormatMSK)
+	}
+
+	related := scenario.SeeAlso + p.Location.String()
+	switch {
+	case p.Basis == "":
+		return scenario.SourceComment + " " + p.Location.String()
+	case p.IsGuess && b.IsDay:
+		return scenario.GuessComment + " " + p.Basis + related
+	case p.File == "" || (b.IsDay && p.Location == b.Cluster.Location):
+		related = ""
+	}
+	return scenario.ImpliedComment + " " + p.Basis + related
 }
 
 // value adds a key of the scenario with a value from the files. It adds nothing and returns false if the value is
 // missing or has been rejected. key includes the indentation.
 func (b *builder) value(key string, p inventory.Property) bool {
-	if !b.valueFrom(key, p, b.sourceOf(p)) {
+	if !b.valueFrom(key, p, b.commentOn(p)) {
 		return false
 	}
 
@@ -69,13 +83,13 @@ func (b *builder) value(key string, p inventory.Property) bool {
 	return true
 }
 
-// valueFrom is like value for any line, with a text for its source.
-func (b *builder) valueFrom(key string, p inventory.Property, source string) bool {
+// valueFrom is like value for any line and comment.
+func (b *builder) valueFrom(key string, p inventory.Property, comment string) bool {
 	id := fmt.Sprint(key, p.Location)
 	if p.Value == "" || b.rejected[id] {
 		return false
 	}
-	b.cite(key+": "+writer.Value(configfile.WithDefaults(p.Value)), source)
+	b.out.Commented(key+": "+writer.Value(configfile.WithDefaults(p.Value)), comment)
 	b.markOptional(id, p.Location)
 	return true
 }
@@ -163,9 +177,9 @@ func (b *builder) writeSetting(indent string, scope kafkaconfig.SettingScope, s 
 		b.guess(key, writer.Value(configfile.WithDefaults(s.Value)), s.doubt)
 		b.markOptional(fmt.Sprint(key, s.Location), s.Location)
 	case s.framework != "":
-		b.valueFrom(key, s.Property, "default of "+s.framework)
+		b.valueFrom(key, s.Property, scenario.ImpliedComment+" default of "+s.framework)
 	default:
-		b.valueFrom(key, s.Property, b.sourceOf(s.Property))
+		b.valueFrom(key, s.Property, b.commentOn(s.Property))
 	}
 }
 

@@ -17,6 +17,9 @@ import (
 // usualPartitionCount is the guess for the partitions of a topic.
 const usualPartitionCount = 12
 
+// defaultOfKafka is the basis of a value that the files leave to the broker.
+const defaultOfKafka = "default of Kafka"
+
 // A topic is a topic of the scenario.
 type topic struct {
 	inventory.Topic
@@ -123,8 +126,7 @@ func (b *builder) writeTopics() {
 			partitions = b.brokerDefault("num.partitions")
 		}
 		if t.isDefined && t.File != "" && b.Cluster.Format == inventory.Strimzi {
-			// Kafka's default applies.
-			partitions = cmp.Or(partitions, inventory.Property{Value: "1", Location: t.Location})
+			partitions = cmp.Or(partitions, inventory.Property{Value: "1", Location: t.Location, Basis: defaultOfKafka})
 		}
 		if !b.guessCreatedSize("    partitions", t, inventory.CodePartitions) {
 			b.count("    partitions", partitions, usualPartitionCount, "the files do not give it")
@@ -148,8 +150,6 @@ func (b *builder) writeReplicationFactor(t *topic) {
 	case n > b.brokerCount:
 		b.guess(key, b.brokerCount, fmt.Sprintf("%s has %d, but the cluster has only %s",
 			replicas.Location, n, format.Count(b.brokerCount, "broker")))
-	case n == 1 && replicas.File == "":
-		b.cite(key+": 1", "default of Kafka")
 	default:
 		b.count(key, replicas, min(usualNodeCount, b.brokerCount), reason)
 	}
@@ -194,11 +194,13 @@ func (b *builder) replicationOf(t *topic) (replicas inventory.Property, isAbsent
 		strings.EqualFold(configfile.WithDefaults(b.brokerDefault("auto.create.topics.enable").Value), "false")
 	switch {
 	case isSet(t.ReplicationFactor):
-		return inventory.Property{Value: t.ReplicationFactor.Value, Location: t.ReplicationFactor.Location}, false
+		replicas = t.ReplicationFactor
+		replicas.Name = ""
+		return replicas, false
 	case brokerDefault.Value != "" && (brokerDefault.Value != "1" || !isCreatedElsewhere || brokers == 1):
 		return brokerDefault, false
 	case brokers == 1:
-		return inventory.Property{Value: "1", Location: c.Brokers.Location}, false
+		return inventory.Property{Value: "1", Location: c.Brokers.Location, Basis: "there is only one broker"}, false
 	case c.Format == "" || c.Format == inventory.ToolOutput: // The tools omit the settings in the brokers' files.
 		return replicas, true
 	case c.HasUnknownDefaults:
@@ -212,7 +214,7 @@ func (b *builder) replicationOf(t *topic) (replicas inventory.Property, isAbsent
 	case t.isDefined:
 		replicas.Location = t.Location
 	}
-	// Kafka's default
+	replicas.Basis = defaultOfKafka
 	replicas.Name = DefaultReplicationSetting
 	replicas.Value = "1"
 	return replicas, false

@@ -9,6 +9,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // Neither tool reports where a value comes from. A tracer first gives each line of the output the most
@@ -119,13 +121,16 @@ func (t *tracer) guessOrigins() {
 
 func readDocuments(documents []document) (lines []*line) {
 	for i, d := range documents {
-		lines = append(lines, readLines(i, d.Text)...)
+		lines = append(lines, readLines(i, exponentRegex().ReplaceAllStringFunc(d.Text, yamltree.WithoutExponent))...)
 	}
 	for _, l := range lines {
 		l.words = l.words.with(l.resource.name)
 	}
 	return lines
 }
+
+// exponentRegex matches a large number as Helm prints it. The values have it written out.
+var exponentRegex = regex.Lazy(`\d(\.\d+)?e\+\d+`)
 
 // sourceOf returns the index of the file that a document comes from, or -1.
 func (t *tracer) sourceOf(document int) int {
