@@ -157,7 +157,7 @@ func (f *Finder) ClientsOfSettings(file string) []Client {
 // withParents returns a folder and those above it, as far as its path names them.
 func withParents(folder string) []string {
 	folders := []string{path.Clean(folder)}
-	for last := folders[0]; last != "." && last != "/" && path.Base(last) != ".."; last = path.Dir(last) {
+	for last := folders[0]; last != "." && last != "/"; last = path.Dir(last) {
 		folders = append(folders, path.Dir(last))
 	}
 	return folders

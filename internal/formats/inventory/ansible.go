@@ -1,7 +1,6 @@
 package inventory
 
 import (
-	"cmp"
 	"path"
 	"slices"
 	"strings"
@@ -175,13 +174,11 @@ func ansibleSettings(key string, value *yamltree.Node) []Property {
 		}
 		return all
 	}
-	names := []string{
-		cmp.Or(
-			map[string]string{
-				"min_isr": "min_insync_replicas", "replication_factor": "default_replication_factor",
-			}[name], name,
-		),
+	aliases := map[string]string{"min_isr": minISRSetting, "replication_factor": defaultReplicasSetting}
+	if setting := aliases[name]; setting != "" {
+		return []Property{guessed("the variable "+key, configfile.PropertyOf(value, setting))}
 	}
+	names := []string{name}
 	for _, prefix := range []string{"broker_", "server_", "config_", "conf_"} {
 		if rest, found := strings.CutPrefix(name, prefix); found {
 			names = append(names, rest)

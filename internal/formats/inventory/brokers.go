@@ -246,6 +246,9 @@ func sumOfSizes(sizes ...Property) Property {
 	for _, size := range sizes {
 		if n, ok := quantity.KubernetesMebibytes(size.Value); ok {
 			mebibytes += n
+			if total.Value != "" {
+				size.Basis = "the sum of the volumes"
+			}
 			total = size
 			total.Value = strconv.Itoa(mebibytes) + " MiB"
 			if mebibytes%1024 == 0 {

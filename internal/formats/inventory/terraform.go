@@ -11,7 +11,6 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/stage"
-	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // maxModuleDepth limits the nesting of local modules, which may call each other in a cycle.
@@ -34,8 +33,6 @@ func (r *reader) importTerraform() {
 	r.claimFilesOfTopics(firstTopic)
 }
 
-var localSourceRegex = regex.Lazy(`source\s*=\s*"(\.[^"]*)"`)
-
 // findTerraformModules returns the modules that may concern Kafka. roots holds those that no other one calls.
 func (r *reader) findTerraformModules() (roots, modules []*terraformModule) {
 	isSeen := map[string]bool{}
@@ -43,9 +40,8 @@ func (r *reader) findTerraformModules() (roots, modules []*terraformModule) {
 	for range maxModuleDepth { // A caller supplies inputs even if it does not mention Kafka.
 		for _, f := range r.terraform {
 			dir := path.Dir(f.Path)
-			isCaller := func(source []string) bool { return isSeen[path.Join(dir, source[1])] }
 			if !isSeen[dir] && (clue.ContainsAny(f.Text, "kafka", "msk", "redpanda") ||
-				slices.ContainsFunc(localSourceRegex().FindAllStringSubmatch(f.Text, -1), isCaller)) {
+				slices.ContainsFunc(localModulesIn(f), func(called string) bool { return isSeen[called] })) {
 				isSeen[dir] = true
 				modules = append(modules, r.newTerraformModule(dir, files))
 			}
@@ -297,6 +293,7 @@ func (r *reader) importMSKCluster(m *terraformModule, b, configuration *hclsynta
 	perZone, _ := Count(m.attribute(b.Body, "broker_per_zone"))
 	if zones, _ := Count(c.RackCount); perZone*zones > 0 {
 		c.Brokers = countAt(perZone*zones, m.attribute(b.Body, "broker_per_zone").Location)
+		c.Brokers.Basis = "the brokers of all zones"
 	}
 	r.checkSubnetsOfMSK(c)
 	c.deriveZonesOfMSK()

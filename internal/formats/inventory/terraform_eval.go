@@ -336,7 +336,7 @@ func (m *terraformModule) length(e hclsyntax.Expression) Property {
 	}
 	value := m.evaluate(e)
 	if value.IsKnown() && !value.IsNull() && value.CanIterateElements() && value.LengthInt() > 0 {
-		return countAt(value.LengthInt(), locationOf(e.Range()))
+		return countAt(value.LengthInt(), locationOf(m.definitionOf(e).Range()))
 	}
 	return Property{}
 }
@@ -354,7 +354,7 @@ func (m *terraformModule) settings(e hclsyntax.Expression) (all []Property, ok b
 	case *hclsyntax.TemplateExpr:
 		return m.settingsOfParts(m.constantParts(e))
 	}
-	if parts := m.partsOfFile(e); parts != nil {
+	if parts := slices.Concat(m.partsOfFile(e), m.partsOfJoin(e)); parts != nil {
 		return m.settingsOfParts(parts)
 	}
 	all, ok = settingsOfValue(m.evaluate(e), locationOf(e.Range()))

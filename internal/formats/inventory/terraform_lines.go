@@ -232,10 +232,27 @@ func (m *terraformModule) constantOf(e hclsyntax.Expression) *hclsyntax.LiteralV
 // constantParts returns the parts of a template as constants. A literal part keeps its lines.
 func (m *terraformModule) constantParts(template *hclsyntax.TemplateExpr) (parts []hclsyntax.Expression) {
 	for _, part := range template.Parts {
+		if text, isText := m.definitionOf(part).(*hclsyntax.TemplateExpr); isText && text.IsStringLiteral() {
+			part = text.Parts[0]
+		}
 		if _, isLiteral := part.(*hclsyntax.LiteralValueExpr); !isLiteral {
 			part = m.constantOf(part)
 		}
 		parts = append(parts, part)
+	}
+	return parts
+}
+
+// partsOfJoin is like constantParts for a call that joins a list of lines. It returns nil for other expressions.
+func (m *terraformModule) partsOfJoin(e hclsyntax.Expression) (parts []hclsyntax.Expression) {
+	call, isCall := e.(*hclsyntax.FunctionCallExpr)
+	if !isCall || call.Name != "join" || len(call.Args) != 2 {
+		return nil
+	}
+	if list, isList := m.definitionOf(call.Args[1]).(*hclsyntax.TupleConsExpr); isList {
+		for _, item := range list.Exprs {
+			parts = append(parts, m.constantOf(item), m.constantOf(call.Args[0]))
+		}
 	}
 	return parts
 }

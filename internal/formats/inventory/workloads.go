@@ -431,7 +431,7 @@ func addCounts(total, more Property) Property {
 	case !isKnown:
 		return total
 	}
-	return countAt(before+added, total.Location)
+	return implied("the sum of several counts", countAt(before+added, total.Location))
 }
 
 // isLocalAddress reports whether an address of ZooKeeper or a controller is in the same pod.

@@ -51,13 +51,14 @@ func (b *builder) commentOn(p inventory.Property) string {
 	}
 
 	related := scenario.SeeAlso + p.Location.String()
+	if p.File == "" || (b.IsDay && p.Location == b.Cluster.Location) {
+		related = ""
+	}
 	switch {
 	case p.Basis == "":
 		return scenario.SourceComment + " " + p.Location.String()
 	case p.IsGuess && b.IsDay:
 		return scenario.GuessComment + " " + p.Basis + related
-	case p.File == "" || (b.IsDay && p.Location == b.Cluster.Location):
-		related = ""
 	}
 	return scenario.ImpliedComment + " " + p.Basis + related
 }

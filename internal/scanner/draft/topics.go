@@ -125,7 +125,7 @@ func (b *builder) writeTopics() {
 		if !isSet(partitions) {
 			partitions = b.brokerDefault("num.partitions")
 		}
-		if t.isDefined && t.File != "" && b.Cluster.Format == inventory.Strimzi {
+		if t.isDefined && !t.IsUnnamed && t.File != "" && b.Cluster.Format == inventory.Strimzi {
 			partitions = cmp.Or(partitions, inventory.Property{Value: "1", Location: t.Location, Basis: defaultOfKafka})
 		}
 		if !b.guessCreatedSize("    partitions", t, inventory.CodePartitions) {
@@ -215,6 +215,7 @@ func (b *builder) replicationOf(t *topic) (replicas inventory.Property, isAbsent
 		replicas.Location = t.Location
 	}
 	replicas.Basis = defaultOfKafka
+	replicas.IsGuess = len(c.OpaqueLines) > 0 // An unknown image or role may have its own.
 	replicas.Name = DefaultReplicationSetting
 	replicas.Value = "1"
 	return replicas, false

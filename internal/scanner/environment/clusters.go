@@ -92,7 +92,7 @@ func shortName(c *inventory.Cluster, all []*inventory.Cluster) string {
 			shared = max(shared, clue.Nearness(c.File, other.File))
 		}
 	}
-	elements := strings.Split(strings.TrimPrefix(strings.TrimSuffix(c.File, path.Ext(c.File)), "./"), "/")
+	elements := strings.Split(strings.TrimSuffix(c.File, path.Ext(c.File)), "/")
 	switch {
 	case shared >= len(elements):
 		return ""

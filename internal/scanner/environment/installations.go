@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
+	"github.com/kafkasim/kafkasim/internal/formats/stage"
 )
 
 // This file separates alternative installations whose paths name no environment, such as install/aws and install/gcp.
@@ -15,9 +16,7 @@ import (
 // either the inventory's cluster has such items of its own, or they are deployed with a cluster of the same name.
 func leaveOutInstallation(v *inventory.Inventory, other *inventory.Cluster) {
 	own := v.Clusters[0]
-	isNearer := func(file string, a, b *inventory.Cluster) bool {
-		return clue.Nearness(file, a.File) > clue.Nearness(file, b.File)
-	}
+	isNearer := func(file string, a, b *inventory.Cluster) bool { return compareNearness(a.File, b.File, file) < 0 }
 	isForeign := func(file string) bool { return isNearer(file, other, own) }
 	hasOwn := map[bool]bool{} // by whether the applications are containers
 	for i := range v.Applications {
@@ -30,6 +29,9 @@ func leaveOutInstallation(v *inventory.Inventory, other *inventory.Cluster) {
 
 	if hasOwn[true] || (own.Name == other.Name && own.Format == other.Format) {
 		removeDeployments(v, isForeign)
+		v.Topics = without(v.Topics, func(t inventory.Topic) bool {
+			return t.ClusterName == other.Name && isForeign(t.File)
+		})
 	}
 	if hasOwn[false] || hasOwnCode {
 		v.Programs = without(v.Programs, func(p *inventory.Program) bool { return isForeign(p.File) })
@@ -42,14 +44,12 @@ func leaveOutInstallation(v *inventory.Inventory, other *inventory.Cluster) {
 // WithoutCopies returns an inventory with one copy of each container that several folders or files define under the
 // same name. The one nearest to the cluster is kept, and all that is deployed with the others is left out.
 func WithoutCopies(v inventory.Inventory) inventory.Inventory {
-	distance := func(a inventory.Application) int {
-		if len(v.Clusters) == 0 {
-			return 0
-		}
-		return -clue.Nearness(a.File, v.Clusters[0].File)
-	}
 	all := slices.Clone(v.Applications)
-	slices.SortStableFunc(all, func(a, b inventory.Application) int { return distance(a) - distance(b) })
+	if len(v.Clusters) > 0 {
+		slices.SortStableFunc(all, func(a, b inventory.Application) int {
+			return compareNearness(a.File, b.File, v.Clusters[0].File)
+		})
+	}
 	for i, a := range all {
 		k := slices.IndexFunc(all[:i], func(kept inventory.Application) bool {
 			return kept.Line > 0 && kept.File != a.File && kept.Name == a.Name && kept.Namespace == a.Namespace &&
@@ -72,6 +72,20 @@ func WithoutCopies(v inventory.Inventory) inventory.Inventory {
 		})
 	}
 	return v
+}
+
+// compareNearness is negative if the path a is nearer to a file than b. Between equally near ones, the words that
+// they share with the file decide, so that apps/aws/billing.yaml belongs to kafka/aws/cluster.yaml.
+func compareNearness(a, b, file string) int {
+	if difference := clue.Nearness(b, file) - clue.Nearness(a, file); difference != 0 {
+		return difference
+	}
+	countShared := func(name string) int {
+		return len(slices.DeleteFunc(stage.Words(name), func(word string) bool {
+			return (isGeneric(word) && !stage.IsRegion(word)) || !slices.Contains(stage.Words(file), word)
+		}))
+	}
+	return countShared(b) - countShared(a)
 }
 
 // alternativeOf returns the folder in which alone a path differs from another, or else the path itself.

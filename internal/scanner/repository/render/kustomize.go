@@ -33,8 +33,7 @@ type KustomizeJob struct {
 }
 
 const (
-	// mountPoint is deep enough for the paths that start with "..".
-	mountPoint = "/_/_/_/_/_/_/_/_/_/_/_/_"
+	mountPoint = "/repository"
 	// wrapperFolder has the kustomization that includes the job's own. It is outside mountPoint, because a
 	// kustomization cannot include a folder above it.
 	wrapperFolder = "/wrapper"
