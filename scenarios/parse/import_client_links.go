@@ -18,12 +18,12 @@ import (
 const (
 	ExplicitTopic = "topic"         // a framework's key or the code gives the topic of this kind of client
 	DefaultTopic  = "defaultTopic"  // source code uses the topic unless a deployment names another
-	DirectedTopic = "directedTopic" // the application's own key names Kafka, and suggests this kind of client
+	DirectedTopic = "directedTopic" // a Kafka topic, which a name or the code only suggests for this client
 	LikelyTopic   = "likelyTopic"   // the application's own key names a topic, which may be for another client or system
 	GuessedGroup  = "guessedGroup"
 )
 
-// IsGuessedTopic reports whether only the name of its key links one of a client's topics to it.
+// IsGuessedTopic reports whether the files do not state that a client uses one of its topics.
 func IsGuessedTopic(p configfile.Property) bool {
 	return p.Name == DirectedTopic || p.Name == LikelyTopic
 }

@@ -191,8 +191,8 @@ func (f *applicationFile) channels() []string {
 	}
 	all = slices.DeleteFunc(all, func(channel string) bool {
 		_, scope := splitChannelName(channel)
-		isProducer := f.valueOf(channel, "group.id") == "" &&
-			directionRegexes[kafkaconfig.ProducerScope]().MatchString(keyWords(channel))
+		isProducer := directionRegexes[kafkaconfig.ProducerScope]().MatchString(keyWords(channel)) &&
+			!directionRegexes[kafkaconfig.ConsumerScope]().MatchString(keyWords(channel))
 		return scope == 0 && !slices.Contains(configured, channel) &&
 			isProducer != (f.owner.scope == kafkaconfig.ProducerScope)
 	})

@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"cmp"
 	"path"
 	"slices"
 	"strings"
@@ -46,6 +47,10 @@ type CodeClient struct {
 	IsHandlerRead                bool       // the order of processing and commit was checked
 	EarlyCommit                  EarlyCommit
 }
+
+// PossibleTopic names those of a CodeClient's Topics that are one of several values of an expression. Types are not
+// resolved, so some may belong to another object.
+const PossibleTopic = "possibleTopic"
 
 // An EarlyCommit is a line because of which a consumer commits records that it has not processed. The zero value
 // stands for none.
@@ -140,11 +145,8 @@ func (r *reader) addCode(f File) {
 	if len(f.Code.Clients)+len(f.Code.Topics)+len(f.Code.EarlyChannels) == 0 {
 		return
 	}
-	libraries, root := r.dependencies.ClientsOf(path.Dir(f.Path))
-	if root == "" {
-		module, _, _ := strings.Cut(path.Dir(f.Path)+"/", "src/main/")
-		root = configfile.ApplicationDir(path.Join(module, "file"))
-	}
+	libraries, _ := r.dependencies.ClientsOf(path.Dir(f.Path))
+	root := cmp.Or(r.projectOf(f.Path), configfile.ApplicationDir(f.Path))
 	i := slices.IndexFunc(r.Programs, func(p *Program) bool { return p.Root == root })
 	if i < 0 {
 		a := Application{

@@ -176,10 +176,10 @@ func (r *reader) programAround(file string) (nearest *Program) {
 	return nearest
 }
 
-// projectOf returns the folder of the dependency file or Maven module that a file belongs to, or "".
+// projectOf returns the folder of the nearest dependency file or Maven module that a file belongs to, or "".
 func (r *reader) projectOf(file string) string {
 	_, root := r.dependencies.ClientsOf(path.Dir(file))
-	if module, _, isModule := strings.Cut(file, "src/main/"); isModule && root == "" {
+	if module, _, isModule := strings.Cut(file, "src/main/"); isModule && len(module) >= len(root) {
 		return path.Clean(module)
 	}
 	return root

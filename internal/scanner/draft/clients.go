@@ -227,7 +227,7 @@ func (b *builder) linkBySettings(c *client) {
 	for _, p := range c.Topics {
 		// The findings of an audit need a location, and are about the settings rather than the topic.
 		if p.Name == parse.LikelyTopic || (p.Name == parse.DirectedTopic && b.IsDay) {
-			c.topicDoubt = "only the name of the key in " + p.Location.String() + " suggests that this client uses it"
+			c.topicDoubt = p.Location.String() + " names a topic, but does not show that this client uses it"
 		}
 		if inventory.IsTopicPattern(p.Value) {
 			continue

@@ -287,6 +287,8 @@ func (c *codeImporter) importTopicsAndGroup() {
 			name.Name = parse.ExplicitTopic
 			if name.Location == p.Location && name.Value != p.Value {
 				name.Name = parse.DefaultTopic
+			} else if p.Name == inventory.PossibleTopic {
+				name.Name = parse.DirectedTopic
 			}
 			c.Topics = append(c.Topics, name)
 		}

@@ -191,7 +191,13 @@ func alternatives(v value) (all []configfile.Property) {
 func (e *evaluator) topics(config value) (all []configfile.Property) {
 	for _, b := range config.bindings {
 		if syntax.HasWord(topicKeys, b.key) {
-			all = append(all, alternatives(e.evaluate(b.node, b.frame))...)
+			v := e.evaluate(b.node, b.frame)
+			for _, p := range alternatives(v) {
+				if len(v.texts) > 1 && !v.isList {
+					p.Name = inventory.PossibleTopic
+				}
+				all = append(all, p)
+			}
 		}
 	}
 	return all
