@@ -119,6 +119,9 @@ func (b *builder) findClients(scope kafkaconfig.SettingScope) []source {
 			if p.IsConfiguredBy(s.application) {
 				markEarlyChannels(inFiles[k].clients, p)
 			}
+			if p.IsConfiguredBy(s.application) && b.IsDay && len(inCode[i].clients) == 0 && len(p.Clients) > 0 {
+				doubtLibraries(inFiles[k].clients, scope)
+			}
 		}
 	}
 	return append(inFiles, inCode...)
@@ -131,6 +134,16 @@ func hasOtherGroup(c *parse.ApplicationClient, others []parse.ApplicationClient)
 			others,
 			func(other parse.ApplicationClient) bool { return other.Group.Value == c.Group.Value },
 		)
+}
+
+// doubtLibraries marks the libraries of clients that the code of their project does not create. Their settings may be
+// for another program.
+func doubtLibraries(clients []parse.ApplicationClient, scope kafkaconfig.SettingScope) {
+	for i := range clients {
+		if c := &clients[i]; c.Framework == "" && c.Library.Package != "" {
+			c.Library.Doubt = c.Library.Location.String() + " lists it, but the code creates no " + scope.String()
+		}
+	}
 }
 
 // markEarlyChannels marks the consumers whose channels a program acknowledges first.

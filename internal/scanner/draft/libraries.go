@@ -68,6 +68,8 @@ func (b *builder) writeClientLibrary(c *client) {
 	}
 	switch _, isGuess := library.Version(); {
 	case version == "":
+	case library.Doubt != "" && !isGuess:
+		b.guess("    client_version", strconv.Quote(version), "the library is a guess")
 	case isGuess:
 		b.guess("    client_version", strconv.Quote(version),
 			library.VersionSource.String()+" also allows older versions with other defaults")
