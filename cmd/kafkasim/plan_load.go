@@ -9,7 +9,6 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/rewrite"
 	"github.com/kafkasim/kafkasim/internal/formats/suggested"
 	"github.com/kafkasim/kafkasim/internal/planning"
-	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/capacity"
@@ -62,7 +61,7 @@ func (s *session) readPlanWorkload(
 	case len(blanks) > 0:
 		w.assumedLoadNote = "rates marked fill-in count as 0; set them with --set"
 	case slices.ContainsFunc(planning.GuessedRates(w.spec), func(g scenario.Guess) bool {
-		return !strings.HasPrefix(g.Reason, draft.ShareOfKnownTraffic)
+		return !g.IsShareOfKnownTraffic()
 	}):
 		w.hasGuessedRates = true
 		w.assumedLoadNote = "the produce rate is a guess; set it with --in, as in --in 50MB/s, " +

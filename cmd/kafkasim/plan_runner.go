@@ -18,6 +18,7 @@ func (s *session) planRunner(o *planOptions) *planning.Runner {
 		HasStandby:      o.hasStandby,
 		MaxTime:         o.maxTime,
 		Judge: func(ctx context.Context, spec *scenario.Spec, options study.Options) (*study.Result, error) {
+			spec = spec.WithoutLoadGuesses() // A plan varies or names them itself, and its searches need verdicts.
 			return s.judge(ctx, spec, options, s.newProgressDisplay(spec, o.quiet))
 		},
 		Explain: func(ctx context.Context, judged *study.Result) (*result.Set, error) {

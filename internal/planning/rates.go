@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -27,7 +26,7 @@ func AssumeRate(spec *scenario.Spec) (total unit.ByteRate, note string) {
 func GuessedRates(spec *scenario.Spec) []scenario.Guess {
 	return slices.DeleteFunc(slices.Clone(spec.Guesses), func(g scenario.Guess) bool {
 		isGuessedCurve := strings.HasSuffix(g.Path, ".rate.peak") &&
-			!strings.HasPrefix(g.Reason, draft.ShareOfKnownTraffic)
+			!g.IsShareOfKnownTraffic()
 		return g.Key() != "rate" && !isGuessedCurve
 	})
 }

@@ -46,7 +46,8 @@ func (r *Result) needsFix() bool {
 	all := r.Set.Objectives
 	isAnyMissed := result.IsAnyBeyondLimit(all)
 	return len(all) == 0 || slices.ContainsFunc(all, func(o result.ObjectiveResult) bool {
-		return scenario.IsOfOwnRuns(o.Metric) && (o.IsBeyondLimit() || (!isAnyMissed && o.Verdict != result.Pass))
+		isOpen := o.Verdict != result.Pass && !o.RestsOnGuesses()
+		return scenario.IsOfOwnRuns(o.Metric) && (o.IsBeyondLimit() || (!isAnyMissed && isOpen))
 	})
 }
 

@@ -40,6 +40,8 @@ type About struct {
 	ReplacedGroups      []string // those of UnrecoverableGroups that the RTO without a label does not cover
 
 	UnreadTopics []string // the labels of the topics that receive records and that no group reads
+
+	Guesses []scenario.LoadGuess // the guessed rates and processing times
 }
 
 // GroupsWithoutRTO returns the UnrecoverableGroups that keep a metric from ever having a value.
@@ -89,6 +91,7 @@ func NewAbout(spec *scenario.Spec) About {
 		ZoneClients: zones.Describe(spec),
 
 		UnreadTopics: unreadTopics(spec),
+		Guesses:      spec.LoadGuesses(),
 	}
 	if len(spec.Files) > 0 {
 		if sources, usesFiles := spec.SummarizeSettingSources(); usesFiles {

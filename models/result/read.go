@@ -15,6 +15,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/playback"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Read parses a Set written by WriteJSON. Writing the result again produces identical bytes.
@@ -140,6 +141,8 @@ type (
 		UnrecoverableGroups []string            `json:"unrecoverable_groups,omitempty"`
 		ReplacedGroups      []string            `json:"replaced_groups,omitempty"`
 		UnreadTopics        []string            `json:"unread_topics,omitempty"`
+
+		Guesses []scenario.LoadGuess `json:"guesses,omitempty"`
 	}
 	strandedGroupJSON struct {
 		Group      string `json:"group"`
@@ -167,6 +170,8 @@ type (
 		AssumesELR    bool    `json:"assumes_elr,omitempty"`
 		Withheld      string  `json:"withheld,omitempty"`
 		Basis         string  `json:"basis,omitempty"`
+
+		GuessedKeys []string `json:"guesses,omitempty"`
 	}
 	recordCountJSON struct {
 		MeanPerRun     Figure `json:"mean"`
@@ -344,7 +349,7 @@ func (o *objectiveJSON) decode(errs *decodeErrors) ObjectiveResult {
 		Expression: o.Expression, Metric: o.Metric, Limit: limit, Verdict: v, Observed: float64(o.ObservedValue),
 		CI95: decodeInterval(o.CI95, location, errs), Unit: o.Unit, Words: o.Explanation,
 		Basis: basis, Needs: o.RunsNeeded, Caveat: o.Caveat,
-		Withheld: withheld, AssumesELR: o.AssumesELR,
+		Withheld: withheld, AssumesELR: o.AssumesELR, GuessedKeys: o.GuessedKeys,
 	}
 }
 

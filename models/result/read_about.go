@@ -28,6 +28,7 @@ func (f *scenarioInfoJSON) decode(errs *decodeErrors) About {
 		UnrecoverableGroups: f.UnrecoverableGroups,
 		ReplacedGroups:      f.ReplacedGroups,
 		UnreadTopics:        f.UnreadTopics,
+		Guesses:             f.Guesses,
 	}
 	for _, g := range f.StrandedGroups {
 		a.StrandedGroups = append(a.StrandedGroups, scenario.StrandedGroup{

@@ -268,6 +268,8 @@ type ObjectiveResult struct {
 	// verdict Inconclusive. It is NoData otherwise.
 	Withheld Verdict
 	Basis    VerdictBasis // what Words cites as the reason for the verdict
+	// GuessedKeys holds the paths of the guessed rates and processing times that make a lag inconclusive.
+	GuessedKeys []string
 	// WorstGroup is the group that decided the verdict, if the objective limits the lag of each of several groups.
 	// JSON does not store it.
 	WorstGroup string
@@ -305,8 +307,14 @@ var verdictBasisNames = []string{
 	BySearch:        "search",
 }
 
-// IsMissed reports whether the figures miss the objective, even if that verdict is withheld.
-func (o *ObjectiveResult) IsMissed() bool { return o.Verdict == Fail || o.Withheld == Fail }
+// RestsOnGuesses reports whether the objective has no verdict until the user supplies its GuessedKeys.
+func (o *ObjectiveResult) RestsOnGuesses() bool { return len(o.GuessedKeys) > 0 }
+
+// IsMissed reports whether the figures miss the objective, even if that verdict is withheld. A figure that rests on
+// guesses misses nothing, so it gets no fix.
+func (o *ObjectiveResult) IsMissed() bool {
+	return o.Verdict == Fail || (o.Withheld == Fail && !o.RestsOnGuesses())
+}
 
 // IsBeyondLimit reports whether the objective is missed, or would be if further runs confirmed its observed value.
 // Such an objective gets a cause.

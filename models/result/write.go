@@ -145,6 +145,7 @@ func (a *About) toJSON() *scenarioInfoJSON {
 		UnrecoverableGroups: a.UnrecoverableGroups,
 		ReplacedGroups:      a.ReplacedGroups,
 		UnreadTopics:        a.UnreadTopics,
+		Guesses:             a.Guesses,
 	}
 	for _, g := range a.StrandedGroups {
 		f.StrandedGroups = append(f.StrandedGroups, strandedGroupJSON{
@@ -187,6 +188,7 @@ func (o *ObjectiveResult) toJSON() objectiveJSON {
 		Caveat:        o.Caveat,
 		AssumesELR:    o.AssumesELR,
 		Withheld:      withheld,
+		GuessedKeys:   o.GuessedKeys,
 		Basis:         verdictBasisNames[o.Basis],
 	}
 }

@@ -3,9 +3,7 @@ package capacity
 import (
 	"fmt"
 	"slices"
-	"strings"
 
-	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/reports/audit"
 	"github.com/kafkasim/kafkasim/reports/render"
@@ -92,7 +90,7 @@ func HasGuessedConsumers(spec *scenario.Spec) bool {
 // hasGuessedTopicRates reports whether only the total rate of several topics is known.
 func hasGuessedTopicRates(spec *scenario.Spec) bool {
 	return len(spec.Topics) > 1 && slices.ContainsFunc(spec.Guesses, func(g scenario.Guess) bool {
-		return strings.HasPrefix(g.Reason, draft.ShareOfKnownTraffic)
+		return g.IsShareOfKnownTraffic()
 	})
 }
 

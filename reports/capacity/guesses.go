@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/regex"
-	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/models/plan/guess"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -49,8 +48,8 @@ func IsOverridden(g scenario.Guess, overrides []scenario.Override) bool {
 // convert bytes to records with the guessed record size, so smaller records cannot excuse an overload.
 func contradictsKnownTraffic(v *guess.Value, holds bool) bool {
 	isRateImported := strings.Contains(v.RateLine, scenario.SourceComment) ||
-		strings.Contains(v.RateLine, draft.ShareOfKnownTraffic)
-	return strings.HasPrefix(v.Reason, draft.ShareOfKnownTraffic) ||
+		strings.Contains(v.RateLine, scenario.ShareOfKnownTraffic)
+	return v.IsShareOfKnownTraffic() ||
 		(!holds && isRateImported && v.Key() == "record_size")
 }
 
@@ -98,7 +97,7 @@ func nameGuesses(spec *scenario.Spec, isSelected func(scenario.Guess) bool) (nam
 	previous := ""
 	counts := map[string]int{}
 	for _, g := range spec.Guesses {
-		if !isSelected(g) || isPlaceholderGroup(g) || strings.HasPrefix(g.Reason, draft.ShareOfKnownTraffic) {
+		if !isSelected(g) || isPlaceholderGroup(g) || g.IsShareOfKnownTraffic() {
 			continue
 		}
 		g.Path = curveKeyRegex().ReplaceAllString(g.Path, ".rate")

@@ -52,6 +52,7 @@ func Compare(a, b Input, o Options) (*Comparison, error) {
 	}
 	c := &Comparison{
 		HardwareGuess:         cmp.Or(a.Set.HardwareGuess, b.Set.HardwareGuess),
+		Guesses:               guessesOfEither(a.Set, b.Set),
 		Version:               o.KafkasimVersion,
 		A:                     a.toResultDescription(),
 		B:                     b.toResultDescription(),

@@ -6,6 +6,7 @@ import (
 	"io"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A Comparison is the outcome of comparing result B with result A. `kafkasim compare --json` writes
@@ -16,6 +17,7 @@ type Comparison struct {
 	// kafkasim version that made the comparison
 	Version       string                `json:"version"`
 	HardwareGuess *result.HardwareGuess `json:"hardware_guess,omitempty"` // of the first result that has one
+	Guesses       []scenario.LoadGuess  `json:"guesses,omitempty"`        // of either result
 	A             ResultDescription     `json:"a"`
 	B             ResultDescription     `json:"b"`
 	// whether replication r of both results used the same random numbers

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/stats"
@@ -231,4 +232,12 @@ func relayResultWarnings(warnf func(string, ...any), side string, warnings []dia
 		warnf("%s: %s of %d runs were disturbed by an outside cause, but are included",
 			side, format.Number(float64(disturbed)), repetitions)
 	}
+}
+
+// guessesOfEither returns the guessed rates and processing times of two results, each once.
+func guessesOfEither(a, b *result.Set) []scenario.LoadGuess {
+	onlyInB := slices.DeleteFunc(slices.Clone(b.About.Guesses), func(g scenario.LoadGuess) bool {
+		return slices.Contains(a.About.Guesses, g)
+	})
+	return slices.Concat(a.About.Guesses, onlyInB)
 }

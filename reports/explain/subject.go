@@ -168,7 +168,11 @@ func subjectOfObjective(spec *scenario.Spec, set *result.Set, index int) result.
 	o := &spec.Objectives[index]
 	if p := set.Continuation.EndlessProblemOf(o.Expression, o.Metric); p != nil &&
 		set.Objectives[index].Basis == result.ByOpenEnd {
-		subject, isMeasured := SubjectOf(spec, set, p.Metric)
+		metric := p.Metric
+		if judged := set.Objectives[index].Metric; judged != o.Metric { // The other groups' lag rests on guesses.
+			metric = judged
+		}
+		subject, isMeasured := SubjectOf(spec, set, metric)
 		if !isMeasured { // A loss that begins after the end follows from a stall or lag, which is listed first.
 			subject, _ = SubjectOf(spec, set, set.Continuation.Problems[0].Metric)
 		}

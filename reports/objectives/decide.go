@@ -26,6 +26,7 @@ type limitation struct {
 	reason string
 	// mayOverstate is true if the figure can also be too bad, so that a failure does not stand either.
 	mayOverstate bool
+	guessedKeys  []string // see result.ObjectiveResult.GuessedKeys
 }
 
 // decide returns the verdict on an objective. out is what the figure would give if it were complete. All verdicts of
@@ -43,7 +44,7 @@ func decide(o *scenario.Objective, out objectiveOutcome, limitations []limitatio
 			}
 		case guessed:
 			if out.isMetSoFar() || (l.mayOverstate && out.verdict != result.NoData) {
-				out = withhold(out, l.reason)
+				out = withhold(out, l)
 			}
 		}
 	}
@@ -76,7 +77,7 @@ func (out *objectiveOutcome) isMetSoFar() bool {
 }
 
 // withhold makes a verdict inconclusive for a reason that more runs do not change.
-func withhold(out objectiveOutcome, reason string) objectiveOutcome {
+func withhold(out objectiveOutcome, l limitation) objectiveOutcome {
 	withheld := out.withheld
 	if out.isMetSoFar() {
 		withheld = result.Pass
@@ -84,9 +85,14 @@ func withhold(out objectiveOutcome, reason string) objectiveOutcome {
 		withheld = result.Fail
 	}
 	state := map[result.Verdict]string{result.Pass: "met, but ", result.Fail: "missed, but "}[withheld]
-	return objectiveOutcome{
-		verdict: result.Inconclusive, withheld: withheld, estimate: out.estimate, reason: state + reason,
+	inconclusive := objectiveOutcome{
+		verdict: result.Inconclusive, withheld: withheld, estimate: out.estimate, reason: state + l.reason,
+		guessedKeys: l.guessedKeys,
 	}
+	if out.basis == result.ByOpenEnd { // The figure is still only a lower bound.
+		inconclusive.basis = out.basis
+	}
+	return inconclusive
 }
 
 // holdsAtWorst reports whether an objective is met if the harm is unlimited in every run.

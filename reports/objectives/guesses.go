@@ -27,10 +27,15 @@ func (ev *objectiveEvaluator) findGuesses() (all []limitation) {
 	if !isOfGroup && len(spec.Groups) == 1 {
 		group = spec.Groups[0].Name
 	}
-	dependsOnGroup := strings.HasPrefix(name, "lag.") || name == metricname.DeliveryLatency ||
-		ev.isDurableOnlyByReads(name)
-	if g, isInvented := spec.FindGuess("consumers." + group + ".group"); isInvented && dependsOnGroup {
-		add(fmt.Sprintf("only for a guessed group (%s). Add your own groups", g.Reason))
+	invented, isInvented := spec.FindGuess("consumers." + group + ".group")
+	guessedLoad := ev.guessesBehindLag(spec.LoadGuesses(), ev.coveredGroups()...)
+	switch reason := fmt.Sprintf("only for a guessed group (%s). Add your own groups", invented.Reason); {
+	case len(guessedLoad) > 0 && isInvented:
+		all = append(all, guessedLag(reason, guessedLoad))
+	case len(guessedLoad) > 0:
+		all = append(all, guessedLag("only with guesses", guessedLoad))
+	case isInvented && (isLag(name) || ev.isDurableOnlyByReads(name)):
+		add(reason)
 	}
 	if ev.results.HardwareGuess != nil { // The result then does not describe the user's cluster.
 		all = append(all, limitation{

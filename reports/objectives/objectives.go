@@ -23,21 +23,23 @@
 //   - In a result of the flow model, the batch model decides wherever it has simulated the faults (windows.go).
 //
 // These rules assume that the figure is complete. Function decide then applies its status: it may be a lower bound or
-// endless (unfinished.go), not computed (omissions.go, coverage.go), or rest on a guess (guesses.go, margin.go). The
-// status of a metric without labels is the weakest among its topics and clients. A pass within the model's margin
-// against real Kafka stays a pass, and gets a caveat.
+// endless (unfinished.go), not computed (omissions.go, coverage.go), or rest on a guess (guesses.go, guessed_lag.go,
+// margin.go). The status of a metric without labels is the weakest among its topics and clients. A pass
+// within the model's margin against real Kafka stays a pass, and gets a caveat.
 //
 // Real Kafka is measured in only a few runs. An objective that holds in every measured run passes,
 // and the verdict states the number of runs.
 package objectives
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // Evaluate stores the Verdicts in a result, and returns them.
@@ -135,25 +137,52 @@ func ExitCode(objectives []result.ObjectiveResult) int {
 }
 
 func (ev *objectiveEvaluator) evaluate(o *scenario.Objective) result.ObjectiveResult {
+	own := ev.forObjective(o)
+	out := own.decideOutcome()
+	var failures []objectiveOutcome
+	if len(out.guessedKeys) > 0 && out.withheld == result.Fail {
+		failures = own.findFailuresOfKnownGroups()
+	}
+	if len(failures) > 0 {
+		out = slices.MaxFunc(failures, func(a, b objectiveOutcome) int {
+			return cmp.Compare(a.estimate.Value, b.estimate.Value)
+		})
+	}
+
+	r := out.toResult(o, own.unit())
+	if len(failures) == 1 { // The cause and the fix then leave out the groups with guesses.
+		r.Metric += metricname.OfGroup(out.worstGroup)
+	}
+	r.Caveat = own.marginCaveat(out)
+	own.addGuessedSetupCaveat(&r)
+	if out.worstGroup != "" && out.verdict != result.NoData {
+		r.WorstGroup = out.worstGroup
+		r.Words = strings.TrimPrefix(r.Words+"; the worst group is "+r.WorstGroup, "; ")
+	}
+	return r
+}
+
+// forObjective returns an evaluator of the same results for one objective.
+func (ev *objectiveEvaluator) forObjective(o *scenario.Objective) *objectiveEvaluator {
 	own := *ev
 	own.objective = o
 	own.metric, _ = ev.results.Metric(o.Metric)
-	observed, limitations := own.observe()
+	return &own
+}
+
+// decideOutcome returns the outcome of the objective with all its limitations.
+func (ev *objectiveEvaluator) decideOutcome() objectiveOutcome {
+	observed, limitations := ev.observe()
 	if !ev.isExpectation {
-		limitations = append(limitations, own.findGuesses()...)
+		limitations = append(limitations, ev.findGuesses()...)
 	}
 	if ev.results.IsScreening {
 		limitations = append(limitations, limitation{status: guessed, reason: "the scenario was only screened"})
 	}
 
-	out := decide(o, observed, limitations)
-	r := out.toResult(o, own.unit())
-	r.Caveat = own.marginCaveat(out)
-	if observed.worstGroup != "" && out.verdict != result.NoData {
-		r.WorstGroup = observed.worstGroup
-		r.Words = strings.TrimPrefix(r.Words+"; the worst group is "+r.WorstGroup, "; ")
-	}
-	return r
+	out := decide(ev.objective, observed, limitations)
+	out.worstGroup = observed.worstGroup
+	return out
 }
 
 func (ev *objectiveEvaluator) unit() string {
@@ -238,6 +267,7 @@ type objectiveOutcome struct {
 	runsNeeded int
 
 	// See result.ObjectiveResult for the following.
+	guessedKeys      []string
 	worstGroup       string
 	isMetByFlowModel bool
 	window           *result.WindowRun
@@ -257,6 +287,7 @@ func (out objectiveOutcome) toResult(o *scenario.Objective, unit string) result.
 		Basis:      out.basis,
 		Needs:      out.runsNeeded,
 
+		GuessedKeys:      out.guessedKeys,
 		IsMetByFlowModel: out.isMetByFlowModel,
 		Window:           out.window,
 	}
@@ -264,7 +295,7 @@ func (out objectiveOutcome) toResult(o *scenario.Objective, unit string) result.
 		r.Observed, r.CI95 = unknownValueAndInterval()
 	}
 	r.IsMissedByEstimate = r.Verdict == result.Inconclusive && o.Alert == nil && !math.IsNaN(r.Observed) &&
-		!satisfiesLimit(r.Observed, o.Op, o.Value)
+		!r.RestsOnGuesses() && !satisfiesLimit(r.Observed, o.Op, o.Value)
 	return r
 }
 

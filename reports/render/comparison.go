@@ -70,6 +70,7 @@ func comparisonReport(c *compare.Comparison, resultSections ...section) *documen
 		d.title = c.A.Scenario + ": A vs. B"
 	}
 	d.setCaveats(c.ScenarioWarnings, c.HasModelCaveat)
+	d.guesses = describeGuesses(c.Guesses)
 	d.leadWithHardwareGuess(c.HardwareGuess)
 	differences := shownDifferences(c)
 	var inVerdict []string // warnings that the verdict already contains

@@ -16,6 +16,7 @@ type document struct {
 	title       string
 	description string // the report's subject in a sentence; not shown in the terminal
 	verdict     verdict
+	guesses     paragraph // the line that names the guessed rates and processing times; may be empty
 	// where the figures come from and which are approximate; only on the first screen of an HTML page
 	basis      string
 	overview   []section           // the tables of topics and groups

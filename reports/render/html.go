@@ -117,6 +117,7 @@ func (d *document) writeFirstScreen(h *htmlWriter) {
 	}
 	h.writef("%s</h1>\n", breakableHeading(d.verdict.headline))
 	h.writeElement("p", "normal", d.verdict.details)
+	d.guesses.writeHTML(h)
 	h.writeElement("p", "basis", d.basis)
 	h.writef("</div>\n")
 	if len(d.overview) > 0 {

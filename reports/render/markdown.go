@@ -35,6 +35,7 @@ func (d *document) writeMarkdown(w io.Writer) error {
 		headline = format.Capitalize(d.verdict.label) + ": " + headline
 	}
 	m.writeParagraph(strings.TrimSpace(markdownBold(headline) + " " + escapeMarkdown(d.verdict.details)))
+	d.guesses.writeMarkdown(m)
 	for _, s := range d.overview {
 		s.writeMarkdown(m)
 	}

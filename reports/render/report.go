@@ -82,6 +82,7 @@ func resultReport(set *result.Set) *document {
 		worstReplaySection(set),
 		pathSection(set),
 		{id: "objectives", title: "Objectives", isCollapsed: true, blocks: []block{objectiveOutcomes(set.Objectives)}},
+		guessSection(set.About.Guesses),
 		allRowsSection(set),
 		exactSection(set),
 		worstCaseSectionWithFix(set),
@@ -130,9 +131,10 @@ func resultReport(set *result.Set) *document {
 	return d
 }
 
-// qualifyVerdict adds the reasons why the verdict may not apply: warnings, guessed hardware and unfinished runs.
+// qualifyVerdict adds the reasons why the verdict may not apply: warnings, guesses and unfinished runs.
 func (d *document) qualifyVerdict(set *result.Set) {
 	d.setCaveats(set.About.Doubts, set.HasModelCaveat())
+	d.guesses = describeGuesses(set.About.Guesses)
 	d.leadWithHardwareGuess(set.HardwareGuess)
 	if set.Partial {
 		d.verdict.notice = strings.TrimSpace("Partial result: stopped after " + format.Count(set.Replications, "run") +

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare/vary"
 	"github.com/kafkasim/kafkasim/reports/plot"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -67,9 +68,12 @@ func sweepReport(t *vary.Table) *document {
 		metadata:   variantMetadata(t.Model, t.Replications, t.Seed, t.Version),
 	}
 	sets := make([]*result.Set, len(t.Runs))
+	var guesses []scenario.LoadGuess
 	for i := range t.Runs {
 		sets[i] = t.Runs[i].Set
+		guesses = append(guesses, sets[i].About.Guesses...)
 	}
+	d.guesses = describeGuesses(guesses)
 	d.basis = describeBasis(sets...)
 	var lines summaryList
 	for _, l := range summary.Lines {

@@ -40,6 +40,7 @@ func (d *document) writeTerminal(w io.Writer, options TerminalOptions) error {
 	out.writeStyled("", styleFaint, d.title)
 	out.writeStyled("", styleWarning, d.verdict.notice)
 	out.writeVerdict(&d.verdict)
+	d.guesses.writeTerminal(out)
 	for _, s := range slices.Concat([]section{d.caveatSection()}, d.overview, []section{{blocks: d.lead}}, d.sections) {
 		s.writeTerminal(out)
 	}

@@ -158,7 +158,8 @@ func describeUnfailedObjectives(set *result.Set) (string, style) {
 	case inconclusive > 0 && noData > 0:
 		return describeObjectiveCount(inconclusive+noData, total, "", "are inconclusive or have no data."), styleWarning
 	case slices.ContainsFunc(set.Objectives, func(o result.ObjectiveResult) bool {
-		return o.Withheld != result.NoData || o.Basis == result.ByOpenEnd || o.Basis == result.ByBatchModel
+		return o.Withheld != result.NoData || o.RestsOnGuesses() || o.Basis == result.ByOpenEnd ||
+			o.Basis == result.ByBatchModel
 	}):
 		return describeObjectiveCount(inconclusive, total, "is", "are") + " inconclusive.", styleWarning
 	case inconclusive > 0:
@@ -290,7 +291,7 @@ func describeFindings(set *result.Set, findings []finding) ([]string, style) {
 		return []string{"No records were produced."}, styleWarning
 	case losesRecordsInFurtherAnalysis(set):
 		return []string{losslessRunsSentence}, styleSuccess
-	case set.MaxOrZero(metricname.LagTime) > 0:
+	case set.MaxOrZero(metricname.LagTime) > 0 && len(set.About.Guesses) == 0:
 		return []string{"No records are lost, and consumers keep up."}, styleSuccess
 	}
 	return []string{"No records are lost."}, styleSuccess

@@ -19,6 +19,9 @@ const (
 	SeeAlso        = "; see "
 )
 
+// ShareOfKnownTraffic starts the reason of a guessed rate if the total of all rates is not a guess.
+const ShareOfKnownTraffic = "an equal share per topic of the given "
+
 // A Guess is a value of a scenario that the user's files did not determine.
 type Guess struct {
 	Path   string // the value's path for --set
@@ -32,6 +35,9 @@ func (g Guess) Key() string {
 	}
 	return g.Path[strings.LastIndexByte(g.Path, '.')+1:]
 }
+
+// IsShareOfKnownTraffic reports whether the guess is a producer's part of a total rate that the user has given.
+func (g Guess) IsShareOfKnownTraffic() bool { return strings.HasPrefix(g.Reason, ShareOfKnownTraffic) }
 
 // A Size is the number of brokers, controllers, racks, partitions, replicas or consumers.
 type Size struct {

@@ -31,8 +31,8 @@ func (b *builder) writeHeader() {
 	}
 
 	b.out.Lines(purpose,
-		"# Check each value that is marked as a guess. Then delete the mark: a guessed durability",
-		"# setting, rack count or group can prevent a pass. Run `kafkasim init` to see more options.",
+		"# Check each value that is marked as a guess. Then delete the mark, because a verdict that",
+		"# rests on a guess is inconclusive. Run `kafkasim init` to see more options.",
 		defaultNameLine, "duration: "+duration, "warmup: 10 s")
 
 	switch {

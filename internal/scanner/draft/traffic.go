@@ -22,9 +22,6 @@ import (
 // AssumedRate is the total traffic in records per second if neither a file nor the user gives one.
 const AssumedRate = 1000
 
-// ShareOfKnownTraffic starts the comment on a guessed rate if the total of all rates is not a guess.
-const ShareOfKnownTraffic = "an equal share per topic of the given "
-
 // traffic is the total rate of all producers.
 type traffic struct {
 	recordsPerSecond float64
@@ -52,7 +49,7 @@ func (b *builder) chooseTraffic() traffic {
 		origin = "the peak in " + b.traffic.file
 	}
 	isAssumed := rate == 0
-	source := ShareOfKnownTraffic + format.RateInHundredths(rate)
+	source := scenario.ShareOfKnownTraffic + format.RateInHundredths(rate)
 	if isAssumed {
 		rate = b.assumedRate()
 		origin = "an assumption; set it with --rate"

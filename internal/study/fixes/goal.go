@@ -41,6 +41,9 @@ type goal struct {
 func goalOf(spec *scenario.Spec, set *result.Set, subject *result.Subject) *goal {
 	own := rerun.MeasureOf(subject.Metric, subject.Statistic)
 	limit, hasLimit := rerun.FailedLimit(spec, subject)
+	if hasLimit {
+		limit, _ = judgedLimit(spec, set, subject.Objective)
+	}
 	switch {
 	case !hasLimit && isDelay(own) && !subject.IsWithinLimit && isAllowed(spec, set, own):
 		return nil
@@ -54,6 +57,14 @@ func goalOf(spec *scenario.Spec, set *result.Set, subject *result.Subject) *goal
 		own.Metric = own.Name() + labels
 	}
 	return &goal{Limit: limit, hasObjectiveLimit: true, reported: own}
+}
+
+// judgedLimit returns the limit of an objective on the metric of its verdict. That metric names one group if the lag of
+// the others rests on guesses.
+func judgedLimit(spec *scenario.Spec, set *result.Set, objective int) (rerun.Limit, bool) {
+	o := spec.Objectives[objective]
+	o.Metric = cmp.Or(set.Objectives[objective].Metric, o.Metric)
+	return rerun.LimitOf(&o)
 }
 
 func goalWithoutObjective(m rerun.Measure, v *variant) *goal {
@@ -169,7 +180,7 @@ func (g *goal) missingMetrics(problem string, run rerun.Run) (names []string) {
 // returns nil if nothing does.
 func (s *search) nextGoal(v *variant, met *goal) *goal {
 	for i := range s.set.Objectives {
-		limit, ok := rerun.LimitOf(&s.spec.Objectives[i])
+		limit, ok := judgedLimit(s.spec, s.set, i)
 		if ok && s.set.Objectives[i].IsBeyondLimit() && v.shortfall(&limit) > limit.Bound {
 			return &goal{
 				Limit:             limit,

@@ -110,7 +110,7 @@ func (r *round) onlyPostpones(ctx context.Context, v *variant) (bool, error) {
 	if r.goal.objective == 0 {
 		return false, nil
 	}
-	o := &r.spec.Objectives[r.goal.objective-1]
+	o := &r.set.Objectives[r.goal.objective-1]
 	if !objectives.DependsOnEnd(o.Metric) || (r.goal.hasObjectiveLimit && v.shortfall(&r.goal.Limit) > r.goal.Bound) {
 		return false, nil
 	}
@@ -127,7 +127,9 @@ func (r *round) onlyPostpones(ctx context.Context, v *variant) (bool, error) {
 	}
 
 	c := run.Set.Continuation
-	return c.EndlessProblemOf(o.Expression, o.Metric) != nil || c.MissOf(o.Expression) != nil, nil
+	// A later miss does not name its group, so it may be one whose lag rests on guesses.
+	isOfOneGroup := o.Metric != r.spec.Objectives[r.goal.objective-1].Metric
+	return c.EndlessProblemOf(o.Expression, o.Metric) != nil || (!isOfOneGroup && c.MissOf(o.Expression) != nil), nil
 }
 
 // metObjectives returns the objectives that the original scenario misses, and that pass in all runs of a variant.
@@ -183,7 +185,7 @@ func (s *search) describeObjectives(series []*step) (text string) {
 		o := &s.set.Objectives[i]
 		after := v.verdictOn(i)
 		verdict := after.Verdict
-		limit, hasLimit := rerun.LimitOf(&s.spec.Objectives[i])
+		limit, hasLimit := judgedLimit(s.spec, s.set, i)
 		isMeasured := hasLimit && canEvaluate(series, &limit)
 
 		switch {
@@ -194,6 +196,7 @@ func (s *search) describeObjectives(series []*step) (text string) {
 			inBatchModel = append(inBatchModel, o.Expression)
 		case verdict == result.Fail:
 			failing = append(failing, o.Expression)
+		case o.RestsOnGuesses():
 		case isMeasured && v.shortfall(&limit) > limit.Bound:
 			beyond = append(beyond, o.Expression)
 		case verdict == result.Inconclusive && o.IsBeyondLimit() && after.Needs > 0:

@@ -1,0 +1,78 @@
+package render
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
+)
+
+const guessedLabel = "Guessed: "
+
+// describeGuesses returns the line that names the guessed rates and processing times. It counts their owners instead if
+// the names do not fit into one line. Its text is empty if there are no guesses.
+func describeGuesses(guesses []scenario.LoadGuess) paragraph {
+	producers := ownersOfGuesses(guesses, scenario.GuessedRate)
+	groups := ownersOfGuesses(guesses, scenario.GuessedProcessing)
+	line := paragraph{label: guessedLabel, style: styleWarning}
+	if len(guesses) == 0 {
+		return line
+	}
+
+	for _, ofProducers := range []string{format.List(producers), format.Count(len(producers), "producer")} {
+		for _, ofGroups := range []string{format.List(groups), format.Count(len(groups), "group")} {
+			line.text = joinNonEmpty([]string{
+				describeGuessesOfKind("traffic rate", len(producers), ofProducers),
+				describeGuessesOfKind("processing time", len(groups), ofGroups),
+			}, "; ") + "."
+			if displayWidth(line.label+line.text) <= defaultWidth {
+				return line
+			}
+		}
+	}
+	return line
+}
+
+func describeGuessesOfKind(noun string, count int, owners string) string {
+	switch count {
+	case 0:
+		return ""
+	case 1:
+		return noun + " of " + owners
+	}
+	return noun + "s of " + owners
+}
+
+// ownersOfGuesses returns the sorted names of the producers or groups with a guess of the given kind.
+func ownersOfGuesses(guesses []scenario.LoadGuess, kind scenario.LoadKind) (names []string) {
+	for _, g := range guesses {
+		if g.Kind == kind {
+			names = append(names, g.Owner)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// guessSection lists the key of each guessed rate and processing time.
+func guessSection(guesses []scenario.LoadGuess) section {
+	s := section{id: "guesses", title: "Guessed values", visibility: inFullOutputAndPages, isCollapsed: true}
+	if len(guesses) == 0 {
+		return s
+	}
+
+	var keys []string
+	for _, g := range guesses {
+		keys = append(keys, g.Path)
+	}
+	s.blocks = []block{
+		plainParagraph(strings.Join([]string{
+			"Counts of records and lags rest on these guesses.",
+			"A value stays a guess while its line has a `" + scenario.GuessComment + "` comment, even if you edit it.",
+			"`--set KEY=VALUE` replaces a guess too.",
+		}, " ")),
+		bullets(styleNormal, keys...),
+	}
+	return s
+}
