@@ -14,6 +14,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -39,7 +40,8 @@ func (s *session) initCommand() *cobra.Command {
 			"With --from, write a scenario for the cluster, topics and applications that your files define. " +
 			"It reads the same formats as `kafkasim audit`, and uses the first production environment unless " +
 			"--environment names another. " +
-			"Each value has a comment with its file and line, or is marked as a guess.\n\n" +
+			"Each value has a comment with its file and line, or is marked as a guess. " +
+			"The command prints its most important notes, and the scenario has all of them as comments.\n\n" +
 			"With --from-cluster, connect to a running cluster and describe its brokers, controllers, settings, " +
 			"topics and consumer groups. The cluster is not modified. For TLS or SASL, pass the " +
 			"client.properties that you use with Kafka's own tools to --command-config.\n\n" +
@@ -70,26 +72,27 @@ func (s *session) initCommand() *cobra.Command {
 				}
 			}
 			target := strings.Join(args, "") // The target is the only argument, or "" for stdout.
-			text := scenarios.Starter()
+			n := &newScenario{text: scenarios.Starter()}
 			var err error
 			switch {
 			case (len(paths)+len(properties) > 0 && from.isRequested(cmd)) || (len(paths) > 0 && len(properties) > 0):
 				return usageError(errors.New("use only one of --from, --from-properties and --from-cluster"))
 			case len(paths)+len(properties) > 0:
-				text, err = s.scenarioFromFiles(cmd.Context(), append(paths, properties...), &files, target)
+				n, err = s.scenarioFromFiles(cmd.Context(), append(paths, properties...), &files, target)
+				err = shortenInitError(err)
 			case files != fromFilesFlags{}:
 				return usageError(errors.New("--environment, --cluster, --profile and --rate require --from PATH"))
 			case from.isRequested(cmd):
-				text, err = s.scenarioFromCluster(cmd.Context(), &from, target)
+				n, err = s.scenarioFromCluster(cmd.Context(), &from, target)
 			}
 			if err != nil {
 				return err
 			}
-			text = append([]byte(editorHeader), text...)
+			n.text = append([]byte(editorHeader), n.text...)
 			if len(args) == 0 {
-				return s.printNewScenario(text)
+				return s.printNewScenario(n)
 			}
-			return s.writeNewScenario(target, text)
+			return s.writeNewScenario(target, n)
 		},
 	}
 	from.addFlags(cmd)
@@ -101,11 +104,13 @@ func (s *session) initCommand() *cobra.Command {
 }
 
 // printNewScenario writes a scenario to stdout, and names the command for its schema file if that is missing.
-func (s *session) printNewScenario(text []byte) error {
+func (s *session) printNewScenario(n *newScenario) error {
+	var closing []string
 	if _, err := os.Lstat(schemaFileName); err != nil {
-		s.logf("For completion in editors, run: %s", schemaCommandLine(schemaFileName))
+		closing = append(closing, "For completion in editors, run: "+schemaCommandLine(schemaFileName))
 	}
-	_, err := s.stdout.Write(text)
+	s.logInitMessages(n, "the scenario", closing)
+	_, err := s.stdout.Write(n.text)
 	return err
 }
 
@@ -133,45 +138,59 @@ func (s *session) isCurrentSchema(path string) bool {
 		reflect.DeepEqual(found, current)
 }
 
-// writeSchemaIfMissing writes the JSON Schema to path. If something else exists there, it prints how to update it.
-func (s *session) writeSchemaIfMissing(path string) error {
+// writeSchemaIfMissing writes the JSON Schema to path, and returns the lines to print. If something else exists there,
+// they say how to update it.
+func (s *session) writeSchemaIfMissing(path string) []string {
 	if _, err := os.Lstat(path); err == nil {
-		if !s.isCurrentSchema(path) {
-			s.logf("%s differs from this version's schema. To update it, run:\n  %s", path, schemaCommandLine(path))
+		if s.isCurrentSchema(path) {
+			return nil
 		}
-		return nil
+		return []string{
+			path + " differs from this version's schema. To update it, run:",
+			"  " + schemaCommandLine(path),
+		}
 	}
+
 	f, err := s.files.createOutput(path)
 	if err == nil {
 		err = f.commit(scenarios.Schema())
 	}
-	if err == nil {
-		s.logf("Wrote %s for completion in editors.", path)
+	if err != nil {
+		return []string{"warning: " + err.Error()}
 	}
-	return err
+	return []string{"Wrote " + path + " for completion in editors."}
 }
 
-// writeNewScenario writes a scenario to a new file and prints how to run it.
-func (s *session) writeNewScenario(path string, text []byte) error {
+// writeNewScenario writes a scenario to a new file, and prints its messages and how to run it.
+func (s *session) writeNewScenario(path string, n *newScenario) error {
 	f, err := s.files.createOutput(path)
 	if err != nil {
 		return err
 	}
-	if err := f.commit(text); err != nil {
+	if err := f.commit(n.text); err != nil {
 		return err
 	}
-	if err := s.writeSchemaIfMissing(filepath.Join(filepath.Dir(path), schemaFileName)); err != nil {
-		s.logWrapped("warning: ", err.Error())
-	}
+
+	closing := s.writeSchemaIfMissing(filepath.Join(filepath.Dir(path), schemaFileName))
+	s.logInitMessages(n, path, append(closing, s.describeNextSteps(path, n.text)...))
+	return nil
+}
+
+// describeNextSteps returns the lines on what to do with the scenario that was written to path.
+func (s *session) describeNextSteps(path string, text []byte) (lines []string) {
+	quoted := result.ShellQuote(path)
 	spec, problems := parse.Scenario(path, text, parse.Options{ReadFile: s.relativeFileReader(path)})
 	if len(problems) > 0 {
-		s.logf("Wrote %s. Fill in the marked values, then run: kafkasim run %s", path, result.ShellQuote(path))
-		return nil
+		return []string{fmt.Sprintf("Wrote %s. Fill in the marked values, then run: kafkasim run %s", path, quoted)}
+	}
+
+	if guesses := spec.LoadGuesses(); len(guesses) > 0 {
+		advice := initMessage{text: "The lag rests on guesses. " + objectives.AdviseOnGuesses(guesses) + "."}
+		lines = append(lines, advice.shortened(maxMessageLines, initColumns).wrap(min(s.initWidth(), initColumns)))
 	}
 	if len(spec.Warnings) > 0 {
-		s.logWrapped("", fmt.Sprintf("The scenario has %s; see: kafkasim validate %s",
-			format.Count(len(spec.Warnings), "warning"), result.ShellQuote(path)))
+		lines = append(lines, fmt.Sprintf("The scenario has %s; see: kafkasim validate %s",
+			format.Count(len(spec.Warnings), "warning"), quoted))
 	}
-	s.logf("Wrote %s. Next, run: kafkasim run %s", path, result.ShellQuote(path))
-	return nil
+	return append(lines, fmt.Sprintf("Wrote %s. Next, run: kafkasim run %s", path, quoted))
 }

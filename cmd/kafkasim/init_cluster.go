@@ -17,6 +17,7 @@ import (
 	"github.com/kafkasim/kafkasim/harness/describe"
 	"github.com/kafkasim/kafkasim/harness/login"
 	"github.com/kafkasim/kafkasim/harness/monitor"
+	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 )
 
@@ -87,6 +88,14 @@ func (f *fromClusterFlags) validate() error {
 	return nil
 }
 
+// describeMeasurement returns the line that announces the wait for --look, or "".
+func (f *fromClusterFlags) describeMeasurement() string {
+	if f.offsetSampleInterval == 0 {
+		return ""
+	}
+	return fmt.Sprintf("measuring the traffic of %s for %v", f.brokerAddress, f.offsetSampleInterval)
+}
+
 // readClientCredentials reads the TLS and SASL settings from a client.properties file. An empty path means a
 // plaintext connection without authentication.
 func (s *session) readClientCredentials(config string) (login.Login, error) {
@@ -118,8 +127,8 @@ func (s *session) fetchCluster(
 	}
 	limited, stop := context.WithTimeout(ctx, flags.timeout+flags.offsetSampleInterval)
 	defer stop()
-	if flags.offsetSampleInterval > 0 {
-		s.logf("measuring the traffic of %s for %v", flags.brokerAddress, flags.offsetSampleInterval)
+	if line := flags.describeMeasurement(); line != "" {
+		s.logf("%s", line)
 	}
 	cluster, err := describe.Fetch(limited, flags.brokerAddress, credentials, flags.offsetSampleInterval)
 	if err == nil && history != nil {
@@ -136,7 +145,11 @@ func (s *session) fetchCluster(
 
 // scenarioFromCluster queries a live cluster and returns a scenario that describes it. The target
 // is the path to which the scenario will be written, or "" for stdout.
-func (s *session) scenarioFromCluster(ctx context.Context, flags *fromClusterFlags, target string) ([]byte, error) {
+func (s *session) scenarioFromCluster(
+	ctx context.Context,
+	flags *fromClusterFlags,
+	target string,
+) (*newScenario, error) {
 	if err := flags.validate(); err != nil {
 		return nil, usageError(err)
 	}
@@ -148,24 +161,34 @@ func (s *session) scenarioFromCluster(ctx context.Context, flags *fromClusterFla
 	if err != nil {
 		return nil, err
 	}
-	for _, text := range cluster.Omissions() {
-		s.logWrapped("warning: ", text)
-	}
-	for _, p := range cluster.FetchProblems {
-		s.logf("could not read %s", p.Text)
-	}
-	for _, text := range cluster.MetricHistoryWarnings {
-		s.logf("warning: %s", text)
-	}
+
 	text, err := cluster.DayYAML()
-	if err != nil || history == nil {
-		return text, err
+	if err != nil {
+		return nil, err
 	}
+
+	var unread []initMessage
+	for _, p := range cluster.FetchProblems {
+		unread = append(unread, initMessage{text: "could not read " + p.Text})
+	}
+	n := &newScenario{
+		text: text,
+		messages: [][]initMessage{
+			unread, newMessages("warning: ", cluster.MetricHistoryWarnings...),
+			newMessages("warning: ", cluster.Omissions()...),
+		},
+		commentsAt:   "start",
+		printedLines: render.CountLines(flags.describeMeasurement(), initColumns),
+	}
+	if history == nil {
+		return n, nil
+	}
+
 	f, err := s.files.createOutput(history.csvPath)
 	if err != nil {
 		return nil, err
 	}
-	return text, f.commit(cluster.HistoryCSV())
+	return n, f.commit(cluster.HistoryCSV())
 }
 
 // A metricHistoryQuery describes the metric history to fetch from Prometheus and the CSV file to

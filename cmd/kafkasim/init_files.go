@@ -203,13 +203,13 @@ func isExample(t *audit.Target) bool {
 	return t.Kind == environment.Development && named.Name == stage.Example
 }
 
-// scenarioFromFiles returns a scenario for the configuration files in paths, and prints what was read.
+// scenarioFromFiles returns a scenario for the configuration files in paths, with messages on what was read.
 func (s *session) scenarioFromFiles(
 	ctx context.Context,
 	paths []string,
 	flags *fromFilesFlags,
 	target string,
-) ([]byte, error) {
+) (*newScenario, error) {
 	project, err := s.loadProject(ctx, paths, flags, nil)
 	if err != nil {
 		return nil, err
@@ -224,45 +224,87 @@ func (s *session) scenarioFromFiles(
 		return nil, err
 	}
 
-	s.logWrapped("Read ", project.paths.inText(d.Summary())+".")
+	summary := append(newMessages("Read ", d.Summary()+"."), describeEnvironments(project.Project, chosen)...)
+	assumptions := newMessages("", d.Assumptions...)
+	guesses := describeDecisiveGuesses(d.Spec)
+	for _, list := range [][]initMessage{summary, assumptions, guesses} {
+		for i := range list {
+			list[i].text = project.paths.inText(list[i].text)
+		}
+	}
+	urgent, others := splitUrgentNotes(project.paths.inNotes(d.Notes))
+
+	all := slices.Concat(summary, describeNotes(urgent), assumptions, guesses, describeNotes(others))
+	messages := [][]initMessage{summary, foldNotes(urgent), assumptions, guesses, foldNotes(others)}
+	return &newScenario{
+		text:              append(project.paths.inComments(d.TextNamedAfter(target)), formatAsComments(all)...),
+		messages:          messages,
+		hasFoldedMessages: len(slices.Concat(messages...)) < len(all),
+		commentsAt:        "end",
+	}, nil
+}
+
+// describeEnvironments returns a message if the user could choose another environment.
+func describeEnvironments(project *audit.Project, chosen *audit.Target) []initMessage {
 	var others []string
 	for _, t := range project.Targets {
 		if t != chosen && !isExample(t) {
 			others = append(others, t.Name)
 		}
 	}
-	if len(others) > 0 {
-		s.logWrapped("", fmt.Sprintf("This is the environment %s. With --environment NAME, you can choose %s.",
-			chosen.Name, format.Alternatives(others)))
+	if len(others) == 0 {
+		return nil
 	}
-
-	for _, sentence := range d.Assumptions {
-		s.logWrapped("", project.paths.inText(sentence))
-	}
-	for _, g := range slices.CompactFunc(d.Spec.DecisiveGuesses(), func(a, b scenario.Guess) bool {
-		return a.Reason == b.Reason
-	}) {
-		s.logWrapped("guess: ", g.Path+": "+project.paths.inText(g.Reason))
-	}
-	s.logNotes(project.paths.inNotes(d.Notes))
-	return project.paths.inComments(d.TextNamedAfter(target)), nil
+	return newMessages("", fmt.Sprintf("This is the environment %s. With --environment NAME, you can choose %s.",
+		chosen.Name, format.Alternatives(others)))
 }
 
-// logNotes prints each distinct note once, because hundreds of topics may have the same one.
-func (s *session) logNotes(notes []inventory.Note) {
+// describeDecisiveGuesses returns a message for each reason why durability rests on a guess.
+func describeDecisiveGuesses(spec *scenario.Spec) (messages []initMessage) {
+	hasSameReason := func(a, b scenario.Guess) bool { return a.Reason == b.Reason }
+	for _, g := range slices.CompactFunc(spec.DecisiveGuesses(), hasSameReason) {
+		messages = append(messages, initMessage{"guess: ", g.Path + ": " + g.Reason})
+	}
+	return messages
+}
+
+// splitUrgentNotes separates the notes on durability and on likely mistakes from the others.
+func splitUrgentNotes(notes []inventory.Note) (urgent, others []inventory.Note) {
+	for _, n := range notes {
+		if n.AffectsDurability || n.NeedsAction {
+			urgent = append(urgent, n)
+		} else {
+			others = append(others, n)
+		}
+	}
+	return urgent, others
+}
+
+// describeNotes returns a warning for each note.
+func describeNotes(notes []inventory.Note) (messages []initMessage) {
+	for _, n := range notes {
+		messages = append(messages, initMessage{"warning: ", n.String()})
+	}
+	return messages
+}
+
+// foldNotes returns one warning for each distinct note, because hundreds of topics may have the same one.
+func foldNotes(notes []inventory.Note) (messages []initMessage) {
 	counts := map[string]int{}
 	for _, n := range notes {
 		counts[n.Text]++
 	}
 	for _, n := range notes {
 		switch count := counts[n.Text]; {
-		case count == 1, n.AffectsDurability:
-			s.logWrapped("warning: ", n.String())
+		case count == 1:
+			messages = append(messages, initMessage{"warning: ", n.String()})
 		case count > 1:
-			s.logWrapped("warning: ", n.String()+" (also in "+format.Count(count-1, "other place")+")")
+			places := " (also in " + format.Count(count-1, "other place") + ")"
+			messages = append(messages, initMessage{"warning: ", n.String() + places})
 			delete(counts, n.Text)
 		}
 	}
+	return messages
 }
 
 // pathRelativeToScenario returns path relative to the directory of the scenario file target, or an

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"io"
 	"os"
 	"strconv"
@@ -32,13 +33,16 @@ func (s *session) outputWidth() int { return s.widthOf(s.stdout.dest) }
 
 // widthOf is like outputWidth for any stream.
 func (s *session) widthOf(dest io.Writer) int {
+	return cmp.Or(s.knownWidthOf(dest), defaultOutputWidth)
+}
+
+// knownWidthOf returns $COLUMNS if set, else the width of a terminal, else 0.
+func (s *session) knownWidthOf(dest io.Writer) int {
 	if columns, err := strconv.Atoi(s.getenv("COLUMNS")); err == nil && columns > 0 {
 		return columns
 	}
-	if columns, ok := terminalWidth(dest); ok {
-		return columns
-	}
-	return defaultOutputWidth
+	columns, _ := terminalWidth(dest)
+	return columns
 }
 
 // shouldUseColour reports whether stdout is a terminal that accepts colored output (see

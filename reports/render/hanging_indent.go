@@ -70,3 +70,11 @@ func (t indentedText) writeHTML(h *htmlWriter) { t.asParagraph().writeHTML(h) }
 func WriteHangingIndent(out *bytes.Buffer, prefix, text string, width int) {
 	out.WriteString(hangingText(prefix, text).wrap(width))
 }
+
+// CountLines returns the number of lines that a text without a final line break fills on a terminal of the given width.
+func CountLines(text string, width int) (count int) {
+	for line := range strings.Lines(text) {
+		count += max(1, (displayWidth(strings.TrimSuffix(line, "\n"))+width-1)/width)
+	}
+	return count
+}
