@@ -357,7 +357,7 @@ func (s *search) finish() {
 }
 
 // inheritFactory gives a client that a framework creates the settings of the project's factory. It returns
-// false if only another project has a factory, because it is then unclear which settings apply.
+// false for a producer if only another project has a factory, because it is then unclear which settings apply.
 func (s *search) inheritFactory(c *client) bool {
 	isElsewhere := false
 	for _, factory := range s.clients {
@@ -377,5 +377,5 @@ func (s *search) inheritFactory(c *client) bool {
 		}
 		isElsewhere = isElsewhere || s.byPath[factory.node.File.Path].isolated == ""
 	}
-	return !isElsewhere
+	return !isElsewhere || c.Scope == consumerScope
 }
