@@ -4,6 +4,7 @@ import (
 	"iter"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 )
@@ -63,11 +64,14 @@ func (r *reader) overrideArguments(command ...*yamltree.Node) (found []Property)
 	return found
 }
 
-// withExports adds the KAFKA_ variables that a command exports. An export whose value is unknown is often
+// withExports adds the KAFKA_ variables that a command exports. An export whose value is unknown or tested is often
 // conditional, so it does not replace a variable of the container.
 func (r *reader) withExports(variables []Property, command ...*yamltree.Node) []Property {
 	exported := map[string]string{}
+	previous := ""
 	for at, line := range linesOf(command...) {
+		context := previous + line
+		previous = line
 		for strings.Contains(line, "export") {
 			parts := exportedVariableRegex().FindStringSubmatch(line)
 			if parts == nil {
@@ -83,7 +87,8 @@ func (r *reader) withExports(variables []Property, command ...*yamltree.Node) []
 				p.Value = unresolvedValue
 			}
 			_, isSet := configfile.Find(variables, p.Name)
-			if !isSet || isRepeated || !strings.ContainsAny(p.Value, "$`") {
+			isTested := clue.ContainsAny(context, "$"+p.Name, "${"+p.Name)
+			if !isSet || isRepeated || (!isTested && !strings.ContainsAny(p.Value, "$`")) {
 				variables = configfile.Override(variables, []Property{p})
 			}
 		}

@@ -76,7 +76,7 @@ func Of(word string) (s Stage, ok bool) {
 		return Stage{Test, Development, Moderate}, true
 	case "it", "spec":
 		return Stage{Test, Development, Weak}, true
-	case "localdev", "localhost", "devcontainer", "devenv", "minikube", "k3d", "localstack":
+	case "localdev", "localhost", "devcontainer", "devenv", "minikube", "k3d", "localstack", "launchsettings":
 		return Stage{Local, Development, Strong}, true
 	case "laptop", "skaffold", "tilt", "vagrant":
 		return Stage{Local, Development, Moderate}, true
