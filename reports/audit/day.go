@@ -3,8 +3,10 @@ package audit
 import (
 	"cmp"
 	"context"
+	"strings"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/years"
@@ -16,7 +18,7 @@ import (
 // GenerateDay is like Generate for the scenario that `kafkasim init` writes. The disks and the retention are facts,
 // so an assumed traffic is lowered until its records fit.
 func (p *Project) GenerateDay(ctx context.Context, t *Target, reference func(string) string) (*draft.Draft, error) {
-	options := draft.Options{Reference: reference, IsDay: true}
+	options := draft.Options{Reference: reference, IsDay: true, IsTemplateLine: p.newTemplateTest()}
 	var usual *draft.Draft
 	for _, options.GuessedRate = range []float64{draft.AssumedDailyPeak, 30, 10, 3, 1, 0.3, 0.1, 0.01} {
 		d, err := p.generate(t, options)
@@ -31,6 +33,24 @@ func (p *Project) GenerateDay(ctx context.Context, t *Target, reference func(str
 		usual = cmp.Or(usual, d)
 	}
 	return usual, nil
+}
+
+// newTemplateTest returns a function that reports whether a line has an action of a template, or only starts a
+// resource. A rendered value has such a location if its literal was not found.
+func (p *Project) newTemplateTest() func(configfile.Location) bool {
+	linesByFile := map[string][]string{}
+	return func(at configfile.Location) bool {
+		if at.Line == 0 {
+			return false
+		}
+		if linesByFile[at.File] == nil {
+			text, _ := p.ReadFile(at.File) // An unreadable file shows no template.
+			linesByFile[at.File] = strings.Split(text, "\n")
+		}
+		lines := linesByFile[at.File]
+		return at.Line <= len(lines) &&
+			(strings.HasPrefix(lines[at.Line-1], "kind:") || strings.Contains(lines[at.Line-1], "{{"))
+	}
 }
 
 // preferFlowModel changes the assumptions of a day that is so quiet that the batch model would simulate all of it,

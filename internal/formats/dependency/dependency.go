@@ -21,6 +21,7 @@ type Client struct {
 	configfile.Location
 	Versions      Range               // the versions of Library that the files allow
 	VersionSource configfile.Location // the line that determines Versions, which may be in a lock file
+	IsBundled     bool                // VersionSource has a framework's version
 	// Doubt says why the application may not use the library itself; "" if it does.
 	Doubt string
 
@@ -70,6 +71,7 @@ func (c *Client) AsImported() Client {
 		Location:      c.Location,
 		Versions:      c.Versions,
 		VersionSource: c.VersionSource,
+		IsBundled:     c.IsBundled,
 	}
 }
 
@@ -180,6 +182,7 @@ func (f *Finder) newClient(declared *entry, folders []string) Client {
 		if p.libraryVersions(allowed) != (Range{}) && at.File != "" {
 			c.Versions = p.libraryVersions(allowed)
 			c.VersionSource = at
+			c.IsBundled = p.toLibrary != nil
 			break
 		}
 	}

@@ -102,6 +102,9 @@ func (p *clientPackage) libraryVersions(own Range) Range {
 // line of the library from a version of the framework on. The last step also covers all later lines.
 func bundledVersions(steps string) func(Range) Range {
 	return func(own Range) (bundled Range) {
+		if own == (Range{}) {
+			return own
+		}
 		all := strings.Fields(steps)
 		for i, step := range slices.Backward(all) {
 			from, line, _ := strings.Cut(step, "=")

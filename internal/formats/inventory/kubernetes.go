@@ -133,7 +133,7 @@ func (r *reader) nearestResource(kind, name, file string) (nearest *yamltree.Nod
 func (r *reader) importScaledObject(n *yamltree.Node) {
 	if targets := keda.Targets(n.Get("spec", "triggers")); len(targets) > 0 {
 		r.Autoscalers = append(r.Autoscalers, Autoscaler{
-			targets[0].Group, targets[0].Topic, scaleTargetOf(n), configfile.LocationOf(n),
+			targets[0].Group, configfile.ValueAt(targets[0].Topic), scaleTargetOf(n), configfile.LocationOf(n),
 			r.renderedAutoscalerSettings(n),
 		})
 	}

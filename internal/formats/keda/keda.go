@@ -9,14 +9,17 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 )
 
-// A Target is the consumer group whose lag a trigger watches. Topic is "" for all topics of the group.
-type Target struct{ Group, Topic string }
+// A Target is the consumer group whose lag a trigger watches. Topic is nil for all topics of the group.
+type Target struct {
+	Group string
+	Topic *yamltree.Node
+}
 
 // Targets returns the targets below n in the order of the file. It searches at any depth, so that it
 // also finds a consumerGroup label in the metric selector of a HorizontalPodAutoscaler.
 func Targets(n *yamltree.Node) (targets []Target) {
 	if group := n.Get("consumerGroup").TrimmedText(); group != "" {
-		targets = append(targets, Target{group, n.Get("topic").TrimmedText()})
+		targets = append(targets, Target{group, n.Get("topic")})
 	}
 	for _, value := range n.Values() {
 		targets = append(targets, Targets(value)...)

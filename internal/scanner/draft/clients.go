@@ -119,9 +119,7 @@ func (b *builder) addClient(all []client, pathPrefix string, c client) []client 
 			b.OpaqueLines = append(b.OpaqueLines, s.Location)
 		}
 	}
-	for _, n := range c.Ignored {
-		b.Notes = inventory.AppendNote(b.Notes, n)
-	}
+	b.addNotes(c.Ignored...)
 	return append(all, c)
 }
 
@@ -164,12 +162,11 @@ func (b *builder) linkClients() {
 	if len(b.topics) == 0 {
 		b.topics = []topic{{Topic: inventory.Topic{Name: "events"}}}
 		b.inventedPaths = append(b.inventedPaths, b.topics[0].path())
-		b.Assumptions = append(b.Assumptions,
-			"The files name no topic, so one with the brokers' defaults is simulated.")
+		b.assume("The files name no topic, so one with the brokers' defaults is simulated.")
 	}
 	for _, c := range all {
 		if len(c.topics) == 0 {
-			c.topics = []string{b.mostSimilarTopic(c.name)}
+			c.topics = []string{b.topics[0].Name}
 			c.topicDoubt = cmp.Or(c.topicDoubt, "the application's settings name no topic")
 		}
 	}
@@ -185,11 +182,8 @@ func (b *builder) linkClients() {
 	}
 	if len(other.topics) > 0 {
 		if len(b.producers) > 0 {
-			b.Assumptions = append(
-				b.Assumptions,
-				fmt.Sprintf("The files have no producer for %d of the %d topics. "+
-					"The unknown producers are assumed to use acks=all.", len(other.topics), len(b.topics)),
-			)
+			b.assume("The files have no producer for %d of the %d topics. "+
+				"The unknown producers are assumed to use acks=all.", len(other.topics), len(b.topics))
 		}
 		traffic := b.chooseTraffic()
 		for _, p := range traffic.splitByRate(other) {
@@ -201,7 +195,7 @@ func (b *builder) linkClients() {
 	}
 	if len(b.groups) == 0 {
 		b.groups = []client{{name: "readers", topics: b.producers[0].topics[:1], isPlaceholder: true}}
-		b.Assumptions = append(b.Assumptions, "No consumers were found, so one group is assumed to read one topic.")
+		b.assume("No consumers were found, so one group is assumed to read one topic.")
 	}
 }
 
@@ -272,20 +266,6 @@ func (c *client) addTopic(name string) {
 	}
 }
 
-// mostSimilarTopic returns the topic whose name shares the most words with a client's name.
-func (b *builder) mostSimilarTopic(name string) string {
-	words := strings.FieldsFunc(strings.ToLower(name), func(c rune) bool { return c < 'a' || c > 'z' })
-	score := func(t topic) (n int) {
-		for _, word := range words {
-			if len(word) > 2 && strings.Contains(strings.ToLower(t.Name), strings.TrimSuffix(word, "s")) {
-				n++
-			}
-		}
-		return n
-	}
-	return slices.MaxFunc(b.topics, func(x, y topic) int { return cmp.Compare(score(x), score(y)) }).Name
-}
-
 // maxCitedLines is the number of locations after which a comment is shortened.
 const maxCitedLines = 3
 
@@ -295,14 +275,12 @@ func (b *builder) writeClientTopics(c *client) {
 		b.guess("    topics", list, c.topicDoubt)
 	case len(c.Topics) > 0:
 		var lines []string
-		for i, p := range c.Topics {
-			isFirst := slices.IndexFunc(
-				c.Topics,
-				func(other inventory.Property) bool { return other.Value == p.Value },
-			) == i
-			if isFirst && !slices.Contains(lines, p.Location.String()) {
+		isCited := map[string]bool{}
+		for _, p := range c.Topics {
+			if !isCited[p.Value] && !slices.Contains(lines, p.Location.String()) {
 				lines = append(lines, p.Location.String())
 			}
+			isCited[p.Value] = true
 		}
 		b.cite("    topics: "+list, format.CommaList(lines, maxCitedLines+1, maxCitedLines))
 	case c.isPlaceholder && b.IsDay:
@@ -334,9 +312,8 @@ func (b *builder) withRequiredTLS(c *client, all []setting) []setting {
 	if b.Cluster.TLSOnly.File == "" || slices.ContainsFunc(all, func(s setting) bool { return s.Name == name }) {
 		return all
 	}
-	return append(all, setting{
-		Property: inventory.Property{Name: name, Value: "SSL", Location: b.Cluster.TLSOnly}, library: c.Library.Library,
-	})
+	tls := inventory.Property{Name: name, Value: "SSL", Location: b.Cluster.TLSOnly, Basis: "the cluster requires TLS"}
+	return append(all, setting{Property: tls, library: c.Library.Library})
 }
 
 // writeProducers writes the producers. A topic's producers get equal shares of its traffic.
@@ -394,17 +371,15 @@ func (b *builder) writeGroups() {
 	for i := range b.groups {
 		g := &b.groups[i]
 		b.startEntry(g.removeSettings)
-		switch {
+		switch name := writer.Value(g.name); {
 		case g.isPlaceholder:
-			b.guess("  - group", writer.Value(g.name), "no consumers were found")
+			b.guess("  - group", name, "no consumers were found")
 		case g.Group.Name == parse.GuessedGroup:
-			b.guess(
-				"  - group",
-				writer.Value(g.name),
-				g.Group.Location.String()+" may be for another system than Kafka",
-			)
+			b.guess("  - group", name, g.Group.Location.String()+" may be for another system than Kafka")
+		case g.isNamedAfterApplication && b.IsDay:
+			b.guess("  - group", name, "the ID of the consumer in "+g.Location.String()+" is not known")
 		default:
-			b.out.Linef("  - group: %s", writer.Value(g.name))
+			b.out.Linef("  - group: %s", name)
 		}
 		b.writeClientTopics(g)
 		b.writeClientLibrary(g)

@@ -169,24 +169,16 @@ func (b *builder) writeHardware() {
 // disagree on it, or if no file defines the cluster.
 func (b *builder) brokerSettings() []setting {
 	c := b.Cluster
+	usual := inventory.Property{Name: "min.insync.replicas", Value: "2"}
 	if c.Format == "" && slices.ContainsFunc(b.topics, func(t topic) bool { return minISROf(&t.Topic) == "" }) {
 		b.StandIns[minISRPath] = true
-		return []setting{
-			{
-				Property: inventory.Property{Name: "min.insync.replicas", Value: "2"},
-				doubt:    "the files define no cluster",
-			},
-		}
+		return []setting{{Property: usual, doubt: "the files define no cluster"}}
 	}
 	all := settingsOf(c.Settings)
 	if _, isSet := configfile.Find(c.Settings, "min.insync.replicas"); c.HasUnknownDefaults && !isSet {
 		b.StandIns[minISRPath] = true
-		all = append(all, setting{
-			Property: inventory.Property{
-				Name: "min.insync.replicas", Value: usualValue("min.insync.replicas", b.brokerCount),
-			},
-			doubt: "the default of " + c.Format + " is not known",
-		})
+		usual.Value = usualValue(usual.Name, b.brokerCount)
+		all = append(all, setting{Property: usual, doubt: "the default of " + c.Format + " is not known"})
 	}
 	for _, p := range c.Conflicts {
 		if !kafkaconfig.IsDurabilitySetting(p.Name) {
@@ -217,11 +209,8 @@ func (b *builder) withZooKeeperSession(all []setting) []setting {
 			Basis: defaultOfKafka,
 		}
 	}
-	b.note(
-		at, false, "ZooKeeper is simulated as dedicated KRaft controllers that detect a dead broker after its "+
-			"session timeout of %s ms",
-		configfile.WithDefaults(session.Value),
-	)
+	b.note(at, false, "ZooKeeper is simulated as dedicated KRaft controllers that detect a dead broker after its "+
+		"session timeout of %s ms", configfile.WithDefaults(session.Value))
 	return append(all, setting{Property: session})
 }
 

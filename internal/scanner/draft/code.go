@@ -116,10 +116,11 @@ func (b *builder) findClients(scope kafkaconfig.SettingScope) []source {
 					((p.IsConfiguredBy(s.application) || mayRun(s.application, &c, inCode[i].clients)) &&
 						isReplaced(&c, s.application, p, scope, inCode[i].clients))
 			})
-			if p.IsConfiguredBy(s.application) {
-				markEarlyChannels(inFiles[k].clients, p)
+			if !p.IsConfiguredBy(s.application) {
+				continue
 			}
-			if p.IsConfiguredBy(s.application) && b.IsDay && len(inCode[i].clients) == 0 && len(p.Clients) > 0 {
+			markEarlyChannels(inFiles[k].clients, p)
+			if b.IsDay && len(inCode[i].clients) == 0 && len(p.Clients) > 0 {
 				doubtLibraries(inFiles[k].clients, scope)
 			}
 		}
@@ -130,10 +131,7 @@ func (b *builder) findClients(scope kafkaconfig.SettingScope) []source {
 // hasOtherGroup reports whether a consumer has a group ID that none of some others has.
 func hasOtherGroup(c *parse.ApplicationClient, others []parse.ApplicationClient) bool {
 	return c.Group.Value != "" &&
-		!slices.ContainsFunc(
-			others,
-			func(other parse.ApplicationClient) bool { return other.Group.Value == c.Group.Value },
-		)
+		!slices.ContainsFunc(others, func(o parse.ApplicationClient) bool { return o.Group.Value == c.Group.Value })
 }
 
 // doubtLibraries marks the libraries of clients that the code of their project does not create. Their settings may be
@@ -196,7 +194,7 @@ func (b *builder) isOverruled(c *parse.ApplicationClient, a *inventory.Applicati
 		return false
 	}
 	text := "this value of acks is not applied, because the code has a constant in " + constants[0].Location.String()
-	b.Notes = inventory.AppendNote(b.Notes, inventory.Note{Location: acks.Location, Text: text, NeedsAction: true})
+	b.addNotes(inventory.Note{Location: acks.Location, Text: text, NeedsAction: true})
 	return true
 }
 

@@ -34,6 +34,8 @@ type Options struct {
 	Reference func(path string) string
 	// ReadFile reads a file by the name that Reference returned.
 	ReadFile parse.ReadFile
+	// IsTemplateLine reports whether a line only computes its value. It may be nil.
+	IsTemplateLine func(configfile.Location) bool
 	// Cache saves work if several drafts have the same applications. It may be nil.
 	Cache *ClientCache
 }
@@ -107,7 +109,7 @@ func Generate(found *inventory.Inventory, o Options) (*Draft, error) {
 	b.Notes = slices.Clone(found.Notes)
 	b.Spellings = map[string]string{}
 	b.Frameworks = map[string]Framework{}
-	b.Cluster = (&inventory.Cluster{})
+	b.Cluster = &inventory.Cluster{}
 	if len(found.Clusters) > 0 {
 		b.Cluster = found.Clusters[0]
 	}
@@ -207,15 +209,20 @@ func (b *builder) collectWarnings() {
 			if o := b.origins[p.Line]; o.rejection == "" && o.source.Line > 0 {
 				n.Location = o.source
 			}
-			b.Notes = inventory.AppendNote(b.Notes, n)
+			b.addNotes(n)
 		}
 	}
 }
 
 func (b *builder) note(at configfile.Location, affectsDurability bool, format string, args ...any) {
-	b.Notes = inventory.AppendNote(b.Notes, inventory.Note{
-		Location: at, Text: fmt.Sprintf(format, args...), AffectsDurability: affectsDurability,
-	})
+	b.addNotes(inventory.Note{Location: at, Text: fmt.Sprintf(format, args...), AffectsDurability: affectsDurability})
+}
+
+// addNotes skips duplicates.
+func (d *Draft) addNotes(notes ...inventory.Note) {
+	for _, n := range notes {
+		d.Notes = inventory.AppendNote(d.Notes, n)
+	}
 }
 
 // write formats the whole scenario.

@@ -47,9 +47,7 @@ func (b *builder) addGroup(s *source, consumer parse.ApplicationClient) {
 	}
 	group.Topics = topics
 	group.workloads = append(group.workloads, g.workloads...)
-	for _, n := range g.Ignored {
-		b.Notes = inventory.AppendNote(b.Notes, n)
-	}
+	b.addNotes(g.Ignored...)
 }
 
 // mergeTopics joins two lists. It leaves out a guess that the other list confirms.
@@ -140,8 +138,10 @@ func (b *builder) applyAutoscalers() {
 		}
 
 		g := &b.groups[k]
-		if a.Topic != "" {
-			watched := inventory.Property{Name: parse.ExplicitTopic, Value: toName(a.Topic), Location: a.Location}
+		if a.Topic.Value != "" {
+			watched := a.Topic
+			watched.Name = parse.ExplicitTopic
+			watched.Value = toName(watched.Value)
 			g.Topics = slices.DeleteFunc(mergeTopics(g.Topics, []inventory.Property{watched}), parse.IsGuessedTopic)
 		}
 		if !g.hasWorkload() || a.Workload == "" || g.runsIn(a.Workload) {
@@ -150,7 +150,7 @@ func (b *builder) applyAutoscalers() {
 		}
 		text := fmt.Sprintf("the ScaledObject watches group %s, but scales %s, which does not run that group; "+
 			"it is not simulated", a.Group, a.Workload)
-		b.Notes = inventory.AppendNote(b.Notes, inventory.Note{Location: a.Location, Text: text, NeedsAction: true})
+		b.addNotes(inventory.Note{Location: a.Location, Text: text, NeedsAction: true})
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/kafkasim/kafkasim/internal/formats/dependency"
+	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
@@ -18,7 +19,6 @@ type Dependency struct {
 // collectDependencies links the libraries to the clients that use them. Any other application
 // creates its clients in code that was not found. A default that can lose records is reported.
 func (b *builder) collectDependencies() {
-	var unused []*dependency.Client
 	for i := range b.found.Libraries {
 		library := &b.found.Libraries[i]
 		d := Dependency{Client: *library}
@@ -37,20 +37,14 @@ func (b *builder) collectDependencies() {
 		d.Groups = namesOfUsers(b.groups)
 		b.Dependencies = append(b.Dependencies, d)
 		hasSameFile := func(c client) bool { return c.Library.File == library.File }
-		if len(d.Producers)+len(d.Groups) == 0 && library.Doubt == "" &&
-			!slices.ContainsFunc(b.producers, hasSameFile) && !slices.ContainsFunc(b.groups, hasSameFile) &&
-			!b.isUsedInCode(library) {
-			unused = append(unused, library)
-		}
-	}
-	for _, library := range unused {
-		if acks := library.DefaultAcks(); acks != kafkaconfig.AcksAll {
+		isUsed := len(d.Producers)+len(d.Groups) > 0 || slices.ContainsFunc(b.producers, hasSameFile) ||
+			slices.ContainsFunc(b.groups, hasSameFile) || b.isUsedInCode(library)
+		if acks := library.DefaultAcks(); !isUsed && library.Doubt == "" && acks != kafkaconfig.AcksAll {
 			name, value := library.Library.ToOwnSetting(kafkaconfig.ProducerScope, "acks", acks.SettingValue())
 			b.note(library.Location, true,
 				"no client of this application was found in its settings or its source code. "+
-					"A producer in it can lose records unless it changes %s's default, %s=%s", library.Library.Name(),
-				name,
-				value)
+					"A producer in it can lose records unless it changes %s's default, %s=%s",
+				library.Library.Name(), name, value)
 		}
 	}
 }
@@ -63,6 +57,8 @@ func (b *builder) writeClientLibrary(c *client) {
 	case name == "":
 	case library.Doubt != "":
 		b.guess("    client", name, library.Doubt)
+	case library.Package == "" && !inventory.IsSourceFile(library.File):
+		b.imply("    client: "+name, "the name of a setting", library.Location)
 	default:
 		b.cite("    client: "+name, library.Location.String())
 	}
@@ -73,6 +69,8 @@ func (b *builder) writeClientLibrary(c *client) {
 	case isGuess:
 		b.guess("    client_version", strconv.Quote(version),
 			library.VersionSource.String()+" also allows older versions with other defaults")
+	case library.IsBundled:
+		b.imply("    client_version: "+strconv.Quote(version), "bundled with a dependency", library.VersionSource)
 	default:
 		b.cite("    client_version: "+strconv.Quote(version), library.VersionSource.String())
 	}

@@ -39,6 +39,11 @@ func (b *builder) guess(key string, value any, reason string) {
 // cite adds a line with a comment that gives its source.
 func (b *builder) cite(text, source string) { b.out.Commented(text, scenario.SourceComment+" "+source) }
 
+// imply adds a value that follows from a line.
+func (b *builder) imply(text, basis string, at configfile.Location) {
+	b.out.Commented(text, b.commentOn(inventory.Property{Basis: basis, Location: at}))
+}
+
 // commentOn returns the comment that says where a value comes from. The scenario of an audit judges a guess that
 // a line suggests, and always names a line, because its findings need a location.
 func (b *builder) commentOn(p inventory.Property) string {
@@ -48,6 +53,10 @@ func (b *builder) commentOn(p inventory.Property) string {
 	}
 	if b.Cluster.Format == inventory.FormatMSK && p.Location == b.Cluster.Location { // Its defaults are located there.
 		p.Basis = cmp.Or(p.Basis, "default of "+inventory.FormatMSK)
+	}
+
+	if p.Basis == "" && b.IsTemplateLine != nil && b.IsTemplateLine(p.Location) {
+		p.Basis = "the output of a template"
 	}
 
 	related := scenario.SeeAlso + p.Location.String()

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -56,9 +55,7 @@ func (b *builder) generateParts(count int) (*Draft, error) {
 			continue
 		}
 		first.Parts = append(first.Parts, &part.Draft)
-		for _, n := range part.Notes {
-			first.Notes = inventory.AppendNote(first.Notes, n)
-		}
+		first.addNotes(part.Notes...)
 	}
 	return first, nil
 }

@@ -89,30 +89,33 @@ func (p *Provenance) SetPath(path string) string {
 	return path
 }
 
+func (b *builder) assume(format string, args ...any) {
+	b.Assumptions = append(b.Assumptions, fmt.Sprintf(format, args...))
+}
+
 // describeStandIns adds an assumption for each kind of stand-in that affects durability.
 func (b *builder) describeStandIns() {
-	assume := func(format string, args ...any) { b.Assumptions = append(b.Assumptions, fmt.Sprintf(format, args...)) }
 	brokers := format.Count(b.brokerCount, "broker")
 	zones := format.Count(min(usualNodeCount, b.brokerCount), "zone")
 	if b.needs.offsetsTopicGuess {
-		assume("No consumer group can start on this cluster, because %s exceeds its %s. The scenario lowers it.",
+		b.assume("No consumer group can start on this cluster, because %s exceeds its %s. The scenario lowers it.",
 			OffsetsReplicationSetting, brokers)
 	}
 	switch {
 	case b.Cluster.Format == "":
-		assume("The files define no cluster. It is assumed to have %s in %s, with min.insync.replicas=2.",
+		b.assume("The files define no cluster. It is assumed to have %s in %s, with min.insync.replicas=2.",
 			brokers, zones)
 	case b.StandIns[brokersPath] && b.StandIns[racksPath]:
-		assume("The files give neither the number of brokers nor their zones. The cluster is assumed to have %s in %s.",
-			brokers, zones)
+		b.assume("The files give neither the number of brokers nor their zones. "+
+			"The cluster is assumed to have %s in %s.", brokers, zones)
 	case b.StandIns[brokersPath]:
-		assume("The files do not give the number of brokers. The cluster is assumed to have %s.", brokers)
+		b.assume("The files do not give the number of brokers. The cluster is assumed to have %s.", brokers)
 	case b.StandIns[racksPath]:
-		assume("The files do not list the zones. The brokers are assumed to be in %s.", zones)
+		b.assume("The files do not list the zones. The brokers are assumed to be in %s.", zones)
 	}
 	b.Assumptions = append(b.Assumptions, b.Cluster.Assumptions...)
 	if b.Cluster.HasUnknownDefaults && b.StandIns[minISRPath] {
-		assume("The files do not set min.insync.replicas for the cluster. The default of %s is assumed to be %s.",
+		b.assume("The files do not set min.insync.replicas for the cluster. The default of %s is assumed to be %s.",
 			b.Cluster.Format, usualValue("min.insync.replicas", b.brokerCount))
 	}
 	var names, withoutCode []string
@@ -122,7 +125,8 @@ func (b *builder) describeStandIns() {
 		}
 	}
 	if len(withoutCode) > 0 {
-		assume("The files do not have the code of %s, so acks=all is assumed.", format.Names("producer", withoutCode))
+		b.assume("The files do not have the code of %s, so acks=all is assumed.",
+			format.Names("producer", withoutCode))
 	}
 	for i := range b.topics {
 		if t := &b.topics[i]; b.StandIns[t.path()+".replication_factor"] && !b.StandIns[t.path()] {
@@ -130,11 +134,11 @@ func (b *builder) describeStandIns() {
 		}
 	}
 	if len(names) > 0 {
-		assume("The files do not give the replication factor of %s. It is assumed to be %d.",
+		b.assume("The files do not give the replication factor of %s. It is assumed to be %d.",
 			format.Names("topic", names), min(usualNodeCount, b.brokerCount))
 	}
 	if b.definedProducers == 0 &&
 		slices.ContainsFunc(b.producers, func(p client) bool { return b.StandIns["producers."+p.name] }) {
-		assume("The files have no producer settings. The producers are assumed to use acks=all.")
+		b.assume("The files have no producer settings. The producers are assumed to use acks=all.")
 	}
 }

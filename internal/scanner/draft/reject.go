@@ -59,12 +59,7 @@ func (b *builder) simplify(problems []scenario.Problem) (changed bool) {
 		}
 		b.rejected[id] = true
 		changed = true
-		b.Notes = inventory.AppendNote(b.Notes, inventory.Note{
-			Location:          b.entries[i].removeSettings(),
-			Text:              "these settings cannot be simulated: " + p.Message,
-			AffectsDurability: true,
-			IsUnread:          true,
-		})
+		b.noteUnread(b.entries[i].removeSettings(), "these settings cannot be simulated: "+p.Message)
 	}
 	return changed
 }

@@ -79,9 +79,7 @@ func (b *builder) topicsOfApplications() (all []inventory.Topic) {
 	for _, p := range b.found.Programs {
 		topics, notes := p.CreatedTopics(b.resolvers[p])
 		all = append(all, topics...)
-		for _, n := range notes {
-			b.Notes = inventory.AppendNote(b.Notes, n)
-		}
+		b.addNotes(notes...)
 	}
 	for i := range b.found.Applications {
 		all = append(all, b.found.Applications[i].Topics(b.Profile)...)

@@ -79,8 +79,7 @@ func (b *builder) chooseTraffic() traffic {
 	if rate < 1 {
 		count = format.Significant(rate, 2)
 	}
-	b.Assumptions = append(b.Assumptions,
-		fmt.Sprintf("The traffic is %s records/s of 1 KiB (%s), %s.", count, origin, division))
+	b.assume("The traffic is %s records/s of 1 KiB (%s), %s.", count, origin, division)
 	return b.traffic
 }
 

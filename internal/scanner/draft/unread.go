@@ -91,9 +91,7 @@ func (b *builder) noteUnreadMinimums() {
 }
 
 func (b *builder) noteUnread(at configfile.Location, text string) {
-	b.Notes = inventory.AppendNote(b.Notes, inventory.Note{
-		Location: at, Text: text, AffectsDurability: true, IsUnread: true,
-	})
+	b.addNotes(inventory.Note{Location: at, Text: text, AffectsDurability: true, IsUnread: true})
 }
 
 // expand returns the value of a property with the placeholders that other properties fill.

@@ -209,7 +209,7 @@ func isSetting(l *line) bool {
 	text := strings.ToLower(l.label + l.text)
 	return !clue.ContainsAny(l.path, "Probe", ".securityContext") && clue.ContainsAny(text,
 		"replica", "partition", "acks", "insync", "in.sync", "isr", "unclean", "idempot", "retries", "commit",
-		"retention", "flight", "linger",
+		"retention", "flight", "linger", "bytes",
 		"batch", "poll", "timeout.ms", "timeout_ms", "timeout-ms", "auto.create", "auto_create", "size:", "storage",
 		"ephemeral")
 }
