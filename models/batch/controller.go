@@ -75,7 +75,7 @@ type controllerQuorum struct {
 	quorum           *controller.Quorum
 	activeController nodeID // node of the active controller, or -1
 	controllerTerm   int64
-	isVoterIsolated  []bool
+	isVoterAbsent    []bool                     // down, paused or isolated
 	outage           unboundedFollowerLagPeriod // the latest period without an active controller
 	random           rng.Stream
 

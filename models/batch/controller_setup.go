@@ -56,10 +56,10 @@ func (s *servers) resetControllers(c *controllerQuorum, info *clusterInfo) {
 		entity = entityName(entity, info.index)
 	}
 	*c = controllerQuorum{
-		clusterInfo:     info,
-		isVoterIsolated: make([]bool, len(info.voters)),
-		outage:          noUnboundedFollowerLagPeriod(),
-		random:          rng.New(s.seed, entity, "quorum"),
+		clusterInfo:   info,
+		isVoterAbsent: make([]bool, len(info.voters)),
+		outage:        noUnboundedFollowerLagPeriod(),
+		random:        rng.New(s.seed, entity, "quorum"),
 	}
 	c.stateMachine = controller.New(controller.Config{
 		SessionTimeout: c.Config.SessionTimeout, ELREnabled: c.ELR, Version: c.Version,

@@ -61,24 +61,42 @@ func (s *servers) warnIfQuorumLost(f *scenario.Fault) {
 	}
 }
 
-// onVoterDown removes a node's controller from the quorum, if the node has one.
+// onVoterDown removes the controller of a node that has ended or is paused from the quorum, if the node has one.
 func (s *servers) onVoterDown(now sim.Time, node nodeID, departure controller.VoterDownCause) {
-	if !s.isVoter(node) {
-		return
+	if s.isVoter(node) {
+		s.removeVoter(now, node, departure)
+		s.updateVoters(now, s.cluster.controllersOf(node))
 	}
+}
+
+func (s *servers) removeVoter(now sim.Time, node nodeID, departure controller.VoterDownCause) {
 	c := s.cluster.controllersOf(node)
+	c.isVoterAbsent[s.voterIndex(node)] = true
 	s.applyQuorumEffect(now, c, c.quorum.OnVoterDown(now, kafka.BrokerID(node), departure, s.drawQuorumTimings(c)))
 	if c.activeController == node {
 		s.deactivateController(c)
 	}
 }
 
-// onVoterUp returns a node's controller to the quorum, unless it is still starting.
-func (s *servers) onVoterUp(now sim.Time, node nodeID) {
-	if s.isVoter(node) && s.net.processes[node].votesInQuorum {
-		c := s.cluster.controllersOf(node)
-		s.applyQuorumEffect(now, c, c.quorum.OnVoterUp(now, kafka.BrokerID(node), s.drawQuorumTimings(c)))
+// updateVoters removes the running voters that cannot reach a majority from a quorum, and adds those that can.
+func (s *servers) updateVoters(now sim.Time, c *controllerQuorum) {
+	for k, v := range c.voters {
+		if !s.canVote(v) {
+			continue
+		}
+
+		switch isIsolated := s.isVoterIsolated(v); {
+		case isIsolated && !c.isVoterAbsent[k]:
+			s.removeVoter(now, v, controller.VoterUnreachable)
+		case !isIsolated && c.isVoterAbsent[k]:
+			c.isVoterAbsent[k] = false
+			s.applyQuorumEffect(now, c, c.quorum.OnVoterUp(now, kafka.BrokerID(v), s.drawQuorumTimings(c)))
+		}
 	}
+}
+
+func (s *servers) canVote(v nodeID) bool {
+	return s.net.processes[v].votesInQuorum && !s.net.processes[v].paused
 }
 
 func (s *servers) isVoter(node nodeID) bool { return s.voterIndex(node) >= 0 }
@@ -103,22 +121,26 @@ func (s *servers) startController(now sim.Time, node nodeID) {
 // a majority of the voters.
 func (s *servers) beginVoting(now sim.Time, node nodeID) {
 	s.net.processes[node].votesInQuorum = true
-	c := s.cluster.controllersOf(node)
-	k := s.voterIndex(node)
-	c.isVoterIsolated[k] = s.isVoterIsolated(node)
-	if !c.isVoterIsolated[k] {
-		s.onVoterUp(now, node)
-	}
+	s.updateVoters(now, s.cluster.controllersOf(node))
 }
 
-// isVoterIsolated reports whether a voter cannot reach a majority of the voters, counting itself.
+// isVoterIsolated reports whether network partitions keep a voter from a majority of the voters, counting itself.
 func (s *servers) isVoterIsolated(v nodeID) bool {
-	c := s.topology.clusterOf(v)
-	reachable := 0
-	for _, other := range c.voters {
-		if v == other || s.net.canReach(v, other) {
+	voters := s.topology.clusterOf(v).voters
+	var reachable, running, both int
+	for _, other := range voters {
+		isReachable := v == other || s.net.canReach(v, other)
+		if isReachable {
 			reachable++
 		}
+		if s.canVote(other) {
+			running++
+		}
+		if isReachable && s.canVote(other) {
+			both++
+		}
 	}
-	return reachable <= len(c.voters)/2
+
+	half := len(voters) / 2
+	return reachable <= half || (both <= half && running > half)
 }

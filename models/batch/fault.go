@@ -254,7 +254,7 @@ func (inj *injector) resumeBroker(now sim.Time, b nodeID) {
 	inj.cluster.traceBrokerPause(b)
 	inj.net.resumeProcess(now, b)
 	inj.logProcessEvent(now, b, eventlog.Resumed)
-	inj.servers.onVoterUp(now, b)
+	inj.servers.updateVoters(now, inj.cluster.controllersOf(b))
 	inj.cluster.trackBrokerRecovery(b)
 	inj.cluster.updateBrokerAvailability(now, b)
 	if inj.net.brokers[b].metadataStalled {
@@ -401,7 +401,7 @@ func (inj *injector) reconnectHeartbeatChannel(now sim.Time, b nodeID, healed []
 // partition starts or heals.
 func (inj *injector) onConnectivityChanged(now sim.Time) {
 	for i := range inj.cluster.controlPlane.controllers {
-		inj.updateIsolatedVoters(now, &inj.cluster.controlPlane.controllers[i])
+		inj.servers.updateVoters(now, &inj.cluster.controlPlane.controllers[i])
 	}
 	for b := range nodeID(inj.topology.brokerCount) {
 		active := inj.cluster.controllersOf(b).activeController
@@ -413,22 +413,6 @@ func (inj *injector) onConnectivityChanged(now sim.Time) {
 			inj.cluster.trackBrokerFailure(now, b)
 		}
 		inj.cluster.updateBrokerAvailability(now, b)
-	}
-}
-
-// updateIsolatedVoters removes the voters that cannot reach a majority from a quorum, and returns those that can again.
-func (inj *injector) updateIsolatedVoters(now sim.Time, c *controllerQuorum) {
-	for k, v := range c.voters {
-		isolated := inj.servers.isVoterIsolated(v)
-		if isolated == c.isVoterIsolated[k] || !inj.net.processes[v].votesInQuorum {
-			continue
-		}
-		c.isVoterIsolated[k] = isolated
-		if isolated {
-			inj.servers.onVoterDown(now, v, controller.VoterUnreachable)
-		} else {
-			inj.servers.onVoterUp(now, v)
-		}
 	}
 }
 
