@@ -156,6 +156,8 @@ type logHistory struct {
 	departure             mishap    // how the previous leader lost its role
 	formerLeader          replicaID // valid once departure is set
 	isWiped               bool      // whether an acknowledged record was lost with a disk, and so all older ones
+	// A broker that has died can be elected until it is fenced. It never leads, so its log replaces no other.
+	hasElectedDeadBroker bool
 }
 
 // noteDataLoss notes that a replica is about to lose records with its machine or disks.
@@ -176,14 +178,21 @@ func (c *cluster) noteLeaderChange(now sim.Time, change *kafka.MetadataChange, b
 		return
 	}
 	if before.Leader != kafka.NoReplica {
-		h.formerLeader = replicaID(first + int(before.Leader))
-		h.departure = c.departureOf(now, &c.replicas[h.formerLeader], change)
+		if !h.hasElectedDeadBroker {
+			h.formerLeader = replicaID(first + int(before.Leader))
+			h.departure = c.departureOf(now, &c.replicas[h.formerLeader], change)
+		}
 		c.observeLeaderLoss(now, change.Partition)
 	}
 	if after.Leader == kafka.NoReplica {
 		return
 	}
+
 	r := replicaID(first + int(after.Leader))
+	h.hasElectedDeadBroker = !c.net.processes[c.replicas[r].broker].up
+	if h.hasElectedDeadBroker {
+		return
+	}
 	e := logEvent{h.departure, r, c.endOfLog(&c.replicas[r].log), after.LeaderEpoch, len(h.dataLosses)}
 	e.way = cmp.Or(e.way, way.UnreplicatedTail)
 	switch {

@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/worstcase"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // Each of three brokers has the only replica of one partition.
@@ -132,5 +133,20 @@ func TestPreventionIsForTheProducersOfANamedTopic(t *testing.T) {
 	loss := mustSearch(t, spec, worstcase.Options{Faults: 1, BudgetShare: 0.2})[0].Topics[0].Truncated
 	if len(loss.Prevention) == 0 || !strings.Contains(loss.Subject, "own") {
 		t.Errorf("the prevention %q is for %q, want one for the producer own", loss.Prevention, loss.Subject)
+	}
+}
+
+// Both brokers die within one session, so the controller elects broker 3 before it fences it. Only the unreplicated
+// records are lost, because broker 1 leads next.
+func TestElectionOfADeadBrokerWipesNothing(t *testing.T) {
+	t.Parallel()
+	set := mustSimulate(t, mustParse(t, safeScenario,
+		"duration=40s", "runs=1", "producers.p.config.acks=1", "producers.p.rate=50/s",
+		"topics=[{name: t, partitions: 1, replication_factor: 3, assignment: [[2, 3, 1]]}]",
+		"faults=[{at: 5 s, kind: partition, between: [[broker 1], [broker 2]], duration: 20 s}, "+
+			"{at: 7 s, kind: broker_crash, target: broker 2, duration: 20 s}, "+
+			"{at: 12 s, kind: disk_loss, target: broker 3, duration: 20 s}]"))
+	if lost := set.MaxOrZero(metricname.RecordsTruncated); lost == 0 || len(set.Wiped) > 0 {
+		t.Errorf("%g records are lost, and %v wiped", lost, set.Wiped)
 	}
 }
