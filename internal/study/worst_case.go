@@ -70,7 +70,7 @@ func FindWorstCases(ctx context.Context, spec *scenario.Spec, o worstcase.Option
 		for _, scope := range outcome.Cases[i].Scopes() {
 			for m := range result.LossMeasureCount {
 				for loss := scope.Loss(m); loss != nil && loss.Found > 0; loss = loss.Other {
-					loss.Cause = explainWorstLoss(outcome.Runs[loss.Scenario], scope, m, loss)
+					loss.Cause = explainWorstLoss(outcome, scope, m, loss)
 				}
 			}
 		}
@@ -80,7 +80,17 @@ func FindWorstCases(ctx context.Context, spec *scenario.Spec, o worstcase.Option
 
 // explainWorstLoss returns the cause of most of a loss. The run does not contain the stored records, so its own largest
 // loss can have another cause.
-func explainWorstLoss(run worstcase.Run, scope *result.WorstCase, m result.LossMeasure, loss *result.WorstLoss) string {
+func explainWorstLoss(
+	outcome *worstcase.Outcome, scope *result.WorstCase, m result.LossMeasure, loss *result.WorstLoss,
+) string {
+	run := outcome.Runs[loss.Scenario]
+	if loss.NeedsTiming {
+		if ofCopy, found := outcome.RunsOfCopies[loss.Scenario]; found {
+			return explainLoss(ofCopy, m, "")
+		}
+		return explainWorstLoss(outcome, scope, result.Truncation, &scope.Truncated)
+	}
+
 	if loss.OlderRecords > loss.Found/2 {
 		return explainWipe(run, scope)
 	}

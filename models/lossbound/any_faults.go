@@ -19,6 +19,8 @@ type FaultBudget struct {
 	Faults   int           // the most faults in a sequence
 	Duration time.Duration // the longest that a fault lasts
 	Zones    bool          // whether the loss of a zone also counts as one fault
+	// StartsInSync is true if the load is known to leave every replica in the ISR until the first fault.
+	StartsInSync bool
 
 	Stored Stored // what the logs hold at the start
 	Topic  string // if set, only the records that are sent to this topic count
@@ -129,7 +131,7 @@ func (s *sequences) terms(
 //
 // The ISR and the eligible leader replicas (KIP-966) together have at least min.insync.replicas members.
 // Only an unclean shutdown removes the last of them. If there are further replicas, it takes another
-// fault to remove those from the ISR first.
+// fault to remove those from the ISR first. A single fault therefore leaves a complete replica in a full ISR.
 func (s *sequences) preservesCommitted() bool {
 	stopped := s.budget.Faults * s.spread.ReplicasPerRack
 	if stopped >= s.topic.ReplicationFactor {
@@ -137,7 +139,7 @@ func (s *sequences) preservesCommitted() bool {
 	}
 	fault := guarantee.ReplicaFault{
 		StoppedReplicaCount: max(1, s.budget.Faults-1) * s.spread.ReplicasPerRack,
-		DestroysData:        true,
+		DestroysData:        s.budget.Faults > 1 || !s.budget.StartsInSync,
 		IsCompound:          s.budget.Faults > 1,
 	}
 	return fault.PreservesAcked(scenario.AcksAll, s.topic, s.cluster)

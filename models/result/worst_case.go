@@ -82,15 +82,17 @@ type WorstLoss struct {
 	BoundWithoutELR float64 `json:"bound_without_elr,omitempty"`
 
 	// The following fields describe the sequence. They are empty if Found is 0.
-	Scenario             string           `json:"scenario,omitempty"`
-	Model                string           `json:"plane,omitempty"`
-	Margin               float64          `json:"margin,omitempty"`  // how far that model can be too low
-	Subject              string           `json:"subject,omitempty"` // the producers and topics at which the sequence is aimed
-	Story                []string         `json:"story,omitempty"`   // a clause for each fault
-	Cause                string           `json:"cause,omitempty"`
-	Prevention           []string         `json:"prevented_by,omitempty"` // all of these settings together
-	DestroysOlderRecords bool             `json:"destroys_older_records,omitempty"`
-	Replay               *playback.Replay `json:"replay,omitempty"` // only for the sequence that a report leads with
+	Scenario             string   `json:"scenario,omitempty"`
+	Model                string   `json:"plane,omitempty"`
+	Margin               float64  `json:"margin,omitempty"`  // how far that model can be too low
+	Subject              string   `json:"subject,omitempty"` // the producers and topics at which the sequence is aimed
+	Story                []string `json:"story,omitempty"`   // a clause for each fault
+	Cause                string   `json:"cause,omitempty"`
+	Prevention           []string `json:"prevented_by,omitempty"` // all of these settings together
+	DestroysOlderRecords bool     `json:"destroys_older_records,omitempty"`
+	// NeedsTiming is true if Found is calculated, because the faults must strike at a moment that the scenario misses.
+	NeedsTiming bool             `json:"needs_timing,omitempty"`
+	Replay      *playback.Replay `json:"replay,omitempty"` // only for the sequence that a report leads with
 
 	// If the sequence destroys the disk of every replica, Other is the worst one that does not.
 	Other *WorstLoss `json:"other,omitempty"`

@@ -178,14 +178,22 @@ func (c *configuration) singleFaults() (all []sequence) {
 	return all
 }
 
-// lossOfDisks returns the sequence in which the first n targets lose their disks. The replicas of the busiest partitions
+// lossOfDisks returns the sequence in which up to n targets lose their disks. The replicas of the busiest partitions
 // come first among them.
 func (c *configuration) lossOfDisks(n int) sequence {
-	steps := make([]step, n)
+	steps := make([]step, min(n, c.targetCount(broker)))
 	for i := range steps {
 		steps[i] = step{event: event{kind: scenario.DiskLoss}, target: i, length: medium}
 	}
 	return c.newSequence(steps...)
+}
+
+// whileUnread returns the sequence at the end of a further fault, which cuts its first target off from the consumers.
+// The records that it removes from that broker are then unread.
+func (s sequence) whileUnread() sequence {
+	q := s.on.newSequence(slices.Concat([]step{{event: cut(consumers), target: s.steps[0].target}}, s.steps)...)
+	q.steps[1].start = beforeEnd
+	return q
 }
 
 // followedBy returns the sequence with a further fault on each target, during its last fault and after it.

@@ -20,6 +20,7 @@ type site struct {
 
 // faults returns the faults of a sequence, and the duration of a run that includes the recovery from them.
 func (s *site) faults(q sequence) (faults []scenario.Fault, duration time.Duration) {
+	duration = s.timing.firstAt + recoveryTime
 	for i, p := range q.periods(s.timing) {
 		a := q.steps[i]
 		f := scenario.Fault{At: p.at, Duration: p.duration, Kind: a.kind, Topic: -1, Target: s.target(q.on, a)}

@@ -1,14 +1,15 @@
 package worstcase_test
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
+	"github.com/kafkasim/kafkasim/internal/testsupport/clusters"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/survey"
 	"github.com/kafkasim/kafkasim/models/guarantee"
@@ -111,23 +112,21 @@ func (c claimChecker) check(spec *scenario.Spec, set *result.Set) {
 // A generator writes the settings of a small cluster, and random faults for it.
 type generator struct {
 	*builder.Builder
-	brokers, controllers []string
-	replicas, seconds    int
+	nodes             clusters.Nodes
+	replicas, seconds int
 }
 
 func generate(seed int) *generator {
 	g := &generator{Builder: builder.New(uint64(seed), "worstcase", "scenario")}
-	for i := range g.PickInt(3, 3, 4, 6, 9) {
-		g.brokers = append(g.brokers, fmt.Sprint("broker ", i+1))
-	}
-	for i := range g.PickInt(0, 1, 3, 3) {
-		g.controllers = append(g.controllers, fmt.Sprint("controller ", 101+i))
-	}
+	brokers := g.PickInt(3, 3, 4, 6, 9)
+	controllers := g.PickInt(0, 1, 3, 3)
+	g.nodes = clusters.NodesOf(brokers, controllers)
+	g.nodes.Producer = "p"
 	g.replicas = g.PickInt(2, 3, 3, 3)
 	g.seconds = g.PickInt(60, 180, 180, 600)
 	g.Linef("scenario: generated\nseed: %d\nruns: 1\nduration: 1 h\nworst_case: {duration: %d s}", seed, g.seconds)
-	g.Linef("cluster: {kafka: %q, brokers: %d, controllers: %d%s%s}", g.Pick("3.9", "4.3", "4.3"), len(g.brokers),
-		len(g.controllers), g.Pick("", ", racks: 3", ", racks: 3"), g.Pick("", ", leaders: balanced"))
+	g.Linef("cluster: {kafka: %q, brokers: %d, controllers: %d%s%s}", g.Pick("3.9", "4.3", "4.3"), brokers,
+		controllers, g.Pick("", ", racks: 3", ", racks: 3"), g.Pick("", ", leaders: balanced"))
 	g.Linef("topics: [{name: t, partitions: %d, replication_factor: %d, "+
 		"config: {min.insync.replicas: %d, unclean.leader.election.enable: %s}}]",
 		g.PickInt(1, 3, 6, 12, 30), g.replicas, g.PickInt(1, 2), g.Pick("false", "false", "true"))
@@ -150,56 +149,21 @@ func generate(seed int) *generator {
 func (g *generator) worstOfRandomPairs(t *testing.T, claims claimChecker) (losses [3]float64, faults [3]string) {
 	t.Helper()
 	for tried := 0; tried < 200; {
-		first, second := g.PickInt(g.seconds, 1+g.IntN(g.seconds)), g.PickInt(g.seconds, 1+g.IntN(g.seconds))
-		gap := g.PickInt(g.IntN(20), g.IntN(first), g.IntN(first+30))
-		pair := fmt.Sprintf("faults=[{at: 60 s, duration: %d s, kind: %s}, {at: %d s, duration: %d s, kind: %s}]",
-			first, g.fault(), 60+gap, second, g.fault())
+		overrides := g.nodes.DrawSequence(g.Builder, 2, time.Duration(g.seconds)*time.Second)
+		pair := overrides[0]
 		if strings.Count(pair, "disk_loss") == g.replicas {
 			continue
 		}
 		tried++
-		spec := mustParse(t, g.YAML(), pair, fmt.Sprintf("duration=%d s", 90+max(first, gap+second)))
+		spec := mustParse(t, g.YAML(), overrides...)
 		set := mustSimulate(t, spec)
 		claims.check(spec, set)
 		for m := range result.LossMeasureCount {
-			if loss := lossOf(set, m) + olderLossOf(spec, set, m); loss > losses[m] {
+			if loss := clusters.LossOf(spec, set, m); loss > losses[m] {
 				losses[m] = loss
 				faults[m] = pair
 			}
 		}
 	}
 	return losses, faults
-}
-
-// olderLossOf returns the stored records that the search would add to the loss of a run.
-func olderLossOf(spec *scenario.Spec, set *result.Set, m result.LossMeasure) (sum float64) {
-	stored := lossbound.StoredIn(spec, func(p *scenario.Producer) float64 { return float64(p.Rate.Peak) }, nil)[0][0]
-	for _, p := range set.Wiped {
-		if stored.CountsAs[m] {
-			sum += stored.Records * stored.Shares[p.Number]
-		}
-	}
-	return sum
-}
-
-// fault returns the kind of a fault and its other keys.
-func (g *generator) fault() string {
-	server := g.Pick(g.brokers...)
-	switch n := g.IntN(20); {
-	case n < 9:
-		return g.Pick("broker_crash", "broker_stop", "broker_pause", "machine_loss", "disk_loss") + ", target: " +
-			server
-	case n == 9:
-		return "controller_crash, target: active controller"
-	case n == 10:
-		return "producer_crash, target: instance 1 of producer p"
-	case n == 11 && len(g.controllers) > 0:
-		return fmt.Sprintf("partition, between: [[active controller], [%s]]",
-			strings.Join(slices.Concat(g.brokers, g.controllers), ", "))
-	}
-	servers := slices.Concat(g.brokers, g.controllers)
-	some := slices.DeleteFunc(slices.Concat(servers, []string{"clients"}), func(string) bool { return g.IntN(2) == 0 })
-	others := slices.Clone(builder.Pick(g, g.brokers, g.controllers, servers, some))
-	others = slices.DeleteFunc(others, func(other string) bool { return other == server })
-	return fmt.Sprintf("partition, between: [[%s], [%s]]", server, cmp.Or(strings.Join(others, ", "), "clients"))
 }

@@ -78,6 +78,17 @@ func remediesFor(c *configuration) []remedy {
 	}
 }
 
+// addPrevention gives a loss the prevention of the first sequence that has one.
+func (s *search) addPrevention(ctx context.Context, loss *result.WorstLoss, all []sequence, m result.LossMeasure) {
+	for _, q := range all {
+		if remedies := s.findPrevention(ctx, s.copies[q.on.index].small, q, m); len(remedies) > 0 {
+			loss.Prevention = namesOf(remedies)
+			loss.Subject = q.on.describeStreams()
+			return
+		}
+	}
+}
+
 // findPrevention returns the settings with which a sequence loses nothing in the small copy, or nil if it finds none. It
 // adds remedies until nothing is lost, and then removes those that are not needed.
 func (s *search) findPrevention(ctx context.Context, small *smallCopy, q sequence, m result.LossMeasure) []remedy {

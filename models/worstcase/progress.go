@@ -52,11 +52,11 @@ func (s *search) workOfSequence(q sequence) work.Units {
 	return s.workInBatchModel(spec)
 }
 
-// workOfUntried sums workOfSequence over the distinct candidates that the stage has not simulated.
+// workOfUntried sums workOfSequence over the distinct candidates that the stage would simulate.
 func (s *stage) workOfUntried(candidates []sequence) (total work.Units) {
 	isCounted := map[string]bool{}
 	for _, q := range candidates {
-		if key := q.key(); !isCounted[key] && !s.isTried[key] {
+		if key := q.key(); !isCounted[key] && s.accepts(q) {
 			isCounted[key] = true
 			total += s.workOfSequence(q)
 		}

@@ -1,13 +1,16 @@
 package worstcase
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/work"
 )
@@ -22,10 +25,27 @@ func (s *search) markProven() {
 	}
 }
 
-// RulesOutLoss reports whether the bound of a loss is 0 for up to the given number of faults, if no group lags. An empty
-// topic stands for all. It simulates nothing.
+// checkReplicasKeepUp simulates the peak without faults, if a proof for one fault needs a full ISR.
+func (s *search) checkReplicasKeepUp(ctx context.Context) {
+	spec := cmp.Or(guarantee.WithoutAssumedELR(s.peak), s.peak)
+	oneFault := &result.WorstCase{Faults: 1}
+	_, alwaysSafe := s.calculateBounds(spec, oneFault)
+	s.startsInSync = true
+	_, safeInSync := s.calculateBounds(spec, oneFault)
+	if len(safeInSync) == len(alwaysSafe) || s.err != nil {
+		s.startsInSync = false
+		return
+	}
+
+	healthy, err := s.simulateAtFullSize(ctx, sequence{on: s.copies[0].configuration})
+	s.err = err
+	s.startsInSync = err == nil && healthy.set.MaxOrZero(metricname.UnderReplicatedTime) == 0
+}
+
+// RulesOutLoss reports whether the bound of a loss is 0 for up to the given number of faults, if no group or replica lags.
+// An empty topic stands for all. It simulates nothing.
 func RulesOutLoss(spec *scenario.Spec, faults int, topic string, m result.LossMeasure) bool {
-	s := &search{limits: spec.WorstCase.OrDefault(), stored: storedIn(spec, nil)}
+	s := &search{limits: spec.WorstCase.OrDefault(), stored: storedIn(spec, nil), startsInSync: true}
 	bounds, _ := s.calculateBounds(spec, &result.WorstCase{Faults: faults, Topic: topic})
 	return bounds[m].Known && bounds[m].Value == 0
 }

@@ -8,7 +8,8 @@
 //  2. The worst are extended to the full duration, varied one choice at a time, and stripped of unneeded faults.
 //  3. The worst of all configurations are measured at the user's size (full_size.go). Only these give figures.
 //
-// A sequence that wipes a partition also loses the records that were stored before the run (stored.go).
+// A sequence that wipes a partition also loses the records that were stored before the run (stored.go). A loss that
+// depends on the moment of a single record is calculated too (timing.go).
 //
 // Unless Options.TrustsBounds is set (proven.go), the search consults no bound or guarantee, so it can test them.
 package worstcase
@@ -57,6 +58,8 @@ type Outcome struct {
 	Cases  []result.WorstCase // one for each number of faults, without causes and replay
 	Runs   map[string]Run     // by WorstLoss.Scenario
 	Bounds []guarantee.Bound  // the calculation of the bounds of the last case
+
+	RunsOfCopies map[string]Run // like Runs, for the losses that only a small copy shows
 }
 
 // A stageBudget is the work for the stages of one number of faults.
@@ -83,6 +86,8 @@ type search struct {
 	allDisks stage // at full size too
 	stored   lossbound.Stored
 	topics   []string // those that an objective names
+
+	startsInSync bool // false until checkReplicasKeepUp has shown it
 
 	meter           work.Meter
 	spent, expected work.Units          // in the current phase of the progress
@@ -114,6 +119,7 @@ func Search(ctx context.Context, spec *scenario.Spec, o Options) (*Outcome, erro
 		s.measure(ctx, n, b)
 		s.allDisks.run(ctx, s.lossesOfAllDisks(n))
 	}
+	s.checkReplicasKeepUp(ctx)
 	outcome := s.summarize(progress.Silence(ctx))
 	if s.err != nil {
 		return nil, fmt.Errorf("searching for the worst faults of %s: %w", spec.Name, s.err)
@@ -197,7 +203,8 @@ func (c *copySearch) search(ctx context.Context, n int, b stageBudget) {
 	long.improve(ctx, n, sequence.simplifications, func() bool { return true })
 }
 
-// extendWorst returns the worst sequences of n−1 faults, each followed by the worst single fault.
+// extendWorst returns the worst sequences of n−1 faults, each followed by the worst single fault, and each after a
+// fault that delays the consumers.
 func (c *copySearch) extendWorst(n int) []sequence {
 	if n == 1 {
 		return c.singleFaults()
@@ -215,6 +222,7 @@ func (c *copySearch) extendWorst(n int) []sequence {
 		})
 		if len(onBrokers) > 0 {
 			lists = append(lists, onBrokers[0].followedBy(onBrokers[0].steps[0].event))
+			lists = append(lists, []sequence{onBrokers[0].whileUnread()})
 		}
 	}
 	return interleave(lists...)

@@ -57,6 +57,9 @@ func (s *stage) run(ctx context.Context, candidates []sequence) {
 
 func (s *stage) hasBudget() bool { return s.budget > 0 }
 
+// accepts reports whether a sequence is new to the stage, and allowed in it.
+func (s *stage) accepts(q sequence) bool { return q.isAllowed(s.isOfAllDisks) && !s.isTried[q.key()] }
+
 // runWhile simulates batches of the new candidates, in order, as long as a condition holds.
 func (s *stage) runWhile(ctx context.Context, candidates []sequence, condition func() bool) {
 	if s.isTried == nil {
@@ -65,7 +68,7 @@ func (s *stage) runWhile(ctx context.Context, candidates []sequence, condition f
 	for len(candidates) > 0 && s.err == nil && condition() {
 		var batch []sequence
 		for ; len(candidates) > 0 && len(batch) < s.batchSize; candidates = candidates[1:] {
-			if q := candidates[0]; q.isAllowed(s.isOfAllDisks) && !s.isTried[q.key()] {
+			if q := candidates[0]; s.accepts(q) {
 				s.isTried[q.key()] = true
 				batch = append(batch, q)
 			}

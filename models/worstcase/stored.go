@@ -119,8 +119,8 @@ func (s *search) lossesOf(set *result.Set, topic string) (all, older losses) {
 	return all, older
 }
 
-// lossesOfAllDisks returns the sequences that destroy n disks under each named topic, and under the configurations that
-// store the most.
+// lossesOfAllDisks returns the sequences of up to n faults that destroy the disks of all replicas under each named topic,
+// and under the configurations that store the most.
 func (s *search) lossesOfAllDisks(n int) (all []sequence) {
 	const maxConfigurations = 3
 	exposed := slices.DeleteFunc(slices.Clone(s.copies), func(c *copySearch) bool {
@@ -141,6 +141,9 @@ func (s *search) lossesOfAllDisks(n int) (all []sequence) {
 			})
 			if i < maxConfigurations || isNamed {
 				all = append(all, c.lossOfDisks(n))
+				if c.topic.ReplicationFactor < n {
+					all = append(all, c.lossOfDisks(n-1).whileUnread())
+				}
 			}
 		}
 	}
@@ -154,7 +157,11 @@ func (s *search) simulateLossOfDisks(ctx context.Context, q sequence) (trial, er
 		return t, err
 	}
 
-	keepsDisk := func(id kafka.BrokerID) bool { return !slices.Contains(q.on.brokers[:len(q.steps)], int(id)) }
+	keepsDisk := func(id kafka.BrokerID) bool {
+		return !slices.ContainsFunc(q.steps, func(a step) bool {
+			return a.kind == scenario.DiskLoss && q.on.brokers[a.target] == int(id)
+		})
+	}
 	placed := placement.Replicas(s.peak, seedOfFirstRun(q.on.layout.seed))
 	for topic := range s.peak.Topics {
 		for number, replicas := range placed[topic] {

@@ -14,12 +14,12 @@ import (
 )
 
 func (s *search) summarize(ctx context.Context) *Outcome {
-	outcome := &Outcome{Runs: map[string]Run{}}
+	outcome := &Outcome{Runs: map[string]Run{}, RunsOfCopies: map[string]Run{}}
 	for n := 1; n <= s.Faults; n++ {
-		w, bounds := s.summarizeScope(ctx, n, "", outcome.Runs)
+		w, bounds := s.summarizeScope(ctx, n, "", outcome)
 		w.ByTopic = s.lossesByTopic(n)
 		for _, topic := range s.topics {
-			ofTopic, _ := s.summarizeScope(ctx, n, topic, outcome.Runs)
+			ofTopic, _ := s.summarizeScope(ctx, n, topic, outcome)
 			ofTopic.Topic = translateTopic(topic, s.peak, s.original)
 			if ofTopic.Tried > 0 {
 				w.Topics = append(w.Topics, ofTopic)
@@ -33,9 +33,9 @@ func (s *search) summarize(ctx context.Context) *Outcome {
 }
 
 // summarizeScope returns the worst case of n faults and its bounds, for a named topic or for all. It adds the runs of
-// its sequences to runs.
+// its sequences to the outcome.
 func (s *search) summarizeScope(
-	ctx context.Context, n int, topic string, runs map[string]Run,
+	ctx context.Context, n int, topic string, outcome *Outcome,
 ) (result.WorstCase, []guarantee.Bound) {
 	w := result.WorstCase{
 		Faults:       n,
@@ -55,10 +55,11 @@ func (s *search) summarizeScope(
 	w.SafeTopics = safe
 	w.SafeTopicsAssumeELR = len(safeWithoutELR) < len(safe)
 
-	for m := range result.LossMeasureCount {
+	// The other losses can follow from the truncation.
+	for _, m := range []result.LossMeasure{result.Truncation, result.AckedLoss, result.TotalLoss} {
 		bounds[m].Metric = m.Metric()
 		loss := w.Loss(m)
-		*loss = s.describeWorst(ctx, &w, m, runs)
+		*loss = s.describeWorst(ctx, &w, m, outcome)
 
 		loss.Bound = result.Figure(math.Ceil(bounds[m].Value))
 		if withoutELR[m].Value > bounds[m].Value {
@@ -80,6 +81,7 @@ func (s *search) summarizeScope(
 func (s *search) calculateBounds(spec *scenario.Spec, w *result.WorstCase) ([]guarantee.Bound, []string) {
 	b := lossbound.ForAnyFaults(spec, lossbound.FaultBudget{
 		Faults: w.Faults, Duration: s.limits.Duration, Zones: s.limits.Zones, Stored: s.stored, Topic: w.Topic,
+		StartsInSync: s.startsInSync,
 	})
 	return []guarantee.Bound{
 		result.AckedLoss:  b.Acked,
@@ -114,24 +116,26 @@ const maxOverestimate = 20
 
 // describeWorst returns the largest loss within the faults and the topic of w.
 func (s *search) describeWorst(
-	ctx context.Context, w *result.WorstCase, m result.LossMeasure, runs map[string]Run,
+	ctx context.Context, w *result.WorstCase, m result.LossMeasure, outcome *Outcome,
 ) result.WorstLoss {
-	loss, t := s.full.worstLoss(w, m, runs)
+	loss, t := s.full.worstLoss(w, m, outcome.Runs)
+	topic := w.Topic
 	if t != nil {
-		topic := cmp.Or(w.Topic, s.worstTopic(t.set, m))
-		for _, q := range s.sequencesForPrevention(t.sequence, topic) {
-			if remedies := s.findPrevention(ctx, s.copies[q.on.index].small, q, m); len(remedies) > 0 {
-				loss.Prevention = namesOf(remedies)
-				loss.Subject = q.on.describeStreams()
-				break
-			}
-		}
+		topic = cmp.Or(topic, s.worstTopic(t.set, m))
+	} else {
+		loss, t = s.lossOfRareRecords(ctx, w, m, outcome)
+	}
+	if t != nil {
+		s.addPrevention(ctx, &loss, s.sequencesForPrevention(t.sequence, topic), m)
 	}
 
-	if ofDisks, _ := s.allDisks.worstLoss(w, m, runs); ofDisks.Found > loss.Found {
+	if ofDisks, _ := s.allDisks.worstLoss(w, m, outcome.Runs); ofDisks.Found > loss.Found {
 		ofDisks.Prevention = []string{fmt.Sprintf("a replication factor above %d", w.Faults)}
 		ofDisks.Other = new(loss)
 		loss = ofDisks
+	}
+	if loss.Found == 0 && w.Truncated.Found > 0 {
+		loss = lossOfNewestRecord(&w.Truncated)
 	}
 
 	estimated := rank(s.estimates(w.Topic), m, w.Faults)

@@ -113,7 +113,7 @@ func (s *search) lossesByTopic(n int) map[string][result.LossMeasureCount]float6
 				worst[m] = max(worst[m], math.Ceil(losses[m]+older))
 			}
 		}
-		byTopic[reported] = worst
+		byTopic[reported] = s.withWorstTiming(worst, topic, n)
 	}
 	return byTopic
 }

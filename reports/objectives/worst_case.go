@@ -10,7 +10,8 @@ import (
 )
 
 // newWorstCaseJudge returns the judge for the objectives on one search. The true worst loss lies between the loss that
-// was found and the bound, so a pass is a proof only if the bound meets the limit too.
+// was found and the bound, so a pass is a proof only if the bound meets the limit too. A limit that allows no loss
+// passes only then.
 func newWorstCaseJudge(set *result.Set, spec *scenario.Spec, whole *result.WorstCase) judge {
 	coverage := newTrafficCoverage(set, spec)
 	return func(o *scenario.Objective) result.ObjectiveResult {
@@ -47,6 +48,9 @@ func newWorstCaseJudge(set *result.Set, spec *scenario.Spec, whole *result.Worst
 					format.ApproximateQuantity(loss.Suspected(), "records") + ", which no run at full size confirmed",
 			})
 		}
+		if out.basis != result.ByProof && !satisfiesLimit(1, o.Op, o.Value) {
+			limitations = append(limitations, limitation{status: guessed, reason: describeMissingProof(loss)})
+		}
 		r := decide(o, out, limitations).toResult(o, "records")
 
 		onRealKafka := evidence.HighestOnRealKafka(
@@ -64,6 +68,14 @@ func newWorstCaseJudge(set *result.Set, spec *scenario.Spec, whole *result.Worst
 		r.AssumesELR = coverage.worstLossNeedsAssumedELR(o, &r, w)
 		return r
 	}
+}
+
+func describeMissingProof(loss *result.WorstLoss) string {
+	if !loss.Bound.Known() {
+		return "only by the sequences that were tried; no bound rules out a loss: " + loss.NoBoundReason
+	}
+	return "only by the sequences that were tried; the bound allows a loss of " +
+		format.UpperBound(float64(loss.Bound), "records")
 }
 
 // lossOfOwnFaults returns the most acknowledged records that a run lost, if the worst case covers its faults. The search

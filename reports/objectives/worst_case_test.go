@@ -30,3 +30,25 @@ func TestWorstCaseIsProvenOnlyByABoundWithinTheLimit(t *testing.T) {
 		}
 	}
 }
+
+func TestLimitWithoutLossPassesOnlyByProof(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		op           scenario.ComparisonOp
+		limit, bound float64
+		want         result.Verdict
+	}{
+		{scenario.OpEqual, 0, 0, result.Pass},
+		{scenario.OpEqual, 0, 500, result.Inconclusive},
+		{scenario.OpEqual, 0, math.NaN(), result.Inconclusive},
+		{scenario.OpLess, 1, 500, result.Inconclusive},
+		{scenario.OpLess, 100, 500, result.Pass},
+	} {
+		worst := &result.WorstCase{Faults: 1, Tried: 1, Acked: result.WorstLoss{Bound: result.Figure(c.bound)}}
+		judge := newWorstCaseJudge(new(result.Set), new(scenario.Spec), worst)
+		got := judge(&scenario.Objective{Metric: "loss.worst.acked", Op: c.op, Value: c.limit})
+		if got.Verdict != c.want {
+			t.Errorf("%v %g with a bound of %g: %s (%s)", c.op, c.limit, c.bound, got.Verdict, got.Words)
+		}
+	}
+}

@@ -70,7 +70,7 @@ func describeObservedBriefly(set *result.Set, o *result.ObjectiveResult) string 
 	switch {
 	case o.Observed == 0 && (o.Basis == result.ByProof || (worst != nil && worst.Loss(result.LossMeasureOf(name)).Bound == 0)):
 		return rounded + " (proven)"
-	case worst != nil && o.Verdict == result.Pass:
+	case worst != nil && (o.Verdict == result.Pass || o.Withheld == result.Pass):
 		return rounded + " found"
 	case o.Basis == result.ByOpenEnd:
 		return rounded + " so far"

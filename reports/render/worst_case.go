@@ -179,6 +179,9 @@ func summarizeSequence(l *result.WorstLoss) []summaryLine {
 	} else if l.DestroysOlderRecords {
 		story += " This also destroys the older records of the affected partitions, which the figure leaves out."
 	}
+	if l.NeedsTiming {
+		story += " The faults must strike just as a record is written, so a run rarely shows this loss."
+	}
 	prevention := "no setting that was tested prevents all of it"
 	if len(l.Prevention) > 0 {
 		prevention = format.List(l.Prevention) + ", for " + l.Subject
