@@ -281,7 +281,7 @@ func (s *session) simulateForCheck(ctx context.Context, run checker.Simulation, 
 	run.Options.Model.Workers = o.parallelism
 	display := s.newProgressDisplay(run.Spec, o.quiet).named(run.DisplayName)
 	display.laterStudyCount = run.LaterCount
-	r, err := s.judge(limited, run.Spec, run.Options, display)
+	r, err := s.judgeDespiteFailure(limited, run.Spec, run.Options, display)
 
 	switch {
 	case ctx.Err() != nil:
@@ -339,7 +339,7 @@ func (s *session) updateBaseline(
 ) error {
 	if slices.ContainsFunc(entries, func(e gate.BaselineEntry) bool { return e.Name == "" }) {
 		report.Notes = append(report.Notes,
-			o.baselinePath+" was not written because the runs did not finish in time. Increase --max-time.")
+			o.baselinePath+" was not written because not all runs have finished.")
 		return errors.Join(s.writeCheckReport(report, out), silentExitError(report.ExitCode()))
 	}
 	var next *gate.Baseline

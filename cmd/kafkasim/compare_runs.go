@@ -51,7 +51,8 @@ func (s *session) judgeVariants(
 	mostRuns := 0
 	for _, v := range variants {
 		v.spec.Precision = nil // It would give each variant another number of runs.
-		r, err := s.judge(ctx, v.spec, options, s.newProgressDisplay(v.spec, o.quiet).named(v.label))
+		display := s.newProgressDisplay(v.spec, o.quiet).named(v.label)
+		r, err := s.judgeDespiteFailure(ctx, v.spec, options, display)
 		if err != nil {
 			return all, fmt.Errorf("%s: %w", v.spec.Name, err)
 		}
@@ -69,7 +70,8 @@ func (s *session) judgeVariants(
 		spec := r.Spec.WithRuns(mostRuns)
 		options.Model.Plane = r.Set.Plane
 		options.Extends = r
-		all[i], err = s.judge(ctx, spec, options, s.newProgressDisplay(spec, o.quiet).named(variants[i].label))
+		display := s.newProgressDisplay(spec, o.quiet).named(variants[i].label)
+		all[i], err = s.judgeDespiteFailure(ctx, spec, options, display)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", spec.Name, err)
 		}

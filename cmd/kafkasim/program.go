@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -65,6 +66,7 @@ type session struct {
 	files           *fileManager       // tracks input and output files
 	incidentCache   models.Cache       // simulated incident impacts, reused between runs of the flow model
 	memoryNotices   sync.Map           // the names whose memory estimate has been printed
+	failedSteps     error              // from judgeDespiteFailure; it replaces the command's exit code
 	alertRuleFiles  []string           // Prometheus alert rule files given with --alerts
 	printAllTables  bool               // whether --full was given, which prints all result tables
 	toolScenario    []byte             // in a tool call of `kafkasim mcp`, the scenario named "-"; otherwise nil
@@ -102,6 +104,7 @@ func (s *session) execute(ctx context.Context, args []string) int {
 		}
 		return s.watchMemory(ctx, root.ExecuteContext)
 	})
+	err = cmp.Or(s.failedSteps, err)
 	if bugErr, isBug := errors.AsType[*bug.Error](err); isBug {
 		s.reportBug(bugErr, args)
 		return exitRuntimeError

@@ -17,7 +17,6 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/render"
-	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/bug"
@@ -206,7 +205,7 @@ func (s *session) createRunOutputs(o *runOptions) (out runOutputs, err error) {
 }
 
 // runScenario simulates one scenario, reports the result and returns the exit code for its
-// objectives. After an interrupt, it reports the finished runs and returns an error.
+// objectives. After an interrupt or a failed step, it reports what has finished and returns an error.
 func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOptions, out runOutputs) (int, error) {
 	if o.replayFlags.isRequested() || spec.HasExpensiveFlowRuns() {
 		collectGarbageEagerly()
@@ -223,18 +222,17 @@ func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOpt
 	r, runError := s.runStudy(ctx, spec, options, display)
 	set := r.Set
 	interrupted := ctx.Err() != nil && errors.Is(runError, ctx.Err())
-	isReportable := interrupted || (set != nil && set.HasWarning(diag.ExactUnfinished))
-	if runError != nil && !isReportable {
-		return exitRuntimeError, runError
-	}
-	if set == nil {
+	if set == nil && interrupted {
 		return exitInterrupted, interruptedBeforeFirstRun(spec)
 	}
+	if set == nil {
+		return exitRuntimeError, runError
+	}
 
-	if !interrupted && o.isExact {
+	if runError == nil && o.isExact {
 		s.noteUnusedExactFlag(set)
 	}
-	if !interrupted && o.addsNines {
+	if runError == nil && o.addsNines {
 		s.noteUnusedNinesFlag(set)
 	}
 	if err := s.writeRunOutputs(set, &o, out); err != nil {

@@ -2,6 +2,8 @@ package main
 
 import (
 	"context"
+	"errors"
+	"fmt"
 
 	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/internal/study"
@@ -34,6 +36,20 @@ func (s *session) judge(
 ) (*study.Result, error) {
 	o.SkipCause = true
 	return s.runStudy(ctx, spec, o, p)
+}
+
+// judgeDespiteFailure is judge for a command that prints verdicts. If a step fails after the runs, it returns
+// the partial result, and the command ends with that error after its output.
+func (s *session) judgeDespiteFailure(
+	ctx context.Context, spec *scenario.Spec, o study.Options, p *progressDisplay,
+) (*study.Result, error) {
+	r, err := s.judge(ctx, spec, o, p)
+	if err == nil || r.Set == nil || ctx.Err() != nil {
+		return r, err
+	}
+
+	s.failedSteps = errors.Join(s.failedSteps, fmt.Errorf("%s: %w", spec.Name, err))
+	return r, nil
 }
 
 // explain calls study.Explain, and shows its progress.

@@ -3,11 +3,14 @@ package study
 import (
 	"cmp"
 	"context"
+	"errors"
+	"slices"
 	"sync"
 
 	"github.com/kafkasim/kafkasim/models/budget"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/bug"
 	"github.com/kafkasim/kafkasim/sim/parallel"
@@ -64,10 +67,15 @@ func (o *Options) canOverlapSteps(ctx context.Context) bool {
 	return o.Model.Workers > 1
 }
 
-// start begins a step. Unless the group is concurrent, it waits for the step, and skips it after an earlier error.
+// start begins a step. Unless the group is concurrent, it waits for the step, and skips it if the context has ended an
+// earlier one. A step that fails or panics does not affect the others.
 func (g *stepGroup) start(ctx context.Context, s step, find func(*Result, context.Context) (part, error)) {
 	run := func() {
-		store, err := find(g.input, g.input.progress.begin(ctx, s))
+		store := noPart
+		err := bug.Catch(func() (err error) {
+			store, err = find(g.input, g.input.progress.begin(ctx, s))
+			return err
+		})
 		g.input.progress.end(s)
 
 		g.mutex.Lock()
@@ -76,13 +84,34 @@ func (g *stepGroup) start(ctx context.Context, s step, find func(*Result, contex
 		g.errs[s] = err
 		if err == nil {
 			g.output.announceVerdicts(s)
+		} else {
+			g.output.noteUnfinished(ctx, s)
 		}
 	}
 
 	if g.isConcurrent {
 		g.running.Go(run)
-	} else if g.wait() == nil {
+	} else if g.wait() == nil || ctx.Err() == nil {
 		run()
+	}
+}
+
+// noteUnfinished stores why a step has no part, or only some of it.
+func (r *Result) noteUnfinished(ctx context.Context, s step) {
+	outcome := "failed"
+	if ctx.Err() != nil && errors.Is(context.Cause(ctx), ctx.Err()) {
+		outcome = "was interrupted"
+	}
+
+	switch set := r.Set; s {
+	case windowsStep:
+		set.Warnings = append(slices.Clip(set.Warnings), diag.ExactUnfinished.Warningf(
+			"the check in the batch model %s, so some figures come from the flow model alone", outcome))
+	case yearStep:
+		set.WhyNoYear = "the simulation of the year " + outcome
+	case worstCaseStep:
+		set.WhyNoWorstCase = "the search for the worst case " + outcome
+	case runsStep, explanationStep, stepCount:
 	}
 }
 

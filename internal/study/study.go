@@ -20,11 +20,13 @@ import (
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
+	"github.com/kafkasim/kafkasim/sim/bug"
 	"github.com/kafkasim/kafkasim/sim/progress"
 )
 
 // Judge simulates a scenario and evaluates its objectives. After an error, the result has the verdicts on what had
-// finished, and its Set is nil if no run had. It is partial if the deadline of ctx has ended any step.
+// finished, and its Set is nil if no run had. It is partial if a step has failed, or if the deadline of ctx has ended
+// one. Once the runs have finished, a panic is such an error too.
 func Judge(ctx context.Context, spec *scenario.Spec, o Options) (*Result, error) {
 	r := newResult(spec, o)
 
@@ -39,9 +41,10 @@ func Judge(ctx context.Context, spec *scenario.Spec, o Options) (*Result, error)
 	set.IsScreening = o.Effort == budget.Screening // This withholds every pass.
 
 	if err == nil {
-		err = r.addEvidence(ctx)
+		err = bug.Catch(func() error { return r.addEvidence(ctx) })
 	}
-	set.Partial = set.Partial || errors.Is(err, context.DeadlineExceeded)
+	hasFailed := err != nil && ctx.Err() == nil
+	set.Partial = set.Partial || hasFailed || errors.Is(err, context.DeadlineExceeded)
 	set.Objectives = objectives.Verdicts(set, r.Spec)
 	return r, err
 }
@@ -53,7 +56,10 @@ func (r *Result) addEvidence(ctx context.Context) (err error) {
 	set.LossBoundAssumesELR = objectives.IsLosslessByAssumedELR(set, r.Spec, "")
 
 	// Does a stall or a backlog end after the runs (budget.Continuation)?
-	set.Continuation, err = continuation.FollowWorst(ctx, r.Spec, set, r.Cache)
+	err = bug.Catch(func() (err error) {
+		set.Continuation, err = continuation.FollowWorst(ctx, r.Spec, set, r.Cache)
+		return err
+	})
 	if err != nil {
 		set.Partial = true
 		return err
@@ -84,13 +90,14 @@ func (r *Result) addEvidence(ctx context.Context) (err error) {
 	// Which sequence of faults loses the most (budget.OneFault, TwoFaults and ThreeFaults)?
 	steps.start(ctx, worstCaseStep, (*Result).worstCasePart)
 
-	if err := steps.wait(); err != nil {
-		return err
+	ofSteps := steps.wait()
+	if ofSteps != nil && ctx.Err() != nil {
+		return ofSteps
 	}
 
 	// Does a pass need eligible leader replicas that the file does not state (budget.RunsWithoutELR)?
 	set.WithoutELR, err = r.simulateWithoutELR(ctx)
-	return err
+	return cmp.Or(ofSteps, err)
 }
 
 // Explain returns a copy of a judged result with the causes of its failed objectives, or else of its worst problem,
@@ -150,7 +157,8 @@ func RecordReplays(ctx context.Context, judged *Result) (r *Result, err error) {
 	return r, err
 }
 
-// Run judges and explains a scenario, and records the replay for its HTML report.
+// Run judges and explains a scenario, and records the replay for its HTML report. After an error or a panic in any step,
+// the result has what the others had finished.
 func Run(ctx context.Context, spec *scenario.Spec, o Options) (*Result, error) {
 	r, err := Judge(ctx, spec, o)
 	if err != nil || r.Set == nil || o.SkipCause {
@@ -158,13 +166,19 @@ func Run(ctx context.Context, spec *scenario.Spec, o Options) (*Result, error) {
 	}
 
 	ctx = r.progress.begin(ctx, explanationStep)
-	r, err = Explain(ctx, r)
+	err = bug.Catch(func() (err error) {
+		r, err = Explain(ctx, r)
+		return err
+	})
 	if o.Runs != nil && errors.Is(err, rerun.ErrNotRepeatable) {
 		err = nil // The parts of an earlier release are merged without a complete cause.
 	}
 
 	if err == nil && !o.SkipReplay {
-		r, err = RecordReplays(ctx, r)
+		err = bug.Catch(func() (err error) {
+			r, err = RecordReplays(ctx, r)
+			return err
+		})
 	}
 	if err != nil {
 		return r, cmp.Or(ctx.Err(), err)

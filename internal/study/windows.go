@@ -3,8 +3,6 @@ package study
 import (
 	"cmp"
 	"context"
-	"errors"
-	"slices"
 
 	"github.com/kafkasim/kafkasim/internal/study/exact"
 	"github.com/kafkasim/kafkasim/internal/study/fixes"
@@ -12,7 +10,6 @@ import (
 	"github.com/kafkasim/kafkasim/models/budget"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/explain"
-	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/sim/progress"
 	"github.com/kafkasim/kafkasim/sim/work"
 )
@@ -38,15 +35,18 @@ func (r *Result) windowsPart(ctx context.Context) (part, error) {
 	store := func(to *Result) {
 		to.Set.Exact = windows
 		to.Set.BatchCheck = check
-		if err != nil {
-			to.Set.Warnings = append(slices.Clip(to.Set.Warnings), unfinishedWindowsWarning(ctx))
-		}
 	}
 
-	if err != nil && (options.IsRequested || ctx.Err() != nil) {
+	switch {
+	case err == nil:
+		return store, nil
+	case options.IsRequested || ctx.Err() != nil:
 		return store, cmp.Or(ctx.Err(), err)
 	}
-	return store, nil
+	return func(to *Result) {
+		store(to)
+		to.noteUnfinished(ctx, windowsStep)
+	}, nil
 }
 
 // searchInWindows adds fixes to the causes that only a window shows, from the work that the windows have left.
@@ -86,13 +86,4 @@ func (r *Result) searchInWindows(ctx context.Context, cause *result.Cause, cause
 		}
 	}
 	return nil
-}
-
-func unfinishedWindowsWarning(ctx context.Context) diag.Warning {
-	outcome := "failed"
-	if ctx.Err() != nil && errors.Is(context.Cause(ctx), ctx.Err()) {
-		outcome = "was interrupted"
-	}
-	return diag.ExactUnfinished.Warningf(
-		"the check in the batch model %s, so some figures come from the flow model alone", outcome)
 }

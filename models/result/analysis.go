@@ -45,6 +45,7 @@ func (s *Set) ShareAnalysesOf(other *Set) {
 	s.Yearly = other.Yearly
 	s.WhyNoYear = other.WhyNoYear
 	s.WorstCases = other.WorstCases
+	s.WhyNoWorstCase = other.WhyNoWorstCase
 	s.WithoutELR = other.WithoutELR
 	s.LossBoundAssumesELR = other.LossBoundAssumesELR
 }

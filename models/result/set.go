@@ -56,8 +56,9 @@ type Set struct {
 	// Yearly is the result of the yearly model for the same scenario, if that was requested in
 	// addition. Its Years is set.
 	Yearly *Set
-	// WhyNoYear is the reason why the yearly model rejected the scenario, or "". JSON stores it only in the verdicts.
-	WhyNoYear string
+	// WhyNoYear and WhyNoWorstCase are the reasons why those analyses were rejected or did not finish, or "". JSON stores
+	// them only in the verdicts.
+	WhyNoYear, WhyNoWorstCase string
 	// WorstCases has an entry for each number of faults from 1, if the search for the worst case has run.
 	WorstCases []WorstCase
 	// Continuation is nil unless it has been determined what happens after the end of the runs.

@@ -11,14 +11,16 @@ import (
 // describeMissingAnalysis explains why a result lacks a further analysis.
 func describeMissingAnalysis(set *result.Set, analysis scenario.Analysis) string {
 	noun := "worst case"
+	reason := set.WhyNoWorstCase
 	if analysis == scenario.OneYear {
 		noun = "year"
+		reason = set.WhyNoYear
 	}
 	switch {
 	case set.Origin == result.Measured:
 		return "a " + noun + " cannot be measured; kafkasim run simulates it"
-	case analysis == scenario.OneYear && set.WhyNoYear != "":
-		return set.WhyNoYear
+	case reason != "":
+		return reason
 	case set.HardwareGuess != nil:
 		return "the " + noun +
 			" was not simulated, because the default hardware is the bottleneck; name your hardware first"

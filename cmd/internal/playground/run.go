@@ -85,10 +85,11 @@ func (s *Server) run(ctx context.Context, spec *scenario.Spec, previous []string
 	id := fmt.Sprintf("%.8x", sha256.Sum256(fmt.Append(nil, spec.SHA256, spec.Text, spec.Files, spec.Warnings)))
 	stored := s.cache.find(id)
 	var judged *study.Result
+	var failure error // of a step after the runs, whose verdicts are still shown
 	if !stored.isComplete {
-		var err error
-		if judged, err = s.judge(ctx, spec, out); err != nil {
-			return err
+		judged, failure = s.judge(ctx, spec, out)
+		if judged.Set == nil || ctx.Err() != nil {
+			return cmp.Or(ctx.Err(), failure)
 		}
 		stored = storedResult{id: id, set: judged.Set}
 	}
@@ -97,6 +98,9 @@ func (s *Server) run(ctx context.Context, spec *scenario.Spec, previous []string
 	s.cache.add(stored)
 	out.send(event{Result: &resultView{id, earlier.id, render.SummaryHTML(stored.set, earlier.set), stored.set.Replay}})
 	out.send(event{Details: render.DetailsHTML(stored.set, comparison)})
+	if failure != nil {
+		return failure
+	}
 
 	if !stored.isComplete {
 		out.sendProgress("Finding the cause and testing fixes", 0, 0)

@@ -63,7 +63,7 @@ func (in *Input) comparesFigures() bool {
 		in.Current.Set.HardwareGuess == nil
 }
 
-// IsUnfinished reports whether the time limit cut short either version.
+// IsUnfinished reports whether the time limit or a failed step cut short either version.
 func (in *Input) IsUnfinished() bool {
 	return in.Current.Set.Partial || (in.Baseline != nil && in.Baseline.Set.Partial)
 }
@@ -92,7 +92,7 @@ func Evaluate(in *Input) (ScenarioReport, error) {
 	if in.IsUnfinished() {
 		c.Findings = append(c.Findings, Finding{
 			Severity: SeverityInconclusive,
-			Message:  "the time limit expired before all runs had finished; raise --max-time",
+			Message:  "not all runs have finished; if the time limit expired, raise --max-time",
 		})
 	}
 	c.sortFindings()
