@@ -105,33 +105,36 @@ func (b *builder) findClients(scope kafkaconfig.SettingScope) []source {
 		inCode = append(inCode, source{&p.Application, b.clientsOfProgram(scope, p, inFiles), p})
 	}
 	for i, p := range b.found.Programs {
-		for k, s := range inFiles {
-			inFiles[k].clients = slices.DeleteFunc(slices.Clone(s.clients), func(c parse.ApplicationClient) bool {
-				if !s.application.Owners.IsCertain && s.application.IsContainer() &&
-					hasOtherGroup(&c, inCode[i].clients) {
-					return false
-				}
-				return isReadBy(inCode[i].clients, &c) ||
-					(p.IsConfiguredBy(s.application) && b.isOverruled(&c, s.application)) ||
-					((p.IsConfiguredBy(s.application) || mayRun(s.application, &c, inCode[i].clients)) &&
-						isReplaced(&c, s.application, p, scope, inCode[i].clients))
-			})
-			if !p.IsConfiguredBy(s.application) {
-				continue
-			}
-			markEarlyChannels(inFiles[k].clients, p)
-			if b.IsDay && len(inCode[i].clients) == 0 && len(p.Clients) > 0 {
-				doubtLibraries(inFiles[k].clients, scope)
-			}
+		for k := range inFiles {
+			b.applyCode(scope, &inFiles[k], p, inCode[i].clients)
 		}
 	}
 	return append(inFiles, inCode...)
 }
 
-// hasOtherGroup reports whether a consumer has a group ID that none of some others has.
-func hasOtherGroup(c *parse.ApplicationClient, others []parse.ApplicationClient) bool {
-	return c.Group.Value != "" &&
-		!slices.ContainsFunc(others, func(o parse.ApplicationClient) bool { return o.Group.Value == c.Group.Value })
+// applyCode removes the clients of an application that a program's code replaces, and marks the others.
+func (b *builder) applyCode(
+	scope kafkaconfig.SettingScope,
+	s *source,
+	p *inventory.Program,
+	inCode []parse.ApplicationClient,
+) {
+	a := s.application
+	isOwn := p.IsConfiguredBy(a)
+	s.clients = slices.DeleteFunc(slices.Clone(s.clients), func(c parse.ApplicationClient) bool {
+		hasSameGroup := func(other parse.ApplicationClient) bool { return other.Group.Value == c.Group.Value }
+		if !a.Owners.IsCertain && a.IsContainer() && c.Group.Value != "" && !slices.ContainsFunc(inCode, hasSameGroup) {
+			return false
+		}
+		return isReadBy(inCode, &c) || (isOwn && b.isOverruled(&c, a)) ||
+			((isOwn || mayRun(a, &c, inCode)) && isReplaced(&c, a, p, scope, inCode))
+	})
+	if isOwn {
+		markEarlyChannels(s.clients, p)
+	}
+	if isOwn && b.IsDay && len(inCode) == 0 && len(p.Clients) > 0 {
+		doubtLibraries(s.clients, scope)
+	}
 }
 
 // doubtLibraries marks the libraries of clients that the code of their project does not create. Their settings may be

@@ -32,7 +32,7 @@ func TestClientsHaveSourcesOnlyForWhatIsStated(t *testing.T) {
 				t.Fatal(err)
 			}
 			got := describeLines(generateDay(t, archive))
-			for _, row := range strings.Split(strings.TrimSpace(string(archive.Comment)), "\n") {
+			for row := range strings.SplitSeq(strings.TrimSpace(string(archive.Comment)), "\n") {
 				prefix, isForbidden := strings.CutPrefix(row, "not ")
 				isFound := slices.ContainsFunc(got, func(other string) bool {
 					return other == row || (isForbidden && strings.HasPrefix(other, prefix))

@@ -63,14 +63,7 @@ func (s *search) add(at site, homes []*syntax.Node, e *evaluator, config value) 
 	base.CodeClient = inventory.CodeClient{
 		Library: at.library.client, Location: locationOf(at.node), IsImplicit: at.traits&implicit != 0,
 	}
-	base.ID = alternatives(e.find(config.bindings, "clientid").value)
-	base.SASLMechanism = soleValue(e.find(config.bindings, "saslmechanism saslmechanisms").value)
-	if name := base.Library.BrokerVersionSetting(); name != "" {
-		base.BrokerVersion = soleValue(e.find(config.bindings, normalize(name)).value)
-	}
-	if greedy := config.last("greedyautocommit"); greedy.node != nil {
-		base.EarlyCommit = greedyCommit(greedy.node)
-	}
+	base.readOptions(e, config)
 	isOpen := (config.isOpen() && !at.library.setsAcksInSend) || at.traits&wrapper != 0
 	if config.usesSettings || at.traits&fromSettings != 0 {
 		base.Source = inventory.SettingsFiles
@@ -109,6 +102,17 @@ func (s *search) add(at site, homes []*syntax.Node, e *evaluator, config value) 
 			c.Topics = e.topics(config)
 		}
 		s.clients = append(s.clients, &c)
+	}
+}
+
+func (c *client) readOptions(e *evaluator, config value) {
+	c.ID = alternatives(e.find(config.bindings, "clientid").value)
+	c.SASLMechanism = soleValue(e.find(config.bindings, "saslmechanism saslmechanisms").value)
+	if name := c.Library.BrokerVersionSetting(); name != "" {
+		c.BrokerVersion = soleValue(e.find(config.bindings, normalize(name)).value)
+	}
+	if greedy := config.last("greedyautocommit"); greedy.node != nil {
+		c.EarlyCommit = greedyCommit(greedy.node)
 	}
 }
 
