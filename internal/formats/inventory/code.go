@@ -56,10 +56,11 @@ const PossibleTopic = "possibleTopic"
 // stands for none.
 type EarlyCommit struct {
 	configfile.Location
-	Cause           string // completes "the consumer has", as in "a commit before the processing"
-	Fix             string // a sentence
-	IsCertain       bool
-	NeedsAutoCommit bool // it has no effect without enable.auto.commit
+	Cause             string // completes "the consumer has", as in "a commit before the processing"
+	Fix               string // a sentence
+	IsCertain         bool
+	NeedsAutoCommit   bool // it has no effect without enable.auto.commit
+	NeedsManualCommit bool // it has no effect with enable.auto.commit
 }
 
 // A SettingsSource says where a client gets the settings that its code does not show.

@@ -196,7 +196,8 @@ func (c *codeImporter) commitsEarly() bool {
 func (c *codeImporter) importEarlyCommit() {
 	early := c.code.EarlyCommit
 	// The library's own commits are reported first.
-	if early.File == "" || c.code.Scope != kafkaconfig.ConsumerScope || c.commitsEarly() {
+	if early.File == "" || c.code.Scope != kafkaconfig.ConsumerScope || c.commitsEarly() ||
+		(early.NeedsManualCommit && !commitsManually(&c.ApplicationClient)) {
 		return
 	}
 	if early.NeedsAutoCommit {

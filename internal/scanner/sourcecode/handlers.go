@@ -5,15 +5,14 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/scanner/sourcecode/syntax"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
-// This file finds the handlers whose records are committed before the work is done. It looks for a commit that
-// precedes the work in the poll loop or the listener, and in the functions to which they pass a record. It looks for
-// postponed work only in the loop or the listener itself.
+// This file finds the handlers of records, and the work that a poll loop or a listener postpones beyond a commit.
 
 // Regular expressions for the path of a call.
 const (
@@ -66,10 +65,8 @@ type handler struct {
 	lastUse     int             // the position at which one of them last occurred
 	steps       []step
 	nestedTask  *syntax.Node // background work on a record that a callback starts, or nil
-	deferred    *syntax.Node // a commit after Go's defer, or nil
 
-	depth     int  // of the calls that lead here from the poll loop or the listener
-	hasWorked bool // a caller has already processed the record
+	depth int // of the calls that lead here from the poll loop or the listener
 }
 
 // A step is a call or a statement of a handler.
@@ -93,11 +90,13 @@ const (
 
 // addEarlyCommits marks the consumers whose handlers let a commit get ahead of the processing.
 func (s *search) addEarlyCommits(files []*syntax.File) {
+	isJudged := map[*syntax.Node]bool{}
 	for _, f := range files {
 		for _, n := range f.Nodes {
 			if h := s.handlerAt(n); h != nil && s.spend(h.end-n.Position) {
-				h.collectSteps()
-				s.addEarlyCommit(n, cmp.Or(h.earlyCommit(), h.commitOfNestedTask(), h.commitBeforeReturn()))
+				for _, commit := range s.judgeHandler(h) {
+					isJudged[commit] = true
+				}
 			} else if n.Kind == syntax.Call && syntax.HasWord("receiveAtmostOnce atMostOnceSource", n.Name()) {
 				s.addEarlyCommit(n, inventory.EarlyCommit{
 					Location: locationOf(n), IsCertain: true, Cause: "a commit before the processing in " + n.Name(),
@@ -107,6 +106,46 @@ func (s *search) addEarlyCommits(files []*syntax.File) {
 				s.addStreamCommit(n)
 			}
 			s.addEarlyChannel(n)
+		}
+	}
+	for _, f := range files {
+		s.noteCommits(f, isJudged)
+	}
+}
+
+// judgeHandler adds the early commit of a handler, if any. It returns the commits that are safe or reported.
+func (s *search) judgeHandler(h *handler) []*syntax.Node {
+	h.collectSteps()
+	postponed := cmp.Or(h.earlyCommit(), h.commitOfNestedTask())
+	v := h.check(&verdict{})
+	early := cmp.Or(v.early, postponed)
+	if (v.hasDoubt || len(v.holders) > 0) && early.File == "" && h.start.Kind != syntax.Function &&
+		!slices.ContainsFunc(h.start.File.Nodes, isCommitMethod) && len(v.commits) == 0 &&
+		!clue.ContainsAny(s.byPath[h.start.File.Path].text, "OffsetsToTransaction", "offsets_to_transaction") {
+		early = inventory.EarlyCommit{
+			Location: locationOf(h.start), NeedsManualCommit: true, Cause: "commits in code that was not found",
+		}
+	}
+	s.addEarlyCommit(h.start, early)
+	if v.hasDoubt && (early.File == "" || early.NeedsAutoCommit) {
+		return nil
+	}
+	return v.commits
+}
+
+// noteCommits reports the commits of a file that are neither recognized as safe nor known to be early.
+func (s *search) noteCommits(f *syntax.File, isJudged map[*syntax.Node]bool) {
+	if s.byPath[f.Path].isTest || !slices.ContainsFunc(s.clients, func(c *client) bool {
+		return c.Scope == consumerScope && c.platform() == f.Language.Platform()
+	}) {
+		return
+	}
+	for _, n := range f.Nodes {
+		if !isJudged[n] && isCommitMethod(n) {
+			s.note(inventory.Note{
+				Location: locationOf(n), AffectsDurability: true, IsUnread: true, IsAboutCommits: true,
+				Text: "this commit is not recognized as safe, so check that its records are always processed first",
+			})
 		}
 	}
 }
@@ -198,9 +237,7 @@ func (s *search) handlerAt(n *syntax.Node) *handler {
 	if body == nil || body.Position <= n.Position {
 		return nil
 	}
-	h := &handler{
-		index: s.index, start: n, loop: loop, end: body.Position, holdsRecord: map[string]bool{}, lastUse: n.Position,
-	}
+	h := &handler{index: s.index, start: n, loop: loop, end: body.Position, holdsRecord: map[string]bool{}}
 	h.consumer = n.Name()
 	if n.Kind == syntax.Call {
 		h.consumer = n.Receiver().Name()
@@ -267,10 +304,21 @@ func (s *search) holdsConsumer(variable *syntax.Node) bool {
 	})
 }
 
-// commits reports whether a call commits offsets. A plain commit may also be that of a database.
-func (h *handler) commits(call *syntax.Node) bool {
-	isOnConsumer := h.consumer != "" && call.Receiver().Name() == h.consumer
-	return isCommit(call) || (isOnConsumer && strings.EqualFold(call.Name(), "commit")) || h.onlyCommits(call)
+var databaseRegex = regex.Lazy(`(?i)conn|db|database|tx|trans|sess|cur|repo|uow|^(self|this|con)$`)
+
+// isCommitMethod reports whether a member commits offsets. A plain commit may also be that of a database.
+func isCommitMethod(n *syntax.Node) bool {
+	if n.Kind != syntax.Member {
+		return false
+	}
+	object := n.Left.Name()
+	return committingRegex().MatchString(n.Path()) || (strings.EqualFold(n.Text, "commit") && object != "" &&
+		(consumerNameRegex().MatchString(object) || (libraryOf(n.File) != 0 && !databaseRegex().MatchString(object))))
+}
+
+func (h *handler) isCommitCall(n *syntax.Node) bool {
+	return n.Kind == syntax.Call && (isCommit(n) ||
+		(strings.EqualFold(n.Name(), "commit") && h.consumer != "" && n.Receiver().Name() == h.consumer))
 }
 
 // commitsAllPolled reports whether a commit has no offsets among its arguments.
@@ -297,12 +345,16 @@ func (h *handler) usesRecord(n *syntax.Node) bool { return h.lastUse >= firstOpe
 
 // collectSteps follows the records through the variables of the handler, and classifies its calls.
 func (h *handler) collectSteps() {
+	h.steps = nil
+	h.lastUse = h.start.Position
 	for _, n := range h.start.File.Nodes[h.start.Position+1 : h.end+1] {
 		switch {
 		case n.Kind == syntax.Name && h.holdsRecord[n.Text]:
 			h.lastUse = n.Position
 		case n.Kind == syntax.Assign && n.Right != nil && h.lastUse > n.Left.Position && n.Right.Name() != "append":
-			h.holdsRecord[n.Left.Name()] = n.Left.Kind == syntax.Name && n.Left.Text != "err"
+			if n.Left.Kind == syntax.Name && !syntax.HasWord("err _", n.Left.Text) {
+				h.holdsRecord[n.Left.Text] = true
+			}
 		case n.Kind == syntax.Member && isIteration(n.Outer(syntax.Call)) && h.usesRecord(n):
 			h.holdsRecord["it"] = true
 			if call := n.Parent; call.Right != nil {
@@ -320,17 +372,19 @@ func (h *handler) collectSteps() {
 	}
 }
 
+const iteratingMethods = "forEach foreach ForEach EachRecord EachPartition"
+
 // isIteration reports whether a call runs a lambda for each record before it returns.
 func isIteration(call *syntax.Node) bool {
 	return call != nil && call.Kind == syntax.Call &&
-		syntax.HasWord("forEach foreach ForEach EachRecord EachPartition", call.Name()) &&
+		syntax.HasWord(iteratingMethods, call.Name()) &&
 		(call.Right != nil || (len(call.Items) == 1 && call.Items[0].Kind == syntax.Function))
 }
 
 // isDiscarded reports whether the result of an expression is neither used nor awaited.
 func isDiscarded(n *syntax.Node) bool {
 	switch parent := n.Parent; {
-	case n.Prefix == "await":
+	case n.Prefix == "await", n.Decision != nil:
 		return false
 	case parent != nil && parent.Kind == syntax.Function:
 		return isIteration(parent.Parent)
@@ -359,11 +413,13 @@ func (h *handler) addCall(n *syntax.Node) {
 		h.nestedTask = n
 	}
 	getsRecord := h.lastUse > n.Left.Position
-	isStatement := isDiscarded(n) || n.Prefix == "await" ||
+	isStatement := isDiscarded(n) || n.Decision != nil || n.Prefix == "await" ||
 		(n.Parent != nil && (n.Parent.Kind == syntax.Block || n.Parent.Left.Name() == "err"))
 	switch {
-	case h.commits(n):
-		h.addCommit(n, getsRecord)
+	case h.isCommitCall(n):
+		if h.runsInline(n) && n.Prefix != "defer" && (getsRecord || commitsAllPolled(n)) {
+			h.add(commit, n)
+		}
 	case waitingRegex().MatchString(name), len(n.Items) == 0 && syntax.HasWord("get join result", n.Name()):
 		h.add(wait, n)
 	case reportingRegex().MatchString(name) || isIteration(n):
@@ -382,16 +438,6 @@ func (h *handler) addCall(n *syntax.Node) {
 		h.add(derivation, n)
 	case isStatement && n.Name() != "start":
 		h.add(otherCall, n)
-	}
-}
-
-func (h *handler) addCommit(n *syntax.Node, getsRecord bool) {
-	switch {
-	case !h.runsInline(n) || (!getsRecord && !commitsAllPolled(n)):
-	case n.Prefix == "defer":
-		h.deferred = n
-	default:
-		h.add(commit, n)
 	}
 }
 
@@ -453,87 +499,23 @@ func batchOf(call *syntax.Node) string {
 	return name
 }
 
-// earlyCommit returns the reason why the handler's records are committed too early, or the zero value.
+// earlyCommit returns how the records whose work is postponed are committed too early, or the zero value.
 func (h *handler) earlyCommit() inventory.EarlyCommit {
 	first := slices.IndexFunc(h.steps, func(s step) bool { return s.kind >= backgroundTask })
-	work := slices.IndexFunc(h.steps, func(s step) bool { return s.kind == processing || s.kind == derivation })
-	if work >= 0 && (first < 0 || work < first) {
-		i := slices.IndexFunc(h.steps[:work], func(s step) bool {
-			return s.kind == commit && precedes(s.Node, h.steps[work].Node)
-		})
-		if i >= 0 {
-			return commitBeforeWork(h.steps[i], slices.ContainsFunc(h.steps, func(s step) bool {
-				return s.kind == processing
-			}))
-		}
-	}
-	if early := h.commitBeforeEffect(); early.File != "" {
-		return early
-	}
 	if first < 0 || slices.ContainsFunc(h.steps, func(s step) bool { return s.kind == processing }) ||
 		h.isFinishedInTime(first) {
 		return inventory.EarlyCommit{}
 	}
-	return h.commitOfPostponed(h.steps[first], work < 0)
-}
-
-func commitBeforeWork(s step, isCertain bool) inventory.EarlyCommit {
-	return inventory.EarlyCommit{
-		Location:  locationOf(s.Node),
-		IsCertain: isCertain,
-		Cause:     "a commit before the processing",
-		Fix:       "Call " + s.Name() + " after the record is processed.",
-	}
+	return h.commitOfPostponed(h.steps[first], !slices.ContainsFunc(h.steps, func(s step) bool {
+		return s.kind == derivation
+	}))
 }
 
 var followUpRegex = regex.Lazy(followUp)
 
-func (s step) hasEffect() bool {
-	return (s.kind == processing || s.kind == derivation) && effectRegex().MatchString(s.Name()) &&
-		!followUpRegex().MatchString(s.Path())
-}
-
-// isWorkBefore reports whether a step is likely to have processed the record when a later node runs.
-func (s step) isWorkBefore(later *syntax.Node) bool {
-	return s.hasEffect() || (s.kind == processing && s.Decision == nil && !s.MaySkip(later))
-}
-
-// commitBeforeEffect returns a commit, here or in a function that gets the record, after which the record is still
-// stored or passed on. It is only likely to lose records if other work precedes it.
-func (h *handler) commitBeforeEffect() (likely inventory.EarlyCommit) {
-	for i, s := range h.steps {
-		if !h.spend(len(h.steps)) {
-			break
-		}
-		hasWorked := h.hasWorked || slices.ContainsFunc(h.steps[:i], func(earlier step) bool {
-			return earlier.isWorkBefore(s.Node)
-		})
-		var early inventory.EarlyCommit
-		if s.kind == commit && slices.ContainsFunc(h.steps[i:], func(later step) bool {
-			return later.hasEffect() && precedes(s.Node, later.Node)
-		}) {
-			early = commitBeforeWork(s, !hasWorked)
-		} else if s.kind == processing || s.kind == derivation {
-			if inner := h.callee(s.Node); inner != nil {
-				inner.hasWorked = hasWorked
-				early = inner.commitBeforeEffect()
-			}
-		}
-		if early.IsCertain {
-			return early
-		}
-		likely = cmp.Or(likely, early)
-	}
-	return likely
-}
-
-// callee returns the steps of the project's function that a call runs, or nil unless there is exactly one.
-func (h *handler) callee(call *syntax.Node) *handler {
-	if h.depth >= maxCalls || len(h.functionsOf(call)) != 1 {
-		return nil
-	}
-	function := h.functionsOf(call)[0]
-	if function.IsClass || !h.spend(function.Right.Position-function.Position) {
+// callee returns the handler for a function that a call runs, or nil if the limits are reached.
+func (h *handler) callee(call, function *syntax.Node) *handler {
+	if h.depth >= maxCalls || !h.spend(function.Right.Position-function.Position) {
 		return nil
 	}
 	inner := &handler{
@@ -544,35 +526,19 @@ func (h *handler) callee(call *syntax.Node) *handler {
 		consumer:    h.consumer,
 		depth:       h.depth + 1,
 	}
-	previous := call.Left.Position
 	for i, argument := range call.Items {
-		nodes := call.File.Nodes[min(previous, argument.Position)+1 : argument.Position+1]
-		previous = argument.Position
 		switch {
-		case !slices.ContainsFunc(nodes, func(n *syntax.Node) bool {
-			return n.Kind == syntax.Name && h.holdsRecord[n.Text]
-		}):
+		case !h.carries(argument):
 		case isNamedArgument(argument):
 			inner.holdsRecord[argument.Text] = true
 		case i < len(function.Items):
 			inner.holdsRecord[function.Items[i].Left.Text] = true
 		}
 	}
-	inner.collectSteps()
 	return inner
 }
 
 var commitNameRegex = regex.Lazy(`(?i)commit|^_?ack|mark`)
-
-// onlyCommits reports whether a call runs a function of the project that commits and does no work on the record.
-func (h *handler) onlyCommits(call *syntax.Node) bool {
-	if !commitNameRegex().MatchString(call.Name()) {
-		return false
-	}
-	inner := h.callee(call)
-	return inner != nil && slices.ContainsFunc(inner.steps, func(s step) bool { return s.kind == commit }) &&
-		!slices.ContainsFunc(inner.steps, func(s step) bool { return s.kind == processing || s.hasEffect() })
-}
 
 // precedes reports whether a commit runs whenever some later work does. The lambdas and the branches of Kotlin and
 // Scala are plain blocks, so there the work must be in the block of the commit.
@@ -638,17 +604,10 @@ func (h *handler) commitOfPostponed(s step, isOnlyUse bool) inventory.EarlyCommi
 	}) {
 		return early
 	}
-	commits := slices.DeleteFunc(slices.Clone(s.File.Nodes), func(n *syntax.Node) bool { return !isCommit(n) })
-	switch {
-	case len(commits) == 0 && !containsWord(h.byPath[s.File.Path].text, "Acknowledgment"):
-		early.NeedsAutoCommit = true
-	case s.kind == queued && slices.ContainsFunc(commits, func(n *syntax.Node) bool {
-		return len(n.Items) == 0 && n.Name() != "acknowledge"
-	}):
-		early.IsCertain = false // A commit without offsets includes all records that were polled.
-	default:
+	if slices.ContainsFunc(s.File.Nodes, isCommit) || containsWord(h.byPath[s.File.Path].text, "Acknowledgment") {
 		return inventory.EarlyCommit{}
 	}
+	early.NeedsAutoCommit = true
 	return early
 }
 

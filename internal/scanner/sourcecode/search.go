@@ -99,7 +99,7 @@ func mayConstruct(f *source, all []library) bool {
 func mayUse(f *source) bool {
 	return mayMatch(f, usePatterns[f.language.Platform()]) ||
 		clue.ContainsAny(f.text, "Message(", "Messages(", ".poll(", ".Consume(", "PollFetches", "PollRecords",
-			"eachMessage", "eachBatch", "onsumer:") ||
+			"eachMessage", "eachBatch", "onsumer:", "ommit", "cknowledge", "Offset(") ||
 		clue.ContainsAny(f.text, strings.Fields(committableSources)...) || mayWrap(f.text)
 }
 

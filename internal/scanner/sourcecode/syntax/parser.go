@@ -35,6 +35,7 @@ type state struct {
 }
 
 type parser struct {
+	lastTry Catch // the positions of the try block that has ended last
 	state
 	file      *File
 	language  Language
@@ -209,6 +210,8 @@ func (p *parser) annotations() (all []*Node) {
 		}
 		if n != nil && p.peek().isOneOf("(") && !p.peek().startsLine {
 			all = append(all, p.add(&Node{Kind: Call, Left: n, Line: n.Line, Items: p.group(arguments)}))
+		} else if n != nil {
+			all = append(all, n)
 		}
 	}
 	return all

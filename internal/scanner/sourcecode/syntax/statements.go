@@ -127,15 +127,20 @@ func (p *parser) keywordExpression() *Node {
 		return p.yieldExpression()
 	case t.isOneOf("if elif") && hasHeader:
 		return p.ifStatement()
-	case p.isSwitch(t) && hasHeader, t.isOneOf("catch except") && hasHeader:
+	case p.isSwitch(t) && hasHeader:
 		return p.switchBody(p.header())
+	case t.isOneOf("catch except") && hasHeader:
+		return p.catchClause()
 	case t.isOneOf("for foreach while") && hasHeader, t.isOneOf("do") && following.isOneOf("{"):
 		return p.loopStatement()
 	case p.is(Python) && t.isOneOf("with"), t.isOneOf("try finally using lock") && following.isOneOf("( {"):
 		p.header()
+		from := len(p.file.Nodes)
 		body := p.body()
 		if t.text == "finally" {
 			body.Prefix = t.text
+		} else if t.text == "try" {
+			p.lastTry = Catch{From: from, To: len(p.file.Nodes)}
 		}
 		return body
 	case p.is(Go) && t.isOneOf("struct interface") && following.isOneOf("{"):
@@ -146,6 +151,20 @@ func (p *parser) keywordExpression() *Node {
 		return p.class()
 	}
 	return nil
+}
+
+func (p *parser) catchClause() *Node {
+	try := p.lastTry
+	clause := try
+	start := p.next + 1
+	subject := p.header()
+	for i := start; i < p.next; i++ {
+		clause.Header += p.at(i).text + " "
+	}
+	clause.Arm = p.switchBody(subject)
+	p.file.Catches = append(p.file.Catches, clause)
+	p.lastTry = try
+	return clause.Arm
 }
 
 // loopStatement returns the body of a loop.

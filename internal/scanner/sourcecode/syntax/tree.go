@@ -133,6 +133,13 @@ func (d *Decision) add(arm *Node) *Node {
 	return arm
 }
 
+// A Catch is a catch or except clause.
+type Catch struct {
+	Arm      *Node
+	Header   string // the tokens between the keyword and the body
+	From, To int    // the positions of the nodes in the try block, without To
+}
+
 // A File is a parsed source file.
 type File struct {
 	Path     string
@@ -140,7 +147,8 @@ type File struct {
 	Imports  []string           // each import, with its words separated by spaces
 	Nodes    []*Node            // all nodes, in the order of their positions
 	Named    map[string][]*Node // the Names, Members, Pairs and Functions by their Text
-	Skipped  map[string]int     // the first line at which a name is called in code that the parser has skipped
+	Catches  []Catch
+	Skipped  map[string]int // the first line at which a name is called in code that the parser has skipped
 }
 
 // Name returns the last identifier of a name, a member or the function of a call, and otherwise "".

@@ -9,9 +9,9 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 )
 
-func TestCommitBeforeReturnDoesNotPass(t *testing.T) {
+func TestOnlyRecognizedCommitsPass(t *testing.T) {
 	t.Parallel()
-	archive, err := txtar.ParseFile("testdata/returns.txtar")
+	archive, err := txtar.ParseFile("testdata/commits.txtar")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -24,9 +24,9 @@ func TestCommitBeforeReturnDoesNotPass(t *testing.T) {
 			d := generate(t, []inventory.File{{Path: f.Name, Text: text}})
 			isReported := len(d.EarlyCommits) > 0
 			for _, n := range d.Notes {
-				isReported = isReported || n.AffectsDurability
+				isReported = isReported || n.IsAboutCommits
 			}
-			if isReported != (want == "early") {
+			if isReported == (want == "safe") || (want == "doubt" && len(d.EarlyCommits) > 0) {
 				t.Errorf("%s: %s is %s, got %v and the notes %v", f.Name, body, want, d.EarlyCommits, d.Notes)
 			}
 		}

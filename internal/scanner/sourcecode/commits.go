@@ -1,0 +1,335 @@
+package sourcecode
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/internal/formats/inventory"
+	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/internal/scanner/sourcecode/syntax"
+)
+
+// This file recognizes the manual commits that are safe. Their handler may only read a record, pass it to a call that
+// finishes its work, or hold it in an object that is written before the commit. Any other use leaves a doubt.
+
+var (
+	// metadataRegex members, functions and variables describe records without their content.
+	metadataRegex = regex.Lazy(`^(?i:len|length|size|count|\w*offsets?|partition|topic|err|error|\w*empty)$`)
+	readingRegex  = regex.Lazy(`(?i)builder\.|(^|\.)(of|contains\w*|equals\w*|exists\w*|find\w*|singleton\w*)$`)
+	// finishingRegex matches the methods that are taken to finish their work, by their verb or their object's role.
+	finishingRegex = regex.Lazy(
+		`(?i)(service|svc|repo|repository|dao|handler|processor|usecase)\.\w+$|(^|\.)(self\.\w+|this\.\w+|` +
+			`(process|handle|save|insert|upsert|update|delete|store|persist|upload|post|exec|query)\w*|` +
+			`WriteMessages|SendMessages?|ProduceSync|send_and_wait)$`,
+	)
+	// postponingRegex matches the exceptions to finishingRegex.
+	postponingRegex = regex.Lazy(`(?i)queue|channel|buffer|executor|thread|worker|bulk|submit|schedul|spawn|later|` +
+		`background|(^|\.)(q|resolve|yield\w*|emit|dispatch|add|put|push|append|offer)(\.|$)`)
+	flushingRegex = regex.Lazy(`(?i)^(flush|commit|execute|SaveChanges)`)
+	// harmlessErrorRegex matches the exceptions that do not stand for failed processing.
+	harmlessErrorRegex = regex.Lazy(`^[^,|]*(Consume|Commit|Wakeup|Cancel|Interrupt|Decode|Json|Parse)[^,|]*$`)
+)
+
+// A verdict is the result of checking a handler and the functions that it calls.
+type verdict struct {
+	commits   []*syntax.Node // the functions of the calls that commit
+	early     inventory.EarlyCommit
+	hasDoubt  bool
+	hasWorked bool
+}
+
+// A commitCheck follows the records through one function.
+type commitCheck struct {
+	*handler
+	*verdict
+	sites, work []*syntax.Node // the calls so far that commit, and those that process or hold a record
+	holders     []holder
+}
+
+// A holder is a collection, a field or a client that has received a record.
+type holder struct {
+	path   string
+	writes []*syntax.Node // the later calls that complete its work
+}
+
+// check applies the rules to the nodes up to the end of the function.
+func (h *handler) check(v *verdict) *commitCheck {
+	function := h.start
+	if function.Kind != syntax.Function {
+		function = function.Scope
+	}
+	var outputs []syntax.Output
+	if function != nil && function.Right != nil {
+		h.end = max(h.end, function.Right.Position)
+		outputs = function.Outputs
+	}
+	h.collectSteps()
+	h.collectSteps() // A comprehension uses its variable before the assignment.
+	c := &commitCheck{handler: h, verdict: v}
+	for _, n := range h.start.File.Nodes[h.start.Position+1 : h.end+1] {
+		c.checkNode(n)
+	}
+	for _, output := range outputs {
+		values := output.Values
+		if body := values[0]; body == function.Right && body.Kind == syntax.Block { // Scala returns the last statement.
+			values = body.Items[max(0, len(body.Items)-1):]
+		}
+		c.doubtIf((h.depth == 0 || output.IsYield) && slices.ContainsFunc(values, func(n *syntax.Node) bool {
+			return n.Kind != syntax.Block && c.carries(n)
+		}))
+		c.addWrite(output.Values[0], values...)
+	}
+	c.doubtIf(h.depth > 0 && slices.ContainsFunc(c.holders, func(o holder) bool {
+		return !slices.ContainsFunc(o.writes, func(write *syntax.Node) bool { return write.Branch == h.start.Branch })
+	}))
+	c.doubtIf(slices.ContainsFunc(h.start.File.Catches, c.swallows) || !h.spend(0))
+	return c
+}
+
+func (v *verdict) doubtIf(condition bool) { v.hasDoubt = v.hasDoubt || condition }
+
+// carries reports whether an expression has the content of a record.
+func (h *handler) carries(n *syntax.Node) bool {
+	switch {
+	case n == nil || n == h.start || !h.spend(1):
+		return n != nil
+	case metadataRegex().MatchString(n.Name()), n.Kind == syntax.Call && reportingRegex().MatchString(n.Path()):
+		return false
+	}
+	return !h.isCommitCall(n) &&
+		(h.holdsRecord[n.Path()] || h.carries(n.Left) || h.carries(n.Right) || slices.ContainsFunc(n.Items, h.carries))
+}
+
+func (c *commitCheck) checkNode(n *syntax.Node) {
+	switch isBlock := n.Kind == syntax.Block && n.Parent != nil && n.Parent.Kind == syntax.Call; {
+	case c.isCommitCall(n):
+		c.commits = append(c.commits, n.Left)
+		c.checkCommit(n, commitsAllPolled(n))
+	case n.Kind == syntax.Call:
+		c.checkCall(n)
+	case n.Kind == syntax.Function || isBlock:
+		c.doubtIf(c.carries(n) && (!isIteration(n.Parent) || n.Prefix == "async"))
+	case n.Kind == syntax.Unknown && n.Text == "send":
+		c.doubtIf(c.carries(n.Left))
+	case n.Kind == syntax.Assign && c.carries(n.Right) && n.Left.Text != "_" && !isLocalCopy(n):
+		c.hold(n.Left, n)
+	}
+}
+
+// isLocalCopy reports whether an assignment replaces a local variable, and does not add to it.
+func isLocalCopy(n *syntax.Node) bool {
+	return n.Text == "=" && n.Right.Name() != "append" && firstOperand(n.Right).Text != n.Left.Text &&
+		n.Left.Kind == syntax.Name && slices.ContainsFunc(n.File.Named[n.Left.Text], func(o *syntax.Node) bool {
+		return isDeclared(o) && o.Scope == n.Scope
+	})
+}
+
+func (c *commitCheck) checkCall(n *syntax.Node) {
+	if syntax.HasWord(iteratingMethods, n.Name()) && len(n.Items) == 1 && n.Items[0].Name() != "" && n.Receiver() != nil {
+		call := *n // records.forEach(this::save) counts as this.save(records).
+		call.Left = n.Items[0]
+		call.Items = []*syntax.Node{n.Receiver()}
+		n = &call
+	}
+	path := n.Path()
+	getsRecord := slices.ContainsFunc(n.Items, c.carries)
+	isAction := c.carries(n.Receiver()) && isDiscarded(n)
+	switch functions := c.functionsOf(n); {
+	case isIteration(n), reportingRegex().MatchString(path), n.Name() == "append" && n.Receiver() == nil:
+	case getsRecord && (c.runsInBackground(n) || startsFuture(n)):
+		c.hasDoubt = true
+	case (getsRecord || commitNameRegex().MatchString(n.Name())) && len(functions) > 0 && !functions[0].IsClass:
+		for _, function := range functions {
+			c.checkCallee(n, function)
+		}
+	case !getsRecord && flushingRegex().MatchString(n.Name()) && c.isAwaitedIfNeeded(n):
+		c.addWork(n)
+		c.addWrite(n, n.Receiver())
+	case (!getsRecord && !isAction) || syntax.HasWord("clear Clear heartbeat nack seek", n.Name()):
+	case decodingRegex().MatchString(path), readingRegex().MatchString(path),
+		isConstructor(n) && !isDiscarded(n) && (n.File.Language != syntax.CSharp || n.Prefix == "new"):
+		c.doubtIf(postponingRegex().MatchString(n.Name()))
+	case c.finishes(n):
+		c.addWork(n)
+		c.addWrite(n, n.Items...)
+	default:
+		c.hold(n.Receiver(), n)
+	}
+}
+
+// isAwaited reports whether the caller waits for the result of a call, and gets its error.
+func isAwaited(call *syntax.Node) bool {
+	stages := stagesAfter(call)
+	return call.Prefix == "await" ||
+		(len(stages) > 0 && syntax.HasWord("get join result block Wait GetAwaiter ConfigureAwait", stages[0].Name()))
+}
+
+var asyncNameRegex = regex.Lazy(`(?i)async`)
+
+// isAwaitedIfNeeded reports whether an unknown function is awaited, or is unlikely to return a promise.
+func (c *commitCheck) isAwaitedIfNeeded(call *syntax.Node) bool {
+	return isAwaited(call) ||
+		(call.File.Language.Platform() != syntax.JavaScript && !asyncNameRegex().MatchString(call.Name()))
+}
+
+// finishes reports whether a function that was not read is taken to finish its work before the handler continues.
+func (c *commitCheck) finishes(call *syntax.Node) bool {
+	path := call.Path()
+	takesTask := call.Name() == "execute" && len(call.Items) == 1
+	onlyEnqueues := call.Prefix == "await" && call.Name() == "send" && call.File.Language == syntax.Python // aiokafka
+	isKnown := call.Receiver() == nil || isAwaited(call) || finishingRegex().MatchString(path)
+	return isKnown && c.isAwaitedIfNeeded(call) && !takesTask && !onlyEnqueues && !postponingRegex().MatchString(path)
+}
+
+func (c *commitCheck) checkCallee(call, function *syntax.Node) {
+	inner := c.callee(call, function)
+	if inner == nil {
+		c.hasDoubt = true
+		return
+	}
+	hadWorked := c.hasWorked
+	checked := inner.check(c.verdict)
+	isAsync := function.Prefix == "async" || annotationOf(function, "Async") != nil
+	dropsError := call.File.Language == syntax.Go && len(function.Results) > 0 && isDiscarded(call)
+	c.doubtIf((isAsync && !isAwaited(call)) || (dropsError && len(checked.work) > 0))
+	if len(checked.work) > 0 || (len(checked.sites) == 0 && isDiscarded(call)) {
+		c.hasWorked = hadWorked
+		c.addWork(call)
+		c.addWrite(call, call.Items...)
+	}
+	if len(checked.sites) > 0 {
+		c.doubtIf(len(c.callsOf(function)) > 1)
+		c.checkCommit(call, slices.ContainsFunc(checked.sites, commitsAllPolled))
+	}
+}
+
+// hold records that an object has received a record whose work is not finished.
+func (c *commitCheck) hold(object, at *syntax.Node) {
+	if at.Kind == syntax.Assign && object.Kind == syntax.Member && !syntax.HasWord("this self", object.Left.Name()) {
+		object = object.Left
+	}
+	if !metadataRegex().MatchString(object.Name()) {
+		c.doubtIf(object == nil || slices.ContainsFunc(c.sites, func(site *syntax.Node) bool { return c.reaches(site, at) }))
+		c.holdsRecord[object.Path()] = object.Path() != ""
+		c.holders = append(c.holders, holder{path: object.Path()})
+	}
+}
+
+// addWrite records that a call completes the work of the holders among some objects.
+func (c *commitCheck) addWrite(call *syntax.Node, objects ...*syntax.Node) {
+	for i, o := range c.holders {
+		if slices.ContainsFunc(objects, func(n *syntax.Node) bool {
+			return n != nil && (n.Kind == syntax.Name || n.Kind == syntax.Member) &&
+				!syntax.HasWord("this self", n.Text) && strings.HasPrefix(o.path+".", n.Path()+".")
+		}) && !queuingRegex().MatchString(o.path+".put") {
+			c.holders[i].writes = append(o.writes, call)
+		}
+	}
+}
+
+// addWork records a call that processes a record. No commit may precede it, unless it only reports on earlier work.
+func (c *commitCheck) addWork(call *syntax.Node) {
+	if c.hasWorked && followUpRegex().MatchString(call.Name()) && len(c.sites) > 0 {
+		return
+	}
+	isCertain := isDiscarded(call) || isAwaited(call) || effectRegex().MatchString(call.Name())
+	for _, site := range c.sites {
+		c.doubtIf(c.reaches(site, call))
+		if isCertain && !c.hasWorked && site.Prefix != "defer" && precedes(site, call) && c.early.File == "" {
+			c.early = inventory.EarlyCommit{
+				Location: locationOf(site), IsCertain: true, Cause: "a commit before the processing",
+				Fix: "Call " + site.Name() + " after the record is processed.",
+			}
+		}
+	}
+	c.hasWorked = c.hasWorked || isCertain
+	c.work = append(c.work, call)
+	c.doubtIf(call.File.Language == syntax.Go && c.ignoresError(call))
+}
+
+// checkCommit requires that the work on all records which a call commits is complete.
+func (c *commitCheck) checkCommit(call *syntax.Node, includesAllPolled bool) {
+	isPerRecord := call.Scope != c.start && call.Scope != c.start.Scope
+	isPerRecord = isPerRecord || (call.Loop != nil && (c.loop == nil || call.Loop.Position > c.loop.Position))
+	c.doubtIf((includesAllPolled && isPerRecord) || !c.runsInline(call) || call.Prefix == "defer")
+	for n := call; n != nil; n = n.Parent {
+		c.doubtIf(n.Prefix == "finally")
+	}
+	if c.hasWorked { // A list may only collect the processed records for the commit.
+		c.addWrite(call, call.Items...)
+	}
+	for _, o := range c.holders {
+		c.doubtIf(!slices.ContainsFunc(o.writes, func(write *syntax.Node) bool { return !write.MaySkip(call) }))
+	}
+	c.sites = append(c.sites, call)
+}
+
+// reaches reports whether a later node can run after a commit for the same record.
+func (c *commitCheck) reaches(call, later *syntax.Node) bool {
+	for arm := call.Branch; !later.IsInBranch(arm); arm = arm.Branch {
+		if (arm.Decision != nil && slices.ContainsFunc(arm.Decision.Arms, later.IsInBranch)) ||
+			c.hasStatement(arm, "continue") || slices.ContainsFunc(outputsIn(arm), func(o syntax.Output) bool { return !o.IsYield }) {
+			return false
+		}
+	}
+	return true
+}
+
+// outputsIn returns the outputs that run whenever an arm does.
+func outputsIn(arm *syntax.Node) []syntax.Output {
+	if arm.Scope == nil {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(arm.Scope.Outputs), func(o syntax.Output) bool { return o.Values[0].Branch != arm })
+}
+
+// hasStatement reports whether an arm always runs one of some keywords or functions.
+func (c *commitCheck) hasStatement(arm *syntax.Node, names string) bool {
+	nodes := arm.File.Nodes[arm.Position:max(arm.Position, c.end)]
+	return c.spend(len(nodes)) && slices.ContainsFunc(nodes, func(n *syntax.Node) bool {
+		return n.Branch == arm && syntax.HasWord(names, n.Name())
+	})
+}
+
+// keepsRecord reports whether the arm that handles an error stops the consumer, passes the error on, or retries or
+// stores the record.
+func (c *commitCheck) keepsRecord(arm *syntax.Node) bool {
+	return c.hasStatement(arm, "throw raise panic Fatal Fatalf Fatalln exit Exit seek Seek nack") ||
+		slices.ContainsFunc(c.steps, func(s step) bool {
+			return s.Branch == arm && (s.kind == processing || s.kind == derivation)
+		}) ||
+		slices.ContainsFunc(outputsIn(arm), func(o syntax.Output) bool {
+			last := o.Values[len(o.Values)-1]
+			return c.loop != nil || (arm.File.Language == syntax.Go && last.Name() != "" && last.Name() != "nil")
+		})
+}
+
+// swallows reports whether a later commit can include a record whose processing has thrown an exception.
+func (c *commitCheck) swallows(catch syntax.Catch) bool {
+	endsLoop := c.loop != nil && catch.Arm.Loop == nil &&
+		!slices.ContainsFunc(c.sites, func(n *syntax.Node) bool { return n.Position > catch.Arm.Position })
+	return slices.ContainsFunc(c.work, func(n *syntax.Node) bool { return n.Position >= catch.From && n.Position < catch.To }) &&
+		!endsLoop && !harmlessErrorRegex().MatchString(catch.Header) && !c.keepsRecord(catch.Arm)
+}
+
+// ignoresError reports whether Go code assigns the error of a call, and can then continue with the next record.
+func (c *commitCheck) ignoresError(call *syntax.Node) bool {
+	assignment := call.Parent
+	if assignment == nil || assignment.Kind != syntax.Assign {
+		return false
+	}
+	nodes := call.File.Nodes[:c.end+1]
+	isError := func(n *syntax.Node) bool { return n.Kind == syntax.Name && n.Text == "err" }
+	if !slices.ContainsFunc(nodes[assignment.Left.Position:call.Position], isError) {
+		return assignment.Left.Text == "_"
+	}
+	i := slices.IndexFunc(nodes[assignment.Position:], isError)
+	if i < 0 {
+		return true
+	}
+	use := nodes[assignment.Position+i]
+	if test := use.Outer(syntax.Binary); test != nil && test.Text == "!=" && test.Decision != nil {
+		return !c.keepsRecord(test.Decision.Arms[0])
+	}
+	return c.depth == 0 || !slices.Contains(c.start.Results, use)
+}
