@@ -155,6 +155,10 @@ func (in *inspector) newChange(owner, name string, value any) change {
 	}
 	c.isForBrokers = name == minISRSetting &&
 		(c.at.File == "" || c.at == in.locationOf(in.cluster.OverridePath(), name))
+	if role := in.Definition.ControllerRole; c.isForBrokers && role.Value != "" {
+		c.anchors = []configfile.Property{role}
+		return c
+	}
 	for _, setting := range slices.Concat(in.cluster.Settings, in.cluster.OtherSettings) {
 		at := in.locationOf(in.cluster.OverridePath(), setting.Name)
 		if at.Line > 0 && !slices.Contains(in.Definition.VariableLines, at) {

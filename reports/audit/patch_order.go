@@ -40,7 +40,9 @@ const (
 		"Otherwise, reassign the partitions with kafka-reassign-partitions.sh."
 	minimumAdvice = "The patch raises a minimum ISR. Before you apply it, " +
 		"confirm with `kafka-topics --describe` that the running " +
-		"topics have 3 replicas. The brokers' value also applies to __consumer_offsets."
+		"topics have 3 replicas. The brokers' value also applies to __consumer_offsets. " +
+		"With eligible leader replicas, an existing cluster ignores a new value in the nodes' files, " +
+		"so also set it with `kafka-configs --entity-type brokers --entity-default`."
 )
 
 // A deployment is what an environment is known to have before the patch.

@@ -150,6 +150,9 @@ func (in *inspector) makeDurable(f *Finding, owner string, base trial) (fixed tr
 		if c.isForBrokers && fixed.minISR > base.minISR {
 			in.addOtherTopics(f)
 		}
+		if c.isForBrokers {
+			f.Fix += in.describeClusterMinimum(c.value)
+		}
 		if !in.isGuess(owner, minISRSetting) {
 			f.changes = append(f.changes, c)
 		}
@@ -158,6 +161,22 @@ func (in *inspector) makeDurable(f *Finding, owner string, base trial) (fixed tr
 		f.changes = nil // The new values are invalid with too few brokers.
 	}
 	return fixed
+}
+
+// describeClusterMinimum returns the further steps that change the default min.insync.replicas of a cluster with
+// eligible leader replicas. Its controller reads the value from its file only once, and stores it as a dynamic default
+// (ConfigurationControlManager.maybeGenerateElrSafetyRecords). Operators and managed services update it themselves.
+func (in *inspector) describeClusterMinimum(value string) (text string) {
+	if in.Definition.ControllerRole.Value != "" {
+		text = " Set it on the controllers too, because their value overrides the brokers'."
+	}
+	isSelfManaged := slices.Contains([]string{inventory.Compose, inventory.ServerProperties, "StatefulSet"},
+		in.Definition.Format)
+	if text != "" || (in.cluster.ELR && isSelfManaged) {
+		text += " If the cluster exists, also run `kafka-configs.sh --alter --entity-type brokers --entity-default " +
+			"--add-config " + minISRSetting + "=" + value + "`."
+	}
+	return text
 }
 
 // addOtherTopics extends a fix that raises the brokers' min.insync.replicas, which new topics and

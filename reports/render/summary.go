@@ -239,7 +239,7 @@ func countNonZeroRuns(m *result.Metric) int {
 }
 
 const missingELRNote = "A loss is still possible if replicas are already out of sync when the zone fails. " +
-	"To prevent it, enable eligible leader replicas"
+	"To prevent it, set min.insync.replicas as a cluster-wide default, and then enable eligible leader replicas"
 
 // recordsAtRiskSuffix returns a phrase such as "; up to 12 acknowledged records were at
 // risk", or "" if none were. The number is the upper bound on the loss that the injected faults

@@ -123,6 +123,7 @@ func (c *Cluster) describeNodes(nodes []node) {
 	c.Brokers = countAt(len(brokers), brokers[0].Location)
 	c.describeSettings(brokers)
 	controllers := slices.DeleteFunc(slices.Clone(nodes), func(n node) bool { return !n.isController() })
+	c.controllers = controllers
 	if len(controllers) > 0 {
 		c.setControllers(countAt(len(controllers),
 			firstPresent(controllers[0].get("process.roles"), c.Controllers).Location),
@@ -158,6 +159,37 @@ func (c *Cluster) describeSettings(brokers []node) {
 	c.setControllers(first.quorumSize(), first.isController())
 	if first.isController() {
 		c.Controllers.Location = firstPresent(first.get("process.roles"), first.quorumSize()).Location
+	}
+}
+
+// applyControllerMinimum gives a cluster the min.insync.replicas of its dedicated controllers. With eligible leader
+// replicas, which are assumed from Kafka 4.1, the active controller stores its own value as the cluster's dynamic
+// default, and that overrides the brokers' files (KIP-966; ActivationRecordsGenerator.recordsForEmptyLog and
+// ConfigurationControlManager.maybeGenerateElrSafetyRecords).
+func (c *Cluster) applyControllerMinimum() {
+	version := configfile.WithDefaults(c.Version.Value)
+	own := node{settings: c.Settings}.get(minISRSetting)
+	_, hasZooKeeper := c.FindZooKeeper()
+	if !slices.ContainsFunc(c.controllers, func(n node) bool { return !n.isBroker() }) || hasZooKeeper ||
+		(version != "" && version < "4.1") || own.Value == unresolvedValue {
+		return
+	}
+	c.ControllerRole = c.controllers[0].get("process.roles")
+	fallback := implied("Kafka's default on the controllers, which overrides the brokers' value",
+		Property{Name: minISRSetting, Value: "1", Location: c.ControllerRole.Location})
+	minimum := firstPresent(c.controllers[0].get(minISRSetting), fallback)
+	c.Conflicts = slices.DeleteFunc(c.Conflicts, func(p Property) bool { return p.Name == minISRSetting })
+	if slices.ContainsFunc(c.controllers, func(n node) bool {
+		return firstPresent(n.get(minISRSetting), fallback).Value != minimum.Value
+	}) {
+		c.Conflicts = append(c.Conflicts, minimum)
+	}
+	if own.Value != "" || minimum != fallback {
+		c.Settings = configfile.Override(c.Settings, []Property{minimum})
+	}
+	if minimum.Value != firstPresent(own, fallback).Value {
+		c.Assumptions = append(c.Assumptions, "The cluster is assumed to have eligible leader replicas, "+
+			"so the controllers' min.insync.replicas="+minimum.Value+" overrides the brokers' value.")
 	}
 }
 
@@ -221,6 +253,7 @@ func (r *reader) importServerProperties() {
 		}
 		c := &Cluster{Name: path.Base(brokers[0].File), Format: ServerProperties, Location: brokers[0].Location}
 		c.describeSettings(brokers)
+		c.controllers = slices.DeleteFunc(slices.Clone(nodes), func(n node) bool { return !n.isController() })
 		if len(brokers) > 1 {
 			quorum := firstPresent(c.Voters, c.Controllers)
 			c.describeNodes(nodes)

@@ -130,6 +130,8 @@ type Cluster struct {
 	VariableLines []configfile.Location
 	// Conflicts holds the settings that have another value on some of the brokers.
 	Conflicts []Property
+	// ControllerRole is the process.roles of a dedicated controller, if the controllers decide min.insync.replicas.
+	ControllerRole Property
 	// EphemeralStorage is what shows that the brokers lose their logs when they are replaced.
 	EphemeralStorage Property
 	Ineffective      []IneffectiveSetting
@@ -137,8 +139,9 @@ type Cluster struct {
 	HasUnknownDefaults bool
 	Assumptions        []string // a sentence for each value that was derived, and not read
 
-	platform platform
-	hosts    []string // the brokers in an Ansible inventory
+	platform    platform
+	controllers []node
+	hosts       []string // the brokers in an Ansible inventory
 	// hasContainer reports that the environment of a container in an Ansible task has all of the settings.
 	hasContainer bool
 

@@ -109,6 +109,7 @@ func ReadWithCache(files []File, cache *dependency.Cache) *Inventory {
 	r.noteLogstashOutputs()
 	for _, c := range r.Clusters {
 		r.checkAnsibleVariables(c)
+		c.applyControllerMinimum()
 	}
 	r.noteWeakLines()
 	r.noteLambdaConsumers()

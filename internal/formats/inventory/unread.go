@@ -244,6 +244,9 @@ func (r *reader) readSettings() map[Property]bool {
 		for _, p := range slices.Concat(c.Settings, c.Conflicts) {
 			add(p.Name, p.File)
 		}
+		for _, n := range c.controllers {
+			add(minISRSetting, n.get(minISRSetting).File)
+		}
 		for _, s := range c.Ineffective {
 			add(s.KafkaName, s.File)
 		}

@@ -388,6 +388,7 @@ func (r *reader) addWorkloadCluster(set []brokerWorkload) {
 			c.Files = append(c.Files, b.resource.File)
 		}
 		if b.isController() {
+			c.controllers = append(c.controllers, b.node)
 			controllers = addCounts(controllers, b.replicas)
 			isCombined = isCombined && b.isBroker()
 		}

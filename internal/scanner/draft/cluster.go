@@ -187,7 +187,7 @@ func (b *builder) brokerSettings() []setting {
 		all = slices.DeleteFunc(all, func(s setting) bool { return s.Name == p.Name })
 		if p.Name != DefaultReplicationSetting { // Each topic that needs it gets a guess.
 			all = append(all, setting{
-				Property: p, doubt: "the brokers have different values, such as " + p.Location.String(),
+				Property: p, doubt: "the nodes have different values, such as " + p.Location.String(),
 			})
 		}
 	}

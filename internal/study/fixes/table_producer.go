@@ -404,6 +404,9 @@ func bufferForOutage(t *target, seconds float64) overrides {
 }
 
 func durabilitySettings() []setting {
+	// Source: ConfigurationControlManager.maybeGenerateElrSafetyRecords.
+	const elrMinimum = "the controller's min.insync.replicas, 1 by default, then replaces the brokers' values, " +
+		"so set it as a cluster-wide default first"
 	const elrBenefit = "a replica that has all acknowledged records then leads, even if it has left the ISR"
 
 	leaderLoss := ways{
@@ -444,7 +447,7 @@ func durabilitySettings() []setting {
 			key:  "features.eligible_leader_replicas", ladder: to("true"),
 			action:   "enable eligible leader replicas for {target}",
 			benefit:  elrBenefit,
-			tradeOff: "min.insync.replicas can then no longer be set for single brokers",
+			tradeOff: elrMinimum,
 		},
 		{
 			ways: ways{way.LastKnownLeader}, scope: ofCluster, safeguard: safeWrites,
@@ -453,7 +456,7 @@ func durabilitySettings() []setting {
 			with:     func(t *target, _ value) overrides { return overrides{t.set("kafka", "4.1")} },
 			action:   "upgrade the brokers of {target} to Kafka 4.1 with eligible leader replicas",
 			benefit:  elrBenefit,
-			tradeOff: "it needs an upgrade of the brokers",
+			tradeOff: "it needs an upgrade of the brokers, and " + elrMinimum,
 		},
 		{
 			ways:      ways{way.MachineLoss, way.LastKnownLeader},
