@@ -42,8 +42,14 @@ type verdict struct {
 type commitCheck struct {
 	*handler
 	*verdict
-	sites, work []*syntax.Node // the calls so far that commit, and those that process or hold a record
-	holders     []holder
+	sites, work  []*syntax.Node // the calls so far that commit, and those that process a record
+	currentSites []*syntax.Node // the sites that certainly commit the current record
+	uses         []*syntax.Node // the calls that get a record, unless they postpone it or write a batch
+	holders      []holder
+	outputs      []syntax.Output
+
+	postponed     postponement
+	mayBeFinished bool // something may complete the postponed work before the next poll
 }
 
 // A holder is a collection, a field or a client that has received a record.
@@ -54,35 +60,38 @@ type holder struct {
 
 // check applies the rules to the nodes up to the end of the function.
 func (h *handler) check(v *verdict) *commitCheck {
+	c := &commitCheck{handler: h, verdict: v}
 	function := h.start
 	if function.Kind != syntax.Function {
 		function = function.Scope
 	}
-	var outputs []syntax.Output
 	if function != nil && function.Right != nil {
 		h.end = max(h.end, function.Right.Position)
-		outputs = function.Outputs
+		c.outputs = function.Outputs
 	}
-	h.collectSteps()
-	h.collectSteps() // A comprehension uses its variable before the assignment.
-	c := &commitCheck{handler: h, verdict: v}
+	h.followRecords()
+	h.followRecords() // A comprehension uses its variable before the assignment.
 	for _, n := range h.start.File.Nodes[h.start.Position+1 : h.end+1] {
 		c.checkNode(n)
 	}
-	for _, output := range outputs {
+	for _, output := range c.outputs {
 		values := output.Values
 		if body := values[0]; body == function.Right && body.Kind == syntax.Block { // Scala returns the last statement.
 			values = body.Items[max(0, len(body.Items)-1):]
 		}
-		c.doubtIf((h.depth == 0 || output.IsYield) && slices.ContainsFunc(values, func(n *syntax.Node) bool {
-			return n.Kind != syntax.Block && c.carries(n)
-		}))
+		if slices.ContainsFunc(values, func(n *syntax.Node) bool { return n.Kind != syntax.Block && c.carries(n) }) {
+			c.doubtIf(h.depth == 0 || output.IsYield)
+			c.mayBeFinished = c.mayBeFinished || c.postponed.state == inBatch
+		}
 		c.addWrite(output.Values[0], values...)
 	}
 	c.doubtIf(h.depth > 0 && slices.ContainsFunc(c.holders, func(o holder) bool {
 		return !slices.ContainsFunc(o.writes, func(write *syntax.Node) bool { return write.Branch == h.start.Branch })
 	}))
-	c.doubtIf(slices.ContainsFunc(h.start.File.Catches, c.swallows) || !h.spend(0))
+	c.doubtIf(
+		slices.ContainsFunc(h.start.File.Catches, c.swallows) || slices.ContainsFunc(c.work, c.ignoresError) ||
+			!h.spend(0),
+	)
 	return c
 }
 
@@ -104,13 +113,16 @@ func (c *commitCheck) checkNode(n *syntax.Node) {
 	switch isBlock := n.Kind == syntax.Block && n.Parent != nil && n.Parent.Kind == syntax.Call; {
 	case c.isCommitCall(n):
 		c.commits = append(c.commits, n.Left)
-		c.checkCommit(n, commitsAllPolled(n))
+		c.checkCommit(n, commitsAllPolled(n), c.mentionsRecord(n.Left, n))
 	case n.Kind == syntax.Call:
 		c.checkCall(n)
 	case n.Kind == syntax.Function || isBlock:
 		c.doubtIf(c.carries(n) && (!isIteration(n.Parent) || n.Prefix == "async"))
-	case n.Kind == syntax.Unknown && n.Text == "send":
-		c.doubtIf(c.carries(n.Left))
+	case n.Kind == syntax.Unknown && n.Text == "send" && c.carries(n.Left):
+		c.hasDoubt = true
+		c.postpone(n, inQueue)
+	case n.Kind == syntax.Unknown && n.Text == "<-" && isDiscarded(n) && n.Left.Name() != "Done":
+		c.mayBeFinished = c.mayBeFinished || (c.postponed.Node != nil && !n.MaySkip(c.postponed.Node))
 	case n.Kind == syntax.Assign && c.carries(n.Right) && n.Left.Text != "_" && !isLocalCopy(n):
 		c.hold(n.Left, n)
 	}
@@ -125,7 +137,8 @@ func isLocalCopy(n *syntax.Node) bool {
 }
 
 func (c *commitCheck) checkCall(n *syntax.Node) {
-	if syntax.HasWord(iteratingMethods, n.Name()) && len(n.Items) == 1 && n.Items[0].Name() != "" && n.Receiver() != nil {
+	if syntax.HasWord(iteratingMethods, n.Name()) && len(n.Items) == 1 && n.Items[0].Name() != "" &&
+		n.Receiver() != nil {
 		call := *n // records.forEach(this::save) counts as this.save(records).
 		call.Left = n.Items[0]
 		call.Items = []*syntax.Node{n.Receiver()}
@@ -133,27 +146,43 @@ func (c *commitCheck) checkCall(n *syntax.Node) {
 	}
 	path := n.Path()
 	getsRecord := slices.ContainsFunc(n.Items, c.carries)
-	isAction := c.carries(n.Receiver()) && isDiscarded(n)
+	isAction := c.carries(n.Receiver()) && isDiscarded(n) && n.Parent != nil
+	if isIteration(n) || reportingRegex().MatchString(path) {
+		return
+	}
+	c.mayBeFinished = c.mayBeFinished || c.mayFinishPostponed(n, getsRecord)
 	switch functions := c.functionsOf(n); {
-	case isIteration(n), reportingRegex().MatchString(path), n.Name() == "append" && n.Receiver() == nil:
-	case getsRecord && (c.runsInBackground(n) || startsFuture(n)):
+	case c.carries(n) && (c.runsInBackground(n) || (startsFuture(n) && !c.runsInline(n) && !isAwaited(n))):
 		c.hasDoubt = true
+		c.postpone(n, inBackground)
+	case getsRecord && startsFuture(n), n.Name() == "suppress":
+		c.hasDoubt = true
+	case getsRecord && queuingRegex().MatchString(path) &&
+		!durableQueueRegex().MatchString(path+" "+strings.Join(n.File.Imports, " ")):
+		c.hasDoubt = true
+		c.postpone(n, inQueue)
+	case getsRecord && batchingRegex().MatchString(path):
+		c.hold(n.Receiver(), n)
+		c.postpone(n, inBatch)
+	case path == "append": // Go's result is assigned.
+		if getsRecord && batchingRegex().MatchString(n.Items[0].Name()+".append") {
+			c.postpone(n, inBatch)
+		}
 	case (getsRecord || commitNameRegex().MatchString(n.Name())) && len(functions) > 0 && !functions[0].IsClass:
 		for _, function := range functions {
 			c.checkCallee(n, function)
 		}
 	case !getsRecord && flushingRegex().MatchString(n.Name()) && c.isAwaitedIfNeeded(n):
-		c.addWork(n)
-		c.addWrite(n, n.Receiver())
+		c.addWork(n, n.Receiver())
 	case (!getsRecord && !isAction) || syntax.HasWord("clear Clear heartbeat nack seek", n.Name()):
 	case decodingRegex().MatchString(path), readingRegex().MatchString(path),
 		isConstructor(n) && !isDiscarded(n) && (n.File.Language != syntax.CSharp || n.Prefix == "new"):
 		c.doubtIf(postponingRegex().MatchString(n.Name()))
 	case c.finishes(n):
-		c.addWork(n)
-		c.addWrite(n, n.Items...)
+		c.addWork(n, n.Items...)
 	default:
 		c.hold(n.Receiver(), n)
+		c.addUse(n)
 	}
 }
 
@@ -194,12 +223,11 @@ func (c *commitCheck) checkCallee(call, function *syntax.Node) {
 	c.doubtIf((isAsync && !isAwaited(call)) || (dropsError && len(checked.work) > 0))
 	if len(checked.work) > 0 || (len(checked.sites) == 0 && isDiscarded(call)) {
 		c.hasWorked = hadWorked
-		c.addWork(call)
-		c.addWrite(call, call.Items...)
+		c.addWork(call, call.Items...)
 	}
 	if len(checked.sites) > 0 {
 		c.doubtIf(len(c.callsOf(function)) > 1)
-		c.checkCommit(call, slices.ContainsFunc(checked.sites, commitsAllPolled))
+		c.checkCommit(call, slices.ContainsFunc(checked.sites, commitsAllPolled), len(checked.currentSites) > 0)
 	}
 }
 
@@ -209,7 +237,7 @@ func (c *commitCheck) hold(object, at *syntax.Node) {
 		object = object.Left
 	}
 	if !metadataRegex().MatchString(object.Name()) {
-		c.doubtIf(object == nil || slices.ContainsFunc(c.sites, func(site *syntax.Node) bool { return c.reaches(site, at) }))
+		c.doubtIf(object == nil || c.followsCommit(at))
 		c.holdsRecord[object.Path()] = object.Path() != ""
 		c.holders = append(c.holders, holder{path: object.Path()})
 	}
@@ -221,41 +249,53 @@ func (c *commitCheck) addWrite(call *syntax.Node, objects ...*syntax.Node) {
 		if slices.ContainsFunc(objects, func(n *syntax.Node) bool {
 			return n != nil && (n.Kind == syntax.Name || n.Kind == syntax.Member) &&
 				!syntax.HasWord("this self", n.Text) && strings.HasPrefix(o.path+".", n.Path()+".")
-		}) && !queuingRegex().MatchString(o.path+".put") {
+		}) {
 			c.holders[i].writes = append(o.writes, call)
 		}
 	}
 }
 
-// addWork records a call that processes a record. No commit may precede it, unless it only reports on earlier work.
-func (c *commitCheck) addWork(call *syntax.Node) {
-	if c.hasWorked && followUpRegex().MatchString(call.Name()) && len(c.sites) > 0 {
+// addWork records a call that processes a record or some objects. It may follow a commit only as a report on the work.
+func (c *commitCheck) addWork(call *syntax.Node, objects ...*syntax.Node) {
+	if !c.hasWorked || len(c.sites) == 0 || !followUpRegex().MatchString(call.Name()) {
+		c.doubtIf(c.followsCommit(call))
+		c.work = append(c.work, call)
+		c.addUse(call)
+		c.addWrite(call, objects...)
+	}
+}
+
+// addUse records a call that may process a record, and the commit that precedes the first such call.
+func (c *commitCheck) addUse(call *syntax.Node) {
+	if !c.carries(call) || c.needsFullBatch(call) {
 		return
 	}
-	isCertain := isDiscarded(call) || isAwaited(call) || effectRegex().MatchString(call.Name())
-	for _, site := range c.sites {
-		c.doubtIf(c.reaches(site, call))
-		if isCertain && !c.hasWorked && site.Prefix != "defer" && precedes(site, call) && c.early.File == "" {
-			c.early = inventory.EarlyCommit{
-				Location: locationOf(site), IsCertain: true, Cause: "a commit before the processing",
-				Fix: "Call " + site.Name() + " after the record is processed.",
-			}
+	c.uses = append(c.uses, call)
+	if c.hasWorked || (!isStatement(call) && !effectRegex().MatchString(call.Name())) {
+		return
+	}
+	c.hasWorked = true
+	if i := slices.IndexFunc(c.currentSites, func(site *syntax.Node) bool { return precedes(site, call) }); i >= 0 {
+		c.early = inventory.EarlyCommit{
+			Location: locationOf(c.currentSites[i]), IsCertain: true, Cause: "a commit before the processing",
+			Fix: "Call " + c.currentSites[i].Name() + " after the record is processed.",
 		}
 	}
-	c.hasWorked = c.hasWorked || isCertain
-	c.work = append(c.work, call)
-	c.doubtIf(call.File.Language == syntax.Go && c.ignoresError(call))
 }
 
 // checkCommit requires that the work on all records which a call commits is complete.
-func (c *commitCheck) checkCommit(call *syntax.Node, includesAllPolled bool) {
+func (c *commitCheck) checkCommit(call *syntax.Node, includesAllPolled, includesRecord bool) {
 	isPerRecord := call.Scope != c.start && call.Scope != c.start.Scope
 	isPerRecord = isPerRecord || (call.Loop != nil && (c.loop == nil || call.Loop.Position > c.loop.Position))
-	c.doubtIf((includesAllPolled && isPerRecord) || !c.runsInline(call) || call.Prefix == "defer")
+	isDeferred := !c.runsInline(call) || call.Prefix == "defer"
+	c.doubtIf((includesAllPolled && isPerRecord) || isDeferred)
+	if (includesAllPolled || includesRecord) && !isDeferred {
+		c.currentSites = append(c.currentSites, call)
+	}
 	for n := call; n != nil; n = n.Parent {
 		c.doubtIf(n.Prefix == "finally")
 	}
-	if c.hasWorked { // A list may only collect the processed records for the commit.
+	if len(c.work) > 0 { // A list may only collect the processed records for the commit.
 		c.addWrite(call, call.Items...)
 	}
 	for _, o := range c.holders {
@@ -264,23 +304,27 @@ func (c *commitCheck) checkCommit(call *syntax.Node, includesAllPolled bool) {
 	c.sites = append(c.sites, call)
 }
 
-// reaches reports whether a later node can run after a commit for the same record.
-func (c *commitCheck) reaches(call, later *syntax.Node) bool {
-	for arm := call.Branch; !later.IsInBranch(arm); arm = arm.Branch {
-		if (arm.Decision != nil && slices.ContainsFunc(arm.Decision.Arms, later.IsInBranch)) ||
-			c.hasStatement(arm, "continue") || slices.ContainsFunc(outputsIn(arm), func(o syntax.Output) bool { return !o.IsYield }) {
-			return false
+// followsCommit reports whether a node can run after one of the commits so far, for the same record.
+func (c *commitCheck) followsCommit(n *syntax.Node) bool {
+	return slices.ContainsFunc(c.sites, func(site *syntax.Node) bool {
+		for arm := site.Branch; !n.IsInBranch(arm); arm = arm.Branch {
+			isInOtherArm := arm.Decision != nil && slices.ContainsFunc(arm.Decision.Arms, n.IsInBranch)
+			if isInOtherArm || c.hasStatement(arm, "continue") || c.returnIn(arm) != nil {
+				return false
+			}
 		}
-	}
-	return true
+		return true
+	})
 }
 
-// outputsIn returns the outputs that run whenever an arm does.
-func outputsIn(arm *syntax.Node) []syntax.Output {
-	if arm.Scope == nil {
-		return nil
+// returnIn returns the last value of the return that runs whenever an arm does, or nil.
+func (c *commitCheck) returnIn(arm *syntax.Node) *syntax.Node {
+	for _, o := range c.outputs {
+		if !o.IsYield && o.Values[0].Branch == arm {
+			return o.Values[len(o.Values)-1]
+		}
 	}
-	return slices.DeleteFunc(slices.Clone(arm.Scope.Outputs), func(o syntax.Output) bool { return o.Values[0].Branch != arm })
+	return nil
 }
 
 // hasStatement reports whether an arm always runs one of some keywords or functions.
@@ -294,14 +338,11 @@ func (c *commitCheck) hasStatement(arm *syntax.Node, names string) bool {
 // keepsRecord reports whether the arm that handles an error stops the consumer, passes the error on, or retries or
 // stores the record.
 func (c *commitCheck) keepsRecord(arm *syntax.Node) bool {
-	return c.hasStatement(arm, "throw raise panic Fatal Fatalf Fatalln exit Exit seek Seek nack") ||
-		slices.ContainsFunc(c.steps, func(s step) bool {
-			return s.Branch == arm && (s.kind == processing || s.kind == derivation)
-		}) ||
-		slices.ContainsFunc(outputsIn(arm), func(o syntax.Output) bool {
-			last := o.Values[len(o.Values)-1]
-			return c.loop != nil || (arm.File.Language == syntax.Go && last.Name() != "" && last.Name() != "nil")
-		})
+	result := c.returnIn(arm)
+	returnsError := arm.File.Language == syntax.Go && result.Name() != "" && result.Name() != "nil"
+	return c.hasStatement(arm, "throw raise panic Fatal Fatalf Fatalln exit Exit seek Seek nack") || returnsError ||
+		(result != nil && c.loop != nil) ||
+		slices.ContainsFunc(c.uses, func(use *syntax.Node) bool { return use.Branch == arm })
 }
 
 // swallows reports whether a later commit can include a record whose processing has thrown an exception.
@@ -309,13 +350,15 @@ func (c *commitCheck) swallows(catch syntax.Catch) bool {
 	endsLoop := c.loop != nil && catch.Arm.Loop == nil &&
 		!slices.ContainsFunc(c.sites, func(n *syntax.Node) bool { return n.Position > catch.Arm.Position })
 	return slices.ContainsFunc(c.work, func(n *syntax.Node) bool { return n.Position >= catch.From && n.Position < catch.To }) &&
-		!endsLoop && !harmlessErrorRegex().MatchString(catch.Header) && !c.keepsRecord(catch.Arm)
+		!endsLoop &&
+		!harmlessErrorRegex().MatchString(catch.Header) &&
+		!c.keepsRecord(catch.Arm)
 }
 
 // ignoresError reports whether Go code assigns the error of a call, and can then continue with the next record.
 func (c *commitCheck) ignoresError(call *syntax.Node) bool {
 	assignment := call.Parent
-	if assignment == nil || assignment.Kind != syntax.Assign {
+	if call.File.Language != syntax.Go || assignment == nil || assignment.Kind != syntax.Assign {
 		return false
 	}
 	nodes := call.File.Nodes[:c.end+1]

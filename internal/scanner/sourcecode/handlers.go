@@ -22,6 +22,11 @@ const (
 )
 
 var (
+	reportingRegex    = regex.Lazy(reporting)
+	followUpRegex     = regex.Lazy(followUp)
+	capitalizedRegex  = regex.Lazy(`^[A-Z]`)
+	commitNameRegex   = regex.Lazy(`(?i)commit|^_?ack|mark`)
+	batchingRegex     = regex.Lazy(`(?i)(batch|buffer|pending|bulk)\w*\.(append|add|add_?all|addrange|push|extend)$`)
 	pollingRegex      = regex.Lazy(`\.Poll(Fetches|Records)$|(?i:claim)\.Messages$`)
 	consumerNameRegex = regex.Lazy(`(?i)(consumer|reader|kafka\w*|^[cr])$`)
 	committingRegex   = regex.Lazy(
@@ -62,31 +67,8 @@ type handler struct {
 	consumer string // the name of the variable that is polled, or ""
 
 	holdsRecord map[string]bool // the variables with a record or a part of one
-	lastUse     int             // the position at which one of them last occurred
-	steps       []step
-	nestedTask  *syntax.Node // background work on a record that a callback starts, or nil
-
-	depth int // of the calls that lead here from the poll loop or the listener
+	depth       int             // of the calls that lead here from the poll loop or the listener
 }
-
-// A step is a call or a statement of a handler.
-type step struct {
-	kind stepKind
-	*syntax.Node
-}
-
-type stepKind uint8
-
-const (
-	otherCall  stepKind = iota // it does not get a record
-	derivation                 // its result is used, so it may or may not be the processing
-	processing
-	commit
-	wait
-	backgroundTask // this kind and the following ones leave the record for later
-	queued
-	batched
-)
 
 // addEarlyCommits marks the consumers whose handlers let a commit get ahead of the processing.
 func (s *search) addEarlyCommits(files []*syntax.File) {
@@ -115,10 +97,8 @@ func (s *search) addEarlyCommits(files []*syntax.File) {
 
 // judgeHandler adds the early commit of a handler, if any. It returns the commits that are safe or reported.
 func (s *search) judgeHandler(h *handler) []*syntax.Node {
-	h.collectSteps()
-	postponed := cmp.Or(h.earlyCommit(), h.commitOfNestedTask())
 	v := h.check(&verdict{})
-	early := cmp.Or(v.early, postponed)
+	early := cmp.Or(v.early, v.commitOfPostponed())
 	if (v.hasDoubt || len(v.holders) > 0) && early.File == "" && h.start.Kind != syntax.Function &&
 		!slices.ContainsFunc(h.start.File.Nodes, isCommitMethod) && len(v.commits) == 0 &&
 		!clue.ContainsAny(s.byPath[h.start.File.Path].text, "OffsetsToTransaction", "offsets_to_transaction") {
@@ -304,7 +284,7 @@ func (s *search) holdsConsumer(variable *syntax.Node) bool {
 	})
 }
 
-var databaseRegex = regex.Lazy(`(?i)conn|db|database|tx|trans|sess|cur|repo|uow|^(self|this|con)$`)
+var databaseRegex = regex.Lazy(`(?i)conn|db|database|tx|trans|sess|cur|repo|uow|^(self|this|con|)$`)
 
 // isCommitMethod reports whether a member commits offsets. A plain commit may also be that of a database.
 func isCommitMethod(n *syntax.Node) bool {
@@ -312,7 +292,7 @@ func isCommitMethod(n *syntax.Node) bool {
 		return false
 	}
 	object := n.Left.Name()
-	return committingRegex().MatchString(n.Path()) || (strings.EqualFold(n.Text, "commit") && object != "" &&
+	return committingRegex().MatchString(n.Path()) || (strings.EqualFold(n.Text, "commit") &&
 		(consumerNameRegex().MatchString(object) || (libraryOf(n.File) != 0 && !databaseRegex().MatchString(object))))
 }
 
@@ -340,34 +320,31 @@ func (h *handler) addParameters(function *syntax.Node) {
 	}
 }
 
-// usesRecord reports whether an expression contains a record. It is valid when collectSteps has just reached n.
-func (h *handler) usesRecord(n *syntax.Node) bool { return h.lastUse >= firstOperand(n).Position }
+// mentionsRecord reports whether a record or a part of one occurs between two nodes.
+func (h *handler) mentionsRecord(after, before *syntax.Node) bool {
+	nodes := after.File.Nodes[min(after.Position+1, before.Position):before.Position]
+	return h.spend(len(nodes)) && slices.ContainsFunc(nodes, func(n *syntax.Node) bool {
+		return n == h.start || (n.Kind == syntax.Name && h.holdsRecord[n.Text])
+	})
+}
 
-// collectSteps follows the records through the variables of the handler, and classifies its calls.
-func (h *handler) collectSteps() {
-	h.steps = nil
-	h.lastUse = h.start.Position
+// followRecords finds the variables that get a record.
+func (h *handler) followRecords() {
 	for _, n := range h.start.File.Nodes[h.start.Position+1 : h.end+1] {
 		switch {
-		case n.Kind == syntax.Name && h.holdsRecord[n.Text]:
-			h.lastUse = n.Position
-		case n.Kind == syntax.Assign && n.Right != nil && h.lastUse > n.Left.Position && n.Right.Name() != "append":
-			if n.Left.Kind == syntax.Name && !syntax.HasWord("err _", n.Left.Text) {
-				h.holdsRecord[n.Left.Text] = true
-			}
-		case n.Kind == syntax.Member && isIteration(n.Outer(syntax.Call)) && h.usesRecord(n):
+		case n.Kind == syntax.Assign && n.Left.Kind == syntax.Name && !syntax.HasWord("err _", n.Left.Text) &&
+			n.Right.Name() != "append" && h.mentionsRecord(n.Left, n):
+			h.holdsRecord[n.Left.Text] = true
+		case n.Kind == syntax.Member && isIteration(n.Outer(syntax.Call)) && h.carries(n):
 			h.holdsRecord["it"] = true
 			if call := n.Parent; call.Right != nil {
-				h.holdsRecord[call.Right.Text] = true
+				h.holdsRecord[cmp.Or(call.Right.Text, "it")] = true
 			} else {
 				h.addParameters(call.Items[0])
 			}
-		case n.Kind == syntax.Unknown && n.Text == "send" && h.usesRecord(n):
-			h.add(queued, n)
-		case n.Kind == syntax.Unknown && n.Text == "<-" && isDiscarded(n) && n.Left.Name() != "Done":
-			h.add(wait, n)
-		case n.Kind == syntax.Call:
-			h.addCall(n)
+		case n.File.Language == syntax.Go && len(n.Items) == 2 && n.Items[1].Name() != "" &&
+			decodingRegex().MatchString(n.Path()) && h.carries(n.Items[0]): // json.Unmarshal(m.Value, &order)
+			h.holdsRecord[n.Items[1].Name()] = true
 		}
 	}
 }
@@ -396,59 +373,10 @@ func isDiscarded(n *syntax.Node) bool {
 	}
 }
 
-// add appends a step. One that leaves the record for later replaces the steps that it contains.
-func (h *handler) add(kind stepKind, n *syntax.Node) {
-	for first := firstOperand(n).Position; kind >= backgroundTask && len(h.steps) > 0 &&
-		h.steps[len(h.steps)-1].Position >= first; {
-		h.steps = h.steps[:len(h.steps)-1]
-	}
-	h.steps = append(h.steps, step{kind, n})
+// isStatement reports whether a call is made for its effect.
+func isStatement(call *syntax.Node) bool {
+	return isDiscarded(call) || isAwaited(call) || (call.Parent != nil && call.Parent.Left.Name() == "err")
 }
-
-var reportingRegex = regex.Lazy(reporting)
-
-func (h *handler) addCall(n *syntax.Node) {
-	name := n.Path()
-	if h.usesRecord(n) && h.startsNestedTask(n) {
-		h.nestedTask = n
-	}
-	getsRecord := h.lastUse > n.Left.Position
-	isStatement := isDiscarded(n) || n.Decision != nil || n.Prefix == "await" ||
-		(n.Parent != nil && (n.Parent.Kind == syntax.Block || n.Parent.Left.Name() == "err"))
-	switch {
-	case h.isCommitCall(n):
-		if h.runsInline(n) && n.Prefix != "defer" && (getsRecord || commitsAllPolled(n)) {
-			h.add(commit, n)
-		}
-	case waitingRegex().MatchString(name), len(n.Items) == 0 && syntax.HasWord("get join result", n.Name()):
-		h.add(wait, n)
-	case reportingRegex().MatchString(name) || isIteration(n):
-	case h.usesRecord(n) && h.runsInBackground(n):
-		h.add(backgroundTask, n)
-	case getsRecord && queuingRegex().MatchString(name) &&
-		!durableQueueRegex().MatchString(name+" "+strings.Join(n.File.Imports, " ")):
-		h.add(queued, n)
-	case getsRecord && batchOf(n) != "":
-		h.add(batched, n)
-	case decodingRegex().MatchString(name):
-		h.addDecodingTarget(n)
-	case h.usesRecord(n) && isStatement:
-		h.add(processing, n)
-	case getsRecord && !isConstructor(n):
-		h.add(derivation, n)
-	case isStatement && n.Name() != "start":
-		h.add(otherCall, n)
-	}
-}
-
-// addDecodingTarget follows a record into the last argument of a call such as json.Unmarshal(m.Value, &order).
-func (h *handler) addDecodingTarget(n *syntax.Node) {
-	if n.File.Language == syntax.Go && len(n.Items) == 2 && h.usesRecord(n) {
-		h.holdsRecord[n.Items[1].Name()] = true
-	}
-}
-
-var capitalizedRegex = regex.Lazy(`^[A-Z]`)
 
 func isConstructor(n *syntax.Node) bool {
 	return (n.Right != nil && n.Right.Kind == syntax.List) ||
@@ -482,37 +410,6 @@ func (h *handler) runsInBackground(n *syntax.Node) bool {
 	}
 }
 
-const collectingMethods = "append add addall addrange push extend"
-
-var batchNameRegex = regex.Lazy(`(?i)batch|buffer|pending|bulk`)
-
-// batchOf returns the name of the batch to which a call adds, or "".
-func batchOf(call *syntax.Node) string {
-	name := call.Receiver().Name()
-	if call.Receiver() == nil && len(call.Items) > 1 { // Go's append
-		name = call.Items[0].Name()
-	}
-	if !syntax.HasWord(collectingMethods, normalize(call.Name())) ||
-		!batchNameRegex().MatchString(name) {
-		return ""
-	}
-	return name
-}
-
-// earlyCommit returns how the records whose work is postponed are committed too early, or the zero value.
-func (h *handler) earlyCommit() inventory.EarlyCommit {
-	first := slices.IndexFunc(h.steps, func(s step) bool { return s.kind >= backgroundTask })
-	if first < 0 || slices.ContainsFunc(h.steps, func(s step) bool { return s.kind == processing }) ||
-		h.isFinishedInTime(first) {
-		return inventory.EarlyCommit{}
-	}
-	return h.commitOfPostponed(h.steps[first], !slices.ContainsFunc(h.steps, func(s step) bool {
-		return s.kind == derivation
-	}))
-}
-
-var followUpRegex = regex.Lazy(followUp)
-
 // callee returns the handler for a function that a call runs, or nil if the limits are reached.
 func (h *handler) callee(call, function *syntax.Node) *handler {
 	if h.depth >= maxCalls || !h.spend(function.Right.Position-function.Position) {
@@ -538,8 +435,6 @@ func (h *handler) callee(call, function *syntax.Node) *handler {
 	return inner
 }
 
-var commitNameRegex = regex.Lazy(`(?i)commit|^_?ack|mark`)
-
 // precedes reports whether a commit runs whenever some later work does. The lambdas and the branches of Kotlin and
 // Scala are plain blocks, so there the work must be in the block of the commit.
 func precedes(commit, work *syntax.Node) bool {
@@ -548,84 +443,72 @@ func precedes(commit, work *syntax.Node) bool {
 		(commit.Parent != nil && commit.Parent.Kind == syntax.Block && commit.Parent.Position > work.Position))
 }
 
-// isFinishedInTime reports whether the handler may complete the work that a step postpones before it polls again.
-func (h *handler) isFinishedInTime(i int) bool {
-	postponed := h.steps[i]
-	if postponed.kind != batched {
-		return slices.ContainsFunc(h.steps, func(s step) bool {
-			return (s.kind == wait && (s.Kind == syntax.Call || !s.MaySkip(postponed.Node))) ||
-				(postponed.kind == queued && s.kind == otherCall && s.Position > postponed.Position &&
-					s.Loop != postponed.Loop)
-		})
-	}
-	return !h.spansPolls(postponed.Node) || slices.ContainsFunc(h.steps[i:], func(s step) bool {
-		return (s.kind == otherCall || s.kind == wait) && !s.MaySkip(postponed.Node)
-	})
+// A postponement is a call or a statement that leaves a record for later.
+type postponement struct {
+	*syntax.Node
+	state string // completes "records that"
 }
 
-// spansPolls reports whether the batch to which a call adds outlives the poll of its records.
-func (h *handler) spansPolls(call *syntax.Node) bool {
-	hasThreshold := false
-	isEmptied := false
-	for _, o := range call.File.Named[batchOf(call)] {
-		if o.Position < h.start.Position || o.Position > h.end {
-			continue
-		}
-		if o.Outer(syntax.Assign) != nil && o.Parent.Position < call.Position {
-			return false
-		}
-		test := o
-		for test.Parent != nil && (test.Parent.Kind == syntax.Member || test.Parent.Kind == syntax.Call) {
-			test = test.Parent
-		}
-		comparison := test.Outer(syntax.Binary)
-		hasThreshold = hasThreshold || (comparison != nil && comparison.Right.Text != "0")
-		isEmptied = isEmptied || o.Parent == nil || strings.HasSuffix(test.Name(), "Empty") ||
-			(comparison != nil && comparison.Right.Text == "0")
-	}
-	hasInnerLoop := call.Loop != h.loop || (call.Scope != h.start && call.Scope != h.start.Scope) || h.holdsRecord["it"]
-	return !hasInnerLoop || (hasThreshold && !isEmptied)
+const (
+	inBackground = "are still being processed in the background"
+	inQueue      = "are only queued in memory"
+	inBatch      = "still wait in a batch"
+)
+
+// postpone records the first postponement. The calls that it contains are not work of the handler.
+func (c *commitCheck) postpone(n *syntax.Node, state string) {
+	c.uses = slices.DeleteFunc(c.uses, func(use *syntax.Node) bool { return use.Position >= firstOperand(n).Position })
+	c.postponed = cmp.Or(c.postponed, postponement{n, state})
 }
 
-// commitOfPostponed returns how the records that a step leaves for later are committed, or the zero value.
-func (h *handler) commitOfPostponed(s step, isOnlyUse bool) inventory.EarlyCommit {
-	early := inventory.EarlyCommit{
-		Location:  locationOf(s.Node),
-		IsCertain: isOnlyUse,
-		Fix:       "Commit an offset only after the work on its record has finished.",
-		Cause: "commits of records that " + map[stepKind]string{
-			backgroundTask: "are still being processed in the background",
-			queued:         "are only queued in memory",
-			batched:        "still wait in a batch",
-		}[s.kind],
-	}
-	if slices.ContainsFunc(h.steps, func(c step) bool {
-		return c.kind == commit && !c.MaySkip(s.Node) && (s.kind != batched || c.Loop == s.Loop)
-	}) {
-		return early
-	}
-	if slices.ContainsFunc(s.File.Nodes, isCommit) || containsWord(h.byPath[s.File.Path].text, "Acknowledgment") {
-		return inventory.EarlyCommit{}
-	}
-	early.NeedsAutoCommit = true
-	return early
-}
-
-// startsNestedTask reports whether a call starts background work in a callback, as in inContext(() -> runAsync(work)).
-func (h *handler) startsNestedTask(n *syntax.Node) bool {
-	if n.Scope == nil || n.Prefix == "await" || h.runsInline(n) || !startingRegex().MatchString(n.Path()) {
+// mayFinishPostponed reports whether a call may complete the postponed work before the next poll.
+func (c *commitCheck) mayFinishPostponed(call *syntax.Node, getsRecord bool) bool {
+	isWait := waitingRegex().MatchString(call.Path()) ||
+		(len(call.Items) == 0 && syntax.HasWord("get join result", call.Name()))
+	switch {
+	case c.loop != nil && call.Position > c.loop.Right.Position:
 		return false
+	case c.postponed.state == inBatch:
+		return (isWait || isStatement(call)) && !c.needsFullBatch(call) && !batchingRegex().MatchString(call.Path())
 	}
-	outer := n.Scope.Parent
-	isUnused := isDiscarded(n) || n.Parent == n.Scope || slices.Contains(n.Scope.Results, n)
-	return isUnused && outer != nil && outer.Kind == syntax.Call && isDiscarded(outer)
+	return isWait || (c.postponed.state == inQueue && isStatement(call) && !getsRecord && call.Loop != c.postponed.Loop)
 }
 
-// commitOfNestedTask returns the commit that may precede the nested task, or the zero value. It is not certain,
-// because the function that runs the callback may wait for the task.
-func (h *handler) commitOfNestedTask() inventory.EarlyCommit {
-	if h.nestedTask == nil || slices.ContainsFunc(h.steps, func(s step) bool { return s.kind == wait }) {
+// needsFullBatch reports whether a call runs only above a threshold, so that records can remain for a later poll.
+func (c *commitCheck) needsFullBatch(call *syntax.Node) bool {
+	arm := call.Branch
+	return c.postponed.state == inBatch && call.MaySkip(c.postponed.Node) && arm.Decision != nil &&
+		arm != arm.Decision.Default && isThreshold(arm.Decision.Test)
+}
+
+// isThreshold reports whether a test compares a value with a limit other than 0.
+func isThreshold(test *syntax.Node) bool {
+	return test != nil && test.Kind == syntax.Binary &&
+		((syntax.HasWord("> >= ==", test.Text) && test.Right.Text != "0") || isThreshold(test.Left) || isThreshold(test.Right))
+}
+
+// commitOfPostponed returns how the records that the handler only leaves for later are committed, or the zero value.
+func (c *commitCheck) commitOfPostponed() inventory.EarlyCommit {
+	p := c.postponed
+	if p.Node == nil || c.mayBeFinished || slices.ContainsFunc(c.uses, func(use *syntax.Node) bool {
+		return isStatement(use) && c.runsInline(p.Node) && (p.Right == nil || use.Position > p.Right.Position || use.Position < p.Position)
+	}) {
 		return inventory.EarlyCommit{}
 	}
-	return h.commitOfPostponed(step{backgroundTask, h.nestedTask}, false)
+	early := inventory.EarlyCommit{
+		Location: locationOf(p.Node),
+		// The function that runs a callback may wait for the work that it starts.
+		IsCertain: c.runsInline(p.Node) &&
+			!slices.ContainsFunc(c.uses, func(use *syntax.Node) bool { return !isDiscarded(use) }),
+		Fix:   "Commit an offset only after the work on its record has finished.",
+		Cause: "commits of records that " + p.state,
+		NeedsAutoCommit: !slices.ContainsFunc(c.currentSites, func(site *syntax.Node) bool {
+			return !site.MaySkip(p.Node) && (p.state != inBatch || site.Loop == p.Loop)
+		}),
+	}
+	if early.NeedsAutoCommit &&
+		(slices.ContainsFunc(p.File.Nodes, isCommit) || containsWord(c.byPath[p.File.Path].text, "Acknowledgment")) {
+		return inventory.EarlyCommit{}
+	}
+	return early
 }
