@@ -23,7 +23,7 @@ var (
 			`WriteMessages|SendMessages?|ProduceSync|send_and_wait)$`,
 	)
 	// postponingRegex matches the exceptions to finishingRegex.
-	postponingRegex = regex.Lazy(`(?i)queue|channel|buffer|executor|thread|worker|bulk|submit|schedul|spawn|later|` +
+	postponingRegex = regex.Lazy(`(?i)queue|channel|buffer|executor|thread|worker|bulk|submit|schedul|spawn|later|maybe|` +
 		`background|(^|\.)(q|resolve|yield\w*|emit|dispatch|add|put|push|append|offer)(\.|$)`)
 	flushingRegex = regex.Lazy(`(?i)^(flush|commit|execute|SaveChanges)`)
 	// harmlessErrorRegex matches the exceptions that do not stand for failed processing.
@@ -86,7 +86,7 @@ func (h *handler) check(v *verdict) *commitCheck {
 		c.addWrite(output.Values[0], values...)
 	}
 	c.doubtIf(h.depth > 0 && slices.ContainsFunc(c.holders, func(o holder) bool {
-		return !slices.ContainsFunc(o.writes, func(write *syntax.Node) bool { return write.Branch == h.start.Branch })
+		return !slices.ContainsFunc(o.writes, func(write *syntax.Node) bool { return !write.MaySkip(function) })
 	}))
 	c.doubtIf(
 		slices.ContainsFunc(h.start.File.Catches, c.swallows) || slices.ContainsFunc(c.work, c.ignoresError) ||
@@ -223,7 +223,10 @@ func (c *commitCheck) checkCallee(call, function *syntax.Node) {
 	c.doubtIf((isAsync && !isAwaited(call)) || (dropsError && len(checked.work) > 0))
 	if len(checked.work) > 0 || (len(checked.sites) == 0 && isDiscarded(call)) {
 		c.hasWorked = hadWorked
-		c.addWork(call, call.Items...)
+		c.addWork(call)
+	}
+	if slices.ContainsFunc(checked.work, func(n *syntax.Node) bool { return !n.MaySkip(function) }) {
+		c.addWrite(call, call.Items...)
 	}
 	if len(checked.sites) > 0 {
 		c.doubtIf(len(c.callsOf(function)) > 1)

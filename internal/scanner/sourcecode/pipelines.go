@@ -66,17 +66,16 @@ func (s *search) addStreamCommit(source *syntax.Node) {
 		return // The offsets are committed elsewhere, possibly by the actor.
 	}
 	st.collect(nodes, 0)
-	switch {
-	case st.handOff == nil && !st.hasUnknownCall:
-		s.addEarlyCommit(source, inventory.EarlyCommit{})
-	case st.handOff != nil && !st.hasEffect:
-		s.addEarlyCommit(source, inventory.EarlyCommit{
-			Location: locationOf(st.handOff), IsCertain: !st.hasUnknownCall,
-			Cause: "commits of records that are still being processed in the background",
+	var early inventory.EarlyCommit
+	if st.handOff != nil || st.hasUnknownCall {
+		early = inventory.EarlyCommit{
+			Location: locationOf(cmp.Or(st.handOff, source)), IsCertain: !st.hasUnknownCall && !st.hasEffect,
+			Cause: "commits of records that " + inBackground,
 			Fix: "Return a future that completes after the work, such as that of ask, " +
 				"and wait for it with mapAsync before the commit.",
-		})
+		}
 	}
+	s.addEarlyCommit(source, early)
 }
 
 // collect classifies the calls among some nodes, and in the functions of the project that they run.
@@ -164,7 +163,7 @@ func (s *search) addRouteCommits() {
 			case syntax.HasWord("seda vm disruptor", scheme) && !followUpRegex().MatchString(name) && c.EarlyCommit.File == "":
 				c.EarlyCommit = inventory.EarlyCommit{
 					Location: locationOf(n), IsCertain: isCertain && !slices.ContainsFunc(steps[i+1:], isWorkOfRoute),
-					Cause: "commits of records that are only queued in memory",
+					Cause: "commits of records that " + inQueue,
 					Fix:   "Replace " + scheme + " with direct, or set waitForTaskToComplete=Always on the endpoint.",
 				}
 			case scheme != "" && scheme != "log" && scheme != "direct", n.Name() == "choice":
