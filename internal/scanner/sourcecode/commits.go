@@ -23,8 +23,10 @@ var (
 			`WriteMessages|SendMessages?|ProduceSync|send_and_wait)$`,
 	)
 	// postponingRegex matches the exceptions to finishingRegex.
-	postponingRegex = regex.Lazy(`(?i)queue|channel|buffer|executor|thread|worker|bulk|submit|schedul|spawn|later|maybe|` +
-		`background|(^|\.)(q|resolve|yield\w*|emit|dispatch|add|put|push|append|offer)(\.|$)`)
+	postponingRegex = regex.Lazy(
+		`(?i)queue|channel|buffer|executor|thread|worker|bulk|submit|schedul|spawn|later|maybe|` +
+			`background|(^|\.)(q|resolve|yield\w*|emit|dispatch|add|put|push|append|offer)(\.|$)`,
+	)
 	flushingRegex = regex.Lazy(`(?i)^(flush|commit|execute|SaveChanges)`)
 	// harmlessErrorRegex matches the exceptions that do not stand for failed processing.
 	harmlessErrorRegex = regex.Lazy(`^[^,|]*(Consume|Commit|Wakeup|Cancel|Interrupt|Decode|Json|Parse)[^,|]*$`)
@@ -88,10 +90,8 @@ func (h *handler) check(v *verdict) *commitCheck {
 	c.doubtIf(h.depth > 0 && slices.ContainsFunc(c.holders, func(o holder) bool {
 		return !slices.ContainsFunc(o.writes, func(write *syntax.Node) bool { return !write.MaySkip(function) })
 	}))
-	c.doubtIf(
-		slices.ContainsFunc(h.start.File.Catches, c.swallows) || slices.ContainsFunc(c.work, c.ignoresError) ||
-			!h.spend(0),
-	)
+	c.doubtIf(slices.ContainsFunc(h.start.File.Catches, c.swallows) || slices.ContainsFunc(c.work, c.ignoresError))
+	c.doubtIf(!h.spend(0))
 	return c
 }
 
@@ -151,11 +151,12 @@ func (c *commitCheck) checkCall(n *syntax.Node) {
 		return
 	}
 	c.mayBeFinished = c.mayBeFinished || c.mayFinishPostponed(n, getsRecord)
+	startsFuture := syntax.HasWord("ask Future", n.Name()) || startingRegex().MatchString(path)
 	switch functions := c.functionsOf(n); {
-	case c.carries(n) && (c.runsInBackground(n) || (startsFuture(n) && !c.runsInline(n) && !isAwaited(n))):
+	case c.carries(n) && (c.runsInBackground(n) || (startsFuture && !c.runsInline(n) && !isAwaited(n))):
 		c.hasDoubt = true
 		c.postpone(n, inBackground)
-	case getsRecord && startsFuture(n), n.Name() == "suppress":
+	case getsRecord && startsFuture, n.Name() == "suppress":
 		c.hasDoubt = true
 	case getsRecord && queuingRegex().MatchString(path) &&
 		!durableQueueRegex().MatchString(path+" "+strings.Join(n.File.Imports, " ")):
@@ -352,7 +353,10 @@ func (c *commitCheck) keepsRecord(arm *syntax.Node) bool {
 func (c *commitCheck) swallows(catch syntax.Catch) bool {
 	endsLoop := c.loop != nil && catch.Arm.Loop == nil &&
 		!slices.ContainsFunc(c.sites, func(n *syntax.Node) bool { return n.Position > catch.Arm.Position })
-	return slices.ContainsFunc(c.work, func(n *syntax.Node) bool { return n.Position >= catch.From && n.Position < catch.To }) &&
+	return slices.ContainsFunc(
+		c.work,
+		func(n *syntax.Node) bool { return n.Position >= catch.From && n.Position < catch.To },
+	) &&
 		!endsLoop &&
 		!harmlessErrorRegex().MatchString(catch.Header) &&
 		!c.keepsRecord(catch.Arm)

@@ -14,21 +14,27 @@ import (
 
 // This file finds the handlers of records, and the work that a poll loop or a listener postpones beyond a commit.
 
-// Regular expressions for the path of a call.
-const (
-	reporting = `(?i:(^|[._])(log|logger|logging|slog|zap|logrus|console|fmt|errors|metrics?|stats|span|tracer)([._]|$))|Log(ger)?\b|` +
-		`(?i:print|debug|trace|(^|\.)(log\w*|info\w*|warn\w*|error\w*|exception|inc|observe|labels|WithLabelValues|writeline)$)`
-	followUp = `(?i)dlq|dlt|dead|err|fail|invalid|skip|status|track|metric|stat(s|istic)|count|offset|health|heartbeat|last|time`
-)
+// committableSources are the streams of Akka and Pekko whose offsets the application commits.
+const committableSources = "committableSource committablePartitionedSource commitWithMetadataSource " +
+	"sourceWithOffsetContext"
+
+// maxCalls limits how deeply the calls of a handler are followed.
+const maxCalls = 4
+
+// reporting matches the path of a call that logs or measures.
+const reporting = `(?i:(^|[._])(log|logger|logging|slog|zap|logrus|console|fmt|errors|metrics?|stats|span|tracer)([._]|$))|Log(ger)?\b|` +
+	`(?i:print|debug|trace|(^|\.)(log\w*|info\w*|warn\w*|error\w*|exception|inc|observe|labels|WithLabelValues|writeline)$)`
 
 var (
-	reportingRegex    = regex.Lazy(reporting)
-	followUpRegex     = regex.Lazy(followUp)
+	reportingRegex = regex.Lazy(reporting)
+	followUpRegex  = regex.Lazy(
+		`(?i)dlq|dlt|dead|err|fail|invalid|skip|status|track|metric|stat(s|istic)|count|offset|health|heartbeat|last|time`,
+	)
 	capitalizedRegex  = regex.Lazy(`^[A-Z]`)
 	commitNameRegex   = regex.Lazy(`(?i)commit|^_?ack|mark`)
 	batchingRegex     = regex.Lazy(`(?i)(batch|buffer|pending|bulk)\w*\.(append|add|add_?all|addrange|push|extend)$`)
 	pollingRegex      = regex.Lazy(`\.Poll(Fetches|Records)$|(?i:claim)\.Messages$`)
-	consumerNameRegex = regex.Lazy(`(?i)(consumer|reader|kafka\w*|^[cr])$`)
+	consumerNameRegex = regex.Lazy(`(?i)(consumer|reader|kafka\w*|(^|\.)[cr])$`)
 	committingRegex   = regex.Lazy(
 		`(^|\.)(commitSync|commitAsync|acknowledge|MarkMessage|MarkOffset|CommitMessages?|CommitRecords|CommitUncommittedOffsets|` +
 			`MarkCommitRecords|StoreOffsets?|StoreMessage|store_offsets|commitOffsets?|commitMessage)$|(?i:(consumer|(^|\.)c)\.commit)$`,
@@ -51,7 +57,7 @@ var (
 		`(?i:(exec|pool|worker)\w*\.(submit|execute))$|(^|\.)(runAsync|supplyAsync|create_task|ensure_future|run_in_executor|launch|` +
 			`setImmediate|setTimeout|startVirtualThread|QueueUserWorkItem|StartNew|Task\.Run)$`,
 	)
-	// effectRegex store a record or pass it on, unless the name shows that they only report on the processing.
+	// effectRegex functions store a record or pass it on.
 	effectRegex = regex.Lazy(
 		`(?i)produce|send|publish|emit|save|insert|upsert|update|write|store|persist|process|handle|dispatch|forward|execute`,
 	)
@@ -84,8 +90,6 @@ func (s *search) addEarlyCommits(files []*syntax.File) {
 					Location: locationOf(n), IsCertain: true, Cause: "a commit before the processing in " + n.Name(),
 					Fix: "Receive the records with their offsets, and commit each after it is processed.",
 				})
-			} else if n.Kind == syntax.Call && syntax.HasWord(committableSources, n.Name()) {
-				s.addStreamCommit(n)
 			}
 			s.addEarlyChannel(n)
 		}
@@ -121,7 +125,8 @@ func (s *search) noteCommits(f *syntax.File, isJudged map[*syntax.Node]bool) {
 		return
 	}
 	for _, n := range f.Nodes {
-		if !isJudged[n] && isCommitMethod(n) {
+		if !isJudged[n] &&
+			(isCommitMethod(n) || (n.Kind == syntax.Call && syntax.HasWord(committableSources, n.Name()))) {
 			s.note(inventory.Note{
 				Location: locationOf(n), AffectsDurability: true, IsUnread: true, IsAboutCommits: true,
 				Text: "this commit is not recognized as safe, so check that its records are always processed first",
@@ -252,7 +257,7 @@ func (s *search) isPoll(n *syntax.Node) bool {
 			return false
 		}
 		if syntax.HasWord("poll Poll getone getmany consume Consume ReadMessage FetchMessage", n.Name()) {
-			return consumerNameRegex().MatchString(lastName(n.Receiver())) || s.holdsConsumer(n.Receiver())
+			return consumerNameRegex().MatchString(n.Receiver().Path()) || s.holdsConsumer(n.Receiver())
 		}
 		return pollingRegex().MatchString(n.Path())
 	}
@@ -264,12 +269,6 @@ func (s *search) isPoll(n *syntax.Node) bool {
 	isAdvanced := n.Parent != nil && n.Parent.Kind == syntax.Call && syntax.HasWord("next anext", n.Parent.Name())
 	return (isIterated || isAdvanced) &&
 		(strings.HasSuffix(strings.ToLower(n.Name()), "consumer") || s.holdsConsumer(n))
-}
-
-// lastName is Node.Name, but ignores an index, as in records[0].
-func lastName(n *syntax.Node) string {
-	path := n.Path()
-	return path[strings.LastIndexByte(path, '.')+1:]
 }
 
 // holdsConsumer reports whether a new consumer is assigned to a variable or a field in its file.
@@ -395,8 +394,10 @@ func (h *handler) runsInline(n *syntax.Node) bool {
 // runsInBackground reports whether the handler continues before a call has finished.
 func (h *handler) runsInBackground(n *syntax.Node) bool {
 	switch language := n.File.Language.Platform(); {
-	case n.Prefix == "go" || n.Prefix == "void" || n.Name() == "Thread" || isTell(n):
+	case n.Prefix == "go" || n.Prefix == "void" || n.Name() == "Thread":
 		return true
+	case language == syntax.Java && n.Name() == "tell": // a message to an actor
+		return !followUpRegex().MatchString(n.Path())
 	case !isDiscarded(n):
 		return false
 	case language == syntax.JavaScript && !startingRegex().MatchString(n.Path()):
@@ -491,7 +492,8 @@ func isThreshold(test *syntax.Node) bool {
 func (c *commitCheck) commitOfPostponed() inventory.EarlyCommit {
 	p := c.postponed
 	if p.Node == nil || c.mayBeFinished || slices.ContainsFunc(c.uses, func(use *syntax.Node) bool {
-		return isStatement(use) && c.runsInline(p.Node) && (p.Right == nil || use.Position > p.Right.Position || use.Position < p.Position)
+		return isStatement(use) && c.runsInline(p.Node) &&
+			(p.Right == nil || use.Position > p.Right.Position || use.Position < p.Position)
 	}) {
 		return inventory.EarlyCommit{}
 	}
