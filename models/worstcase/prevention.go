@@ -50,7 +50,7 @@ func remediesFor(c *configuration) []remedy {
 			s.Topics[0].Config.UncleanElection = false
 		}),
 		{
-			name:    "eligible leader replicas in the cluster (Kafka 4.1 or later, with a cluster-wide min.insync.replicas)",
+			name:    "eligible leader replicas in the cluster (Kafka 4.1 or later, with a cluster-wide minimum ISR)",
 			metrics: fromLog,
 			apply: func(s *scenario.Spec) {
 				s.Clusters[0].Version = max(s.Clusters[0].Version, scenario.V41)

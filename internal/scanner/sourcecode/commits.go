@@ -1,6 +1,7 @@
 package sourcecode
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -114,12 +115,11 @@ func (c *commitCheck) checkNode(n *syntax.Node) {
 	case c.isCommitCall(n):
 		c.commits = append(c.commits, n.Left)
 		c.checkCommit(n, commitsAllPolled(n), c.mentionsRecord(n.Left, n))
-	case n.Kind == syntax.Call:
-		c.checkCall(n)
+	case n.Kind == syntax.Call && !isIteration(n) && !reportingRegex().MatchString(n.Path()):
+		c.checkCall(withoutReference(n))
 	case n.Kind == syntax.Function || isBlock:
 		c.doubtIf(c.carries(n) && (!isIteration(n.Parent) || n.Prefix == "async"))
 	case n.Kind == syntax.Unknown && n.Text == "send" && c.carries(n.Left):
-		c.hasDoubt = true
 		c.postpone(n, inQueue)
 	case n.Kind == syntax.Unknown && n.Text == "<-" && isDiscarded(n) && n.Left.Name() != "Done":
 		c.mayBeFinished = c.mayBeFinished || (c.postponed.Node != nil && !n.MaySkip(c.postponed.Node))
@@ -136,39 +136,37 @@ func isLocalCopy(n *syntax.Node) bool {
 	})
 }
 
-func (c *commitCheck) checkCall(n *syntax.Node) {
-	if syntax.HasWord(iteratingMethods, n.Name()) && len(n.Items) == 1 && n.Items[0].Name() != "" &&
-		n.Receiver() != nil {
-		call := *n // records.forEach(this::save) counts as this.save(records).
-		call.Left = n.Items[0]
-		call.Items = []*syntax.Node{n.Receiver()}
-		n = &call
+// withoutReference turns records.forEach(this::save) into this.save(records).
+func withoutReference(n *syntax.Node) *syntax.Node {
+	if !syntax.HasWord(iteratingMethods, n.Name()) || len(n.Items) != 1 || n.Items[0].Name() == "" {
+		return n
 	}
+	call := *n
+	call.Left = n.Items[0]
+	call.Items = []*syntax.Node{cmp.Or(n.Receiver(), n.Left)}
+	return &call
+}
+
+func (c *commitCheck) checkCall(n *syntax.Node) {
 	path := n.Path()
 	getsRecord := slices.ContainsFunc(n.Items, c.carries)
 	isAction := c.carries(n.Receiver()) && isDiscarded(n) && n.Parent != nil
-	if isIteration(n) || reportingRegex().MatchString(path) {
-		return
-	}
 	c.mayBeFinished = c.mayBeFinished || c.mayFinishPostponed(n, getsRecord)
 	startsFuture := syntax.HasWord("ask Future", n.Name()) || startingRegex().MatchString(path)
 	switch functions := c.functionsOf(n); {
 	case c.carries(n) && (c.runsInBackground(n) || (startsFuture && !c.runsInline(n) && !isAwaited(n))):
-		c.hasDoubt = true
 		c.postpone(n, inBackground)
 	case getsRecord && startsFuture, n.Name() == "suppress":
 		c.hasDoubt = true
 	case getsRecord && queuingRegex().MatchString(path) &&
 		!durableQueueRegex().MatchString(path+" "+strings.Join(n.File.Imports, " ")):
-		c.hasDoubt = true
 		c.postpone(n, inQueue)
 	case getsRecord && batchingRegex().MatchString(path):
 		c.hold(n.Receiver(), n)
 		c.postpone(n, inBatch)
+	case path == "append" && getsRecord && batchingRegex().MatchString(n.Items[0].Name()+".append"):
+		c.postpone(n, inBatch)
 	case path == "append": // Go's result is assigned.
-		if getsRecord && batchingRegex().MatchString(n.Items[0].Name()+".append") {
-			c.postpone(n, inBatch)
-		}
 	case (getsRecord || commitNameRegex().MatchString(n.Name())) && len(functions) > 0 && !functions[0].IsClass:
 		for _, function := range functions {
 			c.checkCallee(n, function)
@@ -176,8 +174,7 @@ func (c *commitCheck) checkCall(n *syntax.Node) {
 	case !getsRecord && flushingRegex().MatchString(n.Name()) && c.isAwaitedIfNeeded(n):
 		c.addWork(n, n.Receiver())
 	case (!getsRecord && !isAction) || syntax.HasWord("clear Clear heartbeat nack seek", n.Name()):
-	case decodingRegex().MatchString(path), readingRegex().MatchString(path),
-		isConstructor(n) && !isDiscarded(n) && (n.File.Language != syntax.CSharp || n.Prefix == "new"):
+	case decodingRegex().MatchString(path), readingRegex().MatchString(path), isConstructor(n) && !isDiscarded(n):
 		c.doubtIf(postponingRegex().MatchString(n.Name()))
 	case c.finishes(n):
 		c.addWork(n, n.Items...)
@@ -353,12 +350,8 @@ func (c *commitCheck) keepsRecord(arm *syntax.Node) bool {
 func (c *commitCheck) swallows(catch syntax.Catch) bool {
 	endsLoop := c.loop != nil && catch.Arm.Loop == nil &&
 		!slices.ContainsFunc(c.sites, func(n *syntax.Node) bool { return n.Position > catch.Arm.Position })
-	return slices.ContainsFunc(
-		c.work,
-		func(n *syntax.Node) bool { return n.Position >= catch.From && n.Position < catch.To },
-	) &&
-		!endsLoop &&
-		!harmlessErrorRegex().MatchString(catch.Header) &&
+	isInTry := func(n *syntax.Node) bool { return n.Position >= catch.From && n.Position < catch.To }
+	return slices.ContainsFunc(c.work, isInTry) && !endsLoop && !harmlessErrorRegex().MatchString(catch.Header) &&
 		!c.keepsRecord(catch.Arm)
 }
 

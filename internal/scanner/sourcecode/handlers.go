@@ -378,8 +378,8 @@ func isStatement(call *syntax.Node) bool {
 }
 
 func isConstructor(n *syntax.Node) bool {
-	return (n.Right != nil && n.Right.Kind == syntax.List) ||
-		(n.Receiver() == nil && n.File.Language != syntax.Go && capitalizedRegex().MatchString(n.Name()))
+	return n.Prefix == "new" || (n.Right != nil && n.Right.Kind == syntax.List) || (n.Receiver() == nil &&
+		n.File.Language != syntax.Go && n.File.Language != syntax.CSharp && capitalizedRegex().MatchString(n.Name()))
 }
 
 // runsInline reports whether a node is outside all callbacks of the handler.
@@ -459,6 +459,7 @@ const (
 // postpone records the first postponement. The calls that it contains are not work of the handler.
 func (c *commitCheck) postpone(n *syntax.Node, state string) {
 	c.uses = slices.DeleteFunc(c.uses, func(use *syntax.Node) bool { return use.Position >= firstOperand(n).Position })
+	c.doubtIf(state != inBatch) // A batch may be written before the commit.
 	c.postponed = cmp.Or(c.postponed, postponement{n, state})
 }
 
@@ -485,7 +486,8 @@ func (c *commitCheck) needsFullBatch(call *syntax.Node) bool {
 // isThreshold reports whether a test compares a value with a limit other than 0.
 func isThreshold(test *syntax.Node) bool {
 	return test != nil && test.Kind == syntax.Binary &&
-		((syntax.HasWord("> >= ==", test.Text) && test.Right.Text != "0") || isThreshold(test.Left) || isThreshold(test.Right))
+		((syntax.HasWord("> >= ==", test.Text) && test.Right.Text != "0") ||
+			isThreshold(test.Left) || isThreshold(test.Right))
 }
 
 // commitOfPostponed returns how the records that the handler only leaves for later are committed, or the zero value.

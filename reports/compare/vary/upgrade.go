@@ -51,7 +51,8 @@ func clusterUpgradeNotes(before, after *scenario.Cluster) (notes []string) {
 		notes = append(notes,
 			fmt.Sprintf("Kafka %s has eligible leader replicas, as a new cluster does. An upgraded cluster gets them "+
 				"only when the feature is enabled; to leave them off, set features.eligible_leader_replicas to false. "+
-				"First set min.insync.replicas as a cluster-wide default, or the controller's value replaces the brokers'.",
+				"First set min.insync.replicas as a cluster-wide default, "+
+				"or the controller's value replaces the brokers'.",
 				after.Version))
 	}
 	switch was, is := before.Config.SessionTimeout, after.Config.SessionTimeout; {
