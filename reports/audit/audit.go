@@ -158,9 +158,8 @@ type Setup struct {
 	ClusterLocation configfile.Location
 	ClientLocations map[string]configfile.Location
 	Dependencies    []draft.Dependency
-	Definition      inventory.Cluster              // the cluster in the files; the zero value for a live cluster
-	Ineffective     []inventory.IneffectiveSetting // in addition to those of Definition
-	Parts           []*draft.Draft                 // the topics and clients that do not fit into Spec
+	Definition      inventory.Cluster // the cluster in the files; the zero value for a live cluster
+	Parts           []*draft.Draft    // the topics and clients that do not fit into Spec
 	draft.Provenance
 	Notes            []inventory.Note
 	Address          string // bootstrap address of a live cluster; "" for files
@@ -182,7 +181,6 @@ func SetupOf(d *draft.Draft, read parse.ReadFile) *Setup {
 		Dependencies:     d.Dependencies,
 		Notes:            d.Notes,
 		Definition:       *d.Cluster,
-		Ineffective:      d.Ineffective,
 		Parts:            d.Parts,
 		Provenance:       d.Provenance,
 		IsTrafficAssumed: d.IsTrafficAssumed,

@@ -266,7 +266,7 @@ func (in *inspector) checkStorage() {
 // durability share one finding for each file and reason.
 func (in *inspector) checkIneffectiveSettings() {
 	var groups [][]inventory.IneffectiveSetting
-	for _, s := range slices.Concat(in.Definition.Ineffective, in.Ineffective) {
+	for _, s := range in.Definition.Ineffective {
 		i := slices.IndexFunc(groups, func(g []inventory.IneffectiveSetting) bool {
 			return !affectsDurability(s) && !affectsDurability(g[0]) && g[0].File == s.File && g[0].Reason == s.Reason
 		})

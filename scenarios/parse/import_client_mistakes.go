@@ -7,7 +7,6 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
-	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
@@ -37,7 +36,7 @@ func (f *applicationFile) noteMissingUnit(c *ApplicationClient, matched property
 	return isUnclear
 }
 
-// checkUnusedProperties notes the properties that are misspelled or that the library's version lacks. It
+// checkUnusedProperties notes the properties that the library's version lacks. It
 // adds a setting that selects the old record format.
 func (f *applicationFile) checkUnusedProperties(c *ApplicationClient) {
 	catalog := f.filter.fileNames
@@ -46,7 +45,6 @@ func (f *applicationFile) checkUnusedProperties(c *ApplicationClient) {
 	}
 	otherRole := (kafkaconfig.ProducerScope + kafkaconfig.ConsumerScope - f.owner.scope).String()
 	versionSetting := catalog.Library.BrokerVersionSetting()
-	ownNames := ownNameIndex(catalog)
 	versions := settingNameIndex{stripSeparators(versionSetting): versionSetting}
 	for _, p := range f.all {
 		name := normalizePropertyName(p.name)
@@ -63,27 +61,8 @@ func (f *applicationFile) checkUnusedProperties(c *ApplicationClient) {
 		switch {
 		case version != "" && isOld:
 			c.Settings = append(c.Settings, ClientSetting{Property: p.exported(version)})
-		case setting == "":
-			if meant := findMisspelledSetting(stripSeparators(name[len(section):]), ownNames); meant != "" {
-				c.ignore(p, "; did you mean %s?", catalog.OwnName(meant))
-			}
 		case f.owner.scope.DefinesSetting(setting) && catalog.IsInOtherVersionsOnly(setting):
 			c.ignore(p, ": %s", catalog.ExplainUnknown(setting))
 		}
 	}
-}
-
-// findMisspelledSetting returns the setting from whose name a name differs by one edit or by two swapped
-// letters, or "". An application chooses its own names, so a larger difference is no evidence of a mistake.
-func findMisspelledSetting(name string, settings settingNameIndex) (meant string) {
-	const minLength, editsOfSwap = 6, 2
-	sorted := func(text string) []rune { return slices.Sorted(slices.Values([]rune(text))) }
-	for known, setting := range settings { // order: the smallest match is chosen.
-		edits := diag.EditDistance(name, known)
-		isTypo := edits == 1 || (edits <= editsOfSwap && slices.Equal(sorted(name), sorted(known)))
-		if isTypo && len(known) >= minLength && (meant == "" || setting < meant) {
-			meant = setting
-		}
-	}
-	return meant
 }

@@ -18,19 +18,11 @@ type File struct {
 	IsNamed    bool       // the user named the file, and not just its folder
 	Rendering  *Rendering // nil for a file on disk
 	Code       *Code      // what a source file does with Kafka; Text is then empty
-	Use        Use        // of the program that a source file belongs to
 	Module     string     // the folder of the Terraform module to which a tfvars file is passed with -var-file
 	Workspace  *Workspace // set if the file is not on disk, and only selects an environment of Module
 	// RemoteCharts holds the charts of a Helm release that cannot be rendered. Text may then be empty.
 	RemoteCharts []RemoteChart
 	Parameters   []Property // what overrides the defaults of the OpenShift templates in Text
-	Installers   []Installer
-}
-
-// An Installer is a build or deployment file that refers to a File.
-type Installer struct {
-	Path    string
-	IsExact bool // it names the file itself, and not a folder or a pattern
 }
 
 // A RemoteChart is a Helm chart that a release installs, but whose templates are not among the files.
@@ -82,10 +74,9 @@ type Inventory struct {
 	Programs      []*Program
 	Libraries     []dependency.Client // the Kafka clients in all dependency files
 	Autoscalers   []Autoscaler
-	Ineffective   []IneffectiveSetting // those that belong to no cluster
-	AlertFiles    []string             // paths of Prometheus rule files
-	ScenarioFiles []string             // paths of scenarios and their baselines, which are not part of the setup
-	TrafficFiles  []File               // CSV files, which may hold a traffic trace
+	AlertFiles    []string // paths of Prometheus rule files
+	ScenarioFiles []string // paths of scenarios and their baselines, which are not part of the setup
+	TrafficFiles  []File   // CSV files, which may hold a traffic trace
 	Notes         []Note
 }
 

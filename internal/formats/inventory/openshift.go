@@ -1,7 +1,6 @@
 package inventory
 
 import (
-	"cmp"
 	"maps"
 	"path"
 	"slices"
@@ -20,13 +19,11 @@ var templateParameterRegex = regex.Lazy(`\$\{\{(\w+)\}\}|\$\{(\w+)\}`)
 // A value that is just one parameter is located where the parameter gets its value.
 func (r *reader) importOpenShiftTemplate(f File, n *yamltree.Node) {
 	values := parametersOf(f, n)
-	isUsed := map[string]bool{}
 	expander := configfile.Expander{
 		Pattern: templateParameterRegex,
 		Budget:  configfile.MaxBytes,
 		Lookup: func(match []string) (Property, bool) {
 			name := match[1] + match[2]
-			isUsed[name] = true
 			if value, found := values[name]; found {
 				return value, true
 			}
@@ -41,24 +38,6 @@ func (r *reader) importOpenShiftTemplate(f File, n *yamltree.Node) {
 			r.resources = append(r.resources, object)
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(values)) {
-		p := values[name]
-		if !isUsed[name] && p.Value != "" && isReplicationParameter(name) && clue.ConcernsKafka(f.Text) {
-			r.Ineffective = append(r.Ineffective, IneffectiveSetting{
-				Property:  p,
-				KafkaName: cmp.Or(clue.SettingNamed(name), clue.ReplicationFactor),
-				Reason:    "no object of the template uses this parameter",
-			})
-		}
-	}
-}
-
-var replicationParameterRegex = regex.Lazy(`(?:^|KAFKA\w*_|TOPIC\w*_)REPLICATION_FACTOR$|TOPIC\w*_REPLICAS$`)
-
-// isReplicationParameter reports whether a parameter is named after the replication of Kafka's topics.
-func isReplicationParameter(name string) bool {
-	return clue.SettingNamed(name) == clue.MinISR ||
-		replicationParameterRegex().MatchString(name)
 }
 
 // parametersOf returns the parameters of a Template that have a value, by name.

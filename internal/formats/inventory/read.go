@@ -46,7 +46,6 @@ type reader struct {
 	variables     map[string][]*yamltree.Node  // the definitions of each Ansible variable
 	hostGroups    map[string][]hostGroup       // the definitions of each group in Ansible inventories
 	isAssigned    map[string]bool              // caches whether any file seems to assign a variable
-	folderScopes  map[string][]*yamltree.Node  // the files of each folder that may define variables
 	ansibleBases  []*Cluster                   // the variables for all hosts, in decreasing order of precedence
 	brokerTasks   []brokerTasks                // the Ansible tasks that run brokers in containers, by file
 	roleProject   string                       // see findRoleProject
@@ -130,7 +129,6 @@ func newReader(files []File) *reader {
 		resourceIndex: map[resourceKey][]*yamltree.Node{},
 		configMaps:    map[*yamltree.Node]configMapContents{},
 		variables:     map[string][]*yamltree.Node{},
-		folderScopes:  map[string][]*yamltree.Node{},
 		ansibleTopics: map[string]int{},
 		baseServices:  map[configfile.Location]bool{},
 		composeNodes:  map[*Cluster][]node{},

@@ -102,7 +102,6 @@ func (r *reader) importTerraformModule(m *terraformModule, modules []*terraformM
 			configurations = append(configurations, b)
 		}
 	}
-	firstCluster := len(r.Clusters)
 	for _, b := range m.blocks {
 		switch kind := resourceType(b); {
 		case m.calledModule(b, modules) != nil:
@@ -128,9 +127,6 @@ func (r *reader) importTerraformModule(m *terraformModule, modules []*terraformM
 		if !slices.Contains(used, b) && !m.isDisabled(b) {
 			r.importMSKCluster(m, b, b)
 		}
-	}
-	if len(r.Clusters) == firstCluster+1 {
-		r.Clusters[firstCluster].addIneffective(m.findUnusedInputs()...)
 	}
 }
 

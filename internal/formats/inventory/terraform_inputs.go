@@ -3,7 +3,6 @@ package inventory
 import (
 	"maps"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -13,10 +12,9 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
-	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
-// This file handles the inputs of Terraform modules that no file supplies, or that nothing reads.
+// This file handles the inputs of Terraform modules that no file supplies.
 
 // hasOptionalAttributes reports whether a variable's type uses optional().
 func hasOptionalAttributes(constraint hclsyntax.Expression) (found bool) {
@@ -99,50 +97,4 @@ func (r *reader) checkModuleSource(m *terraformModule, call *hclsyntax.Block) {
 		(clue.NamesKafka(path.Base(folder)) || strings.Contains(path.Base(folder), "msk")) {
 		r.note(source.Location, true, "not read: the module %s is not among the files", folder)
 	}
-}
-
-var durabilityInputRegex = regex.Lazy(
-	`^(?:kafka_|msk_|topics?_|default_)*(?:(replication_factor)|min_insync_replicas)$`,
-)
-
-// findUnusedInputs returns the variables for replication that nothing in a module reads. An attribute of a
-// variable counts only if the variable cannot be passed on as a whole.
-func (m *terraformModule) findUnusedInputs() (found []IneffectiveSetting) {
-	var code strings.Builder
-	var inputs []Property
-	for _, b := range m.blocks {
-		if b.Type != "variable" || len(b.Labels) != 1 {
-			code.WriteString(m.textOfBlock(b) + "\n")
-			continue
-		}
-		inputs = append(inputs, Property{Name: b.Labels[0], Location: locationOf(b.TypeRange)})
-		a := b.Body.Attributes["type"]
-		if a != nil &&
-			!slices.ContainsFunc(m.blocks, func(other *hclsyntax.Block) bool { return other.Type == "module" }) {
-			// The function reports no problems.
-			_ = hclsyntax.VisitAll(a.Expr, func(node hclsyntax.Node) hcl.Diagnostics {
-				key, isKey := node.(*hclsyntax.ObjectConsKeyExpr)
-				if isKey && literalText(key) == "replication_factor" &&
-					clue.ContainsAny(b.Labels[0], "topic", "kafka") {
-					inputs = append(inputs, Property{Name: literalText(key), Location: locationOf(key.Range())})
-				}
-				return nil
-			})
-		}
-	}
-	for _, p := range inputs {
-		parts := durabilityInputRegex().FindStringSubmatch(p.Name)
-		if parts == nil || regexp.MustCompile(`[."]`+p.Name+`\b`).MatchString(code.String()) {
-			continue
-		}
-		s := IneffectiveSetting{
-			Property: p, KafkaName: minISRSetting, Reason: "nothing in the Terraform module reads this input",
-		}
-		s.Value = unresolvedValue
-		if parts[1] != "" {
-			s.KafkaName = defaultReplicasSetting
-		}
-		found = append(found, s)
-	}
-	return found
 }

@@ -155,9 +155,6 @@ func (r *reader) findVariable(name, usedIn string, item *yamltree.Node) *yamltre
 	if len(others) == 0 {
 		others = defaults
 	}
-	if len(others) == 0 {
-		others = r.variablesBeside(usedIn, keys)
-	}
 	if len(others) == 0 ||
 		slices.ContainsFunc(others, func(n *yamltree.Node) bool { return n.Text != others[0].Text }) {
 		return nil
@@ -184,27 +181,6 @@ func isRoleDefault(file string) bool { return strings.Contains("/"+file, "/defau
 func roleOf(defaults string) string {
 	role, _, _ := strings.Cut("/"+defaults, "/defaults/")
 	return role
-}
-
-// variablesBeside returns the definitions of a variable in the YAML and JSON files in the folder of a template.
-func (r *reader) variablesBeside(template string, keys []string) (found []*yamltree.Node) {
-	dir := path.Dir(template)
-	scopes, isCached := r.folderScopes[dir]
-	if !isCached {
-		for _, f := range r.folders[dir] {
-			if !strings.Contains(f.Text, "apiVersion") && !strings.Contains(f.Text, "{{") &&
-				slices.Contains([]string{".json", ".yaml", ".yml"}, path.Ext(f.Path)) {
-				scopes = append(scopes, r.documentAt(f.Path))
-			}
-		}
-		r.folderScopes[dir] = scopes
-	}
-	for _, scope := range scopes {
-		if value := scope.Get(keys...); value != nil {
-			found = append(found, value)
-		}
-	}
-	return found
 }
 
 // collectAnsibleVariables indexes the variables of roles, inventories and playbooks. Templates and

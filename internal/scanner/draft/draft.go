@@ -45,9 +45,7 @@ type Draft struct {
 	Text    []byte
 	Spec    *scenario.Spec
 	Cluster *inventory.Cluster // the cluster that was used; its Format is "" if the files define none
-	// Ineffective holds the settings without effect that belong to no cluster.
-	Ineffective []inventory.IneffectiveSetting
-	Notes       []inventory.Note // what was not read or not used
+	Notes   []inventory.Note   // what was not read or not used
 	// Assumptions holds a sentence for each assumption about the traffic and the clients.
 	Assumptions      []string
 	IsTrafficAssumed bool // neither the user nor a file gives the traffic
@@ -105,7 +103,6 @@ type builder struct {
 // scenario cannot have is left out with a note. If it affects durability, a guess takes its place.
 func Generate(found *inventory.Inventory, o Options) (*Draft, error) {
 	b := &builder{Options: o, found: found, rejected: map[string]bool{}}
-	b.Ineffective = found.Ineffective
 	b.Notes = slices.Clone(found.Notes)
 	b.Spellings = map[string]string{}
 	b.Frameworks = map[string]Framework{}

@@ -58,7 +58,6 @@ func (s *search) newBuilder(tool string, at configfile.Location, name, namespace
 	if r := s.renderings[at.File]; r != nil {
 		b.Entry = r.Entry
 		b.Names = slices.Clone(r.Names)
-		b.isNested = isOutputOfChart(r)
 	}
 	return b
 }

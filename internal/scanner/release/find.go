@@ -30,7 +30,6 @@ type search struct {
 	releases    []Release
 	notes       []inventory.Note
 	unrelated   []string // the files with skipped parts that do not concern Kafka
-	switchedOff []string // the values files that the output of a parent chart does not use
 	otherDigest uint32   // of the values of the releases that do not concern Kafka
 }
 
@@ -62,7 +61,6 @@ func Find(files *FileSet, manifests []inventory.File, execute Executor) ([]Relea
 		s.releases[i].OtherDigest = digest
 	}
 	s.noteUnrelated()
-	s.noteSwitchedOff()
 	return s.releases, s.notes
 }
 

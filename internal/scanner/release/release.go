@@ -35,7 +35,6 @@ type Release struct {
 
 	ConcernsKafka bool // whether the chart or its values mention Kafka
 	IsParent      bool // whether the chart's templates define further releases
-	isNested      bool // whether the output of another chart defines the release
 }
 
 // NoteAbout returns the note for a part of the release that was not read. The part may be in a file that all

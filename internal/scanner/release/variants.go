@@ -74,11 +74,8 @@ func (s *search) addVariants(c *chart, names []string, hasSections map[string]bo
 	} else {
 		s.addVariant(c, c.folder, nil, nil)
 	}
-	kept := s.withoutSwitchedOff(c, names)
 	for _, files := range stacksOf(names, environments) {
-		if slices.Contains(kept, files[len(files)-1]) {
-			s.addVariant(c, c.folder, files, hasSections)
-		}
+		s.addVariant(c, c.folder, files, hasSections)
 	}
 }
 

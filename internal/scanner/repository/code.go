@@ -26,9 +26,6 @@ type codeCache struct {
 	isRead bool
 	edits  map[string]string // of source files, for which found was read
 	found  []inventory.File
-
-	builds     []inventory.File // see readBuildFiles
-	buildError error
 }
 
 func isCode(name string) bool { return sourcecode.IsFile(name) && !dependency.IsFile(name) }
@@ -90,9 +87,6 @@ func (r *Repository) resolveCode(ctx context.Context, edits map[string]string) (
 		}
 	}
 	found, err := c.reader.Read(ctx, sources, roots)
-	if len(own) == 0 { // An edit does not change what is built.
-		r.markTools(found)
-	}
 	c.isRead = err == nil
 	c.edits = own
 	c.found = found

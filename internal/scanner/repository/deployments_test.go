@@ -327,17 +327,6 @@ func TestOnlyProductionIsConfirmedAmongManyReleases(t *testing.T) {
 	}
 }
 
-func TestUnusedReplicationParameterHasNoEffect(t *testing.T) {
-	t.Parallel()
-	template := loadDeployment(t, "openshift-command", nil).files["template.yaml"]
-	template = strings.Replace(template, "objects:",
-		"- {name: TOPIC_REPLICATION_FACTOR, value: '3'}\n- {name: WEB_REPLICAS, value: '2'}\nobjects:", 1)
-	got := inventory.Read([]inventory.File{{Path: "template.yaml", Text: template}}).Ineffective
-	if len(got) != 1 || got[0].Name != "TOPIC_REPLICATION_FACTOR" || got[0].Line != 6 {
-		t.Errorf("got %+v", got)
-	}
-}
-
 // A patch leaves out an edit that changes a digest.
 func TestDigestCoversReleasesWithoutKafka(t *testing.T) {
 	t.Parallel()

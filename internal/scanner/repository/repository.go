@@ -47,8 +47,7 @@ func (r *Repository) Resolve(ctx context.Context, edits map[string]string) ([]in
 	if err != nil {
 		return nil, nil, err
 	}
-	if len(edits) == 0 { // An edit does not move a file to another environment.
-		r.markInstallers(files)
+	if len(edits) == 0 {
 		notes = append(notes, r.noteUnusedInputs(files)...)
 	}
 	code, err := r.resolveCode(ctx, edits)
