@@ -30,8 +30,7 @@ type Kind struct {
 var Kinds = []Kind{
 	fixedAutoscalerKind, thresholdAutoscalerKind, kedaAutoscalerKind, targetTrackingAutoscalerKind,
 	clutchAutoscalerKind, clutchRPSAutoscalerKind, flinkAutoscalerKind, managedFlinkAutoscalerKind,
-	pidAutoscalerKind, hpaAutoscalerKind,
-	scheduleAutoscalerKind,
+	hpaAutoscalerKind, scheduleAutoscalerKind,
 }
 
 // FindKind returns the autoscaler kind with the given name, and whether it exists.
@@ -63,10 +62,6 @@ func (c *Config) TargetKeyAndValue() (key string, value float64) {
 	return key, c.Parameters[key]
 }
 
-// IsImplemented reports whether this kind of autoscaler can be simulated. A kind that is not
-// implemented can only be parsed.
-func (k *Kind) IsImplemented() bool { return k.newScaler != nil }
-
 // NewForGroup returns the autoscaler of a consumer group. Its first evaluation is at a random time
 // within the first evaluation interval, because a real autoscaler's timer has an arbitrary phase.
 // That time depends only on the seed and the group name, so it is the same in every simulation
@@ -78,11 +73,7 @@ func NewForGroup(group string, config *Config, seed uint64) Scaler {
 
 // New returns an autoscaler whose first evaluation is at the given time.
 func New(config *Config, first time.Duration) Scaler {
-	kind := config.kind()
-	if !kind.IsImplemented() {
-		panic("autoscale: nothing runs an autoscaler of kind " + kind.Name)
-	}
-	return kind.newScaler(config, ticker{first, config.Interval})
+	return config.kind().newScaler(config, ticker{first, config.Interval})
 }
 
 // NeedsOffsets reports whether an autoscaler reads partition offsets. If it does not,

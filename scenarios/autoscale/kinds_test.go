@@ -411,7 +411,7 @@ func TestManagedFlinkDoublesAndHalvesGroupSize(t *testing.T) {
 	}
 }
 
-// An unknown or unimplemented kind must not silently run as an autoscaler that never scales.
+// An unknown kind must not silently run as an autoscaler that never scales.
 func TestUnknownAutoscalerKindPanics(t *testing.T) {
 	t.Parallel()
 	for _, kind := range []string{"", "vpa", "pid"} {

@@ -32,17 +32,11 @@ type rawAutoscaler struct {
 	yamlNode      *node
 }
 
-// implementedAutoscalerKinds lists the kinds that the schema, the reference and error messages list.
-var implementedAutoscalerKinds = slices.DeleteFunc(
-	slices.Clone(autoscale.Kinds),
-	func(k autoscale.Kind) bool { return !k.IsImplemented() },
-)
-
 var autoscalerKindNames = buildAutoscalerKindNames()
 
 func buildAutoscalerKindNames() []string {
 	var names []string
-	for _, k := range implementedAutoscalerKinds {
+	for _, k := range autoscale.Kinds {
 		names = append(names, k.Name)
 	}
 	return names
@@ -50,14 +44,6 @@ func buildAutoscalerKindNames() []string {
 
 // commonAutoscalerFields returns the keys that every kind of autoscaler accepts.
 func commonAutoscalerFields(f *rawAutoscaler) []mapField {
-	kinds := make([]enumChoice[string], 0, 8)
-	for _, name := range autoscalerKindNames {
-		kinds = append(kinds, enumChoice[string]{name, name})
-	}
-	// Older files with such a kind must still parse.
-	if name := f.kindInfo.Name; name != "" && !f.kindInfo.IsImplemented() {
-		kinds = append(kinds, enumChoice[string]{name, name})
-	}
 	return []mapField{
 		{
 			"from",
@@ -70,7 +56,7 @@ func commonAutoscalerFields(f *rawAutoscaler) []mapField {
 			"kind",
 			"the type of autoscaler, one of " + strings.Join(autoscalerKindNames, ", "),
 			!f.manifestPath.isSet(),
-			enumDecoder(&f.kind, kinds...),
+			wordDecoder(&f.kind, autoscalerKindNames...),
 		},
 		{
 			"min",
@@ -202,7 +188,7 @@ func autoscalerJSONSchema() *jsonSchema {
 	s := mapSchema{
 		"an autoscaler", append(commonAutoscalerFields(&f), mapAndListAutoscalerFields(&f, true, true)...),
 	}.toJSONSchema()
-	for _, kind := range implementedAutoscalerKinds {
+	for _, kind := range autoscale.Kinds {
 		for _, p := range kind.ConfigKeys {
 			doc := kind.Name + ": " + p.Description
 			if other := s.Properties[p.Name]; other != nil {
@@ -248,18 +234,13 @@ func extraMetricSchema(f *rawExtraMetric) mapSchema {
 			"metric_type",
 			"same meaning as the autoscaler's own metric_type",
 			false,
-			enumDecoder(&f.targetType, enumChoice[string]{"average_value", "average_value"},
-				enumChoice[string]{"value", "value"}),
+			wordDecoder(&f.targetType, "average_value", "value"),
 		},
 	}}
 }
 
 func autoscalerMetricDecoder(dst *yamlValue[string]) decoder {
-	var words []enumChoice[string]
-	for _, name := range autoscale.SupportedMetricNames {
-		words = append(words, enumChoice[string]{name, name})
-	}
-	return enumDecoder(dst, words...)
+	return wordDecoder(dst, autoscale.SupportedMetricNames...)
 }
 
 // autoscalerParam is the value of an autoscaler parameter: either a number in base units, such as
@@ -349,4 +330,13 @@ func scheduleStepSchema(f *rawScheduleStep) mapSchema {
 		},
 		{"members", "the number of consumers from that time on", true, intDecoder(&f.members, 1, maxClients)},
 	}}
+}
+
+// wordDecoder returns a decoder that accepts one of the given words.
+func wordDecoder(dst *yamlValue[string], words ...string) decoder {
+	var choices []enumChoice[string]
+	for _, word := range words {
+		choices = append(choices, enumChoice[string]{word, word})
+	}
+	return enumDecoder(dst, choices...)
 }

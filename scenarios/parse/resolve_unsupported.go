@@ -93,9 +93,6 @@ func (s *resolver) checkProducerSupport(p *scenario.Producer, f *rawProducer) {
 }
 
 func (s *resolver) checkGroupSupport(g *scenario.Group, f *rawConsumerGroup) {
-	if a := &f.autoscaler.val; a.kind.valid && !a.kindInfo.IsImplemented() {
-		s.markUnsupported(a.kind.node, "an autoscaler of kind "+a.kind.val+"; use threshold, target_tracking or keda")
-	}
 	if f.stateStore.isSet() {
 		s.requireFlowModel(f.stateStore.node, "a group with state")
 	}

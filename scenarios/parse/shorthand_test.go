@@ -1,7 +1,6 @@
 package parse
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
@@ -45,16 +44,5 @@ func TestErrorsShowTheExactCorrection(t *testing.T) {
 		"cluster.replicas=3",
 	} {
 		checkProblems(t, messages, override, mustReject(t, smallScenario, override))
-	}
-}
-
-func TestUnimplementedAutoscalerParsesButIsNotDocumented(t *testing.T) {
-	t.Parallel()
-	spec := mustParse(t, smallScenario, "consumers.readers.autoscaler={kind: pid, metric: cpu, target: 50 %, max: 4}")
-	if len(spec.BlockingProblems()) != 1 {
-		t.Errorf("got the blocking problems %v, want one", spec.BlockingProblems())
-	}
-	if text, err := Reference("consumers.autoscaler"); err != nil || strings.Contains(text, "pid") {
-		t.Errorf("the reference mentions pid, or failed: %v", err)
 	}
 }
