@@ -112,7 +112,7 @@ linters:
         scenarios:
           list-mode: original
           files: ["**/scenarios/**/*.go", "**/internal/formats/**/*.go", "**/internal/regex/*.go", "!$test"]
-          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/internal/regex, github.com/kafkasim/kafkasim/internal/formats, github.com/kafkasim/kafkasim/scenarios, github.com/goccy/go-yaml, go.yaml.in/yaml/v3, github.com/hashicorp/hcl/v2, github.com/zclconf/go-cty, mvdan.cc/sh/v3/syntax]
+          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/internal/regex, github.com/kafkasim/kafkasim/internal/formats, github.com/kafkasim/kafkasim/scenarios, github.com/goccy/go-yaml, go.yaml.in/yaml/v3, github.com/hashicorp/hcl/v2, github.com/zclconf/go-cty, mvdan.cc/sh/v3/syntax, golang.org/x/text]
           deny: *noOutside
         scanner:
           list-mode: original

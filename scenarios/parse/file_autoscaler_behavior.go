@@ -94,7 +94,7 @@ func scalingPolicySchema(f *rawScalingPolicy) mapSchema {
 			"type",
 			"Pods or Percent",
 			true,
-			enumDecoder(&f.policyType, enumChoice[string]{"Pods", "Pods"}, enumChoice[string]{"Percent", "Percent"}),
+			wordDecoder(&f.policyType, "Pods", "Percent"),
 		},
 		{"value", "the number of pods, or the percentage", true, intDecoder(&f.podsOrPercent, 1, maxClients)},
 		{

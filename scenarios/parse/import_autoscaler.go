@@ -19,15 +19,22 @@ import (
 // translated into scenario keys, which are then decoded and validated as if they were written in
 // the scenario. Keys next to from: take precedence over the manifest.
 
+// A messageList holds warnings in the order in which they arose.
+type messageList []positionedMessage
+
+func (l *messageList) add(pos position, text string) {
+	*l = append(*l, positionedMessage{pos: pos, text: text})
+}
+
 // A manifestImport holds the state of translating one manifest into scenario keys.
 type manifestImport struct {
 	scenarioNode      *node // the scenario's map that contains the from: key
 	translatedEntries []mapEntry
-	warnings          []positionedMessage // warnings about manifest keys that are not modelled
-	lagTopic          string              // topic whose lag the autoscaler watches; "" if the manifest names none
+	warnings          messageList // warnings about manifest keys that are not modelled
+	lagTopic          string      // topic whose lag the autoscaler watches; "" if the manifest names none
 	metrics           []importedMetric
-	skippedMetrics    []positionedMessage // warnings about manifest metrics that cannot be modelled
-	hasKafkaTrigger   bool                // whether a KEDA Kafka trigger supplies the autoscaler's main metric
+	skippedMetrics    messageList // warnings about manifest metrics that cannot be modelled
+	hasKafkaTrigger   bool        // whether a KEDA Kafka trigger supplies the autoscaler's main metric
 	// name of the manifest metric whose meaning the scenario's metric: key overrides
 	overriddenMetric   *node
 	importPodResources func(target *node) // callback that imports the CPU requests of the scaled workload
@@ -144,11 +151,8 @@ func normalizeNumbers(n *node) {
 	if !n.Quoted {
 		n.Text = strings.TrimSuffix(n.Text, ".0")
 	}
-	for _, e := range n.Entries {
-		normalizeNumbers(e.Value)
-	}
-	for _, item := range n.Items {
-		normalizeNumbers(item)
+	for _, value := range n.Values() {
+		normalizeNumbers(value)
 	}
 }
 

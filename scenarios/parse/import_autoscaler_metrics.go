@@ -5,6 +5,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
@@ -160,9 +161,7 @@ func normalizeMetricName(name string) string {
 // as a whole word.
 func guessMetricFromName(name string) (monitoringMetric, bool) {
 	lower := strings.ToLower(name)
-	has := func(words ...string) bool {
-		return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(lower, w) })
-	}
+	has := func(words ...string) bool { return clue.ContainsAny(lower, words...) }
 	words := strings.FieldsFunc(toSnakeCase(name), func(c rune) bool {
 		return !unicode.IsLetter(c) && !unicode.IsDigit(c)
 	})
@@ -175,7 +174,6 @@ func guessMetricFromName(name string) (monitoringMetric, bool) {
 		s.measuredQuantity = "cpu"
 	case !has("lag", "backlog") && has("record", "message", "event") && has("rate", "second", "throughput"):
 		s.measuredQuantity = "records_per_second"
-		s.granularity = perMember
 	case !has("lag", "backlog"):
 		return monitoringMetric{}, false
 	case hasWord("ms", "millis", "milliseconds"):

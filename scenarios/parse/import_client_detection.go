@@ -121,7 +121,7 @@ func (r *parser) selectClient(scope kafkaconfig.SettingScope, owner *node, name 
 		r.hasDetectedClient = true
 		text := "client: " + strings.TrimSpace(library+" "+version) + " is simulated for " + name + ", because " +
 			d.evidence
-		r.minorWarnings = append(r.minorWarnings, positionedMessage{pos: from.Position, text: text})
+		r.minorWarnings.add(from.Position, text)
 	}
 	file.hasFrameworkNames = true
 	for _, pair := range [][2]string{{storedClientKey, library}, {storedVersionKey, version}} {
@@ -131,7 +131,7 @@ func (r *parser) selectClient(scope kafkaconfig.SettingScope, owner *node, name 
 		if owner.Use(pair[0]) == nil && pair[1] != "" {
 			value := &node{Kind: scalarNode, Position: from.Position, Text: pair[1]}
 			value.ImportedFrom = from.Text
-			owner.Entries = append(owner.Entries, mapEntry{Key: pair[0], Position: from.Position, Value: value})
+			addEntry(owner, pair[0], from.Position, value)
 		}
 	}
 	return owner.Use("client")

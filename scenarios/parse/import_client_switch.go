@@ -240,12 +240,7 @@ func (s *clientSwitch) storeCarriedSettings() {
 		if s.target.IsOption(e.Key) {
 			key = "client_options"
 		}
-		if s.owner.Use(key) == nil {
-			s.owner.Entries = append(s.owner.Entries, mapEntry{
-				Key: key, Position: e.Position, Value: &node{Kind: mapNode, Position: e.Position},
-			})
-		}
-		if settings := s.owner.Use(key); settings.Use(e.Key) == nil {
+		if settings := getOrAddMap(s.owner, key, e.Position); settings.Use(e.Key) == nil {
 			settings.Entries = append(settings.Entries, e)
 		}
 	}
@@ -257,14 +252,8 @@ func setRecordsPerCall(group *node, e mapEntry) bool {
 	if processing == nil || processing.Use("batch") != nil {
 		return false
 	}
-	if time := *processing; time.Kind == scalarNode {
-		*processing = node{
-			Kind:     mapNode,
-			Position: time.Position,
-			Entries:  []mapEntry{{Key: "time", Position: time.Position, Value: &time}},
-		}
-	}
-	processing.Entries = append(processing.Entries, mapEntry{Key: "batch", Position: e.Position, Value: e.Value})
+	expandShorthand(processing, "time")
+	addEntry(processing, "batch", e.Position, e.Value)
 	return true
 }
 

@@ -59,11 +59,9 @@ func (r *parser) deriveClusterKeys(cluster *node, name string) {
 	case countCommaSeparatedItems(servers) >= 3:
 		setDefault(cluster, "controllers", strconv.Itoa(countCommaSeparatedItems(servers)), servers.Position)
 	case servers != nil: // Only warn, because one DNS name may stand for any number of controllers.
-		r.caveats = append(r.caveats, positionedMessage{
-			pos: servers.Position,
-			text: "controller.quorum.bootstrap.servers does not give the number of controllers, so 1 is simulated; " +
-				"add the number next to config, such as `controllers: 3`",
-		})
+		r.caveats.add(servers.Position,
+			"controller.quorum.bootstrap.servers does not give the number of controllers, so 1 is simulated; "+
+				"add the number next to config, such as `controllers: 3`")
 	}
 }
 
@@ -103,9 +101,7 @@ func countCommaSeparatedItems(n *node) int {
 // setDefault adds a key with a scalar value to a map, unless the key is already present.
 func setDefault(n *node, key, text string, pos position) {
 	if n.Use(key) == nil {
-		n.Entries = append(n.Entries, mapEntry{
-			Key: key, Position: pos, Value: &node{Kind: scalarNode, Position: pos, Text: text},
-		})
+		n.Entries = append(n.Entries, scalarEntry(key, text, pos))
 	}
 }
 
@@ -114,11 +110,7 @@ func setDefault(n *node, key, text string, pos position) {
 // version defaults to the last one that supports ZooKeeper. If isUpgrade is set, a 4.x version stands for an
 // upgrade of the cluster. That includes the migration to KRaft, so only the number of servers is kept.
 func (r *parser) convertZooKeeperToKRaft(cluster *node, name string, pos position, servers int, isUpgrade bool) {
-	config := cluster.Use("config")
-	if config == nil {
-		config = &node{Kind: mapNode, Position: pos}
-		cluster.Entries = append(cluster.Entries, mapEntry{Key: "config", Position: pos, Value: config})
-	}
+	config := getOrAddMap(cluster, "config", pos)
 	setDefault(cluster, "kafka", scenario.V39.String(), pos)
 	setDefault(cluster, "controllers", strconv.Itoa(min(max(1, servers), maxControllers)), pos)
 	if isUpgrade && !declaresKafka3(cluster) {
@@ -131,7 +123,23 @@ func (r *parser) convertZooKeeperToKRaft(cluster *node, name string, pos positio
 		text = "this ZooKeeper cluster is simulated with dedicated KRaft controllers, " +
 			"which detect a dead broker after zookeeper.session.timeout.ms (%s ms)"
 	}
-	r.caveats = append(r.caveats, positionedMessage{
-		pos: pos, text: fmt.Sprintf(text, config.Use(kafkaconfig.BrokerSessionSetting).Text),
-	})
+	r.caveats.add(pos, fmt.Sprintf(text, config.Use(kafkaconfig.BrokerSessionSetting).Text))
+}
+
+// addEntry adds a key to the map n.
+func addEntry(n *node, key string, pos position, value *node) {
+	n.Entries = append(n.Entries, mapEntry{Key: key, Position: pos, Value: value})
+}
+
+// scalarEntry returns a key with a scalar value, both at pos.
+func scalarEntry(key, text string, pos position) mapEntry {
+	return mapEntry{Key: key, Position: pos, Value: &node{Kind: scalarNode, Position: pos, Text: text}}
+}
+
+// expandShorthand replaces a scalar with a map that has it as the value of key.
+func expandShorthand(n *node, key string) {
+	if value := *n; value.Kind == scalarNode {
+		*n = node{Kind: mapNode, Position: value.Position}
+		addEntry(n, key, value.Position, &value)
+	}
 }

@@ -101,11 +101,9 @@ func (f *importedFile) usedManifestYAML() string {
 // must have been parsed from the same text.
 func mergeUsedFlags(n, other *node) {
 	n.IsUsed = n.IsUsed || other.IsUsed
-	for i := range n.Entries {
-		mergeUsedFlags(n.Entries[i].Value, other.Entries[i].Value)
-	}
-	for i := range n.Items {
-		mergeUsedFlags(n.Items[i], other.Items[i])
+	others := other.Values()
+	for i, value := range n.Values() {
+		mergeUsedFlags(value, others[i])
 	}
 }
 

@@ -92,11 +92,7 @@ func (r *parser) applyInlineFrameworkSetting(group *node, e mapEntry, h settingM
 	case isOverriddenAfter(config.Use(h.kafkaName), e.Value): // A later --set uses Kafka's name.
 	default: // The framework's name takes precedence over Kafka's, as in its file.
 		config.Delete(h.kafkaName)
-		config.Entries = append(config.Entries, mapEntry{
-			Key:      h.kafkaName,
-			Position: e.Position,
-			Value:    &node{Kind: scalarNode, Position: e.Value.Position, Text: h.value},
-		})
+		config.Entries = append(config.Entries, withText(e, h.kafkaName, h.value))
 	}
 }
 
@@ -112,9 +108,9 @@ func (r *parser) applyInlineGroupSize(group *node, e mapEntry, key string) {
 		r.addCaveat(e.Position, "%s is not applied to group %s, because the group's own keys determine its size",
 			e.Key, entryName(group))
 	case hasAutoscaler:
-		group.Entries = append(group.Entries, mapEntry{Key: concurrencyKey, Position: e.Position, Value: e.Value})
+		addEntry(group, concurrencyKey, e.Position, e.Value)
 	case group.Use(membersKey) == nil:
-		group.Entries = append(group.Entries, mapEntry{Key: membersKey, Position: e.Position, Value: e.Value})
+		addEntry(group, membersKey, e.Position, e.Value)
 	case n > 1:
 		r.addCaveat(e.Position, concurrencyNotAppliedFormat, e.Key, entryName(group), n)
 	}

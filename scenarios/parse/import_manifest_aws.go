@@ -91,11 +91,8 @@ func (r *parser) translateAWSPolicy(m *manifestImport, n *node) {
 		case s.measuredQuantity == "cpu":
 			m.addMetric("cpu", value.Text+" %", "", name.Position, value.Position)
 			if statistic != nil && statistic.Text != "Average" {
-				m.warnings = append(m.warnings, positionedMessage{
-					pos: statistic.Position,
-					text: "the statistic " + quantity.Quote(statistic.Text) +
-						" is not modelled; the average over all consumers is used",
-				})
+				m.warnings.add(statistic.Position, "the statistic "+quantity.Quote(statistic.Text)+
+					" is not modelled; the average over all consumers is used")
 			}
 		default:
 			r.addMonitoringMetric(m, s, name, value, aggregateAverage, 0)
@@ -113,9 +110,7 @@ func parseAWSMetricMath(n *node) (name *node, isPerMember bool) {
 	var returned *node
 	for _, item := range n.Items {
 		if id := item.Use("Id"); id != nil {
-			if stat := item.Use("MetricStat"); stat != nil && stat.Use("Metric") != nil {
-				metrics[id.Text] = stat.Use("Metric").Use("MetricName")
-			}
+			metrics[id.Text] = item.Use("MetricStat", "Metric", "MetricName")
 		}
 		if data := item.Use("ReturnData"); data == nil || data.Text != "false" {
 			returned = item

@@ -32,11 +32,9 @@ func (r *parser) completeAWSPolicies(found, roots []*node) []*node {
 	}
 	modelled := slices.DeleteFunc(slices.Clone(found), usesUnmodelledMetric)
 	if len(modelled) == 1 && len(found) > 1 {
-		r.caveats = append(r.caveats, positionedMessage{
-			pos: found[0].Position,
-			text: "another policy in the file is ignored because its metric is not modelled; " +
-				"Application Auto Scaling scales in only if all policies agree",
-		})
+		r.caveats.add(found[0].Position,
+			"another policy in the file is ignored because its metric is not modelled; "+
+				"Application Auto Scaling scales in only if all policies agree")
 		found = modelled
 	}
 	parameters := make(map[string]*node)
@@ -82,10 +80,8 @@ func templateEntries(n *node) []mapEntry {
 		}
 	}
 	// The file is the output of the AWS command describe-scalable-targets.
-	if targets := n.Use("ScalableTargets"); targets != nil {
-		for _, target := range targets.Items {
-			all = append(all, mapEntry{Key: "", Position: target.Position, Value: target})
-		}
+	for _, target := range n.Use("ScalableTargets").ItemsOrNil() {
+		all = append(all, mapEntry{Position: target.Position, Value: target})
 	}
 	return all
 }
@@ -102,21 +98,15 @@ func substituteParameters(n *node, parameters map[string]*node) {
 		n.Entries = nil
 		defaultValue.IsUsed = true
 	}
-	for _, e := range n.Entries {
-		substituteParameters(e.Value, parameters)
-	}
-	for _, item := range n.Items {
-		substituteParameters(item, parameters)
+	for _, value := range n.Values() {
+		substituteParameters(value, parameters)
 	}
 }
 
 // usesUnmodelledMetric reports whether an AWS policy tracks a metric that is known but not
 // modelled, such as memory.
 func usesUnmodelledMetric(n *node) bool {
-	predefined := targetTrackingConfig(n).Use("PredefinedMetricSpecification")
-	if predefined == nil || predefined.Use("PredefinedMetricType") == nil {
-		return false
-	}
-	s, known := lookupMonitoringMetric(predefined.Use("PredefinedMetricType").Text)
+	metric := targetTrackingConfig(n).Use("PredefinedMetricSpecification", "PredefinedMetricType")
+	s, known := lookupMonitoringMetric(metric.TrimmedText())
 	return known && s.measuredQuantity == ""
 }

@@ -124,12 +124,10 @@ func (r *parser) addHPAMetric(m *manifestImport, x hpaMetric) {
 			aggregation = aggregateAverage
 			// Warn, because Datadog's averaging is only a default (external_metrics.aggregator).
 			if s.granularity == perPartition && m.overriddenMetric == nil {
-				m.warnings = append(m.warnings, positionedMessage{
-					pos: x.name.Position,
-					text: quantity.Quote(x.name.Text) + " is averaged over the partitions, " +
-						"as the Datadog Cluster Agent does by default; if yours sums them, " +
-						"add `metric: lag` next to from",
-				})
+				m.warnings.add(x.name.Position,
+					quantity.Quote(x.name.Text)+" is averaged over the partitions, "+
+						"as the Datadog Cluster Agent does by default; if yours sums them, "+
+						"add `metric: lag` next to from")
 			}
 		}
 		if x.sourceType == "Pods" {
@@ -143,14 +141,11 @@ func (r *parser) addHPAMetric(m *manifestImport, x hpaMetric) {
 func (r *parser) addCPUUtilizationTarget(m *manifestImport, percent string, pos position) {
 	m.addMetric("cpu", percent+" %", "", pos, pos)
 	if !m.hasKey("requests") {
-		r.caveats = append(r.caveats, positionedMessage{
-			pos: pos,
-			text: "cpu: " +
-				percent + " % is relative to the pod's CPU request, which the file does not give, " +
-				"so it is treated as the fraction of time that a " +
-				"consumer is busy. Add the request next to from, such as `requests: 500m`, " +
-				"or put the Deployment in the same file",
-		})
+		r.caveats.add(pos, "cpu: "+
+			percent+" % is relative to the pod's CPU request, which the file does not give, "+
+			"so it is treated as the fraction of time that a "+
+			"consumer is busy. Add the request next to from, such as `requests: 500m`, "+
+			"or put the Deployment in the same file")
 	}
 }
 

@@ -34,10 +34,8 @@ func (r *parser) translateScaledObject(m *manifestImport, n *node) {
 				// Ignored, because it applies only when the ScaledObject is deleted.
 				"restoreToOriginalReplicaCount": nil,
 				"scalingModifiers": func(n *node) {
-					r.caveats = append(r.caveats, positionedMessage{
-						pos:  n.Position,
-						text: "a formula that combines triggers is not modelled; each trigger is evaluated separately",
-					})
+					r.caveats.add(n.Position,
+						"a formula that combines triggers is not modelled; each trigger is evaluated separately")
 				},
 				"horizontalPodAutoscalerConfig": func(config *node) {
 					m.handleKeys(config, "spec.advanced.horizontalPodAutoscalerConfig.", map[string]keyHandler{
@@ -71,14 +69,11 @@ func (r *parser) translateTriggers(m *manifestImport, all []*node, target *node)
 		case kind == nil:
 			r.errorf(t.Position, "a trigger has no type")
 		case keda.IsKafkaTrigger(t):
-			r.caveats = append(r.caveats, positionedMessage{
-				pos: t.Position,
-				text: "a second kafka trigger is not modelled and is ignored; " +
-					"KEDA would use the trigger that requires the most replicas",
-			})
+			r.caveats.add(t.Position, "a second kafka trigger is not modelled and is ignored; "+
+				"KEDA would use the trigger that requires the most replicas")
 		case kind.Text == "cpu":
 			m.importPodResources(target)
-			value := triggerMetadata(t, "value")
+			value := t.Use("metadata", "value")
 			if value != nil && t.Use("metricType") != nil && t.Use("metricType").Text == "AverageValue" {
 				r.addCPUCoresTarget(m, value)
 			} else if value != nil {
@@ -104,14 +99,6 @@ func (r *parser) translateTriggers(m *manifestImport, all []*node, target *node)
 	)
 }
 
-// triggerMetadata returns the value of a key in a trigger's metadata, or nil.
-func triggerMetadata(n *node, key string) *node {
-	if metadata := n.Use("metadata"); metadata != nil {
-		return metadata.Use(key)
-	}
-	return nil
-}
-
 // translateQueryTrigger translates a KEDA trigger that queries a monitoring system
 // (prometheus_scaler.go, aws_cloudwatch_scaler.go, datadog_scaler.go).
 func (r *parser) translateQueryTrigger(m *manifestImport, t *node, kind string) {
@@ -125,18 +112,14 @@ func (r *parser) translateQueryTrigger(m *manifestImport, t *node, kind string) 
 		if kind == "cron" {
 			advice = "to simulate fixed times, use autoscaler: {kind: schedule}"
 		}
-		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{
-			pos: t.Position, text: "the trigger of type " + kind + " is not modelled; " + advice,
-		})
+		m.skippedMetrics.add(t.Position, "the trigger of type "+kind+" is not modelled; "+advice)
 		return
 	}
-	query := triggerMetadata(t, keys.query)
-	threshold := triggerMetadata(t, keys.threshold)
+	query := t.Use("metadata", keys.query)
+	threshold := t.Use("metadata", keys.threshold)
 	if query == nil || threshold == nil {
-		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{
-			pos:  t.Position,
-			text: "the trigger of type " + kind + " needs both a " + keys.query + " and a " + keys.threshold,
-		})
+		m.skippedMetrics.add(t.Position,
+			"the trigger of type "+kind+" needs both a "+keys.query+" and a "+keys.threshold)
 		return
 	}
 	name := *query
@@ -150,11 +133,9 @@ func (r *parser) translateQueryTrigger(m *manifestImport, t *node, kind string) 
 	}
 	if _, found := lookupMonitoringMetric(name.Text); !found && m.overriddenMetric != &name {
 		scaler, _ := autoscale.FindKind("keda")
-		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{
-			pos: query.Position,
-			text: "the metric in this query is not recognized; add what it measures next to from, " +
-				"such as `metric: total_lag` (one of " + strings.Join(scaler.SupportedMetrics, ", ") + ")",
-		})
+		m.skippedMetrics.add(query.Position,
+			"the metric in this query is not recognized; add what it measures next to from, "+
+				"such as `metric: total_lag` (one of "+strings.Join(scaler.SupportedMetrics, ", ")+")")
 		return
 	}
 	s, found := r.identifyMetric(m, &name)
@@ -169,7 +150,7 @@ func (r *parser) translateQueryTrigger(m *manifestImport, t *node, kind string) 
 	if len(m.metrics) == 0 {
 		return
 	}
-	if activation := triggerMetadata(t, keys.activation); activation != nil && !m.hasKafkaTrigger {
+	if activation := t.Use("metadata", keys.activation); activation != nil && !m.hasKafkaTrigger {
 		unit := strings.TrimLeft(m.metrics[len(m.metrics)-1].entries[1].Value.Text, "0123456789.")
 		m.setScalarKey("activationLagThreshold", activation.Text+unit, activation.Position)
 	}
@@ -191,10 +172,7 @@ func (f *importedMetric) convertToKEDATrigger() {
 	}
 	// Set the metric type Value explicitly, because KEDA defaults to AverageValue.
 	if f.targetType == targetValue && len(f.entries) == 2 {
-		at := f.entries[0].Position
-		f.entries = append(f.entries, mapEntry{
-			Key: "metric_type", Position: at, Value: &node{Kind: scalarNode, Position: at, Text: "value"},
-		})
+		f.entries = append(f.entries, scalarEntry("metric_type", "value", f.entries[0].Position))
 	}
 }
 
@@ -226,10 +204,8 @@ func (r *parser) warnAboutKEDAAnnotations(annotations *node) {
 	}
 	for _, e := range annotations.Entries {
 		if name, isKEDA := strings.CutPrefix(e.Key, "autoscaling.keda.sh/"); isKEDA && e.Value.Text != "false" {
-			r.caveats = append(r.caveats, positionedMessage{
-				pos:  e.Position,
-				text: "the annotation " + name + " is not modelled, so the group is scaled as if it were not set",
-			})
+			r.caveats.add(e.Position,
+				"the annotation "+name+" is not modelled, so the group is scaled as if it were not set")
 		}
 	}
 }

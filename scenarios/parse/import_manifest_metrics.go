@@ -64,9 +64,7 @@ func (r *parser) identifyMetric(m *manifestImport, name *node) (s monitoringMetr
 		}, true
 	}
 	if known && s.measuredQuantity == "" {
-		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{
-			pos: name.Position, text: quantity.Quote(name.Text) + " is not modelled",
-		})
+		m.skippedMetrics.add(name.Position, quantity.Quote(name.Text)+" is not modelled")
 		return s, false
 	}
 	if known {
@@ -74,23 +72,18 @@ func (r *parser) identifyMetric(m *manifestImport, name *node) (s monitoringMetr
 	}
 	guess, guessed := guessMetricFromName(name.Text)
 	if !guessed {
-		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{
-			pos: name.Position,
-			text: quantity.Quote(name.Text) +
-				" is not a recognized metric; add what it measures next to from, such as `metric: lag` (one of " +
-				strings.Join(autoscale.SupportedMetricNames, ", ") + ")",
-		})
+		m.skippedMetrics.add(name.Position, quantity.Quote(name.Text)+
+			" is not a recognized metric; add what it measures next to from, such as `metric: lag` (one of "+
+			strings.Join(autoscale.SupportedMetricNames, ", ")+")")
 		return s, false
 	}
 	for _, candidate := range autoscale.SupportedMetrics {
 		if candidate.Name == guess.measuredQuantity {
-			r.caveats = append(r.caveats, positionedMessage{
-				pos: name.Position,
-				text: quantity.Quote(name.Text) + " is not a recognized metric and is assumed to mean: " +
-					candidate.Doc +
-					". Add what it measures next to from, such as metric: " + candidate.Name + " (one of " +
-					strings.Join(autoscale.SupportedMetricNames, ", ") + ")",
-			})
+			r.caveats.add(name.Position,
+				quantity.Quote(name.Text)+" is not a recognized metric and is assumed to mean: "+
+					candidate.Doc+
+					". Add what it measures next to from, such as metric: "+candidate.Name+" (one of "+
+					strings.Join(autoscale.SupportedMetricNames, ", ")+")")
 		}
 	}
 	return guess, true
@@ -115,24 +108,18 @@ func (r *parser) addMonitoringMetric(
 	case "lag_time":
 		text += " " + cmp.Or(s.timeUnit, "s")
 		if s.granularity == perPartition && aggregation != aggregateMax {
-			r.caveats = append(r.caveats, positionedMessage{
-				pos: name.Position,
-				text: quantity.Quote(name.Text) + " is a time per partition, " +
-					"so its sum or average is not meaningful. The time of the worst partition is used instead, as " +
-					"reported by metrics such as kafka_consumergroup_group_max_lag_seconds",
-			})
+			r.caveats.add(name.Position, quantity.Quote(name.Text)+" is a time per partition, "+
+				"so its sum or average is not meaningful. The time of the worst partition is used instead, as "+
+				"reported by metrics such as kafka_consumergroup_group_max_lag_seconds")
 		}
 	case "records_per_second":
 		text += "/s"
 	case "total_lag":
 		if strings.HasSuffix(normalizeMetricName(name.Text), "lagmax") && aggregation == aggregateSum &&
 			!m.hasKey("metric") {
-			m.warnings = append(m.warnings, positionedMessage{
-				pos: name.Position,
-				text: quantity.Quote(name.Text) + " is treated as the total lag, " +
-					"because prometheus-adapter's default rules sum it over partitions; if yours takes the maximum, " +
-					"add `metric: max_lag` next to from",
-			})
+			m.warnings.add(name.Position, quantity.Quote(name.Text)+" is treated as the total lag, "+
+				"because prometheus-adapter's default rules sum it over partitions; if yours takes the maximum, "+
+				"add `metric: max_lag` next to from")
 		}
 	}
 	if metric == "total_lag" && valueType != 0 {
@@ -170,9 +157,8 @@ func (r *parser) emitMetricKeys(m *manifestImport) {
 			r.errorf(n.pos, "%s", n.text)
 			continue
 		}
-		r.caveats = append(r.caveats, positionedMessage{
-			pos: n.pos, text: n.text + ". It is ignored, so the real group may have more pods than the simulated one",
-		})
+		r.caveats.add(n.pos,
+			n.text+". It is ignored, so the real group may have more pods than the simulated one")
 	}
 	if len(m.metrics) == 0 {
 		return

@@ -41,11 +41,9 @@ func (r *parser) importStrimziCluster(cluster *node, name string) {
 	case kafka != nil:
 		m.translateKafkaResource(kafka)
 	case cluster.Use("kafka") == nil && cluster.Use("config") == nil:
-		m.warnings = append(m.warnings, positionedMessage{
-			pos: found[0].Position,
-			text: "the file contains node pools but no Kafka resource, so the newest Kafka version and its defaults " +
-				"are simulated",
-		})
+		m.warnings.add(found[0].Position,
+			"the file contains node pools but no Kafka resource, so the newest Kafka version and its defaults "+
+				"are simulated")
 	}
 	pools, otherClusters := selectNodePools(found, kafka)
 	for _, pool := range pools {
@@ -166,11 +164,9 @@ func (r *parser) loadStrimziResources(from *node, kinds ...string) (found []*nod
 	for _, other := range others {
 		i := slices.IndexFunc(kinds, func(kind string) bool { return strings.EqualFold("a "+kind, other) })
 		if i >= 0 {
-			r.caveats = append(r.caveats, positionedMessage{
-				pos: from.Position,
-				text: fmt.Sprintf("%s: %s is ignored because Kubernetes has no such kind; did you mean %s?",
-					name, other, kinds[i]),
-			})
+			r.caveats.add(from.Position,
+				fmt.Sprintf("%s: %s is ignored because Kubernetes has no such kind; did you mean %s?",
+					name, other, kinds[i]))
 		}
 	}
 	r.importFailed = r.importFailed || len(found) == 0
@@ -204,14 +200,6 @@ func appendManifestsOfKind(n *node, found []*node, wanted func(string) bool) []*
 		found = append(found, n)
 	}
 	return found
-}
-
-// resourceName returns the metadata.name of a manifest, or "".
-func resourceName(n *node) string {
-	if name := n.Use("metadata", "name"); name != nil {
-		return name.Text
-	}
-	return ""
 }
 
 // withDefaults returns a copy of the map n with each entry of defaults that n lacks. The config
@@ -306,7 +294,7 @@ func (m *manifestImport) warnAboutEphemeralStorage(n *node) {
 		"use a disk_loss fault to simulate the loss"
 	if n != nil && isEphemeralStorage(n) &&
 		!slices.ContainsFunc(m.warnings, func(n positionedMessage) bool { return n.text == lost }) {
-		m.warnings = append(m.warnings, positionedMessage{pos: n.Position, text: lost})
+		m.warnings.add(n.Position, lost)
 	}
 }
 
@@ -407,10 +395,8 @@ func (m *manifestImport) translateNodePools(declared []strimzi.NodePool, kafka *
 	}); {
 	case dedicated:
 		if combinedCount > 0 {
-			m.warnings = append(m.warnings, positionedMessage{
-				pos:  pools[0].pos,
-				text: "only some controllers are also brokers; all of them are simulated as dedicated controllers",
-			})
+			m.warnings.add(pools[0].pos,
+				"only some controllers are also brokers; all of them are simulated as dedicated controllers")
 		}
 		m.setNodesOfRole("controllers", pools, func(p placedNodePool) bool { return p.IsController })
 	case combinedCount > 0:
@@ -461,13 +447,7 @@ func (m *manifestImport) setNodesOfRole(key string, pools []placedNodePool, hasR
 		for i := range p.nodeCount {
 			item := &node{Kind: mapNode, Position: p.pos}
 			if hasRole(p) && len(p.racks) > 0 {
-				item.Entries = []mapEntry{
-					{
-						Key:      "rack",
-						Position: p.pos,
-						Value:    &node{Kind: scalarNode, Position: p.pos, Text: p.racks[i%len(p.racks)]},
-					},
-				}
+				setDefault(item, "rack", p.racks[i%len(p.racks)], p.pos)
 			}
 			if hasRole(p) {
 				list.Items = append(list.Items, item)
@@ -504,3 +484,6 @@ func (r *parser) reportUnmodelledKeys(m *manifestImport, from *node) {
 		}
 	}
 }
+
+// resourceName returns the metadata.name of a manifest, or "".
+func resourceName(n *node) string { return n.Use("metadata", "name").TrimmedText() }

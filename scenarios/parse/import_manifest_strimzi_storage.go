@@ -24,21 +24,11 @@ func applyVolumeSize(cluster, kafka *node, pools []strimzi.NodePool) {
 			pos = spec.Position
 		}
 	}
-	hardware := cluster.Use("hardware")
-	switch {
-	case smallest == 0:
+	if smallest == 0 {
 		return
-	case hardware == nil:
-		hardware = &node{Kind: mapNode, Position: pos}
-		cluster.Entries = append(cluster.Entries, mapEntry{Key: "hardware", Position: pos, Value: hardware})
-	case hardware.Kind == scalarNode:
-		profile := *hardware
-		*hardware = node{
-			Kind:     mapNode,
-			Position: profile.Position,
-			Entries:  []mapEntry{{Key: "profile", Position: profile.Position, Value: &profile}},
-		}
 	}
+	hardware := getOrAddMap(cluster, "hardware", pos)
+	expandShorthand(hardware, "profile")
 	setDefault(hardware, "disk", strconv.Itoa(smallest)+" MiB", pos)
 }
 

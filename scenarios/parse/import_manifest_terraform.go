@@ -92,8 +92,7 @@ func (c terraformConverter) addValue(parent *node, name string, e hclsyntax.Expr
 			c.addValue(child, c.textOf(item.KeyExpr), item.ValueExpr, c.positionOf(item.KeyExpr.Range()))
 		}
 	} else if strings.IndexByte("[{<", c.source[e.Range().Start.Byte]) < 0 {
-		value := &node{Kind: scalarNode, Position: pos, Text: c.textOf(e)}
-		parent.Entries = append(parent.Entries, mapEntry{Key: toPascalCase(name), Position: pos, Value: value})
+		parent.Entries = append(parent.Entries, scalarEntry(toPascalCase(name), c.textOf(e), pos))
 	}
 }
 
@@ -127,7 +126,7 @@ func addMap(n *node, key string, pos position) *node {
 			return child
 		}
 	}
-	n.Entries = append(n.Entries, mapEntry{Key: key, Position: pos, Value: child})
+	addEntry(n, key, pos, child)
 	return child
 }
 

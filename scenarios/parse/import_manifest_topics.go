@@ -95,12 +95,10 @@ func (r *parser) filterByCluster(topics []*node, kafka, from *node, noun string)
 	pos.ImportedFrom = from.Text
 	if kafka == nil || resourceName(kafka) == "" {
 		if len(clusters) > 1 {
-			r.caveats = append(r.caveats, positionedMessage{
-				pos: pos,
-				text: fmt.Sprintf("the %ss belong to several clusters (%s) but are all simulated in one; "+
+			r.caveats.add(pos,
+				fmt.Sprintf("the %ss belong to several clusters (%s) but are all simulated in one; "+
 					"keep only one cluster's resources, or import its Kafka resource with cluster: {from: …}", noun,
-					strings.Join(clusters[:min(len(clusters), 5)], ", ")),
-			})
+					strings.Join(clusters[:min(len(clusters), 5)], ", ")))
 		}
 		return topics
 	}
@@ -117,20 +115,15 @@ func (r *parser) filterByCluster(topics []*node, kafka, from *node, noun string)
 	}
 	if !slices.ContainsFunc(topics, belongs) {
 		if len(topics) > 0 {
-			r.caveats = append(r.caveats, positionedMessage{
-				pos: pos,
-				text: fmt.Sprintf("the %ss belong to the cluster %s but are simulated in %s",
-					noun, strings.Join(clusters[:min(len(clusters), 5)], ", "), resourceName(kafka)),
-			})
+			r.caveats.add(pos, fmt.Sprintf("the %ss belong to the cluster %s but are simulated in %s",
+				noun, strings.Join(clusters[:min(len(clusters), 5)], ", "), resourceName(kafka)))
 		}
 		return topics
 	}
 	selected := slices.DeleteFunc(slices.Clone(topics), func(topic *node) bool { return !belongs(topic) })
 	if others := len(topics) - len(selected); others > 0 {
-		r.minorWarnings = append(r.minorWarnings, positionedMessage{
-			pos:  pos,
-			text: fmt.Sprintf("ignored %s outside the cluster %s", format.Count(others, noun), resourceName(kafka)),
-		})
+		r.minorWarnings.add(pos,
+			fmt.Sprintf("ignored %s outside the cluster %s", format.Count(others, noun), resourceName(kafka)))
 	}
 	return selected
 }

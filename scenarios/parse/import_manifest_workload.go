@@ -37,37 +37,27 @@ func (r *parser) importWorkloadCPU(m *manifestImport, file string, pos position,
 // isWorkload reports whether a manifest is a Deployment, StatefulSet or Rollout with the given
 // name.
 func isWorkload(n *node, name string) bool {
-	kind := n.Use("kind")
-	metadata := n.Use("metadata")
-	return kind != nil && slices.Contains([]string{"Deployment", "StatefulSet", "Rollout"}, kind.Text) &&
-		metadata != nil && metadata.Use("name") != nil && metadata.Use("name").Text == name
+	return slices.Contains([]string{"Deployment", "StatefulSet", "Rollout"}, n.Use("kind").TrimmedText()) &&
+		n.Use("metadata", "name").HasText(name)
 }
 
 // sumContainerCPU adds up the CPU requests and limits of a pod's containers. A container without a
 // request prevents Kubernetes from scaling on CPU (calculatePodRequests in replica_calculator.go).
 func (r *parser) sumContainerCPU(m *manifestImport, workload *node) {
-	containers := workload
-	for _, key := range []string{"spec", "template", "spec", "containers"} {
-		containers = containers.Use(key)
-		if containers == nil {
-			return
-		}
-	}
+	containers := workload.Use("spec", "template", "spec", "containers")
 	requests := 0.0
 	limits := 0.0
 	bounded := true
-	for _, c := range containers.Items {
+	for _, c := range containers.ItemsOrNil() {
 		limit := containerCPU(c, "limits")
 		request := containerCPU(c, "requests")
 		if request == 0 { // Use the CPU limit as the missing request, as Kubernetes does.
 			request = limit
 		}
 		if request == 0 {
-			r.caveats = append(r.caveats, positionedMessage{
-				pos: c.Position,
-				text: "this container has no CPU request, so Kubernetes cannot scale it on CPU; " +
-					"the simulation scales it anyway",
-			})
+			r.caveats.add(c.Position,
+				"this container has no CPU request, so Kubernetes cannot scale it on CPU; "+
+					"the simulation scales it anyway")
 			return
 		}
 		requests += request
@@ -85,13 +75,7 @@ func (r *parser) sumContainerCPU(m *manifestImport, workload *node) {
 
 // containerCPU returns the cores in a container's requests or limits section, or 0 if unset.
 func containerCPU(n *node, section string) float64 {
-	for _, key := range []string{"resources", section, "cpu"} {
-		n = n.Use(key)
-		if n == nil {
-			return 0
-		}
-	}
-	v, err := quantity.DecodeKubernetes(n.Text)
+	v, err := quantity.DecodeKubernetes(n.Use("resources", section, "cpu").TrimmedText())
 	if err != nil {
 		return 0
 	}

@@ -61,11 +61,8 @@ func (r *parser) loadProperties(
 	effective, skipped := configfile.SelectProfile(found, profile)
 	if names := kafkaProfileNames(skipped); len(names) > 0 && profile == "" {
 		pos.ImportedFrom = f.name
-		r.minorWarnings = append(r.minorWarnings, positionedMessage{
-			pos: pos,
-			text: "these profiles are ignored: " + strings.Join(names, ", ") +
-				"; to select one, add profile: NAME next to file",
-		})
+		r.minorWarnings.add(pos, "these profiles are ignored: "+strings.Join(names, ", ")+
+			"; to select one, add profile: NAME next to file")
 	}
 	if p, found := findAcksOfUnknownProfile(skipped); found && profile == "" && scope == kafkaconfig.ProducerScope {
 		r.addUnreadSetting("acks",

@@ -219,11 +219,7 @@ func (r *parser) applyFrameworkDefaults(group *node) {
 		r.errorf(key.Position, "framework: %s uses the Java client; remove client: %s", key.Text, client.Text)
 		return
 	}
-	config := group.Use("config")
-	if config == nil {
-		config = &node{Kind: mapNode, Position: key.Position}
-		group.Entries = append(group.Entries, mapEntry{Key: "config", Position: key.Position, Value: config})
-	}
+	config := getOrAddMap(group, "config", key.Position)
 	pos := key.Position
 	pos.ImportedFrom = selected.name
 	pos.DefaultOfFramework = selected.name
@@ -231,9 +227,7 @@ func (r *parser) applyFrameworkDefaults(group *node) {
 		if h.kafkaName == "partition.assignment.strategy" && group.Use("protocol") != nil {
 			continue
 		}
-		config.Entries = append(config.Entries, mapEntry{
-			Key: h.kafkaName, Position: pos, Value: &node{Kind: scalarNode, Position: pos, Text: h.value},
-		})
+		config.Entries = append(config.Entries, scalarEntry(h.kafkaName, h.value, pos))
 	}
 }
 
@@ -288,18 +282,12 @@ func applyPartitionAndReplicaDefaults(n, config *node) {
 		{"partitions", "num.partitions"}, {"replication_factor", "default.replication.factor"},
 	} {
 		number := &node{Position: n.Position, Text: "1"}
-		if config != nil && config.Use(pair[1]) != nil {
+		if config.Use(pair[1]) != nil {
 			number = config.Use(pair[1])
 		} else if n.ImportedFrom == "" {
 			continue
 		}
-		if n.Use(pair[0]) == nil {
-			n.Entries = append(n.Entries, mapEntry{
-				Key:      pair[0],
-				Position: number.Position,
-				Value:    &node{Kind: scalarNode, Position: number.Position, Text: strings.TrimSpace(number.Text)},
-			})
-		}
+		setDefault(n, pair[0], number.TrimmedText(), number.Position)
 	}
 }
 
@@ -312,16 +300,11 @@ func (r *parser) deriveConsumerGroupKeys(group *node) {
 	}
 	protocol := group.Use("protocol")
 	commit := group.Use("commit")
-	add := func(key, text string, pos position) {
-		group.Entries = append(group.Entries, mapEntry{
-			Key: key, Position: pos, Value: &node{Kind: scalarNode, Position: pos, Text: text},
-		})
-	}
 	switch groupProtocol := config.Use("group.protocol"); {
 	case groupProtocol == nil, protocol.HasText("share"), groupProtocol.ImportedFrom != "" && protocol != nil:
 		// Ignore group.protocol if it is unset, or imported while the scenario sets protocol.
 	case strings.EqualFold(groupProtocol.Text, "consumer") && protocol == nil:
-		add("protocol", "consumer", groupProtocol.Position)
+		setDefault(group, "protocol", "consumer", groupProtocol.Position)
 	case strings.EqualFold(groupProtocol.Text, "consumer") != protocol.HasText("consumer"):
 		r.errorf(
 			groupProtocol.Position,
@@ -333,9 +316,9 @@ func (r *parser) deriveConsumerGroupKeys(group *node) {
 		switch _, eager, err := kafkaconfig.ParseAssignors(strategy.Text); {
 		case err != nil: // Skip an invalid strategy here; decoding the setting reports it later.
 		case eager:
-			add("protocol", "eager", strategy.Position)
+			setDefault(group, "protocol", "eager", strategy.Position)
 		default:
-			add("protocol", "cooperative", strategy.Position)
+			setDefault(group, "protocol", "cooperative", strategy.Position)
 		}
 	}
 	switch guarantee := config.Use("processing.guarantee"); {
@@ -347,7 +330,7 @@ func (r *parser) deriveConsumerGroupKeys(group *node) {
 				"add forward: TOPIC",
 		)
 	default:
-		add("delivery", "exactly_once", guarantee.Position)
+		setDefault(group, "delivery", "exactly_once", guarantee.Position)
 	}
 	delivery := group.Use("delivery")
 	switch autoCommit := config.Use("enable.auto.commit"); {
@@ -355,7 +338,7 @@ func (r *parser) deriveConsumerGroupKeys(group *node) {
 		// Leave commit unset, because the delivery guarantee determines when to commit.
 	case autoCommit == nil || !strings.EqualFold(autoCommit.Text, "false") || group.Use("state") != nil:
 	case commit == nil:
-		add("commit", "after_each_poll", autoCommit.Position)
+		setDefault(group, "commit", "after_each_poll", autoCommit.Position)
 	case commit.HasText("after_processing") && autoCommit.ImportedFrom == "":
 		// Report the conflict only if enable.auto.commit is not from an imported file.
 		r.errorf(

@@ -69,9 +69,9 @@ func (s *settingsImporter) applyConcurrency(group *node, h settingMatch, stored 
 		s.applyMemberCount(group, h)
 	default:
 		s.applyMemberCount(group, h)
-		s.minorWarnings = append(s.minorWarnings, positionedMessage{pos: s.positionOf(h.property), text: fmt.Sprintf(
+		s.minorWarnings.add(s.positionOf(h.property), fmt.Sprintf(
 			"group %s is simulated with %s, which is one process according to this file; "+
-				"set members if you run several processes", name, format.Count(perPod, "member"))})
+				"set members if you run several processes", name, format.Count(perPod, "member")))
 	}
 }
 

@@ -90,7 +90,7 @@ func (s *settingsImporter) newConfigEntry(h settingMatch) mapEntry {
 	if h.line == 0 {
 		pos.DefaultOfFramework = cmp.Or(s.classifiedFileProperties().framework.name, s.detectClient(s.file).Package)
 	}
-	return mapEntry{Key: h.kafkaName, Position: pos, Value: &node{Kind: scalarNode, Position: pos, Text: h.value}}
+	return scalarEntry(h.kafkaName, h.value, pos)
 }
 
 // listTopicNames returns the values of a client's topic and topics keys.

@@ -199,11 +199,10 @@ func (r *parser) reportUnusedLibrarySetting(c *kafkaconfig.ClientCatalog, config
 	switch classification, known := c.ClassifyUnused(e.Key, e.Value.Text); {
 	case known:
 		if e.Key == "max.poll.records" && c.Scope == kafkaconfig.ConsumerScope && c.Library == kafkaconfig.Librdkafka {
-			r.minorWarnings = append(r.minorWarnings, positionedMessage{
-				pos: e.Position, text: "max.poll.records has no effect, because librdkafka applies it only to " +
-					"share consumers; if the application takes several records per call, " +
-					"write processing: {batch: 500}",
-			})
+			r.minorWarnings.add(e.Position,
+				"max.poll.records has no effect, because librdkafka applies it only to "+
+					"share consumers; if the application takes several records per call, "+
+					"write processing: {batch: 500}")
 		}
 		name, value := c.Own(e.Key, e.Value.Text)
 		r.recordIgnoredSetting(c.Scope, config, withText(e, name, value), classification)

@@ -113,13 +113,7 @@ func withTieredStorage(config, tieredStorage *node) *node {
 	enabled := &node{
 		Kind:     mapNode,
 		Position: pos,
-		Entries: []mapEntry{
-			{
-				Key:      kafkaconfig.TieredClusterSetting,
-				Position: pos,
-				Value:    &node{Kind: scalarNode, Position: pos, Text: "true"},
-			},
-		},
+		Entries:  []mapEntry{scalarEntry(kafkaconfig.TieredClusterSetting, "true", pos)},
 	}
 	return withDefaults(enabled, cmp.Or(config, &node{}).Entries)
 }

@@ -35,12 +35,7 @@ func YearlyModelRejection(feature string) string {
 }
 
 func (s *resolver) markUnsupportedByModels(models scenario.ModelSet, n *node, feature string) {
-	if s.isDuplicateProblem(n.Position, "%s", []any{feature}) {
-		return
-	}
-	r := parser{fileName: s.parser.fileName, importedFileNames: s.importedFileNames}
-	r.errorf(n.Position, "%s", feature)
-	for _, p := range r.problems {
+	for _, p := range s.describeOnce(n.Position, "%s", feature) {
 		p.Planes = models
 		s.spec.Unsupported = append(s.spec.Unsupported, p)
 	}

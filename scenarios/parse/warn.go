@@ -74,15 +74,20 @@ func (s *resolver) collectWarnings() {
 // warn records a warning. The message should state what happens and how to fix it. Results store
 // the kind, so it must not change when the message does.
 func (s *resolver) warn(kind diag.Kind, pos position, format string, args ...any) {
-	if s.isDuplicateProblem(pos, format, args) {
-		return
-	}
-	r := parser{fileName: s.parser.fileName, importedFileNames: s.importedFileNames}
-	r.errorf(pos, format, args...)
-	for _, p := range r.problems {
+	for _, p := range s.describeOnce(pos, format, args...) {
 		p.Kind = kind
 		s.spec.Warnings = append(s.spec.Warnings, p)
 	}
+}
+
+// describeOnce returns a message as a problem, or nothing if it was already reported.
+func (s *resolver) describeOnce(pos position, format string, args ...any) []scenario.Problem {
+	if s.isDuplicateProblem(pos, format, args) {
+		return nil
+	}
+	r := parser{fileName: s.parser.fileName, importedFileNames: s.importedFileNames}
+	r.errorf(pos, format, args...)
+	return r.problems
 }
 
 // warnCaveat records a caveat: a warning, printed before the results, that the simulation may

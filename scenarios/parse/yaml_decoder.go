@@ -342,11 +342,9 @@ func (r *parser) warnAboutThousandsSeparator(n *node) {
 	parts := thousandsSeparatorRegex().FindStringSubmatch(n.Text)
 	if parts != nil && n.Kind == scalarNode {
 		number := strings.TrimSuffix(strings.TrimRight(parts[1]+"."+parts[2], "0"), ".")
-		r.minorWarnings = append(r.minorWarnings, positionedMessage{
-			pos: n.Position,
-			text: quantity.Quote(n.Text) + " is read as " + number + strings.TrimSpace(parts[3]) +
-				", because the period is a decimal point; if you mean thousands, write " +
-				parts[1] + parts[2] + parts[3],
-		})
+		r.minorWarnings.add(n.Position,
+			quantity.Quote(n.Text)+" is read as "+number+strings.TrimSpace(parts[3])+
+				", because the period is a decimal point; if you mean thousands, write "+
+				parts[1]+parts[2]+parts[3])
 	}
 }

@@ -88,10 +88,7 @@ func numberPatterns(n *node, k int, isPattern func(string) bool) {
 	if isPattern(n.Text) {
 		n.Text = nameOfCopy(n.Text, k)
 	}
-	for _, item := range n.Items {
-		numberPatterns(item, k, isPattern)
-	}
-	for _, e := range n.Entries {
-		numberPatterns(e.Value, k, isPattern)
+	for _, value := range n.Values() {
+		numberPatterns(value, k, isPattern)
 	}
 }

@@ -138,12 +138,7 @@ func (w *overrideWalker) setAtPath(n *node, path string, v *node) {
 		w.setInMap(n, path, v)
 	case scalarNode:
 		if key := shorthandKey(w.visitedPath); key != "" && !w.expandsNothing {
-			value := *n
-			*n = node{
-				Kind:     mapNode,
-				Position: n.Position,
-				Entries:  []mapEntry{{Key: key, Position: n.Position, Value: &value}},
-			}
+			expandShorthand(n, key)
 			w.setInMap(n, path, v)
 			return
 		}
@@ -175,8 +170,8 @@ func (w *overrideWalker) addForwardingProducer(producers *node, path string) boo
 	if g.index < 0 || groups.Items[g.index].Get("forward") == nil {
 		return false
 	}
-	name := &node{Kind: scalarNode, Position: w.pos, Text: path[:g.nameLength]}
-	entry := &node{Kind: mapNode, Position: w.pos, Entries: []mapEntry{{Key: "name", Position: w.pos, Value: name}}}
+	entry := &node{Kind: mapNode, Position: w.pos}
+	setDefault(entry, "name", path[:g.nameLength], w.pos)
 	producers.Items = append(producers.Items, entry)
 	return true
 }
@@ -229,7 +224,7 @@ func (w *overrideWalker) setInMap(n *node, path string, v *node) {
 		child = &node{Kind: mapNode, Position: w.pos}
 		w.setAtPath(child, rest, v)
 	}
-	n.Entries = append(n.Entries, mapEntry{Key: key, Position: w.pos, Value: child})
+	addEntry(n, key, w.pos, child)
 }
 
 // isNextFault reports whether an override adds a fault: v is a mapping, and path is the list's first free index.

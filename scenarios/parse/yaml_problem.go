@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"regexp"
@@ -96,9 +97,9 @@ type parser struct {
 	kafkaSettings       settingNameIndex // index of all Kafka setting names; nil until a config file is imported
 	acceptedSettings    map[string]bool  // set of Kafka setting names in the scenario that were kept for decoding
 	// warnings that are less important than caveats, such as skipped Spring profiles
-	minorWarnings []positionedMessage
+	minorWarnings messageList
 	// warnings that the simulation may differ from what the files specify (Problem.Doubt)
-	caveats           []positionedMessage
+	caveats           messageList
 	zooKeeperClusters []string // names of the clusters that use ZooKeeper
 	zooKeeperSessions []string // names of the clusters whose session timeout is that of ZooKeeper
 	kraftClusters     []string // names of the clusters whose settings or manifests show KRaft
@@ -233,10 +234,7 @@ func (r *parser) sortedProblems() []scenario.Problem {
 
 // compareByPosition orders problems by line and column.
 func compareByPosition(a, b scenario.Problem) int {
-	if a.Line != b.Line {
-		return a.Line - b.Line
-	}
-	return a.Column - b.Column
+	return cmp.Or(a.Line-b.Line, a.Column-b.Column)
 }
 
 // maxSuggestionCandidates limits how many known names are compared with an unknown one.

@@ -196,17 +196,7 @@ func cloneCopyForOverride(n *node, number int) *node {
 }
 
 func cloneNode(n *node) *node {
-	out := *n
-	setOverriddenCopies(&out, nil)
-	out.Items = make([]*node, len(n.Items))
-	for i, item := range n.Items {
-		out.Items[i] = cloneNode(item)
-	}
-	out.Entries = make([]mapEntry, len(n.Entries))
-	for i, e := range n.Entries {
-		out.Entries[i] = mapEntry{Key: e.Key, Position: e.Position, Value: cloneNode(e.Value)}
-	}
-	return &out
+	return n.Transformed(func(clone *node) { setOverriddenCopies(clone, nil) })
 }
 
 // markRepeated marks all positions within a list entry that has a count: key, so that a problem

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/dependency"
 	"github.com/kafkasim/kafkasim/internal/regex"
@@ -62,11 +63,9 @@ func (r *reader) addApplicationFile(f File, all []Property) {
 // clients. Dashboards, schemas and translations mention Kafka only in their values.
 func mayConfigureClient(f File, all []Property) bool {
 	concernsClient := func(name string) bool {
-		name = strings.ToLower(name)
-		return slices.ContainsFunc([]string{
+		return clue.ContainsAny(strings.ToLower(name),
 			"kafka", "acks", "bootstrap", "broker", "topic", "produc", "consum", "connector", "messaging", "stream",
-			"sarama", "group", "offset", "idempot", "linger",
-		}, func(word string) bool { return strings.Contains(name, word) })
+			"sarama", "group", "offset", "idempot", "linger")
 	}
 	_, isApplication := configfile.ProfileOfFile(f.Path)
 	return isApplication || f.IsNamed || isEnvFile(f.Path) || concernsClient(path.Base(f.Path)) ||

@@ -228,12 +228,9 @@ func (r *reader) addServerProperties(f File, all []Property) {
 
 // canJoin reports whether a node lists the same quorum as other nodes, and has an ID of its own.
 func (n node) canJoin(others []node) bool {
-	quorum := func(n node) string {
-		return firstPresent(n.get("controller.quorum.voters"), n.get("zookeeper.connect"),
-			n.get("controller.quorum.bootstrap.servers")).Value
-	}
+	quorum := n.quorumList().Value
 	id := n.get("node.id", "broker.id").Value
-	return quorum(n) != "" && id != "" && quorum(n) == quorum(others[0]) &&
+	return quorum != "" && id != "" && quorum == others[0].quorumList().Value &&
 		!slices.ContainsFunc(others, func(other node) bool { return other.get("node.id", "broker.id").Value == id })
 }
 

@@ -92,11 +92,8 @@ func (r *reader) checkVendoredCharts() {
 }
 
 func (r *reader) noteUnknownChart(remote *RemoteChart, at configfile.Location) {
-	r.Notes = AppendNote(r.Notes, Note{
-		Location: at, AffectsDurability: true, IsUnread: true,
-		Text: "not read: the templates and defaults of the chart " + remote.Name +
-			" are not among the files; vendor it, or pass the output of `helm template`",
-	})
+	r.note(at, true, "not read: the templates and defaults of the chart %s are not among the files; "+
+		"vendor it, or pass the output of `helm template`", remote.Name)
 }
 
 // importChartAsApplication imports the values of an unknown chart as the settings of a Kafka client. It reports
@@ -427,12 +424,7 @@ func (r *reader) importHelmRelease(n *yamltree.Node) {
 		remote.IsIncomplete = remote.IsIncomplete || err != nil
 	}
 	if remote.IsIncomplete && IsNamedAfterBrokers(remote.Name) {
-		r.Notes = AppendNote(r.Notes, Note{
-			Location:          remote.Location,
-			AffectsDurability: true,
-			IsUnread:          true,
-			Text:              "not read: the values that this release takes from other files or parameters",
-		})
+		r.note(remote.Location, true, "not read: the values that this release takes from other files or parameters")
 	}
 	r.importRemoteChart(remote)
 }

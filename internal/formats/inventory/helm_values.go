@@ -313,12 +313,8 @@ func (r *reader) describeChartSettings(v *chartValues, c *Cluster) {
 		all, ok := v.settingsAt(k)
 		if n := v.at(k.path); !ok || (k.role == roleExternalConfig && n.TrimmedText() != "") {
 			v.hasDefaults = false
-			r.Notes = AppendNote(r.Notes, Note{
-				Location: configfile.LocationOf(n), AffectsDurability: true, IsUnread: true,
-				Text: "not read: the broker settings in " + v.spell(k.path) +
-					" come from a template or another resource; " +
-					"pass the output of `helm template` with that resource",
-			})
+			r.note(configfile.LocationOf(n), true, "not read: the broker settings in %s come from a template or "+
+				"another resource; pass the output of `helm template` with that resource", v.spell(k.path))
 		}
 		c.Settings = configfile.Override(c.Settings, v.passedToKafka(all))
 		if k.role == roleSetting && k.fallback != "" {

@@ -11,10 +11,6 @@ import (
 
 var brokerNameRegex = regex.Lazy(`(?i)(^brokers?|kafka([_-](broker|node|server|pool)s?)?)[_-]?\d*$`)
 
-func isNameForBrokers(name string) bool {
-	return brokerNameRegex().MatchString(name)
-}
-
 // describeBrokerHardware sets the instance type and the volume throughput of a Strimzi cluster, if
 // all its broker pools agree on them.
 func (r *reader) describeBrokerHardware(c *Cluster, pools []strimzi.NodePool) {

@@ -69,7 +69,7 @@ func (r *reader) importVirtualMachines(m *terraformModule, b *hclsyntax.Block) {
 	}
 	list := &r.machines
 	switch {
-	case len(found.scripts) > 0 || isNameForBrokers(found.name):
+	case len(found.scripts) > 0 || brokerNameRegex().MatchString(found.name):
 	case zooKeeperMachineRegex().MatchString(found.name):
 		list = &r.zooKeeperMachines
 	default:

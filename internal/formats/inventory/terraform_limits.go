@@ -43,9 +43,7 @@ func (r *reader) newTerraformMeter() *terraformMeter {
 		if isWholeModule {
 			text = "not read from here on: the module takes too long to evaluate, or has too many instances"
 		}
-		r.Notes = AppendNote(r.Notes, Note{
-			Location: locationOf(at), Text: text, AffectsDurability: isWholeModule, IsUnread: true,
-		})
+		r.note(locationOf(at), isWholeModule, "%s", text)
 	}
 	return &terraformMeter{
 		moduleSteps: maxModuleSteps, copies: map[hclsyntax.Expression]hclsyntax.Expression{}, report: report,

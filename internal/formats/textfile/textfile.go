@@ -4,10 +4,11 @@ package textfile
 
 import (
 	"bytes"
-	"encoding/binary"
 	"strings"
-	"unicode/utf16"
 	"unicode/utf8"
+
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
 // Normalize returns source as UTF-8 without a byte order mark. If lines end with a bare carriage
@@ -45,20 +46,7 @@ func Decode(source []byte) string {
 }
 
 func decodeByByteOrderMark(source []byte) []byte {
-	var order binary.ByteOrder
-	switch {
-	case bytes.HasPrefix(source, []byte{0xef, 0xbb, 0xbf}):
-		return source[3:]
-	case bytes.HasPrefix(source, []byte{0xff, 0xfe}):
-		order = binary.LittleEndian
-	case bytes.HasPrefix(source, []byte{0xfe, 0xff}):
-		order = binary.BigEndian
-	default:
-		return source
-	}
-	units := make([]uint16, 0, len(source)/2)
-	for rest := source[2:]; len(rest) >= 2; rest = rest[2:] {
-		units = append(units, order.Uint16(rest))
-	}
-	return []byte(string(utf16.Decode(units)))
+	text, _, _ := transform.Bytes(unicode.BOMOverride(transform.Nop), source) // Invalid input is replaced.
+	// A byte that a shell has appended to UTF-16, such as a newline, is half a character.
+	return bytes.TrimSuffix(text, []byte(string(utf8.RuneError)))
 }
