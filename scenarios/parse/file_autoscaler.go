@@ -155,17 +155,13 @@ func mapAndListAutoscalerFields(f *rawAutoscaler, hasBehavior, hasSteps bool) (f
 			"additional metrics, such as [{metric: cpu, target: 70 %}]; " +
 				"the metric that requires the most consumers wins",
 			false,
-			listDecoder(&f.extraMetrics, maxListEntries, func(m *yamlValue[rawExtraMetric]) decoder {
-				return mapDecoder(m, extraMetricSchema)
-			}),
+			mapListDecoder(&f.extraMetrics, maxListEntries, extraMetricSchema),
 		})
 	}
 	if hasSteps {
 		fields = append(fields, mapField{
 			"steps", "the group size by time of day, such as [{at: 6 h, members: 200}, {at: 22 h, members: 50}]", false,
-			listDecoder(&f.scheduleSteps, maxListEntries, func(m *yamlValue[rawScheduleStep]) decoder {
-				return mapDecoder(m, scheduleStepSchema)
-			}),
+			mapListDecoder(&f.scheduleSteps, maxListEntries, scheduleStepSchema),
 		})
 	}
 	return fields
@@ -330,13 +326,4 @@ func scheduleStepSchema(f *rawScheduleStep) mapSchema {
 		},
 		{"members", "the number of consumers from that time on", true, intDecoder(&f.members, 1, maxClients)},
 	}}
-}
-
-// wordDecoder returns a decoder that accepts one of the given words.
-func wordDecoder(dst *yamlValue[string], words ...string) decoder {
-	var choices []enumChoice[string]
-	for _, word := range words {
-		choices = append(choices, enumChoice[string]{word, word})
-	}
-	return enumDecoder(dst, choices...)
 }

@@ -55,17 +55,13 @@ func scalingRulesSchema(f *rawScalingRules) mapSchema {
 			toleranceDecoder(&f.tolerance),
 		},
 		{"selectPolicy", "which policy applies if there are several (default: Max)", false, enumDecoder(&f.selectPolicy,
-			enumChoice[autoscale.SelectPolicy]{"Max", autoscale.SelectMax},
-			enumChoice[autoscale.SelectPolicy]{"Min", autoscale.SelectMin}, enumChoice[autoscale.SelectPolicy]{
-				"Disabled", autoscale.SelectDisabled,
-			})},
+			choice("Max", autoscale.SelectMax),
+			choice("Min", autoscale.SelectMin), choice("Disabled", autoscale.SelectDisabled))},
 		{
 			"policies",
 			"limits on the rate of scaling, such as [{type: Pods, value: 4, periodSeconds: 15}]",
 			false,
-			listDecoder(&f.policies, maxListEntries, func(p *yamlValue[rawScalingPolicy]) decoder {
-				return mapDecoder(p, scalingPolicySchema)
-			}),
+			mapListDecoder(&f.policies, maxListEntries, scalingPolicySchema),
 		},
 	}}
 }

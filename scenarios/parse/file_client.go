@@ -104,7 +104,7 @@ func producerSchema(f *rawProducer) mapSchema {
 			"where records wait for their acknowledgement; an outbox, or the log of change data capture, " +
 				"outlasts crashes and failed sends (default: memory)",
 			false,
-			enumDecoder(&f.hasOutbox, enumChoice[bool]{"memory", false}, enumChoice[bool]{"outbox", true}),
+			switchDecoder(&f.hasOutbox, "memory", "outbox"),
 		},
 		{
 			"checkpoint_interval",
@@ -140,12 +140,12 @@ func producerSchema(f *rawProducer) mapSchema {
 				"sends the next record, and rate is an upper limit (default: poisson)",
 			false,
 			enumDecoder(&f.arrivalProcess,
-				enumChoice[scenario.ArrivalProcess]{"poisson", scenario.PoissonArrivals},
-				enumChoice[scenario.ArrivalProcess]{"even", scenario.EvenlySpacedArrivals},
-				enumChoice[scenario.ArrivalProcess]{"after_ack", scenario.SendAfterAck}),
+				choice("poisson", scenario.PoissonArrivals),
+				choice("even", scenario.EvenlySpacedArrivals),
+				choice("after_ack", scenario.SendAfterAck)),
 		},
 		{"keys", "the record keys, such as {count: 10000, skew: 0.9} (default: none)", false, unionDecoder{
-			scalar: enumDecoder(&f.hasNoRecordKeys, enumChoice[bool]{"none", true}),
+			scalar: enumDecoder(&f.hasNoRecordKeys, choice("none", true)),
 			object: mapDecoder(&f.keys, recordKeysSchema),
 		}.toDecoder()},
 		{
@@ -174,9 +174,9 @@ func producerSchema(f *rawProducer) mapSchema {
 			"how records without a key are assigned to partitions (default: default)",
 			false,
 			enumDecoder(&f.partitioner,
-				enumChoice[scenario.Partitioner]{"default", scenario.DefaultPartitioner},
-				enumChoice[scenario.Partitioner]{"avoid_under_replicated", scenario.AvoidUnderReplicated},
-				enumChoice[scenario.Partitioner]{"avoid_unavailable", scenario.AvoidUnavailable}),
+				choice("default", scenario.DefaultPartitioner),
+				choice("avoid_under_replicated", scenario.AvoidUnderReplicated),
+				choice("avoid_unavailable", scenario.AvoidUnavailable)),
 		},
 		{"user", "the entry of users whose quotas apply (default: none)", false, nameDecoder(&f.user)},
 		{
@@ -224,7 +224,7 @@ func clientVersionField(dst *yamlValue[kafkaconfig.LibraryVersion]) mapField {
 func clientLibraryDecoder(dst *yamlValue[scenario.Client]) decoder {
 	var choices []enumChoice[scenario.Client]
 	for _, l := range kafkaconfig.ClientLibraries {
-		choices = append(choices, enumChoice[scenario.Client]{l.Name(), l})
+		choices = append(choices, choice(l.Name(), l))
 	}
 	known := enumDecoder(dst, choices...)
 	return decoder{schema: known.schema, decode: func(r *parser, label string, n *node) {
@@ -336,10 +336,10 @@ func consumerGroupSchema(f *rawConsumerGroup) mapSchema {
 			"the rebalance protocol, or share for a share group (default: eager for java, cooperative for franz-go)",
 			false,
 			enumDecoder(&f.protocol,
-				enumChoice[scenario.Protocol]{"eager", scenario.Eager},
-				enumChoice[scenario.Protocol]{"cooperative", scenario.Cooperative},
-				enumChoice[scenario.Protocol]{"consumer", scenario.ConsumerProtocol},
-				enumChoice[scenario.Protocol]{"share", scenario.ShareProtocol}),
+				choice("eager", scenario.Eager),
+				choice("cooperative", scenario.Cooperative),
+				choice("consumer", scenario.ConsumerProtocol),
+				choice("share", scenario.ShareProtocol)),
 		},
 		{
 			"processing",
@@ -348,19 +348,17 @@ func consumerGroupSchema(f *rawConsumerGroup) mapSchema {
 			processingDecoder(&f.processing),
 		},
 		{"commit", "when offsets are committed (default: after_processing)", false, enumDecoder(&f.commitMode,
-			enumChoice[scenario.CommitMode]{"after_processing", scenario.CommitAfterProcessing},
-			enumChoice[scenario.CommitMode]{"after_each_poll", scenario.CommitAfterEachPoll},
-			enumChoice[scenario.CommitMode]{"before_processing", scenario.CommitBeforeProcessing})},
+			choice("after_processing", scenario.CommitAfterProcessing),
+			choice("after_each_poll", scenario.CommitAfterEachPoll),
+			choice("before_processing", scenario.CommitBeforeProcessing))},
 		{
 			"delivery",
 			"the delivery guarantee; exactly_once requires forward (default: at_least_once, " +
 				"unless commit implies otherwise)",
 			false,
 			enumDecoder(&f.deliveryGuarantee,
-				enumChoice[scenario.Delivery]{"at_most_once", scenario.AtMostOnce},
-				enumChoice[scenario.Delivery]{"at_least_once", scenario.AtLeastOnce}, enumChoice[scenario.Delivery]{
-					"exactly_once", scenario.ExactlyOnce,
-				}),
+				choice("at_most_once", scenario.AtMostOnce),
+				choice("at_least_once", scenario.AtLeastOnce), choice("exactly_once", scenario.ExactlyOnce)),
 		},
 		{
 			"client",
@@ -375,7 +373,7 @@ func consumerGroupSchema(f *rawConsumerGroup) mapSchema {
 				"(default: none)",
 			false,
 			enumDecoder(&f.hasFramework,
-				enumChoice[bool]{"streams", true}, enumChoice[bool]{"connect", true}, enumChoice[bool]{"spring", true}),
+				choice("streams", true), choice("connect", true), choice("spring", true)),
 		},
 		{"user", "the entry of users whose quotas apply (default: none)", false, nameDecoder(&f.user)},
 		{
@@ -471,9 +469,9 @@ func processingSchema(f *rawProcessing) mapSchema {
 			durationDecoder(&f.meanTime, 0),
 		},
 		{"distribution", "the distribution of the processing time (default: fixed)", false, enumDecoder(&f.distribution,
-			enumChoice[scenario.Distribution]{"fixed", scenario.FixedDistribution},
-			enumChoice[scenario.Distribution]{"exponential", scenario.ExponentialDistribution},
-			enumChoice[scenario.Distribution]{"lognormal", scenario.LognormalDistribution})},
+			choice("fixed", scenario.FixedDistribution),
+			choice("exponential", scenario.ExponentialDistribution),
+			choice("lognormal", scenario.LognormalDistribution))},
 		{"p99", "the 99th percentile of a lognormal processing time", false, durationDecoder(&f.p99Time, 1)},
 		{
 			"threads",
@@ -540,10 +538,10 @@ func rateCurveSchema(f *rawRateCurve) mapSchema {
 	}
 	return mapSchema{"a rate", []mapField{
 		{"shape", "one of constant, diurnal, steps, trace", true, enumDecoder(&f.shape,
-			enumChoice[scenario.RateShape]{"constant", scenario.ConstantRate},
-			enumChoice[scenario.RateShape]{"diurnal", scenario.DiurnalRate},
-			enumChoice[scenario.RateShape]{"steps", scenario.StepRate},
-			enumChoice[scenario.RateShape]{"trace", scenario.TraceRate})},
+			choice("constant", scenario.ConstantRate),
+			choice("diurnal", scenario.DiurnalRate),
+			choice("steps", scenario.StepRate),
+			choice("trace", scenario.TraceRate))},
 		{"rate", "constant: the rate, such as 2000/s", false, recordRateDecoder(&f.rate, f.meanRecordSize)},
 		{"peak", "diurnal: the peak rate, such as 1M/s", false, recordRateDecoder(&f.peakRate, f.meanRecordSize)},
 		{
@@ -598,9 +596,7 @@ func rateCurveSchema(f *rawRateCurve) mapSchema {
 			"bursts",
 			"short spikes on top of the curve, such as [{at: 3 h, factor: 3, rise: 1 min, hold: 10 min, decay: 5 min}]",
 			false,
-			listDecoder(&f.bursts, maxListEntries, func(b *yamlValue[rawBurst]) decoder {
-				return mapDecoder(b, burstSchema)
-			}),
+			mapListDecoder(&f.bursts, maxListEntries, burstSchema),
 		},
 	}}
 }

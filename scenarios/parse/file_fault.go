@@ -83,9 +83,7 @@ func faultSchema(f *rawFault) mapSchema {
 			false,
 			unionDecoder{
 				scalar: stringDecoder(&f.destination),
-				list: listDecoder(&f.targetBrokers, maxBrokers, func(b *yamlValue[int]) decoder {
-					return intDecoder(b, 1, maxBrokers)
-				}),
+				list:   listDecoder(&f.targetBrokers, maxBrokers, brokerIDDecoder),
 			}.toDecoder(),
 		},
 		{
@@ -178,7 +176,7 @@ func faultSchema(f *rawFault) mapSchema {
 			"protocol",
 			"rolling_restart of consumers: the rebalance protocol that they restart with",
 			false,
-			enumDecoder(&f.newGroupProtocol, enumChoice[scenario.Protocol]{"consumer", scenario.ConsumerProtocol}),
+			enumDecoder(&f.newGroupProtocol, choice("consumer", scenario.ConsumerProtocol)),
 		},
 		{
 			"process",
@@ -219,7 +217,7 @@ func faultSchema(f *rawFault) mapSchema {
 		},
 		{
 			"each",
-			"random faults: the type of component that fails independently: " + failingComponentListText(),
+			"random faults: the type of component that fails independently: " + failingComponentList,
 			false,
 			enumDecoder(&f.failingComponentKind, failingComponentChoices...),
 		},
@@ -344,7 +342,7 @@ func fleetSchema(f *rawFleetFailures) mapSchema {
 				"failures that objectives leave out: human_error wipes three brokers, which hides the effect of most settings",
 				false,
 				listDecoder(&f.excluded, maxListEntries, func(v *yamlValue[scenario.OptionalFailures]) decoder {
-					return enumDecoder(v, enumChoice[scenario.OptionalFailures]{"human_error", scenario.HumanErrors})
+					return enumDecoder(v, choice("human_error", scenario.HumanErrors))
 				}),
 			},
 			{"cluster", "the affected cluster (default: all)", false, nameDecoder(&f.cluster)},
@@ -395,16 +393,14 @@ var failingComponentChoices = []enumChoice[string]{
 	{"client", "client"},
 }
 
-func failingComponentListText() string {
-	return "broker, disk, machine, rack (or zone), cluster, controller or client"
-}
+const failingComponentList = "broker, disk, machine, rack (or zone), cluster, controller or client"
 
 var machineKindChoices = buildMachineKindChoices()
 
 func buildMachineKindChoices() []enumChoice[scenario.MachineKind] {
 	var words []enumChoice[scenario.MachineKind]
 	for _, m := range scenario.AllMachineKinds {
-		words = append(words, enumChoice[scenario.MachineKind]{m.Name(), m})
+		words = append(words, choice(m.Name(), m))
 	}
 	return words
 }

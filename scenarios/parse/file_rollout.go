@@ -25,9 +25,7 @@ func rolloutSchema(f *rawRollout) mapSchema {
 			"the share of users on the new path over time, such as [{at: 0 s, share: 1 %}, {at: 2 h, " +
 				"share: 5 %}] (default: none)",
 			false,
-			listDecoder(&f.steps, maxRolloutSteps, func(step *yamlValue[rawRolloutStep]) decoder {
-				return mapDecoder(step, rolloutStepSchema)
-			}),
+			mapListDecoder(&f.steps, maxRolloutSteps, rolloutStepSchema),
 		},
 		{
 			"users",

@@ -255,9 +255,8 @@ func clusterSchema(f *rawCluster) mapSchema {
 		},
 		{"brokers", "the number of brokers, or a list with each broker's rack and hardware", true, unionDecoder{
 			scalar: intDecoder(&f.brokerCount, 1, maxBrokers),
-			list: listDecoder(&f.brokerList, maxBrokers, func(b *yamlValue[rawBroker]) decoder {
-				return mapDecoder(b, brokerSchema)
-			}).withExample("[{rack: a}, {rack: b}, {rack: c}]"),
+			list: mapListDecoder(&f.brokerList, maxBrokers, brokerSchema).
+				withExample("[{rack: a}, {rack: b}, {rack: c}]"),
 		}.toDecoder()},
 		{
 			"controllers",
@@ -266,9 +265,8 @@ func clusterSchema(f *rawCluster) mapSchema {
 			false,
 			unionDecoder{
 				scalar: intDecoder(&f.controllerCount, 0, maxControllers),
-				list: listDecoder(&f.controllerList, maxControllers, func(c *yamlValue[rawController]) decoder {
-					return mapDecoder(c, controllerSchema)
-				}).withExample("[{rack: a}, {rack: b}, {rack: c}]"),
+				list: mapListDecoder(&f.controllerList, maxControllers, controllerSchema).
+					withExample("[{rack: a}, {rack: b}, {rack: c}]"),
 			}.toDecoder(),
 		},
 		{
@@ -292,16 +290,14 @@ func clusterSchema(f *rawCluster) mapSchema {
 			"placement of replicas and preferred leaders: kafka is Kafka's assignment for a new topic; " +
 				"balanced spreads them evenly, as Cruise Control does (default: kafka)",
 			false,
-			enumDecoder(&f.isBalanced,
-				enumChoice[bool]{"kafka", false}, enumChoice[bool]{"balanced", true}),
+			switchDecoder(&f.isBalanced, "kafka", "balanced"),
 		},
 		{
 			"logs",
 			"initial contents of the logs: empty, or full for the data that retention would keep at the mean rate, " +
 				"using 7 days if retention is unlimited (default: empty)",
 			false,
-			enumDecoder(&f.hasFullLogs,
-				enumChoice[bool]{"empty", false}, enumChoice[bool]{"full", true}),
+			switchDecoder(&f.hasFullLogs, "empty", "full"),
 		},
 		{
 			"hardware",
@@ -440,9 +436,7 @@ func topicSchema(f *rawTopic) mapSchema {
 				"1]] (default: Kafka's assignment)",
 			false,
 			listDecoder(&f.assignment, maxPartitions, func(p *yamlValue[[]yamlValue[int]]) decoder {
-				return listDecoder(p, maxReplicas, func(b *yamlValue[int]) decoder {
-					return intDecoder(b, 1, maxBrokers)
-				})
+				return listDecoder(p, maxReplicas, brokerIDDecoder)
 			}),
 		},
 		{"config", "Kafka topic settings, such as {min.insync.replicas: 2}", false, configDecoder(&f.config)},
@@ -501,8 +495,7 @@ const restartKeyDescription = "when a rolling_restart stops the next broker: in_
 func operatorSchema(f *rawOperator) mapSchema {
 	return mapSchema{"an operator", []mapField{
 		{"restart", restartKeyDescription, false, unionDecoder{
-			scalar: enumDecoder(&f.usesStrimziRestart, enumChoice[bool]{"in_sync", false},
-				enumChoice[bool]{"strimzi", true}),
+			scalar: switchDecoder(&f.usesStrimziRestart, "in_sync", "strimzi"),
 			object: mapDecoder(&f.restartPause, func(p *rawRestartPause) mapSchema {
 				return mapSchema{
 					"a restart",

@@ -63,7 +63,7 @@ func serviceSchema(f *rawService) mapSchema {
 			"when a publishing service responds: once the record is buffered by its producer, " +
 				"or once it is acknowledged (default: buffered)",
 			false,
-			enumDecoder(&f.waitsForAck, enumChoice[bool]{"buffered", false}, enumChoice[bool]{"acknowledged", true}),
+			switchDecoder(&f.waitsForAck, "buffered", "acknowledged"),
 		},
 	}}
 }
@@ -83,9 +83,7 @@ func serviceTimeSchema(f *rawServiceTime) mapSchema {
 		{"p99", "the 99th percentile, such as 20 ms", false, durationDecoder(&f.p99, 1)},
 		{"mean", "the mean, such as 2 ms", false, durationDecoder(&f.mean, 0)},
 		{"distribution", "the distribution around the mean (default: fixed)", false, enumDecoder(&f.distribution,
-			enumChoice[scenario.Distribution]{"fixed", scenario.FixedDistribution}, enumChoice[scenario.Distribution]{
-				"exponential", scenario.ExponentialDistribution,
-			})},
+			choice("fixed", scenario.FixedDistribution), choice("exponential", scenario.ExponentialDistribution))},
 	}}
 }
 
@@ -125,8 +123,8 @@ func requestSourceSchema(f *rawRequestSource) mapSchema {
 			"arrivals",
 			"how requests are spaced in time (default: poisson)",
 			false,
-			enumDecoder(&f.arrivalProcess, enumChoice[scenario.ArrivalProcess]{"poisson", scenario.PoissonArrivals},
-				enumChoice[scenario.ArrivalProcess]{"even", scenario.EvenlySpacedArrivals}),
+			enumDecoder(&f.arrivalProcess, choice("poisson", scenario.PoissonArrivals),
+				choice("even", scenario.EvenlySpacedArrivals)),
 		},
 		{"timeout", "timeout for each attempt (default: none)", false, durationDecoder(&f.timeout, 1)},
 		{"retries", "number of retries per request (default: 0)", false, intDecoder(&f.retries, 0, maxCallRetries)},

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/diag"
@@ -44,6 +45,8 @@ type resolver struct {
 func (s *resolver) resolve() {
 	f := s.file
 	spec := s.spec
+	s.invalidNames = map[string]bool{}
+	s.topicRangesByPattern = map[string][]topicRange{}
 	spec.Name = f.name.val
 	spec.Description = f.description.val
 	spec.Duration = f.duration.val
@@ -121,9 +124,6 @@ func (s *resolver) resolvePrecision() {
 // as further errors.
 func (s *resolver) recordInvalidName(n *yamlValue[string]) {
 	if n.isSet() && n.node.Kind == scalarNode {
-		if s.invalidNames == nil {
-			s.invalidNames = make(map[string]bool)
-		}
 		s.invalidNames[n.node.Text] = true
 	}
 }
@@ -246,3 +246,43 @@ func indexByName[T any](all []T, name func(*T) string) map[string]int {
 func producerName(p *scenario.Producer) string { return p.Name }
 
 func groupName(g *scenario.Group) string { return g.Name }
+
+// joinNames lists the names of the items with the given indexes.
+func joinNames[T any](all []T, indexes []int, name func(*T) string) string {
+	var names []string
+	for _, i := range indexes {
+		names = append(names, name(&all[i]))
+	}
+	return strings.Join(names, ", ")
+}
+
+// findCycle returns a cycle in the graph of the vertices 0 to count-1, or nil if there is none.
+func findCycle(count int, successors func(int) []int) (cycle []int) {
+	done := make([]bool, count) // done[i] is true once vertex i is known to reach no cycle.
+	var trail []int
+	var hasCycle func(i int) bool
+	hasCycle = func(i int) bool {
+		if done[i] {
+			return false
+		}
+		if at := slices.Index(trail, i); at >= 0 {
+			cycle = trail[at:]
+			return true
+		}
+		trail = append(trail, i)
+		if slices.ContainsFunc(successors(i), hasCycle) {
+			return true
+		}
+		trail = trail[:len(trail)-1]
+		done[i] = true
+		return false
+	}
+	for i := range count {
+		if hasCycle(i) {
+			break
+		}
+	}
+	return cycle
+}
+
+func topicName(t *scenario.Topic) string { return t.Name }

@@ -17,7 +17,7 @@ func (s *resolver) resolveNetworkSides(f *rawFault, cluster int) (sides [2][]sce
 	}
 	if len(f.endpointsByNetworkSide.val) != 2 {
 		s.errorf(f.endpointsByNetworkSide.node.Position, "between has %s; it needs two sides, such as %s",
-			format.Count(len(f.endpointsByNetworkSide.val), "list"), faultKeyExample("between"))
+			format.Count(len(f.endpointsByNetworkSide.val), "list"), faultKeyExamples["between"])
 		return sides
 	}
 
@@ -27,7 +27,7 @@ func (s *resolver) resolveNetworkSides(f *rawFault, cluster int) (sides [2][]sce
 		if side.valid && len(side.val) == 0 {
 			s.errorf(side.node.Position,
 				"between: one side is empty; list at least one target on each side, such as %s",
-				faultKeyExample("between"))
+				faultKeyExamples["between"])
 		}
 		for j := range side.val {
 			text := &side.val[j]

@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/kafkasim/kafkasim/scenarios/diag"
@@ -120,7 +121,7 @@ func (s *resolver) resolveProducerConfig(p *scenario.Producer, v *yamlValue[rawP
 		problems = kafkaconfig.CheckTransactionTimeout(&s.spec.Clusters[s.spec.Topics[p.Topic].Cluster].Config,
 			&p.Config, settings)
 	}
-	s.addProblems(nodeForSettingsProblems(&f.config, &f.clientOptions, v.node), inOwnNames(catalog, problems))
+	s.addProblems(cmp.Or(f.config.node, f.clientOptions.node, v.node), inOwnNames(catalog, problems))
 	return len(problems) == 0
 }
 
@@ -130,11 +131,7 @@ func (s *resolver) resolveProducerConfig(p *scenario.Producer, v *yamlValue[rawP
 func (s *resolver) checkRecordSizeLimit(f *rawLoad, p *scenario.Producer) {
 	name, limit := p.SendSizeLimit()
 	if size := p.RecordSize.Mean; size+scenario.BatchOverheadBytes > limit {
-		n := f.recordSize.node
-		if n == nil {
-			n = f.recordSizeDistribution.val.mean.node
-		}
-		if n != nil {
+		if n := cmp.Or(f.recordSize.node, f.recordSizeDistribution.val.mean.node); n != nil {
 			s.errorf(
 				n.Position, "record_size: a record of %s exceeds %s (%s), so the producer would reject it; "+
 					"lower record_size or raise the limit", format.ExactBytes(size), name, format.ExactBytes(limit),
@@ -143,21 +140,9 @@ func (s *resolver) checkRecordSizeLimit(f *rawLoad, p *scenario.Producer) {
 	}
 }
 
-// nodeForSettingsProblems returns the YAML node to use as the location of a problem with a client's
-// settings, when the problem has no position of its own.
-func nodeForSettingsProblems(config, options *yamlValue[[]scenario.Setting], client *node) *node {
-	switch {
-	case config.isSet():
-		return config.node
-	case options.isSet():
-		return options.node
-	}
-	return client
-}
-
 func (s *resolver) resolveRecordSize(f *rawLoad) scenario.RecordSize {
 	if f.recordSize.valid {
-		return scenario.RecordSize{Mean: f.recordSize.val, P99: f.recordSize.val, Fixed: true}
+		return fixedRecordSize(f.recordSize.val)
 	}
 	mean := &f.recordSizeDistribution.val.mean
 	p99 := &f.recordSizeDistribution.val.p99
@@ -251,7 +236,7 @@ func (s *resolver) resolveConsumerGroup(v *yamlValue[rawConsumerGroup]) scenario
 	g.WorkerSession = s.resolveWorkerSession(&g)
 	s.applyExactlyOnceDefaults(&g)
 	problems = append(problems, s.resolveShareGroup(&g, f, shareSettings)...)
-	s.addProblems(nodeForSettingsProblems(&f.config, &f.clientOptions, v.node),
+	s.addProblems(cmp.Or(f.config.node, f.clientOptions.node, v.node),
 		inOwnNames(s.groupCatalog(&g), problems))
 	return g
 }
@@ -368,17 +353,11 @@ func (s *resolver) resolveWrittenRateCurve(f *rawLoad) scenario.RateCurve {
 	return out
 }
 
-func rateKeyExample(key string) string {
-	switch key {
-	case "rate":
-		return "rate: 2000/s"
-	case "peak":
-		return "peak: 1M/s"
-	case "peak_to_trough":
-		return "peak_to_trough: 5"
-	default:
-		return "steps: [{at: 0 s, rate: 100/s}, {at: 1 min, rate: 200/s}]"
-	}
+var rateKeyExamples = map[string]string{
+	"rate":           "rate: 2000/s",
+	"peak":           "peak: 1M/s",
+	"peak_to_trough": "peak_to_trough: 5",
+	"steps":          "steps: [{at: 0 s, rate: 100/s}, {at: 1 min, rate: 200/s}]",
 }
 
 // checkRateCurveKeys checks that a rate curve has the required keys of its shape and no keys of
@@ -403,7 +382,7 @@ func (s *resolver) checkRateCurveKeys(c *rawRateCurve, n *node) {
 			given := n.Use(key)
 			switch {
 			case selected && given == nil && slices.Contains(x.requiredKeys, key):
-				s.errorf(n.Position, "%s is missing in a rate of shape %s; add %s", key, x.name, rateKeyExample(key))
+				s.errorf(n.Position, "%s is missing in a rate of shape %s; add %s", key, x.name, rateKeyExamples[key])
 			case !selected && given != nil:
 				s.errorf(given.Position, "%s applies only to shape: %s; remove it, or change the shape", key, x.name)
 			}

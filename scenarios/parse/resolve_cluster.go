@@ -106,10 +106,7 @@ func (s *resolver) resolveRacks(f *rawCluster, brokers int) []string {
 		names = append(names, f.rackNames.val[i].val)
 	}
 	s.checkUniqueNames("rack", given)
-	n := f.rackCount.node
-	if f.rackNames.isSet() {
-		n = f.rackNames.node
-	}
+	n := cmp.Or(f.rackNames.node, f.rackCount.node)
 	if brokers > 0 && len(names) > max(brokers+len(f.controllerList.val), f.controllerCount.val) {
 		s.errorf(n.Position, "racks: %d racks are too many for %s; each rack needs at least one broker",
 			len(names), format.Count(brokers, "broker"))

@@ -133,7 +133,7 @@ func (s *resolver) checkFaultKeys(f *rawFault, n *node, rule scenario.FaultSynta
 		case given == nil && key == "to" && kind == scenario.Reassign:
 			s.errorf(n.Position, "to is missing in a reassign; add the destination brokers, such as to: [4, 5, 6]")
 		case given == nil && slices.Contains(rule.RequiredKeys, key):
-			s.errorf(n.Position, "%s is missing in %s; add %s", key, faultKindWithArticle(kind), faultKeyExample(key))
+			s.errorf(n.Position, "%s is missing in %s; add %s", key, faultKindWithArticle(kind), faultKeyExamples[key])
 		case given == nil || slices.Contains(rule.RequiredKeys, key) || slices.Contains(rule.OptionalKeys, key):
 		case key == "between" && rule.AllowsBetweenKey:
 		default:
@@ -143,29 +143,17 @@ func (s *resolver) checkFaultKeys(f *rawFault, n *node, rule scenario.FaultSynta
 	}
 }
 
-func faultKeyExample(key string) string {
-	switch key {
-	case "between":
-		return "between: [[broker 1], [broker 2, broker 3]]"
-	case "delay":
-		return "delay: 50 ms"
-	case "loss":
-		return "loss: 5 %"
-	case "factor":
-		return "factor: 10"
-	case "share":
-		return "share: 10 %"
-	case "topic":
-		return "topic: NAME"
-	case "partitions":
-		return "the new total, such as partitions: 24"
-	case "count":
-		return "count: 3"
-	case "to":
-		return "to: cluster NAME"
-	default:
-		return "config: {min.insync.replicas: 1}"
-	}
+var faultKeyExamples = map[string]string{
+	"between":    "between: [[broker 1], [broker 2, broker 3]]",
+	"delay":      "delay: 50 ms",
+	"loss":       "loss: 5 %",
+	"factor":     "factor: 10",
+	"share":      "share: 10 %",
+	"topic":      "topic: NAME",
+	"partitions": "the new total, such as partitions: 24",
+	"count":      "count: 3",
+	"to":         "to: cluster NAME",
+	"config":     "config: {min.insync.replicas: 1}",
 }
 
 // describeKindsWithKey returns a hint that lists the fault kinds that accept a key.
@@ -188,7 +176,7 @@ func (s *resolver) resolveFaultTarget(v *yamlValue[rawFault], rule scenario.Faul
 	switch {
 	case kind == scenario.NetworkPartition && f.target.isSet():
 		s.errorf(f.target.node.Position, "target: a network partition has two sides instead of a target; write %s",
-			faultKeyExample("between"))
+			faultKeyExamples["between"])
 	case f.endpointsByNetworkSide.isSet() && f.target.isSet():
 		s.errorf(f.target.node.Position, "target and between are both set; keep one")
 	case f.target.valid:
@@ -203,7 +191,7 @@ func (s *resolver) resolveFaultTarget(v *yamlValue[rawFault], rule scenario.Faul
 	default:
 		sides := ""
 		if rule.AllowsBetweenKey {
-			sides = ", or two sides such as " + faultKeyExample("between")
+			sides = ", or two sides such as " + faultKeyExamples["between"]
 		}
 		s.errorf(v.node.Position, "target is missing in %s; add one of %s%s",
 			faultKindWithArticle(kind), formatTargetKinds(rule.AllowedTargets), sides)
@@ -288,15 +276,11 @@ func (s *resolver) resolveConfigChange(out *scenario.Fault, v *yamlValue[rawFaul
 	case !f.topic.valid:
 		return
 	}
-	topic, err := s.lookupTopic(name, cluster)
-	if err != nil {
-		s.errorf(n.Position, "topic: %s %v", quantity.QuoteName(name), err)
+	if !s.resolveFaultTopic(out, name, n, cluster) {
 		return
 	}
-	out.Topic = topic
-	out.Target.Cluster = s.spec.Topics[topic].Cluster
 	if !s.hasTooManyProblems() {
-		_, problems := kafkaconfig.DecodeTopicConfig(s.spec.Topics[topic].Config, f.config.val)
+		_, problems := kafkaconfig.DecodeTopicConfig(s.spec.Topics[out.Topic].Config, f.config.val)
 		s.addProblems(f.config.node, problems)
 	}
 	for _, setting := range f.config.val {
@@ -311,7 +295,7 @@ func (s *resolver) resolveConfigChange(out *scenario.Fault, v *yamlValue[rawFaul
 	}
 	if f.config.valid && len(f.config.val) == 0 {
 		s.errorf(f.config.node.Position, "config is empty; add the settings to change, such as %s",
-			faultKeyExample("config"))
+			faultKeyExamples["config"])
 	}
 }
 
@@ -326,21 +310,14 @@ func (s *resolver) resolveAddPartitions(out *scenario.Fault, v *yamlValue[rawFau
 		s.errorf(duration.Position,
 			"duration does not apply to add_partitions, because partitions cannot be removed; remove it")
 	}
-	if !f.topic.valid {
+	if !f.topic.valid || !s.resolveFaultTopic(out, f.topic.val, f.topic.node, cluster) {
 		return
 	}
-	topic, err := s.lookupTopic(f.topic.val, cluster)
-	if err != nil {
-		s.errorf(f.topic.node.Position, "topic: %s %v", quantity.QuoteName(f.topic.val), err)
-		return
-	}
-	out.Topic = topic
-	out.Target.Cluster = s.spec.Topics[topic].Cluster
 	out.Partitions = f.newPartitionCount.val
-	current := s.spec.Topics[topic].Partitions
+	current := s.spec.Topics[out.Topic].Partitions
 	for i := range s.spec.Faults {
 		before := &s.spec.Faults[i]
-		if before.Kind == scenario.AddPartitions && before.Topic == topic && before.At <= out.At {
+		if before.Kind == scenario.AddPartitions && before.Topic == out.Topic && before.At <= out.At {
 			current = max(current, before.Partitions)
 		}
 	}
@@ -370,4 +347,16 @@ func buildFaultKindChoices() []enumChoice[scenario.FaultKind] {
 		words = append(words, enumChoice[scenario.FaultKind]{t.Name, scenario.FaultKind(i + 1)})
 	}
 	return words
+}
+
+// resolveFaultTopic sets the topic that a fault changes, and reports whether it exists.
+func (s *resolver) resolveFaultTopic(out *scenario.Fault, name string, n *node, cluster int) bool {
+	topic, err := s.lookupTopic(name, cluster)
+	if err != nil {
+		s.errorf(n.Position, "topic: %s %v", quantity.QuoteName(name), err)
+		return false
+	}
+	out.Topic = topic
+	out.Target.Cluster = s.spec.Topics[topic].Cluster
+	return true
 }

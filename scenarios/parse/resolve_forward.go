@@ -2,7 +2,6 @@ package parse
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
@@ -79,9 +78,7 @@ func (s *resolver) newGroupProducer(g *scenario.Group, f *rawConsumerGroup, topi
 				// Kafka Connect enables idempotence for transactions (Worker.exactlyOnceSourceTaskProducerConfigs).
 				continue
 			}
-			if !slices.ContainsFunc(entry.val.config.val, func(x scenario.Setting) bool {
-				return x.Name == h.kafkaName
-			}) {
+			if !kafkaconfig.HasSetting(entry.val.config.val, h.kafkaName) {
 				merged.val.config.val = append(slices.Clip(merged.val.config.val), scenario.Setting{
 					Name: h.kafkaName, Value: h.value, DefaultSource: framework.name,
 				})
@@ -143,66 +140,15 @@ func (s *resolver) checkForwardingCycles() {
 			forwarders[t] = append(forwarders[t], g)
 		}
 	}
-	l := forwardCycleFinder{
-		groups:                  s.spec.Groups,
-		forwardingGroupsByTopic: forwarders,
-		visitStateByGroup:       make([]visitState, len(s.spec.Groups)),
-	}
-	for g := range s.spec.Groups {
-		if cycle := l.findCycle(g); cycle != nil {
-			s.errorf(s.file.consumers.val[cycle[0]].val.forwardTarget.val.topic.node.Position,
-				"forward: records would loop forever through %s; forward to a different topic in one of these groups",
-				strings.Join(l.groupNames(cycle), ", "))
-			return
+	cycle := findCycle(len(s.spec.Groups), func(g int) []int {
+		if to := s.spec.Groups[g].Forward; to != nil {
+			return forwarders[*to]
 		}
-	}
-}
-
-// A visitState is the state of a consumer group in the depth-first search for forwarding cycles.
-type visitState uint8
-
-const (
-	unvisited visitState = iota
-	visiting
-	visited
-)
-
-// A forwardCycleFinder runs a depth-first search for consumer groups that forward records from
-// topic to topic in a cycle.
-type forwardCycleFinder struct {
-	groups                  []scenario.Group
-	forwardingGroupsByTopic map[int][]int
-	visitStateByGroup       []visitState
-	groupsOnPath            []int
-}
-
-// findCycle returns the groups of a cycle that is reachable from group g, or nil.
-func (f *forwardCycleFinder) findCycle(g int) []int {
-	switch f.visitStateByGroup[g] {
-	case visited:
 		return nil
-	case visiting:
-		return f.groupsOnPath[slices.Index(f.groupsOnPath, g):]
-	case unvisited:
+	})
+	if cycle != nil {
+		s.errorf(s.file.consumers.val[cycle[0]].val.forwardTarget.val.topic.node.Position,
+			"forward: records would loop forever through %s; forward to a different topic in one of these groups",
+			joinNames(s.spec.Groups, cycle, groupName))
 	}
-	f.visitStateByGroup[g] = visiting
-	f.groupsOnPath = append(f.groupsOnPath, g)
-	if to := f.groups[g].Forward; to != nil {
-		for _, next := range f.forwardingGroupsByTopic[*to] {
-			if cycle := f.findCycle(next); cycle != nil {
-				return cycle
-			}
-		}
-	}
-	f.visitStateByGroup[g] = visited
-	f.groupsOnPath = f.groupsOnPath[:len(f.groupsOnPath)-1]
-	return nil
-}
-
-func (f *forwardCycleFinder) groupNames(groups []int) []string {
-	names := make([]string, len(groups))
-	for i, g := range groups {
-		names[i] = f.groups[g].Name
-	}
-	return names
 }

@@ -302,7 +302,7 @@ func parseMetricValue(m scenario.Metric, text string) (float64, error) {
 	var err error
 	digits := strings.TrimSpace(strings.TrimPrefix(text, "-"))
 	switch m.Unit {
-	case "s":
+	case "s", "member-seconds", "node-seconds":
 		d, parseErr := quantity.DecodeDuration(text)
 		v = d.Seconds()
 		err = parseErr
@@ -318,10 +318,6 @@ func parseMetricValue(m scenario.Metric, text string) (float64, error) {
 			return 0, fmt.Errorf("%s is compared with %s, but is never above 1; write %s",
 				m.Name, quantity.Quote(text), exampleMetricValue(m))
 		}
-	case "member-seconds", "node-seconds":
-		d, parseErr := quantity.DecodeDuration(text)
-		v = d.Seconds()
-		err = parseErr
 	default:
 		number := text
 		if m.Unit != "" {
@@ -336,25 +332,19 @@ func parseMetricValue(m scenario.Metric, text string) (float64, error) {
 		return 0, fmt.Errorf("%s is compared with %s, but is never negative; write %s",
 			m.Name, quantity.Quote(text), exampleMetricValue(m))
 	case err != nil:
-		return 0, fmt.Errorf("%s is compared with a value that %w", m.Name, metricValueError{text, err, m})
+		return 0, fmt.Errorf("%s is compared with a value that %w", m.Name, metricValueError(m, text, err))
 	}
 	return v, nil
 }
 
-// metricValueError is a parse error that quotes the invalid text and suggests a valid value for the
+// metricValueError returns a parse error that quotes the invalid text and suggests a valid value for the
 // metric.
-type metricValueError struct {
-	text   string
-	err    error
-	metric scenario.Metric
-}
-
-func (e metricValueError) Error() string {
-	if err := quantity.CheckSeparators(e.text); err != nil {
-		return err.Error()
+func metricValueError(m scenario.Metric, text string, cause error) error {
+	if err := quantity.CheckSeparators(text); err != nil {
+		return err
 	}
-	message, _, _ := strings.Cut(e.err.Error(), ";")
-	return fmt.Sprintf("%s: %s; write %s", message, quantity.Quote(e.text), exampleMetricValue(e.metric))
+	message, _, _ := strings.Cut(cause.Error(), ";")
+	return fmt.Errorf("%s: %s; write %s", message, quantity.Quote(text), exampleMetricValue(m))
 }
 
 // exampleMetricValue describes a valid value of the metric, for error messages.
@@ -539,8 +529,8 @@ func (s *resolver) parseMetricLabels(ref metricRef, text string) (metricRef, err
 func (s *resolver) hasLabelValue(label, name string) bool {
 	found := false
 	switch label {
-	case "cluster":
-		found = slices.Contains(s.clusterNames(), name)
+	case "cluster", "step", "traffic", "resource":
+		found = slices.Contains(s.labelValues(label), name)
 	case "topic":
 		found = len(s.topicIndexesByName[name]) > 0
 	case "producer":
@@ -551,12 +541,6 @@ func (s *resolver) hasLabelValue(label, name string) bool {
 		_, found = s.serviceIndexByName[name]
 	case "caller":
 		found = slices.ContainsFunc(s.spec.Requests, func(q scenario.RequestSource) bool { return q.Name == name })
-	case "step":
-		found = slices.Contains(s.rolloutStepNumbers(), name)
-	case "traffic":
-		found = slices.Contains(scenario.TrafficKinds, name)
-	case "resource":
-		found = slices.Contains(resourceLabelValues, name)
 	case "broker":
 		id, err := strconv.Atoi(name)
 		found = err == nil && id >= 1 &&
@@ -571,7 +555,7 @@ func (s *resolver) labelValues(label string) []string {
 	case "cluster":
 		return s.clusterNames()
 	case "topic":
-		return candidateNames(s.spec.Topics, func(t *scenario.Topic) string { return t.Name })
+		return candidateNames(s.spec.Topics, topicName)
 	case "producer":
 		return candidateNames(s.spec.Producers, producerName)
 	case "group":

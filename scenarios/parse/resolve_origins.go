@@ -30,8 +30,8 @@ func (s *resolver) collectOrigins() {
 	}
 	add := func(owner, name string, value int, nodes ...*node) {
 		size := scenario.Size{Owner: owner, Name: name, Value: value}
-		if i := slices.IndexFunc(nodes, func(n *node) bool { return n != nil }); i >= 0 {
-			size.Source = scenario.Setting{Line: nodes[i].Line, ImportLocation: nodes[i].ImportedFrom}
+		if n := cmp.Or(nodes...); n != nil {
+			size.Source = scenario.Setting{Line: n.Line, ImportLocation: n.ImportedFrom}
 		}
 		s.spec.Sizes = append(s.spec.Sizes, size)
 	}

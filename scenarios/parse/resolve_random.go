@@ -85,7 +85,7 @@ func (s *resolver) resolveFaultProcess(
 	for _, key := range []string{"target", "between"} {
 		if given := n.Use(key); given != nil {
 			s.errorf(given.Position, "%s does not apply to a random fault; select what fails with each: %s",
-				key, failingComponentListText())
+				key, failingComponentList)
 		}
 	}
 	switch {

@@ -3,8 +3,6 @@ package parse
 import (
 	"fmt"
 	"math"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
@@ -22,22 +20,18 @@ func (s *resolver) resolveServices() {
 		s.errorf(s.file.services.node.Position,
 			"services is empty; add a service, such as services: {shop: {threads: 50, time: 1 ms}}")
 	}
-	names := make([]string, len(all))
-	for i := range all {
-		names[i] = all[i].name
-	}
 	s.serviceIndexByName = make(map[string]int, len(all))
 	for i := range all {
-		if _, duplicate := s.serviceIndexByName[names[i]]; duplicate {
-			s.errorf(all[i].pos, "the service %s is defined twice; names must be unique", names[i])
+		if _, duplicate := s.serviceIndexByName[all[i].name]; duplicate {
+			s.errorf(all[i].pos, "the service %s is defined twice; names must be unique", all[i].name)
 		}
-		s.serviceIndexByName[names[i]] = i
+		s.serviceIndexByName[all[i].name] = i
 	}
 	instances := 0
 	for i := range all {
 		f := &all[i].value.val
 		v := scenario.Service{
-			Name:      names[i],
+			Name:      all[i].name,
 			Instances: f.instances.orDefault(1),
 			Threads:   f.threads.val,
 			Time:      s.resolveServiceTime(f),
@@ -51,7 +45,7 @@ func (s *resolver) resolveServices() {
 		for _, key := range []string{"timeout", "retries", "backoff"} {
 			if n := all[i].value.node.Use(key); n != nil && !f.calledServices.isSet() {
 				s.errorf(n.Position,
-					"%s applies to downstream calls, but %s makes none; remove it, or add calls: [NAME]", key, names[i])
+					"%s applies to downstream calls, but %s makes none; remove it, or add calls: [NAME]", key, v.Name)
 			}
 		}
 		instances += v.Instances
@@ -190,35 +184,9 @@ func (s *resolver) resolveServiceTime(f *rawService) scenario.ServiceTime {
 // call would never finish.
 func (s *resolver) checkServiceCycles() {
 	all := s.spec.Services
-	done := make([]bool, len(all)) // done[i] is true once service i is known to reach no cycle.
-	var path []int
-	var hasCycle func(i int) bool
-	hasCycle = func(i int) bool {
-		if at := slices.Index(path, i); at >= 0 {
-			path = path[at:]
-			return true
-		}
-		if done[i] {
-			return false
-		}
-		path = append(path, i)
-		if slices.ContainsFunc(all[i].Calls, hasCycle) {
-			return true
-		}
-		path = path[:len(path)-1]
-		done[i] = true
-		return false
-	}
-	for i := range all {
-		if hasCycle(i) {
-			var names []string
-			for _, k := range path {
-				names = append(names, all[k].Name)
-			}
-			s.errorf(s.file.services.val[path[0]].pos,
-				"the services %s call each other in a cycle; remove one of these calls", strings.Join(names, ", "))
-			return
-		}
+	if cycle := findCycle(len(all), func(i int) []int { return all[i].Calls }); cycle != nil {
+		s.errorf(s.file.services.val[cycle[0]].pos,
+			"the services %s call each other in a cycle; remove one of these calls", joinNames(all, cycle, serviceName))
 	}
 }
 

@@ -148,11 +148,8 @@ func parseReplicaTarget(role, partition string) (parsedTarget, error) {
 		kind = scenario.TargetFollowerOf
 	}
 	i := strings.LastIndexByte(partition, '-')
-	if i < 1 {
-		return parsedTarget{}, fmt.Errorf("has no valid partition; write TOPIC-PARTITION, as in %s of events-0", role)
-	}
 	number, err := strconv.Atoi(partition[i+1:])
-	if err != nil || number < 0 {
+	if i < 1 || err != nil || number < 0 {
 		return parsedTarget{}, fmt.Errorf("has no valid partition; write TOPIC-PARTITION, as in %s of events-0", role)
 	}
 	return parsedTarget{kind: kind, idOrIndex: number, name: partition[:i]}, nil

@@ -37,9 +37,6 @@ func (s *resolver) recordRepeatedTopics(a *repeatInfo, topic, cluster int) {
 	if a.copyNumber != 1 {
 		return
 	}
-	if s.topicRangesByPattern == nil {
-		s.topicRangesByPattern = make(map[string][]topicRange)
-	}
 	s.topicRangesByPattern[a.namePattern] = append(s.topicRangesByPattern[a.namePattern],
 		topicRange{topic, a.copyCount, cluster})
 }
@@ -100,9 +97,7 @@ func (s *resolver) matchTopics(pattern string, cluster int) ([]int, error) {
 		matches = append(matches, i)
 	}
 	if len(matches) == 0 {
-		names := append(s.topicPatterns(), candidateNames(s.spec.Topics, func(t *scenario.Topic) string {
-			return t.Name
-		})...)
+		names := append(s.topicPatterns(), candidateNames(s.spec.Topics, topicName)...)
 		return nil, fmt.Errorf("matches no topic; %s", s.suggestName(pattern, names, "topics"))
 	}
 	return matches, nil

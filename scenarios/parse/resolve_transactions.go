@@ -13,7 +13,7 @@ import (
 func (s *resolver) settingsWithTransactionalID(c *kafkaconfig.ClientCatalog, f *rawProducer) []scenario.Setting {
 	const id = "transactional.id"
 	settings := f.config.val
-	if !f.transactions.valid || slices.ContainsFunc(settings, func(x scenario.Setting) bool { return x.Name == id }) {
+	if !f.transactions.valid || kafkaconfig.HasSetting(settings, id) {
 		return settings
 	}
 	pos := f.transactions.node.Position

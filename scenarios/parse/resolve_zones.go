@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
@@ -22,7 +23,7 @@ func (f *rawZones) field(processes string) mapField {
 			"so they survive every rack_loss)",
 		false,
 		unionDecoder{
-			scalar: enumDecoder(&f.isAll, enumChoice[bool]{"all", true}),
+			scalar: enumDecoder(&f.isAll, choice("all", true)),
 			list:   listDecoder(&f.names, maxBrokers, nameDecoder),
 		}.toDecoder(),
 	}
@@ -31,12 +32,10 @@ func (f *rawZones) field(processes string) mapField {
 // resolveZones returns the racks of the given cluster in which a client runs. "all" stands for the
 // racks that contain a broker.
 func (s *resolver) resolveZones(f *rawZones, cluster int) []string {
-	key := f.isAll.node
-	if f.names.valid {
-		key = f.names.node
-	} else if !f.isAll.valid {
+	if !f.names.valid && !f.isAll.valid {
 		return nil
 	}
+	key := cmp.Or(f.names.node, f.isAll.node)
 	c := &s.spec.Clusters[cluster]
 	switch {
 	case len(c.Brokers) == 0 || s.hasTooManyProblems(): // An invalid cluster already has an error.

@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -49,15 +50,17 @@ func (s *resolver) collectWarnings() {
 		s.warnAboutAutoscaler(&s.spec.Groups[i], &s.file.consumers.val[i].val.autoscaler.val)
 	}
 	for i := range s.spec.Faults {
-		s.warnAboutSlowRollingRestart(&s.spec.Faults[i], s.file.faults.val[i].node.Position)
-		s.warnAboutRestartWithoutWaiting(&s.spec.Faults[i], s.file.faults.val[i].node.Position)
-		s.warnAboutExpiredOffsets(&s.spec.Faults[i], s.file.faults.val[i].node.Position)
-		s.warnAboutGroupSwitch(i, s.file.faults.val[i].node.Position)
-		s.warnAboutConfigChangeDuration(&s.spec.Faults[i], s.file.faults.val[i].node.Position)
-		s.warnAboutServiceNetworkFault(&s.spec.Faults[i], s.file.faults.val[i].node.Position)
-		s.warnAboutClientsInCutZone(&s.spec.Faults[i], s.file.faults.val[i].node.Position)
-		s.warnAboutWindowBoundary(&s.spec.Faults[i], s.file.faults.val[i].node.Position)
-		s.warnAboutSharedDisk(&s.spec.Faults[i], s.file.faults.val[i].node.Position)
+		f := &s.spec.Faults[i]
+		pos := s.file.faults.val[i].node.Position
+		s.warnAboutSlowRollingRestart(f, pos)
+		s.warnAboutRestartWithoutWaiting(f, pos)
+		s.warnAboutExpiredOffsets(f, pos)
+		s.warnAboutGroupSwitch(i, pos)
+		s.warnAboutConfigChangeDuration(f, pos)
+		s.warnAboutServiceNetworkFault(f, pos)
+		s.warnAboutClientsInCutZone(f, pos)
+		s.warnAboutWindowBoundary(f, pos)
+		s.warnAboutSharedDisk(f, pos)
 	}
 	s.warnAboutClientLibraries()
 	s.warnAboutIncompatibleClients()
@@ -118,12 +121,7 @@ func (s *resolver) warnAboutQuorumPlacement(c *scenario.Cluster, f *yamlValue[ra
 		!slices.ContainsFunc(s.spec.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.RackLoss })) {
 		return
 	}
-	pos := f.node.Position
-	for _, n := range []*node{f.val.controllerCount.node, f.val.controllerList.node} {
-		if n != nil {
-			pos = n.Position
-		}
-	}
+	pos := cmp.Or(f.val.controllerList.node, f.val.controllerCount.node, f.node).Position
 	for _, rack := range c.VoterRacks() {
 		if lost := c.VoterCountInRack(rack); 2*(voters-lost) <= voters && rack != "" {
 			gone := "the only controller goes down"

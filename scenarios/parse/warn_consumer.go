@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -130,12 +131,7 @@ func (s *resolver) warnAboutOffsetsTopic(cluster int, f *yamlValue[rawCluster]) 
 		!slices.ContainsFunc(s.spec.Groups, func(g scenario.Group) bool { return g.Cluster == cluster }) {
 		return
 	}
-	pos := f.node.Position
-	for _, n := range []*node{f.val.brokerCount.node, f.val.brokerList.node} {
-		if n != nil {
-			pos = n.Position
-		}
-	}
+	pos := cmp.Or(f.val.brokerList.node, f.val.brokerCount.node, f.node).Position
 	s.warn("offsets_topic_unavailable", pos,
 		"no consumer group can start: __consumer_offsets needs %s, but the cluster has %d; "+
 			"set offsets.topic.replication.factor: %d in the cluster's config",

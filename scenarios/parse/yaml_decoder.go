@@ -252,6 +252,24 @@ type enumChoice[T any] struct {
 	val  T
 }
 
+func choice[T any](text string, val T) enumChoice[T] { return enumChoice[T]{text, val} }
+
+// wordDecoder returns a decoder that accepts one of the given words.
+func wordDecoder(dst *yamlValue[string], words ...string) decoder {
+	var choices []enumChoice[string]
+	for _, word := range words {
+		choices = append(choices, choice(word, word))
+	}
+	return enumDecoder(dst, choices...)
+}
+
+// switchDecoder returns a decoder that accepts one word for false and another for true.
+func switchDecoder(dst *yamlValue[bool], off, on string) decoder {
+	return enumDecoder(dst, choice(off, false), choice(on, true))
+}
+
+func brokerIDDecoder(dst *yamlValue[int]) decoder { return intDecoder(dst, 1, maxBrokers) }
+
 // enumChoices pairs each value with the text that its String method returns.
 func enumChoices[T fmt.Stringer](values ...T) []enumChoice[T] {
 	choices := make([]enumChoice[T], len(values))

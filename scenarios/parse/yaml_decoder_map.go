@@ -365,3 +365,8 @@ func describeSettingValue(n *node) string {
 	}
 	return describeNode(n)
 }
+
+// mapListDecoder decodes a list of at most maxLen maps with the same schema.
+func mapListDecoder[T any](dst *yamlValue[[]yamlValue[T]], maxLen int, schemaOf func(*T) mapSchema) decoder {
+	return listDecoder(dst, maxLen, func(item *yamlValue[T]) decoder { return mapDecoder(item, schemaOf) })
+}
