@@ -68,31 +68,10 @@ func (r *reader) applyAnsibleBases() {
 	}
 }
 
-// shareAnsibleProject reports whether two definitions are in one project. An inventory also belongs to r.roleProject.
+// shareAnsibleProject reports whether two definitions are in one project.
 func (r *reader) shareAnsibleProject(c, other *Cluster) bool {
 	a, b := ansibleProjectOf(c.File), ansibleProjectOf(other.File)
-	usesRole := func(inventory, role *Cluster) bool {
-		return r.roleProject != "" && len(inventory.hosts) > 0 && strings.HasPrefix(role.File, r.roleProject)
-	}
-	return c.Format == ansibleFormat &&
-		(strings.HasPrefix(a, b) || strings.HasPrefix(b, a) || usesRole(c, other) || usesRole(other, c))
-}
-
-// findRoleProject returns the only project with a role for Kafka, if its inventories are kept elsewhere, or else "".
-func (r *reader) findRoleProject() string {
-	var projects []Property
-	for _, f := range r.files {
-		if _, rest, found := strings.Cut("/"+f.Path, "/roles/"); found && clue.NamesKafka(path.Dir(rest)) {
-			projects = append(projects, Property{Value: ansibleProjectOf(f.Path)})
-		}
-	}
-	project := commonValue(projects).Value
-	if project == "" || slices.ContainsFunc(r.files, func(f File) bool {
-		return strings.HasPrefix(f.Path, project) && IsAnsibleInventory(f)
-	}) {
-		return ""
-	}
-	return project
+	return c.Format == ansibleFormat && (strings.HasPrefix(a, b) || strings.HasPrefix(b, a))
 }
 
 // completeAnsibleCluster gives a cluster what it lacks and another file describes, apart from settings.

@@ -48,7 +48,6 @@ type reader struct {
 	isAssigned    map[string]bool              // caches whether any file seems to assign a variable
 	ansibleBases  []*Cluster                   // the variables for all hosts, in decreasing order of precedence
 	brokerTasks   []brokerTasks                // the Ansible tasks that run brokers in containers, by file
-	roleProject   string                       // see findRoleProject
 	ansibleTopics map[string]int               // indexes in Topics
 	baseServices  map[configfile.Location]bool // the Compose services that only complete those of other files
 	composeNodes  map[*Cluster][]node          // the nodes of each cluster in Compose files
@@ -68,7 +67,6 @@ func ReadWithCache(files []File, cache *dependency.Cache) *Inventory {
 	r.importDependencies(cache)
 	r.indexFiles()
 	r.collectAnsibleVariables()
-	r.roleProject = r.findRoleProject()
 
 	for _, f := range r.files {
 		for i := range f.RemoteCharts {

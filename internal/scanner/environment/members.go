@@ -77,7 +77,6 @@ func (b *labeller) labelFiles(files []inventory.File) []*member {
 	assignModules(members)
 	labelLaptopFiles(members)
 	labelUnusedFiles(members)
-	labelUncalledModules(members)
 	separateVariants(members)
 	return slices.Concat(members, findWorkspaces(members))
 }

@@ -9,7 +9,6 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/formats/stage"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 	"github.com/kafkasim/kafkasim/internal/regex"
 )
@@ -177,26 +176,7 @@ func (h *helmfile) load(name string, depth int) {
 		h.skipped = append(h.skipped, e.skipped...)
 		h.inputs = append(h.inputs, e.inputs...)
 		h.apply(e.root, depth)
-		if len(e.skipped) == 0 && err == nil {
-			h.unused = append(h.unused, h.findSwitchedOff(document)...)
-		}
 	}
-}
-
-var conditionalListRegex = regex.Lazy(`\{\{-? *if (?:not )?\.Values[\w.]+ *-?\}\}((?:\s*- [\w./-]+)+)\s*\{\{`)
-
-// findSwitchedOff returns the files that a document adds to the values only if one of these values is changed. They
-// belong to the Helmfile, and must not be read as settings of their own.
-func (h *helmfile) findSwitchedOff(document string) (names []string) {
-	for _, block := range conditionalListRegex().FindAllStringSubmatch(document, -1) {
-		for word := range strings.FieldsSeq(block[1]) {
-			name := h.resolve(word)
-			if h.search.Exists(name) && strings.Contains(document, "environments:") && !stage.IsProduction(word) {
-				names = append(names, name)
-			}
-		}
-	}
-	return names
 }
 
 // apply adds a document, which may be nil, after its bases.

@@ -10,7 +10,6 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 	"github.com/kafkasim/kafkasim/internal/formats/stage"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 	"github.com/kafkasim/kafkasim/internal/regex"
@@ -249,7 +248,6 @@ func (s *search) sectionOwnersOf(values *yamltree.Node, charts []*chart) (owners
 			}
 		}
 	}
-	s.noteSectionsWithoutChart(values, owners)
 	for _, e := range values.Entries { // Only the inventory can read a section for Kafka that no chart takes.
 		isTaken := e.Key == "global" ||
 			slices.ContainsFunc(owners, func(c *chart) bool { return c.sectionIn(values) == e.Key })
@@ -259,22 +257,6 @@ func (s *search) sectionOwnersOf(values *yamltree.Node, charts []*chart) (owners
 		}
 	}
 	return owners
-}
-
-// noteSectionsWithoutChart reports the values for Kafka brokers that no chart takes, in a file with sections for some.
-func (s *search) noteSectionsWithoutChart(values *yamltree.Node, owners []*chart) {
-	for _, e := range values.Entries {
-		if len(owners) > 0 && inventory.IsNamedAfterBrokers(e.Key) && clue.MayDecideDurability(textOf(e.Value)) &&
-			!slices.ContainsFunc(s.chartList, func(c *chart) bool {
-				return c.sectionIn(values) == e.Key || c.hasDependency(e.Key)
-			}) {
-			s.addNote(inventory.Note{
-				Location: configfile.Location{File: e.File, Line: e.Line},
-				Text: "the values under " + e.Key +
-					" may have no effect, because no chart among the files has that name",
-			})
-		}
-	}
 }
 
 // sectionIn returns the key of a file's section for the chart, or "".

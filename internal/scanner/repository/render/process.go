@@ -86,9 +86,6 @@ func (w *worker) render(ctx context.Context, job Job, builds *buildCache) *Outpu
 	if len(result.Documents) > 0 {
 		t := newTracer(job, result.Documents)
 		t.confirm(run)
-		if !job.IsUnconfirmed {
-			t.traceStorageSwitches(run, len(out.Failures))
-		}
 		out.Text, out.Origins = t.output()
 	}
 	return &out

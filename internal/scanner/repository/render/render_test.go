@@ -97,7 +97,6 @@ func FuzzReaders(f *testing.F) {
 		tracer := newTracer(Job{Files: []File{{Path: "in", Text: text}}, Helm: &HelmJob{}}, documents)
 		echo := func(changed Job) response { return response{Documents: []document{{"in", changed.Files[0].Text}}} }
 		tracer.confirm(echo)
-		tracer.traceStorageSwitches(echo, 0)
 		if out, origins := tracer.output(); len(origins) != strings.Count(out, "\n") {
 			t.Errorf("%d origins for %q", len(origins), out)
 		}
