@@ -29,7 +29,6 @@ type KustomizeJob struct {
 	Folder    string // the folder of the kustomization
 	Overlay   string // path of further fields of a kustomization, which Flux or Argo CD adds; "" for none
 	Variables string // path of a map of the variables that Flux substitutes in the output; "" for none
-	IsStrict  bool   // fail instead of changing a kustomization whose resources were left out
 }
 
 const (
@@ -95,7 +94,7 @@ type kustomizeRun struct {
 func (j *KustomizeJob) run(texts map[string]string) response {
 	k := &kustomizeRun{}
 	resources, err := k.build(j, texts)
-	for err != nil && !j.IsStrict && k.isPartial && k.leniency < withoutReplacements {
+	for err != nil && k.isPartial && k.leniency < withoutReplacements {
 		k.leniency++
 		resources, err = k.build(j, texts)
 	}

@@ -79,9 +79,9 @@ func (w *worker) stop() {
 }
 
 // render runs a job, and traces the lines of its output.
-func (w *worker) render(ctx context.Context, job Job, builds *buildCache) *Output {
+func (w *worker) render(ctx context.Context, job Job) *Output {
 	run := func(job Job) response { return w.run(ctx, job) }
-	result := builds.run(job, run)
+	result := run(job)
 	out := result.Output
 	if len(result.Documents) > 0 {
 		t := newTracer(job, result.Documents)

@@ -122,7 +122,6 @@ const (
 type Renderer struct {
 	workers [maxChildren]worker
 	outputs map[[sha256.Size]byte]*Output
-	builds  buildCache
 	spent   atomic.Int64 // CPU time of the children, in nanoseconds
 }
 
@@ -148,7 +147,7 @@ func (r *Renderer) Render(ctx context.Context, jobs []Job) ([]*Output, error) {
 	var group bug.WaitGroup
 	for i := range min(maxChildren, runtime.GOMAXPROCS(0)) {
 		r.workers[i].spent = &r.spent
-		group.Go(func() { b.work(ctx, &r.workers[i], &r.builds) })
+		group.Go(func() { b.work(ctx, &r.workers[i]) })
 	}
 	group.Wait()
 	if ctx.Err() != nil {
@@ -181,9 +180,9 @@ type batch struct {
 	next    int
 }
 
-func (b *batch) work(ctx context.Context, w *worker, builds *buildCache) {
+func (b *batch) work(ctx context.Context, w *worker) {
 	for i, ok := b.take(); ok; i, ok = b.take() {
-		out := w.render(ctx, b.jobs[i], builds)
+		out := w.render(ctx, b.jobs[i])
 		b.mutex.Lock()
 		b.outputs[i] = out
 		b.mutex.Unlock()
