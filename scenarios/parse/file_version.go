@@ -57,7 +57,7 @@ func isLaterRelease(text string, v scenario.Version) bool {
 
 // declaresKafka3 reports whether the kafka key of a cluster names a 3.x version.
 func declaresKafka3(cluster *node) bool {
-	v, err := parseVersion(textOrEmpty(cluster.Use("kafka")))
+	v, err := parseVersion(cluster.Use("kafka").TrimmedText())
 	return err == nil && v.IsKafka3()
 }
 

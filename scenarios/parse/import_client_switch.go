@@ -120,7 +120,7 @@ func (s *clientSwitch) dropUnsupportedKeys() {
 	}
 	drop("transactions", !hasTransactions)
 	drop("delivery", !hasTransactions && s.owner.Use("delivery").HasText("exactly_once"))
-	drop("protocol", !s.target.SupportsProtocol(cmp.Or(protocol[textOrEmpty(s.owner.Use("protocol"))], scenario.Eager)))
+	drop("protocol", !s.target.SupportsProtocol(cmp.Or(protocol[s.owner.Use("protocol").TrimmedText()], scenario.Eager)))
 	drop("framework", s.target.Library != kafkaconfig.Java)
 }
 

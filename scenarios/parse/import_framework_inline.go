@@ -18,7 +18,7 @@ func (r *parser) translateInlineFrameworkNames(filter settingFilter, group *node
 	if config == nil || (group.Use("client") != nil && !group.Use("client").HasText("java")) {
 		return
 	}
-	selected := textOrEmpty(group.Use("framework"))
+	selected := group.Use("framework").TrimmedText()
 	for _, e := range slices.Clone(config.Entries) {
 		if !filter.isUndefinedInlineName(e) {
 			continue

@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -98,11 +99,8 @@ func hpaMetricTarget(n *node) (hpaTargetType, *node) {
 		{"averageValue", "targetAverageValue", targetAverageValue},
 		{"value", "targetValue", targetValue},
 	} {
-		if target := n.Use("target"); target != nil && target.Use(k.name) != nil {
-			return k.targetType, target.Use(k.name)
-		}
-		if v2beta1Name := n.Use(k.v2beta1Name); v2beta1Name != nil {
-			return k.targetType, v2beta1Name
+		if value := cmp.Or(n.Use("target", k.name), n.Use(k.v2beta1Name)); value != nil {
+			return k.targetType, value
 		}
 	}
 	return 0, nil

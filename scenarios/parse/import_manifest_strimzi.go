@@ -104,7 +104,7 @@ func selectNodePools(manifests []*node, kafka *node) (pools []strimzi.NodePool, 
 
 // checkReplicaCount reports a replicas field that is not an integer. replicas may be nil.
 func (r *parser) checkReplicaCount(replicas *node) {
-	if _, err := strconv.Atoi(textOrEmpty(replicas)); replicas != nil && err != nil {
+	if _, err := strconv.Atoi(replicas.TrimmedText()); replicas != nil && err != nil {
 		r.errorf(replicas.Position, "replicas: %s is not a whole number", describeNode(replicas))
 		r.importFailed = true
 	}
@@ -144,7 +144,7 @@ func (r *parser) loadStrimziResources(from *node, kinds ...string) (found []*nod
 		found = appendManifestsOfKind(root, found, wanted)
 	}
 	if slices.ContainsFunc(found, func(n *node) bool {
-		return strings.HasPrefix(textOrEmpty(n.Get("apiVersion")), "platform.confluent.io/")
+		return strings.HasPrefix(n.Get("apiVersion").TrimmedText(), "platform.confluent.io/")
 	}) {
 		r.errorf(
 			from.Position,
@@ -281,7 +281,7 @@ func (m *manifestImport) translateKafkaResource(n *node) {
 // Strimzi 0.45).
 func zooKeeperReplicas(n *node) *node {
 	if n == nil || n.Use("metadata", "annotations", "strimzi.io/kraft").HasText("enabled") ||
-		textOrEmpty(n.Use("spec", "kafka", "version")) >= "4" {
+		n.Use("spec", "kafka", "version").TrimmedText() >= "4" {
 		return nil
 	}
 	return n.Use("spec", "zookeeper", "replicas")
@@ -314,14 +314,6 @@ func (m *manifestImport) warnAboutTLSListener(listeners *node) {
 
 func isEphemeralStorage(n *node) bool {
 	return n.Use("type").HasText("ephemeral") || slices.ContainsFunc(n.Use("volumes").ItemsOrNil(), isEphemeralStorage)
-}
-
-// textOrEmpty returns the text of a node, or "" if n is nil.
-func textOrEmpty(n *node) string {
-	if n == nil {
-		return ""
-	}
-	return n.Text
 }
 
 // A placedNodePool is a node pool with the zones of its nodes.

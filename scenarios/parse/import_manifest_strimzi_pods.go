@@ -14,7 +14,7 @@ import (
 // resource and its node pools. kafka may be nil.
 func readStrimziNames(kafka *node, pools []strimzi.NodePool) *scenario.StrimziNames {
 	names := &scenario.StrimziNames{
-		Cluster: resourceName(kafka), Namespace: textOrEmpty(kafka.Use("metadata", "namespace")),
+		Cluster: resourceName(kafka), Namespace: kafka.Use("metadata", "namespace").TrimmedText(),
 	}
 	if len(pools) == 0 {
 		spec := kafka.Use("spec", "kafka")
@@ -29,7 +29,7 @@ func readStrimziNames(kafka *node, pools []strimzi.NodePool) *scenario.StrimziNa
 	ids := assignNodeIDs(pools)
 	for i, pool := range pools {
 		names.Cluster = cmp.Or(names.Cluster, strimzi.ClusterOf(pool.Resource))
-		names.Namespace = cmp.Or(names.Namespace, textOrEmpty(pool.Resource.Use("metadata", "namespace")))
+		names.Namespace = cmp.Or(names.Namespace, pool.Resource.Use("metadata", "namespace").TrimmedText())
 		role := &names.Controllers
 		if pool.IsBroker {
 			role = &names.Brokers
@@ -47,13 +47,13 @@ func readStrimziNames(kafka *node, pools []strimzi.NodePool) *scenario.StrimziNa
 }
 
 func replicaCount(spec *node) int {
-	n, _ := strconv.Atoi(textOrEmpty(spec.Use("replicas"))) // Ignore the error, because checkReplicaCount reports it.
+	n, _ := strconv.Atoi(spec.Use("replicas").TrimmedText()) // Ignore the error, because checkReplicaCount reports it.
 	return min(max(n, 0), maxBrokers)
 }
 
 func firstVolumeID(spec *node) string {
 	if volumes := spec.Use("storage", "volumes").ItemsOrNil(); len(volumes) > 0 {
-		return textOrEmpty(volumes[0].Use("id"))
+		return volumes[0].Use("id").TrimmedText()
 	}
 	return ""
 }
@@ -86,7 +86,7 @@ func assignNodeIDs(pools []strimzi.NodePool) [][]int {
 	lowest := 0
 	for _, i := range order {
 		for _, id := range parseNodeIDs(
-			textOrEmpty(pools[i].Resource.Use("metadata", "annotations", "strimzi.io/next-node-ids")),
+			pools[i].Resource.Use("metadata", "annotations", "strimzi.io/next-node-ids").TrimmedText(),
 		) {
 			take(i, id)
 		}

@@ -102,12 +102,12 @@ func (r *parser) filterByCluster(topics []*node, kafka, from *node, noun string)
 		}
 		return topics
 	}
-	namespace := textOrEmpty(kafka.Use("metadata", "namespace"))
+	namespace := kafka.Use("metadata", "namespace").TrimmedText()
 	inSameCluster := func(topic *node) bool {
 		return strimzi.ClusterOf(topic) == "" || strimzi.ClusterOf(topic) == resourceName(kafka)
 	}
 	belongs := func(topic *node) bool {
-		name := textOrEmpty(topic.Use("metadata", "namespace"))
+		name := topic.Use("metadata", "namespace").TrimmedText()
 		return inSameCluster(topic) && (name == "" || namespace == "" || name == namespace)
 	}
 	if !slices.ContainsFunc(topics, belongs) {

@@ -18,7 +18,7 @@ func (r *parser) adaptToOverriddenProtocol(group *node) {
 	}
 	setting := config.Use("group.protocol")
 	isConsumer := setting != nil && strings.EqualFold(setting.Text, "consumer")
-	protocol := textOrEmpty(selector)
+	protocol := selector.TrimmedText()
 	switch {
 	case setting == nil || protocol == "share":
 	case selector == nil || (isOverriddenAfter(setting, selector) && isConsumer != (protocol == "consumer")):

@@ -39,7 +39,7 @@ func (r *parser) importConfigFile(
 		s.file.usedSettingsByClient = make(map[string]string)
 		s.file.views = make(map[fileViewKey]*fileView)
 	}
-	key := fileViewKey{filter.scope, textOrEmpty(owner.Use("config").Use("profile")), filter.library}
+	key := fileViewKey{filter.scope, owner.Use("config").Use("profile").TrimmedText(), filter.library}
 	s.file.hasFrameworkNames = s.file.hasFrameworkNames || key.profile != ""
 	r.importingPath = overridePathOf(filter.scope, name)
 	s.view = s.file.views[key]
@@ -179,10 +179,7 @@ func (s *settingsImporter) importSettings(owner *node) (settings []settingMatch)
 
 // classifiedFileProperties returns the file's properties classified for this client type. The result is cached.
 func (s *settingsImporter) classifiedFileProperties() *classifiedProperties {
-	if s.kafkaSettings == nil {
-		s.kafkaSettings = kafkaSettingIndex()
-	}
-	s.owner.kafkaSettings = s.kafkaSettings
+	s.owner.kafkaSettings = kafkaSettingIndex()
 	if s.filter.fileNames != nil || s.filter.catalog != nil {
 		s.owner.kafkaSettings = s.filter.settingIndex()
 	}

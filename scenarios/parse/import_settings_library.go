@@ -42,7 +42,7 @@ func (r *parser) catalogFor(scope kafkaconfig.SettingScope, client clientKeys) *
 	if client.version != nil {
 		version, _ = kafkaconfig.ParseLibraryVersion(client.version.Text)
 	}
-	return r.catalogOf(max(kafkaconfig.Java, kafkaconfig.ClientLibraryNamed(textOrEmpty(client.library))), scope,
+	return r.catalogOf(max(kafkaconfig.Java, kafkaconfig.ClientLibraryNamed(client.library.TrimmedText())), scope,
 		version)
 }
 

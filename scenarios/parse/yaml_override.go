@@ -179,9 +179,7 @@ func (w *overrideWalker) addForwardingProducer(producers *node, path string) boo
 // isAlias reports whether a written key is another spelling of an override's key. The decoder accepts an override
 // beside its alias, but a rewritten file must not have both.
 func (w *overrideWalker) isAlias(written, key string) bool {
-	return w.expandsNothing && slices.ContainsFunc(keyAliases, func(alias [3]string) bool {
-		return slices.Contains(alias[1:], written) && slices.Contains(alias[1:], key)
-	})
+	return w.expandsNothing && areAliases(written, key)
 }
 
 func (w *overrideWalker) setInMap(n *node, path string, v *node) {

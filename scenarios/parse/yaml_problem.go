@@ -91,11 +91,10 @@ type parser struct {
 	problems           []scenario.Problem
 	// set of errors already reported, so that the copies of a repeated list entry share one
 	reportedProblems    map[problemKey]bool
-	droppedProblemCount int              // number of problems discarded after maxStoredProblems was reached
-	importedFileNames   []string         // base names of the imported files
-	importedFiles       []*importedFile  // files that the scenario refers to, in the order in which they were read
-	kafkaSettings       settingNameIndex // index of all Kafka setting names; nil until a config file is imported
-	acceptedSettings    map[string]bool  // set of Kafka setting names in the scenario that were kept for decoding
+	droppedProblemCount int             // number of problems discarded after maxStoredProblems was reached
+	importedFileNames   []string        // base names of the imported files
+	importedFiles       []*importedFile // files that the scenario refers to, in the order in which they were read
+	acceptedSettings    map[string]bool // set of Kafka setting names in the scenario that were kept for decoding
 	// warnings that are less important than caveats, such as skipped Spring profiles
 	minorWarnings messageList
 	// warnings that the simulation may differ from what the files specify (Problem.Doubt)

@@ -180,7 +180,7 @@ func IsRelevant(f File) bool {
 		acks -= strings.Count(text, word)
 	}
 
-	return acks > 0 || slices.ContainsFunc([]string{
+	return acks > 0 || clue.ContainsAny(text,
 		"kafka",
 		"bootstrap",
 		"insync",
@@ -205,7 +205,7 @@ func IsRelevant(f File) bool {
 		"fluxcd.io/",
 		"argoproj.io/",
 		"helm.cattle.io/",
-	}, func(word string) bool { return strings.Contains(text, word) }) || len(clue.RiskySettings(f.Path, f.Text)) > 0
+	) || len(clue.RiskySettings(f.Path, f.Text)) > 0
 }
 
 // readFile detects the format of a file and imports it, or keeps it for later.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"path"
-	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
@@ -23,10 +22,7 @@ func isData(ctx context.Context, f inventory.File, isInGivenFolder bool) bool {
 		start := strings.ToLower(path.Base(path.Dir(f.Path)) + path.Base(f.Path) +
 			f.Text[:min(len(f.Text), headingBytes)])
 		return !isInGivenFolder &&
-			!slices.ContainsFunc([]string{
-				"traffic", "throughput", "kafka", "messages", "records", "bytes", "/s,", "/s\n",
-			},
-				func(word string) bool { return strings.Contains(start, word) })
+			!clue.ContainsAny(start, "traffic", "throughput", "kafka", "messages", "records", "bytes", "/s,", "/s\n")
 	case ".json":
 		_, isApplication := configfile.ProfileOfFile(f.Path)
 		return !isApplication && !dependency.IsFile(f.Path) &&
