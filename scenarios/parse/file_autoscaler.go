@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -126,11 +127,9 @@ func autoscalerDecoder(dst *yamlValue[rawAutoscaler]) decoder {
 
 func autoscalerSchema(f *rawAutoscaler) mapSchema {
 	s := mapSchema{"an autoscaler", commonAutoscalerFields(f)}
-	if f.yamlNode != nil {
-		if kind := f.yamlNode.Use("kind"); kind != nil && kind.Kind == scalarNode {
-			s.displayName += " of kind " + kind.Text
-			s.fields = append(s.fields, mapAndListAutoscalerFields(f, f.kindInfo.UsesHPA, kind.Text == "schedule")...)
-		}
+	if kind := f.yamlNode.Use("kind"); kind != nil && kind.Kind == scalarNode {
+		s.displayName += " of kind " + kind.Text
+		s.fields = append(s.fields, mapAndListAutoscalerFields(f, f.kindInfo.UsesHPA, kind.Text == "schedule")...)
 	}
 	for i, p := range f.kindInfo.ConfigKeys {
 		s.fields = append(s.fields, mapField{
@@ -171,11 +170,7 @@ func mapAndListAutoscalerFields(f *rawAutoscaler, hasBehavior, hasSteps bool) (f
 // metric, the metric is read from the autoscaler's node.
 func autoscalerParamDecoder(dst *yamlValue[autoscalerParam], k *autoscale.ConfigKey, autoscaler *node) decoder {
 	return scalarDecoder(dst, func(text string) (autoscalerParam, error) {
-		metric := ""
-		if m := autoscaler.Use("metric"); m != nil {
-			metric = m.Text
-		}
-		return parseAutoscalerParam(k, text, metric)
+		return parseAutoscalerParam(k, text, autoscaler.Use("metric").TrimmedText())
 	}, func() *jsonSchema { return &jsonSchema{Types: []string{"string", "number", "boolean"}} })
 }
 
@@ -211,10 +206,7 @@ func mergeParamDoc(kind, doc, others string) string {
 
 // keyPosition returns the position of the named key, or of the autoscaler if the key is absent.
 func (f *rawAutoscaler) keyPosition(name string) position {
-	if n := f.yamlNode.Use(name); n != nil {
-		return n.Position
-	}
-	return f.yamlNode.Position
+	return cmp.Or(f.yamlNode.Use(name), f.yamlNode).Position
 }
 
 // rawExtraMetric is an additional metric of a HorizontalPodAutoscaler, listed under the also: key.

@@ -203,8 +203,7 @@ func producerDecoder(dst *yamlValue[rawProducer]) decoder {
 		p.needsRecordSize = !p.hasOnlySettings
 		p.needsTopic = !p.hasOnlySettings && n.Use("topics") == nil
 		p.meanRecordSize = peekMeanRecordSize(n)
-		arrivals := n.Use("arrivals")
-		p.needsRate = p.needsRecordSize && (arrivals == nil || arrivals.Text != "after_ack")
+		p.needsRate = p.needsRecordSize && !n.Use("arrivals").HasText("after_ack")
 		read(r, label, n)
 	}
 	return f

@@ -94,11 +94,10 @@ func (r *parser) detectClient(f *importedFile) *clientDetection {
 // selectClient returns the client key of a producer or group, or nil. If the scenario does not name the
 // client or its version, it adds those of the application whose file is imported.
 func (r *parser) selectClient(scope kafkaconfig.SettingScope, owner *node, name string) *node {
-	config := owner.Use("config")
-	if owner.Use("framework") != nil || config == nil || config.Use("file") == nil || r.readFile == nil {
+	from := owner.Use("config", "file")
+	if owner.Use("framework") != nil || from == nil || r.readFile == nil {
 		return owner.Use("client")
 	}
-	from := config.Use("file")
 	if r.importedFileByName(from.Text) == nil {
 		if _, err := r.readFile(from.Text); err != nil {
 			return owner.Use("client")

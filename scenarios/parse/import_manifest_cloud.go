@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -88,10 +89,7 @@ func templateEntries(n *node) []mapEntry {
 
 // substituteParameters replaces references to template parameters with their default values.
 func substituteParameters(n *node, parameters map[string]*node) {
-	name := n.Text
-	if ref := n.Use("Ref"); ref != nil {
-		name = ref.Text
-	}
+	name := cmp.Or(n.Use("Ref"), n).Text
 	if defaultValue := parameters[name]; defaultValue != nil {
 		n.Kind = defaultValue.Kind
 		n.Text = defaultValue.Text

@@ -122,10 +122,7 @@ func (s *resolver) resolveHardware(f *rawHardware, fallback *scenario.Hardware) 
 	case f.profileName.valid:
 		return s.lookupProfile(f.profileName.val, f.profileName.node.Position)
 	case f.inlineSettings.valid:
-		base := fallback
-		if base == nil {
-			base = s.lookupProfile(defaultProfile, position{})
-		}
+		base := s.resolveHardware(&rawHardware{}, fallback)
 		for _, setting := range f.inlineSettings.val {
 			if setting.Name == "profile" {
 				base = s.lookupProfile(setting.Value, s.valuePosition(setting))

@@ -9,13 +9,10 @@ import (
 // invalid.
 func peekMeanRecordSize(producer *node) unit.Bytes {
 	size := producer.Use("record_size")
-	if size != nil && size.Kind == mapNode {
+	if size.IsMap() {
 		size = size.Use("mean")
 	}
-	if size == nil {
-		return 0
-	}
-	bytes, err := quantity.DecodeBytes(size.Text)
+	bytes, err := quantity.DecodeBytes(size.TrimmedText())
 	if err != nil {
 		return 0
 	}
