@@ -120,7 +120,8 @@ func (s *clientSwitch) dropUnsupportedKeys() {
 	}
 	drop("transactions", !hasTransactions)
 	drop("delivery", !hasTransactions && s.owner.Use("delivery").HasText("exactly_once"))
-	drop("protocol", !s.target.SupportsProtocol(cmp.Or(protocol[s.owner.Use("protocol").TrimmedText()], scenario.Eager)))
+	given := protocol[s.owner.Use("protocol").TrimmedText()]
+	drop("protocol", !s.target.SupportsProtocol(cmp.Or(given, scenario.Eager)))
 	drop("framework", s.target.Library != kafkaconfig.Java)
 }
 
