@@ -127,7 +127,8 @@ func (g *group) longestRebalanceStep() time.Duration {
 // result.
 func (g *group) stepLengthDuringOutage() time.Duration {
 	const roundingError = 1e-3 // records; the lag is a difference of counts that reach billions in a long outage
-	if len(g.laggingMembers) > 0 || len(g.blockedPartitions) == 0 ||
+	hasWork := len(g.laggingMembers) > 0 && len(g.blockedPartitions) < len(g.partitions)
+	if hasWork || len(g.blockedPartitions) == 0 ||
 		g.metrics.previousStepLag.LagRecords > roundingError ||
 		g.metrics.previousStepLag.OldestRecordAge > 0 {
 		return setup.ShortestGroupStep
