@@ -24,6 +24,7 @@ import (
 type testRepository struct {
 	texts        map[string]string
 	notes        []inventory.Note
+	installers   map[string][]inventory.Installer
 	resolveCount int
 }
 
@@ -33,7 +34,7 @@ func (r *testRepository) input() Input {
 		Resolve: func(_ context.Context, edits map[string]string) (files []inventory.File, notes []inventory.Note, err error) {
 			r.resolveCount++
 			for _, path := range slices.Sorted(maps.Keys(r.texts)) {
-				files = append(files, inventory.File{Path: path, Text: r.texts[path]})
+				files = append(files, inventory.File{Path: path, Text: r.texts[path], Installers: r.installers[path]})
 			}
 			return withEdits(files, edits), r.notes, nil
 		},
@@ -68,6 +69,27 @@ func TestSharedFindingNamesEqualEnvironments(t *testing.T) {
 	}
 	if got := r.Groups()[0].Environments; !slices.Equal(got, []string{"eu", "us"}) {
 		t.Errorf("got %v", got)
+	}
+}
+
+func TestFileOfADevelopersToolHidesNothing(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ text, verdict string }{
+		{clusterManifest(3), "pass"},
+		{clusterManifest(1), "inconclusive"},
+		{strings.Replace(clusterManifest(3), "min.insync.replicas: 2", "min.insync.replicas: 3", 1), "inconclusive"},
+		{
+			strings.Replace(clusterManifest(3), "min.insync.replicas: 2", "min.insync.replicas: $MINIMUM", 1),
+			"inconclusive",
+		},
+	} {
+		repository := testRepository{
+			texts:      map[string]string{"kafka.yaml": c.text, "orders.yaml": topicManifest("orders", 3)},
+			installers: map[string][]inventory.Installer{"kafka.yaml": {{Path: "Tiltfile", IsExact: true}}},
+		}
+		if _, r := repository.audit(t, nil); r.Verdict != c.verdict {
+			t.Errorf("got %s, want %s for\n%s", r.Verdict, c.verdict, c.text)
+		}
 	}
 }
 

@@ -22,6 +22,16 @@ type Code struct {
 	IsIncidental bool
 }
 
+// A Use is what the files show about how a program is run.
+type Use uint8
+
+// The uses.
+const (
+	Built     Use = iota // it is built or deployed, or the files do not show it
+	NotBuilt             // nothing builds or deploys it, although other programs are built
+	RunByHand            // it is not built either, but a Makefile runs it from its source
+)
+
 // A CodeClient is a client that source code creates.
 type CodeClient struct {
 	Scope               kafkaconfig.SettingScope  // 0 for a client that neither produces nor has a group

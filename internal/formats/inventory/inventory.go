@@ -18,11 +18,19 @@ type File struct {
 	IsNamed    bool       // the user named the file, and not just its folder
 	Rendering  *Rendering // nil for a file on disk
 	Code       *Code      // what a source file does with Kafka; Text is then empty
+	Use        Use        // of the program that a source file belongs to
 	Module     string     // the folder of the Terraform module to which a tfvars file is passed with -var-file
 	Workspace  *Workspace // set if the file is not on disk, and only selects an environment of Module
 	// RemoteCharts holds the charts of a Helm release that cannot be rendered. Text may then be empty.
 	RemoteCharts []RemoteChart
 	Parameters   []Property // what overrides the defaults of the OpenShift templates in Text
+	Installers   []Installer
+}
+
+// An Installer is a build or deployment file that refers to a File.
+type Installer struct {
+	Path    string
+	IsExact bool // it names the file itself, and not a folder or a pattern
 }
 
 // A RemoteChart is a Helm chart that a release installs, but whose templates are not among the files.

@@ -21,6 +21,9 @@ func IsScript(name string) bool {
 	return scriptNameRegex().MatchString(path.Base(name))
 }
 
+// IsTiltfile reports whether a file configures Tilt, which runs an application on a developer's cluster.
+func IsTiltfile(name string) bool { return strings.HasPrefix(path.Base(name), "Tiltfile") }
+
 var dockerfileNameRegex = regex.Lazy(`(?i)(?:^|\.)(?:docker|container)file(?:$|[._-])`)
 
 // IsDockerfile reports whether a file describes how to build an image.

@@ -1,8 +1,8 @@
 // Package environment groups a repository's files into the environments that they define.
 //
 // Each file is either shared or has a label, which comes from the words of its path (label.go, evidence.go), from its
-// content (laptop.go), from the lack of anything that deploys it (unused.go), or from how it differs from other
-// variants of a chart or module (members.go).
+// content (laptop.go), from the lack of anything that builds or deploys it (tools.go, unused.go), from what
+// installs it (installers.go), or from how it differs from other variants of a chart or module (members.go).
 //
 // An environment consists of the files with its label and the shared ones. A labelled
 // variant replaces the shared variant of the same chart, kustomization or resource. An environment is production unless
@@ -66,6 +66,9 @@ func (e *Environment) Doubt(file string) string {
 	i := slices.IndexFunc(e.group.members, func(m *member) bool { return m.Workspace != nil && m.doubt != "" })
 	if i >= 0 {
 		return e.group.members[i].doubt // A workspace changes the values of shared files.
+	}
+	if e.group.isDemoted {
+		return cmp.Or(e.group.labelOf(file).doubt, e.group.doubt)
 	}
 	return cmp.Or(e.doubt, e.group.labelOf(file).doubt)
 }
@@ -323,7 +326,7 @@ func (g *group) isCoveredBy(groups []*group) bool {
 	hasNarrower := false
 	hasNamed := false
 	for _, other := range groups {
-		if other.isNarrowerThan(&g.label) && !g.isLooseDevelopment() {
+		if other.isNarrowerThan(&g.label) && !g.isLooseDevelopment() && !other.isDemoted {
 			hasNarrower = true
 			hasNamed = hasNamed || !other.isImplied
 			for _, m := range other.members {
@@ -397,5 +400,3 @@ func (d *discovery) selectEnvironments(all []*Environment) ([]*Environment, erro
 	}
 	return selected, nil
 }
-
-func isIncidentalCode(f inventory.File) bool { return f.Code != nil && f.Code.IsIncidental }

@@ -22,6 +22,9 @@ type label struct {
 
 	// doubt is the only evidence that the file is not for production, if that evidence is weak. It is a clause.
 	doubt string
+	// isDemoted reports that the file was production until its installers were considered. The doubt then covers all
+	// files of its environment, because the file may cause a finding in another one.
+	isDemoted bool
 
 	hasStage  bool // a word such as prod gives the kind
 	isVariant bool // the file is one of several alternatives

@@ -216,7 +216,3 @@ func (m *member) labelSampleBroker() {
 		m.markAsLaptop()
 	}
 }
-
-func (m *member) markAsDoubtful(name, doubt string) {
-	m.label = label{words: []string{name + "?"}, name: name, kind: Development, path: m.Path, doubt: doubt}
-}

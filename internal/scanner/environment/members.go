@@ -75,9 +75,12 @@ func (b *labeller) labelFiles(files []inventory.File) []*member {
 		members[i] = m
 	}
 	assignModules(members)
+	labelTools(members)
 	labelLaptopFiles(members)
 	labelUnusedFiles(members)
+	labelUncalledModules(members)
 	separateVariants(members)
+	b.labelByInstallers(members)
 	return slices.Concat(members, findWorkspaces(members))
 }
 

@@ -26,6 +26,9 @@ type codeCache struct {
 	isRead bool
 	edits  map[string]string // of source files, for which found was read
 	found  []inventory.File
+
+	builds     []inventory.File // see readBuildFiles
+	buildError error
 }
 
 func isCode(name string) bool { return sourcecode.IsFile(name) && !dependency.IsFile(name) }
@@ -87,6 +90,9 @@ func (r *Repository) resolveCode(ctx context.Context, edits map[string]string) (
 		}
 	}
 	found, err := c.reader.Read(ctx, sources, roots)
+	if len(own) == 0 { // An edit does not change what is built.
+		r.markTools(found)
+	}
 	c.isRead = err == nil
 	c.edits = own
 	c.found = found

@@ -47,7 +47,8 @@ func (r *Repository) Resolve(ctx context.Context, edits map[string]string) ([]in
 	if err != nil {
 		return nil, nil, err
 	}
-	if len(edits) == 0 {
+	if len(edits) == 0 { // An edit does not move a file to another environment.
+		r.markInstallers(files)
 		notes = append(notes, r.noteUnusedInputs(files)...)
 	}
 	code, err := r.resolveCode(ctx, edits)
