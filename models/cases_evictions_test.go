@@ -11,12 +11,12 @@ import (
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 func simulateGroupScenario(t *testing.T, text, model string) *result.Set {
 	t.Helper()
-	spec, problems := scenarios.Parse("group.yaml", []byte(text), nil)
+	spec, problems := parse.Scenario("group.yaml", []byte(text), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

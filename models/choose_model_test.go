@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/work"
 )
@@ -26,7 +27,7 @@ producers:
 `
 
 func TestHighRateDayUsesFlowModel(t *testing.T) {
-	spec, problems := scenarios.Parse("day.yaml", []byte(highRateDayScenario), nil)
+	spec, problems := parse.Scenario("day.yaml", []byte(highRateDayScenario), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
@@ -48,7 +49,7 @@ func TestIntroductoryScenarioUsesBatchModel(t *testing.T) {
 	if !found {
 		t.Fatal("the scenario is missing")
 	}
-	spec, problems := scenarios.Parse(e.Name, e.Source, nil)
+	spec, problems := parse.Scenario(e.Name, e.Source, parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
@@ -77,9 +78,9 @@ faults: [{at: 8 s, kind: add_partitions, topic: t, partitions: 6}]
 		{"consumers", "[{group: g-*, count: 32, topics: [t], members: 1, processing: {time: 0.2 ms}}]", "batch"},
 		{"consumers", "[{group: g-*, count: 33, topics: [t], members: 1, processing: {time: 0.2 ms}}]", "flow"},
 	} {
-		spec, problems := scenarios.Parse("apart.yaml", []byte(text), []scenario.Override{
+		spec, problems := parse.Scenario("apart.yaml", []byte(text), parse.Options{Overrides: []scenario.Override{
 			{Path: c.path, Value: c.value},
-		})
+		}})
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}
@@ -102,14 +103,14 @@ func parseBusyDay(t *testing.T, flags ...string) *scenario.Spec {
 		path, value, _ := strings.Cut(flag, "=")
 		overrides = append(overrides, scenario.Override{Path: path, Value: value})
 	}
-	spec, problems := scenarios.Parse("busy.yaml", []byte(`scenario: busy
+	spec, problems := parse.Scenario("busy.yaml", []byte(`scenario: busy
 duration: 1 min
 runs: 1
 cluster: {brokers: 9, hardware: m6i.2xlarge}
 topics: [{name: t, partitions: 48, replication_factor: 3}]
 producers: [{name: p, topic: t, instances: 20, rate: 1M/s, record_size: 100 B, config: {linger.ms: 10, batch.size: 32768}}]
 consumers: [{group: g, topics: [t], members: 24, processing: {time: 0.005 ms}}]
-`), overrides)
+`), parse.Options{Overrides: overrides})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
@@ -189,12 +190,12 @@ func TestModelOfEarlierReleasesKeepsItsUnsupportedFeatures(t *testing.T) {
 			t.Errorf("%s: got %q", flags, got)
 		}
 	}
-	spec, problems := scenarios.Parse("two.yaml", []byte(`scenario: two
+	spec, problems := parse.Scenario("two.yaml", []byte(`scenario: two
 duration: 10 s
 clusters: {a: {brokers: 3}, b: {brokers: 3}}
 topics: [{name: t, cluster: a, partitions: 3, replication_factor: 3}]
 producers: [{name: p, topic: t, rate: 10/s, record_size: 100 B}]
-`), nil)
+`), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
@@ -266,9 +267,9 @@ faults: [{kind: broker_crash, each: broker, process: exponential, mtbf: 4000 h, 
 			true,
 		},
 	} {
-		spec, problems := scenarios.Parse("long.yaml", []byte(text), []scenario.Override{
+		spec, problems := parse.Scenario("long.yaml", []byte(text), parse.Options{Overrides: []scenario.Override{
 			{Path: c.path, Value: c.value},
-		})
+		}})
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}

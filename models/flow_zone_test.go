@@ -9,7 +9,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 const zoneLossScenario = `
@@ -33,7 +33,7 @@ faults: [{at: 1 h, kind: rack_loss, target: rack 1, duration: 1 h}]
 // brokers write W·(R−1)/(⅔B) and send W·(G+R−2)/(⅔B). Disks stay at 100 MB/s, and links go from 133
 // to 150 MB/s, not 200.
 func TestZoneLossAddsLittleLoadToSurvivingBrokers(t *testing.T) {
-	spec, problems := scenarios.Parse("zone.yaml", []byte(zoneLossScenario), nil)
+	spec, problems := parse.Scenario("zone.yaml", []byte(zoneLossScenario), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

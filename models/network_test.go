@@ -9,8 +9,8 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/objectives"
-	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 // An expectedRange is the range in which a statistic such as max(lag.time) must lie.
@@ -30,7 +30,7 @@ func checkRanges(t *testing.T, text string, planes []string, ranges ...expectedR
 	for _, r := range ranges {
 		text += fmt.Sprintf("  - %[1]s >= %[2]f %[4]s\n  - %[1]s <= %[3]f %[4]s\n", r.statistic, r.low, r.high, r.unit)
 	}
-	spec, problems := scenarios.Parse("network.yaml", []byte(text), nil)
+	spec, problems := parse.Scenario("network.yaml", []byte(text), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

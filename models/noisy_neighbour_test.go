@@ -9,7 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/reports/objectives"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -37,7 +37,7 @@ objectives:
 
 func simulateNoisyNeighbour(t *testing.T, plane string) (*scenario.Spec, *result.Set) {
 	t.Helper()
-	spec, problems := scenarios.Parse("noisy.yaml", []byte(noisyNeighbour), nil)
+	spec, problems := parse.Scenario("noisy.yaml", []byte(noisyNeighbour), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

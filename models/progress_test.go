@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/progress"
 )
@@ -15,12 +15,12 @@ import (
 // progressScenario returns one run of a small scenario with the given duration and faults.
 func progressScenario(t *testing.T, rest string) *scenario.Spec {
 	t.Helper()
-	spec, problems := scenarios.Parse("progress.yaml", []byte(`scenario: progress
+	spec, problems := parse.Scenario("progress.yaml", []byte(`scenario: progress
 replications: 1
 cluster: {brokers: 3}
 topics: [{name: events, partitions: 1, replication_factor: 3}]
 producers: [{name: writer, topic: events, rate: 10/s, record_size: 1 KiB}]
-`+rest), nil)
+`+rest), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

@@ -48,7 +48,7 @@ func parseOverrides(t *testing.T, setArgs []string) []scenario.Override {
 // mustParse parses a scenario, with overrides as in --set, and fails the test on any problem.
 func mustParse(t *testing.T, name string, source []byte, setArgs ...string) *scenario.Spec {
 	t.Helper()
-	spec, problems := scenarios.Parse(name, source, parseOverrides(t, setArgs))
+	spec, problems := parse.Scenario(name, source, parse.Options{Overrides: parseOverrides(t, setArgs)})
 	for _, p := range problems {
 		t.Errorf("%s:%d:%d: %s", p.File, p.Line, p.Column, p.Message)
 	}

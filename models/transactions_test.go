@@ -7,7 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 // TestTransactionTimeoutInBothModels compares the share of records lost to aborted transactions,
@@ -41,8 +41,8 @@ consumers:
 	} {
 		t.Run(x.name, func(t *testing.T) {
 			t.Parallel()
-			spec, problems := scenarios.Parse("timeouts.yaml", fmt.Appendf(nil, source, x.job, x.relay, x.isolation),
-				nil)
+			spec, problems := parse.Scenario("timeouts.yaml", fmt.Appendf(nil, source, x.job, x.relay, x.isolation),
+				parse.Options{})
 			if len(problems) > 0 {
 				t.Fatal(problems)
 			}

@@ -1,7 +1,6 @@
 // Package scenarios holds the shipped scenario files and the JSON Schema of the scenario language.
 //
-// Package scenario defines the Spec, and package parse builds one from YAML. Parse and the aliases
-// in this package cover the common case with a single import.
+// Package scenario defines the Spec, and package parse builds one from YAML.
 //
 // # Adding a scenario
 //

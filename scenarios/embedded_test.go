@@ -11,6 +11,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Each scenario must be listed under one of Questions, and each question must have a scenario.
@@ -89,7 +90,7 @@ func TestOverridesSuggestedInCommentsAreValid(t *testing.T) {
 					t.Errorf("%s suggests %s: %v", e.Name, match[1], err)
 					continue
 				}
-				spec, problems := Parse(e.Name, e.Source, []Override{o})
+				spec, problems := parse.Scenario(e.Name, e.Source, parse.Options{Overrides: []scenario.Override{o}})
 				if len(problems) > 0 {
 					t.Errorf("%s suggests %s:\n%s", e.Name, match[1], parse.RenderProblems(e.Source, problems))
 					continue
@@ -163,18 +164,22 @@ func TestIntroductoryScenarioCanRun(t *testing.T) {
 }
 
 // mustParse parses a scenario and fails the test if it is invalid.
-func mustParse(t *testing.T, source string, overrides ...string) *Spec {
+func mustParse(t *testing.T, source string, overrides ...string) *scenario.Spec {
 	t.Helper()
-	spec, problems := Parse("test.yaml", []byte(source), mustParseOverrides(t, overrides...))
+	spec, problems := parse.Scenario(
+		"test.yaml",
+		[]byte(source),
+		parse.Options{Overrides: mustParseOverrides(t, overrides...)},
+	)
 	if len(problems) > 0 {
-		t.Fatalf("Parse finds problems:\n%s", parse.RenderProblems([]byte(source), problems))
+		t.Fatalf("the parser finds problems:\n%s", parse.RenderProblems([]byte(source), problems))
 	}
 	return spec
 }
 
-func mustParseOverrides(t *testing.T, overrides ...string) []Override {
+func mustParseOverrides(t *testing.T, overrides ...string) []scenario.Override {
 	t.Helper()
-	var all []Override
+	var all []scenario.Override
 	for _, text := range overrides {
 		o, err := parse.OverrideFlag(text)
 		if err != nil {

@@ -93,7 +93,7 @@ func TestScenariosInVerifyFolderCanRunOnRealKafka(t *testing.T) {
 func formatSeconds(d time.Duration) string { return fmt.Sprintf("%d s", int(d.Seconds())) }
 
 // testbedProblems returns the reasons why a scenario cannot run on a small testbed.
-func testbedProblems(s *Spec, client scenario.Client, suite string) (problems []string) {
+func testbedProblems(s *scenario.Spec, client scenario.Client, suite string) (problems []string) {
 	reportIf := func(failed bool, format string, args ...any) {
 		if failed {
 			problems = append(problems, fmt.Sprintf(format, args...))

@@ -19,8 +19,8 @@ import (
 	"github.com/kafkasim/kafkasim/models/plan/proof"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/capacity"
-	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -121,7 +121,7 @@ func TestOverloadedCapacityPlanGetsMoreBrokers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	spec, problems := scenarios.Parse(written, source, nil)
+	spec, problems := parse.Scenario(written, source, parse.Options{})
 	if len(problems) > 0 || len(spec.Clusters[0].Brokers) != 12 {
 		t.Errorf("the written scenario has %v\n%s", problems, source)
 	}
@@ -196,7 +196,7 @@ func TestInterruptedPlanWritesResultsSoFar(t *testing.T) {
 	if len(decoded.Plans) != 3 || decoded.Plans[0].Simulation == nil || decoded.Plans[1].Simulation != nil {
 		t.Errorf("the JSON has %+v", decoded.Plans)
 	}
-	if _, problems := scenarios.Parse(cluster, []byte(mustReadFile(t, cluster)), nil); len(problems) > 0 {
+	if _, problems := parse.Scenario(cluster, []byte(mustReadFile(t, cluster)), parse.Options{}); len(problems) > 0 {
 		t.Error(problems)
 	}
 }
@@ -267,14 +267,14 @@ func TestVerifiedPlanPassesWithAnotherSeed(t *testing.T) {
 // test fails if the warning text and the code that matches it diverge.
 func TestOverloadWarningFailsPlanVerification(t *testing.T) {
 	t.Parallel()
-	spec, problems := scenarios.Parse("day.yaml", []byte(`scenario: day
+	spec, problems := parse.Scenario("day.yaml", []byte(`scenario: day
 description: Three brokers get twice what their disks can write.
 duration: 24 h
 replications: 1
 cluster: {brokers: 3, racks: 3, hardware: {profile: m7g.xlarge, disk_write: 20 MB/s}}
 topics: [{name: events, partitions: 6, replication_factor: 3}]
 producers: [{name: app, topic: events, rate: 40 MB/s, record_size: 10 KiB, client: java}]
-`), nil)
+`), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
@@ -323,7 +323,7 @@ consumers:
 	if err := json.Unmarshal([]byte(mustReadFile(t, jsonPath)), &decoded); err != nil {
 		t.Fatal(err)
 	}
-	spec, problems := scenarios.Parse(written, []byte(mustReadFile(t, written)), nil)
+	spec, problems := parse.Scenario(written, []byte(mustReadFile(t, written)), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatalf("%v\n%s", problems, mustReadFile(t, written))
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
 	"github.com/kafkasim/kafkasim/reports/verify"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -72,11 +73,11 @@ func TestStoredVerificationRoundTrips(t *testing.T) {
 // franz-go v1.22 has since increased the default buffer size.
 func TestStoredScenarioKeepsItsHash(t *testing.T) {
 	source := []byte(readFormatV1File(t, "scenario.yaml"))
-	spec, problems := scenarios.Parse("scenario.yaml", source, nil)
+	spec, problems := parse.Scenario("scenario.yaml", source, parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	spec, problems = scenarios.Parse("scenario.yaml", source, spec.LegacyDefaultOverrides())
+	spec, problems = parse.Scenario("scenario.yaml", source, parse.Options{Overrides: spec.LegacyDefaultOverrides()})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

@@ -18,8 +18,8 @@ import (
 	"gonum.org/v1/gonum/mat"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -44,7 +44,7 @@ var javaScenarioYAML []byte
 func HealthyJavaScenario() *scenario.Spec { return mustParseScenario(javaScenarioYAML) }
 
 func mustParseScenario(source []byte) *scenario.Spec {
-	spec, problems := scenarios.Parse("calibration", source, nil)
+	spec, problems := parse.Scenario("calibration", source, parse.Options{})
 	if len(problems) > 0 {
 		panic("calibrate: the embedded scenario: " + problems[0].Error())
 	}

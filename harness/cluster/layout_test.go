@@ -8,7 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/harness/image"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -17,7 +17,7 @@ func parseClusterSpec(t *testing.T, cluster string) *scenario.Spec {
 	t.Helper()
 	text := "scenario: test\nduration: 1 s\ncluster: " + cluster +
 		"\ntopics: [{name: events, partitions: 1, replication_factor: 1}]\n"
-	spec, problems := scenarios.Parse("test.yaml", []byte(text), nil)
+	spec, problems := parse.Scenario("test.yaml", []byte(text), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

@@ -18,7 +18,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/harness/login"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 // startFakeCluster starts an in-process cluster with three brokers and two topics, and produces 30
@@ -107,7 +107,7 @@ func TestFetchDescribesTopicsAndGroups(t *testing.T) {
 			t.Errorf("no %q in\n%s", want, text)
 		}
 	}
-	_, problems := scenarios.Parse("found", text, nil)
+	_, problems := parse.Scenario("found", text, parse.Options{})
 	if len(problems) != 2 {
 		t.Errorf("two rates are blank, and the problems are %+v", problems)
 	}
@@ -166,7 +166,7 @@ func TestProduceRatesAreDerivedFromTwoEndOffsetReadings(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	spec, problems := scenarios.Parse("found", text, nil)
+	spec, problems := parse.Scenario("found", text, parse.Options{})
 	if len(problems) > 0 {
 		t.Fatalf("%+v in\n%s", problems, text)
 	}

@@ -11,7 +11,6 @@ import (
 
 	"github.com/kafkasim/kafkasim/harness/monitor"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
-	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -275,7 +274,11 @@ func TestTwoBrokerScenarioKeepsOffsetsTopicReplicationFactor(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	spec, _ := scenarios.Parse("found", []byte(strings.ReplaceAll(string(text), RatePlaceholder, "rate: 1/s")), nil)
+	spec, _ := parse.Scenario(
+		"found",
+		[]byte(strings.ReplaceAll(string(text), RatePlaceholder, "rate: 1/s")),
+		parse.Options{},
+	)
 	warned := slices.ContainsFunc(spec.Warnings, func(p scenario.Problem) bool {
 		return p.Kind == "offsets_topic_unavailable"
 	})

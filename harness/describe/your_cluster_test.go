@@ -23,7 +23,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/verify"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -63,9 +63,9 @@ func startSecuredCluster(t *testing.T, o cluster.Options) *securedCluster {
 	authority := logintest.NewCertificateAuthority(t)
 	o.SecurityProtocol, o.ExtraServerProperties, o.ProgressLog = "SASL_SSL", authority.BrokerSettings(testUserPassword),
 		t.Output()
-	spec, problems := scenarios.Parse("shop",
+	spec, problems := parse.Scenario("shop",
 		[]byte(`{scenario: shop, duration: 1 s, topics: [{name: x, partitions: 1, replication_factor: 3}],
-  cluster: {kafka: "4.3", brokers: 3, controllers: 1, racks: [a, b, c], features: {eligible_leader_replicas: true}, config: {num.replica.fetchers: 2, broker.session.timeout.ms: 3000, broker.heartbeat.interval.ms: 500, offsets.topic.num.partitions: 3}}}`), nil)
+  cluster: {kafka: "4.3", brokers: 3, controllers: 1, racks: [a, b, c], features: {eligible_leader_replicas: true}, config: {num.replica.fetchers: 2, broker.session.timeout.ms: 3000, broker.heartbeat.interval.ms: 500, offsets.topic.num.partitions: 3}}}`), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
@@ -265,7 +265,7 @@ func (s *securedCluster) checkFailoverMatchesPrediction(text []byte, o measure.O
 		{Path: "drain", Value: "30 s"},
 		{Path: "objectives", Value: "[]"},
 	}
-	spec, problems := scenarios.Parse("mine", []byte(withFault), overrides)
+	spec, problems := parse.Scenario("mine", []byte(withFault), parse.Options{Overrides: overrides})
 	if len(problems) > 0 || len(spec.Faults) != 1 || len(spec.Topics) != 6 || len(spec.Groups) != 3 {
 		t.Fatalf("%+v in\n%s", problems, withFault)
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/harness/fault"
 	"github.com/kafkasim/kafkasim/harness/service"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -200,7 +200,7 @@ func (p *fakeProcess) String() string {
 // specWithFaults returns a small scenario with the given YAML list of faults.
 func specWithFaults(t *testing.T, faults string) *scenario.Spec {
 	t.Helper()
-	spec, problems := scenarios.Parse("test.yaml", []byte(`scenario: test
+	spec, problems := parse.Scenario("test.yaml", []byte(`scenario: test
 duration: 60 s
 cluster: {kafka: "4.3", brokers: 3, controllers: 1, hardware: container}
 topics:
@@ -212,7 +212,7 @@ consumers:
 services: {store: {instances: 2, threads: 1, time: 1 ms}}
 requests: [{name: devices, to: store, rate: 1/s}]
 faults:
-`+faults), nil)
+`+faults), parse.Options{})
 	for _, p := range problems {
 		t.Fatal(p)
 	}

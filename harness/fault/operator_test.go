@@ -10,7 +10,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/harness/fault"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 // An underReplicatedTestbed is a fake cluster with one partition, whose replica on broker 1 never
@@ -29,7 +29,7 @@ func (tb *underReplicatedTestbed) DescribePartitions(context.Context) ([]int, []
 func TestStrimziDelaysRestartsThatWouldViolateMinISR(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
-	spec, problems := scenarios.Parse("test.yaml", []byte(`scenario: test
+	spec, problems := parse.Scenario("test.yaml", []byte(`scenario: test
 duration: 2 min
 cluster: {brokers: 3, controllers: 1, operator: {restart: strimzi}}
 topics: [{name: events, partitions: 1, replication_factor: 3, config: {min.insync.replicas: 2}}]
@@ -37,7 +37,7 @@ producers: [{name: app, topic: events, rate: 10/s, record_size: 1 KiB}]
 faults:
   - {at: 1 s, kind: rolling_restart, duration: 1 s}
   - {at: 30 s, kind: config_change, topic: events, config: {min.insync.replicas: 1}}
-`), nil)
+`), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

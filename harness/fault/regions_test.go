@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/harness/fault"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -80,7 +80,7 @@ func TestRegionFaultsIssueExpectedTestbedCalls(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			spec, problems := scenarios.Parse("test.yaml", []byte(regionsScenario+c.faults), nil)
+			spec, problems := parse.Scenario("test.yaml", []byte(regionsScenario+c.faults), parse.Options{})
 			if len(problems) > 0 {
 				t.Fatal(problems)
 			}

@@ -7,15 +7,15 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/harness/fault"
-	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 func specWithZoneOutage(t *testing.T, producerZones, lostZone string, otherFaults ...string) *scenario.Spec {
 	t.Helper()
 	outage := "{at: 5 s, kind: rack_loss, target: rack " + lostZone + ", duration: 10 s}"
-	spec, problems := scenarios.Parse("test.yaml", fmt.Appendf(nil, `scenario: test
+	spec, problems := parse.Scenario("test.yaml", fmt.Appendf(nil, `scenario: test
 duration: 60 s
 cluster: {brokers: 3, racks: [a, b, c], controllers: [{rack: a}]}
 topics: [{name: events, partitions: 3, replication_factor: 3}]
@@ -24,7 +24,7 @@ consumers:
   - {group: fixed, topics: [events], members: 3, zones: all, processing: 1 ms}
   - {group: scaled, topics: [events], members: 3, zones: all, processing: 1 ms, autoscaler: {kind: keda, max: 3}}
 faults: [%s]
-`, producerZones, strings.Join(append([]string{outage}, otherFaults...), ", ")), nil)
+`, producerZones, strings.Join(append([]string{outage}, otherFaults...), ", ")), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/harness/ledger"
 	"github.com/kafkasim/kafkasim/harness/metadatalog"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 // basicScenario is a small scenario with one producer, one topic and one group of two consumers.
@@ -49,7 +49,7 @@ func newBasicRun(t *testing.T, acks, faults string) *syntheticRun {
 
 func newRunFromYAML(t *testing.T, source string) *syntheticRun {
 	t.Helper()
-	spec, problems := scenarios.Parse("story.yaml", []byte(source), nil)
+	spec, problems := parse.Scenario("story.yaml", []byte(source), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

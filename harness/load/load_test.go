@@ -18,7 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafkasim/kafkasim/harness/journal"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -47,7 +47,7 @@ duration: 2 s
 cluster: {brokers: 3}
 topics: [{name: events, partitions: 6, replication_factor: 3}, {name: copies, partitions: 3, replication_factor: 3}]
 ` + clients
-	spec, problems := scenarios.Parse("load.yaml", []byte(text), nil)
+	spec, problems := parse.Scenario("load.yaml", []byte(text), parse.Options{})
 	for _, p := range problems {
 		t.Error(p)
 	}

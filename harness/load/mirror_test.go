@@ -11,7 +11,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/harness/journal"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 const mirrorScenario = `scenario: test
@@ -47,7 +47,7 @@ func TestMirrorWorkerProperties(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			source := strings.NewReplacer("COPY", c.output, "WORKERS", c.workers).Replace(mirrorScenario)
-			spec, problems := scenarios.Parse("test.yaml", []byte(source), nil)
+			spec, problems := parse.Scenario("test.yaml", []byte(source), parse.Options{})
 			if len(problems) > 0 {
 				t.Fatal(problems)
 			}

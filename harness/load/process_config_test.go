@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/harness/journal"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -20,7 +21,7 @@ func TestProcessConfigFileRoundTrip(t *testing.T) {
 	files := 0
 	for _, e := range scenarios.Embedded() {
 		name := e.Name
-		spec, problems := scenarios.Parse(name, e.Source, nil)
+		spec, problems := parse.Scenario(name, e.Source, parse.Options{})
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}

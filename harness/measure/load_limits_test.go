@@ -8,20 +8,20 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/harness/clients"
-	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 func parseLoad(t *testing.T, producer, consumer scenario.Client, rate float64, members int) *scenario.Spec {
 	t.Helper()
-	spec, problems := scenarios.Parse("load.yaml", fmt.Appendf(nil, `scenario: load
+	spec, problems := parse.Scenario("load.yaml", fmt.Appendf(nil, `scenario: load
 duration: 100 s
 cluster: {brokers: 3, controllers: 1, hardware: container}
 topics: [{name: t, partitions: 6, replication_factor: 3}]
 producers: [{name: p, topic: t, rate: %g/s, record_size: 100 B, client: %s}]
 consumers: [{group: g, topics: [t], members: %d, client: %s, processing: 0.001 ms}]
-`, rate, producer.Name(), members, consumer.Name()), nil)
+`, rate, producer.Name(), members, consumer.Name()), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
@@ -107,14 +107,14 @@ func TestCoresMustCarryTheBusiestSecondOfAllProducers(t *testing.T) {
 	t.Parallel()
 	// The first producer sends until 10 s. Each fits on one core, and so does their mean.
 	for secondStart, isCarried := range map[string]bool{"9 s": false, "10 s": true} {
-		spec, problems := scenarios.Parse("turns.yaml", fmt.Appendf(nil, `scenario: turns
+		spec, problems := parse.Scenario("turns.yaml", fmt.Appendf(nil, `scenario: turns
 duration: 20 s
 cluster: {brokers: 3, controllers: 1, hardware: container}
 topics: [{name: t, partitions: 6, replication_factor: 3}]
 producers:
   - {name: a, topic: t, record_size: 100 B, rate: {shape: steps, steps: [{at: 0 s, rate: 9000/s}, {at: 10 s, rate: 0/s}]}}
   - {name: b, topic: t, record_size: 100 B, rate: {shape: steps, steps: [{at: 0 s, rate: 0/s}, {at: %s, rate: 9000/s}]}}
-`, secondStart), nil)
+`, secondStart), parse.Options{})
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}

@@ -18,7 +18,7 @@ import (
 	"github.com/kafkasim/kafkasim/harness/load"
 	"github.com/kafkasim/kafkasim/internal/testsupport/realkafka"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -89,7 +89,7 @@ faults:
 
 func mustParseScenario(t *testing.T, text string) *scenario.Spec {
 	t.Helper()
-	spec, problems := scenarios.Parse("story.yaml", []byte(text), nil)
+	spec, problems := parse.Scenario("story.yaml", []byte(text), parse.Options{})
 	for _, p := range problems {
 		t.Fatal(p)
 	}

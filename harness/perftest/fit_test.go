@@ -10,14 +10,13 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/objectives"
-	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 func testedCluster(t *testing.T) *scenario.Spec {
 	t.Helper()
-	spec, problems := scenarios.Parse("prod.yaml", []byte(`
+	spec, problems := parse.Scenario("prod.yaml", []byte(`
 scenario: prod
 duration: 30 s
 runs: 8
@@ -29,7 +28,7 @@ objectives:
   - p99(produce.latency) < 300 ms
   - p99(produce.latency) < 1 s
   - p50(produce.latency) < 50 ms
-`), nil)
+`), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

@@ -20,7 +20,7 @@ import (
 
 func mustParse(t *testing.T, text []byte, overrides ...scenario.Override) *scenario.Spec {
 	t.Helper()
-	spec, problems := scenarios.Parse("test.yaml", text, overrides)
+	spec, problems := parse.Scenario("test.yaml", text, parse.Options{Overrides: overrides})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

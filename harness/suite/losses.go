@@ -12,8 +12,8 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/writer"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/worstcase"
-	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/failure"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
@@ -155,7 +155,7 @@ func (g *generator) addWorstFaults(ctx context.Context, d *draft, w *weakness) (
 
 // mustParse parses a scenario that is known to be valid.
 func mustParse(text string) *scenario.Spec {
-	spec, problems := scenarios.Parse("generated.yaml", []byte(text), nil)
+	spec, problems := parse.Scenario("generated.yaml", []byte(text), parse.Options{})
 	if len(problems) > 0 {
 		panic("suite: " + problems[0].Error())
 	}

@@ -5,7 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
@@ -17,7 +17,7 @@ func TestSequenceLosesRecordsAndItsControlDoesNot(t *testing.T) {
 		t.Fatal(err)
 	}
 	for i, name := range nonempty.List(t, Losses.Names(1, uncleanElection)) {
-		spec, problems := scenarios.Parse(name, []byte(texts[i]), nil)
+		spec, problems := parse.Scenario(name, []byte(texts[i]), parse.Options{})
 		if len(problems) > 0 || spec.Name != name || len(spec.Faults) != 2 || checkVerifiable(spec) != nil {
 			t.Fatalf("want two faults that can be measured: %v\n%s", problems, texts[i])
 		}

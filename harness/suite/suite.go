@@ -19,7 +19,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/writer"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -121,7 +121,7 @@ func (g *generator) drawUntilAccepted(d draft, maxDraws int, add func(*draft)) (
 }
 
 func (g *generator) validate(text string) error {
-	spec, problems := scenarios.Parse("generated.yaml", []byte(text), nil)
+	spec, problems := parse.Scenario("generated.yaml", []byte(text), parse.Options{})
 	if len(problems) == 0 {
 		problems = spec.BlockingProblems()
 	}

@@ -14,8 +14,8 @@ import (
 	"github.com/kafkasim/kafkasim/harness/measure"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -29,7 +29,7 @@ func mustDraw(t *testing.T, seed uint64, number int, check func(*scenario.Spec) 
 	if err != nil {
 		t.Fatal(err)
 	}
-	spec, problems := scenarios.Parse("generated.yaml", []byte(text), nil)
+	spec, problems := parse.Scenario("generated.yaml", []byte(text), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatalf("%v in:\n%s", problems, text)
 	}

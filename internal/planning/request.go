@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/plan"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -48,7 +48,7 @@ func ParseObjectives(list []string, groups int) ([]scenario.Objective, error) {
 		)
 	}
 
-	spec, problems := scenarios.Parse("", []byte(source+plan.ObjectivesYAML(list)), nil)
+	spec, problems := parse.Scenario("", []byte(source+plan.ObjectivesYAML(list)), parse.Options{})
 	if len(problems) > 0 {
 		errs := make([]error, len(problems))
 		for i := range problems {

@@ -15,7 +15,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/stats"
@@ -166,7 +166,7 @@ func parseFile(t *testing.T, file string, runs int, seed uint64, overrides []sce
 	overrides = append(overrides, scenario.Override{Path: "replications", Value: fmt.Sprint(runs)}, scenario.Override{
 		Path: "seed", Value: fmt.Sprint(seed),
 	})
-	spec, problems := scenarios.Parse(file, source, overrides)
+	spec, problems := parse.Scenario(file, source, parse.Options{Overrides: overrides})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -29,7 +29,7 @@ func runYAMLInBatchAndFlowModels(
 		overrides := append([]scenario.Override{
 			{Path: "replications", Value: fmt.Sprint(runs)}, {Path: "seed", Value: fmt.Sprint(i + 1)},
 		}, overrides...)
-		spec, problems := scenarios.Parse("group.yaml", []byte(text), overrides)
+		spec, problems := parse.Scenario("group.yaml", []byte(text), parse.Options{Overrides: overrides})
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}

@@ -14,7 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/testsupport/shrink"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -141,7 +141,7 @@ type generatedScenarioRunner struct {
 func (g generatedScenarioRunner) parse(overrides ...string) (*scenario.Spec, error) {
 	all := []scenario.Override{{Path: "replications", Value: fmt.Sprint(max(1, g.runCount))}}
 	all = append(all, toOverrides(overrides)...)
-	spec, problems := scenarios.Parse("generated.yaml", []byte(g.scenarioYAML), all)
+	spec, problems := parse.Scenario("generated.yaml", []byte(g.scenarioYAML), parse.Options{Overrides: all})
 	if len(problems) > 0 {
 		return nil, fmt.Errorf("invalid scenario: %v", problems)
 	}

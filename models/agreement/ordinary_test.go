@@ -15,7 +15,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/testsupport/survey"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -125,7 +125,7 @@ func (s *study) parse(model string, overrides ...scenario.Override) *scenario.Sp
 	if model == "batch" {
 		text = s.BatchYAML
 	}
-	spec, problems := scenarios.Parse("ordinary.yaml", []byte(text), overrides)
+	spec, problems := parse.Scenario("ordinary.yaml", []byte(text), parse.Options{Overrides: overrides})
 	if len(problems) > 0 {
 		s.t.Fatalf("invalid scenario: %v\n%s", problems, text)
 	}

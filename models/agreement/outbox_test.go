@@ -11,7 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/models/workload"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -30,7 +30,7 @@ faults: [%s]
 
 func simulateOutbox(t *testing.T, model, text string) *result.Set {
 	t.Helper()
-	spec, problems := scenarios.Parse("outbox.yaml", []byte(text), nil)
+	spec, problems := parse.Scenario("outbox.yaml", []byte(text), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
@@ -112,7 +112,7 @@ func TestOutboxRepeatsRecordsSinceItsCheckpoint(t *testing.T) {
 	t.Parallel()
 	text := fmt.Sprintf(outboxScenario, "checkpoint_interval: 10 s",
 		"{at: 20 s, kind: producer_crash, target: p, duration: 5 s}")
-	spec, _ := scenarios.Parse("outbox.yaml", []byte(text), nil)
+	spec, _ := parse.Scenario("outbox.yaml", []byte(text), parse.Options{})
 	timer := workload.NewCheckpointTimer(&spec.Producers[0], 0, rng.DeriveSeed(spec.Seed, 0))
 	want := 100 * (20 - timer.Latest(20*time.Second).Seconds())
 	for _, model := range []string{modelname.Batch, modelname.Flow} {

@@ -14,7 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -104,7 +104,7 @@ type pipelineStudy struct {
 
 func newPipelineStudy(t *testing.T, text string) *pipelineStudy {
 	t.Helper()
-	spec, problems := scenarios.Parse("pipeline.yaml", []byte(text), nil)
+	spec, problems := parse.Scenario("pipeline.yaml", []byte(text), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatalf("invalid scenario: %v\n%s", problems, text)
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -97,14 +97,14 @@ func TestDetectionTimeIsErlang(t *testing.T) {
 func TestDetectionTimeAtProductionSize(t *testing.T) {
 	effort.Long(t)
 	t.Parallel()
-	spec, problems := scenarios.Parse("rollout.yaml", []byte(`scenario: rollout
+	spec, problems := parse.Scenario("rollout.yaml", []byte(`scenario: rollout
 duration: 6 h
 replications: 30
 services: {old: {instances: 100, threads: 16, time: 2 ms}, new: {instances: 100, threads: 16, time: 1 ms}}
 requests:
   - {name: devices, to: old, rate: 200000/s, rollout: {to: new, steps: [{at: 0 s, share: 20 %}], shadow: 50 %, validator: {sample: 50 %, mismatches: 25}}}
 faults: [{at: 1 h, kind: service_wrong, target: new, share: 0.00001 %}]
-`), nil)
+`), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -173,9 +173,13 @@ func statisticPerRun(t *testing.T, set *result.Set, name string) []float64 {
 
 func TestYearlyModelRejectsServices(t *testing.T) {
 	t.Parallel()
-	spec, problems := scenarios.Parse("day.yaml", []byte(queuedCallScenario), []scenario.Override{
-		{Path: "duration", Value: "8760 h"},
-	})
+	spec, problems := parse.Scenario(
+		"day.yaml",
+		[]byte(queuedCallScenario),
+		parse.Options{Overrides: []scenario.Override{
+			{Path: "duration", Value: "8760 h"},
+		}},
+	)
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

@@ -6,14 +6,14 @@ import (
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // mustParse parses a scenario, with overrides as in --set, and fails the test on any problem.
 func mustParse(t *testing.T, name string, source []byte, setArgs ...string) *scenario.Spec {
 	t.Helper()
-	spec, problems := scenarios.Parse(name, source, toOverrides(setArgs))
+	spec, problems := parse.Scenario(name, source, parse.Options{Overrides: toOverrides(setArgs)})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

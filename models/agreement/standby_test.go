@@ -12,7 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka/mirror"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -71,7 +71,7 @@ func (c *standbyCase) parse(t *testing.T) *scenario.Spec {
 	t.Helper()
 	text := strings.NewReplacer(c.replacements...).Replace(standbyScenario) + "faults: [" +
 		strings.TrimSuffix(c.faults, ", ") + "]\n"
-	spec, problems := scenarios.Parse("standby.yaml", []byte(text), nil)
+	spec, problems := parse.Scenario("standby.yaml", []byte(text), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -22,7 +22,7 @@ faults: [{process: exponential, mtbf: 1000 h, each: broker, kind: disk_loss, dur
 
 func runYearlyModel(t *testing.T, text string, overrides ...scenario.Override) *result.Set {
 	t.Helper()
-	spec, problems := scenarios.Parse("test.yaml", []byte(text), overrides)
+	spec, problems := parse.Scenario("test.yaml", []byte(text), parse.Options{Overrides: overrides})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -31,7 +31,7 @@ consumers:
 // mustParse parses a scenario and fails the test if it is invalid.
 func mustParse(tb testing.TB, text string) *scenario.Spec {
 	tb.Helper()
-	spec, problems := scenarios.Parse("test.yaml", []byte(text), nil)
+	spec, problems := parse.Scenario("test.yaml", []byte(text), parse.Options{})
 	if len(problems) > 0 {
 		tb.Fatalf("the scenario is invalid: %v", problems)
 	}

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 // randomLibrdkafkaScenario returns a scenario of the swarm with librdkafka in place of the Java
@@ -31,7 +31,7 @@ func randomLibrdkafkaScenario(seed uint64) string {
 			}
 			return client
 		})
-		_, problems := scenarios.Parse("swarm.yaml", []byte(text), nil)
+		_, problems := parse.Scenario("swarm.yaml", []byte(text), parse.Options{})
 		if len(problems) == 0 && strings.Contains(text, "librdkafka") {
 			return text
 		}

@@ -11,7 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/lossbound"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -97,7 +97,7 @@ func runAndCheckScenario(text string, twice bool) (err error) {
 			err = fmt.Errorf("panic: %v\n%s", r, debug.Stack())
 		}
 	}()
-	spec, problems := scenarios.Parse("swarm.yaml", []byte(text), nil)
+	spec, problems := parse.Scenario("swarm.yaml", []byte(text), parse.Options{})
 	if len(problems) > 0 {
 		return fmt.Errorf("the scenario is invalid: %v", problems)
 	}

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -30,7 +30,7 @@ func randomTieredScenario(seed uint64) string {
 		if seed%5 < 2 {
 			text = strings.Replace(text, "\ncluster:\n", "\ncluster:\n  logs: full\n", 1)
 		}
-		spec, problems := scenarios.Parse("swarm.yaml", []byte(text), nil)
+		spec, problems := parse.Scenario("swarm.yaml", []byte(text), parse.Options{})
 		if len(problems) == 0 && len(spec.UnsupportedBy(scenario.BatchModel)) == 0 &&
 			strings.Contains(text, "log.retention.check.interval.ms") {
 			return text

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 // TestTimeSeriesAgreeWithRecordTotals checks the time series of a run in which a broker is down
@@ -19,7 +20,7 @@ func TestTimeSeriesAgreeWithRecordTotals(t *testing.T) {
 	if !found {
 		t.Fatal("there is no such scenario")
 	}
-	spec, problems := scenarios.Parse(e.Name, e.Source, nil)
+	spec, problems := parse.Scenario(e.Name, e.Source, parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

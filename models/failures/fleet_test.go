@@ -8,21 +8,21 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // centuryScenario returns a hundred-year scenario with six brokers in three racks.
 func centuryScenario(t *testing.T, faults string) *scenario.Spec {
 	t.Helper()
-	spec, problems := scenarios.Parse("test.yaml", []byte(`scenario: years
+	spec, problems := parse.Scenario("test.yaml", []byte(`scenario: years
 duration: 36500 d
 cluster: {brokers: 6, racks: 3, controllers: 3}
 topics:
   - {name: events, partitions: 4, replication_factor: 3}
   - {name: plays, partitions: 1, replication_factor: 2}
 faults:
-`+faults), nil)
+`+faults), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

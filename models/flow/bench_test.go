@@ -7,7 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/large"
 	"github.com/kafkasim/kafkasim/models/impact"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -70,7 +70,7 @@ func BenchmarkDayScaledOnLag(b *testing.B) {
 
 func benchmarkRuns(b *testing.B, text []byte, changes []scenario.Override) {
 	b.Helper()
-	spec, problems := scenarios.Parse("day.yaml", text, changes)
+	spec, problems := parse.Scenario("day.yaml", text, parse.Options{Overrides: changes})
 	if len(problems) > 0 {
 		b.Fatal(problems)
 	}

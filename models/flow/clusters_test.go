@@ -7,7 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -17,7 +17,7 @@ var incidentSampleCache impact.Cache
 // runScenario parses a scenario and runs its first replication in the flow model.
 func runScenario(t *testing.T, text string, set ...scenario.Override) result.Replication {
 	t.Helper()
-	spec, problems := scenarios.Parse("day.yaml", []byte(text), set)
+	spec, problems := parse.Scenario("day.yaml", []byte(text), parse.Options{Overrides: set})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

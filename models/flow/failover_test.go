@@ -8,7 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -56,7 +56,7 @@ func (c *failoverCase) text() string {
 func (c *failoverCase) check(t *testing.T) {
 	t.Helper()
 	text := c.text()
-	spec, problems := scenarios.Parse("day.yaml", []byte(text), nil)
+	spec, problems := parse.Scenario("day.yaml", []byte(text), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

@@ -6,13 +6,14 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 // BenchmarkKeystoneDayScenario measures one run of a 24-hour scenario with 36 clusters, with all incidents
 // already sampled.
 func BenchmarkKeystoneDayScenario(b *testing.B) {
 	e, _ := scenarios.ByName("keystone-day")
-	spec, problems := scenarios.Parse(e.Name, e.Source, nil)
+	spec, problems := parse.Scenario(e.Name, e.Source, parse.Options{})
 	if len(problems) > 0 {
 		b.Fatal(problems)
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/flowtest"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -23,7 +23,11 @@ func newManyTopicsRun(
 	changes ...scenario.Override,
 ) func() result.Replication {
 	tb.Helper()
-	spec, problems := scenarios.Parse("many.yaml", []byte(large.DistinctTopicsScenario(topics, highestRate)), changes)
+	spec, problems := parse.Scenario(
+		"many.yaml",
+		[]byte(large.DistinctTopicsScenario(topics, highestRate)),
+		parse.Options{Overrides: changes},
+	)
 	if len(problems) > 0 {
 		tb.Fatal(problems)
 	}

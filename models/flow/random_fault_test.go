@@ -6,7 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/failures"
 	"github.com/kafkasim/kafkasim/models/impact"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -15,7 +15,7 @@ import (
 // faults gives the same results as a scenario that lists those faults explicitly.
 func TestRandomFaultsMatchEquivalentExplicitFaults(t *testing.T) {
 	t.Parallel()
-	spec, problems := scenarios.Parse("day.yaml", []byte(`scenario: unlucky
+	spec, problems := parse.Scenario("day.yaml", []byte(`scenario: unlucky
 duration: 24 h
 cluster: {brokers: 6, controllers: 3, racks: 3, hardware: i3en.2xlarge}
 topics:
@@ -27,7 +27,7 @@ consumers:
 faults:
   - {process: exponential, mtbf: 48 h, each: broker, kind: broker_crash, duration: {exponential: 20 min}}
   - {process: exponential, mtbf: 24 h, each: client, kind: consumer_crash, duration: 5 min}
-`), nil)
+`), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

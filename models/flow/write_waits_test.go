@@ -8,7 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/result/wait"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 // A writeWaitCase is a scenario in which one event dominates a figure. Its fields are YAML fragments.
@@ -146,7 +146,7 @@ func TestWriteWaitsNameTheBottleneck(t *testing.T) {
 	for _, c := range writeWaitCases() {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			spec, problems := scenarios.Parse("waits.yaml", []byte(c.yaml()), nil)
+			spec, problems := parse.Scenario("waits.yaml", []byte(c.yaml()), parse.Options{})
 			if len(problems) > 0 {
 				t.Fatal(problems)
 			}

@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
-	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -30,7 +29,7 @@ func mustParse(tb testing.TB, source string, set ...string) *scenario.Spec {
 		}
 		overrides = append(overrides, o)
 	}
-	spec, problems := scenarios.Parse("test.yaml", []byte(source), overrides)
+	spec, problems := parse.Scenario("test.yaml", []byte(source), parse.Options{Overrides: overrides})
 	if len(problems) > 0 {
 		tb.Fatal(parse.RenderProblems([]byte(source), problems))
 	}

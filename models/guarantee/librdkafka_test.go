@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 func TestLibrdkafkaDefaultsProveNothing(t *testing.T) {
@@ -19,14 +19,14 @@ func TestLibrdkafkaDefaultsProveNothing(t *testing.T) {
 		{"retries: 0", "", "records.duplicated.produced", false},
 		{"enable.idempotence: true, message.timeout.ms: 0", "", "records.duplicated.produced", true},
 	} {
-		spec, problems := scenarios.Parse("s.yaml", []byte(`scenario: s
+		spec, problems := parse.Scenario("s.yaml", []byte(`scenario: s
 duration: 1 min
 cluster: {brokers: 3}
 topics: [{name: t, partitions: 1, replication_factor: 3}]
 producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KB, client: librdkafka, config: {`+c.producer+`}}]
 consumers: [{group: g, topics: [t], members: 1, processing: 1 ms, client: librdkafka, config: {auto.offset.reset: earliest, `+c.group+`}}]
 faults: [{at: 10 s, kind: consumer_crash, target: member 1 of g, duration: 1 s}]
-`), nil)
+`), parse.Options{})
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}

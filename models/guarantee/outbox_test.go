@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
@@ -19,10 +19,10 @@ func TestOutboxTradesLossesForDuplicates(t *testing.T) {
 		{"source: outbox", false, true},
 		{"source: outbox, transactions: {every: 1 s}", false, false},
 	} {
-		spec, problems := scenarios.Parse("outbox.yaml",
+		spec, problems := parse.Scenario("outbox.yaml",
 			fmt.Appendf(nil, `{scenario: outbox, duration: 1 min, cluster: {brokers: 3},
 topics: [{name: t, partitions: 1, replication_factor: 3}], producers: [{name: p, topic: t, rate: 10/s, record_size: 1 KB, %s}],
-faults: [{at: 5 s, kind: producer_crash, target: p, duration: 5 s}]}`, c.keys), nil)
+faults: [{at: 5 s, kind: producer_crash, target: p, duration: 5 s}]}`, c.keys), parse.Options{})
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}

@@ -4,20 +4,20 @@ import (
 	"math"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
 func busyTopicSampler(t *testing.T, rate string) *Sampler {
 	t.Helper()
-	spec, problems := scenarios.Parse("busy.yaml", []byte(`scenario: busy
+	spec, problems := parse.Scenario("busy.yaml", []byte(`scenario: busy
 duration: 1 h
 cluster: {brokers: 9, hardware: m6i.2xlarge}
 topics: [{name: t, partitions: 48, replication_factor: 3}]
 producers: [{name: p, topic: t, instances: 24, rate: `+rate+
 		`, record_size: 100 B, config: {linger.ms: 10, batch.size: 32768}}]
 consumers: [{group: g, topics: [t], members: 12, processing: {time: 0.005 ms}}]
-`), nil)
+`), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

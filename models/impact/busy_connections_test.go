@@ -6,17 +6,17 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 // Each leader spreads its eight partitions over the given number of followers. The tolerance is one partition.
 func TestReducedClusterKeepsTheLoadOfTheBusiestFetcher(t *testing.T) {
 	const brokers, partitions, partitionLoad = 24, 192, 10e6
-	spec, problems := scenarios.Parse("busy.yaml", []byte(`scenario: busy
+	spec, problems := parse.Scenario("busy.yaml", []byte(`scenario: busy
 duration: 1 h
 cluster: {brokers: 24, racks: 3}
 topics: [{name: t, partitions: 192, replication_factor: 2}]
-producers: [{name: p, topic: t, instances: 48, rate: 1920 MB/s, record_size: 1 KB}]`), nil)
+producers: [{name: p, topic: t, instances: 48, rate: 1920 MB/s, record_size: 1 KB}]`), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -37,7 +37,7 @@ consumers:
 
 func mustParse(tb testing.TB, text string) *scenario.Spec {
 	tb.Helper()
-	spec, problems := scenarios.Parse("day.yaml", []byte(text), nil)
+	spec, problems := parse.Scenario("day.yaml", []byte(text), parse.Options{})
 	if len(problems) > 0 {
 		tb.Fatal(problems)
 	}

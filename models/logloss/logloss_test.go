@@ -10,7 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/failures"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/controller"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -75,12 +75,12 @@ func TestOutcomesFollowKafkasRules(t *testing.T) {
 // failuresOf returns the failures of a partition with two of its three replicas in one rack.
 func failuresOf(t *testing.T, fault string) (*scenario.Spec, []Failure) {
 	t.Helper()
-	spec, problems := scenarios.Parse("test.yaml", []byte(`scenario: test
+	spec, problems := parse.Scenario("test.yaml", []byte(`scenario: test
 duration: 365 d
 cluster: {brokers: 6, racks: 2}
 topics: [{name: t, partitions: 1, replication_factor: 3}]
 producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KB}]
-faults: [{process: exponential, mtbf: 8766 h, duration: 6 h, `+fault+"}]"), nil)
+faults: [{process: exponential, mtbf: 8766 h, duration: 6 h, `+fault+"}]"), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

@@ -4,8 +4,8 @@ import (
 	"math"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 func TestScenarioInWhichSomeGroupsFetchFromFollowers(t *testing.T) {
@@ -19,7 +19,7 @@ consumers:
   - {group: far-*, count: 2, topics: [t], members: 3, processing: {time: 0.1 ms}}
   - {group: near, topics: [t], members: 3, processing: {time: 0.1 ms}, config: {client.rack: b}}
 `
-	spec, problems := scenarios.Parse("mixed.yaml", []byte(source), nil)
+	spec, problems := parse.Scenario("mixed.yaml", []byte(source), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
@@ -32,7 +32,11 @@ consumers:
 		t.Errorf("%g bytes/s cross zones, want 12 MB/s", got)
 	}
 	d.FetchesFromFollowers = true
-	planned, problems := scenarios.Parse("planned.yaml", []byte(withPlannedClientRacks(source, spec, &d)), nil)
+	planned, problems := parse.Scenario(
+		"planned.yaml",
+		[]byte(withPlannedClientRacks(source, spec, &d)),
+		parse.Options{},
+	)
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
@@ -52,7 +56,7 @@ consumers:
   - {group: java, topics: [t], members: 3, processing: 0.1 ms}
   - {group: go, topics: [t], members: 3, processing: 0.1 ms, client: kafka-go}
 `
-	spec, problems := scenarios.Parse("mixed.yaml", []byte(source), nil)
+	spec, problems := parse.Scenario("mixed.yaml", []byte(source), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
@@ -63,8 +67,8 @@ consumers:
 	if saved := float64(d.CrossZoneTraffic(false) - d.CrossZoneTraffic(true)); !(math.Abs(saved-2e6) <= 1) {
 		t.Errorf("%g bytes/s are saved, want the 2 MB/s of one group", saved)
 	}
-	if _, problems := scenarios.Parse("planned.yaml", []byte(withPlannedClientRacks(source, spec, &d)),
-		nil); len(problems) > 0 {
+	if _, problems := parse.Scenario("planned.yaml", []byte(withPlannedClientRacks(source, spec, &d)),
+		parse.Options{}); len(problems) > 0 {
 		t.Error(problems)
 	}
 }

@@ -4,7 +4,7 @@ import (
 	"math"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 // With file.delete.delay.ms at one minute and 50 MB/s of traffic, deleted segments occupy 3 GB on
@@ -12,13 +12,13 @@ import (
 func TestDiskSpaceIncludesDeletedFiles(t *testing.T) {
 	t.Parallel()
 	space := func(delay string) float64 {
-		spec, problems := scenarios.Parse("test.yaml", []byte(`scenario: small-volume
+		spec, problems := parse.Scenario("test.yaml", []byte(`scenario: small-volume
 duration: 20 min
 cluster: {brokers: 3}
 topics: [{name: t, partitions: 1, replication_factor: 3, config: {retention.bytes: 8589934592, file.delete.delay.ms: `+
 			delay+`}}]
 producers: [{name: p, topic: t, rate: 50 MB/s, record_size: 10 KB}]
-`), nil)
+`), parse.Options{})
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 // TestApplyToScenarioHandlesYAMLAndJSONLayouts checks that the cluster is replaced, the faults to
@@ -64,7 +64,7 @@ func TestApplyToScenarioHandlesYAMLAndJSONLayouts(t *testing.T) {
 			[]string{"  \"scenario\": \"x\",\n"},
 		},
 	} {
-		spec, problems := scenarios.Parse("", []byte(x.source), nil)
+		spec, problems := parse.Scenario("", []byte(x.source), parse.Options{})
 		if len(problems) > 0 {
 			t.Fatalf("%s: %v", x.name, problems)
 		}
@@ -78,7 +78,7 @@ func TestApplyToScenarioHandlesYAMLAndJSONLayouts(t *testing.T) {
 				t.Errorf("%s: %q is gone:\n%s", x.name, part, text)
 			}
 		}
-		got, problems := scenarios.Parse("", []byte(text), nil)
+		got, problems := parse.Scenario("", []byte(text), parse.Options{})
 		if len(problems) > 0 {
 			t.Errorf("%s: %v\n%s", x.name, problems, text)
 			continue
@@ -96,11 +96,11 @@ func TestApplyToScenarioHandlesYAMLAndJSONLayouts(t *testing.T) {
 func TestEqualReplicationFactorsHaveAnExactMean(t *testing.T) {
 	t.Parallel()
 	for rate := 1; rate <= 20; rate++ {
-		spec, problems := scenarios.Parse("",
+		spec, problems := parse.Scenario("",
 			fmt.Appendf(nil,
 				"scenario: x\nduration: 1 h\ncluster: {brokers: 3}\ntopics: [{name: t-*, count: 7, partitions: 3, "+
 					"replication_factor: 3}]\n"+
-					"producers: [{name: a, topics: [t-*], rate: %d.1/s, record_size: 1 KB}]\n", rate), nil)
+					"producers: [{name: a, topics: [t-*], rate: %d.1/s, record_size: 1 KB}]\n", rate), parse.Options{})
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -111,7 +111,7 @@ func TestLimitsMatchClosedForms(t *testing.T) {
 				overrides = append(overrides, scenario.Override{Path: path, Value: value})
 			}
 		}
-		spec, problems := scenarios.Parse("", []byte(limitsScenario), overrides)
+		spec, problems := parse.Scenario("", []byte(limitsScenario), parse.Options{Overrides: overrides})
 		if len(problems) > 0 {
 			t.Errorf("%s: %v", c.set, problems)
 			continue
@@ -136,10 +136,10 @@ func TestCapacityGrowsWithBandwidth(t *testing.T) {
 	previous := 0.0
 	kinds := map[LimitKind]bool{}
 	for bandwidth := 40.0; bandwidth < 1000; bandwidth *= 1.04 {
-		spec, _ := scenarios.Parse("", []byte(limitsScenario), []scenario.Override{
+		spec, _ := parse.Scenario("", []byte(limitsScenario), parse.Options{Overrides: []scenario.Override{
 			{Path: "cluster.hardware.network", Value: fmt.Sprintf("%.0f MB/s", bandwidth)},
 			{Path: "producers.p.instances", Value: "50"},
-		})
+		}})
 		limits := FindLimits(spec, new(CapacityOf(spec.Clusters[0].Brokers[0].Hardware)), 0)
 		first := limits[slices.IndexFunc(limits, func(l Limit) bool {
 			return l.IsNetwork() || l.Kind == ReplicaFetchers
@@ -157,10 +157,10 @@ func TestCapacityGrowsWithBandwidth(t *testing.T) {
 
 func TestUnknownDiskSizeHasOnePrice(t *testing.T) {
 	t.Parallel()
-	spec, _ := scenarios.Parse("", []byte(limitsScenario), []scenario.Override{
+	spec, _ := parse.Scenario("", []byte(limitsScenario), parse.Options{Overrides: []scenario.Override{
 		{Path: "cluster.hardware", Value: "kafka.m7g.2xlarge"},
 		{Path: "topics.t.config.retention.ms", Value: "604800000"},
-	})
+	}})
 	// Each of the three brokers keeps 6 TB, and a GiB costs $0.10 per month.
 	week := ScenarioClusterPrice(spec, 0)
 	spec.Topics[0].Config.RetentionTime = time.Hour
@@ -172,12 +172,12 @@ func TestUnknownDiskSizeHasOnePrice(t *testing.T) {
 // 1,400 requests/s of 2 ms need 2.8 cores. The tolerance covers their bytes and partitions.
 func TestPlanAndLimitsCountRequestsThatCannotGrow(t *testing.T) {
 	t.Parallel()
-	spec, problems := scenarios.Parse("requests", []byte(`scenario: requests
+	spec, problems := parse.Scenario("requests", []byte(`scenario: requests
 duration: 1 h
 cluster: {brokers: 1, hardware: {profile: m5.large, speed: 1, cpu_per_request: 2 ms, cpu_idle: 0}}
 topics: [{name: t, partitions: 4, replication_factor: 1}]
 producers: [{name: p, topic: t, client: kafkajs, instances: 40, record_size: 300 B, rate: 1400/s}]
-`), nil)
+`), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

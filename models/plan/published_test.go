@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -143,13 +143,13 @@ func TestResultsMatchPublishedFigures(t *testing.T) {
 // disk space and transfer cost for the mean rate.
 func TestRateCurveIsPlannedForItsPeak(t *testing.T) {
 	t.Parallel()
-	spec, problems := scenarios.Parse("curve.yaml", []byte(`scenario: curve
+	spec, problems := parse.Scenario("curve.yaml", []byte(`scenario: curve
 duration: 24 h
 cluster: {brokers: 3, racks: 3}
 topics: [{name: events, partitions: 12, replication_factor: 3, config: {retention.ms: 86400000}}]
 producers:
   - {name: app, topic: events, record_size: 1 MB, rate: {shape: steps, steps: [{at: 0 h, rate: 10/s}, {at: 12 h, rate: 30/s}]}}
-`), nil)
+`), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
@@ -169,7 +169,7 @@ producers:
 // recover from a 10-minute outage within 30 minutes, each group needs one third more consumers.
 func TestEachGroupGetsEnoughConsumers(t *testing.T) {
 	t.Parallel()
-	spec, problems := scenarios.Parse("groups.yaml", []byte(`scenario: groups
+	spec, problems := parse.Scenario("groups.yaml", []byte(`scenario: groups
 duration: 24 h
 cluster: {brokers: 3, racks: 3}
 topics: [{name: "orders", partitions: 120, replication_factor: 3}, {name: clicks, partitions: 120, replication_factor: 3}]
@@ -179,7 +179,7 @@ producers:
 consumers:
   - {group: billing, topics: [orders], members: 1, processing: {time: 3 ms}}
   - {group: stats, topics: [clicks], members: 1, processing: {time: 0.75 ms}}
-`), nil)
+`), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/operator"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -25,7 +26,7 @@ func TestKindsAndFactsSurviveJSONWithAnyWording(t *testing.T) {
 	}
 	set.About.Faults = nil
 	for _, shipped := range scenarios.Embedded() {
-		spec, problems := scenarios.Parse(shipped.Name, shipped.Source, nil)
+		spec, problems := parse.Scenario(shipped.Name, shipped.Source, parse.Options{})
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}

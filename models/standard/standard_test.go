@@ -26,7 +26,7 @@ func parseScenario(t *testing.T, source string, set ...string) *scenario.Spec {
 		}
 		overrides = append(overrides, o)
 	}
-	spec, problems := scenarios.Parse("test.yaml", []byte(source), overrides)
+	spec, problems := parse.Scenario("test.yaml", []byte(source), parse.Options{Overrides: overrides})
 	if len(problems) > 0 {
 		t.Fatal(parse.RenderProblems([]byte(source), problems))
 	}
@@ -172,7 +172,7 @@ func TestInapplicableFaultsAreSkipped(t *testing.T) {
 func TestStandardFaultsApplyToEveryShippedScenario(t *testing.T) {
 	t.Parallel()
 	for _, e := range effort.Sample(4, scenarios.Embedded()) {
-		spec, problems := scenarios.Parse(e.Name, e.Source, nil)
+		spec, problems := parse.Scenario(e.Name, e.Source, parse.Options{})
 		if len(problems) > 0 {
 			t.Fatal(e.Name, problems)
 		}

@@ -7,14 +7,14 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // parseTwoRegions returns a year of a pipeline whose groups are listed against the flow of its records.
 func parseTwoRegions(t *testing.T, faults string, overrides ...scenario.Override) *scenario.Spec {
 	t.Helper()
-	spec, problems := scenarios.Parse("test.yaml", fmt.Appendf(nil, `scenario: regions
+	spec, problems := parse.Scenario("test.yaml", fmt.Appendf(nil, `scenario: regions
 duration: 1 h
 clusters: {east: {brokers: 3, racks: 3, hardware: m7g.2xlarge}, west: {brokers: 3, hardware: m7g.2xlarge}}
 topics:
@@ -26,7 +26,7 @@ consumers:
   - {group: mirror, cluster: east, topics: [out], members: 1, processing: 1 ms, forward: {topic: out, cluster: west}}
   - {group: settle, cluster: east, topics: [in], members: 1, processing: 1 ms, forward: {topic: out, cluster: east}}
 faults: [%s]
-`, faults), overrides)
+`, faults), parse.Options{Overrides: overrides})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -12,7 +12,7 @@ import (
 // until one of them has copied its logs, which takes hours on a network of at most 12.5 Gbit/s.
 func TestRejectedRecordsIncludeReReplication(t *testing.T) {
 	t.Parallel()
-	spec, problems := scenarios.Parse("test.yaml", []byte(`scenario: test
+	spec, problems := parse.Scenario("test.yaml", []byte(`scenario: test
 duration: 365 d
 cluster: {brokers: 3, controllers: 3, hardware: m7g.xlarge}
 topics: [{name: t, partitions: 6, replication_factor: 3, config: {min.insync.replicas: 2}}]
@@ -21,7 +21,7 @@ faults:
   - {at: 1 h, kind: disk_loss, target: broker 1, duration: 1 min}
   - {at: 1 h, kind: disk_loss, target: broker 2, duration: 1 min}
   - {at: 90 min, kind: disk_loss, target: broker 3, duration: 1 min}
-`), nil)
+`), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

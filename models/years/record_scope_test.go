@@ -5,12 +5,12 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow"
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 func TestLossBoundCountsOnlyRecordsInScope(t *testing.T) {
 	t.Parallel()
-	spec, problems := scenarios.Parse("test.yaml", []byte(`scenario: test
+	spec, problems := parse.Scenario("test.yaml", []byte(`scenario: test
 duration: 365 d
 cluster: {brokers: 3}
 topics:
@@ -21,7 +21,7 @@ producers:
   - {name: ads, topic: clicks, rate: 100/s, record_size: 1 KB, config: {acks: all}}
   - {name: checkout, topic: orders, rate: 10/s, record_size: 1 KB, config: {acks: all}}
 consumers: [{group: g, topics: [clicks, orders], members: 1, processing: 0.1 ms}]
-`), nil)
+`), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -23,14 +23,14 @@ func TestReplaySpecKeepsOriginalCluster(t *testing.T) {
 		{"1M/s", "5", 3906},
 		{"1000/s", "200", 0},
 	} {
-		spec, problems := scenarios.Parse("s.yaml", []byte(`scenario: s
+		spec, problems := parse.Scenario("s.yaml", []byte(`scenario: s
 duration: 8760 h
 cluster: {brokers: `+c.brokers+`, controllers: 3}
 topics: [{name: orders, partitions: 12, replication_factor: 3}]
 producers: [{name: shop, topic: orders, rate: {shape: diurnal, peak: `+c.peak+
 			`, peak_to_trough: 1000000}, record_size: 1 KiB}]
 faults: [{process: exponential, mtbf: 1000 h, each: broker, kind: machine_loss, duration: 6 h}]
-`), nil)
+`), parse.Options{})
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}

@@ -20,7 +20,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/scrape"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -54,7 +54,7 @@ func simulateIncident(
 	evaluateAlerts func(context.Context, *scrape.Run) ([]result.Alert, error),
 ) *result.Set {
 	t.Helper()
-	spec, problems := scenarios.Parse("incident", []byte(incidentScenario), nil)
+	spec, problems := parse.Scenario("incident", []byte(incidentScenario), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/scrape"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 // An expectedQueryValue is the value that a PromQL expression must have at every scrape in a time
@@ -24,7 +24,7 @@ type expectedQueryValue struct {
 // checkSeries simulates one run in each of the given models and checks the expectations.
 func checkSeries(t *testing.T, modelNames []string, scenario string, expectations ...expectedQueryValue) {
 	t.Helper()
-	spec, problems := scenarios.Parse("series", []byte("scenario: series\nreplications: 1\n"+scenario), nil)
+	spec, problems := parse.Scenario("series", []byte("scenario: series\nreplications: 1\n"+scenario), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

@@ -7,20 +7,20 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/reports/check"
 	"github.com/kafkasim/kafkasim/reports/result" //nolint:staticcheck // the deprecated path is under test
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 // Programs that were written against the former import paths must keep working.
 func TestPipelineWorksThroughTheFormerImportPaths(t *testing.T) {
 	t.Parallel()
-	spec, problems := scenarios.Parse("small.yaml", []byte(`scenario: small
+	spec, problems := parse.Scenario("small.yaml", []byte(`scenario: small
 duration: 2 s
 replications: 2
 cluster: {brokers: 3}
 topics: [{name: events, partitions: 1, replication_factor: 3}]
 producers: [{name: app, topic: events, rate: 20/s, record_size: 1 KiB}]
 objectives: [max(records.generated) < 1]
-`), nil)
+`), parse.Options{})
 	if spec == nil {
 		t.Fatal(problems)
 	}

@@ -30,7 +30,7 @@ func parseScenario(t *testing.T, text []byte, flags ...string) *scenario.Spec {
 		}
 		changes = append(changes, change)
 	}
-	spec, problems := scenarios.Parse("test.yaml", text, changes)
+	spec, problems := parse.Scenario("test.yaml", text, parse.Options{Overrides: changes})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/models/result/way"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -36,9 +36,9 @@ func tableScenario(t *testing.T, client string) (*scenario.Spec, *result.Set) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	spec, problems := scenarios.Parse("test.yaml", text, []scenario.Override{
+	spec, problems := parse.Scenario("test.yaml", text, parse.Options{Overrides: []scenario.Override{
 		{Path: "producers.shop.client", Value: client}, {Path: "consumers.billing.client", Value: client},
-	})
+	}})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

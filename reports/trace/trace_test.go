@@ -45,7 +45,7 @@ func recordScenarioEvents(t *testing.T, name string, sets ...string) *eventlog.L
 		}
 		overrides = append(overrides, o)
 	}
-	spec, problems := scenarios.Parse(e.Name, e.Source, overrides)
+	spec, problems := parse.Scenario(e.Name, e.Source, parse.Options{Overrides: overrides})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
@@ -308,7 +308,7 @@ func TestOversizedTraceIsRejectedWithAdvice(t *testing.T) {
 
 func TestGroupThatFailsOverHasProcessInEachCluster(t *testing.T) {
 	t.Parallel()
-	spec, problems := scenarios.Parse("failover.yaml", []byte(`
+	spec, problems := parse.Scenario("failover.yaml", []byte(`
 scenario: failover
 duration: 12 s
 runs: 2
@@ -322,7 +322,7 @@ consumers:
   - {group: mm2, cluster: east, topics: [t], framework: connect, members: 1, processing: 0.05 ms, forward: {topic: t, cluster: west}}
 faults:
   - {at: 4 s, kind: group_switch, target: members of ledger, offsets: earliest, duration: 1 s}
-`), nil)
+`), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

@@ -6,7 +6,6 @@ import (
 	"testing/fstest"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -19,13 +18,13 @@ func TestMeasurementsMatchAfterCloudProfilesChanged(t *testing.T) {
 		"{profile: i3en.2xlarge, speed: 1.3}": "cab0cc82bf60360631124d90552a35678d907473c0fc974e1232248f7742046f",
 	} {
 		read := func(overrides []scenario.Override) *scenario.Spec {
-			spec, _ := scenarios.Parse("s.yaml", []byte(`
+			spec, _ := parse.Scenario("s.yaml", []byte(`
 scenario: s
 duration: 1 s
 runs: 1
 topics: [{name: t, partitions: 1, replication_factor: 3}]
 producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KiB, config: {security.protocol: SSL}}]
-cluster: {brokers: 3, hardware: `+hardware+"}"), overrides)
+cluster: {brokers: 3, hardware: `+hardware+"}"), parse.Options{Overrides: overrides})
 			return spec
 		}
 		var measured result.Set
@@ -52,13 +51,13 @@ func TestKafka3MeasurementOfEarlierReleaseMatchesAsKafka40(t *testing.T) {
 		},
 	} {
 		read := func(overrides []scenario.Override) *scenario.Spec {
-			spec, _ := scenarios.Parse("s.yaml", []byte(`
+			spec, _ := parse.Scenario("s.yaml", []byte(`
 scenario: s
 duration: 1 s
 runs: 1
 topics: [{name: t, partitions: 1, replication_factor: 3`+c.topicKeys+`}]
 producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KiB}]
-`+c.cluster), overrides)
+`+c.cluster), parse.Options{Overrides: overrides})
 			return spec
 		}
 		var measured result.Set
@@ -108,7 +107,11 @@ consumers: [{group: g, topics: [t], members: 1, processing: 1 ms, %s}]
 		},
 	} {
 		read := func(overrides []scenario.Override) *scenario.Spec {
-			spec, _ := scenarios.Parse("s.yaml", fmt.Appendf(nil, source, c.hardware, c.producer, c.group), overrides)
+			spec, _ := parse.Scenario(
+				"s.yaml",
+				fmt.Appendf(nil, source, c.hardware, c.producer, c.group),
+				parse.Options{Overrides: overrides},
+			)
 			return spec
 		}
 		var measured result.Set

@@ -7,13 +7,14 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 func TestDefaultAnswerDecidesTheLoadedSuite(t *testing.T) {
 	t.Parallel()
 	e, _ := scenarios.ByName("zombie-leader-acks-1") // Its bound is below 30,000 records.
-	spec, _ := scenarios.Parse(e.Name, e.Source, nil)
+	spec, _ := parse.Scenario(e.Name, e.Source, parse.Options{})
 	const (
 		rate  = 1000
 		lost  = metricname.RecordsLostAcked

@@ -8,13 +8,14 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 func TestLossesDecideTheVerdict(t *testing.T) {
 	t.Parallel()
 	e, _ := scenarios.ByName("zombie-leader-acks-1") // Its bound is below 30,000 records.
-	spec, _ := scenarios.Parse(e.Name, e.Source, nil)
+	spec, _ := parse.Scenario(e.Name, e.Source, parse.Options{})
 	type values = map[string][][]float64
 	const acked, dropped = metricname.RecordsLostAcked, metricname.RecordsLostBuffer
 	for _, c := range []struct {

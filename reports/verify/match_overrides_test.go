@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -20,8 +20,8 @@ cluster: {brokers: 3}
 topics: [{name: events, partitions: 1, replication_factor: 3}]
 producers: [{name: app, topic: events, rate: 1/s, record_size: 1 KiB, client: franz-go}]
 `
-	parse := func(changes []scenario.Override) *scenario.Spec {
-		spec, problems := scenarios.Parse("small.yaml", []byte(source), changes)
+	parseWith := func(changes []scenario.Override) *scenario.Spec {
+		spec, problems := parse.Scenario("small.yaml", []byte(source), parse.Options{Overrides: changes})
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}
@@ -29,7 +29,7 @@ producers: [{name: app, topic: events, rate: 1/s, record_size: 1 KiB, client: fr
 	}
 	acks := scenario.Override{Path: "producers.app.config.acks", Value: "1"}
 	original := []scenario.Override{{Path: "seed", Value: "7"}, acks}
-	former := parse(original).LegacyDefaultOverrides()
+	former := parseWith(original).LegacyDefaultOverrides()
 	if len(former) == 0 {
 		t.Fatal("no default has changed for this scenario")
 	}
@@ -42,12 +42,12 @@ producers: [{name: app, topic: events, rate: 1/s, record_size: 1 KiB, client: fr
 			append(slices.Clip(original), scenario.Override{Path: "duration", Value: "20 s"}), nil,
 		},
 	} {
-		set := &result.Set{Header: result.Header{SpecSHA256: parse(c.measured).SHA256}}
-		changes, found := MatchOverrides(set, original, parse)
+		set := &result.Set{Header: result.Header{SpecSHA256: parseWith(c.measured).SHA256}}
+		changes, found := MatchOverrides(set, original, parseWith)
 		if found != (c.want != nil) || !slices.Equal(changes, c.want) {
 			t.Errorf("%s: %v, %t; want %v", name, changes, found, c.want)
 		}
-		if found && set.SpecSHA256 != parse(c.want).SHA256 {
+		if found && set.SpecSHA256 != parseWith(c.want).SHA256 {
 			t.Errorf("%s: it keeps the hash of its seed", name)
 		}
 	}
@@ -55,12 +55,12 @@ producers: [{name: app, topic: events, rate: 1/s, record_size: 1 KiB, client: fr
 
 func TestMeasurementsMatchAfterACloudProfileHasChanged(t *testing.T) {
 	t.Parallel()
-	spec, problems := scenarios.Parse("s.yaml", []byte(`scenario: s
+	spec, problems := parse.Scenario("s.yaml", []byte(`scenario: s
 duration: 10 s
 runs: 1
 cluster: {brokers: 3, hardware: m7g.xlarge}
 topics: [{name: t, partitions: 1, replication_factor: 3}]
-producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KiB}]`), nil)
+producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KiB}]`), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/verify"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -20,7 +20,7 @@ objectives: [max(produce.stall) < 20 s]
 `
 	parserOf := func(text string) func([]scenario.Override) *scenario.Spec {
 		return func(overrides []scenario.Override) *scenario.Spec {
-			spec, _ := scenarios.Parse("s.yaml", []byte(text), overrides)
+			spec, _ := parse.Scenario("s.yaml", []byte(text), parse.Options{Overrides: overrides})
 			return spec
 		}
 	}

@@ -4,14 +4,14 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/study/rerun"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 func TestOnlyInvalidTargetsAreDropped(t *testing.T) {
 	t.Parallel()
 	const topics, invalid = 100, 3
-	spec, problems := scenarios.Parse("wide.yaml", []byte(`{scenario: wide, duration: 1 min, cluster: {brokers: 3},
-topics: [{name: t-*, count: 100, partitions: 1, replication_factor: 1}]}`), nil)
+	spec, problems := parse.Scenario("wide.yaml", []byte(`{scenario: wide, duration: 1 min, cluster: {brokers: 3},
+topics: [{name: t-*, count: 100, partitions: 1, replication_factor: 1}]}`), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
@@ -29,8 +29,8 @@ topics: [{name: t-*, count: 100, partitions: 1, replication_factor: 1}]}`), nil)
 
 func TestCandidateThatIsOutOfBudgetCountsAsUntried(t *testing.T) {
 	t.Parallel()
-	spec, problems := scenarios.Parse("two.yaml", []byte(`{scenario: two, duration: 1 min, cluster: {brokers: 3},
-topics: [{name: t-*, count: 2, partitions: 1, replication_factor: 1}]}`), nil)
+	spec, problems := parse.Scenario("two.yaml", []byte(`{scenario: two, duration: 1 min, cluster: {brokers: 3},
+topics: [{name: t-*, count: 2, partitions: 1, replication_factor: 1}]}`), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -21,11 +21,11 @@ func TestEveryLibraryAcceptsItsFixes(t *testing.T) {
 	for _, client := range clients {
 		t.Run(client, func(t *testing.T) {
 			t.Parallel()
-			spec, problems := scenarios.Parse("all.yaml",
+			spec, problems := parse.Scenario("all.yaml",
 				fmt.Appendf(nil, `{scenario: all, duration: 1 min, cluster: {brokers: 3, racks: 3},
 topics: [{name: t, partitions: 6, replication_factor: 3}], faults: [{at: 5 s, kind: broker_crash, target: broker 1}],
 producers: [{name: p, topic: t, rate: 100/s, record_size: 1 KB, client: %[1]s}],
-consumers: [{group: g, topics: [t], members: 2, processing: 1 ms, client: %[1]s}]}`, client), nil)
+consumers: [{group: g, topics: [t], members: 2, processing: 1 ms, client: %[1]s}]}`, client), parse.Options{})
 			if len(problems) > 0 {
 				t.Fatal(problems)
 			}

@@ -15,12 +15,13 @@ import (
 	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 func parseScenario(t *testing.T, text string) *scenario.Spec {
 	t.Helper()
-	spec, problems := scenarios.Parse("test.yaml", []byte(text), nil)
+	spec, problems := parse.Scenario("test.yaml", []byte(text), parse.Options{})
 	if spec == nil {
 		t.Fatal(problems)
 	}

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/flowtest"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -32,11 +32,15 @@ func BenchmarkAutoscaler(b *testing.B) {
 		{"target", "{kind: target_tracking, metric: records_per_second, target: 5000/s, min: 48, max: 49}"},
 	} {
 		b.Run(c.name, func(b *testing.B) {
-			spec, problems := scenarios.Parse("swinging.yaml", []byte(varyingLoadScenario), []scenario.Override{
-				{Path: "consumers.g.autoscaler", Value: c.autoscaler}, {Path: "duration", Value: "24 h"}, {
-					Path: "topics.t.partitions", Value: "1000",
-				},
-			})
+			spec, problems := parse.Scenario(
+				"swinging.yaml",
+				[]byte(varyingLoadScenario),
+				parse.Options{Overrides: []scenario.Override{
+					{Path: "consumers.g.autoscaler", Value: c.autoscaler}, {Path: "duration", Value: "24 h"}, {
+						Path: "topics.t.partitions", Value: "1000",
+					},
+				}},
+			)
 			if len(problems) > 0 {
 				b.Fatal(problems)
 			}

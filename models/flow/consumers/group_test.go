@@ -9,8 +9,8 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/faults"
 	"github.com/kafkasim/kafkasim/models/flow/flowtest"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
-	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -162,11 +162,11 @@ consumers: [{group: g, topics: [t], members: 1, processing: {time: 0 s}, client:
 // controller causes neither a broker fault nor a warning about a skipped fault.
 func TestLossOfControllerOnlyRackAffectsNoBroker(t *testing.T) {
 	t.Parallel()
-	spec, problems := scenarios.Parse("hour.yaml",
+	spec, problems := parse.Scenario("hour.yaml",
 		[]byte(flowtest.OneHourScenario+"faults: [{at: 10 min, kind: rack_loss, target: rack w, duration: 4 min}]\n"),
-		[]scenario.Override{
+		parse.Options{Overrides: []scenario.Override{
 			{Path: "cluster", Value: "{brokers: 4, racks: [a, b], controllers: [{rack: a}, {rack: b}, {rack: w}]}"},
-		})
+		}})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
@@ -179,10 +179,10 @@ func TestLossOfControllerOnlyRackAffectsNoBroker(t *testing.T) {
 // one has restarted and the pause has passed.
 func TestRollingRestartStopsMembersSequentially(t *testing.T) {
 	t.Parallel()
-	spec, problems := scenarios.Parse("hour.yaml",
+	spec, problems := parse.Scenario("hour.yaml",
 		[]byte(flowtest.OneHourScenario+
 			"faults: [{at: 10 min, kind: rolling_restart, target: members of g, duration: 4 s, pause: 5 s}]\n"),
-		[]scenario.Override{{Path: "consumers.g.startup", Value: "20 s"}})
+		parse.Options{Overrides: []scenario.Override{{Path: "consumers.g.startup", Value: "20 s"}}})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/workload"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -49,7 +49,7 @@ func ParseSpec(t *testing.T, text string, settings ...string) *scenario.Spec {
 	for i := 0; i < len(settings); i += 2 {
 		overrides = append(overrides, scenario.Override{Path: settings[i], Value: settings[i+1]})
 	}
-	spec, problems := scenarios.Parse("hour.yaml", []byte(text), overrides)
+	spec, problems := parse.Scenario("hour.yaml", []byte(text), parse.Options{Overrides: overrides})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
-	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -37,9 +37,9 @@ faults: [{at: 1 h, kind: add_partitions, topic: t, partitions: 6}]
 		{"cluster.logs", "full", true},
 		{"producers.p.zones", "all", true},
 	} {
-		spec, problems := scenarios.Parse("combined.yaml", []byte(text), []scenario.Override{
+		spec, problems := parse.Scenario("combined.yaml", []byte(text), parse.Options{Overrides: []scenario.Override{
 			{Path: c.path, Value: c.value},
-		})
+		}})
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}

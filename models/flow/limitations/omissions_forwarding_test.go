@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 func TestUncomputedCopiesDoNotPassAsZero(t *testing.T) {
@@ -32,7 +32,7 @@ func TestUncomputedCopiesDoNotPassAsZero(t *testing.T) {
 		{crash, "delivery: at_most_once", "", "records.lost.skipped", false},
 		{pause, "delivery: at_most_once", "", "records.lost.skipped", true},
 	} {
-		spec, problems := scenarios.Parse("chain.yaml", []byte(`scenario: chain
+		spec, problems := parse.Scenario("chain.yaml", []byte(`scenario: chain
 duration: 1 h
 cluster: {brokers: 3}
 topics: [{name: a, partitions: 4, replication_factor: 3}, {name: b, partitions: 4, replication_factor: 3}]
@@ -41,7 +41,7 @@ consumers:
   - {group: first, topics: [a], members: 2, processing: 1 ms, forward: b, `+c.first+`}
   - {group: last, topics: [b], members: 2, processing: 1 ms, `+c.last+`}
 faults: [{at: 1 min, duration: 1 min, kind: `+c.fault+`}]
-`), nil)
+`), parse.Options{})
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -45,7 +45,7 @@ func TestNetworkOmissionsFollowTheConfiguredTimeouts(t *testing.T) {
 			overrides = []scenario.Override{{Path: c.settings[0], Value: c.settings[1]}}
 		}
 		text := oneHourScenario + "faults: [{at: 1 min, target: broker 1, kind: " + c.fault + "}]"
-		spec, problems := scenarios.Parse("hour.yaml", []byte(text), overrides)
+		spec, problems := parse.Scenario("hour.yaml", []byte(text), parse.Options{Overrides: overrides})
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}
@@ -83,7 +83,11 @@ faults: [{at: 1 min, %s}]`
 		{sarama, "1 ms", crash, "rebalances", "omitted"},
 		{sarama, "1 ms", "kind: rolling_restart, target: members of g, duration: 2 s", "rebalances", "computed"},
 	} {
-		spec, problems := scenarios.Parse("s.yaml", fmt.Appendf(nil, text, c.producer, c.processing, c.fault), nil)
+		spec, problems := parse.Scenario(
+			"s.yaml",
+			fmt.Appendf(nil, text, c.producer, c.processing, c.fault),
+			parse.Options{},
+		)
 		if spec == nil {
 			t.Fatal(problems)
 		}
@@ -108,7 +112,7 @@ topics: [{name: t, partitions: 3, replication_factor: 3}]
 producers: [{name: p, topic: t, record_size: 1 KiB, rate: 1/s}]
 consumers: [{group: g, topics: [t], members: 1, client: sarama, processing: 1 ms, commit: %s}]`
 	for _, commit := range []string{"after_each_poll", "after_processing"} {
-		spec, problems := scenarios.Parse("s.yaml", fmt.Appendf(nil, text, commit), nil)
+		spec, problems := parse.Scenario("s.yaml", fmt.Appendf(nil, text, commit), parse.Options{})
 		if spec == nil {
 			t.Fatal(problems)
 		}
@@ -141,7 +145,7 @@ faults: [{at: 1 min, duration: 1 min, %s}]`
 		{"cluster: west, between: [[broker 1], [broker 2]], kind: network_loss, loss: 1 %", false},
 		{"between: [[producer p], [cluster east]], kind: network_loss, loss: 1 %", false},
 	} {
-		spec, problems := scenarios.Parse("s.yaml", fmt.Appendf(nil, text, c.fault), nil)
+		spec, problems := parse.Scenario("s.yaml", fmt.Appendf(nil, text, c.fault), parse.Options{})
 		if spec == nil {
 			t.Fatal(problems)
 		}
@@ -158,7 +162,7 @@ func TestOverloadWithholdsLossesAndDuplicatesOfAcksOne(t *testing.T) {
 	t.Parallel()
 	for _, acks := range []string{"1", "all"} {
 		overrides := []scenario.Override{{Path: "producers.p.config.acks", Value: acks}}
-		spec, problems := scenarios.Parse("hour.yaml", []byte(oneHourScenario), overrides)
+		spec, problems := parse.Scenario("hour.yaml", []byte(oneHourScenario), parse.Options{Overrides: overrides})
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
@@ -14,7 +14,11 @@ import (
 func hourWithFault(t *testing.T, fault, path, value string) *scenario.Spec {
 	t.Helper()
 	text := oneHourScenario + "faults: [{at: 1 min, duration: 1 min, kind: " + fault + "}]"
-	spec, problems := scenarios.Parse("hour.yaml", []byte(text), []scenario.Override{{Path: path, Value: value}})
+	spec, problems := parse.Scenario(
+		"hour.yaml",
+		[]byte(text),
+		parse.Options{Overrides: []scenario.Override{{Path: path, Value: value}}},
+	)
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

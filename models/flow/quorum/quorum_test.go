@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -14,12 +14,12 @@ func minutes(n int) sim.Time { return sim.Time(time.Duration(n) * time.Minute) }
 
 func TestQuorumNeedsAMajority(t *testing.T) {
 	t.Parallel()
-	spec, problems := scenarios.Parse("test.yaml", []byte(`scenario: test
+	spec, problems := parse.Scenario("test.yaml", []byte(`scenario: test
 duration: 1 h
 cluster: {brokers: 3, controllers: 3}
 topics: [{name: t, partitions: 1, replication_factor: 3}]
 producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KB}]
-`), nil)
+`), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

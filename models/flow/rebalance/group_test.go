@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -14,14 +14,14 @@ import (
 // newTestGroup returns a group with the given client settings whose members have not started.
 func newTestGroup(tb testing.TB, members, partitions int, client string) *Group {
 	tb.Helper()
-	spec, problems := scenarios.Parse("crew.yaml", fmt.Appendf(nil, `scenario: crew
+	spec, problems := parse.Scenario("crew.yaml", fmt.Appendf(nil, `scenario: crew
 duration: 1 min
 cluster: {brokers: 3}
 topics: [{name: t, partitions: %d, replication_factor: 3}]
 producers: [{name: p, topic: t, rate: 10/s, record_size: 1 KiB}]
 consumers:
   - {group: g, topics: [t], members: %d, processing: {time: 1 ms}, client: %s}
-`, partitions, members, client), nil)
+`, partitions, members, client), parse.Options{})
 	if len(problems) > 0 {
 		tb.Fatal(problems)
 	}

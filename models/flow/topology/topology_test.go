@@ -7,7 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -16,13 +16,13 @@ func minutes(n int) sim.Time { return sim.Time(time.Duration(n) * time.Minute) }
 // newTestTopology returns three brokers and a topic with one partition, which gains another at 30 min.
 func newTestTopology(t *testing.T) *Topology {
 	t.Helper()
-	spec, problems := scenarios.Parse("test.yaml", []byte(`scenario: test
+	spec, problems := parse.Scenario("test.yaml", []byte(`scenario: test
 duration: 1 h
 cluster: {brokers: 3}
 topics: [{name: t, partitions: 1, replication_factor: 2}]
 producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KB}]
 faults: [{at: 30 min, kind: add_partitions, topic: t, partitions: 2}]
-`), nil)
+`), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

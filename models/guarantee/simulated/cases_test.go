@@ -8,7 +8,6 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models/guarantee"
-	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -24,7 +23,7 @@ func mustParse(t *testing.T, source string, flags ...string) *scenario.Spec {
 		overrides = append(overrides, o)
 	}
 
-	spec, problems := scenarios.Parse("test.yaml", []byte(source), overrides)
+	spec, problems := parse.Scenario("test.yaml", []byte(source), parse.Options{Overrides: overrides})
 	if len(problems) > 0 {
 		t.Fatal(parse.RenderProblems([]byte(source), problems))
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
@@ -59,7 +59,7 @@ func TestCeilingsMatchClosedForms(t *testing.T) {
 			path, value, _ := strings.Cut(assignment, "=")
 			overrides = append(overrides, scenario.Override{Path: path, Value: value})
 		}
-		spec, problems := scenarios.Parse("", []byte(baseScenario), overrides)
+		spec, problems := parse.Scenario("", []byte(baseScenario), parse.Options{Overrides: overrides})
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}

@@ -13,7 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
@@ -103,7 +103,11 @@ consumers: [%s]
 
 func parseWithTraffic(t *testing.T, source string, traffic scenario.Traffic) *scenario.Spec {
 	t.Helper()
-	spec, problems := scenarios.Parse("", []byte(source), []scenario.Override{traffic.Override()})
+	spec, problems := parse.Scenario(
+		"",
+		[]byte(source),
+		parse.Options{Overrides: []scenario.Override{traffic.Override()}},
+	)
 	if len(problems) > 0 {
 		t.Fatal(problems, source)
 	}

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -15,11 +15,11 @@ import (
 // second.
 func TestOverloadAtPeakMatchesFluidLimit(t *testing.T) {
 	t.Parallel()
-	spec, problems := scenarios.Parse("peak.yaml", []byte(`scenario: peak
+	spec, problems := parse.Scenario("peak.yaml", []byte(`scenario: peak
 duration: 24 h
 services: {db: {threads: 16, time: 5 ms}}
 requests: [{name: web, to: db, rate: {shape: diurnal, peak: 3500/s, peak_to_trough: 5}, timeout: 1 s}]
-`), nil)
+`), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

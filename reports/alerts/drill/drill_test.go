@@ -14,7 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/alerts"
 	"github.com/kafkasim/kafkasim/reports/alerts/quality"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -53,13 +53,13 @@ func TestFittedRuleSeparatesDeploysFromFailures(t *testing.T) {
 // than a routine restart.
 func TestQualityOfGeneratedAndHandwrittenRules(t *testing.T) {
 	t.Parallel()
-	spec, problems := scenarios.Parse("shop", []byte(`scenario: shop
+	spec, problems := parse.Scenario("shop", []byte(`scenario: shop
 duration: 24 h
 cluster: {brokers: 3}
 topics: [{name: orders, partitions: 3, replication_factor: 3, config: {min.insync.replicas: 2}}]
 producers: [{name: checkout, topic: orders, rate: {shape: diurnal, peak: 60/s, peak_to_trough: 3, period: 24 h}, record_size: 100 B, config: {acks: 1}}]
 consumers: [{group: billing, topics: [orders], members: 3, processing: {time: 10 ms}}]
-`), nil)
+`), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
@@ -135,7 +135,7 @@ func checkNoAlertsDuringReassignment(t *testing.T, generated string) {
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	spec, problems := scenarios.Parse("shop", []byte(`scenario: shop
+	spec, problems := parse.Scenario("shop", []byte(`scenario: shop
 duration: 1 h
 replications: 1
 cluster: {brokers: 4}
@@ -143,7 +143,7 @@ topics: [{name: orders, partitions: 3, replication_factor: 3, config: {min.insyn
 producers: [{name: checkout, topic: orders, rate: 40/s, record_size: 10 KB, config: {acks: 1}}]
 consumers: [{group: billing, topics: [orders], members: 3, protocol: consumer, processing: {time: 10 ms}}]
 faults: [{at: 30 min, kind: reassign, topics: [orders], to: [2, 3, 4], throttle: 400 KB/s}]
-`), nil)
+`), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

@@ -9,7 +9,6 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
-	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -157,7 +156,7 @@ func (f *testScenarioFile) toYAML() string {
 
 func mustParse(t *testing.T, text string) *scenario.Spec {
 	t.Helper()
-	spec, problems := scenarios.Parse("test.yaml", []byte(text), nil)
+	spec, problems := parse.Scenario("test.yaml", []byte(text), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(parse.RenderProblems([]byte(text), problems))
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -96,9 +96,9 @@ func TestWarnsWhenReplicationFactorEqualsMinISR(t *testing.T) {
 	messages := golden.NewMessages(t)
 	var runs []VariantRun
 	for _, factor := range []string{"2", "3"} {
-		spec, problems := scenarios.Parse("s.yaml", []byte(`{scenario: s, duration: 1 h, cluster: {brokers: 3},
+		spec, problems := parse.Scenario("s.yaml", []byte(`{scenario: s, duration: 1 h, cluster: {brokers: 3},
   topics: [{name: orders, partitions: 3, replication_factor: `+factor+`, config: {min.insync.replicas: 2}}],
-  producers: [{name: p, topic: orders, rate: 100/s, record_size: 1 KiB}]}`), nil)
+  producers: [{name: p, topic: orders, rate: 100/s, record_size: 1 KiB}]}`), parse.Options{})
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}

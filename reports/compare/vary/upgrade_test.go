@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 func TestUpgradeNotesNameWhatElseChanges(t *testing.T) {
@@ -21,12 +21,12 @@ func TestUpgradeNotesNameWhatElseChanges(t *testing.T) {
 	} {
 		var runs []VariantRun
 		for _, version := range []string{"4.3", "3.9"} {
-			spec, problems := scenarios.Parse("s.yaml", []byte(`
+			spec, problems := parse.Scenario("s.yaml", []byte(`
 scenario: s
 duration: 1 s
 topics: [{name: t, partitions: 1, replication_factor: 3}]
 producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KB`+c.producer+`}]
-cluster: {brokers: 3, kafka: `+version+c.cluster+"}"), nil)
+cluster: {brokers: 3, kafka: `+version+c.cluster+"}"), parse.Options{})
 			if len(problems) > 0 {
 				t.Fatal(problems)
 			}

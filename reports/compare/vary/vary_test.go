@@ -8,7 +8,6 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -74,13 +73,13 @@ func TestOptionNamesAreDistinctAndHaveNoCommas(t *testing.T) {
 // records per second.
 func scenarioWithGroup(t *testing.T, groupConfig string) *scenario.Spec {
 	t.Helper()
-	spec, problems := scenarios.Parse("s.yaml", []byte(`scenario: s
+	spec, problems := parse.Scenario("s.yaml", []byte(`scenario: s
 duration: 1 h
 cluster: {brokers: 3}
 topics: [{name: t, partitions: 40, replication_factor: 3}]
 producers: [{name: p, topic: t, rate: 100/s, record_size: 1 KiB}]
 consumers: [{group: g, topics: [t], processing: {time: 0.4 ms}, `+groupConfig+`}]
-`), nil)
+`), parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
@@ -140,7 +139,11 @@ func TestSwitchingAutoscalerKindKeepsSharedSettings(t *testing.T) {
 			}
 			sets = append(sets, o)
 		}
-		_, problems := scenarios.Parse("s.yaml", []byte(scenarioWithGroup(t, c.groupConfig).Text), sets)
+		_, problems := parse.Scenario(
+			"s.yaml",
+			[]byte(scenarioWithGroup(t, c.groupConfig).Text),
+			parse.Options{Overrides: sets},
+		)
 		if len(problems) > 0 {
 			t.Errorf("%s is no scenario: %v", c.want, problems)
 		}

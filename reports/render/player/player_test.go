@@ -15,7 +15,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/render"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 const (
@@ -34,7 +34,11 @@ faults: [{at: %s, kind: broker_pause, target: broker 2, duration: 12 s}]`
 // openReport simulates one run in which broker 2 is paused, and opens its report.
 func openReport(t *testing.T, page *browser.Page, model, duration, faultAt string) *result.Set {
 	t.Helper()
-	spec, problems := scenarios.Parse("paused.yaml", fmt.Appendf(nil, scenarioFormat, duration, faultAt), nil)
+	spec, problems := parse.Scenario(
+		"paused.yaml",
+		fmt.Appendf(nil, scenarioFormat, duration, faultAt),
+		parse.Options{},
+	)
 	if spec == nil {
 		t.Fatal(problems)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -50,10 +51,19 @@ func TestHeavyPacketLossAgreesWithRealKafka(t *testing.T) {
 	for _, name := range []string{"lossy-broker", "lossy-clients-severe"} {
 		measured := readMeasurement(t, "2026-12-30-network/"+name+"/measured.json.gz")
 		shipped, _ := scenarios.ByName(name)
-		if spec, _ := scenarios.Parse(name, shipped.Source, nil); spec == nil || spec.SHA256 != measured.SpecSHA256 {
+		if spec, _ := parse.Scenario(
+			name,
+			shipped.Source,
+			parse.Options{},
+		); spec == nil ||
+			spec.SHA256 != measured.SpecSHA256 {
 			t.Fatalf("%s is not the scenario that was measured", name)
 		}
-		spec, _ := scenarios.Parse(name, shipped.Source, []scenario.Override{{Path: "replications", Value: "10"}})
+		spec, _ := parse.Scenario(
+			name,
+			shipped.Source,
+			parse.Options{Overrides: []scenario.Override{{Path: "replications", Value: "10"}}},
+		)
 		simulated, err := models.Simulate(t.Context(), spec, models.Options{
 			Plane: "batch", Workers: runtime.GOMAXPROCS(0),
 		})

@@ -16,7 +16,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/objectives"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -74,7 +74,7 @@ func (b *benchmark) parse(t *testing.T) *scenario.Spec {
 		overrides = append(overrides, scenario.Override{Path: path, Value: value})
 	}
 	name := strings.ToLower(b.Source) + ".yaml"
-	spec, problems := scenarios.Parse(name, readFile(t, name), overrides)
+	spec, problems := parse.Scenario(name, readFile(t, name), parse.Options{Overrides: overrides})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -52,7 +53,11 @@ func predictEmbedded(t *testing.T, name string) *result.Set {
 	if !ok {
 		t.Fatalf("there is no scenario %s", name)
 	}
-	spec, problems := scenarios.Parse(name, embedded.Source, []scenario.Override{{Path: "replications", Value: "3"}})
+	spec, problems := parse.Scenario(
+		name,
+		embedded.Source,
+		parse.Options{Overrides: []scenario.Override{{Path: "replications", Value: "3"}}},
+	)
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

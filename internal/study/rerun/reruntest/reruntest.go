@@ -14,7 +14,6 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/reports/objectives"
-	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/work"
@@ -57,7 +56,7 @@ func simulate(
 		overrides = append(overrides, o)
 	}
 
-	spec, problems := scenarios.Parse("case.yaml", []byte(text), overrides)
+	spec, problems := parse.Scenario("case.yaml", []byte(text), parse.Options{Overrides: overrides})
 	if len(problems) > 0 {
 		tb.Fatalf("the scenario is invalid: %v", problems)
 	}
