@@ -64,10 +64,13 @@ func Run(ctx context.Context, spec *scenario.Spec, o Options) (*result.Set, erro
 	}
 
 	options := study.Options{
-		Model:      models.Options{Plane: o.Plane, Workers: o.Workers, Version: Version, Progress: o.Progress},
-		Alerts:     o.Alerts,
-		SkipCause:  o.SkipCause,
-		SkipReplay: o.SkipReplay,
+		Skip: study.Steps{
+			study.Windows: study.IsModelFixed(o.Plane) && !o.Exact,
+			study.Cause:   o.SkipCause,
+			study.Replay:  o.SkipReplay,
+		},
+		Model:    models.Options{Plane: o.Plane, Workers: o.Workers, Version: Version, Progress: o.Progress},
+		Simulate: models.Simulator(models.Simulate).WithAlerts(o.Alerts),
 	}
 	if o.Exact {
 		options.Effort = budget.Thorough

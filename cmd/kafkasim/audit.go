@@ -232,6 +232,7 @@ func (s *session) auditSimulator(steps *progressDisplay, quiet bool) audit.Simul
 		var o study.Options
 		if !spec.NeedsYearlyModel() && batch.EstimateWork(spec) > float64(budget.AuditRun) {
 			o.Model.Plane = modelname.Flow
+			o.Skip[study.Windows] = true
 		}
 		r, err := s.judge(ctx, spec, o, silentProgress())
 		if err != nil {

@@ -47,7 +47,8 @@ func (s *session) studySides(ctx context.Context, sides []comparisonInput, o *co
 func (s *session) judgeVariants(
 	ctx context.Context, variants []scenarioVariant, analyses []scenario.Analysis, o *compareOptions,
 ) (all []*study.Result, err error) {
-	options := study.Options{Model: o.model(), IsModelAutomatic: o.isModelAutomatic, Analyses: analyses}
+	options := study.Options{Model: o.model(), Analyses: analyses}
+	options.Skip[study.Windows] = study.IsModelFixed(o.modelName) && !o.isModelAutomatic
 	mostRuns := 0
 	for _, v := range variants {
 		v.spec.Precision = nil // It would give each variant another number of runs.

@@ -276,7 +276,9 @@ func TestToolCallCannotWriteFiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	// The check below fails after an error.
-	_ = json.NewEncoder(stdin).Encode(assistant.Call{Args: []string{"run", "frozen-leader", "--json=out.json"}})
+	_ = json.NewEncoder(stdin).Encode(assistant.Call{
+		Args: []string{"run", "frozen-leader", "--json=out.json"}, Deadline: time.Now().Add(time.Hour),
+	})
 	output, _ := cmd.CombinedOutput()
 	if !strings.Contains(string(output), errReadOnly.Error()) || len(describeFiles(t, cmd.Dir)) != 1 {
 		t.Errorf("got %s and the files %v, want a rejection", output, describeFiles(t, cmd.Dir))

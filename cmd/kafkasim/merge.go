@@ -74,10 +74,9 @@ func (s *session) runMerge(ctx context.Context, names []string, o *runOptions) e
 	models.MarkHardwareGuess(set, spec)
 
 	r, err := s.runStudy(ctx, spec, study.Options{
-		Runs:             set,
-		Model:            models.Options{Plane: set.Plane},
-		IsModelAutomatic: !parts[0].SharedRunInfo.IsModelFixed,
-		SkipReplay:       !o.needsReplay(),
+		Skip:  study.Steps{study.Windows: parts[0].SharedRunInfo.IsModelFixed, study.Replay: !o.needsReplay()},
+		Runs:  set,
+		Model: models.Options{Plane: set.Plane},
 	}, s.newProgressDisplay(spec, o.quiet))
 	if err := errors.Join(err, s.writeRunOutputs(r.Set, o, out)); err != nil {
 		return err

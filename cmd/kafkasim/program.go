@@ -45,7 +45,7 @@ type program struct {
 	measureHealthyCluster measureHealthyClusterFunc // measures a healthy cluster for a calibration
 	process               *memory.Process           // if nil, memory is not guarded
 	getenv                func(string) string
-	skipSearch            bool    // for tests; see study.Options.SkipSearch
+	skipSearch            bool    // for tests; skips study.Fixes
 	worstCaseShare        float64 // for tests; see study.Options.WorstCaseShare
 	checkedVersion        string  // for tests; replaces kafkasim.Version in the verdicts that check stores
 	// startGracePeriod returns a channel that receives when an interrupted command is abandoned. If it is nil, only a

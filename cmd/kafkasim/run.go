@@ -255,7 +255,9 @@ func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOpt
 }
 
 func (s *session) studyOptions(spec *scenario.Spec, o *runOptions) study.Options {
-	options := study.Options{Model: o.model(), SkipReplay: !o.needsReplay()}
+	options := study.Options{Model: o.model()}
+	options.Skip[study.Windows] = study.IsModelFixed(o.modelName) && !o.isExact
+	options.Skip[study.Replay] = !o.needsReplay()
 	if o.isExact {
 		options.Effort = budget.Thorough
 		options.MemoryGuard = s.exactMemoryGuard(spec)

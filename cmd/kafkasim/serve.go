@@ -50,7 +50,9 @@ func (s *session) serve(ctx context.Context, names []string, o serveOptions) err
 	if err := checkTimeLimit(o.timeLimit); err != nil {
 		return err
 	}
-	config := playground.Config{Simulate: s.simulate, Watch: s.watchMemory, Alerts: loadAlerts, TimeLimit: o.timeLimit}
+	config := playground.Config{
+		Simulate: s.simulate.WithAlerts(loadAlerts), Watch: s.watchMemory, TimeLimit: o.timeLimit,
+	}
 	config.Parse = func(name string, source []byte, read parse.ReadFile) (*scenario.Spec, []scenario.Problem) {
 		return scenarioText{name: name, source: source, readFile: read}.parse()
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 
 	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/internal/study"
@@ -21,12 +22,17 @@ func (s *session) runStudy(
 	defer stop()
 
 	o.Model = s.modelOptions(o.Model, p)
-	o.Simulate = s.simulate
-	o.Alerts = loadAlerts
-	o.OnRunsEnd = p.endRuns
-	o.HasTimeLimit = s.toolScenario != nil // The server of mcp cancels a slow call.
-	o.SkipSearch = s.skipSearch
+	o.Skip[study.Fixes] = s.skipSearch
 	o.WorstCaseShare = s.worstCaseShare
+
+	endRuns := sync.OnceFunc(p.endRuns) // The first simulation is that of the scenario's own runs.
+	if o.Runs != nil {
+		endRuns()
+	}
+	o.Simulate = func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
+		defer endRuns()
+		return s.simulate.WithAlerts(loadAlerts)(ctx, spec, o)
+	}
 	return study.Run(ctx, spec, o)
 }
 
@@ -34,7 +40,7 @@ func (s *session) runStudy(
 func (s *session) judge(
 	ctx context.Context, spec *scenario.Spec, o study.Options, p *progressDisplay,
 ) (*study.Result, error) {
-	o.SkipCause = true
+	o.Skip[study.Cause] = true
 	return s.runStudy(ctx, spec, o, p)
 }
 

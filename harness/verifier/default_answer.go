@@ -2,13 +2,12 @@ package verifier
 
 import (
 	"context"
-	"errors"
 
 	"github.com/kafkasim/kafkasim/internal/study"
+	"github.com/kafkasim/kafkasim/internal/study/exact"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/objectives"
-	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
@@ -16,16 +15,19 @@ import (
 // defaultAnswer returns the figures that `kafkasim run` shows if the scenario is part of a day: those of the flow model,
 // checked in the batch model's windows.
 func (v *Verifier) defaultAnswer(ctx context.Context, spec *scenario.Spec, isCoarse bool) (*result.Set, error) {
-	judged, err := study.Judge(ctx, spec.WithHardware(&v.Hardware), study.Options{
-		Model:               models.Options{Plane: modelname.Flow, Workers: v.Workers},
-		IsModelAutomatic:    true,
-		ForcesCoarseWindows: isCoarse,
-	})
+	spec = spec.WithHardware(&v.Hardware)
+	model := models.Options{Plane: modelname.Flow, Workers: v.Workers, Cache: new(models.Cache)}
+	judged, err := study.Judge(ctx, spec, study.Options{Skip: study.Steps{study.Windows: true}, Model: model})
 	if err != nil {
 		return nil, err
 	}
-	if i := diag.Index(judged.Set.Warnings, diag.ExactUnfinished); i >= 0 {
-		return nil, errors.New(judged.Set.Warnings[i].Text)
+
+	// A coarse copy scores the windows that a larger cluster gets.
+	set := judged.Set
+	set.Exact, set.BatchCheck, err = exact.Compare(ctx, spec, set, exact.Options{ForcesCoarse: isCoarse, Model: model})
+	if err != nil {
+		return nil, err
 	}
-	return objectives.WithDecidingFigures(judged.Set), nil
+	set.Objectives = objectives.Verdicts(set, spec)
+	return objectives.WithDecidingFigures(set), nil
 }

@@ -76,7 +76,9 @@ func (ck *scenarioChecker) simulateBaseline(
 		request := ck.pairedSimulation(spec, b.Spec, current.Replications)
 		request.DisplayName += " (baseline)"
 		request.Options.Analyses = ck.analyses
-		request.Options.SkipWindows = !needsWindowsOfBaseline(current)
+		if !needsWindowsOfBaseline(current) {
+			request.Options.Skip[study.Windows] = true
+		}
 		return ck.simulate(ctx, request)
 	}
 
@@ -192,7 +194,7 @@ func (ck *scenarioChecker) pairedSimulation(version scenario.Spec, current *scen
 	request.Options.Model.Plane = ck.modelName
 	request.Options.Model.RefinesFailedSends = true // A rise is a regression, with or without an objective.
 	request.Options.SearchesInFull = ck.searchesInFull
-	request.Options.IsModelAutomatic = ck.opts.ModelName == modelname.Auto
+	request.Options.Skip[study.Windows] = study.IsModelFixed(ck.opts.ModelName)
 	if runs > current.Replications { // The flow model has added samples with the runs.
 		request.Options.Model.SamplesPerIncident = runs
 	}

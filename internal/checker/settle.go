@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -139,7 +140,7 @@ func (ck *scenarioChecker) withMoreRuns(
 	request := ck.pairedSimulation(*v.Spec, current, 2*v.Set.Replications)
 	request.Spec.Alerts = nil
 	request.Spec.Objectives = nil // They would add the further analyses.
-	request.Options.SkipWindows = true
+	request.Options.Skip[study.Windows] = true
 	request.Deadline = deadline
 	set, err := ck.simulate(ctx, request)
 	if err != nil {

@@ -60,7 +60,7 @@ func (r *Runner) AnswerPeak(ctx context.Context, search *peak.Search, page *capa
 
 	if !r.SkipsSimulation {
 		search.Judge = func(spec *scenario.Spec, effort budget.Effort) (*peak.Trial, error) {
-			judged, err := r.Judge(ctx, spec, study.Options{Effort: effort, StopsAtFailure: true})
+			judged, err := r.Judge(ctx, spec, study.Options{Effort: effort})
 			findFix := func() []scenario.Override { return r.findSafeFix(ctx, judged) }
 			return &peak.Trial{Spec: spec, Results: judged.Set, FindFix: findFix}, cmp.Or(err, ctx.Err())
 		}

@@ -34,11 +34,12 @@ const samplesPerComparedIncident = 12
 func (r *Runner) judgeWithoutMargins(
 	ctx context.Context, spec *scenario.Spec, model string, samples int,
 ) (*study.Result, error) {
-	return r.Judge(ctx, spec.WithRuns(spec.Replications), study.Options{
-		Model:       models.Options{Plane: model, SamplesPerIncident: samples, OmitsMargins: true},
-		SkipWindows: true,
-		OnlyOwnRuns: true,
-	})
+	options := study.Options{
+		Skip:  study.FurtherAnalyses(),
+		Model: models.Options{Plane: model, SamplesPerIncident: samples, OmitsMargins: true},
+	}
+	options.Skip[study.Windows] = true
+	return r.Judge(ctx, spec.WithRuns(spec.Replications), options)
 }
 
 // An Outcome is the overall verdict on a plan or a cluster.

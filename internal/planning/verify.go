@@ -85,7 +85,7 @@ func (r *Runner) noteUnverifiedPlans(ctx context.Context, p *Provider, plans []p
 // judgePlan judges the own runs of a planned scenario as `kafkasim run` does. If --max-time expires first, the
 // verdicts are based on the finished runs.
 func (r *Runner) judgePlan(ctx context.Context, spec *scenario.Spec) (*study.Result, error) {
-	judged, err := r.Judge(ctx, spec, study.Options{OnlyOwnRuns: true})
+	judged, err := r.Judge(ctx, spec, study.Options{Skip: study.FurtherAnalyses()})
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) && judged.Set != nil {
 		return judged, nil
 	}

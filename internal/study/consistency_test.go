@@ -55,7 +55,7 @@ func TestYearOfAMirrorGetsAVerdict(t *testing.T) {
 
 func TestYearOfAPipelineIsExplained(t *testing.T) {
 	t.Parallel()
-	set := runWith(t, "../../models/testdata/regressions/year-of-wiped-copies.yaml", study.Options{SkipReplay: true})
+	set := runWith(t, "../../models/testdata/regressions/year-of-wiped-copies.yaml", study.Options{})
 	checkAgreesWithItself(t, set)
 	if set.Cause == nil || set.Cause.Why == "" {
 		t.Errorf("the cause is %+v", set.Cause)
@@ -117,7 +117,7 @@ func TestWarnsOnceIfABrokerStopsTooEarly(t *testing.T) {
 			set := runWith(
 				t,
 				rollDoesNotWait,
-				study.Options{Model: models.Options{Plane: model}, SkipCause: true},
+				study.Options{Model: models.Options{Plane: model}, Skip: withoutCause},
 				override,
 				"runs=1",
 				"objectives=[]",

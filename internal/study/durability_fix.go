@@ -16,7 +16,7 @@ import (
 // addDurabilityFix stores a fix beside the causes of the missed objectives on the year and the worst case.
 func (r *Result) addDurabilityFix(ctx context.Context) error {
 	set := r.Set
-	if r.options.SkipSearch || !result.IsAnyBeyondLimit(set.Objectives) {
+	if r.options.Skip[Fixes] || !result.IsAnyBeyondLimit(set.Objectives) {
 		return nil
 	}
 
@@ -83,6 +83,7 @@ func repeatAnalyses(ctx context.Context, changed *scenario.Spec, judged *result.
 
 	r := newResult(changed, o)
 	r.Set = new(*judged)
+	r.Set.WorstCases = nil
 	// What the runs lost before the change would count as a worst case after it.
 	r.Set.Metrics = slices.DeleteFunc(slices.Clone(judged.Metrics), func(m result.Metric) bool {
 		name, _ := result.SplitMetricName(m.Name)

@@ -22,7 +22,7 @@ func explainTwoTopics(t *testing.T, flags ...string) *result.Set {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, err := study.Run(t.Context(), spec, study.Options{WorstCaseShare: 0.02, SkipReplay: true})
+	r, err := study.Run(t.Context(), spec, study.Options{WorstCaseShare: 0.02, Skip: study.Steps{study.Replay: true}})
 	if err != nil {
 		t.Fatal(err)
 	}

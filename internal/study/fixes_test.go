@@ -43,7 +43,8 @@ func TestFixOfLastingOverloadLeavesNoGrowingBacklog(t *testing.T) {
 	// The election takes about 9 s.
 	flags = append(flags, "runs=1", "duration=4 min",
 		"objectives=[records.lost.buffer == 0, max(produce.latency) < 15 s]")
-	longer := runWith(t, file, study.Options{Model: models.Options{Plane: modelname.Batch}, SkipCause: true}, flags...)
+	options := study.Options{Skip: withoutCause, Model: models.Options{Plane: modelname.Batch}}
+	longer := runWith(t, file, options, flags...)
 	for i := range nonempty.List(t, longer.Objectives) {
 		if o := &longer.Objectives[i]; o.IsMissed() || !(o.Observed <= o.Limit) {
 			t.Errorf("%s is missed with %q: %g", o.Expression, flags, o.Observed)

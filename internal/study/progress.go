@@ -13,12 +13,12 @@ type progressTracker struct {
 	estimate *TimeEstimate // may be nil
 
 	mutex     sync.Mutex
-	isRunning [stepCount]bool
+	isRunning Steps
 }
 
 // begin returns the context for a step. The observer of ctx expects one phase at a time, so it receives those of the
 // first step that is running.
-func (t *progressTracker) begin(ctx context.Context, s step) context.Context {
+func (t *progressTracker) begin(ctx context.Context, s Step) context.Context {
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
 	t.isRunning[s] = true
@@ -36,7 +36,7 @@ func (t *progressTracker) begin(ctx context.Context, s step) context.Context {
 			forward = nil
 		}
 
-		if step(slices.Index(t.isRunning[:], true)) == s {
+		if Step(slices.Index(t.isRunning[:], true)) == s {
 			if forward == nil {
 				forward = forwardPhase(ctx, phase, previous)
 			}
@@ -57,7 +57,7 @@ func forwardPhase(ctx context.Context, phase progress.Phase, done float64) func(
 }
 
 // end notes that steps have ended or will not run.
-func (t *progressTracker) end(steps ...step) {
+func (t *progressTracker) end(steps ...Step) {
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
 	for _, s := range steps {

@@ -17,10 +17,7 @@ import (
 // simulateRuns returns the scenario's own runs, or after an error those that have finished.
 func (r *Result) simulateRuns(ctx context.Context) (*result.Set, error) {
 	o := &r.options
-	if o.OnRunsEnd != nil {
-		defer o.OnRunsEnd()
-	}
-	simulate := keepLastRound(o.Simulate.WithAlerts(o.Alerts))
+	simulate := keepLastRound(o.Simulate)
 	spec := r.Spec
 	model := o.Model
 

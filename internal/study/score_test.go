@@ -106,7 +106,7 @@ func TestScoreOfDefaultAnswers(t *testing.T) {
 				t.Fatal(err)
 			}
 
-			set := runWith(t, path, study.Options{SkipCause: true})
+			set := runWith(t, path, study.Options{Skip: withoutCause})
 			if set.Plane != modelname.Flow {
 				t.Fatalf("the %s model ran", set.Plane)
 			}

@@ -26,7 +26,7 @@ func (r *Result) findFaultsAndFixes(ctx context.Context, causes []*explain.Expla
 	}
 
 	switch {
-	case r.options.SkipSearch, !canTestChanges(causes):
+	case r.options.Skip[Fixes], !canTestChanges(causes):
 	case !r.isWorthExtraRuns():
 		cause.NoFix = &result.NoFix{IsSkipped: true}
 	case causes[0].Subject.Window != nil:
@@ -109,12 +109,10 @@ func (r *Result) search(ctx context.Context, cause *result.Cause, causes []*expl
 
 // NewRerunner returns the source of extra runs for a result that was judged with the given options.
 func NewRerunner(spec *scenario.Spec, set *result.Set, o Options) *rerun.Rerunner {
-	ofFix := Options{Model: o.modelOptions(set.Plane), OnlyOwnRuns: true, MemoryGuard: o.MemoryGuard}
+	ofFix := Options{Skip: FurtherAnalyses(), Model: o.modelOptions(set.Plane), MemoryGuard: o.MemoryGuard}
+	ofFix.Skip[Windows] = o.Skip[Windows] || len(spec.Objectives) == 0 // Without objectives, they decide nothing.
+	ofFix.Effort = max(o.Effort, budget.Normal)
 	ofFix.Model.Workers = rerun.BatchSize
-	if len(spec.Objectives) > 0 { // Otherwise no window can decide anything.
-		ofFix.IsModelAutomatic = o.IsModelAutomatic
-		ofFix.Effort = max(o.Effort, budget.Normal)
-	}
 
 	rerunner := rerun.New(spec, set, o.Model.Cache)
 	rerunner.Judge = func(ctx context.Context, changed *scenario.Spec) (*result.Set, error) {

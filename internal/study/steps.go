@@ -12,21 +12,36 @@ import (
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/bug"
 	"github.com/kafkasim/kafkasim/sim/parallel"
 )
 
-// A step identifies one of the long parts of a study.
-type step int
+// A Step is one of the parts of a study.
+type Step int
 
+// The steps of Judge, Explain and RecordReplays, in their order.
 const (
-	runsStep step = iota
-	windowsStep
-	yearStep
-	worstCaseStep
-	explanationStep
+	ownRuns    Step = iota // cannot be skipped
+	Windows                // the check of the flow model in the batch model
+	Year                   // if it is skipped, its objectives have no data
+	WorstCase              // likewise
+	AssumedELR             // runs without the eligible leader replicas that the scenario only assumes
+	Cause                  // skipping it also skips the later steps
+	Fixes                  // the tests of faults and fixes
+	Replay                 // for the HTML report
 	stepCount
 )
+
+// Steps is a set of steps, such as Steps{Year: true}.
+type Steps [stepCount]bool
+
+// FurtherAnalyses returns the steps that simulate more than the scenario's own faults.
+func FurtherAnalyses() Steps { return Steps{Year: true, WorstCase: true, AssumedELR: true} }
+
+// IsModelFixed reports whether a value of --plane names a model. Commands skip the Windows of a model that the user
+// has chosen, except with --exact.
+func IsModelFixed(requested string) bool { return requested != "" && requested != modelname.Auto }
 
 // A part stores what a step has found in a result.
 type part func(*Result)
@@ -47,19 +62,16 @@ type stepGroup struct {
 // newStepGroup returns a group that adds its parts to r, and the context for its steps.
 func (r *Result) newStepGroup(ctx context.Context) (*stepGroup, context.Context) {
 	g := &stepGroup{isConcurrent: r.options.canOverlapSteps(ctx), input: r.clone(), output: r}
-	if workers := r.options.Model.Workers; workers > 0 {
-		ctx = parallel.WithPool(ctx, workers)
-	}
-	return g, ctx
+	return g, parallel.WithPool(ctx, r.options.Model.Workers)
 }
 
 // canOverlapSteps reports whether steps may run side by side.
 func (o *Options) canOverlapSteps(ctx context.Context) bool {
 	_, hasDeadline := ctx.Deadline()
 	switch {
-	case hasDeadline, o.HasTimeLimit: // Steps that share the time could all remain unfinished.
+	case hasDeadline: // Steps that share the time could all remain unfinished.
 		return false
-	case o.StopsAtFailure: // The windows decide whether the other steps run.
+	case o.Effort == budget.UntilFailure: // The windows decide whether the other steps run.
 		return false
 	case o.Effort == budget.Thorough: // The memory guard gives all free memory to the windows.
 		return false
@@ -67,9 +79,13 @@ func (o *Options) canOverlapSteps(ctx context.Context) bool {
 	return o.Model.Workers > 1
 }
 
-// start begins a step. Unless the group is concurrent, it waits for the step, and skips it if the context has ended an
-// earlier one. A step that fails or panics does not affect the others.
-func (g *stepGroup) start(ctx context.Context, s step, find func(*Result, context.Context) (part, error)) {
+// start begins a step, unless the options skip it. Unless the group is concurrent, it waits for the step, and skips it
+// if the context has ended an earlier one. A step that fails or panics does not affect the others.
+func (g *stepGroup) start(ctx context.Context, s Step, find func(*Result, context.Context) (part, error)) {
+	if g.input.options.Skip[s] {
+		find = func(*Result, context.Context) (part, error) { return noPart, nil } // Its verdicts are still announced.
+	}
+
 	run := func() {
 		store := noPart
 		err := bug.Catch(func() (err error) {
@@ -97,21 +113,21 @@ func (g *stepGroup) start(ctx context.Context, s step, find func(*Result, contex
 }
 
 // noteUnfinished stores why a step has no part, or only some of it.
-func (r *Result) noteUnfinished(ctx context.Context, s step) {
+func (r *Result) noteUnfinished(ctx context.Context, s Step) {
 	outcome := "failed"
 	if ctx.Err() != nil && errors.Is(context.Cause(ctx), ctx.Err()) {
 		outcome = "was interrupted"
 	}
 
 	switch set := r.Set; s {
-	case windowsStep:
+	case Windows:
 		set.Warnings = append(slices.Clip(set.Warnings), diag.ExactUnfinished.Warningf(
 			"the check in the batch model %s, so some figures come from the flow model alone", outcome))
-	case yearStep:
+	case Year:
 		set.WhyNoYear = "the simulation of the year " + outcome
-	case worstCaseStep:
+	case WorstCase:
 		set.WhyNoWorstCase = "the search for the worst case " + outcome
-	case runsStep, explanationStep, stepCount:
+	case ownRuns, AssumedELR, Cause, Fixes, Replay, stepCount:
 	}
 }
 
@@ -122,7 +138,7 @@ func (g *stepGroup) wait() error {
 }
 
 // announceVerdicts passes the verdicts that a finished step has decided to Options.OnVerdict, and to the estimate.
-func (r *Result) announceVerdicts(finished step) {
+func (r *Result) announceVerdicts(finished Step) {
 	options := &r.options
 	if options.OnVerdict == nil && options.TimeEstimate == nil {
 		return
@@ -132,7 +148,7 @@ func (r *Result) announceVerdicts(finished step) {
 		if decidingStep(&o) != finished {
 			continue
 		}
-		if o.IsBeyondLimit() && !options.SkipCause && !options.SkipSearch {
+		if o.IsBeyondLimit() && !options.Skip[Cause] && !options.Skip[Fixes] {
 			options.TimeEstimate.expectFix(finished)
 		}
 		if options.OnVerdict != nil {
@@ -142,15 +158,15 @@ func (r *Result) announceVerdicts(finished step) {
 }
 
 // decidingStep returns the last step that can change a verdict.
-func decidingStep(o *result.ObjectiveResult) step {
+func decidingStep(o *result.ObjectiveResult) Step {
 	analysis, _ := scenario.AnalysisOf(o.Metric)
 	switch {
 	case analysis == scenario.OneYear:
-		return yearStep
+		return Year
 	case analysis.SearchedFaults() > 0:
-		return worstCaseStep
+		return WorstCase
 	case o.Basis == result.ByProof:
-		return runsStep
+		return ownRuns
 	}
-	return windowsStep
+	return Windows
 }

@@ -26,7 +26,7 @@ func loadWithAllSteps(t *testing.T) *scenario.Spec {
 }
 
 func optionsWithWindows(workers int) study.Options {
-	return study.Options{Model: models.Options{Plane: modelname.Flow, Workers: workers}, IsModelAutomatic: true}
+	return study.Options{Model: models.Options{Plane: modelname.Flow, Workers: workers}}
 }
 
 func TestStepsGiveTheSameResultSideBySide(t *testing.T) {

@@ -32,8 +32,8 @@ func Judge(ctx context.Context, spec *scenario.Spec, o Options) (*Result, error)
 
 	// The scenario's own runs, and more while an objective is undecided (budget.AddedRuns), or until the key
 	// precision is met.
-	set, err := r.simulateRuns(r.progress.begin(ctx, runsStep))
-	r.progress.end(runsStep)
+	set, err := r.simulateRuns(r.progress.begin(ctx, ownRuns))
+	r.progress.end(ownRuns)
 	if set == nil || set.Replications == 0 {
 		return r, err
 	}
@@ -51,7 +51,7 @@ func Judge(ctx context.Context, spec *scenario.Spec, o Options) (*Result, error)
 
 // addEvidence adds what the scenario's own runs cannot show.
 func (r *Result) addEvidence(ctx context.Context) (err error) {
-	defer r.progress.end(windowsStep, yearStep, worstCaseStep)
+	defer r.progress.end(Windows, Year, WorstCase)
 	set := r.Set
 	set.LossBoundAssumesELR = objectives.IsLosslessByAssumedELR(set, r.Spec, "")
 
@@ -64,34 +64,41 @@ func (r *Result) addEvidence(ctx context.Context) (err error) {
 		set.Partial = true
 		return err
 	}
-	r.announceVerdicts(runsStep)
+	r.announceVerdicts(ownRuns)
 	if set.IsScreening {
 		return nil
+	}
+
+	if earlier := r.options.Extends; earlier != nil && set.HardwareGuess == nil {
+		set.Yearly = earlier.Set.Yearly
+		set.WhyNoYear = earlier.Set.WhyNoYear
+		set.WorstCases = earlier.Set.WorstCases
+		r.WorstRuns = earlier.WorstRuns
 	}
 
 	// The next three steps run side by side if they can; see canOverlapSteps.
 	steps, ctx := r.newStepGroup(ctx)
 
 	// Does the batch model confirm the flow model at the peak and around each fault (budget.Windows, or
-	// ExactWindows if thorough)? At normal effort, a model that the user has chosen is not checked.
-	steps.start(ctx, windowsStep, (*Result).windowsPart)
+	// ExactWindows if thorough)?
+	steps.start(ctx, Windows, (*Result).windowsPart)
 
 	// A year on overloaded default hardware takes minutes to simulate, and describes no real cluster.
-	if r.options.OnlyOwnRuns || set.HardwareGuess != nil {
+	if set.HardwareGuess != nil {
 		return steps.wait()
 	}
-	if r.options.StopsAtFailure && result.IsAnyBeyondLimit(objectives.Verdicts(set, r.Spec)) {
+	if r.options.Effort == budget.UntilFailure && result.IsAnyBeyondLimit(objectives.Verdicts(set, r.Spec)) {
 		return steps.wait()
 	}
 
 	// What does a year of random faults cost (budget.Year)?
-	steps.start(ctx, yearStep, (*Result).yearPart)
+	steps.start(ctx, Year, (*Result).yearPart)
 
 	// Which sequence of faults loses the most (budget.OneFault, TwoFaults and ThreeFaults)?
-	steps.start(ctx, worstCaseStep, (*Result).worstCasePart)
+	steps.start(ctx, WorstCase, (*Result).worstCasePart)
 
 	ofSteps := steps.wait()
-	if ofSteps != nil && ctx.Err() != nil {
+	if r.options.Skip[AssumedELR] || (ofSteps != nil && ctx.Err() != nil) {
 		return ofSteps
 	}
 
@@ -161,11 +168,11 @@ func RecordReplays(ctx context.Context, judged *Result) (r *Result, err error) {
 // the result has what the others had finished.
 func Run(ctx context.Context, spec *scenario.Spec, o Options) (*Result, error) {
 	r, err := Judge(ctx, spec, o)
-	if err != nil || r.Set == nil || o.SkipCause {
+	if err != nil || r.Set == nil || o.Skip[Cause] {
 		return r, err
 	}
 
-	ctx = r.progress.begin(ctx, explanationStep)
+	ctx = r.progress.begin(ctx, Cause)
 	err = bug.Catch(func() (err error) {
 		r, err = Explain(ctx, r)
 		return err
@@ -174,7 +181,7 @@ func Run(ctx context.Context, spec *scenario.Spec, o Options) (*Result, error) {
 		err = nil // The parts of an earlier release are merged without a complete cause.
 	}
 
-	if err == nil && !o.SkipReplay {
+	if err == nil && !o.Skip[Replay] {
 		err = bug.Catch(func() (err error) {
 			r, err = RecordReplays(ctx, r)
 			return err

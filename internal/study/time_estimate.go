@@ -81,8 +81,8 @@ func (e *TimeEstimate) update(change func()) {
 	}
 	e.updatedAt = now
 
-	if runs := &e.steps[runsStep]; runs.isRunning && e.isYearLikeRuns {
-		e.steps[yearStep].expectedOfRound = yearPerRuns * runs.total()
+	if runs := &e.steps[ownRuns]; runs.isRunning && e.isYearLikeRuns {
+		e.steps[Year].expectedOfRound = yearPerRuns * runs.total()
 	}
 	change()
 }
@@ -121,7 +121,7 @@ func (e *TimeEstimate) expect(spec *scenario.Spec, o *Options) {
 			e.steps[s].expectedOfRound = float64(units) / perSecond
 		}
 		e.longestSearch = float64(budget.Search) / perSecond
-		e.isYearLikeRuns = model == modelname.Flow && o.Runs == nil && expected[yearStep] > 0
+		e.isYearLikeRuns = model == modelname.Flow && o.Runs == nil && expected[Year] > 0
 	})
 }
 
@@ -130,49 +130,45 @@ func expectedWork(spec *scenario.Spec, model string, o *Options) (expected [step
 	const year = 2 * budget.Year // The first sample is not part of the budget.
 	switch model {
 	case modelname.Batch:
-		expected[runsStep] = work.Units(batch.EstimateWork(spec) * float64(spec.Replications))
+		expected[ownRuns] = work.Units(batch.EstimateWork(spec) * float64(spec.Replications))
 	case modelname.Yearly:
-		expected[runsStep] = year
+		expected[ownRuns] = year
 	default:
-		expected[runsStep] = budget.AddedRuns / 2
+		expected[ownRuns] = budget.AddedRuns / 2
 	}
 
-	if model == modelname.Flow && o.wantsWindows() {
-		expected[windowsStep] = budget.WindowsOfVerdict / 2
+	if model == modelname.Flow && !o.Skip[Windows] {
+		expected[Windows] = budget.WindowsOfVerdict / 2
 	}
-	if o.OnlyOwnRuns || o.Extends != nil {
-		return expected
+	if !o.Skip[Year] && slices.Contains(spec.FurtherAnalyses(o.Analyses...), scenario.OneYear) {
+		expected[Year] = year
 	}
-
-	if slices.Contains(spec.FurtherAnalyses(o.Analyses...), scenario.OneYear) {
-		expected[yearStep] = year
-	}
-	if search := o.worstCaseOptions(spec); search.Faults > 0 {
-		expected[worstCaseStep] = worstcase.ExpectedWork(spec, search)
+	if search := o.worstCaseOptions(spec); !o.Skip[WorstCase] && search.Faults > 0 {
+		expected[WorstCase] = worstcase.ExpectedWork(spec, search)
 	}
 	return expected
 }
 
 // expectFix adds the search for a fix, after a step has found a missed objective. A fix is confirmed by repeating the
 // runs, within a budget. A fix of the nines takes about two tests, which repeat the year.
-func (e *TimeEstimate) expectFix(failed step) {
+func (e *TimeEstimate) expectFix(failed Step) {
 	e.update(func() {
-		seconds := min(e.steps[runsStep].total()+e.steps[windowsStep].total(), e.longestSearch)
-		if failed == yearStep {
-			seconds = 2 * e.steps[yearStep].total()
+		seconds := min(e.steps[ownRuns].total()+e.steps[Windows].total(), e.longestSearch)
+		if failed == Year {
+			seconds = 2 * e.steps[Year].total()
 		}
 
-		explanation := &e.steps[explanationStep]
+		explanation := &e.steps[Cause]
 		explanation.expectedOfRound = max(explanation.expectedOfRound, seconds)
 	})
 }
 
 // begin notes that a step has started.
-func (e *TimeEstimate) begin(s step) { e.update(func() { e.steps[s].isRunning = true }) }
+func (e *TimeEstimate) begin(s Step) { e.update(func() { e.steps[s].isRunning = true }) }
 
 // observe notes the progress of a step's current phase.
-func (e *TimeEstimate) observe(s step, fraction float64) {
-	if s == windowsStep || s == explanationStep { // Their phases differ in size, and end once the answer is clear.
+func (e *TimeEstimate) observe(s Step, fraction float64) {
+	if s == Windows || s == Cause { // Their phases differ in size, and end once the answer is clear.
 		return
 	}
 
@@ -187,6 +183,6 @@ func (e *TimeEstimate) observe(s step, fraction float64) {
 }
 
 // end notes that a step has ended or will not run.
-func (e *TimeEstimate) end(s step) {
+func (e *TimeEstimate) end(s Step) {
 	e.update(func() { e.steps[s] = stepTime{spent: e.steps[s].spent} })
 }

@@ -31,35 +31,35 @@ func checkSecondsLeft(t *testing.T, e *TimeEstimate, when string, want float64) 
 
 func TestObservedSpeedReplacesTheExpectedTime(t *testing.T) {
 	t.Parallel()
-	e, wait := newTestEstimate([stepCount]float64{yearStep: 10})
-	e.begin(yearStep)
+	e, wait := newTestEstimate([stepCount]float64{Year: 10})
+	e.begin(Year)
 
 	wait(4)
 	checkSecondsLeft(t, e, "without progress", 6)
 
 	wait(36)
-	e.observe(yearStep, 0.5)
+	e.observe(Year, 0.5)
 	checkSecondsLeft(t, e, "half way after 40 s", 40)
 
 	wait(40)
-	e.observe(yearStep, 0)
+	e.observe(Year, 0)
 	checkSecondsLeft(t, e, "before a round that doubles the sample", 80)
 
-	e.end(yearStep)
-	e.expectFix(yearStep)
+	e.end(Year)
+	e.expectFix(Year)
 	checkSecondsLeft(t, e, "before two tests of a fix", 160)
 }
 
 func TestStepsSideBySideShareTheElapsedTime(t *testing.T) {
 	t.Parallel()
-	e, wait := newTestEstimate([stepCount]float64{windowsStep: 20, worstCaseStep: 30})
-	e.begin(windowsStep)
-	e.begin(worstCaseStep)
+	e, wait := newTestEstimate([stepCount]float64{Windows: 20, WorstCase: 30})
+	e.begin(Windows)
+	e.begin(WorstCase)
 
 	wait(10)
 	checkSecondsLeft(t, e, "after 10 s", 40)
 
-	e.end(windowsStep)
+	e.end(Windows)
 	checkSecondsLeft(t, e, "after an early end", 25)
 
 	wait(35)
@@ -70,9 +70,9 @@ func TestFixOfTheBatchModelIsExpectedToRepeatItsRuns(t *testing.T) {
 	t.Parallel()
 	e, wait := newTestEstimate([stepCount]float64{})
 	e.longestSearch = 40
-	e.begin(runsStep)
+	e.begin(ownRuns)
 	wait(30)
-	e.end(runsStep)
+	e.end(ownRuns)
 
 	e.expectFix(decidingStep(&result.ObjectiveResult{Metric: "produce.stall", Basis: result.ByRuns}))
 	checkSecondsLeft(t, e, "after a failed stall", 30)
@@ -91,7 +91,7 @@ objectives: ["loss.worst.acked{faults=1} == 0"]`), parse.Options{})
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}
-		return expectedWork(spec, modelname.Batch, &Options{Model: models.Options{Workers: 1}})[worstCaseStep]
+		return expectedWork(spec, modelname.Batch, &Options{Model: models.Options{Workers: 1}})[WorstCase]
 	}
 
 	if proven, searched := expect("all"), expect("1"); proven > budget.OneFault/10 || searched < budget.OneFault {

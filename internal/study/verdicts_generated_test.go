@@ -105,7 +105,7 @@ func TestVerdictsOfGeneratedScenarios(t *testing.T) {
 			options := study.Options{Model: models.Options{Plane: model, Cache: new(models.Cache)}}
 			set := runWith(t, path, options)
 			checkAgreesWithItself(t, set)
-			options.SkipCause = true
+			options.Skip = withoutCause
 			for _, fix := range fixesOf(set) {
 				if len(fix.Effect.MetObjectives) > 0 {
 					s.Check(t, seed, isKept,

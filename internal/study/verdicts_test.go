@@ -12,6 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/budget"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
@@ -21,13 +22,17 @@ const (
 	inconclusive, noData = result.Inconclusive, result.NoData
 )
 
+// withoutCause skips the explanation of a result.
+var withoutCause = study.Steps{study.Cause: true}
+
 func runWith(t *testing.T, path string, o study.Options, flags ...string) *result.Set {
 	t.Helper()
 	spec, err := kafkasim.Load(path, flags...)
 	if err != nil {
 		t.Fatal(err)
 	}
-	o.SkipReplay = true
+	o.Skip[study.Windows] = study.IsModelFixed(o.Model.Plane) && o.Effort != budget.Thorough // as in kafkasim run
+	o.Skip[study.Replay] = true
 	r, err := study.Run(t.Context(), spec, o)
 	if err != nil {
 		t.Fatal(err)
@@ -191,7 +196,7 @@ func TestWhatIsOpenAtTheEndDoesNotPass(t *testing.T) {
 					runWith(
 						t,
 						verdictCase(c.file),
-						study.Options{Model: models.Options{Plane: model}, SkipCause: true},
+						study.Options{Model: models.Options{Plane: model}, Skip: withoutCause},
 						flags...),
 					c.want,
 				)
@@ -205,7 +210,7 @@ func TestStandingQueueLeavesLossesOpen(t *testing.T) {
 	effort.Long(t)
 	t.Parallel()
 	file := verdictCase("queue-near-timeout")
-	options := study.Options{SkipCause: true}
+	options := study.Options{Skip: withoutCause}
 	wantVerdicts(t, runWith(t, file, options), inconclusive)
 	wantVerdicts(t, runWith(t, file, options, "producers.p.config.producer_byte_rate=10000"), pass)
 }
@@ -252,7 +257,7 @@ func TestRunsAreAddedOnlyWhileTheyCanDecide(t *testing.T) {
 	} {
 		t.Run(fmt.Sprint(c.file, c.flags), func(t *testing.T) {
 			t.Parallel()
-			set := runWith(t, verdictCase(c.file), study.Options{SkipCause: true}, c.flags...)
+			set := runWith(t, verdictCase(c.file), study.Options{Skip: withoutCause}, c.flags...)
 			wantVerdicts(t, set, c.want)
 			if set.Replications != c.runs {
 				t.Errorf("got %d runs, want %d", set.Replications, c.runs)
@@ -294,7 +299,7 @@ func TestFixesReportWhatTheirFlagsGive(t *testing.T) {
 			for i := range all {
 				fix := &all[i]
 				e := fix.Effect
-				fixed := runWith(t, verdictCase(file), study.Options{SkipCause: true}, fix.Overrides...)
+				fixed := runWith(t, verdictCase(file), study.Options{Skip: withoutCause}, fix.Overrides...)
 				figure := fixed.MeanOrZero(cmp.Or(e.Subject, e.Metric))
 				if e.Statistic == "max" {
 					figure = fixed.MaxOrZero(cmp.Or(e.Subject, e.Metric))

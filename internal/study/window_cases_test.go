@@ -54,7 +54,7 @@ func TestWindowDecidesExplainsAndFixes(t *testing.T) {
 				steps = steps[1:]
 			}
 			fix := steps[0]
-			wantVerdicts(t, runWith(t, windowCase(c.name), study.Options{SkipCause: true}, fix.Overrides...), pass)
+			wantVerdicts(t, runWith(t, windowCase(c.name), study.Options{Skip: withoutCause}, fix.Overrides...), pass)
 		})
 	}
 }
@@ -73,7 +73,7 @@ func TestArithmeticReplacesThePeakWindow(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			o := study.Options{SkipCause: true, Model: models.Options{Cache: new(models.Cache)}}
+			o := study.Options{Skip: withoutCause, Model: models.Options{Cache: new(models.Cache)}}
 			flags := []string{"consumers=[" + c.groups + "]", "duration=20 min"}
 			wantVerdicts(t, runWith(t, windowCase(c.name), o, flags...), result.Inconclusive)
 			wantVerdicts(t, runWith(t, windowCase(c.name), o, append(flags, c.fix)...), pass)
@@ -84,7 +84,7 @@ func TestArithmeticReplacesThePeakWindow(t *testing.T) {
 // The queue reaches the limit only after the first seconds.
 func TestGrowingQueueAtThePeakDoesNotPass(t *testing.T) {
 	t.Parallel()
-	set := runWith(t, windowCase("known-request-queue-passes"), study.Options{SkipCause: true},
+	set := runWith(t, windowCase("known-request-queue-passes"), study.Options{Skip: withoutCause},
 		"objectives=[max(produce.latency) < 2 s]")
 	if o := &set.Objectives[0]; o.Verdict == pass {
 		t.Errorf("it passes: %+v", o)
@@ -102,7 +102,7 @@ func TestOtherTrafficDoesNotHideAProblem(t *testing.T) {
 			"{shape: steps, steps: [{at: 0 s, rate: 100/s}, {at: 30 min, rate: 9000/s}]}",
 		},
 	} {
-		set := runWith(t, windowCase("known-request-queue-passes"), study.Options{SkipCause: true},
+		set := runWith(t, windowCase("known-request-queue-passes"), study.Options{Skip: withoutCause},
 			"producers=[{name: app, topic: events, "+queuing+rates[0]+"}, "+
 				"{name: other, topic: events, record_size: 200 B, rate: "+rates[1]+"}]")
 		wantVerdicts(t, set, result.Inconclusive)
@@ -115,7 +115,7 @@ func TestWindowStartsWithOldData(t *testing.T) {
 	set := runWith(
 		t,
 		windowCase("window-skipped-for-old-data"),
-		study.Options{Effort: budget.Thorough, SkipCause: true},
+		study.Options{Effort: budget.Thorough, Skip: withoutCause},
 		"runs=1",
 	)
 	if w := nonempty.List(t, set.Exact)[0]; w.BatchRuns != 1 || w.Covers != result.CoversStartAndEnd ||
@@ -127,7 +127,7 @@ func TestWindowStartsWithOldData(t *testing.T) {
 // The window would have the partitions from before the operation, whose open batches fit into the buffer.
 func TestOperationBeforeThePeakLeavesItToArithmetic(t *testing.T) {
 	t.Parallel()
-	set := runWith(t, windowCase("open-batches-fill-the-buffer"), study.Options{SkipCause: true},
+	set := runWith(t, windowCase("open-batches-fill-the-buffer"), study.Options{Skip: withoutCause},
 		"runs=1", "topics.events.partitions=12",
 		"producers.app.rate={shape: steps, steps: [{at: 0 s, rate: 10/s}, {at: 12 h, rate: 2000/s}]}",
 		"faults=[{at: 1 h, kind: add_partitions, topic: events, partitions: 120}]")
@@ -147,7 +147,7 @@ func judgeWith(t *testing.T, path string, flags ...string) gate.ScenarioResult {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return gate.ScenarioResult{Spec: spec, Set: runWith(t, path, study.Options{SkipCause: true}, flags...)}
+	return gate.ScenarioResult{Spec: spec, Set: runWith(t, path, study.Options{Skip: withoutCause}, flags...)}
 }
 
 func TestComparisonsSeeDropsThatOnlyThePeakShows(t *testing.T) {
@@ -187,7 +187,7 @@ func TestComparisonsSeeDropsThatOnlyThePeakShows(t *testing.T) {
 // Commits need little of a healthy broker's CPU, and the flow model omits them.
 func TestWindowShowsUtilizationOfSlowCPU(t *testing.T) {
 	t.Parallel()
-	set := runWith(t, windowCase("commits-on-a-slow-cpu"), study.Options{SkipCause: true})
+	set := runWith(t, windowCase("commits-on-a-slow-cpu"), study.Options{Skip: withoutCause})
 
 	wantVerdicts(t, set, fail)
 	if o := &set.Objectives[0]; o.Window == nil || len(o.Window.Spec.Faults) == 0 {
@@ -197,7 +197,7 @@ func TestWindowShowsUtilizationOfSlowCPU(t *testing.T) {
 
 func TestPassShowsTheFigureOfTheBatchModel(t *testing.T) {
 	t.Parallel()
-	set := runWith(t, windowCase("commits-cost-no-cpu"), study.Options{SkipCause: true},
+	set := runWith(t, windowCase("commits-cost-no-cpu"), study.Options{Skip: withoutCause},
 		"producers.app.rate=4000/s")
 	wantVerdicts(t, set, pass)
 
@@ -212,7 +212,7 @@ func TestPassShowsTheFigureOfTheBatchModel(t *testing.T) {
 // At noon, three replicas each write 100 records of 1 KB per second. The mean rate is 60/s.
 func TestCauseOfPeakUtilizationHasThePeakRate(t *testing.T) {
 	t.Parallel()
-	o := study.Options{SkipSearch: true, Model: models.Options{Plane: modelname.Flow}}
+	o := study.Options{Skip: study.Steps{study.Fixes: true}, Model: models.Options{Plane: modelname.Flow}}
 	set := runWith(t, flowCase("hours-slower-than-days"), o, "duration=24 h", "runs=2", "faults=[]",
 		"producers.shop.rate={shape: diurnal, peak: 100/s, peak_to_trough: 5}", "producers.shop.record_size=1000 B",
 		"objectives=[broker.utilization.peak < 0.001 %]")
@@ -224,7 +224,7 @@ func TestCauseOfPeakUtilizationHasThePeakRate(t *testing.T) {
 // The flow model gives 8 ms, and longer runs of the batch model 16 to 19 ms.
 func TestPeakDecidesALimitBetweenSimilarFigures(t *testing.T) {
 	t.Parallel()
-	set := runWith(t, windowCase("known-request-queue-passes"), study.Options{SkipCause: true},
+	set := runWith(t, windowCase("known-request-queue-passes"), study.Options{Skip: withoutCause},
 		"duration=24h", "producers.app.rate=3000/s", "objectives.0=p99(produce.latency) < 12 ms")
 	wantVerdicts(t, set, fail)
 
@@ -235,8 +235,15 @@ func TestPeakDecidesALimitBetweenSimilarFigures(t *testing.T) {
 
 func TestWindowShowsARebalancePauseWithoutAnObjectiveOnIt(t *testing.T) {
 	t.Parallel()
-	o := study.Options{SkipCause: true, IsModelAutomatic: true, Model: models.Options{Plane: modelname.Flow}}
-	set := runWith(t, windowCase("coordinator-is-cut-off"), o)
+	spec, err := kafkasim.Load(windowCase("coordinator-is-cut-off"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	judged, err := study.Judge(t.Context(), spec, study.Options{Model: models.Options{Plane: modelname.Flow}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	set := judged.Set
 
 	const least = 25 / 1.5 // real Kafka's figure, within the factor of verify --suite loaded
 	flow := set.MaxOrZero(metricname.RebalancePause)

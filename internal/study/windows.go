@@ -14,23 +14,10 @@ import (
 	"github.com/kafkasim/kafkasim/sim/work"
 )
 
-func (o *Options) wantsWindows() bool {
-	return !o.SkipWindows && (o.Effort == budget.Thorough || o.IsModelAutomatic)
-}
-
 // windowsPart simulates the windows. Unless they were requested, their failure is only a warning.
 func (r *Result) windowsPart(ctx context.Context) (part, error) {
 	o := &r.options
-	if !o.wantsWindows() {
-		return noPart, nil
-	}
-
-	options := exact.Options{
-		IsRequested:  o.Effort == budget.Thorough,
-		ForcesCoarse: o.ForcesCoarseWindows,
-		Guard:        o.MemoryGuard,
-		Model:        o.Model,
-	}
+	options := exact.Options{IsRequested: o.Effort == budget.Thorough, Guard: o.MemoryGuard, Model: o.Model}
 	windows, check, err := exact.Compare(ctx, r.Spec, r.Set, options)
 	store := func(to *Result) {
 		to.Set.Exact = windows
@@ -45,7 +32,7 @@ func (r *Result) windowsPart(ctx context.Context) (part, error) {
 	}
 	return func(to *Result) {
 		store(to)
-		to.noteUnfinished(ctx, windowsStep)
+		to.noteUnfinished(ctx, Windows)
 	}, nil
 }
 

@@ -28,7 +28,8 @@ func TestHealthyDaysDoNotHideAFailure(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			cache := new(models.Cache)
-			set := runWith(t, flowCase(name), study.Options{Model: models.Options{Cache: cache}, SkipSearch: true})
+			options := study.Options{Skip: study.Steps{study.Fixes: true}, Model: models.Options{Cache: cache}}
+			set := runWith(t, flowCase(name), options)
 			wantVerdicts(t, set, fail)
 			if set.Plane != modelname.Flow || set.Cause.Objective != 1 || set.Cause.Kind == "" {
 				t.Errorf("the %s model gives the cause %+v", set.Plane, set.Cause)
@@ -36,7 +37,7 @@ func TestHealthyDaysDoNotHideAFailure(t *testing.T) {
 			alone := runWith(
 				t,
 				flowCase(name),
-				study.Options{Model: models.Options{Plane: modelname.Flow, Cache: cache}, SkipCause: true},
+				study.Options{Model: models.Options{Plane: modelname.Flow, Cache: cache}, Skip: withoutCause},
 			)
 			if alone.Exact != nil || objectives.ExitCode(alone.Objectives) == 0 {
 				t.Errorf("the flow model alone has %d windows and the verdicts %+v", len(alone.Exact), alone.Objectives)
@@ -49,7 +50,7 @@ func TestHealthyDaysDoNotHideAFailure(t *testing.T) {
 func TestQuietHoursNeedTheBatchModelOnlyAroundTheFault(t *testing.T) {
 	effort.Long(t)
 	t.Parallel()
-	set := runWith(t, flowCase("hours-slower-than-days"), study.Options{SkipCause: true},
+	set := runWith(t, flowCase("hours-slower-than-days"), study.Options{Skip: withoutCause},
 		"objectives=[max(produce.stall) < 12 s, p99(lag.time) < 1 s, records.duplicated.consumed == 0]")
 	wantVerdicts(t, set, pass)
 	if set.Plane != modelname.Flow || len(set.Exact) != 1 {
@@ -66,11 +67,11 @@ func TestWindowsGiveTheFiguresOfTheWholeRun(t *testing.T) {
 		"objectives=[max(lag.records) < 1, mean(delivery.latency) < 1 ms]",
 	}
 	path := flowCase("hours-slower-than-days")
-	whole := runWith(t, path, study.Options{Model: models.Options{Plane: modelname.Batch}, SkipCause: true}, flags...)
+	whole := runWith(t, path, study.Options{Model: models.Options{Plane: modelname.Batch}, Skip: withoutCause}, flags...)
 	windows := runWith(
 		t,
 		path,
-		study.Options{Model: models.Options{Plane: modelname.Flow}, Effort: budget.Thorough, SkipCause: true},
+		study.Options{Model: models.Options{Plane: modelname.Flow}, Effort: budget.Thorough, Skip: withoutCause},
 		flags...)
 	for i := range nonempty.List(t, whole.Objectives) {
 		f := &windows.BatchCheck.Figures[i]
@@ -85,7 +86,7 @@ func TestWindowsGiveTheFiguresOfTheWholeRun(t *testing.T) {
 // Each record takes 200 ms for 3 h, which is 1.8 % of the week. The windows have only the start and the end of that.
 func TestWindowsDoNotClearALongSlowdown(t *testing.T) {
 	t.Parallel()
-	set := runWith(t, flowCase("flow-misses-slow-records"), study.Options{SkipCause: true},
+	set := runWith(t, flowCase("flow-misses-slow-records"), study.Options{Skip: withoutCause},
 		"runs=6", "faults.0.duration=3 h", "objectives=[p99(delivery.latency) < 150 ms]")
 	if o := set.Objectives[0]; o.Verdict == pass {
 		t.Errorf("it passes: %+v", o)

@@ -15,7 +15,15 @@ import (
 )
 
 func (r *Result) worstCasePart(ctx context.Context) (part, error) {
-	worst, err := r.searchWorstCases(ctx)
+	o := r.options.worstCaseOptions(r.Spec)
+	if o.Faults == 0 {
+		return noPart, nil
+	}
+	for i := range r.Spec.Groups {
+		o.Lags = append(o.Lags, lossbound.UnexplainedLag(r.Spec, r.Set, r.Spec.Groups[i].Name))
+	}
+
+	worst, err := FindWorstCases(ctx, r.Spec, o)
 	if err != nil {
 		return noPart, err
 	}
@@ -23,21 +31,6 @@ func (r *Result) worstCasePart(ctx context.Context) (part, error) {
 		to.Set.WorstCases = worst.Cases
 		to.WorstRuns = worst.Runs
 	}, nil
-}
-
-func (r *Result) searchWorstCases(ctx context.Context) (*worstcase.Outcome, error) {
-	o := r.options.worstCaseOptions(r.Spec)
-	if o.Faults == 0 {
-		return new(worstcase.Outcome), nil
-	}
-	if earlier := r.options.Extends; earlier != nil {
-		return &worstcase.Outcome{Cases: earlier.Set.WorstCases, Runs: earlier.WorstRuns}, nil
-	}
-
-	for i := range r.Spec.Groups {
-		o.Lags = append(o.Lags, lossbound.UnexplainedLag(r.Spec, r.Set, r.Spec.Groups[i].Name))
-	}
-	return FindWorstCases(ctx, r.Spec, o)
 }
 
 // worstCaseOptions returns the options of the search, without the lags.

@@ -39,9 +39,6 @@ func (r *Result) simulateYear(ctx context.Context) (set *result.Set, whyNot stri
 	if !slices.Contains(r.Spec.FurtherAnalyses(o.Analyses...), scenario.OneYear) {
 		return nil, "", nil
 	}
-	if o.Extends != nil {
-		return o.Extends.Set.Yearly, o.Extends.Set.WhyNoYear, nil
-	}
 	if rejection := CheckYear(r.Spec, scenario.OneYear); rejection != nil {
 		return nil, rejection.Error(), nil //nolint:nilerr // the other objectives are still answered
 	}

@@ -22,7 +22,7 @@ func mustMean(t *testing.T, set *result.Set, name string) float64 {
 
 func mustRunWithoutCause(t *testing.T, path string, overrides ...string) *result.Set {
 	t.Helper()
-	return runWith(t, path, study.Options{SkipCause: true}, overrides...)
+	return runWith(t, path, study.Options{Skip: withoutCause}, overrides...)
 }
 
 // TestMainExample checks that the day of `make run` ends in unclean elections. .ci/run checks its objectives.

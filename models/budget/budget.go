@@ -12,9 +12,10 @@ type Effort int8
 
 // The values of Effort, in ascending order. The zero value is Normal.
 const (
-	Screening Effort = iota - 1 // only the first run and its Continuation; no objective passes
-	Normal                      // all shares of the total
-	Thorough                    // like Normal, with the windows of --exact
+	Screening    Effort = iota - 2 // only the first run and its Continuation; no objective passes
+	UntilFailure                   // like Normal, but no year and no worst case once an objective is missed
+	Normal                         // all shares of the total
+	Thorough                       // like Normal, with the windows of --exact
 )
 
 const second = work.PerCPUSecond
@@ -39,8 +40,7 @@ const (
 
 	// Windows is for the peak, the faults, and the test of a fix in a window, which gets what the others have left.
 	Windows          = 30 * second
-	PeakWindow       = 8 * second
-	FaultWindow      = 8 * second  // for one run of one window, unless it is extended or has no cheaper version
+	OneWindow        = 8 * second  // for one run of it, unless a fault's window is extended or has no cheaper version
 	WindowsOfVerdict = 27 * second // the peak and the faults
 	SettledWindows   = 2 * second  // for the faults, if no objective depends on them
 

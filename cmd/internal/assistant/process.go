@@ -20,16 +20,19 @@ type Call struct {
 	Args     []string // the command line, without the program's name
 	Scenario string   // the text of the scenario that Args names as "-"
 	Home     string   // see Config
+	// Deadline is when the server kills the child. It cancels the call before that.
+	Deadline time.Time
 }
 
 // ReadCall reads a child's request. The returned context ends when the server closes stdin, which it does to cancel the
-// call, and which also happens if the server is killed.
+// call, and which also happens if the server is killed. It has the call's deadline, so that a study finishes its steps
+// in order.
 func ReadCall(ctx context.Context, stdin io.Reader) (context.Context, Call, error) {
 	var call Call
 	if err := json.NewDecoder(stdin).Decode(&call); err != nil {
 		return ctx, call, fmt.Errorf("cannot read the request of kafkasim mcp: %w", err)
 	}
-	ctx, cancel := context.WithCancel(ctx)
+	ctx, cancel := context.WithDeadline(ctx, call.Deadline)
 	go func() {
 		defer cancel()
 		_, _ = io.Copy(io.Discard, stdin) // An error also ends the input.
@@ -78,6 +81,8 @@ func (s *server) simulate(
 // result, the error contains them.
 func (s *server) execute(ctx context.Context, call Call, adviceIfSlow string) (string, error) {
 	call.Home = s.Home
+	deadline, _ := ctx.Deadline()
+	call.Deadline = deadline.Add(killDelay)
 	stdout := &limitedText{maxBytes: maxOutputBytes}
 	stderr := &limitedText{maxBytes: maxMessageBytes}
 	code, err := runChild(ctx, call, stdout, stderr)

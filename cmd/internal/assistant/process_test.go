@@ -29,7 +29,7 @@ func TestLongOutputEndsAfterACompleteLine(t *testing.T) {
 func TestChildIsCanceledWhenItsStdinEnds(t *testing.T) {
 	t.Parallel()
 	stdin, server := io.Pipe()
-	go func() { _, _ = io.WriteString(server, `{"Args": ["list"]}`) }()
+	go func() { _, _ = io.WriteString(server, `{"Args": ["list"], "Deadline": "9999-01-01T00:00:00Z"}`) }()
 	ctx, call, err := ReadCall(t.Context(), stdin)
 	if err != nil || len(call.Args) != 1 || ctx.Err() != nil {
 		t.Fatalf("got %v, %v and a context with %v, want a running call", call, err, ctx.Err())

@@ -126,9 +126,8 @@ func (s *Server) judge(ctx context.Context, spec *scenario.Spec, out *stream) (*
 		Progress:         func(done, total int) { out.sendProgress("Simulating runs", done, total) },
 		SamplingProgress: func(_ string, done, total int) { out.sendProgress("Simulating incidents", done, total) },
 	}
-	options := study.Options{Model: model, Simulate: s.config.Simulate, Alerts: s.config.Alerts}
 
-	judged, err := study.Judge(ctx, spec, options)
+	judged, err := study.Judge(ctx, spec, study.Options{Model: model, Simulate: s.config.Simulate})
 	if err == nil {
 		judged, err = study.RecordReplays(ctx, judged)
 	}

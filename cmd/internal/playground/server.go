@@ -47,7 +47,6 @@ type Config struct {
 
 	Parse     func(name string, source []byte, read parse.ReadFile) (*scenario.Spec, []scenario.Problem)
 	Simulate  models.Simulator
-	Alerts    models.AlertLoader
 	TimeLimit time.Duration // for one request, including the search for a fix
 	// Watch, if not nil, calls the work of each request. It may cancel the work and return the reason.
 	Watch func(ctx context.Context, work func(context.Context) error) error

@@ -53,7 +53,7 @@ func (s *comparison) checkPeak(ctx context.Context) error {
 	p.unsimulated = p.findUnsimulatedLoad()
 	s.evaluateObjectives()
 
-	allowance := budget.PeakWindow
+	allowance := budget.OneWindow
 	if s.isRequested {
 		allowance = budget.ExactWindows
 	}

@@ -171,7 +171,7 @@ func (s *comparison) groupMoments(moments []moment) (windows []*window) {
 // fit returns the longest version of a window that fits into an even share of the work that is left for a number of
 // windows. second is the moment at which it can be divided. If that is 0, its shortest version may exceed the share.
 func (s *comparison) fit(w *window, left work.Units, count, second int) *window {
-	share := min(budget.FaultWindow, left/work.Units(count))
+	share := min(budget.OneWindow, left/work.Units(count))
 	mayBeCoarse := true
 	recoveries := []time.Duration{maxRecoveryTime, shortRecoveryTime, quietTime}
 	switch {

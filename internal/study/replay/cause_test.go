@@ -18,7 +18,9 @@ import (
 
 func findRootCause(t *testing.T, text, model string) *study.Result {
 	t.Helper()
-	r, err := study.Judge(t.Context(), parseScenario(t, text), study.Options{Model: models.Options{Plane: model}})
+	options := study.Options{Model: models.Options{Plane: model}}
+	options.Skip[study.Windows] = study.IsModelFixed(model)
+	r, err := study.Judge(t.Context(), parseScenario(t, text), options)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -137,7 +139,7 @@ faults: [{at: 5 s, kind: producer_crash, target: producer p, duration: 2 s}]
 			t.Fatalf("run %d cannot be added: %v", n+1, err)
 		}
 	}
-	r, err := study.Run(t.Context(), r.Spec, study.Options{Runs: builder.Build(), SkipReplay: true})
+	r, err := study.Run(t.Context(), r.Spec, study.Options{Runs: builder.Build(), Skip: study.Steps{study.Replay: true}})
 	if err != nil || r.Set.Cause == nil {
 		t.Fatalf("no root cause: %v", err)
 	}

@@ -144,11 +144,11 @@ func (s *Search) screenAndSimulate(a *Answer, c *Cluster) {
 // simulateCluster sets the Trial of a cluster. A group that falls behind fails the trial even without an objective,
 // unless the scenario's faults are the reason.
 func (s *Search) simulateCluster(a *Answer, c *Cluster) {
-	t := s.simulateAtPeak(a, budget.Normal, c)
+	t := s.simulateAtPeak(a, budget.UntilFailure, c)
 	if t != nil && t.Failure == "" && t.describeBacklog() != "" {
 		healthy := t
 		if len(t.Spec.Faults) > 0 {
-			healthy = s.simulateAtPeak(a, budget.Normal, c, scenario.Override{Path: "faults", Value: "[]"})
+			healthy = s.simulateAtPeak(a, budget.UntilFailure, c, scenario.Override{Path: "faults", Value: "[]"})
 		}
 		if healthy == nil {
 			return
@@ -182,7 +182,7 @@ func (s *Search) simulateOutages(a *Answer) {
 		spec.Objectives = slices.DeleteFunc(spec.Objectives, func(o scenario.Objective) bool {
 			return !scenario.IsOfOwnRuns(o.Metric)
 		})
-		return s.Judge(spec, budget.Normal)
+		return s.Judge(spec, budget.UntilFailure)
 	}
 	for i := range a.Outages {
 		o := &a.Outages[i]

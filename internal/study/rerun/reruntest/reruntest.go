@@ -67,7 +67,8 @@ func simulate(
 	}
 	objectives.Evaluate(set, spec)
 
-	rerunner := study.NewRerunner(spec, set, study.Options{Model: models.Options{Cache: cache}})
+	options := study.Options{Skip: study.Steps{study.Windows: true}, Model: models.Options{Cache: cache}}
+	rerunner := study.NewRerunner(spec, set, options)
 	return &Case{Spec: spec, Set: set, Rerunner: rerunner, cache: cache}
 }
 
