@@ -31,7 +31,7 @@ func (s *session) reportAddedWorkload(cluster *existingCluster, out map[string]*
 	cluster.checkGuessesWithAddedLoad(source, combined.HasRoomForLoad(), parseBoth)
 	report, fit := cluster.ReportOnAddedLoad(name, combined.Spec, combined.PlanningRequest)
 	err = s.writeCapacityReport(o, out, report, fit)
-	if err == nil && report.Verdict == result.Inconclusive {
+	if err == nil && report.Answer.Verdict == result.Inconclusive {
 		return silentExitError(exitInconclusive)
 	}
 	if err == nil && !fit.Fits {

@@ -170,7 +170,7 @@ func formatReport(r *Report, d *datadriven.TestData) string {
 	}
 	titles, _ := d.Arg("show")
 	sections := strings.Split(strings.TrimSpace(text.String()), "\n\n")
-	shown := fmt.Sprintf("%s: %s\n", r.Verdict, sections[0])
+	shown := fmt.Sprintf("%s: %s\n", r.Answer.Verdict, sections[0])
 	for _, s := range sections[1:] {
 		switch {
 		case strings.HasPrefix(s, " "): // The lead has no title.

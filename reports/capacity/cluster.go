@@ -123,7 +123,7 @@ func (c *Cluster) Report() *Report {
 	if c.Bill != nil {
 		r.AddSections(c.Bill.sections()...)
 	}
-	r.SetChart(utilizationChart(d.ToleratedFailure, chartColumn{"used", usages}).Figure)
+	r.Chart = utilizationChart(d.ToleratedFailure, chartColumn{"used", usages}).Figure
 	utilization := utilizationSection("Utilization at peak load", usages)
 	utilization.AddNotef(
 		"The table is for an average broker at sustained rates. `kafkasim run` reports the busiest broker, " +

@@ -15,8 +15,8 @@ const monthsPerYear = 12
 // fillDecisionPage turns a report into a page for readers who approve the plan and have not seen the
 // command: one line per decision, then the evidence. Technical sections are collapsed.
 func (p *Planner) fillDecisionPage(r *Report) {
-	r.SetChart(costChart(p.comparedPlans()).Figure)
-	if r.Verdict != result.Fail {
+	r.Chart = costChart(p.comparedPlans()).Figure
+	if r.Answer.Verdict != result.Fail {
 		p.addDecisionFigures(r)
 		r.AddLeadLine("Provider", p.decideProvider())
 		for _, choice := range []safetyChoice{acksChoice, replicasChoice, zonesChoice, standbyChoice} {

@@ -57,8 +57,8 @@ func (c *Cluster) ReportOnAddedLoad(
 	c.explainSharedMachine(a, spec, with)
 	c.withholdGuessedAnswer(a)
 	r := combined.newReport(a)
-	r.SetChart(utilizationChart(after.Demand.ToleratedFailure, chartColumn{"before", without},
-		chartColumn{"after", with}).Figure)
+	r.Chart = utilizationChart(after.Demand.ToleratedFailure, chartColumn{"before", without},
+		chartColumn{"after", with}).Figure
 	current := utilizationSection("Utilization without the added load", without)
 	current.MarkAsDetail()
 	r.AddSections(

@@ -183,7 +183,7 @@ func (p *PeakPage) Report() *Report {
 	}
 	r := newReport(p.Spec.Name+" at "+p.describeTraffic(), a, inputWarnings(p.Spec, p.LoadAssumption))
 	p.addKeyFigures(r)
-	r.SetChart(p.limitChart().Figure)
+	r.Chart = p.limitChart().Figure
 	r.AddSections(
 		p.limitSection(), p.changeSection(), p.priceSection(), p.outageSection(), p.providerSection(),
 		p.assumptionSection(), p.commandSection(), p.allLimitsSection(),

@@ -32,7 +32,7 @@ func (p *Planner) Report() *Report {
 		p.compareProviders(r)
 	default:
 		p.addKeyFigures(r)
-		r.SetChart(utilizationChart(p.Request.Demand.ToleratedFailure, chartColumn{"used", best.ResourceUsages}).Figure)
+		r.Chart = utilizationChart(p.Request.Demand.ToleratedFailure, chartColumn{"used", best.ResourceUsages}).Figure
 		r.AddSections(
 			p.planComparisonSection(), p.simulationSection(), p.durabilitySection(), p.autoscalerSection(),
 			p.safetySection(),

@@ -100,7 +100,7 @@ func (p *Planner) comparedPlans() (plans []plan.Plan) {
 
 // compareProviders fills a report with the comparison of providers and the details of the best one.
 func (p *Planner) compareProviders(r *Report) {
-	r.SetChart(costChart(p.comparedPlans()).Figure)
+	r.Chart = costChart(p.comparedPlans()).Figure
 	r.AddSections(
 		p.providersSection(),
 		p.safetySection(),

@@ -4,73 +4,74 @@ import (
 	"cmp"
 	"math"
 	"strconv"
+	"time"
 
 	"gonum.org/v1/plot"
 
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-// A displayUnit is the unit in which an axis shows its values.
-type displayUnit struct {
-	conversionFactor float64 // factor that converts base units to the displayed unit
+// A DisplayUnit is the unit in which an axis shows its values.
+type DisplayUnit struct {
+	ConversionFactor float64 // factor that converts base units to the displayed unit
 	symbol           string  // unit symbol; "" for a plain number
 }
 
-// displayUnitFor returns the most readable display unit for values up to maxValue.
-func displayUnitFor(unit string, maxValue float64) displayUnit {
+// DisplayUnitFor returns the most readable display unit for values up to maxValue.
+func DisplayUnitFor(unit string, maxValue float64) DisplayUnit {
 	switch unit {
 	case "s":
 		switch {
 		case maxValue < 1e-3:
-			return displayUnit{1e6, "µs"}
+			return DisplayUnit{1e6, "µs"}
 		case maxValue < 1:
-			return displayUnit{1e3, "ms"}
+			return DisplayUnit{1e3, "ms"}
 		case maxValue < 300:
-			return displayUnit{1, "s"}
+			return DisplayUnit{1, "s"}
 		case maxValue < 7200:
-			return displayUnit{1. / 60, "min"}
+			return DisplayUnit{1. / 60, "min"}
 		}
-		return displayUnit{1. / 3600, "h"}
+		return DisplayUnit{1. / 3600, "h"}
 	case "bytes/s":
 		switch {
 		case maxValue < 1e5:
-			return displayUnit{1e-3, "KB/s"}
+			return DisplayUnit{1e-3, "KB/s"}
 		case maxValue < 1e9:
-			return displayUnit{1e-6, "MB/s"}
+			return DisplayUnit{1e-6, "MB/s"}
 		}
-		return displayUnit{1e-9, "GB/s"}
+		return DisplayUnit{1e-9, "GB/s"}
 	case "ratio":
-		return displayUnit{100, "%"}
+		return DisplayUnit{100, "%"}
 	}
-	return displayUnit{1, unit}
+	return DisplayUnit{1, unit}
 }
 
 // name returns the unit as a word, for an axis whose quantity is in the chart's title.
-func (u displayUnit) name() string {
+func (u DisplayUnit) name() string {
 	return cmp.Or(map[string]string{"s": "seconds", "min": "minutes", "h": "hours"}[u.symbol], u.symbol)
 }
 
-// axisLabel returns the unit in brackets, or "" for a plain number.
-func (u displayUnit) axisLabel() string {
+// AxisLabel returns the unit in brackets, or "" for a plain number.
+func (u DisplayUnit) AxisLabel() string {
 	if u.symbol == "" {
 		return ""
 	}
 	return "[" + u.symbol + "]"
 }
 
-// linearTicks places ticks at round numbers on a linear axis. It divides the axis into about
-// targetIntervalCount intervals, and never more than one extra. A targetIntervalCount of 0 means 5.
-type linearTicks struct{ targetIntervalCount float64 }
+// LinearTicks places ticks at round numbers on a linear axis. It divides the axis into about
+// TargetIntervalCount intervals, and never more than one extra. A TargetIntervalCount of 0 means 5.
+type LinearTicks struct{ TargetIntervalCount float64 }
 
-// narrowPanelTickCount is the target number of ticks for a small panel next to others.
-const narrowPanelTickCount = 3
+// NarrowPanelTickCount is the target number of ticks for a small panel next to others.
+const NarrowPanelTickCount = 3
 
 // Ticks implements plot.Ticker. Ticks are spaced by 1, 2 or 5 times a power of ten.
-func (t linearTicks) Ticks(low, high float64) []plot.Tick {
+func (t LinearTicks) Ticks(low, high float64) []plot.Tick {
 	if !(high > low) || math.IsInf(high-low, 0) {
 		return []plot.Tick{{Value: low, Label: format.Number(low)}}
 	}
-	wanted := t.targetIntervalCount
+	wanted := t.TargetIntervalCount
 	if wanted == 0 {
 		wanted = 5
 	}
@@ -117,13 +118,13 @@ func (hourTicks) Ticks(low, high float64) []plot.Tick {
 	return ticks
 }
 
-// logTicks places ticks on a logarithmic axis at 1, 2 and 5 times each power of ten. Values are in
+// LogTicks places ticks on a logarithmic axis at 1, 2 and 5 times each power of ten. Values are in
 // base units and are labeled with their unit. The 2 and 5 ticks are labeled only if the axis spans
 // less than two decades.
-type logTicks struct{ unit string }
+type LogTicks struct{ Unit string }
 
 // Ticks implements plot.Ticker.
-func (t logTicks) Ticks(low, high float64) []plot.Tick {
+func (t LogTicks) Ticks(low, high float64) []plot.Tick {
 	decades := math.Log10(high / low)
 	var ticks []plot.Tick
 	for e := math.Floor(math.Log10(low)); e <= math.Ceil(math.Log10(high)); e++ {
@@ -134,7 +135,7 @@ func (t logTicks) Ticks(low, high float64) []plot.Tick {
 			}
 			tick := plot.Tick{Value: v}
 			if factor == 1 || decades < 2 {
-				tick.Label = format.Quantity(v, t.unit)
+				tick.Label = format.Quantity(v, t.Unit)
 			}
 			ticks = append(ticks, tick)
 		}
@@ -142,12 +143,12 @@ func (t logTicks) Ticks(low, high float64) []plot.Tick {
 	return ticks
 }
 
-// percentileTicks places ticks on a percentile axis, on which quantile p is at −log10(1−p).
-type percentileTicks struct{}
+// PercentileTicks places ticks on a percentile axis, on which quantile p is at −log10(1−p).
+type PercentileTicks struct{}
 
 // Ticks implements plot.Ticker.
-func (percentileTicks) Ticks(_, high float64) []plot.Tick {
-	ticks := []plot.Tick{{Value: 0, Label: "0 %"}, {Value: percentilePosition(0.5), Label: "50"}}
+func (PercentileTicks) Ticks(_, high float64) []plot.Tick {
+	ticks := []plot.Tick{{Value: 0, Label: "0 %"}, {Value: PercentilePosition(0.5), Label: "50"}}
 	for _, t := range []plot.Tick{
 		{Value: 1, Label: "90"},
 		{Value: 2, Label: "99"},
@@ -166,23 +167,12 @@ func (percentileTicks) Ticks(_, high float64) []plot.Tick {
 // percentile), which would otherwise lie at infinity.
 const maxPercentilePosition = 4.7
 
-// percentilePosition returns the position of quantile p on a percentile axis.
-func percentilePosition(p float64) float64 {
+// PercentilePosition returns the position of quantile p on a percentile axis.
+func PercentilePosition(p float64) float64 {
 	if p >= 1 {
 		return maxPercentilePosition
 	}
 	return -math.Log10(1 - p)
-}
-
-// padAxis extends both ends of an axis by a fraction of its range. An axis with a single value is
-// also padded.
-func padAxis(a *plot.Axis, fraction float64) {
-	padding := fraction * (a.Max - a.Min)
-	if padding <= 0 {
-		padding = max(math.Abs(a.Max)*0.05, 0.5)
-	}
-	a.Min -= padding
-	a.Max += padding
 }
 
 // minuteTicks labels an axis of seconds at round numbers of minutes.
@@ -190,9 +180,48 @@ type minuteTicks struct{}
 
 // Ticks implements plot.Ticker.
 func (minuteTicks) Ticks(low, high float64) []plot.Tick {
-	ticks := linearTicks{}.Ticks(low/60, high/60)
+	ticks := LinearTicks{}.Ticks(low/60, high/60)
 	for i := range ticks {
 		ticks[i].Value *= 60
+	}
+	return ticks
+}
+
+// LogScaleThresholdRatio is the ratio of the largest to the smallest value above which an axis becomes
+// logarithmic.
+const LogScaleThresholdRatio = 20
+
+func secondsToDuration(s float64) time.Duration { return time.Duration(math.Round(s * 1e9)) }
+
+// timeOfDayTicks labels a time axis with times of day, for a run that begins at startTimeOfDay.
+type timeOfDayTicks struct{ startTimeOfDay time.Duration }
+
+// maxTimeOfDayTicks is the number of time-of-day labels that fit on an axis.
+const maxTimeOfDayTicks = 7
+
+// Ticks implements plot.Ticker. Ticks fall on round clock times.
+func (t timeOfDayTicks) Ticks(low, high float64) []plot.Tick {
+	from := secondsToDuration(low) + t.startTimeOfDay
+	to := secondsToDuration(high) + t.startTimeOfDay
+	minutes := 1
+	maxTicks := maxTimeOfDayTicks
+	spansDays := to-from > 25*time.Hour // Allow an hour for the drain period after a run of one day.
+	if spansDays {
+		maxTicks = maxTimeOfDayTicks - 2 // Labels that include the day are twice as wide.
+	}
+	for _, next := range []int{2, 5, 10, 15, 30, 60, 120, 180, 240, 360, 720, 1440, 2880, 10080} {
+		if to-from > time.Duration(maxTicks*minutes)*time.Minute {
+			minutes = next
+		}
+	}
+	step := time.Duration(minutes) * time.Minute
+	var ticks []plot.Tick
+	for at := (from + step - 1).Truncate(step); at <= to; at += step {
+		label := format.TimeOfDay(at)
+		if !spansDays && at > 24*time.Hour {
+			label = format.TimeOfDay(at % (24 * time.Hour))
+		}
+		ticks = append(ticks, plot.Tick{Value: (at - t.startTimeOfDay).Seconds(), Label: label})
 	}
 	return ticks
 }

@@ -19,7 +19,7 @@ func TestLinearTicksAreRoundAndDistinct(t *testing.T) {
 	} {
 		var labels []string
 		seen := map[string]bool{}
-		for _, tick := range (linearTicks{}).Ticks(c.low, c.high) {
+		for _, tick := range (LinearTicks{}).Ticks(c.low, c.high) {
 			if seen[tick.Label] {
 				t.Errorf("%v … %v: %s twice", c.low, c.high, tick.Label)
 			}
@@ -51,7 +51,7 @@ func TestDisplayUnitMatchesMagnitude(t *testing.T) {
 		{"records", 5, "records"},
 		{"", 5, ""},
 	} {
-		if got := displayUnitFor(c.unit, c.maxValue).symbol; got != c.want {
+		if got := DisplayUnitFor(c.unit, c.maxValue).symbol; got != c.want {
 			t.Errorf("%v %s are measured in %q, want %q", c.maxValue, c.unit, got, c.want)
 		}
 	}

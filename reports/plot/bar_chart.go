@@ -84,25 +84,25 @@ func (b *BarChart) Figure() *Figure {
 		}
 	}
 	f := &Figure{
-		Name: "bars", Title: b.Title, HTMLCaption: b.Caption, width: figureWidth, draw: l.draw, tooltips: l.tooltips,
+		Name: "bars", Title: b.Title, HTMLCaption: b.Caption, Width: FigureWidth, Draw: l.draw, tooltips: l.tooltips,
 	}
 	if slices.ContainsFunc(l.Columns, BarColumn.hasLowerBound) {
 		f.HTMLCaption = strings.TrimSpace(b.Caption + " An arrow is a lower bound: the true value may be higher.")
 	}
-	f.height = f.titleHeight() + 2*marginPoints + 6 + l.rowOffset(len(b.Rows))
+	f.Height = f.titleHeight() + 2*marginPoints + 6 + l.rowOffset(len(b.Rows))
 	return f
 }
 
-func barHeadingStyle() draw.TextStyle { return textStyle(tickFontSize, mutedColour, true) }
+func barHeadingStyle() draw.TextStyle { return TextStyle(TickFontSize, MutedColour, true) }
 
 func barNameStyle(row BarRow) draw.TextStyle {
-	return textStyle(labelFontSize, textColour, row.Emphasis == EmphasisRecommended)
+	return TextStyle(LabelFontSize, TextColour, row.Emphasis == EmphasisRecommended)
 }
 
 // fitColumns keeps the first n columns and lays them out. It reports whether every word of their
 // headings fits.
 func (l *barLayout) fitColumns(n int) bool {
-	const width, minColumnWidth = figureWidth - 2*marginPoints, 78
+	const width, minColumnWidth = FigureWidth - 2*marginPoints, 78
 	l.Columns = l.Columns[:n]
 	l.nameWidth = 0
 	l.headings = nil
@@ -118,7 +118,7 @@ func (l *barLayout) fitColumns(n int) bool {
 	for _, column := range l.Columns {
 		lines := wrapWords(barHeadingStyle(), column.Title, l.columnWidth-2*barColumnInset)
 		for i, line := range lines {
-			lines[i] = ellipsize(barHeadingStyle(), line, l.columnWidth-2*barColumnInset)
+			lines[i] = Ellipsize(barHeadingStyle(), line, l.columnWidth-2*barColumnInset)
 			fits = fits && lines[i] == line
 		}
 		l.headings = append(l.headings, lines)
@@ -152,8 +152,8 @@ func (l *barLayout) draw(c draw.Canvas) {
 	for i, row := range l.Rows {
 		top := c.Max.Y - l.rowOffset(i)
 		style := barNameStyle(row)
-		c.StrokeLine2(draw.LineStyle{Color: gridColour, Width: 0.6}, c.Min.X, top, c.Max.X, top)
-		c.FillText(style, vg.Point{X: c.Min.X, Y: top - 4.5}, ellipsize(style, row.Name, c.Size().X))
+		c.StrokeLine2(draw.LineStyle{Color: GridColour, Width: 0.6}, c.Min.X, top, c.Max.X, top)
+		c.FillText(style, vg.Point{X: c.Min.X, Y: top - 4.5}, Ellipsize(style, row.Name, c.Size().X))
 	}
 	for k := range l.Columns {
 		left := c.Min.X + l.nameWidth + l.columnWidth*vg.Length(k)
@@ -167,7 +167,7 @@ func (l *barLayout) draw(c draw.Canvas) {
 
 // drawBars draws the bars of one column. Each has a baseline at zero and its value at its end.
 func (l *barLayout) drawBars(c draw.Canvas, column *BarColumn, left vg.Length) {
-	style := textStyle(tickFontSize, textColour, false)
+	style := TextStyle(TickFontSize, TextColour, false)
 	scale := column.FullScale
 	labelWidth := vg.Length(0)
 	for _, bar := range column.Bars {
@@ -187,9 +187,9 @@ func (l *barLayout) drawBars(c draw.Canvas, column *BarColumn, left vg.Length) {
 				Max: vg.Point{X: left + length, Y: bottom + barRowHeight - 3.5},
 			}, l.Rows[i].Emphasis.colour())
 		}
-		c.StrokeLine2(draw.LineStyle{Color: mutedColour, Width: 0.6}, left, bottom+1, left, bottom+barRowHeight-1)
+		c.StrokeLine2(draw.LineStyle{Color: MutedColour, Width: 0.6}, left, bottom+1, left, bottom+barRowHeight-1)
 		c.FillText(style, vg.Point{X: left + length + barColumnInset, Y: bottom + barRowHeight - 3},
-			ellipsize(style, bar.Label, l.columnWidth-2*barColumnInset))
+			Ellipsize(style, bar.Label, l.columnWidth-2*barColumnInset))
 	}
 }
 
@@ -214,10 +214,10 @@ func (e Emphasis) colour() color.NRGBA {
 	case EmphasisRecommended:
 		return green
 	case EmphasisRejected:
-		return mutedColour
+		return MutedColour
 	case EmphasisNone:
 	}
-	return blue
+	return Blue
 }
 
 // tooltips returns a tooltip for each row, with its full name and its values.

@@ -16,67 +16,74 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-// A timeChart plots several time series in one figure, with markers for faults and other events.
-type timeChart struct {
-	unit    string
-	lines   []chartLine
-	markers []marker
-	xAxis   timeAxis
+// A TimeChart plots several time series in one figure, with markers for faults and other events.
+type TimeChart struct {
+	Unit    string
+	Lines   []ChartLine
+	Markers []Marker
+	XAxis   TimeAxis
 	yLimit  float64 // value at which the y axis ends if a line exceeds it; 0 if the axis covers all values
 }
 
-// newTimeChart returns a chart of a scenario's run that marks the warm-up, the faults and the end of
+// NewTimeChart returns a chart of a scenario's run that marks the warm-up, the faults and the end of
 // the load.
-func newTimeChart(about *result.About, unit string, lines ...chartLine) *timeChart {
+func NewTimeChart(about *result.About, unit string, lines ...ChartLine) *TimeChart {
 	faults := slices.Clone(about.Faults)
 	rackNoun := about.RackNoun()
 	for i := range faults {
 		faults[i] = *faults[i].WithRackNoun(rackNoun)
 	}
-	return &timeChart{
-		unit:    unit,
-		lines:   lines,
-		markers: append(faultMarkers(faults), phaseMarkers(about)...),
-		xAxis:   timeAxisOf(about.Clock()),
+	return &TimeChart{
+		Unit:    unit,
+		Lines:   lines,
+		Markers: append(FaultMarkers(faults), phaseMarkers(about)...),
+		XAxis:   TimeAxisOf(about.Clock()),
 	}
 }
 
-// A timeAxis defines how a chart labels time.
-type timeAxis struct {
+// A TimeAxis defines how a chart labels time.
+type TimeAxis struct {
 	label      string
 	ticker     plot.Ticker
 	formatTime func(at float64) string // formats a time given in seconds since the start of the run
 }
 
-// timeAxisOf returns an axis that shows times in the same way as the text of a report.
-func timeAxisOf(clock result.Clock) timeAxis {
+// TimeAxisOf returns an axis that shows times in the same way as the text of a report.
+func TimeAxisOf(clock result.Clock) TimeAxis {
 	const minClockAxisLength = 2 * time.Minute // A shorter run would have fewer than two ticks.
 	label := func(at float64) string { return clock.Format(secondsToDuration(at)) }
 	switch {
 	case clock.HasTimeOfDay && clock.RunLength >= minClockAxisLength:
-		return timeAxis{"time of day", timeOfDayTicks{clock.StartTimeOfDay}, label}
+		return TimeOfDayAxis(clock.StartTimeOfDay, clock.Format)
 	case clock.RunLength > 24*time.Hour:
-		return timeAxis{"time since start [h]", hourTicks{}, label}
+		return TimeAxis{"time since start [h]", hourTicks{}, label}
 	case clock.RunLength >= time.Hour:
-		return timeAxis{"time since start [hh:mm]", timeOfDayTicks{}, label}
+		return TimeAxis{"time since start [hh:mm]", timeOfDayTicks{}, label}
 	case clock.RunLength >= format.MinRunLengthInMinutes:
-		return timeAxis{"time since start [min]", minuteTicks{}, label}
+		return TimeAxis{"time since start [min]", minuteTicks{}, label}
 	}
-	return timeAxis{
+	return TimeAxis{
 		"time since start [s]",
-		linearTicks{},
+		LinearTicks{},
 		func(at float64) string { return format.TimeInRun(secondsToDuration(at), 0) },
 	}
 }
 
-// A chartLine is one time series in a chart, with its label and style.
-type chartLine struct {
-	*timeSeries
-	label          string
-	colour         color.NRGBA
-	bandColour     color.NRGBA // fill color of the line's min-max band; fully transparent for no band
-	bandLegendNoun string      // noun that completes the band's legend text, such as "runs" in "range over runs"
-	dashPattern    []vg.Length
+// TimeOfDayAxis returns an axis with the times of day of a run that begins at start. formatTime formats a time since
+// the start of the run.
+func TimeOfDayAxis(start time.Duration, formatTime func(time.Duration) string) TimeAxis {
+	label := func(at float64) string { return formatTime(secondsToDuration(at)) }
+	return TimeAxis{"time of day", timeOfDayTicks{start}, label}
+}
+
+// A ChartLine is one time series in a chart, with its label and style.
+type ChartLine struct {
+	*TimeSeries
+	Label          string
+	Colour         color.NRGBA
+	BandColour     color.NRGBA // fill color of the line's min-max band; fully transparent for no band
+	BandLegendNoun string      // noun that completes the band's legend text, such as "runs" in "range over runs"
+	DashPattern    []vg.Length
 }
 
 // yAxisHeadroomFactor is the height of the y axis relative to the highest value.
@@ -85,29 +92,30 @@ const yAxisHeadroomFactor = 1.05
 // maxTooltips is the maximum number of tooltips along a chart's time axis.
 const maxTooltips = 120
 
-// toFigure returns the chart as a Figure, or nil if none of its lines has a value.
-func (ch *timeChart) toFigure(name, title, subtitle string) *Figure {
-	shown := ch.lines[:0]
-	for _, l := range ch.lines {
-		if l.timeSeries != nil && l.hasValues() {
+// ToFigure returns the chart as a Figure, or nil if none of its lines has a value.
+func (ch *TimeChart) ToFigure(name, title, subtitle string) *Figure {
+	shown := ch.Lines[:0]
+	for _, l := range ch.Lines {
+		if l.TimeSeries != nil && l.hasValues() {
 			shown = append(shown, l)
 		}
 	}
-	ch.lines = shown
+	ch.Lines = shown
 	if len(shown) == 0 {
 		return nil
 	}
-	f := &Figure{Name: name, Title: title, Subtitle: subtitle, width: figureWidth, height: timeChartHeight}
-	f.legendEntries = ch.legend()
-	ch.attachPanel(f, ch.buildPanel(), ch.tooltips)
+	f := &Figure{Name: name, Title: title, Subtitle: subtitle, Width: FigureWidth, Height: timeChartHeight}
+	f.LegendEntries = ch.Legend()
+	ch.attachPanel(f, ch.BuildPanel(), ch.tooltips)
 	return f
 }
 
-func (ch *timeChart) legend() (entries []legendEntry) {
-	for _, l := range ch.lines {
-		entries = append(entries, lineLegend(l.label, l.colour, l.dashPattern...))
-		if l.bandColour.A > 0 {
-			entries = append(entries, areaLegend("range over "+l.bandLegendNoun, l.bandColour))
+// Legend returns an entry for each line and each visible band.
+func (ch *TimeChart) Legend() (entries []LegendEntry) {
+	for _, l := range ch.Lines {
+		entries = append(entries, LineLegend(l.Label, l.Colour, l.DashPattern...))
+		if l.BandColour.A > 0 {
+			entries = append(entries, AreaLegend("range over "+l.BandLegendNoun, l.BandColour))
 		}
 	}
 	return entries
@@ -115,10 +123,10 @@ func (ch *timeChart) legend() (entries []legendEntry) {
 
 // attachPanel makes a figure draw a panel below the labels of the chart's markers. The figure must
 // already have its legend.
-func (ch *timeChart) attachPanel(f *Figure, p *plot.Plot, tooltips func(*plot.Plot, draw.Canvas) []tooltip) {
-	lane := newLabelLane(p, ch.markers)
-	f.height += lane.height() + f.extraLegendHeight()
-	f.draw = func(c draw.Canvas) {
+func (ch *TimeChart) attachPanel(f *Figure, p *plot.Plot, tooltips func(*plot.Plot, draw.Canvas) []tooltip) {
+	lane := newLabelLane(p, ch.Markers)
+	f.Height += lane.height() + f.extraLegendHeight()
+	f.Draw = func(c draw.Canvas) {
 		body := draw.Crop(c, 0, 0, 0, -lane.height())
 		p.Draw(body)
 		area := p.DataCanvas(body)
@@ -137,44 +145,45 @@ func (f *Figure) setTimeAxis(p *plot.Plot, area draw.Canvas) {
 
 // yAxisUnitAndMax returns the display unit of the y axis and the largest value drawn. A line's
 // min-max band is included only if the band is visible.
-func (ch *timeChart) yAxisUnitAndMax() (m displayUnit, maxValue float64) {
-	for i := range ch.lines {
-		if l := &ch.lines[i]; l.bandColour.A > 0 {
-			maxValue = max(maxValue, maxOrZero(l.maxValues))
+func (ch *TimeChart) yAxisUnitAndMax() (m DisplayUnit, maxValue float64) {
+	for i := range ch.Lines {
+		if l := &ch.Lines[i]; l.BandColour.A > 0 {
+			maxValue = max(maxValue, maxOrZero(l.MaxValues))
 		} else {
-			maxValue = max(maxValue, maxOrZero(l.meanValues))
+			maxValue = max(maxValue, maxOrZero(l.MeanValues))
 		}
 	}
 	if ch.yLimit > 0 {
 		maxValue = min(maxValue, ch.yLimit)
 	}
-	return displayUnitFor(ch.unit, maxValue), maxValue
+	return DisplayUnitFor(ch.Unit, maxValue), maxValue
 }
 
 // newTimePanel returns a panel with the chart's axes, grid and markers, but without ranges or data.
-func (ch *timeChart) newTimePanel(yUnit displayUnit) *plot.Plot {
-	p := newPanel()
-	p.X.Label.Text = ch.xAxis.label
+func (ch *TimeChart) newTimePanel(yUnit DisplayUnit) *plot.Plot {
+	p := NewPanel()
+	p.X.Label.Text = ch.XAxis.label
 	p.Y.Label.Text = yUnit.name()
-	p.X.Tick.Marker = ch.xAxis.ticker
-	p.Y.Tick.Marker = linearTicks{}
-	p.Add(newGrid())
-	for i := range ch.markers {
-		p.Add(&ch.markers[i])
+	p.X.Tick.Marker = ch.XAxis.ticker
+	p.Y.Tick.Marker = LinearTicks{}
+	p.Add(NewGrid())
+	for i := range ch.Markers {
+		p.Add(&ch.Markers[i])
 	}
 	return p
 }
 
-func (ch *timeChart) buildPanel() *plot.Plot {
+// BuildPanel returns the axes, markers and lines of the chart, which must have a line.
+func (ch *TimeChart) BuildPanel() *plot.Plot {
 	m, maxValue := ch.yAxisUnitAndMax()
 	p := ch.newTimePanel(m)
-	first := &ch.lines[0]
-	p.X.Min, p.X.Max = first.timesSeconds[0], first.timesSeconds[0]
-	for i := range ch.lines {
-		p.X.Min = min(p.X.Min, ch.lines[i].timesSeconds[0])
-		p.X.Max = max(p.X.Max, ch.lines[i].lastTimeWithValue())
+	first := &ch.Lines[0]
+	p.X.Min, p.X.Max = first.TimesSeconds[0], first.TimesSeconds[0]
+	for i := range ch.Lines {
+		p.X.Min = min(p.X.Min, ch.Lines[i].TimesSeconds[0])
+		p.X.Max = max(p.X.Max, ch.Lines[i].lastTimeWithValue())
 	}
-	p.Y.Min, p.Y.Max = 0, maxValue*m.conversionFactor*yAxisHeadroomFactor
+	p.Y.Min, p.Y.Max = 0, maxValue*m.ConversionFactor*yAxisHeadroomFactor
 	if p.Y.Max == 0 {
 		p.Y.Max = 1
 	}
@@ -182,15 +191,15 @@ func (ch *timeChart) buildPanel() *plot.Plot {
 		p.Y.Max = max(p.Y.Max, 5) // Extend the axis to at least 5, so that a count gets whole-number ticks.
 	}
 	yMax := p.Y.Max
-	for i := range ch.lines {
-		if l := &ch.lines[i]; l.bandColour.A > 0 {
-			p.Add(l.timeSeries.toRangeBand(m.conversionFactor, l.bandColour))
+	for i := range ch.Lines {
+		if l := &ch.Lines[i]; l.BandColour.A > 0 {
+			p.Add(l.TimeSeries.toRangeBand(m.ConversionFactor, l.BandColour))
 		}
 	}
-	for i := range ch.lines {
-		l := &ch.lines[i]
-		p.Add(l.timeSeries.lineSegments(m.conversionFactor, draw.LineStyle{
-			Color: l.colour, Width: 1.4, Dashes: l.dashPattern,
+	for i := range ch.Lines {
+		l := &ch.Lines[i]
+		p.Add(l.TimeSeries.lineSegments(m.ConversionFactor, draw.LineStyle{
+			Color: l.Colour, Width: 1.4, Dashes: l.DashPattern,
 		})...)
 	}
 	p.Y.Max = yMax // Restore the limit, because adding a line extends the axis to its highest value.
@@ -198,11 +207,11 @@ func (ch *timeChart) buildPanel() *plot.Plot {
 }
 
 // tooltips divides the chart into vertical strips and returns a tooltip with the values in each.
-func (ch *timeChart) tooltips(p *plot.Plot, c draw.Canvas) []tooltip {
+func (ch *TimeChart) tooltips(p *plot.Plot, c draw.Canvas) []tooltip {
 	x, _ := p.Transforms(&c)
-	first := &ch.lines[0]
+	first := &ch.Lines[0]
 	last := 0
-	for last+1 < len(first.timesSeconds) && first.timesSeconds[last+1] <= p.X.Max {
+	for last+1 < len(first.TimesSeconds) && first.TimesSeconds[last+1] <= p.X.Max {
 		last++
 	}
 	stride := (last + maxTooltips) / maxTooltips
@@ -211,7 +220,7 @@ func (ch *timeChart) tooltips(p *plot.Plot, c draw.Canvas) []tooltip {
 	}
 	var out []tooltip
 	for i := 0; i <= last; i += stride {
-		at := first.timesSeconds[i]
+		at := first.TimesSeconds[i]
 		step := (p.X.Max - p.X.Min) / math.Max(float64(last), 1) * float64(stride)
 		box := vg.Rectangle{
 			Min: vg.Point{X: max(x(at-step/2), c.Min.X), Y: c.Min.Y},
@@ -226,24 +235,24 @@ func (ch *timeChart) tooltips(p *plot.Plot, c draw.Canvas) []tooltip {
 
 // tooltipText returns the tooltip for sample i, with one line per series and per fault or alert
 // event. It returns "" if no series has a value there.
-func (ch *timeChart) tooltipText(i int, at, step float64) string {
-	lines := []string{"at " + ch.xAxis.formatTime(at)}
-	for k := range ch.lines {
-		l := &ch.lines[k]
-		if i >= len(l.meanValues) || math.IsNaN(l.meanValues[i]) {
+func (ch *TimeChart) tooltipText(i int, at, step float64) string {
+	lines := []string{"at " + ch.XAxis.formatTime(at)}
+	for k := range ch.Lines {
+		l := &ch.Lines[k]
+		if i >= len(l.MeanValues) || math.IsNaN(l.MeanValues[i]) {
 			continue
 		}
-		text := l.label + " " + formatChartValue(l.meanValues[i], ch.unit)
-		if l.minValues[i] < l.maxValues[i] {
-			text += " (" + format.Interval(l.minValues[i], l.maxValues[i], ch.unit) + ")"
+		text := l.Label + " " + formatChartValue(l.MeanValues[i], ch.Unit)
+		if l.MinValues[i] < l.MaxValues[i] {
+			text += " (" + format.Interval(l.MinValues[i], l.MaxValues[i], ch.Unit) + ")"
 		}
 		lines = append(lines, text)
 	}
 	if len(lines) == 1 {
 		return ""
 	}
-	for k := range ch.markers {
-		if event := ch.markers[k].describeEventAt(at, step, ch.xAxis.formatTime); event != "" {
+	for k := range ch.Markers {
+		if event := ch.Markers[k].describeEventAt(at, step, ch.XAxis.formatTime); event != "" {
 			lines = append(lines, event)
 		}
 	}
@@ -284,7 +293,7 @@ func (v *verticalLine) Plot(c draw.Canvas, p *plot.Plot) {
 	x, _ := p.Transforms(&c)
 	at := x(v.x)
 	c.StrokeLine2(v.style, at, c.Min.Y, at, c.Max.Y)
-	style := textStyle(tickFontSize, v.style.Color, false)
+	style := TextStyle(TickFontSize, v.style.Color, false)
 	left := at + 3
 	if width := style.Width(v.label); left+width > c.Max.X {
 		left = max(at-3-width, c.Min.X)
@@ -319,5 +328,25 @@ func (b *histogramBars) Plot(c draw.Canvas, p *plot.Plot) {
 		c.Fill(vg.Rectangle{
 			Min: vg.Point{X: left, Y: c.Min.Y}, Max: vg.Point{X: right, Y: max(y(share), c.Min.Y+0.5)},
 		}.Path())
+	}
+}
+
+// StackPanels makes a figure draw panels one below the other, with the time axis of the last.
+func (f *Figure) StackPanels(panels []*plot.Plot, markers []Marker) {
+	const panelGapPoints = 6
+	last := panels[len(panels)-1]
+	for _, p := range panels[:len(panels)-1] {
+		p.X = last.X
+		p.X.Label.Text = ""
+	}
+	lane := newLabelLane(panels[0], markers)
+	f.Height += lane.height() + f.extraLegendHeight()
+	f.Draw = func(c draw.Canvas) {
+		tiles := draw.Tiles{Rows: len(panels), Cols: 1, PadTop: lane.height(), PadY: panelGapPoints}
+		rows := plot.Align(slices.Collect(slices.Chunk(panels, 1)), tiles, c)
+		for i, p := range panels {
+			p.Draw(rows[i][0])
+		}
+		lane.draw(panels[0].DataCanvas(rows[0][0]))
 	}
 }

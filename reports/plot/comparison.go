@@ -25,7 +25,7 @@ func ComparisonFigures(a, b *result.Set) []*Figure {
 			group := ""
 			if cut, _, labelled := strings.Cut(name, "{"); labelled {
 				base = cut
-				group = lineLabel(name, "group")
+				group = LineLabel(name, "group")
 				if group == "" {
 					continue
 				}
@@ -62,8 +62,8 @@ func seriesComparisonFigure(a, b *result.Set, name, title, unit string) *Figure 
 	if !slices.Equal(a.About.Faults, b.About.Faults) {
 		about.Faults = nil
 	}
-	ch := newTimeChart(&about, unit,
-		chartLine{timeSeries: seriesFromResult(a, inA), label: "A", colour: orange},
-		chartLine{timeSeries: seriesFromResult(b, inB), label: "B", colour: blue})
-	return ch.toFigure("comparison-"+name, title, "mean of all runs")
+	ch := NewTimeChart(&about, unit,
+		ChartLine{TimeSeries: SeriesFromResult(a, inA), Label: "A", Colour: Orange},
+		ChartLine{TimeSeries: SeriesFromResult(b, inB), Label: "B", Colour: Blue})
+	return ch.ToFigure("comparison-"+name, title, "mean of all runs")
 }

@@ -27,7 +27,7 @@ const (
 
 // A dayChart draws panels one below the other, on one time axis.
 type dayChart struct {
-	*timeChart // has the time axis and the markers
+	*TimeChart // has the time axis and the markers
 	grid       result.Grid
 	panels     []dayPanel
 	scale      *plot.Plot // maps times to positions, and is not drawn
@@ -41,7 +41,7 @@ func DayChart(set *result.Set, lagLabel string) *Figure {
 	if !HasDayChart(set) {
 		return nil
 	}
-	ch := &dayChart{timeChart: newTimeChart(&set.About, ""), grid: set.Grid, panels: dayPanels(set, lagLabel)}
+	ch := &dayChart{TimeChart: NewTimeChart(&set.About, ""), grid: set.Grid, panels: dayPanels(set, lagLabel)}
 	caption := "Steps of " + format.RoundedDuration(set.Grid.Step)
 	if set.Replications > 1 {
 		caption += ", each with the highest value of " + format.Count(set.Replications, runNoun(set))
@@ -63,18 +63,18 @@ func (ch *dayChart) figure(name, title, caption string, from float64) *Figure {
 	ch.scale = plot.New()
 	ch.scale.X.Min = from
 	ch.scale.X.Max = ch.timeOf(ch.grid.Count - 1)
-	ch.lane = newLabelLaneOfWidth(ch.scale, ch.markers, figureWidth-2*marginPoints-dayLeftMargin-dayRightMargin)
+	ch.lane = newLabelLaneOfWidth(ch.scale, ch.Markers, FigureWidth-2*marginPoints-dayLeftMargin-dayRightMargin)
 
 	f := &Figure{
 		Name:        name,
 		Title:       title,
 		Subtitle:    caption,
 		HTMLCaption: caption,
-		width:       figureWidth,
+		Width:       FigureWidth,
 		tooltips:    ch.tooltipsOfSteps,
 	}
-	f.height = f.titleHeight() + marginPoints + ch.lane.height() + ch.panelsHeight() + dayAxisHeight
-	f.draw = func(c draw.Canvas) {
+	f.Height = f.titleHeight() + marginPoints + ch.lane.height() + ch.panelsHeight() + dayAxisHeight
+	f.Draw = func(c draw.Canvas) {
 		area := ch.areaOfPanels(c)
 		ch.draw(area)
 		f.setTimeAxis(ch.scale, area)
@@ -100,8 +100,8 @@ func (ch *dayChart) xOf(c draw.Canvas, point int) vg.Length {
 
 func (ch *dayChart) draw(area draw.Canvas) {
 	ch.drawTimeAxis(area)
-	for i := range ch.markers {
-		ch.markers[i].Plot(area, ch.scale)
+	for i := range ch.Markers {
+		ch.Markers[i].Plot(area, ch.scale)
 	}
 	ch.lane.draw(area)
 	for i := range ch.panels {
@@ -113,14 +113,14 @@ func (ch *dayChart) draw(area draw.Canvas) {
 }
 
 func (ch *dayChart) drawTimeAxis(area draw.Canvas) {
-	style := textStyle(tickFontSize, mutedColour, false)
+	style := TextStyle(TickFontSize, MutedColour, false)
 	style.XAlign = draw.XCenter
-	for _, tick := range ch.xAxis.ticker.Ticks(ch.scale.X.Min, ch.scale.X.Max) {
+	for _, tick := range ch.XAxis.ticker.Ticks(ch.scale.X.Min, ch.scale.X.Max) {
 		x := area.X(ch.scale.X.Norm(tick.Value))
-		area.StrokeLine2(draw.LineStyle{Color: gridColour, Width: 0.4}, x, area.Min.Y, x, area.Max.Y)
-		area.FillText(style, vg.Point{X: min(x, figureWidth-style.Width(tick.Label)/2), Y: area.Min.Y - 1}, tick.Label)
+		area.StrokeLine2(draw.LineStyle{Color: GridColour, Width: 0.4}, x, area.Min.Y, x, area.Max.Y)
+		area.FillText(style, vg.Point{X: min(x, FigureWidth-style.Width(tick.Label)/2), Y: area.Min.Y - 1}, tick.Label)
 	}
-	area.FillText(style, vg.Point{X: area.Center().X, Y: area.Min.Y - 15}, ch.xAxis.label)
+	area.FillText(style, vg.Point{X: area.Center().X, Y: area.Min.Y - 15}, ch.XAxis.label)
 }
 
 // drawPanel draws a panel's curve in c, its title above c and its events below c.
@@ -130,7 +130,7 @@ func (ch *dayChart) drawPanel(c draw.Canvas, p *dayPanel) {
 	titleEnd := c.Max.X
 	if p.limit > 0 {
 		y := c.Y(p.limit / top)
-		line := draw.LineStyle{Color: orange, Width: 1, Dashes: []vg.Length{5, 2}}
+		line := draw.LineStyle{Color: Orange, Width: 1, Dashes: []vg.Length{5, 2}}
 		c.StrokeLine2(line, c.Min.X, y, c.Max.X, y)
 		key := drawPanelKey(c, "objective "+format.Seconds(p.limit))
 		c.StrokeLine2(line, key.X-10, key.Y, key.X+2, key.Y)
@@ -149,20 +149,20 @@ func (ch *dayChart) drawPanel(c draw.Canvas, p *dayPanel) {
 			p.events.drawSymbol(c, vg.Point{X: (ch.xOf(c, i-1) + ch.xOf(c, i)) / 2, Y: c.Min.Y - dayEventsHeight/2.})
 		}
 	}
-	title := textStyle(labelFontSize, textColour, true)
+	title := TextStyle(LabelFontSize, TextColour, true)
 	at := vg.Point{X: c.Min.X - dayLeftMargin, Y: c.Max.Y + dayTitleHeight - 1}
 	drawLabel(c, title, at, p.title)
 	at.X += title.Width(p.title) + 5
-	note := textStyle(labelFontSize, mutedColour, false)
-	drawLabel(c, note, at, ellipsize(note, p.note, titleEnd-at.X))
+	note := TextStyle(LabelFontSize, MutedColour, false)
+	drawLabel(c, note, at, Ellipsize(note, p.note, titleEnd-at.X))
 }
 
 // drawValueAxis labels the bottom of a panel with 0, and its top with the given value.
 func drawValueAxis(c draw.Canvas, top float64, unit string) {
-	style := textStyle(tickFontSize, mutedColour, false)
+	style := TextStyle(TickFontSize, MutedColour, false)
 	style.XAlign = draw.XRight
 	style.YAlign = draw.YCenter
-	c.StrokeLine2(draw.LineStyle{Color: mutedColour, Width: 0.5}, c.Min.X, c.Min.Y, c.Max.X, c.Min.Y)
+	c.StrokeLine2(draw.LineStyle{Color: MutedColour, Width: 0.5}, c.Min.X, c.Min.Y, c.Max.X, c.Min.Y)
 	c.FillText(style, vg.Point{X: c.Min.X - 3, Y: c.Min.Y}, "0")
 	if top == 0 {
 		return
@@ -176,16 +176,16 @@ func drawValueAxis(c draw.Canvas, top float64, unit string) {
 	case strings.HasPrefix(unit, "records"):
 		label = format.Significant(top, 2)
 	}
-	c.StrokeLine2(draw.LineStyle{Color: gridColour, Width: 0.4}, c.Min.X, c.Max.Y, c.Max.X, c.Max.Y)
+	c.StrokeLine2(draw.LineStyle{Color: GridColour, Width: 0.4}, c.Min.X, c.Max.Y, c.Max.X, c.Max.Y)
 	c.FillText(style, vg.Point{X: c.Min.X - 3, Y: c.Max.Y}, label)
 }
 
 // drawPanelKey writes text at the right end of a panel's title, and returns the place for its symbol.
 func drawPanelKey(c draw.Canvas, text string) vg.Point {
-	style := textStyle(tickFontSize, textColour, false)
+	style := TextStyle(TickFontSize, TextColour, false)
 	at := vg.Point{X: c.Max.X - style.Width(text), Y: c.Max.Y + dayTitleHeight - 2}
 	drawLabel(c, style, at, text)
-	return vg.Point{X: at.X - 6, Y: at.Y - tickFontSize/2 - 1}
+	return vg.Point{X: at.X - 6, Y: at.Y - TickFontSize/2 - 1}
 }
 
 // drawCurve draws the values of a panel as a line above a shaded area. top is the value at the top of c.
@@ -209,10 +209,10 @@ func (ch *dayChart) drawCurve(c draw.Canvas, p *dayPanel, top float64) {
 
 func (e *dayEvents) drawSymbol(c draw.Canvas, at vg.Point) {
 	if e.isRare {
-		c.DrawGlyphNoClip(draw.GlyphStyle{Color: orange, Radius: 4.5, Shape: draw.PyramidGlyph{}}, at)
+		c.DrawGlyphNoClip(draw.GlyphStyle{Color: Orange, Radius: 4.5, Shape: draw.PyramidGlyph{}}, at)
 		return
 	}
-	c.StrokeLine2(draw.LineStyle{Color: textColour, Width: 0.5}, at.X, at.Y-2.5, at.X, at.Y+2.5)
+	c.StrokeLine2(draw.LineStyle{Color: TextColour, Width: 0.5}, at.X, at.Y-2.5, at.X, at.Y+2.5)
 }
 
 // tooltipsOfSteps divides the chart into vertical strips, and returns a tooltip with the peaks and events of each.
@@ -234,7 +234,7 @@ func (ch *dayChart) tooltipsOfSteps(c draw.Canvas) (all []tooltip) {
 func (ch *dayChart) describeSteps(from, to int) string {
 	start, end := ch.timeOf(from), ch.timeOf(to)
 	var text strings.Builder
-	text.WriteString(ch.xAxis.formatTime(start) + " to " + ch.xAxis.formatTime(end))
+	text.WriteString(ch.XAxis.formatTime(start) + " to " + ch.XAxis.formatTime(end))
 	for i := range ch.panels {
 		p := &ch.panels[i]
 		fmt.Fprintf(&text, "\n%s: %s", p.title, formatChartValue(maxOrZero(p.values[from+1:to+1]), p.unit))
@@ -246,8 +246,8 @@ func (ch *dayChart) describeSteps(from, to int) string {
 			fmt.Fprintf(&text, "\n%s: up to %s", format.Capitalize(p.events.name), format.Int(count))
 		}
 	}
-	for i := range ch.markers {
-		if event := ch.markers[i].describeEventAt(end, end-start, ch.xAxis.formatTime); event != "" {
+	for i := range ch.Markers {
+		if event := ch.Markers[i].describeEventAt(end, end-start, ch.XAxis.formatTime); event != "" {
 			text.WriteString("\n" + event)
 		}
 	}

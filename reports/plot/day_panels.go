@@ -38,7 +38,7 @@ func dayPanels(set *result.Set, lagLabel string) []dayPanel {
 		title:  "Traffic",
 		note:   "peak " + format.ApproximateQuantity(maxOrZero(traffic), "records") + " records/s",
 		unit:   "records/s",
-		colour: mutedColour,
+		colour: MutedColour,
 		values: traffic,
 	}}
 	if consumers := consumersPanel(set); maxOrZero(consumers.values) > 0 {
@@ -88,7 +88,7 @@ func sumOfSmallestGroupSizes(set *result.Set) float64 {
 func consumersPanel(set *result.Set) dayPanel {
 	total := highestValues(set, metricname.ConsumersMembers, set.Activity.Consumers)
 	if len(set.Activity.Consumers) == 0 {
-		for _, group := range (&timeChartBuilder{set: set}).seriesWithLabel(metricname.ConsumersMembers, "group") {
+		for _, group := range SeriesWithLabel(set, metricname.ConsumersMembers, "group") {
 			for i, members := range highestValues(set, group.Name, nil) {
 				total[i] += members
 			}
@@ -121,7 +121,7 @@ func lagPanel(set *result.Set, label string) dayPanel {
 		title:     "Consumer lag",
 		note:      "peak " + format.ApproximateQuantity(peak, "s"),
 		unit:      "s",
-		colour:    blue,
+		colour:    Blue,
 		values:    highestValues(set, name, nil),
 		isStepped: true,
 	}
@@ -141,7 +141,7 @@ func underReplicatedPanel(set *result.Set) dayPanel {
 		title:     "Under-replicated partitions",
 		note:      "none",
 		unit:      "partitions",
-		colour:    seriesPalette[4],
+		colour:    SeriesPalette[4],
 		values:    highestValues(set, metricname.UnderReplicated, set.Activity.UnderReplicated),
 		isStepped: true,
 		events:    dayEvents{name: "unclean elections", counts: set.Activity.UncleanElections, isRare: true},

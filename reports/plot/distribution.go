@@ -95,7 +95,7 @@ func (d *distribution) buildAxis() valueAxis {
 		minNonzero = d.binEdges[1]
 	}
 	a := valueAxis{
-		logarithmic: minNonzero > 0 && high > logScaleThresholdRatio*minNonzero && len(d.binFractions) > 1 &&
+		logarithmic: minNonzero > 0 && high > LogScaleThresholdRatio*minNonzero && len(d.binFractions) > 1 &&
 			d.sortedValuesPerRun == nil,
 	}
 	top := high
@@ -110,21 +110,21 @@ func (d *distribution) buildAxis() valueAxis {
 			a.zeroPosition = minNonzero / math.Pow(top/minNonzero, 0.07)
 			a.minCoordinate = a.zeroPosition
 		}
-		a.ticker = logTicksWithZero{logTicks{d.unit}, a.zeroPosition, minNonzero}
+		a.ticker = logTicksWithZero{LogTicks{d.unit}, a.zeroPosition, minNonzero}
 		return a
 	}
-	m := displayUnitFor(d.unit, top)
+	m := DisplayUnitFor(d.unit, top)
 	padding := 0.04 * (top - low)
 	if padding <= 0 {
 		padding = max(math.Abs(top)*0.05, 0.5)
 	}
-	a.unitScaleFactor = m.conversionFactor
-	a.label = m.axisLabel()
-	a.ticker = linearTicks{}
-	a.minCoordinate = (low - padding) * m.conversionFactor
-	a.maxCoordinate = (top + padding) * m.conversionFactor
+	a.unitScaleFactor = m.ConversionFactor
+	a.label = m.AxisLabel()
+	a.ticker = LinearTicks{}
+	a.minCoordinate = (low - padding) * m.ConversionFactor
+	a.maxCoordinate = (top + padding) * m.ConversionFactor
 	if low >= 0 {
-		a.minCoordinate = max(a.minCoordinate, -padding*m.conversionFactor/2)
+		a.minCoordinate = max(a.minCoordinate, -padding*m.ConversionFactor/2)
 	}
 	return a
 }
@@ -139,7 +139,7 @@ func (a *valueAxis) coordinateOf(v float64) float64 {
 
 // logTicksWithZero places ticks on a logarithmic axis that reserves a position for 0.
 type logTicksWithZero struct {
-	logTicks
+	LogTicks
 	// coordinate of the tick for 0 (0 if there is none), and smallest nonzero value on the axis
 	zeroPosition, minNonzero float64
 }
@@ -147,10 +147,10 @@ type logTicksWithZero struct {
 // Ticks implements plot.Ticker.
 func (z logTicksWithZero) Ticks(low, high float64) []plot.Tick {
 	if z.zeroPosition == 0 {
-		return z.logTicks.Ticks(low, high)
+		return z.LogTicks.Ticks(low, high)
 	}
 	ticks := []plot.Tick{{Value: z.zeroPosition, Label: "0"}}
-	for _, t := range z.logTicks.Ticks(z.minNonzero, high) {
+	for _, t := range z.LogTicks.Ticks(z.minNonzero, high) {
 		if math.Log(t.Value/z.zeroPosition) < 0.08*math.Log(high/z.zeroPosition) {
 			t.Label = "" // Hide a tick label that would overlap the "0" label.
 		}
@@ -172,9 +172,9 @@ func (d *distribution) toFigure(set *result.Set, m *result.Metric) *Figure {
 		Title:       m.Name,
 		Subtitle:    description,
 		HTMLCaption: metricDescription(m.Name) + "; " + description,
-		width:       figureWidth,
-		height:      300,
-		draw: func(c draw.Canvas) {
+		Width:       FigureWidth,
+		Height:      300,
+		Draw: func(c draw.Canvas) {
 			above, below := stackPanels(histogram, cdf, c)
 			histogram.Draw(above)
 			cdf.Draw(below)
@@ -200,16 +200,16 @@ func stackPanels(above, below *plot.Plot, c draw.Canvas) (draw.Canvas, draw.Canv
 }
 
 func (d *distribution) basePanel(a *valueAxis, label string) *plot.Plot {
-	p := newPanel()
+	p := NewPanel()
 	p.Y.Label.Text = label
-	p.Y.Tick.Marker = linearTicks{narrowPanelTickCount}
+	p.Y.Tick.Marker = LinearTicks{NarrowPanelTickCount}
 	p.X.Tick.Marker = a.ticker
 	p.X.Label.Text = a.label
 	p.X.Min, p.X.Max = a.minCoordinate, a.maxCoordinate
 	if a.logarithmic {
 		p.X.Scale = plot.LogScale{}
 	}
-	p.Add(newGrid())
+	p.Add(NewGrid())
 	return p
 }
 
@@ -217,7 +217,7 @@ func (d *distribution) basePanel(a *valueAxis, label string) *plot.Plot {
 func (d *distribution) histogramPanel(a *valueAxis) *plot.Plot {
 	p := d.basePanel(a, "share [%]")
 	p.X.Label.Text = ""
-	b := &histogramBars{colour: blue}
+	b := &histogramBars{colour: Blue}
 	for _, e := range d.binEdges {
 		b.binEdges = append(b.binEdges, a.coordinateOf(e))
 	}
@@ -257,13 +257,13 @@ func (d *distribution) cdfPanel(a *valueAxis) *plot.Plot {
 		}
 	}
 	line = append(line, plotter.XY{X: a.maxCoordinate, Y: 100})
-	p.Add(&plotter.Line{XYs: line, LineStyle: draw.LineStyle{Color: blue, Width: 1.6}})
+	p.Add(&plotter.Line{XYs: line, LineStyle: draw.LineStyle{Color: Blue, Width: 1.6}})
 	for i, q := range d.markedQuantiles() {
 		p.Add(&verticalLine{
 			x:        a.coordinateOf(q.Value),
 			label:    percentileName(q.P) + " " + format.Quantity(q.Value, d.unit),
 			labelRow: i - len(d.markedQuantiles()),
-			style:    draw.LineStyle{Color: mutedColour, Width: 0.8, Dashes: []vg.Length{2, 2}},
+			style:    draw.LineStyle{Color: MutedColour, Width: 0.8, Dashes: []vg.Length{2, 2}},
 		})
 	}
 	d.drawLimitLines(a, p, false)
@@ -278,7 +278,7 @@ func (d *distribution) drawLimitLines(a *valueAxis, p *plot.Plot, withLabels boo
 		}
 		p.Add(&verticalLine{
 			x: a.coordinateOf(l.value), label: text, labelRow: i,
-			style: draw.LineStyle{Color: orange, Width: 1.1, Dashes: []vg.Length{5, 2}},
+			style: draw.LineStyle{Color: Orange, Width: 1.1, Dashes: []vg.Length{5, 2}},
 		})
 	}
 }

@@ -23,21 +23,22 @@ type CalibrationPoint struct {
 // equality, and the band around it a difference of at most 10 %. Points that are not positive and
 // finite are omitted. It returns nil if no points remain.
 func FittedVsMeasured(title, subtitle, unit string, fitPoints []CalibrationPoint) *Figure {
-	return agreementChart{
-		name: "fitted", title: title, subtitle: subtitle, unit: unit, xLabel: "measured", yLabel: "fitted",
-		bandFactor: 1.1, bandLabel: "within 10 %",
-	}.figure(fitPoints)
+	return AgreementChart{
+		Name: "fitted", Title: title, Subtitle: subtitle, Unit: unit, XLabel: "measured", YLabel: "fitted",
+		BandFactor: 1.1, BandLabel: "within 10 %",
+	}.Figure(fitPoints)
 }
 
-// An agreementChart plots predictions against measurements, with a band around the diagonal.
-type agreementChart struct {
-	name, title, subtitle string
-	unit, xLabel, yLabel  string
-	bandFactor            float64
-	bandLabel             string
+// An AgreementChart plots predictions against measurements, with a band around the diagonal.
+type AgreementChart struct {
+	Name, Title, Subtitle string
+	Unit, XLabel, YLabel  string
+	BandFactor            float64
+	BandLabel             string
 }
 
-func (a agreementChart) figure(fitPoints []CalibrationPoint) *Figure {
+// Figure plots the points that are positive and finite. It returns nil if there are none.
+func (a AgreementChart) Figure(fitPoints []CalibrationPoint) *Figure {
 	low, high := math.Inf(1), 0.0
 	var groups []string
 	var kept []CalibrationPoint
@@ -55,21 +56,21 @@ func (a agreementChart) figure(fitPoints []CalibrationPoint) *Figure {
 	if len(kept) == 0 {
 		return nil
 	}
-	p := newPanel()
-	p.X.Label.Text = a.xLabel
-	p.Y.Label.Text = a.yLabel
+	p := NewPanel()
+	p.X.Label.Text = a.XLabel
+	p.Y.Label.Text = a.YLabel
 	p.X.Scale = plot.LogScale{}
 	p.Y.Scale = plot.LogScale{}
-	p.X.Tick.Marker = logTicks{a.unit}
-	p.Y.Tick.Marker = logTicks{a.unit}
+	p.X.Tick.Marker = LogTicks{a.Unit}
+	p.Y.Tick.Marker = LogTicks{a.Unit}
 	low, high = low/1.3, high*1.3
 	p.X.Min = low
 	p.X.Max = high
 	p.Y.Min = low
 	p.Y.Max = high
-	band := a.bandFactor
+	band := a.BandFactor
 	p.Add(
-		newGrid(),
+		NewGrid(),
 		&plotter.Polygon{
 			XYs: []plotter.XYs{
 				{
@@ -79,11 +80,11 @@ func (a agreementChart) figure(fitPoints []CalibrationPoint) *Figure {
 					{X: low, Y: low * band},
 				},
 			},
-			Color: translucentBlue,
+			Color: TranslucentBlue,
 		},
 		&plotter.Line{
 			XYs:       plotter.XYs{{X: low, Y: low}, {X: high, Y: high}},
-			LineStyle: draw.LineStyle{Color: mutedColour, Width: 0.8},
+			LineStyle: draw.LineStyle{Color: MutedColour, Width: 0.8},
 		},
 	)
 	// Restore the axis ranges, because adding the band widened them.
@@ -92,14 +93,14 @@ func (a agreementChart) figure(fitPoints []CalibrationPoint) *Figure {
 	p.Y.Min = low
 	p.Y.Max = high
 	f := &Figure{
-		Name: a.name, Title: a.title, Subtitle: a.subtitle, width: 560, height: 560,
-		legendEntries: []legendEntry{areaLegend(a.bandLabel, translucentBlue)},
-		draw:          func(c draw.Canvas) { p.Draw(c) },
+		Name: a.Name, Title: a.Title, Subtitle: a.Subtitle, Width: 560, Height: 560,
+		LegendEntries: []LegendEntry{AreaLegend(a.BandLabel, TranslucentBlue)},
+		Draw:          func(c draw.Canvas) { p.Draw(c) },
 	}
 	for i, g := range groups {
 		style := categoryMarkerStyle(i)
 		if len(groups) > 1 {
-			f.legendEntries = append(f.legendEntries, dotLegend(g, style))
+			f.LegendEntries = append(f.LegendEntries, DotLegend(g, style))
 		}
 		for _, point := range kept {
 			if point.Category == g {
@@ -122,7 +123,7 @@ func categoryMarkerStyle(i int) draw.GlyphStyle {
 		draw.CrossGlyph{},
 	}
 	return draw.GlyphStyle{
-		Color: seriesPalette[i%len(seriesPalette)], Radius: 3, Shape: shapes[(i+i/len(seriesPalette))%len(shapes)],
+		Color: SeriesPalette[i%len(SeriesPalette)], Radius: 3, Shape: shapes[(i+i/len(SeriesPalette))%len(shapes)],
 	}
 }
 

@@ -22,7 +22,7 @@ func IncidentChart(set *result.Set) *Figure {
 	}
 	grid := result.Grid{Start: period.From, Step: (period.To - period.From) / steps, Count: steps + 1}
 
-	ch := &dayChart{timeChart: newTimeChart(&set.About, ""), grid: grid}
+	ch := &dayChart{TimeChart: NewTimeChart(&set.About, ""), grid: grid}
 	add := func(title, unit string, colour color.NRGBA, track playback.Track, base int64) {
 		values := peaksOnGrid(track, grid, base)
 		if peak := maxOrZero(values); peak > 0 {
@@ -32,10 +32,10 @@ func IncidentChart(set *result.Set) *Figure {
 			})
 		}
 	}
-	add("Under-replicated partitions", "partitions", seriesPalette[4], totals.UnderReplicated, 0)
-	add("Records waiting in producers", "records", mutedColour, totals.Buffered, 0)
-	add("Records that consumers are behind", "records", blue, totals.Lag, 0)
-	add("Records lost", "records", orange, totals.Lost, totals.Lost.At(playback.MillisOf(period.From)))
+	add("Under-replicated partitions", "partitions", SeriesPalette[4], totals.UnderReplicated, 0)
+	add("Records waiting in producers", "records", MutedColour, totals.Buffered, 0)
+	add("Records that consumers are behind", "records", Blue, totals.Lag, 0)
+	add("Records lost", "records", Orange, totals.Lost, totals.Lost.At(playback.MillisOf(period.From)))
 
 	clock := set.About.Clock()
 	title := "Close-up from " + clock.Format(period.From) + " to " + clock.Format(period.To)

@@ -25,8 +25,8 @@ type tooltip struct {
 // available width, uses the page's colors (see CSSVariables) and includes tooltips. It omits the
 // title, which the page provides. WriteInlineSVG fails only if writing to w fails.
 func (f *Figure) WriteInlineSVG(w io.Writer) error {
-	height := f.height - f.titleHeight()
-	c := vgsvg.New(f.width, height)
+	height := f.Height - f.titleHeight()
+	c := vgsvg.New(f.Width, height)
 	tooltips := f.render(c, false)
 	text, err := f.svgText(c)
 	if err != nil {
@@ -36,7 +36,7 @@ func (f *Figure) WriteInlineSVG(w io.Writer) error {
 	text = text[strings.Index(text, "<g"):strings.LastIndex(text, "</svg>")]
 	var b strings.Builder
 	fmt.Fprintf(&b, `<svg viewBox="0 0 %.5g %.5g" role="img" aria-label="%s" xmlns="http://www.w3.org/2000/svg">`+"\n",
-		f.width.Points(), height.Points(), html.EscapeString(f.Title))
+		f.Width.Points(), height.Points(), html.EscapeString(f.Title))
 	b.WriteString(inlineStyleReplacer().Replace(addTextLengths(text)))
 	if len(tooltips) > 0 {
 		b.WriteString("<g class=\"spots\">\n")
@@ -70,7 +70,7 @@ func addTextLengths(svg string) string {
 		if err != nil || len(part[4]) < 2 {
 			return element
 		}
-		width := textStyle(vg.Length(size), textColour, part[2] == "bold").Width(html.UnescapeString(part[4]))
+		width := TextStyle(vg.Length(size), TextColour, part[2] == "bold").Width(html.UnescapeString(part[4]))
 		return fmt.Sprintf(`<text textLength="%.4g" lengthAdjust="spacingAndGlyphs" %s>%s</text>`,
 			width.Points(), part[1], part[4])
 	})
@@ -88,7 +88,7 @@ func inlineStyleReplacer() *strings.Replacer {
 	}
 	// vgsvg may write a translucent color slightly darker, so replace that form too.
 	for _, c := range []color.NRGBA{
-		warmupShade, translucentOrange, translucentBlue, faultShade, labelBackground,
+		warmupShade, TranslucentOrange, TranslucentBlue, faultShade, labelBackground,
 	} {
 		for _, v := range CSSVariables() {
 			if v.LightThemeColour == hexColour(c.R, c.G, c.B) {
@@ -124,16 +124,16 @@ func CSSVariables() []CSSVariable {
 		dark  string
 	}{
 		{"paper", backgroundColour, "#15181C"},
-		{"ink", textColour, "#E8E8E8"},
-		{"faint", mutedColour, "#A9AEB5"},
-		{"hair", gridColour, "#343A42"},
-		{"blue", blue, "#5BB0F0"},
-		{"sky", translucentBlue, "#56B4E9"},
-		{"orange", orange, "#FF8C42"},
+		{"ink", TextColour, "#E8E8E8"},
+		{"faint", MutedColour, "#A9AEB5"},
+		{"hair", GridColour, "#343A42"},
+		{"blue", Blue, "#5BB0F0"},
+		{"sky", TranslucentBlue, "#56B4E9"},
+		{"orange", Orange, "#FF8C42"},
 		{"violet", violet, "#D69AC3"},
 		{"mauve", faultShade, "#CC79A7"},
 		{"green", green, "#2BC79A"},
-		{"yellow", seriesPalette[4], "#F0B93A"},
+		{"yellow", SeriesPalette[4], "#F0B93A"},
 	} {
 		light := hexColour(v.light.R, v.light.G, v.light.B)
 		if !slices.ContainsFunc(out, func(o CSSVariable) bool { return o.LightThemeColour == light }) {

@@ -37,7 +37,7 @@ func RequestsLeadChart(set *result.Set) *Figure {
 // has no such series.
 func WrongResultsLeadChart(set *result.Set) *Figure {
 	line := (&timeChartBuilder{set: set}).wrongResultsLine()
-	if line.timeSeries == nil {
+	if line.TimeSeries == nil {
 		return nil
 	}
 	return newLeadChart(set, "requests/s", line).toLeadFigure(set, "Wrong results that reach users")
@@ -49,10 +49,10 @@ func shortfallChart(
 	set *result.Set,
 	title, unit, recoveryLabel string,
 	minFullRecoverySeconds float64,
-	lines []chartLine,
+	lines []ChartLine,
 ) *Figure {
-	offered := lines[0].timeSeries
-	served := lines[1].timeSeries
+	offered := lines[0].TimeSeries
+	served := lines[1].TimeSeries
 	ch := newLeadChart(set, unit, lines...)
 	if offered == nil || served == nil {
 		return ch.toLeadFigure(set, title)
@@ -69,12 +69,12 @@ func shortfallChart(
 		}
 	}
 	// Cut off the spike after a stall, because it would flatten the shortfall.
-	ch.yLimit = 1.6 * maxOrZero(offered.meanValues)
+	ch.yLimit = 1.6 * maxOrZero(offered.MeanValues)
 	f := ch.toLeadFigure(set, title)
 	if f != nil {
 		f.ShowsOnlyInput = !hasVisibleShortfall(offered, served)
 	}
-	if peak := maxOrZero(served.meanValues); f != nil && peak > ch.yLimit*yAxisHeadroomFactor {
+	if peak := maxOrZero(served.MeanValues); f != nil && peak > ch.yLimit*yAxisHeadroomFactor {
 		f.HTMLCaption = "After the stall, the rate briefly reaches " +
 			formatChartValue(format.RoundSignificant(peak, 2), unit) + ", which is above the top of the chart."
 	}
@@ -98,14 +98,14 @@ const negligibleFraction = 0.005
 // smallShortfallEnd returns the end of the shortfall that is in progress at fromSeconds, however small
 // it is. It returns false if there is none, or if it lasts until the load ends.
 func smallShortfallEnd(
-	offered, served *timeSeries,
+	offered, served *TimeSeries,
 	fromSeconds, loadEndSeconds float64,
 ) (atSeconds float64, found bool) {
-	start, _ := slices.BinarySearch(offered.timesSeconds, fromSeconds)
-	for i := start; i < min(len(offered.meanValues), len(served.meanValues)) &&
-		offered.timesSeconds[i] < loadEndSeconds; i++ {
-		if offered.meanValues[i]-served.meanValues[i] <= negligibleFraction*offered.meanValues[i] {
-			return offered.timesSeconds[i], i > start
+	start, _ := slices.BinarySearch(offered.TimesSeconds, fromSeconds)
+	for i := start; i < min(len(offered.MeanValues), len(served.MeanValues)) &&
+		offered.TimesSeconds[i] < loadEndSeconds; i++ {
+		if offered.MeanValues[i]-served.MeanValues[i] <= negligibleFraction*offered.MeanValues[i] {
+			return offered.TimesSeconds[i], i > start
 		}
 	}
 	return 0, false
@@ -113,25 +113,25 @@ func smallShortfallEnd(
 
 // shortfallEnd returns the first time after the last substantial shortfall at which served keeps up
 // with offered. It returns false if there is no shortfall, or if it lasts until the load ends.
-func shortfallEnd(offered, served *timeSeries, loadEndSeconds float64) (atSeconds float64, found bool) {
+func shortfallEnd(offered, served *TimeSeries, loadEndSeconds float64) (atSeconds float64, found bool) {
 	const (
 		minFractionOfOffered = 0.05 // a smaller shortfall is hard to see, and may be noise
 		minFractionOfDeepest = 0.25
 	)
 	var shortfalls []float64
-	for i := range min(len(offered.meanValues), len(served.meanValues)) {
-		if offered.timesSeconds[i] < loadEndSeconds {
-			shortfalls = append(shortfalls, offered.meanValues[i]-served.meanValues[i])
+	for i := range min(len(offered.MeanValues), len(served.MeanValues)) {
+		if offered.TimesSeconds[i] < loadEndSeconds {
+			shortfalls = append(shortfalls, offered.MeanValues[i]-served.MeanValues[i])
 		}
 	}
 	deepest := maxOrZero(shortfalls)
 	for i, s := range slices.Backward(shortfalls) {
-		if s > minFractionOfDeepest*deepest && s > minFractionOfOffered*offered.meanValues[i] {
+		if s > minFractionOfDeepest*deepest && s > minFractionOfOffered*offered.MeanValues[i] {
 			// A partial recovery is not the end.
-			for i+1 < len(shortfalls) && shortfalls[i+1] > negligibleFraction*offered.meanValues[i+1] {
+			for i+1 < len(shortfalls) && shortfalls[i+1] > negligibleFraction*offered.MeanValues[i+1] {
 				i++
 			}
-			return offered.timesSeconds[min(i+1, len(shortfalls)-1)], i+1 < len(shortfalls)
+			return offered.TimesSeconds[min(i+1, len(shortfalls)-1)], i+1 < len(shortfalls)
 		}
 	}
 	return 0, false
@@ -141,22 +141,22 @@ func shortfallEnd(offered, served *timeSeries, loadEndSeconds float64) (atSecond
 // of its objective. It returns nil if the result has no such series.
 func LagLeadChart(set *result.Set, label string) *Figure {
 	name := metricname.LagTime + label
-	line := (&timeChartBuilder{set: set}).chartLineForSeries(name, lineLabel(name, "group"), blue)
-	if line.timeSeries == nil || !line.hasValues() {
+	line := (&timeChartBuilder{set: set}).chartLineForSeries(name, LineLabel(name, "group"), Blue)
+	if line.TimeSeries == nil || !line.hasValues() {
 		return nil
 	}
 	if set.Replications > 1 {
-		line.bandColour = translucentBlue
-		line.bandLegendNoun = runNoun(set) + "s"
+		line.BandColour = TranslucentBlue
+		line.BandLegendNoun = runNoun(set) + "s"
 	}
 	ch := newLeadChart(set, "s", line)
-	peak := maxOrZero(line.meanValues)
+	peak := maxOrZero(line.MeanValues)
 	if limit := visibleLagLimit(set, name, peak); limit > 0 {
-		ch.lines = append(ch.lines, chartLine{
-			timeSeries:  line.constantLike(limit),
-			label:       "objective",
-			colour:      orange,
-			dashPattern: []vg.Length{5, 2},
+		ch.Lines = append(ch.Lines, ChartLine{
+			TimeSeries:  line.constantLike(limit),
+			Label:       "objective",
+			Colour:      Orange,
+			DashPattern: []vg.Length{5, 2},
 		})
 	}
 	if at, found := CatchUpTime(set, label); found {
@@ -196,11 +196,11 @@ func DistributionLeadChart(set *result.Set, name string) *Figure {
 }
 
 // hasVisibleShortfall reports whether the served rate is ever noticeably below the offered rate.
-func hasVisibleShortfall(offered, served *timeSeries) bool {
+func hasVisibleShortfall(offered, served *TimeSeries) bool {
 	const minFractionOfPeak = 0.03
-	least := minFractionOfPeak * maxOrZero(offered.meanValues)
-	for i := range min(len(offered.meanValues), len(served.meanValues)) {
-		if offered.meanValues[i]-served.meanValues[i] > least {
+	least := minFractionOfPeak * maxOrZero(offered.MeanValues)
+	for i := range min(len(offered.MeanValues), len(served.MeanValues)) {
+		if offered.MeanValues[i]-served.MeanValues[i] > least {
 			return true
 		}
 	}
@@ -314,19 +314,19 @@ func endOfDecline(lag []float64, i int) int {
 }
 
 // newLeadChart returns a time chart that also labels the end of a single fault.
-func newLeadChart(set *result.Set, unit string, lines ...chartLine) *timeChart {
-	ch := newTimeChart(&set.About, unit, lines...)
+func newLeadChart(set *result.Set, unit string, lines ...ChartLine) *TimeChart {
+	ch := NewTimeChart(&set.About, unit, lines...)
 	if faults := set.About.Faults; len(faults) == 1 && faults[0].Until > faults[0].At {
-		ch.markers = append(ch.markers, instantMarker(faults[0].Until.Seconds(), "fault ends", violet))
+		ch.Markers = append(ch.Markers, instantMarker(faults[0].Until.Seconds(), "fault ends", violet))
 	}
 	return ch
 }
 
 // addEvent marks an event, and includes its time in the label.
-func (ch *timeChart) addEvent(atSeconds float64, label string, colour color.NRGBA) {
-	ch.markers = append(ch.markers, instantMarker(atSeconds, label+" at "+ch.xAxis.formatTime(atSeconds), colour))
+func (ch *TimeChart) addEvent(atSeconds float64, label string, colour color.NRGBA) {
+	ch.Markers = append(ch.Markers, instantMarker(atSeconds, label+" at "+ch.XAxis.formatTime(atSeconds), colour))
 }
 
-func (ch *timeChart) toLeadFigure(set *result.Set, title string) *Figure {
-	return ch.toFigure("lead", title, subtitleOf(set))
+func (ch *TimeChart) toLeadFigure(set *result.Set, title string) *Figure {
+	return ch.ToFigure("lead", title, subtitleOf(set))
 }

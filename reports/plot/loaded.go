@@ -31,11 +31,11 @@ func DefaultAnswerFigure(s *verify.Series) *Figure {
 		}
 	}
 
-	return agreementChart{
-		name:     "default-answer",
-		title:    "Predicted against real Kafka, in " + format.Count(len(s.Loaded), "run") + " under load",
-		subtitle: "Below the band is optimistic. Records count as seconds of traffic. The axes start at 100 ms.",
-		unit:     "s", xLabel: "real Kafka", yLabel: "predicted",
-		bandFactor: verify.CloseFactor, bandLabel: fmt.Sprint("within a factor of ", verify.CloseFactor),
-	}.figure(points)
+	return AgreementChart{
+		Name:     "default-answer",
+		Title:    "Predicted against real Kafka, in " + format.Count(len(s.Loaded), "run") + " under load",
+		Subtitle: "Below the band is optimistic. Records count as seconds of traffic. The axes start at 100 ms.",
+		Unit:     "s", XLabel: "real Kafka", YLabel: "predicted",
+		BandFactor: verify.CloseFactor, BandLabel: fmt.Sprint("within a factor of ", verify.CloseFactor),
+	}.Figure(points)
 }

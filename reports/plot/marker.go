@@ -14,9 +14,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A marker shows an event on a time chart, such as a fault or an alert: a vertical line, shading
+// A Marker shows an event on a time chart, such as a fault or an alert: a vertical line, shading
 // while the event lasts, and a label above the chart.
-type marker struct {
+type Marker struct {
 	startSeconds, endSeconds float64 // an event without a duration or without an end has an infinite end
 	label                    string
 	description              string // subject of the tooltip; "" for no tooltip
@@ -24,14 +24,14 @@ type marker struct {
 }
 
 // instantMarker returns a marker for an event that has no duration.
-func instantMarker(atSeconds float64, label string, colour color.NRGBA) marker {
-	return marker{startSeconds: atSeconds, endSeconds: math.Inf(1), label: label, colour: colour}
+func instantMarker(atSeconds float64, label string, colour color.NRGBA) Marker {
+	return Marker{startSeconds: atSeconds, endSeconds: math.Inf(1), label: label, colour: colour}
 }
 
-// faultMarkers returns a marker for each fault. If there are several faults, their labels omit the
+// FaultMarkers returns a marker for each fault. If there are several faults, their labels omit the
 // targets to save space.
-func faultMarkers(faults []result.Fault) []marker {
-	var markers []marker
+func FaultMarkers(faults []result.Fault) []Marker {
+	var markers []Marker
 	for _, f := range faults {
 		m := instantMarker(f.At.Seconds(), f.Words, violet)
 		m.description = f.Words
@@ -52,14 +52,14 @@ func faultMarkers(faults []result.Fault) []marker {
 
 // phaseMarkers marks the warm-up period, which latency, lag and stall metrics exclude, and the time
 // at which producers stop.
-func phaseMarkers(about *result.About) (markers []marker) {
+func phaseMarkers(about *result.About) (markers []Marker) {
 	if about.Warmup > 0 {
-		markers = append(markers, marker{
-			endSeconds: about.Warmup.Seconds(), label: "warm-up", colour: mutedColour, shade: warmupShade,
+		markers = append(markers, Marker{
+			endSeconds: about.Warmup.Seconds(), label: "warm-up", colour: MutedColour, shade: warmupShade,
 		})
 	}
 	if about.Duration > 0 {
-		markers = append(markers, instantMarker(about.Duration.Seconds(), "load ends", mutedColour))
+		markers = append(markers, instantMarker(about.Duration.Seconds(), "load ends", MutedColour))
 	}
 	return markers
 }
@@ -69,7 +69,7 @@ const maxAlertMarkers = 4
 
 // alertMarkers marks the first few alerts that an injected fault triggers, each at its median firing
 // time. It returns nil if the scenario has random faults, because they have no fixed time.
-func alertMarkers(set *result.Set) (markers []marker) {
+func alertMarkers(set *result.Set) (markers []Marker) {
 	faults := set.About.Faults
 	if len(faults) == 0 || len(set.About.Random) > 0 {
 		return nil
@@ -80,26 +80,26 @@ func alertMarkers(set *result.Set) (markers []marker) {
 	})
 	slices.SortStableFunc(fired, func(a, b result.Alert) int { return cmp.Compare(a.After.P50, b.After.P50) })
 	for _, a := range fired[:min(len(fired), maxAlertMarkers)] {
-		m := instantMarker(first+float64(a.After.P50), "alert "+a.Rule, textColour)
+		m := instantMarker(first+float64(a.After.P50), "alert "+a.Rule, TextColour)
 		m.description = "the alert " + a.Rule
 		markers = append(markers, m)
 	}
 	return markers
 }
 
-func (m *marker) lineStyle() draw.LineStyle {
+func (m *Marker) lineStyle() draw.LineStyle {
 	return draw.LineStyle{Color: m.colour, Width: 0.8, Dashes: []vg.Length{3, 2}}
 }
 
 // isVisible reports whether the marker starts within the time axis of p. The end of the load is not
 // visible in a chart that ends with it.
-func (m *marker) isVisible(p *plot.Plot) bool {
+func (m *Marker) isVisible(p *plot.Plot) bool {
 	return m.startSeconds < p.X.Max &&
 		(m.startSeconds >= p.X.Min || (m.endSeconds > p.X.Min && !math.IsInf(m.endSeconds, 1)))
 }
 
 // Plot implements plot.Plotter. The label is drawn by a labelLane.
-func (m *marker) Plot(c draw.Canvas, p *plot.Plot) {
+func (m *Marker) Plot(c draw.Canvas, p *plot.Plot) {
 	if !m.isVisible(p) {
 		return
 	}
@@ -116,7 +116,7 @@ func (m *marker) Plot(c draw.Canvas, p *plot.Plot) {
 
 // describeEventAt returns tooltip text if the event began or ended in the interval (at−step, at],
 // in seconds, and "" otherwise.
-func (m *marker) describeEventAt(at, step float64, formatTime func(float64) string) string {
+func (m *Marker) describeEventAt(at, step float64, formatTime func(float64) string) string {
 	switch {
 	case m.description == "":
 	case m.startSeconds > at-step && m.startSeconds <= at:
@@ -137,7 +137,7 @@ type labelLane struct {
 // A placedLabel is a marker's label and its position. Horizontal positions are relative to the left
 // edge of the plot area.
 type placedLabel struct {
-	marker             *marker
+	marker             *Marker
 	text               string
 	lineX, left, right vg.Length
 	row                int // 0 is the row directly above the plot area
@@ -150,17 +150,17 @@ const (
 )
 
 // newLabelLane places the labels of the markers of a panel that is as wide as a figure.
-func newLabelLane(p *plot.Plot, markers []marker) *labelLane {
+func newLabelLane(p *plot.Plot, markers []Marker) *labelLane {
 	area := p.DataCanvas(draw.Canvas{
-		Rectangle: vg.Rectangle{Max: vg.Point{X: figureWidth - 2*marginPoints, Y: timeChartHeight}},
+		Rectangle: vg.Rectangle{Max: vg.Point{X: FigureWidth - 2*marginPoints, Y: timeChartHeight}},
 	})
 	return newLabelLaneOfWidth(p, markers, area.Size().X)
 }
 
 // newLabelLaneOfWidth places labels above a plot area of the given width. It works from right to left and prefers a
 // row above all labels in the way, so that a marker's line does not cross the labels below its own.
-func newLabelLaneOfWidth(p *plot.Plot, markers []marker, width vg.Length) *labelLane {
-	style := textStyle(tickFontSize, textColour, false)
+func newLabelLaneOfWidth(p *plot.Plot, markers []Marker, width vg.Length) *labelLane {
+	style := TextStyle(TickFontSize, TextColour, false)
 	var labels []placedLabel
 	for i := range markers {
 		m := &markers[i]
@@ -168,7 +168,7 @@ func newLabelLaneOfWidth(p *plot.Plot, markers []marker, width vg.Length) *label
 			continue
 		}
 		l := placedLabel{marker: m, lineX: width * vg.Length(p.X.Norm(max(m.startSeconds, p.X.Min)))}
-		l.text = ellipsize(style, m.label, max(l.lineX, width-l.lineX)-2*labelPadding)
+		l.text = Ellipsize(style, m.label, max(l.lineX, width-l.lineX)-2*labelPadding)
 		size := style.Width(l.text) + 2*labelPadding
 		l.left = l.lineX
 		if l.left+size > width {
@@ -220,6 +220,6 @@ func (lane *labelLane) draw(area draw.Canvas) {
 		area.Fill(vg.Rectangle{
 			Min: vg.Point{X: left - 1, Y: top(l) - labelRowHeight + 2}, Max: vg.Point{X: right + 1, Y: top(l)},
 		}.Path())
-		area.FillText(textStyle(tickFontSize, l.marker.colour, false), vg.Point{X: left, Y: top(l)}, l.text)
+		area.FillText(TextStyle(TickFontSize, l.marker.colour, false), vg.Point{X: left, Y: top(l)}, l.text)
 	}
 }

@@ -7,12 +7,12 @@ import (
 
 func TestMarkerLabelsDoNotOverlap(t *testing.T) {
 	t.Parallel()
-	p := newPanel()
+	p := NewPanel()
 	p.X.Min = 0
 	p.X.Max = 100
 	p.Y.Min = 0
 	p.Y.Max = 1
-	var markers []marker
+	var markers []Marker
 	for _, at := range []float64{0, 10, 11, 12, 50, 51, 97, 98, 99} {
 		markers = append(markers, instantMarker(at, "broker crash", violet))
 	}
@@ -21,7 +21,7 @@ func TestMarkerLabelsDoNotOverlap(t *testing.T) {
 		t.Fatalf("%d labels are placed, want %d", len(lane.labels), len(markers)+1)
 	}
 	for i, a := range lane.labels {
-		if !(a.left >= 0) || !(a.right <= figureWidth-2*marginPoints) {
+		if !(a.left >= 0) || !(a.right <= FigureWidth-2*marginPoints) {
 			t.Errorf("%q reaches from %v to %v", a.text, a.left, a.right)
 		}
 		for _, b := range lane.labels[:i] {

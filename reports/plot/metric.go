@@ -56,24 +56,24 @@ func MetricFigure(s *verify.ScenarioResult, rows []verify.MetricRow) *Figure {
 		Name: first.Metric, Title: first.Metric,
 		Subtitle: fmt.Sprintf("%s; %s predicted, %s measured", s.Name,
 			format.Count(first.PredictedValueCount, "run"), format.Count(repetitions, "repetition")),
-		width: figureWidth, height: 270,
-		legendEntries: []legendEntry{
-			lineLegend("predicted", blue),
-			areaLegend("95 % interval for one repetition", translucentBlue),
-			dotLegend("measured", measuredDotStyle()),
+		Width: FigureWidth, Height: 270,
+		LegendEntries: []LegendEntry{
+			LineLegend("predicted", Blue),
+			AreaLegend("95 % interval for one repetition", TranslucentBlue),
+			DotLegend("measured", measuredDotStyle()),
 		},
 	}
 	if len(panels) == 1 {
-		f.draw = func(c draw.Canvas) { panels[0].Draw(c) }
+		f.Draw = func(c draw.Canvas) { panels[0].Draw(c) }
 		return f
 	}
-	f.height = 370
+	f.Height = 370
 	pooled := pooledPercentilePanel(s.PlotData, first.Metric)
 	if pooled != nil {
-		f.height = 570
-		f.legendEntries = append(f.legendEntries, lineLegend("measured, pooled", orange, 5, 2))
+		f.Height = 570
+		f.LegendEntries = append(f.LegendEntries, LineLegend("measured, pooled", Orange, 5, 2))
 	}
-	f.draw = func(c draw.Canvas) {
+	f.Draw = func(c draw.Canvas) {
 		below := c
 		if pooled != nil {
 			middle := c.Max.Y - 0.36*(c.Max.Y-c.Min.Y)

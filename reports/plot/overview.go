@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math"
 
-	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
@@ -29,15 +28,15 @@ func VerificationOverviewFigure(s *verify.ScenarioResult) *Figure {
 		Name: "overview", Title: s.Name + ": " + string(s.Verdict),
 		Subtitle: fmt.Sprintf("%d of %d measured values are inside their 95 %% interval",
 			s.Summary.ValuesInsideInterval, s.Summary.MeasuredValueCount),
-		width: figureWidth, height: vg.Length(128 + overviewRowHeight*len(o.rows)),
-		legendEntries: []legendEntry{
-			areaLegend("95 % interval for one repetition", translucentBlue),
-			lineLegend("predicted median", blue),
-			dotLegend("measured, inside", insideIntervalDotStyle()),
-			dotLegend("outside", outsideIntervalDotStyle()),
-			dotLegend("off scale", offScaleDotStyle()),
+		Width: FigureWidth, Height: vg.Length(128 + overviewRowHeight*len(o.rows)),
+		LegendEntries: []LegendEntry{
+			AreaLegend("95 % interval for one repetition", TranslucentBlue),
+			LineLegend("predicted median", Blue),
+			DotLegend("measured, inside", insideIntervalDotStyle()),
+			DotLegend("outside", outsideIntervalDotStyle()),
+			DotLegend("off scale", offScaleDotStyle()),
 		},
-		draw: o.draw,
+		Draw: o.draw,
 	}
 	return f
 }
@@ -52,15 +51,15 @@ type overviewChart struct {
 }
 
 func insideIntervalDotStyle() draw.GlyphStyle {
-	return draw.GlyphStyle{Color: textColour, Radius: 2.2, Shape: draw.CircleGlyph{}}
+	return draw.GlyphStyle{Color: TextColour, Radius: 2.2, Shape: draw.CircleGlyph{}}
 }
 
 func outsideIntervalDotStyle() draw.GlyphStyle {
-	return draw.GlyphStyle{Color: orange, Radius: 2.8, Shape: draw.BoxGlyph{}}
+	return draw.GlyphStyle{Color: Orange, Radius: 2.8, Shape: draw.BoxGlyph{}}
 }
 
 func offScaleDotStyle() draw.GlyphStyle {
-	return draw.GlyphStyle{Color: orange, Radius: 3.6, Shape: draw.PyramidGlyph{}}
+	return draw.GlyphStyle{Color: Orange, Radius: 3.6, Shape: draw.PyramidGlyph{}}
 }
 
 // overviewAxisLimitInHalfWidths is how far the overview figure's axis extends on each side of a
@@ -70,13 +69,13 @@ const overviewAxisLimitInHalfWidths = 3.0
 // draw draws each row's name and values, and below them its prediction interval with a dot for each
 // measurement.
 func (o *overviewChart) draw(c draw.Canvas) {
-	name := textStyle(labelFontSize, textColour, false)
-	figure := textStyle(labelFontSize-0.5, mutedColour, false)
+	name := TextStyle(LabelFontSize, TextColour, false)
+	figure := TextStyle(LabelFontSize-0.5, MutedColour, false)
 	x := func(v float64) vg.Length {
 		return c.Min.X +
 			(c.Max.X-c.Min.X)*vg.Length((v+overviewAxisLimitInHalfWidths)/(2*overviewAxisLimitInHalfWidths))
 	}
-	head := textStyle(labelFontSize-0.5, mutedColour, true)
+	head := TextStyle(LabelFontSize-0.5, MutedColour, true)
 	head.XAlign = draw.XRight
 	c.FillText(head, vg.Point{X: c.Max.X, Y: c.Max.Y}, "interval → measured median")
 	top := c.Max.Y - overviewRowHeight/2
@@ -84,29 +83,20 @@ func (o *overviewChart) draw(c draw.Canvas) {
 	for i, r := range o.rows {
 		y := top - vg.Length(overviewRowHeight*i)
 		text := formatIntervalAndMedian(r)
-		c.FillText(name, vg.Point{X: c.Min.X, Y: y}, ellipsize(name, r.Title(), c.Max.X-c.Min.X-figure.Width(text)-8))
+		c.FillText(name, vg.Point{X: c.Min.X, Y: y}, Ellipsize(name, r.Title(), c.Max.X-c.Min.X-figure.Width(text)-8))
 		right := figure
 		right.XAlign = draw.XRight
 		c.FillText(right, vg.Point{X: c.Max.X, Y: y}, text)
-		middle := y - labelFontSize - 8
+		middle := y - LabelFontSize - 8
 		for v := -overviewAxisLimitInHalfWidths; v <= overviewAxisLimitInHalfWidths; v++ {
-			c.StrokeLine2(draw.LineStyle{Color: gridColour, Width: 0.4}, x(v), middle-5, x(v), middle+5)
+			c.StrokeLine2(draw.LineStyle{Color: GridColour, Width: 0.4}, x(v), middle-5, x(v), middle+5)
 		}
 		o.drawRow(c, r, x, middle)
 	}
-	foot := textStyle(tickFontSize, mutedColour, false)
+	foot := TextStyle(TickFontSize, MutedColour, false)
 	foot.XAlign = draw.XCenter
 	c.FillText(foot, vg.Point{X: (c.Min.X + c.Max.X) / 2, Y: bottom - 3},
 		"Each row is scaled to the width of its interval.")
-}
-
-// ellipsize replaces the middle of text with an ellipsis if the text is wider than width.
-func ellipsize(style draw.TextStyle, text string, width vg.Length) string {
-	runes := []rune(text)
-	for n := len(runes); style.Width(text) > width && n > 2; n-- {
-		text = string(runes[:n/2]) + "…" + string(runes[len(runes)-n/2:])
-	}
-	return text
 }
 
 func (o *overviewChart) drawRow(c draw.Canvas, r *verify.MetricRow, x func(float64) vg.Length, y vg.Length) {
@@ -122,9 +112,9 @@ func (o *overviewChart) drawRow(c draw.Canvas, r *verify.MetricRow, x func(float
 		}
 		return math.Copysign(math.Inf(1), v-middle)
 	}
-	c.SetColor(translucentBlue)
+	c.SetColor(TranslucentBlue)
 	c.Fill(vg.Rectangle{Min: vg.Point{X: x(-1), Y: y - 4.5}, Max: vg.Point{X: x(1), Y: y + 4.5}}.Path())
-	c.StrokeLine2(draw.LineStyle{Color: blue, Width: 1.6}, x(position(float64(r.PredictedMedian))), y-4.5,
+	c.StrokeLine2(draw.LineStyle{Color: Blue, Width: 1.6}, x(position(float64(r.PredictedMedian))), y-4.5,
 		x(position(float64(r.PredictedMedian))), y+4.5)
 	for _, v := range measuredValues(r) {
 		at := position(v)
@@ -143,39 +133,4 @@ func (o *overviewChart) drawRow(c draw.Canvas, r *verify.MetricRow, x func(float
 // formatIntervalAndMedian formats a row's prediction interval and measured median.
 func formatIntervalAndMedian(r *verify.MetricRow) string {
 	return r.FormatInterval() + " → " + format.Quantity(float64(r.MeasuredMedian), r.Unit)
-}
-
-// A rangeBand fills the area between a lower and an upper line that share their x values.
-type rangeBand struct {
-	xValues                    []float64
-	lowerYValues, upperYValues []float64
-	setFillColour              func(c draw.Canvas)
-}
-
-// Plot implements plot.Plotter. It fills each contiguous range of points that have values.
-func (b *rangeBand) Plot(c draw.Canvas, p *plot.Plot) {
-	x, y := p.Transforms(&c)
-	b.setFillColour(c)
-	for i := 0; i < len(b.xValues); {
-		if math.IsNaN(b.lowerYValues[i]) {
-			i++
-			continue
-		}
-		n := i
-		var path vg.Path
-		for ; n < len(b.xValues) && !math.IsNaN(b.lowerYValues[n]); n++ {
-			point := vg.Point{X: x(b.xValues[n]), Y: y(b.upperYValues[n])}
-			if n == i {
-				path.Move(point)
-			} else {
-				path.Line(point)
-			}
-		}
-		for k := n - 1; k >= i; k-- {
-			path.Line(vg.Point{X: x(b.xValues[k]), Y: y(b.lowerYValues[k])})
-		}
-		path.Close()
-		c.Fill(path)
-		i = n
-	}
 }

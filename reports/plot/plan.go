@@ -30,15 +30,15 @@ func ResourceLimitFigures(set *result.Set, limits []ResourceLimit) []*Figure {
 		if busiest == nil {
 			continue // Skip the chart, because a result with many brokers has no per-broker series.
 		}
-		ch := newTimeChart(&set.About, limit.Unit,
-			chartLine{timeSeries: busiest, label: "busiest broker", colour: blue},
-			chartLine{
-				timeSeries:  busiest.constantLike(limit.Capacity),
-				label:       "sustained capacity",
-				colour:      orange,
-				dashPattern: []vg.Length{3, 2},
+		ch := NewTimeChart(&set.About, limit.Unit,
+			ChartLine{TimeSeries: busiest, Label: "busiest broker", Colour: Blue},
+			ChartLine{
+				TimeSeries:  busiest.constantLike(limit.Capacity),
+				Label:       "sustained capacity",
+				Colour:      Orange,
+				DashPattern: []vg.Length{3, 2},
 			})
-		if f := ch.toFigure("plan-"+limit.Name, limit.Title, set.Scenario); f != nil {
+		if f := ch.ToFigure("plan-"+limit.Name, limit.Title, set.Scenario); f != nil {
 			figures = append(figures, f)
 		}
 	}
@@ -47,28 +47,28 @@ func ResourceLimitFigures(set *result.Set, limits []ResourceLimit) []*Figure {
 
 // busiestBrokerLoad returns the highest load of any broker at each sample time, or nil if the
 // result has no per-broker series.
-func busiestBrokerLoad(set *result.Set, limit *ResourceLimit) *timeSeries {
-	var busiest *timeSeries
+func busiestBrokerLoad(set *result.Set, limit *ResourceLimit) *TimeSeries {
+	var busiest *TimeSeries
 	times := &timeChartBuilder{set: set}
-	first := times.seriesWithLabel(limit.SeriesNames[0], "broker")
+	first := SeriesWithLabel(times.set, limit.SeriesNames[0], "broker")
 	for b := range first {
-		line := seriesFromResult(set, first[b])
-		load := make([]float64, len(line.meanValues))
+		line := SeriesFromResult(set, first[b])
+		load := make([]float64, len(line.MeanValues))
 		for _, metric := range limit.SeriesNames {
-			for i, v := range seriesFromResult(set, times.seriesWithLabel(metric, "broker")[b]).meanValues {
+			for i, v := range SeriesFromResult(set, SeriesWithLabel(times.set, metric, "broker")[b]).MeanValues {
 				load[i] += limit.LoadPerBytePerSecond * v
 			}
 		}
 		if busiest == nil {
-			busiest = &timeSeries{
-				timesSeconds: line.timesSeconds, meanValues: slices.Repeat([]float64{math.NaN()}, len(load)),
+			busiest = &TimeSeries{
+				TimesSeconds: line.TimesSeconds, MeanValues: slices.Repeat([]float64{math.NaN()}, len(load)),
 			}
-			busiest.minValues = busiest.meanValues
-			busiest.maxValues = busiest.meanValues
+			busiest.MinValues = busiest.MeanValues
+			busiest.MaxValues = busiest.MeanValues
 		}
 		for i, v := range load {
-			if math.IsNaN(busiest.meanValues[i]) || limit.IdleLoad+v > busiest.meanValues[i] {
-				busiest.meanValues[i] = limit.IdleLoad + v
+			if math.IsNaN(busiest.MeanValues[i]) || limit.IdleLoad+v > busiest.MeanValues[i] {
+				busiest.MeanValues[i] = limit.IdleLoad + v
 			}
 		}
 	}

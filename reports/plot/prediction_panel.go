@@ -23,31 +23,31 @@ func predictionPanel(row *verify.MetricRow) *plot.Plot {
 	for _, q := range row.Quantiles {
 		all = append(all, float64(q.Value))
 	}
-	m := displayUnitFor(row.Unit, slices.Max(all))
-	p := newPanel()
-	p.X.Label.Text = m.axisLabel()
+	m := DisplayUnitFor(row.Unit, slices.Max(all))
+	p := NewPanel()
+	p.X.Label.Text = m.AxisLabel()
 	p.Y.Label.Text = "cumulative probability"
-	p.X.Tick.Marker = linearTicks{narrowPanelTickCount}
-	p.Y.Tick.Marker = linearTicks{}
+	p.X.Tick.Marker = LinearTicks{TargetIntervalCount: NarrowPanelTickCount}
+	p.Y.Tick.Marker = LinearTicks{}
 	p.Title.Text = fmt.Sprintf("%s: %d of %d inside", row.Statistic, row.ValuesInsideInterval, row.MeasuredValueCount)
 	if row.Statistic == "value" {
-		p.X.Tick.Marker = linearTicks{}
+		p.X.Tick.Marker = LinearTicks{}
 		p.Title.Text = fmt.Sprintf("%d of %d inside", row.ValuesInsideInterval, row.MeasuredValueCount)
 	}
 	if row.ValuesInsideInterval < row.MeasuredValueCount {
-		p.Title.TextStyle.Color = orange
+		p.Title.TextStyle.Color = Orange
 	}
-	p.X.Min = slices.Min(all) * m.conversionFactor
-	p.X.Max = slices.Max(all) * m.conversionFactor
+	p.X.Min = slices.Min(all) * m.ConversionFactor
+	p.X.Max = slices.Max(all) * m.ConversionFactor
 	p.Y.Min, p.Y.Max = 0, 1
 	padAxis(&p.X, 0.04)
-	p.Add(newIntervalBand(float64(row.IntervalLow)*m.conversionFactor, float64(row.IntervalHigh)*m.conversionFactor,
-		p.X.Max-p.X.Min), newGrid())
-	p.Add(cdfLine(row.Quantiles, m.conversionFactor, p.X.Min, p.X.Max, draw.LineStyle{Color: blue, Width: 1.6}))
+	p.Add(newIntervalBand(float64(row.IntervalLow)*m.ConversionFactor, float64(row.IntervalHigh)*m.ConversionFactor,
+		p.X.Max-p.X.Min), NewGrid())
+	p.Add(cdfLine(row.Quantiles, m.ConversionFactor, p.X.Min, p.X.Max, draw.LineStyle{Color: Blue, Width: 1.6}))
 	dots := make(plotter.XYs, len(measured))
 	slices.Sort(measured)
 	for i, v := range measured {
-		dots[i] = plotter.XY{X: v * m.conversionFactor, Y: (float64(i) + 0.5) / float64(len(measured))}
+		dots[i] = plotter.XY{X: v * m.ConversionFactor, Y: (float64(i) + 0.5) / float64(len(measured))}
 	}
 	p.Add(&plotter.Scatter{XYs: dots, GlyphStyle: measuredDotStyle()})
 	return p
@@ -66,7 +66,7 @@ func measuredValues(row *verify.MetricRow) []float64 {
 }
 
 func measuredDotStyle() draw.GlyphStyle {
-	return draw.GlyphStyle{Color: orange, Radius: 2.6, Shape: draw.CircleGlyph{}}
+	return draw.GlyphStyle{Color: Orange, Radius: 2.6, Shape: draw.CircleGlyph{}}
 }
 
 // A verticalBand fills the plot between two x values.
@@ -82,7 +82,7 @@ func newIntervalBand(low, high, axisRange float64) *verticalBand {
 		middle := (low + high) / 2
 		low, high = middle-0.002*axisRange, middle+0.002*axisRange
 	}
-	return &verticalBand{minX: low, maxX: high, style: plotter.Polygon{Color: translucentBlue}}
+	return &verticalBand{minX: low, maxX: high, style: plotter.Polygon{Color: TranslucentBlue}}
 }
 
 // Plot implements plot.Plotter.
@@ -94,14 +94,6 @@ func (b *verticalBand) Plot(c draw.Canvas, p *plot.Plot) {
 	}
 	c.SetColor(b.style.Color)
 	c.Fill(vg.Rectangle{Min: vg.Point{X: low, Y: c.Min.Y}, Max: vg.Point{X: high, Y: c.Max.Y}}.Path())
-}
-
-// newGrid returns the light background grid of a panel.
-func newGrid() *plotter.Grid {
-	g := plotter.NewGrid()
-	g.Vertical = draw.LineStyle{Color: gridColour, Width: 0.4}
-	g.Horizontal = g.Vertical
-	return g
 }
 
 // cdfLine returns the cumulative distribution function defined by quantiles, as a line from one end
@@ -130,40 +122,40 @@ func pooledPercentilePanel(data *verify.PlotData, metric string) *plot.Plot {
 		return nil
 	}
 	d := &data.Distributions[at]
-	p := newPanel()
+	p := NewPanel()
 	p.Title.Text = "all observations, pooled"
 	p.X.Label.Text = "percentile"
-	p.X.Tick.Marker = percentileTicks{}
+	p.X.Tick.Marker = PercentileTicks{}
 	lowest, highest := valueRange(d.Low, d.High, d.Measured)
 	scale := 1.0
-	logarithmic := lowest > 0 && highest > logScaleThresholdRatio*lowest
+	logarithmic := lowest > 0 && highest > LogScaleThresholdRatio*lowest
 	if logarithmic {
 		p.Y.Scale = plot.LogScale{}
-		p.Y.Tick.Marker = logTicks{d.Unit}
+		p.Y.Tick.Marker = LogTicks{Unit: d.Unit}
 	} else {
-		m := displayUnitFor(d.Unit, highest)
-		scale = m.conversionFactor
-		p.Y.Label.Text = m.axisLabel()
-		p.Y.Tick.Marker = linearTicks{}
+		m := DisplayUnitFor(d.Unit, highest)
+		scale = m.ConversionFactor
+		p.Y.Label.Text = m.AxisLabel()
+		p.Y.Tick.Marker = LinearTicks{}
 	}
-	p.Add(newGrid())
+	p.Add(NewGrid())
 	if !slices.Equal(d.Low, d.High) {
 		p.Add(&plotter.Polygon{
 			XYs: []plotter.XYs{
 				append(percentileCurve(d.QuantileLevels, d.High, scale),
 					reverseInPlace(percentileCurve(d.QuantileLevels, d.Low, scale))...),
 			},
-			Color: translucentBlue,
+			Color: TranslucentBlue,
 		})
 	}
 	p.Add(
 		&plotter.Line{
 			XYs:       percentileCurve(d.QuantileLevels, d.Predicted, scale),
-			LineStyle: draw.LineStyle{Color: blue, Width: 1.6},
+			LineStyle: draw.LineStyle{Color: Blue, Width: 1.6},
 		},
 		&plotter.Line{
 			XYs:       percentileCurve(d.QuantileLevels, d.Measured, scale),
-			LineStyle: draw.LineStyle{Color: orange, Width: 1.6, Dashes: []vg.Length{5, 2}},
+			LineStyle: draw.LineStyle{Color: Orange, Width: 1.6, Dashes: []vg.Length{5, 2}},
 		},
 	)
 	if !logarithmic {
@@ -174,10 +166,6 @@ func pooledPercentilePanel(data *verify.PlotData, metric string) *plot.Plot {
 	}
 	return p
 }
-
-// logScaleThresholdRatio is the ratio of the largest to the smallest value above which an axis becomes
-// logarithmic.
-const logScaleThresholdRatio = 20
 
 func valueRange(curves ...[]result.Figure) (low, high float64) {
 	low, high = math.Inf(1), math.Inf(-1)
@@ -192,7 +180,7 @@ func valueRange(curves ...[]result.Figure) (low, high float64) {
 func percentileCurve(p []float64, values []result.Figure, scale float64) plotter.XYs {
 	out := make(plotter.XYs, len(values))
 	for i, v := range values {
-		out[i] = plotter.XY{X: percentilePosition(p[i]), Y: float64(v) * scale}
+		out[i] = plotter.XY{X: PercentilePosition(p[i]), Y: float64(v) * scale}
 	}
 	return out
 }
@@ -200,4 +188,15 @@ func percentileCurve(p []float64, values []result.Figure, scale float64) plotter
 func reverseInPlace(line plotter.XYs) plotter.XYs {
 	slices.Reverse(line)
 	return line
+}
+
+// padAxis extends both ends of an axis by a fraction of its range. An axis with a single value is
+// also padded.
+func padAxis(a *plot.Axis, fraction float64) {
+	padding := fraction * (a.Max - a.Min)
+	if padding <= 0 {
+		padding = max(math.Abs(a.Max)*0.05, 0.5)
+	}
+	a.Min -= padding
+	a.Max += padding
 }

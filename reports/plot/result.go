@@ -34,9 +34,9 @@ func ResultTimeCharts(set *result.Set) []*Figure {
 		"Consumer lag (age of the oldest unprocessed record)", "s")
 	builder.addChartByLabel(metricname.ConsumersMembers, "group", "time-members", "Consumer group size", "members")
 	builder.addChart("time-partitions", "Unhealthy partitions", "partitions",
-		builder.chartLineForSeries(metricname.UnderReplicated, "under-replicated", seriesPalette[4]),
-		builder.chartLineForSeries(metricname.UnderMinISR, "under min ISR", blue, 4, 2),
-		builder.chartLineForSeries(metricname.Leaderless, "no leader", orange))
+		builder.chartLineForSeries(metricname.UnderReplicated, "under-replicated", SeriesPalette[4]),
+		builder.chartLineForSeries(metricname.UnderMinISR, "under min ISR", Blue, 4, 2),
+		builder.chartLineForSeries(metricname.Leaderless, "no leader", Orange))
 	builder.addChartByLabel(metricname.Leaders, "broker", "time-leaders", "Partition leaders by broker", "partitions")
 	builder.addChartByLabel(metricname.NetworkIn, "broker", "time-network-in", "Network in by broker", "bytes/s")
 	builder.addChartByLabel(metricname.NetworkOut, "broker", "time-network-out", "Network out by broker", "bytes/s")
@@ -52,74 +52,74 @@ type timeChartBuilder struct {
 
 // chartLineForSeries returns a chart line for the named series. The line has no data if the result lacks the
 // series.
-func (b *timeChartBuilder) chartLineForSeries(name, label string, colour color.NRGBA, dashes ...float64) chartLine {
-	l := chartLine{label: label, colour: colour}
+func (b *timeChartBuilder) chartLineForSeries(name, label string, colour color.NRGBA, dashes ...float64) ChartLine {
+	l := ChartLine{Label: label, Colour: colour}
 	for _, n := range dashes {
-		l.dashPattern = append(l.dashPattern, lengthFromPoints(n))
+		l.DashPattern = append(l.DashPattern, lengthFromPoints(n))
 	}
 	if at, found := b.set.SeriesByName(name); found {
-		l.timeSeries = seriesFromResult(b.set, at)
+		l.TimeSeries = SeriesFromResult(b.set, at)
 	}
 	return l
 }
 
 // writeLines returns the rates of produced and of acknowledged records.
-func (b *timeChartBuilder) writeLines() []chartLine {
-	return []chartLine{
-		b.chartLineForSeries(metricname.RecordsGenerated, "produced", orange),
-		b.chartLineForSeries(metricname.RecordsAcked, "acknowledged", blue),
+func (b *timeChartBuilder) writeLines() []ChartLine {
+	return []ChartLine{
+		b.chartLineForSeries(metricname.RecordsGenerated, "produced", Orange),
+		b.chartLineForSeries(metricname.RecordsAcked, "acknowledged", Blue),
 	}
 }
 
 // requestLines returns the rates of sent and of answered requests.
-func (b *timeChartBuilder) requestLines() []chartLine {
-	return []chartLine{
-		b.chartLineForSeries(metricname.RequestsTotal, "sent", orange),
-		b.chartLineForSeries(metricname.RequestsAnswered, "answered", blue),
+func (b *timeChartBuilder) requestLines() []ChartLine {
+	return []ChartLine{
+		b.chartLineForSeries(metricname.RequestsTotal, "sent", Orange),
+		b.chartLineForSeries(metricname.RequestsAnswered, "answered", Blue),
 	}
 }
 
 // wrongResultsLine returns the rate of wrong results, with its range over the runs.
-func (b *timeChartBuilder) wrongResultsLine() chartLine {
-	line := b.chartLineForSeries(metricname.RequestsWrong, "wrong results", orange)
+func (b *timeChartBuilder) wrongResultsLine() ChartLine {
+	line := b.chartLineForSeries(metricname.RequestsWrong, "wrong results", Orange)
 	if b.set.Replications > 1 {
-		line.bandColour = translucentOrange
-		line.bandLegendNoun = runNoun(b.set) + "s"
+		line.BandColour = TranslucentOrange
+		line.BandLegendNoun = runNoun(b.set) + "s"
 	}
 	return line
 }
 
-func (b *timeChartBuilder) addChart(name, title, unit string, lines ...chartLine) *Figure {
-	ch := newTimeChart(&b.set.About, unit, lines...)
-	ch.markers = append(ch.markers, alertMarkers(b.set)...)
-	f := ch.toFigure(name, title, subtitleOf(b.set))
+func (b *timeChartBuilder) addChart(name, title, unit string, lines ...ChartLine) *Figure {
+	ch := NewTimeChart(&b.set.About, unit, lines...)
+	ch.Markers = append(ch.Markers, alertMarkers(b.set)...)
+	f := ch.ToFigure(name, title, subtitleOf(b.set))
 	if f != nil {
 		b.figures = append(b.figures, f)
 	}
 	return f
 }
 
-// maxLinesPerChart is the maximum number of lines in one chart. More lines could not be
+// MaxLinesPerChart is the maximum number of lines in one chart. More lines could not be
 // distinguished.
-const maxLinesPerChart = 24
+const MaxLinesPerChart = 24
 
 // addChartByLabel adds a chart of the metric named base, with one line for each value of the label
 // key, such as each broker. A chart with a single line also shows its min-max band. If there are
 // too many lines, only those with the highest peaks are shown.
 func (b *timeChartBuilder) addChartByLabel(base, key, name, title, unit string) {
-	var lines []chartLine
-	all := b.seriesWithLabel(base, key)
+	var lines []ChartLine
+	all := SeriesWithLabel(b.set, base, key)
 	for n, s := range seriesWithHighestPeaks(all) {
-		l := b.chartLineForSeries(s.Name, lineLabel(s.Name, key), seriesPalette[n%len(seriesPalette)])
-		l.colour.A = 0xff
-		if n >= len(seriesPalette) {
-			l.dashPattern = append(l.dashPattern, lengthFromPoints(float64(1+n/len(seriesPalette))), 2)
+		l := b.chartLineForSeries(s.Name, LineLabel(s.Name, key), SeriesPalette[n%len(SeriesPalette)])
+		l.Colour.A = 0xff
+		if n >= len(SeriesPalette) {
+			l.DashPattern = append(l.DashPattern, lengthFromPoints(float64(1+n/len(SeriesPalette))), 2)
 		}
 		lines = append(lines, l)
 	}
 	if len(lines) == 1 && b.set.Replications > 1 {
-		lines[0].bandColour = translucentBlue
-		lines[0].bandLegendNoun = runNoun(b.set) + "s"
+		lines[0].BandColour = TranslucentBlue
+		lines[0].BandLegendNoun = runNoun(b.set) + "s"
 	}
 	f := b.addChart(name, title, unit, lines...)
 	if f != nil && len(lines) < len(all) {
@@ -134,12 +134,12 @@ func (b *timeChartBuilder) addChartByLabel(base, key, name, title, unit string) 
 	}
 }
 
-// seriesWithLabel returns the time series of the metric named base that have a label with the given
+// SeriesWithLabel returns the time series of the metric named base that have a label with the given
 // key, such as "broker".
-func (b *timeChartBuilder) seriesWithLabel(base, key string) (all []*result.SeriesSummary) {
-	for i := range b.set.Series {
-		s := &b.set.Series[i]
-		if name, _, _ := strings.Cut(s.Name, "{"); name == base && lineLabel(s.Name, key) != "" {
+func SeriesWithLabel(set *result.Set, base, key string) (all []*result.SeriesSummary) {
+	for i := range set.Series {
+		s := &set.Series[i]
+		if name, _, _ := strings.Cut(s.Name, "{"); name == base && LineLabel(s.Name, key) != "" {
 			all = append(all, s)
 		}
 	}
@@ -151,10 +151,10 @@ func (b *timeChartBuilder) seriesWithLabel(base, key string) (all []*result.Seri
 	return all
 }
 
-// lineLabel returns the legend text for a series, such as "broker 1", from the value of its label
+// LineLabel returns the legend text for a series, such as "broker 1", from the value of its label
 // with the given key. It returns "" if the series has no such label. The text includes the cluster
 // name, if any, because each cluster has its own broker 1.
-func lineLabel(series, key string) string {
+func LineLabel(series, key string) string {
 	_, labels, _ := strings.Cut(strings.TrimSuffix(series, "}"), "{")
 	cluster, label, hasCluster := strings.Cut(labels, ",")
 	if !hasCluster {
@@ -177,14 +177,14 @@ func lineLabel(series, key string) string {
 // seriesWithHighestPeaks returns all series if they fit in one chart. Otherwise it returns those with the
 // highest peaks, in descending order.
 func seriesWithHighestPeaks(all []*result.SeriesSummary) []*result.SeriesSummary {
-	if len(all) <= maxLinesPerChart {
+	if len(all) <= MaxLinesPerChart {
 		return all
 	}
 	shown := slices.Clone(all)
 	slices.SortStableFunc(shown, func(a, b *result.SeriesSummary) int {
 		return cmp.Compare(maxOrZero(b.Mean), maxOrZero(a.Mean))
 	})
-	return shown[:maxLinesPerChart]
+	return shown[:MaxLinesPerChart]
 }
 
 // subtitleOf returns a figure subtitle with the result's scenario, number of runs and origin.

@@ -28,17 +28,17 @@ func (s *StackedBarChart) Figure() *Figure {
 	if len(s.Rows) == 0 || len(s.Parts) == 0 {
 		return nil
 	}
-	f := &Figure{Name: "stacked-bars", Title: s.Title, width: figureWidth, draw: s.draw, tooltips: s.tooltips}
+	f := &Figure{Name: "stacked-bars", Title: s.Title, Width: FigureWidth, Draw: s.draw, tooltips: s.tooltips}
 	for i, name := range s.Parts {
-		f.legendEntries = append(f.legendEntries, areaLegend(name, seriesPalette[i]))
+		f.LegendEntries = append(f.LegendEntries, AreaLegend(name, SeriesPalette[i]))
 	}
-	f.height = f.titleHeight() + 2*marginPoints + labelFontSize + 13 + f.extraLegendHeight() +
+	f.Height = f.titleHeight() + 2*marginPoints + LabelFontSize + 13 + f.extraLegendHeight() +
 		vg.Length(stackedRowHeight*len(s.Rows))
 	return f
 }
 
 func (s *StackedBarChart) draw(c draw.Canvas) {
-	style := textStyle(tickFontSize, textColour, false)
+	style := TextStyle(TickFontSize, TextColour, false)
 	scale := 0.0
 	labelWidth := vg.Length(0)
 	for _, row := range s.Rows {
@@ -49,12 +49,12 @@ func (s *StackedBarChart) draw(c draw.Canvas) {
 		top := c.Max.Y - vg.Length(stackedRowHeight*i)
 		left := c.Min.X
 		c.FillText(barNameStyle(row.BarRow), vg.Point{X: left, Y: top},
-			ellipsize(barNameStyle(row.BarRow), row.Name, c.Size().X))
+			Ellipsize(barNameStyle(row.BarRow), row.Name, c.Size().X))
 		top -= barNameHeight
 		for k, part := range row.Parts {
 			if part.Value > 0 {
 				right := left + (c.Size().X-labelWidth-2*barColumnInset)*vg.Length(part.Value/scale)
-				c.SetColor(seriesPalette[k])
+				c.SetColor(SeriesPalette[k])
 				c.Fill(vg.Rectangle{
 					Min: vg.Point{X: left, Y: top - barRowHeight + 4}, Max: vg.Point{X: right, Y: top},
 				}.Path())

@@ -68,10 +68,10 @@ func (t *tornado) add(name string, nines [2]result.Figure) {
 func (t *tornado) figure(name, title string) *Figure {
 	slices.SortStableFunc(t.bars, func(a, b tornadoBar) int { return cmp.Compare(b.to-b.from, a.to-a.from) })
 	f := &Figure{
-		Name: name, Title: title, width: figureWidth, draw: t.draw,
+		Name: name, Title: title, Width: FigureWidth, Draw: t.draw,
 		HTMLCaption: "Each bar varies one rate from its low to its high estimate. Measure the top one first.",
 	}
-	f.height = f.titleHeight() + 2*marginPoints + 6 + vg.Length(barRowHeight*(len(t.bars)+1))
+	f.Height = f.titleHeight() + 2*marginPoints + 6 + vg.Length(barRowHeight*(len(t.bars)+1))
 	return f
 }
 
@@ -85,7 +85,7 @@ func ninesLabel(nines float64) string {
 func (t *tornado) draw(c draw.Canvas) {
 	const minSpan = 0.1 // nines
 	names := barNameStyle(BarRow{})
-	values := textStyle(tickFontSize, textColour, false)
+	values := TextStyle(TickFontSize, TextColour, false)
 	low, high := t.estimate-minSpan/2, t.estimate+minSpan/2
 	nameWidth := vg.Length(0)
 	for _, bar := range t.bars {
@@ -100,12 +100,12 @@ func (t *tornado) draw(c draw.Canvas) {
 	top := c.Max.Y
 	for _, bar := range t.bars {
 		top -= barRowHeight
-		c.StrokeLine2(draw.LineStyle{Color: gridColour, Width: 0.6}, c.Min.X, top, c.Max.X, top)
+		c.StrokeLine2(draw.LineStyle{Color: GridColour, Width: 0.6}, c.Min.X, top, c.Max.X, top)
 		c.FillText(names, vg.Point{X: c.Min.X, Y: top - 2.5}, bar.name)
 		box := vg.Rectangle{
 			Min: vg.Point{X: xOf(bar.from), Y: top - barRowHeight + 3.5}, Max: vg.Point{X: xOf(bar.to), Y: top - 3.5},
 		}
-		Bar{}.draw(c, box, blue)
+		Bar{}.draw(c, box, Blue)
 		if from, to := ninesLabel(bar.from), ninesLabel(bar.to); from != to {
 			c.FillText(values, vg.Point{X: box.Min.X - barColumnInset - values.Width(from), Y: top - 3}, from)
 			c.FillText(values, vg.Point{X: box.Max.X + barColumnInset, Y: top - 3}, to)
@@ -114,5 +114,5 @@ func (t *tornado) draw(c draw.Canvas) {
 	centre := xOf(t.estimate)
 	heading := ninesLabel(t.estimate) + " nines"
 	c.FillText(barHeadingStyle(), vg.Point{X: centre - barHeadingStyle().Width(heading)/2, Y: c.Max.Y - 3}, heading)
-	c.StrokeLine2(draw.LineStyle{Color: textColour, Width: 0.8}, centre, c.Max.Y-barRowHeight, centre, top-barRowHeight)
+	c.StrokeLine2(draw.LineStyle{Color: TextColour, Width: 0.8}, centre, c.Max.Y-barRowHeight, centre, top-barRowHeight)
 }

@@ -3,6 +3,8 @@ package plot
 import (
 	"slices"
 
+	"gonum.org/v1/plot/vg"
+
 	"github.com/kafkasim/kafkasim/reports/compare/vary"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
@@ -20,8 +22,8 @@ func VariantComparisonFigures(t *vary.Table) []*Figure {
 		{metricname.LagTime, "Consumer lag", "s"},
 		{metricname.ConsumersMembers, "Group size", "members"},
 	} {
-		for _, s := range (&timeChartBuilder{set: t.Runs[0].Set}).seriesWithLabel(metric.base, "group") {
-			f := variantComparisonFigure(t, s.Name, metric.title+" of "+lineLabel(s.Name, "group"), metric.unit)
+		for _, s := range SeriesWithLabel(t.Runs[0].Set, metric.base, "group") {
+			f := variantComparisonFigure(t, s.Name, metric.title+" of "+LineLabel(s.Name, "group"), metric.unit)
 			if f != nil && len(figures) < maxVariantComparisonFigures {
 				figures = append(figures, f)
 			}
@@ -33,27 +35,27 @@ func VariantComparisonFigures(t *vary.Table) []*Figure {
 // variantComparisonFigure plots the named series of all runs, or returns nil if it is the same in all of
 // them.
 func variantComparisonFigure(t *vary.Table, name, title, unit string) *Figure {
-	ch := newTimeChart(&t.Runs[0].Set.About, unit)
+	ch := NewTimeChart(&t.Runs[0].Set.About, unit)
 	differ := false
-	for i := range t.Runs[:min(len(t.Runs), maxLinesPerChart)] {
+	for i := range t.Runs[:min(len(t.Runs), MaxLinesPerChart)] {
 		set := t.Runs[i].Set
 		s, found := set.SeriesByName(name)
 		if !found {
 			continue
 		}
-		l := chartLine{
-			timeSeries: seriesFromResult(set, s), label: t.RowName(i), colour: seriesPalette[i%len(seriesPalette)],
+		l := ChartLine{
+			TimeSeries: SeriesFromResult(set, s), Label: t.RowName(i), Colour: SeriesPalette[i%len(SeriesPalette)],
 		}
-		if i >= len(seriesPalette) {
-			l.dashPattern = append(l.dashPattern, lengthFromPoints(float64(1+i/len(seriesPalette))), 2)
+		if i >= len(SeriesPalette) {
+			l.DashPattern = append(l.DashPattern, vg.Length(1+i/len(SeriesPalette)), 2)
 		}
-		if len(ch.lines) > 0 {
-			differ = differ || !slices.Equal(ch.lines[0].meanValues, l.meanValues)
+		if len(ch.Lines) > 0 {
+			differ = differ || !slices.Equal(ch.Lines[0].MeanValues, l.MeanValues)
 		}
-		ch.lines = append(ch.lines, l)
+		ch.Lines = append(ch.Lines, l)
 	}
 	if !differ {
 		return nil
 	}
-	return ch.toFigure("varied-"+name, title, t.Scenario+"; mean of all runs")
+	return ch.ToFigure("varied-"+name, title, t.Scenario+"; mean of all runs")
 }

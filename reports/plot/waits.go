@@ -32,14 +32,14 @@ func WaitChart(about *result.About, t *wait.Timeline, name, title, caption strin
 	if stack == nil {
 		return nil
 	}
-	f := &Figure{Name: name, Title: title, HTMLCaption: caption, width: figureWidth, height: timeChartHeight}
-	f.Subtitle = ellipsize(textStyle(subtitleFontSize, mutedColour, false), caption, figureWidth-2*marginPoints)
+	f := &Figure{Name: name, Title: title, HTMLCaption: caption, Width: FigureWidth, Height: timeChartHeight}
+	f.Subtitle = Ellipsize(TextStyle(subtitleFontSize, MutedColour, false), caption, FigureWidth-2*marginPoints)
 	for i := range stack.bands {
-		f.legendEntries = append(f.legendEntries, numberedLegend(i+1, stack.bands[i].label, stack.bands[i].colour))
+		f.LegendEntries = append(f.LegendEntries, numberedLegend(i+1, stack.bands[i].Label, stack.bands[i].Colour))
 	}
-	ch := newTimeChart(about, "s", stack.bands...)
-	unit := displayUnitFor("s", stack.peakSeconds)
-	stack.scale = unit.conversionFactor
+	ch := NewTimeChart(about, "s", stack.bands...)
+	unit := DisplayUnitFor("s", stack.peakSeconds)
+	stack.scale = unit.ConversionFactor
 	p := ch.newTimePanel(unit)
 	p.X.Min = 0
 	p.X.Max = max(about.Duration.Seconds(), stack.step*float64(stack.intervalCount))
@@ -52,7 +52,7 @@ func WaitChart(about *result.About, t *wait.Timeline, name, title, caption strin
 
 // A waitStack draws the reasons of a timeline on top of each other.
 type waitStack struct {
-	bands         []chartLine // from the bottom; the values are seconds, or NaN if the reason did not occur
+	bands         []ChartLine // from the bottom; the values are seconds, or NaN if the reason did not occur
 	step          float64     // the length of an interval in seconds
 	intervalCount int
 	peakSeconds   float64
@@ -78,17 +78,17 @@ func newWaitStack(t *wait.Timeline) *waitStack {
 			}
 		}
 		style := StyleOfReason(series.Reason)
-		s.bands = append(s.bands, chartLine{
-			timeSeries: &timeSeries{minValues: values, meanValues: values, maxValues: values},
-			label:      style.Label, colour: style.colour,
+		s.bands = append(s.bands, ChartLine{
+			TimeSeries: &TimeSeries{MinValues: values, MeanValues: values, MaxValues: values},
+			Label:      style.Label, Colour: style.colour,
 		})
 	}
 	s.peakSeconds = maxOrZero(totals)
-	peakOf := func(l chartLine) float64 { return maxOrZero(l.meanValues) }
-	s.bands = slices.DeleteFunc(s.bands, func(l chartLine) bool {
+	peakOf := func(l ChartLine) float64 { return maxOrZero(l.MeanValues) }
+	s.bands = slices.DeleteFunc(s.bands, func(l ChartLine) bool {
 		return peakOf(l) <= minVisibleFraction*s.peakSeconds
 	})
-	slices.SortStableFunc(s.bands, func(a, b chartLine) int { return cmp.Compare(peakOf(b), peakOf(a)) })
+	slices.SortStableFunc(s.bands, func(a, b ChartLine) int { return cmp.Compare(peakOf(b), peakOf(a)) })
 	if len(s.bands) == 0 || !(s.step > 0) || s.step*float64(s.intervalCount) > maxTimelineSeconds {
 		return nil
 	}
@@ -101,7 +101,7 @@ func (s *waitStack) Plot(c draw.Canvas, p *plot.Plot) {
 	totals := make([]float64, s.intervalCount)
 	bands := make([][]vg.Rectangle, len(s.bands))
 	for b := range s.bands {
-		for i, seconds := range s.bands[b].meanValues {
+		for i, seconds := range s.bands[b].MeanValues {
 			bottom := totals[i]
 			if seconds > 0 {
 				totals[i] += seconds
@@ -111,7 +111,7 @@ func (s *waitStack) Plot(c draw.Canvas, p *plot.Plot) {
 				Max: vg.Point{X: x(s.step * float64(i+1)), Y: y(totals[i] * s.scale)},
 			})
 		}
-		c.SetColor(s.bands[b].colour)
+		c.SetColor(s.bands[b].Colour)
 		c.Fill(outlineOfColumns(bands[b]))
 	}
 	drawBandNumbers(c, bands)
@@ -138,9 +138,9 @@ func drawBandNumbers(c draw.Canvas, bands [][]vg.Rectangle) {
 		}
 		isNear := func(p vg.Point) bool { return max(p.X-at.X, at.X-p.X, p.Y-at.Y, at.Y-p.Y) < bandNumberSize }
 		if spike.Size().Y > bandNumberSize && !slices.ContainsFunc(taken, isNear) {
-			style := textStyle(tickFontSize, textColour, false)
+			style := TextStyle(TickFontSize, TextColour, false)
 			text := strconv.Itoa(b + 1)
-			drawLabel(c, style, vg.Point{X: at.X - style.Width(text)/2, Y: at.Y + tickFontSize/2}, text)
+			drawLabel(c, style, vg.Point{X: at.X - style.Width(text)/2, Y: at.Y + TickFontSize/2}, text)
 			taken = append(taken, at)
 		}
 	}
@@ -198,22 +198,22 @@ func centerOf(box vg.Rectangle) vg.Point {
 
 // drawBandNumber draws in black, because the colors of reasons are the same in both themes.
 func drawBandNumber(c draw.Canvas, center vg.Point, number int) {
-	style := textStyle(tickFontSize, color.Black, false)
+	style := TextStyle(TickFontSize, color.Black, false)
 	style.XAlign = draw.XCenter
 	style.YAlign = draw.YCenter
 	c.FillText(style, center, strconv.Itoa(number))
 }
 
 // numberedLegend returns a legend entry for a band of a waitStack.
-func numberedLegend(number int, text string, colour color.Color) legendEntry {
-	return legendEntry{text, func(c draw.Canvas, box vg.Rectangle) {
-		areaLegend(text, colour).drawSymbol(c, box)
+func numberedLegend(number int, text string, colour color.Color) LegendEntry {
+	return LegendEntry{text, func(c draw.Canvas, box vg.Rectangle) {
+		AreaLegend(text, colour).drawSymbol(c, box)
 		drawBandNumber(c, centerOf(box), number)
 	}}
 }
 
 // tooltips returns a tooltip for each interval in which a record waited.
-func (s *waitStack) tooltips(ch *timeChart, p *plot.Plot, c draw.Canvas) (all []tooltip) {
+func (s *waitStack) tooltips(ch *TimeChart, p *plot.Plot, c draw.Canvas) (all []tooltip) {
 	x, _ := p.Transforms(&c)
 	for i := range s.intervalCount {
 		start, end := s.step*float64(i), s.step*float64(i+1)

@@ -15,8 +15,8 @@ import (
 // rules, a list of failures, and a table of detection times by rule and failure. It fails only if
 // writing to w fails.
 func WriteAlertQuality(w io.Writer, q *quality.Quality, options TerminalOptions) error {
-	d := &document{
-		title: q.Scenario, verdict: verdict{headline: format.Capitalize(SummarizeAlertQuality(q)), style: styleSuccess},
+	d := &Document{
+		Title: q.Scenario, Verdict: Verdict{Headline: format.Capitalize(SummarizeAlertQuality(q)), Style: StyleSuccess},
 	}
 	var undetected []string
 	for i := range q.Failures {
@@ -25,30 +25,30 @@ func WriteAlertQuality(w io.Writer, q *quality.Quality, options TerminalOptions)
 		}
 	}
 	if len(undetected) > 0 {
-		d.verdict.details = "Not detected in time: " + strings.Join(undetected, "; ") + "."
-		d.verdict.style = styleError
+		d.Verdict.Details = "Not detected in time: " + strings.Join(undetected, "; ") + "."
+		d.Verdict.Style = StyleError
 	} else if q.FalseAlarmsPerMonth() > 0 {
-		d.verdict.style = styleWarning
+		d.Verdict.Style = StyleWarning
 	}
-	d.sections = []section{
-		{title: "Failures", blocks: simulatedFailureBlocks(q)},
-		{title: "Time to detect, in min:s", blocks: detectionMatrixBlocks(q)},
-		{title: "Details", blocks: []block{summarizeAlertRules(q, options.ShowAllTables)}},
+	d.Sections = []Section{
+		{Title: "Failures", Blocks: simulatedFailureBlocks(q)},
+		{Title: "Time to detect, in min:s", Blocks: detectionMatrixBlocks(q)},
+		{Title: "Details", Blocks: []Block{summarizeAlertRules(q, options.ShowAllTables)}},
 	}
-	return d.writeTerminal(w, options)
+	return d.WriteTerminal(w, options)
 }
 
 // summarizeAlertRules returns lines on the rules that are redundant, silent or cannot be evaluated,
 // and on the limits of the assessment.
-func summarizeAlertRules(q *quality.Quality, showsEachRule bool) (lines summaryList) {
-	add := func(label string, s style, texts ...string) {
+func summarizeAlertRules(q *quality.Quality, showsEachRule bool) (lines SummaryList) {
+	add := func(label string, s Style, texts ...string) {
 		for _, text := range texts {
-			lines = append(lines, summaryLine{label, text, s})
+			lines = append(lines, SummaryLine{Label: label, Text: text, Style: s})
 		}
 	}
-	add("Why", styleWarning, q.Limitations...)
+	add("Why", StyleWarning, q.Limitations...)
 	for _, names := range q.RedundantRules {
-		add("Redundant", styleNormal, format.List(names))
+		add("Redundant", StyleNormal, format.List(names))
 	}
 	var rules []result.Alert
 	var neverFired []string
@@ -57,19 +57,19 @@ func summarizeAlertRules(q *quality.Quality, showsEachRule bool) (lines summaryL
 			Rule: r.Name, Unknown: r.UnknownSelectors, Nearest: r.SimilarSeries, Blind: r.LacksSeries, Error: r.Error,
 		})
 		if r.ReportedProblem != "" {
-			add("Real problem", styleWarning, r.Name+" "+r.ReportedProblem)
+			add("Real problem", StyleWarning, r.Name+" "+r.ReportedProblem)
 		} else if !r.LacksSeries && r.Error == "" && !q.DetectsAnyFailure(i) && r.FalseAlarmsPerMonth == 0 {
 			neverFired = append(neverFired, r.Name)
 		}
 	}
-	add("Never fired", styleNormal, format.List(neverFired))
+	add("Never fired", StyleNormal, format.List(neverFired))
 	if showsEachRule {
-		add("Warning", styleWarning, describeUnevaluatedRules(rules)...)
+		add("Warning", StyleWarning, DescribeUnevaluatedRules(rules)...)
 	} else {
-		add("Warning", styleWarning, summarizeUnevaluatedRules(rules)...)
+		add("Warning", StyleWarning, SummarizeUnevaluatedRules(rules)...)
 	}
-	add("Not simulated", styleWarning, q.SkippedFailures...)
-	add("Healthy days", styleFaint, q.HealthyDayDescription)
+	add("Not simulated", StyleWarning, q.SkippedFailures...)
+	add("Healthy days", StyleFaint, q.HealthyDayDescription)
 	return lines
 }
 
@@ -101,11 +101,11 @@ func SummarizeAlertQuality(q *quality.Quality) string {
 func failureColumnLetter(failure int) string { return string(rune('A' + failure)) }
 
 // simulatedFailureBlocks lists each simulated failure with its impact and the first alert that detected it.
-func simulatedFailureBlocks(q *quality.Quality) (blocks []block) {
+func simulatedFailureBlocks(q *quality.Quality) (blocks []Block) {
 	for i := range q.Failures {
 		f := &q.Failures[i]
 		text := "no alert"
-		s := styleNormal
+		s := StyleNormal
 		if f.EarliestDetection.FiredRunCount > 0 {
 			text = f.EarliestDetection.Rule + " after " +
 				format.MinutesAndSeconds(float64(f.EarliestDetection.TimeToFire.P50))
@@ -116,14 +116,14 @@ func simulatedFailureBlocks(q *quality.Quality) (blocks []block) {
 		switch {
 		case !f.IsSignificant:
 			text = "no impact; " + text
-			s = styleFaint
+			s = StyleFaint
 		case !f.DetectedInTime:
-			s = styleError
+			s = StyleError
 		}
-		blocks = append(blocks, paragraph{
-			failureColumnLetter(i) + spaces(spacesBetweenColumns),
-			s,
-			f.Name + ": " + strings.TrimPrefix(f.Impact+"; "+text, "; "),
+		blocks = append(blocks, Paragraph{
+			Label: failureColumnLetter(i) + "  ",
+			Style: s,
+			Text:  f.Name + ": " + strings.TrimPrefix(f.Impact+"; "+text, "; "),
 		})
 	}
 	return blocks
@@ -132,33 +132,33 @@ func simulatedFailureBlocks(q *quality.Quality) (blocks []block) {
 // detectionMatrixBlocks returns a table of alert detection times, with a row for each alert rule that
 // ever fires and a column for each detected failure. The table is split if it exceeds the terminal
 // width.
-func detectionMatrixBlocks(q *quality.Quality) []block {
-	matrix := &table{title: "rule", headers: []columnHeader{{"false alarms per\u00a0month", 0}}, isSplitToFit: true}
+func detectionMatrixBlocks(q *quality.Quality) []Block {
+	matrix := &Table{Title: "rule", Headers: []ColumnHeader{{Text: "false alarms per\u00a0month"}}, IsSplitToFit: true}
 	var detected []*quality.Failure
 	for i := range q.Failures {
 		if f := &q.Failures[i]; f.EarliestDetection.FiredRunCount > 0 {
 			detected = append(detected, f)
-			matrix.headers = append(matrix.headers, columnHeader{failureColumnLetter(i), 0})
+			matrix.Headers = append(matrix.Headers, ColumnHeader{Text: failureColumnLetter(i)})
 		}
 	}
 	hasPartialDetection := false
 	for i, r := range q.Rules {
-		x := tableRow{name: r.Name, cells: []string{format.Number(math.Ceil(r.FalseAlarmsPerMonth))}}
+		x := TableRow{Name: r.Name, Cells: []string{format.Number(math.Ceil(r.FalseAlarmsPerMonth))}}
 		if r.AlwaysFires {
-			x.cells[0] = "always"
+			x.Cells[0] = "always"
 		}
 		for _, f := range detected {
-			x.cells = append(x.cells, formatDetectionTime(&f.DetectionsByRule[i], f.RunCount))
+			x.Cells = append(x.Cells, formatDetectionTime(&f.DetectionsByRule[i], f.RunCount))
 			hasPartialDetection = hasPartialDetection || f.DetectionsByRule[i].FiredRunCount%f.RunCount > 0
 		}
 		if !r.LacksSeries && (r.FalseAlarmsPerMonth > 0 || q.DetectsAnyFailure(i)) {
-			matrix.rows = append(matrix.rows, x)
+			matrix.Rows = append(matrix.Rows, x)
 		}
 	}
 	if hasPartialDetection {
-		return []block{matrix, faintParagraph("~ The rule fired in some runs only.")}
+		return []Block{matrix, FaintParagraph("~ The rule fired in some runs only.")}
 	}
-	return []block{matrix}
+	return []Block{matrix}
 }
 
 func formatDetectionTime(t *quality.Detection, runs int) string {

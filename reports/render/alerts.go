@@ -23,8 +23,8 @@ const maxAlertInstancesInSummary, maxAlertInstancesInNote = 3, 20
 
 // summarizeAlerts returns summary lines about which alert rules fired and when, which stayed
 // silent, and which could not be evaluated.
-func summarizeAlerts(set *result.Set) (lines []summaryLine) {
-	add := func(s style, text string) { lines = append(lines, summaryLine{"Alerts", text, s}) }
+func summarizeAlerts(set *result.Set) (lines []SummaryLine) {
+	add := func(s Style, text string) { lines = append(lines, SummaryLine{Label: "Alerts", Text: text, Style: s}) }
 	var fired, rest []result.Alert
 	for _, a := range result.MergeAlertsByName(set.Alerts) {
 		if !a.Blind && (a.Fired > 0 || len(result.DropNaN(a.Due)) > 0) {
@@ -39,11 +39,11 @@ func summarizeAlerts(set *result.Set) (lines []summaryLine) {
 	}
 	others := fired[min(len(fired), maxSummaryAlerts):]
 	if genuine := slices.DeleteFunc(slices.Clone(others), hasOnlyFalseAlarms); len(genuine) > 0 {
-		add(styleNormal, "also firing or pending: "+joinRuleNames(genuine))
+		add(StyleNormal, "also firing or pending: "+joinRuleNames(genuine))
 	}
 	noisy := slices.DeleteFunc(slices.Clone(others), func(a result.Alert) bool { return !hasOnlyFalseAlarms(a) })
 	if len(noisy) > 0 {
-		add(styleWarning, "only false alarms: "+joinRuleNames(noisy))
+		add(StyleWarning, "only false alarms: "+joinRuleNames(noisy))
 	}
 	silent := slices.DeleteFunc(slices.Clone(rest), func(a result.Alert) bool { return a.Blind || a.Error != "" })
 	for _, forConsumerGroups := range []bool{true, false} {
@@ -51,32 +51,32 @@ func summarizeAlerts(set *result.Set) (lines []summaryLine) {
 			return a.Groups != forConsumerGroups
 		})
 		if missed := describeUndetectedProblem(set, forConsumerGroups); len(matching) > 0 && missed != "" {
-			add(styleWarning, joinRuleNames(matching)+" never fired, although "+missed)
+			add(StyleWarning, joinRuleNames(matching)+" never fired, although "+missed)
 			silent = slices.DeleteFunc(silent, func(a result.Alert) bool { return a.Groups == forConsumerGroups })
 		}
 	}
 	if len(silent) > 0 {
-		add(styleNormal, joinRuleNames(silent)+" never fired")
+		add(StyleNormal, joinRuleNames(silent)+" never fired")
 	}
-	for _, text := range summarizeUnevaluatedRules(result.MergeAlertsByName(set.Alerts)) {
-		add(styleWarning, text)
+	for _, text := range SummarizeUnevaluatedRules(result.MergeAlertsByName(set.Alerts)) {
+		add(StyleWarning, text)
 	}
 	return lines
 }
 
 // describeAlertFirings returns summary lines for an alert's firings: those caused by the injected
 // fault, those caused by another problem in the scenario, and false alarms.
-func describeAlertFirings(a *result.Alert, fault string) (lines []summaryLine) {
+func describeAlertFirings(a *result.Alert, fault string) (lines []SummaryLine) {
 	if text := describeFaultDetection(a, fault); text != "" {
-		lines = append(lines, summaryLine{"Alerts", text, styleNormal})
+		lines = append(lines, SummaryLine{Label: "Alerts", Text: text})
 	}
 	if text := a.DescribeProblemsWithoutFault(); text != "" {
-		lines = append(lines, summaryLine{
-			"Alerts", buildAlertSentence(a, result.CausedByOtherProblem, text, maxAlertInstancesInSummary), styleNormal,
+		lines = append(lines, SummaryLine{
+			Label: "Alerts", Text: buildAlertSentence(a, result.CausedByOtherProblem, text, maxAlertInstancesInSummary),
 		})
 	}
 	for _, text := range describeFalseAlarms(a, maxAlertInstancesInSummary) {
-		lines = append(lines, summaryLine{"Alerts", text, styleWarning})
+		lines = append(lines, SummaryLine{Label: "Alerts", Text: text, Style: StyleWarning})
 	}
 	return lines
 }
@@ -236,10 +236,10 @@ func joinWithLimit(items []string, limit int) string {
 	return format.List(format.Abbreviate(items, limit, limit-1))
 }
 
-// summarizeUnevaluatedRules briefly lists the alert rules that failed to evaluate or that have a
+// SummarizeUnevaluatedRules briefly lists the alert rules that failed to evaluate or that have a
 // selector matching no time series. Users need this warning, because such a rule may stay silent
 // even when the cluster is unhealthy.
-func summarizeUnevaluatedRules(alerts []result.Alert) (sentences []string) {
+func SummarizeUnevaluatedRules(alerts []result.Alert) (sentences []string) {
 	// rule names and unmatched selectors: [0] of partly evaluated rules, [1] of unevaluated rules
 	var rules, selectors [2][]string
 	listed := [2]map[string]bool{{}, {}}
@@ -289,9 +289,9 @@ func formatUnmatchedSelectors(selectors []string, similarSeriesBySelector map[st
 	return joinWithLimit(items, 3)
 }
 
-// describeUnevaluatedRules explains, rule by rule, which alert rules failed to evaluate or have
+// DescribeUnevaluatedRules explains, rule by rule, which alert rules failed to evaluate or have
 // selectors that match no series.
-func describeUnevaluatedRules(alerts []result.Alert) (sentences []string) {
+func DescribeUnevaluatedRules(alerts []result.Alert) (sentences []string) {
 	for _, a := range result.MergeAlertsByName(alerts) {
 		if a.Error != "" {
 			sentences = append(sentences, a.Rule+" cannot be evaluated: "+a.Error)
@@ -308,13 +308,13 @@ func describeUnevaluatedRules(alerts []result.Alert) (sentences []string) {
 }
 
 // alertsTable returns a table with one row for each alert that could be evaluated.
-func alertsTable(alerts []result.Alert) *table {
-	t := &table{
-		title: "rule",
-		headers: []columnHeader{
+func alertsTable(alerts []result.Alert) *Table {
+	t := &Table{
+		Title: "rule",
+		Headers: []ColumnHeader{
 			{"runs fired", 0}, {"median delay", 0}, {"max delay", 1}, {"false alarms", 0},
 		},
-		hasTwoLineHeaders: true,
+		HasTwoLineHeaders: true,
 	}
 	for i := range alerts {
 		if a := &alerts[i]; !a.Blind {
@@ -322,7 +322,7 @@ func alertsTable(alerts []result.Alert) *table {
 			if a.RunsWithFaultDetected() == 0 && len(result.DropNaN(a.Due)) > 0 {
 				after = "pending"
 			}
-			t.rows = append(t.rows, tableRow{name: a.Title(), cells: []string{
+			t.Rows = append(t.Rows, TableRow{Name: a.Title(), Cells: []string{
 				fmt.Sprintf("%d of %d", a.Fired, a.Runs),
 				after,
 				format.MinutesAndSeconds(float64(a.After.Max)),
@@ -334,60 +334,16 @@ func alertsTable(alerts []result.Alert) *table {
 }
 
 // alertSection returns the alerts table with its notes and warnings.
-func alertSection(set *result.Set) section {
-	s := section{id: "alerts", title: "Alerts", visibility: inFullOutputAndPages}
+func alertSection(set *result.Set) Section {
+	s := Section{ID: "alerts", Title: "Alerts", Visibility: InFullOutputAndPages}
 	if len(set.Alerts) > 0 {
-		s.blocks = []block{
+		s.Blocks = []Block{
 			alertsTable(set.Alerts),
-			faintParagraph("Times are measured from the start of the first fault. " +
+			FaintParagraph("Times are measured from the start of the first fault. " +
 				"A false alarm is a firing without a fault or other problem, counted over all runs."),
-			append(bullets(styleNormal, describeAlertInstances(set.Alerts)...),
-				bullets(styleWarning, describeUnevaluatedRules(set.Alerts)...)...),
+			append(Bullets(StyleNormal, describeAlertInstances(set.Alerts)...),
+				Bullets(StyleWarning, DescribeUnevaluatedRules(set.Alerts)...)...),
 		}
 	}
 	return s
-}
-
-// alertComparisonTable compares the alerts of two results, matched by rule name.
-func alertComparisonTable(a, b []result.Alert) *table {
-	t := &table{title: "alert fires after", headers: []columnHeader{{"A", 0}, {"B", 0}}}
-	rowByRule := map[string]int{}
-	for side, alerts := range [][]result.Alert{a, b} {
-		for _, x := range result.MergeAlertsByName(alerts) {
-			i, found := rowByRule[x.Rule]
-			if !found {
-				i = len(t.rows)
-				t.rows = append(t.rows, tableRow{name: x.Rule, cells: []string{"no such rule", "no such rule"}})
-				rowByRule[x.Rule] = i
-			}
-			t.rows[i].cells[side] = formatAlertOutcome(&x)
-		}
-	}
-	return t
-}
-
-// formatAlertOutcome returns a table cell that shows whether and when an alert fired.
-func formatAlertOutcome(a *result.Alert) string {
-	text := "never"
-	switch n := a.RunsWithFaultDetected(); {
-	case a.Blind:
-		return "no series"
-	case a.Error != "" && a.Fired == 0:
-		return "error"
-	case n > 0:
-		text = format.MinutesAndSeconds(float64(a.After.P50))
-		if n < a.Faulted {
-			text += fmt.Sprintf(" in %d of %d", n, a.Faulted)
-		}
-	case a.DescribeProblemsWithoutFault() != "":
-		text = "fires without a fault"
-	case a.False > 0:
-		return fmt.Sprintf("%d false", a.False)
-	case len(result.DropNaN(a.Due)) > 0:
-		text = "pending"
-	}
-	if a.False > 0 {
-		text += fmt.Sprintf(", %d false", a.False)
-	}
-	return text
 }

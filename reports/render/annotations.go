@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"strings"
 
-	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
 )
 
@@ -42,35 +40,14 @@ func formatGitHubAnnotation(c *gate.ScenarioReport, f *gate.Finding) (errorComma
 	if f.Detail != "" {
 		text += " (" + f.Detail + ")"
 	}
-	at := configfile.Location{File: cmp.Or(f.File, c.Source), Line: f.Line}
+	file := cmp.Or(f.File, c.Source)
 	title := "kafkasim: " + c.Name
 	switch f.Severity {
 	case gate.SeverityFailure:
-		return workflowCommand("error", at, title, text), ""
+		return WorkflowCommand("error", file, f.Line, title, text), ""
 	case gate.SeverityInconclusive, gate.SeverityWarning:
-		return "", workflowCommand("warning", at, title, text)
+		return "", WorkflowCommand("warning", file, f.Line, title, text)
 	case gate.SeverityInfo, gate.SeverityNotice, gate.SeverityPreexisting:
 	}
 	return "", ""
-}
-
-// workflowCommand returns the command for an annotation at a line, or for the whole step if at has no file.
-func workflowCommand(level string, at configfile.Location, title, text string) string {
-	position := ""
-	if at.File != "" {
-		position = fmt.Sprintf("file=%s,line=%d,", escapeWorkflowCommandProperty(at.File), max(at.Line, 1))
-	}
-	return fmt.Sprintf("::%s %stitle=%s::%s\n",
-		level, position, escapeWorkflowCommandProperty(title), escapeWorkflowCommandMessage(text))
-}
-
-// escapeWorkflowCommandMessage escapes text for the message of a GitHub workflow command (actions/toolkit,
-// packages/core/src/command.ts).
-func escapeWorkflowCommandMessage(text string) string {
-	return strings.NewReplacer("%", "%25", "\n", "%0A").Replace(SanitizeLines(text))
-}
-
-// escapeWorkflowCommandProperty escapes text for a property value of a GitHub workflow command.
-func escapeWorkflowCommandProperty(text string) string {
-	return strings.NewReplacer(":", "%3A", ",", "%2C").Replace(escapeWorkflowCommandMessage(text))
 }

@@ -10,7 +10,7 @@ import (
 
 // approximationSection lists the incidents that the batch model simulated on behalf of the flow
 // model, and the metrics that the flow model estimates only roughly or not at all.
-func approximationSection(set *result.Set) section {
+func approximationSection(set *result.Set) Section {
 	var approximations, omissions []string
 	for i := range set.Approximations {
 		approximations = append(approximations, set.Approximations[i].String())
@@ -18,31 +18,31 @@ func approximationSection(set *result.Set) section {
 	for i := range set.Omissions {
 		omissions = append(omissions, set.Omissions[i].String())
 	}
-	return section{visibility: inFullOutputAndPages, blocks: []block{
-		section{
-			id:          "incidents",
-			title:       "Samples of incidents (long outages are shortened)",
-			isCollapsed: true,
-			blocks:      []block{bullets(styleNormal, set.Incidents...)},
+	return Section{Visibility: InFullOutputAndPages, Blocks: []Block{
+		Section{
+			ID:          "incidents",
+			Title:       "Samples of incidents (long outages are shortened)",
+			IsCollapsed: true,
+			Blocks:      []Block{Bullets(StyleNormal, set.Incidents...)},
 		},
-		section{
-			id:          "approximations",
-			title:       "Margins",
-			isCollapsed: true,
-			blocks:      []block{bullets(styleNormal, approximations...)},
+		Section{
+			ID:          "approximations",
+			Title:       "Margins",
+			IsCollapsed: true,
+			Blocks:      []Block{Bullets(StyleNormal, approximations...)},
 		},
-		section{
-			id:          "not-computed",
-			title:       "Not computed",
-			isCollapsed: true,
-			blocks:      []block{bullets(styleNormal, omissions...)},
+		Section{
+			ID:          "not-computed",
+			Title:       "Not computed",
+			IsCollapsed: true,
+			Blocks:      []Block{Bullets(StyleNormal, omissions...)},
 		},
 	}}
 }
 
-// describeBasis states whether results of one kind were measured or simulated, and their margins.
-func describeBasis(sets ...*result.Set) string {
-	return describeOrigin(sets[0]) + prefixIfAny(" ", describeApproximations(sets...))
+// DescribeBasis states whether results of one kind were measured or simulated, and their margins.
+func DescribeBasis(sets ...*result.Set) string {
+	return describeOrigin(sets[0]) + PrefixIfAny(" ", describeApproximations(sets...))
 }
 
 func describeOrigin(set *result.Set) string {
@@ -55,9 +55,9 @@ func describeOrigin(set *result.Set) string {
 	return "These results were " + origin + "."
 }
 
-// missingEvidenceFootnote returns the footnote that lists the words of result.ListUnmeasured.
-func missingEvidenceFootnote(unmeasured []string) block {
-	return faintParagraph(describeMissingEvidence(unmeasured))
+// MissingEvidenceFootnote returns the footnote that lists the words of result.ListUnmeasured.
+func MissingEvidenceFootnote(unmeasured []string) Block {
+	return FaintParagraph(describeMissingEvidence(unmeasured))
 }
 
 func describeMissingEvidence(unmeasured []string) string {

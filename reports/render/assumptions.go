@@ -15,9 +15,9 @@ const assumedLabel = "Assumed"
 
 // summarizeZoneLossAssumption returns a summary line that states what happens to clients when an
 // availability zone is lost. It returns nil if no zone is lost.
-func summarizeZoneLossAssumption(set *result.Set) []summaryLine {
+func summarizeZoneLossAssumption(set *result.Set) []SummaryLine {
 	if set.About.ZoneClients != "" {
-		return []summaryLine{{label: assumedLabel, text: set.About.ZoneClients}}
+		return []SummaryLine{{Label: assumedLabel, Text: set.About.ZoneClients}}
 	}
 	if !set.About.HasFault(scenario.RackLoss) {
 		return nil
@@ -26,14 +26,14 @@ func summarizeZoneLossAssumption(set *result.Set) []summaryLine {
 	if set.About.HasFault(scenario.ConsumerCrash, scenario.ProducerCrash, scenario.NodeLoss) {
 		text += ", unless another fault stops them"
 	}
-	return []summaryLine{
-		{label: assumedLabel, text: text + "; if they run in the cluster's zones, add `zones: all` to them"},
+	return []SummaryLine{
+		{Label: assumedLabel, Text: text + "; if they run in the cluster's zones, add `zones: all` to them"},
 	}
 }
 
 // summarizeAssumedELR returns a line if a pass or a proof needs eligible leader replicas that the scenario does not
 // state.
-func summarizeAssumedELR(set *result.Set, showsLossBound bool) summaryList {
+func summarizeAssumedELR(set *result.Set, showsLossBound bool) SummaryList {
 	assumesELR := func(f result.Fix) bool { return f.Effect != nil && f.Effect.AssumesELR }
 	text := set.DescribeObjectivesAssumingELR()
 	switch {
@@ -47,12 +47,12 @@ func summarizeAssumedELR(set *result.Set, showsLossBound bool) summaryList {
 	default:
 		return nil
 	}
-	return summaryList{{label: assumedLabel, text: text}}
+	return SummaryList{{Label: assumedLabel, Text: text}}
 }
 
 // summarizeLeaderImbalance returns a summary line if a cluster's busiest broker starts with far
 // more partition leaders than an even distribution would give it.
-func summarizeLeaderImbalance(set *result.Set) []summaryLine {
+func summarizeLeaderImbalance(set *result.Set) []SummaryLine {
 	var clusters []string
 	// time series of each broker's partition leader count, indexed by cluster and then by broker
 	var leaders [][]*result.SeriesSummary
@@ -90,7 +90,7 @@ func summarizeLeaderImbalance(set *result.Set) []summaryLine {
 		if len(clusters) > 1 {
 			clusterSuffix = " of " + strings.TrimSuffix(strings.TrimPrefix(clusters[k], "{cluster="), ",")
 		}
-		return []summaryLine{{label: "Balance", text: fmt.Sprintf(
+		return []SummaryLine{{Label: "Balance", Text: fmt.Sprintf(
 			"the brokers%s lead %.0f to %.0f partitions each, instead of at most %.0f; to spread the leaders, "+
 				"set `leaders: balanced` in the cluster or `assignment` in a topic", clusterSuffix, least, most, even)}}
 	}

@@ -30,9 +30,9 @@ func timeSeriesOf(name string, values ...float64) result.SeriesSummary {
 	return result.SeriesSummary{Name: name, Mean: values, Min: values, Max: values}
 }
 
-func summaryText(lines []summaryLine) (text string) {
+func summaryText(lines []SummaryLine) (text string) {
 	for _, s := range lines {
-		text += s.text
+		text += s.Text
 	}
 	return text
 }

@@ -17,16 +17,16 @@ func WriteAudit(w io.Writer, r *audit.Report, options TerminalOptions) error {
 	options.Footer = "Add --full to see all findings in detail, the assumptions and the notes."
 	d := auditReport(r)
 	if len(r.Findings) > 0 {
-		d.sections = append(d.sections, section{blocks: []block{paragraph{text: "Rules: " + audit.RulesURL}}})
+		d.Sections = append(d.Sections, Section{Blocks: []Block{Paragraph{Text: "Rules: " + audit.RulesURL}}})
 	}
-	return d.writeTerminal(w, options)
+	return d.WriteTerminal(w, options)
 }
 
 // WriteAuditMarkdown writes the result of `kafkasim audit` as Markdown.
-func WriteAuditMarkdown(w io.Writer, r *audit.Report) error { return auditReport(r).writeMarkdown(w) }
+func WriteAuditMarkdown(w io.Writer, r *audit.Report) error { return auditReport(r).WriteMarkdown(w) }
 
 // WriteAuditHTML writes the result of `kafkasim audit` as a self-contained HTML page.
-func WriteAuditHTML(w io.Writer, r *audit.Report) error { return auditReport(r).writeHTML(w) }
+func WriteAuditHTML(w io.Writer, r *audit.Report) error { return auditReport(r).WriteHTML(w) }
 
 // maxListedItems is the number of locations, commands or notes after which a list is shortened.
 const maxListedItems = 6
@@ -38,59 +38,59 @@ const (
 
 // auditReport returns the document of an audit. The short terminal output has only what needs an action or follows from
 // the user's input. The rest is in the full output and the pages.
-func auditReport(r *audit.Report) *document {
+func auditReport(r *audit.Report) *Document {
 	groups, others := splitGroups(r)
-	d := &document{
-		title:    "Kafka audit",
-		verdict:  auditVerdict(r, groups),
-		metadata: []string{"simulated", "kafkasim " + r.Version},
-		hasPaths: true,
+	d := &Document{
+		Title:    "Kafka audit",
+		Verdict:  auditVerdict(r, groups),
+		Metadata: []string{"simulated", "kafkasim " + r.Version},
+		HasPaths: true,
 	}
-	d.keyFigures = []keyFigure{
-		{label: "Critical findings", value: strconv.Itoa(countBySeverity(groups, audit.Critical))},
+	d.KeyFigures = []KeyFigure{
+		{Label: "Critical findings", Value: strconv.Itoa(countBySeverity(groups, audit.Critical))},
 		{
-			label: "Warnings",
-			value: strconv.Itoa(countBySeverity(groups, audit.Warning)),
-			note:  "apart from library defaults",
+			Label: "Warnings",
+			Value: strconv.Itoa(countBySeverity(groups, audit.Warning)),
+			Note:  "apart from library defaults",
 		},
-		{label: "Unknown settings", value: strconv.Itoa(len(r.Undecided)), note: "that could hide a finding"},
+		{Label: "Unknown settings", Value: strconv.Itoa(len(r.Undecided)), Note: "that could hide a finding"},
 	}
-	d.lead = []block{environmentLines(r, others)}
+	d.Lead = []Block{environmentLines(r, others)}
 	isMinor := func(g audit.Group) bool {
 		return g.IsProduction && (g.Findings[0].Severity == audit.Info || isLibraryDefault(g))
 	}
 	var minor []audit.Group
 	for i, g := range groups {
-		shown := inTerminalOnly
+		shown := InTerminalOnly
 		if isMinor(g) {
-			shown = inFullTerminalOnly
+			shown = InFullTerminalOnly
 			minor = append(minor, g)
 		}
-		d.sections = append(d.sections, section{visibility: shown, blocks: []block{findingLines(r, g, false)}},
-			section{
-				id:         "finding-" + strconv.Itoa(i+1),
-				title:      g.Title,
-				visibility: inPagesOnly,
-				blocks:     []block{findingLines(r, g, true)},
+		d.Sections = append(d.Sections, Section{Visibility: shown, Blocks: []Block{findingLines(r, g, false)}},
+			Section{
+				ID:         "finding-" + strconv.Itoa(i+1),
+				Title:      g.Title,
+				Visibility: InPagesOnly,
+				Blocks:     []Block{findingLines(r, g, true)},
 			})
 	}
-	d.sections = slices.Concat(d.sections,
-		listSections("undecided", undecidedTitle, styleWarning, r.Undecided, r.Undecided),
-		[]section{{title: "Minor findings", visibility: inShortOutputOnly, blocks: []block{minorFindingLines(minor)}}},
-		listSections("accepted", "Accepted", styleNormal, describeAccepted(r), describeAccepted(r)),
-		[]section{otherFindingsSection(others)}, failureSections(r), auditCostSections(r),
-		listSections("assumptions", "Assumptions", styleNormal, nil, r.Assumptions),
-		listSections("notes", "Notes", styleNormal, r.ActionNotes, r.Notes),
+	d.Sections = slices.Concat(d.Sections,
+		listSections("undecided", undecidedTitle, StyleWarning, r.Undecided, r.Undecided),
+		[]Section{{Title: "Minor findings", Visibility: InShortOutputOnly, Blocks: []Block{minorFindingLines(minor)}}},
+		listSections("accepted", "Accepted", StyleNormal, describeAccepted(r), describeAccepted(r)),
+		[]Section{otherFindingsSection(others)}, failureSections(r), auditCostSections(r),
+		listSections("assumptions", "Assumptions", StyleNormal, nil, r.Assumptions),
+		listSections("notes", "Notes", StyleNormal, r.ActionNotes, r.Notes),
 	)
-	d.sections[len(d.sections)-1].isCollapsed = true
+	d.Sections[len(d.Sections)-1].IsCollapsed = true
 	return d
 }
 
 // listSections returns the sections of a list for the short output, and for the others.
-func listSections(id, title string, s style, brief, all []string) []section {
-	return []section{
-		{title: title, visibility: inShortOutputOnly, blocks: []block{bullets(s, shorten(brief, moreWithFull)...)}},
-		{id: id, title: title, visibility: inFullOutputAndPages, blocks: []block{bullets(s, all...)}},
+func listSections(id, title string, s Style, brief, all []string) []Section {
+	return []Section{
+		{Title: title, Visibility: InShortOutputOnly, Blocks: []Block{Bullets(s, shorten(brief, moreWithFull)...)}},
+		{ID: id, Title: title, Visibility: InFullOutputAndPages, Blocks: []Block{Bullets(s, all...)}},
 	}
 }
 
@@ -98,25 +98,25 @@ func briefOutcomes(r *audit.Report) []audit.Outcome {
 	return slices.DeleteFunc(slices.Clone(r.Failures), func(o audit.Outcome) bool { return !o.IsBrief })
 }
 
-func failureSections(r *audit.Report) []section {
+func failureSections(r *audit.Report) []Section {
 	title := "Ordinary failures" + inFirstEnvironment(r)
 	brief := briefOutcomes(r)
-	return []section{
+	return []Section{
 		{
-			title:      title,
-			visibility: inShortOutputOnly,
-			blocks:     []block{failureTable(brief, len(brief) > 0 && brief[0].IsLagKnown), failureAlerts(brief)},
+			Title:      title,
+			Visibility: InShortOutputOnly,
+			Blocks:     []Block{failureTable(brief, len(brief) > 0 && brief[0].IsLagKnown), failureAlerts(brief)},
 		},
 		{
-			id:         "failures",
-			title:      title,
-			visibility: inFullOutputAndPages,
-			blocks:     []block{failureTable(r.Failures, true), failureAlerts(r.Failures)},
+			ID:         "failures",
+			Title:      title,
+			Visibility: InFullOutputAndPages,
+			Blocks:     []Block{failureTable(r.Failures, true), failureAlerts(r.Failures)},
 		},
 	}
 }
 
-func auditCostSections(r *audit.Report) []section {
+func auditCostSections(r *audit.Report) []Section {
 	c := r.Cost
 	if c == nil {
 		return nil
@@ -126,7 +126,7 @@ func auditCostSections(r *audit.Report) []section {
 	if len(r.Environments) > 0 && slices.Contains(r.Environments[0].Undefined, "cluster") {
 		brief = nil
 	}
-	return listSections("cost", "Cost"+inFirstEnvironment(r)+" (calculated, not simulated)", styleNormal, brief, all)
+	return listSections("cost", "Cost"+inFirstEnvironment(r)+" (calculated, not simulated)", StyleNormal, brief, all)
 }
 
 func isLibraryDefault(g audit.Group) bool {
@@ -134,12 +134,12 @@ func isLibraryDefault(g audit.Group) bool {
 }
 
 // minorFindingLines gives each finding one line. The warnings about the same default of libraries share a line.
-func minorFindingLines(groups []audit.Group) (lines summaryList) {
+func minorFindingLines(groups []audit.Group) (lines SummaryList) {
 	var locations [][]string
 	for _, g := range groups {
-		line := summaryLine{label: g.Findings[0].Rule, text: g.Title}
+		line := SummaryLine{Label: g.Findings[0].Rule, Text: g.Title}
 		if isLibraryDefault(g) {
-			line.text = "By default, " + g.Findings[0].DefaultEffect
+			line.Text = "By default, " + g.Findings[0].DefaultEffect
 		}
 		if !slices.Contains(lines, line) {
 			lines = append(lines, line)
@@ -150,7 +150,7 @@ func minorFindingLines(groups []audit.Group) (lines summaryList) {
 	}
 	for i, all := range locations {
 		if len(all) > 0 {
-			lines[i].text += " (" + format.List(format.Abbreviate(all, 1, 1)) + ")"
+			lines[i].Text += " (" + format.List(format.Abbreviate(all, 1, 1)) + ")"
 		}
 	}
 	return lines
@@ -211,7 +211,7 @@ func describeCriticalCount(groups []audit.Group) string {
 	return format.Count(count, "critical finding")
 }
 
-func auditVerdict(r *audit.Report, groups []audit.Group) verdict {
+func auditVerdict(r *audit.Report, groups []audit.Group) Verdict {
 	count := func(s audit.Severity) int { return countBySeverity(groups, s) }
 	details := ""
 	if n := count(audit.Warning); n > 0 {
@@ -219,36 +219,36 @@ func auditVerdict(r *audit.Report, groups []audit.Group) verdict {
 	}
 	switch {
 	case count(audit.Critical) > 0:
-		return verdict{
-			headline: describeCritical(r) + ": " + describeCriticalCount(groups) + ".",
-			details:  details,
-			style:    styleError,
+		return Verdict{
+			Headline: describeCritical(r) + ": " + describeCriticalCount(groups) + ".",
+			Details:  details,
+			Style:    StyleError,
 		}
 	case hasNoProduction(r):
-		return verdict{
-			headline: "The audit is inconclusive: the files define no production environment.", style: styleWarning,
+		return Verdict{
+			Headline: "The audit is inconclusive: the files define no production environment.", Style: StyleWarning,
 		}
 	case len(r.Undecided) > 0 && r.Checked == "":
-		return verdict{
-			headline: "The audit is inconclusive: no cluster, topic or client of production was read.",
-			details:  details,
-			style:    styleWarning,
+		return Verdict{
+			Headline: "The audit is inconclusive: no cluster, topic or client of production was read.",
+			Details:  details,
+			Style:    StyleWarning,
 		}
 	case len(r.Undecided) > 0:
-		return verdict{
-			headline: "The audit is inconclusive: there is no critical finding, but some settings are unknown.",
-			details:  details,
-			style:    styleWarning,
+		return Verdict{
+			Headline: "The audit is inconclusive: there is no critical finding, but some settings are unknown.",
+			Details:  details,
+			Style:    StyleWarning,
 		}
 	case slices.ContainsFunc(r.Accepted, func(a audit.AcceptedFinding) bool { return a.Severity == audit.Critical }):
-		return verdict{
-			headline: "There is no critical finding besides the accepted ones.", details: details, style: styleSuccess,
+		return Verdict{
+			Headline: "There is no critical finding besides the accepted ones.", Details: details, Style: StyleSuccess,
 		}
 	case slices.ContainsFunc(r.Findings, func(f audit.Finding) bool { return f.Rule == audit.DiskSpaceRule }):
-		return verdict{
-			headline: "The disks may fill up at this traffic, which would stop the brokers.",
-			details:  "There is no critical finding.",
-			style:    styleWarning,
+		return Verdict{
+			Headline: "The disks may fill up at this traffic, which would stop the brokers.",
+			Details:  "There is no critical finding.",
+			Style:    StyleWarning,
 		}
 	}
 	passed := "No critical finding in " + r.Checked
@@ -257,8 +257,8 @@ func auditVerdict(r *audit.Report, groups []audit.Group) verdict {
 		return f.Rule == audit.SocketTimeoutRule && f.Severity == audit.Warning
 	}) {
 		// That finding reports the stall.
-		return verdict{
-			headline: passed + ".", details: details, style: styleSuccess,
+		return Verdict{
+			Headline: passed + ".", Details: details, Style: StyleSuccess,
 		}
 	}
 	// A failover takes at most a request timeout (30 s) and a broker session timeout (9 s), by default.
@@ -273,29 +273,29 @@ func auditVerdict(r *audit.Report, groups []audit.Group) verdict {
 			format.ApproximateQuantity(longest.StallSeconds, "s") + " (" + longest.Failure + ")."
 		const hint = "To find the cause, save the scenario with --write, " +
 			"and run `kafkasim check FILE --faults standard`."
-		return verdict{headline: headline, details: hint + prefixIfAny(" ", details), style: styleWarning}
+		return Verdict{Headline: headline, Details: hint + PrefixIfAny(" ", details), Style: StyleWarning}
 	}
-	return verdict{
-		headline: passed + ".",
-		details:  details,
-		style:    styleSuccess,
+	return Verdict{
+		Headline: passed + ".",
+		Details:  details,
+		Style:    StyleSuccess,
 	}
 }
 
 // findingLines describes a finding. The terminal has each location on a line of its own, and a page has them in one.
-func findingLines(r *audit.Report, g audit.Group, isForPage bool) summaryList {
+func findingLines(r *audit.Report, g audit.Group, isForPage bool) SummaryList {
 	first := g.Findings[0]
-	titleStyle := map[audit.Severity]style{audit.Critical: styleError, audit.Warning: styleWarning}[first.Severity]
-	lines := summaryList{{format.Capitalize(string(first.Severity)), g.Title, titleStyle}}
+	titleStyle := map[audit.Severity]Style{audit.Critical: StyleError, audit.Warning: StyleWarning}[first.Severity]
+	lines := SummaryList{{Label: format.Capitalize(string(first.Severity)), Text: g.Title, Style: titleStyle}}
 	if isForPage { // The heading has the title.
-		lines[0].label, lines[0].text = "Severity", lines[0].label
+		lines[0].Label, lines[0].Text = "Severity", lines[0].Label
 	}
 	add := func(label string, texts ...string) {
 		if isForPage && len(texts) > 0 {
 			texts = []string{strings.Join(texts, ", ")}
 		}
 		for _, text := range texts {
-			lines = append(lines, summaryLine{label: label, text: text})
+			lines = append(lines, SummaryLine{Label: label, Text: text})
 		}
 	}
 	var commands []string
@@ -305,7 +305,7 @@ func findingLines(r *audit.Report, g audit.Group, isForPage bool) summaryList {
 	if hasSeveralEnvironments(r) {
 		add("In", format.CommaList(g.Environments, maxListedItems, maxListedItems-1))
 	}
-	add(locationLabel, shorten(locationsOf(g), "and %d more")...)
+	add(LocationLabel, shorten(locationsOf(g), "and %d more")...)
 	if first.Evidence != "" {
 		add("Evidence", first.Evidence)
 	}
@@ -317,31 +317,34 @@ func findingLines(r *audit.Report, g audit.Group, isForPage bool) summaryList {
 	}
 	add("Also fix", first.AlsoChange...)
 	for _, command := range shorten(commands, "# and %d more, which --json lists") {
-		lines = append(lines, summaryLine{label: suggestedFlagLabel, text: command})
+		lines = append(lines, SummaryLine{Label: SuggestedFlagLabel, Text: command})
 	}
-	return append(lines, summaryLine{label: ruleLabel, text: first.Rule})
+	return append(lines, SummaryLine{Label: "Rule", Text: first.Rule, URL: audit.HelpURL(first.Rule)})
 }
 
-func failureTable(outcomes []audit.Outcome, showsLag bool) *table {
-	t := &table{title: "failure", headers: []columnHeader{{"lost", 0}, {"failed sends", 1}, {"write stall", 0}}}
+func failureTable(outcomes []audit.Outcome, showsLag bool) *Table {
+	t := &Table{
+		Title:   "failure",
+		Headers: []ColumnHeader{{Text: "lost"}, {Text: "failed sends", DropPriority: 1}, {Text: "write stall"}},
+	}
 	if showsLag {
-		t.headers = append(t.headers, columnHeader{"lag", 2})
+		t.Headers = append(t.Headers, ColumnHeader{Text: "lag", DropPriority: 2})
 	}
 	for _, o := range outcomes {
-		t.rows = append(t.rows, tableRow{name: o.Failure, cells: []string{
+		t.Rows = append(t.Rows, TableRow{Name: o.Failure, Cells: []string{
 			format.ApproximateQuantity(o.LostRecords, "records"), format.ApproximateQuantity(o.FailedSends, "records"),
 			format.ApproximateQuantity(o.StallSeconds, "s"), format.ApproximateQuantity(o.LagSeconds, "s"),
-		}[:len(t.headers)]})
+		}[:len(t.Headers)]})
 	}
 	return t
 }
 
 // failureAlerts lists the user's alerts that fire in each failure.
-func failureAlerts(outcomes []audit.Outcome) (list bulletList) {
+func failureAlerts(outcomes []audit.Outcome) (list BulletList) {
 	for _, o := range outcomes {
 		if o.HasRules {
-			list = append(list, bullet{
-				text: format.Capitalize(o.Failure) + ". Alerts that fire: " +
+			list = append(list, Bullet{
+				Text: format.Capitalize(o.Failure) + ". Alerts that fire: " +
 					cmp.Or(strings.Join(o.Alerts, ", "), "none"),
 			})
 		}

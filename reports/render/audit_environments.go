@@ -69,8 +69,8 @@ func splitGroups(r *audit.Report) (shown, others []audit.Group) {
 }
 
 // environmentLines lists what the audit found and what it could not read.
-func environmentLines(r *audit.Report, otherFindings []audit.Group) (lines summaryList) {
-	add := func(label, text string) { lines = append(lines, summaryLine{label: label, text: text}) }
+func environmentLines(r *audit.Report, otherFindings []audit.Group) (lines SummaryList) {
+	add := func(label, text string) { lines = append(lines, SummaryLine{Label: label, Text: text}) }
 	list := func(names []string) string { return format.CommaList(names, maxListedItems, maxListedItems-1) }
 	var more, staging, development, unread []string
 	for i, e := range r.Environments {
@@ -104,7 +104,7 @@ func environmentLines(r *audit.Report, otherFindings []audit.Group) (lines summa
 	if len(unread) > 0 {
 		text := format.CommaList(unread, maxDescribedEnvironments, maxDescribedEnvironments-1) +
 			" (wholly or in part; --full gives the reasons)"
-		lines = append(lines, summaryLine{label: "Not read", text: text, style: styleWarning})
+		lines = append(lines, SummaryLine{Label: "Not read", Text: text, Style: StyleWarning})
 	}
 	return lines
 }
@@ -130,14 +130,14 @@ func describeOtherFindings(count int) string {
 	return " (--full lists " + format.Count(count, "finding") + ")"
 }
 
-func otherFindingsSection(groups []audit.Group) section {
+func otherFindingsSection(groups []audit.Group) Section {
 	var lines []string
 	for _, g := range groups {
 		names := format.CommaList(g.Environments, maxDescribedEnvironments, maxDescribedEnvironments-1)
 		lines = append(lines, fmt.Sprintf("[%s] %s (%s).", names, g.Title, g.Findings[0].Location()))
 	}
-	return section{
-		id: "other-findings", title: "Findings outside production", isCollapsed: true, visibility: inFullOutputAndPages,
-		blocks: []block{bullets(styleNormal, lines...)},
+	return Section{
+		ID: "other-findings", Title: "Findings outside production", IsCollapsed: true, Visibility: InFullOutputAndPages,
+		Blocks: []Block{Bullets(StyleNormal, lines...)},
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/reports/audit"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -17,13 +16,13 @@ func WriteAuditAnnotations(w io.Writer, r *audit.Report) error {
 	var out strings.Builder
 	for _, f := range productionFindings(r) {
 		level := map[audit.Severity]string{audit.Critical: "error", audit.Warning: "warning"}[f.Severity]
-		if level != "" {
-			out.WriteString(workflowCommand(level, f.Location(), "kafkasim: "+f.Rule,
+		if at := f.Location(); level != "" {
+			out.WriteString(WorkflowCommand(level, at.File, at.Line, "kafkasim: "+f.Rule,
 				describeFinding(f)+"\n"+audit.HelpURL(f.Rule)))
 		}
 	}
 	if len(r.Undecided) > 0 { // The action does not fail on an inconclusive audit, so it must show why.
-		out.WriteString(workflowCommand("warning", configfile.Location{}, "kafkasim: "+undecidedTitle,
+		out.WriteString(WorkflowCommand("warning", "", 0, "kafkasim: "+undecidedTitle,
 			strings.Join(shorten(r.Undecided, moreWithFull), "\n")))
 	}
 	if _, err := io.WriteString(w, out.String()); err != nil {
@@ -44,7 +43,7 @@ func productionFindings(r *audit.Report) (all []*audit.Finding) {
 
 // describeFinding returns a finding as one paragraph.
 func describeFinding(f *audit.Finding) string {
-	text := f.Title + "." + prefixIfAny(" ", f.Evidence) + prefixIfAny(" Fix: ", f.Fix)
+	text := f.Title + "." + PrefixIfAny(" ", f.Evidence) + PrefixIfAny(" Fix: ", f.Fix)
 	if len(f.AlsoChange) > 0 {
 		text += " Also change " + format.List(f.AlsoChange) + "."
 	}

@@ -48,7 +48,7 @@ const maxAutoscalersInSummary = 3
 
 // summarizeAutoscalers returns summary lines with the size range of each autoscaled group and the
 // number of times it was resized.
-func summarizeAutoscalers(set *result.Set) []summaryLine {
+func summarizeAutoscalers(set *result.Set) []SummaryLine {
 	groups := autoscaledGroups(set)
 	whichRun := ""
 	allRuns := ""
@@ -62,29 +62,29 @@ func summarizeAutoscalers(set *result.Set) []summaryLine {
 			_, n := scalingDecisionsOfGroup(set, group)
 			changes += n
 		}
-		return []summaryLine{
+		return []SummaryLine{
 			{
-				label: "Scaling",
-				text:  fmt.Sprintf("%d groups were resized %s", len(groups), format.Times(changes)+whichRun),
+				Label: "Scaling",
+				Text:  fmt.Sprintf("%d groups were resized %s", len(groups), format.Times(changes)+whichRun),
 			},
 		}
 	}
-	var all []summaryLine
+	var all []SummaryLine
 	for _, group := range groups {
 		decisions, changes := scalingDecisionsOfGroup(set, group)
 		if changes == 0 {
-			all = append(all, summaryLine{
-				label: "Scaling",
-				text:  fmt.Sprintf("%s stayed at %s", group, decisions[0].DescribeGroupSize(decisions[0].To)+whichRun),
+			all = append(all, SummaryLine{
+				Label: "Scaling",
+				Text:  fmt.Sprintf("%s stayed at %s", group, decisions[0].DescribeGroupSize(decisions[0].To)+whichRun),
 			})
 			continue
 		}
 		least, most := groupSizeRange(set, decisions)
-		all = append(all, summaryLine{label: "Scaling", text: fmt.Sprintf("%s was resized %s, between %s and %s",
+		all = append(all, SummaryLine{Label: "Scaling", Text: fmt.Sprintf("%s was resized %s, between %s and %s",
 			group, format.Times(changes)+whichRun, format.Number(float64(least)),
 			decisions[0].DescribeGroupSize(most)+allRuns)})
 		if n := set.MeanOrZero(metricname.Rebalances); n > 0 && n < 0.9*float64(changes) {
-			all[len(all)-1].text += ". Changes in quick succession can share a rebalance"
+			all[len(all)-1].Text += ". Changes in quick succession can share a rebalance"
 		}
 	}
 	return all
@@ -110,17 +110,17 @@ func groupSizeRange(set *result.Set, decisions []result.Decision) (least, most i
 
 // autoscalerSection returns a collapsed section for each autoscaled group, with the autoscaler's
 // decisions and their reasons.
-func autoscalerSection(set *result.Set) section {
-	s := section{id: "autoscalers", visibility: inPagesOnly}
+func autoscalerSection(set *result.Set) Section {
+	s := Section{ID: "autoscalers", Visibility: InPagesOnly}
 	for _, group := range autoscaledGroups(set) {
-		s.blocks = append(s.blocks, section{
-			title: "Autoscaler decisions for " + group, isCollapsed: true, blocks: scalingDecisionBlocks(set, group),
+		s.Blocks = append(s.Blocks, Section{
+			Title: "Autoscaler decisions for " + group, IsCollapsed: true, Blocks: scalingDecisionBlocks(set, group),
 		})
 	}
 	return s
 }
 
-func scalingDecisionBlocks(set *result.Set, group string) []block {
+func scalingDecisionBlocks(set *result.Set, group string) []Block {
 	all, changes := scalingDecisionsOfGroup(set, group)
 	shown := selectLargestScalingDecisions(all)
 	caption := describeListedDecisions(set, all, shown, changes)
@@ -131,30 +131,30 @@ func scalingDecisionBlocks(set *result.Set, group string) []block {
 			len(shown), changes)
 	}
 	anyLimited := slices.ContainsFunc(shown, func(d result.Decision) bool { return d.Held != autoscale.NotLimited })
-	t := &table{
-		title: "time", headers: []columnHeader{{all[0].ScalingUnit() + "s", 0}, {"observed", 0}, {"desired", 0}},
+	t := &Table{
+		Title: "time", Headers: []ColumnHeader{{all[0].ScalingUnit() + "s", 0}, {"observed", 0}, {"desired", 0}},
 	}
 	if anyLimited {
-		t.headers = append(t.headers, columnHeader{"limited by", 0})
+		t.Headers = append(t.Headers, ColumnHeader{"limited by", 0})
 	}
 	for i := range shown {
 		d := &shown[i]
-		r := tableRow{name: formatTimestamp(d.At, set.About.Clock()), cells: []string{
+		r := TableRow{Name: formatTimestamp(d.At, set.About.Clock()), Cells: []string{
 			fmt.Sprintf("%d → %d", d.From, d.To), d.DescribeMetric(), format.Number(float64(d.Wanted)),
 		}}
 		if anyLimited {
-			r.cells = append(r.cells, d.DescribeScalingLimit())
+			r.Cells = append(r.Cells, d.DescribeScalingLimit())
 		}
 		if d.From == d.To {
-			r.cells[0] = format.Number(float64(d.To))
+			r.Cells[0] = format.Number(float64(d.To))
 		}
-		t.rows = append(t.rows, r)
+		t.Rows = append(t.Rows, r)
 	}
 	if slices.ContainsFunc(shown, func(d result.Decision) bool { return d.IsCapped }) {
 		caption += " KEDA never reports a lag above partitions × lagThreshold. " +
 			"The desired size is calculated from the real lag, which may be higher."
 	}
-	return []block{plainParagraph(caption), t, plainParagraph(describeBlockedScalingReasons(all))}
+	return []Block{PlainParagraph(caption), t, PlainParagraph(describeBlockedScalingReasons(all))}
 }
 
 // describeListedDecisions returns a caption that states which autoscaler decisions the table shows

@@ -29,24 +29,24 @@ type breakdownPart struct {
 type breakdownList []breakdown
 
 // tableBlocks returns the breakdown as a table, followed by its remarks.
-func (b *breakdown) tableBlocks() []block {
-	t := &table{title: b.title, headers: []columnHeader{{text: "share"}, {text: "time"}}}
+func (b *breakdown) tableBlocks() []Block {
+	t := &Table{Title: b.title, Headers: []ColumnHeader{{Text: "share"}, {Text: "time"}}}
 	if b.note != "" {
-		t.title += " (" + b.note + ")"
+		t.Title += " (" + b.note + ")"
 	}
 	for _, p := range b.parts {
-		t.rows = append(t.rows, tableRow{
-			name: p.label, cells: []string{formatWaitShare(p.share), format.RoundedSeconds(p.seconds)},
+		t.Rows = append(t.Rows, TableRow{
+			Name: p.label, Cells: []string{formatWaitShare(p.share), format.RoundedSeconds(p.seconds)},
 		})
 	}
-	return append([]block{t}, paragraphs(plainParagraph, b.remarks...)...)
+	return append([]Block{t}, Paragraphs(PlainParagraph, b.remarks...)...)
 }
 
 // tableSection returns the breakdowns as tables, for Markdown.
-func (l breakdownList) tableSection() section {
-	s := section{title: waitsTitle}
+func (l breakdownList) tableSection() Section {
+	s := Section{Title: waitsTitle}
 	for i := range l {
-		s.blocks = append(s.blocks, l[i].tableBlocks()...)
+		s.Blocks = append(s.Blocks, l[i].tableBlocks()...)
 	}
 	return s
 }

@@ -11,9 +11,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-// rootCauseBlocks returns a diagram of the cluster that marks the failed machines, and a timeline of
+// RootCauseBlocks returns a diagram of the cluster that marks the failed machines, and a timeline of
 // the events that led to the worst data loss or write stall.
-func rootCauseBlocks(set *result.Set) []block {
+func RootCauseBlocks(set *result.Set) []Block {
 	c := set.Cause
 	if c == nil {
 		return nil
@@ -36,26 +36,26 @@ func rootCauseBlocks(set *result.Set) []block {
 	if len(steps) == 0 && c.Why != "" { // There is no timeline that shows the cause.
 		intro += " Cause: " + c.Why + "."
 	}
-	var rules, fixes []block
+	var rules, fixes []Block
 	for _, r := range c.Rules {
-		rules = append(rules, plainParagraph(r.Description+" Source: "+r.Source))
+		rules = append(rules, PlainParagraph(r.Description+" Source: "+r.Source))
 	}
 	for i, cause := range c.WithOthers() {
 		paragraphs := fixParagraphs(set, cause)
 		if o := set.ObjectiveOf(cause); i > 0 && o != nil && len(paragraphs) > 0 {
-			fixes = append(fixes, plainParagraph("For the objective "+o.Expression+":"))
+			fixes = append(fixes, PlainParagraph("For the objective "+o.Expression+":"))
 		}
 		fixes = append(fixes, paragraphs...)
 	}
-	return []block{
-		plainParagraph(intro), groupMachinesByRack(c.Machines, set.About.RackNoun()), steps,
-		section{title: "Kafka behaviour behind it", isCollapsed: true, blocks: rules},
-		section{title: "Fixes and their trade-offs", isCollapsed: true, blocks: fixes},
+	return []Block{
+		PlainParagraph(intro), groupMachinesByRack(c.Machines, set.About.RackNoun()), steps,
+		Section{Title: "Kafka behaviour behind it", IsCollapsed: true, Blocks: rules},
+		Section{Title: "Fixes and their trade-offs", IsCollapsed: true, Blocks: fixes},
 	}
 }
 
 // fixParagraphs returns a paragraph for each fix of a cause, or one on the changes that did not help.
-func fixParagraphs(set *result.Set, c *result.Cause) (fixes []block) {
+func fixParagraphs(set *result.Set, c *result.Cause) (fixes []Block) {
 	for _, fix := range reportableFixes(set, c) {
 		text := fix.Setting
 		if fix.Improvement != "" {
@@ -68,10 +68,10 @@ func fixParagraphs(set *result.Set, c *result.Cause) (fixes []block) {
 		if len(fix.Overrides) > 0 {
 			text += " Try: " + strings.Join(fix.OverrideFlags(), " ")
 		}
-		fixes = append(fixes, plainParagraph(text))
+		fixes = append(fixes, PlainParagraph(text))
 	}
 	if c.NoFix != nil {
-		fixes = append(fixes, plainParagraph(format.Sentence(describeNoFix(c.NoFix, len(c.NoFix.Tried)))))
+		fixes = append(fixes, PlainParagraph(format.Sentence(describeNoFix(c.NoFix, len(c.NoFix.Tried)))))
 	}
 	return fixes
 }
@@ -97,7 +97,7 @@ func groupMachinesByRack(machines []result.Machine, rackNoun string) rackDiagram
 		if !found {
 			i = len(racks)
 			indexByRack[m.Rack] = i
-			racks = append(racks, diagramRack{title: cmp.Or(prefixIfAny(rackNoun+" ", m.Rack), "no "+rackNoun)})
+			racks = append(racks, diagramRack{title: cmp.Or(PrefixIfAny(rackNoun+" ", m.Rack), "no "+rackNoun)})
 		}
 		racks[i].machines = append(racks[i].machines, m)
 	}

@@ -18,8 +18,8 @@ func TestSuggestedFlagsAreShellQuoted(t *testing.T) {
 	}
 	var got []string
 	for _, s := range summarizeRootCause(&result.Set{Cause: &result.Cause{Why: "it broke", Cures: []result.Fix{fix}}}) {
-		if s.label == suggestedFlagLabel {
-			got = append(got, s.text)
+		if s.Label == SuggestedFlagLabel {
+			got = append(got, s.Text)
 		}
 	}
 	want := `--set consumers.g.members=3 --set 'consumers.$(it'\''s).processing.time=250 ms'`
@@ -32,5 +32,5 @@ func TestRootCauseSectionWithoutTimelineStatesCause(t *testing.T) {
 	t.Parallel()
 	set := resultWithMetrics()
 	set.Cause = &result.Cause{Run: 1, Title: "9 records were lost.", Why: "a disk was slow"}
-	golden.NewMessages(t).Check(t, "first paragraph", rootCauseBlocks(set)[0].(paragraph).text)
+	golden.NewMessages(t).Check(t, "first paragraph", RootCauseBlocks(set)[0].(Paragraph).Text)
 }

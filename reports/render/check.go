@@ -15,7 +15,7 @@ import (
 // scenario with the findings that need attention. No line exceeds options.Width. It fails only if
 // writing to w fails.
 func WriteCheckReport(w io.Writer, r *gate.Report, options TerminalOptions) error {
-	return checkReport(r, checkOutcomes(r, false), checkNotes(r)).writeTerminal(w, options)
+	return checkReport(r, checkOutcomes(r, false), checkNotes(r)).WriteTerminal(w, options)
 }
 
 // maxJobSummaryBytes limits the size of a CI job summary. GitHub Actions accepts 1 MiB per workflow
@@ -30,7 +30,7 @@ func WriteCheckMarkdown(w io.Writer, r *gate.Report) error {
 	size := 0
 	var notes []string
 	for i := range outcomes {
-		entrySize := len(outcomes[i].markdown()) + 1
+		entrySize := len(outcomes[i].Markdown()) + 1
 		if size+entrySize > maxJobSummaryBytes {
 			notes = []string{format.Count(len(outcomes)-i, "scenario") + " left out: the summary would be too long."}
 			outcomes = outcomes[:i]
@@ -39,12 +39,12 @@ func WriteCheckMarkdown(w io.Writer, r *gate.Report) error {
 		size += entrySize
 	}
 	for _, note := range checkNotes(r) {
-		if noteSize := len(escapeMarkdown(note)) + 2; size+noteSize < maxJobSummaryBytes+2048 {
+		if noteSize := len(EscapeMarkdown(note)) + 2; size+noteSize < maxJobSummaryBytes+2048 {
 			notes = append(notes, note)
 			size += noteSize
 		}
 	}
-	return checkReport(r, outcomes, notes).writeMarkdown(w)
+	return checkReport(r, outcomes, notes).WriteMarkdown(w)
 }
 
 // checkNotes returns the report's notes, and states which failures its yearly results cover. Scenarios that cover the
@@ -66,37 +66,36 @@ func checkNotes(r *gate.Report) []string {
 	return notes
 }
 
-func checkReport(r *gate.Report, outcomes outcomeList, notes []string) *document {
-	return &document{
-		title: "Result of kafkasim check", verdict: checkVerdict(r),
-		sections: append(checkedYears(r), []section{
-			{blocks: []block{outcomes}},
+func checkReport(r *gate.Report, outcomes OutcomeList, notes []string) *Document {
+	return &Document{
+		Title: "Result of kafkasim check", Verdict: checkVerdict(r),
+		Sections: append(checkedYears(r), []Section{
+			{Blocks: []Block{outcomes}},
 			checkedOverviews(r),
-			{blocks: paragraphs(faintParagraph, notes...)},
-			{visibility: inPagesOnly, blocks: []block{paragraph{"Baseline: ", styleFaint, r.BaselinePath}}},
+			{Blocks: Paragraphs(FaintParagraph, notes...)},
+			{
+				Visibility: InPagesOnly,
+				Blocks:     []Block{Paragraph{Label: "Baseline: ", Style: StyleFaint, Text: r.BaselinePath}},
+			},
 		}...),
 	}
 }
 
 // checkedOverviews has the tables of topics and groups for the first few scenarios that have changed.
-func checkedOverviews(r *gate.Report) section {
+func checkedOverviews(r *gate.Report) Section {
 	const maxScenarios = 3
-	all := section{visibility: inPagesOnly}
+	all := Section{Visibility: InPagesOnly}
 	for _, c := range r.ScenariosWorstFirst() {
-		if c.Result == nil || len(all.blocks) == maxScenarios {
+		if c.Result == nil || len(all.Blocks) == maxScenarios {
 			continue
 		}
-		s := section{title: c.Name}
-		for _, part := range overviewSections(objectives.WithDecidingFigures(c.Result), shortensLag) {
-			s.blocks = append(s.blocks, part)
-		}
-		all.blocks = append(all.blocks, s)
+		all.Blocks = append(all.Blocks, OverviewSection(c.Name, objectives.WithDecidingFigures(c.Result)))
 	}
 	return all
 }
 
 // checkVerdict states whether the check passes. The worst state of any scenario decides.
-func checkVerdict(r *gate.Report) verdict {
+func checkVerdict(r *gate.Report) Verdict {
 	count := func(state gate.CheckState, singular, plural string) string {
 		n := r.CountScenariosInState(state)
 		if n > 1 {
@@ -104,32 +103,32 @@ func checkVerdict(r *gate.Report) verdict {
 		}
 		return fmt.Sprintf("%d of %s %s.", n, format.Count(len(r.Scenarios), "scenario"), singular)
 	}
-	v := verdict{headline: "The check passes.", style: styleSuccess}
+	v := Verdict{Headline: "The check passes.", Style: StyleSuccess}
 	switch {
 	case r.CountScenariosInState(gate.StateInvalid) > 0:
-		v = verdict{
-			headline: "The check fails: " + count(gate.StateInvalid, "is invalid", "are invalid"), style: styleError,
+		v = Verdict{
+			Headline: "The check fails: " + count(gate.StateInvalid, "is invalid", "are invalid"), Style: StyleError,
 		}
 	case r.CountScenariosInState(gate.StateRegressed) > 0:
-		v = verdict{
-			headline: "The check fails: " + count(gate.StateRegressed, "has a new problem", "have new problems"),
-			style:    styleError,
+		v = Verdict{
+			Headline: "The check fails: " + count(gate.StateRegressed, "has a new problem", "have new problems"),
+			Style:    StyleError,
 		}
 	case r.LacksRequiredRuns():
-		v = verdict{headline: "The check fails: no run finished within the time limit.", style: styleError}
+		v = Verdict{Headline: "The check fails: no run finished within the time limit.", Style: StyleError}
 	case r.CountScenariosInState(gate.StateInconclusive) > 0 && slices.ContainsFunc(r.Scenarios, hasHardwareGuess):
-		v = verdict{
-			headline: "The default hardware is the bottleneck, so the check is inconclusive.", style: styleWarning,
+		v = Verdict{
+			Headline: "The default hardware is the bottleneck, so the check is inconclusive.", Style: StyleWarning,
 		}
 	case r.CountScenariosInState(gate.StateInconclusive) > 0:
-		v = verdict{
-			headline: "The check is inconclusive: " +
+		v = Verdict{
+			Headline: "The check is inconclusive: " +
 				count(gate.StateInconclusive, "has no verdict yet", "have no verdict yet"),
-			style: styleWarning,
+			Style: StyleWarning,
 		}
 	}
 	if len(r.Scenarios) > 1 {
-		v.details = format.Count(len(r.Scenarios), "scenario") + ": " + formatScenarioCountsByState(r) + "."
+		v.Details = format.Count(len(r.Scenarios), "scenario") + ": " + formatScenarioCountsByState(r) + "."
 	}
 	warnings := 0
 	for i := range r.Scenarios {
@@ -139,7 +138,7 @@ func checkVerdict(r *gate.Report) verdict {
 			}
 		}
 	}
-	v.notice = caveatNotice(warnings)
+	v.Notice = CaveatNotice(warnings)
 	return v
 }
 
@@ -148,19 +147,19 @@ func hasHardwareGuess(c gate.ScenarioReport) bool { return c.HardwareGuess != ni
 // checkOutcomes lists the checked scenarios, worst first. Unless showsAllFindings is set, it omits
 // the plain informational findings of a passing scenario, and the errors of an invalid scenario,
 // which the command prints separately.
-func checkOutcomes(r *gate.Report, showsAllFindings bool) (list outcomeList) {
+func checkOutcomes(r *gate.Report, showsAllFindings bool) (list OutcomeList) {
 	for _, c := range r.ScenariosWorstFirst() {
 		state := c.State()
-		o := outcome{
-			label: state.String(), style: checkStateStyle(state), name: c.Name, evidence: describeCheckedScenario(&c),
+		o := Outcome{
+			Label: state.String(), Style: checkStateStyle(state), Name: c.Name, Evidence: describeCheckedScenario(&c),
 		}
 		if c.IsNew && state == gate.StateRegressed { // There is nothing to be worse than.
-			o.label = "fails"
+			o.Label = "fails"
 		}
 		for _, f := range c.Findings {
 			isRoutine := state == gate.StateOK && f.Severity == gate.SeverityInfo && f.Detail == ""
 			if showsAllFindings || f.Severity == gate.SeverityWarning || (!c.IsInvalid && !isRoutine) {
-				o.notes = append(o.notes, checkFindingNote(f))
+				o.Notes = append(o.Notes, checkFindingNote(f))
 			}
 		}
 		list = append(list, o)
@@ -168,28 +167,28 @@ func checkOutcomes(r *gate.Report, showsAllFindings bool) (list outcomeList) {
 	return list
 }
 
-func checkFindingNote(f gate.Finding) outcomeNote {
-	note := outcomeNote{
-		text:    f.Text(),
-		detail:  f.Detail,
-		isMinor: f.Severity < gate.SeverityInconclusive && f.Severity != gate.SeverityWarning,
+func checkFindingNote(f gate.Finding) OutcomeNote {
+	note := OutcomeNote{
+		Text:    f.Text(),
+		Detail:  f.Detail,
+		IsMinor: f.Severity < gate.SeverityInconclusive && f.Severity != gate.SeverityWarning,
 	}
 	if f.Severity == gate.SeverityPreexisting {
-		note.text = "known: " + note.text
+		note.Text = "known: " + note.Text
 	}
 	return note
 }
 
-func checkStateStyle(s gate.CheckState) style {
+func checkStateStyle(s gate.CheckState) Style {
 	switch s {
 	case gate.StateOK, gate.StateNew:
-		return styleSuccess
+		return StyleSuccess
 	case gate.StateInconclusive, gate.StateUnmet:
-		return styleWarning
+		return StyleWarning
 	case gate.StateRegressed, gate.StateInvalid:
-		return styleError
+		return StyleError
 	}
-	return styleNormal
+	return StyleNormal
 }
 
 // describeCheckedScenario describes a scenario's outcome in `kafkasim check`: how many objectives

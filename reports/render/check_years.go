@@ -16,20 +16,20 @@ import (
 )
 
 // checkedYears returns the nines of the checked scenarios, worst first. It omits unchanged scenarios beside others.
-func checkedYears(r *gate.Report) (sections []section) {
+func checkedYears(r *gate.Report) (sections []Section) {
 	const maxScenarios = 10
 	for _, c := range r.ScenariosWorstFirst() {
 		if c.Year == nil || (c.IsUnchanged && len(r.Scenarios) > 1) || len(sections) == maxScenarios {
 			continue
 		}
-		var lines summaryList
+		var lines SummaryList
 		if len(r.Scenarios) > 1 {
-			lines = append(lines, summaryLine{label: "Scenario", text: c.Name})
+			lines = append(lines, SummaryLine{Label: "Scenario", Text: c.Name})
 		}
 		for _, line := range SummarizeCheckedYear(c.Year) {
-			lines = append(lines, summaryLine{label: line.Label, text: line.Text})
+			lines = append(lines, SummaryLine{Label: line.Label, Text: line.Text})
 		}
-		sections = append(sections, section{blocks: []block{lines}})
+		sections = append(sections, Section{Blocks: []Block{lines}})
 	}
 	return sections
 }
@@ -54,7 +54,7 @@ func SummarizeCheckedYear(y *gate.YearSummary) []gate.YearLine {
 		lines = append(lines, listNinesChange(y, metricname.DurabilityStoredNines+labels, "for "+labels)...)
 	}
 	if acked := describeNinesChange(y, metricname.DurabilityAckedNines, (*result.Set).Metric); acked != stored {
-		lines = append(lines, listNinesChange(y, metricname.DurabilityAckedNines, beforeBeingRead)...)
+		lines = append(lines, listNinesChange(y, metricname.DurabilityAckedNines, BeforeBeingRead)...)
 	}
 	lines = append(lines, gate.YearLine{
 		Label: "Lost", Text: both(describeYearlyLoss, metricname.DurabilityStoredNines) + " stored records " + period,
@@ -167,7 +167,7 @@ func describeChange(before, after string) string {
 
 func describeNinesWithInterval(m *result.Metric) string {
 	nines, isLowerBound := m.SingleValue()
-	return objectives.FormatNines(nines, isLowerBound) + ninesIntervalSuffix(m.CI95, isLowerBound)
+	return objectives.FormatNines(nines, isLowerBound) + NinesIntervalSuffix(m.CI95, isLowerBound)
 }
 
 // describeYearlyLoss returns the lost records behind a metric of nines. It adds their interval if that is wide, because
@@ -189,7 +189,7 @@ func describeYearlyLoss(set *result.Set, ninesMetric string) string {
 	}
 
 	low, high := recordsAt(nines.CI95.High), recordsAt(nines.CI95.Low)
-	if high <= minShownRatio*low || high < minShownRecords {
+	if high <= minShownRatio*low || high < MinShownRecords {
 		return FormatMeanLoss(lost)
 	}
 	return fmt.Sprintf("%s (%s … %s)", FormatMeanLoss(lost), FormatMeanLoss(low), FormatMeanLoss(high))
@@ -199,7 +199,7 @@ func describeYearlyFigure(set *result.Set, metric string) string {
 	mean := set.MeanOrZero(metric)
 	switch metric {
 	case metricname.ProduceAvailability:
-		return format.ApproximateQuantity(unavailableSeconds(set, mean), "s")
+		return format.ApproximateQuantity(UnavailableSeconds(set, mean), "s")
 	case metricname.ProduceStall:
 		return format.ApproximateQuantity(mean, "s")
 	}

@@ -50,7 +50,7 @@ func TestCheckShowsTheNinesWithTheOtherHumanError(t *testing.T) {
 	lines := SummarizeCheckedYear(&gate.YearSummary{Before: year(8.35), After: year(8.21)})
 	acked, other := lines[1].Text, lines[2].Text
 	hasFigures := strings.HasPrefix(other, "8.35") && strings.Contains(other, "→ 8.21")
-	if !strings.HasSuffix(acked, beforeBeingRead) || !hasFigures || !strings.HasSuffix(other, "with human error") {
+	if !strings.HasSuffix(acked, BeforeBeingRead) || !hasFigures || !strings.HasSuffix(other, "with human error") {
 		t.Errorf("got the lines %+v", lines)
 	}
 }

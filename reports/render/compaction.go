@@ -10,35 +10,35 @@ import (
 
 // summarizeCompaction returns summary lines on the size of compacted topics, the load of the log
 // cleaner and the records that consumers missed.
-func summarizeCompaction(set *result.Set) (lines []summaryLine) {
+func summarizeCompaction(set *result.Set) (lines []SummaryLine) {
 	size := set.MeanOrZero(metricname.CompactionSize)
 	if size == 0 {
 		return nil
 	}
-	line := summaryLine{
-		label: "Compaction",
-		text:  "compacted topics hold " + format.ApproximateQuantity(size, "bytes") + " on all replicas",
+	line := SummaryLine{
+		Label: "Compaction",
+		Text:  "compacted topics hold " + format.ApproximateQuantity(size, "bytes") + " on all replicas",
 	}
 	busy := set.MeanOrZero(metricname.CleanerUtilization)
 	switch passes, found := set.Metric(metricname.CleanerPasses); {
 	case found && passes.Mean == 0:
-		line.text += "; no log was cleaned during the run"
+		line.Text += "; no log was cleaned during the run"
 	case busy >= 0.01:
-		line.text += fmt.Sprintf("; the busiest log cleaner used %.0f %% of its capacity", 100*busy)
+		line.Text += fmt.Sprintf("; the busiest log cleaner used %.0f %% of its capacity", 100*busy)
 	case busy > 0:
-		line.text += "; the log cleaners were almost idle"
+		line.Text += "; the log cleaners were almost idle"
 	}
 	if set.IsCleanerBehind() {
-		line.text = line.text + ", and " +
+		line.Text = line.Text + ", and " +
 			format.ApproximateQuantity(set.MeanOrZero(metricname.CompactionBacklog), "bytes") +
 			" were waiting at the end"
-		line.style = styleWarning
+		line.Style = StyleWarning
 	}
 	lines = append(lines, line)
 	if n := set.MeanOrZero(metricname.RecordsSuperseded); n >= 1 {
-		lines = append(lines, summaryLine{
-			label: "Superseded",
-			text: format.RoundedQuantity(n, "records") + " records" + perRunSuffix(set) +
+		lines = append(lines, SummaryLine{
+			Label: "Superseded",
+			Text: format.RoundedQuantity(n, "records") + " records" + perRunSuffix(set) +
 				" were replaced by newer values before a group read them",
 		})
 	}
@@ -54,8 +54,8 @@ func compactionFindings(set *result.Set) (all []finding) {
 			metrics: []string{
 				metricname.CompactionBacklog, metricname.CompactionSize,
 				metricname.CleanerUtilization,
-			}, style: styleWarning,
-			figures: []keyFigure{{label: "Cleaner backlog", value: backlog}},
+			}, style: StyleWarning,
+			figures: []KeyFigure{{Label: "Cleaner backlog", Value: backlog}},
 		})
 	}
 	if n := set.MeanOrZero(metricname.RecordsSuperseded); n >= 1 {
@@ -63,18 +63,18 @@ func compactionFindings(set *result.Set) (all []finding) {
 		all = append(all, finding{
 			clause:  "compaction removes about " + count + " records before they are read",
 			metrics: []string{metricname.RecordsSuperseded},
-			figures: []keyFigure{{label: "Superseded records", value: count}},
+			figures: []KeyFigure{{Label: "Superseded records", Value: count}},
 		})
 	}
 	if overrun := set.MaxOrZero(result.MetricTombstoneOverrun); overrun > 0 {
 		all = append(all, finding{
 			clause:  "a slow group can miss deletes",
 			metrics: []string{result.MetricTombstoneOverrun},
-			style:   styleWarning,
-			figures: []keyFigure{
+			style:   StyleWarning,
+			figures: []KeyFigure{
 				{
-					label: "Lag beyond tombstone retention",
-					value: format.ApproximateQuantity(overrun, "s"),
+					Label: "Lag beyond tombstone retention",
+					Value: format.ApproximateQuantity(overrun, "s"),
 				},
 			},
 		})

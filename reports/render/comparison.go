@@ -21,110 +21,111 @@ import (
 // that differ. With options.ShowAllTables it also writes the statistical method and one table per
 // metric group. No line exceeds options.Width. It fails only if writing to w fails.
 func WriteComparison(w io.Writer, c *compare.Comparison, options TerminalOptions) error {
-	return comparisonReport(c).writeTerminal(w, options)
+	return comparisonReport(c).WriteTerminal(w, options)
 }
 
 // WriteComparisonMarkdown writes a comparison as Markdown, for a pull request or a wiki. It fails
 // only if writing to w fails.
 func WriteComparisonMarkdown(w io.Writer, c *compare.Comparison) error {
-	return comparisonReport(c).writeMarkdown(w)
+	return comparisonReport(c).WriteMarkdown(w)
 }
 
 // WriteComparisonHTML writes a comparison of two results as one HTML page. It adds charts of both
 // results over time, their root causes and their scenarios.
 func WriteComparisonHTML(w io.Writer, c *compare.Comparison, a, b *result.Set) error {
 	d := comparisonReport(c,
-		section{
-			id:     "time",
-			title:  "Over time",
-			blocks: []block{chartGrid{build: func() []*plot.Figure { return plot.ComparisonFigures(a, b) }}},
+		Section{
+			ID:     "time",
+			Title:  "Over time",
+			Blocks: []Block{ChartGrid{Build: func() []*plot.Figure { return plot.ComparisonFigures(a, b) }}},
 		},
-		section{id: "cause-a", title: "Root cause in A", isCollapsed: true, blocks: rootCauseBlocks(a)},
-		section{id: "cause-b", title: "Root cause in B", isCollapsed: true, blocks: rootCauseBlocks(b)})
-	d.sections = append(d.sections,
-		section{title: "Scenario A", isCollapsed: true, blocks: scenarioBlocks(&a.About, a.SpecSHA256)},
-		section{title: "Scenario B", isCollapsed: true, blocks: scenarioBlocks(&b.About, b.SpecSHA256)})
-	return d.writeHTML(w)
+		Section{ID: "cause-a", Title: "Root cause in A", IsCollapsed: true, Blocks: RootCauseBlocks(a)},
+		Section{ID: "cause-b", Title: "Root cause in B", IsCollapsed: true, Blocks: RootCauseBlocks(b)})
+	d.Sections = append(d.Sections,
+		Section{Title: "Scenario A", IsCollapsed: true, Blocks: ScenarioBlocks(&a.About, a.SpecSHA256)},
+		Section{Title: "Scenario B", IsCollapsed: true, Blocks: ScenarioBlocks(&b.About, b.SpecSHA256)})
+	return d.WriteHTML(w)
 }
 
 // comparisonReport builds the report document for a comparison. resultSections precede the tables of
 // all metrics.
-func comparisonReport(c *compare.Comparison, resultSections ...section) *document {
+func comparisonReport(c *compare.Comparison, resultSections ...Section) *Document {
 	leading := leadingDifferences(c)
 	nameA := distinctName(&c.A, &c.B)
 	nameB := distinctName(&c.B, &c.A)
-	d := &document{
-		title: nameA + " vs. " + nameB, verdict: comparisonVerdict(c), keyFigures: comparisonKeyFigures(leading),
-		chart: func() *plot.Figure { return comparisonChart(c, leading) },
-		lead: []block{
+	v, notesTooFewRuns := comparisonVerdict(c)
+	d := &Document{
+		Title: nameA + " vs. " + nameB, Verdict: v, KeyFigures: comparisonKeyFigures(leading),
+		Chart: func() *plot.Figure { return comparisonChart(c, leading) },
+		Lead: []Block{
 			slices.Concat(summarizeComparedResults(c), summarizeComparedObjectives(c), summarizeChangedSettings(c),
 				summarizeComparedAcks(c)),
 		},
-		metadata: []string{describeComparedRunCounts(c), prefixIfAny("kafkasim ", c.Version)},
+		Metadata: []string{describeComparedRunCounts(c), PrefixIfAny("kafkasim ", c.Version)},
 	}
-	d.basis = "These results were " + c.A.Origin + "."
+	d.Basis = "These results were " + c.A.Origin + "."
 	if c.A.Origin != c.B.Origin {
-		d.basis = "A was " + c.A.Origin + ", and B was " + c.B.Origin + "."
+		d.Basis = "A was " + c.A.Origin + ", and B was " + c.B.Origin + "."
 	}
 	if nameA == nameB {
-		d.title = c.A.Scenario + ": A vs. B"
+		d.Title = c.A.Scenario + ": A vs. B"
 	}
-	d.setCaveats(c.ScenarioWarnings, c.HasModelCaveat)
-	d.guesses = describeGuesses(c.Guesses)
-	d.leadWithHardwareGuess(c.HardwareGuess)
+	d.SetCaveats(c.ScenarioWarnings, c.HasModelCaveat)
+	d.Guesses = DescribeGuesses(c.Guesses)
+	d.AddHardwareGuess(c.HardwareGuess)
 	differences := shownDifferences(c)
 	var inVerdict []string // warnings that the verdict already contains
-	if c.RunsNeeded > 0 && d.verdict.notesTooFewRuns {
+	if c.RunsNeeded > 0 && notesTooFewRuns && c.HardwareGuess == nil {
 		inVerdict = []string{c.TooFewRunsWarning()}
 	}
-	all := []block{summaryList{
-		{label: "A", text: joinNonEmpty(comparedResultMetadata(&c.A), ", ")},
-		{label: "B", text: joinNonEmpty(comparedResultMetadata(&c.B), ", ")},
-	}, plainParagraph(strings.Join(c.Methodology, " "))}
+	all := []Block{SummaryList{
+		{Label: "A", Text: JoinNonEmpty(comparedResultMetadata(&c.A), ", ")},
+		{Label: "B", Text: JoinNonEmpty(comparedResultMetadata(&c.B), ", ")},
+	}, PlainParagraph(strings.Join(c.Methodology, " "))}
 	for _, group := range metricGroupNames(c) {
 		all = append(all, metricGroupComparisonTable(c, group))
 	}
-	all = append(all, section{blocks: []block{bullets(styleFaint, describeOmittedComparisonRows(c)...)}})
-	d.sections = slices.Concat([]section{
-		{id: "differences", title: "Differences", blocks: []block{differencesTable(differences)}},
-		{id: "alerts", title: "Alerts", blocks: []block{alertComparisonTable(c.A.Alerts, c.B.Alerts)}},
-		warningSection(c.Warnings, inVerdict),
-	}, resultSections, []section{
-		{id: "metrics", title: "All metrics", visibility: inFullOutputAndPages, isCollapsed: true, blocks: all},
-		{id: "assumptions", blocks: []block{missingEvidenceFootnote(c.Unmeasured)}},
+	all = append(all, Section{Blocks: []Block{Bullets(StyleFaint, describeOmittedComparisonRows(c)...)}})
+	d.Sections = slices.Concat([]Section{
+		{ID: "differences", Title: "Differences", Blocks: []Block{differencesTable(differences)}},
+		{ID: "alerts", Title: "Alerts", Blocks: []Block{alertComparisonTable(c.A.Alerts, c.B.Alerts)}},
+		WarningSection(c.Warnings, inVerdict),
+	}, resultSections, []Section{
+		{ID: "metrics", Title: "All metrics", Visibility: InFullOutputAndPages, IsCollapsed: true, Blocks: all},
+		{ID: "assumptions", Blocks: []Block{MissingEvidenceFootnote(c.Unmeasured)}},
 	})
 	return d
 }
 
 // summarizeComparedResults returns the names of the two results and their faults.
-func summarizeComparedResults(c *compare.Comparison) summaryList {
-	lines := summaryList{
-		{label: "A", text: comparedResultName(&c.A, &c.B)}, {label: "B", text: comparedResultName(&c.B, &c.A)},
+func summarizeComparedResults(c *compare.Comparison) SummaryList {
+	lines := SummaryList{
+		{Label: "A", Text: comparedResultName(&c.A, &c.B)}, {Label: "B", Text: comparedResultName(&c.B, &c.A)},
 	}
-	traffic := summarizeTraffic(c.A.About)
-	if slices.EqualFunc(traffic, summarizeTraffic(c.B.About), func(a, b summaryLine) bool { return a.text == b.text }) {
+	traffic := SummarizeTraffic(c.A.About)
+	if slices.EqualFunc(traffic, SummarizeTraffic(c.B.About), func(a, b SummaryLine) bool { return a.Text == b.Text }) {
 		lines = append(lines, traffic...)
 	}
 	var faults [2]string
 	for i, s := range []*compare.ResultDescription{&c.A, &c.B} {
 		if s.About != nil {
-			faults[i] = describeFaults(s.About)
+			faults[i] = DescribeFaults(s.About)
 		}
 	}
 	switch {
 	case faults[0] != faults[1]:
-		return append(lines, summaryLine{label: "Fault in A", text: cmp.Or(faults[0], "none")}, summaryLine{
-			label: "Fault in B", text: cmp.Or(faults[1], "none"),
+		return append(lines, SummaryLine{Label: "Fault in A", Text: cmp.Or(faults[0], "none")}, SummaryLine{
+			Label: "Fault in B", Text: cmp.Or(faults[1], "none"),
 		})
 	case faults[0] != "":
-		return append(lines, summaryLine{label: "Fault", text: faults[0]})
+		return append(lines, SummaryLine{Label: "Fault", Text: faults[0]})
 	}
 	return lines
 }
 
 // summarizeChangedSettings returns a line for each setting that differs between the files of A and B,
 // or only their number and first names if there are many.
-func summarizeChangedSettings(c *compare.Comparison) (lines summaryList) {
+func summarizeChangedSettings(c *compare.Comparison) (lines SummaryList) {
 	const maxLines, maxNames = 8, 3
 	if n := len(c.ChangedSettings); n > maxLines {
 		var names []string
@@ -140,13 +141,13 @@ func summarizeChangedSettings(c *compare.Comparison) (lines summaryList) {
 				names = append(names, name)
 			}
 		}
-		return summaryList{
-			{label: "Changes", text: format.Count(n, "setting") + " differ, including " + format.List(names)},
+		return SummaryList{
+			{Label: "Changes", Text: format.Count(n, "setting") + " differ, including " + format.List(names)},
 		}
 	}
 	for _, s := range c.ChangedSettings {
-		lines = append(lines, summaryLine{
-			label: "Changes", text: s.Name + ": " + cmp.Or(s.A, "not set") + " → " + cmp.Or(s.B, "not set"),
+		lines = append(lines, SummaryLine{
+			Label: "Changes", Text: s.Name + ": " + cmp.Or(s.A, "not set") + " → " + cmp.Or(s.B, "not set"),
 		})
 	}
 	return lines
@@ -164,17 +165,17 @@ func distinctName(s, other *compare.ResultDescription) string {
 
 // comparedResultName returns the name of a compared result, followed by its overrides.
 func comparedResultName(s, other *compare.ResultDescription) string {
-	return distinctName(s, other) + prefixIfAny(" with ", strings.Join(s.Overrides, ", "))
+	return distinctName(s, other) + PrefixIfAny(" with ", strings.Join(s.Overrides, ", "))
 }
 
 // comparedResultMetadata returns the origin (simulated or measured), model, run count, seed,
 // scenario hash and kafkasim version of one of the two compared results.
 func comparedResultMetadata(s *compare.ResultDescription) []string {
-	parts := []string{s.Origin, modelName(s.Model), format.Count(s.Replications, "run"), fmt.Sprintf("seed %d", s.Seed)}
+	parts := []string{s.Origin, ModelName(s.Model), format.Count(s.Replications, "run"), fmt.Sprintf("seed %d", s.Seed)}
 	if s.Partial {
 		parts = append(parts, "partial")
 	}
-	return append(parts, shortSpecHash(s.SpecSHA256), prefixIfAny("kafkasim ", s.Version))
+	return append(parts, ShortSpecHash(s.SpecSHA256), PrefixIfAny("kafkasim ", s.Version))
 }
 
 // metricGroupNames returns the distinct names of the metric groups to which a comparison's rows
@@ -193,11 +194,13 @@ func metricGroupNames(c *compare.Comparison) []string {
 
 // metricGroupComparisonTable returns a table that compares the metrics of one metric group. It
 // omits the metrics on which both results are equal in every run.
-func metricGroupComparisonTable(c *compare.Comparison, group string) *table {
-	t := &table{
-		title: group,
-		headers: []columnHeader{
-			{"A", 1}, {"±", 3}, {"B", 1}, {"±", 3}, {"change", 0}, {"paired, 95 %", 5}, {"p", 2}, {"n", 4},
+func metricGroupComparisonTable(c *compare.Comparison, group string) *Table {
+	t := &Table{
+		Title: group,
+		Headers: []ColumnHeader{
+			{Text: "A", DropPriority: 1}, {Text: "±", DropPriority: 3}, {Text: "B", DropPriority: 1},
+			{Text: "±", DropPriority: 3}, {Text: "change"}, {Text: "paired, 95 %", DropPriority: 5},
+			{Text: "p", DropPriority: 2}, {Text: "n", DropPriority: 4},
 		},
 	}
 	for i := range c.Rows {
@@ -205,19 +208,19 @@ func metricGroupComparisonTable(c *compare.Comparison, group string) *table {
 		if r.CategoryHeading != group || r.Verdict == compare.Equal || !isComparisonRowShown(r) {
 			continue
 		}
-		t.rows = append(t.rows, tableRow{name: comparisonRowTitle(r), cells: []string{
+		t.Rows = append(t.Rows, TableRow{Name: comparisonRowTitle(r), Cells: []string{
 			formatEstimate(&r.EstimateA, r.Unit), formatErrorMargin(&r.EstimateA, r.Unit),
 			formatEstimate(&r.EstimateB, r.Unit), formatErrorMargin(&r.EstimateB, r.Unit),
 			formatChangeWithVerdict(r), formatPairedDifferenceInterval(r), format.PValue(float64(r.AdjustedPValue)),
 			formatSampleSizes(r),
-		}, style: comparisonRowStyle(r)})
+		}, Style: comparisonRowStyle(r)})
 	}
 	for _, m := range c.GeometricMeans {
-		if m.Category == group && len(t.rows) > 0 {
-			t.rows = append(t.rows, tableRow{
-				name: fmt.Sprintf("geomean of %d rows", m.IncludedRowCount), cells: []string{
+		if m.Category == group && len(t.Rows) > 0 {
+			t.Rows = append(t.Rows, TableRow{
+				Name: fmt.Sprintf("geomean of %d rows", m.IncludedRowCount), Cells: []string{
 					"", "", "", "", format.RelativeChange(float64(m.Ratio) - 1), "", "", "",
-				}, style: styleBold,
+				}, Style: StyleBold,
 			})
 		}
 	}
@@ -346,28 +349,28 @@ func verdictLabel(r *compare.Row) string {
 	return string(r.Verdict)
 }
 
-func comparisonRowStyle(r *compare.Row) style {
+func comparisonRowStyle(r *compare.Row) Style {
 	switch r.Verdict {
 	case compare.Better:
-		return styleSuccess
+		return StyleSuccess
 	case compare.Worse:
-		return styleError
+		return StyleError
 	case compare.NotSignificant, compare.NoData, compare.Equal:
-		return styleFaint
+		return StyleFaint
 	case compare.Differs:
 	}
-	return styleNormal
+	return StyleNormal
 }
 
-func regressionCheckStyle(v compare.RegressionVerdict) style {
+func regressionCheckStyle(v compare.RegressionVerdict) Style {
 	switch v {
 	case compare.RegressionCheckPass:
-		return styleSuccess
+		return StyleSuccess
 	case compare.RegressionCheckFail:
-		return styleError
+		return StyleError
 	case compare.RegressionCheckNoData:
 	}
-	return styleWarning
+	return StyleWarning
 }
 
 // describeOmittedComparisonRows returns up to four labelled lists of the metrics that appear in no comparison
@@ -423,9 +426,66 @@ func describeOmittedComparisonRows(c *compare.Comparison) []string {
 }
 
 // summarizeComparedAcks returns a line on the price of acks=all, if only one result pays it.
-func summarizeComparedAcks(c *compare.Comparison) summaryList {
+func summarizeComparedAcks(c *compare.Comparison) SummaryList {
 	if !c.DiffersInAcksAll {
 		return nil
 	}
-	return summaryList{{label: "Trade-off", text: vary.AcksAllTradeOff}}
+	return SummaryList{{Label: "Trade-off", Text: vary.AcksAllTradeOff}}
+}
+
+// alertComparisonTable compares the alerts of two results, matched by rule name.
+func alertComparisonTable(a, b []result.Alert) *Table {
+	t := &Table{Title: "alert fires after", Headers: []ColumnHeader{{Text: "A"}, {Text: "B"}}}
+	rowByRule := map[string]int{}
+	for side, alerts := range [][]result.Alert{a, b} {
+		for _, x := range result.MergeAlertsByName(alerts) {
+			i, found := rowByRule[x.Rule]
+			if !found {
+				i = len(t.Rows)
+				t.Rows = append(t.Rows, TableRow{Name: x.Rule, Cells: []string{"no such rule", "no such rule"}})
+				rowByRule[x.Rule] = i
+			}
+			t.Rows[i].Cells[side] = formatAlertOutcome(&x)
+		}
+	}
+	return t
+}
+
+// formatAlertOutcome returns a table cell that shows whether and when an alert fired.
+func formatAlertOutcome(a *result.Alert) string {
+	text := "never"
+	switch n := a.RunsWithFaultDetected(); {
+	case a.Blind:
+		return "no series"
+	case a.Error != "" && a.Fired == 0:
+		return "error"
+	case n > 0:
+		text = format.MinutesAndSeconds(float64(a.After.P50))
+		if n < a.Faulted {
+			text += fmt.Sprintf(" in %d of %d", n, a.Faulted)
+		}
+	case a.DescribeProblemsWithoutFault() != "":
+		text = "fires without a fault"
+	case a.False > 0:
+		return fmt.Sprintf("%d false", a.False)
+	case len(result.DropNaN(a.Due)) > 0:
+		text = "pending"
+	}
+	if a.False > 0 {
+		text += fmt.Sprintf(", %d false", a.False)
+	}
+	return text
+}
+
+// PreviousRunSection compares a run in the playground with the one before it. It is empty if c is nil.
+func PreviousRunSection(c *compare.Comparison) Section {
+	if c == nil {
+		return Section{}
+	}
+	v, _ := comparisonVerdict(c)
+	return Section{ID: "comparison", Title: "Previous run (A) and this run (B)", Blocks: []Block{
+		PlainParagraph(v.Headline + " " + v.Details),
+		slices.Concat(summarizeChangedSettings(c), summarizeComparedObjectives(c)),
+		differencesTable(shownDifferences(c)),
+	}}
 }

@@ -42,7 +42,7 @@ func describeExtremes(a, b *result.ObjectiveResult) string {
 	if extreme == "" || !scenario.IsOfOwnRuns(a.Metric) || !hasFigure(a) || !hasFigure(b) {
 		return ""
 	}
-	return "the " + extreme + " value of any run is " + formatObserved(a) + " in A and " + formatObserved(b) + " in B"
+	return "the " + extreme + " value of any run is " + FormatObserved(a) + " in A and " + FormatObserved(b) + " in B"
 }
 
 // describeObjectiveWinner returns a verdict for two results of which one meets the shared objectives
@@ -81,7 +81,7 @@ func describeObjectiveWinner(c *compare.Comparison) (sentences []string, notesTo
 
 // summarizeComparedObjectives returns a line for each shared objective that either result fails, or
 // that the compared runs do not answer.
-func summarizeComparedObjectives(c *compare.Comparison) (lines summaryList) {
+func summarizeComparedObjectives(c *compare.Comparison) (lines SummaryList) {
 	verbs := map[result.Verdict]string{
 		result.Pass:         "passes",
 		result.Fail:         "fails",
@@ -91,7 +91,7 @@ func summarizeComparedObjectives(c *compare.Comparison) (lines summaryList) {
 	for _, o := range sharedObjectives(c) {
 		if o.inA == result.Fail || o.inB == result.Fail || o.isOfFurtherAnalysis {
 			text := o.expression + " " + verbs[o.inA] + " in A and " + verbs[o.inB] + " in B"
-			lines = append(lines, summaryLine{label: "Objective", text: text + prefixIfAny("; ", o.extremes)})
+			lines = append(lines, SummaryLine{Label: "Objective", Text: text + PrefixIfAny("; ", o.extremes)})
 		}
 	}
 	return lines

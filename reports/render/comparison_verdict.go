@@ -24,8 +24,8 @@ type keyComparisonMetric struct{ metricName, statistic, title string }
 // consumers.time.
 func keyComparisonMetrics(consumerHours string) []keyComparisonMetric {
 	var losses []keyComparisonMetric
-	for _, l := range recordLossKinds {
-		losses = append(losses, keyComparisonMetric{l.metricName, "value", strings.ToLower(l.title)})
+	for _, l := range RecordLossKinds {
+		losses = append(losses, keyComparisonMetric{l.MetricName, "value", strings.ToLower(l.Title)})
 	}
 	return slices.Concat([]keyComparisonMetric{
 		{metricname.WindowsWrong, "value", "wrong window results"},
@@ -229,8 +229,8 @@ func (d difference) isInHours() bool {
 	return d.Metric == metricname.ConsumersTime || d.Metric == metricname.NodesTime
 }
 
-func differencesTable(differences []difference) *table {
-	t := &table{title: "typical run", headers: []columnHeader{{"A", 0}, {"B", 0}, {"change", 0}}}
+func differencesTable(differences []difference) *Table {
+	t := &Table{Title: "typical run", Headers: []ColumnHeader{{Text: "A"}, {Text: "B"}, {Text: "change"}}}
 	for _, d := range differences {
 		a, b := d.values()
 		change := verdictLabel(d.Row)
@@ -240,8 +240,8 @@ func differencesTable(differences []difference) *table {
 		if relative := float64(d.RelativeChange); !math.IsNaN(relative) {
 			change = format.RelativeChange(relative) + " " + change
 		}
-		t.rows = append(t.rows, tableRow{
-			name: d.title, style: comparisonRowStyle(d.Row), cells: []string{a, b, change},
+		t.Rows = append(t.Rows, TableRow{
+			Name: d.title, Style: comparisonRowStyle(d.Row), Cells: []string{a, b, change},
 		})
 	}
 	return t
@@ -250,23 +250,24 @@ func differencesTable(differences []difference) *table {
 // comparisonVerdict returns the outcome of --fail-on-regression if it was requested, and otherwise
 // which result meets the objectives or is better, and its trade-off.
 // The losses of both results follow.
-func comparisonVerdict(c *compare.Comparison) verdict {
+// notesTooFewRuns is true if the details state that more runs are needed.
+func comparisonVerdict(c *compare.Comparison) (_ Verdict, notesTooFewRuns bool) {
 	losses := slices.Concat(describeAvailabilityComparison(c), describeSilentLossComparison(c))
 	if g := c.RegressionCheck; g != nil {
-		v := verdictFromText(g.Message, regressionCheckStyle(g.Verdict))
+		v := VerdictFromText(g.Message, regressionCheckStyle(g.Verdict))
 		if differences, _ := notableDifferences(c); len(differences) == 0 {
 			var sentences []string
-			sentences, v.notesTooFewRuns = describeLackOfDifferences(c)
-			v.details = joinNonEmpty(append([]string{v.details}, sentences...), " ")
+			sentences, notesTooFewRuns = describeLackOfDifferences(c)
+			v.Details = JoinNonEmpty(append([]string{v.Details}, sentences...), " ")
 		}
-		v.label = string(g.Verdict)
-		v.details = joinNonEmpty(slices.Concat([]string{v.details}, losses, describeComparedCoverage(c)), " ")
-		return v
+		v.Label = string(g.Verdict)
+		v.Details = JoinNonEmpty(slices.Concat([]string{v.Details}, losses, describeComparedCoverage(c)), " ")
+		return v, notesTooFewRuns
 	}
-	s := styleSuccess
+	s := StyleSuccess
 	sentences, notesTooFewRuns := describeObjectiveWinner(c)
 	if sentences == nil {
-		s = styleNormal
+		s = StyleNormal
 		sentences, notesTooFewRuns = describeBetterResult(c)
 	}
 	hasAcksZeroLoss := slices.ContainsFunc(c.Rows, func(r compare.Row) bool {
@@ -281,7 +282,7 @@ func comparisonVerdict(c *compare.Comparison) verdict {
 	}
 	details := strings.Join(slices.Concat(sentences[1:], describeTotalLossEvidence(c), losses,
 		describeComparedCoverage(c)), " ")
-	return verdict{headline: sentences[0], details: details, style: s, notesTooFewRuns: notesTooFewRuns}
+	return Verdict{Headline: sentences[0], Details: details, Style: s}, notesTooFewRuns
 }
 
 // describeComparedCoverage states which failures the yearly results among A and B cover.
@@ -418,7 +419,7 @@ func leadingDifferences(c *compare.Comparison) []difference {
 		all = append(all, slices.DeleteFunc(keyRows(c), func(d difference) bool {
 			return !(d.EstimateA.Value > 0 || d.EstimateB.Value > 0) || (len(all) == 1 && d.title == all[0].title)
 		})...)
-		return all[:min(len(all), maxKeyFigures)]
+		return all[:min(len(all), MaxKeyFigures)]
 	}
 	var first []difference
 	for i, d := range all {
@@ -427,22 +428,22 @@ func leadingDifferences(c *compare.Comparison) []difference {
 		}
 	}
 	for _, d := range all {
-		if !slices.Contains(first, d) && len(first) < maxKeyFigures {
+		if !slices.Contains(first, d) && len(first) < MaxKeyFigures {
 			first = append(first, d)
 		}
 	}
 	return first
 }
 
-func comparisonKeyFigures(differences []difference) (figures []keyFigure) {
+func comparisonKeyFigures(differences []difference) (figures []KeyFigure) {
 	for _, d := range differences {
 		a, b := d.values()
-		f := keyFigure{label: capitalizeWords(d.title), value: a + " → " + b, note: "A → B: about the same"}
+		f := KeyFigure{Label: CapitalizeWords(d.title), Value: a + " → " + b, Note: "A → B: about the same"}
 		if isNotableDifference(d.Row) {
-			f.note = "A → B: " + verdictLabel(d.Row)
-			f.style = comparisonRowStyle(d.Row)
+			f.Note = "A → B: " + verdictLabel(d.Row)
+			f.Style = comparisonRowStyle(d.Row)
 		} else if d.isUnconfirmed() {
-			f.note = "A → B: unconfirmed"
+			f.Note = "A → B: unconfirmed"
 		}
 		figures = append(figures, f)
 	}

@@ -25,12 +25,12 @@ func dayCharts(set *result.Set) []*plot.Figure {
 }
 
 // styleOfObjectives returns the style of the worst verdict on a metric of source, which is set or its yearly result. It
-// returns styleNormal if the metric has no objective.
-func styleOfObjectives(set, source *result.Set, metric string) style {
+// returns StyleNormal if the metric has no objective.
+func styleOfObjectives(set, source *result.Set, metric string) Style {
 	for _, o := range objectivesByUrgency(set.Objectives) {
 		if from, name := set.Source(o.Metric); from == source && name == metric {
 			return verdictStyle(o.Verdict)
 		}
 	}
-	return styleNormal
+	return StyleNormal
 }

@@ -38,7 +38,7 @@ func TestOverloadIsReportedAsLossAndNotAsOutage(t *testing.T) {
 		{Expression: "max(lag.time) < 60 s", Metric: "lag.time", Verdict: result.Fail},
 	}
 	messages.Check(t, "writes", summaryText(summarizeWriteStalls(set)))
-	messages.Check(t, "headline", resultVerdict(set, collectFindings(set)).headline)
+	messages.Check(t, "headline", resultVerdict(set, collectFindings(set)).Headline)
 }
 
 // The time series has the peak between 300 s and 600 s, and the end of the backlog between 600 s and 900 s.

@@ -13,14 +13,14 @@ import (
 )
 
 // exactSection shows the figures of the flow and batch models side by side, for each window of `run --exact`.
-func exactSection(set *result.Set) section {
-	s := section{id: "exact", title: "Flow and batch models around each fault"}
+func exactSection(set *result.Set) Section {
+	s := Section{ID: "exact", Title: "Flow and batch models around each fault"}
 	if set.Exact == nil || (len(set.Exact) == 0 && hasAutomaticWindows(set)) {
 		return s
 	}
 	if hasAutomaticWindows(set) {
-		s.visibility = inFullOutputAndPages
-		s.isCollapsed = true
+		s.Visibility = InFullOutputAndPages
+		s.IsCollapsed = true
 	}
 	var windows [][]result.ExactWindow // the entries of the faults that share each window
 	for i := range set.Exact {
@@ -33,12 +33,12 @@ func exactSection(set *result.Set) section {
 	if len(set.About.Random) > 0 {
 		conclusion += " Random faults have no windows of their own; to compare one, schedule it with the key at."
 	}
-	s.blocks = append(s.blocks, plainParagraph(conclusion))
+	s.Blocks = append(s.Blocks, PlainParagraph(conclusion))
 	for _, entries := range windows {
-		s.blocks = append(s.blocks, section{blocks: exactWindowBlocks(set, entries)})
+		s.Blocks = append(s.Blocks, Section{Blocks: exactWindowBlocks(set, entries)})
 	}
 	if slices.ContainsFunc(set.Exact, func(w result.ExactWindow) bool { return w.Skipped == nil }) {
-		s.blocks = append(s.blocks, section{blocks: []block{faintParagraph("Similar figures are within a factor of " +
+		s.Blocks = append(s.Blocks, Section{Blocks: []Block{FaintParagraph("Similar figures are within a factor of " +
 			format.Number(result.ExactFactor) + ", or apart by a trivial amount, such as less than a second of lag. " +
 			"Noise is a difference within two standard errors.")}})
 	}
@@ -77,7 +77,7 @@ func describeBatchCheck(set *result.Set) string {
 	if slices.ContainsFunc(set.Exact, func(w result.ExactWindow) bool { return w.IsCoarse }) {
 		text += " (partly only lags and stalls)"
 	}
-	text += prefixIfAny(", but not ", format.List(unchecked)) + "."
+	text += PrefixIfAny(", but not ", format.List(unchecked)) + "."
 
 	isScaledLoss := func(f result.BatchFigure) bool { return f.AtPeak > 0 && strings.HasPrefix(f.Metric, "records.") }
 	if slices.ContainsFunc(set.BatchCheck.Figures, isScaledLoss) {
@@ -164,7 +164,7 @@ func describeExactConclusion(windows [][]result.ExactWindow) string {
 }
 
 // exactWindowBlocks returns the faults, figures and notes of one window.
-func exactWindowBlocks(set *result.Set, entries []result.ExactWindow) (blocks []block) {
+func exactWindowBlocks(set *result.Set, entries []result.ExactWindow) (blocks []Block) {
 	for i := range entries {
 		e := &entries[i]
 		label := fmt.Sprintf("Fault %d: ", e.Fault)
@@ -176,46 +176,46 @@ func exactWindowBlocks(set *result.Set, entries []result.ExactWindow) (blocks []
 		} else if slices.ContainsFunc(set.Exact, isItsEnd) {
 			label = fmt.Sprintf("Start of fault %d: ", e.Fault)
 		}
-		blocks = append(blocks, paragraph{label, styleBold, e.Words})
+		blocks = append(blocks, Paragraph{label, StyleBold, e.Words})
 	}
 	w := &entries[0]
 	from, to := w.Span()
 	period := formatTimestamp(from, set.About.Clock()) + " to " + formatTimestamp(to, set.About.Clock())
 	if w.Skipped != nil {
-		return append(blocks, paragraph{"Not simulated: ", styleWarning, period + ". " + w.Skipped.Words})
+		return append(blocks, Paragraph{"Not simulated: ", StyleWarning, period + ". " + w.Skipped.Words})
 	}
-	t := &table{title: period, headers: []columnHeader{{"flow", 0}, {"batch", 0}, {"batch is", 0}}}
+	t := &Table{Title: period, Headers: []ColumnHeader{{"flow", 0}, {"batch", 0}, {"batch is", 0}}}
 	for i := range scenario.Metrics {
 		m := &scenario.Metrics[i]
 		f, found := w.Metrics[m.Name]
 		isZero := m.Kind == scenario.CountMetric && !(f.Flow > 0) && !(f.Batch > 0) &&
 			f.Outcome != result.ExactNotReproduced
 		if found && (!isZero || m.Name == metricname.RecordsLostAcked) {
-			t.rows = append(t.rows, exactRow(m, f))
+			t.Rows = append(t.Rows, exactRow(m, f))
 		}
 	}
-	if len(t.rows) == 0 && w.IsCoarse {
-		return append(blocks, plainParagraph(period+": no delay reaches 5 s in the batch model."))
+	if len(t.Rows) == 0 && w.IsCoarse {
+		return append(blocks, PlainParagraph(period+": no delay reaches 5 s in the batch model."))
 	}
-	return append(blocks, t, faintParagraph(describeExactNotes(w)))
+	return append(blocks, t, FaintParagraph(describeExactNotes(w)))
 }
 
-func exactRow(m *scenario.Metric, f result.ExactFigures) tableRow {
-	row := tableRow{name: m.Name + prefixIfAny(" ", f.Statistic)}
+func exactRow(m *scenario.Metric, f result.ExactFigures) TableRow {
+	row := TableRow{Name: m.Name + PrefixIfAny(" ", f.Statistic)}
 	comparison := ""
 	switch f.Outcome {
 	case result.ExactAgrees:
 		comparison = "similar"
 	case result.ExactDiffers:
 		comparison = describeExactRatio(f)
-		row.style = styleWarning
+		row.Style = StyleWarning
 	case result.ExactWithinNoise:
 		comparison = describeExactRatio(f) + " (noise)"
 	case result.ExactNotReproduced:
 		comparison = "not reproduced"
 	case result.ExactNotComputed:
 	}
-	row.cells = []string{
+	row.Cells = []string{
 		format.ApproximateQuantity(float64(f.Flow), m.Unit),
 		format.ApproximateQuantity(float64(f.Batch), m.Unit),
 		comparison,

@@ -21,12 +21,12 @@ func TestStoredExactWindowsAreRenderedAndWrittenAgain(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := &document{sections: []section{exactSection(set)}}
+	d := &Document{Sections: []Section{exactSection(set)}}
 	var written, terminal, markdown, page strings.Builder
 	for _, err := range []error{
 		set.WriteJSON(&written),
-		d.writeTerminal(&terminal, TerminalOptions{}),
-		d.writeMarkdown(&markdown),
+		d.WriteTerminal(&terminal, TerminalOptions{}),
+		d.WriteMarkdown(&markdown),
 		WriteHTML(&page, set),
 	} {
 		if err != nil {

@@ -20,28 +20,28 @@ func ExplanationText(width int, entries ...explain.Entry) (text []byte) {
 	return text
 }
 
-func entrySections(entry explain.Entry) []section {
-	var head section
+func entrySections(entry explain.Entry) []Section {
+	var head Section
 	for _, line := range entry.Lines {
 		head.AddUnwrappedText(line)
 	}
 	e := entry.Explanation
 	if e == nil {
-		return []section{head}
+		return []Section{head}
 	}
-	head.blocks = append(head.blocks, explanationParagraph("", 0, e.Title))
+	head.Blocks = append(head.Blocks, explanationParagraph("", 0, e.Title))
 	if e.Why != "" {
-		head.blocks = append(head.blocks, explanationParagraph("Root cause: ", 2, e.Why))
+		head.Blocks = append(head.Blocks, explanationParagraph("Root cause: ", 2, e.Why))
 	}
-	return slices.Concat([]section{head}, explainedStepSections(e), []section{explainedBehaviorSection(e)},
+	return slices.Concat([]Section{head}, explainedStepSections(e), []Section{explainedBehaviorSection(e)},
 		explainedFixSections(e.Fixes))
 }
 
 // explainedStepSections returns the introduction to the timeline of an explanation, and its steps.
-func explainedStepSections(e *explain.Explanation) []section {
-	var intro, steps section
+func explainedStepSections(e *explain.Explanation) []Section {
+	var intro, steps Section
 	if e.TimelineIntro != "" {
-		intro.blocks = []block{explanationParagraph("", 0, e.TimelineIntro)}
+		intro.Blocks = []Block{explanationParagraph("", 0, e.TimelineIntro)}
 	}
 	columns := 0
 	for i := range e.Steps {
@@ -49,15 +49,15 @@ func explainedStepSections(e *explain.Explanation) []section {
 	}
 	for i := range e.Steps {
 		prefix := fmt.Sprintf("  %*s  ", columns, e.FormatTimestamp(e.Steps[i].At))
-		steps.blocks = append(steps.blocks, explanationParagraph(prefix, columns+4, e.Steps[i].Description))
+		steps.Blocks = append(steps.Blocks, explanationParagraph(prefix, columns+4, e.Steps[i].Description))
 	}
-	return []section{intro, steps}
+	return []Section{intro, steps}
 }
 
-func explainedBehaviorSection(e *explain.Explanation) section {
+func explainedBehaviorSection(e *explain.Explanation) Section {
 	s := NewSection("Why")
 	for _, b := range e.Behaviors() {
-		s.blocks = append(s.blocks,
+		s.Blocks = append(s.Blocks,
 			explanationParagraph("  - ", 4, b.Description),
 			explanationParagraph("    ", 4, "("+b.Source+")"))
 	}
@@ -65,14 +65,14 @@ func explainedBehaviorSection(e *explain.Explanation) section {
 }
 
 // explainedFixSections lists fixes under their headings, with the flags that apply them.
-func explainedFixSections(fixes []result.Fix) (sections []section) {
+func explainedFixSections(fixes []result.Fix) (sections []Section) {
 	for i := range fixes {
 		fix := &fixes[i]
 		if i == 0 || headingOf(fix) != headingOf(&fixes[i-1]) {
 			sections = append(sections, NewSection(headingOf(fix)))
 		}
 		s := &sections[len(sections)-1]
-		s.blocks = append(s.blocks,
+		s.Blocks = append(s.Blocks,
 			explanationParagraph("  - ", 4, fix.Setting),
 			explanationParagraph("    Trade-off: ", 4, fix.TradeOff))
 		prefix := "    Try:   "

@@ -13,9 +13,9 @@ import (
 // maxSummaryFaults is the number of injected faults that the summary of a report lists.
 const maxSummaryFaults = 3
 
-// describeFaults returns the faults that a scenario injects, as a semicolon-separated list. It starts with
+// DescribeFaults returns the faults that a scenario injects, as a semicolon-separated list. It starts with
 // the scheduled faults that have the given indexes.
-func describeFaults(about *result.About, first ...int) string {
+func DescribeFaults(about *result.About, first ...int) string {
 	var leading, all []string
 	rackNoun := about.RackNoun()
 	for _, text := range about.Random {

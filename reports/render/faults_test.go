@@ -14,7 +14,7 @@ func TestFaultsThatMatterAreListedFirst(t *testing.T) {
 	for _, name := range []string{"first", "second", "third", "decisive"} {
 		set.About.Faults = append(set.About.Faults, result.Fault{At: time.Second, Until: result.NoEndTime, Words: name})
 	}
-	if text := summarizeFaults(set)[0].text; !strings.HasPrefix(text, set.About.Faults[3].Describe()+" at") ||
+	if text := summarizeFaults(set)[0].Text; !strings.HasPrefix(text, set.About.Faults[3].Describe()+" at") ||
 		!strings.Contains(text, "first") {
 		t.Errorf("the faults are listed as %q", text)
 	}

@@ -23,7 +23,7 @@ type finding struct {
 	remedy               string   // the end of nextSentence, if that is advice
 	metrics              []string // unlabelled names of the metrics whose objectives the finding explains
 	labels               string   // labels of the metric that the clause reports, such as "{group=billing}"
-	style                style
+	style                Style
 	isAboutLoss          bool
 	isAboutOfflineTopics bool
 	isAboutWindows       bool
@@ -31,7 +31,7 @@ type finding struct {
 	hasOutcomeLine       bool // whether a short report has a line with the same facts
 	isOnlyForHeadline    bool // whether the verdict omits the finding unless it is the answer
 	isOfFurtherAnalysis  bool // whether the finding is about the year or the worst case beside the result
-	figures              []keyFigure
+	figures              []KeyFigure
 	// whether the second figure also precedes those of other findings
 	hasTwoMainFigures bool
 	chart             chartBuilder // builds the chart that shows the outcome; may be nil
@@ -47,12 +47,12 @@ func (f *finding) explains(o result.ObjectiveResult) bool {
 func (f *finding) colourFigures(verdicts []result.ObjectiveResult) {
 	verdicts = objectivesByUrgency(verdicts)
 	if i := slices.IndexFunc(verdicts, f.explains); i >= 0 && len(f.figures) > 0 {
-		f.figures[0].style = verdictStyle(verdicts[i].Verdict)
+		f.figures[0].Style = verdictStyle(verdicts[i].Verdict)
 	}
 }
 
 // mainFigures returns the key figures that precede the further figures of all findings.
-func (f *finding) mainFigures() []keyFigure {
+func (f *finding) mainFigures() []KeyFigure {
 	if len(f.figures) == 0 {
 		return nil
 	}
@@ -78,7 +78,7 @@ func collectFindings(set *result.Set) []finding {
 		f.colourFigures(set.Objectives)
 		if slices.ContainsFunc(failed, f.explains) {
 			f.isMinor = false
-			f.style = styleError
+			f.style = StyleError
 			first = append(first, f)
 		} else {
 			rest = append(rest, f)
@@ -108,8 +108,8 @@ func leadWithSkippedRecords(all []finding) {
 
 // lossFindings returns a finding for each kind of record loss that occurred.
 func lossFindings(set *result.Set) (all []finding) {
-	for _, kind := range recordLossKinds {
-		m, found := set.Metric(kind.metricName)
+	for _, kind := range RecordLossKinds {
+		m, found := set.Metric(kind.MetricName)
 		if !found || !(m.Mean > 0) {
 			continue
 		}
@@ -124,28 +124,28 @@ func lossFindings(set *result.Set) (all []finding) {
 			runs = fmt.Sprintf(" in %d of %d runs", countNonZeroRuns(m), set.Replications)
 			worstRunNote = fmt.Sprintf("in the worst of %d runs", set.Replications)
 		}
-		topics := formatTopicNames(set, set.TopicsWithLoss(kind.metricName))
+		topics := formatTopicNames(set, set.TopicsWithLoss(kind.MetricName))
 		f := finding{
-			clause:         kind.clause(qualifier, count) + prefixIfAny(" on ", topics) + runs,
-			style:          styleError,
+			clause:         kind.clause(qualifier, count) + PrefixIfAny(" on ", topics) + runs,
+			style:          StyleError,
 			isAboutLoss:    true,
 			hasOutcomeLine: true,
 			metrics: []string{
-				kind.metricName,
+				kind.MetricName,
 				metricname.DurabilityEndToEnd,
 				metricname.DurabilityEndToEndNines,
 			},
-			figures: []keyFigure{
+			figures: []KeyFigure{
 				{
-					kind.title,
+					kind.Title,
 					format.ApproximateQuantity(count, "records"),
 					cmp.Or(worstRunNote, topics, strings.TrimSpace(perRunSuffix(set))),
-					styleNormal,
+					StyleNormal,
 				},
 			},
 			chart: plot.WritesLeadChart,
 		}
-		switch kind.metricName {
+		switch kind.MetricName {
 		case metricname.RecordsLostAcked:
 			f.metrics = append(f.metrics, metricname.DurabilityAcked, metricname.DurabilityAckedNines,
 				metricname.LossProbability)
@@ -162,7 +162,7 @@ func lossFindings(set *result.Set) (all []finding) {
 		if !set.HasWarning(diag.BrokersOverloaded) {
 			clause = "catch-up traffic or reads from disk overload the brokers"
 		}
-		all = append(all, finding{clause: clause, style: styleError, chart: plot.WritesLeadChart})
+		all = append(all, finding{clause: clause, style: StyleError, chart: plot.WritesLeadChart})
 	}
 	return all
 }
@@ -173,7 +173,7 @@ func riskFindings(set *result.Set) []finding {
 	if set.MeanOrZero(metricname.RecordsLostAcked) > 0 {
 		return nil
 	}
-	f := finding{style: styleWarning, isAboutLoss: true, chart: plot.WritesLeadChart}
+	f := finding{style: StyleWarning, isAboutLoss: true, chart: plot.WritesLeadChart}
 	switch truncated := set.MeanOrZero(metricname.RecordsTruncated); {
 	case truncated > 0:
 		value := format.ApproximateQuantity(truncated, "records")
@@ -189,9 +189,9 @@ func riskFindings(set *result.Set) []finding {
 		}
 		f.hasOutcomeLine = true
 		f.metrics = []string{metricname.RecordsTruncated, metricname.DurabilityStored, metricname.DurabilityStoredNines}
-		f.figures = []keyFigure{{
+		f.figures = []KeyFigure{{
 			title, value,
-			"after they were read", styleNormal,
+			"after they were read", StyleNormal,
 		}}
 	case set.MaxOrZero(metricname.LossBoundAcked) > 0 && !guarantee.LacksOnlyELR(set):
 		atRisk, topics, isFromAcksOne := guarantee.RecordsAtRisk(set)
@@ -204,14 +204,14 @@ func riskFindings(set *result.Set) []finding {
 			remedy = " Full disks can stop every replica of a partition, which leaves its records unreadable."
 		}
 		value := format.UpperBound(atRisk, "records")
-		f.clause = clause + prefixIfAny(" on ", formatTopicNames(set, topics))
+		f.clause = clause + PrefixIfAny(" on ", formatTopicNames(set, topics))
 		f.nextSentence = "That did not happen" + cmp.Or(runCountSuffix(set), " in this run") +
 			", but in the worst case " + value + " records could be lost." + remedy
 		f.remedy = strings.TrimSpace(remedy)
 		f.metrics = []string{metricname.LossBoundAcked}
-		f.figures = []keyFigure{{
+		f.figures = []KeyFigure{{
 			"Records at risk", value,
-			"none lost" + runCountSuffix(set), styleNormal,
+			"none lost" + runCountSuffix(set), StyleNormal,
 		}}
 	default:
 		return nil
@@ -226,14 +226,14 @@ func requestFindings(set *result.Set) []finding {
 	}
 	share := format.ApproximateQuantity(unanswered/set.MeanOrZero(metricname.RequestsTotal), "ratio")
 	return []finding{{
-		clause: share + " of requests fail or are dropped", style: styleError, chart: plot.RequestsLeadChart,
+		clause: share + " of requests fail or are dropped", style: StyleError, chart: plot.RequestsLeadChart,
 		metrics: []string{metricname.RequestsAvailability, metricname.RequestsDropped, metricname.RequestsFailed},
-		figures: []keyFigure{
+		figures: []KeyFigure{
 			{
 				"Unanswered requests",
 				share,
 				"about " + format.ApproximateQuantity(unanswered, "records") + perRunSuffix(set),
-				styleNormal,
+				StyleNormal,
 			},
 		},
 	}}
@@ -246,8 +246,8 @@ func operationFindings(set *result.Set) (all []finding) {
 		all = append(all, finding{
 			clause:  "a full disk stops a broker " + after + " into the run" + observedRunsSuffix(set, m),
 			metrics: []string{m.Name, metricname.DiskUsed},
-			style:   styleError,
-			figures: []keyFigure{{label: "First disk full after", value: after}},
+			style:   StyleError,
+			figures: []KeyFigure{{Label: "First disk full after", Value: after}},
 			chart:   plot.WritesLeadChart,
 		})
 	}
@@ -261,12 +261,12 @@ func operationFindings(set *result.Set) (all []finding) {
 		case found && !math.IsNaN(m.Mean):
 			duration := format.ApproximateQuantity(m.Mean, "s")
 			f.clause = "the " + op.name + " takes " + duration + observedRunsSuffix(set, m)
-			f.figures = []keyFigure{{label: format.Capitalize(op.name), value: duration}}
+			f.figures = []KeyFigure{{Label: format.Capitalize(op.name), Value: duration}}
 		case isOperationUnfinished(set, op.metric):
 			f.clause = "the " + op.name + " does not finish within " +
 				format.ApproximateQuantity(set.About.Duration.Seconds(), "s")
-			f.style = styleWarning
-			f.figures = []keyFigure{{label: format.Capitalize(op.name), value: "unfinished"}}
+			f.style = StyleWarning
+			f.figures = []KeyFigure{{Label: format.Capitalize(op.name), Value: "unfinished"}}
 		default:
 			continue
 		}
@@ -284,9 +284,9 @@ func delayFindings(set *result.Set) (all []finding) {
 		value := format.ApproximateQuantity(stall, "s")
 		topics := formatTopicNames(set, set.StalledTopics())
 		all = append(all, finding{
-			clause:  "writes" + prefixIfAny(" to ", topics) + " stall for up to " + value,
-			metrics: []string{metricname.ProduceStall}, style: styleWarning, hasOutcomeLine: true,
-			figures: []keyFigure{{"Longest write stall", value, topics, styleNormal}}, chart: plot.WritesLeadChart,
+			clause:  "writes" + PrefixIfAny(" to ", topics) + " stall for up to " + value,
+			metrics: []string{metricname.ProduceStall}, style: StyleWarning, hasOutcomeLine: true,
+			figures: []KeyFigure{{"Longest write stall", value, topics, StyleNormal}}, chart: plot.WritesLeadChart,
 		})
 	}
 	label := reportedLagLabel(set)
@@ -321,26 +321,26 @@ func lagFinding(set *result.Set, label string) finding {
 	when := peakLagTimeSuffix(set, label)
 	group, _ := result.LabelValue(label, "group")
 	f := finding{
-		clause:  "consumer lag" + prefixIfAny(" of group ", group) + " peaks at " + value,
-		metrics: []string{metricname.LagTime}, labels: label, style: styleWarning,
+		clause:  "consumer lag" + PrefixIfAny(" of group ", group) + " peaks at " + value,
+		metrics: []string{metricname.LagTime}, labels: label, style: StyleWarning,
 		hasOutcomeLine: label == mostLaggingGroupLabel(set),
-		figures: []keyFigure{
-			{"Peak consumer lag", value, strings.TrimSpace(prefixIfAny("group ", group) + when), styleNormal},
+		figures: []KeyFigure{
+			{"Peak consumer lag", value, strings.TrimSpace(PrefixIfAny("group ", group) + when), StyleNormal},
 		},
 	}
 	if at, found := catchUpTime(set, label); found {
-		f.figures = append(f.figures, keyFigure{
-			label: "Caught up at", value: set.About.Clock().Format(at), note: prefixIfAny("group ", group),
+		f.figures = append(f.figures, KeyFigure{
+			Label: "Caught up at", Value: set.About.Clock().Format(at), Note: PrefixIfAny("group ", group),
 		})
 	} else if drain := set.MaxOrZero(metricname.LagDrain + label); drain >= minNoticeableSeconds &&
 		!plot.IsStranded(set, label) {
-		f.figures = append(f.figures, keyFigure{
-			label: "Time to catch up", value: format.ApproximateQuantity(drain, "s"), note: "from the largest backlog",
+		f.figures = append(f.figures, KeyFigure{
+			Label: "Time to catch up", Value: format.ApproximateQuantity(drain, "s"), Note: "from the largest backlog",
 		})
 	}
 	if backlog := set.MaxOrZero(metricname.LagRecords + label); backlog > 0 {
-		f.figures = append(f.figures, keyFigure{
-			label: "Largest backlog", value: format.ApproximateQuantity(backlog, "records"), note: "records",
+		f.figures = append(f.figures, KeyFigure{
+			Label: "Largest backlog", Value: format.ApproximateQuantity(backlog, "records"), Note: "records",
 		})
 	}
 	// If the samples miss the peak, a chart of the writes shows a fault better.
@@ -363,9 +363,9 @@ func duplicateFindings(set *result.Set) (all []finding) {
 				clause:         "about " + value + " records are " + d.verb + " twice",
 				metrics:        []string{d.metric},
 				hasOutcomeLine: true,
-				style:          styleWarning,
-				figures: []keyFigure{
-					{label: "Records " + d.verb + " twice", value: value, note: strings.TrimSpace(perRunSuffix(set))},
+				style:          StyleWarning,
+				figures: []KeyFigure{
+					{Label: "Records " + d.verb + " twice", Value: value, Note: strings.TrimSpace(perRunSuffix(set))},
 				},
 			})
 		}
@@ -375,26 +375,26 @@ func duplicateFindings(set *result.Set) (all []finding) {
 
 // resultKeyFigures returns the key figures of a result: a failed objective that no finding explains,
 // the main figure of each finding, their further figures, and general figures to fill the row.
-func resultKeyFigures(set *result.Set, findings []finding) []keyFigure {
+func resultKeyFigures(set *result.Set, findings []finding) []KeyFigure {
 	main := unexplainedObjectiveFigures(set, findings)
-	var further []keyFigure
+	var further []KeyFigure
 	for i := range findings {
 		first := findings[i].mainFigures()
 		main = append(main, first...)
 		further = append(further, findings[i].figures[len(first):]...)
 	}
 	all := slices.Concat(main, further, generalKeyFigures(set, findings))
-	return all[:min(len(all), maxKeyFigures)]
+	return all[:min(len(all), MaxKeyFigures)]
 }
 
 // unexplainedObjectiveFigures returns the observed values of up to two failed objectives that no finding explains.
-func unexplainedObjectiveFigures(set *result.Set, findings []finding) (figures []keyFigure) {
+func unexplainedObjectiveFigures(set *result.Set, findings []finding) (figures []KeyFigure) {
 	for _, o := range objectivesWithVerdict(set, result.Fail) {
 		isExplained := slices.ContainsFunc(findings, func(f finding) bool { return f.explains(o) })
 		statistic, condition := splitObjective(o.Expression)
 		if !isExplained && !math.IsNaN(o.Observed) && len(figures) < 2 {
-			note := joinNonEmpty([]string{describePeriodOfNines(set, &o), "objective: " + condition}, "; ")
-			figures = append(figures, keyFigure{statistic, formatObserved(&o), note, styleError})
+			note := JoinNonEmpty([]string{describePeriodOfNines(set, &o), "objective: " + condition}, "; ")
+			figures = append(figures, KeyFigure{statistic, FormatObserved(&o), note, StyleError})
 		}
 	}
 	return figures
@@ -404,20 +404,20 @@ func unexplainedObjectiveFigures(set *result.Set, findings []finding) (figures [
 const noLossLabel = "Records lost"
 
 // generalKeyFigures returns figures that are of interest in any result, unless a finding has them.
-func generalKeyFigures(set *result.Set, findings []finding) (all []keyFigure) {
+func generalKeyFigures(set *result.Set, findings []finding) (all []KeyFigure) {
 	if set.Years != nil {
 		return nil
 	}
 	if hours := formatAutoscaledHours(set); hours != "" {
-		all = append(all, keyFigure{label: format.Capitalize(set.ConsumerHoursUnit()), value: hours})
+		all = append(all, KeyFigure{Label: format.Capitalize(set.ConsumerHoursUnit()), Value: hours})
 	}
 	hasLoss := slices.ContainsFunc(findings, func(f finding) bool { return f.isAboutLoss })
 	generated := set.MeanOrZero(metricname.RecordsGenerated)
 	if generated > 0 && !hasLoss && !set.HasUnsimulatedOverload() {
-		all = append(all, keyFigure{
-			label: noLossLabel,
-			value: "0",
-			note:  "of " + format.ApproximateQuantity(generated, "records") + perRunSuffix(set),
+		all = append(all, KeyFigure{
+			Label: noLossLabel,
+			Value: "0",
+			Note:  "of " + format.ApproximateQuantity(generated, "records") + perRunSuffix(set),
 		})
 	}
 	for _, q := range []struct{ metric, label string }{
@@ -426,15 +426,15 @@ func generalKeyFigures(set *result.Set, findings []finding) (all []keyFigure) {
 		{metricname.DeliveryLatency, "End-to-end latency"},
 	} {
 		if m, found := set.Metric(q.metric); found && !math.IsNaN(storedQuantile(m, 0.99)) {
-			all = append(all, keyFigure{
-				label: q.label,
-				value: format.ApproximateQuantity(storedQuantile(m, 0.99), "s"),
-				note:  "99th percentile",
+			all = append(all, KeyFigure{
+				Label: q.label,
+				Value: format.ApproximateQuantity(storedQuantile(m, 0.99), "s"),
+				Note:  "99th percentile",
 			})
 		}
 	}
 	if lag := set.MaxOrZero(metricname.LagTime); lag > 0 && lag < minNoticeableSeconds {
-		all = append(all, keyFigure{label: "Peak consumer lag", value: format.ApproximateQuantity(lag, "s")})
+		all = append(all, KeyFigure{Label: "Peak consumer lag", Value: format.ApproximateQuantity(lag, "s")})
 	}
 	return all
 }

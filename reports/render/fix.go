@@ -23,12 +23,12 @@ const (
 // against a cause. Each fix is shown with its benefit, its trade-off and the command-line
 // flags that apply it. If a fix consists of several successive changes, the records that are still
 // lost and the flags of all changes are shown after the last one.
-func summarizeFixes(set *result.Set, c *result.Cause) []summaryLine {
-	var lines []summaryLine
+func summarizeFixes(set *result.Set, c *result.Cause) []SummaryLine {
+	var lines []SummaryLine
 	fixes := reportableFixes(set, c)
 	if none := c.NoFix; len(fixes) == 0 && none != nil {
 		const maxTried = 4
-		return []summaryLine{{label: fixLabel, text: describeNoFix(none, maxTried)}}
+		return []SummaryLine{{Label: fixLabel, Text: describeNoFix(none, maxTried)}}
 	}
 	for i := range fixes {
 		fix := &fixes[i]
@@ -37,25 +37,25 @@ func summarizeFixes(set *result.Set, c *result.Cause) []summaryLine {
 			// best that does not.
 			continue
 		}
-		line := summaryLine{label: fixLabel, text: fix.Headline(), style: styleSuccess}
+		line := SummaryLine{Label: fixLabel, Text: fix.Headline(), Style: StyleSuccess}
 		if i > 0 && fix.StepNumber == 1 {
-			line.text = "alternatively, " + line.text
+			line.Text = "alternatively, " + line.Text
 		}
 		remaining := describeRemainingLoss(set, fix)
 		last := lastStepIndex(fixes, i)
 		if leavesProblem(set, &fixes[last]) {
 			// All steps of a fix are needed, so they share the colour of their combined outcome.
-			line.style = styleNormal
+			line.Style = StyleNormal
 		}
 		lines = append(lines, line)
 		if fix.Improvement != "" {
-			lines = append(lines, summaryLine{effectLabel, fix.Improvement, line.style})
+			lines = append(lines, SummaryLine{Label: effectLabel, Text: fix.Improvement, Style: line.Style})
 		}
 		isLast := i == last
 		if isLast && remaining != "" {
-			lines = append(lines, summaryLine{remainingLossLabel, remaining, styleError})
+			lines = append(lines, SummaryLine{Label: remainingLossLabel, Text: remaining, Style: StyleError})
 		}
-		lines = append(lines, summaryLine{label: tradeOffLabel, text: fix.TradeOff})
+		lines = append(lines, SummaryLine{Label: tradeOffLabel, Text: fix.TradeOff})
 		if isLast {
 			lines = append(lines, summarizeFlags(fix)...)
 		}
@@ -100,16 +100,16 @@ func lastStepIndex(fixes []result.Fix, i int) int {
 }
 
 // summarizeFlags returns a summary line for each flag of a fix. It shortens a long list of overrides.
-func summarizeFlags(fix *result.Fix) (lines []summaryLine) {
+func summarizeFlags(fix *result.Fix) (lines []SummaryLine) {
 	const maxListed, listedIfShortened = 8, 4
 	flags := fix.OverrideFlags()
 	for i, flag := range flags {
 		if i == listedIfShortened && len(fix.Overrides) > maxListed {
-			return append(lines, summaryLine{
-				text: fmt.Sprintf("and %d more flags, which the HTML, Markdown and JSON reports list", len(flags)-i),
+			return append(lines, SummaryLine{
+				Text: fmt.Sprintf("and %d more flags, which the HTML, Markdown and JSON reports list", len(flags)-i),
 			})
 		}
-		lines = append(lines, summaryLine{label: suggestedFlagLabel, text: flag})
+		lines = append(lines, SummaryLine{Label: SuggestedFlagLabel, Text: flag})
 	}
 	return lines
 }
@@ -131,13 +131,13 @@ func describeRemainingLoss(set *result.Set, fix *result.Fix) string {
 		return ""
 	}
 	var all []string
-	for _, kind := range recordLossKinds {
+	for _, kind := range RecordLossKinds {
 		for _, loss := range fix.Effect.RemainingLosses {
-			if loss.Metric != kind.metricName {
+			if loss.Metric != kind.MetricName {
 				continue
 			}
 			text := formatLossPerRun(set, float64(loss.MeanRecordsPerRun), kind.singularDescription,
-				kind.pluralDescription)
+				kind.PluralDescription)
 			// The verdict has the longer lists.
 			if topics := formatTopicNames(set, loss.Topics); topics != "" && len(loss.Topics) <= 3 {
 				text += ", in " + topics

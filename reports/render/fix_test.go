@@ -36,11 +36,11 @@ func TestRemainingLossIsShownAfterLastFixStep(t *testing.T) {
 	}
 	var lines []string
 	for _, s := range summarizeFixes(set, set.Cause) {
-		if s.label != tradeOffLabel {
-			lines = append(lines, s.label+": "+s.text)
+		if s.Label != tradeOffLabel {
+			lines = append(lines, s.Label+": "+s.Text)
 		}
-		if highlighted := s.style == styleSuccess; highlighted != strings.HasSuffix(s.text, "third") {
-			t.Errorf("%q is highlighted: %v", s.text, highlighted)
+		if highlighted := s.Style == StyleSuccess; highlighted != strings.HasSuffix(s.Text, "third") {
+			t.Errorf("%q is highlighted: %v", s.Text, highlighted)
 		}
 	}
 	messages.Check(t, "two steps and an alternative", strings.Join(lines, "\n"))
@@ -56,7 +56,7 @@ func TestFixThatFailsAnObjectiveIsNotHighlighted(t *testing.T) {
 				},
 			},
 		}
-		if highlighted := summarizeFixes(set, set.Cause)[0].style == styleSuccess; highlighted == fails {
+		if highlighted := summarizeFixes(set, set.Cause)[0].Style == StyleSuccess; highlighted == fails {
 			t.Errorf("the objective fails: %v, and the fix is highlighted: %v", fails, highlighted)
 		}
 	}
@@ -69,7 +69,7 @@ func TestFixFlagsEndWithTheRunsThatAPassNeeds(t *testing.T) {
 			{StepNumber: 1, Overrides: []string{"a=1"}, Effect: &result.FixEffect{RunsNeeded: runs}},
 		}}}
 		lines := summarizeFixes(set, set.Cause)
-		if got := lines[len(lines)-1].text; got != want {
+		if got := lines[len(lines)-1].Text; got != want {
 			t.Errorf("%d runs needed: the last line is %q, want %q", runs, got, want)
 		}
 	}
@@ -96,8 +96,8 @@ func TestFixListsItsFlagsOnceAndShortensLongLists(t *testing.T) {
 	}}}
 	var lines []string
 	for _, s := range summarizeFixes(set, set.Cause) {
-		if s.text != "" {
-			lines = append(lines, s.text)
+		if s.Text != "" {
+			lines = append(lines, s.Text)
 		}
 	}
 	messages.Check(t, "ten flags", strings.Join(lines, " "))
@@ -113,7 +113,7 @@ func TestAllStepsOfSuccessfulFixAreHighlighted(t *testing.T) {
 	for _, step := range set.Cause.Cures {
 		isHighlighted := false
 		for _, line := range lines {
-			isHighlighted = isHighlighted || (strings.Contains(line.text, step.Setting) && line.style == styleSuccess)
+			isHighlighted = isHighlighted || (strings.Contains(line.Text, step.Setting) && line.Style == StyleSuccess)
 		}
 		if !isHighlighted {
 			t.Errorf("%q is not highlighted in %+v", step.Setting, lines)

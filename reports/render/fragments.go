@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -15,14 +14,14 @@ import (
 // If previous is not nil, each figure that has changed also shows its previous value.
 func SummaryHTML(set, previous *result.Set) string {
 	d := resultReport(set)
-	d.chart = nil
+	d.Chart = nil
 	d.leadCharts = nil
-	d.lead = nil
+	d.Lead = nil
 	set = objectives.WithDecidingFigures(set)
-	d.keyFigures = resultKeyFigures(set, collectFindings(set)) // Unlike the tables, they can show a change.
+	d.KeyFigures = resultKeyFigures(set, collectFindings(set)) // Unlike the tables, they can show a change.
 	if previous != nil {
-		d.keyFigures = addPreviousValues(d.keyFigures, set, objectives.WithDecidingFigures(previous))
-		d.verdict = leadWithOutcome(d.verdict, set, previous)
+		d.KeyFigures = addPreviousValues(d.KeyFigures, set, objectives.WithDecidingFigures(previous))
+		d.Verdict = leadWithOutcome(d.Verdict, set, previous)
 	}
 	h := &htmlWriter{headingLevel: 1}
 	d.writeFirstScreen(h)
@@ -31,9 +30,9 @@ func SummaryHTML(set, previous *result.Set) string {
 
 // leadWithOutcome returns the verdict after a change that makes a scenario meet its objectives. The headline
 // states what happens now, and the objectives come last. It returns any other verdict unchanged.
-func leadWithOutcome(v verdict, set, previous *result.Set) verdict {
+func leadWithOutcome(v Verdict, set, previous *result.Set) Verdict {
 	findings := collectFindings(set)
-	isMet := v.style == styleSuccess && len(set.Objectives) > 0 && set.HardwareGuess == nil
+	isMet := v.Style == StyleSuccess && len(set.Objectives) > 0 && set.HardwareGuess == nil
 	hasOwnHeadline := set.Years != nil || set.SurvivedFault() != "" || (len(findings) > 0 && findings[0].isAboutWindows)
 	if !isMet || hasOwnHeadline || len(objectivesWithVerdict(previous, result.Fail)) == 0 {
 		return v
@@ -51,36 +50,36 @@ func leadWithOutcome(v verdict, set, previous *result.Set) verdict {
 		sentences = append([]string{headline}, findingSentences(findings)...)
 	}
 	objectives, _ := describeUnfailedObjectives(set)
-	v.headline = sentences[0]
-	v.details = strings.Join(append(sentences[1:], objectives), " ")
+	v.Headline = sentences[0]
+	v.Details = strings.Join(append(sentences[1:], objectives), " ")
 	return v
 }
 
 // addPreviousValues returns the key figures of set as changes from previous. A kind of loss that no
 // longer occurs follows the first figure.
-func addPreviousValues(figures []keyFigure, set, previous *result.Set) []keyFigure {
-	for _, kind := range recordLossKinds {
-		isShown := slices.ContainsFunc(figures, func(f keyFigure) bool { return f.label == kind.title })
-		if !isShown && previous.MeanOrZero(kind.metricName) > 0 && set.MeanOrZero(kind.metricName) == 0 {
-			figures = slices.DeleteFunc(figures, func(f keyFigure) bool { return f.label == noLossLabel })
-			figures = slices.Insert(figures, min(1, len(figures)), keyFigure{label: kind.title, value: "0"})
+func addPreviousValues(figures []KeyFigure, set, previous *result.Set) []KeyFigure {
+	for _, kind := range RecordLossKinds {
+		isShown := slices.ContainsFunc(figures, func(f KeyFigure) bool { return f.Label == kind.Title })
+		if !isShown && previous.MeanOrZero(kind.MetricName) > 0 && set.MeanOrZero(kind.MetricName) == 0 {
+			figures = slices.DeleteFunc(figures, func(f KeyFigure) bool { return f.Label == noLossLabel })
+			figures = slices.Insert(figures, min(1, len(figures)), KeyFigure{Label: kind.Title, Value: "0"})
 		}
 	}
 	before := keyFigureValues(previous)
 	for i, f := range figures {
-		if value := before[f.label]; value != "" && value != f.value {
-			figures[i].value = value + " → " + f.value
+		if value := before[f.Label]; value != "" && value != f.Value {
+			figures[i].Value = value + " → " + f.Value
 		}
 	}
-	return figures[:min(len(figures), maxKeyFigures)]
+	return figures[:min(len(figures), MaxKeyFigures)]
 }
 
 // keyFigureValues returns a result's figures by label, including those that its report omits.
 func keyFigureValues(set *result.Set) map[string]string {
 	values := map[string]string{}
-	for _, kind := range recordLossKinds {
-		if set.MeanOrZero(kind.metricName) == 0 {
-			values[kind.title] = "0"
+	for _, kind := range RecordLossKinds {
+		if set.MeanOrZero(kind.MetricName) == 0 {
+			values[kind.Title] = "0"
 		}
 	}
 	figures := generalKeyFigures(set, nil)
@@ -88,33 +87,23 @@ func keyFigureValues(set *result.Set) map[string]string {
 		figures = append(figures, f.figures...)
 	}
 	for _, f := range figures {
-		values[f.label] = f.value
+		values[f.Label] = f.Value
 	}
 	return values
 }
 
 // DetailsHTML returns the parts of the report that SummaryHTML omits, except for the replay and the
-// text of the scenario.
-func DetailsHTML(set *result.Set, c *compare.Comparison) string {
+// text of the scenario. comparison follows the explanation, and may be empty.
+func DetailsHTML(set *result.Set, comparison Section) string {
 	d := resultReport(set)
-	sections := []section{d.caveatSection(), {id: "explanation", title: "What happened", blocks: d.lead}}
-	if c != nil {
-		v := comparisonVerdict(c)
-		sections = append(sections, section{
-			id: "comparison", title: "Previous run (A) and this run (B)", blocks: []block{
-				plainParagraph(v.headline + " " + v.details),
-				slices.Concat(summarizeChangedSettings(c), summarizeComparedObjectives(c)),
-				differencesTable(shownDifferences(c)),
-			},
-		})
-	}
+	sections := []Section{d.caveatSection(), {ID: "explanation", Title: "What happened", Blocks: d.Lead}, comparison}
 	h := &htmlWriter{headingLevel: 1}
-	for _, s := range append(sections, d.sections...) {
-		if s.id != "replay" && s.id != "worst-replay" && s.id != "scenario" {
+	for _, s := range append(sections, d.Sections...) {
+		if s.ID != "replay" && s.ID != "worst-replay" && s.ID != "scenario" {
 			s.writeHTML(h)
 		}
 	}
-	h.writeElement("footer", "faint", joinNonEmpty(d.metadata, " · "))
+	h.writeElement("footer", "faint", JoinNonEmpty(d.Metadata, " · "))
 	return h.String()
 }
 

@@ -11,10 +11,10 @@ import (
 
 // guaranteeSection states the guarantees, such as no duplicates, that the Kafka configuration gives to
 // all clients, and those that it does not give. The terminal has a summary, and pages have the full list.
-func guaranteeSection(set *result.Set) section {
+func guaranteeSection(set *result.Set) Section {
 	rackNoun := set.About.RackNoun()
 	met, unmet := summarizeGuarantees(set.Guarantees, rackNoun)
-	var summary []block
+	var summary []Block
 	if len(met) > 0 {
 		sentences := []string{"The settings guarantee that " + met[0]}
 		for _, next := range met[1:min(len(met), maxListedGuarantees)] {
@@ -24,19 +24,19 @@ func guaranteeSection(set *result.Set) section {
 		if more := len(met) - maxListedGuarantees; more > 0 {
 			text += fmt.Sprintf(" The HTML report (--report) lists %d more.", more)
 		}
-		summary = append(summary, paragraph{"", styleSuccess, text})
+		summary = append(summary, Paragraph{"", StyleSuccess, text})
 	}
 	for _, text := range unmet {
-		summary = append(summary, paragraph{"", styleWarning, text})
+		summary = append(summary, Paragraph{"", StyleWarning, text})
 	}
-	return section{
-		id:          "guarantees",
-		title:       "Guarantees of the settings",
-		visibility:  inFullOutputAndPages,
-		isCollapsed: true,
-		blocks: []block{
-			section{visibility: inTerminalOnly, blocks: summary},
-			section{visibility: inPagesOnly, blocks: guaranteeBlocks(set, rackNoun)},
+	return Section{
+		ID:          "guarantees",
+		Title:       "Guarantees of the settings",
+		Visibility:  InFullOutputAndPages,
+		IsCollapsed: true,
+		Blocks: []Block{
+			Section{Visibility: InTerminalOnly, Blocks: summary},
+			Section{Visibility: InPagesOnly, Blocks: guaranteeBlocks(set, rackNoun)},
 		},
 	}
 }
@@ -91,17 +91,17 @@ func summarizeGuarantees(all []result.Guarantee, rackNoun string) (met, unmet []
 
 // guaranteeBlocks lists each guarantee of the Kafka configuration with the settings that determine
 // it. Unmet guarantees come first.
-func guaranteeBlocks(set *result.Set, rackNoun string) []block {
-	var met, unmet bulletList
+func guaranteeBlocks(set *result.Set, rackNoun string) []Block {
+	var met, unmet BulletList
 	for i := range set.Guarantees {
 		g := &set.Guarantees[i]
 		text := format.Capitalize(g.Words) + " (" + g.DescribeSettings() + "). This applies to " + g.DescribeScope() +
 			"."
 		if _, holds := g.Summary(rackNoun); holds {
-			met = append(met, bullet{text: text})
+			met = append(met, Bullet{Text: text})
 		} else {
-			unmet = append(unmet, bullet{text, styleWarning})
+			unmet = append(unmet, Bullet{text, StyleWarning})
 		}
 	}
-	return []block{append(unmet, met...)}
+	return []Block{append(unmet, met...)}
 }

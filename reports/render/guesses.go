@@ -10,23 +10,23 @@ import (
 
 const guessedLabel = "Guessed: "
 
-// describeGuesses returns the line that names the guessed rates and processing times. It counts their owners instead if
+// DescribeGuesses returns the line that names the guessed rates and processing times. It counts their owners instead if
 // the names do not fit into one line. Its text is empty if there are no guesses.
-func describeGuesses(guesses []scenario.LoadGuess) paragraph {
+func DescribeGuesses(guesses []scenario.LoadGuess) Paragraph {
 	producers := ownersOfGuesses(guesses, scenario.GuessedRate)
 	groups := ownersOfGuesses(guesses, scenario.GuessedProcessing)
-	line := paragraph{label: guessedLabel, style: styleWarning}
+	line := Paragraph{Label: guessedLabel, Style: StyleWarning}
 	if len(guesses) == 0 {
 		return line
 	}
 
 	for _, ofProducers := range []string{format.List(producers), format.Count(len(producers), "producer")} {
 		for _, ofGroups := range []string{format.List(groups), format.Count(len(groups), "group")} {
-			line.text = joinNonEmpty([]string{
+			line.Text = JoinNonEmpty([]string{
 				describeGuessesOfKind("traffic rate", len(producers), ofProducers),
 				describeGuessesOfKind("processing time", len(groups), ofGroups),
 			}, "; ") + "."
-			if displayWidth(line.label+line.text) <= defaultWidth {
+			if displayWidth(line.Label+line.Text) <= defaultWidth {
 				return line
 			}
 		}
@@ -56,8 +56,8 @@ func ownersOfGuesses(guesses []scenario.LoadGuess, kind scenario.LoadKind) (name
 }
 
 // guessSection lists the key of each guessed rate and processing time.
-func guessSection(guesses []scenario.LoadGuess) section {
-	s := section{id: "guesses", title: "Guessed values", visibility: inFullOutputAndPages, isCollapsed: true}
+func guessSection(guesses []scenario.LoadGuess) Section {
+	s := Section{ID: "guesses", Title: "Guessed values", Visibility: InFullOutputAndPages, IsCollapsed: true}
 	if len(guesses) == 0 {
 		return s
 	}
@@ -66,13 +66,13 @@ func guessSection(guesses []scenario.LoadGuess) section {
 	for _, g := range guesses {
 		keys = append(keys, g.Path)
 	}
-	s.blocks = []block{
-		plainParagraph(strings.Join([]string{
+	s.Blocks = []Block{
+		PlainParagraph(strings.Join([]string{
 			"Counts of records and lags rest on these guesses.",
 			"A value stays a guess while its line has a `" + scenario.GuessComment + "` comment, even if you edit it.",
 			"`--set KEY=VALUE` replaces a guess too.",
 		}, " ")),
-		bullets(styleNormal, keys...),
+		Bullets(StyleNormal, keys...),
 	}
 	return s
 }

@@ -54,8 +54,8 @@ func (t indentedText) wrap(width int) string {
 	return out.String() + "\n"
 }
 
-func (t indentedText) asParagraph() paragraph {
-	return plainParagraph(strings.TrimSpace(t.prefix + strings.Join(t.words, " ")))
+func (t indentedText) asParagraph() Paragraph {
+	return PlainParagraph(strings.TrimSpace(t.prefix + strings.Join(t.words, " ")))
 }
 
 func (t indentedText) writeTerminal(out *terminalWriter) {

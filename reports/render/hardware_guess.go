@@ -2,20 +2,20 @@ package render
 
 import "github.com/kafkasim/kafkasim/models/result"
 
-// leadWithHardwareGuess replaces the verdict if the default hardware is the bottleneck. The former
+// AddHardwareGuess replaces the verdict if the default hardware is the bottleneck. The former
 // verdict follows as a paragraph. g may be nil.
-func (d *document) leadWithHardwareGuess(g *result.HardwareGuess) {
+func (d *Document) AddHardwareGuess(g *result.HardwareGuess) {
 	if g == nil {
 		return
 	}
-	former := plainParagraph(
-		joinNonEmpty([]string{"Result on the default hardware:", d.verdict.headline, d.verdict.details}, " "),
+	former := PlainParagraph(
+		JoinNonEmpty([]string{"Result on the default hardware:", d.Verdict.Headline, d.Verdict.Details}, " "),
 	)
-	d.lead = []block{former, section{blocks: d.lead}}
-	d.verdict = verdict{
-		notice:   d.verdict.notice,
-		headline: "The default hardware is the bottleneck, so the result is inconclusive.",
-		details:  g.Words,
-		style:    styleWarning,
+	d.Lead = []Block{former, Section{Blocks: d.Lead}}
+	d.Verdict = Verdict{
+		Notice:   d.Verdict.Notice,
+		Headline: "The default hardware is the bottleneck, so the result is inconclusive.",
+		Details:  g.Words,
+		Style:    StyleWarning,
 	}
 }

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/regex"
-	"github.com/kafkasim/kafkasim/reports/audit"
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -80,13 +79,13 @@ func (h *htmlWriter) writeElement(tag, class, text string) {
 	}
 }
 
-// writeHTML writes the document as a self-contained page. Its header is the first screen.
-func (d *document) writeHTML(w io.Writer) error {
+// WriteHTML writes the document as a self-contained page. Its header is the first screen.
+func (d *Document) WriteHTML(w io.Writer) error {
 	h := &htmlWriter{headingLevel: 1}
 	h.writef("<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n")
 	h.writef("<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n" +
 		"<meta name=\"color-scheme\" content=\"light dark\">\n")
-	h.writef("<title>%s · kafkasim</title>\n<style>\n", d.title)
+	h.writef("<title>%s · kafkasim</title>\n<style>\n", d.Title)
 	h.WriteString(colourVariablesCSS() + stylesheet + d.stylesheet)
 	if len(d.breakdowns) > 0 {
 		h.WriteString(breakdownStylesheet)
@@ -94,11 +93,11 @@ func (d *document) writeHTML(w io.Writer) error {
 	h.writef("</style>\n</head>\n<body>\n<header>\n")
 	d.writeFirstScreen(h)
 	h.writef("</header>\n<main>\n")
-	for _, s := range append([]section{d.caveatSection()}, d.sections...) {
+	for _, s := range append([]Section{d.caveatSection()}, d.Sections...) {
 		s.writeHTML(h)
 	}
 	h.writef("</main>\n")
-	h.writeElement("footer", "faint", joinNonEmpty(d.metadata, " · "))
+	h.writeElement("footer", "faint", JoinNonEmpty(d.Metadata, " · "))
 	h.writef("</body>\n</html>\n")
 	if _, err := io.WriteString(w, h.String()); err != nil {
 		return fmt.Errorf("writing the page: %w", err)
@@ -106,19 +105,19 @@ func (d *document) writeHTML(w io.Writer) error {
 	return nil
 }
 
-func (d *document) writeFirstScreen(h *htmlWriter) {
-	h.writef("<p class=\"subject\"><b>%s</b> %s</p>\n", d.title, d.description)
-	if d.verdict.notice != "" {
-		h.writef("<p class=\"notice\"><a href=\"#caveats\">%s</a></p>\n", withInlineCode(d.verdict.notice))
+func (d *Document) writeFirstScreen(h *htmlWriter) {
+	h.writef("<p class=\"subject\"><b>%s</b> %s</p>\n", d.Title, d.description)
+	if d.Verdict.Notice != "" {
+		h.writef("<p class=\"notice\"><a href=\"#caveats\">%s</a></p>\n", withInlineCode(d.Verdict.Notice))
 	}
-	h.writef("<div class=\"verdict %s\">\n<h1>", d.verdict.style.cssClass())
-	if d.verdict.label != "" {
-		h.writef("<span>%s:</span> ", format.Capitalize(d.verdict.label))
+	h.writef("<div class=\"verdict %s\">\n<h1>", d.Verdict.Style.cssClass())
+	if d.Verdict.Label != "" {
+		h.writef("<span>%s:</span> ", format.Capitalize(d.Verdict.Label))
 	}
-	h.writef("%s</h1>\n", breakableHeading(d.verdict.headline))
-	h.writeElement("p", "normal", d.verdict.details)
-	d.guesses.writeHTML(h)
-	h.writeElement("p", "basis", d.basis)
+	h.writef("%s</h1>\n", breakableHeading(d.Verdict.Headline))
+	h.writeElement("p", "normal", d.Verdict.Details)
+	d.Guesses.writeHTML(h)
+	h.writeElement("p", "basis", d.Basis)
 	h.writef("</div>\n")
 	if len(d.overview) > 0 {
 		h.writef("<div class=\"overview\">\n")
@@ -131,24 +130,24 @@ func (d *document) writeFirstScreen(h *htmlWriter) {
 	layout := "with-text"
 	if d.leadCharts != nil {
 		layout = "text-only"
-	} else if len(d.lead) == 0 { // A wide screen then has room for the key figures next to the chart.
+	} else if len(d.Lead) == 0 { // A wide screen then has room for the key figures next to the chart.
 		layout = "chart-only"
 	}
 	h.writef("<div class=\"lead %s\">\n<dl class=\"key-figures\">\n", layout)
-	for _, f := range d.keyFigures {
+	for _, f := range d.KeyFigures {
 		h.writef("<div class=\"%s\"><dt>%s</dt><dd><b>%s</b> %s</dd></div>\n",
-			f.style.cssClass(), breakableHeading(f.label), f.value, f.note)
+			f.Style.cssClass(), breakableHeading(f.Label), f.Value, f.Note)
 	}
 	h.writef("</dl>\n")
-	if d.chart != nil {
-		if f := d.chart(); f != nil {
+	if d.Chart != nil {
+		if f := d.Chart(); f != nil {
 			h.writeFigure(f)
 		}
 	}
-	section{blocks: d.lead}.writeHTML(h)
+	Section{Blocks: d.Lead}.writeHTML(h)
 	h.writef("</div>\n")
 	if d.leadCharts != nil {
-		chartGrid{build: d.leadCharts}.writeHTML(h)
+		ChartGrid{Build: d.leadCharts}.writeHTML(h)
 	}
 	d.breakdowns.writeHTML(h)
 }
@@ -166,32 +165,32 @@ func colourVariablesCSS() string {
 }
 
 // cssClass returns the name of the style's class in the style sheet.
-func (s style) cssClass() string {
+func (s Style) cssClass() string {
 	switch s {
-	case styleBold:
+	case StyleBold:
 		return "bold"
-	case styleFaint:
+	case StyleFaint:
 		return "faint"
-	case styleSuccess:
+	case StyleSuccess:
 		return "good"
-	case styleError:
+	case StyleError:
 		return "bad"
-	case styleWarning:
+	case StyleWarning:
 		return "unsure"
-	case styleNormal:
+	case StyleNormal:
 	}
 	return "normal"
 }
 
-func (s section) writeHTML(h *htmlWriter) {
-	if !s.visibility.isInPages() {
+func (s Section) writeHTML(h *htmlWriter) {
+	if !s.Visibility.isInPages() {
 		return
 	}
 	body := &htmlWriter{headingLevel: h.headingLevel}
-	if s.title != "" {
+	if s.Title != "" {
 		body.headingLevel++
 	}
-	for _, b := range s.blocks {
+	for _, b := range s.Blocks {
 		b.writeHTML(body)
 	}
 	if body.Len() == 0 {
@@ -199,79 +198,79 @@ func (s section) writeHTML(h *htmlWriter) {
 	}
 	tag := "section"
 	heading := "<h%d>%s</h%d>\n"
-	if s.isCollapsed {
+	if s.IsCollapsed {
 		tag = "details"
 		heading = "<summary><h%d>%s</h%d></summary>\n"
 	}
-	if s.id == "" {
+	if s.ID == "" {
 		h.writef("<%s>\n", tag)
 	} else {
-		h.writef("<%s id=\"%s\">\n", tag, s.id)
+		h.writef("<%s id=\"%s\">\n", tag, s.ID)
 	}
-	if s.title != "" {
-		h.writef(heading, body.headingLevel, breakableHeading(s.title), body.headingLevel)
+	if s.Title != "" {
+		h.writef(heading, body.headingLevel, breakableHeading(s.Title), body.headingLevel)
 	}
 	h.WriteString(body.String() + "</" + tag + ">\n")
 }
 
-func (p paragraph) writeHTML(h *htmlWriter) {
-	if p.label == "" || p.text == "" {
-		h.writeElement("p", p.style.cssClass(), p.text)
+func (p Paragraph) writeHTML(h *htmlWriter) {
+	if p.Label == "" || p.Text == "" {
+		h.writeElement("p", p.Style.cssClass(), p.Text)
 		return
 	}
-	h.writef("<p class=\"%s\"><b>%s</b> %s</p>\n", p.style.cssClass(), p.label, withInlineCode(p.text))
+	h.writef("<p class=\"%s\"><b>%s</b> %s</p>\n", p.Style.cssClass(), p.Label, withInlineCode(p.Text))
 }
 
-func (l bulletList) writeHTML(h *htmlWriter) {
+func (l BulletList) writeHTML(h *htmlWriter) {
 	if len(l) == 0 {
 		return
 	}
 	h.writef("<ul class=\"bullets\">\n")
 	for _, item := range l {
-		h.writeElement("li", item.style.cssClass(), item.text)
+		h.writeElement("li", item.Style.cssClass(), item.Text)
 	}
 	h.writef("</ul>\n")
 }
 
-func (l summaryList) writeHTML(h *htmlWriter) {
+func (l SummaryList) writeHTML(h *htmlWriter) {
 	if len(l) == 0 {
 		return
 	}
 	h.writef("<dl class=\"summary\">\n")
 	for i, line := range l {
 		format := "<dt>%s</dt><dd class=\"%s\">%s</dd>\n"
-		if line.label == suggestedFlagLabel {
+		if line.Label == SuggestedFlagLabel {
 			format = "<dt>%s</dt><dd class=\"%s\"><code>%s</code></dd>\n"
 		}
-		if line.label == ruleLabel {
-			h.writef("<dt>%s</dt><dd><a href=\"%s\">%s</a></dd>\n", line.label, audit.HelpURL(line.text), line.text)
+		if line.URL != "" {
+			h.writef("<dt>%s</dt><dd><a href=\"%s\">%s</a></dd>\n", line.Label, line.URL, line.Text)
 			continue
 		}
-		h.writef(format, l.labelAt(i), line.style.cssClass(), withInlineCode(line.text))
+		h.writef(format, l.labelAt(i), line.Style.cssClass(), withInlineCode(line.Text))
 	}
 	h.writef("</dl>\n")
 }
 
-func (l outcomeList) writeHTML(h *htmlWriter) {
+func (l OutcomeList) writeHTML(h *htmlWriter) {
 	if len(l) == 0 {
 		return
 	}
 	h.writef("<ul class=\"outcomes\">\n")
 	for i := range l {
 		o := &l[i]
-		h.writef("<li class=\"%s\"><b class=\"word\">%s</b><div>", o.style.cssClass(), o.label)
+		h.writef("<li class=\"%s\"><b class=\"word\">%s</b><div>", o.Style.cssClass(), o.Label)
 		switch {
-		case o.sectionID != "":
-			h.writef("<a href=\"#%s\">%s</a>", o.sectionID, o.name)
+		case o.SectionID != "":
+			h.writef("<a href=\"#%s\">%s</a>", o.SectionID, o.Name)
 		case o.isExpression:
-			h.writef("<code>%s</code>", breakableHeading(o.name))
+			h.writef("<code>%s</code>", breakableHeading(o.Name))
 		default:
-			h.writef("%s", o.name)
+			h.writef("%s", o.Name)
 		}
 		h.writeElement("b", "value", o.value)
-		h.writeElement("p", "faint", o.evidence)
-		for _, note := range o.notes {
-			h.writeElement("p", "faint", note.fullText())
+		h.writeElement("p", "faint", o.Evidence)
+		for _, note := range o.Notes {
+			h.writeElement("p", "faint", note.FullText())
 		}
 		h.writef("</div></li>\n")
 	}
@@ -308,7 +307,7 @@ func (d rackDiagram) writeHTML(h *htmlWriter) {
 	h.writef("</div>\n")
 }
 
-func (s sourceText) writeHTML(h *htmlWriter) {
+func (s SourceText) writeHTML(h *htmlWriter) {
 	if s != "" {
 		h.WriteString("<pre>" + html.EscapeString(SanitizeLines(string(s))) + "</pre>\n")
 	}
@@ -316,14 +315,14 @@ func (s sourceText) writeHTML(h *htmlWriter) {
 
 // writeHTML writes the table. A phone shows each row of a wide table as a card, and a column with
 // long cells is left-aligned and wraps.
-func (t *table) writeHTML(h *htmlWriter) {
+func (t *Table) writeHTML(h *htmlWriter) {
 	const maxNumberWidth, maxPhoneWidth = 26, 42 // in characters
-	if len(t.rows) == 0 {
+	if len(t.Rows) == 0 {
 		return
 	}
-	classes := make([]string, len(t.headers))
-	for i := range t.headers {
-		if slices.ContainsFunc(t.rows, func(r tableRow) bool { return displayWidth(r.cells[i]) > maxNumberWidth }) {
+	classes := make([]string, len(t.Headers))
+	for i := range t.Headers {
+		if slices.ContainsFunc(t.Rows, func(r TableRow) bool { return displayWidth(r.Cells[i]) > maxNumberWidth }) {
 			classes[i] = ` class="text"`
 		}
 	}
@@ -333,23 +332,23 @@ func (t *table) writeHTML(h *htmlWriter) {
 	} else if t.width() > maxPhoneWidth {
 		layout = "wide"
 	}
-	h.writef("<div class=\"table %s\"><table>\n<thead><tr><th>%s</th>", layout, t.title)
-	for i, header := range t.headers {
-		h.writef("<th"+classes[i]+">%s</th>", header.text)
+	h.writef("<div class=\"table %s\"><table>\n<thead><tr><th>%s</th>", layout, t.Title)
+	for i, header := range t.Headers {
+		h.writef("<th"+classes[i]+">%s</th>", header.Text)
 	}
 	h.writef("</tr></thead>\n<tbody>\n")
-	for _, r := range t.rows {
-		h.writef("<tr class=\"%s\"><th", r.style.cssClass())
-		if r.indentWidth > 0 {
+	for _, r := range t.Rows {
+		h.writef("<tr class=\"%s\"><th", r.Style.cssClass())
+		if r.IndentWidth > 0 {
 			h.writef(" class=\"indent\"")
 		}
-		h.writef(">%s</th>", r.name)
-		for i, cell := range r.cells {
+		h.writef(">%s</th>", r.Name)
+		for i, cell := range r.Cells {
 			class := classes[i]
-			if s := r.styleOf(i); s != r.style {
+			if s := r.styleOf(i); s != r.Style {
 				class = ` class="` + s.cssClass() + `"`
 			}
-			h.writef("<td"+class+" data-of=\"%s\">%s</td>", t.headers[i].text, cell)
+			h.writef("<td"+class+" data-of=\"%s\">%s</td>", t.Headers[i].Text, cell)
 		}
 		h.writef("</tr>\n")
 	}
@@ -358,13 +357,13 @@ func (t *table) writeHTML(h *htmlWriter) {
 
 // writeHTML lays out the charts side by side where there is room: in rows, or in columns if their
 // heights are uneven.
-func (g chartGrid) writeHTML(h *htmlWriter) {
-	figures := g.build()
+func (g ChartGrid) writeHTML(h *htmlWriter) {
+	figures := g.Build()
 	class := "figures"
 	if len(figures) == 0 {
 		return
 	}
-	if g.hasUnevenHeights {
+	if g.HasUnevenHeights {
 		class = "uneven"
 	}
 	h.writef("<div class=\"%s\">\n", class)

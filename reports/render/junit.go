@@ -92,7 +92,7 @@ func newJUnitTestCase(c *gate.ScenarioReport) junitTestCase {
 		if first == "" {
 			first = f.Text()
 		}
-		lines = append(lines, checkFindingNote(f).fullText())
+		lines = append(lines, checkFindingNote(f).FullText())
 	}
 	msg := &junitMessage{Message: first, Text: strings.Join(lines, "\n")}
 	switch state := c.State(); state {

@@ -16,23 +16,23 @@ import (
 )
 
 // summarizeLag returns a summary line with the peak consumer lag, and one on the groups that never read again.
-func summarizeLag(set *result.Set) []summaryLine {
+func summarizeLag(set *result.Set) []SummaryLine {
 	lines := summarizePeakLag(set)
 	if len(set.About.StrandedGroups) == 0 {
 		return lines
 	}
 	if len(lines) > 0 && set.MaxOrZero(metricname.LagTime) < minNoticeableSeconds &&
 		set.FindOmission(metricname.LagTime) == nil {
-		lines[0].text = "lag stayed below 1 s while the groups were reading"
+		lines[0].Text = "lag stayed below 1 s while the groups were reading"
 	}
 	return append(lines, summarizeStrandedGroups(set)...)
 }
 
-func summarizeStrandedGroups(set *result.Set) []summaryLine {
+func summarizeStrandedGroups(set *result.Set) []SummaryLine {
 	if len(set.About.StrandedGroups) == 0 {
 		return nil
 	}
-	return []summaryLine{{"Stranded", describeStrandedGroups(&set.About), styleError}}
+	return []SummaryLine{{Label: "Stranded", Text: describeStrandedGroups(&set.About), Style: StyleError}}
 }
 
 // describeStrandedGroups names the groups that depend on a lost cluster, with one clause for each cluster.
@@ -48,27 +48,27 @@ func describeStrandedGroups(about *result.About) string {
 			return g.Cluster == first.Cluster
 		})
 		clauses = append(clauses, format.Names("group", names)+" stopped permanently with "+
-			cmp.Or(prefixIfAny("cluster ", first.Cluster), "the cluster")+" at "+about.Clock().Format(first.At))
+			cmp.Or(PrefixIfAny("cluster ", first.Cluster), "the cluster")+" at "+about.Clock().Format(first.At))
 	}
 	return strings.Join(clauses, "; ") + ". Lag excludes the records that a stranded group misses"
 }
 
 // summarizePeakLag returns a summary line with the peak consumer lag, when it occurred, and when
 // the consumers caught up.
-func summarizePeakLag(set *result.Set) []summaryLine {
+func summarizePeakLag(set *result.Set) []SummaryLine {
 	lag := set.MaxOrZero(metricname.LagTime)
 	if _, hasLag := set.Metric(metricname.LagTime); !hasLag || lag == 0 {
 		return nil
 	}
 	if lag < minNoticeableSeconds {
 		if o := set.FindOmission(metricname.LagTime); o != nil {
-			return []summaryLine{{"Consumers", "lag is unknown, because " + o.Reason, styleWarning}}
+			return []SummaryLine{{Label: "Consumers", Text: "lag is unknown, because " + o.Reason, Style: StyleWarning}}
 		}
-		return []summaryLine{{label: "Consumers", text: "lag stayed below 1 s" + lagShorterThanOutageNote(set, lag)}}
+		return []SummaryLine{{Label: "Consumers", Text: "lag stayed below 1 s" + lagShorterThanOutageNote(set, lag)}}
 	}
 	label := mostLaggingGroupLabel(set)
 	group, _ := result.LabelValue(label, "group")
-	text := "lag" + prefixIfAny(" of group ", group) + " reached " + format.RoundedQuantity(lag, "s")
+	text := "lag" + PrefixIfAny(" of group ", group) + " reached " + format.RoundedQuantity(lag, "s")
 	if peak, known := timeOfPeakLag(set, label); known {
 		text += describePeakTime(set, peak, plot.PeakLagWait(set, label) != nil)
 	}
@@ -77,7 +77,7 @@ func summarizePeakLag(set *result.Set) []summaryLine {
 	} else if drain := catchUpSeconds(set, label); drain >= minNoticeableSeconds/10. {
 		text += "; clearing most of the backlog took " + format.RoundedQuantity(drain, "s")
 	}
-	return []summaryLine{{label: "Consumers", text: text + lagShorterThanOutageNote(set, lag)}}
+	return []SummaryLine{{Label: "Consumers", Text: text + lagShorterThanOutageNote(set, lag)}}
 }
 
 // catchUpSeconds returns the longest time that the consumer group with the given label took to catch

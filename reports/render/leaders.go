@@ -68,10 +68,10 @@ func offlineFindings(set *result.Set) []finding {
 	return []finding{{
 		clause:               "partitions of " + names + " are offline for " + offlineBound(set, topics) + value,
 		metrics:              []string{metricname.LeaderlessTime, metricname.LeaderFailover},
-		style:                styleWarning,
+		style:                StyleWarning,
 		hasOutcomeLine:       true,
 		isAboutOfflineTopics: true,
-		figures:              []keyFigure{{"Longest time offline", value, names, styleNormal}},
+		figures:              []KeyFigure{{"Longest time offline", value, names, StyleNormal}},
 	}}
 }
 
@@ -101,7 +101,7 @@ func describeOfflineTopics(set *result.Set) string {
 // summarizeUncleanElections explains unclean elections that occur although no topic enables them.
 //
 // Source: docs/kafka.md A.9 (PartitionChangeBuilder.canElectLastKnownLeader).
-func summarizeUncleanElections(set *result.Set) []summaryLine {
+func summarizeUncleanElections(set *result.Set) []SummaryLine {
 	const kind = "clean_leaders"
 	count := set.MeanOrZero(metricname.ElectionsUnclean)
 	isKnown := slices.ContainsFunc(set.Guarantees, func(g result.Guarantee) bool { return g.Kind == kind })
@@ -112,10 +112,10 @@ func summarizeUncleanElections(set *result.Set) []summaryLine {
 	if count == 0 || !isKnown || isEnabled {
 		return nil
 	}
-	return []summaryLine{
+	return []SummaryLine{
 		{
-			label: "Elections",
-			text: "up to " +
+			Label: "Elections",
+			Text: "up to " +
 				format.Count(int(math.Ceil(set.MaxOrZero(metricname.ElectionsUnclean))), "unclean election") +
 				lossTopicsSuffix(set, metricname.ElectionsUnclean) +
 				". If a partition's last in-sync replica crashes, Kafka may re-elect the last known leader and " +

@@ -17,11 +17,11 @@ func TestOfflineTopicWithoutClientsIsNamed(t *testing.T) {
 		"elections.unclean": 1, "elections.unclean{topic=dlq}": 1,
 	})
 	set.Guarantees = []result.Guarantee{{Kind: "clean_leaders", Level: 1}}
-	v := resultReport(set).verdict
-	if v.style != styleWarning {
+	v := resultReport(set).Verdict
+	if v.Style != StyleWarning {
 		t.Errorf("the verdict is %+v, want a warning", v)
 	}
-	messages.Check(t, "headline", v.headline)
+	messages.Check(t, "headline", v.Headline)
 	messages.Check(t, "details", summaryAsOneLine(set))
 	set.Guarantees[0].Level = 0
 	if summarizeUncleanElections(set) != nil {

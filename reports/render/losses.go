@@ -12,11 +12,11 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-// A recordLossKind is a metric of lost records and the ways to describe it.
-type recordLossKind struct {
-	metricName                             string
-	title                                  string // label of a key figure or table row
-	singularDescription, pluralDescription nounPhrase
+// A RecordLossKind is a metric of lost records and the ways to describe it.
+type RecordLossKind struct {
+	MetricName                             string
+	Title                                  string // label of a key figure or table row
+	singularDescription, PluralDescription nounPhrase
 	// its arguments are the count, "record" or "records", and "is" or "are"
 	clauseFormat string
 	explanation  string // how this kind of loss occurs in Kafka
@@ -25,7 +25,7 @@ type recordLossKind struct {
 // A nounPhrase is a noun with an optional relative clause.
 type nounPhrase struct{ noun, clause string }
 
-func (p nounPhrase) String() string { return p.noun + prefixIfAny(" ", p.clause) }
+func (p nounPhrase) String() string { return p.noun + PrefixIfAny(" ", p.clause) }
 
 // perRun returns a phrase such as "records per run that were lost". It omits "per run" if there is only
 // one run.
@@ -33,8 +33,8 @@ func (p nounPhrase) perRun(set *result.Set) string {
 	return nounPhrase{p.noun + perRunSuffix(set), p.clause}.String()
 }
 
-// recordLossKinds lists all kinds of record loss, most severe first.
-var recordLossKinds = []recordLossKind{
+// RecordLossKinds lists all kinds of record loss, most severe first.
+var RecordLossKinds = []RecordLossKind{
 	{
 		metricname.RecordsLostAcked, "Acknowledged records lost",
 		nounPhrase{"acknowledged record", ""},
@@ -94,7 +94,7 @@ var recordLossKinds = []recordLossKind{
 
 // clause returns a clause such as "about 5 acknowledged records are lost". qualifier precedes any
 // count except 1.
-func (k *recordLossKind) clause(qualifier string, count float64) string {
+func (k *RecordLossKind) clause(qualifier string, count float64) string {
 	text := format.ApproximateQuantity(count, "records")
 	if text == "1" {
 		return fmt.Sprintf(k.clauseFormat, "a single", "record", "is")
@@ -110,10 +110,10 @@ func hasLostRecords(set *result.Set) bool {
 
 // lossSection returns the section on lost records and on how certain those figures are. It is
 // collapsed if no records were lost.
-func lossSection(set *result.Set) section {
-	t := &table{
-		title: "lost records",
-		headers: []columnHeader{
+func lossSection(set *result.Set) Section {
+	t := &Table{
+		Title: "lost records",
+		Headers: []ColumnHeader{
 			{"mean per run", 0},
 			{"95 % interval", 0},
 			{"worst run", 0},
@@ -121,24 +121,24 @@ func lossSection(set *result.Set) section {
 			{"runs with a loss", 0},
 		},
 	}
-	var explanations []block
-	for _, kind := range recordLossKinds {
-		m, found := set.Metric(kind.metricName)
-		if !found || !(m.Mean > 0) || (set.Years != nil && m.Mean < minShownRecords) {
+	var explanations []Block
+	for _, kind := range RecordLossKinds {
+		m, found := set.Metric(kind.MetricName)
+		if !found || !(m.Mean > 0) || (set.Years != nil && m.Mean < MinShownRecords) {
 			continue
 		}
-		t.rows = append(t.rows, tableRow{name: kind.metricName, cells: []string{
+		t.Rows = append(t.Rows, TableRow{Name: kind.MetricName, Cells: []string{
 			format.RoundedQuantity(m.Mean, m.Unit),
 			format.RoundedInterval(m.CI95.Low, m.CI95.High, m.Unit),
 			format.RoundedQuantity(worstRunValue(m, false), m.Unit),
 			format.Share(m.Mean / set.MeanOrZero(metricname.RecordsGenerated)),
 			fmt.Sprintf("%d of %d", countNonZeroRuns(m), set.Replications),
 		}})
-		explanations = append(explanations, paragraph{kind.title + ": ", styleNormal, kind.explanation})
+		explanations = append(explanations, Paragraph{kind.Title + ": ", StyleNormal, kind.explanation})
 	}
-	blocks := slices.Concat([]block{t}, explanations, paragraphs(plainParagraph, describeLossCertainty(set)...))
-	return section{
-		id: "losses", title: "Data loss", visibility: inPagesOnly, isCollapsed: len(t.rows) == 0, blocks: blocks,
+	blocks := slices.Concat([]Block{t}, explanations, Paragraphs(PlainParagraph, describeLossCertainty(set)...))
+	return Section{
+		ID: "losses", Title: "Data loss", Visibility: InPagesOnly, IsCollapsed: len(t.Rows) == 0, Blocks: blocks,
 	}
 }
 

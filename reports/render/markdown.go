@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/regex"
-	"github.com/kafkasim/kafkasim/reports/audit"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -24,89 +23,89 @@ func (m *markdownWriter) writeParagraph(source string) {
 	}
 }
 
-// writeMarkdown writes the document without its charts.
-func (d *document) writeMarkdown(w io.Writer) error {
+// WriteMarkdown writes the document as GitHub Flavored Markdown, without its charts.
+func (d *Document) WriteMarkdown(w io.Writer) error {
 	m := &markdownWriter{headingLevel: 1}
-	m.WriteString("# " + escapeMarkdown(d.title) + "\n")
-	m.writeParagraph(escapeMarkdown(d.description))
-	m.writeParagraph(prefixIfAny("> ", escapeMarkdown(d.verdict.notice)))
-	headline := d.verdict.headline
-	if d.verdict.label != "" {
-		headline = format.Capitalize(d.verdict.label) + ": " + headline
+	m.WriteString("# " + EscapeMarkdown(d.Title) + "\n")
+	m.writeParagraph(EscapeMarkdown(d.description))
+	m.writeParagraph(PrefixIfAny("> ", EscapeMarkdown(d.Verdict.Notice)))
+	headline := d.Verdict.Headline
+	if d.Verdict.Label != "" {
+		headline = format.Capitalize(d.Verdict.Label) + ": " + headline
 	}
-	m.writeParagraph(strings.TrimSpace(markdownBold(headline) + " " + escapeMarkdown(d.verdict.details)))
-	d.guesses.writeMarkdown(m)
+	m.writeParagraph(strings.TrimSpace(markdownBold(headline) + " " + EscapeMarkdown(d.Verdict.Details)))
+	d.Guesses.writeMarkdown(m)
 	for _, s := range d.overview {
 		s.writeMarkdown(m)
 	}
-	m.writeKeyFigures(d.keyFigures)
-	for _, s := range append([]section{d.caveatSection(), {blocks: d.lead}, d.breakdowns.tableSection()},
-		d.sections...) {
+	m.writeKeyFigures(d.KeyFigures)
+	for _, s := range append([]Section{d.caveatSection(), {Blocks: d.Lead}, d.breakdowns.tableSection()},
+		d.Sections...) {
 		s.writeMarkdown(m)
 	}
-	m.writeParagraph(escapeMarkdown(joinNonEmpty(d.metadata, " · ")))
+	m.writeParagraph(EscapeMarkdown(JoinNonEmpty(d.Metadata, " · ")))
 	if _, err := io.WriteString(w, m.String()); err != nil {
 		return fmt.Errorf("writing Markdown: %w", err)
 	}
 	return nil
 }
 
-func (m *markdownWriter) writeKeyFigures(figures []keyFigure) {
+func (m *markdownWriter) writeKeyFigures(figures []KeyFigure) {
 	if len(figures) == 0 {
 		return
 	}
 	var labels, values strings.Builder
 	for _, f := range figures {
-		labels.WriteString(" " + escapeMarkdown(f.label) + " |")
-		values.WriteString(" " + markdownBold(f.value) + prefixIfAny("<br>", escapeMarkdown(f.note)) + " |")
+		labels.WriteString(" " + EscapeMarkdown(f.Label) + " |")
+		values.WriteString(" " + markdownBold(f.Value) + PrefixIfAny("<br>", EscapeMarkdown(f.Note)) + " |")
 	}
 	m.writeParagraph("|" + labels.String() + "\n|" + strings.Repeat("---|", len(figures)) + "\n|" + values.String())
 }
 
-func (s section) writeMarkdown(m *markdownWriter) {
-	if !s.visibility.isInPages() {
+func (s Section) writeMarkdown(m *markdownWriter) {
+	if !s.Visibility.isInPages() {
 		return
 	}
 	body := &markdownWriter{headingLevel: m.headingLevel}
-	if s.title != "" {
+	if s.Title != "" {
 		body.headingLevel++
 	}
-	for _, b := range s.blocks {
+	for _, b := range s.Blocks {
 		b.writeMarkdown(body)
 	}
 	if body.Len() > 0 {
-		m.writeParagraph(prefixIfAny(strings.Repeat("#", body.headingLevel)+" ", escapeMarkdown(s.title)))
+		m.writeParagraph(PrefixIfAny(strings.Repeat("#", body.headingLevel)+" ", EscapeMarkdown(s.Title)))
 		m.WriteString(body.String())
 	}
 }
 
-func (p paragraph) writeMarkdown(m *markdownWriter) {
-	if p.text != "" {
-		m.writeParagraph(strings.TrimSpace(markdownBold(p.label) + " " + escapeMarkdown(p.text)))
+func (p Paragraph) writeMarkdown(m *markdownWriter) {
+	if p.Text != "" {
+		m.writeParagraph(strings.TrimSpace(markdownBold(p.Label) + " " + EscapeMarkdown(p.Text)))
 	}
 }
 
-func (l bulletList) writeMarkdown(m *markdownWriter) {
+func (l BulletList) writeMarkdown(m *markdownWriter) {
 	var lines []string
 	for _, item := range l {
-		lines = append(lines, "- "+escapeMarkdown(item.text))
+		lines = append(lines, "- "+EscapeMarkdown(item.Text))
 	}
 	m.writeParagraph(strings.Join(lines, "\n"))
 }
 
-func (l summaryList) writeMarkdown(m *markdownWriter) {
+func (l SummaryList) writeMarkdown(m *markdownWriter) {
 	var lines []string
 	for _, line := range l {
-		text := escapeMarkdown(line.text)
-		if line.label == suggestedFlagLabel {
-			text = markdownCodeSpan(line.text)
+		text := EscapeMarkdown(line.Text)
+		if line.Label == SuggestedFlagLabel {
+			text = markdownCodeSpan(line.Text)
 		}
-		if line.label == ruleLabel {
-			text = "[" + text + "](" + audit.HelpURL(line.text) + ")"
+		if line.URL != "" {
+			text = "[" + text + "](" + line.URL + ")"
 		}
 
-		marker := "- " + markdownBold(line.label) + ": "
-		if line.label == "" { // It continues the line above.
+		marker := "- " + markdownBold(line.Label) + ": "
+		if line.Label == "" { // It continues the line above.
 			marker = "  - "
 		}
 		lines = append(lines, marker+text)
@@ -114,31 +113,31 @@ func (l summaryList) writeMarkdown(m *markdownWriter) {
 	m.writeParagraph(strings.Join(lines, "\n"))
 }
 
-func (l outcomeList) writeMarkdown(m *markdownWriter) {
+func (l OutcomeList) writeMarkdown(m *markdownWriter) {
 	var lines []string
 	for i := range l {
-		lines = append(lines, l[i].markdown())
+		lines = append(lines, l[i].Markdown())
 	}
 	m.writeParagraph(strings.Join(lines, "\n"))
 }
 
-// markdown returns the outcome as a list item, with its minor notes and all details collapsed.
-func (o *outcome) markdown() string {
-	icon := cmp.Or(map[style]string{styleSuccess: "✅", styleError: "❌"}[o.style], "❔")
-	text := "- " + icon + " " + markdownBold(o.name) + " " + escapeMarkdown(o.label)
+// Markdown returns the outcome as a list item, with its minor notes and all details collapsed.
+func (o *Outcome) Markdown() string {
+	icon := cmp.Or(map[Style]string{StyleSuccess: "✅", StyleError: "❌"}[o.Style], "❔")
+	text := "- " + icon + " " + markdownBold(o.Name) + " " + EscapeMarkdown(o.Label)
 	if o.isExpression {
-		text = "- " + icon + " " + markdownBold(o.label) + " " + markdownCodeSpan(o.name)
+		text = "- " + icon + " " + markdownBold(o.Label) + " " + markdownCodeSpan(o.Name)
 	}
-	text += prefixIfAny(": ", escapeMarkdown(joinNonEmpty([]string{o.value, o.evidence}, "; ")))
+	text += PrefixIfAny(": ", EscapeMarkdown(JoinNonEmpty([]string{o.value, o.Evidence}, "; ")))
 	var minor []string
-	for _, note := range o.notes {
-		if note.isMinor {
-			minor = append(minor, "    - "+escapeMarkdown(note.fullText())+"\n")
+	for _, note := range o.Notes {
+		if note.IsMinor {
+			minor = append(minor, "    - "+EscapeMarkdown(note.FullText())+"\n")
 			continue
 		}
-		text += "\n  - " + escapeMarkdown(note.text)
-		if note.detail != "" {
-			text += "\n    <details><summary>Details</summary>" + escapeMarkdown(note.detail) + "</details>"
+		text += "\n  - " + EscapeMarkdown(note.Text)
+		if note.Detail != "" {
+			text += "\n    <details><summary>Details</summary>" + EscapeMarkdown(note.Detail) + "</details>"
 		}
 	}
 	if len(minor) > 0 {
@@ -154,7 +153,7 @@ func (l timeline) writeMarkdown(m *markdownWriter) {
 	}
 	m.writeParagraph("| time | event |\n|---:|---|")
 	for _, e := range l {
-		m.WriteString("| " + escapeMarkdown(e.timestamp) + " | " + escapeMarkdown(e.text) + " |\n")
+		m.WriteString("| " + EscapeMarkdown(e.timestamp) + " | " + EscapeMarkdown(e.text) + " |\n")
 	}
 }
 
@@ -163,39 +162,39 @@ func (d rackDiagram) writeMarkdown(m *markdownWriter) {
 	for _, rack := range d {
 		var machines []string
 		for _, machine := range rack.machines {
-			text := escapeMarkdown(machine.Name)
+			text := EscapeMarkdown(machine.Name)
 			if machine.Outcome != "" {
-				text = markdownBold(machine.Name) + " (" + escapeMarkdown(machine.Outcome) + ")"
+				text = markdownBold(machine.Name) + " (" + EscapeMarkdown(machine.Outcome) + ")"
 			}
 			machines = append(machines, text)
 		}
-		lines = append(lines, "- "+escapeMarkdown(rack.title)+": "+strings.Join(machines, ", "))
+		lines = append(lines, "- "+EscapeMarkdown(rack.title)+": "+strings.Join(machines, ", "))
 	}
 	m.writeParagraph(strings.Join(lines, "\n"))
 }
 
-func (chartGrid) writeMarkdown(*markdownWriter) {}
+func (ChartGrid) writeMarkdown(*markdownWriter) {}
 
-func (s sourceText) writeMarkdown(m *markdownWriter) {
+func (s SourceText) writeMarkdown(m *markdownWriter) {
 	if s != "" {
 		fence := strings.Repeat("`", max(3, longestBacktickRun(string(s))+1))
 		m.writeParagraph(fence + "yaml\n" + strings.TrimRight(SanitizeLines(string(s)), "\n") + "\n" + fence)
 	}
 }
 
-func (t *table) writeMarkdown(m *markdownWriter) {
-	if len(t.rows) == 0 {
+func (t *Table) writeMarkdown(m *markdownWriter) {
+	if len(t.Rows) == 0 {
 		return
 	}
-	m.WriteString("\n| " + escapeMarkdown(t.title) + " |")
-	for _, h := range t.headers {
-		m.WriteString(" " + escapeMarkdown(h.text) + " |")
+	m.WriteString("\n| " + EscapeMarkdown(t.Title) + " |")
+	for _, h := range t.Headers {
+		m.WriteString(" " + EscapeMarkdown(h.Text) + " |")
 	}
-	m.WriteString("\n|---|" + strings.Repeat("---:|", len(t.headers)) + "\n")
-	for _, r := range t.rows {
-		m.WriteString("| " + strings.Repeat("&nbsp;", r.indentWidth) + escapeMarkdown(r.name) + " |")
-		for _, f := range r.cells {
-			m.WriteString(" " + escapeMarkdown(f) + " |")
+	m.WriteString("\n|---|" + strings.Repeat("---:|", len(t.Headers)) + "\n")
+	for _, r := range t.Rows {
+		m.WriteString("| " + strings.Repeat("&nbsp;", r.IndentWidth) + EscapeMarkdown(r.Name) + " |")
+		for _, f := range r.Cells {
+			m.WriteString(" " + EscapeMarkdown(f) + " |")
 		}
 		m.WriteString("\n")
 	}
@@ -207,7 +206,7 @@ func markdownBold(text string) string {
 	if text == "" {
 		return ""
 	}
-	return "**" + escapeMarkdown(text) + "**"
+	return "**" + EscapeMarkdown(text) + "**"
 }
 
 var htmlEntityPattern = regex.Lazy(`&(#?\w+;)`)
@@ -216,10 +215,10 @@ var issueReferencePattern = regex.Lazy(`#(\d)`)
 
 var userMentionPattern = regex.Lazy(`(^|\W)@(\w)`)
 
-// escapeMarkdown escapes text so that Markdown displays it literally and does not start a heading
+// EscapeMarkdown escapes text so that Markdown displays it literally and does not start a heading
 // or a list. It inserts zero-width spaces so that GitHub does not turn @name into a mention or #123
 // into an issue link.
-func escapeMarkdown(text string) string {
+func EscapeMarkdown(text string) string {
 	text = sanitizeLine(text)
 	if strings.Contains(text, "&") {
 		text = htmlEntityPattern().ReplaceAllString(text, "&amp;$1")

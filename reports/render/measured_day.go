@@ -15,21 +15,21 @@ import (
 // WriteMeasuredDayComparison writes a text comparison of a simulated day with a day that was
 // measured on a real cluster. No line exceeds options.Width. It fails only if writing to w fails.
 func WriteMeasuredDayComparison(w io.Writer, d *realday.Comparison, options TerminalOptions) error {
-	return measuredDayReport(d).writeTerminal(w, options)
+	return measuredDayReport(d).WriteTerminal(w, options)
 }
 
 // WriteMeasuredDayHTML writes a comparison of a simulated day with a measured one as an HTML page
 // with charts.
 func WriteMeasuredDayHTML(w io.Writer, d *realday.Comparison) error {
-	return measuredDayReport(d).writeHTML(w)
+	return measuredDayReport(d).WriteHTML(w)
 }
 
 // WriteMeasuredDayMarkdown writes a comparison of a simulated day with a measured one as Markdown.
 func WriteMeasuredDayMarkdown(w io.Writer, d *realday.Comparison) error {
-	return measuredDayReport(d).writeMarkdown(w)
+	return measuredDayReport(d).WriteMarkdown(w)
 }
 
-func measuredDayReport(d *realday.Comparison) *document {
+func measuredDayReport(d *realday.Comparison) *Document {
 	charts := func() []*plot.Figure { // The series that differs most comes first.
 		all := plot.SimulatedVsMeasuredDayFigures(d)
 		worst, _ := d.WorstSeries()
@@ -41,35 +41,35 @@ func measuredDayReport(d *realday.Comparison) *document {
 		}
 		return all
 	}
-	doc := &document{
-		title: d.Scenario + ": simulated vs. measured", metadata: measuredDayMetadata(d),
-		verdict: verdictFromText(cmp.Or(d.Summary(), "No measured series can be compared with the simulation."),
-			styleNormal),
-		chart: func() *plot.Figure { return firstChart(charts()) },
+	doc := &Document{
+		Title: d.Scenario + ": simulated vs. measured", Metadata: measuredDayMetadata(d),
+		Verdict: VerdictFromText(cmp.Or(d.Summary(), "No measured series can be compared with the simulation."),
+			StyleNormal),
+		Chart: func() *plot.Figure { return firstChart(charts()) },
 	}
 	for i := range d.Series {
-		if l := &d.Series[i]; len(l.SummaryRows) > 0 && len(doc.keyFigures) < maxKeyFigures {
+		if l := &d.Series[i]; len(l.SummaryRows) > 0 && len(doc.KeyFigures) < MaxKeyFigures {
 			r := &l.SummaryRows[0]
-			doc.keyFigures = append(doc.keyFigures, keyFigure{
-				label: format.Capitalize(l.RowLabel(r)),
-				value: l.FormatRowValue(r, r.SimulatedValue),
-				note:  "simulated; " + l.FormatRowValue(r, r.MeasuredValue) + " measured",
+			doc.KeyFigures = append(doc.KeyFigures, KeyFigure{
+				Label: format.Capitalize(l.RowLabel(r)),
+				Value: l.FormatRowValue(r, r.SimulatedValue),
+				Note:  "simulated; " + l.FormatRowValue(r, r.MeasuredValue) + " measured",
 			})
 		}
 	}
-	doc.setCaveats(d.Warnings, d.HasModelCaveat)
-	doc.sections = []section{
+	doc.SetCaveats(d.Warnings, d.HasModelCaveat)
+	doc.Sections = []Section{
 		{
-			id:    "differences",
-			title: "Differences",
-			blocks: []block{
-				measuredDayTable(d), section{blocks: []block{faintParagraph(strings.Join(measuredDayNotes(d), " "))}},
+			ID:    "differences",
+			Title: "Differences",
+			Blocks: []Block{
+				measuredDayTable(d), Section{Blocks: []Block{FaintParagraph(strings.Join(measuredDayNotes(d), " "))}},
 			},
 		},
 		{
-			id:     "time",
-			title:  "Over time",
-			blocks: []block{chartGrid{build: func() []*plot.Figure { return otherCharts(charts()) }}},
+			ID:     "time",
+			Title:  "Over time",
+			Blocks: []Block{ChartGrid{Build: func() []*plot.Figure { return otherCharts(charts()) }}},
 		},
 	}
 	return doc
@@ -101,10 +101,13 @@ func measuredDayMetadata(d *realday.Comparison) []string {
 	}
 }
 
-func measuredDayTable(d *realday.Comparison) *table {
-	t := &table{
-		title:   "metric",
-		headers: []columnHeader{{"simulated", 0}, {"when", 2}, {"measured", 0}, {"when", 2}, {"simulated is", 1}},
+func measuredDayTable(d *realday.Comparison) *Table {
+	t := &Table{
+		Title: "metric",
+		Headers: []ColumnHeader{
+			{Text: "simulated"}, {Text: "when", DropPriority: 2}, {Text: "measured"}, {Text: "when", DropPriority: 2},
+			{Text: "simulated is", DropPriority: 1},
+		},
 	}
 	for i := range d.Series {
 		l := &d.Series[i]
@@ -123,7 +126,7 @@ func measuredDayTable(d *realday.Comparison) *table {
 			if r.Statistic == realday.StatisticPeak && r.MeasuredValue > 0 {
 				cells[3] = d.FormatTime(r.MeasuredPeakTime)
 			}
-			t.rows = append(t.rows, tableRow{name: l.RowLabel(r), cells: cells})
+			t.Rows = append(t.Rows, TableRow{Name: l.RowLabel(r), Cells: cells})
 		}
 	}
 	return t

@@ -14,23 +14,23 @@ import (
 
 // metricTableBlocks returns the tables of all metrics. Metrics that are 0 in every run are listed on
 // one line below their table.
-func metricTableBlocks(set *result.Set) []block {
-	allZero := func(names []string) paragraph { return paragraph{"always 0: ", styleFaint, strings.Join(names, ", ")} }
+func metricTableBlocks(set *result.Set) []Block {
+	allZero := func(names []string) Paragraph { return Paragraph{"always 0: ", StyleFaint, strings.Join(names, ", ")} }
 	counts, zeroCounts := recordCountsTable(set)
-	blocks := []block{counts, allZero(zeroCounts)}
+	blocks := []Block{counts, allZero(zeroCounts)}
 	for _, t := range percentileTables(set) {
 		blocks = append(blocks, t)
 	}
 	others, zeroOthers := otherMetricsTable(set)
-	return append(blocks, durabilityTable(set), section{blocks: []block{others, allZero(zeroOthers)}})
+	return append(blocks, durabilityTable(set), Section{Blocks: []Block{others, allZero(zeroOthers)}})
 }
 
 // recordCountsTable returns the table of record counts by outcome. It also returns the names of the
 // counts that the table omits because they are 0 in every run.
-func recordCountsTable(set *result.Set) (t *table, zeroMetrics []string) {
-	t = &table{
-		title:   "records",
-		headers: []columnHeader{{"mean", 0}, {"95 % interval", 1}, {"share", 2}, {"worst", 3}},
+func recordCountsTable(set *result.Set) (t *Table, zeroMetrics []string) {
+	t = &Table{
+		Title:   "records",
+		Headers: []ColumnHeader{{"mean", 0}, {"95 % interval", 1}, {"share", 2}, {"worst", 3}},
 	}
 	generated := math.NaN()
 	if m, found := set.Metric(metricname.RecordsGenerated); found {
@@ -44,15 +44,15 @@ func recordCountsTable(set *result.Set) (t *table, zeroMetrics []string) {
 		case !found:
 		case m.Mean == 0 && !isCountShownWhenZero(shortName):
 			zeroMetrics = append(zeroMetrics, shortName)
-		case m.Mean > 0 && m.CI95.High < minShownRecords:
-			t.rows = append(t.rows, tableRow{name: shortName, cells: []string{FormatMeanLoss(m.Mean), "", "", ""}})
+		case m.Mean > 0 && m.CI95.High < MinShownRecords:
+			t.Rows = append(t.Rows, TableRow{Name: shortName, Cells: []string{FormatMeanLoss(m.Mean), "", "", ""}})
 		case !math.IsNaN(m.Mean):
-			t.rows = append(t.rows, tableRow{name: shortName, cells: []string{
+			t.Rows = append(t.Rows, TableRow{Name: shortName, Cells: []string{
 				format.Number(m.Mean),
 				format.Interval(m.CI95.Low, m.CI95.High, m.Unit),
 				formatPercentOfTotal(m.Mean, generated),
 				format.Quantity(worstRunValue(m, isHigherBetter(shortName)), m.Unit),
-			}, style: recordCountStyle(shortName, m.Mean)})
+			}, Style: recordCountStyle(shortName, m.Mean)})
 		}
 	}
 	return t, zeroMetrics
@@ -72,11 +72,11 @@ func isHigherBetter(shortName string) bool {
 	return shortName == "generated" || shortName == "acked" || shortName == "delivered"
 }
 
-func recordCountStyle(shortName string, mean float64) style {
+func recordCountStyle(shortName string, mean float64) Style {
 	if strings.HasPrefix(shortName, "lost.") && mean > 0 {
-		return styleError
+		return StyleError
 	}
-	return styleNormal
+	return StyleNormal
 }
 
 func formatPercentOfTotal(part, whole float64) string {
@@ -100,7 +100,7 @@ func worstRunValue(m *result.Metric, higherIsBetter bool) float64 {
 
 // percentileTables returns two percentile tables: one for distributions of durations and one for
 // all other distributions.
-func percentileTables(set *result.Set) (tables []*table) {
+func percentileTables(set *result.Set) (tables []*Table) {
 	for _, group := range []struct {
 		title string
 		unit  func(string) bool
@@ -108,9 +108,9 @@ func percentileTables(set *result.Set) (tables []*table) {
 		{"times", func(unit string) bool { return unit == "s" }},
 		{"load and lag", func(unit string) bool { return unit != "s" }},
 	} {
-		t := &table{
-			title:   group.title,
-			headers: []columnHeader{{"p50", 1}, {"p99", 0}, {"p99.9", 2}, {"max", 0}, {"mean", 3}},
+		t := &Table{
+			Title:   group.title,
+			Headers: []ColumnHeader{{"p50", 1}, {"p99", 0}, {"p99.9", 2}, {"max", 0}, {"mean", 3}},
 		}
 		for _, baseName := range baseMetricNames(set) {
 			metrics := metricsToShow(set, baseName)
@@ -119,7 +119,7 @@ func percentileTables(set *result.Set) (tables []*table) {
 					continue
 				}
 				name, indent := metricRowLabel(m, metrics[0])
-				t.rows = append(t.rows, tableRow{name: name, indentWidth: indent, cells: []string{
+				t.Rows = append(t.Rows, TableRow{Name: name, IndentWidth: indent, Cells: []string{
 					formatQuantile(m, 0.5), formatQuantile(m, 0.99), formatQuantile(m, 0.999), formatQuantile(m, 1),
 					format.Quantity(m.Mean, m.Unit),
 				}})
@@ -156,14 +156,14 @@ func baseMetricNames(set *result.Set) []string {
 	return out
 }
 
-func durabilityTable(set *result.Set) *table {
+func durabilityTable(set *result.Set) *Table {
 	period := "per run"
 	if set.Years != nil {
 		period = set.Years.DescribePeriod()
 	}
-	t := &table{
-		title:   "durability " + period,
-		headers: []columnHeader{{"", 0}, {"95 % interval", 1}},
+	t := &Table{
+		Title:   "durability " + period,
+		Headers: []ColumnHeader{{"", 0}, {"95 % interval", 1}},
 	}
 	for _, baseName := range []string{
 		metricname.DurabilityStored, metricname.DurabilityAcked, metricname.DurabilityEndToEnd,
@@ -176,11 +176,11 @@ func durabilityTable(set *result.Set) *table {
 					continue
 				}
 				shown, indent := metricRowLabel(m, metrics[0])
-				t.rows = append(t.rows, tableRow{name: shown, indentWidth: indent, cells: durabilityCells(m)})
+				t.Rows = append(t.Rows, TableRow{Name: shown, IndentWidth: indent, Cells: durabilityCells(m)})
 				if m.Name == metricname.DurabilityAcked { // A longer name would displace the intervals.
-					t.rows = append(
-						t.rows,
-						tableRow{name: "(" + beforeBeingRead + ")", indentWidth: 2, cells: []string{"", ""}},
+					t.Rows = append(
+						t.Rows,
+						TableRow{Name: "(" + BeforeBeingRead + ")", IndentWidth: 2, Cells: []string{"", ""}},
 					)
 				}
 			}
@@ -215,10 +215,10 @@ func durabilityCells(m *result.Metric) []string {
 // otherMetricsTable returns a table of the metrics that have one value per run, except record
 // counts and durability. It also returns the names of the metrics that the table omits because they
 // are always 0.
-func otherMetricsTable(set *result.Set) (t *table, zeroMetrics []string) {
-	t = &table{
-		title:   "per run",
-		headers: []columnHeader{{"mean", 0}, {"95 % interval", 1}, {"worst", 2}},
+func otherMetricsTable(set *result.Set) (t *Table, zeroMetrics []string) {
+	t = &Table{
+		Title:   "per run",
+		Headers: []ColumnHeader{{"mean", 0}, {"95 % interval", 1}, {"worst", 2}},
 	}
 	for _, baseName := range baseMetricNames(set) {
 		if !belongsInOtherMetricsTable(baseName) {
@@ -236,7 +236,7 @@ func otherMetricsTable(set *result.Set) (t *table, zeroMetrics []string) {
 				if isSummedOverPartitions(baseName) {
 					name += " over partitions"
 				}
-				t.rows = append(t.rows, tableRow{name: name, indentWidth: indent, cells: []string{
+				t.Rows = append(t.Rows, TableRow{Name: name, IndentWidth: indent, Cells: []string{
 					format.Quantity(m.Mean, m.Unit),
 					format.Interval(m.CI95.Low, m.CI95.High, m.Unit),
 					format.Quantity(worstRunValue(m, m.Kind == result.Ratio), m.Unit),

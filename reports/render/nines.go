@@ -11,28 +11,28 @@ import (
 )
 
 // ninesSection shows the yearly result that `run --nines` has added to a result. It repeats no warning of that result.
-func ninesSection(set *result.Set) section {
-	s := section{id: "nines", title: "Durability over a year", isCollapsed: true}
+func ninesSection(set *result.Set) Section {
+	s := Section{ID: "nines", Title: "Durability over a year", IsCollapsed: true}
 	yearly := set.Yearly
 	if yearly == nil {
 		return s
 	}
 	v := resultVerdict(yearly, collectFindings(yearly))
 	tables := yearlyModelSection(yearly)
-	tables.visibility = inFullOutputAndPages
-	tables.isCollapsed = true
+	tables.Visibility = InFullOutputAndPages
+	tables.IsCollapsed = true
 	basis := yearlyFootnote(set) + groupFailoverNote(set)
-	s.blocks = []block{
-		plainParagraph(joinNonEmpty([]string{v.headline, v.details}, " ")),
+	s.Blocks = []Block{
+		PlainParagraph(JoinNonEmpty([]string{v.Headline, v.Details}, " ")),
 		buildSummary(yearly, []summaryLineBuilder{summarizeYearlyModelResult}),
-		bullets(styleWarning, yearlyWarnings(set)...),
-		faintParagraph(basis),
+		Bullets(StyleWarning, yearlyWarnings(set)...),
+		FaintParagraph(basis),
 		tables,
-		section{
-			title:       "Root cause",
-			visibility:  inPagesOnly,
-			isCollapsed: true,
-			blocks:      rootCauseBlocks(yearly),
+		Section{
+			Title:       "Root cause",
+			Visibility:  InPagesOnly,
+			IsCollapsed: true,
+			Blocks:      RootCauseBlocks(yearly),
 		},
 	}
 	return s
@@ -82,19 +82,19 @@ func failedYearlyFindings(set *result.Set) (all []finding) {
 }
 
 // summarizeYearlyCause returns the lines on why the year beside a result misses an objective, and on the fix.
-func summarizeYearlyCause(set *result.Set) []summaryLine {
+func summarizeYearlyCause(set *result.Set) []SummaryLine {
 	if set.Yearly == nil || set.Yearly.Cause == nil {
 		return nil
 	}
 	return append(listYearlyCause(set.Yearly), summarizeFixes(set.Yearly, set.Yearly.Cause)...)
 }
 
-func listYearlyCause(yearly *result.Set) []summaryLine {
+func listYearlyCause(yearly *result.Set) []SummaryLine {
 	text := "in one simulated incident, " + cmp.Or(yearly.Cause.Why, "the cause is unknown")
 	if causes := describeLargestYearlyCauses(yearly, true); causes != "" {
 		text += ". Share of the year's losses: " + causes
 	}
-	return []summaryLine{{label: "Why (year)", text: text}}
+	return []SummaryLine{{Label: "Why (year)", Text: text}}
 }
 
 // describePeriod returns the period that the nines of a result cover, as in "per year" or "over the simulated 24 h".
@@ -120,7 +120,7 @@ func describePeriodOfNines(set *result.Set, o *result.ObjectiveResult) string {
 // unreadSuffix returns the words that follow a figure of durability.acked, or "" for any other metric.
 func unreadSuffix(metric string) string {
 	if result.DurabilityOf(metric) == result.AckedDurability {
-		return " " + beforeBeingRead
+		return " " + BeforeBeingRead
 	}
 	return ""
 }

@@ -15,29 +15,29 @@ import (
 
 // summarizeOperations returns summary lines on the duration of partition reassignments and rolling
 // restarts, the actions of the simulated cluster operator, and disk usage.
-func summarizeOperations(set *result.Set) (lines []summaryLine) {
+func summarizeOperations(set *result.Set) (lines []SummaryLine) {
 	if text, ok := describeOperationDuration(set, metricname.ReassignTime); ok {
 		_, label := replicaMoveNames(set)
-		lines = append(lines, summaryLine{label: label, text: text + describeReassignment(set)})
+		lines = append(lines, SummaryLine{Label: label, Text: text + describeReassignment(set)})
 	}
 	if text, ok := describeOperationDuration(set, metricname.RestartTime); ok {
-		lines = append(lines, summaryLine{label: "Restart", text: text})
+		lines = append(lines, SummaryLine{Label: "Restart", Text: text})
 	}
 	if text := describeOperatorActions(set); text != "" {
-		lines = append(lines, summaryLine{label: "Operator", text: text})
+		lines = append(lines, SummaryLine{Label: "Operator", Text: text})
 	}
 	lines = append(lines, summarizeTieredStorage(set)...)
 	if m, found := set.Metric(metricname.DiskFullAfter); found && m.Mean == m.Mean {
-		lines = append(lines, summaryLine{
-			"Disk",
-			"the first disk filled up after " + format.RoundedQuantity(m.Mean, "s") + observedRunsSuffix(set, m) +
+		lines = append(lines, SummaryLine{
+			Label: "Disk",
+			Text: "the first disk filled up after " + format.RoundedQuantity(m.Mean, "s") + observedRunsSuffix(set, m) +
 				", and its broker stopped",
-			styleError,
+			Style: StyleError,
 		})
 	} else if used := set.MaxOrZero(metricname.DiskUsed); found && used >= 0.01 {
 		// Less shows only that the run was short.
-		lines = append(lines, summaryLine{
-			label: "Disk", text: "usage peaked at " + format.ApproximateQuantity(used, "ratio"),
+		lines = append(lines, SummaryLine{
+			Label: "Disk", Text: "usage peaked at " + format.ApproximateQuantity(used, "ratio"),
 		})
 	}
 	return lines
@@ -124,13 +124,13 @@ func describeOperatorActions(set *result.Set) string {
 
 // operatorLogSection returns the action log of the simulated cluster operator, with a timeline for
 // each of its goals.
-func operatorLogSection(set *result.Set) section {
+func operatorLogSection(set *result.Set) Section {
 	const maxExpandedEntries = 30
-	s := section{
-		id:          "operator",
-		title:       "Operator actions in the first run",
-		visibility:  inFullOutputAndPages,
-		isCollapsed: len(set.Operator) > maxExpandedEntries,
+	s := Section{
+		ID:          "operator",
+		Title:       "Operator actions in the first run",
+		Visibility:  InFullOutputAndPages,
+		IsCollapsed: len(set.Operator) > maxExpandedEntries,
 	}
 	var steps timeline
 	for i, e := range set.Operator {
@@ -140,7 +140,7 @@ func operatorLogSection(set *result.Set) section {
 		}
 		steps = append(steps, timelineEvent{formatTimestamp(e.At, set.About.Clock()), state + " → " + e.Step})
 		if i+1 == len(set.Operator) || set.Operator[i+1].Goal != e.Goal {
-			s.blocks = append(s.blocks, paragraph{"Goal: ", styleBold, e.Goal}, steps)
+			s.Blocks = append(s.Blocks, Paragraph{"Goal: ", StyleBold, e.Goal}, steps)
 			steps = nil
 		}
 	}

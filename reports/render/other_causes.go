@@ -14,43 +14,43 @@ const otherCauseLabel = "Also"
 // summarizeMainCauses returns the lines on the root cause. A cause is preceded by its problem unless
 // the verdict makes the problem obvious. If no objective fails and another loss is larger than that of the root
 // cause, the cause of the larger loss comes first.
-func summarizeMainCauses(set *result.Set) []summaryLine {
+func summarizeMainCauses(set *result.Set) []SummaryLine {
 	c := set.Cause
 	why := cmp.Or(c.Why, "unknown")
 	if i := indexOfLeadingLoss(set); i >= 0 {
-		return []summaryLine{
-			{label: "Problem", text: describeProblemAndCause(set, &c.Others[i])},
-			{text: describeProblemAndCause(set, &result.OtherCause{Metric: c.Metric, Why: why, Facts: c.Facts})},
+		return []SummaryLine{
+			{Label: "Problem", Text: describeProblemAndCause(set, &c.Others[i])},
+			{Text: describeProblemAndCause(set, &result.OtherCause{Metric: c.Metric, Why: why, Facts: c.Facts})},
 		}
 	}
 	why += causeTopicsSuffix(set)
 	if o := set.ObjectiveOf(c); o != nil && o.Verdict == result.Inconclusive && o.Withheld != result.Fail {
-		return []summaryLine{{label: "Why", text: "these runs miss the limit of " + o.Expression + ". Cause: " + why}}
+		return []SummaryLine{{Label: "Why", Text: "these runs miss the limit of " + o.Expression + ". Cause: " + why}}
 	}
 	isOneOfSeveralLosses := c.Metric == metricname.RecordsLostSkipped && set.MeanOrZero(metricname.RecordsLostAcked) > 0
 	if (len(set.Objectives) > 0 || isOneOfSeveralLosses) && !failsObjectiveOn(set, set) {
 		if c.Metric == metricname.LagTime && isLagWithinObjective(set) {
-			return []summaryLine{{label: "Problem", text: "some lag remains, within the objective. Cause: " + c.Why}}
+			return []SummaryLine{{Label: "Problem", Text: "some lag remains, within the objective. Cause: " + c.Why}}
 		}
-		return []summaryLine{
+		return []SummaryLine{
 			{
-				label: "Problem",
-				text:  describeProblemAndCause(set, &result.OtherCause{Metric: c.Metric, Why: why, Facts: c.Facts}),
+				Label: "Problem",
+				Text:  describeProblemAndCause(set, &result.OtherCause{Metric: c.Metric, Why: why, Facts: c.Facts}),
 			},
 		}
 	}
-	return []summaryLine{{label: "Why", text: why}}
+	return []SummaryLine{{Label: "Why", Text: why}}
 }
 
 // summarizeOtherCauses returns a summary line for each problem that summarizeMainCauses leaves out. That of
 // an objective is followed by its faults and fixes. If the first wait belongs to one of them, its lines follow too.
-func summarizeOtherCauses(set *result.Set) (lines []summaryLine) {
+func summarizeOtherCauses(set *result.Set) (lines []SummaryLine) {
 	if set.Cause == nil {
 		return nil
 	}
 	isWaitShown := set.Cause.Subject == "" || isExplainedByFirstWait(set, set.Cause.Subject, set.Cause.Wait)
 	for _, other := range reportedOtherCauses(set) {
-		lines = append(lines, summaryLine{label: otherCauseLabel, text: describeProblemAndCause(set, other)})
+		lines = append(lines, SummaryLine{Label: otherCauseLabel, Text: describeProblemAndCause(set, other)})
 		lines = append(lines, summarizeFaultsLeftOut(set, other.AsCause())...)
 		if !isWaitShown && isExplainedByFirstWait(set, other.Subject, other.Wait) {
 			lines = append(lines, summarizeFirstWait(set)...)

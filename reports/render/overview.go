@@ -31,7 +31,7 @@ type overviewColumn struct {
 
 // An overviewTable has a row for each topic or group, the worst first.
 type overviewTable struct {
-	table
+	Table
 	labels []string // of each row
 }
 
@@ -44,19 +44,19 @@ func newOverviewTable(set *result.Set, key string, labels []string, columns []ov
 			return text != ""
 		})
 	})
-	t := &overviewTable{table: table{title: format.Capitalize(key), staysTableOnPhone: true}}
+	t := &overviewTable{Table: Table{Title: format.Capitalize(key), staysTableOnPhone: true}}
 	if len(columns) == 0 {
 		return t
 	}
 
 	harms := map[string][]float64{}
 	worst := make([]float64, len(columns))
-	rows := map[string]tableRow{}
+	rows := map[string]TableRow{}
 	for _, l := range labels {
-		row := tableRow{name: nameInLabels(l, key)}
+		row := TableRow{Name: nameInLabels(l, key)}
 		for i := range columns {
 			text, harm := columns[i].cell(l)
-			row.cells = append(row.cells, cmp.Or(text, format.Missing))
+			row.Cells = append(row.Cells, cmp.Or(text, format.Missing))
 			harms[l] = append(harms[l], harm)
 			worst[i] = max(worst[i], harm)
 			if text == "" { // The missing figure may be the worst, so no zero decides the whole.
@@ -73,13 +73,13 @@ func newOverviewTable(set *result.Set, key string, labels []string, columns []ov
 			decidesWhole := len(labels) == 1 || (columns[i].isPeak && harms[l][i] == worst[i])
 			row.cellStyles = append(row.cellStyles, columns[i].styleOf(set, l, decidesWhole))
 		}
-		t.rows = append(t.rows, row)
+		t.Rows = append(t.Rows, row)
 	}
 	for i := range columns {
-		t.headers = append(t.headers, columnHeader{columns[i].header, i})
+		t.Headers = append(t.Headers, ColumnHeader{columns[i].header, i})
 	}
 	t.labels = labels
-	t.hasTwoLineHeaders = t.width() > defaultWidth
+	t.HasTwoLineHeaders = t.width() > defaultWidth
 	return t
 }
 
@@ -105,7 +105,7 @@ func nameInLabels(labels, key string) string {
 
 // styleOf returns the style of the worst verdict on a cell. An objective without labels judges only a cell that decides
 // the figure of the whole result.
-func (c *overviewColumn) styleOf(set *result.Set, labels string, decidesWhole bool) style {
+func (c *overviewColumn) styleOf(set *result.Set, labels string, decidesWhole bool) Style {
 	for _, o := range objectivesByUrgency(set.Objectives) {
 		analysis, metric := scenario.AnalysisOf(o.Metric)
 		isJudged := metric == c.metric+labels || (metric == c.metric && decidesWhole)
@@ -116,25 +116,34 @@ func (c *overviewColumn) styleOf(set *result.Set, labels string, decidesWhole bo
 			return verdictStyle(o.Verdict)
 		}
 	}
-	return styleNormal
+	return StyleNormal
 }
 
 // folded returns the table with at most the given number of lines. The last of them then counts the remaining rows.
-func (t *overviewTable) folded(maxRows int) *table {
-	short := t.table
-	if len(t.rows) > maxRows {
-		rest := tableRow{name: "and " + format.Int(len(t.rows)-maxRows+1) + " more", style: styleFaint}
-		rest.cells = make([]string, len(t.headers))
-		short.rows = append(slices.Clone(t.rows[:maxRows-1]), rest)
+func (t *overviewTable) folded(maxRows int) *Table {
+	short := t.Table
+	if len(t.Rows) > maxRows {
+		rest := TableRow{Name: "and " + format.Int(len(t.Rows)-maxRows+1) + " more", Style: StyleFaint}
+		rest.Cells = make([]string, len(t.Headers))
+		short.Rows = append(slices.Clone(t.Rows[:maxRows-1]), rest)
 	}
 	return &short
 }
 
+// OverviewSection returns a result's tables of topics and groups, with short notes.
+func OverviewSection(title string, set *result.Set) Section {
+	s := Section{Title: title}
+	for _, part := range overviewSections(set, shortensLag) {
+		s.Blocks = append(s.Blocks, part)
+	}
+	return s
+}
+
 // overviewSections returns the tables of topics and groups with their notes.
-func overviewSections(set *result.Set, b brevity) (all []section) {
-	add := func(t *overviewTable, maxRows int, note paragraph) {
-		if len(t.rows) > 0 && set.Replications > 0 {
-			all = append(all, section{blocks: []block{t.folded(maxRows), note}})
+func overviewSections(set *result.Set, b brevity) (all []Section) {
+	add := func(t *overviewTable, maxRows int, note Paragraph) {
+		if len(t.Rows) > 0 && set.Replications > 0 {
+			all = append(all, Section{Blocks: []Block{t.folded(maxRows), note}})
 		}
 	}
 
@@ -144,26 +153,26 @@ func overviewSections(set *result.Set, b brevity) (all []section) {
 	}
 
 	// These notes always stay, because the rows cannot be compared without them.
-	topicNote := joinNonEmpty([]string{describeUnreadTopics(set), describeWorstTruncation(set)}, " ")
-	var groupNote paragraph
+	topicNote := JoinNonEmpty([]string{describeUnreadTopics(set), describeWorstTruncation(set)}, " ")
+	var groupNote Paragraph
 	if !b.has(omitsNotes) {
-		topicNote = joinNonEmpty([]string{describeNines(set), topicNote}, " ")
-		groupNote = paragraph{label: "Lag: ", text: describeHighestLag(set, b)}
+		topicNote = JoinNonEmpty([]string{describeNines(set), topicNote}, " ")
+		groupNote = Paragraph{Label: "Lag: ", Text: describeHighestLag(set, b)}
 	}
 
-	add(topicTable(set), maxTopicRows, faintParagraph(topicNote))
+	add(topicTable(set), maxTopicRows, FaintParagraph(topicNote))
 	add(groupTable(set), groupRows, groupNote)
 	return all
 }
 
 // allRowsSection has the tables that the first screen folds.
-func allRowsSection(set *result.Set) section {
-	s := section{id: "all-rows", title: "All topics and groups", visibility: inFullOutputAndPages, isCollapsed: true}
-	if t := topicTable(set); len(t.rows) > maxTopicRows {
-		s.blocks = append(s.blocks, &t.table)
+func allRowsSection(set *result.Set) Section {
+	s := Section{ID: "all-rows", Title: "All topics and groups", Visibility: InFullOutputAndPages, IsCollapsed: true}
+	if t := topicTable(set); len(t.Rows) > maxTopicRows {
+		s.Blocks = append(s.Blocks, &t.Table)
 	}
-	if t := groupTable(set); len(t.rows) > maxGroupRows {
-		s.blocks = append(s.blocks, &t.table)
+	if t := groupTable(set); len(t.Rows) > maxGroupRows {
+		s.Blocks = append(s.Blocks, &t.Table)
 	}
 	return s
 }

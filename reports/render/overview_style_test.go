@@ -19,10 +19,10 @@ func TestZeroIsNotBlamedForAMissingFigure(t *testing.T) {
 		cell: func(labels string) (string, float64) { return texts[labels], 0 },
 	}
 
-	for other, want := range map[string]style{"": styleNormal, "0": verdictStyle(result.Fail)} {
+	for other, want := range map[string]Style{"": StyleNormal, "0": verdictStyle(result.Fail)} {
 		texts["{topic=other}"] = other
 		table := newOverviewTable(set, "topic", []string{"{topic=safe}", "{topic=other}"}, []overviewColumn{column})
-		if got := table.rows[0].cellStyles[0]; got != want {
+		if got := table.Rows[0].cellStyles[0]; got != want {
 			t.Errorf("beside the figure %q, the zero has the style %v, want %v", other, got, want)
 		}
 	}

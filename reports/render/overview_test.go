@@ -27,10 +27,10 @@ func TestWorstTopicComesFirstAndOnlyJudgedCellsHaveColour(t *testing.T) {
 		},
 	}
 
-	rows := topicTable(set).rows
-	if len(rows) != 2 || rows[0].name != "payments" || !slices.Equal(rows[0].cells, []string{"20", "5 s"}) ||
-		!slices.Equal(rows[0].cellStyles, []style{styleNormal, styleNormal}) ||
-		!slices.Equal(rows[1].cellStyles, []style{styleSuccess, styleError}) {
+	rows := topicTable(set).Rows
+	if len(rows) != 2 || rows[0].Name != "payments" || !slices.Equal(rows[0].Cells, []string{"20", "5 s"}) ||
+		!slices.Equal(rows[0].cellStyles, []Style{StyleNormal, StyleNormal}) ||
+		!slices.Equal(rows[1].cellStyles, []Style{StyleSuccess, StyleError}) {
 		t.Errorf("got the rows %+v", rows)
 	}
 }
@@ -136,9 +136,9 @@ func TestShortEffectDoesNotPromiseAnObjectiveThatItLeaves(t *testing.T) {
 
 func TestMetObjectivesDoNotHideALoss(t *testing.T) {
 	t.Parallel()
-	for _, d := range []*document{shortReport(dayWithYear(result.Pass)), resultReport(dayWithYear(result.Pass))} {
-		if !strings.Contains(d.verdict.headline, "met, although about 120 acknowledged records are lost") {
-			t.Errorf("got the headline %q", d.verdict.headline)
+	for _, d := range []*Document{shortReport(dayWithYear(result.Pass)), resultReport(dayWithYear(result.Pass))} {
+		if !strings.Contains(d.Verdict.Headline, "met, although about 120 acknowledged records are lost") {
+			t.Errorf("got the headline %q", d.Verdict.Headline)
 		}
 	}
 }

@@ -195,7 +195,7 @@ func describeUnreadTopics(set *result.Set) string {
 	hasWorstLoss := loss != nil && loss.Measure != result.Truncation &&
 		set.WorstCases[len(set.WorstCases)-1].Loss(loss.Measure).Found > 0
 	hasNines := yearOf(set) != nil && judgedDurability(set) == result.AckedDurability
-	if len(set.About.UnreadTopics) == 0 || len(groupTable(set).rows) == 0 || (!hasWorstLoss && !hasNines) {
+	if len(set.About.UnreadTopics) == 0 || len(groupTable(set).Rows) == 0 || (!hasWorstLoss && !hasNines) {
 		return ""
 	}
 
@@ -216,7 +216,7 @@ func weakestTopicChart(set *result.Set) *plot.Figure {
 	topics := topicTable(set)
 	if len(topics.labels) > 1 && year.Years.TopicLosses != nil {
 		causes := year.Years.TopicLosses[d.Losses[0]+topics.labels[0]]
-		return plotLossByCause(year, "Why topic "+topics.rows[0].name+" loses acknowledged records", causes)
+		return plotLossByCause(year, "Why topic "+topics.Rows[0].Name+" loses acknowledged records", causes)
 	}
 
 	causes := slices.DeleteFunc(

@@ -42,7 +42,7 @@ type pathDiagram struct {
 type pathBox struct {
 	lane, row int
 	top       int
-	lines     []bullet
+	lines     []Bullet
 }
 
 func (b *pathBox) left() int   { return b.lane*(laneWidth+laneGap) + lanePadding }
@@ -87,25 +87,25 @@ func newPathDiagram(path *result.Path) *pathDiagram {
 	return d
 }
 
-func boxLines(s *result.PathStep, isPathCounted bool) []bullet {
-	lines := []bullet{{s.Name, styleBold}}
+func boxLines(s *result.PathStep, isPathCounted bool) []Bullet {
+	lines := []Bullet{{s.Name, StyleBold}}
 	if s.Standby != "" {
-		lines = append(lines, bullet{"to " + s.Standby, styleFaint})
+		lines = append(lines, Bullet{"to " + s.Standby, StyleFaint})
 	}
-	add := func(count result.Figure, verb string, st style) {
-		switch number := formatPathCount(count); {
+	add := func(count result.Figure, verb string, st Style) {
+		switch number := FormatPathCount(count); {
 		case !(count > 0):
 		case len(number)+len(verb) < maxBoxTextWidth:
-			lines = append(lines, bullet{number + " " + verb, st})
+			lines = append(lines, Bullet{number + " " + verb, st})
 		default:
-			lines = append(lines, bullet{number, st}, bullet{verb, st})
+			lines = append(lines, Bullet{number, st}, Bullet{verb, st})
 		}
 	}
-	add(s.Lost, "lost", styleError)
-	add(s.Duplicated, "duplicated", styleWarning)
-	add(s.Deduplicated, "deduplicated", styleSuccess)
+	add(s.Lost, "lost", StyleError)
+	add(s.Duplicated, "duplicated", StyleWarning)
+	add(s.Deduplicated, "deduplicated", StyleSuccess)
 	if isPathCounted && (!s.Lost.Known() || !s.Duplicated.Known()) {
-		lines = append(lines, bullet{"not fully counted", styleFaint})
+		lines = append(lines, Bullet{"not fully counted", StyleFaint})
 	}
 	return lines
 }
@@ -177,11 +177,11 @@ func (b *pathBox) writeHTML(h *htmlWriter, s *result.PathStep) {
 	h.writef("<g class=\"step %s %s\"><title>%s</title><rect x=\"%d\" y=\"%d\" width=\"%d\" height=\"%d\"/>",
 		string(s.Kind), styleOfCounts(s.Lost, s.Duplicated).cssClass(), s.Name, b.left(), b.top, boxWidth, b.height())
 	for i, line := range b.lines {
-		if i == 0 || line.style == styleFaint { // These lines have the user's names.
-			line.text = elideMiddle(line.text, maxBoxTextWidth)
+		if i == 0 || line.Style == StyleFaint { // These lines have the user's names.
+			line.Text = elideMiddle(line.Text, maxBoxTextWidth)
 		}
 		h.writef("<text class=\"%s\" x=\"%d\" y=\"%d\">%s</text>",
-			line.style.cssClass(), b.centre(), b.top+boxPadding+i*boxLineHeight+baseline, line.text)
+			line.Style.cssClass(), b.centre(), b.top+boxPadding+i*boxLineHeight+baseline, line.Text)
 	}
 	h.writef("</g>\n")
 }

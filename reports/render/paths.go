@@ -17,42 +17,42 @@ const (
 
 // pathSection shows where the records of each path were lost or duplicated, and where they can be. The worst path
 // comes first.
-func pathSection(set *result.Set) section {
-	s := section{id: "paths", title: "Where records are lost or duplicated"}
+func pathSection(set *result.Set) Section {
+	s := Section{ID: "paths", Title: "Where records are lost or duplicated"}
 	paths := shownPaths(set)
 	if len(paths) == 0 {
 		return s
 	}
-	more := section{id: "more-paths", title: "More paths", visibility: inFullOutputAndPages, isCollapsed: true}
+	more := Section{ID: "more-paths", Title: "More paths", Visibility: InFullOutputAndPages, IsCollapsed: true}
 	for i := range paths[:min(len(paths), maxPathsInReport)] {
-		view := section{blocks: []block{pathView{Path: mergeSimilarTopics(paths[i])}}}
+		view := Section{Blocks: []Block{pathView{Path: mergeSimilarTopics(paths[i])}}}
 		if i < maxExpandedPaths {
-			s.blocks = append(s.blocks, view)
+			s.Blocks = append(s.Blocks, view)
 		} else {
-			more.blocks = append(more.blocks, view)
+			more.Blocks = append(more.Blocks, view)
 		}
 	}
 	if n := len(paths) - maxPathsInReport; n > 0 {
-		more.blocks = append(more.blocks, section{
-			blocks: []block{faintParagraph("The JSON result has " + format.Count(n, "more path") + ".")},
+		more.Blocks = append(more.Blocks, Section{
+			Blocks: []Block{FaintParagraph("The JSON result has " + format.Count(n, "more path") + ".")},
 		})
 	}
 	note := "\"No\" follows from the settings. " + guarantee.PathAssumptions
 	if slices.ContainsFunc(paths, func(p result.Path) bool { return p.IsCounted() }) {
 		note = "Counts are records" + perRunSuffix(set) + ". " + explainUnknownCounts(paths) + note
 	} else {
-		s.title = "Where records can be lost or duplicated"
+		s.Title = "Where records can be lost or duplicated"
 	}
-	notes := []block{faintParagraph(note)}
-	s.blocks = append(s.blocks, more, section{blocks: notes})
+	notes := []Block{FaintParagraph(note)}
+	s.Blocks = append(s.Blocks, more, Section{Blocks: notes})
 	return s
 }
 
 // worstPathSection is the short form of pathSection.
-func worstPathSection(set *result.Set) section {
+func worstPathSection(set *result.Set) Section {
 	paths := shownPaths(set)
 	if len(paths) == 0 {
-		return section{}
+		return Section{}
 	}
 	note := explainUnknownCounts(paths[:1])
 	if !paths[0].IsCounted() {
@@ -62,9 +62,9 @@ func worstPathSection(set *result.Set) section {
 		note += "This is the worst of " + format.Count(len(paths), "path") + ". "
 	}
 	note += "Add --full for the reasons, and for what \"no\" assumes."
-	return section{
-		title:  pathSection(set).title,
-		blocks: []block{pathView{mergeSimilarTopics(paths[0])}, faintParagraph(note)},
+	return Section{
+		Title:  pathSection(set).Title,
+		Blocks: []Block{pathView{mergeSimilarTopics(paths[0])}, FaintParagraph(note)},
 	}
 }
 
@@ -152,7 +152,8 @@ type pathView struct {
 	result.Path
 }
 
-func formatPathCount(count result.Figure) string {
+// FormatPathCount formats a number of records in the path of a topic.
+func FormatPathCount(count result.Figure) string {
 	if !count.Known() {
 		return "no data"
 	}
@@ -160,30 +161,30 @@ func formatPathCount(count result.Figure) string {
 }
 
 // styleOfCounts returns the style of a step or a path with the given counts.
-func styleOfCounts(lost, duplicated result.Figure) style {
+func styleOfCounts(lost, duplicated result.Figure) Style {
 	switch {
 	case lost > 0:
-		return styleError
+		return StyleError
 	case duplicated > 0:
-		return styleWarning
+		return StyleWarning
 	}
-	return styleNormal
+	return StyleNormal
 }
 
 // table returns a row for each step, and one for the whole path. It has no counts if the model does not follow paths.
-func (v pathView) table(withReasons bool) *table {
-	t := &table{
-		title: v.From + " → " + v.To,
-		headers: []columnHeader{
+func (v pathView) table(withReasons bool) *Table {
+	t := &Table{
+		Title: v.From + " → " + v.To,
+		Headers: []ColumnHeader{
 			{"lost", 0}, {"duplicated", 0}, {"deduplicated", 3}, {"can lose", 1}, {"can duplicate", 2},
 		},
 
-		hasTwoLineHeaders: true,
+		HasTwoLineHeaders: true,
 	}
 	answer := func(isPossible bool, reason string) string {
 		text := map[bool]string{true: "yes", false: "no"}[isPossible]
 		if withReasons {
-			text += prefixIfAny(": ", reason)
+			text += PrefixIfAny(": ", reason)
 		}
 		return text
 	}
@@ -191,51 +192,51 @@ func (v pathView) table(withReasons bool) *table {
 		s := &v.Steps[i]
 		dropped := ""
 		if s.Deduplicated > 0 {
-			dropped = formatPathCount(s.Deduplicated)
+			dropped = FormatPathCount(s.Deduplicated)
 		}
-		t.rows = append(t.rows, tableRow{
-			name:        s.Name,
-			indentWidth: spacesBetweenColumns,
-			style:       styleOfCounts(s.Lost, s.Duplicated),
-			cells: []string{
-				formatPathCount(s.Lost),
-				formatPathCount(s.Duplicated),
+		t.Rows = append(t.Rows, TableRow{
+			Name:        s.Name,
+			IndentWidth: spacesBetweenColumns,
+			Style:       styleOfCounts(s.Lost, s.Duplicated),
+			Cells: []string{
+				FormatPathCount(s.Lost),
+				FormatPathCount(s.Duplicated),
 				dropped,
 				answer(s.CanLose, s.LossReason),
 				answer(s.CanDuplicate, s.DuplicateReason),
 			},
 		})
 	}
-	t.rows = append(t.rows, tableRow{name: "end to end", style: styleBold, cells: []string{
-		formatPathCount(v.Lost), formatPathCount(v.Duplicated), "", answer(v.CanLose, ""), answer(v.CanDuplicate, ""),
+	t.Rows = append(t.Rows, TableRow{Name: "end to end", Style: StyleBold, Cells: []string{
+		FormatPathCount(v.Lost), FormatPathCount(v.Duplicated), "", answer(v.CanLose, ""), answer(v.CanDuplicate, ""),
 	}})
 	const deduplicatedColumn = 2 // the last of the counts
 	switch {
 	case !v.IsCounted():
 		t.deleteColumns(0, deduplicatedColumn+1)
-	case !slices.ContainsFunc(t.rows, func(r tableRow) bool { return r.cells[deduplicatedColumn] != "" }):
+	case !slices.ContainsFunc(t.Rows, func(r TableRow) bool { return r.Cells[deduplicatedColumn] != "" }):
 		t.deleteColumns(deduplicatedColumn, deduplicatedColumn+1)
 	}
 	return t
 }
 
 // deleteColumns removes the columns in the range [from, to).
-func (t *table) deleteColumns(from, to int) {
-	t.headers = slices.Delete(t.headers, from, to)
-	for i := range t.rows {
-		t.rows[i].cells = slices.Delete(t.rows[i].cells, from, to)
+func (t *Table) deleteColumns(from, to int) {
+	t.Headers = slices.Delete(t.Headers, from, to)
+	for i := range t.Rows {
+		t.Rows[i].Cells = slices.Delete(t.Rows[i].Cells, from, to)
 	}
 }
 
 // reasons lists why steps can lose or duplicate records, and why the others cannot.
-func (v pathView) reasons() (lines summaryList) {
+func (v pathView) reasons() (lines SummaryList) {
 	for i := range v.Steps {
 		s := &v.Steps[i]
 		add := func(isPossible bool, verb, reason string) {
 			if isPossible {
-				lines = append(lines, summaryLine{label: s.Name, text: "can " + verb + ": " + reason})
+				lines = append(lines, SummaryLine{Label: s.Name, Text: "can " + verb + ": " + reason})
 			} else {
-				lines = append(lines, summaryLine{label: s.Name, text: "cannot " + verb + ": " + reason})
+				lines = append(lines, SummaryLine{Label: s.Name, Text: "cannot " + verb + ": " + reason})
 			}
 		}
 		add(s.CanLose, "lose", s.LossReason)
@@ -249,10 +250,10 @@ func (v pathView) reasons() (lines summaryList) {
 func (v pathView) writeTerminal(out *terminalWriter) {
 	v.table(false).writeTerminal(out)
 	if out.ShowAllTables {
-		reasons := editCopy(v.reasons(), func(line *summaryLine) {
-			line.label = elideMiddle(line.label, out.Width/3)
+		reasons := editCopy(v.reasons(), func(line *SummaryLine) {
+			line.Label = elideMiddle(line.Label, out.Width/3)
 		})
-		section{blocks: []block{reasons}}.writeTerminal(out)
+		Section{Blocks: []Block{reasons}}.writeTerminal(out)
 	}
 }
 

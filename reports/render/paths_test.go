@@ -47,10 +47,10 @@ func resultWithPath(t *testing.T) *result.Set {
 	return set
 }
 
-func sectionText(t *testing.T, s section, options TerminalOptions) string {
+func sectionText(t *testing.T, s Section, options TerminalOptions) string {
 	t.Helper()
 	var text strings.Builder
-	if err := (&document{sections: []section{s}}).writeTerminal(&text, options); err != nil {
+	if err := (&Document{Sections: []Section{s}}).WriteTerminal(&text, options); err != nil {
 		t.Fatal(err)
 	}
 	return text.String()
@@ -61,7 +61,7 @@ func TestPathInEachFormat(t *testing.T) {
 	set := resultWithPath(t)
 	var markdown, page strings.Builder
 	for _, err := range []error{
-		(&document{sections: []section{pathSection(set)}}).writeMarkdown(&markdown), WriteHTML(&page, set),
+		(&Document{Sections: []Section{pathSection(set)}}).WriteMarkdown(&markdown), WriteHTML(&page, set),
 	} {
 		if err != nil {
 			t.Fatal(err)

@@ -8,7 +8,6 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/way"
-	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -55,10 +54,10 @@ func recoveryFindings(set *result.Set) []finding {
 			metricname.RPOTime, metricname.RPORecords, metricname.RPOAcked, metricname.RPONoMirror,
 			metricname.RTOProducers, metricname.RTOConsumers,
 		},
-		style: styleWarning,
+		style: StyleWarning,
 		chart: plot.WritesLeadChart,
-		figures: []keyFigure{
-			{"RPO", period, withNoun(records, "record"), styleNormal}, {"RTO", rto, clients, styleNormal},
+		figures: []KeyFigure{
+			{"RPO", period, withNoun(records, "record"), StyleNormal}, {"RTO", rto, clients, StyleNormal},
 		},
 		hasTwoMainFigures: true,
 	}}
@@ -183,13 +182,13 @@ func crossRegionFindings(set *result.Set) []finding {
 		delay + " late"
 	f := finding{
 		clause: lateText, metrics: []string{metricname.RegionsLost, metricname.RegionsLate, metricname.RegionsDelay},
-		style: styleWarning, chart: lagChart(mostLaggingGroupLabel(set)),
-		figures: []keyFigure{
+		style: StyleWarning, chart: lagChart(mostLaggingGroupLabel(set)),
+		figures: []KeyFigure{
 			{
 				"Longest delay between regions",
 				delay,
 				format.ApproximateQuantity(late, "records") + " records late",
-				styleNormal,
+				StyleNormal,
 			},
 		},
 	}
@@ -203,10 +202,10 @@ func crossRegionFindings(set *result.Set) []finding {
 		return []finding{f}
 	}
 	f.clause = "about " + lostText + " records are lost on their way to the other region"
-	f.style = styleError
+	f.style = StyleError
 	f.isAboutLoss = true
 	f.chart = plot.WritesLeadChart
-	f.figures = slices.Insert(f.figures, 0, keyFigure{"Lost between regions", lostText, "records", styleNormal})
+	f.figures = slices.Insert(f.figures, 0, KeyFigure{"Lost between regions", lostText, "records", StyleNormal})
 	if late >= 1 {
 		f.nextSentence = format.Capitalize(lateText) + "."
 		f.hasTwoMainFigures = true
@@ -224,17 +223,17 @@ func movedSessionFindings(set *result.Set) []finding {
 		clause:       "about " + value + " sessions are split between regions",
 		nextSentence: "No router brings their events together in one cluster.",
 		metrics:      []string{metricname.SessionsSplit},
-		style:        styleError,
-		figures:      []keyFigure{{"Sessions split between regions", value, "", styleNormal}},
+		style:        StyleError,
+		figures:      []KeyFigure{{"Sessions split between regions", value, "", StyleNormal}},
 	}}
 }
 
 // summarizeRegions returns summary lines on links, moved sessions, RPO and RTO.
-func summarizeRegions(set *result.Set) (lines []summaryLine) {
+func summarizeRegions(set *result.Set) (lines []SummaryLine) {
 	m, found := set.Metric(metricname.RegionsDelay)
 	if found && !math.IsNaN(storedQuantile(m, 0.5)) && set.FindOmission(m.Name) == nil {
-		lines = append(lines, summaryLine{
-			label: "Link", text: fmt.Sprintf("records reach the other region after %s (median), and after %s at worst",
+		lines = append(lines, SummaryLine{
+			Label: "Link", Text: fmt.Sprintf("records reach the other region after %s (median), and after %s at worst",
 				format.RoundedQuantity(storedQuantile(m, 0.5), "s"),
 				format.RoundedQuantity(set.MaxOrZero(m.Name), "s")),
 		})
@@ -244,17 +243,17 @@ func summarizeRegions(set *result.Set) (lines []summaryLine) {
 		if split := set.MeanOrZero(metricname.SessionsSplit); split >= 1 {
 			outcome = "the events of " + format.RoundedQuantity(split, "records") + " never meet in one region"
 		}
-		lines = append(lines, summaryLine{
-			label: "Sessions", text: format.RoundedQuantity(moved, "records") + " changed region; " + outcome,
+		lines = append(lines, SummaryLine{
+			Label: "Sessions", Text: format.RoundedQuantity(moved, "records") + " changed region; " + outcome,
 		})
 	}
 	if len(recoveryFindings(set)) > 0 {
-		lines = append(lines, summaryLine{label: "RPO", text: describeRecoveryPoint(set)})
+		lines = append(lines, SummaryLine{Label: "RPO", Text: describeRecoveryPoint(set)})
 	}
 	if set.MaxOrZero(metricname.RPONoMirror) >= 1 {
-		lines = append(lines, summaryLine{
-			label: "Mirror",
-			text: "none; to copy records to the standby, add a consumer group with `forward: {topic: NAME, " +
+		lines = append(lines, SummaryLine{
+			Label: "Mirror",
+			Text: "none; to copy records to the standby, add a consumer group with `forward: {topic: NAME, " +
 				"cluster: NAME}`",
 		})
 	}
@@ -264,82 +263,7 @@ func summarizeRegions(set *result.Set) (lines []summaryLine) {
 	}
 	times = append(times, describeConsumerRecovery(set)...)
 	if len(times) > 0 {
-		lines = append(lines, summaryLine{label: "RTO", text: strings.Join(times, ", ")})
+		lines = append(lines, SummaryLine{Label: "RTO", Text: strings.Join(times, ", ")})
 	}
 	return lines
-}
-
-// describeCrossRegionComparison returns a sentence for each compared result, with the records that it
-// loses and delays between regions. It returns nil if neither loses or delays any.
-func describeCrossRegionComparison(c *compare.Comparison) (sentences []string) {
-	var rows []*compare.Row
-	for _, key := range []struct{ metric, statistic string }{
-		{metricname.RegionsLost, "value"}, {metricname.RegionsLate, "value"}, {metricname.RegionsDelay, "max"},
-	} {
-		i := slices.IndexFunc(c.Rows, func(r compare.Row) bool {
-			return r.Metric == key.metric && r.Statistic == key.statistic
-		})
-		if i < 0 {
-			return nil
-		}
-		rows = append(rows, &c.Rows[i])
-	}
-	if !slices.ContainsFunc(rows[:2], func(r *compare.Row) bool { return r.EstimateA.Value+r.EstimateB.Value >= 1 }) {
-		return nil
-	}
-	describe := func(name string, lost, late, delay float64) string {
-		loss := " loses no records between regions"
-		connective := ", but delivers "
-		if lost >= 1 {
-			loss = " loses " + format.ApproximateQuantity(lost, "records") + " records between regions"
-			connective = ", and delivers another "
-		}
-		if late < 1 {
-			return name + loss + ", and delivers none late."
-		}
-		return name + loss + connective + format.ApproximateQuantity(late, "records") + " to the other region up to " +
-			format.ApproximateQuantity(delay, "s") + " late."
-	}
-	nameA, nameB := shortResultNames(c)
-	return append([]string{
-		describe(nameA, float64(rows[0].EstimateA.Value), float64(rows[1].EstimateA.Value),
-			float64(rows[2].EstimateA.Value)),
-		describe(nameB, float64(rows[0].EstimateB.Value), float64(rows[1].EstimateB.Value),
-			float64(rows[2].EstimateB.Value)),
-	}, describeLossesWithinRegions(c, rows[0])...)
-}
-
-// describeLossesWithinRegions returns a sentence on the lost records that the row for regions.lost does
-// not count, or nil if there are none. It names their kind if one kind accounts for them.
-func describeLossesWithinRegions(c *compare.Comparison, betweenRegions *compare.Row) []string {
-	a := -float64(betweenRegions.EstimateA.Value)
-	b := -float64(betweenRegions.EstimateB.Value)
-	lostByKind := make([][2]float64, len(recordLossKinds))
-	for k := range recordLossKinds {
-		i := slices.IndexFunc(c.Rows, func(r compare.Row) bool {
-			return r.Metric == recordLossKinds[k].metricName && r.Statistic == "value"
-		})
-		if i >= 0 {
-			lostByKind[k] = [2]float64{float64(c.Rows[i].EstimateA.Value), float64(c.Rows[i].EstimateB.Value)}
-			a, b = a+lostByKind[k][0], b+lostByKind[k][1]
-		}
-	}
-	if !(max(a, b) >= 1) {
-		return nil
-	}
-	count := func(lost float64) string {
-		if lost < 1 {
-			return "none"
-		}
-		return format.ApproximateQuantity(lost, "records")
-	}
-	const tolerance = 0.01 // less than the rounding of the counts
-	noun := "records"
-	k := slices.IndexFunc(lostByKind, func(lost [2]float64) bool {
-		return math.Abs(lost[0]-a)+math.Abs(lost[1]-b) <= tolerance*(a+b)
-	})
-	if k >= 0 {
-		noun = recordLossKinds[k].pluralDescription.String()
-	}
-	return []string{"Within a region, " + noun + " are also lost: " + count(a) + " in A and " + count(b) + " in B."}
 }

@@ -14,15 +14,15 @@ type replayPlayer struct {
 	isFirst bool   // whether no other player precedes it on the page
 }
 
-func replaySection(set *result.Set) section {
+func replaySection(set *result.Set) Section {
 	if set.Replay == nil {
-		return section{}
+		return Section{}
 	}
 	p := replayPlayer{replay: set.Replay, id: "replay", isFirst: true}
 	if set.Replay.Run > 0 {
 		p.clock = set.About.Clock()
 	}
-	return section{id: "replay", title: "Replay", visibility: inPagesOnly, blocks: []block{p}}
+	return Section{ID: "replay", Title: "Replay", Visibility: InPagesOnly, Blocks: []Block{p}}
 }
 
 func (replayPlayer) writeTerminal(*terminalWriter) {}
@@ -37,7 +37,7 @@ func (p replayPlayer) writeHTML(h *htmlWriter) {
 	}
 	h.writef("<div id=\"%s-player\">\n", p.id)
 	h.writeElement("p", "faint", p.replay.Main.Title+". Playing the replay requires JavaScript.")
-	section{title: "Events", isCollapsed: true, blocks: []block{events}}.writeHTML(h)
+	Section{Title: "Events", IsCollapsed: true, Blocks: []Block{events}}.writeHTML(h)
 	h.WriteString("</div>\n" + player.DataHTML(p.id, p.replay))
 	if p.isFirst {
 		h.WriteString(player.ScriptHTML())

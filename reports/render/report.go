@@ -21,18 +21,18 @@ import (
 // are shortened only as a last resort. It fails only if writing to w fails.
 func WriteTerminal(w io.Writer, set *result.Set, options TerminalOptions) error {
 	if !options.ShowAllTables {
-		return shortReport(set).writeTerminal(w, options)
+		return shortReport(set).WriteTerminal(w, options)
 	}
-	return resultReport(set).writeTerminal(w, options)
+	return resultReport(set).WriteTerminal(w, options)
 }
 
 // WriteMarkdown writes the report of a result as GitHub Flavored Markdown, without charts. It fails
 // only if writing to w fails.
-func WriteMarkdown(w io.Writer, set *result.Set) error { return resultReport(set).writeMarkdown(w) }
+func WriteMarkdown(w io.Writer, set *result.Set) error { return resultReport(set).WriteMarkdown(w) }
 
 // WriteHTML writes the report of a result as a self-contained HTML page, without fonts or other
 // external files. Equal results produce identical bytes. It fails only if writing to w fails.
-func WriteHTML(w io.Writer, set *result.Set) error { return resultReport(set).writeHTML(w) }
+func WriteHTML(w io.Writer, set *result.Set) error { return resultReport(set).WriteHTML(w) }
 
 // ReportFigures returns the charts in a result's report.
 func ReportFigures(set *result.Set) []*plot.Figure {
@@ -42,103 +42,103 @@ func ReportFigures(set *result.Set) []*plot.Figure {
 }
 
 // resultReport builds the report document for a result.
-func resultReport(set *result.Set) *document {
+func resultReport(set *result.Set) *Document {
 	set = objectives.WithDecidingFigures(set)
 	findings := collectFindings(set)
-	d := &document{
-		title:       set.Scenario,
+	d := &Document{
+		Title:       set.Scenario,
 		description: set.About.Description,
-		metadata:    runMetadata(set),
-		basis:       describeOrigin(set) + prefixIfAny(" ", describeBatchCheck(set)),
+		Metadata:    runMetadata(set),
+		Basis:       describeOrigin(set) + PrefixIfAny(" ", describeBatchCheck(set)),
 		overview:    overviewSections(set, complete),
 		breakdowns:  mainBreakdowns(set),
 	}
 	cause := shortCause(set, complete)
-	var outcomes summaryList
+	var outcomes SummaryList
 	if isDay(set) && plot.HasDayChart(set) {
-		d.verdict = resultVerdict(set, withoutListedOutcomes(findings, complete))
+		d.Verdict = resultVerdict(set, withoutListedOutcomes(findings, complete))
 		d.leadCharts = func() []*plot.Figure { return dayCharts(set) }
 		cause = shortCause(set, omitsFaults|shortensEffect)
 		outcomes = append(listFaults(set), shortOutcomes(set, complete)...)
 	} else {
-		d.verdict = resultVerdict(set, findings)
-		d.keyFigures = resultKeyFigures(set, findings)
-		d.chart = func() *plot.Figure { return leadChart(set, findings) }
+		d.Verdict = resultVerdict(set, findings)
+		d.KeyFigures = resultKeyFigures(set, findings)
+		d.Chart = func() *plot.Figure { return leadChart(set, findings) }
 	}
-	d.lead = []block{
-		section{visibility: inTerminalOnly, blocks: []block{buildSummary(set, causeLineBuilders)}},
-		section{visibility: inPagesOnly, blocks: []block{shortObjectiveOutcomes(set, complete)}},
-		section{visibility: inPagesOnly, blocks: []block{cause}},
-		section{visibility: inPagesOnly, blocks: []block{outcomes}},
+	d.Lead = []Block{
+		Section{Visibility: InTerminalOnly, Blocks: []Block{buildSummary(set, causeLineBuilders)}},
+		Section{Visibility: InPagesOnly, Blocks: []Block{shortObjectiveOutcomes(set, complete)}},
+		Section{Visibility: InPagesOnly, Blocks: []Block{cause}},
+		Section{Visibility: InPagesOnly, Blocks: []Block{outcomes}},
 	}
 	d.qualifyVerdict(set)
 	if len(set.Paths) > 0 {
 		d.stylesheet = pathStylesheet
 	}
-	d.sections = slices.Concat([]section{
-		{blocks: []block{summarizeAssumedELR(set, true)}},
-		warningSection(diag.Texts(set.WarningsWithoutCaveats()), nil),
+	d.Sections = slices.Concat([]Section{
+		{Blocks: []Block{summarizeAssumedELR(set, true)}},
+		WarningSection(diag.Texts(set.WarningsWithoutCaveats()), nil),
 		replaySection(set),
 		worstReplaySection(set),
 		pathSection(set),
-		{id: "objectives", title: "Objectives", isCollapsed: true, blocks: []block{objectiveOutcomes(set.Objectives)}},
+		{ID: "objectives", Title: "Objectives", IsCollapsed: true, Blocks: []Block{ObjectiveOutcomes(set.Objectives)}},
 		guessSection(set.About.Guesses),
 		allRowsSection(set),
 		exactSection(set),
 		worstCaseSectionWithFix(set),
 		{
-			id:          "waits-over-time",
-			title:       "Waits over time",
-			isCollapsed: true,
-			blocks:      []block{chartGrid{build: func() []*plot.Figure { return waitCharts(set) }}},
+			ID:          "waits-over-time",
+			Title:       "Waits over time",
+			IsCollapsed: true,
+			Blocks:      []Block{ChartGrid{Build: func() []*plot.Figure { return waitCharts(set) }}},
 		},
 		{
-			id:          "details",
-			title:       "Details",
-			isCollapsed: true,
-			blocks:      []block{buildSummary(set, detailLineBuilders(set))},
+			ID:          "details",
+			Title:       "Details",
+			IsCollapsed: true,
+			Blocks:      []Block{buildSummary(set, detailLineBuilders(set))},
 		},
 		ninesSection(set),
 		yearlyModelSection(set),
 		rateEffectSection(set),
 		{
-			id:          "cause",
-			isCollapsed: true,
-			title:       "Root cause",
-			visibility:  inPagesOnly,
-			blocks:      rootCauseBlocks(set),
+			ID:          "cause",
+			IsCollapsed: true,
+			Title:       "Root cause",
+			Visibility:  InPagesOnly,
+			Blocks:      RootCauseBlocks(set),
 		},
 		furtherCausesSection(set),
 		lossSection(set),
 		alertSection(set),
-	}, timeChartSections(set), []section{
+	}, timeChartSections(set), []Section{
 		autoscalerSection(set),
 		operatorLogSection(set),
 		distributionSection(set),
 		allWaitsSection(set),
 		{
-			id:          "metrics",
-			title:       "All metrics",
-			visibility:  inFullOutputAndPages,
-			isCollapsed: true,
-			blocks:      metricTableBlocks(set),
+			ID:          "metrics",
+			Title:       "All metrics",
+			Visibility:  InFullOutputAndPages,
+			IsCollapsed: true,
+			Blocks:      metricTableBlocks(set),
 		},
 		guaranteeSection(set),
 		approximationSection(set),
-		{id: "assumptions", title: "Assumptions", isCollapsed: true, blocks: assumptionBlocks(set)},
-		scenarioTextSection(scenarioBlocks(&set.About, set.SpecSHA256)...),
+		{ID: "assumptions", Title: "Assumptions", IsCollapsed: true, Blocks: assumptionBlocks(set)},
+		ScenarioTextSection(ScenarioBlocks(&set.About, set.SpecSHA256)...),
 	})
 	return d
 }
 
 // qualifyVerdict adds the reasons why the verdict may not apply: warnings, guesses and unfinished runs.
-func (d *document) qualifyVerdict(set *result.Set) {
-	d.setCaveats(set.About.Doubts, set.HasModelCaveat())
-	d.guesses = describeGuesses(set.About.Guesses)
-	d.leadWithHardwareGuess(set.HardwareGuess)
+func (d *Document) qualifyVerdict(set *result.Set) {
+	d.SetCaveats(set.About.Doubts, set.HasModelCaveat())
+	d.Guesses = DescribeGuesses(set.About.Guesses)
+	d.AddHardwareGuess(set.HardwareGuess)
 	if set.Partial {
-		d.verdict.notice = strings.TrimSpace("Partial result: stopped after " + format.Count(set.Replications, "run") +
-			". " + d.verdict.notice)
+		d.Verdict.Notice = strings.TrimSpace("Partial result: stopped after " + format.Count(set.Replications, "run") +
+			". " + d.Verdict.Notice)
 	}
 }
 
@@ -146,8 +146,8 @@ func (d *document) qualifyVerdict(set *result.Set) {
 // kafkasim version of a result. Unknown items are empty.
 func runMetadata(s *result.Set) []string {
 	return []string{
-		string(s.Origin), modelName(s.Plane), format.Count(s.Replications, "run"), fmt.Sprintf("seed %d", s.Seed),
-		shortSpecHash(s.SpecSHA256), prefixIfAny("kafkasim ", s.Version),
+		string(s.Origin), ModelName(s.Plane), format.Count(s.Replications, "run"), fmt.Sprintf("seed %d", s.Seed),
+		ShortSpecHash(s.SpecSHA256), PrefixIfAny("kafkasim ", s.Version),
 	}
 }
 
@@ -159,29 +159,29 @@ func objectivesByUrgency(verdicts []result.ObjectiveResult) []result.ObjectiveRe
 	})
 }
 
-// objectiveOutcomes lists objectives with their verdicts. Those that did not pass come first.
-func objectiveOutcomes(verdicts []result.ObjectiveResult) (list outcomeList) {
+// ObjectiveOutcomes lists objectives with their verdicts. Those that did not pass come first.
+func ObjectiveOutcomes(verdicts []result.ObjectiveResult) (list OutcomeList) {
 	for _, o := range objectivesByUrgency(verdicts) {
-		list = append(list, outcome{
-			label:        o.Verdict.String(),
-			style:        verdictStyle(o.Verdict),
-			name:         o.Expression,
+		list = append(list, Outcome{
+			Label:        o.Verdict.String(),
+			Style:        verdictStyle(o.Verdict),
+			Name:         o.Expression,
 			isExpression: true,
-			evidence:     describeEvidence(&o) + prefixIfAny("; caveat: ", o.Caveat),
+			Evidence:     describeEvidence(&o) + PrefixIfAny("; caveat: ", o.Caveat),
 		})
 	}
 	return list
 }
 
-func verdictStyle(v result.Verdict) style {
+func verdictStyle(v result.Verdict) Style {
 	switch v {
 	case result.Pass:
-		return styleSuccess
+		return StyleSuccess
 	case result.Fail:
-		return styleError
+		return StyleError
 	case result.NoData, result.Inconclusive:
 	}
-	return styleWarning
+	return StyleWarning
 }
 
 // describeEvidence returns the observed value, confidence interval and explanation of an
@@ -192,16 +192,16 @@ func describeEvidence(o *result.ObjectiveResult) string {
 	if o.Unit == "nines" && math.IsNaN(o.CI95.High) && o.Observed == o.CI95.Low &&
 		o.Observed <= result.MaxMeaningfulNines {
 		return "no loss observed" + unreadSuffix(o.Metric) +
-			", so at least " + formatObserved(o) +
+			", so at least " + FormatObserved(o) +
 			" nines with 95 % confidence" +
-			prefixIfAny("; ", o.Words)
+			PrefixIfAny("; ", o.Words)
 	}
 	// A fraction of a record would only confuse.
 	isRareLoss := o.Unit == "records" && o.Observed < 1 && o.Basis == result.ByExceedingRuns
 	if isRareLoss {
 		return o.Words
 	}
-	if text := formatObserved(o); text != format.Missing {
+	if text := FormatObserved(o); text != format.Missing {
 		if o.Unit == "records" && o.Observed != math.Round(o.Observed) && !strings.Contains(o.Expression, "(") {
 			text += " on average"
 		}
@@ -238,17 +238,17 @@ func formatEvidenceInterval(o *result.ObjectiveResult) string {
 
 // timeChartSections returns a section with the time charts that show a problem, and a collapsed
 // section with the others.
-func timeChartSections(set *result.Set) []section {
-	grid := func(showsProblem bool) chartGrid {
-		return chartGrid{build: func() []*plot.Figure {
+func timeChartSections(set *result.Set) []Section {
+	grid := func(showsProblem bool) ChartGrid {
+		return ChartGrid{Build: func() []*plot.Figure {
 			return slices.DeleteFunc(plot.ResultTimeCharts(set), func(f *plot.Figure) bool {
 				return isProblemChart(set, f.Name) != showsProblem
 			})
 		}}
 	}
-	return []section{
-		{id: "time", title: "Over time", isCollapsed: isDay(set), blocks: []block{grid(true)}},
-		{id: "more-time", title: "More charts over time", isCollapsed: true, blocks: []block{grid(false)}},
+	return []Section{
+		{ID: "time", Title: "Over time", IsCollapsed: isDay(set), Blocks: []Block{grid(true)}},
+		{ID: "more-time", Title: "More charts over time", IsCollapsed: true, Blocks: []Block{grid(false)}},
 	}
 }
 
@@ -274,33 +274,33 @@ func isProblemChart(set *result.Set, name string) bool {
 	return false
 }
 
-func distributionSection(set *result.Set) section {
-	return section{id: "distributions", title: "Distributions", isCollapsed: true, blocks: []block{
-		chartGrid{build: func() []*plot.Figure { return plot.ResultDistributions(set) }},
+func distributionSection(set *result.Set) Section {
+	return Section{ID: "distributions", Title: "Distributions", IsCollapsed: true, Blocks: []Block{
+		ChartGrid{Build: func() []*plot.Figure { return plot.ResultDistributions(set) }},
 	}}
 }
 
 // assumptionBlocks returns the footnotes on a result's margins, evidence, compression and settings.
-func assumptionBlocks(set *result.Set) []block {
-	limits := []block{faintParagraph(describeApproximations(set)), missingEvidenceFootnote(result.ListUnmeasured(set))}
+func assumptionBlocks(set *result.Set) []Block {
+	limits := []Block{FaintParagraph(describeApproximations(set)), MissingEvidenceFootnote(result.ListUnmeasured(set))}
 	return append(limits, settingsFootnotes(set)...)
 }
 
-func settingsFootnotes(set *result.Set) []block {
-	blocks := []block{faintParagraph(set.About.Compression)}
+func settingsFootnotes(set *result.Set) []Block {
+	blocks := []Block{FaintParagraph(set.About.Compression)}
 	if set.About.Settings != "" {
-		blocks = append(blocks, faintParagraph("Settings: "+set.About.Settings+"."))
+		blocks = append(blocks, FaintParagraph("Settings: "+set.About.Settings+"."))
 	}
 	return blocks
 }
 
-// scenarioBlocks returns the overrides, hash and text of a scenario, so that the run can be
+// ScenarioBlocks returns the overrides, hash and text of a scenario, so that the run can be
 // reproduced.
-func scenarioBlocks(about *result.About, hash string) []block {
-	return []block{
-		paragraph{"Overrides: ", styleNormal, describeOverrides(about.Overrides)},
-		paragraph{"SHA-256: ", styleFaint, hash},
-		sourceText(about.Text),
+func ScenarioBlocks(about *result.About, hash string) []Block {
+	return []Block{
+		Paragraph{"Overrides: ", StyleNormal, describeOverrides(about.Overrides)},
+		Paragraph{"SHA-256: ", StyleFaint, hash},
+		SourceText(about.Text),
 	}
 }
 

@@ -23,30 +23,30 @@ func rolloutFindings(set *result.Set) []finding {
 			metricname.RequestsWrong, metricname.RolloutUsersAffected, metricname.RolloutDetectionTime,
 			metricname.RolloutAlarms, metricname.RolloutShare,
 		},
-		style: styleError, chart: plot.RequestsLeadChart,
+		style: StyleError, chart: plot.RequestsLeadChart,
 	}
 	switch {
 	case wrong > 0:
 		f.clause = "users get " + formatMeanCount(wrong, "wrong result")
 		f.chart = plot.WrongResultsLeadChart
-		f.figures = []keyFigure{
-			{"Wrong results", format.ApproximateQuantity(wrong, "records"), "reached users", styleNormal},
+		f.figures = []KeyFigure{
+			{"Wrong results", format.ApproximateQuantity(wrong, "records"), "reached users", StyleNormal},
 		}
 	case users > 0:
 		f.clause = "the new path fails to answer " + formatMeanCount(users, "user")
 	case set.MeanOrZero(metricname.RolloutAlarms) > 0:
 		f.clause = "the rollout is rolled back before it affects any user"
-		f.style = styleWarning
+		f.style = StyleWarning
 	default:
 		f.clause = "the new path serves up to " +
 			format.ApproximateQuantity(set.MaxOrZero(metricname.RolloutShare), "ratio") +
 			" of users without a wrong result or an alarm"
-		f.style = styleSuccess
+		f.style = StyleSuccess
 		if set.MeanOrZero(metricname.RequestsFailed)+set.MeanOrZero(metricname.RequestsDropped) > 0 {
 			f.nextSentence = "It answers all of their requests, so any failures are on the old path."
 		}
 	}
-	if hasRollout && f.style != styleSuccess {
+	if hasRollout && f.style != StyleSuccess {
 		f.nextSentence = format.Capitalize(describeAlarm(set)) + "."
 	}
 	if hasRollout {
@@ -55,8 +55,8 @@ func rolloutFindings(set *result.Set) []finding {
 	return []finding{f}
 }
 
-func rolloutFigures(set *result.Set, s style) []keyFigure {
-	figures := []keyFigure{
+func rolloutFigures(set *result.Set, s Style) []KeyFigure {
+	figures := []KeyFigure{
 		{
 			"Users affected",
 			format.ApproximateQuantity(set.MeanOrZero(metricname.RolloutUsersAffected), "records"),
@@ -65,14 +65,14 @@ func rolloutFigures(set *result.Set, s style) []keyFigure {
 		},
 	}
 	if set.MeanOrZero(metricname.RolloutAlarms) > 0 {
-		figures = append(figures, keyFigure{
-			label: "Time to alarm",
-			value: format.ApproximateQuantity(set.MeanOrZero(metricname.RolloutDetectionTime), "s"),
+		figures = append(figures, KeyFigure{
+			Label: "Time to alarm",
+			Value: format.ApproximateQuantity(set.MeanOrZero(metricname.RolloutDetectionTime), "s"),
 		})
 	}
 	if overhead := set.MeanOrZero(metricname.RolloutShadowOverhead); overhead > 0 {
-		figures = append(figures, keyFigure{
-			"Cost of shadowing", format.ApproximateQuantity(overhead, "ratio"), "more thread time", styleNormal,
+		figures = append(figures, KeyFigure{
+			"Cost of shadowing", format.ApproximateQuantity(overhead, "ratio"), "more thread time", StyleNormal,
 		})
 	}
 	return figures
@@ -98,28 +98,28 @@ func describeAlarm(set *result.Set) string {
 }
 
 // summarizeRollout returns summary lines on the validator, on each step and on the cost of shadowing.
-func summarizeRollout(set *result.Set) []summaryLine {
+func summarizeRollout(set *result.Set) []SummaryLine {
 	if _, hasRollout := set.Metric(metricname.RolloutAlarms); !hasRollout {
 		return nil
 	}
-	lines := []summaryLine{{label: "Rollout", text: describeAlarm(set)}}
+	lines := []SummaryLine{{Label: "Rollout", Text: describeAlarm(set)}}
 	for step := 1; ; step++ {
 		label := metricname.OfStep(step)
 		share, found := set.Metric(metricname.RolloutShare + label)
 		if !found {
 			break
 		}
-		line := summaryLine{label: fmt.Sprintf("Step %d", step), text: "not reached before the rollback"}
+		line := SummaryLine{Label: fmt.Sprintf("Step %d", step), Text: "not reached before the rollback"}
 		if !math.IsNaN(share.Mean) {
-			line.text = format.RoundedQuantity(share.Mean, "ratio") + " of users" +
+			line.Text = format.RoundedQuantity(share.Mean, "ratio") + " of users" +
 				describeStepImpact(set, label, set.EstimateMax(share).RunCount)
 		}
 		lines = append(lines, line)
 	}
 	if n := set.MeanOrZero(metricname.RolloutShadowRequests); n > 0 {
-		lines = append(lines, summaryLine{
-			label: "Shadow",
-			text: format.ApproximateQuantity(n, "records") + " extra requests" + perRunSuffix(set) +
+		lines = append(lines, SummaryLine{
+			Label: "Shadow",
+			Text: format.ApproximateQuantity(n, "records") + " extra requests" + perRunSuffix(set) +
 				"; while it runs, shadowing adds " +
 				format.ApproximateQuantity(set.MeanOrZero(metricname.RolloutShadowOverhead),
 					"ratio") + " to the thread time of the old path",

@@ -2,8 +2,8 @@ package render
 
 import "github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 
-// modelName returns the name of a simulation model, or of the measuring tool, for people.
-func modelName(plane string) string {
+// ModelName returns the name of a simulation model, or of the measuring tool, for people.
+func ModelName(plane string) string {
 	switch plane {
 	case modelname.Batch, modelname.Flow:
 		return plane + " model"
@@ -13,5 +13,5 @@ func modelName(plane string) string {
 	return plane
 }
 
-// shortSpecHash returns the beginning of a scenario's hash with a label, or "" if there is no hash.
-func shortSpecHash(hash string) string { return prefixIfAny("spec ", hash[:min(len(hash), 12)]) }
+// ShortSpecHash returns the beginning of a scenario's hash with a label, or "" if there is no hash.
+func ShortSpecHash(hash string) string { return PrefixIfAny("spec ", hash[:min(len(hash), 12)]) }

@@ -11,7 +11,7 @@ import (
 type listedCause struct {
 	*result.Cause
 	source *result.Set // the result whose runs tested the fixes
-	lines  []summaryLine
+	lines  []SummaryLine
 	brief  string // the problem and then its cause, which replace the lines if another cause comes first
 }
 
@@ -30,7 +30,7 @@ func causesOfMissedObjectives(set *result.Set) (all []listedCause) {
 	}
 	if year := set.Yearly; year != nil && year.Cause != nil {
 		lines := listYearlyCause(year)
-		brief := "the year misses an objective. " + format.Capitalize(firstSentence(lines[0].text))
+		brief := "the year misses an objective. " + format.Capitalize(firstSentence(lines[0].Text))
 		all = append(all, listedCause{year.Cause, year, lines, brief})
 	}
 	if c := worstCaseCause(set); c != nil {
@@ -40,7 +40,7 @@ func causesOfMissedObjectives(set *result.Set) (all []listedCause) {
 			lines = lines[:len(lines)-1]
 		}
 		brief := format.Count(len(loss.Story), "fault") + " can " + describeWorstLoss(loss.Found, loss.Measure) +
-			inTopic(loss.Case) + prefixIfAny(". Cause: ", firstSentence(loss.Cause))
+			inTopic(loss.Case) + PrefixIfAny(". Cause: ", firstSentence(loss.Cause))
 		all = append(all, listedCause{c, set, lines, brief})
 	}
 	return all
@@ -62,13 +62,13 @@ func leadsWith(set *result.Set, c *result.Cause) bool {
 // shortCause returns the lines on the cause of the first missed objective and on its fix, followed by those on the
 // objectives that need another fix. If none is missed, it returns the root cause, with a fix only if there are no
 // objectives.
-func shortCause(set *result.Set, b brevity) summaryList {
+func shortCause(set *result.Set, b brevity) SummaryList {
 	if set.Replications == 0 {
 		return nil
 	}
 	missed := causesOfMissedObjectives(set)
 
-	lines := summarizeTraffic(&set.About)
+	lines := SummarizeTraffic(&set.About)
 	if !b.has(omitsFaults) && (len(missed) == 0 || missed[0].Cause == set.Cause) {
 		lines = summarizeFaults(set)
 		if c := set.Cause; c != nil && c.Faults != nil && len(c.Faults) == 0 { // Otherwise they would seem to matter.
@@ -94,19 +94,19 @@ func shortCause(set *result.Set, b brevity) summaryList {
 }
 
 // listAfter returns the lines on a further cause and its first fix, unless an earlier fix covers it.
-func (c listedCause) listAfter(earlier []summaryLine, judged []result.ObjectiveResult) []summaryLine {
+func (c listedCause) listAfter(earlier []SummaryLine, judged []result.ObjectiveResult) []SummaryLine {
 	fix := c.listBestFix(judged, shortensEffect|shortensOpenEffect)
-	hasNewFlag := slices.ContainsFunc(fix, func(line summaryLine) bool {
-		return line.label == suggestedFlagLabel && !slices.Contains(earlier, line)
+	hasNewFlag := slices.ContainsFunc(fix, func(line SummaryLine) bool {
+		return line.Label == SuggestedFlagLabel && !slices.Contains(earlier, line)
 	})
 	if !hasNewFlag && c.NoFix == nil {
 		return nil
 	}
-	return append([]summaryLine{{label: otherCauseLabel, text: c.brief}}, fix...)
+	return append([]SummaryLine{{Label: otherCauseLabel, Text: c.brief}}, fix...)
 }
 
 // listRootCause returns the lines on the root cause.
-func listRootCause(set *result.Set) []summaryLine {
+func listRootCause(set *result.Set) []SummaryLine {
 	c := set.Cause
 	if c == nil {
 		return summarizeRootCause(set)
@@ -114,13 +114,13 @@ func listRootCause(set *result.Set) []summaryLine {
 	lines := summarizeMainCauses(set)
 	if losses := lossFindings(set); set.Years == nil && c.Objective == 0 && c.Why != "" && len(losses) == 1 &&
 		slices.Contains(losses[0].metrics, c.Metric) { // The only loss needs no introduction.
-		lines = []summaryLine{{label: "Why lost", text: c.Why + causeTopicsSuffix(set)}}
+		lines = []SummaryLine{{Label: "Why lost", Text: c.Why + causeTopicsSuffix(set)}}
 	}
 	return lines
 }
 
 // listBestFix returns the lines of all steps of a cause's first fix. judged has the objectives of the whole result.
-func (c listedCause) listBestFix(judged []result.ObjectiveResult, b brevity) []summaryLine {
+func (c listedCause) listBestFix(judged []result.ObjectiveResult, b brevity) []SummaryLine {
 	fixes := reportableFixes(c.source, c.Cause)
 	if len(fixes) == 0 {
 		return summarizeFixes(c.source, c.Cause)
@@ -131,7 +131,7 @@ func (c listedCause) listBestFix(judged []result.ObjectiveResult, b brevity) []s
 
 	lines := summarizeFixes(c.source, &best)
 	if !slices.Contains(result.LostRecordMetricNames, c.Metric) { // The trade-off names a loss that the fix adds.
-		lines = slices.DeleteFunc(lines, func(line summaryLine) bool { return line.label == remainingLossLabel })
+		lines = slices.DeleteFunc(lines, func(line SummaryLine) bool { return line.Label == remainingLossLabel })
 	}
 	return lines
 }
@@ -158,7 +158,7 @@ func withShortEffect(steps []result.Fix, judged []result.ObjectiveResult, b brev
 	}
 	before := result.FormatFigure(first.Metric, first.ValueBeforeFix)
 	after := result.FormatFigure(last.Metric, last.ValueAfterFix)
-	steps[len(steps)-1].Improvement = after + " instead of " + before + outcome + prefixIfAny(". ", last.Caveat)
+	steps[len(steps)-1].Improvement = after + " instead of " + before + outcome + PrefixIfAny(". ", last.Caveat)
 	return steps
 }
 
@@ -181,8 +181,8 @@ func describeMetObjectives(e *result.FixEffect, judged []result.ObjectiveResult)
 
 // furtherCausesSection has the lines of causeLineBuilders that neither the first screen of a page nor its section on the
 // root cause shows.
-func furtherCausesSection(set *result.Set) section {
-	s := section{id: "further-causes", title: "Further findings", visibility: inPagesOnly, isCollapsed: true}
+func furtherCausesSection(set *result.Set) Section {
+	s := Section{ID: "further-causes", Title: "Further findings", Visibility: InPagesOnly, IsCollapsed: true}
 	if set.Cause == nil {
 		return s
 	}
@@ -191,16 +191,16 @@ func furtherCausesSection(set *result.Set) section {
 	for i, c := range set.Cause.WithOthers() {
 		for _, line := range summarizeFaultsLeftOut(set, c) {
 			if o := set.ObjectiveOf(c); i > 0 && o != nil {
-				line.text += " (objective " + o.Expression + ")"
+				line.Text += " (objective " + o.Expression + ")"
 			}
 			if !slices.Contains(shown, line) {
-				texts = append(texts, line.text+".")
+				texts = append(texts, line.Text+".")
 			}
 		}
 	}
 	for _, other := range reportedOtherCauses(set) {
-		texts = append(texts, capitalizeWords(describeProblemAndCause(set, other))+".")
+		texts = append(texts, CapitalizeWords(describeProblemAndCause(set, other))+".")
 	}
-	s.blocks = []block{bullets(styleNormal, texts...)}
+	s.Blocks = []Block{Bullets(StyleNormal, texts...)}
 	return s
 }

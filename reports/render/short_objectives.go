@@ -13,19 +13,19 @@ import (
 
 // shortObjectiveOutcomes lists each objective with its observed value, and with what else decides or qualifies its
 // verdict. Those that did not pass come first.
-func shortObjectiveOutcomes(set *result.Set, b brevity) (list outcomeList) {
+func shortObjectiveOutcomes(set *result.Set, b brevity) (list OutcomeList) {
 	for _, o := range objectivesByUrgency(set.Objectives) {
-		item := outcome{
-			label: o.Verdict.String(), style: verdictStyle(o.Verdict), name: o.Expression, isExpression: true,
-			value: describeObservedBriefly(set, &o), evidence: prefixIfAny("caveat: ", o.Caveat),
+		item := Outcome{
+			Label: o.Verdict.String(), Style: verdictStyle(o.Verdict), Name: o.Expression, isExpression: true,
+			value: describeObservedBriefly(set, &o), Evidence: PrefixIfAny("caveat: ", o.Caveat),
 		}
 		if item.value == "" || !isDecidedByValue(&o) {
-			item.evidence = joinNonEmpty([]string{o.Words, item.evidence}, "; ")
+			item.Evidence = JoinNonEmpty([]string{o.Words, item.Evidence}, "; ")
 		}
 		list = append(list, item)
 	}
 
-	isPlainPass := func(o outcome) bool { return o.style == styleSuccess && o.evidence == "" }
+	isPlainPass := func(o Outcome) bool { return o.Style == StyleSuccess && o.Evidence == "" }
 	notable := slices.DeleteFunc(slices.Clone(list), isPlainPass)
 	passes := len(list) - len(notable)
 	if !b.has(foldsLists) || passes < 2 {
@@ -35,7 +35,7 @@ func shortObjectiveOutcomes(set *result.Set, b brevity) (list outcomeList) {
 	if len(notable) > 0 {
 		name = format.Count(passes, "other objective")
 	}
-	return append(notable, outcome{label: result.Pass.String(), style: styleSuccess, name: name})
+	return append(notable, Outcome{Label: result.Pass.String(), Style: StyleSuccess, Name: name})
 }
 
 // isDecidedByValue reports whether a reader can check a verdict by comparing the observed value with the limit.
@@ -62,7 +62,7 @@ func describeObservedBriefly(set *result.Set, o *result.ObjectiveResult) string 
 		limit = objectives.FormatRoundedNines(o.Limit, false)
 	}
 	if rounded == limit || o.Unit == "ratio" {
-		rounded = formatObserved(o)
+		rounded = FormatObserved(o)
 	}
 
 	analysis, name := scenario.AnalysisOf(o.Metric)

@@ -12,7 +12,7 @@ import (
 )
 
 // shortOutcomes returns the lines on what the tables of topics and groups do not show.
-func shortOutcomes(set *result.Set, b brevity) summaryList {
+func shortOutcomes(set *result.Set, b brevity) SummaryList {
 	var builders []summaryLineBuilder
 	add := func(part brevity, more ...summaryLineBuilder) {
 		if !b.has(part) {
@@ -51,10 +51,10 @@ func shortOutcomes(set *result.Set, b brevity) summaryList {
 
 // listOtherLosses returns a line for each kind of loss except that of acknowledged records, and one if a loss is
 // unknown.
-func listOtherLosses(set *result.Set) []summaryLine {
-	kinds := recordLossKinds[1:]
-	if len(topicTable(set).rows) == 0 {
-		kinds = recordLossKinds
+func listOtherLosses(set *result.Set) []SummaryLine {
+	kinds := RecordLossKinds[1:]
+	if len(topicTable(set).Rows) == 0 {
+		kinds = RecordLossKinds
 	}
 	if lines := summarizeEachLoss(set, kinds, format.ApproximateQuantity); len(lines) > 0 {
 		return lines
@@ -62,25 +62,25 @@ func listOtherLosses(set *result.Set) []summaryLine {
 	return summarizeUnknownLoss(set)
 }
 
-func listUncountedRecords(set *result.Set) []summaryLine {
+func listUncountedRecords(set *result.Set) []SummaryLine {
 	if year := yearOf(set); year != nil {
 		return summarizeUncountedRecords(year)
 	}
 	return nil
 }
 
-func listNinesHint(set *result.Set) []summaryLine {
+func listNinesHint(set *result.Set) []SummaryLine {
 	if set.Yearly != nil || !needsNinesHint(set) {
 		return nil
 	}
-	return []summaryLine{{label: "Nines", text: "not estimated; " + ninesHint}}
+	return []SummaryLine{{Label: "Nines", Text: "not estimated; " + ninesHint}}
 }
 
-func listWrittenDuplicates(set *result.Set) []summaryLine {
+func listWrittenDuplicates(set *result.Set) []SummaryLine {
 	return summarizeDuplicatesOf(set, duplicateKinds[:1])
 }
 
-func listTruncation(set *result.Set) []summaryLine {
+func listTruncation(set *result.Set) []SummaryLine {
 	const negligibleShare = 0.001
 	count := set.TruncatedAfterReading()
 	if count <= negligibleShare*set.MeanOrZero(metricname.RecordsLostAcked) {
@@ -88,7 +88,9 @@ func listTruncation(set *result.Set) []summaryLine {
 	}
 	const state = "that consumers had already read"
 	text := formatLossPerRun(set, count, nounPhrase{"record", state}, nounPhrase{"records", state})
-	return []summaryLine{{truncationLabel(set), text, styleOfObjectives(set, set, metricname.RecordsTruncated)}}
+	return []SummaryLine{
+		{Label: truncationLabel(set), Text: text, Style: styleOfObjectives(set, set, metricname.RecordsTruncated)},
+	}
 }
 
 func truncationLabel(set *result.Set) string {
@@ -99,7 +101,7 @@ func truncationLabel(set *result.Set) string {
 }
 
 // listConsumers returns a line with the running time of the consumers, if an autoscaler determines it.
-func listConsumers(set *result.Set) []summaryLine {
+func listConsumers(set *result.Set) []SummaryLine {
 	hours := formatAutoscaledHours(set)
 	if hours == "" {
 		return nil
@@ -117,7 +119,7 @@ func listConsumers(set *result.Set) []summaryLine {
 			parts = append(parts, group+" has up to "+decisions[0].DescribeGroupSize(most))
 		}
 	}
-	return []summaryLine{{label: "Consumers", text: strings.Join(parts, "; ")}}
+	return []SummaryLine{{Label: "Consumers", Text: strings.Join(parts, "; ")}}
 }
 
 // formatAutoscaledHours returns the mean running time of all consumers in hours, or "" without an autoscaler.
@@ -130,7 +132,7 @@ func formatAutoscaledHours(set *result.Set) string {
 }
 
 // listSlowWrites returns a line if the longest stall misrepresents the writes.
-func listSlowWrites(set *result.Set) []summaryLine {
+func listSlowWrites(set *result.Set) []SummaryLine {
 	stall := set.MaxOrZero(metricname.ProduceStall)
 	slow := describeSlowWrites(set, stall)
 	note := lateAcksNote(set, stall)
@@ -138,17 +140,17 @@ func listSlowWrites(set *result.Set) []summaryLine {
 		return nil
 	}
 	text := cmp.Or(slow, "stall for up to "+format.ApproximateQuantity(stall, "s"))
-	return []summaryLine{{label: "Writes", text: text + note}}
+	return []SummaryLine{{Label: "Writes", Text: text + note}}
 }
 
-func listOfflineTopics(set *result.Set) []summaryLine {
+func listOfflineTopics(set *result.Set) []SummaryLine {
 	if text := describeOfflineTopics(set); text != "" {
-		return []summaryLine{{label: "Leaders", text: text}}
+		return []SummaryLine{{Label: "Leaders", Text: text}}
 	}
 	return nil
 }
 
-func listUncleanElections(set *result.Set) []summaryLine {
+func listUncleanElections(set *result.Set) []SummaryLine {
 	m, found := set.Metric(metricname.ElectionsUnclean)
 	if unexpected := summarizeUncleanElections(set); len(unexpected) > 0 || !found || !(m.Mean > 0) {
 		return unexpected
@@ -158,5 +160,5 @@ func listUncleanElections(set *result.Set) []summaryLine {
 		text = "up to " + text + ", in " + format.Int(countNonZeroRuns(m)) + " of " +
 			format.Count(set.Replications, "run")
 	}
-	return []summaryLine{{label: "Elections", text: text}}
+	return []SummaryLine{{Label: "Elections", Text: text}}
 }

@@ -48,7 +48,7 @@ const (
 
 // shortReport builds the document that the terminal shows without --full: the verdict, a row for each topic and group,
 // the objectives, and one cause with its fix. It is the most detailed one that fits on a screen.
-func shortReport(set *result.Set) *document {
+func shortReport(set *result.Set) *Document {
 	set = objectives.WithDecidingFigures(set)
 	limit := maxLines
 	if len(labelsWithKey(set, metricname.RecordsGenerated, "topic")) > fewTopics {
@@ -73,41 +73,41 @@ func shortReport(set *result.Set) *document {
 }
 
 // lineCount returns the lines of a document in a terminal of the default width, with the longest footer.
-func (d *document) lineCount() int {
+func (d *Document) lineCount() int {
 	var text strings.Builder
-	_ = d.writeTerminal(&text, TerminalOptions{Footer: "Details: --full, --explain."}) // Writing to memory cannot fail.
+	_ = d.WriteTerminal(&text, TerminalOptions{Footer: "Details: --full, --explain."}) // Writing to memory cannot fail.
 	return strings.Count(text.String(), "\n")
 }
 
-func shortReportAt(set *result.Set, b brevity) *document {
+func shortReportAt(set *result.Set, b brevity) *Document {
 	const shortMetadata = 4 // without the hash and the version
-	metadata := joinNonEmpty(runMetadata(set)[:shortMetadata], " · ")
+	metadata := JoinNonEmpty(runMetadata(set)[:shortMetadata], " · ")
 	findings := collectFindings(set)
-	d := &document{
-		title:    set.Scenario,
-		verdict:  resultVerdict(set, withoutListedOutcomes(findings, b)),
+	d := &Document{
+		Title:    set.Scenario,
+		Verdict:  resultVerdict(set, withoutListedOutcomes(findings, b)),
 		overview: overviewSections(set, b),
-		lead:     []block{shortOutcomes(set, b)},
-		footnote: metadata + "." + prefixIfAny(" ", describeBatchCheck(set)),
+		Lead:     []Block{shortOutcomes(set, b)},
+		footnote: metadata + "." + PrefixIfAny(" ", describeBatchCheck(set)),
 	}
 	d.qualifyVerdict(set)
 
 	path := worstPathSection(set)
 	if b.has(omitsPath) {
-		path = section{}
+		path = Section{}
 	}
-	var settings section
+	var settings Section
 	if !b.has(omitsSettings) {
-		settings.blocks = settingsFootnotes(set)
+		settings.Blocks = settingsFootnotes(set)
 	}
-	d.sections = []section{
-		{blocks: []block{shortObjectiveOutcomes(set, b)}},
-		{blocks: []block{shortenCause(append(shortCause(set, b), summarizeAssumedELR(set, false)...), b)}},
+	d.Sections = []Section{
+		{Blocks: []Block{shortObjectiveOutcomes(set, b)}},
+		{Blocks: []Block{shortenCause(append(shortCause(set, b), summarizeAssumedELR(set, false)...), b)}},
 		exactSection(set),
 		path,
 		shortWarningSection(set, b),
 		settings,
-		{visibility: inFullOutputAndPages}, // Stands for the rest of resultReport, to which the footer refers.
+		{Visibility: InFullOutputAndPages}, // Stands for the rest of resultReport, to which the footer refers.
 	}
 	return d
 }
@@ -127,20 +127,20 @@ func withoutListedOutcomes(findings []finding, b brevity) []finding {
 	return findings
 }
 
-func shortWarningSection(set *result.Set, b brevity) section {
+func shortWarningSection(set *result.Set, b brevity) Section {
 	warnings := slices.Concat(diag.Texts(set.WarningsWithoutCaveats()), yearlyWarnings(set))
 	if b.has(foldsWarnings) && len(warnings) > 0 {
 		warnings = []string{format.Count(len(warnings), "warning") + "; see --full"}
 	}
-	return section{blocks: []block{bullets(styleWarning, warnings...)}}
+	return Section{Blocks: []Block{Bullets(StyleWarning, warnings...)}}
 }
 
 // shortenCause keeps only the first sentence of the lines that b selects.
-func shortenCause(lines summaryList, b brevity) summaryList {
+func shortenCause(lines SummaryList, b brevity) SummaryList {
 	for i := range lines {
 		part := shortensCause
-		switch lines[i].label {
-		case otherCauseLabel, fixLabel, effectLabel, suggestedFlagLabel:
+		switch lines[i].Label {
+		case otherCauseLabel, fixLabel, effectLabel, SuggestedFlagLabel:
 			part = always
 		case assumedLabel:
 			part = shortensAssumptions
@@ -148,7 +148,7 @@ func shortenCause(lines summaryList, b brevity) summaryList {
 			part = shortensTradeOff
 		}
 		if b.has(part) {
-			lines[i].text = firstSentence(lines[i].text)
+			lines[i].Text = firstSentence(lines[i].Text)
 		}
 	}
 	return lines
@@ -156,5 +156,5 @@ func shortenCause(lines summaryList, b brevity) summaryList {
 
 // firstSentence returns the first sentence of a text without its period.
 func firstSentence(text string) string {
-	return strings.TrimSuffix(verdictFromText(text, styleNormal).headline, ".")
+	return strings.TrimSuffix(VerdictFromText(text, StyleNormal).Headline, ".")
 }

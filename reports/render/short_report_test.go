@@ -62,9 +62,9 @@ func TestColourOfVerdictFollowsObjectives(t *testing.T) {
 		for _, values := range []map[string]float64{nil, {"records.lost.acked": 5}, {"produce.stall": 120}} {
 			set := zoneLossResult(values)
 			set.Objectives = []result.ObjectiveResult{{Expression: "rebalances < 9", Metric: "rebalances", Verdict: v}}
-			for _, d := range []*document{shortReport(set), resultReport(set)} {
-				if d.verdict.style != verdictStyle(v) {
-					t.Errorf("%v with %v: the verdict is %s", v, values, d.verdict.style.cssClass())
+			for _, d := range []*Document{shortReport(set), resultReport(set)} {
+				if d.Verdict.Style != verdictStyle(v) {
+					t.Errorf("%v with %v: the verdict is %s", v, values, d.Verdict.Style.cssClass())
 				}
 			}
 		}
@@ -82,9 +82,9 @@ func TestShortReportHasEveryKindOfLoss(t *testing.T) {
 	if !strings.Contains(text, "clickstream 10 ") {
 		t.Errorf("the table lacks the acknowledged records:\n%s", text)
 	}
-	for _, kind := range recordLossKinds[1:] {
-		if !strings.Contains(text, kind.pluralDescription.String()+" (") {
-			t.Errorf("the summary lacks %s:\n%s", kind.metricName, text)
+	for _, kind := range RecordLossKinds[1:] {
+		if !strings.Contains(text, kind.PluralDescription.String()+" (") {
+			t.Errorf("the summary lacks %s:\n%s", kind.MetricName, text)
 		}
 	}
 }

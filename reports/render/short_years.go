@@ -20,9 +20,9 @@ func yearlyFootnote(set *result.Set) string {
 	if n := yearly.TruncatedAfterReading(); n > 0 && objectives.LeadingDurability(yearly) == result.AckedDurability {
 		uncounted = append(uncounted, format.ApproximateQuantity(n, "records")+" records deleted after being read")
 	}
-	for _, kind := range recordLossKinds[1:] {
-		if n := yearly.MeanOrZero(kind.metricName); n >= 1.5 {
-			uncounted = append(uncounted, format.ApproximateQuantity(n, "records")+" "+kind.pluralDescription.String())
+	for _, kind := range RecordLossKinds[1:] {
+		if n := yearly.MeanOrZero(kind.MetricName); n >= 1.5 {
+			uncounted = append(uncounted, format.ApproximateQuantity(n, "records")+" "+kind.PluralDescription.String())
 		}
 	}
 	text := "The year has random failures instead of the scheduled faults."
@@ -33,12 +33,12 @@ func yearlyFootnote(set *result.Set) string {
 }
 
 // summarizeYearlyTables returns the main facts of yearlyModelTables: the largest causes, and the range of the nines.
-func summarizeYearlyTables(set *result.Set) (lines []summaryLine) {
+func summarizeYearlyTables(set *result.Set) (lines []SummaryLine) {
 	if len(yearlyModelTables(set)) == 0 {
 		return nil
 	}
 	if text := describeLargestYearlyCauses(set, result.IsAnyBeyondLimit(set.Objectives)); text != "" {
-		lines = append(lines, summaryLine{label: "Causes", text: text})
+		lines = append(lines, SummaryLine{Label: "Causes", Text: text})
 	}
 	var nines []float64
 	for i := range set.Years.Cases {
@@ -54,7 +54,7 @@ func summarizeYearlyTables(set *result.Set) (lines []summaryLine) {
 		text := objectives.FormatNinesInterval(result.Interval{Low: slices.Min(nines), High: slices.Max(nines)}) +
 			" nines " +
 			set.Years.DescribePeriod() + ", depending on the assumed failure rates"
-		lines = append(lines, summaryLine{label: "Range", text: text})
+		lines = append(lines, SummaryLine{Label: "Range", Text: text})
 	}
 	return lines
 }

@@ -27,7 +27,7 @@ func TestSummaryNamesStrandedGroups(t *testing.T) {
 	set.About.UnrecoverableGroups = []string{"audit"}
 	var text strings.Builder
 	for _, line := range append(summarizeRegions(set), summarizeLag(set)...) {
-		text.WriteString(line.label + ": " + line.text + "\n")
+		text.WriteString(line.Label + ": " + line.Text + "\n")
 	}
 	golden.File(t, "testdata/stranded.txt", text.String())
 }

@@ -15,7 +15,7 @@ import (
 )
 
 // A summaryLineBuilder returns any number of summary lines about one aspect of a result.
-type summaryLineBuilder func(*result.Set) []summaryLine
+type summaryLineBuilder func(*result.Set) []SummaryLine
 
 // causeLineBuilders lists the functions that produce the lines directly below the verdict.
 var causeLineBuilders = []summaryLineBuilder{
@@ -63,7 +63,7 @@ var trailingFeatureLineBuilders = []summaryLineBuilder{
 }
 
 // buildSummary returns the lines of all builders, or nil if no run finished.
-func buildSummary(set *result.Set, builders []summaryLineBuilder) (lines summaryList) {
+func buildSummary(set *result.Set, builders []summaryLineBuilder) (lines SummaryList) {
 	if set.Replications == 0 {
 		return nil
 	}
@@ -73,40 +73,40 @@ func buildSummary(set *result.Set, builders []summaryLineBuilder) (lines summary
 	return lines
 }
 
-// summarizeTraffic returns the line with the traffic factor of a scenario, if it has one. about may be nil.
-func summarizeTraffic(about *result.About) []summaryLine {
+// SummarizeTraffic returns the line with the traffic factor of a scenario, if it has one. about may be nil.
+func SummarizeTraffic(about *result.About) []SummaryLine {
 	if about == nil || about.Traffic == "" {
 		return nil
 	}
-	return []summaryLine{{label: "Traffic", text: about.Traffic}}
+	return []SummaryLine{{Label: "Traffic", Text: about.Traffic}}
 }
 
-func summarizeFaults(set *result.Set) []summaryLine {
-	return append(summarizeTraffic(&set.About), listFaults(set)...)
+func summarizeFaults(set *result.Set) []SummaryLine {
+	return append(SummarizeTraffic(&set.About), listFaults(set)...)
 }
 
-func listFaults(set *result.Set) (lines []summaryLine) {
+func listFaults(set *result.Set) (lines []SummaryLine) {
 	var blamed []int
 	if set.Cause != nil && set.Cause.Without != nil {
 		blamed = set.Cause.Without.Scheduled
 	}
-	if text := describeFaults(&set.About, blamed...); text != "" && set.Years == nil {
-		lines = append(lines, summaryLine{label: "Fault", text: text})
+	if text := DescribeFaults(&set.About, blamed...); text != "" && set.Years == nil {
+		lines = append(lines, SummaryLine{Label: "Fault", Text: text})
 	}
 	return lines
 }
 
 // summarizeProduceRate returns a summary line with the throughput of producers that wait for each
 // acknowledgement.
-func summarizeProduceRate(set *result.Set) []summaryLine {
+func summarizeProduceRate(set *result.Set) []SummaryLine {
 	m, found := set.Metric(metricname.ProduceRate)
 	if !found || m.Mean != m.Mean {
 		return nil
 	}
-	return []summaryLine{
+	return []SummaryLine{
 		{
-			label: "Throughput",
-			text: format.RoundedQuantity(m.Mean, "records") +
+			Label: "Throughput",
+			Text: format.RoundedQuantity(m.Mean, "records") +
 				" records/s from producers that wait for each acknowledgement",
 		},
 	}
@@ -114,18 +114,18 @@ func summarizeProduceRate(set *result.Set) []summaryLine {
 
 // summarizeLosses returns a summary line for each kind of loss, with the number of records, their
 // fraction of all records, and the number of runs in which records were lost.
-func summarizeLosses(set *result.Set) []summaryLine {
+func summarizeLosses(set *result.Set) []SummaryLine {
 	generated, known := set.Metric(metricname.RecordsGenerated)
 	if !known || generated.Mean == 0 {
 		return nil
 	}
-	lost := summarizeEachLoss(set, recordLossKinds, format.RoundedQuantity)
+	lost := summarizeEachLoss(set, RecordLossKinds, format.RoundedQuantity)
 	if len(lost) > 0 {
-		lost[0].text += set.DescribeTruncatedRecords()
+		lost[0].Text += set.DescribeTruncatedRecords()
 		if guarantee.LacksOnlyELR(set) && set.MeanOrZero(metricname.RecordsLostAcked) == 0 &&
 			set.MaxOrZero(metricname.LossBoundAcked) > 0 {
-			lost = append(lost, summaryLine{
-				label: "Lost", text: "no acknowledged records" + runCountSuffix(set) + ". " + missingELRNote,
+			lost = append(lost, SummaryLine{
+				Label: "Lost", Text: "no acknowledged records" + runCountSuffix(set) + ". " + missingELRNote,
 			})
 		}
 		return lost
@@ -134,13 +134,15 @@ func summarizeLosses(set *result.Set) []summaryLine {
 		return unknown
 	}
 	if truncated := set.DescribeTruncatedRecords(); truncated != "" {
-		return []summaryLine{{"Lost", "no unread records" + runCountSuffix(set) + truncated, styleWarning}}
+		return []SummaryLine{
+			{Label: "Lost", Text: "no unread records" + runCountSuffix(set) + truncated, Style: StyleWarning},
+		}
 	}
-	return []summaryLine{{label: "Lost", text: "nothing" + runCountSuffix(set) + recordsAtRiskSuffix(set)}}
+	return []SummaryLine{{Label: "Lost", Text: "nothing" + runCountSuffix(set) + recordsAtRiskSuffix(set)}}
 }
 
 // summarizeLossBound returns a line with the calculated bound, beside a loss of acknowledged records.
-func summarizeLossBound(set *result.Set) []summaryLine {
+func summarizeLossBound(set *result.Set) []SummaryLine {
 	bound, isKnown := guarantee.LossBound(set)
 	worst := set.MaxOrZero(metricname.RecordsLostAcked)
 	if !isKnown || worst == 0 {
@@ -150,23 +152,23 @@ func summarizeLossBound(set *result.Set) []summaryLine {
 	if set.Replications > 1 {
 		text += "; the worst run lost " + format.ApproximateQuantity(worst, "records")
 	}
-	return []summaryLine{{label: "Loss bound", text: text}}
+	return []SummaryLine{{Label: "Loss bound", Text: text}}
 }
 
 // summarizeEachLoss returns a line for each kind of loss that occurred.
 func summarizeEachLoss(
 	set *result.Set,
-	kinds []recordLossKind,
+	kinds []RecordLossKind,
 	formatQuantity func(value float64, unit string) string,
-) []summaryLine {
+) []SummaryLine {
 	generated := set.MeanOrZero(metricname.RecordsGenerated)
-	var lost []summaryLine
+	var lost []SummaryLine
 	for _, l := range kinds {
-		m, found := set.Metric(l.metricName)
+		m, found := set.Metric(l.MetricName)
 		if !found || !(m.Mean > 0) {
 			continue
 		}
-		phrase := l.pluralDescription
+		phrase := l.PluralDescription
 		if formatQuantity(m.Mean, "records") == "1" {
 			phrase = l.singularDescription
 		}
@@ -174,27 +176,30 @@ func summarizeEachLoss(
 			format.Share(m.Mean/generated) + ")"
 		if worst := worstRunValue(m, false); m.Mean < 1 && worst >= 1 { // A fraction of a record would only confuse.
 			text = "up to " + formatQuantity(worst, "records") + " " +
-				map[bool]nounPhrase{true: l.singularDescription, false: l.pluralDescription}[worst == 1].String()
+				map[bool]nounPhrase{true: l.singularDescription, false: l.PluralDescription}[worst == 1].String()
 		}
-		text += lossTopicsSuffix(set, l.metricName) + rootCauseStartTimeSuffix(set, l.metricName)
+		text += lossTopicsSuffix(set, l.MetricName) + rootCauseStartTimeSuffix(set, l.MetricName)
 		if n := countNonZeroRuns(m); n < set.Replications {
 			text += fmt.Sprintf(". The loss occurred in %s of %s",
 				format.Number(float64(n)), format.Count(set.Replications, "run"))
 		}
-		lost = append(lost, summaryLine{"Lost", text, styleOfObjectives(set, set, l.metricName)})
+		lost = append(lost, SummaryLine{Label: "Lost", Text: text, Style: styleOfObjectives(set, set, l.MetricName)})
 	}
 	return lost
 }
 
 // summarizeUnknownLoss returns a line if the model did not compute every kind of loss.
-func summarizeUnknownLoss(set *result.Set) []summaryLine {
+func summarizeUnknownLoss(set *result.Set) []SummaryLine {
 	if set.HasUnsimulatedOverload() {
-		return []summaryLine{
-			{"Lost", "unknown, because the effect of the overload on producers is not simulated", styleWarning},
+		return []SummaryLine{
+			{
+				Label: "Lost", Text: "unknown, because the effect of the overload on producers is not simulated",
+				Style: StyleWarning,
+			},
 		}
 	}
 	if o := set.FindOmission(result.LostRecordMetricNames...); o != nil {
-		return []summaryLine{{"Lost", "unknown, because " + o.Reason, styleWarning}}
+		return []SummaryLine{{Label: "Lost", Text: "unknown, because " + o.Reason, Style: StyleWarning}}
 	}
 	return nil
 }
@@ -264,11 +269,11 @@ var duplicateKinds = []duplicateKind{
 
 // summarizeDuplicates returns a summary line with the number of records that were written or
 // processed more than once.
-func summarizeDuplicates(set *result.Set) []summaryLine {
+func summarizeDuplicates(set *result.Set) []SummaryLine {
 	return summarizeDuplicatesOf(set, duplicateKinds)
 }
 
-func summarizeDuplicatesOf(set *result.Set, kinds []duplicateKind) []summaryLine {
+func summarizeDuplicatesOf(set *result.Set, kinds []duplicateKind) []SummaryLine {
 	var parts []string
 	for _, d := range kinds {
 		if n := set.MeanOrZero(d.metric); n > 0 {
@@ -279,7 +284,7 @@ func summarizeDuplicatesOf(set *result.Set, kinds []duplicateKind) []summaryLine
 	if len(parts) == 0 {
 		return nil
 	}
-	return []summaryLine{{label: "Duplicates", text: strings.Join(parts, ", ")}}
+	return []SummaryLine{{Label: "Duplicates", Text: strings.Join(parts, ", ")}}
 }
 
 // divideAmongGroups returns a phrase such as " (5 by mm2 and 5 by sink)" if several groups contribute to a count in a
@@ -303,16 +308,16 @@ func divideAmongGroups(set *result.Set, metric string) string {
 	return " (" + format.List(format.Abbreviate(parts, maxGroups, maxGroups-1)) + ")"
 }
 
-func summarizeReordering(set *result.Set) []summaryLine {
+func summarizeReordering(set *result.Set) []SummaryLine {
 	n := set.MeanOrZero(metricname.RecordsOutOfOrder)
 	if n == 0 {
 		return nil
 	}
 	count := withNoun(format.ApproximateQuantity(n, "records"), "record")
-	return []summaryLine{{label: "Reordered", text: count + " processed out of order" + perRunSuffix(set)}}
+	return []SummaryLine{{Label: "Reordered", Text: count + " processed out of order" + perRunSuffix(set)}}
 }
 
-func summarizeCommitOutage(set *result.Set) []summaryLine {
+func summarizeCommitOutage(set *result.Set) []SummaryLine {
 	o := set.CommitOutage
 	if o.Seconds == 0 {
 		return nil
@@ -323,12 +328,12 @@ func summarizeCommitOutage(set *result.Set) []summaryLine {
 	}
 	text := "group " + o.Group + " cannot commit its offsets for up to " + format.ApproximateQuantity(o.Seconds, "s") +
 		", because " + cause
-	return []summaryLine{{label: "Commits", text: text}}
+	return []SummaryLine{{Label: "Commits", Text: text}}
 }
 
 // summarizeProcessingFailures returns a summary line with the number of records that were retried
 // or dead-lettered after processing failed.
-func summarizeProcessingFailures(set *result.Set) []summaryLine {
+func summarizeProcessingFailures(set *result.Set) []SummaryLine {
 	var all []string
 	for _, f := range []struct{ metric, outcomeText string }{
 		{metricname.RecordsRetried, " failed in the consumers and were retried"},
@@ -341,25 +346,25 @@ func summarizeProcessingFailures(set *result.Set) []summaryLine {
 	if len(all) == 0 {
 		return nil
 	}
-	return []summaryLine{{label: "Failures", text: strings.Join(all, ", ")}}
+	return []SummaryLine{{Label: "Failures", Text: strings.Join(all, ", ")}}
 }
 
 // minNoticeableSeconds is the shortest stall, lag or wait that the summary reports.
 const minNoticeableSeconds = 1
 
-func summarizeWriteStalls(set *result.Set) []summaryLine {
-	var lines []summaryLine
+func summarizeWriteStalls(set *result.Set) []SummaryLine {
+	var lines []SummaryLine
 	if stall := set.MaxOrZero(metricname.ProduceStall); stall >= minNoticeableSeconds {
 		text := cmp.Or(describeSlowWrites(set, stall),
 			"stalled for up to "+format.RoundedQuantity(stall, "s")+" on a partition")
-		lines = append(lines, summaryLine{
-			label: "Writes",
-			text:  text + rootCauseStartTimeSuffix(set, metricname.ProduceStall) + lateAcksNote(set, stall),
+		lines = append(lines, SummaryLine{
+			Label: "Writes",
+			Text:  text + rootCauseStartTimeSuffix(set, metricname.ProduceStall) + lateAcksNote(set, stall),
 		})
 	}
 	if leaderlessSeconds := set.MeanOrZero(metricname.LeaderlessTime); leaderlessSeconds >= minNoticeableSeconds {
-		lines = append(lines, summaryLine{
-			label: "Leaders", text: cmp.Or(describeOfflineTopics(set), describeLeaderlessTime(set, leaderlessSeconds)),
+		lines = append(lines, SummaryLine{
+			Label: "Leaders", Text: cmp.Or(describeOfflineTopics(set), describeLeaderlessTime(set, leaderlessSeconds)),
 		})
 	}
 	return lines
@@ -368,7 +373,7 @@ func summarizeWriteStalls(set *result.Set) []summaryLine {
 // lateAcksNote returns a note for a stall of a partition that kept writing, but whose batches expired
 // in flight. It returns "" for other stalls.
 func lateAcksNote(set *result.Set, stallSeconds float64) string {
-	wasAvailable := describeFaults(&set.About) == "" &&
+	wasAvailable := DescribeFaults(&set.About) == "" &&
 		set.MeanOrZero(metricname.LeaderlessTime)+set.MeanOrZero(metricname.UnderMinISRTime) == 0
 	if !wasAvailable || set.MeanOrZero(metricname.RecordsPhantom) == 0 ||
 		stallSeconds <= set.MaxOrZero(metricname.ProduceLatency) {
@@ -419,19 +424,19 @@ func describeLeaderlessTime(set *result.Set, totalSeconds float64) string {
 }
 
 // summarizeThrottling returns a summary line with the clients that quotas throttled longest.
-func summarizeThrottling(set *result.Set) []summaryLine {
+func summarizeThrottling(set *result.Set) []SummaryLine {
 	return summarizeLongestDelays(set, metricname.ThrottledTime, "Quotas", "%s was throttled for %s")
 }
 
 // summarizeWaitsForNodes returns a summary line with the consumer groups whose pods waited longest
 // for a Kubernetes node to run on.
-func summarizeWaitsForNodes(set *result.Set) []summaryLine {
+func summarizeWaitsForNodes(set *result.Set) []SummaryLine {
 	return summarizeLongestDelays(set, metricname.NodesWait, "Nodes", "pods of %s waited up to %s for a node")
 }
 
 // summarizeLongestDelays returns a summary line with the three clients that have the highest values
 // of a duration metric.
-func summarizeLongestDelays(set *result.Set, metric, label, template string) []summaryLine {
+func summarizeLongestDelays(set *result.Set, metric, label, template string) []SummaryLine {
 	const maxClients = 3
 	all := slices.DeleteFunc(slices.Clone(set.LabelledMetrics(metric)), func(m result.Metric) bool {
 		return !(set.MaxOrZero(m.Name) >= minNoticeableSeconds)
@@ -450,12 +455,12 @@ func summarizeLongestDelays(set *result.Set, metric, label, template string) []s
 	if len(all) > maxClients {
 		parts = append(parts, "and "+format.Count(len(all)-maxClients, "other"))
 	}
-	return []summaryLine{{label: label, text: strings.Join(parts, "; ")}}
+	return []SummaryLine{{Label: label, Text: strings.Join(parts, "; ")}}
 }
 
 // summarizeConsumerCost returns a summary line with the consumer hours and node hours used. It
 // returns nothing for the batch model, or if the scenario asks whether the cluster survives an outage.
-func summarizeConsumerCost(set *result.Set) []summaryLine {
+func summarizeConsumerCost(set *result.Set) []SummaryLine {
 	consumerSeconds := set.MeanOrZero(metricname.ConsumersTime)
 	if outage, _ := set.DescribeOnlyOutage(); consumerSeconds == 0 || set.Plane == modelname.Batch || outage != "" {
 		return nil
@@ -470,16 +475,16 @@ func summarizeConsumerCost(set *result.Set) []summaryLine {
 	if set.Replications > 1 {
 		text += " (mean of " + format.Count(set.Replications, "run") + ")"
 	}
-	return []summaryLine{{label: "Usage", text: text}}
+	return []SummaryLine{{Label: "Usage", Text: text}}
 }
 
 // summarizeRootCause returns summary lines with the root cause and the tested fixes. A result
 // without root cause analysis, such as one measured on real Kafka, has no cause and no fixes to
 // show.
-func summarizeRootCause(set *result.Set) []summaryLine {
+func summarizeRootCause(set *result.Set) []SummaryLine {
 	if set.Cause == nil {
 		if set.Years == nil && hasLostRecords(set) {
-			return []summaryLine{{label: "Why", text: "unknown, because this result has no root cause analysis"}}
+			return []SummaryLine{{Label: "Why", Text: "unknown, because this result has no root cause analysis"}}
 		}
 		return nil
 	}
@@ -490,18 +495,18 @@ func summarizeRootCause(set *result.Set) []summaryLine {
 // summarizeServiceRequests returns a summary line with the fraction of requests to simulated
 // application services that were answered. It also counts the requests that were dropped, failed or
 // were still open.
-func summarizeServiceRequests(set *result.Set) []summaryLine {
+func summarizeServiceRequests(set *result.Set) []SummaryLine {
 	total := set.MeanOrZero(metricname.RequestsTotal)
 	answered := set.MeanOrZero(metricname.RequestsAnswered)
 	if total == 0 {
 		return nil
 	}
 	if answered == total {
-		return []summaryLine{
+		return []SummaryLine{
 			{
-				"Requests",
-				"all " + format.RoundedQuantity(total, "records") + perRunSuffix(set) + " were answered",
-				styleSuccess,
+				Label: "Requests",
+				Text:  "all " + format.RoundedQuantity(total, "records") + perRunSuffix(set) + " were answered",
+				Style: StyleSuccess,
 			},
 		}
 	}
@@ -514,12 +519,12 @@ func summarizeServiceRequests(set *result.Set) []summaryLine {
 	if open := set.MeanOrZero(metricname.RequestsInFlightAtEnd); open > 0 {
 		unanswered = append(unanswered, format.RoundedQuantity(open, "records")+" still in flight at the end")
 	}
-	return []summaryLine{
+	return []SummaryLine{
 		{
-			"Requests",
-			format.RoundedQuantity(answered/total, "ratio") + " of " + format.RoundedQuantity(total, "records") +
+			Label: "Requests",
+			Text: format.RoundedQuantity(answered/total, "ratio") + " of " + format.RoundedQuantity(total, "records") +
 				perRunSuffix(set) + " were answered; " + format.List(unanswered),
-			styleError,
+			Style: StyleError,
 		},
 	}
 }

@@ -18,7 +18,7 @@ func summaryAsOneLine(set *result.Set) string {
 	var all []string
 	for _, s := range slices.Concat(buildSummary(set, detailLineBuilders(set)),
 		buildSummary(set, causeLineBuilders)) {
-		all = append(all, s.label+": "+s.text)
+		all = append(all, s.Label+": "+s.Text)
 	}
 	return strings.Join(all, ". ")
 }
@@ -120,10 +120,10 @@ func TestSuggestedFlagIsNotSplitAcrossLines(t *testing.T) {
 
 func TestUnlabelledSummaryLineIsNestedInMarkdown(t *testing.T) {
 	t.Parallel()
-	list := summaryList{{label: "Lost", text: "nothing"}, {text: "in any run"}}
+	list := SummaryList{{Label: "Lost", Text: "nothing"}, {Text: "in any run"}}
 
 	var markdown strings.Builder
-	err := (&document{sections: []section{{blocks: []block{list}}}}).writeMarkdown(&markdown)
+	err := (&Document{Sections: []Section{{Blocks: []Block{list}}}}).WriteMarkdown(&markdown)
 	if want := "- **Lost**: nothing\n  - in any run\n"; err != nil || !strings.Contains(markdown.String(), want) {
 		t.Errorf("got %q, %v, want %q", &markdown, err, want)
 	}

@@ -18,54 +18,54 @@ import (
 // WriteParameterSweep writes the result of a parameter sweep as text: the recommendation, and a table
 // with one row per option. No line exceeds options.Width. It fails only if writing to w fails.
 func WriteParameterSweep(w io.Writer, t *vary.Table, options TerminalOptions) error {
-	return sweepReport(t).writeTerminal(w, options)
+	return sweepReport(t).WriteTerminal(w, options)
 }
 
 // WriteSweepHTML writes the result of a parameter sweep as an HTML page with charts.
-func WriteSweepHTML(w io.Writer, t *vary.Table) error { return sweepReport(t).writeHTML(w) }
+func WriteSweepHTML(w io.Writer, t *vary.Table) error { return sweepReport(t).WriteHTML(w) }
 
 // WriteSweepMarkdown writes the result of a parameter sweep as Markdown.
-func WriteSweepMarkdown(w io.Writer, t *vary.Table) error { return sweepReport(t).writeMarkdown(w) }
+func WriteSweepMarkdown(w io.Writer, t *vary.Table) error { return sweepReport(t).WriteMarkdown(w) }
 
-func sweepTable(t *vary.Table) *table {
-	out := &table{title: t.RowNameHeading(), hasTwoLineHeaders: true}
+func sweepTable(t *vary.Table) *Table {
+	out := &Table{Title: t.RowNameHeading(), HasTwoLineHeaders: true}
 	for i := range t.Columns {
 		if t.IsColumnShown(i) {
-			out.headers = append(out.headers, columnHeader{t.Columns[i].Title, i})
+			out.Headers = append(out.Headers, ColumnHeader{Text: t.Columns[i].Title, DropPriority: i})
 		}
 	}
 	hasVerdicts := t.Rows[0].Verdict != ""
 	if hasVerdicts {
-		out.headers = append(out.headers, columnHeader{"objectives", 0})
+		out.Headers = append(out.Headers, ColumnHeader{Text: "objectives"})
 	}
 	for i := range t.Rows {
-		r := tableRow{name: t.RowName(i)}
+		r := TableRow{Name: t.RowName(i)}
 		for k := range t.Columns {
 			if t.IsColumnShown(k) {
-				r.cells = append(r.cells, t.FormatCell(i, k))
+				r.Cells = append(r.Cells, t.FormatCell(i, k))
 			}
 		}
 		if hasVerdicts {
 			verdict := t.Rows[i].Verdict
 			if t.RecommendedRowIndex != nil && i == *t.RecommendedRowIndex {
 				verdict = "recommended"
-				r.style = styleSuccess
+				r.Style = StyleSuccess
 			}
-			r.cells = append(r.cells, verdict)
+			r.Cells = append(r.Cells, verdict)
 		}
-		out.rows = append(out.rows, r)
+		out.Rows = append(out.Rows, r)
 	}
 	return out
 }
 
-func sweepReport(t *vary.Table) *document {
+func sweepReport(t *vary.Table) *Document {
 	summary := t.Summary()
-	d := &document{
-		title:      t.Scenario + ": comparing " + format.List(vary.ShortKeyNames(t.VariedKeys)),
-		verdict:    sweepVerdict(t, summary),
-		keyFigures: sweepKeyFigures(t),
-		chart:      func() *plot.Figure { return sweepChart(t) },
-		metadata:   variantMetadata(t.Model, t.Replications, t.Seed, t.Version),
+	d := &Document{
+		Title:      t.Scenario + ": comparing " + format.List(vary.ShortKeyNames(t.VariedKeys)),
+		Verdict:    sweepVerdict(t, summary),
+		KeyFigures: sweepKeyFigures(t),
+		Chart:      func() *plot.Figure { return sweepChart(t) },
+		Metadata:   variantMetadata(t.Model, t.Replications, t.Seed, t.Version),
 	}
 	sets := make([]*result.Set, len(t.Runs))
 	var guesses []scenario.LoadGuess
@@ -73,45 +73,45 @@ func sweepReport(t *vary.Table) *document {
 		sets[i] = t.Runs[i].Set
 		guesses = append(guesses, sets[i].About.Guesses...)
 	}
-	d.guesses = describeGuesses(guesses)
-	d.basis = describeBasis(sets...)
-	var lines summaryList
+	d.Guesses = DescribeGuesses(guesses)
+	d.Basis = DescribeBasis(sets...)
+	var lines SummaryList
 	for _, l := range summary.Lines {
-		lines = append(lines, summaryLine{label: l.Label, text: l.Text})
+		lines = append(lines, SummaryLine{Label: l.Label, Text: l.Text})
 	}
 	if len(lines) > 0 {
-		d.lead = []block{lines}
+		d.Lead = []Block{lines}
 	}
-	d.setCaveats(t.ScenarioWarnings, t.HasModelCaveat)
-	d.leadWithHardwareGuess(t.HardwareGuess)
+	d.SetCaveats(t.ScenarioWarnings, t.HasModelCaveat)
+	d.AddHardwareGuess(t.HardwareGuess)
 	if n := t.SkippedOptionCount; n > 0 {
 		notice := fmt.Sprintf("Partial result: interrupted after %d of %d options. A better option may be missing. ",
 			len(t.Rows), len(t.Rows)+n)
-		d.verdict.notice = strings.TrimSpace(notice + d.verdict.notice)
+		d.Verdict.Notice = strings.TrimSpace(notice + d.Verdict.Notice)
 	}
-	d.sections = []section{
-		{id: "options", title: "Options", blocks: []block{
-			sweepTable(t), faintParagraph(describeConstantColumns(t)),
-			section{
-				blocks: paragraphs(faintParagraph,
+	d.Sections = []Section{
+		{ID: "options", Title: "Options", Blocks: []Block{
+			sweepTable(t), FaintParagraph(describeConstantColumns(t)),
+			Section{
+				Blocks: Paragraphs(FaintParagraph,
 					slices.Concat([]string{t.DescribeLossColumns()}, t.Legend(), t.Notes)...),
 			},
 		}},
-		warningSection(t.Warnings, t.ScenarioWarnings),
+		WarningSection(t.Warnings, t.ScenarioWarnings),
 		{
-			id:     "time",
-			title:  "Over time",
-			blocks: []block{chartGrid{build: func() []*plot.Figure { return plot.VariantComparisonFigures(t) }}},
+			ID:     "time",
+			Title:  "Over time",
+			Blocks: []Block{ChartGrid{Build: func() []*plot.Figure { return plot.VariantComparisonFigures(t) }}},
 		},
 		{
-			id:          "objectives",
-			title:       "Objectives by option",
-			visibility:  inPagesOnly,
-			isCollapsed: true,
-			blocks:      sweepObjectiveBlocks(t),
+			ID:          "objectives",
+			Title:       "Objectives by option",
+			Visibility:  InPagesOnly,
+			IsCollapsed: true,
+			Blocks:      sweepObjectiveBlocks(t),
 		},
-		{id: "assumptions", blocks: []block{missingEvidenceFootnote(result.ListUnmeasured(sets...))}},
-		scenarioTextSection(sourceText(t.Runs[0].Set.About.Text)),
+		{ID: "assumptions", Blocks: []Block{MissingEvidenceFootnote(result.ListUnmeasured(sets...))}},
+		ScenarioTextSection(SourceText(t.Runs[0].Set.About.Text)),
 	}
 	return d
 }
@@ -126,12 +126,12 @@ func describeConstantColumns(t *vary.Table) string {
 	return "The same for all options: " + strings.Join(columns, "; ") + "."
 }
 
-func sweepVerdict(t *vary.Table, s vary.Summary) verdict {
-	v := verdict{headline: s.Headline, details: s.Reason}
+func sweepVerdict(t *vary.Table, s vary.Summary) Verdict {
+	v := Verdict{Headline: s.Headline, Details: s.Reason}
 	if t.RecommendedRowIndex != nil {
-		v.style = styleSuccess
+		v.Style = StyleSuccess
 	} else if t.Rows[0].Verdict != "" {
-		v.style = styleWarning
+		v.Style = StyleWarning
 	}
 	return v
 }
@@ -140,10 +140,10 @@ func sweepVerdict(t *vary.Table, s vary.Summary) verdict {
 func variantMetadata(model string, runs int, seed uint64, version string) []string {
 	return []string{
 		"simulated",
-		modelName(model),
+		ModelName(model),
 		format.Count(runs, "run") + " each",
 		fmt.Sprintf("seed %d", seed),
-		prefixIfAny("kafkasim ", version),
+		PrefixIfAny("kafkasim ", version),
 	}
 }
 
@@ -192,7 +192,7 @@ func tradeOffColumn(t *vary.Table, k int) plot.BarColumn {
 		value, isLowerBound := t.ShownValue(i, k)
 		label := t.FormatCell(i, k)
 		if set := t.Runs[i].Set; c.Metric == metricname.ProduceAvailability && set.Years != nil && !math.IsNaN(value) {
-			value = unavailableSeconds(set, value)
+			value = UnavailableSeconds(set, value)
 			column.Title = "write downtime " + set.Years.DescribePeriod()
 			label = format.ApproximateQuantity(value, "s")
 		}
@@ -202,14 +202,14 @@ func tradeOffColumn(t *vary.Table, k int) plot.BarColumn {
 }
 
 // sweepKeyFigures returns the values of the recommended option, if there is one.
-func sweepKeyFigures(t *vary.Table) (figures []keyFigure) {
+func sweepKeyFigures(t *vary.Table) (figures []KeyFigure) {
 	if t.RecommendedRowIndex == nil {
 		return nil
 	}
 	for _, column := range tradeOffColumns(t) {
-		if bar := column.Bars[*t.RecommendedRowIndex]; !math.IsNaN(bar.Value) && len(figures) < maxKeyFigures {
-			figures = append(figures, keyFigure{
-				label: capitalizeWords(column.Title), value: bar.Label, note: t.OptionName(*t.RecommendedRowIndex),
+		if bar := column.Bars[*t.RecommendedRowIndex]; !math.IsNaN(bar.Value) && len(figures) < MaxKeyFigures {
+			figures = append(figures, KeyFigure{
+				Label: CapitalizeWords(column.Title), Value: bar.Label, Note: t.OptionName(*t.RecommendedRowIndex),
 			})
 		}
 	}
@@ -236,11 +236,11 @@ func sweepChart(t *vary.Table) *plot.Figure {
 }
 
 // sweepObjectiveBlocks returns the objective verdicts of each option.
-func sweepObjectiveBlocks(t *vary.Table) (blocks []block) {
+func sweepObjectiveBlocks(t *vary.Table) (blocks []Block) {
 	for i := range t.Runs {
-		blocks = append(blocks, section{
-			title:  t.OptionName(i) + ": " + t.Rows[i].Verdict,
-			blocks: []block{objectiveOutcomes(t.Runs[i].Set.Objectives)},
+		blocks = append(blocks, Section{
+			Title:  t.OptionName(i) + ": " + t.Rows[i].Verdict,
+			Blocks: []Block{ObjectiveOutcomes(t.Runs[i].Set.Objectives)},
 		})
 	}
 	return blocks

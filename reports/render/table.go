@@ -7,28 +7,28 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-// A table is a block with a column of row names on the left, followed by right-aligned value columns.
-type table struct {
-	title             string
-	headers           []columnHeader
-	rows              []tableRow
-	hasTwoLineHeaders bool // if true, terminal output splits multi-word column headers over two lines
-	isSplitToFit      bool // if true, terminal output continues columns that do not fit in a further table
+// A Table is a block with a column of row names on the left, followed by right-aligned value columns.
+type Table struct {
+	Title             string
+	Headers           []ColumnHeader
+	Rows              []TableRow
+	HasTwoLineHeaders bool // if true, terminal output splits multi-word column headers over two lines
+	IsSplitToFit      bool // if true, terminal output continues columns that do not fit in a further table
 	staysTableOnPhone bool // if true, a narrow page wraps the cells instead of showing each row as a card
 }
 
-// A columnHeader is the heading of a table column. If the table is too wide, the columns with the
-// highest dropPriority are omitted first. A column with dropPriority 0 is always shown.
-type columnHeader struct {
-	text         string
-	dropPriority int
+// A ColumnHeader is the heading of a table column. If the table is too wide, the columns with the
+// highest DropPriority are omitted first. A column with DropPriority 0 is always shown.
+type ColumnHeader struct {
+	Text         string
+	DropPriority int
 }
 
 // splitInTwoLines splits the heading at the space that makes it narrowest.
-func (h columnHeader) splitInTwoLines() (upper, lower string) {
-	lower = h.text
-	for i, r := range h.text {
-		before, after := h.text[:i], strings.TrimPrefix(h.text[i:], " ")
+func (h ColumnHeader) splitInTwoLines() (upper, lower string) {
+	lower = h.Text
+	for i, r := range h.Text {
+		before, after := h.Text[:i], strings.TrimPrefix(h.Text[i:], " ")
 		if r == ' ' && max(displayWidth(before), displayWidth(after)) < max(displayWidth(upper), displayWidth(lower)) {
 			upper, lower = before, after
 		}
@@ -36,40 +36,40 @@ func (h columnHeader) splitInTwoLines() (upper, lower string) {
 	return upper, lower
 }
 
-// A tableRow has a name and one cell per column header.
-type tableRow struct {
-	name        string
-	indentWidth int
-	cells       []string
-	style       style
-	cellStyles  []style // nil if all cells have the style of the row
+// A TableRow has a name and one cell per column header.
+type TableRow struct {
+	Name        string
+	IndentWidth int
+	Cells       []string
+	Style       Style
+	cellStyles  []Style // nil if all cells have the style of the row
 }
 
-func (r *tableRow) styleOf(column int) style {
+func (r *TableRow) styleOf(column int) Style {
 	if r.cellStyles == nil {
-		return r.style
+		return r.Style
 	}
 	return r.cellStyles[column]
 }
 
 const spacesBetweenColumns = 2
 
-func (t *table) writeTerminal(out *terminalWriter) {
+func (t *Table) writeTerminal(out *terminalWriter) {
 	clean := *t
-	clean.title = sanitizeLine(t.title)
-	clean.headers = slices.Clone(t.headers)
-	clean.rows = slices.Clone(t.rows)
-	for i := range clean.headers {
-		clean.headers[i].text = sanitizeLine(clean.headers[i].text)
+	clean.Title = sanitizeLine(t.Title)
+	clean.Headers = slices.Clone(t.Headers)
+	clean.Rows = slices.Clone(t.Rows)
+	for i := range clean.Headers {
+		clean.Headers[i].Text = sanitizeLine(clean.Headers[i].Text)
 	}
-	for i, r := range t.rows {
-		clean.rows[i].name = sanitizeLine(r.name)
-		clean.rows[i].cells = nil
-		for _, cell := range r.cells {
-			clean.rows[i].cells = append(clean.rows[i].cells, sanitizeLine(cell))
+	for i, r := range t.Rows {
+		clean.Rows[i].Name = sanitizeLine(r.Name)
+		clean.Rows[i].Cells = nil
+		for _, cell := range r.Cells {
+			clean.Rows[i].Cells = append(clean.Rows[i].Cells, sanitizeLine(cell))
 		}
 	}
-	if t.isSplitToFit {
+	if t.IsSplitToFit {
 		out.writeSplitTable(&clean)
 	} else {
 		out.writeTable(&clean)
@@ -78,23 +78,23 @@ func (t *table) writeTerminal(out *terminalWriter) {
 
 // writeSplitTable writes a wide table as several narrower tables. Each narrower table has as many
 // columns as fit in the terminal, and only the rows that have a value in those columns.
-func (out *terminalWriter) writeSplitTable(wideTable *table) {
-	for from := 0; from < len(wideTable.headers); {
-		t := &table{title: wideTable.title, hasTwoLineHeaders: from == 0}
-		wideTable.hasTwoLineHeaders = t.hasTwoLineHeaders
+func (out *terminalWriter) writeSplitTable(wideTable *Table) {
+	for from := 0; from < len(wideTable.Headers); {
+		t := &Table{Title: wideTable.Title, HasTwoLineHeaders: from == 0}
+		wideTable.HasTwoLineHeaders = t.HasTwoLineHeaders
 		to := from
 		width := min(wideTable.rowNameColumnWidth(), out.Width*9/20)
-		for ; to < len(wideTable.headers); to++ {
+		for ; to < len(wideTable.Headers); to++ {
 			width += spacesBetweenColumns + wideTable.columnWidths([]int{to})[0]
 			if width > out.Width && to > from {
 				break
 			}
 		}
-		t.headers = wideTable.headers[from:to]
-		for _, r := range wideTable.rows {
-			r.cells = r.cells[from:to]
-			if slices.ContainsFunc(r.cells, func(text string) bool { return text != format.Missing }) {
-				t.rows = append(t.rows, r)
+		t.Headers = wideTable.Headers[from:to]
+		for _, r := range wideTable.Rows {
+			r.Cells = r.Cells[from:to]
+			if slices.ContainsFunc(r.Cells, func(text string) bool { return text != format.Missing }) {
+				t.Rows = append(t.Rows, r)
 			}
 		}
 		out.writeTable(t)
@@ -103,8 +103,8 @@ func (out *terminalWriter) writeSplitTable(wideTable *table) {
 }
 
 // writeTable writes a sanitized table after a blank line. It writes nothing if the table has no rows.
-func (out *terminalWriter) writeTable(t *table) {
-	if len(t.rows) == 0 {
+func (out *terminalWriter) writeTable(t *Table) {
+	if len(t.Rows) == 0 {
 		return
 	}
 	shown, omitted := out.fitColumns(t)
@@ -116,31 +116,31 @@ func (out *terminalWriter) writeTable(t *table) {
 	nameWidth := min(t.rowNameColumnWidth(), out.Width-cellsWidth)
 	out.writeBlankLine()
 	var b strings.Builder
-	title := elideMiddle(t.title, nameWidth)
-	if t.hasTwoLineHeaders {
+	title := elideMiddle(t.Title, nameWidth)
+	if t.HasTwoLineHeaders {
 		b.WriteString(spaces(nameWidth))
 		for i, column := range shown {
-			upper, _ := t.headers[column].splitInTwoLines()
-			b.WriteString(spaces(spacesBetweenColumns+widths[i]-displayWidth(upper)) + out.colourize(styleFaint, upper))
+			upper, _ := t.Headers[column].splitInTwoLines()
+			b.WriteString(spaces(spacesBetweenColumns+widths[i]-displayWidth(upper)) + out.colourize(StyleFaint, upper))
 		}
 		out.writeLine(b.String())
 		b.Reset()
 	}
-	b.WriteString(out.colourize(styleBold, title) + spaces(nameWidth-displayWidth(title)))
+	b.WriteString(out.colourize(StyleBold, title) + spaces(nameWidth-displayWidth(title)))
 	for i, column := range shown {
-		h := t.headers[column].text
-		if t.hasTwoLineHeaders {
-			_, h = t.headers[column].splitInTwoLines()
+		h := t.Headers[column].Text
+		if t.HasTwoLineHeaders {
+			_, h = t.Headers[column].splitInTwoLines()
 		}
-		b.WriteString(spaces(spacesBetweenColumns+widths[i]-displayWidth(h)) + out.colourize(styleFaint, h))
+		b.WriteString(spaces(spacesBetweenColumns+widths[i]-displayWidth(h)) + out.colourize(StyleFaint, h))
 	}
 	out.writeLine(b.String())
-	for _, r := range t.rows {
+	for _, r := range t.Rows {
 		b.Reset()
-		name := spaces(r.indentWidth) + elideMiddle(r.name, nameWidth-r.indentWidth)
-		b.WriteString(out.colourize(r.style, name) + spaces(nameWidth-displayWidth(name)))
+		name := spaces(r.IndentWidth) + elideMiddle(r.Name, nameWidth-r.IndentWidth)
+		b.WriteString(out.colourize(r.Style, name) + spaces(nameWidth-displayWidth(name)))
 		for i, column := range shown {
-			cell := r.cells[column]
+			cell := r.Cells[column]
 			b.WriteString(
 				spaces(spacesBetweenColumns+widths[i]-displayWidth(cell)) + out.colourize(r.styleOf(column), cell),
 			)
@@ -148,7 +148,7 @@ func (out *terminalWriter) writeTable(t *table) {
 		out.writeLine(b.String())
 	}
 	if len(omitted) > 0 {
-		out.writeParagraph("", styleNormal, "(widen the terminal to see: "+strings.Join(omitted, ", ")+")")
+		out.writeParagraph("", StyleNormal, "(widen the terminal to see: "+strings.Join(omitted, ", ")+")")
 	}
 }
 
@@ -156,10 +156,10 @@ func (out *terminalWriter) writeTable(t *table) {
 // the headings of the omitted columns. Columns with identical headings are omitted together. Row
 // names get up to 45 % of the width; longer row names are shortened so that they do not displace a
 // column.
-func (out *terminalWriter) fitColumns(t *table) (shown []int, omitted []string) {
-	for i := range t.headers {
-		if slices.ContainsFunc(t.rows, func(r tableRow) bool { return r.cells[i] != "" }) ||
-			t.headers[i].dropPriority == 0 {
+func (out *terminalWriter) fitColumns(t *Table) (shown []int, omitted []string) {
+	for i := range t.Headers {
+		if slices.ContainsFunc(t.Rows, func(r TableRow) bool { return r.Cells[i] != "" }) ||
+			t.Headers[i].DropPriority == 0 {
 			shown = append(shown, i)
 		}
 	}
@@ -173,47 +173,47 @@ func (out *terminalWriter) fitColumns(t *table) (shown []int, omitted []string) 
 		}
 		dropIndex := 0
 		for i := range shown {
-			if t.headers[shown[i]].dropPriority >= t.headers[shown[dropIndex]].dropPriority {
+			if t.Headers[shown[i]].DropPriority >= t.Headers[shown[dropIndex]].DropPriority {
 				dropIndex = i
 			}
 		}
-		if t.headers[shown[dropIndex]].dropPriority == 0 {
+		if t.Headers[shown[dropIndex]].DropPriority == 0 {
 			return shown, omitted
 		}
-		dropped := t.headers[shown[dropIndex]]
-		omitted = append([]string{dropped.text}, omitted...)
-		shown = slices.DeleteFunc(shown, func(column int) bool { return t.headers[column] == dropped })
+		dropped := t.Headers[shown[dropIndex]]
+		omitted = append([]string{dropped.Text}, omitted...)
+		shown = slices.DeleteFunc(shown, func(column int) bool { return t.Headers[column] == dropped })
 	}
 }
 
-func (t *table) columnWidths(shown []int) []int {
+func (t *Table) columnWidths(shown []int) []int {
 	widths := make([]int, len(shown))
 	for i, column := range shown {
-		widths[i] = displayWidth(t.headers[column].text)
-		if t.hasTwoLineHeaders {
-			upper, lower := t.headers[column].splitInTwoLines()
+		widths[i] = displayWidth(t.Headers[column].Text)
+		if t.HasTwoLineHeaders {
+			upper, lower := t.Headers[column].splitInTwoLines()
 			widths[i] = max(displayWidth(upper), displayWidth(lower))
 		}
-		for _, r := range t.rows {
-			widths[i] = max(widths[i], displayWidth(r.cells[column]))
+		for _, r := range t.Rows {
+			widths[i] = max(widths[i], displayWidth(r.Cells[column]))
 		}
 	}
 	return widths
 }
 
 // width returns the width of the table with all its columns.
-func (t *table) width() int {
+func (t *Table) width() int {
 	total := t.rowNameColumnWidth()
-	for i := range t.headers {
+	for i := range t.Headers {
 		total += spacesBetweenColumns + t.columnWidths([]int{i})[0]
 	}
 	return total
 }
 
-func (t *table) rowNameColumnWidth() int {
-	w := displayWidth(t.title)
-	for _, r := range t.rows {
-		w = max(w, r.indentWidth+displayWidth(r.name))
+func (t *Table) rowNameColumnWidth() int {
+	w := displayWidth(t.Title)
+	for _, r := range t.Rows {
+		w = max(w, r.IndentWidth+displayWidth(r.Name))
 	}
 	return w
 }

@@ -16,40 +16,40 @@ import (
 // shared cluster, a shared cluster with quotas, and a dedicated cluster per tenant. It includes the
 // cost of each layout. No line exceeds options.Width. It fails only if writing to w fails.
 func WriteTenantComparison(w io.Writer, t *tenants.Table, options TerminalOptions) error {
-	return tenantsReport(t).writeTerminal(w, options)
+	return tenantsReport(t).WriteTerminal(w, options)
 }
 
 // WriteTenantsHTML writes the tenant comparison as an HTML page.
-func WriteTenantsHTML(w io.Writer, t *tenants.Table) error { return tenantsReport(t).writeHTML(w) }
+func WriteTenantsHTML(w io.Writer, t *tenants.Table) error { return tenantsReport(t).WriteHTML(w) }
 
 // WriteTenantsMarkdown writes the tenant comparison as Markdown.
 func WriteTenantsMarkdown(w io.Writer, t *tenants.Table) error {
-	return tenantsReport(t).writeMarkdown(w)
+	return tenantsReport(t).WriteMarkdown(w)
 }
 
 // tenantsTable returns a table of each tenant's metrics, with one column per cluster layout
 // (shared, shared with quotas, or dedicated). It omits rows without a positive value.
-func tenantsTable(t *tenants.Table) *table {
-	out := &table{title: "per run"}
+func tenantsTable(t *tenants.Table) *Table {
+	out := &Table{Title: "per run"}
 	for i := range t.ClusterLayouts {
-		out.headers = append(out.headers, columnHeader{layoutTitle(&t.ClusterLayouts[i]), 0})
+		out.Headers = append(out.Headers, ColumnHeader{Text: layoutTitle(&t.ClusterLayouts[i])})
 	}
 	add := func(name, unit string, valueOf func(*tenants.ClusterLayoutResult) float64) {
-		r := tableRow{name: name, indentWidth: 1}
+		r := TableRow{Name: name, IndentWidth: 1}
 		values := make([]float64, len(t.ClusterLayouts))
 		for i := range t.ClusterLayouts {
 			values[i] = valueOf(&t.ClusterLayouts[i])
 			if unit == "s" {
 				values[i] = format.RoundSignificant(values[i], 3)
 			}
-			r.cells = append(r.cells, format.Quantity(values[i], unit))
+			r.Cells = append(r.Cells, format.Quantity(values[i], unit))
 		}
 		if slices.ContainsFunc(values, func(v float64) bool { return v > 0 }) {
-			out.rows = append(out.rows, r)
+			out.Rows = append(out.Rows, r)
 		}
 	}
 	heading := func(name string) {
-		out.rows = append(out.rows, tableRow{name: name, cells: make([]string, len(t.ClusterLayouts))})
+		out.Rows = append(out.Rows, TableRow{Name: name, Cells: make([]string, len(t.ClusterLayouts))})
 	}
 	for k := range t.ClusterLayouts[0].Tenants {
 		heading(t.ClusterLayouts[0].Tenants[k].Name)
@@ -70,7 +70,7 @@ func tenantsTable(t *tenants.Table) *table {
 		})
 	}
 	heading("cost")
-	brokers := tableRow{name: "brokers", indentWidth: 1}
+	brokers := TableRow{Name: "brokers", IndentWidth: 1}
 	for i := range t.ClusterLayouts {
 		brokerCounts := []string{strconv.Itoa(t.ClusterLayouts[i].BrokerCount)}
 		layout := &t.ClusterLayouts[i]
@@ -80,9 +80,9 @@ func tenantsTable(t *tenants.Table) *table {
 				brokerCounts = append(brokerCounts, strconv.Itoa(x.ClusterBrokerCount))
 			}
 		}
-		brokers.cells = append(brokers.cells, strings.Join(brokerCounts, " + "))
+		brokers.Cells = append(brokers.Cells, strings.Join(brokerCounts, " + "))
 	}
-	out.rows = append(out.rows, brokers)
+	out.Rows = append(out.Rows, brokers)
 	add("brokers, USD per month", "", func(w *tenants.ClusterLayoutResult) float64 {
 		return math.Round(w.MonthlyPriceUSD)
 	})
@@ -104,31 +104,31 @@ func layoutTitle(layout *tenants.ClusterLayoutResult) string {
 // fit in a table cell.
 const maxListedClusterSizes = 4
 
-func tenantsReport(t *tenants.Table) *document {
-	d := &document{
-		title:    t.Scenario + ": comparing tenant isolation",
-		verdict:  verdictFromText(t.Summary(), styleNormal),
-		chart:    func() *plot.Figure { return tenantsChart(t) },
-		metadata: variantMetadata(t.Model, t.Replications, t.Seed, t.Version),
+func tenantsReport(t *tenants.Table) *Document {
+	d := &Document{
+		Title:    t.Scenario + ": comparing tenant isolation",
+		Verdict:  VerdictFromText(t.Summary(), StyleNormal),
+		Chart:    func() *plot.Figure { return tenantsChart(t) },
+		Metadata: variantMetadata(t.Model, t.Replications, t.Seed, t.Version),
 	}
 	for i := range t.ClusterLayouts {
 		layout := &t.ClusterLayouts[i]
-		f := keyFigure{label: format.Capitalize(layoutTitle(layout)), value: format.Count(layout.BrokerCount, "broker")}
+		f := KeyFigure{Label: format.Capitalize(layoutTitle(layout)), Value: format.Count(layout.BrokerCount, "broker")}
 		if layout.MonthlyPriceUSD > 0 {
-			f.note = format.Money(layout.MonthlyPriceUSD, "USD") + " per month"
+			f.Note = format.Money(layout.MonthlyPriceUSD, "USD") + " per month"
 		}
-		d.keyFigures = append(d.keyFigures, f)
+		d.KeyFigures = append(d.KeyFigures, f)
 	}
-	d.setCaveats(t.ScenarioWarnings, false)
-	d.leadWithHardwareGuess(t.HardwareGuess)
-	d.sections = []section{
+	d.SetCaveats(t.ScenarioWarnings, false)
+	d.AddHardwareGuess(t.HardwareGuess)
+	d.Sections = []Section{
 		{
-			id:     "tenants",
-			title:  "Tenants",
-			blocks: []block{tenantsTable(t), section{blocks: paragraphs(plainParagraph, t.Notes...)}},
+			ID:     "tenants",
+			Title:  "Tenants",
+			Blocks: []Block{tenantsTable(t), Section{Blocks: Paragraphs(PlainParagraph, t.Notes...)}},
 		},
-		warningSection(t.Warnings, t.ScenarioWarnings),
-		scenarioTextSection(sourceText(t.ScenarioText)),
+		WarningSection(t.Warnings, t.ScenarioWarnings),
+		ScenarioTextSection(SourceText(t.ScenarioText)),
 	}
 	return d
 }

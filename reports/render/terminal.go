@@ -31,43 +31,43 @@ type terminalWriter struct {
 	text strings.Builder
 }
 
-// writeTerminal writes the document as text. No line exceeds options.Width, except for suggested
+// WriteTerminal writes the document as text. No line exceeds options.Width, except for suggested
 // flags and paths.
-func (d *document) writeTerminal(w io.Writer, options TerminalOptions) error {
+func (d *Document) WriteTerminal(w io.Writer, options TerminalOptions) error {
 	options.Width = min(max(cmp.Or(options.Width, defaultWidth), minWidth), maxWidth)
-	options.keepsWordsWhole = d.hasPaths
+	options.keepsWordsWhole = d.HasPaths
 	out := &terminalWriter{TerminalOptions: options}
-	out.writeStyled("", styleFaint, d.title)
-	out.writeStyled("", styleWarning, d.verdict.notice)
-	out.writeVerdict(&d.verdict)
-	d.guesses.writeTerminal(out)
-	for _, s := range slices.Concat([]section{d.caveatSection()}, d.overview, []section{{blocks: d.lead}}, d.sections) {
+	out.writeStyled("", StyleFaint, d.Title)
+	out.writeStyled("", StyleWarning, d.Verdict.Notice)
+	out.writeVerdict(&d.Verdict)
+	d.Guesses.writeTerminal(out)
+	for _, s := range slices.Concat([]Section{d.caveatSection()}, d.overview, []Section{{Blocks: d.Lead}}, d.Sections) {
 		s.writeTerminal(out)
 	}
 	if options.ShowAllTables ||
-		!slices.ContainsFunc(d.sections, func(s section) bool { return s.visibility == inFullOutputAndPages }) {
+		!slices.ContainsFunc(d.Sections, func(s Section) bool { return s.Visibility == InFullOutputAndPages }) {
 		options.Footer = ""
 	}
-	if len(d.metadata) > 0 || d.footnote != "" || options.Footer != "" {
+	if len(d.Metadata) > 0 || d.footnote != "" || options.Footer != "" {
 		out.writeBlankLine()
 	}
-	for _, line := range joinAndWrap(d.metadata, " · ", out.Width) {
-		out.writeLine(out.colourize(styleFaint, line))
+	for _, line := range joinAndWrap(d.Metadata, " · ", out.Width) {
+		out.writeLine(out.colourize(StyleFaint, line))
 	}
-	out.writeStyled("", styleFaint, joinNonEmpty([]string{d.footnote, options.Footer}, " "))
+	out.writeStyled("", StyleFaint, JoinNonEmpty([]string{d.footnote, options.Footer}, " "))
 	if _, err := io.WriteString(w, out.text.String()); err != nil {
 		return fmt.Errorf("writing the report: %w", err)
 	}
 	return nil
 }
 
-func (out *terminalWriter) writeVerdict(v *verdict) {
+func (out *terminalWriter) writeVerdict(v *Verdict) {
 	label := ""
-	if v.label != "" {
-		label = v.label + spaces(spacesBetweenColumns)
+	if v.Label != "" {
+		label = v.Label + spaces(spacesBetweenColumns)
 	}
-	out.writeStyled(label, cmp.Or(v.style, styleBold), v.headline)
-	out.writeParagraph(spaces(displayWidth(label)), styleNormal, v.details)
+	out.writeStyled(label, cmp.Or(v.Style, StyleBold), v.Headline)
+	out.writeParagraph(spaces(displayWidth(label)), StyleNormal, v.Details)
 }
 
 func (out *terminalWriter) writeLine(text string) {
@@ -83,16 +83,16 @@ func (out *terminalWriter) writeBlankLine() {
 
 // writeParagraph writes a label in the given style, followed by text, wrapped to the terminal width.
 // Continuation lines are indented by the width of the label. It writes nothing if text is empty.
-func (out *terminalWriter) writeParagraph(label string, labelStyle style, text string) {
-	out.writeWrapped(label, labelStyle, text, styleNormal)
+func (out *terminalWriter) writeParagraph(label string, labelStyle Style, text string) {
+	out.writeWrapped(label, labelStyle, text, StyleNormal)
 }
 
 // writeStyled is like writeParagraph, but applies the style to the text too.
-func (out *terminalWriter) writeStyled(label string, s style, text string) {
+func (out *terminalWriter) writeStyled(label string, s Style, text string) {
 	out.writeWrapped(label, s, text, s)
 }
 
-func (out *terminalWriter) writeWrapped(label string, labelStyle style, text string, textStyle style) {
+func (out *terminalWriter) writeWrapped(label string, labelStyle Style, text string, textStyle Style) {
 	label = sanitizeLine(label)
 	// Let a long label flow into the text, because it would leave too little room.
 	if displayWidth(label) > out.Width/2 {
@@ -114,53 +114,53 @@ func (out *terminalWriter) writeWrapped(label string, labelStyle style, text str
 
 // colourize wraps text in the ANSI codes of a style if colours are enabled. Measure the width of
 // text before calling colourize, because displayWidth would count the codes.
-func (out *terminalWriter) colourize(s style, text string) string {
-	if !out.UseColour || s == styleNormal || text == "" {
+func (out *terminalWriter) colourize(s Style, text string) string {
+	if !out.UseColour || s == StyleNormal || text == "" {
 		return text
 	}
 	return s.ansiCode() + text + "\x1b[0m"
 }
 
-func (s section) writeTerminal(out *terminalWriter) {
-	if !s.visibility.isInTerminal(out.ShowAllTables) {
+func (s Section) writeTerminal(out *terminalWriter) {
+	if !s.Visibility.isInTerminal(out.ShowAllTables) {
 		return
 	}
 	body := &terminalWriter{TerminalOptions: out.TerminalOptions}
-	for _, b := range s.blocks {
+	for _, b := range s.Blocks {
 		b.writeTerminal(body)
 	}
 	if body.text.Len() > 0 {
 		out.writeBlankLine()
-		out.writeStyled("", styleBold, s.title)
+		out.writeStyled("", StyleBold, s.Title)
 		out.text.WriteString(body.text.String())
 	}
 }
 
-func (p paragraph) writeTerminal(out *terminalWriter) { out.writeParagraph(p.label, p.style, p.text) }
+func (p Paragraph) writeTerminal(out *terminalWriter) { out.writeParagraph(p.Label, p.Style, p.Text) }
 
-func (l bulletList) writeTerminal(out *terminalWriter) {
+func (l BulletList) writeTerminal(out *terminalWriter) {
 	for _, item := range l {
 		marker := "- "
-		if item.style == styleWarning {
+		if item.Style == StyleWarning {
 			marker = "! "
 		}
-		out.writeParagraph(marker, item.style, item.text)
+		out.writeParagraph(marker, item.Style, item.Text)
 	}
 }
 
-func (l summaryList) writeTerminal(out *terminalWriter) {
+func (l SummaryList) writeTerminal(out *terminalWriter) {
 	widest := 0
 	for _, line := range l {
-		widest = max(widest, displayWidth(line.label))
+		widest = max(widest, displayWidth(line.Label))
 	}
 	for i, line := range l {
 		label := "  " + padRight(l.labelAt(i), widest+spacesBetweenColumns)
 		// A line break would end a pasted command or path.
-		if line.label == suggestedFlagLabel || (line.label == locationLabel && out.keepsWordsWhole) {
-			out.writeLine(out.colourize(line.style, label) + sanitizeLine(line.text))
+		if line.Label == SuggestedFlagLabel || (line.Label == LocationLabel && out.keepsWordsWhole) {
+			out.writeLine(out.colourize(line.Style, label) + sanitizeLine(line.Text))
 			continue
 		}
-		out.writeParagraph(label, line.style, line.text)
+		out.writeParagraph(label, line.Style, line.Text)
 	}
 }
 
@@ -168,52 +168,52 @@ func (l summaryList) writeTerminal(out *terminalWriter) {
 // line.
 const minWidthForTwoColumns = 60
 
-func (l outcomeList) writeTerminal(out *terminalWriter) {
+func (l OutcomeList) writeTerminal(out *terminalWriter) {
 	widest := 0
 	widestName := 0
 	for i := range l {
-		widest = max(widest, displayWidth(l[i].label))
-		widestName = max(widestName, displayWidth(sanitizeLine(l[i].name)))
+		widest = max(widest, displayWidth(l[i].Label))
+		widestName = max(widestName, displayWidth(sanitizeLine(l[i].Name)))
 	}
 	for i := range l {
 		o := &l[i]
-		label := padRight(o.label, widest+spacesBetweenColumns)
+		label := padRight(o.Label, widest+spacesBetweenColumns)
 		if out.Width < minWidthForTwoColumns {
-			out.writeStyled("", o.style, o.label)
+			out.writeStyled("", o.Style, o.Label)
 			label = "  "
 		}
 		indent := spaces(displayWidth(label))
-		if o.isExpression || o.evidence == "" {
+		if o.isExpression || o.Evidence == "" {
 			out.writeNameAndValue(label, o, widestName)
-			out.writeParagraph(indent, styleNormal, o.evidence)
+			out.writeParagraph(indent, StyleNormal, o.Evidence)
 		} else {
-			out.writeParagraph(label, o.style, o.name+": "+o.evidence)
+			out.writeParagraph(label, o.Style, o.Name+": "+o.Evidence)
 		}
-		for _, note := range o.notes {
-			out.writeParagraph(indent+"- ", styleNormal, note.fullText())
+		for _, note := range o.Notes {
+			out.writeParagraph(indent+"- ", StyleNormal, note.FullText())
 		}
 	}
 }
 
 // writeNameAndValue writes the first line of an outcome. It aligns the value after names of the given width, as far as
 // that fits.
-func (out *terminalWriter) writeNameAndValue(label string, o *outcome, nameWidth int) {
-	name, value := sanitizeLine(o.name), sanitizeLine(o.value)
+func (out *terminalWriter) writeNameAndValue(label string, o *Outcome, nameWidth int) {
+	name, value := sanitizeLine(o.Name), sanitizeLine(o.value)
 	room := out.Width - displayWidth(label) - spacesBetweenColumns - displayWidth(value)
 	if value == "" || displayWidth(name) > room {
-		out.writeParagraph(label, o.style, name+prefixIfAny(": ", value))
+		out.writeParagraph(label, o.Style, name+PrefixIfAny(": ", value))
 		return
 	}
-	out.writeLine(out.colourize(o.style, label) + padRight(name, min(nameWidth, room)+spacesBetweenColumns) + value)
+	out.writeLine(out.colourize(o.Style, label) + padRight(name, min(nameWidth, room)+spacesBetweenColumns) + value)
 }
 
 func (l timeline) writeTerminal(out *terminalWriter) {
 	for _, e := range l {
-		out.writeParagraph(fmt.Sprintf("%9s  ", e.timestamp), styleNormal, e.text)
+		out.writeParagraph(fmt.Sprintf("%9s  ", e.timestamp), StyleNormal, e.text)
 	}
 }
 
 // The terminal does not show diagrams, charts or source text.
 func (rackDiagram) writeTerminal(*terminalWriter) {}
-func (chartGrid) writeTerminal(*terminalWriter)   {}
-func (sourceText) writeTerminal(*terminalWriter)  {}
+func (ChartGrid) writeTerminal(*terminalWriter)   {}
+func (SourceText) writeTerminal(*terminalWriter)  {}

@@ -10,32 +10,33 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-// A style is the colour or emphasis of a piece of text.
-type style uint8
+// A Style is the colour or emphasis of a piece of text.
+type Style uint8
 
+// The styles of text.
 const (
-	styleNormal style = iota
-	styleBold
-	styleFaint
-	styleSuccess
-	styleError
-	styleWarning
+	StyleNormal Style = iota
+	StyleBold
+	StyleFaint
+	StyleSuccess
+	StyleError
+	StyleWarning
 )
 
 // ansiCode returns the ANSI escape sequence that selects the style (ECMA-48, SGR).
-func (s style) ansiCode() string {
+func (s Style) ansiCode() string {
 	switch s {
-	case styleBold:
+	case StyleBold:
 		return "\x1b[1m"
-	case styleFaint:
+	case StyleFaint:
 		return "\x1b[2m"
-	case styleSuccess:
+	case StyleSuccess:
 		return "\x1b[32m"
-	case styleError:
+	case StyleError:
 		return "\x1b[31m"
-	case styleWarning:
+	case StyleWarning:
 		return "\x1b[33m"
-	case styleNormal:
+	case StyleNormal:
 	}
 	return ""
 }
@@ -228,23 +229,23 @@ func SanitizeLines(text string) string {
 	return strings.Join(lines, "\n")
 }
 
-// capitalizeWords capitalizes a title, unless it starts with a metric or percentile such as p99.
-func capitalizeWords(title string) string {
+// CapitalizeWords capitalizes a title, unless it starts with a metric or percentile such as p99.
+func CapitalizeWords(title string) string {
 	if first, _, _ := strings.Cut(title, " "); strings.ContainsAny(first, "._(0123456789") {
 		return title
 	}
 	return format.Capitalize(title)
 }
 
-// prefixIfAny returns prefix followed by text, or "" if text is empty.
-func prefixIfAny(prefix, text string) string {
+// PrefixIfAny returns prefix followed by text, or "" if text is empty.
+func PrefixIfAny(prefix, text string) string {
 	if text == "" {
 		return ""
 	}
 	return prefix + text
 }
 
-// joinNonEmpty joins the parts that are not empty.
-func joinNonEmpty(parts []string, separator string) string {
+// JoinNonEmpty joins the parts that are not empty.
+func JoinNonEmpty(parts []string, separator string) string {
 	return strings.Join(slices.DeleteFunc(slices.Clone(parts), func(part string) bool { return part == "" }), separator)
 }

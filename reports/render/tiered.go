@@ -7,7 +7,7 @@ import (
 )
 
 // summarizeTieredStorage returns a line on the sizes and traffic of tiered topics, if there are any.
-func summarizeTieredStorage(set *result.Set) []summaryLine {
+func summarizeTieredStorage(set *result.Set) []SummaryLine {
 	local := set.MeanOrZero(metricname.TieredLocalSize)
 	remote := set.MeanOrZero(metricname.TieredRemoteSize)
 	if local+remote == 0 {
@@ -25,5 +25,5 @@ func summarizeTieredStorage(set *result.Set) []summaryLine {
 	if read := set.MeanOrZero(metricname.TieredRead); read > 0 {
 		text += "; consumers read " + format.RoundedBytes(read) + " remotely"
 	}
-	return []summaryLine{{label: "Tiered", text: text}}
+	return []SummaryLine{{Label: "Tiered", Text: text}}
 }

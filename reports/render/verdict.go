@@ -16,24 +16,24 @@ import (
 // resultVerdict returns the verdict on a result. If the scenario tests one outage, the headline states
 // whether the cluster survives it. Otherwise it states whether the objectives are met or, without
 // objectives, the most important finding.
-func resultVerdict(set *result.Set, findings []finding) verdict {
+func resultVerdict(set *result.Set, findings []finding) Verdict {
 	if set.Replications == 0 {
-		return verdict{headline: "No run finished, so there is no result.", style: styleWarning}
+		return Verdict{Headline: "No run finished, so there is no result.", Style: StyleWarning}
 	}
 	var sentences []string
-	var s style
+	var s Style
 	stall := slices.IndexFunc(findings, func(f finding) bool {
 		return slices.Contains(f.metrics,
 			metricname.ProduceStall)
 	})
 	if headline := describeEndlessFailure(set); headline != "" {
 		sentences = append([]string{headline}, findingSentences(findings)...)
-		s = styleError
+		s = StyleError
 	} else if stall >= 0 && set.UnsurvivedFault() != "" {
 		sentences, s = describeUnsurvivedFault(set, findings, stall)
 	} else if failed := objectivesWithVerdict(set, result.Fail); len(failed) > 0 {
 		sentences = describeFailedObjectives(set, failed, findings)
-		s = styleError
+		s = StyleError
 	} else if len(findings) > 0 && findings[0].isAboutWindows {
 		sentences, s = describeWindowVerdict(set, findings)
 	} else {
@@ -45,7 +45,7 @@ func resultVerdict(set *result.Set, findings []finding) verdict {
 	if coverage := set.Years.DescribeCoverage(); coverage != "" {
 		sentences = slices.Insert(sentences, 1, coverage)
 	}
-	return verdict{headline: sentences[0], details: strings.Join(sentences[1:], " "), style: s}
+	return Verdict{Headline: sentences[0], Details: strings.Join(sentences[1:], " "), Style: s}
 }
 
 // describeEndlessFailure returns a headline if an objective fails on a problem that never ends, and otherwise "".
@@ -67,14 +67,14 @@ func describeEndlessFailure(set *result.Set) string {
 // addUnfailedObjectives adds the sentence on objectives of which none failed to the result of describeFindings. It
 // comes first, unless the verdict states that the cluster survives an outage, or describes an outage for which the
 // objectives give no answer.
-func addUnfailedObjectives(set *result.Set, findings []finding, sentences []string, s style) ([]string, style) {
+func addUnfailedObjectives(set *result.Set, findings []finding, sentences []string, s Style) ([]string, Style) {
 	sentence, objectivesStyle := describeUnfailedObjectives(set)
-	if set.Years != nil && objectivesStyle == styleSuccess { // The first sentence gives the durability.
+	if set.Years != nil && objectivesStyle == StyleSuccess { // The first sentence gives the durability.
 		sentences[0] = strings.TrimSuffix(sentence, ".") + ": " + strings.ToLower(sentences[0][:1]) + sentences[0][1:]
 		return sentences, objectivesStyle
 	}
 	isLoss := func(f finding) bool { return f.isAboutLoss && f.hasOutcomeLine }
-	if i := slices.IndexFunc(findings, isLoss); i >= 0 && objectivesStyle == styleSuccess {
+	if i := slices.IndexFunc(findings, isLoss); i >= 0 && objectivesStyle == StyleSuccess {
 		headline := strings.TrimSuffix(sentence, ".") + ", although " + findings[i].clause + "."
 		return append([]string{headline}, findingSentences(slices.Delete(slices.Clone(findings), i, i+1))...),
 			objectivesStyle
@@ -96,17 +96,17 @@ func isOutageUndecided(set *result.Set) bool {
 
 // colourByObjectives adds the sentence on objectives of which none failed to a verdict in style s, and returns their
 // style. If they are met although the headline reports a problem, that sentence becomes the headline.
-func colourByObjectives(set *result.Set, sentences []string, s style) ([]string, style) {
+func colourByObjectives(set *result.Set, sentences []string, s Style) ([]string, Style) {
 	if len(set.Objectives) == 0 {
 		return sentences, s
 	}
 	sentence, objectivesStyle := describeUnfailedObjectives(set)
-	if objectivesStyle == styleSuccess && set.UnsurvivedFault() != "" {
+	if objectivesStyle == StyleSuccess && set.UnsurvivedFault() != "" {
 		outage := strings.ToLower(sentences[0][:1]) + sentences[0][1:]
 		sentences[0] = strings.TrimSuffix(sentence, ".") + ", although " + outage
 		return sentences, objectivesStyle
 	}
-	if objectivesStyle == styleSuccess && s != styleSuccess {
+	if objectivesStyle == StyleSuccess && s != StyleSuccess {
 		return slices.Insert(sentences, 0, sentence), objectivesStyle
 	}
 	return append(sentences, sentence), objectivesStyle
@@ -114,13 +114,13 @@ func colourByObjectives(set *result.Set, sentences []string, s style) ([]string,
 
 // describeUnsurvivedFault returns a headline with the write stall findings[stall], followed by
 // sentences on the objectives and on the other findings.
-func describeUnsurvivedFault(set *result.Set, findings []finding, stall int) ([]string, style) {
+func describeUnsurvivedFault(set *result.Set, findings []finding, stall int) ([]string, Style) {
 	headline := "The cluster does not survive " + set.UnsurvivedFault() + ": " + findings[stall].clause + "."
 	sentences := []string{headline}
-	s := styleWarning
+	s := StyleWarning
 	if failed := objectivesWithVerdict(set, result.Fail); len(failed) > 0 {
 		sentences = append(sentences, describeObjectiveCount(len(failed), len(set.Objectives), "fails.", "fail."))
-		s = styleError
+		s = StyleError
 	} else {
 		sentences, s = colourByObjectives(set, sentences, s)
 	}
@@ -150,28 +150,28 @@ func describeObjectiveCount(n, total int, singular, plural string) string {
 }
 
 // describeUnfailedObjectives returns the sentence on the objectives of a result in which no objective failed.
-func describeUnfailedObjectives(set *result.Set) (string, style) {
+func describeUnfailedObjectives(set *result.Set) (string, Style) {
 	total := len(set.Objectives)
 	inconclusive := len(objectivesWithVerdict(set, result.Inconclusive))
 	noData := len(objectivesWithVerdict(set, result.NoData))
 	switch {
 	case inconclusive > 0 && noData > 0:
-		return describeObjectiveCount(inconclusive+noData, total, "", "are inconclusive or have no data."), styleWarning
+		return describeObjectiveCount(inconclusive+noData, total, "", "are inconclusive or have no data."), StyleWarning
 	case slices.ContainsFunc(set.Objectives, func(o result.ObjectiveResult) bool {
 		return o.Withheld != result.NoData || o.RestsOnGuesses() || o.Basis == result.ByOpenEnd ||
 			o.Basis == result.ByBatchModel
 	}):
-		return describeObjectiveCount(inconclusive, total, "is", "are") + " inconclusive.", styleWarning
+		return describeObjectiveCount(inconclusive, total, "is", "are") + " inconclusive.", StyleWarning
 	case inconclusive > 0:
 		return describeObjectiveCount(inconclusive, total, "is", "are") + " inconclusive after " +
-			format.Count(set.Replications, "run") + ".", styleWarning
+			format.Count(set.Replications, "run") + ".", StyleWarning
 	case noData > 0:
-		return describeObjectiveCount(noData, total, "has", "have") + " no data.", styleWarning
+		return describeObjectiveCount(noData, total, "has", "have") + " no data.", StyleWarning
 	}
 	if slices.ContainsFunc(set.Objectives, func(o result.ObjectiveResult) bool { return o.Caveat != "" }) {
-		return describeObjectiveCount(total, total, "is", "are") + " met, with a caveat.", styleSuccess
+		return describeObjectiveCount(total, total, "is", "are") + " met, with a caveat.", StyleSuccess
 	}
-	return describeObjectiveCount(total, total, "is", "are") + " met.", styleSuccess
+	return describeObjectiveCount(total, total, "is", "are") + " met.", StyleSuccess
 }
 
 // minHeadlineLossFraction is the loss from which the headline reports it beside failed objectives on lag or latency.
@@ -187,8 +187,8 @@ func areAboutLagOrLatency(verdicts []result.ObjectiveResult) bool {
 // lostFraction returns the fraction of the generated records that were lost in any way.
 func lostFraction(set *result.Set) float64 {
 	lost := 0.0
-	for _, kind := range recordLossKinds {
-		lost += set.MeanOrZero(kind.metricName)
+	for _, kind := range RecordLossKinds {
+		lost += set.MeanOrZero(kind.MetricName)
 	}
 	return min(1, lost/max(1, set.MeanOrZero(metricname.RecordsGenerated)))
 }
@@ -241,13 +241,13 @@ func describeObservedValue(set *result.Set, o *result.ObjectiveResult) string {
 	if math.IsNaN(o.Observed) || condition == "" {
 		return o.Expression
 	}
-	return statistic + " is " + formatObserved(o) + prefixIfAny(" ", describePeriodOfNines(set, o)) + ", but must be " +
+	return statistic + " is " + FormatObserved(o) + PrefixIfAny(" ", describePeriodOfNines(set, o)) + ", but must be " +
 		strings.TrimSpace(strings.TrimPrefix(condition, "=="))
 }
 
-// formatObserved formats an objective's observed value. It keeps more digits if rounding would make
+// FormatObserved formats an objective's observed value. It keeps more digits if rounding would make
 // the value look equal to the limit.
-func formatObserved(o *result.ObjectiveResult) string {
+func FormatObserved(o *result.ObjectiveResult) string {
 	if hasCappedNines(o) && o.Observed > result.MaxMeaningfulNines {
 		return objectives.FormatNines(o.Observed, false)
 	}
@@ -259,7 +259,7 @@ func formatObserved(o *result.ObjectiveResult) string {
 
 // describeFindings returns at least one sentence on what happens in a result, regardless of its
 // objectives, and the style of the first sentence.
-func describeFindings(set *result.Set, findings []finding) ([]string, style) {
+func describeFindings(set *result.Set, findings []finding) ([]string, Style) {
 	findings = slices.DeleteFunc(slices.Clone(findings), func(f finding) bool { return f.isMinor })
 	survived := set.SurvivedFault()
 	caveat := slices.IndexFunc(findings, func(f finding) bool { return f.isAboutLoss })
@@ -269,7 +269,7 @@ func describeFindings(set *result.Set, findings []finding) ([]string, style) {
 	o := set.FindOmission(result.LostRecordMetricNames...)
 	if o != nil && set.Years == nil && caveat < 0 && (survived != "" || len(findings) == 0) {
 		caveat = len(findings)
-		findings = append(findings, finding{clause: "not all kinds of loss were computed", style: styleWarning})
+		findings = append(findings, finding{clause: "not all kinds of loss were computed", style: StyleWarning})
 	}
 	switch {
 	case survived != "" && caveat >= 0:
@@ -278,23 +278,23 @@ func describeFindings(set *result.Set, findings []finding) ([]string, style) {
 			findings), findings[0].style
 	case survived != "" && losesRecordsInFurtherAnalysis(set):
 		return append([]string{"The cluster survives " + survived + " without loss" + otherFailuresClause},
-			findingSentences(findings)...), styleSuccess
+			findingSentences(findings)...), StyleSuccess
 	case survived != "":
 		return append([]string{"The cluster survives " + survived + ", and no records are lost."},
-			findingSentences(findings)...), styleSuccess
+			findingSentences(findings)...), StyleSuccess
 	case len(findings) > 0:
 		first := &findings[0]
 		return sentencesAfterHeadline(format.Capitalize(first.clause)+faultClause(set, first), findings), first.style
 	case set.MeanOrZero(metricname.RequestsTotal) > 0:
-		return []string{"All requests are answered."}, styleSuccess
+		return []string{"All requests are answered."}, StyleSuccess
 	case set.MeanOrZero(metricname.RecordsGenerated) == 0:
-		return []string{"No records were produced."}, styleWarning
+		return []string{"No records were produced."}, StyleWarning
 	case losesRecordsInFurtherAnalysis(set):
-		return []string{losslessRunsSentence}, styleSuccess
+		return []string{losslessRunsSentence}, StyleSuccess
 	case set.MaxOrZero(metricname.LagTime) > 0 && len(set.About.Guesses) == 0:
-		return []string{"No records are lost, and consumers keep up."}, styleSuccess
+		return []string{"No records are lost, and consumers keep up."}, StyleSuccess
 	}
-	return []string{"No records are lost."}, styleSuccess
+	return []string{"No records are lost."}, StyleSuccess
 }
 
 // These replace the statement that no records are lost if losesRecordsInFurtherAnalysis holds.
@@ -320,7 +320,7 @@ func findingSentences(findings []finding) (sentences []string) {
 	for i := range findings {
 		if f := &findings[i]; !f.isMinor && !f.isOnlyForHeadline && (len(sentences) < maxSentences ||
 			slices.Contains(f.metrics, metricname.LossBoundAcked)) {
-			sentences = append(sentences, format.Capitalize(f.clause)+"."+prefixIfAny(" ", f.nextSentence))
+			sentences = append(sentences, format.Capitalize(f.clause)+"."+PrefixIfAny(" ", f.nextSentence))
 		}
 	}
 	return sentences

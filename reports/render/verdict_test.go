@@ -48,8 +48,8 @@ func zoneLossResult(values map[string]float64) *result.Set {
 }
 
 func verdictText(set *result.Set) string {
-	v := resultReport(set).verdict
-	return strings.TrimSpace(v.headline + " " + v.details)
+	v := resultReport(set).Verdict
+	return strings.TrimSpace(v.Headline + " " + v.Details)
 }
 
 func TestVerdictWithoutObjectivesStatesWhetherClusterSurvives(t *testing.T) {
@@ -207,7 +207,7 @@ func TestReportUsesScenarioTermForRacks(t *testing.T) {
 	if err := WriteMarkdown(&out, set); err != nil {
 		t.Fatal(err)
 	}
-	headline := resultReport(set).verdict.headline
+	headline := resultReport(set).Verdict.Headline
 	golden.NewMessages(t).Check(t, "headline", headline)
 	if got := out.String(); strings.Contains(got, "rack a") || !strings.Contains(got, headline) {
 		t.Errorf("want only zone a, also in the headline:\n%s", got)
@@ -233,10 +233,10 @@ func TestLagReportOpensWithLagAtTimeOfDay(t *testing.T) {
 	set.Grid = result.Grid{Step: time.Hour, Count: 4}
 	set.Series = []result.SeriesSummary{timeSeriesOf("lag.time{group=billing}", 0, 500, 2030, 0)}
 	d := resultReport(set)
-	messages.Check(t, "headline", d.verdict.headline)
-	messages.Check(t, "chart", d.chart().Title)
-	if d.keyFigures[0].value != "34 min" || d.verdict.style == styleSuccess {
-		t.Errorf("the first screen has %+v and the verdict %+v", d.keyFigures, d.verdict)
+	messages.Check(t, "headline", d.Verdict.Headline)
+	messages.Check(t, "chart", d.Chart().Title)
+	if d.KeyFigures[0].Value != "34 min" || d.Verdict.Style == StyleSuccess {
+		t.Errorf("the first screen has %+v and the verdict %+v", d.KeyFigures, d.Verdict)
 	}
 }
 
@@ -262,10 +262,10 @@ func TestComparisonOpensWithRecommendation(t *testing.T) {
 			row("records.lost.acked", "records", 614, 0, compare.NotSignificant),
 		},
 	} {
-		v := comparisonVerdict(&compare.Comparison{
+		v, _ := comparisonVerdict(&compare.Comparison{
 			Rows: rows, B: compare.ResultDescription{Overrides: []string{"producers.p.config.acks=all"}},
 		})
-		messages.Check(t, name, strings.TrimSpace(v.headline+" "+v.details))
+		messages.Check(t, name, strings.TrimSpace(v.Headline+" "+v.Details))
 	}
 }
 
@@ -291,10 +291,10 @@ func TestFirstScreenStatesOriginAndApproximations(t *testing.T) {
 }
 
 func TestHardwareGuessKeepsTheOnlyCaveat(t *testing.T) {
-	var d document
-	d.setCaveats([]string{"linger.ms is not modelled"}, false)
-	d.leadWithHardwareGuess(&result.HardwareGuess{Words: "Set the hardware."})
-	if v := d.verdict; !strings.Contains(v.notice, "linger.ms") || v.details != "Set the hardware." {
+	var d Document
+	d.SetCaveats([]string{"linger.ms is not modelled"}, false)
+	d.AddHardwareGuess(&result.HardwareGuess{Words: "Set the hardware."})
+	if v := d.Verdict; !strings.Contains(v.Notice, "linger.ms") || v.Details != "Set the hardware." {
 		t.Errorf("the verdict is %+v", v)
 	}
 }

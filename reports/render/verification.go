@@ -19,24 +19,24 @@ func verifiedScenarioMetadata(s *verify.ScenarioResult) []string {
 		replications += fmt.Sprintf(" on %d sampled hardware profiles", s.HardwareProfileCount)
 	}
 	return []string{
-		"predicted: " + modelName(s.ModelName) + ", " + replications,
+		"predicted: " + ModelName(s.ModelName) + ", " + replications,
 		"measured: " + format.Count(s.MeasuredRuns, "repetition"),
-		shortSpecHash(s.SpecSHA256),
+		ShortSpecHash(s.SpecSHA256),
 	}
 }
 
 // predictedVsMeasuredTable returns a table of predicted and measured values for the metrics that count
 // towards a scenario's verification verdict.
-func predictedVsMeasuredTable(s *verify.ScenarioResult) *table {
-	t := &table{
-		title: "metric",
-		headers: []columnHeader{
-			{"predicted, 95 %", 0},
-			{"measured", 1},
-			{"inside", 0},
-			{"error", 2},
-			{"width", 3},
-			{"score", 4},
+func predictedVsMeasuredTable(s *verify.ScenarioResult) *Table {
+	t := &Table{
+		Title: "metric",
+		Headers: []ColumnHeader{
+			{Text: "predicted, 95 %"},
+			{Text: "measured", DropPriority: 1},
+			{Text: "inside"},
+			{Text: "error", DropPriority: 2},
+			{Text: "width", DropPriority: 3},
+			{Text: "score", DropPriority: 4},
 		},
 	}
 	for i := range s.Rows {
@@ -44,41 +44,41 @@ func predictedVsMeasuredTable(s *verify.ScenarioResult) *table {
 		if !r.CountsInVerdict {
 			continue
 		}
-		t.rows = append(t.rows, tableRow{name: r.Title(), cells: []string{
+		t.Rows = append(t.Rows, TableRow{Name: r.Title(), Cells: []string{
 			r.FormatInterval(),
 			formatMeasuredRange(r),
 			fmt.Sprintf("%d of %d", r.ValuesInsideInterval, r.MeasuredValueCount),
 			format.CoarsePercent(float64(r.RelativeError)),
 			format.CoarseRatio(float64(r.IntervalWidthToSpreadRatio)),
 			format.CoarseRatio(float64(r.IntervalScore / r.ReferenceIntervalScore)),
-		}, style: scoredMetricStyle(r)})
+		}, Style: scoredMetricStyle(r)})
 	}
 	return t
 }
 
 // verifiedPathTables returns a table for each path, with the steps that lost or duplicated records on either side.
-func verifiedPathTables(s *verify.ScenarioResult) (tables []block) {
+func verifiedPathTables(s *verify.ScenarioResult) (tables []Block) {
 	for _, path := range s.Paths {
-		t := &table{
-			title:   "path from " + path.From + " to " + path.To,
-			headers: []columnHeader{{"predicted mean", 0}, {"measured mean", 0}},
+		t := &Table{
+			Title:   "path from " + path.From + " to " + path.To,
+			Headers: []ColumnHeader{{Text: "predicted mean"}, {Text: "measured mean"}},
 		}
 		addRow := func(name string, counts verify.MeanCounts) {
-			row := tableRow{
-				name: name, cells: []string{formatPathCount(counts.Predicted), formatPathCount(counts.Measured)},
+			row := TableRow{
+				Name: name, Cells: []string{FormatPathCount(counts.Predicted), FormatPathCount(counts.Measured)},
 			}
 			if counts.IsUnpredicted() {
-				row.style = styleWarning
+				row.Style = StyleWarning
 			}
 			if counts.HasRecords() {
-				t.rows = append(t.rows, row)
+				t.Rows = append(t.Rows, row)
 			}
 		}
 		for _, step := range path.Steps {
 			addRow("lost in "+step.Name, step.Lost)
 			addRow("duplicated in "+step.Name, step.Duplicated)
 		}
-		if len(t.rows) > 0 {
+		if len(t.Rows) > 0 {
 			tables = append(tables, t)
 		}
 	}
@@ -174,35 +174,35 @@ const maxListedMispredictions = 12
 
 // verificationFindings returns a verified scenario's mispredictions, notes and warnings. It also
 // lists the measured runs that were disturbed, for example by a late load generator.
-func verificationFindings(s *verify.ScenarioResult) []block {
-	var mispredictions bulletList
+func verificationFindings(s *verify.ScenarioResult) []Block {
+	var mispredictions BulletList
 	facts := s.Facts()
 	for i, text := range s.Explanation {
-		b := bullet{text, styleNormal}
+		b := Bullet{Text: text}
 		if slices.Contains(facts.FailedPredictions, i) {
-			b.style = styleError
+			b.Style = StyleError
 		}
 		mispredictions = append(mispredictions, b)
 	}
-	warnings := bullets(styleWarning, s.Notes...)
+	warnings := Bullets(StyleWarning, s.Notes...)
 	for _, d := range s.DisturbedRepetitions {
-		warnings = append(warnings, bullet{describeDisturbedMeasurement(d), styleWarning})
+		warnings = append(warnings, Bullet{Text: describeDisturbedMeasurement(d), Style: StyleWarning})
 	}
 	for i, w := range s.Warnings {
 		if !slices.Contains(facts.Disturbances, i) {
-			warnings = append(warnings, bullet{w, styleWarning})
+			warnings = append(warnings, Bullet{Text: w, Style: StyleWarning})
 		}
 	}
 	if len(mispredictions) <= maxListedMispredictions {
-		return []block{append(mispredictions, warnings...)}
+		return []Block{append(mispredictions, warnings...)}
 	}
-	rest := bullet{text: fmt.Sprintf("and %d more, which the JSON lists.", len(mispredictions)-maxListedMispredictions)}
-	return []block{
-		section{
-			visibility: inShortOutputOnly,
-			blocks:     []block{slices.Concat(mispredictions[:maxListedMispredictions], bulletList{rest}, warnings)},
+	rest := Bullet{Text: fmt.Sprintf("and %d more, which the JSON lists.", len(mispredictions)-maxListedMispredictions)}
+	return []Block{
+		Section{
+			Visibility: InShortOutputOnly,
+			Blocks:     []Block{slices.Concat(mispredictions[:maxListedMispredictions], BulletList{rest}, warnings)},
 		},
-		section{visibility: inFullOutputAndPages, blocks: []block{slices.Concat(mispredictions, warnings)}},
+		Section{Visibility: InFullOutputAndPages, Blocks: []Block{slices.Concat(mispredictions, warnings)}},
 	}
 }
 
@@ -210,14 +210,17 @@ func describeDisturbedMeasurement(d verify.DisturbedRepetition) string {
 	return fmt.Sprintf("repetition %d was disturbed but is still counted: %s", d.Repetition, d.Reason)
 }
 
-func accuracyByMetricTable(v *verify.Verification) *table {
-	t := &table{
-		title:   "metric",
-		headers: []columnHeader{{"inside", 0}, {"share", 1}, {"error", 0}, {"width", 2}, {"score", 3}},
+func accuracyByMetricTable(v *verify.Verification) *Table {
+	t := &Table{
+		Title: "metric",
+		Headers: []ColumnHeader{
+			{Text: "inside"}, {Text: "share", DropPriority: 1}, {Text: "error"}, {Text: "width", DropPriority: 2},
+			{Text: "score", DropPriority: 3},
+		},
 	}
 	for i := range v.Metrics {
 		m := &v.Metrics[i]
-		t.rows = append(t.rows, tableRow{name: m.Name, cells: []string{
+		t.Rows = append(t.Rows, TableRow{Name: m.Name, Cells: []string{
 			fmt.Sprintf("%d of %d", m.ValuesInsideInterval, m.MeasuredValueCount),
 			format.Percent(float64(m.IntervalCoverage)),
 			format.CoarsePercent(float64(m.RelativeError)),
@@ -246,23 +249,23 @@ func verificationMetadata(v *verify.Verification) (parts []string) {
 	return parts
 }
 
-func verificationVerdictStyle(v verify.Verdict) style {
+func verificationVerdictStyle(v verify.Verdict) Style {
 	switch v {
 	case verify.Pass:
-		return styleSuccess
+		return StyleSuccess
 	case verify.Fail:
-		return styleError
+		return StyleError
 	case verify.Inconclusive, verify.NoData:
 	}
-	return styleWarning
+	return StyleWarning
 }
 
 // scoredMetricStyle returns a style that highlights a verification row unless it passed. Without a
 // verdict, it highlights the misses.
-func scoredMetricStyle(r *verify.MetricRow) style {
+func scoredMetricStyle(r *verify.MetricRow) Style {
 	isInside := r.ValuesInsideInterval == r.MeasuredValueCount
 	if r.Verdict == verify.Pass || (r.Verdict == verify.NoData && isInside) {
-		return styleNormal
+		return StyleNormal
 	}
 	return verificationVerdictStyle(r.Verdict)
 }

@@ -9,10 +9,10 @@ import (
 )
 
 // loadedSuiteSections returns the goals of the loaded suite, and each run's figures beside both predictions.
-func loadedSuiteSections(s *verify.Series) []section {
-	sections := []section{{
-		id: "loaded", title: fmt.Sprint("The default answer under load, with seed ", s.Seed),
-		blocks: []block{loadedSuiteGoals(s)},
+func loadedSuiteSections(s *verify.Series) []Section {
+	sections := []Section{{
+		ID: "loaded", Title: fmt.Sprint("The default answer under load, with seed ", s.Seed),
+		Blocks: []Block{loadedSuiteGoals(s)},
 	}}
 
 	for i := range s.Loaded {
@@ -28,23 +28,25 @@ func loadedSuiteSections(s *verify.Series) []section {
 			title = append(title, "flow model alone")
 		}
 
-		sections = append(sections, section{
-			id: fmt.Sprint("loaded-", i+1), title: strings.Join(title, ", "),
-			blocks: []block{loadedRunTable(r), bullets(styleError, r.AboveBounds...)},
+		sections = append(sections, Section{
+			ID: fmt.Sprint("loaded-", i+1), Title: strings.Join(title, ", "),
+			Blocks: []Block{loadedRunTable(r), Bullets(StyleError, r.AboveBounds...)},
 		})
 	}
 	return sections
 }
 
-func loadedRunTable(r *verify.LoadedRun) *table {
-	t := &table{
-		title:   "total or peak",
-		headers: []columnHeader{{"real Kafka", 0}, {"default answer", 0}, {"batch model", 1}, {"answer is", 0}},
+func loadedRunTable(r *verify.LoadedRun) *Table {
+	t := &Table{
+		Title: "total or peak",
+		Headers: []ColumnHeader{
+			{Text: "real Kafka"}, {Text: "default answer"}, {Text: "batch model", DropPriority: 1}, {Text: "answer is"},
+		},
 	}
 	for i := range r.Values {
 		v := &r.Values[i]
 		label, rowStyle := judgeLoadedValue(r, v)
-		t.rows = append(t.rows, tableRow{name: v.Metric, style: rowStyle, cells: []string{
+		t.Rows = append(t.Rows, TableRow{Name: v.Metric, Style: rowStyle, Cells: []string{
 			format.RoundedQuantity(v.Measured, v.Unit),
 			format.RoundedQuantity(v.Answer, v.Unit),
 			format.RoundedQuantity(v.Batch, v.Unit),
@@ -54,19 +56,19 @@ func loadedRunTable(r *verify.LoadedRun) *table {
 	return t
 }
 
-func judgeLoadedValue(r *verify.LoadedRun, v *verify.LoadedValue) (string, style) {
+func judgeLoadedValue(r *verify.LoadedRun, v *verify.LoadedValue) (string, Style) {
 	switch {
 	case r.IsClose(v, v.Answer):
-		return "close", styleNormal
+		return "close", StyleNormal
 	case v.Answer < v.Measured:
-		return "too low", styleError
+		return "too low", StyleError
 	}
-	return "too high", styleWarning
+	return "too high", StyleWarning
 }
 
-func loadedSuiteGoals(series *verify.Series) outcomeList {
+func loadedSuiteGoals(series *verify.Series) OutcomeList {
 	s := series.LoadedSummary
-	return outcomeList{
+	return OutcomeList{
 		goalOutcome(
 			s.Answer.Share() >= verify.MinCloseShare,
 			fmt.Sprintf("%s of the default answer's losses, stalls and peak lags are within a factor of %g, "+

@@ -9,16 +9,19 @@ import (
 )
 
 // lossSuiteSections returns the goals of the suite of losses, and the figures and faults of each run.
-func lossSuiteSections(s *verify.Series) []section {
-	runs := &table{
-		title:   "acknowledged records lost",
-		headers: []columnHeader{{"measured", 0}, {"predicted", 0}, {"range", 2}, {"bound", 1}, {"result", 0}},
+func lossSuiteSections(s *verify.Series) []Section {
+	runs := &Table{
+		Title: "acknowledged records lost",
+		Headers: []ColumnHeader{
+			{Text: "measured"}, {Text: "predicted"}, {Text: "range", DropPriority: 2}, {Text: "bound", DropPriority: 1},
+			{Text: "result"},
+		},
 	}
 	var findings, sequences []string
 	for i := range s.Losses {
 		r := &s.Losses[i]
 		label, rowStyle := judgeLossRun(r)
-		runs.rows = append(runs.rows, tableRow{name: r.Scenario, style: rowStyle, cells: []string{
+		runs.Rows = append(runs.Rows, TableRow{Name: r.Scenario, Style: rowStyle, Cells: []string{
 			format.WholeNumber(float64(r.Measured)),
 			format.WholeNumber(float64(r.Median)),
 			format.Range(float64(r.Least), float64(r.Most), ""),
@@ -30,28 +33,28 @@ func lossSuiteSections(s *verify.Series) []section {
 		}
 		sequences = append(sequences, r.Scenario+": "+r.Description)
 	}
-	return []section{
-		{id: "losses", title: fmt.Sprint("Losses of seed ", s.Seed), blocks: []block{lossSuiteGoals(s), runs}},
-		{id: "unexpected", title: "Unexpected losses", blocks: []block{bullets(styleWarning, findings...)}},
-		{id: "sequences", title: "Sequences", blocks: []block{bullets(styleNormal, slices.Compact(sequences)...)}},
+	return []Section{
+		{ID: "losses", Title: fmt.Sprint("Losses of seed ", s.Seed), Blocks: []Block{lossSuiteGoals(s), runs}},
+		{ID: "unexpected", Title: "Unexpected losses", Blocks: []Block{Bullets(StyleWarning, findings...)}},
+		{ID: "sequences", Title: "Sequences", Blocks: []Block{Bullets(StyleNormal, slices.Compact(sequences)...)}},
 	}
 }
 
-func judgeLossRun(r *verify.LossRun) (string, style) {
+func judgeLossRun(r *verify.LossRun) (string, Style) {
 	switch {
 	case len(r.AboveBounds) > 0:
-		return "above a bound", styleError
+		return "above a bound", StyleError
 	case !r.IsCertain() && !r.IsSafeControl():
-		return "not counted", styleFaint
+		return "not counted", StyleFaint
 	case r.IsConfirmed():
-		return "confirmed", styleNormal
+		return "confirmed", StyleNormal
 	}
-	return "missed", styleError
+	return "missed", StyleError
 }
 
-func lossSuiteGoals(series *verify.Series) outcomeList {
+func lossSuiteGoals(series *verify.Series) OutcomeList {
 	s := series.LossSummary
-	return outcomeList{
+	return OutcomeList{
 		goalOutcomeIfTested(s.Certain > 0, s.HasEnoughConfirmed(),
 			fmt.Sprintf("%s of the sequences that lose acknowledged records in every simulated run do so on "+
 				"real Kafka, within a factor of %g or %d records",
@@ -65,12 +68,12 @@ func lossSuiteGoals(series *verify.Series) outcomeList {
 	}
 }
 
-func boundGoal(above, bounded int) outcome {
+func boundGoal(above, bounded int) Outcome {
 	return goalOutcomeIfTested(bounded > 0, above == 0, "no real run exceeds a calculated bound",
 		fmt.Sprintf("observed %d of %s that could", above, format.Count(bounded, "run")))
 }
 
-func comparedGoal(s *verify.Series) outcome {
+func comparedGoal(s *verify.Series) Outcome {
 	return goalOutcome(len(s.NotCompared) == 0, "every scenario is compared",
 		fmt.Sprintf("observed %d of %d, with %s",
 			s.ScenarioCount-len(s.NotCompared), s.ScenarioCount, format.Count(len(s.Discarded), "discarded run")))

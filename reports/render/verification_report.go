@@ -19,133 +19,134 @@ import (
 // its verdict, and a list of mispredictions. No line exceeds options.Width. It fails only if writing
 // to w fails.
 func WriteVerification(w io.Writer, v *verify.Verification, options TerminalOptions) error {
-	return verificationReport(v).writeTerminal(w, options)
+	return verificationReport(v).WriteTerminal(w, options)
 }
 
 // WriteVerificationMarkdown writes a comparison of simulated predictions with measurements of real
 // Kafka as Markdown.
 func WriteVerificationMarkdown(w io.Writer, v *verify.Verification) error {
-	return verificationReport(v).writeMarkdown(w)
+	return verificationReport(v).WriteMarkdown(w)
 }
 
 // WriteVerificationHTML writes a comparison of simulated predictions with measurements of real
 // Kafka as an HTML page. Its charts overlay the predicted and measured values.
 func WriteVerificationHTML(w io.Writer, v *verify.Verification) error {
-	return verificationReport(v).writeHTML(w)
+	return verificationReport(v).WriteHTML(w)
 }
 
 // verificationReport builds the report that compares simulated predictions with measurements of
 // real Kafka.
-func verificationReport(v *verify.Verification) *document {
-	d := &document{
-		title:      "Verification",
-		metadata:   verificationMetadata(v),
-		verdict:    verificationVerdict(v),
-		keyFigures: verificationKeyFigures(v),
-		chart:      func() *plot.Figure { return verificationChart(v) },
+func verificationReport(v *verify.Verification) *Document {
+	d := &Document{
+		Title:      "Verification",
+		Metadata:   verificationMetadata(v),
+		Verdict:    verificationVerdict(v),
+		KeyFigures: verificationKeyFigures(v),
+		Chart:      func() *plot.Figure { return verificationChart(v) },
 	}
 	if len(v.Scenarios) == 1 {
-		d.title += " of " + v.Scenarios[0].Name
+		d.Title += " of " + v.Scenarios[0].Name
 	}
-	var outcomes outcomeList
-	var scenarios []section
+	var outcomes OutcomeList
+	var scenarios []Section
 	var caveats []string
 	hasModelCaveat := false
 	for i := range v.Scenarios {
 		s := &v.Scenarios[i]
 		id := fmt.Sprintf("scenario-%d", i+1)
-		outcomes = append(outcomes, outcome{
-			label:     string(s.Verdict),
-			style:     verificationVerdictStyle(s.Verdict),
-			name:      s.Name,
-			evidence:  describeScenarioAccuracy(s),
-			sectionID: id,
+		outcomes = append(outcomes, Outcome{
+			Label:     string(s.Verdict),
+			Style:     verificationVerdictStyle(s.Verdict),
+			Name:      s.Name,
+			Evidence:  describeScenarioAccuracy(s),
+			SectionID: id,
 		})
-		scenarios = append(scenarios, section{
-			id:          id,
-			title:       s.Name + ": " + string(s.Verdict),
-			isCollapsed: len(v.Scenarios) > 1 && s.Verdict == verify.Pass,
-			blocks:      verifiedScenarioBlocks(s),
+		scenarios = append(scenarios, Section{
+			ID:          id,
+			Title:       s.Name + ": " + string(s.Verdict),
+			IsCollapsed: len(v.Scenarios) > 1 && s.Verdict == verify.Pass,
+			Blocks:      verifiedScenarioBlocks(s),
 		})
 		hasModelCaveat = hasModelCaveat || s.Facts().HasModelCaveat
 		for _, text := range s.InputAmbiguities {
 			caveats = append(caveats, s.Name+": "+text)
 		}
 	}
-	d.setCaveats(caveats, hasModelCaveat)
+	d.SetCaveats(caveats, hasModelCaveat)
 	if v.Partial {
-		d.verdict.notice = strings.TrimSpace(partialVerificationNotice + " " + d.verdict.notice)
+		d.Verdict.Notice = strings.TrimSpace(partialVerificationNotice + " " + d.Verdict.Notice)
 	}
-	d.lead = []block{accuracyGoalOutcomes(v)}
-	d.sections = []section{
-		{id: "scenarios", title: "Scenarios", blocks: []block{outcomes}}, warningSection(v.Warnings, nil),
+	d.Lead = []Block{accuracyGoalOutcomes(v)}
+	d.Sections = []Section{
+		{ID: "scenarios", Title: "Scenarios", Blocks: []Block{outcomes}}, WarningSection(v.Warnings, nil),
 	}
 	if len(v.Scenarios) > 1 && v.OverallSummary.MeasuredValueCount > 0 {
-		d.sections = append(d.sections, section{id: "metrics", title: "Accuracy by metric", blocks: []block{
-			accuracyByMetricTable(v), paragraph{"Total: ", styleBold, describeAccuracy(&v.OverallSummary)},
+		d.Sections = append(d.Sections, Section{ID: "metrics", Title: "Accuracy by metric", Blocks: []Block{
+			accuracyByMetricTable(v),
+			Paragraph{Label: "Total: ", Style: StyleBold, Text: describeAccuracy(&v.OverallSummary)},
 		}})
 	}
 	if v.Series != nil {
-		d.leadWithSeries(v)
+		leadWithSeries(d, v)
 	}
 	if v.Series != nil && v.Series.Suite == "" { // Dozens of scenarios would push the series' figures off the screen.
 		for i := range scenarios {
-			scenarios[i].visibility = inPagesOnly
+			scenarios[i].Visibility = InPagesOnly
 		}
 	}
-	d.addSmallCopies(v)
+	addSmallCopies(d, v)
 	if v.Series == nil || v.Series.LoadedSummary == nil { // The loaded suite has its own section for each scenario.
-		d.sections = append(d.sections, scenarios...)
+		d.Sections = append(d.Sections, scenarios...)
 	}
 	if c := v.Calibration; c != nil {
-		d.sections = append(d.sections, section{
-			id:          "calibration",
-			title:       "Source of the hardware profile",
-			visibility:  inPagesOnly,
-			isCollapsed: true,
-			blocks:      []block{sourceText(strings.Join(c.Provenance, "\n"))},
+		d.Sections = append(d.Sections, Section{
+			ID:          "calibration",
+			Title:       "Source of the hardware profile",
+			Visibility:  InPagesOnly,
+			IsCollapsed: true,
+			Blocks:      []Block{SourceText(strings.Join(c.Provenance, "\n"))},
 		})
 	}
 	return d
 }
 
 // leadWithSeries puts the figures of a series first. If they decide the verdict, they replace those of the intervals.
-func (d *document) leadWithSeries(v *verify.Verification) {
+func leadWithSeries(d *Document, v *verify.Verification) {
 	s := v.Series
-	d.lead = nil
-	warnings := []section{warningSection(v.Warnings, nil)}
+	d.Lead = nil
+	warnings := []Section{WarningSection(v.Warnings, nil)}
 
 	switch {
 	case s.LossSummary != nil:
-		d.sections = slices.Concat(lossSuiteSections(s), irregularRunSections(s), warnings)
+		d.Sections = slices.Concat(lossSuiteSections(s), irregularRunSections(s), warnings)
 	case s.LoadedSummary != nil:
-		d.sections = slices.Concat(loadedSuiteSections(s), irregularRunSections(s), warnings)
-		d.keyFigures = nil
-		d.chart = func() *plot.Figure { return plot.DefaultAnswerFigure(s) }
+		d.Sections = slices.Concat(loadedSuiteSections(s), irregularRunSections(s), warnings)
+		d.KeyFigures = nil
+		d.Chart = func() *plot.Figure { return plot.DefaultAnswerFigure(s) }
 	default:
-		d.sections = slices.Concat(seriesSections(s, v.WithMargin), irregularRunSections(s), d.sections)
+		d.Sections = slices.Concat(seriesSections(s, v.WithMargin), irregularRunSections(s), d.Sections)
 	}
 }
 
 // addSmallCopies adds a notice to the verdict for each scenario that was scaled down, and lists the changes first.
-func (d *document) addSmallCopies(v *verify.Verification) {
-	var sections []section
+func addSmallCopies(d *Document, v *verify.Verification) {
+	var sections []Section
 	for i := range v.Scenarios {
 		if c := v.Scenarios[i].SmallCopy; c != nil {
-			d.verdict.notice = strings.TrimSpace(d.verdict.notice + " " + c.Notice())
-			sections = append(sections, section{
-				id:     fmt.Sprintf("small-copy-%d", i+1),
-				title:  "How " + c.Of + " was scaled",
-				blocks: []block{bullets(styleNormal, c.Changes...)},
+			d.Verdict.Notice = strings.TrimSpace(d.Verdict.Notice + " " + c.Notice())
+			sections = append(sections, Section{
+				ID:     fmt.Sprintf("small-copy-%d", i+1),
+				Title:  "How " + c.Of + " was scaled",
+				Blocks: []Block{Bullets(StyleNormal, c.Changes...)},
 			})
 		}
 	}
-	d.sections = append(sections, d.sections...)
+	d.Sections = append(sections, d.Sections...)
 }
 
 const partialVerificationNotice = "Partial result: some scenarios or runs did not finish."
 
-func verificationVerdict(v *verify.Verification) verdict {
+func verificationVerdict(v *verify.Verification) Verdict {
 	headline := "There is too little data for a verdict on the predictions."
 	switch v.Verdict {
 	case verify.Pass:
@@ -156,15 +157,15 @@ func verificationVerdict(v *verify.Verification) verdict {
 		headline = "It is not yet clear whether the predictions match real Kafka."
 	case verify.NoData:
 	}
-	return verdict{
-		label:    string(v.Verdict),
-		headline: headline,
-		details:  strings.Join(v.Explanation, " "),
-		style:    verificationVerdictStyle(v.Verdict),
+	return Verdict{
+		Label:    string(v.Verdict),
+		Headline: headline,
+		Details:  strings.Join(v.Explanation, " "),
+		Style:    verificationVerdictStyle(v.Verdict),
 	}
 }
 
-func verificationKeyFigures(v *verify.Verification) []keyFigure {
+func verificationKeyFigures(v *verify.Verification) []KeyFigure {
 	s := &v.OverallSummary
 	if s.MeasuredValueCount == 0 {
 		return nil
@@ -175,19 +176,19 @@ func verificationKeyFigures(v *verify.Verification) []keyFigure {
 			passed++
 		}
 	}
-	return []keyFigure{
+	return []KeyFigure{
 		{
-			"Inside the 95 % interval",
-			format.CoarsePercent(float64(s.IntervalCoverage)),
-			fmt.Sprintf("%d of %d measured values", s.ValuesInsideInterval, s.MeasuredValueCount),
-			verificationVerdictStyle(v.Verdict),
+			Label: "Inside the 95 % interval",
+			Value: format.CoarsePercent(float64(s.IntervalCoverage)),
+			Note:  fmt.Sprintf("%d of %d measured values", s.ValuesInsideInterval, s.MeasuredValueCount),
+			Style: verificationVerdictStyle(v.Verdict),
 		},
 		{
-			label: "Median error",
-			value: format.ApproximateQuantity(float64(s.RelativeError), "ratio"),
-			note:  "of the predicted medians",
+			Label: "Median error",
+			Value: format.ApproximateQuantity(float64(s.RelativeError), "ratio"),
+			Note:  "of the predicted medians",
 		},
-		{label: "Scenarios that pass", value: fmt.Sprintf("%d of %d", passed, len(v.Scenarios))},
+		{Label: "Scenarios that pass", Value: fmt.Sprintf("%d of %d", passed, len(v.Scenarios))},
 	}
 }
 
@@ -250,43 +251,43 @@ func describeAccuracyGoal(g verify.AccuracyGoal) string {
 }
 
 // accuracyGoalOutcomes lists each accuracy goal and whether it was met.
-func accuracyGoalOutcomes(v *verify.Verification) section {
-	var goals outcomeList
+func accuracyGoalOutcomes(v *verify.Verification) Section {
+	var goals OutcomeList
 	for _, g := range v.AccuracyGoals {
 		o := goalOutcome(g.Met, describeAccuracyGoal(g), "no value")
 		if !math.IsNaN(float64(g.Observed)) {
-			o.evidence = "observed " + format.RoundedQuantity(float64(g.Observed), "")
+			o.Evidence = "observed " + format.RoundedQuantity(float64(g.Observed), "")
 		}
 		if v.OverallSummary.MeasuredValueCount > 0 {
 			goals = append(goals, o)
 		}
 	}
 	goals = append(goals, marginGoal(v.WithMargin)...)
-	return section{title: "Accuracy goals", blocks: []block{goals}}
+	return Section{Title: "Accuracy goals", Blocks: []Block{goals}}
 }
 
 // verifiedScenarioBlocks returns the content of one scenario's section in a verification report.
-func verifiedScenarioBlocks(s *verify.ScenarioResult) []block {
-	blocks := []block{faintParagraph(joinNonEmpty(verifiedScenarioMetadata(s), " · "))}
+func verifiedScenarioBlocks(s *verify.ScenarioResult) []Block {
+	blocks := []Block{FaintParagraph(JoinNonEmpty(verifiedScenarioMetadata(s), " · "))}
 	if s.Partial {
-		blocks = append(blocks, paragraph{style: styleWarning, text: partialVerificationNotice})
+		blocks = append(blocks, Paragraph{Style: StyleWarning, Text: partialVerificationNotice})
 	}
-	charts := func(isPrimary bool) chartGrid {
-		return chartGrid{hasUnevenHeights: true, build: func() []*plot.Figure {
+	charts := func(isPrimary bool) ChartGrid {
+		return ChartGrid{HasUnevenHeights: true, Build: func() []*plot.Figure {
 			return slices.DeleteFunc(plot.VerificationFigures(s), func(f *plot.Figure) bool {
 				return isPrimaryVerificationChart(f.Name) != isPrimary
 			})
 		}}
 	}
-	blocks = append(blocks, predictedVsMeasuredTable(s), bullets(styleFaint, describeUnscoredMetrics(s)...))
+	blocks = append(blocks, predictedVsMeasuredTable(s), Bullets(StyleFaint, describeUnscoredMetrics(s)...))
 	blocks = append(blocks, verifiedPathTables(s)...)
 	blocks = append(blocks,
-		section{blocks: verificationFindings(s)},
-		charts(true), section{title: "More charts", isCollapsed: true, blocks: []block{charts(false)}})
+		Section{Blocks: verificationFindings(s)},
+		charts(true), Section{Title: "More charts", IsCollapsed: true, Blocks: []Block{charts(false)}})
 	if s.PlotData != nil && s.PlotData.ScenarioText != "" {
 		about := s.PlotData.About()
-		blocks = append(blocks, section{
-			title: "Scenario", visibility: inPagesOnly, isCollapsed: true, blocks: scenarioBlocks(&about, s.SpecSHA256),
+		blocks = append(blocks, Section{
+			Title: "Scenario", Visibility: InPagesOnly, IsCollapsed: true, Blocks: ScenarioBlocks(&about, s.SpecSHA256),
 		})
 	}
 	return blocks

@@ -10,13 +10,16 @@ import (
 )
 
 // seriesSections returns the figures of a series, and its misses.
-func seriesSections(s *verify.Series, withMargin *verify.MarginCoverage) []section {
-	coverage := &table{
-		title:   "values",
-		headers: []columnHeader{{"inside", 0}, {"share", 1}, {"without zeros", 0}, {"share", 0}, {"width", 2}},
+func seriesSections(s *verify.Series, withMargin *verify.MarginCoverage) []Section {
+	coverage := &Table{
+		Title: "values",
+		Headers: []ColumnHeader{
+			{Text: "inside"}, {Text: "share", DropPriority: 1}, {Text: "without zeros"}, {Text: "share"},
+			{Text: "width", DropPriority: 2},
+		},
 	}
 	addRow := func(name string, c *verify.SeriesCoverage) {
-		coverage.rows = append(coverage.rows, tableRow{name: name, cells: []string{
+		coverage.Rows = append(coverage.Rows, TableRow{Name: name, Cells: []string{
 			describeCoverageCount(c.All),
 			format.CoarsePercent(c.All.Share()),
 			describeCoverageCount(c.NonZero),
@@ -40,46 +43,46 @@ func seriesSections(s *verify.Series, withMargin *verify.MarginCoverage) []secti
 	if s.Suite != "" {
 		source = "suite " + s.Suite
 	}
-	return []section{
+	return []Section{
 		{
-			id: "series",
-			title: fmt.Sprintf("Losses, duplicates, stalls and lags in %s of %s",
+			ID: "series",
+			Title: fmt.Sprintf("Losses, duplicates, stalls and lags in %s of %s",
 				format.Count(s.ScenarioCount-len(s.NotCompared), "scenario"), source),
-			blocks: []block{
+			Blocks: []Block{
 				append(seriesGoals(s), marginGoal(withMargin)...),
 				coverage,
-				faintParagraph("Zeros are the values that are 0 on real Kafka and in the whole interval."),
+				FaintParagraph("Zeros are the values that are 0 on real Kafka and in the whole interval."),
 			},
 		},
 		{
-			id:     "underestimates",
-			title:  "Stalls and lags above " + format.Number(verify.MaxUnderestimate) + " times the predicted median",
-			blocks: []block{bullets(styleNormal, underestimates...)},
+			ID:     "underestimates",
+			Title:  "Stalls and lags above " + format.Number(verify.MaxUnderestimate) + " times the predicted median",
+			Blocks: []Block{Bullets(StyleNormal, underestimates...)},
 		},
-		{id: "misses", title: "Other values outside their intervals", blocks: []block{bullets(styleNormal, others...)}},
+		{ID: "misses", Title: "Other values outside their intervals", Blocks: []Block{Bullets(StyleNormal, others...)}},
 	}
 }
 
 // irregularRunSections returns the runs of a series that were disturbed or left out.
-func irregularRunSections(s *verify.Series) []section {
+func irregularRunSections(s *verify.Series) []Section {
 	var discarded []string
 	for _, d := range s.Discarded {
 		discarded = append(discarded,
 			fmt.Sprintf("%s, repetition %d, %s: %s", d.Scenario, d.Repetition, d.Kind, d.Reason))
 	}
-	flawed := []block{bullets(styleWarning, describeScenarioProblems(s.Flawed)...)}
+	flawed := []Block{Bullets(StyleWarning, describeScenarioProblems(s.Flawed)...)}
 	if len(s.Flawed) > 0 && s.Total.All.MeasuredValueCount > 0 {
-		flawed = append(flawed, faintParagraph(fmt.Sprintf(
+		flawed = append(flawed, FaintParagraph(fmt.Sprintf(
 			"Without the disturbed runs and the zeros, %s values are inside their intervals.",
 			describeCoverageCount(s.Total.Undisturbed))))
 	}
-	return []section{
-		{id: "flawed", title: "Runs with a disturbance, a skipped fault or no recovery", blocks: flawed},
-		{id: "discarded", title: "Discarded runs", blocks: []block{bullets(styleWarning, discarded...)}},
+	return []Section{
+		{ID: "flawed", Title: "Runs with a disturbance, a skipped fault or no recovery", Blocks: flawed},
+		{ID: "discarded", Title: "Discarded runs", Blocks: []Block{Bullets(StyleWarning, discarded...)}},
 		{
-			id:     "not-compared",
-			title:  "Scenarios that were not compared",
-			blocks: []block{bullets(styleWarning, describeScenarioProblems(s.NotCompared)...)},
+			ID:     "not-compared",
+			Title:  "Scenarios that were not compared",
+			Blocks: []Block{Bullets(StyleWarning, describeScenarioProblems(s.NotCompared)...)},
 		},
 	}
 }
@@ -101,22 +104,22 @@ func describeCoverageCount(c verify.CoverageCount) string {
 	return fmt.Sprintf("%d of %d", c.ValuesInsideInterval, c.MeasuredValueCount)
 }
 
-func goalOutcome(isMet bool, name, observed string) outcome {
+func goalOutcome(isMet bool, name, observed string) Outcome {
 	if isMet {
-		return outcome{label: "met", style: styleSuccess, name: name, evidence: observed}
+		return Outcome{Label: "met", Style: StyleSuccess, Name: name, Evidence: observed}
 	}
-	return outcome{label: "missed", style: styleWarning, name: name, evidence: observed}
+	return Outcome{Label: "missed", Style: StyleWarning, Name: name, Evidence: observed}
 }
 
-func goalOutcomeIfTested(isTested, isMet bool, name, observed string) outcome {
+func goalOutcomeIfTested(isTested, isMet bool, name, observed string) Outcome {
 	if !isTested {
-		return outcome{label: "no data", style: styleFaint, name: name, evidence: "too few runs test this"}
+		return Outcome{Label: "no data", Style: StyleFaint, Name: name, Evidence: "too few runs test this"}
 	}
 	return goalOutcome(isMet, name, observed)
 }
 
 // marginGoal returns the goal for the model's margin. c is nil in the files of earlier releases.
-func marginGoal(c *verify.MarginCoverage) outcomeList {
+func marginGoal(c *verify.MarginCoverage) OutcomeList {
 	if c == nil || c.ValueCount == 0 {
 		return nil
 	}
@@ -127,11 +130,11 @@ func marginGoal(c *verify.MarginCoverage) outcomeList {
 	if c.Fraction() < evidence.MarginCoverage && c.UpperLimit.Known() {
 		observed += "; the true share may be up to " + format.Percent(float64(c.UpperLimit))
 	}
-	return outcomeList{goalOutcome(c.MeetsTarget(), name, observed)}
+	return OutcomeList{goalOutcome(c.MeetsTarget(), name, observed)}
 }
 
 // seriesGoals lists the goals of a series, and whether each was met.
-func seriesGoals(s *verify.Series) (goals outcomeList) {
+func seriesGoals(s *verify.Series) (goals OutcomeList) {
 	add := func(isMet bool, name, observed string) { goals = append(goals, goalOutcome(isMet, name, observed)) }
 	add(len(s.NotCompared) == 0, "every scenario is compared",
 		fmt.Sprintf("observed %d of %d", s.ScenarioCount-len(s.NotCompared), s.ScenarioCount))

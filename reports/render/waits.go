@@ -50,7 +50,7 @@ func mainReasons(w *wait.Wait) []wait.ReasonPart {
 
 // summarizeRootCauseWithWait returns the lines of the root cause, with those of the first wait between
 // the cause and its fixes. It leaves a wait that belongs to another problem to summarizeOtherCauses.
-func summarizeRootCauseWithWait(set *result.Set) []summaryLine {
+func summarizeRootCauseWithWait(set *result.Set) []SummaryLine {
 	lines := summarizeRootCause(set)
 	at := len(lines)
 	if c := set.Cause; c != nil {
@@ -70,7 +70,7 @@ func isExplainedByFirstWait(set *result.Set, subject, behind string) bool {
 
 // summarizeFirstWait returns summary lines with the largest reasons of the first wait, and the users of
 // the resources among them.
-func summarizeFirstWait(set *result.Set) []summaryLine {
+func summarizeFirstWait(set *result.Set) []SummaryLine {
 	waits := explainedWaits(set)
 	if len(waits) == 0 {
 		return nil
@@ -78,14 +78,14 @@ func summarizeFirstWait(set *result.Set) []summaryLine {
 	w := waits[0]
 	reasons := mainReasons(waits[0])
 	reasons = reasons[:min(len(reasons), maxReasonsInSummary)]
-	figure := format.RoundedSeconds(w.Seconds) + prefixIfAny(" in ", describeWaitRun(set, w))
-	lines := []summaryLine{{label: waitLabel, text: nameWaitFigure(w) + " (" + figure + "):"}}
+	figure := format.RoundedSeconds(w.Seconds) + PrefixIfAny(" in ", describeWaitRun(set, w))
+	lines := []SummaryLine{{Label: waitLabel, Text: nameWaitFigure(w) + " (" + figure + "):"}}
 	for _, r := range reasons {
 		text := formatWaitShare(w.ShareOf(r.Seconds)) + " " + plot.StyleOfReason(r.Reason).Label
-		lines = append(lines, summaryLine{label: waitLabel, text: text})
+		lines = append(lines, SummaryLine{Label: waitLabel, Text: text})
 	}
 	for _, text := range describeUsers(w, reasons, maxUsersInSummary) {
-		lines = append(lines, summaryLine{label: waitLabel, text: text})
+		lines = append(lines, SummaryLine{Label: waitLabel, Text: text})
 	}
 	return lines
 }
@@ -100,32 +100,32 @@ func mainBreakdowns(set *result.Set) (all breakdownList) {
 
 // allWaitsSection returns the tables of all waits with all their reasons and users. Pages include them
 // only if their first screen has no room for some of the waits.
-func allWaitsSection(set *result.Set) section {
+func allWaitsSection(set *result.Set) Section {
 	waits := explainedWaits(set)
-	tables := section{
-		id: "all-waits", title: waitsTitle + ", in full", visibility: inFullOutputAndPages, isCollapsed: true,
+	tables := Section{
+		ID: "all-waits", Title: waitsTitle + ", in full", Visibility: InFullOutputAndPages, IsCollapsed: true,
 	}
 	for _, w := range waits {
 		b := newBreakdown(set, w, w.Parts.ByReason(), len(w.Users))
-		tables.blocks = append(tables.blocks, b.tableBlocks()...)
+		tables.Blocks = append(tables.Blocks, b.tableBlocks()...)
 	}
 	if len(waits) > maxWaitsOnFirstScreen {
 		return tables
 	}
-	return section{visibility: inTerminalOnly, blocks: []block{tables}}
+	return Section{Visibility: InTerminalOnly, Blocks: []Block{tables}}
 }
 
 // newBreakdown describes the given reasons of a wait.
 func newBreakdown(set *result.Set, w *wait.Wait, reasons []wait.ReasonPart, maxUsers int) breakdown {
-	b := breakdown{title: capitalizeWords(nameWaitFigure(w)) + ": " + format.RoundedSeconds(w.Seconds)}
+	b := breakdown{title: CapitalizeWords(nameWaitFigure(w)) + ": " + format.RoundedSeconds(w.Seconds)}
 	var origin, when string
 	if _, labels := result.SplitMetricName(w.Metric); labels == "" && w.Statistic != wait.Max {
-		origin = prefixIfAny("for example on ", describeWaitOrigin(w))
+		origin = PrefixIfAny("for example on ", describeWaitOrigin(w))
 	}
 	if w.Statistic == wait.Max && w.At > 0 && !w.IsOfFollowers() {
 		when = "at " + set.About.Clock().Format(time.Duration(w.At*float64(time.Second)))
 	}
-	b.note = joinNonEmpty([]string{describeWaitRun(set, w), when, origin}, ", ")
+	b.note = JoinNonEmpty([]string{describeWaitRun(set, w), when, origin}, ", ")
 	for _, r := range reasons {
 		style := plot.StyleOfReason(r.Reason)
 		b.parts = append(b.parts, breakdownPart{style.Label, style.CSSColour(), r.Seconds, w.ShareOf(r.Seconds)})
@@ -145,12 +145,12 @@ func waitCharts(set *result.Set) (charts []*plot.Figure) {
 		if w.Timeline == nil || slices.ContainsFunc(waits[:i], isSame) {
 			continue
 		}
-		subject := joinNonEmpty([]string{describeMetricLabels(w.Metric), describeWaitRun(set, w)}, ", ")
+		subject := JoinNonEmpty([]string{describeMetricLabels(w.Metric), describeWaitRun(set, w)}, ", ")
 		column := "Longest wait that ended in each " + format.RoundedSeconds(w.Timeline.Step) + "."
-		caption := joinNonEmpty([]string{format.Sentence(subject), column}, " ")
+		caption := JoinNonEmpty([]string{format.Sentence(subject), column}, " ")
 		noun, _ := nameWaitMetric(w)
 		name := fmt.Sprintf("time-waits-%d", i+1)
-		title := capitalizeWords(noun) + " by reason"
+		title := CapitalizeWords(noun) + " by reason"
 		if f := plot.WaitChart(&set.About, w.Timeline, name, title, caption); f != nil {
 			charts = append(charts, f)
 		}
@@ -180,7 +180,7 @@ func nameWaitFigure(w *wait.Wait) string {
 	} else {
 		adjective = w.Statistic.String()
 	}
-	return adjective + " " + noun + prefixIfAny(" of ", subject)
+	return adjective + " " + noun + PrefixIfAny(" of ", subject)
 }
 
 // describeMetricLabels returns a phrase such as "topic orders in cluster east", or "" for a metric
@@ -197,7 +197,7 @@ func describeMetricLabels(metric string) string {
 
 // describeWaitOrigin returns the group, topic or service of the explained record, or "" if it is unknown.
 func describeWaitOrigin(w *wait.Wait) string {
-	return cmp.Or(prefixIfAny("group ", w.Group), prefixIfAny("topic ", w.Topic), prefixIfAny("service ", w.Service))
+	return cmp.Or(PrefixIfAny("group ", w.Group), PrefixIfAny("topic ", w.Topic), PrefixIfAny("service ", w.Service))
 }
 
 // describeWaitRun returns a phrase such as "run 3", or "" if the result has only one run.

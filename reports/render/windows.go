@@ -33,18 +33,18 @@ func windowFindings(set *result.Set) []finding {
 	total := set.MeanOrZero(metricname.WindowsTotal)
 	wrong := set.MeanOrZero(metricname.WindowsWrong)
 	missing := set.MeanOrZero(metricname.WindowsMissing)
-	f := finding{clause: "all window results are correct", style: styleSuccess, isAboutWindows: true}
+	f := finding{clause: "all window results are correct", style: StyleSuccess, isAboutWindows: true}
 	note := "of " + format.ApproximateQuantity(total, "records") + perRunSuffix(set)
 	if wrong+missing == 0 && set.FindOmission(metricname.WindowsWrong) != nil {
 		return []finding{
-			{clause: "it is unknown whether the window results are correct", style: styleWarning, isAboutWindows: true},
+			{clause: "it is unknown whether the window results are correct", style: StyleWarning, isAboutWindows: true},
 		}
 	}
 	if wrong+missing == 0 {
-		f.figures = []keyFigure{{"Wrong results", "0", note, styleNormal}}
+		f.figures = []KeyFigure{{"Wrong results", "0", note, StyleNormal}}
 		return []finding{f}
 	}
-	f.style = styleError
+	f.style = StyleError
 	f.isAboutLoss = true
 	f.metrics = []string{
 		metricname.WindowsWrong,
@@ -61,11 +61,11 @@ func windowFindings(set *result.Set) []finding {
 	if wrong > 0 {
 		f.clause = "about " + format.ApproximateQuantity(wrong, "records") + " window results (" +
 			format.ApproximateQuantity(wrong/total, "ratio") + ") are wrong"
-		f.figures = []keyFigure{{"Wrong results", format.ApproximateQuantity(wrong, "records"), note, styleNormal}}
+		f.figures = []KeyFigure{{"Wrong results", format.ApproximateQuantity(wrong, "records"), note, StyleNormal}}
 	}
 	if missing > 0 {
-		f.figures = append(f.figures, keyFigure{
-			"Missing results", format.ApproximateQuantity(missing, "records"), "never emitted", styleNormal,
+		f.figures = append(f.figures, KeyFigure{
+			"Missing results", format.ApproximateQuantity(missing, "records"), "never emitted", StyleNormal,
 		})
 	}
 	if wrong > 0 && missing > 0 {
@@ -76,16 +76,16 @@ func windowFindings(set *result.Set) []finding {
 
 // summarizeWindows returns the summary lines on window results: how many are wrong and why, the
 // size of the state, and the delay.
-func summarizeWindows(set *result.Set) []summaryLine {
+func summarizeWindows(set *result.Set) []SummaryLine {
 	if !hasWindowResults(set) {
 		return nil
 	}
 	count := func(metric string) string { return format.RoundedQuantity(set.MeanOrZero(metric), "records") }
-	lines := []summaryLine{
-		{label: "Windows", text: count(metricname.WindowsTotal) + " results" + perRunSuffix(set) + ", none wrong"},
+	lines := []SummaryLine{
+		{Label: "Windows", Text: count(metricname.WindowsTotal) + " results" + perRunSuffix(set) + ", none wrong"},
 	}
 	if o := set.FindOmission(metricname.WindowsWrong); o != nil {
-		lines[0].text = count(metricname.WindowsTotal) + " results" + perRunSuffix(set) +
+		lines[0].Text = count(metricname.WindowsTotal) + " results" + perRunSuffix(set) +
 			"; some may be wrong, because " + o.Reason
 	}
 	if set.MeanOrZero(metricname.WindowsWrong) > 0 {
@@ -95,9 +95,9 @@ func summarizeWindows(set *result.Set) []summaryLine {
 				causes = append(causes, count(c.metric)+" because "+c.text)
 			}
 		}
-		lines[0].text = count(metricname.WindowsWrong) + " of " + count(metricname.WindowsTotal) + " results" +
-			perRunSuffix(set) + " were wrong" + prefixIfAny(": ", strings.Join(causes, ", "))
-		lines[0].style = styleError
+		lines[0].Text = count(metricname.WindowsWrong) + " of " + count(metricname.WindowsTotal) + " results" +
+			perRunSuffix(set) + " were wrong" + PrefixIfAny(": ", strings.Join(causes, ", "))
+		lines[0].Style = StyleError
 	}
 	for _, l := range []struct{ label, metric, text string }{
 		{
@@ -113,13 +113,13 @@ func summarizeWindows(set *result.Set) []summaryLine {
 		},
 	} {
 		if set.MeanOrZero(l.metric) > 0 {
-			lines = append(lines, summaryLine{label: l.label, text: count(l.metric) + l.text})
+			lines = append(lines, SummaryLine{Label: l.label, Text: count(l.metric) + l.text})
 		}
 	}
 	return append(lines, summarizeWindowCosts(set)...)
 }
 
-func summarizeWindowCosts(set *result.Set) []summaryLine {
+func summarizeWindowCosts(set *result.Set) []SummaryLine {
 	state := set.MeanOrZero(metricname.WindowsState)
 	if state == 0 {
 		return nil
@@ -135,12 +135,12 @@ func summarizeWindowCosts(set *result.Set) []summaryLine {
 			"s") + " after its window ends, and at most " +
 			format.RoundedQuantity(set.MaxOrZero(metricname.WindowsDelay), "s") + " after"
 	}
-	return []summaryLine{{label: "State", text: size}, {label: "Delay", text: delay}}
+	return []SummaryLine{{Label: "State", Text: size}, {Label: "Delay", Text: delay}}
 }
 
 // describeWindowVerdict returns the verdict on a result with windows in which no objective fails. It
 // starts with the window results, because they are what such a scenario asks about.
-func describeWindowVerdict(set *result.Set, findings []finding) ([]string, style) {
+func describeWindowVerdict(set *result.Set, findings []finding) ([]string, Style) {
 	first := &findings[0]
 	s := findings[0].style
 	sentences := sentencesAfterHeadline(format.Capitalize(first.clause)+faultClause(set, first), findings)

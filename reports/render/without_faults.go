@@ -13,10 +13,10 @@ import (
 
 // summarizeFaultsLeftOut returns a line that continues a cause with what happens without its faults.
 // It names the explained run if the verdict has another figure.
-func summarizeFaultsLeftOut(set *result.Set, c *result.Cause) []summaryLine {
+func summarizeFaultsLeftOut(set *result.Set, c *result.Cause) []SummaryLine {
 	hasFaults := len(set.About.Faults)+len(set.About.RandomKinds) > 0
 	if hasFaults && c.Objective > 0 && c.Faults == nil && c.Without == nil {
-		return []summaryLine{{text: "Which faults matter was not tested"}}
+		return []SummaryLine{{Text: "Which faults matter was not tested"}}
 	}
 	text := describeFaultsLeftOut(withUnknownFiguresUntested(withoutMisleadingTopic(set, c)))
 	if text == "" {
@@ -27,7 +27,7 @@ func summarizeFaultsLeftOut(set *result.Set, c *result.Cause) []summaryLine {
 		result.FormatFigure(metric, c.Without.WithAll) != result.FormatFigure(metric, figureInVerdict(set, c, metric)) {
 		text = "In run " + format.Int(c.Run) + ", " + text
 	}
-	return []summaryLine{{text: format.Capitalize(text)}}
+	return []SummaryLine{{Text: format.Capitalize(text)}}
 }
 
 // withoutMisleadingTopic removes the label from the subject of a cause if it counts all losses, but

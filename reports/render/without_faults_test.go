@@ -77,7 +77,7 @@ func TestSummaryStatesWhatHappensWithoutFaultsAndWhatWasTried(t *testing.T) {
 		{Why: "skipped", NoFix: &result.NoFix{IsSkipped: true}},
 	} {
 		for _, line := range summarizeRootCause(&result.Set{Cause: &c}) {
-			text.WriteString(line.label + ": " + line.text + "\n")
+			text.WriteString(line.Label + ": " + line.Text + "\n")
 		}
 	}
 	golden.File(t, "testdata/without-faults.txt", text.String())
@@ -97,7 +97,7 @@ func TestFigureWithoutFaultsNamesItsRunIfTheVerdictDiffers(t *testing.T) {
 			},
 		}
 		set.Replications = 6
-		if text := summarizeFaultsLeftOut(set, set.Cause)[0].text; strings.Contains(text, "run 3") != namesRun {
+		if text := summarizeFaultsLeftOut(set, set.Cause)[0].Text; strings.Contains(text, "run 3") != namesRun {
 			t.Errorf("with a verdict of %g: %s", observed, text)
 		}
 	}
@@ -142,7 +142,7 @@ func TestCausesOfSeveralObjectives(t *testing.T) {
 	set.About.Faults = []result.Fault{{}}
 	var text strings.Builder
 	for _, line := range append(summarizeRootCause(set), summarizeOtherCauses(set)...) {
-		text.WriteString(line.label + "\t" + line.text + "\n")
+		text.WriteString(line.Label + "\t" + line.Text + "\n")
 	}
 	golden.File(t, "testdata/several-objectives.txt", text.String())
 }

@@ -14,12 +14,12 @@ import (
 // WorstCaseSection returns the outcome of the search for the worst faults: the losses beside their bounds, each
 // sequence with its cause, and what was not tried.
 func WorstCaseSection(cases []result.WorstCase) Section {
-	s := section{id: "worst-case", title: "Worst case at the peak", isCollapsed: true}
+	s := Section{ID: "worst-case", Title: "Worst case at the peak", IsCollapsed: true}
 	if len(cases) == 0 {
 		return s
 	}
 	if cases[0].Tried == 0 {
-		s.blocks = []block{plainParagraph("No producer sends records, so there is nothing to search.")}
+		s.Blocks = []Block{PlainParagraph("No producer sends records, so there is nothing to search.")}
 		return s
 	}
 
@@ -33,18 +33,18 @@ func WorstCaseSection(cases []result.WorstCase) Section {
 	}
 	slices.Sort(unbounded)
 
-	lead := plainParagraph(describeFewestFaults(cases) + describeSafeTopics(cases))
-	s.blocks = slices.Concat([]block{lead}, s.blocks, worstSequenceBlocks(all))
-	notes := bullets(styleNormal, append(slices.Compact(unbounded), describeSearch(&cases[len(cases)-1])...)...)
-	s.blocks = append(s.blocks, section{blocks: []block{notes}})
+	lead := PlainParagraph(describeFewestFaults(cases) + describeSafeTopics(cases))
+	s.Blocks = slices.Concat([]Block{lead}, s.Blocks, worstSequenceBlocks(all))
+	notes := Bullets(StyleNormal, append(slices.Compact(unbounded), describeSearch(&cases[len(cases)-1])...)...)
+	s.Blocks = append(s.Blocks, Section{Blocks: []Block{notes}})
 	return s
 }
 
 // addWorstLossRows returns a note for each loss without a bound.
-func addWorstLossRows(s *section, cases []result.WorstCase) (notes []string) {
+func addWorstLossRows(s *Section, cases []result.WorstCase) (notes []string) {
 	for m := range result.LossMeasureCount {
 		name := [...]string{"removed before being read", "removed from the log", "never delivered"}[m]
-		name = joinNonEmpty([]string{cases[0].Topic, name}, ": ")
+		name = JoinNonEmpty([]string{cases[0].Topic, name}, ": ")
 		for i := range cases {
 			loss := cases[i].Loss(m)
 			s.AddRows([]string{name, format.Int(i + 1), formatWorstLoss(loss), formatWorstBound(loss)})
@@ -77,15 +77,15 @@ func describeSafeTopics(cases []result.WorstCase) (text string) {
 }
 
 // inTopic returns " in topic NAME", or "" for the worst case of all topics.
-func inTopic(w *result.WorstCase) string { return prefixIfAny(" in topic ", w.Topic) }
+func inTopic(w *result.WorstCase) string { return PrefixIfAny(" in topic ", w.Topic) }
 
 // worstReplaySection plays the sequence that a report leads with.
-func worstReplaySection(set *result.Set) section {
-	s := section{id: "worst-replay", title: "Replay of the worst case", visibility: inPagesOnly}
+func worstReplaySection(set *result.Set) Section {
+	s := Section{ID: "worst-replay", Title: "Replay of the worst case", Visibility: InPagesOnly}
 	if loss := set.MainWorstLoss(); loss != nil && loss.Replay != nil {
-		s.blocks = []block{
-			plainParagraph(joinStory(loss.Story)),
-			replayPlayer{replay: loss.Replay, id: s.id, isFirst: set.Replay == nil},
+		s.Blocks = []Block{
+			PlainParagraph(joinStory(loss.Story)),
+			replayPlayer{replay: loss.Replay, id: s.ID, isFirst: set.Replay == nil},
 		}
 	}
 	return s
@@ -135,10 +135,10 @@ func describeFewestFaults(cases []result.WorstCase) string {
 
 // worstSequenceBlocks describes each sequence, cause and prevention once. The loss of acknowledged records comes first,
 // with the most faults.
-func worstSequenceBlocks(cases []result.WorstCase) (blocks []block) {
+func worstSequenceBlocks(cases []result.WorstCase) (blocks []Block) {
 	isListed := map[string]bool{joinStory(nil): true}
-	var told []summaryLine
-	add := func(story []string, harm string, lines summaryList) {
+	var told []SummaryLine
+	add := func(story []string, harm string, lines SummaryList) {
 		if isListed[joinStory(story)] {
 			return
 		}
@@ -146,9 +146,9 @@ func worstSequenceBlocks(cases []result.WorstCase) (blocks []block) {
 			isListed[joinStory(story[:n+1])] = true
 		}
 
-		lines = slices.DeleteFunc(lines, func(line summaryLine) bool { return slices.Contains(told, line) })
+		lines = slices.DeleteFunc(lines, func(line SummaryLine) bool { return slices.Contains(told, line) })
 		told = append(told, lines...)
-		blocks = append(blocks, section{title: format.Count(len(story), "fault") + " " + harm, blocks: []block{lines}})
+		blocks = append(blocks, Section{Title: format.Count(len(story), "fault") + " " + harm, Blocks: []Block{lines}})
 	}
 	for m := range result.LossMeasureCount {
 		for i := range slices.Backward(cases) {
@@ -157,12 +157,12 @@ func worstSequenceBlocks(cases []result.WorstCase) (blocks []block) {
 				add(l.Story, "can "+describeWorstLoss(l.Found, m)+inTopic(&cases[i]), summarizeSequence(l))
 			}
 			if u := loss.Unconfirmed; u != nil {
-				add(u.Story, "may "+describeWorstLoss(u.Estimate, m)+inTopic(&cases[i]), summaryList{
-					{label: "Sequence", text: joinStory(u.Story)},
+				add(u.Story, "may "+describeWorstLoss(u.Estimate, m)+inTopic(&cases[i]), SummaryList{
+					{Label: "Sequence", Text: joinStory(u.Story)},
 					{
-						"Unconfirmed",
-						"the figure is scaled up from a small copy; no run at full size shows it",
-						styleWarning,
+						Label: "Unconfirmed",
+						Text:  "the figure is scaled up from a small copy; no run at full size shows it",
+						Style: StyleWarning,
 					},
 				})
 			}
@@ -171,7 +171,7 @@ func worstSequenceBlocks(cases []result.WorstCase) (blocks []block) {
 	return blocks
 }
 
-func summarizeSequence(l *result.WorstLoss) []summaryLine {
+func summarizeSequence(l *result.WorstLoss) []SummaryLine {
 	story := joinStory(l.Story)
 	if l.OlderRecords > 0 {
 		stored := format.ApproximateQuantity(l.OlderRecords, "records")
@@ -186,10 +186,10 @@ func summarizeSequence(l *result.WorstLoss) []summaryLine {
 	if len(l.Prevention) > 0 {
 		prevention = format.List(l.Prevention) + ", for " + l.Subject
 	}
-	return []summaryLine{
-		{label: "Sequence", text: story},
-		{label: "Why", text: l.Cause},
-		{label: "Prevention", text: prevention},
+	return []SummaryLine{
+		{Label: "Sequence", Text: story},
+		{Label: "Why", Text: l.Cause},
+		{Label: "Prevention", Text: prevention},
 	}
 }
 
@@ -251,7 +251,7 @@ func worstCaseCause(set *result.Set) *result.Cause {
 }
 
 // summarizeWorstCaseFix returns the lines on the fix of a failed worst case, unless the year has the same.
-func summarizeWorstCaseFix(set *result.Set) []summaryLine {
+func summarizeWorstCaseFix(set *result.Set) []SummaryLine {
 	c := worstCaseCause(set)
 	if year := yearOf(set); c == nil || (year != nil && year.Cause != nil && len(year.Cause.Cures) > 0) {
 		return nil
@@ -260,10 +260,10 @@ func summarizeWorstCaseFix(set *result.Set) []summaryLine {
 }
 
 // worstCaseSectionWithFix is WorstCaseSection, followed in pages by the whole fix of a failed objective.
-func worstCaseSectionWithFix(set *result.Set) section {
+func worstCaseSectionWithFix(set *result.Set) Section {
 	s := WorstCaseSection(set.WorstCases)
 	if c := worstCaseCause(set); c != nil {
-		s.blocks = append(s.blocks, section{title: "Fix", visibility: inPagesOnly, blocks: fixParagraphs(set, c)})
+		s.Blocks = append(s.Blocks, Section{Title: "Fix", Visibility: InPagesOnly, Blocks: fixParagraphs(set, c)})
 	}
 	return s
 }

@@ -19,19 +19,19 @@ import (
 // acksZeroNote explains why the yearly model cannot give the durability of records sent with acks=0.
 const acksZeroNote = "the yearly model does not count records that are lost with acks=0"
 
-// beforeBeingRead qualifies every figure of durability.acked.
-const beforeBeingRead = "before being read"
+// BeforeBeingRead qualifies every figure of durability.acked.
+const BeforeBeingRead = "before being read"
 
 // Calculated losses and chances can be arbitrarily small. Below these limits, their digits are of no use.
 const (
-	minShownRecords = 0.001
+	MinShownRecords = 0.001
 	minShownChance  = 1e-9
 )
 
 // FormatMeanLoss formats an expected number of records, which may be a tiny fraction.
 func FormatMeanLoss(records float64) string {
-	if records > 0 && records < minShownRecords {
-		return "< " + format.Number(minShownRecords)
+	if records > 0 && records < MinShownRecords {
+		return "< " + format.Number(MinShownRecords)
 	}
 	return format.ApproximateQuantity(records, "records")
 }
@@ -57,9 +57,9 @@ func hasSeparateUnreadLoss(set *result.Set) bool {
 	return objectives.LeadingDurability(set) == result.StoredDurability && set.TruncatedAfterReading() > 0
 }
 
-// unavailableSeconds converts the availability of writes to the downtime of an average partition in
+// UnavailableSeconds converts the availability of writes to the downtime of an average partition in
 // the simulated period.
-func unavailableSeconds(set *result.Set, availability float64) float64 {
+func UnavailableSeconds(set *result.Set, availability float64) float64 {
 	return (1 - availability) * set.Years.Span * scenario.Year.Seconds()
 }
 
@@ -73,7 +73,7 @@ func yearlyFindings(set *result.Set) []finding {
 		all = append(all, finding{
 			clause:  "producers that go down lose about " + value + " unsent records " + period,
 			metrics: []string{metricname.RecordsLostClientCrash},
-			figures: []keyFigure{{label: "Unsent records", value: value, note: period}},
+			figures: []KeyFigure{{Label: "Unsent records", Value: value, Note: period}},
 		})
 	}
 	failed := set.MeanOrZero(metricname.RecordsLostBuffer) + set.MeanOrZero(metricname.RecordsLostExpired)
@@ -82,15 +82,15 @@ func yearlyFindings(set *result.Set) []finding {
 		all = append(all, finding{
 			clause:  "producers fail to send about " + value + " records " + period,
 			metrics: []string{metricname.RecordsLostBuffer, metricname.RecordsLostExpired},
-			figures: []keyFigure{{label: "Rejected records", value: value, note: period}},
+			figures: []KeyFigure{{Label: "Rejected records", Value: value, Note: period}},
 		})
 	}
 	if m, found := set.Metric(metricname.ProduceAvailability); found && m.Mean < 1 {
-		value := format.ApproximateQuantity(unavailableSeconds(set, m.Mean), "s")
+		value := format.ApproximateQuantity(UnavailableSeconds(set, m.Mean), "s")
 		all = append(all, finding{
 			clause: "an average partition is unavailable for " + value + " " + period, metrics: []string{m.Name},
 			hasOutcomeLine: true,
-			figures:        []keyFigure{{label: "Write downtime", value: value, note: "per partition, " + period}},
+			figures:        []KeyFigure{{Label: "Write downtime", Value: value, Note: "per partition, " + period}},
 		})
 	}
 	if hasSeparateUnreadLoss(set) {
@@ -105,7 +105,7 @@ func yearlyFindings(set *result.Set) []finding {
 func yearlyLossFinding(set *result.Set) finding {
 	hasAckedProducers, hasAcksZeroProducers := set.ProducerAckModes()
 	if hasAcksZeroProducers && !hasAckedProducers {
-		return finding{clause: "the nines are unknown, because " + acksZeroNote, style: styleWarning}
+		return finding{clause: "the nines are unknown, because " + acksZeroNote, style: StyleWarning}
 	}
 	f := yearlyUnreadLossFinding(set)
 	if objectives.LeadingDurability(set) == result.StoredDurability {
@@ -120,9 +120,9 @@ func yearlyLossFinding(set *result.Set) finding {
 		}
 		f = stored
 	}
-	if hasAcksZeroProducers && f.style == styleSuccess {
+	if hasAcksZeroProducers && f.style == StyleSuccess {
 		f.clause += ", but " + acksZeroNote
-		f.style = styleWarning
+		f.style = StyleWarning
 	}
 	if nines, isKnown := ninesKeyFigure(set); isKnown {
 		f.figures = slices.Insert(f.figures, 0, nines)
@@ -136,20 +136,20 @@ func yearlyStoredLossFinding(set *result.Set) finding {
 	mean := set.MeanOrZero(metricname.RecordsTruncated)
 	nines := formatNinesOf(set, result.StoredDurability)
 	f := finding{
-		clause: "the durability is " + nines + " nines " + period, style: styleSuccess, chart: lossByCauseChart,
+		clause: "the durability is " + nines + " nines " + period, style: StyleSuccess, chart: lossByCauseChart,
 		metrics: []string{metricname.RecordsTruncated, metricname.DurabilityStored, metricname.DurabilityStoredNines},
-		figures: []keyFigure{{label: "Records destroyed", value: FormatMeanLoss(mean), note: "on average, " + period}},
+		figures: []KeyFigure{{Label: "Records destroyed", Value: FormatMeanLoss(mean), Note: "on average, " + period}},
 	}
 	switch {
 	case nines == "":
 		f.clause = "no record is acknowledged"
-		f.style = styleWarning
+		f.style = StyleWarning
 	case mean >= 1:
 		f.clause = "failures destroy an average of " + formatAckedRecords(mean) +
 			" " + period + " (" + nines + " nines)"
-		f.style = styleWarning
+		f.style = StyleWarning
 		if isTruncationTypical(set) {
-			f.style = styleError
+			f.style = StyleError
 		}
 	}
 	return f
@@ -166,25 +166,25 @@ func yearlyUnreadLossFinding(set *result.Set) finding {
 	period := set.Years.DescribePeriod()
 	mean := set.MeanOrZero(metricname.RecordsLostAcked)
 	f := finding{
-		clause: "no acknowledged record is lost " + beforeBeingRead,
-		style:  styleSuccess,
+		clause: "no acknowledged record is lost " + BeforeBeingRead,
+		style:  StyleSuccess,
 		chart:  lossByCauseChart,
 		metrics: []string{
 			metricname.RecordsLostAcked, metricname.DurabilityAcked, metricname.DurabilityAckedNines,
 			metricname.LossProbability,
 		},
-		figures: []keyFigure{
-			{label: "Lost " + beforeBeingRead, value: FormatMeanLoss(mean), note: "on average, " + period},
+		figures: []KeyFigure{
+			{Label: "Lost " + BeforeBeingRead, Value: FormatMeanLoss(mean), Note: "on average, " + period},
 		},
 	}
 	switch probability := set.MeanOrZero(metricname.LossProbability); {
 	case probability >= 0.5:
-		f.clause = recordLossKinds[0].clause("about ", mean) + " " + period + " " + beforeBeingRead
-		f.style = styleError
+		f.clause = RecordLossKinds[0].clause("about ", mean) + " " + period + " " + BeforeBeingRead
+		f.style = StyleError
 	case probability > 0:
-		f.clause = "the chance that records are lost " + beforeBeingRead + " is " + formatChance(probability) +
+		f.clause = "the chance that records are lost " + BeforeBeingRead + " is " + formatChance(probability) +
 			" " + period
-		f.style = styleWarning
+		f.style = StyleWarning
 	}
 	if nines := formatNinesOf(set, result.AckedDurability); nines != "" {
 		f.clause += " (" + nines + " nines)"
@@ -202,22 +202,22 @@ func formatNinesOf(set *result.Set, d *result.Durability) string {
 }
 
 // ninesKeyFigure returns the leading durability of a yearly result.
-func ninesKeyFigure(set *result.Set) (figure keyFigure, isKnown bool) {
+func ninesKeyFigure(set *result.Set) (figure KeyFigure, isKnown bool) {
 	d := objectives.LeadingDurability(set)
 	nines := formatNinesOf(set, d)
 	note := "of stored records"
 	if d == result.AckedDurability {
-		note = beforeBeingRead
+		note = BeforeBeingRead
 	}
-	return keyFigure{
-		label: "Durability " + set.Years.DescribePeriod(),
-		value: nines + " nines",
-		note:  note,
+	return KeyFigure{
+		Label: "Durability " + set.Years.DescribePeriod(),
+		Value: nines + " nines",
+		Note:  note,
 	}, nines != ""
 }
 
 // summarizeHumanError returns a line with the stored nines that the objectives do not judge, or nil without a fleet.
-func summarizeHumanError(set *result.Set) []summaryLine {
+func summarizeHumanError(set *result.Set) []SummaryLine {
 	effect := set.Years.HumanError
 	if effect == nil {
 		return nil
@@ -230,7 +230,7 @@ func summarizeHumanError(set *result.Set) []summaryLine {
 	if effect.IsExcluded {
 		text = " nines with the excluded human error that wipes disks"
 	}
-	return []summaryLine{{label: "Durability", text: objectives.FormatRoundedNines(m.SingleValue()) + text}}
+	return []SummaryLine{{Label: "Durability", Text: objectives.FormatRoundedNines(m.SingleValue()) + text}}
 }
 
 // leadingYearlyCauses returns the causes of the stored nines. It returns those of the lost and rejected records instead
@@ -261,7 +261,7 @@ func plotLossByCause(set *result.Set, title string, causes []result.LossByCause)
 		Columns: []plot.BarColumn{{Title: "records " + period}, {Title: "incidents " + period}},
 	}
 	for _, p := range causes {
-		if p.Records < minShownRecords || len(chart.Rows) == maxRows {
+		if p.Records < MinShownRecords || len(chart.Rows) == maxRows {
 			continue
 		}
 		chart.Rows = append(chart.Rows, plot.BarRow{Name: describeLossCause(&p)})
@@ -293,10 +293,10 @@ func describeLossCause(p *result.LossByCause) string {
 // summarizeYearlyModelResult returns the summary lines for a result of the yearly model. They give the
 // durability in nines with its confidence interval, the expected record loss, and the time for
 // which writes are unavailable.
-func summarizeYearlyModelResult(set *result.Set) []summaryLine {
+func summarizeYearlyModelResult(set *result.Set) []SummaryLine {
 	hasAckedProducers, hasAcksZeroProducers := set.ProducerAckModes()
-	var lines []summaryLine
-	add := func(label, text string) { lines = append(lines, summaryLine{label: label, text: text}) }
+	var lines []SummaryLine
+	add := func(label, text string) { lines = append(lines, SummaryLine{Label: label, Text: text}) }
 	if objectives.LeadingDurability(set) == result.StoredDurability {
 		add(
 			"Durability",
@@ -304,7 +304,7 @@ func summarizeYearlyModelResult(set *result.Set) []summaryLine {
 		)
 		lines = append(lines, summarizeHumanError(set)...)
 	}
-	add("Durability", describeNinesMetric(set, metricname.DurabilityAckedNines, beforeBeingRead)+"; "+
+	add("Durability", describeNinesMetric(set, metricname.DurabilityAckedNines, BeforeBeingRead)+"; "+
 		describeNinesMetric(set, metricname.DurabilityEndToEndNines, "end to end"))
 	if set.TruncatedAfterReading() >= 1 {
 		add("Destroyed", describeYearlyTruncation(set))
@@ -317,30 +317,30 @@ func summarizeYearlyModelResult(set *result.Set) []summaryLine {
 	return slices.Concat(lines, summarizeUncountedRecords(set), summarizeYearlyDowntime(set))
 }
 
-func summarizeYearlyDowntime(set *result.Set) (lines []summaryLine) {
+func summarizeYearlyDowntime(set *result.Set) (lines []SummaryLine) {
 	if m, found := set.Metric(metricname.ProduceAvailability); found && m.Mean < 1 {
 		interval := result.Interval{
-			Low: unavailableSeconds(set, m.CI95.High), High: unavailableSeconds(set, m.CI95.Low),
+			Low: UnavailableSeconds(set, m.CI95.High), High: UnavailableSeconds(set, m.CI95.Low),
 		}
 		text := "an average partition is unavailable for " +
-			format.RoundedQuantity(unavailableSeconds(set, m.Mean), "s") + " " + set.Years.DescribePeriod()
+			format.RoundedQuantity(UnavailableSeconds(set, m.Mean), "s") + " " + set.Years.DescribePeriod()
 		if format.RoundedQuantity(interval.Low, "s") != format.RoundedQuantity(interval.High, "s") {
 			text += " (" + format.RoundedInterval(interval.Low, interval.High, "s") + ")"
 		}
-		lines = append(lines, summaryLine{label: "Writes", text: text})
+		lines = append(lines, SummaryLine{Label: "Writes", Text: text})
 	}
 	return lines
 }
 
 // summarizeUncountedRecords returns lines on the losses and duplicates that the figures of a yearly result omit.
-func summarizeUncountedRecords(set *result.Set) (lines []summaryLine) {
+func summarizeUncountedRecords(set *result.Set) (lines []SummaryLine) {
 	if _, hasAcksZeroProducers := set.ProducerAckModes(); hasAcksZeroProducers {
-		lines = append(lines, summaryLine{"Not counted", acksZeroNote, styleWarning})
+		lines = append(lines, SummaryLine{Label: "Not counted", Text: acksZeroNote, Style: StyleWarning})
 	}
 	if groups := set.Years.UncountedDuplicates; len(groups) > 0 {
 		text := "the duplicates of " + format.List(groups) +
 			", because the yearly model does not follow exactly-once transactions"
-		lines = append(lines, summaryLine{"Not counted", text, styleWarning})
+		lines = append(lines, SummaryLine{Label: "Not counted", Text: text, Style: StyleWarning})
 	}
 	return lines
 }
@@ -351,11 +351,11 @@ func describeNinesMetric(set *result.Set, name, qualifier string) string {
 	if !found || math.IsNaN(m.Mean) {
 		return "no loss " + qualifier
 	}
-	return objectives.FormatNines(m.Mean, m.Bound) + " nines " + qualifier + ninesIntervalSuffix(m.CI95, m.Bound)
+	return objectives.FormatNines(m.Mean, m.Bound) + " nines " + qualifier + NinesIntervalSuffix(m.CI95, m.Bound)
 }
 
-// ninesIntervalSuffix returns an interval in parentheses after a space, or "" if it adds nothing to the figure.
-func ninesIntervalSuffix(ci result.Interval, isLowerBound bool) string {
+// NinesIntervalSuffix returns an interval in parentheses after a space, or "" if it adds nothing to the figure.
+func NinesIntervalSuffix(ci result.Interval, isLowerBound bool) string {
 	interval := objectives.FormatNinesInterval(ci)
 	if isLowerBound || interval == "" ||
 		objectives.FormatNines(ci.Low, false) == objectives.FormatNines(ci.High, false) {
@@ -374,12 +374,12 @@ func describeTypicalYearlyLoss(set *result.Set) string {
 		return ""
 	}
 	period := set.Years.DescribePeriod()
-	const chance = "the chance that records are lost " + beforeBeingRead + " is "
+	const chance = "the chance that records are lost " + BeforeBeingRead + " is "
 	switch {
 	case p.Mean == 0 && p.CI95.High > 0:
 		return chance + "below " + format.Probability(max(minShownChance, p.CI95.High)) + " " + period
 	case p.Mean == 0:
-		return "no acknowledged records " + beforeBeingRead
+		return "no acknowledged records " + BeforeBeingRead
 	case p.Mean < 0.5 && m.Mean < 1:
 		return chance + formatChance(p.Mean) + " " + period
 	case p.Mean < 0.5:
@@ -388,7 +388,7 @@ func describeTypicalYearlyLoss(set *result.Set) string {
 	}
 	values := result.DropNaN(m.PerRunValues("value"))
 	return fmt.Sprintf("typically %s %s %s, with a 5 %% chance of more than %s",
-		formatAckedRecords(stats.Median(values)), period, beforeBeingRead,
+		formatAckedRecords(stats.Median(values)), period, BeforeBeingRead,
 		format.ApproximateQuantity(stats.Quantile(values, 0.95), "records"))
 }
 
@@ -429,13 +429,13 @@ func describeDurabilitySeenByProducers(set *result.Set) string {
 
 // yearlyModelTables returns the tables for a result of the yearly model: loss by cause, and sensitivity to
 // the assumptions.
-func yearlyModelTables(set *result.Set) []*table {
+func yearlyModelTables(set *result.Set) []*Table {
 	y := set.Years
 	hasAckedProducers, hasAcksZeroProducers := set.ProducerAckModes()
 	if y == nil || (hasAcksZeroProducers && !hasAckedProducers) {
 		return nil
 	}
-	tables := []*table{lossByCauseTable("loss by cause", y.Parts), sensitivityTable(y)}
+	tables := []*Table{lossByCauseTable("loss by cause", y.Parts), sensitivityTable(y)}
 	if len(y.Truncations) > 0 {
 		tables = slices.Insert(tables, 0, lossByCauseTable("destroyed records by cause", y.Truncations))
 	}
@@ -450,11 +450,11 @@ func sumLosses(causes []result.LossByCause) (records float64) {
 }
 
 // lossByCauseTable omits the causes whose loss is negligible both in records and as a share.
-func lossByCauseTable(title string, causes []result.LossByCause) *table {
+func lossByCauseTable(title string, causes []result.LossByCause) *Table {
 	const minShare = 0.01
-	t := &table{
-		title:   title,
-		headers: []columnHeader{{"incidents", 1}, {"records lost", 0}, {"95 % interval", 2}, {"share", 0}},
+	t := &Table{
+		Title:   title,
+		Headers: []ColumnHeader{{"incidents", 1}, {"records lost", 0}, {"95 % interval", 2}, {"share", 0}},
 	}
 	total := sumLosses(causes)
 	for i := range causes {
@@ -462,35 +462,35 @@ func lossByCauseTable(title string, causes []result.LossByCause) *table {
 		lost := format.RoundedQuantity(p.Records, "records")
 		interval := format.RoundedInterval(p.CI95.Low, p.CI95.High, "records")
 		switch {
-		case p.CI95.High < minShownRecords && p.Records < minShare*total:
+		case p.CI95.High < MinShownRecords && p.Records < minShare*total:
 			continue
-		case p.Records < minShownRecords:
-			lost = "< " + format.RoundedQuantity(max(minShownRecords, p.CI95.High), "records")
+		case p.Records < MinShownRecords:
+			lost = "< " + format.RoundedQuantity(max(MinShownRecords, p.CI95.High), "records")
 			interval = ""
 		}
-		t.rows = append(t.rows, tableRow{
-			name:  describeLossCause(p),
-			cells: []string{formatFrequency(p.Often), lost, interval, formatShareOfLoss(p.Records, total)},
+		t.Rows = append(t.Rows, TableRow{
+			Name:  describeLossCause(p),
+			Cells: []string{formatFrequency(p.Often), lost, interval, formatShareOfLoss(p.Records, total)},
 		})
 	}
 	return t
 }
 
-func sensitivityTable(y *result.YearlyResult) *table {
-	t := &table{
-		title: "sensitivity, " + y.DescribePeriod(),
-		headers: []columnHeader{
-			{"nines " + beforeBeingRead, 0},
+func sensitivityTable(y *result.YearlyResult) *Table {
+	t := &Table{
+		Title: "sensitivity, " + y.DescribePeriod(),
+		Headers: []ColumnHeader{
+			{"nines " + BeforeBeingRead, 0},
 			{"end-to-end nines", 0},
 			{"chance of unread loss", 2},
 		},
-		hasTwoLineHeaders: true,
+		HasTwoLineHeaders: true,
 	}
 	hasStored := len(y.Cases) > 0 && y.Cases[0].Stored != nil
 	if hasStored {
-		t.headers = slices.Insert(t.headers, 0, columnHeader{"stored nines", 0})
+		t.Headers = slices.Insert(t.Headers, 0, ColumnHeader{"stored nines", 0})
 	}
-	t.headers = slices.Insert(t.headers, 1, columnHeader{"95 % interval", 1})
+	t.Headers = slices.Insert(t.Headers, 1, ColumnHeader{"95 % interval", 1})
 	for i := range y.Cases {
 		c := &y.Cases[i]
 		leading := cmp.Or(c.Stored, &c.Acked)
@@ -499,7 +499,7 @@ func sensitivityTable(y *result.YearlyResult) *table {
 			cells = append(cells, formatNinesEstimate(&c.Acked))
 		}
 		cells = append(cells, formatNinesEstimate(&c.EndToEnd), formatChance(c.AnyLoss))
-		t.rows = append(t.rows, tableRow{name: c.Name, cells: cells})
+		t.Rows = append(t.Rows, TableRow{Name: c.Name, Cells: cells})
 	}
 	return t
 }
@@ -524,19 +524,19 @@ func formatShareOfLoss(part, total float64) string {
 	return format.ApproximateQuantity(part/total, "ratio")
 }
 
-func yearlyModelSection(set *result.Set) section {
-	s := section{id: "years", title: "Causes and sensitivity"}
+func yearlyModelSection(set *result.Set) Section {
+	s := Section{ID: "years", Title: "Causes and sensitivity"}
 	for _, t := range yearlyModelTables(set) {
-		s.blocks = append(s.blocks, t)
+		s.Blocks = append(s.Blocks, t)
 	}
 	return s
 }
 
 // rateEffectSection shows which failure rate decides the nines of a result, or of the year beside it.
-func rateEffectSection(set *result.Set) section {
-	s := section{id: "rates", title: "Which assumption decides the nines", visibility: inPagesOnly, isCollapsed: true}
+func rateEffectSection(set *result.Set) Section {
+	s := Section{ID: "rates", Title: "Which assumption decides the nines", Visibility: InPagesOnly, IsCollapsed: true}
 	if y := set.YearlyBreakdown(); y != nil && len(rateEffectCharts(set)) > 0 {
-		s.blocks = []block{chartGrid{build: func() []*plot.Figure { return rateEffectCharts(set) }}}
+		s.Blocks = []Block{ChartGrid{Build: func() []*plot.Figure { return rateEffectCharts(set) }}}
 	}
 	return s
 }

@@ -33,7 +33,7 @@ func TestYearlyVerdictStatesWhatIsLeftOut(t *testing.T) {
 	}}
 	v := resultVerdict(set, yearlyFindings(set))
 	golden.NewMessages(t).Check(t, "disks only",
-		v.headline+"\n"+v.details+"\n"+labelledLines(summarizeYearlyModelResult(set)))
+		v.Headline+"\n"+v.Details+"\n"+labelledLines(summarizeYearlyModelResult(set)))
 }
 
 func TestNinesBesideFailoverStateWhatTheyLeaveOut(t *testing.T) {
@@ -161,9 +161,9 @@ func TestYearLeadsWithStoredNines(t *testing.T) {
 	}
 }
 
-func labelledLines(lines []summaryLine) (text string) {
+func labelledLines(lines []SummaryLine) (text string) {
 	for _, s := range lines {
-		text += s.label + ": " + s.text + "\n"
+		text += s.Label + ": " + s.Text + "\n"
 	}
 	return text
 }

@@ -97,7 +97,7 @@ func (s *Server) run(ctx context.Context, spec *scenario.Spec, previous []string
 	comparison, earlier := s.compareWithPrevious(ctx, stored.set, previous)
 	s.cache.add(stored)
 	out.send(event{Result: &resultView{id, earlier.id, render.SummaryHTML(stored.set, earlier.set), stored.set.Replay}})
-	out.send(event{Details: render.DetailsHTML(stored.set, comparison)})
+	out.send(event{Details: render.DetailsHTML(stored.set, render.PreviousRunSection(comparison))})
 	if failure != nil {
 		return failure
 	}
@@ -111,7 +111,7 @@ func (s *Server) run(ctx context.Context, spec *scenario.Spec, previous []string
 		stored = storedResult{id, explained.Set, true}
 		s.cache.add(stored)
 		if stored.set.Cause != nil || len(stored.set.Waits) > 0 {
-			out.send(event{Details: render.DetailsHTML(stored.set, comparison)})
+			out.send(event{Details: render.DetailsHTML(stored.set, render.PreviousRunSection(comparison))})
 		}
 	}
 	out.send(event{Done: &doneView{render.SummaryHTML(stored.set, earlier.set), suggestedFix(stored.set)}})
