@@ -9,15 +9,16 @@ import (
 	"sync"
 	"time"
 
+	"github.com/kafkasim/kafkasim"
 	"github.com/spf13/cobra"
 
-	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/budget"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/audit"
+	"github.com/kafkasim/kafkasim/reports/audit/auditpage"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
@@ -168,7 +169,7 @@ func (s *session) printUnsimulatedAudit(ctx context.Context, in *auditInput) {
 	report.MarkInterrupted()
 	_ = s.writeFormats(formatPaths{}, nil, formatWriters{ // The session reports an error of stdout.
 		writeTable: func(w io.Writer, options render.TerminalOptions) error {
-			return render.WriteAudit(w, in.paths.inReport(report), options)
+			return auditpage.WriteAudit(w, in.paths.inReport(report), options)
 		},
 	})
 }
@@ -198,9 +199,9 @@ func (s *session) createAuditOutputs(o *auditOptions) (map[string]*outputFile, e
 func (s *session) writeAudit(r *audit.Report, o *auditOptions, outputs map[string]*outputFile) error {
 	err := s.writeFormats(o.formats, outputs, formatWriters{
 		writeJSON:     func(w io.Writer) error { return writeIndentedJSON(w, r) },
-		writeMarkdown: func(w io.Writer) error { return render.WriteAuditMarkdown(w, r) },
+		writeMarkdown: func(w io.Writer) error { return auditpage.WriteAuditMarkdown(w, r) },
 		writeTable: func(w io.Writer, options render.TerminalOptions) error {
-			return render.WriteAudit(w, r, options)
+			return auditpage.WriteAudit(w, r, options)
 		},
 	})
 	if s.isInGitHubActions() {
@@ -208,12 +209,13 @@ func (s *session) writeAudit(r *audit.Report, o *auditOptions, outputs map[strin
 		if o.formats.jsonPath == "-" || o.formats.markdownPath == "-" { // GitHub also reads commands from stderr.
 			log = s.stderr
 		}
-		err = errors.Join(err, render.WriteAuditAnnotations(verbatimWriter{log}, r))
+		err = errors.Join(err, auditpage.WriteAuditAnnotations(verbatimWriter{log}, r))
 	}
 	err = errors.Join(err, outputs[o.sarifPath].commitWith(func(w io.Writer) error {
-		return render.WriteAuditSARIF(w, r)
+		return auditpage.WriteAuditSARIF(w, r)
 	}))
-	return errors.Join(err, o.report.write(s, o.quiet, func(w io.Writer) error { return render.WriteAuditHTML(w, r) }))
+	return errors.Join(err,
+		o.report.write(s, o.quiet, func(w io.Writer) error { return auditpage.WriteAuditHTML(w, r) }))
 }
 
 // auditSimulator returns a simulator that shows each step on a terminal, and otherwise prints each new

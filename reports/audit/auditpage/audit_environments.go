@@ -1,4 +1,4 @@
-package render
+package auditpage
 
 import (
 	"fmt"
@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/reports/audit"
+	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -69,8 +70,8 @@ func splitGroups(r *audit.Report) (shown, others []audit.Group) {
 }
 
 // environmentLines lists what the audit found and what it could not read.
-func environmentLines(r *audit.Report, otherFindings []audit.Group) (lines SummaryList) {
-	add := func(label, text string) { lines = append(lines, SummaryLine{Label: label, Text: text}) }
+func environmentLines(r *audit.Report, otherFindings []audit.Group) (lines render.SummaryList) {
+	add := func(label, text string) { lines = append(lines, render.SummaryLine{Label: label, Text: text}) }
 	list := func(names []string) string { return format.CommaList(names, maxListedItems, maxListedItems-1) }
 	var more, staging, development, unread []string
 	for i, e := range r.Environments {
@@ -104,7 +105,7 @@ func environmentLines(r *audit.Report, otherFindings []audit.Group) (lines Summa
 	if len(unread) > 0 {
 		text := format.CommaList(unread, maxDescribedEnvironments, maxDescribedEnvironments-1) +
 			" (wholly or in part; --full gives the reasons)"
-		lines = append(lines, SummaryLine{Label: "Not read", Text: text, Style: StyleWarning})
+		lines = append(lines, render.SummaryLine{Label: "Not read", Text: text, Style: render.StyleWarning})
 	}
 	return lines
 }
@@ -130,14 +131,15 @@ func describeOtherFindings(count int) string {
 	return " (--full lists " + format.Count(count, "finding") + ")"
 }
 
-func otherFindingsSection(groups []audit.Group) Section {
+func otherFindingsSection(groups []audit.Group) render.Section {
 	var lines []string
 	for _, g := range groups {
 		names := format.CommaList(g.Environments, maxDescribedEnvironments, maxDescribedEnvironments-1)
 		lines = append(lines, fmt.Sprintf("[%s] %s (%s).", names, g.Title, g.Findings[0].Location()))
 	}
-	return Section{
-		ID: "other-findings", Title: "Findings outside production", IsCollapsed: true, Visibility: InFullOutputAndPages,
-		Blocks: []Block{Bullets(StyleNormal, lines...)},
+	return render.Section{
+		ID: "other-findings", Title: "Findings outside production", IsCollapsed: true,
+		Visibility: render.InFullOutputAndPages,
+		Blocks:     []render.Block{render.Bullets(render.StyleNormal, lines...)},
 	}
 }

@@ -1,4 +1,4 @@
-package render
+package auditpage
 
 import (
 	"fmt"
@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/reports/audit"
+	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -17,12 +18,12 @@ func WriteAuditAnnotations(w io.Writer, r *audit.Report) error {
 	for _, f := range productionFindings(r) {
 		level := map[audit.Severity]string{audit.Critical: "error", audit.Warning: "warning"}[f.Severity]
 		if at := f.Location(); level != "" {
-			out.WriteString(WorkflowCommand(level, at.File, at.Line, "kafkasim: "+f.Rule,
+			out.WriteString(render.WorkflowCommand(level, at.File, at.Line, "kafkasim: "+f.Rule,
 				describeFinding(f)+"\n"+audit.HelpURL(f.Rule)))
 		}
 	}
 	if len(r.Undecided) > 0 { // The action does not fail on an inconclusive audit, so it must show why.
-		out.WriteString(WorkflowCommand("warning", "", 0, "kafkasim: "+undecidedTitle,
+		out.WriteString(render.WorkflowCommand("warning", "", 0, "kafkasim: "+undecidedTitle,
 			strings.Join(shorten(r.Undecided, moreWithFull), "\n")))
 	}
 	if _, err := io.WriteString(w, out.String()); err != nil {
@@ -43,7 +44,7 @@ func productionFindings(r *audit.Report) (all []*audit.Finding) {
 
 // describeFinding returns a finding as one paragraph.
 func describeFinding(f *audit.Finding) string {
-	text := f.Title + "." + PrefixIfAny(" ", f.Evidence) + PrefixIfAny(" Fix: ", f.Fix)
+	text := f.Title + "." + render.PrefixIfAny(" ", f.Evidence) + render.PrefixIfAny(" Fix: ", f.Fix)
 	if len(f.AlsoChange) > 0 {
 		text += " Also change " + format.List(f.AlsoChange) + "."
 	}

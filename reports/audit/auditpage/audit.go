@@ -1,4 +1,4 @@
-package render
+package auditpage
 
 import (
 	"cmp"
@@ -9,15 +9,17 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/reports/audit"
+	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // WriteAudit writes the result of `kafkasim audit` as text.
-func WriteAudit(w io.Writer, r *audit.Report, options TerminalOptions) error {
+func WriteAudit(w io.Writer, r *audit.Report, options render.TerminalOptions) error {
 	options.Footer = "Add --full to see all findings in detail, the assumptions and the notes."
 	d := auditReport(r)
 	if len(r.Findings) > 0 {
-		d.Sections = append(d.Sections, Section{Blocks: []Block{Paragraph{Text: "Rules: " + audit.RulesURL}}})
+		d.Sections = append(d.Sections,
+			render.Section{Blocks: []render.Block{render.Paragraph{Text: "Rules: " + audit.RulesURL}}})
 	}
 	return d.WriteTerminal(w, options)
 }
@@ -38,15 +40,15 @@ const (
 
 // auditReport returns the document of an audit. The short terminal output has only what needs an action or follows from
 // the user's input. The rest is in the full output and the pages.
-func auditReport(r *audit.Report) *Document {
+func auditReport(r *audit.Report) *render.Document {
 	groups, others := splitGroups(r)
-	d := &Document{
+	d := &render.Document{
 		Title:    "Kafka audit",
 		Verdict:  auditVerdict(r, groups),
 		Metadata: []string{"simulated", "kafkasim " + r.Version},
 		HasPaths: true,
 	}
-	d.KeyFigures = []KeyFigure{
+	d.KeyFigures = []render.KeyFigure{
 		{Label: "Critical findings", Value: strconv.Itoa(countBySeverity(groups, audit.Critical))},
 		{
 			Label: "Warnings",
@@ -55,42 +57,52 @@ func auditReport(r *audit.Report) *Document {
 		},
 		{Label: "Unknown settings", Value: strconv.Itoa(len(r.Undecided)), Note: "that could hide a finding"},
 	}
-	d.Lead = []Block{environmentLines(r, others)}
+	d.Lead = []render.Block{environmentLines(r, others)}
 	isMinor := func(g audit.Group) bool {
 		return g.IsProduction && (g.Findings[0].Severity == audit.Info || isLibraryDefault(g))
 	}
 	var minor []audit.Group
 	for i, g := range groups {
-		shown := InTerminalOnly
+		shown := render.InTerminalOnly
 		if isMinor(g) {
-			shown = InFullTerminalOnly
+			shown = render.InFullTerminalOnly
 			minor = append(minor, g)
 		}
-		d.Sections = append(d.Sections, Section{Visibility: shown, Blocks: []Block{findingLines(r, g, false)}},
-			Section{
+		d.Sections = append(d.Sections,
+			render.Section{Visibility: shown, Blocks: []render.Block{findingLines(r, g, false)}},
+			render.Section{
 				ID:         "finding-" + strconv.Itoa(i+1),
 				Title:      g.Title,
-				Visibility: InPagesOnly,
-				Blocks:     []Block{findingLines(r, g, true)},
+				Visibility: render.InPagesOnly,
+				Blocks:     []render.Block{findingLines(r, g, true)},
 			})
 	}
 	d.Sections = slices.Concat(d.Sections,
-		listSections("undecided", undecidedTitle, StyleWarning, r.Undecided, r.Undecided),
-		[]Section{{Title: "Minor findings", Visibility: InShortOutputOnly, Blocks: []Block{minorFindingLines(minor)}}},
-		listSections("accepted", "Accepted", StyleNormal, describeAccepted(r), describeAccepted(r)),
-		[]Section{otherFindingsSection(others)}, failureSections(r), auditCostSections(r),
-		listSections("assumptions", "Assumptions", StyleNormal, nil, r.Assumptions),
-		listSections("notes", "Notes", StyleNormal, r.ActionNotes, r.Notes),
+		listSections("undecided", undecidedTitle, render.StyleWarning, r.Undecided, r.Undecided),
+		[]render.Section{{
+			Title: "Minor findings", Visibility: render.InShortOutputOnly,
+			Blocks: []render.Block{minorFindingLines(minor)},
+		}},
+		listSections("accepted", "Accepted", render.StyleNormal, describeAccepted(r), describeAccepted(r)),
+		[]render.Section{otherFindingsSection(others)}, failureSections(r), auditCostSections(r),
+		listSections("assumptions", "Assumptions", render.StyleNormal, nil, r.Assumptions),
+		listSections("notes", "Notes", render.StyleNormal, r.ActionNotes, r.Notes),
 	)
 	d.Sections[len(d.Sections)-1].IsCollapsed = true
 	return d
 }
 
 // listSections returns the sections of a list for the short output, and for the others.
-func listSections(id, title string, s Style, brief, all []string) []Section {
-	return []Section{
-		{Title: title, Visibility: InShortOutputOnly, Blocks: []Block{Bullets(s, shorten(brief, moreWithFull)...)}},
-		{ID: id, Title: title, Visibility: InFullOutputAndPages, Blocks: []Block{Bullets(s, all...)}},
+func listSections(id, title string, s render.Style, brief, all []string) []render.Section {
+	return []render.Section{
+		{
+			Title: title, Visibility: render.InShortOutputOnly,
+			Blocks: []render.Block{render.Bullets(s, shorten(brief, moreWithFull)...)},
+		},
+		{
+			ID: id, Title: title, Visibility: render.InFullOutputAndPages,
+			Blocks: []render.Block{render.Bullets(s, all...)},
+		},
 	}
 }
 
@@ -98,25 +110,27 @@ func briefOutcomes(r *audit.Report) []audit.Outcome {
 	return slices.DeleteFunc(slices.Clone(r.Failures), func(o audit.Outcome) bool { return !o.IsBrief })
 }
 
-func failureSections(r *audit.Report) []Section {
+func failureSections(r *audit.Report) []render.Section {
 	title := "Ordinary failures" + inFirstEnvironment(r)
 	brief := briefOutcomes(r)
-	return []Section{
+	return []render.Section{
 		{
 			Title:      title,
-			Visibility: InShortOutputOnly,
-			Blocks:     []Block{failureTable(brief, len(brief) > 0 && brief[0].IsLagKnown), failureAlerts(brief)},
+			Visibility: render.InShortOutputOnly,
+			Blocks: []render.Block{
+				failureTable(brief, len(brief) > 0 && brief[0].IsLagKnown), failureAlerts(brief),
+			},
 		},
 		{
 			ID:         "failures",
 			Title:      title,
-			Visibility: InFullOutputAndPages,
-			Blocks:     []Block{failureTable(r.Failures, true), failureAlerts(r.Failures)},
+			Visibility: render.InFullOutputAndPages,
+			Blocks:     []render.Block{failureTable(r.Failures, true), failureAlerts(r.Failures)},
 		},
 	}
 }
 
-func auditCostSections(r *audit.Report) []Section {
+func auditCostSections(r *audit.Report) []render.Section {
 	c := r.Cost
 	if c == nil {
 		return nil
@@ -126,7 +140,8 @@ func auditCostSections(r *audit.Report) []Section {
 	if len(r.Environments) > 0 && slices.Contains(r.Environments[0].Undefined, "cluster") {
 		brief = nil
 	}
-	return listSections("cost", "Cost"+inFirstEnvironment(r)+" (calculated, not simulated)", StyleNormal, brief, all)
+	return listSections("cost", "Cost"+inFirstEnvironment(r)+" (calculated, not simulated)", render.StyleNormal, brief,
+		all)
 }
 
 func isLibraryDefault(g audit.Group) bool {
@@ -134,10 +149,10 @@ func isLibraryDefault(g audit.Group) bool {
 }
 
 // minorFindingLines gives each finding one line. The warnings about the same default of libraries share a line.
-func minorFindingLines(groups []audit.Group) (lines SummaryList) {
+func minorFindingLines(groups []audit.Group) (lines render.SummaryList) {
 	var locations [][]string
 	for _, g := range groups {
-		line := SummaryLine{Label: g.Findings[0].Rule, Text: g.Title}
+		line := render.SummaryLine{Label: g.Findings[0].Rule, Text: g.Title}
 		if isLibraryDefault(g) {
 			line.Text = "By default, " + g.Findings[0].DefaultEffect
 		}
@@ -211,7 +226,7 @@ func describeCriticalCount(groups []audit.Group) string {
 	return format.Count(count, "critical finding")
 }
 
-func auditVerdict(r *audit.Report, groups []audit.Group) Verdict {
+func auditVerdict(r *audit.Report, groups []audit.Group) render.Verdict {
 	count := func(s audit.Severity) int { return countBySeverity(groups, s) }
 	details := ""
 	if n := count(audit.Warning); n > 0 {
@@ -219,36 +234,38 @@ func auditVerdict(r *audit.Report, groups []audit.Group) Verdict {
 	}
 	switch {
 	case count(audit.Critical) > 0:
-		return Verdict{
+		return render.Verdict{
 			Headline: describeCritical(r) + ": " + describeCriticalCount(groups) + ".",
 			Details:  details,
-			Style:    StyleError,
+			Style:    render.StyleError,
 		}
 	case hasNoProduction(r):
-		return Verdict{
-			Headline: "The audit is inconclusive: the files define no production environment.", Style: StyleWarning,
+		return render.Verdict{
+			Headline: "The audit is inconclusive: the files define no production environment.",
+			Style:    render.StyleWarning,
 		}
 	case len(r.Undecided) > 0 && r.Checked == "":
-		return Verdict{
+		return render.Verdict{
 			Headline: "The audit is inconclusive: no cluster, topic or client of production was read.",
 			Details:  details,
-			Style:    StyleWarning,
+			Style:    render.StyleWarning,
 		}
 	case len(r.Undecided) > 0:
-		return Verdict{
+		return render.Verdict{
 			Headline: "The audit is inconclusive: there is no critical finding, but some settings are unknown.",
 			Details:  details,
-			Style:    StyleWarning,
+			Style:    render.StyleWarning,
 		}
 	case slices.ContainsFunc(r.Accepted, func(a audit.AcceptedFinding) bool { return a.Severity == audit.Critical }):
-		return Verdict{
-			Headline: "There is no critical finding besides the accepted ones.", Details: details, Style: StyleSuccess,
+		return render.Verdict{
+			Headline: "There is no critical finding besides the accepted ones.", Details: details,
+			Style: render.StyleSuccess,
 		}
 	case slices.ContainsFunc(r.Findings, func(f audit.Finding) bool { return f.Rule == audit.DiskSpaceRule }):
-		return Verdict{
+		return render.Verdict{
 			Headline: "The disks may fill up at this traffic, which would stop the brokers.",
 			Details:  "There is no critical finding.",
-			Style:    StyleWarning,
+			Style:    render.StyleWarning,
 		}
 	}
 	passed := "No critical finding in " + r.Checked
@@ -257,8 +274,8 @@ func auditVerdict(r *audit.Report, groups []audit.Group) Verdict {
 		return f.Rule == audit.SocketTimeoutRule && f.Severity == audit.Warning
 	}) {
 		// That finding reports the stall.
-		return Verdict{
-			Headline: passed + ".", Details: details, Style: StyleSuccess,
+		return render.Verdict{
+			Headline: passed + ".", Details: details, Style: render.StyleSuccess,
 		}
 	}
 	// A failover takes at most a request timeout (30 s) and a broker session timeout (9 s), by default.
@@ -273,20 +290,24 @@ func auditVerdict(r *audit.Report, groups []audit.Group) Verdict {
 			format.ApproximateQuantity(longest.StallSeconds, "s") + " (" + longest.Failure + ")."
 		const hint = "To find the cause, save the scenario with --write, " +
 			"and run `kafkasim check FILE --faults standard`."
-		return Verdict{Headline: headline, Details: hint + PrefixIfAny(" ", details), Style: StyleWarning}
+		return render.Verdict{
+			Headline: headline, Details: hint + render.PrefixIfAny(" ", details), Style: render.StyleWarning,
+		}
 	}
-	return Verdict{
+	return render.Verdict{
 		Headline: passed + ".",
 		Details:  details,
-		Style:    StyleSuccess,
+		Style:    render.StyleSuccess,
 	}
 }
 
 // findingLines describes a finding. The terminal has each location on a line of its own, and a page has them in one.
-func findingLines(r *audit.Report, g audit.Group, isForPage bool) SummaryList {
+func findingLines(r *audit.Report, g audit.Group, isForPage bool) render.SummaryList {
 	first := g.Findings[0]
-	titleStyle := map[audit.Severity]Style{audit.Critical: StyleError, audit.Warning: StyleWarning}[first.Severity]
-	lines := SummaryList{{Label: format.Capitalize(string(first.Severity)), Text: g.Title, Style: titleStyle}}
+	titleStyle := map[audit.Severity]render.Style{
+		audit.Critical: render.StyleError, audit.Warning: render.StyleWarning,
+	}[first.Severity]
+	lines := render.SummaryList{{Label: format.Capitalize(string(first.Severity)), Text: g.Title, Style: titleStyle}}
 	if isForPage { // The heading has the title.
 		lines[0].Label, lines[0].Text = "Severity", lines[0].Label
 	}
@@ -295,7 +316,7 @@ func findingLines(r *audit.Report, g audit.Group, isForPage bool) SummaryList {
 			texts = []string{strings.Join(texts, ", ")}
 		}
 		for _, text := range texts {
-			lines = append(lines, SummaryLine{Label: label, Text: text})
+			lines = append(lines, render.SummaryLine{Label: label, Text: text})
 		}
 	}
 	var commands []string
@@ -305,7 +326,7 @@ func findingLines(r *audit.Report, g audit.Group, isForPage bool) SummaryList {
 	if hasSeveralEnvironments(r) {
 		add("In", format.CommaList(g.Environments, maxListedItems, maxListedItems-1))
 	}
-	add(LocationLabel, shorten(locationsOf(g), "and %d more")...)
+	add(render.LocationLabel, shorten(locationsOf(g), "and %d more")...)
 	if first.Evidence != "" {
 		add("Evidence", first.Evidence)
 	}
@@ -317,21 +338,21 @@ func findingLines(r *audit.Report, g audit.Group, isForPage bool) SummaryList {
 	}
 	add("Also fix", first.AlsoChange...)
 	for _, command := range shorten(commands, "# and %d more, which --json lists") {
-		lines = append(lines, SummaryLine{Label: SuggestedFlagLabel, Text: command})
+		lines = append(lines, render.SummaryLine{Label: render.SuggestedFlagLabel, Text: command})
 	}
-	return append(lines, SummaryLine{Label: "Rule", Text: first.Rule, URL: audit.HelpURL(first.Rule)})
+	return append(lines, render.SummaryLine{Label: "Rule", Text: first.Rule, URL: audit.HelpURL(first.Rule)})
 }
 
-func failureTable(outcomes []audit.Outcome, showsLag bool) *Table {
-	t := &Table{
+func failureTable(outcomes []audit.Outcome, showsLag bool) *render.Table {
+	t := &render.Table{
 		Title:   "failure",
-		Headers: []ColumnHeader{{Text: "lost"}, {Text: "failed sends", DropPriority: 1}, {Text: "write stall"}},
+		Headers: []render.ColumnHeader{{Text: "lost"}, {Text: "failed sends", DropPriority: 1}, {Text: "write stall"}},
 	}
 	if showsLag {
-		t.Headers = append(t.Headers, ColumnHeader{Text: "lag", DropPriority: 2})
+		t.Headers = append(t.Headers, render.ColumnHeader{Text: "lag", DropPriority: 2})
 	}
 	for _, o := range outcomes {
-		t.Rows = append(t.Rows, TableRow{Name: o.Failure, Cells: []string{
+		t.Rows = append(t.Rows, render.TableRow{Name: o.Failure, Cells: []string{
 			format.ApproximateQuantity(o.LostRecords, "records"), format.ApproximateQuantity(o.FailedSends, "records"),
 			format.ApproximateQuantity(o.StallSeconds, "s"), format.ApproximateQuantity(o.LagSeconds, "s"),
 		}[:len(t.Headers)]})
@@ -340,10 +361,10 @@ func failureTable(outcomes []audit.Outcome, showsLag bool) *Table {
 }
 
 // failureAlerts lists the user's alerts that fire in each failure.
-func failureAlerts(outcomes []audit.Outcome) (list BulletList) {
+func failureAlerts(outcomes []audit.Outcome) (list render.BulletList) {
 	for _, o := range outcomes {
 		if o.HasRules {
-			list = append(list, Bullet{
+			list = append(list, render.Bullet{
 				Text: format.Capitalize(o.Failure) + ". Alerts that fire: " +
 					cmp.Or(strings.Join(o.Alerts, ", "), "none"),
 			})

@@ -1,4 +1,4 @@
-package render
+package auditpage
 
 import (
 	"encoding/json"
