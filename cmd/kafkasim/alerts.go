@@ -124,12 +124,12 @@ func (s *session) runAlerts(ctx context.Context, names []string, o *alertsOption
 	case o.jsonPath == "-":
 		return writeJSON(s.stdout)
 	case o.shouldEvaluateRules:
-		err = render.WriteAlertQuality(s.stdout, q, s.terminalOptions())
+		err = drill.WriteAlertQuality(s.stdout, q, s.terminalOptions())
 	case o.quiet:
 		_, err = io.WriteString(s.stdout, text)
 	default:
 		_, err = io.WriteString(s.stdout, text)
-		err = errors.Join(err, render.WriteAlertQuality(s.stderr, q, render.TerminalOptions{Width: s.outputWidth()}))
+		err = errors.Join(err, drill.WriteAlertQuality(s.stderr, q, render.TerminalOptions{Width: s.outputWidth()}))
 	}
 	return errors.Join(err, file.commitWith(writeJSON))
 }

@@ -10,7 +10,6 @@ import (
 
 	"github.com/kafkasim/kafkasim/reports/alerts"
 	"github.com/kafkasim/kafkasim/reports/alerts/quality"
-	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -36,7 +35,7 @@ func (d *Drill) GenerateRules(ctx context.Context) (string, *quality.Quality, er
 	q.Limitations = append(q.Limitations, d.describeLimitations(all, q)...)
 	head := []string{
 		yamlComment("Alert rules for " + q.Scenario + ", with thresholds fitted by kafkasim. In the simulation, " +
-			render.SummarizeAlertQuality(q)),
+			SummarizeAlertQuality(q)),
 	}
 	for _, sentence := range q.Limitations {
 		head = append(head, yamlComment("Limitation: "+sentence+"."))

@@ -1,4 +1,4 @@
-package render
+package drill
 
 import (
 	"fmt"
@@ -8,15 +8,17 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/alerts/quality"
+	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // WriteAlertQuality writes an assessment of alert rules as text: the verdict, the problems of the
 // rules, a list of failures, and a table of detection times by rule and failure. It fails only if
 // writing to w fails.
-func WriteAlertQuality(w io.Writer, q *quality.Quality, options TerminalOptions) error {
-	d := &Document{
-		Title: q.Scenario, Verdict: Verdict{Headline: format.Capitalize(SummarizeAlertQuality(q)), Style: StyleSuccess},
+func WriteAlertQuality(w io.Writer, q *quality.Quality, options render.TerminalOptions) error {
+	d := &render.Document{
+		Title:   q.Scenario,
+		Verdict: render.Verdict{Headline: format.Capitalize(SummarizeAlertQuality(q)), Style: render.StyleSuccess},
 	}
 	var undetected []string
 	for i := range q.Failures {
@@ -26,29 +28,29 @@ func WriteAlertQuality(w io.Writer, q *quality.Quality, options TerminalOptions)
 	}
 	if len(undetected) > 0 {
 		d.Verdict.Details = "Not detected in time: " + strings.Join(undetected, "; ") + "."
-		d.Verdict.Style = StyleError
+		d.Verdict.Style = render.StyleError
 	} else if q.FalseAlarmsPerMonth() > 0 {
-		d.Verdict.Style = StyleWarning
+		d.Verdict.Style = render.StyleWarning
 	}
-	d.Sections = []Section{
+	d.Sections = []render.Section{
 		{Title: "Failures", Blocks: simulatedFailureBlocks(q)},
 		{Title: "Time to detect, in min:s", Blocks: detectionMatrixBlocks(q)},
-		{Title: "Details", Blocks: []Block{summarizeAlertRules(q, options.ShowAllTables)}},
+		{Title: "Details", Blocks: []render.Block{summarizeAlertRules(q, options.ShowAllTables)}},
 	}
 	return d.WriteTerminal(w, options)
 }
 
 // summarizeAlertRules returns lines on the rules that are redundant, silent or cannot be evaluated,
 // and on the limits of the assessment.
-func summarizeAlertRules(q *quality.Quality, showsEachRule bool) (lines SummaryList) {
-	add := func(label string, s Style, texts ...string) {
+func summarizeAlertRules(q *quality.Quality, showsEachRule bool) (lines render.SummaryList) {
+	add := func(label string, s render.Style, texts ...string) {
 		for _, text := range texts {
-			lines = append(lines, SummaryLine{Label: label, Text: text, Style: s})
+			lines = append(lines, render.SummaryLine{Label: label, Text: text, Style: s})
 		}
 	}
-	add("Why", StyleWarning, q.Limitations...)
+	add("Why", render.StyleWarning, q.Limitations...)
 	for _, names := range q.RedundantRules {
-		add("Redundant", StyleNormal, format.List(names))
+		add("Redundant", render.StyleNormal, format.List(names))
 	}
 	var rules []result.Alert
 	var neverFired []string
@@ -57,19 +59,19 @@ func summarizeAlertRules(q *quality.Quality, showsEachRule bool) (lines SummaryL
 			Rule: r.Name, Unknown: r.UnknownSelectors, Nearest: r.SimilarSeries, Blind: r.LacksSeries, Error: r.Error,
 		})
 		if r.ReportedProblem != "" {
-			add("Real problem", StyleWarning, r.Name+" "+r.ReportedProblem)
+			add("Real problem", render.StyleWarning, r.Name+" "+r.ReportedProblem)
 		} else if !r.LacksSeries && r.Error == "" && !q.DetectsAnyFailure(i) && r.FalseAlarmsPerMonth == 0 {
 			neverFired = append(neverFired, r.Name)
 		}
 	}
-	add("Never fired", StyleNormal, format.List(neverFired))
+	add("Never fired", render.StyleNormal, format.List(neverFired))
 	if showsEachRule {
-		add("Warning", StyleWarning, DescribeUnevaluatedRules(rules)...)
+		add("Warning", render.StyleWarning, render.DescribeUnevaluatedRules(rules)...)
 	} else {
-		add("Warning", StyleWarning, SummarizeUnevaluatedRules(rules)...)
+		add("Warning", render.StyleWarning, render.SummarizeUnevaluatedRules(rules)...)
 	}
-	add("Not simulated", StyleWarning, q.SkippedFailures...)
-	add("Healthy days", StyleFaint, q.HealthyDayDescription)
+	add("Not simulated", render.StyleWarning, q.SkippedFailures...)
+	add("Healthy days", render.StyleFaint, q.HealthyDayDescription)
 	return lines
 }
 
@@ -101,11 +103,11 @@ func SummarizeAlertQuality(q *quality.Quality) string {
 func failureColumnLetter(failure int) string { return string(rune('A' + failure)) }
 
 // simulatedFailureBlocks lists each simulated failure with its impact and the first alert that detected it.
-func simulatedFailureBlocks(q *quality.Quality) (blocks []Block) {
+func simulatedFailureBlocks(q *quality.Quality) (blocks []render.Block) {
 	for i := range q.Failures {
 		f := &q.Failures[i]
 		text := "no alert"
-		s := StyleNormal
+		s := render.StyleNormal
 		if f.EarliestDetection.FiredRunCount > 0 {
 			text = f.EarliestDetection.Rule + " after " +
 				format.MinutesAndSeconds(float64(f.EarliestDetection.TimeToFire.P50))
@@ -116,11 +118,11 @@ func simulatedFailureBlocks(q *quality.Quality) (blocks []Block) {
 		switch {
 		case !f.IsSignificant:
 			text = "no impact; " + text
-			s = StyleFaint
+			s = render.StyleFaint
 		case !f.DetectedInTime:
-			s = StyleError
+			s = render.StyleError
 		}
-		blocks = append(blocks, Paragraph{
+		blocks = append(blocks, render.Paragraph{
 			Label: failureColumnLetter(i) + "  ",
 			Style: s,
 			Text:  f.Name + ": " + strings.TrimPrefix(f.Impact+"; "+text, "; "),
@@ -132,18 +134,20 @@ func simulatedFailureBlocks(q *quality.Quality) (blocks []Block) {
 // detectionMatrixBlocks returns a table of alert detection times, with a row for each alert rule that
 // ever fires and a column for each detected failure. The table is split if it exceeds the terminal
 // width.
-func detectionMatrixBlocks(q *quality.Quality) []Block {
-	matrix := &Table{Title: "rule", Headers: []ColumnHeader{{Text: "false alarms per\u00a0month"}}, IsSplitToFit: true}
+func detectionMatrixBlocks(q *quality.Quality) []render.Block {
+	matrix := &render.Table{
+		Title: "rule", Headers: []render.ColumnHeader{{Text: "false alarms per\u00a0month"}}, IsSplitToFit: true,
+	}
 	var detected []*quality.Failure
 	for i := range q.Failures {
 		if f := &q.Failures[i]; f.EarliestDetection.FiredRunCount > 0 {
 			detected = append(detected, f)
-			matrix.Headers = append(matrix.Headers, ColumnHeader{Text: failureColumnLetter(i)})
+			matrix.Headers = append(matrix.Headers, render.ColumnHeader{Text: failureColumnLetter(i)})
 		}
 	}
 	hasPartialDetection := false
 	for i, r := range q.Rules {
-		x := TableRow{Name: r.Name, Cells: []string{format.Number(math.Ceil(r.FalseAlarmsPerMonth))}}
+		x := render.TableRow{Name: r.Name, Cells: []string{format.Number(math.Ceil(r.FalseAlarmsPerMonth))}}
 		if r.AlwaysFires {
 			x.Cells[0] = "always"
 		}
@@ -156,9 +160,9 @@ func detectionMatrixBlocks(q *quality.Quality) []Block {
 		}
 	}
 	if hasPartialDetection {
-		return []Block{matrix, FaintParagraph("~ The rule fired in some runs only.")}
+		return []render.Block{matrix, render.FaintParagraph("~ The rule fired in some runs only.")}
 	}
-	return []Block{matrix}
+	return []render.Block{matrix}
 }
 
 func formatDetectionTime(t *quality.Detection, runs int) string {
