@@ -13,12 +13,13 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kafkasim/kafkasim"
 	"github.com/spf13/cobra"
 
-	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/internal/checker"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
+	"github.com/kafkasim/kafkasim/reports/compare/gate/checkpage"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -316,13 +317,13 @@ func (s *session) writeCheckReport(r *gate.Report, out checkOutputs) error {
 	for _, format := range []struct {
 		file  *outputFile
 		write func(io.Writer, *gate.Report) error
-	}{{out.junitFile, render.WriteJUnit}, {out.summaryFile, render.WriteCheckMarkdown}} {
+	}{{out.junitFile, checkpage.WriteJUnit}, {out.summaryFile, checkpage.WriteCheckMarkdown}} {
 		writeErr = errors.Join(writeErr, format.file.commitWith(func(w io.Writer) error { return format.write(w, r) }))
 	}
 	if s.getenv("GITHUB_ACTIONS") == "true" {
-		writeErr = errors.Join(writeErr, render.WriteGitHubAnnotations(verbatimWriter{s.stdout}, r))
+		writeErr = errors.Join(writeErr, checkpage.WriteGitHubAnnotations(verbatimWriter{s.stdout}, r))
 	}
-	return errors.Join(writeErr, render.WriteCheckReport(s.stdout, r, render.TerminalOptions{
+	return errors.Join(writeErr, checkpage.WriteCheckReport(s.stdout, r, render.TerminalOptions{
 		Width: s.outputWidth(), UseColour: s.shouldUseColour(),
 	}))
 }

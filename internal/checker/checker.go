@@ -14,7 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
-	"github.com/kafkasim/kafkasim/reports/render"
+	"github.com/kafkasim/kafkasim/reports/compare/gate/checkpage"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
@@ -263,7 +263,7 @@ func (ck *scenarioChecker) evaluateScenario(
 	}
 	entry := b.newEntry(in.Current.Set.Plane, in.CurrentKeyMetrics)
 	if ck.opts.UpdatesBaseline {
-		entry.StoreVerdicts(&in, ck.opts.conditions(), render.SummarizeCheckedYear)
+		entry.StoreVerdicts(&in, ck.opts.conditions(), checkpage.SummarizeCheckedYear)
 	}
 	return []gate.ScenarioReport{report}, entry, err
 }

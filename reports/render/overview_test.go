@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/reports/compare/gate"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
@@ -174,16 +173,6 @@ func TestCrowdedSummaryKeepsItsFailureAndFitsTheScreen(t *testing.T) {
 	if strings.Count(text, "\n") > maxLines || !strings.Contains(text, "fail  "+set.Objectives[0].Expression) ||
 		!strings.Contains(text, "20 other objectives") || !strings.Contains(text, "20 warnings") {
 		t.Errorf("got:\n%s", text)
-	}
-}
-
-func TestPullRequestHasTheRowsOfAChangedScenario(t *testing.T) {
-	t.Parallel()
-	report := &gate.Report{Scenarios: []gate.ScenarioReport{{Name: "day", Result: dayWithYear(result.Pass)}}}
-	var page strings.Builder
-	err := WriteCheckMarkdown(&page, report)
-	if err != nil || !strings.Contains(page.String(), "| clickstream | 7.3 | 120 |") {
-		t.Errorf("got %v and:\n%s", err, &page)
 	}
 }
 

@@ -1,4 +1,4 @@
-package render
+package checkpage
 
 import (
 	"cmp"
@@ -11,25 +11,26 @@ import (
 	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
 	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // checkedYears returns the nines of the checked scenarios, worst first. It omits unchanged scenarios beside others.
-func checkedYears(r *gate.Report) (sections []Section) {
+func checkedYears(r *gate.Report) (sections []render.Section) {
 	const maxScenarios = 10
 	for _, c := range r.ScenariosWorstFirst() {
 		if c.Year == nil || (c.IsUnchanged && len(r.Scenarios) > 1) || len(sections) == maxScenarios {
 			continue
 		}
-		var lines SummaryList
+		var lines render.SummaryList
 		if len(r.Scenarios) > 1 {
-			lines = append(lines, SummaryLine{Label: "Scenario", Text: c.Name})
+			lines = append(lines, render.SummaryLine{Label: "Scenario", Text: c.Name})
 		}
 		for _, line := range SummarizeCheckedYear(c.Year) {
-			lines = append(lines, SummaryLine{Label: line.Label, Text: line.Text})
+			lines = append(lines, render.SummaryLine{Label: line.Label, Text: line.Text})
 		}
-		sections = append(sections, Section{Blocks: []Block{lines}})
+		sections = append(sections, render.Section{Blocks: []render.Block{lines}})
 	}
 	return sections
 }
@@ -54,7 +55,7 @@ func SummarizeCheckedYear(y *gate.YearSummary) []gate.YearLine {
 		lines = append(lines, listNinesChange(y, metricname.DurabilityStoredNines+labels, "for "+labels)...)
 	}
 	if acked := describeNinesChange(y, metricname.DurabilityAckedNines, (*result.Set).Metric); acked != stored {
-		lines = append(lines, listNinesChange(y, metricname.DurabilityAckedNines, BeforeBeingRead)...)
+		lines = append(lines, listNinesChange(y, metricname.DurabilityAckedNines, render.BeforeBeingRead)...)
 	}
 	lines = append(lines, gate.YearLine{
 		Label: "Lost", Text: both(describeYearlyLoss, metricname.DurabilityStoredNines) + " stored records " + period,
@@ -167,7 +168,7 @@ func describeChange(before, after string) string {
 
 func describeNinesWithInterval(m *result.Metric) string {
 	nines, isLowerBound := m.SingleValue()
-	return objectives.FormatNines(nines, isLowerBound) + NinesIntervalSuffix(m.CI95, isLowerBound)
+	return objectives.FormatNines(nines, isLowerBound) + render.NinesIntervalSuffix(m.CI95, isLowerBound)
 }
 
 // describeYearlyLoss returns the lost records behind a metric of nines. It adds their interval if that is wide, because
@@ -179,7 +180,7 @@ func describeYearlyLoss(set *result.Set, ninesMetric string) string {
 
 	nines, found := set.Metric(ninesMetric)
 	if !found || nines.Bound || nines.Mean > result.MaxMeaningfulNines {
-		return FormatMeanLoss(lost)
+		return render.FormatMeanLoss(lost)
 	}
 	recordsAt := func(end float64) float64 {
 		if math.IsNaN(end) { // The interval includes no loss at all.
@@ -189,21 +190,22 @@ func describeYearlyLoss(set *result.Set, ninesMetric string) string {
 	}
 
 	low, high := recordsAt(nines.CI95.High), recordsAt(nines.CI95.Low)
-	if high <= minShownRatio*low || high < MinShownRecords {
-		return FormatMeanLoss(lost)
+	if high <= minShownRatio*low || high < render.MinShownRecords {
+		return render.FormatMeanLoss(lost)
 	}
-	return fmt.Sprintf("%s (%s … %s)", FormatMeanLoss(lost), FormatMeanLoss(low), FormatMeanLoss(high))
+	return fmt.Sprintf("%s (%s … %s)", render.FormatMeanLoss(lost), render.FormatMeanLoss(low),
+		render.FormatMeanLoss(high))
 }
 
 func describeYearlyFigure(set *result.Set, metric string) string {
 	mean := set.MeanOrZero(metric)
 	switch metric {
 	case metricname.ProduceAvailability:
-		return format.ApproximateQuantity(UnavailableSeconds(set, mean), "s")
+		return format.ApproximateQuantity(render.UnavailableSeconds(set, mean), "s")
 	case metricname.ProduceStall:
 		return format.ApproximateQuantity(mean, "s")
 	}
-	return FormatMeanLoss(mean)
+	return render.FormatMeanLoss(mean)
 }
 
 func listSettingChanges(changes []compare.SettingChange) string {

@@ -1,4 +1,4 @@
-package render_test
+package checkpage_test
 
 import (
 	"bytes"
@@ -12,6 +12,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
+	"github.com/kafkasim/kafkasim/reports/compare/gate/checkpage"
 	"github.com/kafkasim/kafkasim/reports/render"
 )
 
@@ -90,20 +91,20 @@ func renderCheckReport(t *testing.T, write func(io.Writer, *gate.Report) error, 
 
 func newCheckReportWriter(width int) func(io.Writer, *gate.Report) error {
 	return func(w io.Writer, r *gate.Report) error {
-		return render.WriteCheckReport(w, r, render.TerminalOptions{Width: width})
+		return checkpage.WriteCheckReport(w, r, render.TerminalOptions{Width: width})
 	}
 }
 
 func TestCheckReportMatchesGoldenFiles(t *testing.T) {
 	t.Parallel()
 	for _, width := range []int{40, 80} {
-		checkGoldenFile(t, fmt.Sprintf("gate-%d.txt", width),
+		golden.File(t, fmt.Sprintf("testdata/gate-%d.txt", width),
 			renderCheckReport(t, newCheckReportWriter(width), exampleCheckReport()))
 	}
-	checkGoldenFile(t, "gate.md", renderCheckReport(t, render.WriteCheckMarkdown, exampleCheckReport()))
-	checkGoldenFile(t, "gate.xml", renderCheckReport(t, render.WriteJUnit, exampleCheckReport()))
-	checkGoldenFile(t, "gate-annotations.txt",
-		renderCheckReport(t, render.WriteGitHubAnnotations, exampleCheckReport()))
+	golden.File(t, "testdata/gate.md", renderCheckReport(t, checkpage.WriteCheckMarkdown, exampleCheckReport()))
+	golden.File(t, "testdata/gate.xml", renderCheckReport(t, checkpage.WriteJUnit, exampleCheckReport()))
+	golden.File(t, "testdata/gate-annotations.txt",
+		renderCheckReport(t, checkpage.WriteGitHubAnnotations, exampleCheckReport()))
 }
 
 func TestCheckStatesCoverageOfYearlyResultsOnce(t *testing.T) {
@@ -112,7 +113,8 @@ func TestCheckStatesCoverageOfYearlyResultsOnce(t *testing.T) {
 	const coverage = "The estimate covers disk failures."
 	r.Scenarios[0].Coverage = coverage
 	r.Scenarios[2].Coverage = coverage
-	for _, write := range []func(io.Writer, *gate.Report) error{newCheckReportWriter(120), render.WriteCheckMarkdown} {
+	for _, write := range []func(io.Writer,
+		*gate.Report) error{newCheckReportWriter(120), checkpage.WriteCheckMarkdown} {
 		if text := renderCheckReport(t, write, r); strings.Count(text, coverage) != 1 {
 			t.Errorf("want the coverage once:\n%s", text)
 		}
@@ -143,7 +145,7 @@ func TestWorstFindingsAreAnnotatedFirst(t *testing.T) {
 			Severity: gate.SeverityFailure, Message: "one of many",
 		})
 	}
-	lines := strings.Split(strings.TrimSpace(renderCheckReport(t, render.WriteGitHubAnnotations, r)), "\n")
+	lines := strings.Split(strings.TrimSpace(renderCheckReport(t, checkpage.WriteGitHubAnnotations, r)), "\n")
 	if len(lines) != 22 || !strings.HasPrefix(lines[1], "::error file=c.properties,line=4,") ||
 		!strings.HasPrefix(lines[21], "::warning ") {
 		t.Errorf("%d lines, which begin with\n%s\n%s", len(lines), lines[0], lines[1])
@@ -171,14 +173,14 @@ func TestCheckReportEscapesNamesAndMessages(t *testing.T) {
 			}
 		}
 	}
-	md := renderCheckReport(t, render.WriteCheckMarkdown, r)
+	md := renderCheckReport(t, checkpage.WriteCheckMarkdown, r)
 	if strings.Contains(md, "<script") || strings.Contains(md, "b</details>") {
 		t.Errorf("Markdown takes it for markup:\n%s", md)
 	}
-	if n := strings.Count(renderCheckReport(t, render.WriteGitHubAnnotations, r), "\n"); n != 1 {
+	if n := strings.Count(renderCheckReport(t, checkpage.WriteGitHubAnnotations, r), "\n"); n != 1 {
 		t.Errorf("%d commands of one finding", n)
 	}
-	decoder := xml.NewDecoder(strings.NewReader(renderCheckReport(t, render.WriteJUnit, r)))
+	decoder := xml.NewDecoder(strings.NewReader(renderCheckReport(t, checkpage.WriteJUnit, r)))
 	for {
 		if _, err := decoder.Token(); errors.Is(err, io.EOF) {
 			break
@@ -198,7 +200,7 @@ func TestJobSummaryStaysWithinGitHubSizeLimit(t *testing.T) {
 			Findings: []gate.Finding{{Severity: gate.SeverityFailure, Message: strings.Repeat("word ", 100)}},
 		})
 	}
-	md := renderCheckReport(t, render.WriteCheckMarkdown, r)
+	md := renderCheckReport(t, checkpage.WriteCheckMarkdown, r)
 	if len(md) > 1<<20 {
 		t.Errorf("the summary has %d bytes", len(md))
 	}

@@ -1,4 +1,4 @@
-package render
+package checkpage
 
 import (
 	"fmt"
@@ -8,13 +8,14 @@ import (
 
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
 	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // WriteCheckReport writes the result of `kafkasim check` as text: the verdict, and one line per
 // scenario with the findings that need attention. No line exceeds options.Width. It fails only if
 // writing to w fails.
-func WriteCheckReport(w io.Writer, r *gate.Report, options TerminalOptions) error {
+func WriteCheckReport(w io.Writer, r *gate.Report, options render.TerminalOptions) error {
 	return checkReport(r, checkOutcomes(r, false), checkNotes(r)).WriteTerminal(w, options)
 }
 
@@ -39,7 +40,7 @@ func WriteCheckMarkdown(w io.Writer, r *gate.Report) error {
 		size += entrySize
 	}
 	for _, note := range checkNotes(r) {
-		if noteSize := len(EscapeMarkdown(note)) + 2; size+noteSize < maxJobSummaryBytes+2048 {
+		if noteSize := len(render.EscapeMarkdown(note)) + 2; size+noteSize < maxJobSummaryBytes+2048 {
 			notes = append(notes, note)
 			size += noteSize
 		}
@@ -66,36 +67,38 @@ func checkNotes(r *gate.Report) []string {
 	return notes
 }
 
-func checkReport(r *gate.Report, outcomes OutcomeList, notes []string) *Document {
-	return &Document{
+func checkReport(r *gate.Report, outcomes render.OutcomeList, notes []string) *render.Document {
+	return &render.Document{
 		Title: "Result of kafkasim check", Verdict: checkVerdict(r),
-		Sections: append(checkedYears(r), []Section{
-			{Blocks: []Block{outcomes}},
+		Sections: append(checkedYears(r), []render.Section{
+			{Blocks: []render.Block{outcomes}},
 			checkedOverviews(r),
-			{Blocks: Paragraphs(FaintParagraph, notes...)},
+			{Blocks: render.Paragraphs(render.FaintParagraph, notes...)},
 			{
-				Visibility: InPagesOnly,
-				Blocks:     []Block{Paragraph{Label: "Baseline: ", Style: StyleFaint, Text: r.BaselinePath}},
+				Visibility: render.InPagesOnly,
+				Blocks: []render.Block{
+					render.Paragraph{Label: "Baseline: ", Style: render.StyleFaint, Text: r.BaselinePath},
+				},
 			},
 		}...),
 	}
 }
 
 // checkedOverviews has the tables of topics and groups for the first few scenarios that have changed.
-func checkedOverviews(r *gate.Report) Section {
+func checkedOverviews(r *gate.Report) render.Section {
 	const maxScenarios = 3
-	all := Section{Visibility: InPagesOnly}
+	all := render.Section{Visibility: render.InPagesOnly}
 	for _, c := range r.ScenariosWorstFirst() {
 		if c.Result == nil || len(all.Blocks) == maxScenarios {
 			continue
 		}
-		all.Blocks = append(all.Blocks, OverviewSection(c.Name, objectives.WithDecidingFigures(c.Result)))
+		all.Blocks = append(all.Blocks, render.OverviewSection(c.Name, objectives.WithDecidingFigures(c.Result)))
 	}
 	return all
 }
 
 // checkVerdict states whether the check passes. The worst state of any scenario decides.
-func checkVerdict(r *gate.Report) Verdict {
+func checkVerdict(r *gate.Report) render.Verdict {
 	count := func(state gate.CheckState, singular, plural string) string {
 		n := r.CountScenariosInState(state)
 		if n > 1 {
@@ -103,28 +106,32 @@ func checkVerdict(r *gate.Report) Verdict {
 		}
 		return fmt.Sprintf("%d of %s %s.", n, format.Count(len(r.Scenarios), "scenario"), singular)
 	}
-	v := Verdict{Headline: "The check passes.", Style: StyleSuccess}
+	v := render.Verdict{Headline: "The check passes.", Style: render.StyleSuccess}
 	switch {
 	case r.CountScenariosInState(gate.StateInvalid) > 0:
-		v = Verdict{
-			Headline: "The check fails: " + count(gate.StateInvalid, "is invalid", "are invalid"), Style: StyleError,
+		v = render.Verdict{
+			Headline: "The check fails: " +
+				count(gate.StateInvalid, "is invalid", "are invalid"), Style: render.StyleError,
 		}
 	case r.CountScenariosInState(gate.StateRegressed) > 0:
-		v = Verdict{
+		v = render.Verdict{
 			Headline: "The check fails: " + count(gate.StateRegressed, "has a new problem", "have new problems"),
-			Style:    StyleError,
+			Style:    render.StyleError,
 		}
 	case r.LacksRequiredRuns():
-		v = Verdict{Headline: "The check fails: no run finished within the time limit.", Style: StyleError}
+		v = render.Verdict{
+			Headline: "The check fails: no run finished within the time limit.", Style: render.StyleError,
+		}
 	case r.CountScenariosInState(gate.StateInconclusive) > 0 && slices.ContainsFunc(r.Scenarios, hasHardwareGuess):
-		v = Verdict{
-			Headline: "The default hardware is the bottleneck, so the check is inconclusive.", Style: StyleWarning,
+		v = render.Verdict{
+			Headline: "The default hardware is the bottleneck, so the check is inconclusive.",
+			Style:    render.StyleWarning,
 		}
 	case r.CountScenariosInState(gate.StateInconclusive) > 0:
-		v = Verdict{
+		v = render.Verdict{
 			Headline: "The check is inconclusive: " +
 				count(gate.StateInconclusive, "has no verdict yet", "have no verdict yet"),
-			Style: StyleWarning,
+			Style: render.StyleWarning,
 		}
 	}
 	if len(r.Scenarios) > 1 {
@@ -138,7 +145,7 @@ func checkVerdict(r *gate.Report) Verdict {
 			}
 		}
 	}
-	v.Notice = CaveatNotice(warnings)
+	v.Notice = render.CaveatNotice(warnings)
 	return v
 }
 
@@ -147,10 +154,10 @@ func hasHardwareGuess(c gate.ScenarioReport) bool { return c.HardwareGuess != ni
 // checkOutcomes lists the checked scenarios, worst first. Unless showsAllFindings is set, it omits
 // the plain informational findings of a passing scenario, and the errors of an invalid scenario,
 // which the command prints separately.
-func checkOutcomes(r *gate.Report, showsAllFindings bool) (list OutcomeList) {
+func checkOutcomes(r *gate.Report, showsAllFindings bool) (list render.OutcomeList) {
 	for _, c := range r.ScenariosWorstFirst() {
 		state := c.State()
-		o := Outcome{
+		o := render.Outcome{
 			Label: state.String(), Style: checkStateStyle(state), Name: c.Name, Evidence: describeCheckedScenario(&c),
 		}
 		if c.IsNew && state == gate.StateRegressed { // There is nothing to be worse than.
@@ -167,8 +174,8 @@ func checkOutcomes(r *gate.Report, showsAllFindings bool) (list OutcomeList) {
 	return list
 }
 
-func checkFindingNote(f gate.Finding) OutcomeNote {
-	note := OutcomeNote{
+func checkFindingNote(f gate.Finding) render.OutcomeNote {
+	note := render.OutcomeNote{
 		Text:    f.Text(),
 		Detail:  f.Detail,
 		IsMinor: f.Severity < gate.SeverityInconclusive && f.Severity != gate.SeverityWarning,
@@ -179,16 +186,16 @@ func checkFindingNote(f gate.Finding) OutcomeNote {
 	return note
 }
 
-func checkStateStyle(s gate.CheckState) Style {
+func checkStateStyle(s gate.CheckState) render.Style {
 	switch s {
 	case gate.StateOK, gate.StateNew:
-		return StyleSuccess
+		return render.StyleSuccess
 	case gate.StateInconclusive, gate.StateUnmet:
-		return StyleWarning
+		return render.StyleWarning
 	case gate.StateRegressed, gate.StateInvalid:
-		return StyleError
+		return render.StyleError
 	}
-	return StyleNormal
+	return render.StyleNormal
 }
 
 // describeCheckedScenario describes a scenario's outcome in `kafkasim check`: how many objectives

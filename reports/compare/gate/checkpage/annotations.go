@@ -1,4 +1,4 @@
-package render
+package checkpage
 
 import (
 	"cmp"
@@ -6,6 +6,7 @@ import (
 	"io"
 
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
+	"github.com/kafkasim/kafkasim/reports/render"
 )
 
 // WriteGitHubAnnotations writes the findings of `kafkasim check` that need attention as workflow
@@ -44,9 +45,9 @@ func formatGitHubAnnotation(c *gate.ScenarioReport, f *gate.Finding) (errorComma
 	title := "kafkasim: " + c.Name
 	switch f.Severity {
 	case gate.SeverityFailure:
-		return WorkflowCommand("error", file, f.Line, title, text), ""
+		return render.WorkflowCommand("error", file, f.Line, title, text), ""
 	case gate.SeverityInconclusive, gate.SeverityWarning:
-		return "", WorkflowCommand("warning", file, f.Line, title, text)
+		return "", render.WorkflowCommand("warning", file, f.Line, title, text)
 	case gate.SeverityInfo, gate.SeverityNotice, gate.SeverityPreexisting:
 	}
 	return "", ""

@@ -1,4 +1,4 @@
-package render
+package checkpage
 
 import (
 	"encoding/xml"

@@ -1,4 +1,4 @@
-package render
+package checkpage
 
 import (
 	"math"
@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
+	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
@@ -38,8 +39,9 @@ func TestUncertainYearlyLossHasItsInterval(t *testing.T) {
 func TestCheckShowsTheNinesWithTheOtherHumanError(t *testing.T) {
 	t.Parallel()
 	year := func(withError float64) *result.Set {
-		set := resultWithMetrics(gaugeMetric(metricname.DurabilityAckedNines, 11),
-			gaugeMetric(metricname.DurabilityStoredNines, 10))
+		set := &result.Set{Metrics: []result.Metric{
+			{Name: metricname.DurabilityAckedNines, Mean: 11}, {Name: metricname.DurabilityStoredNines, Mean: 10},
+		}}
 		nines := result.NinesInterval{Mean: result.Figure(withError)}
 		set.Years = &result.YearlyResult{Span: 1, HumanError: &result.HumanErrorEffect{
 			IsExcluded: true, OtherNines: map[string]result.NinesInterval{metricname.DurabilityAckedNines: nines},
@@ -50,7 +52,8 @@ func TestCheckShowsTheNinesWithTheOtherHumanError(t *testing.T) {
 	lines := SummarizeCheckedYear(&gate.YearSummary{Before: year(8.35), After: year(8.21)})
 	acked, other := lines[1].Text, lines[2].Text
 	hasFigures := strings.HasPrefix(other, "8.35") && strings.Contains(other, "→ 8.21")
-	if !strings.HasSuffix(acked, BeforeBeingRead) || !hasFigures || !strings.HasSuffix(other, "with human error") {
+	if !strings.HasSuffix(acked, render.BeforeBeingRead) || !hasFigures ||
+		!strings.HasSuffix(other, "with human error") {
 		t.Errorf("got the lines %+v", lines)
 	}
 }
@@ -66,5 +69,32 @@ func TestCostThatRoundsToNothingIsOmitted(t *testing.T) {
 		if len(lines) != want {
 			t.Errorf("1,000 → %v failed sends: got %v, want %d lines", after, lines, want)
 		}
+	}
+}
+
+func TestPullRequestHasTheRowsOfAChangedScenario(t *testing.T) {
+	t.Parallel()
+	year := &result.Set{Metrics: []result.Metric{
+		{Name: "durability.acked.nines", Mean: 7.4},
+		{Name: "durability.acked.nines{topic=clickstream}", Mean: 7.3},
+		{Name: "durability.acked.nines{topic=payments}", Mean: 13},
+	}}
+	year.Years = &result.YearlyResult{Span: 1}
+	day := &result.Set{Metrics: []result.Metric{
+		{Name: "records.generated{topic=clickstream}", Mean: 9e5},
+		{Name: "records.generated{topic=payments}", Mean: 1e5},
+		{Name: "records.lost.acked", Mean: 120},
+		{Name: "records.lost.acked{topic=clickstream}", Mean: 120},
+		{Name: "records.lost.acked{topic=payments}"},
+	}}
+	day.Replications = 3
+	year.Guarantees = []result.Guarantee{{Kind: "copies", Settings: []string{"acks=1"}}}
+	day.Yearly = year
+
+	report := &gate.Report{Scenarios: []gate.ScenarioReport{{Name: "day", Result: day}}}
+	var page strings.Builder
+	err := WriteCheckMarkdown(&page, report)
+	if err != nil || !strings.Contains(page.String(), "| clickstream | 7.3 | 120 |") {
+		t.Errorf("got %v and:\n%s", err, &page)
 	}
 }

@@ -1,0 +1,2 @@
+// Package checkpage writes the report of `kafkasim check` as text, Markdown, JUnit XML and GitHub annotations.
+package checkpage
