@@ -8,13 +8,14 @@ import (
 	"runtime"
 	"strconv"
 
+	"github.com/kafkasim/kafkasim"
 	"github.com/spf13/cobra"
 
-	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare"
+	"github.com/kafkasim/kafkasim/reports/compare/comparepage"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -195,12 +196,15 @@ func (s *session) compareResults(ctx context.Context, names []string, o *compare
 
 	if err := errors.Join(
 		o.measuredDayOptions.report.write(s, o.quiet, func(w io.Writer) error {
-			return render.WriteComparisonHTML(w, c, sides[0].Set, sides[1].Set)
+			return comparepage.WriteComparisonHTML(w, c, sides[0].Set, sides[1].Set)
 		}),
 		s.writeFormats(o.formatPaths, out, formatWriters{
 			writeJSON:     c.WriteJSON,
-			writeMarkdown: func(w io.Writer) error { return render.WriteComparisonMarkdown(w, c) },
-			writeTable:    func(w io.Writer, t render.TerminalOptions) error { return render.WriteComparison(w, c, t) },
+			writeMarkdown: func(w io.Writer) error { return comparepage.WriteComparisonMarkdown(w, c) },
+			writeTable: func(w io.Writer,
+				t render.TerminalOptions) error {
+				return comparepage.WriteComparison(w, c, t)
+			},
 		}),
 	); err != nil {
 		return err

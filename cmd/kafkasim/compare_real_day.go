@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kafkasim/kafkasim/reports/compare/comparepage"
 	"github.com/kafkasim/kafkasim/reports/compare/realday"
 	"github.com/kafkasim/kafkasim/reports/render"
 )
@@ -96,12 +97,12 @@ func (s *session) compareWithMeasuredDay(ctx context.Context, name string, o *co
 	}
 	return errors.Join(
 		o.measuredDayOptions.report.write(s, o.quiet, func(w io.Writer) error {
-			return render.WriteMeasuredDayHTML(w, d)
+			return comparepage.WriteMeasuredDayHTML(w, d)
 		}),
 		s.writeFormats(o.formatPaths, out, formatWriters{
-			writeMarkdown: func(w io.Writer) error { return render.WriteMeasuredDayMarkdown(w, d) },
+			writeMarkdown: func(w io.Writer) error { return comparepage.WriteMeasuredDayMarkdown(w, d) },
 			writeTable: func(w io.Writer, t render.TerminalOptions) error {
-				return render.WriteMeasuredDayComparison(w, d, t)
+				return comparepage.WriteMeasuredDayComparison(w, d, t)
 			},
 		}),
 	)

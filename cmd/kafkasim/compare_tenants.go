@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/plan"
+	"github.com/kafkasim/kafkasim/reports/compare/comparepage"
 	"github.com/kafkasim/kafkasim/reports/compare/tenants"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -62,12 +63,13 @@ func (s *session) compareTenants(ctx context.Context, names []string, o *compare
 	}
 	t := tenants.NewTable(all, runs, notes)
 	return errors.Join(
-		o.measuredDayOptions.report.write(s, o.quiet, func(w io.Writer) error { return render.WriteTenantsHTML(w, t) }),
+		o.measuredDayOptions.report.write(s, o.quiet,
+			func(w io.Writer) error { return comparepage.WriteTenantsHTML(w, t) }),
 		s.writeFormats(o.formatPaths, out, formatWriters{
 			writeJSON:     t.WriteJSON,
-			writeMarkdown: func(w io.Writer) error { return render.WriteTenantsMarkdown(w, t) },
+			writeMarkdown: func(w io.Writer) error { return comparepage.WriteTenantsMarkdown(w, t) },
 			writeTable: func(w io.Writer, o render.TerminalOptions) error {
-				return render.WriteTenantComparison(w, t, o)
+				return comparepage.WriteTenantComparison(w, t, o)
 			},
 		}),
 	)

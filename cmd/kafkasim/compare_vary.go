@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kafkasim/kafkasim/reports/compare/comparepage"
 	"github.com/kafkasim/kafkasim/reports/compare/vary"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
@@ -155,12 +156,13 @@ func (s *session) compareScenarioVariants(ctx context.Context, names []string, o
 	t := vary.NewTable(keys, runs, notes)
 	t.SkippedOptionCount = len(variants) - len(runs)
 	return errors.Join(
-		o.measuredDayOptions.report.write(s, o.quiet, func(w io.Writer) error { return render.WriteSweepHTML(w, t) }),
+		o.measuredDayOptions.report.write(s, o.quiet,
+			func(w io.Writer) error { return comparepage.WriteSweepHTML(w, t) }),
 		s.writeFormats(o.formatPaths, out, formatWriters{
 			writeJSON:     t.WriteJSON,
-			writeMarkdown: func(w io.Writer) error { return render.WriteSweepMarkdown(w, t) },
+			writeMarkdown: func(w io.Writer) error { return comparepage.WriteSweepMarkdown(w, t) },
 			writeTable: func(w io.Writer, o render.TerminalOptions) error {
-				return render.WriteParameterSweep(w, t, o)
+				return comparepage.WriteParameterSweep(w, t, o)
 			},
 		}),
 		interrupted,

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
+	"github.com/kafkasim/kafkasim/internal/testsupport/pagetest"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
 	"github.com/kafkasim/kafkasim/reports/plot"
@@ -261,20 +262,13 @@ func TestFittedVsMeasuredHasAxesAndLegend(t *testing.T) {
 	messages.Check(t, "labels", wordLabels(svg))
 }
 
-// failingWriter is an io.Writer that always fails, like a full disk.
-type failingWriter struct{}
-
-var errDiskFull = errors.New("no space left")
-
-func (failingWriter) Write([]byte) (int, error) { return 0, errDiskFull }
-
 func TestWriteErrorsAreReturned(t *testing.T) {
 	t.Parallel()
 	f := plot.FittedVsMeasured("t", "", "s", []plot.CalibrationPoint{{Measured: 1, Fitted: 1}})
-	if err := f.WriteSVG(failingWriter{}); !errors.Is(err, errDiskFull) {
+	if err := f.WriteSVG(pagetest.FailingWriter{}); !errors.Is(err, pagetest.ErrDiskFull) {
 		t.Errorf("SVG: %v", err)
 	}
-	if err := f.WritePNG(failingWriter{}); !errors.Is(err, errDiskFull) {
+	if err := f.WritePNG(pagetest.FailingWriter{}); !errors.Is(err, pagetest.ErrDiskFull) {
 		t.Errorf("PNG: %v", err)
 	}
 }

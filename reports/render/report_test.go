@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
+	"github.com/kafkasim/kafkasim/internal/testsupport/pagetest"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
 	"github.com/kafkasim/kafkasim/reports/render"
@@ -251,7 +252,7 @@ func TestReportsReturnWriteErrors(t *testing.T) {
 		"HTML of verification":     func(w io.Writer) error { return render.WriteVerificationHTML(w, v) },
 		"Markdown of verification": func(w io.Writer) error { return render.WriteVerificationMarkdown(w, v) },
 	} {
-		if err := write(failingWriter{}); !errors.Is(err, errDiskFull) {
+		if err := write(pagetest.FailingWriter{}); !errors.Is(err, pagetest.ErrDiskFull) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
+	"github.com/kafkasim/kafkasim/internal/testsupport/pagetest"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
 	"github.com/kafkasim/kafkasim/reports/objectives"
@@ -259,20 +260,13 @@ func TestTerminalOutputSurvivesJSONRoundTrip(t *testing.T) {
 	}
 }
 
-// A failingWriter fails every write with errDiskFull.
-type failingWriter struct{}
-
-var errDiskFull = errors.New("no space left")
-
-func (failingWriter) Write([]byte) (int, error) { return 0, errDiskFull }
-
 func TestWriteErrorsAreReturned(t *testing.T) {
 	t.Parallel()
-	if err := render.WriteTerminal(failingWriter{}, healthyResult(t),
-		render.TerminalOptions{}); !errors.Is(err, errDiskFull) {
-		t.Errorf("error = %v, want %v", err, errDiskFull)
+	if err := render.WriteTerminal(pagetest.FailingWriter{}, healthyResult(t),
+		render.TerminalOptions{}); !errors.Is(err, pagetest.ErrDiskFull) {
+		t.Errorf("error = %v, want %v", err, pagetest.ErrDiskFull)
 	}
-	if err := healthyResult(t).WriteJSON(failingWriter{}); !errors.Is(err, errDiskFull) {
-		t.Errorf("error = %v, want %v", err, errDiskFull)
+	if err := healthyResult(t).WriteJSON(pagetest.FailingWriter{}); !errors.Is(err, pagetest.ErrDiskFull) {
+		t.Errorf("error = %v, want %v", err, pagetest.ErrDiskFull)
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
+	"github.com/kafkasim/kafkasim/internal/testsupport/pagetest"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
 	"github.com/kafkasim/kafkasim/reports/render"
@@ -186,7 +187,8 @@ func TestVerificationReplacesControlCharacters(t *testing.T) {
 	if got := renderVerification(t, v, render.TerminalOptions{}); strings.ContainsAny(got, "\x1b\a\r") {
 		t.Errorf("control characters came through: %q", got)
 	}
-	if err := render.WriteVerification(failingWriter{}, v, render.TerminalOptions{}); !errors.Is(err, errDiskFull) {
-		t.Errorf("error = %v, want %v", err, errDiskFull)
+	if err := render.WriteVerification(pagetest.FailingWriter{}, v, render.TerminalOptions{}); !errors.Is(err,
+		pagetest.ErrDiskFull) {
+		t.Errorf("error = %v, want %v", err, pagetest.ErrDiskFull)
 	}
 }

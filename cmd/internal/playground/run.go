@@ -12,10 +12,12 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim"
+
 	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare"
+	"github.com/kafkasim/kafkasim/reports/compare/comparepage"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/bug"
@@ -97,7 +99,7 @@ func (s *Server) run(ctx context.Context, spec *scenario.Spec, previous []string
 	comparison, earlier := s.compareWithPrevious(ctx, stored.set, previous)
 	s.cache.add(stored)
 	out.send(event{Result: &resultView{id, earlier.id, render.SummaryHTML(stored.set, earlier.set), stored.set.Replay}})
-	out.send(event{Details: render.DetailsHTML(stored.set, render.PreviousRunSection(comparison))})
+	out.send(event{Details: render.DetailsHTML(stored.set, comparepage.PreviousRunSection(comparison))})
 	if failure != nil {
 		return failure
 	}
@@ -111,7 +113,7 @@ func (s *Server) run(ctx context.Context, spec *scenario.Spec, previous []string
 		stored = storedResult{id, explained.Set, true}
 		s.cache.add(stored)
 		if stored.set.Cause != nil || len(stored.set.Waits) > 0 {
-			out.send(event{Details: render.DetailsHTML(stored.set, render.PreviousRunSection(comparison))})
+			out.send(event{Details: render.DetailsHTML(stored.set, comparepage.PreviousRunSection(comparison))})
 		}
 	}
 	out.send(event{Done: &doneView{render.SummaryHTML(stored.set, earlier.set), suggestedFix(stored.set)}})

@@ -1,4 +1,4 @@
-package render
+package comparepage
 
 import (
 	"math"
@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare"
+	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -42,7 +43,8 @@ func describeExtremes(a, b *result.ObjectiveResult) string {
 	if extreme == "" || !scenario.IsOfOwnRuns(a.Metric) || !hasFigure(a) || !hasFigure(b) {
 		return ""
 	}
-	return "the " + extreme + " value of any run is " + FormatObserved(a) + " in A and " + FormatObserved(b) + " in B"
+	return "the " + extreme + " value of any run is " + render.FormatObserved(a) + " in A and " +
+		render.FormatObserved(b) + " in B"
 }
 
 // describeObjectiveWinner returns a verdict for two results of which one meets the shared objectives
@@ -81,7 +83,7 @@ func describeObjectiveWinner(c *compare.Comparison) (sentences []string, notesTo
 
 // summarizeComparedObjectives returns a line for each shared objective that either result fails, or
 // that the compared runs do not answer.
-func summarizeComparedObjectives(c *compare.Comparison) (lines SummaryList) {
+func summarizeComparedObjectives(c *compare.Comparison) (lines render.SummaryList) {
 	verbs := map[result.Verdict]string{
 		result.Pass:         "passes",
 		result.Fail:         "fails",
@@ -91,7 +93,8 @@ func summarizeComparedObjectives(c *compare.Comparison) (lines SummaryList) {
 	for _, o := range sharedObjectives(c) {
 		if o.inA == result.Fail || o.inB == result.Fail || o.isOfFurtherAnalysis {
 			text := o.expression + " " + verbs[o.inA] + " in A and " + verbs[o.inB] + " in B"
-			lines = append(lines, SummaryLine{Label: "Objective", Text: text + PrefixIfAny("; ", o.extremes)})
+			lines = append(lines,
+				render.SummaryLine{Label: "Objective", Text: text + render.PrefixIfAny("; ", o.extremes)})
 		}
 	}
 	return lines

@@ -1,4 +1,4 @@
-package render_test
+package comparepage_test
 
 import (
 	"bytes"
@@ -12,6 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
 	"github.com/kafkasim/kafkasim/reports/compare"
+	"github.com/kafkasim/kafkasim/reports/compare/comparepage"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
@@ -71,7 +72,7 @@ func mustCompare(t *testing.T, a, b *result.Set, o compare.Options) *compare.Com
 func renderComparison(t *testing.T, c *compare.Comparison, options render.TerminalOptions) string {
 	t.Helper()
 	var b bytes.Buffer
-	if err := render.WriteComparison(&b, c, options); err != nil {
+	if err := comparepage.WriteComparison(&b, c, options); err != nil {
 		t.Fatal(err)
 	}
 	return string(nonempty.List(t, b.Bytes()))
@@ -82,15 +83,15 @@ func TestComparisonMatchesGoldenFiles(t *testing.T) {
 	a, b := resultsForAcksOneAndAcksAll(t)
 	c := mustCompare(t, a, b, compare.Options{FailOnRegression: true, TolerancePercent: 1})
 	for _, width := range []int{40, 80, 120} {
-		checkGoldenFile(t, fmt.Sprintf("comparison-%d.txt", width), renderComparison(t, c, render.TerminalOptions{
+		golden.File(t, fmt.Sprintf("testdata/comparison-%d.txt", width), renderComparison(t, c, render.TerminalOptions{
 			Width: width, ShowAllTables: true,
 		}))
 	}
-	checkGoldenFile(t, "comparison-first-80.txt", renderComparison(t, c, render.TerminalOptions{
+	golden.File(t, "testdata/comparison-first-80.txt", renderComparison(t, c, render.TerminalOptions{
 		Width: 80, Footer: "--full shows all rows",
 	}))
 	coloured := renderComparison(t, c, render.TerminalOptions{Width: 80, UseColour: true, ShowAllTables: true})
-	checkGoldenFile(t, "comparison-colour-80.txt", coloured)
+	golden.File(t, "testdata/comparison-colour-80.txt", coloured)
 	plain := coloured
 	for _, code := range []string{"\x1b[0m", "\x1b[1m", "\x1b[2m", "\x1b[31m", "\x1b[32m", "\x1b[33m"} {
 		plain = strings.ReplaceAll(plain, code, "")
@@ -101,14 +102,14 @@ func TestComparisonMatchesGoldenFiles(t *testing.T) {
 	b.Seed = 2
 	b.Plane = "flow"
 	b.Partial = true
-	checkGoldenFile(t,
-		"comparison-unpaired-80.txt", renderComparison(t, mustCompare(t, a, b, compare.Options{}),
+	golden.File(t,
+		"testdata/comparison-unpaired-80.txt", renderComparison(t, mustCompare(t, a, b, compare.Options{}),
 			render.TerminalOptions{Width: 80, ShowAllTables: true}))
 	var markdown bytes.Buffer
-	if err := render.WriteComparisonMarkdown(&markdown, c); err != nil {
+	if err := comparepage.WriteComparisonMarkdown(&markdown, c); err != nil {
 		t.Fatal(err)
 	}
-	checkGoldenFile(t, "comparison.md", markdown.String())
+	golden.File(t, "testdata/comparison.md", markdown.String())
 }
 
 // TestShortComparisonHidesNegligibleDifferences checks the comparison output without --full when no
@@ -176,7 +177,7 @@ func TestComparisonEscapesScenarioNames(t *testing.T) {
 	c := mustCompare(t, a, b, compare.Options{})
 	c.A.Scenario = "a|b <script> *c* \x1b[2J"
 	var markdown bytes.Buffer
-	if err := render.WriteComparisonMarkdown(&markdown, c); err != nil {
+	if err := comparepage.WriteComparisonMarkdown(&markdown, c); err != nil {
 		t.Fatal(err)
 	}
 	first, _, _ := strings.Cut(markdown.String(), "\n")

@@ -1,4 +1,4 @@
-package render
+package comparepage
 
 import (
 	"fmt"
@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/compare/vary"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/plot"
+	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -24,7 +25,7 @@ type keyComparisonMetric struct{ metricName, statistic, title string }
 // consumers.time.
 func keyComparisonMetrics(consumerHours string) []keyComparisonMetric {
 	var losses []keyComparisonMetric
-	for _, l := range RecordLossKinds {
+	for _, l := range render.RecordLossKinds {
 		losses = append(losses, keyComparisonMetric{l.MetricName, "value", strings.ToLower(l.Title)})
 	}
 	return slices.Concat([]keyComparisonMetric{
@@ -77,7 +78,9 @@ func keyComparisonMetrics(consumerHours string) []keyComparisonMetric {
 }
 
 func ninesByHumanError() (all []keyComparisonMetric) {
-	for _, metric := range []string{metricname.DurabilityStoredNines, scenario.OneYear.Label(metricname.DurabilityStoredNines)} {
+	for _, metric := range []string{
+		metricname.DurabilityStoredNines, scenario.OneYear.Label(metricname.DurabilityStoredNines),
+	} {
 		for _, statistic := range []string{compare.HumanErrorStatistic(false), compare.HumanErrorStatistic(true)} {
 			all = append(all, keyComparisonMetric{metric, statistic, "nines " + statistic})
 		}
@@ -229,8 +232,8 @@ func (d difference) isInHours() bool {
 	return d.Metric == metricname.ConsumersTime || d.Metric == metricname.NodesTime
 }
 
-func differencesTable(differences []difference) *Table {
-	t := &Table{Title: "typical run", Headers: []ColumnHeader{{Text: "A"}, {Text: "B"}, {Text: "change"}}}
+func differencesTable(differences []difference) *render.Table {
+	t := &render.Table{Title: "typical run", Headers: []render.ColumnHeader{{Text: "A"}, {Text: "B"}, {Text: "change"}}}
 	for _, d := range differences {
 		a, b := d.values()
 		change := verdictLabel(d.Row)
@@ -240,7 +243,7 @@ func differencesTable(differences []difference) *Table {
 		if relative := float64(d.RelativeChange); !math.IsNaN(relative) {
 			change = format.RelativeChange(relative) + " " + change
 		}
-		t.Rows = append(t.Rows, TableRow{
+		t.Rows = append(t.Rows, render.TableRow{
 			Name: d.title, Style: comparisonRowStyle(d.Row), Cells: []string{a, b, change},
 		})
 	}
@@ -251,23 +254,23 @@ func differencesTable(differences []difference) *Table {
 // which result meets the objectives or is better, and its trade-off.
 // The losses of both results follow.
 // notesTooFewRuns is true if the details state that more runs are needed.
-func comparisonVerdict(c *compare.Comparison) (_ Verdict, notesTooFewRuns bool) {
+func comparisonVerdict(c *compare.Comparison) (_ render.Verdict, notesTooFewRuns bool) {
 	losses := slices.Concat(describeAvailabilityComparison(c), describeSilentLossComparison(c))
 	if g := c.RegressionCheck; g != nil {
-		v := VerdictFromText(g.Message, regressionCheckStyle(g.Verdict))
+		v := render.VerdictFromText(g.Message, regressionCheckStyle(g.Verdict))
 		if differences, _ := notableDifferences(c); len(differences) == 0 {
 			var sentences []string
 			sentences, notesTooFewRuns = describeLackOfDifferences(c)
-			v.Details = JoinNonEmpty(append([]string{v.Details}, sentences...), " ")
+			v.Details = render.JoinNonEmpty(append([]string{v.Details}, sentences...), " ")
 		}
 		v.Label = string(g.Verdict)
-		v.Details = JoinNonEmpty(slices.Concat([]string{v.Details}, losses, describeComparedCoverage(c)), " ")
+		v.Details = render.JoinNonEmpty(slices.Concat([]string{v.Details}, losses, describeComparedCoverage(c)), " ")
 		return v, notesTooFewRuns
 	}
-	s := StyleSuccess
+	s := render.StyleSuccess
 	sentences, notesTooFewRuns := describeObjectiveWinner(c)
 	if sentences == nil {
-		s = StyleNormal
+		s = render.StyleNormal
 		sentences, notesTooFewRuns = describeBetterResult(c)
 	}
 	hasAcksZeroLoss := slices.ContainsFunc(c.Rows, func(r compare.Row) bool {
@@ -282,7 +285,7 @@ func comparisonVerdict(c *compare.Comparison) (_ Verdict, notesTooFewRuns bool) 
 	}
 	details := strings.Join(slices.Concat(sentences[1:], describeTotalLossEvidence(c), losses,
 		describeComparedCoverage(c)), " ")
-	return Verdict{Headline: sentences[0], Details: details, Style: s}, notesTooFewRuns
+	return render.Verdict{Headline: sentences[0], Details: details, Style: s}, notesTooFewRuns
 }
 
 // describeComparedCoverage states which failures the yearly results among A and B cover.
@@ -419,7 +422,7 @@ func leadingDifferences(c *compare.Comparison) []difference {
 		all = append(all, slices.DeleteFunc(keyRows(c), func(d difference) bool {
 			return !(d.EstimateA.Value > 0 || d.EstimateB.Value > 0) || (len(all) == 1 && d.title == all[0].title)
 		})...)
-		return all[:min(len(all), MaxKeyFigures)]
+		return all[:min(len(all), render.MaxKeyFigures)]
 	}
 	var first []difference
 	for i, d := range all {
@@ -428,17 +431,19 @@ func leadingDifferences(c *compare.Comparison) []difference {
 		}
 	}
 	for _, d := range all {
-		if !slices.Contains(first, d) && len(first) < MaxKeyFigures {
+		if !slices.Contains(first, d) && len(first) < render.MaxKeyFigures {
 			first = append(first, d)
 		}
 	}
 	return first
 }
 
-func comparisonKeyFigures(differences []difference) (figures []KeyFigure) {
+func comparisonKeyFigures(differences []difference) (figures []render.KeyFigure) {
 	for _, d := range differences {
 		a, b := d.values()
-		f := KeyFigure{Label: CapitalizeWords(d.title), Value: a + " → " + b, Note: "A → B: about the same"}
+		f := render.KeyFigure{
+			Label: render.CapitalizeWords(d.title), Value: a + " → " + b, Note: "A → B: about the same",
+		}
 		if isNotableDifference(d.Row) {
 			f.Note = "A → B: " + verdictLabel(d.Row)
 			f.Style = comparisonRowStyle(d.Row)

@@ -1,4 +1,4 @@
-package render
+package comparepage
 
 import (
 	"io"
@@ -9,13 +9,14 @@ import (
 
 	"github.com/kafkasim/kafkasim/reports/compare/tenants"
 	"github.com/kafkasim/kafkasim/reports/plot"
+	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // WriteTenantComparison writes a text comparison of each tenant's performance in three layouts: a
 // shared cluster, a shared cluster with quotas, and a dedicated cluster per tenant. It includes the
 // cost of each layout. No line exceeds options.Width. It fails only if writing to w fails.
-func WriteTenantComparison(w io.Writer, t *tenants.Table, options TerminalOptions) error {
+func WriteTenantComparison(w io.Writer, t *tenants.Table, options render.TerminalOptions) error {
 	return tenantsReport(t).WriteTerminal(w, options)
 }
 
@@ -29,13 +30,13 @@ func WriteTenantsMarkdown(w io.Writer, t *tenants.Table) error {
 
 // tenantsTable returns a table of each tenant's metrics, with one column per cluster layout
 // (shared, shared with quotas, or dedicated). It omits rows without a positive value.
-func tenantsTable(t *tenants.Table) *Table {
-	out := &Table{Title: "per run"}
+func tenantsTable(t *tenants.Table) *render.Table {
+	out := &render.Table{Title: "per run"}
 	for i := range t.ClusterLayouts {
-		out.Headers = append(out.Headers, ColumnHeader{Text: layoutTitle(&t.ClusterLayouts[i])})
+		out.Headers = append(out.Headers, render.ColumnHeader{Text: layoutTitle(&t.ClusterLayouts[i])})
 	}
 	add := func(name, unit string, valueOf func(*tenants.ClusterLayoutResult) float64) {
-		r := TableRow{Name: name, IndentWidth: 1}
+		r := render.TableRow{Name: name, IndentWidth: 1}
 		values := make([]float64, len(t.ClusterLayouts))
 		for i := range t.ClusterLayouts {
 			values[i] = valueOf(&t.ClusterLayouts[i])
@@ -49,7 +50,7 @@ func tenantsTable(t *tenants.Table) *Table {
 		}
 	}
 	heading := func(name string) {
-		out.Rows = append(out.Rows, TableRow{Name: name, Cells: make([]string, len(t.ClusterLayouts))})
+		out.Rows = append(out.Rows, render.TableRow{Name: name, Cells: make([]string, len(t.ClusterLayouts))})
 	}
 	for k := range t.ClusterLayouts[0].Tenants {
 		heading(t.ClusterLayouts[0].Tenants[k].Name)
@@ -70,7 +71,7 @@ func tenantsTable(t *tenants.Table) *Table {
 		})
 	}
 	heading("cost")
-	brokers := TableRow{Name: "brokers", IndentWidth: 1}
+	brokers := render.TableRow{Name: "brokers", IndentWidth: 1}
 	for i := range t.ClusterLayouts {
 		brokerCounts := []string{strconv.Itoa(t.ClusterLayouts[i].BrokerCount)}
 		layout := &t.ClusterLayouts[i]
@@ -104,16 +105,18 @@ func layoutTitle(layout *tenants.ClusterLayoutResult) string {
 // fit in a table cell.
 const maxListedClusterSizes = 4
 
-func tenantsReport(t *tenants.Table) *Document {
-	d := &Document{
+func tenantsReport(t *tenants.Table) *render.Document {
+	d := &render.Document{
 		Title:    t.Scenario + ": comparing tenant isolation",
-		Verdict:  VerdictFromText(t.Summary(), StyleNormal),
+		Verdict:  render.VerdictFromText(t.Summary(), render.StyleNormal),
 		Chart:    func() *plot.Figure { return tenantsChart(t) },
 		Metadata: variantMetadata(t.Model, t.Replications, t.Seed, t.Version),
 	}
 	for i := range t.ClusterLayouts {
 		layout := &t.ClusterLayouts[i]
-		f := KeyFigure{Label: format.Capitalize(layoutTitle(layout)), Value: format.Count(layout.BrokerCount, "broker")}
+		f := render.KeyFigure{
+			Label: format.Capitalize(layoutTitle(layout)), Value: format.Count(layout.BrokerCount, "broker"),
+		}
 		if layout.MonthlyPriceUSD > 0 {
 			f.Note = format.Money(layout.MonthlyPriceUSD, "USD") + " per month"
 		}
@@ -121,14 +124,16 @@ func tenantsReport(t *tenants.Table) *Document {
 	}
 	d.SetCaveats(t.ScenarioWarnings, false)
 	d.AddHardwareGuess(t.HardwareGuess)
-	d.Sections = []Section{
+	d.Sections = []render.Section{
 		{
-			ID:     "tenants",
-			Title:  "Tenants",
-			Blocks: []Block{tenantsTable(t), Section{Blocks: Paragraphs(PlainParagraph, t.Notes...)}},
+			ID:    "tenants",
+			Title: "Tenants",
+			Blocks: []render.Block{
+				tenantsTable(t), render.Section{Blocks: render.Paragraphs(render.PlainParagraph, t.Notes...)},
+			},
 		},
-		WarningSection(t.Warnings, t.ScenarioWarnings),
-		ScenarioTextSection(SourceText(t.ScenarioText)),
+		render.WarningSection(t.Warnings, t.ScenarioWarnings),
+		render.ScenarioTextSection(render.SourceText(t.ScenarioText)),
 	}
 	return d
 }

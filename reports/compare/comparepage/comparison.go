@@ -1,4 +1,4 @@
-package render
+package comparepage
 
 import (
 	"cmp"
@@ -13,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/compare/vary"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/plot"
+	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -20,7 +21,7 @@ import (
 // scenarios, and the key metrics that differ. If no key metric differs, it lists the other metrics
 // that differ. With options.ShowAllTables it also writes the statistical method and one table per
 // metric group. No line exceeds options.Width. It fails only if writing to w fails.
-func WriteComparison(w io.Writer, c *compare.Comparison, options TerminalOptions) error {
+func WriteComparison(w io.Writer, c *compare.Comparison, options render.TerminalOptions) error {
 	return comparisonReport(c).WriteTerminal(w, options)
 }
 
@@ -34,34 +35,36 @@ func WriteComparisonMarkdown(w io.Writer, c *compare.Comparison) error {
 // results over time, their root causes and their scenarios.
 func WriteComparisonHTML(w io.Writer, c *compare.Comparison, a, b *result.Set) error {
 	d := comparisonReport(c,
-		Section{
-			ID:     "time",
-			Title:  "Over time",
-			Blocks: []Block{ChartGrid{Build: func() []*plot.Figure { return plot.ComparisonFigures(a, b) }}},
+		render.Section{
+			ID:    "time",
+			Title: "Over time",
+			Blocks: []render.Block{
+				render.ChartGrid{Build: func() []*plot.Figure { return plot.ComparisonFigures(a, b) }},
+			},
 		},
-		Section{ID: "cause-a", Title: "Root cause in A", IsCollapsed: true, Blocks: RootCauseBlocks(a)},
-		Section{ID: "cause-b", Title: "Root cause in B", IsCollapsed: true, Blocks: RootCauseBlocks(b)})
+		render.Section{ID: "cause-a", Title: "Root cause in A", IsCollapsed: true, Blocks: render.RootCauseBlocks(a)},
+		render.Section{ID: "cause-b", Title: "Root cause in B", IsCollapsed: true, Blocks: render.RootCauseBlocks(b)})
 	d.Sections = append(d.Sections,
-		Section{Title: "Scenario A", IsCollapsed: true, Blocks: ScenarioBlocks(&a.About, a.SpecSHA256)},
-		Section{Title: "Scenario B", IsCollapsed: true, Blocks: ScenarioBlocks(&b.About, b.SpecSHA256)})
+		render.Section{Title: "Scenario A", IsCollapsed: true, Blocks: render.ScenarioBlocks(&a.About, a.SpecSHA256)},
+		render.Section{Title: "Scenario B", IsCollapsed: true, Blocks: render.ScenarioBlocks(&b.About, b.SpecSHA256)})
 	return d.WriteHTML(w)
 }
 
 // comparisonReport builds the report document for a comparison. resultSections precede the tables of
 // all metrics.
-func comparisonReport(c *compare.Comparison, resultSections ...Section) *Document {
+func comparisonReport(c *compare.Comparison, resultSections ...render.Section) *render.Document {
 	leading := leadingDifferences(c)
 	nameA := distinctName(&c.A, &c.B)
 	nameB := distinctName(&c.B, &c.A)
 	v, notesTooFewRuns := comparisonVerdict(c)
-	d := &Document{
+	d := &render.Document{
 		Title: nameA + " vs. " + nameB, Verdict: v, KeyFigures: comparisonKeyFigures(leading),
 		Chart: func() *plot.Figure { return comparisonChart(c, leading) },
-		Lead: []Block{
+		Lead: []render.Block{
 			slices.Concat(summarizeComparedResults(c), summarizeComparedObjectives(c), summarizeChangedSettings(c),
 				summarizeComparedAcks(c)),
 		},
-		Metadata: []string{describeComparedRunCounts(c), PrefixIfAny("kafkasim ", c.Version)},
+		Metadata: []string{describeComparedRunCounts(c), render.PrefixIfAny("kafkasim ", c.Version)},
 	}
 	d.Basis = "These results were " + c.A.Origin + "."
 	if c.A.Origin != c.B.Origin {
@@ -71,61 +74,64 @@ func comparisonReport(c *compare.Comparison, resultSections ...Section) *Documen
 		d.Title = c.A.Scenario + ": A vs. B"
 	}
 	d.SetCaveats(c.ScenarioWarnings, c.HasModelCaveat)
-	d.Guesses = DescribeGuesses(c.Guesses)
+	d.Guesses = render.DescribeGuesses(c.Guesses)
 	d.AddHardwareGuess(c.HardwareGuess)
 	differences := shownDifferences(c)
 	var inVerdict []string // warnings that the verdict already contains
 	if c.RunsNeeded > 0 && notesTooFewRuns && c.HardwareGuess == nil {
 		inVerdict = []string{c.TooFewRunsWarning()}
 	}
-	all := []Block{SummaryList{
-		{Label: "A", Text: JoinNonEmpty(comparedResultMetadata(&c.A), ", ")},
-		{Label: "B", Text: JoinNonEmpty(comparedResultMetadata(&c.B), ", ")},
-	}, PlainParagraph(strings.Join(c.Methodology, " "))}
+	all := []render.Block{render.SummaryList{
+		{Label: "A", Text: render.JoinNonEmpty(comparedResultMetadata(&c.A), ", ")},
+		{Label: "B", Text: render.JoinNonEmpty(comparedResultMetadata(&c.B), ", ")},
+	}, render.PlainParagraph(strings.Join(c.Methodology, " "))}
 	for _, group := range metricGroupNames(c) {
 		all = append(all, metricGroupComparisonTable(c, group))
 	}
-	all = append(all, Section{Blocks: []Block{Bullets(StyleFaint, describeOmittedComparisonRows(c)...)}})
-	d.Sections = slices.Concat([]Section{
-		{ID: "differences", Title: "Differences", Blocks: []Block{differencesTable(differences)}},
-		{ID: "alerts", Title: "Alerts", Blocks: []Block{alertComparisonTable(c.A.Alerts, c.B.Alerts)}},
-		WarningSection(c.Warnings, inVerdict),
-	}, resultSections, []Section{
-		{ID: "metrics", Title: "All metrics", Visibility: InFullOutputAndPages, IsCollapsed: true, Blocks: all},
-		{ID: "assumptions", Blocks: []Block{MissingEvidenceFootnote(c.Unmeasured)}},
+	all = append(all,
+		render.Section{Blocks: []render.Block{render.Bullets(render.StyleFaint, describeOmittedComparisonRows(c)...)}})
+	d.Sections = slices.Concat([]render.Section{
+		{ID: "differences", Title: "Differences", Blocks: []render.Block{differencesTable(differences)}},
+		{ID: "alerts", Title: "Alerts", Blocks: []render.Block{alertComparisonTable(c.A.Alerts, c.B.Alerts)}},
+		render.WarningSection(c.Warnings, inVerdict),
+	}, resultSections, []render.Section{
+		{ID: "metrics", Title: "All metrics", Visibility: render.InFullOutputAndPages, IsCollapsed: true, Blocks: all},
+		{ID: "assumptions", Blocks: []render.Block{render.MissingEvidenceFootnote(c.Unmeasured)}},
 	})
 	return d
 }
 
 // summarizeComparedResults returns the names of the two results and their faults.
-func summarizeComparedResults(c *compare.Comparison) SummaryList {
-	lines := SummaryList{
+func summarizeComparedResults(c *compare.Comparison) render.SummaryList {
+	lines := render.SummaryList{
 		{Label: "A", Text: comparedResultName(&c.A, &c.B)}, {Label: "B", Text: comparedResultName(&c.B, &c.A)},
 	}
-	traffic := SummarizeTraffic(c.A.About)
-	if slices.EqualFunc(traffic, SummarizeTraffic(c.B.About), func(a, b SummaryLine) bool { return a.Text == b.Text }) {
+	traffic := render.SummarizeTraffic(c.A.About)
+	if slices.EqualFunc(traffic, render.SummarizeTraffic(c.B.About),
+		func(a, b render.SummaryLine) bool { return a.Text == b.Text }) {
 		lines = append(lines, traffic...)
 	}
 	var faults [2]string
 	for i, s := range []*compare.ResultDescription{&c.A, &c.B} {
 		if s.About != nil {
-			faults[i] = DescribeFaults(s.About)
+			faults[i] = render.DescribeFaults(s.About)
 		}
 	}
 	switch {
 	case faults[0] != faults[1]:
-		return append(lines, SummaryLine{Label: "Fault in A", Text: cmp.Or(faults[0], "none")}, SummaryLine{
-			Label: "Fault in B", Text: cmp.Or(faults[1], "none"),
-		})
+		return append(lines, render.SummaryLine{Label: "Fault in A", Text: cmp.Or(faults[0], "none")},
+			render.SummaryLine{
+				Label: "Fault in B", Text: cmp.Or(faults[1], "none"),
+			})
 	case faults[0] != "":
-		return append(lines, SummaryLine{Label: "Fault", Text: faults[0]})
+		return append(lines, render.SummaryLine{Label: "Fault", Text: faults[0]})
 	}
 	return lines
 }
 
 // summarizeChangedSettings returns a line for each setting that differs between the files of A and B,
 // or only their number and first names if there are many.
-func summarizeChangedSettings(c *compare.Comparison) (lines SummaryList) {
+func summarizeChangedSettings(c *compare.Comparison) (lines render.SummaryList) {
 	const maxLines, maxNames = 8, 3
 	if n := len(c.ChangedSettings); n > maxLines {
 		var names []string
@@ -141,12 +147,12 @@ func summarizeChangedSettings(c *compare.Comparison) (lines SummaryList) {
 				names = append(names, name)
 			}
 		}
-		return SummaryList{
+		return render.SummaryList{
 			{Label: "Changes", Text: format.Count(n, "setting") + " differ, including " + format.List(names)},
 		}
 	}
 	for _, s := range c.ChangedSettings {
-		lines = append(lines, SummaryLine{
+		lines = append(lines, render.SummaryLine{
 			Label: "Changes", Text: s.Name + ": " + cmp.Or(s.A, "not set") + " → " + cmp.Or(s.B, "not set"),
 		})
 	}
@@ -165,17 +171,19 @@ func distinctName(s, other *compare.ResultDescription) string {
 
 // comparedResultName returns the name of a compared result, followed by its overrides.
 func comparedResultName(s, other *compare.ResultDescription) string {
-	return distinctName(s, other) + PrefixIfAny(" with ", strings.Join(s.Overrides, ", "))
+	return distinctName(s, other) + render.PrefixIfAny(" with ", strings.Join(s.Overrides, ", "))
 }
 
 // comparedResultMetadata returns the origin (simulated or measured), model, run count, seed,
 // scenario hash and kafkasim version of one of the two compared results.
 func comparedResultMetadata(s *compare.ResultDescription) []string {
-	parts := []string{s.Origin, ModelName(s.Model), format.Count(s.Replications, "run"), fmt.Sprintf("seed %d", s.Seed)}
+	parts := []string{
+		s.Origin, render.ModelName(s.Model), format.Count(s.Replications, "run"), fmt.Sprintf("seed %d", s.Seed),
+	}
 	if s.Partial {
 		parts = append(parts, "partial")
 	}
-	return append(parts, ShortSpecHash(s.SpecSHA256), PrefixIfAny("kafkasim ", s.Version))
+	return append(parts, render.ShortSpecHash(s.SpecSHA256), render.PrefixIfAny("kafkasim ", s.Version))
 }
 
 // metricGroupNames returns the distinct names of the metric groups to which a comparison's rows
@@ -194,10 +202,10 @@ func metricGroupNames(c *compare.Comparison) []string {
 
 // metricGroupComparisonTable returns a table that compares the metrics of one metric group. It
 // omits the metrics on which both results are equal in every run.
-func metricGroupComparisonTable(c *compare.Comparison, group string) *Table {
-	t := &Table{
+func metricGroupComparisonTable(c *compare.Comparison, group string) *render.Table {
+	t := &render.Table{
 		Title: group,
-		Headers: []ColumnHeader{
+		Headers: []render.ColumnHeader{
 			{Text: "A", DropPriority: 1}, {Text: "±", DropPriority: 3}, {Text: "B", DropPriority: 1},
 			{Text: "±", DropPriority: 3}, {Text: "change"}, {Text: "paired, 95 %", DropPriority: 5},
 			{Text: "p", DropPriority: 2}, {Text: "n", DropPriority: 4},
@@ -208,7 +216,7 @@ func metricGroupComparisonTable(c *compare.Comparison, group string) *Table {
 		if r.CategoryHeading != group || r.Verdict == compare.Equal || !isComparisonRowShown(r) {
 			continue
 		}
-		t.Rows = append(t.Rows, TableRow{Name: comparisonRowTitle(r), Cells: []string{
+		t.Rows = append(t.Rows, render.TableRow{Name: comparisonRowTitle(r), Cells: []string{
 			formatEstimate(&r.EstimateA, r.Unit), formatErrorMargin(&r.EstimateA, r.Unit),
 			formatEstimate(&r.EstimateB, r.Unit), formatErrorMargin(&r.EstimateB, r.Unit),
 			formatChangeWithVerdict(r), formatPairedDifferenceInterval(r), format.PValue(float64(r.AdjustedPValue)),
@@ -217,10 +225,10 @@ func metricGroupComparisonTable(c *compare.Comparison, group string) *Table {
 	}
 	for _, m := range c.GeometricMeans {
 		if m.Category == group && len(t.Rows) > 0 {
-			t.Rows = append(t.Rows, TableRow{
+			t.Rows = append(t.Rows, render.TableRow{
 				Name: fmt.Sprintf("geomean of %d rows", m.IncludedRowCount), Cells: []string{
 					"", "", "", "", format.RelativeChange(float64(m.Ratio) - 1), "", "", "",
-				}, Style: StyleBold,
+				}, Style: render.StyleBold,
 			})
 		}
 	}
@@ -349,28 +357,28 @@ func verdictLabel(r *compare.Row) string {
 	return string(r.Verdict)
 }
 
-func comparisonRowStyle(r *compare.Row) Style {
+func comparisonRowStyle(r *compare.Row) render.Style {
 	switch r.Verdict {
 	case compare.Better:
-		return StyleSuccess
+		return render.StyleSuccess
 	case compare.Worse:
-		return StyleError
+		return render.StyleError
 	case compare.NotSignificant, compare.NoData, compare.Equal:
-		return StyleFaint
+		return render.StyleFaint
 	case compare.Differs:
 	}
-	return StyleNormal
+	return render.StyleNormal
 }
 
-func regressionCheckStyle(v compare.RegressionVerdict) Style {
+func regressionCheckStyle(v compare.RegressionVerdict) render.Style {
 	switch v {
 	case compare.RegressionCheckPass:
-		return StyleSuccess
+		return render.StyleSuccess
 	case compare.RegressionCheckFail:
-		return StyleError
+		return render.StyleError
 	case compare.RegressionCheckNoData:
 	}
-	return StyleWarning
+	return render.StyleWarning
 }
 
 // describeOmittedComparisonRows returns up to four labelled lists of the metrics that appear in no comparison
@@ -426,23 +434,23 @@ func describeOmittedComparisonRows(c *compare.Comparison) []string {
 }
 
 // summarizeComparedAcks returns a line on the price of acks=all, if only one result pays it.
-func summarizeComparedAcks(c *compare.Comparison) SummaryList {
+func summarizeComparedAcks(c *compare.Comparison) render.SummaryList {
 	if !c.DiffersInAcksAll {
 		return nil
 	}
-	return SummaryList{{Label: "Trade-off", Text: vary.AcksAllTradeOff}}
+	return render.SummaryList{{Label: "Trade-off", Text: vary.AcksAllTradeOff}}
 }
 
 // alertComparisonTable compares the alerts of two results, matched by rule name.
-func alertComparisonTable(a, b []result.Alert) *Table {
-	t := &Table{Title: "alert fires after", Headers: []ColumnHeader{{Text: "A"}, {Text: "B"}}}
+func alertComparisonTable(a, b []result.Alert) *render.Table {
+	t := &render.Table{Title: "alert fires after", Headers: []render.ColumnHeader{{Text: "A"}, {Text: "B"}}}
 	rowByRule := map[string]int{}
 	for side, alerts := range [][]result.Alert{a, b} {
 		for _, x := range result.MergeAlertsByName(alerts) {
 			i, found := rowByRule[x.Rule]
 			if !found {
 				i = len(t.Rows)
-				t.Rows = append(t.Rows, TableRow{Name: x.Rule, Cells: []string{"no such rule", "no such rule"}})
+				t.Rows = append(t.Rows, render.TableRow{Name: x.Rule, Cells: []string{"no such rule", "no such rule"}})
 				rowByRule[x.Rule] = i
 			}
 			t.Rows[i].Cells[side] = formatAlertOutcome(&x)
@@ -478,13 +486,13 @@ func formatAlertOutcome(a *result.Alert) string {
 }
 
 // PreviousRunSection compares a run in the playground with the one before it. It is empty if c is nil.
-func PreviousRunSection(c *compare.Comparison) Section {
+func PreviousRunSection(c *compare.Comparison) render.Section {
 	if c == nil {
-		return Section{}
+		return render.Section{}
 	}
 	v, _ := comparisonVerdict(c)
-	return Section{ID: "comparison", Title: "Previous run (A) and this run (B)", Blocks: []Block{
-		PlainParagraph(v.Headline + " " + v.Details),
+	return render.Section{ID: "comparison", Title: "Previous run (A) and this run (B)", Blocks: []render.Block{
+		render.PlainParagraph(v.Headline + " " + v.Details),
 		slices.Concat(summarizeChangedSettings(c), summarizeComparedObjectives(c)),
 		differencesTable(shownDifferences(c)),
 	}}

@@ -1,4 +1,4 @@
-package render
+package comparepage
 
 import (
 	"cmp"
@@ -9,12 +9,13 @@ import (
 
 	"github.com/kafkasim/kafkasim/reports/compare/realday"
 	"github.com/kafkasim/kafkasim/reports/plot"
+	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // WriteMeasuredDayComparison writes a text comparison of a simulated day with a day that was
 // measured on a real cluster. No line exceeds options.Width. It fails only if writing to w fails.
-func WriteMeasuredDayComparison(w io.Writer, d *realday.Comparison, options TerminalOptions) error {
+func WriteMeasuredDayComparison(w io.Writer, d *realday.Comparison, options render.TerminalOptions) error {
 	return measuredDayReport(d).WriteTerminal(w, options)
 }
 
@@ -29,9 +30,9 @@ func WriteMeasuredDayMarkdown(w io.Writer, d *realday.Comparison) error {
 	return measuredDayReport(d).WriteMarkdown(w)
 }
 
-func measuredDayReport(d *realday.Comparison) *Document {
+func measuredDayReport(d *realday.Comparison) *render.Document {
 	charts := func() []*plot.Figure { // The series that differs most comes first.
-		all := plot.SimulatedVsMeasuredDayFigures(d)
+		all := SimulatedVsMeasuredDayFigures(d)
 		worst, _ := d.WorstSeries()
 		i := slices.IndexFunc(all, func(f *plot.Figure) bool {
 			return worst >= 0 && f.Title == d.Series[worst].Title()
@@ -41,16 +42,16 @@ func measuredDayReport(d *realday.Comparison) *Document {
 		}
 		return all
 	}
-	doc := &Document{
+	doc := &render.Document{
 		Title: d.Scenario + ": simulated vs. measured", Metadata: measuredDayMetadata(d),
-		Verdict: VerdictFromText(cmp.Or(d.Summary(), "No measured series can be compared with the simulation."),
-			StyleNormal),
+		Verdict: render.VerdictFromText(cmp.Or(d.Summary(), "No measured series can be compared with the simulation."),
+			render.StyleNormal),
 		Chart: func() *plot.Figure { return firstChart(charts()) },
 	}
 	for i := range d.Series {
-		if l := &d.Series[i]; len(l.SummaryRows) > 0 && len(doc.KeyFigures) < MaxKeyFigures {
+		if l := &d.Series[i]; len(l.SummaryRows) > 0 && len(doc.KeyFigures) < render.MaxKeyFigures {
 			r := &l.SummaryRows[0]
-			doc.KeyFigures = append(doc.KeyFigures, KeyFigure{
+			doc.KeyFigures = append(doc.KeyFigures, render.KeyFigure{
 				Label: format.Capitalize(l.RowLabel(r)),
 				Value: l.FormatRowValue(r, r.SimulatedValue),
 				Note:  "simulated; " + l.FormatRowValue(r, r.MeasuredValue) + " measured",
@@ -58,18 +59,19 @@ func measuredDayReport(d *realday.Comparison) *Document {
 		}
 	}
 	doc.SetCaveats(d.Warnings, d.HasModelCaveat)
-	doc.Sections = []Section{
+	doc.Sections = []render.Section{
 		{
 			ID:    "differences",
 			Title: "Differences",
-			Blocks: []Block{
-				measuredDayTable(d), Section{Blocks: []Block{FaintParagraph(strings.Join(measuredDayNotes(d), " "))}},
+			Blocks: []render.Block{
+				measuredDayTable(d),
+				render.Section{Blocks: []render.Block{render.FaintParagraph(strings.Join(measuredDayNotes(d), " "))}},
 			},
 		},
 		{
 			ID:     "time",
 			Title:  "Over time",
-			Blocks: []Block{ChartGrid{Build: func() []*plot.Figure { return otherCharts(charts()) }}},
+			Blocks: []render.Block{render.ChartGrid{Build: func() []*plot.Figure { return otherCharts(charts()) }}},
 		},
 	}
 	return doc
@@ -101,10 +103,10 @@ func measuredDayMetadata(d *realday.Comparison) []string {
 	}
 }
 
-func measuredDayTable(d *realday.Comparison) *Table {
-	t := &Table{
+func measuredDayTable(d *realday.Comparison) *render.Table {
+	t := &render.Table{
 		Title: "metric",
-		Headers: []ColumnHeader{
+		Headers: []render.ColumnHeader{
 			{Text: "simulated"}, {Text: "when", DropPriority: 2}, {Text: "measured"}, {Text: "when", DropPriority: 2},
 			{Text: "simulated is", DropPriority: 1},
 		},
@@ -126,7 +128,7 @@ func measuredDayTable(d *realday.Comparison) *Table {
 			if r.Statistic == realday.StatisticPeak && r.MeasuredValue > 0 {
 				cells[3] = d.FormatTime(r.MeasuredPeakTime)
 			}
-			t.Rows = append(t.Rows, TableRow{Name: l.RowLabel(r), Cells: cells})
+			t.Rows = append(t.Rows, render.TableRow{Name: l.RowLabel(r), Cells: cells})
 		}
 	}
 	return t

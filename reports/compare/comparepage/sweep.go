@@ -1,4 +1,4 @@
-package render
+package comparepage
 
 import (
 	"fmt"
@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare/vary"
 	"github.com/kafkasim/kafkasim/reports/plot"
+	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -17,7 +18,7 @@ import (
 
 // WriteParameterSweep writes the result of a parameter sweep as text: the recommendation, and a table
 // with one row per option. No line exceeds options.Width. It fails only if writing to w fails.
-func WriteParameterSweep(w io.Writer, t *vary.Table, options TerminalOptions) error {
+func WriteParameterSweep(w io.Writer, t *vary.Table, options render.TerminalOptions) error {
 	return sweepReport(t).WriteTerminal(w, options)
 }
 
@@ -27,19 +28,19 @@ func WriteSweepHTML(w io.Writer, t *vary.Table) error { return sweepReport(t).Wr
 // WriteSweepMarkdown writes the result of a parameter sweep as Markdown.
 func WriteSweepMarkdown(w io.Writer, t *vary.Table) error { return sweepReport(t).WriteMarkdown(w) }
 
-func sweepTable(t *vary.Table) *Table {
-	out := &Table{Title: t.RowNameHeading(), HasTwoLineHeaders: true}
+func sweepTable(t *vary.Table) *render.Table {
+	out := &render.Table{Title: t.RowNameHeading(), HasTwoLineHeaders: true}
 	for i := range t.Columns {
 		if t.IsColumnShown(i) {
-			out.Headers = append(out.Headers, ColumnHeader{Text: t.Columns[i].Title, DropPriority: i})
+			out.Headers = append(out.Headers, render.ColumnHeader{Text: t.Columns[i].Title, DropPriority: i})
 		}
 	}
 	hasVerdicts := t.Rows[0].Verdict != ""
 	if hasVerdicts {
-		out.Headers = append(out.Headers, ColumnHeader{Text: "objectives"})
+		out.Headers = append(out.Headers, render.ColumnHeader{Text: "objectives"})
 	}
 	for i := range t.Rows {
-		r := TableRow{Name: t.RowName(i)}
+		r := render.TableRow{Name: t.RowName(i)}
 		for k := range t.Columns {
 			if t.IsColumnShown(k) {
 				r.Cells = append(r.Cells, t.FormatCell(i, k))
@@ -49,7 +50,7 @@ func sweepTable(t *vary.Table) *Table {
 			verdict := t.Rows[i].Verdict
 			if t.RecommendedRowIndex != nil && i == *t.RecommendedRowIndex {
 				verdict = "recommended"
-				r.Style = StyleSuccess
+				r.Style = render.StyleSuccess
 			}
 			r.Cells = append(r.Cells, verdict)
 		}
@@ -58,9 +59,9 @@ func sweepTable(t *vary.Table) *Table {
 	return out
 }
 
-func sweepReport(t *vary.Table) *Document {
+func sweepReport(t *vary.Table) *render.Document {
 	summary := t.Summary()
-	d := &Document{
+	d := &render.Document{
 		Title:      t.Scenario + ": comparing " + format.List(vary.ShortKeyNames(t.VariedKeys)),
 		Verdict:    sweepVerdict(t, summary),
 		KeyFigures: sweepKeyFigures(t),
@@ -73,14 +74,14 @@ func sweepReport(t *vary.Table) *Document {
 		sets[i] = t.Runs[i].Set
 		guesses = append(guesses, sets[i].About.Guesses...)
 	}
-	d.Guesses = DescribeGuesses(guesses)
-	d.Basis = DescribeBasis(sets...)
-	var lines SummaryList
+	d.Guesses = render.DescribeGuesses(guesses)
+	d.Basis = render.DescribeBasis(sets...)
+	var lines render.SummaryList
 	for _, l := range summary.Lines {
-		lines = append(lines, SummaryLine{Label: l.Label, Text: l.Text})
+		lines = append(lines, render.SummaryLine{Label: l.Label, Text: l.Text})
 	}
 	if len(lines) > 0 {
-		d.Lead = []Block{lines}
+		d.Lead = []render.Block{lines}
 	}
 	d.SetCaveats(t.ScenarioWarnings, t.HasModelCaveat)
 	d.AddHardwareGuess(t.HardwareGuess)
@@ -89,29 +90,31 @@ func sweepReport(t *vary.Table) *Document {
 			len(t.Rows), len(t.Rows)+n)
 		d.Verdict.Notice = strings.TrimSpace(notice + d.Verdict.Notice)
 	}
-	d.Sections = []Section{
-		{ID: "options", Title: "Options", Blocks: []Block{
-			sweepTable(t), FaintParagraph(describeConstantColumns(t)),
-			Section{
-				Blocks: Paragraphs(FaintParagraph,
+	d.Sections = []render.Section{
+		{ID: "options", Title: "Options", Blocks: []render.Block{
+			sweepTable(t), render.FaintParagraph(describeConstantColumns(t)),
+			render.Section{
+				Blocks: render.Paragraphs(render.FaintParagraph,
 					slices.Concat([]string{t.DescribeLossColumns()}, t.Legend(), t.Notes)...),
 			},
 		}},
-		WarningSection(t.Warnings, t.ScenarioWarnings),
+		render.WarningSection(t.Warnings, t.ScenarioWarnings),
 		{
-			ID:     "time",
-			Title:  "Over time",
-			Blocks: []Block{ChartGrid{Build: func() []*plot.Figure { return plot.VariantComparisonFigures(t) }}},
+			ID:    "time",
+			Title: "Over time",
+			Blocks: []render.Block{
+				render.ChartGrid{Build: func() []*plot.Figure { return VariantComparisonFigures(t) }},
+			},
 		},
 		{
 			ID:          "objectives",
 			Title:       "Objectives by option",
-			Visibility:  InPagesOnly,
+			Visibility:  render.InPagesOnly,
 			IsCollapsed: true,
 			Blocks:      sweepObjectiveBlocks(t),
 		},
-		{ID: "assumptions", Blocks: []Block{MissingEvidenceFootnote(result.ListUnmeasured(sets...))}},
-		ScenarioTextSection(SourceText(t.Runs[0].Set.About.Text)),
+		{ID: "assumptions", Blocks: []render.Block{render.MissingEvidenceFootnote(result.ListUnmeasured(sets...))}},
+		render.ScenarioTextSection(render.SourceText(t.Runs[0].Set.About.Text)),
 	}
 	return d
 }
@@ -126,12 +129,12 @@ func describeConstantColumns(t *vary.Table) string {
 	return "The same for all options: " + strings.Join(columns, "; ") + "."
 }
 
-func sweepVerdict(t *vary.Table, s vary.Summary) Verdict {
-	v := Verdict{Headline: s.Headline, Details: s.Reason}
+func sweepVerdict(t *vary.Table, s vary.Summary) render.Verdict {
+	v := render.Verdict{Headline: s.Headline, Details: s.Reason}
 	if t.RecommendedRowIndex != nil {
-		v.Style = StyleSuccess
+		v.Style = render.StyleSuccess
 	} else if t.Rows[0].Verdict != "" {
-		v.Style = StyleWarning
+		v.Style = render.StyleWarning
 	}
 	return v
 }
@@ -140,10 +143,10 @@ func sweepVerdict(t *vary.Table, s vary.Summary) Verdict {
 func variantMetadata(model string, runs int, seed uint64, version string) []string {
 	return []string{
 		"simulated",
-		ModelName(model),
+		render.ModelName(model),
 		format.Count(runs, "run") + " each",
 		fmt.Sprintf("seed %d", seed),
-		PrefixIfAny("kafkasim ", version),
+		render.PrefixIfAny("kafkasim ", version),
 	}
 }
 
@@ -192,7 +195,7 @@ func tradeOffColumn(t *vary.Table, k int) plot.BarColumn {
 		value, isLowerBound := t.ShownValue(i, k)
 		label := t.FormatCell(i, k)
 		if set := t.Runs[i].Set; c.Metric == metricname.ProduceAvailability && set.Years != nil && !math.IsNaN(value) {
-			value = UnavailableSeconds(set, value)
+			value = render.UnavailableSeconds(set, value)
 			column.Title = "write downtime " + set.Years.DescribePeriod()
 			label = format.ApproximateQuantity(value, "s")
 		}
@@ -202,14 +205,15 @@ func tradeOffColumn(t *vary.Table, k int) plot.BarColumn {
 }
 
 // sweepKeyFigures returns the values of the recommended option, if there is one.
-func sweepKeyFigures(t *vary.Table) (figures []KeyFigure) {
+func sweepKeyFigures(t *vary.Table) (figures []render.KeyFigure) {
 	if t.RecommendedRowIndex == nil {
 		return nil
 	}
 	for _, column := range tradeOffColumns(t) {
-		if bar := column.Bars[*t.RecommendedRowIndex]; !math.IsNaN(bar.Value) && len(figures) < MaxKeyFigures {
-			figures = append(figures, KeyFigure{
-				Label: CapitalizeWords(column.Title), Value: bar.Label, Note: t.OptionName(*t.RecommendedRowIndex),
+		if bar := column.Bars[*t.RecommendedRowIndex]; !math.IsNaN(bar.Value) && len(figures) < render.MaxKeyFigures {
+			figures = append(figures, render.KeyFigure{
+				Label: render.CapitalizeWords(column.Title), Value: bar.Label,
+				Note: t.OptionName(*t.RecommendedRowIndex),
 			})
 		}
 	}
@@ -236,11 +240,11 @@ func sweepChart(t *vary.Table) *plot.Figure {
 }
 
 // sweepObjectiveBlocks returns the objective verdicts of each option.
-func sweepObjectiveBlocks(t *vary.Table) (blocks []Block) {
+func sweepObjectiveBlocks(t *vary.Table) (blocks []render.Block) {
 	for i := range t.Runs {
-		blocks = append(blocks, Section{
+		blocks = append(blocks, render.Section{
 			Title:  t.OptionName(i) + ": " + t.Rows[i].Verdict,
-			Blocks: []Block{ObjectiveOutcomes(t.Runs[i].Set.Objectives)},
+			Blocks: []render.Block{render.ObjectiveOutcomes(t.Runs[i].Set.Objectives)},
 		})
 	}
 	return blocks

@@ -1,10 +1,11 @@
-package render
+package comparepage
 
 import (
 	"math"
 	"slices"
 
 	"github.com/kafkasim/kafkasim/reports/compare"
+	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -54,10 +55,10 @@ func describeCrossRegionComparison(c *compare.Comparison) (sentences []string) {
 func describeLossesWithinRegions(c *compare.Comparison, betweenRegions *compare.Row) []string {
 	a := -float64(betweenRegions.EstimateA.Value)
 	b := -float64(betweenRegions.EstimateB.Value)
-	lostByKind := make([][2]float64, len(RecordLossKinds))
-	for k := range RecordLossKinds {
+	lostByKind := make([][2]float64, len(render.RecordLossKinds))
+	for k := range render.RecordLossKinds {
 		i := slices.IndexFunc(c.Rows, func(r compare.Row) bool {
-			return r.Metric == RecordLossKinds[k].MetricName && r.Statistic == "value"
+			return r.Metric == render.RecordLossKinds[k].MetricName && r.Statistic == "value"
 		})
 		if i >= 0 {
 			lostByKind[k] = [2]float64{float64(c.Rows[i].EstimateA.Value), float64(c.Rows[i].EstimateB.Value)}
@@ -79,7 +80,7 @@ func describeLossesWithinRegions(c *compare.Comparison, betweenRegions *compare.
 		return math.Abs(lost[0]-a)+math.Abs(lost[1]-b) <= tolerance*(a+b)
 	})
 	if k >= 0 {
-		noun = RecordLossKinds[k].PluralDescription.String()
+		noun = render.RecordLossKinds[k].PluralDescription.String()
 	}
 	return []string{"Within a region, " + noun + " are also lost: " + count(a) + " in A and " + count(b) + " in B."}
 }
