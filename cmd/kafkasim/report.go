@@ -16,6 +16,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/reports/verify"
+	"github.com/kafkasim/kafkasim/reports/verify/verifypage"
 )
 
 // reportOptions holds the flags of `kafkasim report`.
@@ -173,13 +174,16 @@ func (s *session) parseSavedReport(text []byte) (*reportRenderers, error) {
 
 func verificationRenderers(v *verify.Verification) *reportRenderers {
 	r := &reportRenderers{
-		writeHTML:     func(w io.Writer) error { return render.WriteVerificationHTML(w, v) },
-		writeMarkdown: func(w io.Writer) error { return render.WriteVerificationMarkdown(w, v) },
-		writeTerminal: func(w io.Writer, o render.TerminalOptions) error { return render.WriteVerification(w, v, o) },
+		writeHTML:     func(w io.Writer) error { return verifypage.WriteVerificationHTML(w, v) },
+		writeMarkdown: func(w io.Writer) error { return verifypage.WriteVerificationMarkdown(w, v) },
+		writeTerminal: func(w io.Writer,
+			o render.TerminalOptions) error {
+			return verifypage.WriteVerification(w, v, o)
+		},
 	}
 	for i := range v.Scenarios {
 		r.figureFolders = append(r.figureFolders, figureFolder{
-			v.Scenarios[i].Name, plot.VerificationFigures(&v.Scenarios[i]),
+			v.Scenarios[i].Name, verifypage.VerificationFigures(&v.Scenarios[i]),
 		})
 	}
 	return r

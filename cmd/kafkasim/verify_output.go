@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/reports/verify"
+	"github.com/kafkasim/kafkasim/reports/verify/verifypage"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -59,16 +60,16 @@ func (v *predictionVerifier) writeReport(out *verifyOutputs, scenarioCount int) 
 		compared.Scenarios[i].SmallCopy = v.smallCopies[compared.Scenarios[i].Name]
 	}
 
-	writePage := func(w io.Writer) error { return render.WriteVerificationHTML(w, compared) }
+	writePage := func(w io.Writer) error { return verifypage.WriteVerificationHTML(w, compared) }
 	writeErr := errors.Join(v.saveArtifacts(compared), v.writePlots(compared))
 	v.files.setResultPartial(compared.Partial)
 	writeErr = errors.Join(writeErr, v.options.report.write(v.session, v.options.quiet, writePage))
 	err = v.writeFormats(out.paths, out.files, formatWriters{
 		writeJSON:     compared.WriteJSON,
-		writeMarkdown: func(w io.Writer) error { return render.WriteVerificationMarkdown(w, compared) },
+		writeMarkdown: func(w io.Writer) error { return verifypage.WriteVerificationMarkdown(w, compared) },
 		writeTable: func(w io.Writer, o render.TerminalOptions) error {
 			o.Footer = "" // verify has no --full.
-			return render.WriteVerification(w, compared, o)
+			return verifypage.WriteVerification(w, compared, o)
 		},
 	})
 	return compared.ExitCode(), errors.Join(writeErr, err)
@@ -127,13 +128,13 @@ func (v *predictionVerifier) writePlots(compared *verify.Verification) error {
 			return err
 		}
 		v.files.setResultPartial(compared.Scenarios[i].Partial)
-		if err := v.writeFigures(dir, plot.VerificationFigures(&compared.Scenarios[i]),
+		if err := v.writeFigures(dir, verifypage.VerificationFigures(&compared.Scenarios[i]),
 			formatSVG|formatPNG); err != nil {
 			return err
 		}
 	}
 
-	if figure := plot.DefaultAnswerFigure(compared.Series); figure != nil {
+	if figure := verifypage.DefaultAnswerFigure(compared.Series); figure != nil {
 		return v.writeFigures(v.options.plotDir, []*plot.Figure{figure}, formatSVG|formatPNG)
 	}
 	return nil

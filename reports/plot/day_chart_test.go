@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/pagetest"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/playback"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
@@ -27,7 +28,8 @@ func TestDayChartShowsWorstRunAndEventsBetweenSamples(t *testing.T) {
 		UnderReplicated:  result.GridCounts{0, 0, 60},
 		Consumers:        result.GridCounts{3, 3, 8, 8, 8, 3, 3},
 	}
-	checkContains(t, renderInline(t, plot.DayChart(set, "{group=g}")), ">3 to 8<", ">peak 60<", ">unclean elections<",
+	pagetest.CheckContains(t, pagetest.RenderInline(t, plot.DayChart(set, "{group=g}")), ">3 to 8<", ">peak 60<",
+		">unclean elections<",
 		"01:00 to 02:00\nTraffic: 90/s\nConsumers: 8\nRebalances: up to 2\nConsumer lag: 45 s\n"+
 			"Under-replicated partitions: 60\nUnclean elections: up to 7")
 	if plot.DayChart(resultWithSeries(t, time.Minute, run), "{group=g}") != nil {
@@ -56,5 +58,5 @@ func TestCloseUpShowsTheIncidentThatLosesRecords(t *testing.T) {
 	set.Replay.Main.Totals.Lost.Set(playback.MillisOf(6*time.Hour), 800)
 
 	chart := plot.IncidentChart(set)
-	checkContains(t, chart.Title+renderInline(t, chart), "from 05:58 to 06:15", ">up to 700<")
+	pagetest.CheckContains(t, chart.Title+pagetest.RenderInline(t, chart), "from 05:58 to 06:15", ">up to 700<")
 }

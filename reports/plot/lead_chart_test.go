@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
+	"github.com/kafkasim/kafkasim/internal/testsupport/pagetest"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
 	"github.com/kafkasim/kafkasim/reports/plot"
@@ -28,15 +29,6 @@ func resultWithSeries(t *testing.T, step time.Duration, run *resulttest.RunBuild
 	return resulttest.NewResultSet(t, h, run)
 }
 
-func checkContains(t *testing.T, svg string, wants ...string) {
-	t.Helper()
-	for _, want := range wants {
-		if !strings.Contains(svg, want) {
-			t.Errorf("the chart lacks %q", want)
-		}
-	}
-}
-
 func TestWritesLeadChartMarksFaultAndRecovery(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
@@ -46,10 +38,10 @@ func TestWritesLeadChartMarksFaultAndRecovery(t *testing.T) {
 		return plot.WritesLeadChart(resultWithSeries(t, 10*time.Second, run))
 	}
 	recovered := chart(90, 0, 40, 230, 90, 90, 90)
-	messages.Check(t, "recovery", wordLabels(renderInline(t, recovered))+recovered.HTMLCaption)
+	messages.Check(t, "recovery", pagetest.WordLabels(pagetest.RenderInline(t, recovered))+recovered.HTMLCaption)
 	messages.Check(t, "some partitions stall for longer",
-		wordLabels(renderInline(t, chart(90, 0, 80, 80, 200, 90, 90))))
-	messages.Check(t, "no recovery", wordLabels(renderInline(t, chart(90, 0, 0, 0, 0, 0, 0))))
+		pagetest.WordLabels(pagetest.RenderInline(t, chart(90, 0, 80, 80, 200, 90, 90))))
+	messages.Check(t, "no recovery", pagetest.WordLabels(pagetest.RenderInline(t, chart(90, 0, 0, 0, 0, 0, 0))))
 }
 
 func TestWritesLeadChartDoesNotMarkFullRecoveryDuringLongestStall(t *testing.T) {
@@ -59,7 +51,8 @@ func TestWritesLeadChartDoesNotMarkFullRecoveryDuringLongestStall(t *testing.T) 
 	set := resultWithSeries(t, 10*time.Second, run)
 	set.Metrics = []result.Metric{{Name: "produce.stall", Mean: 38}}
 	set.About.Text = "cluster: {zones: 3}"
-	golden.NewMessages(t).Check(t, "a stall of 38 s", wordLabels(renderInline(t, plot.WritesLeadChart(set))))
+	golden.NewMessages(t).Check(t, "a stall of 38 s",
+		pagetest.WordLabels(pagetest.RenderInline(t, plot.WritesLeadChart(set))))
 }
 
 func TestLagLeadChartUsesTimeOfDay(t *testing.T) {
@@ -68,9 +61,9 @@ func TestLagLeadChartUsesTimeOfDay(t *testing.T) {
 		resulttest.NewRunBuilder().WithSeries("lag.time{group=g}", 0, 0, 900, 400, 1, 0, 0))
 	set.About.Begins = "2026-12-01T05:00:00"
 	set.Objectives = []result.ObjectiveResult{{Metric: "lag.time{group=g}", Limit: 120}}
-	svg := renderInline(t, plot.LagLeadChart(set, "{group=g}"))
-	checkContains(t, svg, ">07:00<")
-	golden.NewMessages(t).Check(t, "from 05:00", wordLabels(svg))
+	svg := pagetest.RenderInline(t, plot.LagLeadChart(set, "{group=g}"))
+	pagetest.CheckContains(t, svg, ">07:00<")
+	golden.NewMessages(t).Check(t, "from 05:00", pagetest.WordLabels(svg))
 }
 
 func TestRecurringLagHasNoCatchUpTime(t *testing.T) {
@@ -92,8 +85,8 @@ func TestBarChartOmitsColumnsInsteadOfBreakingWords(t *testing.T) {
 			Title: title, Bars: []plot.Bar{{Value: 7, Label: "7 s"}, {Value: math.NaN(), Label: "–"}},
 		})
 	}
-	svg := renderInline(t, chart.Figure())
-	checkContains(t, svg, ">durability.end_to_end.nines<", ">USD per month<", ">acks all<", ">7 s<")
+	svg := pagetest.RenderInline(t, chart.Figure())
+	pagetest.CheckContains(t, svg, ">durability.end_to_end.nines<", ">USD per month<", ">acks all<", ">7 s<")
 	if strings.Contains(svg, "p99 latency") || strings.Contains(svg, "NaN") || strings.Contains(svg, "…") {
 		t.Errorf("want only the columns whose headings fit:\n%s", svg)
 	}

@@ -1,7 +1,6 @@
 package plot_test
 
 import (
-	"bytes"
 	"fmt"
 	"math"
 	"regexp"
@@ -11,24 +10,16 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
+	"github.com/kafkasim/kafkasim/internal/testsupport/pagetest"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
 	"github.com/kafkasim/kafkasim/reports/plot"
 )
 
-func renderInline(t *testing.T, f *plot.Figure) string {
-	t.Helper()
-	var b bytes.Buffer
-	if err := f.WriteInlineSVG(&b); err != nil {
-		t.Fatal(err)
-	}
-	return b.String()
-}
-
 // simulatedResult returns a result with a few series, some lost records and objectives.
 func simulatedResult(t *testing.T) *result.Set {
 	t.Helper()
-	s := leaderCrashResult(t, result.Simulated, 1, 30)
+	s := pagetest.LeaderCrashResult(t, result.Simulated, 1, 30)
 	s.Objectives = []result.ObjectiveResult{
 		{Expression: "max(produce.stall) < 12 s", Metric: "produce.stall", Limit: 12},
 		{Expression: "P(produce.stall > 1 s) < 1", Metric: "produce.stall", Limit: math.NaN()},
@@ -50,9 +41,9 @@ func TestResultFiguresHaveExpectedNamesAndLabels(t *testing.T) {
 	svgs := map[string]string{}
 	var names []string
 	for _, f := range append(plot.ResultTimeCharts(s), plot.ResultDistributions(s)...) {
-		checkValidImages(t, f)
+		pagetest.CheckValidImages(t, f)
 		names = append(names, f.Name)
-		svgs[f.Name] = renderInline(t, f)
+		svgs[f.Name] = pagetest.RenderInline(t, f)
 	}
 	want := []string{
 		"time-lag-records", "time-leaders",
@@ -62,10 +53,10 @@ func TestResultFiguresHaveExpectedNamesAndLabels(t *testing.T) {
 	if !slices.Equal(names, want) {
 		t.Errorf("figures %v, want %v", names, want)
 	}
-	checkContains(t, svgs["distribution-produce.stall"], "p50 ", "p95 ")
-	checkContains(t, svgs["distribution-produce.latency"], "10 ms", "1 s", "p99.9 ")
+	pagetest.CheckContains(t, svgs["distribution-produce.stall"], "p50 ", "p95 ")
+	pagetest.CheckContains(t, svgs["distribution-produce.latency"], "10 ms", "1 s", "p99.9 ")
 	for _, name := range []string{"time-leaders", "distribution-produce.stall", "distribution-lag.records"} {
-		messages.Check(t, name, wordLabels(svgs[name]))
+		messages.Check(t, name, pagetest.WordLabels(svgs[name]))
 	}
 	tooltip := regexp.MustCompile(`<title>[^<]*\b15 s\n[^<]*</title>`).FindString(svgs["time-leaders"])
 	messages.Check(t, "tooltip at the crash", tooltip)
@@ -92,7 +83,7 @@ func TestLossDistributionShowsTheoreticalBound(t *testing.T) {
 	if len(figures) != 1 {
 		t.Fatalf("%d figures, want 1", len(figures))
 	}
-	messages.Check(t, "a bound of 43", wordLabels(renderInline(t, figures[0])))
+	messages.Check(t, "a bound of 43", pagetest.WordLabels(pagetest.RenderInline(t, figures[0])))
 }
 
 // An inline figure must use the page's colors and fonts, have no title of its own, and fix the
@@ -100,13 +91,14 @@ func TestLossDistributionShowsTheoreticalBound(t *testing.T) {
 func TestInlineFiguresUsePageStyles(t *testing.T) {
 	t.Parallel()
 	for _, f := range slices.Concat(plot.ResultTimeCharts(simulatedResult(t)),
-		plot.ResultDistributions(simulatedResult(t)), verificationFigures(t, 4)) {
-		if colours := regexp.MustCompile(`#[0-9A-Fa-f]{6}`).FindAllString(renderInline(t, f), -1); len(colours) > 0 {
+		plot.ResultDistributions(simulatedResult(t))) {
+		if colours := regexp.MustCompile(`#[0-9A-Fa-f]{6}`).FindAllString(pagetest.RenderInline(t, f),
+			-1); len(colours) > 0 {
 			t.Errorf("%s: the colours %v do not follow the page", f.Name, colours)
 		}
 	}
 	f := plot.ResultTimeCharts(simulatedResult(t))[0]
-	text := renderInline(t, f)
+	text := pagetest.RenderInline(t, f)
 	if strings.Contains(text, "font-family") || strings.Contains(text, "<?xml") ||
 		strings.Contains(text, ">"+f.Title+"<") {
 		t.Errorf("the figure has a font, a header or a title of its own:\n%s", text)
@@ -142,7 +134,7 @@ func TestBrokerLabelsIncludeClusterName(t *testing.T) {
 	if len(figures) != 2 || figures[1].Name != "time-leaders" {
 		t.Fatalf("%d figures, want the lag and the leaders", len(figures))
 	}
-	messages.Check(t, "east and west", wordLabels(renderInline(t, figures[1])))
+	messages.Check(t, "east and west", pagetest.WordLabels(pagetest.RenderInline(t, figures[1])))
 }
 
 // Lines that share a color must differ in their dash pattern.
@@ -159,7 +151,8 @@ func TestManyLinesHaveDistinctStyles(t *testing.T) {
 		t.Fatalf("%d figures", len(figures))
 	}
 	styles := map[string]int{}
-	for _, m := range regexp.MustCompile(`<path d="M[^"]*L[^"]*L[^"]*" style="([^"]*stroke:[^"]*)"`).FindAllStringSubmatch(renderInline(t, figures[0]), -1) {
+	linePattern := regexp.MustCompile(`<path d="M[^"]*L[^"]*L[^"]*" style="([^"]*stroke:[^"]*)"`)
+	for _, m := range linePattern.FindAllStringSubmatch(pagetest.RenderInline(t, figures[0]), -1) {
 		styles[m[1]]++
 	}
 	for style, n := range styles {
@@ -177,7 +170,7 @@ func TestManyLinesHaveDistinctStyles(t *testing.T) {
 func TestChartShowsOnlyHighestOfManySeries(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
-	s := leaderCrashResult(t, result.Simulated, 1, 30)
+	s := pagetest.LeaderCrashResult(t, result.Simulated, 1, 30)
 	s.Series = nil
 	for i := range 30 {
 		line := slices.Repeat([]float64{float64(100 + i)}, s.Grid.Count)
@@ -190,7 +183,7 @@ func TestChartShowsOnlyHighestOfManySeries(t *testing.T) {
 		t.Fatalf("%d figures, want 1", len(figures))
 	}
 	messages.Check(t, "caption", figures[0].HTMLCaption)
-	svg := renderInline(t, figures[0])
+	svg := pagetest.RenderInline(t, figures[0])
 	if !strings.Contains(svg, ">g29<") || !strings.Contains(svg, ">g06<") || strings.Contains(svg, ">g05<") {
 		t.Error("the lines are not those of the groups g06 … g29")
 	}

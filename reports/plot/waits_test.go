@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/pagetest"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/reports/plot"
@@ -54,8 +55,8 @@ func TestWaitChartStacksReasonsOnTheClockOfTheReport(t *testing.T) {
 		{Reason: wait.Processing, Seconds: []float64{0, 40}},
 		{Reason: wait.Commit, Seconds: []float64{10, 70, 0}},
 	}}, "time-waits", "Lag by reason", "")
-	renderFigure(t, f)
-	text := renderInline(t, f)
+	pagetest.RenderFigure(t, f)
+	text := pagetest.RenderInline(t, f)
 	label := func(r wait.Reason) string { return plot.StyleOfReason(r).Label }
 	for _, want := range []string{
 		">100</text>",   // Only the sum of the reasons reaches this tick.
@@ -78,7 +79,7 @@ func TestWaitChartNumbersNarrowSpike(t *testing.T) {
 	t.Parallel()
 	timeline := &wait.Timeline{Step: 1, Series: []wait.ReasonSeries{{Reason: wait.NoLeader, Seconds: []float64{0, 90}}}}
 	f := plot.WaitChart(&result.About{Duration: 100 * time.Second}, timeline, "name", "title", "")
-	if n := strings.Count(renderInline(t, f), ">1</text>"); n != 2 {
+	if n := strings.Count(pagetest.RenderInline(t, f), ">1</text>"); n != 2 {
 		t.Errorf("the number occurs %d times, want once in the legend and once beside the spike", n)
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"io"
 	"math"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -16,7 +15,6 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
 	"github.com/kafkasim/kafkasim/reports/render"
-	"github.com/kafkasim/kafkasim/reports/verify"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -137,11 +135,12 @@ func TestHTMLReportIsSelfContained(t *testing.T) {
 			t.Errorf("the page has no %q", want)
 		}
 	}
-	messages.Check(t, "tooltips", distinctMatches(text, `<title>([^<]*\b[23]0 s\n[^<]*\d/s[^<]*)</title>`))
-	messages.Check(t, "bound and objective", distinctMatches(text, `<text[^>]*>([^<]+ (?:5,000|50 ms))</text>`))
+	messages.Check(t, "tooltips", pagetest.DistinctMatches(text, `<title>([^<]*\b[23]0 s\n[^<]*\d/s[^<]*)</title>`))
+	messages.Check(t, "bound and objective",
+		pagetest.DistinctMatches(text, `<text[^>]*>([^<]+ (?:5,000|50 ms))</text>`))
 }
 
-// TestHTMLReportIsIdenticalAfterJSONRoundTrip checks that the JSON of a result or a verification contains
+// TestHTMLReportIsIdenticalAfterJSONRoundTrip checks that the JSON of a result contains
 // everything that its HTML report shows.
 func TestHTMLReportIsIdenticalAfterJSONRoundTrip(t *testing.T) {
 	t.Parallel()
@@ -157,50 +156,6 @@ func TestHTMLReportIsIdenticalAfterJSONRoundTrip(t *testing.T) {
 	if renderHTML(t, decoded) != renderHTML(t, set) {
 		t.Error("the page of the file is another")
 	}
-	v := exampleVerification(t)
-	var verification bytes.Buffer
-	if err := v.WriteJSON(&verification); err != nil {
-		t.Fatal(err)
-	}
-	read, err := verify.Read(&verification)
-	if err != nil {
-		t.Fatal(err)
-	}
-	var first, second bytes.Buffer
-	if err := errors.Join(render.WriteVerificationHTML(&first, v),
-		render.WriteVerificationHTML(&second, read)); err != nil {
-		t.Fatal(err)
-	}
-	if first.String() != second.String() {
-		t.Error("the page of the verification's file is another")
-	}
-}
-
-// TestVerificationReportShowsVerdictsAndFigures checks that each scenario has a verdict and figures
-// that overlay predicted and measured values.
-func TestVerificationReportShowsVerdictsAndFigures(t *testing.T) {
-	t.Parallel()
-	messages := golden.NewMessages(t)
-	v := exampleVerification(t)
-	var b, md bytes.Buffer
-	if err := errors.Join(render.WriteVerificationHTML(&b, v), render.WriteVerificationMarkdown(&md, v)); err != nil {
-		t.Fatal(err)
-	}
-	for _, want := range []string{
-		`<li class="bad"><b class="word">fail</b>`,
-		`href="#scenario-2"`,
-		`id="figure-overview"`,
-		`id="figure-produce.latency"`,
-		"the load generator was 412 ms late",
-		"Kafka 4.3.1",
-	} {
-		if !strings.Contains(strings.ReplaceAll(b.String(), "\u00a0", " "), want) {
-			t.Errorf("the page has no %q", want)
-		}
-	}
-	messages.Check(t, "legends", distinctMatches(b.String(), `<text[^>]*>([^<]*\pL{3},? \pL{3}[^<]*)</text>`))
-	messages.Check(t, "collapsed sections", distinctMatches(b.String(), `>([^<]+)</h3></summary>`))
-	checkGoldenFile(t, "verification.md", md.String())
 }
 
 // TestReportEscapesScenarioText checks that text from a scenario file is displayed literally and
@@ -245,12 +200,9 @@ func TestReportEscapesScenarioText(t *testing.T) {
 func TestReportsReturnWriteErrors(t *testing.T) {
 	t.Parallel()
 	set := healthyResult(t)
-	v := exampleVerification(t)
 	for name, write := range map[string]func(io.Writer) error{
-		"HTML":                     func(w io.Writer) error { return render.WriteHTML(w, set) },
-		"Markdown":                 func(w io.Writer) error { return render.WriteMarkdown(w, set) },
-		"HTML of verification":     func(w io.Writer) error { return render.WriteVerificationHTML(w, v) },
-		"Markdown of verification": func(w io.Writer) error { return render.WriteVerificationMarkdown(w, v) },
+		"HTML":     func(w io.Writer) error { return render.WriteHTML(w, set) },
+		"Markdown": func(w io.Writer) error { return render.WriteMarkdown(w, set) },
 	} {
 		if err := write(pagetest.FailingWriter{}); !errors.Is(err, pagetest.ErrDiskFull) {
 			t.Errorf("%s: %v", name, err)
@@ -268,7 +220,7 @@ func TestEmptyAndPartialResultsRenderAsHTML(t *testing.T) {
 		"empty": {Header: resulttest.NewExampleHeader(), Partial: true}, "healthy": healthyResult(t),
 	} {
 		messages.Check(t, name,
-			distinctMatches(renderHTML(t, set), `(<(?:h1|h2|p class="[^"]*notice)[^>]*>.*?</(?:h1|h2|p)>)`))
+			pagetest.DistinctMatches(renderHTML(t, set), `(<(?:h1|h2|p class="[^"]*notice)[^>]*>.*?</(?:h1|h2|p)>)`))
 	}
 }
 
@@ -312,15 +264,4 @@ func TestMarkdownEscapesDescription(t *testing.T) {
 			t.Errorf("%q does not come through as %q", description, want)
 		}
 	}
-}
-
-// distinctMatches returns the distinct values of a pattern's first group in a page, one per line.
-func distinctMatches(page, pattern string) string {
-	var all []string
-	for _, m := range regexp.MustCompile(pattern).FindAllStringSubmatch(strings.ReplaceAll(page, "\u00a0", " "), -1) {
-		if !slices.Contains(all, m[1]) {
-			all = append(all, m[1])
-		}
-	}
-	return strings.Join(all, "\n")
 }

@@ -1,11 +1,12 @@
-package plot
+package verifypage
 
 import (
 	"slices"
 
-	"gonum.org/v1/plot"
+	gonumplot "gonum.org/v1/plot"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/reports/verify"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -16,7 +17,7 @@ const verifiedDayHeight = 400
 
 // verifiedDayFigures plots the predicted and measured traffic, consumers and lag of each group on one time axis.
 // Only scenarios with an autoscaler have these series.
-func verifiedDayFigures(s *verify.ScenarioResult) (figures []*Figure) {
+func verifiedDayFigures(s *verify.ScenarioResult) (figures []*plot.Figure) {
 	if s.PlotData == nil {
 		return nil
 	}
@@ -30,10 +31,10 @@ func verifiedDayFigures(s *verify.ScenarioResult) (figures []*Figure) {
 	return figures
 }
 
-func verifiedDayFigure(s *verify.ScenarioResult, group string) *Figure {
+func verifiedDayFigure(s *verify.ScenarioResult, group string) *plot.Figure {
 	data := s.PlotData
-	var ch *TimeChart
-	var panels []*plot.Plot
+	var ch *plot.TimeChart
+	var panels []*gonumplot.Plot
 	for _, quantity := range []struct{ title, series string }{
 		{"Traffic", metricname.RecordsGenerated},
 		{"Consumers", metricname.ConsumersMembers + metricname.OfGroup(group)},
@@ -54,12 +55,12 @@ func verifiedDayFigure(s *verify.ScenarioResult, group string) *Figure {
 		p.Y.Label.Text = quantity.title + "\n[" + p.Y.Label.Text + "]"
 		panels = append(panels, p)
 	}
-	f := &Figure{
+	f := &plot.Figure{
 		Name:  "day-" + group,
 		Title: "Predicted and measured on real Kafka",
 		Subtitle: s.Name + ", group " + group + ": " + format.Count(s.SimulatedRuns, "run") + ", " +
 			format.Count(s.MeasuredRuns, "repetition"),
-		Width:         FigureWidth,
+		Width:         plot.FigureWidth,
 		Height:        verifiedDayHeight,
 		LegendEntries: ch.Legend(),
 	}

@@ -1,25 +1,26 @@
-package render
+package verifypage
 
 import (
 	"fmt"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/evidence"
+	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/reports/verify"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // seriesSections returns the figures of a series, and its misses.
-func seriesSections(s *verify.Series, withMargin *verify.MarginCoverage) []Section {
-	coverage := &Table{
+func seriesSections(s *verify.Series, withMargin *verify.MarginCoverage) []render.Section {
+	coverage := &render.Table{
 		Title: "values",
-		Headers: []ColumnHeader{
+		Headers: []render.ColumnHeader{
 			{Text: "inside"}, {Text: "share", DropPriority: 1}, {Text: "without zeros"}, {Text: "share"},
 			{Text: "width", DropPriority: 2},
 		},
 	}
 	addRow := func(name string, c *verify.SeriesCoverage) {
-		coverage.Rows = append(coverage.Rows, TableRow{Name: name, Cells: []string{
+		coverage.Rows = append(coverage.Rows, render.TableRow{Name: name, Cells: []string{
 			describeCoverageCount(c.All),
 			format.CoarsePercent(c.All.Share()),
 			describeCoverageCount(c.NonZero),
@@ -43,46 +44,52 @@ func seriesSections(s *verify.Series, withMargin *verify.MarginCoverage) []Secti
 	if s.Suite != "" {
 		source = "suite " + s.Suite
 	}
-	return []Section{
+	return []render.Section{
 		{
 			ID: "series",
 			Title: fmt.Sprintf("Losses, duplicates, stalls and lags in %s of %s",
 				format.Count(s.ScenarioCount-len(s.NotCompared), "scenario"), source),
-			Blocks: []Block{
+			Blocks: []render.Block{
 				append(seriesGoals(s), marginGoal(withMargin)...),
 				coverage,
-				FaintParagraph("Zeros are the values that are 0 on real Kafka and in the whole interval."),
+				render.FaintParagraph("Zeros are the values that are 0 on real Kafka and in the whole interval."),
 			},
 		},
 		{
 			ID:     "underestimates",
 			Title:  "Stalls and lags above " + format.Number(verify.MaxUnderestimate) + " times the predicted median",
-			Blocks: []Block{Bullets(StyleNormal, underestimates...)},
+			Blocks: []render.Block{render.Bullets(render.StyleNormal, underestimates...)},
 		},
-		{ID: "misses", Title: "Other values outside their intervals", Blocks: []Block{Bullets(StyleNormal, others...)}},
+		{
+			ID: "misses", Title: "Other values outside their intervals",
+			Blocks: []render.Block{render.Bullets(render.StyleNormal, others...)},
+		},
 	}
 }
 
 // irregularRunSections returns the runs of a series that were disturbed or left out.
-func irregularRunSections(s *verify.Series) []Section {
+func irregularRunSections(s *verify.Series) []render.Section {
 	var discarded []string
 	for _, d := range s.Discarded {
 		discarded = append(discarded,
 			fmt.Sprintf("%s, repetition %d, %s: %s", d.Scenario, d.Repetition, d.Kind, d.Reason))
 	}
-	flawed := []Block{Bullets(StyleWarning, describeScenarioProblems(s.Flawed)...)}
+	flawed := []render.Block{render.Bullets(render.StyleWarning, describeScenarioProblems(s.Flawed)...)}
 	if len(s.Flawed) > 0 && s.Total.All.MeasuredValueCount > 0 {
-		flawed = append(flawed, FaintParagraph(fmt.Sprintf(
+		flawed = append(flawed, render.FaintParagraph(fmt.Sprintf(
 			"Without the disturbed runs and the zeros, %s values are inside their intervals.",
 			describeCoverageCount(s.Total.Undisturbed))))
 	}
-	return []Section{
+	return []render.Section{
 		{ID: "flawed", Title: "Runs with a disturbance, a skipped fault or no recovery", Blocks: flawed},
-		{ID: "discarded", Title: "Discarded runs", Blocks: []Block{Bullets(StyleWarning, discarded...)}},
+		{
+			ID: "discarded", Title: "Discarded runs",
+			Blocks: []render.Block{render.Bullets(render.StyleWarning, discarded...)},
+		},
 		{
 			ID:     "not-compared",
 			Title:  "Scenarios that were not compared",
-			Blocks: []Block{Bullets(StyleWarning, describeScenarioProblems(s.NotCompared)...)},
+			Blocks: []render.Block{render.Bullets(render.StyleWarning, describeScenarioProblems(s.NotCompared)...)},
 		},
 	}
 }
@@ -104,22 +111,24 @@ func describeCoverageCount(c verify.CoverageCount) string {
 	return fmt.Sprintf("%d of %d", c.ValuesInsideInterval, c.MeasuredValueCount)
 }
 
-func goalOutcome(isMet bool, name, observed string) Outcome {
+func goalOutcome(isMet bool, name, observed string) render.Outcome {
 	if isMet {
-		return Outcome{Label: "met", Style: StyleSuccess, Name: name, Evidence: observed}
+		return render.Outcome{Label: "met", Style: render.StyleSuccess, Name: name, Evidence: observed}
 	}
-	return Outcome{Label: "missed", Style: StyleWarning, Name: name, Evidence: observed}
+	return render.Outcome{Label: "missed", Style: render.StyleWarning, Name: name, Evidence: observed}
 }
 
-func goalOutcomeIfTested(isTested, isMet bool, name, observed string) Outcome {
+func goalOutcomeIfTested(isTested, isMet bool, name, observed string) render.Outcome {
 	if !isTested {
-		return Outcome{Label: "no data", Style: StyleFaint, Name: name, Evidence: "too few runs test this"}
+		return render.Outcome{
+			Label: "no data", Style: render.StyleFaint, Name: name, Evidence: "too few runs test this",
+		}
 	}
 	return goalOutcome(isMet, name, observed)
 }
 
 // marginGoal returns the goal for the model's margin. c is nil in the files of earlier releases.
-func marginGoal(c *verify.MarginCoverage) OutcomeList {
+func marginGoal(c *verify.MarginCoverage) render.OutcomeList {
 	if c == nil || c.ValueCount == 0 {
 		return nil
 	}
@@ -130,11 +139,11 @@ func marginGoal(c *verify.MarginCoverage) OutcomeList {
 	if c.Fraction() < evidence.MarginCoverage && c.UpperLimit.Known() {
 		observed += "; the true share may be up to " + format.Percent(float64(c.UpperLimit))
 	}
-	return OutcomeList{goalOutcome(c.MeetsTarget(), name, observed)}
+	return render.OutcomeList{goalOutcome(c.MeetsTarget(), name, observed)}
 }
 
 // seriesGoals lists the goals of a series, and whether each was met.
-func seriesGoals(s *verify.Series) (goals OutcomeList) {
+func seriesGoals(s *verify.Series) (goals render.OutcomeList) {
 	add := func(isMet bool, name, observed string) { goals = append(goals, goalOutcome(isMet, name, observed)) }
 	add(len(s.NotCompared) == 0, "every scenario is compared",
 		fmt.Sprintf("observed %d of %d", s.ScenarioCount-len(s.NotCompared), s.ScenarioCount))

@@ -1,18 +1,19 @@
-package render
+package verifypage
 
 import (
 	"fmt"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/reports/verify"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // loadedSuiteSections returns the goals of the loaded suite, and each run's figures beside both predictions.
-func loadedSuiteSections(s *verify.Series) []Section {
-	sections := []Section{{
+func loadedSuiteSections(s *verify.Series) []render.Section {
+	sections := []render.Section{{
 		ID: "loaded", Title: fmt.Sprint("The default answer under load, with seed ", s.Seed),
-		Blocks: []Block{loadedSuiteGoals(s)},
+		Blocks: []render.Block{loadedSuiteGoals(s)},
 	}}
 
 	for i := range s.Loaded {
@@ -28,25 +29,25 @@ func loadedSuiteSections(s *verify.Series) []Section {
 			title = append(title, "flow model alone")
 		}
 
-		sections = append(sections, Section{
+		sections = append(sections, render.Section{
 			ID: fmt.Sprint("loaded-", i+1), Title: strings.Join(title, ", "),
-			Blocks: []Block{loadedRunTable(r), Bullets(StyleError, r.AboveBounds...)},
+			Blocks: []render.Block{loadedRunTable(r), render.Bullets(render.StyleError, r.AboveBounds...)},
 		})
 	}
 	return sections
 }
 
-func loadedRunTable(r *verify.LoadedRun) *Table {
-	t := &Table{
+func loadedRunTable(r *verify.LoadedRun) *render.Table {
+	t := &render.Table{
 		Title: "total or peak",
-		Headers: []ColumnHeader{
+		Headers: []render.ColumnHeader{
 			{Text: "real Kafka"}, {Text: "default answer"}, {Text: "batch model", DropPriority: 1}, {Text: "answer is"},
 		},
 	}
 	for i := range r.Values {
 		v := &r.Values[i]
 		label, rowStyle := judgeLoadedValue(r, v)
-		t.Rows = append(t.Rows, TableRow{Name: v.Metric, Style: rowStyle, Cells: []string{
+		t.Rows = append(t.Rows, render.TableRow{Name: v.Metric, Style: rowStyle, Cells: []string{
 			format.RoundedQuantity(v.Measured, v.Unit),
 			format.RoundedQuantity(v.Answer, v.Unit),
 			format.RoundedQuantity(v.Batch, v.Unit),
@@ -56,19 +57,19 @@ func loadedRunTable(r *verify.LoadedRun) *Table {
 	return t
 }
 
-func judgeLoadedValue(r *verify.LoadedRun, v *verify.LoadedValue) (string, Style) {
+func judgeLoadedValue(r *verify.LoadedRun, v *verify.LoadedValue) (string, render.Style) {
 	switch {
 	case r.IsClose(v, v.Answer):
-		return "close", StyleNormal
+		return "close", render.StyleNormal
 	case v.Answer < v.Measured:
-		return "too low", StyleError
+		return "too low", render.StyleError
 	}
-	return "too high", StyleWarning
+	return "too high", render.StyleWarning
 }
 
-func loadedSuiteGoals(series *verify.Series) OutcomeList {
+func loadedSuiteGoals(series *verify.Series) render.OutcomeList {
 	s := series.LoadedSummary
-	return OutcomeList{
+	return render.OutcomeList{
 		goalOutcome(
 			s.Answer.Share() >= verify.MinCloseShare,
 			fmt.Sprintf("%s of the default answer's losses, stalls and peak lags are within a factor of %g, "+

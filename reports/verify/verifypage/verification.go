@@ -1,4 +1,4 @@
-package render
+package verifypage
 
 import (
 	"fmt"
@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/reports/verify"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -19,18 +20,18 @@ func verifiedScenarioMetadata(s *verify.ScenarioResult) []string {
 		replications += fmt.Sprintf(" on %d sampled hardware profiles", s.HardwareProfileCount)
 	}
 	return []string{
-		"predicted: " + ModelName(s.ModelName) + ", " + replications,
+		"predicted: " + render.ModelName(s.ModelName) + ", " + replications,
 		"measured: " + format.Count(s.MeasuredRuns, "repetition"),
-		ShortSpecHash(s.SpecSHA256),
+		render.ShortSpecHash(s.SpecSHA256),
 	}
 }
 
 // predictedVsMeasuredTable returns a table of predicted and measured values for the metrics that count
 // towards a scenario's verification verdict.
-func predictedVsMeasuredTable(s *verify.ScenarioResult) *Table {
-	t := &Table{
+func predictedVsMeasuredTable(s *verify.ScenarioResult) *render.Table {
+	t := &render.Table{
 		Title: "metric",
-		Headers: []ColumnHeader{
+		Headers: []render.ColumnHeader{
 			{Text: "predicted, 95 %"},
 			{Text: "measured", DropPriority: 1},
 			{Text: "inside"},
@@ -44,7 +45,7 @@ func predictedVsMeasuredTable(s *verify.ScenarioResult) *Table {
 		if !r.CountsInVerdict {
 			continue
 		}
-		t.Rows = append(t.Rows, TableRow{Name: r.Title(), Cells: []string{
+		t.Rows = append(t.Rows, render.TableRow{Name: r.Title(), Cells: []string{
 			r.FormatInterval(),
 			formatMeasuredRange(r),
 			fmt.Sprintf("%d of %d", r.ValuesInsideInterval, r.MeasuredValueCount),
@@ -57,18 +58,19 @@ func predictedVsMeasuredTable(s *verify.ScenarioResult) *Table {
 }
 
 // verifiedPathTables returns a table for each path, with the steps that lost or duplicated records on either side.
-func verifiedPathTables(s *verify.ScenarioResult) (tables []Block) {
+func verifiedPathTables(s *verify.ScenarioResult) (tables []render.Block) {
 	for _, path := range s.Paths {
-		t := &Table{
+		t := &render.Table{
 			Title:   "path from " + path.From + " to " + path.To,
-			Headers: []ColumnHeader{{Text: "predicted mean"}, {Text: "measured mean"}},
+			Headers: []render.ColumnHeader{{Text: "predicted mean"}, {Text: "measured mean"}},
 		}
 		addRow := func(name string, counts verify.MeanCounts) {
-			row := TableRow{
-				Name: name, Cells: []string{FormatPathCount(counts.Predicted), FormatPathCount(counts.Measured)},
+			row := render.TableRow{
+				Name:  name,
+				Cells: []string{render.FormatPathCount(counts.Predicted), render.FormatPathCount(counts.Measured)},
 			}
 			if counts.IsUnpredicted() {
-				row.Style = StyleWarning
+				row.Style = render.StyleWarning
 			}
 			if counts.HasRecords() {
 				t.Rows = append(t.Rows, row)
@@ -174,35 +176,41 @@ const maxListedMispredictions = 12
 
 // verificationFindings returns a verified scenario's mispredictions, notes and warnings. It also
 // lists the measured runs that were disturbed, for example by a late load generator.
-func verificationFindings(s *verify.ScenarioResult) []Block {
-	var mispredictions BulletList
+func verificationFindings(s *verify.ScenarioResult) []render.Block {
+	var mispredictions render.BulletList
 	facts := s.Facts()
 	for i, text := range s.Explanation {
-		b := Bullet{Text: text}
+		b := render.Bullet{Text: text}
 		if slices.Contains(facts.FailedPredictions, i) {
-			b.Style = StyleError
+			b.Style = render.StyleError
 		}
 		mispredictions = append(mispredictions, b)
 	}
-	warnings := Bullets(StyleWarning, s.Notes...)
+	warnings := render.Bullets(render.StyleWarning, s.Notes...)
 	for _, d := range s.DisturbedRepetitions {
-		warnings = append(warnings, Bullet{Text: describeDisturbedMeasurement(d), Style: StyleWarning})
+		warnings = append(warnings, render.Bullet{Text: describeDisturbedMeasurement(d), Style: render.StyleWarning})
 	}
 	for i, w := range s.Warnings {
 		if !slices.Contains(facts.Disturbances, i) {
-			warnings = append(warnings, Bullet{Text: w, Style: StyleWarning})
+			warnings = append(warnings, render.Bullet{Text: w, Style: render.StyleWarning})
 		}
 	}
 	if len(mispredictions) <= maxListedMispredictions {
-		return []Block{append(mispredictions, warnings...)}
+		return []render.Block{append(mispredictions, warnings...)}
 	}
-	rest := Bullet{Text: fmt.Sprintf("and %d more, which the JSON lists.", len(mispredictions)-maxListedMispredictions)}
-	return []Block{
-		Section{
-			Visibility: InShortOutputOnly,
-			Blocks:     []Block{slices.Concat(mispredictions[:maxListedMispredictions], BulletList{rest}, warnings)},
+	rest := render.Bullet{
+		Text: fmt.Sprintf("and %d more, which the JSON lists.", len(mispredictions)-maxListedMispredictions),
+	}
+	return []render.Block{
+		render.Section{
+			Visibility: render.InShortOutputOnly,
+			Blocks: []render.Block{
+				slices.Concat(mispredictions[:maxListedMispredictions], render.BulletList{rest}, warnings),
+			},
 		},
-		Section{Visibility: InFullOutputAndPages, Blocks: []Block{slices.Concat(mispredictions, warnings)}},
+		render.Section{
+			Visibility: render.InFullOutputAndPages, Blocks: []render.Block{slices.Concat(mispredictions, warnings)},
+		},
 	}
 }
 
@@ -210,17 +218,17 @@ func describeDisturbedMeasurement(d verify.DisturbedRepetition) string {
 	return fmt.Sprintf("repetition %d was disturbed but is still counted: %s", d.Repetition, d.Reason)
 }
 
-func accuracyByMetricTable(v *verify.Verification) *Table {
-	t := &Table{
+func accuracyByMetricTable(v *verify.Verification) *render.Table {
+	t := &render.Table{
 		Title: "metric",
-		Headers: []ColumnHeader{
+		Headers: []render.ColumnHeader{
 			{Text: "inside"}, {Text: "share", DropPriority: 1}, {Text: "error"}, {Text: "width", DropPriority: 2},
 			{Text: "score", DropPriority: 3},
 		},
 	}
 	for i := range v.Metrics {
 		m := &v.Metrics[i]
-		t.Rows = append(t.Rows, TableRow{Name: m.Name, Cells: []string{
+		t.Rows = append(t.Rows, render.TableRow{Name: m.Name, Cells: []string{
 			fmt.Sprintf("%d of %d", m.ValuesInsideInterval, m.MeasuredValueCount),
 			format.Percent(float64(m.IntervalCoverage)),
 			format.CoarsePercent(float64(m.RelativeError)),
@@ -249,23 +257,23 @@ func verificationMetadata(v *verify.Verification) (parts []string) {
 	return parts
 }
 
-func verificationVerdictStyle(v verify.Verdict) Style {
+func verificationVerdictStyle(v verify.Verdict) render.Style {
 	switch v {
 	case verify.Pass:
-		return StyleSuccess
+		return render.StyleSuccess
 	case verify.Fail:
-		return StyleError
+		return render.StyleError
 	case verify.Inconclusive, verify.NoData:
 	}
-	return StyleWarning
+	return render.StyleWarning
 }
 
 // scoredMetricStyle returns a style that highlights a verification row unless it passed. Without a
 // verdict, it highlights the misses.
-func scoredMetricStyle(r *verify.MetricRow) Style {
+func scoredMetricStyle(r *verify.MetricRow) render.Style {
 	isInside := r.ValuesInsideInterval == r.MeasuredValueCount
 	if r.Verdict == verify.Pass || (r.Verdict == verify.NoData && isInside) {
-		return StyleNormal
+		return render.StyleNormal
 	}
 	return verificationVerdictStyle(r.Verdict)
 }

@@ -1,4 +1,4 @@
-package plot
+package verifypage
 
 import (
 	"fmt"
@@ -7,6 +7,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
+	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/reports/verify"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -14,7 +15,7 @@ import (
 // VerificationOverviewFigure plots the measured values of each metric that counts toward the
 // verification verdict, relative to the metric's prediction interval. It returns nil if there is no
 // such metric.
-func VerificationOverviewFigure(s *verify.ScenarioResult) *Figure {
+func VerificationOverviewFigure(s *verify.ScenarioResult) *plot.Figure {
 	o := overviewChart{}
 	for i := range s.Rows {
 		if s.Rows[i].CountsInVerdict {
@@ -24,17 +25,17 @@ func VerificationOverviewFigure(s *verify.ScenarioResult) *Figure {
 	if len(o.rows) == 0 {
 		return nil
 	}
-	f := &Figure{
+	f := &plot.Figure{
 		Name: "overview", Title: s.Name + ": " + string(s.Verdict),
 		Subtitle: fmt.Sprintf("%d of %d measured values are inside their 95 %% interval",
 			s.Summary.ValuesInsideInterval, s.Summary.MeasuredValueCount),
-		Width: FigureWidth, Height: vg.Length(128 + overviewRowHeight*len(o.rows)),
-		LegendEntries: []LegendEntry{
-			AreaLegend("95 % interval for one repetition", TranslucentBlue),
-			LineLegend("predicted median", Blue),
-			DotLegend("measured, inside", insideIntervalDotStyle()),
-			DotLegend("outside", outsideIntervalDotStyle()),
-			DotLegend("off scale", offScaleDotStyle()),
+		Width: plot.FigureWidth, Height: vg.Length(128 + overviewRowHeight*len(o.rows)),
+		LegendEntries: []plot.LegendEntry{
+			plot.AreaLegend("95 % interval for one repetition", plot.TranslucentBlue),
+			plot.LineLegend("predicted median", plot.Blue),
+			plot.DotLegend("measured, inside", insideIntervalDotStyle()),
+			plot.DotLegend("outside", outsideIntervalDotStyle()),
+			plot.DotLegend("off scale", offScaleDotStyle()),
 		},
 		Draw: o.draw,
 	}
@@ -51,15 +52,15 @@ type overviewChart struct {
 }
 
 func insideIntervalDotStyle() draw.GlyphStyle {
-	return draw.GlyphStyle{Color: TextColour, Radius: 2.2, Shape: draw.CircleGlyph{}}
+	return draw.GlyphStyle{Color: plot.TextColour, Radius: 2.2, Shape: draw.CircleGlyph{}}
 }
 
 func outsideIntervalDotStyle() draw.GlyphStyle {
-	return draw.GlyphStyle{Color: Orange, Radius: 2.8, Shape: draw.BoxGlyph{}}
+	return draw.GlyphStyle{Color: plot.Orange, Radius: 2.8, Shape: draw.BoxGlyph{}}
 }
 
 func offScaleDotStyle() draw.GlyphStyle {
-	return draw.GlyphStyle{Color: Orange, Radius: 3.6, Shape: draw.PyramidGlyph{}}
+	return draw.GlyphStyle{Color: plot.Orange, Radius: 3.6, Shape: draw.PyramidGlyph{}}
 }
 
 // overviewAxisLimitInHalfWidths is how far the overview figure's axis extends on each side of a
@@ -69,13 +70,13 @@ const overviewAxisLimitInHalfWidths = 3.0
 // draw draws each row's name and values, and below them its prediction interval with a dot for each
 // measurement.
 func (o *overviewChart) draw(c draw.Canvas) {
-	name := TextStyle(LabelFontSize, TextColour, false)
-	figure := TextStyle(LabelFontSize-0.5, MutedColour, false)
+	name := plot.TextStyle(plot.LabelFontSize, plot.TextColour, false)
+	figure := plot.TextStyle(plot.LabelFontSize-0.5, plot.MutedColour, false)
 	x := func(v float64) vg.Length {
 		return c.Min.X +
 			(c.Max.X-c.Min.X)*vg.Length((v+overviewAxisLimitInHalfWidths)/(2*overviewAxisLimitInHalfWidths))
 	}
-	head := TextStyle(LabelFontSize-0.5, MutedColour, true)
+	head := plot.TextStyle(plot.LabelFontSize-0.5, plot.MutedColour, true)
 	head.XAlign = draw.XRight
 	c.FillText(head, vg.Point{X: c.Max.X, Y: c.Max.Y}, "interval → measured median")
 	top := c.Max.Y - overviewRowHeight/2
@@ -83,17 +84,18 @@ func (o *overviewChart) draw(c draw.Canvas) {
 	for i, r := range o.rows {
 		y := top - vg.Length(overviewRowHeight*i)
 		text := formatIntervalAndMedian(r)
-		c.FillText(name, vg.Point{X: c.Min.X, Y: y}, Ellipsize(name, r.Title(), c.Max.X-c.Min.X-figure.Width(text)-8))
+		c.FillText(name, vg.Point{X: c.Min.X, Y: y},
+			plot.Ellipsize(name, r.Title(), c.Max.X-c.Min.X-figure.Width(text)-8))
 		right := figure
 		right.XAlign = draw.XRight
 		c.FillText(right, vg.Point{X: c.Max.X, Y: y}, text)
-		middle := y - LabelFontSize - 8
+		middle := y - plot.LabelFontSize - 8
 		for v := -overviewAxisLimitInHalfWidths; v <= overviewAxisLimitInHalfWidths; v++ {
-			c.StrokeLine2(draw.LineStyle{Color: GridColour, Width: 0.4}, x(v), middle-5, x(v), middle+5)
+			c.StrokeLine2(draw.LineStyle{Color: plot.GridColour, Width: 0.4}, x(v), middle-5, x(v), middle+5)
 		}
 		o.drawRow(c, r, x, middle)
 	}
-	foot := TextStyle(TickFontSize, MutedColour, false)
+	foot := plot.TextStyle(plot.TickFontSize, plot.MutedColour, false)
 	foot.XAlign = draw.XCenter
 	c.FillText(foot, vg.Point{X: (c.Min.X + c.Max.X) / 2, Y: bottom - 3},
 		"Each row is scaled to the width of its interval.")
@@ -112,9 +114,9 @@ func (o *overviewChart) drawRow(c draw.Canvas, r *verify.MetricRow, x func(float
 		}
 		return math.Copysign(math.Inf(1), v-middle)
 	}
-	c.SetColor(TranslucentBlue)
+	c.SetColor(plot.TranslucentBlue)
 	c.Fill(vg.Rectangle{Min: vg.Point{X: x(-1), Y: y - 4.5}, Max: vg.Point{X: x(1), Y: y + 4.5}}.Path())
-	c.StrokeLine2(draw.LineStyle{Color: Blue, Width: 1.6}, x(position(float64(r.PredictedMedian))), y-4.5,
+	c.StrokeLine2(draw.LineStyle{Color: plot.Blue, Width: 1.6}, x(position(float64(r.PredictedMedian))), y-4.5,
 		x(position(float64(r.PredictedMedian))), y+4.5)
 	for _, v := range measuredValues(r) {
 		at := position(v)

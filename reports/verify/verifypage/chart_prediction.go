@@ -1,49 +1,50 @@
-package plot
+package verifypage
 
 import (
 	"fmt"
 	"math"
 	"slices"
 
-	"gonum.org/v1/plot"
+	gonumplot "gonum.org/v1/plot"
 	"gonum.org/v1/plot/plotter"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/reports/verify"
 )
 
 // predictionPanel plots the predicted cumulative distribution of a per-run statistic, such as p99
 // latency. It shows the prediction interval as a band, and each run measured on real Kafka as a
 // dot.
-func predictionPanel(row *verify.MetricRow) *plot.Plot {
+func predictionPanel(row *verify.MetricRow) *gonumplot.Plot {
 	measured := measuredValues(row)
 	all := slices.Clone(measured)
 	for _, q := range row.Quantiles {
 		all = append(all, float64(q.Value))
 	}
-	m := DisplayUnitFor(row.Unit, slices.Max(all))
-	p := NewPanel()
+	m := plot.DisplayUnitFor(row.Unit, slices.Max(all))
+	p := plot.NewPanel()
 	p.X.Label.Text = m.AxisLabel()
 	p.Y.Label.Text = "cumulative probability"
-	p.X.Tick.Marker = LinearTicks{TargetIntervalCount: NarrowPanelTickCount}
-	p.Y.Tick.Marker = LinearTicks{}
+	p.X.Tick.Marker = plot.LinearTicks{TargetIntervalCount: plot.NarrowPanelTickCount}
+	p.Y.Tick.Marker = plot.LinearTicks{}
 	p.Title.Text = fmt.Sprintf("%s: %d of %d inside", row.Statistic, row.ValuesInsideInterval, row.MeasuredValueCount)
 	if row.Statistic == "value" {
-		p.X.Tick.Marker = LinearTicks{}
+		p.X.Tick.Marker = plot.LinearTicks{}
 		p.Title.Text = fmt.Sprintf("%d of %d inside", row.ValuesInsideInterval, row.MeasuredValueCount)
 	}
 	if row.ValuesInsideInterval < row.MeasuredValueCount {
-		p.Title.TextStyle.Color = Orange
+		p.Title.TextStyle.Color = plot.Orange
 	}
 	p.X.Min = slices.Min(all) * m.ConversionFactor
 	p.X.Max = slices.Max(all) * m.ConversionFactor
 	p.Y.Min, p.Y.Max = 0, 1
 	padAxis(&p.X, 0.04)
 	p.Add(newIntervalBand(float64(row.IntervalLow)*m.ConversionFactor, float64(row.IntervalHigh)*m.ConversionFactor,
-		p.X.Max-p.X.Min), NewGrid())
-	p.Add(cdfLine(row.Quantiles, m.ConversionFactor, p.X.Min, p.X.Max, draw.LineStyle{Color: Blue, Width: 1.6}))
+		p.X.Max-p.X.Min), plot.NewGrid())
+	p.Add(cdfLine(row.Quantiles, m.ConversionFactor, p.X.Min, p.X.Max, draw.LineStyle{Color: plot.Blue, Width: 1.6}))
 	dots := make(plotter.XYs, len(measured))
 	slices.Sort(measured)
 	for i, v := range measured {
@@ -66,7 +67,7 @@ func measuredValues(row *verify.MetricRow) []float64 {
 }
 
 func measuredDotStyle() draw.GlyphStyle {
-	return draw.GlyphStyle{Color: Orange, Radius: 2.6, Shape: draw.CircleGlyph{}}
+	return draw.GlyphStyle{Color: plot.Orange, Radius: 2.6, Shape: draw.CircleGlyph{}}
 }
 
 // A verticalBand fills the plot between two x values.
@@ -82,11 +83,11 @@ func newIntervalBand(low, high, axisRange float64) *verticalBand {
 		middle := (low + high) / 2
 		low, high = middle-0.002*axisRange, middle+0.002*axisRange
 	}
-	return &verticalBand{minX: low, maxX: high, style: plotter.Polygon{Color: TranslucentBlue}}
+	return &verticalBand{minX: low, maxX: high, style: plotter.Polygon{Color: plot.TranslucentBlue}}
 }
 
-// Plot implements plot.Plotter.
-func (b *verticalBand) Plot(c draw.Canvas, p *plot.Plot) {
+// Plot implements gonumplot.Plotter.
+func (b *verticalBand) Plot(c draw.Canvas, p *gonumplot.Plot) {
 	x, _ := p.Transforms(&c)
 	low, high := max(x(b.minX), c.Min.X), min(x(b.maxX), c.Max.X)
 	if high <= low {
@@ -113,7 +114,7 @@ func cdfLine(quantiles []verify.Quantile, scale, low, high float64, style draw.L
 // pooledPercentilePanel plots a metric's predicted and measured percentiles, pooled over all
 // observations. There are several predictions, each with randomly sampled hardware parameters. The
 // plot shows their median and range. It returns nil if there is no pooled data.
-func pooledPercentilePanel(data *verify.PlotData, metric string) *plot.Plot {
+func pooledPercentilePanel(data *verify.PlotData, metric string) *gonumplot.Plot {
 	if data == nil {
 		return nil
 	}
@@ -122,40 +123,40 @@ func pooledPercentilePanel(data *verify.PlotData, metric string) *plot.Plot {
 		return nil
 	}
 	d := &data.Distributions[at]
-	p := NewPanel()
+	p := plot.NewPanel()
 	p.Title.Text = "all observations, pooled"
 	p.X.Label.Text = "percentile"
-	p.X.Tick.Marker = PercentileTicks{}
+	p.X.Tick.Marker = plot.PercentileTicks{}
 	lowest, highest := valueRange(d.Low, d.High, d.Measured)
 	scale := 1.0
-	logarithmic := lowest > 0 && highest > LogScaleThresholdRatio*lowest
+	logarithmic := lowest > 0 && highest > plot.LogScaleThresholdRatio*lowest
 	if logarithmic {
-		p.Y.Scale = plot.LogScale{}
-		p.Y.Tick.Marker = LogTicks{Unit: d.Unit}
+		p.Y.Scale = gonumplot.LogScale{}
+		p.Y.Tick.Marker = plot.LogTicks{Unit: d.Unit}
 	} else {
-		m := DisplayUnitFor(d.Unit, highest)
+		m := plot.DisplayUnitFor(d.Unit, highest)
 		scale = m.ConversionFactor
 		p.Y.Label.Text = m.AxisLabel()
-		p.Y.Tick.Marker = LinearTicks{}
+		p.Y.Tick.Marker = plot.LinearTicks{}
 	}
-	p.Add(NewGrid())
+	p.Add(plot.NewGrid())
 	if !slices.Equal(d.Low, d.High) {
 		p.Add(&plotter.Polygon{
 			XYs: []plotter.XYs{
 				append(percentileCurve(d.QuantileLevels, d.High, scale),
 					reverseInPlace(percentileCurve(d.QuantileLevels, d.Low, scale))...),
 			},
-			Color: TranslucentBlue,
+			Color: plot.TranslucentBlue,
 		})
 	}
 	p.Add(
 		&plotter.Line{
 			XYs:       percentileCurve(d.QuantileLevels, d.Predicted, scale),
-			LineStyle: draw.LineStyle{Color: Blue, Width: 1.6},
+			LineStyle: draw.LineStyle{Color: plot.Blue, Width: 1.6},
 		},
 		&plotter.Line{
 			XYs:       percentileCurve(d.QuantileLevels, d.Measured, scale),
-			LineStyle: draw.LineStyle{Color: Orange, Width: 1.6, Dashes: []vg.Length{5, 2}},
+			LineStyle: draw.LineStyle{Color: plot.Orange, Width: 1.6, Dashes: []vg.Length{5, 2}},
 		},
 	)
 	if !logarithmic {
@@ -180,7 +181,7 @@ func valueRange(curves ...[]result.Figure) (low, high float64) {
 func percentileCurve(p []float64, values []result.Figure, scale float64) plotter.XYs {
 	out := make(plotter.XYs, len(values))
 	for i, v := range values {
-		out[i] = plotter.XY{X: PercentilePosition(p[i]), Y: float64(v) * scale}
+		out[i] = plotter.XY{X: plot.PercentilePosition(p[i]), Y: float64(v) * scale}
 	}
 	return out
 }
@@ -192,7 +193,7 @@ func reverseInPlace(line plotter.XYs) plotter.XYs {
 
 // padAxis extends both ends of an axis by a fraction of its range. An axis with a single value is
 // also padded.
-func padAxis(a *plot.Axis, fraction float64) {
+func padAxis(a *gonumplot.Axis, fraction float64) {
 	padding := fraction * (a.Max - a.Min)
 	if padding <= 0 {
 		padding = max(math.Abs(a.Max)*0.05, 0.5)

@@ -1,4 +1,4 @@
-package render
+package verifypage
 
 import (
 	"cmp"
@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/reports/plot"
+	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/reports/verify"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -18,7 +19,7 @@ import (
 // Kafka. The verdict comes first. Each scenario then gets a table of the metrics that count towards
 // its verdict, and a list of mispredictions. No line exceeds options.Width. It fails only if writing
 // to w fails.
-func WriteVerification(w io.Writer, v *verify.Verification, options TerminalOptions) error {
+func WriteVerification(w io.Writer, v *verify.Verification, options render.TerminalOptions) error {
 	return verificationReport(v).WriteTerminal(w, options)
 }
 
@@ -36,8 +37,8 @@ func WriteVerificationHTML(w io.Writer, v *verify.Verification) error {
 
 // verificationReport builds the report that compares simulated predictions with measurements of
 // real Kafka.
-func verificationReport(v *verify.Verification) *Document {
-	d := &Document{
+func verificationReport(v *verify.Verification) *render.Document {
+	d := &render.Document{
 		Title:      "Verification",
 		Metadata:   verificationMetadata(v),
 		Verdict:    verificationVerdict(v),
@@ -47,21 +48,21 @@ func verificationReport(v *verify.Verification) *Document {
 	if len(v.Scenarios) == 1 {
 		d.Title += " of " + v.Scenarios[0].Name
 	}
-	var outcomes OutcomeList
-	var scenarios []Section
+	var outcomes render.OutcomeList
+	var scenarios []render.Section
 	var caveats []string
 	hasModelCaveat := false
 	for i := range v.Scenarios {
 		s := &v.Scenarios[i]
 		id := fmt.Sprintf("scenario-%d", i+1)
-		outcomes = append(outcomes, Outcome{
+		outcomes = append(outcomes, render.Outcome{
 			Label:     string(s.Verdict),
 			Style:     verificationVerdictStyle(s.Verdict),
 			Name:      s.Name,
 			Evidence:  describeScenarioAccuracy(s),
 			SectionID: id,
 		})
-		scenarios = append(scenarios, Section{
+		scenarios = append(scenarios, render.Section{
 			ID:          id,
 			Title:       s.Name + ": " + string(s.Verdict),
 			IsCollapsed: len(v.Scenarios) > 1 && s.Verdict == verify.Pass,
@@ -76,22 +77,23 @@ func verificationReport(v *verify.Verification) *Document {
 	if v.Partial {
 		d.Verdict.Notice = strings.TrimSpace(partialVerificationNotice + " " + d.Verdict.Notice)
 	}
-	d.Lead = []Block{accuracyGoalOutcomes(v)}
-	d.Sections = []Section{
-		{ID: "scenarios", Title: "Scenarios", Blocks: []Block{outcomes}}, WarningSection(v.Warnings, nil),
+	d.Lead = []render.Block{accuracyGoalOutcomes(v)}
+	d.Sections = []render.Section{
+		{ID: "scenarios", Title: "Scenarios", Blocks: []render.Block{outcomes}}, render.WarningSection(v.Warnings, nil),
 	}
 	if len(v.Scenarios) > 1 && v.OverallSummary.MeasuredValueCount > 0 {
-		d.Sections = append(d.Sections, Section{ID: "metrics", Title: "Accuracy by metric", Blocks: []Block{
-			accuracyByMetricTable(v),
-			Paragraph{Label: "Total: ", Style: StyleBold, Text: describeAccuracy(&v.OverallSummary)},
-		}})
+		d.Sections = append(d.Sections,
+			render.Section{ID: "metrics", Title: "Accuracy by metric", Blocks: []render.Block{
+				accuracyByMetricTable(v),
+				render.Paragraph{Label: "Total: ", Style: render.StyleBold, Text: describeAccuracy(&v.OverallSummary)},
+			}})
 	}
 	if v.Series != nil {
 		leadWithSeries(d, v)
 	}
 	if v.Series != nil && v.Series.Suite == "" { // Dozens of scenarios would push the series' figures off the screen.
 		for i := range scenarios {
-			scenarios[i].Visibility = InPagesOnly
+			scenarios[i].Visibility = render.InPagesOnly
 		}
 	}
 	addSmallCopies(d, v)
@@ -99,22 +101,22 @@ func verificationReport(v *verify.Verification) *Document {
 		d.Sections = append(d.Sections, scenarios...)
 	}
 	if c := v.Calibration; c != nil {
-		d.Sections = append(d.Sections, Section{
+		d.Sections = append(d.Sections, render.Section{
 			ID:          "calibration",
 			Title:       "Source of the hardware profile",
-			Visibility:  InPagesOnly,
+			Visibility:  render.InPagesOnly,
 			IsCollapsed: true,
-			Blocks:      []Block{SourceText(strings.Join(c.Provenance, "\n"))},
+			Blocks:      []render.Block{render.SourceText(strings.Join(c.Provenance, "\n"))},
 		})
 	}
 	return d
 }
 
 // leadWithSeries puts the figures of a series first. If they decide the verdict, they replace those of the intervals.
-func leadWithSeries(d *Document, v *verify.Verification) {
+func leadWithSeries(d *render.Document, v *verify.Verification) {
 	s := v.Series
 	d.Lead = nil
-	warnings := []Section{WarningSection(v.Warnings, nil)}
+	warnings := []render.Section{render.WarningSection(v.Warnings, nil)}
 
 	switch {
 	case s.LossSummary != nil:
@@ -122,22 +124,22 @@ func leadWithSeries(d *Document, v *verify.Verification) {
 	case s.LoadedSummary != nil:
 		d.Sections = slices.Concat(loadedSuiteSections(s), irregularRunSections(s), warnings)
 		d.KeyFigures = nil
-		d.Chart = func() *plot.Figure { return plot.DefaultAnswerFigure(s) }
+		d.Chart = func() *plot.Figure { return DefaultAnswerFigure(s) }
 	default:
 		d.Sections = slices.Concat(seriesSections(s, v.WithMargin), irregularRunSections(s), d.Sections)
 	}
 }
 
 // addSmallCopies adds a notice to the verdict for each scenario that was scaled down, and lists the changes first.
-func addSmallCopies(d *Document, v *verify.Verification) {
-	var sections []Section
+func addSmallCopies(d *render.Document, v *verify.Verification) {
+	var sections []render.Section
 	for i := range v.Scenarios {
 		if c := v.Scenarios[i].SmallCopy; c != nil {
 			d.Verdict.Notice = strings.TrimSpace(d.Verdict.Notice + " " + c.Notice())
-			sections = append(sections, Section{
+			sections = append(sections, render.Section{
 				ID:     fmt.Sprintf("small-copy-%d", i+1),
 				Title:  "How " + c.Of + " was scaled",
-				Blocks: []Block{Bullets(StyleNormal, c.Changes...)},
+				Blocks: []render.Block{render.Bullets(render.StyleNormal, c.Changes...)},
 			})
 		}
 	}
@@ -146,7 +148,7 @@ func addSmallCopies(d *Document, v *verify.Verification) {
 
 const partialVerificationNotice = "Partial result: some scenarios or runs did not finish."
 
-func verificationVerdict(v *verify.Verification) Verdict {
+func verificationVerdict(v *verify.Verification) render.Verdict {
 	headline := "There is too little data for a verdict on the predictions."
 	switch v.Verdict {
 	case verify.Pass:
@@ -157,7 +159,7 @@ func verificationVerdict(v *verify.Verification) Verdict {
 		headline = "It is not yet clear whether the predictions match real Kafka."
 	case verify.NoData:
 	}
-	return Verdict{
+	return render.Verdict{
 		Label:    string(v.Verdict),
 		Headline: headline,
 		Details:  strings.Join(v.Explanation, " "),
@@ -165,7 +167,7 @@ func verificationVerdict(v *verify.Verification) Verdict {
 	}
 }
 
-func verificationKeyFigures(v *verify.Verification) []KeyFigure {
+func verificationKeyFigures(v *verify.Verification) []render.KeyFigure {
 	s := &v.OverallSummary
 	if s.MeasuredValueCount == 0 {
 		return nil
@@ -176,7 +178,7 @@ func verificationKeyFigures(v *verify.Verification) []KeyFigure {
 			passed++
 		}
 	}
-	return []KeyFigure{
+	return []render.KeyFigure{
 		{
 			Label: "Inside the 95 % interval",
 			Value: format.CoarsePercent(float64(s.IntervalCoverage)),
@@ -251,8 +253,8 @@ func describeAccuracyGoal(g verify.AccuracyGoal) string {
 }
 
 // accuracyGoalOutcomes lists each accuracy goal and whether it was met.
-func accuracyGoalOutcomes(v *verify.Verification) Section {
-	var goals OutcomeList
+func accuracyGoalOutcomes(v *verify.Verification) render.Section {
+	var goals render.OutcomeList
 	for _, g := range v.AccuracyGoals {
 		o := goalOutcome(g.Met, describeAccuracyGoal(g), "no value")
 		if !math.IsNaN(float64(g.Observed)) {
@@ -263,31 +265,33 @@ func accuracyGoalOutcomes(v *verify.Verification) Section {
 		}
 	}
 	goals = append(goals, marginGoal(v.WithMargin)...)
-	return Section{Title: "Accuracy goals", Blocks: []Block{goals}}
+	return render.Section{Title: "Accuracy goals", Blocks: []render.Block{goals}}
 }
 
 // verifiedScenarioBlocks returns the content of one scenario's section in a verification report.
-func verifiedScenarioBlocks(s *verify.ScenarioResult) []Block {
-	blocks := []Block{FaintParagraph(JoinNonEmpty(verifiedScenarioMetadata(s), " · "))}
+func verifiedScenarioBlocks(s *verify.ScenarioResult) []render.Block {
+	blocks := []render.Block{render.FaintParagraph(render.JoinNonEmpty(verifiedScenarioMetadata(s), " · "))}
 	if s.Partial {
-		blocks = append(blocks, Paragraph{Style: StyleWarning, Text: partialVerificationNotice})
+		blocks = append(blocks, render.Paragraph{Style: render.StyleWarning, Text: partialVerificationNotice})
 	}
-	charts := func(isPrimary bool) ChartGrid {
-		return ChartGrid{HasUnevenHeights: true, Build: func() []*plot.Figure {
-			return slices.DeleteFunc(plot.VerificationFigures(s), func(f *plot.Figure) bool {
+	charts := func(isPrimary bool) render.ChartGrid {
+		return render.ChartGrid{HasUnevenHeights: true, Build: func() []*plot.Figure {
+			return slices.DeleteFunc(VerificationFigures(s), func(f *plot.Figure) bool {
 				return isPrimaryVerificationChart(f.Name) != isPrimary
 			})
 		}}
 	}
-	blocks = append(blocks, predictedVsMeasuredTable(s), Bullets(StyleFaint, describeUnscoredMetrics(s)...))
+	blocks = append(blocks, predictedVsMeasuredTable(s),
+		render.Bullets(render.StyleFaint, describeUnscoredMetrics(s)...))
 	blocks = append(blocks, verifiedPathTables(s)...)
 	blocks = append(blocks,
-		Section{Blocks: verificationFindings(s)},
-		charts(true), Section{Title: "More charts", IsCollapsed: true, Blocks: []Block{charts(false)}})
+		render.Section{Blocks: verificationFindings(s)},
+		charts(true), render.Section{Title: "More charts", IsCollapsed: true, Blocks: []render.Block{charts(false)}})
 	if s.PlotData != nil && s.PlotData.ScenarioText != "" {
 		about := s.PlotData.About()
-		blocks = append(blocks, Section{
-			Title: "Scenario", Visibility: InPagesOnly, IsCollapsed: true, Blocks: ScenarioBlocks(&about, s.SpecSHA256),
+		blocks = append(blocks, render.Section{
+			Title: "Scenario", Visibility: render.InPagesOnly, IsCollapsed: true,
+			Blocks: render.ScenarioBlocks(&about, s.SpecSHA256),
 		})
 	}
 	return blocks

@@ -1,14 +1,15 @@
-package plot
+package verifypage
 
 import (
 	"fmt"
 	"slices"
 
-	"gonum.org/v1/plot"
+	gonumplot "gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/reports/verify"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -17,8 +18,8 @@ import (
 // on real Kafka. These are an overview of the metrics that count toward the verdict, a time chart
 // for each series, and a figure for each non-deterministic metric that was both predicted and
 // measured.
-func VerificationFigures(s *verify.ScenarioResult) []*Figure {
-	var figures []*Figure
+func VerificationFigures(s *verify.ScenarioResult) []*plot.Figure {
+	var figures []*plot.Figure
 	if f := VerificationOverviewFigure(s); f != nil {
 		figures = append(figures, f)
 	}
@@ -40,27 +41,27 @@ func VerificationFigures(s *verify.ScenarioResult) []*Figure {
 // MetricFigure plots the predicted and measured values of one metric. It returns nil if the rows
 // are not worth plotting. That is the case if their values are deterministic, duplicate other rows,
 // or only count the runs in which an event occurred.
-func MetricFigure(s *verify.ScenarioResult, rows []verify.MetricRow) *Figure {
+func MetricFigure(s *verify.ScenarioResult, rows []verify.MetricRow) *plot.Figure {
 	isShown := func(r verify.MetricRow) bool { return r.CountsInVerdict || isWorthPlotting(&r) }
 	if !slices.ContainsFunc(rows, isShown) {
 		return nil
 	}
-	var panels []*plot.Plot
+	var panels []*gonumplot.Plot
 	repetitions := 0
 	for i := range rows {
 		panels = append(panels, predictionPanel(&rows[i]))
 		repetitions = max(repetitions, rows[i].MeasuredValueCount)
 	}
 	first := &rows[0]
-	f := &Figure{
+	f := &plot.Figure{
 		Name: first.Metric, Title: first.Metric,
 		Subtitle: fmt.Sprintf("%s; %s predicted, %s measured", s.Name,
 			format.Count(first.PredictedValueCount, "run"), format.Count(repetitions, "repetition")),
-		Width: FigureWidth, Height: 270,
-		LegendEntries: []LegendEntry{
-			LineLegend("predicted", Blue),
-			AreaLegend("95 % interval for one repetition", TranslucentBlue),
-			DotLegend("measured", measuredDotStyle()),
+		Width: plot.FigureWidth, Height: 270,
+		LegendEntries: []plot.LegendEntry{
+			plot.LineLegend("predicted", plot.Blue),
+			plot.AreaLegend("95 % interval for one repetition", plot.TranslucentBlue),
+			plot.DotLegend("measured", measuredDotStyle()),
 		},
 	}
 	if len(panels) == 1 {
@@ -71,7 +72,7 @@ func MetricFigure(s *verify.ScenarioResult, rows []verify.MetricRow) *Figure {
 	pooled := pooledPercentilePanel(s.PlotData, first.Metric)
 	if pooled != nil {
 		f.Height = 570
-		f.LegendEntries = append(f.LegendEntries, LineLegend("measured, pooled", Orange, 5, 2))
+		f.LegendEntries = append(f.LegendEntries, plot.LineLegend("measured, pooled", plot.Orange, 5, 2))
 	}
 	f.Draw = func(c draw.Canvas) {
 		below := c
@@ -98,10 +99,10 @@ func isWorthPlotting(r *verify.MetricRow) bool {
 }
 
 // drawPanelGrid draws four panels in a 2×2 grid with aligned axes.
-func drawPanelGrid(c draw.Canvas, panels []*plot.Plot) {
-	rows := [][]*plot.Plot{panels[:2], panels[2:4]}
+func drawPanelGrid(c draw.Canvas, panels []*gonumplot.Plot) {
+	rows := [][]*gonumplot.Plot{panels[:2], panels[2:4]}
 	tiles := draw.Tiles{Rows: 2, Cols: 2, PadX: vg.Points(10), PadY: vg.Points(10)}
-	for i, line := range plot.Align(rows, tiles, c) {
+	for i, line := range gonumplot.Align(rows, tiles, c) {
 		for k, part := range line {
 			rows[i][k].Draw(part)
 		}

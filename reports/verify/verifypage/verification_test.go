@@ -1,4 +1,4 @@
-package render_test
+package verifypage_test
 
 import (
 	"bytes"
@@ -16,6 +16,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/reports/verify"
+	"github.com/kafkasim/kafkasim/reports/verify/verifypage"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -91,7 +92,7 @@ func exampleVerification(t *testing.T) *verify.Verification {
 func renderVerification(t *testing.T, v *verify.Verification, options render.TerminalOptions) string {
 	t.Helper()
 	var b bytes.Buffer
-	if err := render.WriteVerification(&b, v, options); err != nil {
+	if err := verifypage.WriteVerification(&b, v, options); err != nil {
 		t.Fatal(err)
 	}
 	return string(nonempty.List(t, b.Bytes()))
@@ -101,10 +102,10 @@ func TestVerificationMatchesGoldenFiles(t *testing.T) {
 	t.Parallel()
 	v := exampleVerification(t)
 	for _, width := range []int{40, 80, 120} {
-		checkGoldenFile(t, fmt.Sprintf("verification-%d.txt", width),
+		golden.File(t, fmt.Sprintf("testdata/verification-%d.txt", width),
 			renderVerification(t, v, render.TerminalOptions{Width: width}))
 	}
-	checkGoldenFile(t, "verification-colour-100.txt",
+	golden.File(t, "testdata/verification-colour-100.txt",
 		renderVerification(t, v, render.TerminalOptions{Width: 100, UseColour: true}))
 }
 
@@ -124,7 +125,7 @@ func TestVerificationShowsStepsThatLostOrDuplicatedRecords(t *testing.T) {
 			}},
 		},
 	}}}
-	checkGoldenFile(t, "verification-paths.txt", renderVerification(t, v, render.TerminalOptions{Width: 80}))
+	golden.File(t, "testdata/verification-paths.txt", renderVerification(t, v, render.TerminalOptions{Width: 80}))
 }
 
 func TestVerificationLinesFitTerminalWidth(t *testing.T) {
@@ -187,7 +188,7 @@ func TestVerificationReplacesControlCharacters(t *testing.T) {
 	if got := renderVerification(t, v, render.TerminalOptions{}); strings.ContainsAny(got, "\x1b\a\r") {
 		t.Errorf("control characters came through: %q", got)
 	}
-	if err := render.WriteVerification(pagetest.FailingWriter{}, v, render.TerminalOptions{}); !errors.Is(err,
+	if err := verifypage.WriteVerification(pagetest.FailingWriter{}, v, render.TerminalOptions{}); !errors.Is(err,
 		pagetest.ErrDiskFull) {
 		t.Errorf("error = %v, want %v", err, pagetest.ErrDiskFull)
 	}

@@ -1,8 +1,9 @@
-package plot
+package verifypage
 
 import (
 	"fmt"
 
+	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/reports/verify"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -12,17 +13,17 @@ const shortestPlottedSeconds = 0.1
 
 // DefaultAnswerFigure plots the default answer's losses, stalls and lags against real Kafka. It returns nil unless s is
 // a series of the loaded suite.
-func DefaultAnswerFigure(s *verify.Series) *Figure {
+func DefaultAnswerFigure(s *verify.Series) *plot.Figure {
 	if s == nil {
 		return nil
 	}
 
-	var points []CalibrationPoint
+	var points []plot.CalibrationPoint
 	for i := range s.Loaded {
 		r := &s.Loaded[i]
 		for k := range r.Values {
 			if v := &r.Values[k]; max(v.Measured, v.Answer) > 0 {
-				points = append(points, CalibrationPoint{
+				points = append(points, plot.CalibrationPoint{
 					Category: v.Group,
 					Measured: max(shortestPlottedSeconds, r.InSeconds(v, v.Measured)),
 					Fitted:   max(shortestPlottedSeconds, r.InSeconds(v, v.Answer)),
@@ -31,7 +32,7 @@ func DefaultAnswerFigure(s *verify.Series) *Figure {
 		}
 	}
 
-	return AgreementChart{
+	return plot.AgreementChart{
 		Name:     "default-answer",
 		Title:    "Predicted against real Kafka, in " + format.Count(len(s.Loaded), "run") + " under load",
 		Subtitle: "Below the band is optimistic. Records count as seconds of traffic. The axes start at 100 ms.",

@@ -1,10 +1,11 @@
-package plot
+package verifypage
 
 import (
 	"math"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/reports/verify"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -12,11 +13,11 @@ import (
 // VerificationTimeCharts plots each time series that was both predicted and measured. A chart shows
 // the mean and range of the simulated runs, the mean and range of the measured runs, and the
 // injected faults.
-func VerificationTimeCharts(s *verify.ScenarioResult) []*Figure {
+func VerificationTimeCharts(s *verify.ScenarioResult) []*plot.Figure {
 	if s.PlotData == nil {
 		return nil
 	}
-	var figures []*Figure
+	var figures []*plot.Figure
 	for i := range s.PlotData.TimeSeries {
 		l := &s.PlotData.TimeSeries[i]
 		if f := newVerificationTimeChart(s.PlotData, l).ToFigure("time-"+l.Name, l.Name+" over time",
@@ -27,29 +28,29 @@ func VerificationTimeCharts(s *verify.ScenarioResult) []*Figure {
 	return figures
 }
 
-func newVerificationTimeChart(data *verify.PlotData, l *verify.SeriesComparison) *TimeChart {
+func newVerificationTimeChart(data *verify.PlotData, l *verify.SeriesComparison) *plot.TimeChart {
 	about := data.About()
-	return NewTimeChart(&about, seriesUnit(l.Name),
-		ChartLine{
+	return plot.NewTimeChart(&about, seriesUnit(l.Name),
+		plot.ChartLine{
 			TimeSeries:     seriesFromBand(data, &l.Predicted),
 			Label:          "predicted mean",
-			Colour:         Blue,
-			BandColour:     TranslucentBlue,
+			Colour:         plot.Blue,
+			BandColour:     plot.TranslucentBlue,
 			BandLegendNoun: "runs",
 		},
-		ChartLine{
+		plot.ChartLine{
 			TimeSeries:     seriesFromBand(data, &l.Measured),
 			Label:          "measured mean",
-			Colour:         Orange,
-			BandColour:     TranslucentOrange,
+			Colour:         plot.Orange,
+			BandColour:     plot.TranslucentOrange,
 			BandLegendNoun: "repetitions",
 		})
 }
 
 // seriesFromBand converts a verification's predicted or measured series, with its minimum and
 // maximum, to a TimeSeries.
-func seriesFromBand(p *verify.PlotData, b *verify.SeriesWithRange) *TimeSeries {
-	t := &TimeSeries{MinValues: toFloats(b.Low), MeanValues: toFloats(b.Mean), MaxValues: toFloats(b.High)}
+func seriesFromBand(p *verify.PlotData, b *verify.SeriesWithRange) *plot.TimeSeries {
+	t := &plot.TimeSeries{MinValues: toFloats(b.Low), MeanValues: toFloats(b.Mean), MaxValues: toFloats(b.High)}
 	for i := range t.MeanValues {
 		t.TimesSeconds = append(t.TimesSeconds, float64(p.SeriesStartSeconds)+float64(i)*float64(p.SeriesStepSeconds))
 	}
@@ -65,7 +66,7 @@ func toFloats(numbers []result.Figure) []float64 {
 }
 
 // dropValuesAfter marks the values of a series after a time as missing.
-func dropValuesAfter(t *TimeSeries, seconds float64) {
+func dropValuesAfter(t *plot.TimeSeries, seconds float64) {
 	for i, at := range t.TimesSeconds {
 		if at > seconds {
 			t.MinValues[i] = math.NaN()

@@ -1,18 +1,19 @@
-package render
+package verifypage
 
 import (
 	"fmt"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/reports/verify"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // lossSuiteSections returns the goals of the suite of losses, and the figures and faults of each run.
-func lossSuiteSections(s *verify.Series) []Section {
-	runs := &Table{
+func lossSuiteSections(s *verify.Series) []render.Section {
+	runs := &render.Table{
 		Title: "acknowledged records lost",
-		Headers: []ColumnHeader{
+		Headers: []render.ColumnHeader{
 			{Text: "measured"}, {Text: "predicted"}, {Text: "range", DropPriority: 2}, {Text: "bound", DropPriority: 1},
 			{Text: "result"},
 		},
@@ -21,7 +22,7 @@ func lossSuiteSections(s *verify.Series) []Section {
 	for i := range s.Losses {
 		r := &s.Losses[i]
 		label, rowStyle := judgeLossRun(r)
-		runs.Rows = append(runs.Rows, TableRow{Name: r.Scenario, Style: rowStyle, Cells: []string{
+		runs.Rows = append(runs.Rows, render.TableRow{Name: r.Scenario, Style: rowStyle, Cells: []string{
 			format.WholeNumber(float64(r.Measured)),
 			format.WholeNumber(float64(r.Median)),
 			format.Range(float64(r.Least), float64(r.Most), ""),
@@ -33,28 +34,34 @@ func lossSuiteSections(s *verify.Series) []Section {
 		}
 		sequences = append(sequences, r.Scenario+": "+r.Description)
 	}
-	return []Section{
-		{ID: "losses", Title: fmt.Sprint("Losses of seed ", s.Seed), Blocks: []Block{lossSuiteGoals(s), runs}},
-		{ID: "unexpected", Title: "Unexpected losses", Blocks: []Block{Bullets(StyleWarning, findings...)}},
-		{ID: "sequences", Title: "Sequences", Blocks: []Block{Bullets(StyleNormal, slices.Compact(sequences)...)}},
+	return []render.Section{
+		{ID: "losses", Title: fmt.Sprint("Losses of seed ", s.Seed), Blocks: []render.Block{lossSuiteGoals(s), runs}},
+		{
+			ID: "unexpected", Title: "Unexpected losses",
+			Blocks: []render.Block{render.Bullets(render.StyleWarning, findings...)},
+		},
+		{
+			ID: "sequences", Title: "Sequences",
+			Blocks: []render.Block{render.Bullets(render.StyleNormal, slices.Compact(sequences)...)},
+		},
 	}
 }
 
-func judgeLossRun(r *verify.LossRun) (string, Style) {
+func judgeLossRun(r *verify.LossRun) (string, render.Style) {
 	switch {
 	case len(r.AboveBounds) > 0:
-		return "above a bound", StyleError
+		return "above a bound", render.StyleError
 	case !r.IsCertain() && !r.IsSafeControl():
-		return "not counted", StyleFaint
+		return "not counted", render.StyleFaint
 	case r.IsConfirmed():
-		return "confirmed", StyleNormal
+		return "confirmed", render.StyleNormal
 	}
-	return "missed", StyleError
+	return "missed", render.StyleError
 }
 
-func lossSuiteGoals(series *verify.Series) OutcomeList {
+func lossSuiteGoals(series *verify.Series) render.OutcomeList {
 	s := series.LossSummary
-	return OutcomeList{
+	return render.OutcomeList{
 		goalOutcomeIfTested(s.Certain > 0, s.HasEnoughConfirmed(),
 			fmt.Sprintf("%s of the sequences that lose acknowledged records in every simulated run do so on "+
 				"real Kafka, within a factor of %g or %d records",
@@ -68,12 +75,12 @@ func lossSuiteGoals(series *verify.Series) OutcomeList {
 	}
 }
 
-func boundGoal(above, bounded int) Outcome {
+func boundGoal(above, bounded int) render.Outcome {
 	return goalOutcomeIfTested(bounded > 0, above == 0, "no real run exceeds a calculated bound",
 		fmt.Sprintf("observed %d of %s that could", above, format.Count(bounded, "run")))
 }
 
-func comparedGoal(s *verify.Series) Outcome {
+func comparedGoal(s *verify.Series) render.Outcome {
 	return goalOutcome(len(s.NotCompared) == 0, "every scenario is compared",
 		fmt.Sprintf("observed %d of %d, with %s",
 			s.ScenarioCount-len(s.NotCompared), s.ScenarioCount, format.Count(len(s.Discarded), "discarded run")))

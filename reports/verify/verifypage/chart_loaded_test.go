@@ -1,4 +1,4 @@
-package plot
+package verifypage
 
 import (
 	"encoding/json"
@@ -13,7 +13,7 @@ import (
 
 func TestReadmePlotPoolsTheStoredLoadedSeries(t *testing.T) {
 	t.Parallel()
-	dirs, err := filepath.Glob("../studies/accuracy/*-loaded*")
+	dirs, err := filepath.Glob("../../../reports/studies/accuracy/*-loaded*")
 	if err != nil || len(dirs) == 0 {
 		t.Fatalf("no series is stored (%v)", err)
 	}
@@ -35,5 +35,5 @@ func TestReadmePlotPoolsTheStoredLoadedSeries(t *testing.T) {
 	if err := DefaultAnswerFigure(&pooled).WriteSVG(&svg); err != nil {
 		t.Fatal(err)
 	}
-	golden.File(t, "../../docs/images/default-answer.svg", svg.String())
+	golden.File(t, "../../../docs/images/default-answer.svg", svg.String())
 }
