@@ -1,25 +1,20 @@
 package metadatalog
 
 import (
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"hash/crc32"
 	"time"
+
+	"github.com/twmb/franz-go/pkg/kbin"
+	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// Byte positions of the header fields in a Kafka record batch with magic 2
-// (DefaultRecordBatch.java). A batch starts with its base offset and its length, and the length
-// counts only the bytes after those two fields.
+// The layout of a record batch with magic 2 (DefaultRecordBatch.java), in bytes.
 const (
-	batchLengthOffset   = 8
-	batchMagicOffset    = 16
-	crcOffset           = 17
-	attributesOffset    = 21
-	baseTimestampOffset = 27
-	recordCountOffset   = 57
+	offsetAndLengthSize = 12 // A batch's length counts only the bytes after these two fields.
+	attributesOffset    = 21 // The checksum covers the bytes from here on.
 	batchHeaderSize     = 61
-	offsetAndLengthSize = 12
 )
 
 // Bit masks for the attributes field of a record batch.
@@ -28,10 +23,6 @@ const (
 	logAppendTimeBit = 8
 	controlBatchBit  = 32
 )
-
-// leaderChangeControlType is the type of the control record that a newly elected quorum leader writes
-// first (ControlRecordType.LEADER_CHANGE).
-const leaderChangeControlType = 2
 
 // errEndOfLog signals the end of the log, which may be in the middle of a batch.
 var errEndOfLog = errors.New("the log ends")
@@ -73,105 +64,76 @@ type topicState struct {
 
 // decodeBatch decodes one record batch and returns its size in bytes.
 func (d *decoder) decodeBatch(b []byte) (int, error) {
-	if len(b) < batchHeaderSize {
+	var batch kmsg.RecordBatch
+	err := batch.ReadFrom(b)
+	switch {
+	case len(b) < batchHeaderSize:
 		return 0, errEndOfLog
-	}
-	order := binary.BigEndian
-	length := int64(int32(order.Uint32(b[batchLengthOffset:])))
-	if length == 0 && order.Uint64(b) == 0 && b[batchMagicOffset] == 0 {
-		// An all-zero header is preallocated space that has not been written yet, so the log ends here.
+	case batch.Length == 0 && batch.FirstOffset == 0 && batch.Magic == 0:
+		return 0, errEndOfLog // An all-zero header is preallocated space that has not been written yet.
+	case batch.Length < batchHeaderSize-offsetAndLengthSize:
+		return 0, fmt.Errorf("invalid length %d", batch.Length)
+	case err != nil:
 		return 0, errEndOfLog
+	case batch.Magic != 2:
+		return 0, fmt.Errorf("record format %d, not 2", batch.Magic)
 	}
-	if length < batchHeaderSize-offsetAndLengthSize {
-		return 0, fmt.Errorf("invalid length %d", length)
-	}
-	if offsetAndLengthSize+length > int64(len(b)) {
-		return 0, errEndOfLog
-	}
-	batchSize := offsetAndLengthSize + int(length)
-	b = b[:batchSize]
-	if b[batchMagicOffset] != 2 {
-		return 0, fmt.Errorf("record format %d, not 2", b[batchMagicOffset])
-	}
-	crc := crc32.Checksum(b[attributesOffset:], crc32.MakeTable(crc32.Castagnoli))
-	if crc != order.Uint32(b[crcOffset:]) {
+
+	size := offsetAndLengthSize + int(batch.Length)
+	if crc32.Checksum(b[attributesOffset:size], crc32.MakeTable(crc32.Castagnoli)) != uint32(batch.CRC) {
 		return 0, errors.New("its checksum is wrong")
 	}
-	attributes := order.Uint16(b[attributesOffset:])
-	if attributes&compressionMask != 0 {
-		return 0, fmt.Errorf("unexpected compression type %d", attributes&compressionMask)
+	if compression := batch.Attributes & compressionMask; compression != 0 {
+		return 0, fmt.Errorf("unexpected compression type %d", compression)
 	}
-	batch := batchHeader{
-		baseOffset:      int64(order.Uint64(b)),
-		isControl:       attributes&controlBatchBit != 0,
-		timestampMillis: int64(order.Uint64(b[baseTimestampOffset:])),
-		isLogAppendTime: attributes&logAppendTimeBit != 0,
-	}
-	if batch.isLogAppendTime {
-		// with LogAppendTime, the batch's max timestamp applies to every record
-		batch.timestampMillis = int64(order.Uint64(b[baseTimestampOffset+8:]))
-	}
-	r := protocolReader{data: b[batchHeaderSize:]}
-	for range int32(order.Uint32(b[recordCountOffset:])) {
-		if err := d.decodeRecord(&r, batch); err != nil {
+
+	records := kbin.Reader{Src: batch.Records}
+	for range batch.NumRecords {
+		start := records.Src
+		records.VarintBytes() // Move to the next record.
+		var record kmsg.Record
+		if record.ReadFrom(start[:len(start)-len(records.Src)]) != nil || !records.Ok() {
+			return 0, errors.New("a record cannot be read")
+		}
+		if err := d.applyRecord(&batch, &record); err != nil {
 			return 0, err
 		}
 	}
-	return batchSize, nil
+	return size, nil
 }
 
-// A batchHeader holds the fields that all records of a batch share.
-type batchHeader struct {
-	baseOffset      int64
-	timestampMillis int64 // timestamp of the batch, in Unix milliseconds
-	isLogAppendTime bool  // true if the batch uses LogAppendTime, so that all its records have the same timestamp
-	isControl       bool
-}
-
-// decodeRecord decodes one record of a batch (DefaultRecord.java).
-func (d *decoder) decodeRecord(r *protocolReader, batch batchHeader) error {
-	size := r.varint()
-	body := protocolReader{data: r.bytes(size)}
-	if r.failed {
-		return errors.New("a record is longer than its batch")
+func (d *decoder) applyRecord(batch *kmsg.RecordBatch, record *kmsg.Record) error {
+	at := time.UnixMilli(batch.FirstTimestamp + record.TimestampDelta64)
+	if batch.Attributes&logAppendTimeBit != 0 {
+		at = time.UnixMilli(batch.MaxTimestamp)
 	}
-	body.int8() // Skip the record's attributes byte, which Kafka does not use.
-	timestampDelta := body.varlong()
-	offset := batch.baseOffset + body.varint()
-	key := body.bytes(body.varint())
-	value := body.bytes(body.varint())
-	if body.failed {
-		return errors.New("a record cannot be read")
-	}
-	if batch.isLogAppendTime {
-		timestampDelta = 0
-	}
-	at := time.UnixMilli(batch.timestampMillis + timestampDelta)
 	if at.Before(d.lastTimestamp) {
 		at = d.lastTimestamp
 	}
 	d.lastTimestamp = at
-	if batch.isControl {
-		return d.decodeControlRecord(key, value, MetadataChange{At: at, Offset: offset})
+
+	c := MetadataChange{At: at, Offset: batch.FirstOffset + int64(record.OffsetDelta)}
+	if batch.Attributes&controlBatchBit != 0 {
+		return d.decodeControlRecord(record, c)
 	}
-	if err := d.decodeMetadataRecord(value, MetadataChange{At: at, Offset: offset}); err != nil {
-		return fmt.Errorf("record at offset %d: %w", offset, err)
+	if err := d.decodeMetadataRecord(record.Value, c); err != nil {
+		return fmt.Errorf("record at offset %d: %w", c.Offset, err)
 	}
 	return nil
 }
 
-// decodeControlRecord decodes a control record. All types except leader changes are ignored.
-func (d *decoder) decodeControlRecord(key, value []byte, c MetadataChange) error {
-	k := protocolReader{data: key}
-	k.int16() // Skip the version field of the control record's key.
-	if kind := k.int16(); k.failed || kind != leaderChangeControlType {
+// decodeControlRecord ignores all types except the leader change, which a newly elected quorum leader writes first.
+func (d *decoder) decodeControlRecord(record *kmsg.Record, c MetadataChange) error {
+	const leaderChange = 2 // ControlRecordType.LEADER_CHANGE
+	var key kmsg.ControlRecordKey
+	if isValid := key.ReadFrom(record.Key) == nil; !isValid || key.Type != leaderChange {
 		return nil
 	}
-	v := protocolReader{data: value}
-	v.int16() // skip the version of the leader change message
+	value := kbin.Reader{Src: record.Value}
+	value.Int16() // Skip the version. All versions start with the leader's ID.
 	c.Kind = ControllerElected
-	c.NodeID = v.int32()
-	if v.failed {
+	c.NodeID = value.Int32()
+	if !value.Ok() {
 		return fmt.Errorf("the election at offset %d cannot be read", c.Offset)
 	}
 	d.addChange(c)

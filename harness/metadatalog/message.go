@@ -36,11 +36,11 @@ const noLeaderChange int32 = -2
 
 // decodeMetadataRecord decodes and applies one metadata record. The caller has set c.At and c.Offset.
 func (d *decoder) decodeMetadataRecord(value []byte, c MetadataChange) error {
-	r := &protocolReader{data: value}
-	frame := r.uvarint()
-	key := r.uvarint()
-	version := r.uvarint()
-	if r.failed {
+	r := newProtocolReader(value)
+	frame := r.Uvarint()
+	key := r.Uvarint()
+	version := r.Uvarint()
+	if !r.Ok() {
 		return errors.New("it has no envelope")
 	}
 	if frame != metadataRecordFrameVersion {
@@ -50,8 +50,8 @@ func (d *decoder) decodeMetadataRecord(value []byte, c MetadataChange) error {
 	switch key {
 	case apiKeyTopicRecord:
 		c.Kind = TopicCreated
-		c.Topic = r.compactString()
-		c.TopicID = r.uuid()
+		c.Topic = r.CompactString()
+		c.TopicID = r.Uuid()
 		d.topics[c.TopicID] = &topicState{name: c.Topic, partitions: map[int32]*PartitionRegistration{}}
 		d.addChange(c)
 	case apiKeyRemoveTopic:
@@ -62,17 +62,17 @@ func (d *decoder) decodeMetadataRecord(value []byte, c MetadataChange) error {
 		err = d.applyPartitionChange(r, c)
 	case apiKeyFeatureLevel:
 		c.Kind = FeatureLevelSet
-		c.Feature = r.compactString()
-		c.FeatureLevel = r.int16()
+		c.Feature = r.CompactString()
+		c.FeatureLevel = r.Int16()
 		d.addChange(c)
 	case apiKeyRegisterBroker:
 		d.applyRegisterBroker(r, version, c)
 	case apiKeyClearELR:
-		d.clearELR(r.compactString(), c)
+		d.clearELR(r.CompactString(), c)
 	default:
 		err = d.applyBrokerChange(key, r, c)
 	}
-	if err == nil && r.failed {
+	if err == nil && !r.Ok() {
 		err = fmt.Errorf("a record of type %d and version %d cannot be read", key, version)
 	}
 	return err
@@ -80,7 +80,7 @@ func (d *decoder) decodeMetadataRecord(value []byte, c MetadataChange) error {
 
 func (d *decoder) applyRemoveTopic(r *protocolReader, c MetadataChange) error {
 	c.Kind = TopicRemoved
-	c.TopicID = r.uuid()
+	c.TopicID = r.Uuid()
 	t, known := d.topics[c.TopicID]
 	if !known {
 		return fmt.Errorf("it removes an unknown topic: %x", c.TopicID)
@@ -92,29 +92,29 @@ func (d *decoder) applyRemoveTopic(r *protocolReader, c MetadataChange) error {
 }
 
 // applyPartitionRecord decodes a PartitionRecord and registers the partition.
-func (d *decoder) applyPartitionRecord(r *protocolReader, version uint64, c MetadataChange) error {
+func (d *decoder) applyPartitionRecord(r *protocolReader, version uint32, c MetadataChange) error {
 	const recoveringTag, elrTag, lastKnownTag = 0, 1, 2
 	c.Kind = PartitionRegistered
-	c.Partition = r.int32()
-	c.TopicID = r.uuid()
+	c.Partition = r.Int32()
+	c.TopicID = r.Uuid()
 	s := &PartitionRegistration{
 		Replicas:         r.compactInt32Array(),
 		ISR:              r.compactInt32Array(),
 		RemovingReplicas: r.compactInt32Array(),
 		AddingReplicas:   r.compactInt32Array(),
-		Leader:           r.int32(),
+		Leader:           r.Int32(),
 	}
-	s.LeaderEpoch = r.int32()
-	s.PartitionEpoch = r.int32()
+	s.LeaderEpoch = r.Int32()
+	s.PartitionEpoch = r.Int32()
 	if version >= 1 {
-		for range max(0, r.compactLength()) {
-			r.uuid() // skip the log directory ID of each replica
+		for range r.CompactArrayLen() {
+			r.Uuid() // skip the log directory ID of each replica
 		}
 	}
-	r.readTaggedFields(func(tag uint64, field *protocolReader) {
+	r.readTaggedFields(func(tag uint32, field *protocolReader) {
 		switch tag {
 		case recoveringTag:
-			s.IsLeaderRecovering = field.int8() == 1
+			s.IsLeaderRecovering = field.Int8() == 1
 		case elrTag:
 			s.ELR = field.compactInt32Array()
 		case lastKnownTag:
@@ -138,8 +138,8 @@ func (d *decoder) applyPartitionRecord(r *protocolReader, version uint64, c Meta
 // increments the partition epoch.
 func (d *decoder) applyPartitionChange(r *protocolReader, c MetadataChange) error {
 	c.Kind = PartitionChanged
-	c.Partition = r.int32()
-	c.TopicID = r.uuid()
+	c.Partition = r.Int32()
+	c.TopicID = r.Uuid()
 	t, known := d.topics[c.TopicID]
 	if !known {
 		return fmt.Errorf("it changes a partition of an unknown topic: %x", c.TopicID)
@@ -149,7 +149,7 @@ func (d *decoder) applyPartitionChange(r *protocolReader, c MetadataChange) erro
 		return fmt.Errorf("it changes an unknown partition: %s-%d", t.name, c.Partition)
 	}
 	before := *s
-	r.readTaggedFields(func(tag uint64, field *protocolReader) { applyPartitionChangeField(s, tag, field) })
+	r.readTaggedFields(func(tag uint32, field *protocolReader) { applyPartitionChangeField(s, tag, field) })
 	s.PartitionEpoch++
 	c.Topic = t.name
 	c.PreviousRegistration = before
@@ -160,12 +160,12 @@ func (d *decoder) applyPartitionChange(r *protocolReader, c MetadataChange) erro
 
 // applyPartitionChangeField applies one tagged field of a PartitionChangeRecord to s. Tag 8, the log directories,
 // is ignored.
-func applyPartitionChangeField(s *PartitionRegistration, tag uint64, field *protocolReader) {
+func applyPartitionChangeField(s *PartitionRegistration, tag uint32, field *protocolReader) {
 	switch tag {
 	case 0:
 		replaceUnlessNull(&s.ISR, field)
 	case 1:
-		if leader := field.int32(); leader != noLeaderChange {
+		if leader := field.Int32(); leader != noLeaderChange {
 			s.Leader = leader
 			s.LeaderEpoch++
 		}
@@ -176,7 +176,7 @@ func applyPartitionChangeField(s *PartitionRegistration, tag uint64, field *prot
 	case 4:
 		replaceUnlessNull(&s.AddingReplicas, field)
 	case 5:
-		if state := field.int8(); state >= 0 {
+		if state := field.Int8(); state >= 0 {
 			s.IsLeaderRecovering = state == 1
 		}
 	case 6:
@@ -222,32 +222,32 @@ func (d *decoder) clearELR(name string, c MetadataChange) {
 }
 
 // applyRegisterBroker decodes a RegisterBrokerRecord and registers the broker.
-func (d *decoder) applyRegisterBroker(r *protocolReader, version uint64, c MetadataChange) {
+func (d *decoder) applyRegisterBroker(r *protocolReader, version uint32, c MetadataChange) {
 	c.Kind = BrokerRegistered
-	c.NodeID = r.int32()
+	c.NodeID = r.Int32()
 	if version >= 2 {
-		r.int8() // skip the IsMigratingZkBroker flag
+		r.Int8() // skip the IsMigratingZkBroker flag
 	}
-	r.uuid() // skip the broker's incarnation ID
-	c.BrokerEpoch = r.int64()
-	skip := func(uint64, *protocolReader) {}
-	for range max(0, r.compactLength()) { // Skip the broker's listener endpoints, which the decoder does not need.
-		r.compactString() // skip the listener name
-		r.compactString() // skip the listener's host
-		r.int16()         // skip the listener's port
-		r.int16()         // skip the listener's security protocol
+	r.Uuid() // skip the broker's incarnation ID
+	c.BrokerEpoch = r.Int64()
+	skip := func(uint32, *protocolReader) {}
+	for range r.CompactArrayLen() { // Skip the broker's listener endpoints, which the decoder does not need.
+		r.CompactString() // skip the listener name
+		r.CompactString() // skip the listener's host
+		r.Int16()         // skip the listener's port
+		r.Int16()         // skip the listener's security protocol
 		r.readTaggedFields(skip)
 	}
-	for range max(0, r.compactLength()) { // Skip the list of features that the broker supports.
-		r.compactString()
-		r.int16()
-		r.int16()
+	for range r.CompactArrayLen() { // Skip the list of features that the broker supports.
+		r.CompactString()
+		r.Int16()
+		r.Int16()
 		r.readTaggedFields(skip)
 	}
-	r.compactString() // skip the broker's rack
-	c.Fenced = r.int8() != 0
+	r.CompactNullableString() // skip the broker's rack
+	c.Fenced = r.Bool()
 	if version >= 1 {
-		c.InControlledShutdown = r.int8() != 0
+		c.InControlledShutdown = r.Bool()
 	}
 	d.brokers[c.NodeID] = &BrokerState{
 		Epoch: c.BrokerEpoch, Fenced: c.Fenced, InControlledShutdown: c.InControlledShutdown,
@@ -257,14 +257,14 @@ func (d *decoder) applyRegisterBroker(r *protocolReader, version uint64, c Metad
 
 // applyBrokerChange decodes and applies a record that changes a broker's registration. Records with
 // other keys are skipped.
-func (d *decoder) applyBrokerChange(key uint64, r *protocolReader, c MetadataChange) error {
+func (d *decoder) applyBrokerChange(key uint32, r *protocolReader, c MetadataChange) error {
 	const fencedTag, stoppingTag = 0, 1
 	fenced := int8(0)
 	stopping := int8(0)
 	switch key {
 	case apiKeyUnregisterBroker, apiKeyFenceBroker, apiKeyUnfenceBroker, apiKeyBrokerRegistrationChange:
-		c.NodeID = r.int32()
-		c.BrokerEpoch = r.int64()
+		c.NodeID = r.Int32()
+		c.BrokerEpoch = r.Int64()
 	default:
 		return nil
 	}
@@ -283,12 +283,12 @@ func (d *decoder) applyBrokerChange(key uint64, r *protocolReader, c MetadataCha
 	case apiKeyUnfenceBroker:
 		fenced = -1
 	case apiKeyBrokerRegistrationChange:
-		r.readTaggedFields(func(tag uint64, field *protocolReader) {
+		r.readTaggedFields(func(tag uint32, field *protocolReader) {
 			switch tag {
 			case fencedTag:
-				fenced = field.int8()
+				fenced = field.Int8()
 			case stoppingTag:
-				stopping = field.int8()
+				stopping = field.Int8()
 			}
 		})
 	}
