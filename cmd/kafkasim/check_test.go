@@ -2,10 +2,14 @@ package main
 
 import (
 	"context"
+	"errors"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/goccy/go-yaml"
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -105,8 +109,9 @@ func TestStoredBaselineKeepsItsVerdicts(t *testing.T) {
 	if err := b.Write(&written); err != nil {
 		t.Fatal(err)
 	}
-	_, entries, _ := strings.Cut(stored, "\nscenarios:\n")
-	if b.Scenarios[0].Verdicts == nil || !strings.HasSuffix(written.String(), entries) {
+	var before, after struct{ Scenarios any }
+	err = errors.Join(yaml.Unmarshal([]byte(stored), &before), yaml.Unmarshal([]byte(written.String()), &after))
+	if err != nil || b.Scenarios[0].Verdicts == nil || !reflect.DeepEqual(before, after) {
 		t.Errorf("the baseline was rewritten as\n%s", &written)
 	}
 }

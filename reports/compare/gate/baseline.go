@@ -2,16 +2,17 @@ package gate
 
 import (
 	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"slices"
+	"strconv"
 	"strings"
 	"unicode"
 
 	"github.com/goccy/go-yaml"
 
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -31,14 +32,14 @@ type Baseline struct {
 type BaselineEntry struct {
 	Name         string   `yaml:"scenario"`
 	ScenarioPath string   `yaml:"source"`
-	Guarantees   []string `yaml:"guarantees"`
+	Guarantees   []string `yaml:"guarantees,omitempty"`
 	// of the key metrics; "" if it is models.ModelOfEarlierReleases
 	Model            string            `yaml:"model,omitempty"`
-	KeyMetricsByName map[string]string `yaml:"figures"`
-	Verdicts         *Verdicts         `yaml:"verdicts"` // may be nil
-	Overrides        []string          `yaml:"set"`      // the scenario's --set overrides, each as PATH=VALUE
+	KeyMetricsByName map[string]string `yaml:"figures,omitempty"`
+	Verdicts         *Verdicts         `yaml:"verdicts,omitempty"` // may be nil
+	Overrides        []string          `yaml:"set,omitempty"`      // the scenario's --set overrides, each as PATH=VALUE
 	ScenarioText     string            `yaml:"text"`
-	Files            []scenario.File   `yaml:"files"` // files that the scenario reads, such as Kafka settings
+	Files            []scenario.File   `yaml:"files,omitempty"` // files that the scenario reads, such as Kafka settings
 	// HasDetectedClients is true if Files record the client libraries that dependency files select. Earlier
 	// releases did not read dependency files.
 	HasDetectedClients bool `yaml:"detected_clients,omitempty"`
@@ -153,11 +154,11 @@ const fileHeader = `# Baseline of accepted results, written by ` + "`kafkasim ch
 // bytes.
 func (b *Baseline) Write(w io.Writer) error {
 	var out strings.Builder
-	fmt.Fprintf(&out, "%sbaseline: %d\nscenarios:\n", fileHeader, FormatVersion)
+	fmt.Fprintf(&out, "%sbaseline: %d\nscenarios:\n\n", fileHeader, FormatVersion)
 	entries := slices.Clone(b.Scenarios)
 	slices.SortStableFunc(entries, func(x, y BaselineEntry) int { return strings.Compare(x.Name, y.Name) })
 	for i := range entries {
-		entries[i].write(&out)
+		out.WriteString(entries[i].encode())
 	}
 	out.WriteString("complete: true\n")
 	if _, err := io.WriteString(w, out.String()); err != nil {
@@ -166,101 +167,33 @@ func (b *Baseline) Write(w io.Writer) error {
 	return nil
 }
 
-func (e *BaselineEntry) write(out *strings.Builder) {
-	fmt.Fprintf(out, "\n- scenario: %s\n  source: %s\n", quoteYAML(e.Name), quoteYAML(e.ScenarioPath))
-	writeYAMLList(out, "  ", "guarantees", e.Guarantees)
-	if e.Model != "" {
-		fmt.Fprintf(out, "  model: %s\n", quoteYAML(e.Model))
+var blankLinePattern = regex.Lazy(`(?m)^ +$`)
+
+// encode returns the entry as an item of a YAML list, followed by an empty line. Texts are literal blocks, which people
+// can review. The library alters some strings in that style, such as those with carriage returns, so an entry that
+// does not read back unchanged has all its strings quoted.
+func (e *BaselineEntry) encode() string {
+	quoted := e.encodeQuoted()
+	readable := blankLinePattern().ReplaceAllString(e.marshal(yaml.UseLiteralStyleIfMultiline(true)), "")
+	if strings.ContainsFunc(readable, func(r rune) bool { return r != '\n' && !unicode.IsPrint(r) }) {
+		return quoted
 	}
-	if len(e.KeyMetricsByName) > 0 {
-		out.WriteString("  figures:\n")
-		for _, f := range storedStatistics {
-			if value, ok := e.KeyMetricsByName[f.title()]; ok {
-				fmt.Fprintf(out, "    %s: %s\n", f.title(), quoteYAML(value))
-			}
-		}
+	var parsed Baseline
+	err := yaml.Unmarshal([]byte("scenarios:\n"+readable+"complete: true\n"), &parsed)
+	if err != nil || !parsed.IsComplete || len(parsed.Scenarios) != 1 || parsed.Scenarios[0].encodeQuoted() != quoted {
+		return quoted
 	}
-	if e.Verdicts != nil {
-		e.Verdicts.write(out)
-	}
-	writeYAMLList(out, "  ", "set", e.Overrides)
-	fmt.Fprintf(out, "  text: %s\n", formatBlockScalar(e.ScenarioText, "    "))
-	if e.HasDetectedClients {
-		out.WriteString("  detected_clients: true\n")
-	}
-	if len(e.Files) > 0 {
-		out.WriteString("  files:\n")
-		for _, f := range e.Files {
-			fmt.Fprintf(out, "  - name: %s\n    text: %s\n", quoteYAML(f.Name), formatBlockScalar(f.Text, "      "))
-		}
-	}
+	return readable
 }
 
-func writeYAMLList(out *strings.Builder, indent, key string, values []string) {
-	if len(values) == 0 {
-		return
-	}
-	fmt.Fprintf(out, "%s%s:\n", indent, key)
-	for _, v := range values {
-		fmt.Fprintf(out, "%s- %s\n", indent, quoteYAML(v))
-	}
+func (e *BaselineEntry) encodeQuoted() string {
+	return e.marshal(yaml.CustomMarshaler(func(text string) ([]byte, error) { return strconv.AppendQuote(nil, text), nil }))
 }
 
-// quoteYAML formats any text as a YAML scalar. Simple words stay unquoted, and everything else is
-// written as a JSON string.
-func quoteYAML(text string) string {
-	if isPlainScalar(text) {
-		return text
+func (e *BaselineEntry) marshal(style yaml.EncodeOption) string {
+	text, err := yaml.MarshalWithOptions([]*BaselineEntry{e}, style)
+	if err != nil {
+		panic(fmt.Sprintf("gate: encoding the baseline of %s: %v", e.Name, err))
 	}
-	var out bytes.Buffer
-	encoder := json.NewEncoder(&out)
-	encoder.SetEscapeHTML(false)
-	if err := encoder.Encode(text); err != nil {
-		panic(fmt.Sprintf("gate: quoting %q: %v", text, err))
-	}
-	return strings.TrimSuffix(out.String(), "\n")
-}
-
-// isPlainScalar reports whether text can be written in YAML without quotes: it begins with a
-// letter, contains no special characters, and is not a keyword such as "yes" or "null".
-func isPlainScalar(text string) bool {
-	for i, r := range text {
-		switch {
-		case r >= 'a' && r <= 'z', r >= 'A' && r <= 'Z':
-		case i > 0 && ((r >= '0' && r <= '9') || strings.ContainsRune("-_./", r)):
-		default:
-			return false
-		}
-	}
-	switch strings.ToLower(text) {
-	case "", "y", "n", "yes", "no", "on", "off", "true", "false", "null", "nan":
-		return false
-	}
-	return true
-}
-
-// formatBlockScalar formats text as an indented YAML literal block. It falls back to a quoted
-// string if a block would not preserve the text exactly.
-func formatBlockScalar(text, indent string) string {
-	if text == "" {
-		return `""`
-	}
-	body, endsWithNewline := strings.CutSuffix(text, "\n")
-	style := "|"
-	if !endsWithNewline {
-		style = "|-"
-	}
-	lines := strings.Split(body, "\n")
-	for i, line := range lines {
-		if line != "" {
-			lines[i] = indent + line
-		}
-	}
-	out := style + "\n" + strings.Join(lines, "\n")
-	printable := !strings.ContainsFunc(body, func(r rune) bool { return r != '\n' && !unicode.IsPrint(r) })
-	var parsed struct{ Text string }
-	if !printable || yaml.Unmarshal([]byte("text: "+out+"\nnext: 1\n"), &parsed) != nil || parsed.Text != text {
-		return quoteYAML(text)
-	}
-	return out
+	return string(text) + "\n"
 }

@@ -85,7 +85,7 @@ func TestCorruptBaselineErrorsExplainTheFix(t *testing.T) {
 func FuzzBaselineText(f *testing.F) {
 	for _, seed := range []string{
 		"a\nb\n", " a", "a\n\n", "\ta", "a: |\n  b", "- x", "'", "a\r\nb", "# c\n", "a \n", "%", "\u2028", "---\n",
-		"complete: true\n", "a\n \nb",
+		"complete: true\n", "a\n \nb", ".inf", "\n", "a\x00\x7f\u0085", "😀 \\ \"",
 	} {
 		f.Add(seed)
 	}

@@ -4,7 +4,6 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -12,8 +11,8 @@ import (
 
 // Conditions are the inputs of a check, other than the scenario, that affect its verdicts.
 type Conditions struct {
-	Build string   `yaml:"build"` // a release or a commit; "" for a modified or unknown build
-	Flags []string `yaml:"flags"` // without those that are stored as the scenario's overrides
+	Build string   `yaml:"build"`           // a release or a commit; "" for a modified or unknown build
+	Flags []string `yaml:"flags,omitempty"` // without those that are stored as the scenario's overrides
 }
 
 // Verdicts are the part of an unchanged scenario's report that needs a simulation. Only the build that wrote them
@@ -24,10 +23,10 @@ type Verdicts struct {
 	RunCount             int             `yaml:"runs"`
 	TotalObjectiveCount  int             `yaml:"objectives"`
 	PassedObjectiveCount int             `yaml:"met"`
-	Findings             []StoredFinding `yaml:"findings"`
-	UnusedPatterns       []string        `yaml:"unmatched_metrics"`
-	Year                 []YearLine      `yaml:"year"`
-	Coverage             string          `yaml:"coverage"`
+	Findings             []StoredFinding `yaml:"findings,omitempty"`
+	UnusedPatterns       []string        `yaml:"unmatched_metrics,omitempty"`
+	Year                 []YearLine      `yaml:"year,omitempty"`
+	Coverage             string          `yaml:"coverage,omitempty"`
 	// Checksum covers the whole entry, because a merge can combine one branch's verdicts with another's text.
 	Checksum string `yaml:"checksum"`
 }
@@ -98,10 +97,7 @@ func (e *BaselineEntry) checksum(spec *scenario.Spec) string {
 	hashed.ScenarioPath = "" // It depends on the working directory.
 	hashed.Verdicts = new(*e.Verdicts)
 	hashed.Verdicts.Checksum = ""
-
-	var text strings.Builder
-	hashed.write(&text)
-	return fmt.Sprintf("%.8x", sha256.Sum256([]byte(spec.SHA256+text.String())))
+	return fmt.Sprintf("%.8x", sha256.Sum256([]byte(spec.SHA256+hashed.encodeQuoted())))
 }
 
 // EvaluateStored returns the report that Evaluate would return for an unchanged scenario.
@@ -127,32 +123,4 @@ func EvaluateStored(in *Input, v *Verdicts) ScenarioReport {
 	}
 	c.sortFindings()
 	return c
-}
-
-func (v *Verdicts) write(out *strings.Builder) {
-	fmt.Fprintf(out, "  verdicts:\n    build: %s\n", quoteYAML(v.Build))
-	writeYAMLList(out, "    ", "flags", v.Flags)
-	fmt.Fprintf(out, "    runs: %d\n    objectives: %d\n    met: %d\n",
-		v.RunCount, v.TotalObjectiveCount, v.PassedObjectiveCount)
-
-	if len(v.Findings) > 0 {
-		out.WriteString("    findings:\n")
-	}
-	for _, f := range v.Findings {
-		fmt.Fprintf(out, "    - message: %s\n      detail: %s\n      fails: %t\n",
-			quoteYAML(f.Message), quoteYAML(f.Detail), f.IsFailure)
-	}
-	writeYAMLList(out, "    ", "unmatched_metrics", v.UnusedPatterns)
-
-	if len(v.Year) > 0 {
-		out.WriteString("    year:\n")
-	}
-	for _, line := range v.Year {
-		fmt.Fprintf(out, "    - {label: %s, text: %s}\n", quoteYAML(line.Label), quoteYAML(line.Text))
-	}
-	if v.Coverage != "" {
-		fmt.Fprintf(out, "    coverage: %s\n", quoteYAML(v.Coverage))
-	}
-
-	fmt.Fprintf(out, "    checksum: %q\n", v.Checksum)
 }
