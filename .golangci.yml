@@ -132,7 +132,7 @@ linters:
         reports:
           list-mode: original
           files: ["**/reports/**/*.go", "!**/reports/alerts/*.go", "!$test"]
-          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/internal/regex, github.com/kafkasim/kafkasim/internal/formats, github.com/kafkasim/kafkasim/scenarios, github.com/kafkasim/kafkasim/internal/scanner, github.com/kafkasim/kafkasim/reports, github.com/kafkasim/kafkasim/models, gonum.org/v1/gonum, gonum.org/v1/plot, github.com/goccy/go-yaml, github.com/jedib0t/go-pretty]
+          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/internal/regex, github.com/kafkasim/kafkasim/internal/formats, github.com/kafkasim/kafkasim/scenarios, github.com/kafkasim/kafkasim/internal/scanner, github.com/kafkasim/kafkasim/reports, github.com/kafkasim/kafkasim/models, gonum.org/v1/gonum, gonum.org/v1/plot, github.com/goccy/go-yaml, github.com/clipperhouse/displaywidth]
           deny: *noOutside
         study:
           list-mode: original
@@ -154,7 +154,7 @@ linters:
         command:
           list-mode: original
           files: ["**/cmd/**/*.go", "**/internal/scanner/repository/*.go", "**/internal/scanner/folder/*.go", "!**/cmd/internal/assistant/*.go", "!$test"]
-          allow: [$gostd, github.com/kafkasim/kafkasim, github.com/spf13/cobra, github.com/spf13/pflag, golang.org/x/term, github.com/bmatcuk/doublestar]
+          allow: [$gostd, github.com/kafkasim/kafkasim, github.com/spf13/cobra, github.com/spf13/pflag, golang.org/x/term, github.com/clipperhouse/displaywidth, github.com/bmatcuk/doublestar]
         assistant:
           list-mode: original
           files: ["**/cmd/internal/assistant/*.go", "!$test"]

@@ -7,6 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/kafkasim/kafkasim/reports/render"
 )
 
 // rootHelp is the description that `kafkasim --help` prints.
@@ -33,30 +35,10 @@ func wrapHelp(root *cobra.Command) {
 	for _, c := range root.Commands() {
 		paragraphs := strings.Split(c.Long, "\n\n")
 		for i, p := range paragraphs {
-			paragraphs[i] = wrapParagraph(p)
+			paragraphs[i] = render.WrapWords(strings.Fields(p), helpColumns, 0)
 		}
 		c.Long = strings.Join(paragraphs, "\n\n")
 	}
-}
-
-// wrapParagraph breaks a paragraph between words into lines of at most helpColumns.
-func wrapParagraph(paragraph string) string {
-	var text strings.Builder
-	used := 0
-	for word := range strings.FieldsSeq(paragraph) {
-		switch {
-		case used == 0:
-		case used+1+len(word) > helpColumns:
-			text.WriteByte('\n')
-			used = 0
-		default:
-			text.WriteByte(' ')
-			used++
-		}
-		text.WriteString(word)
-		used += len(word)
-	}
-	return text.String()
 }
 
 // writeUsage prints the part of the help that follows the description: the usage line, the

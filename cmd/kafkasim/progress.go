@@ -6,7 +6,8 @@ import (
 	"strings"
 	"sync"
 	"time"
-	"unicode/utf8"
+
+	"github.com/clipperhouse/displaywidth"
 
 	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -338,14 +339,16 @@ func roundEstimate(seconds float64) time.Duration {
 
 // bar returns a line that is narrower than the given columns, because a terminal may wrap a full line.
 func (s *progressState) bar(now time.Time, columns int) string {
+	sanitize := func(text string) string { return strings.ReplaceAll(render.SanitizeLines(text), "\n", " ") }
+	s.name = sanitize(s.name) // before it is measured
 	line := s.describeStep(now)
-	if excess := utf8.RuneCountInString(line) - (columns - 1); excess > 0 && !s.stepEnd.IsZero() {
-		line = shortenName(s.name, max(1, utf8.RuneCountInString(s.name)-excess)) + line[len(s.name):]
+	if excess := displaywidth.String(line) - (columns - 1); excess > 0 && !s.stepEnd.IsZero() {
+		line = shortenName(s.name, max(1, displaywidth.String(s.name)-excess)) + line[len(s.name):]
 	}
 	if !s.hasOnlySteps {
 		line = s.layOutBar(now, columns)
 	}
-	return shorten(strings.ReplaceAll(render.SanitizeLines(line), "\n", " "), columns-1)
+	return displaywidth.TruncateString(sanitize(line), columns-1, "…")
 }
 
 // layOutBar returns the name, the bar and the description. The name gets the columns that the others leave, and at
@@ -354,14 +357,14 @@ func (s *progressState) layOutBar(now time.Time, columns int) string {
 	const columnsPerNameColumn, columnsPerCell, maxCells = 5, 7, 30
 	const minPhase = 20
 	cells := min(columns/columnsPerCell, maxCells)
-	minName := min(utf8.RuneCountInString(s.name), columns/columnsPerNameColumn)
+	minName := min(displaywidth.String(s.name), columns/columnsPerNameColumn)
 	bar := fmt.Sprintf(" [%-*s] %4s  ", cells, strings.Repeat("=", int(s.fraction*float64(cells))), s.percent())
 
 	fitted := *s
 	excess := minName + len(bar+s.describe(now)) - (columns - 1)
-	fitted.phase.Name = shorten(s.phase.Name, max(minPhase, len(s.phase.Name)-excess))
+	fitted.phase.Name = displaywidth.TruncateString(s.phase.Name, max(minPhase, len(s.phase.Name)-excess), "…")
 	rest := bar + fitted.describe(now)
-	if minName+utf8.RuneCountInString(rest) >= columns {
+	if minName+displaywidth.String(rest) >= columns {
 		rest = bar + s.describe(s.phaseStartedAt) // There is no estimate at the start of a phase.
 	}
 
@@ -372,24 +375,8 @@ func (s *progressState) layOutBar(now time.Time, columns int) string {
 	return line
 }
 
-// shortenName cuts characters from the middle of a name. It keeps more of the end, in which variants differ.
-func shortenName(name string, length int) string {
-	const charactersPerHeadCharacter = 3
-	runes := []rune(name)
-	head := length / charactersPerHeadCharacter
-	if len(runes) <= length {
-		return name
-	}
-	return string(runes[:head]) + "…" + string(runes[len(runes)-max(0, length-head-1):])
-}
-
-// shorten cuts a text to at most the given number of characters.
-func shorten(text string, length int) string {
-	if runes := []rune(text); len(runes) > length {
-		return string(runes[:max(0, length-1)]) + "…"
-	}
-	return text
-}
+// shortenName cuts the middle of a name. It keeps more of the end, in which variants differ.
+func shortenName(name string, columns int) string { return render.Elide(name, columns, columns/3) }
 
 // formatRunCount returns a phrase such as "3 of 10 runs".
 func formatRunCount(done, total int) string {

@@ -9,13 +9,13 @@ import (
 	"math"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 
 	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/reports/alerts"
+	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
@@ -152,27 +152,15 @@ func (s *session) logProblems(text string) {
 // indented, so only the first line of a message begins with FILE:LINE:. Source excerpts, which are
 // already indented, are not changed.
 func wrapProblemMessages(text string, width int) string {
-	const indent = "  "
+	const indent = 2
 	var out strings.Builder
 	for line := range strings.Lines(text) {
 		if strings.HasPrefix(line, " ") {
 			out.WriteString(line)
 			continue
 		}
-		used := 0
-		for i, word := range strings.Split(strings.TrimSuffix(line, "\n"), " ") {
-			size := utf8.RuneCountInString(word)
-			if i > 0 && used+1+size > width {
-				out.WriteString("\n" + indent)
-				used = len(indent)
-			} else if i > 0 {
-				out.WriteByte(' ')
-				used++
-			}
-			out.WriteString(word)
-			used += size
-		}
-		out.WriteByte('\n')
+		words := strings.Split(strings.TrimSuffix(line, "\n"), " ")
+		out.WriteString(render.WrapWords(words, width, indent) + "\n")
 	}
 	return out.String()
 }

@@ -97,33 +97,5 @@ func explanationParagraph(prefix string, indent int, text string) indentedText {
 	if text == "" {
 		prefix = strings.TrimRight(prefix, " ")
 	}
-	return indentedText{prefix: prefix, indent: indent, words: splitExplanation(text)}
-}
-
-// splitExplanation splits text at spaces for wrapping, but keeps a number together with its unit.
-func splitExplanation(text string) []string {
-	var out []string
-	for f := range strings.FieldsSeq(text) {
-		if n := len(out); n > 0 && looksLikeNumber(out[n-1]) && isUnitInExplanation(f) {
-			out[n-1] += " " + f
-			continue
-		}
-		out = append(out, f)
-	}
-	return out
-}
-
-// looksLikeNumber reports whether a word starts and ends with a digit, ignoring opening brackets.
-func looksLikeNumber(s string) bool {
-	s = strings.TrimLeft(s, "([")
-	isDigit := func(c byte) bool { return c >= '0' && c <= '9' }
-	return s != "" && isDigit(s[0]) && isDigit(s[len(s)-1])
-}
-
-func isUnitInExplanation(s string) bool {
-	switch strings.TrimRight(s, ".,;:)") {
-	case "s", "ms", "µs", "ns", "min", "h", "B", "KiB", "MiB", "GiB", "%":
-		return true
-	}
-	return false
+	return indentedText{prefix: prefix, indent: indent, words: splitKeepingUnits(text, " ")}
 }

@@ -3,7 +3,6 @@ package render
 import (
 	"bytes"
 	"strings"
-	"unicode/utf8"
 )
 
 // An indentedText is a paragraph with a fixed layout in the terminal. It is wrapped between words, and a word that
@@ -20,7 +19,7 @@ type indentedText struct {
 // hangingText returns a block whose continuation lines are aligned with the start of the text.
 func hangingText(prefix, text string) indentedText {
 	const minWidth = 20
-	return indentedText{prefix, utf8.RuneCountInString(prefix), strings.Fields(text), minWidth}
+	return indentedText{prefix, displayWidth(prefix), strings.Fields(text), minWidth}
 }
 
 // unwrappedText returns a block that the terminal shows as one line, which may be empty.
@@ -29,29 +28,14 @@ func unwrappedText(text string) indentedText { return indentedText{prefix: text}
 // wrap returns the lines of the text, each with its line break.
 func (t indentedText) wrap(width int) string {
 	const narrowIndent = 4
-	var out strings.Builder
 	if t.minWidth > 0 && width-t.indent < t.minWidth {
-		out.WriteString(strings.TrimRight(t.prefix, " ") + "\n")
-		t.prefix = spaces(narrowIndent)
-		t.indent = narrowIndent
+		below := indentedText{prefix: spaces(narrowIndent), indent: narrowIndent, words: t.words}
+		return strings.TrimRight(t.prefix, " ") + "\n" + below.wrap(width)
 	}
-	out.WriteString(t.prefix)
-	column := utf8.RuneCountInString(t.prefix)
-	for i, word := range t.words {
-		length := utf8.RuneCountInString(word)
-		switch {
-		case i == 0:
-		case column+1+length > width:
-			out.WriteString("\n" + spaces(t.indent))
-			column = t.indent
-		default:
-			out.WriteByte(' ')
-			column++
-		}
-		out.WriteString(word)
-		column += length
+	if len(t.words) == 0 {
+		return t.prefix + "\n"
 	}
-	return out.String() + "\n"
+	return WrapWords(append([]string{t.prefix + t.words[0]}, t.words[1:]...), width, t.indent) + "\n"
 }
 
 func (t indentedText) asParagraph() Paragraph {

@@ -1,12 +1,15 @@
 package render
 
 import (
-	"math"
+	"cmp"
 	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/clipperhouse/displaywidth"
+
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -41,28 +44,8 @@ func (s Style) ansiCode() string {
 	return ""
 }
 
-// displayWidth returns the number of terminal columns that text occupies. Most runes take one
-// column. Wide characters, which may occur in names and descriptions, take two (the commonly used
-// ranges of Unicode Standard Annex 11).
-func displayWidth(text string) int {
-	n := 0
-	for _, r := range text {
-		n += runeWidth(r)
-	}
-	return n
-}
-
-func runeWidth(r rune) int {
-	switch {
-	case unicode.In(r, unicode.Mn, unicode.Me), isZeroWidthJoiner(r):
-		return 0
-	case r >= 0x1100 && r <= 0x115f, r >= 0x2e80 && r <= 0xa4cf, r >= 0xac00 && r <= 0xd7a3,
-		r >= 0xf900 && r <= 0xfaff, r >= 0xfe30 && r <= 0xfe6f, r >= 0xff00 && r <= 0xff60,
-		r >= 0xffe0 && r <= 0xffe6, r >= 0x1f300 && r <= 0x1faff, r >= 0x20000 && r <= 0x3fffd:
-		return 2
-	}
-	return 1
-}
+// displayWidth returns the number of terminal columns that text occupies. Wide characters take two.
+func displayWidth(text string) int { return displaywidth.String(text) }
 
 // isZeroWidthJoiner reports whether r is the zero-width joiner or non-joiner. Composite emoji and
 // Persian words need these characters.
@@ -86,72 +69,72 @@ func sanitizeLine(text string) string {
 }
 
 // elideMiddle shortens text to width columns by replacing its middle with an ellipsis.
-func elideMiddle(text string, width int) string {
-	if displayWidth(text) <= width {
+func elideMiddle(text string, width int) string { return Elide(text, width, width/2) }
+
+// Elide shortens text to width columns, with an ellipsis after the first headWidth columns.
+func Elide(text string, width, headWidth int) string {
+	excess := displayWidth(text) - width
+	if excess <= 0 {
 		return text
 	}
 	if width < 1 {
 		return ""
 	}
-	head := ""
-	tail := ""
-	left, right := []rune(text), []rune(text)
-	for {
-		next := left[0]
-		left = left[1:]
-		if displayWidth(head)+displayWidth(tail)+runeWidth(next)+1 > width {
-			break
-		}
-		head += string(next)
-		last := right[len(right)-1]
-		right = right[:len(right)-1]
-		if displayWidth(head)+displayWidth(tail)+runeWidth(last)+1 > width {
-			break
-		}
-		tail = string(last) + tail
+	head := displaywidth.TruncateString(text, headWidth, "")
+	tail := text[len(head):]
+	for characters := displaywidth.StringGraphemes(tail); excess >= 0 && characters.Next(); {
+		tail = tail[len(characters.Value()):]
+		excess -= characters.Width()
 	}
 	return head + "…" + tail
 }
 
-// wrapText breaks text between words into lines of at most width columns. It splits a word that is
-// longer than a line, and keeps a number together with its unit.
-func wrapText(text string, width int) []string { return wrapWords(text, width, width) }
-
-// wrapAtSpaces is like wrapText, but never splits a word.
-func wrapAtSpaces(text string, width int) []string { return wrapWords(text, width, math.MaxInt) }
-
-func wrapWords(text string, width, maxWordWidth int) []string {
-	var lines []string
-	line := ""
-	flush := func() {
-		if line != "" {
-			lines = append(lines, line)
-		}
-		line = ""
-	}
-	for _, word := range splitKeepingUnits(text, " ") {
-		if line != "" && displayWidth(line)+1+displayWidth(word) <= width {
-			line += " " + word
+// fillLines joins words with separator into as few lines of width columns as possible. Lines after the first leave
+// room for an indent. A word is never split.
+func fillLines(words []string, separator string, width, indent int) (lines []string) {
+	for i, word := range words {
+		last := len(lines) - 1
+		if i > 0 && displayWidth(lines[last]+separator+word) <= width-min(last, 1)*indent {
+			lines[last] += separator + word
 			continue
 		}
-		flush()
-		for displayWidth(word) > maxWordWidth {
-			var head string
-			head, word = splitAtWidth(word, width)
-			lines = append(lines, head)
-		}
-		line = word
+		lines = append(lines, word)
 	}
-	flush()
 	return lines
 }
+
+// WrapWords joins words into lines of width columns, and indents all lines after the first. A word is never split.
+func WrapWords(words []string, width, indent int) string {
+	return strings.Join(fillLines(words, " ", width, indent), "\n"+spaces(indent))
+}
+
+// wrapText breaks text between words into lines of at most width columns. It splits a word that is
+// longer than a line, and keeps a number together with its unit.
+func wrapText(text string, width int) []string {
+	var words []string
+	for _, word := range splitKeepingUnits(text, " ") {
+		for word != "" {
+			head := cmp.Or(displaywidth.TruncateString(word, width, ""), word)
+			words = append(words, head)
+			word = word[len(head):]
+		}
+	}
+	return fillLines(words, " ", width, 0)
+}
+
+// wrapAtSpaces is like wrapText, but never splits a word.
+func wrapAtSpaces(text string, width int) []string {
+	return fillLines(splitKeepingUnits(text, " "), " ", width, 0)
+}
+
+var numberPattern = regex.Lazy(`^[(\[]*[-0-9]`)
 
 // splitKeepingUnits splits text into words, but keeps a number and its unit in one element, joined
 // by separator.
 func splitKeepingUnits(text, separator string) []string {
 	var out []string
 	for word := range strings.FieldsSeq(text) {
-		if n := len(out); n > 0 && isUnit(word) && strings.ContainsAny(out[n-1][:1], "-0123456789") {
+		if n := len(out); n > 0 && isUnit(word) && numberPattern().MatchString(out[n-1]) {
 			out[n-1] += separator + word
 			continue
 		}
@@ -171,49 +154,16 @@ func isUnit(word string) bool {
 	return false
 }
 
-// splitAtWidth splits a word after at most width columns.
-func splitAtWidth(word string, width int) (head, rest string) {
-	n := 0
-	for i, r := range word {
-		n += runeWidth(r)
-		if n > width {
-			return word[:i], word[i:]
-		}
-	}
-	return word, ""
-}
-
 func spaces(n int) string { return strings.Repeat(" ", max(n, 0)) }
 
 // joinAndWrap joins the strings in parts with separator, into as few lines of the given width as
 // possible. It splits one of the strings only if that string is longer than a line.
 func joinAndWrap(parts []string, separator string, width int) []string {
-	var lines []string
-	line := ""
+	var pieces []string
 	for _, part := range parts {
-		part = sanitizeLine(part)
-		if part == "" {
-			continue
-		}
-		if line != "" && displayWidth(line)+displayWidth(separator)+displayWidth(part) <= width {
-			line += separator + part
-			continue
-		}
-		if line != "" {
-			lines = append(lines, line)
-		}
-		pieces := wrapText(part, width)
-		if len(pieces) == 0 {
-			line = ""
-			continue
-		}
-		lines = append(lines, pieces[:len(pieces)-1]...)
-		line = pieces[len(pieces)-1]
+		pieces = append(pieces, wrapText(sanitizeLine(part), width)...)
 	}
-	if line != "" {
-		lines = append(lines, line)
-	}
-	return lines
+	return fillLines(pieces, separator, width, 0)
 }
 
 // padRight appends spaces to text until it is width columns wide.
