@@ -50,7 +50,7 @@ func (s *session) alertsCommand() *cobra.Command {
 	flags.BoolVar(&o.shouldEvaluateRules, "judge", false, "test the rules listed under the scenario's alerts key")
 	flags.StringVar(&o.detectWithin, "within", "5min", "maximum `TIME` to detect a failure")
 	flags.IntVar(&o.HealthyDayCount, "days", 0, "simulate `N` healthy days (default 30, or fewer for a large cluster)")
-	flags.IntVar(&o.RunsPerFailure, "replications", 3, "simulate each failure `N` times")
+	flags.IntVar(&o.RunsPerFailure, "runs", 3, "simulate each failure `N` times")
 	flags.StringVar(&o.jsonPath, "json", "", "write the quality report as JSON to `FILE` (- for stdout)")
 	flags.BoolVar(&o.quiet, "quiet", false, "print only the result and errors")
 	flags.BoolVar(&s.printAllTables, "full", false, "list every selector that matches no series")

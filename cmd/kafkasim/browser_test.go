@@ -213,8 +213,8 @@ func TestReportsRenderInBrowser(t *testing.T) {
 		minFigures int // minimum number of figures that the HTML report must contain
 		args       []string
 	}{
-		{"loss", 15, []string{"run", "leader-pause-15s", "--replications", "3"}},
-		{"one", 10, []string{"run", "healthy-baseline", "--replications", "1"}},
+		{"loss", 15, []string{"run", "leader-pause-15s", "--runs", "3"}},
+		{"one", 10, []string{"run", "healthy-baseline", "--runs", "1"}},
 		{"crowded", 15, []string{"run", path}},
 		{"scaled", 10, []string{"run", autoscalingPath}},
 		{
@@ -228,7 +228,7 @@ func TestReportsRenderInBrowser(t *testing.T) {
 			"verified",
 			20,
 			[]string{
-				"verify", "leader-kill-acks-1-500", "leader-kill-acks-1-2000", "--replications", "40", "--repetitions",
+				"verify", "leader-kill-acks-1-500", "leader-kill-acks-1-2000", "--runs", "40", "--repetitions",
 				"2", "--set", "producers.playback.rate=100/s",
 			},
 		},

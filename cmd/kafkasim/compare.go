@@ -75,7 +75,7 @@ func (s *session) compareCommand() *cobra.Command {
 			if cmd.Flags().Changed("seed") {
 				o.seed = &seed
 			}
-			if cmd.Flags().Changed("replications") && o.runCount < 1 {
+			if cmd.Flags().Changed("runs") && o.runCount < 1 {
 				return usageError(fmt.Errorf("--runs %d is out of range; use 1 or more", o.runCount))
 			}
 			if o.shouldCompareTenants {
@@ -109,7 +109,7 @@ func (s *session) compareCommand() *cobra.Command {
 	flags.StringArrayVar(&o.overridesA, "set-a", nil, "override a key in A only, as `PATH=VALUE`; repeatable")
 	flags.StringArrayVar(&o.overridesB, "set-b", nil, "override a key in B only, as `PATH=VALUE`; repeatable")
 	flags.Uint64Var(&seed, "seed", 0, "use `N` as the random seed for both sides instead of A's seed")
-	flags.IntVar(&o.runCount, "replications", 0,
+	flags.IntVar(&o.runCount, "runs", 0,
 		"simulate `N` runs per side (default: the larger of the two run counts, at least 12)")
 	flags.StringArrayVar(&o.metricGlobs, "metric", nil,
 		"compare only the metrics (with labels) or row titles that match `GLOB`, where * matches any text; repeatable")

@@ -33,7 +33,7 @@ func (o *replayOptions) addFlags(cmd *cobra.Command) {
 		"show a timeline of what went wrong; to choose the problem, name a `METRIC`, as in "+
 			"--explain=lost.buffer, --explain=autoscaler or --explain=all")
 	flags.Lookup("explain").NoOptDefVal = replay.SelectWorstMetrics
-	flags.IntVar(&o.runNumber, "replication",
+	flags.IntVar(&o.runNumber, "run",
 		0, "use run `N` (counted from 1) for --trace and --explain instead of the run with the longest wait or the "+
 			"first loss")
 }

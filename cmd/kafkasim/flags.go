@@ -27,12 +27,7 @@ func addSimulationFlags(cmd *cobra.Command, model *string, quiet *bool) {
 
 // flagAliases maps the alternative names of a command's flags to the names that the help shows.
 func flagAliases(cmd *cobra.Command) map[string]string {
-	aliases := map[string]string{
-		"replications":       "runs",
-		"replication":        "run",
-		"rf":                 "copies",
-		"replication-factor": "copies",
-	}
+	aliases := map[string]string{"rf": "copies", "replication-factor": "copies"}
 	switch cmd.Name() {
 	case "check":
 		aliases["summary"] = "markdown"

@@ -34,7 +34,7 @@ func TestMergeRejectsInterruptedPartialResult(t *testing.T) {
 	}
 	var stdout, stderr strings.Builder
 	args := []string{
-		"run", "leader-crash-acks-1", "--replications", "40", "--part", "1..20", "--json", path, "--parallel", "1",
+		"run", "leader-crash-acks-1", "--runs", "40", "--part", "1..20", "--json", path, "--parallel", "1",
 	}
 	code := p.run(t.Context(), args, strings.NewReader(""), &stdout, &stderr)
 	if code != exitInterrupted || stdout.String() != "" {

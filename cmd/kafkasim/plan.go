@@ -160,10 +160,9 @@ func (s *session) runPlan(ctx context.Context, isFlagSet func(flag string) bool,
 			return usageError(errors.New("--cluster takes the workload from its own scenario; " +
 				"remove the other scenario, or pass extra load with --add FILE"))
 		}
-		// Warn instead of failing, because released versions accepted --write together with --cluster.
 		if o.scenarioOutPath != "" {
-			s.logf("kafkasim: --write is ignored with --cluster; to write a planned cluster, " +
-				"use `kafkasim plan FILE --write NEW`")
+			return usageError(errors.New("--write cannot be combined with --cluster; " +
+				"to write a planned cluster, use `kafkasim plan FILE --write NEW`"))
 		}
 		if o.findsCeiling && !isFlagSet("max-time") {
 			o.maxTime = defaultCeilingMaxTime

@@ -49,7 +49,7 @@ func (s *session) readPlanWorkload(
 	if err := w.parse(s); err != nil {
 		return nil, err
 	}
-	if err := w.checkWorkloadFlags(s, isFlagSet, o); err != nil {
+	if err := w.checkWorkloadFlags(isFlagSet, o); err != nil {
 		return nil, usageError(err)
 	}
 	replacesGroups := capacity.HasGuessedConsumers(w.spec)
@@ -98,15 +98,11 @@ func (s *session) skipSuggestions(t *scenarioText) {
 }
 
 // checkWorkloadFlags rejects flags that contradict the scenario. --in and --groups may replace guesses.
-func (w *planWorkload) checkWorkloadFlags(s *session, isFlagSet func(flag string) bool, o *planOptions) error {
+func (w *planWorkload) checkWorkloadFlags(isFlagSet func(flag string) bool, o *planOptions) error {
 	for _, flag := range []string{"swing", "groups", "retention", "copies", "objective", "autoscale"} {
-		switch {
-		case !isFlagSet(flag), flag == "groups" && capacity.HasGuessedConsumers(w.spec),
-			flag == "objective" && o.findsCeiling:
-		case isFlagSet("cluster"): // Warn instead of failing, because released versions accepted these flags.
-			s.logWrapped("kafkasim: ",
-				"--"+flag+" is ignored, because the scenario defines it; edit the scenario or use --set")
-		default:
+		isAllowed := (flag == "groups" && capacity.HasGuessedConsumers(w.spec)) ||
+			(flag == "objective" && o.findsCeiling)
+		if isFlagSet(flag) && !isAllowed {
 			return fmt.Errorf(
 				"--%s cannot be combined with a scenario, which already defines it; edit the scenario or use --set",
 				flag,

@@ -73,14 +73,14 @@ func TestPlanReadsLoadFromScenario(t *testing.T) {
 			continue
 		}
 		messages.Check(t, c.name, firstSentence(plans.Headline)+"\n"+paragraphWith(got.stdout, "--in "))
-		if got := executeWithoutSearch(models.Simulate, "run", planned, "--replications", "1", "--set",
+		if got := executeWithoutSearch(models.Simulate, "run", planned, "--runs", "1", "--set",
 			"producers.0.rate=10/s", "--quiet"); got.exitCode != exitOK {
 			t.Errorf("%s: the planned scenario ends with %d:\n%s\n%s",
 				c.name, got.exitCode, got.stderr, mustReadFile(t, planned))
 		}
 	}
 	got := executeCommand(nil, "plan", "--cluster", file, "--write", planned)
-	if got.exitCode != exitOK {
+	if got.exitCode != exitUsage {
 		t.Errorf("%+v", got)
 	}
 	messages.Check(t, "--cluster with --write", stableText(got.stderr))
@@ -107,7 +107,7 @@ func TestEveryCatalogueMachineCanBeSimulated(t *testing.T) {
 			{planned}, append([]string{"frozen-leader", "--set", "cluster.hardware=" + m.Name}, load...),
 		} {
 			got := executeWithoutSearch(models.Simulate,
-				append([]string{"run", "--replications", "1", "--quiet"}, args...)...)
+				append([]string{"run", "--runs", "1", "--quiet"}, args...)...)
 			if got.exitCode != exitOK {
 				t.Errorf("%s: run %v ends with %d: %s", m.Name, args, got.exitCode, got.stderr)
 			}

@@ -224,7 +224,7 @@ func TestFlagsReachTheSimulator(t *testing.T) {
 		spec = s
 		options = o
 		return nil, errors.New("enough")
-	}, "run", "leader-crash-acks-1", "--seed", "42", "--replications", "3", "--plane", "batch", "--parallel", "5",
+	}, "run", "leader-crash-acks-1", "--seed", "42", "--runs", "3", "--plane", "batch", "--parallel", "5",
 		"--set", "seed=7", "--set", "drain=5 s")
 	if spec == nil {
 		t.Fatal("nothing ran")

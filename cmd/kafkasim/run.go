@@ -66,7 +66,7 @@ func (s *session) runCommand() *cobra.Command {
 			if cmd.Flags().Changed("seed") {
 				o.overrides = append(o.overrides, "seed="+strconv.FormatUint(o.seed, 10))
 			}
-			if cmd.Flags().Changed("replications") {
+			if cmd.Flags().Changed("runs") {
 				if o.runCount < 1 {
 					return usageError(fmt.Errorf("--runs %d is out of range; use 1 or more", o.runCount))
 				}
@@ -80,7 +80,7 @@ func (s *session) runCommand() *cobra.Command {
 	s.addAlertsFlag(cmd)
 	flags := cmd.Flags()
 	flags.Uint64Var(&o.seed, "seed", 0, "use `N` as the random seed instead of the scenario's seed")
-	flags.IntVar(&o.runCount, "replications", 0,
+	flags.IntVar(&o.runCount, "runs", 0,
 		"simulate `N` runs, each with different random numbers (default: the scenario's runs)")
 	o.formatPaths.addFlags(cmd, "the result")
 	o.runRange.addFlags(cmd)

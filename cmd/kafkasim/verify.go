@@ -120,7 +120,7 @@ func (s *session) verifyCommand() *cobra.Command {
 	flags.IntVar(&o.maxRetries, "repeat-disturbed", 2,
 		"per scenario, retry up to `N` repetitions that other activity on the machine disturbed; "+
 			"--suite loaded and losses retry none by default")
-	flags.IntVar(&o.simulatedRunCount, "replications",
+	flags.IntVar(&o.simulatedRunCount, "runs",
 		0, fmt.Sprintf("simulate `N` runs per scenario (default %d, or %d for a single scenario)",
 			defaultVerifyRunCount, singleScenarioVerifyRunCount))
 	flags.StringVar(&o.model, "plane", modelname.Batch, "the simulation `MODEL` to verify: batch or flow")
@@ -151,7 +151,7 @@ func (s *session) runVerify(cmd *cobra.Command, args []string, o *verifyOptions)
 	if err != nil {
 		return err
 	}
-	if !isSet("replications") {
+	if !isSet("runs") {
 		o.simulatedRunCount = defaultVerifyRunCount
 		if len(names) == 1 {
 			o.simulatedRunCount = singleScenarioVerifyRunCount

@@ -48,13 +48,13 @@ func (o *verifyOptions) setSeriesDefaults(isSet func(flag string) bool) {
 		setDefault("count", &o.seriesCount, defaultLossCount)
 		setDefault("repetitions", &o.measuredRepetitions, 1)
 		setDefault("repeat-disturbed", &o.maxRetries, 0) // Timeouts of seconds decide these losses.
-		setDefault("replications", &o.simulatedRunCount, defaultLossRunCount)
+		setDefault("runs", &o.simulatedRunCount, defaultLossRunCount)
 	}
 	if o.isLoadedSuite() {
 		setDefault("count", &o.seriesCount, verify.MinLoadedScenarios)
 		setDefault("repetitions", &o.measuredRepetitions, 1)
 		setDefault("repeat-disturbed", &o.maxRetries, 0) // The load itself delays the clients.
-		setDefault("replications", &o.simulatedRunCount, defaultLoadedRunCount)
+		setDefault("runs", &o.simulatedRunCount, defaultLoadedRunCount)
 	}
 	if o.savedMeasurementDir != "" {
 		setDefault("count", &o.seriesCount, math.MaxInt)

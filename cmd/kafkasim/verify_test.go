@@ -206,7 +206,7 @@ func parseVerification(t *testing.T, text string) *verify.Verification {
 }
 
 func TestVerifyWritesRequestedOutputs(t *testing.T) {
-	got, dir := executeVerify(t, fakeProgram(), "--replications", "100", "--repetitions", "2", "--quiet",
+	got, dir := executeVerify(t, fakeProgram(), "--runs", "100", "--repetitions", "2", "--quiet",
 		"--json", "$DIR/v.json", "--plots", "$DIR/plots", "--keep", "$DIR/keep")
 	if got.exitCode != exitOK || got.stderr != "" {
 		t.Fatalf("exit code %d, stderr %q, stdout:\n%s", got.exitCode, got.stderr, got.stdout)
@@ -247,7 +247,7 @@ func TestVerifyWritesRequestedOutputs(t *testing.T) {
 func TestVerifyReusesSavedMeasurements(t *testing.T) {
 	messages := golden.NewMessages(t)
 	p := fakeProgram()
-	baseArgs := []string{"--replications", "100", "--quiet"}
+	baseArgs := []string{"--runs", "100", "--quiet"}
 	first, dir := executeVerify(t, p, append(baseArgs, "--repetitions", "3", "--keep", "$DIR/keep", "--json", "-")...)
 	if first.exitCode != exitOK {
 		t.Fatalf("exit code %d, stderr %q", first.exitCode, first.stderr)
@@ -336,7 +336,7 @@ func TestVerifySimulatesEveryDrawnHardwareConfig(t *testing.T) {
 		}
 		return c, err
 	}
-	got, _ := executeVerify(t, p, "--replications", "100", "--repetitions", "2", "--hardware", "profile.yaml", "--json",
+	got, _ := executeVerify(t, p, "--runs", "100", "--repetitions", "2", "--hardware", "profile.yaml", "--json",
 		"-")
 	v := parseVerification(t, got.stdout)
 	s := v.Scenarios[0]
@@ -360,7 +360,7 @@ func TestVerifyUsesFewerReplicationsForSingleScenario(t *testing.T) {
 	for _, c := range []struct {
 		args []string
 		want int
-	}{{nil, 160}, {[]string{other}, 250}, {[]string{other, "--replications", "60"}, 60}} {
+	}{{nil, 160}, {[]string{other}, 250}, {[]string{other, "--runs", "60"}, 60}} {
 		got, _ := executeVerify(t, fakeProgram(), append(c.args, "--json", "-", "--quiet")...)
 		for _, s := range nonempty.List(t, parseVerification(t, got.stdout).Scenarios) {
 			if s.SimulatedRuns != c.want {
@@ -378,7 +378,7 @@ func TestVerifyReportsMeasurementsDisturbedByHostLoad(t *testing.T) {
 		set.Warnings = append(set.Warnings, result.DisturbedMeasurementWarning(2, "the load generator was late"))
 		return set, err
 	}
-	got, dir := executeVerify(t, p, "--replications", "60", "--repetitions", "3", "--json", "$DIR/v.json")
+	got, dir := executeVerify(t, p, "--runs", "60", "--repetitions", "3", "--json", "$DIR/v.json")
 	messages.Check(t, "warning", linesMatching(got.stdout, "the load generator was late"))
 	explanation := parseVerification(t, mustReadFile(t, filepath.Join(dir, "v.json"))).Explanation
 	for _, sentence := range explanation {
@@ -403,7 +403,7 @@ func TestVerifyReportsPartialResultAfterInterrupt(t *testing.T) {
 		set.Partial = true
 		return set, ctx.Err()
 	}
-	got, dir := executeVerify(t, p, "--replications", "60", "--repetitions", "5", "--json", "$DIR/v.json")
+	got, dir := executeVerify(t, p, "--runs", "60", "--repetitions", "5", "--json", "$DIR/v.json")
 	if got.exitCode != exitInterrupted {
 		t.Errorf("%+v", got)
 	}
@@ -423,7 +423,7 @@ func TestVerifyInterruptedBeforeAnythingIsMeasured(t *testing.T) {
 		<-ctx.Done()
 		return nil, ctx.Err()
 	}
-	got, dir := executeVerify(t, p, "--replications", "60", "--json", "$DIR/v.json")
+	got, dir := executeVerify(t, p, "--runs", "60", "--json", "$DIR/v.json")
 	if got.exitCode != exitInterrupted || got.stdout != "" {
 		t.Errorf("exit code %d, stdout %q", got.exitCode, got.stdout)
 	}
@@ -450,7 +450,7 @@ func TestVerifyKeepsEarlierResultsWhenScenarioFails(t *testing.T) {
 		0o600); err != nil {
 		t.Fatal(err)
 	}
-	got, _ := executeVerify(t, p, other, "--replications", "60", "--repetitions", "2", "--json", "-", "--quiet")
+	got, _ := executeVerify(t, p, other, "--runs", "60", "--repetitions", "2", "--json", "-", "--quiet")
 	if got.exitCode != exitRuntimeError || !strings.Contains(got.stderr, "other: a broker does not start") {
 		t.Errorf("exit code %d, stderr %q", got.exitCode, got.stderr)
 	}
@@ -478,7 +478,7 @@ func TestVerifyRejectsInvalidInput(t *testing.T) {
 		code int
 	}{
 		{"transactions", []string{"--set", "producers.playback.config.transactional.id=mine"}, exitInvalidInput},
-		{"too few replications", []string{"--replications", "38"}, exitUsage},
+		{"too few replications", []string{"--runs", "38"}, exitUsage},
 		{"no repetitions", []string{"--repetitions", "0"}, exitUsage},
 		{"a scenario twice", []string{"$DIR/small.yaml"}, exitUsage},
 		{"a folder that cannot be", []string{"--plots", "$DIR/small.yaml/plots"}, exitRuntimeError},

@@ -101,7 +101,7 @@ func (r *Resolver) pull(ctx context.Context, name string) error {
 }
 
 // findProgram returns an image that contains a program: BrokerImage, or else the one built from the
-// current sources, or else the single image in which earlier releases installed all programs.
+// current sources, or else one that is tagged with only the Kafka version (docs/real-kafka.md).
 func (r *Resolver) findProgram(ctx context.Context, program Program) (string, error) {
 	label := recipes[program].label
 	if r.BrokerImage != "" && r.readLabel(ctx, r.BrokerImage, label) != "" {
@@ -111,12 +111,12 @@ func (r *Resolver) findProgram(ctx context.Context, program Program) (string, er
 	if err == nil {
 		return name, nil
 	}
-	earlier := kafkaRepository + ":" + r.KafkaVersion
-	if r.readLabel(ctx, earlier, label) == "" {
+	fallback := kafkaRepository + ":" + r.KafkaVersion
+	if r.readLabel(ctx, fallback, label) == "" {
 		return "", cmp.Or(ctx.Err(), err)
 	}
-	_, _ = fmt.Fprintf(r.Log, "warning: using %s, whose clients may be outdated: %v\n", earlier, err)
-	return earlier, nil
+	_, _ = fmt.Fprintf(r.Log, "warning: using %s, whose clients may be outdated: %v\n", fallback, err)
+	return fallback, nil
 }
 
 // readLabel returns the value of an image's label, or "" if the image or the label is missing.
