@@ -530,9 +530,9 @@ func (s *servers) exactlyOnceMemberOf(i producerID) memberID {
 	return m
 }
 
-// skipRecords makes a consumer skip aborted or compacted records up to end. Its processed position
+// skipUndeliverableRecords makes a consumer skip aborted or compacted records up to end. Its processed position
 // advances immediately if no earlier record is still being processed.
-func (s *servers) skipRecords(m *memberState, o *ownedPartition, end kafka.Offset) {
+func (s *servers) skipUndeliverableRecords(m *memberState, o *ownedPartition, end kafka.Offset) {
 	if o.processedOffset == o.polledOffset {
 		o.processedOffset = max(o.processedOffset, end)
 		processed := &s.cluster.consumers.groups[m.groupIndex].processedOffsets[o.groupPartitionIndex]

@@ -410,7 +410,7 @@ func (cl *clients) moveChunkRecordsToPoll(m *memberState, c *fetchedChunk, o *ow
 		e := &msg.logEntries[c.logEntryIndex]
 		batch := &cl.cluster.batches[e.batch]
 		if batch.aborted && m.config.Config.ReadCommitted {
-			cl.servers.skipRecords(m, o, e.baseOffset+kafka.Offset(batch.recordCount))
+			cl.servers.skipUndeliverableRecords(m, o, e.baseOffset+kafka.Offset(batch.recordCount))
 			c.logEntryIndex++
 			continue
 		}
@@ -428,7 +428,7 @@ func (cl *clients) moveChunkRecordsToPoll(m *memberState, c *fetchedChunk, o *ow
 				return false
 			case cl.cluster.isRemoved(e, offset):
 				cl.cluster.countSupersededRecord(m.groupIndex, c.groupPartitionIndex, e.batch, c.nextRecord)
-				cl.servers.skipRecords(m, o, offset+1)
+				cl.servers.skipUndeliverableRecords(m, o, offset+1)
 				o.polledEpoch = e.leaderEpoch
 			default:
 				n = m.addToPoll(o, e, c, &cl.cluster.records[c.nextRecord], *room)

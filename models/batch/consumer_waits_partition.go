@@ -163,8 +163,9 @@ func (s *groupCensus) statusWithoutOwner(k groupPartitionID) partitionStatus {
 	return partitionStatus{blocker: event}
 }
 
-// statusOfSharePartition follows the member that holds the oldest unprocessed record, or else a member
-// that can acquire it.
+// statusOfSharePartition returns what a share group's oldest unprocessed record of a partition waits for. If a running
+// member has acquired the record, the wait is attributed to that member. Otherwise it is attributed to a running
+// member that is assigned the partition, preferably one that waits in poll.
 func (s *groupCensus) statusOfSharePartition(k groupPartitionID) partitionStatus {
 	x := &s.state().sharePartitions[k]
 	members := s.members()

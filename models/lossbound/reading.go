@@ -35,7 +35,7 @@ func newReading(
 	for i := range spec.Groups {
 		g := &spec.Groups[i]
 		hasLagged := i < len(lags) && lags[i] > promptLag
-		r.keepsUp[g] = !hasLagged && r.isLimitedOnlyByProcessing(g) && r.hasCapacityAtEverySize(g)
+		r.keepsUp[g] = !hasLagged && r.isLimitedOnlyByProcessing(g) && r.canKeepUpWhileScaling(g)
 	}
 	return r
 }
@@ -117,9 +117,10 @@ func (r *reading) isLimitedOnlyByProcessing(g *scenario.Group) bool {
 	return canStart && isPlain && !isThrottled && fetchesPromptly && staysInGroup
 }
 
-// hasCapacityAtEverySize reports whether a group can process the highest load that it can have at each of its sizes.
-// That is the peak, unless an autoscaler adds members before they are needed: one that reacts to lag does not.
-func (r *reading) hasCapacityAtEverySize(g *scenario.Group) bool {
+// canKeepUpWhileScaling reports whether a group can process its load with any number of pods. Normally, its smallest
+// size must cover the peak. If its autoscaler tracks the rate, each size must cover only the load that can arrive
+// before the next pod is ready.
+func (r *reading) canKeepUpWhileScaling(g *scenario.Group) bool {
 	a := g.Autoscaler
 	if a == nil {
 		return r.hasCapacity(g, g.Members, 1)

@@ -228,7 +228,8 @@ func moveRecords(set *result.Set, loss string, records float64) {
 
 		name, label := result.SplitMetricName(m.Name)
 		if losses := lossesOfShare(name); slices.Contains(losses, loss) && set.MeanOrZero(loss+label) > 0 {
-			h := harmLimit{records: set.MeanOrZero(totalOfShare(name) + label), isNines: m.Unit == "nines"}
+			records := set.MeanOrZero(totalOfShare(name) + label)
+			h := harmLimit{isShare: records > 0, records: records, isNines: m.Unit == "nines"}
 			harm := 0.0
 			for _, kind := range losses {
 				harm += set.MeanOrZero(kind + label)

@@ -23,16 +23,19 @@ func TestComparisonHasPeakFiguresOnlyIfTheyDouble(t *testing.T) {
 		return set
 	}
 
-	for _, c := range []struct{ peaks, want [2]float64 }{
-		{[2]float64{0.029, 0.031}, [2]float64{flow, flow}},
-		{[2]float64{0.8, 0.81}, [2]float64{flow, flow}},
-		{[2]float64{0.3, 0.8}, [2]float64{0.3, 0.8}},
-		{[2]float64{0.8, flow}, [2]float64{0.8, flow}},
+	for _, c := range []struct {
+		name        string
+		peaks, want [2]float64 // of results A and B
+	}{
+		{"nearly idle", [2]float64{0.029, 0.031}, [2]float64{flow, flow}},
+		{"similar peaks", [2]float64{0.8, 0.81}, [2]float64{flow, flow}},
+		{"peak more than doubles", [2]float64{0.3, 0.8}, [2]float64{0.3, 0.8}},
+		{"only A has a peak", [2]float64{0.8, flow}, [2]float64{0.8, flow}},
 	} {
 		a, b := objectives.WithPeakFigures(withPeak(c.peaks[0]), withPeak(c.peaks[1]))
 		got := [2]float64{a.MaxOrZero(name), b.MaxOrZero(name)}
 		if got != c.want {
-			t.Errorf("peaks of %v are compared as %v, want %v", c.peaks, got, c.want)
+			t.Errorf("%s: peaks of %v are compared as %v, want %v", c.name, c.peaks, got, c.want)
 		}
 	}
 }

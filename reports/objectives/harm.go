@@ -15,7 +15,8 @@ import (
 type harmLimit struct {
 	objective scenario.Objective // with the operators and limits of the harm
 	metrics   []string
-	records   float64 // of which the objective's metric is a share; 0 if that metric is the harm itself
+	isShare   bool    // false if the objective's metric is the harm itself
+	records   float64 // of which that metric is a share
 	isNines   bool
 }
 
@@ -23,7 +24,7 @@ type harmLimit struct {
 // cannot fail the objective.
 func HarmMetrics(o *scenario.Objective) ([]string, wait.Statistic) {
 	op, value := limitOnMetric(o)
-	isTwoSided := (*op == scenario.OpEqual || *op == scenario.OpNotEqual) && *value != 0 && !isMoreBetter(o.Metric)
+	isTwoSided := (op == scenario.OpEqual || op == scenario.OpNotEqual) && value != 0 && !isMoreBetter(o.Metric)
 	if o.Alert != nil || !scenario.IsOfOwnRuns(o.Metric) || isTwoSided || holdsAtWorst(o) {
 		return nil, 0
 	}
@@ -63,11 +64,11 @@ func totalOfShare(metric string) string {
 }
 
 // limitOnMetric returns the comparison that an objective applies to its metric, which for P() is the inner one.
-func limitOnMetric(o *scenario.Objective) (*scenario.ComparisonOp, *float64) {
+func limitOnMetric(o *scenario.Objective) (scenario.ComparisonOp, float64) {
 	if o.Aggregate == scenario.AggregateProbability {
-		return &o.InnerOp, &o.InnerValue
+		return o.InnerOp, o.InnerValue
 	}
-	return &o.Op, &o.Value
+	return o.Op, o.Value
 }
 
 // These tables turn a statement about a share of the records into one about the lost records.
@@ -98,9 +99,14 @@ func (ev *objectiveEvaluator) newHarmLimit() *harmLimit {
 	if h.records = ev.results.MeanOrZero(totalOfShare(name) + label); h.records == 0 {
 		return nil
 	}
-	op, value := limitOnMetric(o)
-	*op = cmp.Or(mirroredOps[*op], *op)
-	*value = h.harmOf(*value)
+	h.isShare = true
+	if o.Aggregate == scenario.AggregateProbability {
+		o.InnerOp = cmp.Or(mirroredOps[o.InnerOp], o.InnerOp)
+		o.InnerValue = h.harmOf(o.InnerValue)
+	} else {
+		o.Op = cmp.Or(mirroredOps[o.Op], o.Op)
+		o.Value = h.harmOf(o.Value)
+	}
 	o.Aggregate = cmp.Or(mirroredAggregates[o.Aggregate], o.Aggregate)
 	o.Quantile = 1 - o.Quantile
 	return h
@@ -108,7 +114,7 @@ func (ev *objectiveEvaluator) newHarmLimit() *harmLimit {
 
 func (h *harmLimit) harmOf(figure float64) float64 {
 	switch {
-	case h.records == 0:
+	case !h.isShare:
 		return figure
 	case h.isNines:
 		return h.records * math.Pow(10, -figure)
@@ -119,7 +125,7 @@ func (h *harmLimit) harmOf(figure float64) float64 {
 // figureOf is the inverse of harmOf.
 func (h *harmLimit) figureOf(harm float64) float64 {
 	switch {
-	case h.records == 0:
+	case !h.isShare:
 		return harm
 	case h.isNines:
 		return math.Log10(max(1, h.records/harm))

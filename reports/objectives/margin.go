@@ -74,7 +74,7 @@ func (ev *objectiveEvaluator) marginCaveat(out objectiveOutcome) string {
 }
 
 func (ev *objectiveEvaluator) describeRealHarm(h *harmLimit, harm float64) string {
-	if h.records > 0 {
+	if h.isShare {
 		return "real Kafka could fall to " + format.ApproximateQuantity(h.figureOf(harm), ev.metric.Unit)
 	}
 	return DescribeRealFigure(harm, ev.metric.Unit)

@@ -159,7 +159,7 @@ func (ev *objectiveEvaluator) wantedBatchRuns() int {
 // their estimate meets it, whatever their number.
 func (ev *objectiveEvaluator) evaluateHarms(h *harmLimit, harms []float64) (out objectiveOutcome, isWithinLimit bool) {
 	metric := result.Metric{Kind: result.Gauge}
-	if ev.metric.Kind == result.Count || h.records > 0 {
+	if ev.metric.Kind == result.Count || h.isShare {
 		metric.Kind = result.Count
 	}
 	metric.SetValues(harms)

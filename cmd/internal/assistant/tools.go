@@ -50,8 +50,9 @@ type scenarioInput struct {
 	Full     bool     `json:"full,omitempty" jsonschema:"add all tables to the result"`
 }
 
-// start returns the start of a command line, and the operand that names the scenario, which is "" if there is none.
-func (in scenarioInput) start(command string) (c commandLine, operand string, err error) {
+// newCommandLine returns the command with the flags that the tools run and plan share. The operand is the scenario's
+// path, "-" for text that is passed on stdin, or "" if the input has no scenario. The caller appends it.
+func (in scenarioInput) newCommandLine(command string) (c commandLine, operand string, err error) {
 	c = commandLine{command, "--quiet"}
 	c.add("set", in.Set...)
 	c.add("traffic", in.Traffic)
@@ -83,7 +84,7 @@ type runInput struct {
 }
 
 func (s *server) run(ctx context.Context, in runInput) (string, error) {
-	c, operand, err := in.start("run")
+	c, operand, err := in.newCommandLine("run")
 	if err != nil {
 		return "", err
 	}
@@ -152,7 +153,7 @@ type planInput struct {
 }
 
 func (s *server) plan(ctx context.Context, in planInput) (string, error) {
-	c, operand, err := in.start("plan")
+	c, operand, err := in.newCommandLine("plan")
 	if err != nil {
 		return "", err
 	}

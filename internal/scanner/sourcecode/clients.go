@@ -219,8 +219,8 @@ type keysID struct {
 	scope   kafkaconfig.SettingScope
 }
 
-// keysOf returns the keys of the settings that the models use.
-func (s *search) keysOf(l *library, scope kafkaconfig.SettingScope) []settingKeys {
+// modelledSettingKeys returns the keys of the settings that the models use.
+func (s *search) modelledSettingKeys(l *library, scope kafkaconfig.SettingScope) []settingKeys {
 	if all := s.keys[keysID{l, scope}]; all != nil {
 		return all
 	}
@@ -261,7 +261,7 @@ func (s *search) settings(
 	l *library,
 	scope kafkaconfig.SettingScope,
 ) (all []inventory.CodeSetting) {
-	for _, k := range s.keysOf(l, scope) {
+	for _, k := range s.modelledSettingKeys(l, scope) {
 		m := e.find(config.bindings, k.keys)
 		if k.value != "" && m.node != nil {
 			m.value = literal(k.value, m.node)

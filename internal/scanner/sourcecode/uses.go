@@ -274,7 +274,7 @@ func (s *search) placeStrays(project string, strays []stray) {
 }
 
 func (s *search) acksName(l *library) string {
-	all := s.keysOf(l, producerScope)
+	all := s.modelledSettingKeys(l, producerScope)
 	return all[slices.IndexFunc(all,
 		func(k settingKeys) bool { return syntax.HasWord(acksKeys, normalize(k.name)) })].name
 }

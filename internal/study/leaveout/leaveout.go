@@ -157,8 +157,9 @@ func (s *study) find(ctx context.Context) Finding {
 	}
 
 	finding.Without = &result.FiguresWithoutFaults{
-		Statistic: s.measure.StatisticName(),
-		WithAll:   result.Figure(s.figureOf(s.explained(nil))), WithoutAny: result.Figure(s.figureOf(withoutAny)),
+		Statistic:  s.measure.StatisticName(),
+		WithAll:    result.Figure(s.subjectValueIn(s.explained(nil))),
+		WithoutAny: result.Figure(s.subjectValueIn(withoutAny)),
 	}
 	if len(tested) > 0 {
 		finding.Without.Untested = len(s.entries) - len(tested)
@@ -168,8 +169,8 @@ func (s *study) find(ctx context.Context) Finding {
 			Number:         e + 1,
 			Name:           s.nameOf(e),
 			StrandsSubject: s.strandsSubject(s.explained([]int{e})),
-			Without:        result.Figure(s.figureOf(s.explained([]int{e}))),
-			Alone:          result.Figure(s.figureOf(s.explained(s.allExcept(e)))),
+			Without:        result.Figure(s.subjectValueIn(s.explained([]int{e}))),
+			Alone:          result.Figure(s.subjectValueIn(s.explained(s.allExcept(e)))),
 		})
 	}
 	return finding
@@ -343,8 +344,8 @@ func (s *study) strandsSubject(t trial) bool {
 		!slices.ContainsFunc(s.set.About.StrandedGroups, isSubject)
 }
 
-// figureOf returns the subject's figure in a trial, or NaN if the trial has no result or strands the subject.
-func (s *study) figureOf(t trial) float64 {
+// subjectValueIn returns the subject's figure in a trial, or NaN if the trial has no result or strands the subject.
+func (s *study) subjectValueIn(t trial) float64 {
 	if run, isKnown := s.runOf(t); isKnown && !s.strandsSubject(t) {
 		return s.measure.InOrZero(run)
 	}
@@ -364,7 +365,7 @@ func (s *study) isClearlyBetter(t, than trial) bool {
 	return severity < other && severity <= (1-clearImprovement)*other
 }
 
-// severityOf is like figureOf, but on a scale on which less is better, even if the objective demands more.
+// severityOf is like subjectValueIn, but on a scale on which less is better, even if the objective demands more.
 func (s *study) severityOf(t trial) float64 {
 	if s.strandsSubject(t) {
 		return math.Inf(1)
@@ -374,7 +375,7 @@ func (s *study) severityOf(t trial) float64 {
 			return shortfall
 		}
 	}
-	return s.figureOf(t)
+	return s.subjectValueIn(t)
 }
 
 // entriesNearProblem returns up to n entries in file order: those whose faults are nearest to the explained

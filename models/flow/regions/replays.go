@@ -98,8 +98,8 @@ func (st *Stage) reachesStandbyOf(s *recordstream.Stream, r *effects.Resend, unt
 	return false
 }
 
-// isForwardedTo reports whether all groups upstream of a stream read the records that are sent at a time, and are on
-// their cluster before until.
+// isForwardedTo reports whether the records that were sent at sentAt reach a stream. Every consumer group that
+// forwards them on the way must read them, and a group that fails over must resume before until.
 func (st *Stage) isForwardedTo(s *recordstream.Stream, sentAt, until sim.Time) bool {
 	for ; s.ForwardingGroupIndex != setup.NoIndex; s = &st.Streams[s.SourceStreamIndex] {
 		x := st.StandbyGroups.WithIndex(s.ForwardingGroupIndex)

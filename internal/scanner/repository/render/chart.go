@@ -38,7 +38,7 @@ type chartLoader struct {
 }
 
 func newChartLoader(job *HelmJob, texts map[string]string, archives archiveCache) *chartLoader {
-	archives.retain(texts)
+	archives.evictUnused(texts)
 	l := &chartLoader{
 		job:      job,
 		texts:    texts,

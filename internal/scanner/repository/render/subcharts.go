@@ -19,8 +19,8 @@ type loadedArchive struct {
 	chart *chart.Chart // only copies of it are rendered
 }
 
-// retain removes the archives that are not among the files of a job.
-func (c archiveCache) retain(texts map[string]string) {
+// evictUnused removes the archives that are not among the files of a job.
+func (c archiveCache) evictUnused(texts map[string]string) {
 	maps.DeleteFunc(c, func(name string, a loadedArchive) bool { return texts[name] != a.bytes })
 }
 
