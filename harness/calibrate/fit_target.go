@@ -35,7 +35,7 @@ func (c *MetricComparison) formatValue(v float64) string {
 	if c.Metric == coresInUseMetric {
 		return fmt.Sprintf("%.3g cores", v)
 	}
-	return format.RoundedNanoseconds(1e9 * v)
+	return format.SignificantQuantity(v, "s", 3)
 }
 
 // A fitTarget is one statistic of a scenario's result that the fit compares between measurement and

@@ -205,5 +205,5 @@ func formatParameter(parameter string, value float64) string {
 	if strings.HasSuffix(parameter, "_spread") || parameter == "cpu_idle" || parameter == "cpu_other" {
 		return fmt.Sprintf("%.3g", value)
 	}
-	return format.RoundedNanoseconds(value)
+	return format.SignificantQuantity(value/1e9, "s", 3)
 }

@@ -140,7 +140,7 @@ func (w *scenarioWriter) processingTimeYAMLLine(g *Group, topics []string) strin
 	}
 	return fmt.Sprintf(
 		"processing: {time: %s, distribution: exponential}  # estimated from %s of falling lag: %s to %s",
-		format.DurationInLargestUnit(estimate.Median), format.DurationInLargestUnit(estimate.FallingLagDuration),
-		format.DurationInLargestUnit(estimate.P5), format.DurationInLargestUnit(estimate.P95),
+		format.DurationInTwoUnits(estimate.Median), format.DurationInTwoUnits(estimate.FallingLagDuration),
+		format.DurationInTwoUnits(estimate.P5), format.DurationInTwoUnits(estimate.P95),
 	)
 }

@@ -163,7 +163,7 @@ func (w *scenarioWriter) writeHeader() {
 	switch {
 	case c.MetricHistory != nil:
 		w.Linef("duration: %s          # the period queried from Prometheus",
-			format.DurationInLargestUnit(c.MetricHistory.Duration()))
+			format.DurationInTwoUnits(c.MetricHistory.Duration()))
 	case w.isDay:
 		w.Lines("duration: 24 h          # a rate may be a curve: {shape: diurnal, peak: 1k/s, peak_to_trough: 5}")
 		w.Lines("warmup: 10 s            # excluded from latency, lag and stall metrics")
@@ -326,7 +326,7 @@ func (w *scenarioWriter) writeExampleFaults() {
 	}
 	if history := w.cluster.MetricHistory; history != nil {
 		period = failure.Period{
-			At: failure.Time(format.DurationInLargestUnit(history.Duration() / 2)), Duration: "10 min",
+			At: failure.Time(format.DurationInTwoUnits(history.Duration() / 2)), Duration: "10 min",
 		}
 	}
 	w.Lines("", "# Uncomment to inject a fault and set objectives:")

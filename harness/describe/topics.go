@@ -111,7 +111,7 @@ func (w *scenarioWriter) producerYAMLLines(t *Topic) []string {
 	case hasHistory && historyRate == "":
 		return []string{
 			fmt.Sprintf("  # No records were written to %s within %s.",
-				t.Name, format.DurationInLargestUnit(w.cluster.MetricHistory.Duration())),
+				t.Name, format.DurationInTwoUnits(w.cluster.MetricHistory.Duration())),
 		}
 	case hasHistory:
 		rate = historyRate

@@ -113,7 +113,7 @@ func (f *limitFinder) addGroupLimits(g *scenario.Group) {
 	if share := hottest / sumOf(f.records[hottestTopic]); share*float64(topic.Partitions) > hotPartitionFactor {
 		partition.Kind = HotPartition
 		partition.Evidence = speed + ", and each partition has only one consumer. The keys send " +
-			format.SignificantPercent(share, 2) + " of the topic's records to that partition."
+			format.SignificantQuantity(share, "ratio", 2) + " of the topic's records to that partition."
 	}
 	group.Used = busiestMemberLoad(g, counts, records) / rate
 	if group.Used > partition.Used {

@@ -51,7 +51,7 @@ func (l *clusterLayout) replaySpec(x *incident) (spec *scenario.Spec, note strin
 		return nil, ""
 	} else if share < 1 {
 		replay.Producers = scaleLoad(replay.Producers, share)
-		notes = append(notes, "with "+format.SignificantPercent(share, 1)+" of the load")
+		notes = append(notes, "with "+format.SignificantQuantity(share, "ratio", 1)+" of the load")
 	}
 	return &replay, strings.Join(slices.DeleteFunc(notes, func(n string) bool { return n == "" }), ", ")
 }

@@ -119,8 +119,8 @@ func (s situation) describeBurstCredit(resource wait.Reason) string {
 	if resource != wait.BrokerDisk || h.DiskBurst <= h.DiskWrite || at < h.DiskCredit {
 		return ""
 	}
-	return ". Without burst credit, its disk writes only " + format.ByteRateInKBOrMB(float64(h.DiskWrite)) +
-		" instead of " + format.ByteRateInKBOrMB(float64(h.DiskBurst))
+	return ". Without burst credit, its disk writes only " + format.ByteRate(float64(h.DiskWrite), 3) +
+		" instead of " + format.ByteRate(float64(h.DiskBurst), 3)
 }
 
 // describeCPU is describeResource for the CPU. It adds the cores that are needed, if the broker has fewer.
@@ -269,7 +269,7 @@ func (s situation) describeUser(u *wait.User) string {
 	}
 	usual := usualRate(p, s.spec.Duration)
 	return fmt.Sprintf("%s%s (%s)", textIf(byteRate >= minBurstFactor*usual*recordBytes, "a burst of "), u.Describe(),
-		format.ByteRateInKBOrMB(byteRate))
+		format.ByteRate(byteRate, 3))
 }
 
 func (s situation) describeRemoteReads() string {
@@ -286,7 +286,7 @@ func (s situation) describeRemoteReads() string {
 	quota := c.Config.Tiered.FetchBytesPerSecond
 	return text + "each read returns at most " + s.consumerSetting("max.partition.fetch.bytes", size(readBytes)) +
 		textIf(quota != scenario.Unbounded, ". A broker reads at most "+
-			setting("remote.log.manager.fetch.max.bytes.per.second", format.ByteRateInKBOrMB(float64(quota))))
+			setting("remote.log.manager.fetch.max.bytes.per.second", format.ByteRate(float64(quota), 3)))
 }
 
 // describeRemoteCatchUp returns a sentence about the backlog that a lagging group read from the object store. It

@@ -156,7 +156,7 @@ func (s situation) describeLinkShortfall() string {
 	}
 	limit, _ := s.spec.FetchThroughputAcrossLink(s.group)
 	return textIf(limit < offered,
-		", so it can fetch only "+format.ByteRateInKBOrMB(limit)+" of "+format.ByteRateInKBOrMB(offered))
+		", so it can fetch only "+format.ByteRate(limit, 3)+" of "+format.ByteRate(offered, 3))
 }
 
 // requestTimeout returns the time after which the client closes a connection that does not respond, and its setting.
@@ -187,7 +187,7 @@ func (s situation) describeQuota() string {
 	}
 	var limits []string
 	if rate > 0 {
-		limits = append(limits, setting(name, format.ByteRateInKBOrMB(float64(rate))+" per broker"))
+		limits = append(limits, setting(name, format.ByteRate(float64(rate), 3)+" per broker"))
 	}
 	if q.Request > 0 {
 		limits = append(limits, setting("request_percentage", format.Number(q.Request)))

@@ -106,7 +106,7 @@ func (s situation) describeRestore() string {
 	_, to := s.period()
 	return fmt.Sprintf("a partition's new owner must first read its part of about %s of state, at %s",
 		format.RoundedBytes(s.spec.StateBytes(state,
-			to)), format.ByteRateInKBOrMB(float64(cmp.Or(state.Restore, scenario.DefaultStateRestoreRate))))
+			to)), format.ByteRate(float64(cmp.Or(state.Restore, scenario.DefaultStateRestoreRate)), 3))
 }
 
 func (s situation) describeUncleanedChangelog() string {

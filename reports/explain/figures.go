@@ -278,7 +278,7 @@ func (s situation) describeBrokerLoad() string {
 
 	text := textIf(isPeak, "at the peak, ")
 	text += fmt.Sprintf("%s write %s including replicas", format.Count(len(s.cluster().Brokers), "broker"),
-		format.ByteRateInKBOrMB(sum))
+		format.ByteRate(sum, 3))
 	if sum > 0 && rates[largest] < sum {
 		text += fmt.Sprintf(", %s of it for topic %s",
 			format.WholePercent(rates[largest]/sum), s.spec.Topics[largest].Name)
@@ -300,7 +300,7 @@ func (s situation) describeGroupSize() string {
 	}
 	return fmt.Sprintf("the autoscaler of %s runs %s consumers on average and up to %s, with a minimum of %s",
 		s.group.Name,
-		format.RoundedNumber(m.Mean), format.WholeNumber(s.set.MaxOrZero(m.Name)),
+		format.Significant(m.Mean, 3), format.WholeNumber(s.set.MaxOrZero(m.Name)),
 		s.group.FormatPodCount(s.group.Autoscaler.Min))
 }
 
@@ -310,7 +310,7 @@ func (s situation) describeReassignment() string {
 	}
 	for i := range s.spec.Faults {
 		if m := s.spec.Faults[i].Move; m != nil && m.Throttle > 0 && int64(m.Throttle) != scenario.Unbounded {
-			return "new replicas copy whole logs, with a throttle of " + format.ByteRateInKBOrMB(float64(m.Throttle)) +
+			return "new replicas copy whole logs, with a throttle of " + format.ByteRate(float64(m.Throttle), 3) +
 				" per broker"
 		}
 	}

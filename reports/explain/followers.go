@@ -118,8 +118,8 @@ func (s situation) describeFollowerResource(resource wait.Reason, noun string) s
 	if !(needed > capacity) {
 		return text
 	}
-	return fmt.Sprintf("%s. It can write %s, and new records need about %s", text, format.ByteRateInKBOrMB(capacity),
-		format.ByteRateInKBOrMB(needed))
+	return fmt.Sprintf("%s. It can write %s, and new records need about %s", text, format.ByteRate(capacity, 3),
+		format.ByteRate(needed, 3))
 }
 
 func (s situation) describeDownFollower() string {
@@ -164,7 +164,7 @@ func (s situation) separatesServers(f *scenario.Fault) bool {
 func (s situation) describeReplicationThrottle() string {
 	rate := ""
 	if rates := s.throttlesOfFollower(); len(rates) == 1 {
-		rate = " of " + format.ByteRateInKBOrMB(float64(rates[0]))
+		rate = " of " + format.ByteRate(float64(rates[0]), 3)
 	}
 	return s.follower() + " copies its logs under a replication throttle" + rate +
 		", which new records also count against"

@@ -117,17 +117,17 @@ func describeTriggeringFault(about *result.About, detailed bool) string {
 // still pending, would fire. It returns "" if the fault did not trigger the alert.
 func describeFaultDetection(a *result.Alert, cause string) string {
 	if n := a.RunsWithFaultDetected(); n > 0 {
-		text := "fired " + format.MinutesAndSeconds(float64(a.After.P50)) + " after " + cause
+		text := "fired " + format.RoundedSeconds(float64(a.After.P50)) + " after " + cause
 		if n < a.Faulted {
 			text += fmt.Sprintf(", in %d of %s", n, format.Count(a.Faulted, "run"))
-		} else if latest := format.MinutesAndSeconds(float64(a.After.Max)); latest !=
-			format.MinutesAndSeconds(float64(a.After.P50)) {
+		} else if latest := format.RoundedSeconds(float64(a.After.Max)); latest !=
+			format.RoundedSeconds(float64(a.After.P50)) {
 			text += " (at most " + latest + ")"
 		}
 		return buildAlertSentence(a, result.CausedByFault, text, maxAlertInstancesInSummary)
 	}
 	if due := result.SummarizeAlertDelays(a.Due); due.P50.Known() {
-		text := "was still pending when the load ended; it would fire " + format.MinutesAndSeconds(float64(due.P50)) +
+		text := "was still pending when the load ended; it would fire " + format.RoundedSeconds(float64(due.P50)) +
 			" after " + cause + " if the problem persisted"
 		return buildAlertSentence(a, result.PendingAfterFault, text, maxAlertInstancesInSummary)
 	}
@@ -205,7 +205,7 @@ func describeUndetectedProblem(set *result.Set, forConsumerGroups bool) string {
 			return cmp.Compare(set.EstimateMax(&a).Value, set.EstimateMax(&b).Value)
 		})
 		_, group, _ := strings.Cut(strings.TrimSuffix(worst.Name, "}"), "group=")
-		return group + " was " + format.MinutesAndSeconds(set.MaxOrZero(worst.Name)) + " behind"
+		return group + " was " + format.RoundedSeconds(set.MaxOrZero(worst.Name)) + " behind"
 	}
 	if forConsumerGroups ||
 		slices.ContainsFunc(set.Alerts, func(a result.Alert) bool {
@@ -217,7 +217,7 @@ func describeUndetectedProblem(set *result.Set, forConsumerGroups bool) string {
 		return "records were lost"
 	}
 	if stall := set.MaxOrZero(metricname.ProduceStall); stall >= pagingThresholdSeconds {
-		return "writes stalled for " + format.MinutesAndSeconds(stall)
+		return "writes stalled for " + format.RoundedSeconds(stall)
 	}
 	return ""
 }
@@ -318,14 +318,14 @@ func alertsTable(alerts []result.Alert) *Table {
 	}
 	for i := range alerts {
 		if a := &alerts[i]; !a.Blind {
-			after := format.MinutesAndSeconds(float64(a.After.P50))
+			after := format.RoundedSeconds(float64(a.After.P50))
 			if a.RunsWithFaultDetected() == 0 && len(result.DropNaN(a.Due)) > 0 {
 				after = "pending"
 			}
 			t.Rows = append(t.Rows, TableRow{Name: a.Title(), Cells: []string{
 				fmt.Sprintf("%d of %d", a.Fired, a.Runs),
 				after,
-				format.MinutesAndSeconds(float64(a.After.Max)),
+				format.RoundedSeconds(float64(a.After.Max)),
 				format.Number(float64(a.False)),
 			}})
 		}

@@ -147,7 +147,7 @@ func splitKeepingUnits(text, separator string) []string {
 // punctuation.
 func isUnit(word string) bool {
 	switch strings.TrimRight(word, ";,.:)") {
-	case "%", "ns", "µs", "ms", "s", "min", "h", "days", "million", "billion",
+	case "%", "ns", "µs", "ms", "s", "min", "h", "days", "years", "million", "billion",
 		"B", "KiB", "MiB", "GiB", "TiB", "PiB", "B/s", "KB/s", "MB/s", "GB/s", "TB/s", "PB/s":
 		return true
 	}

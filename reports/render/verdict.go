@@ -202,7 +202,8 @@ func describeFailedObjectives(set *result.Set, failed []result.ObjectiveResult, 
 		headline = "The cluster survives " + survived + ", but " + strings.ToLower(headline)
 	} else if lost := lostFraction(set); set.Years == nil && lost >= minHeadlineLossFraction &&
 		areAboutLagOrLatency(failed) {
-		headline = format.SignificantPercent(lost, 2) + " of the records are lost, and " + strings.ToLower(headline)
+		headline = format.SignificantQuantity(lost, "ratio", 2) + " of the records are lost, and " +
+			strings.ToLower(headline)
 	}
 	if len(findings) == 0 || !slices.ContainsFunc(failed, findings[0].explains) {
 		return append([]string{headline + describeObservedValue(set, &failed[0]) + "."}, findingSentences(findings)...)

@@ -152,7 +152,7 @@ func (v *Verification) explain() []string {
 	if p.MeasuredValueCount > 0 {
 		out = append(out, fmt.Sprintf("%s of %s lie in their 95 %% prediction interval (%s); fewer than %s would fail.",
 			format.Number(float64(p.ValuesInsideInterval)), format.Count(p.MeasuredValueCount, "measured value"),
-			format.SignificantPercent(float64(p.IntervalCoverage), 2), format.Number(float64(least))))
+			format.SignificantQuantity(float64(p.IntervalCoverage), "ratio", 2), format.Number(float64(least))))
 	}
 	var failed, reasons []string
 	lacking := map[string][]string{} // the scenarios without data, by reason
@@ -201,7 +201,7 @@ func (v *Verification) explain() []string {
 	}
 	if !math.IsNaN(float64(p.RelativeError)) {
 		out = append(out, fmt.Sprintf("The typical error of a predicted median is %s.",
-			format.SignificantPercent(float64(p.RelativeError), 2)))
+			format.SignificantQuantity(float64(p.RelativeError), "ratio", 2)))
 	}
 	return append(out, ending)
 }

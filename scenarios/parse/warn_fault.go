@@ -145,5 +145,5 @@ func (s *resolver) warnAboutRareFaults() {
 		"%s of %s will see a random fault, because one occurs every %s on average; to see its effect, "+
 			"give it a start time with at; "+
 			"use --years to estimate its long-term impact",
-		runs, format.Count(s.spec.Replications, "run"), format.NanosecondsInWords(float64(s.spec.Duration)/expected))
+		runs, format.Count(s.spec.Replications, "run"), format.RoundedSeconds(s.spec.Duration.Seconds()/expected))
 }

@@ -138,8 +138,8 @@ func (s *resolver) warnIfThrottleTooLow(t *throttledTraffic, pos *position, thro
 		s.warnCaveat(diag.ThrottleTooLow, *pos,
 			"the throttle of %s is below the traffic, so the reassignment cannot finish at this load: %s; "+
 				"raise it to about %s",
-			format.ByteRateInKBOrMB(throttle), fmt.Sprintf(reason, format.ByteRateInKBOrMB(needs)),
-			format.ByteRateInKBOrMB(2*needs))
+			format.ByteRate(throttle, 3), fmt.Sprintf(reason, format.ByteRate(needs, 3)),
+			format.ByteRate(2*needs, 3))
 	}
 }
 
@@ -150,7 +150,7 @@ func (s *resolver) warnAboutFullDisks(cluster int, pos position) {
 	if b == nil {
 		return
 	}
-	when := "after about " + format.NanosecondsInWords(float64(at))
+	when := "after about " + format.RoundedDuration(at)
 	if s.spec.Clusters[cluster].FullLogs && at < time.Millisecond {
 		when = "from the start"
 	}

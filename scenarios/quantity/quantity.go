@@ -318,7 +318,7 @@ func DecodeDuration(text string) (time.Duration, error) {
 	}
 	if rate := peekRate(text); rate > 0 {
 		return 0, fmt.Errorf("is a rate, not a duration; write the time per record or event, which is %s",
-			format.RoundedDecimalSeconds(1/rate))
+			format.SignificantQuantity(1/rate, "s", 3))
 	}
 	dimension := DurationDimension
 	// Sum the parts as integer nanoseconds, because a float64 is exact only up to 104 days.

@@ -68,7 +68,7 @@ func (h *Hardware) profileFileSettings() []Setting {
 	}
 	add("cores", strconv.Itoa(h.Cores))
 	add("cpu_shared", strconv.FormatBool(h.CPUShared))
-	add("speed", format.DecimalOrExponent(h.Speed))
+	add("speed", format.Decimal(h.Speed))
 	add("network", format.ExactByteRate(h.NetworkBase))
 	if h.NetworkBurst != h.NetworkBase {
 		add("network_burst", format.ExactByteRate(h.NetworkBurst))
@@ -78,18 +78,18 @@ func (h *Hardware) profileFileSettings() []Setting {
 	latency("rtt_same_rack", h.RTTSameRack)
 	latency("rtt_cross_rack", h.RTTCrossRack)
 	if h.TCPWindowRatioInRegion > 0 {
-		add("tcp_window_ratio_in_region", format.DecimalOrExponent(h.TCPWindowRatioInRegion))
+		add("tcp_window_ratio_in_region", format.Decimal(h.TCPWindowRatioInRegion))
 	}
 	if h.TCPWindowRatio > 0 {
-		add("tcp_window_ratio", format.DecimalOrExponent(h.TCPWindowRatio))
+		add("tcp_window_ratio", format.Decimal(h.TCPWindowRatio))
 	}
 	h.addDiskSettings(add)
 	latency("fsync", h.Fsync)
 	add("cpu_per_mb", format.ExactDecimalDuration(h.CPUPerMB))
 	add("cpu_per_request", format.ExactDecimalDuration(h.CPUPerRequest))
-	add("cpu_idle", format.DecimalOrExponent(h.CPUIdle))
+	add("cpu_idle", format.Decimal(h.CPUIdle))
 	if h.CPUOther > 0 {
-		add("cpu_other", format.DecimalOrExponent(h.CPUOther))
+		add("cpu_other", format.Decimal(h.CPUOther))
 	}
 	latency("wakeup", h.Wakeup)
 	latency("client_delay", h.ClientDelay)
@@ -107,7 +107,7 @@ func (h *Hardware) profileFileSettings() []Setting {
 	add("page_cache", format.ExactBinaryBytes(h.PageCache))
 	add("recovery_rate", format.ExactByteRate(h.RecoveryRate))
 	latency("clean_load", h.CleanLoad)
-	add("price_per_hour", format.DecimalOrExponent(h.PricePerHour))
+	add("price_per_hour", format.Decimal(h.PricePerHour))
 	return all
 }
 

@@ -26,19 +26,6 @@ func DiskSize(bytes float64) string {
 // "1.2 GB/s".
 func ByteRate(rate float64, digits int) string { return SignificantQuantity(rate, "bytes/s", digits) }
 
-// ByteRateInMB formats bytes per second in MB/s with two significant digits, as in "1,200 MB/s".
-func ByteRateInMB(rate float64) string { return Significant(rate/1e6, 2) + " MB/s" }
-
-// ByteRateInKBOrMB formats bytes per second in whole KB/s, or from 1 MB/s up in MB/s with three
-// significant digits.
-func ByteRateInKBOrMB(rate float64) string {
-	if rate < 1e6 {
-		return ExactNumber(math.Round(rate/1e3)) + " KB/s"
-	}
-	scale := math.Pow(10, math.Floor(math.Log10(rate))-2)
-	return fmt.Sprintf("%.10g MB/s", math.Round(rate/scale)*scale/1e6)
-}
-
 // RoundedRate formats records or events per second with three significant digits, as in "1,230/s".
 func RoundedRate(rate float64) string { return Significant(rate, 3) + "/s" }
 

@@ -31,15 +31,6 @@ func WholeNumber(v float64) string { return Number(math.Round(v)) }
 // Significant formats a number with the given significant digits, as in "1,200" or "0.57".
 func Significant(v float64, digits int) string { return Number(RoundSignificant(v, digits)) }
 
-// RoundedNumber formats a number with 3 significant digits, or with one digit and an exponent if it
-// is tiny, as in "3e-05".
-func RoundedNumber(v float64) string {
-	if a := math.Abs(v); a > 0 && a < 1e-4 {
-		return fmt.Sprintf("%.0e", v)
-	}
-	return Significant(v, 3)
-}
-
 // RoundedCount formats a count with two significant digits, such as "2,800" or "5.5 million".
 func RoundedCount(n float64) string {
 	n = RoundSignificant(n, 2)
@@ -53,9 +44,11 @@ func RoundedCount(n float64) string {
 }
 
 // CoarseNumber formats a non-negative number with at most two decimals and two significant digits, as
-// in "1.0", "0.05" or "<0.01". From 100 up, it shows the nearest integer.
+// in "1.0", "0.05" or "<0.01". From 100 up, it shows the nearest integer. A division by zero gives Missing.
 func CoarseNumber(v float64) string {
 	switch {
+	case math.IsNaN(v) || math.IsInf(v, 0):
+		return Missing
 	case v >= 99.5:
 		return WholeNumber(v)
 	case v >= 9.95:
@@ -68,22 +61,6 @@ func CoarseNumber(v float64) string {
 		return "<0.01"
 	}
 	return "0"
-}
-
-// CoarseRatio is like CoarseNumber, but returns Missing for the result of a division by zero.
-func CoarseRatio(v float64) string {
-	if math.IsNaN(v) || math.IsInf(v, 0) {
-		return Missing
-	}
-	return CoarseNumber(v)
-}
-
-// NumberInTenths formats a number with at most one decimal below 10, and none from 10 up.
-func NumberInTenths(v float64) string {
-	if v < 9.95 {
-		return Number(math.Round(10*v) / 10)
-	}
-	return WholeNumber(v)
 }
 
 // NumberRoundedDown rounds down to two significant digits, or to one decimal below 1. It suits a

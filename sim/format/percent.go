@@ -1,7 +1,6 @@
 package format
 
 import (
-	"fmt"
 	"math"
 	"strconv"
 )
@@ -21,11 +20,6 @@ func Percent(fraction float64) string {
 	return fourSignificantDigits(100*fraction) + " %"
 }
 
-// SignificantPercent is like Percent, but first rounds to the given significant digits.
-func SignificantPercent(fraction float64, digits int) string {
-	return Percent(RoundSignificant(fraction, digits))
-}
-
 // WholePercent formats a fraction as a percentage without decimals.
 func WholePercent(fraction float64) string {
 	if math.IsNaN(fraction) {
@@ -43,23 +37,11 @@ func CoarsePercent(fraction float64) string {
 	return CoarseNumber(100*fraction) + " %"
 }
 
-// PercentInTenths formats a fraction as a percentage with exactly one decimal below 10 %, and none
-// from 10 % up.
-func PercentInTenths(fraction float64) string {
-	if fraction >= 0.0995 {
-		return fmt.Sprintf("%.0f %%", 100*fraction)
-	}
-	return fmt.Sprintf("%.1f %%", 100*fraction)
-}
-
-// PercentagePoints formats a difference between two fractions, as in "0.25 pp".
-func PercentagePoints(difference float64) string { return RoundedNumber(100*difference) + " pp" }
-
 // RelativeChange formats a relative change as a signed percentage, or as a factor if it is very
 // large, as in "-12 %" or "×25".
 func RelativeChange(fraction float64) string {
 	if fraction >= 10 {
-		return "×" + RoundedNumber(1+fraction)
+		return "×" + Significant(1+fraction, 3)
 	}
 	return Sign(fraction) + CoarsePercent(math.Abs(fraction))
 }

@@ -15,10 +15,6 @@ import (
 // Decimal formats a number with all its digits, without an exponent or separators.
 func Decimal(v float64) string { return strconv.FormatFloat(v, 'f', -1, 64) }
 
-// DecimalOrExponent formats a number with all its digits, and with an exponent if it is very large or
-// very small.
-func DecimalOrExponent(v float64) string { return strconv.FormatFloat(v, 'g', -1, 64) }
-
 // DecimalToSixPlaces formats a number with up to six decimal places, without an exponent or separators.
 func DecimalToSixPlaces(v float64) string {
 	return strings.TrimRight(strings.TrimRight(fmt.Sprintf("%.6f", v), "0"), ".")
@@ -66,41 +62,6 @@ func ExactDecimalDuration(d time.Duration) string {
 	return Decimal(float64(d)/1e6) + " ms"
 }
 
-// RoundedDecimalSeconds formats a number of seconds in s, ms or us with three significant digits, as
-// in "90 s" or "0.25 ms".
-func RoundedDecimalSeconds(seconds float64) string {
-	switch {
-	case seconds >= 1:
-		return RoundedDecimal(seconds) + " s"
-	case seconds >= 1e-4:
-		return RoundedDecimal(seconds*1e3) + " ms"
-	}
-	return RoundedDecimal(seconds*1e6) + " us"
-}
-
-// DurationInLargestUnit formats a duration with three significant digits of the largest unit that fits
-// into it, as in "1.5 min". Less than a microsecond is "0 s".
-func DurationInLargestUnit(d time.Duration) string {
-	for _, u := range durationUnits {
-		if d >= max(u.size, time.Microsecond) {
-			return fmt.Sprintf("%.3g %s", float64(d)/float64(u.size), u.name)
-		}
-	}
-	return "0 s"
-}
-
-// PrometheusDuration formats whole seconds in the syntax of Prometheus, as in "1m30s".
-func PrometheusDuration(d time.Duration) string {
-	switch s := int(d.Seconds()); {
-	case s < 60:
-		return fmt.Sprintf("%ds", s)
-	case s%60 == 0:
-		return fmt.Sprintf("%dm", s/60)
-	default:
-		return fmt.Sprintf("%dm%ds", s/60, s%60)
-	}
-}
-
 // ExactBytes formats a size in the largest binary or decimal unit that divides it evenly, as in
 // "64 KiB" or "1,536 B".
 func ExactBytes(b unit.Bytes) string {
@@ -126,27 +87,13 @@ func ExactBinaryBytes(b unit.Bytes) string {
 }
 
 // ExactByteRate formats a throughput in MB/s with all its digits.
-func ExactByteRate(rate unit.ByteRate) string { return DecimalOrExponent(float64(rate)/1e6) + " MB/s" }
+func ExactByteRate(rate unit.ByteRate) string { return Decimal(float64(rate)/1e6) + " MB/s" }
 
 // DecimalRate formats a rate per second with about three significant digits, but keeps all digits
 // before the decimal point, as in "1234/s" or "12.3/s".
 func DecimalRate(rate float64) string {
-	switch {
-	case rate >= 100:
-		return fmt.Sprintf("%.0f/s", rate)
-	case rate >= 10:
-		return fmt.Sprintf("%.1f/s", rate)
-	case rate >= 1:
-		return fmt.Sprintf("%.2f/s", rate)
-	}
-	return fmt.Sprintf("%.4f/s", rate)
-}
-
-// RateInHundredths formats a rate per second with two decimals below 100, and none from 100 up. The
-// result is at least "0.01/s".
-func RateInHundredths(rate float64) string {
 	if rate >= 100 {
 		return fmt.Sprintf("%.0f/s", rate)
 	}
-	return fmt.Sprintf("%.2f/s", max(rate, 0.01))
+	return RoundedDecimal(rate) + "/s"
 }

@@ -49,7 +49,7 @@ func (b *builder) chooseTraffic() traffic {
 		origin = "the peak in " + b.traffic.file
 	}
 	isAssumed := rate == 0
-	source := scenario.ShareOfKnownTraffic + format.RateInHundredths(rate)
+	source := scenario.ShareOfKnownTraffic + format.DecimalRate(rate)
 	if isAssumed {
 		rate = b.assumedRate()
 		origin = "an assumption; set it with --rate"
@@ -174,7 +174,7 @@ func peakToTroughOf(trace *scenario.RateCurve) float64 {
 // starts at the peak.
 func (b *builder) formatRate(rate float64) string {
 	t := b.chooseTraffic()
-	peak := format.RateInHundredths(rate)
+	peak := format.DecimalRate(max(rate, 0.01))
 	if t.peakToTrough == 0 {
 		return peak
 	}

@@ -339,7 +339,7 @@ func describeDependency(st *step) string {
 	case factor == 2:
 		extra = "twice the calls"
 	case factor > 1:
-		extra = format.NumberInTenths(factor) + " times the calls"
+		extra = format.Significant(factor, 2) + " times the calls"
 	}
 	return "This helps only if the slow dependency can take " + extra
 }
@@ -356,7 +356,7 @@ func describeCost(st *step) string {
 
 	// describeConsumerHours covers the rest.
 	if extra.pods >= minPods && (extra.podPrice >= 1 || extra.pods == math.Round(extra.pods)) {
-		pods := format.NumberInTenths(extra.pods) + " more pods on average"
+		pods := format.Significant(extra.pods, 2) + " more pods on average"
 		if extra.pods == math.Round(extra.pods) {
 			pods = format.Count(int(extra.pods), "more pod")
 		}

@@ -41,7 +41,7 @@ func (r *round) describeLaterFullDisk(changed *scenario.Spec) string {
 		return ""
 	}
 	return "However, the retained data keeps growing, and a disk is full after about " +
-		format.NanosecondsInWords(float64(at))
+		format.RoundedDuration(at)
 }
 
 // describeUnchangedTail covers a slow period that becomes too short for a percentile, but no milder. It compares the

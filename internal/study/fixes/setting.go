@@ -190,7 +190,7 @@ func (u valueUnit) describe(v value) string {
 	case u == bytes || u == diskSize:
 		return format.RoundedBytes(v.number)
 	case u == byteRate:
-		return format.ByteRateInKBOrMB(v.number)
+		return format.ByteRate(v.number, 3)
 	}
 	return format.Number(v.number)
 }

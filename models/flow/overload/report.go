@@ -33,6 +33,7 @@ func (o *Stats) Add(resource int, at sim.Time, hadBurstCredit bool) {
 // Warnings returns one warning per overloaded resource, made by newWarning. Times are rounded so
 // that replications produce the same text.
 func (o *Stats) Warnings(newWarning func(brokers int, resource, onset string) diag.Warning) []diag.Warning {
+	const minShownOnset = 5 * time.Second
 	var warnings []diag.Warning
 	for r := range o {
 		x := &o[r]
@@ -40,8 +41,8 @@ func (o *Stats) Warnings(newWarning func(brokers int, resource, onset string) di
 			continue
 		}
 		onset := ""
-		if at := format.CoarseDuration(time.Duration(x.firstAt)); at != "" {
-			onset += ", first about " + at + " into the run"
+		if at := time.Duration(x.firstAt); at >= minShownOnset {
+			onset += ", first about " + format.RoundedDuration(at) + " into the run"
 		}
 		if x.hadBurstCredit {
 			onset += ", after their burst credits run out"

@@ -94,7 +94,7 @@ func SummarizeAlertQuality(q *quality.Quality) string {
 			format.Count(int(math.Ceil(n)), "false alarm"), format.Count(q.HealthyDayCount, "healthy day"))
 	}
 	return fmt.Sprintf("the rules detect %d of %s within %s, with %s.",
-		detected, format.Count(significant, "serious failure"), format.MinutesAndSeconds(q.DetectionDeadline),
+		detected, format.Count(significant, "serious failure"), format.RoundedSeconds(q.DetectionDeadline),
 		falseAlarmText)
 }
 
@@ -110,7 +110,7 @@ func simulatedFailureBlocks(q *quality.Quality) (blocks []render.Block) {
 		s := render.StyleNormal
 		if f.EarliestDetection.FiredRunCount > 0 {
 			text = f.EarliestDetection.Rule + " after " +
-				format.MinutesAndSeconds(float64(f.EarliestDetection.TimeToFire.P50))
+				format.RoundedSeconds(float64(f.EarliestDetection.TimeToFire.P50))
 		}
 		if f.EarliestDetection.FiredRunCount > 0 && f.EarliestDetection.FiredRunCount < f.RunCount {
 			text += fmt.Sprintf(", in %d of %d runs", f.EarliestDetection.FiredRunCount, f.RunCount)

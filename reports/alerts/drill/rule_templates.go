@@ -6,9 +6,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/prometheus/common/model"
+
 	"github.com/kafkasim/kafkasim/models/result/scrape"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // Names of the generated alert rules.
@@ -90,7 +91,7 @@ func (d *Drill) ruleTemplates() (all []ruleTemplate) {
 // rateWindow returns the range for rate queries: at least four scrapes, so that one may be missing,
 // and at least a minute.
 func (d *Drill) rateWindow() string {
-	return format.PrometheusDuration(max(time.Minute, 4*d.faultFreeSpec.Scrape.EffectiveInterval()))
+	return model.Duration(max(time.Minute, 4*d.faultFreeSpec.Scrape.EffectiveInterval())).String()
 }
 
 func (d *Drill) clusterRuleTemplates(c int) []ruleTemplate {

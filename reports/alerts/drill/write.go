@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/prometheus/common/model"
+
 	"github.com/kafkasim/kafkasim/reports/alerts"
 	"github.com/kafkasim/kafkasim/reports/alerts/quality"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -92,7 +94,7 @@ func (d *Drill) formatRuleGroups(all []*fittedRule) string {
 		}
 		if x.ruleGroupName() != group {
 			group = x.ruleGroupName()
-			fmt.Fprintf(&b, "  - name: %s\n    interval: %s\n    rules:\n", group, format.PrometheusDuration(step))
+			fmt.Fprintf(&b, "  - name: %s\n    interval: %s\n    rules:\n", group, model.Duration(step))
 		}
 		expr := x.expr
 		if x.conditionKind != booleanCondition {
@@ -101,7 +103,7 @@ func (d *Drill) formatRuleGroups(all []*fittedRule) string {
 		}
 		fmt.Fprintf(&b, "      - alert: %s\n        expr: |-\n          %s\n", x.name, expr)
 		if x.forDurationInScrapes > 0 {
-			fmt.Fprintf(&b, "        for: %s\n", format.PrometheusDuration(time.Duration(x.forDurationInScrapes)*step))
+			fmt.Fprintf(&b, "        for: %s\n", model.Duration(time.Duration(x.forDurationInScrapes)*step))
 		}
 		fmt.Fprintf(&b, "        labels:\n          severity: %s\n", x.severity)
 		for _, l := range x.scopeLabels {

@@ -284,7 +284,8 @@ func formatErrorMargin(v *compare.Estimate, unit string) string {
 	case value == 0:
 		return "±0 %"
 	}
-	return "±" + format.NumberInTenths(100*margin/math.Abs(value)) + " %"
+	percent := math.Round(1000*margin/math.Abs(value)) / 10 // Further decimals would only widen the column.
+	return "±" + format.Significant(percent, 2) + " %"
 }
 
 // formatChangeWithVerdict formats the difference between results B and A, followed by a verdict
@@ -311,7 +312,7 @@ func formatDifference(r *compare.Row) string {
 	case !math.IsNaN(float64(r.RelativeChange)):
 		return format.RelativeChange(float64(r.RelativeChange))
 	case r.Unit == "ratio":
-		return format.Sign(d) + format.PercentagePoints(math.Abs(d))
+		return format.Sign(d) + format.Significant(100*math.Abs(d), 3) + " pp"
 	}
 	return format.Sign(d) + format.Quantity(math.Abs(d), r.Unit)
 }
@@ -333,8 +334,8 @@ func formatPairedDifferenceInterval(r *compare.Row) string {
 		high = low
 	}
 	if r.Unit == "ratio" {
-		return format.Sign(low) + format.RoundedNumber(100*math.Abs(low)) + " … " + format.Sign(high) +
-			format.PercentagePoints(math.Abs(high))
+		return format.Sign(low) + format.Significant(100*math.Abs(low), 3) + " … " + format.Sign(high) +
+			format.Significant(100*math.Abs(high), 3) + " pp"
 	}
 	return format.Range(low, high, r.Unit)
 }
@@ -468,7 +469,7 @@ func formatAlertOutcome(a *result.Alert) string {
 	case a.Error != "" && a.Fired == 0:
 		return "error"
 	case n > 0:
-		text = format.MinutesAndSeconds(float64(a.After.P50))
+		text = format.RoundedSeconds(float64(a.After.P50))
 		if n < a.Faulted {
 			text += fmt.Sprintf(" in %d of %d", n, a.Faulted)
 		}

@@ -77,9 +77,9 @@ func (r *SummaryRow) DescribeDifference() string {
 	case math.Abs(change) < 0.0005:
 		return noDifferenceText
 	case change > 0:
-		return format.PercentInTenths(change) + " more"
+		return format.CoarsePercent(change) + " more"
 	}
-	return format.PercentInTenths(-change) + " less"
+	return format.CoarsePercent(-change) + " less"
 }
 
 // DescribePeakShift describes how much earlier or later the simulated peak occurs than the measured
@@ -127,7 +127,7 @@ func (d *Comparison) Summary() string {
 	if worst < 0 {
 		return ""
 	}
-	text := "The simulation matches the measurements within " + format.PercentInTenths(matchTolerance) + "."
+	text := "The simulation matches the measurements within " + format.CoarsePercent(matchTolerance) + "."
 	if difference > matchTolerance {
 		series := &d.Series[worst]
 		text = "The simulation differs from the measurements, most of all in the " +

@@ -173,11 +173,11 @@ func describeLoad(spec *scenario.Spec) string {
 	if bytesPerSecond < 1e6 {
 		return ""
 	}
-	text := " receive " + format.ByteRateInMB(bytesPerSecond) + " on average"
+	text := " receive " + format.ByteRate(bytesPerSecond, 2) + " on average"
 	if len(spec.Producers) == 1 {
 		rate := &spec.Producers[0].Rate
 		if ratio := rate.PeakWithoutBursts() / rate.MeanRate(0, spec.Duration); ratio > 1+notableRelativeDifference {
-			text += " and " + format.ByteRateInMB(bytesPerSecond*ratio) + " at peak"
+			text += " and " + format.ByteRate(bytesPerSecond*ratio, 2) + " at peak"
 		}
 	}
 	return text

@@ -50,8 +50,8 @@ func predictedVsMeasuredTable(s *verify.ScenarioResult) *render.Table {
 			formatMeasuredRange(r),
 			fmt.Sprintf("%d of %d", r.ValuesInsideInterval, r.MeasuredValueCount),
 			format.CoarsePercent(float64(r.RelativeError)),
-			format.CoarseRatio(float64(r.IntervalWidthToSpreadRatio)),
-			format.CoarseRatio(float64(r.IntervalScore / r.ReferenceIntervalScore)),
+			format.CoarseNumber(float64(r.IntervalWidthToSpreadRatio)),
+			format.CoarseNumber(float64(r.IntervalScore / r.ReferenceIntervalScore)),
 		}, Style: scoredMetricStyle(r)})
 	}
 	return t
@@ -129,8 +129,8 @@ func describeAccuracy(s *verify.Summary) string {
 	}
 	for _, figure := range []struct{ text, label string }{
 		{format.CoarsePercent(float64(s.RelativeError)), "median error "},
-		{format.CoarseRatio(float64(s.IntervalWidthToSpreadRatio)), "median width "},
-		{format.CoarseRatio(float64(s.MedianIntervalScoreRatio)), "median score "},
+		{format.CoarseNumber(float64(s.IntervalWidthToSpreadRatio)), "median width "},
+		{format.CoarseNumber(float64(s.MedianIntervalScoreRatio)), "median score "},
 	} {
 		if figure.text != format.Missing {
 			parts = append(parts, figure.label+figure.text)
@@ -232,8 +232,8 @@ func accuracyByMetricTable(v *verify.Verification) *render.Table {
 			fmt.Sprintf("%d of %d", m.ValuesInsideInterval, m.MeasuredValueCount),
 			format.Percent(float64(m.IntervalCoverage)),
 			format.CoarsePercent(float64(m.RelativeError)),
-			format.CoarseRatio(float64(m.IntervalWidthToSpreadRatio)),
-			format.CoarseRatio(float64(m.MedianIntervalScoreRatio)),
+			format.CoarseNumber(float64(m.IntervalWidthToSpreadRatio)),
+			format.CoarseNumber(float64(m.MedianIntervalScoreRatio)),
 		}})
 	}
 	return t

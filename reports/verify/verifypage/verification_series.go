@@ -25,7 +25,7 @@ func seriesSections(s *verify.Series, withMargin *verify.MarginCoverage) []rende
 			format.CoarsePercent(c.All.Share()),
 			describeCoverageCount(c.NonZero),
 			format.CoarsePercent(c.NonZero.Share()),
-			format.CoarseRatio(float64(c.WidthRatio)),
+			format.CoarseNumber(float64(c.WidthRatio)),
 		}})
 	}
 	for i := range s.Groups {
