@@ -13,9 +13,14 @@ import (
 // NewDocument returns a document that starts with an answer. v selects the colour of the headline, and caveats are
 // warnings that the answer may not apply.
 func NewDocument(title string, v result.Verdict, headline, details string, caveats []string) *Document {
-	d := &Document{Title: title, Verdict: Verdict{Headline: headline, Details: details, Style: verdictStyle(v)}}
+	d := &Document{Title: title, Verdict: NewVerdict(verdictStyle(v), headline, details)}
 	d.SetCaveats(caveats, false)
 	return d
+}
+
+// NewVerdict returns a verdict without a label or notice. details may be empty.
+func NewVerdict(s Style, headline, details string) Verdict {
+	return Verdict{Headline: headline, Details: details, Style: s}
 }
 
 // AddLeadLine adds a labelled line below the verdict, unless its text is empty.
@@ -64,8 +69,13 @@ func PlainText(width int, sections ...Section) []byte {
 	return []byte(out.text.String())
 }
 
-// NewSection returns an empty section.
-func NewSection(title string) Section { return Section{Title: title} }
+// NewSection returns a section that starts with the given blocks. title may be empty.
+func NewSection(title string, blocks ...Block) Section { return Section{Title: title, Blocks: blocks} }
+
+// NewAnchoredSection returns a section that has the anchor id in an HTML page.
+func NewAnchoredSection(id, title string, blocks ...Block) Section {
+	return Section{ID: id, Title: title, Blocks: blocks}
+}
 
 // NewDetailSection returns an empty section that is marked as a detail.
 func NewDetailSection(title string) Section {

@@ -35,7 +35,7 @@ func WriteAlertQuality(w io.Writer, q *quality.Quality, options render.TerminalO
 	d.Sections = []render.Section{
 		{Title: "Failures", Blocks: simulatedFailureBlocks(q)},
 		{Title: "Time to detect, in min:s", Blocks: detectionMatrixBlocks(q)},
-		{Title: "Details", Blocks: []render.Block{summarizeAlertRules(q, options.ShowAllTables)}},
+		render.NewSection("Details", summarizeAlertRules(q, options.ShowAllTables)),
 	}
 	return d.WriteTerminal(w, options)
 }

@@ -18,8 +18,7 @@ func WriteAudit(w io.Writer, r *audit.Report, options render.TerminalOptions) er
 	options.Footer = "Add --full to see all findings in detail, the assumptions and the notes."
 	d := auditReport(r)
 	if len(r.Findings) > 0 {
-		d.Sections = append(d.Sections,
-			render.Section{Blocks: []render.Block{render.Paragraph{Text: "Rules: " + audit.RulesURL}}})
+		d.Sections = append(d.Sections, render.NewSection("", render.PlainParagraph("Rules: "+audit.RulesURL)))
 	}
 	return d.WriteTerminal(w, options)
 }
@@ -234,39 +233,22 @@ func auditVerdict(r *audit.Report, groups []audit.Group) render.Verdict {
 	}
 	switch {
 	case count(audit.Critical) > 0:
-		return render.Verdict{
-			Headline: describeCritical(r) + ": " + describeCriticalCount(groups) + ".",
-			Details:  details,
-			Style:    render.StyleError,
-		}
+		return render.NewVerdict(render.StyleError, describeCritical(r)+": "+describeCriticalCount(groups)+".", details)
 	case hasNoProduction(r):
-		return render.Verdict{
-			Headline: "The audit is inconclusive: the files define no production environment.",
-			Style:    render.StyleWarning,
-		}
+		return render.NewVerdict(render.StyleWarning,
+			"The audit is inconclusive: the files define no production environment.", "")
 	case len(r.Undecided) > 0 && r.Checked == "":
-		return render.Verdict{
-			Headline: "The audit is inconclusive: no cluster, topic or client of production was read.",
-			Details:  details,
-			Style:    render.StyleWarning,
-		}
+		return render.NewVerdict(render.StyleWarning,
+			"The audit is inconclusive: no cluster, topic or client of production was read.", details)
 	case len(r.Undecided) > 0:
-		return render.Verdict{
-			Headline: "The audit is inconclusive: there is no critical finding, but some settings are unknown.",
-			Details:  details,
-			Style:    render.StyleWarning,
-		}
+		return render.NewVerdict(render.StyleWarning,
+			"The audit is inconclusive: there is no critical finding, but some settings are unknown.", details)
 	case slices.ContainsFunc(r.Accepted, func(a audit.AcceptedFinding) bool { return a.Severity == audit.Critical }):
-		return render.Verdict{
-			Headline: "There is no critical finding besides the accepted ones.", Details: details,
-			Style: render.StyleSuccess,
-		}
+		return render.NewVerdict(render.StyleSuccess, "There is no critical finding besides the accepted ones.",
+			details)
 	case slices.ContainsFunc(r.Findings, func(f audit.Finding) bool { return f.Rule == audit.DiskSpaceRule }):
-		return render.Verdict{
-			Headline: "The disks may fill up at this traffic, which would stop the brokers.",
-			Details:  "There is no critical finding.",
-			Style:    render.StyleWarning,
-		}
+		return render.NewVerdict(render.StyleWarning,
+			"The disks may fill up at this traffic, which would stop the brokers.", "There is no critical finding.")
 	}
 	passed := "No critical finding in " + r.Checked
 	details = strings.TrimSpace(describeScope(r) + " " + details)
@@ -274,9 +256,7 @@ func auditVerdict(r *audit.Report, groups []audit.Group) render.Verdict {
 		return f.Rule == audit.SocketTimeoutRule && f.Severity == audit.Warning
 	}) {
 		// That finding reports the stall.
-		return render.Verdict{
-			Headline: passed + ".", Details: details, Style: render.StyleSuccess,
-		}
+		return render.NewVerdict(render.StyleSuccess, passed+".", details)
 	}
 	// A failover takes at most a request timeout (30 s) and a broker session timeout (9 s), by default.
 	longest := audit.Outcome{StallSeconds: 45}
@@ -290,15 +270,9 @@ func auditVerdict(r *audit.Report, groups []audit.Group) render.Verdict {
 			format.ApproximateQuantity(longest.StallSeconds, "s") + " (" + longest.Failure + ")."
 		const hint = "To find the cause, save the scenario with --write, " +
 			"and run `kafkasim check FILE --faults standard`."
-		return render.Verdict{
-			Headline: headline, Details: hint + render.PrefixIfAny(" ", details), Style: render.StyleWarning,
-		}
+		return render.NewVerdict(render.StyleWarning, headline, hint+render.PrefixIfAny(" ", details))
 	}
-	return render.Verdict{
-		Headline: passed + ".",
-		Details:  details,
-		Style:    render.StyleSuccess,
-	}
+	return render.NewVerdict(render.StyleSuccess, passed+".", details)
 }
 
 // findingLines describes a finding. The terminal has each location on a line of its own, and a page has them in one.

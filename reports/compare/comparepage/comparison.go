@@ -35,13 +35,8 @@ func WriteComparisonMarkdown(w io.Writer, c *compare.Comparison) error {
 // results over time, their root causes and their scenarios.
 func WriteComparisonHTML(w io.Writer, c *compare.Comparison, a, b *result.Set) error {
 	d := comparisonReport(c,
-		render.Section{
-			ID:    "time",
-			Title: "Over time",
-			Blocks: []render.Block{
-				render.ChartGrid{Build: func() []*plot.Figure { return plot.ComparisonFigures(a, b) }},
-			},
-		},
+		render.NewAnchoredSection("time", "Over time",
+			render.ChartGrid{Build: func() []*plot.Figure { return plot.ComparisonFigures(a, b) }}),
 		render.Section{ID: "cause-a", Title: "Root cause in A", IsCollapsed: true, Blocks: render.RootCauseBlocks(a)},
 		render.Section{ID: "cause-b", Title: "Root cause in B", IsCollapsed: true, Blocks: render.RootCauseBlocks(b)})
 	d.Sections = append(d.Sections,
@@ -89,14 +84,14 @@ func comparisonReport(c *compare.Comparison, resultSections ...render.Section) *
 		all = append(all, metricGroupComparisonTable(c, group))
 	}
 	all = append(all,
-		render.Section{Blocks: []render.Block{render.Bullets(render.StyleFaint, describeOmittedComparisonRows(c)...)}})
+		render.NewSection("", render.Bullets(render.StyleFaint, describeOmittedComparisonRows(c)...)))
 	d.Sections = slices.Concat([]render.Section{
-		{ID: "differences", Title: "Differences", Blocks: []render.Block{differencesTable(differences)}},
-		{ID: "alerts", Title: "Alerts", Blocks: []render.Block{alertComparisonTable(c.A.Alerts, c.B.Alerts)}},
+		render.NewAnchoredSection("differences", "Differences", differencesTable(differences)),
+		render.NewAnchoredSection("alerts", "Alerts", alertComparisonTable(c.A.Alerts, c.B.Alerts)),
 		render.WarningSection(c.Warnings, inVerdict),
 	}, resultSections, []render.Section{
 		{ID: "metrics", Title: "All metrics", Visibility: render.InFullOutputAndPages, IsCollapsed: true, Blocks: all},
-		{ID: "assumptions", Blocks: []render.Block{render.MissingEvidenceFootnote(c.Unmeasured)}},
+		render.NewAnchoredSection("assumptions", "", render.MissingEvidenceFootnote(c.Unmeasured)),
 	})
 	return d
 }
@@ -120,9 +115,7 @@ func summarizeComparedResults(c *compare.Comparison) render.SummaryList {
 	switch {
 	case faults[0] != faults[1]:
 		return append(lines, render.SummaryLine{Label: "Fault in A", Text: cmp.Or(faults[0], "none")},
-			render.SummaryLine{
-				Label: "Fault in B", Text: cmp.Or(faults[1], "none"),
-			})
+			render.SummaryLine{Label: "Fault in B", Text: cmp.Or(faults[1], "none")})
 	case faults[0] != "":
 		return append(lines, render.SummaryLine{Label: "Fault", Text: faults[0]})
 	}
@@ -492,9 +485,7 @@ func PreviousRunSection(c *compare.Comparison) render.Section {
 		return render.Section{}
 	}
 	v, _ := comparisonVerdict(c)
-	return render.Section{ID: "comparison", Title: "Previous run (A) and this run (B)", Blocks: []render.Block{
-		render.PlainParagraph(v.Headline + " " + v.Details),
-		slices.Concat(summarizeChangedSettings(c), summarizeComparedObjectives(c)),
-		differencesTable(shownDifferences(c)),
-	}}
+	return render.NewAnchoredSection("comparison", "Previous run (A) and this run (B)",
+		render.PlainParagraph(v.Headline+" "+v.Details),
+		slices.Concat(summarizeChangedSettings(c), summarizeComparedObjectives(c)), differencesTable(shownDifferences(c)))
 }

@@ -60,19 +60,10 @@ func measuredDayReport(d *realday.Comparison) *render.Document {
 	}
 	doc.SetCaveats(d.Warnings, d.HasModelCaveat)
 	doc.Sections = []render.Section{
-		{
-			ID:    "differences",
-			Title: "Differences",
-			Blocks: []render.Block{
-				measuredDayTable(d),
-				render.Section{Blocks: []render.Block{render.FaintParagraph(strings.Join(measuredDayNotes(d), " "))}},
-			},
-		},
-		{
-			ID:     "time",
-			Title:  "Over time",
-			Blocks: []render.Block{render.ChartGrid{Build: func() []*plot.Figure { return otherCharts(charts()) }}},
-		},
+		render.NewAnchoredSection("differences", "Differences", measuredDayTable(d),
+			render.NewSection("", render.FaintParagraph(strings.Join(measuredDayNotes(d), " ")))),
+		render.NewAnchoredSection("time", "Over time",
+			render.ChartGrid{Build: func() []*plot.Figure { return otherCharts(charts()) }}),
 	}
 	return doc
 }

@@ -90,22 +90,14 @@ func sweepReport(t *vary.Table) *render.Document {
 			len(t.Rows), len(t.Rows)+n)
 		d.Verdict.Notice = strings.TrimSpace(notice + d.Verdict.Notice)
 	}
+	notes := slices.Concat([]string{t.DescribeLossColumns()}, t.Legend(), t.Notes)
 	d.Sections = []render.Section{
-		{ID: "options", Title: "Options", Blocks: []render.Block{
-			sweepTable(t), render.FaintParagraph(describeConstantColumns(t)),
-			render.Section{
-				Blocks: render.Paragraphs(render.FaintParagraph,
-					slices.Concat([]string{t.DescribeLossColumns()}, t.Legend(), t.Notes)...),
-			},
-		}},
+		render.NewAnchoredSection("options", "Options", sweepTable(t),
+			render.FaintParagraph(describeConstantColumns(t)),
+			render.NewSection("", render.Paragraphs(render.FaintParagraph, notes...)...)),
 		render.WarningSection(t.Warnings, t.ScenarioWarnings),
-		{
-			ID:    "time",
-			Title: "Over time",
-			Blocks: []render.Block{
-				render.ChartGrid{Build: func() []*plot.Figure { return VariantComparisonFigures(t) }},
-			},
-		},
+		render.NewAnchoredSection("time", "Over time",
+			render.ChartGrid{Build: func() []*plot.Figure { return VariantComparisonFigures(t) }}),
 		{
 			ID:          "objectives",
 			Title:       "Objectives by option",
@@ -113,7 +105,7 @@ func sweepReport(t *vary.Table) *render.Document {
 			IsCollapsed: true,
 			Blocks:      sweepObjectiveBlocks(t),
 		},
-		{ID: "assumptions", Blocks: []render.Block{render.MissingEvidenceFootnote(result.ListUnmeasured(sets...))}},
+		render.NewAnchoredSection("assumptions", "", render.MissingEvidenceFootnote(result.ListUnmeasured(sets...))),
 		render.ScenarioTextSection(render.SourceText(t.Runs[0].Set.About.Text)),
 	}
 	return d
@@ -242,10 +234,8 @@ func sweepChart(t *vary.Table) *plot.Figure {
 // sweepObjectiveBlocks returns the objective verdicts of each option.
 func sweepObjectiveBlocks(t *vary.Table) (blocks []render.Block) {
 	for i := range t.Runs {
-		blocks = append(blocks, render.Section{
-			Title:  t.OptionName(i) + ": " + t.Rows[i].Verdict,
-			Blocks: []render.Block{render.ObjectiveOutcomes(t.Runs[i].Set.Objectives)},
-		})
+		blocks = append(blocks, render.NewSection(t.OptionName(i)+": "+t.Rows[i].Verdict,
+			render.ObjectiveOutcomes(t.Runs[i].Set.Objectives)))
 	}
 	return blocks
 }

@@ -125,13 +125,8 @@ func tenantsReport(t *tenants.Table) *render.Document {
 	d.SetCaveats(t.ScenarioWarnings, false)
 	d.AddHardwareGuess(t.HardwareGuess)
 	d.Sections = []render.Section{
-		{
-			ID:    "tenants",
-			Title: "Tenants",
-			Blocks: []render.Block{
-				tenantsTable(t), render.Section{Blocks: render.Paragraphs(render.PlainParagraph, t.Notes...)},
-			},
-		},
+		render.NewAnchoredSection("tenants", "Tenants", tenantsTable(t),
+			render.Section{Blocks: render.Paragraphs(render.PlainParagraph, t.Notes...)}),
 		render.WarningSection(t.Warnings, t.ScenarioWarnings),
 		render.ScenarioTextSection(render.SourceText(t.ScenarioText)),
 	}

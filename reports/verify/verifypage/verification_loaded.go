@@ -11,10 +11,10 @@ import (
 
 // loadedSuiteSections returns the goals of the loaded suite, and each run's figures beside both predictions.
 func loadedSuiteSections(s *verify.Series) []render.Section {
-	sections := []render.Section{{
-		ID: "loaded", Title: fmt.Sprint("The default answer under load, with seed ", s.Seed),
-		Blocks: []render.Block{loadedSuiteGoals(s)},
-	}}
+	sections := []render.Section{
+		render.NewAnchoredSection("loaded", fmt.Sprint("The default answer under load, with seed ", s.Seed),
+			loadedSuiteGoals(s)),
+	}
 
 	for i := range s.Loaded {
 		r := &s.Loaded[i]
@@ -29,10 +29,8 @@ func loadedSuiteSections(s *verify.Series) []render.Section {
 			title = append(title, "flow model alone")
 		}
 
-		sections = append(sections, render.Section{
-			ID: fmt.Sprint("loaded-", i+1), Title: strings.Join(title, ", "),
-			Blocks: []render.Block{loadedRunTable(r), render.Bullets(render.StyleError, r.AboveBounds...)},
-		})
+		sections = append(sections, render.NewAnchoredSection(fmt.Sprint("loaded-", i+1), strings.Join(title, ", "),
+			loadedRunTable(r), render.Bullets(render.StyleError, r.AboveBounds...)))
 	}
 	return sections
 }

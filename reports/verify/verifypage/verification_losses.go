@@ -35,15 +35,10 @@ func lossSuiteSections(s *verify.Series) []render.Section {
 		sequences = append(sequences, r.Scenario+": "+r.Description)
 	}
 	return []render.Section{
-		{ID: "losses", Title: fmt.Sprint("Losses of seed ", s.Seed), Blocks: []render.Block{lossSuiteGoals(s), runs}},
-		{
-			ID: "unexpected", Title: "Unexpected losses",
-			Blocks: []render.Block{render.Bullets(render.StyleWarning, findings...)},
-		},
-		{
-			ID: "sequences", Title: "Sequences",
-			Blocks: []render.Block{render.Bullets(render.StyleNormal, slices.Compact(sequences)...)},
-		},
+		render.NewAnchoredSection("losses", fmt.Sprint("Losses of seed ", s.Seed), lossSuiteGoals(s), runs),
+		render.NewAnchoredSection("unexpected", "Unexpected losses", render.Bullets(render.StyleWarning, findings...)),
+		render.NewAnchoredSection("sequences", "Sequences",
+			render.Bullets(render.StyleNormal, slices.Compact(sequences)...)),
 	}
 }
 

@@ -79,14 +79,12 @@ func verificationReport(v *verify.Verification) *render.Document {
 	}
 	d.Lead = []render.Block{accuracyGoalOutcomes(v)}
 	d.Sections = []render.Section{
-		{ID: "scenarios", Title: "Scenarios", Blocks: []render.Block{outcomes}}, render.WarningSection(v.Warnings, nil),
+		render.NewAnchoredSection("scenarios", "Scenarios", outcomes), render.WarningSection(v.Warnings, nil),
 	}
 	if len(v.Scenarios) > 1 && v.OverallSummary.MeasuredValueCount > 0 {
 		d.Sections = append(d.Sections,
-			render.Section{ID: "metrics", Title: "Accuracy by metric", Blocks: []render.Block{
-				accuracyByMetricTable(v),
-				render.Paragraph{Label: "Total: ", Style: render.StyleBold, Text: describeAccuracy(&v.OverallSummary)},
-			}})
+			render.NewAnchoredSection("metrics", "Accuracy by metric", accuracyByMetricTable(v),
+				render.Paragraph{Label: "Total: ", Style: render.StyleBold, Text: describeAccuracy(&v.OverallSummary)}))
 	}
 	if v.Series != nil {
 		leadWithSeries(d, v)
@@ -136,11 +134,8 @@ func addSmallCopies(d *render.Document, v *verify.Verification) {
 	for i := range v.Scenarios {
 		if c := v.Scenarios[i].SmallCopy; c != nil {
 			d.Verdict.Notice = strings.TrimSpace(d.Verdict.Notice + " " + c.Notice())
-			sections = append(sections, render.Section{
-				ID:     fmt.Sprintf("small-copy-%d", i+1),
-				Title:  "How " + c.Of + " was scaled",
-				Blocks: []render.Block{render.Bullets(render.StyleNormal, c.Changes...)},
-			})
+			sections = append(sections, render.NewAnchoredSection(fmt.Sprintf("small-copy-%d", i+1),
+				"How "+c.Of+" was scaled", render.Bullets(render.StyleNormal, c.Changes...)))
 		}
 	}
 	d.Sections = append(sections, d.Sections...)
@@ -265,7 +260,7 @@ func accuracyGoalOutcomes(v *verify.Verification) render.Section {
 		}
 	}
 	goals = append(goals, marginGoal(v.WithMargin)...)
-	return render.Section{Title: "Accuracy goals", Blocks: []render.Block{goals}}
+	return render.NewSection("Accuracy goals", goals)
 }
 
 // verifiedScenarioBlocks returns the content of one scenario's section in a verification report.

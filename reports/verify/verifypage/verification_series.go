@@ -45,25 +45,14 @@ func seriesSections(s *verify.Series, withMargin *verify.MarginCoverage) []rende
 		source = "suite " + s.Suite
 	}
 	return []render.Section{
-		{
-			ID: "series",
-			Title: fmt.Sprintf("Losses, duplicates, stalls and lags in %s of %s",
-				format.Count(s.ScenarioCount-len(s.NotCompared), "scenario"), source),
-			Blocks: []render.Block{
-				append(seriesGoals(s), marginGoal(withMargin)...),
-				coverage,
-				render.FaintParagraph("Zeros are the values that are 0 on real Kafka and in the whole interval."),
-			},
-		},
-		{
-			ID:     "underestimates",
-			Title:  "Stalls and lags above " + format.Number(verify.MaxUnderestimate) + " times the predicted median",
-			Blocks: []render.Block{render.Bullets(render.StyleNormal, underestimates...)},
-		},
-		{
-			ID: "misses", Title: "Other values outside their intervals",
-			Blocks: []render.Block{render.Bullets(render.StyleNormal, others...)},
-		},
+		render.NewAnchoredSection("series", fmt.Sprintf("Losses, duplicates, stalls and lags in %s of %s",
+			format.Count(s.ScenarioCount-len(s.NotCompared), "scenario"), source),
+			append(seriesGoals(s), marginGoal(withMargin)...), coverage,
+			render.FaintParagraph("Zeros are the values that are 0 on real Kafka and in the whole interval.")),
+		render.NewAnchoredSection("underestimates", "Stalls and lags above "+format.Number(verify.MaxUnderestimate)+
+			" times the predicted median", render.Bullets(render.StyleNormal, underestimates...)),
+		render.NewAnchoredSection("misses", "Other values outside their intervals",
+			render.Bullets(render.StyleNormal, others...)),
 	}
 }
 
@@ -82,15 +71,9 @@ func irregularRunSections(s *verify.Series) []render.Section {
 	}
 	return []render.Section{
 		{ID: "flawed", Title: "Runs with a disturbance, a skipped fault or no recovery", Blocks: flawed},
-		{
-			ID: "discarded", Title: "Discarded runs",
-			Blocks: []render.Block{render.Bullets(render.StyleWarning, discarded...)},
-		},
-		{
-			ID:     "not-compared",
-			Title:  "Scenarios that were not compared",
-			Blocks: []render.Block{render.Bullets(render.StyleWarning, describeScenarioProblems(s.NotCompared)...)},
-		},
+		render.NewAnchoredSection("discarded", "Discarded runs", render.Bullets(render.StyleWarning, discarded...)),
+		render.NewAnchoredSection("not-compared", "Scenarios that were not compared",
+			render.Bullets(render.StyleWarning, describeScenarioProblems(s.NotCompared)...)),
 	}
 }
 

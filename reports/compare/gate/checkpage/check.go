@@ -71,7 +71,7 @@ func checkReport(r *gate.Report, outcomes render.OutcomeList, notes []string) *r
 	return &render.Document{
 		Title: "Result of kafkasim check", Verdict: checkVerdict(r),
 		Sections: append(checkedYears(r), []render.Section{
-			{Blocks: []render.Block{outcomes}},
+			render.NewSection("", outcomes),
 			checkedOverviews(r),
 			{Blocks: render.Paragraphs(render.FaintParagraph, notes...)},
 			{
@@ -109,30 +109,19 @@ func checkVerdict(r *gate.Report) render.Verdict {
 	v := render.Verdict{Headline: "The check passes.", Style: render.StyleSuccess}
 	switch {
 	case r.CountScenariosInState(gate.StateInvalid) > 0:
-		v = render.Verdict{
-			Headline: "The check fails: " +
-				count(gate.StateInvalid, "is invalid", "are invalid"), Style: render.StyleError,
-		}
+		v = render.NewVerdict(render.StyleError,
+			"The check fails: "+count(gate.StateInvalid, "is invalid", "are invalid"), "")
 	case r.CountScenariosInState(gate.StateRegressed) > 0:
-		v = render.Verdict{
-			Headline: "The check fails: " + count(gate.StateRegressed, "has a new problem", "have new problems"),
-			Style:    render.StyleError,
-		}
+		v = render.NewVerdict(render.StyleError,
+			"The check fails: "+count(gate.StateRegressed, "has a new problem", "have new problems"), "")
 	case r.LacksRequiredRuns():
-		v = render.Verdict{
-			Headline: "The check fails: no run finished within the time limit.", Style: render.StyleError,
-		}
+		v = render.NewVerdict(render.StyleError, "The check fails: no run finished within the time limit.", "")
 	case r.CountScenariosInState(gate.StateInconclusive) > 0 && slices.ContainsFunc(r.Scenarios, hasHardwareGuess):
-		v = render.Verdict{
-			Headline: "The default hardware is the bottleneck, so the check is inconclusive.",
-			Style:    render.StyleWarning,
-		}
+		v = render.NewVerdict(render.StyleWarning,
+			"The default hardware is the bottleneck, so the check is inconclusive.", "")
 	case r.CountScenariosInState(gate.StateInconclusive) > 0:
-		v = render.Verdict{
-			Headline: "The check is inconclusive: " +
-				count(gate.StateInconclusive, "has no verdict yet", "have no verdict yet"),
-			Style: render.StyleWarning,
-		}
+		v = render.NewVerdict(render.StyleWarning,
+			"The check is inconclusive: "+count(gate.StateInconclusive, "has no verdict yet", "have no verdict yet"), "")
 	}
 	if len(r.Scenarios) > 1 {
 		v.Details = format.Count(len(r.Scenarios), "scenario") + ": " + formatScenarioCountsByState(r) + "."

@@ -30,7 +30,7 @@ func checkedYears(r *gate.Report) (sections []render.Section) {
 		for _, line := range SummarizeCheckedYear(c.Year) {
 			lines = append(lines, render.SummaryLine{Label: line.Label, Text: line.Text})
 		}
-		sections = append(sections, render.Section{Blocks: []render.Block{lines}})
+		sections = append(sections, render.NewSection("", lines))
 	}
 	return sections
 }
