@@ -197,9 +197,10 @@ func (s *session) createAuditOutputs(o *auditOptions) (map[string]*outputFile, e
 }
 
 func (s *session) writeAudit(r *audit.Report, o *auditOptions, outputs map[string]*outputFile) error {
+	page := auditpage.Report(r)
 	err := s.writeFormats(o.formats, outputs, formatWriters{
 		writeJSON:     func(w io.Writer) error { return writeIndentedJSON(w, r) },
-		writeMarkdown: func(w io.Writer) error { return auditpage.WriteAuditMarkdown(w, r) },
+		writeMarkdown: page.WriteMarkdown,
 		writeTable: func(w io.Writer, options render.TerminalOptions) error {
 			return auditpage.WriteAudit(w, r, options)
 		},
@@ -214,8 +215,7 @@ func (s *session) writeAudit(r *audit.Report, o *auditOptions, outputs map[strin
 	err = errors.Join(err, outputs[o.sarifPath].commitWith(func(w io.Writer) error {
 		return auditpage.WriteAuditSARIF(w, r)
 	}))
-	return errors.Join(err,
-		o.report.write(s, o.quiet, func(w io.Writer) error { return auditpage.WriteAuditHTML(w, r) }))
+	return errors.Join(err, o.report.write(s, o.quiet, page.WriteHTML))
 }
 
 // auditSimulator returns a simulator that shows each step on a terminal, and otherwise prints each new

@@ -16,7 +16,6 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/reports/compare/comparepage"
-	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -194,17 +193,15 @@ func (s *session) compareResults(ctx context.Context, names []string, o *compare
 		return err
 	}
 
+	page := comparepage.Report(c)
 	if err := errors.Join(
 		o.measuredDayOptions.report.write(s, o.quiet, func(w io.Writer) error {
 			return comparepage.WriteComparisonHTML(w, c, sides[0].Set, sides[1].Set)
 		}),
 		s.writeFormats(o.formatPaths, out, formatWriters{
 			writeJSON:     c.WriteJSON,
-			writeMarkdown: func(w io.Writer) error { return comparepage.WriteComparisonMarkdown(w, c) },
-			writeTable: func(w io.Writer,
-				t render.TerminalOptions) error {
-				return comparepage.WriteComparison(w, c, t)
-			},
+			writeMarkdown: page.WriteMarkdown,
+			writeTable:    page.WriteTerminal,
 		}),
 	); err != nil {
 		return err

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"strings"
 
@@ -12,7 +11,6 @@ import (
 
 	"github.com/kafkasim/kafkasim/reports/compare/comparepage"
 	"github.com/kafkasim/kafkasim/reports/compare/realday"
-	"github.com/kafkasim/kafkasim/reports/render"
 )
 
 // maxMeasurementFileBytes is the size limit for a file of measurements from a real cluster. A day of lag
@@ -95,15 +93,12 @@ func (s *session) compareWithMeasuredDay(ctx context.Context, name string, o *co
 	if err != nil {
 		return usageError(err)
 	}
+	page := comparepage.MeasuredDayReport(d)
 	return errors.Join(
-		o.measuredDayOptions.report.write(s, o.quiet, func(w io.Writer) error {
-			return comparepage.WriteMeasuredDayHTML(w, d)
-		}),
+		o.measuredDayOptions.report.write(s, o.quiet, page.WriteHTML),
 		s.writeFormats(o.formatPaths, out, formatWriters{
-			writeMarkdown: func(w io.Writer) error { return comparepage.WriteMeasuredDayMarkdown(w, d) },
-			writeTable: func(w io.Writer, t render.TerminalOptions) error {
-				return comparepage.WriteMeasuredDayComparison(w, d, t)
-			},
+			writeMarkdown: page.WriteMarkdown,
+			writeTable:    page.WriteTerminal,
 		}),
 	)
 }

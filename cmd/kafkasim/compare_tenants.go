@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strconv"
 
@@ -12,7 +11,6 @@ import (
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/reports/compare/comparepage"
 	"github.com/kafkasim/kafkasim/reports/compare/tenants"
-	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
@@ -62,15 +60,13 @@ func (s *session) compareTenants(ctx context.Context, names []string, o *compare
 		}
 	}
 	t := tenants.NewTable(all, runs, notes)
+	page := comparepage.TenantsReport(t)
 	return errors.Join(
-		o.measuredDayOptions.report.write(s, o.quiet,
-			func(w io.Writer) error { return comparepage.WriteTenantsHTML(w, t) }),
+		o.measuredDayOptions.report.write(s, o.quiet, page.WriteHTML),
 		s.writeFormats(o.formatPaths, out, formatWriters{
 			writeJSON:     t.WriteJSON,
-			writeMarkdown: func(w io.Writer) error { return comparepage.WriteTenantsMarkdown(w, t) },
-			writeTable: func(w io.Writer, o render.TerminalOptions) error {
-				return comparepage.WriteTenantComparison(w, t, o)
-			},
+			writeMarkdown: page.WriteMarkdown,
+			writeTable:    page.WriteTerminal,
 		}),
 	)
 }

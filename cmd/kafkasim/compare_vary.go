@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,7 +12,6 @@ import (
 
 	"github.com/kafkasim/kafkasim/reports/compare/comparepage"
 	"github.com/kafkasim/kafkasim/reports/compare/vary"
-	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -155,15 +153,13 @@ func (s *session) compareScenarioVariants(ctx context.Context, names []string, o
 
 	t := vary.NewTable(keys, runs, notes)
 	t.SkippedOptionCount = len(variants) - len(runs)
+	page := comparepage.SweepReport(t)
 	return errors.Join(
-		o.measuredDayOptions.report.write(s, o.quiet,
-			func(w io.Writer) error { return comparepage.WriteSweepHTML(w, t) }),
+		o.measuredDayOptions.report.write(s, o.quiet, page.WriteHTML),
 		s.writeFormats(o.formatPaths, out, formatWriters{
 			writeJSON:     t.WriteJSON,
-			writeMarkdown: func(w io.Writer) error { return comparepage.WriteSweepMarkdown(w, t) },
-			writeTable: func(w io.Writer, o render.TerminalOptions) error {
-				return comparepage.WriteParameterSweep(w, t, o)
-			},
+			writeMarkdown: page.WriteMarkdown,
+			writeTable:    page.WriteTerminal,
 		}),
 		interrupted,
 	)

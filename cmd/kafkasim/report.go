@@ -173,13 +173,11 @@ func (s *session) parseSavedReport(text []byte) (*reportRenderers, error) {
 }
 
 func verificationRenderers(v *verify.Verification) *reportRenderers {
+	page := verifypage.Report(v)
 	r := &reportRenderers{
-		writeHTML:     func(w io.Writer) error { return verifypage.WriteVerificationHTML(w, v) },
-		writeMarkdown: func(w io.Writer) error { return verifypage.WriteVerificationMarkdown(w, v) },
-		writeTerminal: func(w io.Writer,
-			o render.TerminalOptions) error {
-			return verifypage.WriteVerification(w, v, o)
-		},
+		writeHTML:     page.WriteHTML,
+		writeMarkdown: page.WriteMarkdown,
+		writeTerminal: page.WriteTerminal,
 	}
 	for i := range v.Scenarios {
 		r.figureFolders = append(r.figureFolders, figureFolder{

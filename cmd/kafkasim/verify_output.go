@@ -60,16 +60,16 @@ func (v *predictionVerifier) writeReport(out *verifyOutputs, scenarioCount int) 
 		compared.Scenarios[i].SmallCopy = v.smallCopies[compared.Scenarios[i].Name]
 	}
 
-	writePage := func(w io.Writer) error { return verifypage.WriteVerificationHTML(w, compared) }
+	page := verifypage.Report(compared)
 	writeErr := errors.Join(v.saveArtifacts(compared), v.writePlots(compared))
 	v.files.setResultPartial(compared.Partial)
-	writeErr = errors.Join(writeErr, v.options.report.write(v.session, v.options.quiet, writePage))
+	writeErr = errors.Join(writeErr, v.options.report.write(v.session, v.options.quiet, page.WriteHTML))
 	err = v.writeFormats(out.paths, out.files, formatWriters{
 		writeJSON:     compared.WriteJSON,
-		writeMarkdown: func(w io.Writer) error { return verifypage.WriteVerificationMarkdown(w, compared) },
+		writeMarkdown: page.WriteMarkdown,
 		writeTable: func(w io.Writer, o render.TerminalOptions) error {
 			o.Footer = "" // verify has no --full.
-			return verifypage.WriteVerification(w, compared, o)
+			return page.WriteTerminal(w, o)
 		},
 	})
 	return compared.ExitCode(), errors.Join(writeErr, err)

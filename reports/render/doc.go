@@ -6,8 +6,8 @@
 //
 // Every report is first built as a document (document.go): a verdict, key figures, a lead chart and
 // sections of blocks. terminal.go, markdown.go and html.go write any document, and contain no
-// knowledge of Kafka. A section's visibility selects the outputs that include it. Other packages build
-// their documents and sections with the methods in builder.go.
+// knowledge of Kafka. A section's visibility selects the outputs that include it. Each command builds its
+// own documents in its own package, from the blocks in document.go and with the functions in builder.go.
 //
 // The report of a result (report.go) derives its verdict, key figures and lead chart from a ranked
 // list of findings (findings.go, verdict.go). summary.go lists the functions that produce the lines

@@ -16,18 +16,12 @@ import (
 // WriteAudit writes the result of `kafkasim audit` as text.
 func WriteAudit(w io.Writer, r *audit.Report, options render.TerminalOptions) error {
 	options.Footer = "Add --full to see all findings in detail, the assumptions and the notes."
-	d := auditReport(r)
+	d := Report(r)
 	if len(r.Findings) > 0 {
 		d.Sections = append(d.Sections, render.NewSection("", render.PlainParagraph("Rules: "+audit.RulesURL)))
 	}
 	return d.WriteTerminal(w, options)
 }
-
-// WriteAuditMarkdown writes the result of `kafkasim audit` as Markdown.
-func WriteAuditMarkdown(w io.Writer, r *audit.Report) error { return auditReport(r).WriteMarkdown(w) }
-
-// WriteAuditHTML writes the result of `kafkasim audit` as a self-contained HTML page.
-func WriteAuditHTML(w io.Writer, r *audit.Report) error { return auditReport(r).WriteHTML(w) }
 
 // maxListedItems is the number of locations, commands or notes after which a list is shortened.
 const maxListedItems = 6
@@ -37,9 +31,9 @@ const (
 	undecidedTitle = "Unknowns that could hide a critical finding"
 )
 
-// auditReport returns the document of an audit. The short terminal output has only what needs an action or follows from
-// the user's input. The rest is in the full output and the pages.
-func auditReport(r *audit.Report) *render.Document {
+// Report returns the document of an audit. The short terminal output has only what needs an action or follows from the
+// user's input. The rest is in the full output and the pages.
+func Report(r *audit.Report) *render.Document {
 	groups, others := splitGroups(r)
 	d := &render.Document{
 		Title:    "Kafka audit",

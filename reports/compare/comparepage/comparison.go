@@ -17,24 +17,10 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-// WriteComparison writes a comparison of result B with result A as text: which is better, the two
-// scenarios, and the key metrics that differ. If no key metric differs, it lists the other metrics
-// that differ. With options.ShowAllTables it also writes the statistical method and one table per
-// metric group. No line exceeds options.Width. It fails only if writing to w fails.
-func WriteComparison(w io.Writer, c *compare.Comparison, options render.TerminalOptions) error {
-	return comparisonReport(c).WriteTerminal(w, options)
-}
-
-// WriteComparisonMarkdown writes a comparison as Markdown, for a pull request or a wiki. It fails
-// only if writing to w fails.
-func WriteComparisonMarkdown(w io.Writer, c *compare.Comparison) error {
-	return comparisonReport(c).WriteMarkdown(w)
-}
-
 // WriteComparisonHTML writes a comparison of two results as one HTML page. It adds charts of both
 // results over time, their root causes and their scenarios.
 func WriteComparisonHTML(w io.Writer, c *compare.Comparison, a, b *result.Set) error {
-	d := comparisonReport(c,
+	d := Report(c,
 		render.NewAnchoredSection("time", "Over time",
 			render.ChartGrid{Build: func() []*plot.Figure { return plot.ComparisonFigures(a, b) }}),
 		render.Section{ID: "cause-a", Title: "Root cause in A", IsCollapsed: true, Blocks: render.RootCauseBlocks(a)},
@@ -45,9 +31,10 @@ func WriteComparisonHTML(w io.Writer, c *compare.Comparison, a, b *result.Set) e
 	return d.WriteHTML(w)
 }
 
-// comparisonReport builds the report document for a comparison. resultSections precede the tables of
-// all metrics.
-func comparisonReport(c *compare.Comparison, resultSections ...render.Section) *render.Document {
+// Report compares result B with result A: which is better, the two scenarios, and the key metrics that differ. If no
+// key metric differs, it lists the other metrics that differ. The full output adds the statistical method and one
+// table per metric group. resultSections precede those tables.
+func Report(c *compare.Comparison, resultSections ...render.Section) *render.Document {
 	leading := leadingDifferences(c)
 	nameA := distinctName(&c.A, &c.B)
 	nameB := distinctName(&c.B, &c.A)

@@ -72,7 +72,7 @@ func mustCompare(t *testing.T, a, b *result.Set, o compare.Options) *compare.Com
 func renderComparison(t *testing.T, c *compare.Comparison, options render.TerminalOptions) string {
 	t.Helper()
 	var b bytes.Buffer
-	if err := comparepage.WriteComparison(&b, c, options); err != nil {
+	if err := comparepage.Report(c).WriteTerminal(&b, options); err != nil {
 		t.Fatal(err)
 	}
 	return string(nonempty.List(t, b.Bytes()))
@@ -106,7 +106,7 @@ func TestComparisonMatchesGoldenFiles(t *testing.T) {
 		"testdata/comparison-unpaired-80.txt", renderComparison(t, mustCompare(t, a, b, compare.Options{}),
 			render.TerminalOptions{Width: 80, ShowAllTables: true}))
 	var markdown bytes.Buffer
-	if err := comparepage.WriteComparisonMarkdown(&markdown, c); err != nil {
+	if err := comparepage.Report(c).WriteMarkdown(&markdown); err != nil {
 		t.Fatal(err)
 	}
 	golden.File(t, "testdata/comparison.md", markdown.String())
@@ -177,7 +177,7 @@ func TestComparisonEscapesScenarioNames(t *testing.T) {
 	c := mustCompare(t, a, b, compare.Options{})
 	c.A.Scenario = "a|b <script> *c* \x1b[2J"
 	var markdown bytes.Buffer
-	if err := comparepage.WriteComparisonMarkdown(&markdown, c); err != nil {
+	if err := comparepage.Report(c).WriteMarkdown(&markdown); err != nil {
 		t.Fatal(err)
 	}
 	first, _, _ := strings.Cut(markdown.String(), "\n")

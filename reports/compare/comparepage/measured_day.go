@@ -3,7 +3,6 @@ package comparepage
 import (
 	"cmp"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 
@@ -13,24 +12,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-// WriteMeasuredDayComparison writes a text comparison of a simulated day with a day that was
-// measured on a real cluster. No line exceeds options.Width. It fails only if writing to w fails.
-func WriteMeasuredDayComparison(w io.Writer, d *realday.Comparison, options render.TerminalOptions) error {
-	return measuredDayReport(d).WriteTerminal(w, options)
-}
-
-// WriteMeasuredDayHTML writes a comparison of a simulated day with a measured one as an HTML page
-// with charts.
-func WriteMeasuredDayHTML(w io.Writer, d *realday.Comparison) error {
-	return measuredDayReport(d).WriteHTML(w)
-}
-
-// WriteMeasuredDayMarkdown writes a comparison of a simulated day with a measured one as Markdown.
-func WriteMeasuredDayMarkdown(w io.Writer, d *realday.Comparison) error {
-	return measuredDayReport(d).WriteMarkdown(w)
-}
-
-func measuredDayReport(d *realday.Comparison) *render.Document {
+// MeasuredDayReport compares a simulated day with a day that was measured on a real cluster.
+func MeasuredDayReport(d *realday.Comparison) *render.Document {
 	charts := func() []*plot.Figure { // The series that differs most comes first.
 		all := SimulatedVsMeasuredDayFigures(d)
 		worst, _ := d.WorstSeries()

@@ -2,7 +2,6 @@ package comparepage
 
 import (
 	"fmt"
-	"io"
 	"math"
 	"slices"
 	"strings"
@@ -15,18 +14,6 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
-
-// WriteParameterSweep writes the result of a parameter sweep as text: the recommendation, and a table
-// with one row per option. No line exceeds options.Width. It fails only if writing to w fails.
-func WriteParameterSweep(w io.Writer, t *vary.Table, options render.TerminalOptions) error {
-	return sweepReport(t).WriteTerminal(w, options)
-}
-
-// WriteSweepHTML writes the result of a parameter sweep as an HTML page with charts.
-func WriteSweepHTML(w io.Writer, t *vary.Table) error { return sweepReport(t).WriteHTML(w) }
-
-// WriteSweepMarkdown writes the result of a parameter sweep as Markdown.
-func WriteSweepMarkdown(w io.Writer, t *vary.Table) error { return sweepReport(t).WriteMarkdown(w) }
 
 func sweepTable(t *vary.Table) *render.Table {
 	out := &render.Table{Title: t.RowNameHeading(), HasTwoLineHeaders: true}
@@ -59,7 +46,8 @@ func sweepTable(t *vary.Table) *render.Table {
 	return out
 }
 
-func sweepReport(t *vary.Table) *render.Document {
+// SweepReport returns the report of a parameter sweep: the recommendation, and a table with one row per option.
+func SweepReport(t *vary.Table) *render.Document {
 	summary := t.Summary()
 	d := &render.Document{
 		Title:      t.Scenario + ": comparing " + format.List(vary.ShortKeyNames(t.VariedKeys)),

@@ -1,7 +1,6 @@
 package comparepage
 
 import (
-	"io"
 	"math"
 	"slices"
 	"strconv"
@@ -12,21 +11,6 @@ import (
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
-
-// WriteTenantComparison writes a text comparison of each tenant's performance in three layouts: a
-// shared cluster, a shared cluster with quotas, and a dedicated cluster per tenant. It includes the
-// cost of each layout. No line exceeds options.Width. It fails only if writing to w fails.
-func WriteTenantComparison(w io.Writer, t *tenants.Table, options render.TerminalOptions) error {
-	return tenantsReport(t).WriteTerminal(w, options)
-}
-
-// WriteTenantsHTML writes the tenant comparison as an HTML page.
-func WriteTenantsHTML(w io.Writer, t *tenants.Table) error { return tenantsReport(t).WriteHTML(w) }
-
-// WriteTenantsMarkdown writes the tenant comparison as Markdown.
-func WriteTenantsMarkdown(w io.Writer, t *tenants.Table) error {
-	return tenantsReport(t).WriteMarkdown(w)
-}
 
 // tenantsTable returns a table of each tenant's metrics, with one column per cluster layout
 // (shared, shared with quotas, or dedicated). It omits rows without a positive value.
@@ -105,7 +89,9 @@ func layoutTitle(layout *tenants.ClusterLayoutResult) string {
 // fit in a table cell.
 const maxListedClusterSizes = 4
 
-func tenantsReport(t *tenants.Table) *render.Document {
+// TenantsReport compares each tenant's performance and the cost in three layouts: a shared cluster, a shared cluster
+// with quotas, and a dedicated cluster per tenant.
+func TenantsReport(t *tenants.Table) *render.Document {
 	d := &render.Document{
 		Title:    t.Scenario + ": comparing tenant isolation",
 		Verdict:  render.VerdictFromText(t.Summary(), render.StyleNormal),

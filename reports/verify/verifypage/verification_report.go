@@ -3,7 +3,6 @@ package verifypage
 import (
 	"cmp"
 	"fmt"
-	"io"
 	"math"
 	"slices"
 	"strings"
@@ -15,29 +14,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-// WriteVerification writes a text comparison of simulated predictions with measurements of real
-// Kafka. The verdict comes first. Each scenario then gets a table of the metrics that count towards
-// its verdict, and a list of mispredictions. No line exceeds options.Width. It fails only if writing
-// to w fails.
-func WriteVerification(w io.Writer, v *verify.Verification, options render.TerminalOptions) error {
-	return verificationReport(v).WriteTerminal(w, options)
-}
-
-// WriteVerificationMarkdown writes a comparison of simulated predictions with measurements of real
-// Kafka as Markdown.
-func WriteVerificationMarkdown(w io.Writer, v *verify.Verification) error {
-	return verificationReport(v).WriteMarkdown(w)
-}
-
-// WriteVerificationHTML writes a comparison of simulated predictions with measurements of real
-// Kafka as an HTML page. Its charts overlay the predicted and measured values.
-func WriteVerificationHTML(w io.Writer, v *verify.Verification) error {
-	return verificationReport(v).WriteHTML(w)
-}
-
-// verificationReport builds the report that compares simulated predictions with measurements of
-// real Kafka.
-func verificationReport(v *verify.Verification) *render.Document {
+// Report compares simulated predictions with measurements of real Kafka. The verdict comes first. Each scenario then
+// gets a table of the metrics that count towards its verdict, a list of mispredictions, and charts.
+func Report(v *verify.Verification) *render.Document {
 	d := &render.Document{
 		Title:      "Verification",
 		Metadata:   verificationMetadata(v),

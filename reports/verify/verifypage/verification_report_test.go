@@ -20,8 +20,8 @@ func TestVerificationReportShowsVerdictsAndFigures(t *testing.T) {
 	messages := golden.NewMessages(t)
 	v := exampleVerification(t)
 	var b, md bytes.Buffer
-	if err := errors.Join(verifypage.WriteVerificationHTML(&b, v),
-		verifypage.WriteVerificationMarkdown(&md, v)); err != nil {
+	if err := errors.Join(verifypage.Report(v).WriteHTML(&b),
+		verifypage.Report(v).WriteMarkdown(&md)); err != nil {
 		t.Fatal(err)
 	}
 	for _, want := range []string{
@@ -53,8 +53,8 @@ func TestVerificationPageIsIdenticalAfterJSONRoundTrip(t *testing.T) {
 		t.Fatal(err)
 	}
 	var first, second bytes.Buffer
-	if err := errors.Join(verifypage.WriteVerificationHTML(&first, v),
-		verifypage.WriteVerificationHTML(&second, read)); err != nil {
+	if err := errors.Join(verifypage.Report(v).WriteHTML(&first),
+		verifypage.Report(read).WriteHTML(&second)); err != nil {
 		t.Fatal(err)
 	}
 	if first.String() != second.String() {
@@ -66,8 +66,8 @@ func TestVerificationPagesReturnWriteErrors(t *testing.T) {
 	t.Parallel()
 	v := exampleVerification(t)
 	for name, write := range map[string]func(io.Writer) error{
-		"HTML":     func(w io.Writer) error { return verifypage.WriteVerificationHTML(w, v) },
-		"Markdown": func(w io.Writer) error { return verifypage.WriteVerificationMarkdown(w, v) },
+		"HTML":     verifypage.Report(v).WriteHTML,
+		"Markdown": verifypage.Report(v).WriteMarkdown,
 	} {
 		if err := write(pagetest.FailingWriter{}); !errors.Is(err, pagetest.ErrDiskFull) {
 			t.Errorf("%s: %v", name, err)

@@ -92,7 +92,7 @@ func exampleVerification(t *testing.T) *verify.Verification {
 func renderVerification(t *testing.T, v *verify.Verification, options render.TerminalOptions) string {
 	t.Helper()
 	var b bytes.Buffer
-	if err := verifypage.WriteVerification(&b, v, options); err != nil {
+	if err := verifypage.Report(v).WriteTerminal(&b, options); err != nil {
 		t.Fatal(err)
 	}
 	return string(nonempty.List(t, b.Bytes()))
@@ -188,8 +188,8 @@ func TestVerificationReplacesControlCharacters(t *testing.T) {
 	if got := renderVerification(t, v, render.TerminalOptions{}); strings.ContainsAny(got, "\x1b\a\r") {
 		t.Errorf("control characters came through: %q", got)
 	}
-	if err := verifypage.WriteVerification(pagetest.FailingWriter{}, v, render.TerminalOptions{}); !errors.Is(err,
-		pagetest.ErrDiskFull) {
+	err := verifypage.Report(v).WriteTerminal(pagetest.FailingWriter{}, render.TerminalOptions{})
+	if !errors.Is(err, pagetest.ErrDiskFull) {
 		t.Errorf("error = %v, want %v", err, pagetest.ErrDiskFull)
 	}
 }
