@@ -124,23 +124,9 @@ func (s *servers) beginVoting(now sim.Time, node nodeID) {
 	s.updateVoters(now, s.cluster.controllersOf(node))
 }
 
-// isVoterIsolated reports whether network partitions keep a voter from a majority of the voters, counting itself.
 func (s *servers) isVoterIsolated(v nodeID) bool {
 	voters := s.topology.clusterOf(v).voters
-	var reachable, running, both int
-	for _, other := range voters {
-		isReachable := v == other || s.net.canReach(v, other)
-		if isReachable {
-			reachable++
-		}
-		if s.canVote(other) {
-			running++
-		}
-		if isReachable && s.canVote(other) {
-			both++
-		}
-	}
-
-	half := len(voters) / 2
-	return reachable <= half || (both <= half && running > half)
+	canReach := func(other int) bool { return v == voters[other] || s.net.canReach(v, voters[other]) }
+	isRunning := func(other int) bool { return s.canVote(voters[other]) }
+	return controller.IsVoterIsolated(len(voters), canReach, isRunning)
 }

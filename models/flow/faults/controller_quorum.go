@@ -116,7 +116,7 @@ func (st *Stage) SimulateQuorum(clusterIndex int, all []BrokerFault) quorum.Hist
 	in := quorum.Input{
 		Cluster: &st.Spec.Clusters[clusterIndex], ClusterIndex: clusterIndex, Seed: st.Seed,
 		Outages:    st.VoterOutages(clusterIndex, all),
-		IsIsolated: func(voter int, at sim.Time) bool { return st.isVoterIsolated(clusterIndex, voter, at) },
+		CanConnect: func(a, b int, at sim.Time) bool { return st.canVotersConnect(clusterIndex, a, b, at) },
 	}
 	for _, p := range st.networkPartitions {
 		in.NetworkChanges = append(in.NetworkChanges, p.From, p.To)
@@ -124,20 +124,10 @@ func (st *Stage) SimulateQuorum(clusterIndex int, all []BrokerFault) quorum.Hist
 	return quorum.Simulate(&in)
 }
 
-// isVoterIsolated reports whether network partitions keep a controller from reaching a majority of
-// the voters, counting itself.
-func (st *Stage) isVoterIsolated(clusterIndex, voter int, at sim.Time) bool {
-	voters := st.Spec.Clusters[clusterIndex].VoterCount()
-	reachable := 0
-	for other := range voters {
-		if other == voter || !slices.ContainsFunc(st.networkPartitions, func(p *NetworkPartition) bool {
-			return p.ClusterIndex == clusterIndex && p.Contains(at) &&
-				p.VoterSides[voter].IsCutOffFrom(p.VoterSides[other])
-		}) {
-			reachable++
-		}
-	}
-	return 2*reachable <= voters
+func (st *Stage) canVotersConnect(clusterIndex, a, b int, at sim.Time) bool {
+	return a == b || !slices.ContainsFunc(st.networkPartitions, func(p *NetworkPartition) bool {
+		return p.ClusterIndex == clusterIndex && p.Contains(at) && p.VoterSides[a].IsCutOffFrom(p.VoterSides[b])
+	})
 }
 
 // SimulateQuorums computes the quorum history of each cluster, once all faults are resolved, and from it

@@ -41,9 +41,9 @@ type Input struct {
 	ClusterIndex   int // names the random stream
 	Seed           uint64
 	Outages        []Outage   // of this cluster's controllers
-	NetworkChanges []sim.Time // times at which IsIsolated can change
-	// IsIsolated reports whether the network keeps a controller from reaching a majority of the voters.
-	IsIsolated func(voter int, at sim.Time) bool
+	NetworkChanges []sim.Time // times at which CanConnect can change
+	// CanConnect reports whether no network partition separates two controllers.
+	CanConnect func(a, b int, at sim.Time) bool
 }
 
 // Simulate runs Kafka's quorum state machine through the outages, and returns which controller is active when.
@@ -65,10 +65,16 @@ func Simulate(in *Input) History {
 			break
 		}
 		q.completeElectionBy(at)
+
+		outageOf := func(v int) int {
+			return slices.IndexFunc(outages, func(x Outage) bool { return x.Voter == v && x.Contains(at) })
+		}
+		isRunning := func(v int) bool { return outageOf(v) < 0 }
 		for v := range c.VoterCount() {
-			if i := slices.IndexFunc(outages, func(x Outage) bool { return x.Voter == v && x.Contains(at) }); i >= 0 {
+			canReach := func(other int) bool { return in.CanConnect(v, other, at) }
+			if i := outageOf(v); i >= 0 {
 				q.apply(at, q.quorum.OnVoterDown(at, kafka.BrokerID(v), outages[i].cause(), q.draws()))
-			} else if in.IsIsolated(v, at) {
+			} else if controller.IsVoterIsolated(c.VoterCount(), canReach, isRunning) {
 				q.apply(at, q.quorum.OnVoterDown(at, kafka.BrokerID(v), controller.VoterUnreachable, q.draws()))
 			} else {
 				q.apply(at, q.quorum.OnVoterUp(at, kafka.BrokerID(v), q.draws()))

@@ -23,7 +23,7 @@ producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KB}]
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	in := Input{Cluster: &spec.Clusters[0], Seed: 1, IsIsolated: func(int, sim.Time) bool { return false }}
+	in := Input{Cluster: &spec.Clusters[0], Seed: 1, CanConnect: func(int, int, sim.Time) bool { return true }}
 	first := Simulate(&in).PeriodAt(0).Voter
 	in.Outages = []Outage{
 		{Span: timespan.Span{From: minutes(10), To: minutes(40)}, Voter: first, Kind: scenario.ControllerCrash},

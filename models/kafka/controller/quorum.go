@@ -384,3 +384,23 @@ func (q *Quorum) voterIndex(id kafka.BrokerID) int {
 	}
 	panic(fmt.Sprintf("controller: %d is no voter", id))
 }
+
+// IsVoterIsolated reports whether network partitions keep a voter from a majority, counting itself. That is also the case
+// if a majority is running, but the voter reaches too few of those. The functions take the index of a voter.
+func IsVoterIsolated(voterCount int, canReach, isRunning func(other int) bool) bool {
+	var reachable, running, both int
+	for other := range voterCount {
+		if canReach(other) {
+			reachable++
+		}
+		if isRunning(other) {
+			running++
+		}
+		if canReach(other) && isRunning(other) {
+			both++
+		}
+	}
+
+	half := voterCount / 2
+	return reachable <= half || (both <= half && running > half)
+}

@@ -1,6 +1,6 @@
 # Voters 1 and 2 cannot reach each other, so the quorum needs voter 3. While that is down, no controller is
 # active, and the partition that broker 3 leads has no successor for those 60 s.
-# model: batch
+# model: batch flow
 scenario: voters-cut-off-from-each-other
 duration: 100 s
 runs: 3
