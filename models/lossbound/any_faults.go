@@ -209,11 +209,19 @@ func (s *sequences) wipe() []exposure {
 		return nil
 	case n == 1:
 		return []exposure{s.exposureOf(s.share(s.partitionsLed(1), 0), age)}
-	case n == 2 && hasSurvivor: // A leader is cut off from its followers, and then loses its disk.
+	case s.wipesOnlyOneLeader():
 		return []exposure{s.exposureOf(s.share(s.partitionsLed(1), 0), age+s.soleReplicaTime(1)+longestGap)}
 	}
 	share := max(s.share(s.partitionsLed(n), 0), s.brokerShare(n))
 	return []exposure{s.exposureOf(share, s.lastFaultEnd()+s.electionTime())}
+}
+
+// wipesOnlyOneLeader reports whether the only way to replace a log is to cut a leader off from its followers, and then
+// destroy its disk. That needs a dedicated quorum that neither fault affects. Otherwise the controller can fence other
+// leaders while the empty broker is still in their ISR.
+func (s *sequences) wipesOnlyOneLeader() bool {
+	n := s.budget.Faults
+	return n == 2 && n*s.spread.ReplicasPerRack < s.topic.ReplicationFactor && s.cluster.Controllers > 1
 }
 
 // staleTime returns how long the instances, on average, write to a deposed leader during fault k. An

@@ -112,13 +112,13 @@ func retainedTime(t *scenario.Topic, byteRate float64) time.Duration {
 // wipedPartitions returns the most partitions of the writer's topic that a sequence can leave without their log.
 func (s *sequences) wipedPartitions() int {
 	n := s.budget.Faults
-	switch replicas := s.topic.ReplicationFactor; {
+	switch {
 	case s.preservesCommitted():
 		return 0
-	case replicas == 1:
+	case s.topic.ReplicationFactor == 1:
 		return n * s.spread.LeadersPerBroker
-	case n == 2 && n*s.spread.ReplicasPerRack < replicas && !s.canFenceSeveralBrokers():
-		return s.spread.LeadersPerBroker // A leader is cut off from its followers, and then loses its disk.
+	case s.wipesOnlyOneLeader():
+		return s.spread.LeadersPerBroker
 	}
 	return (n - 1) * s.spread.ReplicasPerBroker // One fault has to affect the other replicas.
 }

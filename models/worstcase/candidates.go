@@ -188,6 +188,23 @@ func (c *configuration) lossOfDisks(n int) sequence {
 	return c.newSequence(steps...)
 }
 
+// lossesOfSparedBroker returns, for combined mode, the sequences in which the active controller keeps only one follower,
+// which then restarts empty. The next controller may be cut off from the former one, and then fences it.
+func (c *configuration) lossesOfSparedBroker() (all []sequence) {
+	for _, e := range c.events {
+		if e.spared > 0 {
+			wipe := step{
+				event:  event{kind: scenario.DiskLoss},
+				target: e.spared - 1,
+				start:  afterISRShrinks,
+				length: medium,
+			}
+			all = append(all, c.newSequence(step{event: e}, wipe))
+		}
+	}
+	return all
+}
+
 // whileUnread returns the sequence at the end of a further fault, which cuts its first target off from the consumers.
 // The records that it removes from that broker are then unread.
 func (s sequence) whileUnread() sequence {

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/reduction"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
@@ -84,7 +83,7 @@ func findConfigurations(peak *scenario.Spec, limits scenario.WorstCaseLimits, na
 	}
 	placements := drawPlacements(peak)
 	for _, c := range all {
-		c.chooseTargets(peak, limits, placements.mostUnevenFor(c.streams))
+		c.chooseTargets(peak, limits, placements.mostUnevenFor(c.streams, &peak.Clusters[c.topic.Cluster]))
 	}
 	return all
 }
@@ -141,7 +140,7 @@ func (c *configuration) chooseTargets(peak *scenario.Spec, limits scenario.Worst
 		producer:    c.busiest.producer,
 		brokers:     l.targetBrokers(cluster),
 		stripes:     reduction.Stripes(cluster, c.topic.ReplicationFactor),
-		activeVoter: batch.FirstActiveVoterIndex(cluster, seedOfFirstRun(l.seed)),
+		activeVoter: l.activeVoter,
 		timing:      newTiming(&cluster.Config, limits.Duration),
 	}
 	for _, id := range c.brokers {

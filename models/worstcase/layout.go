@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/placement"
 	"github.com/kafkasim/kafkasim/models/workload"
@@ -36,6 +37,7 @@ func drawPlacements(spec *scenario.Spec) *placements {
 // A layout is the distribution of a configuration's traffic over the brokers, with one seed.
 type layout struct {
 	seed         uint64
+	activeVoter  int // the index among the voters
 	partitions   []partition
 	rateByLeader map[int]float64
 	leaders      []int // the busiest first
@@ -46,16 +48,24 @@ type partition struct {
 	rate     float64
 }
 
-// mostUnevenFor returns the layout in which the busiest leaders have the most traffic.
-func (p *placements) mostUnevenFor(streams []stream) *layout {
+// mostUnevenFor returns the layout in which the busiest leaders have the most traffic. In combined mode, it chooses
+// among those whose active controller has the lowest ID. Brokers whose sessions expire together are fenced in the order of
+// their IDs, so another broker that has lost its disk can then be the last in-sync replica.
+func (p *placements) mostUnevenFor(streams []stream, c *scenario.Cluster) *layout {
 	layouts := make([]*layout, len(p.replicas))
 	for i := range layouts {
 		layouts[i] = p.layoutOf(streams, i)
+		layouts[i].activeVoter = batch.FirstActiveVoterIndex(c, seedOfFirstRun(layouts[i].seed))
 	}
 	score := func(l *layout) float64 {
 		return 2*l.rateByLeader[l.leaders[0]] + l.rateByLeader[l.leaders[min(1, len(l.leaders)-1)]]
 	}
-	return slices.MaxFunc(layouts, func(a, b *layout) int { return cmp.Compare(score(a), score(b)) })
+	return slices.MaxFunc(layouts, func(a, b *layout) int {
+		if a.activeVoter != b.activeVoter && c.Controllers == 0 {
+			return b.activeVoter - a.activeVoter
+		}
+		return cmp.Compare(score(a), score(b))
+	})
 }
 
 func (p *placements) layoutOf(streams []stream, draw int) *layout {

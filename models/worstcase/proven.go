@@ -39,7 +39,8 @@ func (s *search) checkReplicasKeepUp(ctx context.Context) {
 
 	healthy, err := s.simulateAtFullSize(ctx, sequence{on: s.copies[0].configuration})
 	s.err = err
-	s.startsInSync = err == nil && healthy.set.MaxOrZero(metricname.UnderReplicatedTime) == 0
+	s.startsInSync = err == nil && healthy.set.MaxOrZero(metricname.UnderReplicatedTime) == 0 &&
+		healthy.set.FindOmission(metricname.UnderReplicatedTime) == nil // The flow model omits it under overload.
 }
 
 // RulesOutLoss reports whether the bound of a loss is 0 for up to the given number of faults, if no group or replica lags.

@@ -19,6 +19,10 @@ func TestOneFaultIsProvenSafeOnlyIfReplicasKeepUp(t *testing.T) {
 	}{
 		"in sync": {isProven: true},
 		"lagging": {changes: slowFollowers},
+		"overloaded in the flow model": {changes: []string{
+			"cluster.hardware=m7g.large", "producers.p.rate=400000/s", "producers.p.record_size=2 KiB",
+			"producers.p.instances=300", "topics.t.partitions=30",
+		}},
 	} {
 		spec := mustParse(t, safeScenario, append(c.changes, "topics.t.config={min.insync.replicas: 1}")...)
 		loss := mustSearch(t, spec, worstcase.Options{Faults: 1, BudgetShare: 0.01})[0].Truncated

@@ -204,12 +204,12 @@ func (c *copySearch) search(ctx context.Context, n int, b stageBudget) {
 }
 
 // extendWorst returns the worst sequences of n−1 faults, each followed by the worst single fault, and each after a
-// fault that delays the consumers.
+// fault that delays the consumers. It adds lossesOfSparedBroker, which the enumeration reaches too late.
 func (c *copySearch) extendWorst(n int) []sequence {
 	if n == 1 {
 		return c.singleFaults()
 	}
-	var lists [][]sequence
+	lists := [][]sequence{c.lossesOfSparedBroker()}
 	for m := range result.LossMeasureCount {
 		worst, singles := rank(c.extension.trials, m, n-1), rank(c.extension.trials, m, 1)
 		if len(singles) == 0 {

@@ -150,3 +150,14 @@ func TestElectionOfADeadBrokerWipesNothing(t *testing.T) {
 		t.Errorf("%g records are lost, and %v wiped", lost, set.Wiped)
 	}
 }
+
+func TestThreeCombinedNodesLoseALogWithTwoFaults(t *testing.T) {
+	t.Parallel()
+	spec := mustParse(t, safeScenario, "cluster={brokers: 3, controllers: 0}", "worst_case={duration: 3 min}",
+		"topics=[{name: t, partitions: 3, replication_factor: 3, config: {min.insync.replicas: 1}}]",
+		"producers.p.keys={count: 100}")
+	loss := mustSearch(t, spec, worstcase.Options{Faults: 2, BudgetShare: 0.05})[1].Truncated
+	if loss.OlderRecords == 0 || loss.Found > float64(loss.Bound) {
+		t.Errorf("%q loses %g records, with a bound of %g", loss.Story, loss.Found, loss.Bound)
+	}
+}
