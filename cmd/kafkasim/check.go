@@ -339,7 +339,7 @@ func (s *session) updateBaseline(
 ) error {
 	if slices.ContainsFunc(entries, func(e gate.BaselineEntry) bool { return e.Name == "" }) {
 		report.Notes = append(report.Notes,
-			o.baselinePath+" was not written because not all runs have finished.")
+			o.baselinePath+" was not written because the simulation has not finished.")
 		return errors.Join(s.writeCheckReport(report, out), silentExitError(report.ExitCode()))
 	}
 	var next *gate.Baseline

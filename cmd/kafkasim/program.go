@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -104,7 +103,9 @@ func (s *session) execute(ctx context.Context, args []string) int {
 		}
 		return s.watchMemory(ctx, root.ExecuteContext)
 	})
-	err = cmp.Or(s.failedSteps, err)
+	if s.failedSteps != nil {
+		err = &exitError{exitRuntimeError, errors.Join(s.failedSteps, err)}
+	}
 	if bugErr, isBug := errors.AsType[*bug.Error](err); isBug {
 		s.reportBug(bugErr, args)
 		return exitRuntimeError

@@ -92,7 +92,7 @@ func Evaluate(in *Input) (ScenarioReport, error) {
 	if in.IsUnfinished() {
 		c.Findings = append(c.Findings, Finding{
 			Severity: SeverityInconclusive,
-			Message:  "not all runs have finished; if the time limit expired, raise --max-time",
+			Message:  "the simulation has not finished; if the time limit expired, raise --max-time",
 		})
 	}
 	c.sortFindings()
