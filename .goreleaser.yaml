@@ -10,9 +10,9 @@ before:
 # The same format as Version in version.go.
 snapshot:
   version_template: >-
-    {{- if eq .FullCommit "none" }}0.0.0-dev
+    {{- if eq .FullCommit "none" }}{{ .Env.NEXT_VERSION }}-dev
     {{- else if eq .Tag (envOrDefault "EXACT_TAG" .Summary) }}{{ .Version }}{{ if .IsGitDirty }}-dirty{{ end }}
-    {{- else }}{{ if eq .Version "0.0.0" }}0.0.0{{ else }}{{ incpatch .Version }}{{ end -}}
+    {{- else }}{{ if eq .Version "0.0.0" }}{{ .Env.NEXT_VERSION }}{{ else }}{{ incpatch .Version }}{{ end -}}
     -dev.g{{ printf "%.7s" .FullCommit }}{{ if .IsGitDirty }}.dirty{{ end }}
     {{- end }}
 

@@ -60,7 +60,7 @@ build: ## build bin/kafkasim
 
 # make detects faster than go build that nothing has changed. Folders are prerequisites too, so that
 # deleting a file triggers a build.
-bin/kafkasim: go.mod go.sum cmd/internal/assistant/SKILL.md $(shell find *.go cmd harness internal models reports scenarios sim \( -name testdata -o -name node_modules \) -prune -o ! -name '*_test.go' ! -name '*.md' -print)
+bin/kafkasim: go.mod go.sum VERSION cmd/internal/assistant/SKILL.md $(shell find *.go cmd harness internal models reports scenarios sim \( -name testdata -o -name node_modules \) -prune -o ! -name '*_test.go' ! -name '*.md' -print)
 	@$(call announce,$@)
 	@$(GO) build -o $@ ./cmd/kafkasim && touch $@
 
@@ -73,9 +73,12 @@ bin/golangci-lint: .tools/lint/go.mod .tools/lint/go.sum go.mod
 goflags:
 	@printf '%s\n' "$$GOFLAGS"
 
-# GoReleaser ignores the commit in a repository without a remote, and takes any tag for a version.
-VERSION_TAG := git describe --tags --match 'v[0-9]*.*.*' 2>/dev/null
-GORELEASER = GOGC=400 GIT_CONFIG_COUNT=1 GIT_CONFIG_KEY_0=remote.origin.url GIT_CONFIG_VALUE_0=. \
+# GoReleaser ignores the commit in a repository without a remote, and takes any tag for a version. Tags of
+# releases before the one in the file VERSION do not count.
+NEXT_VERSION = $(shell cat VERSION)
+EARLIER_TAGS = $(shell { git tag; echo v$(NEXT_VERSION); } 2>/dev/null | sort -V | sed '/^v$(NEXT_VERSION)$$/,$$d')
+VERSION_TAG = git describe --tags --match 'v[0-9]*.*.*' $(EARLIER_TAGS:%=--exclude '%') 2>/dev/null
+GORELEASER = GOGC=400 NEXT_VERSION=$(NEXT_VERSION) GIT_CONFIG_COUNT=1 GIT_CONFIG_KEY_0=remote.origin.url GIT_CONFIG_VALUE_0=. \
 	GORELEASER_CURRENT_TAG=$$($(VERSION_TAG) --abbrev=0 || echo v0.0.0) EXACT_TAG=$$($(VERSION_TAG) --exact-match) goreleaser
 
 # GoReleaser has no flags for its targets and its folder, so it reads an edited configuration.

@@ -24,7 +24,7 @@ runs:
     - id: source
       shell: bash
       run: |
-        echo "key=$(cd "$GITHUB_ACTION_PATH" && find action.yml go.mod go.sum *.go cmd harness internal models reports scenarios sim -type f -exec cksum {} + | LC_ALL=C sort | cksum | tr ' ' -)" >> "$GITHUB_OUTPUT"
+        echo "key=$(cd "$GITHUB_ACTION_PATH" && find action.yml go.mod go.sum VERSION *.go cmd harness internal models reports scenarios sim -type f -exec cksum {} + | LC_ALL=C sort | cksum | tr ' ' -)" >> "$GITHUB_OUTPUT"
         # Go 1.21 and later have GOTOOLCHAIN, and can download the version that go.mod requires.
         echo "toolchain=$(cd / && go env GOTOOLCHAIN 2>/dev/null)" >> "$GITHUB_OUTPUT"
         echo "goroot=$(cd / && go env GOROOT 2>/dev/null)" >> "$GITHUB_OUTPUT"
@@ -32,7 +32,7 @@ runs:
         if [[ $REF =~ ^v([0-9]+\.[0-9]+\.[0-9]+[-.0-9a-z]*)$ ]]; then
           echo "version=${BASH_REMATCH[1]}" >> "$GITHUB_OUTPUT"
         elif [[ $REF =~ ^[0-9a-f]{40}$ ]]; then
-          echo "version=0.0.0-dev.g${REF:0:7}" >> "$GITHUB_OUTPUT"
+          echo "version=$(cat "$GITHUB_ACTION_PATH/VERSION")-dev.g${REF:0:7}" >> "$GITHUB_OUTPUT"
         fi
       env:
         REF: ${{ github.action_ref }}

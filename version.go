@@ -1,9 +1,12 @@
 package kafkasim
 
 import (
+	_ "embed"
 	"runtime/debug"
 	"slices"
 	"strings"
+
+	"golang.org/x/mod/semver"
 
 	"github.com/kafkasim/kafkasim/internal/regex"
 )
@@ -12,19 +15,29 @@ import (
 // version give a byte-identical result, unless the version ends in "dirty" or names no commit.
 // Programs must not modify it.
 //
-//	1.2.0                     the tag v1.2.0
-//	1.2.1-dev.g40f4ff0        commit 40f4ff0, after that tag (0.0.0-dev.g40f4ff0 before any tag)
-//	1.2.1-dev.g40f4ff0.dirty  the same with uncommitted changes
-//	0.0.0-dev                 a build without this information
+//	0.2.0                     the tag v0.2.0
+//	0.2.0-dev.g40f4ff0        commit 40f4ff0, on the way to that release
+//	0.2.0-dev.g40f4ff0.dirty  the same with uncommitted changes
+//	0.2.0-dev                 a build without this information
 var Version = findVersion()
 
 // linkedVersion overrides Go's build information. Release builds set it with -ldflags=-X.
 var linkedVersion string
 
-const (
-	modulePath     = "github.com/kafkasim/kafkasim"
-	unknownVersion = "0.0.0-dev"
-)
+//go:embed VERSION
+var versionFile string
+
+const modulePath = "github.com/kafkasim/kafkasim"
+
+// developmentVersion returns the version of a build that is no release, without its commit. It leads to the release in
+// the file VERSION, or to the one that follows the last tag if that is later.
+func developmentVersion(afterLastTag string) string {
+	next := strings.TrimSpace(versionFile)
+	if semver.Compare("v"+afterLastTag, "v"+next) > 0 {
+		next = afterLastTag
+	}
+	return next + "-dev"
+}
 
 func findVersion() string {
 	if linkedVersion != "" {
@@ -33,7 +46,7 @@ func findVersion() string {
 	if info, ok := debug.ReadBuildInfo(); ok {
 		return versionOfBuild(info)
 	}
-	return unknownVersion
+	return developmentVersion("")
 }
 
 var pseudoVersionRegex = regex.Lazy(`^([\d.]+)-(?:.*\.)?\d{14}-([0-9a-f]{7})[0-9a-f]{5}(\+dirty)?$`)
@@ -45,7 +58,7 @@ func versionOfBuild(info *debug.BuildInfo) string {
 	modules := append([]*debug.Module{&info.Main}, info.Deps...)
 	i := slices.IndexFunc(modules, func(m *debug.Module) bool { return m.Path == modulePath })
 	if i < 0 {
-		return unknownVersion
+		return developmentVersion("")
 	}
 	module := modules[i]
 	if module.Replace != nil {
@@ -53,11 +66,11 @@ func versionOfBuild(info *debug.BuildInfo) string {
 	}
 	version, isKnown := strings.CutPrefix(module.Version, "v")
 	if !isKnown {
-		return unknownVersion
+		return developmentVersion("")
 	}
 	found := pseudoVersionRegex().FindStringSubmatch(version)
 	if found != nil {
-		return found[1] + "-dev.g" + found[2] + strings.Replace(found[3], "+", ".", 1)
+		return developmentVersion(found[1]) + ".g" + found[2] + strings.Replace(found[3], "+", ".", 1)
 	}
 	return strings.Replace(version, "+dirty", "-dirty", 1)
 }

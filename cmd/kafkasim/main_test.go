@@ -21,7 +21,7 @@ import (
 
 func TestMain(m *testing.M) {
 	render.ServeIfChild()
-	kafkasim.Version = "0.1.0" // Docs and golden files must not depend on the tag or commit.
+	kafkasim.Version = "0.2.0" // Docs and golden files must not depend on the tag or commit.
 	testscript.Main(m, map[string]func(){
 		"kafkasim": mainForDocCommands, "kafkasim-fake": fakeMain, "kafkasim-measured": mainWithPeakMemory,
 	})
