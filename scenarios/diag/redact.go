@@ -8,6 +8,7 @@ import (
 	"github.com/goccy/go-yaml/lexer"
 	"github.com/goccy/go-yaml/token"
 
+	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 	"github.com/kafkasim/kafkasim/internal/regex"
 )
@@ -67,9 +68,9 @@ func RedactYAML(text string) (redacted string) {
 			redacted = RedactLines(text)
 		}
 	}()
-	text = strings.ReplaceAll(text, "\r\n", "\n")
+	text = textfile.NormalizeLines(text)
 	// Replace tabs, because the YAML library miscounts columns after a tab.
-	tokens := lexer.Tokenize(strings.ReplaceAll(strings.TrimPrefix(text, "\uFEFF"), "\t", " "))
+	tokens := lexer.Tokenize(strings.ReplaceAll(text, "\t", " "))
 	r := &redactor{lines: strings.Split(text, "\n")}
 	for _, tk := range tokens {
 		switch {

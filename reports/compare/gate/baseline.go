@@ -12,6 +12,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
+	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -94,7 +95,7 @@ func (b *Baseline) WithEntry(e BaselineEntry) *Baseline {
 
 // Read parses a baseline file. Its errors explain how to repair the file.
 func Read(source []byte) (*Baseline, error) {
-	source = bytes.TrimPrefix(source, []byte("\xef\xbb\xbf"))
+	source = textfile.Normalize(source)
 	if line := findConflictMarker(source); line > 0 {
 		return nil, fmt.Errorf("line %d is a merge conflict marker; resolve the conflict, "+
 			"or delete the file and recreate it with --update-baseline", line)

@@ -53,6 +53,10 @@ func TestBaselineRoundTrip(t *testing.T) {
 	if again := writeToString(t, got); again != text {
 		t.Errorf("written again it is\n%s\nand was\n%s", again, text)
 	}
+	marked, err := Read([]byte("\uFEFF" + text))
+	if err != nil || !reflect.DeepEqual(marked, got) {
+		t.Errorf("with a byte order mark, it is read as %+v: %v", marked, err)
+	}
 	if !strings.Contains(text, "\n    duration: 1 min\n") {
 		t.Errorf("people cannot read the scenario's lines:\n%s", text)
 	}
