@@ -107,7 +107,10 @@ func (g *stepGroup) start(ctx context.Context, s Step, find func(*Result, contex
 
 	if g.isConcurrent {
 		g.running.Go(run)
-	} else if g.wait() == nil || ctx.Err() == nil {
+		return
+	}
+	earlier := g.wait()
+	if earlier == nil || (ctx.Err() == nil && !errors.Is(earlier, context.DeadlineExceeded)) {
 		run()
 	}
 }
