@@ -25,7 +25,7 @@ type compareOptions struct {
 	overrides, overridesA, overridesB []string
 	// random seed for both inputs (--seed); nil to use the seed of the first input
 	seed *uint64
-	// runs per input (--runs); 0 to use the larger count of the two inputs, at least minCompareRuns
+	// runs per input (--runs); 0 to use those of compare.Pairing
 	runCount          int
 	modelName         string
 	isModelAutomatic  bool // whether modelName was chosen for all sides, without --plane
@@ -216,7 +216,7 @@ func (s *session) warnOfFewRuns(sides []comparisonInput, o *compareOptions) {
 	isPaired := sides[0].spec != nil && sides[1].spec != nil
 	if isPaired && !o.quiet && len(o.metricGlobs) == 0 && o.runCount > 0 && o.runCount < minUsefulRuns {
 		s.logf("warning: --runs %d is probably too low to confirm a difference; the default is %d",
-			o.runCount, minCompareRuns)
+			o.runCount, compare.DefaultRuns)
 	}
 }
 

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -42,14 +43,16 @@ func (s *session) readComparisonInputs(names []string, o *compareOptions) ([]com
 			sides[i].Overrides = slices.Concat(o.overrides, sideOverrides[i])
 		}
 	}
+	specs, err := s.parseComparisonInputs(sides)
+	if err != nil {
+		return nil, err
+	}
+	saved := cmp.Or(sides[0].Set, sides[1].Set)
+	o.alignSeedAndRunCount(sides, specs, saved)
 	if _, err := s.parseComparisonInputs(sides); err != nil {
 		return nil, err
 	}
-	o.alignSeedAndRunCount(sides)
-	if _, err := s.parseComparisonInputs(sides); err != nil {
-		return nil, err
-	}
-	specs, err := o.yearsToSimulate.applyToComparisonInputs(sides)
+	specs, err = o.yearsToSimulate.applyToComparisonInputs(sides)
 	if err != nil {
 		return nil, err
 	}
@@ -62,8 +65,8 @@ func (s *session) readComparisonInputs(names []string, o *compareOptions) ([]com
 		return nil, err
 	}
 	storedModel := ""
-	if i := slices.IndexFunc(sides, func(side comparisonInput) bool { return side.Set != nil }); i >= 0 {
-		storedModel = sides[i].Set.Plane
+	if saved != nil {
+		storedModel = saved.Plane
 	}
 	s.chooseCommonModel(specs, storedModel, o)
 	return sides, nil
@@ -153,63 +156,25 @@ func (s *session) parseComparisonInputs(sides []comparisonInput) ([]*scenario.Sp
 	return specs, nil
 }
 
-// minCompareRuns is the default minimum number of replications for comparing scenarios. If all 12
-// pairs of runs differ in the same direction, the p-value is 2⁻¹¹. That is significant at the 5%
-// level even after correcting for a hundred compared metrics.
-const minCompareRuns = 12
+// alignSeedAndRunCount overrides the seed and the number of runs of the inputs that are scenarios, so that both inputs
+// are comparable. The --seed and --runs flags take precedence.
+func (o *compareOptions) alignSeedAndRunCount(sides []comparisonInput, specs []*scenario.Spec, saved *result.Set) {
+	if len(specs) == 0 {
+		return
+	}
+	seed, runs := compare.Pairing(specs, saved)
+	seed = *cmp.Or(o.seed, &seed)
+	runs = cmp.Or(o.runCount, runs)
 
-// alignSeedAndRunCount overrides the seed and the number of replications of the inputs that are
-// scenarios, so that both inputs are comparable. The --seed and --runs flags take precedence,
-// followed by the values of a saved result. Otherwise it uses the first input's seed and the larger
-// replication count, at least minCompareRuns.
-func (o *compareOptions) alignSeedAndRunCount(sides []comparisonInput) {
-	var seed *uint64
-	replications := 0
-	fixed := false
-	for i := range sides {
-		sideSeed, n, ok := sides[i].seedAndRunCount()
-		if !ok {
-			continue
-		}
-		// A saved result takes precedence, because its seed and run count cannot be changed.
-		isSaved := sides[i].Set != nil
-		if seed == nil || isSaved {
-			seed = &sideSeed
-		}
-		if isSaved {
-			replications = n
-			fixed = true
-		} else if !fixed {
-			replications = max(replications, n)
-		}
-	}
-	if o.seed != nil {
-		seed = o.seed
-	}
-	switch {
-	case o.runCount > 0:
-		replications = o.runCount
-	case !fixed:
-		replications = max(replications, minCompareRuns)
-	}
-	hasRunCount := func(in comparisonInput) bool { return in.Set != nil || !in.spec.MayAddRuns }
-	mayAddRuns := o.runCount == 0 && !slices.ContainsFunc(sides, hasRunCount)
+	hasRunCount := func(spec *scenario.Spec) bool { return !spec.MayAddRuns }
+	mayAddRuns := o.runCount == 0 && saved == nil && !slices.ContainsFunc(specs, hasRunCount)
 	for i := range sides {
 		if side := &sides[i]; side.Set == nil {
 			side.mayAddRuns = mayAddRuns
 			// The user's overrides come last, so that they take precedence.
 			side.Overrides = slices.Concat([]string{
-				"seed=" + strconv.FormatUint(*seed, 10), "replications=" + strconv.Itoa(replications),
+				"seed=" + strconv.FormatUint(seed, 10), "replications=" + strconv.Itoa(runs),
 			}, side.Overrides)
 		}
 	}
-}
-
-// seedAndRunCount returns the input's seed and number of replications. It returns ok == false for a
-// result measured on real Kafka, whose seed cannot be reused by a simulation.
-func (in *comparisonInput) seedAndRunCount() (seed uint64, replications int, ok bool) {
-	if in.Set == nil {
-		return in.spec.Seed, in.spec.Replications, true
-	}
-	return in.Set.Seed, in.Set.Replications, in.Set.Origin == result.Simulated
 }

@@ -110,13 +110,7 @@ func (s *session) readSimulatedInput(name string, o *compareOptions) (comparison
 	if err != nil || simulated.Set != nil {
 		return simulated, err
 	}
-	simulated.Overrides = o.overrides
-	if o.seed != nil {
-		simulated.Overrides = append(simulated.Overrides, fmt.Sprintf("seed=%d", *o.seed))
-	}
-	if o.runCount > 0 {
-		simulated.Overrides = append(simulated.Overrides, fmt.Sprintf("replications=%d", o.runCount))
-	}
+	simulated.Overrides = o.commonOverrides()
 	sides := []comparisonInput{simulated}
 	specs, err := s.parseComparisonInputs(sides)
 	if err == nil {

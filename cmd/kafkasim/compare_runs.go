@@ -7,13 +7,14 @@ import (
 	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/compare/vary"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // studySides judges the inputs that are scenarios, and explains them if the HTML report is requested.
 func (s *session) studySides(ctx context.Context, sides []comparisonInput, o *compareOptions) error {
 	var simulated []*comparisonInput
-	var variants []scenarioVariant
+	var variants []vary.Variant
 	var analyses []scenario.Analysis // Both sides get those of either, so that their figures can be compared.
 	for i := range sides {
 		side := &sides[i]
@@ -26,7 +27,7 @@ func (s *session) studySides(ctx context.Context, sides []comparisonInput, o *co
 		}
 		side.spec.MayAddRuns = side.mayAddRuns // The count was set by alignSeedAndRunCount, and not by the user.
 		simulated = append(simulated, side)
-		variants = append(variants, scenarioVariant{spec: side.spec, label: side.spec.Name})
+		variants = append(variants, vary.Variant{Spec: side.spec, Label: side.spec.Name})
 		analyses = append(analyses, side.spec.FurtherAnalyses()...)
 	}
 
@@ -45,17 +46,17 @@ func (s *session) studySides(ctx context.Context, sides []comparisonInput, o *co
 
 // judgeVariants judges scenarios so that their runs can be paired. After an error, it may return the first few.
 func (s *session) judgeVariants(
-	ctx context.Context, variants []scenarioVariant, analyses []scenario.Analysis, o *compareOptions,
+	ctx context.Context, variants []vary.Variant, analyses []scenario.Analysis, o *compareOptions,
 ) (all []*study.Result, err error) {
 	options := study.Options{Model: o.model(), Analyses: analyses}
 	options.Skip[study.Windows] = study.IsModelFixed(o.modelName) && !o.isModelAutomatic
 	mostRuns := 0
 	for _, v := range variants {
-		v.spec.Precision = nil // It would give each variant another number of runs.
-		display := s.newProgressDisplay(v.spec, o.quiet).named(v.label)
-		r, err := s.judgeDespiteFailure(ctx, v.spec, options, display)
+		v.Spec.Precision = nil // It would give each variant another number of runs.
+		display := s.newProgressDisplay(v.Spec, o.quiet).named(v.Label)
+		r, err := s.judgeDespiteFailure(ctx, v.Spec, options, display)
 		if err != nil {
-			return all, fmt.Errorf("%s: %w", v.spec.Name, err)
+			return all, fmt.Errorf("%s: %w", v.Spec.Name, err)
 		}
 		all = append(all, r)
 		if r.Set.AddedRounds > 0 {
@@ -71,7 +72,7 @@ func (s *session) judgeVariants(
 		spec := r.Spec.WithRuns(mostRuns)
 		options.Model.Plane = r.Set.Plane
 		options.Extends = r
-		display := s.newProgressDisplay(spec, o.quiet).named(variants[i].label)
+		display := s.newProgressDisplay(spec, o.quiet).named(variants[i].Label)
 		all[i], err = s.judgeDespiteFailure(ctx, spec, options, display)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", spec.Name, err)

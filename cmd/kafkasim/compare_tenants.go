@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/reports/compare/comparepage"
 	"github.com/kafkasim/kafkasim/reports/compare/tenants"
+	"github.com/kafkasim/kafkasim/reports/compare/vary"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
@@ -23,9 +24,9 @@ func (s *session) compareTenants(ctx context.Context, names []string, o *compare
 		return err
 	}
 	all := spec.Tenants()
-	if n := len(all); n < 2 || n > maxScenarioVariants {
+	if n := len(all); n < 2 || n > vary.MaxVariants {
 		return usageError(fmt.Errorf("--tenants: the number of tenants in %s is %d, but must be 2 to %d; "+
-			"a tenant is a set of topics with all their producers and consumers", spec.Name, n, maxScenarioVariants))
+			"a tenant is a set of topics with all their producers and consumers", spec.Name, n, vary.MaxVariants))
 	}
 	// Choose one model for all cluster layouts, because only the batch model simulates queueing at brokers.
 	model, err := models.ChooseModel(spec, o.modelName)
