@@ -14,7 +14,6 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
-	"github.com/kafkasim/kafkasim/internal/formats/stage"
 	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 	"github.com/kafkasim/kafkasim/internal/scanner/auditconfig"
 	"github.com/kafkasim/kafkasim/internal/scanner/draft"
@@ -182,27 +181,6 @@ func checkHasScenario(t *audit.Target) error {
 	return nil
 }
 
-// preferredEnvironment returns the first environment that has a scenario. It prefers production, and then a
-// cluster that the files define.
-func preferredEnvironment(all []*audit.Target) *audit.Target {
-	for _, isPreferred := range []func(*audit.Target) bool{
-		func(t *audit.Target) bool { return t.Err == nil },
-		func(t *audit.Target) bool { return t.Kind == environment.Production },
-		func(t *audit.Target) bool { return t.Err == nil && t.Cluster() != nil },
-	} {
-		if slices.ContainsFunc(all, isPreferred) {
-			all = slices.DeleteFunc(slices.Clone(all), func(t *audit.Target) bool { return !isPreferred(t) })
-		}
-	}
-	return all[0]
-}
-
-// isExample reports whether an environment is a folder of examples or documentation.
-func isExample(t *audit.Target) bool {
-	named, _ := stage.OfName(t.Name)
-	return t.Kind == environment.Development && named.Name == stage.Example
-}
-
 // scenarioFromFiles returns a scenario for the configuration files in paths, with messages on what was read.
 func (s *session) scenarioFromFiles(
 	ctx context.Context,
@@ -215,7 +193,7 @@ func (s *session) scenarioFromFiles(
 		return nil, err
 	}
 
-	chosen := preferredEnvironment(project.Targets)
+	chosen := project.PreferredTarget()
 	if err := checkHasScenario(chosen); err != nil {
 		return nil, project.paths.inError(err)
 	}
@@ -246,12 +224,7 @@ func (s *session) scenarioFromFiles(
 
 // describeEnvironments returns a message if the user could choose another environment.
 func describeEnvironments(project *audit.Project, chosen *audit.Target) []initMessage {
-	var others []string
-	for _, t := range project.Targets {
-		if t != chosen && !isExample(t) {
-			others = append(others, t.Name)
-		}
-	}
+	others := project.OtherEnvironments(chosen)
 	if len(others) == 0 {
 		return nil
 	}

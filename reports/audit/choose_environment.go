@@ -1,0 +1,40 @@
+package audit
+
+import (
+	"slices"
+
+	"github.com/kafkasim/kafkasim/internal/formats/stage"
+	"github.com/kafkasim/kafkasim/internal/scanner/environment"
+)
+
+// PreferredTarget returns the first environment that has a scenario. It prefers production, and then a
+// cluster that the files define.
+func (p *Project) PreferredTarget() *Target {
+	all := p.Targets
+	for _, isPreferred := range []func(*Target) bool{
+		func(t *Target) bool { return t.Err == nil },
+		func(t *Target) bool { return t.Kind == environment.Production },
+		func(t *Target) bool { return t.Err == nil && t.Cluster() != nil },
+	} {
+		if slices.ContainsFunc(all, isPreferred) {
+			all = slices.DeleteFunc(slices.Clone(all), func(t *Target) bool { return !isPreferred(t) })
+		}
+	}
+	return all[0]
+}
+
+// isExample reports whether an environment is a folder of examples or documentation.
+func (t *Target) isExample() bool {
+	named, _ := stage.OfName(t.Name)
+	return t.Kind == environment.Development && named.Name == stage.Example
+}
+
+// OtherEnvironments returns the names of the environments that a user could choose instead of one, without examples.
+func (p *Project) OtherEnvironments(chosen *Target) (names []string) {
+	for _, t := range p.Targets {
+		if t != chosen && !t.isExample() {
+			names = append(names, t.Name)
+		}
+	}
+	return names
+}
