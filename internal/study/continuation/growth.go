@@ -171,10 +171,10 @@ func isFallingBehind(in interval, lagTime string, group subject) bool {
 	}
 
 	// Comparing the lowest value with the earlier highest ignores a lag that only oscillates.
-	const maxWindow = 15 * time.Minute
-	window := min(in.length()/4, reactionTime(in.before.spec)/4, maxWindow)
+	const maxSpan = 15 * time.Minute
+	span := min(in.length()/4, reactionTime(in.before.spec)/4, maxSpan)
 	rise := func(series string) float64 {
-		return slices.Min(in.after.lastPoints(series, window)) - slices.Max(in.before.lastPoints(series, window))
+		return slices.Min(in.after.lastPoints(series, span)) - slices.Max(in.before.lastPoints(series, span))
 	}
 
 	records := metricname.LagRecords + group.label

@@ -46,7 +46,7 @@ func (s *search) describeSeries(series []*step) (all []result.Fix) {
 			total := costOf(s.original, st.variant)
 			fix.USDPerMonth = max(0, math.Round(total.clusterPrice+total.podPrice))
 		}
-		sentences = append(sentences, describeWindowCosts(st))
+		sentences = append(sentences, describeAggregationCosts(st))
 
 		if i == len(series)-1 {
 			fix.Effect.RunsNeeded = s.runsNeededToPass(st.variant)
@@ -401,8 +401,8 @@ func (s *search) describeConsumerHours(st *step) string {
 	return text
 }
 
-// describeWindowCosts returns sentences about the growth of a window's state and of the delay of its results.
-func describeWindowCosts(st *step) string {
+// describeAggregationCosts describes how an aggregation's state and the delay of its results grow.
+func describeAggregationCosts(st *step) string {
 	const minGrowth, median = 1.05, 0.5
 	var sentences []string
 	state := rerun.MeasureOf(metricname.WindowsState, wait.Mean)

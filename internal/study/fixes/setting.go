@@ -77,7 +77,7 @@ var settings = slices.Concat(
 	libraryProducerSettings(), producerTimeoutSettings, producerBufferSettings(), outboxSettings(),
 	transactionSettings(), failoverSettings(), internalTopicSettings(), placementSettings,
 	availabilitySettings, replicationSettings, operationSettings(),
-	groupSwitchSettings(), operatorSettings(), windowSettings(), libraryCommitSettings, libraryGroupSettings(),
+	groupSwitchSettings(), operatorSettings(), aggregationSettings(), libraryCommitSettings, libraryGroupSettings(),
 	pollSettings(), membershipSettings(), rebalanceSettings(), fetchSettings(), commitSettings(), offsetSettings(),
 	pipelineSettings(), failingRecordSettings(), stateSettings(), shareSettings(),
 	autoscalerLimitSettings(), autoscalerSpeedSettings(), groupSizeSettings(), longerRetentionSettings(),

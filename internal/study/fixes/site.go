@@ -123,7 +123,7 @@ func (s *site) losesOnlyRecordsInTransit(set *result.Set) bool {
 
 func hasOwnRate(p *scenario.Producer) bool { return p.Arrivals.IsOpenLoop() && p.Rate.Shape != 0 }
 
-// waysOf returns the ways behind a metric. Wrong window results have those of all losses and duplicates.
+// waysOf returns the ways behind a metric. Wrong aggregates have those of all losses and duplicates.
 func waysOf(set *result.Set, metric string) (counts way.Counts) {
 	names := []string{metric}
 	if strings.HasPrefix(metric, "windows.") {

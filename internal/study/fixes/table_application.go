@@ -201,7 +201,7 @@ func shareSettings() []setting {
 	}
 }
 
-func windowSettings() []setting {
+func aggregationSettings() []setting {
 	wrong := metrics{metricname.WindowsWrong, metricname.WindowsMissing, metricname.RecordsLate}
 	graces := up(5*second, 15*second, 30*second, 1*minute, 2*minute, 5*minute, 15*minute, 1*hour)
 	grace := func(t *target) float64 { return t.group.Windows.Grace.Seconds() }
@@ -230,7 +230,7 @@ func windowSettings() []setting {
 			benefit:  "delayed records still count",
 			tradeOff: later,
 		},
-		{ // Each alone can fail: a longer grace period counts late duplicates, and IDs expire with their window.
+		{ // Each alone can fail: a longer grace period counts late duplicates, and IDs expire with their aggregate.
 			metrics:  wrong,
 			scope:    ofGroup,
 			when:     func(t *target) bool { return t.group.Windows != nil && !t.group.Windows.Deduplicate },

@@ -27,15 +27,15 @@ func isAutoscaled(t *target) bool { return t.group.Autoscaler != nil }
 
 // autoscalerKeyNames returns the names that manifests have for the keys of an autoscaler, by its kind.
 func autoscalerKeyNames() map[string]map[string]string {
-	const window = "scaleDown.stabilizationWindowSeconds"
+	const stabilization = "scaleDown.stabilizationWindowSeconds"
 	return map[string]map[string]string{
 		"keda": {
 			"min":                             "minReplicaCount",
 			"max":                             "maxReplicaCount",
 			"lag_threshold":                   "lagThreshold",
-			"scale_down_stabilization_window": window,
+			"scale_down_stabilization_window": stabilization,
 		},
-		"hpa": {"min": "minReplicas", "max": "maxReplicas", "scale_down_stabilization_window": window},
+		"hpa": {"min": "minReplicas", "max": "maxReplicas", "scale_down_stabilization_window": stabilization},
 	}
 }
 
