@@ -9,9 +9,10 @@ import (
 	"sync"
 	"time"
 
-	"github.com/kafkasim/kafkasim"
 	"github.com/spf13/cobra"
 
+	"github.com/kafkasim/kafkasim"
+	"github.com/kafkasim/kafkasim/internal/planning"
 	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/models/batch"
@@ -143,7 +144,7 @@ func (s *session) runAudit(ctx context.Context, paths []string, o *auditOptions)
 	}
 	report.Version = kafkasim.Version
 	if in.setup != nil {
-		addAuditCost(report, in)
+		planning.AddAuditCost(report, in.setup, in.isMSK)
 	}
 	var patchErr error
 	if o.patchPath != "" {

@@ -4,9 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
-	"strconv"
 
+	"github.com/kafkasim/kafkasim/internal/planning"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/reports/compare/comparepage"
@@ -40,7 +39,7 @@ func (s *session) compareTenants(ctx context.Context, names []string, o *compare
 			"--tenants does not support the yearly model; shorten the scenario's duration to minutes or days",
 		))
 	}
-	runs, notes := tenantClusterLayouts(base, spec, all)
+	runs, notes := planning.TenantLayouts(base.planSource(), spec, all)
 	if model == modelname.Flow {
 		notes = append(
 			notes, "The flow model does not count queueing at an overloaded broker. "+
@@ -102,75 +101,4 @@ func (s *session) readMultiTenantScenario(names []string, o *compareOptions) (sc
 			usageError(errors.New("--tenants requires a scenario with exactly one cluster and no services"))
 	}
 	return texts[0], specs[0], nil
-}
-
-// tenantClusterLayouts returns the configurations to simulate (shared, shared with quotas, and one
-// dedicated cluster per tenant) and explanatory notes for the report.
-func tenantClusterLayouts(
-	base scenarioText,
-	spec *scenario.Spec,
-	all []scenario.Tenant,
-) (runs []tenants.ClusterRun, notes []string) {
-	runs = []tenants.ClusterRun{{Layout: tenants.LayoutShared, Spec: spec.WithoutQuotas()}}
-	notes = []string{
-		"A dedicated cluster has the same hardware and faults, and enough brokers for its tenant's peak load with " +
-			"one broker down.",
-	}
-	if spec.HasQuotas() {
-		runs = append(runs, tenants.ClusterRun{Layout: tenants.LayoutQuotas, Spec: spec})
-	} else {
-		notes = append(notes, "The scenario has no quotas. To add one, use --set producers."+spec.Producers[0].Name+
-			".config.producer_byte_rate=10MB/s.")
-	}
-	for k := range all {
-		dedicated, err := dedicatedClusterSpec(base, spec, &all[k])
-		if err != nil {
-			dedicated = spec.WithOnlyTenant(&all[k])
-			notes = append(notes,
-				fmt.Sprintf("The dedicated cluster of %s is as large as the shared cluster: %v.", all[k].Name, err))
-		}
-		runs = append(runs, tenants.ClusterRun{
-			Layout: tenants.LayoutDedicatedClusters, TenantIndex: k, Spec: dedicated,
-		})
-	}
-	return runs, notes
-}
-
-// dedicatedClusterSpec returns a spec in which tenant t runs alone, on as many brokers as the
-// capacity formulas of `kafkasim plan` require.
-func dedicatedClusterSpec(base scenarioText, spec *scenario.Spec, t *scenario.Tenant) (*scenario.Spec, error) {
-	o := defaultPlanOptions()
-	c := &spec.Clusters[0]
-	o.failureToSurvive = "broker"
-	q, err := o.planRequestFromSpec(spec.WithOnlyTenant(t))
-	if err != nil {
-		return nil, err
-	}
-	q.Demand.SetZoneCountFromCluster(c)
-	hardware := c.Brokers[0].Hardware
-	replicas := 0
-	for _, i := range t.TopicIndexes {
-		replicas += spec.Topics[i].Partitions * spec.Topics[i].ReplicationFactor
-	}
-	b := plan.CapacityOf(hardware)
-	minBrokers := max(q.Demand.MinBrokers, min(len(c.InitialBrokers()), c.Config.OffsetsReplicationFactor))
-	n := q.Demand.FewestSufficientBrokers(&b, minBrokers, max(minBrokers, replicas))
-	if n == 0 {
-		return nil, errors.New("the tenant has too few partitions for the number of brokers that its peak load needs")
-	}
-	if n == len(c.InitialBrokers()) {
-		return spec.WithOnlyTenant(t), nil
-	}
-	base.overrides = append(slices.Clip(base.overrides), scenario.Override{
-		Path: "cluster.brokers", Value: strconv.Itoa(n),
-	})
-	resized, problems := base.parse()
-	if len(problems) > 0 {
-		return nil, fmt.Errorf("with %d brokers, %s", n, problems[0].Message)
-	}
-	if hardware.NetworkShared || slices.ContainsFunc(slices.Concat(c.Brokers, resized.Clusters[0].Brokers),
-		func(x scenario.Broker) bool { return *x.Hardware != *hardware }) {
-		return nil, errors.New("the brokers share a host or differ in their hardware")
-	}
-	return resized.WithOnlyTenant(t), nil
 }

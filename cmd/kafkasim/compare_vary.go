@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kafkasim/kafkasim/internal/planning"
 	"github.com/kafkasim/kafkasim/reports/compare/comparepage"
 	"github.com/kafkasim/kafkasim/reports/compare/vary"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
@@ -150,7 +151,7 @@ func (s *session) simulateScenarioVariants(
 			VariedValues:    variants[i].Values,
 			Spec:            r.Spec,
 			Set:             r.Set,
-			MonthlyPriceUSD: monthlyClusterPrice(r.Spec),
+			MonthlyPriceUSD: planning.MonthlyPrice(r.Spec),
 		})
 	}
 	return runs, interrupted, nil

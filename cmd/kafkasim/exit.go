@@ -1,6 +1,10 @@
 package main
 
-import "errors"
+import (
+	"errors"
+
+	"github.com/kafkasim/kafkasim/internal/planning"
+)
 
 // Exit codes. Scripts depend on them.
 const (
@@ -52,6 +56,9 @@ func silentExitError(code int) error {
 func exitCode(err error) int {
 	if exitErr, ok := errors.AsType[*exitError](err); ok {
 		return exitErr.code
+	}
+	if _, isInvalid := errors.AsType[*planning.InvalidScenarioError](err); isInvalid {
+		return exitInvalidInput
 	}
 	return exitRuntimeError
 }

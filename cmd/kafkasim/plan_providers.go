@@ -24,10 +24,9 @@ const defaultLongMaxTime = 5 * time.Minute
 
 // costFlags holds the flags of `kafkasim plan` that select providers, prices and options to compare.
 type costFlags struct {
-	providers                                            []string
-	readFrom                                             string
-	discountPercent, commitmentPercent, compressionRatio float64
-	optimizes, hasStandby, comparesSafety                bool
+	providers                          []string
+	discountPercent, commitmentPercent float64
+	optimizes, comparesSafety          bool
 }
 
 // A percentFlag is a number that may be followed by a percent sign.
@@ -42,22 +41,23 @@ func (p *percentFlag) Set(text string) error {
 	return err
 }
 
-func (o *costFlags) addCostFlags(cmd *cobra.Command) {
+func (o *planOptions) addCostFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.StringSliceVar(&o.providers, "provider",
 		nil, "plan for `PROVIDER`: aws (the default), msk, msk-express, gcp or azure; "+
 			"all or a comma-separated list compares them")
-	f.StringVar(&o.readFrom, "read-from",
+	f.StringVar(&o.load.ReadFrom, "read-from",
 		"", "the `REPLICA` that consumers fetch from: leader or nearest (default: nearest only if all groups fetch "+
 			"from followers)")
 	f.Var((*percentFlag)(&o.discountPercent), "discount", "take `PERCENT` off the whole bill")
 	f.Var((*percentFlag)(&o.commitmentPercent), "commitment",
 		"take `PERCENT` off instances, as a savings plan or reservation does; MSK brokers are excluded")
-	f.Float64Var(&o.compressionRatio, "compressible", 0,
+	f.Float64Var(&o.load.CompressionRatio, "compressible", 0,
 		"count compression as a saving: records that are not compressed yet would shrink by `RATIO`")
 	f.BoolVar(&o.optimizes, "optimize", false,
 		"apply the savings that keep replication and retention, such as follower fetching and tiered storage")
-	f.BoolVar(&o.hasStandby, "standby", false, "add a mirrored cluster in another region, and report its RPO and RTO")
+	f.BoolVar(&o.load.HasStandby, "standby", false,
+		"add a mirrored cluster in another region, and report its RPO and RTO")
 	f.BoolVar(&o.comparesSafety, "safety",
 		false, "compare acks, replication factors, zones and a standby by cost, nines, RPO and RTO; "+
 			"raises the default --max-time to 5m")
@@ -65,10 +65,10 @@ func (o *costFlags) addCostFlags(cmd *cobra.Command) {
 
 // validateCostFlags reports all invalid cost and emit flags together, and expands --provider all.
 func (o *planOptions) validateCostFlags() error {
-	var errs flagErrors
+	var errs []error
 	check := func(isValid bool, flag, format string, args ...any) {
 		if !isValid {
-			errs.add(flag, fmt.Errorf(format, args...))
+			errs = append(errs, fmt.Errorf("--%s: %s", flag, fmt.Sprintf(format, args...)))
 		}
 	}
 	named := o.providers
@@ -84,13 +84,14 @@ func (o *planOptions) validateCostFlags() error {
 	})
 	check(len(named) == 0 || o.cataloguePath == "", "provider",
 		"--catalogue replaces the built-in providers; use only one of the two flags")
-	check(slices.Contains([]string{"", "leader", "nearest"}, o.readFrom), "read-from",
-		"%q is not valid; use leader or nearest", o.readFrom)
+	check(slices.Contains([]string{"", "leader", "nearest"}, o.load.ReadFrom), "read-from",
+		"%q is not valid; use leader or nearest", o.load.ReadFrom)
 	const percentage = "%g is out of range; use a percentage from 0 to 99"
 	check(o.discountPercent >= 0 && o.discountPercent <= 99, "discount", percentage, o.discountPercent)
 	check(o.commitmentPercent >= 0 && o.commitmentPercent <= 99, "commitment", percentage, o.commitmentPercent)
-	check(o.compressionRatio == 0 || (o.compressionRatio >= 1 && o.compressionRatio <= 100), "compressible",
-		"%g is out of range; use a ratio from 1 to 100, such as 2.5", o.compressionRatio)
+	ratio := o.load.CompressionRatio
+	check(ratio == 0 || (ratio >= 1 && ratio <= 100), "compressible",
+		"%g is out of range; use a ratio from 1 to 100, such as 2.5", ratio)
 	check(slices.Contains([]string{"", emitStrimzi, emitTerraform}, o.emitFormat), "emit",
 		"%q is not valid; use strimzi or terraform", o.emitFormat)
 	check((o.emitFormat == "") == (o.emitDirectory == ""), "emit",
@@ -101,11 +102,11 @@ func (o *planOptions) validateCostFlags() error {
 
 // checkFlagCombinations checks the flags that need or exclude --cluster, --ceiling or --traffic.
 func (o *planOptions) checkFlagCombinations(check func(isValid bool, flag, format string, args ...any)) {
-	if o.findsCeiling {
+	if o.load.FindsCeiling {
 		check(o.existingClusterScenario != "", "ceiling",
 			"name the scenario to test, as in --cluster mine.yaml --ceiling")
-		check(o.addedWorkloadPath == "" && !o.skipSimulation && !o.hasStandby && o.readFrom == "" &&
-			o.localRetention == "", "ceiling",
+		check(o.addedWorkloadPath == "" && !o.skipSimulation && !o.load.HasStandby && o.load.ReadFrom == "" &&
+			o.load.LocalRetention == "", "ceiling",
 			"it simulates the scenario as written; remove --add, --no-proof, --standby, "+
 				"--read-from and --local-retention, or use --set")
 	}
@@ -120,12 +121,12 @@ func (o *planOptions) checkFlagCombinations(check func(isValid bool, flag, forma
 				"and use `kafkasim plan FILE --set %s%s`",
 			result.ShellQuote(scenario.Traffic{Factor: factor}.Override().String()), o.formatEmitFlags())
 	}
-	check(!hasTraffic || !o.findsCeiling,
+	check(!hasTraffic || !o.load.FindsCeiling,
 		"ceiling", "it searches for the highest traffic itself, so it cannot be combined with --traffic; "+
 			"remove one of the two flags")
 	check(!hasTraffic || o.addedWorkloadPath == "", "add",
 		"it cannot be combined with --traffic; copy the workload into the scenario, and remove --add")
-	check(!hasTraffic || o.localRetention == "", "local-retention",
+	check(!hasTraffic || o.load.LocalRetention == "", "local-retention",
 		"it cannot be combined with --traffic; use --set to enable tiered storage for the topics")
 	if o.existingClusterScenario != "" {
 		const newCluster = "%s a new cluster, so it cannot be combined with --cluster; remove it, " +
@@ -178,11 +179,7 @@ func (s *session) loadCatalogues(o *planOptions, defaultProvider string) (all []
 }
 
 // planProviders calculates the plans of each requested provider.
-func (s *session) planProviders(
-	isFlagSet func(flag string) bool,
-	args []string,
-	o *planOptions,
-) (all []*capacityPlanningState, err error) {
+func (s *session) planProviders(args []string, o *planOptions) (all []*planning.Provider, err error) {
 	catalogues, err := s.loadCatalogues(o, "aws")
 	if err != nil {
 		return nil, err
@@ -191,22 +188,20 @@ func (s *session) planProviders(
 	if err = cmp.Or(err, o.checkEmitFormat(catalogues)); err != nil {
 		return nil, usageError(err)
 	}
-	var request capacityPlanningState
-	if err := s.fillPlanRequest(&request, isFlagSet, args, o); err != nil {
+	request, err := s.readPlanRequest(args, o)
+	if err != nil {
 		return nil, err
 	}
+	request.OutputPath = cmp.Or(o.scenarioOutPath, capacity.PlaceholderOutputPath)
+
 	for _, c := range catalogues {
-		p := new(request)
-		p.OutputPath = cmp.Or(o.scenarioOutPath, capacity.PlaceholderOutputPath)
-		p.ParseScenario = p.parsePlannedScenario
 		if o.emitFormat != "" {
 			c.UseDefaultPlatform()
 		}
-		p.Calculate(c)
+		p := request.ForCatalogue(c, scenarioText{name: "the planned scenario"}.planSource().Parse)
 		if o.optimizes {
-			p.ApplySavings()
-			if err := s.compressWorkload(p); err != nil {
-				return nil, err
+			if err := p.Optimize(); err != nil {
+				return nil, s.reportPlanError(err)
 			}
 		}
 		all = append(all, p)
@@ -214,20 +209,17 @@ func (s *session) planProviders(
 	return all, nil
 }
 
-// compressWorkload makes the producers of a scenario compress, if the plan counts on that.
-func (s *session) compressWorkload(p *capacityPlanningState) error {
-	overrides, isNeeded := p.CompressionOverrides()
-	if !isNeeded {
-		return nil
+// readPlanRequest returns the request for the scenario named in args, or for the flags if args is empty.
+func (s *session) readPlanRequest(args []string, o *planOptions) (*planning.Provider, error) {
+	if len(args) == 0 {
+		p, err := o.load.NewProvider()
+		return p, usageError(err)
 	}
-	w := planWorkload{scenarioText: *p.workloadScenario}
-	w.scenarioText.overrides = slices.Concat(w.scenarioText.overrides, overrides)
-	if err := w.parse(s); err != nil {
-		return err
+
+	w, _, err := s.readPlanWorkload(args[0], o)
+	if err != nil {
+		return nil, err
 	}
-	err := w.writeOverridesIntoSource()
-	p.workloadScenario = &w.scenarioText
-	p.ScenarioSource = w.scenarioText.source
-	p.Spec = w.spec
-	return err
+	p, err := w.NewProvider()
+	return p, usageError(err)
 }

@@ -15,7 +15,7 @@ func (s *session) planRunner(o *planOptions) *planning.Runner {
 	return &planning.Runner{
 		SkipsSimulation: o.skipSimulation,
 		ComparesSafety:  o.comparesSafety,
-		HasStandby:      o.hasStandby,
+		HasStandby:      o.load.HasStandby,
 		MaxTime:         o.maxTime,
 		Judge: func(ctx context.Context, spec *scenario.Spec, options study.Options) (*study.Result, error) {
 			spec = spec.WithoutLoadGuesses() // A plan varies or names them itself, and its searches need verdicts.

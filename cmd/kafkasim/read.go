@@ -229,13 +229,3 @@ func (s *session) parseScenarios(
 	}
 	return specs, nil
 }
-
-// parseWithOverrides parses the scenario with further overrides, and returns its first problem as an error.
-func (t scenarioText) parseWithOverrides(overrides ...scenario.Override) (*scenario.Spec, error) {
-	t.overrides = slices.Concat(t.overrides, overrides)
-	spec, problems := t.parse()
-	if len(problems) > 0 {
-		return nil, &exitError{exitInvalidInput, errors.New(problems[0].Message)}
-	}
-	return spec, nil
-}

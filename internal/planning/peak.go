@@ -20,9 +20,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-// NewPeakSearch returns a search that only calculates. The first catalogue is that of the cluster.
+// newPeakSearch returns a search that only calculates. The first catalogue is that of the cluster.
 // parseWith parses the cluster's scenario with further overrides.
-func NewPeakSearch(
+func newPeakSearch(
 	parseWith func(...scenario.Override) (*scenario.Spec, error),
 	cluster *capacity.Cluster,
 	catalogues []*plan.Catalogue,

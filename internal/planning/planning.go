@@ -1,6 +1,7 @@
-// Package planning runs the steps of `kafkasim plan`: it chooses among providers, verifies their plans
-// by simulation, and tests an existing cluster at a peak or up to its ceiling. Package models/plan
-// calculates the sizes, and package capacity writes the reports.
+// Package planning runs the steps of `kafkasim plan`: it derives the workload from flags or a scenario, chooses among
+// providers, verifies their plans by simulation, and tests an existing cluster at a peak or up to its ceiling. It also
+// prices and sizes clusters for audit and compare. Package models/plan calculates the sizes, and package capacity
+// writes the reports.
 package planning
 
 import (

@@ -20,22 +20,50 @@ import (
 type Provider struct {
 	capacity.Planner
 	Status Status
+	Source *Source // of the workload; nil if flags describe it
 }
 
-// Calculate sizes the clusters of a catalogue. It adapts a copy of the request, which providers may share.
-func (p *Provider) Calculate(c *plan.Catalogue) {
+func (p *Provider) setWorkload(w *Workload) {
+	p.Source = &w.Source
+	p.ScenarioSource = w.Source.Text
+	p.Spec = w.Spec
+}
+
+// ForCatalogue returns a copy of p with the clusters that a catalogue offers. parse parses their scenarios, unless
+// the workload has a Source.
+func (p *Provider) ForCatalogue(c *plan.Catalogue, parse ParseFunc) *Provider {
+	p = new(*p)
+	p.ParseScenario = func(text []byte, overrides ...scenario.Override) (*scenario.Spec, error) {
+		planned := *cmp.Or(p.Source, &Source{Parse: parse})
+		planned.Text = text
+		return planned.ParseWith(overrides...)
+	}
+
 	p.InstanceCatalogue = c
 	p.Request = new(*p.Request)
 	p.Request.Demand = c.AdaptDemand(p.Request.Demand)
 	p.Recommendation = c.Recommend(p.Request)
+	return p
 }
 
-// CompressionOverrides returns the overrides that make the scenario's producers compress. isNeeded
-// is false if there is no scenario, or if the plan does not count on compression.
-func (p *Provider) CompressionOverrides() (overrides []scenario.Override, isNeeded bool) {
+// Optimize applies the savings, and makes the producers of a scenario compress if the plan counts on that.
+func (p *Provider) Optimize() error {
+	p.ApplySavings()
 	if p.Spec == nil || !p.addsCompression() {
-		return nil, false
+		return nil
 	}
+
+	w := &Workload{Source: *p.Source}
+	w.Source.Overrides = slices.Concat(w.Source.Overrides, p.compressionOverrides())
+	if err := w.parse(); err != nil {
+		return err
+	}
+	err := w.writeOverridesIntoSource()
+	p.setWorkload(w)
+	return err
+}
+
+func (p *Provider) compressionOverrides() (overrides []scenario.Override) {
 	ratio := fmt.Sprint(p.Request.CompressionRatio)
 	for i := range p.Spec.Producers {
 		if x := &p.Spec.Producers[i]; plan.IsCompressible(x) {
@@ -44,7 +72,7 @@ func (p *Provider) CompressionOverrides() (overrides []scenario.Override, isNeed
 				scenario.Override{Path: "producers." + x.Name + ".compression_ratio", Value: ratio})
 		}
 	}
-	return overrides, true
+	return overrides
 }
 
 func (p *Provider) addsCompression() bool {

@@ -13,8 +13,8 @@ import (
 // defaultTopicRate is the write rate assumed for a topic whose rate is unknown.
 const defaultTopicRate = 1000 * unit.ByteRate(unit.KiB)
 
-// AssumeRate returns the total write rate for a scenario that has none, and a note on that assumption.
-func AssumeRate(spec *scenario.Spec) (total unit.ByteRate, note string) {
+// assumeRate returns the total write rate for a scenario that has none, and a note on that assumption.
+func assumeRate(spec *scenario.Spec) (total unit.ByteRate, note string) {
 	topics := len(spec.Topics)
 	total = defaultTopicRate * unit.ByteRate(topics)
 	return total, fmt.Sprintf("the scenario has no produce rate, so %s is assumed for %s; "+
@@ -22,8 +22,8 @@ func AssumeRate(spec *scenario.Spec) (total unit.ByteRate, note string) {
 		format.ByteRate(float64(total), 3), format.Count(topics, "topic"))
 }
 
-// GuessedRates returns the rates that a scenario marks as guesses.
-func GuessedRates(spec *scenario.Spec) []scenario.Guess {
+// guessedRates returns the rates that a scenario marks as guesses.
+func guessedRates(spec *scenario.Spec) []scenario.Guess {
 	return slices.DeleteFunc(slices.Clone(spec.Guesses), func(g scenario.Guess) bool {
 		isGuessedCurve := strings.HasSuffix(g.Path, ".rate.peak") &&
 			!g.IsShareOfKnownTraffic()

@@ -13,9 +13,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// SetWorkload sets the load and the objectives of a request to those of a scenario. A localRetention
+// setWorkload sets the load and the objectives of a request to those of a scenario. A localRetention
 // of 0 keeps the scenario's.
-func SetWorkload(q *plan.SizingRequest, spec *scenario.Spec, localRetention time.Duration) error {
+func setWorkload(q *plan.SizingRequest, spec *scenario.Spec, localRetention time.Duration) error {
 	if err := q.Demand.SetLoadFromScenario(spec); err != nil {
 		return fmt.Errorf("%s: %w", spec.Name, err)
 	}
@@ -30,10 +30,10 @@ func SetWorkload(q *plan.SizingRequest, spec *scenario.Spec, localRetention time
 	return nil
 }
 
-// ParseObjectives parses the --objective values by embedding them in a minimal scenario. That
+// parseObjectives parses the --objective values by embedding them in a minimal scenario. That
 // scenario has the same topic, producer and group names as the one that `kafkasim plan` generates.
 // Objectives can therefore refer to those names.
-func ParseObjectives(list []string, groups int) ([]scenario.Objective, error) {
+func parseObjectives(list []string, groups int) ([]scenario.Objective, error) {
 	if len(list) == 0 {
 		return nil, nil
 	}
@@ -91,4 +91,17 @@ func CheckSameHardware(c *scenario.Cluster) error {
 		}
 	}
 	return nil
+}
+
+// WithOwnCatalogueFirst puts the provider that offers the hardware before those of --provider, which are then
+// alternatives to it.
+func WithOwnCatalogueFirst(catalogues []*plan.Catalogue, h *scenario.Hardware) []*plan.Catalogue {
+	provider := plan.ProviderOf(h)
+	if provider == "" {
+		return catalogues
+	}
+	own := plan.ProviderCatalogue(provider)
+	own.Discounts = catalogues[0].Discounts
+	return slices.Insert(slices.DeleteFunc(catalogues, func(c *plan.Catalogue) bool { return c.Provider == provider }),
+		0, own)
 }
