@@ -115,7 +115,7 @@ func (s *session) findWorstCases(
 
 // writeSequences saves each sequence as a scenario file.
 func (s *session) writeSequences(folder string, spec *scenario.Spec, cases []result.WorstCase) error {
-	texts := sequencesByName(cases)
+	texts := bounds.SequencesByName(cases)
 	for _, name := range slices.Sorted(maps.Keys(texts)) {
 		path := filepath.Join(folder, name+".yaml")
 		file, err := s.files.createOutput(path)
@@ -128,27 +128,6 @@ func (s *session) writeSequences(folder string, spec *scenario.Spec, cases []res
 	}
 	s.logf("wrote %s to %s", format.Count(len(texts), "scenario"), folder)
 	return nil
-}
-
-// sequencesByName returns the scenario of each loss under a name such as worst-2-acked or worst-2-acked-other-topic-t.
-func sequencesByName(cases []result.WorstCase) map[string]string {
-	texts := map[string]string{}
-	for i := range cases {
-		for _, w := range cases[i].Scopes() {
-			suffix := ""
-			if w.Topic != "" {
-				suffix = "-topic-" + w.Topic
-			}
-			for m := range result.LossMeasureCount {
-				name := fmt.Sprintf("worst-%d-%s", w.Faults, m)
-				for loss := w.Loss(m); loss != nil && loss.Scenario != ""; loss = loss.Other {
-					texts[name+suffix] = loss.Scenario
-					name += "-other"
-				}
-			}
-		}
-	}
-	return texts
 }
 
 // parseForBounds parses a scenario for `kafkasim bounds`. For a scenario with several clusters, it
