@@ -185,8 +185,8 @@ linters:
       - {path: '^(cmd/kafkasim|harness/clients/goclient|harness/image/prebuild)/main\.go$', linters: [forbidigo], text: only main may exit}
       # Commands access users' files only in files.go, files_dirs.go and package folder.
       - {path: '^(harness/|internal/scanner/folder/|cmd/kafkasim/files(_dirs)?\.go$)', linters: [forbidigo], text: by session.files alone}
-      # The browser driver and the runner of tests are test code.
-      - {path: ^internal/testsupport/(browser|suite)/, linters: [forbidigo]}
+      # The browser driver, the checks of pages and the runner of tests are test code.
+      - {path: ^internal/testsupport/(browser|pagetest|suite)/, linters: [forbidigo]}
       # Sorting the keys of a map makes their order deterministic.
       - {linters: [forbidigo], text: map order is random, source: 'slices\.Sorted(Func|StableFunc)?\(maps\.(Keys|Values)\('}
       - {path: _test\.go, linters: [gocognit, unparam]}

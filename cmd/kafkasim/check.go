@@ -13,9 +13,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim"
 	"github.com/spf13/cobra"
 
+	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/internal/checker"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare/gate"

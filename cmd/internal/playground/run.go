@@ -12,7 +12,6 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim"
-
 	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"

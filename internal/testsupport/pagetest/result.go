@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -49,15 +50,15 @@ func LeaderCrashResult(t *testing.T, origin result.Origin, seed uint64, n int) *
 		all = append(all, resulttest.NewRunBuilder().
 			WithRecordCount("acked", 40000).WithRecordCount("delivered", 40000-lost).WithRecordCount("lost.acked",
 			lost).
-			WithValue("elections.clean", 4).
-			WithValue("produce.stall", outage+0.3*s.Exp()).
-			WithValue("leaderless.time", 4*outage).
-			WithRatio("produce.availability", 360-4*outage, 360).
-			WithDistribution("produce.latency", latencies...).
-			WithDistribution("lag.records", 0, 0, 0, int64(300*outage)).
-			WithDistribution("network.in", int64(1e6+10000*s.Norm()), int64(9e6+100000*s.Norm())).
-			WithSeries("lag.records", lag...).
-			WithSeries("records.phantom", slices.Repeat([]float64{math.NaN()}, 41)...))
+			WithValue(metricname.ElectionsClean, 4).
+			WithValue(metricname.ProduceStall, outage+0.3*s.Exp()).
+			WithValue(metricname.LeaderlessTime, 4*outage).
+			WithRatio(metricname.ProduceAvailability, 360-4*outage, 360).
+			WithDistribution(metricname.ProduceLatency, latencies...).
+			WithDistribution(metricname.LagRecords, 0, 0, 0, int64(300*outage)).
+			WithDistribution(metricname.NetworkIn, int64(1e6+10000*s.Norm()), int64(9e6+100000*s.Norm())).
+			WithSeries(metricname.LagRecords, lag...).
+			WithSeries(metricname.RecordsPhantom, slices.Repeat([]float64{math.NaN()}, 41)...))
 	}
 	return resulttest.NewResultSet(t, header, all...)
 }

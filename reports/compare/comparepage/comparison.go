@@ -186,9 +186,14 @@ func metricGroupComparisonTable(c *compare.Comparison, group string) *render.Tab
 	t := &render.Table{
 		Title: group,
 		Headers: []render.ColumnHeader{
-			{Text: "A", DropPriority: 1}, {Text: "±", DropPriority: 3}, {Text: "B", DropPriority: 1},
-			{Text: "±", DropPriority: 3}, {Text: "change"}, {Text: "paired, 95 %", DropPriority: 5},
-			{Text: "p", DropPriority: 2}, {Text: "n", DropPriority: 4},
+			{Text: "A", DropPriority: 1},
+			{Text: "±", DropPriority: 3},
+			{Text: "B", DropPriority: 1},
+			{Text: "±", DropPriority: 3},
+			{Text: "change"},
+			{Text: "paired, 95 %", DropPriority: 5},
+			{Text: "p", DropPriority: 2},
+			{Text: "n", DropPriority: 4},
 		},
 	}
 	for i := range c.Rows {
@@ -474,5 +479,6 @@ func PreviousRunSection(c *compare.Comparison) render.Section {
 	v, _ := comparisonVerdict(c)
 	return render.NewAnchoredSection("comparison", "Previous run (A) and this run (B)",
 		render.PlainParagraph(v.Headline+" "+v.Details),
-		slices.Concat(summarizeChangedSettings(c), summarizeComparedObjectives(c)), differencesTable(shownDifferences(c)))
+		slices.Concat(summarizeChangedSettings(c), summarizeComparedObjectives(c)),
+		differencesTable(shownDifferences(c)))
 }

@@ -81,7 +81,10 @@ func measuredDayTable(d *realday.Comparison) *render.Table {
 	t := &render.Table{
 		Title: "metric",
 		Headers: []render.ColumnHeader{
-			{Text: "simulated"}, {Text: "when", DropPriority: 2}, {Text: "measured"}, {Text: "when", DropPriority: 2},
+			{Text: "simulated"},
+			{Text: "when", DropPriority: 2},
+			{Text: "measured"},
+			{Text: "when", DropPriority: 2},
 			{Text: "simulated is", DropPriority: 1},
 		},
 	}

@@ -222,7 +222,10 @@ func accuracyByMetricTable(v *verify.Verification) *render.Table {
 	t := &render.Table{
 		Title: "metric",
 		Headers: []render.ColumnHeader{
-			{Text: "inside"}, {Text: "share", DropPriority: 1}, {Text: "error"}, {Text: "width", DropPriority: 2},
+			{Text: "inside"},
+			{Text: "share", DropPriority: 1},
+			{Text: "error"},
+			{Text: "width", DropPriority: 2},
 			{Text: "score", DropPriority: 3},
 		},
 	}

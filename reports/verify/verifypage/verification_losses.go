@@ -14,7 +14,10 @@ func lossSuiteSections(s *verify.Series) []render.Section {
 	runs := &render.Table{
 		Title: "acknowledged records lost",
 		Headers: []render.ColumnHeader{
-			{Text: "measured"}, {Text: "predicted"}, {Text: "range", DropPriority: 2}, {Text: "bound", DropPriority: 1},
+			{Text: "measured"},
+			{Text: "predicted"},
+			{Text: "range", DropPriority: 2},
+			{Text: "bound", DropPriority: 1},
 			{Text: "result"},
 		},
 	}

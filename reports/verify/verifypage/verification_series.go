@@ -15,7 +15,10 @@ func seriesSections(s *verify.Series, withMargin *verify.MarginCoverage) []rende
 	coverage := &render.Table{
 		Title: "values",
 		Headers: []render.ColumnHeader{
-			{Text: "inside"}, {Text: "share", DropPriority: 1}, {Text: "without zeros"}, {Text: "share"},
+			{Text: "inside"},
+			{Text: "share", DropPriority: 1},
+			{Text: "without zeros"},
+			{Text: "share"},
 			{Text: "width", DropPriority: 2},
 		},
 	}

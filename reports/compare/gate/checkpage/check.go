@@ -120,8 +120,8 @@ func checkVerdict(r *gate.Report) render.Verdict {
 		v = render.NewVerdict(render.StyleWarning,
 			"The default hardware is the bottleneck, so the check is inconclusive.", "")
 	case r.CountScenariosInState(gate.StateInconclusive) > 0:
-		v = render.NewVerdict(render.StyleWarning,
-			"The check is inconclusive: "+count(gate.StateInconclusive, "has no verdict yet", "have no verdict yet"), "")
+		undecided := count(gate.StateInconclusive, "has no verdict yet", "have no verdict yet")
+		v = render.NewVerdict(render.StyleWarning, "The check is inconclusive: "+undecided, "")
 	}
 	if len(r.Scenarios) > 1 {
 		v.Details = format.Count(len(r.Scenarios), "scenario") + ": " + formatScenarioCountsByState(r) + "."
