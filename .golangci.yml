@@ -122,7 +122,7 @@ linters:
         models:
           list-mode: original
           files: ["**/models/**/*.go", "!**/models/plan/catalogue.go", "!**/kafkatest/*.go", "!$test"]
-          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/internal/regex, github.com/kafkasim/kafkasim/internal/formats, github.com/kafkasim/kafkasim/scenarios, github.com/kafkasim/kafkasim/models, gonum.org/v1/gonum]
+          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/internal/regex, github.com/kafkasim/kafkasim/internal/formats, github.com/kafkasim/kafkasim/scenarios, github.com/kafkasim/kafkasim/models, gonum.org/v1/gonum, github.com/go-json-experiment/json]
           deny: *noOutside
         catalogue:
           list-mode: original

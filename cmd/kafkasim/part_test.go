@@ -63,7 +63,7 @@ func TestMergeRejectsCorruptPartialResult(t *testing.T) {
 		"empty":   "",
 		"begin":   intact[:data+20] + "AAAA" + intact[data+24:],
 		"middle":  intact[:data+2000] + "AAAA" + intact[data+2004:],
-		"newer":   strings.Replace(intact, `"part": 1`, `"part": 2`, 1),
+		"newer":   strings.Replace(intact, `"part": 1`, `"part": 3`, 1),
 		"no part": "scenario: mine",
 	} {
 		path := filepath.Join(t.TempDir(), "part.json")

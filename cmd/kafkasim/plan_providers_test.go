@@ -192,7 +192,7 @@ func TestWrittenPlanHasSameBillAsExistingCluster(t *testing.T) {
 // yearWithNines returns a year with the given stored nines without the human error.
 func yearWithNines(nines int) *result.YearlyResult {
 	return &result.YearlyResult{HumanError: &result.HumanErrorEffect{
-		OtherNines: map[string]result.NinesInterval{"durability.stored.nines": {Mean: result.Figure(nines)}},
+		OtherNines: map[string]result.NinesEstimate{"durability.stored.nines": {Mean: float64(nines)}},
 	}}
 }
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -49,7 +50,7 @@ func TestStoredVerificationKeepsItsFacts(t *testing.T) {
 	checkRewritesEveryValue(t, "verification.json", v.WriteJSON)
 	s := &v.Scenarios[0]
 	want := verify.ScenarioFacts{FailedPredictions: []int{1}, Disturbances: []int{0}, HasModelCaveat: true}
-	if got := s.Facts(); !reflect.DeepEqual(got, want) {
+	if got := s.Facts; !reflect.DeepEqual(got, want) {
 		t.Errorf("the facts are %+v, want %+v", got, want)
 	}
 	if s.Rows[0].NotCountedReason != verify.ReasonCertain || s.Rows[1].NotCountedReason != verify.ReasonInformational {
@@ -99,17 +100,27 @@ func readResultWithFacts(t *testing.T) *result.Set {
 }
 
 // checkRewritesEveryValue checks that write produces every key and value of a file in factsTestdataDir.
-// It may add keys.
 func checkRewritesEveryValue(t *testing.T, name string, write func(io.Writer) error) {
+	t.Helper()
+	checkWritesEveryValue(t, mustReadFile(t, factsTestdataDir+name), write)
+}
+
+// checkWritesEveryValue checks that write produces every key and value of a JSON document. It may add keys.
+func checkWritesEveryValue(t *testing.T, stored string, write func(io.Writer) error) {
 	t.Helper()
 	var rewritten bytes.Buffer
 	if err := write(&rewritten); err != nil {
 		t.Fatal(err)
 	}
+	// The upgrade of format 1 drops these facts, which repeat parts of the cause's words.
+	dropped := []string{
+		".cause.facts.groups[0]", ".cause.facts.topic", ".cause.facts.without_topic",
+		".cause.facts.names_fault",
+	}
 	got := jsonValuesByPath(t, rewritten.Bytes())
-	for path, want := range jsonValuesByPath(t, []byte(mustReadFile(t, factsTestdataDir+name))) {
-		if got[path] != want {
-			t.Errorf("%s: %s is %v after reading and writing, want %v", name, path, got[path], want)
+	for path, want := range jsonValuesByPath(t, []byte(stored)) {
+		if got[path] != want && !slices.Contains(dropped, path) {
+			t.Errorf("%s is %v after reading and writing, want %v", path, got[path], want)
 		}
 	}
 }

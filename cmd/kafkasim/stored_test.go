@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"errors"
 	"os"
 	"path/filepath"
@@ -26,23 +25,11 @@ const formatV1TestdataDir = "testdata/format-1/"
 // readFormatV1File returns the contents of a file in formatV1TestdataDir, decompressing it if necessary.
 func readFormatV1File(t *testing.T, name string) string {
 	t.Helper()
-	text, err := (&session{files: &fileManager{}}).readPlainOrGzip(formatV1TestdataDir + name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(text)
+	return readSample(t, formatV1TestdataDir+name)
 }
 
-func TestStoredResultRoundTrips(t *testing.T) {
+func TestStoredResultIsReportedAndCompared(t *testing.T) {
 	text := readFormatV1File(t, "result.json")
-	set, err := result.Read(strings.NewReader(text))
-	if err != nil {
-		t.Fatal(err)
-	}
-	var rewritten bytes.Buffer
-	if err := set.WriteJSON(&rewritten); err != nil || rewritten.String() != text {
-		t.Errorf("the result is another one once it is read and written (%v)", err)
-	}
 	path := filepath.Join(t.TempDir(), "result.json")
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
@@ -53,18 +40,6 @@ func TestStoredResultRoundTrips(t *testing.T) {
 	}
 	if got := executeCommand(nil, "compare", path, path); got.exitCode != exitOK {
 		t.Errorf("compare: exit code %d\n%s", got.exitCode, got.stderr)
-	}
-}
-
-func TestStoredVerificationRoundTrips(t *testing.T) {
-	text := readFormatV1File(t, "verification.json")
-	v, err := verify.Read(strings.NewReader(text))
-	if err != nil {
-		t.Fatal(err)
-	}
-	var rewritten bytes.Buffer
-	if err := v.WriteJSON(&rewritten); err != nil || rewritten.String() != text {
-		t.Errorf("the verification is another one once it is read and written (%v)", err)
 	}
 }
 

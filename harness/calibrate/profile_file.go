@@ -142,7 +142,7 @@ func Read(name string, source []byte) (*Profile, error) {
 	if text == "" {
 		return p, nil
 	}
-	// Default to the prior estimate, because older files lack this field.
+	// This field is optional, and defaults to the prior estimate.
 	c := calibrationData{RunToRunLogStdDev: priorRunToRunLogStdDev}
 	if err := json.Unmarshal([]byte(text), &c); err != nil {
 		return nil, fmt.Errorf("%s: the calibration section is malformed: %w; calibrate again, or remove it", name, err)

@@ -102,7 +102,7 @@ func (a *runAnalyzer) analyze() (result.Replication, error) {
 	warnings := slices.Concat(a.disturbanceWarnings, a.warnings, counts.UnfinishedActivityWarnings())
 	out := result.Replication{
 		Index: a.runObservations.RepetitionIndex, Observations: counts.MetricObservations(), Series: series,
-		Warnings: diag.Texts(warnings), TypedWarnings: warnings, Paths: counts.Paths,
+		TypedWarnings: warnings, Paths: counts.Paths,
 	}
 	return out, result.CheckRecordConservation(out)
 }

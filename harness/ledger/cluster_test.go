@@ -366,8 +366,8 @@ func TestTimeLagIncludesRecordsThatAreLaterTruncated(t *testing.T) {
 		series.Values[10] != 1 {
 		t.Errorf("series %s: %v", series.Name, series.Values)
 	}
-	if len(got.Warnings) != 0 {
-		t.Errorf("warnings: %q", got.Warnings)
+	if len(got.TypedWarnings) != 0 {
+		t.Errorf("warnings: %q", got.TypedWarnings)
 	}
 }
 

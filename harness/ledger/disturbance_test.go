@@ -68,8 +68,8 @@ func TestExternalInterferenceProducesWarnings(t *testing.T) {
 			got := s.analyzeWithIdleClients()
 			if name != "none" {
 				checkDisturbance(t, messages, name, got.TypedWarnings)
-			} else if len(got.Warnings) > 0 {
-				t.Errorf("got the warnings %q, want none", got.Warnings)
+			} else if len(got.TypedWarnings) > 0 {
+				t.Errorf("got the warnings %q, want none", got.TypedWarnings)
 			}
 		})
 	}
@@ -109,8 +109,8 @@ func TestWatermarkGapDuringFailoverProducesNoWarning(t *testing.T) {
 		s.addWatermark(at, 0, 3, 0)
 		s.addWatermark(at, 1, 3, 0)
 	}
-	if got := s.analyzeWithIdleClients(); len(got.Warnings) > 0 {
-		t.Errorf("warnings: %q", got.Warnings)
+	if got := s.analyzeWithIdleClients(); len(got.TypedWarnings) > 0 {
+		t.Errorf("warnings: %q", got.TypedWarnings)
 	}
 }
 
@@ -121,8 +121,8 @@ func TestSlowCPUExplainsOnlyTheWatermarkGapsThatOverlapIt(t *testing.T) {
 		s.addFault(6*time.Second, 0, 1)
 		s.removeWatermarks(3*time.Second, 3*time.Second+otherGap)
 		s.removeWatermarks(6*time.Second, 9*time.Second)
-		if got := s.analyzeWithIdleClients(); len(got.Warnings) != want {
-			t.Errorf("with an earlier gap of %v, the warnings are %q, want %d", otherGap, got.Warnings, want)
+		if got := s.analyzeWithIdleClients(); len(got.TypedWarnings) != want {
+			t.Errorf("with an earlier gap of %v, the warnings are %q, want %d", otherGap, got.TypedWarnings, want)
 		}
 	}
 }

@@ -31,8 +31,8 @@ func TestConsumedRecordCountsAsDelivered(t *testing.T) {
 		t.Errorf("delivery.latency up to %d ns", d.Max())
 	}
 	got.checkMetricValues(map[string]float64{"loss.bound.acked": math.NaN(), "lag.drain": math.NaN(), "rebalances": 0})
-	if len(got.Warnings) > 0 {
-		t.Errorf("warnings: %q", got.Warnings)
+	if len(got.TypedWarnings) > 0 {
+		t.Errorf("warnings: %q", got.TypedWarnings)
 	}
 }
 
@@ -136,8 +136,8 @@ func TestProducerCrashAndRestartLosesUnwrittenRecords(t *testing.T) {
 	s.setFinalLog(0, written, after)
 	got := s.analyzeWithIdleClients()
 	got.checkRecordCounts(map[string]float64{"generated": 6, "acked": 1, "lost.client_crash": 3, "in_flight_at_end": 3})
-	if inMemory.SequenceNumber != 0 || len(got.Warnings) > 0 {
-		t.Errorf("warnings: %q", got.Warnings)
+	if inMemory.SequenceNumber != 0 || len(got.TypedWarnings) > 0 {
+		t.Errorf("warnings: %q", got.TypedWarnings)
 	}
 }
 
@@ -159,8 +159,8 @@ func TestStuckConsumerIsNotACrash(t *testing.T) {
 		s := newBasicRun(t, "1", "[]")
 		m := s.addConsumer(1, 0)
 		s.observations.Journals[m.journalIndex].OutlivedRun = isAlive
-		if got := s.analyzeWithIdleClients(); (len(got.Warnings) == 0) != isAlive {
-			t.Errorf("alive after the run: %v; warnings: %q", isAlive, got.Warnings)
+		if got := s.analyzeWithIdleClients(); (len(got.TypedWarnings) == 0) != isAlive {
+			t.Errorf("alive after the run: %v; warnings: %q", isAlive, got.TypedWarnings)
 		}
 	}
 }

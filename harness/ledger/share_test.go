@@ -96,7 +96,7 @@ func TestRecordsArchivedWithoutJournalEntryAreLost(t *testing.T) {
 	r.checkRecordCounts(map[string]float64{"generated": 4, "acked": 4, "lost.skipped": 3, "in_flight_at_end": 1})
 	i := diag.Index(r.TypedWarnings, diag.ShareLagOverstated)
 	if i < 0 {
-		t.Fatalf("no warning about the lag in %q", r.Warnings)
+		t.Fatalf("no warning about the lag in %q", r.TypedWarnings)
 	}
 	messages.Check(t, "lag", r.TypedWarnings[i].Text)
 }

@@ -214,7 +214,7 @@ func (m *measurement) runWithRetries(ctx context.Context, i int) (result.Replica
 			return replication, nil
 		}
 		m.retriesLeft--
-		_, _ = fmt.Fprintf(m.options.Log, "%s: %s; repeating it\n", m.spec.Name, replication.Warnings[at])
+		_, _ = fmt.Fprintf(m.options.Log, "%s: %s; repeating it\n", m.spec.Name, replication.TypedWarnings[at].Text)
 		if m.options.OnDisturbance != nil {
 			if err := m.options.OnDisturbance(replication.TypedWarnings[at]); err != nil {
 				return replication, err

@@ -128,13 +128,6 @@ func Explain(ctx context.Context, judged *Result) (r *Result, err error) {
 		return r, r.addDurabilityFix(ctx)
 	}
 
-	// The runs have measured their causes, except in the parts of an earlier release.
-	set, err = r.MeasureMissingCauses(ctx)
-	r.Set = set
-	if err != nil {
-		return r, err
-	}
-
 	// One run is replayed for the timeline.
 	causes, err := r.findCauses(ctx)
 	set.Waits = explain.Waits(set, causes)
@@ -178,7 +171,7 @@ func Run(ctx context.Context, spec *scenario.Spec, o Options) (*Result, error) {
 		return err
 	})
 	if o.Runs != nil && errors.Is(err, rerun.ErrNotRepeatable) {
-		err = nil // The parts of an earlier release are merged without a complete cause.
+		err = nil // Runs that this build cannot repeat are merged without a cause.
 	}
 
 	if err == nil && !o.Skip[Replay] {

@@ -103,7 +103,7 @@ func TestAddAndRemoveBrokersMoveReplicas(t *testing.T) {
 	if !usesBroker5 || w.net.processes[0].up || !o.metricObservation("reassign.time").Observed ||
 		!(o.metricValue("records.lost.acked") <= 0) {
 		t.Errorf("broker 5 has a replica: %v; broker 1 runs: %v; %v",
-			usesBroker5, w.net.processes[0].up, o.result.Warnings)
+			usesBroker5, w.net.processes[0].up, o.result.TypedWarnings)
 	}
 }
 

@@ -104,7 +104,7 @@ func TestNetworkFaultBetweenClientsIsSkipped(t *testing.T) {
 	_, rep, _ := runWithAndWithoutRecorder(t, mustParse(t,
 		allClientKindsScenario+"  - {at: 1 s, kind: partition, between: [[producer app], [members of read]]}\n"), 0)
 	if diag.Index(rep.TypedWarnings, diag.FaultSkipped) < 0 {
-		t.Errorf("warnings: %q", rep.Warnings)
+		t.Errorf("warnings: %q", rep.TypedWarnings)
 	}
 }
 

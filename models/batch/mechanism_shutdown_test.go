@@ -148,8 +148,8 @@ func TestStoppingStoppedConsumerWarns(t *testing.T) {
 `,
 	}.newRunner(t)
 	o := s.run(0)
-	if len(o.result.Warnings) != 1 {
-		t.Errorf("warnings: %q", o.result.Warnings)
+	if len(o.result.TypedWarnings) != 1 {
+		t.Errorf("warnings: %q", o.result.TypedWarnings)
 	}
 }
 

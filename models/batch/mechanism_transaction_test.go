@@ -223,6 +223,6 @@ func TestPollLongerThanTransactionTimeoutWarns(t *testing.T) {
 			"client: java, processing: {time: 50 ms}, config: {max.poll.records: 100}}\n",
 	}.newRunner(t).run(0)
 	if diag.Index(o.result.TypedWarnings, diag.TransactionTimedOut) < 0 {
-		t.Errorf("no warning names the timeout: %q", o.result.Warnings)
+		t.Errorf("no warning names the timeout: %q", o.result.TypedWarnings)
 	}
 }

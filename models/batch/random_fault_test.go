@@ -51,9 +51,9 @@ func TestInvariantsHoldUnderFrequentRandomFaults(t *testing.T) {
 	}
 	skips := 0
 	for _, r := range []result.Replication{first, second} {
-		for _, text := range r.Warnings {
-			t.Log(text)
-			if text == scenario.SkippedRandomFaultsWarning {
+		for _, w := range r.TypedWarnings {
+			t.Log(w.Text)
+			if w.Text == scenario.SkippedRandomFaultsWarning {
 				skips++
 			}
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/lossbound"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -177,5 +178,5 @@ func formatResultAsLines(r result.Replication) []string {
 	for _, s := range r.Series {
 		lines = append(lines, fmt.Sprint(s.Name, " ", s.Values))
 	}
-	return append(lines, r.Warnings...)
+	return append(lines, diag.Texts(r.TypedWarnings)...)
 }

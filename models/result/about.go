@@ -14,35 +14,44 @@ import (
 // About holds the facts about a scenario that a report shows next to the results. It is stored in
 // the JSON result so that the same report can be rendered from that file later.
 type About struct {
-	Description string
-	Text        string   // source text of the scenario file
-	Overrides   []string // PATH=VALUE overrides (--set) that were applied to the scenario file
-	Duration    time.Duration
-	Warmup      time.Duration // initial period excluded from latency, lag and stall metrics
+	Description string        `json:"description"`
+	Text        string        `json:"text"`      // source text of the scenario file
+	Overrides   []string      `json:"overrides"` // PATH=VALUE overrides (--set) that were applied to the scenario file
+	Duration    time.Duration `json:"duration"`
+	Warmup      time.Duration `json:"warmup"` // initial period excluded from latency, lag and stall metrics
 	// wall-clock time at which the run starts, as text; "" unless the scenario uses recorded traffic
-	Begins      string
-	RecordSize  float64 // mean record size after compression, in bytes; 0 if producers differ
-	Compression string  // sentence that lists the compression ratios used; "" if nothing is compressed
+	Begins string `json:"begins,omitempty"`
+	// mean record size after compression, in bytes; 0 if producers differ
+	RecordSize float64 `json:"record_size,omitempty"`
+	// sentence that lists the compression ratios used; "" if nothing is compressed
+	Compression string `json:"compression,omitempty"`
 	// summary of the imported Kafka settings and of the fixed pod counts; "" if there are none
-	Settings string
+	Settings string `json:"settings,omitempty"`
 	// sentence that states which clients go down with a lost zone; "" if no client has zones or no zone is lost
-	ZoneClients string
-	Traffic     string  // the scenario's traffic factor in words; "" if it has none
-	Faults      []Fault // scheduled faults, in scenario order
+	ZoneClients string  `json:"zone_clients,omitempty"`
+	Traffic     string  `json:"traffic,omitempty"` // the scenario's traffic factor in words; "" if it has none
+	Faults      []Fault `json:"faults"`            // scheduled faults, in scenario order
 	// one description per randomly timed fault, such as "broker crash: each broker, at random"
-	Random []string
-	Doubts []string // warnings that the result may not apply to the user's cluster; reports show them first
+	Random []string `json:"random_faults,omitempty"`
+	// warnings that the result may not apply to the user's cluster; reports show them first
+	Doubts []string `json:"doubts,omitempty"`
 
-	RandomKinds []scenario.FaultKind // the kind of each fault in Random
+	RandomKinds []scenario.FaultKind `json:"random_fault_kinds,omitempty"` // the kind of each fault in Random
 
-	StrandedGroups      []scenario.StrandedGroup
-	UnrecoverableGroups []string // the final groups whose pipeline stays broken after a failover
-	ReplacedGroups      []string // those of UnrecoverableGroups that the RTO without a label does not cover
+	StrandedGroups []scenario.StrandedGroup `json:"stranded_groups,omitempty"`
+	// the final groups whose pipeline stays broken after a failover
+	UnrecoverableGroups []string `json:"unrecoverable_groups,omitempty"`
+	// those of UnrecoverableGroups that the RTO without a label does not cover
+	ReplacedGroups []string `json:"replaced_groups,omitempty"`
 
-	UnreadTopics []string // the labels of the topics that receive records and that no group reads
+	// the labels of the topics that receive records and that no group reads
+	UnreadTopics []string `json:"unread_topics,omitempty"`
 
-	Guesses []scenario.LoadGuess // the guessed rates and processing times
+	Guesses []scenario.LoadGuess `json:"guesses,omitempty"` // the guessed rates and processing times
 }
+
+// IsZero reports whether a describes no scenario. A result then omits it.
+func (a *About) IsZero() bool { return a.Duration == 0 }
 
 // GroupsWithoutRTO returns the UnrecoverableGroups that keep a metric from ever having a value.
 func (a *About) GroupsWithoutRTO(metric string) []string {

@@ -11,8 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-// An Approximation is the margin of some of the flow model's figures in a scenario. Those of earlier releases often have
-// only a Reason.
+// An Approximation is the margin of some of the flow model's figures in a scenario. It may have only a Reason.
 type Approximation struct {
 	Metrics []string `json:"metrics"` // names of the approximate metrics, without labels
 	// affected statistics of a distribution, such as "max"; empty means all

@@ -13,20 +13,22 @@ import (
 // A Decision is one scaling decision by the autoscaler of a consumer group. A run records a
 // decision only if it differs from the previous one.
 type Decision struct {
-	At       time.Duration // time of the decision, relative to the start of the run
-	Group    string
-	From, To int     // requested pod count before and after the decision
-	Wanted   int     // pod count that the metric alone calls for, before limits apply
-	Metric   string  // name of the metric that the autoscaler scales on, such as "lag"; "" if there is none
-	Saw      float64 // value of the scaling metric that the autoscaler observed; NaN if unavailable
-	Each     bool    // whether the observed metric value is per member rather than for the whole group
+	At     time.Duration `json:"at"` // time of the decision, relative to the start of the run
+	Group  string        `json:"group"`
+	From   int           `json:"from"` // requested pod count before and after the decision
+	To     int           `json:"to"`
+	Wanted int           `json:"wanted"` // pod count that the metric alone calls for, before limits apply
+	// name of the metric that the autoscaler scales on, such as "lag"; "" if there is none
+	Metric string  `json:"metric"`
+	Saw    float64 `json:"saw"`  // value of the scaling metric that the autoscaler observed; NaN if unavailable
+	Each   bool    `json:"each"` // whether the observed metric value is per member rather than for the whole group
 	// Held is the limit that blocked scaling to the desired size.
-	Held autoscale.LimitReason
+	Held autoscale.LimitReason `json:"held"`
 	// Concurrency is the number of consumers in each pod; 0 means 1.
-	Concurrency int
+	Concurrency int `json:"concurrency,omitempty"`
 	// IsCapped is true if KEDA capped the lag in Saw at partitions × lagThreshold. Wanted follows
 	// from the full lag.
-	IsCapped bool
+	IsCapped bool `json:"capped,omitempty"`
 }
 
 // DescribeGroupSize describes a size of the group, as in "4 members" or "4 pods (12 consumers)".
@@ -40,54 +42,6 @@ func (d *Decision) ScalingUnit() string {
 		return "pod"
 	}
 	return "member"
-}
-
-type scalingDecisionJSON struct {
-	AtSeconds         Figure `json:"at"`
-	Group             string `json:"group"`
-	PodsBefore        int    `json:"from"`
-	PodsAfter         int    `json:"to"`
-	DesiredPods       int    `json:"wanted"`
-	MetricValue       Figure `json:"saw"`
-	IsMetricPerMember bool   `json:"each"`
-	Metric            string `json:"metric"`
-
-	LimitReason autoscale.LimitReason `json:"held"`
-
-	ConsumersPerPod int  `json:"concurrency,omitempty"`
-	IsCapped        bool `json:"capped,omitempty"`
-}
-
-func (d *Decision) toJSON() scalingDecisionJSON {
-	return scalingDecisionJSON{
-		Figure(d.At.Seconds()), d.Group, d.From, d.To, d.Wanted, Figure(d.Saw), d.Each, d.Metric, d.Held, d.Concurrency,
-		d.IsCapped,
-	}
-}
-
-func (f *resultJSON) decodeScalingDecisions(errs *decodeErrors) []Decision {
-	var out []Decision
-	for i := range f.ScalingDecisions {
-		in := &f.ScalingDecisions[i]
-		if !(in.AtSeconds >= 0) || in.PodsBefore < 0 || in.PodsAfter < 0 {
-			errs.addf("decisions: number %d, at %v, goes from %d members to %d",
-				i+1, in.AtSeconds, in.PodsBefore, in.PodsAfter)
-		}
-		out = append(out, Decision{
-			At:          secondsToDuration(in.AtSeconds),
-			Group:       in.Group,
-			From:        in.PodsBefore,
-			To:          in.PodsAfter,
-			Wanted:      in.DesiredPods,
-			Saw:         float64(in.MetricValue),
-			Each:        in.IsMetricPerMember,
-			Metric:      in.Metric,
-			Held:        in.LimitReason,
-			Concurrency: in.ConsumersPerPod,
-			IsCapped:    in.IsCapped,
-		})
-	}
-	return out
 }
 
 // DescribeMetric describes the metric value that the autoscaler observed, with its unit. It returns

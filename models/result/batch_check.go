@@ -17,7 +17,7 @@ type BatchCheck struct {
 	Work        work.Units    `json:"-"` // estimated
 	// CoversEachFault is true if every run has the windows of every fault, up to the recovery.
 	CoversEachFault bool        `json:"covers_each_fault,omitempty"`
-	Peak            *PeakWindow `json:"peak,omitempty"` // nil in the files of earlier releases
+	Peak            *PeakWindow `json:"peak,omitempty"` // optional
 }
 
 // A PeakWindow is a run of the batch model at the highest traffic, without faults.

@@ -42,7 +42,6 @@ type Builder struct {
 	waitIndex             waitIndex
 	ways                  wayCollector
 	paths                 pathCollector
-	runsWithoutCauses     []int
 	scenarioWarnings      []diag.Warning // warnings about the scenario itself, independent of any run
 }
 
@@ -139,9 +138,6 @@ func (b *Builder) Add(r Replication) error {
 	}
 	b.lastRunIndex = r.Index
 	b.runCount++
-	if len(r.Waits)+len(r.Ways) == 0 {
-		b.runsWithoutCauses = append(b.runsWithoutCauses, b.runCount)
-	}
 	b.waits = b.waitIndex.merge(b.waits, b.runCount, r.Waits, r.Decisions)
 	b.ways.add(b.runCount, r.Ways)
 	b.paths.add(b.header.Paths, r.Paths)
@@ -399,12 +395,8 @@ func (b *Builder) BuildWith(forEach ForEachFunc) *Set {
 	s.SetOmissions(slices.Clone(b.omissions))
 	s.MeasuredWaits = slices.Clone(b.waits)
 	s.waitIndex = b.waitIndex.clone()
-	s.runsWithoutCauses = slices.Clone(b.runsWithoutCauses)
 	s.ChoicesByRun = maps.Clone(b.choicesByRun)
 	s.waysByMetric = b.ways.means(b.runCount)
-	if len(b.runsWithoutCauses) > 0 {
-		s.scaleWaysToMeans()
-	}
 	if len(b.seriesAccumulators) > 0 {
 		s.Series = make([]SeriesSummary, len(b.seriesAccumulators))
 		s.Grid.Count = len(b.seriesAccumulators[0].runCountBySampleTime)

@@ -29,11 +29,3 @@ func ListUnmeasured(sets ...*Set) (words []string) {
 	}
 	return words
 }
-
-// toJSON returns a copy whose empty lists are not null. The receiver may be nil.
-func (e *Evidence) toJSON() *Evidence {
-	if e == nil {
-		return nil
-	}
-	return &Evidence{Measured: nonNilCopy(e.Measured), Unmeasured: nonNilCopy(e.Unmeasured)}
-}

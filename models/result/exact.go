@@ -32,7 +32,7 @@ type ExactWindow struct {
 
 // Span returns the start and the end of the window.
 func (w *ExactWindow) Span() (from, to time.Duration) {
-	return secondsToDuration(w.From), secondsToDuration(w.To)
+	return w.From.Duration(), w.To.Duration()
 }
 
 // ExactCoverage is the part of a fault that an ExactWindow contains.
@@ -90,12 +90,3 @@ const (
 	SkipClusterState    ExactSkipKind = "cluster_state"
 	SkipGroupState      ExactSkipKind = "group_state"
 )
-
-func (f *resultJSON) decodeExactWindows(errs *decodeErrors) []ExactWindow {
-	for i := range f.Exact {
-		if w := &f.Exact[i]; w.Fault < 1 || !(w.From >= 0 && w.To >= w.From) {
-			errs.addf("exact: number %d is for fault %d, from %v to %v", i+1, w.Fault, w.From, w.To)
-		}
-	}
-	return f.Exact
-}

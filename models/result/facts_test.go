@@ -48,9 +48,9 @@ func TestKindsAndFactsSurviveJSONWithAnyWording(t *testing.T) {
 	set.Cause = &result.Cause{
 		Run:   1,
 		Why:   words,
-		Facts: result.CauseFacts{Form: result.NamesLag, Groups: []string{"g"}, NamesOnlyFault: true},
+		Facts: result.CauseFacts{Form: result.NamesStall},
 		Others: []result.OtherCause{
-			{Why: words, Facts: result.CauseFacts{Form: result.NamesStall, Topic: "t", WhyWithoutTopic: "any"}},
+			{Why: words, Facts: result.CauseFacts{Form: result.NamesStall}},
 			{Why: "g fell behind"},
 		},
 	}

@@ -10,19 +10,21 @@ import (
 
 // A Fault is a fault that the scenario injects, as reports describe it and mark it in charts.
 type Fault struct {
-	At    time.Duration
-	Until time.Duration // end of the fault; NoEndTime if the scenario specifies none
-	Words string        // fault kind and target, such as "broker crash: leader of events-0"
+	At    time.Duration `json:"-"`
+	Until time.Duration `json:"-"` // end of the fault; NoEndTime if the scenario specifies none
+	Words string        `json:"-"` // fault kind and target, such as "broker crash: leader of events-0"
 
-	Kind       scenario.FaultKind // 0 if a stored result names a kind that this release does not have
-	Target     string             // what the fault affects, or the first side of a network fault
-	Peers      string             // the second side of a network fault, or the standby of a group_switch; otherwise ""
-	Severity   string             // delay, loss or factor of a degradation, such as "20 ms"; may be ""
-	TargetForm TargetForm
+	// The other fields are stored as the fault's "facts"; see faultJSON.
+	Kind   scenario.FaultKind `json:"kind"`             // 0 if a file names an unknown kind
+	Target string             `json:"target,omitempty"` // what the fault affects, or the first side of a network fault
+	// the second side of a network fault, or the standby of a group_switch
+	Peers      string     `json:"peers,omitempty"`
+	Severity   string     `json:"severity,omitempty"` // delay, loss or factor of a degradation, such as "20 ms"
+	TargetForm TargetForm `json:"target_form,omitempty"`
 	// IsTargetPlural is true if the first side of a network partition consists of several nodes.
-	IsTargetPlural bool
+	IsTargetPlural bool `json:"plural,omitempty"`
 	// SetsUncleanElection is true if the fault changes a topic's unclean.leader.election.enable.
-	SetsUncleanElection bool
+	SetsUncleanElection bool `json:"sets_unclean_election,omitempty"`
 }
 
 // NoEndTime is the value of Fault.Until for a fault that is permanent or whose end depends on the
@@ -42,6 +44,14 @@ const (
 	AllClients                      // all clients, or those of one cluster
 	FailureDomain                   // a rack or a cluster
 )
+
+// String returns the name under which a result stores the form.
+func (f TargetForm) String() string {
+	return [...]string{
+		NamedTarget: "", RoleHolder: "role", GroupMembers: "group_members", RandomBroker: "random_broker",
+		AllBrokers: "all_brokers", AllClients: "all_clients", FailureDomain: "failure_domain",
+	}[f]
+}
 
 // NewFault returns the facts about one of a scenario's faults.
 func NewFault(spec *scenario.Spec, f *scenario.Fault) *Fault {

@@ -30,7 +30,7 @@ func TestFaultsAreDescribedAsSentences(t *testing.T) {
 		"evacuation: cluster east to cluster west",
 	} {
 		about := result.About{Faults: []result.Fault{{Words: words}}}
-		about.RestoreFaultKinds()
+		about.UpgradeFaults()
 		messages.Check(t, words, about.Faults[0].Describe())
 	}
 }

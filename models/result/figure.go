@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"math"
 	"strconv"
+	"time"
+
+	"github.com/go-json-experiment/json"
 )
 
 // A Figure is a number in base units (seconds, bytes, records, or a ratio in [0, 1]). NaN means
@@ -32,5 +35,21 @@ func (n *Figure) UnmarshalJSON(text []byte) error {
 // Known reports whether n has a value, that is, whether it is not NaN.
 func (n Figure) Known() bool { return !math.IsNaN(float64(n)) }
 
+// Duration converts seconds to a Duration, rounded to the nearest nanosecond.
+func (n Figure) Duration() time.Duration {
+	return time.Duration(math.Round(float64(n) * float64(time.Second)))
+}
+
 // UnknownFigure returns a Figure without a value (NaN).
 func UnknownFigure() Figure { return Figure(math.NaN()) }
+
+// numbers is a list in which NaN is null, also for encoding/json.
+type numbers []float64
+
+// MarshalJSON implements json.Marshaler.
+func (list numbers) MarshalJSON() ([]byte, error) { return json.Marshal([]float64(list), jsonOptions) }
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (list *numbers) UnmarshalJSON(text []byte) error {
+	return json.Unmarshal(text, (*[]float64)(list), jsonOptions)
+}

@@ -10,8 +10,8 @@ import (
 // in base units, and holds the fraction Shares[i] of the observations. The first bin may have zero
 // width; it then holds the observations that are exactly 0.
 type Histogram struct {
-	Edges  []float64 // bin boundaries in ascending order; one more than the number of bins
-	Shares []float64 // fraction of the observations in each bin; they sum to 1
+	Edges  []float64 `json:"edges"`  // bin boundaries in ascending order; one more than the number of bins
+	Shares []float64 `json:"shares"` // fraction of the observations in each bin; they sum to 1
 }
 
 // Limits on the number and width of histogram bins. Histograms are built from quantile sketches,

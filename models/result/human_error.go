@@ -7,13 +7,7 @@ import "math"
 type HumanErrorEffect struct {
 	IsExcluded bool `json:"excluded"`
 	// OtherNines has the stored and the acknowledged nines of all records and of each topic, by the metric's name.
-	OtherNines map[string]NinesInterval `json:"other_nines"`
-}
-
-// A NinesInterval is a durability with its 95 % interval. Mean is NaN if nothing is lost.
-type NinesInterval struct {
-	Mean Figure    `json:"mean"`
-	CI95 [2]Figure `json:"ci95"`
+	OtherNines map[string]NinesEstimate `json:"other_nines"`
 }
 
 // NinesByHumanError returns a yearly result's metric with or without the human error. It returns false if the year has
@@ -32,7 +26,7 @@ func (s *Set) NinesByHumanError(name string, hasHumanError bool) (*Metric, bool)
 		return nil, false
 	}
 	m := &Metric{Name: name, Unit: "nines", Kind: Gauge}
-	m.SetNines(NinesEstimate{float64(n.Mean), Interval{float64(n.CI95[0]), float64(n.CI95[1])}})
+	m.SetNines(n)
 	return m, true
 }
 

@@ -17,7 +17,6 @@ type Incident struct {
 	Rate  float64 // load in records per second per partition; 0 if the outage durations do not depend on load
 	Key   string  // key that identifies the simulated configuration; draws with the same key and number are the same
 	Draws []Draw  // outcome of each simulation of the incident, ordered by Draw.Number
-	Words string  // preformatted description of the incident; set only in partial results from older releases
 }
 
 // A Draw is the outcome of one simulation of an incident, for the partitions whose leader failed.
@@ -42,8 +41,7 @@ func DescribeIncidents(incidents []Incident) []string {
 		n := 0
 		merged.Draws = nil
 		seen := map[string]bool{}
-		for ; n < len(incidents) && incidents[n].What == merged.What && incidents[n].Rate == merged.Rate &&
-			incidents[n].Words == merged.Words; n++ {
+		for ; n < len(incidents) && incidents[n].What == merged.What && incidents[n].Rate == merged.Rate; n++ {
 			for _, d := range incidents[n].Draws {
 				if id := fmt.Sprint(incidents[n].Key, " ", d.Number); !seen[id] {
 					seen[id] = true
@@ -58,10 +56,10 @@ func DescribeIncidents(incidents []Incident) []string {
 }
 
 func (i *Incident) describe() string {
-	if i.Words != "" {
-		return i.Words
-	}
 	text := format.Capitalize(i.What)
+	if len(i.Draws) == 0 {
+		return text
+	}
 	if i.Rate > 0 {
 		text += " at " + format.WholeNumber(i.Rate) + " records/s per partition"
 	}

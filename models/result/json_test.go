@@ -80,11 +80,10 @@ func newExampleResult(t *testing.T) *result.Set {
 			},
 		},
 		Cases: []result.SensitivityCase{{
-			Name:        "high rates",
-			Acked:       result.NinesEstimate{Mean: 5.5, CI95: result.Interval{Low: 5.3, High: 5.7}},
-			EndToEnd:    result.NinesEstimate{Mean: math.NaN(), CI95: result.Interval{Low: 9, High: math.NaN()}},
-			AnyLoss:     0.25,
-			AnyLossCI95: result.Interval{Low: 0.2, High: 0.3},
+			Name:     "high rates",
+			Acked:    result.NinesEstimate{Mean: 5.5, CI95: result.Interval{Low: 5.3, High: 5.7}},
+			EndToEnd: result.NinesEstimate{Mean: math.NaN(), CI95: result.Interval{Low: 9, High: math.NaN()}},
+			AnyLoss:  result.ProbabilityEstimate{Mean: 0.25, CI95: result.Interval{Low: 0.2, High: 0.3}},
 		}},
 	}
 	s.Objectives = []result.ObjectiveResult{
@@ -176,6 +175,8 @@ func TestReadReportsInvalidFiles(t *testing.T) {
 		{"other JSON", valid, `{"a": 1}`},
 		{"a list", valid, `[]`},
 		{"two files", valid, valid + valid},
+		{"a newer format", `"format": 2`, `"format": 3`},
+		{"a list of metrics", `"metrics": {`, `"metrics": [], "other": {`},
 		{"an origin", `"simulated"`, `"guessed"`},
 		{"a kind", `"kind": "ratio"`, `"kind": "rato"`},
 		{"a verdict", `"verdict": "fail"`, `"verdict": "maybe"`},

@@ -18,22 +18,21 @@ type Replication struct {
 	Fingerprint   uint64 // hash of all simulated events; 0 for a measured run
 	Observations  []Observation
 	Series        []Series
-	Warnings      []string       // the text of each warning; see AddWarnings
-	TypedWarnings []diag.Warning // Warnings with their kinds; missing in the parts of earlier releases
-	Overloads     []Overload     // reported by the flow and yearly models
+	TypedWarnings []diag.Warning
+	Overloads     []Overload // reported by the flow and yearly models
 	Omissions     []Omission
 	Decisions     []Decision           // decisions of all autoscalers in this run, in chronological order
 	Operator      []operator.Entry     // log of the cluster's Kubernetes operator
 	Reassignment  *ReassignmentDetails // the longest reassignment; nil if there is none or the model reports no details
 	Alerts        []Alert              // outcome of the alerting rules in this run
-	// where the time of its lags, stalls and latencies went; missing in the parts of earlier releases
+	// where the time of its lags, stalls and latencies went
 	Waits   []wait.Wait
 	Choices Choices // the targets and samples that its faults selected
 
-	Ways []way.Breakdown // how its losses and duplicates happened; missing in the parts of earlier releases
+	Ways []way.Breakdown // how its losses and duplicates happened
 
-	Activity     Activity     // missing in the parts of earlier releases
-	CommitOutage CommitOutage // the longest; missing in the parts of earlier releases
+	Activity     Activity
+	CommitOutage CommitOutage // the longest
 
 	Wiped []TopicPartition // the partitions whose log was lost with a disk
 
@@ -45,7 +44,6 @@ type TopicPartition struct{ Topic, Number int }
 
 // AddWarnings appends warnings to the run.
 func (r *Replication) AddWarnings(warnings ...diag.Warning) {
-	r.Warnings = append(r.Warnings, diag.Texts(warnings)...)
 	r.TypedWarnings = append(r.TypedWarnings, warnings...)
 }
 

@@ -21,94 +21,96 @@ import (
 // metrics it has only the quantiles listed in the file.
 type Set struct {
 	Header
-	Replications int      // number of runs that were aggregated
-	Partial      bool     // whether execution stopped before all requested replications finished
-	Metrics      []Metric // statistics of all metrics, sorted by their unique names
+	Replications int      `json:"replications"`      // number of runs that were aggregated
+	Partial      bool     `json:"partial,omitempty"` // whether execution stopped before all runs finished
+	Metrics      []Metric `json:"metrics"`           // statistics of all metrics, sorted by their unique names
 	// outcome of each objective, in scenario order; empty until the objectives are evaluated
-	Objectives    []ObjectiveResult
-	Ledger        []RecordCountSummary
-	Series        []SeriesSummary // time series aggregated over all runs, sorted by name
-	Activity      Activity        // events and peaks between the samples of Series
-	Fingerprints  []uint64        // hash of each run's simulated events; empty for measured results
-	Warnings      []diag.Warning
-	Overloads     []Overload           // those of all runs, without duplicates; not stored in JSON
-	Omissions     []Omission           // what the model did not compute, in any run
-	HardwareGuess *HardwareGuess       // nil unless the scenario omits its hardware and the default is the bottleneck
-	Decisions     []Decision           // autoscaler decisions of the first run, in chronological order
-	Operator      []operator.Entry     // log of the Kubernetes operator's actions in the first run
-	Reassignment  *ReassignmentDetails // the longest reassignment of the first run; nil if there are no details
-	Wiped         []TopicPartition     // the partitions that the first run lost with a disk; not stored in JSON
-	CommitOutage  CommitOutage         // the longest of any run; zero if there was none
+	Objectives   []ObjectiveResult    `json:"objectives"`
+	Ledger       []RecordCountSummary `json:"ledger"`
+	Activity     Activity             `json:"activity,omitzero"`      // events and peaks between the samples of Series
+	Fingerprints Fingerprints         `json:"fingerprints"`           // empty for measured results
+	Omissions    []Omission           `json:"not_computed,omitempty"` // what the model did not compute, in any run
+	// HardwareGuess is nil unless the scenario omits its hardware and the default is the bottleneck.
+	HardwareGuess *HardwareGuess `json:"hardware_guess,omitempty"`
+
+	// These describe the first run.
+	Decisions    []Decision           `json:"decisions,omitempty"`    // of the autoscalers, in chronological order
+	Operator     []operator.Entry     `json:"operator,omitempty"`     // log of the Kubernetes operator's actions
+	Reassignment *ReassignmentDetails `json:"reassignment,omitempty"` // the longest; nil if there are no details
+
+	CommitOutage CommitOutage `json:"commit_outage,omitzero"` // the longest of any run; zero if there was none
 	// root cause of the worst loss or stall; nil if there was none or it was not diagnosed
-	Cause *Cause
-	Years *YearlyResult // additional results of the yearly durability model; nil for other models
-	// outcome of each Prometheus alerting rule, in rule order; empty if there are no rules
-	Alerts []Alert
-	// descriptions of the fault simulations that supplied outage durations to the flow model
-	Incidents []string
-	// one run over time, for the player in the HTML report; nil if it was not recorded
-	Replay *playback.Replay
-	// Exact compares the flow model with the batch model around each scheduled fault, in chronological order. It
-	// is nil if the user chose the model without --exact, and empty if there is no scheduled fault.
-	Exact []ExactWindow
-	// BatchCheck is nil if Exact is, and in the files of earlier releases.
-	BatchCheck *BatchCheck
-	// Yearly is the result of the yearly model for the same scenario, if that was requested in
-	// addition. Its Years is set.
-	Yearly *Set
-	// WhyNoYear and WhyNoWorstCase are the reasons why those analyses were rejected or did not finish, or "". JSON stores
-	// them only in the verdicts.
-	WhyNoYear, WhyNoWorstCase string
-	// WorstCases has an entry for each number of faults from 1, if the search for the worst case has run.
-	WorstCases []WorstCase
-	// Continuation is nil unless it has been determined what happens after the end of the runs.
-	Continuation *Continuation
-	// WithoutELR has a few runs without the eligible leader replicas that the scenario assumes. It is nil unless they
-	// may decide an objective. JSON does not store it.
-	WithoutELR *Set
-	// LossBoundAssumesELR is true if loss.bound.acked is 0 only with those replicas.
-	LossBoundAssumesELR bool
-	// IsScreening is true if the result is too rough for a pass. JSON does not store it.
-	IsScreening bool
-	// AddedRounds counts how often runs were added after a look at the result. JSON does not store it.
-	AddedRounds int
+	Cause *Cause `json:"cause,omitempty"`
 	// Waits explains each lag, stall or latency that the headline or a failed objective refers to. The
 	// subject of Cause comes first.
-	Waits []wait.Wait
-	// MeasuredWaits holds all waits that the model measured; see MeasuredWait. JSON does not store them.
-	MeasuredWaits []wait.Wait
-	// ChoicesByRun holds the choices of the runs that made any, by Replication.Index. JSON does not store them.
-	ChoicesByRun map[int]Choices
+	Waits  []wait.Wait   `json:"waits,omitempty"`
+	Years  *YearlyResult `json:"years,omitempty"`  // nil unless this is a result of the yearly model
+	Alerts []Alert       `json:"alerts,omitempty"` // outcome of each Prometheus alerting rule, in rule order
+	// descriptions of the fault simulations that supplied outage durations to the flow model
+	Incidents []string `json:"incidents,omitempty"`
+	// Exact compares the flow model with the batch model around each scheduled fault, in chronological order. It
+	// is nil if the user chose the model without --exact, and empty if there is no scheduled fault.
+	Exact      []ExactWindow `json:"exact,omitzero"`
+	BatchCheck *BatchCheck   `json:"batch_check,omitempty"` // optional, and only together with Exact
+	// WorstCases has an entry for each number of faults from 1, if the search for the worst case has run.
+	WorstCases []WorstCase `json:"worst_case,omitempty"`
+	// Continuation is nil unless it has been determined what happens after the end of the runs.
+	Continuation *Continuation `json:"open_at_end,omitzero"`
+	// LossBoundAssumesELR is true if loss.bound.acked is 0 only with the eligible leader replicas that the scenario
+	// assumes.
+	LossBoundAssumesELR bool `json:"loss_bound_assumes_elr,omitempty"`
+	// one run over time, for the player in the HTML report; nil if it was not recorded
+	Replay *playback.Replay `json:"replay,omitempty"`
+
+	// resultFile stores these under keys of its own.
+	Series   []SeriesSummary `json:"-"` // time series aggregated over all runs, sorted by name
+	Warnings []diag.Warning  `json:"-"`
+	// Yearly is the result of the yearly model for the same scenario, if that was requested in
+	// addition. Its Years is set.
+	Yearly *Set `json:"-"`
+
+	// The remaining fields are not stored.
+	Overloads []Overload       `json:"-"` // those of all runs, without duplicates
+	Wiped     []TopicPartition `json:"-"` // the partitions that the first run lost with a disk
+	// WhyNoYear and WhyNoWorstCase are the reasons why those analyses were rejected or did not finish, or "".
+	WhyNoYear, WhyNoWorstCase string `json:"-"`
+	// WithoutELR has a few runs without the eligible leader replicas that the scenario assumes. It is nil unless they
+	// may decide an objective.
+	WithoutELR    *Set            `json:"-"`
+	IsScreening   bool            `json:"-"` // whether the result is too rough for a pass
+	AddedRounds   int             `json:"-"` // how often runs were added after a look at the result
+	MeasuredWaits []wait.Wait     `json:"-"` // all waits that the model measured; see MeasuredWait
+	ChoicesByRun  map[int]Choices `json:"-"` // the choices of the runs that made any, by Replication.Index
 	// Work is the cost of simulating the runs and the samples that they used. It is nil for the yearly model,
 	// and for a result that was measured, merged or read from a file.
-	Work *work.Account
+	Work *work.Account `json:"-"`
 
-	waitIndex             waitIndex               // of MeasuredWaits
-	runsWithoutCauses     []int                   // see LacksCausesOfRun
-	waysByMetric          map[string][]WaySummary // see Ways; JSON does not store them
-	wasStoredWithoutKinds bool                    // whether the Set was read from a file without warning_kinds
+	waitIndex    waitIndex               // of MeasuredWaits
+	waysByMetric map[string][]WaySummary // see Ways
 }
+
+// Fingerprints holds the hash of each run's simulated events.
+type Fingerprints []uint64
 
 // A Header describes which scenario was run and how. All its fields are known before the first run
 // starts.
 type Header struct {
-	Version    string // kafkasim version
-	Origin     Origin
-	Plane      string // name of the simulation model, such as "batch" or "flow", or of the measuring tool
-	Scenario   string
-	SpecSHA256 string
-	Seed       uint64
-	Grid       Grid // sample times of all time series, if any; Grid.Count is an upper limit until runs are aggregated
-	About      About
+	Version    string `json:"version"` // kafkasim version
+	Origin     Origin `json:"origin"`
+	Plane      string `json:"plane"` // name of the model, such as "batch" or "flow", or of the measuring tool
+	Scenario   string `json:"scenario"`
+	SpecSHA256 string `json:"spec_sha256"`
+	Seed       uint64 `json:"seed"`
+	// sample times of all time series, if any; Grid.Count is an upper limit until runs are aggregated
+	Grid  Grid  `json:"-"`
+	About About `json:"about,omitzero"`
 	// properties that follow from the settings, sorted by kind and then weakest first; may be empty
-	Guarantees []Guarantee
+	Guarantees []Guarantee `json:"guarantees,omitempty"`
 	// Approximations lists by how much the figures of the flow model can be too low in this scenario.
-	Approximations []Approximation
-	// Paths is indexed like Spec.Paths. Its counts are meaningless until runs are aggregated. It is missing in the
-	// files of earlier releases.
-	Paths []Path
-	// Evidence is nil in measured results and in the files of earlier releases.
-	Evidence *Evidence
+	Approximations []Approximation `json:"approximations,omitempty"`
+	// Paths is indexed like Spec.Paths. Its counts are meaningless until runs are aggregated. It is optional.
+	Paths    []Path    `json:"paths,omitempty"`
+	Evidence *Evidence `json:"evidence,omitempty"` // optional; measured results have none
 }
 
 // Origin indicates whether a Set was simulated or measured on real Kafka.
@@ -123,9 +125,9 @@ const (
 // A Grid defines the times at which series are sampled: Start + i·Step for i in [0, Count),
 // relative to the start of a run.
 type Grid struct {
-	Start time.Duration
-	Step  time.Duration
-	Count int
+	Start time.Duration `json:"start"`
+	Step  time.Duration `json:"step"`
+	Count int           `json:"count"`
 }
 
 // At returns the time of grid point i.
@@ -146,23 +148,24 @@ func MaxSeriesLength(spec *scenario.Spec, step time.Duration) int {
 // seconds, bytes, records, or ratios in [0, 1]. NaN means that nothing was observed, and is null in
 // JSON.
 type Metric struct {
-	Name string // metric name with labels, such as lag.records{group=viewing-history}
-	Unit string // unit of the metric's values, such as "s" or "bytes"
-	Kind Kind
+	Name string `json:"-"`    // metric name with labels, such as lag.records{group=viewing-history}
+	Unit string `json:"unit"` // unit of the metric's values, such as "s" or "bytes"
+	Kind Kind   `json:"kind"`
 	// Mean is the mean per replication for a count or gauge, the pooled value for a ratio, and the
 	// mean of all observations for a distribution.
-	Mean float64
-	CI95 Interval // 95 % confidence interval of Mean
+	Mean float64  `json:"mean"`
+	CI95 Interval `json:"ci95"` // 95 % confidence interval of Mean
 	// Bound is true if the metric gives durability in nines and only a lower bound is known,
 	// because no run lost a record. Mean and CI95.Low both hold that bound.
-	Bound bool
+	Bound bool `json:"bound,omitempty"`
 	// quantiles in ascending order: of all observations for a distribution, otherwise of per-run values
-	Quantiles []Quantile
+	Quantiles []Quantile `json:"quantiles"`
 	// the metric's value in each run; for a distribution, its p50, p99, max and mean in each run
-	Samples   []PerRunValues
-	Histogram *Histogram // histogram of all observations of a distribution metric; nil if there are none
+	Samples []PerRunValues `json:"samples"`
+	// histogram of all observations of a distribution metric; nil if there are none
+	Histogram *Histogram `json:"histogram,omitempty"`
 	// runs that ended while the measured activity, such as a reassignment, was still in progress
-	Unfinished UnfinishedRuns
+	Unfinished UnfinishedRuns `json:"unfinished,omitzero"`
 
 	// per-run data for a distribution's confidence intervals; nil if the result was read from a file
 	distribution *distributionStats
@@ -224,16 +227,18 @@ func (i Interval) clamp(limit float64) Interval {
 
 // A RecordCountSummary aggregates one record count, such as records.delivered, over all replications.
 type RecordCountSummary struct {
-	Name  string
-	Mean  float64 // mean number of records per run
-	Total float64
+	Name  string  `json:"-"`
+	Mean  float64 `json:"mean"` // mean number of records per run
+	Total float64 `json:"total"`
 }
 
 // A SeriesSummary aggregates one time series over runs. It holds the mean, minimum and maximum at
 // each sample time, or NaN where no run had a value.
 type SeriesSummary struct {
-	Name           string
-	Mean, Min, Max []float64
+	Name string    `json:"-"`
+	Mean []float64 `json:"mean"`
+	Min  []float64 `json:"min"`
+	Max  []float64 `json:"max"`
 }
 
 // PeakIndex returns the index of the sample at which the series had its highest value in any run,
@@ -250,37 +255,36 @@ func (s *SeriesSummary) PeakIndex() int {
 
 // An ObjectiveResult is the outcome of evaluating one of the scenario's objectives.
 type ObjectiveResult struct {
-	Expression string // the objective as written in the scenario
-	Metric     string // name of the evaluated metric, with labels; "" if unknown
+	Expression string `json:"expression"` // the objective as written in the scenario
+	Metric     string `json:"metric"`     // name of the evaluated metric, with labels; "" if unknown
 	// threshold that the objective sets for the metric or its quantile; NaN for a probability objective
-	Limit   float64
-	Verdict Verdict
+	Limit   float64 `json:"limit"`
+	Verdict Verdict `json:"verdict"`
 	// value that was compared with the objective, in seconds, bytes, records or as a ratio; NaN if none
-	Observed float64
-	CI95     Interval
-	Unit     string // unit of the observed value, such as "s" or "nines"
-	Words    string // explanation of the verdict; for an inconclusive one, also how to get a pass or fail
+	Observed float64  `json:"observed"`
+	CI95     Interval `json:"ci95"`
+	Unit     string   `json:"unit"` // unit of the observed value, such as "s" or "nines"
+	// explanation of the verdict; for an inconclusive one, also how to get a pass or fail
+	Words string `json:"words"`
 	// total runs needed to turn an inconclusive verdict into pass or fail; 0 if no number is sure to suffice
-	Needs  int
-	Caveat string // why a real cluster may miss an objective that passed; usually empty
+	Needs  int    `json:"needs,omitempty"`
+	Caveat string `json:"caveat,omitempty"` // why a real cluster may miss an objective that passed; usually empty
 	// AssumesELR is true if a pass or its proof needs eligible leader replicas that the scenario does not state.
-	AssumesELR bool
+	AssumesELR bool `json:"assumes_elr,omitempty"`
 	// Withheld is the Pass or Fail that the figures gave before a guess or an approximation made the
 	// verdict Inconclusive. It is NoData otherwise.
-	Withheld Verdict
-	Basis    VerdictBasis // what Words cites as the reason for the verdict
+	Withheld Verdict      `json:"withheld,omitzero"`
+	Basis    VerdictBasis `json:"basis"` // what Words cites as the reason for the verdict
 	// GuessedKeys holds the paths of the guessed rates and processing times that make a lag inconclusive.
-	GuessedKeys []string
+	GuessedKeys []string `json:"guesses,omitempty"`
 	// WorstGroup is the group that decided the verdict, if the objective limits the lag of each of several groups.
-	// JSON does not store it.
-	WorstGroup string
+	WorstGroup string `json:"-"`
 	// IsMissedByEstimate is true if the verdict is inconclusive although Observed misses the limit.
-	// JSON does not store it.
-	IsMissedByEstimate bool
+	IsMissedByEstimate bool `json:"-"`
 	// IsMetByFlowModel is true if the objective fails only in the batch model's windows. Window is then the run that
-	// shows why. JSON stores neither.
-	IsMetByFlowModel bool
-	Window           *WindowRun
+	// shows why.
+	IsMetByFlowModel bool       `json:"-"`
+	Window           *WindowRun `json:"-"`
 }
 
 // A VerdictBasis is the type of evidence that decided an objective.
@@ -297,15 +301,12 @@ const (
 	BySearch                            // the sequences of faults that were tried
 )
 
-// verdictBasisNames lists the stored name of each VerdictBasis, indexed by its value.
-var verdictBasisNames = []string{
-	ByEstimate:      "estimate",
-	ByRuns:          "runs",
-	ByExceedingRuns: "exceeding_runs",
-	ByProof:         "proof",
-	ByOpenEnd:       "open_end",
-	ByBatchModel:    "batch_model",
-	BySearch:        "search",
+// String returns the name under which a result stores the basis.
+func (b VerdictBasis) String() string {
+	return [...]string{
+		ByEstimate: "estimate", ByRuns: "runs", ByExceedingRuns: "exceeding_runs", ByProof: "proof",
+		ByOpenEnd: "open_end", ByBatchModel: "batch_model", BySearch: "search",
+	}[b]
 }
 
 // RestsOnGuesses reports whether the objective has no verdict until the user supplies its GuessedKeys.
@@ -358,16 +359,6 @@ func (v Verdict) String() string {
 	case NoData:
 	}
 	return "no data"
-}
-
-// parseVerdict is the inverse of Verdict.String.
-func parseVerdict(word string) (Verdict, bool) {
-	for _, v := range []Verdict{NoData, Pass, Fail, Inconclusive} {
-		if v.String() == word {
-			return v, true
-		}
-	}
-	return NoData, false
 }
 
 // Metric returns the metric with the given name, including labels, and whether it exists.

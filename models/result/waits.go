@@ -1,7 +1,6 @@
 package result
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 
@@ -96,34 +95,6 @@ func (s *Set) DecisionsInRunOf(w *wait.Wait) []Decision {
 	return nil
 }
 
-// LacksCausesOfRun reports whether the run with the given number, from 1, has been merged without any waits and ways.
-// The parts of earlier releases have none.
-func (s *Set) LacksCausesOfRun(run int) bool {
-	return s.Work == nil && slices.Contains(s.runsWithoutCauses, run)
-}
-
-// WithCausesOfRun returns a copy of the result with the waits of a run that has been simulated again, and with its
-// ways for the metrics that have none.
-func (s *Set) WithCausesOfRun(run int, repeated *Set) *Set {
-	c := *s
-	c.waitIndex = s.waitIndex.clone()
-	c.MeasuredWaits = c.waitIndex.merge(slices.Clone(s.MeasuredWaits), run, repeated.MeasuredWaits, repeated.Decisions)
-
-	c.waysByMetric = map[string][]WaySummary{}
-	for metric := range repeated.waysByMetric { // order: each metric is copied on its own.
-		ways := repeated.Ways(metric)
-		for i := range ways {
-			ways[i].Run = run
-		}
-		c.waysByMetric[metric] = ways
-	}
-	for metric := range s.waysByMetric { // order: each metric is copied on its own.
-		c.waysByMetric[metric] = s.Ways(metric)
-	}
-	c.scaleWaysToMeans()
-	return &c
-}
-
 // ExplainRequest returns the waits behind the requested statistics of a metric, if a run has observed it. explain
 // returns the wait behind one figure, in seconds.
 func ExplainRequest(
@@ -141,12 +112,4 @@ func ExplainRequest(
 		}
 	}
 	return waits
-}
-
-// decodeWaits returns the waits in a result file. One without a quantile explains the maximum.
-func (f *resultJSON) decodeWaits() []wait.Wait {
-	for i := range f.Waits {
-		f.Waits[i].Statistic = cmp.Or(f.Waits[i].Statistic, wait.Max)
-	}
-	return f.Waits
 }

@@ -45,44 +45,6 @@ func (s *Set) HasModelCaveat() bool {
 	})
 }
 
-// warningFactsJSON holds the fields of a diag.Warning other than its text and kind.
-type warningFactsJSON struct {
-	Subject        string `json:"subject,omitempty"`
-	Number         int    `json:"number,omitempty"`
-	Detail         string `json:"detail,omitempty"`
-	RunCountSuffix string `json:"runs_suffix,omitempty"`
-}
-
-func (f *resultJSON) encodeWarnings(warnings []diag.Warning) {
-	f.Warnings = []string{}
-	f.WarningKinds = []diag.Kind{}
-	for _, w := range warnings {
-		f.Warnings = append(f.Warnings, w.Text)
-		f.WarningKinds = append(f.WarningKinds, w.Kind)
-		f.WarningFacts = append(f.WarningFacts, warningFactsJSON{w.Subject, w.Number, w.Detail, w.RunCountSuffix})
-	}
-}
-
-func (f *resultJSON) decodeWarnings(errs *decodeErrors) (warnings []diag.Warning) {
-	switch n := len(f.Warnings); {
-	case (f.WarningKinds != nil || f.WarningFacts != nil) && len(f.WarningKinds) != n:
-		errs.addf("warning_kinds has %d entries, but warnings has %d", len(f.WarningKinds), n)
-		return nil
-	case f.WarningFacts == nil:
-		return ParseStoredWarnings(f.Warnings, f.WarningKinds)
-	case len(f.WarningFacts) != n:
-		errs.addf("warning_facts has %d entries, but warnings has %d", len(f.WarningFacts), n)
-		return nil
-	}
-	for i, facts := range f.WarningFacts {
-		warnings = append(warnings, diag.Warning{
-			Kind: f.WarningKinds[i], Text: f.Warnings[i],
-			Subject: facts.Subject, Number: facts.Number, Detail: facts.Detail, RunCountSuffix: facts.RunCountSuffix,
-		})
-	}
-	return warnings
-}
-
 // maxWarnings limits the number of distinct warnings in a result. The limit is needed because a
 // warning that mentions a time has a different text in every run.
 const maxWarnings = 50

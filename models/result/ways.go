@@ -71,23 +71,8 @@ func (c *wayCollector) means(runs int) map[string][]WaySummary {
 	return byMetric
 }
 
-// scaleWaysToMeans takes the runs without ways to be like the others, so that the ways of each
-// metric add up to its mean.
-func (s *Set) scaleWaysToMeans() {
-	for metric, ways := range s.waysByMetric { // order: each metric is scaled on its own.
-		total := 0.0
-		for i := range ways {
-			total += ways[i].Records
-		}
-		for i := range ways {
-			ways[i].Records *= s.MeanOrZero(metric) / total
-		}
-	}
-}
-
 // Ways returns how the records of a metric were lost or duplicated, or how its requests failed, largest
 // first. The metric may have labels. A way is listed once for each group or service at which it happened,
 // and the entries add up to the metric's mean. There are none if the metric is 0, or if the result was
-// measured, comes from the yearly model or was read from a file. Runs in the parts of earlier releases
-// contribute none; see WithCausesOfRun.
+// measured, comes from the yearly model or was read from a file.
 func (s *Set) Ways(metric string) []WaySummary { return slices.Clone(s.waysByMetric[metric]) }

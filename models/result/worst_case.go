@@ -56,7 +56,7 @@ type WorstCase struct {
 	FaultSeconds   float64 `json:"fault_duration"` // the longest that a fault lasts
 	HasZoneLoss    bool    `json:"zones"`
 	FewestReplicas int     `json:"fewest_replicas"`     // the lowest replication factor of a topic with traffic
-	HasFullLogs    bool    `json:"full_logs,omitempty"` // Earlier releases started with empty logs.
+	HasFullLogs    bool    `json:"full_logs,omitempty"` // whether the runs started with stored records
 	// Retentions has the topics of WorstLoss.Older.
 	Retentions Retentions `json:"-"`
 

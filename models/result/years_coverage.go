@@ -32,7 +32,7 @@ type FailureScope struct {
 }
 
 // DescribeCoverage returns two sentences on the failures that a yearly result covers and leaves out. It returns "" for
-// nil, and for a result that was stored without them.
+// nil, and if the result does not list them.
 func (y *YearlyResult) DescribeCoverage() string {
 	switch {
 	case y == nil || len(y.LeftOut) == 0:

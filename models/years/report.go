@@ -135,9 +135,9 @@ func (s *Study) DurabilitySummary(name string) result.SensitivityCase {
 		Stored:   new(s.estimateNines(result.StoredDurability, "")),
 		Acked:    s.estimateNines(result.AckedDurability, ""),
 		EndToEnd: s.estimateNines(result.EndToEndDurability, ""),
-		AnyLoss:  -math.Expm1(-lossFrequency.mean),
-		AnyLossCI95: result.Interval{
-			Low: -math.Expm1(-max(0, lossFrequency.low)), High: -math.Expm1(-lossFrequency.high),
+		AnyLoss: result.ProbabilityEstimate{
+			Mean: -math.Expm1(-lossFrequency.mean),
+			CI95: result.Interval{Low: -math.Expm1(-max(0, lossFrequency.low)), High: -math.Expm1(-lossFrequency.high)},
 		},
 	}
 }

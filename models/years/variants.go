@@ -59,20 +59,14 @@ func (s *Study) humanErrorEffect() *result.HumanErrorEffect {
 		return nil
 	}
 
-	effect := &result.HumanErrorEffect{IsExcluded: !s.HasHumanError(), OtherNines: map[string]result.NinesInterval{}}
+	effect := &result.HumanErrorEffect{IsExcluded: !s.HasHumanError(), OtherNines: map[string]result.NinesEstimate{}}
 	other := s.WithHumanError(effect.IsExcluded)
 	for _, labels := range append(tally.TopicLabels(s.layout.spec), "") {
 		if s.metrics.faultFreeValueOf(metricname.RecordsAcked+labels) == 0 {
 			continue
 		}
 		for _, d := range []*result.Durability{result.StoredDurability, result.AckedDurability} {
-			n := other.estimateNines(d, labels)
-			effect.OtherNines[d.Nines+labels] = result.NinesInterval{
-				Mean: result.Figure(
-					n.Mean,
-				),
-				CI95: [2]result.Figure{result.Figure(n.CI95.Low), result.Figure(n.CI95.High)},
-			}
+			effect.OtherNines[d.Nines+labels] = other.estimateNines(d, labels)
 		}
 	}
 	return effect

@@ -421,25 +421,6 @@ func subjectOfFigure(set *result.Set, metric string) result.Subject {
 	return subject
 }
 
-// WorstRuns returns the numbers of the runs in which the failed objectives and the losses, duplicates, stall and lag
-// of a result are worst, the most important first. It needs no waits or ways.
-func WorstRuns(set *result.Set) (runs []int) {
-	add := func(metric string) {
-		if run := subjectOfFigure(set, metric).Run; !slices.Contains(runs, run) {
-			runs = append(runs, run)
-		}
-	}
-	for _, i := range objectivesBeyondLimit(set) {
-		add(set.Objectives[i].Metric)
-	}
-	for _, metric := range slices.Concat(ExplainableMetrics, UnansweredRequestMetrics) {
-		if set.MaxOrZero(metric) > 0 {
-			add(metric)
-		}
-	}
-	return runs
-}
-
 // ValuesByRun returns the value of a metric in each run, or its maximum if it is a distribution.
 func ValuesByRun(set *result.Set, metric string) []float64 {
 	m, found := set.Metric(metric)

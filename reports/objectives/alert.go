@@ -119,6 +119,6 @@ func describeUnrelatedAlertFiring(a *result.Alert) string {
 			return a.InstanceTitle(names[0]) + " is a false alarm: " + cause.FalseAlarmReason()
 		}
 	}
-	// Fall back to a generic reason, because the result was stored without its alert instances.
+	// Fall back to a generic reason, because the instances are optional.
 	return result.FiredWhileHealthy.FalseAlarmReason()
 }

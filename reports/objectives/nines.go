@@ -44,7 +44,7 @@ func FormatNinesInterval(ci result.Interval) string {
 	return format.RoundedInterval(ci.Low, ci.High, "")
 }
 
-// LeadingDurability returns the durability that output shows first. Results of earlier releases lack the stored one.
+// LeadingDurability returns the durability that output shows first. The stored one is optional.
 func LeadingDurability(set *result.Set) *result.Durability {
 	if _, found := set.Metric(metricname.DurabilityStoredNines); found {
 		return result.StoredDurability

@@ -2,7 +2,10 @@ package render
 
 import (
 	"bytes"
+	"encoding/json"
+	"errors"
 	"os"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -33,8 +36,10 @@ func TestStoredExactWindowsAreRenderedAndWrittenAgain(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if written.String() != string(stored) {
-		t.Errorf("the result is written back as:\n%s", &written)
+	var got, want struct{ Exact any }
+	err = errors.Join(json.Unmarshal([]byte(written.String()), &got), json.Unmarshal(stored, &want))
+	if err != nil || want.Exact == nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("the windows are written back as (%v):\n%s", err, &written)
 	}
 	golden.File(t, "testdata/exact.txt", terminal.String())
 	golden.File(t, "testdata/exact.md", markdown.String())

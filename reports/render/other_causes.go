@@ -69,7 +69,7 @@ func reportedOtherCauses(set *result.Set) (others []*result.OtherCause) {
 	for i := range set.Cause.Others {
 		other := &set.Cause.Others[i]
 		isRepeated := isPartOfRootCause(set, other) && len(summarizeFixes(set, other.AsCause())) == 0
-		if i != indexOfLeadingLoss(set) && !isAboutLessLaggingGroup(set, other) && !isRepeated {
+		if i != indexOfLeadingLoss(set) && !isRepeated {
 			others = append(others, other)
 		}
 	}
@@ -80,13 +80,6 @@ func reportedOtherCauses(set *result.Set) (others []*result.OtherCause) {
 // cause of their stall.
 func isPartOfRootCause(set *result.Set, other *result.OtherCause) bool {
 	return other.Subject != "" && strings.HasSuffix(strings.ToLower(set.Cause.Why), strings.ToLower(other.Why))
-}
-
-// isAboutLessLaggingGroup reports whether a cause names another group than the verdict does. That
-// happens only in the results of earlier releases, whose diagnosed run need not have the highest lag.
-func isAboutLessLaggingGroup(set *result.Set, other *result.OtherCause) bool {
-	group, found := result.LabelValue(reportedLagLabel(set), "group")
-	return found && other.Facts.Form.IsAboutLag() && !slices.Contains(other.Facts.Groups, group)
 }
 
 // isLagWithinObjective reports whether an objective on lag passes, or lacks only the runs to pass.
@@ -132,9 +125,6 @@ func describeProblemAndCause(set *result.Set, c *result.OtherCause) string {
 			}
 		}
 	}
-	if metric == metricname.ProduceStall && c.Facts.Topic != "" && len(set.StalledTopics()) > 1 {
-		cause = c.Facts.WhyWithoutTopic + " (for example, on topic " + c.Facts.Topic + ")"
-	}
 	if set.Years != nil && problem != "" {
 		problem = "during some incidents, " + problem
 	}
@@ -146,9 +136,6 @@ func describeProblemAndCause(set *result.Set, c *result.OtherCause) string {
 	}
 	if problem == "" && c.Subject != "" && c.Kind == "" { // The cause of a figure does not name it.
 		problem = c.Subject + " misses its objective"
-	}
-	if c.Facts.Form == result.GroupFellBehind {
-		return "consumer group " + cause
 	}
 	if problem == "" || c.Facts.Form != result.CauseOnly {
 		return cause

@@ -5,7 +5,6 @@ import (
 	"math"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/objectives"
@@ -330,19 +329,10 @@ func findingSentences(findings []finding) (sentences []string) {
 // faultClause returns a clause such as " when broker 1 is killed". It returns "" unless the root
 // cause analysis explains the finding and attributes it to the scenario's only fault.
 func faultClause(set *result.Set, f *finding) string {
-	fault, end := set.About.OnlyFault()
+	fault, _ := set.About.OnlyFault()
 	c := set.Cause
-	if fault == nil || c == nil || f.isOfFurtherAnalysis || !slices.Contains(f.metrics, c.Metric) {
-		return ""
-	}
-	matters := len(c.Faults) > 0
-	if c.Subject == "" {
-		// Earlier releases did not test the faults. A record that a fault loses may have been sent shortly before
-		// it. A cause with a Where comes from a separate simulation. The flow model gave no time, but named the fault.
-		matters = c.Where != "" || (c.At == 0 && c.Facts.NamesOnlyFault) ||
-			(c.At >= fault.At-time.Second && c.At <= end)
-	}
-	if !matters {
+	if fault == nil || c == nil || len(c.Faults) == 0 || f.isOfFurtherAnalysis ||
+		!slices.Contains(f.metrics, c.Metric) {
 		return ""
 	}
 	if present := fault.WithRackNoun(set.About.RackNoun()).DescribeInPresent(); present != "" {

@@ -82,7 +82,7 @@ func TestSurvivedFaultIsNamed(t *testing.T) {
 		set := zoneLossResult(map[string]float64{"produce.stall": 9})
 		set.About.Faults[0].Words = words
 		set.About.Faults[0].Kind = 0
-		set.About.RestoreFaultKinds()
+		set.About.UpgradeFaults()
 		messages.Check(t, words, set.SurvivedFault())
 	}
 }
@@ -112,17 +112,15 @@ func TestVerdictStartsWithObjectives(t *testing.T) {
 	}
 }
 
-func TestVerdictBlamesFaultOnlyIfCauseBeginsDuringIt(t *testing.T) {
+func TestVerdictBlamesFaultOnlyIfItMatters(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
-	for name, at := range map[string]time.Duration{
-		"before": 10 * time.Second, "during": time.Minute, "after": 4 * time.Minute,
-	} {
+	for name, faults := range map[string][]int{"untested": nil, "none matters": {}, "it matters": {1}} {
 		set := zoneLossResult(map[string]float64{"produce.stall": 200, "under_replicated.time": 0})
-		set.Cause = &result.Cause{Metric: "produce.stall", At: at}
+		set.Cause = &result.Cause{Metric: "produce.stall", At: time.Minute, Faults: faults}
 		got := verdictText(set)
-		if strings.Contains(got, "zone a") != (name == "during") {
-			t.Errorf("the cause begins %s the fault: %s", name, got)
+		if strings.Contains(got, "zone a") != (len(faults) > 0) {
+			t.Errorf("%s: %s", name, got)
 		}
 		messages.Check(t, name, got)
 	}
@@ -200,7 +198,7 @@ func TestReportUsesScenarioTermForRacks(t *testing.T) {
 		Why:      "zone a was lost",
 		Steps:    []result.TimelineEvent{{At: time.Minute, Words: "zone a was lost"}},
 		Machines: []result.Machine{{Name: "broker 1", Rack: "a"}},
-		Facts:    result.CauseFacts{NamesOnlyFault: true},
+		Faults:   []int{1},
 	}
 	var out strings.Builder
 	if err := WriteMarkdown(&out, set); err != nil {

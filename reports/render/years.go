@@ -498,7 +498,7 @@ func sensitivityTable(y *result.YearlyResult) *Table {
 		if hasStored {
 			cells = append(cells, formatNinesEstimate(&c.Acked))
 		}
-		cells = append(cells, formatNinesEstimate(&c.EndToEnd), formatChance(c.AnyLoss))
+		cells = append(cells, formatNinesEstimate(&c.EndToEnd), formatChance(c.AnyLoss.Mean))
 		t.Rows = append(t.Rows, TableRow{Name: c.Name, Cells: cells})
 	}
 	return t

@@ -139,7 +139,7 @@ func TestYearLeadsWithStoredNines(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	for name, isExcluded := range map[string]bool{"excluded": true, "included": false} { // order: independent cases
-		other := result.Figure(10.4)
+		other := 10.4
 		if isExcluded {
 			other = 4.2
 		}
@@ -151,8 +151,8 @@ func TestYearLeadsWithStoredNines(t *testing.T) {
 			},
 			Years: &result.YearlyResult{Span: 1, HumanError: &result.HumanErrorEffect{
 				IsExcluded: isExcluded,
-				OtherNines: map[string]result.NinesInterval{
-					"durability.stored.nines": {Mean: other, CI95: [2]result.Figure{other, other}},
+				OtherNines: map[string]result.NinesEstimate{
+					"durability.stored.nines": {Mean: other, CI95: result.Interval{Low: other, High: other}},
 				},
 			}},
 		}

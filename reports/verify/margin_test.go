@@ -62,7 +62,7 @@ func TestValueSlightlyOutsidePredictionIntervalPasses(t *testing.T) {
 				t.Errorf("%d covered with P %v, want none with less than %v",
 					r.ValuesInsideInterval, r.AdjustedPValue, metricSignificanceLevel)
 			}
-			if failed := v.Scenarios[0].Facts().FailedPredictions; (len(failed) == 1) != (c.want == Fail) {
+			if failed := v.Scenarios[0].Facts.FailedPredictions; (len(failed) == 1) != (c.want == Fail) {
 				t.Errorf("sentences %v of %q are about failures", failed, v.Scenarios[0].Explanation)
 			}
 			messages.Check(t, fmt.Sprint(c.want), v.Explanation[1]) // It follows the sentence on the coverage.

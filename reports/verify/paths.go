@@ -38,7 +38,7 @@ func (c MeanCounts) HasRecords() bool { return c.Predicted > 0 || c.Measured > 0
 // IsUnpredicted reports whether the measurement counted records, but no simulated run did.
 func (c MeanCounts) IsUnpredicted() bool { return c.Predicted == 0 && c.Measured > 0 }
 
-// comparePaths returns the measured paths with their predicted counts. Measurements of earlier releases have none.
+// comparePaths returns the measured paths with their predicted counts. A measurement need not have any.
 func comparePaths(in *ScenarioInput) (paths []PathComparison) {
 	for i := range in.Measured.Paths {
 		measured := &in.Measured.Paths[i]

@@ -3,7 +3,6 @@ package verify
 import (
 	"math"
 	"slices"
-	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -14,26 +13,18 @@ import (
 // report can be rendered again from a verification file. Numbers are rounded to the precision of a
 // plot.
 type PlotData struct {
-	Description        string        `json:"description"`
-	DurationSeconds    result.Figure `json:"duration"` // length of the scenario's load, in seconds
-	WarmupSeconds      result.Figure `json:"warmup"`   // length of the scenario's warm-up, in seconds
-	Faults             []Fault       `json:"faults,omitempty"`
-	Overrides          []string      `json:"overrides,omitempty"`
-	ScenarioText       string        `json:"text"`  // source text of the scenario file
-	SeriesStartSeconds result.Figure `json:"start"` // time of the first point of each series, in seconds
-	SeriesStepSeconds  result.Figure `json:"step"`
+	Description        string         `json:"description"`
+	DurationSeconds    result.Figure  `json:"duration"` // length of the scenario's load, in seconds
+	WarmupSeconds      result.Figure  `json:"warmup"`   // length of the scenario's warm-up, in seconds
+	Faults             []result.Fault `json:"faults,omitempty"`
+	Overrides          []string       `json:"overrides,omitempty"`
+	ScenarioText       string         `json:"text"`  // source text of the scenario file
+	SeriesStartSeconds result.Figure  `json:"start"` // time of the first point of each series, in seconds
+	SeriesStepSeconds  result.Figure  `json:"step"`
 	// time series that exist in both the prediction and the measurement
 	TimeSeries []SeriesComparison `json:"time_lines,omitempty"`
 	// distribution metrics that exist in both the prediction and the measurement
 	Distributions []PooledDistribution `json:"pooled,omitempty"`
-}
-
-// A Fault is a fault that the scenario schedules at a fixed time.
-type Fault struct {
-	StartSeconds result.Figure      `json:"at"`    // time at which the fault is injected, in seconds
-	EndSeconds   result.Figure      `json:"until"` // time at which the fault ends, in seconds; null if it never ends
-	Description  string             `json:"words"`
-	Facts        *result.FaultFacts `json:"facts,omitempty"`
 }
 
 // A SeriesComparison holds the predicted and measured versions of one time series.
@@ -66,26 +57,14 @@ type PooledDistribution struct {
 
 // About returns the scenario's description in the form that a result.Set uses.
 func (p *PlotData) About() result.About {
-	a := result.About{
+	return result.About{
 		Description: p.Description,
 		Text:        p.ScenarioText,
 		Overrides:   p.Overrides,
-		Duration:    secondsToDuration(p.DurationSeconds),
-		Warmup:      secondsToDuration(p.WarmupSeconds),
+		Duration:    p.DurationSeconds.Duration(),
+		Warmup:      p.WarmupSeconds.Duration(),
+		Faults:      p.Faults,
 	}
-	for _, f := range p.Faults {
-		out := result.Fault{At: secondsToDuration(f.StartSeconds), Until: result.NoEndTime, Words: f.Description}
-		if f.EndSeconds.Known() {
-			out.Until = secondsToDuration(f.EndSeconds)
-		}
-		out.SetFacts(f.Facts)
-		a.Faults = append(a.Faults, out)
-	}
-	return a
-}
-
-func secondsToDuration(n result.Figure) time.Duration {
-	return time.Duration(math.Round(float64(n) * float64(time.Second)))
 }
 
 // newPlotData extracts the data that a report plots from an input.
@@ -93,20 +72,9 @@ func newPlotData(in *ScenarioInput) *PlotData {
 	about := &in.Measured.About
 	grid := in.Measured.Grid
 	p := &PlotData{
-		Description: about.Description, ScenarioText: about.Text, Overrides: about.Overrides,
+		Description: about.Description, ScenarioText: about.Text, Overrides: about.Overrides, Faults: about.Faults,
 		DurationSeconds: result.Figure(about.Duration.Seconds()), WarmupSeconds: result.Figure(about.Warmup.Seconds()),
 		SeriesStartSeconds: result.Figure(grid.Start.Seconds()), SeriesStepSeconds: result.Figure(grid.Step.Seconds()),
-	}
-	for i := range about.Faults {
-		f := &about.Faults[i]
-		out := Fault{
-			StartSeconds: result.Figure(f.At.Seconds()), EndSeconds: result.UnknownFigure(),
-			Description: f.Words, Facts: f.Facts(),
-		}
-		if f.Until != result.NoEndTime {
-			out.EndSeconds = result.Figure(f.Until.Seconds())
-		}
-		p.Faults = append(p.Faults, out)
 	}
 	for i := range in.Measured.Series {
 		measured := &in.Measured.Series[i]

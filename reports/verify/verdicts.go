@@ -142,7 +142,7 @@ func (c *comparison) assignScenarioVerdicts() []ScenarioResult {
 		}
 	}
 	for i := range out {
-		out[i].Explanation, out[i].StoredFacts.FailedPredictions = out[i].explain()
+		out[i].Explanation, out[i].Facts.FailedPredictions = out[i].explain()
 	}
 	return out
 }
@@ -167,7 +167,6 @@ func (s *comparedScenario) buildResult() ScenarioResult {
 		Notes:                observationRateMismatchNotes(s.input),
 		Rows:                 []MetricRow{},
 		PlotData:             newPlotData(s.input),
-		StoredFacts:          &ScenarioFacts{},
 		Paths:                comparePaths(s.input),
 	}
 	o.Notes = append(o.Notes, unpredictedStepNotes(o.Paths)...)
@@ -184,7 +183,7 @@ func (s *comparedScenario) buildResult() ScenarioResult {
 				o.InputAmbiguities = append(o.InputAmbiguities, w)
 			}
 		}
-		o.StoredFacts.HasModelCaveat = o.StoredFacts.HasModelCaveat || set.HasModelCaveat()
+		o.Facts.HasModelCaveat = o.Facts.HasModelCaveat || set.HasModelCaveat()
 		o.addWarnings(set, len(predicted) > 1 && set != measured)
 	}
 	return o
@@ -257,7 +256,7 @@ func (s *ScenarioResult) addWarnings(set *result.Set, isOneOfSeveral bool) {
 			continue
 		}
 		if w.Kind == diag.MeasurementDisturbed {
-			s.StoredFacts.Disturbances = append(s.StoredFacts.Disturbances, len(s.Warnings))
+			s.Facts.Disturbances = append(s.Facts.Disturbances, len(s.Warnings))
 		}
 		s.Warnings = append(s.Warnings, text)
 	}

@@ -164,12 +164,12 @@ type ScenarioResult struct {
 	Notes []string `json:"notes,omitempty"`
 	// warnings from the measurement and the prediction
 	Warnings []string `json:"warnings,omitempty"`
-	// data for the report's plots; nil in files written by older versions
+	// data for the report's plots; optional
 	PlotData *PlotData `json:"picture,omitempty"`
 
 	SmallCopy *SmallCopy `json:"small_copy,omitempty"` // nil unless the scenario is a copy of a larger one
 
-	StoredFacts *ScenarioFacts `json:"facts,omitempty"` // nil in files written by older versions; use Facts
+	Facts ScenarioFacts `json:"facts"`
 }
 
 // A SmallCopy identifies the scenario for which a smaller one was verified, and lists their differences.
@@ -191,14 +191,6 @@ type ScenarioFacts struct {
 	// indexes into Warnings of those that DisturbedRepetitions covers
 	Disturbances   []int `json:"disturbances,omitempty"`
 	HasModelCaveat bool  `json:"model_caveat,omitempty"` // whether one of InputAmbiguities is a limit of the model
-}
-
-// Facts returns what the scenario's sentences state.
-func (s *ScenarioResult) Facts() ScenarioFacts {
-	if s.StoredFacts == nil {
-		return s.parseStoredFacts()
-	}
-	return *s.StoredFacts
 }
 
 // An UnobservedMetric is a metric that the prediction, the measurement or both did not observe.
@@ -297,29 +289,46 @@ func (v *Verification) ExitCode() int {
 	return exitInconclusive
 }
 
+// Format is the number of the format that WriteJSON writes (CONTRIBUTING.md).
+const Format = 2
+
+// A verificationFile is the JSON form of a Verification.
+type verificationFile struct {
+	Format int `json:"format"`
+	*Verification
+}
+
 // WriteJSON writes the verification as JSON. Equal verifications produce identical bytes.
 func (v *Verification) WriteJSON(w io.Writer) error {
 	encoder := json.NewEncoder(w)
 	encoder.SetEscapeHTML(false)
 	encoder.SetIndent("", " ")
-	if err := encoder.Encode(v); err != nil {
+	if err := encoder.Encode(verificationFile{Format, v}); err != nil {
 		return fmt.Errorf("writing the verification: %w", err)
 	}
 	return nil
 }
 
-// Read decodes a verification written by WriteJSON. It ignores unknown fields.
+// Read decodes a verification that WriteJSON has written, and upgrades it if its format is lower than Format. It
+// ignores unknown keys.
 func Read(r io.Reader) (*Verification, error) {
-	decoder := json.NewDecoder(r)
-	var v Verification
-	if err := decoder.Decode(&v); err != nil {
+	text, err := io.ReadAll(r)
+	if err != nil {
+		return nil, fmt.Errorf("reading the verification: %w", err)
+	}
+	f := verificationFile{Verification: &Verification{}}
+	err = json.Unmarshal(text, &f)
+	if err == nil {
+		err = f.upgrade(text)
+	}
+	switch {
+	case f.Format > Format:
+		return nil, fmt.Errorf("the verification has format %d, and this version reads up to %d; use a newer kafkasim",
+			f.Format, Format)
+	case err != nil:
 		return nil, fmt.Errorf("this is not a verification: %w", err)
-	}
-	if _, err := decoder.Token(); !errors.Is(err, io.EOF) {
-		return nil, errors.New("this is not a verification: there is extra data after the JSON value")
-	}
-	if v.Verdict == "" || v.TestParameters.Confidence == 0 {
+	case f.Verdict == "" || f.TestParameters.Confidence == 0:
 		return nil, errors.New("this is not a verification: verdict or method is missing")
 	}
-	return &v, nil
+	return f.Verification, nil
 }

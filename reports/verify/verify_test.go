@@ -246,7 +246,7 @@ func TestExplanationNamesFailedScenario(t *testing.T) {
 	}
 	messages.Check(t, "scenario-0 fails", strings.Join(v.Explanation, "\n"))
 	namesRow := func(i int) bool { return strings.Contains(v.Scenarios[0].Explanation[i], "leader.failover p50") }
-	if !slices.ContainsFunc(v.Scenarios[0].Facts().FailedPredictions, namesRow) {
+	if !slices.ContainsFunc(v.Scenarios[0].Facts.FailedPredictions, namesRow) {
 		t.Errorf("the words do not say what is off: %q", v.Scenarios[0].Explanation)
 	}
 }

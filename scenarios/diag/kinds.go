@@ -100,5 +100,5 @@ const (
 // Kinds that stand in for others.
 const (
 	MoreWarnings Kind = "more_warnings" // counts the warnings that a result does not list
-	Unclassified Kind = "unclassified"  // stored by a release that had no kinds
+	Unclassified Kind = "unclassified"  // of a warning whose kind is unknown
 )

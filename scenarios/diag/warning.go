@@ -12,15 +12,15 @@ type Kind string
 
 // A Warning is a sentence for the user, together with the facts that code may inspect.
 type Warning struct {
-	Kind Kind
-	Text string
+	Kind Kind   `json:"-"`
+	Text string `json:"-"`
 	// Subject, Number and Detail are set only for the kinds whose comments mention them.
-	Subject string
-	Number  int
-	Detail  string // a part of Text that reports quote in their own sentences
+	Subject string `json:"subject,omitempty"`
+	Number  int    `json:"number,omitempty"`
+	Detail  string `json:"detail,omitempty"` // a part of Text that reports quote in their own sentences
 	// RunCountSuffix is the end of Text that counts the affected runs, such as " (in 1 of 3 runs)". It
 	// is set only in the aggregate of several runs.
-	RunCountSuffix string
+	RunCountSuffix string `json:"runs_suffix,omitempty"`
 }
 
 // Warning returns a warning of kind k.

@@ -93,9 +93,11 @@ type RollingRestart struct {
 // An Entry of the operator log records the operator's goal, the cluster state it observed, and the
 // step it took.
 type Entry struct {
-	At                time.Duration
-	Goal, State, Step string
-	Facts             EntryFacts
+	At    time.Duration `json:"at"`
+	Goal  string        `json:"goal"`
+	State string        `json:"state"`
+	Step  string        `json:"step"`
+	Facts EntryFacts    `json:"facts,omitzero"`
 }
 
 // MergeLog adds an operator's log to those of other clusters, in time order. If cluster is not empty, each added goal

@@ -47,12 +47,13 @@ func (s *Spec) ClusterLostAt(cluster int) (at time.Duration) {
 
 // A StrandedGroup never processes a record again, because it keeps reading from a lost cluster or forwarding to one.
 type StrandedGroup struct {
-	Name    string
-	Cluster string // the name of the lost cluster; it may be empty if the scenario has only one
-	At      time.Duration
+	Name string `json:"group"`
+	// the name of the lost cluster; it may be empty if the scenario has only one
+	Cluster string        `json:"cluster,omitempty"`
+	At      time.Duration `json:"at"`
 	// IsReplaced is true if the group is on a path, and each such path isReplaced. Only objectives
 	// that name it then cover it.
-	IsReplaced bool
+	IsReplaced bool `json:"replaced,omitempty"`
 }
 
 // StrandedGroups returns the groups that are stranded before the load ends. It omits mirrors, whose purpose ends with

@@ -9,7 +9,6 @@ import (
 	"github.com/kafkasim/kafkasim/internal/study/replay"
 	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/render"
@@ -115,36 +114,6 @@ faults: [{at: 5 s, kind: broker_crash, target: leader of t-0}]
 				t.Errorf("run %d stalled for %s (%v):\n%s", i+1, figure, err, text)
 			}
 		}
-	}
-}
-
-// The runs in the parts of earlier releases have no waits and ways.
-func TestRunsWithoutCausesAreMeasuredAgain(t *testing.T) {
-	t.Parallel()
-	r := findRootCause(t, `scenario: crash
-duration: 10 s
-runs: 2
-cluster: {brokers: 3}
-topics: [{name: t, partitions: 1, replication_factor: 3}]
-producers: [{name: p, topic: t, rate: 20/s, record_size: 100 B, config: {linger.ms: 500}}]
-faults: [{at: 5 s, kind: producer_crash, target: producer p, duration: 2 s}]
-`, "batch")
-	want := r.Set.Cause
-	builder := result.NewBuilder(r.Set.Header)
-	for n := range r.Set.Replications {
-		_, run, err := models.RecordEventLog(t.Context(), r.Spec, models.Options{Plane: "batch"}, n)
-		run.Waits = nil
-		run.Ways = nil
-		if err != nil || builder.Add(run) != nil {
-			t.Fatalf("run %d cannot be added: %v", n+1, err)
-		}
-	}
-	r, err := study.Run(t.Context(), r.Spec, study.Options{Runs: builder.Build(), Skip: study.Steps{study.Replay: true}})
-	if err != nil || r.Set.Cause == nil {
-		t.Fatalf("no root cause: %v", err)
-	}
-	if got := r.Set.Cause; got.Kind != want.Kind || got.Subject != want.Subject || got.Kind == "" {
-		t.Errorf("the cause of %s is %q, want %q for %s", got.Subject, got.Kind, want.Kind, want.Subject)
 	}
 }
 

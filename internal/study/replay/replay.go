@@ -4,7 +4,6 @@ package replay
 import (
 	"context"
 	"errors"
-	"slices"
 
 	"github.com/kafkasim/kafkasim/internal/study/rerun"
 	"github.com/kafkasim/kafkasim/models"
@@ -93,26 +92,4 @@ func (r *Replayer) AddTimeline(ctx context.Context, e *explain.Explanation, run 
 		return err
 	}
 	return nil
-}
-
-// MeasureMissingCauses returns r.Set with the waits and ways of its worst runs. It simulates those again that were
-// merged from the parts of an earlier release, which have none. After an error, it returns what it has measured.
-func (r *Replayer) MeasureMissingCauses(ctx context.Context) (*result.Set, error) {
-	const maxRuns = 3
-	set, runs := r.Set, explain.WorstRuns(r.Set)
-	for _, run := range runs[:min(len(runs), maxRuns)] {
-		if !set.LacksCausesOfRun(run) {
-			continue
-		}
-
-		repeated, err := models.Rerun(progress.BeginPhase(ctx, replayPhase), r.Spec, r.options(), run-1)
-		if err != nil {
-			return set, err
-		}
-		if run <= len(set.Fingerprints) && !slices.Equal(repeated.Fingerprints, set.Fingerprints[run-1:run]) {
-			return set, rerun.ErrNotRepeatable
-		}
-		set = set.WithCausesOfRun(run, repeated)
-	}
-	return set, nil
 }

@@ -23,7 +23,7 @@ import (
 // the number of cores, because the results must not.
 const BatchSize = 2
 
-// ErrNotRepeatable reports that a run from the part of an earlier release is different when it is repeated. Extra runs
+// ErrNotRepeatable reports that a run is different when it is repeated, because another build simulated it. Extra runs
 // cannot be compared with it.
 var ErrNotRepeatable = errors.New("a run gave a different result when it was replayed")
 

@@ -93,14 +93,22 @@ func (r *PartialResultRecorder) Add(next result.Replication) error {
 	return r.encode(&next)
 }
 
-// Write finishes the partial result and writes it to w. command is the command line that repeats
-// the simulation, without --part and --json.
-func (r *PartialResultRecorder) Write(w io.Writer, command string) error {
+// finish encodes the incidents, which completes compressedData.
+func (r *PartialResultRecorder) finish() error {
 	if err := r.encode(r.Incidents); err != nil {
 		return err
 	}
 	if err := r.gzipWriter.Close(); err != nil {
 		return fmt.Errorf("cannot encode the partial result: %w", err)
+	}
+	return nil
+}
+
+// Write finishes the partial result and writes it to w. command is the command line that repeats
+// the simulation, without --part and --json.
+func (r *PartialResultRecorder) Write(w io.Writer, command string) error {
+	if err := r.finish(); err != nil {
+		return err
 	}
 	h := &r.sharedRunInfo.Header
 	encoder := json.NewEncoder(w)
@@ -193,8 +201,16 @@ func Read(name string, text []byte) (*PartialResult, error) {
 		completedRuns:  f.CompletedRuns,
 		compressedData: f.Data,
 	}
-	_, err = p.openDecoder()
-	return p, err
+	if err := p.upgrade(f.FormatVersion); err != nil {
+		return nil, err
+	}
+	if _, err := p.openDecoder(); err != nil {
+		return nil, err
+	}
+	if len(p.SharedRunInfo.WarningKinds) != len(p.SharedRunInfo.Warnings) {
+		return nil, errCorruptPartFile
+	}
+	return p, nil
 }
 
 // openDecoder decompresses the stored data and decodes its first value into p.SharedRunInfo. It
@@ -209,7 +225,6 @@ func (p *PartialResult) openDecoder() (*gob.Decoder, error) {
 	if err := decoder.Decode(&p.SharedRunInfo); err != nil {
 		return nil, errCorruptPartFile
 	}
-	p.SharedRunInfo.Header.About.RestoreFaultKinds()
 	return decoder, nil
 }
 
@@ -230,10 +245,6 @@ func (p *PartialResult) decodeRuns(add func(result.Replication) error) ([]result
 			return nil, errCorruptPartFile
 		}
 		setMetricNames(&r, names)
-		if r.TypedWarnings == nil {
-			r.TypedWarnings = result.ParseStoredWarnings(r.Warnings, nil)
-		}
-		result.RestoreOperatorFacts(r.Operator)
 		if err := add(r); err != nil {
 			return nil, err
 		}

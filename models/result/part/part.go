@@ -12,14 +12,14 @@ import (
 )
 
 // FormatVersion is the version of the part file format (CONTRIBUTING.md).
-const FormatVersion = 1
+const FormatVersion = 2
 
 // A Run holds the data that is common to all partial results of a simulation that is spread over
 // several machines.
 type Run struct {
 	Header       result.Header
 	Warnings     []string        // warnings about the scenario itself
-	WarningKinds []diag.Kind     // the kind of each warning; missing in the parts of earlier releases
+	WarningKinds []diag.Kind     // the kind of each warning
 	Files        []scenario.File // configuration files that the scenario imports
 	Replications int             // total number of runs on all machines
 	IsModelFixed bool            // whether the user asked for the flow model alone
@@ -37,9 +37,6 @@ func NewRun(header result.Header, spec *scenario.Spec) Run {
 
 // warnings returns the warnings about the scenario, which have no fields besides their kind.
 func (r *Run) warnings() (warnings []diag.Warning) {
-	if len(r.WarningKinds) != len(r.Warnings) {
-		return result.ParseStoredWarnings(r.Warnings, nil)
-	}
 	for i, kind := range r.WarningKinds {
 		warnings = append(warnings, kind.Warning(r.Warnings[i]))
 	}

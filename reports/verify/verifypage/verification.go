@@ -178,7 +178,7 @@ const maxListedMispredictions = 12
 // lists the measured runs that were disturbed, for example by a late load generator.
 func verificationFindings(s *verify.ScenarioResult) []render.Block {
 	var mispredictions render.BulletList
-	facts := s.Facts()
+	facts := s.Facts
 	for i, text := range s.Explanation {
 		b := render.Bullet{Text: text}
 		if slices.Contains(facts.FailedPredictions, i) {

@@ -47,7 +47,7 @@ func Report(v *verify.Verification) *render.Document {
 			IsCollapsed: len(v.Scenarios) > 1 && s.Verdict == verify.Pass,
 			Blocks:      verifiedScenarioBlocks(s),
 		})
-		hasModelCaveat = hasModelCaveat || s.Facts().HasModelCaveat
+		hasModelCaveat = hasModelCaveat || s.Facts.HasModelCaveat
 		for _, text := range s.InputAmbiguities {
 			caveats = append(caveats, s.Name+": "+text)
 		}

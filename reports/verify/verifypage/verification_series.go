@@ -113,7 +113,7 @@ func goalOutcomeIfTested(isTested, isMet bool, name, observed string) render.Out
 	return goalOutcome(isMet, name, observed)
 }
 
-// marginGoal returns the goal for the model's margin. c is nil in the files of earlier releases.
+// marginGoal returns the goal for the model's margin. c may be nil.
 func marginGoal(c *verify.MarginCoverage) render.OutcomeList {
 	if c == nil || c.ValueCount == 0 {
 		return nil

@@ -22,7 +22,7 @@ faults: [{at: 10 min, kind: broker_crash, target: broker 1, duration: 1 min}]
 	if err := rerun.New(c.Spec, c.Set, nil).Start(t.Context(), 0); err != nil {
 		t.Fatal(err)
 	}
-	c.Set.ChoicesByRun[0].Samples[0].At = 0 // as in the part of an earlier release
+	c.Set.ChoicesByRun[0].Samples[0].At = 0 // as if another build had simulated the run
 	if err := c.Rerunner.Start(t.Context(), 0); !errors.Is(err, rerun.ErrNotRepeatable) {
 		t.Errorf("got %v", err)
 	}

@@ -42,9 +42,9 @@ func TestCheckShowsTheNinesWithTheOtherHumanError(t *testing.T) {
 		set := &result.Set{Metrics: []result.Metric{
 			{Name: metricname.DurabilityAckedNines, Mean: 11}, {Name: metricname.DurabilityStoredNines, Mean: 10},
 		}}
-		nines := result.NinesInterval{Mean: result.Figure(withError)}
+		nines := result.NinesEstimate{Mean: withError}
 		set.Years = &result.YearlyResult{Span: 1, HumanError: &result.HumanErrorEffect{
-			IsExcluded: true, OtherNines: map[string]result.NinesInterval{metricname.DurabilityAckedNines: nines},
+			IsExcluded: true, OtherNines: map[string]result.NinesEstimate{metricname.DurabilityAckedNines: nines},
 		}}
 		return set
 	}

@@ -3,36 +3,11 @@ package result
 import (
 	"bufio"
 	"bytes"
-	"encoding/json"
-	"errors"
-	"fmt"
 	"io"
-	"maps"
 	"math"
-	"slices"
 	"strconv"
 	"strings"
 )
-
-// WriteJSON writes the results in the documented JSON format. Equal results produce identical
-// bytes.
-func (s *Set) WriteJSON(w io.Writer) error {
-	var text bytes.Buffer
-	err := newJSONEncoder(&text).Encode(s.toJSON())
-	if err == nil {
-		err = writeIndentedJSON(w, text.Bytes())
-	}
-	if err != nil {
-		return fmt.Errorf("writing the result: %w", err)
-	}
-	return nil
-}
-
-func newJSONEncoder(w io.Writer) *json.Encoder {
-	encoder := json.NewEncoder(w)
-	encoder.SetEscapeHTML(false) // Disable HTML escaping so that "<" stays readable in objective expressions.
-	return encoder
-}
 
 // writeIndentedJSON formats compact JSON for reading and diffing. Each object member gets its own line,
 // but a list of numbers and a map of quantiles each stay on one line.
@@ -72,6 +47,7 @@ func writeIndentedJSON(w io.Writer, text []byte) error {
 		_, _ = buffered.Write(out)
 		i = end - 1
 	}
+	_ = buffered.WriteByte('\n')
 	return buffered.Flush()
 }
 
@@ -106,32 +82,6 @@ func isSingleLineValue(text []byte) bool {
 	return text[1] != '{'
 }
 
-// numbers is a list of floats in which NaN and infinities are encoded as null in JSON.
-type numbers []float64
-
-// MarshalJSON implements json.Marshaler.
-func (list numbers) MarshalJSON() ([]byte, error) {
-	out := append(make([]byte, 0, 2+20*len(list)), '[')
-	for i, v := range list {
-		if i > 0 {
-			out = append(out, ',')
-		}
-		out = appendJSONNumber(out, v)
-	}
-	return append(out, ']'), nil
-}
-
-// UnmarshalJSON implements json.Unmarshaler.
-func (list *numbers) UnmarshalJSON(text []byte) error {
-	var in []Figure
-	err := json.Unmarshal(text, &in)
-	*list = make(numbers, len(in))
-	for i, v := range in {
-		(*list)[i] = float64(v)
-	}
-	return err
-}
-
 // appendJSONNumber appends the shortest decimal that parses back to v, or null if v is not finite. Like
 // JavaScript, it uses no exponent from 1e-6 up to 1e21.
 func appendJSONNumber(out []byte, v float64) []byte {
@@ -144,48 +94,4 @@ func appendJSONNumber(out []byte, v float64) []byte {
 		return strconv.AppendFloat(out, v, 'e', -1, 64)
 	}
 	return strconv.AppendFloat(out, v, 'f', -1, 64)
-}
-
-// orderedJSONObject holds the members of a JSON object and encodes them in slice order.
-type orderedJSONObject[V any] []jsonMember[V]
-
-type jsonMember[V any] struct {
-	name  string // name: any key, not only a metric
-	value V
-}
-
-// MarshalJSON implements json.Marshaler.
-func (list orderedJSONObject[V]) MarshalJSON() ([]byte, error) {
-	var out bytes.Buffer
-	var errs []error
-	encoder := newJSONEncoder(&out)
-	out.WriteByte('{')
-	for i := range list {
-		if i > 0 {
-			out.WriteByte(',')
-		}
-		errs = append(errs, encoder.Encode(list[i].name))
-		out.WriteByte(':')
-		errs = append(errs, encoder.Encode(list[i].value))
-	}
-	out.WriteByte('}')
-	return out.Bytes(), errors.Join(errs...)
-}
-
-// UnmarshalJSON implements json.Unmarshaler. The decoded members are sorted by name.
-func (list *orderedJSONObject[V]) UnmarshalJSON(text []byte) error {
-	var in map[string]V
-	err := json.Unmarshal(text, &in)
-	for _, name := range slices.Sorted(maps.Keys(in)) {
-		*list = append(*list, jsonMember[V]{name, in[name]})
-	}
-	return err
-}
-
-// lookup returns the value of the member with the given name.
-func (list orderedJSONObject[V]) lookup(name string) (value V, found bool) {
-	if i := slices.IndexFunc(list, func(m jsonMember[V]) bool { return m.name == name }); i >= 0 {
-		return list[i].value, true
-	}
-	return value, false
 }

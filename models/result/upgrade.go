@@ -1,31 +1,89 @@
 package result
 
 import (
+	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
+	"github.com/go-json-experiment/json"
+
+	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/operator"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
-// This file derives kinds and fields from the sentences in results, parts and verifications that were
-// stored without them. The wordings are those of released versions, so never edit them to follow a
-// reworded message.
+// This file upgrades results of format 1, which have no "format" key. They may have sentences without the kinds and
+// facts that belong to them, so those are derived from the words. The wordings are those of released versions: never
+// edit them to follow a reworded message. The exported functions serve the upgrades of parts and verifications.
 
-// ParseStoredWarnings returns the warnings for sentences that were stored without their fields. kinds is
-// nil if the file has none either. Only the kinds that code inspects are then derived, and the others
-// are diag.Unclassified.
-func ParseStoredWarnings(texts []string, kinds []diag.Kind) []diag.Warning {
-	var warnings []diag.Warning
-	for i, text := range texts {
-		w := parseStoredWarning(text)
-		if i < len(kinds) {
-			w.Kind = kinds[i]
+// upgrade converts a file to the current format. text is the JSON from which it was decoded.
+func (f *resultFile) upgrade(text []byte) error {
+	if f.Format > 1 {
+		return nil
+	}
+	var keys format1Keys
+	if err := json.Unmarshal(text, &keys, jsonOptions); err != nil {
+		return err
+	}
+	f.upgradeFormat1(&keys)
+	return nil
+}
+
+// format1Keys has the keys that format 1 may lack, and whose zero value has another meaning than their absence.
+type format1Keys struct {
+	Objectives []struct {
+		Limit *float64 `json:"limit"`
+		Basis string   `json:"basis"`
+	} `json:"objectives"`
+	Cause struct {
+		Facts  *CauseFacts `json:"facts"`
+		Others []struct {
+			Facts *CauseFacts `json:"facts"`
+		} `json:"others"`
+	} `json:"cause"`
+	Yearly *format1Keys `json:"yearly"`
+}
+
+func (f *resultFile) upgradeFormat1(keys *format1Keys) {
+	if f.WarningFacts == nil {
+		f.WarningFacts = UpgradeWarnings(f.WarningTexts)
+	}
+	if f.WarningKinds == nil {
+		for _, w := range f.WarningFacts {
+			f.WarningKinds = append(f.WarningKinds, cmp.Or(w.Kind, diag.Unclassified))
 		}
-		warnings = append(warnings, w)
+	}
+	f.About.UpgradeFaults()
+	UpgradeOperatorLog(f.Operator)
+	for i, stored := range keys.Objectives {
+		o := &f.Objectives[i]
+		if stored.Limit == nil {
+			o.Limit = float64(UnknownFigure())
+		}
+		if stored.Basis == "" {
+			o.Basis = parseStoredBasis(o.Words)
+		}
+	}
+	for i := range f.Waits {
+		f.Waits[i].Statistic = cmp.Or(f.Waits[i].Statistic, wait.Max)
+	}
+	if c := f.Cause; c != nil {
+		c.Facts = upgradeCauseFacts(keys.Cause.Facts, c.Why)
+		for i, stored := range keys.Cause.Others {
+			c.Others[i].Facts = upgradeCauseFacts(stored.Facts, c.Others[i].Why)
+		}
+	}
+	if f.YearlyFile != nil {
+		f.YearlyFile.upgradeFormat1(keys.Yearly)
+	}
+}
+
+// UpgradeWarnings returns the warnings for sentences that were stored without their fields. It derives only the kinds
+// that code inspects. The others are diag.Unclassified.
+func UpgradeWarnings(texts []string) (warnings []diag.Warning) {
+	for _, text := range texts {
+		warnings = append(warnings, parseStoredWarning(text))
 	}
 	return warnings
 }
@@ -80,15 +138,8 @@ func cutStoredOverload(text string) (resource, onset string, found bool) {
 	return "", "", false
 }
 
-// StoredWarningKind returns the kind of a warning that a verification stores after the origin of its
-// result, as in "measured: repetition 2 was disturbed: …".
-func StoredWarningKind(text string) diag.Kind {
-	text = strings.TrimPrefix(strings.TrimPrefix(text, "measured: "), "simulated: ")
-	return parseStoredWarning(text).Kind
-}
-
-// RestoreFaultKinds derives the kinds and fields of the faults that were stored only as words.
-func (a *About) RestoreFaultKinds() {
+// UpgradeFaults derives the kinds and fields of the faults that were stored only as words.
+func (a *About) UpgradeFaults() {
 	for i := range a.Faults {
 		if f := &a.Faults[i]; f.Kind == 0 {
 			f.parseWords()
@@ -129,41 +180,18 @@ func (f *Fault) parseWords() {
 	f.SetsUncleanElection = strings.Contains(f.Target, uncleanElectionSetting)
 }
 
-// storedCauseFacts returns the facts that were stored with a root cause. If there are none, it derives
-// them from the cause's words and timeline.
-func (s *Set) storedCauseFacts(stored *CauseFacts, why string, steps []TimelineEvent) CauseFacts {
-	if stored != nil {
+// upgradeCauseFacts returns the facts that were stored with a root cause. If there are none, it derives them from the
+// cause's words. Only format 1 has causes whose words state that a group fell behind.
+func upgradeCauseFacts(stored *CauseFacts, why string) CauseFacts {
+	switch {
+	case stored != nil:
 		return *stored
-	}
-	facts := CauseFacts{Form: parseStoredCauseForm(why)}
-	for _, m := range s.LabelledMetrics(metricname.LagTime) {
-		group, found := LabelValue(m.Name, "group")
-		if found && facts.Form.IsAboutLag() && strings.Contains(why, group+" ") {
-			facts.Groups = append(facts.Groups, group)
-		}
-	}
-	if cause, topic, found := strings.Cut(why, " (topic "); found {
-		facts.Topic = strings.TrimSuffix(topic, ")")
-		facts.WhyWithoutTopic = cause
-	}
-	if fault, _ := s.About.OnlyFault(); fault != nil {
-		clause := fault.Describe()
-		facts.NamesOnlyFault = strings.Contains(why, clause) ||
-			slices.ContainsFunc(steps, func(e TimelineEvent) bool { return e.Words == clause })
-	}
-	return facts
-}
-
-func parseStoredCauseForm(why string) CauseForm {
-	switch subject, _, namesLag := strings.Cut(why, " fell behind"); {
-	case namesLag && !strings.Contains(subject, " "):
-		return GroupFellBehind
-	case namesLag:
-		return NamesLag
+	case strings.Contains(why, " fell behind"):
+		return CauseFacts{Form: "lag"}
 	case strings.HasPrefix(why, "writes stalled"):
-		return NamesStall
+		return CauseFacts{Form: NamesStall}
 	}
-	return CauseOnly
+	return CauseFacts{}
 }
 
 // parseStoredBasis returns what decided an objective, from the explanation of its verdict.
@@ -176,8 +204,8 @@ func parseStoredBasis(words string) VerdictBasis {
 	return bases[first]
 }
 
-// RestoreOperatorFacts derives the facts of the log entries that were stored only as words.
-func RestoreOperatorFacts(log []operator.Entry) {
+// UpgradeOperatorLog derives the facts of the log entries that were stored only as words.
+func UpgradeOperatorLog(log []operator.Entry) {
 	for i := range log {
 		e := &log[i]
 		if e.Facts.Step != "" {
