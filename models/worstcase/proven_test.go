@@ -26,7 +26,7 @@ func TestOneFaultIsProvenSafeOnlyIfReplicasKeepUp(t *testing.T) {
 	} {
 		spec := mustParse(t, safeScenario, append(c.changes, "topics.t.config={min.insync.replicas: 1}")...)
 		loss := mustSearch(t, spec, worstcase.Options{Faults: 1, BudgetShare: 0.01})[0].Truncated
-		if (loss.Bound == 0) != c.isProven || loss.Found > float64(loss.Bound) {
+		if (loss.Bound == 0) != c.isProven || !(loss.Found <= float64(loss.Bound)) {
 			t.Errorf("%s: %q loses %g records, with a bound of %g", name, loss.Story, loss.Found, loss.Bound)
 		}
 	}

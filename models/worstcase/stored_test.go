@@ -157,7 +157,7 @@ func TestThreeCombinedNodesLoseALogWithTwoFaults(t *testing.T) {
 		"topics=[{name: t, partitions: 3, replication_factor: 3, config: {min.insync.replicas: 1}}]",
 		"producers.p.keys={count: 100}")
 	loss := mustSearch(t, spec, worstcase.Options{Faults: 2, BudgetShare: 0.05})[1].Truncated
-	if loss.OlderRecords == 0 || loss.Found > float64(loss.Bound) {
+	if loss.OlderRecords == 0 || !(loss.Found <= float64(loss.Bound)) {
 		t.Errorf("%q loses %g records, with a bound of %g", loss.Story, loss.Found, loss.Bound)
 	}
 }
