@@ -7,6 +7,33 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
+// namePairs holds the pattern and the kafkaName of several settingMappings.
+type namePairs [][2]string
+
+// mappingsUnder returns the mappings of a client type whose patterns start with prefix.
+func mappingsUnder(scope kafkaconfig.SettingScope, prefix string, pairs namePairs) (all []settingMapping) {
+	for _, pair := range pairs {
+		all = append(all, settingMapping{prefix + pair[0], scope, pair[1]})
+	}
+	return all
+}
+
+// mapAllTo maps each of the space-separated patterns under prefix to kafkaName.
+func mapAllTo(kafkaName string, scope kafkaconfig.SettingScope, prefix, patterns string) (all []settingMapping) {
+	for pattern := range strings.FieldsSeq(patterns) {
+		all = append(all, settingMapping{prefix + pattern, scope, kafkaName})
+	}
+	return all
+}
+
+// defaultsOf returns the default settings of a client type, given as NAME=VALUE.
+func defaultsOf(scope kafkaconfig.SettingScope, settings ...string) (all []settingMapping) {
+	for _, setting := range settings {
+		all = append(all, settingMapping{"", scope, setting})
+	}
+	return all
+}
+
 // knownFrameworks returns the frameworks that have their own names for the settings of a scope.
 func knownFrameworks(scope kafkaconfig.SettingScope) []clientFramework {
 	if scope == kafkaconfig.BrokerScope {
@@ -39,14 +66,9 @@ func plainKafkaFramework(scope kafkaconfig.SettingScope) clientFramework {
 
 // clientPrefixMappings returns the mappings for producer.* and consumer.* settings under prefix.
 func clientPrefixMappings(prefix string) []settingMapping {
-	return []settingMapping{
-		{prefix + "producer.**", kafkaconfig.ProducerScope, ""},
-		{prefix + "producer.properties.**", kafkaconfig.ProducerScope, ""},
-		{prefix + "producer.override.**", kafkaconfig.ProducerScope, ""},
-		{prefix + "consumer.**", kafkaconfig.ConsumerScope, ""},
-		{prefix + "consumer.properties.**", kafkaconfig.ConsumerScope, ""},
-		{prefix + "consumer.override.**", kafkaconfig.ConsumerScope, ""},
-	}
+	const patterns = "** properties.** override.**"
+	return append(mapAllTo("", kafkaconfig.ProducerScope, prefix+"producer.", patterns),
+		mapAllTo("", kafkaconfig.ConsumerScope, prefix+"consumer.", patterns)...)
 }
 
 // brokerEnvVarFramework describes the environment variables of a broker container: the Apache and
@@ -55,9 +77,7 @@ func clientPrefixMappings(prefix string) []settingMapping {
 var brokerEnvVarFramework = clientFramework{
 	name:                "Kafka",
 	identifyingPatterns: []settingMapping{{"KAFKA_*", kafkaconfig.BrokerScope, ""}},
-	settingMappings: []settingMapping{
-		{"kafka.**", kafkaconfig.BrokerScope, ""}, {"kafka.cfg.**", kafkaconfig.BrokerScope, ""},
-	},
+	settingMappings:     mapAllTo("", kafkaconfig.BrokerScope, "kafka.", "** cfg.**"),
 	ignoredNamePrefixes: `opts heap.opts jvm log4j gc.log.opts jmx tools version home user uid gid data volume base.dir conf.dir certs.dir mounted extra.flags
 			rest. connect. kraft.cluster.id cluster.id enable.kraft client.users client.passwords inter.broker.user inter.broker.password controller.user
 			controller.password tls certificate interbroker initscripts.dir skip.kraft.storage.init`,
@@ -81,74 +101,64 @@ var springBootFramework = clientFramework{
 func springBootSettingMappings() []settingMapping {
 	const periodicCommit = notModelledPrefix +
 		"Spring would commit by time or by record count, but a commit after each poll is simulated"
-	mappings := []settingMapping{{"spring.kafka.*", 0, unknownNamePrefix}}
-	for name := range strings.FieldsSeq(
-		`topic topic* bootstrap-servers client-id ssl.* security.* jaas.* admin.* template.* retry.* streams.* listener.type
+	return slices.Concat(
+		[]settingMapping{{"spring.kafka.*", 0, unknownNamePrefix}},
+		mapAllTo(
+			noEffectMarker,
+			0,
+			"spring.kafka.",
+			`topic topic* bootstrap-servers client-id ssl.* security.* jaas.* admin.* template.* retry.* streams.* listener.type
 		listener.ack-mode listener.ack-count listener.ack-time listener.async-acks listener.auth-exception-retry-interval listener.auto-startup
 		listener.change-consumer-thread-name listener.client-id listener.idle-event-interval listener.idle-partition-event-interval
 		listener.immediate-stop listener.log-container-config listener.missing-topics-fatal listener.monitor-interval
 		listener.no-poll-threshold listener.observation-enabled listener.poll-timeout`,
-	) {
-		mappings = append(mappings, settingMapping{"spring.kafka." + name, 0, noEffectMarker})
-	}
-	return append(
-		mappings,
-		settingMapping{"spring.kafka.listener.ack-mode=time", kafkaconfig.ConsumerScope, periodicCommit},
-		settingMapping{"spring.kafka.listener.ack-mode=count", kafkaconfig.ConsumerScope, periodicCommit},
-		settingMapping{"spring.kafka.listener.ack-mode=count_time", kafkaconfig.ConsumerScope, periodicCommit},
-		settingMapping{
-			"spring.kafka.listener.idle-between-polls",
-			kafkaconfig.ConsumerScope,
-			notModelledPrefix + "the listener would sleep between polls",
-		},
-		settingMapping{"spring.kafka.listener.concurrency", kafkaconfig.ConsumerScope, concurrencyKey},
-		settingMapping{"spring.kafka.security.protocol", 0, "security.protocol"},
-		settingMapping{"spring.kafka.properties.**", 0, ""},
-		settingMapping{
-			"spring.kafka.producer.*",
-			kafkaconfig.ProducerScope,
-			unknownNamePrefix + "spring.kafka.producer.properties.",
-		},
-		settingMapping{"spring.kafka.producer.ssl.*", kafkaconfig.ProducerScope, noEffectMarker},
-		settingMapping{"spring.kafka.producer.security.*", kafkaconfig.ProducerScope, noEffectMarker},
-		settingMapping{"spring.kafka.producer.security.protocol", kafkaconfig.ProducerScope, "security.protocol"},
-		settingMapping{"spring.kafka.producer.bootstrap-servers", kafkaconfig.ProducerScope, noEffectMarker},
-		settingMapping{"spring.kafka.producer.client-id", kafkaconfig.ProducerScope, noEffectMarker},
-		settingMapping{"spring.kafka.producer.key-serializer", kafkaconfig.ProducerScope, noEffectMarker},
-		settingMapping{"spring.kafka.producer.value-serializer", kafkaconfig.ProducerScope, noEffectMarker},
-		settingMapping{"spring.kafka.producer.acks", kafkaconfig.ProducerScope, "acks"},
-		settingMapping{"spring.kafka.producer.batch-size", kafkaconfig.ProducerScope, "batch.size"},
-		settingMapping{"spring.kafka.producer.buffer-memory", kafkaconfig.ProducerScope, "buffer.memory"},
-		settingMapping{"spring.kafka.producer.compression-type", kafkaconfig.ProducerScope, "compression.type"},
-		settingMapping{"spring.kafka.producer.retries", kafkaconfig.ProducerScope, "retries"},
-		settingMapping{"spring.kafka.producer.transaction-id-prefix", kafkaconfig.ProducerScope, "transactional.id"},
-		settingMapping{"spring.kafka.producer.properties.**", kafkaconfig.ProducerScope, ""},
-		settingMapping{
-			"spring.kafka.consumer.*",
-			kafkaconfig.ConsumerScope,
-			unknownNamePrefix + "spring.kafka.consumer.properties.",
-		},
-		settingMapping{"spring.kafka.consumer.ssl.*", kafkaconfig.ConsumerScope, noEffectMarker},
-		settingMapping{"spring.kafka.consumer.security.*", kafkaconfig.ConsumerScope, noEffectMarker},
-		settingMapping{"spring.kafka.consumer.security.protocol", kafkaconfig.ConsumerScope, "security.protocol"},
-		settingMapping{"spring.kafka.consumer.bootstrap-servers", kafkaconfig.ConsumerScope, noEffectMarker},
-		settingMapping{"spring.kafka.consumer.client-id", kafkaconfig.ConsumerScope, noEffectMarker},
-		settingMapping{"spring.kafka.consumer.key-deserializer", kafkaconfig.ConsumerScope, noEffectMarker},
-		settingMapping{"spring.kafka.consumer.value-deserializer", kafkaconfig.ConsumerScope, noEffectMarker},
-		settingMapping{"spring.kafka.consumer.group-id", kafkaconfig.ConsumerScope, noEffectMarker},
-		settingMapping{
-			"spring.kafka.consumer.auto-commit-interval", kafkaconfig.ConsumerScope, "auto.commit.interval.ms",
-		},
-		settingMapping{"spring.kafka.consumer.auto-offset-reset", kafkaconfig.ConsumerScope, "auto.offset.reset"},
-		settingMapping{"spring.kafka.consumer.enable-auto-commit", kafkaconfig.ConsumerScope, "enable.auto.commit"},
-		settingMapping{"spring.kafka.consumer.fetch-max-wait", kafkaconfig.ConsumerScope, "fetch.max.wait.ms"},
-		settingMapping{"spring.kafka.consumer.fetch-min-size", kafkaconfig.ConsumerScope, "fetch.min.bytes"},
-		settingMapping{"spring.kafka.consumer.heartbeat-interval", kafkaconfig.ConsumerScope, "heartbeat.interval.ms"},
-		settingMapping{"spring.kafka.consumer.isolation-level", kafkaconfig.ConsumerScope, "isolation.level"},
-		settingMapping{"spring.kafka.consumer.max-poll-interval", kafkaconfig.ConsumerScope, "max.poll.interval.ms"},
-		settingMapping{"spring.kafka.consumer.max-poll-records", kafkaconfig.ConsumerScope, "max.poll.records"},
-		settingMapping{"spring.kafka.consumer.properties.**", kafkaconfig.ConsumerScope, ""},
+		),
+		mappingsUnder(kafkaconfig.ConsumerScope, "spring.kafka.listener.", namePairs{
+			{"ack-mode=time", periodicCommit},
+			{"ack-mode=count", periodicCommit},
+			{"ack-mode=count_time", periodicCommit},
+			{"idle-between-polls", notModelledPrefix + "the listener would sleep between polls"},
+			{"concurrency", concurrencyKey},
+		}),
+		mappingsUnder(0, "spring.kafka.", namePairs{{"security.protocol", "security.protocol"}, {"properties.**", ""}}),
+		springClientMappings(kafkaconfig.ProducerScope, namePairs{
+			{"key-serializer", noEffectMarker},
+			{"value-serializer", noEffectMarker},
+			{"acks", "acks"},
+			{"batch-size", "batch.size"},
+			{"buffer-memory", "buffer.memory"},
+			{"compression-type", "compression.type"},
+			{"retries", "retries"},
+			{"transaction-id-prefix", "transactional.id"},
+		}),
+		springClientMappings(kafkaconfig.ConsumerScope, namePairs{
+			{"key-deserializer", noEffectMarker},
+			{"value-deserializer", noEffectMarker},
+			{"group-id", noEffectMarker},
+			{"auto-commit-interval", "auto.commit.interval.ms"},
+			{"auto-offset-reset", "auto.offset.reset"},
+			{"enable-auto-commit", "enable.auto.commit"},
+			{"fetch-max-wait", "fetch.max.wait.ms"},
+			{"fetch-min-size", "fetch.min.bytes"},
+			{"heartbeat-interval", "heartbeat.interval.ms"},
+			{"isolation-level", "isolation.level"},
+			{"max-poll-interval", "max.poll.interval.ms"},
+			{"max-poll-records", "max.poll.records"},
+		}),
 	)
+}
+
+// springClientMappings adds the names that Spring Boot's producers and consumers share to those of one of them.
+func springClientMappings(scope kafkaconfig.SettingScope, own namePairs) []settingMapping {
+	prefix := "spring.kafka." + scope.String() + "."
+	return mappingsUnder(scope, prefix, slices.Concat(namePairs{
+		{"*", unknownNamePrefix + prefix + "properties."},
+		{"ssl.*", noEffectMarker},
+		{"security.*", noEffectMarker},
+		{"security.protocol", "security.protocol"},
+		{"bootstrap-servers", noEffectMarker},
+		{"client-id", noEffectMarker},
+	}, own, namePairs{{"properties.**", ""}}))
 }
 
 // springCloudStreamFramework describes the Kafka binder of Spring Cloud Stream on top of Spring Boot. The
@@ -159,30 +169,35 @@ func springCloudStreamFramework(markers ...string) clientFramework {
 		{"spring.cloud.stream.*", 0, noEffectMarker}, {binder + "required-acks", kafkaconfig.ProducerScope, "acks"},
 	}
 	for _, prefix := range []string{allBindings, oneBinding} {
-		mappings = append(
-			mappings,
-			settingMapping{prefix + "producer.buffer-size", kafkaconfig.ProducerScope, "batch.size"},
-			settingMapping{prefix + "producer.batch-timeout", kafkaconfig.ProducerScope, "linger.ms"},
-			settingMapping{prefix + "producer.compression-type", kafkaconfig.ProducerScope, "compression.type"},
-		)
+		mappings = append(mappings, mappingsUnder(kafkaconfig.ProducerScope, prefix+"producer.", namePairs{
+			{"buffer-size", "batch.size"},
+			{"batch-timeout", "linger.ms"},
+			{"compression-type", "compression.type"},
+		})...)
 	}
-	mappings = append(append(mappings, springBootSettingMappings()...),
-		// Spring's Kafka binder ignores this setting (filterStreamManagedConfiguration).
-		settingMapping{"spring.kafka.consumer.enable-auto-commit", kafkaconfig.ConsumerScope, noEffectMarker},
-		settingMapping{binder + "configuration.**", 0, ""},
-		settingMapping{binder + "producer-properties.**", kafkaconfig.ProducerScope, ""},
-		settingMapping{binder + "consumer-properties.**", kafkaconfig.ConsumerScope, ""},
-		settingMapping{binder + "transaction.transaction-id-prefix", kafkaconfig.ProducerScope, "transactional.id"},
-		settingMapping{binder + "transaction.producer.configuration.**", kafkaconfig.ProducerScope, ""},
-		settingMapping{binder + "configuration.enable.auto.commit", kafkaconfig.ConsumerScope, noEffectMarker},
-		settingMapping{binder + "consumer-properties.enable.auto.commit", kafkaconfig.ConsumerScope, noEffectMarker},
-		settingMapping{"spring.cloud.stream.default.consumer.concurrency", kafkaconfig.ConsumerScope, concurrencyKey},
-		settingMapping{
-			"spring.cloud.stream.bindings.{}.consumer.concurrency", kafkaconfig.ConsumerScope, concurrencyKey,
+	mappings = slices.Concat(mappings, springBootSettingMappings(),
+		[]settingMapping{
+			// Spring's Kafka binder ignores this setting (filterStreamManagedConfiguration).
+			{"spring.kafka.consumer.enable-auto-commit", kafkaconfig.ConsumerScope, noEffectMarker},
+			{binder + "configuration.**", 0, ""},
 		},
-		settingMapping{"spring.cloud.stream.bindings.{}.destination", 0, channelTopicMarker},
-		settingMapping{"spring.cloud.stream.bindings.{}.group", 0, "group.id"},
-		settingMapping{"spring.cloud.stream.bindings.{}.binder", 0, channelTransportMarker},
+		mappingsUnder(kafkaconfig.ProducerScope, binder, namePairs{
+			{"producer-properties.**", ""},
+			{"transaction.transaction-id-prefix", "transactional.id"},
+			{"transaction.producer.configuration.**", ""},
+		}),
+		mappingsUnder(kafkaconfig.ConsumerScope, "spring.cloud.stream.", namePairs{
+			{"kafka.binder.consumer-properties.**", ""},
+			{"kafka.binder.configuration.enable.auto.commit", noEffectMarker},
+			{"kafka.binder.consumer-properties.enable.auto.commit", noEffectMarker},
+			{"default.consumer.concurrency", concurrencyKey},
+			{"bindings.{}.consumer.concurrency", concurrencyKey},
+		}),
+		mappingsUnder(0, "spring.cloud.stream.bindings.{}.", namePairs{
+			{"destination", channelTopicMarker},
+			{"group", "group.id"},
+			{"binder", channelTransportMarker},
+		}),
 	)
 	for _, prefix := range []string{allBindings, oneBinding} {
 		mappings = append(
@@ -218,7 +233,7 @@ func springCloudStreamFramework(markers ...string) clientFramework {
 // springCloudKafkaStreamsFramework describes the Kafka Streams binder of Spring Cloud Stream.
 func springCloudKafkaStreamsFramework() clientFramework {
 	const binder = "spring.cloud.stream.kafka.streams.binder."
-	f := kafkaStreamsWithPrefix(binder + "configuration.")
+	f := kafkaStreamsWithPrefix(binder+"configuration.", "")
 	f.identifyingPatterns = []settingMapping{
 		{"spring.cloud.stream.kafka.streams.*", kafkaconfig.ProducerScope, ""},
 		{"spring.cloud.stream.kafka.streams.*", kafkaconfig.ConsumerScope, ""},
@@ -238,6 +253,7 @@ func springCloudKafkaStreamsFramework() clientFramework {
 // settings override those of the connector and kafka.* (default-configuration.md).
 func smallRyeFramework() clientFramework {
 	const out, in = "mp.messaging.outgoing.{}.", "mp.messaging.incoming.{}."
+	const definedInCode = notModelledPrefix + "it refers to settings that are defined in code"
 	mappings := []settingMapping{
 		{"kafka.**", 0, ""},
 		{"mp.messaging.connector.smallrye-kafka.**", 0, ""},
@@ -257,42 +273,29 @@ func smallRyeFramework() clientFramework {
 			{"mp.messaging.incoming.*", kafkaconfig.ConsumerScope, ""},
 			{"mp.messaging.connector.smallrye-kafka.*", 0, ""},
 		},
-		settingMappings: append(
-			mappings,
-			settingMapping{out + "topic", kafkaconfig.ProducerScope, channelTopicMarker},
-			settingMapping{in + "topic", kafkaconfig.ConsumerScope, channelTopicMarker},
-			settingMapping{in + "topics", kafkaconfig.ConsumerScope, channelTopicMarker},
-			settingMapping{in + "group.id", kafkaconfig.ConsumerScope, "group.id"},
-			settingMapping{out + "connector", kafkaconfig.ProducerScope, channelTransportMarker},
-			settingMapping{in + "connector", kafkaconfig.ConsumerScope, channelTransportMarker},
-			settingMapping{in + "partitions", kafkaconfig.ConsumerScope, concurrencyKey},
-			settingMapping{in + "concurrency", kafkaconfig.ConsumerScope, concurrencyKey},
-			settingMapping{in + "commit-strategy=latest", kafkaconfig.ConsumerScope, "enable.auto.commit=false"},
-			settingMapping{
-				in + "commit-strategy=ignore",
-				kafkaconfig.ConsumerScope,
-				notModelledPrefix + "no offsets would be committed unless enable.auto.commit is true",
-			},
-			settingMapping{
-				in + "commit-strategy=checkpoint",
-				kafkaconfig.ConsumerScope,
-				notModelledPrefix + "offsets would be kept in a separate state store",
-			},
-			settingMapping{
-				out + "kafka-configuration",
-				kafkaconfig.ProducerScope,
-				notModelledPrefix + "it refers to settings that are defined in code",
-			},
-			settingMapping{
-				in + "kafka-configuration",
-				kafkaconfig.ConsumerScope,
-				notModelledPrefix + "it refers to settings that are defined in code",
-			},
+		settingMappings: slices.Concat(mappings,
+			mappingsUnder(kafkaconfig.ProducerScope, out, namePairs{
+				{"topic", channelTopicMarker},
+				{"connector", channelTransportMarker},
+				{"kafka-configuration", definedInCode},
+			}),
+			mappingsUnder(kafkaconfig.ConsumerScope, in, namePairs{
+				{"topic", channelTopicMarker},
+				{"topics", channelTopicMarker},
+				{"group.id", "group.id"},
+				{"connector", channelTransportMarker},
+				{"partitions", concurrencyKey},
+				{"concurrency", concurrencyKey},
+				{"commit-strategy=latest", "enable.auto.commit=false"},
+				{
+					"commit-strategy=ignore",
+					notModelledPrefix + "no offsets would be committed unless enable.auto.commit is true",
+				},
+				{"commit-strategy=checkpoint", notModelledPrefix + "offsets would be kept in a separate state store"},
+				{"kafka-configuration", definedInCode},
+			}),
 		),
-		defaultSettings: []settingMapping{
-			{"", kafkaconfig.ProducerScope, "acks=1"},
-			{"", kafkaconfig.ProducerScope, "reconnect.backoff.max.ms=10000"},
-		},
+		defaultSettings: defaultsOf(kafkaconfig.ProducerScope, "acks=1", "reconnect.backoff.max.ms=10000"),
 		ignoredNamePrefixes: `assign-seek auto-commit batch broadcast channel-name checkpoint. client-id-prefix close-timeout cloud-events commit-strategy
 			consumer-rebalance-listener. dead-letter-queue. delayed-retry-topic. enabled fail-on-deserialization-failure failure-strategy
 			graceful-shutdown health- interceptor-bean key- lazy-client max-inflight-messages max-queue-size-factor merge ordered partition
@@ -326,24 +329,18 @@ var micronautFramework = clientFramework{
 func kafkaConnectFramework() clientFramework {
 	f := clientFramework{
 		name: kafkaConnectName,
-		defaultSettings: []settingMapping{
-			{"", kafkaconfig.ProducerScope, "enable.idempotence=false"},
-			{"", kafkaconfig.ProducerScope, "max.in.flight.requests.per.connection=1"},
-			{"", kafkaconfig.ProducerScope, "delivery.timeout.ms=2147483647"},
-			{"", kafkaconfig.ProducerScope, "max.block.ms=9223372036854775807"},
-			{"", kafkaconfig.ConsumerScope, "auto.offset.reset=earliest"},
-			{"", kafkaconfig.ConsumerScope, "auto.commit.interval.ms=60000"},
-			{"", kafkaconfig.ConsumerScope, "scheduled.rebalance.max.delay.ms=300000"},
-		},
+		defaultSettings: slices.Concat(
+			defaultsOf(kafkaconfig.ProducerScope, "enable.idempotence=false", "max.in.flight.requests.per.connection=1",
+				"delivery.timeout.ms=2147483647", "max.block.ms=9223372036854775807"),
+			defaultsOf(kafkaconfig.ConsumerScope, "auto.offset.reset=earliest", "auto.commit.interval.ms=60000",
+				"scheduled.rebalance.max.delay.ms=300000"),
+		),
 	}
 	// Cover worker files, environment variables, connector JSON and Strimzi manifests.
 	for _, prefix := range []string{"", "connect.", "config.", "spec.config."} {
-		for name := range strings.FieldsSeq(
+		f.identifyingPatterns = append(f.identifyingPatterns, mapAllTo("", 0, prefix,
 			`connector.class config.storage.topic offset.storage.topic offset.storage.file.filename status.storage.topic
-			offset.flush.interval.ms plugin.path key.converter producer.override.* consumer.override.*`,
-		) {
-			f.identifyingPatterns = append(f.identifyingPatterns, settingMapping{prefix + name, 0, ""})
-		}
+			offset.flush.interval.ms plugin.path key.converter producer.override.* consumer.override.*`)...)
 		f.settingMappings = append(f.settingMappings, settingMapping{prefix + "*", 0, noEffectMarker})
 		for name := range strings.FieldsSeq("acks batch.size buffer.memory compression.type delivery.timeout.ms " +
 			"enable.idempotence linger.ms max.in.flight.requests.per.connection retries") {
@@ -357,26 +354,22 @@ func kafkaConnectFramework() clientFramework {
 				prefix + name, kafkaconfig.ConsumerScope, unknownNamePrefix + prefix + "consumer." + name,
 			})
 		}
-		f.settingMappings = append(f.settingMappings, clientPrefixMappings(prefix)...)
-		f.settingMappings = append(
-			f.settingMappings,
-			settingMapping{prefix + "consumer.enable.auto.commit", kafkaconfig.ConsumerScope, noEffectMarker},
-			settingMapping{prefix + "tasks.max", kafkaconfig.ConsumerScope, membersKey},
-			settingMapping{prefix + "offset.flush.interval.ms", kafkaconfig.ConsumerScope, "auto.commit.interval.ms"},
-			settingMapping{
-				prefix + "scheduled.rebalance.max.delay.ms",
-				kafkaconfig.ConsumerScope,
-				"scheduled.rebalance.max.delay.ms",
-			},
-			settingMapping{
-				prefix + "exactly.once.source.support=enabled",
-				kafkaconfig.ProducerScope,
+		f.settingMappings = slices.Concat(f.settingMappings, clientPrefixMappings(prefix),
+			mappingsUnder(kafkaconfig.ConsumerScope, prefix, namePairs{
+				{"consumer.enable.auto.commit", noEffectMarker},
+				{"tasks.max", membersKey},
+				{"offset.flush.interval.ms", "auto.commit.interval.ms"},
+				{"scheduled.rebalance.max.delay.ms", "scheduled.rebalance.max.delay.ms"},
+			}),
+			mappingsUnder(kafkaconfig.ProducerScope, prefix, namePairs{{
+				"exactly.once.source.support=enabled",
 				notModelledPrefix + "a source connector would write its records and offsets in one transaction",
-			},
+			}}),
 		)
 	}
-	f.identifyingPatterns = append(f.identifyingPatterns, settingMapping{"CONNECT_*", 0, ""},
-		settingMapping{"spec.tasksMax", 0, ""}, settingMapping{"kind=KafkaConnect", 0, ""})
+	f.identifyingPatterns = append(
+		f.identifyingPatterns,
+		mapAllTo("", 0, "", "CONNECT_* spec.tasksMax kind=KafkaConnect")...)
 	f.settingMappings = append(f.settingMappings, settingMapping{
 		"spec.tasksMax", kafkaconfig.ConsumerScope, membersKey,
 	})
@@ -398,73 +391,64 @@ func mirrorMakerFramework() clientFramework {
 // defaults come from PRODUCER_DEFAULT_OVERRIDES and CONSUMER_DEFAULT_OVERRIDES. A stream thread
 // commits its work every commit.interval.ms, and groups rebalance cooperatively
 // (AssignorConfiguration).
-func kafkaStreamsWithPrefix(prefix string, markers ...string) clientFramework {
-	f := clientFramework{
-		name: kafkaStreamsName,
-		settingMappings: append(
-			append([]settingMapping{
+func kafkaStreamsWithPrefix(prefix, markers string) clientFramework {
+	return clientFramework{
+		name:                kafkaStreamsName,
+		identifyingPatterns: mapAllTo("", 0, "", markers),
+		settingMappings: slices.Concat(
+			[]settingMapping{
 				{prefix + "**", 0, ""}, {prefix + "enable.auto.commit", kafkaconfig.ConsumerScope, noEffectMarker},
-			}, clientPrefixMappings(prefix)...),
-			settingMapping{prefix + "main.consumer.**", kafkaconfig.ConsumerScope, ""},
-			settingMapping{prefix + "consumer.enable.auto.commit", kafkaconfig.ConsumerScope, noEffectMarker},
-			settingMapping{prefix + "main.consumer.enable.auto.commit", kafkaconfig.ConsumerScope, noEffectMarker},
-			settingMapping{prefix + "num.stream.threads", kafkaconfig.ConsumerScope, concurrencyKey},
-			settingMapping{prefix + "commit.interval.ms", kafkaconfig.ConsumerScope, "auto.commit.interval.ms"},
-			settingMapping{prefix + "acceptable.recovery.lag", kafkaconfig.ConsumerScope, "acceptable.recovery.lag"},
-			settingMapping{prefix + "max.warmup.replicas", kafkaconfig.ConsumerScope, "max.warmup.replicas"},
-			settingMapping{prefix + "num.standby.replicas", kafkaconfig.ConsumerScope, "num.standby.replicas"},
-			settingMapping{
-				prefix + "probing.rebalance.interval.ms", kafkaconfig.ConsumerScope, "probing.rebalance.interval.ms",
 			},
-			settingMapping{
-				prefix + kafkaconfig.StreamsCacheSetting, kafkaconfig.ConsumerScope, kafkaconfig.StreamsCacheSetting,
-			},
-			settingMapping{
-				prefix + "cache.max.bytes.buffering", kafkaconfig.ConsumerScope, kafkaconfig.StreamsCacheSetting,
-			},
-			settingMapping{
-				prefix + "task.assignor.class",
-				kafkaconfig.ConsumerScope,
-				notModelledPrefix + "the default task assignor is simulated instead",
-			},
-			settingMapping{prefix + "processing.guarantee", kafkaconfig.ConsumerScope, "processing.guarantee"},
+			clientPrefixMappings(prefix),
+			mappingsUnder(kafkaconfig.ConsumerScope, prefix, namePairs{
+				{"main.consumer.**", ""},
+				{"consumer.enable.auto.commit", noEffectMarker},
+				{"main.consumer.enable.auto.commit", noEffectMarker},
+				{"num.stream.threads", concurrencyKey},
+				{"commit.interval.ms", "auto.commit.interval.ms"},
+				{"acceptable.recovery.lag", "acceptable.recovery.lag"},
+				{"max.warmup.replicas", "max.warmup.replicas"},
+				{"num.standby.replicas", "num.standby.replicas"},
+				{"probing.rebalance.interval.ms", "probing.rebalance.interval.ms"},
+				{kafkaconfig.StreamsCacheSetting, kafkaconfig.StreamsCacheSetting},
+				{"cache.max.bytes.buffering", kafkaconfig.StreamsCacheSetting},
+				{"task.assignor.class", notModelledPrefix + "the default task assignor is simulated instead"},
+				{"processing.guarantee", "processing.guarantee"},
+			}),
 		),
-		defaultSettings: []settingMapping{
-			{"", kafkaconfig.ProducerScope, "linger.ms=100"},
-			{"", kafkaconfig.ProducerScope, "transaction.timeout.ms=10000"},
-			{"", kafkaconfig.ConsumerScope, "max.poll.records=1000"},
-			{"", kafkaconfig.ConsumerScope, "auto.offset.reset=earliest"},
-			{"", kafkaconfig.ConsumerScope, "auto.commit.interval.ms=30000"},
-			{"", kafkaconfig.ConsumerScope, "partition.assignment.strategy=cooperative-sticky"},
-			{"", kafkaconfig.ConsumerScope, "internal.leave.group.on.close=false"},
-			{"", kafkaconfig.ConsumerScope, "acceptable.recovery.lag=10000"},
-			{"", kafkaconfig.ConsumerScope, "max.warmup.replicas=2"},
-			{"", kafkaconfig.ConsumerScope, "num.standby.replicas=0"},
-			{"", kafkaconfig.ConsumerScope, "probing.rebalance.interval.ms=600000"},
-		},
+		defaultSettings: slices.Concat(
+			defaultsOf(kafkaconfig.ProducerScope, "linger.ms=100", "transaction.timeout.ms=10000"),
+			defaultsOf(kafkaconfig.ConsumerScope,
+				"max.poll.records=1000",
+				"auto.offset.reset=earliest",
+				"auto.commit.interval.ms=30000",
+				"partition.assignment.strategy=cooperative-sticky",
+				"internal.leave.group.on.close=false",
+				"acceptable.recovery.lag=10000",
+				"max.warmup.replicas=2",
+				"num.standby.replicas=0",
+				"probing.rebalance.interval.ms=600000",
+			),
+		),
 		ignoredNamePrefixes: `application. buffered.records.per.partition built.in.metrics.version client.tag.
 			default. deserialization.exception.handler dsl.store. log.summary.interval.ms max.task.idle.ms poll.ms
 			processing. production.exception.handler rack.aware. repartition.purge.interval.ms replication.factor
 			rocksdb. state. statestore. task. topology. upgrade.from window. windowstore. admin. restore.consumer. global.consumer. topic.`,
 	}
-	for _, marker := range markers {
-		f.identifyingPatterns = append(f.identifyingPatterns, settingMapping{marker, 0, ""})
-	}
-	return f
 }
 
-var kafkaStreamsFramework = kafkaStreamsWithPrefix("", "application.id", "num.stream.threads", "processing.guarantee",
-	"default.key.serde", "default.value.serde", "main.consumer.*", "state.dir",
-	"acceptable.recovery.lag", "max.warmup.replicas", "num.standby.replicas", "probing.rebalance.interval.ms")
+var kafkaStreamsFramework = kafkaStreamsWithPrefix("", `application.id num.stream.threads processing.guarantee
+	default.key.serde default.value.serde main.consumer.* state.dir
+	acceptable.recovery.lag max.warmup.replicas num.standby.replicas probing.rebalance.interval.ms`)
 
 // quarkusStreamsFramework describes Kafka Streams in Quarkus, whose KafkaStreamsProducer passes on all
 // kafka-streams.* properties.
-var quarkusStreamsFramework = kafkaStreamsWithPrefix("kafka-streams.", "kafka-streams.*", "quarkus.kafka-streams.*")
+var quarkusStreamsFramework = kafkaStreamsWithPrefix("kafka-streams.", "kafka-streams.* quarkus.kafka-streams.*")
 
 // springStreamsFramework describes a Spring Boot application whose only Kafka client is Kafka Streams.
 func springStreamsFramework() clientFramework {
-	f := kafkaStreamsWithPrefix("spring.kafka.streams.properties.", "spring.kafka.streams.application-id",
-		"spring.kafka.streams.properties.*")
+	f := kafkaStreamsWithPrefix("spring.kafka.streams.properties.",
+		"spring.kafka.streams.application-id spring.kafka.streams.properties.*")
 	f.settingMappings = slices.Concat(springBootSettingMappings(), f.settingMappings)
 	return f
 }
@@ -474,12 +458,12 @@ func springStreamsFramework() clientFramework {
 // (KafkaSourceReader.notifyCheckpointComplete, KafkaConnectorOptions).
 var flinkFramework = clientFramework{
 	name: "Flink",
-	identifyingPatterns: []settingMapping{
-		{"execution.checkpointing.*", 0, ""},
-		{"jobmanager.*", 0, ""},
-		{"taskmanager.*", 0, ""},
-		{"sink.delivery-guarantee", 0, ""},
-	},
+	identifyingPatterns: mapAllTo(
+		"",
+		0,
+		"",
+		"execution.checkpointing.* jobmanager.* taskmanager.* sink.delivery-guarantee",
+	),
 	settingMappings: []settingMapping{
 		{"*", 0, noEffectMarker},
 		{"properties.**", 0, ""},
