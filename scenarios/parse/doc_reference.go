@@ -142,12 +142,7 @@ func (s *jsonSchema) describeType() string {
 		}
 		add(variant.describeType())
 	}
-	for _, kind := range []quantity.Dimension{
-		quantity.DurationDimension,
-		quantity.SizeDimension,
-		quantity.EventRateDimension,
-		quantity.ByteRateDimension,
-	} {
+	for _, kind := range dimensions {
 		if s.Pattern != "" && strings.Contains(s.Pattern, kind.SchemaRegexp) {
 			add(kind.DisplayName)
 		}
@@ -182,12 +177,7 @@ func referenceAppendix(path string) string {
 	}
 	if path == "" {
 		out.WriteString("\n### Units\n\n| Value | Units | Example |\n|---|---|---|\n")
-		for _, kind := range []quantity.Dimension{
-			quantity.DurationDimension,
-			quantity.SizeDimension,
-			quantity.EventRateDimension,
-			quantity.ByteRateDimension,
-		} {
+		for _, kind := range dimensions {
 			fmt.Fprintf(&out, "| %s | %s | `%s` |\n", kind.DisplayName, kind.UnitListText, kind.ExampleValue)
 		}
 	}
@@ -273,4 +263,8 @@ func writeHardwareTable(out *strings.Builder) {
 			"disk_read: 500 MB/s}`. Its keys are `%s`.\n",
 		strings.Join(scenario.HardwareKeys, "`, `"),
 	)
+}
+
+var dimensions = []quantity.Dimension{
+	quantity.DurationDimension, quantity.SizeDimension, quantity.EventRateDimension, quantity.ByteRateDimension,
 }

@@ -171,7 +171,7 @@ func mapAndListAutoscalerFields(f *rawAutoscaler, hasBehavior, hasSteps bool) (f
 func autoscalerParamDecoder(dst *yamlValue[autoscalerParam], k *autoscale.ConfigKey, autoscaler *node) decoder {
 	return scalarDecoder(dst, func(text string) (autoscalerParam, error) {
 		return parseAutoscalerParam(k, text, autoscaler.Use("metric").TrimmedText())
-	}, func() *jsonSchema { return &jsonSchema{Types: []string{"string", "number", "boolean"}} })
+	}, func() *jsonSchema { return &jsonSchema{Types: scalarTypes} })
 }
 
 func autoscalerJSONSchema() *jsonSchema {
@@ -186,7 +186,7 @@ func autoscalerJSONSchema() *jsonSchema {
 				doc = mergeParamDoc(kind.Name, p.Description, other.Description)
 			}
 			for _, name := range []string{p.Name, toCamelCase(p.Name)} {
-				s.Properties[name] = &jsonSchema{Types: []string{"string", "number", "boolean"}, Description: doc}
+				s.Properties[name] = &jsonSchema{Types: scalarTypes, Description: doc}
 			}
 		}
 	}

@@ -79,12 +79,7 @@ func producerSchema(f *rawProducer) mapSchema {
 			false,
 			listDecoder(&f.topics, maxTopics, referenceDecoder),
 		},
-		{
-			"cluster",
-			"the topic's cluster, if several clusters have a topic with this name",
-			false,
-			nameDecoder(&f.cluster),
-		},
+		topicClusterField(&f.cluster),
 		{
 			"location",
 			"the cluster in whose region the producer runs; it reaches other clusters across links (default: next " +
@@ -162,12 +157,7 @@ func producerSchema(f *rawProducer) mapSchema {
 			false,
 			mapDecoder(&f.transactions, transactionsSchema),
 		},
-		{
-			"client",
-			"the client library, which determines defaults and behaviour (default: java)",
-			false,
-			clientLibraryDecoder(&f.clientLibrary),
-		},
+		clientField(&f.clientLibrary),
 		clientVersionField(&f.clientVersion),
 		{
 			"partitioner",
@@ -359,12 +349,7 @@ func consumerGroupSchema(f *rawConsumerGroup) mapSchema {
 				choice("at_most_once", scenario.AtMostOnce),
 				choice("at_least_once", scenario.AtLeastOnce), choice("exactly_once", scenario.ExactlyOnce)),
 		},
-		{
-			"client",
-			"the client library, which determines defaults and behaviour (default: java)",
-			false,
-			clientLibraryDecoder(&f.clientLibrary),
-		},
+		clientField(&f.clientLibrary),
 		clientVersionField(&f.clientVersion),
 		{
 			"framework",
@@ -645,4 +630,22 @@ func transactionsSchema(f *rawTransactions) mapSchema {
 			durationDecoder(&f.commitInterval, time.Millisecond),
 		},
 	}}
+}
+
+func topicClusterField(dst *yamlValue[string]) mapField {
+	return mapField{
+		"cluster",
+		"the topic's cluster, if several clusters have a topic with this name",
+		false,
+		nameDecoder(dst),
+	}
+}
+
+func clientField(dst *yamlValue[scenario.Client]) mapField {
+	return mapField{
+		"client",
+		"the client library, which determines defaults and behaviour (default: java)",
+		false,
+		clientLibraryDecoder(dst),
+	}
 }

@@ -82,12 +82,7 @@ type rawForwardTarget struct{ topic, cluster yamlValue[string] }
 func forwardSchema(f *rawForwardTarget) mapSchema {
 	return mapSchema{"forward", []mapField{
 		{"topic", "the topic to copy the records to", true, referenceDecoder(&f.topic)},
-		{
-			"cluster",
-			"the topic's cluster, if several clusters have a topic with this name",
-			false,
-			nameDecoder(&f.cluster),
-		},
+		topicClusterField(&f.cluster),
 	}}
 }
 
@@ -161,12 +156,7 @@ type rawStandbyTarget struct {
 func standbySchema(f *rawStandbyTarget) mapSchema {
 	return mapSchema{"a standby", []mapField{
 		{"topic", "a topic in another cluster", true, referenceDecoder(&f.topic)},
-		{
-			"cluster",
-			"the topic's cluster, if several clusters have a topic with this name",
-			false,
-			nameDecoder(&f.cluster),
-		},
+		topicClusterField(&f.cluster),
 		{
 			"after",
 			"how long no record must be acknowledged before the producer fails over (default: 30 s)",

@@ -68,7 +68,12 @@ func (m *manifestImport) setKey(key string, n *node) {
 
 // setScalarKey adds a scenario key with a scalar value.
 func (m *manifestImport) setScalarKey(key, text string, pos position) {
-	m.setKey(key, &node{Kind: scalarNode, Position: pos, Text: text})
+	m.translatedEntries = append(m.translatedEntries, scalarEntry(key, text, pos))
+}
+
+// translatedValue returns the value that the manifest gives a scenario key, or nil.
+func (m *manifestImport) translatedValue(key string) *node {
+	return (&node{Entries: m.translatedEntries}).Use(key)
 }
 
 // A keyHandler translates the value of one manifest key. A nil keyHandler marks a key that does not
@@ -110,9 +115,7 @@ func (m *manifestImport) copyToKeyHandler(key string) keyHandler {
 // from: key refers to.
 func (r *parser) importAutoscaler(f *rawAutoscaler, n, from *node) *node {
 	stringDecoder(&f.manifestPath).decode(r, "from", from)
-	fallback := &node{
-		Kind: mapNode, Position: n.Position, Entries: []mapEntry{{Key: "from", Position: from.Position, Value: from}},
-	}
+	fallback := yamltree.NewMap(n.Position, mapEntry{Key: "from", Position: from.Position, Value: from})
 	if !f.manifestPath.valid || r.readFile == nil {
 		return fallback
 	}
@@ -161,8 +164,7 @@ func normalizeNumbers(n *node) {
 func (m *manifestImport) mergedNode() *node {
 	merged := *m.scenarioNode
 	merged.Entries = slices.Clone(m.scenarioNode.Entries)
-	kind := (&node{Entries: m.translatedEntries}).Use("kind")
-	kindInfo, _ := autoscale.FindKind(kind.Text)
+	kindInfo, _ := autoscale.FindKind(m.translatedValue("kind").TrimmedText())
 	for _, e := range m.translatedEntries {
 		name, _ := canonicalAutoscalerKey(e.Key, kindInfo.ConfigKeys)
 		if !slices.ContainsFunc(m.scenarioNode.Entries, func(own mapEntry) bool {
@@ -177,11 +179,9 @@ func (m *manifestImport) mergedNode() *node {
 
 // groupWithAutoscaler returns the name of the consumer group that has the given autoscaler node.
 func (r *parser) groupWithAutoscaler(autoscaler *node) string {
-	if groups := r.root.Use("consumers"); groups != nil {
-		for _, g := range groups.Items {
-			if g.Use("autoscaler") == autoscaler {
-				return entryName(g)
-			}
+	for _, g := range r.root.Use("consumers").ItemsOrNil() {
+		if g.Use("autoscaler") == autoscaler {
+			return entryName(g)
 		}
 	}
 	return ""
@@ -208,8 +208,7 @@ func (r *parser) findAutoscalerManifest(name string, pos position, source []byte
 			r.reportTerraformError(name, pos, err)
 			return nil
 		}
-		setImportPositions(root, name, 0, pos)
-		r.importedFileByName(name).addParsedManifest(0, root)
+		r.adoptManifest(root, name, 0, 0, pos)
 		roots = []*node{root}
 	} else if len(roots) == 0 && strings.Contains(text, "StepAdjustments") {
 		otherKinds = append(otherKinds, "a step scaling policy, which you can describe with kind: threshold")
@@ -271,13 +270,11 @@ func (r *parser) loadManifests(
 			)
 			return nil, nil, false
 		}
-		inner := &parser{fileName: name}
-		root := loadYAML(inner, []byte(stripCloudFormationTags(document.text)), position{})
-		for _, p := range inner.sortedProblems() {
-			p.Line += document.lineOffset
-			r.errorf(pos, "%s", p.Error())
+		root, problems := readYAML([]byte(stripCloudFormationTags(document.text)))
+		for _, p := range problems {
+			r.errorf(pos, "%s:%d:%d: %s", name, document.lineOffset+p.Line, p.Column, p.Message)
 		}
-		if root == nil || len(inner.problems) > 0 {
+		if root == nil || len(problems) > 0 {
 			return nil, nil, false
 		}
 		root = root.Transformed(func(n *node) {
@@ -285,17 +282,18 @@ func (r *parser) loadManifests(
 				n.Text = yamltree.WithoutExponent(n.Text)
 			}
 		})
-		setImportPositions(root, name, document.lineOffset, pos)
-		r.importedFileByName(name).addParsedManifest(i, root)
+		r.adoptManifest(root, name, i, document.lineOffset, pos)
 		roots = append(roots, root)
 	}
 	return roots, otherKinds, true
 }
 
-// setImportPositions moves every node of an imported document to pos, which is where the scenario
-// refers to the file. Each node's original file, line and column are kept in ImportedFrom.
-// lineOffset is the number of lines before the document.
-func setImportPositions(n *node, file string, lineOffset int, pos position) {
+// adoptManifest records a document of an imported file, so that its used parts are stored with the Spec. It moves
+// every node to pos, which is where the scenario refers to the file, and keeps the original position in
+// ImportedFrom. lineOffset is the number of lines before the document.
+func (r *parser) adoptManifest(n *node, file string, number, lineOffset int, pos position) {
+	f := r.importedFileByName(file)
+	f.parsedManifestsByIndex[number] = append(f.parsedManifestsByIndex[number], n)
 	n.UpdatePositions(func(p *position) {
 		within := fmt.Sprintf("%s:%d:%d", file, lineOffset+p.Line, p.Column)
 		*p = pos
@@ -321,8 +319,7 @@ func collectAutoscalers(n *node, found []*node) []*node {
 				found = append(found, properties)
 			}
 		}
-	case kind != nil && (kind.Text == "ScaledObject" || kind.Text == "HorizontalPodAutoscaler"),
-		targetTrackingConfig(n) != nil:
+	case kind.HasText("ScaledObject"), kind.HasText("HorizontalPodAutoscaler"), targetTrackingConfig(n) != nil:
 		found = append(found, n)
 	}
 	return found
@@ -334,6 +331,8 @@ func (r *parser) translateAutoscaler(m *manifestImport, n *node) {
 	switch {
 	case kind == nil:
 		r.translateAWSPolicy(m, n)
+	case !n.Use("spec").IsMap():
+		r.errorf(n.Position, "the %s has no spec", kind.Text)
 	case kind.Text == "ScaledObject":
 		r.translateScaledObject(m, n)
 	default:

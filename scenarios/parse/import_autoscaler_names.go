@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // KEDA and Kubernetes write keys in camelCase, enum values in CamelCase, and durations as a number
@@ -88,9 +89,7 @@ func toSnakeCase(camel string) string {
 func toCamelCase(snake string) string {
 	head, rest, _ := strings.Cut(snake, "_")
 	for part := range strings.SplitSeq(rest, "_") {
-		if part != "" {
-			head += strings.ToUpper(part[:1]) + part[1:]
-		}
+		head += format.Capitalize(part)
 	}
 	return head
 }

@@ -159,8 +159,7 @@ func (s *settingsImporter) applyLibraryDefaults(owner *node, settings []settingM
 	}
 	c := &s.detectClient(s.file).LibraryChoice
 	isSet := func(name string) bool {
-		return owner.Use("config").Use(name) != nil ||
-			slices.ContainsFunc(settings, func(h settingMatch) bool { return h.kafkaName == name })
+		return owner.Use("config", name) != nil || hasMatch(settings, name)
 	}
 	for _, d := range c.FrameworkDefaults(s.filter.scope) {
 		if !isSet(d.Name) {

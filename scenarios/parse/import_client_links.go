@@ -51,7 +51,7 @@ func (f *applicationFile) isStandardTopicKey(c *ApplicationClient, p property) b
 	if f.owner.scope == kafkaconfig.ProducerScope {
 		return key == "springkafkatemplatedefaulttopic"
 	}
-	isOfGroup := c.Group.Location == p.exported("").Location // as in the output of kafka-consumer-groups
+	isOfGroup := c.Group.Location == p.Location // as in the output of kafka-consumer-groups
 	return key == "quarkuskafkastreamstopics" || (connectTopicsRegex().MatchString(key) &&
 		(c.Framework == kafkaConnectName || c.Framework == mirrorMakerName || isOfGroup))
 }
@@ -77,7 +77,7 @@ func (f *applicationFile) linkClient(c *ApplicationClient) (exists bool) {
 		c.Group = f.findGroup(c)
 	}
 	if c.Channel != "" && c.Framework != micronautName && c.Framework != mirrorMakerName {
-		h, found := f.channelProperty(c.Channel, channelTopicMarker)
+		h, found := findMatch(f.classified.knownProperties, c.Channel, channelTopicMarker)
 		if !found { // A channel's topic defaults to its name.
 			h = f.classified.knownProperties[slices.IndexFunc(f.classified.knownProperties, func(h settingMatch) bool {
 				return h.channelName == c.Channel
@@ -124,7 +124,7 @@ func (f *applicationFile) linkClient(c *ApplicationClient) (exists bool) {
 }
 
 func (f *applicationFile) findGroup(c *ApplicationClient) (group configfile.Property) {
-	if h, found := f.channelProperty(c.Channel, "group.id"); found && c.Channel != "" {
+	if h, found := findMatch(f.classified.knownProperties, c.Channel, "group.id"); found && c.Channel != "" {
 		group = h.exported("group")
 	}
 	for _, p := range slices.Backward(f.all) {

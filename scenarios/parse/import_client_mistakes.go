@@ -14,7 +14,7 @@ import (
 
 func (c *ApplicationClient) ignore(p property, format string, args ...any) {
 	c.Ignored = append(c.Ignored, inventory.Note{
-		Location:    p.exported("").Location,
+		Location:    p.Location,
 		Text:        p.name + " is ignored" + fmt.Sprintf(format, args...),
 		NeedsAction: true,
 	})
@@ -23,7 +23,7 @@ func (c *ApplicationClient) ignore(p property, format string, args ...any) {
 // noteMissingUnit reports whether a matched property is a duration with an unclear unit, and notes it.
 func (f *applicationFile) noteMissingUnit(c *ApplicationClient, matched property, setting string) bool {
 	i := slices.IndexFunc(f.all, func(p property) bool {
-		return p.name == matched.name && p.line == matched.line && p.file == matched.file
+		return p.name == matched.name && p.Location == matched.Location
 	})
 	if i < 0 || f.filter.fileNames == nil {
 		return false

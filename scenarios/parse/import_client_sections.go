@@ -77,8 +77,8 @@ func findClientPrefixes(all []property, key regex.Pattern) (prefixes []string) {
 	file := ""
 	for _, p := range all {
 		parts := key().FindStringSubmatch(sectionKey(p))
-		if parts != nil && cmp.Or(file, p.file) == p.file && !slices.Contains(sections, parts[1]) {
-			file = p.file
+		if parts != nil && cmp.Or(file, p.File) == p.File && !slices.Contains(sections, parts[1]) {
+			file = p.File
 			sections = append(sections, parts[1])
 		}
 	}

@@ -121,17 +121,10 @@ func isLibrdkafkaAssignor(p property) bool {
 // AddLibraryDefaults adds the defaults of a framework among the dependencies, and marks acks as uncertain
 // if their default depends on a guess.
 func (c *ApplicationClient) AddLibraryDefaults(scope kafkaconfig.SettingScope) {
-	isSet := func(name, value string) bool {
-		return slices.ContainsFunc(c.Settings, func(s ClientSetting) bool {
-			return s.Name == name && (value == "" || s.Value == value)
-		})
-	}
 	for _, d := range c.Library.FrameworkDefaults(scope) {
-		if !isSet(d.Name, "") {
+		if c.FindSetting(d.Name) == nil {
 			c.Framework = d.DefaultSource
-			c.Settings = append(c.Settings, ClientSetting{
-				Property: configfile.Property{Name: d.Name, Value: d.Value}, IsDefault: true,
-			})
+			c.AddDefault(d.Name, d.Value)
 		}
 	}
 	// A framework uses the Java client, whose newest version is assumed.
@@ -139,12 +132,10 @@ func (c *ApplicationClient) AddLibraryDefaults(scope kafkaconfig.SettingScope) {
 		return
 	}
 	doubt := c.Library.acksDoubt()
-	if doubt != "" && scope == kafkaconfig.ProducerScope && !isSet("acks", "") && !isSet("enable.idempotence", "true") {
-		c.Settings = append(c.Settings, ClientSetting{
-			Property:  configfile.Property{Name: "acks", Value: c.Library.DefaultAcks().SettingValue()},
-			IsDefault: true,
-			Doubt:     doubt,
-		})
+	if doubt != "" && scope == kafkaconfig.ProducerScope && c.FindSetting("acks") == nil &&
+		!c.HasValue("enable.idempotence", "true") {
+		c.AddDefault("acks", c.Library.DefaultAcks().SettingValue())
+		c.FindSetting("acks").Doubt = doubt
 	}
 }
 
@@ -173,19 +164,19 @@ func (f *applicationFile) findShareGroupEvidence(c *ApplicationClient) (at confi
 	c.Settings = slices.DeleteFunc(c.Settings, isShareProtocol)
 	for _, p := range f.all {
 		if p.name == "mp.messaging.incoming."+c.Channel+".share-group" && p.value == "true" {
-			at = p.exported("").Location
+			at = p.Location
 		}
 	}
 	return at
 }
 
 func (p property) exported(name string) configfile.Property {
-	return configfile.Property{Name: name, Value: p.value, Location: configfile.Location{File: p.file, Line: p.line}}
+	return configfile.Property{Name: name, Value: p.value, Location: p.Location}
 }
 
 // channels returns the names of the application's clients of this kind, or "" for its only one.
 func (f *applicationFile) channels() []string {
-	all, configured := f.owner.candidateChannels(f.classified.knownProperties, f.valueOf)
+	all, configured := f.owner.candidateChannels(f.classified.knownProperties)
 	if len(all) > 0 && !f.usesKafka && f.hasKey(clue.NamesOtherSystem) { // A framework has other binders too.
 		return nil
 	}
@@ -202,20 +193,6 @@ func (f *applicationFile) channels() []string {
 	return all
 }
 
-func (f *applicationFile) valueOf(channel, kafkaName string) string {
-	h, _ := f.channelProperty(channel, kafkaName)
-	return h.value
-}
-
-func (f *applicationFile) channelProperty(channel, kafkaName string) (settingMatch, bool) {
-	for _, h := range slices.Backward(f.classified.knownProperties) {
-		if h.channelName == channel && h.kafkaName == kafkaName {
-			return h, true
-		}
-	}
-	return settingMatch{}, false
-}
-
 // client returns one client, and reports whether the properties show that it exists.
 func (f *applicationFile) client(channel string) (c ApplicationClient, exists bool) {
 	c = ApplicationClient{Channel: channel, Library: f.library, Framework: f.classified.framework.name}
@@ -223,18 +200,18 @@ func (f *applicationFile) client(channel string) (c ApplicationClient, exists bo
 	isLinked := f.linkClient(&c)
 	c.SASLMechanism = f.findSASLMechanism()
 	for _, h := range f.classified.knownProperties {
-		c.DefinedLines = append(c.DefinedLines, h.exported("").Location)
+		c.DefinedLines = append(c.DefinedLines, h.Location)
 	}
 	exists = isLinked
 	for _, h := range f.classified.framework.addDefaults(f.owner.scope, extracted.settings) {
 		written := h.property
 		f.expand(&h.property)
 		h.value = f.filter.toKafkaValue(h)
-		isOwn := h.line > 0 && h.kafkaName != membersKey &&
+		isOwn := h.Line > 0 && h.kafkaName != membersKey &&
 			((h.scope == f.owner.scope && h.precedence >= 0) || f.owner.scope.IsExclusiveSetting(h.kafkaName))
 		exists = exists || isOwn
 		if isOwn && c.Line == 0 {
-			c.Location = h.exported("").Location
+			c.Location = h.Location
 		}
 		if !f.noteMissingUnit(&c, written, h.kafkaName) {
 			c.addSetting(h, f.owner.modelledSettings, f.isPassedOn(h))
@@ -243,7 +220,7 @@ func (f *applicationFile) client(channel string) (c ApplicationClient, exists bo
 	f.checkUnusedProperties(&c)
 	for _, h := range slices.Concat(extracted.ambiguousProperties, extracted.conflictingProperties) {
 		if h.kafkaName == "acks" {
-			c.doubt("acks", h.exported("").Location, h.name+" may be this producer's acks")
+			c.doubt("acks", h.Location, h.name+" may be this producer's acks")
 			exists = true
 		}
 	}
@@ -263,7 +240,7 @@ func (f *applicationFile) isPassedOn(h settingMatch) bool {
 	if f.library.Library.HasOwnNames() || configfile.IsEnvVarName(h.name) {
 		return false
 	}
-	return strings.Contains(key, ".") || (section == "" && path.Ext(h.file) == ".properties") ||
+	return strings.Contains(key, ".") || (section == "" && path.Ext(h.File) == ".properties") ||
 		slices.ContainsFunc(f.all, func(p property) bool {
 			return p.name == section+"bootstrap.servers" || p.name == section+"metadata.broker.list" ||
 				(strings.HasPrefix(p.name, section) && dotNetSettingRegex().MatchString(p.name))
@@ -288,15 +265,14 @@ func (f *applicationFile) expand(p *property) {
 	p.value, _ = configfile.ExpandPlaceholders(p.value, func(name string) (string, bool) {
 		source, found := findPlaceholderSource(f.all, name)
 		if found {
-			p.file = source.file
-			p.line = source.line
+			p.Location = source.Location
 		}
 		return source.value, found
 	})
 }
 
 func (c *ApplicationClient) addSetting(h settingMatch, modelled []string, isPassedOn bool) {
-	setting := ClientSetting{Property: h.exported(h.kafkaName), IsDefault: h.line == 0, IsPassedOn: isPassedOn}
+	setting := ClientSetting{Property: h.exported(h.kafkaName), IsDefault: h.Line == 0, IsPassedOn: isPassedOn}
 	setting.IsLookalike = !isPassedOn && !setting.IsDefault && !isKafkaSpecific(h.kafkaName)
 	switch {
 	case h.kafkaName == membersKey:
@@ -313,14 +289,12 @@ func (c *ApplicationClient) addSetting(h settingMatch, modelled []string, isPass
 
 // doubt marks a setting as uncertain, unless it already has the weakest of the possible values.
 func (c *ApplicationClient) doubt(name string, at configfile.Location, reason string) {
-	i := slices.IndexFunc(c.Settings, func(s ClientSetting) bool { return s.Name == name })
-	if i < 0 {
-		i = len(c.Settings)
+	if c.FindSetting(name) == nil {
 		c.Settings = append(c.Settings, ClientSetting{
 			Property: configfile.Property{Name: name, Value: c.Library.DefaultAcks().SettingValue()},
 		})
 	}
-	if s := &c.Settings[i]; (s.Value != "0" && s.Value != "1") || (s.File == "" && !s.IsDefault) {
+	if s := c.FindSetting(name); (s.Value != "0" && s.Value != "1") || (s.File == "" && !s.IsDefault) {
 		s.Doubt = reason
 		s.Location = at
 	}
@@ -355,7 +329,7 @@ func (f *applicationFile) findEarlyCommit(channel string) (early inventory.Early
 		}
 		if p.name == prefix+"enable.auto.commit" && p.value == "true" {
 			early = inventory.EarlyCommit{
-				Location:  p.exported("").Location,
+				Location:  p.Location,
 				IsCertain: true,
 				Cause:     "automatic commits of records that SmallRye has only buffered",
 				Fix:       "Remove enable.auto.commit, and use commit-strategy=throttled.",
@@ -371,6 +345,19 @@ func (c *ApplicationClient) FindSetting(name string) *ClientSetting {
 		return &c.Settings[i]
 	}
 	return nil
+}
+
+// HasValue reports whether the client has a setting with the given value.
+func (c *ApplicationClient) HasValue(name, value string) bool {
+	return slices.ContainsFunc(c.Settings, func(s ClientSetting) bool { return s.Name == name && s.Value == value })
+}
+
+// AddDefault adds the value that a framework or library gives a setting.
+func (c *ApplicationClient) AddDefault(name, value string) {
+	c.Settings = append(
+		c.Settings,
+		ClientSetting{Property: configfile.Property{Name: name, Value: value}, IsDefault: true},
+	)
 }
 
 // ToKafkaValue converts the value of a setting from the units of a framework or the spelling of librdkafka.

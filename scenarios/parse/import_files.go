@@ -76,14 +76,6 @@ func (f *importedFile) recordUsedSetting(clientKey string, h settingMatch) {
 	f.usedSettingsByClient[clientKey+"/"+h.kafkaName] = h.value
 }
 
-// addParsedManifest records a parsed manifest, so that its used parts can be stored with the Spec.
-func (f *importedFile) addParsedManifest(number int, document *node) {
-	if f.parsedManifestsByIndex == nil {
-		f.parsedManifestsByIndex = make(map[int][]*node)
-	}
-	f.parsedManifestsByIndex[number] = append(f.parsedManifestsByIndex[number], document)
-}
-
 // usedManifestYAML returns the used parts of the file's manifests as YAML.
 func (f *importedFile) usedManifestYAML() string {
 	var out []string
@@ -151,14 +143,21 @@ func (r *parser) withFileRecording(read ReadFile) ReadFile {
 		return nil
 	}
 	return func(name string) ([]byte, error) {
-		if base := path.Base(name); !slices.Contains(r.importedFileNames, base) {
-			r.importedFileNames = append(r.importedFileNames, base)
-		}
+		r.recordFileName(name)
 		source, err := read(name)
 		if err == nil && r.importedFileByName(name) == nil {
-			r.importedFiles = append(r.importedFiles, &importedFile{name: name, text: textfile.Decode(source)})
+			r.importedFiles = append(
+				r.importedFiles,
+				&importedFile{name: name, text: textfile.Decode(source), parsedManifestsByIndex: map[int][]*node{}},
+			)
 		}
 		return source, err
+	}
+}
+
+func (r *parser) recordFileName(name string) {
+	if base := path.Base(name); !slices.Contains(r.importedFileNames, base) {
+		r.importedFileNames = append(r.importedFileNames, base)
 	}
 }
 
@@ -185,7 +184,7 @@ func (r *parser) filesToStore() []scenario.File {
 			f.text = formatProperties(f.usedSettingsByClient)
 		case f.usedSettings != nil:
 			f.text = formatProperties(f.usedSettings)
-		case f.parsedManifestsByIndex != nil:
+		case len(f.parsedManifestsByIndex) > 0:
 			f.text = f.usedManifestYAML()
 		}
 		all = append(all, scenario.File{Name: f.name, Text: f.text})

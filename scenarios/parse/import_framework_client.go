@@ -55,24 +55,35 @@ func (c *settingsOwner) extractSettings(file *classifiedProperties) clientSettin
 			s.conflictingProperties = append(s.conflictingProperties, h)
 		}
 	}
-	s.ambiguousProperties = slices.DeleteFunc(ambiguous, func(h settingMatch) bool {
-		return slices.ContainsFunc(s.settings, func(existing settingMatch) bool {
-			return existing.kafkaName == h.kafkaName
-		})
-	})
+	s.ambiguousProperties = slices.DeleteFunc(
+		ambiguous,
+		func(h settingMatch) bool { return hasMatch(s.settings, h.kafkaName) },
+	)
 	return s
+}
+
+// findMatch returns the last match of a channel for a Kafka setting or a marker.
+func findMatch(all []settingMatch, channel, kafkaName string) (h settingMatch, found bool) {
+	for _, h := range slices.Backward(all) {
+		if h.channelName == channel && h.kafkaName == kafkaName {
+			return h, true
+		}
+	}
+	return h, false
+}
+
+func hasMatch(all []settingMatch, kafkaName string) bool {
+	return slices.ContainsFunc(all, func(h settingMatch) bool { return h.kafkaName == kafkaName })
 }
 
 // addDefaults appends the framework's default for each setting of the client type that is not yet
 // in settings. A default has line number 0, because it does not come from the file.
 func (f *clientFramework) addDefaults(scope kafkaconfig.SettingScope, settings []settingMatch) []settingMatch {
-	isSet := func(name string) bool {
-		return slices.ContainsFunc(settings, func(h settingMatch) bool { return h.kafkaName == name })
-	}
 	for _, d := range f.defaultSettings {
 		name, value, _ := strings.Cut(d.kafkaName, "=")
 		// A transactional producer cannot use an acks value other than all (ProducerConfig.java).
-		if d.scope == scope && !isSet(name) && (name != "acks" || !isSet("transactional.id")) {
+		if d.scope == scope && !hasMatch(settings, name) &&
+			(name != "acks" || !hasMatch(settings, "transactional.id")) {
 			settings = append(settings, settingMatch{
 				property: property{name: d.pattern, value: value}, scope: scope, kafkaName: name,
 			})
@@ -160,15 +171,11 @@ func (s *clientSettings) addSetting(h settingMatch) (before string) {
 // the "default" channel or else the first candidate is chosen. In the last case, others lists all
 // candidates if they differ in a modelled setting.
 func (c *settingsOwner) chooseChannel(matches []settingMatch) (chosen string, others []string) {
-	valueOf := func(channel, kafkaName string) (value string) {
-		for _, h := range matches {
-			if h.channelName == channel && h.kafkaName == kafkaName {
-				value = h.value
-			}
-		}
-		return value
+	valueOf := func(channel, kafkaName string) string {
+		h, _ := findMatch(matches, channel, kafkaName)
+		return h.value
 	}
-	all, configured := c.candidateChannels(matches, valueOf)
+	all, configured := c.candidateChannels(matches)
 	for _, name := range c.identifyingNames {
 		for _, channel := range all {
 			function, _ := splitChannelName(channel)
@@ -197,14 +204,11 @@ func (c *settingsOwner) chooseChannel(matches []settingMatch) (chosen string, ot
 
 // candidateChannels returns the channels (the named clients in a framework's file) that use Kafka
 // and could belong to c. configured lists those that have settings for c's client type.
-func (c *settingsOwner) candidateChannels(
-	matches []settingMatch,
-	valueOf func(channel, kafkaName string) string,
-) (all, configured []string) {
+func (c *settingsOwner) candidateChannels(matches []settingMatch) (all, configured []string) {
 	for _, h := range matches {
-		transport := strings.ToLower(valueOf(h.channelName, channelTransportMarker))
+		transport, _ := findMatch(matches, h.channelName, channelTransportMarker)
 		_, scope := splitChannelName(h.channelName)
-		if h.channelName == "" || (transport != "" && !strings.Contains(transport, "kafka")) ||
+		if h.channelName == "" || (transport.value != "" && !clue.NamesKafka(transport.value)) ||
 			(scope != 0 && scope != c.scope) {
 			continue
 		}
@@ -375,6 +379,8 @@ var kafkaSettingIndex = sync.OnceValue(func() settingNameIndex {
 	return index
 })
 
+func isSeparator(c byte) bool { return c == '.' || c == '-' || c == '_' }
+
 // stripSeparators returns name in lower case, without dots, hyphens and underscores.
 func stripSeparators(name string) string {
 	var stripped strings.Builder
@@ -388,8 +394,6 @@ func stripSeparators(name string) string {
 	}
 	return stripped.String()
 }
-
-func isSeparator(c byte) bool { return c == '.' || c == '-' || c == '_' }
 
 // cutSettingSuffix splits name into a prefix and the longest Kafka setting that it ends with.
 func (index settingNameIndex) cutSettingSuffix(name string) (before, setting string) {

@@ -26,6 +26,12 @@ func mapAllTo(kafkaName string, scope kafkaconfig.SettingScope, prefix, patterns
 	return all
 }
 
+func forBothClientTypes(prefix, patterns string) []settingMapping {
+	return append(
+		mapAllTo("", kafkaconfig.ProducerScope, prefix, patterns),
+		mapAllTo("", kafkaconfig.ConsumerScope, prefix, patterns)...)
+}
+
 // defaultsOf returns the default settings of a client type, given as NAME=VALUE.
 func defaultsOf(scope kafkaconfig.SettingScope, settings ...string) (all []settingMapping) {
 	for _, setting := range settings {
@@ -44,7 +50,7 @@ func knownFrameworks(scope kafkaconfig.SettingScope) []clientFramework {
 
 // clientFrameworks lists the frameworks for clients, in the order in which they are tried.
 var clientFrameworks = []clientFramework{
-	springCloudStreamFramework("kafka.binder.*", "kafka.bindings.*"), springCloudKafkaStreamsFramework(),
+	springCloudStreamFramework("kafka.binder.* kafka.bindings.*"), springCloudKafkaStreamsFramework(),
 	springCloudStreamFramework("*"),
 	springStreamsFramework(), springBootFramework, smallRyeFramework(), quarkusStreamsFramework,
 	micronautFramework, mirrorMakerFramework(), kafkaConnectFramework(), flinkFramework,
@@ -163,7 +169,7 @@ func springClientMappings(scope kafkaconfig.SettingScope, own namePairs) []setti
 
 // springCloudStreamFramework describes the Kafka binder of Spring Cloud Stream on top of Spring Boot. The
 // order of the mappings follows BindingUtils.createProducerConfigs and createConsumerConfigs.
-func springCloudStreamFramework(markers ...string) clientFramework {
+func springCloudStreamFramework(markers string) clientFramework {
 	const binder, allBindings, oneBinding = "spring.cloud.stream.kafka.binder.", "spring.cloud.stream.kafka.default.", "spring.cloud.stream.kafka.bindings.{}."
 	mappings := []settingMapping{
 		{"spring.cloud.stream.*", 0, noEffectMarker}, {binder + "required-acks", kafkaconfig.ProducerScope, "acks"},
@@ -200,15 +206,15 @@ func springCloudStreamFramework(markers ...string) clientFramework {
 		}),
 	)
 	for _, prefix := range []string{allBindings, oneBinding} {
-		mappings = append(
-			mappings,
-			settingMapping{prefix + "producer.configuration.**", kafkaconfig.ProducerScope, ""},
-			settingMapping{prefix + "consumer.configuration.**", kafkaconfig.ConsumerScope, ""},
-			settingMapping{prefix + "consumer.start-offset", kafkaconfig.ConsumerScope, "auto.offset.reset"},
-		)
+		mappings = append(mappings, []settingMapping{
+			{prefix + "producer.configuration.**", kafkaconfig.ProducerScope, ""},
+			{prefix + "consumer.configuration.**", kafkaconfig.ConsumerScope, ""},
+			{prefix + "consumer.start-offset", kafkaconfig.ConsumerScope, "auto.offset.reset"},
+		}...)
 	}
-	f := clientFramework{
+	return clientFramework{
 		name: "Spring Cloud Stream", settingMappings: mappings,
+		identifyingPatterns: forBothClientTypes("spring.cloud.stream.", markers),
 		defaultSettings: []settingMapping{
 			// This default comes from Spring's KafkaBinderConfigurationProperties.
 			{
@@ -221,23 +227,13 @@ func springCloudStreamFramework(markers ...string) clientFramework {
 			{"", kafkaconfig.ConsumerScope, "auto.offset.reset=earliest"},
 		},
 	}
-	for _, marker := range markers {
-		f.identifyingPatterns = append(f.identifyingPatterns,
-			settingMapping{"spring.cloud.stream." + marker, kafkaconfig.ProducerScope, ""}, settingMapping{
-				"spring.cloud.stream." + marker, kafkaconfig.ConsumerScope, "",
-			})
-	}
-	return f
 }
 
 // springCloudKafkaStreamsFramework describes the Kafka Streams binder of Spring Cloud Stream.
 func springCloudKafkaStreamsFramework() clientFramework {
 	const binder = "spring.cloud.stream.kafka.streams.binder."
 	f := kafkaStreamsWithPrefix(binder+"configuration.", "")
-	f.identifyingPatterns = []settingMapping{
-		{"spring.cloud.stream.kafka.streams.*", kafkaconfig.ProducerScope, ""},
-		{"spring.cloud.stream.kafka.streams.*", kafkaconfig.ConsumerScope, ""},
-	}
+	f.identifyingPatterns = forBothClientTypes("spring.cloud.stream.kafka.streams.", "*")
 	f.settingMappings = slices.Concat([]settingMapping{{"spring.cloud.stream.*", 0, noEffectMarker}},
 		springBootSettingMappings(), f.settingMappings, []settingMapping{
 			{binder + "functions.{}.configuration.**", 0, ""},

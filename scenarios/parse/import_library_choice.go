@@ -69,8 +69,8 @@ func chooseLibrary(all []property, dependencies []dependency.Client) LibraryChoi
 
 func librdkafkaShownBy(p property) LibraryChoice {
 	return LibraryChoice{
-		Client:   dependency.Client{Library: kafkaconfig.Librdkafka, Location: p.exported("").Location},
-		evidence: p.file + " sets " + p.name,
+		Client:   dependency.Client{Library: kafkaconfig.Librdkafka, Location: p.Location},
+		evidence: p.File + " sets " + p.name,
 	}
 }
 

@@ -27,17 +27,10 @@ func (r *parser) translateAWSPolicy(m *manifestImport, n *node) {
 	m.setScalarKey("kind", "target_tracking", n.Position)
 	config := targetTrackingConfig(n)
 	if config != n {
-		handlers := map[string]keyHandler{
-			"TargetTrackingScalingPolicyConfiguration": nil, "TargetTrackingConfiguration": nil,
-		}
-		for _, key := range []string{
-			"PolicyName", "PolicyARN", "PolicyType", "ServiceNamespace", "ResourceId", "ScalableDimension",
-			"AutoScalingGroupName",
-			"CreationTime", "Alarms", "Enabled", "ScalingTargetId", "Name", "AutoscalingGroupName",
-			"EstimatedInstanceWarmup",
-		} {
-			handlers[key] = nil
-		}
+		handlers := addIgnoredKeys(map[string]keyHandler{}, `TargetTrackingScalingPolicyConfiguration
+			TargetTrackingConfiguration PolicyName PolicyARN PolicyType ServiceNamespace ResourceId ScalableDimension
+			AutoScalingGroupName CreationTime Alarms Enabled ScalingTargetId Name AutoscalingGroupName
+			EstimatedInstanceWarmup`)
 		handlers["MaxCapacity"] = m.copyToKeyHandler("max")
 		handlers["MinCapacity"] = func(n *node) {
 			if n.Text != "0" { // Ignore a minimum of 0, because a group without members could never scale out.
@@ -112,7 +105,7 @@ func parseAWSMetricMath(n *node) (name *node, isPerMember bool) {
 		if id := item.Use("Id"); id != nil {
 			metrics[id.Text] = item.Use("MetricStat", "Metric", "MetricName")
 		}
-		if data := item.Use("ReturnData"); data == nil || data.Text != "false" {
+		if !item.Use("ReturnData").HasText("false") {
 			returned = item
 		}
 	}

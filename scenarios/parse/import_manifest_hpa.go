@@ -13,10 +13,6 @@ import (
 func (r *parser) translateHPA(m *manifestImport, n *node) {
 	m.setScalarKey("kind", "hpa", n.Position)
 	spec := n.Use("spec")
-	if spec == nil || spec.Kind != mapNode {
-		r.errorf(n.Position, "the HorizontalPodAutoscaler has no spec")
-		return
-	}
 	var all []hpaMetric
 	var cpuPercent *node // Target CPU utilization in percent; only autoscaling/v1 has this field.
 	m.handleKeys(spec, "spec.", map[string]keyHandler{
@@ -37,7 +33,7 @@ func (r *parser) translateHPA(m *manifestImport, n *node) {
 	}
 	m.selectOverriddenMetric(names)
 	if cpuPercent != nil || len(all) == 0 ||
-		slices.ContainsFunc(all, func(x hpaMetric) bool { return x.name != nil && x.name.Text == "cpu" }) {
+		slices.ContainsFunc(all, func(x hpaMetric) bool { return x.name.HasText("cpu") }) {
 		m.importPodResources(spec.Use("scaleTargetRef"))
 	}
 	for _, x := range all {

@@ -13,13 +13,7 @@ import (
 func (r *parser) translateScaledObject(m *manifestImport, n *node) {
 	m.setScalarKey("kind", "keda", n.Position)
 	spec := n.Use("spec")
-	if spec == nil || spec.Kind != mapNode {
-		r.errorf(n.Position, "the ScaledObject has no spec")
-		return
-	}
-	if metadata := n.Use("metadata"); metadata != nil {
-		r.warnAboutKEDAAnnotations(metadata.Use("annotations"))
-	}
+	r.warnAboutKEDAAnnotations(n.Use("metadata", "annotations"))
 	triggers := spec.Use("triggers")
 	m.handleKeys(spec, "spec.", map[string]keyHandler{
 		"scaleTargetRef":   nil,
@@ -74,7 +68,7 @@ func (r *parser) translateTriggers(m *manifestImport, all []*node, target *node)
 		case kind.Text == "cpu":
 			m.importPodResources(target)
 			value := t.Use("metadata", "value")
-			if value != nil && t.Use("metricType") != nil && t.Use("metricType").Text == "AverageValue" {
+			if value != nil && t.Use("metricType").HasText("AverageValue") {
 				r.addCPUCoresTarget(m, value)
 			} else if value != nil {
 				r.addCPUUtilizationTarget(m, value.Text, value.Position)
@@ -143,7 +137,7 @@ func (r *parser) translateQueryTrigger(m *manifestImport, t *node, kind string) 
 		return
 	}
 	valueType := targetAverageValue
-	if kind := t.Use("metricType"); kind != nil && kind.Text == "Value" {
+	if t.Use("metricType").HasText("Value") {
 		valueType = targetValue
 	}
 	r.addMonitoringMetric(m, s, &name, threshold, aggregation, valueType)
@@ -185,13 +179,8 @@ func (m *manifestImport) translateKafkaTrigger(t *node) {
 			for _, key := range keda.TriggerSettings {
 				handlers[key] = m.copyToKeyHandler(key)
 			}
-			for _, connection := range []string{
-				"bootstrapServers", "bootstrapServersFromEnv", "consumerGroup", "consumerGroupFromEnv", "topicFromEnv",
-				"version",
-				"sasl", "tls", "saslTokenProvider", "awsRegion", "unsafeSsl",
-			} {
-				handlers[connection] = nil
-			}
+			addIgnoredKeys(handlers, `bootstrapServers bootstrapServersFromEnv consumerGroup consumerGroupFromEnv
+				topicFromEnv version sasl tls saslTokenProvider awsRegion unsafeSsl`)
 			m.handleKeys(metadata, "the trigger's ", handlers)
 		},
 	})

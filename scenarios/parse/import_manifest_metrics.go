@@ -182,10 +182,7 @@ func (r *parser) emitMetricKeys(m *manifestImport) {
 // effectiveValue returns the value of a key from the scenario or else from the manifest, or nil if
 // neither has it.
 func (m *manifestImport) effectiveValue(key string) *node {
-	if own := m.scenarioNode.Use(key); own != nil {
-		return own
-	}
-	return (&node{Entries: m.translatedEntries}).Use(key)
+	return cmp.Or(m.scenarioNode.Use(key), m.translatedValue(key))
 }
 
 func (m *manifestImport) hasKey(key string) bool { return m.effectiveValue(key) != nil }

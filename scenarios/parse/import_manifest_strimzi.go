@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/strimzi"
+	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -144,7 +145,7 @@ func (r *parser) loadStrimziResources(from *node, kinds ...string) (found []*nod
 		found = appendManifestsOfKind(root, found, wanted)
 	}
 	if slices.ContainsFunc(found, func(n *node) bool {
-		return strings.HasPrefix(n.Get("apiVersion").TrimmedText(), "platform.confluent.io/")
+		return strings.HasPrefix(n.TextAt("apiVersion"), "platform.confluent.io/")
 	}) {
 		r.errorf(
 			from.Position,
@@ -201,6 +202,9 @@ func appendManifestsOfKind(n *node, found []*node, wanted func(string) bool) []*
 	}
 	return found
 }
+
+// resourceName returns the metadata.name of a manifest, or "".
+func resourceName(n *node) string { return n.Use("metadata", "name").TrimmedText() }
 
 // withDefaults returns a copy of the map n with each entry of defaults that n lacks. The config
 // maps are merged setting by setting.
@@ -268,11 +272,8 @@ func (m *manifestImport) translateKafkaResource(n *node) {
 		m.setScalarKey("kafka", version.Text, version.Position)
 	}
 	if metadata != nil {
-		m.setKey("features", &node{
-			Kind:     mapNode,
-			Position: metadata.Position,
-			Entries:  []mapEntry{{Key: "metadata.version", Position: metadata.Position, Value: metadata}},
-		})
+		entry := mapEntry{Key: "metadata.version", Position: metadata.Position, Value: metadata}
+		m.setKey("features", yamltree.NewMap(metadata.Position, entry))
 	}
 }
 
@@ -292,7 +293,7 @@ func zooKeeperReplicas(n *node) *node {
 func (m *manifestImport) warnAboutEphemeralStorage(n *node) {
 	const lost = "ephemeral storage is lost when Strimzi restarts a broker, but simulated brokers keep their logs; " +
 		"use a disk_loss fault to simulate the loss"
-	if n != nil && isEphemeralStorage(n) &&
+	if isEphemeralStorage(n) &&
 		!slices.ContainsFunc(m.warnings, func(n positionedMessage) bool { return n.text == lost }) {
 		m.warnings.add(n.Position, lost)
 	}
@@ -436,14 +437,15 @@ func (m *manifestImport) setNodesOfRole(key string, pools []placedNodePool, hasR
 	}
 	list := &node{Kind: listNode, Position: pos}
 	for _, p := range pools {
+		if !hasRole(p) {
+			continue
+		}
 		for i := range p.nodeCount {
-			item := &node{Kind: mapNode, Position: p.pos}
-			if hasRole(p) && len(p.racks) > 0 {
+			item := yamltree.NewMap(p.pos)
+			if len(p.racks) > 0 {
 				setDefault(item, "rack", p.racks[i%len(p.racks)], p.pos)
 			}
-			if hasRole(p) {
-				list.Items = append(list.Items, item)
-			}
+			list.Items = append(list.Items, item)
 		}
 	}
 	m.setKey(key, list)
@@ -476,6 +478,3 @@ func (r *parser) reportUnmodelledKeys(m *manifestImport, from *node) {
 		}
 	}
 }
-
-// resourceName returns the metadata.name of a manifest, or "".
-func resourceName(n *node) string { return n.Use("metadata", "name").TrimmedText() }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A Terraform file with a scaling policy is converted to CloudFormation's structure, so that one
@@ -132,9 +133,5 @@ func addMap(n *node, key string, pos position) *node {
 
 // toPascalCase converts target_value to TargetValue.
 func toPascalCase(snake string) string {
-	name := toCamelCase(snake)
-	if name == "" {
-		return ""
-	}
-	return strings.ToUpper(name[:1]) + name[1:]
+	return format.Capitalize(toCamelCase(snake))
 }

@@ -36,7 +36,7 @@ func (r *parser) importResourceList(root *node, noun, kind string, translate fun
 			m := &manifestImport{scenarioNode: item}
 			translate(m, resource)
 			r.reportUnmodelledKeys(m, from)
-			name := (&node{Entries: m.translatedEntries}).Use("name")
+			name := m.translatedValue("name")
 			// Skip Kafka's internal topics, whose names start with __.
 			if name == nil || !strings.HasPrefix(name.Text, "__") {
 				merged := withDefaults(cloneNode(item), m.translatedEntries)

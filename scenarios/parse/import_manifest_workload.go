@@ -17,18 +17,16 @@ var (
 // importWorkloadCPU imports the CPU requests and limits of the Deployment or StatefulSet that an
 // autoscaler targets, if it is in the same file. Documents that cannot be parsed are skipped.
 func (r *parser) importWorkloadCPU(m *manifestImport, file string, pos position, source []byte, target *node) {
-	if m.hasKey("requests") || target == nil || target.Use("name") == nil {
+	if m.hasKey("requests") || target.Use("name") == nil {
 		return
 	}
 	for i, document := range splitDocuments(textfile.Decode(source)) {
-		inner := &parser{fileName: file}
 		text := yamlAliasRegex().ReplaceAllString(yamlAnchorRegex().ReplaceAllString(document.text, "$1"), "$1$2")
-		root := loadYAML(inner, []byte(text), position{})
-		if root == nil || len(inner.problems) > 0 || !isWorkload(root, target.Use("name").Text) {
+		root, problems := readYAML([]byte(text))
+		if root == nil || len(problems) > 0 || !isWorkload(root, target.Use("name").Text) {
 			continue
 		}
-		setImportPositions(root, file, document.lineOffset, pos)
-		r.importedFileByName(file).addParsedManifest(i, root)
+		r.adoptManifest(root, file, i, document.lineOffset, pos)
 		r.sumContainerCPU(m, root)
 		return
 	}

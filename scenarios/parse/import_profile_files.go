@@ -3,7 +3,6 @@ package parse
 import (
 	"cmp"
 	"fmt"
-	"path"
 	"slices"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
@@ -32,7 +31,7 @@ func isStoredFile(text string) bool {
 // readWithProfileFiles returns the properties of a file together with those that its application
 // also loads: the base file beneath a profile's file, or the profiles' files on top of a base file.
 func (r *parser) readWithProfileFiles(f *importedFile, profile string) ([]configfile.Property, error) {
-	all, err := configfile.Read(f.text, configfile.Location{File: f.name, Line: 1})
+	all, err := configfile.Read(f.text, configfile.StartOf(f.name))
 	own, isApplication := configfile.ProfileOfFile(f.name)
 	if err != nil || !isApplication || isStoredFile(f.text) {
 		return all, err
@@ -59,10 +58,8 @@ func (r *parser) readProfileFile(f *importedFile, profile string) ([]configfile.
 		if name == f.name || text == "" || isStoredFile(text) {
 			continue
 		}
-		if !slices.Contains(r.importedFileNames, path.Base(name)) {
-			r.importedFileNames = append(r.importedFileNames, path.Base(name))
-		}
-		found, err := configfile.Read(text, configfile.Location{File: name, Line: 1})
+		r.recordFileName(name)
+		found, err := configfile.Read(text, configfile.StartOf(name))
 		if err != nil {
 			return nil, fmt.Errorf("its application also loads %s: %w", name, err)
 		}

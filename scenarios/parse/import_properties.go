@@ -13,11 +13,10 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
-// A property is a named value of a configuration file. line is 0 for a framework's default.
+// A property is a named value of a configuration file. Line is 0 for a framework's default.
 type property struct {
 	name, value string
-	line        int
-	file        string
+	configfile.Location
 }
 
 var binderEnvironmentRegex = regex.Lazy(`^spring\.cloud\.stream\.binders\.[^.]+\.environment\.`)
@@ -30,7 +29,7 @@ func toProperties(from []configfile.Property) []property {
 		if strings.Contains(p.Name, "__") && (!configfile.IsEnvVarName(p.Name) || strings.Contains(p.Name, "KAFKA__")) {
 			p.Name = strings.ReplaceAll(p.Name, "__", ".")
 		}
-		all[i] = property{binderEnvironmentRegex().ReplaceAllString(p.Name, ""), p.Value, p.Line, p.File}
+		all[i] = property{binderEnvironmentRegex().ReplaceAllString(p.Name, ""), p.Value, p.Location}
 	}
 	return all
 }
@@ -99,7 +98,7 @@ func (r *parser) loadBrokerProperties(f *importedFile, pos position) (all []prop
 		return slices.Contains(c.ChartDefaults, p.Name)
 	}))
 	if _, hasRoles := configfile.Find(c.Settings, "process.roles"); c.Controllers.Value == "0" && !hasRoles {
-		all = append(all, property{"process.roles", "broker,controller", c.Controllers.Line, f.name})
+		all = append(all, property{"process.roles", "broker,controller", c.Controllers.Location})
 	}
 	return all, true
 }

@@ -122,10 +122,7 @@ func clusterNodes(root *node) []mapEntry {
 // forEachListEntry calls visit for each entry of a list. If an entry is repeated with count:, it
 // also calls visit for each copy that has its own override.
 func forEachListEntry(list *node, visit func(entry *node, name string)) {
-	if list == nil {
-		return
-	}
-	for _, item := range list.Items {
+	for _, item := range list.ItemsOrNil() {
 		visit(item, entryName(item))
 		for _, overridden := range annotationOf(item).overriddenCopies {
 			visit(overridden.entry, nameOfCopy(entryName(overridden.entry), overridden.copyNumber))
@@ -137,7 +134,7 @@ func forEachListEntry(list *node, visit func(entry *node, name string)) {
 // settings take precedence over its file, and the file takes precedence over a manifest.
 func (r *parser) preprocessConfig(filter settingFilter, owner *node, name string) {
 	config := owner.Use("config")
-	if config == nil || config.Kind != mapNode {
+	if !config.IsMap() {
 		return
 	}
 	var entries, inline, manifest []mapEntry

@@ -22,7 +22,7 @@ func (r *parser) importConfigFile(
 	name string,
 ) (entries []mapEntry, recordUsed func()) {
 	recordUsed = func() {}
-	from := owner.Use("config").Use("file")
+	from := owner.Use("config", "file")
 	if from == nil {
 		return nil, recordUsed
 	}
@@ -39,7 +39,7 @@ func (r *parser) importConfigFile(
 		s.file.usedSettingsByClient = make(map[string]string)
 		s.file.views = make(map[fileViewKey]*fileView)
 	}
-	key := fileViewKey{filter.scope, owner.Use("config").Use("profile").TrimmedText(), filter.library}
+	key := fileViewKey{filter.scope, owner.Use("config", "profile").TrimmedText(), filter.library}
 	s.file.hasFrameworkNames = s.file.hasFrameworkNames || key.profile != ""
 	r.importingPath = overridePathOf(filter.scope, name)
 	s.view = s.file.views[key]
@@ -87,7 +87,7 @@ func overridePathOf(scope kafkaconfig.SettingScope, name string) string {
 
 func (s *settingsImporter) newConfigEntry(h settingMatch) mapEntry {
 	pos := s.positionOf(h.property)
-	if h.line == 0 {
+	if h.Line == 0 {
 		pos.DefaultOfFramework = cmp.Or(s.classifiedFileProperties().framework.name, s.detectClient(s.file).Package)
 	}
 	return scalarEntry(h.kafkaName, h.value, pos)
@@ -122,8 +122,8 @@ type settingsImporter struct {
 func (s *settingsImporter) positionOf(p property) position {
 	pos := s.pos
 	pos.ImportedFrom = s.file.name
-	if p.line > 0 {
-		pos.ImportedFrom = fmt.Sprintf("%s:%d", cmp.Or(p.file, s.file.name), p.line)
+	if p.Line > 0 {
+		pos.ImportedFrom = fmt.Sprintf("%s:%d", cmp.Or(p.File, s.file.name), p.Line)
 	}
 	return pos
 }
@@ -292,7 +292,7 @@ func (s *settingsImporter) validateSetting(h *settingMatch) bool {
 // protocol: key. The key replaces the protocol and assignor settings, and the consumer protocol
 // takes its timeouts from the broker.
 func (s *settingsImporter) isOverriddenByProtocol(h settingMatch, protocol *node) bool {
-	if protocol == nil || (h.line > 0 && !s.shouldDowngradeErrorToWarning(h)) {
+	if protocol == nil || (h.Line > 0 && !s.shouldDowngradeErrorToWarning(h)) {
 		return false
 	}
 	switch h.kafkaName {
@@ -346,7 +346,7 @@ func (s *settingsImporter) overrideExample(name, value string) string {
 func (s *settingsImporter) warnAboutAmbiguities(extracted *clientSettings, settings []settingMatch) {
 	kind := s.owner.scope.String()
 	for _, h := range settings {
-		if h.line == 0 && h.name != "" {
+		if h.Line == 0 && h.name != "" {
 			s.addCaveat(s.positionOf(h.property),
 				"the file does not set %s. %s; %s is simulated. To override it, write %s",
 				h.kafkaName, h.name, h.value, s.overrideExample(h.kafkaName, "VALUE"))
@@ -366,9 +366,7 @@ func (s *settingsImporter) warnAboutAmbiguities(extracted *clientSettings, setti
 			h.name, h.value, s.overrideExample(h.kafkaName, "VALUE"))
 	}
 	for i, h := range extracted.ambiguousProperties {
-		if !slices.ContainsFunc(extracted.ambiguousProperties[:i], func(before settingMatch) bool {
-			return before.kafkaName == h.kafkaName
-		}) {
+		if !hasMatch(extracted.ambiguousProperties[:i], h.kafkaName) {
 			s.addCaveat(s.positionOf(h.property), "%s is ignored, but it may be this %s's %s. If so, write %s",
 				h.name, kind, h.kafkaName, s.overrideExample(h.kafkaName, h.value))
 			s.addUnreadSetting(h.kafkaName, s.positionOf(h.property).ImportedFrom+" may set it")

@@ -2,7 +2,6 @@ package parse
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -17,7 +16,6 @@ import (
 type ignoredSetting struct {
 	kafkaconfig.SettingClassification
 
-	scope   kafkaconfig.SettingScope
 	config  *node
 	pos     position
 	setting scenario.Setting
@@ -42,7 +40,7 @@ func (r *parser) recordIgnoredSetting(
 		diag.ContainsSecretSettingName(s.Name) || strings.Contains(s.Value, "@") {
 		s.Value = diag.RedactedPlaceholder
 	}
-	r.ignoredSettings = append(r.ignoredSettings, ignoredSetting{c, scope, config, e.Position, s})
+	r.ignoredSettings = append(r.ignoredSettings, ignoredSetting{c, config, e.Position, s})
 }
 
 // classifyUnusableValue classifies an invalid or unmodelled value of a few settings, such as
@@ -236,7 +234,7 @@ func (s *resolver) warnAboutSettingsWithSameReason(group []*ignoredSetting) {
 		} else if len(chunk) > 1 {
 			predicate = "are not modelled"
 		}
-		s.warnCaveat("setting_ignored", pos, "%s", fmt.Sprintf("%s %s. %s", subject, predicate, part[0].Reason))
+		s.warnCaveat("setting_ignored", pos, "%s", subject+" "+predicate+". "+part[0].Reason)
 	}
 }
 
@@ -309,9 +307,10 @@ func (s *resolver) warnAboutHarmlessSettings() {
 	const maxNames = 12
 	var harmless, names []string
 	matters := make(map[string]bool) // Record for each setting name whether any of its uses can affect the results.
-	for i := range s.ignoredSettings {
-		matters[s.ignoredSettings[i].setting.Name] = matters[s.ignoredSettings[i].setting.Name] ||
-			s.ignoredSettings[i].Status != kafkaconfig.NoEffectOnResults
+	for _, ignored := range s.ignoredSettings {
+		if ignored.Status != kafkaconfig.NoEffectOnResults {
+			matters[ignored.setting.Name] = true
+		}
 	}
 	for i := range s.ignoredSettings {
 		name := s.ignoredSettings[i].setting.Name
@@ -342,8 +341,7 @@ func (s *resolver) warnAboutHarmlessSettings() {
 // noteIfCompacted adds the configs of a topic and its cluster to compactedConfigs if the topic is
 // compacted.
 func (r *parser) noteIfCompacted(topic, cluster *node) {
-	none := &node{}
-	policy := cmp.Or(cmp.Or(topic, none).Get("cleanup.policy"), cmp.Or(cluster, none).Get("log.cleanup.policy"))
+	policy := cmp.Or(topic.Get("cleanup.policy"), cluster.Get("log.cleanup.policy"))
 	if policy != nil && strings.Contains(policy.Text, "compact") {
 		r.compactedConfigs = append(r.compactedConfigs, topic, cluster)
 	}

@@ -113,7 +113,7 @@ func TestInlineSettingsEqualImportedSettings(t *testing.T) {
 
 func TestReadPropertiesHandlesEncodingsAndEscapes(t *testing.T) {
 	t.Parallel()
-	want := []property{{"acks", "all", 2, ""}, {"linger.ms", "5", 3, ""}, {"client.id", "a = b: é", 5, ""}}
+	want := []propertyLine{{"acks", "all", 2}, {"linger.ms", "5", 3}, {"client.id", "a = b: é", 5}}
 	const text = "# a comment\n  acks=all\nlinger.ms : 5\n! another \\\nclient.id a = b\\: é\n"
 	inUTF16 := "\xff\xfe"
 	for _, c := range text {
@@ -133,14 +133,14 @@ func TestReadPropertiesHandlesEncodingsAndEscapes(t *testing.T) {
 		expected := want
 		if name == "continued" {
 			source += "    ll\nlinger.ms=\\\n5"
-			expected = []property{{"acks", "all", 2, ""}, {"linger.ms", "5", 4, ""}}
+			expected = []propertyLine{{"acks", "all", 2}, {"linger.ms", "5", 4}}
 		}
 		if got, err := readPropertiesFile([]byte(source)); err != nil || !slices.Equal(got, expected) {
 			t.Errorf("%s: %+v, %v; want %+v", name, got, err, expected)
 		}
 	}
 	twice, err := readPropertiesFile([]byte("acks=0\nlinger.ms=1\nacks=all"))
-	if err != nil || !slices.Equal(twice, []property{{"linger.ms", "1", 2, ""}, {"acks", "all", 3, ""}}) {
+	if err != nil || !slices.Equal(twice, []propertyLine{{"linger.ms", "1", 2}, {"acks", "all", 3}}) {
 		t.Errorf("of a setting that appears twice Kafka takes the last: %+v, %v", twice, err)
 	}
 	if got := formatProperties(map[string]string{"b": `c:\d`, "a": "1\n2"}); got != "a=1\\n2\nb=c:\\\\d\n" {
@@ -409,9 +409,14 @@ topics: [{name: events, partitions: 1, replication_factor: 1, config: {min.insyn
 	}
 }
 
-func readPropertiesFile(source []byte) (all []property, err error) {
+type propertyLine struct {
+	name, value string
+	line        int
+}
+
+func readPropertiesFile(source []byte) (all []propertyLine, err error) {
 	err = EachProperty(source, func(name, value string, line int) {
-		all = append(all, property{name: name, value: value, line: line})
+		all = append(all, propertyLine{name, value, line})
 	})
 	return all, err
 }

@@ -106,14 +106,7 @@ func (f *rateTrace) applyColumnUnit(m timeseries.HeadingInfo, rates []float64, m
 // fillGaps extends the first rate back to time 0 and adds a note for each long gap. times holds the
 // times of all rows.
 func (f *rateTrace) fillGaps(times []time.Duration) {
-	var steps []time.Duration
-	for i := 1; i < len(times); i++ {
-		steps = append(steps, times[i]-times[i-1])
-	}
-	slices.Sort(steps)
-	if len(steps) > 0 {
-		f.medianInterval = steps[(len(steps)-1)/2]
-	}
+	f.medianInterval = timeseries.MedianInterval(times)
 	if first := f.points[0]; first.At > 0 {
 		f.notes = append(f.notes, fmt.Sprintf("no data before %s; the first rate, %.4g/s, is used until then",
 			format.ExactDuration(first.At), float64(first.Rate)))

@@ -17,7 +17,7 @@ func (s *resolver) resolveClientRack(g *scenario.Group, f *rawConsumerGroup) {
 	}
 	pos := f.config.node.Use("client.rack").Position
 	c := &s.spec.Clusters[g.Cluster]
-	racks := slices.DeleteFunc(c.Racks(), func(rack string) bool { return rack == "" })
+	racks := namedRacks(c)
 	written := formatSettingValue(g.Config.Rack)
 	isRemote := s.spec.RoundTripTime(g.Location, g.Cluster) > 0
 	if strings.ContainsAny(g.Config.Rack, "${") {

@@ -44,7 +44,7 @@ func (s *resolver) resolveClusters() {
 	}
 	if brokers > maxBrokers {
 		s.errorf(s.root.Position, "the clusters have %s brokers in total; the maximum is %s",
-			format.Int(int64(brokers)), format.Int(maxBrokers))
+			format.Int(brokers), format.Int(maxBrokers))
 	}
 	if len(s.spec.Clusters) == 0 { // Add a placeholder so that validation can go on after the missing-cluster error.
 		s.spec.Clusters = []scenario.Cluster{{}}
@@ -226,7 +226,7 @@ func (s *resolver) resolveTopics() {
 		total += t.Partitions
 		if total > maxPartitions && before <= maxPartitions {
 			s.errorf(v.node.Position, "with this topic, there are %s partitions in total; the maximum is %s",
-				format.Int(int64(total)), format.Int(maxPartitions))
+				format.Int(total), format.Int(maxPartitions))
 		}
 		s.recordRepeatedTopics(&v.val.repeatInfo, len(s.spec.Topics), t.Cluster)
 		s.spec.Topics = append(s.spec.Topics, t)

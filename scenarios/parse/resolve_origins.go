@@ -40,7 +40,7 @@ func (s *resolver) collectOrigins() {
 		f := &s.rawClusterAt(i).val
 		add(c.OverridePath(), "brokers", len(c.Brokers), f.brokerCount.node, f.brokerList.node)
 		add(c.OverridePath(), "controllers", c.Controllers, f.controllerCount.node, f.controllerList.node)
-		add(c.OverridePath(), "racks", len(slices.DeleteFunc(c.Racks(), func(rack string) bool { return rack == "" })),
+		add(c.OverridePath(), "racks", len(namedRacks(c)),
 			f.rackCount.node, f.rackNames.node, f.brokerList.node)
 	}
 	for i := range s.spec.Topics {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -96,11 +97,7 @@ func (s *resolver) resolveFaultProcess(
 		s.errorf(f.failingComponentKind.node.Position, "each: %s cannot affect a %s; use one of %s",
 			faultKindWithArticle(f.kind.val), f.failingComponentKind.val, strings.Join(rule.AllowedFailureUnits, ", "))
 	}
-	if f.medianFailureInterval.valid && f.p99FailureInterval.valid &&
-		f.p99FailureInterval.val <= f.medianFailureInterval.val {
-		s.errorf(f.p99FailureInterval.node.Position, "p99: %s must be longer than the median of %s",
-			format.ExactDuration(f.p99FailureInterval.val), format.ExactDuration(f.medianFailureInterval.val))
-	}
+	s.checkLognormal(&f.medianFailureInterval, &f.p99FailureInterval)
 	return &scenario.FaultProcess{
 		Law:      distribution,
 		MTBF:     f.mtbf.val,
@@ -189,11 +186,15 @@ func (s *resolver) resolveRandomDuration(f *rawFault) scenario.RandomDuration {
 	}
 	median := &r.lognormal.val.median
 	p99 := &r.lognormal.val.p99
+	s.checkLognormal(median, p99)
+	return scenario.RandomDuration{Distribution: scenario.LognormalDistribution, Median: median.val, P99: p99.val}
+}
+
+func (s *resolver) checkLognormal(median, p99 *yamlValue[time.Duration]) {
 	if median.valid && p99.valid && p99.val <= median.val {
 		s.errorf(p99.node.Position, "p99: %s must be longer than the median of %s",
 			format.ExactDuration(p99.val), format.ExactDuration(median.val))
 	}
-	return scenario.RandomDuration{Distribution: scenario.LognormalDistribution, Median: median.val, P99: p99.val}
 }
 
 // maxRandomFaults limits the expected number of failures of a random fault per run, because the

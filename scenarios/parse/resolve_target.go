@@ -58,50 +58,47 @@ type parsedTarget struct {
 	name      string // name of a topic, group, producer, rack, cluster or service
 }
 
+var targetsWithoutName = map[string]scenario.TargetKind{
+	"active controller": scenario.TargetActiveController,
+	"random":            scenario.TargetRandomBroker,
+	"each":              scenario.TargetEachBroker,
+	"clients":           scenario.TargetClients,
+}
+
 // parseTarget parses the text of a fault target, such as "broker 2". An error's text is a sentence
 // fragment; the caller puts the quoted target in front of it.
 func parseTarget(text string) (parsedTarget, error) {
 	words := strings.Fields(text)
+	if kind, found := targetsWithoutName[strings.Join(words, " ")]; found {
+		return parsedTarget{kind: kind}, nil
+	}
 	switch {
-	case slices.Equal(words, []string{"active", "controller"}):
-		return parsedTarget{kind: scenario.TargetActiveController}, nil
-	case slices.Equal(words, []string{"random"}):
-		return parsedTarget{kind: scenario.TargetRandomBroker}, nil
-	case slices.Equal(words, []string{"each"}):
-		return parsedTarget{kind: scenario.TargetEachBroker}, nil
-	case slices.Equal(words, []string{"clients"}):
-		return parsedTarget{kind: scenario.TargetClients}, nil
 	case len(words) >= 3 && words[1] == "of" && (words[0] == "leader" || words[0] == "follower"):
 		return parseReplicaTarget(words[0], strings.Join(words[2:], " "))
 	case len(words) >= 3 && words[0] == "members" && words[1] == "of":
 		return parsedTarget{kind: scenario.TargetGroupMember, name: strings.Join(words[2:], " ")}, nil
 	case len(words) >= 3 && words[0] == "node" && words[1] == "of":
 		return parsedTarget{kind: scenario.TargetConsumerNode, idOrIndex: 1, name: strings.Join(words[2:], " ")}, nil
-	case len(words) >= 4 && words[0] == "member" && words[2] == "of":
-		number, err := strconv.Atoi(words[1])
-		if err != nil || number < 1 {
-			return parsedTarget{},
-				fmt.Errorf("has no valid member number; members are numbered from 1, as in member 1 of GROUP")
-		}
-		return parsedTarget{
-			kind: scenario.TargetGroupMember, idOrIndex: number, name: strings.Join(words[3:], " "),
-		}, nil
-	case len(words) >= 4 && words[0] == "instance" && words[2] == "of":
-		number, err := strconv.Atoi(words[1])
-		if err != nil || number < 1 {
-			return parsedTarget{},
-				fmt.Errorf("has no valid instance number; instances are numbered from 1, as in instance 1 of SERVICE")
-		}
-		return parseInstanceTarget(number, words[3:])
+	case len(words) >= 4 && (words[0] == "member" || words[0] == "instance") && words[2] == "of":
+		return parseNumberedTarget(words[0], words[1], words[3:])
 	case len(words) >= 2:
 		return parseNamedTarget(words[0], strings.Join(words[1:], " "))
 	}
 	return parsedTarget{}, errNotATarget
 }
 
-// parseInstanceTarget parses the owner of an instance, which is SERVICE or producer NAME.
-func parseInstanceTarget(number int, owner []string) (parsedTarget, error) {
+// parseNumberedTarget parses a member of a GROUP, or an instance of a SERVICE or of producer NAME.
+func parseNumberedTarget(noun, numberText string, owner []string) (parsedTarget, error) {
+	number, err := strconv.Atoi(numberText)
 	switch {
+	case err != nil || number < 1:
+		return parsedTarget{}, fmt.Errorf(
+			"has no valid %[1]s number; %[1]ss are numbered from 1, as in %[1]s 1 of %[2]s",
+			noun,
+			map[string]string{"member": "GROUP", "instance": "SERVICE"}[noun],
+		)
+	case noun == "member":
+		return parsedTarget{kind: scenario.TargetGroupMember, idOrIndex: number, name: strings.Join(owner, " ")}, nil
 	case len(owner) == 1:
 		return parsedTarget{kind: scenario.TargetService, idOrIndex: number, name: owner[0]}, nil
 	case owner[0] == "producer":
@@ -229,7 +226,7 @@ func describeBrokerRange(n int) string {
 	if n == 1 {
 		return "the only broker is 1"
 	}
-	return "brokers are 1 to " + format.Int(int64(n))
+	return "brokers are 1 to " + format.Int(n)
 }
 
 func (s *resolver) resolveReplicaTarget(t scenario.Target, w parsedTarget, cluster int) (scenario.Target, error) {

@@ -44,7 +44,7 @@ func (s *resolver) resolveZones(f *rawZones, cluster int) []string {
 		s.errorf(key.Position, "zones: the cluster has no racks; add racks: 3 to the cluster, or remove zones")
 		return nil
 	case f.isAll.valid:
-		return slices.DeleteFunc(c.Racks(), func(rack string) bool { return rack == "" })
+		return namedRacks(c)
 	case len(f.names.val) == 0:
 		s.errorf(key.Position, "zones is empty; write zones: all, or list the racks")
 	}
@@ -62,4 +62,8 @@ func (s *resolver) resolveZones(f *rawZones, cluster int) []string {
 		}
 	}
 	return zones
+}
+
+func namedRacks(c *scenario.Cluster) []string {
+	return slices.DeleteFunc(c.Racks(), func(rack string) bool { return rack == "" })
 }

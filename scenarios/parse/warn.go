@@ -118,7 +118,7 @@ func (s *resolver) warnAboutQuorumPlacement(c *scenario.Cluster, f *yamlValue[ra
 	racks := c.AllRacks()
 	voters := c.VoterCount()
 	if len(racks) < 2 || (voters == 1 &&
-		!slices.ContainsFunc(s.spec.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.RackLoss })) {
+		!s.spec.HasFaultOfKind(scenario.RackLoss)) {
 		return
 	}
 	pos := cmp.Or(f.val.controllerList.node, f.val.controllerCount.node, f.node).Position

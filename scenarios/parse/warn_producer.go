@@ -59,7 +59,7 @@ func (s *resolver) warnAboutSingleInstance(p *scenario.Producer, pos position) {
 		return x.Instances == 1 && len(x.Zones) > 1
 	})
 	if i < 0 || s.spec.Producers[i].Name != p.Name ||
-		!slices.ContainsFunc(s.spec.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.RackLoss }) {
+		!s.spec.HasFaultOfKind(scenario.RackLoss) {
 		return
 	}
 	s.warnCaveat("single_instance_in_zones", pos,

@@ -68,10 +68,6 @@ type mapSchema struct {
 func scalarDecoder[T any](dst *yamlValue[T], parse func(text string) (T, error), schema func() *jsonSchema) decoder {
 	return decoder{schema: schema, decode: func(r *parser, label string, n *node) {
 		dst.node = n
-		if n.Kind == emptyNode {
-			r.errorf(n.Position, "%s is empty; it must be a single value", label)
-			return
-		}
 		if n.Kind != scalarNode {
 			r.errorf(n.Position, "%s is %s; it must be a single value", label, describeNode(n))
 			return
@@ -114,22 +110,19 @@ func unquotedScalarDecoder[T any](
 
 // intDecoder decodes an integer in the range [low, high].
 func intDecoder(dst *yamlValue[int], low, high int) decoder {
-	bounds := format.Int(int64(low)) + " to " + format.Int(int64(high))
+	bounds := format.Int(low) + " to " + format.Int(high)
 	return unquotedScalarDecoder(dst, func(text string) (int, error) {
 		v, err := strconv.ParseInt(text, 10, 64)
-		if errors.Is(err, strconv.ErrRange) {
-			return 0, fmt.Errorf("is out of range; write a whole number from %s", bounds)
+		problem := "is not a number"
+		switch {
+		case err == nil && v >= int64(low) && v <= int64(high):
+			return int(v), nil
+		case err == nil, errors.Is(err, strconv.ErrRange):
+			problem = "is out of range"
+		case quantity.IsNumber(text):
+			problem = "is not a whole number"
 		}
-		if err != nil && quantity.IsNumber(text) {
-			return 0, fmt.Errorf("is not a whole number; write a whole number from %s", bounds)
-		}
-		if err != nil {
-			return 0, fmt.Errorf("is not a number; write a whole number from %s", bounds)
-		}
-		if v < int64(low) || v > int64(high) {
-			return 0, fmt.Errorf("is out of range; write a whole number from %s", bounds)
-		}
-		return int(v), nil
+		return 0, fmt.Errorf("%s; write a whole number from %s", problem, bounds)
 	}, func() *jsonSchema {
 		return &jsonSchema{Type: "integer", Minimum: floatPtr(low), Maximum: floatPtr(high)}
 	})
@@ -326,6 +319,8 @@ func firstWordHint(text string, known []string) string {
 	return "did you mean " + strings.Join(matches, " or ") + "?"
 }
 
+var scalarTypes = []string{"string", "number", "boolean"}
+
 // stringDecoder decodes a non-empty string.
 func stringDecoder(dst *yamlValue[string]) decoder {
 	return scalarDecoder(dst, func(text string) (string, error) {
@@ -333,13 +328,13 @@ func stringDecoder(dst *yamlValue[string]) decoder {
 			return "", errors.New("is empty; add a value")
 		}
 		return strings.TrimSpace(text), nil
-	}, func() *jsonSchema { return &jsonSchema{Types: []string{"string", "number", "boolean"}, MinLength: 1} })
+	}, func() *jsonSchema { return &jsonSchema{Types: scalarTypes, MinLength: 1} })
 }
 
 // nameDecoder decodes a name that is valid in labels, targets and override paths.
 func nameDecoder(dst *yamlValue[string]) decoder {
 	return scalarDecoder(dst, quantity.DecodeName, func() *jsonSchema {
-		return &jsonSchema{Types: []string{"string", "number", "boolean"}, Pattern: `^[A-Za-z0-9._-]{1,249}$`}
+		return &jsonSchema{Types: scalarTypes, Pattern: `^[A-Za-z0-9._-]{1,249}$`}
 	})
 }
 
@@ -358,7 +353,7 @@ func (r *parser) warnAboutThousandsSeparator(n *node) {
 		return // Skip the costly regular expression for text without a period.
 	}
 	parts := thousandsSeparatorRegex().FindStringSubmatch(n.Text)
-	if parts != nil && n.Kind == scalarNode {
+	if parts != nil {
 		number := strings.TrimSuffix(strings.TrimRight(parts[1]+"."+parts[2], "0"), ".")
 		r.minorWarnings.add(n.Position,
 			quantity.Quote(n.Text)+" is read as "+number+strings.TrimSpace(parts[3])+

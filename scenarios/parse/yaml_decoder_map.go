@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
@@ -158,7 +159,7 @@ func (f *mapField) emptyIfNull(value *node) *node {
 // describeMap returns the name of a YAML map for error messages, such as "a topic". For a list item
 // it appends the label, as in "a topic (topics[2])".
 func describeMap(name, label string) string {
-	if len(label) > 0 && label[len(label)-1] == ']' {
+	if strings.HasSuffix(label, "]") {
 		return name + " (" + label + ")"
 	}
 	return name
@@ -201,6 +202,17 @@ func (s mapSchema) lookupField(key string) (mapField, bool) {
 	return mapField{}, false
 }
 
+// checkCollection reports whether n is a list or map of at most maxLen entries, and records a problem if not.
+func (r *parser) checkCollection(label string, n *node, kind yamltree.Kind, maxLen int, wanted string) bool {
+	count := len(n.Items) + len(n.Entries)
+	if n.Kind != kind {
+		r.errorf(n.Position, "%s is %s; it must be %s", label, describeNode(n), wanted)
+	} else if count > maxLen {
+		r.errorf(n.Position, "%s has %d entries; the maximum is %d", label, count, maxLen)
+	}
+	return n.Kind == kind && count <= maxLen
+}
+
 // listDecoder decodes a list of at most maxLen elements.
 func listDecoder[T any](dst *yamlValue[[]T], maxLen int, element func(*T) decoder) decoder {
 	return decoder{
@@ -210,12 +222,7 @@ func listDecoder[T any](dst *yamlValue[[]T], maxLen int, element func(*T) decode
 		},
 		decode: func(r *parser, label string, n *node) {
 			dst.node = n
-			if n.Kind != listNode {
-				r.errorf(n.Position, "%s is %s; it must be a list", label, describeNode(n))
-				return
-			}
-			if len(n.Items) > maxLen {
-				r.errorf(n.Position, "%s has %d entries; the maximum is %d", label, len(n.Items), maxLen)
+			if !r.checkCollection(label, n, listNode, maxLen, "a list") {
 				return
 			}
 			dst.set(n, make([]T, len(n.Items)))
@@ -244,13 +251,13 @@ func namedMapDecoder[T any](dst *yamlValue[[]namedValue[T]], maxLen int, schemaO
 		},
 		decode: func(r *parser, label string, n *node) {
 			dst.node = n
-			if n.Kind != mapNode {
-				r.errorf(n.Position, "%s is %s; it must be a map from names to settings, such as %s: {primary: {...}}",
-					label, describeNode(n), label)
-				return
-			}
-			if len(n.Entries) > maxLen {
-				r.errorf(n.Position, "%s has %d entries; the maximum is %d", label, len(n.Entries), maxLen)
+			if !r.checkCollection(
+				label,
+				n,
+				mapNode,
+				maxLen,
+				"a map from names to settings, such as "+label+": {primary: {...}}",
+			) {
 				return
 			}
 			dst.set(n, make([]namedValue[T], len(n.Entries)))
@@ -303,18 +310,18 @@ func settingsDecoder(dst *yamlValue[[]scenario.Setting]) decoder {
 	return decoder{
 		schema: func() *jsonSchema {
 			return &jsonSchema{
-				Type: "object", AdditionalProperties: &jsonSchema{Types: []string{"string", "number", "boolean"}},
+				Type: "object", AdditionalProperties: &jsonSchema{Types: scalarTypes},
 			}
 		},
 		decode: func(r *parser, label string, n *node) {
 			dst.node = n
-			if n.Kind != mapNode {
-				r.errorf(n.Position, "%s is %s; it must be a map of settings, such as %s: {name: value}",
-					label, describeNode(n), label)
-				return
-			}
-			if len(n.Entries) > maxSettings {
-				r.errorf(n.Position, "%s has %d entries; the maximum is %d", label, len(n.Entries), maxSettings)
+			if !r.checkCollection(
+				label,
+				n,
+				mapNode,
+				maxSettings,
+				"a map of settings, such as "+label+": {name: value}",
+			) {
 				return
 			}
 			var settings []scenario.Setting

@@ -57,7 +57,7 @@ func areAliases(a, b string) bool {
 func expandOverriddenCopies(root *node) {
 	topicPatterns := map[string]bool{}
 	expandsAll := false
-	for _, topic := range cmp.Or(root.Get("topics"), &node{}).Items {
+	for _, topic := range root.Get("topics").ItemsOrNil() {
 		topicPatterns[entryName(topic)] = topic.Get("count") != nil
 		expandsAll = expandsAll || len(annotationOf(topic).overriddenCopies) > 0
 	}

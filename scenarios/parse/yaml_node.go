@@ -17,10 +17,14 @@ type (
 	position = yamltree.Position
 )
 
+func readYAML(source []byte) (*node, []yamltree.Problem) {
+	return yamltree.Read(source, diag.ContainsSecretSettingName(string(textfile.Normalize(source))))
+}
+
 // loadYAML parses source into a tree of nodes. It may return nil if it reports problems. If pos
 // belongs to an override, all nodes get that position.
 func loadYAML(r *parser, source []byte, pos position) *node {
-	root, problems := yamltree.Read(source, diag.ContainsSecretSettingName(string(textfile.Normalize(source))))
+	root, problems := readYAML(source)
 	r.reportSyntaxErrors(problems, pos)
 	if pos.OverridePath != "" {
 		root.UpdatePositions(func(p *position) { *p = pos })

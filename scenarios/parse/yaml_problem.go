@@ -245,10 +245,7 @@ func didYouMean(name string, known []string, nouns string) string {
 	if len(known) == 0 {
 		return "there are no " + nouns
 	}
-	if closest := closestName(name, known); closest != "" {
-		return "did you mean " + closest + "?"
-	}
-	return nouns + ": " + listFirstNames(known)
+	return cmp.Or(closeMatchHint(name, known), nouns+": "+listFirstNames(known))
 }
 
 // closestName returns the known name that the user most likely meant, or "" if none is close.

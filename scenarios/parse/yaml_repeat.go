@@ -73,7 +73,7 @@ func (s repeatableList[T]) decoder(dst *yamlValue[[]yamlValue[T]]) decoder {
 			total += c.count.val
 			if total > maxRepeatCount {
 				r.errorf(c.count.node.Position, "count: the counts in %s add up to %s; the maximum is %s",
-					label, format.Int(int64(total)), format.Int(maxRepeatCount))
+					label, format.Int(total), format.Int(maxRepeatCount))
 				break
 			}
 			for k := range c.count.val {
@@ -147,7 +147,7 @@ func namePatternDecoder(dst *yamlValue[string]) decoder {
 		}
 		return text, err
 	}, func() *jsonSchema {
-		return &jsonSchema{Types: []string{"string", "number", "boolean"}, Pattern: `^[A-Za-z0-9._*-]{1,249}$`}
+		return &jsonSchema{Types: scalarTypes, Pattern: `^[A-Za-z0-9._*-]{1,249}$`}
 	})
 }
 
@@ -162,7 +162,7 @@ func groupNameDecoder(dst *yamlValue[string]) decoder {
 		}
 		return text, nil
 	}, func() *jsonSchema {
-		return &jsonSchema{Types: []string{"string", "number", "boolean"}, Pattern: `^.{1,255}$`}
+		return &jsonSchema{Types: scalarTypes, Pattern: `^.{1,255}$`}
 	})
 }
 

@@ -168,3 +168,13 @@ func Nearness(a, b string) (n int) {
 	}
 	return n
 }
+
+// FoldName returns a name in lower case and without separators, so that its spellings are equal.
+func FoldName(name, separators string) string {
+	return strings.Map(func(c rune) rune {
+		if strings.ContainsRune(separators, c) {
+			return -1
+		}
+		return c
+	}, strings.ToLower(name))
+}

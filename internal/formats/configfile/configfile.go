@@ -18,6 +18,9 @@ type Location struct {
 	Line int
 }
 
+// StartOf returns the first line of a file.
+func StartOf(file string) Location { return Location{file, 1} }
+
 // String returns the location as FILE:LINE.
 func (l Location) String() string {
 	if l.Line == 0 {

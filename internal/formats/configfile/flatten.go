@@ -59,8 +59,8 @@ func (f *flattener) visit(name, key string, n *yamltree.Node) {
 		f.visitScalar(name, key, n)
 	case n.Kind == yamltree.List:
 		f.visitList(name, key, n)
-	case n.Get("value") != nil && isVariableName(n.Get("name").TrimmedText(), key):
-		f.visit(n.Get("name").TrimmedText(), n.Get("name").TrimmedText(), n.Get("value"))
+	case n.Get("value") != nil && isVariableName(n.TextAt("name"), key):
+		f.visit(n.TextAt("name"), n.TextAt("name"), n.Get("value"))
 	default:
 		for _, e := range n.Entries {
 			if (IsEnvVarName(e.Key) && strings.Contains(e.Key, "_")) || key == "environment" ||

@@ -17,6 +17,11 @@ import (
 // LocationOf returns the file and line of a value, which must not be nil.
 func LocationOf(n *yamltree.Node) Location { return Location{n.File, n.Line} }
 
+// Scalar returns a YAML value at this location.
+func (l Location) Scalar(text string) *yamltree.Node {
+	return &yamltree.Node{Kind: yamltree.Scalar, Text: text, Position: yamltree.Position{File: l.File, Line: l.Line}}
+}
+
 // ValueAt returns the scalar at a path of nested keys as a property without a name.
 func ValueAt(n *yamltree.Node, path ...string) Property { return PropertyOf(n.Get(path...), "") }
 

@@ -30,7 +30,7 @@ func findContainerTasks(list *yamltree.Node, group string) (found []containerTas
 		for _, key := range task.Keys() {
 			switch module, value := key[strings.LastIndex(key, ".")+1:], task.Get(key); {
 			case strings.HasSuffix(module, "tasks") || module == "block":
-				found = append(found, findContainerTasks(value, cmp.Or(task.Get("hosts").TrimmedText(), group))...)
+				found = append(found, findContainerTasks(value, cmp.Or(task.TextAt("hosts"), group))...)
 			case (module == "docker_container" || module == "podman_container") && value.Get("image") != nil &&
 				!value.Get("state").HasText("absent"):
 				found = append(found, containerTask{task, value, group})

@@ -71,8 +71,7 @@ func groupsOf(f File) []hostGroup {
 	if groups, _ := readINIInventory(f); len(groups) > 0 || !strings.Contains(f.Text, "hosts:") {
 		return groups
 	}
-	// Importing the file reports errors.
-	if documents, _ := configfile.ReadYAML(f.Text, configfile.Location{File: f.Path, Line: 1}); len(documents) > 0 {
+	if documents := f.Documents(); len(documents) > 0 {
 		return yamlGroups(documents[0], isInventoryPath(f.Path))
 	}
 	return nil
@@ -89,7 +88,7 @@ func (r *reader) collectInventory(f File) {
 	}
 	_, variables := readINIInventory(f)
 	for _, p := range variables {
-		r.variables[p.Name] = append(r.variables[p.Name], scalarAt(p.Value, p.Location))
+		r.variables[p.Name] = append(r.variables[p.Name], p.Location.Scalar(p.Value))
 	}
 }
 

@@ -67,7 +67,7 @@ func (r *reader) importLoopedCommand(command Property, tasks []*yamltree.Node, v
 		len(items) > maxLoopWords || len(r.Topics) > maxLoopTopics {
 		return false
 	}
-	if name := task.Get("loop_control", "loop_var").TrimmedText(); name != "" {
+	if name := task.TextAt("loop_control", "loop_var"); name != "" {
 		command.Value = regexp.MustCompile(`(\{\{-?\s*)`+regexp.QuoteMeta(name)+`\b`).ReplaceAllString(command.Value,
 			"${1}item")
 	}

@@ -20,7 +20,7 @@ func (r *reader) addApplicationFile(f File, all []Property) {
 		return
 	}
 	a := Application{
-		Name:       strings.TrimSuffix(path.Base(f.Path), path.Ext(f.Path)),
+		Name:       clue.Stem(f.Path),
 		Location:   configfile.Location{File: f.Path},
 		Properties: all,
 	}

@@ -97,14 +97,7 @@ func (r *Resolver) HasKafkaSettings() bool {
 	return slices.ContainsFunc(r.names, kafkaKeyRegex().MatchString)
 }
 
-func simplifyName(name string) string {
-	return strings.Map(func(c rune) rune {
-		if strings.ContainsRune("._-:[]", c) {
-			return -1
-		}
-		return c
-	}, strings.ToLower(name))
-}
+func simplifyName(name string) string { return clue.FoldName(name, "._-:[]") }
 
 // Resolve returns a value without placeholders, at the line that supplies it. ok is false if a
 // placeholder has no value.
@@ -250,7 +243,7 @@ func (p *Program) CreatedTopics(r *Resolver) (topics []Topic, notes []Note) {
 			if !ok && s.Name != CodePartitions {
 				text := "the " + strings.Replace(s.Name, CodeReplicas, "replication factor", 1) +
 					" of this topic cannot be determined from the code"
-				notes = append(notes, Note{Location: s.Location, Text: text, AffectsDurability: true, IsUnread: true})
+				notes = append(notes, Unread(s.Location, true, text))
 			}
 			value.Name = s.Name
 			switch {

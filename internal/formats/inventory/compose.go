@@ -16,7 +16,7 @@ import (
 func (r *reader) importCompose(f File, n *yamltree.Node) bool {
 	services := n.Get("services")
 	// The first file format had no services key.
-	if services == nil && n.Get("kafka", "image").TrimmedText() != "" && n.Get("kafka", "environment") != nil {
+	if services == nil && n.TextAt("kafka", "image") != "" && n.Get("kafka", "environment") != nil {
 		services = n
 	}
 	if !services.IsMap() || !slices.ContainsFunc(services.Values(), func(s *yamltree.Node) bool {
@@ -88,7 +88,7 @@ func (s *composeService) isLasting() bool {
 	isRestarted := clue.ContainsAny(s.get("restart").TrimmedText(), "always", "unless-stopped") ||
 		(policy != nil && !policy.Get("condition").HasText("none"))
 	return isRestarted && slices.ContainsFunc(s.get("volumes").ItemsOrNil(), func(volume *yamltree.Node) bool {
-		mount := cmp.Or(volume.TrimmedText(), "source:"+volume.Get("target").TrimmedText())
+		mount := cmp.Or(volume.TrimmedText(), "source:"+volume.TextAt("target"))
 		return dataVolumeRegex().MatchString(mount)
 	})
 }
@@ -133,8 +133,8 @@ func (r *reader) composeLayers(services, service *yamltree.Node) []*yamltree.Nod
 	layers := []*yamltree.Node{service}
 	for extends := service.Get("extends"); extends != nil &&
 		len(layers) < maxExtendsDepth; extends = layers[0].Get("extends") {
-		name := cmp.Or(extends.TrimmedText(), extends.Get("service").TrimmedText())
-		file := extends.Get("file").TrimmedText()
+		name := cmp.Or(extends.TrimmedText(), extends.TextAt("service"))
+		file := extends.TextAt("file")
 		if file != "" {
 			services = r.documentAt(path.Join(path.Dir(extends.File), file)).Get("services")
 		}
@@ -251,7 +251,7 @@ func addToQuorum(clusters []brokerSet, n node) []brokerSet {
 
 // readEnvFile returns the variables of one entry of env_file.
 func (r *reader) readEnvFile(entry *yamltree.Node, image string) []Property {
-	name := cmp.Or(entry.TrimmedText(), entry.Get("path").TrimmedText())
+	name := cmp.Or(entry.TrimmedText(), entry.TextAt("path"))
 	if name == "" {
 		return nil
 	}
@@ -267,8 +267,8 @@ func (r *reader) readMountedConfig(s *composeService, volumes *yamltree.Node) {
 	for _, volume := range volumes.Values() {
 		source, rest, _ := strings.Cut(volume.TrimmedText(), ":")
 		target, _, _ := strings.Cut(rest, ":")
-		source = cmp.Or(source, volume.Get("source").TrimmedText())
-		target = cmp.Or(target, volume.Get("target").TrimmedText())
+		source = cmp.Or(source, volume.TextAt("source"))
+		target = cmp.Or(target, volume.TextAt("target"))
 		isFile := strings.Contains(source+target, "server.properties")
 		if !isFile && (!isConfigPath(target) || !isBrokerImage(s.image.Value)) {
 			continue

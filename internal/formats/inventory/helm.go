@@ -219,7 +219,7 @@ func (r *reader) splitUmbrella(n *yamltree.Node, key string) *yamltree.Node {
 // recognizeValues returns the values as those of the chart that their keys show, or nil if they are not for
 // Kafka brokers. The defaults of the chart apply only if the image, a mark or several weak marks identify it.
 func recognizeValues(n *yamltree.Node, isNamedKafka bool) *chartValues {
-	image := cmp.Or(n.Get("image", "repository").TrimmedText(), n.Get("image").TrimmedText())
+	image := cmp.Or(n.TextAt("image", "repository"), n.TextAt("image"))
 	if !n.IsMap() || (image != "" && !isBrokerImage(image)) {
 		return nil
 	}
@@ -432,7 +432,7 @@ func (r *reader) importHelmRelease(n *yamltree.Node) {
 // valuesConfigMapsOf returns the ConfigMaps from which a HelmRelease takes values.
 func (r *reader) valuesConfigMapsOf(release *yamltree.Node) (found []*yamltree.Node) {
 	for _, reference := range release.Get("spec", "valuesFrom").Values() {
-		name := reference.Get("name").TrimmedText()
+		name := reference.TextAt("name")
 		for _, n := range r.resourceIndex[resourceKey{kind: "ConfigMap"}] {
 			if name != "" && strings.HasPrefix(nameOf(n), name) { // Kustomize may have appended a hash.
 				found = append(found, n)

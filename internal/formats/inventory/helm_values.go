@@ -281,7 +281,7 @@ func (v *chartValues) settingsAt(k chartKey) (all []Property, ok bool) {
 		for _, variable := range n.Items {
 			if variable.Get("valueFrom") != nil {
 				all = append(all,
-					unresolvedSettings(configfile.LocationOf(variable), variable.Get("name").TrimmedText())...)
+					unresolvedSettings(configfile.LocationOf(variable), variable.TextAt("name"))...)
 			}
 		}
 	}
@@ -457,7 +457,7 @@ func (r *reader) importChartTopics(v *chartValues) {
 	}
 	for _, k := range v.keysWith(roleTopics) {
 		for _, n := range v.at(k.path).Values() {
-			if n.Get("name").TrimmedText() != "" {
+			if n.TextAt("name") != "" {
 				r.addTopic(v.topicOf(n))
 			}
 		}
@@ -479,7 +479,7 @@ func (v *chartValues) topicDefault(role keyRole) Property {
 
 func (v *chartValues) topicOf(n *yamltree.Node) Topic {
 	t := Topic{
-		Name:        n.Get("name").TrimmedText(),
+		Name:        n.TextAt("name"),
 		ClusterName: v.name,
 		Location:    configfile.LocationOf(n),
 		Settings:    configfile.Flatten(n.Get("config")),

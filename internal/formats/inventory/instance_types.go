@@ -20,7 +20,7 @@ func (r *reader) describeBrokerHardware(c *Cluster, pools []strimzi.NodePool) {
 			allowed := strimzi.AllowedNodeLabelValues(pool.Spec.Get("template", "pod"),
 				"node.kubernetes.io/instance-type")
 			types = append(types, commonValue(valuesOf(allowed)))
-			throughputs = append(throughputs, r.storageClassThroughput(pool.Spec.Get("storage", "class").TrimmedText()))
+			throughputs = append(throughputs, r.storageClassThroughput(pool.Spec.TextAt("storage", "class")))
 		}
 	}
 	c.InstanceType = commonValue(types)

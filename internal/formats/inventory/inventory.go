@@ -27,6 +27,12 @@ type File struct {
 	Installers   []Installer
 }
 
+// Documents returns the file's YAML documents, or nil after an error, which importing the file reports.
+func (f *File) Documents() []*yamltree.Node {
+	documents, _ := configfile.ReadYAML(f.Text, configfile.StartOf(f.Path))
+	return documents
+}
+
 // An Installer is a build or deployment file that refers to a File.
 type Installer struct {
 	Path    string
@@ -224,6 +230,11 @@ type Note struct {
 
 // String returns the note with its location.
 func (n Note) String() string { return strings.TrimPrefix(n.Location.String()+": "+n.Text, ": ") }
+
+// Unread returns the note for a file or value that could not be read.
+func Unread(at configfile.Location, affectsDurability bool, text string) Note {
+	return Note{Location: at, Text: text, AffectsDurability: affectsDurability, IsUnread: true}
+}
 
 // AppendNote appends a note unless the list already has it.
 func AppendNote(notes []Note, n Note) []Note {

@@ -58,7 +58,7 @@ var jinjaLiteralRegex = regex.Lazy(`^(?:\d+|(?i:true|false)|'[^']*'|"[^"]*")$`)
 func (s *jinjaScope) evaluateOperand(text string) *yamltree.Node {
 	switch {
 	case jinjaLiteralRegex().MatchString(text):
-		return scalarAt(strings.Trim(text, `'"`), configfile.Location{})
+		return configfile.Location{}.Scalar(strings.Trim(text, `'"`))
 	case strings.HasPrefix(text, "(") && strings.HasSuffix(text, ")"):
 		return s.evaluate(text[1 : len(text)-1])
 	case strings.HasPrefix(text, "[") && strings.HasSuffix(text, "]"):
@@ -115,7 +115,7 @@ func (s *jinjaScope) hostsOf(name string) *yamltree.Node {
 	}
 	list := &yamltree.Node{Kind: yamltree.List}
 	for _, host := range all[0].hosts {
-		list.Items = append(list.Items, scalarAt(host, all[0].at))
+		list.Items = append(list.Items, all[0].at.Scalar(host))
 	}
 	return list
 }
@@ -130,13 +130,13 @@ func applyFilter(name string, value *yamltree.Node) *yamltree.Node {
 		list := &yamltree.Node{Kind: yamltree.List}
 		for _, e := range value.Entries {
 			pair := []yamltree.Entry{
-				{Key: "key", Value: scalarAt(e.Key, configfile.LocationOf(e.Value))}, {Key: "value", Value: e.Value},
+				{Key: "key", Value: configfile.LocationOf(e.Value).Scalar(e.Key)}, {Key: "value", Value: e.Value},
 			}
 			list.Items = append(list.Items, &yamltree.Node{Kind: yamltree.Map, Entries: pair})
 		}
 		return list
 	case (name == "length" || name == "count") && len(items) > 0:
-		return scalarAt(strconv.Itoa(len(items)), configfile.Location{})
+		return configfile.Location{}.Scalar(strconv.Itoa(len(items)))
 	case name == "min" || name == "max":
 		return extremeOf(items, name == "max")
 	}
@@ -157,10 +157,6 @@ func extremeOf(items []*yamltree.Node, isLargest bool) (found *yamltree.Node) {
 		}
 	}
 	return found
-}
-
-func scalarAt(text string, at configfile.Location) *yamltree.Node {
-	return &yamltree.Node{Kind: yamltree.Scalar, Text: text, Position: yamltree.Position{File: at.File, Line: at.Line}}
 }
 
 // splitOutsideBrackets returns the trimmed parts of an expression between the separators at its top level.

@@ -11,12 +11,10 @@ import (
 
 const confluentFormat = "Confluent for Kubernetes"
 
-func nameOf(resource *yamltree.Node) string { return resource.Get("metadata", "name").TrimmedText() }
-
 // kindOf returns the kind of a resource, qualified by its vendor where kinds are ambiguous.
 func kindOf(resource *yamltree.Node) string {
-	kind := resource.Get("kind").TrimmedText()
-	version := resource.Get("apiVersion").TrimmedText()
+	kind := resource.TextAt("kind")
+	version := resource.TextAt("apiVersion")
 	switch {
 	case strings.HasPrefix(version, "platform.confluent.io/"):
 		return "confluent/" + kind
@@ -191,3 +189,5 @@ func (r *reader) importConfluentCluster(n *yamltree.Node) {
 	}
 	r.addCluster(c)
 }
+
+func nameOf(resource *yamltree.Node) string { return resource.TextAt("metadata", "name") }

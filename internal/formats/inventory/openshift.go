@@ -34,7 +34,7 @@ func (r *reader) importOpenShiftTemplate(f File, n *yamltree.Node) {
 	r.templateFiles = append(r.templateFiles, f.Path)
 	for _, object := range expander.ExpandTree(n.Get("objects")).Values() {
 		// A scenario can use only rules on disk.
-		if kind := object.Get("kind").TrimmedText(); kind != "" && kind != "PrometheusRule" {
+		if kind := object.TextAt("kind"); kind != "" && kind != "PrometheusRule" {
 			r.resources = append(r.resources, object)
 		}
 	}
@@ -44,7 +44,7 @@ func (r *reader) importOpenShiftTemplate(f File, n *yamltree.Node) {
 func parametersOf(f File, n *yamltree.Node) map[string]Property {
 	values := map[string]Property{}
 	for _, parameter := range n.Get("parameters").Values() {
-		name := parameter.Get("name").TrimmedText()
+		name := parameter.TextAt("name")
 		value := parameter.Get("value")
 		if given, isGiven := configfile.Find(f.Parameters, name); isGiven {
 			values[name] = given
@@ -62,9 +62,7 @@ func withTemplateParameters(f File, variables []Property) []Property {
 	if !hasOpenShiftTemplate(f.Text) {
 		return variables
 	}
-	// Importing the file reports the error.
-	documents, _ := configfile.ReadYAML(f.Text, configfile.Location{File: f.Path, Line: 1})
-	for _, n := range documents {
+	for _, n := range f.Documents() {
 		values := parametersOf(f, n)
 		for i, v := range variables {
 			p, isParameter := values[strings.Trim(v.Value, "${}")]
@@ -103,7 +101,7 @@ func TemplateVariants(files []File) (variants []File, consumed []string) {
 			continue
 		}
 		// An invalid file is reported when it is imported.
-		all, _ := configfile.Read(f.Text, configfile.Location{File: f.Path, Line: 1})
+		all, _ := configfile.Read(f.Text, configfile.StartOf(f.Path))
 		owners := templatesOf(f.Path, all, templates)
 		// A file with other keys may also configure an application, so it is imported as well.
 		isOnlyParameters := len(owners) > 0 && !slices.ContainsFunc(all, func(p Property) bool {
@@ -138,11 +136,9 @@ func findTemplates(files []File) (all []*openShiftTemplate) {
 			continue
 		}
 		t := &openShiftTemplate{File: f}
-		// Importing the file reports the error.
-		documents, _ := configfile.ReadYAML(f.Text, configfile.Location{File: f.Path, Line: 1})
-		for _, n := range documents {
+		for _, n := range f.Documents() {
 			for _, parameter := range n.Get("parameters").Values() {
-				t.declared = append(t.declared, parameter.Get("name").TrimmedText())
+				t.declared = append(t.declared, parameter.TextAt("name"))
 			}
 		}
 		all = append(all, t)
@@ -171,7 +167,7 @@ func templatesOf(file string, parameters []Property, templates []*openShiftTempl
 func (t *openShiftTemplate) declares(p Property) bool { return slices.Contains(t.declared, p.Name) }
 
 func (t *openShiftTemplate) stem() string {
-	return strings.TrimSuffix(path.Base(t.Path), path.Ext(t.Path))
+	return clue.Stem(t.Path)
 }
 
 func (t *openShiftTemplate) variant(entry string, parameters []Property) File {

@@ -232,7 +232,7 @@ func (r *reader) readFile(f File) error {
 }
 
 func (r *reader) readProperties(f File) error {
-	all, err := configfile.Read(f.Text, configfile.Location{File: f.Path, Line: 1})
+	all, err := configfile.Read(f.Text, configfile.StartOf(f.Path))
 	switch _, isApplication := configfile.ProfileOfFile(f.Path); {
 	case err != nil:
 		return err
@@ -286,7 +286,7 @@ func (r *reader) importDocument(f File, n *yamltree.Node) bool {
 		for _, item := range n.Get("items").Values() {
 			r.importDocument(f, item)
 		}
-	case n.Get("kind").TrimmedText() != "" && (n.Get("apiVersion") != nil || n.Get("metadata") != nil):
+	case n.TextAt("kind") != "" && (n.Get("apiVersion") != nil || n.Get("metadata") != nil):
 		r.resources = append(r.resources, n)
 	case isScenario, isBaseline: // They are not part of the user's setup.
 		r.imported[f.Path] = true
@@ -316,12 +316,16 @@ func (r *reader) addAlertFile(file string) {
 	}
 }
 
-func (r *reader) addCluster(c *Cluster) {
+func (c *Cluster) addFilesOfValues() {
 	for _, p := range append([]Property{{Location: c.Location}, c.Brokers, c.Controllers}, c.Settings...) {
 		if p.File != "" && !slices.Contains(c.Files, p.File) {
 			c.Files = append(c.Files, p.File)
 		}
 	}
+}
+
+func (r *reader) addCluster(c *Cluster) {
+	c.addFilesOfValues()
 	for _, file := range c.Files {
 		r.imported[file] = true
 	}
@@ -336,7 +340,7 @@ func (r *reader) addTopic(t Topic) {
 
 // note reports something that could not be read. affectsDurability is true if it may hide a critical finding.
 func (r *reader) note(at configfile.Location, affectsDurability bool, format string, args ...any) {
-	n := Note{Location: at, Text: fmt.Sprintf(format, args...), AffectsDurability: affectsDurability, IsUnread: true}
+	n := Unread(at, affectsDurability, fmt.Sprintf(format, args...))
 	if !r.isNoted[n] {
 		r.isNoted[n] = true
 		r.Notes = append(r.Notes, n)
@@ -350,6 +354,6 @@ func (r *reader) fileAt(from, name string) (all []Property, ok bool) {
 	if !exists {
 		return nil, false
 	}
-	all, err := configfile.Read(f.Text, configfile.Location{File: f.Path, Line: 1})
+	all, err := configfile.Read(f.Text, configfile.StartOf(f.Path))
 	return all, err == nil
 }

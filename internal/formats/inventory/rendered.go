@@ -141,12 +141,8 @@ func (r *reader) relocate() {
 		if len(files) == len(c.Files) {
 			continue
 		}
-		for _, p := range append([]Property{{Location: c.Location}, c.Brokers, c.Controllers}, c.Settings...) {
-			if p.File != "" && !slices.Contains(files, p.File) {
-				files = append(files, p.File)
-			}
-		}
 		c.Files = files
+		c.addFilesOfValues()
 	}
 	var notes []Note
 	for _, n := range r.Notes { // Several lines may have the same origin.

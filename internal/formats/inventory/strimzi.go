@@ -45,7 +45,7 @@ func strimziCluster(n *yamltree.Node) *Cluster {
 	kafka := n.Get("spec", "kafka")
 	c := &Cluster{
 		Name:        nameOf(n),
-		Namespace:   n.Get("metadata", "namespace").TrimmedText(),
+		Namespace:   n.TextAt("metadata", "namespace"),
 		Format:      Strimzi,
 		Location:    configfile.LocationOf(n),
 		Version:     configfile.ValueAt(kafka, "version"),
@@ -56,7 +56,7 @@ func strimziCluster(n *yamltree.Node) *Cluster {
 		EphemeralStorage: strimziEphemeralStorage(kafka),
 	}
 	c.applyPlatform(strimziOperator, configfile.Flatten(kafka.Get("config")))
-	if n.Get("metadata", "annotations", "strimzi.io/kraft").TrimmedText() != "enabled" {
+	if n.TextAt("metadata", "annotations", "strimzi.io/kraft") != "enabled" {
 		c.ZooKeeper = c.Controllers
 	}
 	if tiered := kafka.Get("tieredStorage"); tiered != nil {

@@ -15,6 +15,7 @@ import (
 	"github.com/zclconf/go-cty/cty/function"
 	"github.com/zclconf/go-cty/cty/function/stdlib"
 
+	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 )
 
@@ -67,7 +68,7 @@ func (r *reader) newTerraformModule(directory string, inputs *terraformFiles) *t
 			isOnlyVariablesFile(files):
 			assignments = append(assignments, sortedAttributes(body)...)
 			m.hasOwnVariables = m.hasOwnVariables || f.Module != ""
-		case strings.Contains(f.Text, "kafka") || strings.Contains(f.Text, "broker"):
+		case clue.ContainsAny(f.Text, "kafka", "broker"):
 			r.note(configfile.Location{File: f.Path}, false,
 				"the variables are not applied; to apply them, pass only this .tfvars file with the .tf files")
 		}

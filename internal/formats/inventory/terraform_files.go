@@ -160,7 +160,7 @@ func (m *terraformModule) decode(text string) cty.Value {
 	if d == nil {
 		d = &terraformDocument{value: cty.DynamicVal, lines: valueIndex{}}
 		file := m.files.sources[text]
-		if documents, err := configfile.ReadYAML(text, configfile.Location{File: file, Line: 1}); err == nil &&
+		if documents, err := configfile.ReadYAML(text, configfile.StartOf(file)); err == nil &&
 			len(documents) == 1 {
 			d.value = valueOfNode(documents[0])
 			if file != "" {
@@ -209,7 +209,7 @@ func (r *reader) claimFilesOfTopics(first int) {
 		for _, p := range append([]Property{t.Partitions, t.ReplicationFactor}, t.Settings...) {
 			if p.File != "" {
 				r.imported[p.File] = true
-				isClaimed[p.File] = !slices.Contains([]string{".tf", ".tfvars"}, path.Ext(p.File))
+				isClaimed[p.File] = !IsTerraformFile(p.File)
 			}
 		}
 	}

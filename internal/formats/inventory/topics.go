@@ -87,10 +87,10 @@ func buildTopicFormats() []topicFormat {
 
 // matches reports whether a document has the format.
 func (f *topicFormat) matches(n *yamltree.Node) bool {
-	kind := n.Get("kind").TrimmedText()
+	kind := n.TextAt("kind")
 	if f.marker == "" {
 		return kind != "" && slices.Contains(strings.Fields(f.kinds), kind) &&
-			strings.Contains(n.Get("apiVersion").TrimmedText(), f.group)
+			strings.Contains(n.TextAt("apiVersion"), f.group)
 	}
 	return n.Get("kind") == nil && nodeAt(n, f.marker) != nil
 }
@@ -145,8 +145,8 @@ func (r *reader) importTopics(n *yamltree.Node) {
 		if t.Name == "" || (isList && (t.Partitions.Value == "" || t.ReplicationFactor.Value == "")) {
 			continue
 		}
-		t.Namespace = n.Get("metadata", "namespace").TrimmedText()
-		t.ClusterName = cmp.Or(strimzi.ClusterOf(n), n.Get("spec", "kafkaClusterRef", "name").TrimmedText())
+		t.Namespace = n.TextAt("metadata", "namespace")
+		t.ClusterName = cmp.Or(strimzi.ClusterOf(n), n.TextAt("spec", "kafkaClusterRef", "name"))
 		f.platform.applyTo(&t)
 		r.addTopic(t)
 	}
@@ -227,7 +227,7 @@ func (r *reader) importTopicTasks(list *yamltree.Node) {
 			case module == "kafka_topic" || (module == "kafka_lib" && e.Value.Get("resource").HasText("topic")):
 				r.importTopicTask(e.Value, task.Value)
 			case module == "kafka_topics":
-				r.importAnsibleTopics(cmp.Or(r.findVariable(variableIn(e.Value.Get("topics").TrimmedText()), e.File,
+				r.importAnsibleTopics(cmp.Or(r.findVariable(variableIn(e.Value.TextAt("topics")), e.File,
 					nil), e.Value.Get("topics")))
 			}
 		}

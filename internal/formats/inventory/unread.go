@@ -105,7 +105,7 @@ func (r *reader) noteLambdaConsumers() {
 			continue
 		}
 
-		at := configfile.Location{File: f.Path, Line: 1}
+		at := configfile.StartOf(f.Path)
 		for i, rest := range lambdaSourceRegex().Split(f.Text, -1) {
 			if i > 0 && lambdaTopicsRegex().MatchString(rest) {
 				r.note(at, true, "not read: the clients of AWS Lambda are not supported")
@@ -132,7 +132,7 @@ func (r *reader) noteLogstashOutputs() {
 		if !strings.Contains(f.Text, "topic_id") || r.isProse(f) || isDocumentation(f) {
 			continue
 		}
-		at := configfile.Location{File: f.Path, Line: 1}
+		at := configfile.StartOf(f.Path)
 		for i, rest := range logstashBlockRegex().Split(f.Text, -1) {
 			block := untilClosingBrace(rest)
 			switch {

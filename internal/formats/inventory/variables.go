@@ -23,7 +23,7 @@ const (
 
 // parseYAML returns the documents of a file, which may be a simple template.
 func (r *reader) parseYAML(f File) ([]*yamltree.Node, error) {
-	start := configfile.Location{File: f.Path, Line: 1}
+	start := configfile.StartOf(f.Path)
 	documents, err := configfile.ReadYAML(f.Text, start)
 	if !errors.Is(err, configfile.ErrTemplate) {
 		return documents, err
@@ -206,8 +206,7 @@ func (r *reader) documentAt(name string) *yamltree.Node {
 	n, isCached := r.documents[name]
 	f, exists := r.filesByPath[name]
 	if exists && !isCached && len(f.Text) <= configfile.MaxBytes && configfile.IsYAML(name, f.Text) {
-		documents, _ := configfile.ReadYAML(f.Text, configfile.Location{File: f.Path, Line: 1})
-		if len(documents) > 0 {
+		if documents := f.Documents(); len(documents) > 0 {
 			n = documents[0]
 		}
 		r.documents[name] = n

@@ -33,7 +33,7 @@ func workloadsOf(n *yamltree.Node) (found []workload) {
 	w.containers = w.pod.Get("containers").Values()
 	w.replicas = firstPresent(configfile.ValueAt(nodeAt(n, "spec/replicas spec/parallelism")), one)
 	switch {
-	case strings.HasPrefix(n.Get("metadata", "annotations", "helm.sh/hook").TrimmedText(), "test"):
+	case strings.HasPrefix(n.TextAt("metadata", "annotations", "helm.sh/hook"), "test"):
 		return nil
 	case kind == "DaemonSet":
 		w.replicas = Property{}
@@ -41,7 +41,7 @@ func workloadsOf(n *yamltree.Node) (found []workload) {
 		for _, e := range entriesAt(n, "spec/deployments/*") {
 			if pod := e.Value.Get("podSpec"); pod != nil {
 				found = append(found, workload{
-					name:       w.name + "-" + e.Value.Get("name").TrimmedText(),
+					name:       w.name + "-" + e.Value.TextAt("name"),
 					resource:   e.Value,
 					pod:        pod,
 					containers: []*yamltree.Node{pod},
@@ -50,7 +50,7 @@ func workloadsOf(n *yamltree.Node) (found []workload) {
 			}
 		}
 		return found
-	case strings.HasPrefix(n.Get("apiVersion").TrimmedText(), "nais.io/") && w.pod != nil:
+	case strings.HasPrefix(n.TextAt("apiVersion"), "nais.io/") && w.pod != nil:
 		w.containers = []*yamltree.Node{w.pod}
 		w.replicas = configfile.ValueAt(w.pod, "replicas", "min")
 	}
@@ -89,11 +89,11 @@ func (r *reader) findConfigMaps(w *workload) {
 func (r *reader) variablesOf(container *yamltree.Node) (found []Property) {
 	found = configfile.FlattenAs(container.Get("env"), "env")
 	for _, variable := range container.Get("env").Values() {
-		name := variable.Get("name").TrimmedText()
+		name := variable.TextAt("name")
 		if variable.Get("valueFrom") != nil {
 			reference := variable.Get("valueFrom", "configMapKeyRef")
-			configMap := r.nearestResource("ConfigMap", cmp.Or(reference.Get("name").TrimmedText(), "?"), variable.File)
-			value := configMap.Get("data", reference.Get("key").TrimmedText())
+			configMap := r.nearestResource("ConfigMap", cmp.Or(reference.TextAt("name"), "?"), variable.File)
+			value := configMap.Get("data", reference.TextAt("key"))
 			found = append(found, firstPresent(configfile.PropertyOf(value, name),
 				Property{Name: name, Value: "${valueFrom}", Location: configfile.LocationOf(variable)}))
 		}
@@ -116,13 +116,13 @@ func (r *reader) importApplicationWorkload(w *workload) {
 	replicas, doubt := r.replicasOf(w)
 	r.addApplication(Application{
 		Name:          w.name,
-		Namespace:     w.resource.Get("metadata", "namespace").TrimmedText(),
+		Namespace:     w.resource.TextAt("metadata", "namespace"),
 		Location:      configfile.LocationOf(w.resource),
 		Properties:    all,
 		Replicas:      replicas,
 		ReplicasDoubt: doubt,
 		IsWorkload:    true,
-		Image:         imageName(w.containers[0].Get("image").TrimmedText()),
+		Image:         imageName(w.containers[0].TextAt("image")),
 	})
 }
 
@@ -140,7 +140,7 @@ func (r *reader) readBrokerWorkload(w *workload) (b brokerWorkload, ok bool) {
 	}
 	containers := slices.Clone(w.containers)
 	i := slices.IndexFunc(containers, func(n *yamltree.Node) bool {
-		return isBrokerImage(n.Get("image").TrimmedText())
+		return isBrokerImage(n.TextAt("image"))
 	})
 	if i > 0 {
 		containers[0], containers[i] = containers[i], containers[0] // A sidecar shares the ConfigMaps of the broker.
@@ -149,7 +149,7 @@ func (r *reader) readBrokerWorkload(w *workload) (b brokerWorkload, ok bool) {
 		c, scripts := r.readContainer(w, container)
 		command := wordsOf(container.Get("command"), container.Get("args"))
 		isServer := c.startsServer(command)
-		if container == nil || strings.Contains(container.Get("name").TrimmedText(), "zoo") ||
+		if container == nil || strings.Contains(container.TextAt("name"), "zoo") ||
 			(!isServer && !isBrokerImage(c.image.Value)) {
 			continue
 		}
@@ -207,7 +207,7 @@ func (r *reader) readContainer(w *workload, container *yamltree.Node) (c brokerC
 	c.script, c.overrides = wordsOf(scripts...), r.overrideArguments(scripts...)
 	c.variables = r.withExports(c.variables, scripts...)
 	for _, mount := range container.Get("volumeMounts").Values() {
-		if target := mount.Get("mountPath").TrimmedText(); isConfigPath(target) {
+		if target := mount.TextAt("mountPath"); isConfigPath(target) {
 			c.configMounts = append(c.configMounts, target)
 		}
 	}
@@ -292,7 +292,7 @@ func (w *workload) findEphemeralStorage(container *yamltree.Node, logDirs []stri
 				"name", "emptyDir", "ephemeral", "configMap", "secret", "projected", "downwardAPI",
 			}, key)
 		}) {
-			temporary[volume.Get("name").TrimmedText()] = volume
+			temporary[volume.TextAt("name")] = volume
 		}
 	}
 	// A claim replaces a volume of the same name.
@@ -309,7 +309,7 @@ func (w *workload) findEphemeralStorage(container *yamltree.Node, logDirs []stri
 		}
 		mounts := mountsOf(container, dir)
 		if slices.ContainsFunc(mounts, func(mount *yamltree.Node) bool {
-			return temporary[mount.Get("name").TrimmedText()] == nil
+			return temporary[mount.TextAt("name")] == nil
 		}) {
 			continue
 		}
@@ -317,7 +317,7 @@ func (w *workload) findEphemeralStorage(container *yamltree.Node, logDirs []stri
 			return Property{
 				Name:     "volume",
 				Value:    "emptyDir",
-				Location: configfile.LocationOf(temporary[mounts[0].Get("name").TrimmedText()]),
+				Location: configfile.LocationOf(temporary[mounts[0].TextAt("name")]),
 			}
 		}
 		return Property{Name: "volume", Value: "none", Location: configfile.LocationOf(container)}
@@ -332,7 +332,7 @@ func mountsOf(container *yamltree.Node, dir string) (mounts []*yamltree.Node) {
 	var innermost []*yamltree.Node
 	longest := 0
 	for _, mount := range container.Get("volumeMounts").Values() {
-		switch target := withSlash(mount.Get("mountPath").TrimmedText()); {
+		switch target := withSlash(mount.TextAt("mountPath")); {
 		case strings.HasPrefix(withSlash(dir), target) && len(target) > longest:
 			innermost = []*yamltree.Node{mount}
 			longest = len(target)

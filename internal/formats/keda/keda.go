@@ -18,7 +18,7 @@ type Target struct {
 // Targets returns the targets below n in the order of the file. It searches at any depth, so that it
 // also finds a consumerGroup label in the metric selector of a HorizontalPodAutoscaler.
 func Targets(n *yamltree.Node) (targets []Target) {
-	if group := n.Get("consumerGroup").TrimmedText(); group != "" {
+	if group := n.TextAt("consumerGroup"); group != "" {
 		targets = append(targets, Target{group, n.Get("topic")})
 	}
 	for _, value := range n.Values() {

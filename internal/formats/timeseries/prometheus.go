@@ -16,7 +16,6 @@ import (
 //
 // Source: prometheus.io/docs/prometheus/latest/querying/api, "Range queries" and "Range vectors".
 type queryResponse struct {
-	Status    string
 	Error     string
 	Warnings  []string
 	IsPartial bool // set by VictoriaMetrics if some of its storage nodes did not respond

@@ -18,7 +18,7 @@ func (t *Table) alignTimes() {
 		}
 		previous = &at[0]
 		union = append(union, at...)
-		if step := medianInterval(at); step > 0 {
+		if step := MedianInterval(at); step > 0 {
 			medianSteps = append(medianSteps, step)
 		}
 	}
@@ -38,8 +38,8 @@ func (t *Table) alignTimes() {
 	}
 }
 
-// medianInterval returns the median interval between timestamps, or 0 if there are fewer than two.
-func medianInterval(at []time.Duration) time.Duration {
+// MedianInterval returns the median interval between timestamps, or 0 if there are fewer than two.
+func MedianInterval(at []time.Duration) time.Duration {
 	var steps []time.Duration
 	for i := 1; i < len(at); i++ {
 		steps = append(steps, at[i]-at[i-1])
@@ -55,8 +55,8 @@ func (t *Table) resample(c *column, values []float64) []float64 {
 		return values
 	}
 	var maxAge time.Duration
-	step := medianInterval(c.timestamps)
-	if t.isResampled || (len(c.timestamps) > 3 && 2*step >= 3*medianInterval(t.times.At)) {
+	step := MedianInterval(c.timestamps)
+	if t.isResampled || (len(c.timestamps) > 3 && 2*step >= 3*MedianInterval(t.times.At)) {
 		maxAge = step + step/2
 	}
 	out := make([]float64, len(t.times.At))

@@ -52,6 +52,11 @@ type Entry struct {
 	Value *Node
 }
 
+// NewMap returns a map with the given entries.
+func NewMap(at Position, entries ...Entry) *Node {
+	return &Node{Kind: Map, Position: at, Entries: entries}
+}
+
 // Get returns the value at a path of nested keys, or nil if there is none.
 func (n *Node) Get(path ...string) *Node {
 	for _, key := range path {
@@ -106,6 +111,9 @@ func (n *Node) TrimmedText() string {
 	}
 	return strings.TrimSpace(n.Text)
 }
+
+// TextAt returns the trimmed text at a path of nested keys, or "".
+func (n *Node) TextAt(path ...string) string { return n.Get(path...).TrimmedText() }
 
 // ItemsOrNil returns the items of a list, or nil for any other value.
 func (n *Node) ItemsOrNil() []*Node {

@@ -72,7 +72,7 @@ func (c *Config) IsExcluded(name string) bool {
 
 // Add adds the entries of one file. The error lists all of its problems.
 func (c *Config) Add(file, text string) error {
-	documents, err := configfile.ReadYAML(text, configfile.Location{File: file, Line: 1})
+	documents, err := configfile.ReadYAML(text, configfile.StartOf(file))
 	if err != nil {
 		return fmt.Errorf("%s: %w", file, err)
 	}

@@ -36,7 +36,7 @@ func (s *source) nameOf(c *parse.ApplicationClient) (name, spelling string) {
 		})
 	}
 	file := path.Base(c.File)
-	stem := strings.TrimSuffix(file, path.Ext(file))
+	stem := clue.Stem(file)
 	isMain := slices.Contains([]string{"main", "index", "app", "__init__", "Program"}, stem)
 	if isMain && path.Dir(c.File) != "." && (service == "" || path.Base(path.Dir(c.File)) != service) {
 		stem = path.Base(path.Dir(c.File))
@@ -65,7 +65,7 @@ var genericFolderRegex = regex.Lazy(
 // folderName returns the nearest folder with a specific name if a file has a generic one, such as
 // writer.go, and otherwise "".
 func folderName(file string) string {
-	if !genericFolderRegex().MatchString(strings.TrimSuffix(path.Base(file), path.Ext(file))) {
+	if !genericFolderRegex().MatchString(clue.Stem(file)) {
 		return ""
 	}
 	for _, folder := range slices.Backward(strings.Split(path.Dir(file), "/")) {
@@ -259,9 +259,7 @@ func takesPrecedence(c, earlier *parse.ApplicationClient) bool {
 }
 
 func commitsManually(c *parse.ApplicationClient) bool {
-	return slices.ContainsFunc(c.Settings, func(s parse.ClientSetting) bool {
-		return (s.Name == autoCommitSetting || s.Name == offsetStoreSetting) && s.Value == "false"
-	})
+	return c.HasValue(autoCommitSetting, "false") || c.HasValue(offsetStoreSetting, "false")
 }
 
 // ownAcks returns the acks that a file sets for a client, or nil.
@@ -404,9 +402,7 @@ func (b *builder) clientInContainers(
 			text := fmt.Sprintf("this %s can lose records if %s (%s) runs it, "+
 				"because only other containers have safe settings for it",
 				code.Scope, s.application.Name, s.application.Location)
-			c.Ignored = append(c.Ignored, inventory.Note{
-				Location: code.Location, Text: text, AffectsDurability: true, IsUnread: true,
-			})
+			c.Ignored = append(c.Ignored, inventory.Unread(code.Location, true, text))
 			break
 		}
 	}

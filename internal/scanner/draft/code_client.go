@@ -59,9 +59,7 @@ func importCodeClient(
 	}
 	for pair := range strings.FieldsSeq(code.Defaults) {
 		if name, value, _ := strings.Cut(pair, "="); c.catalog.IsModelled(name) && c.FindSetting(name) == nil {
-			c.Settings = append(c.Settings, parse.ClientSetting{
-				Property: configfile.Property{Name: name, Value: value}, IsDefault: true,
-			})
+			c.AddDefault(name, value)
 		}
 	}
 	if code.Source == inventory.UnknownSource && files == nil {
@@ -73,7 +71,7 @@ func importCodeClient(
 	c.HasEarlyAutoCommit = c.commitsEarly() && !commitsManually(&c.ApplicationClient)
 	if len(c.unread) > 0 {
 		text := format.List(c.unread) + " of this " + code.Scope.String() + " cannot be determined from the code"
-		c.Ignored = append(c.Ignored, inventory.Note{Location: c.Location, Text: text, IsUnread: true})
+		c.Ignored = append(c.Ignored, inventory.Unread(c.Location, false, text))
 	}
 	return c.ApplicationClient
 }
@@ -203,7 +201,7 @@ func (c *codeImporter) importEarlyCommit() {
 	if early.NeedsAutoCommit {
 		setting := c.FindSetting(autoCommitSetting)
 		storesItself := c.defaultOf(offsetStoreSetting) != "false" && c.code.Library == kafkaconfig.Librdkafka
-		if (setting != nil && setting.Value == "false") ||
+		if c.HasValue(autoCommitSetting, "false") ||
 			(c.defaultOf(autoCommitSetting) == "false" && setting == nil) || storesItself {
 			return
 		}
@@ -260,8 +258,7 @@ func (c *codeImporter) doubtDefaults() {
 		if c.FindSetting(autoCommitSetting) == nil && c.FindSetting(offsetStoreSetting) == nil {
 			c.addUnknown(autoCommitSetting, c.Location, reason)
 		}
-	case c.FindSetting("acks") != nil && !c.FindSetting("acks").IsDefault,
-		c.FindSetting("enable.idempotence") != nil && c.FindSetting("enable.idempotence").Value == "true":
+	case ownAcks(&c.ApplicationClient) != nil, c.HasValue("enable.idempotence", "true"):
 	case !c.resolver.HasKafkaSettings() || c.defaultOf("acks") != "all":
 		c.Settings = slices.DeleteFunc(c.Settings, func(s parse.ClientSetting) bool { return s.Name == "acks" })
 		c.addUnknown("acks", c.Location, reason)

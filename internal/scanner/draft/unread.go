@@ -60,9 +60,8 @@ func isBesideTopic(p inventory.Property, all []inventory.Property, isTopic map[s
 
 // isOverridden reports whether a later property has the same name in another spelling, as an environment variable does.
 func isOverridden(p inventory.Property, later []inventory.Property) bool {
-	separators := strings.NewReplacer(".", "", "_", "", "-", "")
 	return slices.ContainsFunc(later, func(other inventory.Property) bool {
-		return strings.EqualFold(separators.Replace(other.Name), separators.Replace(p.Name))
+		return clue.FoldName(other.Name, "._-") == clue.FoldName(p.Name, "._-")
 	})
 }
 
@@ -91,7 +90,7 @@ func (b *builder) noteUnreadMinimums() {
 }
 
 func (b *builder) noteUnread(at configfile.Location, text string) {
-	b.addNotes(inventory.Note{Location: at, Text: text, AffectsDurability: true, IsUnread: true})
+	b.addNotes(inventory.Unread(at, true, text))
 }
 
 // expand returns the value of a property with the placeholders that other properties fill.

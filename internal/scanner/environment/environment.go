@@ -18,6 +18,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/dependency"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
@@ -141,7 +142,7 @@ func (e *Environment) OwnPaths() (paths []string) {
 	}
 	slices.Sort(paths)
 	all := slices.Compact(paths)
-	return slices.DeleteFunc(slices.Clone(all), func(name string) bool {
+	return without(all, func(name string) bool {
 		return slices.ContainsFunc(all, func(folder string) bool { return strings.HasPrefix(name, folder+"/") })
 	})
 }
@@ -174,8 +175,8 @@ func (e *SelectionError) Error() string {
 // Discover returns the environments of a repository, production first. There is at least one, although it may have
 // nothing about Kafka. notes holds what the scan could not read; each environment gets those that concern it.
 func Discover(ctx context.Context, files []inventory.File, notes []inventory.Note, o Options) ([]*Environment, error) {
-	incidental := slices.DeleteFunc(slices.Clone(files), func(f inventory.File) bool { return !isIncidentalCode(f) })
-	files = slices.DeleteFunc(slices.Clone(files), isIncidentalCode)
+	incidental := without(files, func(f inventory.File) bool { return !isIncidentalCode(f) })
+	files = without(files, isIncidentalCode)
 	for _, f := range incidental {
 		notes = append(slices.Clip(notes), f.Code.Notes...)
 	}
@@ -266,7 +267,7 @@ func (d *discovery) findGroups() []*group {
 		}
 	}
 	groups := d.addGroups(nil, append(labels, plain))
-	groups = slices.DeleteFunc(slices.Clone(groups), func(g *group) bool { return g.isCoveredBy(groups) })
+	groups = without(groups, func(g *group) bool { return g.isCoveredBy(groups) })
 	if d.Profile == "" {
 		groups = d.addGroups(groups, findProfiles(found.Applications))
 	}
@@ -296,7 +297,7 @@ func (d *discovery) addGroups(groups []*group, labels []label) []*group {
 			}
 		}
 		// as for values-base.yaml
-		l.name = cmp.Or(l.name, strings.TrimPrefix(strings.TrimSuffix(path.Base(l.path), path.Ext(l.path)), "values-"))
+		l.name = cmp.Or(l.name, strings.TrimPrefix(clue.Stem(l.path), "values-"))
 		g := newGroup(l, d.members)
 		g.hasProfile = d.Profile != ""
 		d.addNotes(g)

@@ -76,7 +76,7 @@ func (l *label) add(words ...string) {
 		l.words = append(slices.Clip(l.words), canonical)
 		l.name = strings.TrimPrefix(l.name+"-"+word, "-")
 	}
-	l.words = slices.DeleteFunc(slices.Clone(l.words), func(word string) bool { return word == stage.Prod })
+	l.words = without(l.words, func(word string) bool { return word == stage.Prod })
 	if l.kind == Production {
 		l.words = append(l.words, stage.Prod)
 	}
@@ -123,7 +123,7 @@ func (e *element) slot() string {
 
 // nameSlot is the same for the names in a folder that differ only in their stage or region.
 func (e *element) nameSlot() string {
-	return path.Dir(e.path) + "/" + strings.Join(slices.DeleteFunc(slices.Clone(e.words), func(word string) bool {
+	return path.Dir(e.path) + "/" + strings.Join(without(e.words, func(word string) bool {
 		return isStage(word) || stage.IsRegion(word) || isNumber(word)
 	}), "-")
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/dependency"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
@@ -202,7 +203,7 @@ func (m *member) isOverriddenInProduction(composeFiles []*member) bool {
 		documents, _ := configfile.ReadYAML(other.Text, configfile.Location{})
 		return len(documents) > 0 && documents[0].Get("services") != nil &&
 			slices.ContainsFunc(documents[0].Get("services").Entries, func(e yamltree.Entry) bool {
-				isBroker := strings.Contains(e.Key, "kafka") || strings.Contains(e.Key, "broker")
+				isBroker := clue.ContainsAny(e.Key, "kafka", "broker")
 				return isBroker && e.Value.Get("image") == nil && e.Value.Get("build") == nil
 			})
 	})

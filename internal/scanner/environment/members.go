@@ -279,7 +279,7 @@ func (m *member) isDefaultVariant() bool {
 
 // selectMembers returns the files of an environment. A file gives way to an alternative with a narrower label.
 func selectMembers(environment *label, all []*member) []*member {
-	members := slices.DeleteFunc(slices.Clone(all), func(m *member) bool { return !environment.includes(&m.label) })
+	members := without(all, func(m *member) bool { return !environment.includes(&m.label) })
 	if environment.isLooseDevelopment() {
 		members = withoutUnusedTools(members)
 	}

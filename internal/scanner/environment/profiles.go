@@ -91,7 +91,7 @@ func applyProfiles(environment *label, a *inventory.Application) {
 	if len(isForeign) == 1 && !isForeign[a.Properties[0].Profile] {
 		return
 	}
-	own := slices.DeleteFunc(slices.Clone(a.Properties), func(p inventory.Property) bool {
+	own := without(a.Properties, func(p inventory.Property) bool {
 		return isForeign[p.Profile]
 	})
 	effective, skipped := configfile.SelectProfile(own, "")

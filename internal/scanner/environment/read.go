@@ -93,9 +93,7 @@ func FailureNote(file string, err error) inventory.Note {
 	if failure, isBug := errors.AsType[*bug.Error](err); isBug {
 		text = "internal error: " + failure.Summary
 	}
-	return inventory.Note{
-		Location: configfile.Location{File: file}, Text: "not read: " + text, AffectsDurability: true, IsUnread: true,
-	}
+	return inventory.Unread(configfile.Location{File: file}, true, "not read: "+text)
 }
 
 // withoutReplaced returns a copy of an inventory with the group's profiles and notes, and without the resources
@@ -196,7 +194,7 @@ func keepNarrowest[T any](g *group, all []T, identify func(T) (name, file string
 			narrowest[name] = g.labelOf(file)
 		}
 	}
-	return slices.DeleteFunc(slices.Clone(all), func(item T) bool {
+	return without(all, func(item T) bool {
 		name, file := identify(item)
 		return narrowest[name].isNarrowerThan(g.labelOf(file))
 	})

@@ -17,7 +17,7 @@ var (
 func labelUncalledModules(members []*member) {
 	isNamed := map[string]bool{}
 	hasCaller := map[string]bool{} // by folder of modules
-	files := slices.DeleteFunc(slices.Clone(members), func(m *member) bool { return path.Ext(m.Path) != ".tf" })
+	files := without(members, func(m *member) bool { return path.Ext(m.Path) != ".tf" })
 	for _, m := range files {
 		for _, source := range namesIn(m.Text, moduleSourceRegex) {
 			isNamed[path.Base(source)] = true

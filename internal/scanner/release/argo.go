@@ -27,10 +27,10 @@ func (s *search) addArgoApplication(n *yamltree.Node, gaps ...gap) {
 func (s *search) addArgoSource(n, source *yamltree.Node, names []string, gaps []gap) {
 	helm := source.Get("helm")
 	destination := n.Get("spec", "destination")
-	b := s.newResourceBuilder("Argo CD", n, helm.Get("releaseName").TrimmedText(),
-		destination.Get("namespace").TrimmedText())
+	b := s.newResourceBuilder("Argo CD", n, helm.TextAt("releaseName"),
+		destination.TextAt("namespace"))
 	b.Names = append(b.Names,
-		slices.DeleteFunc(slices.Concat(names, []string{nameOf(n), destination.Get("name").TrimmedText()}),
+		slices.DeleteFunc(slices.Concat(names, []string{nameOf(n), destination.TextAt("name")}),
 			func(name string) bool { return name == "" || isTemplated(name) })...)
 	if !b.useArgoChart(source) {
 		return
@@ -81,9 +81,9 @@ func isTemplated(text string) bool { return strings.Contains(text, "{{") }
 
 // useArgoChart selects the chart of a source, and reports whether the source is a release.
 func (b *builder) useArgoChart(source *yamltree.Node) bool {
-	chart := source.Get("chart").TrimmedText()
-	folder := source.Get("path").TrimmedText()
-	repository := source.Get("repoURL").TrimmedText()
+	chart := source.TextAt("chart")
+	folder := source.TextAt("path")
+	repository := source.TextAt("repoURL")
 	switch {
 	case isTemplated(chart + folder):
 		// Without values of its own, a local chart is audited as its variants are.

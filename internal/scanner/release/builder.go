@@ -175,7 +175,7 @@ func (b *builder) setAll(list *yamltree.Node, isString bool) {
 	}
 	for _, item := range list.ItemsOrNil() {
 		b.checkKeys(item, "name value forceString type")
-		b.set(item.Get("name").TrimmedText(), item.Get("value"),
+		b.set(item.TextAt("name"), item.Get("value"),
 			isString || item.Get("forceString").HasText("true") || item.Get("type").HasText("string"))
 	}
 }
@@ -193,9 +193,7 @@ func withValue(base *yamltree.Node, keys []string, value *yamltree.Node) *yamltr
 			Key: keys[0], Position: value.Position, Value: withValue(base.Get(keys[0]), keys[1:], value),
 		}
 		// The map keeps its position, because that is where further keys belong.
-		return &yamltree.Node{
-			Kind: yamltree.Map, Position: cmp.Or(base, value).Position, Entries: []yamltree.Entry{entry},
-		}
+		return yamltree.NewMap(cmp.Or(base, value).Position, entry)
 	}
 	items := make([]*yamltree.Node, max(index+1, len(base.ItemsOrNil())))
 	copy(items, base.ItemsOrNil())

@@ -75,7 +75,7 @@ func (s *search) loadChart(folder string) *chart {
 	}
 	c.metadata = read("Chart.yaml")
 	c.values = read("values.yaml")
-	c.name = cmp.Or(c.metadata.Get("name").TrimmedText(), path.Base(folder))
+	c.name = cmp.Or(c.metadata.TextAt("name"), path.Base(folder))
 	c.dependencies = slices.Concat(c.metadata.Get("dependencies").ItemsOrNil(),
 		read("requirements.yaml").Get("dependencies").ItemsOrNil())
 	c.locked = slices.Concat(read("Chart.lock").Get("dependencies").ItemsOrNil(),
@@ -99,7 +99,7 @@ func (s *search) loadChart(folder string) *chart {
 	c.mayDecideDurability = c.concernsKafka && !inventory.IsOperatorChart(c.name) &&
 		(mayInstallBrokersOrTopics(c.name) ||
 			slices.ContainsFunc(c.dependencies, func(n *yamltree.Node) bool {
-				return mayInstallBrokersOrTopics(n.Get("name").TrimmedText())
+				return mayInstallBrokersOrTopics(n.TextAt("name"))
 			}) ||
 			slices.ContainsFunc(c.files, func(name string) bool {
 				if archived, _ := splitArchiveName(name); archived != "" {
@@ -113,8 +113,8 @@ func (s *search) loadChart(folder string) *chart {
 
 // chartOf returns the folder that has a dependency of a chart, or nil.
 func (s *search) chartOf(parent *chart, dependency *yamltree.Node) *chart {
-	name := dependency.Get("name").TrimmedText()
-	repository := dependency.Get("repository").TrimmedText()
+	name := dependency.TextAt("name")
+	repository := dependency.TextAt("repository")
 	if i := slices.IndexFunc(parent.vendored, func(c *chart) bool { return c.name == name }); i >= 0 {
 		return parent.vendored[i]
 	}
@@ -168,7 +168,7 @@ func (s *search) sourceOf(remote *inventory.RemoteChart) (source *chart) {
 	for _, c := range s.chartList {
 		isPinned := remote.Version != "" && !strings.ContainsAny(remote.Version[:1], "*<>x")
 		if c.name != remote.Name ||
-			(isPinned && major(remote.Version) != major(c.metadata.Get("version").TrimmedText())) {
+			(isPinned && major(remote.Version) != major(c.metadata.TextAt("version"))) {
 			continue
 		}
 		if source != nil {
@@ -181,7 +181,7 @@ func (s *search) sourceOf(remote *inventory.RemoteChart) (source *chart) {
 
 // remoteDependency describes a dependency, with the version of the lock file if Chart.yaml has a range.
 func (c *chart) remoteDependency(dependency *yamltree.Node) inventory.RemoteChart {
-	name := dependency.Get("name").TrimmedText()
+	name := dependency.TextAt("name")
 	version := dependency.Get("version")
 	isRange := version == nil || strings.ContainsAny(version.Text, "^~*xX<>|") || strings.Count(version.Text, ".") < 2
 	i := slices.IndexFunc(c.locked, func(n *yamltree.Node) bool { return n.Get("name").HasText(name) })
@@ -190,7 +190,7 @@ func (c *chart) remoteDependency(dependency *yamltree.Node) inventory.RemoteChar
 	}
 	remote := inventory.RemoteChart{
 		Name:        name,
-		Repository:  dependency.Get("repository").TrimmedText(),
+		Repository:  dependency.TextAt("repository"),
 		Version:     version.TrimmedText(),
 		ReleaseName: keyOf(dependency),
 	}
@@ -202,7 +202,7 @@ func (c *chart) remoteDependency(dependency *yamltree.Node) inventory.RemoteChar
 
 // keyOf returns the key under which the parent chart has the values of a dependency.
 func keyOf(dependency *yamltree.Node) string {
-	return cmp.Or(dependency.Get("alias").TrimmedText(), dependency.Get("name").TrimmedText())
+	return cmp.Or(dependency.TextAt("alias"), dependency.TextAt("name"))
 }
 
 // resolveChart adds the files and the dependencies of the release's own chart.
@@ -242,7 +242,7 @@ func (c *chart) isIncompleteBitnamiKafka() bool {
 func (c *chart) isBitnamiKafka() bool {
 	return c.name == "kafka" && c.values.Get("externalAccess") != nil &&
 		slices.ContainsFunc(c.dependencies, func(n *yamltree.Node) bool {
-			return n.Get("name").HasText("common") && strings.Contains(n.Get("repository").TrimmedText(), "bitnami")
+			return n.Get("name").HasText("common") && strings.Contains(n.TextAt("repository"), "bitnami")
 		})
 }
 
@@ -256,7 +256,7 @@ func (b *builder) addVendored(c *chart, prefix string, values *yamltree.Node) {
 	v := inventory.VendoredChart{RemoteChart: inventory.RemoteChart{
 		Name:       c.name,
 		Repository: "bitnami",
-		Version:    c.metadata.Get("version").TrimmedText(),
+		Version:    c.metadata.TextAt("version"),
 		Values:     values,
 		Prefix:     prefix,
 	}}
@@ -305,7 +305,7 @@ func (w *dependencyWalk) visit(c *chart, prefix string, overrides *yamltree.Node
 		if sub != nil && !slices.Contains(c.vendored, sub) && !slices.Contains(parents, sub) {
 			w.link(c, sub)
 		}
-		switch archive := c.archiveOf(dependency.Get("name").TrimmedText()); {
+		switch archive := c.archiveOf(dependency.TextAt("name")); {
 		case key == "" || !w.isEnabled(dependency, values, sub):
 		case sub != nil:
 			w.visit(sub, prefix+key+".", valuesOfSubchart(values, key), parents)
@@ -335,9 +335,9 @@ func valuesOfSubchart(values *yamltree.Node, key string) *yamltree.Node {
 	}
 	own := values.Get(key)
 	if !own.IsMap() {
-		own = &yamltree.Node{Kind: yamltree.Map, Position: values.Position}
+		own = yamltree.NewMap(values.Position)
 	}
-	globals := &yamltree.Node{Kind: yamltree.Map, Position: own.Position}
+	globals := yamltree.NewMap(own.Position)
 	if i := slices.Index(values.Keys(), "global"); i >= 0 {
 		globals.Entries = values.Entries[i : i+1]
 	}
@@ -354,7 +354,7 @@ func (w *dependencyWalk) link(parent, sub *chart) {
 // isEnabled follows "Tags and Condition fields in dependencies" in Helm's documentation: the first condition
 // that exists decides, and otherwise a dependency is disabled only if all its tags that are set are false.
 func (w *dependencyWalk) isEnabled(dependency, values *yamltree.Node, sub *chart) bool {
-	for condition := range strings.SplitSeq(dependency.Get("condition").TrimmedText(), ",") {
+	for condition := range strings.SplitSeq(dependency.TextAt("condition"), ",") {
 		keys := strings.Split(strings.TrimSpace(condition), ".")
 		value := configfile.ValueAt(values, keys...).Value
 		if value == "" && sub != nil && keys[0] == keyOf(dependency) {

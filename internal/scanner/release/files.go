@@ -79,7 +79,7 @@ func (f *FileSet) Read(name string) (string, error) {
 func (f *FileSet) Parse(name, text string) ([]*yamltree.Node, error) {
 	o, found := f.parsed[source{name, text}]
 	if !found {
-		o.value, o.err = configfile.ReadYAML(text, configfile.Location{File: name, Line: 1})
+		o.value, o.err = configfile.ReadYAML(text, configfile.StartOf(name))
 		f.parsed[source{name, text}] = o
 	}
 	return o.value, o.err

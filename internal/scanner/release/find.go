@@ -68,7 +68,7 @@ func Find(files *FileSet, manifests []inventory.File, execute Executor) ([]Relea
 func (s *search) noteSkipped(g gap, mayHideFinding bool) {
 	at := s.onDisk(g.Location)
 	if mayHideFinding {
-		s.addNote(inventory.Note{Location: at, Text: g.reason, AffectsDurability: true, IsUnread: true})
+		s.addNote(inventory.Unread(at, true, g.reason))
 	} else {
 		s.unrelated = append(s.unrelated, at.File)
 	}

@@ -15,7 +15,7 @@ import (
 // targetPath (fluxcd.io, "Helm Releases").
 func (s *search) addFluxRelease(n *yamltree.Node) {
 	spec := n.Get("spec")
-	b := s.newResourceBuilder("Flux", n, spec.Get("releaseName").TrimmedText(),
+	b := s.newResourceBuilder("Flux", n, spec.TextAt("releaseName"),
 		cmp.Or(spec.Get("targetNamespace"), n.Get("metadata", "namespace")).TrimmedText())
 	b.useFluxChart(n)
 	b.checkKeys(spec, fluxKeys)
@@ -30,7 +30,7 @@ func (s *search) addFluxRelease(n *yamltree.Node) {
 			b.addInline(values)
 		} else if !reference.Get("optional").HasText("true") || s.definesResource(reference, n) {
 			b.addGap(configfile.LocationOf(reference), "the values in the %s %s are encrypted or not among the files",
-				cmp.Or(reference.Get("kind").TrimmedText(), "resource"), reference.Get("name").TrimmedText())
+				cmp.Or(reference.TextAt("kind"), "resource"), reference.TextAt("name"))
 		}
 	}
 	b.addInline(spec.Get("values").Transformed(func(n *yamltree.Node) {
@@ -41,14 +41,10 @@ func (s *search) addFluxRelease(n *yamltree.Node) {
 	for _, reference := range references {
 		if target := reference.Get("targetPath"); target != nil {
 			b.set(target.Text,
-				cmp.Or(b.referencedValue(reference, n), scalarAt(configfile.LocationOf(target), unknownValue)), false)
+				cmp.Or(b.referencedValue(reference, n), configfile.LocationOf(target).Scalar(unknownValue)), false)
 		}
 	}
 	b.finish()
-}
-
-func scalarAt(at configfile.Location, text string) *yamltree.Node {
-	return &yamltree.Node{Kind: yamltree.Scalar, Position: yamltree.Position{File: at.File, Line: at.Line}, Text: text}
 }
 
 func (b *builder) useFluxChart(release *yamltree.Node) {
@@ -94,8 +90,8 @@ func (b *builder) useFluxChart(release *yamltree.Node) {
 // referencedResource returns the nearest resource that has the kind and name of a reference, or nil.
 func (s *search) referencedResource(reference, release *yamltree.Node) (nearest *yamltree.Node) {
 	const hashLength = 10 // of the suffix that Kustomize's generators add
-	kind := reference.Get("kind").TrimmedText()
-	name := reference.Get("name").TrimmedText()
+	kind := reference.TextAt("kind")
+	name := reference.TextAt("name")
 	if name == "" {
 		return nil
 	}
@@ -118,12 +114,12 @@ func (s *search) referencedResource(reference, release *yamltree.Node) (nearest 
 // isInNamespace reports whether a resource may be in the namespace to which a release's reference points.
 func isInNamespace(n, reference, release *yamltree.Node) bool {
 	wanted := cmp.Or(reference.Get("namespace"), release.Get("metadata", "namespace")).TrimmedText()
-	return wanted == "" || wanted == cmp.Or(n.Get("metadata", "namespace").TrimmedText(), wanted)
+	return wanted == "" || wanted == cmp.Or(n.TextAt("metadata", "namespace"), wanted)
 }
 
 // definesResource reports whether any file defines the target of a reference, even as a SealedSecret or a generator.
 func (s *search) definesResource(reference, release *yamltree.Node) bool {
-	name := reference.Get("name").TrimmedText()
+	name := reference.TextAt("name")
 	return slices.ContainsFunc(s.names, func(file string) bool {
 		if !isYAML(file) {
 			return false
@@ -134,7 +130,7 @@ func (s *search) definesResource(reference, release *yamltree.Node) bool {
 		}
 		documents, _ := s.Parse(file, text)
 		return slices.ContainsFunc(documents, func(n *yamltree.Node) bool {
-			isKind := strings.HasSuffix(n.Get("kind").TrimmedText(), reference.Get("kind").TrimmedText())
+			isKind := strings.HasSuffix(n.TextAt("kind"), reference.TextAt("kind"))
 			return (isKind && nameOf(n) == name && isInNamespace(n, reference, release)) ||
 				strings.Contains(textOf(n.Get("secretGenerator")), name)
 		})
@@ -144,7 +140,7 @@ func (s *search) definesResource(reference, release *yamltree.Node) bool {
 func (s *search) resourcesMentioning(name string) (all []*yamltree.Node) {
 	for _, f := range s.manifests {
 		if strings.Contains(f.Text, name) &&
-			(strings.Contains(f.Text, "ConfigMap") || strings.Contains(f.Text, "Secret")) {
+			clue.ContainsAny(f.Text, "ConfigMap", "Secret") {
 			documents, _ := s.Parse(f.Path, f.Text) // The inventory reports a file that cannot be parsed.
 			all = append(all, documents...)
 		}
@@ -160,7 +156,7 @@ func (b *builder) referencedValue(reference, release *yamltree.Node) *yamltree.N
 	if reference.Get("kind").HasText("Secret") {
 		field = "stringData"
 	}
-	value := n.Get(field, cmp.Or(reference.Get("valuesKey").TrimmedText(), "values.yaml"))
+	value := n.Get(field, cmp.Or(reference.TextAt("valuesKey"), "values.yaml"))
 	if value == nil || n.Get("sops") != nil {
 		return nil
 	}

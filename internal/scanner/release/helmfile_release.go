@@ -44,7 +44,7 @@ func (h *helmfile) addReleases() {
 // withInherited returns a release with the fields of its templates. Their lists come before its own.
 func (h *helmfile) withInherited(n *yamltree.Node) *yamltree.Node {
 	for _, parent := range slices.Backward(n.Get("inherit").ItemsOrNil()) {
-		template := *cmp.Or(h.root.Get("templates", parent.Get("template").TrimmedText()), parent)
+		template := *cmp.Or(h.root.Get("templates", parent.TextAt("template")), parent)
 		template.Entries = slices.DeleteFunc(slices.Clone(template.Entries), func(e yamltree.Entry) bool {
 			return slices.Contains(strings.Fields(textOf(parent.Get("except"))), e.Key)
 		})
@@ -67,7 +67,7 @@ func (h *helmfile) withInherited(n *yamltree.Node) *yamltree.Node {
 
 func (h *helmfile) addRelease(n *yamltree.Node, skipped []gap) {
 	n = h.withInherited(n)
-	own := TemplateRelease{Name: n.Get("name").TrimmedText()}
+	own := TemplateRelease{Name: n.TextAt("name")}
 	own.Namespace = h.expand(n.Get("namespace"), own).TrimmedText()
 	own.Chart = h.expand(n.Get("chart"), own).TrimmedText()
 	if !h.isInstalled(n, own) {
@@ -108,7 +108,7 @@ func (h *helmfile) addRelease(n *yamltree.Node, skipped []gap) {
 }
 
 func (h *helmfile) isInstalled(n *yamltree.Node, release TemplateRelease) bool {
-	condition := n.Get("condition").TrimmedText()
+	condition := n.TextAt("condition")
 	return cmp.Or(h.expand(n.Get("installedTemplate"), release), n.Get("installed")).TrimmedText() != "false" &&
 		(condition == "" || !h.state().Get(strings.Split(condition, ".")...).HasText("false"))
 }
@@ -136,7 +136,7 @@ func (h *helmfile) expand(field *yamltree.Node, release TemplateRelease) *yamltr
 func (h *helmfile) repositoryOf(chart string) string {
 	for _, repository := range h.root.Get("repositories").ItemsOrNil() {
 		if repository.Get("name").HasText(path.Dir(chart)) {
-			return repository.Get("url").TrimmedText()
+			return repository.TextAt("url")
 		}
 	}
 	return ""

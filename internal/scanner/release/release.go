@@ -40,7 +40,7 @@ type Release struct {
 // NoteAbout returns the note for a part of the release that was not read. The part may be in a file that all
 // environments share, so the note of a release that is not for production must not apply to them all.
 func (r *Release) NoteAbout(at configfile.Location, text string, mayHideFinding bool) inventory.Note {
-	n := inventory.Note{Location: at, Text: text, AffectsDurability: mayHideFinding, IsUnread: true}
+	n := inventory.Unread(at, mayHideFinding, text)
 	isSurelyOther := func(name string) bool {
 		s, ok := stage.OfName(name)
 		return ok && s.Kind != stage.Production && s.Strength == stage.Strong

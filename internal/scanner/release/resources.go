@@ -13,8 +13,6 @@ import (
 
 // This file finds the releases that Kubernetes resources define, and those of Fleet and Kustomize.
 
-func nameOf(resource *yamltree.Node) string { return resource.Get("metadata", "name").TrimmedText() }
-
 func (s *search) findResources() {
 	var all []*yamltree.Node
 	for _, f := range s.manifests {
@@ -31,11 +29,11 @@ func (s *search) findResources() {
 		}
 	}
 	for _, n := range all {
-		kind := n.Get("kind").TrimmedText()
+		kind := n.TextAt("kind")
 		s.resources[kind] = append(s.resources[kind], n)
 	}
 	for _, n := range all {
-		switch group, _, _ := strings.Cut(n.Get("apiVersion").TrimmedText(), "/"); n.Get("kind").TrimmedText() + "." +
+		switch group, _, _ := strings.Cut(n.TextAt("apiVersion"), "/"); n.TextAt("kind") + "." +
 			group {
 		case "HelmRelease.helm.toolkit.fluxcd.io", "HelmRelease.helm.fluxcd.io":
 			s.addFluxRelease(n)
@@ -64,7 +62,7 @@ func (b *builder) consume(n *yamltree.Node) {
 	text, _ := b.search.Read(n.File) // The resource comes from this file.
 	documents, _ := b.search.Parse(n.File, text)
 	if !slices.ContainsFunc(documents, func(other *yamltree.Node) bool {
-		kind := other.Get("kind").TrimmedText()
+		kind := other.TextAt("kind")
 		return other.Line != n.Line && len(documents) > 1 && !strings.HasSuffix(kind, "Repository") &&
 			!slices.Contains([]string{
 				"HelmRelease", "HelmChart", "Application", "ApplicationSet", "AppProject", "Namespace", "Secret",
@@ -77,8 +75,8 @@ func (b *builder) consume(n *yamltree.Node) {
 // addK3sChart adds a HelmChart resource of K3s or RKE2.
 func (s *search) addK3sChart(n *yamltree.Node) {
 	spec := n.Get("spec")
-	b := s.newResourceBuilder("K3s", n, "", spec.Get("targetNamespace").TrimmedText())
-	b.useRemoteChart(spec.Get("repo").TrimmedText(), spec.Get("chart").TrimmedText(), spec.Get("version"))
+	b := s.newResourceBuilder("K3s", n, "", spec.TextAt("targetNamespace"))
+	b.useRemoteChart(spec.TextAt("repo"), spec.TextAt("chart"), spec.Get("version"))
 	b.checkKeys(spec, k3sKeys)
 	b.addInline(spec.Get("valuesContent"))
 	for _, config := range s.resources["HelmChartConfig"] {
@@ -101,16 +99,16 @@ func (s *search) findKustomizeReleases(name string) {
 	n, _ := s.readMap(name)
 	folder := path.Dir(name)
 	for _, entry := range n.Get("helmCharts").ItemsOrNil() {
-		chart := entry.Get("name").TrimmedText()
+		chart := entry.TextAt("name")
 		if chart == "" {
 			continue
 		}
-		b := s.newBuilder(helmTool, configfile.LocationOf(entry), cmp.Or(entry.Get("releaseName").TrimmedText(), chart),
+		b := s.newBuilder(helmTool, configfile.LocationOf(entry), cmp.Or(entry.TextAt("releaseName"), chart),
 			cmp.Or(entry.Get("namespace"), n.Get("namespace")).TrimmedText())
-		home := path.Join(folder, cmp.Or(n.Get("helmGlobals", "chartHome").TrimmedText(), "charts"))
+		home := path.Join(folder, cmp.Or(n.TextAt("helmGlobals", "chartHome"), "charts"))
 		if !b.useLocalChart(path.Join(home, chart)) &&
-			!b.useLocalChart(path.Join(home, chart+"-"+entry.Get("version").TrimmedText(), chart)) {
-			b.useRemoteChart(entry.Get("repo").TrimmedText(), chart, entry.Get("version"))
+			!b.useLocalChart(path.Join(home, chart+"-"+entry.TextAt("version"), chart)) {
+			b.useRemoteChart(entry.TextAt("repo"), chart, entry.Get("version"))
 		}
 		b.checkKeys(entry, kustomizeChartKeys)
 		b.addKustomizeValues(folder, entry)
@@ -152,16 +150,16 @@ func (s *search) findFleetReleases(name string) {
 		if helm == nil {
 			continue
 		}
-		chart := helm.Get("chart").TrimmedText()
+		chart := helm.TextAt("chart")
 		b := s.newBuilder("Fleet", configfile.LocationOf(helm),
-			cmp.Or(helm.Get("releaseName").TrimmedText(), path.Base(folder)),
+			cmp.Or(helm.TextAt("releaseName"), path.Base(folder)),
 			cmp.Or(n.Get("namespace"), n.Get("defaultNamespace")).TrimmedText())
 		b.Inputs = []string{name}
 		if target != nil {
-			b.Names = []string{target.Get("name").TrimmedText()}
+			b.Names = []string{target.TextAt("name")}
 		}
 		if helm.Get("repo") != nil || !b.useLocalChart(path.Join(folder, chart)) {
-			b.useRemoteChart(helm.Get("repo").TrimmedText(), chart, helm.Get("version"))
+			b.useRemoteChart(helm.TextAt("repo"), chart, helm.Get("version"))
 		}
 		for _, options := range []*yamltree.Node{n.Get("helm"), target.Get("helm")} {
 			b.addInline(options.Get("values"))
@@ -172,3 +170,5 @@ func (s *search) findFleetReleases(name string) {
 		b.finish()
 	}
 }
+
+func nameOf(resource *yamltree.Node) string { return resource.TextAt("metadata", "name") }

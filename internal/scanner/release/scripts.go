@@ -50,7 +50,7 @@ func (s *search) findScriptReleases() {
 
 // commandsOf returns the words of each call of helm in a script.
 func (s *search) commandsOf(file, text string) (calls [][]*yamltree.Node) {
-	commands, ok := shell.Script{Text: text, Start: configfile.Location{File: file, Line: 1}}.Commands()
+	commands, ok := shell.Script{Text: text, Start: configfile.StartOf(file)}.Commands()
 	if !ok {
 		s.noteSkipped(newGap(configfile.Location{File: file}, "the script is invalid or too complex"),
 			s.mayInstallKafka(text))
@@ -60,7 +60,7 @@ func (s *search) commandsOf(file, text string) (calls [][]*yamltree.Node) {
 		var words []*yamltree.Node
 		for _, word := range command.Words {
 			if len(words) > 0 || path.Base(word.Text) == "helm" {
-				words = append(words, scalarAt(word.Origin, word.Text))
+				words = append(words, word.Origin.Scalar(word.Text))
 			}
 		}
 		if len(words) > 0 {
@@ -89,7 +89,7 @@ func parseHelmCommand(words []*yamltree.Node) *helmCommand {
 			value = words[i].Text
 		}
 		flags.Entries = append(flags.Entries, yamltree.Entry{
-			Key: name, Value: scalarAt(configfile.LocationOf(words[i]), value),
+			Key: name, Value: configfile.LocationOf(words[i]).Scalar(value),
 		})
 	}
 	const nameIndex = 2 // helm install [NAME] CHART
@@ -100,7 +100,7 @@ func parseHelmCommand(words []*yamltree.Node) *helmCommand {
 	chart := positional[min(nameIndex+1, len(positional)-1)]
 	c := &helmCommand{Location: configfile.LocationOf(words[0]), chart: chart, flags: flags}
 	c.hasSurplus = len(positional) > nameIndex+2
-	c.name = cmp.Or(flags.Get("--name").TrimmedText(), positional[nameIndex])
+	c.name = cmp.Or(flags.TextAt("--name"), positional[nameIndex])
 	if c.name == chart || strings.Contains(c.name, "$") {
 		c.name = path.Base(chart)
 	}
@@ -165,7 +165,7 @@ func (s *search) addCommand(c *helmCommand) {
 	case strings.Contains(path.Base(chart), "$") || strings.HasPrefix(chart, ".") || strings.HasPrefix(chart, "/"):
 		b.addGap(c.Location, "the chart %s is not among the files", c.chart)
 	default:
-		b.useRemoteChart(c.flags.Get("--repo").TrimmedText(), c.chart, c.version())
+		b.useRemoteChart(c.flags.TextAt("--repo"), c.chart, c.version())
 	}
 	hasVariableFile := b.addFileFlags(c)
 	hasLiteral := b.addSetFlags(c)
@@ -233,13 +233,13 @@ func (b *builder) addSetFlags(c *helmCommand) (hasLiteral bool) {
 			for assignment := range strings.SplitSeq(flag.Value.Text, ",") {
 				if key, value, found := strings.Cut(assignment, "="); found {
 					hasLiteral = hasLiteral || !strings.Contains(value, "$")
-					b.set(strings.NewReplacer(`\\`, `\`, `\[`, "[", `\]`, "]").Replace(key), scalarAt(at, value),
+					b.set(strings.NewReplacer(`\\`, `\`, `\[`, "[", `\]`, "]").Replace(key), at.Scalar(value),
 						flag.Key != "--set")
 				}
 			}
 		case "--set-json", "--set-file":
 			key, _, _ := strings.Cut(flag.Value.Text, "=")
-			b.set(key, scalarAt(at, unknownValue), true)
+			b.set(key, at.Scalar(unknownValue), true)
 		}
 	}
 	return hasLiteral

@@ -49,7 +49,7 @@ func (s *search) readDefaults(module string) scope {
 		body, _ := configfile.ReadTerraform(f.Path, f.Text) // The inventory reports the error.
 		for _, block := range cmp.Or(body, &hclsyntax.Body{}).Blocks {
 			if block.Type == "variable" && len(block.Labels) == 1 {
-				defaults["var."+block.Labels[0]] = scope{}.attributesOf(block.Body).Get("default").TrimmedText()
+				defaults["var."+block.Labels[0]] = scope{}.attributesOf(block.Body).TextAt("default")
 			} else if block.Type == "locals" {
 				for _, e := range (scope{}).attributesOf(block.Body).Entries {
 					defaults["local."+e.Key] = e.Value.TrimmedText()
@@ -65,18 +65,18 @@ func (s *search) addTerraformRelease(block *hclsyntax.Block, text string, defaul
 	at := configfile.Location{File: block.TypeRange.Filename, Line: block.TypeRange.Start.Line}
 	n := scope{}.attributesOf(block.Body)
 	folder := path.Dir(at.File)
-	chart := named.Get("chart").TrimmedText()
+	chart := named.TextAt("chart")
 	if n.Get("count").HasText("0") {
 		return
 	}
 	b := s.newBuilder("Terraform", at,
-		strings.ReplaceAll(cmp.Or(named.Get("name").TrimmedText(), unknownValue), unknownValue, block.Labels[1]),
-		strings.ReplaceAll(n.Get("namespace").TrimmedText(), unknownValue, ""))
+		strings.ReplaceAll(cmp.Or(named.TextAt("name"), unknownValue), unknownValue, block.Labels[1]),
+		strings.ReplaceAll(n.TextAt("namespace"), unknownValue, ""))
 	if chart == "" || strings.Contains(path.Base(chart), unknownValue) {
 		b.ConcernsKafka = s.mayInstallKafka(path.Base(folder) + "\n" + text)
 		b.addGap(at, "the name of the chart is computed by Terraform")
 	} else if !b.useLocalChart(path.Join(folder, chart)) {
-		b.useRemoteChart(named.Get("repository").TrimmedText(), chart, n.Get("version"))
+		b.useRemoteChart(named.TextAt("repository"), chart, n.Get("version"))
 	}
 	items := n.Get("values").ItemsOrNil()
 	if isUnknown(n.Get("values")) {
@@ -126,7 +126,7 @@ type fileName struct{}
 
 // nodeOf converts the literal parts of an expression. Any other part becomes unknownValue.
 func (s scope) nodeOf(e hclsyntax.Expression) *yamltree.Node {
-	n := scalarAt(configfile.Location{File: e.Range().Filename, Line: e.Range().Start.Line}, unknownValue)
+	n := configfile.Location{File: e.Range().Filename, Line: e.Range().Start.Line}.Scalar(unknownValue)
 	switch e := e.(type) {
 	case *hclsyntax.LiteralValueExpr:
 		if text, err := convert.Convert(e.Val, cty.String); err == nil && text.IsKnown() && !text.IsNull() {

@@ -62,7 +62,7 @@ func (s *search) findVariants() {
 // addVariants adds a chart with each of its values files, and with its defaults unless a deployment overrides them.
 func (s *search) addVariants(c *chart, names []string, hasSections map[string]bool) {
 	key, environments := s.findEnvironmentKey(c, names)
-	needsEnvironment := key != "" && c.values.Get(strings.Split(key, ".")...).TrimmedText() == ""
+	needsEnvironment := key != "" && c.values.TextAt(strings.Split(key, ".")...) == ""
 	isDeployed := s.isUsed[c.folder] || c.isDependency || needsEnvironment ||
 		slices.ContainsFunc(names, func(name string) bool {
 			return stage.IsProduction(ownPart(name, c.folder)) ||

@@ -153,9 +153,7 @@ func (r *result) add(f inventory.File, onDisk []inventory.File) {
 }
 
 func (r *result) note(at configfile.Location, affectsDurability bool, text string) {
-	r.notes = inventory.AppendNote(r.notes, inventory.Note{
-		Location: at, Text: text, AffectsDurability: affectsDurability, IsUnread: true,
-	})
+	r.notes = inventory.AppendNote(r.notes, inventory.Unread(at, affectsDurability, text))
 }
 
 // load returns the text of a file, or the bytes of an archive.
@@ -174,7 +172,7 @@ func (s *resolution) parse(f inventory.File) []*yamltree.Node {
 		documents, _ := s.Parse(f.Path, f.Text)
 		return documents
 	}
-	documents, _ := configfile.ReadYAML(f.Text, configfile.Location{File: f.Path, Line: 1})
+	documents := f.Documents()
 	for _, n := range documents {
 		n.UpdatePositions(func(p *yamltree.Position) {
 			at := f.Rendering.Origin(p.Line)

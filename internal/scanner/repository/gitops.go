@@ -55,18 +55,18 @@ const harmlessBuildKeys = `path sourceRef postBuild targetNamespace interval ret
 
 func (s *resolution) buildsOf(n *yamltree.Node) (builds []build) {
 	spec := n.Get("spec")
-	group := path.Dir(n.Get("apiVersion").TrimmedText())
+	group := path.Dir(n.TextAt("apiVersion"))
 	newBuild := func(source, fields *yamltree.Node, keys ...string) build {
-		b := build{folder: s.FromRoot(n.File, source.Get("path").TrimmedText()), entry: n.File}
+		b := build{folder: s.FromRoot(n.File, source.TextAt("path")), entry: n.File}
 		b.names = slices.DeleteFunc([]string{
-			path.Base(b.folder), path.Base(path.Dir(n.File)), n.Get("metadata", "name").TrimmedText(),
-			spec.Get("targetNamespace").TrimmedText(), spec.Get("destination", "namespace").TrimmedText(),
+			path.Base(b.folder), path.Base(path.Dir(n.File)), n.TextAt("metadata", "name"),
+			spec.TextAt("targetNamespace"), spec.TextAt("destination", "namespace"),
 		}, func(name string) bool { return name == "" || name == "." })
 		b.unapplied = release.UnknownEntries(fields, strings.Join(keys, " ")+" "+harmlessBuildKeys)
 		b.overlay = render.GenerateFile("(overlay)", selectFields(fields, keys))
 		return b
 	}
-	switch kind := n.Get("kind").TrimmedText(); {
+	switch kind := n.TextAt("kind"); {
 	case group == "kustomize.toolkit.fluxcd.io" && kind == "Kustomization":
 		b := newBuild(spec, spec, "components", "patches", "images", "namePrefix", "nameSuffix")
 		if postBuild := spec.Get("postBuild"); postBuild != nil {
@@ -104,7 +104,7 @@ func selectFields(n *yamltree.Node, keys []string) *yamltree.Node {
 func (s *resolution) collectVariables(postBuild *yamltree.Node) (variables *yamltree.Node) {
 	for _, from := range postBuild.Get("substituteFrom").ItemsOrNil() {
 		var nearest *yamltree.Node
-		name := from.Get("name").TrimmedText()
+		name := from.TextAt("name")
 		for _, f := range s.files {
 			if !from.Get("kind").HasText("ConfigMap") || !strings.Contains(f.Text, "kind: ConfigMap") ||
 				!strings.Contains(f.Text, name) {

@@ -383,10 +383,8 @@ func (sc *scanner) note(name string, affectsDurability bool, format string, args
 	if !isPrintable(name) {
 		name = strconv.Quote(name)
 	}
-	sc.notes = append(sc.notes, inventory.Note{
-		Location:          configfile.Location{File: name},
-		Text:              fmt.Sprintf(format, args...),
-		AffectsDurability: affectsDurability,
-		IsUnread:          true,
-	})
+	sc.notes = append(
+		sc.notes,
+		inventory.Unread(configfile.Location{File: name}, affectsDurability, fmt.Sprintf(format, args...)),
+	)
 }

@@ -83,9 +83,7 @@ func (s *search) add(at site, homes []*syntax.Node, e *evaluator, config value) 
 		})
 		scopes = nil
 	} else if len(scopes) == 0 && at.role == consumer {
-		s.note(inventory.Note{
-			Location: base.Location, Text: "this consumer is left out, because it has no lasting group", IsUnread: true,
-		})
+		s.note(inventory.Unread(base.Location, false, "this consumer is left out, because it has no lasting group"))
 	}
 	if len(scopes) == 0 {
 		s.clients = append(s.clients, &base)

@@ -123,14 +123,20 @@ var libraries = slices.Concat(jvmLibraries(), goLibraries, pythonLibraries(), no
 	},
 }})
 
+func onPlatform(platform syntax.Language, all []library) []library {
+	for i := range all {
+		all[i].platform = platform
+	}
+	return all
+}
+
 func jvmLibraries() []library {
 	const java, commits = kafkaconfig.Java, "enable.auto.commit=false"
-	return []library{
+	return onPlatform(syntax.Java, []library{
 		{
-			name:     "Spring",
-			client:   java,
-			platform: syntax.Java,
-			imports:  importsOf(`springframework\.kafka`),
+			name:    "Spring",
+			client:  java,
+			imports: importsOf(`springframework\.kafka`),
 			patterns: []pattern{
 				{role: producer, names: "DefaultKafkaProducerFactory", parameters: "*"},
 				{role: consumer, names: "DefaultKafkaConsumerFactory", parameters: "*", defaults: commits},
@@ -145,17 +151,16 @@ func jvmLibraries() []library {
 			},
 		},
 		{
-			name:     "Micronaut",
-			client:   java,
-			platform: syntax.Java,
-			imports:  importsOf(`micronaut\.configuration\.kafka`),
+			name:    "Micronaut",
+			client:  java,
+			imports: importsOf(`micronaut\.configuration\.kafka`),
 			patterns: []pattern{
 				{role: producer, names: "KafkaClient", traits: fromSettings},
 				{role: consumer, names: "KafkaListener", parameters: "groupId", traits: fromSettings},
 			},
 		},
 		{
-			name: "Kafka Streams", client: java, platform: syntax.Java, imports: importsOf(`apache\.kafka\.streams`),
+			name: "Kafka Streams", client: java, imports: importsOf(`apache\.kafka\.streams`),
 			keys: "producer.acks=acks producer.retries=retries producer.enable.idempotence=enable.idempotence " +
 				"application.id=group.id",
 			patterns: []pattern{
@@ -173,7 +178,7 @@ func jvmLibraries() []library {
 				},
 			},
 		},
-		{name: "Flink", client: java, platform: syntax.Java, imports: importsOf(`flink\..*kafka`), patterns: []pattern{
+		{name: "Flink", client: java, imports: importsOf(`flink\..*kafka`), patterns: []pattern{
 			{role: producer, names: "KafkaSink.builder", traits: builder},
 			{role: consumer, names: "KafkaSource.builder", traits: builder},
 			{
@@ -188,36 +193,33 @@ func jvmLibraries() []library {
 			},
 		}},
 		{
-			client: java, platform: syntax.Java, imports: importsOf(`apache\.camel`), keys: "requestRequiredAcks=acks",
+			client: java, imports: importsOf(`apache\.camel`), keys: "requestRequiredAcks=acks",
 			patterns: []pattern{
 				{role: producer, names: ".to .toD .wireTap", traits: endpoint | fromSettings},
 				{role: consumer, names: "from", traits: endpoint | fromSettings | needsGroup},
 			},
 		},
 		{
-			name:     "Alpakka",
-			client:   java,
-			platform: syntax.Java,
-			imports:  importsOf(`(akka|pekko)\.kafka`),
+			name:    "Alpakka",
+			client:  java,
+			imports: importsOf(`(akka|pekko)\.kafka`),
 			patterns: []pattern{
 				{role: producer, names: "ProducerSettings", traits: builder | fromSettings},
 				{role: consumer, names: "ConsumerSettings", traits: builder | fromSettings, defaults: commits},
 			},
 		},
 		{
-			name:     "the Scala client",
-			client:   java,
-			platform: syntax.Java,
-			imports:  importsOf(`(fs2|zio)\.kafka`),
+			name:    "the Scala client",
+			client:  java,
+			imports: importsOf(`(fs2|zio)\.kafka`),
 			patterns: []pattern{
 				{role: producer, names: "ProducerSettings", traits: builder},
 				{role: consumer, names: "ConsumerSettings", traits: builder, defaults: commits},
 			},
 		},
 		{
-			client:   java,
-			platform: syntax.Java,
-			imports:  importsOf(`reactor\.kafka|vertx\.(\w+\.)?kafka`),
+			client:  java,
+			imports: importsOf(`reactor\.kafka|vertx\.(\w+\.)?kafka`),
 			patterns: []pattern{
 				{role: producer, names: "SenderOptions.create", parameters: "*", traits: builder},
 				{role: consumer, names: "ReceiverOptions.create", parameters: "*", traits: builder},
@@ -225,19 +227,18 @@ func jvmLibraries() []library {
 				{role: consumer, names: "KafkaConsumer|KafkaReadStream.create", parameters: "- *"},
 			},
 		},
-		{client: java, platform: syntax.Java, imports: importsOf(`apache\.kafka`), patterns: []pattern{
+		{client: java, imports: importsOf(`apache\.kafka`), patterns: []pattern{
 			{role: producer, names: "KafkaProducer", parameters: "*"},
 			{role: consumer, names: "KafkaConsumer", parameters: "*", traits: needsGroup},
 			{role: topic, names: "NewTopic", parameters: "topic partitions replicas", traits: builder},
 			{role: other, names: "Admin.create", parameters: "*"},
 		}},
-	}
+	})
 }
 
-var goLibraries = []library{
+var goLibraries = onPlatform(syntax.Go, []library{
 	{
 		client:    kafkaconfig.Sarama,
-		platform:  syntax.Go,
 		imports:   importsOf(`(IBM|Shopify)/sarama[.\w]*"`),
 		goPackage: "sarama",
 		patterns: []pattern{
@@ -251,7 +252,6 @@ var goLibraries = []library{
 	},
 	{
 		client:    kafkaconfig.Sarama,
-		platform:  syntax.Go,
 		imports:   importsOf(`watermill-kafka.*/kafka"`),
 		goPackage: "kafka",
 		sections:  "overwritesaramaconfig",
@@ -262,7 +262,6 @@ var goLibraries = []library{
 	},
 	{
 		client:    kafkaconfig.Sarama,
-		platform:  syntax.Go,
 		imports:   importsOf(`gocloud\.dev/pubsub/kafkapubsub"`),
 		goPackage: "kafkapubsub",
 		patterns: []pattern{
@@ -273,7 +272,6 @@ var goLibraries = []library{
 	{
 		name:      "kafka.NewWriter",
 		client:    kafkaconfig.KafkaGo,
-		platform:  syntax.Go,
 		imports:   importsOf(`segmentio/kafka-go"`),
 		goPackage: "kafka",
 		patterns: []pattern{
@@ -287,7 +285,6 @@ var goLibraries = []library{
 	},
 	{
 		client:    kafkaconfig.Librdkafka,
-		platform:  syntax.Go,
 		imports:   importsOf(`confluent-kafka-go.*/kafka"`),
 		goPackage: "kafka",
 		patterns: []pattern{
@@ -299,7 +296,6 @@ var goLibraries = []library{
 	},
 	{
 		client:    kafkaconfig.FranzGo,
-		platform:  syntax.Go,
 		imports:   importsOf(`franz-go/pkg/k(go|adm)"`),
 		goPackage: "kgo",
 		keys: "RequiredAcks=acks DisableIdempotentWrite=enable.idempotence=false ProducerLinger=linger.ms " +
@@ -315,17 +311,16 @@ var goLibraries = []library{
 			},
 		},
 	},
-}
+})
 
 func pythonLibraries() []library {
 	newTopic := pattern{role: topic, names: "NewTopic", parameters: "topic partitions replicas"}
-	return []library{
+	return onPlatform(syntax.Python, []library{
 		{
-			name:     "Faust",
-			client:   kafkaconfig.AIOKafka,
-			platform: syntax.Python,
-			imports:  importsOf(`^\w+ faust\b`),
-			keys:     "producer_acks=acks",
+			name:    "Faust",
+			client:  kafkaconfig.AIOKafka,
+			imports: importsOf(`^\w+ faust\b`),
+			keys:    "producer_acks=acks",
 			patterns: []pattern{
 				{
 					role:       producer | consumer,
@@ -337,7 +332,6 @@ func pythonLibraries() []library {
 		},
 		{
 			client:   kafkaconfig.AIOKafka,
-			platform: syntax.Python,
 			imports:  importsOf(`^from faststream\.kafka\b`),
 			sharedBy: "faststream.kafka",
 			keys:     "auto_commit=enable_auto_commit ack_policy=enable_auto_commit",
@@ -345,25 +339,22 @@ func pythonLibraries() []library {
 		},
 		{
 			client:   kafkaconfig.Librdkafka,
-			platform: syntax.Python,
 			imports:  importsOf(`^from faststream\.confluent\b`),
 			sharedBy: "faststream.confluent",
 			keys:     "auto_commit=enable.auto.commit ack_policy=enable.auto.commit",
 			patterns: faststreamPatterns,
 		},
 		{
-			client:   kafkaconfig.AIOKafka,
-			platform: syntax.Python,
-			imports:  importsOf(`^from faststream\.kafka\.fastapi\b`),
+			client:  kafkaconfig.AIOKafka,
+			imports: importsOf(`^from faststream\.kafka\.fastapi\b`),
 			patterns: []pattern{
 				// Unlike FastStream's other routers, it creates a broker.
 				{role: producer, names: "KafkaRouter", traits: needsSend},
 			},
 		},
 		{
-			client:   kafkaconfig.Librdkafka,
-			platform: syntax.Python,
-			imports:  importsOf(`^\w+ confluent_kafka\b`),
+			client:  kafkaconfig.Librdkafka,
+			imports: importsOf(`^\w+ confluent_kafka\b`),
 			patterns: []pattern{
 				{role: producer, names: "Producer SerializingProducer AvroProducer AIOProducer", parameters: "*"},
 				{role: consumer, names: "Consumer DeserializingConsumer AvroConsumer AIOConsumer", parameters: "*"},
@@ -372,9 +363,8 @@ func pythonLibraries() []library {
 			},
 		},
 		{
-			client:   kafkaconfig.AIOKafka,
-			platform: syntax.Python,
-			imports:  importsOf(`^\w+ aiokafka\b`),
+			client:  kafkaconfig.AIOKafka,
+			imports: importsOf(`^\w+ aiokafka\b`),
 			patterns: []pattern{
 				{role: producer, names: "AIOKafkaProducer"},
 				{role: consumer, names: "AIOKafkaConsumer", parameters: "topic...", traits: needsGroup},
@@ -382,9 +372,8 @@ func pythonLibraries() []library {
 			},
 		},
 		{
-			client:   kafkaconfig.KafkaPython,
-			platform: syntax.Python,
-			imports:  importsOf(`^\w+ kafka\b`),
+			client:  kafkaconfig.KafkaPython,
+			imports: importsOf(`^\w+ kafka\b`),
 			patterns: []pattern{
 				{role: producer, names: "KafkaProducer"},
 				{role: consumer, names: "KafkaConsumer", parameters: "topic...", traits: needsGroup},
@@ -393,15 +382,14 @@ func pythonLibraries() []library {
 			},
 		},
 		{
-			name:     "pykafka",
-			platform: syntax.Python,
-			imports:  importsOf(`^\w+ pykafka\b`),
-			keys:     "required_acks=acks",
+			name:    "pykafka",
+			imports: importsOf(`^\w+ pykafka\b`),
+			keys:    "required_acks=acks",
 			patterns: []pattern{
 				{role: producer, names: "get_producer get_sync_producer", defaults: "acks=1"},
 			},
 		},
-	}
+	})
 }
 
 var faststreamPatterns = []pattern{
@@ -410,17 +398,15 @@ var faststreamPatterns = []pattern{
 }
 
 func nodeLibraries() []library {
-	const js = syntax.JavaScript
 	createTopics := pattern{role: topic, names: "replicationFactor replication_factor", traits: marker}
 	callbackAPI := []pattern{
 		{role: producer, names: "Producer HighLevelProducer Producer.createWriteStream", parameters: "* *"},
 		{role: consumer, names: "KafkaConsumer KafkaConsumer.createReadStream", parameters: "* * *"},
 		createTopics,
 	}
-	return []library{
+	return onPlatform(syntax.JavaScript, []library{
 		{
 			client:         kafkaconfig.KafkaJS,
-			platform:       js,
 			imports:        importsOf(`"@nestjs/microservices`),
 			sections:       "options client producer send consumer run subscribe",
 			setsAcksInSend: true,
@@ -430,7 +416,6 @@ func nodeLibraries() []library {
 		},
 		{
 			client:         kafkaconfig.KafkaJS,
-			platform:       js,
 			imports:        importsOf(`"kafkajs"`),
 			sharedBy:       "kafkajs",
 			setsAcksInSend: true,
@@ -444,7 +429,6 @@ func nodeLibraries() []library {
 			// The promise API stores an offset after its handler returns (lib/kafkajs/_consumer.js).
 			name:     "Confluent's promise API",
 			client:   kafkaconfig.Librdkafka,
-			platform: js,
 			imports:  importsOf(`"@confluentinc/kafka-javascript"`),
 			sharedBy: "@confluentinc/kafka-javascript",
 			sections: "kafkajs",
@@ -454,13 +438,12 @@ func nodeLibraries() []library {
 				{role: consumer, names: ".consumer", parameters: "*", defaults: "enable.auto.offset.store=false"},
 			}, callbackAPI...),
 		},
-		{client: kafkaconfig.Librdkafka, platform: js, imports: importsOf(`"node-rdkafka"`), patterns: callbackAPI},
+		{client: kafkaconfig.Librdkafka, imports: importsOf(`"node-rdkafka"`), patterns: callbackAPI},
 		// These libraries are not modelled, so the Java client is simulated with their acks.
 		{
-			name:     "kafka-node",
-			platform: js,
-			imports:  importsOf(`"kafka-node"`),
-			keys:     "requireAcks=acks",
+			name:    "kafka-node",
+			imports: importsOf(`"kafka-node"`),
+			keys:    "requireAcks=acks",
 			patterns: []pattern{
 				{
 					role:       producer,
@@ -472,15 +455,14 @@ func nodeLibraries() []library {
 			},
 		},
 		{
-			name:     "no-kafka",
-			platform: js,
-			imports:  importsOf(`"no-kafka"`),
-			keys:     "requiredAcks=acks",
+			name:    "no-kafka",
+			imports: importsOf(`"no-kafka"`),
+			keys:    "requiredAcks=acks",
 			patterns: []pattern{
 				{role: producer, names: "Producer", parameters: "*", defaults: "acks=1"},
 			},
 		},
-	}
+	})
 }
 
 // Qualifiers for the receivers of calls that send and subscribe.

@@ -22,7 +22,7 @@ func (s *search) note(n inventory.Note) {
 }
 
 func (s *search) noteUnread(at configfile.Location, text string) {
-	s.note(inventory.Note{Location: at, Text: text, AffectsDurability: true, IsUnread: true})
+	s.note(inventory.Unread(at, true, text))
 }
 
 var commentLineRegex = regex.Lazy(`^\s*(#|//|/?\*|;|%|--)`)
@@ -69,12 +69,9 @@ func (s *search) noteUnparsed(constructing, using []*source, all []library, isEx
 	for _, f := range slices.Concat(constructing, using) {
 		if f.err != nil && !errors.Is(f.err, errTooMuchCode) &&
 			clientWordRegex().MatchString(f.text) && !isBundle(f) {
-			s.note(inventory.Note{
-				Location:          configfile.Location{File: f.path},
-				Text:              "not read: " + f.err.Error(),
-				IsUnread:          true,
-				AffectsDurability: mayConfigure(f, all),
-			})
+			s.note(
+				inventory.Unread(configfile.Location{File: f.path}, mayConfigure(f, all), "not read: "+f.err.Error()),
+			)
 		}
 	}
 	i := slices.IndexFunc(constructing, func(f *source) bool { return isExhausted || errors.Is(f.err, errTooMuchCode) })

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/scanner/sourcecode/syntax"
 )
 
@@ -77,12 +78,7 @@ func bound(key string, n *syntax.Node, f *frame) value {
 
 // normalize makes the spellings of a key equal, such as group.id, GroupId and GROUP_ID_CONFIG.
 func normalize(key string) string {
-	return strings.Map(func(c rune) rune {
-		if strings.ContainsRune("._-", c) {
-			return -1
-		}
-		return c
-	}, strings.ToLower(strings.TrimSuffix(key, "_CONFIG")))
+	return clue.FoldName(strings.TrimSuffix(key, "_CONFIG"), "._-")
 }
 
 func (v value) isEmpty() bool { return len(v.texts)+len(v.bindings) == 0 && !v.isUnknown }

@@ -160,7 +160,7 @@ func (s *search) completeWrapper(c *client) {
 	case c.IsHandlerRead && slices.ContainsFunc(c.node.File.Nodes, isCommit):
 		text := c.node.Name() +
 			" creates a consumer in a library that is not known, so the library's own commits were not checked"
-		s.note(inventory.Note{Location: c.Location, IsUnread: true, Text: text})
+		s.note(inventory.Unread(c.Location, false, text))
 	case c.EarlyCommit.File == "":
 		c.EarlyCommit = inventory.EarlyCommit{
 			Location:        c.Location,

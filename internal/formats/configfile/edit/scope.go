@@ -305,7 +305,7 @@ func TrimHash(text string) string {
 
 // expandAliases returns YAML with copies in place of its aliases. It returns any other text as it is.
 func expandAliases(file, text string) string {
-	documents, err := configfile.ReadYAML(text, configfile.Location{File: file, Line: 1})
+	documents, err := configfile.ReadYAML(text, configfile.StartOf(file))
 	if err != nil {
 		return text
 	}

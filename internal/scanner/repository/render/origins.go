@@ -203,7 +203,7 @@ func isSetting(l *line) bool {
 		return false
 	}
 	_, _, isNumber := splitNumber(l.literals[0].text)
-	if isNumber && (strings.Contains(l.path, ".values") || strings.Contains(l.path, ".substitute")) {
+	if isNumber && clue.ContainsAny(l.path, ".values", ".substitute") {
 		return true
 	}
 	text := strings.ToLower(l.label + l.text)
