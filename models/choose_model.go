@@ -68,11 +68,10 @@ func firstProblem(spec *scenario.Spec, problems []scenario.Problem) error {
 	return nil
 }
 
-// isSmall reports whether spec is within the limits per run by which earlier releases chose the batch model. These
-// limits must not change; see ModelOfEarlierReleases.
+// isSmall reports whether a single run of spec is small enough for the batch model, whatever the number of runs.
 func isSmall(spec *scenario.Spec) bool {
 	const maxEvents, maxPartitions = 20e6, 20_000
-	return spec.TotalPartitions() <= maxPartitions && batch.EstimateEventsWithoutRanges(spec) <= maxEvents
+	return spec.TotalPartitions() <= maxPartitions && batch.EstimateEvents(spec) <= maxEvents
 }
 
 // isQuickInBatchModel reports whether all runs of spec and the search for a fix are within the limits for choosing
@@ -162,19 +161,6 @@ func ChooseCommonModel(specs []*scenario.Spec, requested, stored string) string 
 		return modelname.Flow
 	}
 	return modelname.Batch
-}
-
-// ModelOfEarlierReleases returns the model that was chosen for spec before baselines recorded it. Its answers must
-// not change. If the batch model comes to support a further feature, this function needs its own check for that
-// feature; TestModelOfEarlierReleasesKeepsItsUnsupportedFeatures fails until it has one.
-func ModelOfEarlierReleases(spec *scenario.Spec) string {
-	switch {
-	case spec.NeedsYearlyModel():
-		return modelname.Yearly
-	case len(spec.Clusters) == 1 && CheckBatchModelSupport(spec) == nil && isSmall(spec):
-		return modelname.Batch
-	}
-	return modelname.Flow
 }
 
 // maxBrokersPerSharedDisk is how many brokers can share one machine's disk in models/host.

@@ -1,7 +1,6 @@
 package models_test
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 
@@ -125,7 +124,7 @@ func TestChoiceFollowsWorkAndMemory(t *testing.T) {
 	}{
 		{"duration=25s", "batch", false},
 		{"duration=25s runs=500", "flow", true},
-		{"duration=15s runs=500", "batch", false}, // Earlier releases chose the batch model.
+		{"duration=15s runs=500", "batch", false}, // Each run is small.
 		{"runs=6", "batch", true},
 		{"runs=20", "flow", true},
 		{"duration=3min", "batch", true},
@@ -146,61 +145,6 @@ func TestChoiceFollowsWorkAndMemory(t *testing.T) {
 		if models.DependsOnRunCount(spec, "auto") != c.dependsOnRuns || models.DependsOnRunCount(spec, "batch") {
 			t.Errorf("%+v: DependsOnRunCount is wrong", c)
 		}
-	}
-}
-
-// Stored baselines depend on these limits, so never update them. Each is the longest duration, in seconds, for which
-// earlier releases chose the batch model.
-func TestModelOfEarlierReleasesKeepsItsLimits(t *testing.T) {
-	for _, c := range []struct {
-		seconds int
-		flags   []string
-	}{
-		{7782, []string{"producers.p.rate=100/s"}},
-		{412, []string{"producers.p.rate=20000/s", "consumers.g.config.max.poll.records=2"}},
-		{257, []string{"producers.p.rate=5000/s", "producers.p.client=librdkafka", "producers.p.keys={count: 1000}"}},
-		{1104, []string{"producers.p.rate=2000/s", "faults=[{at: 5 s, kind: broker_crash, target: broker 1}]"}},
-	} {
-		for more, want := range []string{"batch", "flow"} {
-			spec := parseBusyDay(t, append(c.flags, fmt.Sprintf("duration=%d s", c.seconds+more))...)
-			if got := models.ModelOfEarlierReleases(spec); got != want {
-				t.Errorf("%v for %v: got %q, want %q", c.flags, spec.Duration, got, want)
-			}
-		}
-	}
-}
-
-// Stored baselines depend on this list, so never remove an entry.
-func TestModelOfEarlierReleasesKeepsItsUnsupportedFeatures(t *testing.T) {
-	const small = "duration=10 s;producers.p.rate=10/s;" +
-		"topics=[{name: t, partitions: 3, replication_factor: 3}, {name: u, partitions: 3, replication_factor: 3}];"
-	if got := models.ModelOfEarlierReleases(parseBusyDay(t, strings.Split(small+"seed=1", ";")...)); got != "batch" {
-		t.Fatalf("without these features, the scenario gets %q", got)
-	}
-	for _, flags := range []string{
-		"consumers.g.state={size: 1 GB}",
-		"consumers=[{group: g-*, count: 33, topics: [t], members: 1, processing: {time: 1 ms}}]",
-		"producers=[{name: p, topics: [t, u], rate: 10/s, record_size: 100 B}]",
-		"consumers.g.forward=u;consumers.g.processing={time: 1 ms, failures: {share: 1 %, lasts: 1 s}, " +
-			"on_failure: retry_topic, retries: {after: [2 s], then: dead_letter}}",
-		"cluster.logs=full;faults=[{at: 5 s, kind: disk_loss, target: broker 1, duration: 1 s}]",
-		"cluster={brokers: 65, hardware: container}",
-	} {
-		if got := models.ModelOfEarlierReleases(parseBusyDay(t, strings.Split(small+flags, ";")...)); got != "flow" {
-			t.Errorf("%s: got %q", flags, got)
-		}
-	}
-	spec, problems := parse.Scenario("two.yaml", []byte(`scenario: two
-duration: 10 s
-clusters: {a: {brokers: 3}, b: {brokers: 3}}
-topics: [{name: t, cluster: a, partitions: 3, replication_factor: 3}]
-producers: [{name: p, topic: t, rate: 10/s, record_size: 100 B}]
-`), parse.Options{})
-	if len(problems) > 0 {
-		t.Fatal(problems)
-	}
-	if got := models.ModelOfEarlierReleases(spec); got != "flow" {
-		t.Errorf("two clusters get %q", got)
 	}
 }
 
@@ -231,7 +175,6 @@ func TestComparedScenariosShareAModel(t *testing.T) {
 		{short, "auto", "", "batch"},
 		{long, "auto", "", "flow"},
 		{short, "auto", "flow", "flow"},
-		{short, "auto", models.ModelOfEarlierReleases(short), "flow"},
 		{long, "auto", "batch", "batch"},
 		{parseBusyDay(t, "consumers.g.state={size: 1 GB}"), "auto", "batch", "flow"},
 		{long, "batch", "flow", "batch"},

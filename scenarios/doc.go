@@ -18,7 +18,4 @@
 //
 // TestShippedScenarios in package models discovers the file. It must meet its expectations without warnings, reach
 // a verdict on each objective, produce the same bytes twice, and accept every --set that its comments suggest.
-//
-// The files in the folder verify keep their expectations under "objectives:", because stored measurements identify
-// them by their hash.
 package scenarios

@@ -170,7 +170,8 @@ func TestCalibrateRejectsInvalidInput(t *testing.T) {
 		t.Fatal(err)
 	}
 	var simulated bytes.Buffer
-	if err := (&calibrate.Measurement{Results: set}).WriteJSON(&simulated); err != nil {
+	m := calibrate.Measurement{Spec: calibrate.HealthyScenario(), Results: set}
+	if err := m.WriteJSON(&simulated); err != nil {
 		t.Fatal(err)
 	}
 	file := filepath.Join(dir, "simulated.json")

@@ -224,18 +224,9 @@ func parseCheckedScenarios(
 			continue
 		}
 		fileByName[spec.Name] = t.name
-		candidates = append(candidates, checker.Scenario{
-			Path: t.name, Spec: spec, ReadFile: t.readFile, ParseWith: t.parseWithFiles,
-		})
+		candidates = append(candidates, checker.Scenario{Path: t.name, Spec: spec, ReadFile: t.readFile})
 	}
 	return candidates, invalid, messages
-}
-
-// parseWithFiles is like parseWithAllRuns, but reads the referenced files with read and drops the problems.
-func (t scenarioText) parseWithFiles(read parse.ReadFile) *scenario.Spec {
-	t.readFile = read
-	spec, _ := t.parseWithAllRuns()
-	return spec
 }
 
 func (s *session) checkerOptions(o *checkOptions) *checker.Options {

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/kafkasim/kafkasim/internal/formats/suggested"
 	"github.com/kafkasim/kafkasim/internal/planning"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -20,7 +19,7 @@ func (s *session) readPlanWorkload(name string, o *planOptions) (*planning.Workl
 	source, hadSuggestions := texts[0].planSource().WithoutSuggestions()
 	if hadSuggestions {
 		s.logWrapped("", fmt.Sprintf("Skipping the lines marked %q. To plan for one, delete its mark.",
-			suggested.Mark))
+			scenario.SuggestedComment))
 	}
 	w, err := planning.NewWorkload(source, o.load)
 	return w, texts[0], s.reportPlanError(err)

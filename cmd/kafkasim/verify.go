@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafkasim/kafkasim"
+	"github.com/kafkasim/kafkasim/harness/saved"
 	"github.com/kafkasim/kafkasim/harness/smallcopy"
 	"github.com/kafkasim/kafkasim/harness/suite"
 	"github.com/kafkasim/kafkasim/harness/verifier"
@@ -338,7 +339,7 @@ func checkUniqueNames(specs []*scenario.Spec) error {
 // verifyInputs holds the scenarios to verify. Its maps are keyed by their names.
 type verifyInputs struct {
 	specs             []*scenario.Spec
-	smallCopies       map[string]*verify.SmallCopy
+	smallCopies       map[string]*saved.SmallCopy
 	savedMeasurements map[string]*result.Set // nil without --measured
 	discarded         []verify.DiscardedRun
 }
@@ -360,7 +361,7 @@ func (s *session) readVerifyInputs(ctx context.Context, names []string, o *verif
 	if err != nil {
 		return nil, err
 	}
-	in := &verifyInputs{specs: specs, smallCopies: map[string]*verify.SmallCopy{}}
+	in := &verifyInputs{specs: specs, smallCopies: map[string]*saved.SmallCopy{}}
 	check := s.newVerifiableCheck(ctx, o)
 	var problems []error
 	for i, spec := range specs {
@@ -371,7 +372,7 @@ func (s *session) readVerifyInputs(ctx context.Context, names []string, o *verif
 			o.logProgress(s, "%s is too large or too long for one machine, so a small copy is checked:\n  %s",
 				spec.Name, strings.Join(small.Changes, "\n  "))
 			specs[i] = small.Spec
-			in.smallCopies[small.Spec.Name] = describeSmallCopy(spec, small)
+			in.smallCopies[small.Spec.Name] = saved.NewSmallCopy(spec, small.Changes)
 		}
 	}
 	if err := checkUniqueNames(specs); err != nil {

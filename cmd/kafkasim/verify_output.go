@@ -57,7 +57,11 @@ func (v *predictionVerifier) writeReport(out *verifyOutputs, scenarioCount int) 
 		compared.Series = verify.ScoreSuite(daySuite, scenarios.Suites()[daySuite], v.Inputs(), v.discarded)
 	}
 	for i := range compared.Scenarios {
-		compared.Scenarios[i].SmallCopy = v.smallCopies[compared.Scenarios[i].Name]
+		if origin := v.smallCopies[compared.Scenarios[i].Name]; origin != nil {
+			compared.Scenarios[i].SmallCopy = &verify.SmallCopy{
+				Of: origin.Of, SpecSHA256: origin.SpecSHA256, Overrides: origin.Overrides, Changes: origin.Changes,
+			}
+		}
 	}
 
 	page := verifypage.Report(compared)

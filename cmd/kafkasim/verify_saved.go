@@ -9,12 +9,12 @@ import (
 	"io"
 	"io/fs"
 	"path/filepath"
+	"slices"
 
+	"github.com/kafkasim/kafkasim/harness/saved"
 	"github.com/kafkasim/kafkasim/harness/smallcopy"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/verify"
-	"github.com/kafkasim/kafkasim/scenarios/parse"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
@@ -49,7 +49,7 @@ func (s *session) readSavedMeasurements(names []string, o *verifyOptions) (*veri
 		return nil, err
 	}
 	sets := make([]*result.Set, len(texts))
-	smallCopies := map[string]*verify.SmallCopy{}
+	smallCopies := map[string]*saved.SmallCopy{}
 	for i := range texts {
 		name := specs[i].Name
 		small, err := s.useSavedSmallCopy(o.savedMeasurementDir, name, &texts[i])
@@ -72,14 +72,14 @@ func (s *session) readSavedMeasurements(names []string, o *verifyOptions) (*veri
 	if specs, err = s.parseScenarios(texts, scenarioText.parse); err != nil {
 		return nil, err
 	}
-	saved := map[string]*result.Set{}
+	byName := map[string]*result.Set{}
 	for i, spec := range specs {
 		// Copy the measurement's scenario hash, so that the prediction is matched with it even if
 		// --set changed the scenario.
 		spec.SHA256 = sets[i].SpecSHA256
-		saved[spec.Name] = sets[i]
+		byName[spec.Name] = sets[i]
 	}
-	in := &verifyInputs{specs: specs, smallCopies: smallCopies, savedMeasurements: saved}
+	in := &verifyInputs{specs: specs, smallCopies: smallCopies, savedMeasurements: byName}
 	return in, checkModelSupport(specs, modelname.Auto)
 }
 
@@ -97,25 +97,35 @@ func (s *session) readSavedMeasurement(path string, t scenarioText) (*result.Set
 	if set.Origin != result.Measured {
 		return nil, t, fmt.Errorf("%s is a %s result, not a measured one", path, set.Origin)
 	}
-	savedOverrides, err := parseOverrides(set.About.Overrides)
+	measured, err := saved.Open(set, t.readFile)
 	if err != nil {
 		return nil, t, fmt.Errorf("%s: %w", path, err)
 	}
-	// Earlier releases did not read those files.
-	for _, read := range []parse.ReadFile{t.readFile, parse.WithoutDependencyFiles(t.readFile)} {
-		t.readFile = read
-		changes, found := verify.MatchOverrides(set, savedOverrides, func(changes []scenario.Override) *scenario.Spec {
-			t.overrides = changes
-			spec, _ := t.parse()
-			return spec
-		})
-		if found {
-			t.overrides = changes
-			return set, t, nil
+	spec, err := measured.Match(t.asSource())
+	if err != nil {
+		return nil, t, fmt.Errorf("%s: %w", path, err)
+	}
+	s.warnAboutSavedFile(path, measured.Warnings)
+
+	// List the restored defaults as overrides of the measurement too, because they are no difference from it.
+	for _, o := range spec.Overrides {
+		if !slices.Contains(set.About.Overrides, o.String()) {
+			set.About.Overrides = append(set.About.Overrides, o.String())
 		}
 	}
-	return nil, t, fmt.Errorf("%s was measured with a different version of scenario %s (spec %.12s)",
-		path, set.Scenario, set.SpecSHA256)
+	set.SpecSHA256 = spec.SHA256
+	t.overrides = spec.Overrides
+	return set, t, nil
+}
+
+func (t scenarioText) asSource() saved.Source {
+	return saved.Source{Name: t.name, Text: t.source, ReadFile: t.readFile}
+}
+
+func (s *session) warnAboutSavedFile(path string, warnings []string) {
+	for _, w := range warnings {
+		s.logf("warning: %s: %s", path, w)
+	}
 }
 
 // readDiscardedRuns returns the discarded runs that the verification in dir lists, if there is one.
@@ -128,13 +138,13 @@ func (s *session) readDiscardedRuns(dir string) ([]verify.DiscardedRun, error) {
 	if err != nil {
 		return nil, err
 	}
-	var saved struct {
+	var stored struct {
 		Series verify.Series `json:"series"`
 	}
-	if err := json.Unmarshal(text, &saved); err != nil {
+	if err := json.Unmarshal(text, &stored); err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
-	return saved.Series.Discarded, nil
+	return stored.Series.Discarded, nil
 }
 
 // readPlainOrGzip reads the file at path. If it does not exist, it decompresses path.gz instead.

@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/harness/saved"
 	"github.com/kafkasim/kafkasim/harness/smallcopy"
-	"github.com/kafkasim/kafkasim/reports/verify"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -20,14 +20,6 @@ const (
 	smallCopyScenarioFile = "scenario.yaml"
 	smallCopyOriginFile   = "small-copy.json"
 )
-
-func describeSmallCopy(original *scenario.Spec, small *smallcopy.Copy) *verify.SmallCopy {
-	origin := &verify.SmallCopy{Of: original.Name, SpecSHA256: original.SHA256, Changes: small.Changes}
-	for _, o := range original.Overrides {
-		origin.Overrides = append(origin.Overrides, o.String())
-	}
-	return origin
-}
 
 // saveSmallCopy writes the text and the origin of the named scenario to dir, if it is a small copy.
 func (v *predictionVerifier) saveSmallCopy(dir, name string) error {
@@ -47,7 +39,7 @@ func (v *predictionVerifier) saveSmallCopy(dir, name string) error {
 
 // useSavedSmallCopy replaces the source of t with the small copy that the --measured directory has of the named
 // scenario. It returns nil if there is none, or if the scenario itself was measured too.
-func (s *session) useSavedSmallCopy(measuredDir, name string, t *scenarioText) (*verify.SmallCopy, error) {
+func (s *session) useSavedSmallCopy(measuredDir, name string, t *scenarioText) (*saved.SmallCopy, error) {
 	dir := filepath.Join(measuredDir, sanitizeFileName(smallcopy.Name(name)))
 	path := filepath.Join(dir, smallCopyOriginFile)
 	text, err := s.files.read(path, maxInputBytes)
@@ -58,22 +50,22 @@ func (s *session) useSavedSmallCopy(measuredDir, name string, t *scenarioText) (
 		nil {
 		return nil, nil
 	}
-	var origin verify.SmallCopy
-	if err == nil {
-		err = json.Unmarshal(text, &origin)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
 	}
-	original := *t
-	if err == nil {
-		original.overrides, err = parseOverrides(origin.Overrides)
+
+	copyPath := filepath.Join(dir, smallCopyScenarioFile)
+	origin, warnings, err := saved.ReadSmallCopy(text, t.asSource())
+	if errors.Is(err, saved.ErrOtherScenario) {
+		return nil, fmt.Errorf("%s is a copy of a different version of scenario %s; "+
+			"to score it anyway, pass that file instead", copyPath, name)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
-	t.name = filepath.Join(dir, smallCopyScenarioFile)
-	if spec, _ := original.parse(); !verify.HasHash(spec, origin.SpecSHA256) {
-		return nil, fmt.Errorf("%s is a copy of a different version of scenario %s (spec %.12s); "+
-			"to score it anyway, pass that file instead", t.name, name, origin.SpecSHA256)
-	}
-	t.source, err = s.files.read(t.name, maxInputBytes)
-	return &origin, err
+	s.warnAboutSavedFile(path, warnings)
+
+	t.name = copyPath
+	t.source, err = s.files.read(copyPath, maxInputBytes)
+	return origin, err
 }

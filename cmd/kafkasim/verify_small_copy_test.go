@@ -82,7 +82,8 @@ func TestVerifyChecksAndKeepsSmallCopyOfLongScenario(t *testing.T) {
 	}
 
 	origin := filepath.Join(kept, first.Name, smallCopyOriginFile)
-	if err := os.WriteFile(origin, []byte(`{"spec_sha256": "other"}`), 0o600); err != nil {
+	other := strings.Replace(mustReadFile(t, origin), "partitions: ", "partitions: 1", 1)
+	if err := os.WriteFile(origin, []byte(other), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	if got, _ = executeVerify(t, p, args...); got.exitCode != exitRuntimeError {

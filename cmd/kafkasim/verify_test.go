@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim"
+	"github.com/kafkasim/kafkasim/harness/saved"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
 	"github.com/kafkasim/kafkasim/models"
@@ -51,7 +52,7 @@ func syntheticHeader(spec *scenario.Spec, origin result.Origin, seed uint64) res
 		SpecSHA256: spec.SHA256,
 		Seed:       seed,
 		Grid:       result.Grid{Step: time.Second, Count: 21},
-		About:      result.NewAbout(spec),
+		About:      saved.NewAbout(spec),
 	}
 }
 
@@ -301,7 +302,7 @@ func TestVerifyReusesSavedMeasurements(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := os.WriteFile(other,
-		[]byte(strings.Replace(mustReadFile(t, other), `"spec_sha256": "`, `"spec_sha256": "f`, 1)),
+		[]byte(strings.Replace(mustReadFile(t, other), "partitions: ", "partitions: 1", 1)),
 		0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -309,7 +310,7 @@ func TestVerifyReusesSavedMeasurements(t *testing.T) {
 	if got.exitCode != exitRuntimeError {
 		t.Errorf("%+v", got)
 	}
-	messages.Check(t, "another hash", stableText(got.stderr))
+	messages.Check(t, "another scenario", stableText(got.stderr))
 }
 
 func TestVerifySimulatesEveryDrawnHardwareConfig(t *testing.T) {

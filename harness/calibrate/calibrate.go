@@ -17,20 +17,17 @@ import (
 
 	"gonum.org/v1/gonum/mat"
 
+	"github.com/kafkasim/kafkasim/harness/saved"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
-	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
+// currentRevision is that of healthy.yaml. If you change what it measures, keep the former file in upgrade.go.
+const currentRevision = 2
+
 //go:embed healthy.yaml
 var healthyScenarioYAML []byte
-
-// legacyCalibrationScenarioYAML is the calibration scenario that was used until 2026-12-20. It is kept so that
-// measurements from that time can still be fitted.
-//
-//go:embed healthy-2026-12-17.yaml
-var legacyCalibrationScenarioYAML []byte
 
 // HealthyScenario returns the scenario that a calibration measures: a sequence of load levels on
 // one cluster, without faults.
@@ -43,23 +40,13 @@ var javaScenarioYAML []byte
 // measure their CPU cost per request.
 func HealthyJavaScenario() *scenario.Spec { return mustParseScenario(javaScenarioYAML) }
 
+// mustParseScenario parses a calibration scenario with fixed defaults, so that its measurements stay comparable.
 func mustParseScenario(source []byte) *scenario.Spec {
-	spec, problems := parse.Scenario("calibration", source, parse.Options{})
-	if len(problems) > 0 {
-		panic("calibrate: the embedded scenario: " + problems[0].Error())
+	spec, err := saved.ParseWithDefaultsOf(saved.FirstRecordingFormat, saved.Source{Name: "calibration", Text: source})
+	if err != nil {
+		panic("calibrate: the embedded scenario: " + err.Error())
 	}
 	return spec
-}
-
-// healthyScenarioByHash returns the version of the calibration scenario with the given SHA-256
-// hash, or nil if there is none.
-func healthyScenarioByHash(sha256 string) *scenario.Spec {
-	for _, source := range [][]byte{healthyScenarioYAML, legacyCalibrationScenarioYAML} {
-		if spec := mustParseScenario(source); spec.SHA256 == sha256 {
-			return spec
-		}
-	}
-	return nil
 }
 
 // A Measurement holds the results of running one fault-free scenario on a real cluster.
@@ -174,7 +161,7 @@ func (s *hardwareProfileSearch) fitHardwareProfile(
 func newMeasurementInfo(m Measurement) MeasurementInfo {
 	r := MeasurementInfo{
 		Scenario: m.Spec.Name, SpecSHA256: m.Spec.SHA256, Repetitions: m.Results.Replications,
-		Warnings: diag.Texts(m.Results.Warnings),
+		Revision: revisionOf(m.Spec), Warnings: diag.Texts(m.Results.Warnings),
 	}
 	var text bytes.Buffer
 	if err := m.Results.WriteJSON(&text); err == nil {

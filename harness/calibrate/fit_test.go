@@ -540,23 +540,6 @@ func TestDirectlyMeasuredParametersAreNotFitted(t *testing.T) {
 	}
 }
 
-// TestLegacyCalibrationScenarioIsFoundByHash checks the scenario hash that the profiles of the
-// accuracy study refer to, so that they can still be refitted.
-func TestLegacyCalibrationScenarioIsFoundByHash(t *testing.T) {
-	t.Parallel()
-	const published = "7141687894ba4f2d2d74a7536a3165b961a09089d4c472c39ceea50c64ffb454"
-	if spec := healthyScenarioByHash(published); spec == nil ||
-		len(fitTargets(spec)) != len(fitTargets(HealthyScenario())) {
-		t.Errorf("the scenario of then is %v", spec)
-	}
-	if spec := healthyScenarioByHash(HealthyScenario().SHA256); spec == nil || spec.SHA256 == published {
-		t.Error("today's scenario is not known, or is that of then")
-	}
-	if healthyScenarioByHash("") != nil {
-		t.Error("a scenario without a hash is known")
-	}
-}
-
 func profileFileText(t *testing.T, p *Profile) string {
 	t.Helper()
 	var b bytes.Buffer

@@ -12,6 +12,8 @@ import (
 
 // measurementFile is the JSON form of a Measurement.
 type measurementFile struct {
+	Format                   int              `json:"format"`
+	Revision                 int              `json:"revision"` // of the calibration scenario
 	BackgroundCPUUtilization float64          `json:"busy"`
 	Readings                 HardwareReadings `json:"direct"`
 	// the measured result, in the JSON format that the measure command writes
@@ -27,7 +29,9 @@ func (m *Measurement) WriteJSON(w io.Writer) error {
 	}
 	encoder := json.NewEncoder(w)
 	encoder.SetIndent("", "  ")
-	return encoder.Encode(measurementFile{m.BackgroundCPUUtilization, m.HardwareReadings, set.Bytes()})
+	return encoder.Encode(measurementFile{
+		fileFormat, revisionOf(m.Spec), m.BackgroundCPUUtilization, m.HardwareReadings, set.Bytes(),
+	})
 }
 
 // ReadMeasurement parses a measurement of the calibration scenario written by WriteJSON. It returns
@@ -43,7 +47,10 @@ func ReadMeasurement(text []byte) (Measurement, error) {
 	if err != nil {
 		return Measurement{}, err
 	}
-	spec := healthyScenarioByHash(set.SpecSHA256)
+	if err := k.upgrade(set); err != nil {
+		return Measurement{}, err
+	}
+	spec := scenarioOfRevision(k.Revision)
 	switch {
 	case set.Scenario != HealthyScenario().Name || set.Origin != result.Measured:
 		return Measurement{},

@@ -17,6 +17,7 @@ import (
 // calibrationData is the part of a profile file that follows the hardware parameters. It is stored
 // as JSON in a YAML text block, which the scenario parser ignores.
 type calibrationData struct {
+	Format            int                  `json:"format"`
 	Parameters        []EstimatedParameter `json:"parameters"`
 	Covariance        [][]float64          `json:"covariance"` // covariance of the parameters' logarithms
 	Comparisons       []MetricComparison   `json:"points"`
@@ -77,7 +78,8 @@ func (p *Profile) calibrationJSON() (string, error) {
 		}
 		out.WriteByte(']')
 	}
-	writeList("{", "parameters", toAnySlice(p.Parameters)...)
+	fmt.Fprintf(&out, "{\"format\": %d", fileFormat)
+	writeList(",\n", "parameters", toAnySlice(p.Parameters)...)
 	writeList(",\n", "covariance", toAnySlice(p.Covariance)...)
 	writeList(",\n", "points", toAnySlice(p.MetricComparisons)...)
 	writeList(",\n", "warnings", toAnySlice(p.Warnings)...)
@@ -146,6 +148,9 @@ func Read(name string, source []byte) (*Profile, error) {
 	c := calibrationData{RunToRunLogStdDev: priorRunToRunLogStdDev}
 	if err := json.Unmarshal([]byte(text), &c); err != nil {
 		return nil, fmt.Errorf("%s: the calibration section is malformed: %w; calibrate again, or remove it", name, err)
+	}
+	if err := c.upgrade(); err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
 	}
 	if err := c.validate(h); err != nil {
 		return nil, fmt.Errorf("%s: the calibration section is invalid: %w; calibrate again, or remove it", name, err)

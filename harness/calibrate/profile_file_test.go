@@ -172,7 +172,7 @@ warning: something
 }
 
 // TestStoredProfilesReferToKnownScenarios checks that the hardware profiles of the accuracy study
-// (file format 1) refer to a calibration scenario whose hash is still known. Otherwise they could
+// (file format 1) refer to a calibration scenario that is still known. Otherwise they could
 // not be refitted.
 func TestStoredProfilesReferToKnownScenarios(t *testing.T) {
 	for _, study := range []string{"2026-12-17-sitting-4", "2026-12-20-sitting-9", "2026-12-23-java"} {
@@ -186,7 +186,7 @@ func TestStoredProfilesReferToKnownScenarios(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, run := range nonempty.List(t, p.Provenance.Measurements) {
-			if healthyScenarioByHash(run.SpecSHA256) == nil {
+			if scenarioOfRevision(run.Revision) == nil {
 				t.Errorf("%s: nobody knows the calibration %.12s", path, run.SpecSHA256)
 			}
 		}

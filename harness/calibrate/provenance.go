@@ -28,6 +28,7 @@ type Provenance struct {
 type MeasurementInfo struct {
 	Scenario     string   `json:"scenario"`
 	SpecSHA256   string   `json:"spec_sha256"`
+	Revision     int      `json:"revision"` // of the calibration scenario; 0 if it is unknown
 	Repetitions  int      `json:"repetitions"`
 	ResultSHA256 string   `json:"sha256"` // hash of the measured result's JSON
 	Warnings     []string `json:"warnings,omitempty"`

@@ -48,7 +48,7 @@ func Refit(ctx context.Context, old *Profile, o Options) (*Profile, error) {
 // in fitTargets.
 func (s *hardwareProfileSearch) loadMeasuredTargets(old *Profile) (stdErrors []float64, err error) {
 	for _, run := range old.Provenance.Measurements {
-		spec := healthyScenarioByHash(run.SpecSHA256)
+		spec := scenarioOfRevision(run.Revision)
 		if spec == nil {
 			return nil, errors.New(
 				"the profile comes from a version of kafkasim with a different calibration scenario; calibrate again",

@@ -13,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/harness/engine"
 	"github.com/kafkasim/kafkasim/harness/fault"
 	"github.com/kafkasim/kafkasim/harness/image"
+	"github.com/kafkasim/kafkasim/harness/saved"
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
@@ -144,7 +145,7 @@ func measureWithFinalStep(
 		SpecSHA256: spec.SHA256,
 		Seed:       o.Seed,
 		Grid:       o.Grid,
-		About:      result.NewAbout(spec),
+		About:      saved.NewAbout(spec),
 		Paths:      guarantee.ForPaths(spec),
 	}
 	builder := result.NewBuilder(header)

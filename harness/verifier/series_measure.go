@@ -12,6 +12,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/harness/saved"
 	"github.com/kafkasim/kafkasim/harness/suite"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/part"
@@ -128,6 +129,12 @@ func (x *Series) runRepetitions(ctx context.Context, c *seriesScenario, p *serie
 	if len(problems) > 0 {
 		return errors.New(problems[0].Message)
 	}
+	if len(c.repetitions) > 0 {
+		var err error
+		if spec, err = c.restoreDefaults(); err != nil {
+			return err
+		}
+	}
 	return x.RunOnKafka(ctx, spec, Attempt{
 		FirstRepetition: len(c.repetitions),
 		MaxRetries:      max(0, x.MaxRetries-c.countDiscarded(verify.RunDisturbed)),
@@ -137,6 +144,19 @@ func (x *Series) runRepetitions(ctx context.Context, c *seriesScenario, p *serie
 			return x.saveRepetition(c, spec, header, r)
 		},
 	})
+}
+
+// restoreDefaults returns the scenario with the defaults of its finished repetitions, so that all have the same.
+func (c *seriesScenario) restoreDefaults() (*scenario.Spec, error) {
+	set, err := part.Merge(c.repetitions, result.ForEachSequential)
+	if err != nil {
+		return nil, err
+	}
+	measured, err := saved.Open(set, nil)
+	if err != nil {
+		return nil, err
+	}
+	return measured.Match(saved.Source{Name: c.scenarioPath(), Text: c.text})
 }
 
 func (x *Series) saveRepetition(

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
-	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -75,7 +74,8 @@ func (m *Matcher) Match(baseline *gate.Baseline, candidates []Scenario) (*Remove
 	states := map[string]FileState{}
 	for i := range baseline.Scenarios {
 		e := &baseline.Scenarios[i]
-		nameMatches := slices.ContainsFunc(current, func(c gate.CurrentScenario) bool { return c.Spec.Name == e.Name })
+		match := slices.IndexFunc(candidates, func(c Scenario) bool { return c.Spec.Name == e.Name })
+		nameMatches := match >= 0
 		if !nameMatches {
 			states[e.Name] = m.FindFile(e, current)
 			if states[e.Name] == FileNotInArguments {
@@ -84,9 +84,12 @@ func (m *Matcher) Match(baseline *gate.Baseline, candidates []Scenario) (*Remove
 		}
 
 		spec, err := m.ParseEntry(e)
+		old := gate.StoredScenario{Entry: e, Spec: spec}
 		switch {
+		case err == nil && nameMatches:
+			stored = append(stored, old.Upgrade(candidates[match].Spec, candidates[match].ReadFile, m.ParseEntry))
 		case err == nil:
-			stored = append(stored, m.withDetectedClients(gate.StoredScenario{Entry: e, Spec: spec}, candidates))
+			stored = append(stored, old)
 		case nameMatches && !m.UpdatesBaseline:
 			// An unreadable baseline entry is an error, unless --update-baseline is about to replace it.
 			return nil, fmt.Errorf("%s: %w", e.Name, err)
@@ -106,23 +109,6 @@ func (m *Matcher) Match(baseline *gate.Baseline, candidates []Scenario) (*Remove
 		}
 	}
 	return r, nil
-}
-
-// withDetectedClients updates a scenario that was stored before dependency files selected client libraries.
-func (m *Matcher) withDetectedClients(stored gate.StoredScenario, candidates []Scenario) gate.StoredScenario {
-	i := slices.IndexFunc(candidates, func(c Scenario) bool { return c.Spec.Name == stored.Entry.Name })
-	if i < 0 || stored.Entry.HasDetectedClients || len(stored.Entry.Files) == 0 {
-		return stored
-	}
-	undetected := candidates[i].ParseWith(parse.WithoutDependencyFiles(candidates[i].ReadFile))
-	if undetected == nil {
-		return stored
-	}
-	e := stored.EntryWithDetectedClients(candidates[i].Spec, undetected)
-	if spec, err := m.ParseEntry(e); err == nil {
-		return gate.StoredScenario{Entry: e, Spec: spec}
-	}
-	return stored
 }
 
 // attachBaselineChanges stores changes[i], the difference from the baseline, in candidates[i]. It

@@ -58,8 +58,6 @@ type Scenario struct {
 	Path     string
 	Spec     *scenario.Spec
 	ReadFile parse.ReadFile // reads the files that the scenario references
-	// ParseWith parses the scenario again with another ReadFile. It returns nil if that fails.
-	ParseWith func(parse.ReadFile) *scenario.Spec
 
 	// earlier version of the scenario from the baseline file; nil if there is none
 	baselineSpec *scenario.Spec

@@ -34,9 +34,7 @@ func (o *Options) canReuseVerdicts(b *Scenario) bool {
 // newEntry returns the scenario's entry for the baseline file, without verdicts.
 func (b *Scenario) newEntry(model string, figures []gate.KeyMetricValue) gate.BaselineEntry {
 	entry := gate.NewEntry(filepath.ToSlash(b.Path), b.Spec, gate.GuaranteeLines(b.Spec), figures)
-	if model != models.ModelOfEarlierReleases(b.Spec) {
-		entry.Model = model
-	}
+	entry.Model = model
 	return entry
 }
 

@@ -220,7 +220,7 @@ func (ck *scenarioChecker) chooseModel(b *Scenario, isPaired bool) string {
 	stored := ""
 	specs := []*scenario.Spec{&current}
 	if b.baselineSpec != nil && !ck.opts.UpdatesBaseline {
-		stored = cmp.Or(b.changeFromBaseline.Entry.Model, models.ModelOfEarlierReleases(b.baselineSpec))
+		stored = b.changeFromBaseline.Entry.Model
 	}
 	if isPaired {
 		current.Replications = max(current.Replications, minPairedRuns)

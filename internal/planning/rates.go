@@ -26,7 +26,7 @@ func assumeRate(spec *scenario.Spec) (total unit.ByteRate, note string) {
 func guessedRates(spec *scenario.Spec) []scenario.Guess {
 	return slices.DeleteFunc(slices.Clone(spec.Guesses), func(g scenario.Guess) bool {
 		isGuessedCurve := strings.HasSuffix(g.Path, ".rate.peak") &&
-			!g.IsShareOfKnownTraffic()
+			!g.IsShareOfKnownTraffic
 		return g.Key() != "rate" && !isGuessedCurve
 	})
 }

@@ -53,7 +53,7 @@ func NewWorkload(source Source, f *Flags) (*Workload, error) {
 	case len(blanks) > 0:
 		w.assumedLoadNote = "rates marked fill-in count as 0; set them with --set"
 	case slices.ContainsFunc(guessedRates(w.Spec), func(g scenario.Guess) bool {
-		return !g.IsShareOfKnownTraffic()
+		return !g.IsShareOfKnownTraffic
 	}):
 		w.hasGuessedRates = true
 		w.assumedLoadNote = "the produce rate is a guess; set it with --in, as in --in 50MB/s, " +

@@ -112,21 +112,9 @@ func workPerEvent(spec *scenario.Spec) float64 {
 	return min(maxWorkPerEvent, 1+float64(workPerDoubling*math.Log2(size)))
 }
 
-// EstimateEventsWithoutRanges returns the estimate from which earlier releases chose the model. They had an event for
-// each record, and let only linger.ms fill a batch. It identifies the model of a file that does not record it, so
-// neither it nor estimateEvents may change. Add new terms to estimateWork.
-func EstimateEventsWithoutRanges(spec *scenario.Spec) float64 {
-	all := make([]traffic, len(spec.Producers))
-	for i := range all {
-		p := &spec.Producers[i]
-		records := estimateRecords(spec, p)
-		rate := records / spec.Duration.Seconds() / float64(p.Instances)
-		if p.Client == scenario.Librdkafka && p.Keys.Count > 0 {
-			rate /= float64(min(p.Keys.Count, spec.Topics[p.Topic].Partitions))
-		}
-		all[i] = traffic{records, records, records / limitToBatchSize(p, 1+float64(rate*p.Config.Linger.Seconds()))}
-	}
-	return estimateEvents(spec, all)
+// EstimateEvents returns the approximate number of events in one run of spec, counting one for each record.
+func EstimateEvents(spec *scenario.Spec) float64 {
+	return estimateEvents(spec, estimateTraffic(spec, slices.Repeat([]float64{1}, len(spec.Producers))))
 }
 
 // Each sampling tick visits every partition. 6,000 almost idle partitions take about 1 s per simulated minute.

@@ -2,11 +2,11 @@ package evidence
 
 import (
 	"compress/gzip"
-	"encoding/json"
 	"os"
 	"slices"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/harness/saved"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -41,17 +41,19 @@ func readMeasuredScenario(t *testing.T, path string) *scenario.Spec {
 	if err != nil {
 		t.Fatalf("%s: %v", path, err)
 	}
-	var measured struct {
-		Origin result.Origin
-		About  struct {
-			Text      string
-			Overrides []string
-		}
-	}
-	if err := json.NewDecoder(text).Decode(&measured); err != nil || measured.Origin != result.Measured {
+	set, err := result.Read(text)
+	if err != nil || set.Origin != result.Measured {
 		t.Fatalf("%s is not a measurement: %v", path, err)
 	}
-	return mustParse(t, path, measured.About.Text, measured.About.Overrides...)
+	measured, err := saved.Open(set, nil)
+	if err != nil {
+		t.Fatalf("%s: %v", path, err)
+	}
+	spec, err := measured.Spec()
+	if err != nil {
+		t.Fatalf("%s: %v", path, err)
+	}
+	return spec
 }
 
 // The flow model has not been scored on this series. Generated series cannot change that, as they have one cluster.

@@ -48,6 +48,16 @@ type About struct {
 	UnreadTopics []string `json:"unread_topics,omitempty"`
 
 	Guesses []scenario.LoadGuess `json:"guesses,omitempty"` // the guessed rates and processing times
+
+	Applied *Applied `json:"applied,omitempty"` // only in a measurement
+}
+
+// Applied holds what a measurement depended on besides the scenario's text and overrides. With it, a version that has
+// other defaults still predicts the scenario that was measured. Package harness/saved writes and reads it.
+type Applied struct {
+	Format   int             `json:"format"`
+	Defaults []string        `json:"defaults"` // the settings that the scenario did not set, each as PATH=VALUE
+	Files    []scenario.File `json:"files,omitempty"`
 }
 
 // IsZero reports whether a describes no scenario. A result then omits it.

@@ -90,7 +90,7 @@ func HasGuessedConsumers(spec *scenario.Spec) bool {
 // hasGuessedTopicRates reports whether only the total rate of several topics is known.
 func hasGuessedTopicRates(spec *scenario.Spec) bool {
 	return len(spec.Topics) > 1 && slices.ContainsFunc(spec.Guesses, func(g scenario.Guess) bool {
-		return g.IsShareOfKnownTraffic()
+		return g.IsShareOfKnownTraffic
 	})
 }
 

@@ -48,8 +48,8 @@ func IsOverridden(g scenario.Guess, overrides []scenario.Override) bool {
 // convert bytes to records with the guessed record size, so smaller records cannot excuse an overload.
 func contradictsKnownTraffic(v *guess.Value, holds bool) bool {
 	isRateImported := strings.Contains(v.RateLine, scenario.SourceComment) ||
-		strings.Contains(v.RateLine, scenario.ShareOfKnownTraffic)
-	return v.IsShareOfKnownTraffic() ||
+		strings.Contains(v.RateLine, scenario.ShareTag)
+	return v.IsShareOfKnownTraffic ||
 		(!holds && isRateImported && v.Key() == "record_size")
 }
 
@@ -97,7 +97,7 @@ func nameGuesses(spec *scenario.Spec, isSelected func(scenario.Guess) bool) (nam
 	previous := ""
 	counts := map[string]int{}
 	for _, g := range spec.Guesses {
-		if !isSelected(g) || isPlaceholderGroup(g) || g.IsShareOfKnownTraffic() {
+		if !isSelected(g) || isPlaceholderGroup(g) || g.IsShareOfKnownTraffic {
 			continue
 		}
 		g.Path = curveKeyRegex().ReplaceAllString(g.Path, ".rate")

@@ -122,7 +122,8 @@ func (ev *objectiveEvaluator) addGuessedSetupCaveat(r *result.ObjectiveResult) {
 			sizes = append(sizes, size.Path)
 		}
 	}
-	if readsShare && slices.ContainsFunc(spec.Guesses, scenario.Guess.IsShareOfKnownTraffic) {
+	isShare := func(g scenario.Guess) bool { return g.IsShareOfKnownTraffic }
+	if readsShare && slices.ContainsFunc(spec.Guesses, isShare) {
 		addCaveat(r, "the share of each topic in the traffic is a guess")
 	}
 	if len(sizes) > 0 {

@@ -2,8 +2,7 @@ package autoscale
 
 import "time"
 
-// A Config is the configuration of an autoscaler in a scenario. Renaming a field changes the
-// scenario hash, because the Config is hashed as part of the scenario's Spec.
+// A Config is the configuration of an autoscaler in a scenario.
 type Config struct {
 	Kind        string
 	Min, Max    int
@@ -18,15 +17,15 @@ type Config struct {
 	Words      map[string]string // settings whose value is one of a fixed list of strings, by key
 	// the HPA's behavior block (keda and hpa only); nil if there is none, which scales differently
 	// from a block of defaults
-	Behavior *Behavior `json:",omitempty"`
+	Behavior *Behavior
 	// additional metrics (keda and hpa only); the largest desired group size wins
-	Also []MetricTarget `json:",omitempty"`
+	Also []MetricTarget
 	// group sizes by time of day; used only by the "schedule" autoscaler
-	Steps []ScheduleStep `json:",omitempty"`
+	Steps []ScheduleStep
 
 	// ThreadsPerCore is a pod's number of processing threads divided by its CPU limit. It is 0 if the
 	// limit leaves a core for each thread.
-	ThreadsPerCore float64 `json:",omitempty"`
+	ThreadsPerCore float64
 }
 
 // CPUUsage returns the fraction of its cores that a pod uses, if it is busy for one fraction of the time

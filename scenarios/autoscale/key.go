@@ -10,8 +10,7 @@ type ConfigKey struct {
 	Description   string
 	Default       string   // default value in the syntax of a scenario file; "" if there is no default
 	AllowedValues []string // valid values if the key's type is EnumValue
-	// whether a default value is left out of the parsed scenario, so that adding this key did not
-	// change scenario hashes
+	// whether the key is optional, and is left out of the parsed scenario at its default value
 	OmitDefault bool
 }
 

@@ -9,11 +9,10 @@ import (
 )
 
 // BrokerConfig holds the broker settings that the models use. BrokerSettingRules maps each setting
-// to its field. New fields are tagged omitempty and are left out of the scenario hash at their
-// default value, so that existing hashes do not change.
+// to its field.
 type BrokerConfig struct {
 	ReplicaFetchers          int
-	ReplicationTLS           bool `json:",omitempty"` // whether security.inter.broker.protocol is SSL or SASL_SSL
+	ReplicationTLS           bool // whether security.inter.broker.protocol is SSL or SASL_SSL
 	ReplicaFetchWaitMax      time.Duration
 	ReplicaFetchMinBytes     unit.Bytes
 	ReplicaFetchMaxBytes     unit.Bytes // fetch size limit per partition (replica.fetch.max.bytes)
@@ -43,43 +42,42 @@ type BrokerConfig struct {
 	OffsetsMinInsyncReplicas int // the cluster's min.insync.replicas, which __consumer_offsets inherits
 	// the cluster's unclean.leader.election.enable, which __consumer_offsets inherits
 	OffsetsUncleanElection bool
-	RegistrationTimeout    time.Duration `json:",omitempty"`
+	RegistrationTimeout    time.Duration
 	// the cluster's log.flush.interval.messages, which __consumer_offsets inherits; Unbounded by default
-	OffsetsFlushMessages int64 `json:",omitempty"`
+	OffsetsFlushMessages int64
 	// the cluster's log.flush.interval.ms, which __consumer_offsets inherits; Forever by default
-	OffsetsFlushTime       time.Duration `json:",omitempty"`
-	FlushCheckInterval     time.Duration `json:",omitempty"`
-	TransactionTimeoutMax  time.Duration `json:",omitempty"`
-	TransactionsReplicated int           `json:",omitempty"` // replication factor of __transaction_state
-	TransactionsMinISR     int           `json:",omitempty"`
-	TransactionsPartitions int           `json:",omitempty"`
+	OffsetsFlushTime       time.Duration
+	FlushCheckInterval     time.Duration
+	TransactionTimeoutMax  time.Duration
+	TransactionsReplicated int // replication factor of __transaction_state
+	TransactionsMinISR     int
+	TransactionsPartitions int
 	// offsets.retention.minutes; used only for a warning, not simulated
 	OffsetsRetention         time.Duration `json:"-"`
-	TransactionCheckInterval time.Duration `json:",omitempty"`
-	SendBuffer               SocketBuffer  `json:",omitempty"`
-	ReceiveBuffer            SocketBuffer  `json:",omitempty"`
-	ReplicaReceiveBuffer     SocketBuffer  `json:",omitempty"`
+	TransactionCheckInterval time.Duration
+	SendBuffer               SocketBuffer
+	ReceiveBuffer            SocketBuffer
+	ReplicaReceiveBuffer     SocketBuffer
 	// whether replica.selector.class is RackAwareReplicaSelector
-	RackAwareSelector      bool `json:",omitempty"`
+	RackAwareSelector      bool
 	RetentionCheckInterval time.Duration
 	// heartbeat interval of groups that use the KIP-848 consumer protocol
-	ConsumerHeartbeat  time.Duration `json:",omitempty"`
-	ConsumerSession    time.Duration `json:",omitempty"`
-	ConsumerAssignment time.Duration `json:",omitempty"`
+	ConsumerHeartbeat  time.Duration
+	ConsumerSession    time.Duration
+	ConsumerAssignment time.Duration
 	// allowed minimum and maximum of the KIP-848 heartbeat interval, session timeout and assignment interval
 	ConsumerProtocolTimingBounds [3][2]time.Duration `json:"-"`
-	QuotaWindows                 int                 `json:",omitempty"`
-	QuotaWindow                  time.Duration       `json:",omitempty"`
+	QuotaWindows                 int
+	QuotaWindow                  time.Duration
 	// ReplicaDeleteDelay is how long a replica still occupies a broker's disk after it was
 	// reassigned to another broker. It is always the cluster's log.segment.delete.delay.ms, and
 	// topic settings do not override it (LogManager.deleteLogs).
-	ReplicaDeleteDelay time.Duration `json:",omitempty"`
-	// Cleaner is hashed only if a topic is compacted.
-	Cleaner CleanerConfig `json:",omitzero"`
+	ReplicaDeleteDelay time.Duration
+	Cleaner            CleanerConfig
 	// Share is not hashed, because each share group has the values that apply to it.
 	Share BrokerShareConfig `json:"-"`
 
-	Tiered BrokerTieredConfig `json:",omitzero"`
+	Tiered BrokerTieredConfig
 }
 
 // BrokerSettingRules returns the name, default and parser of each broker or controller setting that

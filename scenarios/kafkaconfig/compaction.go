@@ -32,7 +32,7 @@ type CompactionConfig struct {
 	Policy          CleanupPolicy
 	MinDirtyRatio   float64
 	MinLag, MaxLag  time.Duration
-	DeleteRetention time.Duration `json:",omitempty"`
+	DeleteRetention time.Duration
 }
 
 // CleanerConfig holds the settings of a broker's log cleaner.

@@ -18,7 +18,7 @@ import (
 // to its field.
 type ConsumerConfig struct {
 	SessionTimeout    time.Duration
-	TLS               bool `json:",omitempty"` // whether security.protocol is SSL or SASL_SSL
+	TLS               bool // whether security.protocol is SSL or SASL_SSL
 	HeartbeatInterval time.Duration
 	MaxPollInterval   time.Duration // max.poll.interval.ms; Forever for franz-go, which has no such limit
 	// rebalance timeout sent in JoinGroup: max.poll.interval.ms for Java, 60 s for franz-go
@@ -33,33 +33,33 @@ type ConsumerConfig struct {
 	ResetEarliest      bool // true if auto.offset.reset is earliest
 	ResetNone          bool // true if auto.offset.reset is none
 	// the duration of auto.offset.reset=by_duration; 0 for other strategies
-	ResetDuration time.Duration `json:",omitempty"`
+	ResetDuration time.Duration
 	// how far back in time franz-go rewinds after data loss (RewindOffset); 0 uses auto.offset.reset
-	ResetRewind       time.Duration `json:",omitempty"`
+	ResetRewind       time.Duration
 	Assignor          Assignor
 	StaticMembership  bool // true if each member has a group.instance.id (static membership)
 	RequestTimeout    time.Duration
 	RetryBackoff      time.Duration
 	RetryBackoffMax   time.Duration
 	MetadataMinAge    time.Duration // minimum time between two metadata refreshes (franz-go's metadata_min_age)
-	MetadataMaxAge    time.Duration `json:",omitempty"`
-	ConnectTimeout    time.Duration `json:",omitempty"` // initial connection setup timeout; DialTimeout in franz-go
-	ConnectTimeoutMax time.Duration `json:",omitempty"` // maximum connection setup timeout; DialTimeout in franz-go
-	ReadCommitted     bool          `json:",omitempty"`
-	StaysOnClose      bool          `json:",omitempty"`
+	MetadataMaxAge    time.Duration
+	ConnectTimeout    time.Duration // initial connection setup timeout; DialTimeout in franz-go
+	ConnectTimeoutMax time.Duration // maximum connection setup timeout; DialTimeout in franz-go
+	ReadCommitted     bool
+	StaysOnClose      bool
 	// Kafka Connect's scheduled.rebalance.max.delay.ms; 0 if not set
-	TaskDelay           time.Duration `json:",omitempty"`
-	ReconnectBackoff    time.Duration `json:",omitempty"`
-	ReconnectBackoffMax time.Duration `json:",omitempty"`
-	ReceiveBuffer       SocketBuffer  `json:",omitempty"`
+	TaskDelay           time.Duration
+	ReconnectBackoff    time.Duration
+	ReconnectBackoffMax time.Duration
+	ReceiveBuffer       SocketBuffer
 	// client.rack; in a Spec, a rack of the cluster, OwnRack or empty
-	Rack    string        `json:",omitempty"`
-	Quota   Quota         `json:",omitzero"`
-	Streams StreamsConfig `json:",omitzero"`
-	Share   ShareConfig   `json:",omitzero"`
+	Rack    string
+	Quota   Quota
+	Streams StreamsConfig
+	Share   ShareConfig
 
-	Librdkafka LibrdkafkaConsumerConfig `json:",omitzero"`
-	Library    LibraryConsumerConfig    `json:",omitzero"`
+	Librdkafka LibrdkafkaConsumerConfig
+	Library    LibraryConsumerConfig
 }
 
 // ConsumerSettingRules returns the rules for the consumer settings that the models use

@@ -8,9 +8,8 @@
 //
 // # Adding a setting
 //
-//  1. In broker.go, add a field to BrokerConfig, tagged omitempty so that stored scenarios keep their hash. Add a
-//     row to BrokerSettingRules. Topic and client settings are in topic.go, producer.go, consumer.go, franzgo.go
-//     and librdkafka.go.
+//  1. In broker.go, add a field to BrokerConfig, and a row to BrokerSettingRules. Topic and client settings are in
+//     topic.go, producer.go, consumer.go, franzgo.go and librdkafka.go.
 //  2. Remove the setting from rejectedBrokerSettings, unmodelled.go or harmless.go. A test checks that each setting
 //     is in exactly one table.
 //  3. Read the value in models/batch, and pass it to the state machines of models/kafka as an argument.

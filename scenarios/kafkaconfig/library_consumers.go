@@ -12,17 +12,17 @@ import (
 // LibraryConsumerConfig holds the consumer settings that the Java client lacks, for the libraries with their own names.
 type LibraryConsumerConfig struct {
 	// the library's own setting; 0 if it derives the timeout from another one
-	RebalanceTimeout time.Duration `json:",omitempty"`
+	RebalanceTimeout time.Duration
 	// JoinBackoff is the time from the loss of the coordinator to the next attempt to join the group.
-	JoinBackoff time.Duration `json:",omitempty"`
+	JoinBackoff time.Duration
 	// FetchRetries is how often fetching may fail in one generation before the consumer restarts.
-	FetchRetries int64 `json:",omitempty"`
+	FetchRetries int64
 	// AutoOffsetStore is true if automatic commits include the records that the application has just received.
-	AutoOffsetStore bool `json:",omitempty"`
+	AutoOffsetStore bool
 	// CommitsEachCall is true if automatic commits are not periodic, and each call waits for its own.
-	CommitsEachCall bool `json:",omitempty"`
+	CommitsEachCall bool
 	// DefersCommits is true if the application's own commits only store offsets for the next periodic commit.
-	DefersCommits bool `json:",omitempty"`
+	DefersCommits bool
 }
 
 // A groupSupport describes how a library takes part in consumer groups.

@@ -12,23 +12,19 @@ import (
 // LibraryProducerConfig holds the producer settings that the Java client lacks, for the libraries with their own names.
 type LibraryProducerConfig struct {
 	// number of records at which a batch is full; 0 if only bytes count
-	BatchRecords int `json:",omitempty"`
+	BatchRecords int
 	// number of records at which a batch stops lingering; 0 if there is none
-	FlushRecords int `json:",omitempty"`
+	FlushRecords int
 	// how often a metadata request is repeated while a partition has no leader
-	MetadataRetries int64         `json:",omitempty"`
-	MetadataBackoff time.Duration `json:",omitempty"` // initial wait between those requests
+	MetadataRetries int64
+	MetadataBackoff time.Duration // initial wait between those requests
 	// how long the client waits for a response, if RequestTimeout is only the broker's limit
-	ResponseTimeout time.Duration `json:",omitempty"`
-	KeyHash         KeyHash       `json:",omitempty"`
-	IgnoresKeys     bool          `json:",omitempty"` // whether records with a key are spread like those without one
+	ResponseTimeout time.Duration
+	KeyHash         KeyHash
 }
 
 // KeyHash returns the function that maps the keys of a producer's records to partitions.
 func (c *ProducerConfig) KeyHash() KeyHash {
-	if c.Library.IgnoresKeys {
-		return NoKeyHash
-	}
 	return cmp.Or(c.Librdkafka.KeyHash, c.Library.KeyHash)
 }
 
@@ -149,13 +145,7 @@ var kafkaGoProducer = &libraryTable[ProducerConfig]{
 					[]string{
 						Murmur2: "Murmur2Balancer", CRC32: "CRC32Balancer", FNV1a: "Hash", NoKeyHash: "RoundRobin",
 					},
-					func(i int) {
-						c.Library.KeyHash = KeyHash(i)
-						c.Library.IgnoresKeys = KeyHash(i) == NoKeyHash
-						if c.Library.IgnoresKeys {
-							c.Library.KeyHash = FNV1a // Scenario hashes include this value.
-						}
-					}),
+					func(i int) { c.Library.KeyHash = KeyHash(i) }),
 			},
 			{
 				"BatchSize",

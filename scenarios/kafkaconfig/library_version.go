@@ -72,28 +72,6 @@ func (l ClientLibrary) releaseName(v LibraryVersion) string {
 	return l.DisplayName() + " " + v.String()
 }
 
-// LegacyDefaults returns the values that earlier releases of kafkasim simulated and measured in place of some
-// defaults of an old client. settings is the result of WithVersionDefaults.
-func (l ClientLibrary) LegacyDefaults(version LibraryVersion, settings []Setting) (former []Setting) {
-	values := map[ClientLibrary]map[string]string{
-		Java:       {"retries": "2147483647"},
-		Librdkafka: {"acks": "all", "retries": "2147483647", "session.timeout.ms": "45000"},
-		KafkaJS:    {"requestTimeout": "30000"},
-	}[l]
-	for i, s := range settings {
-		value := values[s.Name]
-		if l == Java && s.Name == "enable.idempotence" && !version.IsBefore(LibraryVersion{3}) {
-			// The default depends on the other settings, which the parser has checked.
-			config, _ := DecodeProducerConfig(l, slices.Concat(settings[:i], settings[i+1:]), nil)
-			value = strconv.FormatBool(config.Idempotence)
-		}
-		if value != "" && value != s.Value && s.DefaultSource == l.releaseName(version) {
-			former = append(former, Setting{Name: s.Name, Value: value})
-		}
-	}
-	return former
-}
-
 // earlierDefaultsFor returns the earlier defaults that apply to a client with the given settings.
 func (l ClientLibrary) earlierDefaultsFor(
 	scope SettingScope,

@@ -38,17 +38,17 @@ type ProducerConfig struct {
 	AdaptivePartitioner bool
 	AvailabilityTimeout time.Duration // partitioner.availability.timeout.ms; Forever if disabled
 	CompressionRatio    float64       // compressed size divided by raw size; 1 without compression
-	TLS                 bool          `json:",omitempty"` // whether security.protocol is SSL or SASL_SSL
-	ConnectTimeout      time.Duration `json:",omitempty"` // initial connection setup timeout; DialTimeout in franz-go
-	ConnectTimeoutMax   time.Duration `json:",omitempty"` // maximum connection setup timeout; DialTimeout in franz-go
+	TLS                 bool          // whether security.protocol is SSL or SASL_SSL
+	ConnectTimeout      time.Duration // initial connection setup timeout; DialTimeout in franz-go
+	ConnectTimeoutMax   time.Duration // maximum connection setup timeout; DialTimeout in franz-go
 	// true if the producer uses transactions; each instance has its own transactional.id
-	Transactional      bool          `json:",omitempty"`
-	TransactionTimeout time.Duration `json:",omitempty"`
-	SendBuffer         SocketBuffer  `json:",omitempty"`
-	Quota              Quota         `json:",omitzero"`
+	Transactional      bool
+	TransactionTimeout time.Duration
+	SendBuffer         SocketBuffer
+	Quota              Quota
 
-	Librdkafka LibrdkafkaProducerConfig `json:",omitzero"`
-	Library    LibraryProducerConfig    `json:",omitzero"`
+	Librdkafka LibrdkafkaProducerConfig
+	Library    LibraryProducerConfig
 }
 
 // ProducerSettingRules returns the rules for the producer settings that the models use

@@ -13,18 +13,18 @@ import (
 // the cluster. It is zero for a consumer group. The heartbeat interval, session timeout, offset
 // reset and isolation level are in the usual fields of ConsumerConfig.
 type ShareConfig struct {
-	LockDuration       time.Duration `json:",omitempty"`
-	DeliveryLimit      int           `json:",omitempty"`
-	MaxRecordLocks     int           `json:",omitempty"` // size of a partition's in-flight window, in offsets
-	AssignmentInterval time.Duration `json:",omitempty"`
-	Explicit           bool          `json:",omitempty"` // share.acknowledgement.mode is explicit
-	RecordLimit        bool          `json:",omitempty"` // share.acquire.mode is record_limit
+	LockDuration       time.Duration
+	DeliveryLimit      int
+	MaxRecordLocks     int // size of a partition's in-flight window, in offsets
+	AssignmentInterval time.Duration
+	Explicit           bool // share.acknowledgement.mode is explicit
+	RecordLimit        bool // share.acquire.mode is record_limit
 
 	// The remaining fields describe __share_group_state.
-	StatePartitions        int           `json:",omitempty"`
-	StateReplicationFactor int           `json:",omitempty"`
-	StateMinISR            int           `json:",omitempty"`
-	StateWriteTimeout      time.Duration `json:",omitempty"`
+	StatePartitions        int
+	StateReplicationFactor int
+	StateMinISR            int
+	StateWriteTimeout      time.Duration
 }
 
 // BrokerShareConfig holds a cluster's defaults and limits for share groups.

@@ -9,7 +9,7 @@ type StreamsConfig struct {
 	MaxWarmups      int
 	Standbys        int
 	ProbingInterval time.Duration
-	IsUncached      bool `json:",omitempty"` // the state stores have no record cache
+	IsUncached      bool // the state stores have no record cache
 }
 
 // StreamsCacheSetting is the name of the setting for the size of the state stores' record caches.

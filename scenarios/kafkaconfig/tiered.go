@@ -19,7 +19,7 @@ const tieredPluginExplanation = "It configures the plugins and caches of tiered 
 // TopicTieredConfig holds a topic's settings for tiered storage.
 type TopicTieredConfig struct {
 	Enabled      bool
-	CopyDisabled bool `json:",omitempty"`
+	CopyDisabled bool
 	// The local limits are negative if they equal the total ones. See TopicConfig.LocalRetention.
 	LocalRetentionTime  time.Duration
 	LocalRetentionBytes int64

@@ -28,13 +28,13 @@ type TopicConfig struct {
 	SegmentTime       time.Duration
 	FlushMessages     int64 // number of records between log flushes (flush.messages); Unbounded by default
 	// maximum time between log flushes (flush.ms); Forever by default
-	FlushTime time.Duration `json:",omitempty"`
+	FlushTime time.Duration
 	// max.message.bytes, the limit on the compressed size of a record batch
-	MaxMessageBytes unit.Bytes    `json:",omitempty"`
-	FileDeleteDelay time.Duration `json:",omitempty"`
+	MaxMessageBytes unit.Bytes
+	FileDeleteDelay time.Duration
 
-	Compaction CompactionConfig  `json:",omitzero"` // hashed only for a compacted topic
-	Tiered     TopicTieredConfig `json:",omitzero"` // hashed only for a tiered topic
+	Compaction CompactionConfig
+	Tiered     TopicTieredConfig
 }
 
 // TopicSettingRules returns the rules for the topic settings that the models use (LogConfig,

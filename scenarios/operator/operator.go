@@ -28,7 +28,7 @@ type Config struct {
 	// whether a rolling restart waits for all brokers to serve and all replicas to be in sync before each stop
 	InSync bool
 	// whether rolling restarts follow Strimzi's rules, which protect only min.insync.replicas
-	Strimzi      bool          `json:",omitempty"`
+	Strimzi      bool
 	Pause        time.Duration // minimum time between one broker's return and the next broker's shutdown
 	ReplaceAfter time.Duration // how long a broker must be down before the operator replaces it with an empty one
 	Throttle     unit.ByteRate // replication throttle for a replacement broker

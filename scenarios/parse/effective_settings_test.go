@@ -150,6 +150,7 @@ func TestEffectiveSettingsMatchSimulatedValues(t *testing.T) {
 			path := fmt.Sprintf("%s.config.%s", owner.ComponentPaths[0], e.Name)
 			switch {
 			case e.Name == "reconnect.backoff.ms", // Setting it changes reconnect.backoff.max.ms.
+				e.Name == "auto.offset.reset" && e.DefaultSource == "franz-go",       // Setting it ends its rewinding.
 				e.Name == "members" && e.Value == "0",                                // Only an autoscaler starts a group without members.
 				e.Name == "max.poll.records" && e.Value == fmt.Sprint(math.MaxInt64): // franz-go has no limit.
 				continue

@@ -157,8 +157,7 @@ func normalizeMetricName(name string) string {
 }
 
 // guessMetricFromName guesses what an unknown metric measures from the words in its name, such as
-// "lag" or "cpu". Older scenarios rely on this guess. A time unit such as "ms" is recognized only
-// as a whole word.
+// "lag" or "cpu". A time unit such as "ms" is recognized only as a whole word.
 func guessMetricFromName(name string) (monitoringMetric, bool) {
 	lower := strings.ToLower(name)
 	has := func(words ...string) bool { return clue.ContainsAny(lower, words...) }

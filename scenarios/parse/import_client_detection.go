@@ -1,7 +1,6 @@
 package parse
 
 import (
-	"io/fs"
 	"slices"
 	"strings"
 
@@ -17,20 +16,6 @@ const (
 	storedClientKey  = "client"
 	storedVersionKey = "client_version"
 )
-
-// WithoutDependencyFiles returns a ReadFile that finds no dependency files. With it, a scenario has the
-// meaning that it had before those files selected its client libraries.
-func WithoutDependencyFiles(read ReadFile) ReadFile {
-	if read == nil {
-		return nil
-	}
-	return func(name string) ([]byte, error) {
-		if dependency.IsFile(name) {
-			return nil, fs.ErrNotExist
-		}
-		return read(name)
-	}
-}
 
 // A clientDetection describes which client library an imported file configures.
 type clientDetection struct {

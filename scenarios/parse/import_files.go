@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/textfile"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -23,21 +22,8 @@ func ReadFiles(files []scenario.File) ReadFile {
 		if i < 0 {
 			return nil, &fs.PathError{Op: "open", Path: name, Err: fs.ErrNotExist}
 		}
-		return []byte(upgradeStoredSpringFile(files[i].Text)), nil
+		return []byte(files[i].Text), nil
 	}
-}
-
-var springKafkaLineRegex = regex.Lazy(`(?m)^spring\.kafka\.`)
-
-// upgradeStoredSpringFile keeps the meaning of a Spring configuration file that an older kafkasim
-// release stored with a result. That release simulated Spring listeners with periodic auto-commit,
-// so the function adds enable-auto-commit=true if the file does not set it.
-func upgradeStoredSpringFile(text string) string {
-	const commits = "spring.kafka.consumer.enable-auto-commit"
-	if !springKafkaLineRegex().MatchString(text) || strings.Contains(text, commits) {
-		return text
-	}
-	return text + commits + "=true\n"
 }
 
 // An importedFile is a file that a scenario refers to, together with the parts of it that were

@@ -117,19 +117,6 @@ spec:
 	}
 }
 
-// Earlier kafkasim releases stored Spring's settings under Spring's names, and simulated Spring
-// listeners as plain consumers with auto-commit. Files stored by those releases must keep that
-// meaning.
-func TestOldStoredSpringFilesKeepAutoCommit(t *testing.T) {
-	t.Parallel()
-	source := strings.Replace(smallScenario, "members: 2,", "members: 2, config: {file: app.properties},", 1)
-	stored := []scenario.File{{Name: "app.properties", Text: "spring.kafka.consumer.max-poll-records=50\n"}}
-	s := mustParseFiles(t, source, ReadFiles(stored))
-	if g := &s.Groups[0]; g.Config.MaxPollRecords != 50 || g.Commit != scenario.CommitAfterProcessing {
-		t.Errorf("the group is %+v", g)
-	}
-}
-
 // A Strimzi cluster is imported with its topics, and keys next to from: take precedence.
 func TestImportsStrimziClusterAndTopics(t *testing.T) {
 	t.Parallel()

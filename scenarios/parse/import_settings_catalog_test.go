@@ -265,8 +265,4 @@ producers: [{name: load, topic: bench, rate: 50 MB/s, record_size: 10 KB}]
 			t.Errorf("%s: only the default delay may leave the hash unchanged", set)
 		}
 	}
-	if parseWithConfig(t, kafkaconfig.TopicScope,
-		"file.delete.delay.ms: 1").SHA256 != mustParse(t, smallScenario).SHA256 {
-		t.Error("the delay changes the hash although no disk has a size")
-	}
 }

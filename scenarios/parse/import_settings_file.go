@@ -254,8 +254,8 @@ func (s *settingsImporter) reportUnknownNames(
 }
 
 // shouldDowngradeErrorToWarning reports whether an error in an imported setting is reported only as
-// a warning. This applies to property names that earlier kafkasim releases ignored, so that
-// existing scenarios keep working.
+// a warning. This applies to properties that are not plainly Kafka's own, such as those with an
+// application's prefix.
 func (s *settingsImporter) shouldDowngradeErrorToWarning(h settingMatch) bool {
 	section, _, _ := strings.Cut(strings.TrimPrefix(h.name, "spring.kafka."), ".")
 	isStrict := h.wildcardText == h.name || slices.Contains([]string{"producer", "consumer", "properties"}, section) ||

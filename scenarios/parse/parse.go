@@ -16,6 +16,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/internal/formats/textfile"
+	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -44,13 +45,21 @@ func Scenario(name string, source []byte, o Options) (*scenario.Spec, []scenario
 	r := &parser{fileName: name}
 	spec, problems := r.parseScenario(source, o)
 	if len(problems) > 0 && r.hasDetectedClient {
-		// Earlier releases simulated such a file with the Java client, and those scenarios must still run.
+		// A detected client must not make a scenario invalid, so the Java client is simulated with a caveat.
 		withJava, _ := (&parser{fileName: name, detectedClientProblem: problems[0].Message}).parseScenario(source, o)
 		if withJava != nil {
 			return withJava, nil
 		}
 	}
 	return spec, problems
+}
+
+// EffectiveTree returns the keys of a valid scenario after its overrides and imports.
+// A key that the tree lacks has its default.
+func EffectiveTree(name string, source []byte, o Options) *yamltree.Node {
+	r := &parser{fileName: name}
+	r.parseScenario(textfile.Normalize(source), o)
+	return r.root
 }
 
 func (r *parser) parseScenario(source []byte, o Options) (*scenario.Spec, []scenario.Problem) {

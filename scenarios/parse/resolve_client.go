@@ -89,9 +89,6 @@ func (s *resolver) resolveProducerConfig(p *scenario.Producer, v *yamlValue[rawP
 		return false
 	}
 	var problems []scenario.Problem
-	if f.clientVersion.valid {
-		p.IsVersionDetected = f.clientVersion.node.ImportedFrom != ""
-	}
 	p.ClientVersion = s.clientVersion(p.Client, f.clientVersion.orDefault(p.ClientVersion), s.clusterOfTopic(p.Topic))
 	catalog := s.producerCatalog(p)
 	settings := p.Client.WithVersionDefaults(kafkaconfig.ProducerScope, p.ClientVersion,
@@ -215,7 +212,6 @@ func (s *resolver) resolveConsumerGroup(v *yamlValue[rawConsumerGroup]) scenario
 	g.Settings = f.config.val
 	g.ClientOptions = f.clientOptions.val
 	g.OtherSettings = append(f.concurrencySetting(), unmodelledSettingsOf(f.config.node)...)
-	g.IsVersionDetected = f.clientVersion.valid && f.clientVersion.node.ImportedFrom != ""
 	g.ClientVersion = s.clientVersion(g.Client, g.ClientVersion, g.Cluster)
 	g.Settings = g.Client.WithVersionDefaults(kafkaconfig.ConsumerScope, g.ClientVersion, g.Settings)
 	shareSettings := s.separateShareSettings(&g, v.node.Position)

@@ -5,7 +5,6 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
-	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
 func TestCompactionProblemsAndWarnings(t *testing.T) {
@@ -43,19 +42,6 @@ consumers: [{group: g, topics: [t], members: 1, processing: 0.1 ms}]
 			t.Errorf("%s: %v", set, problems)
 		default:
 			checkWarning(t, messages, set, s.Warnings, warning)
-		}
-	}
-}
-
-func TestCompactionSettingsAreHashedOnlyIfUsed(t *testing.T) {
-	t.Parallel()
-	hash := func(config string) string { return parseWithConfig(t, kafkaconfig.BrokerScope, config).SHA256 }
-	const policy = "log.cleanup.policy: compact, "
-	for _, setting := range []string{
-		"log.cleaner.threads: 2", "log.cleaner.min.cleanable.ratio: 0", "log.cleaner.delete.retention.ms: 0",
-	} {
-		if hash(setting) != hash("") || hash(policy+setting) == hash(policy) {
-			t.Errorf("%s must change the hash if and only if a topic is compacted", setting)
 		}
 	}
 }

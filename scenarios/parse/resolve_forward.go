@@ -63,7 +63,6 @@ func (s *resolver) newGroupProducer(g *scenario.Group, f *rawConsumerGroup, topi
 	p.Client = entry.val.clientLibrary.orDefault(g.Client)
 	if p.Client == g.Client {
 		p.ClientVersion = g.ClientVersion
-		p.IsVersionDetected = g.IsVersionDetected
 	}
 	merged := *entry
 	merged.val.name.val = g.Name

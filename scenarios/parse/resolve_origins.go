@@ -66,8 +66,7 @@ type MarkedGuess struct {
 
 // FindGuesses returns the marked values in the tree of a scenario's text.
 func FindGuesses(text string, root *yamltree.Node) []MarkedGuess {
-	// Earlier releases marked the guesses about a running cluster in other words.
-	text = strings.NewReplacer("# a guess:", scenario.GuessComment, "# a guess", scenario.GuessComment).Replace(text)
+	text = scenario.UpgradeComments(text)
 	if !strings.Contains(text, scenario.GuessComment) {
 		return nil
 	}
@@ -92,7 +91,7 @@ func collectGuesses(lines []string, parent MarkedGuess, n *node) (all []MarkedGu
 		pos := e.Value.Position
 		if e.Value.Kind != mapNode && pos.ImportedFrom == "" && pos.Line > 0 && pos.Line <= len(lines) {
 			if _, reason, isGuess := strings.Cut(lines[pos.Line-1], scenario.GuessComment); isGuess {
-				child.Reason = strings.TrimSpace(reason)
+				child.Reason, child.IsShareOfKnownTraffic = strings.CutSuffix(strings.TrimSpace(reason), scenario.ShareTag)
 				all = append(all, child)
 			}
 		}

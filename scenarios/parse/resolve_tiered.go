@@ -109,6 +109,7 @@ func withTieredStorage(config, tieredStorage *node) *node {
 	if tieredStorage == nil || (config != nil && config.Kind == listNode) {
 		return config
 	}
+	tieredStorage.Use("type") // A stored copy of the manifest has only the values that were used.
 	pos := tieredStorage.Position
 	enabled := &node{
 		Kind:     mapNode,

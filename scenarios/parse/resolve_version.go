@@ -58,7 +58,7 @@ func (s *resolver) clientVersion(
 		return given
 	}
 	version := s.spec.Clusters[cluster].Version
-	// All 4.x clients have the same defaults and hash.
+	// All 4.x clients have the same defaults.
 	if major, _ := version.Numbers(); !version.IsKafka3() && given[0] == major {
 		return kafkaconfig.LibraryVersion{}
 	}

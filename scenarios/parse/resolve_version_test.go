@@ -127,7 +127,8 @@ func TestJava4DependencyKeepsItsDefaultsAndTheHash(t *testing.T) {
 		t.Errorf("linger is %v on Kafka 3.9", linger)
 	}
 	text = strings.Replace(text, "3.9", "4.3", 1)
-	if mustParseFiles(t, text, read).SHA256 != mustParseFiles(t, text, WithoutDependencyFiles(read)).SHA256 {
+	withoutDependency := ReadFiles([]scenario.File{{Name: "app.properties", Text: "retries=5"}})
+	if mustParseFiles(t, text, read).SHA256 != mustParseFiles(t, text, withoutDependency).SHA256 {
 		t.Error("the dependency changes the hash on Kafka 4.3")
 	}
 }

@@ -5,8 +5,7 @@ import (
 	"strings"
 )
 
-// userQuotaPrefix starts Quota.Of if the quota belongs to a user. Quota.Of is hashed, so the prefix must
-// never change.
+// userQuotaPrefix starts Quota.Of if the quota belongs to a user.
 const userQuotaPrefix = "user "
 
 // warnAboutUnusedQuotas warns about quotas that have no effect, because they are set on the wrong

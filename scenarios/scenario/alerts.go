@@ -20,9 +20,9 @@ type Label struct{ Name, Value string }
 
 // Scrape describes how Prometheus scrapes the clusters.
 type Scrape struct {
-	Interval time.Duration `json:",omitempty"` // time between two scrapes; 0 selects the default of 15 s
-	Labels   []Label       `json:",omitempty"` // labels that Prometheus adds to every scrape target
-	Jobs     []Label       `json:",omitempty"` // maps default job names to the user's job names
+	Interval time.Duration // time between two scrapes; 0 selects the default of 15 s
+	Labels   []Label       // labels that Prometheus adds to every scrape target
+	Jobs     []Label       // maps default job names to the user's job names
 }
 
 // EffectiveInterval returns the time between two scrapes. The default of 15 s comes from
@@ -56,8 +56,8 @@ func (s *Scrape) JobName(defaultName string) string {
 // alert(ConsumerLagHigh{consumergroup=billing}) < 5 min.
 type AlertObjective struct {
 	Rule   string
-	Labels []Label `json:",omitempty"` // labels that the alert must have
-	Never  bool    `json:",omitempty"` // true if the objective requires that the alert never fires (== none)
+	Labels []Label // labels that the alert must have
+	Never  bool    // true if the objective requires that the alert never fires (== none)
 }
 
 // EqualIgnoringAlerts reports whether two scenarios are equal apart from their alert rules, scrape

@@ -16,22 +16,22 @@ type Cluster struct {
 	Brokers     []Broker // the cluster's brokers, ordered by broker ID, which starts at 1
 	Controllers int      // number of dedicated controllers (IDs from 101); 0 means combined mode
 	// number of brokers that are also controllers; 0 selects the default in VoterCount
-	Combined int `json:",omitempty"`
+	Combined int
 	// ControllerRacks holds the rack of each dedicated controller.
-	ControllerRacks []string `json:",omitempty"`
+	ControllerRacks []string
 	// failure preset (YAML key fleet) that adds random faults to Spec.Faults; zero if there is none
 	Fleet    FailurePreset `json:"-"`
 	ELR      bool          // whether the feature eligible.leader.replicas.version is 1
 	Config   BrokerConfig
-	Settings []Setting `json:",omitempty"` // broker settings as written, for real brokers; not hashed
+	Settings []Setting `json:"-"` // broker settings as written, for real brokers
 	// IsELRAssumed is true if ELR is on only because that is the default of a new cluster.
 	IsELRAssumed bool `json:"-"`
 	// Kafka settings that were converted to scenario keys or are not simulated
 	OtherSettings []Setting `json:"-"`
 	// number of entries at the end of Brokers that join during the run (add_brokers)
-	Added int `json:",omitempty"`
+	Added int
 	// Kubernetes operator that manages the cluster; nil if there is none
-	Operator *operator.Config `json:",omitempty"`
+	Operator *operator.Config
 	// Kubernetes names from the imported Strimzi manifests; nil if none were imported
 	Strimzi *StrimziNames `json:"-"`
 	// HasEphemeralStorage is true if the real brokers lose their logs with their pods. Simulated ones keep them.
@@ -43,31 +43,30 @@ type Cluster struct {
 	HasZooKeeperSession bool `json:"-"`
 	// BalancedLeaders is true if replicas and preferred leaders are spread evenly over the brokers
 	// (leaders: balanced) instead of being placed as Kafka does when it creates a topic.
-	BalancedLeaders bool `json:",omitempty"`
+	BalancedLeaders bool
 	// FirstActiveVoter is the position, from 1, of the controller that is active at the start of a
 	// run. With 0, each run draws one. Only the reduced scenarios of models/impact set it.
-	FirstActiveVoter int `json:",omitempty"`
+	FirstActiveVoter int
 	// OmittedPartitionsPerFetcher is the number of partitions in each follower's fetch session that
 	// cost CPU time but are not simulated. Only the reduced scenarios of models/impact set it.
-	OmittedPartitionsPerFetcher int `json:",omitempty"`
+	OmittedPartitionsPerFetcher int
 	// OmittedReplicasPerBroker is the number of replicas that a reduced scenario leaves out on each broker.
 	// They prolong the leader changes of a controlled shutdown.
-	OmittedReplicasPerBroker int `json:",omitempty"`
+	OmittedReplicasPerBroker int
 	// HasStratifiedStalls makes the write stalls of all brokers and runs one stratified sample. The
 	// flow model sets it for its baselines, which are too short for random stalls.
-	HasStratifiedStalls bool `json:",omitempty"`
+	HasStratifiedStalls bool
 	// FullLogs is true if each log starts with what its retention holds at the scenario's mean rate
 	// (logs: full). See Spec.InitialLogAge.
-	FullLogs bool `json:",omitempty"`
+	FullLogs bool
 	// EstablishedProducers is set where a simulation empties the logs of a cluster that is not new. See
 	// HasEstablishedProducers.
-	EstablishedProducers bool `json:",omitempty"`
+	EstablishedProducers bool
 	// RandomMetadataAges is set where a simulation is a part of a scenario that HasRandomMetadataAges.
-	RandomMetadataAges bool `json:",omitempty"`
-	// ObjectStore is hashed only if the cluster has a tiered topic.
-	ObjectStore ObjectStore `json:",omitzero"`
+	RandomMetadataAges bool
+	ObjectStore        ObjectStore
 	// SocketBuffers are those of the brokers. They are set only if the cluster has a link.
-	SocketBuffers SocketBuffers `json:",omitzero"`
+	SocketBuffers SocketBuffers
 }
 
 // A Broker is a Kafka broker and the machine it runs on.
@@ -187,10 +186,6 @@ func (c *Cluster) VoterCountInRack(rack string) int {
 	}
 	return n
 }
-
-// defaultControllerRacks returns the racks of the dedicated controllers if the scenario does not
-// place them: round-robin over the brokers' racks.
-func (c *Cluster) defaultControllerRacks() []string { return RoundRobinRacks(c.Racks(), c.Controllers) }
 
 // RoundRobinRacks assigns n nodes to racks in round-robin order and returns each node's rack.
 func RoundRobinRacks(racks []string, n int) []string {

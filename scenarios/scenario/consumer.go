@@ -46,61 +46,58 @@ const (
 type Group struct {
 	Name       string
 	Cluster    int
-	Location   *Location `json:",omitempty"` // nil if the group uses no link and has no location key
+	Location   *Location // nil if the group uses no link and has no location key
 	Topics     []int     // indexes into Spec.Topics, ascending and unique
 	Members    int       // initial number of consumers; constant without an autoscaler
 	Protocol   Protocol
 	Processing Processing
 	Commit     CommitMode
 	// delivery guarantee, AtMostOnce or ExactlyOnce; if 0, it follows from the commit mode
-	Delivery      Delivery `json:",omitempty"`
+	Delivery      Delivery
 	Client        Client
-	ClientVersion kafkaconfig.LibraryVersion `json:",omitzero"` // the zero value is the newest release
-	// IsVersionDetected is true if ClientVersion comes from a dependency file, and not from the scenario.
-	IsVersionDetected bool `json:"-"`
-	Config            ConsumerConfig
-	Settings          []Setting `json:",omitempty"` // consumer settings as written, for real clients; not hashed
-	ClientOptions     []Setting `json:"-"`          // the client_options key as written in the scenario file
+	ClientVersion kafkaconfig.LibraryVersion // the zero value is the newest release
+	Config        ConsumerConfig
+	Settings      []Setting `json:"-"` // consumer settings as written, for real clients
+	ClientOptions []Setting `json:"-"` // the client_options key as written in the scenario file
 	// Kafka settings that were converted to scenario keys or are not simulated
 	OtherSettings []Setting         `json:"-"`
 	Autoscaler    *autoscale.Config // autoscaler of the group's pods; nil if the number of members is fixed
 	// Startup is the time from the start of a member's process until it joins the group. The
 	// initial members have already started when the run begins.
-	Startup time.Duration `json:",omitempty"`
-	Forward *int          `json:",omitempty"` // index of the topic to which the group forwards records; nil if none
+	Startup time.Duration
+	Forward *int // index of the topic to which the group forwards records; nil if none
 	// Writer is the producer with which each member writes to the Forward topic. It sends the
 	// records that the group consumes and has no rate or record size of its own.
-	Writer *Producer `json:",omitempty"`
+	Writer *Producer
 	// size and checkpointing of the group's processing state; nil if it is stateless
-	State *GroupState `json:",omitempty"`
-	Nodes *NodePool   `json:",omitempty"` // Kubernetes node pool of the group's pods; nil means unlimited capacity
+	State *GroupState
+	Nodes *NodePool // Kubernetes node pool of the group's pods; nil means unlimited capacity
 	// Concurrency is the number of consumers in each pod; 0 means 1. Members is a multiple of it.
 	// The Autoscaler's limits and the capacity of Nodes count pods.
-	Concurrency int `json:",omitempty"`
+	Concurrency int
 	// MembersAreConsumers is true if the members key in the scenario file counts consumers instead
 	// of pods. This is the case when Concurrency was imported from an application's configuration
 	// file.
 	MembersAreConsumers bool `json:"-"`
 	// Zones lists the racks of the group's cluster over which its pods are spread in round-robin
 	// order. If it is empty, no rack loss affects the pods.
-	Zones []string `json:",omitempty"`
+	Zones []string
 	// KeepsReadReplica is true if a consumer's lease on a follower never expires. Only the reduced
 	// scenarios of models/impact set it, because the flow model ends the leases itself.
-	KeepsReadReplica bool `json:",omitempty"`
+	KeepsReadReplica bool
 	// KeepsSession is true if a consumer keeps its partitions when it loses its coordinator, whatever its library does.
 	// Only reduced scenarios set it, because the flow model has the real coordinator.
-	KeepsSession bool `json:",omitempty"`
+	KeepsSession bool
 	// ReadReplicaIndex, if above 0, is the position in each partition's assignment of the only replica
 	// that counts as being in the group's rack. Only reduced scenarios set it.
-	ReadReplicaIndex int `json:",omitempty"`
+	ReadReplicaIndex int
 	// Windows describes how the group aggregates the records of each session; nil if it does not.
-	Windows *Windows `json:",omitempty"`
+	Windows *Windows
 	// Deduplicate is true if a group without windows ignores records whose ID it has already processed.
-	Deduplicate bool `json:",omitempty"`
+	Deduplicate bool
 	// WorkerSession is the session timeout of the workers if the group is MirrorMaker 2, and
-	// otherwise 0. It is derived from the settings and is not hashed, so that scenarios keep the
-	// hash that they had before it was modelled.
-	WorkerSession time.Duration `json:"-"`
+	// otherwise 0. It is derived from the settings.
+	WorkerSession time.Duration
 }
 
 // IgnoresUpstreamDuplicates reports whether the group drops the extra copies that producers and other groups wrote.
@@ -144,11 +141,11 @@ type Processing struct {
 	P99          time.Duration // 99th percentile of a lognormal processing time; otherwise 0
 	Threads      int
 	// indexes into Spec.Services of the services called, in call order
-	Calls []int `json:",omitempty"`
+	Calls []int
 	// mean time spent in service calls, assuming no queueing in the services
 	ServiceWait time.Duration `json:"-"`
 	// failure rate and retry policy of record processing; nil if it never fails
-	Failing *ProcessingFailures `json:",omitempty"`
+	Failing *ProcessingFailures
 }
 
 // ProtocolMigrationTime returns the time from which a group's members start with the KIP-848
@@ -234,10 +231,10 @@ type GroupState struct {
 	Size       unit.Bytes // total state size of all members
 	Checkpoint time.Duration
 	// rate at which a consumer restores the state of newly assigned partitions
-	Restore unit.ByteRate `json:",omitempty"`
+	Restore unit.ByteRate
 	// Changelog is the index of the topic from which the state is restored, or nil. If it is set,
 	// Size is 0, and a restore reads what the topic holds at that time.
-	Changelog *int `json:",omitempty"`
+	Changelog *int
 }
 
 // DefaultStateRestoreRate is the default rate at which a stateful consumer restores its state. It
@@ -259,7 +256,7 @@ type MirrorSwitch struct {
 	// Every is the interval at which MirrorMaker 2 translates the group's offsets
 	// (emit.checkpoints.interval.seconds and sync.group.offsets.interval.seconds).
 	Every time.Duration
-	To    *int `json:",omitempty"` // index of the standby cluster; nil if the fault does not name it
+	To    *int // index of the standby cluster; nil if the fault does not name it
 }
 
 // MirrorResumeOffsets selects the offsets at which a group resumes after it switches to a mirror cluster.

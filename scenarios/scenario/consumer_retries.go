@@ -34,13 +34,12 @@ type ProcessingFailures struct {
 	Share  float64         // fraction of records that fail, excluding failed service calls
 	Lasts  time.Duration   // how long a record keeps failing after its first attempt; may be Forever
 	Then   FailureAction   // the consumer's action when processing a record fails for the first time
-	Pauses []time.Duration `json:",omitempty"` // backoff before each retry; if empty, all retries are immediate
-	Last   FailureAction   `json:",omitempty"` // the consumer's action when the last retry of a record fails
-	Writer *Producer       `json:",omitempty"` // producer for the group's retry topic; nil if there is none
+	Pauses []time.Duration // backoff before each retry; if empty, all retries are immediate
+	Last   FailureAction   // the consumer's action when the last retry of a record fails
+	Writer *Producer       // producer for the group's retry topic; nil if there is none
 	// Backoff is how the consumer waits between blocking retries, which depends on the
-	// application's framework. It is excluded from the scenario hash so that the hashes of stored
-	// scenarios do not change.
-	Backoff Backoff `json:"-"`
+	// application's framework.
+	Backoff Backoff
 }
 
 // RetriesCallsForever reports whether a consumer repeats a failed service call until it succeeds,

@@ -4,16 +4,28 @@
 // A Spec is complete (every default is filled in), resolved (names are indices) and validated, and
 // it never changes once it is built. Package parse builds one from YAML.
 //
-// Spec.SHA256 is a hash of the JSON encoding of a Spec, and stored results refer to it. Field names,
-// field order, tags and the numbers of enums must therefore not change.
+// Spec.SHA256 is a hash of the JSON encoding of a Spec, and is valid only within one version. Stored files
+// contain a scenario's text instead, so its fields can be renamed and reordered freely. Tag a field
+// `json:"-"` if it does not affect results.
+//
+// # Changing a default
+//
+// Change it in package parse or kafkaconfig, and append its former value to changedDefaults in
+// harness/saved/upgrade.go:
+//
+//	{pattern: "clusters.*.logs", value: "empty"},
+//
+// Stored measurements and the calibration then get that value wherever they set none. A scenario must be able to
+// state it: before clients get zones by default, the key zones needs a value for none. Baselines need nothing, because
+// check parses both versions with today's defaults. Run make golden and make reference.
 //
 // # Adding a fault
 //
 // These steps complete the outline in ARCHITECTURE.md.
 //
-//  1. Append a FaultKind constant and a row of traits in fault_kinds.go. Both must come last, because the numbers
-//     are hashed.
-//  2. A new key needs a field of Fault, tagged omitempty. In package parse, add it to rawFault, faultSchema,
+//  1. Append a FaultKind constant and a row of traits in fault_kinds.go. Both must come last, because partial results
+//     store the numbers.
+//  2. A new key needs a field of Fault. In package parse, add it to rawFault, faultSchema,
 //     kindSpecificFaultKeys, faultKeyExample and resolveFault.
 //  3. In models/batch, add a case to injectFault, and one to onFaultEnd that undoes it. Network and service faults
 //     start in beginLinkFault and applyServiceFault instead.

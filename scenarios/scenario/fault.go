@@ -14,7 +14,7 @@ type Fault struct {
 	Kind     FaultKind
 	Target   Target
 	Duration time.Duration // how long the fault lasts, or Forever; for RollingRestart, each node's downtime (default 0)
-	Line     int           // line number of the fault in the scenario file, for messages
+	Line     int           `json:"-"` // line number of the fault in the scenario file, for messages
 
 	Between [2][]Target   // the two sets of nodes that a network fault separates; required only for NetworkPartition
 	Delay   time.Duration // for NetworkDelay faults, the one-way delay added to each message
@@ -22,26 +22,26 @@ type Fault struct {
 	Loss    float64       // for NetworkLoss faults, the fraction of packets lost, 0..1
 	Factor  float64       // slowdown factor of slow_disk, slow_cpu and similar faults; at least 1
 	// for ServiceErrors and ServiceWrong faults, the fraction of service calls that are affected, 0..1
-	Share float64       `json:",omitempty"`
+	Share float64
 	Pause time.Duration // for RollingRestart faults, the wait between one node's return and the next node's stop
 	// index into Spec.Topics of the topic that ConfigChange or AddPartitions changes; otherwise -1
 	Topic  int
 	Change []ConfigChangeValue
 	// Partitions is the topic's partition count after an AddPartitions fault.
-	Partitions int `json:",omitempty"`
-	To         int `json:",omitempty"` // for ClusterEvacuation faults, the index of the cluster that producers move to
+	Partitions int
+	To         int // for ClusterEvacuation faults, the index of the cluster that producers move to
 	// Protocol is the rebalance protocol with which members return from a RollingRestart. Zero
 	// leaves it unchanged.
-	Protocol Protocol `json:",omitempty"`
+	Protocol Protocol
 
 	Process *FaultProcess // distribution of a random fault's occurrences; nil if it occurs once, at At
 	// IsSampled is true if the fault was sampled from a random fault process for a single run.
 	IsSampled bool `json:"-"`
 	// Elapsed is how long the fault has already lasted at At. Only the excerpts of a longer run set it.
-	Elapsed time.Duration `json:",omitempty"`
+	Elapsed time.Duration
 
-	Move   *ReplicaMove  `json:",omitempty"` // reassignment parameters; nil unless the fault moves replicas
-	Switch *MirrorSwitch `json:",omitempty"` // mirror failover parameters; nil unless Kind is GroupSwitchToMirror
+	Move   *ReplicaMove  // reassignment parameters; nil unless the fault moves replicas
+	Switch *MirrorSwitch // mirror failover parameters; nil unless Kind is GroupSwitchToMirror
 }
 
 // ConfigChangeValue is one topic setting that a config_change fault applies.

@@ -8,8 +8,7 @@ import (
 // FaultKind identifies a type of fault.
 type FaultKind uint8
 
-// Fault kinds, in the order of AllFaultTraits. The numbers are part of the hash of stored scenarios
-// and must not change.
+// Fault kinds, in the order of AllFaultTraits. Partial results store the numbers.
 const (
 	BrokerCrash FaultKind = iota + 1 // the broker process dies, but the machine's page cache survives
 	BrokerStop                       // the broker receives SIGTERM and performs a controlled shutdown

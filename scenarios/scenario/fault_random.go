@@ -39,35 +39,34 @@ func (l FaultDistribution) String() string {
 // rack, fails independently. FaultProcess holds the distribution of the time between a unit's
 // failures, and a fixed or random downtime.
 type FaultProcess struct {
-	Law  FaultDistribution `json:",omitempty"`
-	MTBF time.Duration     // mean time between failures, for exponential and Weibull faults
+	Law  FaultDistribution
+	MTBF time.Duration // mean time between failures, for exponential and Weibull faults
 	// failures per unit per year; used if the MTBF would overflow time.Duration (292 years)
-	PerYear float64 `json:",omitempty"`
-	Shape   float64 `json:",omitempty"` // shape parameter of the Weibull distribution
+	PerYear float64
+	Shape   float64 // shape parameter of the Weibull distribution
 	// median and 99th percentile of the time between failures, for lognormal faults
-	Median, P99 time.Duration   `json:",omitempty"`
-	Failures    []TracedFailure `json:",omitempty"` // the failures read from a trace file
+	Median, P99 time.Duration
+	Failures    []TracedFailure // the failures read from a trace file
 	// type of component that fails: broker, disk, machine, rack, cluster, controller or client; "" for a trace
 	Each     string
 	Duration RandomDuration
 
 	// Together selects which brokers go down in one correlated failure. With the zero value, only
 	// the failing unit (such as one broker or one rack) goes down.
-	Together CorrelatedFailure `json:",omitzero"`
+	Together CorrelatedFailure
 	// Emptied is the fraction of the affected machines that return without their data
 	// (MachineLoss).
-	Emptied float64 `json:",omitempty"`
+	Emptied float64
 	// Cause briefly describes a random fault that a FailurePreset generated, such as "a disk dies".
 	// It is empty for faults that the scenario file lists itself.
-	Cause string `json:",omitempty"`
+	Cause string
 	// Human is true if the fault is a human error, against which no replication factor protects.
-	Human bool `json:",omitempty"`
-	// PairingFactor, unless it is 0, corrects PerYear for the share of paired failures at the fleet's rates. It is not
-	// hashed, because it follows from the rates.
-	PairingFactor float64 `json:"-"`
+	Human bool
+	// PairingFactor, unless it is 0, corrects PerYear for the share of paired failures at the fleet's rates.
+	PairingFactor float64
 	// PriorCut is how long the broker is cut off from the other brokers before it fails. It still reaches the clients and
 	// dedicated controllers, so it removes its followers from the ISR. Only fleets have such faults.
-	PriorCut time.Duration `json:"-"`
+	PriorCut time.Duration
 }
 
 // CorrelatedFailure selects the brokers that go down together in one random failure. They are

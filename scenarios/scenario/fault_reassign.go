@@ -28,7 +28,7 @@ type ReplicaMove struct {
 	Away   time.Duration // for ReplaceBroker faults, the downtime until the new machine starts
 	// MovesPerBroker is the most partitions that move to or from one broker at once (moves.Limiter).
 	// It is nil if all partitions move at once.
-	MovesPerBroker *int `json:",omitempty"`
+	MovesPerBroker *int
 }
 
 // MovesReplicas reports whether faults of this kind copy replicas between brokers, as a

@@ -32,12 +32,11 @@ type Target struct {
 	Group     int
 	Producer  int // index into Spec.Producers of the targeted producer; Node selects its instance (0 for all)
 	// index into Spec.Services of the targeted service; Node selects its instance (0 for all)
-	Service int `json:",omitempty"`
+	Service int
 	Rack    string
 	// OneCluster is true if a TargetClients target covers only the clients of Cluster instead of
-	// all clients. It is excluded from the scenario hash so that the hashes of stored scenarios do
-	// not change.
-	OneCluster bool `json:"-"`
+	// all clients.
+	OneCluster bool
 }
 
 // String returns the syntax of the target kind in a scenario file.

@@ -51,9 +51,9 @@ const (
 type FailurePreset struct {
 	MachineKind      MachineKind
 	FailureRateLevel FailureRateLevel
-	SourceLine       int              // line number of the fleet key in the scenario file, for messages
-	Included         OptionalFailures `json:",omitempty"`
-	Excluded         OptionalFailures `json:",omitempty"`
+	SourceLine       int `json:"-"` // line number of the fleet key in the scenario file, for messages
+	Included         OptionalFailures
+	Excluded         OptionalFailures
 }
 
 // OptionalFailures is a set of the failures that a file can add to a preset, or remove from it.
@@ -248,7 +248,7 @@ func (m *failureMode) randomFaults(c *Cluster) []Fault {
 }
 
 // FailureCauseTitle returns the name under which reports show a cause of failures. The causes of the
-// presets keep their original names in files, because those names are hashed and select random streams.
+// presets keep their original names in files, because results store those names.
 func FailureCauseTitle(cause string) string {
 	if single, isPaired := strings.CutSuffix(cause, pairedCauseSuffix); isPaired {
 		return FailureCauseTitle(single) + pairedCauseSuffix

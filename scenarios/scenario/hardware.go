@@ -22,8 +22,8 @@ type Hardware struct {
 	// TCPWindowRatio is the data in flight on a connection divided by its configured socket buffer. It is
 	// up to 2 on kernels that measure their overhead instead of reserving half. If it is 0,
 	// TCPWindowRatioInRegion applies within a region. The default of both is 1.
-	TCPWindowRatio         float64 `json:",omitzero"`
-	TCPWindowRatioInRegion float64 `json:",omitzero"`
+	TCPWindowRatio         float64
+	TCPWindowRatioInRegion float64
 
 	DiskWrite     unit.ByteRate
 	DiskRead      unit.ByteRate
@@ -38,36 +38,36 @@ type Hardware struct {
 	CPUPerRequest time.Duration // vCPU time per request
 	CPUIdle       float64       // vCPUs that each broker uses when idle
 	// vCPUs used by the kernel and by processes other than brokers and clients
-	CPUOther    float64 `json:",omitzero"`
+	CPUOther    float64
 	Wakeup      Latency // scheduling delay from work becoming ready until a waiting thread starts it
 	ClientDelay Latency // delay inside a client to send a request, or to hand a response to the caller
 	// vCPU time per request of a client that shares the brokers' machine; 0 if clients run elsewhere
 	ClientCPU time.Duration
 	// vCPU time per request of a Java client on the brokers' machine; 0 means ClientCPU applies
-	JavaClientCPU time.Duration `json:",omitzero"`
-	ReplicaDelay  Latency       // a replica fetcher's delay from a response to its next fetch, excluding CPU time
-	MetadataApply Latency       // time from a metadata record's arrival until the broker applies it
+	JavaClientCPU time.Duration
+	ReplicaDelay  Latency // a replica fetcher's delay from a response to its next fetch, excluding CPU time
+	MetadataApply Latency // time from a metadata record's arrival until the broker applies it
 	// vCPU time that a broker uses between garbage collections; 0 means no GC
-	GCEvery      Latency       `json:",omitzero"`
-	GCPause      Latency       `json:",omitzero"` // length of a broker's stop-the-world GC pause
+	GCEvery      Latency
+	GCPause      Latency       // length of a broker's stop-the-world GC pause
 	PageCache    unit.Bytes    // page cache size per broker
 	RecoveryRate unit.ByteRate // log recovery rate per thread
 	// broker startup time after a clean shutdown, until it can be unfenced; sampled at each start
 	CleanLoad    Latency
 	PricePerHour float64 // machine price in USD per hour
 	// capacity of a broker's log directory; 0 means unknown, and the disk never fills up
-	Disk unit.Bytes `json:",omitempty"`
+	Disk unit.Bytes
 
 	// A profile without the following figures does not have their costs.
-	CPUPerMBInline time.Duration `json:",omitzero"` // see InlineCPUPerMB
+	CPUPerMBInline time.Duration // see InlineCPUPerMB
 	// vCPU time for each partition of a produce request or fetch session, per request
-	CPUPerPartition time.Duration `json:",omitzero"`
-	SegmentRoll     time.Duration `json:",omitzero"` // how long an append waits for a new log segment
+	CPUPerPartition time.Duration
+	SegmentRoll     time.Duration // how long an append waits for a new log segment
 	// how long the file system blocks appends, once per WriteStallPeriod
-	WriteStall Latency `json:",omitzero"`
+	WriteStall Latency
 	// additional stall per WriteStallPeriod while consumers read from disk at a high rate
-	BacklogStall time.Duration `json:",omitzero"`
-	IsCalibrated bool          `json:",omitzero"` // the latencies were fitted to a measurement of the user's cluster
+	BacklogStall time.Duration
+	IsCalibrated bool // the latencies were fitted to a measurement of the user's cluster
 }
 
 // Latency is a lognormal delay given by its median and 99th percentile.

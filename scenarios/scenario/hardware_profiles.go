@@ -215,6 +215,5 @@ func hardwareConflicts(h *Hardware, settings []Setting) []Problem {
 	return problems
 }
 
-// CustomizedHardwareSuffix ends the name of a profile of which a scenario changes some values. The name
-// is hashed, so the suffix must never change.
+// CustomizedHardwareSuffix ends the name of a profile of which a scenario changes some values.
 const CustomizedHardwareSuffix = ", changed"

@@ -35,7 +35,7 @@ var curveShapeKeys = []string{"shape", "peak_to_trough", "phase"}
 // guessed rate.
 func (g Guess) asLoad() (LoadGuess, bool) {
 	if m := ratePathRegex().FindStringSubmatch(g.Path); m != nil {
-		isGiven := slices.Contains(curveShapeKeys, m[2]) || g.IsShareOfKnownTraffic()
+		isGiven := slices.Contains(curveShapeKeys, m[2]) || g.IsShareOfKnownTraffic
 		return LoadGuess{g.Path, GuessedRate, m[1]}, !isGiven
 	}
 	if m := processingPathRegex().FindStringSubmatch(g.Path); m != nil {

@@ -22,7 +22,7 @@ producers:
     record_size: 1 KiB
   - name: shop
     topic: known
-    rate: 50/s # guess: ` + scenario.ShareOfKnownTraffic + `100/s
+    rate: 50/s # guess: a part of 100/s [share]
     record_size: 1 KiB # guess: unknown
 consumers:
   - group: cleaner

@@ -3,7 +3,7 @@ package scenario
 // An Objective is a pass/fail condition on a simulation result, such as a limit on lost records. It
 // is evaluated with a confidence interval.
 type Objective struct {
-	Expression string // the objective as written in the file
+	Expression string `json:"-"` // the objective as written in the file
 	Aggregate  Aggregate
 	Quantile   float64 // quantile in 0..1, for AggregateQuantile
 	Metric     string  // metric name with its labels, as written in the file, such as lag.records{group=g}
@@ -15,7 +15,7 @@ type Objective struct {
 	InnerOp    ComparisonOp
 	InnerValue float64
 	// alert that the objective tests; nil if the objective tests a metric
-	Alert *AlertObjective `json:",omitempty"`
+	Alert *AlertObjective
 }
 
 // Aggregate selects the statistic of a metric that an objective evaluates.

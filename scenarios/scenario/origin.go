@@ -2,6 +2,8 @@ package scenario
 
 import (
 	"cmp"
+	"fmt"
+	"hash/crc32"
 	"slices"
 	"strconv"
 	"strings"
@@ -19,13 +21,24 @@ const (
 	SeeAlso        = "; see "
 )
 
-// ShareOfKnownTraffic starts the reason of a guessed rate if the total of all rates is not a guess.
-const ShareOfKnownTraffic = "an equal share per topic of the given "
+// ShareTag ends the comment on a guessed rate if the total of all rates is not a guess.
+const ShareTag = " [share]"
+
+// SuggestedComment marks a line that `kafkasim init` has added, and that the user has not chosen.
+const SuggestedComment = "# suggested"
+
+// SuggestionMark returns the comment for a suggested list item. It has a checksum of the item, so it no longer
+// applies once the user changes that item.
+func SuggestionMark(item string) string {
+	return fmt.Sprintf("%s [%04x]", SuggestedComment, uint16(crc32.ChecksumIEEE([]byte(item))))
+}
 
 // A Guess is a value of a scenario that the user's files did not determine.
 type Guess struct {
 	Path   string // the value's path for --set
 	Reason string
+	// IsShareOfKnownTraffic is true for a producer's part of a total rate that the user has given.
+	IsShareOfKnownTraffic bool
 }
 
 // Key returns the scenario key or Kafka setting that is guessed.
@@ -35,9 +48,6 @@ func (g Guess) Key() string {
 	}
 	return g.Path[strings.LastIndexByte(g.Path, '.')+1:]
 }
-
-// IsShareOfKnownTraffic reports whether the guess is a producer's part of a total rate that the user has given.
-func (g Guess) IsShareOfKnownTraffic() bool { return strings.HasPrefix(g.Reason, ShareOfKnownTraffic) }
 
 // A Size is the number of brokers, controllers, racks, partitions, replicas or consumers.
 type Size struct {

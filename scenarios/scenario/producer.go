@@ -54,40 +54,38 @@ type Producer struct {
 	Topic int // index into Spec.Topics of the producer's topic, or of the first one if it has several
 	// Topics holds the producer's topics in ascending order if there are several. The rate is split
 	// evenly between them. TopicIndexes also covers the case of a single topic.
-	Topics        []int     `json:",omitempty"`
-	Standby       *Standby  `json:",omitempty"` // failover topic; nil if there is none
-	Location      *Location `json:",omitempty"` // nil if the producer runs next to each cluster that it writes to
+	Topics        []int
+	Standby       *Standby  // failover topic; nil if there is none
+	Location      *Location // nil if the producer runs next to each cluster that it writes to
 	Instances     int
 	Rate          RateCurve // total record rate of all producer instances, over time
 	RecordSize    RecordSize
 	Arrivals      ArrivalProcess
 	Keys          KeyDistribution
 	Client        Client
-	ClientVersion kafkaconfig.LibraryVersion `json:",omitzero"` // the zero value is the newest release
-	// IsVersionDetected is true if ClientVersion comes from a dependency file, and not from the scenario.
-	IsVersionDetected bool `json:"-"`
-	Partitioner       Partitioner
-	Config            ProducerConfig
-	Compression       Compression `json:"-"` // compression codec and origin of the ratio, for reports only
+	ClientVersion kafkaconfig.LibraryVersion // the zero value is the newest release
+	Partitioner   Partitioner
+	Config        ProducerConfig
+	Compression   Compression `json:"-"` // compression codec and origin of the ratio, for reports only
 	// interval at which a transactional producer commits its transaction
-	CommitEvery time.Duration `json:",omitempty"`
-	Settings    []Setting     `json:",omitempty"` // producer settings as written, for real clients; not hashed
-	// the client_options key as written in the scenario file; not hashed
-	Options []Setting `json:",omitempty"`
+	CommitEvery time.Duration
+	Settings    []Setting `json:"-"` // producer settings as written, for real clients
+	// the client_options key as written in the scenario file
+	Options []Setting `json:"-"`
 	// Kafka settings that were converted to scenario keys or are not simulated
 	OtherSettings []Setting `json:"-"`
 	// Zones lists the racks of the producer's cluster over which its instances are spread in
 	// round-robin order. If it is empty, no rack loss affects the instances.
-	Zones []string `json:",omitempty"`
+	Zones []string
 	// Sessions describes the user sessions that the records belong to; nil if there are none.
-	Sessions *Sessions `json:",omitempty"`
+	Sessions *Sessions
 	// HasOutbox is true if the records stay in a durable store until they are acknowledged. The store outlives
 	// the producer's instances and their region.
-	HasOutbox bool `json:",omitempty"`
+	HasOutbox bool
 	// CheckpointInterval is how often the relay of an outbox stores which records were
 	// acknowledged, or 0 if it stores each acknowledgement at once. In Kafka Connect, and thus
 	// Debezium, it is offset.flush.interval.ms (WorkerConfig, default 60 s).
-	CheckpointInterval time.Duration `json:",omitempty"`
+	CheckpointInterval time.Duration
 }
 
 // TopicIndexes returns the topics that the producer writes to, as ascending indexes into

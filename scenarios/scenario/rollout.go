@@ -11,14 +11,14 @@ import (
 // source calls otherwise is the old path, and To is the new path.
 type Rollout struct {
 	To    int           // index into Spec.Services
-	Steps []RolloutStep `json:",omitempty"` // in time order; before the first, the share is 0
+	Steps []RolloutStep // in time order; before the first, the share is 0
 	// Users is the number of equally active users behind the requests. If it is Unbounded, each
 	// request counts as a different user.
 	Users int
 	// fraction of the old path's requests that are also sent to the new path
-	Shadow        float64       `json:",omitempty"`
-	Validator     *Validator    `json:",omitempty"`
-	RollbackAfter time.Duration `json:",omitempty"` // time from the validator's alarm to the rollback
+	Shadow        float64
+	Validator     *Validator
+	RollbackAfter time.Duration // time from the validator's alarm to the rollback
 }
 
 // A RolloutStep sets the fraction of users that the new path serves. Users are chosen by a hash of

@@ -16,16 +16,16 @@ type Service struct {
 	Instances int
 	Threads   int // threads per instance
 	Time      ServiceTime
-	Calls     []int         `json:",omitempty"` // indexes into Spec.Services of the services it calls, in call order
+	Calls     []int         // indexes into Spec.Services of the services it calls, in call order
 	Timeout   time.Duration // timeout of each attempt to call another service
 	Retries   int
 	Backoff   time.Duration // wait before each retry
-	Network   time.Duration `json:",omitempty"` // network delay of a call to this service and of its response
+	Network   time.Duration // network delay of a call to this service and of its response
 	// Publishes is the index into Spec.Producers of the producer that sends a record for each call,
 	// or nil if there is none.
-	Publishes *int `json:",omitempty"`
+	Publishes *int
 	// true if the service responds only after Kafka acknowledges its record, rather than after buffering it
-	Acknowledged bool `json:",omitempty"`
+	Acknowledged bool
 }
 
 // ServiceOwningProducer returns the index of the service that supplies a producer's records, or -1 if there
@@ -85,7 +85,7 @@ type ServiceTime struct {
 	Distribution Distribution
 	Time         time.Duration // mean service time per call, or the median if the distribution is lognormal
 	// 99th percentile of the service time, for the lognormal distribution
-	P99 time.Duration `json:",omitempty"`
+	P99 time.Duration
 }
 
 // A RequestSource is a stream of external requests to a service, such as those of all user devices.
@@ -99,5 +99,5 @@ type RequestSource struct {
 	Retries    int
 	Backoff    time.Duration // wait before each retry
 	Buffer     int           // maximum number of requests waiting for a retry; further ones are dropped
-	Rollout    *Rollout      `json:",omitempty"`
+	Rollout    *Rollout
 }

@@ -11,9 +11,9 @@ import (
 type Sessions struct {
 	Length time.Duration // mean time from a session's first event to its last
 	Every  time.Duration // time between two events of a session; at most Length
-	NoStop float64       `json:",omitempty"` // fraction of sessions that end without a stop event
+	NoStop float64       // fraction of sessions that end without a stop event
 	// RegionChange is nil if no session moves to another region.
-	RegionChange *RegionChange `json:",omitempty"`
+	RegionChange *RegionChange
 }
 
 // EndProbability returns the probability that an event other than the first is the last of its
@@ -30,10 +30,10 @@ const SessionKeyCount = 1_000_000_000
 // Windows describes how a consumer group aggregates the records of each key. Exactly one of Gap and
 // Size is positive.
 type Windows struct {
-	Gap         time.Duration `json:",omitempty"` // inactivity gap of session windows
-	Size        time.Duration `json:",omitempty"` // length of tumbling windows
-	Grace       time.Duration `json:",omitempty"` // stream time for which an ended window still accepts records
-	Deduplicate bool          `json:",omitempty"` // whether the group ignores records that it has already counted
+	Gap         time.Duration // inactivity gap of session windows
+	Size        time.Duration // length of tumbling windows
+	Grace       time.Duration // stream time for which an ended window still accepts records
+	Deduplicate bool          // whether the group ignores records that it has already counted
 }
 
 // Retention returns the stream time for which a window stays in the state store after its end. A store

@@ -2,23 +2,20 @@ package scenario
 
 import (
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/diag"
-	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
-	stored "github.com/kafkasim/kafkasim/scenarios/scenario/internal/scenarios"
 )
 
 // A Spec is one scenario, complete and valid.
 type Spec struct {
 	Name         string
-	Description  string
-	Source       string     // path of the scenario file, or the name of an embedded scenario
-	Text         string     `json:"-"` // original text of the file; not part of the hash
+	Description  string     `json:"-"`
+	Source       string     `json:"-"` // path of the scenario file, or the name of an embedded scenario
+	Text         string     `json:"-"` // original text of the file
 	Overrides    []Override `json:"-"` // --set overrides that were applied to the scenario text, in order
 	Files        []File     `json:"-"` // imported files that Text and Overrides refer to
-	SHA256       string     // hash of the scenario's canonical form; equivalent scenarios have equal hashes
+	SHA256       string     `json:"-"` // see ComputeHash
 	Duration     time.Duration
 	Drain        time.Duration
 	Warmup       time.Duration
@@ -29,27 +26,27 @@ type Spec struct {
 	MayAddRuns bool `json:"-"`
 	Seed       uint64
 	Precision  *PrecisionTarget // target confidence interval that adds more runs until it is met; nil if there is none
-	Traffic    *Traffic         `json:",omitempty"` // the factor that the rates already include; nil if there is none
+	Traffic    *Traffic         // the factor that the rates already include; nil if there is none
 
 	// the Kafka clusters, at least one; the cluster of the singular YAML key "cluster" is unnamed
 	Clusters     []Cluster
-	Links        []Link `json:",omitempty"`
+	Links        []Link
 	Topics       []Topic
 	Producers    []Producer
 	Groups       []Group
-	Services     []Service       `json:",omitempty"`
-	Requests     []RequestSource `json:",omitempty"`
+	Services     []Service
+	Requests     []RequestSource
 	Faults       []Fault
-	YearFaults   *YearFaults     `json:",omitempty"` // nil without the key year
-	WorstCase    WorstCaseLimits `json:",omitzero"`
+	YearFaults   *YearFaults // nil without the key year
+	WorstCase    WorstCaseLimits
 	Objectives   []Objective
 	Expectations []Objective `json:"-"` // conditions that the scenario's author expects to hold; only tests check them
-	Alerts       []RuleFile  `json:",omitempty"`
-	Scrape       Scrape      `json:",omitzero"`
+	Alerts       []RuleFile
+	Scrape       Scrape
 
 	// Unsupported lists the features of the scenario that one or more models do not support. Each
 	// Problem names those models. See UnsupportedBy and BlockingProblems.
-	Unsupported []Problem
+	Unsupported []Problem `json:"-"`
 	Warnings    []Problem `json:"-"` // warnings about input that is valid but probably unintended
 	Guesses     []Guess   `json:"-"` // values that the user's files did not determine
 	Sizes       []Size    `json:"-"` // the sizes of clusters, topics and groups, with their sources
@@ -75,51 +72,9 @@ type PrecisionTarget struct {
 // A File is a file that a scenario imports, with the name by which the scenario refers to it. For
 // Kafka configuration files and manifests, Text holds only the parts that matter to the simulation.
 // Text therefore contains no passwords, and irrelevant edits to the file do not change it.
-type File = stored.File
-
-// legacyMaxBufferedRecords is the default of franz-go's MaxBufferedRecords option before v1.22.
-const legacyMaxBufferedRecords = 10000
-
-// LegacyDefaultOverrides returns overrides that restore older franz-go defaults wherever the
-// scenario sets no value. Real Kafka measurements stored in file format 1 were made with those
-// defaults. A simulation must use the same defaults as the measurement that it is compared with.
-func (s *Spec) LegacyDefaultOverrides() []Override {
-	var changes []Override
-	for i := range s.Producers {
-		if p := &s.Producers[i]; p.Client == FranzGo && !kafkaconfig.HasSetting(p.Options, "max_buffered_records") {
-			changes = append(changes, Override{
-				Path:  "producers." + strconv.Itoa(i) + ".client_options.max_buffered_records",
-				Value: strconv.Itoa(legacyMaxBufferedRecords),
-			})
-		}
-	}
-	for i := range s.Groups { // Set auto.offset.reset=earliest, which consumers used in measurements of file format 1.
-		if g := &s.Groups[i]; g.Client == FranzGo && !kafkaconfig.HasSetting(g.Settings, "auto.offset.reset") {
-			changes = append(changes, Override{
-				Path: "consumers." + strconv.Itoa(i) + ".config.auto.offset.reset", Value: "earliest",
-			})
-		}
-	}
-	return changes
-}
-
-// LegacyClientOverrides returns overrides that restore the defaults with which earlier releases of
-// kafkasim measured old client versions.
-func (s *Spec) LegacyClientOverrides() (changes []Override) {
-	add := func(owner string, settings []Setting) {
-		for _, setting := range settings {
-			changes = append(changes, Override{Path: owner + ".config." + setting.Name, Value: setting.Value})
-		}
-	}
-	for i := range s.Producers {
-		p := &s.Producers[i]
-		add("producers."+p.Name, p.Client.LegacyDefaults(p.ClientVersion, p.Settings))
-	}
-	for i := range s.Groups {
-		g := &s.Groups[i]
-		add("consumers."+strconv.Itoa(i), g.Client.LegacyDefaults(g.ClientVersion, g.Settings))
-	}
-	return changes
+type File struct {
+	Name string `json:"name"`
+	Text string `json:"text"`
 }
 
 // UnsupportedBy returns the features of the scenario that a model does not support, in file order.

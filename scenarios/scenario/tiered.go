@@ -113,25 +113,6 @@ func (s *Spec) TieredLocalBytes(topic int, rate, backlog, overshoot float64) flo
 		(t.ClosedSegmentBytes(rate)+float64(rate*s.Clusters[t.Cluster].Config.RetentionCheckInterval.Seconds())))
 }
 
-// omitUnusedTieredSettings clears the settings of tiered storage in the hashed copies of the clusters
-// and topics if they have no effect.
-func (s *Spec) omitUnusedTieredSettings(clusters []Cluster, topics []Topic) {
-	isUsed := make([]bool, len(clusters))
-	for i := range topics {
-		if s.IsEverTiered(i) {
-			isUsed[topics[i].Cluster] = true
-		} else {
-			topics[i].Config.Tiered = kafkaconfig.TopicTieredConfig{}
-		}
-	}
-	for i := range clusters {
-		if !isUsed[i] {
-			clusters[i].Config.Tiered = kafkaconfig.BrokerTieredConfig{}
-			clusters[i].ObjectStore = ObjectStore{}
-		}
-	}
-}
-
 // withoutUnusedTieredRules removes the rules for tiered storage unless the cluster enables it.
 func (c *Cluster) withoutUnusedTieredRules(rules []kafkaconfig.SettingRule) []kafkaconfig.SettingRule {
 	return slices.DeleteFunc(rules, func(r kafkaconfig.SettingRule) bool {

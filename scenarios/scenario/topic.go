@@ -15,11 +15,11 @@ type Topic struct {
 	ReplicationFactor int
 	Assignment        [][]int // broker IDs per partition, preferred leader first; nil means Kafka's placement
 	Config            TopicConfig
-	Settings          []Setting `json:",omitempty"` // topic settings as written, for real brokers; not hashed
+	Settings          []Setting `json:"-"` // topic settings as written, for real brokers
 	// Kafka settings that were converted to scenario keys or are not simulated
 	OtherSettings []Setting `json:"-"`
 	// InitialAge replaces Spec.InitialLogAge if it is not 0. Only the excerpts of a longer run set it.
-	InitialAge time.Duration `json:",omitempty"`
+	InitialAge time.Duration
 }
 
 // EffectiveMinISR returns how many replicas must be in sync for acks=all: min.insync.replicas,

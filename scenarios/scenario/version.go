@@ -2,12 +2,11 @@ package scenario
 
 import (
 	"fmt"
-	"strconv"
 
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
-// Version is a Kafka release line. The numbers are hashed and must not change.
+// Version is a Kafka release line.
 type Version int8
 
 // Kafka release lines whose behaviour differs in the models (docs/kafka.md 0.1).
@@ -57,36 +56,6 @@ func (v Version) JavaClientVersion() kafkaconfig.LibraryVersion {
 
 // Versions lists the modelled release lines, oldest first.
 var Versions = []Version{V37, V38, V39, V40, V41, V42, V43}
-
-// LegacyVersionOverrides returns overrides that turn the scenario's 3.x clusters into 4.0 clusters.
-// Earlier releases of kafkasim both simulated and measured them as 4.0.
-func (s *Spec) LegacyVersionOverrides() []Override {
-	var changes []Override
-	for i := range s.Clusters {
-		path := "cluster"
-		if name := s.Clusters[i].Name; name != "" {
-			path = "clusters." + name
-		}
-		if s.Clusters[i].Version.IsKafka3() {
-			changes = append(changes, Override{Path: path + ".kafka", Value: V40.String()})
-		}
-	}
-	return changes
-}
-
-// LegacySessionOverrides returns overrides that keep the session timeouts of the scenario's ZooKeeper
-// clusters under LegacyVersionOverrides, as earlier releases of kafkasim did for imported clusters.
-func (s *Spec) LegacySessionOverrides() (changes []Override) {
-	for i := range s.Clusters {
-		if c := &s.Clusters[i]; c.HasZooKeeperSession {
-			changes = append(changes, Override{
-				Path:  c.OverridePath() + ".config." + kafkaconfig.BrokerSessionSetting,
-				Value: strconv.FormatInt(c.Config.SessionTimeout.Milliseconds(), 10),
-			})
-		}
-	}
-	return changes
-}
 
 // SessionTimeoutSetting returns the name of the setting that determines Config.SessionTimeout.
 func (c *Cluster) SessionTimeoutSetting() string {

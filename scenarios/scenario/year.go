@@ -26,21 +26,6 @@ type YearFaults struct {
 	Unsupported []Problem `json:"-"`
 }
 
-// withoutLines returns the form of y that is hashed. y may be nil.
-func (y *YearFaults) withoutLines() *YearFaults {
-	if y == nil {
-		return nil
-	}
-	canonical := YearFaults{Random: slices.Clone(y.Random), Fleets: slices.Clone(y.Fleets)}
-	for i := range canonical.Random {
-		canonical.Random[i].Line = 0
-	}
-	for i := range canonical.Fleets {
-		canonical.Fleets[i].SourceLine = 0
-	}
-	return &canonical
-}
-
 // minYearlyModelRuns is the minimum number of runs, each with its own seed, of the yearly model.
 // The runs are very cheap, and many are needed to distinguish a bad year from a typical one.
 const minYearlyModelRuns = 200

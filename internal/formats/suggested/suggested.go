@@ -5,7 +5,6 @@
 package suggested
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/writer"
@@ -14,21 +13,15 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Mark is the comment on a suggested line.
-const Mark = "# suggested"
-
 // Runs is the number of simulated days. It is enough for a verdict on the lag, and keeps the first answer quick.
 const Runs = 8
 
-// objectives ask for the nines, the worst case and the lag. Remove finds them in users' files by this text.
+// objectives ask for the nines, the worst case and the lag.
 var objectives = []string{
 	"durability.stored.nines{period=year} >= 4",
 	"loss.worst.acked{faults=2} == 0",
 	"max(lag.time) < 2 min",
 }
-
-// formerObjectives are the suggestions of earlier releases.
-var formerObjectives = []string{"durability.acked.nines{period=year} >= 4"}
 
 // acksZeroObjectives cover the records that no broker acknowledges.
 var acksZeroObjectives = []string{"loss.worst.total{faults=2} == 0", "records.lost.unconfirmed == 0"}
@@ -38,8 +31,6 @@ func Crash(target string, at failure.Time) failure.Fault {
 	return failure.BrokerCrash(target, failure.Period{At: at, Duration: "20 s"})
 }
 
-var crashRegex = regex.Lazy(`^\{at: [^,]+, kind: broker_crash, target: [^,]+, duration: 20 s\}$`)
-
 // WriteObjectives adds the failures of a year, and then the list of objectives, which the caller may continue.
 func WriteObjectives(w *writer.Writer, fleet scenario.MachineKind) {
 	w.Lines("# Typical failures of a year, on network volumes (aws_ebs), on the local disks of",
@@ -48,15 +39,16 @@ func WriteObjectives(w *writer.Writer, fleet scenario.MachineKind) {
 		"# would hide the effect of your settings. The output still shows the nines with it.")
 	w.Linef("year: {faults: [{fleet: %s, include: [network, producers], exclude: [human_error]}]}", fleet.Name())
 	w.Lines("# Set your own limits. `kafkasim plan` skips a suggested line until you change it.", "objectives:")
-	writeMarked(w, objectives)
+	WriteItems(w, objectives...)
 }
 
 // WriteAcksZeroObjectives continues the list of objectives, for a scenario in which a producer uses acks=0.
-func WriteAcksZeroObjectives(w *writer.Writer) { writeMarked(w, acksZeroObjectives) }
+func WriteAcksZeroObjectives(w *writer.Writer) { WriteItems(w, acksZeroObjectives...) }
 
-func writeMarked(w *writer.Writer, objectives []string) {
-	for _, o := range objectives {
-		w.Commented("  - "+o, Mark)
+// WriteItems adds suggestions to a list.
+func WriteItems(w *writer.Writer, items ...string) {
+	for _, item := range items {
+		w.Commented("  - "+item, scenario.SuggestionMark(item))
 	}
 }
 
@@ -65,11 +57,10 @@ var emptyListRegex = regex.Lazy(`(?m)^(faults|objectives):((?:\s*#.*\n)+\s*(?:^\
 // Remove turns the unchanged suggestions in a scenario into comments, and returns their number. All lines keep
 // their positions.
 func Remove(source []byte) (text []byte, count int) {
-	for line := range strings.Lines(string(source)) {
-		item, isMarked := strings.CutSuffix(strings.TrimSpace(line), Mark)
-		item = strings.Trim(item, "- ")
-		isObjective := slices.Contains(slices.Concat(objectives, formerObjectives, acksZeroObjectives), item)
-		if isMarked && (isObjective || crashRegex().MatchString(item)) {
+	for line := range strings.Lines(scenario.UpgradeComments(string(source))) {
+		item, _, _ := strings.Cut(line, scenario.SuggestedComment)
+		item = strings.Trim(item, "- 	")
+		if strings.HasSuffix(strings.TrimSpace(line), scenario.SuggestionMark(item)) {
 			line = "  # - " + item + "\n"
 			count++
 		}

@@ -49,7 +49,7 @@ func (b *builder) chooseTraffic() traffic {
 		origin = "the peak in " + b.traffic.file
 	}
 	isAssumed := rate == 0
-	source := scenario.ShareOfKnownTraffic + format.DecimalRate(rate)
+	source := "an equal share per topic of the given " + format.DecimalRate(rate) + scenario.ShareTag
 	if isAssumed {
 		rate = b.assumedRate()
 		origin = "an assumption; set it with --rate"

@@ -6,6 +6,7 @@
 package reference
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"slices"
 	"time"
@@ -50,7 +51,8 @@ func (s *Scenario) FaultKinds() (kinds []scenario.FaultKind) {
 	return slices.Compact(kinds)
 }
 
-func (s *Scenario) hash() string { return s.Spec.SHA256[:16] }
+// hash identifies the text. Unlike the hash of the Spec, it is the same in every version.
+func (s *Scenario) hash() string { return fmt.Sprintf("%.8x", sha256.Sum256([]byte(s.YAML))) }
 
 // A resource is the part of a broker that is the busiest.
 type resource int

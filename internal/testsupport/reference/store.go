@@ -35,12 +35,12 @@ var storedEntries []byte
 // An entry is a line of batchFile.
 type entry struct {
 	Seed    int     `json:"seed"`
-	Hash    string  `json:"hash"` // of the scenario
+	Hash    string  `json:"hash"` // of the scenario's text
 	Figures Figures `json:"figures"`
 }
 
-// A Cache provides the results of both models. It detects a change of a scenario, but not of a model: delete
-// flow-*.json or batch.jsonl from its directory after changing one. It is not safe for concurrent use.
+// A Cache provides the results of both models. It detects a change of a scenario, but not of a model or a default:
+// delete flow-*.json or batch.jsonl from its directory after changing one. It is not safe for concurrent use.
 type Cache struct {
 	Dir string // "" keeps nothing
 }

@@ -18,7 +18,7 @@ import (
 )
 
 // FormatVersion is the version of the baseline file format (CONTRIBUTING.md).
-const FormatVersion = 1
+const FormatVersion = 2
 
 // A Baseline is a snapshot of scenarios against which later changes are checked. It stores each
 // scenario's text and imported settings files. It also stores each scenario's guarantees and key
@@ -34,16 +34,15 @@ type BaselineEntry struct {
 	Name         string   `yaml:"scenario"`
 	ScenarioPath string   `yaml:"source"`
 	Guarantees   []string `yaml:"guarantees,omitempty"`
-	// of the key metrics; "" if it is models.ModelOfEarlierReleases
+	// of the key metrics; "" if it is not known
 	Model            string            `yaml:"model,omitempty"`
 	KeyMetricsByName map[string]string `yaml:"figures,omitempty"`
 	Verdicts         *Verdicts         `yaml:"verdicts,omitempty"` // may be nil
 	Overrides        []string          `yaml:"set,omitempty"`      // the scenario's --set overrides, each as PATH=VALUE
 	ScenarioText     string            `yaml:"text"`
 	Files            []scenario.File   `yaml:"files,omitempty"` // files that the scenario reads, such as Kafka settings
-	// HasDetectedClients is true if Files record the client libraries that dependency files select. Earlier
-	// releases did not read dependency files.
-	HasDetectedClients bool `yaml:"detected_clients,omitempty"`
+	// NeedsUpgrade is true until StoredScenario.Upgrade, which needs the current scenario, has completed the entry.
+	NeedsUpgrade bool `yaml:"needs_upgrade,omitempty"`
 }
 
 // NewEntry returns the baseline entry for a scenario that was read from source.
@@ -56,7 +55,6 @@ func NewEntry(source string, spec *scenario.Spec, guarantees []string, figures [
 		Files:            spec.Files,
 		KeyMetricsByName: map[string]string{},
 	}
-	e.HasDetectedClients = len(e.Files) > 0
 	for _, o := range spec.Overrides {
 		e.Overrides = append(e.Overrides, o.String())
 	}
@@ -108,7 +106,7 @@ func Read(source []byte) (*Baseline, error) {
 	switch {
 	case !hasTopLevelKey(source, "baseline:"):
 		return nil, errors.New("this is not a baseline file; create one under another name with --update-baseline")
-	case (err == nil && b.FormatVersion != FormatVersion) || b.FormatVersion > FormatVersion:
+	case (err == nil && b.FormatVersion < 1) || b.FormatVersion > FormatVersion:
 		return nil, fmt.Errorf("the baseline has format %d, and this version reads format %d; use a newer kafkasim",
 			b.FormatVersion, FormatVersion)
 	case err != nil && !hasTopLevelKey(source, "complete:"), err == nil && !b.IsComplete:
@@ -126,7 +124,7 @@ func Read(source []byte) (*Baseline, error) {
 				"or delete it and recreate it with --update-baseline", i+1)
 		}
 	}
-	return &b, nil
+	return &b, b.upgrade(source)
 }
 
 // findConflictMarker returns the line number of the first Git merge conflict marker, or 0 if there

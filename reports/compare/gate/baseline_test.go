@@ -70,7 +70,7 @@ func TestCorruptBaselineErrorsExplainTheFix(t *testing.T) {
 		{"cut in the middle", whole[:len(whole)/2]},
 		{"cut before the last line", strings.TrimSuffix(whole, "complete: true\n")},
 		{"a merge", strings.Replace(whole, "  source:", "<<<<<<< HEAD\n  source:", 1)},
-		{"a newer format", strings.Replace(whole, "baseline: 1", "baseline: 2", 1)},
+		{"a newer format", strings.Replace(whole, "baseline: 2", "baseline: 3", 1)},
 		{"a scenario", "scenario: x\nduration: 1 min\n"},
 		{"a result", `{"version":"1","metrics":{}}`},
 		{"nothing", "\n"},

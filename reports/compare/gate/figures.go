@@ -117,7 +117,7 @@ func KeyMetricValues(set *result.Set) []KeyMetricValue {
 }
 
 // isOwnDurability reports whether a metric is a durability of the scenario's own runs. A baseline has it in nines if
-// they come from the yearly model, and otherwise in percent. Earlier releases always wrote percent.
+// they come from the yearly model, and otherwise in percent.
 func isOwnDurability(metric string) bool {
 	return strings.HasPrefix(metric, "durability.") && scenario.IsOfOwnRuns(metric)
 }
@@ -146,7 +146,7 @@ func describeChangedKeyMetrics(before map[string]string, after []KeyMetricValue)
 	var descriptions []string
 	for _, f := range storedStatistics {
 		name := f.title()
-		// The baselines of earlier releases have other durabilities.
+		// A durability that is missing was not calculated, which is not the same as 0.
 		if result.DurabilityOf(name) != nil && (before[name] == "" || now[name] == "") {
 			continue
 		}

@@ -9,11 +9,9 @@ import (
 
 	"gonum.org/v1/gonum/stat"
 
+	"github.com/kafkasim/kafkasim/harness/saved"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
-	"github.com/kafkasim/kafkasim/scenarios/parse"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 func readMeasurement(t *testing.T, path string) *result.Set {
@@ -50,20 +48,15 @@ func TestHeavyPacketLossAgreesWithRealKafka(t *testing.T) {
 	const tolerance = 1.7
 	for _, name := range []string{"lossy-broker", "lossy-clients-severe"} {
 		measured := readMeasurement(t, "2026-12-30-network/"+name+"/measured.json.gz")
-		shipped, _ := scenarios.ByName(name)
-		if spec, _ := parse.Scenario(
-			name,
-			shipped.Source,
-			parse.Options{},
-		); spec == nil ||
-			spec.SHA256 != measured.SpecSHA256 {
-			t.Fatalf("%s is not the scenario that was measured", name)
+		stored, err := saved.Open(measured, nil)
+		if err != nil {
+			t.Fatal(err)
 		}
-		spec, _ := parse.Scenario(
-			name,
-			shipped.Source,
-			parse.Options{Overrides: []scenario.Override{{Path: "replications", Value: "10"}}},
-		)
+		spec, err := stored.Spec()
+		if err != nil {
+			t.Fatal(err)
+		}
+		spec = spec.WithRuns(10)
 		simulated, err := models.Simulate(t.Context(), spec, models.Options{
 			Plane: "batch", Workers: runtime.GOMAXPROCS(0),
 		})

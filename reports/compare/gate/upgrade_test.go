@@ -29,7 +29,12 @@ producers: [{name: p, topic: t, rate: 10/s, record_size: 1 KB, config: {file: ap
 		return spec
 	}
 	// This is how commit fe3d8a6 stored the file.
-	entry := &BaselineEntry{Name: "s", Files: []scenario.File{{Name: "app.yml", Text: "producer.p/acks=1\n"}}}
+	entry := &BaselineEntry{
+		Name: "s", Files: []scenario.File{{Name: "app.yml", Text: "producer.p/acks=1\n"}}, NeedsUpgrade: true,
+	}
+	parseEntry := func(e *BaselineEntry) (*scenario.Spec, error) {
+		return mustParseWith(parse.ReadFiles(e.Files), e.Overrides...), nil
+	}
 	for _, c := range []struct {
 		settings              string
 		isUnchanged, isWeaker bool
@@ -43,12 +48,41 @@ producers: [{name: p, topic: t, rate: 10/s, record_size: 1 KB, config: {file: ap
 			{Name: "go.mod", Text: "require github.com/segmentio/kafka-go v0.4.50"},
 		})
 		current, stored := mustParseWith(read), StoredScenario{entry, mustParseWith(parse.ReadFiles(entry.Files))}
-		e := stored.EntryWithDetectedClients(current, mustParseWith(parse.WithoutDependencyFiles(read)))
-		before := mustParseWith(parse.ReadFiles(e.Files), e.Overrides...)
+		upgraded := stored.Upgrade(current, read, parseEntry)
+		before := upgraded.Spec
 		failures, _ := checkWithoutRuns([]CurrentScenario{{"s.yaml", before}}, []CurrentScenario{{"s.yaml", current}})
 		if before.Producers[0].Client != scenario.KafkaGo || IsScenarioUnchanged(before, current) != c.isUnchanged ||
 			(len(failures) > 0) != c.isWeaker {
-			t.Errorf("%s: compared with %+v, the failures are %v", c.settings, e, failures)
+			t.Errorf("%s: compared with %+v, the failures are %v", c.settings, upgraded.Entry, failures)
 		}
+	}
+}
+
+// An update rewrites the entries that it did not check, so these must keep what their upgrade still needs.
+func TestUpgradeOfFormat1SurvivesRewriting(t *testing.T) {
+	t.Parallel()
+	const spring = "spring.kafka.consumer.max-poll-records=50\n"
+	const source = `baseline: 1
+scenarios:
+- {scenario: a, text: x, files: [{name: app.properties, text: "spring.kafka.consumer.max-poll-records=50\n"}]}
+- {scenario: b, text: x, detected_clients: true, files: [{name: app.yml, text: "producer.p/acks=1\n"}]}
+complete: true
+`
+	text := source
+	for range 2 {
+		b, err := Read([]byte(text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if old := b.FindEntry("a"); !old.NeedsUpgrade || b.FindEntry("b").NeedsUpgrade ||
+			old.Files[0].Text != spring+"spring.kafka.consumer.enable-auto-commit=true\n" {
+			t.Errorf("got %+v from\n%s", b.Scenarios, text)
+		}
+
+		var rewritten strings.Builder
+		if err := b.Write(&rewritten); err != nil {
+			t.Fatal(err)
+		}
+		text = rewritten.String()
 	}
 }
