@@ -186,7 +186,8 @@ func (e *BaselineEntry) encode() string {
 }
 
 func (e *BaselineEntry) encodeQuoted() string {
-	return e.marshal(yaml.CustomMarshaler(func(text string) ([]byte, error) { return strconv.AppendQuote(nil, text), nil }))
+	quote := func(text string) ([]byte, error) { return strconv.AppendQuote(nil, text), nil }
+	return e.marshal(yaml.CustomMarshaler(quote))
 }
 
 func (e *BaselineEntry) marshal(style yaml.EncodeOption) string {
