@@ -38,6 +38,7 @@ linters:
     - depguard
     - forbidigo
     - gochecknoinits
+    - musttag
     # Readability.
     - revive
     - godot
@@ -189,7 +190,10 @@ linters:
       - {path: ^internal/testsupport/(browser|pagetest|suite)/, linters: [forbidigo]}
       # Sorting the keys of a map makes their order deterministic.
       - {linters: [forbidigo], text: map order is random, source: 'slices\.Sorted(Func|StableFunc)?\(maps\.(Keys|Values)\('}
-      - {path: _test\.go, linters: [gocognit, unparam]}
+      # Tags keep the keys of written JSON stable. Hashes, cache keys and the messages between our processes are not stored.
+      - {linters: [musttag], source: '(Unmarshal|Decode)\('}
+      - {path: '^(cmd/internal|internal/testsupport)/|/(hash|peak)\.go$', linters: [musttag]}
+      - {path: _test\.go, linters: [gocognit, unparam, musttag]}
       # A test may wait, and may read its own environment (GOLDEN=update).
       - {path: _test\.go, linters: [forbidigo], text: (wall clock|environment|map order is random|by session.files alone)}
 

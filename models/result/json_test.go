@@ -2,9 +2,12 @@ package result_test
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"math"
+	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -151,6 +154,43 @@ func TestJSONRoundTrip(t *testing.T) {
 	empty, err := result.Read(strings.NewReader(mustWriteJSON(t, &result.Set{Header: resulttest.NewExampleHeader()})))
 	if err != nil || len(empty.Metrics) != 0 {
 		t.Errorf("an empty set reads back as %+v, %v", empty, err)
+	}
+}
+
+// A field without a tag would be stored under its Go name, which could then never change.
+func TestEveryFieldOfAResultHasATag(t *testing.T) {
+	t.Parallel()
+	// json_types.go converts these types as a whole.
+	isDone := map[reflect.Type]bool{
+		reflect.TypeFor[result.Interval]():     true,
+		reflect.TypeFor[result.Quantile]():     true,
+		reflect.TypeFor[result.PerRunValues](): true,
+	}
+	var visit func(reflect.Type)
+	visit = func(typ reflect.Type) {
+		if isDone[typ] || typ.Implements(reflect.TypeFor[json.Marshaler]()) {
+			return
+		}
+		isDone[typ] = true
+		if slices.Contains([]reflect.Kind{reflect.Pointer, reflect.Slice, reflect.Array, reflect.Map}, typ.Kind()) {
+			visit(typ.Elem())
+		}
+		if typ.Kind() != reflect.Struct {
+			return
+		}
+		for field := range typ.Fields() {
+			tag := field.Tag.Get("json")
+			if tag == "" && field.IsExported() && !field.Anonymous {
+				t.Errorf(`%v.%s needs a JSON tag, or json:"-"`, typ, field.Name)
+			}
+			if tag != "-" && field.IsExported() {
+				visit(field.Type)
+			}
+		}
+	}
+	visit(reflect.TypeFor[result.Set]())
+	if !isDone[reflect.TypeFor[result.Fix]()] {
+		t.Error("the nested types were not checked")
 	}
 }
 

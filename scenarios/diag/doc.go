@@ -9,7 +9,7 @@
 // sentence, set a field where the sentence is built, and store it under "facts" (docs/contract.md). These are the
 // exceptions in the whole module:
 //
-//   - The stored_wording.go files derive kinds and facts for files that were stored without them.
+//   - The upgrade.go files derive kinds and facts for files that were stored without them.
 //   - The stored names of faults and their targets always have "rack", and models/result/zone_term.go converts
 //     them. Any other sentence takes its noun from About.RackNoun.
 //   - Importers and the harness read the messages of other programs, such as Kafka, Docker and the YAML parser.
