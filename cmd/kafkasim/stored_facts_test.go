@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/harness/verifier"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/verify"
 )
@@ -61,7 +62,7 @@ func TestStoredVerificationKeepsItsFacts(t *testing.T) {
 func TestStoredSmallCopyAndSeriesKeepTheirKeys(t *testing.T) {
 	t.Parallel()
 	samples := map[string]any{
-		smallCopyOriginFile: &verify.SmallCopy{}, "losses-series.json": &verify.Series{},
+		verifier.SmallCopyOriginFile: &verify.SmallCopy{}, "losses-series.json": &verify.Series{},
 		"loaded-series.json": &verify.Series{},
 	}
 	for name, value := range samples {

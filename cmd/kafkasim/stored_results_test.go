@@ -1,10 +1,12 @@
 package main
 
 import (
+	"os"
 	"reflect"
 	"strings"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/harness/verifier"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/part"
 	"github.com/kafkasim/kafkasim/reports/verify"
@@ -20,7 +22,7 @@ const (
 // readSample returns the contents of a file, which may be stored with the suffix .gz.
 func readSample(t *testing.T, path string) string {
 	t.Helper()
-	text, err := (&session{files: &fileManager{}}).readPlainOrGzip(path)
+	text, err := verifier.ReadPlainOrGzip(os.ReadFile, path)
 	if err != nil {
 		t.Fatal(err)
 	}

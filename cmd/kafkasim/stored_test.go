@@ -2,13 +2,14 @@ package main
 
 import (
 	"errors"
-	"io"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/harness/saved"
+	"github.com/kafkasim/kafkasim/harness/verifier"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
@@ -71,8 +72,8 @@ func TestSavedMeasurementsMatchTheirScenarios(t *testing.T) {
 		if !isEmbedded { // A generated scenario is stored beside its measurement.
 			source = []byte(mustReadFile(t, filepath.Join(filepath.Dir(path), "scenario.yaml")))
 		}
-		s := &session{files: &fileManager{}, stderr: &stickyErrorWriter{dest: io.Discard}}
-		_, _, err := s.readSavedMeasurement(strings.TrimSuffix(path, ".gz"), scenarioText{name: name, source: source})
+		archive := verifier.Archive{ReadResult: os.ReadFile, Warn: func(_, _ string) {}}
+		_, err := archive.Read(strings.TrimSuffix(path, ".gz"), saved.Source{Name: name, Text: source})
 		if err != nil {
 			t.Error(err)
 		}

@@ -353,7 +353,7 @@ func (s *session) readVerifyInputs(ctx context.Context, names []string, o *verif
 		}
 		in, err := s.readSavedMeasurements(names, o)
 		if err == nil && o.suiteName == daySuite {
-			in.discarded, err = s.readDiscardedRuns(o.savedMeasurementDir)
+			in.discarded, err = verifier.ReadDiscardedRuns(s.files.readUnprotected, o.savedMeasurementDir)
 		}
 		return in, err
 	}

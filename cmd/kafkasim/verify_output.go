@@ -6,6 +6,7 @@ import (
 	"io"
 	"path/filepath"
 
+	"github.com/kafkasim/kafkasim/harness/verifier"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/reports/render"
@@ -115,7 +116,7 @@ func (v *predictionVerifier) saveArtifacts(compared *verify.Verification) error 
 // saveMeasurement writes the files that --measured reads to a scenario's folder.
 func (v *predictionVerifier) saveMeasurement(dir string, measured *result.Set) error {
 	v.files.setResultPartial(measured.Partial)
-	if err := v.writeFile(filepath.Join(dir, "measured.json"), measured.WriteJSON); err != nil {
+	if err := v.writeFile(filepath.Join(dir, verifier.MeasurementFile), measured.WriteJSON); err != nil {
 		return err
 	}
 	return v.saveSmallCopy(dir, measured.Scenario)

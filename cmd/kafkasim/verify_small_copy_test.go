@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/harness/verifier"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -81,7 +82,7 @@ func TestVerifyChecksAndKeepsSmallCopyOfLongScenario(t *testing.T) {
 		t.Errorf("--measured scored %+v, want %+v", again.SmallCopy, first.SmallCopy)
 	}
 
-	origin := filepath.Join(kept, first.Name, smallCopyOriginFile)
+	origin := filepath.Join(kept, first.Name, verifier.SmallCopyOriginFile)
 	other := strings.Replace(mustReadFile(t, origin), "partitions: ", "partitions: 1", 1)
 	if err := os.WriteFile(origin, []byte(other), 0o600); err != nil {
 		t.Fatal(err)

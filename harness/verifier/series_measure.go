@@ -191,7 +191,7 @@ func (x *Series) saveMeasurement(c *seriesScenario) error {
 	if err != nil {
 		return err
 	}
-	return x.WriteFile(filepath.Join(c.dir, "measured.json"), set.WriteJSON)
+	return x.WriteFile(filepath.Join(c.dir, MeasurementFile), set.WriteJSON)
 }
 
 // PlannedRepetitions returns the number of repetitions of all scenarios together.
