@@ -67,7 +67,8 @@ func TestWindowsGiveTheFiguresOfTheWholeRun(t *testing.T) {
 		"objectives=[max(lag.records) < 1, mean(delivery.latency) < 1 ms]",
 	}
 	path := flowCase("hours-slower-than-days")
-	whole := runWith(t, path, study.Options{Model: models.Options{Plane: modelname.Batch}, Skip: withoutCause}, flags...)
+	ofBatch := study.Options{Skip: withoutCause, Model: models.Options{Plane: modelname.Batch}}
+	whole := runWith(t, path, ofBatch, flags...)
 	windows := runWith(
 		t,
 		path,

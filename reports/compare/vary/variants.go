@@ -62,8 +62,9 @@ func Expand(varyFlagValues []string) (keys []string, out []Variant, err error) {
 		}
 	}
 	if len(out) < 2 {
-		return nil, nil, fmt.Errorf("--vary %s has only one value; list several, as in 1,2, or use `kafkasim run --set`",
-			keys[0])
+		return nil, nil, fmt.Errorf(
+			"--vary %s has only one value; list several, as in 1,2, or use `kafkasim run --set`", keys[0],
+		)
 	}
 	return keys, out, nil
 }
