@@ -17,13 +17,13 @@ scenarios:
   - "topic t: records are retained for 7 days"
   model: batch
   figures:
+    consumers.time: 0 member-s
+    durability.acked: 100 %
+    durability.end_to_end: 100 %
+    produce.availability: 100 %
+    produce.latency p99: 10.39 ms
+    produce.stall: 10.23 ms
     records.generated: "49.5"
-    durability.acked: "100 %"
-    durability.end_to_end: "100 %"
-    produce.availability: "100 %"
-    produce.stall: "10.23 ms"
-    produce.latency p99: "10.39 ms"
-    consumers.time: "0 member-s"
   text: |
     scenario: checked
     duration: 5 s
@@ -35,4 +35,5 @@ scenarios:
   - name: app.properties
     text: |
       linger.ms=7
+
 complete: true

@@ -1,4 +1,4 @@
-# Hardware profile calibrated by kafkasim 0.1.0 on 2027-01-05, from healthy runs only.
+# Hardware profile calibrated by kafkasim 0.2.0 on 2027-01-05, from healthy runs only.
 # AMD EPYC, 2 cores, 23.5 GiB, 7.3.0-fc-v793, linux/amd64
 # Kafka 4.3.1
 # Values that were not fitted come from container. Factors give two-sided 95 % intervals.
@@ -145,4 +145,4 @@ calibration: |
    "the measurements do not determine rtt_spread, so its value comes mostly from the profile container"
   ],
   "life_spread": 0.1,
-  "provenance": {"date":"2027-01-05","kafkasim":"0.1.0","machine":{"processor":"AMD EPYC","cores":2,"memory":"23.5 GiB","kernel":"7.3.0-fc-v793","system":"linux/amd64","busy":0.05},"kafka":"4.3.1","base":"container","seed":1,"simulations":169,"runs":[{"scenario":"calibration","spec_sha256":"30830c89b5c095e0ddbc4dc3634a68419e903a13c9673459987d9acc4a36f01d","revision":2,"repetitions":1,"sha256":"faa2e6ce6cbae4ff4eefd4b65756654974415a93427309b2cf657fbec106cb6e"}]}}
+  "provenance": {"date":"2027-01-05","kafkasim":"0.2.0","machine":{"processor":"AMD EPYC","cores":2,"memory":"23.5 GiB","kernel":"7.3.0-fc-v793","system":"linux/amd64","busy":0.05},"kafka":"4.3.1","base":"container","seed":1,"simulations":169,"runs":[{"scenario":"calibration","spec_sha256":"30830c89b5c095e0ddbc4dc3634a68419e903a13c9673459987d9acc4a36f01d","revision":2,"repetitions":1,"sha256":"e1327d39551c6dad0d527e85d4704f219691c1ea5beec303d0dccbc927fe71ad"}]}}
