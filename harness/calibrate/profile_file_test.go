@@ -40,7 +40,7 @@ func TestProfileFileRoundTrip(t *testing.T) {
 		t.Errorf("the language reads it as %+v, %v", h, problems)
 	}
 	for _, want := range []string{
-		"\ncpu_per_request: 0.2", "\nclean_load: 3 s\n", "\ncalibration: |\n  {\"parameters\": [\n",
+		"\ncpu_per_request: 0.2", "\nclean_load: 3 s\n", "\ncalibration: |\n  {\"format\": 2,\n  \"parameters\": [\n",
 	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("the file lacks %q:\n%.1500s", want, text)
@@ -87,7 +87,7 @@ func TestReadRejectsInvalidProfiles(t *testing.T) {
 		{"an edited parameter", replace(paramLine, "cpu_per_mb: 1 ms")},
 		{"an unknown parameter", replace(`{"name":"wakeup"`, `{"name":"wakeups"`)},
 		{"an extra row of covariance", replace(`"covariance": [`, `"covariance": [[1],`)},
-		{"invalid JSON", replace(`{"parameters"`, `"parameters"`)},
+		{"invalid JSON", replace(`{"format"`, `"format"`)},
 		{"two invalid values", "cores: many\nprofile: container\nspeed: fast\n"},
 	} {
 		_, err := Read("p.yaml", []byte(c.source))
