@@ -65,8 +65,8 @@ func (p *Profile) Write(w io.Writer) error {
 func (p *Profile) calibrationJSON() (string, error) {
 	var out strings.Builder
 	var marshalErr error
-	writeList := func(prefix, name string, entries ...any) {
-		fmt.Fprintf(&out, "%s%q: [\n", prefix, name)
+	writeList := func(name string, entries ...any) {
+		fmt.Fprintf(&out, ",\n%q: [\n", name)
 		for i, entry := range entries {
 			text, err := json.Marshal(entry)
 			marshalErr = errors.Join(marshalErr, err)
@@ -79,10 +79,10 @@ func (p *Profile) calibrationJSON() (string, error) {
 		out.WriteByte(']')
 	}
 	fmt.Fprintf(&out, "{\"format\": %d", fileFormat)
-	writeList(",\n", "parameters", toAnySlice(p.Parameters)...)
-	writeList(",\n", "covariance", toAnySlice(p.Covariance)...)
-	writeList(",\n", "points", toAnySlice(p.MetricComparisons)...)
-	writeList(",\n", "warnings", toAnySlice(p.Warnings)...)
+	writeList("parameters", toAnySlice(p.Parameters)...)
+	writeList("covariance", toAnySlice(p.Covariance)...)
+	writeList("points", toAnySlice(p.MetricComparisons)...)
+	writeList("warnings", toAnySlice(p.Warnings)...)
 	provenance, err := json.Marshal(p.Provenance)
 	fmt.Fprintf(&out, ",\n\"life_spread\": %g,\n\"provenance\": %s}\n", p.RunToRunLogStdDev, provenance)
 	return out.String(), errors.Join(marshalErr, err)

@@ -91,7 +91,8 @@ func collectGuesses(lines []string, parent MarkedGuess, n *node) (all []MarkedGu
 		pos := e.Value.Position
 		if e.Value.Kind != mapNode && pos.ImportedFrom == "" && pos.Line > 0 && pos.Line <= len(lines) {
 			if _, reason, isGuess := strings.Cut(lines[pos.Line-1], scenario.GuessComment); isGuess {
-				child.Reason, child.IsShareOfKnownTraffic = strings.CutSuffix(strings.TrimSpace(reason), scenario.ShareTag)
+				reason = strings.TrimSpace(reason)
+				child.Reason, child.IsShareOfKnownTraffic = strings.CutSuffix(reason, scenario.ShareTag)
 				all = append(all, child)
 			}
 		}
