@@ -12,6 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -125,7 +126,7 @@ func documentedDefaults(text string) map[string]string {
 			}
 		}
 		for i, item := range n.Items {
-			name := entryName(item)
+			name := scenariotree.EntryName(item)
 			if name == "" {
 				name = format.Int(int64(i))
 			}

@@ -1,6 +1,10 @@
 package parse
 
-import "strconv"
+import (
+	"strconv"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
+)
 
 // Paths returns the override path of every leaf value in a scenario file, in file order.
 func Paths(source []byte) []string {
@@ -15,7 +19,7 @@ func Paths(source []byte) []string {
 			walk(e.Value, path+e.Key+".")
 		}
 		for i, item := range n.Items {
-			name := entryName(item)
+			name := scenariotree.EntryName(item)
 			if name == "" {
 				name = strconv.Itoa(i)
 			}

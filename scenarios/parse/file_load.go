@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -17,7 +18,7 @@ import (
 func parseRecordRate(text string, meanRecordSize unit.Bytes) (float64, error) {
 	if looksLikeFileName(text) {
 		return 0, fmt.Errorf("looks like a file name; to read the rate from a file, write {shape: trace, file: %s}",
-			formatYAMLScalar(text, false))
+			scenariotree.FormatScalar(text, false))
 	}
 	if !isByteRate(text) {
 		return quantity.DecodeRate(text)

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -12,14 +13,14 @@ import (
 const (
 	maxReplications = 10_000_000
 	maxClusters     = 100
-	maxBrokers      = 10_000 // maximum number of brokers in all clusters together
-	maxControllers  = 15
+	maxBrokers      = scenariotree.MaxBrokers
+	maxControllers  = scenariotree.MaxControllers
 	maxPartitions   = 1_000_000 // maximum number of partitions, per topic and in total
 	// maxReplicas is the maximum replication factor; equals kafka.MaxReplicas, as replica sets are 32-bit masks.
 	maxReplicas    = 32
 	maxTopics      = 100_000
-	maxClients     = 100_000 // maximum number of instances per producer or members per group
-	maxThreads     = 10_000
+	maxClients     = scenariotree.MaxClients
+	maxThreads     = scenariotree.MaxThreads
 	maxServices    = 1_000
 	maxCallRetries = 100 // maximum number of retries per service call
 	maxRecordKeys  = 1_000_000_000

@@ -13,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 )
 
 // An autoscaler can be imported from an existing manifest with the from: key. The manifest is
@@ -68,7 +69,7 @@ func (m *manifestImport) setKey(key string, n *node) {
 
 // setScalarKey adds a scenario key with a scalar value.
 func (m *manifestImport) setScalarKey(key, text string, pos position) {
-	m.translatedEntries = append(m.translatedEntries, scalarEntry(key, text, pos))
+	m.translatedEntries = append(m.translatedEntries, scenariotree.ScalarEntry(key, text, pos))
 }
 
 // translatedValue returns the value that the manifest gives a scenario key, or nil.
@@ -181,7 +182,7 @@ func (m *manifestImport) mergedNode() *node {
 func (r *parser) groupWithAutoscaler(autoscaler *node) string {
 	for _, g := range r.root.Use("consumers").ItemsOrNil() {
 		if g.Use("autoscaler") == autoscaler {
-			return entryName(g)
+			return scenariotree.EntryName(g)
 		}
 	}
 	return ""
@@ -270,7 +271,7 @@ func (r *parser) loadManifests(
 			)
 			return nil, nil, false
 		}
-		root, problems := readYAML([]byte(stripCloudFormationTags(document.text)))
+		root, problems := scenariotree.Read([]byte(stripCloudFormationTags(document.text)))
 		for _, p := range problems {
 			r.errorf(pos, "%s:%d:%d: %s", name, document.lineOffset+p.Line, p.Column, p.Message)
 		}

@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/dependency"
 	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 )
 
 // The names under which a file that is stored with a result records the client library that its
@@ -115,7 +116,7 @@ func (r *parser) selectClient(scope kafkaconfig.SettingScope, owner *node, name 
 		if owner.Use(pair[0]) == nil && pair[1] != "" {
 			value := &node{Kind: scalarNode, Position: from.Position, Text: pair[1]}
 			value.ImportedFrom = from.Text
-			addEntry(owner, pair[0], from.Position, value)
+			scenariotree.AddEntry(owner, pair[0], from.Position, value)
 		}
 	}
 	return owner.Use("client")

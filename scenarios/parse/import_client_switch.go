@@ -7,20 +7,15 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
-
-// isOverriddenAfter reports whether n comes from an override that was applied after other was set.
-// The i-th override has line -i. n may be nil.
-func isOverriddenAfter(n, other *node) bool {
-	return n != nil && n.Line < min(0, other.Line)
-}
 
 // valueWhenSet returns the value that a key had when other was set, or nil if it had none. n is its
 // current value.
 func valueWhenSet(n, other *node) *node {
-	for isOverriddenAfter(n, other) {
-		n = annotationOf(n).replaced
+	for scenariotree.IsOverriddenAfter(n, other) {
+		n = scenariotree.AnnotationOf(n).Replaced
 	}
 	return n
 }
@@ -29,7 +24,7 @@ func valueWhenSet(n, other *node) *node {
 // one that an override has selected.
 func dropVersionOfReplacedLibrary(owner, library *node) {
 	version := owner.Use("client_version")
-	if version == nil || version.ImportedFrom != "" || !isOverriddenAfter(library, version) {
+	if version == nil || version.ImportedFrom != "" || !scenariotree.IsOverriddenAfter(library, version) {
 		return
 	}
 	// An override of the version belongs to the new library, unless an earlier override selected another.
@@ -81,15 +76,15 @@ func (r *parser) adaptToOverriddenClient(scope kafkaconfig.SettingScope, owner *
 // subject names the client in a message.
 func (s *clientSwitch) subject() string {
 	if s.target.Scope == kafkaconfig.ConsumerScope {
-		return "group " + entryName(s.owner)
+		return "group " + scenariotree.EntryName(s.owner)
 	}
-	return "producer " + entryName(s.owner)
+	return "producer " + scenariotree.EntryName(s.owner)
 }
 
 // isCarried reports whether a value was set before the client changed.
 func (s *clientSwitch) isCarried(n *node) bool {
 	return n != nil && slices.ContainsFunc([]*node{s.client.library, s.client.version}, func(key *node) bool {
-		return isOverriddenAfter(key, n) && !valueWhenSet(key, n).HasText(key.Text)
+		return scenariotree.IsOverriddenAfter(key, n) && !valueWhenSet(key, n).HasText(key.Text)
 	})
 }
 
@@ -171,7 +166,8 @@ func (s *clientSwitch) addCarried(e mapEntry, isRenamed bool) {
 	switch i := slices.IndexFunc(s.carried, func(other mapEntry) bool { return other.Key == e.Key }); {
 	case i < 0:
 		s.carried = append(s.carried, e)
-	case isOverriddenAfter(e.Value, s.carried[i].Value), !isRenamed && !isOverriddenAfter(s.carried[i].Value, e.Value):
+	case scenariotree.IsOverriddenAfter(e.Value, s.carried[i].Value),
+		!isRenamed && !scenariotree.IsOverriddenAfter(s.carried[i].Value, e.Value):
 		s.carried[i] = e
 	}
 }
@@ -191,7 +187,7 @@ func (s *clientSwitch) numberedSettings() (all []scenario.Setting) {
 		}
 	}
 	if s.owner.Use("transactions") != nil && !kafkaconfig.HasSetting(all, "transactional.id") {
-		all = append(all, scenario.Setting{Name: "transactional.id", Value: entryName(s.owner)})
+		all = append(all, scenario.Setting{Name: "transactional.id", Value: scenariotree.EntryName(s.owner)})
 	}
 	return all
 }
@@ -253,8 +249,8 @@ func setRecordsPerCall(group *node, e mapEntry) bool {
 	if processing == nil || processing.Use("batch") != nil {
 		return false
 	}
-	expandShorthand(processing, "time")
-	addEntry(processing, "batch", e.Position, e.Value)
+	scenariotree.ExpandShorthand(processing, "time")
+	scenariotree.AddEntry(processing, "batch", e.Position, e.Value)
 	return true
 }
 

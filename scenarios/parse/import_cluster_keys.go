@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 )
 
 // quorumSettingNames lists the Kafka settings about controllers and ZooKeeper that a scenario
@@ -39,7 +40,7 @@ func (r *parser) deriveClusterKeys(cluster *node, name string) {
 	voters := config.Use("controller.quorum.voters")
 	servers := config.Use("controller.quorum.bootstrap.servers")
 	session := config.Use(kafkaconfig.ZooKeeperSessionSetting)
-	if session != nil && roles == nil && declaresKafka3(cluster) {
+	if session != nil && roles == nil && scenariotree.DeclaresKafka3(cluster) {
 		// The setting states that a 3.x cluster uses ZooKeeper, so it needs no warning. Kafka 4 ignores it.
 		r.useZooKeeper(config, name, session.Position)
 	}
@@ -49,15 +50,20 @@ func (r *parser) deriveClusterKeys(cluster *node, name string) {
 	switch {
 	case controllers != nil && !controllers.HasText("0"):
 	case roles != nil && strings.Contains(roles.Text, "broker") && strings.Contains(roles.Text, "controller"):
-		setDefault(cluster, "controllers", "0", roles.Position)
+		scenariotree.SetDefault(cluster, "controllers", "0", roles.Position)
 		if n := max(countCommaSeparatedItems(voters), countCommaSeparatedItems(servers)); n > 3 {
-			setDefault(cluster, "voters", strconv.Itoa(n), roles.Position)
+			scenariotree.SetDefault(cluster, "voters", strconv.Itoa(n), roles.Position)
 		}
 	case controllers != nil:
 	case voters != nil:
-		setDefault(cluster, "controllers", strconv.Itoa(countCommaSeparatedItems(voters)), voters.Position)
+		scenariotree.SetDefault(cluster, "controllers", strconv.Itoa(countCommaSeparatedItems(voters)), voters.Position)
 	case countCommaSeparatedItems(servers) >= 3:
-		setDefault(cluster, "controllers", strconv.Itoa(countCommaSeparatedItems(servers)), servers.Position)
+		scenariotree.SetDefault(
+			cluster,
+			"controllers",
+			strconv.Itoa(countCommaSeparatedItems(servers)),
+			servers.Position,
+		)
 	case servers != nil: // Only warn, because one DNS name may stand for any number of controllers.
 		r.caveats.add(servers.Position,
 			"controller.quorum.bootstrap.servers does not give the number of controllers, so 1 is simulated; "+
@@ -73,7 +79,7 @@ func (r *parser) useZooKeeper(config *node, name string, pos position) (hasZooKe
 		return false
 	}
 	r.zooKeeperSessions = append(r.zooKeeperSessions, name)
-	setDefault(config, kafkaconfig.BrokerSessionSetting, r.zooKeeperSession(config), pos)
+	scenariotree.SetDefault(config, kafkaconfig.BrokerSessionSetting, r.zooKeeperSession(config), pos)
 	return true
 }
 
@@ -84,8 +90,13 @@ func (r *parser) zooKeeperSession(config *node) (millis string) {
 		if v, err := strconv.ParseInt(strings.TrimSpace(n.Text), 10, 32); err == nil && v > 0 {
 			return n.Text
 		}
-		r.addCaveat(n.Position, "%s=%s is invalid, so %s is simulated. The value must be a positive whole number",
-			kafkaconfig.ZooKeeperSessionSetting, formatSettingValue(n.Text), kafkaconfig.DefaultZooKeeperSessionMillis)
+		r.addCaveat(
+			n.Position,
+			"%s=%s is invalid, so %s is simulated. The value must be a positive whole number",
+			kafkaconfig.ZooKeeperSessionSetting,
+			scenariotree.FormatSettingValue(n.Text),
+			kafkaconfig.DefaultZooKeeperSessionMillis,
+		)
 	}
 	return kafkaconfig.DefaultZooKeeperSessionMillis
 }
@@ -98,48 +109,28 @@ func countCommaSeparatedItems(n *node) int {
 	return len(strings.FieldsFunc(n.Text, func(c rune) bool { return c == ',' || c == ' ' }))
 }
 
-// setDefault adds a key with a scalar value to a map, unless the key is already present.
-func setDefault(n *node, key, text string, pos position) {
-	if n.Use(key) == nil {
-		n.Entries = append(n.Entries, scalarEntry(key, text, pos))
-	}
-}
-
 // convertZooKeeperToKRaft turns a ZooKeeper-based cluster into the closest KRaft cluster: one
 // controller per ZooKeeper server, and the ZooKeeper session timeout as the broker session timeout. The
 // version defaults to the last one that supports ZooKeeper. If isUpgrade is set, a 4.x version stands for an
 // upgrade of the cluster. That includes the migration to KRaft, so only the number of servers is kept.
 func (r *parser) convertZooKeeperToKRaft(cluster *node, name string, pos position, servers int, isUpgrade bool) {
 	config := getOrAddMap(cluster, "config", pos)
-	setDefault(cluster, "kafka", scenario.V39.String(), pos)
-	setDefault(cluster, "controllers", strconv.Itoa(min(max(1, servers), maxControllers)), pos)
-	if isUpgrade && !declaresKafka3(cluster) {
+	scenariotree.SetDefault(cluster, "kafka", scenario.V39.String(), pos)
+	scenariotree.SetDefault(
+		cluster,
+		"controllers",
+		strconv.Itoa(min(max(1, servers), scenariotree.MaxControllers)),
+		pos,
+	)
+	if isUpgrade && !scenariotree.DeclaresKafka3(cluster) {
 		return
 	}
 	text := "this ZooKeeper cluster is simulated as a KRaft cluster with dedicated controllers, " +
 		"so a dead broker is detected after " +
 		"broker.session.timeout.ms (%s ms) instead of zookeeper.session.timeout.ms"
-	if r.useZooKeeper(config, name, pos) && declaresKafka3(cluster) {
+	if r.useZooKeeper(config, name, pos) && scenariotree.DeclaresKafka3(cluster) {
 		text = "this ZooKeeper cluster is simulated with dedicated KRaft controllers, " +
 			"which detect a dead broker after zookeeper.session.timeout.ms (%s ms)"
 	}
 	r.caveats.add(pos, fmt.Sprintf(text, config.Use(kafkaconfig.BrokerSessionSetting).Text))
-}
-
-// addEntry adds a key to the map n.
-func addEntry(n *node, key string, pos position, value *node) {
-	n.Entries = append(n.Entries, mapEntry{Key: key, Position: pos, Value: value})
-}
-
-// scalarEntry returns a key with a scalar value, both at pos.
-func scalarEntry(key, text string, pos position) mapEntry {
-	return mapEntry{Key: key, Position: pos, Value: &node{Kind: scalarNode, Position: pos, Text: text}}
-}
-
-// expandShorthand replaces a scalar with a map that has it as the value of key.
-func expandShorthand(n *node, key string) {
-	if value := *n; value.Kind == scalarNode {
-		*n = node{Kind: mapNode, Position: value.Position}
-		addEntry(n, key, value.Position, &value)
-	}
 }

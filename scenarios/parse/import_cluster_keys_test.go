@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 )
 
 // KRaft settings such as process.roles and controller.quorum.voters are equivalent to the
@@ -154,7 +155,7 @@ func TestParseVersion(t *testing.T) {
 		"4.10":        scenario.V43,
 		" 4.3 ":       scenario.V43,
 	} {
-		if got, err := parseVersion(text); got != want || err != nil {
+		if got, err := scenariotree.ParseVersion(text); got != want || err != nil {
 			t.Errorf("%q: %v, %v", text, got, err)
 		}
 	}
@@ -162,7 +163,7 @@ func TestParseVersion(t *testing.T) {
 		"2.8", "3.2.0", "3.10", "4",
 		"latest", "5.0", "4.99999999999999999999",
 	} {
-		_, err := parseVersion(text)
+		_, err := scenariotree.ParseVersion(text)
 		checkError(t, messages, text, err)
 	}
 }

@@ -5,13 +5,12 @@ import (
 	"maps"
 	"path"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 )
 
 // ReadFiles returns a ReadFile function that looks names up in files, which are the imported files
@@ -90,7 +89,9 @@ func mergeUsedFlags(n, other *node) {
 func formatUsedPartsAsYAML(n *node, indent string) string {
 	var out strings.Builder
 	for _, e := range n.Entries {
-		out.WriteString(formatKeyAndUsedPartsAsYAML(e.Value, indent+formatYAMLScalar(e.Key, false)+":", indent+"  "))
+		out.WriteString(
+			formatKeyAndUsedPartsAsYAML(e.Value, indent+scenariotree.FormatScalar(e.Key, false)+":", indent+"  "),
+		)
 	}
 	for _, item := range n.Items {
 		if item.Kind == scalarNode {
@@ -105,22 +106,12 @@ func formatUsedPartsAsYAML(n *node, indent string) string {
 // formatKeyAndUsedPartsAsYAML returns key followed by the used parts of n, or "" if no part is used.
 func formatKeyAndUsedPartsAsYAML(n *node, key, indent string) string {
 	if n.Kind == scalarNode && n.IsUsed {
-		return key + " " + formatYAMLScalar(n.Text, n.Quoted) + "\n"
+		return key + " " + scenariotree.FormatScalar(n.Text, n.Quoted) + "\n"
 	}
 	if text := formatUsedPartsAsYAML(n, indent); text != "" {
 		return key + "\n" + text
 	}
 	return ""
-}
-
-// formatYAMLScalar returns text as a YAML scalar. It adds quotes if the original had them or the
-// text needs them.
-func formatYAMLScalar(text string, quoted bool) string {
-	needsQuotes := func(c rune) bool { return !quantity.IsNameRune(c) && !strings.ContainsRune("/+ ", c) }
-	if quoted || text != strings.TrimSpace(text) || text == "" || strings.ContainsFunc(text, needsQuotes) {
-		return strconv.Quote(text)
-	}
-	return text
 }
 
 // withFileRecording wraps read so that the name and contents of each file are recorded.

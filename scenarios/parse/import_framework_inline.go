@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 )
 
 // frameworkKeyValues lists the values of a group's framework key.
@@ -86,10 +87,10 @@ func (r *parser) applyInlineFrameworkSetting(group *node, e mapEntry, h settingM
 			})
 	case h.scope == kafkaconfig.ProducerScope:
 		r.errorf(e.Position, "%s configures the group's producer; move it to producers: [{name: %s, config: {%s: …}}]",
-			e.Key, entryName(group), h.kafkaName)
+			e.Key, scenariotree.EntryName(group), h.kafkaName)
 	case h.kafkaName == membersKey || h.kafkaName == concurrencyKey:
 		r.applyInlineGroupSize(group, e, h.kafkaName)
-	case isOverriddenAfter(config.Use(h.kafkaName), e.Value): // A later --set uses Kafka's name.
+	case scenariotree.IsOverriddenAfter(config.Use(h.kafkaName), e.Value): // A later --set uses Kafka's name.
 	default: // The framework's name takes precedence over Kafka's, as in its file.
 		config.Delete(h.kafkaName)
 		config.Entries = append(config.Entries, withText(e, h.kafkaName, h.value))
@@ -106,12 +107,12 @@ func (r *parser) applyInlineGroupSize(group *node, e mapEntry, key string) {
 	case group.Use(key).HasText(e.Value.Text):
 	case group.Use(key) != nil || (hasAutoscaler && key == membersKey):
 		r.addCaveat(e.Position, "%s is not applied to group %s, because the group's own keys determine its size",
-			e.Key, entryName(group))
+			e.Key, scenariotree.EntryName(group))
 	case hasAutoscaler:
-		addEntry(group, concurrencyKey, e.Position, e.Value)
+		scenariotree.AddEntry(group, concurrencyKey, e.Position, e.Value)
 	case group.Use(membersKey) == nil:
-		addEntry(group, membersKey, e.Position, e.Value)
+		scenariotree.AddEntry(group, membersKey, e.Position, e.Value)
 	case n > 1:
-		r.addCaveat(e.Position, concurrencyNotAppliedFormat, e.Key, entryName(group), n)
+		r.addCaveat(e.Position, concurrencyNotAppliedFormat, e.Key, scenariotree.EntryName(group), n)
 	}
 }

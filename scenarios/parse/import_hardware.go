@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 )
 
 // HardwareProfile parses a hardware profile: a map of parameters and an optional calibration record,
@@ -22,7 +23,7 @@ func HardwareProfile(
 	}
 	if root.Kind != mapNode {
 		r.errorf(root.Position, "the profile is %s; it must be a map of hardware parameters, such as cores: 4",
-			describeNode(root))
+			scenariotree.Describe(root))
 		return nil, "", r.sortedProblems()
 	}
 	base := new(scenario.Hardware)

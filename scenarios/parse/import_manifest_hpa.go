@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -76,7 +77,7 @@ func (r *parser) parseHPAMetric(n *node) hpaMetric {
 	case !slices.Contains([]string{"Resource", "ContainerResource", "Pods", "Object", "External"}, kind.Text):
 		r.errorf(kind.Position,
 			"type: %s is not a Kubernetes metric type; use Resource, ContainerResource, Pods, Object or External",
-			describeNode(kind))
+			scenariotree.Describe(kind))
 	case x.target == nil:
 		r.errorf(n.Position, "the metric of type %s has no target", kind.Text)
 	case x.name == nil:

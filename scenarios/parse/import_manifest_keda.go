@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/keda"
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 )
 
 // translateScaledObject translates a KEDA ScaledObject (keda.sh/v1alpha1). Most of its keys are
@@ -166,7 +167,7 @@ func (f *importedMetric) convertToKEDATrigger() {
 	}
 	// Set the metric type Value explicitly, because KEDA defaults to AverageValue.
 	if f.targetType == targetValue && len(f.entries) == 2 {
-		f.entries = append(f.entries, scalarEntry("metric_type", "value", f.entries[0].Position))
+		f.entries = append(f.entries, scenariotree.ScalarEntry("metric_type", "value", f.entries[0].Position))
 	}
 }
 

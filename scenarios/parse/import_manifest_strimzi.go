@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 )
 
 // A cluster and its topics can be imported from Strimzi's Kafka, KafkaNodePool and KafkaTopic
@@ -106,7 +107,7 @@ func selectNodePools(manifests []*node, kafka *node) (pools []strimzi.NodePool, 
 // checkReplicaCount reports a replicas field that is not an integer. replicas may be nil.
 func (r *parser) checkReplicaCount(replicas *node) {
 	if _, err := strconv.Atoi(replicas.TrimmedText()); replicas != nil && err != nil {
-		r.errorf(replicas.Position, "replicas: %s is not a whole number", describeNode(replicas))
+		r.errorf(replicas.Position, "replicas: %s is not a whole number", scenariotree.Describe(replicas))
 		r.importFailed = true
 	}
 }
@@ -431,7 +432,7 @@ func (m *manifestImport) setNodesOfRole(key string, pools []placedNodePool, hasR
 			pos = p.pos
 		}
 	}
-	if !racks || total > maxBrokers {
+	if !racks || total > scenariotree.MaxBrokers {
 		m.setScalarKey(key, strconv.Itoa(total), pos)
 		return
 	}
@@ -443,7 +444,7 @@ func (m *manifestImport) setNodesOfRole(key string, pools []placedNodePool, hasR
 		for i := range p.nodeCount {
 			item := yamltree.NewMap(p.pos)
 			if len(p.racks) > 0 {
-				setDefault(item, "rack", p.racks[i%len(p.racks)], p.pos)
+				scenariotree.SetDefault(item, "rack", p.racks[i%len(p.racks)], p.pos)
 			}
 			list.Items = append(list.Items, item)
 		}

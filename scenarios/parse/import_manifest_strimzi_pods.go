@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/strimzi"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 )
 
 // readStrimziNames returns the cluster name, namespace and pod names defined by a Strimzi Kafka
@@ -48,7 +49,7 @@ func readStrimziNames(kafka *node, pools []strimzi.NodePool) *scenario.StrimziNa
 
 func replicaCount(spec *node) int {
 	n, _ := strconv.Atoi(spec.Use("replicas").TrimmedText()) // Ignore the error, because checkReplicaCount reports it.
-	return min(max(n, 0), maxBrokers)
+	return min(max(n, 0), scenariotree.MaxBrokers)
 }
 
 func firstVolumeID(spec *node) string {
@@ -65,7 +66,7 @@ func assignNodeIDs(pools []strimzi.NodePool) [][]int {
 	ids := make([][]int, len(pools))
 	used := map[int]bool{}
 	take := func(pool, id int) {
-		if !used[id] && len(ids[pool]) < replicaCount(pools[pool].Spec) && len(used) < 2*maxBrokers {
+		if !used[id] && len(ids[pool]) < replicaCount(pools[pool].Spec) && len(used) < 2*scenariotree.MaxBrokers {
 			ids[pool] = append(ids[pool], id)
 			used[id] = true
 		}
@@ -90,7 +91,7 @@ func assignNodeIDs(pools []strimzi.NodePool) [][]int {
 		) {
 			take(i, id)
 		}
-		for ; len(ids[i]) < replicaCount(pools[i].Spec) && len(used) < 2*maxBrokers; lowest++ {
+		for ; len(ids[i]) < replicaCount(pools[i].Spec) && len(used) < 2*scenariotree.MaxBrokers; lowest++ {
 			take(i, lowest)
 		}
 		slices.Sort(ids[i])
@@ -110,7 +111,7 @@ func parseNodeIDs(text string) (ids []int) {
 		if errFirst != nil || errLast != nil {
 			return nil
 		}
-		for id := first; id <= last && len(ids) < 2*maxBrokers; id++ {
+		for id := first; id <= last && len(ids) < 2*scenariotree.MaxBrokers; id++ {
 			ids = append(ids, int(id))
 		}
 	}

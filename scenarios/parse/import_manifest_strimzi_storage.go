@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/strimzi"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 )
 
 // applyVolumeSize sets a cluster's disk size to the volumes of its smallest brokers, unless the
@@ -28,8 +29,8 @@ func applyVolumeSize(cluster, kafka *node, pools []strimzi.NodePool) {
 		return
 	}
 	hardware := getOrAddMap(cluster, "hardware", pos)
-	expandShorthand(hardware, "profile")
-	setDefault(hardware, "disk", strconv.Itoa(smallest)+" MiB", pos)
+	scenariotree.ExpandShorthand(hardware, "profile")
+	scenariotree.SetDefault(hardware, "disk", strconv.Itoa(smallest)+" MiB", pos)
 }
 
 // volumeMebibytes returns the total size of a storage definition, which may be nil.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -93,7 +94,7 @@ func (c terraformConverter) addValue(parent *node, name string, e hclsyntax.Expr
 			c.addValue(child, c.textOf(item.KeyExpr), item.ValueExpr, c.positionOf(item.KeyExpr.Range()))
 		}
 	} else if strings.IndexByte("[{<", c.source[e.Range().Start.Byte]) < 0 {
-		parent.Entries = append(parent.Entries, scalarEntry(toPascalCase(name), c.textOf(e), pos))
+		parent.Entries = append(parent.Entries, scenariotree.ScalarEntry(toPascalCase(name), c.textOf(e), pos))
 	}
 }
 
@@ -127,7 +128,7 @@ func addMap(n *node, key string, pos position) *node {
 			return child
 		}
 	}
-	addEntry(n, key, pos, child)
+	scenariotree.AddEntry(n, key, pos, child)
 	return child
 }
 

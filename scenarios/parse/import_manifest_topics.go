@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/strimzi"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -39,7 +40,7 @@ func (r *parser) importResourceList(root *node, noun, kind string, translate fun
 			name := m.translatedValue("name")
 			// Skip Kafka's internal topics, whose names start with __.
 			if name == nil || !strings.HasPrefix(name.Text, "__") {
-				merged := withDefaults(cloneNode(item), m.translatedEntries)
+				merged := withDefaults(scenariotree.Clone(item), m.translatedEntries)
 				merged.Position = resource.Position
 				merged.Delete("from")
 				items = append(items, merged)

@@ -6,6 +6,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -22,7 +23,7 @@ func (r *parser) importWorkloadCPU(m *manifestImport, file string, pos position,
 	}
 	for i, document := range splitDocuments(textfile.Decode(source)) {
 		text := yamlAliasRegex().ReplaceAllString(yamlAnchorRegex().ReplaceAllString(document.text, "$1"), "$1$2")
-		root, problems := readYAML([]byte(text))
+		root, problems := scenariotree.Read([]byte(text))
 		if root == nil || len(problems) > 0 || !isWorkload(root, target.Use("name").Text) {
 			continue
 		}

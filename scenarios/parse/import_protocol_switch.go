@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 )
 
 // adaptToOverriddenProtocol adapts a group after an override has changed its rebalance protocol, so
@@ -21,16 +22,16 @@ func (r *parser) adaptToOverriddenProtocol(group *node) {
 	protocol := selector.TrimmedText()
 	switch {
 	case setting == nil || protocol == "share":
-	case selector == nil || (isOverriddenAfter(setting, selector) && isConsumer != (protocol == "consumer")):
+	case selector == nil || (scenariotree.IsOverriddenAfter(setting, selector) && isConsumer != (protocol == "consumer")):
 		group.Delete("protocol")
 		selector = setting
 		protocol = strings.ToLower(setting.Text)
-	case isOverriddenAfter(selector, setting) && isConsumer != (protocol == "consumer"):
+	case scenariotree.IsOverriddenAfter(selector, setting) && isConsumer != (protocol == "consumer"):
 		config.Delete("group.protocol")
 	}
 	config.Entries = slices.DeleteFunc(config.Entries, func(e mapEntry) bool {
 		reason := whyProtocolRejects(protocol, e)
-		if reason == "" || !isOverriddenAfter(selector, e.Value) {
+		if reason == "" || !scenariotree.IsOverriddenAfter(selector, e.Value) {
 			return false
 		}
 		if e.DefaultOfFramework == "" {

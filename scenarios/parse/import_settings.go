@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 )
 
 // Kafka settings are processed in two steps. This file contains the first: each config: map is
@@ -26,7 +27,7 @@ func configDecoder(dst *yamlValue[[]scenario.Setting]) decoder {
 			dst.node = n
 			r.errorf(n.Position,
 				"%s: %s looks like a file name; to read the settings from a file, write %s: {file: %s}",
-				label, quantity.Quote(n.Text), label, formatYAMLScalar(n.Text, false))
+				label, quantity.Quote(n.Text), label, scenariotree.FormatScalar(n.Text, false))
 			return
 		}
 		decode(r, label, n)
@@ -70,7 +71,7 @@ func (r *parser) preprocessSettings(root *node) {
 	clusters := clusterNodes(root)
 	for i := range clusters {
 		r.importStrimziCluster(clusters[i].Value, clusters[i].Key)
-		brokers.isKafka3 = declaresKafka3(clusters[i].Value)
+		brokers.isKafka3 = scenariotree.DeclaresKafka3(clusters[i].Value)
 		r.preprocessConfig(brokers, clusters[i].Value, clusters[i].Key)
 		r.warnAboutInvalidClusterSettings(clusters[i].Value.Use("config"))
 		r.deriveClusterKeys(clusters[i].Value, clusters[i].Key)
@@ -123,9 +124,12 @@ func clusterNodes(root *node) []mapEntry {
 // also calls visit for each copy that has its own override.
 func forEachListEntry(list *node, visit func(entry *node, name string)) {
 	for _, item := range list.ItemsOrNil() {
-		visit(item, entryName(item))
-		for _, overridden := range annotationOf(item).overriddenCopies {
-			visit(overridden.entry, nameOfCopy(entryName(overridden.entry), overridden.copyNumber))
+		visit(item, scenariotree.EntryName(item))
+		for _, overridden := range scenariotree.AnnotationOf(item).OverriddenCopies {
+			visit(
+				overridden.Entry,
+				scenariotree.NameOfCopy(scenariotree.EntryName(overridden.Entry), overridden.Number),
+			)
 		}
 	}
 }
@@ -178,7 +182,7 @@ func (r *parser) acceptSetting(filter settingFilter, config *node, e mapEntry) b
 		e.Value.IsUsed = true
 		r.acceptedSettings[e.Key] = true
 		if _, modelled := kafkaconfig.FindRule(filter.rules, e.Key); !modelled && e.Value.Kind == scalarNode {
-			addExtraSetting(config, settingOf(e))
+			scenariotree.AddExtraSetting(config, scenariotree.SettingOf(e))
 		}
 		return true
 	case filter.catalog != nil:
@@ -224,7 +228,7 @@ func (r *parser) applyFrameworkDefaults(group *node) {
 		if h.kafkaName == "partition.assignment.strategy" && group.Use("protocol") != nil {
 			continue
 		}
-		config.Entries = append(config.Entries, scalarEntry(h.kafkaName, h.value, pos))
+		config.Entries = append(config.Entries, scenariotree.ScalarEntry(h.kafkaName, h.value, pos))
 	}
 }
 
@@ -284,7 +288,7 @@ func applyPartitionAndReplicaDefaults(n, config *node) {
 		} else if n.ImportedFrom == "" {
 			continue
 		}
-		setDefault(n, pair[0], number.TrimmedText(), number.Position)
+		scenariotree.SetDefault(n, pair[0], number.TrimmedText(), number.Position)
 	}
 }
 
@@ -301,7 +305,7 @@ func (r *parser) deriveConsumerGroupKeys(group *node) {
 	case groupProtocol == nil, protocol.HasText("share"), groupProtocol.ImportedFrom != "" && protocol != nil:
 		// Ignore group.protocol if it is unset, or imported while the scenario sets protocol.
 	case strings.EqualFold(groupProtocol.Text, "consumer") && protocol == nil:
-		setDefault(group, "protocol", "consumer", groupProtocol.Position)
+		scenariotree.SetDefault(group, "protocol", "consumer", groupProtocol.Position)
 	case strings.EqualFold(groupProtocol.Text, "consumer") != protocol.HasText("consumer"):
 		r.errorf(
 			groupProtocol.Position,
@@ -313,9 +317,9 @@ func (r *parser) deriveConsumerGroupKeys(group *node) {
 		switch _, eager, err := kafkaconfig.ParseAssignors(strategy.Text); {
 		case err != nil: // Skip an invalid strategy here; decoding the setting reports it later.
 		case eager:
-			setDefault(group, "protocol", "eager", strategy.Position)
+			scenariotree.SetDefault(group, "protocol", "eager", strategy.Position)
 		default:
-			setDefault(group, "protocol", "cooperative", strategy.Position)
+			scenariotree.SetDefault(group, "protocol", "cooperative", strategy.Position)
 		}
 	}
 	switch guarantee := config.Use("processing.guarantee"); {
@@ -327,7 +331,7 @@ func (r *parser) deriveConsumerGroupKeys(group *node) {
 				"add forward: TOPIC",
 		)
 	default:
-		setDefault(group, "delivery", "exactly_once", guarantee.Position)
+		scenariotree.SetDefault(group, "delivery", "exactly_once", guarantee.Position)
 	}
 	delivery := group.Use("delivery")
 	switch autoCommit := config.Use("enable.auto.commit"); {
@@ -335,7 +339,7 @@ func (r *parser) deriveConsumerGroupKeys(group *node) {
 		// Leave commit unset, because the delivery guarantee determines when to commit.
 	case autoCommit == nil || !strings.EqualFold(autoCommit.Text, "false") || group.Use("state") != nil:
 	case commit == nil:
-		setDefault(group, "commit", "after_each_poll", autoCommit.Position)
+		scenariotree.SetDefault(group, "commit", "after_each_poll", autoCommit.Position)
 	case commit.HasText("after_processing") && autoCommit.ImportedFrom == "":
 		// Report the conflict only if enable.auto.commit is not from an imported file.
 		r.errorf(

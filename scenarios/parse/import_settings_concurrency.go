@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -45,7 +46,7 @@ func (s *settingsImporter) applyMemberCount(group *node, h settingMatch) {
 // never multiplies a members: value written in the scenario.
 func (s *settingsImporter) applyConcurrency(group *node, h settingMatch, stored bool) {
 	perPod, err := strconv.Atoi(h.value)
-	valid := err == nil && perPod >= 1 && perPod <= maxThreads
+	valid := err == nil && perPod >= 1 && perPod <= scenariotree.MaxThreads
 	hasAutoscaler := group.Use("autoscaler") != nil
 	name := s.owner.identifyingNames[0]
 	switch replicas := s.workloadReplicas(); {
@@ -61,7 +62,7 @@ func (s *settingsImporter) applyConcurrency(group *node, h settingMatch, stored 
 		if perPod > 1 {
 			s.addCaveat(s.positionOf(h.property), concurrencyNotAppliedFormat, h.name, name, perPod)
 		}
-	case valid && replicas > 0 && replicas <= maxClients/perPod:
+	case valid && replicas > 0 && replicas <= scenariotree.MaxClients/perPod:
 		s.addConsumerGroupKey(group, h)
 		h.name = "spec.replicas"
 		h.value = strconv.Itoa(replicas * perPod)

@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 )
 
 // importConfigFile returns the settings in the file that a config: map refers to, as map entries.
@@ -90,7 +91,7 @@ func (s *settingsImporter) newConfigEntry(h settingMatch) mapEntry {
 	if h.Line == 0 {
 		pos.DefaultOfFramework = cmp.Or(s.classifiedFileProperties().framework.name, s.detectClient(s.file).Package)
 	}
-	return scalarEntry(h.kafkaName, h.value, pos)
+	return scenariotree.ScalarEntry(h.kafkaName, h.value, pos)
 }
 
 // listTopicNames returns the values of a client's topic and topics keys.

@@ -7,8 +7,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -28,7 +28,7 @@ func (r *parser) recordIgnoredSetting(
 	e mapEntry,
 	c kafkaconfig.SettingClassification,
 ) {
-	s := settingOf(e)
+	s := scenariotree.SettingOf(e)
 	// The names of plugin settings are arbitrary and do not reveal which values are secrets, so all
 	// their values are redacted.
 	// librdkafka's consumer checks it against fetch.max.bytes.
@@ -139,7 +139,7 @@ func (r *parser) warnAboutInvalidClusterSettings(config *node) {
 	for _, e := range config.Entries {
 		if want := kafkaconfig.UnmetValueRequirement(types[e.Key], strings.TrimSpace(e.Value.Text)); want != "" {
 			r.addCaveat(e.Position, "%s=%s is invalid. The value must be %s",
-				e.Key, formatSettingValue(e.Value.Text), want)
+				e.Key, scenariotree.FormatSettingValue(e.Value.Text), want)
 		}
 	}
 }
@@ -156,7 +156,7 @@ func (r *parser) attachIgnoredSettings() {
 		}
 		s.setting.Status = s.Status
 		s.setting.Reason = s.Reason
-		addExtraSetting(s.config, s.setting)
+		scenariotree.AddExtraSetting(s.config, s.setting)
 	}
 }
 
@@ -226,7 +226,7 @@ func (s *resolver) warnAboutSettingsWithSameReason(group []*ignoredSetting) {
 		subject := format.List(words)
 		if sources := sourceFiles(part); len(sources) > 1 {
 			pos.ImportedFrom = ""
-			subject = subject + " in " + format.List(abbreviateList(sources))
+			subject = subject + " in " + format.List(scenariotree.AbbreviateList(sources))
 		}
 		predicate := "is not modelled"
 		if part[0].Status == kafkaconfig.InvalidValue {
@@ -239,7 +239,7 @@ func (s *resolver) warnAboutSettingsWithSameReason(group []*ignoredSetting) {
 }
 
 // splitNamesToFitMessage splits setting names into as few chunks as possible, such that the warning
-// for each chunk fits in maxMessageBytes.
+// for each chunk fits in scenariotree.MaxMessageBytes.
 func splitNamesToFitMessage(names []string, group []*ignoredSetting) (chunks [][]string) {
 	const reserved = 130 // Bytes of the message reserved for file names and fixed text.
 	remaining := 0
@@ -247,7 +247,7 @@ func splitNamesToFitMessage(names []string, group []*ignoredSetting) (chunks [][
 		size := len(formatIgnoredSetting(name, group)) + len(", ")
 		if size > remaining {
 			chunks = append(chunks, nil)
-			remaining = maxMessageBytes - reserved - len(group[0].Reason)
+			remaining = scenariotree.MaxMessageBytes - reserved - len(group[0].Reason)
 		}
 		chunks[len(chunks)-1] = append(chunks[len(chunks)-1], name)
 		remaining -= size
@@ -270,17 +270,7 @@ func formatIgnoredSetting(name string, settings []*ignoredSetting) string {
 	if value == diag.RedactedPlaceholder {
 		return name
 	}
-	return name + "=" + formatSettingValue(value)
-}
-
-// formatSettingValue formats a value for a message, in quotes unless it is a single word.
-func formatSettingValue(value string) string {
-	value = strings.TrimSpace(value)
-	quoted := quantity.Quote(value)
-	if value == "" || strings.Contains(value, " ") || strings.Trim(quoted, `"`) != value {
-		return quoted
-	}
-	return value
+	return name + "=" + scenariotree.FormatSettingValue(value)
 }
 
 // sourceFiles returns the files that contain the settings, without duplicates.
@@ -293,12 +283,6 @@ func sourceFiles(settings []*ignoredSetting) []string {
 		}
 	}
 	return sources
-}
-
-// abbreviateList replaces the end of a long list with a count, as in "5 more".
-func abbreviateList(names []string) []string {
-	const maxNames = 3
-	return format.Abbreviate(names, maxNames, maxNames-1)
 }
 
 // warnAboutHarmlessSettings names the settings that do not affect the results, in one warning for

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 )
 
 // This file reads the config: map of a client whose library does not use the Java client's names.
@@ -155,7 +156,7 @@ func (r *parser) canonicalEntries(c *kafkaconfig.ClientCatalog, entries []mapEnt
 		case i < 0:
 			canonical = append(canonical, converted)
 			written = append(written, e)
-		case !isOverriddenAfter(canonical[i].Value, e.Value):
+		case !scenariotree.IsOverriddenAfter(canonical[i].Value, e.Value):
 			if c.Library.HasOwnNames() && e.Line > 0 && canonical[i].Value.Text != converted.Value.Text {
 				r.addCaveat(written[i].Position, "%s is ignored, because %s is the same setting; keep one",
 					written[i].Key, e.Key)

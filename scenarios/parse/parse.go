@@ -19,6 +19,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 )
 
 // Options are the optional inputs of Scenario. The zero value is valid.
@@ -81,7 +82,7 @@ func (r *parser) parseScenario(source []byte, o Options) (*scenario.Spec, []scen
 			return nil, r.sortedProblems()
 		}
 		r.errorf(root.Position, "the scenario is %s; it must be a map with the keys %s",
-			describeNode(root), scenarioSchema(&rawScenario{}).joinedKeyNames())
+			scenariotree.Describe(root), scenarioSchema(&rawScenario{}).joinedKeyNames())
 		return nil, r.sortedProblems()
 	}
 	r.applyOverrides(root)

@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -393,7 +394,7 @@ func (f *rawConsumerGroup) concurrencySetting() []scenario.Setting {
 		return nil
 	}
 	n := f.membersPerPod.node
-	return []scenario.Setting{settingOf(mapEntry{Key: concurrencyKey, Position: n.Position, Value: n})}
+	return []scenario.Setting{scenariotree.SettingOf(mapEntry{Key: concurrencyKey, Position: n.Position, Value: n})}
 }
 
 // applyGroupQuotaToProducer applies a group's quota to its forwarding or retry producer, unless

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 )
 
 // resolveClientRack applies a group's client.rack. Afterwards, Config.Rack is a rack of the cluster,
@@ -18,7 +19,7 @@ func (s *resolver) resolveClientRack(g *scenario.Group, f *rawConsumerGroup) {
 	pos := f.config.node.Use("client.rack").Position
 	c := &s.spec.Clusters[g.Cluster]
 	racks := namedRacks(c)
-	written := formatSettingValue(g.Config.Rack)
+	written := scenariotree.FormatSettingValue(g.Config.Rack)
 	isRemote := s.spec.RoundTripTime(g.Location, g.Cluster) > 0
 	if strings.ContainsAny(g.Config.Rack, "${") {
 		g.Config.Rack = kafkaconfig.OwnRack
@@ -36,7 +37,7 @@ func (s *resolver) resolveClientRack(g *scenario.Group, f *rawConsumerGroup) {
 	case isOwn && isRemote:
 		correction = "The group runs in another region"
 	case !isOwn && !slices.Contains(racks, g.Config.Rack):
-		correction = "Write " + name + ": own, or one of " + strings.Join(abbreviateList(racks), ", ")
+		correction = "Write " + name + ": own, or one of " + strings.Join(scenariotree.AbbreviateList(racks), ", ")
 	}
 	if correction != "" {
 		g.Config.Rack = ""

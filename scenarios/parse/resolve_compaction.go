@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -25,7 +26,7 @@ func (s *resolver) warnAboutCompaction() {
 			"compaction of %s is not simulated, because the number of keys is unknown, so disk usage, "+
 				"re-replication time and backlogs are too high; "+
 				"give each producer a key count, such as keys: {count: 1000000}",
-			format.List(abbreviateList(withoutKeys)))
+			format.List(scenariotree.AbbreviateList(withoutKeys)))
 	}
 	for i := range s.spec.Clusters {
 		if !s.spec.Clusters[i].Config.Cleaner.IsRunning() {

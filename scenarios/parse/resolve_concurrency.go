@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -72,9 +73,9 @@ func (s *resolver) resolveGroupSize(g *scenario.Group, v *yamlValue[rawConsumerG
 func (s *resolver) fitPodsToAutoscaler(g *scenario.Group, f *rawConsumerGroup, pods int) int {
 	switch a, members := g.Autoscaler, f.memberCount.node; {
 	case !f.memberCount.valid || a.Max < a.Min:
-	case pods < a.Min && isOverriddenAfter(f.autoscaler.node.Use("min"), members):
+	case pods < a.Min && scenariotree.IsOverriddenAfter(f.autoscaler.node.Use("min"), members):
 		return a.Min
-	case pods > a.Max && isOverriddenAfter(f.autoscaler.node.Use("max"), members):
+	case pods > a.Max && scenariotree.IsOverriddenAfter(f.autoscaler.node.Use("max"), members):
 		return a.Max
 	case pods < a.Min || pods > a.Max:
 		s.errorf(members.Position,

@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 )
 
 // addUnreadSetting records that a file has a value for a durability setting that was not used.
@@ -78,7 +79,7 @@ func collectGuesses(lines []string, parent MarkedGuess, n *node) (all []MarkedGu
 	for i, item := range n.Items {
 		if item.Kind == mapNode {
 			child := parent
-			child.Path += "." + cmp.Or(entryName(item), strconv.Itoa(i))
+			child.Path += "." + cmp.Or(scenariotree.EntryName(item), strconv.Itoa(i))
 			child.Owner = cmp.Or(parent.Owner, item)
 			all = append(all, collectGuesses(lines, child, item)...)
 		}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -114,7 +115,7 @@ func withTieredStorage(config, tieredStorage *node) *node {
 	enabled := &node{
 		Kind:     mapNode,
 		Position: pos,
-		Entries:  []mapEntry{scalarEntry(kafkaconfig.TieredClusterSetting, "true", pos)},
+		Entries:  []mapEntry{scenariotree.ScalarEntry(kafkaconfig.TieredClusterSetting, "true", pos)},
 	}
 	return withDefaults(enabled, cmp.Or(config, &node{}).Entries)
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -46,7 +47,7 @@ func (s *resolver) recordRepeatedTopics(a *repeatInfo, topic, cluster int) {
 // referring producer or group is repeated too, its n-th copy gets only the n-th topic. An error's
 // text is a sentence fragment; the caller puts the name in front of it.
 func (s *resolver) lookupTopics(name string, cluster int, repeat *repeatInfo) ([]int, error) {
-	if !strings.Contains(name, numberWildcard) {
+	if !strings.Contains(name, scenariotree.NumberWildcard) {
 		topic, err := s.lookupTopic(name, cluster)
 		return []int{topic}, err
 	}
@@ -61,7 +62,7 @@ func (s *resolver) lookupTopics(name string, cluster int, repeat *repeatInfo) ([
 	}
 	switch {
 	case len(found) == 0 && (len(s.topicIndexesByName[name]) > 0 || s.invalidNames[name] ||
-		s.invalidNames[strings.TrimSuffix(name, "-"+numberWildcard)]):
+		s.invalidNames[strings.TrimSuffix(name, "-"+scenariotree.NumberWildcard)]):
 		return nil, errAlreadyReported
 	case len(found) == 0:
 		return s.matchTopics(name, cluster)
@@ -148,7 +149,7 @@ func (s *resolver) resolveProducerTopics(p *scenario.Producer, f *rawProducer) {
 // quotePattern formats a name or a pattern with a * for a message, quoting it only if it is
 // invalid.
 func quotePattern(text string) string {
-	example := strings.Replace(text, numberWildcard, "1", 1)
+	example := strings.Replace(text, scenariotree.NumberWildcard, "1", 1)
 	if quantity.QuoteName(example) == example {
 		return text
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 )
 
 // This file applies the version of a cluster to the rest of the scenario. A feature that the version
@@ -26,7 +27,7 @@ func (s *resolver) resolveVersion(c *scenario.Cluster, f *rawCluster) {
 		s.warnCaveat("kafka_version_too_old", kafka.node.Position,
 			"Kafka %s is simulated as %s, the oldest version that is modelled", kafka.node.Text, c.Version)
 	}
-	if kafka.valid && isLaterRelease(kafka.node.Text, c.Version) {
+	if kafka.valid && scenariotree.IsLaterRelease(kafka.node.Text, c.Version) {
 		s.warnCaveat("kafka_version_too_new", kafka.node.Position,
 			"Kafka %s is simulated as %s, the newest version that is modelled", kafka.node.Text, c.Version)
 	}

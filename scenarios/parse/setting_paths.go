@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 )
 
 // A configSection is a top-level key whose entries have Kafka settings under config.
@@ -53,7 +54,7 @@ func examplePaths(root *node) func(section string) string {
 		case section == "cluster":
 			return section
 		case n != nil && len(n.Items) == 1:
-			return section + "." + cmp.Or(entryName(n.Items[0]), "NAME")
+			return section + "." + cmp.Or(scenariotree.EntryName(n.Items[0]), "NAME")
 		}
 		return section + ".NAME"
 	}

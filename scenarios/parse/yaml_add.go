@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 )
 
 // addableListKeys lists the top-level lists that another file can add to a scenario.
@@ -33,7 +34,7 @@ func (r *parser) mergeAddedFile(root *node, added *scenario.File) {
 					kafkaconfig.UnknownKeyMessage("key "+quantity.Quote(e.Key), e.Key, addableListKeys))
 			}
 		case e.Value.Kind != listNode:
-			r.errorf(e.Position, "%s is %s; it must be a list, as in a scenario", e.Key, describeNode(e.Value))
+			r.errorf(e.Position, "%s is %s; it must be a list, as in a scenario", e.Key, scenariotree.Describe(e.Value))
 		case existing == nil:
 			root.Entries = append(root.Entries, e)
 			addedAny = true

@@ -13,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -69,7 +70,7 @@ func scalarDecoder[T any](dst *yamlValue[T], parse func(text string) (T, error),
 	return decoder{schema: schema, decode: func(r *parser, label string, n *node) {
 		dst.node = n
 		if n.Kind != scalarNode {
-			r.errorf(n.Position, "%s is %s; it must be a single value", label, describeNode(n))
+			r.errorf(n.Position, "%s is %s; it must be a single value", label, scenariotree.Describe(n))
 			return
 		}
 		v, err := parse(n.Text)

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 )
 
 // mapDecoder decodes a map according to its mapSchema, and reports unknown and missing keys.
@@ -24,7 +25,7 @@ func mapDecoder[T any](dst *yamlValue[T], schemaOf func(*T) mapSchema) decoder {
 			s := schemaOf(&dst.val)
 			if n.Kind != mapNode {
 				r.errorf(n.Position, "%s is %s; it must be a map with the keys %s",
-					label, describeNode(n), s.joinedKeyNames())
+					label, scenariotree.Describe(n), s.joinedKeyNames())
 				return
 			}
 			dst.valid = true
@@ -206,7 +207,7 @@ func (s mapSchema) lookupField(key string) (mapField, bool) {
 func (r *parser) checkCollection(label string, n *node, kind yamltree.Kind, maxLen int, wanted string) bool {
 	count := len(n.Items) + len(n.Entries)
 	if n.Kind != kind {
-		r.errorf(n.Position, "%s is %s; it must be %s", label, describeNode(n), wanted)
+		r.errorf(n.Position, "%s is %s; it must be %s", label, scenariotree.Describe(n), wanted)
 	} else if count > maxLen {
 		r.errorf(n.Position, "%s has %d entries; the maximum is %d", label, count, maxLen)
 	}
@@ -336,24 +337,10 @@ func settingsDecoder(dst *yamlValue[[]scenario.Setting]) decoder {
 						e.Key, describeSettingValue(e.Value))
 					continue
 				}
-				settings = append(settings, settingOf(e))
+				settings = append(settings, scenariotree.SettingOf(e))
 			}
 			dst.set(n, settings)
 		},
-	}
-}
-
-// settingOf converts a map entry with a scalar value to a Setting.
-func settingOf(e mapEntry) scenario.Setting {
-	return scenario.Setting{
-		Name:           e.Key,
-		Value:          e.Value.Text,
-		Line:           e.Line,
-		Column:         e.Column,
-		ValueLine:      e.Value.Line,
-		ValueColumn:    e.Value.Column,
-		ImportLocation: e.ImportedFrom,
-		DefaultSource:  e.DefaultOfFramework,
 	}
 }
 
@@ -363,14 +350,14 @@ func unmodelledSettingsOf(n *node) []scenario.Setting {
 	if n == nil {
 		return nil
 	}
-	return annotationOf(n).extraSettings
+	return scenariotree.AnnotationOf(n).ExtraSettings
 }
 
 func describeSettingValue(n *node) string {
 	if n.Kind == emptyNode {
 		return "empty"
 	}
-	return describeNode(n)
+	return scenariotree.Describe(n)
 }
 
 // mapListDecoder decodes a list of at most maxLen maps with the same schema.

@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 )
 
 // Tree returns the YAML tree of a scenario file with o.Overrides applied, without validating the
@@ -58,23 +59,23 @@ func expandOverriddenCopies(root *node) {
 	topicPatterns := map[string]bool{}
 	expandsAll := false
 	for _, topic := range root.Get("topics").ItemsOrNil() {
-		topicPatterns[entryName(topic)] = topic.Get("count") != nil
-		expandsAll = expandsAll || len(annotationOf(topic).overriddenCopies) > 0
+		topicPatterns[scenariotree.EntryName(topic)] = topic.Get("count") != nil
+		expandsAll = expandsAll || len(scenariotree.AnnotationOf(topic).OverriddenCopies) > 0
 	}
 	for _, key := range addableListKeys {
 		list := cmp.Or(root.Get(key), &node{})
 		var items []*node
 		for _, item := range list.Items {
 			count, err := strconv.Atoi(cmp.Or(item.Get("count"), &node{}).Text)
-			if err != nil || (!expandsAll && len(annotationOf(item).overriddenCopies) == 0) {
+			if err != nil || (!expandsAll && len(scenariotree.AnnotationOf(item).OverriddenCopies) == 0) {
 				items = append(items, item)
 				continue
 			}
 			for k := 1; k <= min(count, maxRepeatCount); k++ {
-				entry := cloneNode(cmp.Or(findOverriddenCopy(item, k), item))
+				entry := scenariotree.Clone(cmp.Or(findOverriddenCopy(item, k), item))
 				entry.Delete("count")
 				numberPatterns(entry, k, func(text string) bool {
-					return topicPatterns[text] || text == entryName(item)
+					return topicPatterns[text] || text == scenariotree.EntryName(item)
 				})
 				items = append(items, entry)
 			}
@@ -86,7 +87,7 @@ func expandOverriddenCopies(root *node) {
 // numberPatterns replaces the * with k in the name patterns below n.
 func numberPatterns(n *node, k int, isPattern func(string) bool) {
 	if isPattern(n.Text) {
-		n.Text = nameOfCopy(n.Text, k)
+		n.Text = scenariotree.NameOfCopy(n.Text, k)
 	}
 	for _, value := range n.Values() {
 		numberPatterns(value, k, isPattern)

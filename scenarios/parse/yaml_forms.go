@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -36,7 +37,7 @@ func (f *mapField) decodeValue(r *parser, label string, n *node) {
 		}
 	case len(sameKind) == 0 || (len(sameKind) == 1 && len(sameKind[0].Enum) > 0):
 		r.replaceProblems(before, n.Position, "%s: %s is not a valid value; write %s",
-			label, describeNode(n), s.describeForms(label, n))
+			label, scenariotree.Describe(n), s.describeForms(label, n))
 	case n.Kind == listNode && !slices.ContainsFunc(n.Items, sameKind[0].Items.hasFormFor):
 		r.replaceProblems(before, n.Position, "%s: the list cannot contain %s; write %s",
 			label, describeFirstItem(n), s.describeForms(label, n))
@@ -71,7 +72,7 @@ func describeFirstItem(n *node) string {
 	if len(n.Items) == 0 {
 		return "nothing"
 	}
-	return describeNode(n.Items[0])
+	return scenariotree.Describe(n.Items[0])
 }
 
 // forms returns the alternatives that s allows. A schema with its own example is a single form.
@@ -152,9 +153,9 @@ func (s *jsonSchema) convert(given *node) string {
 	case given.Kind != scalarNode:
 	case s.Type == "array" && s.Items.acceptsScalar(given.Text) &&
 		(s.Items.Types == nil || !quantity.IsNumber(given.Text)):
-		return "[" + formatYAMLScalar(given.Text, false) + "]"
+		return "[" + scenariotree.FormatScalar(given.Text, false) + "]"
 	case s.Type == "object" && len(s.essentialKeys) == 1 && s.Properties[s.essentialKeys[0]].acceptsScalar(given.Text):
-		return "{" + s.essentialKeys[0] + ": " + formatYAMLScalar(given.Text, false) + "}"
+		return "{" + s.essentialKeys[0] + ": " + scenariotree.FormatScalar(given.Text, false) + "}"
 	}
 	return ""
 }

@@ -3,11 +3,8 @@ package parse
 import (
 	"strconv"
 
-	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
-	"github.com/kafkasim/kafkasim/scenarios/diag"
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 )
 
 // Short names for the types of the YAML tree, which almost every function of this package uses.
@@ -17,14 +14,10 @@ type (
 	position = yamltree.Position
 )
 
-func readYAML(source []byte) (*node, []yamltree.Problem) {
-	return yamltree.Read(source, diag.ContainsSecretSettingName(string(textfile.Normalize(source))))
-}
-
 // loadYAML parses source into a tree of nodes. It may return nil if it reports problems. If pos
 // belongs to an override, all nodes get that position.
 func loadYAML(r *parser, source []byte, pos position) *node {
-	root, problems := readYAML(source)
+	root, problems := scenariotree.Read(source)
 	r.reportSyntaxErrors(problems, pos)
 	if pos.OverridePath != "" {
 		root.UpdatePositions(func(p *position) { *p = pos })
@@ -50,47 +43,6 @@ const (
 	listNode   = yamltree.List
 	mapNode    = yamltree.Map
 )
-
-// An annotation is the data that the parser attaches to a node. It is stored by value, so a copy of a
-// node has its own annotation.
-type annotation struct {
-	overriddenCopies []overriddenCopy   // copies of a list entry with count: that --set has changed individually
-	extraSettings    []scenario.Setting // Kafka settings of a config: map that the simulation does not use directly
-	replaced         *node              // the value that this one replaced, if it comes from an override
-}
-
-func annotationOf(n *node) annotation {
-	a, _ := n.Annotation.(annotation) // Most nodes have none.
-	return a
-}
-
-// addExtraSetting records a setting of a config: map that the simulation does not use directly.
-func addExtraSetting(config *node, setting scenario.Setting) {
-	a := annotationOf(config)
-	a.extraSettings = append(a.extraSettings, setting)
-	config.Annotation = a
-}
-
-func setOverriddenCopies(entry *node, copies []overriddenCopy) {
-	a := annotationOf(entry)
-	a.overriddenCopies = copies
-	entry.Annotation = a
-}
-
-// describeNode returns a description of the node for messages, such as "a list".
-func describeNode(n *node) string {
-	switch n.Kind {
-	case emptyNode:
-		return "empty"
-	case scalarNode:
-		return quantity.Quote(n.Text)
-	case listNode:
-		return "a list"
-	case mapNode:
-		return "a map"
-	}
-	panic("parse: a node without a kind")
-}
 
 // describePosition returns the position as a phrase for messages, such as "in line 3".
 func describePosition(p position) string {

@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 )
 
 // OverrideFlag parses PATH=VALUE. The path starts at the top-level keys of the file. List entries
@@ -138,7 +139,7 @@ func (w *overrideWalker) setAtPath(n *node, path string, v *node) {
 		w.setInMap(n, path, v)
 	case scalarNode:
 		if key := shorthandKey(w.visitedPath); key != "" && !w.expandsNothing {
-			expandShorthand(n, key)
+			scenariotree.ExpandShorthand(n, key)
 			w.setInMap(n, path, v)
 			return
 		}
@@ -171,7 +172,7 @@ func (w *overrideWalker) addForwardingProducer(producers *node, path string) boo
 		return false
 	}
 	entry := &node{Kind: mapNode, Position: w.pos}
-	setDefault(entry, "name", path[:g.nameLength], w.pos)
+	scenariotree.SetDefault(entry, "name", path[:g.nameLength], w.pos)
 	producers.Items = append(producers.Items, entry)
 	return true
 }
@@ -210,7 +211,7 @@ func (w *overrideWalker) setInMap(n *node, path string, v *node) {
 			w.setAtPath(e.Value, rest, v)
 			return
 		default:
-			v.Annotation = annotation{replaced: e.Value}
+			v.Annotation = scenariotree.Annotation{Replaced: e.Value}
 			w.replaced = e.Value
 			e.Position = w.pos
 			e.Value = v
@@ -222,7 +223,7 @@ func (w *overrideWalker) setInMap(n *node, path string, v *node) {
 		child = &node{Kind: mapNode, Position: w.pos}
 		w.setAtPath(child, rest, v)
 	}
-	addEntry(n, key, w.pos, child)
+	scenariotree.AddEntry(n, key, w.pos, child)
 }
 
 // isNextFault reports whether an override adds a fault: v is a mapping, and path is the list's first free index.
@@ -299,13 +300,16 @@ func (w *overrideWalker) setInList(n *node, path string, v *node) {
 // setInAllEntries stores a copy of v at path in every entry of the list n, including the entries
 // that it imports from manifests.
 func (w *overrideWalker) setInAllEntries(n *node, path string, v *node) {
-	if slices.ContainsFunc(n.Items, func(item *node) bool { return item.Use("from") != nil && entryName(item) == "" }) {
+	if slices.ContainsFunc(
+		n.Items,
+		func(item *node) bool { return item.Use("from") != nil && scenariotree.EntryName(item) == "" },
+	) {
 		w.parser.importTopicsAndUsers(w.root)
 	}
 	list := w.visitedPath
 	for _, item := range n.Items {
 		w.visitedPath = list + ".*"
-		w.setAtPath(item, path, cloneNode(v))
+		w.setAtPath(item, path, scenariotree.Clone(v))
 	}
 }
 
@@ -319,7 +323,7 @@ type listItemMatch struct {
 func matchListItem(n *node, path string) listItemMatch {
 	f := listItemMatch{index: -1, nameLength: -1}
 	for i, item := range n.Items {
-		name := entryName(item)
+		name := scenariotree.EntryName(item)
 		if name == "" {
 			continue
 		}
@@ -349,14 +353,4 @@ func listEntryHint(name string, names []string, length int) string {
 		return "its entries are " + strings.Join(names[:min(len(names), 20)], ", ")
 	}
 	return fmt.Sprintf("its entries are numbered 0 to %d", length-1)
-}
-
-// entryName returns the value of a list entry's name or group key, or "".
-func entryName(n *node) string {
-	for _, key := range []string{"name", "group"} {
-		if v := n.Use(key); v != nil && v.Kind == scalarNode {
-			return v.Text
-		}
-	}
-	return ""
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 )
 
 // maxProblems limits how many problems are listed for one file. Up to maxStoredProblems are
@@ -22,7 +23,6 @@ import (
 const (
 	maxProblems       = 100
 	maxStoredProblems = 1_000
-	maxMessageBytes   = 600 // maximum length of an error message, which may quote long text from the file
 )
 
 // RenderProblems formats problems for the terminal. Each has its position, the source line, and a
@@ -183,8 +183,8 @@ func (r *parser) errorf(pos position, format string, args ...any) {
 		}
 		p = scenario.Problem{File: "--set " + pos.OverridePath, Message: p.Message}
 	}
-	if len(p.Message) > maxMessageBytes {
-		p.Message = strings.ToValidUTF8(p.Message[:maxMessageBytes], "") + "…"
+	if len(p.Message) > scenariotree.MaxMessageBytes {
+		p.Message = strings.ToValidUTF8(p.Message[:scenariotree.MaxMessageBytes], "") + "…"
 	}
 	r.problems = append(r.problems, p)
 }

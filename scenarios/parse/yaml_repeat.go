@@ -7,6 +7,7 @@ import (
 	"unicode"
 
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -20,10 +21,6 @@ type repeatInfo struct {
 	copyCount   int
 	namePattern string // name of the list entry as written, such as events-*
 }
-
-// numberWildcard is the character in a name pattern, such as events-*, that is replaced by the
-// number of each copy.
-const numberWildcard = "*"
 
 // maxRepeatCount limits the sum of the count: values in a list, because a short file could
 // otherwise expand to a huge scenario.
@@ -107,13 +104,8 @@ func (s repeatableList[T]) expandCopy(
 	a.copyNumber = k
 	a.copyCount = shared.count.val
 	a.namePattern = pattern.val
-	name.val = nameOfCopy(name.val, k)
+	name.val = scenariotree.NameOfCopy(name.val, k)
 	return result
-}
-
-// nameOfCopy returns a name pattern with its * replaced by k.
-func nameOfCopy(name string, k int) string {
-	return strings.Replace(name, numberWildcard, strconv.Itoa(k), 1)
 }
 
 // checkCountPattern reports an error if an entry has a count: key but no * in its name, or a * in
@@ -122,7 +114,7 @@ func checkCountPattern(r *parser, c *repeatInfo, name *yamlValue[string]) {
 	if !name.valid {
 		return
 	}
-	switch hasWildcard := strings.Contains(name.val, numberWildcard); {
+	switch hasWildcard := strings.Contains(name.val, scenariotree.NumberWildcard); {
 	case c.count.valid && !hasWildcard:
 		r.errorf(name.node.Position,
 			"%s needs a * because the entry has a count; write %s-*, which expands to %s-1 to %s-%d",
@@ -141,8 +133,8 @@ func checkCountPattern(r *parser, c *repeatInfo, name *yamlValue[string]) {
 func namePatternDecoder(dst *yamlValue[string]) decoder {
 	return scalarDecoder(dst, func(text string) (string, error) {
 		const longest = "100000" // Check the name with a number at least as long as any that can replace the *.
-		_, err := quantity.DecodeName(strings.Replace(text, numberWildcard, longest, 1))
-		if strings.Count(text, numberWildcard) > 1 {
+		_, err := quantity.DecodeName(strings.Replace(text, scenariotree.NumberWildcard, longest, 1))
+		if strings.Count(text, scenariotree.NumberWildcard) > 1 {
 			return "", fmt.Errorf("contains more than one *; keep one, which is replaced by the number of each copy")
 		}
 		return text, err
@@ -166,19 +158,12 @@ func groupNameDecoder(dst *yamlValue[string]) decoder {
 	})
 }
 
-// An overriddenCopy is one copy of a list entry repeated with count:, after a --set override has
-// changed that copy alone.
-type overriddenCopy struct {
-	copyNumber int
-	entry      *node
-}
-
 // findOverriddenCopy returns the YAML tree of the given copy of a repeated list entry, or nil if no
 // override has changed that copy.
 func findOverriddenCopy(n *node, number int) *node {
-	for _, overridden := range annotationOf(n).overriddenCopies {
-		if overridden.copyNumber == number {
-			return overridden.entry
+	for _, overridden := range scenariotree.AnnotationOf(n).OverriddenCopies {
+		if overridden.Number == number {
+			return overridden.Entry
 		}
 	}
 	return nil
@@ -190,13 +175,15 @@ func cloneCopyForOverride(n *node, number int) *node {
 	if overridden := findOverriddenCopy(n, number); overridden != nil {
 		return overridden
 	}
-	overridden := cloneNode(n)
-	setOverriddenCopies(n, append(annotationOf(n).overriddenCopies, overriddenCopy{number, overridden}))
+	overridden := scenariotree.Clone(n)
+	scenariotree.SetOverriddenCopies(
+		n,
+		append(
+			scenariotree.AnnotationOf(n).OverriddenCopies,
+			scenariotree.OverriddenCopy{Number: number, Entry: overridden},
+		),
+	)
 	return overridden
-}
-
-func cloneNode(n *node) *node {
-	return n.Transformed(func(clone *node) { setOverriddenCopies(clone, nil) })
 }
 
 // markRepeated marks all positions within a list entry that has a count: key, so that a problem
@@ -210,8 +197,8 @@ func markRepeated(n *node) {
 		n.Entries[i].IsInRepeatedEntry = true
 		markRepeated(n.Entries[i].Value)
 	}
-	for _, overridden := range annotationOf(n).overriddenCopies {
-		markRepeated(overridden.entry)
+	for _, overridden := range scenariotree.AnnotationOf(n).OverriddenCopies {
+		markRepeated(overridden.Entry)
 	}
 }
 
@@ -219,7 +206,7 @@ func markRepeated(n *node) {
 // the number that stands for the * and the length of the match. For events-7.partitions and
 // events-* it returns 7 and 8. It returns zeros if there is no match.
 func matchCopyInOverridePath(path, name string) (number, length int) {
-	before, after, hasWildcard := strings.Cut(name, numberWildcard)
+	before, after, hasWildcard := strings.Cut(name, scenariotree.NumberWildcard)
 	rest, hasPrefix := strings.CutPrefix(path, before)
 	if !hasWildcard || !hasPrefix {
 		return 0, 0
