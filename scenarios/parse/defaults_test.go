@@ -153,6 +153,10 @@ func documentedDefaults(text string) map[string]string {
 			}
 		}
 	}
-	walk(scenarioSchema(&rawScenario{}).toJSONSchema(), loadYAML(&parser{}, []byte(text), position{}), "")
+	walk(
+		scenarioSchema(&rawScenario{}).toJSONSchema(),
+		loadYAML(newParser("", Options{}, ""), []byte(text), position{}),
+		"",
+	)
 	return all
 }

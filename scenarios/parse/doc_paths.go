@@ -8,7 +8,7 @@ import (
 
 // Paths returns the override path of every leaf value in a scenario file, in file order.
 func Paths(source []byte) []string {
-	root := loadYAML(&parser{}, source, position{})
+	root := loadYAML(newParser("", Options{}, ""), source, position{})
 	if root == nil {
 		return nil
 	}

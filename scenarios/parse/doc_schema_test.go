@@ -40,7 +40,7 @@ func newSchemaValidator(tb testing.TB) func(source []byte) error {
 		tb.Fatal(err)
 	}
 	return func(source []byte) error {
-		r := &parser{}
+		r := newParser("", Options{}, "")
 		return compiled.Validate(toJSONValue(loadYAML(r, source, position{})))
 	}
 }

@@ -8,8 +8,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 )
 
 // rawAutoscaler is an autoscaler as written in a scenario file. Its parameters depend on its kind.
@@ -22,11 +24,8 @@ type rawAutoscaler struct {
 	// parameter values, in the order of kindInfo.ConfigKeys
 	params []yamlValue[autoscalerParam]
 	// manifest file that supplies the keys that the scenario omits
-	manifestPath yamlValue[string]
-	// warnings about manifest keys that are not modelled
-	importWarnings []positionedMessage
-	// topic whose lag the manifest uses; "" for all topics of the group
-	lagTopic      string
+	manifestPath  yamlValue[string]
+	imported      ImportedAutoscaler
 	behavior      yamlValue[rawHPABehavior]
 	scheduleSteps yamlValue[[]yamlValue[rawScheduleStep]]
 	extraMetrics  yamlValue[[]yamlValue[rawExtraMetric]]
@@ -117,7 +116,7 @@ func autoscalerDecoder(dst *yamlValue[rawAutoscaler]) decoder {
 					f.kindInfo, _ = autoscale.FindKind(kind.Text)
 				}
 				f.params = make([]yamlValue[autoscalerParam], len(f.kindInfo.ConfigKeys))
-				n = r.canonicalizeAutoscalerKeys(n, f.kindInfo.ConfigKeys)
+				n = r.imports.CanonicalizeAutoscalerKeys(n, f.kindInfo.ConfigKeys)
 			}
 			f.yamlNode = n
 			mapDecoder(dst, autoscalerSchema).decode(r, label, n)
@@ -185,7 +184,7 @@ func autoscalerJSONSchema() *jsonSchema {
 			if other := s.Properties[p.Name]; other != nil {
 				doc = mergeParamDoc(kind.Name, p.Description, other.Description)
 			}
-			for _, name := range []string{p.Name, toCamelCase(p.Name)} {
+			for _, name := range []string{p.Name, ToCamelCase(p.Name)} {
 				s.Properties[name] = &jsonSchema{Types: scalarTypes, Description: doc}
 			}
 		}
@@ -318,4 +317,27 @@ func scheduleStepSchema(f *rawScheduleStep) mapSchema {
 		},
 		{"members", "the number of consumers from that time on", true, intDecoder(&f.members, 1, maxClients)},
 	}}
+}
+
+// importAutoscaler returns the autoscaler n merged with the keys of the manifest that its from: key refers to.
+// If that fails, it returns only that key.
+func (r *parser) importAutoscaler(f *rawAutoscaler, n, from *node) *node {
+	stringDecoder(&f.manifestPath).decode(r, "from", from)
+	if f.manifestPath.valid && r.readFile != nil {
+		f.imported = r.imports.Autoscaler(n, f.manifestPath.val, r.groupWithAutoscaler(n))
+	}
+	return cmp.Or(
+		f.imported.Keys,
+		yamltree.NewMap(n.Position, mapEntry{Key: "from", Position: from.Position, Value: from}),
+	)
+}
+
+// groupWithAutoscaler returns the name of the consumer group that has the given autoscaler node.
+func (r *parser) groupWithAutoscaler(autoscaler *node) string {
+	for _, g := range r.root.Use("consumers").ItemsOrNil() {
+		if g.Use("autoscaler") == autoscaler {
+			return scenariotree.EntryName(g)
+		}
+	}
+	return ""
 }

@@ -556,13 +556,13 @@ func rateCurveSchema(f *rawRateCurve) mapSchema {
 			"steps",
 			"steps: rates that apply until the next step, such as [{at: 0 s, rate: 100/s}, {at: 1 min, rate: 200/s}]",
 			false,
-			listDecoder(&f.rateSteps, maxTracePoints, point),
+			listDecoder(&f.rateSteps, MaxTracePoints, point),
 		},
 		{
 			"points",
 			"trace: points in the same form as steps, with linear interpolation between them",
 			false,
-			listDecoder(&f.tracePoints, maxTracePoints, point),
+			listDecoder(&f.tracePoints, MaxTracePoints, point),
 		},
 		{
 			"file",

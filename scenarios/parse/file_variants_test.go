@@ -81,7 +81,7 @@ func TestCommonMistakesGetHints(t *testing.T) {
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	checkWarning(t, messages, "1.000/s", spec.Warnings, importNote)
+	checkWarning(t, messages, "1.000/s", spec.Warnings, ImportNote)
 	for _, set := range []string{"objectives=[100 ms > p99(produce.latency)]", "objectives=[0 == records.lost.acked]"} {
 		checkProblems(t, messages, set, mustReject(t, basicScenario, set))
 	}

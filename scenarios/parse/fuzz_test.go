@@ -193,7 +193,7 @@ func FuzzObjective(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		spec := &scenario.Spec{Clusters: []scenario.Cluster{{Brokers: make([]scenario.Broker, 3)}}}
-		s := &resolver{parser: &parser{}, spec: spec, file: &rawScenario{}}
+		s := &resolver{parser: newParser("", Options{}, ""), spec: spec, file: &rawScenario{}}
 		o, err := s.parseObjective(text)
 		if err != nil {
 			return

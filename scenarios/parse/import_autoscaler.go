@@ -20,13 +20,6 @@ import (
 // translated into scenario keys, which are then decoded and validated as if they were written in
 // the scenario. Keys next to from: take precedence over the manifest.
 
-// A messageList holds warnings in the order in which they arose.
-type messageList []positionedMessage
-
-func (l *messageList) add(pos position, text string) {
-	*l = append(*l, positionedMessage{pos: pos, text: text})
-}
-
 // A manifestImport holds the state of translating one manifest into scenario keys.
 type manifestImport struct {
 	scenarioNode      *node // the scenario's map that contains the from: key
@@ -42,25 +35,6 @@ type manifestImport struct {
 
 	hasEphemeralBrokers bool // whether a Strimzi broker loses its logs with its pod
 }
-
-// A positionedMessage is a message about a position in a file.
-type positionedMessage struct {
-	pos  position
-	text string
-	kind diag.Kind // "" for importCaveat or importNote
-	key  string    // an ignored key that can be listed with others in one message
-
-	listedKeys []string // the keys that a message of kind manifestKeysIgnored lists
-	isAboutTLS bool     // whether the message is about a listener with TLS
-}
-
-// Kinds of warnings about imported files.
-const (
-	importCaveat        diag.Kind = "import_caveat" // the simulation may differ from the file
-	importNote          diag.Kind = "import_note"   // a less important remark on how the file was read
-	manifestKeyIgnored  diag.Kind = "manifest_key_ignored"
-	manifestKeysIgnored diag.Kind = "manifest_keys_ignored"
-)
 
 // setKey adds a scenario key with the value n.
 func (m *manifestImport) setKey(key string, n *node) {
@@ -112,38 +86,35 @@ func (m *manifestImport) copyToKeyHandler(key string) keyHandler {
 	}
 }
 
-// importAutoscaler returns the autoscaler node n merged with the keys of the manifest that its
-// from: key refers to.
-func (r *parser) importAutoscaler(f *rawAutoscaler, n, from *node) *node {
-	stringDecoder(&f.manifestPath).decode(r, "from", from)
-	fallback := yamltree.NewMap(n.Position, mapEntry{Key: "from", Position: from.Position, Value: from})
-	if !f.manifestPath.valid || r.readFile == nil {
-		return fallback
-	}
-	source, err := r.readFile(f.manifestPath.val)
+// An ImportedAutoscaler is an autoscaler that a manifest completes.
+type ImportedAutoscaler struct {
+	Keys     *yamltree.Node // the keys of both the scenario and the manifest; nil after an error
+	LagTopic string         // topic whose lag the manifest uses; "" for all topics of the group
+	Warnings []Warning
+}
+
+// Autoscaler merges the autoscaler n of a group with the manifest in a file, which its from: key names.
+func (r *Importer) Autoscaler(n *yamltree.Node, file, group string) ImportedAutoscaler {
+	pos := n.Use("from").Position
+	source, err := r.ReadFile(file)
 	if err != nil {
-		r.errorf(from.Position, "from: %v", err)
-		return fallback
+		r.errorf(pos, "from: %v", err)
+		return ImportedAutoscaler{}
 	}
 	m := &manifestImport{scenarioNode: n}
-	m.importPodResources = func(target *node) {
-		r.importWorkloadCPU(m, f.manifestPath.val, from.Position, source, target)
-	}
-	before := len(r.problems)
-	found := r.findAutoscalerManifest(f.manifestPath.val, from.Position, source, r.groupWithAutoscaler(n))
-	if found != nil {
+	m.importPodResources = func(target *node) { r.importWorkloadCPU(m, file, pos, source, target) }
+	before := r.errorCount
+	if found := r.findAutoscalerManifest(file, pos, source, group); found != nil {
 		r.translateAutoscaler(m, found)
 		r.emitMetricKeys(m)
 	}
-	if len(r.problems) > before {
-		return fallback
+	if r.errorCount > before {
+		return ImportedAutoscaler{}
 	}
 	for _, e := range m.translatedEntries {
 		normalizeNumbers(e.Value)
 	}
-	f.importWarnings = m.warnings
-	f.lagTopic = m.lagTopic
-	return m.mergedNode()
+	return ImportedAutoscaler{m.mergedNode(), m.lagTopic, m.warnings.asNotes()}
 }
 
 // normalizeNumbers recursively unquotes numbers, which templates often quote, and turns 24.0 into
@@ -178,16 +149,6 @@ func (m *manifestImport) mergedNode() *node {
 	return &merged
 }
 
-// groupWithAutoscaler returns the name of the consumer group that has the given autoscaler node.
-func (r *parser) groupWithAutoscaler(autoscaler *node) string {
-	for _, g := range r.root.Use("consumers").ItemsOrNil() {
-		if g.Use("autoscaler") == autoscaler {
-			return scenariotree.EntryName(g)
-		}
-	}
-	return ""
-}
-
 // watchesGroup reports whether a manifest has a KEDA trigger for the consumer group.
 func watchesGroup(n *node, group string) bool {
 	return slices.ContainsFunc(keda.Targets(n), func(t keda.Target) bool { return t.Group == group })
@@ -195,7 +156,7 @@ func watchesGroup(n *node, group string) bool {
 
 // findAutoscalerManifest returns the only autoscaler in a file, or the only one that watches the group.
 // Otherwise it reports a problem and returns nil.
-func (r *parser) findAutoscalerManifest(name string, pos position, source []byte, group string) *node {
+func (r *Importer) findAutoscalerManifest(name string, pos position, source []byte, group string) *node {
 	roots, otherKinds, ok := r.loadManifests(name, pos, source, func(document string, kinds []string) bool {
 		return strings.Contains(document, "TargetValue") || slices.Contains(kinds, "ScaledObject") ||
 			slices.Contains(kinds, "HorizontalPodAutoscaler")
@@ -245,7 +206,7 @@ var manifestKindRegex = regex.Lazy(`(?m)\bkind["']?\s*:\s*["']?(\w+)`)
 // loadManifests parses the YAML documents of a file for which wanted returns true, and reports any
 // errors. The remaining documents may use YAML that the parser rejects, so only their Kubernetes
 // kinds are returned.
-func (r *parser) loadManifests(
+func (r *Importer) loadManifests(
 	name string,
 	pos position,
 	source []byte,
@@ -292,7 +253,7 @@ func (r *parser) loadManifests(
 // adoptManifest records a document of an imported file, so that its used parts are stored with the Spec. It moves
 // every node to pos, which is where the scenario refers to the file, and keeps the original position in
 // ImportedFrom. lineOffset is the number of lines before the document.
-func (r *parser) adoptManifest(n *node, file string, number, lineOffset int, pos position) {
+func (r *Importer) adoptManifest(n *node, file string, number, lineOffset int, pos position) {
 	f := r.importedFileByName(file)
 	f.parsedManifestsByIndex[number] = append(f.parsedManifestsByIndex[number], n)
 	n.UpdatePositions(func(p *position) {
@@ -327,7 +288,7 @@ func collectAutoscalers(n *node, found []*node) []*node {
 }
 
 // translateAutoscaler translates an AWS policy, a KEDA ScaledObject or a HorizontalPodAutoscaler.
-func (r *parser) translateAutoscaler(m *manifestImport, n *node) {
+func (r *Importer) translateAutoscaler(m *manifestImport, n *node) {
 	kind := n.Use("kind")
 	switch {
 	case kind == nil:

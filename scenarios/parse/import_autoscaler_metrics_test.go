@@ -45,7 +45,7 @@ func checkImportedAutoscaler(t *testing.T, file, extraKeys, equivalent string, a
 		t.Errorf("%s: got the warnings %#v, want the caveats %v", file, importWarnings, areCaveats)
 	}
 	for _, w := range importWarnings {
-		if w.Kind == importCaveat && !w.Doubt {
+		if w.Kind == ImportCaveat && !w.Doubt {
 			t.Errorf("%s: a minor warning has the kind of a caveat: %s", file, w.Message)
 		}
 	}

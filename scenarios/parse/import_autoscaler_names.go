@@ -14,9 +14,9 @@ import (
 // of seconds. An autoscaler also accepts these spellings, so that they can be pasted into a
 // scenario.
 
-// canonicalizeAutoscalerKeys returns a copy of an autoscaler node in which Kubernetes spellings are
+// CanonicalizeAutoscalerKeys returns a copy of an autoscaler node in which Kubernetes spellings are
 // replaced by scenario spellings.
-func (r *parser) canonicalizeAutoscalerKeys(n *node, parameters []autoscale.ConfigKey) *node {
+func (r *Importer) CanonicalizeAutoscalerKeys(n *node, parameters []autoscale.ConfigKey) *node {
 	canonical := *n
 	canonical.Entries = nil
 	for _, e := range n.Entries {
@@ -85,8 +85,8 @@ func toSnakeCase(camel string) string {
 	return out.String()
 }
 
-// toCamelCase converts lag_threshold to lagThreshold.
-func toCamelCase(snake string) string {
+// ToCamelCase converts lag_threshold to lagThreshold.
+func ToCamelCase(snake string) string {
 	head, rest, _ := strings.Cut(snake, "_")
 	for part := range strings.SplitSeq(rest, "_") {
 		head += format.Capitalize(part)

@@ -56,7 +56,7 @@ func findLibrdkafkaEvidence(all []property) (evidence property, found bool) {
 }
 
 // detectClient inspects a settings file once. Errors are reported when the file is imported.
-func (r *parser) detectClient(f *importedFile) *clientDetection {
+func (r *Importer) detectClient(f *importedFile) *clientDetection {
 	if f.detection != nil {
 		return f.detection
 	}
@@ -79,13 +79,13 @@ func (r *parser) detectClient(f *importedFile) *clientDetection {
 
 // selectClient returns the client key of a producer or group, or nil. If the scenario does not name the
 // client or its version, it adds those of the application whose file is imported.
-func (r *parser) selectClient(scope kafkaconfig.SettingScope, owner *node, name string) *node {
+func (r *Importer) selectClient(scope kafkaconfig.SettingScope, owner *node, name string) *node {
 	from := owner.Use("config", "file")
-	if owner.Use("framework") != nil || from == nil || r.readFile == nil {
+	if owner.Use("framework") != nil || from == nil || r.ReadFile == nil {
 		return owner.Use("client")
 	}
 	if r.importedFileByName(from.Text) == nil {
-		if _, err := r.readFile(from.Text); err != nil {
+		if _, err := r.ReadFile(from.Text); err != nil {
 			return owner.Use("client")
 		}
 	}
@@ -97,13 +97,13 @@ func (r *parser) selectClient(scope kafkaconfig.SettingScope, owner *node, name 
 	case library == "" || (client != nil && client.Text != library):
 		return client
 	case client != nil || d.stored != nil:
-	case r.detectedClientProblem != "":
-		r.addCaveat(from.Position,
+	case r.options.DetectedClientProblem != "":
+		r.AddCaveat(from.Position,
 			"%s configures %s, but the Java client is simulated, which loses records in different ways. "+
-				"To simulate %[2]s, correct this: %s", from.Text, library, r.detectedClientProblem)
+				"To simulate %[2]s, correct this: %s", from.Text, library, r.options.DetectedClientProblem)
 		return nil
 	default:
-		r.hasDetectedClient = true
+		r.HasDetectedClient = true
 		text := "client: " + strings.TrimSpace(library+" "+version) + " is simulated for " + name + ", because " +
 			d.evidence
 		r.minorWarnings.add(from.Position, text)
@@ -156,11 +156,11 @@ func (s *settingsImporter) applyLibraryDefaults(owner *node, settings []settingM
 	}
 	isDetected := func(key string) bool { return owner.Use(key) != nil && owner.Use(key).ImportedFrom != "" }
 	if _, isGuess := c.Version(); isGuess && isDetected(storedVersionKey) {
-		s.addCaveat(s.pos,
+		s.AddCaveat(s.pos,
 			"%s allows versions of %s with different defaults, and the newest is simulated; set client_version",
 			c.VersionSource, c.Library.Name())
 	} else if c.Doubt != "" && isDetected(storedClientKey) {
-		s.addCaveat(s.pos, "%s, and %s is simulated; set client", c.Doubt, c.Library.Name())
+		s.AddCaveat(s.pos, "%s, and %s is simulated; set client", c.Doubt, c.Library.Name())
 	} else {
 		return settings
 	}

@@ -113,7 +113,7 @@ func (f *applicationFile) linkClient(c *ApplicationClient) (exists bool) {
 		}
 	}
 	exists = c.Channel != "" || len(c.Topics)+len(directed) > 0 || c.Group.Value != "" ||
-		c.Framework == kafkaStreamsName
+		c.Framework == KafkaStreamsName
 	if len(c.Topics) == 0 {
 		c.Topics = directed
 	}

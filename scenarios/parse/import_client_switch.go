@@ -36,7 +36,7 @@ func dropVersionOfReplacedLibrary(owner, library *node) {
 
 // A clientSwitch adapts a producer or group after an override has changed its client library or version.
 type clientSwitch struct {
-	*parser
+	*Importer
 	owner   *node
 	client  clientKeys
 	target  *kafkaconfig.ClientCatalog
@@ -48,9 +48,9 @@ type clientSwitch struct {
 // adaptToOverriddenClient converts the settings of a producer or group after an override has changed its
 // client, so that one scenario can be compared across clients. It carries over what both libraries have,
 // and names the rest in a caveat.
-func (r *parser) adaptToOverriddenClient(scope kafkaconfig.SettingScope, owner *node, client clientKeys) {
+func (r *Importer) adaptToOverriddenClient(scope kafkaconfig.SettingScope, owner *node, client clientKeys) {
 	target := r.catalogFor(scope, client)
-	s := &clientSwitch{parser: r, owner: owner, client: client, target: target}
+	s := &clientSwitch{Importer: r, owner: owner, client: client, target: target}
 	if !s.isCarried(&node{}) || (client.library != nil && !client.library.HasText(target.Library.Name())) {
 		return
 	}
@@ -68,7 +68,7 @@ func (r *parser) adaptToOverriddenClient(scope kafkaconfig.SettingScope, owner *
 	s.resolveConflicts()
 	s.storeCarriedSettings()
 	if len(s.dropped) > 0 {
-		r.addCaveat(position{}, "%s runs without %s, which the simulation of %s does not have",
+		r.AddCaveat(position{}, "%s runs without %s, which the simulation of %s does not have",
 			s.subject(), format.List(s.dropped), target)
 	}
 }
@@ -109,7 +109,7 @@ func (s *clientSwitch) dropUnsupportedKeys() {
 			s.owner.Delete(key)
 		}
 	}
-	hasTransactions := s.catalogOf(s.target.Library, kafkaconfig.ProducerScope, s.target.Version).SupportsTransactions()
+	hasTransactions := s.CatalogOf(s.target.Library, kafkaconfig.ProducerScope, s.target.Version).SupportsTransactions()
 	protocol := map[string]scenario.Protocol{
 		"cooperative": scenario.Cooperative, "consumer": scenario.ConsumerProtocol, "share": scenario.ShareProtocol,
 	}
@@ -125,7 +125,7 @@ func (s *clientSwitch) dropUnsupportedKeys() {
 func (s *clientSwitch) sourceOf(e mapEntry) *kafkaconfig.ClientCatalog {
 	for _, library := range append([]kafkaconfig.ClientLibrary{s.catalogWhenSet(e.Value).Library, s.target.Library},
 		kafkaconfig.ClientLibraries...) {
-		if c := s.catalogOf(library, s.target.Scope, kafkaconfig.LibraryVersion{}); c.Has(e.Key) {
+		if c := s.CatalogOf(library, s.target.Scope, kafkaconfig.LibraryVersion{}); c.Has(e.Key) {
 			return c
 		}
 	}
@@ -197,7 +197,7 @@ func (s *clientSwitch) numberedSettings() (all []scenario.Setting) {
 func (s *clientSwitch) resolveConflicts() {
 	reject := func(i int, reason string) {
 		name, value := s.target.Own(s.carried[i].Key, s.carried[i].Value.Text)
-		s.addCaveat(position{}, "%s runs without %s=%s: %s", s.subject(), name, value, reason)
+		s.AddCaveat(position{}, "%s runs without %s=%s: %s", s.subject(), name, value, reason)
 		s.carried = slices.Delete(s.carried, i, i+1)
 	}
 	for i, e := range slices.Backward(s.carried) {
@@ -216,7 +216,7 @@ func (s *clientSwitch) resolveConflicts() {
 			withText(mapEntry{Position: s.owner.Position, Value: s.owner}, required.Name, required.Value))
 	}
 	if len(added) > 0 {
-		s.addCaveat(position{}, "%s runs with %s, which %s requires for idempotence",
+		s.AddCaveat(position{}, "%s runs with %s, which %s requires for idempotence",
 			s.subject(), format.List(added), s.target)
 	}
 	for len(s.carried) > 0 {

@@ -23,7 +23,7 @@ var quorumSettingNames = []string{
 
 // deriveClusterKeys converts a cluster's controller and ZooKeeper settings into scenario keys,
 // unless the scenario already sets those keys.
-func (r *parser) deriveClusterKeys(cluster *node, name string) {
+func (r *Importer) deriveClusterKeys(cluster *node, name string) {
 	config := cluster.Use("config")
 	if cluster.Kind != mapNode || config == nil {
 		return
@@ -45,7 +45,7 @@ func (r *parser) deriveClusterKeys(cluster *node, name string) {
 		r.useZooKeeper(config, name, session.Position)
 	}
 	if cmp.Or(roles, voters, servers) != nil {
-		r.kraftClusters = append(r.kraftClusters, name)
+		r.Cluster(name).UsesKRaft = true
 	}
 	switch {
 	case controllers != nil && !controllers.HasText("0"):
@@ -73,24 +73,24 @@ func (r *parser) deriveClusterKeys(cluster *node, name string) {
 
 // useZooKeeper records that a cluster uses ZooKeeper, and gives its brokers the ZooKeeper session timeout
 // unless config sets KRaft's. It reports whether it did the latter.
-func (r *parser) useZooKeeper(config *node, name string, pos position) (hasZooKeeperSession bool) {
-	r.zooKeeperClusters = append(r.zooKeeperClusters, name)
+func (r *Importer) useZooKeeper(config *node, name string, pos position) (hasZooKeeperSession bool) {
+	r.Cluster(name).UsesZooKeeper = true
 	if config.Use(kafkaconfig.BrokerSessionSetting) != nil {
 		return false
 	}
-	r.zooKeeperSessions = append(r.zooKeeperSessions, name)
+	r.Cluster(name).HasZooKeeperSession = true
 	scenariotree.SetDefault(config, kafkaconfig.BrokerSessionSetting, r.zooKeeperSession(config), pos)
 	return true
 }
 
 // zooKeeperSession returns the ZooKeeper session timeout in a cluster's config, or the default if it is
 // missing or invalid.
-func (r *parser) zooKeeperSession(config *node) (millis string) {
+func (r *Importer) zooKeeperSession(config *node) (millis string) {
 	if n := config.Use(kafkaconfig.ZooKeeperSessionSetting); n != nil {
 		if v, err := strconv.ParseInt(strings.TrimSpace(n.Text), 10, 32); err == nil && v > 0 {
 			return n.Text
 		}
-		r.addCaveat(
+		r.AddCaveat(
 			n.Position,
 			"%s=%s is invalid, so %s is simulated. The value must be a positive whole number",
 			kafkaconfig.ZooKeeperSessionSetting,
@@ -113,7 +113,7 @@ func countCommaSeparatedItems(n *node) int {
 // controller per ZooKeeper server, and the ZooKeeper session timeout as the broker session timeout. The
 // version defaults to the last one that supports ZooKeeper. If isUpgrade is set, a 4.x version stands for an
 // upgrade of the cluster. That includes the migration to KRaft, so only the number of servers is kept.
-func (r *parser) convertZooKeeperToKRaft(cluster *node, name string, pos position, servers int, isUpgrade bool) {
+func (r *Importer) convertZooKeeperToKRaft(cluster *node, name string, pos position, servers int, isUpgrade bool) {
 	config := getOrAddMap(cluster, "config", pos)
 	scenariotree.SetDefault(cluster, "kafka", scenario.V39.String(), pos)
 	scenariotree.SetDefault(

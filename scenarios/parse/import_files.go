@@ -1,7 +1,6 @@
 package parse
 
 import (
-	"io/fs"
 	"maps"
 	"path"
 	"slices"
@@ -12,18 +11,6 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 )
-
-// ReadFiles returns a ReadFile function that looks names up in files, which are the imported files
-// stored in a Spec.
-func ReadFiles(files []scenario.File) ReadFile {
-	return func(name string) ([]byte, error) {
-		i := slices.IndexFunc(files, func(f scenario.File) bool { return f.Name == name })
-		if i < 0 {
-			return nil, &fs.PathError{Op: "open", Path: name, Err: fs.ErrNotExist}
-		}
-		return []byte(files[i].Text), nil
-	}
-}
 
 // An importedFile is a file that a scenario refers to, together with the parts of it that were
 // used.
@@ -114,32 +101,33 @@ func formatKeyAndUsedPartsAsYAML(n *node, key, indent string) string {
 	return ""
 }
 
-// withFileRecording wraps read so that the name and contents of each file are recorded.
-func (r *parser) withFileRecording(read ReadFile) ReadFile {
-	if read == nil {
-		return nil
+// readAndRecord reads a file, and records its name and contents.
+func (r *Importer) readAndRecord(name string) ([]byte, error) {
+	r.recordFileName(name)
+	source, err := r.options.ReadFile(name)
+	if err == nil && r.importedFileByName(name) == nil {
+		r.importedFiles = append(r.importedFiles, &importedFile{
+			name: name, text: textfile.Decode(source), parsedManifestsByIndex: map[int][]*node{},
+		})
 	}
-	return func(name string) ([]byte, error) {
-		r.recordFileName(name)
-		source, err := read(name)
-		if err == nil && r.importedFileByName(name) == nil {
-			r.importedFiles = append(
-				r.importedFiles,
-				&importedFile{name: name, text: textfile.Decode(source), parsedManifestsByIndex: map[int][]*node{}},
-			)
-		}
-		return source, err
-	}
+	return source, err
 }
 
-func (r *parser) recordFileName(name string) {
-	if base := path.Base(name); !slices.Contains(r.importedFileNames, base) {
-		r.importedFileNames = append(r.importedFileNames, base)
+// ReduceFile replaces the stored text of a file that was read, and returns the new text.
+func (r *Importer) ReduceFile(name string, reduce func(text string) string) string {
+	f := r.importedFileByName(name)
+	f.text = reduce(f.text)
+	return f.text
+}
+
+func (r *Importer) recordFileName(name string) {
+	if base := path.Base(name); !slices.Contains(r.FileNames, base) {
+		r.FileNames = append(r.FileNames, base)
 	}
 }
 
 // importedFileByName returns the file with the given name, or nil if it has not been read.
-func (r *parser) importedFileByName(name string) *importedFile {
+func (r *Importer) importedFileByName(name string) *importedFile {
 	for _, f := range r.importedFiles {
 		if f.name == name {
 			return f
@@ -148,9 +136,9 @@ func (r *parser) importedFileByName(name string) *importedFile {
 	return nil
 }
 
-// filesToStore returns the imported files to save with the Spec, in the order in which they were
+// FilesToStore returns the imported files to save with the Spec, in the order in which they were
 // first read. Settings files and manifests are reduced to the parts that the scenario uses.
-func (r *parser) filesToStore() []scenario.File {
+func (r *Importer) FilesToStore() []scenario.File {
 	var all []scenario.File
 	for _, f := range r.importedFiles {
 		switch {
@@ -168,7 +156,3 @@ func (r *parser) filesToStore() []scenario.File {
 	}
 	return all
 }
-
-// A ReadFile reads a file that a scenario refers to. The name is relative to the scenario's
-// directory.
-type ReadFile func(name string) ([]byte, error)

@@ -13,7 +13,7 @@ import (
 const (
 	SpringBootName   = "Spring Boot"
 	SmallRyeName     = "SmallRye"
-	kafkaStreamsName = "Kafka Streams"
+	KafkaStreamsName = "Kafka Streams"
 	kafkaConnectName = "Kafka Connect"
 	micronautName    = "Micronaut"
 	mirrorMakerName  = "MirrorMaker"

@@ -14,7 +14,7 @@ var frameworkKeyValues = []string{"streams", "connect", "spring"}
 
 // translateInlineFrameworkNames gives the entries of a group's config: map that use a framework's own
 // names the meaning that they have in the framework's file. It leaves Kafka's names unchanged.
-func (r *parser) translateInlineFrameworkNames(filter settingFilter, group *node) {
+func (r *Importer) translateInlineFrameworkNames(filter settingFilter, group *node) {
 	config := group.Use("config")
 	if config == nil || (group.Use("client") != nil && !group.Use("client").HasText("java")) {
 		return
@@ -60,7 +60,7 @@ func (f *clientFramework) matchInlineName(e mapEntry) (settingMatch, bool) {
 }
 
 // suggestFramework rejects a setting that a framework defines, in a group without a framework key.
-func (r *parser) suggestFramework(config *node, e mapEntry) {
+func (r *Importer) suggestFramework(config *node, e mapEntry) {
 	for _, value := range frameworkKeyValues {
 		f := frameworkByName(value)
 		h, ok := f.matchInlineName(e)
@@ -74,11 +74,11 @@ func (r *parser) suggestFramework(config *node, e mapEntry) {
 }
 
 // applyInlineFrameworkSetting applies the entry e, which matched as h, to the group.
-func (r *parser) applyInlineFrameworkSetting(group *node, e mapEntry, h settingMatch, framework string) {
+func (r *Importer) applyInlineFrameworkSetting(group *node, e mapEntry, h settingMatch, framework string) {
 	config := group.Use("config")
 	switch effect, isUnmodelled := strings.CutPrefix(h.kafkaName, notModelledPrefix); {
 	case isUnmodelled:
-		r.addCaveat(e.Position, "%s is not modelled: %s", e.Key, effect)
+		r.AddCaveat(e.Position, "%s is not modelled: %s", e.Key, effect)
 	case h.kafkaName == noEffectMarker:
 		r.recordIgnoredSetting(kafkaconfig.ConsumerScope, config, e,
 			kafkaconfig.SettingClassification{
@@ -99,20 +99,20 @@ func (r *parser) applyInlineFrameworkSetting(group *node, e mapEntry, h settingM
 
 // applyInlineGroupSize applies a number of tasks or threads by the rules of applyGroupSize: it never
 // replaces or multiplies a size that the group's own keys specify.
-func (r *parser) applyInlineGroupSize(group *node, e mapEntry, key string) {
+func (r *Importer) applyInlineGroupSize(group *node, e mapEntry, key string) {
 	hasAutoscaler := group.Use("autoscaler") != nil
 	switch n, err := strconv.Atoi(e.Value.Text); {
 	case err != nil || n < 1:
 		r.errorf(e.Value.Position, "%s must be a whole number of at least 1", e.Key)
 	case group.Use(key).HasText(e.Value.Text):
 	case group.Use(key) != nil || (hasAutoscaler && key == membersKey):
-		r.addCaveat(e.Position, "%s is not applied to group %s, because the group's own keys determine its size",
+		r.AddCaveat(e.Position, "%s is not applied to group %s, because the group's own keys determine its size",
 			e.Key, scenariotree.EntryName(group))
 	case hasAutoscaler:
 		scenariotree.AddEntry(group, concurrencyKey, e.Position, e.Value)
 	case group.Use(membersKey) == nil:
 		scenariotree.AddEntry(group, membersKey, e.Position, e.Value)
 	case n > 1:
-		r.addCaveat(e.Position, concurrencyNotAppliedFormat, e.Key, scenariotree.EntryName(group), n)
+		r.AddCaveat(e.Position, concurrencyNotAppliedFormat, e.Key, scenariotree.EntryName(group), n)
 	}
 }

@@ -389,7 +389,7 @@ func mirrorMakerFramework() clientFramework {
 // (AssignorConfiguration).
 func kafkaStreamsWithPrefix(prefix, markers string) clientFramework {
 	return clientFramework{
-		name:                kafkaStreamsName,
+		name:                KafkaStreamsName,
 		identifyingPatterns: mapAllTo("", 0, "", markers),
 		settingMappings: slices.Concat(
 			[]settingMapping{

@@ -23,7 +23,7 @@ func targetTrackingConfig(n *node) *node {
 
 // translateAWSPolicy translates a target tracking policy of Application Auto Scaling or EC2 Auto
 // Scaling.
-func (r *parser) translateAWSPolicy(m *manifestImport, n *node) {
+func (r *Importer) translateAWSPolicy(m *manifestImport, n *node) {
 	m.setScalarKey("kind", "target_tracking", n.Position)
 	config := targetTrackingConfig(n)
 	if config != n {

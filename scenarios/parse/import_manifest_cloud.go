@@ -27,7 +27,7 @@ func stripCloudFormationTags(text string) string {
 // completeAWSPolicies copies the minimum capacity, the maximum capacity and the parameter defaults
 // of a CloudFormation or Terraform template into the template's scaling policies. If exactly one of
 // several policies tracks a modelled metric, only that policy is returned.
-func (r *parser) completeAWSPolicies(found, roots []*node) []*node {
+func (r *Importer) completeAWSPolicies(found, roots []*node) []*node {
 	if len(found) == 0 || found[0].Use("kind") != nil {
 		return found
 	}

@@ -11,7 +11,7 @@ import (
 )
 
 // translateHPA translates a HorizontalPodAutoscaler (autoscaling/v2, v2beta2, v2beta1 or v1).
-func (r *parser) translateHPA(m *manifestImport, n *node) {
+func (r *Importer) translateHPA(m *manifestImport, n *node) {
 	m.setScalarKey("kind", "hpa", n.Position)
 	spec := n.Use("spec")
 	var all []hpaMetric
@@ -57,7 +57,7 @@ type hpaMetric struct {
 	targetType   hpaTargetType
 }
 
-func (r *parser) parseHPAMetric(n *node) hpaMetric {
+func (r *Importer) parseHPAMetric(n *node) hpaMetric {
 	kind := n.Use("type")
 	if kind == nil || kind.Text == "" {
 		r.errorf(n.Position, "a metric has no type")
@@ -104,7 +104,7 @@ func hpaMetricTarget(n *node) (hpaTargetType, *node) {
 }
 
 // addHPAMetric translates one metric of a HorizontalPodAutoscaler and adds it to m.
-func (r *parser) addHPAMetric(m *manifestImport, x hpaMetric) {
+func (r *Importer) addHPAMetric(m *manifestImport, x hpaMetric) {
 	s, known := r.identifyMetric(m, x.name)
 	switch {
 	case !known:
@@ -133,7 +133,7 @@ func (r *parser) addHPAMetric(m *manifestImport, x hpaMetric) {
 }
 
 // addCPUUtilizationTarget adds a CPU metric whose target is a percentage of the pod's CPU request.
-func (r *parser) addCPUUtilizationTarget(m *manifestImport, percent string, pos position) {
+func (r *Importer) addCPUUtilizationTarget(m *manifestImport, percent string, pos position) {
 	m.addMetric("cpu", percent+" %", "", pos, pos)
 	if !m.hasKey("requests") {
 		r.caveats.add(pos, "cpu: "+
@@ -145,7 +145,7 @@ func (r *parser) addCPUUtilizationTarget(m *manifestImport, percent string, pos 
 }
 
 // addCPUCoresTarget adds a CPU metric whose target is an absolute number of cores.
-func (r *parser) addCPUCoresTarget(m *manifestImport, target *node) {
+func (r *Importer) addCPUCoresTarget(m *manifestImport, target *node) {
 	amount, err := quantity.DecodeKubernetes(target.Text)
 	if err != nil {
 		r.errorf(target.Position, "the cpu target %s %v", quantity.Quote(target.Text), err)

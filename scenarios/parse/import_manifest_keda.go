@@ -11,7 +11,7 @@ import (
 
 // translateScaledObject translates a KEDA ScaledObject (keda.sh/v1alpha1). Most of its keys are
 // also valid scenario keys.
-func (r *parser) translateScaledObject(m *manifestImport, n *node) {
+func (r *Importer) translateScaledObject(m *manifestImport, n *node) {
 	m.setScalarKey("kind", "keda", n.Position)
 	spec := n.Use("spec")
 	r.warnAboutKEDAAnnotations(n.Use("metadata", "annotations"))
@@ -51,7 +51,7 @@ func (r *parser) translateScaledObject(m *manifestImport, n *node) {
 // translateTriggers translates the triggers of a KEDA ScaledObject. For a kafka trigger, KEDA reads
 // the lag from Kafka itself. Other triggers use CPU or query a monitoring system. The HPA evaluates
 // all triggers.
-func (r *parser) translateTriggers(m *manifestImport, all []*node, target *node) {
+func (r *Importer) translateTriggers(m *manifestImport, all []*node, target *node) {
 	first := slices.IndexFunc(all, keda.IsKafkaTrigger)
 	m.hasKafkaTrigger = first >= 0
 	if m.hasKafkaTrigger {
@@ -96,7 +96,7 @@ func (r *parser) translateTriggers(m *manifestImport, all []*node, target *node)
 
 // translateQueryTrigger translates a KEDA trigger that queries a monitoring system
 // (prometheus_scaler.go, aws_cloudwatch_scaler.go, datadog_scaler.go).
-func (r *parser) translateQueryTrigger(m *manifestImport, t *node, kind string) {
+func (r *Importer) translateQueryTrigger(m *manifestImport, t *node, kind string) {
 	keys, known := map[string]struct{ query, threshold, activation string }{
 		"prometheus":     {"query", "threshold", "activationThreshold"},
 		"aws-cloudwatch": {"metricName", "targetMetricValue", "activationTargetMetricValue"},
@@ -188,7 +188,7 @@ func (m *manifestImport) translateKafkaTrigger(t *node) {
 }
 
 // warnAboutKEDAAnnotations warns that the annotations that pause KEDA are not modelled.
-func (r *parser) warnAboutKEDAAnnotations(annotations *node) {
+func (r *Importer) warnAboutKEDAAnnotations(annotations *node) {
 	if annotations == nil {
 		return
 	}

@@ -52,7 +52,7 @@ func (m monitoringMetric) autoscalerMetricName(aggregation partitionAggregation)
 
 // identifyMetric determines what a metric measures, from its name or from the scenario's metric:
 // key.
-func (r *parser) identifyMetric(m *manifestImport, name *node) (s monitoringMetric, known bool) {
+func (r *Importer) identifyMetric(m *manifestImport, name *node) (s monitoringMetric, known bool) {
 	s, known = lookupMonitoringMetric(name.Text)
 	if name == m.overriddenMetric {
 		guess, _ := guessMetricFromName(name.Text)
@@ -90,7 +90,7 @@ func (r *parser) identifyMetric(m *manifestImport, name *node) (s monitoringMetr
 }
 
 // addMonitoringMetric translates a monitoring metric and its target, and adds them to m.
-func (r *parser) addMonitoringMetric(
+func (r *Importer) addMonitoringMetric(
 	m *manifestImport,
 	s monitoringMetric,
 	name, target *node,
@@ -151,7 +151,7 @@ func (m *manifestImport) addMetric(metric, target, kind string, namePos, targetP
 
 // emitMetricKeys turns the collected metrics into scenario keys: one main metric, and the others
 // under also:. A skipped metric is an error if no other metric remains, and otherwise a warning.
-func (r *parser) emitMetricKeys(m *manifestImport) {
+func (r *Importer) emitMetricKeys(m *manifestImport) {
 	for _, n := range m.skippedMetrics {
 		if len(m.metrics) == 0 && !m.hasKafkaTrigger {
 			r.errorf(n.pos, "%s", n.text)

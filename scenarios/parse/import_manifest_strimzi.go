@@ -9,7 +9,6 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/strimzi"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 )
 
@@ -19,7 +18,7 @@ import (
 
 // importStrimziCluster merges the manifest that a cluster's from: key refers to into the cluster.
 // If the file has several Kafka resources, it uses the one with the cluster's name.
-func (r *parser) importStrimziCluster(cluster *node, name string) {
+func (r *Importer) importStrimziCluster(cluster *node, name string) {
 	from := cluster.Use("from")
 	if from == nil {
 		return
@@ -53,13 +52,8 @@ func (r *parser) importStrimziCluster(cluster *node, name string) {
 	}
 	r.checkReplicaCount(kafka.Use("spec", "kafka", "replicas"))
 	m.translateNodePools(pools, kafka)
-	if r.strimziNamesByCluster == nil {
-		r.strimziNamesByCluster = map[string]*scenario.StrimziNames{}
-	}
-	r.strimziNamesByCluster[name] = readStrimziNames(kafka, pools)
-	if m.hasEphemeralBrokers {
-		r.ephemeralClusters = append(r.ephemeralClusters, name)
-	}
+	r.Cluster(name).Strimzi = readStrimziNames(kafka, pools)
+	r.Cluster(name).HasEphemeralStorage = m.hasEphemeralBrokers
 	r.reportUnmodelledKeys(m, from)
 	merged := withDefaults(cluster, m.translatedEntries)
 	if zookeeper := zooKeeperReplicas(kafka); zookeeper != nil && zookeeper.Kind == scalarNode {
@@ -67,7 +61,7 @@ func (r *parser) importStrimziCluster(cluster *node, name string) {
 		servers, _ := strconv.Atoi(zookeeper.Text)
 		r.convertZooKeeperToKRaft(merged, name, zookeeper.Position, servers, true)
 	} else {
-		r.kraftClusters = append(r.kraftClusters, name)
+		r.Cluster(name).UsesKRaft = true
 	}
 	switch {
 	case merged.Use("brokers") != nil:
@@ -105,7 +99,7 @@ func selectNodePools(manifests []*node, kafka *node) (pools []strimzi.NodePool, 
 }
 
 // checkReplicaCount reports a replicas field that is not an integer. replicas may be nil.
-func (r *parser) checkReplicaCount(replicas *node) {
+func (r *Importer) checkReplicaCount(replicas *node) {
 	if _, err := strconv.Atoi(replicas.TrimmedText()); replicas != nil && err != nil {
 		r.errorf(replicas.Position, "replicas: %s is not a whole number", scenariotree.Describe(replicas))
 		r.importFailed = true
@@ -130,7 +124,7 @@ func selectKafkaResource(manifests []*node, name string) (kafka, secondCandidate
 }
 
 // loadStrimziResources returns the resources of the given kinds in the file that from refers to.
-func (r *parser) loadStrimziResources(from *node, kinds ...string) (found []*node, ok bool) {
+func (r *Importer) loadStrimziResources(from *node, kinds ...string) (found []*node, ok bool) {
 	if len(from.Items) > 0 {
 		return r.loadStrimziFiles(from.Items, kinds)
 	}
@@ -176,7 +170,7 @@ func (r *parser) loadStrimziResources(from *node, kinds ...string) (found []*nod
 }
 
 // loadStrimziFiles is loadStrimziResources for a list of files.
-func (r *parser) loadStrimziFiles(files []*node, kinds []string) (found []*node, ok bool) {
+func (r *Importer) loadStrimziFiles(files []*node, kinds []string) (found []*node, ok bool) {
 	for _, file := range files {
 		resources, ok := r.loadStrimziResources(file, kinds...)
 		if !ok {
@@ -454,7 +448,7 @@ func (m *manifestImport) setNodesOfRole(key string, pools []placedNodePool, hasR
 
 // reportUnmodelledKeys turns the warnings from a manifest import into caveats, which are printed
 // before the results. All ignored keys of a file are combined into one message.
-func (r *parser) reportUnmodelledKeys(m *manifestImport, from *node) {
+func (r *Importer) reportUnmodelledKeys(m *manifestImport, from *node) {
 	var unknown []string
 	for _, n := range m.warnings {
 		if n.key == "" {

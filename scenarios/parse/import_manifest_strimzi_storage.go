@@ -1,9 +1,11 @@
 package parse
 
 import (
+	"cmp"
 	"strconv"
 
 	"github.com/kafkasim/kafkasim/internal/formats/strimzi"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 )
@@ -40,4 +42,20 @@ func volumeMebibytes(storage *node) (total int) {
 		total += mebibytes
 	}
 	return total
+}
+
+// withTieredStorage returns the config of a Strimzi Kafka resource, which may be nil, with the setting
+// that the operator adds for spec.kafka.tieredStorage.
+func withTieredStorage(config, tieredStorage *node) *node {
+	if tieredStorage == nil || (config != nil && config.Kind == listNode) {
+		return config
+	}
+	tieredStorage.Use("type") // A stored copy of the manifest has only the values that were used.
+	pos := tieredStorage.Position
+	enabled := &node{
+		Kind:     mapNode,
+		Position: pos,
+		Entries:  []mapEntry{scenariotree.ScalarEntry(kafkaconfig.TieredClusterSetting, "true", pos)},
+	}
+	return withDefaults(enabled, cmp.Or(config, &node{}).Entries)
 }

@@ -43,7 +43,7 @@ func convertTerraform(name, text string) (*node, error) {
 }
 
 // reportTerraformError reports why the file that is imported at pos cannot be read.
-func (r *parser) reportTerraformError(name string, pos position, err error) {
+func (r *Importer) reportTerraformError(name string, pos position, err error) {
 	if syntax, ok := errors.AsType[*configfile.TerraformSyntaxError](err); ok {
 		r.errorf(pos, "%s:%d:%d: %s", name, syntax.Line, syntax.Column, syntax.Message())
 		return
@@ -134,5 +134,5 @@ func addMap(n *node, key string, pos position) *node {
 
 // toPascalCase converts target_value to TargetValue.
 func toPascalCase(snake string) string {
-	return format.Capitalize(toCamelCase(snake))
+	return format.Capitalize(ToCamelCase(snake))
 }

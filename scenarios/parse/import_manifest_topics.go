@@ -10,14 +10,14 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-// importTopicsAndUsers replaces each topic or user entry that has a from: key with the resources in
+// ImportTopicsAndUsers replaces each topic or user entry that has a from: key with the resources in
 // that file. It reports whether there was such an entry.
-func (r *parser) importTopicsAndUsers(root *node) bool {
+func (r *Importer) ImportTopicsAndUsers(root *node) bool {
 	topics := r.importResourceList(root, "topic", "KafkaTopic", (*manifestImport).translateKafkaTopic)
 	return r.importResourceList(root, "user", "KafkaUser", (*manifestImport).translateKafkaUser) || topics
 }
 
-func (r *parser) importResourceList(root *node, noun, kind string, translate func(*manifestImport, *node)) bool {
+func (r *Importer) importResourceList(root *node, noun, kind string, translate func(*manifestImport, *node)) bool {
 	list := root.Use(noun + "s")
 	if list == nil || !slices.ContainsFunc(list.Items, func(item *node) bool { return item.Use("from") != nil }) {
 		return false
@@ -64,18 +64,17 @@ func (m *manifestImport) translateKafkaTopic(n *node) {
 
 // kafkaResourceOf returns the Kafka resource from which a topic's cluster is imported, or nil if
 // the cluster is not imported.
-func (r *parser) kafkaResourceOf(root, topic *node) *node {
+func (r *Importer) kafkaResourceOf(root, topic *node) *node {
 	for _, c := range clusterNodes(root) {
 		clusterName := topic.Use("cluster")
 		if (c.Key != "" && !clusterName.HasText(c.Key)) || c.Value.Use("from") == nil {
 			continue
 		}
-		problems := len(r.problems)
-		importFailed := r.importFailed
+		saved := *r
+		r.options.Errorf = func(position, string, ...any) {} // importStrimziCluster reports the errors.
 		found, _ := r.loadStrimziResources(c.Value.Use("from"), "Kafka", "KafkaNodePool")
-		// Discard the load's errors, because importStrimziCluster reports them.
-		r.problems = r.problems[:problems]
-		r.importFailed = importFailed
+		r.options = saved.options
+		r.importFailed = saved.importFailed
 		kafka, _ := selectKafkaResource(found, c.Key)
 		return kafka
 	}
@@ -85,7 +84,7 @@ func (r *parser) kafkaResourceOf(root, topic *node) *node {
 // filterByCluster returns the topics or users whose strimzi.io/cluster label matches the Kafka
 // resource. It also filters by the Kafka resource's namespace, unless nothing would remain. The
 // exception is needed because a Strimzi operator may watch a namespace other than its own.
-func (r *parser) filterByCluster(topics []*node, kafka, from *node, noun string) []*node {
+func (r *Importer) filterByCluster(topics []*node, kafka, from *node, noun string) []*node {
 	var clusters []string
 	for _, topic := range topics {
 		if name := strimzi.ClusterOf(topic); name != "" && !slices.Contains(clusters, name) {

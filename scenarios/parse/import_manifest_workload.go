@@ -17,7 +17,7 @@ var (
 
 // importWorkloadCPU imports the CPU requests and limits of the Deployment or StatefulSet that an
 // autoscaler targets, if it is in the same file. Documents that cannot be parsed are skipped.
-func (r *parser) importWorkloadCPU(m *manifestImport, file string, pos position, source []byte, target *node) {
+func (r *Importer) importWorkloadCPU(m *manifestImport, file string, pos position, source []byte, target *node) {
 	if m.hasKey("requests") || target.Use("name") == nil {
 		return
 	}
@@ -42,7 +42,7 @@ func isWorkload(n *node, name string) bool {
 
 // sumContainerCPU adds up the CPU requests and limits of a pod's containers. A container without a
 // request prevents Kubernetes from scaling on CPU (calculatePodRequests in replica_calculator.go).
-func (r *parser) sumContainerCPU(m *manifestImport, workload *node) {
+func (r *Importer) sumContainerCPU(m *manifestImport, workload *node) {
 	containers := workload.Use("spec", "template", "spec", "containers")
 	requests := 0.0
 	limits := 0.0

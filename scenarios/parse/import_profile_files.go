@@ -12,8 +12,8 @@ import (
 
 // readOptionalFile returns the text of a file that the scenario does not name, or "" if it cannot be
 // read. The file is not stored with the result.
-func (r *parser) readOptionalFile(name string, maxBytes int) string {
-	source, err := r.readUnrecordedFile(name)
+func (r *Importer) readOptionalFile(name string, maxBytes int) string {
+	source, err := r.options.ReadFile(name)
 	if err != nil || len(source) > maxBytes {
 		return ""
 	}
@@ -30,7 +30,7 @@ func isStoredFile(text string) bool {
 
 // readWithProfileFiles returns the properties of a file together with those that its application
 // also loads: the base file beneath a profile's file, or the profiles' files on top of a base file.
-func (r *parser) readWithProfileFiles(f *importedFile, profile string) ([]configfile.Property, error) {
+func (r *Importer) readWithProfileFiles(f *importedFile, profile string) ([]configfile.Property, error) {
 	all, err := configfile.Read(f.text, configfile.StartOf(f.name))
 	own, isApplication := configfile.ProfileOfFile(f.name)
 	if err != nil || !isApplication || isStoredFile(f.text) {
@@ -52,7 +52,7 @@ func (r *parser) readWithProfileFiles(f *importedFile, profile string) ([]config
 }
 
 // readProfileFile returns the properties in the file for a profile of f's application, if it has one.
-func (r *parser) readProfileFile(f *importedFile, profile string) ([]configfile.Property, error) {
+func (r *Importer) readProfileFile(f *importedFile, profile string) ([]configfile.Property, error) {
 	for _, name := range configfile.ProfileFileNames(f.name, profile) {
 		text := r.readOptionalFile(name, configfile.MaxBytes)
 		if name == f.name || text == "" || isStoredFile(text) {
@@ -70,11 +70,11 @@ func (r *parser) readProfileFile(f *importedFile, profile string) ([]configfile.
 }
 
 // warnAboutMissingProfile adds a caveat if the selected profile has no effect on any property.
-func (r *parser) warnAboutMissingProfile(f *importedFile, all []configfile.Property, profile string, pos position) {
+func (r *Importer) warnAboutMissingProfile(f *importedFile, all []configfile.Property, profile string, pos position) {
 	own, _ := configfile.ProfileOfFile(f.name)
 	if profile != "" && own == "" && !isStoredFile(f.text) &&
 		!slices.ContainsFunc(all, func(p configfile.Property) bool { return p.Profile != "" }) {
-		r.addCaveat(pos,
+		r.AddCaveat(pos,
 			"the profile %s is neither in %s nor in a file next to it, so only the base settings are simulated",
 			profile, f.name)
 	}

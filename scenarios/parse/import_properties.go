@@ -36,7 +36,7 @@ func toProperties(from []configfile.Property) []property {
 
 // loadProperties returns the properties of a configuration file that apply to one kind of owner in
 // the given profile. On failure it reports a problem and returns false.
-func (r *parser) loadProperties(
+func (r *Importer) loadProperties(
 	f *importedFile,
 	scope kafkaconfig.SettingScope,
 	profile string,
@@ -72,7 +72,7 @@ func (r *parser) loadProperties(
 
 // loadBrokerProperties returns the broker settings of a file that defines a whole cluster, such as
 // Helm values or a Terraform file. isHandled is false for other files, and all is nil after an error.
-func (r *parser) loadBrokerProperties(f *importedFile, pos position) (all []property, isHandled bool) {
+func (r *Importer) loadBrokerProperties(f *importedFile, pos position) (all []property, isHandled bool) {
 	found := inventory.Read([]inventory.File{{Path: f.name, Text: f.text}})
 	for _, c := range found.Clusters {
 		for _, p := range c.Conflicts {
@@ -91,7 +91,7 @@ func (r *parser) loadBrokerProperties(f *importedFile, pos position) (all []prop
 	c := found.Clusters[0]
 	f.hasFrameworkNames = true
 	for _, s := range c.Ineffective {
-		r.addCaveat(pos, "%s: %s has no effect, because %s", s.Location, s.Name, s.Reason)
+		r.AddCaveat(pos, "%s: %s has no effect, because %s", s.Location, s.Name, s.Reason)
 	}
 	// The scenario takes only what the file says, and keeps its own defaults for the rest.
 	all = toProperties(slices.DeleteFunc(slices.Clone(c.Settings), func(p configfile.Property) bool {

@@ -11,7 +11,7 @@ import (
 // adaptToOverriddenProtocol adapts a group after an override has changed its rebalance protocol, so
 // that one scenario can be compared across protocols. It drops the earlier settings that the new
 // protocol rejects, each with a caveat.
-func (r *parser) adaptToOverriddenProtocol(group *node) {
+func (r *Importer) adaptToOverriddenProtocol(group *node) {
 	config := group.Use("config")
 	selector := group.Use("protocol")
 	if config == nil {
@@ -35,7 +35,7 @@ func (r *parser) adaptToOverriddenProtocol(group *node) {
 			return false
 		}
 		if e.DefaultOfFramework == "" {
-			r.addCaveat(e.Position, "%s is ignored, because %s", e.Key, reason)
+			r.AddCaveat(e.Position, "%s is ignored, because %s", e.Key, reason)
 		}
 		return true
 	})

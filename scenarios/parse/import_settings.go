@@ -1,11 +1,11 @@
 package parse
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -17,53 +17,9 @@ import (
 // settings that correspond to scenario keys are converted to those keys. The resolver then decodes
 // the remaining settings.
 
-// configDecoder decodes a config: map of Kafka settings.
-func configDecoder(dst *yamlValue[[]scenario.Setting]) decoder {
-	f := settingsDecoder(dst)
-	baseSchema := f.schema
-	decode := f.decode
-	f.decode = func(r *parser, label string, n *node) {
-		if n.Kind == scalarNode && isSettingsFileName(n.Text) {
-			dst.node = n
-			r.errorf(n.Position,
-				"%s: %s looks like a file name; to read the settings from a file, write %s: {file: %s}",
-				label, quantity.Quote(n.Text), label, scenariotree.FormatScalar(n.Text, false))
-			return
-		}
-		decode(r, label, n)
-	}
-	f.schema = func() *jsonSchema {
-		s := baseSchema()
-		file := stringDecoder(new(yamlValue[string])).schema()
-		file.Description = "an application or broker configuration file; settings next to file override it"
-		profile := stringDecoder(new(yamlValue[string])).schema()
-		profile.Description = "the Spring or Quarkus profile to read from file"
-		s.Properties = map[string]*jsonSchema{"file": file, "profile": profile}
-		return s
-	}
-	return f
-}
-
-// clientConfigDecoder is configDecoder for a producer or group, whose library may allow nested settings.
-func clientConfigDecoder(dst *yamlValue[[]scenario.Setting]) decoder {
-	f := configDecoder(dst)
-	flatSchema := f.schema
-	f.schema = func() *jsonSchema {
-		s := flatSchema()
-		s.AdditionalProperties = &jsonSchema{Types: []string{"string", "number", "boolean", "object", "array", "null"}}
-		return s
-	}
-	return f
-}
-
-// isSettingsFileName reports whether text is more likely the name of a file than a setting, such as
-// linger.ms=5.
-func isSettingsFileName(text string) bool {
-	return strings.ContainsAny(text, "./") && !strings.ContainsAny(text, "=:")
-}
-
-// preprocessSettings imports and filters all config: maps of a scenario.
-func (r *parser) preprocessSettings(root *node) {
+// Apply imports the files of a scenario's clusters, topics, users and clients, and filters all its config: maps.
+// It reports whether all files could be imported.
+func (r *Importer) Apply(root *yamltree.Node) bool {
 	brokers := newSettingFilter(kafkaconfig.BrokerScope)
 	topics := newSettingFilter(kafkaconfig.TopicScope)
 	producers := newSettingFilter(kafkaconfig.ProducerScope)
@@ -76,7 +32,7 @@ func (r *parser) preprocessSettings(root *node) {
 		r.warnAboutInvalidClusterSettings(clusters[i].Value.Use("config"))
 		r.deriveClusterKeys(clusters[i].Value, clusters[i].Key)
 	}
-	r.importTopicsAndUsers(root)
+	r.ImportTopicsAndUsers(root)
 	forEachListEntry(root.Use("topics"), func(topic *node, name string) {
 		renameReplicasKey(topic)
 		r.preprocessConfig(topics, topic, name)
@@ -106,6 +62,7 @@ func (r *parser) preprocessSettings(root *node) {
 		r.deriveConsumerGroupKeys(group)
 	})
 	r.attachIgnoredSettings()
+	return !r.importFailed
 }
 
 // clusterNodes returns the scenario's clusters, keyed by name. A single cluster: has an empty key.
@@ -136,7 +93,7 @@ func forEachListEntry(list *node, visit func(entry *node, name string)) {
 
 // preprocessConfig merges and filters the config: map of one cluster, topic or client. Inline
 // settings take precedence over its file, and the file takes precedence over a manifest.
-func (r *parser) preprocessConfig(filter settingFilter, owner *node, name string) {
+func (r *Importer) preprocessConfig(filter settingFilter, owner *node, name string) {
 	config := owner.Use("config")
 	if !config.IsMap() {
 		return
@@ -174,7 +131,7 @@ func (r *parser) preprocessConfig(filter settingFilter, owner *node, name string
 // acceptSetting reports whether an entry of a config: map should be decoded. Ignored settings, and
 // settings that become scenario keys, are recorded separately so that `kafkasim settings` can list
 // them.
-func (r *parser) acceptSetting(filter settingFilter, config *node, e mapEntry) bool {
+func (r *Importer) acceptSetting(filter settingFilter, config *node, e mapEntry) bool {
 	switch c, unusable := filter.classifyUnusableValue(e.Key, e.Value.Text); {
 	case unusable && e.Value.Kind == scalarNode:
 		r.recordIgnoredSetting(filter.scope, config, e, c)
@@ -190,7 +147,7 @@ func (r *parser) acceptSetting(filter settingFilter, config *node, e mapEntry) b
 	case filter.scope.IsKnownSetting(e.Key):
 		r.recordIgnoredSetting(filter.scope, config, e, filter.scope.ClassifyUnusedSetting(e.Key, e.Value.Text))
 	default:
-		r.addCaveat(e.Position, "%s is not a %s setting of Kafka 4.3 and is ignored", e.Key, filter.scope)
+		r.AddCaveat(e.Position, "%s is not a %s setting of Kafka 4.3 and is ignored", e.Key, filter.scope)
 	}
 	return false
 }
@@ -208,9 +165,21 @@ func frameworkByName(name string) clientFramework {
 	return clientFramework{}
 }
 
+// FrameworkName returns the name of the framework that a group's framework key selects.
+func FrameworkName(key string) string { return frameworkByName(key).name }
+
+// FrameworkDefaults returns the settings that the framework of a group's framework key gives a type of client.
+func FrameworkDefaults(key string, scope kafkaconfig.SettingScope) (all []scenario.Setting) {
+	f := frameworkByName(key)
+	for _, h := range f.addDefaults(scope, nil) {
+		all = append(all, scenario.Setting{Name: h.kafkaName, Value: h.value, DefaultSource: f.name})
+	}
+	return all
+}
+
 // applyFrameworkDefaults adds the defaults of a group's framework to its config. Settings from the
 // scenario or a file take precedence.
-func (r *parser) applyFrameworkDefaults(group *node) {
+func (r *Importer) applyFrameworkDefaults(group *node) {
 	key := group.Use("framework")
 	if key == nil || key.Kind != scalarNode {
 		return
@@ -232,36 +201,29 @@ func (r *parser) applyFrameworkDefaults(group *node) {
 	}
 }
 
-// addCaveat records, once, a warning that the simulation may differ from what a file specifies.
-func (r *parser) addCaveat(pos position, format string, args ...any) {
-	n := positionedMessage{pos: pos, text: fmt.Sprintf(format, args...)}
-	if !slices.ContainsFunc(r.caveats, func(existing positionedMessage) bool {
-		return existing.text == n.text && existing.pos.ImportedFrom == pos.ImportedFrom
-	}) {
-		r.caveats = append(r.caveats, n)
-	}
-}
-
 // readReferencedFile reads the file named by the value of a key. On failure it reports a problem
 // and sets importFailed, which skips further validation.
-func (r *parser) readReferencedFile(key string, from *node) (name string, source []byte, ok bool) {
+func (r *Importer) readReferencedFile(key string, from *node) (name string, source []byte, ok bool) {
 	defer func() { r.importFailed = r.importFailed || !ok }()
-	var fileName yamlValue[string]
-	stringDecoder(&fileName).decode(r, key, from)
+	name = from.TrimmedText()
 	switch {
-	case !fileName.valid:
+	case from.Kind != scalarNode:
+		r.errorf(from.Position, "%s is %s; it must be a single value", key, scenariotree.Describe(from))
 		return "", nil, false
-	case r.readFile == nil:
+	case name == "":
+		r.errorf(from.Position, "%s: %s is empty; add a value", key, quantity.Quote(from.Text))
+		return "", nil, false
+	case r.ReadFile == nil:
 		r.errorf(from.Position,
 			"%s: cannot read %s, because the scenario was not loaded from a file; put its contents in the scenario",
-			key, quantity.Quote(fileName.val))
+			key, quantity.Quote(name))
 		return "", nil, false
 	}
-	source, err := r.readFile(fileName.val)
+	source, err := r.ReadFile(name)
 	if err != nil {
 		r.errorf(from.Position, "%s: %v", key, err)
 	}
-	return fileName.val, source, err == nil
+	return name, source, err == nil
 }
 
 // renameReplicasKey renames a topic's replicas key to replication_factor, so that a default or a
@@ -294,7 +256,7 @@ func applyPartitionAndReplicaDefaults(n, config *node) {
 
 // deriveConsumerGroupKeys converts consumer settings into the group keys protocol, delivery and commit,
 // unless the scenario already sets those keys.
-func (r *parser) deriveConsumerGroupKeys(group *node) {
+func (r *Importer) deriveConsumerGroupKeys(group *node) {
 	config := group.Use("config")
 	if config == nil || group.Kind != mapNode {
 		return
@@ -325,7 +287,7 @@ func (r *parser) deriveConsumerGroupKeys(group *node) {
 	switch guarantee := config.Use("processing.guarantee"); {
 	case guarantee == nil || group.Use("delivery") != nil || strings.EqualFold(guarantee.Text, "at_least_once"):
 	case group.Use("forward") == nil:
-		r.addCaveat(
+		r.AddCaveat(
 			guarantee.Position,
 			"processing.guarantee: exactly-once processing needs an output topic, so at_least_once is simulated; "+
 				"add forward: TOPIC",

@@ -22,7 +22,7 @@ func allSettingScopes() []kafkaconfig.SettingScope {
 // modelled, rejected, harmless or not modelled.
 func classificationsBySetting(scope kafkaconfig.SettingScope) map[string][]string {
 	tables := make(map[string][]string)
-	used := newSettingFilter(scope).modelledSettings
+	used := ModelledSettings(scope)
 	slices.Sort(used)
 	// Remove duplicates, because log.flush.scheduler.interval.ms has two rules.
 	for _, name := range slices.Compact(used) {
@@ -189,8 +189,8 @@ func TestWarnsAboutInvalidAndUnmodelledSettings(t *testing.T) {
 			`listeners: "PLAINTEXT://:9092", listener.security.protocol.map: "PLAINTEXT:PLAINTEXT,SSL:SSL"`,
 			"",
 		},
-		{kafkaconfig.BrokerScope, "num.partitions: many", importCaveat},
-		{kafkaconfig.BrokerScope, "process.roles: banana", importCaveat},
+		{kafkaconfig.BrokerScope, "num.partitions: many", ImportCaveat},
+		{kafkaconfig.BrokerScope, "process.roles: banana", ImportCaveat},
 		{kafkaconfig.BrokerScope, "listener.name.external.max.connections: 10", "setting_ignored"},
 		{kafkaconfig.BrokerScope, "listener.name.external.num.network.threads: 10", "setting_ignored"},
 		{

@@ -51,7 +51,7 @@ func (s *settingsImporter) applyConcurrency(group *node, h settingMatch, stored 
 	name := s.owner.identifyingNames[0]
 	switch replicas := s.workloadReplicas(); {
 	case hasAutoscaler && !valid:
-		s.addCaveat(
+		s.AddCaveat(
 			s.positionOf(h.property),
 			"%s is %s, which is not a number of consumers, so each pod is simulated with 1; "+
 				"add concurrency: N to group %s", h.name, quantity.Quote(h.value), name,
@@ -60,7 +60,7 @@ func (s *settingsImporter) applyConcurrency(group *node, h settingMatch, stored 
 		s.addConsumerGroupKey(group, h)
 	case group.Use(membersKey) != nil:
 		if perPod > 1 {
-			s.addCaveat(s.positionOf(h.property), concurrencyNotAppliedFormat, h.name, name, perPod)
+			s.AddCaveat(s.positionOf(h.property), concurrencyNotAppliedFormat, h.name, name, perPod)
 		}
 	case valid && replicas > 0 && replicas <= scenariotree.MaxClients/perPod:
 		s.addConsumerGroupKey(group, h)

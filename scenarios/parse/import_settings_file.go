@@ -11,13 +11,14 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 )
 
 // importConfigFile returns the settings in the file that a config: map refers to, as map entries.
 // The caller must mark the entries that it uses and then call recordUsed, which stores them with
 // the Spec.
-func (r *parser) importConfigFile(
+func (r *Importer) importConfigFile(
 	filter settingFilter,
 	owner *node,
 	name string,
@@ -31,9 +32,9 @@ func (r *parser) importConfigFile(
 	if !ok {
 		return nil, recordUsed
 	}
-	s := &settingsImporter{parser: r, filter: filter, pos: from.Position, file: r.importedFileByName(file)}
+	s := &settingsImporter{Importer: r, filter: filter, pos: from.Position, file: r.importedFileByName(file)}
 	if filter.library != 0 && r.detectClient(s.file).Library.HasOwnNames() {
-		s.filter.fileNames = r.catalogOf(s.file.detection.Library, filter.scope, kafkaconfig.LibraryVersion{})
+		s.filter.fileNames = r.CatalogOf(s.file.detection.Library, filter.scope, kafkaconfig.LibraryVersion{})
 	}
 	if s.file.usedSettings == nil {
 		s.file.usedSettings = make(map[string]string)
@@ -110,7 +111,7 @@ func listTopicNames(n *node) (names []string) {
 
 // A settingsImporter imports one configuration file into one config: map.
 type settingsImporter struct {
-	*parser
+	*Importer
 	filter settingFilter
 	owner  settingsOwner
 	pos    position // position at which the scenario refers to the imported file
@@ -154,7 +155,7 @@ func (s *settingsImporter) importSettings(owner *node) (settings []settingMatch)
 	inline := owner.Use("config")
 	names := s.filter.settingsToImport()
 	if s.filter.library.HasOwnNames() { // A setting of the Java client that the library lacks causes a caveat.
-		names = append(names, newSettingFilter(s.filter.scope).modelledSettings...)
+		names = append(names, ModelledSettings(s.filter.scope)...)
 	}
 	s.owner.modelledSettings = slices.DeleteFunc(names, func(name string) bool { return inline.Use(name) != nil })
 	extracted := s.owner.extractSettings(file)
@@ -200,11 +201,11 @@ func (s *settingsImporter) reportFileIssues(file *classifiedProperties, unrecogn
 	})
 	switch {
 	case strings.TrimSpace(s.file.text) == "":
-		s.addCaveat(s.positionOf(property{}), "the file is empty; Kafka's defaults are simulated")
+		s.AddCaveat(s.positionOf(property{}), "the file is empty; Kafka's defaults are simulated")
 	case framework == "" && len(s.view.properties) > 0 && file.knownPropertyCount+file.kafkaLikeCustomCount == 0 &&
 		!hasOtherFindings:
 		if slices.ContainsFunc(unrecognized, clue.NamesKafka) {
-			s.addCaveat(s.positionOf(property{}), "the file contains no %s settings; Kafka's defaults are simulated",
+			s.AddCaveat(s.positionOf(property{}), "the file contains no %s settings; Kafka's defaults are simulated",
 				s.owner.scope)
 			return
 		}
@@ -216,7 +217,7 @@ func (s *settingsImporter) reportFileIssues(file *classifiedProperties, unrecogn
 			s.file.name, s.owner.scope, known)
 	case len(unrecognized) > 0 && (framework != "" || file.knownPropertyCount >= len(unrecognized)):
 		// Report unknown names only if the file is mostly about Kafka or uses a framework.
-		s.addCaveat(s.positionOf(property{}), "ignored settings that %s does not recognize: %s",
+		s.AddCaveat(s.positionOf(property{}), "ignored settings that %s does not recognize: %s",
 			cmp.Or(framework, "Kafka 4.3"), strings.Join(unrecognized, ", "))
 	}
 }
@@ -238,7 +239,7 @@ func (s *settingsImporter) reportUnknownNames(
 		case misplaced && !isModelled:
 			// Do not warn, because the setting would have no effect even under its correct name.
 		case misplaced && h.kafkaName != "":
-			s.addCaveat(s.positionOf(h.property), "%s has no effect in %s; use %s instead",
+			s.AddCaveat(s.positionOf(h.property), "%s has no effect in %s; use %s instead",
 				h.name, file.framework.name, suggestion)
 		case isError && h.kafkaName == "" && (isModelled || file.knownPropertyCount >= len(unknown)):
 			h.kafkaName = h.wildcardText
@@ -246,7 +247,7 @@ func (s *settingsImporter) reportUnknownNames(
 		case isError && suggestion != "" && h.kafkaName != "":
 			s.errorf(s.positionOf(h.property), "unknown setting %s; did you mean %s?", h.name, suggestion)
 		case suggestion != "" && isModelled:
-			s.addCaveat(s.positionOf(h.property), "unknown setting %s is ignored; did you mean %s?", h.name, suggestion)
+			s.AddCaveat(s.positionOf(h.property), "unknown setting %s is ignored; did you mean %s?", h.name, suggestion)
 		default:
 			unrecognized = append(unrecognized, h.name)
 		}
@@ -274,14 +275,14 @@ func (s *settingsImporter) validateSetting(h *settingMatch) bool {
 	case h.kafkaName == noEffectMarker:
 		return false
 	case isUnmodelled:
-		s.addCaveat(s.positionOf(h.property), "%s is not modelled: %s", h.name, effect)
+		s.AddCaveat(s.positionOf(h.property), "%s is not modelled: %s", h.name, effect)
 		return false
 	}
 	s.expandPlaceholders(h)
 	h.value = s.filter.toKafkaValue(*h)
 	if s.shouldDowngradeErrorToWarning(*h) && h.kafkaName != membersKey && h.kafkaName != concurrencyKey {
 		if message := s.filter.validationError(h.kafkaName, h.value); message != "" {
-			s.addCaveat(s.positionOf(h.property), "ignored: %s", message)
+			s.AddCaveat(s.positionOf(h.property), "ignored: %s", message)
 			s.addUnreadSetting(h.kafkaName, "the value in "+s.positionOf(h.property).ImportedFrom+" could not be read")
 			return false
 		}
@@ -304,7 +305,7 @@ func (s *settingsImporter) isOverriddenByProtocol(h settingMatch, protocol *node
 		return !unusable
 	case "session.timeout.ms", "heartbeat.interval.ms":
 		if protocol.HasText("consumer") {
-			s.addCaveat(s.positionOf(h.property),
+			s.AddCaveat(s.positionOf(h.property),
 				"%s is ignored, because the broker controls it in the consumer protocol", h.kafkaName)
 			return true
 		}
@@ -331,7 +332,7 @@ func (s *settingsImporter) expandPlaceholders(h *settingMatch) {
 // correction is the scenario text that sets another value.
 func (s *settingsImporter) warnAboutPlaceholder(h settingMatch, name, correction string) {
 	if h.placeholder != "" {
-		s.addCaveat(s.positionOf(h.property),
+		s.AddCaveat(s.positionOf(h.property),
 			"%s is %s, so the default %s is simulated. If production uses another value, write %s",
 			name, h.placeholder, h.value, correction)
 	}
@@ -348,13 +349,13 @@ func (s *settingsImporter) warnAboutAmbiguities(extracted *clientSettings, setti
 	kind := s.owner.scope.String()
 	for _, h := range settings {
 		if h.Line == 0 && h.name != "" {
-			s.addCaveat(s.positionOf(h.property),
+			s.AddCaveat(s.positionOf(h.property),
 				"the file does not set %s. %s; %s is simulated. To override it, write %s",
 				h.kafkaName, h.name, h.value, s.overrideExample(h.kafkaName, "VALUE"))
 		}
 	}
 	if len(extracted.ambiguousChannels) > 0 {
-		s.addCaveat(
+		s.AddCaveat(
 			s.positionOf(property{}),
 			"the file configures several %ss differently: %s. The settings of %s are simulated; to choose another, "+
 				"name the %s in the scenario after it or its topic",
@@ -362,15 +363,23 @@ func (s *settingsImporter) warnAboutAmbiguities(extracted *clientSettings, setti
 		)
 	}
 	for _, h := range extracted.conflictingProperties {
-		s.addCaveat(s.positionOf(h.property),
+		s.AddCaveat(s.positionOf(h.property),
 			"%s has several values in the file, and %s is simulated. To choose another, write %s",
 			h.name, h.value, s.overrideExample(h.kafkaName, "VALUE"))
 	}
 	for i, h := range extracted.ambiguousProperties {
 		if !hasMatch(extracted.ambiguousProperties[:i], h.kafkaName) {
-			s.addCaveat(s.positionOf(h.property), "%s is ignored, but it may be this %s's %s. If so, write %s",
+			s.AddCaveat(s.positionOf(h.property), "%s is ignored, but it may be this %s's %s. If so, write %s",
 				h.name, kind, h.kafkaName, s.overrideExample(h.kafkaName, h.value))
 			s.addUnreadSetting(h.kafkaName, s.positionOf(h.property).ImportedFrom+" may set it")
 		}
+	}
+}
+
+// addUnreadSetting records that a file has a value for a durability setting that was not used.
+func (r *Importer) addUnreadSetting(name, reason string) {
+	g := (scenario.Guess{Path: r.importingPath + ".config." + name, Reason: reason})
+	if kafkaconfig.IsDurabilitySetting(name) && !slices.Contains(r.Guesses, g) {
+		r.Guesses = append(r.Guesses, g)
 	}
 }

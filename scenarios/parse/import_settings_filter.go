@@ -38,6 +38,11 @@ func newSettingFilter(scope kafkaconfig.SettingScope) settingFilter {
 	return f
 }
 
+// ModelledSettings returns the names of the Kafka settings of a scope that the simulation uses.
+func ModelledSettings(scope kafkaconfig.SettingScope) []string {
+	return newSettingFilter(scope).modelledSettings
+}
+
 // affectsResults reports whether a setting can affect the results or is an error that must be
 // reported. If inFile is true, the setting comes from an imported file, which may also contain
 // names that Kafka ignores. Examples are settings removed before Kafka 4.0, settings of the

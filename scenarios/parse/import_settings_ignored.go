@@ -2,6 +2,7 @@ package parse
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -22,7 +23,7 @@ type ignoredSetting struct {
 }
 
 // recordIgnoredSetting records a setting that the simulation does not use.
-func (r *parser) recordIgnoredSetting(
+func (r *Importer) recordIgnoredSetting(
 	scope kafkaconfig.SettingScope,
 	config *node,
 	e mapEntry,
@@ -93,6 +94,18 @@ func (f settingFilter) classifyUnusableValue(name, value string) (c kafkaconfig.
 	return c, want != ""
 }
 
+// classifyUnusableBufferSize classifies a socket buffer whose size is invalid or a placeholder. The
+// simulation then uses the default and shows a warning.
+func (f settingFilter) classifyUnusableBufferSize(name, value string) (c kafkaconfig.SettingClassification, ok bool) {
+	if strings.Contains(value, "${") {
+		return kafkaconfig.SettingClassification{
+			Status: kafkaconfig.NotModelled,
+			Reason: "The placeholder's value is unknown, so the simulation uses the default",
+		}, true
+	}
+	return f.classifyInvalidValue(name, value)
+}
+
 // classifyUnusableFeatureValue classifies an invalid value of a setting for share groups, compaction or
 // tiered storage. It is not an error, because most files that have such a setting do not use the feature.
 func (f settingFilter) classifyUnusableFeatureValue(name, value string) (c kafkaconfig.SettingClassification, ok bool) {
@@ -129,7 +142,7 @@ func unmodelledGroupTypeReason(protocol string) string {
 
 // warnAboutInvalidClusterSettings warns about invalid values of the broker settings that correspond to scenario
 // keys. These settings are not decoded if the scenario sets the keys itself.
-func (r *parser) warnAboutInvalidClusterSettings(config *node) {
+func (r *Importer) warnAboutInvalidClusterSettings(config *node) {
 	if config == nil {
 		return
 	}
@@ -138,7 +151,7 @@ func (r *parser) warnAboutInvalidClusterSettings(config *node) {
 	}
 	for _, e := range config.Entries {
 		if want := kafkaconfig.UnmetValueRequirement(types[e.Key], strings.TrimSpace(e.Value.Text)); want != "" {
-			r.addCaveat(e.Position, "%s=%s is invalid. The value must be %s",
+			r.AddCaveat(e.Position, "%s=%s is invalid. The value must be %s",
 				e.Key, scenariotree.FormatSettingValue(e.Value.Text), want)
 		}
 	}
@@ -147,7 +160,7 @@ func (r *parser) warnAboutInvalidClusterSettings(config *node) {
 // attachIgnoredSettings adds each ignored setting to its config: map, so that
 // Spec.EffectiveSettings can list it. It must run after all topics are read, because compaction
 // settings matter only for compacted topics.
-func (r *parser) attachIgnoredSettings() {
+func (r *Importer) attachIgnoredSettings() {
 	for i := range r.ignoredSettings {
 		s := &r.ignoredSettings[i]
 		if s.MattersOnlyIfCompacted && !slices.Contains(r.compactedConfigs, s.config) {
@@ -160,38 +173,17 @@ func (r *parser) attachIgnoredSettings() {
 	}
 }
 
-// warnAboutSettings reports the settings and manifest keys that the simulation ignores. An ignored
-// setting that can affect the results becomes a caveat. Settings that are ignored for the same
-// reason share one warning.
-func (s *resolver) warnAboutSettings() {
-	const maxRepeats = 3
-	repeats := map[string]int{}
-	for _, n := range s.caveats {
-		repeats[n.text]++
-	}
-	for _, n := range s.caveats {
-		switch count := repeats[n.text]; {
-		case count == 0 || (n.isAboutTLS && s.setsAllSecurityProtocols()):
-		case count > maxRepeats:
-			s.warnCaveat(cmp.Or(n.kind, importCaveat), n.pos, "%s (also in %d other places)", n.text, count-1)
-			delete(repeats, n.text)
-		default:
-			s.warnCaveat(cmp.Or(n.kind, importCaveat), n.pos, "%s", n.text)
-		}
-	}
-	for _, n := range s.minorWarnings {
-		s.warn(cmp.Or(n.kind, importNote), n.pos, "%s", n.text)
-	}
-	s.warnAboutCompaction()
-	s.warnAboutChangelogs()
+// SettingWarnings reports the settings that the simulation ignores. One that can affect the results becomes a
+// caveat, unless it is about TLS and isTLSKnown is set. Settings with the same reason share one warning.
+func (r *Importer) SettingWarnings(isTLSKnown bool) (all []Warning) {
 	var keys []string
 	groups := make(map[string][]*ignoredSetting)
-	for i := range s.ignoredSettings {
-		ignored := &s.ignoredSettings[i]
+	for i := range r.ignoredSettings {
+		ignored := &r.ignoredSettings[i]
 		key := ignored.Reason
 		if ignored.Status == kafkaconfig.InvalidValue {
 			key += ignored.setting.Name
-		} else if ignored.Status != kafkaconfig.NotModelled || (ignored.IsAboutTLS && s.setsAllSecurityProtocols()) {
+		} else if ignored.Status != kafkaconfig.NotModelled || (ignored.IsAboutTLS && isTLSKnown) {
 			continue
 		}
 		if groups[key] == nil {
@@ -200,14 +192,14 @@ func (s *resolver) warnAboutSettings() {
 		groups[key] = append(groups[key], ignored)
 	}
 	for _, key := range keys {
-		s.warnAboutSettingsWithSameReason(groups[key])
+		all = append(all, warnAboutSettingsWithSameReason(groups[key])...)
 	}
-	s.warnAboutHarmlessSettings()
+	return append(all, r.warnAboutHarmlessSettings()...)
 }
 
 // warnAboutSettingsWithSameReason warns about settings that share a status and a reason, and names each of
 // them.
-func (s *resolver) warnAboutSettingsWithSameReason(group []*ignoredSetting) {
+func warnAboutSettingsWithSameReason(group []*ignoredSetting) (all []Warning) {
 	var names []string
 	for _, ignored := range group {
 		if !slices.Contains(names, ignored.setting.Name) {
@@ -234,8 +226,9 @@ func (s *resolver) warnAboutSettingsWithSameReason(group []*ignoredSetting) {
 		} else if len(chunk) > 1 {
 			predicate = "are not modelled"
 		}
-		s.warnCaveat("setting_ignored", pos, "%s", subject+" "+predicate+". "+part[0].Reason)
+		all = append(all, Warning{pos, subject + " " + predicate + ". " + part[0].Reason, "setting_ignored", true})
 	}
+	return all
 }
 
 // splitNamesToFitMessage splits setting names into as few chunks as possible, such that the warning
@@ -287,18 +280,18 @@ func sourceFiles(settings []*ignoredSetting) []string {
 
 // warnAboutHarmlessSettings names the settings that do not affect the results, in one warning for
 // the whole scenario.
-func (s *resolver) warnAboutHarmlessSettings() {
+func (r *Importer) warnAboutHarmlessSettings() []Warning {
 	const maxNames = 12
 	var harmless, names []string
 	matters := make(map[string]bool) // Record for each setting name whether any of its uses can affect the results.
-	for _, ignored := range s.ignoredSettings {
+	for _, ignored := range r.ignoredSettings {
 		if ignored.Status != kafkaconfig.NoEffectOnResults {
 			matters[ignored.setting.Name] = true
 		}
 	}
-	for i := range s.ignoredSettings {
-		name := s.ignoredSettings[i].setting.Name
-		if matters[name] || s.acceptedSettings[name] || slices.Contains(harmless, name) {
+	for i := range r.ignoredSettings {
+		name := r.ignoredSettings[i].setting.Name
+		if matters[name] || r.acceptedSettings[name] || slices.Contains(harmless, name) {
 			continue
 		}
 		harmless = append(harmless, name)
@@ -312,19 +305,19 @@ func (s *resolver) warnAboutHarmlessSettings() {
 	if len(names) > maxNames {
 		names = append(names[:maxNames], "…")
 	}
+	text := fmt.Sprintf("%d settings do not affect the results: %s", len(harmless), strings.Join(names, ", "))
 	switch len(harmless) {
 	case 0:
+		return nil
 	case 1:
-		s.warn("setting_harmless", position{}, "1 setting does not affect the results: %s", harmless[0])
-	default:
-		s.warn("setting_harmless", position{},
-			"%d settings do not affect the results: %s", len(harmless), strings.Join(names, ", "))
+		text = "1 setting does not affect the results: " + harmless[0]
 	}
+	return []Warning{{Text: text, Kind: "setting_harmless"}}
 }
 
 // noteIfCompacted adds the configs of a topic and its cluster to compactedConfigs if the topic is
 // compacted.
-func (r *parser) noteIfCompacted(topic, cluster *node) {
+func (r *Importer) noteIfCompacted(topic, cluster *node) {
 	policy := cmp.Or(topic.Get("cleanup.policy"), cluster.Get("log.cleanup.policy"))
 	if policy != nil && strings.Contains(policy.Text, "compact") {
 		r.compactedConfigs = append(r.compactedConfigs, topic, cluster)

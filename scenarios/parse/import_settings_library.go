@@ -17,16 +17,13 @@ type catalogKey struct {
 	version kafkaconfig.LibraryVersion
 }
 
-// catalogOf returns the catalog of a library's settings, which all its clients share.
-func (r *parser) catalogOf(
+// CatalogOf returns the catalog of a library's settings, which all its clients share.
+func (r *Importer) CatalogOf(
 	library kafkaconfig.ClientLibrary,
 	scope kafkaconfig.SettingScope,
 	version kafkaconfig.LibraryVersion,
 ) *kafkaconfig.ClientCatalog {
 	key := catalogKey{library, scope, version}
-	if r.catalogs == nil {
-		r.catalogs = make(map[catalogKey]*kafkaconfig.ClientCatalog)
-	}
 	if r.catalogs[key] == nil {
 		r.catalogs[key] = library.Catalog(scope, version)
 	}
@@ -38,17 +35,17 @@ type clientKeys struct{ library, version *node }
 
 // catalogFor returns the catalog that a client's keys select. Invalid keys are reported when they are
 // decoded, and select the Java client or the newest version here.
-func (r *parser) catalogFor(scope kafkaconfig.SettingScope, client clientKeys) *kafkaconfig.ClientCatalog {
+func (r *Importer) catalogFor(scope kafkaconfig.SettingScope, client clientKeys) *kafkaconfig.ClientCatalog {
 	var version kafkaconfig.LibraryVersion
 	if client.version != nil {
 		version, _ = kafkaconfig.ParseLibraryVersion(client.version.Text)
 	}
-	return r.catalogOf(max(kafkaconfig.Java, kafkaconfig.ClientLibraryNamed(client.library.TrimmedText())), scope,
+	return r.CatalogOf(max(kafkaconfig.Java, kafkaconfig.ClientLibraryNamed(client.library.TrimmedText())), scope,
 		version)
 }
 
 // clientOfGroup returns the client keys of a group.
-func (r *parser) clientOfGroup(group *node, name string) clientKeys {
+func (r *Importer) clientOfGroup(group *node, name string) clientKeys {
 	library := r.selectClient(kafkaconfig.ConsumerScope, group, name)
 	dropVersionOfReplacedLibrary(group, library)
 	return clientKeys{library, group.Use("client_version")}
@@ -56,7 +53,7 @@ func (r *parser) clientOfGroup(group *node, name string) clientKeys {
 
 // clientOfProducer returns the client keys that apply to a producer. An entry that only configures a
 // group's producer inherits the group's client and its version.
-func (r *parser) clientOfProducer(root, producer *node, producerName string) clientKeys {
+func (r *Importer) clientOfProducer(root, producer *node, producerName string) clientKeys {
 	client := clientKeys{library: r.selectClient(kafkaconfig.ProducerScope, producer, producerName)}
 	var inherited clientKeys
 	if len(listTopicNames(producer)) == 0 {
@@ -93,7 +90,7 @@ func (f settingFilter) forLibrary(c *kafkaconfig.ClientCatalog) settingFilter {
 
 // preprocessClientConfig is preprocessConfig for a producer or group, whose setting names depend on
 // its client library. filter is the Java client's.
-func (r *parser) preprocessClientConfig(filter settingFilter, owner *node, client clientKeys, name string) {
+func (r *Importer) preprocessClientConfig(filter settingFilter, owner *node, client clientKeys, name string) {
 	filter = filter.forLibrary(r.catalogFor(filter.scope, client))
 	if config := owner.Use("config"); config.IsMap() && filter.catalog != nil {
 		config.Entries = r.canonicalEntries(filter.catalog, flattenSettings(filter.catalog, config.Entries))
@@ -142,7 +139,7 @@ func flattenSettings(c *kafkaconfig.ClientCatalog, entries []mapEntry) (flat []m
 // canonicalEntries converts settings to their canonical names and syntax, and reports invalid values as
 // they were written. If a setting appears under several names, an override wins, and otherwise the last
 // one, as in librdkafka.
-func (r *parser) canonicalEntries(c *kafkaconfig.ClientCatalog, entries []mapEntry) (canonical []mapEntry) {
+func (r *Importer) canonicalEntries(c *kafkaconfig.ClientCatalog, entries []mapEntry) (canonical []mapEntry) {
 	var written []mapEntry // the entry from which each of canonical was converted
 	for _, e := range entries {
 		converted := e
@@ -158,7 +155,7 @@ func (r *parser) canonicalEntries(c *kafkaconfig.ClientCatalog, entries []mapEnt
 			written = append(written, e)
 		case !scenariotree.IsOverriddenAfter(canonical[i].Value, e.Value):
 			if c.Library.HasOwnNames() && e.Line > 0 && canonical[i].Value.Text != converted.Value.Text {
-				r.addCaveat(written[i].Position, "%s is ignored, because %s is the same setting; keep one",
+				r.AddCaveat(written[i].Position, "%s is ignored, because %s is the same setting; keep one",
 					written[i].Key, e.Key)
 			}
 			canonical[i] = converted
@@ -176,27 +173,27 @@ func (r *parser) canonicalEntries(c *kafkaconfig.ClientCatalog, entries []mapEnt
 
 // checkWrittenValue reports whether an entry sets a value that can be decoded. It records a problem if the
 // value is invalid.
-func (r *parser) checkWrittenValue(c *kafkaconfig.ClientCatalog, e mapEntry) bool {
+func (r *Importer) checkWrittenValue(c *kafkaconfig.ClientCatalog, e mapEntry) bool {
 	if e.Value.Kind != scalarNode {
 		return true
 	}
 	if c.SelectsDefault(e.Key, e.Value.Text) {
 		if e.Key == "BatchTimeout" { // Users who write 0 expect no wait, and get the longest one.
-			r.addCaveat(e.Position, "BatchTimeout: %s selects kafka-go's default of 1s; to send at once, write 1ms",
+			r.AddCaveat(e.Position, "BatchTimeout: %s selects kafka-go's default of 1s; to send at once, write 1ms",
 				e.Value.Text)
 		}
 		return false
 	}
 	err := c.CheckValue(e.Key, e.Value.Text)
 	if err != nil {
-		r.errorForKey(e.Value.Position, e.Key, err)
+		r.options.ErrorForKey(e.Value.Position, e.Key, err)
 	}
 	return err == nil
 }
 
 // reportUnusedLibrarySetting records a setting that the model of a library does not use. A name that
 // the library does not have is an error, or a caveat if it comes from an imported file.
-func (r *parser) reportUnusedLibrarySetting(c *kafkaconfig.ClientCatalog, config *node, e mapEntry) {
+func (r *Importer) reportUnusedLibrarySetting(c *kafkaconfig.ClientCatalog, config *node, e mapEntry) {
 	switch classification, known := c.ClassifyUnused(e.Key, e.Value.Text); {
 	case known:
 		if e.Key == "max.poll.records" && c.Scope == kafkaconfig.ConsumerScope && c.Library == kafkaconfig.Librdkafka {
@@ -208,7 +205,7 @@ func (r *parser) reportUnusedLibrarySetting(c *kafkaconfig.ClientCatalog, config
 		name, value := c.Own(e.Key, e.Value.Text)
 		r.recordIgnoredSetting(c.Scope, config, withText(e, name, value), classification)
 	case e.ImportedFrom != "":
-		r.addCaveat(e.Position, "ignored: %s", c.ExplainUnknown(e.Key))
+		r.AddCaveat(e.Position, "ignored: %s", c.ExplainUnknown(e.Key))
 	default:
 		r.errorf(e.Position, "%s", c.ExplainUnknown(e.Key))
 	}

@@ -134,17 +134,17 @@ func TestParseTraceInterpretsUnitsAndGaps(t *testing.T) {
 			false,
 		},
 	} {
-		f, err := parseTrace([]byte(c.source), "", 100)
+		f, err := ParseTrace([]byte(c.source), "", 100)
 		if err != nil {
 			t.Errorf("%s: %v", name, err)
 			continue
 		}
-		run := f.points[len(f.points)-1].At
+		run := f.Points[len(f.Points)-1].At
 		if c.endsEarly {
 			run = 24 * time.Hour
 		}
-		notes := slices.Concat(f.notes, f.caveats, f.caveatsIfTraceEndsEarly(run))
-		if got := f.rateAt(c.at); !(math.Abs(got-c.rate) <= 1e-6) {
+		notes := slices.Concat(f.Notes, f.Caveats, f.CaveatsIfTraceEndsEarly(run))
+		if got := rateAt(f, c.at); !(math.Abs(got-c.rate) <= 1e-6) {
 			t.Errorf("%s: %g/s at %v, want %g/s", name, got, c.at, c.rate)
 		}
 		if (len(notes) > 0) != c.hasMessages {
@@ -156,9 +156,9 @@ func TestParseTraceInterpretsUnitsAndGaps(t *testing.T) {
 }
 
 // rateAt returns the rate at a time, interpolated linearly between points.
-func (f *rateTrace) rateAt(at time.Duration) float64 {
-	before := f.points[0]
-	for _, p := range f.points {
+func rateAt(f *RateTrace, at time.Duration) float64 {
+	before := f.Points[0]
+	for _, p := range f.Points {
 		if p.At >= at && p.At > before.At {
 			return float64(before.Rate) + float64(p.Rate-before.Rate)*float64(at-before.At)/float64(p.At-before.At)
 		}
@@ -170,9 +170,9 @@ func (f *rateTrace) rateAt(at time.Duration) float64 {
 func TestWarnsAboutDuplicateTraceColumn(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
-	f, err := parseTrace([]byte("time,in,in\n0:00,1,2\n"), "in", 100)
-	if err != nil || len(f.caveats) != 1 {
+	f, err := ParseTrace([]byte("time,in,in\n0:00,1,2\n"), "in", 100)
+	if err != nil || len(f.Caveats) != 1 {
 		t.Fatalf("%+v, %v", f, err)
 	}
-	messages.Check(t, "time,in,in", f.caveats[0])
+	messages.Check(t, "time,in,in", f.Caveats[0])
 }

@@ -13,6 +13,7 @@ package parse
 
 import (
 	"errors"
+	"io/fs"
 	"slices"
 
 	"github.com/kafkasim/kafkasim/internal/formats/textfile"
@@ -43,11 +44,11 @@ type Options struct {
 // that a model cannot simulate are listed in Spec.Unsupported.
 func Scenario(name string, source []byte, o Options) (*scenario.Spec, []scenario.Problem) {
 	source = textfile.Normalize(source)
-	r := &parser{fileName: name}
+	r := newParser(name, o, "")
 	spec, problems := r.parseScenario(source, o)
-	if len(problems) > 0 && r.hasDetectedClient {
+	if len(problems) > 0 && r.imports.HasDetectedClient {
 		// A detected client must not make a scenario invalid, so the Java client is simulated with a caveat.
-		withJava, _ := (&parser{fileName: name, detectedClientProblem: problems[0].Message}).parseScenario(source, o)
+		withJava, _ := newParser(name, o, problems[0].Message).parseScenario(source, o)
 		if withJava != nil {
 			return withJava, nil
 		}
@@ -58,16 +59,12 @@ func Scenario(name string, source []byte, o Options) (*scenario.Spec, []scenario
 // EffectiveTree returns the keys of a valid scenario after its overrides and imports.
 // A key that the tree lacks has its default.
 func EffectiveTree(name string, source []byte, o Options) *yamltree.Node {
-	r := &parser{fileName: name}
+	r := newParser(name, o, "")
 	r.parseScenario(textfile.Normalize(source), o)
 	return r.root
 }
 
 func (r *parser) parseScenario(source []byte, o Options) (*scenario.Spec, []scenario.Problem) {
-	r.overrides = o.Overrides
-	r.acceptedSettings = make(map[string]bool)
-	r.readFile = r.withFileRecording(o.ReadFile)
-	r.readUnrecordedFile = o.ReadFile
 	root := loadYAML(r, source, position{})
 	if root == nil {
 		return nil, r.sortedProblems()
@@ -89,8 +86,7 @@ func (r *parser) parseScenario(source []byte, o Options) (*scenario.Spec, []scen
 	if o.Added != nil {
 		r.mergeAddedFile(root, o.Added)
 	}
-	r.preprocessSettings(root)
-	if r.importFailed {
+	if !r.imports.Apply(root) {
 		return nil, r.sortedProblems()
 	}
 	r.root = root
@@ -118,7 +114,7 @@ func (r *parser) parseScenario(source []byte, o Options) (*scenario.Spec, []scen
 	s.warnAboutSettings()
 	s.warnAboutQueuingRequests()
 	s.collectWarnings()
-	s.spec.Files = r.filesToStore()
+	s.spec.Files = r.imports.FilesToStore()
 	s.spec.SHA256 = s.spec.ComputeHash()
 	return s.spec, nil
 }
@@ -132,4 +128,20 @@ func WithOverrides(spec *scenario.Spec, overrides []scenario.Override, read Read
 		return nil, errors.New(problems[0].Message)
 	}
 	return changed, nil
+}
+
+// A ReadFile reads a file that a scenario refers to. The name is relative to the scenario's
+// directory.
+type ReadFile func(name string) ([]byte, error)
+
+// ReadFiles returns a ReadFile function that looks names up in files, which are the imported files
+// stored in a Spec.
+func ReadFiles(files []scenario.File) ReadFile {
+	return func(name string) ([]byte, error) {
+		i := slices.IndexFunc(files, func(f scenario.File) bool { return f.Name == name })
+		if i < 0 {
+			return nil, &fs.PathError{Op: "open", Path: name, Err: fs.ErrNotExist}
+		}
+		return []byte(files[i].Text), nil
+	}
 }

@@ -69,9 +69,8 @@ func (s *resolver) loadRuleFile(name string, pos position) {
 		s.errorf(pos, "alerts: %v", err)
 		return
 	}
-	f := s.importedFileByName(name)
-	f.text = stripNonRuleDocuments(f.text)
-	s.spec.Alerts = append(s.spec.Alerts, scenario.RuleFile{Name: name, Text: f.text})
+	text := s.imports.ReduceFile(name, stripNonRuleDocuments)
+	s.spec.Alerts = append(s.spec.Alerts, scenario.RuleFile{Name: name, Text: text})
 }
 
 var (

@@ -394,7 +394,7 @@ func (f *rawConsumerGroup) concurrencySetting() []scenario.Setting {
 		return nil
 	}
 	n := f.membersPerPod.node
-	return []scenario.Setting{scenariotree.SettingOf(mapEntry{Key: concurrencyKey, Position: n.Position, Value: n})}
+	return []scenario.Setting{scenariotree.SettingOf(mapEntry{Key: "concurrency", Position: n.Position, Value: n})}
 }
 
 // applyGroupQuotaToProducer applies a group's quota to its forwarding or retry producer, unless

@@ -23,7 +23,7 @@ func (s *resolver) resolveClientRack(g *scenario.Group, f *rawConsumerGroup) {
 	isRemote := s.spec.RoundTripTime(g.Location, g.Cluster) > 0
 	if strings.ContainsAny(g.Config.Rack, "${") {
 		g.Config.Rack = kafkaconfig.OwnRack
-		s.unreadSettings = append(s.unreadSettings, scenario.Guess{
+		s.imports.Guesses = append(s.imports.Guesses, scenario.Guess{
 			Path:   "consumers." + g.Name + ".config.client.rack",
 			Reason: "the placeholder is assumed to be the rack in which each consumer runs",
 		})
@@ -80,16 +80,4 @@ func (s *resolver) warnAboutClientRack(g *scenario.Group, pos position, rackCoun
 				"so the traffic of group %s between zones may be overestimated",
 			s.spec.Topics[g.Topics[i]].Name, g.Name)
 	}
-}
-
-// classifyUnusableBufferSize classifies a socket buffer whose size is invalid or a placeholder. The
-// simulation then uses the default and shows a warning.
-func (f settingFilter) classifyUnusableBufferSize(name, value string) (c kafkaconfig.SettingClassification, ok bool) {
-	if strings.Contains(value, "${") {
-		return kafkaconfig.SettingClassification{
-			Status: kafkaconfig.NotModelled,
-			Reason: "The placeholder's value is unknown, so the simulation uses the default",
-		}, true
-	}
-	return f.classifyInvalidValue(name, value)
 }

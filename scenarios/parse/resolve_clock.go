@@ -110,7 +110,7 @@ func (s *resolver) readStartClockTime() string {
 		}
 		isRead[c.traceFile.val] = true
 		source, err := s.readFile(c.traceFile.val)
-		if err != nil || len(source) > maxTraceFileBytes {
+		if err != nil || len(source) > MaxTraceFileBytes {
 			continue
 		}
 		if t, err := timeseries.Read(source); err == nil && t.Times().IsWallClock {

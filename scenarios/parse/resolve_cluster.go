@@ -2,7 +2,6 @@ package parse
 
 import (
 	"cmp"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -53,8 +52,8 @@ func (s *resolver) resolveClusters() {
 
 func (s *resolver) resolveCluster(name string, v *yamlValue[rawCluster]) scenario.Cluster {
 	f := &v.val
-	c := scenario.Cluster{Name: name, Strimzi: s.strimziNamesByCluster[name]}
-	c.HasEphemeralStorage = slices.Contains(s.ephemeralClusters, name)
+	c := scenario.Cluster{Name: name, Strimzi: s.imports.Cluster(name).Strimzi}
+	c.HasEphemeralStorage = s.imports.Cluster(name).HasEphemeralStorage
 	s.fillLogsBeforePeak(f)
 	c.BalancedLeaders = f.isBalanced.val
 	c.FullLogs = f.hasFullLogs.val

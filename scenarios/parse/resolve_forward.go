@@ -71,16 +71,13 @@ func (s *resolver) newGroupProducer(g *scenario.Group, f *rawConsumerGroup, topi
 		merged.val.transactions.node = f.deliveryGuarantee.node
 	}
 	if f.hasFramework.valid && p.Client == scenario.Java {
-		framework := frameworkByName(f.hasFramework.node.Text)
-		for _, h := range framework.addDefaults(kafkaconfig.ProducerScope, nil) {
-			if h.kafkaName == "enable.idempotence" && merged.val.transactions.valid {
+		for _, d := range FrameworkDefaults(f.hasFramework.node.Text, kafkaconfig.ProducerScope) {
+			if d.Name == "enable.idempotence" && merged.val.transactions.valid {
 				// Kafka Connect enables idempotence for transactions (Worker.exactlyOnceSourceTaskProducerConfigs).
 				continue
 			}
-			if !kafkaconfig.HasSetting(entry.val.config.val, h.kafkaName) {
-				merged.val.config.val = append(slices.Clip(merged.val.config.val), scenario.Setting{
-					Name: h.kafkaName, Value: h.value, DefaultSource: framework.name,
-				})
+			if !kafkaconfig.HasSetting(entry.val.config.val, d.Name) {
+				merged.val.config.val = append(slices.Clip(merged.val.config.val), d)
 			}
 		}
 	}

@@ -11,11 +11,11 @@ import (
 )
 
 func (r *parser) producerCatalog(p *scenario.Producer) *kafkaconfig.ClientCatalog {
-	return r.catalogOf(cmp.Or(p.Client, scenario.Java), kafkaconfig.ProducerScope, p.ClientVersion)
+	return r.imports.CatalogOf(cmp.Or(p.Client, scenario.Java), kafkaconfig.ProducerScope, p.ClientVersion)
 }
 
 func (r *parser) groupCatalog(g *scenario.Group) *kafkaconfig.ClientCatalog {
-	return r.catalogOf(cmp.Or(g.Client, scenario.Java), kafkaconfig.ConsumerScope, g.ClientVersion)
+	return r.imports.CatalogOf(cmp.Or(g.Client, scenario.Java), kafkaconfig.ConsumerScope, g.ClientVersion)
 }
 
 // inOwnNames returns the problems with the library's own names for the settings that they mention.

@@ -92,7 +92,7 @@ func newObjectiveResolver(t *testing.T) *resolver {
 		Groups:    []scenario.Group{{Name: "g"}},
 	}
 	return &resolver{
-		parser:              &parser{},
+		parser:              newParser("", Options{}, ""),
 		spec:                spec,
 		file:                &rawScenario{},
 		topicIndexesByName:  map[string][]int{"t": {0}},

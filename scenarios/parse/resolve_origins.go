@@ -2,27 +2,17 @@ package parse
 
 import (
 	"cmp"
-	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
-	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 )
 
-// addUnreadSetting records that a file has a value for a durability setting that was not used.
-func (r *parser) addUnreadSetting(name, reason string) {
-	g := (scenario.Guess{Path: r.importingPath + ".config." + name, Reason: reason})
-	if kafkaconfig.IsDurabilitySetting(name) && !slices.Contains(r.unreadSettings, g) {
-		r.unreadSettings = append(r.unreadSettings, g)
-	}
-}
-
 // collectOrigins records which values are guesses, and where the sizes of the setup are written.
 func (s *resolver) collectOrigins() {
-	s.spec.Guesses = s.unreadSettings
+	s.spec.Guesses = s.imports.Guesses
 	for _, g := range FindGuesses(s.spec.Text, s.root) {
 		// The first line of a list can have the mark of its first item.
 		if g.Entry.Value.Kind != listNode || g.Entry.Line == g.Entry.Value.Line {

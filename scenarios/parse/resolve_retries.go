@@ -67,18 +67,18 @@ func (s *resolver) resolveBackoffModes() {
 		if f == nil || f.Then != scenario.BlockAndRetry || len(f.Pauses) == 0 || slices.Max(f.Pauses) == 0 {
 			continue
 		}
-		uses := func(candidate clientFramework) bool {
+		uses := func(framework string) bool {
 			if key.valid {
-				return frameworkByName(key.node.Text).name == candidate.name
+				return FrameworkName(key.node.Text) == framework
 			}
 			return slices.ContainsFunc(g.Settings, func(x scenario.Setting) bool {
-				return x.DefaultSource == candidate.name
+				return x.DefaultSource == framework
 			})
 		}
 		switch {
-		case uses(springBootFramework):
+		case uses(SpringBootName):
 			f.Backoff = scenario.SleepBetweenPolls
-		case uses(kafkaStreamsFramework):
+		case uses(KafkaStreamsName):
 			f.Backoff = scenario.SleepInProcessing
 		}
 	}

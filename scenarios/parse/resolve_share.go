@@ -27,7 +27,7 @@ func (s *resolver) separateShareSettings(g *scenario.Group, pos position) (share
 				fix = "set share." + x.Name + " instead"
 			}
 			if x.DefaultSource == "" {
-				s.addCaveat(pos, "%s is ignored, because a share consumer does not accept it; %s", x.Name, fix)
+				s.imports.AddCaveat(pos, "%s is ignored, because a share consumer does not accept it; %s", x.Name, fix)
 			}
 		default:
 			return false
@@ -47,7 +47,7 @@ func (s *resolver) resolveShareRetries(g *scenario.Group, f *rawProcessing) {
 		return
 	}
 	if x.Then == scenario.RetryTopic || slices.Max(x.Pauses) > 0 {
-		s.addCaveat(
+		s.imports.AddCaveat(
 			f.retries.node.Position,
 			"group %s is simulated without retry backoffs and retry topics, "+
 				"because a share group delivers a released record again at once", g.Name,
@@ -76,7 +76,7 @@ func (s *resolver) resolveShareGroup(
 	s.checkShareGroupFitsCluster(g, cluster, pos)
 	for _, x := range cluster.OtherSettings {
 		if kafkaconfig.IsShareSetting(x.Name) && x.Status == kafkaconfig.NoEffectOnResults {
-			s.addCaveat(pos, "%s is not modelled, so share groups are simulated with its default", x.Name)
+			s.imports.AddCaveat(pos, "%s is not modelled, so share groups are simulated with its default", x.Name)
 		}
 	}
 	g.Commit = scenario.CommitAfterEachPoll // Each poll acknowledges the records of the previous one.
@@ -85,7 +85,7 @@ func (s *resolver) resolveShareGroup(
 	case !kafkaconfig.HasSetting(settings, kafkaconfig.ShareAcknowledgementMode):
 		g.Config.Share.Explicit = true
 	case !g.Config.Share.Explicit && x.Then == scenario.BlockAndRetry:
-		s.addCaveat(
+		s.imports.AddCaveat(
 			pos, "group %s skips failed records, because implicit acknowledgement accepts every record of a poll; "+
 				"set %s: explicit to retry them", g.Name, kafkaconfig.ShareAcknowledgementMode,
 		)

@@ -7,7 +7,6 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -102,20 +101,4 @@ func (s *resolver) warnAboutTieredStorage(cluster int, f *yamlValue[rawCluster])
 				"this object_store_outage has no effect, because "+enable)
 		}
 	}
-}
-
-// withTieredStorage returns the config of a Strimzi Kafka resource, which may be nil, with the setting
-// that the operator adds for spec.kafka.tieredStorage.
-func withTieredStorage(config, tieredStorage *node) *node {
-	if tieredStorage == nil || (config != nil && config.Kind == listNode) {
-		return config
-	}
-	tieredStorage.Use("type") // A stored copy of the manifest has only the values that were used.
-	pos := tieredStorage.Position
-	enabled := &node{
-		Kind:     mapNode,
-		Position: pos,
-		Entries:  []mapEntry{scenariotree.ScalarEntry(kafkaconfig.TieredClusterSetting, "true", pos)},
-	}
-	return withDefaults(enabled, cmp.Or(config, &node{}).Entries)
 }

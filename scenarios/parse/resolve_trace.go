@@ -1,13 +1,10 @@
 package parse
 
 import (
+	"errors"
+
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
-)
-
-const (
-	maxTracePoints    = 100_000
-	maxTraceFileBytes = 8 << 20
 )
 
 // resolveRateTrace returns the points of a rate trace, given inline or in a file, and the
@@ -32,19 +29,22 @@ func (s *resolver) resolveRateTrace(c *rawRateCurve, n *node) (points []scenario
 			s.errorf(c.traceFile.node.Position, "file: %v", err)
 			return nil, ""
 		}
-		t, err := parseTrace(source, c.traceColumn.val, c.meanRecordSize)
+		t, err := ParseTrace(source, c.traceColumn.val, c.meanRecordSize)
+		if errors.Is(err, ErrNoRecordSize) { // The invalid record_size has its own error.
+			return nil, ""
+		}
 		if err != nil {
 			s.errorf(c.traceFile.node.Position, "file: %s, %v", c.traceFile.val, err)
 			return nil, ""
 		}
-		for _, note := range t.notes {
+		for _, note := range t.Notes {
 			s.warn("trace_note", c.traceFile.node.Position, "%s: %s", c.traceFile.val, note)
 		}
-		for _, caveat := range append(t.caveats, t.caveatsIfTraceEndsEarly(s.spec.Duration)...) {
+		for _, caveat := range append(t.Caveats, t.CaveatsIfTraceEndsEarly(s.spec.Duration)...) {
 			s.warnCaveat("trace_caveat", c.traceFile.node.Position, "%s: %s", c.traceFile.val, caveat)
 		}
-		c.isTraceInBytes = t.isSourceInBytes
-		return t.points, t.startTime
+		c.isTraceInBytes = t.IsSourceInBytes
+		return t.Points, t.StartTime
 	}
 	return nil, ""
 }

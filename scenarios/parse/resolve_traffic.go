@@ -101,7 +101,7 @@ func repeatPoints(c *scenario.RateCurve, written, end time.Duration) {
 		return
 	}
 	cycle := slices.Clone(c.Points)
-	if period < minPeriod || float64(len(cycle))*float64(end)/float64(period) > maxTracePoints {
+	if period < minPeriod || float64(len(cycle))*float64(end)/float64(period) > MaxTracePoints {
 		c.Points = append(c.Points, scenario.RatePoint{
 			At: period + time.Millisecond, Rate: unit.Rate(c.PeakWithoutBursts()),
 		})

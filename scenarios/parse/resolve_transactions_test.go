@@ -53,7 +53,7 @@ func TestWarnsAboutIgnoredProcessingGuarantee(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	for keys, want := range map[string]diag.Kind{
-		"config: {processing.guarantee: exactly_once_v2}":                   importCaveat,
+		"config: {processing.guarantee: exactly_once_v2}":                   ImportCaveat,
 		"forward: u, config: {processing.guarantee: exactly_once_v3}":       "setting_ignored",
 		`forward: u, config: {processing.guarantee: "\"exactly_once_v2\""}`: "setting_ignored",
 		"forward: u, config: {processing.guarantee: exactly_once_v2}":       "",

@@ -21,8 +21,8 @@ const needsNewerKafka diag.Kind = "setting_needs_newer_kafka"
 func (s *resolver) resolveVersion(c *scenario.Cluster, f *rawCluster) {
 	kafka := &f.kafkaVersion
 	c.Version = kafka.orDefault(scenario.V43)
-	c.UsesZooKeeper = slices.Contains(s.zooKeeperClusters, c.Name)
-	c.HasZooKeeperSession = c.Version.IsKafka3() && slices.Contains(s.zooKeeperSessions, c.Name)
+	c.UsesZooKeeper = s.imports.Cluster(c.Name).UsesZooKeeper
+	c.HasZooKeeperSession = c.Version.IsKafka3() && s.imports.Cluster(c.Name).HasZooKeeperSession
 	if c.Version == scenario.V37 && !strings.HasPrefix(strings.TrimSpace(kafka.node.Text), c.Version.String()) {
 		s.warnCaveat("kafka_version_too_old", kafka.node.Position,
 			"Kafka %s is simulated as %s, the oldest version that is modelled", kafka.node.Text, c.Version)
@@ -104,7 +104,7 @@ const uncleanElectionSetting = "unclean.leader.election.enable"
 func (s *resolver) limitUncleanElections(cluster int, version *node) {
 	const reason = "has no effect with KRaft before Kafka 3.9"
 	c := &s.spec.Clusters[cluster]
-	usesKRaft := c.Controllers == 0 || slices.Contains(s.kraftClusters, c.Name) ||
+	usesKRaft := c.Controllers == 0 || s.imports.Cluster(c.Name).UsesKRaft ||
 		strings.Contains(version.Text, "kraft")
 	wasEnabled := false
 	limit := func(isEnabled *bool, settings []scenario.Setting) {

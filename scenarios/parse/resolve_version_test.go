@@ -108,7 +108,7 @@ func TestUncleanElectionsStayOnUnlessTheScenarioShowsKRaft(t *testing.T) {
 func TestInvalidZooKeeperSessionFallsBackToTheDefault(t *testing.T) {
 	t.Parallel()
 	s := mustParse(t, kafka3Scenario, "cluster.config.zookeeper.session.timeout.ms=abc")
-	if got := s.Clusters[0].Config.SessionTimeout; got != 18*time.Second || !hasWarningOfKind(s, importCaveat) {
+	if got := s.Clusters[0].Config.SessionTimeout; got != 18*time.Second || !hasWarningOfKind(s, ImportCaveat) {
 		t.Errorf("a session of %v, with the warnings %v", got, s.Warnings)
 	}
 }

@@ -83,12 +83,31 @@ func (s *resolver) warn(kind diag.Kind, pos position, format string, args ...any
 	}
 }
 
+// warnAboutSettings reports the settings and manifest keys that the simulation ignores.
+func (s *resolver) warnAboutSettings() {
+	isTLSKnown := s.setsAllSecurityProtocols()
+	s.addImportWarnings(s.imports.Warnings(isTLSKnown))
+	s.warnAboutCompaction()
+	s.warnAboutChangelogs()
+	s.addImportWarnings(s.imports.SettingWarnings(isTLSKnown))
+}
+
+func (s *resolver) addImportWarnings(all []Warning) {
+	for _, w := range all {
+		if w.IsCaveat {
+			s.warnCaveat(w.Kind, w.Position, "%s", w.Text)
+		} else {
+			s.warn(w.Kind, w.Position, "%s", w.Text)
+		}
+	}
+}
+
 // describeOnce returns a message as a problem, or nothing if it was already reported.
 func (s *resolver) describeOnce(pos position, format string, args ...any) []scenario.Problem {
 	if s.isDuplicateProblem(pos, format, args) {
 		return nil
 	}
-	r := parser{fileName: s.parser.fileName, importedFileNames: s.importedFileNames}
+	r := parser{fileName: s.parser.fileName, imports: s.imports}
 	r.errorf(pos, format, args...)
 	return r.problems
 }

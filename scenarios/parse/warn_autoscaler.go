@@ -1,7 +1,6 @@
 package parse
 
 import (
-	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -13,13 +12,11 @@ import (
 
 // warnAboutAutoscaler warns about autoscaler settings that probably do not behave as intended.
 func (s *resolver) warnAboutAutoscaler(g *scenario.Group, f *rawAutoscaler) {
-	for _, n := range f.importWarnings {
-		s.warn(cmp.Or(n.kind, importNote), n.pos, "%s", n.text)
-	}
+	s.addImportWarnings(f.imported.Warnings)
 	if g.Autoscaler == nil || !f.kind.valid {
 		return
 	}
-	topic := f.lagTopic
+	topic := f.imported.LagTopic
 	if topic != "" && slices.ContainsFunc(g.Topics, func(t int) bool { return s.spec.Topics[t].Name != topic }) {
 		report := s.warn
 		if len(g.Topics) > 1 { // Use the more prominent warning, because the group reads other topics too.

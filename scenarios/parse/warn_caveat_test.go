@@ -31,7 +31,7 @@ consumers: [{group: g, topics: [a], members: 3, processing: {time: 0.1 ms}, conf
 	for _, w := range spec.Caveats() {
 		kinds = append(kinds, w.Kind)
 	}
-	if want := []diag.Kind{diag.DisksTooSmall, "setting_ignored", importCaveat}; !slices.Equal(kinds, want) {
+	if want := []diag.Kind{diag.DisksTooSmall, "setting_ignored", ImportCaveat}; !slices.Equal(kinds, want) {
 		t.Errorf("got the kinds %q, want %q", kinds, want)
 	}
 	messages.Check(t, "caveats", strings.Join(spec.AmbiguityWarnings(), "\n"))

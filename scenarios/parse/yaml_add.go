@@ -16,7 +16,7 @@ var addableListKeys = []string{"topics", "producers", "consumers", "users"}
 // mergeAddedFile appends the topics, clients and users of another file to the scenario. Other
 // scenario keys in that file are ignored.
 func (r *parser) mergeAddedFile(root *node, added *scenario.File) {
-	inner := &parser{fileName: added.Name}
+	inner := newParser(added.Name, Options{}, "")
 	extra := loadYAML(inner, []byte(added.Text), position{})
 	r.problems = append(r.problems, inner.problems...)
 	if extra == nil {

@@ -356,7 +356,7 @@ func (r *parser) warnAboutThousandsSeparator(n *node) {
 	parts := thousandsSeparatorRegex().FindStringSubmatch(n.Text)
 	if parts != nil {
 		number := strings.TrimSuffix(strings.TrimRight(parts[1]+"."+parts[2], "0"), ".")
-		r.minorWarnings.add(n.Position,
+		r.imports.AddNote(n.Position,
 			quantity.Quote(n.Text)+" is read as "+number+strings.TrimSpace(parts[3])+
 				", because the period is a decimal point; if you mean thousands, write "+
 				parts[1]+parts[2]+parts[3])

@@ -14,8 +14,7 @@ import (
 // Tree returns the YAML tree of a scenario file with o.Overrides applied, without validating the
 // scenario. A list entry with count: is expanded if an override changes only one of its copies.
 func Tree(source []byte, o Options) (*yamltree.Node, []scenario.Problem) {
-	r := &parser{overrides: o.Overrides, acceptedSettings: make(map[string]bool)}
-	r.readFile = r.withFileRecording(o.ReadFile)
+	r := newParser("", o, "")
 	root := loadYAML(r, textfile.Normalize(source), position{})
 	if root != nil {
 		r.applyOverrides(root)

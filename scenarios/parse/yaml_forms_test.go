@@ -40,7 +40,7 @@ func collectSchemaKeys(s *jsonSchema, template string) (all []schemaKey) {
 // decodeErrors returns the errors at or after the key's value. The template lacks required keys, which
 // are reported earlier in the line.
 func (k schemaKey) decodeErrors(value string) (messages []string) {
-	r := &parser{}
+	r := newParser("", Options{}, "")
 	scenarioSchema(&rawScenario{}).decode(r, "scenario",
 		loadYAML(r, []byte(strings.Replace(k.template, "VALUE", value, 1)), position{}))
 	for _, p := range r.problems {
@@ -71,7 +71,7 @@ func TestErrorShowsEachFormOfAKey(t *testing.T) {
 				if errs := k.decodeErrors(match[1]); len(errs) > 0 {
 					t.Errorf("%s: the example %s is invalid: %s", k.template, match[0], errs)
 				}
-				example := loadYAML(&parser{}, []byte(match[1]), position{})
+				example := loadYAML(newParser("", Options{}, ""), []byte(match[1]), position{})
 				kinds = append(kinds, slices.DeleteFunc(slices.Clone(forms), func(form *jsonSchema) bool {
 					return form.nodeKind() != example.Kind ||
 						(example.Kind == scalarNode && !form.acceptsScalar(example.Text))

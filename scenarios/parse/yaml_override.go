@@ -66,7 +66,11 @@ func (r *parser) applyOverride(root *node, i int, canChangeSingleCopy bool) bool
 // replaced, if any, and the new one. The new value is nil if the override is invalid, or if it would have
 // to expand a *, a count:, an import or a shorthand. The tree may then be partly changed.
 func ApplyToWrittenKey(root *yamltree.Node, o scenario.Override) (old, value *yamltree.Node) {
-	w := overrideWalker{parser: &parser{overrides: []scenario.Override{o}}, root: root, expandsNothing: true}
+	w := overrideWalker{
+		parser:         newParser("", Options{Overrides: []scenario.Override{o}}, ""),
+		root:           root,
+		expandsNothing: true,
+	}
 	value = w.apply(0)
 	if w.isDeferred || len(w.parser.problems) > 0 {
 		return nil, nil
@@ -234,7 +238,7 @@ func (w *overrideWalker) isNextFault(n *node, path string, v *node) bool {
 // addImpliedEntries adds the producer of a forwarding group, or else the entries that manifests define. It reports
 // whether it added any.
 func (w *overrideWalker) addImpliedEntries(n *node, path string) bool {
-	return !w.expandsNothing && (w.addForwardingProducer(n, path) || w.parser.importTopicsAndUsers(w.root))
+	return !w.expandsNothing && (w.addForwardingProducer(n, path) || w.parser.imports.ImportTopicsAndUsers(w.root))
 }
 
 // setInList stores v at path within the list n. The first part of the path selects an entry by its
@@ -304,7 +308,7 @@ func (w *overrideWalker) setInAllEntries(n *node, path string, v *node) {
 		n.Items,
 		func(item *node) bool { return item.Use("from") != nil && scenariotree.EntryName(item) == "" },
 	) {
-		w.parser.importTopicsAndUsers(w.root)
+		w.parser.imports.ImportTopicsAndUsers(w.root)
 	}
 	list := w.visitedPath
 	for _, item := range n.Items {

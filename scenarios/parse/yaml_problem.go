@@ -12,7 +12,6 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
-	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 )
@@ -83,43 +82,29 @@ func excerptLine(line string, column int) (string, int) {
 
 // A parser holds the state of parsing one file, and collects its problems.
 type parser struct {
-	root               *node // the scenario document; nil until it is decoded
-	fileName           string
-	overrides          []scenario.Override
-	readFile           ReadFile // reads the files that the scenario refers to; nil if file access is unavailable
-	readUnrecordedFile ReadFile // reads a file without storing it with the Spec
-	problems           []scenario.Problem
+	root      *node // the scenario document; nil until it is decoded
+	fileName  string
+	overrides []scenario.Override
+	readFile  ReadFile // reads the files that the scenario refers to; nil if file access is unavailable
+	imports   *Importer
+	problems  []scenario.Problem
 	// set of errors already reported, so that the copies of a repeated list entry share one
 	reportedProblems    map[problemKey]bool
-	droppedProblemCount int             // number of problems discarded after maxStoredProblems was reached
-	importedFileNames   []string        // base names of the imported files
-	importedFiles       []*importedFile // files that the scenario refers to, in the order in which they were read
-	acceptedSettings    map[string]bool // set of Kafka setting names in the scenario that were kept for decoding
-	// warnings that are less important than caveats, such as skipped Spring profiles
-	minorWarnings messageList
-	// warnings that the simulation may differ from what the files specify (Problem.Doubt)
-	caveats           messageList
-	zooKeeperClusters []string // names of the clusters that use ZooKeeper
-	zooKeeperSessions []string // names of the clusters whose session timeout is that of ZooKeeper
-	kraftClusters     []string // names of the clusters whose settings or manifests show KRaft
-	// whether a referenced file could not be imported, which stops validation early
-	importFailed bool
+	droppedProblemCount int          // number of problems discarded after maxStoredProblems was reached
+	clockValues         []clockValue // points in time that were written as wall-clock times
+}
 
-	catalogs map[catalogKey]*kafkaconfig.ClientCatalog
-
-	clockValues []clockValue // points in time that were written as wall-clock times
-
-	importingPath  string           // path of the cluster, topic or client whose file is being imported
-	unreadSettings []scenario.Guess // durability settings of imported files that could not be used
-
-	hasDetectedClient     bool   // whether an imported file selected a client library
-	detectedClientProblem string // why imported files must not select one; "" if they may
-
-	ignoredSettings  []ignoredSetting
-	compactedConfigs []*node
-	// pod and cluster names from Strimzi manifests, by the scenario's cluster name
-	strimziNamesByCluster map[string]*scenario.StrimziNames
-	ephemeralClusters     []string // names of the clusters whose brokers have ephemeral storage
+// newParser returns the parser of a file. See ImportOptions for detectedClientProblem.
+func newParser(name string, o Options, detectedClientProblem string) *parser {
+	r := &parser{fileName: name, overrides: o.Overrides}
+	r.imports = NewImporter(ImportOptions{
+		ReadFile:              o.ReadFile,
+		Errorf:                r.errorf,
+		ErrorForKey:           r.errorForKey,
+		DetectedClientProblem: detectedClientProblem,
+	})
+	r.readFile = r.imports.ReadFile
+	return r
 }
 
 // A problemKey identifies a problem by its position and its format string, so that messages that
@@ -277,7 +262,7 @@ func (r *parser) redactSecrets(message string) string {
 		return message
 	}
 	const colon = "\x00"
-	for _, name := range r.importedFileNames {
+	for _, name := range r.imports.FileNames {
 		if diag.ContainsSecretSettingName(name) {
 			message = regexp.MustCompile(`(^|[\s/\\])`+regexp.QuoteMeta(name)+`:(\d| )`).ReplaceAllString(message,
 				"${1}"+name+colon+"$2")

@@ -16,7 +16,7 @@ func HardwareProfile(
 	name string,
 	source []byte,
 ) (h *scenario.Hardware, calibration string, problems []scenario.Problem) {
-	r := &parser{fileName: name}
+	r := newParser(name, Options{}, "")
 	root := loadYAML(r, source, position{})
 	if root == nil {
 		return nil, "", r.sortedProblems()
