@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/scenarios/importer"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
-	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 // A propertiesFile is a parsed client.properties file and the problems found in it.
@@ -28,7 +28,7 @@ func parseProperties(name string, source []byte, open func(string) ([]byte, erro
 		lineNumberBySetting: map[string]int{},
 		readReferencedFile:  open,
 	}
-	err := parse.EachProperty(source, func(setting, value string, line int) {
+	err := importer.EachProperty(source, func(setting, value string, line int) {
 		f.valueBySetting[setting] = value
 		f.lineNumberBySetting[setting] = line
 		known, suggestion := kafkaconfig.LookupClientSetting(setting)

@@ -8,7 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile/edit"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
-	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/importer"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -39,7 +39,7 @@ func (c client) toType(name string, value any) string {
 		if ownName, ownValue := c.Own(name, fmt.Sprint(value)); ownName == name {
 			return c.in.toType(change{name: name, value: ownValue, at: c.in.locationOf(c.owner, name)})
 		}
-	case framework.Name == parse.SmallRyeName && framework.Channel != "":
+	case framework.Name == importer.SmallRyeName && framework.Channel != "":
 		return fmt.Sprint("mp.messaging.outgoing.", framework.Channel, ".", name, "=", value)
 	case name != "acks":
 	case framework.Name == "no-kafka":

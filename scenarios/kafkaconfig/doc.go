@@ -17,7 +17,7 @@
 //     difference.
 //  5. Regenerate the reference: run the tests of package parse with GOLDEN=update.
 //
-// A framework's own name for a setting needs a row in scenarios/parse/import_framework_tables.go and a sample in
+// A framework's own name for a setting needs a row in scenarios/importer/framework_tables.go and a sample in
 // scenarios/parse/testdata/frameworks.
 //
 // # Adding a client library

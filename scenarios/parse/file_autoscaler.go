@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
+	"github.com/kafkasim/kafkasim/scenarios/importer"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 )
@@ -25,7 +26,7 @@ type rawAutoscaler struct {
 	params []yamlValue[autoscalerParam]
 	// manifest file that supplies the keys that the scenario omits
 	manifestPath  yamlValue[string]
-	imported      ImportedAutoscaler
+	imported      importer.ImportedAutoscaler
 	behavior      yamlValue[rawHPABehavior]
 	scheduleSteps yamlValue[[]yamlValue[rawScheduleStep]]
 	extraMetrics  yamlValue[[]yamlValue[rawExtraMetric]]
@@ -184,7 +185,7 @@ func autoscalerJSONSchema() *jsonSchema {
 			if other := s.Properties[p.Name]; other != nil {
 				doc = mergeParamDoc(kind.Name, p.Description, other.Description)
 			}
-			for _, name := range []string{p.Name, ToCamelCase(p.Name)} {
+			for _, name := range []string{p.Name, importer.ToCamelCase(p.Name)} {
 				s.Properties[name] = &jsonSchema{Types: scalarTypes, Description: doc}
 			}
 		}

@@ -3,6 +3,7 @@ package parse
 import (
 	"time"
 
+	"github.com/kafkasim/kafkasim/scenarios/importer"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -556,13 +557,13 @@ func rateCurveSchema(f *rawRateCurve) mapSchema {
 			"steps",
 			"steps: rates that apply until the next step, such as [{at: 0 s, rate: 100/s}, {at: 1 min, rate: 200/s}]",
 			false,
-			listDecoder(&f.rateSteps, MaxTracePoints, point),
+			listDecoder(&f.rateSteps, importer.MaxTracePoints, point),
 		},
 		{
 			"points",
 			"trace: points in the same form as steps, with linear interpolation between them",
 			false,
-			listDecoder(&f.tracePoints, MaxTracePoints, point),
+			listDecoder(&f.tracePoints, importer.MaxTracePoints, point),
 		},
 		{
 			"file",

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/importer"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 )
@@ -106,21 +107,21 @@ func TestWarnsWhenClusterConfigIsOnlyApproximated(t *testing.T) {
 		{
 			"{brokers: 3, config: {file: x}}",
 			"process.roles=broker\ncontroller.quorum.bootstrap.servers=kafka-controllers:9093",
-			ImportCaveat,
+			importer.ImportCaveat,
 			1,
 			9 * time.Second,
 		},
 		{
 			"{brokers: 3, config: {file: x}}",
 			"zookeeper.connect=a:2181,b:2181,c:2181/kafka",
-			ImportCaveat,
+			importer.ImportCaveat,
 			3,
 			18 * time.Second,
 		},
 		{
 			"{brokers: 3, config: {file: x}}",
 			"zookeeper.connect=a:2181\nzookeeper.session.timeout.ms=6000",
-			ImportCaveat,
+			importer.ImportCaveat,
 			1,
 			6 * time.Second,
 		},

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/importer"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -22,7 +23,7 @@ func allSettingScopes() []kafkaconfig.SettingScope {
 // modelled, rejected, harmless or not modelled.
 func classificationsBySetting(scope kafkaconfig.SettingScope) map[string][]string {
 	tables := make(map[string][]string)
-	used := ModelledSettings(scope)
+	used := importer.ModelledSettings(scope)
 	slices.Sort(used)
 	// Remove duplicates, because log.flush.scheduler.interval.ms has two rules.
 	for _, name := range slices.Compact(used) {
@@ -189,8 +190,8 @@ func TestWarnsAboutInvalidAndUnmodelledSettings(t *testing.T) {
 			`listeners: "PLAINTEXT://:9092", listener.security.protocol.map: "PLAINTEXT:PLAINTEXT,SSL:SSL"`,
 			"",
 		},
-		{kafkaconfig.BrokerScope, "num.partitions: many", ImportCaveat},
-		{kafkaconfig.BrokerScope, "process.roles: banana", ImportCaveat},
+		{kafkaconfig.BrokerScope, "num.partitions: many", importer.ImportCaveat},
+		{kafkaconfig.BrokerScope, "process.roles: banana", importer.ImportCaveat},
 		{kafkaconfig.BrokerScope, "listener.name.external.max.connections: 10", "setting_ignored"},
 		{kafkaconfig.BrokerScope, "listener.name.external.num.network.threads: 10", "setting_ignored"},
 		{

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
+	"github.com/kafkasim/kafkasim/scenarios/importer"
 )
 
 // hourlyTraceCSV returns a 24-hour trace with 10 records per second, and 1,000 at noon. Rows before
@@ -134,7 +135,7 @@ func TestParseTraceInterpretsUnitsAndGaps(t *testing.T) {
 			false,
 		},
 	} {
-		f, err := ParseTrace([]byte(c.source), "", 100)
+		f, err := importer.ParseTrace([]byte(c.source), "", 100)
 		if err != nil {
 			t.Errorf("%s: %v", name, err)
 			continue
@@ -156,7 +157,7 @@ func TestParseTraceInterpretsUnitsAndGaps(t *testing.T) {
 }
 
 // rateAt returns the rate at a time, interpolated linearly between points.
-func rateAt(f *RateTrace, at time.Duration) float64 {
+func rateAt(f *importer.RateTrace, at time.Duration) float64 {
 	before := f.Points[0]
 	for _, p := range f.Points {
 		if p.At >= at && p.At > before.At {
@@ -170,7 +171,7 @@ func rateAt(f *RateTrace, at time.Duration) float64 {
 func TestWarnsAboutDuplicateTraceColumn(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
-	f, err := ParseTrace([]byte("time,in,in\n0:00,1,2\n"), "in", 100)
+	f, err := importer.ParseTrace([]byte("time,in,in\n0:00,1,2\n"), "in", 100)
 	if err != nil || len(f.Caveats) != 1 {
 		t.Fatalf("%+v, %v", f, err)
 	}

@@ -1,10 +1,10 @@
 // Package parse turns a scenario file, and the files that it imports, into a scenario.Spec. It
-// reports every mistake that can be found before a simulation starts.
+// reports every mistake that can be found before a simulation starts. Package importer translates the
+// imported files into scenario keys.
 //
 // The prefix of a file name gives the stage that the file belongs to:
 //
 //	yaml_     the YAML tree, decoders for its values, overrides, and problems with their positions
-//	import_   other formats (Kubernetes manifests, .properties files, traces), translated into scenario keys
 //	file_     the keys of a scenario file, and the structs that they are decoded into
 //	resolve_  defaults, references and validation, which produce the Spec
 //	warn_     warnings about a valid scenario

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/timeseries"
 	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/scenarios/importer"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -110,7 +111,7 @@ func (s *resolver) readStartClockTime() string {
 		}
 		isRead[c.traceFile.val] = true
 		source, err := s.readFile(c.traceFile.val)
-		if err != nil || len(source) > MaxTraceFileBytes {
+		if err != nil || len(source) > importer.MaxTraceFileBytes {
 			continue
 		}
 		if t, err := timeseries.Read(source); err == nil && t.Times().IsWallClock {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/scenarios/importer"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -71,7 +72,7 @@ func (s *resolver) newGroupProducer(g *scenario.Group, f *rawConsumerGroup, topi
 		merged.val.transactions.node = f.deliveryGuarantee.node
 	}
 	if f.hasFramework.valid && p.Client == scenario.Java {
-		for _, d := range FrameworkDefaults(f.hasFramework.node.Text, kafkaconfig.ProducerScope) {
+		for _, d := range importer.FrameworkDefaults(f.hasFramework.node.Text, kafkaconfig.ProducerScope) {
 			if d.Name == "enable.idempotence" && merged.val.transactions.valid {
 				// Kafka Connect enables idempotence for transactions (Worker.exactlyOnceSourceTaskProducerConfigs).
 				continue

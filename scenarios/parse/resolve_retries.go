@@ -3,6 +3,7 @@ package parse
 import (
 	"slices"
 
+	"github.com/kafkasim/kafkasim/scenarios/importer"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -69,16 +70,16 @@ func (s *resolver) resolveBackoffModes() {
 		}
 		uses := func(framework string) bool {
 			if key.valid {
-				return FrameworkName(key.node.Text) == framework
+				return importer.FrameworkName(key.node.Text) == framework
 			}
 			return slices.ContainsFunc(g.Settings, func(x scenario.Setting) bool {
 				return x.DefaultSource == framework
 			})
 		}
 		switch {
-		case uses(SpringBootName):
+		case uses(importer.SpringBootName):
 			f.Backoff = scenario.SleepBetweenPolls
-		case uses(KafkaStreamsName):
+		case uses(importer.KafkaStreamsName):
 			f.Backoff = scenario.SleepInProcessing
 		}
 	}

@@ -3,6 +3,7 @@ package parse
 import (
 	"errors"
 
+	"github.com/kafkasim/kafkasim/scenarios/importer"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -29,8 +30,8 @@ func (s *resolver) resolveRateTrace(c *rawRateCurve, n *node) (points []scenario
 			s.errorf(c.traceFile.node.Position, "file: %v", err)
 			return nil, ""
 		}
-		t, err := ParseTrace(source, c.traceColumn.val, c.meanRecordSize)
-		if errors.Is(err, ErrNoRecordSize) { // The invalid record_size has its own error.
+		t, err := importer.ParseTrace(source, c.traceColumn.val, c.meanRecordSize)
+		if errors.Is(err, importer.ErrNoRecordSize) { // The invalid record_size has its own error.
 			return nil, ""
 		}
 		if err != nil {

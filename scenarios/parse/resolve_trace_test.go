@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
+	"github.com/kafkasim/kafkasim/scenarios/importer"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -27,9 +28,9 @@ func TestRejectsInvalidTraces(t *testing.T) {
 		"0,99999999999999\n",
 		"0,1\n1e400,1\n",
 		"0,1\n,2\n",
-		strings.Repeat("x", MaxTraceFileBytes+1),
+		strings.Repeat("x", importer.MaxTraceFileBytes+1),
 	} {
-		_, err := ParseTrace([]byte(source), "", 100)
+		_, err := importer.ParseTrace([]byte(source), "", 100)
 		checkError(t, messages, fmt.Sprintf("%.20q", source), err)
 	}
 }
@@ -46,7 +47,7 @@ func TestParsesCommonTraceFormats(t *testing.T) {
 		"a unit in a heading":      "minutes,k records/s\n0,0.1\n30,1.2345\n60,0\n",
 		"bytes, of records of 100": "minutes,cpu,KB/s\n0,1,10\n30,2,123.45\n60,3,0\n",
 	} {
-		if got, err := ParseTrace([]byte(source), "", 100); err != nil || !slices.Equal(got.Points, want) {
+		if got, err := importer.ParseTrace([]byte(source), "", 100); err != nil || !slices.Equal(got.Points, want) {
 			t.Errorf("%s: %v, %v; want %v", name, got, err, want)
 		}
 	}

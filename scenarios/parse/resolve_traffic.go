@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/scenarios/importer"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -101,7 +102,7 @@ func repeatPoints(c *scenario.RateCurve, written, end time.Duration) {
 		return
 	}
 	cycle := slices.Clone(c.Points)
-	if period < minPeriod || float64(len(cycle))*float64(end)/float64(period) > MaxTracePoints {
+	if period < minPeriod || float64(len(cycle))*float64(end)/float64(period) > importer.MaxTracePoints {
 		c.Points = append(c.Points, scenario.RatePoint{
 			At: period + time.Millisecond, Rate: unit.Rate(c.PeakWithoutBursts()),
 		})

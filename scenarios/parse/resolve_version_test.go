@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/importer"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -108,7 +109,8 @@ func TestUncleanElectionsStayOnUnlessTheScenarioShowsKRaft(t *testing.T) {
 func TestInvalidZooKeeperSessionFallsBackToTheDefault(t *testing.T) {
 	t.Parallel()
 	s := mustParse(t, kafka3Scenario, "cluster.config.zookeeper.session.timeout.ms=abc")
-	if got := s.Clusters[0].Config.SessionTimeout; got != 18*time.Second || !hasWarningOfKind(s, ImportCaveat) {
+	if got := s.Clusters[0].Config.SessionTimeout; got != 18*time.Second ||
+		!hasWarningOfKind(s, importer.ImportCaveat) {
 		t.Errorf("a session of %v, with the warnings %v", got, s.Warnings)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/importer"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -92,7 +93,7 @@ func (s *resolver) warnAboutSettings() {
 	s.addImportWarnings(s.imports.SettingWarnings(isTLSKnown))
 }
 
-func (s *resolver) addImportWarnings(all []Warning) {
+func (s *resolver) addImportWarnings(all []importer.Warning) {
 	for _, w := range all {
 		if w.IsCaveat {
 			s.warnCaveat(w.Kind, w.Position, "%s", w.Text)

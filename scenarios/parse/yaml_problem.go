@@ -12,6 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/importer"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 )
@@ -86,7 +87,7 @@ type parser struct {
 	fileName  string
 	overrides []scenario.Override
 	readFile  ReadFile // reads the files that the scenario refers to; nil if file access is unavailable
-	imports   *Importer
+	imports   *importer.Importer
 	problems  []scenario.Problem
 	// set of errors already reported, so that the copies of a repeated list entry share one
 	reportedProblems    map[problemKey]bool
@@ -94,10 +95,10 @@ type parser struct {
 	clockValues         []clockValue // points in time that were written as wall-clock times
 }
 
-// newParser returns the parser of a file. See ImportOptions for detectedClientProblem.
+// newParser returns the parser of a file. See importer.Options for detectedClientProblem.
 func newParser(name string, o Options, detectedClientProblem string) *parser {
 	r := &parser{fileName: name, overrides: o.Overrides}
-	r.imports = NewImporter(ImportOptions{
+	r.imports = importer.New(importer.Options{
 		ReadFile:              o.ReadFile,
 		Errorf:                r.errorf,
 		ErrorForKey:           r.errorForKey,

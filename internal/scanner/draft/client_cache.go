@@ -7,11 +7,11 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
+	"github.com/kafkasim/kafkasim/scenarios/importer"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
-	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
-// A ClientCache remembers the results of parse.ApplicationClients. Most applications are the same in every
+// A ClientCache remembers the results of importer.ApplicationClients. Most applications are the same in every
 // environment, and in every attempt of a patch. The zero value is an empty cache, and nil remembers nothing.
 // It is safe for concurrent use.
 type ClientCache struct {
@@ -27,17 +27,17 @@ type clientCacheKey struct {
 
 type cachedClients struct {
 	application inventory.Application
-	clients     func() []parse.ApplicationClient
+	clients     func() []importer.ApplicationClient
 }
 
-// ApplicationClients is like parse.ApplicationClients. The caller may change the result.
+// ApplicationClients is like importer.ApplicationClients. The caller may change the result.
 func (c *ClientCache) ApplicationClients(
 	scope kafkaconfig.SettingScope,
 	a *inventory.Application,
 	profile string,
-) []parse.ApplicationClient {
+) []importer.ApplicationClient {
 	if c == nil {
-		return parse.ApplicationClients(scope, a, profile)
+		return importer.ApplicationClients(scope, a, profile)
 	}
 	clients := slices.Clone(c.find(scope, *a, profile)())
 	for k := range clients {
@@ -54,7 +54,7 @@ func (c *ClientCache) find(
 	scope kafkaconfig.SettingScope,
 	a inventory.Application,
 	profile string,
-) func() []parse.ApplicationClient {
+) func() []importer.ApplicationClient {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	if c.versions == nil {
@@ -70,7 +70,10 @@ func (c *ClientCache) find(
 		i = len(c.versions[key])
 		a.Properties = slices.Clone(a.Properties)
 		c.versions[key] = append(c.versions[key], cachedClients{
-			a, sync.OnceValue(func() []parse.ApplicationClient { return parse.ApplicationClients(scope, &a, profile) }),
+			a,
+			sync.OnceValue(
+				func() []importer.ApplicationClient { return importer.ApplicationClients(scope, &a, profile) },
+			),
 		})
 	}
 	return c.versions[key][i].clients

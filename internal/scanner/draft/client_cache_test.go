@@ -6,8 +6,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
+	"github.com/kafkasim/kafkasim/scenarios/importer"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
-	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 func TestClientCacheFollowsEditsAndIgnoresChangesToItsResults(t *testing.T) {
@@ -19,7 +19,7 @@ func TestClientCacheFollowsEditsAndIgnoresChangesToItsResults(t *testing.T) {
 	for _, acks := range []string{"1", "all", "1"} {
 		a.Properties[0].Value = acks
 		got := cache.ApplicationClients(kafkaconfig.ProducerScope, a, "")
-		want := parse.ApplicationClients(kafkaconfig.ProducerScope, a, "")
+		want := importer.ApplicationClients(kafkaconfig.ProducerScope, a, "")
 		if !reflect.DeepEqual(got, want) {
 			t.Fatalf("acks=%s: got %v, want %v", acks, got, want)
 		}

@@ -11,14 +11,14 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 	"github.com/kafkasim/kafkasim/internal/formats/writer"
+	"github.com/kafkasim/kafkasim/scenarios/importer"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
-	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A client is a producer or consumer group of the scenario.
 type client struct {
-	parse.ApplicationClient
+	importer.ApplicationClient
 	name        string
 	spelling    string                   // the name in reports; "" if it is the same
 	application *inventory.Application   // nil for a client that stands in for unknown ones
@@ -60,7 +60,7 @@ func (b *builder) collectClients() {
 }
 
 // newGroup returns a consumer group of the source under its ID, or else under a name for its client.
-func (s *source) newGroup(g *parse.ApplicationClient) client {
+func (s *source) newGroup(g *importer.ApplicationClient) client {
 	c := client{ApplicationClient: *g, name: strings.ReplaceAll(g.Group.Value, "*", "-"), application: s.application}
 	if c.name == "" || strings.Contains(c.name, "${") || len(c.name) > 200 {
 		c.name, c.spelling = s.nameOf(g)
@@ -129,19 +129,19 @@ func (b *builder) hasClient(owner string) bool {
 }
 
 // checkAcksWasRead reports each weak acks of an application that none of its producers has or overrides.
-func (b *builder) checkAcksWasRead(a *inventory.Application, producers []parse.ApplicationClient) {
+func (b *builder) checkAcksWasRead(a *inventory.Application, producers []importer.ApplicationClient) {
 	effective, _ := configfile.SelectProfile(a.Properties, b.Profile)
 	for i, p := range effective {
-		if !parse.IsWeakAcksProperty(p.Name, p.Value) {
+		if !importer.IsWeakAcksProperty(p.Name, p.Value) {
 			continue
 		}
 		isReplaced := isOverridden(p, effective[i+1:]) || expand(p, effective) != configfile.WithDefaults(p.Value) ||
 			slices.ContainsFunc(b.Notes, func(n inventory.Note) bool { return n.Location == p.Location }) ||
 			slices.ContainsFunc(b.Cache.ApplicationClients(kafkaconfig.ProducerScope, a, b.Profile),
-				func(c parse.ApplicationClient) bool {
+				func(c importer.ApplicationClient) bool {
 					return c.Section == "" && slices.Contains(c.DefinedLines, p.Location)
 				})
-		if !slices.ContainsFunc(producers, func(c parse.ApplicationClient) bool {
+		if !slices.ContainsFunc(producers, func(c importer.ApplicationClient) bool {
 			return ownAcks(&c) != nil && (isReplaced || ownAcks(&c).Location == p.Location)
 		}) {
 			b.noteUnread(p.Location, p.Name+" is not applied, because it is unclear which producer reads it")
@@ -220,7 +220,7 @@ func pointers(all []client) (list []*client) {
 func (b *builder) linkBySettings(c *client) {
 	for _, p := range c.Topics {
 		// The findings of an audit need a location, and are about the settings rather than the topic.
-		if p.Name == parse.LikelyTopic || (p.Name == parse.DirectedTopic && b.IsDay) {
+		if p.Name == importer.LikelyTopic || (p.Name == importer.DirectedTopic && b.IsDay) {
 			c.topicDoubt = p.Location.String() + " names a topic, but does not show that this client uses it"
 		}
 		if inventory.IsTopicPattern(p.Value) {
@@ -230,7 +230,7 @@ func (b *builder) linkBySettings(c *client) {
 			b.topics = append(b.topics, topic{Topic: inventory.Topic{Name: p.Value, Location: p.Location}})
 			b.GuessedTopics["topics."+p.Value] = true
 		}
-		if p.Name != parse.LikelyTopic {
+		if p.Name != importer.LikelyTopic {
 			delete(b.GuessedTopics, "topics."+p.Value)
 		}
 		c.addTopic(p.Value)
@@ -374,7 +374,7 @@ func (b *builder) writeGroups() {
 		switch name := writer.Value(g.name); {
 		case g.isPlaceholder:
 			b.guess("  - group", name, "no consumers were found")
-		case g.Group.Name == parse.GuessedGroup:
+		case g.Group.Name == importer.GuessedGroup:
 			b.guess("  - group", name, g.Group.Location.String()+" may be for another system than Kafka")
 		case g.isNamedAfterApplication && b.IsDay:
 			b.guess("  - group", name, "the ID of the consumer in "+g.Location.String()+" is not known")

@@ -11,27 +11,27 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/dependency"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/scenarios/importer"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
-	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 // A source is an application with the clients of one kind that it has.
 type source struct {
 	application *inventory.Application
-	clients     []parse.ApplicationClient
+	clients     []importer.ApplicationClient
 	program     *inventory.Program // nil for settings files and containers
 }
 
 // nameOf returns the name of a client in the scenario, and as a report shows it. A client in source code is called
 // after its client.id, or else its service. If the service has several constructors, all but the one in its main file
 // also get the name of their file, so that a new client does not take over the name of another.
-func (s *source) nameOf(c *parse.ApplicationClient) (name, spelling string) {
+func (s *source) nameOf(c *importer.ApplicationClient) (name, spelling string) {
 	service := s.application.Name
 	if !inventory.IsSourceFile(s.application.File) {
 		return s.nameInFiles(c)
 	}
-	hasOther := func(isSimilar func(other *parse.ApplicationClient) bool) bool {
-		return slices.ContainsFunc(s.clients, func(other parse.ApplicationClient) bool {
+	hasOther := func(isSimilar func(other *importer.ApplicationClient) bool) bool {
+		return slices.ContainsFunc(s.clients, func(other importer.ApplicationClient) bool {
 			return other.Location != c.Location && isSimilar(&other)
 		})
 	}
@@ -44,15 +44,15 @@ func (s *source) nameOf(c *parse.ApplicationClient) (name, spelling string) {
 		isMain = stem == "src"
 	}
 	switch folder := folderName(c.File); {
-	case c.ID != "" && !hasOther(func(other *parse.ApplicationClient) bool { return other.ID == c.ID }):
+	case c.ID != "" && !hasOther(func(other *importer.ApplicationClient) bool { return other.ID == c.ID }):
 		return c.ID, c.ID
-	case hasOther(func(other *parse.ApplicationClient) bool { return other.File == c.File }):
+	case hasOther(func(other *importer.ApplicationClient) bool { return other.File == c.File }):
 		stem = fmt.Sprintf("%s-line-%d", stem, c.Line)
 		file = fmt.Sprintf("%s:%d", file, c.Line)
-	case service != "" && (isMain || !hasOther(func(*parse.ApplicationClient) bool { return true })):
+	case service != "" && (isMain || !hasOther(func(*importer.ApplicationClient) bool { return true })):
 		return service, service
 	case service == "" && folder != "" &&
-		!hasOther(func(other *parse.ApplicationClient) bool { return folderName(other.File) == folder }):
+		!hasOther(func(other *importer.ApplicationClient) bool { return folderName(other.File) == folder }):
 		return folder, folder
 	}
 	return strings.TrimPrefix(service+"-"+stem, "-"), path.Join(service, file)
@@ -77,7 +77,7 @@ func folderName(file string) string {
 }
 
 // nameInFiles is nameOf for a client that settings files configure.
-func (s *source) nameInFiles(c *parse.ApplicationClient) (name, spelling string) {
+func (s *source) nameInFiles(c *importer.ApplicationClient) (name, spelling string) {
 	name = s.application.Name
 	if len(s.clients) > 1 {
 		name = strings.TrimSuffix(name+"-"+cmp.Or(c.Channel, c.Section), "-")
@@ -117,12 +117,12 @@ func (b *builder) applyCode(
 	scope kafkaconfig.SettingScope,
 	s *source,
 	p *inventory.Program,
-	inCode []parse.ApplicationClient,
+	inCode []importer.ApplicationClient,
 ) {
 	a := s.application
 	isOwn := p.IsConfiguredBy(a)
-	s.clients = slices.DeleteFunc(slices.Clone(s.clients), func(c parse.ApplicationClient) bool {
-		hasSameGroup := func(other parse.ApplicationClient) bool { return other.Group.Value == c.Group.Value }
+	s.clients = slices.DeleteFunc(slices.Clone(s.clients), func(c importer.ApplicationClient) bool {
+		hasSameGroup := func(other importer.ApplicationClient) bool { return other.Group.Value == c.Group.Value }
 		if !a.Owners.IsCertain && a.IsContainer() && c.Group.Value != "" && !slices.ContainsFunc(inCode, hasSameGroup) {
 			return false
 		}
@@ -139,7 +139,7 @@ func (b *builder) applyCode(
 
 // doubtLibraries marks the libraries of clients that the code of their project does not create. Their settings may be
 // for another program.
-func doubtLibraries(clients []parse.ApplicationClient, scope kafkaconfig.SettingScope) {
+func doubtLibraries(clients []importer.ApplicationClient, scope kafkaconfig.SettingScope) {
 	for i := range clients {
 		if c := &clients[i]; c.Framework == "" && c.Library.Package != "" {
 			c.Library.Doubt = c.Library.Location.String() + " lists it, but the code creates no " + scope.String()
@@ -148,9 +148,9 @@ func doubtLibraries(clients []parse.ApplicationClient, scope kafkaconfig.Setting
 }
 
 // markEarlyChannels marks the consumers whose channels a program acknowledges first.
-func markEarlyChannels(clients []parse.ApplicationClient, p *inventory.Program) {
+func markEarlyChannels(clients []importer.ApplicationClient, p *inventory.Program) {
 	for _, channel := range p.EarlyChannels {
-		i := slices.IndexFunc(clients, func(c parse.ApplicationClient) bool { return c.Channel == channel.Value })
+		i := slices.IndexFunc(clients, func(c importer.ApplicationClient) bool { return c.Channel == channel.Value })
 		if i >= 0 && channel.Value != "" {
 			clients[i].EarlyCommit = inventory.EarlyCommit{
 				Location:  channel.Location,
@@ -164,23 +164,23 @@ func markEarlyChannels(clients []parse.ApplicationClient, p *inventory.Program) 
 
 // isReadBy reports whether a client in code takes acks from the same line as a client of the settings files. If that
 // client has no acks, the line of any other setting counts.
-func isReadBy(inCode []parse.ApplicationClient, c *parse.ApplicationClient) bool {
+func isReadBy(inCode []importer.ApplicationClient, c *importer.ApplicationClient) bool {
 	acks := ownAcks(c)
-	isShared := func(s parse.ClientSetting) bool {
+	isShared := func(s importer.ClientSetting) bool {
 		if acks != nil {
 			return s.Name == "acks" && !s.IsDefault && s.Location == acks.Location
 		}
 		return isGeneral(c) && !s.IsDefault && s.Line > 0 &&
-			slices.ContainsFunc(c.Settings, func(own parse.ClientSetting) bool { return own.Location == s.Location })
+			slices.ContainsFunc(c.Settings, func(own importer.ClientSetting) bool { return own.Location == s.Location })
 	}
-	return c.Channel == "" && slices.ContainsFunc(inCode, func(other parse.ApplicationClient) bool {
+	return c.Channel == "" && slices.ContainsFunc(inCode, func(other importer.ApplicationClient) bool {
 		return slices.ContainsFunc(other.Settings, isShared)
 	})
 }
 
 // isOverruled reports whether a container's weak acks has no effect, because each producer of its programs has a
 // constant. It then adds a note.
-func (b *builder) isOverruled(c *parse.ApplicationClient, a *inventory.Application) bool {
+func (b *builder) isOverruled(c *importer.ApplicationClient, a *inventory.Application) bool {
 	acks := ownAcks(c)
 	if acks == nil || !clue.IsWeakAcks(acks.Value) || !isGeneral(c) || a.Line == 0 || !a.Owners.IsCertain {
 		return false
@@ -217,23 +217,23 @@ func constantAcks(code *inventory.CodeClient) (constant inventory.Property) {
 
 // mayRun reports whether a container's client has no settings that decide durability, and the library of some
 // clients in code. It is probably one of those, so the defaults of the library do not apply to it.
-func mayRun(a *inventory.Application, c *parse.ApplicationClient, inCode []parse.ApplicationClient) bool {
+func mayRun(a *inventory.Application, c *importer.ApplicationClient, inCode []importer.ApplicationClient) bool {
 	return a.Line > 0 && c.Framework == "" &&
-		!slices.ContainsFunc(c.Settings, func(s parse.ClientSetting) bool {
+		!slices.ContainsFunc(c.Settings, func(s importer.ClientSetting) bool {
 			return s.Name == "acks" || strings.HasPrefix(s.Name, "enable.auto.")
 		}) &&
-		slices.ContainsFunc(inCode, func(other parse.ApplicationClient) bool {
+		slices.ContainsFunc(inCode, func(other importer.ApplicationClient) bool {
 			return other.Library.Library == c.Library.Library
 		})
 }
 
 // isGeneral reports whether the settings of a client may be for any that the application's code creates.
-func isGeneral(c *parse.ApplicationClient) bool {
-	return c.Channel == "" && (c.Framework == "" || c.Framework == parse.SpringBootName || c.Library.HasFramework())
+func isGeneral(c *importer.ApplicationClient) bool {
+	return c.Channel == "" && (c.Framework == "" || c.Framework == importer.SpringBootName || c.Library.HasFramework())
 }
 
 // settingsOfProgram returns the client that a program's files configure, or nil.
-func settingsOfProgram(p *inventory.Program, all []source) (found *parse.ApplicationClient) {
+func settingsOfProgram(p *inventory.Program, all []source) (found *importer.ApplicationClient) {
 	isForFramework := slices.ContainsFunc(p.Clients, func(code inventory.CodeClient) bool {
 		return code.Source == inventory.SettingsFiles
 	})
@@ -251,20 +251,20 @@ func settingsOfProgram(p *inventory.Program, all []source) (found *parse.Applica
 
 // takesPrecedence reports whether a client replaces an earlier one. The last one with acks wins, because containers
 // come after files. The code may use any section of a file, so a safe one hides no other.
-func takesPrecedence(c, earlier *parse.ApplicationClient) bool {
+func takesPrecedence(c, earlier *importer.ApplicationClient) bool {
 	if c.Section != "" && earlier.Section != "" {
 		return commitsManually(earlier) || (ownAcks(earlier) != nil && !clue.IsWeakAcks(ownAcks(earlier).Value))
 	}
 	return ownAcks(earlier) == nil || ownAcks(c) != nil
 }
 
-func commitsManually(c *parse.ApplicationClient) bool {
+func commitsManually(c *importer.ApplicationClient) bool {
 	return c.HasValue(autoCommitSetting, "false") || c.HasValue(offsetStoreSetting, "false")
 }
 
 // ownAcks returns the acks that a file sets for a client, or nil.
-func ownAcks(c *parse.ApplicationClient) *parse.ClientSetting {
-	i := slices.IndexFunc(c.Settings, func(s parse.ClientSetting) bool { return s.Name == "acks" && !s.IsDefault })
+func ownAcks(c *importer.ApplicationClient) *importer.ClientSetting {
+	i := slices.IndexFunc(c.Settings, func(s importer.ClientSetting) bool { return s.Name == "acks" && !s.IsDefault })
 	if i >= 0 {
 		return &c.Settings[i]
 	}
@@ -273,11 +273,11 @@ func ownAcks(c *parse.ApplicationClient) *parse.ClientSetting {
 
 // isReplaced reports whether a client of a program's files is one of those in its code, or does not exist.
 func isReplaced(
-	c *parse.ApplicationClient,
+	c *importer.ApplicationClient,
 	a *inventory.Application,
 	p *inventory.Program,
 	scope kafkaconfig.SettingScope,
-	inCode []parse.ApplicationClient,
+	inCode []importer.ApplicationClient,
 ) bool {
 	acks := ownAcks(c)
 	if !isGeneral(c) || (acks != nil && clue.IsWeakAcks(acks.Value) && (a.Line > 0 || len(inCode) == 0)) {
@@ -285,9 +285,9 @@ func isReplaced(
 		return false
 	}
 	hasOnlyDefaults := scope == kafkaconfig.ProducerScope &&
-		!slices.ContainsFunc(c.Settings, func(s parse.ClientSetting) bool { return !s.IsDefault })
+		!slices.ContainsFunc(c.Settings, func(s importer.ClientSetting) bool { return !s.IsDefault })
 	return slices.ContainsFunc(p.Clients, func(code inventory.CodeClient) bool {
-		if c.Framework == parse.SpringBootName {
+		if c.Framework == importer.SpringBootName {
 			isEqual := hasOnlyDefaults && code.Defaults == "" &&
 				cmp.Or(code.Library, kafkaconfig.Java) == cmp.Or(c.Library.Library, kafkaconfig.Java)
 			return code.Scope == scope && (code.Source == inventory.SettingsFiles || len(code.Settings) > 0 || isEqual)
@@ -301,8 +301,8 @@ func (b *builder) clientsOfProgram(
 	scope kafkaconfig.SettingScope,
 	p *inventory.Program,
 	inFiles []source,
-) (all []parse.ApplicationClient) {
-	var found []parse.ApplicationClient
+) (all []importer.ApplicationClient) {
+	var found []importer.ApplicationClient
 	for i := range p.Clients {
 		if code := &p.Clients[i]; code.Scope == scope {
 			found = append(found, b.clientsByGroup(code, p, inFiles)...)
@@ -316,10 +316,10 @@ func (b *builder) clientsOfProgram(
 	for _, c := range found {
 		// The default in the code is probably for development if the files define other topics.
 		c.Topics = slices.DeleteFunc(slices.Clone(c.Topics), func(t inventory.Property) bool {
-			return t.Name == parse.DefaultTopic && len(b.topics) > 0 && b.topicIndex(t.Value) < 0 &&
+			return t.Name == importer.DefaultTopic && len(b.topics) > 0 && b.topicIndex(t.Value) < 0 &&
 				!inventory.IsTopicPattern(t.Value)
 		})
-		k := slices.IndexFunc(all, func(other parse.ApplicationClient) bool { return isSameClient(&c, &other) })
+		k := slices.IndexFunc(all, func(other importer.ApplicationClient) bool { return isSameClient(&c, &other) })
 		if k >= 0 {
 			same := &all[k]
 			same.Topics = mergeTopics(same.Topics, c.Topics)
@@ -341,7 +341,7 @@ func (b *builder) clientsByGroup(
 	code *inventory.CodeClient,
 	p *inventory.Program,
 	inFiles []source,
-) (all []parse.ApplicationClient) {
+) (all []importer.ApplicationClient) {
 	var ids []string
 	for _, s := range inFiles {
 		for _, c := range s.clients {
@@ -358,7 +358,7 @@ func (b *builder) clientsByGroup(
 		}
 	}
 	if len(all) < 2 {
-		return []parse.ApplicationClient{b.clientInContainers(code, p, inFiles, "")}
+		return []importer.ApplicationClient{b.clientInContainers(code, p, inFiles, "")}
 	}
 	return all
 }
@@ -371,12 +371,12 @@ func (b *builder) clientInContainers(
 	p *inventory.Program,
 	inFiles []source,
 	groupID string,
-) parse.ApplicationClient {
+) importer.ApplicationClient {
 	resolver := b.resolvers[p]
 	var own []source
 	for _, s := range inFiles {
 		hasClients := len(s.clients) > 0
-		s.clients = slices.DeleteFunc(slices.Clone(s.clients), func(c parse.ApplicationClient) bool {
+		s.clients = slices.DeleteFunc(slices.Clone(s.clients), func(c importer.ApplicationClient) bool {
 			return groupID != "" && c.Group.Value != "" && c.Group.Value != groupID
 		})
 		isForOtherGroup := hasClients && len(s.clients) == 0 && s.application.IsContainer()
@@ -387,7 +387,7 @@ func (b *builder) clientInContainers(
 	isForeign := func(a *inventory.Application) bool {
 		return !slices.ContainsFunc(own, func(s source) bool { return s.application == a })
 	}
-	without := func(isIgnored func(*inventory.Application) bool) parse.ApplicationClient {
+	without := func(isIgnored func(*inventory.Application) bool) importer.ApplicationClient {
 		kept := slices.DeleteFunc(slices.Clone(own), func(s source) bool { return isIgnored(s.application) })
 		return importCodeClient(code, p, resolver.Without(isIgnored), settingsOfProgram(p, kept))
 	}
@@ -419,7 +419,7 @@ func mayRunClient(a *inventory.Application) bool {
 }
 
 // mayLoseRecords reports whether a client has a weak acks, or commits records that it has not processed.
-func mayLoseRecords(c *parse.ApplicationClient, scope kafkaconfig.SettingScope) bool {
+func mayLoseRecords(c *importer.ApplicationClient, scope kafkaconfig.SettingScope) bool {
 	if scope != kafkaconfig.ProducerScope {
 		return c.HasEarlyAutoCommit || c.EarlyCommit.File != ""
 	}
@@ -434,15 +434,15 @@ func mayLoseRecords(c *parse.ApplicationClient, scope kafkaconfig.SettingScope) 
 
 // isSameClient reports whether a client has the group and the settings of an earlier one. Each line
 // that sets a weak acks or commits early stays a client of its own, because each needs an edit.
-func isSameClient(a, b *parse.ApplicationClient) bool {
+func isSameClient(a, b *importer.ApplicationClient) bool {
 	haveSameCommits := a.EarlyCommit == b.EarlyCommit ||
 		(b.EarlyCommit.File == "" && a.Location == b.Location && a.Group == b.Group)
-	isFactory := func(c *parse.ApplicationClient) bool {
-		return c.Group.Value == "" && (len(c.Topics) == 0 || parse.IsGuessedTopic(c.Topics[0]))
+	isFactory := func(c *importer.ApplicationClient) bool {
+		return c.Group.Value == "" && (len(c.Topics) == 0 || importer.IsGuessedTopic(c.Topics[0]))
 	}
 	return haveSameCommits && a.Library.Library == b.Library.Library &&
 		(a.Group.Value == b.Group.Value || isFactory(a) || isFactory(b)) &&
-		slices.EqualFunc(a.Settings, b.Settings, func(x, y parse.ClientSetting) bool {
+		slices.EqualFunc(a.Settings, b.Settings, func(x, y importer.ClientSetting) bool {
 			isWeak := x.Name == "acks" && clue.IsWeakAcks(x.Value)
 			return x.Name == y.Name && strings.EqualFold(x.Value, y.Value) && x.Doubt == y.Doubt &&
 				(!isWeak || x.Location == y.Location)
@@ -455,7 +455,7 @@ func (b *builder) checkAllAcksWereRead(producers []source) {
 		clients := s.clients
 		for i, p := range b.found.Programs {
 			inCode := producers[len(b.found.Applications)+i].clients
-			if p.IsConfiguredBy(s.application) || slices.ContainsFunc(inCode, func(c parse.ApplicationClient) bool {
+			if p.IsConfiguredBy(s.application) || slices.ContainsFunc(inCode, func(c importer.ApplicationClient) bool {
 				acks := ownAcks(&c)
 				return acks != nil && slices.ContainsFunc(s.application.Properties, func(p inventory.Property) bool {
 					return p.Location == acks.Location

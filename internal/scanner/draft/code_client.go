@@ -10,8 +10,8 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/dependency"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
+	"github.com/kafkasim/kafkasim/scenarios/importer"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
-	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -23,12 +23,12 @@ const (
 
 // A codeImporter converts one client in source code.
 type codeImporter struct {
-	parse.ApplicationClient
+	importer.ApplicationClient
 	code     *inventory.CodeClient
 	resolver *inventory.Resolver
 	catalog  *kafkaconfig.ClientCatalog
-	files    *parse.ApplicationClient // nil if the settings files configure no such client
-	unread   []string                 // the settings whose values are unknown, but do not affect durability
+	files    *importer.ApplicationClient // nil if the settings files configure no such client
+	unread   []string                    // the settings whose values are unknown, but do not affect durability
 }
 
 // importCodeClient returns a producer or consumer group that a program creates. files is the client that the program's
@@ -37,8 +37,8 @@ func importCodeClient(
 	code *inventory.CodeClient,
 	p *inventory.Program,
 	r *inventory.Resolver,
-	files *parse.ApplicationClient,
-) parse.ApplicationClient {
+	files *importer.ApplicationClient,
+) importer.ApplicationClient {
 	c := codeImporter{code: code, resolver: r, files: files}
 	c.Location = code.Location
 	c.Framework = code.Framework
@@ -86,18 +86,21 @@ func (c *codeImporter) noteUnknownCommit(at configfile.Location, text string) {
 func (c *codeImporter) importSetting(s *inventory.CodeSetting) {
 	name, _ := c.catalog.Canonical(s.Name, "")
 	values, isKnown := c.valuesOf(s, name)
-	var inFiles *parse.ClientSetting
+	var inFiles *importer.ClientSetting
 	if c.files != nil && c.files.FindSetting(name) != nil && !c.files.FindSetting(name).IsDefault {
 		inFiles = c.files.FindSetting(name)
 	}
-	c.Settings = slices.DeleteFunc(c.Settings, func(earlier parse.ClientSetting) bool { return earlier.Name == name })
+	c.Settings = slices.DeleteFunc(
+		c.Settings,
+		func(earlier importer.ClientSetting) bool { return earlier.Name == name },
+	)
 	switch {
 	case !c.catalog.IsModelled(name):
 	case inFiles != nil && (!isKnown || s.IsOverridable):
 		c.Settings = append(c.Settings, *inFiles)
 		c.FindSetting(name).IsPassedOn = inFiles.IsPassedOn && isKnown
 	case isKnown && len(values) > 0:
-		c.Settings = append(c.Settings, parse.ClientSetting{Property: values[0]})
+		c.Settings = append(c.Settings, importer.ClientSetting{Property: values[0]})
 	case !isKnown:
 		c.addUnknown(name, s.Location, "its value cannot be determined from the code")
 	}
@@ -149,7 +152,7 @@ func (c *codeImporter) toKafkaValue(ownName, name, value string) string {
 	case c.catalog.Library.HasOwnNames():
 		_, value = c.catalog.Canonical(ownName, value)
 	default:
-		value = parse.ToKafkaValue(name, value)
+		value = importer.ToKafkaValue(name, value)
 	}
 	rule, hasRule := kafkaconfig.FindRule(c.catalog.Rules, name)
 	if hasRule && name != "partition.assignment.strategy" && rule.Set(value) != nil {
@@ -243,7 +246,7 @@ func (c *codeImporter) addUnknown(name string, at configfile.Location, reason st
 		}
 	}
 	if guess != "" {
-		c.Settings = append(c.Settings, parse.ClientSetting{
+		c.Settings = append(c.Settings, importer.ClientSetting{
 			Property: configfile.Property{Name: name, Value: guess, Location: at}, Doubt: reason,
 		})
 	}
@@ -260,7 +263,7 @@ func (c *codeImporter) doubtDefaults() {
 		}
 	case ownAcks(&c.ApplicationClient) != nil, c.HasValue("enable.idempotence", "true"):
 	case !c.resolver.HasKafkaSettings() || c.defaultOf("acks") != "all":
-		c.Settings = slices.DeleteFunc(c.Settings, func(s parse.ClientSetting) bool { return s.Name == "acks" })
+		c.Settings = slices.DeleteFunc(c.Settings, func(s importer.ClientSetting) bool { return s.Name == "acks" })
 		c.addUnknown("acks", c.Location, reason)
 	}
 }
@@ -282,11 +285,11 @@ func (c *codeImporter) inherit() {
 func (c *codeImporter) importTopicsAndGroup() {
 	for _, p := range c.code.Topics {
 		for _, name := range c.resolver.TopicNames(p) {
-			name.Name = parse.ExplicitTopic
+			name.Name = importer.ExplicitTopic
 			if name.Location == p.Location && name.Value != p.Value {
-				name.Name = parse.DefaultTopic
+				name.Name = importer.DefaultTopic
 			} else if p.Name == inventory.PossibleTopic {
-				name.Name = parse.DirectedTopic
+				name.Name = importer.DirectedTopic
 			}
 			c.Topics = append(c.Topics, name)
 		}
@@ -319,7 +322,7 @@ func (c *codeImporter) importProtocol() {
 	if _, isOld := c.catalog.FindOldRecordFormat([]kafkaconfig.Setting{
 		{Name: version.Name, Value: version.Value},
 	}); isOld {
-		c.Settings = append(c.Settings, parse.ClientSetting{Property: version})
+		c.Settings = append(c.Settings, importer.ClientSetting{Property: version})
 	}
 	if mechanism, ok := c.resolver.Resolve(c.code.SASLMechanism); ok && mechanism.Value != "" {
 		c.SASLMechanism = mechanism.Value

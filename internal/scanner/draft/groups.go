@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
+	"github.com/kafkasim/kafkasim/scenarios/importer"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
-	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -17,7 +17,7 @@ import (
 
 // addGroup adds a consumer to the group with its ID, or else as a new group. The scenario of an audit keeps
 // consumers with other settings apart, because each may need an edit.
-func (b *builder) addGroup(s *source, consumer parse.ApplicationClient) {
+func (b *builder) addGroup(s *source, consumer importer.ApplicationClient) {
 	g := s.newGroup(&consumer)
 	g.workloads = b.workloadsOf(s, &consumer)
 	for _, a := range b.found.Autoscalers {
@@ -54,15 +54,15 @@ func (b *builder) addGroup(s *source, consumer parse.ApplicationClient) {
 func mergeTopics(a, b []inventory.Property) []inventory.Property {
 	all := slices.Concat(a, b)
 	return slices.DeleteFunc(slices.Clone(all), func(p inventory.Property) bool {
-		return parse.IsGuessedTopic(p) && slices.ContainsFunc(all, func(other inventory.Property) bool {
-			return other.Value == p.Value && !parse.IsGuessedTopic(other)
+		return importer.IsGuessedTopic(p) && slices.ContainsFunc(all, func(other inventory.Property) bool {
+			return other.Value == p.Value && !importer.IsGuessedTopic(other)
 		})
 	})
 }
 
 // workloadsOf returns the applications that may run a client. Of a program's containers, those that have the ID of
 // its group come first, and then those that certainly run the program.
-func (b *builder) workloadsOf(s *source, c *parse.ApplicationClient) []*inventory.Application {
+func (b *builder) workloadsOf(s *source, c *importer.ApplicationClient) []*inventory.Application {
 	if s.program == nil {
 		return []*inventory.Application{s.application}
 	}
@@ -133,16 +133,16 @@ func (b *builder) applyAutoscalers() {
 		if k < 0 {
 			k = len(b.groups)
 			b.groups = b.addClient(b.groups, "consumers.", client{
-				name: a.Group, ApplicationClient: parse.ApplicationClient{Location: a.Location},
+				name: a.Group, ApplicationClient: importer.ApplicationClient{Location: a.Location},
 			})
 		}
 
 		g := &b.groups[k]
 		if a.Topic.Value != "" {
 			watched := a.Topic
-			watched.Name = parse.ExplicitTopic
+			watched.Name = importer.ExplicitTopic
 			watched.Value = toName(watched.Value)
-			g.Topics = slices.DeleteFunc(mergeTopics(g.Topics, []inventory.Property{watched}), parse.IsGuessedTopic)
+			g.Topics = slices.DeleteFunc(mergeTopics(g.Topics, []inventory.Property{watched}), importer.IsGuessedTopic)
 		}
 		if !g.hasWorkload() || a.Workload == "" || g.runsIn(a.Workload) {
 			g.autoscaler = cmp.Or(g.autoscaler, a)

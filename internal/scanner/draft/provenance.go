@@ -8,8 +8,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
+	"github.com/kafkasim/kafkasim/scenarios/importer"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
-	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -72,7 +72,7 @@ func (b *builder) markClientStandIns() {
 // hasNoCode reports whether a producer is a container or settings file without code, dependencies or acks.
 func (c *client) hasNoCode() bool {
 	return c.application != nil && !inventory.IsSourceFile(c.File) && c.Library.Library == 0 &&
-		slices.ContainsFunc(c.Settings, func(s parse.ClientSetting) bool {
+		slices.ContainsFunc(c.Settings, func(s importer.ClientSetting) bool {
 			return s.Name == "acks" && s.IsDefault && s.Doubt != "" && s.File == ""
 		})
 }
@@ -103,8 +103,11 @@ func (b *builder) describeStandIns() {
 	}
 	switch {
 	case b.Cluster.Format == "":
-		b.assume("The files of this environment define no cluster. It is assumed to have %s in %s, with min.insync.replicas=2.",
-			brokers, zones)
+		b.assume(
+			"The files of this environment define no cluster. It is assumed to have %s in %s, with min.insync.replicas=2.",
+			brokers,
+			zones,
+		)
 	case b.StandIns[brokersPath] && b.StandIns[racksPath]:
 		b.assume("The files give neither the number of brokers nor their zones. "+
 			"The cluster is assumed to have %s in %s.", brokers, zones)

@@ -7,7 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
-	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/importer"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -85,6 +85,6 @@ func (t *topic) removeSettings() configfile.Location {
 }
 
 func (c *client) removeSettings() configfile.Location {
-	c.ApplicationClient = parse.ApplicationClient{Location: c.Location}
+	c.ApplicationClient = importer.ApplicationClient{Location: c.Location}
 	return c.Location
 }

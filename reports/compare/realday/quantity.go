@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/timeseries"
-	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/importer"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -152,7 +152,7 @@ func quantityFromHeading(heading string) Quantity {
 	if strings.HasSuffix(squashed, "recordslagmax") && !strings.Contains(labels, "partition=") {
 		return MaxPartitionLag
 	}
-	switch parse.LagMetric(name) {
+	switch importer.LagMetric(name) {
 	case "total_lag":
 		return TotalLagRecords
 	case "max_lag":
