@@ -46,6 +46,7 @@ type CodeClient struct {
 	IsImplicit                   bool       // a framework creates the client from the settings files alone
 	IsHandlerRead                bool       // the order of processing and commit was checked
 	EarlyCommit                  EarlyCommit
+	UncommittedPoll              configfile.Location // a handler for which no commit was found
 }
 
 // PossibleTopic names those of a CodeClient's Topics that are one of several values of an expression. Types are not
@@ -56,11 +57,10 @@ const PossibleTopic = "possibleTopic"
 // stands for none.
 type EarlyCommit struct {
 	configfile.Location
-	Cause             string // completes "the consumer has", as in "a commit before the processing"
-	Fix               string // a sentence
-	IsCertain         bool
-	NeedsAutoCommit   bool // it has no effect without enable.auto.commit
-	NeedsManualCommit bool // it has no effect with enable.auto.commit
+	Cause           string // completes "the consumer has", as in "a commit before the processing"
+	Fix             string // a sentence
+	IsCertain       bool
+	NeedsAutoCommit bool // it has no effect without enable.auto.commit
 }
 
 // A SettingsSource says where a client gets the settings that its code does not show.

@@ -192,10 +192,12 @@ func (c *codeImporter) commitsEarly() bool {
 
 // importEarlyCommit adds a commit that gets ahead of the processing, or a note if that is only likely.
 func (c *codeImporter) importEarlyCommit() {
+	if at := c.code.UncommittedPoll; at.File != "" && !c.commitsEarly() && commitsManually(&c.ApplicationClient) {
+		c.noteUnknownCommit(at, "no commit of this consumer was found, so check whether a crash can skip records")
+	}
 	early := c.code.EarlyCommit
 	// The library's own commits are reported first.
-	if early.File == "" || c.code.Scope != kafkaconfig.ConsumerScope || c.commitsEarly() ||
-		(early.NeedsManualCommit && !commitsManually(&c.ApplicationClient)) {
+	if early.File == "" || c.code.Scope != kafkaconfig.ConsumerScope || c.commitsEarly() {
 		return
 	}
 	if early.NeedsAutoCommit {

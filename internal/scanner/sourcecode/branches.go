@@ -44,7 +44,7 @@ func (e *evaluator) either(owner *syntax.Node, alternatives []*syntax.Node, f *f
 			continue
 		}
 		v = v.or(e.evaluate(n, f))
-		if owner.Kind == syntax.Function && n.MaySkip(owner) && !maySkip { // The function returns here.
+		if owner.Is(syntax.Function) && n.MaySkip(owner) && !maySkip { // The function returns here.
 			break
 		}
 	}
@@ -112,9 +112,9 @@ func (e *evaluator) labelsOf(
 
 // operandsOf returns the two sides of a test for equality or inequality, or nil.
 func operandsOf(test *syntax.Node) (left, right *syntax.Node) {
-	switch isEquals := test.Kind == syntax.Call &&
+	switch isEquals := test.Is(syntax.Call) &&
 		syntax.HasWord("equals equalsignorecase equalfold", normalize(test.Name())); {
-	case test.Kind == syntax.Binary && syntax.HasWord("== === != !==", test.Text):
+	case test.Is(syntax.Binary) && syntax.HasWord("== === != !==", test.Text):
 		return test.Left, test.Right
 	case isEquals && len(test.Items) == 1:
 		return test.Receiver(), test.Items[0]

@@ -67,7 +67,7 @@ func (e *evaluator) call(n *syntax.Node, f *frame) value {
 	if v, isLookup := e.lookup(n, f); isLookup {
 		return v
 	}
-	if n.Right != nil && n.Right.Kind == syntax.List { // a struct literal, or an object initializer
+	if n.Right.Is(syntax.List) { // a struct literal, or an object initializer
 		return e.mergeAll(n.Items, f).merge(e.evaluate(n.Right, f))
 	}
 	functions := e.functionsOf(n)
@@ -132,7 +132,7 @@ func (e *evaluator) arguments(call *syntax.Node, parameters string, f *frame) (v
 			v = v.merge(bound(name, argument, f))
 		}
 	}
-	if call.Right != nil && call.Right.Kind == syntax.List {
+	if call.Right.Is(syntax.List) {
 		v = v.merge(e.evaluate(call.Right, f))
 	}
 	return v
@@ -185,7 +185,7 @@ var (
 
 // lookup evaluates a call that reads an environment variable or a setting, such as getenv(NAME, DEFAULT).
 func (e *evaluator) lookup(n *syntax.Node, f *frame) (v value, isLookup bool) {
-	isSetter := n.Receiver() != nil && len(n.Items) == 2 && syntax.HasWord(entrySetters, n.Name())
+	isSetter := n.Receiver() != nil && len(n.Items) == 2 && n.IsNamed(entrySetters)
 	if len(n.Items) == 0 || isSetter || !lookupCallRegex().MatchString(n.Path()) {
 		return value{}, false
 	}
@@ -234,7 +234,7 @@ var (
 func (e *evaluator) standardCall(n *syntax.Node, f *frame) value {
 	name := normalize(n.Name())
 	receiver := n.Receiver()
-	isStatic := receiver == nil || (receiver.Kind == syntax.Name &&
+	isStatic := receiver == nil || (receiver.Is(syntax.Name) &&
 		staticReceiverRegex().MatchString(receiver.Text))
 	if change, isSetter := e.setter(n, f); isSetter && (receiver != nil || n.Right != nil) {
 		return e.evaluate(receiver, f).merge(change)
@@ -343,15 +343,15 @@ func (e *evaluator) blockChanges(block *syntax.Node, f *frame) (v value) {
 	}
 	for _, n := range block.Items {
 		switch {
-		case n.Kind == syntax.Choice:
+		case n.Is(syntax.Choice):
 			v = v.merge(e.choiceChanges(n, f))
-		case n.Kind == syntax.Block:
+		case n.Is(syntax.Block):
 			v = v.merge(e.blockChanges(n, f))
-		case n.Kind == syntax.Assign && n.Left.Kind == syntax.Index:
+		case n.Is(syntax.Assign) && n.Left.Is(syntax.Index):
 			v = v.merge(e.entry(n.Left.Right, n.Right, f))
-		case n.Kind == syntax.Assign && n.Text == "+=":
+		case n.Is(syntax.Assign) && n.Text == "+=":
 			v = v.merge(e.evaluate(n.Right, f))
-		case n.Kind == syntax.Call:
+		case n.Is(syntax.Call):
 			change, _ := e.setter(n, f)
 			v = v.merge(change)
 		}

@@ -15,7 +15,7 @@ import (
 
 var (
 	// metadataRegex members, functions and variables describe records without their content.
-	metadataRegex = regex.Lazy(`^(?i:len|length|size|count|\w*offsets?|partition|topic|err|error|\w*empty)$`)
+	metadataRegex = regex.Lazy(`^(?i:len|length|size|count|\w*offsets?|partition|topic|\w*err|error|\w*empty)$`)
 	readingRegex  = regex.Lazy(`(?i)builder\.|(^|\.)(of|contains\w*|equals\w*|exists\w*|find\w*|singleton\w*)$`)
 	// finishingRegex matches the methods that are taken to finish their work, by their verb or their object's role.
 	finishingRegex = regex.Lazy(
@@ -28,17 +28,22 @@ var (
 		`(?i)queue|channel|buffer|executor|thread|worker|bulk|submit|schedul|spawn|later|maybe|` +
 			`background|(^|\.)(q|resolve|yield\w*|emit|dispatch|add|put|push|append|offer)(\.|$)`,
 	)
-	flushingRegex = regex.Lazy(`(?i)^(flush|commit|execute|SaveChanges)`)
+	// holdingRegex methods keep a record even if their object is named like a logger.
+	holdingRegex    = regex.Lazy(`^((?i:append|add_?(all|range)?|push|put|offer|extend|insert|update|send|produce|submit)|write)$`)
+	collectionRegex = regex.Lazy(`^(dict|list|set|defaultdict|deque|map|make)$|(Map|List|Set|Dict)(Of)?$`)
+	errorNameRegex  = regex.Lazy(`^[e_]$|^err|Err`)
+	flushingRegex   = regex.Lazy(`(?i)^(flush|commit|execute|SaveChanges)`)
 	// harmlessErrorRegex matches the exceptions that do not stand for failed processing.
 	harmlessErrorRegex = regex.Lazy(`^[^,|]*(Consume|Commit|Wakeup|Cancel|Interrupt|Decode|Json|Parse)[^,|]*$`)
 )
 
 // A verdict is the result of checking a handler and the functions that it calls.
 type verdict struct {
-	commits   []*syntax.Node // the functions of the calls that commit
-	early     inventory.EarlyCommit
-	hasDoubt  bool
-	hasWorked bool
+	commits    []*syntax.Node // the functions of the calls that commit
+	early      inventory.EarlyCommit
+	hasDoubt   bool
+	hasWorked  bool
+	hasStopped bool // a callee may have skipped records
 }
 
 // A commitCheck follows the records through one function.
@@ -50,6 +55,7 @@ type commitCheck struct {
 	uses         []*syntax.Node // the calls that get a record, unless they postpone it or write a batch
 	holders      []holder
 	outputs      []syntax.Output
+	mayCommitAll bool // a site may include all polled records
 
 	postponed     postponement
 	mayBeFinished bool // something may complete the postponed work before the next poll
@@ -65,7 +71,7 @@ type holder struct {
 func (h *handler) check(v *verdict) *commitCheck {
 	c := &commitCheck{handler: h, verdict: v}
 	function := h.start
-	if function.Kind != syntax.Function {
+	if !function.Is(syntax.Function) {
 		function = function.Scope
 	}
 	if function != nil && function.Right != nil {
@@ -79,10 +85,10 @@ func (h *handler) check(v *verdict) *commitCheck {
 	}
 	for _, output := range c.outputs {
 		values := output.Values
-		if body := values[0]; body == function.Right && body.Kind == syntax.Block { // Scala returns the last statement.
+		if body := values[0]; body == function.Right && body.Is(syntax.Block) { // Scala returns the last statement.
 			values = body.Items[max(0, len(body.Items)-1):]
 		}
-		if slices.ContainsFunc(values, func(n *syntax.Node) bool { return n.Kind != syntax.Block && c.carries(n) }) {
+		if slices.ContainsFunc(values, func(n *syntax.Node) bool { return !n.Is(syntax.Block) && c.carries(n) }) {
 			c.doubtIf(h.depth == 0 || output.IsYield)
 			c.mayBeFinished = c.mayBeFinished || c.postponed.state == inBatch
 		}
@@ -103,7 +109,8 @@ func (h *handler) carries(n *syntax.Node) bool {
 	switch {
 	case n == nil || n == h.start || !h.spend(1):
 		return n != nil
-	case metadataRegex().MatchString(n.Name()), n.Kind == syntax.Call && reportingRegex().MatchString(n.Path()):
+	case metadataRegex().MatchString(n.Name()),
+		n.Is(syntax.Call) && !holdingRegex().MatchString(n.Name()) && reportingRegex().MatchString(n.Path()):
 		return false
 	}
 	return !h.isCommitCall(n) &&
@@ -111,19 +118,19 @@ func (h *handler) carries(n *syntax.Node) bool {
 }
 
 func (c *commitCheck) checkNode(n *syntax.Node) {
-	switch isBlock := n.Kind == syntax.Block && n.Parent != nil && n.Parent.Kind == syntax.Call; {
+	switch isBlock := n.Is(syntax.Block) && n.Parent.Is(syntax.Call); {
 	case c.isCommitCall(n):
 		c.commits = append(c.commits, n.Left)
-		c.checkCommit(n, commitsAllPolled(n), c.mentionsRecord(n.Left, n))
-	case n.Kind == syntax.Call && !isIteration(n) && !reportingRegex().MatchString(n.Path()):
+		c.checkCommit(n, c.mayCommitAllPolled(n), commitsAllPolled(n) || c.mentionsRecord(n.Left, n))
+	case n.Is(syntax.Call) && !isIteration(n) && (!reportingRegex().MatchString(n.Path()) || c.carries(n)):
 		c.checkCall(withoutReference(n))
-	case n.Kind == syntax.Function || isBlock:
+	case n.Is(syntax.Function) || isBlock:
 		c.doubtIf(c.carries(n) && (!isIteration(n.Parent) || n.Prefix == "async"))
-	case n.Kind == syntax.Unknown && n.Text == "send" && c.carries(n.Left):
+	case n.Is(syntax.Unknown) && n.Text == "send" && c.carries(n.Left):
 		c.postpone(n, inQueue)
-	case n.Kind == syntax.Unknown && n.Text == "<-" && isDiscarded(n) && n.Left.Name() != "Done":
+	case n.Is(syntax.Unknown) && n.Text == "<-" && isDiscarded(n) && n.Left.Name() != "Done":
 		c.mayBeFinished = c.mayBeFinished || (c.postponed.Node != nil && !n.MaySkip(c.postponed.Node))
-	case n.Kind == syntax.Assign && c.carries(n.Right) && n.Left.Text != "_" && !isLocalCopy(n):
+	case n.Is(syntax.Assign) && c.carries(n.Right) && n.Left.Text != "_" && !isLocalCopy(n):
 		c.hold(n.Left, n)
 	}
 }
@@ -131,14 +138,14 @@ func (c *commitCheck) checkNode(n *syntax.Node) {
 // isLocalCopy reports whether an assignment replaces a local variable, and does not add to it.
 func isLocalCopy(n *syntax.Node) bool {
 	return n.Text == "=" && n.Right.Name() != "append" && firstOperand(n.Right).Text != n.Left.Text &&
-		n.Left.Kind == syntax.Name && slices.ContainsFunc(n.File.Named[n.Left.Text], func(o *syntax.Node) bool {
+		n.Left.Is(syntax.Name) && slices.ContainsFunc(n.File.Named[n.Left.Text], func(o *syntax.Node) bool {
 		return isDeclared(o) && o.Scope == n.Scope
 	})
 }
 
 // withoutReference turns records.forEach(this::save) into this.save(records).
 func withoutReference(n *syntax.Node) *syntax.Node {
-	if !syntax.HasWord(iteratingMethods, n.Name()) || len(n.Items) != 1 || n.Items[0].Name() == "" {
+	if !n.IsNamed(iteratingMethods) || len(n.Items) != 1 || n.Items[0].Name() == "" {
 		return n
 	}
 	call := *n
@@ -152,7 +159,7 @@ func (c *commitCheck) checkCall(n *syntax.Node) {
 	getsRecord := slices.ContainsFunc(n.Items, c.carries)
 	isAction := c.carries(n.Receiver()) && isDiscarded(n) && n.Parent != nil
 	c.mayBeFinished = c.mayBeFinished || c.mayFinishPostponed(n, getsRecord)
-	startsFuture := syntax.HasWord("ask Future", n.Name()) || startingRegex().MatchString(path)
+	startsFuture := n.IsNamed("ask Future") || startingRegex().MatchString(path)
 	switch functions := c.functionsOf(n); {
 	case c.carries(n) && (c.runsInBackground(n) || (startsFuture && !c.runsInline(n) && !isAwaited(n))):
 		c.postpone(n, inBackground)
@@ -173,7 +180,7 @@ func (c *commitCheck) checkCall(n *syntax.Node) {
 		}
 	case !getsRecord && flushingRegex().MatchString(n.Name()) && c.isAwaitedIfNeeded(n):
 		c.addWork(n, n.Receiver())
-	case (!getsRecord && !isAction) || syntax.HasWord("clear Clear heartbeat nack seek", n.Name()):
+	case (!getsRecord && !isAction) || n.IsNamed("clear Clear heartbeat nack seek"):
 	case decodingRegex().MatchString(path), readingRegex().MatchString(path), isConstructor(n) && !isDiscarded(n):
 		c.doubtIf(postponingRegex().MatchString(n.Name()))
 	case c.finishes(n):
@@ -188,7 +195,7 @@ func (c *commitCheck) checkCall(n *syntax.Node) {
 func isAwaited(call *syntax.Node) bool {
 	stages := stagesAfter(call)
 	return call.Prefix == "await" ||
-		(len(stages) > 0 && syntax.HasWord("get join result block Wait GetAwaiter ConfigureAwait", stages[0].Name()))
+		(len(stages) > 0 && stages[0].IsNamed("get join result block Wait GetAwaiter ConfigureAwait"))
 }
 
 var asyncNameRegex = regex.Lazy(`(?i)async`)
@@ -204,8 +211,18 @@ func (c *commitCheck) finishes(call *syntax.Node) bool {
 	path := call.Path()
 	takesTask := call.Name() == "execute" && len(call.Items) == 1
 	onlyEnqueues := call.Prefix == "await" && call.Name() == "send" && call.File.Language == syntax.Python // aiokafka
-	isKnown := call.Receiver() == nil || isAwaited(call) || finishingRegex().MatchString(path)
+	isKnown := call.Receiver() == nil || ((isAwaited(call) || finishingRegex().MatchString(path)) && !isInMemory(call))
 	return isKnown && c.isAwaitedIfNeeded(call) && !takesTask && !onlyEnqueues && !postponingRegex().MatchString(path)
+}
+
+// isInMemory reports whether a method is that of a list or a map, judging by its arguments or its object's value.
+func isInMemory(call *syntax.Node) bool {
+	return (call.Name() == "insert" && len(call.Items) == 2 && call.Items[0].Is(syntax.Number)) ||
+		(call.Name() == "update" && len(call.Items) == 1 && call.Items[0].Is(syntax.List)) ||
+		slices.ContainsFunc(call.File.Named[call.Receiver().Name()], func(n *syntax.Node) bool {
+			a := n.Outer(syntax.Assign)
+			return a != nil && (a.Right.Is(syntax.List) || collectionRegex().MatchString(a.Right.Name()))
+		})
 }
 
 func (c *commitCheck) checkCallee(call, function *syntax.Node) {
@@ -216,6 +233,7 @@ func (c *commitCheck) checkCallee(call, function *syntax.Node) {
 	}
 	hadWorked := c.hasWorked
 	checked := inner.check(c.verdict)
+	c.hasStopped = checked.mayStopEarly()
 	isAsync := function.Prefix == "async" || annotationOf(function, "Async") != nil
 	dropsError := call.File.Language == syntax.Go && len(function.Results) > 0 && isDiscarded(call)
 	c.doubtIf((isAsync && !isAwaited(call)) || (dropsError && len(checked.work) > 0))
@@ -228,13 +246,13 @@ func (c *commitCheck) checkCallee(call, function *syntax.Node) {
 	}
 	if len(checked.sites) > 0 {
 		c.doubtIf(len(c.callsOf(function)) > 1)
-		c.checkCommit(call, slices.ContainsFunc(checked.sites, commitsAllPolled), len(checked.currentSites) > 0)
+		c.checkCommit(call, checked.mayCommitAll, len(checked.currentSites) > 0)
 	}
 }
 
 // hold records that an object has received a record whose work is not finished.
 func (c *commitCheck) hold(object, at *syntax.Node) {
-	if at.Kind == syntax.Assign && object.Kind == syntax.Member && !syntax.HasWord("this self", object.Left.Name()) {
+	if at.Is(syntax.Assign) && object.Is(syntax.Member) && !object.Left.IsNamed("this self") {
 		object = object.Left
 	}
 	if !metadataRegex().MatchString(object.Name()) {
@@ -248,8 +266,8 @@ func (c *commitCheck) hold(object, at *syntax.Node) {
 func (c *commitCheck) addWrite(call *syntax.Node, objects ...*syntax.Node) {
 	for i, o := range c.holders {
 		if slices.ContainsFunc(objects, func(n *syntax.Node) bool {
-			return n != nil && (n.Kind == syntax.Name || n.Kind == syntax.Member) &&
-				!syntax.HasWord("this self", n.Text) && strings.HasPrefix(o.path+".", n.Path()+".")
+			return n.Is(syntax.Name, syntax.Member) && !syntax.HasWord("this self", n.Text) &&
+				strings.HasPrefix(o.path+".", n.Path()+".")
 		}) {
 			c.holders[i].writes = append(o.writes, call)
 		}
@@ -285,12 +303,13 @@ func (c *commitCheck) addUse(call *syntax.Node) {
 }
 
 // checkCommit requires that the work on all records which a call commits is complete.
-func (c *commitCheck) checkCommit(call *syntax.Node, includesAllPolled, includesRecord bool) {
+func (c *commitCheck) checkCommit(call *syntax.Node, mayIncludeAll, includesRecord bool) {
 	isPerRecord := call.Scope != c.start && call.Scope != c.start.Scope
 	isPerRecord = isPerRecord || (call.Loop != nil && (c.loop == nil || call.Loop.Position > c.loop.Position))
 	isDeferred := !c.runsInline(call) || call.Prefix == "defer"
-	c.doubtIf((includesAllPolled && isPerRecord) || isDeferred)
-	if (includesAllPolled || includesRecord) && !isDeferred {
+	c.doubtIf((mayIncludeAll && (isPerRecord || c.mayStopEarly())) || isDeferred)
+	c.mayCommitAll = c.mayCommitAll || mayIncludeAll
+	if includesRecord && !isDeferred {
 		c.currentSites = append(c.currentSites, call)
 	}
 	for n := call; n != nil; n = n.Parent {
@@ -303,6 +322,35 @@ func (c *commitCheck) checkCommit(call *syntax.Node, includesAllPolled, includes
 		c.doubtIf(!slices.ContainsFunc(o.writes, func(write *syntax.Node) bool { return !write.MaySkip(call) }))
 	}
 	c.sites = append(c.sites, call)
+}
+
+// mayStopEarly reports whether a loop that processes records can end before the last one.
+func (c *commitCheck) mayStopEarly() bool {
+	exits := slices.DeleteFunc(slices.Clone(c.start.File.Named["break"]), endsCase)
+	for _, o := range c.outputs {
+		if exit := o.Values[0]; c.depth > 0 && exit.Branch != nil && !c.keepsRecord(exit.Branch) {
+			exits = append(exits, exit)
+		}
+	}
+	for _, use := range c.uses {
+		for loop := use.Loop; loop != nil && loop != c.loop; loop = loop.Loop {
+			if loop.Left != nil && c.mentionsRecord(loop, loop.Left) &&
+				slices.ContainsFunc(exits, func(n *syntax.Node) bool { return n.Loop == loop }) {
+				return true
+			}
+		}
+	}
+	return c.hasStopped
+}
+
+// endsCase reports whether a break only leaves a switch. One with a label is not a statement of its block.
+func endsCase(n *syntax.Node) bool {
+	for arm := n.Branch; arm != nil && n.Loop != nil && arm.Loop == n.Loop; arm = arm.Branch {
+		if d := arm.Decision; d != nil && d.IsSwitch && len(d.Arms) > 0 {
+			return n.Parent != nil
+		}
+	}
+	return false
 }
 
 // followsCommit reports whether a node can run after one of the commits so far, for the same record.
@@ -332,7 +380,7 @@ func (c *commitCheck) returnIn(arm *syntax.Node) *syntax.Node {
 func (c *commitCheck) hasStatement(arm *syntax.Node, names string) bool {
 	nodes := arm.File.Nodes[arm.Position:max(arm.Position, c.end)]
 	return c.spend(len(nodes)) && slices.ContainsFunc(nodes, func(n *syntax.Node) bool {
-		return n.Branch == arm && syntax.HasWord(names, n.Name())
+		return n.Branch == arm && n.IsNamed(names)
 	})
 }
 
@@ -355,24 +403,26 @@ func (c *commitCheck) swallows(catch syntax.Catch) bool {
 		!c.keepsRecord(catch.Arm)
 }
 
-// ignoresError reports whether Go code assigns the error of a call, and can then continue with the next record.
+// ignoresError reports whether Go code assigns or tests the error of a call, and can continue with the next record.
 func (c *commitCheck) ignoresError(call *syntax.Node) bool {
-	assignment := call.Parent
-	if call.File.Language != syntax.Go || assignment == nil || assignment.Kind != syntax.Assign {
+	if call.File.Language != syntax.Go {
 		return false
 	}
-	nodes := call.File.Nodes[:c.end+1]
-	isError := func(n *syntax.Node) bool { return n.Kind == syntax.Name && n.Text == "err" }
-	if !slices.ContainsFunc(nodes[assignment.Left.Position:call.Position], isError) {
-		return assignment.Left.Text == "_"
+	use := call
+	isError := call.Parent.Is(syntax.Binary) && call.Parent.Right.Text == "nil"
+	if call.Parent.Is(syntax.Assign) {
+		nodes := call.File.Nodes[:c.end+1]
+		name := nodes[firstOperand(call).Position-1].Text // The error is the last result.
+		isError = errorNameRegex().MatchString(name)
+		later := nodes[call.Parent.Position:]
+		i := slices.IndexFunc(later, func(n *syntax.Node) bool { return n.Name() == name })
+		if i < 0 {
+			return isError
+		}
+		use = later[i]
 	}
-	i := slices.IndexFunc(nodes[assignment.Position:], isError)
-	if i < 0 {
-		return true
+	if test := use.Outer(syntax.Binary); test != nil && test.Text == "!=" && test.Right.Text == "nil" {
+		return test.Decision == nil || !c.keepsRecord(test.Decision.Arms[0])
 	}
-	use := nodes[assignment.Position+i]
-	if test := use.Outer(syntax.Binary); test != nil && test.Text == "!=" && test.Decision != nil {
-		return !c.keepsRecord(test.Decision.Arms[0])
-	}
-	return c.depth == 0 || !slices.Contains(c.start.Results, use)
+	return isError && (c.depth == 0 || !slices.Contains(c.start.Results, use))
 }

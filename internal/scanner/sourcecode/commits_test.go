@@ -1,6 +1,7 @@
 package sourcecode
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -22,12 +23,17 @@ func TestOnlyRecognizedCommitsPass(t *testing.T) {
 			want, body, _ := strings.Cut(strings.TrimSpace(line), " ")
 			text := strings.Replace(program, "BODY", strings.NewReplacer("COMMIT", call, `\n`, "\n").Replace(body), 1)
 			d := generate(t, []inventory.File{{Path: f.Name, Text: text}})
-			isReported := len(d.EarlyCommits) > 0
-			for _, n := range d.Notes {
-				isReported = isReported || n.IsAboutCommits
+			got := "unread"
+			switch {
+			case len(d.EarlyCommits) > 0:
+				got = "early"
+			case slices.ContainsFunc(d.Notes, func(n inventory.Note) bool { return n.IsAboutCommits }):
+				got = "doubt"
+			case d.ClientLocations["consumers.g"].File == f.Name && len(d.UncheckedGroups) == 0:
+				got = "safe"
 			}
-			if isReported == (want == "safe") || (want == "doubt" && len(d.EarlyCommits) > 0) {
-				t.Errorf("%s: %s is %s, got %v and the notes %v", f.Name, body, want, d.EarlyCommits, d.Notes)
+			if got != strings.Replace(want, "risky", "doubt", 1) {
+				t.Errorf("%s: got %s for: %s %s", f.Name, got, want, body)
 			}
 		}
 	}

@@ -79,7 +79,7 @@ func (e *evaluator) compute(n *syntax.Node, f *frame) (v value) {
 		return e.pair(n, f)
 	case syntax.Spread:
 		v = e.evaluate(n.Left, f)
-		if !v.hasKeys() && n.Left.Kind != syntax.Call && securityNameRegex().MatchString(n.Left.Name()) {
+		if !v.hasKeys() && !n.Left.Is(syntax.Call) && securityNameRegex().MatchString(n.Left.Name()) {
 			return v.closed()
 		}
 		return v
@@ -136,7 +136,7 @@ func (e *evaluator) pair(n *syntax.Node, f *frame) value {
 		return e.entry(n.Left, n.Right, f)
 	}
 	if n.File.Language == syntax.Go && n.Parent != nil && n.Parent.Parent != nil &&
-		syntax.HasWord("map ConfigMap", n.Parent.Parent.Name()) {
+		n.Parent.Parent.IsNamed("map ConfigMap") {
 		return e.boundTo(e.global(n.Text, "", n), n.Right, f) // The key of a Go map is a constant, and not a field.
 	}
 	return bound(n.Text, n.Right, f)
@@ -216,7 +216,7 @@ func combineTexts(a, b text, operator string) value {
 	y, errB := strconv.ParseInt(b.value, 10, 32)
 	const maxShift = 31
 	switch areNumbers := errA == nil && errB == nil; {
-	case operator == ".", operator == "+" && (!areNumbers || a.node.Kind == syntax.String):
+	case operator == ".", operator == "+" && (!areNumbers || a.node.Is(syntax.String)):
 		if a.value == "" {
 			return literal(b.value, b.node)
 		}
@@ -293,7 +293,7 @@ func (e *evaluator) member(n *syntax.Node, f *frame) value {
 	case syntax.HasWord(conversions, normalize(n.Text)) && n.File.Language.Platform() != syntax.JavaScript &&
 		n.File.Language != syntax.Go:
 		return e.evaluate(n.Left, f)
-	case n.Left.Kind == syntax.Number && durationUnit(n.Text) != "": // 5.seconds
+	case n.Left.Is(syntax.Number) && durationUnit(n.Text) != "": // 5.seconds
 		return combine(e.evaluate(n.Left, f), literal(durationUnit(n.Text), n), "*")
 	}
 	object := e.evaluate(n.Left, f)

@@ -31,12 +31,13 @@ var (
 		`(?i)dlq|dlt|dead|err|fail|invalid|skip|status|track|metric|stat(s|istic)|count|offset|health|heartbeat|last|time`,
 	)
 	capitalizedRegex  = regex.Lazy(`^[A-Z]`)
+	offsetsRegex      = regex.Lazy(`(?i)(offsets?(map|AndMetadata)?|ToCommit)$`)
 	commitNameRegex   = regex.Lazy(`(?i)commit|^_?ack|mark`)
 	batchingRegex     = regex.Lazy(`(?i)(batch|buffer|pending|bulk)\w*\.(append|add|add_?all|addrange|push|extend)$`)
 	pollingRegex      = regex.Lazy(`\.Poll(Fetches|Records)$|(?i:claim)\.Messages$`)
 	consumerNameRegex = regex.Lazy(`(?i)(consumer|reader|kafka\w*|(^|\.)[cr])$`)
 	committingRegex   = regex.Lazy(
-		`(^|\.)(commitSync|commitAsync|acknowledge|MarkMessage|MarkOffset|CommitMessages?|CommitRecords|CommitUncommittedOffsets|` +
+		`(^|\.)(commitSync|commitAsync|commit_async|acknowledge|MarkMessage|MarkOffset|CommitMessages?|CommitRecords|CommitUncommittedOffsets|` +
 			`MarkCommitRecords|StoreOffsets?|StoreMessage|store_offsets|commitOffsets?|commitMessage)$|(?i:(consumer|(^|\.)c)\.commit)$`,
 	)
 	waitingRegex = regex.Lazy(
@@ -85,7 +86,7 @@ func (s *search) addEarlyCommits(files []*syntax.File) {
 				for _, commit := range s.judgeHandler(h) {
 					isJudged[commit] = true
 				}
-			} else if n.Kind == syntax.Call && syntax.HasWord("receiveAtmostOnce atMostOnceSource", n.Name()) {
+			} else if n.Is(syntax.Call) && n.IsNamed("receiveAtmostOnce atMostOnceSource") {
 				s.addEarlyCommit(n, inventory.EarlyCommit{
 					Location: locationOf(n), IsCertain: true, Cause: "a commit before the processing in " + n.Name(),
 					Fix: "Receive the records with their offsets, and commit each after it is processed.",
@@ -103,18 +104,24 @@ func (s *search) addEarlyCommits(files []*syntax.File) {
 func (s *search) judgeHandler(h *handler) []*syntax.Node {
 	v := h.check(&verdict{})
 	early := cmp.Or(v.early, v.commitOfPostponed())
-	if (v.hasDoubt || len(v.holders) > 0) && early.File == "" && h.start.Kind != syntax.Function &&
-		!slices.ContainsFunc(h.start.File.Nodes, isCommitMethod) && len(v.commits) == 0 &&
-		!clue.ContainsAny(s.byPath[h.start.File.Path].text, "OffsetsToTransaction", "offsets_to_transaction") {
-		early = inventory.EarlyCommit{
-			Location: locationOf(h.start), NeedsManualCommit: true, Cause: "commits in code that was not found",
+	for _, c := range s.addEarlyCommit(h.start, early) {
+		if len(v.commits) == 0 && !s.mayCommitElsewhere(c, h.start) {
+			c.UncommittedPoll = locationOf(h.start)
 		}
 	}
-	s.addEarlyCommit(h.start, early)
 	if v.hasDoubt && (early.File == "" || early.NeedsAutoCommit) {
 		return nil
 	}
 	return v.commits
+}
+
+// mayCommitElsewhere reports whether Spring, a transaction or a call that is judged on its own commits for a handler.
+func (s *search) mayCommitElsewhere(c *client, handler *syntax.Node) bool {
+	return annotationOf(handler, "KafkaListener") != nil ||
+		clue.ContainsAny(s.byPath[handler.File.Path].text, "OffsetsToTransaction", "offsets_to_transaction") ||
+		slices.ContainsFunc(handler.File.Nodes, func(n *syntax.Node) bool {
+			return isCommitMethod(n) && (c.node.Scope != handler.Scope || n.IsIn(handler.Scope))
+		})
 }
 
 // noteCommits reports the commits of a file that are neither recognized as safe nor known to be early.
@@ -125,8 +132,7 @@ func (s *search) noteCommits(f *syntax.File, isJudged map[*syntax.Node]bool) {
 		return
 	}
 	for _, n := range f.Nodes {
-		if !isJudged[n] &&
-			(isCommitMethod(n) || (n.Kind == syntax.Call && syntax.HasWord(committableSources, n.Name()))) {
+		if !isJudged[n] && (isCommitMethod(n) || (n.Is(syntax.Call) && n.IsNamed(committableSources))) {
 			s.note(inventory.Note{
 				Location: locationOf(n), AffectsDurability: true, IsUnread: true, IsAboutCommits: true,
 				Text: "this commit is not recognized as safe, so check that its records are always processed first",
@@ -146,9 +152,10 @@ func greedyCommit(option *syntax.Node) inventory.EarlyCommit {
 }
 
 func annotationOf(function *syntax.Node, names string) *syntax.Node {
-	i := slices.IndexFunc(function.Annotations, func(a *syntax.Node) bool { return syntax.HasWord(names, a.Name()) })
-	if i >= 0 {
-		return function.Annotations[i]
+	for _, a := range function.Annotations {
+		if a.IsNamed(names) {
+			return a
+		}
 	}
 	return nil
 }
@@ -166,7 +173,8 @@ func (s *search) addEarlyChannel(n *syntax.Node) {
 }
 
 // addEarlyCommit adds a copy of the consumer that a handler belongs to, because a consumer may have several handlers.
-func (s *search) addEarlyCommit(handler *syntax.Node, early inventory.EarlyCommit) {
+// It returns the consumers that may run the handler.
+func (s *search) addEarlyCommit(handler *syntax.Node, early inventory.EarlyCommit) []*client {
 	clients, _ := s.clientsFor(handler.File, consumerScope)
 	// The framework commits when the listener returns.
 	if listener := annotationOf(handler, "KafkaListener"); listener != nil {
@@ -184,7 +192,7 @@ func (s *search) addEarlyCommit(handler *syntax.Node, early inventory.EarlyCommi
 	}
 	if early.File == "" || len(clients) == 0 ||
 		(early.NeedsAutoCommit && slices.ContainsFunc(clients, (*client).commitsOnlyMarks)) {
-		return
+		return clients
 	}
 	c := *clients[0]
 	if c.project != s.projectOf(handler.File.Path) ||
@@ -196,6 +204,7 @@ func (s *search) addEarlyCommit(handler *syntax.Node, early inventory.EarlyCommi
 	c.project = s.projectOf(handler.File.Path)
 	c.EarlyCommit = early
 	s.clients = append(s.clients, &c)
+	return clients
 }
 
 // commitsOnlyMarks reports whether automatic commits include only the records that the application has marked.
@@ -207,7 +216,7 @@ func (c *client) commitsOnlyMarks() bool {
 func (s *search) handlerAt(n *syntax.Node) *handler {
 	var body, loop *syntax.Node
 	switch {
-	case n.Kind == syntax.Function:
+	case n.Is(syntax.Function):
 		if syntax.HasWord("eachMessage eachBatch", n.Text) ||
 			annotationOf(n, "KafkaListener EventPattern MessagePattern") != nil || s.isWrapperHandler(n) {
 			body = n.Right
@@ -224,10 +233,10 @@ func (s *search) handlerAt(n *syntax.Node) *handler {
 	}
 	h := &handler{index: s.index, start: n, loop: loop, end: body.Position, holdsRecord: map[string]bool{}}
 	h.consumer = n.Name()
-	if n.Kind == syntax.Call {
+	if n.Is(syntax.Call) {
 		h.consumer = n.Receiver().Name()
 	}
-	if n.Kind == syntax.Function {
+	if n.Is(syntax.Function) {
 		h.addParameters(n)
 	}
 	return h
@@ -237,12 +246,11 @@ func (s *search) handlerAt(n *syntax.Node) *handler {
 func pollLoop(poll *syntax.Node) *syntax.Node {
 	loop := poll.Loop
 	statement := poll
-	for statement.Parent != nil && statement.Kind != syntax.Assign {
+	for statement.Parent != nil && !statement.Is(syntax.Assign) {
 		statement = statement.Parent
 	}
-	returnsBatch := syntax.HasWord("poll consume getmany PollFetches PollRecords", poll.Name()) &&
-		poll.Kind == syntax.Call
-	if loop != nil && returnsBatch && statement.Kind == syntax.Assign && statement.Parent == nil {
+	returnsBatch := poll.IsNamed("poll consume getmany PollFetches PollRecords") && poll.Is(syntax.Call)
+	if loop != nil && returnsBatch && statement.Is(syntax.Assign) && statement.Parent == nil {
 		loop = loop.Loop
 	}
 	if loop == nil || loop.Scope != poll.Scope {
@@ -252,11 +260,11 @@ func pollLoop(poll *syntax.Node) *syntax.Node {
 }
 
 func (s *search) isPoll(n *syntax.Node) bool {
-	if n.Kind == syntax.Call {
+	if n.Is(syntax.Call) {
 		if n.Receiver() == nil || (n.Name() == "Consume" && n.File.Language == syntax.Go) {
 			return false
 		}
-		if syntax.HasWord("poll Poll getone getmany consume Consume ReadMessage FetchMessage", n.Name()) {
+		if n.IsNamed("poll Poll getone getmany consume Consume ReadMessage FetchMessage") {
 			return consumerNameRegex().MatchString(n.Receiver().Path()) || s.holdsConsumer(n.Receiver())
 		}
 		return pollingRegex().MatchString(n.Path())
@@ -264,11 +272,9 @@ func (s *search) isPoll(n *syntax.Node) bool {
 	if n.File.Language != syntax.Python {
 		return false
 	}
-	isIterated := n.Loop != nil && n.Parent != nil && n.Parent.Kind == syntax.Assign && n.Parent.Right == n &&
-		n.Parent.Parent == nil
-	isAdvanced := n.Parent != nil && n.Parent.Kind == syntax.Call && syntax.HasWord("next anext", n.Parent.Name())
-	return (isIterated || isAdvanced) &&
-		(strings.HasSuffix(strings.ToLower(n.Name()), "consumer") || s.holdsConsumer(n))
+	isIterated := n.Loop != nil && n.Parent.Is(syntax.Assign) && n.Parent.Right == n && n.Parent.Parent == nil
+	isAdvanced := n.Parent.Is(syntax.Call) && n.Parent.IsNamed("next anext")
+	return (isIterated || isAdvanced) && (strings.HasSuffix(strings.ToLower(n.Name()), "consumer") || s.holdsConsumer(n))
 }
 
 // holdsConsumer reports whether a new consumer is assigned to a variable or a field in its file.
@@ -278,7 +284,7 @@ func (s *search) holdsConsumer(variable *syntax.Node) bool {
 		for n.Outer(syntax.Member).Outer(syntax.Call) != nil { // the methods of a builder
 			n = n.Parent.Parent
 		}
-		return at.role == consumer && n.Parent != nil && n.Parent.Kind == syntax.Assign &&
+		return at.role == consumer && n.Parent.Is(syntax.Assign) &&
 			variable.Name() != "" && n.Parent.Left.Name() == variable.Name()
 	})
 }
@@ -287,7 +293,7 @@ var databaseRegex = regex.Lazy(`(?i)conn|db|database|tx|trans|sess|cur|repo|uow|
 
 // isCommitMethod reports whether a member commits offsets. A plain commit may also be that of a database.
 func isCommitMethod(n *syntax.Node) bool {
-	if n.Kind != syntax.Member {
+	if !n.Is(syntax.Member) {
 		return false
 	}
 	object := n.Left.Name()
@@ -296,14 +302,26 @@ func isCommitMethod(n *syntax.Node) bool {
 }
 
 func (h *handler) isCommitCall(n *syntax.Node) bool {
-	return n.Kind == syntax.Call && (isCommit(n) ||
+	return n.Is(syntax.Call) && (isCommit(n) ||
 		(strings.EqualFold(n.Name(), "commit") && h.consumer != "" && n.Receiver().Name() == h.consumer))
 }
 
-// commitsAllPolled reports whether a commit has no offsets among its arguments.
+// mayCommitAllPolled reports whether no argument of a commit is known to have offsets.
+func (h *handler) mayCommitAllPolled(call *syntax.Node) bool {
+	hasOnlyCallback := call.Name() == "commitAsync" && len(call.Items) == 1
+	return hasOnlyCallback || !slices.ContainsFunc(call.Items, h.hasOffsets)
+}
+
+func (h *handler) hasOffsets(n *syntax.Node) bool {
+	return n != nil && !n.Is(syntax.Function) && n.Text != "callback" && h.spend(1) &&
+		(h.holdsRecord[n.Path()] || offsetsRegex().MatchString(n.Name()) ||
+			h.hasOffsets(n.Left) || h.hasOffsets(n.Right) || slices.ContainsFunc(n.Items, h.hasOffsets))
+}
+
+// commitsAllPolled reports whether a commit certainly has no offsets.
 func commitsAllPolled(call *syntax.Node) bool {
 	return call.Name() == "CommitUncommittedOffsets" || !slices.ContainsFunc(call.Items, func(n *syntax.Node) bool {
-		return n.Text != "asynchronous" && n.Kind != syntax.Function && firstOperand(n).Text != "Duration"
+		return n.Text != "asynchronous" && !n.Is(syntax.Function) && firstOperand(n).Text != "Duration"
 	})
 }
 
@@ -313,7 +331,7 @@ func (h *handler) addParameters(function *syntax.Node) {
 	}
 	// This includes the names in patterns.
 	for _, n := range function.File.Nodes[function.Position : function.Items[len(function.Items)-1].Position+1] {
-		if n.Kind == syntax.Assign {
+		if n.Is(syntax.Assign) {
 			h.holdsRecord[n.Left.Text] = true
 		}
 	}
@@ -323,7 +341,7 @@ func (h *handler) addParameters(function *syntax.Node) {
 func (h *handler) mentionsRecord(after, before *syntax.Node) bool {
 	nodes := after.File.Nodes[min(after.Position+1, before.Position):before.Position]
 	return h.spend(len(nodes)) && slices.ContainsFunc(nodes, func(n *syntax.Node) bool {
-		return n == h.start || (n.Kind == syntax.Name && h.holdsRecord[n.Text])
+		return n == h.start || (n.Is(syntax.Name) && h.holdsRecord[n.Text])
 	})
 }
 
@@ -331,10 +349,10 @@ func (h *handler) mentionsRecord(after, before *syntax.Node) bool {
 func (h *handler) followRecords() {
 	for _, n := range h.start.File.Nodes[h.start.Position+1 : h.end+1] {
 		switch {
-		case n.Kind == syntax.Assign && n.Left.Kind == syntax.Name && !syntax.HasWord("err _", n.Left.Text) &&
+		case n.Is(syntax.Assign) && n.Left.Is(syntax.Name) && !syntax.HasWord("err _", n.Left.Text) &&
 			n.Right.Name() != "append" && h.mentionsRecord(n.Left, n):
 			h.holdsRecord[n.Left.Text] = true
-		case n.Kind == syntax.Member && isIteration(n.Outer(syntax.Call)) && h.carries(n):
+		case n.Is(syntax.Member) && isIteration(n.Outer(syntax.Call)) && h.carries(n):
 			h.holdsRecord["it"] = true
 			if call := n.Parent; call.Right != nil {
 				h.holdsRecord[cmp.Or(call.Right.Text, "it")] = true
@@ -352,9 +370,8 @@ const iteratingMethods = "forEach foreach ForEach EachRecord EachPartition"
 
 // isIteration reports whether a call runs a lambda for each record before it returns.
 func isIteration(call *syntax.Node) bool {
-	return call != nil && call.Kind == syntax.Call &&
-		syntax.HasWord(iteratingMethods, call.Name()) &&
-		(call.Right != nil || (len(call.Items) == 1 && call.Items[0].Kind == syntax.Function))
+	return call.Is(syntax.Call) && call.IsNamed(iteratingMethods) &&
+		(call.Right != nil || (len(call.Items) == 1 && call.Items[0].Is(syntax.Function)))
 }
 
 // isDiscarded reports whether the result of an expression is neither used nor awaited.
@@ -362,12 +379,12 @@ func isDiscarded(n *syntax.Node) bool {
 	switch parent := n.Parent; {
 	case n.Prefix == "await", n.Decision != nil:
 		return false
-	case parent != nil && parent.Kind == syntax.Function:
+	case parent.Is(syntax.Function):
 		return isIteration(parent.Parent)
-	case parent != nil && parent.Kind == syntax.Assign:
+	case parent.Is(syntax.Assign):
 		return parent.Left.Name() == "_"
 	default:
-		return (parent == nil || parent.Kind == syntax.Block || parent.Kind == syntax.Choice) &&
+		return (parent == nil || parent.Is(syntax.Block, syntax.Choice)) &&
 			(n.Scope == nil || !slices.Contains(n.Scope.Results, n))
 	}
 }
@@ -378,7 +395,7 @@ func isStatement(call *syntax.Node) bool {
 }
 
 func isConstructor(n *syntax.Node) bool {
-	return n.Prefix == "new" || (n.Right != nil && n.Right.Kind == syntax.List) || (n.Receiver() == nil &&
+	return n.Prefix == "new" || n.Right.Is(syntax.List) || (n.Receiver() == nil &&
 		n.File.Language != syntax.Go && n.File.Language != syntax.CSharp && capitalizedRegex().MatchString(n.Name()))
 }
 
@@ -402,7 +419,7 @@ func (h *handler) runsInBackground(n *syntax.Node) bool {
 		return false
 	case language == syntax.JavaScript && !startingRegex().MatchString(n.Path()):
 		functions := h.functionsOf(n)
-		return syntax.HasWord("then catch", n.Name()) ||
+		return n.IsNamed("then catch") ||
 			(len(functions) > 0 &&
 				!slices.ContainsFunc(functions, func(f *syntax.Node) bool { return f.Prefix != "async" }))
 	default:
@@ -441,7 +458,7 @@ func (h *handler) callee(call, function *syntax.Node) *handler {
 func precedes(commit, work *syntax.Node) bool {
 	hasPlainBlocks := commit.File.Language == syntax.Kotlin || commit.File.Language == syntax.Scala
 	return !commit.MaySkip(work) && (!hasPlainBlocks ||
-		(commit.Parent != nil && commit.Parent.Kind == syntax.Block && commit.Parent.Position > work.Position))
+		(commit.Parent.Is(syntax.Block) && commit.Parent.Position > work.Position))
 }
 
 // A postponement is a call or a statement that leaves a record for later.
@@ -465,8 +482,7 @@ func (c *commitCheck) postpone(n *syntax.Node, state string) {
 
 // mayFinishPostponed reports whether a call may complete the postponed work before the next poll.
 func (c *commitCheck) mayFinishPostponed(call *syntax.Node, getsRecord bool) bool {
-	isWait := waitingRegex().MatchString(call.Path()) ||
-		(len(call.Items) == 0 && syntax.HasWord("get join result", call.Name()))
+	isWait := waitingRegex().MatchString(call.Path()) || (len(call.Items) == 0 && call.IsNamed("get join result"))
 	switch {
 	case c.loop != nil && call.Position > c.loop.Right.Position:
 		return false
@@ -485,7 +501,7 @@ func (c *commitCheck) needsFullBatch(call *syntax.Node) bool {
 
 // isThreshold reports whether a test compares a value with a limit other than 0.
 func isThreshold(test *syntax.Node) bool {
-	return test != nil && test.Kind == syntax.Binary &&
+	return test.Is(syntax.Binary) &&
 		((syntax.HasWord("> >= ==", test.Text) && test.Right.Text != "0") ||
 			isThreshold(test.Left) || isThreshold(test.Right))
 }

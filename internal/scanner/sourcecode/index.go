@@ -300,7 +300,7 @@ func (s *source) mentions(other *source) bool { return strings.Contains(s.text, 
 func functionsIn(file *syntax.File, call *syntax.Node) (all []*syntax.Node) {
 	var exact []*syntax.Node
 	for _, n := range file.Named[call.Name()] {
-		if n.Kind != syntax.Function || (n.Right == nil && !n.IsClass) || (call.IsIn(n) && !n.IsClass) {
+		if !n.Is(syntax.Function) || (n.Right == nil && !n.IsClass) || (call.IsIn(n) && !n.IsClass) {
 			continue
 		}
 		if len(n.Items) == len(call.Items) {

@@ -16,7 +16,7 @@ import (
 func stagesAfter(n *syntax.Node) (stages []*syntax.Node) {
 	for n.Outer(syntax.Member) != nil || n.Outer(syntax.Call) != nil {
 		n = n.Parent
-		if n.Kind == syntax.Call {
+		if n.Is(syntax.Call) {
 			stages = append(stages, n)
 		}
 	}
@@ -50,7 +50,7 @@ func (s *search) addRouteCommits() {
 	}
 }
 
-func isWorkOfRoute(n *syntax.Node) bool { return syntax.HasWord("to toD process bean", n.Name()) }
+func isWorkOfRoute(n *syntax.Node) bool { return n.IsNamed("to toD process bean") }
 
 // routeFrom returns the steps of a route, with those of the routes in its file that it calls directly.
 func (s *search) routeFrom(from *syntax.Node, depth int) (steps []*syntax.Node) {
@@ -71,7 +71,7 @@ func (s *search) routeFrom(from *syntax.Node, depth int) (steps []*syntax.Node) 
 
 // targetOf returns the endpoint of a step such as to("seda:work") or to(seda(WORK)). The scheme is "" for other steps.
 func (s *search) targetOf(n *syntax.Node) (scheme, name string) {
-	if n == nil || !syntax.HasWord("from to toD", n.Name()) || len(n.Items) != 1 {
+	if n == nil || !n.IsNamed("from to toD") || len(n.Items) != 1 {
 		return "", ""
 	}
 	e := newEvaluator(s.index, nil)
@@ -86,7 +86,7 @@ func (s *search) targetOf(n *syntax.Node) (scheme, name string) {
 
 // builtEndpoint returns the settings of an endpoint such as kafka(topic).groupId(group), also if a function returns it.
 func (e *evaluator) builtEndpoint(n *syntax.Node) (v value) {
-	if n.Kind == syntax.Call && n.Receiver() == nil && n.Name() != "kafka" {
+	if n.Is(syntax.Call) && n.Receiver() == nil && n.Name() != "kafka" {
 		if functions := e.functionsOf(n); len(functions) == 1 && len(functions[0].Results) == 1 {
 			n = functions[0].Results[0]
 		}

@@ -172,7 +172,7 @@ func (s *search) constructorsIn(f *syntax.File, imported []library) (sites []sit
 // constructor of its superclass needs none, because that call matches.
 func (s *search) withSubclasses(nodes []*syntax.Node) (all []*syntax.Node) {
 	for _, n := range nodes {
-		if n.Kind != syntax.Function {
+		if !n.Is(syntax.Function) {
 			all = append(all, n)
 		} else if !slices.ContainsFunc(nodes, func(other *syntax.Node) bool { return other.IsIn(n) }) {
 			all = append(all, s.callsOf(n)...)
@@ -221,7 +221,7 @@ func (p *pattern) nodesIn(f *syntax.File, l *library) (found []*syntax.Node) {
 
 // isZeroValue reports whether n stands for the type in a Go declaration without a value.
 func isZeroValue(n *syntax.Node) bool {
-	return n != nil && n.Parent != nil && n.Parent.Kind == syntax.Assign && slices.Contains(n.Parent.Items, n)
+	return n != nil && n.Parent.Is(syntax.Assign) && slices.Contains(n.Parent.Items, n)
 }
 
 // isNeverAssigned reports whether a variable or field keeps the value with which it is declared.
@@ -229,7 +229,7 @@ func isNeverAssigned(declaration *syntax.Node) bool {
 	isField := declaration.Scope != nil && declaration.Scope.IsClass
 	return !isParameter(declaration) &&
 		!slices.ContainsFunc(declaration.File.Named[declaration.Left.Text], func(o *syntax.Node) bool {
-			return (o.Kind == syntax.Pair && isField) ||
+			return (o.Is(syntax.Pair) && isField) ||
 				(o.Outer(syntax.Assign) != nil && o.Parent != declaration && !o.Parent.IsDeclaration)
 		})
 }
@@ -248,10 +248,10 @@ func aliasOf(f *syntax.File, name string) string {
 
 // enclosingLiteral returns the object of which n is a pair or the value of a pair, or nil.
 func enclosingLiteral(n *syntax.Node) *syntax.Node {
-	if n.Kind == syntax.Member && n.Left.Name() == "Transport" {
+	if n.Is(syntax.Member) && n.Left.Name() == "Transport" {
 		n = n.Parent
 	}
-	if n == nil || n.Kind != syntax.Pair {
+	if !n.Is(syntax.Pair) {
 		return nil
 	}
 	return n.Parent
@@ -291,7 +291,7 @@ func (e *evaluator) configuration(at site) value {
 	if at.traits&endpoint != 0 {
 		return e.endpoint(n)
 	}
-	if n.Kind == syntax.Call {
+	if n.Is(syntax.Call) {
 		v = e.arguments(n, at.parameters, nil)
 	} else if at.traits&marker != 0 {
 		v = e.evaluate(n, nil)
@@ -302,7 +302,7 @@ func (e *evaluator) configuration(at site) value {
 	nested := sections
 	if at.library != nil {
 		nested += " " + at.library.sections
-		if at.library.setsAcksInSend && n.Kind == syntax.Call { // KafkaJS passes the client's settings on.
+		if at.library.setsAcksInSend && n.Is(syntax.Call) { // KafkaJS passes the client's settings on.
 			v.bindings = append(e.clientOptions(n.Receiver()), v.bindings...)
 		}
 	}
@@ -340,7 +340,7 @@ func (e *evaluator) completeBuilder(n *syntax.Node, v value) value {
 	}
 	occurrences := e.localsOf(n.File, n.Parent.Text, nil)
 	target := n.Parent.Left
-	if n.Parent.Kind == syntax.Assign {
+	if n.Parent.Is(syntax.Assign) {
 		occurrences = e.localsOf(n.File, target.Name(), declaringFunction(target))
 	}
 	for _, o := range occurrences {
@@ -374,7 +374,7 @@ func locationOf(n *syntax.Node) configfile.Location {
 // isOwnFunction reports whether a call runs a function or class of the project that has the name of the library's.
 func (s *search) isOwnFunction(n *syntax.Node, p *pattern, l *library) bool {
 	isSubclass := !syntax.HasWord(p.names, n.Name())
-	if n.Kind != syntax.Call || isSubclass || n.Receiver() != nil || l.platform == syntax.Go {
+	if !n.Is(syntax.Call) || isSubclass || n.Receiver() != nil || l.platform == syntax.Go {
 		return false
 	}
 	isImported := slices.ContainsFunc(n.File.Imports, func(line string) bool {

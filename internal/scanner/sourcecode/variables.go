@@ -28,7 +28,7 @@ func (e *evaluator) name(n *syntax.Node, f *frame) value {
 
 // declaringFunction returns the function that has a name as its parameter or local variable, or nil.
 func declaringFunction(n *syntax.Node) *syntax.Node {
-	for scope := n.Scope; scope != nil && n.Kind == syntax.Name; scope = scope.Scope {
+	for scope := n.Scope; scope != nil && n.Is(syntax.Name); scope = scope.Scope {
 		if !scope.IsClass && slices.ContainsFunc(n.File.Named[n.Text], func(o *syntax.Node) bool {
 			return o.Scope == scope && isDeclared(o)
 		}) {
@@ -49,7 +49,7 @@ func (e *evaluator) localsOf(file *syntax.File, name string, scope *syntax.Node)
 	}
 	var all []*syntax.Node
 	for _, o := range file.Named[name] {
-		if (o.Kind == syntax.Name || o.Kind == syntax.Member) && declaringFunction(o) == scope {
+		if o.Is(syntax.Name, syntax.Member) && declaringFunction(o) == scope {
 			all = append(all, o)
 		}
 	}
@@ -116,7 +116,7 @@ var (
 
 // annotated returns the value that a framework injects because of an annotation or a Go struct tag.
 func (e *evaluator) annotated(n *syntax.Node, f *frame) (v value) {
-	if n.Kind == syntax.String {
+	if n.Is(syntax.String) {
 		name := envTagRegex().FindStringSubmatch(n.Text)
 		if name == nil {
 			name = configTagRegex().FindStringSubmatch(n.Text)
@@ -133,7 +133,7 @@ func (e *evaluator) annotated(n *syntax.Node, f *frame) (v value) {
 	arguments := e.arguments(n, "value", f).bindings
 	name := e.find(arguments, "value name").only()
 	switch {
-	case !syntax.HasWord("Value ConfigProperty Property", n.Name()) || name == "":
+	case !n.IsNamed("Value ConfigProperty Property") || name == "":
 		return value{}
 	case n.Name() == "Value":
 		v = e.find(arguments, "value").value
@@ -154,8 +154,7 @@ func (e *evaluator) parameter(n *syntax.Node, f *frame) (v value) {
 	if call := e.callers[function]; call != nil {
 		return e.argumentFor(n, call, nil)
 	}
-	if call := function.Parent; call != nil && call.Kind == syntax.Call &&
-		syntax.HasWord("map forEach flatMap Select ForEach", call.Name()) {
+	if call := function.Parent; call.Is(syntax.Call) && call.IsNamed("map forEach flatMap Select ForEach") {
 		return e.evaluate(call.Receiver(), nil)
 	}
 	calls := e.callsOf(function)
@@ -205,7 +204,7 @@ func (e *evaluator) argumentFor(parameter, call *syntax.Node, f *frame) value {
 }
 
 func isNamedArgument(n *syntax.Node) bool {
-	return n.Kind == syntax.Spread || (n.Kind == syntax.Pair && n.Text != "")
+	return n.Is(syntax.Spread) || (n.Is(syntax.Pair) && n.Text != "")
 }
 
 // fieldOfFile returns the values of a field or a global variable, including those that subclasses give it.
@@ -229,7 +228,7 @@ func (e *evaluator) ownField(name string, use *syntax.Node, f *frame) value {
 		return unknown()
 	}
 	for _, getter := range use.File.Named[name] {
-		if getter.Kind == syntax.Function && !getter.IsClass && len(getter.Items) == 0 {
+		if getter.Is(syntax.Function) && !getter.IsClass && len(getter.Items) == 0 {
 			return e.evaluate(getter, f)
 		}
 	}
@@ -260,9 +259,9 @@ func (e *evaluator) fieldIn(file *syntax.File, name string, use *syntax.Node) (v
 		v = e.variable(occurrences, use, nil)
 	}
 	for _, o := range file.Named[name] {
-		if (o.Kind == syntax.Pair && v.isEmpty()) || (o.Kind == syntax.Pair && file.Language == syntax.Go) {
+		if o.Is(syntax.Pair) && (v.isEmpty() || file.Language == syntax.Go) {
 			v = v.or(e.evaluate(o.Right, nil))
-		} else if o.Kind == syntax.Function && !o.IsClass && len(o.Items) == 0 {
+		} else if o.Is(syntax.Function) && !o.IsClass && len(o.Items) == 0 {
 			v = v.or(e.evaluate(o, nil))
 		}
 	}
@@ -289,7 +288,7 @@ func (e *evaluator) changed(v value, o, use *syntax.Node, f *frame) value {
 		return v
 	}
 	assignment := o.Outer(syntax.Assign)
-	if assignment != nil && len(v.texts) > 0 && !v.isList && !v.hasKeys() && assignment.Right.Kind != syntax.List {
+	if assignment != nil && len(v.texts) > 0 && !v.isList && !v.hasKeys() && !assignment.Right.Is(syntax.List) {
 		result := combine(v, e.evaluate(assignment.Right, f), assignment.Text[:1])
 		result.isUnknown = result.isUnknown || o.Loop != use.Loop
 		if maySkip || o.Scope != use.Scope {
@@ -358,7 +357,7 @@ func (e *evaluator) escape(o *syntax.Node, isMap bool) value {
 	if method := o.Outer(syntax.Member).Outer(syntax.Call); method != nil && isMap {
 		call = method
 	}
-	if call == nil || call.Kind != syntax.Call || call.Left == o ||
+	if !call.Is(syntax.Call) || call.Left == o ||
 		(!isDiscarded(call) && (call.Parent == nil || call.Parent.Left.Name() != "err")) {
 		return value{}
 	}
@@ -380,17 +379,17 @@ func (e *evaluator) change(o *syntax.Node, f *frame) value {
 	} else if assignment != nil {
 		return unknown()
 	}
-	if call := o.Parent; call != nil && call.Kind == syntax.Call && call.Left != o {
+	if call := o.Parent; call.Is(syntax.Call) && call.Left != o {
 		return e.changeByCall(call, o, f)
 	}
 	key := ""
 	for n := o; ; n = n.Parent {
 		switch isDeleted := n != o && strings.HasPrefix(n.Prefix, "del"); {
-		case isDeleted && n.Kind == syntax.Index:
+		case isDeleted && n.Is(syntax.Index):
 			return removal(e.evaluate(n.Right, f).only())
 		case isDeleted:
 			return removal(key)
-		case n != o && n.Outer(syntax.Assign) != nil && n.Kind == syntax.Index:
+		case n != o && n.Outer(syntax.Assign) != nil && n.Is(syntax.Index):
 			return e.entry(n.Right, n.Parent.Right, f)
 		case n != o && n.Outer(syntax.Assign) != nil:
 			return bound(key, n.Parent.Right, f)
@@ -425,7 +424,7 @@ func (e *evaluator) changeByMethods(call *syntax.Node, f *frame) (v value) {
 // changeByCall returns the entries that a function adds to its argument.
 func (e *evaluator) changeByCall(call, argument *syntax.Node, f *frame) (v value) {
 	position := slices.Index(call.Items, argument)
-	if syntax.HasWord("assign extend merge", call.Name()) && position == 0 && len(call.Items) > 1 {
+	if call.IsNamed("assign extend merge") && position == 0 && len(call.Items) > 1 {
 		return e.mergeAll(call.Items[1:], f)
 	}
 	if call.Path() == "delete" && position == 0 && len(call.Items) == 2 {
@@ -443,7 +442,7 @@ func (e *evaluator) changeByCall(call, argument *syntax.Node, f *frame) (v value
 			}
 		}
 	}
-	isOption := call.File.Language == syntax.Go && call.Left.Kind == syntax.Name && declaringFunction(call.Left) != nil
+	isOption := call.File.Language == syntax.Go && call.Left.Is(syntax.Name) && declaringFunction(call.Left) != nil
 	if isOption ||
 		(len(functions) == 0 && fillingCallRegex().MatchString(call.Name()) &&
 			!securityNameRegex().MatchString(call.Name())) {

@@ -9,9 +9,9 @@ func (p *parser) expression() *Node {
 	start := p.next
 	n := p.conditional()
 	// Words before a name are modifiers or its type.
-	isDeclared := n.Kind == Name && p.next > start+1 && p.at(p.next-1).text == n.Text &&
+	isDeclared := n.Is(Name) && p.next > start+1 && p.at(p.next-1).text == n.Text &&
 		!p.at(start).isOneOf("return await throw yield * & ... (")
-	if p.mode == statements && !p.inValue && (n.Kind == Name || n.Kind == Member) {
+	if p.mode == statements && !p.inValue && n.Is(Name, Member) {
 		isDeclared = p.skipRestOfDeclaration() || isDeclared
 	}
 	return p.assignment(n, isDeclared && !p.inValue)
@@ -33,7 +33,7 @@ func (p *parser) skipRestOfDeclaration() bool {
 func (p *parser) assignment(target *Node, isDeclared bool) *Node {
 	operator := p.peek()
 	n := &Node{Kind: Assign, Text: "=", Left: target, Line: target.Line}
-	n.IsDeclaration = target.Kind == Name &&
+	n.IsDeclaration = target.Is(Name) &&
 		(isDeclared || operator.isOneOf(":=") || (p.is(Python) && operator.isOneOf("=")))
 	switch {
 	case p.accept("= := ??= ||="), isDeclared && p.accept("=> by"):
@@ -41,7 +41,7 @@ func (p *parser) assignment(target *Node, isDeclared bool) *Node {
 		n.Text = "+="
 	case p.accept("-= *= /="):
 		n.Text = operator.text
-	case !operator.startsLine && target.Kind == Name && p.accept("++ --"):
+	case !operator.startsLine && target.Is(Name) && p.accept("++ --"):
 		n.Text = operator.text[:1] + "="
 		n.Right = p.add(&Node{Kind: Number, Text: "1"})
 		return p.add(n)
@@ -52,7 +52,7 @@ func (p *parser) assignment(target *Node, isDeclared bool) *Node {
 	}
 	p.inValue = true
 	n.Right = p.expression()
-	if target.Kind == List && p.language.Platform() == JavaScript {
+	if target.Is(List) && p.language.Platform() == JavaScript {
 		p.destructure(target.Items, n.Right)
 		return n.Right
 	}
@@ -150,11 +150,10 @@ func (p *parser) operand() *Node {
 		n := p.prefixed()
 		t := p.peek()
 		first := p.at(start)
-		isPrefix := n.Kind == Name || n.Kind == Member || n.Kind == Index ||
-			(first.isOneOf("( [") && p.next == p.after(start))
+		isPrefix := n.Is(Name, Member, Index) || (first.isOneOf("( [") && p.next == p.after(start))
 		isOperand := (t.kind == wordToken && !t.isOneOf("if else for by then") && p.precedence() == 0) ||
 			t.kind == numberToken || t.kind == stringToken ||
-			(n.Kind == Name && HasWord("const let var default", n.Text) && t.isOneOf("{")) || t.isOneOf("@")
+			(n.Is(Name) && HasWord("const let var default", n.Text) && t.isOneOf("{")) || t.isOneOf("@")
 		if !isPrefix || !isOperand || t.startsLine || p.next == start {
 			return n
 		}
@@ -226,7 +225,7 @@ func (p *parser) unary() *Node {
 
 // continueKeywordExpression parses the call of a function literal, or the values after an anonymous struct.
 func (p *parser) continueKeywordExpression(n *Node) *Node {
-	if p.is(Go) && n.Kind == Function && !p.peek().startsLine {
+	if p.is(Go) && n.Is(Function) && !p.peek().startsLine {
 		return p.postfixed(n, n.IsClass)
 	}
 	return n
@@ -285,7 +284,7 @@ func (p *parser) goCollectionType() *Node {
 	}
 	items := p.group(members)
 	for i, item := range items {
-		if item.Kind == List {
+		if item.Is(List) {
 			elementType := p.add(&Node{
 				Kind: Member, Text: name, Line: item.Line, Left: p.add(&Node{Kind: Name, Text: qualifier}),
 			})
@@ -298,7 +297,7 @@ func (p *parser) goCollectionType() *Node {
 // postfixed parses the members, calls and indexes after n. isNew reports that n is a type after new.
 func (p *parser) postfixed(n *Node, isNew bool) *Node {
 	for {
-		if n.Kind == Name || n.Kind == Member {
+		if n.Is(Name, Member) {
 			p.next = p.afterTypeArguments(p.next)
 		}
 		switch t := p.peek(); {
@@ -314,7 +313,7 @@ func (p *parser) postfixed(n *Node, isNew bool) *Node {
 			return n
 		case t.isOneOf("("):
 			n = p.call(n)
-		case t.isOneOf("[") && !(n.Kind == Name && HasWord("const let var", n.Text)):
+		case t.isOneOf("[") && !(n.Is(Name) && HasWord("const let var", n.Text)):
 			n = p.add(&Node{
 				Kind: Index, Left: n, Line: t.line, Right: p.add(&Node{Kind: List, Items: p.group(arguments)}),
 			})
@@ -359,16 +358,16 @@ func (p *parser) call(function *Node) *Node {
 
 // hasInitializer reports whether the brace after n belongs to it.
 func (p *parser) hasInitializer(n *Node, isNew bool) bool {
-	isCallable := n.Kind == Name || n.Kind == Member || (n.Kind == Call && n.Right == nil)
-	return isNew || (!p.peek().startsLine && isCallable && (p.is(Kotlin, Scala) || (p.is(Go) && n.Kind != Call)))
+	isCallable := n.Is(Name, Member) || (n.Is(Call) && n.Right == nil)
+	return isNew || (!p.peek().startsLine && isCallable && (p.is(Kotlin, Scala) || (p.is(Go) && !n.Is(Call))))
 }
 
 func (p *parser) initializer(n *Node) *Node {
-	if n.Kind != Call {
+	if !n.Is(Call) {
 		n = &Node{Kind: Call, Left: n, Line: n.Line}
 	}
 	switch {
-	case p.is(Go, CSharp) || n.Left.Kind == Index:
+	case p.is(Go, CSharp) || n.Left.Is(Index):
 		n.Right = p.add(&Node{Kind: List, Items: p.group(members)})
 	case p.is(Scala) && n.Name() == "match":
 		n.Right = p.switchBody(nil)

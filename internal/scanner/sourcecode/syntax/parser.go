@@ -70,7 +70,7 @@ func (p *parser) skippedCalls() map[string]int {
 	isParsed := map[place]bool{}
 	skipped := map[string]int{}
 	for _, n := range p.file.Nodes {
-		if n.Kind == Name || n.Kind == Member || n.Kind == Function {
+		if n.Is(Name, Member, Function) {
 			isParsed[place{n.Text, n.Line}] = true
 		}
 	}
@@ -121,7 +121,7 @@ func (p *parser) add(n *Node) *Node {
 		n.Column = last.column
 	}
 	p.file.Nodes = append(p.file.Nodes, n)
-	if n.Text != "" && (n.Kind == Name || n.Kind == Member || n.Kind == Pair || n.Kind == Function) {
+	if n.Text != "" && n.Is(Name, Member, Pair, Function) {
 		p.file.Named[n.Text] = append(p.file.Named[n.Text], n)
 	}
 	return adopt(n)
@@ -252,7 +252,7 @@ func (p *parser) element() *Node {
 		p.skipType()
 	case p.accept(":"):
 		return p.add(&Node{Kind: Pair, Left: n, Line: first.line, Right: p.expression()})
-	case p.is(CSharp) && n.Kind == Assign && n.Left.Kind == List: // ["key"] = value
+	case p.is(CSharp) && n.Is(Assign) && n.Left.Is(List): // ["key"] = value
 		n.Kind = Pair
 		n.Text = ""
 	case p.is(CSharp) && p.mode == members && first.isOneOf("{") && len(n.Items) == 2: // {"key", value}
@@ -266,7 +266,7 @@ func (p *parser) element() *Node {
 
 // nameFunction gives a lambda the name to which n binds it.
 func (p *parser) nameFunction(n *Node, name string) *Node {
-	if f := n.Right; f != nil && f.Kind == Function && f.Text == "" && name != "" {
+	if f := n.Right; f.Is(Function) && f.Text == "" && name != "" {
 		f.Text = name
 		p.file.Named[name] = append(p.file.Named[name], f)
 	}
@@ -330,7 +330,7 @@ func (p *parser) zeroValue(i int) []*Node {
 // destructure declares the variables of a JavaScript pattern such as {topic, acks = 1}.
 func (p *parser) destructure(pattern []*Node, source *Node) {
 	for _, pair := range pattern {
-		if pair.Kind != Pair || pair.Text == "" || pair.Right.Kind != Name {
+		if !pair.Is(Pair) || pair.Text == "" || !pair.Right.Is(Name) {
 			continue
 		}
 		value := p.add(&Node{

@@ -171,7 +171,7 @@ func (p *parser) catchClause() *Node {
 func (p *parser) loopStatement() *Node {
 	loop := p.add(&Node{})
 	p.loop = loop
-	p.header()
+	loop.Left = p.header()
 	loop.Right = p.body()
 	p.loop = loop.Loop
 	return loop.Right
@@ -257,7 +257,7 @@ func (p *parser) switchBody(subject *Node) *Node {
 	return p.alternative(func() *Node {
 		p.branch.Decision = &Decision{Test: subject, IsSwitch: true, Labels: map[*Node][]string{}}
 		n := p.body()
-		if n.Kind == Block {
+		if n.Is(Block) {
 			n.Kind = Choice
 		}
 		return n
@@ -381,7 +381,7 @@ func (p *parser) function(name string) *Node {
 func (p *parser) expressionBody(function *Node) {
 	p.inValue = true
 	function.Right = p.body()
-	if function.Right.Kind != Block || p.is(Scala) {
+	if !function.Right.Is(Block) || p.is(Scala) {
 		function.Results = append(function.Results, function.Right)
 		function.Outputs = append(function.Outputs, Output{Values: []*Node{function.Right}})
 	}

@@ -4,6 +4,7 @@
 package syntax
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
@@ -101,7 +102,7 @@ type Node struct {
 	Parent   *Node // nil for a statement at the top level, and for some parts of unrecognized syntax
 	Scope    *Node // the enclosing function or class
 	Branch   *Node // the enclosing alternative of a Choice
-	Loop     *Node // the enclosing loop, whose Right is its body
+	Loop     *Node // the enclosing loop, whose Left ends its header, and whose Right is its body
 
 	Decision *Decision // set for its arms, and for the test of an if
 
@@ -151,25 +152,31 @@ type File struct {
 	Skipped  map[string]int // the first line at which a name is called in code that the parser has skipped
 }
 
+// Is reports whether n has one of some kinds. n may be nil.
+func (n *Node) Is(kinds ...Kind) bool { return n != nil && slices.Contains(kinds, n.Kind) }
+
 // Name returns the last identifier of a name, a member or the function of a call, and otherwise "".
 func (n *Node) Name() string {
-	for n != nil && n.Kind == Call {
+	for n.Is(Call) {
 		n = n.Left
 	}
-	if n == nil || (n.Kind != Name && n.Kind != Member) {
+	if !n.Is(Name, Member) {
 		return ""
 	}
 	return n.Text
 }
+
+// IsNamed reports whether a space-separated list contains the Name of n.
+func (n *Node) IsNamed(names string) bool { return HasWord(names, n.Name()) }
 
 // Path returns the last identifiers of a chain of members and calls, as in System.getenv.get.
 func (n *Node) Path() string {
 	const maxLinks = 8
 	text := ""
 	for i := 0; n != nil && i < maxLinks; i, n = i+1, n.Left {
-		if n.Kind == Name || n.Kind == Member {
+		if n.Is(Name, Member) {
 			text = n.Text + "." + text
-		} else if n.Kind != Call && n.Kind != Index {
+		} else if !n.Is(Call, Index) {
 			break
 		}
 	}
@@ -178,10 +185,10 @@ func (n *Node) Path() string {
 
 // Receiver returns the expression before the dot of a member or a method call, or nil.
 func (n *Node) Receiver() *Node {
-	if n.Kind == Call {
+	if n.Is(Call) {
 		n = n.Left
 	}
-	if n.Kind != Member {
+	if !n.Is(Member) {
 		return nil
 	}
 	return n.Left
@@ -189,7 +196,7 @@ func (n *Node) Receiver() *Node {
 
 // Outer returns the parent of n if it has the given kind and n is its Left, and otherwise nil.
 func (n *Node) Outer(kind Kind) *Node {
-	if n != nil && n.Parent != nil && n.Parent.Kind == kind && n.Parent.Left == n {
+	if n != nil && n.Parent.Is(kind) && n.Parent.Left == n {
 		return n.Parent
 	}
 	return nil
