@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/regex"
 )
@@ -81,9 +82,7 @@ func (f *format) namesIn(folderName string, listed []string) []string {
 }
 
 func isForDevelopment(name string) bool {
-	return slices.ContainsFunc([]string{"dev", "test", "lint", "doc"}, func(word string) bool {
-		return strings.Contains(name, word)
-	})
+	return clue.ContainsAny(name, "dev", "test", "lint", "doc")
 }
 
 // effectiveText returns the text without the parts that the format ignores. Lines keep their numbers.
@@ -153,10 +152,7 @@ func (f *file) parse() (found []entry) {
 
 // mentionsPackage is a quick test that spares most files the regular expressions.
 func mentionsPackage(text string) bool {
-	lower := strings.ToLower(text)
-	return slices.ContainsFunc([]string{"kafka", "sarama", "franz-go", "faust", "spring"}, func(word string) bool {
-		return strings.Contains(lower, word)
-	})
+	return clue.ContainsAny(strings.ToLower(text), "kafka", "sarama", "franz-go", "faust", "spring")
 }
 
 // variableRegex matches the definition of a variable that may hold the version of a known package,

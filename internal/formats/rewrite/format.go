@@ -25,7 +25,7 @@ func format(text string, want *yamltree.Node) (string, error) {
 	}
 	root := merge(old, want) // A top-level key was removed, or the layout is unusual, such as JSON.
 	root.Style = 0
-	return encode(root)
+	return Encode(root)
 }
 
 // replaceChangedKeys replaces the lines of each top-level key whose value differs, and appends new keys.
@@ -48,7 +48,7 @@ func replaceChangedKeys(text string, old *yaml.Node, want *yamltree.Node) (strin
 			Kind: yamltree.Map, Entries: []yamltree.Entry{entry},
 		})
 		section.Style = 0
-		replacement, err := encode(section)
+		replacement, err := Encode(section)
 		if err != nil {
 			return "", err
 		}
@@ -146,7 +146,8 @@ func decode(text string) *yaml.Node {
 	return document.Content[0]
 }
 
-func encode(n *yaml.Node) (string, error) {
+// Encode returns a value as YAML, indented by 2.
+func Encode(n any) (string, error) {
 	var out strings.Builder
 	encoder := yaml.NewEncoder(&out)
 	encoder.SetIndent(2)

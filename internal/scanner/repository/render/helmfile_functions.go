@@ -10,6 +10,7 @@ import (
 	"github.com/Masterminds/sprig/v3"
 	"go.yaml.in/yaml/v3"
 
+	"github.com/kafkasim/kafkasim/internal/formats/rewrite"
 	"github.com/kafkasim/kafkasim/internal/scanner/release"
 )
 
@@ -29,7 +30,7 @@ func (h *helmfileRun) functions() gotemplate.FuncMap {
 	maps.Copy(all, gotemplate.FuncMap{
 		guardFunction: requireKnown,
 		"get":         getAtPath,
-		"toYaml":      toYAML,
+		"toYaml":      rewrite.Encode,
 		"fromYaml":    fromYAML,
 		"readFile":    h.readFile,
 		"sprigGet":    all["get"],
@@ -84,14 +85,6 @@ func getAtPath(dotted string, arguments ...any) (any, error) {
 		}
 	}
 	return requireKnown(value)
-}
-
-func toYAML(value any) (string, error) {
-	var out strings.Builder
-	encoder := yaml.NewEncoder(&out)
-	encoder.SetIndent(2)
-	err := errors.Join(encoder.Encode(value), encoder.Close())
-	return out.String(), err
 }
 
 func fromYAML(text string) (value any, err error) {
