@@ -155,7 +155,7 @@ func (in *inspector) newChange(owner, name string, value any) change {
 	}
 	c.isForBrokers = name == minISRSetting &&
 		(c.at.File == "" || c.at == in.locationOf(in.cluster.OverridePath(), name))
-	if role := in.Definition.ControllerRole; c.isForBrokers && role.Value != "" {
+	if role := in.Definition.ControllerRole; c.isForBrokers && role.File != "" {
 		c.anchors = []configfile.Property{role}
 		return c
 	}

@@ -183,7 +183,7 @@ func (p *Project) newTarget(e *environment.Environment) *Target {
 	t := &Target{Environment: e}
 	t.Err = bug.Catch(func() (err error) {
 		same := func(path string) string { return path } // Findings name files as the user does.
-		if t.Draft, err = p.Generate(t, same); err != nil {
+		if t.Draft, err = p.generate(t, draft.Options{Reference: same}); err != nil {
 			return err
 		}
 		setup := SetupOf(t.Draft, fileReader(e.Files, same))
@@ -209,7 +209,7 @@ func (t *Target) notes() []inventory.Note {
 // Generate returns the scenario of an environment without the overrides. reference returns the name by which the
 // scenario refers to a file.
 func (p *Project) Generate(t *Target, reference func(path string) string) (*draft.Draft, error) {
-	return p.generate(t, draft.Options{Reference: reference})
+	return p.generate(t, draft.Options{Reference: reference, IsTemplateLine: p.newTemplateTest()})
 }
 
 // generate completes the options with those of the project.

@@ -27,6 +27,10 @@ func (r *reader) importAnsible(f File, n *yamltree.Node) bool {
 			settings := ansibleSettings(e.Key, e.Value)
 			r.ledger.recordVariable(e, settings)
 			all = append(all, settings...)
+			if e.Key == "kafka_controller_custom_properties" {
+				c.setControllerSettings(unresolvedSettings(configfile.LocationOf(e.Value), minISRSetting),
+					r.resolveAll(configfile.Flatten(e.Value)))
+			}
 			if strings.HasPrefix(e.Key, "kafka_topic") {
 				r.importAnsibleTopics(e.Value)
 			}
@@ -82,6 +86,7 @@ func (r *reader) completeAnsibleCluster(c, from *Cluster) {
 	c.RackAwareness = firstPresent(c.RackAwareness, from.RackAwareness)
 	c.ZooKeeper = firstPresent(c.ZooKeeper, from.ZooKeeper)
 	c.Version = firstPresent(c.Version, from.Version)
+	c.controllers = append(c.controllers, from.controllers...)
 	if c.hosts == nil {
 		c.hosts = from.hosts
 	}

@@ -51,7 +51,7 @@ func (r *reader) readContainerTask(t containerTask) (s composeService, isComplet
 		s.variables = append(s.variables, r.resolveVariables(configfile.PropertyOf(environment.Get(key), key), nil))
 	}
 	command := []*yamltree.Node{t.arguments.Get("entrypoint"), t.arguments.Get("command")}
-	s.script, s.overrides = wordsOf(command...), r.resolveAll(r.overrideArguments(command...))
+	s.script, s.overrides = wordsOf(command...), r.resolveAll(overrideArguments(command...))
 	volumes := wordsOf(t.arguments.Get("volumes"), t.arguments.Get("volume"), t.arguments.Get("mounts"))
 	s.mayHaveOwnConfig = clue.ContainsAny(volumes, "conf", ".properties", "/etc/kafka")
 	_, isKnown := s.knownImage()

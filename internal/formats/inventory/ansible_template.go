@@ -89,6 +89,9 @@ func (r *reader) checkAnsibleVariables(c *Cluster) {
 		if !isVariable {
 			continue
 		}
+		if variable.Key == "kafka_broker_custom_properties" && c.controllers == nil && c.Controllers.Value != "" {
+			c.setControllerSettings(unresolvedSettings(c.Controllers.Location, minISRSetting), nil)
+		}
 		if !variable.Value.IsMap() {
 			c.VariableLines = append(c.VariableLines, p.Location)
 		}

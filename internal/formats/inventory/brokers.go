@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"cmp"
 	"path"
 	"slices"
 	"strconv"
@@ -171,12 +172,13 @@ func (c *Cluster) applyControllerMinimum() {
 	own := node{settings: c.Settings}.get(minISRSetting)
 	_, hasZooKeeper := c.FindZooKeeper()
 	if !slices.ContainsFunc(c.controllers, func(n node) bool { return !n.isBroker() }) || hasZooKeeper ||
-		(version != "" && version < "4.1") || own.Value == unresolvedValue {
+		(version != "" && version < "4.1") || own.Value == unresolvedValue ||
+		(c.controllers[0].get(minISRSetting).Value == unresolvedValue && own.Value <= "1") {
 		return
 	}
 	c.ControllerRole = c.controllers[0].get("process.roles")
 	fallback := implied("Kafka's default on the controllers, which overrides the brokers' value",
-		Property{Name: minISRSetting, Value: "1", Location: c.ControllerRole.Location})
+		Property{Name: minISRSetting, Value: "1", Location: cmp.Or(c.ControllerRole.Location, c.Controllers.Location)})
 	minimum := firstPresent(c.controllers[0].get(minISRSetting), fallback)
 	c.Conflicts = slices.DeleteFunc(c.Conflicts, func(p Property) bool { return p.Name == minISRSetting })
 	if slices.ContainsFunc(c.controllers, func(n node) bool {
@@ -184,13 +186,19 @@ func (c *Cluster) applyControllerMinimum() {
 	}) {
 		c.Conflicts = append(c.Conflicts, minimum)
 	}
-	if own.Value != "" || minimum != fallback {
+	if minimum != own && (own.Value != "" || minimum != fallback) {
 		c.Settings = configfile.Override(c.Settings, []Property{minimum})
 	}
-	if minimum.Value != firstPresent(own, fallback).Value {
+	if minimum.Value != firstPresent(own, fallback).Value && minimum.Value != unresolvedValue {
 		c.Assumptions = append(c.Assumptions, "The cluster is assumed to have eligible leader replicas, "+
 			"so the controllers' min.insync.replicas="+minimum.Value+" overrides the brokers' value.")
 	}
+}
+
+// setControllerSettings records what an installer gives its dedicated controllers.
+func (c *Cluster) setControllerSettings(defaults, written []Property) {
+	role := Property{Name: "process.roles", Value: "controller"}
+	c.controllers = []node{{settings: append(configfile.Override(defaults, written), role)}}
 }
 
 // setControllers records the number of controllers, and whether they are also brokers.

@@ -2,9 +2,9 @@ package inventory
 
 import (
 	"iter"
+	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 )
@@ -47,7 +47,7 @@ func wordsOf(values ...*yamltree.Node) string {
 }
 
 // overrideArguments returns the settings that a command passes to kafka-server-start with --override.
-func (r *reader) overrideArguments(command ...*yamltree.Node) (found []Property) {
+func overrideArguments(command ...*yamltree.Node) (found []Property) {
 	follows := false
 	for at, line := range linesOf(command...) {
 		if follows {
@@ -64,34 +64,28 @@ func (r *reader) overrideArguments(command ...*yamltree.Node) (found []Property)
 	return found
 }
 
-// withExports adds the KAFKA_ variables that a command exports. An export whose value is unknown or tested is often
-// conditional, so it does not replace a variable of the container.
-func (r *reader) withExports(variables []Property, command ...*yamltree.Node) []Property {
-	exported := map[string]string{}
+// withExports adds the KAFKA_ variables that a command exports. An export may be conditional, so a variable
+// that gets a second value is unresolved, unless that value is only a default.
+func withExports(variables []Property, command ...*yamltree.Node) []Property {
 	previous := ""
 	for at, line := range linesOf(command...) {
-		context := previous + line
-		previous = line
 		for strings.Contains(line, "export") {
 			parts := exportedVariableRegex().FindStringSubmatch(line)
 			if parts == nil {
 				break
 			}
+			guard := defaultExportRegex().FindStringSubmatch(previous + " " + parts[0])
 			line = line[len(parts[0]):]
 			p := Property{
 				Name: parts[1], Value: interpolateCommand(strings.Trim(parts[2], `"'`), variables), Location: at,
 			}
-			before, isRepeated := exported[p.Name]
-			exported[p.Name] = p.Value
-			if isRepeated && before != p.Value { // The script chooses between the values.
-				p.Value = unresolvedValue
-			}
-			_, isSet := configfile.Find(variables, p.Name)
-			isTested := clue.ContainsAny(context, "$"+p.Name, "${"+p.Name)
-			if !isSet || isRepeated || (!isTested && !strings.ContainsAny(p.Value, "$`")) {
+			if old, isSet := configfile.Find(variables, p.Name); !isSet {
 				variables = configfile.Override(variables, []Property{p})
+			} else if old.Value != p.Value && !slices.Contains(guard, p.Name) {
+				variables = configfile.Override(variables, unresolvedSettings(at, p.Name))
 			}
 		}
+		previous = line
 	}
 	return variables
 }

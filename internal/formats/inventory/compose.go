@@ -171,7 +171,7 @@ func (r *reader) readComposeService(name string, layers []*yamltree.Node, variab
 		r.readMountedConfig(&s, layer.Get("volumes"))
 	}
 	command := []*yamltree.Node{s.get("entrypoint"), s.get("command")}
-	s.script, s.overrides = wordsOf(command...), r.overrideArguments(command...)
+	s.script, s.overrides = wordsOf(command...), overrideArguments(command...)
 	s.properties = configfile.Override(s.variables,
 		slices.Concat(configfile.Flatten(command[0]), configfile.Flatten(command[1])))
 	for _, list := range [][]Property{s.variables, s.properties} {
@@ -179,7 +179,7 @@ func (r *reader) readComposeService(name string, layers []*yamltree.Node, variab
 			list[i].Value = configfile.Interpolate(list[i].Value, variables)
 		}
 	}
-	s.variables = r.withExports(s.variables, command...)
+	s.variables = withExports(s.variables, command...)
 	return s
 }
 

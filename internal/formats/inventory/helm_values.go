@@ -141,6 +141,13 @@ func (r *reader) importChartValues(v *chartValues) {
 	v.describeNodes(c)
 	c.Location = v.locate(v.keyFor(minISRSetting).path)
 	r.describeChartSettings(v, c)
+	if isTrue(v.written(roleControllerOnly)) {
+		values := *v
+		values.pods = "controller"
+		var controllers Cluster
+		r.describeChartSettings(&values, &controllers)
+		c.setControllerSettings(nil, controllers.Settings)
+	}
 	v.describeKeys(c)
 	c.addIneffective(v.findIneffective(c)...)
 	c.DiskSize = sumOfSizes(v.written(roleDiskSize))

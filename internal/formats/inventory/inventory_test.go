@@ -183,3 +183,120 @@ module "msk" {
 		t.Errorf("got the clusters %v, want none", v.Clusters)
 	}
 }
+
+func TestOnlyTheArgumentForItsCountTurnsAClusterOff(t *testing.T) {
+	t.Parallel()
+	module := File{Path: "msk/main.tf", Text: `variable "enabled" { default = false }
+variable "monitoring" { default = true }
+locals { count = var.enabled ? 1 : 0 }
+resource "aws_msk_cluster" "events" {
+  count                  = local.count
+  number_of_broker_nodes = 3
+}
+`}
+	for argument, wantClusters := range map[string]int{"monitoring": 1, "enabled": 0} {
+		call := "module \"msk\" {\n  source = \"./msk\"\n  " + argument + " = false\n}\n"
+		v := Read([]File{module, {Path: "main.tf", Text: call}})
+		if len(v.Clusters) != wantClusters {
+			t.Errorf("%s = false: got the clusters %v and the notes %v", argument, v.Clusters, v.Notes)
+		}
+	}
+}
+
+// minimumOf returns the min.insync.replicas of the only cluster in a file.
+func minimumOf(t *testing.T, name, text string) string {
+	t.Helper()
+	v := Read([]File{{Path: name, Text: text}})
+	if len(v.Clusters) != 1 {
+		t.Fatalf("got %d clusters in %s", len(v.Clusters), text)
+	}
+	return node{settings: v.Clusters[0].Settings}.get(minISRSetting).Value
+}
+
+func TestExportMakesAVariableUnresolvedUnlessItIsADefault(t *testing.T) {
+	t.Parallel()
+	const compose = `services:
+  kafka:
+    image: apache/kafka:4.0.0
+    environment: {KAFKA_NODE_ID: 1, X: 2}
+    command: |
+      `
+	for script, want := range map[string]string{
+		"echo $$X; export X=1":                 unresolvedValue,
+		"[ -z $$X ] && export X=1":             "2",
+		"[ -z $$X ] && export X=3; export X=1": unresolvedValue,
+		"export X=$${X:-1}":                    "2",
+		"if [ -f small ]; then export X=1; fi": unresolvedValue,
+	} {
+		text := strings.ReplaceAll(compose+script+"\n", "X", "KAFKA_MIN_INSYNC_REPLICAS")
+		if got := minimumOf(t, "compose.yaml", text); got != want {
+			t.Errorf("%s: got %s, want %s", script, got, want)
+		}
+	}
+}
+
+func TestDedicatedControllersDecideTheMinimum(t *testing.T) {
+	t.Parallel()
+	const confluent = `apiVersion: platform.confluent.io/v1beta1
+kind: Kafka
+spec: {replicas: 3, configOverrides: {server: [min.insync.replicas=2]}}
+---
+apiVersion: platform.confluent.io/v1beta1
+kind: KRaftController
+spec:
+  replicas: 3
+`
+	const bitnami = `controller: {replicaCount: 3, controllerOnly: true}
+broker:
+  replicaCount: 3
+`
+	const ansible = `kafka_controller: {hosts: {c1: }}
+kafka_broker: {hosts: {b1: , b2: , b3: }}
+all:
+  vars:
+    kafka_broker_custom_properties: {min.insync.replicas: 2}
+`
+	for _, c := range []struct{ name, text, want string }{
+		{"kafka.yaml", confluent, unresolvedValue},
+		{"kafka.yaml", confluent + "  configOverrides: {server: [min.insync.replicas=3]}", "3"},
+		{"values.yaml", bitnami + "  overrideConfiguration: {min.insync.replicas: 2}", "1"},
+		{"values.yaml", bitnami + "overrideConfiguration: {min.insync.replicas: 2}", "2"},
+		{"hosts.yml", ansible, unresolvedValue},
+		{"hosts.yml", ansible + "    kafka_controller_custom_properties: {min.insync.replicas: 3}", "3"},
+	} {
+		if got := minimumOf(t, c.name, c.text); got != c.want {
+			t.Errorf("got %q, want %s for\n%s", got, c.want, c.text)
+		}
+	}
+}
+
+func TestAutoscalerScalesOnlyItsOwnWorkload(t *testing.T) {
+	t.Parallel()
+	const deployment = `apiVersion: apps/v1
+kind: Deployment
+metadata: {name: billing, namespace: shop}
+spec:
+  replicas: 2
+  template: {spec: {containers: [{image: billing, env: [{name: KAFKA_GROUP_ID, value: billing}]}]}}
+`
+	for _, c := range []struct{ namespace, kind, want string }{
+		{"shop", "Deployment", "5 2 "}, {"other", "Deployment", "2 2 "}, {"shop", "StatefulSet", "2 2 "},
+	} {
+		autoscaler := fmt.Sprintf(`apiVersion: autoscaling/v2
+kind: HorizontalPodAutoscaler
+metadata: {name: billing, namespace: %s}
+spec: {minReplicas: 5, scaleTargetRef: {name: billing, kind: %s}}
+`, c.namespace, c.kind)
+		var got strings.Builder
+		for _, a := range Read([]File{
+			{Path: "aws/app.yaml", Text: deployment},
+			{Path: "aws/hpa.yaml", Text: autoscaler},
+			{Path: "azure/app.yaml", Text: deployment},
+		}).Applications {
+			got.WriteString(a.Replicas.Value + " ")
+		}
+		if got.String() != c.want {
+			t.Errorf("%v: got the replicas %s", c, &got)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
@@ -141,12 +142,21 @@ func scaleTargetOf(autoscaler *yamltree.Node) string {
 	return nodeAt(autoscaler, "spec/scaleTargetRef/name spec/scaleTargetRef/deploymentName").TrimmedText()
 }
 
+// scales reports whether a resource fits an autoscaler's kind and namespace, and has no copy that is nearer to it.
+func (r *reader) scales(autoscaler, n *yamltree.Node) bool {
+	fits := func(a, b *yamltree.Node) bool { return a == nil || b == nil || a.Text == b.Text }
+	nearest := cmp.Or(r.nearestResource(kindOf(n), nameOf(n), autoscaler.File), n)
+	return fits(autoscaler.Get("spec", "scaleTargetRef", "kind"), n.Get("kind")) &&
+		fits(autoscaler.Get("metadata", "namespace"), n.Get("metadata", "namespace")) &&
+		clue.Nearness(n.File, autoscaler.File) >= clue.Nearness(nearest.File, autoscaler.File)
+}
+
 // replicasOf returns the number of a workload's pods, and why it may be another. An autoscaler overrides the
 // workload's own number, and then its minimum is returned.
 func (r *reader) replicasOf(w *workload) (replicas Property, doubt string) {
 	for _, kind := range []string{"HorizontalPodAutoscaler", "ScaledObject"} {
 		for _, n := range r.resourceIndex[resourceKey{kind: kind}] {
-			if scaleTargetOf(n) == w.name {
+			if scaleTargetOf(n) == w.name && r.scales(n, w.resource) {
 				pods, _ := Count(configfile.ValueAt(nodeAt(n, "spec/minReplicas spec/minReplicaCount")))
 				return countAt(max(1, pods), configfile.LocationOf(n)), "has a " + kind + ", whose minimum is used"
 			}
@@ -158,6 +168,14 @@ func (r *reader) replicasOf(w *workload) (replicas Property, doubt string) {
 	return w.replicas, doubt
 }
 
+func confluentOverrides(n *yamltree.Node) (all []Property) {
+	for _, line := range n.Get("spec", "configOverrides", "server").Values() {
+		setting, _ := configfile.ReadEmbedded(line, "") // One line cannot exceed the limits.
+		all = append(all, setting...)
+	}
+	return all
+}
+
 // importConfluentCluster imports a Kafka resource of Confluent for Kubernetes.
 func (r *reader) importConfluentCluster(n *yamltree.Node) {
 	spec := n.Get("spec")
@@ -167,12 +185,7 @@ func (r *reader) importConfluentCluster(n *yamltree.Node) {
 		Version:  versionOfImage(configfile.ValueAt(spec, "image", "application")),
 		DiskSize: sumOfSizes(configfile.ValueAt(spec, "dataVolumeCapacity")),
 	}
-	var overrides []Property
-	for _, line := range spec.Get("configOverrides", "server").Values() {
-		setting, _ := configfile.ReadEmbedded(line, "") // One line cannot exceed the limits.
-		overrides = append(overrides, setting...)
-	}
-	c.applyPlatform(confluentOperator(c.Brokers), overrides)
+	c.applyPlatform(confluentOperator(c.Brokers), confluentOverrides(n))
 	quorum := r.nearestResource("confluent/KRaftController", "", n.File)
 	if quorum == nil || spec.Get("dependencies", "zookeeper") != nil {
 		quorum = r.nearestResource("confluent/Zookeeper", "", n.File)
@@ -181,6 +194,8 @@ func (r *reader) importConfluentCluster(n *yamltree.Node) {
 		c.Controllers = configfile.ValueAt(quorum, "spec", "replicas")
 		if kind := configfile.ValueAt(quorum, "kind"); kind.Value == "Zookeeper" {
 			c.ZooKeeper = kind
+		} else {
+			c.setControllerSettings(unresolvedSettings(kind.Location, minISRSetting), confluentOverrides(quorum))
 		}
 	}
 	if racks := spec.Get("rackAssignment"); racks != nil {

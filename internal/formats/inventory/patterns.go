@@ -20,6 +20,7 @@ var variablesFileRegex = regex.Lazy(`(^|/)(defaults|vars|group_vars|host_vars)[/
 var (
 	overrideFlagRegex     = regex.Lazy(`--override[\s=\\]+["']?([a-z.]+)=["']?([^\s"']*)`)
 	exportedVariableRegex = regex.Lazy(`^(?:[^#]*?[\s;&"'])?export\s+(KAFKA_\w+)=("[^"]*"|'[^']*'|[^\s;&]*)`)
+	defaultExportRegex    = regex.Lazy(`\[ -z "?\$+\{?(\w+)\}?"? \]+;? (?:then|&&) export \S+$`)
 	clientToolRegex       = regex.Lazy(`kafka-(console|producer|consumer|verifiable|mirror|topics|configs|acls)[-. ]|` +
 		`connect-(distributed|standalone|mirror)|zookeeper-server-start|^(sleep|tail) `)
 )

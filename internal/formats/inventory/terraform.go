@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hashicorp/hcl/v2"
 	"github.com/hashicorp/hcl/v2/hclsyntax"
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
@@ -64,7 +65,6 @@ func (r *reader) importModuleCall(
 	depth int,
 ) {
 	before := len(r.Clusters)
-	optionalCount := len(r.optionalClusters)
 	isCalled := false
 	importInstance := func() {
 		isCalled = true
@@ -74,13 +74,8 @@ func (r *reader) importModuleCall(
 		r.note(locationOf(call.TypeRange), true,
 			"the instances of module %s depend on values that are not in the files; "+
 				"pass the output of `kafka-topics --describe`", call.Labels[0])
-	} else if !isCalled && isOptional(call) {
+	} else if !isCalled && caller.isOptional(call) {
 		r.optionalClusters = append(r.optionalClusters, importInstance)
-	}
-	if slices.ContainsFunc(sortedAttributes(call.Body), func(a *hclsyntax.Attribute) bool {
-		return isCalled && len(a.Expr.Variables()) == 0 && textOf(caller.evaluate(a.Expr)) == "false"
-	}) { // The caller may have chosen to turn the cluster off.
-		r.optionalClusters = r.optionalClusters[:optionalCount]
 	}
 	if len(r.Clusters) == before+1 {
 		r.Clusters[before].Name = call.Labels[0]
@@ -116,7 +111,7 @@ func (r *reader) importTerraformModule(m *terraformModule, modules []*terraformM
 			}
 			if !m.isDisabled(b) {
 				importCluster()
-			} else if isOptional(b) {
+			} else if m.isOptional(b) {
 				r.optionalClusters = append(r.optionalClusters, importCluster)
 			}
 		default:
@@ -130,10 +125,27 @@ func (r *reader) importTerraformModule(m *terraformModule, modules []*terraformM
 	}
 }
 
-// isOptional reports whether the number of instances of a block is computed.
-func isOptional(b *hclsyntax.Block) bool {
+// isOptional reports whether the number of instances of a block is computed, and no caller has turned it off.
+func (m *terraformModule) isOptional(b *hclsyntax.Block) bool {
 	instances := cmp.Or(b.Body.Attributes["count"], b.Body.Attributes["for_each"])
-	return instances != nil && len(instances.Expr.Variables()) > 0
+	return instances != nil && len(instances.Expr.Variables()) > 0 &&
+		!m.usesFalseArgument(instances.Expr, map[hclsyntax.Expression]bool{})
+}
+
+// usesFalseArgument reports whether an expression depends on an input for which a caller passes a literal false.
+func (m *terraformModule) usesFalseArgument(e hclsyntax.Expression, isSeen map[hclsyntax.Expression]bool) bool {
+	if e == nil || isSeen[e] {
+		return false
+	}
+	isSeen[e] = true
+	return slices.ContainsFunc(e.Variables(), func(v hcl.Traversal) bool {
+		names := append(referenceOf(&hclsyntax.ScopeTraversalExpr{Traversal: v}), "")
+		if a := m.arguments[names[1]]; a != nil && names[0] == "var" {
+			return (len(a.Expr.Variables()) == 0 && textOf(m.evaluate(a.Expr)) == "false") ||
+				m.caller.usesFalseArgument(a.Expr, isSeen)
+		}
+		return m.usesFalseArgument(m.definitions[names[0]+"."+names[1]], isSeen)
+	})
 }
 
 // importOptionalClusters imports the clusters that are turned off if the files define nothing else for Kafka, and no

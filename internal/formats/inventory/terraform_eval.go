@@ -31,8 +31,9 @@ type terraformModule struct {
 
 	root            string           // the directory of the root module
 	caller          *terraformModule // nil for a root module
-	workspace       string           // the name of the selected environment, or ""
-	hasOwnVariables bool             // a tfvars file for one environment is applied
+	arguments       hclsyntax.Attributes
+	workspace       string // the name of the selected environment, or ""
+	hasOwnVariables bool   // a tfvars file for one environment is applied
 	files           *terraformFiles
 	literals        valueIndex
 	documents       []*terraformDocument // those that the module has decoded
@@ -115,6 +116,7 @@ func (m *terraformModule) withInputs(caller *terraformModule, call *hclsyntax.Bl
 	instance := m.newInstance()
 	instance.root = caller.root
 	instance.caller = caller
+	instance.arguments = call.Body.Attributes
 	instance.workspace = caller.workspace
 	instance.definitions["terraform.workspace"] = caller.definitions["terraform.workspace"]
 	for _, a := range sortedAttributes(call.Body) {

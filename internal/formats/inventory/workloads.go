@@ -204,8 +204,8 @@ func (r *reader) readContainer(w *workload, container *yamltree.Node) (c brokerC
 		c.files = append(c.files, all...)
 	}
 	c.variables = configfile.Override(c.variables, r.variablesOf(container))
-	c.script, c.overrides = wordsOf(scripts...), r.overrideArguments(scripts...)
-	c.variables = r.withExports(c.variables, scripts...)
+	c.script, c.overrides = wordsOf(scripts...), overrideArguments(scripts...)
+	c.variables = withExports(c.variables, scripts...)
 	for _, mount := range container.Get("volumeMounts").Values() {
 		if target := mount.TextAt("mountPath"); isConfigPath(target) {
 			c.configMounts = append(c.configMounts, target)

@@ -82,7 +82,7 @@ func TestClusterFilesAreRead(t *testing.T) {
 			"cluster.unclean.leader.election.enable=true topics.parcels.partitions=20 " +
 			"topics.parcels.replication_factor=2",
 		"07-confluent.yaml": "cluster.brokers=6 cluster.controllers=3 cluster.racks=3? " +
-			"cluster.min.insync.replicas=2 topics.parcels.partitions=24 topics.parcels.retention.ms=3600000",
+			"cluster.min.insync.replicas=2? topics.parcels.partitions=24 topics.parcels.retention.ms=3600000",
 		"10-compose-list.yml": "cluster.brokers=2 cluster.controllers=0 topics.events.replication_factor=2 " +
 			"cluster.min.insync.replicas=2",
 		"11-compose-anchors.yml": "cluster.brokers=3 cluster.controllers=0 cluster.min.insync.replicas=2 " +

@@ -270,9 +270,12 @@ func (c *client) addTopic(name string) {
 const maxCitedLines = 3
 
 func (b *builder) writeClientTopics(c *client) {
+	guessed := slices.IndexFunc(c.Topics, parse.IsGuessedTopic)
 	switch list := writer.FlowList(c.topics, writer.Value); {
 	case c.topicDoubt != "":
 		b.guess("    topics", list, c.topicDoubt)
+	case guessed >= 0:
+		b.imply("    topics: "+list, "only a name suggests this use", c.Topics[guessed].Location)
 	case len(c.Topics) > 0:
 		var lines []string
 		isCited := map[string]bool{}
@@ -298,8 +301,9 @@ func (b *builder) settingsOfClient(c *client) (all []setting) {
 			converted.Location = c.Location
 		} else if s.Doubt != "" {
 			converted.doubt = s.Location.String() + ": " + s.Doubt
-		} else if s.IsLookalike && b.IsDay {
-			converted.doubt = "only the name of the key in " + s.Location.String() + " suggests this setting"
+		} else if s.IsLookalike {
+			converted.Basis = "only the name of the key suggests this setting"
+			converted.IsGuess = true
 		}
 		all = append(all, converted)
 	}
