@@ -63,17 +63,17 @@ func WithoutCopies(v inventory.Inventory) inventory.Inventory {
 
 		copied := alternativeOf(a.File, all[k].File)
 		isForeign := func(file string) bool { return strings.HasPrefix(file+"/", copied+"/") }
-		text := "not used, because " + all[k].File + " also defines " + a.Name
+		text := []string{"not used, because " + all[k].File + " also defines " + a.Name}
 		for _, other := range v.Applications {
 			if other.Line > 0 && isForeign(other.File) && other.Name != a.Name {
-				text += "; " + other.Name + " is left out with it"
+				text = append(text, other.Name+" is left out too")
 			}
 		}
 		removeDeployments(&v, isForeign)
 		if copied != a.File {
 			v.Topics = without(v.Topics, func(t inventory.Topic) bool { return isForeign(t.File) })
 		}
-		v.Notes = append(slices.Clip(v.Notes), inventory.Note{Location: a.Location, Text: text})
+		v.Notes = append(slices.Clip(v.Notes), inventory.Note{Location: a.Location, Text: strings.Join(text, "; ")})
 	}
 	return v
 }

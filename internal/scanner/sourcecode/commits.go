@@ -29,7 +29,9 @@ var (
 			`background|(^|\.)(q|resolve|yield\w*|emit|dispatch|add|put|push|append|offer)(\.|$)`,
 	)
 	// holdingRegex methods keep a record even if their object is named like a logger.
-	holdingRegex    = regex.Lazy(`^((?i:append|add_?(all|range)?|push|put|offer|extend|insert|update|send|produce|submit)|write)$`)
+	holdingRegex = regex.Lazy(
+		`^((?i:append|add_?(all|range)?|push|put|offer|extend|insert|update|send|produce|submit)|write)$`,
+	)
 	collectionRegex = regex.Lazy(`^(dict|list|set|defaultdict|deque|map|make)$|(Map|List|Set|Dict)(Of)?$`)
 	errorNameRegex  = regex.Lazy(`^[e_]$|^err|Err`)
 	flushingRegex   = regex.Lazy(`(?i)^(flush|commit|execute|SaveChanges)`)
@@ -215,7 +217,7 @@ func (c *commitCheck) finishes(call *syntax.Node) bool {
 	return isKnown && c.isAwaitedIfNeeded(call) && !takesTask && !onlyEnqueues && !postponingRegex().MatchString(path)
 }
 
-// isInMemory reports whether a method is that of a list or a map, judging by its arguments or its object's value.
+// isInMemory reports whether a method is that of a list or a map, judging by its arguments or object.
 func isInMemory(call *syntax.Node) bool {
 	return (call.Name() == "insert" && len(call.Items) == 2 && call.Items[0].Is(syntax.Number)) ||
 		(call.Name() == "update" && len(call.Items) == 1 && call.Items[0].Is(syntax.List)) ||
@@ -411,10 +413,9 @@ func (c *commitCheck) ignoresError(call *syntax.Node) bool {
 	use := call
 	isError := call.Parent.Is(syntax.Binary) && call.Parent.Right.Text == "nil"
 	if call.Parent.Is(syntax.Assign) {
-		nodes := call.File.Nodes[:c.end+1]
-		name := nodes[firstOperand(call).Position-1].Text // The error is the last result.
+		name := call.File.Nodes[firstOperand(call).Position-1].Text // The error is the last result.
 		isError = errorNameRegex().MatchString(name)
-		later := nodes[call.Parent.Position:]
+		later := call.File.Nodes[call.Parent.Position : c.end+1]
 		i := slices.IndexFunc(later, func(n *syntax.Node) bool { return n.Name() == name })
 		if i < 0 {
 			return isError

@@ -173,7 +173,7 @@ func (s *search) addEarlyChannel(n *syntax.Node) {
 }
 
 // addEarlyCommit adds a copy of the consumer that a handler belongs to, because a consumer may have several handlers.
-// It returns the consumers that may run the handler.
+// It returns the possible consumers.
 func (s *search) addEarlyCommit(handler *syntax.Node, early inventory.EarlyCommit) []*client {
 	clients, _ := s.clientsFor(handler.File, consumerScope)
 	// The framework commits when the listener returns.
@@ -274,7 +274,8 @@ func (s *search) isPoll(n *syntax.Node) bool {
 	}
 	isIterated := n.Loop != nil && n.Parent.Is(syntax.Assign) && n.Parent.Right == n && n.Parent.Parent == nil
 	isAdvanced := n.Parent.Is(syntax.Call) && n.Parent.IsNamed("next anext")
-	return (isIterated || isAdvanced) && (strings.HasSuffix(strings.ToLower(n.Name()), "consumer") || s.holdsConsumer(n))
+	return (isIterated || isAdvanced) &&
+		(strings.HasSuffix(strings.ToLower(n.Name()), "consumer") || s.holdsConsumer(n))
 }
 
 // holdsConsumer reports whether a new consumer is assigned to a variable or a field in its file.
