@@ -77,18 +77,7 @@ func (f *applicationFile) linkClient(c *ApplicationClient) (exists bool) {
 		c.Group = f.findGroup(c)
 	}
 	if c.Channel != "" && c.Framework != micronautName && c.Framework != mirrorMakerName {
-		h, found := findMatch(f.classified.knownProperties, c.Channel, channelTopicMarker)
-		if !found { // A channel's topic defaults to its name.
-			h = f.classified.knownProperties[slices.IndexFunc(f.classified.knownProperties, func(h settingMatch) bool {
-				return h.channelName == c.Channel
-			})]
-			h.value = c.Channel
-		}
-		kind := ExplicitTopic
-		if _, scope := splitChannelName(c.Channel); scope == 0 && h.scope == 0 && c.Group.Value == "" {
-			kind = DirectedTopic // Only the name of the binding suggests its direction.
-		}
-		c.Topics = f.splitTopics(h.property, kind)
+		c.Topics = f.topicsOfChannel(c)
 		return true
 	}
 
@@ -121,6 +110,20 @@ func (f *applicationFile) linkClient(c *ApplicationClient) (exists bool) {
 		c.Topics = undirected
 	}
 	return exists && (f.usesKafka || f.classified.knownPropertyCount > 1)
+}
+
+func (f *applicationFile) topicsOfChannel(c *ApplicationClient) []configfile.Property {
+	known := f.classified.knownProperties
+	h, found := findMatch(known, c.Channel, channelTopicMarker)
+	if !found { // A channel's topic defaults to its name.
+		h = known[slices.IndexFunc(known, func(h settingMatch) bool { return h.channelName == c.Channel })]
+		h.value = c.Channel
+	}
+	kind := ExplicitTopic
+	if _, scope := splitChannelName(c.Channel); scope == 0 && h.scope == 0 && c.Group.Value == "" {
+		kind = DirectedTopic // Only the name of the binding suggests its direction.
+	}
+	return f.splitTopics(h.property, kind)
 }
 
 func (f *applicationFile) findGroup(c *ApplicationClient) (group configfile.Property) {

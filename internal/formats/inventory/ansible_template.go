@@ -16,7 +16,7 @@ func (r *reader) importAnsibleTemplate(f File) bool {
 	if !isJinjaFile(f.Path) || strings.Contains(path.Base(f.Path), ".y") {
 		return false
 	}
-	all, err := configfile.ReadProperties(r.withoutJinjaBlocks(f.Text), configfile.StartOf(f.Path))
+	all, err := configfile.ReadProperties(r.withoutJinjaBlocks(f.Text), f.At(1))
 	if err != nil || !isBrokerConfig(all) {
 		return false
 	}

@@ -117,13 +117,13 @@ func isTypicalOfBrokers(name string) bool {
 
 // describeNodes fills in a cluster from all of its brokers and controllers.
 func (c *Cluster) describeNodes(nodes []node) {
-	brokers := slices.DeleteFunc(slices.Clone(nodes), func(n node) bool { return !n.isBroker() })
+	brokers := nodesWith(nodes, node.isBroker)
 	if len(brokers) == 0 {
 		return
 	}
 	c.Brokers = countAt(len(brokers), brokers[0].Location)
 	c.describeSettings(brokers)
-	controllers := slices.DeleteFunc(slices.Clone(nodes), func(n node) bool { return !n.isController() })
+	controllers := nodesWith(nodes, node.isController)
 	c.controllers = controllers
 	if len(controllers) > 0 {
 		c.setControllers(countAt(len(controllers),
@@ -246,7 +246,7 @@ func (n node) canJoin(others []node) bool {
 // serves as the template for all brokers, so it does not give their number.
 func (r *reader) importServerProperties() {
 	for _, nodes := range r.serverSets {
-		brokers := slices.DeleteFunc(slices.Clone(nodes), func(n node) bool { return !n.isBroker() })
+		brokers := nodesWith(nodes, node.isBroker)
 		if len(brokers) == 0 && len(r.files) == 1 {
 			brokers = nodes
 		}
@@ -258,7 +258,7 @@ func (r *reader) importServerProperties() {
 		}
 		c := &Cluster{Name: path.Base(brokers[0].File), Format: ServerProperties, Location: brokers[0].Location}
 		c.describeSettings(brokers)
-		c.controllers = slices.DeleteFunc(slices.Clone(nodes), func(n node) bool { return !n.isController() })
+		c.controllers = nodesWith(nodes, node.isController)
 		if len(brokers) > 1 {
 			quorum := firstPresent(c.Voters, c.Controllers)
 			c.describeNodes(nodes)
@@ -295,4 +295,8 @@ func sumOfSizes(sizes ...Property) Property {
 		}
 	}
 	return total
+}
+
+func nodesWith(all []node, hasRole func(node) bool) []node {
+	return slices.DeleteFunc(slices.Clone(all), func(n node) bool { return !hasRole(n) })
 }

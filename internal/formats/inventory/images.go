@@ -190,8 +190,7 @@ func (c *brokerContainer) hasSetting(names ...string) bool {
 // isReferenced reports whether the command or another variable uses a variable.
 func (c *brokerContainer) isReferenced(variable string) bool {
 	uses := func(text string) bool {
-		return strings.Contains(text, "$"+variable) || strings.Contains(text, "${"+variable) ||
-			strings.Contains(text, "$("+variable)
+		return clue.ContainsAny(text, "$"+variable, "${"+variable, "$("+variable)
 	}
 	return uses(c.script) ||
 		slices.ContainsFunc(c.variables, func(p Property) bool { return p.Name != variable && uses(p.Value) })

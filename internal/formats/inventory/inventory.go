@@ -27,9 +27,12 @@ type File struct {
 	Installers   []Installer
 }
 
+// At returns the location of one of the file's lines.
+func (f *File) At(line int) configfile.Location { return configfile.Location{File: f.Path, Line: line} }
+
 // Documents returns the file's YAML documents, or nil after an error, which importing the file reports.
 func (f *File) Documents() []*yamltree.Node {
-	documents, _ := configfile.ReadYAML(f.Text, configfile.StartOf(f.Path))
+	documents, _ := configfile.ReadYAML(f.Text, f.At(1))
 	return documents
 }
 

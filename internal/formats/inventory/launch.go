@@ -69,7 +69,7 @@ func variablesAfter(f File, keyword regex.Pattern) (all []Property) {
 	for _, s := range settings {
 		if isLaunchVariable(s) && s.Value != "" && isInStatement[s.Line-1] {
 			all = append(all, Property{
-				Name: s.Key, Value: s.Value, Location: configfile.Location{File: f.Path, Line: s.Line},
+				Name: s.Key, Value: s.Value, Location: f.At(s.Line),
 			})
 		}
 	}
@@ -151,11 +151,11 @@ func (r *reader) importTerraformVariables(f File) {
 		parts := terraformNameRegex().FindStringSubmatch(line)
 		if parts != nil {
 			r.addApplication(a)
-			a = Application{Name: parts[1] + parts[2], Location: configfile.Location{File: f.Path, Line: i + 1}}
+			a = Application{Name: parts[1] + parts[2], Location: f.At(i + 1)}
 		}
 		for ; len(settings) > 0 && settings[0].ValueLine <= i+1; settings = settings[1:] {
 			s := settings[0]
-			p := Property{Name: s.Key, Value: s.Value, Location: configfile.Location{File: f.Path, Line: i + 1}}
+			p := Property{Name: s.Key, Value: s.Value, Location: f.At(i + 1)}
 			e := m.definitions[terraformReferenceRegex().FindString(line[max(0, strings.Index(line, s.Key)):])]
 			if e != nil {
 				p.Value = textOf(m.evaluate(e))

@@ -45,7 +45,7 @@ func isVirtualMachine(b *hclsyntax.Block) bool {
 
 // callsMachineModule reports whether the inputs of a module call show that it creates virtual machines.
 func (m *terraformModule) callsMachineModule(b *hclsyntax.Block) bool {
-	own := &hclsyntax.Body{Attributes: b.Body.Attributes}
+	own := withoutBlocks(b)
 	return len(b.Labels) == 1 &&
 		findAttribute(own, "instance_type", "machine_type", "vm_size", "ami", "zone", "availability_zone") != nil &&
 		!clue.ContainsAny(m.attribute(own, "source").Value, "msk", "eks", "gke", "aks", "pool", "group", "disk",
@@ -81,7 +81,7 @@ func (r *reader) importVirtualMachines(m *terraformModule, b *hclsyntax.Block) {
 
 // describeInstances returns the number of machines of a block, and the zone that they share.
 func (m *terraformModule) describeInstances(b *hclsyntax.Block) (total, zone Property) {
-	own := &hclsyntax.Body{Attributes: b.Body.Attributes}
+	own := withoutBlocks(b)
 	count := m.attribute(own, "count")
 	size := m.attribute(own, strings.Fields(machineCountKeys)...)
 	_, hasCount := Count(count)

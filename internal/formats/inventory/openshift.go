@@ -101,7 +101,7 @@ func TemplateVariants(files []File) (variants []File, consumed []string) {
 			continue
 		}
 		// An invalid file is reported when it is imported.
-		all, _ := configfile.Read(f.Text, configfile.StartOf(f.Path))
+		all, _ := configfile.Read(f.Text, f.At(1))
 		owners := templatesOf(f.Path, all, templates)
 		// A file with other keys may also configure an application, so it is imported as well.
 		isOnlyParameters := len(owners) > 0 && !slices.ContainsFunc(all, func(p Property) bool {

@@ -232,7 +232,7 @@ func (r *reader) readFile(f File) error {
 }
 
 func (r *reader) readProperties(f File) error {
-	all, err := configfile.Read(f.Text, configfile.StartOf(f.Path))
+	all, err := configfile.Read(f.Text, f.At(1))
 	switch _, isApplication := configfile.ProfileOfFile(f.Path); {
 	case err != nil:
 		return err
@@ -354,6 +354,6 @@ func (r *reader) fileAt(from, name string) (all []Property, ok bool) {
 	if !exists {
 		return nil, false
 	}
-	all, err := configfile.Read(f.Text, configfile.StartOf(f.Path))
+	all, err := configfile.Read(f.Text, f.At(1))
 	return all, err == nil
 }

@@ -17,7 +17,7 @@ import (
 // importTopicCommands imports the topics that `kafka-topics --create` commands define. They may be
 // in a shell script, or in a Compose service or Kubernetes Job. The commands are read, never run.
 func (r *reader) importTopicCommands(f File) {
-	if (!strings.Contains(f.Text, "--create") && !strings.Contains(f.Text, "--add-config")) || r.isProse(f) {
+	if !clue.ContainsAny(f.Text, "--create", "--add-config") || r.isProse(f) {
 		return
 	}
 	variables := fileVariables(f)
@@ -140,7 +140,7 @@ func findShellScripts(f File, variables []Property) (scripts []shell.Script) {
 		if !strings.Contains(text, "{{ ") && clue.ContainsAny(text, "--create", "--add-config") {
 			scripts = append(scripts, shell.Script{
 				Text:          text,
-				Start:         configfile.Location{File: f.Path, Line: line},
+				Start:         f.At(line),
 				Environment:   environment,
 				KeepsDefaults: true,
 			})

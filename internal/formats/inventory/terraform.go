@@ -197,7 +197,7 @@ func (r *reader) importTerraformBlock(m *terraformModule, b *hclsyntax.Block) {
 func (m *terraformModule) newCluster(b *hclsyntax.Block) *Cluster {
 	c := &Cluster{Name: b.Labels[len(b.Labels)-1], Location: locationOf(b.TypeRange)}
 	keys := []string{"cluster_name", "service_name", "display_name", "cluster_id"}
-	name := m.attribute(&hclsyntax.Body{Attributes: b.Body.Attributes}, keys...).Value
+	name := m.attribute(withoutBlocks(b), keys...).Value
 	// The module also serves others.
 	isForOneStage := stage.IsNonProduction(name) && slices.ContainsFunc(keys, func(key string) bool {
 		return b.Body.Attributes[key] != nil && len(b.Body.Attributes[key].Expr.Variables()) > 0
@@ -223,7 +223,7 @@ func (r *reader) importHostedCluster(m *terraformModule, b *hclsyntax.Block, p p
 
 // isDisabled reports whether a resource or module has no instances.
 func (m *terraformModule) isDisabled(b *hclsyntax.Block) bool {
-	return m.attribute(&hclsyntax.Body{Attributes: b.Body.Attributes}, "count").Value == "0"
+	return m.attribute(withoutBlocks(b), "count").Value == "0"
 }
 
 // importAivenService imports an aiven_kafka resource.
@@ -392,7 +392,7 @@ func unresolvedSettings(at configfile.Location, names ...string) (all []Property
 
 // importTerraformTopic imports one instance of a topic resource.
 func (r *reader) importTerraformTopic(m *terraformModule, b *hclsyntax.Block, p platform) {
-	own := &hclsyntax.Body{Attributes: b.Body.Attributes}
+	own := withoutBlocks(b)
 	t := Topic{
 		Name:              m.attribute(own, strings.Fields(topicNameKeys)...).Value,
 		Location:          locationOf(b.TypeRange),

@@ -394,7 +394,7 @@ func (m *terraformModule) forEachInstance(b *hclsyntax.Block, visit func()) bool
 	if !m.meter.addInstance(b) { // Otherwise an unknown count would stand for one instance.
 		return false
 	}
-	count, ok := Count(m.attribute(&hclsyntax.Body{Attributes: b.Body.Attributes}, "count"))
+	count, ok := Count(m.attribute(withoutBlocks(b), "count"))
 	if ok && count <= maxCount {
 		defer delete(m.context.Variables, "count")
 		for i := range count {
@@ -423,4 +423,8 @@ func (m *terraformModule) forEachInstance(b *hclsyntax.Block, visit func()) bool
 		visit()
 	}
 	return true
+}
+
+func withoutBlocks(b *hclsyntax.Block) *hclsyntax.Body {
+	return &hclsyntax.Body{Attributes: b.Body.Attributes}
 }

@@ -91,7 +91,7 @@ func (m *terraformModule) objectWithDefaults(
 
 // checkModuleSource reports the call of a local module for Kafka whose files are missing.
 func (r *reader) checkModuleSource(m *terraformModule, call *hclsyntax.Block) {
-	source := m.attribute(&hclsyntax.Body{Attributes: call.Body.Attributes}, "source")
+	source := m.attribute(withoutBlocks(call), "source")
 	if folder := path.Join(m.directory, source.Value); strings.HasPrefix(source.Value, ".") &&
 		len(r.folders[folder]) == 0 &&
 		(clue.NamesKafka(path.Base(folder)) || strings.Contains(path.Base(folder), "msk")) {

@@ -266,7 +266,7 @@ func (m *terraformModule) partsOfFile(e hclsyntax.Expression) (parts []hclsyntax
 	}
 	name := textOf(m.evaluate(call.Args[0]))
 	if f := m.files.byPath[m.pathOf(name)]; len(call.Args) == 1 && f.Text != "" {
-		text := literalAt(cty.StringVal(f.Text), configfile.StartOf(f.Path))
+		text := literalAt(cty.StringVal(f.Text), f.At(1))
 		text.SrcRange.End.Line += strings.Count(f.Text, "\n")
 		return []hclsyntax.Expression{text}
 	}

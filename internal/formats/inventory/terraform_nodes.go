@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
-	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
@@ -95,7 +94,7 @@ func findOnlySubnet(files []File) Property {
 			parts := subnetsAssignmentRegex().FindStringSubmatch(line)
 			if parts != nil {
 				lists = append(lists, Property{
-					Value: parts[1], Location: configfile.Location{File: f.Path, Line: i + 1},
+					Value: parts[1], Location: f.At(i + 1),
 				})
 			}
 		}

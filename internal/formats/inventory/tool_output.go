@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/regex"
 )
@@ -21,15 +22,15 @@ var (
 // importToolOutput imports the output of kafka-topics, kafka-configs, kafka-consumer-groups and
 // kafka-share-groups with --describe. It reports whether the file contains any.
 func (r *reader) importToolOutput(f File) bool {
-	if !strings.Contains(f.Text, "PartitionCount:") && !strings.Contains(f.Text, " sensitive=") &&
-		!strings.Contains(f.Text, "CURRENT-OFFSET") && !strings.Contains(f.Text, " START-OFFSET") {
+	if !clue.ContainsAny(f.Text, "PartitionCount:", " sensitive=") &&
+		!clue.ContainsAny(f.Text, "CURRENT-OFFSET", " START-OFFSET") {
 		return false
 	}
 	var settings []Property
 	brokerIDs := map[string]bool{}
 	topic := -1
 	for i, line := range strings.Split(f.Text, "\n") {
-		at := configfile.Location{File: f.Path, Line: i + 1}
+		at := f.At(i + 1)
 		if parts := describedTopicRegex().FindStringSubmatch(line); parts != nil {
 			t := &r.Topics[r.describedTopic(parts[1], at)]
 			t.Partitions = Property{Value: parts[2], Location: at}
@@ -131,7 +132,7 @@ func (r *reader) importGroupDescriptions(f File) {
 		}
 		if groups[parts[1]] == nil {
 			groups[parts[1]] = &group{
-				configfile.Location{File: f.Path, Line: i + 1}, map[string]bool{}, map[string]bool{}, isShare,
+				f.At(i + 1), map[string]bool{}, map[string]bool{}, isShare,
 			}
 		}
 		groups[parts[1]].topics[parts[2]] = true

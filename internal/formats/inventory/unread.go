@@ -85,7 +85,7 @@ func (r *reader) noteUnreadSettings() {
 		})
 		if len(all) > 0 {
 			s := all[max(0, slices.IndexFunc(all, clue.Setting.MayBeCritical))]
-			r.note(configfile.Location{File: f.Path, Line: s.Line}, s.MayBeCritical() && !isDocumentation(f),
+			r.note(f.At(s.Line), s.MayBeCritical() && !isDocumentation(f),
 				"%s is set here, but the format of the file is not supported", s.Name)
 		}
 	}
@@ -105,7 +105,7 @@ func (r *reader) noteLambdaConsumers() {
 			continue
 		}
 
-		at := configfile.StartOf(f.Path)
+		at := f.At(1)
 		for i, rest := range lambdaSourceRegex().Split(f.Text, -1) {
 			if i > 0 && lambdaTopicsRegex().MatchString(rest) {
 				r.note(at, true, "not read: the clients of AWS Lambda are not supported")
@@ -132,7 +132,7 @@ func (r *reader) noteLogstashOutputs() {
 		if !strings.Contains(f.Text, "topic_id") || r.isProse(f) || isDocumentation(f) {
 			continue
 		}
-		at := configfile.StartOf(f.Path)
+		at := f.At(1)
 		for i, rest := range logstashBlockRegex().Split(f.Text, -1) {
 			block := untilClosingBrace(rest)
 			switch {
@@ -171,7 +171,7 @@ func brokerSettingLines(f File) (found []Property) {
 	for _, s := range clue.Settings(f.Text) {
 		if s.Name == clue.MinISR || s.Name == clue.UncleanElection {
 			found = append(found, Property{
-				Name: s.Name, Value: s.Value, Location: configfile.Location{File: f.Path, Line: s.Line},
+				Name: s.Name, Value: s.Value, Location: f.At(s.Line),
 			})
 		}
 	}

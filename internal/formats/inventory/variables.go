@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/stage"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
@@ -23,7 +24,7 @@ const (
 
 // parseYAML returns the documents of a file, which may be a simple template.
 func (r *reader) parseYAML(f File) ([]*yamltree.Node, error) {
-	start := configfile.StartOf(f.Path)
+	start := f.At(1)
 	documents, err := configfile.ReadYAML(f.Text, start)
 	if !errors.Is(err, configfile.ErrTemplate) {
 		return documents, err
@@ -47,7 +48,7 @@ func (r *reader) withoutTemplateSyntax(template string) (text string, ok bool) {
 	lines := strings.Split(template, "\n")
 	depth := 0
 	for i, line := range lines {
-		if depth == 0 && !strings.Contains(line, "{{") && !strings.Contains(line, "{%") {
+		if depth == 0 && !clue.ContainsAny(line, "{{", "{%") {
 			continue
 		}
 		opened := len(blockStartRegex().FindAllString(line, -1))
@@ -68,8 +69,7 @@ func (r *reader) withoutTemplateSyntax(template string) (text string, ok bool) {
 		depth = max(0, depth+opened-len(blockEndRegex().FindAllString(line, -1)))
 	}
 	// The values of a Helm template are known only after rendering.
-	return strings.Join(lines, "\n"), !strings.Contains(template, ".Values.") &&
-		!strings.Contains(template, ".Release.")
+	return strings.Join(lines, "\n"), !clue.ContainsAny(template, ".Values.", ".Release.")
 }
 
 // fillInVariables restores the marked expressions below n, and resolves them.
@@ -188,8 +188,7 @@ func roleOf(defaults string) string {
 func (r *reader) collectAnsibleVariables() {
 	for _, f := range r.files {
 		r.collectInventory(f)
-		if (!variablesFileRegex().MatchString(f.Path) && !strings.Contains(f.Text, "- hosts:") &&
-			!strings.Contains(f.Text, "\n  hosts:")) ||
+		if (!variablesFileRegex().MatchString(f.Path) && !clue.ContainsAny(f.Text, "- hosts:", "\n  hosts:")) ||
 			strings.Contains(f.Text, "apiVersion:") {
 			continue
 		}

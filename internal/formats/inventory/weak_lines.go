@@ -128,7 +128,7 @@ func (r *reader) noteUnreadBrokers(f File) {
 	if line == 0 && !slices.ContainsFunc(r.Clusters, (*Cluster).mayBeStartedByScript) {
 		line = clue.FindBrokerStart(f.Text)
 	}
-	at := configfile.Location{File: f.Path, Line: line}
+	at := f.At(line)
 	if line == 0 || IsTerraformFile(f.Path) || r.ledger.hasChartValues[f.Path] || isDocumentation(f) ||
 		pipelineFileRegex().MatchString(f.Path) || (len(r.Clusters) > 0 && r.ledger.isRead[at]) ||
 		slices.ContainsFunc(r.Clusters, func(c *Cluster) bool { return slices.Contains(c.Files, f.Path) }) ||
@@ -161,8 +161,8 @@ func (r *reader) noteUnreadLines(f File, weak []clue.Setting, replicas string, i
 	isIndirect := r.explainsReplicas(f, weak, replicas)
 	isEvaluated := r.evaluatedLines(f)
 	for _, s := range weak {
-		at := configfile.Location{File: f.Path, Line: s.ValueLine}
-		keyAt := configfile.Location{File: f.Path, Line: s.Line}
+		at := f.At(s.ValueLine)
+		keyAt := f.At(s.Line)
 		switch {
 		case r.ledger.isRead[at], r.ledger.isRead[keyAt], isNoted[at], isOverridden[s.Key]:
 		case s.Name == clue.Acks && r.ledger.lastLine[fileKey{f.Path, s.Name}] > s.Line && f.Rendering == nil &&

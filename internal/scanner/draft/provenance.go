@@ -103,8 +103,11 @@ func (b *builder) describeStandIns() {
 	}
 	switch {
 	case b.Cluster.Format == "":
-		b.assume("The files of this environment define no cluster. It is assumed to have %s in %s, with min.insync.replicas=2.",
-			brokers, zones)
+		b.assume(
+			"The files of this environment define no cluster. It is assumed to have %s in %s, with min.insync.replicas=2.",
+			brokers,
+			zones,
+		)
 	case b.StandIns[brokersPath] && b.StandIns[racksPath]:
 		b.assume("The files give neither the number of brokers nor their zones. "+
 			"The cluster is assumed to have %s in %s.", brokers, zones)

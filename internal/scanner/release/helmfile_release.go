@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 )
@@ -17,8 +18,7 @@ func (h *helmfile) addReleases() {
 	for _, g := range h.skipped {
 		line := 0
 		for _, n := range h.releases {
-			if n.File == g.File && n.Line <= g.Line && !strings.Contains(g.text, "chart:") &&
-				!strings.Contains(g.text, "<<") {
+			if n.File == g.File && n.Line <= g.Line && !clue.ContainsAny(g.text, "chart:", "<<") {
 				line = max(line, n.Line)
 			}
 		}

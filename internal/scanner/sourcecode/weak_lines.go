@@ -45,10 +45,10 @@ func (s *search) noteWeakLines(files []inventory.File) {
 			s.codeOf(f.Path) // The audit compares the lines of the file with its findings.
 		}
 		if line := clue.FindCluster(f.Text); line > 0 {
-			s.noteUnread(configfile.Location{File: f.Path, Line: line}, clue.UnreadClusterText)
+			s.noteUnread(f.At(line), clue.UnreadClusterText)
 		}
 		for _, weak := range weakSettings(f) {
-			if at := (configfile.Location{File: f.Path, Line: weak.ValueLine}); !isRead[at] {
+			if at := f.At(weak.ValueLine); !isRead[at] {
 				s.noteUnread(at, weak.UnreadText())
 			}
 		}

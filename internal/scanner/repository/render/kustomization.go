@@ -193,7 +193,7 @@ func filterReferences(k *types.Kustomization, keep func(r Reference, written str
 // IsPlugin reports whether the file of a generator or transformer needs another program.
 func IsPlugin(r Reference, text string) bool {
 	return r.Role == Extension && strings.Contains(text, "apiVersion") &&
-		!strings.Contains(text, "builtin") && !strings.Contains(text, "kustomize.config.k8s.io")
+		!clue.ContainsAny(text, "builtin", "kustomize.config.k8s.io")
 }
 
 // Resolve returns the path that a reference in a folder names, or "" if it is a URL or an absolute path.
