@@ -270,7 +270,7 @@ func (c *client) addTopic(name string) {
 const maxCitedLines = 3
 
 func (b *builder) writeClientTopics(c *client) {
-	guessed := slices.IndexFunc(c.Topics, parse.IsGuessedTopic)
+	guessed := slices.IndexFunc(c.Topics, importer.IsGuessedTopic)
 	switch list := writer.FlowList(c.topics, writer.Value); {
 	case c.topicDoubt != "":
 		b.guess("    topics", list, c.topicDoubt)
