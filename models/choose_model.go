@@ -88,7 +88,7 @@ func isQuickInBatchModel(spec *scenario.Spec) bool {
 }
 
 // isMostlyQuiet reports whether the batch model would spend seconds on a steady, light load between brief faults. The
-// flow model gives the same answer sooner, because the batch model then simulates the faults (internal/study/exact).
+// flow model gives the same answer sooner, because the batch model then simulates the faults (internal/study/windows).
 func isMostlyQuiet(spec *scenario.Spec) bool {
 	const minDuration, maxDisturbedShare, minSeconds = time.Hour, 0.1, 6
 	const maxSecondsOfFaults = 0.2 // The windows then get ten runs or more.

@@ -6,8 +6,8 @@ import (
 	"sync"
 
 	"github.com/kafkasim/kafkasim/models/batch"
-	"github.com/kafkasim/kafkasim/models/excerpt"
 	"github.com/kafkasim/kafkasim/models/result/scrape"
+	"github.com/kafkasim/kafkasim/models/shrink/excerpt"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )

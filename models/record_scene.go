@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/kafkasim/kafkasim/models/batch"
-	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/flow/impact"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/playback"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/compaction"
-	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/flow/impact"
 	"github.com/kafkasim/kafkasim/models/kafka/tiered"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/years"

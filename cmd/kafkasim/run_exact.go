@@ -1,7 +1,7 @@
 package main
 
 import (
-	"github.com/kafkasim/kafkasim/internal/study/exact"
+	"github.com/kafkasim/kafkasim/internal/study/windows"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
@@ -20,7 +20,7 @@ func (s *session) noteUnusedExactFlag(set *result.Set) {
 	}
 }
 
-func (s *session) exactMemoryGuard(spec *scenario.Spec) exact.MemoryGuard {
+func (s *session) exactMemoryGuard(spec *scenario.Spec) windows.MemoryGuard {
 	return func(bytesPerRun unit.Bytes, workers int) (int, error) {
 		const largeWindow = 256 * unit.MiB // Smaller ones do not justify slowing down all other steps.
 		if bytesPerRun > largeWindow {

@@ -5,26 +5,26 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/harness/journal"
-	"github.com/kafkasim/kafkasim/models/windows"
+	"github.com/kafkasim/kafkasim/models/aggregation"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
 // scoreWindows compares the results that a group's Kafka Streams application emitted with the
 // results of seeing each generated record exactly once. It returns nil if the group has no windows.
-func (a *runAnalyzer) scoreWindows(g *groupLedger) *windows.Counts {
+func (a *runAnalyzer) scoreWindows(g *groupLedger) *aggregation.Counts {
 	rules := a.spec.Groups[g.groupIndex].Windows
 	if rules == nil {
 		return nil
 	}
 	emitted, lateRecords := g.finalWindowResults()
-	counts := &windows.Counts{LateRecords: lateRecords}
+	counts := &aggregation.Counts{LateRecords: lateRecords}
 	for _, results := range emitted {
 		counts.Total += int64(len(results))
 	}
 	correct := int64(0)
 	for session, times := range a.eventTimesBySession(g) { // Sums do not depend on the order of the map.
 		slices.Sort(times)
-		wrong, missing := windows.Compare(windows.Expected(rules, times), emitted[session])
+		wrong, missing := aggregation.Compare(aggregation.Expected(rules, times), emitted[session])
 		correct += int64(len(emitted[session]) - wrong)
 		counts.Missing += int64(missing)
 	}
@@ -35,8 +35,8 @@ func (a *runAnalyzer) scoreWindows(g *groupLedger) *windows.Counts {
 // finalWindowResults returns the last value that the group emitted for each window, by session ID,
 // and the number of records that it dropped as late. Like a table that is fed from the application's
 // output, it keeps a window until an update replaces or deletes it.
-func (g *groupLedger) finalWindowResults() (resultsBySession map[int32][]windows.Result, lateRecords int64) {
-	resultsBySession = map[int32][]windows.Result{}
+func (g *groupLedger) finalWindowResults() (resultsBySession map[int32][]aggregation.Result, lateRecords int64) {
+	resultsBySession = map[int32][]aggregation.Result{}
 	for i := range g.events {
 		e := g.events[i].entry
 		switch {
@@ -45,12 +45,12 @@ func (g *groupLedger) finalWindowResults() (resultsBySession map[int32][]windows
 			lateRecords++
 		case e.Kind == journal.WindowUpdated:
 			session := int32(e.Offset)
-			update := windows.Result{
+			update := aggregation.Result{
 				Start: sim.Time(e.ScheduledAtUnixNanos),
 				End:   sim.Time(e.RecordID.SequenceNumber),
 				Count: int64(e.Count),
 			}
-			results := slices.DeleteFunc(resultsBySession[session], func(r windows.Result) bool {
+			results := slices.DeleteFunc(resultsBySession[session], func(r aggregation.Result) bool {
 				return r.Start == update.Start && r.End == update.End
 			})
 			if update.Count > 0 {

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/windows"
+	"github.com/kafkasim/kafkasim/models/aggregation"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -134,7 +134,7 @@ func SessionIDs(spec *scenario.Spec, producer int, seed uint64) [][]int32 {
 		}
 	}
 	slices.SortStableFunc(records, func(a, b record) int { return cmp.Compare(a.dueAt, b.dueAt) })
-	generator := windows.NewGenerator(spec, producer, seed)
+	generator := aggregation.NewGenerator(spec, producer, seed)
 	ids := make([][]int32, spec.Producers[producer].Instances)
 	for _, r := range records {
 		ids[r.instance] = append(ids[r.instance], generator.Next(sim.Time(r.dueAt)).Key)

@@ -10,7 +10,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/writer"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
-	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/flow/impact"
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"

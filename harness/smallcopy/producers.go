@@ -9,7 +9,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/harness/clients"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
-	"github.com/kafkasim/kafkasim/models/reduction"
+	"github.com/kafkasim/kafkasim/models/shrink/reduction"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"

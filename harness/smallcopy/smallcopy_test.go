@@ -10,7 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/harness/clients"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/models/reduction"
+	"github.com/kafkasim/kafkasim/models/shrink/reduction"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"

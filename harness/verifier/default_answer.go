@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/kafkasim/kafkasim/internal/study"
-	"github.com/kafkasim/kafkasim/internal/study/exact"
+	"github.com/kafkasim/kafkasim/internal/study/windows"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/objectives"
@@ -24,7 +24,7 @@ func (v *Verifier) defaultAnswer(ctx context.Context, spec *scenario.Spec, isCoa
 
 	// A coarse copy scores the windows that a larger cluster gets.
 	set := judged.Set
-	set.Exact, set.BatchCheck, err = exact.Compare(ctx, spec, set, exact.Options{ForcesCoarse: isCoarse, Model: model})
+	set.Exact, set.BatchCheck, err = windows.Compare(ctx, spec, set, windows.Options{ForcesCoarse: isCoarse, Model: model})
 	if err != nil {
 		return nil, err
 	}

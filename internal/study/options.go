@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"runtime"
 
-	"github.com/kafkasim/kafkasim/internal/study/exact"
 	"github.com/kafkasim/kafkasim/internal/study/replay"
+	"github.com/kafkasim/kafkasim/internal/study/windows"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/budget"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -30,7 +30,7 @@ type Options struct {
 	// Simulate is called for the scenario's own runs, and then for the year. The default is models.Simulate, which
 	// ignores alert rules.
 	Simulate    models.Simulator
-	MemoryGuard exact.MemoryGuard // may be nil
+	MemoryGuard windows.MemoryGuard // may be nil
 
 	// OnVerdict receives each verdict once the step that decides it has finished. Later steps can only add caveats.
 	// It is never called concurrently, and may be nil.

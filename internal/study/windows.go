@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"context"
 
-	"github.com/kafkasim/kafkasim/internal/study/exact"
 	"github.com/kafkasim/kafkasim/internal/study/fixes"
 	"github.com/kafkasim/kafkasim/internal/study/rerun"
+	"github.com/kafkasim/kafkasim/internal/study/windows"
 	"github.com/kafkasim/kafkasim/models/budget"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/explain"
@@ -17,8 +17,8 @@ import (
 // windowsPart simulates the windows. Unless they were requested, their failure is only a warning.
 func (r *Result) windowsPart(ctx context.Context) (part, error) {
 	o := &r.options
-	options := exact.Options{IsRequested: o.Effort == budget.Thorough, Guard: o.MemoryGuard, Model: o.Model}
-	windows, check, err := exact.Compare(ctx, r.Spec, r.Set, options)
+	options := windows.Options{IsRequested: o.Effort == budget.Thorough, Guard: o.MemoryGuard, Model: o.Model}
+	windows, check, err := windows.Compare(ctx, r.Spec, r.Set, options)
 	store := func(to *Result) {
 		to.Set.Exact = windows
 		to.Set.BatchCheck = check

@@ -6,7 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/flow"
-	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/flow/impact"
 )
 
 // In mirroredScenario, mirror copies 100 records/s to the topic that sink reads. It needs a list of faults.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/flow/impact"
 )
 
 // The worker's session ends up to one heartbeat (3 s) early, and a rebalance takes up to 5 s. The lag

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/flow/impact"
 )
 
 func TestModelsFollowRecordsToOtherTopics(t *testing.T) {

@@ -23,7 +23,7 @@ import (
 const (
 	templateSuffix = ".tmpl"
 	// reducedBrokerCount is the size of the cluster from which the flow model samples incidents
-	// (minReducedBrokers in models/impact).
+	// (minReducedBrokers in models/flow/impact).
 	reducedBrokerCount = 12
 	fullRunCount       = 30
 	screeningRunCount  = 4

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
-	"github.com/kafkasim/kafkasim/models/lossbound"
+	"github.com/kafkasim/kafkasim/models/bounds/lossbound"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/parse"

@@ -5,7 +5,7 @@ import (
 	"iter"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/guarantee"
+	"github.com/kafkasim/kafkasim/models/bounds/guarantee"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"

@@ -3,8 +3,8 @@ package batch
 import (
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/aggregation"
 	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/models/windows"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -13,11 +13,11 @@ import (
 // A windowTracker assigns records to sessions and passes them to the groups that have windows. It
 // is nil if no producer has sessions and no group has windows.
 type windowTracker struct {
-	generators            []*windows.Generator    // by producer; nil for a producer without sessions
-	aggregators           []*windows.Aggregator   // by group; nil for a group without windows
-	aggregatorsByProducer [][]*windows.Aggregator // the aggregators that each producer's records can reach
-	eventByRecord         []windows.Event         // a forwarded copy has the event of its source record
-	canRewind             bool                    // whether a fault can move a group back behind its committed offsets
+	generators            []*aggregation.Generator    // by producer; nil for a producer without sessions
+	aggregators           []*aggregation.Aggregator   // by group; nil for a group without windows
+	aggregatorsByProducer [][]*aggregation.Aggregator // the aggregators that each producer's records can reach
+	eventByRecord         []aggregation.Event         // a forwarded copy has the event of its source record
+	canRewind             bool                        // whether a fault can move a group back behind its committed offsets
 }
 
 // noSession is the key of a record that belongs to no session.
@@ -25,9 +25,9 @@ const noSession = -1
 
 func newWindowTracker(spec *scenario.Spec, seed uint64) *windowTracker {
 	t := &windowTracker{
-		generators:            make([]*windows.Generator, len(spec.Producers)),
-		aggregators:           make([]*windows.Aggregator, len(spec.Groups)),
-		aggregatorsByProducer: make([][]*windows.Aggregator, len(spec.Producers)),
+		generators:            make([]*aggregation.Generator, len(spec.Producers)),
+		aggregators:           make([]*aggregation.Aggregator, len(spec.Groups)),
+		aggregatorsByProducer: make([][]*aggregation.Aggregator, len(spec.Producers)),
 		canRewind: slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool {
 			return f.Kind == scenario.GroupSwitchToMirror
 		}),
@@ -35,7 +35,7 @@ func newWindowTracker(spec *scenario.Spec, seed uint64) *windowTracker {
 	isNeeded := spec.HasWindows()
 	for i := range spec.Producers {
 		if spec.Producers[i].Sessions != nil {
-			t.generators[i] = windows.NewGenerator(spec, i, seed)
+			t.generators[i] = aggregation.NewGenerator(spec, i, seed)
 			isNeeded = true
 		}
 	}
@@ -44,7 +44,7 @@ func newWindowTracker(spec *scenario.Spec, seed uint64) *windowTracker {
 	}
 	for i := range spec.Groups {
 		if g := &spec.Groups[i]; g.Windows != nil {
-			t.aggregators[i] = windows.NewAggregator(g.Windows, spec.Duration)
+			t.aggregators[i] = aggregation.NewAggregator(g.Windows, spec.Duration)
 			for _, p := range spec.ProducersReaching(g) {
 				t.aggregatorsByProducer[p] = append(t.aggregatorsByProducer[p], t.aggregators[i])
 			}
@@ -58,7 +58,7 @@ func newWindowTracker(spec *scenario.Spec, seed uint64) *windowTracker {
 func (c *cluster) assignToSession(now sim.Time, i producerID, id recordID, partition int32) int32 {
 	t := c.windows
 	producer := &c.topology.producers[i]
-	e := windows.Event{Key: noSession}
+	e := aggregation.Event{Key: noSession}
 	if source := c.lineage.linkOf(id).source; source != noRecord {
 		e = t.eventByRecord[source]
 	} else if g := t.generators[producer.specIndex]; g != nil {
@@ -84,7 +84,7 @@ func (c *cluster) aggregateRecord(at sim.Time, group int, p *polledRecord) {
 	if c.windows.canRewind {
 		committed = 0
 	}
-	a.Process(at.Add(-prologueDuration), windows.Position{
+	a.Process(at.Add(-prologueDuration), aggregation.Position{
 		Partition:  int(p.groupPartitionIndex),
 		Assignment: p.assignmentID,
 		Offset:     int64(p.offset),

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/large"
-	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/flow/impact"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )

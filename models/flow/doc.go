@@ -1,6 +1,6 @@
 // Package flow implements the flow model, which simulates rates instead of individual records and
 // therefore covers hours or days very quickly. It tracks volumes (backlogs, buffers, bytes,
-// members) and obtains the timing of incidents from the batch model through models/impact.
+// members) and obtains the timing of incidents from the batch model through models/flow/impact.
 //
 // There is no global clock. A run is a sequence of stages, and each stage covers the whole run. Every stage
 // is a package below this one with an Input, which lists the earlier stages that it uses, and a Stage, which

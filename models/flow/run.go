@@ -3,7 +3,7 @@ package flow
 import (
 	"context"
 
-	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/flow/impact"
 	"github.com/kafkasim/kafkasim/models/result"
 )
 

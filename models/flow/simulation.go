@@ -3,6 +3,7 @@ package flow
 import (
 	"context"
 
+	"github.com/kafkasim/kafkasim/models/flow/aggregating"
 	"github.com/kafkasim/kafkasim/models/flow/calls"
 	"github.com/kafkasim/kafkasim/models/flow/catchup"
 	"github.com/kafkasim/kafkasim/models/flow/cleaners"
@@ -11,6 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/disks"
 	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/models/flow/faults"
+	"github.com/kafkasim/kafkasim/models/flow/impact"
 	"github.com/kafkasim/kafkasim/models/flow/incidents"
 	"github.com/kafkasim/kafkasim/models/flow/latency"
 	"github.com/kafkasim/kafkasim/models/flow/load"
@@ -23,8 +25,6 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/standby"
 	"github.com/kafkasim/kafkasim/models/flow/transactions"
 	"github.com/kafkasim/kafkasim/models/flow/uploads"
-	"github.com/kafkasim/kafkasim/models/flow/windowing"
-	"github.com/kafkasim/kafkasim/models/impact"
 )
 
 // A simulation holds the stages of one run. The Input of each has only those that are listed before it.
@@ -47,7 +47,7 @@ type simulation struct {
 	consumers    consumers.Stage
 	latency      latency.Stage
 	regions      regions.Stage
-	windowing    windowing.Stage
+	windowing    aggregating.Stage
 	results      results.Stage
 	scraping     scraping.Input
 }
@@ -89,7 +89,7 @@ func (s *simulation) connect() {
 		Run: &s.Run, Faults: &s.faults, Effects: &s.effects, Producers: &s.producers, Standby: &s.standby,
 		Consumers: &s.consumers, Latency: &s.latency,
 	}
-	s.windowing.Input = windowing.Input{
+	s.windowing.Input = aggregating.Input{
 		Run: &s.Run, Effects: &s.effects, Producers: &s.producers, Consumers: &s.consumers, Latency: &s.latency,
 	}
 	s.results.Input = results.Input{

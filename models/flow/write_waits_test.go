@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/flow/impact"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 )

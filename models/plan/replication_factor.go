@@ -54,7 +54,7 @@ func (d *Demand) ChooseReplicationFactor(objectives []scenario.Objective) (reaso
 // takes τ.
 //
 // Source: the birth-death chain of n replicas with parallel repairs, for λ·τ far below 1
-// (models/markov solves it exactly).
+// (models/years/markov solves it exactly).
 func (d *Demand) durabilityNines() float64 {
 	lossesPerYear := scenario.DataLossesPerYear(scenario.AWSNVMe)
 	repairYears := max(d.MaxRereplicationTime, time.Hour).Hours() / year.Hours()

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/impact"
-	"github.com/kafkasim/kafkasim/models/reduction"
+	"github.com/kafkasim/kafkasim/models/flow/impact"
+	"github.com/kafkasim/kafkasim/models/shrink/reduction"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )

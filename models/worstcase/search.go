@@ -23,9 +23,9 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/bounds/guarantee"
+	"github.com/kafkasim/kafkasim/models/bounds/lossbound"
 	"github.com/kafkasim/kafkasim/models/budget"
-	"github.com/kafkasim/kafkasim/models/guarantee"
-	"github.com/kafkasim/kafkasim/models/lossbound"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/progress"

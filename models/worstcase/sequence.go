@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/reduction"
+	"github.com/kafkasim/kafkasim/models/shrink/reduction"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/models/impact"
-	"github.com/kafkasim/kafkasim/models/lossbound"
-	"github.com/kafkasim/kafkasim/models/reduction"
+	"github.com/kafkasim/kafkasim/models/bounds/lossbound"
+	"github.com/kafkasim/kafkasim/models/flow/impact"
+	"github.com/kafkasim/kafkasim/models/shrink/reduction"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"

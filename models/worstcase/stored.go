@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/bounds/lossbound"
+	"github.com/kafkasim/kafkasim/models/flow/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/models/lossbound"
 	"github.com/kafkasim/kafkasim/models/overlap"
 	"github.com/kafkasim/kafkasim/models/placement"
 	"github.com/kafkasim/kafkasim/models/result"

@@ -4,7 +4,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/kafkasim/kafkasim/models/lossbound"
+	"github.com/kafkasim/kafkasim/models/bounds/lossbound"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"

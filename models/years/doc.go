@@ -1,8 +1,8 @@
 // Package years implements the yearly model, which estimates the impact of years of failures. It
 // groups similar incidents into classes, and adds up the frequency of each class times its impact.
 // The flow model (models/flow) computes the impact, using the batch model. The frequency of
-// overlapping failures in one replica set is calculated by models/markov. Wiped logs, and the other
-// losses that need a failure of every replica, are calculated by models/logloss instead of being sampled.
+// overlapping failures in one replica set is calculated by models/years/markov. Wiped logs, and the other
+// losses that need a failure of every replica, are calculated by models/years/logloss instead of being sampled.
 //
 // A Study consists of these incident classes. Each has a frequency per run and some simulated
 // incidents, whose impact is measured relative to a fault-free period of the same length. The

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow"
-	"github.com/kafkasim/kafkasim/models/logloss"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/models/result/way"
+	"github.com/kafkasim/kafkasim/models/years/logloss"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim"
@@ -61,7 +61,7 @@ func (s *Study) summarize(
 	return c, s.metrics.valuesOf(c.Counts.MetricObservations()), nil
 }
 
-// calculatedWays are the losses that models/logloss covers.
+// calculatedWays are the losses that models/years/logloss covers.
 var calculatedWays = []way.Way{way.ShrunkenISR, way.UncleanElection, way.LastKnownLeader, way.MachineLoss, way.DiskLoss}
 
 // keepUnreplicatedLosses replaces the acknowledged losses of a run with those that are not calculated. It does not round

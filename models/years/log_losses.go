@@ -6,21 +6,21 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/bounds/guarantee"
+	"github.com/kafkasim/kafkasim/models/bounds/lossbound"
 	"github.com/kafkasim/kafkasim/models/budget"
-	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/controller"
-	"github.com/kafkasim/kafkasim/models/logloss"
-	"github.com/kafkasim/kafkasim/models/lossbound"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/years/logloss"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 const lostInSuccession = "all replicas lost in succession"
 
-// A logCalculation finds the losses that need a failure of every replica, with models/logloss.
+// A logCalculation finds the losses that need a failure of every replica, with models/years/logloss.
 type logCalculation struct {
 	*Study
 	spec        *scenario.Spec // with the excluded faults after the others

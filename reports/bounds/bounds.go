@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/models/guarantee"
-	"github.com/kafkasim/kafkasim/models/lossbound"
+	"github.com/kafkasim/kafkasim/models/bounds/guarantee"
+	"github.com/kafkasim/kafkasim/models/bounds/lossbound"
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/worstcase"

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/brokerload"
-	"github.com/kafkasim/kafkasim/models/excerpt"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/wait"
+	"github.com/kafkasim/kafkasim/models/shrink/excerpt"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"

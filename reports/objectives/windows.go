@@ -8,8 +8,8 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/kafkasim/kafkasim/models/coarse"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/shrink/coarse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"

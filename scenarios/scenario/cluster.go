@@ -45,10 +45,10 @@ type Cluster struct {
 	// (leaders: balanced) instead of being placed as Kafka does when it creates a topic.
 	BalancedLeaders bool
 	// FirstActiveVoter is the position, from 1, of the controller that is active at the start of a
-	// run. With 0, each run draws one. Only the reduced scenarios of models/impact set it.
+	// run. With 0, each run draws one. Only the reduced scenarios of models/flow/impact set it.
 	FirstActiveVoter int
 	// OmittedPartitionsPerFetcher is the number of partitions in each follower's fetch session that
-	// cost CPU time but are not simulated. Only the reduced scenarios of models/impact set it.
+	// cost CPU time but are not simulated. Only the reduced scenarios of models/flow/impact set it.
 	OmittedPartitionsPerFetcher int
 	// OmittedReplicasPerBroker is the number of replicas that a reduced scenario leaves out on each broker.
 	// They prolong the leader changes of a controlled shutdown.

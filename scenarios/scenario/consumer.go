@@ -83,7 +83,7 @@ type Group struct {
 	// order. If it is empty, no rack loss affects the pods.
 	Zones []string
 	// KeepsReadReplica is true if a consumer's lease on a follower never expires. Only the reduced
-	// scenarios of models/impact set it, because the flow model ends the leases itself.
+	// scenarios of models/flow/impact set it, because the flow model ends the leases itself.
 	KeepsReadReplica bool
 	// KeepsSession is true if a consumer keeps its partitions when it loses its coordinator, whatever its library does.
 	// Only reduced scenarios set it, because the flow model has the real coordinator.

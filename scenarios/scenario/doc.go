@@ -30,9 +30,9 @@
 //  3. In models/batch, add a case to injectFault, and one to onFaultEnd that undoes it. Network and service faults
 //     start in beginLinkFault and applyServiceFault instead.
 //  4. If the fault takes brokers down, list it in IsBrokerFault (models/flow/classify) and checkSupported
-//     (models/impact). If it slows them down, start at models/flow/degradation. Give each write stall or limit a
+//     (models/flow/impact). If it slows them down, start at models/flow/degradation. Give each write stall or limit a
 //     breakdown.Cause. Classify the fault in conditionsOf (models/flow/limitations), or no metric passes as 0.
-//  5. If it can cost acknowledged records, add it to models/lossbound/disruptions.go.
+//  5. If it can cost acknowledged records, add it to models/bounds/lossbound/disruptions.go.
 //  6. Set RealKafkaUnsupportedReason in its row, or implement it in harness/fault, starting at Executor.inject.
 //  7. Describe it in models/result/fault_description.go and reports/explain/timeline/cluster_events.go. Both have a
 //     generic fallback.

@@ -82,7 +82,7 @@ func (s *Spec) ProducersReaching(group *Group) (producers []int) {
 }
 
 // windowMetrics returns the metrics of groups that aggregate records in windows. Package
-// models/windows defines them exactly.
+// models/aggregation defines them exactly.
 func windowMetrics() []Metric {
 	const results = "results"
 	group := []string{"group"}

@@ -17,7 +17,7 @@ import (
 const (
 	confidenceLevel = 0.95
 	tailProbability = (1 - confidenceLevel) / 2
-	// flowModelIncidentCount is the number of incidents that the flow model simulates in advance (models/impact)
+	// flowModelIncidentCount is the number of incidents that the flow model simulates in advance (models/flow/impact)
 	// and then reuses at random in its runs. Another seed simulates different incidents, which adds to the variance
 	// of any mean.
 	flowModelIncidentCount = 20

@@ -8,9 +8,9 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/study/continuation"
 	"github.com/kafkasim/kafkasim/internal/study/rerun"
+	"github.com/kafkasim/kafkasim/models/bounds/guarantee"
 	"github.com/kafkasim/kafkasim/models/budget"
 	"github.com/kafkasim/kafkasim/models/evidence"
-	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"

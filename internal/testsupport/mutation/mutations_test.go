@@ -12,7 +12,7 @@ type mutation struct {
 const (
 	batchTestPackage       = "./models/batch"
 	flowTestPackage        = "./models/agreement"
-	guaranteeTestPackage   = "./models/guarantee/simulated"
+	guaranteeTestPackage   = "./models/bounds/guarantee/simulated"
 	swarmTestPattern       = "TestSwarm$"
 	flowVsBatchTestPattern = "TestFlowModelAccuracy/"
 )
@@ -23,21 +23,21 @@ func mutations() []mutation {
 	return []mutation{
 		{
 			description: "flushing is said to protect records with any acks",
-			file:        "models/guarantee/rules.go",
+			file:        "models/bounds/guarantee/rules.go",
 			old:         "if t.replicationFactor == 1 {",
 			new:         "if t.replicationFactor == 1 || t.flushesEachRecord {",
 			pkg:         guaranteeTestPackage, testPattern: "TestNoRunContradictsGuarantee",
 		},
 		{
 			description: "elections are said to be clean until every replica has failed",
-			file:        "models/guarantee/rules.go",
+			file:        "models/bounds/guarantee/rules.go",
 			old:         "fewest := minElectableReplicas(c.hasEligibleLeaderReplicas, t.effectiveMinISR())",
 			new:         "fewest := t.replicationFactor",
 			pkg:         guaranteeTestPackage, testPattern: "TestNoRunContradictsGuarantee",
 		},
 		{
 			description: "the bound on a stall omits the Java client's reconnect backoff",
-			file:        "models/guarantee/bounds.go",
+			file:        "models/bounds/guarantee/bounds.go",
 			old:         "case rules.Reconnect == clientrules.BackOffPerFailure:",
 			new:         "case rules.RefreshesAfterReconnect():",
 			pkg:         guaranteeTestPackage, testPattern: "TestNoStallExceedsItsBound",
@@ -285,7 +285,7 @@ func mutations() []mutation {
 		},
 		{
 			description: "the flow model reroutes records to healthy partitions when the topic has none",
-			file:        "models/impact/sample_key.go",
+			file:        "models/flow/impact/sample_key.go",
 			old:         "	if ledShare < largeShare {\n",
 			new:         "	if ledShare <= 1 {\n",
 			pkg:         flowTestPackage, testPattern: flowVsBatchTestPattern + "only-leader-frozen$",
@@ -356,10 +356,10 @@ func mutations() []mutation {
 		},
 		{
 			description: "a crashed broker stays an eligible leader in the year",
-			file:        "models/logloss/partition.go",
+			file:        "models/years/logloss/partition.go",
 			old:         "kind == scenario.BrokerStop && !r.mustRegister",
 			new:         "kind != scenario.DiskLoss && !r.mustRegister",
-			pkg:         "./models/logloss",
+			pkg:         "./models/years/logloss",
 		},
 		{
 			description: "the year omits double failures with min ISR 2",
@@ -398,24 +398,24 @@ func mutations() []mutation {
 		},
 		{
 			description: "a bound ignores chance",
-			file:        "models/lossbound/chance.go",
+			file:        "models/bounds/lossbound/chance.go",
 			old:         "return mean + skew + math.Sqrt(float64(skew*skew)+float64(6*skew*mean))",
 			new:         "return mean + 0*skew",
-			pkg:         "./models/lossbound",
+			pkg:         "./models/bounds/lossbound",
 		},
 		{
 			description: "a bound lets committed records survive the loss of every replica",
-			file:        "models/lossbound/any_faults.go",
+			file:        "models/bounds/lossbound/any_faults.go",
 			old:         "if stopped >= s.topic.ReplicationFactor {",
 			new:         "if stopped > s.topic.ReplicationFactor {",
-			pkg:         "./models/lossbound/cases",
+			pkg:         "./models/bounds/lossbound/cases",
 		},
 		{
 			description: "a bound treats acks=1 like acks=all",
-			file:        "models/lossbound/any_faults.go",
+			file:        "models/bounds/lossbound/any_faults.go",
 			old:         "(acks == scenario.AcksAll && s.preservesCommitted() && !",
 			new:         "(s.preservesCommitted() && !",
-			pkg:         "./models/lossbound/cases",
+			pkg:         "./models/bounds/lossbound/cases",
 		},
 		{
 			description: "a pass that rests on a guess is not withheld",

@@ -86,7 +86,7 @@ func g[M ~map[string]int](m M) (n int) {
 
 // findNondeterminism returns a "FILE:LINE:COL: message" finding for each go statement in a package,
 // and for each range over a map that lacks an "order:" comment. The packages models and
-// models/impact may start goroutines, because they execute simulation runs in parallel.
+// models/flow/impact may start goroutines, because they execute simulation runs in parallel.
 func findNondeterminism(
 	t *testing.T,
 	fset *token.FileSet,
@@ -119,7 +119,7 @@ func findNondeterminism(
 				if path != modulePath+"/models" && path != modulePath+"/models/impact" {
 					report(
 						node,
-						"a goroutine in the core: only the packages models and models/impact run replications in parallel",
+						"a goroutine in the core: only the packages models and models/flow/impact run replications in parallel",
 					)
 				}
 			}

@@ -6,8 +6,8 @@ import (
 	"math"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/impact"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
-	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 

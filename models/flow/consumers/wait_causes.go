@@ -6,7 +6,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/degradation"
 	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/models/flow/faults"
-	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/flow/impact"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/sim"
 )

@@ -5,12 +5,12 @@ import (
 	"sort"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/aggregation"
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
-	"github.com/kafkasim/kafkasim/models/windows"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -117,7 +117,7 @@ func (pm *partitionMerger) forward(g *group, p int32, events timespan.Span, at s
 }
 
 // delays returns one disturbance for each series of overtaken records of a stream that g forwards.
-func (pm *partitionMerger) delays(g *group, input *recordstream.Stream, loadEnd sim.Time) (all []windows.Disturbance) {
+func (pm *partitionMerger) delays(g *group, input *recordstream.Stream, loadEnd sim.Time) (all []aggregation.Disturbance) {
 	for p := 0; pm != nil && p < len(pm.overtakenByInput); p++ {
 		x := &g.partitions[p]
 		if g.spec.Topics[x.topicIndex] != input.TopicIndex {
@@ -131,8 +131,8 @@ func (pm *partitionMerger) delays(g *group, input *recordstream.Stream, loadEnd 
 			}
 			series := spans[:n]
 			share := 1 / float64(input.PartitionCount())
-			all = append(all, windows.Disturbance{
-				Kind: windows.Delay, From: series[0].From, To: series[n-1].To,
+			all = append(all, aggregation.Disturbance{
+				Kind: aggregation.Delay, From: series[0].From, To: series[n-1].To,
 				FirstPosition: float64(x.partitionNumber) * share, SessionShare: share, RecordShare: 1,
 				StreamTime: func(at sim.Time, _ *rng.Stream) sim.Time {
 					return min(loadEnd-1,

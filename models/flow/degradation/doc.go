@@ -1,6 +1,6 @@
 // Package degradation simulates clusters with a slow network, disk or CPU, or with connections that limit their
 // throughput. It divides the run into periods with the same faults, and has the batch model sample the throughput
-// and the latency of each (models/impact).
+// and the latency of each (models/flow/impact).
 //
 // It reads the scenario's degrading faults, the resolved broker faults, the record streams and the topology. It owns
 // the sampled periods, from which later stages take latencies, fetch limits and slowed machines.

@@ -4,11 +4,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/aggregation"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/result/way"
-	"github.com/kafkasim/kafkasim/models/windows"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -300,9 +300,9 @@ type PartitionLoss struct {
 
 // Disturbance returns the disturbance of the given number of consecutive records around the
 // incident.
-func (l *PartitionLoss) Disturbance(kind windows.DisturbanceKind, records float64) windows.Disturbance {
+func (l *PartitionLoss) Disturbance(kind aggregation.DisturbanceKind, records float64) aggregation.Disturbance {
 	share := l.Stream.RecordFractionOfPartition(l.partitionNumber)
-	d := windows.Disturbance{
+	d := aggregation.Disturbance{
 		Kind: kind, FirstPosition: float64(l.partitionNumber) / float64(l.Stream.PartitionCount()), SessionShare: share,
 		RecordShare: 1,
 	}

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/flow/breakdown"
+	"github.com/kafkasim/kafkasim/models/flow/pending"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/models/pending"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/sim"
 )

@@ -1,5 +1,5 @@
 // Package eventtime records the event times of the records that a group drops or processes twice, and converts
-// them into the disturbances of models/windows. It reads only its arguments, and a Histogram owns its bins.
+// them into the disturbances of models/aggregation. It reads only its arguments, and a Histogram owns its bins.
 package eventtime
 
 import (
@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/aggregation"
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
-	"github.com/kafkasim/kafkasim/models/windows"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -63,14 +63,14 @@ func (h *Histogram) AddBehind(from, to sim.Time, records float64, streamTime sim
 // Disturbances returns the given number of records as disturbances, distributed over time like those of the
 // histogram. recordsBetween returns the input of which they are a part, and end is the end of the run.
 func (h *Histogram) Disturbances(
-	kind windows.DisturbanceKind, records float64, end sim.Time, recordsBetween func(from, to sim.Time) float64,
-) []windows.Disturbance {
+	kind aggregation.DisturbanceKind, records float64, end sim.Time, recordsBetween func(from, to sim.Time) float64,
+) []aggregation.Disturbance {
 	switch {
 	case records <= backlog.Epsilon:
 		return nil
 	case h.total == 0: // Records whose processing fails are spread over the whole run.
 		share := records / max(records, recordsBetween(0, end))
-		return []windows.Disturbance{DisturbRecords(kind, timespan.Span{To: end}, share)}
+		return []aggregation.Disturbance{DisturbRecords(kind, timespan.Span{To: end}, share)}
 	}
 	return h.convertBins(kind, records/h.total, recordsBetween)
 }
@@ -79,8 +79,8 @@ func (h *Histogram) Disturbances(
 // adjacent bins affect the same sessions. During a replay, the stream time of the store stays where it
 // was, which is at the end of the replayed records.
 func (h *Histogram) convertBins(
-	kind windows.DisturbanceKind, scale float64, recordsBetween func(from, to sim.Time) float64,
-) (all []windows.Disturbance) {
+	kind aggregation.DisturbanceKind, scale float64, recordsBetween func(from, to sim.Time) float64,
+) (all []aggregation.Disturbance) {
 	const similarShares = 1.1 // adjacent bins are merged if their shares differ by less than this factor
 	streamTime := sim.Time(0) // of the last of the adjacent bins that the current bin belongs to
 	for _, bin := range slices.Backward(slices.Sorted(maps.Keys(h.bins))) {
@@ -96,7 +96,7 @@ func (h *Histogram) convertBins(
 			d.SessionShare += (share - d.SessionShare) * float64(h.binWidth) / float64(d.To-d.From)
 			continue
 		}
-		all = append(all, windows.Disturbance{
+		all = append(all, aggregation.Disturbance{
 			Kind: kind, From: bin, To: bin + h.binWidth, SessionShare: share, RecordShare: 1,
 			StreamTime: FixedStreamTime(streamTime),
 		})
@@ -110,6 +110,6 @@ func FixedStreamTime(at sim.Time) func(sim.Time, *rng.Stream) sim.Time {
 }
 
 // DisturbRecords returns a disturbance of a share of the records of all sessions.
-func DisturbRecords(kind windows.DisturbanceKind, span timespan.Span, share float64) windows.Disturbance {
-	return windows.Disturbance{Kind: kind, From: span.From, To: span.To, SessionShare: 1, RecordShare: min(1, share)}
+func DisturbRecords(kind aggregation.DisturbanceKind, span timespan.Span, share float64) aggregation.Disturbance {
+	return aggregation.Disturbance{Kind: kind, From: span.From, To: span.To, SessionShare: 1, RecordShare: min(1, share)}
 }

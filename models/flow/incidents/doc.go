@@ -1,5 +1,5 @@
 // Package incidents turns broker faults, network partitions and reassignments into effects on clients. It groups
-// overlapping faults into incidents, has the batch model sample each one (models/impact), and applies the sampled
+// overlapping faults into incidents, has the batch model sample each one (models/flow/impact), and applies the sampled
 // outcomes to the partitions of the real cluster.
 //
 // It reads the resolved faults and controller quorums, the leader elections of operators (package catchup), the

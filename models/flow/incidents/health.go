@@ -2,8 +2,8 @@ package incidents
 
 import (
 	"github.com/kafkasim/kafkasim/models/flow/effects"
+	"github.com/kafkasim/kafkasim/models/flow/impact"
 	"github.com/kafkasim/kafkasim/models/flow/rounding"
-	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/sim"
 )
 

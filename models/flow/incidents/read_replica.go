@@ -7,8 +7,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/models/flow/faults"
+	"github.com/kafkasim/kafkasim/models/flow/impact"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
-	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"

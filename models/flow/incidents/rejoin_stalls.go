@@ -3,7 +3,7 @@ package incidents
 import (
 	"github.com/kafkasim/kafkasim/models/flow/breakdown"
 	"github.com/kafkasim/kafkasim/models/flow/effects"
-	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/flow/impact"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/effects"
+	"github.com/kafkasim/kafkasim/models/flow/impact"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
-	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 

@@ -1,6 +1,6 @@
 package incidents
 
-import "github.com/kafkasim/kafkasim/models/impact"
+import "github.com/kafkasim/kafkasim/models/flow/impact"
 
 // averagedTails adds up the expected unreplicated records of failed leaders, and the expected partitions with any.
 type averagedTails struct{ records, partitions float64 }

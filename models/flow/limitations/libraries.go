@@ -1,8 +1,8 @@
 package limitations
 
 import (
+	"github.com/kafkasim/kafkasim/models/bounds/guarantee"
 	"github.com/kafkasim/kafkasim/models/flow/classify"
-	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"

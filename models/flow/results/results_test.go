@@ -5,11 +5,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/aggregating"
 	"github.com/kafkasim/kafkasim/models/flow/flowtest"
 	"github.com/kafkasim/kafkasim/models/flow/latency"
 	"github.com/kafkasim/kafkasim/models/flow/regions"
 	"github.com/kafkasim/kafkasim/models/flow/stagetest"
-	"github.com/kafkasim/kafkasim/models/flow/windowing"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 )
 
@@ -35,7 +35,7 @@ func newStage(t *testing.T, s *stagetest.Stages) *Stage {
 		Regions: &regions.Stage{Input: regions.Input{
 			Run: s.Run, Faults: s.Faults, Effects: s.Effects, Producers: s.Producers, Consumers: s.Consumers,
 		}},
-		Windowing: &windowing.Stage{Input: windowing.Input{Run: s.Run, Consumers: s.Consumers}},
+		Windowing: &aggregating.Stage{Input: aggregating.Input{Run: s.Run, Consumers: s.Consumers}},
 	}}
 }
 

@@ -18,6 +18,7 @@ package results
 import (
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/aggregating"
 	"github.com/kafkasim/kafkasim/models/flow/calls"
 	"github.com/kafkasim/kafkasim/models/flow/catchup"
 	"github.com/kafkasim/kafkasim/models/flow/cleaners"
@@ -34,7 +35,6 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/producers"
 	"github.com/kafkasim/kafkasim/models/flow/regions"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
-	"github.com/kafkasim/kafkasim/models/flow/windowing"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/sim/bug"
@@ -57,7 +57,7 @@ type Input struct {
 	Consumers   *consumers.Stage
 	Latency     *latency.Stage
 	Regions     *regions.Stage
-	Windowing   *windowing.Stage
+	Windowing   *aggregating.Stage
 }
 
 // A Stage assembles the result of one run. Call one of Replication, SummaryCounts and RecordCounts.

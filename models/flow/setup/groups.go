@@ -4,8 +4,8 @@ import (
 	"iter"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/impact"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
-	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )

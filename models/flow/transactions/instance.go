@@ -48,7 +48,7 @@ type delayedTransaction struct {
 }
 
 // stallTimingError is the precision of the sampled start of a stall (maxHealthyResponseGap in
-// models/impact).
+// models/flow/impact).
 const stallTimingError = time.Second
 
 // simulate returns the delayed transactions of the run, in order.

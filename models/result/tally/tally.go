@@ -6,9 +6,9 @@ package tally
 import (
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/aggregation"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/way"
-	"github.com/kafkasim/kafkasim/models/windows"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
@@ -135,7 +135,7 @@ type Group struct {
 	NodeSeconds   float64
 	ThrottledTime time.Duration // time for which the group's quota throttled it
 
-	Windows *windows.Counts // window results; nil if the group has no windows
+	Windows *aggregation.Counts // window results; nil if the group has no windows
 
 	// counts for each topic that the group consumes, in the order of the group's Topics in the scenario
 	ConsumptionByTopic []TopicConsumption

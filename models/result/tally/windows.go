@@ -1,7 +1,7 @@
 package tally
 
 import (
-	"github.com/kafkasim/kafkasim/models/windows"
+	"github.com/kafkasim/kafkasim/models/aggregation"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
@@ -17,7 +17,7 @@ func (c *Counts) addWindowMetrics(l *metricValueList) {
 
 // addWindowCounts adds the window metrics, summed over the given groups.
 func (l *metricValueList) addWindowCounts(label string, groups []Group) {
-	var sum windows.Counts
+	var sum aggregation.Counts
 	isObserved := false
 	for i := range groups {
 		w := groups[i].Windows
@@ -41,7 +41,7 @@ func (l *metricValueList) addWindowCounts(label string, groups []Group) {
 	l.addOptionalValue(metricname.WindowsTotal, label, float64(sum.Total), isObserved)
 	l.addOptionalValue(metricname.WindowsWrong, label, float64(sum.Wrong), isObserved)
 	for cause, n := range sum.WrongByCause {
-		l.addOptionalValue("windows.wrong."+windows.Cause(cause).String(), label, float64(n), sum.HasDetails)
+		l.addOptionalValue("windows.wrong."+aggregation.Cause(cause).String(), label, float64(n), sum.HasDetails)
 	}
 	l.addOptionalValue(metricname.WindowsMissing, label, float64(sum.Missing), isObserved)
 	l.addOptionalValue(metricname.WindowsNoStop, label, float64(sum.NoStop), sum.HasDetails)

@@ -3,7 +3,7 @@ package gate
 import (
 	"slices"
 
-	"github.com/kafkasim/kafkasim/models/guarantee"
+	"github.com/kafkasim/kafkasim/models/bounds/guarantee"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
