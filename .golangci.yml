@@ -122,12 +122,12 @@ linters:
           deny: *noOutside
         models:
           list-mode: original
-          files: ["**/models/**/*.go", "!**/models/plan/catalogue.go", "!**/kafkatest/*.go", "!$test"]
+          files: ["**/models/**/*.go", "!**/models/sizing/catalogue.go", "!**/kafkatest/*.go", "!$test"]
           allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/internal/regex, github.com/kafkasim/kafkasim/internal/formats, github.com/kafkasim/kafkasim/scenarios, github.com/kafkasim/kafkasim/models, gonum.org/v1/gonum, github.com/go-json-experiment/json]
           deny: *noOutside
         catalogue:
           list-mode: original
-          files: ["**/models/plan/catalogue.go"]
+          files: ["**/models/sizing/catalogue.go"]
           allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/internal/regex, github.com/kafkasim/kafkasim/internal/formats, github.com/kafkasim/kafkasim/scenarios, github.com/goccy/go-yaml]
           deny: *noOutside
         reports:
@@ -137,7 +137,7 @@ linters:
           deny: *noOutside
         study:
           list-mode: original
-          files: ["**/internal/study/**/*.go", "**/internal/checker/*.go", "**/internal/planning/*.go", "!$test"]
+          files: ["**/internal/study/**/*.go", "**/internal/check/*.go", "**/internal/plan/*.go", "!$test"]
           allow: [$gostd, github.com/kafkasim/kafkasim, gonum.org/v1/gonum, github.com/goccy/go-yaml]
           deny: *noOutside
         harness:

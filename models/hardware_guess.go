@@ -3,8 +3,8 @@ package models
 import (
 	"slices"
 
-	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/sizing"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -27,7 +27,7 @@ func MarkHardwareGuess(set *result.Set, spec *scenario.Spec) {
 			for b, broker := range spec.Clusters[c].Brokers {
 				if broker.Omitted.Has(resource) &&
 					isBottleneck(set, spec, result.Overload{Cluster: c, Broker: b, Resource: resource}) {
-					set.HardwareGuess = plan.NewHardwareGuess(spec, c, resource, 1)
+					set.HardwareGuess = sizing.NewHardwareGuess(spec, c, resource, 1)
 					set.Warnings = slices.Insert(set.Warnings, 0, diag.HardwareGuess.Warning(set.HardwareGuess.Words))
 					return
 				}
@@ -38,7 +38,7 @@ func MarkHardwareGuess(set *result.Set, spec *scenario.Spec) {
 
 // MarkExceededQuotas adds a caveat if the traffic exceeds a quota of the hardware's provider.
 func MarkExceededQuotas(set *result.Set, spec *scenario.Spec) {
-	warnings := plan.ProviderQuotaWarnings(spec)
+	warnings := sizing.ProviderQuotaWarnings(spec)
 	set.Warnings = slices.Insert(set.Warnings, 0, warnings...)
 	set.About.Doubts = append(slices.Clip(set.About.Doubts), diag.Texts(warnings)...)
 }
@@ -66,5 +66,5 @@ func isBottleneck(set *result.Set, spec *scenario.Spec, x result.Overload) bool 
 		return f.Kind == scenario.SlowCPU || f.Kind == scenario.SlowDisk
 	})
 	return len(spec.Faults) == 0 || (!isSlowed && isSaturated(metricname.BrokerUtilization)) ||
-		plan.PeakUtilization(spec, x.Cluster, x.Broker, x.Resource) >= highRegularUtilization
+		sizing.PeakUtilization(spec, x.Cluster, x.Broker, x.Resource) >= highRegularUtilization
 }

@@ -10,9 +10,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kafkasim/kafkasim/internal/alerts/drill"
+	"github.com/kafkasim/kafkasim/internal/alerts/quality"
 	"github.com/kafkasim/kafkasim/reports/alerts"
-	"github.com/kafkasim/kafkasim/reports/alerts/drill"
-	"github.com/kafkasim/kafkasim/reports/alerts/quality"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"

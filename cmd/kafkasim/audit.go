@@ -12,14 +12,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafkasim/kafkasim"
-	"github.com/kafkasim/kafkasim/internal/planning"
+	"github.com/kafkasim/kafkasim/internal/audit"
+	"github.com/kafkasim/kafkasim/internal/audit/auditpage"
+	"github.com/kafkasim/kafkasim/internal/plan"
 	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/budget"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/reports/audit"
-	"github.com/kafkasim/kafkasim/reports/audit/auditpage"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
@@ -144,7 +144,7 @@ func (s *session) runAudit(ctx context.Context, paths []string, o *auditOptions)
 	}
 	report.Version = kafkasim.Version
 	if in.setup != nil {
-		planning.AddAuditCost(report, in.setup, in.isMSK)
+		plan.AddAuditCost(report, in.setup, in.isMSK)
 	}
 	var patchErr error
 	if o.patchPath != "" {

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/kafkasim/kafkasim/internal/audit"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 	"github.com/kafkasim/kafkasim/internal/scanner/environment"
-	"github.com/kafkasim/kafkasim/reports/audit"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 

@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/internal/audit"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/reports/audit"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 

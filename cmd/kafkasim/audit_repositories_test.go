@@ -15,9 +15,9 @@ import (
 
 	"github.com/rogpeppe/go-internal/txtar"
 
+	"github.com/kafkasim/kafkasim/internal/audit"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/reports/audit"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 

@@ -11,10 +11,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kafkasim/kafkasim/internal/bounds"
 	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/worstcase"
-	"github.com/kafkasim/kafkasim/reports/bounds"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 )

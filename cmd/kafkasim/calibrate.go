@@ -16,8 +16,8 @@ import (
 	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/harness/calibrate"
 	"github.com/kafkasim/kafkasim/harness/image"
+	"github.com/kafkasim/kafkasim/harness/verify"
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/reports/verify"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 

@@ -16,10 +16,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafkasim/kafkasim"
-	"github.com/kafkasim/kafkasim/internal/checker"
+	"github.com/kafkasim/kafkasim/internal/check"
+	"github.com/kafkasim/kafkasim/internal/check/checkpage"
+	"github.com/kafkasim/kafkasim/internal/check/gate"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/reports/compare/gate"
-	"github.com/kafkasim/kafkasim/reports/compare/gate/checkpage"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -170,7 +170,7 @@ func (s *session) runCheck(ctx context.Context, names []string, o *checkOptions)
 	if err != nil {
 		return err
 	}
-	entries, err := checker.Evaluate(ctx, candidates, s.checkerOptions(o), report)
+	entries, err := check.Evaluate(ctx, candidates, s.checkerOptions(o), report)
 	if err != nil {
 		// After an interrupt, report the finished scenarios but do not update the baseline.
 		if ctx.Err() != nil && len(report.Scenarios) > 0 {
@@ -199,7 +199,7 @@ func (s *session) runCheck(ctx context.Context, names []string, o *checkOptions)
 // for the terminal, to messages.
 func parseCheckedScenarios(
 	texts []scenarioText,
-) (candidates []checker.Scenario, invalid []gate.ScenarioReport, messages string) {
+) (candidates []check.Scenario, invalid []gate.ScenarioReport, messages string) {
 	fileByName := map[string]string{}
 	for _, t := range texts {
 		spec, problems := t.parseWithAllRuns()
@@ -224,18 +224,18 @@ func parseCheckedScenarios(
 			continue
 		}
 		fileByName[spec.Name] = t.name
-		candidates = append(candidates, checker.Scenario{Path: t.name, Spec: spec, ReadFile: t.readFile})
+		candidates = append(candidates, check.Scenario{Path: t.name, Spec: spec, ReadFile: t.readFile})
 	}
 	return candidates, invalid, messages
 }
 
-func (s *session) checkerOptions(o *checkOptions) *checker.Options {
+func (s *session) checkerOptions(o *checkOptions) *check.Options {
 	build := ""
 	if version := cmp.Or(s.checkedVersion, kafkasim.Version); isExactVersion(version) {
 		build = sourceOfVersion(version)
 	}
 
-	return &checker.Options{
+	return &check.Options{
 		Build:              build,
 		HasBaselineFile:    o.baselinePath != "",
 		UpdatesBaseline:    o.updateBaseline,
@@ -253,7 +253,7 @@ func (s *session) checkerOptions(o *checkOptions) *checker.Options {
 				s.logProblems(scenarioName + ": " + message)
 			}
 		},
-		Simulate: func(ctx context.Context, run checker.Simulation) (*result.Set, error) {
+		Simulate: func(ctx context.Context, run check.Simulation) (*result.Set, error) {
 			return s.simulateForCheck(ctx, run, o)
 		},
 		ShowProgress: func(ctx context.Context, spec *scenario.Spec, work func(context.Context) error) error {
@@ -263,7 +263,7 @@ func (s *session) checkerOptions(o *checkOptions) *checker.Options {
 }
 
 // simulateForCheck runs a simulation with a progress display, and gives its errors their exit codes.
-func (s *session) simulateForCheck(ctx context.Context, run checker.Simulation, o *checkOptions) (*result.Set, error) {
+func (s *session) simulateForCheck(ctx context.Context, run check.Simulation, o *checkOptions) (*result.Set, error) {
 	if err := checkModelSupport([]*scenario.Spec{run.Spec}, run.Options.Model.Plane); err != nil {
 		return nil, err
 	}
@@ -340,7 +340,7 @@ func (s *session) updateBaseline(
 		if err != nil {
 			return err
 		}
-		next = checker.MergeBaseline(current, removed, entries)
+		next = check.MergeBaseline(current, removed, entries)
 		return out.baselineFile.commitWith(next.Write)
 	}); err != nil {
 		return err

@@ -11,10 +11,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/check/gate"
 	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 	"github.com/kafkasim/kafkasim/internal/regex"
-	"github.com/kafkasim/kafkasim/reports/compare/gate"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/internal/checker"
-	"github.com/kafkasim/kafkasim/reports/compare/gate"
+	"github.com/kafkasim/kafkasim/internal/check"
+	"github.com/kafkasim/kafkasim/internal/check/gate"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -20,12 +20,12 @@ func (s *session) matchBaseline(
 	baseline *gate.Baseline,
 	o *checkOptions,
 	args []string,
-	candidates []checker.Scenario,
-) (*checker.Removed, error) {
-	matcher := checker.Matcher{
+	candidates []check.Scenario,
+) (*check.Removed, error) {
+	matcher := check.Matcher{
 		UpdatesBaseline: o.updateBaseline,
 		ParseEntry:      baselineEntrySpec,
-		FindFile: func(e *gate.BaselineEntry, current []gate.CurrentScenario) checker.FileState {
+		FindFile: func(e *gate.BaselineEntry, current []gate.CurrentScenario) check.FileState {
 			return s.baselineFileState(e, o.baselinePath, args, current)
 		},
 	}
@@ -45,7 +45,7 @@ func (s *session) baselineFileState(
 	baseline string,
 	args []string,
 	current []gate.CurrentScenario,
-) checker.FileState {
+) check.FileState {
 	source := filepath.FromSlash(e.ScenarioPath)
 	paths := []string{source}
 	for dir := absolutePath(filepath.Dir(baseline)); !filepath.IsAbs(source); dir = filepath.Dir(dir) {
@@ -59,19 +59,19 @@ func (s *session) baselineFileState(
 	sibling := filepath.Join(filepath.Dir(baseline), filepath.Base(source))
 	switch {
 	case found >= 0 && isCoveredByArguments(paths[found], args):
-		return checker.FileDeleted // The file exists and is being checked, so the scenario must have been removed from it.
+		return check.FileDeleted // The file exists and is being checked, so the scenario must have been removed from it.
 	case found >= 0 || embedded:
-		return checker.FileNotInArguments
+		return check.FileNotInArguments
 	case pathExists(sibling) && !isCoveredByArguments(sibling, args):
-		return checker.FileNotInArguments
+		return check.FileNotInArguments
 	case slices.ContainsFunc(paths, func(path string) bool { return isCoveredByArguments(path, args) }):
-		return checker.FileDeleted
+		return check.FileDeleted
 	case !pathExists(filepath.Dir(source)):
-		return checker.FileNotFound
+		return check.FileNotFound
 	case s.areAllScenariosInFolderChecked(filepath.Dir(source), current):
-		return checker.FileDeleted
+		return check.FileDeleted
 	}
-	return checker.FilePossiblyMoved
+	return check.FilePossiblyMoved
 }
 
 // isCoveredByArguments reports whether path is one of the command's arguments, or is inside a

@@ -11,9 +11,9 @@ import (
 
 	"github.com/goccy/go-yaml"
 
+	"github.com/kafkasim/kafkasim/internal/check/gate"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/reports/compare/gate"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 

@@ -11,11 +11,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafkasim/kafkasim"
+	"github.com/kafkasim/kafkasim/internal/compare"
+	"github.com/kafkasim/kafkasim/internal/compare/comparepage"
 	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/reports/compare"
-	"github.com/kafkasim/kafkasim/reports/compare/comparepage"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 

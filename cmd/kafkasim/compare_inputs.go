@@ -9,9 +9,9 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/kafkasim/kafkasim/internal/compare"
 	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 

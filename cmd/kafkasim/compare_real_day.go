@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kafkasim/kafkasim/reports/compare/comparepage"
-	"github.com/kafkasim/kafkasim/reports/compare/realday"
+	"github.com/kafkasim/kafkasim/internal/compare/comparepage"
+	"github.com/kafkasim/kafkasim/internal/compare/realday"
 )
 
 // maxMeasurementFileBytes is the size limit for a file of measurements from a real cluster. A day of lag

@@ -4,10 +4,10 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/kafkasim/kafkasim/internal/compare/vary"
 	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/reports/compare/vary"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 

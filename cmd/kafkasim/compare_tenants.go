@@ -5,12 +5,12 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/kafkasim/kafkasim/internal/planning"
+	"github.com/kafkasim/kafkasim/internal/compare/comparepage"
+	"github.com/kafkasim/kafkasim/internal/compare/tenants"
+	"github.com/kafkasim/kafkasim/internal/compare/vary"
+	"github.com/kafkasim/kafkasim/internal/plan"
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/models/plan"
-	"github.com/kafkasim/kafkasim/reports/compare/comparepage"
-	"github.com/kafkasim/kafkasim/reports/compare/tenants"
-	"github.com/kafkasim/kafkasim/reports/compare/vary"
+	"github.com/kafkasim/kafkasim/models/sizing"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
@@ -39,7 +39,7 @@ func (s *session) compareTenants(ctx context.Context, names []string, o *compare
 			"--tenants does not support the yearly model; shorten the scenario's duration to minutes or days",
 		))
 	}
-	runs, notes := planning.TenantLayouts(base.planSource(), spec, all)
+	runs, notes := plan.TenantLayouts(base.planSource(), spec, all)
 	if model == modelname.Flow {
 		notes = append(
 			notes, "The flow model does not count queueing at an overloaded broker. "+
@@ -56,7 +56,7 @@ func (s *session) compareTenants(ctx context.Context, names []string, o *compare
 			return err
 		}
 		for _, b := range runs[i].Spec.Clusters[0].Brokers {
-			runs[i].MonthlyPriceUSD += plan.MonthlyPrice(b.Hardware.PricePerHour)
+			runs[i].MonthlyPriceUSD += sizing.MonthlyPrice(b.Hardware.PricePerHour)
 		}
 	}
 	t := tenants.NewTable(all, runs, notes)

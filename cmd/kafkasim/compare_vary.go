@@ -9,9 +9,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kafkasim/kafkasim/internal/planning"
-	"github.com/kafkasim/kafkasim/reports/compare/comparepage"
-	"github.com/kafkasim/kafkasim/reports/compare/vary"
+	"github.com/kafkasim/kafkasim/internal/compare/comparepage"
+	"github.com/kafkasim/kafkasim/internal/compare/vary"
+	"github.com/kafkasim/kafkasim/internal/plan"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -151,7 +151,7 @@ func (s *session) simulateScenarioVariants(
 			VariedValues:    variants[i].Values,
 			Spec:            r.Spec,
 			Set:             r.Set,
-			MonthlyPriceUSD: planning.MonthlyPrice(r.Spec),
+			MonthlyPriceUSD: plan.MonthlyPrice(r.Spec),
 		})
 	}
 	return runs, interrupted, nil

@@ -3,7 +3,7 @@ package main
 import (
 	"errors"
 
-	"github.com/kafkasim/kafkasim/internal/planning"
+	"github.com/kafkasim/kafkasim/internal/plan"
 )
 
 // Exit codes. Scripts depend on them.
@@ -57,7 +57,7 @@ func exitCode(err error) int {
 	if exitErr, ok := errors.AsType[*exitError](err); ok {
 		return exitErr.code
 	}
-	if _, isInvalid := errors.AsType[*planning.InvalidScenarioError](err); isInvalid {
+	if _, isInvalid := errors.AsType[*plan.InvalidScenarioError](err); isInvalid {
 		return exitInvalidInput
 	}
 	return exitRuntimeError

@@ -18,15 +18,15 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/planning"
+	"github.com/kafkasim/kafkasim/internal/plan"
 	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/internal/testsupport/consistency"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/generate"
 	"github.com/kafkasim/kafkasim/internal/testsupport/shrink"
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/sizing"
 	"github.com/kafkasim/kafkasim/reports/alerts"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/work"
@@ -155,9 +155,9 @@ func newScenarioTester(t *testing.T, name string) *scenarioTester {
 			var err error
 			// Check the load only if there are producers; otherwise `kafkasim plan` assumes a default write rate.
 			if len(spec.Producers) > 0 {
-				err = new(plan.Demand).SetLoadFromScenario(spec)
+				err = new(sizing.Demand).SetLoadFromScenario(spec)
 			}
-			return cmp.Or(err, planning.CheckSameHardware(&spec.Clusters[0]))
+			return cmp.Or(err, plan.CheckSameHardware(&spec.Clusters[0]))
 		}}
 	}
 	return &scenarioTester{modelName: name, featureCatalog: catalog, generatorTarget: target}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kafkasim/kafkasim/internal/audit"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 	"github.com/kafkasim/kafkasim/internal/formats/textfile"
@@ -21,7 +22,6 @@ import (
 	"github.com/kafkasim/kafkasim/internal/scanner/folder"
 	"github.com/kafkasim/kafkasim/internal/scanner/repository"
 	"github.com/kafkasim/kafkasim/reports/alerts"
-	"github.com/kafkasim/kafkasim/reports/audit"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 )

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafkasim/kafkasim/internal/formats/rewrite"
-	"github.com/kafkasim/kafkasim/internal/planning"
+	"github.com/kafkasim/kafkasim/internal/plan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -24,7 +24,7 @@ type planOptions struct {
 
 	traffic trafficFlags
 
-	load *planning.Flags
+	load *plan.Flags
 
 	cataloguePath, instanceTypeGlob, existingClusterScenario string
 	addedWorkloadPath                                        string
@@ -37,7 +37,7 @@ type planOptions struct {
 }
 
 func (s *session) planCommand() *cobra.Command {
-	o := planOptions{load: planning.DefaultFlags(), instanceTypeGlob: "*", maxTime: 55 * time.Second}
+	o := planOptions{load: plan.DefaultFlags(), instanceTypeGlob: "*", maxTime: 55 * time.Second}
 	cmd := &cobra.Command{
 		Use:   "plan [FILE|NAME]",
 		Short: "Find the cheapest cluster for a workload",
@@ -156,7 +156,7 @@ func (s *session) runPlan(ctx context.Context, args []string, o *planOptions) er
 }
 
 // verifyAndWritePlans simulates the plans of each provider, and writes all outputs for the best one.
-func (s *session) verifyAndWritePlans(ctx context.Context, providers []*planning.Provider, o *planOptions) error {
+func (s *session) verifyAndWritePlans(ctx context.Context, providers []*plan.Provider, o *planOptions) error {
 	out, err := s.createPlanOutputs(o)
 	if err != nil {
 		return err
@@ -165,7 +165,7 @@ func (s *session) verifyAndWritePlans(ctx context.Context, providers []*planning
 	if err != nil {
 		return err
 	}
-	planning.Shortlist(providers)
+	plan.Shortlist(providers)
 	if p := providers[0]; p.BestPlan() == nil {
 		return errors.Join(s.writeCapacityReport(o, out, p.Report(), p.JSON()), silentExitError(exitObjectiveFailed))
 	}
@@ -176,7 +176,7 @@ func (s *session) verifyAndWritePlans(ctx context.Context, providers []*planning
 	if err != nil {
 		return err
 	}
-	s.files.setResultPartial(p.Status.Outcome == planning.Interrupted)
+	s.files.setResultPartial(p.Status.Outcome == plan.Interrupted)
 	return errors.Join(
 		s.writeCapacityReport(o, out, p.Report(), p.JSON()),
 		s.writePlannedScenario(scenarioFile, p),
@@ -208,7 +208,7 @@ func (o *planOptions) validate(args []string) error {
 
 // writePlannedScenario saves the recommended cluster as a scenario, unless file is nil. Overrides
 // that the file cannot hold are listed in a comment and in a warning.
-func (s *session) writePlannedScenario(file *outputFile, p *planning.Provider) error {
+func (s *session) writePlannedScenario(file *outputFile, p *plan.Provider) error {
 	if file == nil {
 		return nil
 	}
@@ -217,7 +217,7 @@ func (s *session) writePlannedScenario(file *outputFile, p *planning.Provider) e
 		text = withPathsFrom(p.OutputPath, text, p.Source.Name, p.Spec.Files)
 	}
 	if p.Source != nil && len(p.Source.Overrides) > 0 {
-		flags := planning.FormatOverrideFlags(p.Source.Overrides)
+		flags := plan.FormatOverrideFlags(p.Source.Overrides)
 		text = "# The plan also assumes " + strings.Join(strings.Fields(flags), " ") + "\n" + text
 		s.logf("kafkasim: settings of imported or repeated entries cannot be saved; "+
 			"run the plan with `kafkasim run %s %s`", result.ShellQuote(p.OutputPath), flags)

@@ -3,7 +3,7 @@ package main
 import (
 	"fmt"
 
-	"github.com/kafkasim/kafkasim/internal/planning"
+	"github.com/kafkasim/kafkasim/internal/plan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -12,14 +12,14 @@ import (
 // reportAddedWorkload reports whether the scenario's cluster can also handle the topics and clients
 // in the --add file. If it cannot, the returned error carries exitObjectiveFailed.
 func (s *session) reportAddedWorkload(
-	cluster *planning.ExistingCluster, base scenarioText, out map[string]*outputFile, o *planOptions,
+	cluster *plan.ExistingCluster, base scenarioText, out map[string]*outputFile, o *planOptions,
 ) error {
 	name := o.addedWorkloadPath
 	source, err := s.readInput(name, maxInputBytes)
 	if err != nil {
 		return usageError(fmt.Errorf("--add: %w", err))
 	}
-	combined, err := cluster.WithAddedLoad(source, func(added []byte) planning.ParseFunc {
+	combined, err := cluster.WithAddedLoad(source, func(added []byte) plan.ParseFunc {
 		return s.parserWithAddedWorkload(base, &scenario.File{Name: name, Text: string(added)})
 	})
 	if err != nil {
@@ -38,7 +38,7 @@ func (s *session) reportAddedWorkload(
 
 // parserWithAddedWorkload returns a parser for versions of the base scenario, merged with the topics and clients in the
 // added file. Referenced files are looked up next to the scenario first, then next to the added file.
-func (s *session) parserWithAddedWorkload(base scenarioText, added *scenario.File) planning.ParseFunc {
+func (s *session) parserWithAddedWorkload(base scenarioText, added *scenario.File) plan.ParseFunc {
 	readFile := func(file string) ([]byte, error) {
 		if base.readFile != nil {
 			if found, err := base.readFile(file); err == nil {

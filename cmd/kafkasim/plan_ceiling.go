@@ -5,9 +5,9 @@ import (
 	"errors"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/planning"
-	"github.com/kafkasim/kafkasim/models/plan/ceiling"
-	"github.com/kafkasim/kafkasim/reports/capacity"
+	"github.com/kafkasim/kafkasim/internal/plan"
+	"github.com/kafkasim/kafkasim/internal/plan/ceiling"
+	"github.com/kafkasim/kafkasim/internal/plan/planpage"
 )
 
 // defaultCeilingMaxTime replaces the default of --max-time with --ceiling.
@@ -16,8 +16,8 @@ const defaultCeilingMaxTime = 29 * time.Second
 // reportCeiling implements `kafkasim plan --cluster FILE --ceiling`.
 func (s *session) reportCeiling(
 	ctx context.Context,
-	source planning.Source,
-	cluster *capacity.Cluster,
+	source plan.Source,
+	cluster *planpage.Cluster,
 	out map[string]*outputFile,
 	o *planOptions,
 ) error {
@@ -28,7 +28,7 @@ func (s *session) reportCeiling(
 	if err != nil {
 		return err
 	}
-	s.files.setResultPartial(status.Outcome == planning.Interrupted)
+	s.files.setResultPartial(status.Outcome == plan.Interrupted)
 	report, jsonValue := cluster.ReportOnCeiling(found)
 	return errors.Join(s.writeCapacityReport(o, out, report, jsonValue), planExitError(status))
 }

@@ -4,9 +4,9 @@ import (
 	"context"
 	"errors"
 
-	"github.com/kafkasim/kafkasim/internal/planning"
-	"github.com/kafkasim/kafkasim/models/plan/peak"
-	"github.com/kafkasim/kafkasim/reports/capacity"
+	"github.com/kafkasim/kafkasim/internal/plan"
+	"github.com/kafkasim/kafkasim/internal/plan/peak"
+	"github.com/kafkasim/kafkasim/internal/plan/planpage"
 )
 
 // reportClusterCapacity implements `kafkasim plan --cluster`: it reports how much load the
@@ -24,14 +24,14 @@ func (s *session) reportClusterCapacity(ctx context.Context, o *planOptions) err
 		return usageError(errors.New("--traffic needs a scenario with today's traffic; remove its traffic key"))
 	}
 
-	catalogues, err := s.loadCatalogues(o, planning.ProviderOf(w.Spec))
+	catalogues, err := s.loadCatalogues(o, plan.ProviderOf(w.Spec))
 	if err != nil {
 		return err
 	}
 	if traffic != nil && len(o.providers) > 0 {
-		catalogues = planning.WithOwnCatalogueFirst(catalogues, w.Spec.Clusters[0].Brokers[0].Hardware)
+		catalogues = plan.WithOwnCatalogueFirst(catalogues, w.Spec.Clusters[0].Brokers[0].Hardware)
 	}
-	cluster, err := planning.NewExistingCluster(w, catalogues)
+	cluster, err := plan.NewExistingCluster(w, catalogues)
 	if err != nil {
 		return usageError(err)
 	}
@@ -55,14 +55,14 @@ func (s *session) reportClusterCapacity(ctx context.Context, o *planOptions) err
 	if err != nil {
 		return err
 	}
-	page := &capacity.PeakPage{Cluster: cluster.Cluster, RunCommand: o.peakRunCommand(w.Overrides)}
+	page := &planpage.PeakPage{Cluster: cluster.Cluster, RunCommand: o.peakRunCommand(w.Overrides)}
 	return s.reportPeak(ctx, search, page, out, o)
 }
 
 // reportTodaysCapacity writes the report on a cluster. Only its JSON needs the search for changes.
 func (s *session) reportTodaysCapacity(
 	search *peak.Search,
-	cluster *capacity.Cluster,
+	cluster *planpage.Cluster,
 	out map[string]*outputFile,
 	o *planOptions,
 ) error {
@@ -74,6 +74,6 @@ func (s *session) reportTodaysCapacity(
 		return err
 	}
 	report := cluster.Report()
-	page := capacity.PeakPage{Cluster: cluster, Answer: answer, HardwareGuess: report.HardwareGuess}
+	page := planpage.PeakPage{Cluster: cluster, Answer: answer, HardwareGuess: report.HardwareGuess}
 	return s.writeCapacityReport(o, out, report, page.JSON())
 }

@@ -10,10 +10,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kafkasim/kafkasim/internal/planning"
-	"github.com/kafkasim/kafkasim/models/plan"
+	"github.com/kafkasim/kafkasim/internal/plan"
+	"github.com/kafkasim/kafkasim/internal/plan/deploy"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/reports/deploy"
+	"github.com/kafkasim/kafkasim/models/sizing"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -45,7 +45,7 @@ func (o *planOptions) formatEmitFlags() string {
 }
 
 // checkEmitFormat returns an error unless the format can deploy a cluster of each provider.
-func (o *emitFlags) checkEmitFormat(catalogues []*plan.Catalogue) error {
+func (o *emitFlags) checkEmitFormat(catalogues []*sizing.Catalogue) error {
 	for _, c := range catalogues {
 		if o.emitFormat == emitTerraform && c.Managed == nil {
 			return errors.New(
@@ -62,7 +62,7 @@ func (o *emitFlags) checkEmitFormat(catalogues []*plan.Catalogue) error {
 }
 
 // deploymentFiles returns the files of the best plan with their paths, and the work that they leave.
-func (o *emitFlags) deploymentFiles(p *planning.Provider) (files []deploy.File, remainingWork []string, err error) {
+func (o *emitFlags) deploymentFiles(p *plan.Provider) (files []deploy.File, remainingWork []string, err error) {
 	c, err := p.Deployment()
 	if err != nil {
 		return nil, nil, err
@@ -80,7 +80,7 @@ func (o *emitFlags) deploymentFiles(p *planning.Provider) (files []deploy.File, 
 
 // checkEmitDirectory creates the folder of --out before the simulation starts. It returns an error if
 // a file would be replaced that kafkasim has not generated, such as the user's own main.tf.
-func (s *session) checkEmitDirectory(p *planning.Provider, o *planOptions) error {
+func (s *session) checkEmitDirectory(p *plan.Provider, o *planOptions) error {
 	if o.emitFormat == "" {
 		return nil
 	}
@@ -99,11 +99,11 @@ func (s *session) checkEmitDirectory(p *planning.Provider, o *planOptions) error
 }
 
 // emitDeployment writes the files of --emit, unless the plan failed or the command was interrupted.
-func (s *session) emitDeployment(p *planning.Provider, o *planOptions) error {
+func (s *session) emitDeployment(p *plan.Provider, o *planOptions) error {
 	if o.emitFormat == "" {
 		return nil
 	}
-	if p.Status.Outcome == planning.Failed || p.Status.Outcome == planning.Interrupted {
+	if p.Status.Outcome == plan.Failed || p.Status.Outcome == plan.Interrupted {
 		s.logf("kafkasim: nothing was written to %s, because the plan has not passed its checks", o.emitDirectory)
 		return nil
 	}

@@ -17,11 +17,11 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"github.com/kafkasim/kafkasim/internal/formats/platform"
+	"github.com/kafkasim/kafkasim/internal/plan/planpage"
 	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/reports/capacity"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -172,7 +172,7 @@ func checkDeployment(
 	rules *platform.Platform,
 	written, emitted deployment,
 	spec *scenario.Spec,
-	got *capacity.RecommendationJSON,
+	got *planpage.RecommendationJSON,
 ) {
 	t.Helper()
 	c := &spec.Clusters[0]

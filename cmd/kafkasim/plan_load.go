@@ -4,13 +4,13 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/kafkasim/kafkasim/internal/planning"
+	"github.com/kafkasim/kafkasim/internal/plan"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // readPlanWorkload reads the scenario that defines the load to plan for.
-func (s *session) readPlanWorkload(name string, o *planOptions) (*planning.Workload, scenarioText, error) {
+func (s *session) readPlanWorkload(name string, o *planOptions) (*plan.Workload, scenarioText, error) {
 	texts, err := s.readScenarioTexts([]string{name}, o.overrides)
 	if err != nil {
 		return nil, scenarioText{}, err
@@ -21,24 +21,24 @@ func (s *session) readPlanWorkload(name string, o *planOptions) (*planning.Workl
 		s.logWrapped("", fmt.Sprintf("Skipping the lines marked %q. To plan for one, delete its mark.",
 			scenario.SuggestedComment))
 	}
-	w, err := planning.NewWorkload(source, o.load)
+	w, err := plan.NewWorkload(source, o.load)
 	return w, texts[0], s.reportPlanError(err)
 }
 
 // planSource returns the scenario in the form that package planning changes and parses.
-func (t scenarioText) planSource() planning.Source {
+func (t scenarioText) planSource() plan.Source {
 	parseVersion := func(text []byte, overrides []scenario.Override) (*scenario.Spec, []scenario.Problem) {
 		version := t
 		version.source = text
 		version.overrides = overrides
 		return version.parse()
 	}
-	return planning.Source{Name: t.name, Text: t.source, Overrides: t.overrides, Parse: parseVersion}
+	return plan.Source{Name: t.name, Text: t.source, Overrides: t.overrides, Parse: parseVersion}
 }
 
 // reportPlanError prints the problems of an invalid scenario. Any other error about the workload is a usage error.
 func (s *session) reportPlanError(err error) error {
-	if invalid, isInvalid := errors.AsType[*planning.InvalidScenarioError](err); isInvalid {
+	if invalid, isInvalid := errors.AsType[*plan.InvalidScenarioError](err); isInvalid {
 		s.logProblems(parse.RenderProblems(invalid.Text, invalid.Problems))
 		return silentExitError(exitInvalidInput)
 	}

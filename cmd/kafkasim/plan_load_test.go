@@ -10,8 +10,8 @@ import (
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/sizing"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -96,7 +96,7 @@ func TestEveryCatalogueMachineCanBeSimulated(t *testing.T) {
 		"--set", "duration=1 s", "--set", "warmup=0 s", "--set", "producers.playback.rate=10/s", "--set", "faults=[]",
 		"--set", "objectives=[]",
 	}
-	for _, m := range plan.AWSCatalogue().Machines {
+	for _, m := range sizing.AWSCatalogue().Machines {
 		if got := executeCommand(nil,
 			append([]string{"plan", "frozen-leader", "--machines", m.Name, "--no-proof", "--write", planned},
 				load...)...); got.exitCode != exitOK {

@@ -5,7 +5,7 @@ import (
 	"io"
 
 	"github.com/kafkasim/kafkasim"
-	"github.com/kafkasim/kafkasim/reports/capacity"
+	"github.com/kafkasim/kafkasim/internal/plan/planpage"
 )
 
 // createPlanOutputs creates the files for --json, --markdown and --report. It returns the first two
@@ -22,7 +22,7 @@ func (s *session) createPlanOutputs(o *planOptions) (map[string]*outputFile, err
 func (s *session) writeCapacityReport(
 	o *planOptions,
 	out map[string]*outputFile,
-	r *capacity.Report,
+	r *planpage.Report,
 	jsonValue any,
 ) error {
 	page := r.WithMetadata("kafkasim " + kafkasim.Version)

@@ -5,10 +5,10 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/internal/planning"
-	"github.com/kafkasim/kafkasim/models/plan/peak"
+	"github.com/kafkasim/kafkasim/internal/plan"
+	"github.com/kafkasim/kafkasim/internal/plan/peak"
+	"github.com/kafkasim/kafkasim/internal/plan/planpage"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/reports/capacity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -16,7 +16,7 @@ import (
 func (s *session) reportPeak(
 	ctx context.Context,
 	search *peak.Search,
-	page *capacity.PeakPage,
+	page *planpage.PeakPage,
 	out map[string]*outputFile,
 	o *planOptions,
 ) error {
@@ -24,7 +24,7 @@ func (s *session) reportPeak(
 	if err != nil {
 		return err
 	}
-	s.files.setResultPartial(status.Outcome == planning.Interrupted)
+	s.files.setResultPartial(status.Outcome == plan.Interrupted)
 	return errors.Join(s.writeCapacityReport(o, out, page.Report(), page.JSON()), planExitError(status))
 }
 

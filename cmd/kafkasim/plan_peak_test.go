@@ -11,12 +11,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/plan/planpage"
 	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/survey"
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/models/plan"
-	"github.com/kafkasim/kafkasim/reports/capacity"
+	"github.com/kafkasim/kafkasim/models/sizing"
 )
 
 const blackFridayScenario = "testdata/black-friday.yaml"
@@ -24,8 +24,8 @@ const blackFridayScenario = "testdata/black-friday.yaml"
 // peakAnswer holds the keys of capacity.PeakJSON that the tests read.
 type peakAnswer struct {
 	Holds              bool
-	Limits             []capacity.LimitJSON
-	Changes, Providers []capacity.ChangeJSON
+	Limits             []planpage.LimitJSON
+	Changes, Providers []planpage.ChangeJSON
 	Bill               struct{ Price float64 }
 }
 
@@ -202,14 +202,14 @@ func TestBlackFridayIsCalculated(t *testing.T) {
 		t.Fatalf("exit code %d: %+v", code, answer)
 	}
 	// fraud-scoring needs 6 ms for each of 1,000 records/s, and has 12 consumers. Keys spread evenly.
-	i := slices.IndexFunc(answer.Limits, func(l capacity.LimitJSON) bool { return l.Kind == plan.GroupMembers })
+	i := slices.IndexFunc(answer.Limits, func(l planpage.LimitJSON) bool { return l.Kind == sizing.GroupMembers })
 	if l := answer.Limits[i]; !strings.Contains(l.Name, "fraud-scoring") || !(math.Abs(l.Traffic-2) <= 0.1) {
 		t.Errorf("the first group's limit is %+v, want fraud-scoring at about 2", l)
 	}
-	if !slices.IsSortedFunc(answer.Limits, func(a, b capacity.LimitJSON) int {
+	if !slices.IsSortedFunc(answer.Limits, func(a, b planpage.LimitJSON) int {
 		return cmp.Compare(a.Traffic, b.Traffic)
 	}) ||
-		!slices.IsSortedFunc(answer.Changes, func(a, b capacity.ChangeJSON) int {
+		!slices.IsSortedFunc(answer.Changes, func(a, b planpage.ChangeJSON) int {
 			return cmp.Compare(a.Price, b.Price)
 		}) {
 		t.Errorf("the limits or the changes are not sorted: %+v", answer)

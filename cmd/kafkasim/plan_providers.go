@@ -11,10 +11,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kafkasim/kafkasim/internal/planning"
-	"github.com/kafkasim/kafkasim/models/plan"
+	"github.com/kafkasim/kafkasim/internal/plan"
+	"github.com/kafkasim/kafkasim/internal/plan/planpage"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/reports/capacity"
+	"github.com/kafkasim/kafkasim/models/sizing"
 	"github.com/kafkasim/kafkasim/scenarios/hardware"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -154,37 +154,37 @@ func (o *planOptions) formatNewClusterArgs() string {
 }
 
 // loadCatalogues returns the user's catalogue, those of --provider, or else that of defaultProvider.
-func (s *session) loadCatalogues(o *planOptions, defaultProvider string) (all []*plan.Catalogue, err error) {
+func (s *session) loadCatalogues(o *planOptions, defaultProvider string) (all []*sizing.Catalogue, err error) {
 	for _, provider := range o.providers {
-		all = append(all, plan.ProviderCatalogue(provider))
+		all = append(all, sizing.ProviderCatalogue(provider))
 	}
 	if o.cataloguePath != "" {
 		text, err := s.files.read(o.cataloguePath, maxInputBytes)
 		if err != nil {
 			return nil, fmt.Errorf("cannot read the catalogue: %w", err)
 		}
-		c, err := plan.ParseCatalogue(text)
+		c, err := sizing.ParseCatalogue(text)
 		if err != nil {
 			return nil, &exitError{exitInvalidInput, fmt.Errorf("%s: %w", o.cataloguePath, err)}
 		}
 		all = append(all, c)
 	}
 	if len(all) == 0 {
-		all = append(all, plan.ProviderCatalogue(defaultProvider))
+		all = append(all, sizing.ProviderCatalogue(defaultProvider))
 	}
 	for _, c := range all {
-		c.Discounts = plan.Discounts{Negotiated: o.discountPercent / 100, Commitment: o.commitmentPercent / 100}
+		c.Discounts = sizing.Discounts{Negotiated: o.discountPercent / 100, Commitment: o.commitmentPercent / 100}
 	}
 	return all, nil
 }
 
 // planProviders calculates the plans of each requested provider.
-func (s *session) planProviders(args []string, o *planOptions) (all []*planning.Provider, err error) {
+func (s *session) planProviders(args []string, o *planOptions) (all []*plan.Provider, err error) {
 	catalogues, err := s.loadCatalogues(o, "aws")
 	if err != nil {
 		return nil, err
 	}
-	catalogues, err = planning.FilterInstanceTypes(catalogues, o.instanceTypeGlob)
+	catalogues, err = plan.FilterInstanceTypes(catalogues, o.instanceTypeGlob)
 	if err = cmp.Or(err, o.checkEmitFormat(catalogues)); err != nil {
 		return nil, usageError(err)
 	}
@@ -192,7 +192,7 @@ func (s *session) planProviders(args []string, o *planOptions) (all []*planning.
 	if err != nil {
 		return nil, err
 	}
-	request.OutputPath = cmp.Or(o.scenarioOutPath, capacity.PlaceholderOutputPath)
+	request.OutputPath = cmp.Or(o.scenarioOutPath, planpage.PlaceholderOutputPath)
 
 	for _, c := range catalogues {
 		if o.emitFormat != "" {
@@ -210,7 +210,7 @@ func (s *session) planProviders(args []string, o *planOptions) (all []*planning.
 }
 
 // readPlanRequest returns the request for the scenario named in args, or for the flags if args is empty.
-func (s *session) readPlanRequest(args []string, o *planOptions) (*planning.Provider, error) {
+func (s *session) readPlanRequest(args []string, o *planOptions) (*plan.Provider, error) {
 	if len(args) == 0 {
 		p, err := o.load.NewProvider()
 		return p, usageError(err)

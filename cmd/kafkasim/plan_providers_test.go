@@ -11,11 +11,11 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/plan/planpage"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/reports/capacity"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/work"
@@ -26,7 +26,7 @@ func mustPlan(
 	simulate models.Simulator,
 	flags string,
 	more ...string,
-) (decoded capacity.RecommendationJSON) {
+) (decoded planpage.RecommendationJSON) {
 	t.Helper()
 	got := executeCommand(simulate, append(strings.Fields("plan --quiet --json - "+flags), more...)...)
 	if err := json.Unmarshal([]byte(got.stdout), &decoded); err != nil || got.exitCode != exitOK {
@@ -39,7 +39,7 @@ func TestProviderThatFailsItsSimulationIsNotRecommended(t *testing.T) {
 	t.Parallel()
 	const flags = "--in 20MB/s --provider all"
 	calculated := mustPlan(t, nil, flags, "--no-proof").Plans
-	if len(calculated) != 5 || !slices.IsSortedFunc(calculated, func(a, b capacity.ClusterPlanJSON) int {
+	if len(calculated) != 5 || !slices.IsSortedFunc(calculated, func(a, b planpage.ClusterPlanJSON) int {
 		return int(a.MonthlyPrice - b.MonthlyPrice)
 	}) {
 		t.Fatalf("want five providers, cheapest first: %+v", calculated)
@@ -156,7 +156,7 @@ func TestBillUsesSimulatedConsumersAndBestPassingInstanceType(t *testing.T) {
 	if best := got.Plans[0]; best.Provider != first.Provider || best.InstanceType == first.InstanceType {
 		t.Errorf("%s failed, and %s is recommended", first.InstanceType, best.InstanceType)
 	}
-	for _, p := range []capacity.ClusterPlanJSON{
+	for _, p := range []planpage.ClusterPlanJSON{
 		got.Plans[0], got.SafetyOptions[2].Cluster, got.AppliedSavings[len(got.AppliedSavings)-1],
 	} {
 		if !(math.Abs(p.ConsumersPrice-consumers*720*0.0408) <= 0.01) {
@@ -172,7 +172,7 @@ func TestWrittenPlanHasSameBillAsExistingCluster(t *testing.T) {
 		best := mustPlan(t, nil,
 			"--in 150MB/s --swing 3 --groups 4 --retention 3d --no-proof --optimize --provider "+provider, "--write",
 			path).Plans[0]
-		var existing capacity.ClusterJSON
+		var existing planpage.ClusterJSON
 		got := executeCommand(nil, "plan", "--cluster", path, "--json", "-")
 		if err := json.Unmarshal([]byte(got.stdout), &existing); err != nil {
 			t.Fatalf("%v: %+v", err, got)
@@ -232,7 +232,7 @@ func TestSafetyOptionsTradePriceForLosses(t *testing.T) {
 	replicas := options[2]
 	zone := options[3]
 	standby := options[4]
-	for _, o := range []capacity.SafetyOption{acks, replicas, zone} {
+	for _, o := range []planpage.SafetyOption{acks, replicas, zone} {
 		if o.Durability.IsLowerBound || !(planned.Durability.Nines > o.Durability.Nines+1) ||
 			!(o.Cluster.MonthlyPrice <= planned.Cluster.MonthlyPrice) {
 			t.Errorf("%s has %g nines for %.0f, and the plan %g for %.0f",

@@ -4,15 +4,15 @@ import (
 	"context"
 	"errors"
 
-	"github.com/kafkasim/kafkasim/internal/planning"
+	"github.com/kafkasim/kafkasim/internal/plan"
 	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // planRunner connects package planning to the session's simulator and progress display.
-func (s *session) planRunner(o *planOptions) *planning.Runner {
-	return &planning.Runner{
+func (s *session) planRunner(o *planOptions) *plan.Runner {
+	return &plan.Runner{
 		SkipsSimulation: o.skipSimulation,
 		ComparesSafety:  o.comparesSafety,
 		HasStandby:      o.load.HasStandby,
@@ -28,14 +28,14 @@ func (s *session) planRunner(o *planOptions) *planning.Runner {
 }
 
 // planExitError returns the error that sets the exit code for a status.
-func planExitError(status planning.Status) error {
+func planExitError(status plan.Status) error {
 	switch status.Outcome {
-	case planning.Passed:
-	case planning.Inconclusive:
+	case plan.Passed:
+	case plan.Inconclusive:
 		return silentExitError(exitInconclusive)
-	case planning.Failed:
+	case plan.Failed:
 		return silentExitError(exitObjectiveFailed)
-	case planning.Interrupted:
+	case plan.Interrupted:
 		return &exitError{exitInterrupted, errors.New("interrupted; " + status.Progress)}
 	}
 	return nil

@@ -12,13 +12,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/plan/planpage"
+	"github.com/kafkasim/kafkasim/internal/plan/proof"
 	"github.com/kafkasim/kafkasim/internal/testsupport/browser"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/models/plan/proof"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/reports/capacity"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -79,11 +79,11 @@ func simulatorOverloadedBelow(minBrokers int) models.Simulator {
 
 // executePlan runs a plan command and also returns its JSON, which is empty after a usage error. The
 // terminal must show the answer of the JSON.
-func executePlan(t *testing.T, simulate models.Simulator, args ...string) (commandResult, capacity.RecommendationJSON) {
+func executePlan(t *testing.T, simulate models.Simulator, args ...string) (commandResult, planpage.RecommendationJSON) {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "plan.json")
 	got := executeWithoutSearch(simulate, slices.Concat(args, []string{"--json", path})...)
-	var decoded capacity.RecommendationJSON
+	var decoded planpage.RecommendationJSON
 	if got.exitCode == exitUsage {
 		return got, decoded
 	}
@@ -209,7 +209,7 @@ func TestInterruptLeavesRemainingPlansUnverified(t *testing.T) {
 	got, decoded := executePlan(t,
 		func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
 			simulations++
-			if simulations <= 1+capacity.MaxClusterEnlargements {
+			if simulations <= 1+planpage.MaxClusterEnlargements {
 				return simulatorOverloadedBelow(1000)(ctx, spec, o)
 			}
 			sendInterrupt(t)
@@ -319,7 +319,7 @@ consumers:
 	if got.exitCode != exitOK {
 		t.Fatalf("exit code %d: %s", got.exitCode, got.stderr)
 	}
-	var decoded capacity.RecommendationJSON
+	var decoded planpage.RecommendationJSON
 	if err := json.Unmarshal([]byte(mustReadFile(t, jsonPath)), &decoded); err != nil {
 		t.Fatal(err)
 	}

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/audit"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/scanner/auditconfig"
 	"github.com/kafkasim/kafkasim/internal/scanner/folder"
-	"github.com/kafkasim/kafkasim/reports/audit"
 )
 
 // projectPaths converts the names of a project's files, which are relative to its root, to the user's paths.

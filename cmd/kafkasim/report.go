@@ -11,12 +11,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kafkasim/kafkasim/harness/verify"
+	"github.com/kafkasim/kafkasim/harness/verify/verifypage"
 	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/reports/render"
-	"github.com/kafkasim/kafkasim/reports/verify"
-	"github.com/kafkasim/kafkasim/reports/verify/verifypage"
 )
 
 // reportOptions holds the flags of `kafkasim report`.

@@ -10,9 +10,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/harness/verifier"
+	"github.com/kafkasim/kafkasim/harness/verify"
+	"github.com/kafkasim/kafkasim/harness/verify/verifier"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/reports/verify"
 )
 
 // factsTestdataDir holds small, artificial files that set every key of "Facts beside sentences" in

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/harness/calibrate"
+	"github.com/kafkasim/kafkasim/internal/check/gate"
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/reports/compare/gate"
 )
 
 // forEachKeptFormat runs a test on a copy of each folder of samples. Commit 93c981f wrote those of format 1. All have

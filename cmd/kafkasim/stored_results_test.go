@@ -6,10 +6,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/harness/verifier"
+	"github.com/kafkasim/kafkasim/harness/verify"
+	"github.com/kafkasim/kafkasim/harness/verify/verifier"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/part"
-	"github.com/kafkasim/kafkasim/reports/verify"
 )
 
 // The result in each of these folders has a year, a worst case, windows, fixes and a replay, and the part has the same

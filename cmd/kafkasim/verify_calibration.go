@@ -3,7 +3,7 @@ package main
 import (
 	"context"
 
-	"github.com/kafkasim/kafkasim/reports/verify"
+	"github.com/kafkasim/kafkasim/harness/verify"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 

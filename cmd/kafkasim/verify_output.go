@@ -6,12 +6,12 @@ import (
 	"io"
 	"path/filepath"
 
-	"github.com/kafkasim/kafkasim/harness/verifier"
+	"github.com/kafkasim/kafkasim/harness/verify"
+	"github.com/kafkasim/kafkasim/harness/verify/verifier"
+	"github.com/kafkasim/kafkasim/harness/verify/verifypage"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/reports/render"
-	"github.com/kafkasim/kafkasim/reports/verify"
-	"github.com/kafkasim/kafkasim/reports/verify/verifypage"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 

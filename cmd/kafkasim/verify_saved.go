@@ -9,7 +9,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/harness/saved"
 	"github.com/kafkasim/kafkasim/harness/smallcopy"
-	"github.com/kafkasim/kafkasim/harness/verifier"
+	"github.com/kafkasim/kafkasim/harness/verify/verifier"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )

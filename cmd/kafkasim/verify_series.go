@@ -12,9 +12,9 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/harness/suite"
-	"github.com/kafkasim/kafkasim/harness/verifier"
+	"github.com/kafkasim/kafkasim/harness/verify"
+	"github.com/kafkasim/kafkasim/harness/verify/verifier"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/reports/verify"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )

@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/kafkasim/kafkasim/harness/verifier"
+	"github.com/kafkasim/kafkasim/harness/verify/verifier"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 

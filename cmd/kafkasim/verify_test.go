@@ -17,11 +17,11 @@ import (
 
 	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/harness/saved"
+	"github.com/kafkasim/kafkasim/harness/verify"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/internal/testsupport/nonempty"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/reports/verify"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"

@@ -9,14 +9,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/realkafka"
+	"github.com/kafkasim/kafkasim/harness/realkafkatest"
 )
 
 // realKafkaOptions returns options with a container engine and a Kafka image. It holds the machine
 // lock until the test ends.
 func realKafkaOptions(t *testing.T) Options {
 	t.Helper()
-	e, found := realkafka.RequireEngineAndImage(t)
+	e, found := realkafkatest.RequireEngineAndImage(t)
 	release, err := AcquireMachineLock(t.Context())
 	if err != nil {
 		t.Fatal(err)

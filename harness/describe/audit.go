@@ -7,10 +7,10 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/internal/audit"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 	"github.com/kafkasim/kafkasim/internal/scanner/draft"
-	"github.com/kafkasim/kafkasim/reports/audit"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 )

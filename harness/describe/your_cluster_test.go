@@ -19,10 +19,10 @@ import (
 	"github.com/kafkasim/kafkasim/harness/login"
 	"github.com/kafkasim/kafkasim/harness/login/logintest"
 	"github.com/kafkasim/kafkasim/harness/measure"
-	"github.com/kafkasim/kafkasim/internal/testsupport/realkafka"
+	"github.com/kafkasim/kafkasim/harness/realkafkatest"
+	"github.com/kafkasim/kafkasim/harness/verify"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/reports/verify"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -212,7 +212,7 @@ func (s *securedCluster) runWithClientTraffic(during func()) {
 // groups. It checks that users can log in, that one command generates a runnable scenario, and that
 // a killed leader fails over in the predicted time.
 func TestRealYourCluster(t *testing.T) {
-	e, found := realkafka.RequireEngineAndImage(t)
+	e, found := realkafkatest.RequireEngineAndImage(t)
 	s := startSecuredCluster(t, cluster.Options{ContainerEngine: e, Image: found})
 	s.checkLogins()
 	path := filepath.Join(t.TempDir(), "mine.yaml")

@@ -16,7 +16,7 @@ import (
 	"github.com/kafkasim/kafkasim/harness/engine"
 	"github.com/kafkasim/kafkasim/harness/journal"
 	"github.com/kafkasim/kafkasim/harness/load"
-	"github.com/kafkasim/kafkasim/internal/testsupport/realkafka"
+	"github.com/kafkasim/kafkasim/harness/realkafkatest"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -37,7 +37,7 @@ func TestMain(m *testing.M) {
 // realKafkaOptions returns the options for a measurement on real Kafka.
 func realKafkaOptions(t *testing.T) Options {
 	t.Helper()
-	e, found := realkafka.RequireEngineAndImage(t)
+	e, found := realkafkatest.RequireEngineAndImage(t)
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)

@@ -7,13 +7,13 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim"
-	"github.com/kafkasim/kafkasim/internal/checker"
+	"github.com/kafkasim/kafkasim/internal/check"
+	"github.com/kafkasim/kafkasim/internal/check/gate"
 	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/survey"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/reports/compare/gate"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -133,15 +133,15 @@ func (b *simulatedBaseline) judge(ctx context.Context, spec *scenario.Spec) (*re
 
 func (b *simulatedBaseline) check(t *testing.T, changed *scenario.Spec, metrics ...string) *gate.ScenarioReport {
 	t.Helper()
-	candidates := []checker.Scenario{{Spec: changed}}
-	matcher := checker.Matcher{ParseEntry: func(*gate.BaselineEntry) (*scenario.Spec, error) { return b.spec, nil }}
+	candidates := []check.Scenario{{Spec: changed}}
+	matcher := check.Matcher{ParseEntry: func(*gate.BaselineEntry) (*scenario.Spec, error) { return b.spec, nil }}
 	if _, err := matcher.Match(new(gate.Baseline).WithEntry(gate.NewEntry("", b.spec, nil, nil)),
 		candidates); err != nil {
 		t.Fatal(err)
 	}
-	options := checker.Options{
+	options := check.Options{
 		ModelName: "auto", MetricPatterns: metrics, MaxTime: time.Hour, Now: time.Now,
-		Simulate: func(ctx context.Context, run checker.Simulation) (*result.Set, error) {
+		Simulate: func(ctx context.Context, run check.Simulation) (*result.Set, error) {
 			if run.Spec.SHA256 == b.spec.SHA256 {
 				return b.set, nil
 			}
@@ -152,7 +152,7 @@ func (b *simulatedBaseline) check(t *testing.T, changed *scenario.Spec, metrics 
 		},
 	}
 	var report gate.Report
-	if _, err := checker.Evaluate(t.Context(), candidates, &options, &report); err != nil {
+	if _, err := check.Evaluate(t.Context(), candidates, &options, &report); err != nil {
 		t.Fatal(err)
 	}
 	return &report.Scenarios[0]

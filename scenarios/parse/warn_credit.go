@@ -50,7 +50,7 @@ type brokerThroughput struct{ inBytesPerSecond, outBytesPerSecond float64 }
 
 // brokerThroughputAtLowestLoad returns the traffic per broker when all producers are at their lowest rate.
 // Each record is written to all replicas, and sent to all followers and groups (AWS's sizing
-// formula, as in models/plan).
+// formula, as in models/sizing).
 func (s *resolver) brokerThroughputAtLowestLoad(cluster int) brokerThroughput {
 	groups := make([]int, len(s.spec.Topics))
 	for i := range s.spec.Groups {

@@ -59,6 +59,6 @@
 // # Adding a hardware cost
 //
 // Add its key in scenarios/scenario/hardware_rules.go. models/batch/network_cpu_costs.go,
-// models/flow/load/cpu_costs.go and models/plan/cpu.go apply CPU costs, and harness/perftest fits latencies. Then
+// models/flow/load/cpu_costs.go and models/sizing/cpu.go apply CPU costs, and harness/perftest fits latencies. Then
 // run make golden.
 package scenario

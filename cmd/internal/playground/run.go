@@ -12,11 +12,11 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim"
+	"github.com/kafkasim/kafkasim/internal/compare"
+	"github.com/kafkasim/kafkasim/internal/compare/comparepage"
 	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/reports/compare"
-	"github.com/kafkasim/kafkasim/reports/compare/comparepage"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/bug"

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/internal/study/rerun"
-	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/wait"
+	"github.com/kafkasim/kafkasim/models/sizing"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -217,8 +217,8 @@ type cost struct {
 // clusterPriceOf returns what a change adds to the monthly price of the clusters.
 func clusterPriceOf(before, after *scenario.Spec) (added float64) {
 	for i := range before.Clusters {
-		if price := plan.ScenarioClusterPrice(before, i); price > 0 {
-			added += plan.ScenarioClusterPrice(after, i) - price
+		if price := sizing.ScenarioClusterPrice(before, i); price > 0 {
+			added += sizing.ScenarioClusterPrice(after, i) - price
 		}
 	}
 	return added
@@ -237,8 +237,8 @@ func costOf(before, after *variant) (c cost) {
 		c.pods += (after.estimate(m) - before.estimate(m)) / before.spec.Duration.Seconds()
 	}
 
-	if provider := plan.ProviderOf(before.spec.Clusters[0].Brokers[0].Hardware); provider != "" && c.pods > 0 {
-		c.podPrice = c.pods * plan.MonthlyPrice(plan.ProviderCatalogue(provider).ConsumerHourlyPrice())
+	if provider := sizing.ProviderOf(before.spec.Clusters[0].Brokers[0].Hardware); provider != "" && c.pods > 0 {
+		c.podPrice = c.pods * sizing.MonthlyPrice(sizing.ProviderCatalogue(provider).ConsumerHourlyPrice())
 	}
 	return c
 }

@@ -5,9 +5,9 @@ import (
 	"math"
 	"slices"
 
-	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/models/result/way"
+	"github.com/kafkasim/kafkasim/models/sizing"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -31,7 +31,7 @@ var copyMetrics = metrics{metricname.ReassignTime, metricname.UnderReplicatedTim
 
 // brokerLoadSettings returns the rows that reduce the load on the brokers, or use their hardware better.
 func brokerLoadSettings() []setting {
-	isCompressible := func(t *target) bool { return plan.IsCompressible(t.producer) }
+	isCompressible := func(t *target) bool { return sizing.IsCompressible(t.producer) }
 	const compression = "more CPU time in the clients. The simulation assumes a ratio that is typical of JSON, " +
 		"so data that is already compressed gains nothing"
 
@@ -222,7 +222,7 @@ func hardwareSettings() []setting {
 // would not raise it.
 func isCustom(t *target, figure func(*scenario.Hardware) float64) bool {
 	standard, found := scenario.HardwareByName(t.hardware().InstanceType())
-	return !found || plan.ProviderOf(standard) == "" || figure(standard) != figure(t.hardware())
+	return !found || sizing.ProviderOf(standard) == "" || figure(standard) != figure(t.hardware())
 }
 
 // maxDiskThroughput returns the limit that an instance type puts on its disks.
@@ -241,11 +241,11 @@ func largerInstanceTypes(t *target, _ float64, _ valueUnit) (values []value) {
 	if omitted := t.cluster.Brokers[0].Omitted; omitted.CPU && omitted.Network && omitted.Disk {
 		h, _ = scenario.HardwareByName(commonType)
 	}
-	provider := plan.ProviderOf(h)
+	provider := sizing.ProviderOf(h)
 	if provider == "" {
 		return nil
 	}
-	larger := plan.ProviderCatalogue(provider).LargerInstanceTypes(h)
+	larger := sizing.ProviderCatalogue(provider).LargerInstanceTypes(h)
 	for _, m := range larger[:min(len(larger), maxSizes)] {
 		values = append(values, value{text: m.Name})
 	}

@@ -11,7 +11,7 @@ import (
 )
 
 // maxBaselineUtilization is the highest utilization of a broker's network, disk or CPU in a baseline.
-// It is Cruise Control's default capacity threshold for network and disk, as in models/plan.
+// It is Cruise Control's default capacity threshold for network and disk, as in models/sizing.
 //
 // A baseline must not contain a backlog. The flow model simulates overload itself, and a rounded
 // rate on few brokers can overload them although the real cluster keeps up.

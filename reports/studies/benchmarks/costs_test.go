@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
-	"github.com/kafkasim/kafkasim/models/plan"
+	"github.com/kafkasim/kafkasim/models/sizing"
 )
 
 const planCommand = "plan" // name: kafkasim plan, which calculates in place of a model
@@ -22,13 +22,13 @@ func busyCores(t *testing.T, model string, overrides ...string) float64 {
 		return cores
 	}
 	spec := b.parse(t)
-	var d plan.Demand
+	var d sizing.Demand
 	if err := d.SetLoadFromScenario(spec); err != nil {
 		t.Fatal(err)
 	}
-	capacity := plan.CapacityOf(spec.Clusters[0].Brokers[0].Hardware)
+	capacity := sizing.CapacityOf(spec.Clusters[0].Brokers[0].Hardware)
 	usages := d.ResourceUsages(&capacity, 3)
-	return usages[slices.IndexFunc(usages, func(u plan.ResourceUsage) bool { return u.Resource == plan.CPU })].Load
+	return usages[slices.IndexFunc(usages, func(u sizing.ResourceUsage) bool { return u.Resource == sizing.CPU })].Load
 }
 
 // Each broker exchanges 33 MB/s with producers, 33 MB/s with consumers and 133 MB/s with other brokers.

@@ -1,0 +1,126 @@
+package comparepage
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/internal/compare/realday"
+	"github.com/kafkasim/kafkasim/reports/plot"
+	"github.com/kafkasim/kafkasim/reports/render"
+	"github.com/kafkasim/kafkasim/sim/format"
+)
+
+// MeasuredDayReport compares a simulated day with a day that was measured on a real cluster.
+func MeasuredDayReport(d *realday.Comparison) *render.Document {
+	charts := func() []*plot.Figure { // The series that differs most comes first.
+		all := SimulatedVsMeasuredDayFigures(d)
+		worst, _ := d.WorstSeries()
+		i := slices.IndexFunc(all, func(f *plot.Figure) bool {
+			return worst >= 0 && f.Title == d.Series[worst].Title()
+		})
+		if i > 0 {
+			return slices.Concat(all[i:i+1], all[:i], all[i+1:])
+		}
+		return all
+	}
+	doc := &render.Document{
+		Title: d.Scenario + ": simulated vs. measured", Metadata: measuredDayMetadata(d),
+		Verdict: render.VerdictFromText(cmp.Or(d.Summary(), "No measured series can be compared with the simulation."),
+			render.StyleNormal),
+		Chart: func() *plot.Figure { return firstChart(charts()) },
+	}
+	for i := range d.Series {
+		if l := &d.Series[i]; len(l.SummaryRows) > 0 && len(doc.KeyFigures) < render.MaxKeyFigures {
+			r := &l.SummaryRows[0]
+			doc.KeyFigures = append(doc.KeyFigures, render.KeyFigure{
+				Label: format.Capitalize(l.RowLabel(r)),
+				Value: l.FormatRowValue(r, r.SimulatedValue),
+				Note:  "simulated; " + l.FormatRowValue(r, r.MeasuredValue) + " measured",
+			})
+		}
+	}
+	doc.SetCaveats(d.Warnings, d.HasModelCaveat)
+	doc.Sections = []render.Section{
+		render.NewAnchoredSection("differences", "Differences", measuredDayTable(d),
+			render.NewSection("", render.FaintParagraph(strings.Join(measuredDayNotes(d), " ")))),
+		render.NewAnchoredSection("time", "Over time",
+			render.ChartGrid{Build: func() []*plot.Figure { return otherCharts(charts()) }}),
+	}
+	return doc
+}
+
+// firstChart returns the first of the charts, or nil if there are none.
+func firstChart(charts []*plot.Figure) *plot.Figure {
+	if len(charts) == 0 {
+		return nil
+	}
+	return charts[0]
+}
+
+// otherCharts returns all charts but the first.
+func otherCharts(charts []*plot.Figure) []*plot.Figure { return charts[min(len(charts), 1):] }
+
+// measuredDayMetadata returns the measurement sources and the time range that were
+// compared.
+func measuredDayMetadata(d *realday.Comparison) []string {
+	zone := ""
+	if d.HasTimeOfDay && d.IsUTC {
+		zone = " UTC"
+	}
+	return []string{
+		string(d.Origin),
+		format.Count(d.Replications, "run"),
+		"measured: " + strings.Join(d.MeasurementFileNames, ", "),
+		d.FormatTime(d.OverlapStart) + " to " + d.FormatTime(d.OverlapEnd) + zone,
+	}
+}
+
+func measuredDayTable(d *realday.Comparison) *render.Table {
+	t := &render.Table{
+		Title: "metric",
+		Headers: []render.ColumnHeader{
+			{Text: "simulated"},
+			{Text: "when", DropPriority: 2},
+			{Text: "measured"},
+			{Text: "when", DropPriority: 2},
+			{Text: "simulated is", DropPriority: 1},
+		},
+	}
+	for i := range d.Series {
+		l := &d.Series[i]
+		for k := range l.SummaryRows {
+			r := &l.SummaryRows[k]
+			cells := []string{
+				l.FormatRowValue(r, r.SimulatedValue),
+				"",
+				l.FormatRowValue(r, r.MeasuredValue),
+				"",
+				r.DescribeDifference(),
+			}
+			if r.Statistic == realday.StatisticPeak && r.SimulatedValue > 0 {
+				cells[1] = d.FormatTime(r.SimulatedPeakTime)
+			}
+			if r.Statistic == realday.StatisticPeak && r.MeasuredValue > 0 {
+				cells[3] = d.FormatTime(r.MeasuredPeakTime)
+			}
+			t.Rows = append(t.Rows, render.TableRow{Name: l.RowLabel(r), Cells: cells})
+		}
+	}
+	return t
+}
+
+// measuredDayNotes returns the caveats that are printed below the comparison with a measured day.
+func measuredDayNotes(d *realday.Comparison) []string {
+	var notes []string
+	for i := range d.Series {
+		if l := &d.Series[i]; len(l.SummaryRows) == 0 {
+			notes = append(notes, fmt.Sprintf("The result has no time series of %s.", l.Quantity))
+		}
+	}
+	for _, note := range d.Notes {
+		notes = append(notes, strings.TrimSuffix(note, ".")+".")
+	}
+	return notes
+}

@@ -1,0 +1,59 @@
+package plan
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	"github.com/kafkasim/kafkasim/internal/plan/ceiling"
+	"github.com/kafkasim/kafkasim/internal/plan/planpage"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/sizing"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
+)
+
+// FindCeiling searches for the highest load at which a cluster meets its objectives. parseWith parses
+// the cluster's scenario with further overrides.
+func (r *Runner) FindCeiling(
+	ctx context.Context,
+	cluster *planpage.Cluster,
+	parseWith func(...scenario.Override) (*scenario.Spec, error),
+) (ceiling.Result, Status, error) {
+	ctx, cancel := context.WithTimeout(ctx, r.MaxTime)
+	defer cancel()
+
+	search := ceiling.Search{
+		Spec: cluster.Spec, Demand: &cluster.PlanningRequest.Demand, Capacity: cluster.BrokerCapacity,
+	}
+	if c := &cluster.Spec.Clusters[0]; c.FullLogs {
+		// If this scenario is invalid, the trials use the original's model.
+		search.WithEmptyLogs, _ = parseWith(scenario.Override{Path: c.OverridePath() + ".logs", Value: "empty"})
+	}
+
+	search.Simulate = func(spec *scenario.Spec, model string) (*result.Set, error) {
+		bytes := 0.0
+		for i := range spec.Producers {
+			p := &spec.Producers[i]
+			bytes += ceiling.PeakRate(spec, p) * float64(p.RecordSize.Mean) * p.Config.CompressionRatio
+		}
+
+		spec.Name = format.ByteRate(bytes, 3)
+		judged, err := r.judgeWithoutMargins(ctx, spec, model, samplesPerComparedIncident)
+		return judged.Set, cmp.Or(err, ctx.Err())
+	}
+
+	found, err := search.Run()
+	var status Status
+	switch {
+	case err != nil && ctx.Err() == nil:
+		return found, status, err
+	case !found.IsFound || errors.Is(ctx.Err(), context.Canceled):
+		status = earlyStopStatus(ctx, "the ceiling is a lower bound")
+	case found.Factor == 0:
+		status = Status{Outcome: Failed}
+	case len(sizing.UnsettledObjectives(found.Objectives.Results)) > 0:
+		status = Status{Outcome: Inconclusive}
+	}
+	return found, status, nil
+}

@@ -1,0 +1,113 @@
+package plan
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/kafkasim/kafkasim/internal/plan/peak"
+	"github.com/kafkasim/kafkasim/internal/plan/planpage"
+	"github.com/kafkasim/kafkasim/internal/study"
+	"github.com/kafkasim/kafkasim/models/budget"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/sizing"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
+	"github.com/kafkasim/kafkasim/sim/format"
+)
+
+// newPeakSearch returns a search that only calculates. The first catalogue is that of the cluster.
+// parseWith parses the cluster's scenario with further overrides.
+func newPeakSearch(
+	parseWith func(...scenario.Override) (*scenario.Spec, error),
+	cluster *planpage.Cluster,
+	catalogues []*sizing.Catalogue,
+	traffic scenario.Traffic,
+) *peak.Search {
+	search := &peak.Search{
+		Traffic: traffic, Demand: cluster.PlanningRequest.Demand, Catalogue: catalogues[0], Others: catalogues[1:],
+	}
+	if size := cluster.BrokerCapacity.DiskSize; size != cluster.Spec.Clusters[0].Brokers[0].Hardware.Disk {
+		search.Overrides = []scenario.Override{
+			{Path: cluster.Spec.Clusters[0].OverridePath() + ".hardware.disk", Value: format.ExactBinaryBytes(size)},
+		}
+	}
+	search.Overrides = append(search.Overrides, search.Demand.TieringOverrides(cluster.Spec)...)
+
+	search.Parse = func(overrides ...scenario.Override) (*scenario.Spec, error) {
+		spec, err := parseWith(overrides...)
+		if err == nil { // The rewritten source may have lost its comments.
+			spec.Guesses = slices.DeleteFunc(slices.Clone(cluster.Spec.Guesses), func(g scenario.Guess) bool {
+				return planpage.IsOverridden(g, overrides)
+			})
+		}
+		return spec, err
+	}
+	search.Limits = func(spec *scenario.Spec, b *sizing.BrokerCapacity) []sizing.Limit {
+		return cluster.LimitsOf(spec, b, traffic.For)
+	}
+	return search
+}
+
+// AnswerPeak runs a search with simulations, and stores its answer in page.
+func (r *Runner) AnswerPeak(ctx context.Context, search *peak.Search, page *planpage.PeakPage) (Status, error) {
+	ctx, cancel := context.WithTimeout(ctx, r.MaxTime)
+	defer cancel()
+
+	if !r.SkipsSimulation {
+		search.Judge = func(spec *scenario.Spec, effort budget.Effort) (*peak.Trial, error) {
+			judged, err := r.Judge(ctx, spec, study.Options{Effort: effort})
+			findFix := func() []scenario.Override { return r.findSafeFix(ctx, judged) }
+			return &peak.Trial{Spec: spec, Results: judged.Set, FindFix: findFix}, cmp.Or(err, ctx.Err())
+		}
+	}
+
+	answer, err := search.Run()
+	if err != nil {
+		return Status{}, err
+	}
+	page.Answer = answer
+
+	switch {
+	case errors.Is(ctx.Err(), context.Canceled):
+		page.NotSimulatedReason = "the command was interrupted"
+		return earlyStopStatus(ctx, "not all simulations have finished"), nil
+	case ctx.Err() != nil && !r.SkipsSimulation:
+		page.NotSimulatedReason = fmt.Sprintf("it takes longer than %v; allow more with --max-time %.0fm",
+			r.MaxTime, math.Ceil(10*r.MaxTime.Minutes()))
+	case answer.Err != nil:
+		page.NotSimulatedReason = answer.Err.Error()
+	}
+
+	outcomes := map[result.Verdict]Outcome{result.Fail: Failed, result.Inconclusive: Inconclusive}
+	return Status{Outcome: outcomes[page.Verdict()]}, nil
+}
+
+// findSafeFix returns the overrides of the first fix for a failed simulation that neither deletes data nor weakens a
+// guarantee, with the later steps of its series. It returns nil if there is none.
+func (r *Runner) findSafeFix(ctx context.Context, judged *study.Result) (overrides []scenario.Override) {
+	if judged.Set.Plane == modelname.Yearly {
+		return nil
+	}
+	set, err := r.Explain(ctx, judged)
+	if err != nil || set.Cause == nil {
+		return nil
+	}
+
+	var texts []string
+	for _, fix := range set.Cause.Cures {
+		if fix.Class != result.WeakeningFix && (texts == nil || fix.StepNumber > 1) {
+			texts = fix.Overrides
+		}
+	}
+	for _, text := range texts {
+		if o, err := parse.OverrideFlag(text); err == nil {
+			overrides = append(overrides, o)
+		}
+	}
+	return overrides
+}
