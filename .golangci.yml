@@ -112,28 +112,28 @@ linters:
             - {pkg: crypto/rand, desc: draw from a named rng stream}
         scenarios:
           list-mode: original
-          files: ["**/scenarios/**/*.go", "**/internal/formats/**/*.go", "**/internal/regex/*.go", "!$test"]
-          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/internal/regex, github.com/kafkasim/kafkasim/internal/formats, github.com/kafkasim/kafkasim/scenarios, github.com/goccy/go-yaml, go.yaml.in/yaml/v3, github.com/hashicorp/hcl/v2, github.com/zclconf/go-cty, mvdan.cc/sh/v3/syntax, golang.org/x/text]
+          files: ["**/scenarios/**/*.go", "**/scenarios/formats/**/*.go", "**/sim/regex/*.go", "!$test"]
+          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/sim/regex, github.com/kafkasim/kafkasim/scenarios/formats, github.com/kafkasim/kafkasim/scenarios, github.com/goccy/go-yaml, go.yaml.in/yaml/v3, github.com/hashicorp/hcl/v2, github.com/zclconf/go-cty, mvdan.cc/sh/v3/syntax, golang.org/x/text]
           deny: *noOutside
         scanner:
           list-mode: original
           files: ["**/internal/scanner/**/*.go", "!**/internal/scanner/repository/**", "!**/internal/scanner/folder/*.go", "!$test"]
-          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/internal/regex, github.com/kafkasim/kafkasim/internal/formats, github.com/kafkasim/kafkasim/scenarios, github.com/kafkasim/kafkasim/internal/scanner, github.com/hashicorp/hcl/v2, github.com/zclconf/go-cty, github.com/alecthomas/chroma/v2, github.com/bmatcuk/doublestar]
+          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/sim/regex, github.com/kafkasim/kafkasim/scenarios/formats, github.com/kafkasim/kafkasim/scenarios, github.com/kafkasim/kafkasim/internal/scanner, github.com/hashicorp/hcl/v2, github.com/zclconf/go-cty, github.com/alecthomas/chroma/v2, github.com/bmatcuk/doublestar]
           deny: *noOutside
         models:
           list-mode: original
           files: ["**/models/**/*.go", "!**/models/sizing/catalogue.go", "!**/kafkatest/*.go", "!$test"]
-          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/internal/regex, github.com/kafkasim/kafkasim/internal/formats, github.com/kafkasim/kafkasim/scenarios, github.com/kafkasim/kafkasim/models, gonum.org/v1/gonum, github.com/go-json-experiment/json]
+          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/sim/regex, github.com/kafkasim/kafkasim/scenarios/formats, github.com/kafkasim/kafkasim/scenarios, github.com/kafkasim/kafkasim/models, gonum.org/v1/gonum, github.com/go-json-experiment/json]
           deny: *noOutside
         catalogue:
           list-mode: original
           files: ["**/models/sizing/catalogue.go"]
-          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/internal/regex, github.com/kafkasim/kafkasim/internal/formats, github.com/kafkasim/kafkasim/scenarios, github.com/goccy/go-yaml]
+          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/sim/regex, github.com/kafkasim/kafkasim/scenarios/formats, github.com/kafkasim/kafkasim/scenarios, github.com/goccy/go-yaml]
           deny: *noOutside
         reports:
           list-mode: original
           files: ["**/reports/**/*.go", "!**/reports/alerts/*.go", "!$test"]
-          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/internal/regex, github.com/kafkasim/kafkasim/internal/formats, github.com/kafkasim/kafkasim/scenarios, github.com/kafkasim/kafkasim/internal/scanner, github.com/kafkasim/kafkasim/reports, github.com/kafkasim/kafkasim/models, gonum.org/v1/gonum, gonum.org/v1/plot, github.com/goccy/go-yaml, github.com/clipperhouse/displaywidth, github.com/prometheus/common/model]
+          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/sim/regex, github.com/kafkasim/kafkasim/scenarios/formats, github.com/kafkasim/kafkasim/scenarios, github.com/kafkasim/kafkasim/internal/scanner, github.com/kafkasim/kafkasim/reports, github.com/kafkasim/kafkasim/models, gonum.org/v1/gonum, gonum.org/v1/plot, github.com/goccy/go-yaml, github.com/clipperhouse/displaywidth, github.com/prometheus/common/model]
           deny: *noOutside
         study:
           list-mode: original
@@ -159,7 +159,7 @@ linters:
         assistant:
           list-mode: original
           files: ["**/cmd/internal/assistant/*.go", "!$test"]
-          allow: [$gostd, github.com/kafkasim/kafkasim/internal/regex, github.com/modelcontextprotocol/go-sdk/mcp]
+          allow: [$gostd, github.com/kafkasim/kafkasim/sim/regex, github.com/modelcontextprotocol/go-sdk/mcp]
         deployment-tools:
           list-mode: original
           files: ["**/internal/scanner/repository/render/*.go"]

@@ -181,6 +181,6 @@ verify: build ## compare five predictions with real Kafka (about 12 minutes)
 	@mkdir -p out/verify
 	bin/kafkasim verify --suite short --repetitions 2 --set producers.playback.rate=200/s --pooled=80 --json out/verify/verification.json --report out/verify/report.html --plots out/verify --keep out/verify
 
-accuracy: build ## compare all of scenarios/verify with real Kafka (hours)
+accuracy: build ## compare all of scenarios/builtin/verify with real Kafka (hours)
 	@mkdir -p out/accuracy
 	bin/kafkasim verify --suite all --repetitions 5 --json out/accuracy/verification.json --report out/accuracy/report.html --plots out/accuracy --keep out/accuracy

@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/mod/semver"
 
-	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
 // Version is the kafkasim version, which is stored in every result. The same scenario, seed and

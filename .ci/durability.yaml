@@ -4,7 +4,7 @@ baseline: 1
 scenarios:
 
 - scenario: async-buffer-overflow
-  source: scenarios/durability/async-buffer-overflow.yaml
+  source: scenarios/builtin/durability/async-buffer-overflow.yaml
   guarantees:
   - "playback → events: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless the other in-sync and eligible replicas crash too"
   - "playback → events: acknowledged records survive the permanent loss of 1 rack, unless the other in-sync and eligible replicas crash too"
@@ -128,7 +128,7 @@ scenarios:
       - isr.shrinks == 0
 
 - scenario: commit-before-processing
-  source: scenarios/durability/commit-before-processing.yaml
+  source: scenarios/builtin/durability/commit-before-processing.yaml
   guarantees:
   - "playback → events: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless the other in-sync and eligible replicas crash too"
   - "playback → events: acknowledged records survive the permanent loss of 1 rack, unless the other in-sync and eligible replicas crash too"
@@ -243,7 +243,7 @@ scenarios:
       - max(records.duplicated.consumed) < 5
 
 - scenario: copied-at-least-once
-  source: scenarios/durability/copied-at-least-once.yaml
+  source: scenarios/builtin/durability/copied-at-least-once.yaml
   guarantees:
   - "shop → orders: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless the other in-sync and eligible replicas crash too"
   - "shop → orders: acknowledged records survive the permanent loss of 1 rack, unless the other in-sync and eligible replicas crash too"
@@ -327,7 +327,7 @@ scenarios:
       - "max(records.duplicated.consumed{group=billing}) < 350"
 
 - scenario: copied-exactly-once
-  source: scenarios/durability/copied-exactly-once.yaml
+  source: scenarios/builtin/durability/copied-exactly-once.yaml
   guarantees:
   - "shop → orders: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless the other in-sync and eligible replicas crash too"
   - "shop → orders: acknowledged records survive the permanent loss of 1 rack, unless the other in-sync and eligible replicas crash too"
@@ -419,7 +419,7 @@ scenarios:
       - max(lag.time{group=mailer}) < 25 s
 
 - scenario: crashes-at-random
-  source: scenarios/durability/crashes-at-random.yaml
+  source: scenarios/builtin/durability/crashes-at-random.yaml
   guarantees:
   - "views → views: an acknowledged record may have only 1 replica, and is lost if that broker fails"
   - "orders → orders: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless the other in-sync and eligible replicas crash too"
@@ -513,7 +513,7 @@ scenarios:
       - mean(fencings) < 9
 
 - scenario: last-replica-standing
-  source: scenarios/durability/last-replica-standing.yaml
+  source: scenarios/builtin/durability/last-replica-standing.yaml
   guarantees:
   - "postings → ledger: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless it has the last in-sync replica"
   - "postings → ledger: acknowledged records survive the permanent loss of 1 rack, unless it has the last in-sync replica"
@@ -631,7 +631,7 @@ scenarios:
       - records.lost.buffer == 0
 
 - scenario: leader-cut-off
-  source: scenarios/durability/leader-cut-off.yaml
+  source: scenarios/builtin/durability/leader-cut-off.yaml
   guarantees:
   - "views → views: an acknowledged record may have only 1 replica, and is lost if that broker fails"
   - "orders → orders: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless the other in-sync and eligible replicas crash too"
@@ -779,7 +779,7 @@ scenarios:
       - max(produce.stall{topic=views}) < 2 s
 
 - scenario: machines-fail-in-pairs
-  source: scenarios/durability/machines-fail-in-pairs.yaml
+  source: scenarios/builtin/durability/machines-fail-in-pairs.yaml
   guarantees:
   - "orders → orders: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless the other in-sync and eligible replicas crash too"
   - "orders → orders: acknowledged records survive the permanent loss of 1 rack, unless the other in-sync and eligible replicas crash too"
@@ -858,7 +858,7 @@ scenarios:
       - mean(fencings) < 7.5
 
 - scenario: netflix-incident
-  source: scenarios/durability/netflix-incident.yaml
+  source: scenarios/builtin/durability/netflix-incident.yaml
   guarantees:
   - "publishers → playback: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless the other in-sync and eligible replicas crash too"
   - "publishers → playback: losing a rack may lose acknowledged records"
@@ -999,7 +999,7 @@ scenarios:
       - produce.availability > 0.7
 
 - scenario: netflix-incident-cured
-  source: scenarios/durability/netflix-incident-cured.yaml
+  source: scenarios/builtin/durability/netflix-incident-cured.yaml
   guarantees:
   - "publishers → playback: an acknowledged record may have only 1 replica, and is lost if that broker fails"
   - "publishers → playback: losing a rack may lose acknowledged records"
@@ -1134,7 +1134,7 @@ scenarios:
       - max(delivery.latency) > 140 s
 
 - scenario: retention-outage
-  source: scenarios/durability/retention-outage.yaml
+  source: scenarios/builtin/durability/retention-outage.yaml
   guarantees:
   - "playback → events: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless the other in-sync and eligible replicas crash too"
   - "playback → events: acknowledged records survive the permanent loss of 1 rack, unless the other in-sync and eligible replicas crash too"
@@ -1249,7 +1249,7 @@ scenarios:
       - records.in_flight_at_end == 0
 
 - scenario: two-brokers-lost
-  source: scenarios/durability/two-brokers-lost.yaml
+  source: scenarios/builtin/durability/two-brokers-lost.yaml
   guarantees:
   - "views → views: an acknowledged record may have only 1 replica, and is lost if that broker fails"
   - "orders → orders: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker, unless the other in-sync and eligible replicas crash too"

@@ -6,12 +6,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/formats/yamltree"
+	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
-//go:embed seeds services verify capacity autoscaling operations tenants regions durability
+//go:embed builtin
 var embeddedFiles embed.FS
 
 //go:embed starter.yaml
@@ -50,7 +50,7 @@ func Embedded() []EmbeddedScenario {
 	var all []EmbeddedScenario
 	for _, folder := range embeddedFolders {
 		var inFolder []EmbeddedScenario
-		files, err := embeddedFiles.ReadDir(folder)
+		files, err := embeddedFiles.ReadDir(path.Join("builtin", folder))
 		if err != nil {
 			panic("scenarios: an embedded folder cannot be read: " + err.Error())
 		}
@@ -59,7 +59,7 @@ func Embedded() []EmbeddedScenario {
 			if !ok {
 				continue
 			}
-			source, err := embeddedFiles.ReadFile(path.Join(folder, f.Name()))
+			source, err := embeddedFiles.ReadFile(path.Join("builtin", folder, f.Name()))
 			if err != nil {
 				panic("scenarios: an embedded file cannot be read: " + err.Error())
 			}

@@ -7,8 +7,8 @@ import (
 	"io"
 
 	"github.com/kafkasim/kafkasim/internal/audit"
-	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 	"github.com/kafkasim/kafkasim/internal/scanner/environment"
+	"github.com/kafkasim/kafkasim/scenarios/formats/inventory"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 

@@ -10,8 +10,8 @@ import (
 	"strconv"
 
 	"github.com/kafkasim/kafkasim/internal/compare"
-	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/formats/textfile"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 

@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/audit"
-	"github.com/kafkasim/kafkasim/internal/formats/inventory"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/scanner/auditconfig"
 	"github.com/kafkasim/kafkasim/internal/scanner/folder"
+	"github.com/kafkasim/kafkasim/scenarios/formats/inventory"
+	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
 // projectPaths converts the names of a project's files, which are relative to its root, to the user's paths.

@@ -13,10 +13,10 @@ import (
 
 	"github.com/kafkasim/kafkasim/harness/verify"
 	"github.com/kafkasim/kafkasim/harness/verify/verifypage"
-	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/reports/render"
+	"github.com/kafkasim/kafkasim/scenarios/formats/textfile"
 )
 
 // reportOptions holds the flags of `kafkasim report`.

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
 // The brokers' packet filters count the traffic between racks. A follower's rack follows from its

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
 // LogBytesByTopic returns the size of each topic's segments, summed over all replicas. Unlike

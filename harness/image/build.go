@@ -18,8 +18,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/harness/clients"
 	"github.com/kafkasim/kafkasim/harness/engine"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
 const (

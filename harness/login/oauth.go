@@ -13,7 +13,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
 // tokenCacheTTL is how long an OAuth token is reused for new connections.

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
 // A GCPause is a stop-the-world pause of a broker's JVM for a young or full garbage collection. The

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/formats/timeseries"
+	"github.com/kafkasim/kafkasim/scenarios/formats/timeseries"
 )
 
 // A HistoryRequest selects the time range and the cluster whose metrics are fetched.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/sim/regex"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 

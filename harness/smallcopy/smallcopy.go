@@ -11,10 +11,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/formats/rewrite"
-	"github.com/kafkasim/kafkasim/internal/formats/writer"
-	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 	"github.com/kafkasim/kafkasim/models/shrink/reduction"
+	"github.com/kafkasim/kafkasim/scenarios/formats/rewrite"
+	"github.com/kafkasim/kafkasim/scenarios/formats/writer"
+	"github.com/kafkasim/kafkasim/scenarios/formats/yamltree"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"

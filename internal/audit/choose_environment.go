@@ -3,8 +3,8 @@ package audit
 import (
 	"slices"
 
-	"github.com/kafkasim/kafkasim/internal/formats/stage"
 	"github.com/kafkasim/kafkasim/internal/scanner/environment"
+	"github.com/kafkasim/kafkasim/scenarios/formats/stage"
 )
 
 // PreferredTarget returns the first environment that has a scenario. It prefers production, and then a

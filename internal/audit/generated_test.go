@@ -15,12 +15,12 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/formats/inventory"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -36,7 +36,7 @@ func collectExamples(t *testing.T) (all []example) {
 	archiveInScript := regexp.MustCompile(`(?ms)^(?:read|files)[^\n]*\n(-- .*?)^----$`)
 	addArchive := func(name, text string) { all = append(all, example{name, filesOf(text)}) }
 	for _, root := range []string{
-		"../formats/inventory/testdata", "../scanner/draft/testdata", "testdata",
+		"../../scenarios/formats/inventory/testdata", "../scanner/draft/testdata", "testdata",
 	} {
 		err := filepath.WalkDir(root, func(path string, entry fs.DirEntry, err error) error {
 			if err != nil || entry.IsDir() || strings.Contains(path, "messages") {

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/models/sizing"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/regex"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 

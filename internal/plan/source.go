@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/internal/formats/suggested"
+	"github.com/kafkasim/kafkasim/scenarios/formats/suggested"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 

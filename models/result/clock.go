@@ -3,7 +3,7 @@ package result
 import (
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/formats/timeseries"
+	"github.com/kafkasim/kafkasim/scenarios/formats/timeseries"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 

@@ -12,7 +12,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/vgsvg"
 
-	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
 // A tooltip is a region of a figure that shows text when the pointer hovers over it.

@@ -6,8 +6,8 @@ import (
 	"io"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
 // A markdownWriter builds GitHub Flavored Markdown in memory.

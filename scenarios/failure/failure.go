@@ -6,7 +6,7 @@ package failure
 import (
 	"strconv"
 
-	"github.com/kafkasim/kafkasim/internal/formats/writer"
+	"github.com/kafkasim/kafkasim/scenarios/formats/writer"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 

@@ -7,10 +7,10 @@ import (
 	"sync"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/formats/clue"
-	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/scenarios/formats/clue"
+	"github.com/kafkasim/kafkasim/scenarios/formats/configfile"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
 // A settingsOwner is the broker, topic or client whose settings are being looked up in a file.

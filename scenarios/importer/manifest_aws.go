@@ -3,8 +3,8 @@ package importer
 import (
 	"slices"
 
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
 // targetTrackingConfig returns the configuration of an AWS target tracking policy, or nil. The

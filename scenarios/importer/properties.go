@@ -5,12 +5,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/internal/formats/clue"
-	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/formats/inventory"
-	"github.com/kafkasim/kafkasim/internal/formats/textfile"
-	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/scenarios/formats/clue"
+	"github.com/kafkasim/kafkasim/scenarios/formats/configfile"
+	"github.com/kafkasim/kafkasim/scenarios/formats/inventory"
+	"github.com/kafkasim/kafkasim/scenarios/formats/textfile"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
 // A property is a named value of a configuration file. Line is 0 for a framework's default.

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/sim/regex"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 

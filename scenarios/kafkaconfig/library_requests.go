@@ -3,7 +3,7 @@ package kafkaconfig
 import (
 	"slices"
 
-	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
 // An Incompatibility describes the releases of a client library that send a request version which

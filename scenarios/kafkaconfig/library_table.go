@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
 // A libraryTable describes the producer or consumer settings of a client library whose names are

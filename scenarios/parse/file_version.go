@@ -4,9 +4,9 @@ import (
 	"errors"
 	"strconv"
 
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
+	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
 func versionDecoder(dst *yamlValue[scenario.Version]) decoder {

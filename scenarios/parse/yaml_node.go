@@ -3,7 +3,7 @@ package parse
 import (
 	"strconv"
 
-	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/scenarios/formats/yamltree"
 	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 )
 

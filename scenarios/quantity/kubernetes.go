@@ -5,7 +5,7 @@ import (
 	"math"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
 // DecodeKubernetes parses a Kubernetes quantity such as 100k, 500m or 1Gi

@@ -3,7 +3,7 @@ package scenario
 import (
 	"strings"
 
-	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
 // The comments that kafkasim 0.1.0 and earlier builds wrote into scenarios. They had no tags.

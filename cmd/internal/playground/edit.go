@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 
-	"github.com/kafkasim/kafkasim/internal/formats/rewrite"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/formats/rewrite"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 

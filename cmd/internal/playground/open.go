@@ -11,9 +11,9 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/kafkasim/kafkasim/internal/formats/inventory"
-	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 	"github.com/kafkasim/kafkasim/internal/scanner/draft"
+	"github.com/kafkasim/kafkasim/scenarios/formats/inventory"
+	"github.com/kafkasim/kafkasim/scenarios/formats/textfile"
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 

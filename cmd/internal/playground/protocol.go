@@ -5,8 +5,8 @@ import (
 	"net/http"
 	"sync"
 
-	"github.com/kafkasim/kafkasim/internal/formats/rewrite"
 	"github.com/kafkasim/kafkasim/models/result/playback"
+	"github.com/kafkasim/kafkasim/scenarios/formats/rewrite"
 )
 
 // A request is the body of POST /run. web/types.js declares the same types for the page.

@@ -9,8 +9,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/internal/formats/timeseries"
-	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/scenarios/formats/timeseries"
+	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
 // Measurements holds the time series read from one file of monitoring data.

@@ -5,10 +5,10 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/plan/guess"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
 // A Calculation reports whether the cluster that some files describe carries its load. It must be safe

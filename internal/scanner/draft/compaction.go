@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/scenarios/formats/configfile"
 )
 
 // writeKeys gives a producer keys if it writes to a compacted topic, which rejects records without one.

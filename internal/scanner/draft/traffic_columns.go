@@ -7,10 +7,10 @@ import (
 	"math"
 	"slices"
 
-	"github.com/kafkasim/kafkasim/internal/formats/timeseries"
-	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/scenarios/formats/timeseries"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/regex"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/formats/inventory"
+	"github.com/kafkasim/kafkasim/scenarios/formats/inventory"
 )
 
 // generateForMSK returns the draft for a cluster with three topics, one of which is named like a metric.

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/internal/formats/clue"
-	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/formats/inventory"
+	"github.com/kafkasim/kafkasim/scenarios/formats/clue"
+	"github.com/kafkasim/kafkasim/scenarios/formats/configfile"
+	"github.com/kafkasim/kafkasim/scenarios/formats/inventory"
 )
 
 // checkReplicationWasRead reports an application's weak replication factor that no topic has. Such a setting has

@@ -11,8 +11,8 @@ import (
 	"github.com/cockroachdb/datadriven"
 	"github.com/rogpeppe/go-internal/txtar"
 
-	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/formats/inventory"
+	"github.com/kafkasim/kafkasim/scenarios/formats/configfile"
+	"github.com/kafkasim/kafkasim/scenarios/formats/inventory"
 )
 
 // TestScripts runs the files in testdata, which have these commands:

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/internal/formats/stage"
+	"github.com/kafkasim/kafkasim/scenarios/formats/stage"
 )
 
 // A label says in which environments a file is used. The zero value is for a file that all of them share.

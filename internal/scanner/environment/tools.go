@@ -1,6 +1,6 @@
 package environment
 
-import "github.com/kafkasim/kafkasim/internal/formats/inventory"
+import "github.com/kafkasim/kafkasim/scenarios/formats/inventory"
 
 // labelTools takes the programs that nothing builds out of production.
 func labelTools(members []*member) {

@@ -3,8 +3,8 @@ package environment
 import (
 	"slices"
 
-	"github.com/kafkasim/kafkasim/internal/formats/inventory"
-	"github.com/kafkasim/kafkasim/internal/formats/stage"
+	"github.com/kafkasim/kafkasim/scenarios/formats/inventory"
+	"github.com/kafkasim/kafkasim/scenarios/formats/stage"
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 

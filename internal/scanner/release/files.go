@@ -5,8 +5,8 @@ import (
 	"path"
 	"slices"
 
-	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/scenarios/formats/configfile"
+	"github.com/kafkasim/kafkasim/scenarios/formats/yamltree"
 )
 
 // A FileSet is the files on disk. It keeps what it has read and parsed, so that a search after an edit is cheap.

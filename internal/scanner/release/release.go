@@ -5,10 +5,10 @@ package release
 import (
 	"slices"
 
-	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/formats/inventory"
-	"github.com/kafkasim/kafkasim/internal/formats/stage"
-	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/scenarios/formats/configfile"
+	"github.com/kafkasim/kafkasim/scenarios/formats/inventory"
+	"github.com/kafkasim/kafkasim/scenarios/formats/stage"
+	"github.com/kafkasim/kafkasim/scenarios/formats/yamltree"
 )
 
 // A Release is one installation of a chart. It becomes one inventory.File with its Rendering, its

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 	"github.com/kafkasim/kafkasim/internal/scanner/folder"
+	"github.com/kafkasim/kafkasim/scenarios/formats/inventory"
 )
 
 func TestProgramThatNothingBuildsIsATool(t *testing.T) {

@@ -6,10 +6,10 @@ import (
 	"path"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/internal/formats/clue"
-	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/formats/dependency"
-	"github.com/kafkasim/kafkasim/internal/formats/inventory"
+	"github.com/kafkasim/kafkasim/scenarios/formats/clue"
+	"github.com/kafkasim/kafkasim/scenarios/formats/configfile"
+	"github.com/kafkasim/kafkasim/scenarios/formats/dependency"
+	"github.com/kafkasim/kafkasim/scenarios/formats/inventory"
 )
 
 // isData reports whether a file is a table, a JSON Schema or a long JSON document that does not concern

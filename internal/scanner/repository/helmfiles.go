@@ -5,9 +5,9 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 	"github.com/kafkasim/kafkasim/internal/scanner/release"
 	"github.com/kafkasim/kafkasim/internal/scanner/repository/render"
+	"github.com/kafkasim/kafkasim/scenarios/formats/yamltree"
 )
 
 // maxReadRounds limits how often a template runs again with the files that it has tried to read.

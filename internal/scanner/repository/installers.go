@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/internal/formats/inventory"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/scanner/repository/render"
+	"github.com/kafkasim/kafkasim/scenarios/formats/inventory"
+	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
 // This file finds the build and deployment files that refer to each file. Package environment weighs them.

@@ -7,8 +7,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/kafkasim/kafkasim/internal/formats/inventory"
-	"github.com/kafkasim/kafkasim/internal/formats/textfile"
+	"github.com/kafkasim/kafkasim/scenarios/formats/inventory"
+	"github.com/kafkasim/kafkasim/scenarios/formats/textfile"
 )
 
 // ReadFile returns the bytes of a file, or an error if it has more than maxBytes. It is called concurrently.

@@ -15,9 +15,9 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 	"github.com/kafkasim/kafkasim/internal/scanner/folder"
+	"github.com/kafkasim/kafkasim/scenarios/formats/configfile"
+	"github.com/kafkasim/kafkasim/scenarios/formats/inventory"
 )
 
 const weakProducer = "bootstrap.servers=kafka:9092\nacks=0\n"

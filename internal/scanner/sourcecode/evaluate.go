@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/scanner/sourcecode/syntax"
+	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
 // Limits on the work of an evaluator. What lies beyond them is unknown.

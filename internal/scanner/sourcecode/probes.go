@@ -3,9 +3,9 @@ package sourcecode
 import (
 	"path"
 
-	"github.com/kafkasim/kafkasim/internal/formats/clue"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/scanner/sourcecode/syntax"
+	"github.com/kafkasim/kafkasim/scenarios/formats/clue"
+	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
 var probeNameRegex = regex.Lazy(

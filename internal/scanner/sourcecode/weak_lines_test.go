@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/formats/inventory"
+	"github.com/kafkasim/kafkasim/scenarios/formats/inventory"
 )
 
 func TestWeakLineThatNoEvaluatorReachesIsUnread(t *testing.T) {

@@ -175,7 +175,7 @@ func TestTradeOffOmitsARequirementThatIsMet(t *testing.T) {
 func TestRestOfALossGetsAFreeStepAndNoWorseAlternative(t *testing.T) {
 	effort.Long(t)
 	t.Parallel()
-	text, err := os.ReadFile("../../../scenarios/services/playback-migration.yaml")
+	text, err := os.ReadFile("../../../scenarios/builtin/services/playback-migration.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,10 +8,10 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
 // Check returns the contradictions in a result and in the year beside it, or nil.

@@ -14,10 +14,10 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/models/result/way"
+	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
 // A Scenario is a generated scenario and the explanation that it should get.

@@ -25,8 +25,8 @@ const (
 // layerByFolder gives the layer of a folder, and of all folders below it that have no entry.
 var layerByFolder = map[string]int{
 	"sim":                  engineLayer,
-	"internal/regex":       scenarioLayer,
-	"internal/formats":     scenarioLayer,
+	"sim/regex":            scenarioLayer,
+	"scenarios/formats":    scenarioLayer,
 	"scenarios":            scenarioLayer,
 	"models":               modelLayer,
 	"internal/scanner":     scannerLayer,

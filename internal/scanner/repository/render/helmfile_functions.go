@@ -10,8 +10,8 @@ import (
 	"github.com/Masterminds/sprig/v3"
 	"go.yaml.in/yaml/v3"
 
-	"github.com/kafkasim/kafkasim/internal/formats/rewrite"
 	"github.com/kafkasim/kafkasim/internal/scanner/release"
+	"github.com/kafkasim/kafkasim/scenarios/formats/rewrite"
 )
 
 var errUnknown = errors.New("the files do not determine the value")

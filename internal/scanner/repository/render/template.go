@@ -8,8 +8,8 @@ import (
 
 	"helm.sh/helm/v3/pkg/chart"
 
-	"github.com/kafkasim/kafkasim/internal/formats/clue"
-	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/scenarios/formats/clue"
+	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
 // This file changes the text of templates where Helm's engine has no option. Line numbers stay the same.
