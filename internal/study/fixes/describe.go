@@ -125,19 +125,10 @@ func (c *candidate) describe(rung int, before, after *scenario.Spec) (text, trad
 	tradeOff = c.describeTradeOff()
 	namedKeys = slices.Clone(c.namedKeys)
 
-	var brokers, racks int
-	for i := range before.Clusters {
-		was := &before.Clusters[i]
-		is := &after.Clusters[i]
-		brokers += len(is.InitialBrokers()) - len(was.InitialBrokers())
-		racks += len(is.Racks()) - len(was.Racks())
-	}
+	brokers, addition := describeAddedBrokers(before, after)
 	if brokers > 0 && setsKey(c.overridesAt(rung), "replication_factor") {
 		namedKeys = append(namedKeys, "brokers", "racks")
-		text += ", and add " + format.Count(brokers, "broker")
-		if racks > 0 {
-			text += " in " + format.Count(racks, "new "+result.RackNounOf(before))
-		}
+		text += addition
 		tradeOff += ". You also run and pay for " + format.Count(brokers, "more broker")
 	}
 
@@ -149,6 +140,26 @@ func (c *candidate) describe(rung int, before, after *scenario.Spec) (text, trad
 		text += ": " + c.benefit
 	}
 	return text, tradeOff, namedKeys
+}
+
+// describeAddedBrokers returns the brokers that a fix adds, and a clause for its action, which is empty if there are none.
+func describeAddedBrokers(before, after *scenario.Spec) (brokers int, clause string) {
+	racks := 0
+	for i := range before.Clusters {
+		was := &before.Clusters[i]
+		is := &after.Clusters[i]
+		brokers += len(is.InitialBrokers()) - len(was.InitialBrokers())
+		racks += len(is.Racks()) - len(was.Racks())
+	}
+	if brokers <= 0 {
+		return 0, ""
+	}
+
+	clause = ", and add " + format.Count(brokers, "broker")
+	if racks > 0 {
+		clause += " in " + format.Count(racks, "new "+result.RackNounOf(before))
+	}
+	return brokers, clause
 }
 
 func (c *candidate) describeAction(rung int) string {

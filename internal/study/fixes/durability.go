@@ -387,7 +387,8 @@ func describeActions(steps []*step) string {
 	for _, st := range steps {
 		actions = append(actions, st.candidate.describeAction(st.rung))
 	}
-	return strings.Join(actions, ", and ")
+	_, addition := describeAddedBrokers(steps[0].round.from.spec, steps[len(steps)-1].variant.spec)
+	return strings.Join(actions, ", and ") + addition
 }
 
 // describe returns all changes of a test as one fix.
