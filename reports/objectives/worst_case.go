@@ -41,15 +41,8 @@ func newWorstCaseJudge(set *result.Set, spec *scenario.Spec, whole *result.Worst
 			out.estimate.Value = own
 			out.reason = "the scenario's own faults lose more than the search found"
 		}
-		if out.basis != result.ByProof && !satisfiesLimit(loss.Suspected(), o.Op, o.Value) {
-			limitations = append(limitations, limitation{
-				status: guessed,
-				reason: "a small copy of the cluster suggests a loss of about " +
-					format.ApproximateQuantity(loss.Suspected(), "records") + ", which no run at full size confirmed",
-			})
-		}
-		if out.basis != result.ByProof && !satisfiesLimit(1, o.Op, o.Value) {
-			limitations = append(limitations, limitation{status: guessed, reason: describeMissingProof(loss)})
+		if out.basis != result.ByProof {
+			limitations = append(limitations, limitationsOfSearch(o, loss)...)
 		}
 		r := decide(o, out, limitations).toResult(o, "records")
 
@@ -68,6 +61,21 @@ func newWorstCaseJudge(set *result.Set, spec *scenario.Spec, whole *result.Worst
 		r.AssumesELR = coverage.worstLossNeedsAssumedELR(o, &r, w)
 		return r
 	}
+}
+
+// limitationsOfSearch returns the reasons why the sequences that were tried cannot pass an objective by themselves.
+func limitationsOfSearch(o *scenario.Objective, loss *result.WorstLoss) (all []limitation) {
+	if !satisfiesLimit(loss.Suspected(), o.Op, o.Value) {
+		all = append(all, limitation{
+			status: guessed,
+			reason: "a small copy of the cluster suggests a loss of about " +
+				format.ApproximateQuantity(loss.Suspected(), "records") + ", which no run at full size confirmed",
+		})
+	}
+	if !satisfiesLimit(1, o.Op, o.Value) {
+		all = append(all, limitation{status: guessed, reason: describeMissingProof(loss)})
+	}
+	return all
 }
 
 func describeMissingProof(loss *result.WorstLoss) string {
