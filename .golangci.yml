@@ -112,38 +112,38 @@ linters:
             - {pkg: crypto/rand, desc: draw from a named rng stream}
         scenarios:
           list-mode: original
-          files: ["**/scenarios/**/*.go", "**/scenarios/formats/**/*.go", "**/sim/regex/*.go", "!$test"]
-          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/sim/regex, github.com/kafkasim/kafkasim/scenarios/formats, github.com/kafkasim/kafkasim/scenarios, github.com/goccy/go-yaml, go.yaml.in/yaml/v3, github.com/hashicorp/hcl/v2, github.com/zclconf/go-cty, mvdan.cc/sh/v3/syntax, golang.org/x/text]
+          files: ["**/scenarios/**/*.go", "!$test"]
+          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/scenarios, github.com/goccy/go-yaml, go.yaml.in/yaml/v3, github.com/hashicorp/hcl/v2, github.com/zclconf/go-cty, mvdan.cc/sh/v3/syntax, golang.org/x/text]
           deny: *noOutside
         scanner:
           list-mode: original
           files: ["**/internal/scanner/**/*.go", "!**/internal/scanner/repository/**", "!**/internal/scanner/folder/*.go", "!$test"]
-          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/sim/regex, github.com/kafkasim/kafkasim/scenarios/formats, github.com/kafkasim/kafkasim/scenarios, github.com/kafkasim/kafkasim/internal/scanner, github.com/hashicorp/hcl/v2, github.com/zclconf/go-cty, github.com/alecthomas/chroma/v2, github.com/bmatcuk/doublestar]
+          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/scenarios, github.com/kafkasim/kafkasim/internal/scanner, github.com/hashicorp/hcl/v2, github.com/zclconf/go-cty, github.com/alecthomas/chroma/v2, github.com/bmatcuk/doublestar]
           deny: *noOutside
         models:
           list-mode: original
           files: ["**/models/**/*.go", "!**/models/sizing/catalogue.go", "!**/kafkatest/*.go", "!$test"]
-          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/sim/regex, github.com/kafkasim/kafkasim/scenarios/formats, github.com/kafkasim/kafkasim/scenarios, github.com/kafkasim/kafkasim/models, gonum.org/v1/gonum, github.com/go-json-experiment/json]
+          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/scenarios, github.com/kafkasim/kafkasim/models, gonum.org/v1/gonum, github.com/go-json-experiment/json]
           deny: *noOutside
         catalogue:
           list-mode: original
           files: ["**/models/sizing/catalogue.go"]
-          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/sim/regex, github.com/kafkasim/kafkasim/scenarios/formats, github.com/kafkasim/kafkasim/scenarios, github.com/goccy/go-yaml]
+          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/scenarios, github.com/goccy/go-yaml]
           deny: *noOutside
         reports:
           list-mode: original
           files: ["**/reports/**/*.go", "!**/reports/alerts/*.go", "!$test"]
-          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/sim/regex, github.com/kafkasim/kafkasim/scenarios/formats, github.com/kafkasim/kafkasim/scenarios, github.com/kafkasim/kafkasim/internal/scanner, github.com/kafkasim/kafkasim/reports, github.com/kafkasim/kafkasim/models, gonum.org/v1/gonum, gonum.org/v1/plot, github.com/goccy/go-yaml, github.com/clipperhouse/displaywidth, github.com/prometheus/common/model]
+          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/scenarios, github.com/kafkasim/kafkasim/reports, github.com/kafkasim/kafkasim/models, gonum.org/v1/gonum, gonum.org/v1/plot, github.com/goccy/go-yaml, github.com/clipperhouse/displaywidth, github.com/prometheus/common/model]
           deny: *noOutside
-        study:
+        commands-logic:
           list-mode: original
-          files: ["**/internal/study/**/*.go", "**/internal/check/*.go", "**/internal/plan/*.go", "!$test"]
-          allow: [$gostd, github.com/kafkasim/kafkasim, gonum.org/v1/gonum, github.com/goccy/go-yaml]
+          files: ["**/internal/{alerts,audit,bounds,check,compare,plan,study}/**/*.go", "!$test"]
+          allow: [$gostd, github.com/kafkasim/kafkasim, gonum.org/v1/gonum, gonum.org/v1/plot, github.com/prometheus/common/model, github.com/goccy/go-yaml]
           deny: *noOutside
         harness:
           list-mode: original
           files: ["**/harness/**/*.go", "!**/harness/clients/goclient/*.go", "!$test"]
-          allow: [$gostd, github.com/kafkasim/kafkasim, gonum.org/v1/gonum, github.com/twmb/franz-go, github.com/testcontainers/testcontainers-go, github.com/moby/moby, github.com/containerd/errdefs, github.com/florianl/go-nfqueue, github.com/pavlo-v-chernykh/keystore-go, github.com/youmark/pkcs8, software.sslmate.com/src/go-pkcs12, golang.org/x/sys]
+          allow: [$gostd, github.com/kafkasim/kafkasim, gonum.org/v1/gonum, gonum.org/v1/plot, github.com/twmb/franz-go, github.com/testcontainers/testcontainers-go, github.com/moby/moby, github.com/containerd/errdefs, github.com/florianl/go-nfqueue, github.com/pavlo-v-chernykh/keystore-go, github.com/youmark/pkcs8, software.sslmate.com/src/go-pkcs12, golang.org/x/sys]
         goclient:
           list-mode: original
           files: ["**/harness/clients/goclient/*.go"]

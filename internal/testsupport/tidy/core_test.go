@@ -11,13 +11,16 @@ const modulePath = "github.com/kafkasim/kafkasim"
 
 // isDeterministicCorePackage reports whether a package must not depend on the wall clock, the
 // network, subprocesses or map iteration order. The core consists of the root package and all lower
-// layers. The two alert packages are exempt, because Prometheus' rule engine links net/http.
+// layers, with the exceptions below.
 func isDeterministicCorePackage(pkg string) bool {
-	if pkg == modulePath+"/reports/alerts" || pkg == modulePath+"/reports/alerts/drill" {
+	linksHTTP := isBelow(pkg, "reports/alerts", "internal/alerts/drill") // through Prometheus' rule engine
+	usesSystem := isBelow(pkg, "internal/scanner/folder", "internal/scanner/repository", "internal/system")
+	if linksHTTP || usesSystem || isBelow(pkg, "internal/testsupport") {
 		return false
 	}
+
 	layer := layerIndexOf(pkg)
-	return layer >= 0 && layer <= libraryLayer
+	return layer >= 0 && layer <= layerIndexOf(modulePath)
 }
 
 // forbiddenCoreImports returns the packages that would give the core access to the network or to

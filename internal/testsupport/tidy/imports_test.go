@@ -3,62 +3,37 @@
 package tidy
 
 import (
-	"path"
+	"slices"
 	"strings"
 	"testing"
 )
 
-// The import layers, from the lowest to the highest.
-const (
-	engineLayer = iota
-	scenarioLayer
-	modelLayer
-	scannerLayer
-	reportLayer
-	studyLayer
-	libraryLayer
-	harnessLayer
-	commandLayer
-	testSupportLayer
-)
+// layers has the top-level folders from the lowest to the highest. The root package is ".".
+var layers = []string{"sim", "scenarios", "models", "reports", "internal", ".", "harness", "cmd"}
 
-// layerByFolder gives the layer of a folder, and of all folders below it that have no entry.
-var layerByFolder = map[string]int{
-	"sim":                  engineLayer,
-	"sim/regex":            scenarioLayer,
-	"scenarios/formats":    scenarioLayer,
-	"scenarios":            scenarioLayer,
-	"models":               modelLayer,
-	"internal/scanner":     scannerLayer,
-	"reports":              reportLayer,
-	"internal/study":       studyLayer,
-	"internal/check":       studyLayer,
-	"internal/plan":        studyLayer,
-	"harness":              harnessLayer,
-	"internal/system":      harnessLayer,
-	"cmd":                  commandLayer,
-	"internal/testsupport": testSupportLayer,
-
-	// These parts of the scanner read the disk and start processes.
-	"internal/scanner/folder":     commandLayer,
-	"internal/scanner/repository": commandLayer,
+// folderOf returns the folder of a package, and whether it is in this module.
+func folderOf(importPath string) (string, bool) {
+	if importPath == modulePath {
+		return ".", true
+	}
+	return strings.CutPrefix(importPath, modulePath+"/")
 }
 
 // layerIndexOf returns the layer that contains a package, or -1 if it belongs to none.
 func layerIndexOf(importPath string) int {
-	if importPath == modulePath {
-		return libraryLayer
-	}
-	folder, isInModule := strings.CutPrefix(importPath, modulePath+"/")
+	folder, isInModule := folderOf(importPath)
 	if !isInModule {
 		return -1
 	}
-	for ; folder != "."; folder = path.Dir(folder) {
-		if layer, found := layerByFolder[folder]; found {
-			return layer
-		}
-	}
-	return -1
+	top, _, _ := strings.Cut(folder, "/")
+	return slices.Index(layers, top)
+}
+
+// isBelow reports whether a package of this module is one of the folders, or below one.
+func isBelow(importPath string, folders ...string) bool {
+	return slices.ContainsFunc(folders, func(folder string) bool {
+		return strings.HasPrefix(importPath+"/", modulePath+"/"+folder+"/")
+	})
 }
 
 func TestNoPackageImportsAHigherLayer(t *testing.T) {
@@ -77,13 +52,13 @@ func TestNoPackageImportsAHigherLayer(t *testing.T) {
 	}
 }
 
-// The layers alone would allow the root package to reach the scanner through a report.
+// The layers alone would allow the root package to reach the scanner.
 func TestLibraryDoesNotLinkTheScanner(t *testing.T) {
 	t.Parallel()
 	packages := listModulePackages(t)
 	byPath := indexByImportPath(packages)
 	for _, p := range packages {
-		if layerIndexOf(p.ImportPath) != scannerLayer {
+		if !isBelow(p.ImportPath, "internal/scanner") {
 			continue
 		}
 		if chain := shortestImportChain(byPath, modulePath, p.ImportPath); chain != nil {
