@@ -195,7 +195,9 @@ func (c *codeImporter) commitsEarly() bool {
 
 // importEarlyCommit adds a commit that gets ahead of the processing, or a note if that is only likely.
 func (c *codeImporter) importEarlyCommit() {
-	if at := c.code.UncommittedPoll; at.File != "" && !c.commitsEarly() && commitsManually(&c.ApplicationClient) {
+	storesAfterHandler := c.defaultOf(offsetStoreSetting) == "false" && !c.HasValue(autoCommitSetting, "false")
+	isManual := commitsManually(&c.ApplicationClient) && !storesAfterHandler
+	if at := c.code.UncommittedPoll; at.File != "" && !c.commitsEarly() && isManual {
 		c.noteUnknownCommit(at, "no commit of this consumer was found, so check whether a crash can skip records")
 	}
 	early := c.code.EarlyCommit

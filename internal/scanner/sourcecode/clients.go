@@ -96,7 +96,7 @@ func (s *search) add(at site, homes []*syntax.Node, e *evaluator, config value) 
 		for i := range c.Settings {
 			s.addCases(&c.Settings[i], at, scope, e)
 		}
-		if at.role != producer|consumer || scope == consumerScope {
+		if at.role != both || scope == consumerScope {
 			c.Topics = e.topics(config)
 		}
 		s.clients = append(s.clients, &c)
@@ -147,7 +147,7 @@ func (s *search) addFrameworkSettings(at site, home *syntax.Node, e *evaluator, 
 			Text: "with DeliveryGuarantee.NONE, the default, Flink's checkpoints do not wait for this sink's " +
 				"records; set AT_LEAST_ONCE",
 		})
-	case at.role == producer|consumer && replicas.node != nil && s.hasInternalTopics(s.projectOf(home.File.Path)):
+	case at.role == both && replicas.node != nil && s.hasInternalTopics(s.projectOf(home.File.Path)):
 		code := s.codeOf(home.File.Path)
 		code.Topics = append(code.Topics, inventory.CodeTopic{
 			Location: locationOf(at.node), Settings: []inventory.CodeSetting{replicas.setting(inventory.CodeReplicas)},

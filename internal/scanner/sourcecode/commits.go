@@ -100,6 +100,7 @@ func (h *handler) check(v *verdict) *commitCheck {
 		return !slices.ContainsFunc(o.writes, func(write *syntax.Node) bool { return !write.MaySkip(function) })
 	}))
 	c.doubtIf(slices.ContainsFunc(h.start.File.Catches, c.swallows) || slices.ContainsFunc(c.work, c.ignoresError))
+	c.doubtIf(slices.ContainsFunc(c.work, c.ignoresStatus))
 	c.doubtIf(!h.spend(0))
 	return c
 }
@@ -165,7 +166,7 @@ func (c *commitCheck) checkCall(n *syntax.Node) {
 	switch functions := c.functionsOf(n); {
 	case c.carries(n) && (c.runsInBackground(n) || (startsFuture && !c.runsInline(n) && !isAwaited(n))):
 		c.postpone(n, inBackground)
-	case getsRecord && startsFuture, n.Name() == "suppress":
+	case getsRecord && (startsFuture || n.Prefix == "defer"), n.Name() == "suppress":
 		c.hasDoubt = true
 	case getsRecord && queuingRegex().MatchString(path) &&
 		!durableQueueRegex().MatchString(path+" "+strings.Join(n.File.Imports, " ")):
@@ -182,7 +183,7 @@ func (c *commitCheck) checkCall(n *syntax.Node) {
 		}
 	case !getsRecord && flushingRegex().MatchString(n.Name()) && c.isAwaitedIfNeeded(n):
 		c.addWork(n, n.Receiver())
-	case (!getsRecord && !isAction) || n.IsNamed("clear Clear heartbeat nack seek"):
+	case (!getsRecord && !isAction) || n.IsNamed("clear Clear heartbeat nack seek "+statusChecks):
 	case decodingRegex().MatchString(path), readingRegex().MatchString(path), isConstructor(n) && !isDiscarded(n):
 		c.doubtIf(postponingRegex().MatchString(n.Name()))
 	case c.finishes(n):
@@ -426,4 +427,25 @@ func (c *commitCheck) ignoresError(call *syntax.Node) bool {
 		return test.Decision == nil || !c.keepsRecord(test.Decision.Arms[0])
 	}
 	return isError && (c.depth == 0 || !slices.Contains(c.start.Results, use))
+}
+
+// httpRegex matches the clients that return normally if the server reports an error.
+var httpRegex = regex.Lazy(`(?i)^(fetch|post)$|(requests|http\w*|session|client)\.(post|put|patch|request)(as\w+)?$`)
+
+const statusChecks = "raise_for_status EnsureSuccessStatusCode"
+
+// ignoresStatus reports whether the handler can continue after an HTTP error.
+func (c *commitCheck) ignoresStatus(call *syntax.Node) bool {
+	if !httpRegex().MatchString(call.Path()) {
+		return false
+	}
+	later := call.File.Nodes[call.Position : c.end+1]
+	return c.spend(len(later)) && !slices.ContainsFunc(later, func(n *syntax.Node) bool {
+		if !n.IsNamed("ok status status_code StatusCode IsSuccessStatusCode") || n.Parent == nil {
+			return n.IsNamed(statusChecks)
+		}
+		test := n.Parent
+		isFailure := test.Is(syntax.Unknown) || syntax.HasWord("!= !== > >=", test.Text)
+		return isFailure && test.Decision != nil && c.keepsRecord(test.Decision.Arms[0])
+	})
 }

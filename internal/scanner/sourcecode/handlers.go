@@ -95,8 +95,16 @@ func (s *search) addEarlyCommits(files []*syntax.File) {
 			s.addEarlyChannel(n)
 		}
 	}
+	isReported := map[string]bool{} // by project
 	for _, f := range files {
-		s.noteCommits(f, isJudged)
+		if s.noteCommits(f, isJudged) {
+			isReported[s.projectOf(f.Path)] = true
+		}
+	}
+	for _, c := range s.clients {
+		if c.Scope == consumerScope && !c.IsHandlerRead && c.traits&managed == 0 && !isReported[c.project] {
+			c.UncommittedPoll = c.Location
+		}
 	}
 }
 
@@ -125,11 +133,11 @@ func (s *search) mayCommitElsewhere(c *client, handler *syntax.Node) bool {
 }
 
 // noteCommits reports the commits of a file that are neither recognized as safe nor known to be early.
-func (s *search) noteCommits(f *syntax.File, isJudged map[*syntax.Node]bool) {
+func (s *search) noteCommits(f *syntax.File, isJudged map[*syntax.Node]bool) (hasAny bool) {
 	if s.byPath[f.Path].isTest || !slices.ContainsFunc(s.clients, func(c *client) bool {
 		return c.Scope == consumerScope && c.platform() == f.Language.Platform()
 	}) {
-		return
+		return false
 	}
 	for _, n := range f.Nodes {
 		if !isJudged[n] && (isCommitMethod(n) || (n.Is(syntax.Call) && n.IsNamed(committableSources))) {
@@ -137,8 +145,10 @@ func (s *search) noteCommits(f *syntax.File, isJudged map[*syntax.Node]bool) {
 				Location: locationOf(n), AffectsDurability: true, IsUnread: true, IsAboutCommits: true,
 				Text: "this commit is not recognized as safe, so check that its records are always processed first",
 			})
+			hasAny = true
 		}
 	}
+	return hasAny
 }
 
 func greedyCommit(option *syntax.Node) inventory.EarlyCommit {
@@ -391,8 +401,10 @@ func isDiscarded(n *syntax.Node) bool {
 }
 
 // isStatement reports whether a call is made for its effect.
-func isStatement(call *syntax.Node) bool {
-	return isDiscarded(call) || isAwaited(call) || (call.Parent != nil && call.Parent.Left.Name() == "err")
+func isStatement(call *syntax.Node) bool { return hasOnlyEffect(call) || isAwaited(call) }
+
+func hasOnlyEffect(call *syntax.Node) bool {
+	return isDiscarded(call) || (call.Parent != nil && call.Parent.Left.Name() == "err")
 }
 
 func isConstructor(n *syntax.Node) bool {

@@ -44,10 +44,12 @@ const (
 	send      // names the topic of a producer, and may have further settings
 	subscribe // the same for a consumer
 	other     // uses the library without producing, and without a group
+
+	both = producer | consumer
 )
 
 // A trait changes how a pattern is read.
-type trait uint8
+type trait uint16
 
 const (
 	builder      trait = 1 << iota // the settings are in the methods that are called on the result
@@ -57,6 +59,7 @@ const (
 	needsSend                      // it is a producer only if the project sends, or if it sets acks
 	needsGroup                     // it is a consumer only if it has a group
 	endpoint                       // the settings are in a URI
+	managed                        // a framework commits each record after its handler
 	wrapper                        // the library is not known, so its defaults are not either
 )
 
@@ -132,6 +135,7 @@ func onPlatform(platform syntax.Language, all []library) []library {
 
 func jvmLibraries() []library {
 	const java, commits = kafkaconfig.Java, "enable.auto.commit=false"
+	const streams = commits + " linger.ms=100"
 	return onPlatform(syntax.Java, []library{
 		{
 			name:    "Spring",
@@ -139,14 +143,14 @@ func jvmLibraries() []library {
 			imports: importsOf(`springframework\.kafka`),
 			patterns: []pattern{
 				{role: producer, names: "DefaultKafkaProducerFactory", parameters: "*"},
-				{role: consumer, names: "DefaultKafkaConsumerFactory", parameters: "*", defaults: commits},
+				{role: consumer, names: "DefaultKafkaConsumerFactory", parameters: "*", traits: managed, defaults: commits},
 				{
 					role:       producer,
 					names:      "template|kafka.send template|kafka.sendDefault",
 					parameters: "topic",
 					traits:     implicit | fromSettings,
 				},
-				{role: consumer, names: "KafkaListener", traits: implicit | fromSettings, defaults: commits},
+				{role: consumer, names: "KafkaListener", traits: implicit | fromSettings | managed, defaults: commits},
 				{role: topic, names: "TopicBuilder.name", parameters: "topic", traits: builder},
 			},
 		},
@@ -156,7 +160,7 @@ func jvmLibraries() []library {
 			imports: importsOf(`micronaut\.configuration\.kafka`),
 			patterns: []pattern{
 				{role: producer, names: "KafkaClient", traits: fromSettings},
-				{role: consumer, names: "KafkaListener", parameters: "groupId", traits: fromSettings},
+				{role: consumer, names: "KafkaListener", parameters: "groupId", traits: fromSettings | managed},
 			},
 		},
 		{
@@ -164,23 +168,13 @@ func jvmLibraries() []library {
 			keys: "producer.acks=acks producer.retries=retries producer.enable.idempotence=enable.idempotence " +
 				"application.id=group.id",
 			patterns: []pattern{
-				{
-					role:       producer | consumer,
-					names:      "KafkaStreams",
-					parameters: "- *",
-					defaults:   commits + " linger.ms=100",
-				},
-				{
-					role:       producer | consumer,
-					names:      "KafkaStreamsConfiguration",
-					parameters: "*",
-					defaults:   commits + " linger.ms=100",
-				},
+				{role: both, names: "KafkaStreams", parameters: "- *", traits: managed, defaults: streams},
+				{role: both, names: "KafkaStreamsConfiguration", parameters: "*", traits: managed, defaults: streams},
 			},
 		},
 		{name: "Flink", client: java, imports: importsOf(`flink\..*kafka`), patterns: []pattern{
 			{role: producer, names: "KafkaSink.builder", traits: builder},
-			{role: consumer, names: "KafkaSource.builder", traits: builder},
+			{role: consumer, names: "KafkaSource.builder", traits: builder | managed},
 			{
 				role:       producer,
 				names:      "FlinkKafkaProducer FlinkKafkaProducer011 FlinkKafkaProducer010",
@@ -189,6 +183,7 @@ func jvmLibraries() []library {
 			{
 				role:       consumer,
 				names:      "FlinkKafkaConsumer FlinkKafkaConsumer011 FlinkKafkaConsumer010",
+				traits:     managed,
 				parameters: "topic - *",
 			},
 		}},
@@ -196,7 +191,7 @@ func jvmLibraries() []library {
 			client: java, imports: importsOf(`apache\.camel`), keys: "requestRequiredAcks=acks",
 			patterns: []pattern{
 				{role: producer, names: ".to .toD .wireTap", traits: endpoint | fromSettings},
-				{role: consumer, names: "from", traits: endpoint | fromSettings | needsGroup},
+				{role: consumer, names: "from", traits: endpoint | fromSettings | needsGroup | managed},
 			},
 		},
 		{
@@ -257,7 +252,7 @@ var goLibraries = onPlatform(syntax.Go, []library{
 		sections:  "overwritesaramaconfig",
 		patterns: []pattern{
 			{role: producer, names: "NewPublisher", parameters: "*"},
-			{role: consumer, names: "NewSubscriber", parameters: "*"},
+			{role: consumer, names: "NewSubscriber", parameters: "*", traits: managed},
 		},
 	},
 	{
@@ -303,7 +298,7 @@ var goLibraries = onPlatform(syntax.Go, []library{
 			"DisableAutoCommit=enable.auto.commit=false SessionTimeout=session.timeout.ms " +
 			"AutoCommitInterval=auto.commit.interval.ms",
 		patterns: []pattern{
-			{role: producer | consumer, names: "NewClient", parameters: "*...", traits: needsSend | needsGroup},
+			{role: both, names: "NewClient", parameters: "*...", traits: needsSend | needsGroup},
 			{
 				role:       topic,
 				names:      "adm|client.CreateTopic adm|client.CreateTopics",
@@ -323,9 +318,10 @@ func pythonLibraries() []library {
 			keys:    "producer_acks=acks",
 			patterns: []pattern{
 				{
-					role:       producer | consumer,
+					role:       both,
 					names:      "App",
 					parameters: "groupId",
+					traits:     managed,
 					defaults:   "acks=all enable.auto.commit=false",
 				},
 			},
@@ -394,7 +390,7 @@ func pythonLibraries() []library {
 
 var faststreamPatterns = []pattern{
 	{role: producer, names: "^$|faststream.KafkaBroker", traits: needsSend},
-	{role: consumer, names: "broker|router.subscriber", parameters: "topic...", traits: needsGroup},
+	{role: consumer, names: "broker|router.subscriber", parameters: "topic...", traits: needsGroup | managed},
 }
 
 func nodeLibraries() []library {
@@ -411,7 +407,7 @@ func nodeLibraries() []library {
 			sections:       "options client producer send consumer run subscribe",
 			setsAcksInSend: true,
 			patterns: []pattern{
-				{role: producer | consumer, names: "Transport.KAFKA", traits: marker | needsSend | needsGroup},
+				{role: both, names: "Transport.KAFKA", traits: marker | needsSend | needsGroup},
 			},
 		},
 		{
@@ -445,12 +441,7 @@ func nodeLibraries() []library {
 			imports: importsOf(`"kafka-node"`),
 			keys:    "requireAcks=acks",
 			patterns: []pattern{
-				{
-					role:       producer,
-					names:      "Producer HighLevelProducer",
-					parameters: "- *",
-					defaults:   "acks=1",
-				},
+				{role: producer, names: "Producer HighLevelProducer", parameters: "- *", defaults: "acks=1"},
 				createTopics,
 			},
 		},

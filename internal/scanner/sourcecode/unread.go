@@ -28,14 +28,8 @@ func (s *search) noteUnread(at configfile.Location, text string) {
 var commentLineRegex = regex.Lazy(`^\s*(#|//|/?\*|;|%|--)`)
 
 func (s *search) noteOtherLanguage(f inventory.File) {
-	pattern := otherLanguageClients[path.Ext(f.Path)]
-	if pattern == nil {
-		return
-	}
-
-	if line := findCodeLine(f.Text, pattern); line > 0 {
-		s.noteUnread(configfile.Location{File: f.Path, Line: line},
-			"not read: this code uses a Kafka client, but its language is not supported")
+	if pattern := otherLanguageClients[path.Ext(f.Path)]; pattern != nil {
+		s.noteCodeLine(f.Path, f.Text, pattern, "this code uses a Kafka client, but its language is not supported")
 	}
 }
 
@@ -46,19 +40,19 @@ func (s *search) noteUnsupportedConnectors() {
 		}
 
 		for _, c := range unsupportedConnectors {
-			if line := findCodeLine(f.text, c.pattern); line > 0 {
-				s.noteUnread(configfile.Location{File: f.path, Line: line},
-					"not read: the clients of "+c.name+" are not supported")
-			}
+			s.noteCodeLine(f.path, f.text, c.pattern, "the clients of "+c.name+" are not supported")
 		}
 	}
 }
 
-// findCodeLine returns the number of the first line that matches and is not a comment, or 0.
-func findCodeLine(text string, pattern regex.Pattern) int {
-	return 1 + slices.IndexFunc(strings.Split(text, "\n"), func(line string) bool {
+// noteCodeLine reports the first line that matches and is not a comment.
+func (s *search) noteCodeLine(file, text string, pattern regex.Pattern, reason string) {
+	i := slices.IndexFunc(strings.Split(text, "\n"), func(line string) bool {
 		return pattern().MatchString(line) && !commentLineRegex().MatchString(line)
 	})
+	if i >= 0 {
+		s.noteUnread(configfile.Location{File: file, Line: i + 1}, "not read: "+reason)
+	}
 }
 
 var clientWordRegex = regex.Lazy(`(?i)produc|consum|writer|reader|topic`)
@@ -195,9 +189,9 @@ func (s *search) indirectConstructor(f *syntax.File, imported []library) *syntax
 	for _, l := range imported {
 		for _, p := range l.patterns {
 			isRead := slices.ContainsFunc(s.sites[f], func(at site) bool {
-				return at.role&p.role&(producer|consumer) != 0
+				return at.role&p.role&both != 0
 			})
-			if isRead || p.role&(producer|consumer) == 0 || p.traits&(builder|implicit|marker|endpoint) != 0 {
+			if isRead || p.role&both == 0 || p.traits&(builder|implicit|marker|endpoint) != 0 {
 				continue
 			}
 			for name := range strings.FieldsSeq(p.names) {
@@ -238,7 +232,7 @@ func (l *library) isUsedAsValue(n *syntax.Node) bool {
 func skippedConstructor(f *syntax.File, all []library) string {
 	for _, l := range all {
 		for _, p := range l.patterns {
-			if p.role&(producer|consumer) == 0 || p.traits&(implicit|marker|endpoint) != 0 {
+			if p.role&both == 0 || p.traits&(implicit|marker|endpoint) != 0 {
 				continue
 			}
 			for name := range strings.FieldsSeq(p.names) {

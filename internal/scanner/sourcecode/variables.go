@@ -38,7 +38,9 @@ func declaringFunction(n *syntax.Node) *syntax.Node {
 	return nil
 }
 
-func isDeclared(n *syntax.Node) bool { return n.Outer(syntax.Assign) != nil && n.Parent.IsDeclaration }
+func isTarget(n *syntax.Node) bool { return n.Outer(syntax.Assign) != nil }
+
+func isDeclared(n *syntax.Node) bool { return isTarget(n) && n.Parent.IsDeclaration }
 
 // localsOf returns the occurrences of a variable of a function, or those of a field if scope is nil.
 func (e *evaluator) localsOf(file *syntax.File, name string, scope *syntax.Node) []*syntax.Node {
@@ -221,7 +223,7 @@ func (e *evaluator) fieldOfFile(name string, use *syntax.Node, f *frame) value {
 // ownField returns the value of a field or a global variable, preferably one of the same file.
 func (e *evaluator) ownField(name string, use *syntax.Node, f *frame) value {
 	occurrences := e.localsOf(use.File, name, nil)
-	if slices.ContainsFunc(occurrences, func(o *syntax.Node) bool { return o.Outer(syntax.Assign) != nil }) {
+	if slices.ContainsFunc(occurrences, isTarget) {
 		if v := e.variable(occurrences, use, f); !v.isEmpty() || v.isNull {
 			return v
 		}
@@ -255,7 +257,7 @@ func (e *evaluator) field(name, qualifier string, use *syntax.Node) value {
 
 func (e *evaluator) fieldIn(file *syntax.File, name string, use *syntax.Node) (v value) {
 	occurrences := e.localsOf(file, name, nil)
-	if slices.ContainsFunc(occurrences, func(o *syntax.Node) bool { return o.Outer(syntax.Assign) != nil }) {
+	if slices.ContainsFunc(occurrences, isTarget) {
 		v = e.variable(occurrences, use, nil)
 	}
 	for _, o := range file.Named[name] {
@@ -357,8 +359,7 @@ func (e *evaluator) escape(o *syntax.Node, isMap bool) value {
 	if method := o.Outer(syntax.Member).Outer(syntax.Call); method != nil && isMap {
 		call = method
 	}
-	if !call.Is(syntax.Call) || call.Left == o ||
-		(!isDiscarded(call) && (call.Parent == nil || call.Parent.Left.Name() != "err")) {
+	if !call.Is(syntax.Call) || call.Left == o || !hasOnlyEffect(call) {
 		return value{}
 	}
 	isModelled := syntax.HasWord(entrySetters+" "+mapSetters+" "+collections+" "+blockCalls+" "+removers+" clear",
