@@ -203,6 +203,7 @@ func (s *session) scenarioFromFiles(
 	}
 
 	summary := append(newMessages("Read ", d.Summary()+"."), describeEnvironments(project.Project, chosen)...)
+	summary = append(summary, newMessages("", project.DescribeOmittedClients(chosen)...)...)
 	assumptions := newMessages("", d.Assumptions...)
 	guesses := describeDecisiveGuesses(d.Spec)
 	for _, list := range [][]initMessage{summary, assumptions, guesses} {

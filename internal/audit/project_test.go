@@ -667,3 +667,18 @@ func TestCommentAcceptsOnlyAnUnknownCommit(t *testing.T) {
 		}
 	}
 }
+
+func TestDemoProducerIsNotDroppedSilently(t *testing.T) {
+	t.Parallel()
+	const file = "demo-producer/application.properties"
+	repository := &testRepository{texts: map[string]string{
+		"kafka.yaml": clusterManifest(3) + topicManifest("orders", 3),
+		file:         "spring.kafka.producer.acks=1\n",
+	}}
+	p, r := repository.audit(t, simulateNothing)
+	for _, texts := range [][]string{r.Undecided, p.DescribeOmittedClients(p.PreferredTarget())} {
+		if len(texts) != 1 || !strings.Contains(texts[0], file) {
+			t.Errorf("got %q, want one sentence about %s", texts, file)
+		}
+	}
+}

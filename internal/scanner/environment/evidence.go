@@ -90,7 +90,7 @@ func (b *labeller) weigh(e *element, index int, r role) evidence {
 		return noEvidence
 	case r == sourceFile && s.Name == stage.Test && s.Strength == stage.Moderate:
 		return decisive
-	case s.Strength == stage.Moderate:
+	case s.Strength == stage.Moderate && (s.Name != stage.Example || !slices.ContainsFunc(e.words, isApplication)):
 		return sufficient
 	}
 	return doubtful

@@ -30,6 +30,11 @@ func isGeneric(word string) bool {
 	return isNumber(word) || stage.IsRegion(word)
 }
 
+// isApplication reports whether a word describes a program that may be deployed, as in demo-producer.
+func isApplication(word string) bool {
+	return slices.Contains([]string{"producer", "consumer", "client", "app", "application"}, word)
+}
+
 func isNumber(word string) bool { return strings.Trim(word, "0123456789") == "" }
 
 // isSpecific reports whether a word may name a service or a topic.
