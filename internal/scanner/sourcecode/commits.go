@@ -55,6 +55,7 @@ type commitCheck struct {
 	sites, work  []*syntax.Node // the calls so far that commit, and those that process a record
 	currentSites []*syntax.Node // the sites that certainly commit the current record
 	uses         []*syntax.Node // the calls that get a record, unless they postpone it or write a batch
+	intakes      []*syntax.Node // the nodes that hold a record, and the uses before the first of them
 	holders      []holder
 	outputs      []syntax.Output
 	mayCommitAll bool // a site may include all polled records
@@ -82,9 +83,11 @@ func (h *handler) check(v *verdict) *commitCheck {
 	}
 	h.followRecords()
 	h.followRecords() // A comprehension uses its variable before the assignment.
-	for _, n := range h.start.File.Nodes[h.start.Position+1 : h.end+1] {
+	for _, n := range h.nodesAfter(h.start) {
+		c.doubtIf(h.isOffsetAhead(n) || (len(c.intakes) == 0 && h.selectsRecords(n)))
 		c.checkNode(n)
 	}
+	c.doubtIf(slices.ContainsFunc(h.nodesAfter(h.start), c.skipsRecord))
 	for _, output := range c.outputs {
 		values := output.Values
 		if body := values[0]; body == function.Right && body.Is(syntax.Block) { // Scala returns the last statement.
@@ -125,6 +128,8 @@ func (c *commitCheck) checkNode(n *syntax.Node) {
 	case c.isCommitCall(n):
 		c.commits = append(c.commits, n.Left)
 		c.checkCommit(n, c.mayCommitAllPolled(n), commitsAllPolled(n) || c.mentionsRecord(n.Left, n))
+	case printedFile(n) != nil && slices.ContainsFunc(n.Items, c.carries):
+		c.hold(printedFile(n), n)
 	case n.Is(syntax.Call) && !isIteration(n) && (!reportingRegex().MatchString(n.Path()) || c.carries(n)):
 		c.checkCall(withoutReference(n))
 	case n.Is(syntax.Function) || isBlock:
@@ -262,6 +267,7 @@ func (c *commitCheck) hold(object, at *syntax.Node) {
 		c.doubtIf(object == nil || c.followsCommit(at))
 		c.holdsRecord[object.Path()] = object.Path() != ""
 		c.holders = append(c.holders, holder{path: object.Path()})
+		c.intakes = append(c.intakes, at)
 	}
 }
 
@@ -293,6 +299,9 @@ func (c *commitCheck) addUse(call *syntax.Node) {
 		return
 	}
 	c.uses = append(c.uses, call)
+	if len(c.holders) == 0 {
+		c.intakes = append(c.intakes, call)
+	}
 	if c.hasWorked || (!isStatement(call) && !effectRegex().MatchString(call.Name())) {
 		return
 	}
@@ -361,12 +370,17 @@ func (c *commitCheck) followsCommit(n *syntax.Node) bool {
 	return slices.ContainsFunc(c.sites, func(site *syntax.Node) bool {
 		for arm := site.Branch; !n.IsInBranch(arm); arm = arm.Branch {
 			isInOtherArm := arm.Decision != nil && slices.ContainsFunc(arm.Decision.Arms, n.IsInBranch)
-			if isInOtherArm || c.hasStatement(arm, "continue") || c.returnIn(arm) != nil {
+			if isInOtherArm || c.endsRecord(arm) {
 				return false
 			}
 		}
 		return true
 	})
+}
+
+// endsRecord reports whether an arm continues with the next record or returns.
+func (c *commitCheck) endsRecord(arm *syntax.Node) bool {
+	return c.hasStatement(arm, "continue") || c.returnIn(arm) != nil
 }
 
 // returnIn returns the last value of the return that runs whenever an arm does, or nil.
@@ -416,7 +430,7 @@ func (c *commitCheck) ignoresError(call *syntax.Node) bool {
 	if call.Parent.Is(syntax.Assign) {
 		name := call.File.Nodes[firstOperand(call).Position-1].Text // The error is the last result.
 		isError = errorNameRegex().MatchString(name)
-		later := call.File.Nodes[call.Parent.Position : c.end+1]
+		later := c.nodesAfter(call.Parent)
 		i := slices.IndexFunc(later, func(n *syntax.Node) bool { return n.Name() == name })
 		if i < 0 {
 			return isError

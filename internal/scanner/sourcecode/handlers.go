@@ -73,8 +73,20 @@ type handler struct {
 
 	consumer string // the name of the variable that is polled, or ""
 
-	holdsRecord map[string]bool // the variables with a record or a part of one
-	depth       int             // of the calls that lead here from the poll loop or the listener
+	holdsRecord  map[string]bool // the variables with a record or a part of one
+	holdsContent map[string]bool // those of them that have neither a whole record nor a batch
+	depth        int             // of the calls that lead here from the poll loop or the listener
+}
+
+func newHandler(x *index, start, body *syntax.Node) *handler {
+	return &handler{
+		index: x, start: start, end: body.Position, holdsRecord: map[string]bool{}, holdsContent: map[string]bool{},
+	}
+}
+
+// nodesAfter returns the rest of the handler.
+func (h *handler) nodesAfter(n *syntax.Node) []*syntax.Node {
+	return n.File.Nodes[min(n.Position, h.end)+1 : h.end+1]
 }
 
 // addEarlyCommits marks the consumers whose handlers let a commit get ahead of the processing.
@@ -241,7 +253,8 @@ func (s *search) handlerAt(n *syntax.Node) *handler {
 	if body == nil || body.Position <= n.Position {
 		return nil
 	}
-	h := &handler{index: s.index, start: n, loop: loop, end: body.Position, holdsRecord: map[string]bool{}}
+	h := newHandler(s.index, n, body)
+	h.loop = loop
 	h.consumer = n.Name()
 	if n.Is(syntax.Call) {
 		h.consumer = n.Receiver().Name()
@@ -358,11 +371,12 @@ func (h *handler) mentionsRecord(after, before *syntax.Node) bool {
 
 // followRecords finds the variables that get a record.
 func (h *handler) followRecords() {
-	for _, n := range h.start.File.Nodes[h.start.Position+1 : h.end+1] {
+	for _, n := range h.nodesAfter(h.start) {
 		switch {
 		case n.Is(syntax.Assign) && n.Left.Is(syntax.Name) && !syntax.HasWord("err _", n.Left.Text) &&
 			n.Right.Name() != "append" && h.mentionsRecord(n.Left, n):
 			h.holdsRecord[n.Left.Text] = true
+			h.holdsContent[n.Left.Text] = h.isContent(n)
 		case n.Is(syntax.Member) && isIteration(n.Outer(syntax.Call)) && h.carries(n):
 			h.holdsRecord["it"] = true
 			if call := n.Parent; call.Right != nil {
@@ -373,6 +387,7 @@ func (h *handler) followRecords() {
 		case n.File.Language == syntax.Go && len(n.Items) == 2 && n.Items[1].Name() != "" &&
 			decodingRegex().MatchString(n.Path()) && h.carries(n.Items[0]): // json.Unmarshal(m.Value, &order)
 			h.holdsRecord[n.Items[1].Name()] = true
+			h.holdsContent[n.Items[1].Name()] = true
 		}
 	}
 }
@@ -446,14 +461,9 @@ func (h *handler) callee(call, function *syntax.Node) *handler {
 	if h.depth >= maxCalls || !h.spend(function.Right.Position-function.Position) {
 		return nil
 	}
-	inner := &handler{
-		index:       h.index,
-		start:       function,
-		end:         function.Right.Position,
-		holdsRecord: map[string]bool{},
-		consumer:    h.consumer,
-		depth:       h.depth + 1,
-	}
+	inner := newHandler(h.index, function, function.Right)
+	inner.consumer = h.consumer
+	inner.depth = h.depth + 1
 	for i, argument := range call.Items {
 		switch {
 		case !h.carries(argument):
@@ -461,6 +471,7 @@ func (h *handler) callee(call, function *syntax.Node) *handler {
 			inner.holdsRecord[argument.Text] = true
 		case i < len(function.Items):
 			inner.holdsRecord[function.Items[i].Left.Text] = true
+			inner.holdsContent[function.Items[i].Left.Text] = h.isContent(argument)
 		}
 	}
 	return inner

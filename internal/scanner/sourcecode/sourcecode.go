@@ -6,8 +6,8 @@
 // fills for each deployment. What cannot be followed is marked as unknown.
 //
 // libraries.go has a table for each library. branches.go decides which branches run, wrappers.go finds the clients
-// of unknown packages, handlers.go and routes.go find early commits, commits.go recognizes safe ones, and unread.go
-// accounts for each file that uses a client.
+// of unknown packages, handlers.go and routes.go find early commits, commits.go and omissions.go recognize safe
+// ones, and unread.go accounts for each file that uses a client.
 package sourcecode
 
 import (
