@@ -40,6 +40,7 @@ func (s *session) initCommand() *cobra.Command {
 			"With --from, write a scenario for the cluster, topics and applications that your files define. " +
 			"It reads the same formats as `kafkasim audit`, and uses the first production environment unless " +
 			"--environment names another. " +
+			"If the files deploy nothing to production, it uses their cluster for development. " +
 			"Each value has a comment with its file and line, or is marked as a guess. " +
 			"The command prints its most important notes, and the scenario has all of them as comments.\n\n" +
 			"With --from-cluster, connect to a running cluster and describe its brokers, controllers, settings, " +

@@ -223,14 +223,19 @@ func (s *session) scenarioFromFiles(
 	}, nil
 }
 
-// describeEnvironments returns a message if the user could choose another environment.
+// describeEnvironments names the chosen environment if it is not for production, or if there are others.
 func describeEnvironments(project *audit.Project, chosen *audit.Target) []initMessage {
 	others := project.OtherEnvironments(chosen)
-	if len(others) == 0 {
+	text := "This is the environment " + chosen.Name + "."
+	if chosen.Kind != environment.Production {
+		text += " It is not for production."
+	} else if len(others) == 0 {
 		return nil
 	}
-	return newMessages("", fmt.Sprintf("This is the environment %s. With --environment NAME, you can choose %s.",
-		chosen.Name, format.Alternatives(others)))
+	if len(others) > 0 {
+		text += " With --environment NAME, you can choose " + format.Alternatives(others) + "."
+	}
+	return newMessages("", text)
 }
 
 // describeDecisiveGuesses returns a message for each reason why durability rests on a guess.

@@ -4,15 +4,19 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/internal/scanner/environment"
+	"github.com/kafkasim/kafkasim/scenarios/formats/inventory"
 	"github.com/kafkasim/kafkasim/scenarios/formats/stage"
 )
 
 // PreferredTarget returns the first environment that has a scenario. It prefers production, and then a
-// cluster that the files define.
+// cluster that the files define. If production deploys nothing, it prefers a cluster for development to an
+// assumed one.
 func (p *Project) PreferredTarget() *Target {
 	all := p.Targets
 	for _, isPreferred := range []func(*Target) bool{
 		func(t *Target) bool { return t.Err == nil },
+		(*Target).describesProduction,
+		(*Target).hasOwnCluster,
 		func(t *Target) bool { return t.Kind == environment.Production },
 		func(t *Target) bool { return t.Err == nil && t.Cluster() != nil },
 	} {
@@ -21,6 +25,21 @@ func (p *Project) PreferredTarget() *Target {
 		}
 	}
 	return all[0]
+}
+
+// describesProduction reports whether an environment is for production, and has a name or deploys something.
+func (t *Target) describesProduction() bool {
+	if t.Err != nil || t.Kind != environment.Production {
+		return false
+	}
+	return t.Name != environment.DefaultName || t.Cluster() != nil ||
+		len(t.Inventory.Topics)+len(t.Inventory.Autoscalers) > 0 ||
+		slices.ContainsFunc(t.Inventory.Applications, func(a inventory.Application) bool { return a.IsContainer() })
+}
+
+// hasOwnCluster reports whether an environment has a cluster that is neither an example nor unused.
+func (t *Target) hasOwnCluster() bool {
+	return t.Err == nil && t.Cluster() != nil && !t.isExample() && t.Name != environment.UnusedName
 }
 
 // isExample reports whether an environment is a folder of examples or documentation.

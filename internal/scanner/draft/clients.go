@@ -220,7 +220,7 @@ func pointers(all []client) (list []*client) {
 func (b *builder) linkBySettings(c *client) {
 	for _, p := range c.Topics {
 		// The findings of an audit need a location, and are about the settings rather than the topic.
-		if p.Name == importer.LikelyTopic || (p.Name == importer.DirectedTopic && b.IsDay) {
+		if p.Name == importer.LikelyTopic || ((p.Name == importer.DirectedTopic || p.IsGuess) && b.IsDay) {
 			c.topicDoubt = p.Location.String() + " names a topic, but does not show that this client uses it"
 		}
 		if inventory.IsTopicPattern(p.Value) {
@@ -388,10 +388,11 @@ func (b *builder) writeGroups() {
 		b.writeClientTopics(g)
 		b.writeClientLibrary(g)
 		if g.ShareGroup.File != "" {
-			b.value("    protocol", inventory.Property{Value: "share", Location: g.ShareGroup})
+			b.value("    protocol", inventory.Property{Value: "share", Location: g.ShareGroup, Basis: effectOfLine})
 		}
 		if g.EarlyCommit.File != "" {
-			b.value("    commit", inventory.Property{Value: "before_processing", Location: g.EarlyCommit.Location})
+			b.value("    commit",
+				inventory.Property{Value: "before_processing", Location: g.EarlyCommit.Location, Basis: effectOfLine})
 		}
 		b.writeGroupSize(g)
 		rate := 0.0

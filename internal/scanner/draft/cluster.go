@@ -41,13 +41,10 @@ func (b *builder) writeCluster() {
 
 // writeStrimziCluster refers to the manifests, so that the scenario has their zones and pod names.
 func (b *builder) writeStrimziCluster() {
-	var names []string
-	for _, file := range b.Cluster.Files {
-		names = append(names, writer.Value(b.Reference(file)))
-	}
-	from := strings.Join(names, ", ")
-	if len(names) > 1 {
-		from = "[" + from + "]"
+	reference := func(file string) string { return writer.Value(b.Reference(file)) }
+	from := writer.FlowList(b.Cluster.Files, reference)
+	if len(b.Cluster.Files) == 1 {
+		from = reference(b.Cluster.Files[0])
 	}
 	b.out.Lines("  from: " + from)
 	b.markOptional(manifestLineID, configfile.Location{})
@@ -134,7 +131,9 @@ func (b *builder) writeControllers() {
 		b.count("  controllers", c.Controllers, usualNodeCount, "the files do not give the number of controllers")
 		return
 	}
-	b.value("  controllers", c.Controllers)
+	combined := c.Controllers
+	combined.Basis = cmp.Or(combined.Basis, "the brokers are also controllers")
+	b.value("  controllers", combined)
 	if voters, _ := inventory.Count(c.Voters); voters > 0 {
 		b.value("  voters", c.Voters)
 	}
@@ -250,7 +249,11 @@ func (b *builder) brokerDefault(name string) inventory.Property {
 	if _, differs := configfile.Find(b.Cluster.Conflicts, name); differs {
 		return inventory.Property{}
 	}
-	p, _ := configfile.Find(b.Cluster.Settings, name)
+	p, isSet := configfile.Find(b.Cluster.Settings, name)
+	if isSet && b.IsDay && p.Location != b.Cluster.Location {
+		p.Basis = cmp.Or(p.Basis, "the brokers' default")
+		p.IsGuess = p.IsGuess || slices.Contains(b.Cluster.OpaqueLines, p.Location)
+	}
 	return p
 }
 

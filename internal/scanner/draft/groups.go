@@ -61,7 +61,7 @@ func mergeTopics(a, b []inventory.Property) []inventory.Property {
 }
 
 // workloadsOf returns the applications that may run a client. Of a program's containers, those that have the ID of
-// its group come first, and then those that certainly run the program.
+// its group come first, and then those that are named after the program.
 func (b *builder) workloadsOf(s *source, c *importer.ApplicationClient) []*inventory.Application {
 	if s.program == nil {
 		return []*inventory.Application{s.application}

@@ -17,6 +17,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
+// effectOfLine is the basis of a value that a line causes, but does not contain.
+const effectOfLine = "the effect of a line"
+
 // An origin identifies a line that may be left out if the parser rejects it.
 type origin struct {
 	id     string
@@ -171,6 +174,7 @@ func (b *builder) writeSetting(indent string, scope kafkaconfig.SettingScope, s 
 	isValid := !isUnresolved(s.Value) && !b.rejected[fmt.Sprint(key, s.Location)]
 	if s.Name == "transactional.id" {
 		s.Value = "given"
+		s.Basis = effectOfLine
 		isValid = true
 	}
 

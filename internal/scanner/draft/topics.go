@@ -56,7 +56,9 @@ func (b *builder) collectTopics() {
 		}
 	}
 	for _, t := range b.topicsOfApplications() {
-		if i, isKnown := indexBySpelling[t.Name]; !isKnown {
+		if b.IsDay && t.IsUnnamed && t.Partitions.Value == "" { // As in Kafka Streams.
+			b.note(t.ReplicationFactor.Location, true, "the unnamed topics with this replication factor are left out")
+		} else if i, isKnown := indexBySpelling[t.Name]; !isKnown {
 			add(t)
 		} else if hasOneReplica(&t) && !hasOneReplica(&b.topics[i].Topic) { // The application may create it first.
 			b.noteOtherDefinition(&t, b.topics[i].Location)
@@ -119,19 +121,28 @@ func (b *builder) writeTopics() {
 		}
 		b.startEntry(t.removeSettings)
 		b.out.Linef("  - name: %s", writer.Value(t.Name))
-		partitions := t.Partitions
-		if !isSet(partitions) {
-			partitions = b.brokerDefault("num.partitions")
-		}
-		if t.isDefined && !t.IsUnnamed && t.File != "" && b.Cluster.Format == inventory.Strimzi {
-			partitions = cmp.Or(partitions, inventory.Property{Value: "1", Location: t.Location, Basis: defaultOfKafka})
-		}
 		if !b.guessCreatedSize("    partitions", t, inventory.CodePartitions) {
-			b.count("    partitions", partitions, usualPartitionCount, "the files do not give it")
+			b.count("    partitions", b.partitionsOf(t), usualPartitionCount, "the files do not give it")
 		}
 		b.writeReplicationFactor(t)
 		b.writeConfig("    ", kafkaconfig.TopicScope, settingsOf(t.Settings))
 	}
+}
+
+// partitionsOf returns the value that determines a topic's number of partitions. It may be missing.
+func (b *builder) partitionsOf(t *topic) inventory.Property {
+	p := b.brokerDefault("num.partitions")
+	switch {
+	case isSet(t.Partitions):
+		return t.Partitions
+	case b.IsDay && !t.isDefined && t.File != "" && b.Cluster.CreatesTopics():
+		p.Value = cmp.Or(p.Value, "1")
+		p.Basis = "the brokers' num.partitions, if they create the topic"
+		p.IsGuess = true
+	case p.Value == "" && t.isDefined && !t.IsUnnamed && t.File != "" && b.Cluster.Format == inventory.Strimzi:
+		return inventory.Property{Value: "1", Location: t.Location, Basis: defaultOfKafka}
+	}
+	return p
 }
 
 func (b *builder) writeReplicationFactor(t *topic) {

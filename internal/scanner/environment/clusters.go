@@ -66,7 +66,7 @@ func (e *Environment) nameAfterCluster(all []*inventory.Cluster) {
 		}
 	}
 	if name != e.Name {
-		e.Name = strings.TrimPrefix(e.Name+"/"+name, defaultName+"/")
+		e.Name = strings.TrimPrefix(e.Name+"/"+name, DefaultName+"/")
 	}
 }
 

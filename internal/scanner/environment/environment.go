@@ -38,7 +38,7 @@ const (
 
 // The names of the environments that no path names.
 const (
-	defaultName     = "default"
+	DefaultName     = "default"
 	developmentName = "development"
 )
 
@@ -250,7 +250,7 @@ func (d *discovery) shareProfileFiles() {
 
 // findGroups returns a group for plain production, and for each other label that has something about Kafka.
 func (d *discovery) findGroups() []*group {
-	plain := label{words: []string{stage.Prod}, name: defaultName, path: "."}
+	plain := label{words: []string{stage.Prod}, name: DefaultName, path: "."}
 	if len(d.roots) > 0 {
 		plain.path = d.roots[0]
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/scenarios/formats/clue"
 	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
@@ -36,6 +37,9 @@ func labelUncalledModules(members []*member) {
 	}
 }
 
+// UnusedName is the environment of the files that nothing deploys.
+const UnusedName = "unused"
+
 // labelUnusedFiles takes the files that nothing deploys out of production.
 func labelUnusedFiles(members []*member) {
 	isInput := map[string]bool{}
@@ -47,10 +51,18 @@ func labelUnusedFiles(members []*member) {
 		}
 	}
 	for _, m := range members {
-		if m.kind == Production && !m.IsNamed && m.isOmitted(isInput) {
-			m.markAsDoubtful("unused", "the kustomization in its folder omits "+m.Path)
+		switch {
+		case m.kind != Production || m.IsNamed:
+		case m.isOmitted(isInput):
+			m.markAsDoubtful(UnusedName, "the kustomization in its folder omits "+m.Path)
+		case path.Ext(m.Path) == ".tftpl" && !slices.ContainsFunc(members, m.mayBeRenderedBy):
+			m.markAsDoubtful(UnusedName, "no Terraform file uses "+m.Path)
 		}
 	}
+}
+
+func (m *member) mayBeRenderedBy(other *member) bool {
+	return path.Ext(other.Path) == ".tf" && clue.ContainsAny(other.Text, path.Base(m.Path), "fileset(", "}.tftpl")
 }
 
 // isOmitted reports whether the kustomization in a manifest's folder was built, and no build has used the manifest.

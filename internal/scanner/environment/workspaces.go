@@ -49,7 +49,7 @@ func findWorkspaces(members []*member) (found []*member) {
 func labelWorkspace(w *inventory.Workspace, hasProduction bool) label {
 	l := label{path: w.Source, isVariant: true}
 	switch e := (element{path: w.Source, name: w.Name, words: stage.Words(w.Name), isListed: true}); {
-	case w.Name == defaultName && hasProduction:
+	case w.Name == DefaultName && hasProduction:
 		l.kind = Staging
 		l.words = []string{"workspace " + w.Name}
 	case w.Name == inventory.OtherWorkspaces:

@@ -33,7 +33,7 @@ type client struct {
 	homes      []*syntax.Node // the constructor and the calls that lead to it; the last one is in the application
 	project    string
 	isUsed     bool // a call sends with its settings
-	hasVariant bool // a call sends with further settings
+	hasVariant bool // a call sends with further settings, or a listener has its own group
 	isProbe    bool // it serves a health check
 }
 
@@ -262,19 +262,26 @@ func (s *search) settings(
 	for _, k := range s.modelledSettingKeys(l, scope) {
 		m := e.find(config.bindings, k.keys)
 		if k.value != "" && m.node != nil {
-			m.value = literal(k.value, m.node)
-		}
-		if m.node != nil && (!m.isNull || !m.isEmpty()) {
+			all = append(all, impliedSetting(k.name, k.value, m))
+		} else if m.node != nil && (!m.isNull || !m.isEmpty()) {
 			all = append(all, m.setting(k.name))
 		}
 	}
 	m := e.find(config.bindings, "processingguarantee")
 	if scope == producerScope && exactlyOnceRegex().MatchString(m.only()) {
-		m.value = literal("all", m.node) // Kafka Streams then uses transactions.
+		// Kafka Streams then uses transactions.
 		all = append(slices.DeleteFunc(all, func(s inventory.CodeSetting) bool { return s.Name == "acks" }),
-			m.setting("acks"))
+			impliedSetting("acks", "all", m))
 	}
 	return all
+}
+
+// impliedSetting returns a setting that follows from another option or a call.
+func impliedSetting(name, content string, m match) inventory.CodeSetting {
+	m.value = literal(content, m.node)
+	s := m.setting(name)
+	s.Values[0].Basis = "the effect of the code"
+	return s
 }
 
 func (m *match) setting(name string) inventory.CodeSetting {
@@ -342,8 +349,11 @@ func (s *search) addTopic(n, home *syntax.Node, e *evaluator, config value) {
 
 // finish adds the clients to the files of their applications.
 func (s *search) finish() {
-	for _, c := range s.clients {
-		if (c.IsImplicit && !s.inheritFactory(c)) || (c.hasVariant && !c.isUsed) {
+	kept := slices.DeleteFunc(slices.Clone(s.clients), func(c *client) bool {
+		return c.IsImplicit && !s.inheritFactory(c)
+	})
+	for _, c := range kept {
+		if c.hasVariant && !c.isUsed {
 			continue
 		}
 		if c.Scope == producerScope && c.traits&needsSend != 0 && !c.isUsed && !c.hasAcks() {
@@ -363,7 +373,7 @@ func (s *search) finish() {
 func (s *search) inheritFactory(c *client) bool {
 	isElsewhere := false
 	for _, factory := range s.clients {
-		if factory.library != c.library || factory.IsImplicit || factory.Scope != c.Scope {
+		if factory.library != c.library || factory.traits&implicit != 0 || factory.Scope != c.Scope {
 			continue
 		}
 		if factory.project == c.project {
@@ -374,6 +384,8 @@ func (s *search) inheritFactory(c *client) bool {
 			c.IsImplicit = false
 			if len(c.Group) == 0 {
 				c.Group = factory.Group
+			} else if factory.EarlyCommit.File == "" {
+				factory.hasVariant = true
 			}
 			return true
 		}

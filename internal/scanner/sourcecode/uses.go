@@ -110,10 +110,7 @@ func (s *search) addCommits() {
 		}
 		setting := inventory.CodeSetting{Name: "enable.auto.commit", Location: c.Location, IsUnknown: true}
 		if n := s.nearestRead(c); n != nil {
-			isEarly := strconv.FormatBool(n.Text == "ReadMessage")
-			setting = inventory.CodeSetting{
-				Name: setting.Name, Location: locationOf(n), Values: alternatives(literal(isEarly, n)),
-			}
+			setting = impliedSetting(setting.Name, strconv.FormatBool(n.Text == "ReadMessage"), match{node: n})
 		}
 		c.Settings = append(c.Settings, setting)
 	}

@@ -26,6 +26,11 @@ var brokerStartPhrases = []phrase{
 	{"default.replication", regex.Lazy(`(?:^|[^\w.-])default\.replication\.factor` + assignment)},
 }
 
+var strimziPhrases = []phrase{{"kind", regex.Lazy(`(?m)\bkind"? *[:=] *"?kafka"?\s*$`)}}
+
+// FindStrimziCluster returns the first line with the kind Kafka, or 0.
+func FindStrimziCluster(text string) int { return findLine(text, strimziPhrases) }
+
 // FindCluster returns the first line that defines a cluster of its own, in any format, or 0.
 func FindCluster(text string) int { return findLine(text, clusterPhrases) }
 

@@ -53,11 +53,8 @@ func Find(all []Property, names ...string) (Property, bool) {
 	return Property{}, false
 }
 
-// Override returns base followed by overrides, without the properties that an override replaces.
-func Override(base, overrides []Property) []Property { return overrideInOrder(base, overrides) }
-
-// overrideInOrder joins lists, without the properties that a later list replaces.
-func overrideInOrder(lists ...[]Property) []Property {
+// Override joins lists, without the properties that a later list replaces.
+func Override(lists ...[]Property) []Property {
 	type key struct{ name, profile string }
 	lastList := map[key]int{}
 	count := 0
@@ -117,7 +114,7 @@ func readEmbedded(name, text string, start Location, remaining *budget, depth in
 		lists = append(lists, assignProfiles(found))
 		start.Line += strings.Count(document, "\n")
 	}
-	return limitProperties(overrideInOrder(lists...))
+	return limitProperties(Override(lists...))
 }
 
 func limitProperties(all []Property) ([]Property, error) {

@@ -31,7 +31,7 @@ func flattenDocuments(documents []*yamltree.Node, remaining *budget, depth int) 
 	for i, document := range documents {
 		lists[i] = assignProfiles(flattenDocument(document, remaining, depth))
 	}
-	return overrideInOrder(lists...)
+	return Override(lists...)
 }
 
 func flattenDocument(n *yamltree.Node, remaining *budget, depth int) []Property {

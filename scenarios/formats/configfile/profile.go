@@ -125,7 +125,7 @@ func SelectProfile(all []Property, wanted string) (effective, skipped []Property
 	variables := slices.DeleteFunc(slices.Clone(effective), func(p Property) bool {
 		return !IsEnvVarName(p.Name) && !p.IsArgument
 	})
-	return overrideInOrder(slices.Concat([][]Property{effective}, matching, [][]Property{variables})...), skipped
+	return Override(slices.Concat([][]Property{effective}, matching, [][]Property{variables})...), skipped
 }
 
 // withIncludedProfiles adds the profiles that spring.profiles.include and the groups of the active

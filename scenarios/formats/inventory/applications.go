@@ -178,14 +178,7 @@ func isSameWorkloadName(a, b string) bool {
 			return false
 		}
 	}
-	simplify := func(name string) string {
-		return strings.TrimSuffix(strings.Map(func(c rune) rune {
-			if c == '-' || c == '_' || c == '.' {
-				return -1
-			}
-			return unicode.ToLower(c)
-		}, name), "deployment")
-	}
+	simplify := func(name string) string { return strings.TrimSuffix(simplifyName(name), "deployment") }
 	return simplify(a) == simplify(b)
 }
 

@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"cmp"
 	"path"
 	"slices"
 	"strings"
@@ -57,6 +58,9 @@ func (v *Inventory) Resolvers(profile string) map[*Program]*Resolver {
 func (r *Resolver) add(a *Application, properties []Property) {
 	r.sources = append(r.sources, resolverSource{a, properties})
 	for _, p := range properties {
+		if a.IsContainer() && !a.Owners.IsCertain {
+			p = guessed("the container may run another program", p)
+		}
 		r.properties = append(r.properties, p)
 		r.names = append(r.names, simplifyName(p.Name))
 	}
@@ -107,7 +111,12 @@ func (r *Resolver) Resolve(p Property) (resolved Property, ok bool) {
 		source, found := r.lookUp(name, hasWeakDefault)
 		if found && configfile.WithDefaults(source.Value) != "" {
 			p.Location = source.Location
+			p.Basis = cmp.Or(p.Basis, source.Basis)
+			p.IsGuess = p.IsGuess || source.IsGuess
 			return source.Value, true
+		}
+		if !r.hasContainer && len(r.unassigned[name]) > 0 {
+			p = guessed("another file may override this default", p)
 		}
 		return "", false
 	})
@@ -168,6 +177,12 @@ func (r *Resolver) lookUp(name string, hasWeakDefault bool) (Property, bool) {
 	chosen := chooseProperty(found, isOwn)
 	if !isOwn && hasWeakDefault && strings.HasSuffix(simplifyName(name), "acks") && !clue.IsWeakAcks(chosen.Value) {
 		chosen.Value = ambiguousValue
+	}
+	switch {
+	case !isOwn || !strings.HasSuffix(simplifyName(name), simplifyName(chosen.Name)):
+		return guessed("only the key's name links it to the code", chosen), true
+	case slices.ContainsFunc(variables, func(p Property) bool { return p.Value != chosen.Value }):
+		return guessed("the variable has several values", chosen), true
 	}
 	return chosen, true
 }

@@ -162,6 +162,14 @@ func (c *Cluster) IsOnOwnMachines() bool {
 		slices.Contains([]string{Compose, ServerProperties, ToolOutput, ansibleFormat}, c.Format)
 }
 
+// CreatesTopics reports whether auto.create.topics.enable is on. Unlike Kafka, hosted services have it off by default.
+func (c *Cluster) CreatesTopics() bool {
+	if p, isSet := configfile.Find(c.Settings, "auto.create.topics.enable"); isSet {
+		return strings.EqualFold(configfile.WithDefaults(p.Value), "true")
+	}
+	return c.platform.name == "" && !slices.Contains([]string{"", FormatMSK, ToolOutput}, c.Format)
+}
+
 // An IneffectiveSetting is a setting that its image, chart or platform does not apply.
 type IneffectiveSetting struct {
 	Property           // as written

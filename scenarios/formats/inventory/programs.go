@@ -16,7 +16,7 @@ import (
 // Owners names the programs that an application configures.
 type Owners struct {
 	roots []string
-	// IsCertain reports that a name or a folder shows the programs, and not only the lack of any other.
+	// IsCertain reports that a container's name or a file's folder shows the programs.
 	IsCertain bool
 }
 
@@ -42,10 +42,9 @@ func (r *reader) linkPrograms() {
 		}
 	}
 	for _, a := range unnamed {
-		programs, isCertain := r.programsAround(a)
-		a.belongTo(slices.DeleteFunc(programs, func(p *Program) bool {
+		a.belongTo(slices.DeleteFunc(r.programsAround(a), func(p *Program) bool {
 			return a.Image != "" && len(p.images) > 0 && !slices.Contains(p.images, a.Image)
-		}), isCertain)
+		}), false)
 	}
 }
 
@@ -126,7 +125,7 @@ func (r *reader) runsOtherProject(a *Application) bool {
 }
 
 // programsAround returns the program of a container whose name shows none.
-func (r *reader) programsAround(a *Application) (found []*Program, isCertain bool) {
+func (r *reader) programsAround(a *Application) []*Program {
 	// A container's properties start with those of its application's files.
 	files := []string{a.File, a.Properties[0].File}
 	if rendering := r.renderings[a.File]; rendering != nil {
@@ -134,22 +133,13 @@ func (r *reader) programsAround(a *Application) (found []*Program, isCertain boo
 	}
 	for _, file := range files {
 		if p := r.programAround(file); p != nil && p.Root != "." {
-			return []*Program{p}, len(p.images) == 0 || a.Image != ""
+			return []*Program{p}
 		}
 	}
-	found = r.programsWith(func(p *Program) bool { // As orders-worker and orders-config do for orders.
-		return p.Name != "" && p.Name != "kafka" &&
-			strings.HasPrefix(strings.ToLower(a.Name), strings.ToLower(p.Name)+"-")
-	})
-	switch p := r.programAround(files[1]); {
-	case len(found) > 0:
-		return []*Program{slices.MaxFunc(found, func(x, y *Program) int { return len(x.Name) - len(y.Name) })}, false
-	case p != nil:
-		return []*Program{p}, false
-	case len(r.Programs) == 1:
-		return slices.Clone(r.Programs), false
+	if p := r.programAround(files[1]); p != nil {
+		return []*Program{p}
 	}
-	return nil, false
+	return r.programsWith(func(*Program) bool { return len(r.Programs) == 1 })
 }
 
 // programsLoading returns the program that has a settings file in its folder. For the file of a shared module, it

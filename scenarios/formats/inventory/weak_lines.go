@@ -128,8 +128,11 @@ func (r *reader) noteUnreadBrokers(f File) {
 	if line == 0 && !slices.ContainsFunc(r.Clusters, (*Cluster).mayBeStartedByScript) {
 		line = clue.FindBrokerStart(f.Text)
 	}
+	if IsTerraformFile(f.Path) {
+		line = clue.FindStrimziCluster(f.Text)
+	}
 	at := f.At(line)
-	if line == 0 || IsTerraformFile(f.Path) || r.ledger.hasChartValues[f.Path] || isDocumentation(f) ||
+	if line == 0 || r.ledger.hasChartValues[f.Path] || isDocumentation(f) ||
 		pipelineFileRegex().MatchString(f.Path) || (len(r.Clusters) > 0 && r.ledger.isRead[at]) ||
 		slices.ContainsFunc(r.Clusters, func(c *Cluster) bool { return slices.Contains(c.Files, f.Path) }) ||
 		slices.ContainsFunc(r.Notes, func(n Note) bool { return n.AffectsDurability && n.File == f.Path }) {

@@ -333,9 +333,11 @@ func (p *parser) destructure(pattern []*Node, source *Node) {
 		if !pair.Is(Pair) || pair.Text == "" || !pair.Right.Is(Name) {
 			continue
 		}
-		value := p.add(&Node{
-			Kind: Member, Text: pair.Text, Line: pair.Line, Left: p.add(&Node{Kind: List, Items: []*Node{source}}),
-		})
+		object := source
+		if source.Name() != "env" { // The members of process.env are variables.
+			object = p.add(&Node{Kind: List, Items: []*Node{source}})
+		}
+		value := p.add(&Node{Kind: Member, Text: pair.Text, Line: pair.Line, Left: object})
 		if pair.Left != nil {
 			value = p.add(&Node{Kind: Binary, Text: "??", Left: value, Right: pair.Left})
 		}
