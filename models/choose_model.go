@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
+	"github.com/kafkasim/kafkasim/sim/stats"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -170,12 +171,7 @@ const maxBrokersPerSharedDisk = 64
 func checkSharedDiskLimit(spec *scenario.Spec) error {
 	shared := 0
 	for i := range spec.Clusters {
-		inCluster := 0
-		for _, b := range spec.Clusters[i].Brokers {
-			if b.Hardware.DiskShared {
-				inCluster++
-			}
-		}
+		inCluster := stats.CountFunc(spec.Clusters[i].Brokers, func(b scenario.Broker) bool { return b.Hardware.DiskShared })
 		shared = max(shared, inCluster)
 	}
 	if shared > maxBrokersPerSharedDisk {

@@ -28,6 +28,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // A Result is the final value of one window of a key.
@@ -121,10 +122,6 @@ func Compare(expected, actual []Result) (wrong, missing int) {
 			isEmitted[i] = true
 		}
 	}
-	for _, emitted := range isEmitted {
-		if !emitted {
-			missing++
-		}
-	}
+	missing = stats.CountFunc(isEmitted, func(emitted bool) bool { return !emitted })
 	return wrong, missing
 }

@@ -364,7 +364,7 @@ func (s *servers) storeGroupMetadata(now sim.Time, group int, e *groups.GroupEff
 	m.groupIndex = int32(group)
 	m.groupMetadataVersion = e.RecordVersion
 	m.partitions = append(m.partitions, partitionData{partition: g.offsetsPartition})
-	s.appendToOffsetsTopic(now, r, commitRecord{groupIndex: int32(group), groupMetadataVersion: e.RecordVersion},
+	s.appendToOffsetsTopic(now, r, commitRecord{groupIndex: int32(group)},
 		offsetsBatchOverheadBytes+offsetRecordBytes*e.MemberCount)
 	s.awaitOffsetsReplication(now, r, id)
 	s.completeReplicaFetches(now)
@@ -427,7 +427,7 @@ func (s *servers) onOffsetCommit(now sim.Time, id msgID) {
 		return
 	}
 	s.preserveOffsetCommitOrder(m)
-	content := commitRecord{groupIndex: int32(group), groupMetadataVersion: -1}
+	content := commitRecord{groupIndex: int32(group)}
 	for k := range m.partitions {
 		content.offsets = append(content.offsets, partitionOffset{
 			m.partitions[k].groupPartition, m.partitions[k].fromOffset,

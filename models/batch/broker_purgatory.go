@@ -68,14 +68,8 @@ func (s *servers) purgeCompletedRequests(br *broker) {
 			br.produceTimeoutQueue[br.produceTimeoutHeadIndex].purgatoryID {
 		br.produceTimeoutHeadIndex++
 	}
-	if br.produceTimeoutHeadIndex == len(br.produceTimeoutQueue) {
-		br.produceTimeoutQueue = br.produceTimeoutQueue[:0]
-		br.produceTimeoutHeadIndex = 0
-	} else if br.produceTimeoutHeadIndex > 1024 && br.produceTimeoutHeadIndex > len(br.produceTimeoutQueue)/2 {
-		n := copy(br.produceTimeoutQueue, br.produceTimeoutQueue[br.produceTimeoutHeadIndex:])
-		br.produceTimeoutQueue = br.produceTimeoutQueue[:n]
-		br.produceTimeoutHeadIndex = 0
-	}
+	br.produceTimeoutQueue, br.produceTimeoutHeadIndex = compactQueue(
+		br.produceTimeoutQueue, br.produceTimeoutHeadIndex, 1024)
 }
 
 // schedulePurgatoryTimer sets the timer that expires a broker's delayed requests.
@@ -139,14 +133,7 @@ func (s *servers) completeDelayedProduces(now sim.Time, rep *replica) {
 			s.completeDelayedRequest(wait.message, now)
 		}
 	}
-	if rep.firstPendingWaitIndex == len(rep.produceWaits) {
-		rep.produceWaits = rep.produceWaits[:0]
-		rep.firstPendingWaitIndex = 0
-	} else if rep.firstPendingWaitIndex > 256 && rep.firstPendingWaitIndex > len(rep.produceWaits)/2 {
-		n := copy(rep.produceWaits, rep.produceWaits[rep.firstPendingWaitIndex:])
-		rep.produceWaits = rep.produceWaits[:n]
-		rep.firstPendingWaitIndex = 0
-	}
+	rep.produceWaits, rep.firstPendingWaitIndex = compactQueue(rep.produceWaits, rep.firstPendingWaitIndex, 256)
 }
 
 // failDelayedProduces fails the requests waiting on a replica that has lost leadership with

@@ -106,7 +106,7 @@ func (s *servers) completeTxnOffsets(now sim.Time, i producerID) (retryDelay tim
 		return txnRetryBackoff
 	case t.offsetsLocation.endOffset == 0 || t.offsetsLocation.leaderEpoch != leader.leaderEpoch:
 		content := commitRecord{
-			groupIndex: int32(group), offsets: slices.Clone(t.consumerOffsets), groupMetadataVersion: -1,
+			groupIndex: int32(group), offsets: slices.Clone(t.consumerOffsets),
 		}
 		s.appendToOffsetsTopic(now, s.cluster.replicaOnBroker(g.offsetsPartition, int(leader.broker)), content,
 			offsetsBatchOverheadBytes+offsetRecordBytes*int32(len(t.consumerOffsets)))

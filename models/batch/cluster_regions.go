@@ -172,7 +172,7 @@ func (w *world) verdictUnlessDestroyed(x *finalPlace, missing uint32, otherwise 
 	switch how, group := w.cluster.destructionOf(b, missing); {
 	case how.way == way.None:
 		return otherwise
-	case w.cluster.producers[b.producer].config.Acks == acksNone:
+	case w.cluster.producers[b.producer].config.Acks == scenario.AcksNone:
 		return verdict{eventlog.LostUnconfirmed, how, group}
 	default:
 		return verdict{eventlog.LostAcked, how, group}

@@ -86,9 +86,8 @@ type groupState struct {
 // A commitRecord is the content of one record in __consumer_offsets: committed offsets or group
 // metadata.
 type commitRecord struct {
-	groupIndex           int32
-	offsets              []partitionOffset
-	groupMetadataVersion int32 // version of a group metadata record; -1 for an offset commit
+	groupIndex int32
+	offsets    []partitionOffset
 }
 
 // A partitionOffset is an offset in one partition. The partition is identified by its index among

@@ -371,14 +371,7 @@ func (cl *clients) takeBufferedRecords(m *memberState, room int64) {
 			break
 		}
 	}
-	if m.fetchBufferHead == len(m.fetchBuffer) {
-		m.fetchBuffer = m.fetchBuffer[:0]
-		m.fetchBufferHead = 0
-	} else if m.fetchBufferHead > 64 && m.fetchBufferHead > len(m.fetchBuffer)/2 {
-		n := copy(m.fetchBuffer, m.fetchBuffer[m.fetchBufferHead:])
-		m.fetchBuffer = m.fetchBuffer[:n]
-		m.fetchBufferHead = 0
-	}
+	m.fetchBuffer, m.fetchBufferHead = compactQueue(m.fetchBuffer, m.fetchBufferHead, 64)
 }
 
 // moveChunksToBack gives the other partitions a turn by moving a partition's chunks to the end of the fetch buffer.

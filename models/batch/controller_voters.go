@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // votingStartupFraction is the fraction of a clean startup after which a controller takes part in
@@ -48,12 +49,7 @@ func (s *servers) warnIfQuorumLost(f *scenario.Fault) {
 	if f.Kind != scenario.RackLoss || c.isCombined() {
 		return
 	}
-	up := 0
-	for _, v := range c.voters {
-		if s.net.processes[v].up {
-			up++
-		}
-	}
+	up := stats.CountFunc(c.voters, func(v nodeID) bool { return s.net.processes[v].up })
 	if 2*up <= len(c.voters) {
 		s.addWarning(diag.QuorumLost.Warningf(
 			"%s left %d of %d controllers: no leader is elected until a majority is back",

@@ -79,31 +79,16 @@ var eventDispatchRules = [eventKindCount]eventDispatchRule{
 			w.clients.onProducerWake(now, producerID(id), arg)
 		},
 	},
-	evConnectTimeout: {
-		runsInProcess: runsOnEntityNode,
-		handle: func(w *world, now sim.Time, id nodeID, arg int64) {
-			w.clients.onConnectTimeout(now, id, arg)
-		},
-	},
+	evConnectTimeout: clientEventRule((*clients).onConnectTimeout),
 	evClientConnectionReset: {
 		runsInProcess: runsOnEntityNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) {
 			w.clients.onClientConnReset(now, id, nodeID(arg>>32), incarnation(arg&0xffffffff))
 		},
 	},
-	evMetadataTimeout: {
-		runsInProcess: runsOnEntityNode,
-		handle: func(w *world, now sim.Time, id nodeID, arg int64) {
-			w.clients.onMetadataFailed(now, id, arg)
-		},
-	},
-	evMetadataRetry: {
-		runsInProcess: runsOnEntityNode,
-		handle: func(w *world, now sim.Time, id nodeID, arg int64) {
-			w.clients.onMetadataRetry(now, id, arg)
-		},
-	},
-	evTxnCommitDue: producerTimerRule((*clients).onTransactionCommitDue),
-	evTxnCommitted: producerTimerRule((*clients).onTransactionEnded),
+	evMetadataTimeout: clientEventRule((*clients).onMetadataFailed),
+	evMetadataRetry:   clientEventRule((*clients).onMetadataRetry),
+	evTxnCommitDue:    producerTimerRule((*clients).onTransactionCommitDue),
+	evTxnCommitted:    producerTimerRule((*clients).onTransactionEnded),
 	evWriteTxnMarkers: {
 		handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.onTxnMarkers(now, producerID(id)) },
 	},
@@ -114,18 +99,8 @@ var eventDispatchRules = [eventKindCount]eventDispatchRule{
 	},
 
 	// These events belong to the leaders of share partitions.
-	evShareLockExpiry: {
-		runsInProcess: runsOnEntityNode,
-		handle: func(w *world, now sim.Time, id nodeID, arg int64) {
-			w.servers.onShareLockExpiry(now, id, arg)
-		},
-	},
-	evShareStateRetry: {
-		runsInProcess: runsOnEntityNode,
-		handle: func(w *world, now sim.Time, id nodeID, arg int64) {
-			w.servers.onShareStateRetry(now, id, arg)
-		},
-	},
+	evShareLockExpiry: serverEventRule((*servers).onShareLockExpiry),
+	evShareStateRetry: serverEventRule((*servers).onShareStateRetry),
 
 	// These events belong to replica fetcher threads.
 	evReplicaFetch: {
@@ -198,12 +173,7 @@ var eventDispatchRules = [eventKindCount]eventDispatchRule{
 	evBrokerRestart: {
 		handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.onBrokerRestart(now, id) },
 	},
-	evControllerTimeout: {
-		runsInProcess: runsOnEntityNode,
-		handle: func(w *world, now sim.Time, id nodeID, arg int64) {
-			w.servers.onControllerTimeout(now, id, arg)
-		},
-	},
+	evControllerTimeout: serverEventRule((*servers).onControllerTimeout),
 	evMetadataApply: {
 		runsInProcess: runsOnEntityNode,
 		handle: func(w *world, now sim.Time, id nodeID, arg int64) {
@@ -342,6 +312,22 @@ func brokerTimerRule(handle func(s *servers, now sim.Time, b nodeID)) eventDispa
 		runsInProcess:     runsOnEntityNode,
 		checksIncarnation: true,
 		handle:            func(w *world, now sim.Time, b nodeID, _ int64) { handle(&w.servers, now, b) },
+	}
+}
+
+// serverEventRule returns the rule for an event that runs in a broker's process, in whichever incarnation.
+func serverEventRule(handle func(s *servers, now sim.Time, b nodeID, arg int64)) eventDispatchRule {
+	return eventDispatchRule{
+		runsInProcess: runsOnEntityNode,
+		handle:        func(w *world, now sim.Time, b nodeID, arg int64) { handle(&w.servers, now, b, arg) },
+	}
+}
+
+// clientEventRule returns the rule for an event that runs in the process of a producer or a consumer.
+func clientEventRule(handle func(cl *clients, now sim.Time, node nodeID, arg int64)) eventDispatchRule {
+	return eventDispatchRule{
+		runsInProcess: runsOnEntityNode,
+		handle:        func(w *world, now sim.Time, node nodeID, arg int64) { handle(&w.clients, now, node, arg) },
 	}
 }
 

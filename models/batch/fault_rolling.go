@@ -55,10 +55,12 @@ func (inj *injector) beginRollingRestart(now sim.Time, i int32, f *scenario.Faul
 	inj.engine.Schedule(now, evRollingRestartStep, sim.Entity(i), 0)
 }
 
+// rollingRestartPollInterval is how often a rolling restart checks the process that it is waiting for.
+const rollingRestartPollInterval = 100 * time.Millisecond
+
 // onRollingRestartStep advances a rolling restart. For each process in turn, it stops the process,
 // restarts it after its downtime, waits until it is ready, and pauses before the next one.
 func (inj *injector) onRollingRestartStep(now sim.Time, i int32) {
-	const pollInterval = 100 * time.Millisecond
 	f := &inj.topology.spec.Faults[i]
 	s := &inj.faults.rollingRestarts[i]
 	a := &inj.faults.progressByFault[i]
@@ -68,9 +70,9 @@ func (inj *injector) onRollingRestartStep(now sim.Time, i int32) {
 	}
 	var wait time.Duration
 	if f.Target.Kind == scenario.TargetGroupMember {
-		wait = inj.advancePodRollingRestart(now, f, a, s, pollInterval)
+		wait = inj.advancePodRollingRestart(now, f, a, s)
 	} else {
-		wait = inj.advanceBrokerRollingRestart(now, f, a, s, pollInterval)
+		wait = inj.advanceBrokerRollingRestart(now, f, a, s)
 	}
 	inj.engine.Schedule(now.Add(wait), evRollingRestartStep, sim.Entity(i), 0)
 }
@@ -82,7 +84,6 @@ func (inj *injector) advanceBrokerRollingRestart(
 	f *scenario.Fault,
 	a *faultProgress,
 	s *rollingRestartState,
-	pollInterval time.Duration,
 ) time.Duration {
 	switch {
 	case s.currentNode < 0 && slices.Contains(inj.faults.removedBrokers, a.affectedNodes[s.nextNodeIndex]):
@@ -110,7 +111,7 @@ func (inj *injector) advanceBrokerRollingRestart(
 		s.isCurrentNodeDown = false
 		return f.Pause
 	}
-	return pollInterval
+	return rollingRestartPollInterval
 }
 
 // warnOfEarlyStop warns if the next broker of a rolling restart has a partition in which a restarted broker is not in
@@ -159,7 +160,6 @@ func (inj *injector) advancePodRollingRestart(
 	f *scenario.Fault,
 	a *faultProgress,
 	s *rollingRestartState,
-	pollInterval time.Duration,
 ) time.Duration {
 	if s.currentNode < 0 {
 		s.currentPodMembers = inj.membersOfFirstPod(a.affectedNodes[s.nextNodeIndex:])
@@ -169,7 +169,7 @@ func (inj *injector) advancePodRollingRestart(
 			inj.clients.stopMember(now, inj.memberOf(n))
 			inj.rescheduleConnectTask(now, f, n)
 		}
-		return pollInterval
+		return rollingRestartPollInterval
 	}
 	g := inj.groupSpecOf(inj.memberOf(s.currentNode))
 	stopped := true
@@ -196,7 +196,7 @@ func (inj *injector) advancePodRollingRestart(
 		s.isCurrentNodeDown = false
 		return f.Pause
 	}
-	return pollInterval
+	return rollingRestartPollInterval
 }
 
 // membersOfFirstPod returns the leading consumers in the sorted list members that run in the same

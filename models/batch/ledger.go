@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/models/result/way"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -107,7 +108,7 @@ func (b *batchState) isRemovedEarly() bool {
 // isTruncated reports whether a batch that a broker acknowledged was truncated or wiped while its cluster existed.
 func (c *cluster) isTruncated(id batchID) bool {
 	b := &c.batches[id]
-	return b.isRemovedEarly() && c.producers[b.producer].config.Acks != acksNone && !c.isLostWithCluster(id)
+	return b.isRemovedEarly() && c.producers[b.producer].config.Acks != scenario.AcksNone && !c.isLostWithCluster(id)
 }
 
 func (c *cluster) truncationOf(id batchID) verdict {
@@ -159,7 +160,7 @@ func (w *world) verdictOutsideLog(x *finalPlace, missing uint32) verdict {
 		return verdict{eventlog.LostExpired, b.notedLoss(), noGroup}
 	case b.outcome == batchProducerCrashed:
 		return verdict{eventlog.LostToClientCrash, b.notedLoss(), noGroup}
-	case w.cluster.producers[b.producer].config.Acks != acksNone:
+	case w.cluster.producers[b.producer].config.Acks != scenario.AcksNone:
 		return w.verdictUnlessDestroyed(x, missing, w.cluster.truncationOf(x.batch))
 	}
 	return w.verdictUnlessDestroyed(x, missing, verdict{
@@ -359,7 +360,7 @@ func (w *world) determineBatchOutcomes(c *outcomeCounts, id batchID) {
 		if w.cluster.isTruncated(id) {
 			w.countTruncated(c, b.recordCount, &removal)
 		}
-		if w.cluster.producers[b.producer].config.Acks != acksNone {
+		if w.cluster.producers[b.producer].config.Acks != scenario.AcksNone {
 			w.cluster.checkLossIsExplained(b)
 		}
 	}

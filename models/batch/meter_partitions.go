@@ -22,8 +22,6 @@ type FaultImpact struct {
 
 // A PartitionImpact describes the effects of a simulation run's injected faults on one partition.
 type PartitionImpact struct {
-	TopicIndex, PartitionNumber int
-
 	LongestWriteStall Interval   // longest wait for an acknowledgement; ends at Forever if none ever arrives
 	WriteStalls       []Interval // all waits longer than maxHealthyAckLatency, in time order
 	// what LongestWriteStall and all waits of at least wait.MinChartedStall are charged to, in time order
@@ -492,8 +490,6 @@ func (m *partitionMeter) partitionImpacts(w *world) []PartitionImpact {
 			break // Stop at the first internal topic, because all remaining topics are internal too.
 		}
 		impact := PartitionImpact{
-			TopicIndex:         at.topicIndex,
-			PartitionNumber:    at.numberInTopic,
 			FailoverTime:       c.failoverTime,
 			FirstISRShrinkAt:   c.firstISRShrinkAt,
 			FirstUnderMinISRAt: c.firstUnderMinISRAt,
@@ -582,7 +578,7 @@ func (m *partitionMeter) countLosses(w *world, impact *PartitionImpact, id batch
 		if mask == 0 || w.cluster.records[r].processedByGroupMask&mask != mask {
 			lost.LostAcked = n
 		}
-		if w.cluster.producers[b.producer].config.Acks == acksNone {
+		if w.cluster.producers[b.producer].config.Acks == scenario.AcksNone {
 			impact.LostUnconfirmed += lost.LostAcked
 			impact.Ways.LostUnconfirmed.Add(removal.countOf(int32(lost.LostAcked), ""))
 			continue

@@ -115,7 +115,6 @@ type partitionData struct {
 	leader           kafka.BrokerID
 	// the partition's batches are message.logEntries[firstEntryIndex:endEntryIndex]
 	firstEntryIndex, endEntryIndex int32
-	clientBatchID                  int32 // ID of the batch in the producer's state machine
 	baseSequence                   int32
 	kafkaProducerID                int64
 	producerEpoch                  int16

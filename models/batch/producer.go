@@ -295,7 +295,6 @@ func (cl *clients) sendProduce(now sim.Time, i producerID, e *producer.Effect) {
 		q := appendZero(&cl.net.messages[id].partitions)
 		q.partition = b.partition
 		q.batch = g
-		q.clientBatchID = int32(local)
 		q.baseSequence = -1
 		q.kafkaProducerID = -1
 		if p.config.Idempotence {

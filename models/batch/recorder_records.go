@@ -92,8 +92,6 @@ func (r *eventLogRecorder) updateBatch(id batchID) {
 			Partition:             int32(b.partition),
 			AppendCount:           int32(b.appendCount),
 			OccurrencesInFinalLog: int32(b.occurrencesInFinalLog),
-			Acked:                 b.outcome == batchAcked,
-			DeletedByRetention:    b.deletedByRetention,
 			Aborted:               b.aborted,
 			TransactionTimedOut:   b.txnTimedOut,
 			TransactionEpoch:      b.txnEpoch,
@@ -112,7 +110,6 @@ func (r *eventLogRecorder) updateBatch(id batchID) {
 			if record.IndexInBatch == 0 {
 				original.FirstRecordID = entry
 				original.OccurrencesInFinalLog = int32(b.occurrencesInFinalLog)
-				original.DeletedByRetention = b.deletedByRetention
 			}
 		}
 	}

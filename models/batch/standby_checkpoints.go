@@ -56,7 +56,7 @@ func (m offsetMap) translate(committed kafka.Offset) kafka.Offset {
 // acks=0, a mirror learns no offsets.
 func (c *cluster) noteMirroredOffsets(b *batchState, baseOffset kafka.Offset) {
 	member := c.topology.producers[b.producer].member
-	if member < 0 || c.producers[b.producer].config.Acks == acksNone {
+	if member < 0 || c.producers[b.producer].config.Acks == scenario.AcksNone {
 		return
 	}
 	m := &c.consumers.members[member]

@@ -58,6 +58,15 @@ func appendZero[T any](list *[]T) *T {
 	return &(*list)[len(*list)-1]
 }
 
+// compactQueue drops the consumed items of a queue that starts at index head, and returns the queue and its new head.
+// It moves the remaining items only if more than minConsumed items, and more than half of all, are consumed.
+func compactQueue[T any](queue []T, head, minConsumed int) ([]T, int) {
+	if head == len(queue) || (head > minConsumed && head > len(queue)/2) {
+		return append(queue[:0], queue[head:]...), 0
+	}
+	return queue, head
+}
+
 // allocateBatch returns an unused batchID. It invalidates pointers into c.batches.
 func (c *cluster) allocateBatch() batchID {
 	id := allocateSlot(&c.batches, &c.freeBatches, c.preparedScenario.expectedBatchCount)

@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // This file notes the conditions under which a record waited: the faults on its path, and the load of its group.
@@ -241,12 +242,7 @@ func (t *arrivalTable) ofGroup(group int) *wait.Arrivals {
 		}
 		return records
 	}
-	a.Total = func(from, to time.Duration) (total float64) {
-		for _, n := range a.ByPartition(from, to) {
-			total += n
-		}
-		return total
-	}
+	a.Total = func(from, to time.Duration) float64 { return stats.Sum(a.ByPartition(from, to)) }
 	a.NameOf = func(k int) string {
 		p := &top.partitions[partitions[k].partition]
 		return top.topics[p.topicIndex].name + "-" + strconv.Itoa(p.numberInTopic)

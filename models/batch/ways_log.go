@@ -240,7 +240,7 @@ func (c *cluster) removalOf(id batchID) mishap {
 		return m
 	case b.lossWay != way.None:
 		return b.notedLoss()
-	case c.producers[b.producer].config.Acks == acksNone:
+	case c.producers[b.producer].config.Acks == scenario.AcksNone:
 		return mishap{way.NeverAppended, b.maxTimestamp}
 	}
 	return mishap{way.FalseDuplicate, b.maxTimestamp}

@@ -13,8 +13,6 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-const acksNone = scenario.AcksNone
-
 // collectMetricValues returns the metrics of a finished simulation run, always in the same order, and the
 // ways of its losses and duplicates.
 func (w *world) collectMetricValues() ([]result.Observation, []way.Breakdown) {

@@ -1,6 +1,8 @@
 package batch
 
 import (
+	"slices"
+
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/result/wait"
@@ -106,12 +108,9 @@ func (c *cluster) leaderlessStage(p kafka.PartitionID) waitStage {
 }
 
 func (c *cluster) hasReplicaOnFullDisk(p kafka.PartitionID) bool {
-	for _, id := range c.replicaAssignments[p] {
-		if c.net.brokers[id-1].hasFullDisk {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(c.replicaAssignments[p], func(id kafka.BrokerID) bool {
+		return c.net.brokers[id-1].hasFullDisk
+	})
 }
 
 // coordinatorStage returns what a request of producer instance i to its transaction coordinator waits for.

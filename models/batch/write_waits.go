@@ -127,7 +127,7 @@ func appendedPath(b *batchState) writePath {
 func (c *cluster) completedPath(b *batchState) writePath {
 	w := queuedPath(b)
 	r := c.writes.producers[b.producer].answered
-	if b.outcome == batchAcked && c.producers[b.producer].config.Acks != acksNone {
+	if b.outcome == batchAcked && c.producers[b.producer].config.Acks != scenario.AcksNone {
 		w.requestTimes = r.requestTimes
 		w.broker = r.broker
 		w.responseDelays = r.delays

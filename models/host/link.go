@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/stats"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -71,12 +72,7 @@ func (l *Link) sendLargeMessage(now sim.Time, b unit.Bytes) sim.Time {
 func (l *Link) sendSmallMessage(now sim.Time, b unit.Bytes) sim.Time {
 	start := now
 	if l.idleAt > now {
-		ahead := 0
-		for _, end := range l.largeMessageFinishTimes {
-			if end > now {
-				ahead++
-			}
-		}
+		ahead := stats.CountFunc(l.largeMessageFinishTimes[:], func(end sim.Time) bool { return end > now })
 		turn := now
 		if ahead > 0 {
 			turn = now.Add(

@@ -26,7 +26,6 @@ type brokerResources struct {
 	requestCostFactor                           float64 // above 1 during the JIT warm-up
 	cpuPerByte                                  float64 // hardware.CPUPerMB for one byte, in nanoseconds
 	inbound, outbound                           *Link
-	bytesIn, bytesOut                           unit.Bytes
 	disk                                        *Disk
 	logIndexOnDisk                              int
 	firstBrokerSharingCPU                       int // index of the first broker that runs on the same cores as this one
@@ -183,17 +182,13 @@ func (m *Machines) RunColocatedClientWork(now sim.Time, b int, work time.Duratio
 
 // SendOverNetwork queues bytes on broker b's outgoing link at now and returns when the last byte has left.
 func (m *Machines) SendOverNetwork(now sim.Time, b int, bytes unit.Bytes) (departure sim.Time) {
-	res := &m.brokers[b]
-	res.bytesOut += bytes
-	return res.outbound.Send(now, bytes)
+	return m.brokers[b].outbound.Send(now, bytes)
 }
 
 // ReceiveFromNetwork accepts bytes whose last byte reaches broker b's incoming link at now, and returns when
 // all have been received. See Link.Receive.
 func (m *Machines) ReceiveFromNetwork(now sim.Time, b int, bytes unit.Bytes) (arrival sim.Time) {
-	res := &m.brokers[b]
-	res.bytesIn += bytes
-	return res.inbound.Receive(now, bytes)
+	return m.brokers[b].inbound.Receive(now, bytes)
 }
 
 // AppendToDisk adds bytes to broker b's log. See Disk.Append.

@@ -134,17 +134,16 @@ func TestCPUUsageCountsOnlyBrokerWork(t *testing.T) {
 	}
 }
 
-func TestUsageCountsNetworkAndDiskBytesPerBroker(t *testing.T) {
+func TestUsageCountsNetworkAndDiskTime(t *testing.T) {
 	m := newMachines(colocatedBrokers())
 	m.SendOverNetwork(0, 1, 1000)
 	m.ReceiveFromNetwork(0, 1, 500)
 	m.AppendToDisk(0, 1, 200*unit.MB)
 	u := m.Usage(100*second, 1)
-	if u.BytesIn != 500 || u.BytesOut != 1000 || u.BytesWritten != 200*unit.MB {
-		t.Errorf("in %d, out %d, written %d", u.BytesIn, u.BytesOut, u.BytesWritten)
-	}
-	if other := m.Usage(100*second, 0); other.BytesIn != 0 || other.BytesOut != 0 || other.BytesWritten != 0 {
-		t.Errorf("another broker: %+v", other)
+	for _, r := range []Resource{NetworkIn, NetworkOut, DiskBusyTime} {
+		if u.BusyTime[r] <= 0 {
+			t.Errorf("resource %v was busy for %v", r, u.BusyTime[r])
+		}
 	}
 }
 

@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/sim"
-	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
 // A Resource is a hardware resource that a broker can saturate.
@@ -37,12 +36,10 @@ func (r Resource) String() string {
 
 // Usage holds the cumulative resource usage of a broker's machine up to time At. BusyTime is
 // averaged over a resource's servers if it has several, and includes the work of other brokers that
-// share the resource, but not of clients. The byte counts are for this broker alone.
+// share the resource, but not of clients.
 type Usage struct {
-	At                sim.Time
-	BusyTime          [resourceCount]time.Duration
-	BytesIn, BytesOut unit.Bytes // bytes received and sent over the network
-	BytesWritten      unit.Bytes // bytes written to disk
+	At       sim.Time
+	BusyTime [resourceCount]time.Duration
 }
 
 // Usage returns the resource usage of broker b up to now.
@@ -53,14 +50,11 @@ func (m *Machines) Usage(now sim.Time, b int) Usage {
 	// Remove the slowdown that background CPU load caused in the busy time, because the background
 	// load is added as a separate term.
 	busy = busy/x.backgroundCPUSlowdownFactor + float64(x.baselineCPUFraction*float64(now))
-	disk := x.disk
-	usage := Usage{
-		At: now, BytesIn: x.bytesIn, BytesOut: x.bytesOut, BytesWritten: disk.BytesWritten(now, x.logIndexOnDisk),
-	}
+	usage := Usage{At: now}
 	usage.BusyTime[CPU] = time.Duration(busy)
 	usage.BusyTime[NetworkIn] = x.inbound.BusyTime(now)
 	usage.BusyTime[NetworkOut] = x.outbound.BusyTime(now)
-	usage.BusyTime[DiskBusyTime] = disk.BusyTime(now)
+	usage.BusyTime[DiskBusyTime] = x.disk.BusyTime(now)
 	return usage
 }
 

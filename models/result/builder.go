@@ -448,10 +448,7 @@ func summarizeRecordCounts(s *Set) []RecordCountSummary {
 		if !found {
 			continue
 		}
-		total := 0.0
-		for _, v := range DropNaN(m.PerRunValues("value")) {
-			total += v
-		}
+		total := stats.Sum(DropNaN(m.PerRunValues("value")))
 		entries = append(entries, RecordCountSummary{Name: name, Mean: m.Mean, Total: total})
 	}
 	return entries

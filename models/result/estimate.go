@@ -79,12 +79,7 @@ func (s *Set) EstimateFractionOfRuns(m *Metric, matches func(float64) bool) Esti
 	if len(values) == 0 {
 		return Estimate{Value: math.NaN(), CI95: UnknownInterval()}
 	}
-	k := 0
-	for _, v := range values {
-		if matches(v) {
-			k++
-		}
-	}
+	k := stats.CountFunc(values, matches)
 	n := len(values)
 	return Estimate{
 		Value:    float64(k) / float64(n),

@@ -102,7 +102,7 @@ func (s *durabilityScope) derivedMetrics(
 			l.lostRecords[i] += v
 		}
 	}
-	if i := s.lossBoundMetricIndex; i >= 0 && (!s.boundOmitsWipes || sumOf(columns[i].valueByRun) == 0) {
+	if i := s.lossBoundMetricIndex; i >= 0 && (!s.boundOmitsWipes || stats.Sum(columns[i].valueByRun) == 0) {
 		l.maxPossibleLostRecords = columns[i].valueByRun
 	}
 	names := s.derivedMetricNames()
@@ -167,7 +167,7 @@ func (l *lossesByRun) meanLossUpperBound() float64 {
 	n, atRisk := l.meanRecordsAtRisk()
 	bound := atRisk
 	if observed := DropNaN(l.maxPossibleLostRecords); len(observed) > 0 {
-		bound = min(max(meanOf(observed), 1), atRisk)
+		bound = min(max(stats.Mean(observed), 1), atRisk)
 	}
 	return stats.ZeroEventUpperBound(n, confidenceLevel) * bound
 }
@@ -245,7 +245,7 @@ func (l *lossesByRun) lossProbabilityMetric(name string, sz *metricSummarizer) M
 		Samples:   f.perRunValues,
 	}
 	if observed := DropNaN(values); len(observed) > 0 {
-		m.CI95 = sz.binomialInterval(int(sumOf(observed)), len(observed))
+		m.CI95 = sz.binomialInterval(int(stats.Sum(observed)), len(observed))
 	}
 	return m
 }

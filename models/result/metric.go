@@ -73,7 +73,7 @@ func (sz *metricSummarizer) summarize(values []float64) perRunStats {
 		ci95:         UnknownInterval(),
 	}
 	if observed := DropNaN(values); len(observed) > 0 {
-		f.mean = meanOf(observed)
+		f.mean = stats.Mean(observed)
 		f.ci95 = fromStatsInterval(sz.studentTIntervals.MeanInterval(observed, confidenceLevel))
 		if slices.Min(observed) >= 0 {
 			// Clamp the interval at 0, because non-negative values cannot have a negative mean.
@@ -177,18 +177,8 @@ func ratioOfTotals(numerators, denominators []float64, student *stats.IntervalCa
 	if len(x) == 0 {
 		return math.NaN(), UnknownInterval()
 	}
-	return sumOf(y) / sumOf(x), fromStatsInterval(student.RatioInterval(y, x, confidenceLevel))
+	return stats.Sum(y) / stats.Sum(x), fromStatsInterval(student.RatioInterval(y, x, confidenceLevel))
 }
-
-func sumOf(values []float64) float64 {
-	sum := 0.0
-	for _, v := range values {
-		sum += v
-	}
-	return sum
-}
-
-func meanOf(values []float64) float64 { return sumOf(values) / float64(len(values)) }
 
 // clipWithoutCopy returns the current values without copying them. This is safe because a Builder only
 // ever appends to its slices.

@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // A GroupSize is the number of consumers that a group needs for some traffic.
@@ -39,7 +40,7 @@ func (f *limitFinder) sizeGroup(g scenario.Group, traffic float64) GroupSize {
 	}
 	size := GroupSize{Consumers: g.MaxMembers()}
 	rate, partitionRate := f.consumerThroughput(&g)
-	needed := max(1, size.Consumers, ceilInt(sumOf(records)*traffic/rate))
+	needed := max(1, size.Consumers, ceilInt(stats.Sum(records)*traffic/rate))
 	if g.IsShareGroup() {
 		return GroupSize{Consumers: needed, Traffic: math.Inf(1)}
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // hotPartitionFactor is the multiple of an even share from which a partition counts as hot. The value is a
@@ -92,7 +93,7 @@ func (f *limitFinder) addGroupLimits(g *scenario.Group) {
 			speed, describeMembers(g), format.Count(len(records), "partition")),
 	}
 	if g.IsShareGroup() {
-		group.Used = sumOf(records) / float64(members) / rate
+		group.Used = stats.Sum(records) / float64(members) / rate
 		f.add(group)
 		for _, t := range g.Topics {
 			f.addRecordLockLimit(g, t, rate)
@@ -110,7 +111,7 @@ func (f *limitFinder) addGroupLimits(g *scenario.Group) {
 		Evidence: speed + ", and each partition has only one consumer. The load is even, " +
 			"so more partitions and consumers raise the limit.",
 	}
-	if share := hottest / sumOf(f.records[hottestTopic]); share*float64(topic.Partitions) > hotPartitionFactor {
+	if share := hottest / stats.Sum(f.records[hottestTopic]); share*float64(topic.Partitions) > hotPartitionFactor {
 		partition.Kind = HotPartition
 		partition.Evidence = speed + ", and each partition has only one consumer. The keys send " +
 			format.SignificantQuantity(share, "ratio", 2) + " of the topic's records to that partition."
@@ -132,7 +133,7 @@ func (f *limitFinder) addRecordLockLimit(g *scenario.Group, t int, rate float64)
 	config := &g.Config.Share
 	topic := &f.Spec.Topics[t]
 	hottest := slices.Max(f.records[t])
-	total := sumOf(f.records[t])
+	total := stats.Sum(f.records[t])
 	l := Limit{
 		Kind:       RecordLocks,
 		Group:      g.Name,
@@ -191,11 +192,4 @@ func busiestMemberLoad(g *scenario.Group, counts []groups.PartitionCount, loads 
 		byMember[owner] += loads[p]
 	}
 	return slices.Max(byMember)
-}
-
-func sumOf(values []float64) (sum float64) {
-	for _, v := range values {
-		sum += v
-	}
-	return sum
 }

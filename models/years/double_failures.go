@@ -12,6 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // secondFailureDrawCount is how many second failures are drawn for each class of single failures. The trials are
@@ -105,7 +106,7 @@ func (s *Study) sampleOverlappingFailures(first, n int, rates []float64, catchUp
 	placed := slices.DeleteFunc(s.layout.replicaPlacementOfRun(simulated.runIndex),
 		func(replicas []int) bool { return countReplicasOn(replicas, affected) == 0 })
 	draws := rng.New(s.layout.spec.Seed, fmt.Sprintf("year/fault %d/%d", first, n), "second ones")
-	total := sumValues(rates)
+	total := stats.Sum(rates)
 	trials := 1 + secondFailureDrawCount/len(k.simulatedIncidents)
 	frequencyPerNanosecond := k.expectedCountPerRun * k.weights()[n] * total / float64(trials)
 	var found []doubleFailure
@@ -204,13 +205,7 @@ func (l *clusterLayout) isSurvivableOverlap(
 
 // countReplicasOn returns how many of a partition's replicas are on the given brokers.
 func countReplicasOn(replicas []int, brokers map[int]bool) int {
-	n := 0
-	for _, b := range replicas {
-		if brokers[b] {
-			n++
-		}
-	}
-	return n
+	return stats.CountFunc(replicas, func(b int) bool { return brokers[b] })
 }
 
 // pickWeightedRandomIndex returns a random index into rates, with a probability proportional to its

@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // An exposure holds what the outages of an incident put at risk, apart from the calculated losses.
@@ -132,7 +133,7 @@ func (l *clusterLayout) computeTraffic() {
 	l.absorbedStall = time.Duration(absorbed * float64(time.Second))
 
 	rates := l.withForwardedRates(produced)
-	l.peakRateWithoutOutbox = max(0, sumValues(rates)-relayed)
+	l.peakRateWithoutOutbox = max(0, stats.Sum(rates)-relayed)
 	for _, rate := range rates {
 		l.trafficByTopic = append(l.trafficByTopic, topicTraffic{peakRate: rate})
 	}

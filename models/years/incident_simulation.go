@@ -16,6 +16,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/stats"
 	"github.com/kafkasim/kafkasim/sim/work"
 )
 
@@ -146,7 +147,7 @@ func (s *Study) measureImpact(ctx context.Context, x *incident) error {
 	x.outages = c.Outages
 	x.recordsPerAveragedLoss = c.RecordsPerAveragedLoss
 	x.exposure = s.layout.exposureOf(x)
-	if rate := sumValues(x.exposure.leaderRates); rate > 0 {
+	if rate := stats.Sum(x.exposure.leaderRates); rate > 0 {
 		x.secondsLostWithLeader = x.metricImpacts[s.metrics.indexOf(metricname.RecordsTruncated)] / rate
 	}
 	return nil

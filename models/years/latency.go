@@ -40,7 +40,7 @@ func (s *Study) sampleProduceLatency(ctx context.Context) error {
 			continue
 		}
 		baseline, err := s.Sampler.Baseline(ctx, w.topic,
-			unit.Rate(loads[w.topic]/float64(s.layout.spec.Topics[w.topic].Partitions)), 0)
+			unit.Rate(loads[w.topic]/float64(s.layout.spec.Topics[w.topic].Partitions)))
 		if err != nil {
 			return err
 		}

@@ -6,6 +6,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // A recordScope describes the records that a metric with a topic or producer label counts. A nil
@@ -59,7 +60,7 @@ func (l *clusterLayout) newScope(written []int, isProducedWithAcksAll bool) *rec
 func (r *recordScope) leaderRate(e *exposure) (sum float64) {
 	switch {
 	case r == nil:
-		return sumValues(e.leaderRates)
+		return stats.Sum(e.leaderRates)
 	case r.usesAcksAll:
 		return 0
 	}

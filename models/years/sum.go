@@ -244,11 +244,3 @@ func (k *incidentClass) meanOfStratum(stratum int, q impactMeasure) stratified.E
 	}
 	return stratified.MeanOf(sample)
 }
-
-func sumValues(values []float64) float64 {
-	sum := 0.0
-	for _, v := range values {
-		sum += v
-	}
-	return sum
-}

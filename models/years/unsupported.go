@@ -1,6 +1,10 @@
 package years
 
-import "github.com/kafkasim/kafkasim/scenarios/scenario"
+import (
+	"slices"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
 
 // FindUnsupportedFault returns a description and the line number of the first random fault that the
 // yearly model cannot add up. The description is empty if there is none. The model handles brokers
@@ -32,10 +36,7 @@ func targetsController(f *scenario.Fault) bool {
 			targets = append(targets, failure.Target)
 		}
 	}
-	for _, t := range targets {
-		if t.Kind == scenario.TargetController || t.Kind == scenario.TargetActiveController {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(targets, func(t scenario.Target) bool {
+		return t.Kind == scenario.TargetController || t.Kind == scenario.TargetActiveController
+	})
 }

@@ -64,3 +64,14 @@ func (s *Spec) PriorWriteRatesByTopic() []float64 {
 	}
 	return rates
 }
+
+// RateCurves returns pointers to the rates of all producers and callers.
+func (s *Spec) RateCurves() (rates []*RateCurve) {
+	for i := range s.Producers {
+		rates = append(rates, &s.Producers[i].Rate)
+	}
+	for i := range s.Requests {
+		rates = append(rates, &s.Requests[i].Rate)
+	}
+	return rates
+}

@@ -56,15 +56,6 @@ func (c *IntervalCalculator) intervalHalfWidth(n int, p, standardError float64) 
 	return critical * standardError
 }
 
-// mean returns the arithmetic mean, or NaN for an empty slice.
-func mean(values []float64) float64 {
-	sum := 0.0
-	for _, v := range values {
-		sum += v
-	}
-	return sum / float64(len(values))
-}
-
 // MeanInterval returns a confidence interval for the mean of independent values, using Student's t
 // with n−1 degrees of freedom. It is exact for a normal distribution, and a good approximation for
 // others if there are a few dozen values and the tails are not heavy. With fewer than two values
@@ -80,7 +71,7 @@ func (c *IntervalCalculator) MeanInterval(values []float64, confidence float64) 
 	if len(values) < 2 {
 		return UnboundedInterval()
 	}
-	m := mean(values)
+	m := Mean(values)
 	squares := 0.0
 	for _, v := range values {
 		squares += float64((v - m) * (v - m))
@@ -115,11 +106,11 @@ func (c *IntervalCalculator) RatioInterval(numerators, denominators []float64, c
 	}
 	p := tailProbability(confidence)
 	n := float64(len(numerators))
-	meanDenominator := mean(denominators)
+	meanDenominator := Mean(denominators)
 	if n < 2 || meanDenominator == 0 {
 		return UnboundedInterval()
 	}
-	ratio := mean(numerators) / meanDenominator
+	ratio := Mean(numerators) / meanDenominator
 	squares := 0.0
 	for i := range numerators {
 		residual := numerators[i] - float64(ratio*denominators[i])

@@ -213,11 +213,7 @@ func (g *bootstrapBucketTable) sumResampleWeights(sums []float64, drawCounts []i
 
 // quantile returns the q-quantile of the per-bucket weights, computed as in Sketch.Quantile.
 func (g *bootstrapBucketTable) quantile(sums []float64, q float64) float64 {
-	n := 0.0
-	for _, w := range sums {
-		n += w
-	}
-	target := quantileRank(q, n)
+	target := quantileRank(q, Sum(sums))
 	below := 0.0
 	last := math.NaN()
 	for i, w := range sums {

@@ -21,21 +21,10 @@ func withDuration(spec *scenario.Spec, duration time.Duration) *scenario.Spec {
 	return &longer
 }
 
-// ratesOf returns the rates of all producers and callers.
-func ratesOf(spec *scenario.Spec) (rates []*scenario.RateCurve) {
-	for i := range spec.Producers {
-		rates = append(rates, &spec.Producers[i].Rate)
-	}
-	for i := range spec.Requests {
-		rates = append(rates, &spec.Requests[i].Rate)
-	}
-	return rates
-}
-
 // isSteady reports whether a scenario has no random faults and nothing periodic.
 func isSteady(spec *scenario.Spec) bool {
 	isPeriodic := func(rate *scenario.RateCurve) bool { return periodOf(rate, spec.Duration) > 0 }
-	return !hasRandomFaults(spec) && !hasSchedule(spec) && !slices.ContainsFunc(ratesOf(spec), isPeriodic)
+	return !hasRandomFaults(spec) && !hasSchedule(spec) && !slices.ContainsFunc(spec.RateCurves(), isPeriodic)
 }
 
 // withSteadyLoad returns a scenario without random faults, in which periodic traffic is replaced by its mean, and no
@@ -47,7 +36,7 @@ func withSteadyLoad(spec *scenario.Spec) *scenario.Spec {
 	steady.Requests = slices.Clone(spec.Requests)
 
 	isScheduled := hasSchedule(spec)
-	for _, rate := range ratesOf(steady) {
+	for _, rate := range steady.RateCurves() {
 		// A schedule follows the daily curve, so settledSpecs compares whole days instead.
 		keepsCurve := isScheduled && rate.Shape == scenario.DiurnalRate
 		if period := periodOf(rate, spec.Duration); period > 0 && !keepsCurve {
@@ -86,7 +75,7 @@ func periodOf(rate *scenario.RateCurve, duration time.Duration) time.Duration {
 
 // lastBurstEnd returns when the last of the bursts ends that begin during the load.
 func lastBurstEnd(spec *scenario.Spec) (last time.Duration) {
-	for _, rate := range ratesOf(spec) {
+	for _, rate := range spec.RateCurves() {
 		for _, b := range rate.Bursts {
 			if b.At < spec.Duration {
 				last = max(last, b.At+b.Rise+b.Hold+b.Decay)
@@ -100,7 +89,7 @@ func lastBurstEnd(spec *scenario.Spec) (last time.Duration) {
 // later.
 func lastChange(spec *scenario.Spec) time.Duration {
 	last := max(spec.Duration, lastRecovery(spec), lastBurstEnd(spec))
-	for _, rate := range ratesOf(spec) {
+	for _, rate := range spec.RateCurves() {
 		for _, p := range rate.Points {
 			last = max(last, p.At)
 		}

@@ -17,6 +17,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/progress"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // A safeguard is a stage of SearchDurability. No row that deletes data, such as a shorter retention, has one.
@@ -162,7 +163,7 @@ func (s *durabilitySearch) topicsAtRisk() (topics []int) {
 		}
 		slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(losses[b], losses[a]) })
 
-		rest := sum(losses)
+		rest := stats.Sum(losses)
 		allowed := rest * harmOf(o, o.Limit) / harmOf(o, o.Observed) / 2
 		for _, i := range order {
 			if losses[i] > 0 && !(rest <= allowed) {

@@ -136,8 +136,8 @@ func (r *round) findSafeStep(ctx context.Context, u urgency) *step {
 }
 
 // findSolution returns a change of one class that meets the goal completely, or nil.
-func (r *round) findSolution(ctx context.Context, class result.FixClass, u urgency) *step {
-	st := r.findFinalStep(ctx, u, math.Inf(1), func(c *candidate) bool { return c.class == class })
+func (r *round) findSolution(ctx context.Context, class result.FixClass) *step {
+	st := r.findFinalStep(ctx, optional, math.Inf(1), func(c *candidate) bool { return c.class == class })
 	if st == nil || !st.isComplete() {
 		return nil
 	}

@@ -184,9 +184,9 @@ func (s *search) findAlternatives(ctx context.Context, first *round) [][]*step {
 	case isInsufficient:
 		other = first.findLastResort(ctx, required)
 	case class == result.FreeFix && isComplete:
-		other = first.findSolution(ctx, result.PaidFix, optional)
+		other = first.findSolution(ctx, result.PaidFix)
 	default:
-		other = first.findSolution(ctx, result.WeakeningFix, optional)
+		other = first.findSolution(ctx, result.WeakeningFix)
 	}
 
 	if isComplete && first.leavesWait(series[len(series)-1].variant) {
@@ -233,7 +233,7 @@ func (s *search) findSeries(ctx context.Context, r *round, start urgency) (serie
 	for urgency := start; ; {
 		st := r.findSafeStep(ctx, urgency)
 		if st == nil && len(series) > 0 && r.goal.hasObjectiveLimit {
-			st = r.findSolution(ctx, result.WeakeningFix, optional)
+			st = r.findSolution(ctx, result.WeakeningFix)
 		}
 		if st == nil {
 			return series

@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // A variant is the scenario with zero or more changes, and the runs of it that have been simulated.
@@ -120,7 +121,7 @@ func (v *variant) combine(values []float64, isMax bool) float64 {
 		return slices.Max(values)
 	}
 	total := float64(v.runCount)
-	return (values[0] + float64((total-1)*sum(values[1:]))/float64(len(values)-1)) / total
+	return (values[0] + float64((total-1)*stats.Sum(values[1:]))/float64(len(values)-1)) / total
 }
 
 // lacksLatency reports whether a figure is a latency that the variant's runs do not sample.
@@ -161,11 +162,4 @@ func guaranteesNoAckedLoss(spec *scenario.Spec) bool {
 			return !guarantee.PreservesAcked(spec, p, topic)
 		})
 	})
-}
-
-func sum(values []float64) (total float64) {
-	for _, v := range values {
-		total += v
-	}
-	return total
 }

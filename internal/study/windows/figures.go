@@ -13,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 const (
@@ -266,11 +267,7 @@ type summary struct{ count, mean, variance float64 }
 
 func summarize(values []float64) summary {
 	values = result.DropNaN(values)
-	s := summary{count: float64(len(values))}
-	for _, v := range values {
-		s.mean += v
-	}
-	s.mean /= s.count
+	s := summary{count: float64(len(values)), mean: stats.Mean(values)}
 	for _, v := range values {
 		s.variance += (v - s.mean) * (v - s.mean) / max(1, s.count-1)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/shrink/coarse"
 	"github.com/kafkasim/kafkasim/models/shrink/excerpt"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/stats"
 	"github.com/kafkasim/kafkasim/sim/work"
 )
 
@@ -267,13 +268,8 @@ func (w *window) isCoarse() bool { return w.coarseness.Factor > 0 }
 
 func (w *window) runCount() int { return len(w.trials) + w.omittedRuns }
 
-func (w *window) batchRunCount() (count int) {
-	for _, t := range w.trials {
-		if t.batch != nil {
-			count++
-		}
-	}
-	return count
+func (w *window) batchRunCount() int {
+	return stats.CountFunc(w.trials, func(t *trial) bool { return t.batch != nil })
 }
 
 // dropUnfinishedTrials keeps the trials that the batch model has finished, and skips the window if there are none.

@@ -236,23 +236,13 @@ const (
 func MatchTopics(before, after *Setup, from, to []int, level MatchStrictness) []Pair {
 	m := newMatcher(selectItems(before.topicMatchItems, from), selectItems(after.topicMatchItems, to))
 	m.pairByKeys(
-		func(t *matchItem) matchItem { return matchItem{name: t.name, clusterName: t.clusterName} },
-		func(t *matchItem) matchItem {
-			return matchItem{name: t.name, peakRateOrMemberCount: t.peakRateOrMemberCount, settingsKey: t.settingsKey}
-		},
-		func(t *matchItem) matchItem { return matchItem{name: t.name} },
+		by(itemName, itemCluster),
+		by(itemName, itemLoad, itemSettings),
+		by(itemName),
 	)
 	if level >= SameWorkload {
 		m.pairByKeys(
-			func(t *matchItem) matchItem {
-				return matchItem{
-					producerNames:         t.producerNames,
-					groupNames:            t.groupNames,
-					peakRateOrMemberCount: t.peakRateOrMemberCount,
-					sizeOrProcessingTime:  t.sizeOrProcessingTime,
-					settingsKey:           t.settingsKey,
-				}
-			},
+			by(itemProducers, itemGroups, itemLoad, itemSize, itemSettings),
 			func(t *matchItem) matchItem {
 				return matchKeyIf(t.producerNames != "", matchItem{
 					producerNames:         t.producerNames,
@@ -270,35 +260,47 @@ func MatchTopics(before, after *Setup, from, to []int, level MatchStrictness) []
 					settingsKey:           t.settingsKey,
 				}
 			},
-			func(t *matchItem) matchItem {
-				return matchItem{
-					peakRateOrMemberCount: t.peakRateOrMemberCount,
-					sizeOrProcessingTime:  t.sizeOrProcessingTime,
-					settingsKey:           t.settingsKey,
-				}
-			},
-			func(t *matchItem) matchItem { return matchItem{producerNames: t.producerNames} },
-			func(t *matchItem) matchItem {
-				return matchItem{
-					peakRateOrMemberCount: t.peakRateOrMemberCount, sizeOrProcessingTime: t.sizeOrProcessingTime,
-				}
-			},
+			by(itemLoad, itemSize, itemSettings),
+			by(itemProducers),
+			by(itemLoad, itemSize),
 		)
 	}
 	if level >= AnySimilarity {
 		m.pairByKeys(
-			func(t *matchItem) matchItem { return matchItem{groupNames: t.groupNames} },
-			func(t *matchItem) matchItem { return matchItem{peakRateOrMemberCount: t.peakRateOrMemberCount} },
-			func(t *matchItem) matchItem { return matchItem{namePrefix: t.namePrefix} },
+			by(itemGroups),
+			by(itemLoad),
+			by(itemNamePrefix),
 		)
 		m.pairSplitsAndMerges(explainsLoadDropAndIsRelated, explainsLoadDropWithSameSettings, explainsLoadDrop,
 			isRelatedSuccessor, explainsEntireLoadDrop)
-		m.pairByKeys(func(t *matchItem) matchItem { return matchItem{sizeOrProcessingTime: t.sizeOrProcessingTime} })
+		m.pairByKeys(by(itemSize))
 	}
 	for i, p := range m.pairs {
 		m.pairs[i] = Pair{from[p.OldIndex], to[p.NewIndex]}
 	}
 	return m.pairs
+}
+
+// A matchAttribute copies one attribute of an item into a key.
+type matchAttribute func(key, item *matchItem)
+
+func itemName(key, item *matchItem)       { key.name = item.name }
+func itemCluster(key, item *matchItem)    { key.clusterName = item.clusterName }
+func itemNamePrefix(key, item *matchItem) { key.namePrefix = item.namePrefix }
+func itemLoad(key, item *matchItem)       { key.peakRateOrMemberCount = item.peakRateOrMemberCount }
+func itemSize(key, item *matchItem)       { key.sizeOrProcessingTime = item.sizeOrProcessingTime }
+func itemSettings(key, item *matchItem)   { key.settingsKey = item.settingsKey }
+func itemProducers(key, item *matchItem)  { key.producerNames = item.producerNames }
+func itemGroups(key, item *matchItem)     { key.groupNames = item.groupNames }
+
+// by returns the key under which items are paired if the given attributes are equal.
+func by(attributes ...matchAttribute) matchKeyFunc {
+	return func(item *matchItem) (key matchItem) {
+		for _, copyAttribute := range attributes {
+			copyAttribute(&key, item)
+		}
+		return key
+	}
 }
 
 func matchKeyIf(condition bool, id matchItem) matchItem {
@@ -327,30 +329,14 @@ func matchClients(before, after *topicClients, topics []Pair) []Pair {
 			all.addPair(from[p.OldIndex], to[p.NewIndex])
 		}
 	}
-	byName := func(c *matchItem) matchItem { return matchItem{name: c.name} }
-	byWorkload := func(c *matchItem) matchItem {
-		return matchItem{peakRateOrMemberCount: c.peakRateOrMemberCount, sizeOrProcessingTime: c.sizeOrProcessingTime}
-	}
 	families := matchedTopicSetsOf(topics)
 	for _, family := range families {
 		within(before.itemIndicesOfTopics(family.oldTopicIndices), after.itemIndicesOfTopics(family.newTopicIndices),
 			func(m *matcher) {
 				m.pairByKeys(
-					func(c *matchItem) matchItem {
-						return matchItem{
-							name:                  c.name,
-							peakRateOrMemberCount: c.peakRateOrMemberCount,
-							sizeOrProcessingTime:  c.sizeOrProcessingTime,
-						}
-					},
-					func(c *matchItem) matchItem {
-						return matchItem{
-							peakRateOrMemberCount: c.peakRateOrMemberCount,
-							sizeOrProcessingTime:  c.sizeOrProcessingTime,
-							settingsKey:           c.settingsKey,
-						}
-					},
-					byName,
+					by(itemName, itemLoad, itemSize),
+					by(itemLoad, itemSize, itemSettings),
+					by(itemName),
 				)
 				// After a topic split or merge, pair clients by name, because one client may use several of the topics.
 				if len(family.oldTopicIndices)+len(family.newTopicIndices) > 2 {
@@ -358,20 +344,18 @@ func matchClients(before, after *topicClients, topics []Pair) []Pair {
 					pairBySameName(&m.after, &m.before, func(whole, part int) { m.addPair(part, whole) })
 				}
 				m.pairSplitsAndMerges(explainsLoadDropWithSameSettings)
-				m.pairByKeys(byWorkload,
-					func(c *matchItem) matchItem {
-						return matchItem{namePrefix: c.namePrefix, settingsKey: c.settingsKey}
-					}, func(c *matchItem) matchItem { return matchItem{namePrefix: c.namePrefix} })
+				m.pairByKeys(by(itemLoad, itemSize),
+					by(itemNamePrefix, itemSettings), by(itemNamePrefix))
 				m.pairSplitsAndMerges(explainsLoadDropAndIsRelated, explainsLoadDrop, isRelatedSuccessor)
 			})
 	}
 	// A client that is still unpaired may have moved to another topic, so match it by name across
 	// all topics.
-	all.pairByKeys(byName)
+	all.pairByKeys(by(itemName))
 	for _, t := range topics {
 		within(all.before.filterUnpaired(before.itemIndicesByTopic[t.OldIndex]),
 			all.after.filterUnpaired(after.itemIndicesByTopic[t.NewIndex]), func(m *matcher) {
-				m.pairByKeys(func(c *matchItem) matchItem { return matchItem{settingsKey: c.settingsKey} },
+				m.pairByKeys(by(itemSettings),
 					func(*matchItem) matchItem { return matchItem{sizeOrProcessingTime: 1} })
 			})
 	}
@@ -383,7 +367,7 @@ func matchClients(before, after *topicClients, topics []Pair) []Pair {
 		from = append(from, all.before.filterUnpaired(before.itemIndicesByTopic[t.OldIndex])...)
 	}
 	within(slices.Compact(slices.Sorted(slices.Values(from))), all.after.unpairedIndices(), func(m *matcher) {
-		m.pairByKeys(byWorkload)
+		m.pairByKeys(by(itemLoad, itemSize))
 	})
 	return all.pairs
 }

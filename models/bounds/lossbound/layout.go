@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/placement"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // A layout holds the replica placement of one run, or one that covers all runs.
@@ -242,13 +243,8 @@ func eachAlone(nodes []node) (sets [][]node) {
 }
 
 // countIn returns how many of the nodes are in set.
-func countIn(nodes, set []node) (n int) {
-	for _, x := range nodes {
-		if slices.Contains(set, x) {
-			n++
-		}
-	}
-	return n
+func countIn(nodes, set []node) int {
+	return stats.CountFunc(nodes, func(x node) bool { return slices.Contains(set, x) })
 }
 
 // addTimes adds up times and durations. The sum is Forever if it would overflow.

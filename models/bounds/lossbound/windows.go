@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // An episode is a set of overlapping disruptions of one partition.
@@ -217,22 +218,14 @@ func (e *episode) add(d *disruption, replicas []node, down []replicaOutage) []re
 	}
 	e.StoppedReplicaCount = max(e.StoppedReplicaCount, len(down))
 	e.lastFaultAt = d.StartAt
-	e.stoppedProcessCount = max(e.stoppedProcessCount, countStopped(down))
+	stopped := stats.CountFunc(down, func(o replicaOutage) bool { return o.isStopped })
+	e.stoppedProcessCount = max(e.stoppedProcessCount, stopped)
 	e.DestroysData = e.DestroysData || d.DestroysData
 	e.wipesDisk = e.wipesDisk || d.wipesDisk
 	if d.DestroysData || d.wipesDisk {
 		e.dataLosses++
 	}
 	return down
-}
-
-func countStopped(down []replicaOutage) (n int) {
-	for _, o := range down {
-		if o.isStopped {
-			n++
-		}
-	}
-	return n
 }
 
 // preservesAcked is PreservesAcked for an episode in which some replicas may only be cut off. Such a replica keeps

@@ -48,7 +48,7 @@ func (st *Stage) addServiceWaitsForKafka(services *timelapse.DayInput, service i
 	}
 	mean := w.OfferedRecords(0, w.RateCurve.End()) / st.Spec.Duration.Seconds() /
 		float64(st.Spec.Topics[w.Spec.Topic].Partitions)
-	q, err := st.Sampler.Baseline(st.Ctx, w.Spec.Topic, unit.Rate(mean), 0)
+	q, err := st.Sampler.Baseline(st.Ctx, w.Spec.Topic, unit.Rate(mean))
 	if err != nil {
 		return err
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // A consumerQuota enforces a group's fetch quota and the limits that brokers put on its rate.
@@ -145,13 +146,7 @@ func (q *consumerQuota) endStep(g *group, next sim.Time) {
 
 // totalStreamShare returns the sum of the fractions of all record streams that the member receives.
 // The sum is proportional to its number of partitions.
-func (m *member) totalStreamShare() float64 {
-	sum := 0.0
-	for _, w := range m.recordFractionByStream {
-		sum += w
-	}
-	return sum
-}
+func (m *member) totalStreamShare() float64 { return stats.Sum(m.recordFractionByStream) }
 
 // linkCreditRecords returns how much unused throughput a group keeps from one step to the next: one
 // poll per lagging member if it uses a link. Otherwise steps without a new poll would leave the link idle.

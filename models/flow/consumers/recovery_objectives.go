@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // observeRecovery schedules the observations of a group from which the RPO and the RTO follow.
@@ -58,10 +59,7 @@ func (g *group) unreadByStream() []float64 {
 func (o Outcome) UnreadAt(at sim.Time, s *recordstream.Stream) float64 {
 	for _, x := range o.group.metrics.unreadAtFailovers {
 		if x.at == at {
-			backlog := 0.0
-			for _, records := range x.byStream {
-				backlog += records
-			}
+			backlog := stats.Sum(x.byStream)
 			k := slices.IndexFunc(o.group.streams, func(in consumedStream) bool { return in.Stream == s })
 			// Callers add the records in flight.
 			return float64(x.byStream[k] * o.group.shareNotBehindLink(at, backlog))

@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/services/timelapse"
 	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // callActivity records over time how many members of a group call services, and how many of them work off a
@@ -67,7 +68,6 @@ func (a *callActivity) consumerGroupActivity(g *group) (x timelapse.GroupActivit
 	}
 	usualRate := g.usualThroughput()
 	paced := 0.0
-	all := 0.0
 	for i := range g.members {
 		m := &g.members[i]
 		c := &g.membership.Members[i]
@@ -85,9 +85,7 @@ func (a *callActivity) consumerGroupActivity(g *group) (x timelapse.GroupActivit
 			paced += g.recordsArrivingFor(m)
 		}
 	}
-	for _, n := range g.arrivalsByStream {
-		all += n
-	}
+	all := stats.Sum(g.arrivalsByStream)
 	x.ArrivalFraction = 1
 	if all > 0 {
 		const precision = 1000 // Rounding errors must not start a new period.

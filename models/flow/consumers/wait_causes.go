@@ -7,8 +7,10 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/models/flow/faults"
 	"github.com/kafkasim/kafkasim/models/flow/impact"
+	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // This file finds the wait events of the stalls and limits that earlier stages pass on without one.
@@ -39,12 +41,9 @@ func (st *Stage) commitStallCause(topic, partition int, x *effects.ReadOutage) w
 	_, last := st.LoadAndRunEnd()
 	at := x.From + (min(x.HiddenUntil(), last)-x.From)/2
 	replicas := st.Cluster.ReplicasOf(topic, partition)
-	running := 0
-	for _, b := range replicas {
-		if !faults.IsDown(st.Faults.BrokerFaults(), b, at) {
-			running++
-		}
-	}
+	running := stats.CountFunc(replicas, func(b kafka.BrokerID) bool {
+		return !faults.IsDown(st.Faults.BrokerFaults(), b, at)
+	})
 	switch {
 	case running == 0:
 		return wait.NoReplica

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // A ProducerCrash is a period in which some instances of a producer are down. It ends at Never if
@@ -145,12 +146,7 @@ func (st *Stage) crashProducersInZone(fault int, restartTimes [][]sim.Time) {
 		restartAt := restartTimes[producer]
 		crashes := st.crashesByProducer[producer]
 		c := ProducerCrash{Span: outage, IsWithZone: true}
-		running := 0
-		for _, at := range restartAt {
-			if at <= outage.From {
-				running++
-			}
-		}
+		running := stats.CountFunc(restartAt, func(at sim.Time) bool { return at <= outage.From })
 		for _, n := range lost {
 			if restartAt[n] <= outage.From {
 				c.Instances = append(c.Instances, n)

@@ -13,12 +13,12 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// appendRollingRestart appends one fault per broker. Each broker stops after the previous one has
+// rollingRestartFaults returns one fault per broker. Each broker stops after the previous one has
 // restarted and the configured pause has passed. If the cluster has an operator, package catchup
 // adds the faults later.
-func (st *Stage) appendRollingRestart(all []BrokerFault, f *scenario.Fault, brokers []kafka.BrokerID) []BrokerFault {
+func (st *Stage) rollingRestartFaults(f *scenario.Fault, brokers []kafka.BrokerID) (all []BrokerFault) {
 	if st.Spec.IsOperatorRestart(f) {
-		return all
+		return nil
 	}
 	c := &st.Cluster
 	at := sim.Time(f.At)

@@ -102,7 +102,7 @@ func (st *Stage) appendBrokerFault(all []BrokerFault, group []int, random *rng.S
 		interruptRecovery(all[:len(all)-1], &all[len(all)-1])
 		return all, ""
 	case f.Kind == scenario.RollingRestart:
-		st.pendingRestarts = append(st.pendingRestarts, st.appendRollingRestart(nil, f, brokers))
+		st.pendingRestarts = append(st.pendingRestarts, st.rollingRestartFaults(f, brokers))
 		return all, ""
 	}
 	brokers = slices.DeleteFunc(brokers, func(b kafka.BrokerID) bool { return st.skipIfDown(all, b, at) })

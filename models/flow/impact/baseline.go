@@ -47,10 +47,9 @@ const (
 	baselineMaxLog2Rate = 12
 )
 
-// Baseline returns the fault-free latency and lag of a topic's clients, at the given rate per
-// partition and with the given fraction of the brokers' capacity used by other load.
-func (s *Sampler) Baseline(ctx context.Context, topic int, rate unit.Rate, utilization float64) (Baseline, error) {
-	return s.sampleBaseline(ctx, topic, rate, utilization, ReassignmentTraffic{})
+// Baseline returns the fault-free latency and lag of a topic's clients, at the given rate per partition.
+func (s *Sampler) Baseline(ctx context.Context, topic int, rate unit.Rate) (Baseline, error) {
+	return s.sampleBaseline(ctx, topic, rate, ReassignmentTraffic{})
 }
 
 // LatencyDuringReassignment returns the latency and lag of a topic's clients on brokers that send or
@@ -61,14 +60,13 @@ func (s *Sampler) LatencyDuringReassignment(
 	rate unit.Rate,
 	traffic ReassignmentTraffic,
 ) (Baseline, error) {
-	return s.sampleBaseline(ctx, topic, rate, 0, traffic.rounded())
+	return s.sampleBaseline(ctx, topic, rate, traffic.rounded())
 }
 
 func (s *Sampler) sampleBaseline(
 	ctx context.Context,
 	topic int,
 	rate unit.Rate,
-	utilization float64,
 	traffic ReassignmentTraffic,
 ) (Baseline, error) {
 	sampled := s.representatives.ofBaselines[topic]
@@ -82,7 +80,6 @@ func (s *Sampler) sampleBaseline(
 		warmup:                   baselineWarmup,
 		unaffectedPartitionCount: min(baselinePartitionCount, s.spec.Topics[sampled].Partitions),
 		isRateSensitive:          true,
-		utilizationPercent:       roundUtilization(utilization),
 		log2Rate:                 min(int(math.Round(load)), baselineMaxLog2Rate),
 	}
 	if traffic.Rate == 0 {

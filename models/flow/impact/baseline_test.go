@@ -44,7 +44,7 @@ func TestBaselineOfBusyTopicHasRealRatePerInstance(t *testing.T) {
 
 func TestGroupBaselineKeepsRateThatRangesMakeAffordable(t *testing.T) {
 	const ratePerPartition = unit.Rate(16384)
-	spec, scale := busyTopicSampler(t, "786432/s").groupBaselineSpec(0, 0, ratePerPartition, 0)
+	spec, scale := busyTopicSampler(t, "786432/s").groupBaselineSpec(0, 0, ratePerPartition)
 	rate := spec.Producers[0].Rate.Peak
 	if scale != 1 || rate != ratePerPartition*unit.Rate(spec.Topics[0].Partitions) {
 		t.Errorf("the rate is %v, scaled down by %v", rate, scale)

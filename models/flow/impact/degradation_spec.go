@@ -150,7 +150,7 @@ func (r *reducedDegradation) longestUsefulTime() time.Duration {
 
 // build creates the scenario on about the given number of brokers.
 func (r *reducedDegradation) build(s *Sampler, size, variant int) {
-	cluster := s.reducedCluster(r.ClusterIndex, 1, 0)
+	cluster := s.reducedCluster(r.ClusterIndex, 1)
 	r.requestedSize = size
 	r.selectBrokers(&cluster, size)
 	r.spec = &scenario.Spec{

@@ -62,7 +62,6 @@ func (s *Sampler) GroupBaseline(
 	ctx context.Context,
 	topic, group int,
 	rate, maxRate unit.Rate,
-	utilization float64,
 ) (*GroupBaseline, error) {
 	l := s.representGroup(groupLoad{topic, group, rate, maxRate})
 	lowest := s.lowestGroupRate(l.topic, l.group)
@@ -71,7 +70,7 @@ func (s *Sampler) GroupBaseline(
 	if s.spec.Groups[group].IsShareGroup() && rate*rate*math.Sqrt2 >= maxRate*maxRate {
 		roundedRate = max(maxRate, lowest)
 	}
-	b, err := s.groupBaselineAt(ctx, l.topic, l.group, roundedRate, utilization)
+	b, err := s.groupBaselineAt(ctx, l.topic, l.group, roundedRate)
 	if err != nil || l.group == group {
 		return b, err
 	}
@@ -98,12 +97,10 @@ func (s *Sampler) groupBaselineAt(
 	ctx context.Context,
 	topic, group int,
 	roundedRate unit.Rate,
-	utilization float64,
 ) (*GroupBaseline, error) {
-	return s.groupBaselinesByRequest.get(ctx,
-		fmt.Sprint(topic, group, float64(roundedRate), roundUtilization(utilization)),
+	return s.groupBaselinesByRequest.get(ctx, fmt.Sprint(topic, group, float64(roundedRate)),
 		func(ctx context.Context) (*GroupBaseline, error) {
-			spec, scale := s.groupBaselineSpec(topic, group, roundedRate, roundUtilization(utilization))
+			spec, scale := s.groupBaselineSpec(topic, group, roundedRate)
 			stratifyWriteStalls(spec)
 			raiseCapacityToLoad(spec)
 			r, err := s.simulateGroupBaseline(ctx, spec)
@@ -191,11 +188,7 @@ func totalCount(runs []baselineRun, name string) (sum float64) {
 // groupBaselineSpec returns a scaled-down scenario for one consumer group. Each consumer has the
 // same processing time and load as in the full scenario. If that load is too high to simulate, the
 // record rate is divided by the returned scale.
-func (s *Sampler) groupBaselineSpec(
-	topic, group int,
-	rate unit.Rate,
-	utilization int,
-) (reduced *scenario.Spec, scale float64) {
+func (s *Sampler) groupBaselineSpec(topic, group int, rate unit.Rate) (reduced *scenario.Spec, scale float64) {
 	t := s.spec.Topics[topic]
 	g := withGenericRack(s.spec, s.spec.Groups[group])
 	active := s.activeMemberCount(topic, group, rate)
@@ -225,12 +218,12 @@ func (s *Sampler) groupBaselineSpec(
 	t.Settings = nil
 	t.Assignment = nil
 	t.Partitions = partitions
-	k := sampleKey{topicIndex: topic, utilizationPercent: utilization, isRateSensitive: true}
+	k := sampleKey{topicIndex: topic, isRateSensitive: true}
 	totalRate := rate * unit.Rate(share*float64(members))
 	spec := &scenario.Spec{
 		Name: "rest", Source: "slice", Warmup: baselineWarmup, Duration: baselineWarmup + duration, Drain: time.Minute,
 		Seed:      rng.DeriveSeed(s.spec.Seed, k.faultHash()),
-		Clusters:  []scenario.Cluster{s.reducedCluster(s.spec.Topics[topic].Cluster, brokers, utilization)},
+		Clusters:  []scenario.Cluster{s.reducedCluster(s.spec.Topics[topic].Cluster, brokers)},
 		Topics:    []scenario.Topic{t},
 		Producers: s.reducedProducers(&k, totalRate),
 	}

@@ -22,7 +22,7 @@ func (s *Sampler) addInFlightRecordRisk(ctx context.Context, incident *Incident,
 		return nil
 	}
 
-	baseline, err := s.Baseline(ctx, incident.TopicIndex, incident.RatePerPartition, incident.Utilization)
+	baseline, err := s.Baseline(ctx, incident.TopicIndex, incident.RatePerPartition)
 	if err != nil {
 		return err
 	}
@@ -82,7 +82,7 @@ func (s *Sampler) unreplicatedRecords(ctx context.Context, incident *Incident) (
 		}
 	}
 
-	baseline, err := s.Baseline(ctx, incident.TopicIndex, incident.RatePerPartition, incident.Utilization)
+	baseline, err := s.Baseline(ctx, incident.TopicIndex, incident.RatePerPartition)
 	return baseline.UnreplicatedRecords, err
 }
 
@@ -93,7 +93,7 @@ func (s *Sampler) UnconsumedRecords(
 	incident *Incident,
 	group int,
 ) (pending.Distribution, error) {
-	baseline, err := s.Baseline(ctx, incident.TopicIndex, incident.RatePerPartition, incident.Utilization)
+	baseline, err := s.Baseline(ctx, incident.TopicIndex, incident.RatePerPartition)
 	if err != nil {
 		return pending.Distribution{}, err
 	}

@@ -32,11 +32,9 @@ type Incident struct {
 	// not affect. In a network partition, TargetProducer and TargetGroupMember mean all producers and
 	// all consumers.
 	Faults              []scenario.Fault
-	AffectedBrokerCount int       // number of brokers that the faults affect
-	RatePerPartition    unit.Rate // records/s per partition
-	// fraction of the brokers' busiest resource (CPU, network or disk) that other load uses
-	Utilization      float64
-	PlacementClasses []PlacementClass // replica placements of the topic's affected partitions
+	AffectedBrokerCount int              // number of brokers that the faults affect
+	RatePerPartition    unit.Rate        // records/s per partition
+	PlacementClasses    []PlacementClass // replica placements of the topic's affected partitions
 	// fraction of the topic's partitions led by the affected brokers; 0 if unknown
 	AffectedLeaderFraction float64
 	HasUnaffectedPartition bool // whether a partition of the topic has no replica on an affected broker

@@ -72,7 +72,7 @@ const (
 func (s *Sampler) reducedSpec(k *sampleKey) *scenario.Spec {
 	original := &s.spec.Topics[k.topicIndex]
 	healthyBrokers := s.healthyBrokerCount(k)
-	cluster := s.reducedCluster(original.Cluster, k.affectedBrokerCount+healthyBrokers, k.utilizationPercent)
+	cluster := s.reducedCluster(original.Cluster, k.affectedBrokerCount+healthyBrokers)
 	if racks := cluster.Racks(); k.affectedBrokersShareRack && len(racks) > 1 {
 		for i := range cluster.Brokers {
 			cluster.Brokers[i].Rack = racks[0]
@@ -276,7 +276,7 @@ func formatTargets(targets ...scenario.Target) []string {
 
 // reducedCluster returns a copy of a cluster with at least the given number of brokers. Its
 // controllers are dedicated, so the caller decides whether a fault affects one.
-func (s *Sampler) reducedCluster(clusterIndex, brokers, utilizationPercent int) scenario.Cluster {
+func (s *Sampler) reducedCluster(clusterIndex, brokers int) scenario.Cluster {
 	c := s.spec.Clusters[clusterIndex]
 	c.Name = ""
 	c.Settings = nil
@@ -293,7 +293,7 @@ func (s *Sampler) reducedCluster(clusterIndex, brokers, utilizationPercent int) 
 	for i := range c.ControllerRacks {
 		c.ControllerRacks[i] = racks[i%len(racks)]
 	}
-	machine := *deratedHardware(c.Brokers[0].Hardware, utilizationPercent)
+	machine := *c.Brokers[0].Hardware
 	machine.Disk = 0 // Do not limit disk space here, because the flow model tracks it.
 	c.OmittedPartitionsPerFetcher = s.omittedPartitionsPerFetcher(clusterIndex)
 	brokers = max(brokers, min(len(c.Brokers), minReducedBrokers))
@@ -346,23 +346,6 @@ func (s *Sampler) omittedReplicasPerBroker(k *sampleKey) int {
 		}
 	}
 	return int(roundToPowerOfSqrt2(max(0, replicas)))
-}
-
-// deratedHardware returns h with utilizationPercent of its capacity removed. This represents other
-// load without simulating it.
-func deratedHardware(h *scenario.Hardware, utilizationPercent int) *scenario.Hardware {
-	if utilizationPercent == 0 {
-		return h
-	}
-	remaining := 1 - float64(utilizationPercent)/100
-	machine := *h
-	machine.CPUOther += (float64(h.Cores) - h.CPUOther) * (1 - remaining)
-	for _, rate := range []*unit.ByteRate{
-		&machine.NetworkBase, &machine.NetworkBurst, &machine.DiskWrite, &machine.DiskRead, &machine.DiskBurst,
-	} {
-		*rate = unit.ByteRate(float64(*rate) * remaining)
-	}
-	return &machine
 }
 
 // replicaAssignment returns the replica assignment of the simulated topic: first the partitions of

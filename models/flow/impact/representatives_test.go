@@ -83,13 +83,13 @@ func TestManyDistinctTopicsShareFewSamples(t *testing.T) {
 		// See TestBrokerCrashLeaderlessAndStallTimes.
 		checkDurationBetween(t, "the time without a leader", outcomes[0].LeaderlessTime, 7*time.Second,
 			10500*time.Millisecond)
-		if _, err := s.Baseline(t.Context(), i, rate, 0); err != nil {
+		if _, err := s.Baseline(t.Context(), i, rate); err != nil {
 			t.Fatal(err)
 		}
 		if i%4 != 0 {
 			continue
 		}
-		b, err := s.GroupBaseline(t.Context(), i, i/4, rate, rate, 0)
+		b, err := s.GroupBaseline(t.Context(), i, i/4, rate, rate)
 		if err != nil || b.DeliveryLatency.Count() == 0 {
 			t.Fatalf("group %d has no latency: %v", i/4, err)
 		}

@@ -32,7 +32,6 @@ type sampleKey struct {
 	log2Rate                  int           // base-2 logarithm of the rate in records/s per partition
 	log2ConnectionLoad        int           // base-2 logarithm of the real load on a connection over the simulated one
 	log2PartitionLoad         int           // the same for the load of a producer instance on a partition
-	utilizationPercent        int           // percentage of broker capacity used by other load
 	warmup                    time.Duration // simulated time before the first fault
 	isOffPeak                 bool          // the load of a baseline is at most half of the peak
 	startsWithFirstController bool
@@ -111,12 +110,11 @@ type recordRateBracket struct {
 // recordRateBracketFor returns the record rates at which an incident is simulated.
 func (s *Sampler) recordRateBracketFor(incident *Incident, t *compressedTimeline) recordRateBracket {
 	low := sampleKey{
-		topicIndex:         incident.TopicIndex,
-		faults:             t.faults,
-		placementClasses:   s.simulatedPlacementClasses(incident),
-		log2Rate:           stallTimingLog2Rate,
-		utilizationPercent: roundUtilization(incident.Utilization),
-		warmup:             t.warmup,
+		topicIndex:       incident.TopicIndex,
+		faults:           t.faults,
+		placementClasses: s.simulatedPlacementClasses(incident),
+		log2Rate:         stallTimingLog2Rate,
+		warmup:           t.warmup,
 	}
 	low.earlierConfigChanges = incident.EarlierConfigChanges
 	low.affectedBrokerCount, low.affectedBrokersShareRack = s.affectedBrokerCount(incident)
@@ -336,16 +334,6 @@ func (s *Sampler) isRateSensitive(incident *Incident) bool {
 	paused := losesLeader && slices.ContainsFunc(incident.Faults, isPause)
 	clients := &s.topicClientsByIndex[incident.TopicIndex]
 	return paused && (clients.canAvoidSlowPartitions() || clients.sendsBacklogSlowly())
-}
-
-// roundUtilization converts a fraction to a percentage in steps of 10, or in steps of 1 above 80 %,
-// because little changes until the resource is nearly saturated.
-func roundUtilization(utilization float64) int {
-	percent := int(math.Round(100 * max(0, utilization)))
-	if percent <= 80 {
-		return (percent + 5) / 10 * 10
-	}
-	return min(percent, 99)
 }
 
 // simulatedPlacementClasses returns the replica placements that are simulated together. If one

@@ -51,10 +51,10 @@ func (s *Sampler) ShareCollapse(
 		rate = maxRate
 	}
 	doublings := math.Log2(float64(max(rate, s.lowestGroupRate(topic, group))))
-	b, err := s.GroupBaseline(ctx, topic, group, unit.Rate(math.Exp2(math.Ceil(2*doublings)/2)), maxRate, 0)
+	b, err := s.GroupBaseline(ctx, topic, group, unit.Rate(math.Exp2(math.Ceil(2*doublings)/2)), maxRate)
 	if err == nil && b.Collapse.Onsets != nil && rate < maxRate {
 		b, err = s.groupBaselineAt(ctx, topic, group,
-			min(maxRate, unit.Rate(math.Exp2(math.Round(collapseRateSteps*doublings)/collapseRateSteps))), 0)
+			min(maxRate, unit.Rate(math.Exp2(math.Round(collapseRateSteps*doublings)/collapseRateSteps))))
 	}
 	if err != nil {
 		return nil, err

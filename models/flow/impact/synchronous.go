@@ -102,7 +102,7 @@ func (s *Sampler) synchronousSpec(p *scenario.Producer, measured int) *scenario.
 	for i := range producers {
 		rate += float64(producers[i].Rate.Peak)
 	}
-	cluster := s.reducedCluster(topic.Cluster, topic.ReplicationFactor, 0)
+	cluster := s.reducedCluster(topic.Cluster, topic.ReplicationFactor)
 	brokers := float64(len(s.spec.Clusters[topic.Cluster].InitialBrokers()))
 	affordable := brokers * min(1, synchronousRecordBudget/(rate*minSynchronousMeasurement.Seconds()))
 	cluster.Brokers = cluster.Brokers[:min(len(cluster.Brokers),

@@ -35,11 +35,11 @@ func TestBaselinesKeepLatencyWaitsOnlyForObjectives(t *testing.T) {
 	cache := new(Cache)
 	for _, objectives := range []string{"", latencyObjectives} {
 		s := NewSampler(mustParse(t, lowLoadScenario+objectives), Options{Cache: cache})
-		topic, err := s.Baseline(t.Context(), 0, 10, 0)
+		topic, err := s.Baseline(t.Context(), 0, 10)
 		if err != nil {
 			t.Fatal(err)
 		}
-		group, err := s.GroupBaseline(t.Context(), 0, 0, 10, 10, 0)
+		group, err := s.GroupBaseline(t.Context(), 0, 0, 10, 10)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -52,7 +52,7 @@ func TestBaselinesKeepLatencyWaitsOnlyForObjectives(t *testing.T) {
 }
 
 func TestBaselineWaitsAddUpToItsLatency(t *testing.T) {
-	b, err := NewSampler(mustParse(t, lowLoadScenario+latencyObjectives), Options{}).Baseline(t.Context(), 0, 10, 0)
+	b, err := NewSampler(mustParse(t, lowLoadScenario+latencyObjectives), Options{}).Baseline(t.Context(), 0, 10)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -72,7 +72,7 @@ func TestBaselineWaitsAddUpToItsLatency(t *testing.T) {
 
 func TestGroupBaselineWaitsAddUpToItsFigures(t *testing.T) {
 	b, err := NewSampler(mustParse(t, lowLoadScenario+latencyObjectives),
-		Options{}).GroupBaseline(t.Context(), 0, 0, 100, 100, 0)
+		Options{}).GroupBaseline(t.Context(), 0, 0, 100, 100)
 	if err != nil {
 		t.Fatal(err)
 	}

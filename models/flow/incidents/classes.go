@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/topology"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // A partitionClass holds the partitions of a topic that an incident affects in the same way,
@@ -87,13 +88,7 @@ func (x *incident) faultNumberByReplica(replicas []kafka.BrokerID) []int {
 }
 
 func countOccurrences(faultNumbers []int, of int) int {
-	n := 0
-	for _, m := range faultNumbers {
-		if m == of {
-			n++
-		}
-	}
-	return n
+	return stats.CountFunc(faultNumbers, func(n int) bool { return n == of })
 }
 
 // placementClassOf encodes which replicas of a partition fail. Each failed replica gets the number

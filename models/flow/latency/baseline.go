@@ -38,7 +38,7 @@ func (st *Stage) addSampledProduceLatency(producer int) error {
 		if bucket.RecordCount == 0 {
 			continue
 		}
-		sample, err := st.Sampler.Baseline(st.Ctx, topic, unit.Rate(loads.BucketRate(i)/partitions), 0)
+		sample, err := st.Sampler.Baseline(st.Ctx, topic, unit.Rate(loads.BucketRate(i)/partitions))
 		if err != nil {
 			return err
 		}
@@ -160,7 +160,7 @@ func (st *Stage) sampleBaseline(g consumers.Outcome, bucket int) (baseline.Weigh
 	topic := g.Spec.Topics[0]
 	loads := g.LagFreeLoad()
 	rate := unit.Rate(loads.BucketRate(bucket) / float64(st.Spec.Topics[topic].Partitions))
-	sample, err := st.Sampler.GroupBaseline(st.Ctx, topic, g.Index, rate, st.Producers.PeakPartitionRate(topic), 0)
+	sample, err := st.Sampler.GroupBaseline(st.Ctx, topic, g.Index, rate, st.Producers.PeakPartitionRate(topic))
 	if err != nil {
 		return baseline.Weighted{}, err
 	}
@@ -216,7 +216,7 @@ func (st *Stage) MeanFetchLatency(group, topic int, at sim.Time) (time.Duration,
 		return 0, nil
 	}
 	latency := st.Spec.RoundTripTime(g.Location, g.Cluster)
-	sample, err := st.Sampler.Baseline(st.Ctx, topic, min(rate, st.Producers.PeakPartitionRate(topic)), 0)
+	sample, err := st.Sampler.Baseline(st.Ctx, topic, min(rate, st.Producers.PeakPartitionRate(topic)))
 	if err == nil && sample.DeliveryLatencyByGroup[n].Count() > 0 {
 		latency += time.Duration(sample.DeliveryLatencyByGroup[n].Mean())
 	}

@@ -116,7 +116,7 @@ func (st *Stage) addContendedGroupMetrics(g *Group, slowed *slowedShares) error 
 		}
 		for i := range all {
 			x := &all[i]
-			healthy, err := st.Sampler.Baseline(st.Ctx, topic, st.MeanPartitionRate(topic, x.Start), 0)
+			healthy, err := st.Sampler.Baseline(st.Ctx, topic, st.MeanPartitionRate(topic, x.Start))
 			if err != nil {
 				return err
 			}

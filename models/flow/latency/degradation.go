@@ -55,7 +55,7 @@ func (st *Stage) addDegradedGroupMetrics(g *Group, slowed *slowedShares) error {
 			if k < 0 {
 				continue
 			}
-			healthy, err := st.Sampler.Baseline(st.Ctx, topic, x.PartitionRateOf(t), 0)
+			healthy, err := st.Sampler.Baseline(st.Ctx, topic, x.PartitionRateOf(t))
 			if err != nil {
 				return err
 			}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/load"
 	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // A History records how far the uploads of tiered topics are behind during a run, beyond their
@@ -35,11 +36,7 @@ func (h *History) TopicBacklog(topic int, at sim.Time) float64 {
 // PeakBacklog returns the most bytes that waited for their upload at one time, in all topics together.
 func (h *History) PeakBacklog() (peak float64) {
 	for _, s := range h.samples {
-		sum := 0.0
-		for _, bytes := range s.byTopic {
-			sum += bytes
-		}
-		peak = max(peak, sum)
+		peak = max(peak, stats.Sum(s.byTopic))
 	}
 	return peak
 }

@@ -207,10 +207,8 @@ type Batch struct {
 	OccurrencesInFinalLog int32
 	TransactionEpoch      int32   // producer epoch of the batch's transaction
 	ResendWay             way.Way // how it came to be appended more than once; None if it was not
-	Acked                 bool    // whether the producer reported the batch as successfully sent
-	DeletedByRetention    bool
-	Aborted               bool // whether the batch's transaction was aborted
-	TransactionTimedOut   bool // whether the batch's transaction was aborted while its producer was still running
+	Aborted               bool    // whether the batch's transaction was aborted
+	TransactionTimedOut   bool    // whether the batch's transaction was aborted while its producer was still running
 }
 
 // A ProduceStall is the longest period in which a partition acknowledged nothing while a record was

@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/moves"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // An internalTopic is __consumer_offsets or __transaction_state. Brokers, controllers and
@@ -238,11 +239,6 @@ func (t *internalTopic) replicasAt(number, k int) (replicas []int) {
 }
 
 // countBrokersNotInISR returns how many of the brokers are not in the ISR.
-func countBrokersNotInISR(brokers, isr []int) (n int) {
-	for _, b := range brokers {
-		if !slices.Contains(isr, b) {
-			n++
-		}
-	}
-	return n
+func countBrokersNotInISR(brokers, isr []int) int {
+	return stats.CountFunc(brokers, func(b int) bool { return !slices.Contains(isr, b) })
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // A Load describes the records that arrived for a group while the backlog of a wait built up, and the consumers that
@@ -290,10 +291,7 @@ func peakOf(steps []loadStep) (records float64, isSteady bool) {
 // divide returns how the assignment divides the records of the partitions. The load has no consumers if there are no
 // records, or if some of them have no owner.
 func (a *assignment) divide(records []float64, arrivals *Arrivals) (l Load) {
-	total := 0.0
-	for _, n := range records {
-		total += n
-	}
+	total := stats.Sum(records)
 	switch {
 	case total == 0 || a.running == 0:
 		return Load{}

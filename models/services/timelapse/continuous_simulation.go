@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
+	"github.com/kafkasim/kafkasim/sim/stats"
 	"github.com/kafkasim/kafkasim/sim/work"
 )
 
@@ -188,7 +189,7 @@ func (cs *continuousSimulation) simulateNextTick(last sim.Time) {
 	cs.validateUntil(x.To, nil)
 	x.WrongResults = max(0, cs.countBadResults(x.From, x.To, nil)+cs.wrongResultsCorrection)
 	cs.wrongResultsCorrection = 0
-	cs.arrivalsInCurrentStage += sum(load)*took.Seconds()/cs.scaleFactor + cs.testbed.polledBacklogRecords
+	cs.arrivalsInCurrentStage += stats.Sum(load)*took.Seconds()/cs.scaleFactor + cs.testbed.polledBacklogRecords
 	cs.testbed.resetCounters()
 	cs.outcome.Intervals = append(cs.outcome.Intervals, x)
 	cs.outcome.PublishRatesMayDifferFromBaseline = true

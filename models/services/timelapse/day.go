@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // A DayInput holds the load, injected faults and Kafka behaviour that the services face in one
@@ -303,7 +304,7 @@ func (ds *daySimulation) extrapolateSteadyState(s *SteadyState) {
 			x.AnsweredRequests += n * (1 - unansweredFraction(s, caller))
 		}
 	}
-	arrivals := sum(ds.meanArrivalRates(x.From, x.To)) * x.To.Sub(x.From).Seconds()
+	arrivals := stats.Sum(ds.meanArrivalRates(x.From, x.To)) * x.To.Sub(x.From).Seconds()
 	for i := range ds.spec.Services {
 		records := 0.0
 		if ds.spec.Services[i].Publishes != nil {

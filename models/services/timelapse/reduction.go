@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/services"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 const (
@@ -39,10 +40,10 @@ func (m *Model) ScaleDown(peakGroupRate func(group int) float64) {
 			calls[i] += float64(n * rate)
 		}
 	}
-	if sum(calls) <= maxFullSizeCallRate || sum(calls)*m.spec.Duration.Seconds() <= maxFullSizeCallCount {
+	if stats.Sum(calls) <= maxFullSizeCallRate || stats.Sum(calls)*m.spec.Duration.Seconds() <= maxFullSizeCallCount {
 		return
 	}
-	factor := sum(calls) / reducedCallRate
+	factor := stats.Sum(calls) / reducedCallRate
 	for i := range m.spec.Services {
 		s := &m.spec.Services[i]
 		if calls[i] > 0 {
@@ -50,7 +51,7 @@ func (m *Model) ScaleDown(peakGroupRate func(group int) float64) {
 				max(1.0/minReducedThreads, negligibleAddedWait.Seconds()/s.Time.Time.Seconds()))
 		}
 	}
-	m.scaleFactor = max(1, factor, sum(calls)/maxSimulatedCallRate)
+	m.scaleFactor = max(1, factor, stats.Sum(calls)/maxSimulatedCallRate)
 	if m.IsScaledDown() {
 		m.reduceServicesAndBuffers()
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // A sourceResults tracks the wrong results and the rollout of one request source during a day.
@@ -69,7 +70,7 @@ func (d *DayInput) wrongFraction(route int, at sim.Time) float64 {
 	correct := 1.0
 	for s, instances := range correctByInstance {
 		if instances != nil {
-			correct *= math.Pow(sum(instances)/float64(len(instances)), d.callsPerArrival[route][s])
+			correct *= math.Pow(stats.Sum(instances)/float64(len(instances)), d.callsPerArrival[route][s])
 		}
 	}
 	return 1 - correct

@@ -73,7 +73,7 @@ type requestOutcomeStats struct {
 	waits          latencyWaits // explains latency
 }
 
-func (st *requestOutcomeStats) total() float64 { return sum(st.countByOutcome[:]) }
+func (st *requestOutcomeStats) total() float64 { return stats.Sum(st.countByOutcome[:]) }
 
 // addScaled adds the outcomes in o, scaled so that they represent the given number of requests. The
 // times of o count from start.
@@ -150,7 +150,7 @@ func (m *Model) SimulateSteadyState(s *LoadState, acks [][]time.Duration) *Stead
 	queued := make([]int, len(tb.consecutiveQueuedTicksByInstance))
 	ticks := 0
 	for ; ticks < minTicksToDetectBacklog ||
-		(ticks < maxTicksPerSteadyState && sum(s.requestAndRecordRates)*
+		(ticks < maxTicksPerSteadyState && stats.Sum(s.requestAndRecordRates)*
 			(time.Duration(ticks)*m.tickInterval).Seconds() < targetArrivalsPerSteadyState*m.scaleFactor); ticks++ {
 		for i, busy := range tb.runAtLoad(s.requestAndRecordRates, m.tickInterval) {
 			out.threadSecondsPerArrival[i] += busy
@@ -167,7 +167,7 @@ func (m *Model) SimulateSteadyState(s *LoadState, acks [][]time.Duration) *Stead
 	// queue grows.
 	out.keepsUpWithLoad = 4*slices.Max(queued) < 3*ticks && !m.hasLagOnSharedService(tb) &&
 		!tb.exceedsQuota(time.Duration(ticks)*m.tickInterval)
-	m.convertTotalsToAverages(out, tb, sum(s.requestAndRecordRates)*(time.Duration(ticks)*m.tickInterval).Seconds())
+	m.convertTotalsToAverages(out, tb, stats.Sum(s.requestAndRecordRates)*(time.Duration(ticks)*m.tickInterval).Seconds())
 	return out
 }
 
@@ -272,13 +272,6 @@ func pickRandom(choices []time.Duration, draws *rng.Stream) time.Duration {
 		return 0
 	}
 	return choices[draws.IntN(len(choices))]
-}
-
-func sum(values []float64) (all float64) {
-	for _, v := range values {
-		all += v
-	}
-	return all
 }
 
 func rateOf(n float64, d time.Duration) unit.Rate { return unit.Rate(n / d.Seconds()) }

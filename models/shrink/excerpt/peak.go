@@ -28,7 +28,7 @@ const MinPeakLength = 3 * time.Second
 // FindPeak returns the time after the warm-up at which the most records and requests arrive.
 func FindPeak(spec *scenario.Spec) Peak {
 	var curves []*workload.Curve
-	for _, rate := range ratesOf(spec) {
+	for _, rate := range spec.RateCurves() {
 		curves = append(curves, workload.NewCurve(*rate, spec.Duration))
 	}
 
@@ -80,7 +80,7 @@ func stepsOf(spec *scenario.Spec) (steps []Span) {
 	for i := range count {
 		times = append(times, spec.Warmup+time.Duration(i)*length)
 	}
-	for _, rate := range ratesOf(spec) {
+	for _, rate := range spec.RateCurves() {
 		for _, b := range rate.Bursts {
 			times = append(times, b.At+b.Rise, b.At+b.Rise+b.Hold)
 		}
@@ -98,16 +98,6 @@ func stepsOf(spec *scenario.Spec) (steps []Span) {
 	return steps
 }
 
-func ratesOf(spec *scenario.Spec) (rates []*scenario.RateCurve) {
-	for i := range spec.Producers {
-		rates = append(rates, &spec.Producers[i].Rate)
-	}
-	for i := range spec.Requests {
-		rates = append(rates, &spec.Requests[i].Rate)
-	}
-	return rates
-}
-
 // Steady returns a scenario without faults that keeps the traffic of one moment. Its warm-up ends where measured begins.
 // pods gives each autoscaled group a fixed size.
 func Steady(long *scenario.Spec, at time.Duration, measured Span, pods func(*scenario.Group) int) *scenario.Spec {
@@ -115,7 +105,7 @@ func Steady(long *scenario.Spec, at time.Duration, measured Span, pods func(*sce
 	spec.Warmup = measured.From
 	spec.Duration = measured.To
 	spec.Drain = 0
-	for _, rate := range ratesOf(spec) {
+	for _, rate := range spec.RateCurves() {
 		first := workload.NewCurve(*rate, time.Second).Rate(0)
 		*rate = scenario.RateCurve{Shape: scenario.ConstantRate, Peak: first, Weekend: 1}
 	}
