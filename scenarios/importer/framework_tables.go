@@ -7,6 +7,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
+// Short names for the scopes, which most rows of the tables have.
+const producerScope, consumerScope = kafkaconfig.ProducerScope, kafkaconfig.ConsumerScope
+
 // namePairs holds the pattern and the kafkaName of several settingMappings.
 type namePairs [][2]string
 
@@ -28,8 +31,8 @@ func mapAllTo(kafkaName string, scope kafkaconfig.SettingScope, prefix, patterns
 
 func forBothClientTypes(prefix, patterns string) []settingMapping {
 	return append(
-		mapAllTo("", kafkaconfig.ProducerScope, prefix, patterns),
-		mapAllTo("", kafkaconfig.ConsumerScope, prefix, patterns)...)
+		mapAllTo("", producerScope, prefix, patterns),
+		mapAllTo("", consumerScope, prefix, patterns)...)
 }
 
 // defaultsOf returns the default settings of a client type, given as NAME=VALUE.
@@ -73,8 +76,8 @@ func plainKafkaFramework(scope kafkaconfig.SettingScope) clientFramework {
 // clientPrefixMappings returns the mappings for producer.* and consumer.* settings under prefix.
 func clientPrefixMappings(prefix string) []settingMapping {
 	const patterns = "** properties.** override.**"
-	return append(mapAllTo("", kafkaconfig.ProducerScope, prefix+"producer.", patterns),
-		mapAllTo("", kafkaconfig.ConsumerScope, prefix+"consumer.", patterns)...)
+	return append(mapAllTo("", producerScope, prefix+"producer.", patterns),
+		mapAllTo("", consumerScope, prefix+"consumer.", patterns)...)
 }
 
 // brokerEnvVarFramework describes the environment variables of a broker container: the Apache and
@@ -95,13 +98,13 @@ var springBootFramework = clientFramework{
 	name:             SpringBootName,
 	optionalPrefixes: []string{"spring.kafka.", "spring.kafka.consumer.", "spring.kafka.listener."},
 	identifyingPatterns: []settingMapping{
-		{"spring.kafka.producer.*", kafkaconfig.ProducerScope, ""},
-		{"spring.kafka.consumer.*", kafkaconfig.ConsumerScope, ""},
-		{"spring.kafka.listener.*", kafkaconfig.ConsumerScope, ""},
+		{"spring.kafka.producer.*", producerScope, ""},
+		{"spring.kafka.consumer.*", consumerScope, ""},
+		{"spring.kafka.listener.*", consumerScope, ""},
 		{"spring.kafka.*", 0, ""},
 	},
 	settingMappings: springBootSettingMappings(),
-	defaultSettings: []settingMapping{{"", kafkaconfig.ConsumerScope, "enable.auto.commit=false"}},
+	defaultSettings: []settingMapping{{"", consumerScope, "enable.auto.commit=false"}},
 }
 
 func springBootSettingMappings() []settingMapping {
@@ -119,7 +122,7 @@ func springBootSettingMappings() []settingMapping {
 		listener.immediate-stop listener.log-container-config listener.missing-topics-fatal listener.monitor-interval
 		listener.no-poll-threshold listener.observation-enabled listener.poll-timeout`,
 		),
-		mappingsUnder(kafkaconfig.ConsumerScope, "spring.kafka.listener.", namePairs{
+		mappingsUnder(consumerScope, "spring.kafka.listener.", namePairs{
 			{"ack-mode=time", periodicCommit},
 			{"ack-mode=count", periodicCommit},
 			{"ack-mode=count_time", periodicCommit},
@@ -127,7 +130,7 @@ func springBootSettingMappings() []settingMapping {
 			{"concurrency", concurrencyKey},
 		}),
 		mappingsUnder(0, "spring.kafka.", namePairs{{"security.protocol", "security.protocol"}, {"properties.**", ""}}),
-		springClientMappings(kafkaconfig.ProducerScope, namePairs{
+		springClientMappings(producerScope, namePairs{
 			{"key-serializer", noEffectMarker},
 			{"value-serializer", noEffectMarker},
 			{"acks", "acks"},
@@ -137,7 +140,7 @@ func springBootSettingMappings() []settingMapping {
 			{"retries", "retries"},
 			{"transaction-id-prefix", "transactional.id"},
 		}),
-		springClientMappings(kafkaconfig.ConsumerScope, namePairs{
+		springClientMappings(consumerScope, namePairs{
 			{"key-deserializer", noEffectMarker},
 			{"value-deserializer", noEffectMarker},
 			{"group-id", noEffectMarker},
@@ -172,10 +175,10 @@ func springClientMappings(scope kafkaconfig.SettingScope, own namePairs) []setti
 func springCloudStreamFramework(markers string) clientFramework {
 	const binder, allBindings, oneBinding = "spring.cloud.stream.kafka.binder.", "spring.cloud.stream.kafka.default.", "spring.cloud.stream.kafka.bindings.{}."
 	mappings := []settingMapping{
-		{"spring.cloud.stream.*", 0, noEffectMarker}, {binder + "required-acks", kafkaconfig.ProducerScope, "acks"},
+		{"spring.cloud.stream.*", 0, noEffectMarker}, {binder + "required-acks", producerScope, "acks"},
 	}
 	for _, prefix := range []string{allBindings, oneBinding} {
-		mappings = append(mappings, mappingsUnder(kafkaconfig.ProducerScope, prefix+"producer.", namePairs{
+		mappings = append(mappings, mappingsUnder(producerScope, prefix+"producer.", namePairs{
 			{"buffer-size", "batch.size"},
 			{"batch-timeout", "linger.ms"},
 			{"compression-type", "compression.type"},
@@ -184,15 +187,15 @@ func springCloudStreamFramework(markers string) clientFramework {
 	mappings = slices.Concat(mappings, springBootSettingMappings(),
 		[]settingMapping{
 			// Spring's Kafka binder ignores this setting (filterStreamManagedConfiguration).
-			{"spring.kafka.consumer.enable-auto-commit", kafkaconfig.ConsumerScope, noEffectMarker},
+			{"spring.kafka.consumer.enable-auto-commit", consumerScope, noEffectMarker},
 			{binder + "configuration.**", 0, ""},
 		},
-		mappingsUnder(kafkaconfig.ProducerScope, binder, namePairs{
+		mappingsUnder(producerScope, binder, namePairs{
 			{"producer-properties.**", ""},
 			{"transaction.transaction-id-prefix", "transactional.id"},
 			{"transaction.producer.configuration.**", ""},
 		}),
-		mappingsUnder(kafkaconfig.ConsumerScope, "spring.cloud.stream.", namePairs{
+		mappingsUnder(consumerScope, "spring.cloud.stream.", namePairs{
 			{"kafka.binder.consumer-properties.**", ""},
 			{"kafka.binder.configuration.enable.auto.commit", noEffectMarker},
 			{"kafka.binder.consumer-properties.enable.auto.commit", noEffectMarker},
@@ -207,9 +210,9 @@ func springCloudStreamFramework(markers string) clientFramework {
 	)
 	for _, prefix := range []string{allBindings, oneBinding} {
 		mappings = append(mappings, []settingMapping{
-			{prefix + "producer.configuration.**", kafkaconfig.ProducerScope, ""},
-			{prefix + "consumer.configuration.**", kafkaconfig.ConsumerScope, ""},
-			{prefix + "consumer.start-offset", kafkaconfig.ConsumerScope, "auto.offset.reset"},
+			{prefix + "producer.configuration.**", producerScope, ""},
+			{prefix + "consumer.configuration.**", consumerScope, ""},
+			{prefix + "consumer.start-offset", consumerScope, "auto.offset.reset"},
 		}...)
 	}
 	return clientFramework{
@@ -219,12 +222,12 @@ func springCloudStreamFramework(markers string) clientFramework {
 			// This default comes from Spring's KafkaBinderConfigurationProperties.
 			{
 				"Spring Cloud Stream defaults to 1 before version 5.0.2 and to all since then",
-				kafkaconfig.ProducerScope,
+				producerScope,
 				"acks=1",
 			},
-			{"", kafkaconfig.ProducerScope, "linger.ms=0"}, // This default comes from Spring's KafkaProducerProperties.
-			{"", kafkaconfig.ConsumerScope, "enable.auto.commit=false"},
-			{"", kafkaconfig.ConsumerScope, "auto.offset.reset=earliest"},
+			{"", producerScope, "linger.ms=0"}, // This default comes from Spring's KafkaProducerProperties.
+			{"", consumerScope, "enable.auto.commit=false"},
+			{"", consumerScope, "auto.offset.reset=earliest"},
 		},
 	}
 }
@@ -237,9 +240,9 @@ func springCloudKafkaStreamsFramework() clientFramework {
 	f.settingMappings = slices.Concat([]settingMapping{{"spring.cloud.stream.*", 0, noEffectMarker}},
 		springBootSettingMappings(), f.settingMappings, []settingMapping{
 			{binder + "functions.{}.configuration.**", 0, ""},
-			{"spring.cloud.stream.kafka.streams.bindings.{}.consumer.configuration.**", kafkaconfig.ConsumerScope, ""},
-			{"spring.cloud.stream.kafka.streams.bindings.{}.producer.configuration.**", kafkaconfig.ProducerScope, ""},
-			{"spring.cloud.stream.bindings.{}.consumer.concurrency", kafkaconfig.ConsumerScope, concurrencyKey},
+			{"spring.cloud.stream.kafka.streams.bindings.{}.consumer.configuration.**", consumerScope, ""},
+			{"spring.cloud.stream.kafka.streams.bindings.{}.producer.configuration.**", producerScope, ""},
+			{"spring.cloud.stream.bindings.{}.consumer.concurrency", consumerScope, concurrencyKey},
 		})
 	return f
 }
@@ -253,29 +256,29 @@ func smallRyeFramework() clientFramework {
 	mappings := []settingMapping{
 		{"kafka.**", 0, ""},
 		{"mp.messaging.connector.smallrye-kafka.**", 0, ""},
-		{out + "**", kafkaconfig.ProducerScope, ""},
-		{in + "**", kafkaconfig.ConsumerScope, ""},
+		{out + "**", producerScope, ""},
+		{in + "**", consumerScope, ""},
 	}
 	// Ignore enable.auto.commit, because SmallRye commits periodically even if it is off.
 	for _, prefix := range []string{"kafka.", "mp.messaging.connector.smallrye-kafka.", in} {
 		mappings = append(mappings, settingMapping{
-			prefix + "enable.auto.commit", kafkaconfig.ConsumerScope, noEffectMarker,
+			prefix + "enable.auto.commit", consumerScope, noEffectMarker,
 		})
 	}
 	return clientFramework{
 		name: SmallRyeName,
 		identifyingPatterns: []settingMapping{
-			{"mp.messaging.outgoing.*", kafkaconfig.ProducerScope, ""},
-			{"mp.messaging.incoming.*", kafkaconfig.ConsumerScope, ""},
+			{"mp.messaging.outgoing.*", producerScope, ""},
+			{"mp.messaging.incoming.*", consumerScope, ""},
 			{"mp.messaging.connector.smallrye-kafka.*", 0, ""},
 		},
 		settingMappings: slices.Concat(mappings,
-			mappingsUnder(kafkaconfig.ProducerScope, out, namePairs{
+			mappingsUnder(producerScope, out, namePairs{
 				{"topic", channelTopicMarker},
 				{"connector", channelTransportMarker},
 				{"kafka-configuration", definedInCode},
 			}),
-			mappingsUnder(kafkaconfig.ConsumerScope, in, namePairs{
+			mappingsUnder(consumerScope, in, namePairs{
 				{"topic", channelTopicMarker},
 				{"topics", channelTopicMarker},
 				{"group.id", "group.id"},
@@ -291,7 +294,7 @@ func smallRyeFramework() clientFramework {
 				{"kafka-configuration", definedInCode},
 			}),
 		),
-		defaultSettings: defaultsOf(kafkaconfig.ProducerScope, "acks=1", "reconnect.backoff.max.ms=10000"),
+		defaultSettings: defaultsOf(producerScope, "acks=1", "reconnect.backoff.max.ms=10000"),
 		ignoredNamePrefixes: `assign-seek auto-commit batch broadcast channel-name checkpoint. client-id-prefix close-timeout cloud-events commit-strategy
 			consumer-rebalance-listener. dead-letter-queue. delayed-retry-topic. enabled fail-on-deserialization-failure failure-strategy
 			graceful-shutdown health- interceptor-bean key- lazy-client max-inflight-messages max-queue-size-factor merge ordered partition
@@ -306,14 +309,14 @@ func smallRyeFramework() clientFramework {
 var micronautFramework = clientFramework{
 	name: micronautName,
 	identifyingPatterns: []settingMapping{
-		{"kafka.producers.*", kafkaconfig.ProducerScope, ""},
-		{"kafka.consumers.*", kafkaconfig.ConsumerScope, ""},
+		{"kafka.producers.*", producerScope, ""},
+		{"kafka.consumers.*", consumerScope, ""},
 		{"micronaut.*", 0, ""},
 	},
 	settingMappings: []settingMapping{
 		{"kafka.**", 0, ""},
-		{"kafka.producers.{}.**", kafkaconfig.ProducerScope, ""},
-		{"kafka.consumers.{}.**", kafkaconfig.ConsumerScope, ""},
+		{"kafka.producers.{}.**", producerScope, ""},
+		{"kafka.consumers.{}.**", consumerScope, ""},
 	},
 	ignoredNamePrefixes: "enabled embedded. health topics. streams. metrics default-listener-exception-handler. " +
 		"health-timeout producers. consumers. schema.",
@@ -326,9 +329,9 @@ func kafkaConnectFramework() clientFramework {
 	f := clientFramework{
 		name: kafkaConnectName,
 		defaultSettings: slices.Concat(
-			defaultsOf(kafkaconfig.ProducerScope, "enable.idempotence=false", "max.in.flight.requests.per.connection=1",
+			defaultsOf(producerScope, "enable.idempotence=false", "max.in.flight.requests.per.connection=1",
 				"delivery.timeout.ms=2147483647", "max.block.ms=9223372036854775807"),
-			defaultsOf(kafkaconfig.ConsumerScope, "auto.offset.reset=earliest", "auto.commit.interval.ms=60000",
+			defaultsOf(consumerScope, "auto.offset.reset=earliest", "auto.commit.interval.ms=60000",
 				"scheduled.rebalance.max.delay.ms=300000"),
 		),
 	}
@@ -338,26 +341,19 @@ func kafkaConnectFramework() clientFramework {
 			`connector.class config.storage.topic offset.storage.topic offset.storage.file.filename status.storage.topic
 			offset.flush.interval.ms plugin.path key.converter producer.override.* consumer.override.*`)...)
 		f.settingMappings = append(f.settingMappings, settingMapping{prefix + "*", 0, noEffectMarker})
-		for name := range strings.FieldsSeq("acks batch.size buffer.memory compression.type delivery.timeout.ms " +
-			"enable.idempotence linger.ms max.in.flight.requests.per.connection retries") {
-			f.settingMappings = append(f.settingMappings, settingMapping{
-				prefix + name, kafkaconfig.ProducerScope, unknownNamePrefix + prefix + "producer." + name,
-			})
-		}
-		for name := range strings.FieldsSeq("auto.offset.reset fetch.max.bytes fetch.max.wait.ms fetch.min.bytes " +
-			"max.partition.fetch.bytes max.poll.interval.ms max.poll.records") {
-			f.settingMappings = append(f.settingMappings, settingMapping{
-				prefix + name, kafkaconfig.ConsumerScope, unknownNamePrefix + prefix + "consumer." + name,
-			})
-		}
-		f.settingMappings = slices.Concat(f.settingMappings, clientPrefixMappings(prefix),
-			mappingsUnder(kafkaconfig.ConsumerScope, prefix, namePairs{
+		f.settingMappings = slices.Concat(f.settingMappings,
+			missingClientPrefix(producerScope, prefix, `acks batch.size buffer.memory compression.type delivery.timeout.ms
+				enable.idempotence linger.ms max.in.flight.requests.per.connection retries`),
+			missingClientPrefix(consumerScope, prefix, `auto.offset.reset fetch.max.bytes fetch.max.wait.ms fetch.min.bytes
+				max.partition.fetch.bytes max.poll.interval.ms max.poll.records`),
+			clientPrefixMappings(prefix),
+			mappingsUnder(consumerScope, prefix, namePairs{
 				{"consumer.enable.auto.commit", noEffectMarker},
 				{"tasks.max", membersKey},
 				{"offset.flush.interval.ms", "auto.commit.interval.ms"},
 				{"scheduled.rebalance.max.delay.ms", "scheduled.rebalance.max.delay.ms"},
 			}),
-			mappingsUnder(kafkaconfig.ProducerScope, prefix, namePairs{{
+			mappingsUnder(producerScope, prefix, namePairs{{
 				"exactly.once.source.support=enabled",
 				notModelledPrefix + "a source connector would write its records and offsets in one transaction",
 			}}),
@@ -367,9 +363,17 @@ func kafkaConnectFramework() clientFramework {
 		f.identifyingPatterns,
 		mapAllTo("", 0, "", "CONNECT_* spec.tasksMax kind=KafkaConnect")...)
 	f.settingMappings = append(f.settingMappings, settingMapping{
-		"spec.tasksMax", kafkaconfig.ConsumerScope, membersKey,
+		"spec.tasksMax", consumerScope, membersKey,
 	})
 	return f
+}
+
+// missingClientPrefix returns the mappings for settings that have an effect only after producer. or consumer.
+func missingClientPrefix(scope kafkaconfig.SettingScope, prefix, names string) (all []settingMapping) {
+	for name := range strings.FieldsSeq(names) {
+		all = append(all, settingMapping{prefix + name, scope, unknownNamePrefix + prefix + scope.String() + "." + name})
+	}
+	return all
 }
 
 // mirrorMakerFramework describes MirrorMaker 2, which is Kafka Connect with client settings prefixed by a
@@ -378,8 +382,8 @@ func mirrorMakerFramework() clientFramework {
 	f := kafkaConnectFramework()
 	f.name = mirrorMakerName
 	f.identifyingPatterns = []settingMapping{{"clusters", 0, ""}}
-	f.settingMappings = append(f.settingMappings, settingMapping{"{}.producer.**", kafkaconfig.ProducerScope, ""},
-		settingMapping{"{}.consumer.**", kafkaconfig.ConsumerScope, ""})
+	f.settingMappings = append(f.settingMappings, settingMapping{"{}.producer.**", producerScope, ""},
+		settingMapping{"{}.consumer.**", consumerScope, ""})
 	return f
 }
 
@@ -393,10 +397,10 @@ func kafkaStreamsWithPrefix(prefix, markers string) clientFramework {
 		identifyingPatterns: mapAllTo("", 0, "", markers),
 		settingMappings: slices.Concat(
 			[]settingMapping{
-				{prefix + "**", 0, ""}, {prefix + "enable.auto.commit", kafkaconfig.ConsumerScope, noEffectMarker},
+				{prefix + "**", 0, ""}, {prefix + "enable.auto.commit", consumerScope, noEffectMarker},
 			},
 			clientPrefixMappings(prefix),
-			mappingsUnder(kafkaconfig.ConsumerScope, prefix, namePairs{
+			mappingsUnder(consumerScope, prefix, namePairs{
 				{"main.consumer.**", ""},
 				{"consumer.enable.auto.commit", noEffectMarker},
 				{"main.consumer.enable.auto.commit", noEffectMarker},
@@ -413,8 +417,8 @@ func kafkaStreamsWithPrefix(prefix, markers string) clientFramework {
 			}),
 		),
 		defaultSettings: slices.Concat(
-			defaultsOf(kafkaconfig.ProducerScope, "linger.ms=100", "transaction.timeout.ms=10000"),
-			defaultsOf(kafkaconfig.ConsumerScope,
+			defaultsOf(producerScope, "linger.ms=100", "transaction.timeout.ms=10000"),
+			defaultsOf(consumerScope,
 				"max.poll.records=1000",
 				"auto.offset.reset=earliest",
 				"auto.commit.interval.ms=30000",
@@ -463,8 +467,8 @@ var flinkFramework = clientFramework{
 	settingMappings: []settingMapping{
 		{"*", 0, noEffectMarker},
 		{"properties.**", 0, ""},
-		{"parallelism.default", kafkaconfig.ConsumerScope, membersKey},
-		{"execution.checkpointing.interval", kafkaconfig.ConsumerScope, "auto.commit.interval.ms"},
-		{"sink.delivery-guarantee=exactly-once", kafkaconfig.ConsumerScope, "processing.guarantee=exactly_once"},
+		{"parallelism.default", consumerScope, membersKey},
+		{"execution.checkpointing.interval", consumerScope, "auto.commit.interval.ms"},
+		{"sink.delivery-guarantee=exactly-once", consumerScope, "processing.guarantee=exactly_once"},
 	},
 }

@@ -147,23 +147,14 @@ func (s *jsonSchema) describeType() string {
 			add(kind.DisplayName)
 		}
 	}
-	if len(all) == 0 {
-		switch {
-		case len(s.Types) > 0 && s.Pattern == "" && s.MinLength == 0:
-			add("a value")
-		case len(s.Types) > 0:
-			add("text")
-		}
-		switch s.Type {
-		case "integer":
-			add("a whole number")
-		case "number":
-			add("a number")
-		case "boolean":
-			add("`true`, `false`")
-		case "string":
-			add("text")
-		}
+	switch {
+	case len(all) > 0:
+	case len(s.Types) > 0 && s.Pattern == "" && s.MinLength == 0:
+		return "a value"
+	case len(s.Types) > 0 || s.Type == "string":
+		return "text"
+	default:
+		return map[string]string{"integer": "a whole number", "number": "a number", "boolean": "`true`, `false`"}[s.Type]
 	}
 	return strings.Join(all, " or ")
 }

@@ -60,7 +60,7 @@ func (s mapSchema) toJSONSchema() *jsonSchema {
 		property := f.decoder.schema()
 		property.Description = f.description
 		out.Properties[f.key] = property
-		if f.required {
+		if f.decoder.isRequired {
 			out.Required = append(out.Required, f.key)
 		}
 	}

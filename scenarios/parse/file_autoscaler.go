@@ -50,31 +50,26 @@ func commonAutoscalerFields(f *rawAutoscaler) []mapField {
 			"from",
 			"a file with a KEDA ScaledObject, a HorizontalPodAutoscaler or an AWS target tracking policy; " +
 				"keys next to from override the file",
-			false,
 			stringDecoder(&f.manifestPath),
 		},
 		{
 			"kind",
 			"the type of autoscaler, one of " + strings.Join(autoscalerKindNames, ", "),
-			!f.manifestPath.isSet(),
-			wordDecoder(&f.kind, autoscalerKindNames...),
+			wordDecoder(&f.kind, autoscalerKindNames...).requiredIf(!f.manifestPath.isSet()),
 		},
 		{
 			"min",
 			"minimum number of consumers, or of pods if the group sets concurrency (default: 1, or 0 for keda)",
-			false,
 			intDecoder(&f.minMembers, 0, maxClients),
 		},
 		{
 			"max",
 			"maximum number of consumers, or of pods if the group sets concurrency (default for keda: 100)",
-			false,
 			intDecoder(&f.maxMembers, 1, maxClients),
 		},
 		{
 			"interval",
 			"time between two evaluations (default: 15 s)",
-			false,
 			durationDecoder(&f.evaluationInterval, time.Millisecond),
 		},
 		{
@@ -83,21 +78,14 @@ func commonAutoscalerFields(f *rawAutoscaler) []mapField {
 				"total_lag (of the group), max_lag or " +
 				"average_lag (per partition), lag_time, or records_per_second or cpu (per consumer); " +
 				"keda defaults to lag",
-			false,
 			autoscalerMetricDecoder(&f.metric),
 		},
 		{
 			"metric_delay",
 			"age of the metric when the autoscaler reads it (default: 0 s)",
-			false,
 			durationDecoder(&f.metricDelay, 0),
 		},
-		{
-			"startup",
-			"time until a new consumer joins the group (default: 0 s)",
-			false,
-			durationDecoder(&f.startupTime, 0),
-		},
+		{"startup", "time until a new consumer joins the group (default: 0 s)", durationDecoder(&f.startupTime, 0)},
 	}
 }
 
@@ -133,7 +121,9 @@ func autoscalerSchema(f *rawAutoscaler) mapSchema {
 	}
 	for i, p := range f.kindInfo.ConfigKeys {
 		s.fields = append(s.fields, mapField{
-			p.Name, p.Description, p.IsRequired(), autoscalerParamDecoder(&f.params[i], &p, f.yamlNode),
+			p.Name,
+			p.Description,
+			autoscalerParamDecoder(&f.params[i], &p, f.yamlNode).requiredIf(p.IsRequired()),
 		})
 	}
 	return s
@@ -147,19 +137,18 @@ func mapAndListAutoscalerFields(f *rawAutoscaler, hasBehavior, hasSteps bool) (f
 			"behavior",
 			"the scaling policies, as in a HorizontalPodAutoscaler; as in Kubernetes, " +
 				"an empty block behaves differently from a missing one",
-			false,
 			mapDecoder(&f.behavior, hpaBehaviorSchema),
 		}, mapField{
 			"also",
 			"additional metrics, such as [{metric: cpu, target: 70 %}]; " +
 				"the metric that requires the most consumers wins",
-			false,
 			mapListDecoder(&f.extraMetrics, maxListEntries, extraMetricSchema),
 		})
 	}
 	if hasSteps {
 		fields = append(fields, mapField{
-			"steps", "the group size by time of day, such as [{at: 6 h, members: 200}, {at: 22 h, members: 50}]", false,
+			"steps",
+			"the group size by time of day, such as [{at: 6 h, members: 200}, {at: 22 h, members: 50}]",
 			mapListDecoder(&f.scheduleSteps, maxListEntries, scheduleStepSchema),
 		})
 	}
@@ -216,12 +205,11 @@ type rawExtraMetric struct {
 
 func extraMetricSchema(f *rawExtraMetric) mapSchema {
 	return mapSchema{"an additional metric", []mapField{
-		{"metric", "the metric to scale on", true, autoscalerMetricDecoder(&f.metric)},
-		{"target", "the target value, in the metric's unit", true, stringDecoder(&f.target)},
+		{"metric", "the metric to scale on", autoscalerMetricDecoder(&f.metric).required()},
+		{"target", "the target value, in the metric's unit", stringDecoder(&f.target).required()},
 		{
 			"metric_type",
 			"same meaning as the autoscaler's own metric_type",
-			false,
 			wordDecoder(&f.targetType, "average_value", "value"),
 		},
 	}}
@@ -313,10 +301,9 @@ func scheduleStepSchema(f *rawScheduleStep) mapSchema {
 		{
 			"at",
 			"the time of day, such as 6 h; a duration counts from the start of the run",
-			true,
-			pointInTimeDecoder(&f.at, true),
+			pointInTimeDecoder(&f.at, true).required(),
 		},
-		{"members", "the number of consumers from that time on", true, intDecoder(&f.members, 1, maxClients)},
+		{"members", "the number of consumers from that time on", intDecoder(&f.members, 1, maxClients).required()},
 	}}
 }
 

@@ -28,13 +28,11 @@ func hpaBehaviorSchema(f *rawHPABehavior) mapSchema {
 		{
 			"scaleUp",
 			"rules for scaling up (default: add up to 4 pods or 100 % every 15 s)",
-			false,
 			mapDecoder(&f.scaleUp, scalingRulesSchema),
 		},
 		{
 			"scaleDown",
 			"rules for scaling down (default: a stabilization window of 300 s)",
-			false,
 			mapDecoder(&f.scaleDown, scalingRulesSchema),
 		},
 	}}
@@ -45,22 +43,15 @@ func scalingRulesSchema(f *rawScalingRules) mapSchema {
 		{
 			"stabilizationWindowSeconds",
 			"how long earlier recommendations are taken into account, in seconds",
-			false,
 			intDecoder(&f.stabilizationWindowSeconds, 0, 3600),
 		},
-		{
-			"tolerance",
-			"relative deviation from the target that causes no scaling",
-			false,
-			toleranceDecoder(&f.tolerance),
-		},
-		{"selectPolicy", "which policy applies if there are several (default: Max)", false, enumDecoder(&f.selectPolicy,
+		{"tolerance", "relative deviation from the target that causes no scaling", toleranceDecoder(&f.tolerance)},
+		{"selectPolicy", "which policy applies if there are several (default: Max)", enumDecoder(&f.selectPolicy,
 			choice("Max", autoscale.SelectMax),
 			choice("Min", autoscale.SelectMin), choice("Disabled", autoscale.SelectDisabled))},
 		{
 			"policies",
 			"limits on the rate of scaling, such as [{type: Pods, value: 4, periodSeconds: 15}]",
-			false,
 			mapListDecoder(&f.policies, maxListEntries, scalingPolicySchema),
 		},
 	}}
@@ -86,18 +77,12 @@ func parseTolerance(text string) (float64, error) {
 
 func scalingPolicySchema(f *rawScalingPolicy) mapSchema {
 	return mapSchema{"a scaling policy", []mapField{
-		{
-			"type",
-			"Pods or Percent",
-			true,
-			wordDecoder(&f.policyType, "Pods", "Percent"),
-		},
-		{"value", "the number of pods, or the percentage", true, intDecoder(&f.podsOrPercent, 1, maxClients)},
+		{"type", "Pods or Percent", wordDecoder(&f.policyType, "Pods", "Percent").required()},
+		{"value", "the number of pods, or the percentage", intDecoder(&f.podsOrPercent, 1, maxClients).required()},
 		{
 			"periodSeconds",
 			"the period to which the limit applies, in seconds",
-			true,
-			intDecoder(&f.periodSeconds, 1, 1800),
+			intDecoder(&f.periodSeconds, 1, 1800).required(),
 		},
 	}}
 }

@@ -71,13 +71,12 @@ type rawProducer struct {
 
 func producerSchema(f *rawProducer) mapSchema {
 	return mapSchema{"a producer", []mapField{
-		{"name", "the producer's name, used in faults and --set", true, namePatternDecoder(&f.name)},
+		{"name", "the producer's name, used in faults and --set", namePatternDecoder(&f.name).required()},
 		repeatCountField(&f.repeatInfo, "producers, each with the full rate"),
-		{"topic", "the topic to write to", f.needsTopic, referenceDecoder(&f.topic)},
+		{"topic", "the topic to write to", referenceDecoder(&f.topic).requiredIf(f.needsTopic)},
 		{
 			"topics",
 			"several topics that share the rate evenly, such as [plays, searches] or [svc-*]; replaces topic",
-			false,
 			listDecoder(&f.topics, maxTopics, referenceDecoder),
 		},
 		topicClusterField(&f.cluster),
@@ -85,62 +84,54 @@ func producerSchema(f *rawProducer) mapSchema {
 			"location",
 			"the cluster in whose region the producer runs; it reaches other clusters across links (default: next " +
 				"to the cluster that it writes to)",
-			false,
 			nameDecoder(&f.location),
 		},
 		{
 			"standby",
 			"a topic to fail over to while no records are acknowledged, such as {topic: events, after: 30 s, " +
 				"back: 10 min}",
-			false,
 			mapDecoder(&f.standbyTarget, standbySchema),
 		},
 		{
 			"source",
 			"where records wait for their acknowledgement; an outbox, or the log of change data capture, " +
 				"outlasts crashes and failed sends (default: memory)",
-			false,
 			switchDecoder(&f.hasOutbox, "memory", "outbox"),
 		},
 		{
 			"checkpoint_interval",
 			"how often an outbox relay stores its position, such as 60 s; " +
 				"a crash repeats the records since then (default: with each acknowledgement)",
-			false,
 			durationDecoder(&f.checkpointInterval, 0),
 		},
 		{
 			"instances",
 			"number of identical producer instances that share the rate (default: 1)",
-			false,
 			intDecoder(&f.instanceCount, 1, maxClients),
 		},
 		f.zones.field("instances"),
 		{
 			"rate",
 			"the total rate of all instances, such as 2000/s (records) or 60 MB/s (bytes), or a curve",
-			f.needsRate,
-			f.rateDecoder(),
+			f.rateDecoder().requiredIf(f.needsRate),
 		},
 		{
 			"record_size",
 			"the size of a serialized record, such as 1 KiB or {mean: 1 KiB, p99: 8 KiB}; " +
 				"sizes and byte rates are before compression",
-			f.needsRecordSize,
-			f.recordSizeDecoder(),
+			f.recordSizeDecoder().requiredIf(f.needsRecordSize),
 		},
-		{"compression_ratio", compressionRatioDoc, false, floatDecoder(&f.compressionRatio, 1, maxCompressionRatio)},
+		{"compression_ratio", compressionRatioDoc, floatDecoder(&f.compressionRatio, 1, maxCompressionRatio)},
 		{
 			"arrivals",
 			"how records are spaced in time; with after_ack, each instance waits for an acknowledgement before it " +
 				"sends the next record, and rate is an upper limit (default: poisson)",
-			false,
 			enumDecoder(&f.arrivalProcess,
 				choice("poisson", scenario.PoissonArrivals),
 				choice("even", scenario.EvenlySpacedArrivals),
 				choice("after_ack", scenario.SendAfterAck)),
 		},
-		{"keys", "the record keys, such as {count: 10000, skew: 0.9} (default: none)", false, unionDecoder{
+		{"keys", "the record keys, such as {count: 10000, skew: 0.9} (default: none)", unionDecoder{
 			scalar: enumDecoder(&f.hasNoRecordKeys, choice("none", true)),
 			object: mapDecoder(&f.keys, recordKeysSchema),
 		}.toDecoder()},
@@ -148,14 +139,12 @@ func producerSchema(f *rawProducer) mapSchema {
 			"sessions",
 			"makes the records events of user sessions, with the session ID as their key, such as {length: 40 min, " +
 				"every: 30 s, no_stop: 3 %} (default: none)",
-			false,
 			mapDecoder(&f.sessions, sessionsSchema),
 		},
 		{
 			"transactions",
 			"makes the producer transactional, such as {every: 100 ms} (default: off, " +
 				"unless config sets transactional.id)",
-			false,
 			mapDecoder(&f.transactions, transactionsSchema),
 		},
 		clientField(&f.clientLibrary),
@@ -163,21 +152,19 @@ func producerSchema(f *rawProducer) mapSchema {
 		{
 			"partitioner",
 			"how records without a key are assigned to partitions (default: default)",
-			false,
 			enumDecoder(&f.partitioner,
 				choice("default", scenario.DefaultPartitioner),
 				choice("avoid_under_replicated", scenario.AvoidUnderReplicated),
 				choice("avoid_unavailable", scenario.AvoidUnavailable)),
 		},
-		{"user", "the entry of users whose quotas apply (default: none)", false, nameDecoder(&f.user)},
+		{"user", "the entry of users whose quotas apply (default: none)", nameDecoder(&f.user)},
 		{
 			"config",
 			"producer settings under Kafka's or the client library's names, such as {acks: all, " +
 				"linger.ms: 5} or {file: producer.properties}",
-			false,
 			clientConfigDecoder(&f.config),
 		},
-		{"client_options", "franz-go options, in snake_case", false, settingsDecoder(&f.clientOptions)},
+		{"client_options", "franz-go options, in snake_case", settingsDecoder(&f.clientOptions)},
 	}}
 }
 
@@ -204,7 +191,6 @@ func clientVersionField(dst *yamlValue[kafkaconfig.LibraryVersion]) mapField {
 	return mapField{
 		"client_version",
 		`the version of the client library, such as "2.0.2", where its defaults depend on it (default: the cluster's version for Java, else the newest)`,
-		false,
 		scalarDecoder(dst, kafkaconfig.ParseLibraryVersion, func() *jsonSchema {
 			return &jsonSchema{example: `"2.3.0"`, OneOf: []*jsonSchema{{Type: "string"}, {Type: "number"}}}
 		}),
@@ -212,11 +198,7 @@ func clientVersionField(dst *yamlValue[kafkaconfig.LibraryVersion]) mapField {
 }
 
 func clientLibraryDecoder(dst *yamlValue[scenario.Client]) decoder {
-	var choices []enumChoice[scenario.Client]
-	for _, l := range kafkaconfig.ClientLibraries {
-		choices = append(choices, choice(l.Name(), l))
-	}
-	known := enumDecoder(dst, choices...)
+	known := enumDecoder(dst, namedChoices(kafkaconfig.ClientLibraries, scenario.Client.Name)...)
 	return decoder{schema: known.schema, decode: func(r *parser, label string, n *node) {
 		if library := kafkaconfig.SuggestClientLibrary(n.Text); library != 0 && library.Name() != n.Text {
 			dst.node = n
@@ -232,8 +214,8 @@ type rawRecordSize struct{ mean, p99 yamlValue[unit.Bytes] }
 
 func recordSizeSchema(f *rawRecordSize) mapSchema {
 	return mapSchema{"record_size", []mapField{
-		{"mean", "the mean of a lognormal distribution, such as 1 KiB", true, sizeDecoder(&f.mean, maxRecordSize)},
-		{"p99", "the 99th percentile, such as 8 KiB", true, sizeDecoder(&f.p99, maxRecordSize)},
+		{"mean", "the mean of a lognormal distribution, such as 1 KiB", sizeDecoder(&f.mean, maxRecordSize).required()},
+		{"p99", "the 99th percentile, such as 8 KiB", sizeDecoder(&f.p99, maxRecordSize).required()},
 	}}
 }
 
@@ -244,11 +226,10 @@ type rawRecordKeys struct {
 
 func recordKeysSchema(f *rawRecordKeys) mapSchema {
 	return mapSchema{"keys", []mapField{
-		{"count", "the number of distinct keys", true, intDecoder(&f.count, 1, maxRecordKeys)},
+		{"count", "the number of distinct keys", intDecoder(&f.count, 1, maxRecordKeys).required()},
 		{
 			"skew",
 			"the Zipf exponent of the key frequencies; 0 makes all keys equally frequent (default: 0)",
-			false,
 			floatDecoder(&f.zipfExponent, 0, 10),
 		},
 	}}
@@ -287,44 +268,34 @@ type rawConsumerGroup struct {
 
 func consumerGroupSchema(f *rawConsumerGroup) mapSchema {
 	return mapSchema{"a consumer group", []mapField{
-		{"group", "the group's name", true, groupNameDecoder(&f.groupName)},
+		{"group", "the group's name", groupNameDecoder(&f.groupName).required()},
 		repeatCountField(&f.repeatInfo, "groups"),
-		{
-			"cluster",
-			"the topics' cluster, if several clusters have topics with these names",
-			false,
-			nameDecoder(&f.cluster),
-		},
+		{"cluster", "the topics' cluster, if several clusters have topics with these names", nameDecoder(&f.cluster)},
 		{
 			"location",
 			"the cluster in whose region the group runs (default: that of its topics, or with forward, " +
 				"that of its destination)",
-			false,
 			nameDecoder(&f.location),
 		},
 		{
 			"topics",
 			"the topics to consume, such as [events] or [svc-*]",
-			true,
-			listDecoder(&f.topics, maxTopics, referenceDecoder),
+			listDecoder(&f.topics, maxTopics, referenceDecoder).required(),
 		},
 		{
 			"members",
 			"number of consumers, or of pods if concurrency is set; with an autoscaler, the initial number",
-			false,
 			intDecoder(&f.memberCount, 1, maxClients),
 		},
 		{
 			"concurrency",
 			"consumers per pod; if it is set, members, autoscaler and nodes count pods (default: 1)",
-			false,
 			intDecoder(&f.membersPerPod, 1, maxThreads),
 		},
 		f.zones.field("pods"),
 		{
 			"protocol",
 			"the rebalance protocol, or share for a share group (default: eager for java, cooperative for franz-go)",
-			false,
 			enumDecoder(&f.protocol,
 				choice("eager", scenario.Eager),
 				choice("cooperative", scenario.Cooperative),
@@ -334,10 +305,9 @@ func consumerGroupSchema(f *rawConsumerGroup) mapSchema {
 		{
 			"processing",
 			"the processing time per record, such as 12 ms or {time: 0.5 ms, distribution: exponential, threads: 1}",
-			true,
-			processingDecoder(&f.processing),
+			processingDecoder(&f.processing).required(),
 		},
-		{"commit", "when offsets are committed (default: after_processing)", false, enumDecoder(&f.commitMode,
+		{"commit", "when offsets are committed (default: after_processing)", enumDecoder(&f.commitMode,
 			choice("after_processing", scenario.CommitAfterProcessing),
 			choice("after_each_poll", scenario.CommitAfterEachPoll),
 			choice("before_processing", scenario.CommitBeforeProcessing))},
@@ -345,7 +315,6 @@ func consumerGroupSchema(f *rawConsumerGroup) mapSchema {
 			"delivery",
 			"the delivery guarantee; exactly_once requires forward (default: at_least_once, " +
 				"unless commit implies otherwise)",
-			false,
 			enumDecoder(&f.deliveryGuarantee,
 				choice("at_most_once", scenario.AtMostOnce),
 				choice("at_least_once", scenario.AtLeastOnce), choice("exactly_once", scenario.ExactlyOnce)),
@@ -356,50 +325,43 @@ func consumerGroupSchema(f *rawConsumerGroup) mapSchema {
 			"framework",
 			"the application framework, which determines defaults and what happens when a consumer leaves " +
 				"(default: none)",
-			false,
 			enumDecoder(&f.hasFramework,
 				choice("streams", true), choice("connect", true), choice("spring", true)),
 		},
-		{"user", "the entry of users whose quotas apply (default: none)", false, nameDecoder(&f.user)},
+		{"user", "the entry of users whose quotas apply (default: none)", nameDecoder(&f.user)},
 		{
 			"config",
 			"consumer settings under Kafka's or the client library's names, " +
 				"such as {session.timeout.ms: 10000} or {file: application.yml}",
-			false,
 			clientConfigDecoder(&f.config),
 		},
-		{"client_options", "franz-go options, in snake_case", false, settingsDecoder(&f.clientOptions)},
-		{"autoscaler", "an autoscaler that changes the number of consumers", false, autoscalerDecoder(&f.autoscaler)},
+		{"client_options", "franz-go options, in snake_case", settingsDecoder(&f.clientOptions)},
+		{"autoscaler", "an autoscaler that changes the number of consumers", autoscalerDecoder(&f.autoscaler)},
 		{
 			"startup",
 			"time from the start of a consumer's process until it joins the group, such as 20 s (default: 0 s)",
-			false,
 			durationDecoder(&f.startupTime, 0),
 		},
 		{
 			"nodes",
 			"the node pool that the consumers run on, such as {members: 8, start: 3 min, " +
 				"spare: 1} (default: unlimited capacity)",
-			false,
 			mapDecoder(&f.nodePool, nodePoolSchema),
 		},
 		{
 			"forward",
 			"a topic to which the group copies the records that it consumes; it may be in another cluster",
-			false,
 			forwardDecoder(&f.forwardTarget),
 		},
 		{
 			"state",
 			"local state that a new owner must restore, such as {size: 20 GB, checkpoint: 1 min}",
-			false,
 			mapDecoder(&f.stateStore, consumerStateSchema),
 		},
 		{
 			"windows",
 			"aggregates the events of each session in windows, such as {session: 30 min, " +
 				"grace: 1 min} or {size: 5 min, grace: 30 s} (default: none)",
-			false,
 			mapDecoder(&f.windows, windowsSchema),
 		},
 		{
@@ -408,7 +370,6 @@ func consumerGroupSchema(f *rawConsumerGroup) mapSchema {
 				"with forward or windows, " +
 				"it ignores only the copies that were written upstream, " +
 				"and still repeats what it reads again (default: false)",
-			false,
 			boolDecoder(&f.deduplicate),
 		},
 	}}
@@ -450,51 +411,44 @@ func processingSchema(f *rawProcessing) mapSchema {
 		{
 			"time",
 			"the mean time that one thread spends on a record, such as 0.5 ms",
-			true,
-			durationDecoder(&f.meanTime, 0),
+			durationDecoder(&f.meanTime, 0).required(),
 		},
-		{"distribution", "the distribution of the processing time (default: fixed)", false, enumDecoder(&f.distribution,
+		{"distribution", "the distribution of the processing time (default: fixed)", enumDecoder(&f.distribution,
 			choice("fixed", scenario.FixedDistribution),
 			choice("exponential", scenario.ExponentialDistribution),
 			choice("lognormal", scenario.LognormalDistribution))},
-		{"p99", "the 99th percentile of a lognormal processing time", false, durationDecoder(&f.p99Time, 1)},
+		{"p99", "the 99th percentile of a lognormal processing time", durationDecoder(&f.p99Time, 1)},
 		{
 			"threads",
 			"number of records that a consumer processes in parallel (default: 1)",
-			false,
 			intDecoder(&f.threads, 1, maxThreads),
 		},
 		{
 			"batch",
 			"number of records that the application takes per call, as in consume(500) (default: 1 per thread for " +
 				"librdkafka, otherwise max.poll.records)",
-			false,
 			intDecoder(&f.batch, 1, maxRecordsPerCall),
 		},
 		{
 			"calls",
 			"services that are called in sequence for each record, such as [cassandra, evcache] (default: none)",
-			false,
 			serviceCallsDecoder(&f.calledServices),
 		},
 		{
 			"failures",
 			"records that fail to process, such as {share: 0.5 %, lasts: 20 s} (default: none)",
-			false,
 			mapDecoder(&f.failures, processingFailuresSchema),
 		},
 		{
 			"on_failure",
 			"what happens when a record or its service call fails: block the partition and retry, skip the record, " +
 				"or send it to a dead letter or retry topic (default: block)",
-			false,
 			enumDecoder(&f.onFailure, onFailureChoices...),
 		},
 		{
 			"retries",
 			"the retry policy, such as {after: [10 s, 1 min], then: dead_letter} (default with block: retry " +
 				"immediately until the record succeeds)",
-			false,
 			mapDecoder(&f.retries, retriesSchema),
 		},
 	}}
@@ -522,65 +476,48 @@ func rateCurveSchema(f *rawRateCurve) mapSchema {
 		return mapDecoder(p, func(p *rawRatePoint) mapSchema { return ratePointSchema(p, f.meanRecordSize) })
 	}
 	return mapSchema{"a rate", []mapField{
-		{"shape", "one of constant, diurnal, steps, trace", true, enumDecoder(&f.shape,
+		{"shape", "one of constant, diurnal, steps, trace", enumDecoder(&f.shape,
 			choice("constant", scenario.ConstantRate),
 			choice("diurnal", scenario.DiurnalRate),
 			choice("steps", scenario.StepRate),
-			choice("trace", scenario.TraceRate))},
-		{"rate", "constant: the rate, such as 2000/s", false, recordRateDecoder(&f.rate, f.meanRecordSize)},
-		{"peak", "diurnal: the peak rate, such as 1M/s", false, recordRateDecoder(&f.peakRate, f.meanRecordSize)},
+			choice("trace", scenario.TraceRate)).required()},
+		{"rate", "constant: the rate, such as 2000/s", recordRateDecoder(&f.rate, f.meanRecordSize)},
+		{"peak", "diurnal: the peak rate, such as 1M/s", recordRateDecoder(&f.peakRate, f.meanRecordSize)},
 		{
 			"peak_to_trough",
 			"diurnal: the peak rate divided by the lowest rate",
-			false,
 			floatDecoder(&f.peakToTroughRatio, 1, 1e6),
 		},
-		{
-			"period",
-			"diurnal: the time between two peaks (default: 24 h)",
-			false,
-			durationDecoder(&f.period, time.Second),
-		},
-		{
-			"phase",
-			"diurnal: shifts the peak, which is at period/2 + phase (default: 0 h)",
-			false,
-			phaseDecoder(&f.phaseShift),
-		},
+		{"period", "diurnal: the time between two peaks (default: 24 h)", durationDecoder(&f.period, time.Second)},
+		{"phase", "diurnal: shifts the peak, which is at period/2 + phase (default: 0 h)", phaseDecoder(&f.phaseShift)},
 		{
 			"weekend",
 			"diurnal: factor applied to the rate on days 6 and 7 of each week (default: 1)",
-			false,
 			ratioDecoder(&f.weekendFactor, 0, 100),
 		},
 		{
 			"steps",
 			"steps: rates that apply until the next step, such as [{at: 0 s, rate: 100/s}, {at: 1 min, rate: 200/s}]",
-			false,
 			listDecoder(&f.rateSteps, importer.MaxTracePoints, point),
 		},
 		{
 			"points",
 			"trace: points in the same form as steps, with linear interpolation between them",
-			false,
 			listDecoder(&f.tracePoints, importer.MaxTracePoints, point),
 		},
 		{
 			"file",
 			"trace: a CSV file with a time and a rate on each line, or a Prometheus query_range response",
-			false,
 			stringDecoder(&f.traceFile),
 		},
 		{
 			"column",
 			"trace: the heading of the column to read (default: the only column with a rate)",
-			false,
 			stringDecoder(&f.traceColumn),
 		},
 		{
 			"bursts",
 			"short spikes on top of the curve, such as [{at: 3 h, factor: 3, rise: 1 min, hold: 10 min, decay: 5 min}]",
-			false,
 			mapListDecoder(&f.bursts, maxListEntries, burstSchema),
 		},
 	}}
@@ -593,8 +530,8 @@ type rawRatePoint struct {
 
 func ratePointSchema(f *rawRatePoint, meanRecordSize unit.Bytes) mapSchema {
 	return mapSchema{"a rate point", []mapField{
-		{"at", "the time, such as 1 min", true, pointInTimeDecoder(&f.at, false)},
-		{"rate", "the rate, such as 100/s or 5 MB/s", true, recordRateDecoder(&f.rate, meanRecordSize)},
+		{"at", "the time, such as 1 min", pointInTimeDecoder(&f.at, false).required()},
+		{"rate", "the rate, such as 100/s or 5 MB/s", recordRateDecoder(&f.rate, meanRecordSize).required()},
 	}}
 }
 
@@ -605,11 +542,11 @@ type rawBurst struct {
 
 func burstSchema(f *rawBurst) mapSchema {
 	return mapSchema{"a burst", []mapField{
-		{"at", "the start time, such as 3 h", true, pointInTimeDecoder(&f.startTime, false)},
-		{"factor", "the factor applied to the rate at the peak", true, floatDecoder(&f.rateMultiplier, 0, 1e6)},
-		{"rise", "time to reach the peak (default: 0 s)", false, durationDecoder(&f.riseTime, 0)},
-		{"hold", "how long the peak lasts", true, durationDecoder(&f.holdTime, 0)},
-		{"decay", "time to return to the normal rate (default: 0 s)", false, durationDecoder(&f.decayTime, 0)},
+		{"at", "the start time, such as 3 h", pointInTimeDecoder(&f.startTime, false).required()},
+		{"factor", "the factor applied to the rate at the peak", floatDecoder(&f.rateMultiplier, 0, 1e6).required()},
+		{"rise", "time to reach the peak (default: 0 s)", durationDecoder(&f.riseTime, 0)},
+		{"hold", "how long the peak lasts", durationDecoder(&f.holdTime, 0).required()},
+		{"decay", "time to return to the normal rate (default: 0 s)", durationDecoder(&f.decayTime, 0)},
 	}}
 }
 
@@ -624,29 +561,18 @@ type rawTransactions struct{ commitInterval yamlValue[time.Duration] }
 
 func transactionsSchema(f *rawTransactions) mapSchema {
 	return mapSchema{"transactions", []mapField{
-		{
-			"every",
-			"time between two commits (default: 100 ms)",
-			false,
-			durationDecoder(&f.commitInterval, time.Millisecond),
-		},
+		{"every", "time between two commits (default: 100 ms)", durationDecoder(&f.commitInterval, time.Millisecond)},
 	}}
 }
 
 func topicClusterField(dst *yamlValue[string]) mapField {
-	return mapField{
-		"cluster",
-		"the topic's cluster, if several clusters have a topic with this name",
-		false,
-		nameDecoder(dst),
-	}
+	return mapField{"cluster", "the topic's cluster, if several clusters have a topic with this name", nameDecoder(dst)}
 }
 
 func clientField(dst *yamlValue[scenario.Client]) mapField {
 	return mapField{
 		"client",
 		"the client library, which determines defaults and behaviour (default: java)",
-		false,
 		clientLibraryDecoder(dst),
 	}
 }

@@ -22,12 +22,15 @@ type rawProcessingFailures struct {
 
 func processingFailuresSchema(f *rawProcessingFailures) mapSchema {
 	return mapSchema{"failures", []mapField{
-		{"share", "the fraction of records that fail, such as 0.5 %", true, ratioDecoder(&f.failingFraction, 0, 1)},
+		{
+			"share",
+			"the fraction of records that fail, such as 0.5 %",
+			ratioDecoder(&f.failingFraction, 0, 1).required(),
+		},
 		{
 			"lasts",
 			"how long a record keeps failing after its first attempt, such as 20 s, or forever for a poison record",
-			true,
-			durationOrForeverDecoder(&f.duration),
+			durationOrForeverDecoder(&f.duration).required(),
 		},
 	}}
 }
@@ -63,16 +66,14 @@ func retriesSchema(f *rawRetries) mapSchema {
 		{
 			"after",
 			"the backoff before each retry, such as [10 s, 1 min]",
-			true,
 			listDecoder(&f.backoffs, maxRetryBackoffs, func(d *yamlValue[time.Duration]) decoder {
 				return durationDecoder(d, 0)
-			}),
+			}).required(),
 		},
 		{
 			"then",
 			"what happens to a record after the last retry fails",
-			true,
-			enumDecoder(&f.onExhausted, onFailureChoices[:scenario.RetryTopic-1]...),
+			enumDecoder(&f.onExhausted, onFailureChoices[:scenario.RetryTopic-1]...).required(),
 		},
 	}}
 }
@@ -81,7 +82,7 @@ type rawForwardTarget struct{ topic, cluster yamlValue[string] }
 
 func forwardSchema(f *rawForwardTarget) mapSchema {
 	return mapSchema{"forward", []mapField{
-		{"topic", "the topic to copy the records to", true, referenceDecoder(&f.topic)},
+		{"topic", "the topic to copy the records to", referenceDecoder(&f.topic).required()},
 		topicClusterField(&f.cluster),
 	}}
 }
@@ -103,39 +104,29 @@ func nodePoolSchema(f *rawNodePool) mapSchema {
 		{
 			"members",
 			"number of consumers that fit on a node, or of pods if the group sets concurrency",
-			true,
-			intDecoder(&f.membersPerNode, 1, maxClients),
+			intDecoder(&f.membersPerNode, 1, maxClients).required(),
 		},
-		{"start", "time until a new node is ready, such as 3 min", true, durationDecoder(&f.startupTime, 0)},
+		{"start", "time until a new node is ready, such as 3 min", durationDecoder(&f.startupTime, 0).required()},
 		{
 			"spare",
 			"number of empty nodes kept ready; a replacement is requested as soon as one is used (default: 0)",
-			false,
 			intDecoder(&f.spareNodes, 0, maxSpareNodes),
 		},
 		{
 			"reserved",
 			"whether the spare nodes are reserved for this group instead of shared by the pool (default: false)",
-			false,
 			boolDecoder(&f.isSpareReserved),
 		},
 		{
 			"pool",
 			"groups with the same pool name share their nodes (default: groups of one cluster share nodes that have " +
 				"the same settings)",
-			false,
 			nameDecoder(&f.poolName),
 		},
-		{
-			"idle",
-			"how long an unneeded empty node is kept (default: 10 min)",
-			false,
-			durationDecoder(&f.idleTimeout, 0),
-		},
+		{"idle", "how long an unneeded empty node is kept (default: 10 min)", durationDecoder(&f.idleTimeout, 0)},
 		{
 			"evict_after",
 			"time from the loss of a node until its pods are rescheduled (default: 0 s)",
-			false,
 			durationDecoder(&f.podEvictionDelay, 0),
 		},
 	}}
@@ -155,18 +146,16 @@ type rawStandbyTarget struct {
 
 func standbySchema(f *rawStandbyTarget) mapSchema {
 	return mapSchema{"a standby", []mapField{
-		{"topic", "a topic in another cluster", true, referenceDecoder(&f.topic)},
+		{"topic", "a topic in another cluster", referenceDecoder(&f.topic).required()},
 		topicClusterField(&f.cluster),
 		{
 			"after",
 			"how long no record must be acknowledged before the producer fails over (default: 30 s)",
-			false,
 			durationDecoder(&f.failoverAfter, 0),
 		},
 		{
 			"back",
 			"how long the primary cluster must be healthy before the producer fails back (default: 10 min)",
-			false,
 			durationDecoder(&f.failbackAfter, 0),
 		},
 	}}
@@ -185,26 +174,22 @@ func consumerStateSchema(f *rawConsumerState) mapSchema {
 			"size",
 			"the total state of all consumers, such as 20 GB; " +
 				"a new owner restores its share before it processes records",
-			false,
 			sizeDecoder(&f.size, quantity.MaxSizeBytes),
 		},
 		{
 			"changelog",
 			"instead of size: the compacted topic that holds the state; " +
 				"a new owner reads its share of that topic's logs",
-			false,
 			stringDecoder(&f.changelog),
 		},
 		{
 			"checkpoint",
 			"time between two checkpoints of the state and its offsets (default: 1 min)",
-			false,
 			durationDecoder(&f.checkpointInterval, time.Millisecond),
 		},
 		{
 			"restore",
 			"how fast a consumer restores state, which depends on its disk and state store (default: 200 MB/s)",
-			false,
 			throughputDecoder(&f.restoreRate),
 		},
 	}}

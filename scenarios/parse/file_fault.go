@@ -64,15 +64,13 @@ func faultSchema(f *rawFault) mapSchema {
 		{
 			"at",
 			"the start time, such as 30 s; a time of day needs a traffic file with timestamps",
-			false,
 			pointInTimeDecoder(&f.startTime, false),
 		},
-		{"kind", "the type of fault, such as broker_crash", true, faultKindDecoder(&f.kind)},
+		{"kind", "the type of fault, such as broker_crash", faultKindDecoder(&f.kind).required()},
 		{
 			"target",
 			"what the fault affects, such as broker 1, leader of events-0, member 1 of GROUP, " +
 				"or members of GROUP for the whole group",
-			false,
 			stringDecoder(&f.target),
 		},
 		{
@@ -80,166 +78,134 @@ func faultSchema(f *rawFault) mapSchema {
 			"evacuation: the destination of the producers, such as cluster standby; " +
 				"group_switch: the standby cluster (default: the first one that receives the records of all the " +
 				"group's topics); reassign: the destination brokers, such as [4, 5, 6]",
-			false,
 			unionDecoder{
 				scalar: stringDecoder(&f.destination),
 				list:   listDecoder(&f.targetBrokers, maxBrokers, brokerIDDecoder),
 			}.toDecoder(),
 		},
-		{
-			"topics",
-			"reassign: the topics to move (default: all)",
-			false,
-			listDecoder(&f.topics, maxTopics, referenceDecoder),
-		},
+		{"topics", "reassign: the topics to move (default: all)", listDecoder(&f.topics, maxTopics, referenceDecoder)},
 		{
 			"offsets",
 			"group_switch: where the group resumes: at the offsets translated by MirrorMaker 2, " +
 				"at latest or at earliest (default: translated)",
-			false,
 			enumDecoder(&f.failoverOffsetMode, offsetModeChoices...),
 		},
 		{
 			"every",
 			"group_switch: how often MirrorMaker 2 translates offsets, and how often it writes them (default: 60 s)",
-			false,
 			durationDecoder(&f.offsetSyncInterval, time.Second),
 		},
-		{"count", "add_brokers: the number of new brokers", false, intDecoder(&f.addedBrokerCount, 1, maxBrokers)},
+		{"count", "add_brokers: the number of new brokers", intDecoder(&f.addedBrokerCount, 1, maxBrokers)},
 		{
 			"throttle",
 			"faults that move replicas: each broker's replication throttle in both directions, " +
 				"such as 50 MB/s (default: no limit)",
-			false,
 			throughputDecoder(&f.throttle),
 		},
 		{
 			"moves_per_broker",
 			"reassign, add_brokers, remove_broker: concurrent partition moves to or from one broker, " +
 				"such as 5 with Cruise Control (default: no limit)",
-			false,
 			intDecoder(&f.movesPerBroker, 1, maxPartitions),
 		},
-		{"topic", "config_change, add_partitions: the topic to change", false, referenceDecoder(&f.topic)},
+		{"topic", "config_change, add_partitions: the topic to change", referenceDecoder(&f.topic)},
 		{
 			"partitions",
 			"add_partitions: the new total number of partitions",
-			false,
 			intDecoder(&f.newPartitionCount, 2, maxPartitions),
 		},
-		{"cluster", "the target's cluster, if there are several", false, nameDecoder(&f.cluster)},
-		{"duration", "how long the fault lasts, such as 20 s (default: until the end of the run)", false, unionDecoder{
+		{"cluster", "the target's cluster, if there are several", nameDecoder(&f.cluster)},
+		{"duration", "how long the fault lasts, such as 20 s (default: until the end of the run)", unionDecoder{
 			scalar: durationDecoder(&f.duration, 1), object: mapDecoder(&f.randomDuration, randomDurationSchema),
 		}.toDecoder()},
 		{
 			"between",
 			"partition, network_delay, network_loss: the two sides, such as [[broker 1], [broker 2, broker 3]] " +
 				"or [[broker 1], [other brokers, controllers]]; a rack includes its brokers and controllers",
-			false,
 			listDecoder(&f.endpointsByNetworkSide, 2, func(side *yamlValue[[]yamlValue[string]]) decoder {
 				return listDecoder(side, maxBrokers, stringDecoder)
 			}),
 		},
-		{"delay", "network_delay: the delay added to each message", false, durationDecoder(&f.networkDelay, 1)},
+		{"delay", "network_delay: the delay added to each message", durationDecoder(&f.networkDelay, 1)},
 		{
 			"jitter",
 			"network_delay: the maximum random deviation from delay (default: 0 s)",
-			false,
 			durationDecoder(&f.networkJitter, 0),
 		},
-		{
-			"loss",
-			"network_loss: the fraction of packets lost, such as 5 %",
-			false,
-			ratioDecoder(&f.packetLossFraction, 0, 1),
-		},
+		{"loss", "network_loss: the fraction of packets lost, such as 5 %", ratioDecoder(&f.packetLossFraction, 0, 1)},
 		{
 			"factor",
 			"slow_disk, slow_cpu, slow_downstream, service_slow: the slowdown factor, such as 10",
-			false,
 			floatDecoder(&f.slowdownFactor, 1, 1e6),
 		},
 		{
 			"share",
 			"service_errors, service_wrong: the fraction of calls that fail or return a wrong result, such as 10 %",
-			false,
 			ratioDecoder(&f.errorFraction, 0, 1),
 		},
-		{"config", "config_change: the topic's new settings", false, settingsDecoder(&f.config)},
+		{"config", "config_change: the topic's new settings", settingsDecoder(&f.config)},
 		{
 			"pause",
 			"rolling_restart: the wait between one broker's or consumer's return and the next stop (default: 0 s)",
-			false,
 			durationDecoder(&f.restartPause, 0),
 		},
 		{
 			"protocol",
 			"rolling_restart of consumers: the rebalance protocol that they restart with",
-			false,
 			enumDecoder(&f.newGroupProtocol, choice("consumer", scenario.ConsumerProtocol)),
 		},
 		{
 			"process",
 			"random faults: the distribution of the time between failures",
-			false,
 			enumDecoder(&f.failureDistribution, faultDistributionChoices...),
 		},
 		{
 			"mtbf",
 			"random faults (exponential, weibull): the mean time between failures of each component, such as 4000 h",
-			false,
 			durationDecoder(&f.mtbf, time.Millisecond),
 		},
 		{
 			"shape",
 			"random faults (weibull): the shape parameter, such as 0.7; below 1, failures come in bursts; above 1, " +
 				"they become more likely with age",
-			false,
 			floatDecoder(&f.weibullShape, 0.2, 20),
 		},
 		{
 			"median",
 			"random faults (lognormal): the median time between failures, such as 3000 h",
-			false,
 			durationDecoder(&f.medianFailureInterval, time.Millisecond),
 		},
 		{
 			"p99",
 			"random faults (lognormal): the 99th percentile of the time between failures, such as 20000 h",
-			false,
 			durationDecoder(&f.p99FailureInterval, time.Millisecond),
 		},
 		{
 			"file",
 			"random faults (trace): a CSV file with a time and a target on each line, such as 3 h, broker 2",
-			false,
 			stringDecoder(&f.traceFile),
 		},
 		{
 			"each",
 			"random faults: the type of component that fails independently: " + failingComponentList,
-			false,
 			enumDecoder(&f.failingComponentKind, failingComponentChoices...),
 		},
 		{
 			"together",
 			"random faults: how many brokers fail at once, such as 2 or 50 %, " +
 				"or copies for all replicas of one partition",
-			false,
 			correlatedFailuresDecoder(&f.correlatedFailures),
 		},
 		{
 			"within",
 			"random faults with together: the time between the first and the last failure, " +
 				"such as 120 s (default: 0 s)",
-			false,
 			durationDecoder(&f.correlatedFailureWindow, 0),
 		},
 		{
 			"emptied",
 			"random machine_loss: the fraction of machines that come back without their data, " +
 				"such as 1 % (default: 0 %)",
-			false,
 			ratioDecoder(&f.dataLossFraction, 0, 1),
 		},
 	}}
@@ -314,40 +280,33 @@ var optionalFailureChoices = []enumChoice[scenario.OptionalFailures]{
 }
 
 func fleetSchema(f *rawFleetFailures) mapSchema {
-	return mapSchema{
-		"a fleet",
-		[]mapField{
-			{
-				"fleet",
-				"adds the typical random failures of a type of machine, such as aws_ebs (see docs/years.md)",
-				true,
-				enumDecoder(&f.machineKind, machineKindChoices...),
-			},
-			{
-				"rates",
-				"which estimate of the failure rates to use (default: likely)",
-				false,
-				enumDecoder(&f.failureRateLevel, failureRateChoices...),
-			},
-			{
-				"include",
-				"further failures: network cuts brokers off from their cluster, and producers crashes producer instances",
-				false,
-				listDecoder(&f.included, maxListEntries, func(v *yamlValue[scenario.OptionalFailures]) decoder {
-					return enumDecoder(v, optionalFailureChoices...)
-				}),
-			},
-			{
-				"exclude",
-				"failures that objectives leave out: human_error wipes three brokers, which hides the effect of most settings",
-				false,
-				listDecoder(&f.excluded, maxListEntries, func(v *yamlValue[scenario.OptionalFailures]) decoder {
-					return enumDecoder(v, choice("human_error", scenario.HumanErrors))
-				}),
-			},
-			{"cluster", "the affected cluster (default: all)", false, nameDecoder(&f.cluster)},
+	return mapSchema{"a fleet", []mapField{
+		{
+			"fleet",
+			"adds the typical random failures of a type of machine, such as aws_ebs (see docs/years.md)",
+			enumDecoder(&f.machineKind, namedChoices(scenario.AllMachineKinds, scenario.MachineKind.Name)...).required(),
 		},
-	}
+		{
+			"rates",
+			"which estimate of the failure rates to use (default: likely)",
+			enumDecoder(&f.failureRateLevel, failureRateChoices...),
+		},
+		{
+			"include",
+			"further failures: network cuts brokers off from their cluster, and producers crashes producer instances",
+			listDecoder(&f.included, maxListEntries, func(v *yamlValue[scenario.OptionalFailures]) decoder {
+				return enumDecoder(v, optionalFailureChoices...)
+			}),
+		},
+		{
+			"exclude",
+			"failures that objectives leave out: human_error wipes three brokers, which hides the effect of most settings",
+			listDecoder(&f.excluded, maxListEntries, func(v *yamlValue[scenario.OptionalFailures]) decoder {
+				return enumDecoder(v, choice("human_error", scenario.HumanErrors))
+			}),
+		},
+		{"cluster", "the affected cluster (default: all)", nameDecoder(&f.cluster)},
+	}}
 }
 
 // rawRandomDuration is a fault duration that is drawn from a distribution.
@@ -361,13 +320,11 @@ func randomDurationSchema(f *rawRandomDuration) mapSchema {
 		{
 			"exponential",
 			"the mean of an exponential distribution, such as 10 min",
-			false,
 			durationDecoder(&f.exponentialMean, 1),
 		},
 		{
 			"lognormal",
 			"a lognormal distribution, such as {median: 10 min, p99: 2 h}",
-			false,
 			mapDecoder(&f.lognormal, lognormalSchema),
 		},
 	}}
@@ -377,8 +334,8 @@ type rawLognormal struct{ median, p99 yamlValue[time.Duration] }
 
 func lognormalSchema(f *rawLognormal) mapSchema {
 	return mapSchema{"a lognormal duration", []mapField{
-		{"median", "the median, such as 10 min", true, durationDecoder(&f.median, 1)},
-		{"p99", "the 99th percentile, such as 2 h", true, durationDecoder(&f.p99, 1)},
+		{"median", "the median, such as 10 min", durationDecoder(&f.median, 1).required()},
+		{"p99", "the 99th percentile, such as 2 h", durationDecoder(&f.p99, 1).required()},
 	}}
 }
 
@@ -394,16 +351,6 @@ var failingComponentChoices = []enumChoice[string]{
 }
 
 const failingComponentList = "broker, disk, machine, rack (or zone), cluster, controller or client"
-
-var machineKindChoices = buildMachineKindChoices()
-
-func buildMachineKindChoices() []enumChoice[scenario.MachineKind] {
-	var words []enumChoice[scenario.MachineKind]
-	for _, m := range scenario.AllMachineKinds {
-		words = append(words, choice(m.Name(), m))
-	}
-	return words
-}
 
 var failureRateChoices = []enumChoice[scenario.FailureRateLevel]{
 	{"low", scenario.LowFailureRates}, {"likely", scenario.LikelyFailureRates}, {"high", scenario.HighFailureRates},

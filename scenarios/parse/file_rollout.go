@@ -19,38 +19,33 @@ type rawRollout struct {
 
 func rolloutSchema(f *rawRollout) mapSchema {
 	return mapSchema{"a rollout", []mapField{
-		{"to", "the service that is the new path", true, referenceDecoder(&f.targetService)},
+		{"to", "the service that is the new path", referenceDecoder(&f.targetService).required()},
 		{
 			"steps",
 			"the share of users on the new path over time, such as [{at: 0 s, share: 1 %}, {at: 2 h, " +
 				"share: 5 %}] (default: none)",
-			false,
 			mapListDecoder(&f.steps, maxRolloutSteps, rolloutStepSchema),
 		},
 		{
 			"users",
 			"number of equally active users, for rollout.users_affected (default: each request counts as a " +
 				"different user)",
-			false,
 			intDecoder(&f.users, 1, maxRolloutUsers),
 		},
 		{
 			"shadow",
 			"share of the old path's requests that are also sent to the new path, " +
 				"whose result is discarded (default: 0 %)",
-			false,
 			ratioDecoder(&f.shadow, 0, 1),
 		},
 		{
 			"validator",
 			"compares shadow results with the old path's, such as {sample: 10 %, mismatches: 5} (default: none)",
-			false,
 			mapDecoder(&f.validator, validatorSchema),
 		},
 		{
 			"rollback_after",
 			"time from the validator's alarm until all traffic returns to the old path (default: 0 s)",
-			false,
 			durationDecoder(&f.rollbackAfter, 0),
 		},
 	}}
@@ -63,8 +58,8 @@ type rawRolloutStep struct {
 
 func rolloutStepSchema(f *rawRolloutStep) mapSchema {
 	return mapSchema{"a rollout step", []mapField{
-		{"at", "when the step starts, such as 2 h", true, pointInTimeDecoder(&f.at, false)},
-		{"share", "share of users on the new path, such as 5 %", true, ratioDecoder(&f.share, 0, 1)},
+		{"at", "when the step starts, such as 2 h", pointInTimeDecoder(&f.at, false).required()},
+		{"share", "share of users on the new path, such as 5 %", ratioDecoder(&f.share, 0, 1).required()},
 	}}
 }
 
@@ -75,16 +70,10 @@ type rawValidator struct {
 
 func validatorSchema(f *rawValidator) mapSchema {
 	return mapSchema{"a validator", []mapField{
-		{
-			"sample",
-			"share of the shadow requests that are compared (default: 100 %)",
-			false,
-			ratioDecoder(&f.sample, 0, 1),
-		},
+		{"sample", "share of the shadow requests that are compared (default: 100 %)", ratioDecoder(&f.sample, 0, 1)},
 		{
 			"mismatches",
 			"number of wrong, failed or timed-out results at which the alarm is raised (default: 1)",
-			false,
 			intDecoder(&f.mismatches, 1, maxValidatorMismatches),
 		},
 	}}

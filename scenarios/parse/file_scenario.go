@@ -57,124 +57,106 @@ type rawScenario struct {
 
 func scenarioSchema(f *rawScenario) mapSchema {
 	return mapSchema{"the scenario", []mapField{
-		{"scenario", "the scenario's name", true, nameDecoder(&f.name)},
-		{"description", "a sentence or two about the scenario", false, stringDecoder(&f.description)},
-		{"duration", "how long the load runs, such as 2 min", true, durationDecoder(&f.duration, 1)},
+		{"scenario", "the scenario's name", nameDecoder(&f.name).required()},
+		{"description", "a sentence or two about the scenario", stringDecoder(&f.description)},
+		{"duration", "how long the load runs, such as 2 min", durationDecoder(&f.duration, 1).required()},
 		{
 			"drain",
 			"how long to wait for records in flight after the load stops (default: 60 s)",
-			false,
 			durationDecoder(&f.drainTimeout, 0),
 		},
 		{
 			"warmup",
 			"initial period that is excluded from latency, lag and stall figures (default: 0 s)",
-			false,
 			durationDecoder(&f.warmup, 0),
 		},
 		{
 			"runs",
 			"number of runs, each with different random numbers (default: 20, more while an objective is undecided, " +
 				"or down to 6 with hundreds of topics)",
-			false,
 			intDecoder(&f.runCount, 1, maxReplications),
 		},
-		{"seed", "the random seed (default: 1)", false, seedDecoder(&f.seed)},
+		{"seed", "the random seed (default: 1)", seedDecoder(&f.seed)},
 		{
 			"precision",
 			"adds runs until a metric is known precisely enough",
-			false,
 			mapDecoder(&f.precisionTarget, precisionSchema),
 		},
-		{"cluster", "the Kafka cluster", false, mapDecoder(&f.cluster, clusterSchema)},
+		{"cluster", "the Kafka cluster", mapDecoder(&f.cluster, clusterSchema)},
 		{
 			"clusters",
 			"several Kafka clusters by name; replaces cluster",
-			false,
 			namedMapDecoder(&f.clusters, maxClusters, clusterSchema),
 		},
 		{
 			"links",
 			"the networks between the regions of clusters, such as [{between: [us, eu], rtt: 80 ms}]",
-			false,
 			listDecoder(&f.links, maxListEntries, linkDecoder),
 		},
 		{
 			"topics",
 			"the topics, such as [{name: events, partitions: 12, replication_factor: 3}] (optional if there are " +
 				"services)",
-			f.needsTopics,
-			topicListSchema().decoder(&f.topics),
+			topicListSchema().decoder(&f.topics).requiredIf(f.needsTopics),
 		},
-		{"producers", "the producers", false, producerListSchema().decoder(&f.producers)},
-		{"consumers", "the consumer groups", false, consumerListSchema().decoder(&f.consumers)},
+		{"producers", "the producers", producerListSchema().decoder(&f.producers)},
+		{"consumers", "the consumer groups", consumerListSchema().decoder(&f.consumers)},
 		{
 			"users",
 			"Kafka users and their quotas, such as [{name: analytics, " +
 				"config: {consumer_byte_rate: 10 MB/s}}] or [{from: users.yaml}]",
-			false,
 			listDecoder(&f.users, maxListEntries, userDecoder),
 		},
 		{
 			"services",
 			"application services and data stores by name, such as {cassandra: {instances: 12, threads: 128, " +
 				"time: 2 ms}}",
-			false,
 			namedMapDecoder(&f.services, maxServices, serviceSchema),
 		},
 		{
 			"requests",
 			"external traffic to the services, such as [{name: devices, to: playback, rate: 4000/s, timeout: 5 s}]",
-			false,
 			listDecoder(&f.requestSources, maxListEntries, requestSourceDecoder),
 		},
 		{
 			"traffic",
 			"multiplies all rates, like --traffic and --for, such as {factor: 3, for: 4 d}",
-			false,
 			mapDecoder(&f.traffic, trafficSchema),
 		},
 		{
 			"faults",
 			"the failures and operational events to simulate",
-			false,
 			listDecoder(&f.faults, maxListEntries,
 				faultDecoder).withExample("[{at: 30 s, kind: broker_crash, target: broker 1}]"),
 		},
 		{
 			"year",
 			"the year on which objectives with the label period=year are judged, such as {faults: [{fleet: aws_ebs}]}",
-			false,
 			mapDecoder(&f.year, yearSchema),
 		},
 		{
 			"worst_case",
 			"the faults that objectives with the label faults=N and bounds --faults search, such as {duration: 5 min}",
-			false,
 			mapDecoder(&f.worstCase, worstCaseSchema),
 		},
 		{
 			"alerts",
 			"Prometheus rule files to evaluate in each run, such as [rules.yaml]",
-			false,
 			listDecoder(&f.alertRuleFiles, maxRuleFiles, stringDecoder),
 		},
 		{
 			"scrape",
 			"how Prometheus scrapes the cluster for the alert rules",
-			false,
 			mapDecoder(&f.scrapeConfig, scrapeConfigSchema),
 		},
 		{
 			"objectives",
 			"conditions that must hold, such as durability.stored.nines{period=year} >= 4",
-			false,
 			listDecoder(&f.objectives, maxListEntries, stringDecoder),
 		},
 		{
 			"expect",
 			"conditions for the scenario's own tests; they are written like objectives but do not affect the verdict",
-			false,
 			listDecoder(&f.expectations, maxListEntries, stringDecoder),
 		},
 	}}
@@ -195,8 +177,7 @@ func yearSchema(f *rawYear) mapSchema {
 		"faults",
 		"the fleet and the random faults of the year, written like the entries of faults (default: the scenario's " +
 			"random faults, or else the fleet of its hardware)",
-		true,
-		faults.withExample("[{fleet: aws_ebs}]"),
+		faults.withExample("[{fleet: aws_ebs}]").required(),
 	}}}
 }
 
@@ -208,17 +189,15 @@ type rawPrecisionTarget struct {
 
 func precisionSchema(f *rawPrecisionTarget) mapSchema {
 	return mapSchema{"precision", []mapField{
-		{"metric", "the metric whose confidence interval should narrow", true, stringDecoder(&f.metric)},
+		{"metric", "the metric whose confidence interval should narrow", stringDecoder(&f.metric).required()},
 		{
 			"relative_error",
 			"half the width of the confidence interval divided by the estimate, such as 10 %",
-			true,
-			ratioDecoder(&f.relativeError, 0.0001, 1),
+			ratioDecoder(&f.relativeError, 0.0001, 1).required(),
 		},
 		{
 			"max_time",
 			"the wall-clock time limit (default: 60 s)",
-			false,
 			durationDecoder(&f.maxWallClockTime, time.Millisecond),
 		},
 	}}
@@ -251,19 +230,17 @@ func clusterSchema(f *rawCluster) mapSchema {
 			"kafka",
 			"the Kafka version, from 3.7 to 4.3; 3.3 to 3.6 are simulated as 3.7, " +
 				"and later 4.x as 4.3 (default: \"4.3\")",
-			false,
 			versionDecoder(&f.kafkaVersion),
 		},
-		{"brokers", "the number of brokers, or a list with each broker's rack and hardware", true, unionDecoder{
+		{"brokers", "the number of brokers, or a list with each broker's rack and hardware", unionDecoder{
 			scalar: intDecoder(&f.brokerCount, 1, maxBrokers),
 			list: mapListDecoder(&f.brokerList, maxBrokers, brokerSchema).
 				withExample("[{rack: a}, {rack: b}, {rack: c}]"),
-		}.toDecoder()},
+		}.toDecoder().required()},
 		{
 			"controllers",
 			"number of dedicated controllers, or a list with each controller's rack; 0 selects combined mode, " +
 				"in which brokers are also controllers (default: 1)",
-			false,
 			unionDecoder{
 				scalar: intDecoder(&f.controllerCount, 0, maxControllers),
 				list: mapListDecoder(&f.controllerList, maxControllers, controllerSchema).
@@ -274,13 +251,11 @@ func clusterSchema(f *rawCluster) mapSchema {
 			"voters",
 			"with controllers: 0, the number of brokers that are also controllers (default: 3, " +
 				"or 1 with fewer than 3 brokers)",
-			false,
 			intDecoder(&f.voterCount, 1, maxBrokers),
 		},
 		{
 			"racks",
 			"number of racks or availability zones, or their names; brokers are assigned to them round-robin",
-			false,
 			unionDecoder{
 				scalar: intDecoder(&f.rackCount, 1, maxBrokers),
 				list:   listDecoder(&f.rackNames, maxBrokers, nameDecoder).withExample("[a, b, c]"),
@@ -290,40 +265,34 @@ func clusterSchema(f *rawCluster) mapSchema {
 			"leaders",
 			"placement of replicas and preferred leaders: kafka is Kafka's assignment for a new topic; " +
 				"balanced spreads them evenly, as Cruise Control does (default: kafka)",
-			false,
 			switchDecoder(&f.isBalanced, "kafka", "balanced"),
 		},
 		{
 			"logs",
 			"initial contents of the logs: empty, or full for the data that retention would keep at the mean rate, " +
 				"using 7 days if retention is unlimited (default: empty)",
-			false,
 			switchDecoder(&f.hasFullLogs, "empty", "full"),
 		},
 		{
 			"hardware",
 			"each broker's hardware: a profile name, a profile file or a map (default: container)",
-			false,
 			hardwareDecoder(&f.hardware),
 		},
 		{
 			"object_store",
 			"the speed of the object store that holds the segments of tiered topics",
-			false,
 			mapDecoder(&f.objectStore, objectStoreSchema),
 		},
-		{"features", "Kafka's feature flags", false, mapDecoder(&f.features, featureFlagsSchema)},
+		{"features", "Kafka's feature flags", mapDecoder(&f.features, featureFlagsSchema)},
 		{
 			"config",
 			"Kafka broker settings, such as {num.replica.fetchers: 1} or {file: server.properties}",
-			false,
 			configDecoder(&f.config),
 		},
 		{
 			"from",
 			"a file with Strimzi Kafka and KafkaNodePool resources, or a list of such files; " +
 				"keys next to from override them",
-			false,
 			unionDecoder{
 				scalar: stringDecoder(&f.manifestPath).withExample("kafka.yaml"),
 				list: listDecoder(&f.manifestPaths, maxListEntries,
@@ -334,7 +303,6 @@ func clusterSchema(f *rawCluster) mapSchema {
 			"operator",
 			"an operator that restarts and replaces brokers, such as {restart: in_sync, " +
 				"replace_after: 10 min} (default: none)",
-			false,
 			mapDecoder(&f.operator, operatorSchema),
 		},
 	}}
@@ -347,8 +315,8 @@ type rawBroker struct {
 
 func brokerSchema(f *rawBroker) mapSchema {
 	return mapSchema{"a broker", []mapField{
-		{"rack", "the broker's rack", false, nameDecoder(&f.rack)},
-		{"hardware", "the broker's hardware (default: the cluster's)", false, hardwareDecoder(&f.hardware)},
+		{"rack", "the broker's rack", nameDecoder(&f.rack)},
+		{"hardware", "the broker's hardware (default: the cluster's)", hardwareDecoder(&f.hardware)},
 	}}
 }
 
@@ -356,7 +324,7 @@ type rawController struct{ rack yamlValue[string] }
 
 func controllerSchema(f *rawController) mapSchema {
 	return mapSchema{"a controller", []mapField{
-		{"rack", "the controller's rack (default: assigned round-robin)", false, nameDecoder(&f.rack)},
+		{"rack", "the controller's rack (default: assigned round-robin)", nameDecoder(&f.rack)},
 	}}
 }
 
@@ -384,19 +352,16 @@ func featureFlagsSchema(f *rawFeatureFlags) mapSchema {
 		{
 			"eligible_leader_replicas",
 			"enables eligible leader replicas (KIP-966); on by default from Kafka 4.1",
-			false,
 			boolDecoder(&f.elrEnabled),
 		},
 		{
 			"eligible.leader.replicas.version",
 			"eligible_leader_replicas as a feature level, as kafka-features reports it",
-			false,
 			intDecoder(&f.elrFeatureLevel, 0, 1),
 		},
 		{
 			"metadata.version",
 			"the cluster's metadata version if it is older than the brokers, such as 4.0-IV3",
-			false,
 			metadataVersionDecoder(&f.metadataHasELR),
 		},
 	}}
@@ -421,31 +386,28 @@ type rawTopic struct {
 
 func topicSchema(f *rawTopic) mapSchema {
 	return mapSchema{"a topic", []mapField{
-		{"name", "the topic's name", true, namePatternDecoder(&f.name)},
+		{"name", "the topic's name", namePatternDecoder(&f.name).required()},
 		repeatCountField(&f.repeatInfo, "topics"),
-		{"cluster", "the topic's cluster, if there are several", false, nameDecoder(&f.cluster)},
-		{"partitions", "the number of partitions", false, intDecoder(&f.partitions, 1, maxPartitions)},
+		{"cluster", "the topic's cluster, if there are several", nameDecoder(&f.cluster)},
+		{"partitions", "the number of partitions", intDecoder(&f.partitions, 1, maxPartitions)},
 		{
 			"replication_factor",
 			"the number of replicas of each partition",
-			false,
 			intDecoder(&f.replicationFactor, 1, maxReplicas),
 		},
 		{
 			"assignment",
 			"the brokers of each partition with the preferred leader first, such as [[1, 2, 3], [2, 3, " +
 				"1]] (default: Kafka's assignment)",
-			false,
 			listDecoder(&f.assignment, maxPartitions, func(p *yamlValue[[]yamlValue[int]]) decoder {
 				return listDecoder(p, maxReplicas, brokerIDDecoder)
 			}),
 		},
-		{"config", "Kafka topic settings, such as {min.insync.replicas: 2}", false, configDecoder(&f.config)},
+		{"config", "Kafka topic settings, such as {min.insync.replicas: 2}", configDecoder(&f.config)},
 		{
 			"from",
 			"a file with Strimzi KafkaTopic resources, each of which becomes a topic; " +
 				"keys next to from override the file",
-			false,
 			stringDecoder(&f.manifestPath),
 		},
 	}}
@@ -461,16 +423,14 @@ func scrapeConfigSchema(f *rawScrapeConfig) mapSchema {
 		{
 			"interval",
 			"the scrape interval, and the evaluation interval of rule groups that set none (default: 15 s)",
-			false,
 			durationDecoder(&f.interval, time.Second),
 		},
 		{
 			"labels",
 			"labels that your Prometheus adds to every series, such as {namespace: prod, env: eu}",
-			false,
 			settingsDecoder(&f.labels),
 		},
-		{"jobs", "your job names, such as {kafka: brokers, kafka-exporter: lag}", false, settingsDecoder(&f.jobNames)},
+		{"jobs", "your job names, such as {kafka: brokers, kafka-exporter: lag}", settingsDecoder(&f.jobNames)},
 	}}
 }
 
@@ -488,6 +448,14 @@ type rawOperator struct {
 
 type rawRestartPause struct{ pause yamlValue[time.Duration] }
 
+func restartPauseSchema(f *rawRestartPause) mapSchema {
+	return mapSchema{"a restart", []mapField{{
+		"pause",
+		"the wait between one broker's return and the next stop, such as 30 s",
+		durationDecoder(&f.pause, 0).required(),
+	}}}
+}
+
 const restartKeyDescription = "when a rolling_restart stops the next broker: in_sync waits until no partition is " +
 	"under-replicated; strimzi waits until the " +
 	"broker's partitions keep min.insync.replicas without it; {pause: 30 s} waits a fixed time after the previous " +
@@ -495,39 +463,24 @@ const restartKeyDescription = "when a rolling_restart stops the next broker: in_
 
 func operatorSchema(f *rawOperator) mapSchema {
 	return mapSchema{"an operator", []mapField{
-		{"restart", restartKeyDescription, false, unionDecoder{
+		{"restart", restartKeyDescription, unionDecoder{
 			scalar: switchDecoder(&f.usesStrimziRestart, "in_sync", "strimzi"),
-			object: mapDecoder(&f.restartPause, func(p *rawRestartPause) mapSchema {
-				return mapSchema{
-					"a restart",
-					[]mapField{
-						{
-							"pause",
-							"the wait between one broker's return and the next stop, such as 30 s",
-							true,
-							durationDecoder(&p.pause, 0),
-						},
-					},
-				}
-			}),
+			object: mapDecoder(&f.restartPause, restartPauseSchema),
 		}.toDecoder()},
 		{
 			"replace_after",
 			"how long a broker may be down before an empty machine replaces it, such as 10 min (default: never)",
-			false,
 			durationDecoder(&f.brokerReplacementDelay, time.Second),
 		},
 		{
 			"throttle",
 			"the replication throttle for a replacement broker, such as 50 MB/s (default: none)",
-			false,
 			throughputDecoder(&f.replicationThrottle),
 		},
 		{
 			"leaders_back",
 			"whether leadership returns to the preferred brokers once they are in sync (default: true, " +
 				"or false with restart: strimzi)",
-			false,
 			boolDecoder(&f.restoresPreferredLeaders),
 		},
 		{
@@ -535,7 +488,6 @@ func operatorSchema(f *rawOperator) mapSchema {
 			"the operator stops restarting and replacing brokers while more than this many are down (default: the " +
 				"highest replication " +
 				"factor minus 1; unlimited with restart: strimzi unless it replaces brokers)",
-			false,
 			intDecoder(&f.maxBrokersDown, 1, maxBrokers),
 		},
 	}}

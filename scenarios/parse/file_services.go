@@ -21,48 +21,38 @@ type rawService struct {
 
 func serviceSchema(f *rawService) mapSchema {
 	return mapSchema{"a service", []mapField{
-		{"instances", "number of identical instances (default: 1)", false, intDecoder(&f.instances, 1, maxClients)},
+		{"instances", "number of identical instances (default: 1)", intDecoder(&f.instances, 1, maxClients)},
 		{
 			"threads",
 			"the number of calls that an instance handles at once; further calls are queued",
-			true,
-			intDecoder(&f.threads, 1, maxThreads),
+			intDecoder(&f.threads, 1, maxThreads).required(),
 		},
 		{
 			"time",
 			"the service's own time per call, excluding downstream calls, such as 2 ms, {median: 2 ms, " +
 				"p99: 20 ms} or {mean: 2 ms, distribution: exponential}",
-			true,
 			unionDecoder{
 				scalar: durationDecoder(&f.serviceTime, 0), object: mapDecoder(&f.timeDistribution, serviceTimeSchema),
-			}.toDecoder(),
+			}.toDecoder().required(),
 		},
 		{
 			"calls",
 			"downstream services that are called in sequence for each call, such as [cassandra, evcache]",
-			false,
 			serviceCallsDecoder(&f.calledServices),
 		},
-		{"timeout", "timeout for downstream calls (default: none)", false, durationDecoder(&f.timeout, 1)},
-		{
-			"retries",
-			"number of retries of a downstream call (default: 0)",
-			false,
-			intDecoder(&f.retries, 0, maxCallRetries),
-		},
-		{"backoff", "wait before each retry (default: 0 s)", false, durationDecoder(&f.backoff, 0)},
-		{"network", "one-way network delay to this service (default: 0 s)", false, durationDecoder(&f.networkDelay, 0)},
+		{"timeout", "timeout for downstream calls (default: none)", durationDecoder(&f.timeout, 1)},
+		{"retries", "number of retries of a downstream call (default: 0)", intDecoder(&f.retries, 0, maxCallRetries)},
+		{"backoff", "wait before each retry (default: 0 s)", durationDecoder(&f.backoff, 0)},
+		{"network", "one-way network delay to this service (default: 0 s)", durationDecoder(&f.networkDelay, 0)},
 		{
 			"publishes",
 			"a topic to which the service writes one record per call, using the producer with the service's name",
-			false,
 			referenceDecoder(&f.publishTopic),
 		},
 		{
 			"answers",
 			"when a publishing service responds: once the record is buffered by its producer, " +
 				"or once it is acknowledged (default: buffered)",
-			false,
 			switchDecoder(&f.waitsForAck, "buffered", "acknowledged"),
 		},
 	}}
@@ -79,10 +69,10 @@ type rawServiceTime struct {
 
 func serviceTimeSchema(f *rawServiceTime) mapSchema {
 	return mapSchema{"time", []mapField{
-		{"median", "the median, such as 2 ms", false, durationDecoder(&f.median, 1)},
-		{"p99", "the 99th percentile, such as 20 ms", false, durationDecoder(&f.p99, 1)},
-		{"mean", "the mean, such as 2 ms", false, durationDecoder(&f.mean, 0)},
-		{"distribution", "the distribution around the mean (default: fixed)", false, enumDecoder(&f.distribution,
+		{"median", "the median, such as 2 ms", durationDecoder(&f.median, 1)},
+		{"p99", "the 99th percentile, such as 20 ms", durationDecoder(&f.p99, 1)},
+		{"mean", "the mean, such as 2 ms", durationDecoder(&f.mean, 0)},
+		{"distribution", "the distribution around the mean (default: fixed)", enumDecoder(&f.distribution,
 			choice("fixed", scenario.FixedDistribution), choice("exponential", scenario.ExponentialDistribution))},
 	}}
 }
@@ -110,35 +100,31 @@ func requestSourceDecoder(dst *yamlValue[rawRequestSource]) decoder {
 
 func requestSourceSchema(f *rawRequestSource) mapSchema {
 	return mapSchema{"requests", []mapField{
-		{"name", "a name for the callers, such as devices", true, nameDecoder(&f.name)},
-		{"to", "the service to call", true, referenceDecoder(&f.targetService)},
-		{"rate", "the request rate, such as 4000/s, or a curve as for a producer", true, f.rateDecoder()},
+		{"name", "a name for the callers, such as devices", nameDecoder(&f.name).required()},
+		{"to", "the service to call", referenceDecoder(&f.targetService).required()},
+		{"rate", "the request rate, such as 4000/s, or a curve as for a producer", f.rateDecoder().required()},
 		{
 			"record_size",
 			"size of the record that a service publishes per request, written as for a producer (default: 1 KiB)",
-			false,
 			f.recordSizeDecoder(),
 		},
 		{
 			"arrivals",
 			"how requests are spaced in time (default: poisson)",
-			false,
 			enumDecoder(&f.arrivalProcess, choice("poisson", scenario.PoissonArrivals),
 				choice("even", scenario.EvenlySpacedArrivals)),
 		},
-		{"timeout", "timeout for each attempt (default: none)", false, durationDecoder(&f.timeout, 1)},
-		{"retries", "number of retries per request (default: 0)", false, intDecoder(&f.retries, 0, maxCallRetries)},
-		{"backoff", "wait before each retry (default: 0 s)", false, durationDecoder(&f.backoff, 0)},
+		{"timeout", "timeout for each attempt (default: none)", durationDecoder(&f.timeout, 1)},
+		{"retries", "number of retries per request (default: 0)", intDecoder(&f.retries, 0, maxCallRetries)},
+		{"backoff", "wait before each retry (default: 0 s)", durationDecoder(&f.backoff, 0)},
 		{
 			"buffer",
 			"total number of requests that can wait for a retry; further ones are dropped (default: no limit)",
-			false,
 			intDecoder(&f.retryBufferSize, 0, maxRecordKeys),
 		},
 		{
 			"rollout",
 			"moves users to another service in steps, with shadow traffic and a validator",
-			false,
 			mapDecoder(&f.rollout, rolloutSchema),
 		},
 	}}

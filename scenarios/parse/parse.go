@@ -43,7 +43,6 @@ type Options struct {
 // nil and every problem of the file, in file order. Messages refer to the file by name. Features
 // that a model cannot simulate are listed in Spec.Unsupported.
 func Scenario(name string, source []byte, o Options) (*scenario.Spec, []scenario.Problem) {
-	source = textfile.Normalize(source)
 	r := newParser(name, o, "")
 	spec, problems := r.parseScenario(source, o)
 	if len(problems) > 0 && r.imports.HasDetectedClient {
@@ -60,11 +59,12 @@ func Scenario(name string, source []byte, o Options) (*scenario.Spec, []scenario
 // A key that the tree lacks has its default.
 func EffectiveTree(name string, source []byte, o Options) *yamltree.Node {
 	r := newParser(name, o, "")
-	r.parseScenario(textfile.Normalize(source), o)
+	r.parseScenario(source, o)
 	return r.root
 }
 
 func (r *parser) parseScenario(source []byte, o Options) (*scenario.Spec, []scenario.Problem) {
+	source = textfile.Normalize(source)
 	root := loadYAML(r, source, position{})
 	if root == nil {
 		return nil, r.sortedProblems()

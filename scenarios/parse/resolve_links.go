@@ -23,10 +23,9 @@ func linkDecoder(dst *yamlValue[rawLink]) decoder {
 			{
 				"between",
 				"the two clusters whose regions the link connects, such as [us, eu]",
-				true,
-				listDecoder(&f.between, maxClusters, nameDecoder),
+				listDecoder(&f.between, maxClusters, nameDecoder).required(),
 			},
-			{"rtt", "the round-trip time, such as 80 ms", true, durationDecoder(&f.rtt, time.Microsecond)},
+			{"rtt", "the round-trip time, such as 80 ms", durationDecoder(&f.rtt, time.Microsecond).required()},
 		}}
 	})
 }
@@ -184,12 +183,11 @@ type rawRegionChange struct {
 
 func regionChangeSchema(f *rawRegionChange) mapSchema {
 	return mapSchema{"change_region", []mapField{
-		{"share", "the fraction of sessions that move, such as 2 %", true, ratioDecoder(&f.share, 0, 1)},
+		{"share", "the fraction of sessions that move, such as 2 %", ratioDecoder(&f.share, 0, 1).required()},
 		{
 			"to",
 			"the producer in the other region that sends their remaining events; its rate includes them",
-			true,
-			nameDecoder(&f.to),
+			nameDecoder(&f.to).required(),
 		},
 	}}
 }

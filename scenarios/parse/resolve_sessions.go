@@ -14,23 +14,24 @@ type rawSessions struct {
 
 func sessionsSchema(f *rawSessions) mapSchema {
 	return mapSchema{"sessions", []mapField{
-		{"length", "the mean length of a session, such as 40 min", true, durationDecoder(&f.length, time.Millisecond)},
+		{
+			"length",
+			"the mean length of a session, such as 40 min",
+			durationDecoder(&f.length, time.Millisecond).required(),
+		},
 		{
 			"every",
 			"time between two events of a session, such as 30 s",
-			true,
-			durationDecoder(&f.every, time.Millisecond),
+			durationDecoder(&f.every, time.Millisecond).required(),
 		},
 		{
 			"no_stop",
 			"the fraction of sessions that end without a stop event, such as 3 % (default: 0 %)",
-			false,
 			ratioDecoder(&f.noStop, 0, 1),
 		},
 		{
 			"change_region",
 			"sessions that continue in another region, such as {share: 2 %, to: player-eu} (default: none)",
-			false,
 			mapDecoder(&f.regionChange, regionChangeSchema),
 		},
 	}}
@@ -43,19 +44,16 @@ func windowsSchema(f *rawWindows) mapSchema {
 		{
 			"session",
 			"the inactivity gap that ends a session window, such as 30 min",
-			false,
 			durationDecoder(&f.gap, time.Millisecond),
 		},
 		{
 			"size",
 			"the length of a tumbling window, such as 5 min; replaces session",
-			false,
 			durationDecoder(&f.size, time.Millisecond),
 		},
 		{
 			"grace",
 			"how long a window accepts records after its end, in stream time (default: 0 s)",
-			false,
 			durationDecoder(&f.grace, 0),
 		},
 	}}

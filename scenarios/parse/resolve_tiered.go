@@ -17,13 +17,8 @@ type rawObjectStore struct {
 
 func objectStoreSchema(f *rawObjectStore) mapSchema {
 	return mapSchema{"an object store", []mapField{
-		{
-			"latency",
-			"time to the first byte of an upload or read (default: 100 ms)",
-			false,
-			durationDecoder(&f.latency, 0),
-		},
-		{"throughput", "throughput of one connection (default: 80 MB/s)", false, throughputDecoder(&f.throughput)},
+		{"latency", "time to the first byte of an upload or read (default: 100 ms)", durationDecoder(&f.latency, 0)},
+		{"throughput", "throughput of one connection (default: 80 MB/s)", throughputDecoder(&f.throughput)},
 	}}
 }
 

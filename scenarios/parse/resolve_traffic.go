@@ -20,14 +20,12 @@ func trafficSchema(f *rawTraffic) mapSchema {
 		{
 			"factor",
 			"the factor for the rates of all producers and requests, such as 3",
-			true,
-			floatDecoder(&f.factor, quantity.MinFactor, quantity.MaxFactor),
+			floatDecoder(&f.factor, quantity.MinFactor, quantity.MaxFactor).required(),
 		},
 		{
 			"for",
 			"how long the factor applies, such as 4 d, around the busiest time; it extends a shorter run, " +
 				"and the logs start full at the unchanged rates (default: permanently)",
-			false,
 			durationDecoder(&f.duration, time.Second),
 		},
 	}}

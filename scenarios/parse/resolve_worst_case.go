@@ -21,10 +21,9 @@ func worstCaseSchema(f *rawWorstCase) mapSchema {
 		{
 			"duration",
 			"the longest that a fault lasts, up to 24 h (default: 10 min)",
-			false,
 			durationDecoder(&f.duration, time.Second),
 		},
-		{"zones", "whether the loss of a zone counts as one fault (default: false)", false, boolDecoder(&f.zones)},
+		{"zones", "whether the loss of a zone counts as one fault (default: false)", boolDecoder(&f.zones)},
 	}}
 }
 

@@ -21,7 +21,6 @@ func (f *rawZones) field(processes string) mapField {
 		"the racks that the " +
 			processes + " are spread over evenly and fail with: all, or a list such as [a, b] (default: none, " +
 			"so they survive every rack_loss)",
-		false,
 		unionDecoder{
 			scalar: enumDecoder(&f.isAll, choice("all", true)),
 			list:   listDecoder(&f.names, maxBrokers, nameDecoder),

@@ -47,15 +47,23 @@ func (v *yamlValue[T]) isSet() bool { return v.node != nil }
 // together keeps the parser and the schema consistent. The label argument names the value in error
 // messages.
 type decoder struct {
-	decode func(r *parser, label string, n *node)
-	schema func() *jsonSchema
+	decode     func(r *parser, label string, n *node)
+	schema     func() *jsonSchema
+	isRequired bool // whether a map must have the key with this value
+}
+
+// required marks the key of a mapField as required.
+func (d decoder) required() decoder { return d.requiredIf(true) }
+
+func (d decoder) requiredIf(condition bool) decoder {
+	d.isRequired = condition
+	return d
 }
 
 // A mapField describes one key of a map.
 type mapField struct {
 	key         string
 	description string // help text for the key, shown in the JSON Schema and the reference documentation
-	required    bool
 	decoder     decoder
 }
 
@@ -250,11 +258,7 @@ func choice[T any](text string, val T) enumChoice[T] { return enumChoice[T]{text
 
 // wordDecoder returns a decoder that accepts one of the given words.
 func wordDecoder(dst *yamlValue[string], words ...string) decoder {
-	var choices []enumChoice[string]
-	for _, word := range words {
-		choices = append(choices, choice(word, word))
-	}
-	return enumDecoder(dst, choices...)
+	return enumDecoder(dst, namedChoices(words, func(word string) string { return word })...)
 }
 
 // switchDecoder returns a decoder that accepts one word for false and another for true.
@@ -265,10 +269,11 @@ func switchDecoder(dst *yamlValue[bool], off, on string) decoder {
 func brokerIDDecoder(dst *yamlValue[int]) decoder { return intDecoder(dst, 1, maxBrokers) }
 
 // enumChoices pairs each value with the text that its String method returns.
-func enumChoices[T fmt.Stringer](values ...T) []enumChoice[T] {
-	choices := make([]enumChoice[T], len(values))
-	for i, v := range values {
-		choices[i] = enumChoice[T]{v.String(), v}
+func enumChoices[T fmt.Stringer](values ...T) []enumChoice[T] { return namedChoices(values, T.String) }
+
+func namedChoices[T any](values []T, nameOf func(T) string) (choices []enumChoice[T]) {
+	for _, v := range values {
+		choices = append(choices, choice(nameOf(v), v))
 	}
 	return choices
 }

@@ -73,7 +73,7 @@ func (s mapSchema) decode(r *parser, label string, n *node) {
 		f.decodeValue(r, e.Key, e.Value)
 	}
 	for _, f := range s.fields {
-		if f.required && n.Use(f.key) == nil && !suggested[f.key] {
+		if f.decoder.isRequired && n.Use(f.key) == nil && !suggested[f.key] {
 			r.errorf(n.Position, "%s is missing in %s; add %s: %s",
 				f.key, describeMap(s.displayName, label), f.key, f.description)
 		}

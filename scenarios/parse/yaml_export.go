@@ -57,7 +57,7 @@ func areAliases(a, b string) bool {
 func expandOverriddenCopies(root *node) {
 	topicPatterns := map[string]bool{}
 	expandsAll := false
-	for _, topic := range root.Get("topics").ItemsOrNil() {
+	for _, topic := range root.ItemsAt("topics") {
 		topicPatterns[scenariotree.EntryName(topic)] = topic.Get("count") != nil
 		expandsAll = expandsAll || len(scenariotree.AnnotationOf(topic).OverriddenCopies) > 0
 	}

@@ -226,7 +226,7 @@ func examplesInDescription(description string) (examples []string) {
 
 // withExample returns the decoder with an example of its value for error messages.
 func (d decoder) withExample(example string) decoder {
-	return decoder{decode: d.decode, schema: func() *jsonSchema {
+	return decoder{decode: d.decode, isRequired: d.isRequired, schema: func() *jsonSchema {
 		s := d.schema()
 		s.example = example
 		return s

@@ -24,16 +24,14 @@ func OverrideFlag(text string) (scenario.Override, error) {
 	path, v, ok := strings.Cut(text, "=")
 	path = strings.TrimSpace(path)
 	v = strings.TrimSpace(v)
+	const hint = "; write PATH=VALUE, such as producers.playback.config.acks=all"
 	switch {
 	case !ok:
-		return scenario.Override{},
-			errors.New("the = is missing; write PATH=VALUE, such as producers.playback.config.acks=all")
+		return scenario.Override{}, errors.New("the = is missing" + hint)
 	case path == "":
-		return scenario.Override{},
-			errors.New("the path before = is missing; write PATH=VALUE, such as producers.playback.config.acks=all")
+		return scenario.Override{}, errors.New("the path before = is missing" + hint)
 	case v == "":
-		return scenario.Override{},
-			errors.New("the value after = is missing; write PATH=VALUE, such as producers.playback.config.acks=all")
+		return scenario.Override{}, errors.New("the value after = is missing" + hint)
 	}
 	return scenario.Override{Path: path, Value: v}, nil
 }

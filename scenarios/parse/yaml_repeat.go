@@ -32,7 +32,6 @@ func repeatCountField(a *repeatInfo, nouns string) mapField {
 		"count",
 		"repeats this entry to create several " + nouns +
 			"; with count: 30, the name events-* becomes events-1 to events-30",
-		false,
 		intDecoder(&a.count, 1, maxRepeatCount),
 	}
 }

@@ -175,7 +175,7 @@ func (r *reader) acceptance(n *yamltree.Node) Acceptance {
 		Files:       r.pattern(n.Get("file")),
 		Subject:     r.text(n.Get("subject")),
 		Environment: r.text(n.Get("environment")),
-		Location:    configfile.LocationOf(n),
+		Location:    n.Location(),
 	}
 	if n.IsMap() && (a.Rule == "" || a.Reason == "") {
 		r.errorf(n.Position,

@@ -102,12 +102,8 @@ func markServers(members, composeFiles []*member, clusters []*inventory.Cluster)
 	}
 }
 
+// restartPolicyRegex matches a Compose file that restarts any of its services.
 var restartPolicyRegex = regex.Lazy(`(?m)^[^#\n]*(restart: *["']?(always|unless-stopped)|restart_policy:)`)
-
-// isRestarted reports whether a Compose file restarts any of its services.
-func (m *member) isRestarted() bool {
-	return restartPolicyRegex().MatchString(m.Text)
-}
 
 var (
 	onLaptopRegex = regex.Lazy(

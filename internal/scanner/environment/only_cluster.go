@@ -33,7 +33,8 @@ func (m *member) mayServe(c *inventory.Cluster, members []*member) bool {
 	address := configfile.WithDefaults(advertised.Value)
 	return m.mayBeServer && c.File == m.Path && !localAddressRegex().MatchString(address) &&
 		(c.IsLasting || strings.Contains(address, ".") ||
-			(m.isRestarted() && (strings.Contains(address, "$") || m.hasDevelopmentSibling(members))))
+			(restartPolicyRegex().MatchString(m.Text) &&
+				(strings.Contains(address, "$") || m.hasDevelopmentSibling(members))))
 }
 
 // hasDevelopmentSibling reports whether the folder also has a file such as compose.dev.yml that concerns Kafka.

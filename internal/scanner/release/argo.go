@@ -14,7 +14,7 @@ import (
 // addArgoApplication adds a release for each source of an Application that is a chart.
 func (s *search) addArgoApplication(n *yamltree.Node, gaps ...gap) {
 	spec := n.Get("spec")
-	sources := spec.Get("sources").ItemsOrNil()
+	sources := spec.ItemsAt("sources")
 	if len(sources) == 0 {
 		sources = []*yamltree.Node{spec.Get("source")}
 	}
@@ -43,7 +43,7 @@ func (s *search) addArgoSource(n, source *yamltree.Node, names []string, gaps []
 	if isTemplated(b.Namespace) {
 		b.Namespace = ""
 	}
-	files := helm.Get("valueFiles").ItemsOrNil()
+	files := helm.ItemsAt("valueFiles")
 	isOptional := helm.Get("ignoreMissingValueFiles").HasText("true")
 	for _, file := range files {
 		bindings := s.findBindings(file.TrimmedText(), b.resolveArgoFile)
@@ -89,7 +89,7 @@ func (b *builder) useArgoChart(source *yamltree.Node) bool {
 		// Without values of its own, a local chart is audited as its variants are.
 		helm := source.Get("helm")
 		hasValues := cmp.Or(helm.Get("values"), helm.Get("valuesObject"), helm.Get("parameters")) != nil
-		b.search.noteSkipped(newGap(configfile.LocationOf(source),
+		b.search.noteSkipped(newGap(source.Location(),
 			"the chart depends on a generator that is not a literal list"),
 			concernsKafka(textOf(source)) || (hasValues && b.search.mayInstallKafka(textOf(source))))
 		return false
@@ -117,14 +117,14 @@ func (b *builder) resolveArgoFile(name string) string {
 
 // addArgoValues follows "Helm Value Precedence" in the documentation of Argo CD.
 func (b *builder) addArgoValues(helm *yamltree.Node, isOptional bool) {
-	for _, file := range helm.Get("valueFiles").ItemsOrNil() {
+	for _, file := range helm.ItemsAt("valueFiles") {
 		switch name := file.TrimmedText(); {
 		case name == "" || (name == "values.yaml" && len(b.Layers) == 0): // The chart's own file always comes first.
 		case isOptional && !b.search.Exists(b.resolveArgoFile(name)) && (!isTemplated(name) || isYAML(name)):
 		case isTemplated(name):
-			b.addGap(configfile.LocationOf(file), "the values file depends on a generator that is not a literal list")
+			b.addGap(file.Location(), "the values file depends on a generator that is not a literal list")
 		default:
-			b.addFile(configfile.LocationOf(file), b.resolveArgoFile(name))
+			b.addFile(file.Location(), b.resolveArgoFile(name))
 		}
 	}
 	b.addInline(cmp.Or(helm.Get("valuesObject"), helm.Get("values")))
@@ -144,12 +144,13 @@ func (s *search) addArgoApplicationSet(n *yamltree.Node) {
 	if patch := n.Get("spec", "templatePatch"); strings.Contains(patch.TrimmedText(), "source") {
 		gaps = append(gaps, unappliedGap("templatePatch", patch))
 	}
-	if generators := n.Get("spec", "generators"); strings.Contains(textOf(generators), "\ntemplate: \n") {
+	generators := n.Get("spec", "generators")
+	if strings.Contains(textOf(generators), "\ntemplate: \n") {
 		gaps = append(gaps, unappliedGap("the template of a generator", generators))
 	}
 	var elements []*yamltree.Node
-	for _, generator := range n.Get("spec", "generators").ItemsOrNil() {
-		if list := generator.Get("list", "elements").ItemsOrNil(); len(list) > 0 {
+	for _, generator := range generators.ItemsOrNil() {
+		if list := generator.ItemsAt("list", "elements"); len(list) > 0 {
 			elements = append(elements, list...)
 		} else if !slices.Contains(elements, nil) {
 			elements = append(elements, nil)
@@ -162,7 +163,7 @@ func (s *search) addArgoApplicationSet(n *yamltree.Node) {
 			if value == nil {
 				return configfile.Property{}, false
 			}
-			return configfile.Property{Name: match[1], Value: value.Text, Location: configfile.LocationOf(value)}, true
+			return configfile.Property{Name: match[1], Value: value.Text, Location: value.Location()}, true
 		}
 		application := expander.ExpandTree(template)
 		application.Position = n.Position

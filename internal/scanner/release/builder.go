@@ -49,6 +49,11 @@ func newGap(at configfile.Location, format string, args ...any) gap {
 	return gap{Location: at, reason: "not read: " + fmt.Sprintf(format, args...)}
 }
 
+// unreadFile returns the gap for a whole file.
+func unreadFile(name string, err error) gap {
+	return newGap(configfile.Location{File: name}, "%v", err)
+}
+
 // newBuilder starts a release that is defined at a line, which may be in a rendered file.
 func (s *search) newBuilder(tool string, at configfile.Location, name, namespace string) *builder {
 	b := &builder{search: s, Release: Release{Location: s.onDisk(at), Name: name, Namespace: namespace}}
@@ -72,7 +77,7 @@ func (b *builder) useRemoteChart(repository, name string, version *yamltree.Node
 	b.remote.Repository = repository
 	b.remote.Version = version.TrimmedText()
 	if version != nil {
-		b.remote.Location = b.search.onDisk(configfile.LocationOf(version))
+		b.remote.Location = b.search.onDisk(version.Location())
 	}
 	if c := b.search.sourceOf(&b.remote); c != nil {
 		b.Chart = c.folder
@@ -121,17 +126,17 @@ func (b *builder) addUnreadFile(at configfile.Location, name string, err error) 
 		b.gaps = append(b.gaps, gap{Location: at, reason: "the values file " + name + " does not exist"})
 		return
 	}
-	text, _ := b.search.Read(name) // err describes the problem.
+	text := b.search.Text(name)
 	b.Inputs = append(b.Inputs, name)
 	b.ConcernsKafka = b.ConcernsKafka || concernsKafka(text)
-	b.gaps = append(b.gaps, newGap(configfile.Location{File: name}, "%v", err).withText(text))
+	b.gaps = append(b.gaps, unreadFile(name, err).withText(text))
 }
 
 // addFiles adds a list of values files whose paths are relative to a folder.
 func (b *builder) addFiles(folder string, names ...*yamltree.Node) {
 	for _, name := range names {
 		if name.TrimmedText() != "" {
-			b.addFile(configfile.LocationOf(name), path.Join(folder, name.TrimmedText()))
+			b.addFile(name.Location(), path.Join(folder, name.TrimmedText()))
 		}
 	}
 }
@@ -142,13 +147,13 @@ func (b *builder) addInline(n *yamltree.Node) {
 		b.addLayer("", n)
 		return
 	}
-	start := configfile.LocationOf(n)
+	start := n.Location()
 	if n.IsBlock {
 		start.Line++
 	}
 	values, err := firstMap(configfile.ReadYAML(n.Text, start))
 	if err != nil {
-		b.addGap(configfile.LocationOf(n), "the values: %v", err)
+		b.addGap(n.Location(), "the values: %v", err)
 	}
 	if !n.IsBlock { // The line breaks of a quoted string are escapes, not lines of the file.
 		values = relocated(values, func(configfile.Location) configfile.Location { return start })

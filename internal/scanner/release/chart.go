@@ -69,17 +69,17 @@ func (s *search) loadChart(folder string) *chart {
 		c.files = append(c.files, name)
 		n, err := s.readMap(name)
 		if err != nil {
-			c.problems = append(c.problems, newGap(configfile.Location{File: name}, "%v", err))
+			c.problems = append(c.problems, unreadFile(name, err))
 		}
 		return n
 	}
 	c.metadata = read("Chart.yaml")
 	c.values = read("values.yaml")
 	c.name = cmp.Or(c.metadata.TextAt("name"), path.Base(folder))
-	c.dependencies = slices.Concat(c.metadata.Get("dependencies").ItemsOrNil(),
-		read("requirements.yaml").Get("dependencies").ItemsOrNil())
-	c.locked = slices.Concat(read("Chart.lock").Get("dependencies").ItemsOrNil(),
-		read("requirements.lock").Get("dependencies").ItemsOrNil())
+	c.dependencies = slices.Concat(c.metadata.ItemsAt("dependencies"),
+		read("requirements.yaml").ItemsAt("dependencies"))
+	c.locked = slices.Concat(read("Chart.lock").ItemsAt("dependencies"),
+		read("requirements.lock").ItemsAt("dependencies"))
 	contents := slices.Concat(s.Below(path.Join(folder, "templates")), s.Below(path.Join(folder, "charts")))
 	c.hasTemplates = len(contents) > 0
 	c.files = append(c.files, contents...)
@@ -87,7 +87,7 @@ func (s *search) loadChart(folder string) *chart {
 		if path.Ext(name) == ".tgz" {
 			return concernsKafka(path.Base(name))
 		}
-		text, _ := s.Read(name)       // Rendering reports a file that cannot be read.
+		text := s.Text(name)
 		if path.Ext(name) == ".tpl" { // Charts often share helpers, which mention Kafka only for a network policy.
 			return concernsKafka(text) && (clue.MayDecideDurability(text) ||
 				kafkaSettingRegex().MatchString(text))
@@ -105,8 +105,7 @@ func (s *search) loadChart(folder string) *chart {
 				if archived, _ := splitArchiveName(name); archived != "" {
 					return mayInstallBrokersOrTopics(archived)
 				}
-				text, _ := s.Read(name) // Rendering reports a file that cannot be read.
-				return clue.MayDecideDurability(text)
+				return clue.MayDecideDurability(s.Text(name))
 			}))
 	return c
 }
@@ -184,9 +183,8 @@ func (c *chart) remoteDependency(dependency *yamltree.Node) inventory.RemoteChar
 	name := dependency.TextAt("name")
 	version := dependency.Get("version")
 	isRange := version == nil || strings.ContainsAny(version.Text, "^~*xX<>|") || strings.Count(version.Text, ".") < 2
-	i := slices.IndexFunc(c.locked, func(n *yamltree.Node) bool { return n.Get("name").HasText(name) })
-	if i >= 0 && isRange {
-		version = cmp.Or(c.locked[i].Get("version"), version)
+	if isRange {
+		version = cmp.Or(findNamed(c.locked, name).Get("version"), version)
 	}
 	remote := inventory.RemoteChart{
 		Name:        name,
@@ -195,9 +193,17 @@ func (c *chart) remoteDependency(dependency *yamltree.Node) inventory.RemoteChar
 		ReleaseName: keyOf(dependency),
 	}
 	if at := cmp.Or(version, dependency); at != nil {
-		remote.Location = configfile.LocationOf(at)
+		remote.Location = at.Location()
 	}
 	return remote
+}
+
+// findNamed returns the first item with a name, or nil.
+func findNamed(items []*yamltree.Node, name string) *yamltree.Node {
+	if i := slices.IndexFunc(items, func(n *yamltree.Node) bool { return n.Get("name").HasText(name) }); i >= 0 {
+		return items[i]
+	}
+	return nil
 }
 
 // keyOf returns the key under which the parent chart has the values of a dependency.
@@ -218,7 +224,7 @@ func (b *builder) resolveChart(c *chart) {
 			Name:        c.name,
 			Repository:  "bitnami",
 			Version:     version.TrimmedText(),
-			Location:    configfile.LocationOf(version),
+			Location:    version.Location(),
 			ReleaseName: b.Name,
 			Values:      b.values.MergedOver(c.values),
 		}}
@@ -261,8 +267,7 @@ func (b *builder) addVendored(c *chart, prefix string, values *yamltree.Node) {
 		Prefix:     prefix,
 	}}
 	for _, name := range b.search.Below(path.Join(c.folder, "templates")) {
-		text, _ := b.search.Read(name) // Rendering reports a file that cannot be read.
-		v.UsedKeys = append(v.UsedKeys, valuesReferenceRegex().FindAllString(text, -1)...)
+		v.UsedKeys = append(v.UsedKeys, valuesReferenceRegex().FindAllString(b.search.Text(name), -1)...)
 	}
 	b.Vendored = append(b.Vendored, v)
 }
@@ -319,9 +324,7 @@ func (w *dependencyWalk) visit(c *chart, prefix string, overrides *yamltree.Node
 		}
 	}
 	for _, sub := range c.vendored { // Helm also installs the subcharts that are not listed.
-		if !slices.ContainsFunc(c.dependencies, func(n *yamltree.Node) bool {
-			return n.Get("name").HasText(sub.name)
-		}) {
+		if findNamed(c.dependencies, sub.name) == nil {
 			w.visit(sub, prefix+sub.name+".", valuesOfSubchart(values, sub.name), parents)
 		}
 	}
@@ -366,7 +369,7 @@ func (w *dependencyWalk) isEnabled(dependency, values *yamltree.Node, sub *chart
 		}
 	}
 	hasTag := func(value string) bool {
-		return slices.ContainsFunc(dependency.Get("tags").ItemsOrNil(), func(tag *yamltree.Node) bool {
+		return slices.ContainsFunc(dependency.ItemsAt("tags"), func(tag *yamltree.Node) bool {
 			return strings.EqualFold(configfile.ValueAt(w.tags, tag.TrimmedText()).Value, value)
 		})
 	}

@@ -75,6 +75,12 @@ func (f *FileSet) Read(name string) (string, error) {
 	return o.value, o.err
 }
 
+// Text is like Read for a search, and returns "" instead of an error. The stage that uses a file reports its error.
+func (f *FileSet) Text(name string) string {
+	text, _ := f.Read(name)
+	return text
+}
+
 // Parse returns the YAML documents in the text of a file. The nodes are shared and must not be changed.
 func (f *FileSet) Parse(name, text string) ([]*yamltree.Node, error) {
 	o, found := f.parsed[source{name, text}]

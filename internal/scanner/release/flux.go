@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/formats/clue"
-	"github.com/kafkasim/kafkasim/scenarios/formats/configfile"
 	"github.com/kafkasim/kafkasim/scenarios/formats/yamltree"
 )
 
@@ -21,7 +20,7 @@ func (s *search) addFluxRelease(n *yamltree.Node) {
 	b.checkKeys(spec, fluxKeys)
 	b.checkKeys(spec.Get("install"), fluxActionKeys)
 	b.checkKeys(spec.Get("upgrade"), fluxActionKeys)
-	references := spec.Get("valuesFrom").ItemsOrNil()
+	references := spec.ItemsAt("valuesFrom")
 	for _, reference := range references {
 		if reference == nil || reference.Get("targetPath") != nil {
 			continue
@@ -29,7 +28,7 @@ func (s *search) addFluxRelease(n *yamltree.Node) {
 		if values := b.referencedValue(reference, n); values != nil {
 			b.addInline(values)
 		} else if !reference.Get("optional").HasText("true") || s.definesResource(reference, n) {
-			b.addGap(configfile.LocationOf(reference), "the values in the %s %s are encrypted or not among the files",
+			b.addGap(reference.Location(), "the values in the %s %s are encrypted or not among the files",
 				cmp.Or(reference.TextAt("kind"), "resource"), reference.TextAt("name"))
 		}
 	}
@@ -41,7 +40,7 @@ func (s *search) addFluxRelease(n *yamltree.Node) {
 	for _, reference := range references {
 		if target := reference.Get("targetPath"); target != nil {
 			b.set(target.Text,
-				cmp.Or(b.referencedValue(reference, n), configfile.LocationOf(target).Scalar(unknownValue)), false)
+				cmp.Or(b.referencedValue(reference, n), target.Location().Scalar(unknownValue)), false)
 		}
 	}
 	b.finish()
@@ -64,7 +63,7 @@ func (b *builder) useFluxChart(release *yamltree.Node) {
 	chart := cmp.Or(spec.Get("chart"), old.Get("name"), old.Get("path")).TrimmedText()
 	source := spec.Get("sourceRef")
 	if chart == "" {
-		b.addGap(configfile.LocationOf(release), "the HelmRelease %s names no chart", nameOf(release))
+		b.addGap(release.Location(), "the HelmRelease %s names no chart", nameOf(release))
 		return
 	}
 	if source.Get("kind").HasText("HelmRepository") || !b.useLocalChart(s.chartFromRoot(b.Entry, chart)) {
@@ -73,7 +72,7 @@ func (b *builder) useFluxChart(release *yamltree.Node) {
 			old.Get("git"))
 		b.useRemoteChart(repository.TrimmedText(), chart, cmp.Or(spec.Get("version"), old.Get("version")))
 	}
-	for _, file := range append([]*yamltree.Node{spec.Get("valuesFile")}, spec.Get("valuesFiles").ItemsOrNil()...) {
+	for _, file := range append([]*yamltree.Node{spec.Get("valuesFile")}, spec.ItemsAt("valuesFiles")...) {
 		name := file.TrimmedText()
 		if name == "" || (b.Chart == "" && path.Base(name) == "values.yaml") {
 			continue
@@ -83,7 +82,7 @@ func (b *builder) useFluxChart(release *yamltree.Node) {
 		} else {
 			name = cmp.Or(s.FromRoot(b.Entry, name), name)
 		}
-		b.addFile(configfile.LocationOf(file), name)
+		b.addFile(file.Location(), name)
 	}
 }
 
@@ -124,7 +123,7 @@ func (s *search) definesResource(reference, release *yamltree.Node) bool {
 		if !isYAML(file) {
 			return false
 		}
-		text, _ := s.Read(file) // The scan and the inventory report both errors.
+		text := s.Text(file)
 		if !strings.Contains(text, name) {
 			return false
 		}

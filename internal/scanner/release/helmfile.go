@@ -62,7 +62,7 @@ func (s *search) findHelmfileReleases() {
 			if !isHelmfile(name) || s.isLoaded[name] {
 				continue
 			}
-			switch text, _ := s.Read(name); { // Scanning has reported an error.
+			switch text := s.Text(name); {
 			case !keys.MatchString(text):
 			case keys == helmfilesKeyRegex() || s.mayReachKafka(name, text):
 				helmfile{search: s, name: name, environment: defaultEnvironment}.addEnvironments()
@@ -96,7 +96,7 @@ func (s *search) mayReachKafka(name, text string) bool {
 		if !clue.ContainsAny(path.Base(other), ".yaml", ".yml", ".gotmpl", ".tpl") || other == name {
 			return concernsKafka(path.Base(other))
 		}
-		own, _ := s.Read(other) // Scanning has reported an error.
+		own := s.Text(other)
 		return strings.Contains(own, "../") || s.mayInstallKafka(own)
 	})
 }
@@ -144,7 +144,7 @@ func (h *helmfile) load(name string, depth int) {
 			newGap(configfile.Location{File: name}, "the Helmfiles include each other too often").withText(text))
 		return
 	} else if err != nil {
-		h.skipped = append(h.skipped, newGap(configfile.Location{File: name}, "%v", err))
+		h.skipped = append(h.skipped, unreadFile(name, err))
 	}
 	line := 0
 	for _, document := range documentSeparatorRegex().Split(text, -1) {
@@ -171,7 +171,7 @@ func (h *helmfile) load(name string, depth int) {
 			e, err = h.search.evaluate(t, trial.state())
 		}
 		if err != nil {
-			h.skipped = append(h.skipped, newGap(configfile.Location{File: name}, "%v", err).withText(document))
+			h.skipped = append(h.skipped, unreadFile(name, err).withText(document))
 		}
 		h.skipped = append(h.skipped, e.skipped...)
 		h.inputs = append(h.inputs, e.inputs...)
@@ -181,18 +181,18 @@ func (h *helmfile) load(name string, depth int) {
 
 // apply adds a document, which may be nil, after its bases.
 func (h *helmfile) apply(document *yamltree.Node, depth int) {
-	for _, base := range document.Get("bases").ItemsOrNil() {
+	for _, base := range document.ItemsAt("bases") {
 		if name := h.findFile(base.TrimmedText()); !slices.Contains(h.inputs, name) {
 			h.load(name, depth+1)
 		}
 	}
 	environment := document.Get("environments", h.environment)
-	h.defaults = h.mergeValues(h.defaults, document.Get("values").ItemsOrNil())
+	h.defaults = h.mergeValues(h.defaults, document.ItemsAt("values"))
 	h.values = h.mergeValues(h.values,
-		slices.Concat(environment.Get("values").ItemsOrNil(), environment.Get("secrets").ItemsOrNil()))
+		slices.Concat(environment.ItemsAt("values"), environment.ItemsAt("secrets")))
 	h.root = document.MergedOver(h.root)
-	h.children = append(h.children, document.Get("helmfiles").ItemsOrNil()...)
-	h.releases = append(h.releases, slices.DeleteFunc(slices.Clone(document.Get("releases").ItemsOrNil()),
+	h.children = append(h.children, document.ItemsAt("helmfiles")...)
+	h.releases = append(h.releases, slices.DeleteFunc(slices.Clone(document.ItemsAt("releases")),
 		func(n *yamltree.Node) bool { return !n.IsMap() })...)
 }
 
@@ -217,19 +217,18 @@ func (h *helmfile) mergeValues(values *yamltree.Node, items []*yamltree.Node) *y
 		case item.IsMap():
 			values = item.MergedOver(values)
 		case strings.Contains(name, unknownValue):
-			h.unread = append(h.unread, newGap(configfile.LocationOf(item), "%s", skippedReason))
+			h.unread = append(h.unread, newGap(item.Location(), "%s", skippedReason))
 		case h.search.Exists(name):
 			e, err := h.readValues(name, values.MergedOver(h.state()), TemplateRelease{})
 			if err != nil {
-				text, _ := h.search.Read(name) // err describes the problem.
-				e.skipped = append(e.skipped, newGap(configfile.Location{File: name}, "%v", err).withText(text))
+				e.skipped = append(e.skipped, unreadFile(name, err).withText(h.search.Text(name)))
 			}
 			values = e.root.MergedOver(values)
 			h.unread = append(h.unread, e.skipped...)
 			h.inputs = append(h.inputs, name)
 		case item.TrimmedText() != "" && !strings.Contains(item.Text, ":"): // A URL may contain a token.
 			h.missing = append(h.missing,
-				newGap(configfile.LocationOf(item), "the environment's values file %s does not exist", name))
+				newGap(item.Location(), "the environment's values file %s does not exist", name))
 		}
 	}
 	return values
@@ -268,7 +267,7 @@ func (h *helmfile) addChildren() {
 			lister.inputs = nil
 			lister.unread = nil
 			lister.missing = nil
-			overrides := lister.mergeValues(nil, entry.Get("values").ItemsOrNil())
+			overrides := lister.mergeValues(nil, entry.ItemsAt("values"))
 			helmfile{
 				search: h.search, name: name, environment: h.environment, parent: h, overrides: overrides,
 				inputs: lister.inputs, unread: lister.unread, missing: slices.Clip(lister.missing),
@@ -288,8 +287,7 @@ func (h *helmfile) noteUnassigned(g gap) {
 	text := g.text
 	// The part may use what the rest of the file defines.
 	if !strings.Contains(text, "chart:") || clue.ContainsAny(text, "<<", "inherit") {
-		own, _ := h.search.Read(h.name) // load has reported the error.
-		text += "\n" + own
+		text += "\n" + h.search.Text(h.name)
 	}
 	mayDecide := (clue.ConcernsKafka(text) && clue.MayDecideDurability(text)) ||
 		h.search.namesLocalChart(text, func(c *chart) bool { return c.mayDecideDurability })

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/formats/clue"
-	"github.com/kafkasim/kafkasim/scenarios/formats/configfile"
 	"github.com/kafkasim/kafkasim/scenarios/formats/yamltree"
 )
 
@@ -43,7 +42,7 @@ func (h *helmfile) addReleases() {
 
 // withInherited returns a release with the fields of its templates. Their lists come before its own.
 func (h *helmfile) withInherited(n *yamltree.Node) *yamltree.Node {
-	for _, parent := range slices.Backward(n.Get("inherit").ItemsOrNil()) {
+	for _, parent := range slices.Backward(n.ItemsAt("inherit")) {
 		template := *cmp.Or(h.root.Get("templates", parent.TextAt("template")), parent)
 		template.Entries = slices.DeleteFunc(slices.Clone(template.Entries), func(e yamltree.Entry) bool {
 			return slices.Contains(strings.Fields(textOf(parent.Get("except"))), e.Key)
@@ -53,7 +52,7 @@ func (h *helmfile) withInherited(n *yamltree.Node) *yamltree.Node {
 		for i, e := range merged.Entries {
 			if inherited := template.Get(e.Key); len(inherited.ItemsOrNil()) > 0 {
 				list := *inherited
-				list.Items = slices.Concat(list.Items, n.Get(e.Key).ItemsOrNil())
+				list.Items = slices.Concat(list.Items, n.ItemsAt(e.Key))
 				merged.Entries[i].Value = &list
 			}
 		}
@@ -71,14 +70,14 @@ func (h *helmfile) addRelease(n *yamltree.Node, skipped []gap) {
 	own.Namespace = h.expand(n.Get("namespace"), own).TrimmedText()
 	own.Chart = h.expand(n.Get("chart"), own).TrimmedText()
 	if !h.isInstalled(n, own) {
-		for _, item := range n.Get("values").ItemsOrNil() {
+		for _, item := range n.ItemsAt("values") {
 			if name := h.resolve(item.TrimmedText()); h.search.Exists(name) {
 				h.unused = append(h.unused, name)
 			}
 		}
 		return
 	}
-	b := h.search.newBuilder("Helmfile", configfile.LocationOf(n), own.Name, own.Namespace)
+	b := h.search.newBuilder("Helmfile", n.Location(), own.Name, own.Namespace)
 	b.Entry = h.name
 	b.Inputs = slices.Clone(h.inputs)
 	b.gaps = slices.Concat(skipped, h.unread, gapsOf(n, helmfileKeys), gapsOf(h.root.Get("helmDefaults"), helmfileKeys))
@@ -93,7 +92,7 @@ func (h *helmfile) addRelease(n *yamltree.Node, skipped []gap) {
 	}
 	handler := cmp.Or(n.Get("missingFileHandler"), h.root.Get("missingFileHandler"))
 	for _, item := range slices.Concat(h.expand(n.Get("valuesTemplate"), own).ItemsOrNil(),
-		n.Get("values").ItemsOrNil(), n.Get("secrets").ItemsOrNil()) {
+		n.ItemsAt("values"), n.ItemsAt("secrets")) {
 		h.addValues(b, item, own, handler != nil && !handler.HasText("Error"))
 	}
 	b.setAll(h.expand(n.Get("setTemplate"), own), false)
@@ -134,12 +133,7 @@ func (h *helmfile) expand(field *yamltree.Node, release TemplateRelease) *yamltr
 
 // repositoryOf returns the URL of the repository in a chart's name such as bitnami/kafka, or "".
 func (h *helmfile) repositoryOf(chart string) string {
-	for _, repository := range h.root.Get("repositories").ItemsOrNil() {
-		if repository.Get("name").HasText(path.Dir(chart)) {
-			return repository.TextAt("url")
-		}
-	}
-	return ""
+	return findNamed(h.root.ItemsAt("repositories"), path.Dir(chart)).TextAt("url")
 }
 
 // addValues adds an entry of a release's values or secrets, which is a map or the name of a file.
@@ -155,10 +149,10 @@ func (h *helmfile) addValues(b *builder, item *yamltree.Node, release TemplateRe
 	name := h.resolve(h.expand(item, release).TrimmedText())
 	switch e, err := h.readValues(name, h.state(), release); {
 	case strings.Contains(name, unknownValue):
-		b.addGap(configfile.LocationOf(item), "%s", skippedReason)
+		b.addGap(item.Location(), "%s", skippedReason)
 	case !h.search.Exists(name) && isOptional:
 	case err != nil:
-		b.addUnreadFile(configfile.LocationOf(item), name, err)
+		b.addUnreadFile(item.Location(), name, err)
 	case path.Ext(name) == ".gotmpl":
 		b.Inputs = append(append(b.Inputs, name), e.inputs...)
 		b.gaps = append(b.gaps, e.skipped...)

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/formats/configfile"
 	"github.com/kafkasim/kafkasim/scenarios/formats/yamltree"
 )
 
@@ -64,7 +63,7 @@ func gapsOf(n *yamltree.Node, known string) (gaps []gap) {
 }
 
 func unappliedGap(key string, value *yamltree.Node) gap {
-	return newGap(configfile.LocationOf(value), "%s may change the release; pass its rendered manifests",
+	return newGap(value.Location(), "%s may change the release; pass its rendered manifests",
 		key).withText(textOf(value))
 }
 

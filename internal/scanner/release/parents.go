@@ -14,9 +14,8 @@ import (
 // definesReleases reports whether a template of the chart has an Application or a HelmRelease.
 func (s *search) definesReleases(c *chart) bool {
 	return slices.ContainsFunc(c.files, func(name string) bool {
-		text, _ := s.Read(name) // Rendering reports a file that cannot be read.
 		return strings.Contains("/"+name, "/templates/") &&
-			clue.ContainsAny(text, "kind: Application", "kind: HelmRelease")
+			clue.ContainsAny(s.Text(name), "kind: Application", "kind: HelmRelease")
 	})
 }
 

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/formats/clue"
-	"github.com/kafkasim/kafkasim/scenarios/formats/configfile"
 	"github.com/kafkasim/kafkasim/scenarios/formats/yamltree"
 )
 
@@ -25,7 +24,7 @@ func (s *search) findResources() {
 		documents, err := s.Parse(f.Path, f.Text)
 		all = append(all, documents...)
 		if err != nil && isYAML(f.Path) && clue.ContainsAny(f.Text, "kind: Helm", "kind: Application") {
-			s.noteSkipped(newGap(configfile.Location{File: f.Path}, "%v", err), s.mayInstallKafka(f.Text))
+			s.noteSkipped(unreadFile(f.Path, err), s.mayInstallKafka(f.Text))
 		}
 	}
 	for _, n := range all {
@@ -49,7 +48,7 @@ func (s *search) findResources() {
 
 // newResourceBuilder starts the release that a resource defines.
 func (s *search) newResourceBuilder(tool string, n *yamltree.Node, name, namespace string) *builder {
-	b := s.newBuilder(tool, configfile.LocationOf(n), cmp.Or(name, nameOf(n)), namespace)
+	b := s.newBuilder(tool, n.Location(), cmp.Or(name, nameOf(n)), namespace)
 	b.consume(n)
 	return b
 }
@@ -59,8 +58,7 @@ func (b *builder) consume(n *yamltree.Node) {
 	if b.search.renderings[n.File] != nil {
 		return
 	}
-	text, _ := b.search.Read(n.File) // The resource comes from this file.
-	documents, _ := b.search.Parse(n.File, text)
+	documents, _ := b.search.Parse(n.File, b.search.Text(n.File)) // The resource comes from this file.
 	if !slices.ContainsFunc(documents, func(other *yamltree.Node) bool {
 		kind := other.TextAt("kind")
 		return other.Line != n.Line && len(documents) > 1 && !strings.HasSuffix(kind, "Repository") &&
@@ -92,18 +90,17 @@ func (s *search) addK3sChart(n *yamltree.Node) {
 
 // findKustomizeReleases adds the helmCharts of a kustomization.
 func (s *search) findKustomizeReleases(name string) {
-	// Building the kustomization reports its errors.
-	if text, _ := s.Read(name); !strings.Contains(text, "helmCharts") {
+	if !strings.Contains(s.Text(name), "helmCharts") {
 		return
 	}
 	n, _ := s.readMap(name)
 	folder := path.Dir(name)
-	for _, entry := range n.Get("helmCharts").ItemsOrNil() {
+	for _, entry := range n.ItemsAt("helmCharts") {
 		chart := entry.TextAt("name")
 		if chart == "" {
 			continue
 		}
-		b := s.newBuilder(helmTool, configfile.LocationOf(entry), cmp.Or(entry.TextAt("releaseName"), chart),
+		b := s.newBuilder(helmTool, entry.Location(), cmp.Or(entry.TextAt("releaseName"), chart),
 			cmp.Or(entry.Get("namespace"), n.Get("namespace")).TrimmedText())
 		home := path.Join(folder, cmp.Or(n.TextAt("helmGlobals", "chartHome"), "charts"))
 		if !b.useLocalChart(path.Join(home, chart)) &&
@@ -112,7 +109,7 @@ func (s *search) findKustomizeReleases(name string) {
 		}
 		b.checkKeys(entry, kustomizeChartKeys)
 		b.addKustomizeValues(folder, entry)
-		b.addFiles(folder, entry.Get("additionalValuesFiles").ItemsOrNil()...)
+		b.addFiles(folder, entry.ItemsAt("additionalValuesFiles")...)
 		b.finish()
 	}
 }
@@ -137,10 +134,9 @@ func (b *builder) addKustomizeValues(folder string, entry *yamltree.Node) {
 func (s *search) findFleetReleases(name string) {
 	n, err := s.readMap(name)
 	folder := path.Dir(name)
-	targets := n.Get("targetCustomizations").ItemsOrNil()
-	text, _ := s.Read(name)
+	targets := n.ItemsAt("targetCustomizations")
 	if err != nil { // The chart is in the same folder by default.
-		s.noteSkipped(newGap(configfile.Location{File: name}, "%v", err), s.mayInstallKafka("chart: "+folder+"\n"+text))
+		s.noteSkipped(unreadFile(name, err), s.mayInstallKafka("chart: "+folder+"\n"+s.Text(name)))
 	}
 	if len(targets) == 0 {
 		targets = []*yamltree.Node{nil}
@@ -151,7 +147,7 @@ func (s *search) findFleetReleases(name string) {
 			continue
 		}
 		chart := helm.TextAt("chart")
-		b := s.newBuilder("Fleet", configfile.LocationOf(helm),
+		b := s.newBuilder("Fleet", helm.Location(),
 			cmp.Or(helm.TextAt("releaseName"), path.Base(folder)),
 			cmp.Or(n.Get("namespace"), n.Get("defaultNamespace")).TrimmedText())
 		b.Inputs = []string{name}
@@ -163,7 +159,7 @@ func (s *search) findFleetReleases(name string) {
 		}
 		for _, options := range []*yamltree.Node{n.Get("helm"), target.Get("helm")} {
 			b.addInline(options.Get("values"))
-			b.addFiles(folder, options.Get("valuesFiles").ItemsOrNil()...)
+			b.addFiles(folder, options.ItemsAt("valuesFiles")...)
 		}
 		b.checkKeys(helm, fleetKeys)
 		b.checkKeys(target.MergedOver(n).Get("kustomize"), "")

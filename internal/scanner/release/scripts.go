@@ -30,8 +30,7 @@ func (s *search) findScriptReleases() {
 		if path.Ext(name) != ".sh" {
 			continue
 		}
-		// Scanning has reported a file that cannot be read.
-		if text, _ := s.Read(name); strings.Contains(text, "helm ") {
+		if text := s.Text(name); strings.Contains(text, "helm ") {
 			for _, words := range s.commandsOf(name, text) {
 				if c := parseHelmCommand(words); c != nil {
 					all = append(all, s.expandCommand(c)...)
@@ -89,7 +88,7 @@ func parseHelmCommand(words []*yamltree.Node) *helmCommand {
 			value = words[i].Text
 		}
 		flags.Entries = append(flags.Entries, yamltree.Entry{
-			Key: name, Value: configfile.LocationOf(words[i]).Scalar(value),
+			Key: name, Value: words[i].Location().Scalar(value),
 		})
 	}
 	const nameIndex = 2 // helm install [NAME] CHART
@@ -98,7 +97,7 @@ func parseHelmCommand(words []*yamltree.Node) *helmCommand {
 		return nil
 	}
 	chart := positional[min(nameIndex+1, len(positional)-1)]
-	c := &helmCommand{Location: configfile.LocationOf(words[0]), chart: chart, flags: flags}
+	c := &helmCommand{Location: words[0].Location(), chart: chart, flags: flags}
 	c.hasSurplus = len(positional) > nameIndex+2
 	c.name = cmp.Or(flags.TextAt("--name"), positional[nameIndex])
 	if c.name == chart || strings.Contains(c.name, "$") {
@@ -213,12 +212,12 @@ func (b *builder) addFileFlags(c *helmCommand) (hasVariable bool) {
 		switch name := b.search.fromScript(c.File, file.Text); {
 		case b.search.Exists(name):
 			b.Entry = name
-			b.addFile(configfile.LocationOf(file), name)
+			b.addFile(file.Location(), name)
 		case strings.Contains(withoutFolderVariable(file.Text), "$") || !isYAML(file.Text):
 			hasVariable = true
-			b.addGap(configfile.LocationOf(file), "the script computes the values file")
+			b.addGap(file.Location(), "the script computes the values file")
 		default:
-			b.addFile(configfile.LocationOf(file), path.Join(path.Dir(c.File), withoutFolderVariable(file.Text)))
+			b.addFile(file.Location(), path.Join(path.Dir(c.File), withoutFolderVariable(file.Text)))
 		}
 	}
 	return hasVariable
@@ -227,7 +226,7 @@ func (b *builder) addFileFlags(c *helmCommand) (hasVariable bool) {
 // addSetFlags adds the values of a command's --set flags, and reports whether one of them is a literal.
 func (b *builder) addSetFlags(c *helmCommand) (hasLiteral bool) {
 	for _, flag := range c.flags.Entries {
-		at := configfile.LocationOf(flag.Value)
+		at := flag.Value.Location()
 		switch flag.Key {
 		case "--set", "--set-string", "--set-literal":
 			for assignment := range strings.SplitSeq(flag.Value.Text, ",") {

@@ -25,7 +25,7 @@ func (s *search) findTerraformReleases() {
 		}
 		body, err := configfile.ReadTerraform(f.Path, f.Text)
 		if err != nil {
-			s.noteSkipped(newGap(configfile.Location{File: f.Path}, "%v", err), s.mayInstallKafka(f.Text))
+			s.noteSkipped(unreadFile(f.Path, err), s.mayInstallKafka(f.Text))
 			continue
 		}
 		defaults := s.readDefaults(path.Dir(f.Path))
@@ -62,7 +62,7 @@ func (s *search) readDefaults(module string) scope {
 
 func (s *search) addTerraformRelease(block *hclsyntax.Block, text string, defaults scope) {
 	named := defaults.attributesOf(block.Body)
-	at := configfile.Location{File: block.TypeRange.Filename, Line: block.TypeRange.Start.Line}
+	at := positionOf(block.TypeRange).Location()
 	n := scope{}.attributesOf(block.Body)
 	folder := path.Dir(at.File)
 	chart := named.TextAt("chart")
@@ -78,7 +78,7 @@ func (s *search) addTerraformRelease(block *hclsyntax.Block, text string, defaul
 	} else if !b.useLocalChart(path.Join(folder, chart)) {
 		b.useRemoteChart(named.TextAt("repository"), chart, n.Get("version"))
 	}
-	items := n.Get("values").ItemsOrNil()
+	items := n.ItemsAt("values")
 	if isUnknown(n.Get("values")) {
 		items = []*yamltree.Node{n.Get("values")}
 	}
@@ -88,7 +88,7 @@ func (s *search) addTerraformRelease(block *hclsyntax.Block, text string, defaul
 		}
 		switch {
 		case isUnknown(item), item.Annotation != nil && strings.Contains(item.Text, unknownValue):
-			b.addGap(configfile.LocationOf(item), "the values are computed by Terraform")
+			b.addGap(item.Location(), "the values are computed by Terraform")
 		case item.Annotation != nil:
 			b.addFiles(folder, item)
 		default:
@@ -110,10 +110,7 @@ func (s scope) attributesOf(body *hclsyntax.Body) *yamltree.Node {
 	for _, inner := range body.Blocks {
 		list := n.Get(inner.Type)
 		if list == nil {
-			list = &yamltree.Node{
-				Kind:     yamltree.List,
-				Position: yamltree.Position{File: inner.TypeRange.Filename, Line: inner.TypeRange.Start.Line},
-			}
+			list = &yamltree.Node{Kind: yamltree.List, Position: positionOf(inner.TypeRange)}
 			n.Entries = append(n.Entries, yamltree.Entry{Key: inner.Type, Value: list})
 		}
 		list.Items = append(list.Items, s.attributesOf(inner.Body))
@@ -121,12 +118,16 @@ func (s scope) attributesOf(body *hclsyntax.Body) *yamltree.Node {
 	return n
 }
 
+func positionOf(r hcl.Range) yamltree.Position {
+	return yamltree.Position{File: r.Filename, Line: r.Start.Line}
+}
+
 // A fileName is the annotation of a scalar that is the argument of file or templatefile.
 type fileName struct{}
 
 // nodeOf converts the literal parts of an expression. Any other part becomes unknownValue.
 func (s scope) nodeOf(e hclsyntax.Expression) *yamltree.Node {
-	n := configfile.Location{File: e.Range().Filename, Line: e.Range().Start.Line}.Scalar(unknownValue)
+	n := positionOf(e.Range()).Location().Scalar(unknownValue)
 	switch e := e.(type) {
 	case *hclsyntax.LiteralValueExpr:
 		if text, err := convert.Convert(e.Val, cty.String); err == nil && text.IsKnown() && !text.IsNull() {

@@ -17,8 +17,7 @@ import (
 func (s *search) digestValues(values *yamltree.Node, files []string) {
 	for _, key := range values.Keys() {
 		if len(files) == 0 || slices.ContainsFunc(files, func(name string) bool {
-			text, _ := s.Read(name) // A file that cannot be read mentions nothing.
-			return path.Ext(name) == ".tgz" || strings.Contains(text, key)
+			return path.Ext(name) == ".tgz" || strings.Contains(s.Text(name), key)
 		}) {
 			s.otherDigest += crc32.ChecksumIEEE([]byte(key + ": " + textOf(values.Get(key))))
 		}

@@ -175,9 +175,8 @@ func (s *search) readCandidate(name string) *yamltree.Node {
 	}
 	// The keys at the top still show whose values they are. Adding the file to a release reports the error.
 	if err != nil {
-		text, _ := s.Read(name)
 		values = &yamltree.Node{Kind: yamltree.Map}
-		for _, match := range topLevelKeyRegex().FindAllStringSubmatch(text, -1) {
+		for _, match := range topLevelKeyRegex().FindAllStringSubmatch(s.Text(name), -1) {
 			values.Entries = append(values.Entries, yamltree.Entry{Key: match[1]})
 		}
 	}

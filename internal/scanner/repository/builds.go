@@ -174,7 +174,7 @@ func (r *Repository) isReferenced(file string, sources []string) bool {
 		quoted,
 	))
 	matches := func(name string, pattern *regexp.Regexp) bool {
-		text, _ := r.deployments.onDisk.Read(name) // A file that is too large is data.
+		text := r.deployments.onDisk.Text(name)
 		return name != file && strings.Contains(text, stem) && pattern.MatchString(text)
 	}
 	deployments := slices.Concat(r.code.builds, r.files)

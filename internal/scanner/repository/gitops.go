@@ -77,7 +77,7 @@ func (s *resolution) buildsOf(n *yamltree.Node) (builds []build) {
 			builds = append(builds, b)
 		}
 	case group == "argoproj.io" && kind == "Application":
-		for _, source := range append([]*yamltree.Node{spec.Get("source")}, spec.Get("sources").ItemsOrNil()...) {
+		for _, source := range append([]*yamltree.Node{spec.Get("source")}, spec.ItemsAt("sources")...) {
 			b := newBuild(source, source.Get("kustomize"),
 				"components", "patches", "replicas", "images", "namespace", "commonLabels", "namePrefix", "nameSuffix")
 			if s.kustomizationIn(b.folder) != "" {
@@ -102,7 +102,7 @@ func selectFields(n *yamltree.Node, keys []string) *yamltree.Node {
 // collectVariables returns the variables of a postBuild section. Of several ConfigMaps with the same name, it
 // uses the one that is nearest to the section's file.
 func (s *resolution) collectVariables(postBuild *yamltree.Node) (variables *yamltree.Node) {
-	for _, from := range postBuild.Get("substituteFrom").ItemsOrNil() {
+	for _, from := range postBuild.ItemsAt("substituteFrom") {
 		var nearest *yamltree.Node
 		name := from.TextAt("name")
 		for _, f := range s.files {

@@ -8,10 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/internal/scanner/environment"
 	"github.com/kafkasim/kafkasim/internal/scanner/repository/render"
 	"github.com/kafkasim/kafkasim/scenarios/formats/clue"
-	"github.com/kafkasim/kafkasim/scenarios/formats/configfile"
 	"github.com/kafkasim/kafkasim/scenarios/formats/inventory"
 	"github.com/kafkasim/kafkasim/scenarios/formats/yamltree"
 )
@@ -31,7 +29,7 @@ type build struct {
 	unapplied []yamltree.Entry // the other fields, which may change the output
 }
 
-// A plannedBuild is a build that concerns Kafka, with its inputs.
+// A plannedBuild is a build with its inputs.
 type plannedBuild struct {
 	build
 	related    *buildInputs // without the branches that have nothing to do with Kafka
@@ -57,16 +55,14 @@ func (s *resolution) buildKustomizations(ctx context.Context, nested []inventory
 	r.consumed = slices.DeleteFunc(slices.Clone(s.Below(".")), func(name string) bool {
 		return !s.isKustomization(name)
 	})
-	stageOf := environment.Stages(r.consumed)
 	var builds []plannedBuild
 	var jobs []render.Job
-	for _, b := range s.findBuilds(r.consumed, s.findGitOpsBuilds(slices.Concat(s.files, nested))) {
-		p := plannedBuild{b.build, b.inputs, b.inputs, stageOf(b.entry).Kind != environment.Production}
-		if !b.inputs.concernsKafka {
+	for _, p := range s.findBuilds(r.consumed, s.findGitOpsBuilds(slices.Concat(s.files, nested))) {
+		if !p.used.concernsKafka {
 			continue
 		}
-		if isPruned := s.findUnrelatedBranches(b.inputs); len(isPruned) > 0 {
-			p.related = s.collectInputs(b.build, isPruned)
+		if isPruned := s.findUnrelatedBranches(p.used); len(isPruned) > 0 {
+			p.related = s.collectInputs(p.build, isPruned)
 		}
 		if len(p.used.files) > maxUnprunedFiles {
 			p.used = p.related
@@ -97,8 +93,7 @@ func (s *resolution) isKustomization(name string) bool {
 	if !render.IsKustomization(name) {
 		return false
 	}
-	text, _ := s.Read(name) // The build reports the error.
-	return !strings.Contains("\n"+text, "\napiVersion: kustomize.toolkit.fluxcd.io")
+	return !strings.Contains("\n"+s.Text(name), "\napiVersion: kustomize.toolkit.fluxcd.io")
 }
 
 // kustomizationIn returns the kustomization file of a folder, or "".
@@ -151,7 +146,7 @@ func (s *resolution) collectInputs(b build, isPruned map[string]bool) *buildInpu
 		in.addReferences(b.overlay, b.folder, k.References)
 	}
 	for _, e := range b.unapplied {
-		in.omitted = append(in.omitted, omission{configfile.LocationOf(e.Value), "not applied: " + e.Key, ifDurability})
+		in.omitted = append(in.omitted, omission{e.Value.Location(), "not applied: " + e.Key, ifDurability})
 	}
 	if b.variables.Path != "" {
 		in.files = append(in.files, b.variables)
@@ -165,7 +160,7 @@ func (in *buildInputs) addKustomization(name string) {
 		return
 	}
 	in.isSeen[name] = true
-	text, _ := in.Read(name) // readKustomization returns the error.
+	text := in.Text(name)
 	k := in.readKustomization(name)
 	own := render.File{Path: name, Text: text}
 	before := in.concernsKafka

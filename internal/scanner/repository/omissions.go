@@ -35,12 +35,8 @@ const (
 	always
 )
 
+// accessoryRegex matches the name of something which is installed beside Kafka, and defines no cluster.
 var accessoryRegex = regex.Lazy(`(?i)operator|crds?\b|exporter|secret|sops|decrypt|vault|-ui\b|/releases/|/install\b`)
-
-// isAccessory reports whether a name is that of something which is installed beside Kafka, and defines no cluster.
-func isAccessory(name string) bool {
-	return accessoryRegex().MatchString(name)
-}
 
 // omitMissing describes a reference that is not among the files. It is not quoted, because it may contain a token.
 func omitMissing(at configfile.Location, r render.Reference) omission {
@@ -52,7 +48,7 @@ func omitMissing(at configfile.Location, r render.Reference) omission {
 	switch {
 	case r.Role == render.SecretData:
 		o.blocks = never
-	case isAccessory(r.Path):
+	case accessoryRegex().MatchString(r.Path):
 		o.blocks = ifPatched
 	case clue.ContainsAny(strings.ToLower(r.Path), "kafka", "topic"):
 		o.blocks = always
@@ -72,7 +68,7 @@ func omitPlugin(at configfile.Location, plugin render.File) omission {
 	o := omission{at, "not built: this generator or transformer needs a plugin", ifDurability}
 	if mayDecideDurability(plugin) {
 		o.blocks = always
-	} else if isAccessory(plugin.Text) {
+	} else if accessoryRegex().MatchString(plugin.Text) {
 		o.blocks = never
 	}
 	return o
@@ -88,7 +84,7 @@ func (in *buildInputs) addHelmCharts(own render.File, k render.Kustomization, ch
 		for _, name := range c.ValuesFiles {
 			files = append(files, path.Join(folder, name))
 		}
-		if !isAccessory(c.Name) && (clue.ConcernsKafka(text) || slices.ContainsFunc(files, in.mentionsKafka)) {
+		if !accessoryRegex().MatchString(c.Name) && (clue.ConcernsKafka(text) || slices.ContainsFunc(files, in.mentionsKafka)) {
 			in.kafkaCharts++
 			in.concernsKafka = true
 		}
@@ -103,27 +99,16 @@ func (in *buildInputs) addHelmCharts(own render.File, k render.Kustomization, ch
 		never,
 	}
 	if slices.ContainsFunc(in.patches[patches:], func(f render.File) bool {
-		return mayPatchDurability(withoutHelmCharts(f.Text))
+		return mayPatchDurability(helmChartsSectionRegex().ReplaceAllString(f.Text, ""))
 	}) {
 		o.blocks = always
 	}
 	in.omitted = append(in.omitted, o)
 }
 
-func (s *resolution) mentionsKafka(name string) bool {
-	if !s.Exists(name) {
-		return false
-	}
-	text, _ := s.Read(name) // The release reports the error.
-	return clue.ConcernsKafka(text)
-}
+func (s *resolution) mentionsKafka(name string) bool { return clue.ConcernsKafka(s.Text(name)) }
 
 var helmChartsSectionRegex = regex.Lazy(`(?m)^helmCharts:.*(\n([ #-].*)?$)*`)
-
-// withoutHelmCharts removes that field from the text of a kustomization.
-func withoutHelmCharts(text string) string {
-	return helmChartsSectionRegex().ReplaceAllString(text, "")
-}
 
 // mayPatchDurability reports whether patches for unknown manifests may change a setting, a count or a volume.
 func mayPatchDurability(text string) bool {
@@ -271,11 +256,11 @@ func (s *resolution) notePostRenderers(releases []release.Release, manifests []i
 		}
 		for _, n := range s.parse(f) {
 			patches := n.Get("spec", "postRenderers")
-			at := configfile.LocationOf(n)
+			at := n.Location()
 			if len(patches.ItemsOrNil()) > 0 &&
 				slices.ContainsFunc(releases, func(rel release.Release) bool { return rel.Location == at }) {
 				text := render.GenerateFile("", selectFields(n.Get("spec"), []string{"postRenderers"})).Text
-				r.note(configfile.LocationOf(patches), mayPatchDurability(strings.ReplaceAll(text, `":`, ":")),
+				r.note(patches.Location(), mayPatchDurability(strings.ReplaceAll(text, `":`, ":")),
 					"not applied: the postRenderers of the release")
 			}
 		}

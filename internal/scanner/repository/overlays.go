@@ -10,22 +10,16 @@ import (
 
 // This file decides which kustomizations are deployed, as opposed to being parts of others.
 
-// A selectedBuild is a build with all of its inputs.
-type selectedBuild struct {
-	build
-	inputs *buildInputs
-}
-
 type buildSelection struct {
 	*resolution
-	builds  []selectedBuild
+	builds  []plannedBuild
 	usedBy  map[string][]string // the entries of the builds that include a kustomization
 	isBuilt map[string]bool     // by folder
 	stageOf func(name string) environment.Stage
 }
 
 // findBuilds returns the builds of Flux and Argo CD, and one for each further kustomization that is deployed.
-func (s *resolution) findBuilds(kustomizations []string, gitOps []build) []selectedBuild {
+func (s *resolution) findBuilds(kustomizations []string, gitOps []build) []plannedBuild {
 	c := &buildSelection{
 		resolution: s,
 		usedBy:     map[string][]string{},
@@ -46,7 +40,7 @@ func (s *resolution) findBuilds(kustomizations []string, gitOps []build) []selec
 	c.addEach(slices.All(kustomizations), func(name string) bool { return c.usedBy[name] == nil })
 	for _, b := range c.builds {
 		var included []string
-		for _, f := range b.inputs.files {
+		for _, f := range b.used.files {
 			if f.Origins == nil && s.isKustomization(f.Path) {
 				included = append(included, f.Path)
 			}
@@ -66,7 +60,7 @@ func (c *buildSelection) addEach(names iter.Seq2[int, string], isWanted func(nam
 
 func (c *buildSelection) add(b build) {
 	in := c.collectInputs(b, nil)
-	c.builds = append(c.builds, selectedBuild{b, in})
+	c.builds = append(c.builds, plannedBuild{b, in, in, c.stageOf(b.entry).Kind != environment.Production})
 	c.isBuilt[b.folder] = true
 	for _, f := range in.patches {
 		c.usedBy[f.Path] = append(c.usedBy[f.Path], b.entry)
@@ -89,7 +83,7 @@ func (c *buildSelection) isDeployedToo(name string) bool {
 		return false
 	}
 	// If production has a build of its own, a part that only development includes is for development.
-	return own.Name != "" || !slices.ContainsFunc(c.builds, func(b selectedBuild) bool {
+	return own.Name != "" || !slices.ContainsFunc(c.builds, func(b plannedBuild) bool {
 		other := c.stageOf(b.entry)
 		return other.Kind == environment.Production && (other.Name != "" || isBeside(b.entry, users[0]))
 	})

@@ -14,7 +14,6 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/formats/clue"
 	"github.com/kafkasim/kafkasim/scenarios/formats/configfile"
 	"github.com/kafkasim/kafkasim/scenarios/formats/inventory"
-	"github.com/kafkasim/kafkasim/scenarios/formats/yamltree"
 )
 
 // renderReleases renders the Helm releases that may concern Kafka. In the first round, it stops after the parent charts
@@ -98,10 +97,8 @@ func (s *resolution) addRelease(rel *release.Release, c renderedChart, r *result
 	rendering := rel.Rendering
 	r.consumed = append(r.consumed, rel.Unused...)
 	f := inventory.File{Rendering: &rendering, RemoteCharts: rel.RemoteCharts}
-	job := c.job
-	chartFiles := c.ownFiles
-	out := c.out
-	if out != nil {
+	if job, out := c.job, c.out; out != nil {
+		chartFiles := c.ownFiles
 		noteHelmFailures(rel, job.Files, out, r)
 		// Its plain manifests are read as they are, and so are its values unless a remote chart has them.
 		if out.IsFailed {
@@ -120,7 +117,7 @@ func (s *resolution) addRelease(rel *release.Release, c renderedChart, r *result
 	}
 	for _, name := range rendering.Inputs {
 		// The file of a Flux or Argo CD resource may have other resources too.
-		if text, _ := s.Read(name); !strings.Contains("\n"+text, "\nkind:") {
+		if !strings.Contains("\n"+s.Text(name), "\nkind:") {
 			r.consumed = append(r.consumed, name)
 		}
 	}
@@ -220,8 +217,7 @@ func (s *resolution) listChart(folder string) (own []string, data []dataFile) {
 			"Chart.yaml", "requirements.yaml", "values.yaml", "values.schema.json", "templates", "crds",
 		}, first):
 			own = append(own, name)
-			// The caller reports the error.
-			if text, _ := s.Read(name); first == "templates" && strings.Contains(text, ".Files") {
+			if text := s.Text(name); first == "templates" && strings.Contains(text, ".Files") {
 				readers.WriteString(text)
 			}
 		case first != "charts" && path.Ext(name) != ".lock":
@@ -287,17 +283,14 @@ func (s *resolution) redirectVendored(rel *release.Release, out *render.Output) 
 
 // findOverride returns the line of a key in the values with the highest precedence, or else the release's entry.
 func (s *resolution) findOverride(rel *release.Release, key string) configfile.Location {
-	var all []*yamltree.Node
-	if name := path.Join(rel.Chart, "values.yaml"); s.Exists(name) {
-		text, _ := s.Read(name) // newHelmJob has reported the error.
-		all = slices.Clone(s.parse(inventory.File{Path: name, Text: text}))
-	}
+	name := path.Join(rel.Chart, "values.yaml")
+	all := slices.Clone(s.parse(inventory.File{Path: name, Text: s.Text(name)}))
 	for _, layer := range rel.Layers {
 		all = append(all, layer.Values)
 	}
 	for _, values := range slices.Backward(all) {
 		if i := slices.Index(values.Keys(), key); i >= 0 {
-			return configfile.Location{File: values.Entries[i].File, Line: values.Entries[i].Line}
+			return values.Entries[i].Location()
 		}
 	}
 	return configfile.Location{File: rel.Entry}

@@ -97,15 +97,10 @@ var proseFileRegex = regex.Lazy(`(?i)\.(?:` + proseExtensions +
 // IsProse reports whether the name of a file shows that it is written for people, is recorded output, or is not text.
 func IsProse(name string) bool {
 	return proseFileRegex().MatchString(path.Base(name)) ||
-		isTranslation(name)
+		(path.Ext(name) == ".json" && translationPathRegex().MatchString(name))
 }
 
+// translationPathRegex matches a path like locales/de.json or i18n/messages-pt_BR.json.
 var translationPathRegex = regex.Lazy(
 	`(^|/)(locales?|i18n|l10n|translations)/([^/]*[._-])?[a-z]{2}([_-][A-Z]{2})?\.json$`,
 )
-
-// isTranslation reports whether a path is like locales/de.json or i18n/messages-pt_BR.json.
-func isTranslation(name string) bool {
-	return path.Ext(name) == ".json" &&
-		translationPathRegex().MatchString(name)
-}

@@ -5,29 +5,18 @@ package configfile
 
 import (
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/scenarios/formats/yamltree"
 	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
 // A Location is a line of a file. Line is 0 for the file as a whole.
-type Location struct {
-	File string
-	Line int
-}
+type Location = yamltree.Location
 
 // StartOf returns the first line of a file.
-func StartOf(file string) Location { return Location{file, 1} }
-
-// String returns the location as FILE:LINE.
-func (l Location) String() string {
-	if l.Line == 0 {
-		return l.File
-	}
-	return fmt.Sprintf("%s:%d", l.File, l.Line)
-}
+func StartOf(file string) Location { return Location{File: file, Line: 1} }
 
 // A Property is a value with its fully qualified name, such as spring.kafka.producer.acks.
 type Property struct {

@@ -86,7 +86,7 @@ func (f *flattener) visitList(name, key string, n *yamltree.Node) {
 		case item == nil:
 		case isAssignment && isVariableName(variable, key):
 			f.properties = append(f.properties, Property{
-				Name: variable, Value: unquoteEnvValue(value), Location: LocationOf(item),
+				Name: variable, Value: unquoteEnvValue(value), Location: item.Location(),
 			})
 			f.addArguments(item)
 		case item.Kind == yamltree.Scalar:
@@ -98,7 +98,7 @@ func (f *flattener) visitList(name, key string, n *yamltree.Node) {
 	}
 	if len(words) > 0 {
 		f.properties = append(f.properties, Property{
-			Name: name, Value: strings.Join(words, ","), Location: LocationOf(n),
+			Name: name, Value: strings.Join(words, ","), Location: n.Location(),
 		})
 	}
 }
@@ -125,7 +125,7 @@ func (f *flattener) addArguments(n *yamltree.Node) {
 		return
 	}
 	for i, line := range strings.Split(n.Text, "\n") {
-		at := LocationOf(n)
+		at := n.Location()
 		if n.IsBlock {
 			at.Line += i + 1
 		}
@@ -163,7 +163,7 @@ func ReadEmbedded(n *yamltree.Node, name string) ([]Property, error) {
 }
 
 func readScalarAsFile(n *yamltree.Node, name string, remaining *budget, depth int) ([]Property, error) {
-	start := LocationOf(n)
+	start := n.Location()
 	if n.IsBlock {
 		start.Line++
 	}

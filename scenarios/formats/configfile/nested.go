@@ -87,7 +87,7 @@ func (r *nestedReader) finish() {
 	p := Property{
 		Name:     r.prefixes[len(r.prefixes)-1] + r.key,
 		Value:    strings.TrimSuffix(strings.Join(r.words, ""), ","),
-		Location: Location{r.at.File, r.keyLine},
+		Location: Location{File: r.at.File, Line: r.keyLine},
 	}
 	hasValue := r.key != "" && len(r.words) > 0
 	r.key = ""

@@ -40,7 +40,7 @@ func ReadProperties(text string, start Location) ([]Property, error) {
 		text = strings.Join(parts, "") + text
 		exported := exportPrefixRegex().FindString(text)
 		p := splitProperty(text[len(exported):])
-		p.Location = (Location{start.File, line})
+		p.Location = Location{File: start.File, Line: line}
 		if exported != "" || IsEnvVarName(p.Name) {
 			p.Value = unquoteEnvValue(p.Value)
 		}

@@ -14,14 +14,6 @@ import (
 	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
-// LocationOf returns the file and line of a value, which must not be nil.
-func LocationOf(n *yamltree.Node) Location { return Location{n.File, n.Line} }
-
-// Scalar returns a YAML value at this location.
-func (l Location) Scalar(text string) *yamltree.Node {
-	return &yamltree.Node{Kind: yamltree.Scalar, Text: text, Position: yamltree.Position{File: l.File, Line: l.Line}}
-}
-
 // ValueAt returns the scalar at a path of nested keys as a property without a name.
 func ValueAt(n *yamltree.Node, path ...string) Property { return PropertyOf(n.Get(path...), "") }
 
@@ -30,7 +22,7 @@ func PropertyOf(n *yamltree.Node, name string) Property {
 	if n == nil {
 		return Property{}
 	}
-	p := Property{Name: name, Value: n.TrimmedText(), Location: LocationOf(n)}
+	p := Property{Name: name, Value: n.TrimmedText(), Location: n.Location()}
 	switch word := strings.ToLower(p.Value); { // YAML 1.1 has more words for booleans.
 	case n.Quoted:
 	case word == "yes" || word == "on":

@@ -25,8 +25,11 @@ type Client struct {
 	// Doubt says why the application may not use the library itself; "" if it does.
 	Doubt string
 
-	framework struct{ name, defaults string } // a declared package that changes the library's defaults
+	framework framework
 }
+
+// A framework is a declared package that changes the library's defaults.
+type framework struct{ name, defaults string }
 
 // Version returns the version whose defaults apply, or the zero value for the newest release. Of
 // several allowed versions, a package manager installs the newest. isGuess reports that an older one
@@ -65,14 +68,10 @@ func (c *Client) DefaultAcks() kafkaconfig.Acks {
 // AsImported returns the client for source code that imports the library. The code shows that the library is used,
 // and whether a framework changes its defaults.
 func (c *Client) AsImported() Client {
-	return Client{
-		Library:       c.Library,
-		Package:       c.Package,
-		Location:      c.Location,
-		Versions:      c.Versions,
-		VersionSource: c.VersionSource,
-		IsBundled:     c.IsBundled,
-	}
+	imported := *c
+	imported.Doubt = ""
+	imported.framework = framework{}
+	return imported
 }
 
 // HasFramework reports whether a declared package changes the library's defaults.
@@ -131,7 +130,9 @@ func (f *Finder) resolve(folders []string) (clients []Client) {
 	if slices.ContainsFunc(declared, func(e entry) bool { return !e.isIndirect }) {
 		declared = slices.DeleteFunc(declared, func(e entry) bool { return e.isIndirect })
 	}
-	slices.SortStableFunc(declared, func(a, b entry) int { return cmp.Compare(a.pkg.rank, b.pkg.rank) })
+	slices.SortStableFunc(declared, func(a, b entry) int {
+		return cmp.Or(cmp.Compare(a.pkg.ecosystem, b.pkg.ecosystem), cmp.Compare(a.pkg.rank, b.pkg.rank))
+	})
 	for _, e := range declared {
 		k := slices.IndexFunc(clients, func(c Client) bool { return c.Library == e.pkg.library })
 		if k < 0 {
@@ -139,8 +140,7 @@ func (f *Finder) resolve(folders []string) (clients []Client) {
 			clients = append(clients, f.newClient(&e, folders))
 		}
 		if e.pkg.defaults != "" {
-			clients[k].framework.name = e.pkg.name
-			clients[k].framework.defaults = e.pkg.defaults
+			clients[k].framework = framework{e.pkg.name, e.pkg.defaults}
 		}
 	}
 	return clients

@@ -39,7 +39,7 @@ type format struct {
 
 // newFormat returns a format whose patterns match one dependency each. PACKAGE stands for its name, and (V:…)
 // captures its versions. The groups "indirect" and "test" mark such a dependency.
-func newFormat(e ecosystem, kind fileKind, names, ignored string, patterns []string) format {
+func newFormat(e ecosystem, kind fileKind, names, ignored string, patterns ...string) format {
 	f := format{ecosystem: e, kind: kind, names: names}
 	f.expressions = sync.OnceValue(func() []*regexp.Regexp { return compilePatterns(e, patterns) })
 	if ignored != "" {
@@ -80,86 +80,58 @@ func buildFormats() []format {
 	const pythonTools = `^\[+(dependency-groups|dev-packages|tool\.poetry\.(dev-|group\.(dev|test|lint|doc))|tool\.([a-oq-z]|p[^o])).*\n([^\[\n].*\n?|\n)*`
 	const pythonKeys = `^[ \t]*(name|keywords|dev|tests?|tests_require) *= *("[^"]*"|'[^']*'|\[(\[.*?\]|[^\]])*\])`
 	return []format{
-		newFormat(golang, manifest, "go.mod", `^exclude *\([^)]*\)`, []string{
+		newFormat(
+			golang, manifest, "go.mod", `^exclude *\([^)]*\)`,
 			`^[ \t]*(?:require )?PACKAGE(?:/v\d+)?[ \t]+(V:v\S+)[ \t\r]*(?:(?P<indirect>// indirect)|//|$)`,
-		}),
-		newFormat(golang, lock, "go.mod", `^[ \t]*//.*`, []string{`=>[ \t]*PACKAGE(?:/v\d+)?[ \t]+(V:v\S+)`}),
+		),
+		newFormat(golang, lock, "go.mod", `^[ \t]*//.*`, `=>[ \t]*PACKAGE(?:/v\d+)?[ \t]+(V:v\S+)`),
 
 		newFormat(
-			node,
-			manifest,
-			"package.json",
-			`"(devDependencies|scripts|overrides|resolutions)"\s*:\s*\{[^}]*\}`,
-			[]string{`"PACKAGE"\s*:\s*"(V:[^"]*)"`},
+			node, manifest, "package.json", `"(devDependencies|scripts|overrides|resolutions)"\s*:\s*\{[^}]*\}`,
+			`"PACKAGE"\s*:\s*"(V:[^"]*)"`,
 		),
-		newFormat(node, lock, "package-lock.json npm-shrinkwrap.json", "", []string{jsonLockEntry}),
-		newFormat(node, lock, "yarn.lock", "", []string{`^"?PACKAGE@.*\n +version:? "?(V:[^\s"]+)`}),
-		newFormat(node, lock, "pnpm-lock.yaml", "", []string{`^ +['"]?/?PACKAGE[@/](V:\d[\w.-]*)`}),
+		newFormat(node, lock, "package-lock.json npm-shrinkwrap.json", "", jsonLockEntry),
+		newFormat(node, lock, "yarn.lock", "", `^"?PACKAGE@.*\n +version:? "?(V:[^\s"]+)`),
+		newFormat(node, lock, "pnpm-lock.yaml", "", `^ +['"]?/?PACKAGE[@/](V:\d[\w.-]*)`),
 
 		newFormat(
 			python, manifest, "requirements.txt requirements.in *requirements*.txt setup.cfg "+
 				"requirements/base.txt requirements/common.txt requirements/prod.txt requirements/production.txt",
 			hashComment,
-			[]string{requirementLine},
+			requirementLine,
 		),
 		newFormat(
-			python,
-			manifest,
-			"pyproject.toml Pipfile setup.py",
-			pythonTools+`|`+pythonKeys+`|`+hashComment,
-			[]string{
-				`^"?PACKAGE"?[ \t]*=[ \t]*(?:\{[^}\n]*?version *= *)?(?:["'](V:[^"']*)["'])?`, requirementString,
-			},
+			python, manifest, "pyproject.toml Pipfile setup.py", pythonTools+`|`+pythonKeys+`|`+hashComment,
+			`^"?PACKAGE"?[ \t]*=[ \t]*(?:\{[^}\n]*?version *= *)?(?:["'](V:[^"']*)["'])?`,
+			requirementString,
 		),
-		newFormat(python, lock, "constraints.txt", hashComment, []string{requirementLine}),
-		newFormat(
-			python,
-			lock,
-			"poetry.lock uv.lock pdm.lock",
-			"",
-			[]string{`^name = "PACKAGE"\r?\nversion = "(V:[^"]+)"`},
-		),
-		newFormat(python, lock, "Pipfile.lock", "", []string{jsonLockEntry}),
+		newFormat(python, lock, "constraints.txt", hashComment, requirementLine),
+		newFormat(python, lock, "poetry.lock uv.lock pdm.lock", "", `^name = "PACKAGE"\r?\nversion = "(V:[^"]+)"`),
+		newFormat(python, lock, "Pipfile.lock", "", jsonLockEntry),
 
 		newFormat(
-			jvm,
-			manifest,
-			"pom.xml",
-			xmlComment+`|(?s:<exclusions>.*?</exclusions>)`,
-			[]string{
-				`<artifactId>PACKAGE</artifactId>(?:\s*<version>(V:[^<]*)</version>)?(?:\s*<classifier>\w*</classifier>)?(?P<test>\s*<scope>test)?`,
-				`<PACKAGE>(V:[^<]*)<`,
-			},
+			jvm, manifest, "pom.xml", xmlComment+`|(?s:<exclusions>.*?</exclusions>)`,
+			`<artifactId>PACKAGE</artifactId>(?:\s*<version>(V:[^<]*)</version>)?(?:\s*<classifier>\w*</classifier>)?(?P<test>\s*<scope>test)?`,
+			`<PACKAGE>(V:[^<]*)<`,
 		),
 		newFormat(
-			jvm,
-			manifest,
-			"build.gradle build.gradle.kts",
+			jvm, manifest, "build.gradle build.gradle.kts",
 			`^[ \t]*(\w*[tT]est\w*[ (].*|exclude.*|(?s:/\*.*?\*/))|(^|[ \t])//.*`,
-			[]string{
-				gradleCoordinates, `\blibs\.PACKAGE(?:[^\w.]|$)`,
-			},
+			gradleCoordinates,
+			`\blibs\.PACKAGE(?:[^\w.]|$)`,
 		),
 		newFormat(
-			jvm,
-			manifest,
-			"build.sbt",
-			`(^|[ \t])//.*`,
-			[]string{`"PACKAGE"\s*%\s*"?(V:[\w.-]+)"?(?P<test>\s*%\s*"?test)?`},
+			jvm, manifest, "build.sbt", `(^|[ \t])//.*`,
+			`"PACKAGE"\s*%\s*"?(V:[\w.-]+)"?(?P<test>\s*%\s*"?test)?`,
 		),
 		newFormat(
-			jvm,
-			manifest,
-			"MODULE.bazel WORKSPACE WORKSPACE.bazel repositories.bzl deps.bzl maven.bzl",
-			hashComment,
-			[]string{
-				`"[\w.]+:PACKAGE:(V:\d[^":]*)"`,
-			},
+			jvm, manifest, "MODULE.bazel WORKSPACE WORKSPACE.bazel repositories.bzl deps.bzl maven.bzl", hashComment,
+			`"[\w.]+:PACKAGE:(V:\d[^":]*)"`,
 		),
-		newFormat(jvm, lock, "gradle/libs.versions.toml gradle.properties", hashComment, []string{gradleCoordinates}),
-		newFormat(jvm, lock, "gradle.lockfile", "", []string{`:PACKAGE:(V:[^=\n]+)=`}),
+		newFormat(jvm, lock, "gradle/libs.versions.toml gradle.properties", hashComment, gradleCoordinates),
+		newFormat(jvm, lock, "gradle.lockfile", "", `:PACKAGE:(V:[^=\n]+)=`),
 
-		newFormat(dotNet, manifest, "*.csproj packages.config", xmlComment, []string{nuGetReference}),
-		newFormat(dotNet, lock, "Directory.Packages.props", xmlComment, []string{nuGetReference}),
+		newFormat(dotNet, manifest, "*.csproj packages.config", xmlComment, nuGetReference),
+		newFormat(dotNet, lock, "Directory.Packages.props", xmlComment, nuGetReference),
 	}
 }

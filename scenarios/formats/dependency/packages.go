@@ -18,7 +18,7 @@ type clientPackage struct {
 	// setsVersion marks a package whose version also applies if only another package of the library is
 	// declared. With onlySetsVersion, the package also does not show that the application uses Kafka.
 	setsVersion, onlySetsVersion bool
-	rank                         int // position in the table
+	rank                         int // position among the packages of its ecosystem
 }
 
 // packagesOf returns the packages of an ecosystem. For one library, the first that has a version
@@ -37,47 +37,48 @@ func packagesOf(system ecosystem) []clientPackage {
 		"3.1=3.4 3.2=3.6 3.3=3.7 3.4=3.8 3.5=3.9 4.0=4.1")
 	spring := bundledVersions("1.0=0.10 1.3=0.11 2.1=1.0 2.2=2.0 2.3=2.3 2.4=2.4 2.5=2.5 2.6=2.6 2.7=2.7 " +
 		"2.8=3.0 2.9=3.2 3.0=3.3 3.1=3.6 3.2=3.7 3.3=3.8 4.0=4.1")
-	all := []clientPackage{
-		{ecosystem: golang, name: "github.com/IBM/sarama", library: kafkaconfig.Sarama},
-		{ecosystem: golang, name: "github.com/Shopify/sarama", library: kafkaconfig.Sarama},
-		{ecosystem: golang, name: "github.com/segmentio/kafka-go", library: kafkaconfig.KafkaGo},
-		{ecosystem: golang, name: "github.com/confluentinc/confluent-kafka-go", library: librdkafka},
-		{ecosystem: golang, name: "github.com/twmb/franz-go", library: kafkaconfig.FranzGo},
-
-		{ecosystem: node, name: "kafkajs", library: kafkaconfig.KafkaJS},
-		{
-			ecosystem: node,
-			name:      "@confluentinc/kafka-javascript",
-			library:   librdkafka,
-			toLibrary: unknown,
-			defaults:  promiseAPI,
+	all := map[ecosystem][]clientPackage{
+		golang: {
+			{name: "github.com/IBM/sarama", library: kafkaconfig.Sarama},
+			{name: "github.com/Shopify/sarama", library: kafkaconfig.Sarama},
+			{name: "github.com/segmentio/kafka-go", library: kafkaconfig.KafkaGo},
+			{name: "github.com/confluentinc/confluent-kafka-go", library: librdkafka},
+			{name: "github.com/twmb/franz-go", library: kafkaconfig.FranzGo},
 		},
-		{ecosystem: node, name: "node-rdkafka", library: librdkafka, toLibrary: unknown},
-
-		{ecosystem: python, name: "confluent-kafka", library: librdkafka},
-		{ecosystem: python, name: "aiokafka", library: aiokafka, setsVersion: true},
-		{ecosystem: python, name: "faust-streaming", library: aiokafka, toLibrary: unknown, defaults: faust},
-		{ecosystem: python, name: "faust", library: aiokafka, toLibrary: unknown, defaults: faust},
-		{ecosystem: python, name: "kafka-python", library: kafkaconfig.KafkaPython},
-		{ecosystem: python, name: "kafka-python-ng", library: kafkaconfig.KafkaPython, toLibrary: func(Range) Range {
-			return ParseRange("2.0.2") // Every release of this fork has the defaults of kafka-python 2.0.2.
-		}},
-
-		{ecosystem: jvm, name: "kafka-clients", library: java, setsVersion: true},
-		{ecosystem: jvm, name: "kafka-streams", library: java},
-		{ecosystem: jvm, name: "kafka.version", library: java, onlySetsVersion: true},
-		{ecosystem: jvm, name: "spring-boot-starter-parent", library: java, toLibrary: boot, onlySetsVersion: true},
-		{ecosystem: jvm, name: "spring-boot-dependencies", library: java, toLibrary: boot, onlySetsVersion: true},
-		{ecosystem: jvm, name: "org.springframework.boot", library: java, toLibrary: boot, onlySetsVersion: true},
-		{ecosystem: jvm, name: "spring-kafka", library: java, toLibrary: spring},
-		{ecosystem: jvm, name: "spring-boot-starter-kafka", library: java, toLibrary: boot},
-
-		{ecosystem: dotNet, name: "Confluent.Kafka", library: librdkafka},
-	}
+		node: {
+			{name: "kafkajs", library: kafkaconfig.KafkaJS},
+			{name: "@confluentinc/kafka-javascript", library: librdkafka, toLibrary: unknown, defaults: promiseAPI},
+			{name: "node-rdkafka", library: librdkafka, toLibrary: unknown},
+		},
+		python: {
+			{name: "confluent-kafka", library: librdkafka},
+			{name: "aiokafka", library: aiokafka, setsVersion: true},
+			{name: "faust-streaming", library: aiokafka, toLibrary: unknown, defaults: faust},
+			{name: "faust", library: aiokafka, toLibrary: unknown, defaults: faust},
+			{name: "kafka-python", library: kafkaconfig.KafkaPython},
+			{name: "kafka-python-ng", library: kafkaconfig.KafkaPython, toLibrary: func(Range) Range {
+				return ParseRange("2.0.2") // Every release of this fork has the defaults of kafka-python 2.0.2.
+			}},
+		},
+		jvm: {
+			{name: "kafka-clients", library: java, setsVersion: true},
+			{name: "kafka-streams", library: java},
+			{name: "kafka.version", library: java, onlySetsVersion: true},
+			{name: "spring-boot-starter-parent", library: java, toLibrary: boot, onlySetsVersion: true},
+			{name: "spring-boot-dependencies", library: java, toLibrary: boot, onlySetsVersion: true},
+			{name: "org.springframework.boot", library: java, toLibrary: boot, onlySetsVersion: true},
+			{name: "spring-kafka", library: java, toLibrary: spring},
+			{name: "spring-boot-starter-kafka", library: java, toLibrary: boot},
+		},
+		dotNet: {
+			{name: "Confluent.Kafka", library: librdkafka},
+		},
+	}[system]
 	for i := range all {
+		all[i].ecosystem = system
 		all[i].rank = i
 	}
-	return slices.DeleteFunc(all, func(p clientPackage) bool { return p.ecosystem != system })
+	return all
 }
 
 // findPackage looks up a name in any case and with any separators, as Python's package index does.

@@ -28,7 +28,7 @@ func (r *reader) importAnsible(f File, n *yamltree.Node) bool {
 			r.ledger.recordVariable(e, settings)
 			all = append(all, settings...)
 			if e.Key == "kafka_controller_custom_properties" {
-				c.setControllerSettings(unresolvedSettings(configfile.LocationOf(e.Value), minISRSetting),
+				c.setControllerSettings(unresolvedSettings(e.Value.Location(), minISRSetting),
 					r.resolveAll(configfile.Flatten(e.Value)))
 			}
 			if strings.HasPrefix(e.Key, "kafka_topic") {

@@ -43,7 +43,7 @@ func findContainerTasks(list *yamltree.Node, group string) (found []containerTas
 // readContainerTask returns the container of a task, and whether the task shows all of its settings.
 func (r *reader) readContainerTask(t containerTask) (s composeService, isComplete bool) {
 	s.name = r.resolveVariables(configfile.ValueAt(t.arguments, "name"), nil).Value
-	s.Location, s.image = configfile.LocationOf(t.arguments),
+	s.Location, s.image = t.arguments.Location(),
 		r.resolveVariables(configfile.ValueAt(t.arguments, "image"), nil)
 	environment := t.arguments.Get("env")
 	environment = cmp.Or(r.evaluateJinja(environment.TrimmedText(), s.File, nil), environment)

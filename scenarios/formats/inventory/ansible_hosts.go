@@ -146,7 +146,7 @@ func yamlGroups(n *yamltree.Node, isInventory bool) []hostGroup {
 			if list == nil && children == nil {
 				continue
 			}
-			g := hostGroup{name: e.Key, children: children.Keys(), at: configfile.LocationOf(cmp.Or(list, children))}
+			g := hostGroup{name: e.Key, children: children.Keys(), at: cmp.Or(list, children).Location()}
 			for _, name := range list.Keys() {
 				g.hosts = appendHosts(g.hosts, name)
 			}

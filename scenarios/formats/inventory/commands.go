@@ -24,7 +24,7 @@ func yieldLines(values []*yamltree.Node, yield func(configfile.Location, string)
 		if n == nil || n.Kind != yamltree.Scalar {
 			continue
 		}
-		at := configfile.LocationOf(n)
+		at := n.Location()
 		for line := range strings.Lines(n.Text) {
 			if n.IsBlock {
 				at.Line++

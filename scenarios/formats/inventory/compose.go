@@ -118,7 +118,7 @@ func (r *reader) composeServices(f File, services *yamltree.Node, variables []Pr
 	for _, e := range entriesAt(base, "*") {
 		s := r.readComposeService(e.Key, r.composeLayers(base, e.Value), variables)
 		if s.isBroker() && services.Get(e.Key) == nil {
-			s.Location = configfile.LocationOf(services)
+			s.Location = services.Location()
 			all = append(all, s)
 		}
 	}
@@ -141,13 +141,13 @@ func (r *reader) composeLayers(services, service *yamltree.Node) []*yamltree.Nod
 		base := services.Get(name)
 		if base == nil {
 			if strings.Contains(name, "kafka") { // A file that does not mention Kafka is not among the files.
-				r.note(configfile.LocationOf(extends), true, "the service extends %s, which is not among the files",
+				r.note(extends.Location(), true, "the service extends %s, which is not among the files",
 					name)
 			}
 			break
 		}
 		layers = append([]*yamltree.Node{base}, layers...)
-		r.baseServices[configfile.LocationOf(base)] = base.File != service.File
+		r.baseServices[base.Location()] = base.File != service.File
 	}
 	return layers
 }
@@ -161,7 +161,7 @@ func (r *reader) removeBaseServices() {
 
 func (r *reader) readComposeService(name string, layers []*yamltree.Node, variables []Property) composeService {
 	s := composeService{name: name, layers: layers}
-	s.Location, s.image = configfile.LocationOf(layers[len(layers)-1]), s.valueAt("image")
+	s.Location, s.image = layers[len(layers)-1].Location(), s.valueAt("image")
 	s.image.Value = configfile.Interpolate(s.image.Value, variables)
 	for _, layer := range layers {
 		for _, file := range append([]*yamltree.Node{layer.Get("env_file")}, layer.Get("env_file").Values()...) {
@@ -257,7 +257,7 @@ func (r *reader) readEnvFile(entry *yamltree.Node, image string) []Property {
 	}
 	all, ok := r.fileAt(entry.File, name)
 	if !ok && isBrokerImage(image) {
-		r.note(configfile.LocationOf(entry), true, "the broker's env_file %s is not among the files", name)
+		r.note(entry.Location(), true, "the broker's env_file %s is not among the files", name)
 	}
 	return all
 }
@@ -278,7 +278,7 @@ func (r *reader) readMountedConfig(s *composeService, volumes *yamltree.Node) {
 		}
 		all, ok := r.fileAt(volume.File, source)
 		if !ok && isFile {
-			r.note(configfile.LocationOf(volume), true, "the broker mounts %s, which is not among the files", source)
+			r.note(volume.Location(), true, "the broker mounts %s, which is not among the files", source)
 		}
 		s.files = append(s.files, all...)
 		s.mayHaveOwnConfig = true

@@ -207,7 +207,7 @@ func (r *reader) splitUmbrella(n *yamltree.Node, key string) *yamltree.Node {
 		default:
 			r.addApplication(Application{
 				Name:       other,
-				Location:   configfile.LocationOf(chart),
+				Location:   chart.Location(),
 				Properties: configfile.Flatten(chart),
 				Replicas:   configfile.ValueAt(chart, "replicaCount"),
 			})
@@ -223,7 +223,7 @@ func recognizeValues(n *yamltree.Node, isNamedKafka bool) *chartValues {
 	if !n.IsMap() || (image != "" && !isBrokerImage(image)) {
 		return nil
 	}
-	v := &chartValues{values: n, pin: configfile.LocationOf(n)}
+	v := &chartValues{values: n, pin: n.Location()}
 	has := func(path string) bool { return v.at(path) != nil }
 	charts := []*knownChart{bitnamiChart, confluentChart, incubatorChart}
 	i := v.findMarked(charts)
@@ -412,7 +412,7 @@ func (r *reader) importHelmRelease(n *yamltree.Node) {
 	remote := &RemoteChart{
 		Name:         nodeAt(n, "spec/chart/spec/chart spec/source/chart").TrimmedText(),
 		ReleaseName:  nameOf(n),
-		Location:     configfile.LocationOf(n),
+		Location:     n.Location(),
 		Repository:   nodeAt(n, "spec/chart/spec/sourceRef/name spec/source/repoURL").TrimmedText(),
 		Version:      nodeAt(n, "spec/chart/spec/version spec/source/targetRevision").TrimmedText(),
 		Values:       nodeAt(n, "spec/values spec/source/helm/valuesObject spec/source/helm/values"),

@@ -48,10 +48,10 @@ func (v *chartValues) locate(path string) configfile.Location {
 		return v.pin
 	}
 	n := v.values
-	at := configfile.LocationOf(v.values)
+	at := v.values.Location()
 	for key := range strings.SplitSeq(v.spell(path), ".") {
 		if i := slices.Index(n.Keys(), key); i >= 0 {
-			at = configfile.Location{File: n.Entries[i].File, Line: n.Entries[i].Line}
+			at = n.Entries[i].Location()
 		}
 		n = n.Get(key)
 	}
@@ -242,7 +242,7 @@ func (v *chartValues) findZooKeeper(kraft Property) Property {
 		return bundled
 	case isTrue(kraft):
 	case external.TrimmedText() != "" || len(external.Values()) > 0:
-		return Property{Value: "true", Location: configfile.LocationOf(external)}
+		return Property{Value: "true", Location: external.Location()}
 	case bundled.Value == "":
 		return v.written(roleZooKeepers)
 	}
@@ -288,7 +288,7 @@ func (v *chartValues) settingsAt(k chartKey) (all []Property, ok bool) {
 		for _, variable := range n.Items {
 			if variable.Get("valueFrom") != nil {
 				all = append(all,
-					unresolvedSettings(configfile.LocationOf(variable), variable.TextAt("name"))...)
+					unresolvedSettings(variable.Location(), variable.TextAt("name"))...)
 			}
 		}
 	}
@@ -320,7 +320,7 @@ func (r *reader) describeChartSettings(v *chartValues, c *Cluster) {
 		all, ok := v.settingsAt(k)
 		if n := v.at(k.path); !ok || (k.role == roleExternalConfig && n.TrimmedText() != "") {
 			v.hasDefaults = false
-			r.note(configfile.LocationOf(n), true, "not read: the broker settings in %s come from a template or "+
+			r.note(n.Location(), true, "not read: the broker settings in %s come from a template or "+
 				"another resource; pass the output of `helm template` with that resource", v.spell(k.path))
 		}
 		c.Settings = configfile.Override(c.Settings, v.passedToKafka(all))
@@ -478,7 +478,7 @@ func (v *chartValues) topicDefault(role keyRole) Property {
 	for _, k := range v.keysWith(role) {
 		name, _, _ := strings.Cut(k.path, ".")
 		if section := v.at(name); section != nil && section.File != p.File && v.written(role).Value == "" {
-			p.Location = configfile.LocationOf(section)
+			p.Location = section.Location()
 		}
 	}
 	return p
@@ -488,7 +488,7 @@ func (v *chartValues) topicOf(n *yamltree.Node) Topic {
 	t := Topic{
 		Name:        n.TextAt("name"),
 		ClusterName: v.name,
-		Location:    configfile.LocationOf(n),
+		Location:    n.Location(),
 		Settings:    configfile.Flatten(n.Get("config")),
 	}
 	value := func(key string, role keyRole) Property {
@@ -501,7 +501,7 @@ func (v *chartValues) topicOf(n *yamltree.Node) Topic {
 		for _, pair := range splitList(list.Text) {
 			if name, text, found := strings.Cut(pair, "="); found {
 				t.Settings = append(t.Settings, Property{
-					Name: name, Value: text, Location: configfile.LocationOf(list),
+					Name: name, Value: text, Location: list.Location(),
 				})
 			}
 		}

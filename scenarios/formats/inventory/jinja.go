@@ -130,7 +130,7 @@ func applyFilter(name string, value *yamltree.Node) *yamltree.Node {
 		list := &yamltree.Node{Kind: yamltree.List}
 		for _, e := range value.Entries {
 			pair := []yamltree.Entry{
-				{Key: "key", Value: configfile.LocationOf(e.Value).Scalar(e.Key)}, {Key: "value", Value: e.Value},
+				{Key: "key", Value: e.Value.Location().Scalar(e.Key)}, {Key: "value", Value: e.Value},
 			}
 			list.Items = append(list.Items, &yamltree.Node{Kind: yamltree.Map, Entries: pair})
 		}

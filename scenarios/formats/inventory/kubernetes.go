@@ -75,7 +75,7 @@ func (r *reader) importKubernetes() {
 
 // importResource imports what a resource defines apart from pods.
 func (r *reader) importResource(n *yamltree.Node) {
-	switch at := configfile.LocationOf(n); kindOf(n) {
+	switch at := n.Location(); kindOf(n) {
 	case "confluent/Kafka":
 		r.importConfluentCluster(n)
 	case "aiven/Kafka":
@@ -109,10 +109,10 @@ func (r *reader) importResource(n *yamltree.Node) {
 func (r *reader) importUnusedConfigMap(n *yamltree.Node) {
 	all := configfile.Flatten(n.Get("data"))
 	if !isBrokerConfig(all) {
-		r.addApplication(Application{Name: nameOf(n), Location: configfile.LocationOf(n), Properties: all})
+		r.addApplication(Application{Name: nameOf(n), Location: n.Location(), Properties: all})
 		return
 	}
-	c := &Cluster{Name: nameOf(n), Format: "ConfigMap", Location: configfile.LocationOf(n)}
+	c := &Cluster{Name: nameOf(n), Format: "ConfigMap", Location: n.Location()}
 	c.describeSettings([]node{{Location: c.Location, settings: brokerSettings(all)}})
 	r.addCluster(c)
 }
@@ -132,7 +132,7 @@ func (r *reader) nearestResource(kind, name, file string) (nearest *yamltree.Nod
 func (r *reader) importScaledObject(n *yamltree.Node) {
 	if targets := keda.Targets(n.Get("spec", "triggers")); len(targets) > 0 {
 		r.Autoscalers = append(r.Autoscalers, Autoscaler{
-			targets[0].Group, configfile.ValueAt(targets[0].Topic), scaleTargetOf(n), configfile.LocationOf(n),
+			targets[0].Group, configfile.ValueAt(targets[0].Topic), scaleTargetOf(n), n.Location(),
 			r.renderedAutoscalerSettings(n),
 		})
 	}
@@ -158,7 +158,7 @@ func (r *reader) replicasOf(w *workload) (replicas Property, doubt string) {
 		for _, n := range r.resourceIndex[resourceKey{kind: kind}] {
 			if scaleTargetOf(n) == w.name && r.scales(n, w.resource) {
 				pods, _ := Count(configfile.ValueAt(nodeAt(n, "spec/minReplicas spec/minReplicaCount")))
-				return countAt(max(1, pods), configfile.LocationOf(n)), "has a " + kind + ", whose minimum is used"
+				return countAt(max(1, pods), n.Location()), "has a " + kind + ", whose minimum is used"
 			}
 		}
 	}
@@ -180,7 +180,7 @@ func confluentOverrides(n *yamltree.Node) (all []Property) {
 func (r *reader) importConfluentCluster(n *yamltree.Node) {
 	spec := n.Get("spec")
 	c := &Cluster{
-		Name: nameOf(n), Format: confluentFormat, Location: configfile.LocationOf(n),
+		Name: nameOf(n), Format: confluentFormat, Location: n.Location(),
 		Brokers:  configfile.ValueAt(spec, "replicas"),
 		Version:  versionOfImage(configfile.ValueAt(spec, "image", "application")),
 		DiskSize: sumOfSizes(configfile.ValueAt(spec, "dataVolumeCapacity")),
@@ -199,7 +199,7 @@ func (r *reader) importConfluentCluster(n *yamltree.Node) {
 		}
 	}
 	if racks := spec.Get("rackAssignment"); racks != nil {
-		c.RackAwareness = Property{Value: "true", Location: configfile.LocationOf(racks)}
+		c.RackAwareness = Property{Value: "true", Location: racks.Location()}
 		c.RackCount = configfile.ValueAt(racks, "availabilityZoneCount")
 	}
 	r.addCluster(c)

@@ -50,7 +50,7 @@ func parametersOf(f File, n *yamltree.Node) map[string]Property {
 			values[name] = given
 		} else if value != nil &&
 			(value.Text != "" || (parameter.Get("generate") == nil && !parameter.Get("required").HasText("true"))) {
-			values[name] = Property{Name: name, Value: value.Text, Location: configfile.LocationOf(value)}
+			values[name] = Property{Name: name, Value: value.Text, Location: value.Location()}
 		}
 	}
 	return values

@@ -49,7 +49,7 @@ func (r *reader) describeRenderedZones(c *Cluster, pools []strimzi.NodePool) {
 	}
 	var kafka *yamltree.Node
 	if i := slices.IndexFunc(r.resources, func(n *yamltree.Node) bool {
-		return configfile.LocationOf(n) == c.Location
+		return n.Location() == c.Location
 	}); i >= 0 {
 		kafka = r.resources[i]
 	}
@@ -80,11 +80,11 @@ func (r *reader) renderedAutoscalerSettings(n *yamltree.Node) []Property {
 		return nil
 	}
 	if fallback := n.Get("spec", "fallback"); fallback != nil {
-		r.note(configfile.LocationOf(fallback), false, "the ScaledObject's fallback is not simulated")
+		r.note(fallback.Location(), false, "the ScaledObject's fallback is not simulated")
 	}
-	all := []Property{{Name: "kind", Value: "keda", Location: configfile.LocationOf(n)}}
+	all := []Property{{Name: "kind", Value: "keda", Location: n.Location()}}
 	for _, e := range keda.Settings(n.Get("spec")) {
-		all = append(all, Property{Name: e.Key, Value: formatFlow(e.Value), Location: configfile.LocationOf(e.Value)})
+		all = append(all, Property{Name: e.Key, Value: formatFlow(e.Value), Location: e.Value.Location()})
 	}
 	return all
 }
@@ -120,7 +120,7 @@ func (r *reader) importAlertRules(n *yamltree.Node) {
 		slices.ContainsFunc(configfile.Flatten(n.Get("spec")), func(p Property) bool {
 			return strings.Contains(p.Value, "kafka_")
 		}) {
-		r.note(configfile.LocationOf(n), false,
+		r.note(n.Location(), false,
 			"these alert rules are not evaluated; to include them, save the output of %s as a file and pass it",
 			rendering.Tool)
 	}

@@ -20,7 +20,7 @@ func (r *reader) importStrimziClusters() {
 	for _, n := range r.resourceIndex[resourceKey{kind: "KafkaNodePool"}] {
 		owners := nearestClusters(clusters, strimzi.ClusterOf(n), n.File)
 		if len(owners) == 0 {
-			owners = []*Cluster{{Name: strimzi.ClusterOf(n), Format: Strimzi, Location: configfile.LocationOf(n)}}
+			owners = []*Cluster{{Name: strimzi.ClusterOf(n), Format: Strimzi, Location: n.Location()}}
 			clusters = append(clusters, owners...)
 		}
 		for _, c := range owners {
@@ -47,7 +47,7 @@ func strimziCluster(n *yamltree.Node) *Cluster {
 		Name:        nameOf(n),
 		Namespace:   n.TextAt("metadata", "namespace"),
 		Format:      Strimzi,
-		Location:    configfile.LocationOf(n),
+		Location:    n.Location(),
 		Version:     configfile.ValueAt(kafka, "version"),
 		Brokers:     configfile.ValueAt(kafka, "replicas"),
 		Controllers: configfile.ValueAt(n, "spec", "zookeeper", "replicas"),
@@ -62,15 +62,15 @@ func strimziCluster(n *yamltree.Node) *Cluster {
 	if tiered := kafka.Get("tieredStorage"); tiered != nil {
 		c.Settings = configfile.Override(c.Settings,
 			[]Property{
-				{Name: kafkaconfig.TieredClusterSetting, Value: "true", Location: configfile.LocationOf(tiered)},
+				{Name: kafkaconfig.TieredClusterSetting, Value: "true", Location: tiered.Location()},
 			})
 	}
 	isPlaintext := func(listener *yamltree.Node) bool { return !listener.Get("tls").HasText("true") }
 	if all := kafka.Get("listeners").Values(); len(all) > 0 && !slices.ContainsFunc(all, isPlaintext) {
-		c.TLSOnly = configfile.LocationOf(all[0].Get("tls"))
+		c.TLSOnly = all[0].Get("tls").Location()
 	}
 	if rack := kafka.Get("rack"); rack != nil {
-		c.RackAwareness = Property{Value: "true", Location: configfile.LocationOf(rack)}
+		c.RackAwareness = Property{Value: "true", Location: rack.Location()}
 	}
 	return c
 }

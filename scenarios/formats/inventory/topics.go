@@ -169,7 +169,7 @@ func (r *reader) readTopic(f *topicFormat, n, item *yamltree.Node) Topic {
 	name := firstPresent(r.resolveVariables(configfile.ValueAt(nodeAt(n, cmp.Or(f.name, "name"))), item),
 		get(topicNameKeys))
 	t := Topic{
-		Name: configfile.WithDefaults(name.Value), Location: configfile.LocationOf(n),
+		Name: configfile.WithDefaults(name.Value), Location: n.Location(),
 		Partitions: get(partitionsKeys), ReplicationFactor: get(replicasKeys),
 	}
 	config := nodeAt(fields, topicSettingsKeys)
@@ -241,7 +241,7 @@ func (r *reader) importTopicTask(arguments, task *yamltree.Node) {
 	}
 	items := r.loopItems(task)
 	if len(items) == 0 {
-		r.note(configfile.LocationOf(arguments), true,
+		r.note(arguments.Location(), true,
 			"the topics depend on values that are not in the files; pass the output of `kafka-topics --describe`")
 	}
 	for _, item := range items {

@@ -79,7 +79,7 @@ func (r *reader) fillInVariables(n *yamltree.Node) {
 	}
 	if n != nil && strings.Contains(n.Text, openMark) {
 		n.Text = strings.ReplaceAll(strings.ReplaceAll(n.Text, openMark, "{{ "), closeMark, " }}")
-		p := r.resolveVariables(Property{Value: n.Text, Location: configfile.LocationOf(n)}, nil)
+		p := r.resolveVariables(Property{Value: n.Text, Location: n.Location()}, nil)
 		n.Text = p.Value
 		n.File = p.File
 		n.Line = p.Line

@@ -26,7 +26,7 @@ type workload struct {
 // workloadsOf returns the workloads that a resource defines.
 func workloadsOf(n *yamltree.Node) (found []workload) {
 	kind := kindOf(n)
-	one := defaultOf("Kubernetes", countAt(1, configfile.LocationOf(n)))
+	one := defaultOf("Kubernetes", countAt(1, n.Location()))
 	w := workload{
 		name: nameOf(n), resource: n, pod: nodeAt(n, "spec/template/spec spec/jobTemplate/spec/template/spec spec"),
 	}
@@ -95,7 +95,7 @@ func (r *reader) variablesOf(container *yamltree.Node) (found []Property) {
 			configMap := r.nearestResource("ConfigMap", cmp.Or(reference.TextAt("name"), "?"), variable.File)
 			value := configMap.Get("data", reference.TextAt("key"))
 			found = append(found, firstPresent(configfile.PropertyOf(value, name),
-				Property{Name: name, Value: "${valueFrom}", Location: configfile.LocationOf(variable)}))
+				Property{Name: name, Value: "${valueFrom}", Location: variable.Location()}))
 		}
 	}
 	return found
@@ -117,7 +117,7 @@ func (r *reader) importApplicationWorkload(w *workload) {
 	r.addApplication(Application{
 		Name:          w.name,
 		Namespace:     w.resource.TextAt("metadata", "namespace"),
-		Location:      configfile.LocationOf(w.resource),
+		Location:      w.resource.Location(),
 		Properties:    all,
 		Replicas:      replicas,
 		ReplicasDoubt: doubt,
@@ -189,7 +189,7 @@ func (c *brokerContainer) startsServer(command string) bool {
 // readContainer collects what would configure a broker in a container. It also returns the scripts that
 // may run in its pod before the broker starts.
 func (r *reader) readContainer(w *workload, container *yamltree.Node) (c brokerContainer, scripts []*yamltree.Node) {
-	c = brokerContainer{Location: configfile.LocationOf(w.resource), image: configfile.ValueAt(container, "image")}
+	c = brokerContainer{Location: w.resource.Location(), image: configfile.ValueAt(container, "image")}
 	scripts = []*yamltree.Node{container.Get("command"), container.Get("args")}
 	var files []yamltree.Entry
 	for _, configMap := range w.configMaps {
@@ -317,10 +317,10 @@ func (w *workload) findEphemeralStorage(container *yamltree.Node, logDirs []stri
 			return Property{
 				Name:     "volume",
 				Value:    "emptyDir",
-				Location: configfile.LocationOf(temporary[mounts[0].TextAt("name")]),
+				Location: temporary[mounts[0].TextAt("name")].Location(),
 			}
 		}
-		return Property{Name: "volume", Value: "none", Location: configfile.LocationOf(container)}
+		return Property{Name: "volume", Value: "none", Location: container.Location()}
 	}
 	return Property{}
 }

@@ -55,7 +55,7 @@ func Settings(spec *yamltree.Node) (all []yamltree.Entry) {
 	}
 	add(spec, "minReplicaCount", "maxReplicaCount", "idleReplicaCount", "pollingInterval", "cooldownPeriod")
 	add(spec.Get("advanced", "horizontalPodAutoscalerConfig"), "behavior")
-	triggers := spec.Get("triggers").ItemsOrNil()
+	triggers := spec.ItemsAt("triggers")
 	if i := slices.IndexFunc(triggers, IsKafkaTrigger); i >= 0 {
 		add(triggers[i], "metricType", "useCachedMetrics")
 		add(triggers[i].Get("metadata"), TriggerSettings...)

@@ -12,49 +12,40 @@ import (
 )
 
 // Format returns a scenario's tree as text, with a line for each top-level key or entry of its list.
-func Format(root *yamltree.Node) (string, error) { return format("", root) }
+func Format(root *yamltree.Node) (string, error) { return encodeMap(&yaml.Node{}, root) }
 
-// format returns text changed to contain the tree want.
+// format returns text changed to contain the tree want. It replaces only the top-level keys that differ, unless the
+// text is JSON or is in braces. Comments come from the YAML library's tree, because a yamltree.Node has none.
 func format(text string, want *yamltree.Node) (string, error) {
 	text = textfile.NormalizeLines(text)
 	old := decode(text)
-	if old.Kind == yaml.MappingNode && old.Style != yaml.FlowStyle && len(old.Content) <= 2*len(want.Entries) {
-		if changed, err := replaceChangedKeys(text, old, want); err == nil && isEqual(decode(changed), want) {
-			return changed, nil
+	if old.Kind != yaml.MappingNode || old.Style == yaml.FlowStyle {
+		return encodeMap(old, want)
+	}
+	for pair := range slices.Chunk(old.Content, 2) {
+		if want.Get(pair[0].Value) == nil {
+			before, _, after := cutSection(text, pair[0].Value)
+			text = before + after
 		}
 	}
-	root := merge(old, want) // A top-level key was removed, or the layout is unusual, such as JSON.
-	root.Style = 0
-	return Encode(root)
+	for _, e := range want.Entries {
+		if _, value := findEntry(old, e.Key); !isEqual(value, e.Value) {
+			_, current, _ := cutSection(text, e.Key)
+			section, err := encodeMap(decode(current), yamltree.NewMap(e.Position, e))
+			if err != nil {
+				return "", err
+			}
+			text = SetSection(text, section)
+		}
+	}
+	return text, nil
 }
 
-// replaceChangedKeys replaces the lines of each top-level key whose value differs, and appends new keys.
-func replaceChangedKeys(text string, old *yaml.Node, want *yamltree.Node) (string, error) {
-	lines := slices.Collect(strings.Lines(strings.TrimSuffix(text, "\n") + "\n"))
-	next := len(lines) // index of the first line of the following key
-	for i, entry := range slices.Backward(want.Entries) {
-		start, end := next, next
-		if 2*i < len(old.Content) {
-			start = min(old.Content[2*i].Line-1, end)
-			next = start
-			if isEqual(old.Content[2*i+1], entry.Value) {
-				continue
-			}
-		}
-		for end > start && (strings.TrimSpace(lines[end-1]) == "" || lines[end-1][0] == '#') {
-			end--
-		}
-		section := merge(decode(strings.Join(lines[start:end], "")), &yamltree.Node{
-			Kind: yamltree.Map, Entries: []yamltree.Entry{entry},
-		})
-		section.Style = 0
-		replacement, err := Encode(section)
-		if err != nil {
-			return "", err
-		}
-		lines = slices.Replace(lines, start, end, replacement)
-	}
-	return strings.Join(lines, ""), nil
+// encodeMap returns want as YAML without braces around it, and with the comments of old.
+func encodeMap(old *yaml.Node, want *yamltree.Node) (string, error) {
+	root := merge(old, want)
+	root.Style = 0
+	return Encode(root)
 }
 
 // merge returns a node with the content of want, and the comments and style of old.

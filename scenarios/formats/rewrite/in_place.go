@@ -56,8 +56,7 @@ func ReplaceFilePaths(text string, files []scenario.File, name func(string) stri
 		return text
 	}
 	var edits []ScalarEdit
-	var visit func(n *yamltree.Node)
-	visit = func(n *yamltree.Node) {
+	root.Transformed(func(n *yamltree.Node) { // An edit needs only the position and the text of the copy.
 		isFile := n.Kind == yamltree.Scalar &&
 			slices.ContainsFunc(files, func(f scenario.File) bool { return f.Name == n.Text })
 		if moved := name(n.Text); isFile && moved != n.Text {
@@ -66,14 +65,7 @@ func ReplaceFilePaths(text string, files []scenario.File, name func(string) stri
 			}
 			edits = append(edits, ScalarEdit{n, moved})
 		}
-		for _, item := range n.Items {
-			visit(item)
-		}
-		for _, e := range n.Entries {
-			visit(e.Value)
-		}
-	}
-	visit(root)
+	})
 	return ReplaceScalars(text, edits)
 }
 
@@ -116,35 +108,38 @@ func SetSection(text, section string) string {
 	if len(problems) > 0 || len(part.Entries) == 0 {
 		return text
 	}
-	i := slices.IndexFunc(root.Entries, func(e yamltree.Entry) bool { return e.Key == part.Entries[0].Key })
-	lines := strings.SplitAfter(strings.TrimRight(text, "\n")+"\n", "\n")
 	// The document is JSON or flow-style YAML, so edit its tree and write it back as JSON.
-	if strings.HasPrefix(strings.TrimLeft(lines[root.Line-1], " "), "{") {
-		if i < 0 {
-			root.Entries = append(root.Entries, part.Entries[0])
+	if strings.HasPrefix(strings.TrimLeft(strings.Split(text, "\n")[root.Line-1], " "), "{") {
+		if old := root.Get(part.Entries[0].Key); old != nil {
+			*old = *part.Entries[0].Value
 		} else {
-			root.Entries[i] = part.Entries[0]
+			root.Entries = append(root.Entries, part.Entries[0])
 		}
 		return indentedJSON(root)
 	}
-	if root.Column > 1 {
-		section = lineStartPattern().ReplaceAllString(section, strings.Repeat(" ", root.Column-1)+"$0")
+	before, _, after := cutSection(text, part.Entries[0].Key)
+	return before + lineStartPattern().ReplaceAllString(section, strings.Repeat(" ", root.Column-1)+"$0") + after
+}
+
+// cutSection splits valid YAML around the lines of a top-level key. A missing key belongs at the end of the document.
+func cutSection(text, key string) (before, section, after string) {
+	root, _ := yamltree.Read([]byte(text), false)
+	lines := slices.Collect(strings.Lines(strings.TrimRight(text, "\n") + "\n"))
+	to := len(lines)
+	if strings.TrimSpace(lines[to-1]) == "..." {
+		to--
 	}
-	if i < 0 {
-		end := len(lines)
-		for strings.TrimSpace(lines[end-1]) == "..." { // Insert the section before any YAML document end marker.
-			end--
+	from := to
+	if i := slices.Index(root.Keys(), key); i >= 0 {
+		from = root.Entries[i].Line - 1
+		if i+1 < len(root.Entries) {
+			to = root.Entries[i+1].Line - 1
 		}
-		return strings.Join(lines[:end], "") + section
-	}
-	from, to := root.Entries[i].Line-1, len(lines)
-	if i+1 < len(root.Entries) {
-		to = root.Entries[i+1].Line - 1
 	}
 	for to > from+1 && isSeparatorLine(lines[to-1], root.Column) {
 		to-- // Keep the comments and blank lines that precede the next key.
 	}
-	return strings.Join(lines[:from], "") + section + strings.Join(lines[to:], "")
+	return strings.Join(lines[:from], ""), strings.Join(lines[from:to], ""), strings.Join(lines[to:], "")
 }
 
 // FormatSection formats a top-level key and its value, with each list item on its own line.

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 )
@@ -15,7 +16,7 @@ import (
 // return, as in old editors and some exports, the carriage returns become newlines. Everything else is
 // unchanged, including invalid UTF-8.
 func Normalize(source []byte) []byte {
-	text := decodeByByteOrderMark(source)
+	text := toUTF8(source, transform.Nop)
 	if bytes.IndexByte(text, '\n') < 0 {
 		return bytes.ReplaceAll(text, []byte{'\r'}, []byte{'\n'})
 	}
@@ -27,26 +28,19 @@ func NormalizeLines(source string) string {
 	return strings.ReplaceAll(string(Normalize([]byte(source))), "\r\n", "\n")
 }
 
-// Decode returns source as valid UTF-8 in which all line endings are \n. It is for files that other
-// programs export, such as a spreadsheet's "Unicode text".
-//
-// An unknown encoding is read as Latin-1. That keeps numbers readable, because the no-break space that
-// separates thousands is the same byte in every Windows code page.
+// Decode returns source as UTF-8 in which all line endings are \n. It is for files that other programs
+// export. One that is not Unicode is read as Latin-1, which Java's .properties files use, and which has the
+// accents and the no-break space of a spreadsheet's CSV in Western Europe.
 func Decode(source []byte) string {
-	text := string(decodeByByteOrderMark(source))
-	if !utf8.ValidString(text) {
-		runes := make([]rune, len(source))
-		for i, b := range source {
-			runes[i] = rune(b)
-		}
-		text = string(runes)
+	var unmarked transform.Transformer = transform.Nop
+	if !utf8.Valid(source) {
+		unmarked = charmap.ISO8859_1.NewDecoder()
 	}
-	text = strings.TrimPrefix(text, "\uFEFF") // A file that was converted to UTF-16 can have two marks.
-	return strings.ReplaceAll(strings.ReplaceAll(text, "\r\n", "\n"), "\r", "\n")
+	return strings.ReplaceAll(NormalizeLines(string(toUTF8(source, unmarked))), "\r", "\n")
 }
 
-func decodeByByteOrderMark(source []byte) []byte {
-	text, _, _ := transform.Bytes(unicode.BOMOverride(transform.Nop), source) // Invalid input is replaced.
-	// A byte that a shell has appended to UTF-16, such as a newline, is half a character.
-	return bytes.TrimSuffix(text, []byte(string(utf8.RuneError)))
+// toUTF8 decodes source as its byte order mark indicates, or with unmarked if it has none.
+func toUTF8(source []byte, unmarked transform.Transformer) []byte {
+	text, _, _ := transform.Bytes(unicode.BOMOverride(unmarked), source) // Invalid UTF-16 is replaced.
+	return text
 }

@@ -3,7 +3,6 @@ package timeseries
 import (
 	"errors"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -70,7 +69,7 @@ func normalizeTimeOfDay(cell string) string {
 // splitDate splits a cell into the first date field, the separator, the second and third date
 // fields, and the time of day. It returns nil if the cell has no date.
 func splitDate(cell string) []string {
-	if weekday, rest, ok := strings.Cut(cell, " "); ok && !isDigit(cell[0]) && parseMonth(weekday) == 0 {
+	if weekday, rest, ok := strings.Cut(cell, " "); ok && !startsWithDigit(cell) && parseMonth(weekday) == 0 {
 		cell = strings.TrimSpace(rest) // Drop a leading weekday, as in "Tue, 31 Mar 2026".
 	}
 	if parts := monthNameDateRegex().FindStringSubmatch(cell); parts != nil {
@@ -94,7 +93,7 @@ func parseTimestamp(cell string, dayFirst bool) (ts timestamp, err error) {
 		}
 		ts.wallClock.Date = ts.at
 		ts.hasDate = true
-		ts.hasAmbiguousDayAndMonth = len(date[0]) < 3 && date[1] != "." && isDigit(date[2][0])
+		ts.hasAmbiguousDayAndMonth = len(date[0]) < 3 && date[1] != "." && startsWithDigit(date[2])
 		clock = date[4]
 		if clock == "" {
 			return ts, nil
@@ -122,7 +121,7 @@ func parseTimestamp(cell string, dayFirst bool) (ts timestamp, err error) {
 	ts.wallClock.TimeOfDay = time.Duration(hour)*time.Hour + time.Duration(minute)*time.Minute +
 		time.Duration(second)*time.Second +
 		time.Duration(parseDigits((parts[4] + "000000000")[:9]))
-	ts.wallClock.HasZone = parts[7] != "" || slices.Contains([]string{"z", "utc", "gmt"}, strings.ToLower(parts[6]))
+	ts.wallClock.HasZone = parts[7] != "" || isOneOf(strings.ToLower(parts[6]), "z utc gmt")
 	ts.wallClock.UTCOffset = parseUTCOffset(parts[7])
 	ts.at += ts.wallClock.TimeOfDay - ts.wallClock.UTCOffset
 	return ts, nil
@@ -136,7 +135,7 @@ func parseDate(first, second, third string, dayFirst bool) (time.Duration, error
 	day := third
 	switch {
 	case len(first) > 2:
-	case dayFirst || !isDigit(second[0]):
+	case dayFirst || !startsWithDigit(second):
 		year = third
 		day = first
 	default:
@@ -160,7 +159,7 @@ func parseDate(first, second, third string, dayFirst bool) (time.Duration, error
 // parseMonth parses a month number or a month name in the languages that parseTimeUnit supports. It
 // returns 0 if the text is neither.
 func parseMonth(text string) time.Month {
-	if isDigit(text[0]) {
+	if startsWithDigit(text) {
 		return time.Month(parseDigits(text))
 	}
 	name := foldCaseAndAccents(text)
@@ -172,14 +171,14 @@ func parseMonth(text string) time.Month {
 		"jun jui giu cze",
 		"jul lug lip", "aug aou ago sie", "sep set wrz", "oct okt ott out paz", "nov lis", "dec dez dic gru",
 	} {
-		if slices.Contains(strings.Fields(names), name[:min(3, len(name))]) {
+		if isOneOf(name[:min(3, len(name))], names) {
 			return time.Month(i + 1)
 		}
 	}
 	return 0
 }
 
-func isDigit(c byte) bool { return c >= '0' && c <= '9' }
+func startsWithDigit(text string) bool { return text != "" && text[0] >= '0' && text[0] <= '9' }
 
 // parseUTCOffset returns the offset of a time zone from UTC, such as one hour for +01:00.
 func parseUTCOffset(zone string) time.Duration {

@@ -83,8 +83,7 @@ func ParseHeading(heading string) HeadingInfo {
 		h.RatePeriod = 0
 		h.Warning = ""
 	}
-	h.MayBePerRowCount = h.RatePeriod == 0 && !h.IsCumulativeCounter && h.Unit == Records &&
-		slices.ContainsFunc(words, func(w headingWord) bool { return isCountWord(w.normalized) })
+	h.MayBePerRowCount = h.RatePeriod == 0 && !h.IsCumulativeCounter && h.Unit == Records && hasWord(words, countWords)
 	if h.Quantity == UnknownQuantity && h.RatePeriod > 0 {
 		h.Quantity = IngressTraffic
 	}
@@ -162,13 +161,12 @@ func (h *HeadingInfo) parseRatePeriod(words []headingWord) (unrecognized string)
 			h.Err = errors.New("has the ambiguous unit /m; write /min for minutes")
 			return ""
 		}
-		if strength > 1 && unrecognized == "" && !isTopicOrBrokerLikeNoun(unit) &&
+		if strength > 1 && unrecognized == "" && !isOneOf(unit, labelWords) &&
 			(w.normalized != "/" || (i > 0 && isRecordNoun(words[i-1].normalized))) {
 			unrecognized = strings.TrimSpace(w.original + " " + unit)
 		}
 	}
-	if unrecognized == "" && h.Quantity == IngressTraffic &&
-		!slices.ContainsFunc(words, func(w headingWord) bool { return isAggregationWord(w.normalized) }) {
+	if unrecognized == "" && h.Quantity == IngressTraffic && !hasWord(words, aggregationWords) {
 		return h.parseCountPeriod(words)
 	}
 	return unrecognized
@@ -187,7 +185,7 @@ func (h *HeadingInfo) parseCountPeriod(words []headingWord) (unrecognized string
 		case "daily", "taglich", "tagliche":
 			h.RatePeriod = day
 		}
-		if i > 0 && isDigit(words[i-1].normalized[0]) {
+		if i > 0 && startsWithDigit(words[i-1].normalized) {
 			if _, ok := parseTimeUnit(w.normalized); ok || w.normalized == "m" {
 				unrecognized = words[i-1].original + " " + w.original
 			}
@@ -196,21 +194,18 @@ func (h *HeadingInfo) parseCountPeriod(words []headingWord) (unrecognized string
 	return unrecognized
 }
 
-// isAggregationWord reports whether a word denotes an aggregate such as a mean or a maximum. A
-// duration in a heading with such a word is the aggregation window, not the period of a rate.
-func isAggregationWord(normalized string) bool {
-	return slices.Contains(strings.Fields("rate rates avg average averages mean median max peak ewma mittel "+
-		"mittelwert durchschnitt moyenne media promedio gemiddelde srednia"), normalized)
-}
+// aggregationWords denote an aggregate such as a mean or a maximum. A duration in a heading with such a
+// word is the aggregation window, not the period of a rate.
+const aggregationWords = "rate rates avg average averages mean median max peak ewma mittel " +
+	"mittelwert durchschnitt moyenne media promedio gemiddelde srednia"
 
 // parsePeriodWords parses a period such as "5 min", "the minute" or "sec" into a count and a unit.
 func parsePeriodWords(words []headingWord) (n int, unit string) {
 	n = 1
 	for _, w := range words {
 		switch {
-		case slices.Contains([]string{"the", "la", "le", "l", "el", "il", "der", "die", "de", "last", "einer"},
-			w.normalized):
-		case isDigit(w.normalized[0]):
+		case isOneOf(w.normalized, "the la le l el il der die de last einer"):
+		case startsWithDigit(w.normalized):
 			n = max(1, parseDigits(w.normalized))
 		default:
 			return n, w.normalized
@@ -308,7 +303,7 @@ func isMeantAsDataUnit(w headingWord, neighbors wordContext, isRate bool) bool {
 	case w.normalized == "bytes" && (neighbors.nextWord == "in" || neighbors.nextWord == "out"):
 		// A number before Kafka's metric is a broker ID.
 		return true
-	case neighbors.previousWord != "" && isDigit(neighbors.previousWord[0]):
+	case startsWithDigit(neighbors.previousWord):
 		return false
 	case len(w.original) > 3:
 		// Accept long unit names, such as "bytes" or "kbit", in any position, because they have no other meaning.
@@ -330,14 +325,8 @@ func isCounterName(name string, words []headingWord) bool {
 		counterNameRegex().MatchString(normalized) {
 		return true
 	}
-	return slices.ContainsFunc(words, func(w headingWord) bool {
-		switch w.normalized {
-		case "counter", "zahler", "zahlerstand", "compteur", "contador", "contatore", "licznik", "cumulative",
-			"kumuliert", "cumule", "acumulado", "offset", "offsets":
-			return true
-		}
-		return false
-	})
+	return hasWord(words, "counter zahler zahlerstand compteur contador contatore licznik cumulative kumuliert "+
+		"cumule acumulado offset offsets")
 }
 
 // quantityNamedBy returns the quantity that the words of a heading name. If they name several, it
@@ -346,63 +335,42 @@ func quantityNamedBy(words []headingWord) MeasuredQuantity {
 	for _, quantity := range []MeasuredQuantity{
 		ConsumerLag, OtherQuantity, EgressTraffic, ConsumerGroupSize, IngressTraffic,
 	} {
-		if slices.ContainsFunc(words, func(w headingWord) bool {
-			return slices.Contains(keywordsForQuantity(quantity), w.normalized)
-		}) {
+		if hasWord(words, quantityWords[quantity]) {
 			return quantity
 		}
 	}
 	return UnknownQuantity
 }
 
-// keywordsForQuantity returns the heading words that name a measured quantity, in the languages
-// that parseTimeUnit supports.
-func keywordsForQuantity(quantity MeasuredQuantity) []string {
-	switch quantity {
-	case ConsumerLag:
-		return strings.Fields(
-			"lag lags backlog behind delay ruckstand verzug retard retraso atraso ritardo achterstand opoznienie",
-		)
-	case OtherQuantity:
-		return strings.Fields("% cpu memory heap disk latency error errors failed failures fehler erreurs errores " +
-			"errori flag deploy deploys temperature percent commits polls rebalances")
-	case EgressTraffic:
-		return strings.Fields("out outgoing read reads consumed fetched sent delivered gelesen ausgehend ausgehende " +
-			"lus sortant salida leidos uscita letti saida lidos uit gelezen wyjscie odczytane")
-	case ConsumerGroupSize:
-		return strings.Fields("member members consumers pods replicas instances mitglieder konsumenten " +
-			"consommateurs membres miembros consumidores membri consumatori membros leden czlonkowie")
-	case IngressTraffic:
-		return strings.Fields("in incoming produced written ingested traffic throughput load rate rates eingehend " +
-			"eingehende verkehr durchsatz last " +
-			//nolint:misspell // these words are French
-			"entrant entrants debit trafic entrantes trafico traffico verkeer ruch " +
-
-			"message messages msg msgs record records rec recs event events evt evts request requests req reqs ops " +
-			"rows nachricht nachrichten datensatze ereignisse " +
-			"enregistrements evenements mensajes registros eventos messaggi eventi mensagens berichten " +
-			"gebeurtenissen wiadomosci komunikaty rekordy zdarzenia")
-	case UnknownQuantity:
-	}
-	return nil
+// quantityWords holds the heading words that name each quantity, in the languages that parseTimeUnit supports.
+var quantityWords = [...]string{
+	ConsumerLag: "lag lags backlog behind delay ruckstand verzug retard retraso atraso ritardo achterstand opoznienie",
+	OtherQuantity: "% cpu memory heap disk latency error errors failed failures fehler erreurs errores " +
+		"errori flag deploy deploys temperature percent commits polls rebalances",
+	EgressTraffic: "out outgoing read reads consumed fetched sent delivered gelesen ausgehend ausgehende " +
+		"lus sortant salida leidos uscita letti saida lidos uit gelezen wyjscie odczytane",
+	ConsumerGroupSize: "member members consumers pods replicas instances mitglieder konsumenten " +
+		"consommateurs membres miembros consumidores membri consumatori membros leden czlonkowie",
+	IngressTraffic: "in incoming produced written ingested traffic throughput load rate rates eingehend " +
+		"eingehende verkehr durchsatz last " +
+		//nolint:misspell // these words are French
+		"entrant entrants debit trafic entrantes trafico traffico verkeer ruch " +
+		"message messages msg msgs record records rec recs event events evt evts request requests req reqs ops " +
+		"rows nachricht nachrichten datensatze ereignisse " +
+		"enregistrements evenements mensajes registros eventos messaggi eventi mensagens berichten " +
+		"gebeurtenissen wiadomosci komunikaty rekordy zdarzenia",
 }
 
 // isRecordNoun reports whether a word denotes records.
 func isRecordNoun(normalized string) bool {
 	return valueOfMagnitudeWord(normalized) > 0 ||
-		(normalized != "in" && slices.Contains(keywordsForQuantity(IngressTraffic), normalized))
+		(normalized != "in" && isOneOf(normalized, quantityWords[IngressTraffic]))
 }
 
-// isTopicOrBrokerLikeNoun reports whether a word names something by which a metric can be broken
-// down, such as a topic, partition or broker. In "messages per topic", such a word follows "per"
-// but is not a time unit.
-func isTopicOrBrokerLikeNoun(normalized string) bool {
-	return slices.Contains(strings.Fields("topic topics partition partitions broker brokers node host server client "+
-		"consumer producer member group cluster region instance "+
-		"thema knoten noeud nodo wezel in out"), normalized)
-}
+// labelWords name something by which a metric can be broken down, such as a topic, partition or broker.
+// In "messages per topic", such a word follows "per" but is not a time unit.
+const labelWords = "topic topics partition partitions broker brokers node host server client " +
+	"consumer producer member group cluster region instance thema knoten noeud nodo wezel in out"
 
-// isCountWord reports whether a word denotes a count, which may be a per-row total.
-func isCountWord(normalized string) bool {
-	return slices.Contains(strings.Fields("count counts number sum anzahl nombre numero aantal liczba"), normalized)
-}
+// countWords denote a count, which may be a per-row total.
+const countWords = "count counts number sum anzahl nombre numero aantal liczba"

@@ -55,10 +55,7 @@ func (s *csvSheet) labelColumns(times []timestamp) []int {
 // "partition".
 func isLabelHeading(heading string) bool {
 	info := ParseHeading(heading)
-	return info.Quantity == UnknownQuantity &&
-		info.RatePeriod == 0 && slices.ContainsFunc(splitWords(heading), func(w headingWord) bool {
-		return isTopicOrBrokerLikeNoun(w.normalized)
-	})
+	return info.Quantity == UnknownQuantity && info.RatePeriod == 0 && hasWord(splitWords(heading), labelWords)
 }
 
 // areRowsUnique reports whether no two rows have the same time and the same labels.
@@ -115,8 +112,5 @@ func (s *csvSheet) groupRowsByLabels(labels []int) []labeledRowGroup {
 // R. Rows with different metric names cannot be summed.
 func isMetricNameHeading(heading string) bool {
 	name := strings.Trim(foldCaseAndAccents(heading), "_ ")
-	return slices.Contains([]string{
-		"metric", "variable", "measure", "measurement", "field", "kpi", "series", "metrik", "messwert", "metrique",
-		"metrica",
-	}, name)
+	return isOneOf(name, "metric variable measure measurement field kpi series metrik messwert metrique metrica")
 }

@@ -31,9 +31,9 @@ func detectDecimalSeparator(selected, others []column, separator rune) (byte, er
 				continue
 			}
 			if found != 0 {
-				return 0, fmt.Errorf("%s: %q has a different decimal separator from an earlier number; "+
+				return 0, fmt.Errorf("line %d: %q has a different decimal separator from an earlier number; "+
 					"use one format, preferably without thousands separators",
-					"line "+strconv.Itoa(selected[i].lineNumbers[k]), cell)
+					selected[i].lineNumbers[k], cell)
 			}
 			found = sep
 		}

@@ -1,7 +1,6 @@
 package timeseries
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -65,20 +64,17 @@ func (t *Table) addRowGroupColumns(
 	first time.Duration,
 ) {
 	at := make([]time.Duration, len(g.rowIndexes))
+	rows := make([]row, len(at))
 	for k, i := range g.rowIndexes {
 		at[k] = times[i].at - first
+		rows[k] = s.rows[i]
 	}
 	for i, heading := range s.headings {
 		if i == s.timeColumnIndex || slices.Contains(labels, i) {
 			continue
 		}
-		c := column{
-			positionInFile: i + 1, timestamps: at, cells: make([]string, len(at)), lineNumbers: make([]int, len(at)),
-		}
-		for k, row := range g.rowIndexes {
-			c.cells[k] = s.rows[row].cell(i)
-			c.lineNumbers[k] = s.rows[row].lineNumber
-		}
+		c := columnOf(rows, i)
+		c.timestamps = at
 		t.columns = append(t.columns, c)
 		t.Headings = append(t.Headings, g.columnHeading(heading))
 	}
@@ -88,14 +84,14 @@ func (t *Table) addRowGroupColumns(
 // times that wrap at midnight, and daylight saving changes. It returns a note for the user if it
 // found a daylight saving change.
 func (s *csvSheet) orderRows(rows []int, times []timestamp, isWallClock bool) (note string, err error) {
-	if isNewestFirst(rows, times) {
+	timeOf := func(row int) time.Duration { return times[row].at }
+	// Tolerate a few forward steps, because even a file that lists the newest row first has them at
+	// midnight and at daylight saving changes.
+	backward, forward := countSteps(stepsBetween(rows, timeOf))
+	if backward > 0 && 10*forward <= backward && (backward > 1 || times[rows[0]].hasDate) {
 		slices.Reverse(rows)
 	}
-	var steps []time.Duration
-	for k := 1; k < len(rows); k++ {
-		steps = append(steps, times[rows[k]].at-times[rows[k-1]].at)
-	}
-	typicalStep := medianDuration(steps)
+	typicalStep := medianDuration(stepsBetween(rows, timeOf))
 	totalShift := time.Duration(0)
 	for k := 1; k < len(rows); k++ {
 		previous := times[rows[k-1]]
@@ -126,21 +122,23 @@ func (s *csvSheet) orderRows(rows []int, times []timestamp, isWallClock bool) (n
 	return note, nil
 }
 
-// isNewestFirst reports whether the rows are in reverse chronological order.
-func isNewestFirst(rows []int, times []timestamp) bool {
-	backward := 0
-	forward := 0
-	for k := 1; k < len(rows); k++ {
-		switch cmp.Compare(times[rows[k]].at, times[rows[k-1]].at) {
-		case -1:
+// stepsBetween returns the time from each item to the next.
+func stepsBetween[T any](items []T, timeOf func(T) time.Duration) (steps []time.Duration) {
+	for i := 1; i < len(items); i++ {
+		steps = append(steps, timeOf(items[i])-timeOf(items[i-1]))
+	}
+	return steps
+}
+
+func countSteps(steps []time.Duration) (backward, forward int) {
+	for _, step := range steps {
+		if step < 0 {
 			backward++
-		case 1:
+		} else if step > 0 {
 			forward++
 		}
 	}
-	// Tolerate a few forward steps, because even a file that lists the newest row first has them at
-	// midnight and at daylight saving changes.
-	return backward > 0 && 10*forward <= backward && (backward > 1 || times[rows[0]].hasDate)
+	return backward, forward
 }
 
 // medianDuration returns the lower median of the durations, or 0 if there are none.

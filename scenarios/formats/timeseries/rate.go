@@ -272,8 +272,7 @@ func (t *Table) defaultMetricColumns(metrics [][]int, describe func(column int) 
 // label the rows.
 func isValueHeading(heading string) bool {
 	name, _, _ := strings.Cut(heading, "{")
-	return slices.Contains([]string{"value", "values", "wert", "valeur", "valor", "valore", "waarde", "wartosc"},
-		strings.Trim(foldCaseAndAccents(name), "_ "))
+	return isOneOf(strings.Trim(foldCaseAndAccents(name), "_ "), "value values wert valeur valor valore waarde wartosc")
 }
 
 // formatColumnNames lists the names of columns for use in a message.

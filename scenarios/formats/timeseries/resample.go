@@ -40,11 +40,7 @@ func (t *Table) alignTimes() {
 
 // MedianInterval returns the median interval between timestamps, or 0 if there are fewer than two.
 func MedianInterval(at []time.Duration) time.Duration {
-	var steps []time.Duration
-	for i := 1; i < len(at); i++ {
-		steps = append(steps, at[i]-at[i-1])
-	}
-	return medianDuration(steps)
+	return medianDuration(stepsBetween(at, func(t time.Duration) time.Duration { return t }))
 }
 
 // resample returns the values of a column at the table's timestamps, with NaN where the column has

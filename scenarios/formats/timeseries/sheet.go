@@ -139,27 +139,19 @@ func (r row) location() string { return "line " + strconv.Itoa(r.lineNumber) }
 // first cell of a heading row must not start with a digit. Below the first row of the file, none of
 // its cells may start with a digit.
 func (r row) isHeading(isFirstRow bool) bool {
-	firstCell := strings.TrimLeft(r.cells[0], "+-.")
-	return (firstCell == "" || !isDigit(firstCell[0])) &&
-		(isFirstRow || !slices.ContainsFunc(r.cells, func(cell string) bool {
-			return cell != "" && isDigit(cell[0])
-		}))
+	return !startsWithDigit(strings.TrimLeft(r.cells[0], "+-.")) &&
+		(isFirstRow || !slices.ContainsFunc(r.cells, startsWithDigit))
 }
 
 // hasNumbersInSameColumns reports whether two rows have numbers and text in the same columns, which suggests
 // that both are data rows.
 func (r row) hasNumbersInSameColumns(other row) bool {
-	numbers := 0
 	for i, cell := range r.cells {
-		isNumber := cell != "" && isDigit(cell[0])
-		if otherCell := other.cell(i); isNumber != (otherCell != "" && isDigit(otherCell[0])) {
+		if startsWithDigit(cell) != startsWithDigit(other.cell(i)) {
 			return false
 		}
-		if isNumber {
-			numbers++
-		}
 	}
-	return numbers > 0
+	return slices.ContainsFunc(r.cells, startsWithDigit)
 }
 
 // addHeadings appends the text of each cell to the heading of its column.
@@ -194,10 +186,10 @@ func (s *csvSheet) padHeadings() {
 	}
 }
 
-// column returns the cells of column i.
-func (s *csvSheet) column(i int) column {
-	c := column{positionInFile: i + 1, cells: make([]string, len(s.rows)), lineNumbers: make([]int, len(s.rows))}
-	for k, r := range s.rows {
+// columnOf returns the cells that some rows have in column i.
+func columnOf(rows []row, i int) column {
+	c := column{positionInFile: i + 1, cells: make([]string, len(rows)), lineNumbers: make([]int, len(rows))}
+	for k, r := range rows {
 		c.cells[k] = r.cell(i)
 		c.lineNumbers[k] = r.lineNumber
 	}
@@ -209,7 +201,7 @@ func (s *csvSheet) otherColumns(i int) []column {
 	var columns []column
 	for k := range s.headings {
 		if k != i {
-			columns = append(columns, s.column(k))
+			columns = append(columns, columnOf(s.rows, k))
 		}
 	}
 	return columns

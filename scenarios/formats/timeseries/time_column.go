@@ -154,17 +154,7 @@ func (s *csvSheet) parseTimes() (times []timestamp, isWallClock bool, err error)
 // countOutOfOrderTimestamps returns how many timestamps go against the prevailing order. That order
 // may be ascending or descending, because a file may list the newest row first.
 func countOutOfOrderTimestamps(times []timestamp) int {
-	backward := 0
-	forward := 0
-	for i := 1; i < len(times); i++ {
-		switch {
-		case times[i].at < times[i-1].at:
-			backward++
-		case times[i].at > times[i-1].at:
-			forward++
-		}
-	}
-	return min(backward, forward)
+	return min(countSteps(stepsBetween(times, func(t timestamp) time.Duration { return t.at })))
 }
 
 // timeRangeSeconds returns the number of seconds between the earliest and the latest timestamp.
@@ -188,8 +178,8 @@ func (s *csvSheet) parseClockTimes(dayFirst bool) ([]timestamp, int, error) {
 
 // parseNumericTimes parses times that are plain numbers or durations with a unit.
 func (s *csvSheet) parseNumericTimes() (times []timestamp, isWallClock bool, err error) {
-	decimal, err := detectDecimalSeparator([]column{s.column(s.timeColumnIndex)}, s.otherColumns(s.timeColumnIndex),
-		s.separator)
+	decimal, err := detectDecimalSeparator([]column{columnOf(s.rows, s.timeColumnIndex)},
+		s.otherColumns(s.timeColumnIndex), s.separator)
 	if err != nil {
 		return nil, false, err
 	}
@@ -291,13 +281,9 @@ func isTimeOfDayHeading(heading string, seconds, highest float64) bool {
 		return false
 	}
 	return slices.ContainsFunc(splitWords(heading), func(w headingWord) bool {
-		switch w.normalized {
-		case "midnight", "mitternacht", "minuit", "medianoche", "mezzanotte", "middernacht", "polnocy", "utc", "gmt",
-			"uhrzeit",
-			"hour", "stunde", "tagesstunde", "heure", "hora", "ora", "uur", "godzina":
-			return true
-		}
 		d, ok := parseTimeUnit(w.normalized)
-		return ok && d == day && seconds < day.Seconds()
+		return (ok && d == day && seconds < day.Seconds()) || isOneOf(w.normalized,
+			"midnight mitternacht minuit medianoche mezzanotte middernacht polnocy utc gmt uhrzeit "+
+				"hour stunde tagesstunde heure hora ora uur godzina")
 	})
 }

@@ -15,6 +15,14 @@ type headingWord struct {
 	original   string // the word as written in the heading
 }
 
+// isOneOf reports whether a word is in a list whose words are separated by spaces.
+func isOneOf(word, list string) bool { return slices.Contains(strings.Fields(list), word) }
+
+// hasWord reports whether a heading has one of the words in such a list.
+func hasWord(words []headingWord, list string) bool {
+	return slices.ContainsFunc(words, func(w headingWord) bool { return isOneOf(w.normalized, list) })
+}
+
 // splitWords splits a heading into words. BytesInPerSec, bytes_in_per_sec and bytesinpersec each
 // yield four words. A unit such as kB or MiB is not split.
 func splitWords(heading string) []headingWord {
@@ -185,8 +193,7 @@ func parseDataUnit(text string) (bytes float64, isAmbiguous, ok bool) {
 		factor = math.Pow(base, float64(power))
 	}
 	switch unit := strings.ToLower(rest); {
-	case rest == "B" || unit == "byte" || unit == "bytes" || unit == "octet" || unit == "octets" || unit == "bajty" ||
-		unit == "bajtow":
+	case rest == "B" || isOneOf(unit, "byte bytes octet octets bajty bajtow"):
 		return factor, false, true
 	case unit == "bit" || unit == "bits" || (rest == "b" && perSecond):
 		return factor / 8, false, true

@@ -31,6 +31,28 @@ type Position struct {
 	IsInRepeatedEntry  bool   // whether the value is in a list entry that count: expands to several copies
 }
 
+// A Location is a line of a file. Line is 0 for the file as a whole.
+type Location struct {
+	File string
+	Line int
+}
+
+// Location returns the file and the line.
+func (p Position) Location() Location { return Location{p.File, p.Line} }
+
+// String returns the location as FILE:LINE.
+func (l Location) String() string {
+	if l.Line == 0 {
+		return l.File
+	}
+	return fmt.Sprintf("%s:%d", l.File, l.Line)
+}
+
+// Scalar returns a YAML value at this location.
+func (l Location) Scalar(text string) *Node {
+	return &Node{Kind: Scalar, Text: text, Position: Position{File: l.File, Line: l.Line}}
+}
+
 // A Node is a YAML value with its position. Its methods accept a nil Node, which is a missing value.
 type Node struct {
 	Kind Kind
@@ -122,6 +144,9 @@ func (n *Node) ItemsOrNil() []*Node {
 	}
 	return n.Items
 }
+
+// ItemsAt returns the items of the list at a path of nested keys, or nil.
+func (n *Node) ItemsAt(path ...string) []*Node { return n.Get(path...).ItemsOrNil() }
 
 // Keys returns the keys of a map in the order of the file.
 func (n *Node) Keys() (keys []string) {

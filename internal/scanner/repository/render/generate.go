@@ -25,7 +25,7 @@ type generator struct {
 
 func (g *generator) writeLine(text string, at yamltree.Position) {
 	g.text.WriteString(text + "\n")
-	g.origins = append(g.origins, configfile.Location{File: at.File, Line: at.Line})
+	g.origins = append(g.origins, at.Location())
 }
 
 func (g *generator) writeChildren(indent string, n *yamltree.Node) {
