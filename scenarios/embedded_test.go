@@ -56,7 +56,7 @@ func TestDescriptionMatchesFullParse(t *testing.T) {
 func TestFolderReadmesListTheirScenarios(t *testing.T) {
 	row := regexp.MustCompile("(?m)^\\| `([^`]+)` \\|")
 	for _, folder := range embeddedFolders {
-		readme, err := os.ReadFile(filepath.Join(folder, "README.md"))
+		readme, err := os.ReadFile(filepath.Join("builtin", folder, "README.md"))
 		if err != nil {
 			t.Fatal(err)
 		}

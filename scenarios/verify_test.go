@@ -26,7 +26,7 @@ func TestScenarioNamesAreUniqueAcrossFolders(t *testing.T) {
 // the client library and the automatic leader rebalance. The rebalance must be off, because the
 // controller of a newly started cluster has not run it yet.
 func TestScenariosInVerifyFolderCanRunOnRealKafka(t *testing.T) {
-	readme, err := os.ReadFile("verify/README.md")
+	readme, err := os.ReadFile("builtin/verify/README.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -124,7 +124,7 @@ func completeScenarioFragment(fragment string, keys map[string]any, fullScenario
 func TestDocsLinksResolve(t *testing.T) {
 	t.Parallel()
 	all := readDocPages(t)
-	for _, pattern := range []string{"*.md", "reports/studies/*/*.md", "scenarios/*/*.md"} {
+	for _, pattern := range []string{"*.md", "reports/studies/*/*.md", "scenarios/builtin/*/*.md"} {
 		files, err := filepath.Glob(filepath.Join(repoRoot, pattern))
 		if err != nil || len(files) == 0 {
 			t.Errorf("there is no %s: %v", pattern, err)
@@ -148,8 +148,9 @@ func TestDocsLinksResolve(t *testing.T) {
 		for _, file := range regexp.MustCompile(
 			"`((?:\\.ci|cmd|docs|harness|internal|models|reports|scenarios|sim)/[\\w./-]+)`",
 		).FindAllStringSubmatch(p.text, -1) {
-			// Exempt docs/kafka.md, because it names files in Apache Kafka's repository.
-			if _, err := os.Stat(filepath.Join(repoRoot, file[1])); err != nil && p.name != kafkaRulesDoc {
+			// One page names files in Apache Kafka's repository, and the other names removed packages.
+			isExempt := p.name == kafkaRulesDoc || p.name == "CHANGELOG.md"
+			if _, err := os.Stat(filepath.Join(repoRoot, file[1])); err != nil && !isExempt {
 				t.Errorf("%s names %s: %v", p.name, file[1], err)
 			}
 		}

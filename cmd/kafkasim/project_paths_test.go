@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"os"
 	"path"
 	"path/filepath"
@@ -99,7 +100,8 @@ func readRepository(t *testing.T, repository *txtar.Archive, s spelling) []strin
 		t.Fatalf("audit has no verdict: %+v", report)
 	}
 
-	text := scenario.stdout + scenario.stderr + report.stdout
+	// The scenario has every note. Which of them also fit on the screen depends on the length of the path.
+	text := cmp.Or(scenario.stdout, scenario.stderr) + report.stdout
 	if prefix := path.Clean(given); prefix != "." {
 		text = strings.ReplaceAll(text, `"path": "`+prefix+`"`, `"path": "."`)
 		start := `([\s"(\[])(` + regexp.QuoteMeta(prefix) + `|\.\./` + s.folder + `)/`

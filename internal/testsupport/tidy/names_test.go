@@ -38,8 +38,8 @@ func moduleNameRules() []nameRule {
 	}
 	return []nameRule{
 		{"metric", modulePath + "/scenarios/scenario/metricname", labels, map[string][]string{
-			modulePath + "/scenarios/scenario": {"Metric.Name", "Objective.Metric", "findMetric"},
-			modulePath + "/models/guarantee":   {"Bound.Metric"},
+			modulePath + "/scenarios/scenario":      {"Metric.Name", "Objective.Metric", "findMetric"},
+			modulePath + "/models/bounds/guarantee": {"Bound.Metric"},
 			modulePath + "/models/result": {
 				"Observation.Name", "Series.Name", "Metric.Name", "SeriesSummary.Name", "RecordCountSummary.Name",
 				"ObjectiveResult.Metric", "Cause.Metric", "Omission.Metrics", "Approximation.Metrics",

@@ -116,7 +116,7 @@ func findNondeterminism(
 					)
 				}
 			case *ast.GoStmt:
-				if path != modulePath+"/models" && path != modulePath+"/models/impact" {
+				if path != modulePath+"/models" && path != modulePath+"/models/flow/impact" {
 					report(
 						node,
 						"a goroutine in the core: only the packages models and models/flow/impact run replications in parallel",

@@ -42,5 +42,6 @@ func Decode(source []byte) string {
 // toUTF8 decodes source as its byte order mark indicates, or with unmarked if it has none.
 func toUTF8(source []byte, unmarked transform.Transformer) []byte {
 	text, _, _ := transform.Bytes(unicode.BOMOverride(unmarked), source) // Invalid UTF-16 is replaced.
-	return text
+	// A byte that a shell has appended to UTF-16, such as a newline, is half a character.
+	return bytes.TrimSuffix(text, []byte(string(utf8.RuneError)))
 }
