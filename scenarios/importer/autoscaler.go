@@ -58,7 +58,7 @@ type keyHandler func(*node)
 // handleKeys passes each entry of the map n to the handler for its key. It adds a warning for each
 // key that is not in handlers.
 func (m *manifestImport) handleKeys(n *node, path string, handlers map[string]keyHandler) {
-	for _, e := range n.Entries {
+	for _, e := range n.EntriesOrNil() {
 		handle, known := handlers[e.Key]
 		switch {
 		case !known:

@@ -126,12 +126,7 @@ func (r *Importer) selectClient(scope kafkaconfig.SettingScope, owner *node, nam
 // applies. prefix identifies the producer or group in a stored file.
 func (d *clientDetection) clientAndVersion(prefix string) (client, version string) {
 	if d.stored != nil {
-		lookUp := func(key string) string {
-			if i := slices.IndexFunc(d.stored, func(p property) bool { return p.name == prefix+key }); i >= 0 {
-				return d.stored[i].value
-			}
-			return ""
-		}
+		lookUp := func(key string) string { return findValue(d.stored, prefix+key) }
 		return lookUp(storedClientKey), lookUp(storedVersionKey)
 	}
 	return d.ScenarioKeys()

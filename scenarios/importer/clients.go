@@ -102,7 +102,7 @@ func clientsOfProperties(
 		c.AddLibraryDefaults(scope)
 		p, found := findAcksOfUnknownProfile(skipped)
 		if found && profile == "" && scope == kafkaconfig.ProducerScope {
-			c.doubt("acks", p.Location, "the profile "+p.Profile+" sets acks; select the profile with --profile")
+			c.doubtAcks(p.Location, "the profile "+p.Profile+" sets acks; select the profile with --profile")
 			isConfigured = true
 		}
 		if isConfigured {
@@ -220,7 +220,7 @@ func (f *applicationFile) client(channel string) (c ApplicationClient, exists bo
 	f.checkUnusedProperties(&c)
 	for _, h := range slices.Concat(extracted.ambiguousProperties, extracted.conflictingProperties) {
 		if h.kafkaName == "acks" {
-			c.doubt("acks", h.Location, h.name+" may be this producer's acks")
+			c.doubtAcks(h.Location, h.name+" may be this producer's acks")
 			exists = true
 		}
 	}
@@ -287,8 +287,9 @@ func (c *ApplicationClient) addSetting(h settingMatch, modelled []string, isPass
 	}
 }
 
-// doubt marks a setting as uncertain, unless it already has the weakest of the possible values.
-func (c *ApplicationClient) doubt(name string, at configfile.Location, reason string) {
+// doubtAcks marks acks as uncertain, unless it already has the weakest of the possible values.
+func (c *ApplicationClient) doubtAcks(at configfile.Location, reason string) {
+	const name = "acks"
 	if c.FindSetting(name) == nil {
 		c.Settings = append(c.Settings, ClientSetting{
 			Property: configfile.Property{Name: name, Value: c.Library.DefaultAcks().SettingValue()},

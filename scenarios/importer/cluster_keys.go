@@ -39,6 +39,7 @@ func (r *Importer) deriveClusterKeys(cluster *node, name string) {
 	roles := config.Use("process.roles")
 	voters := config.Use("controller.quorum.voters")
 	servers := config.Use("controller.quorum.bootstrap.servers")
+	serverCount := countCommaSeparatedItems(servers)
 	session := config.Use(kafkaconfig.ZooKeeperSessionSetting)
 	if session != nil && roles == nil && scenariotree.DeclaresKafka3(cluster) {
 		// The setting states that a 3.x cluster uses ZooKeeper, so it needs no warning. Kafka 4 ignores it.
@@ -51,19 +52,14 @@ func (r *Importer) deriveClusterKeys(cluster *node, name string) {
 	case controllers != nil && !controllers.HasText("0"):
 	case roles != nil && strings.Contains(roles.Text, "broker") && strings.Contains(roles.Text, "controller"):
 		scenariotree.SetDefault(cluster, "controllers", "0", roles.Position)
-		if n := max(countCommaSeparatedItems(voters), countCommaSeparatedItems(servers)); n > 3 {
+		if n := max(countCommaSeparatedItems(voters), serverCount); n > 3 {
 			scenariotree.SetDefault(cluster, "voters", strconv.Itoa(n), roles.Position)
 		}
 	case controllers != nil:
 	case voters != nil:
 		scenariotree.SetDefault(cluster, "controllers", strconv.Itoa(countCommaSeparatedItems(voters)), voters.Position)
-	case countCommaSeparatedItems(servers) >= 3:
-		scenariotree.SetDefault(
-			cluster,
-			"controllers",
-			strconv.Itoa(countCommaSeparatedItems(servers)),
-			servers.Position,
-		)
+	case serverCount >= 3:
+		scenariotree.SetDefault(cluster, "controllers", strconv.Itoa(serverCount), servers.Position)
 	case servers != nil: // Only warn, because one DNS name may stand for any number of controllers.
 		r.caveats.add(servers.Position,
 			"controller.quorum.bootstrap.servers does not give the number of controllers, so 1 is simulated; "+

@@ -69,15 +69,10 @@ func (r *Importer) completeAWSPolicies(found, roots []*node) []*node {
 
 // templateEntries returns the parameters and resources of a CloudFormation template, keyed by name.
 func templateEntries(n *node) []mapEntry {
-	var all []mapEntry
-	if parameters := n.Use("Parameters"); parameters != nil {
-		all = append(all, parameters.Entries...)
-	}
-	if resources := n.Use("Resources"); resources != nil {
-		for _, e := range resources.Entries {
-			if properties := e.Value.Use("Properties"); properties != nil {
-				all = append(all, mapEntry{Key: e.Key, Position: e.Position, Value: properties})
-			}
+	all := slices.Clone(n.Use("Parameters").EntriesOrNil())
+	for _, e := range n.Use("Resources").EntriesOrNil() {
+		if properties := e.Value.Use("Properties"); properties != nil {
+			all = append(all, mapEntry{Key: e.Key, Position: e.Position, Value: properties})
 		}
 	}
 	// The file is the output of the AWS command describe-scalable-targets.

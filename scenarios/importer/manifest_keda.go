@@ -189,10 +189,7 @@ func (m *manifestImport) translateKafkaTrigger(t *node) {
 
 // warnAboutKEDAAnnotations warns that the annotations that pause KEDA are not modelled.
 func (r *Importer) warnAboutKEDAAnnotations(annotations *node) {
-	if annotations == nil {
-		return
-	}
-	for _, e := range annotations.Entries {
+	for _, e := range annotations.EntriesOrNil() {
 		if name, isKEDA := strings.CutPrefix(e.Key, "autoscaling.keda.sh/"); isKEDA && e.Value.Text != "false" {
 			r.caveats.add(e.Position,
 				"the annotation "+name+" is not modelled, so the group is scaled as if it were not set")

@@ -125,8 +125,15 @@ func selectKafkaResource(manifests []*node, name string) (kafka, secondCandidate
 
 // loadStrimziResources returns the resources of the given kinds in the file that from refers to.
 func (r *Importer) loadStrimziResources(from *node, kinds ...string) (found []*node, ok bool) {
+	for _, file := range from.Items {
+		resources, ok := r.loadStrimziResources(file, kinds...)
+		if !ok {
+			return nil, false
+		}
+		found = append(found, resources...)
+	}
 	if len(from.Items) > 0 {
-		return r.loadStrimziFiles(from.Items, kinds)
+		return found, true
 	}
 	name, source, ok := r.readReferencedFile("from", from)
 	if !ok {
@@ -167,18 +174,6 @@ func (r *Importer) loadStrimziResources(from *node, kinds ...string) (found []*n
 	}
 	r.importFailed = r.importFailed || len(found) == 0
 	return found, len(found) > 0
-}
-
-// loadStrimziFiles is loadStrimziResources for a list of files.
-func (r *Importer) loadStrimziFiles(files []*node, kinds []string) (found []*node, ok bool) {
-	for _, file := range files {
-		resources, ok := r.loadStrimziResources(file, kinds...)
-		if !ok {
-			return nil, false
-		}
-		found = append(found, resources...)
-	}
-	return found, true
 }
 
 // appendManifestsOfKind appends the manifests whose kind is wanted to found, descending into lists.
@@ -234,13 +229,6 @@ func (m *manifestImport) copyConfig(config *node) {
 	m.setKey("config", &clone)
 }
 
-// handleSpec calls handleKeys for the spec of a resource, unless it has none.
-func (m *manifestImport) handleSpec(n *node, handlers map[string]keyHandler) {
-	if n != nil {
-		m.handleKeys(n, "spec.", handlers)
-	}
-}
-
 // ignoredHardwareKeys are the manifest keys that describe hardware. They are ignored in favor of the
 // scenario's hardware: key.
 const ignoredHardwareKeys = " resources jvmOptions "
@@ -250,7 +238,7 @@ func (m *manifestImport) translateKafkaResource(n *node) {
 	// Start with the versions in status; versions in spec override them below.
 	version := n.Use("status", "kafkaVersion")
 	metadata := n.Use("status", "kafkaMetadataVersion")
-	m.handleSpec(n.Use("spec"), addIgnoredKeys(map[string]keyHandler{
+	m.handleKeys(n.Use("spec"), "spec.", addIgnoredKeys(map[string]keyHandler{
 		"kafka": func(kafka *node) {
 			if config := withTieredStorage(kafka.Use("config"), kafka.Use("tieredStorage")); config != nil {
 				m.copyConfig(config)
@@ -330,7 +318,7 @@ func (m *manifestImport) placeNodePool(pool strimzi.NodePool, kafka *node) place
 		p.nodeCount, _ = strconv.Atoi(pool.Replicas.Text) // An invalid replica count parses as 0 nodes.
 	}
 	handlers := map[string]keyHandler{"storage": m.warnAboutEphemeralStorage}
-	m.handleSpec(pool.Spec, addIgnoredKeys(handlers, "replicas roles template"+ignoredHardwareKeys))
+	m.handleKeys(pool.Spec, "spec.", addIgnoredKeys(handlers, "replicas roles template"+ignoredHardwareKeys))
 	p.isEphemeral = isEphemeralStorage(pool.Spec.Use("storage"))
 	p.assignRacks(kafka)
 	return p

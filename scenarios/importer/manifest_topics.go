@@ -53,7 +53,7 @@ func (r *Importer) importResourceList(root *node, noun, kind string, translate f
 
 // translateKafkaTopic translates a Strimzi KafkaTopic resource.
 func (m *manifestImport) translateKafkaTopic(n *node) {
-	m.handleSpec(n.Use("spec"), map[string]keyHandler{
+	m.handleKeys(n.Use("spec"), "spec.", map[string]keyHandler{
 		"topicName": nil, "config": m.copyConfig,
 		"partitions": m.copyToKeyHandler("partitions"), "replicas": m.copyToKeyHandler("replication_factor"),
 	})

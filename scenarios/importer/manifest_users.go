@@ -6,7 +6,7 @@ func (m *manifestImport) translateKafkaUser(n *node) {
 		m.setKey("name", name)
 	}
 	quotas := &manifestImport{}
-	m.handleSpec(n.Use("spec"), addIgnoredKeys(map[string]keyHandler{"quotas": func(n *node) {
+	m.handleKeys(n.Use("spec"), "spec.", addIgnoredKeys(map[string]keyHandler{"quotas": func(n *node) {
 		quotas.handleKeys(n, "spec.quotas.", addIgnoredKeys(map[string]keyHandler{
 			"producerByteRate":  quotas.copyToKeyHandler("producer_byte_rate"),
 			"consumerByteRate":  quotas.copyToKeyHandler("consumer_byte_rate"),

@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/kafkasim/kafkasim/scenarios/formats/textfile"
@@ -49,10 +50,8 @@ func (r *Importer) sumContainerCPU(m *manifestImport, workload *node) {
 	bounded := true
 	for _, c := range containers.ItemsOrNil() {
 		limit := containerCPU(c, "limits")
-		request := containerCPU(c, "requests")
-		if request == 0 { // Use the CPU limit as the missing request, as Kubernetes does.
-			request = limit
-		}
+		// Use the CPU limit as the missing request, as Kubernetes does.
+		request := cmp.Or(containerCPU(c, "requests"), limit)
 		if request == 0 {
 			r.caveats.add(c.Position,
 				"this container has no CPU request, so Kubernetes cannot scale it on CPU; "+

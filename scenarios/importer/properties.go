@@ -19,6 +19,14 @@ type property struct {
 	configfile.Location
 }
 
+// findValue returns the value of the first property with a name, or "".
+func findValue(all []property, name string) string {
+	if i := slices.IndexFunc(all, func(p property) bool { return p.name == name }); i >= 0 {
+		return all[i].value
+	}
+	return ""
+}
+
 var binderEnvironmentRegex = regex.Lazy(`^spring\.cloud\.stream\.binders\.[^.]+\.environment\.`)
 
 // toProperties converts the properties of a file. It strips the prefix of a named Spring Cloud

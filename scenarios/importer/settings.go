@@ -71,10 +71,7 @@ func clusterNodes(root *node) []mapEntry {
 	if one := root.Use("cluster"); one != nil {
 		all = append(all, mapEntry{Value: one})
 	}
-	if several := root.Use("clusters"); several != nil {
-		all = append(all, several.Entries...)
-	}
-	return all
+	return append(all, root.Use("clusters").EntriesOrNil()...)
 }
 
 // forEachListEntry calls visit for each entry of a list. If an entry is repeated with count:, it

@@ -78,12 +78,8 @@ func (s *settingsImporter) applyConcurrency(group *node, h settingMatch, stored 
 
 // workloadReplicas returns the spec.replicas of a Kubernetes workload in the file, or 0.
 func (s *settingsImporter) workloadReplicas() int {
-	i := slices.IndexFunc(s.view.properties, func(p property) bool { return p.name == "spec.replicas" })
-	if i < 0 {
-		return 0
-	}
 	// A non-numeric value, such as a template placeholder, parses as 0.
-	n, _ := strconv.Atoi(strings.TrimSpace(s.view.properties[i].value))
+	n, _ := strconv.Atoi(strings.TrimSpace(findValue(s.view.properties, "spec.replicas")))
 	return n
 }
 

@@ -24,9 +24,7 @@ type settingFilter struct {
 
 func newSettingFilter(scope kafkaconfig.SettingScope) settingFilter {
 	f := settingFilter{scope: scope, rules: scope.NamesAndRules().Rules(), affectsResultsCache: make(map[string]bool)}
-	for _, rule := range f.rules {
-		f.modelledSettings = append(f.modelledSettings, rule.Name)
-	}
+	f.modelledSettings = kafkaconfig.RuleNames(f.rules)
 	switch scope {
 	case kafkaconfig.BrokerScope:
 		f.modelledSettings = append(append(f.modelledSettings, "num.partitions", "default.replication.factor"),

@@ -143,13 +143,10 @@ func unmodelledGroupTypeReason(protocol string) string {
 // warnAboutInvalidClusterSettings warns about invalid values of the broker settings that correspond to scenario
 // keys. These settings are not decoded if the scenario sets the keys itself.
 func (r *Importer) warnAboutInvalidClusterSettings(config *node) {
-	if config == nil {
-		return
-	}
 	types := map[string]string{
 		"num.partitions": "int(1,)", "default.replication.factor": "int", "process.roles": "listof(broker,controller)",
 	}
-	for _, e := range config.Entries {
+	for _, e := range config.EntriesOrNil() {
 		if want := kafkaconfig.UnmetValueRequirement(types[e.Key], strings.TrimSpace(e.Value.Text)); want != "" {
 			r.AddCaveat(e.Position, "%s=%s is invalid. The value must be %s",
 				e.Key, scenariotree.FormatSettingValue(e.Value.Text), want)

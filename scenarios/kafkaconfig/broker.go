@@ -378,42 +378,39 @@ func BrokerSettingRules(c *BrokerConfig) []SettingRule {
 // rejectedBrokerSettings holds the broker settings that affect results but are not modelled.
 // Setting one to anything but its default is an error. To model one, move its row to
 // BrokerSettingRules.
-var rejectedBrokerSettings = buildRejectedBrokerSettings()
-
-func buildRejectedBrokerSettings() []RejectedSetting {
-	const (
-		connecting = "it changes how long brokers take to reconnect to each other after a fault"
-		quorum     = "it changes how long a controller failover takes"
-	)
-	return []RejectedSetting{
-		{
-			"client.quota.callback.class",
-			"",
-			"a plugin assigns the quotas (quotas such as producer_byte_rate in a client's config are supported)",
-		},
-		{"compression.type", "producer", recompressionEffectMessage},
-		{"controller.quorum.election.backoff.max.ms", "1000", quorum},
-		{"controller.quorum.request.timeout.ms", "2000", quorum},
-		{"controller.quorum.retry.backoff.ms", "20", quorum},
-		{"controller.socket.timeout.ms", "30000", "it changes how long brokers wait for an unresponsive controller"},
-		{"fetch.max.bytes", "57671680", "it limits the size of fetch responses to consumers"},
-		{
-			"group.consumer.assignors",
-			"uniform,range",
-			"it changes the default server-side assignor (group.remote.assignor is supported)",
-		},
-		{"group.consumer.max.size", "2147483647", "it limits the number of consumers in a group"},
-		{"group.max.size", "2147483647", "it limits the number of consumers in a group"},
-		{"metadata.max.idle.interval.ms", "500", quorum},
-		{
-			"queued.max.requests",
-			"500",
-			"it changes how many requests an overloaded broker queues before it stops reading",
-		},
-		{"socket.connection.setup.timeout.max.ms", "30000", connecting},
-		{"socket.connection.setup.timeout.ms", "10000", connecting},
-	}
+var rejectedBrokerSettings = []RejectedSetting{
+	{
+		"client.quota.callback.class",
+		"",
+		"a plugin assigns the quotas (quotas such as producer_byte_rate in a client's config are supported)",
+	},
+	{"compression.type", "producer", recompressionEffectMessage},
+	{"controller.quorum.election.backoff.max.ms", "1000", quorumEffectMessage},
+	{"controller.quorum.request.timeout.ms", "2000", quorumEffectMessage},
+	{"controller.quorum.retry.backoff.ms", "20", quorumEffectMessage},
+	{"controller.socket.timeout.ms", "30000", "it changes how long brokers wait for an unresponsive controller"},
+	{"fetch.max.bytes", "57671680", "it limits the size of fetch responses to consumers"},
+	{
+		"group.consumer.assignors",
+		"uniform,range",
+		"it changes the default server-side assignor (group.remote.assignor is supported)",
+	},
+	{"group.consumer.max.size", "2147483647", "it limits the number of consumers in a group"},
+	{"group.max.size", "2147483647", "it limits the number of consumers in a group"},
+	{"metadata.max.idle.interval.ms", "500", quorumEffectMessage},
+	{
+		"queued.max.requests",
+		"500",
+		"it changes how many requests an overloaded broker queues before it stops reading",
+	},
+	{"socket.connection.setup.timeout.max.ms", "30000", reconnectEffectMessage},
+	{"socket.connection.setup.timeout.ms", "10000", reconnectEffectMessage},
 }
+
+const (
+	reconnectEffectMessage = "it changes how long brokers take to reconnect to each other after a fault"
+	quorumEffectMessage    = "it changes how long a controller failover takes"
+)
 
 // DefaultBrokerConfig returns the config of a broker that has only Kafka's defaults.
 func DefaultBrokerConfig() BrokerConfig {
@@ -454,26 +451,26 @@ func brokerSettingConflicts(c BrokerConfig, settings []Setting) []diag.Problem {
 	var problems []diag.Problem
 	if c.SessionTimeout < c.HeartbeatInterval {
 		problems = append(problems,
-			conflictProblem(settings, []string{"broker.session.timeout.ms", "broker.heartbeat.interval.ms"},
+			ConflictProblem(settings, []string{"broker.session.timeout.ms", "broker.heartbeat.interval.ms"},
 				"broker.session.timeout.ms (%g s) is shorter than the heartbeat interval (%g s), "+
 					"so brokers would be fenced constantly; set it to several heartbeat intervals",
 				c.SessionTimeout.Seconds(), c.HeartbeatInterval.Seconds()))
 	}
 	if c.ReplicaFetchWaitMax > c.ReplicaSocketTimeout {
 		problems = append(problems,
-			conflictProblem(settings, []string{"replica.socket.timeout.ms", "replica.fetch.wait.max.ms"},
+			ConflictProblem(settings, []string{"replica.socket.timeout.ms", "replica.fetch.wait.max.ms"},
 				"replica.socket.timeout.ms (%v) must be at least replica.fetch.wait.max.ms (%v)",
 				c.ReplicaSocketTimeout, c.ReplicaFetchWaitMax))
 	}
 	if c.ReplicaFetchWaitMax > c.ReplicaLagTimeMax {
 		problems = append(problems,
-			conflictProblem(settings, []string{"replica.lag.time.max.ms", "replica.fetch.wait.max.ms"},
+			ConflictProblem(settings, []string{"replica.lag.time.max.ms", "replica.fetch.wait.max.ms"},
 				"replica.lag.time.max.ms (%v) must be at least replica.fetch.wait.max.ms (%v)",
 				c.ReplicaLagTimeMax, c.ReplicaFetchWaitMax))
 	}
 	if c.GroupMinSessionTimeout > c.GroupMaxSessionTimeout {
 		problems = append(problems,
-			conflictProblem(settings, []string{"group.max.session.timeout.ms", "group.min.session.timeout.ms"},
+			ConflictProblem(settings, []string{"group.max.session.timeout.ms", "group.min.session.timeout.ms"},
 				"group.max.session.timeout.ms (%v) must be at least group.min.session.timeout.ms (%v)",
 				c.GroupMaxSessionTimeout, c.GroupMinSessionTimeout))
 	}
@@ -492,14 +489,14 @@ func consumerProtocolConflicts(c *BrokerConfig, settings []Setting) []diag.Probl
 		}
 		suffix := []string{"heartbeat.interval.ms", "session.timeout.ms", "assignment.interval.ms"}[i]
 		problems = append(problems,
-			conflictProblem(settings,
+			ConflictProblem(settings,
 				[]string{"group.consumer." + suffix, "group.consumer.min." + suffix, "group.consumer.max." + suffix},
 				"group.consumer.%s (%v) must be between group.consumer.min.%s (%v) and group.consumer.max.%s (%v), "+
 					"or the broker fails to start", suffix, value, suffix, least, suffix, most))
 	}
 	if c.ConsumerHeartbeat >= c.ConsumerSession {
 		problems = append(problems,
-			conflictProblem(settings,
+			ConflictProblem(settings,
 				[]string{"group.consumer.heartbeat.interval.ms", "group.consumer.session.timeout.ms"},
 				"group.consumer.heartbeat.interval.ms (%v) must be less than group.consumer.session.timeout.ms (%v)",
 				c.ConsumerHeartbeat, c.ConsumerSession))

@@ -243,22 +243,39 @@ func (s SettingScope) classifyDefinedSetting(name, value string) (c SettingClass
 			}, true
 		}
 	}
-	c.Status = NoEffectOnResults
 	group, e := findUnusedSetting(HarmlessSettingGroups, s, name)
 	if group == nil {
-		c.Status = NotModelled
-		group, e = findUnusedSetting(UnmodelledSettingGroups, s, name)
-		if group == nil {
-			return c, false
-		}
+		return classifyUnmodelled(UnmodelledSettingGroups, s, name, value)
 	}
 	if want := UnmetValueRequirement(e.ValueType, value); want != "" {
 		return InvalidValueClassification(want), true
 	}
-	if c.Status == NotModelled && e.MatchesAssumedValue(value) {
-		c.Status = ValueAssumedByModels
-	}
-	c.Reason = group.Explanation
+	c = harmlessBecause(group.Explanation)
 	c.MattersOnlyIfCompacted = group.MattersOnlyIfCompacted
 	return c, true
+}
+
+// classifyUnmodelled classifies a setting by its entry in a table of settings that can affect the results.
+func classifyUnmodelled(
+	groups []UnusedSettingGroup,
+	scope SettingScope,
+	name, value string,
+) (c SettingClassification, listed bool) {
+	group, e := findUnusedSetting(groups, scope, name)
+	if group == nil {
+		return c, false
+	}
+	if want := UnmetValueRequirement(e.ValueType, value); want != "" {
+		return InvalidValueClassification(want), true
+	}
+	c = SettingClassification{Status: NotModelled, Reason: group.Explanation}
+	c.MattersOnlyIfCompacted = group.MattersOnlyIfCompacted
+	if e.MatchesAssumedValue(value) {
+		c.Status = ValueAssumedByModels
+	}
+	return c, true
+}
+
+func harmlessBecause(reason string) SettingClassification {
+	return SettingClassification{Status: NoEffectOnResults, Reason: reason}
 }

@@ -39,7 +39,9 @@ type ClientCatalog struct {
 func (l ClientLibrary) Catalog(scope SettingScope, version LibraryVersion) *ClientCatalog {
 	c := l.catalogOfNames(scope)
 	c.Version = version
-	c.harmless, c.unmodelled = l.unusedSettings()
+	if l.HasOwnNames() {
+		c.harmless, c.unmodelled = c.dialect.unusedSettings()
+	}
 	c.Rules = slices.DeleteFunc(l.Rules(scope), func(rule SettingRule) bool {
 		return c.IsInOtherVersionsOnly(rule.Name) || (l == FranzGo && scope.FranzGoReplacementHint(rule.Name) != "")
 	})
@@ -290,9 +292,7 @@ func (c *ClientCatalog) ClassifyUnused(name, value string) (classification Setti
 		return c.Scope.ClassifyUnusedSetting(name, value), !isMissing &&
 			(c.Scope.DefinesSetting(name) || IsPluginSetting(name))
 	case name == "enable.idempotence" && value == "false":
-		return SettingClassification{
-			Status: NoEffectOnResults, Reason: c.String() + " never produces idempotently",
-		}, true
+		return harmlessBecause(c.String() + " never produces idempotently"), true
 	case c.IsInOtherVersionsOnly(name):
 		removed := c.lifetime(name).removed
 		reason := fmt.Sprintf(
@@ -312,7 +312,7 @@ func (c *ClientCatalog) ClassifyUnused(name, value string) (classification Setti
 		}
 	}
 	if group, _ := findUnusedSetting(c.harmless, c.Scope, name); group != nil {
-		return SettingClassification{Status: NoEffectOnResults, Reason: group.Explanation}, true
+		return harmlessBecause(group.Explanation), true
 	}
 	kafkaGroup, _ := findUnusedSetting(HarmlessSettingGroups, c.Scope, name)
 	if kafkaGroup == nil && !IsPluginSetting(name) {

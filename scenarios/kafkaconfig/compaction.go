@@ -152,8 +152,7 @@ const javaDoubleMaxText = "1.7976931348623157E308"
 
 func bindCleanupPolicy(field *CleanupPolicy) Binding {
 	return Binding{Get: func() string { return field.String() }, Set: func(text string) error {
-		compacts := false
-		deletes := false
+		var compacts, deletes bool
 		for word := range strings.SplitSeq(strings.Trim(text, "[]"), ",") {
 			switch strings.TrimSpace(word) {
 			case "compact":

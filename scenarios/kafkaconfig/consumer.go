@@ -425,7 +425,7 @@ func finalizeJavaConsumerConfig(c *ConsumerConfig, protocol RebalanceProtocol, s
 	c.ConnectTimeout = max(min(c.ConnectTimeout, c.ConnectTimeoutMax), time.Millisecond)
 	c.MetadataMinAge = c.RetryBackoff
 	if protocol != ConsumerProtocol && c.HeartbeatInterval >= c.SessionTimeout {
-		return []diag.Problem{conflictProblem(settings, []string{"heartbeat.interval.ms", "session.timeout.ms"},
+		return []diag.Problem{ConflictProblem(settings, []string{"heartbeat.interval.ms", "session.timeout.ms"},
 			// The Java client enforces this constraint in Heartbeat.java.
 			"heartbeat.interval.ms (%v) must be less than session.timeout.ms (%v)",
 			c.HeartbeatInterval, c.SessionTimeout)}

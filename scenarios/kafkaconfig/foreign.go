@@ -1,8 +1,6 @@
 package kafkaconfig
 
-import (
-	"strings"
-)
+import "strings"
 
 // This file classifies the setting names that Kafka 4.3 does not define, but that occur in real
 // configuration files. They belong to plugins, other client libraries or older Kafka releases.
@@ -72,7 +70,6 @@ func IsPluginSetting(name string) bool { return findPluginSettingGroup(name) != 
 
 // classifyNonKafkaSetting classifies a name that Kafka 4.3 does not define for the scope.
 func (s SettingScope) classifyNonKafkaSetting(name, value string) (c SettingClassification, known bool) {
-	client := s == ProducerScope || s == ConsumerScope
 	if c, known := classifyListenerOverride(name, value); known {
 		return c, true
 	}
@@ -81,28 +78,19 @@ func (s SettingScope) classifyNonKafkaSetting(name, value string) (c SettingClas
 	}
 	switch {
 	case IsRemovedInKafka4(name):
-		return SettingClassification{
-			Status: NoEffectOnResults,
-			Reason: "Kafka 4.0 removed this setting, and it does not change the results for older releases",
-		}, true
+		return harmlessBecause(
+			"Kafka 4.0 removed this setting, and it does not change the results for older releases"), true
 	case s == ProducerScope && ConsumerScope.DefinesSetting(name):
-		return SettingClassification{Status: NoEffectOnResults, Reason: "Only consumers read this setting"}, true
+		return harmlessBecause("Only consumers read this setting"), true
 	case s == ConsumerScope && ProducerScope.DefinesSetting(name):
-		return SettingClassification{Status: NoEffectOnResults, Reason: "Only producers read this setting"}, true
-	case !client || !IsLibrdkafkaSetting(name):
+		return harmlessBecause("Only producers read this setting"), true
+	case !s.isClient() || !IsLibrdkafkaSetting(name):
 		return c, false
 	}
-	group, e := findUnusedSetting(unmodelledLibrdkafkaSettings, s, name)
-	switch {
-	case group == nil:
-		return SettingClassification{
-			Status: NoEffectOnResults,
-			Reason: "It configures logging, callbacks, addresses or version negotiation in librdkafka",
-		}, true
-	case e.MatchesAssumedValue(value):
-		return SettingClassification{Status: ValueAssumedByModels, Reason: group.Explanation}, true
+	if c, listed := classifyUnmodelled(unmodelledLibrdkafkaSettings, s, name, value); listed {
+		return c, true
 	}
-	return SettingClassification{Status: NotModelled, Reason: group.Explanation}, true
+	return harmlessBecause("It configures logging, callbacks, addresses or version negotiation in librdkafka"), true
 }
 
 // classifyListenerOverride classifies a per-listener setting of the form
@@ -117,7 +105,7 @@ func classifyListenerOverride(name, value string) (c SettingClassification, know
 	_, setting, _ := strings.Cut(rest, ".")
 	for _, word := range []string{".ssl.", ".sasl.", ".oauth"} {
 		if strings.Contains("."+setting, word) {
-			return SettingClassification{Status: NoEffectOnResults, Reason: findPluginSettingGroup("ssl.").reason}, true
+			return harmlessBecause(findPluginSettingGroup("ssl.").reason), true
 		}
 	}
 	c, known = BrokerScope.classifyDefinedSetting(setting, value)
@@ -145,10 +133,8 @@ var unmodelledLibrdkafkaSettings = []UnusedSettingGroup{
 // IsLibrdkafkaSetting reports whether name is a setting that exists only in librdkafka. It returns
 // false for librdkafka's aliases of Kafka settings.
 func IsLibrdkafkaSetting(name string) bool {
-	if group, _ := findUnusedSetting(unmodelledLibrdkafkaSettings, ProducerScope, name); group != nil {
-		return true
-	}
-	return containsName(librdkafkaPlumbingSettings, name)
+	group, _ := findUnusedSetting(unmodelledLibrdkafkaSettings, ProducerScope, name)
+	return group != nil || containsName(librdkafkaPlumbingSettings, name)
 }
 
 // librdkafkaPlumbingSettings lists settings that only librdkafka has and that do not affect the results.

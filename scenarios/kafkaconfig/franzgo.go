@@ -155,7 +155,7 @@ func applyClientOptions(client ClientLibrary, options []Setting, rules []Setting
 			return problems
 		}
 		if first, isDuplicate := FindSetting(options[:i], s.Name); isDuplicate {
-			problems = append(problems, DuplicateSettingProblem(first, s))
+			problems = append(problems, duplicateSettingProblem(first, s))
 			continue
 		}
 		rule, ok := FindRule(rules, s.Name)
@@ -171,18 +171,13 @@ func applyClientOptions(client ClientLibrary, options []Setting, rules []Setting
 }
 
 func unknownOptionMessage(name string, rules []SettingRule) string {
-	var ignored ProducerConfig
-	if _, ok := FindRule(FranzGoProducerOptionRules(&ignored), name); ok {
+	if _, ok := FindRule(FranzGoProducerOptionRules(&ProducerConfig{}), name); ok {
 		return name + " is a producer option and does not apply to consumers; remove it"
 	}
 	if ProducerScope.DefinesSetting(name) || ConsumerScope.DefinesSetting(name) {
 		return name + " is a Kafka setting; move it to config"
 	}
-	names := make([]string, len(rules))
-	for i, rule := range rules {
-		names[i] = rule.Name
-	}
-	return UnknownKeyMessage(fmt.Sprintf("option %q", name), name, names)
+	return UnknownKeyMessage(fmt.Sprintf("option %q", name), name, RuleNames(rules))
 }
 
 // FranzGoProducerOptionRules returns the rules for the client_options of a franz-go producer.
@@ -255,7 +250,7 @@ func finalizeFranzGoProducerConfig(c *ProducerConfig, settings, options []Settin
 	var problems []diag.Problem
 	isExplicit := HasSetting(settings, "enable.idempotence")
 	if c.Acks != AcksAll && isExplicit && c.Idempotence {
-		problems = append(problems, conflictProblem(settings, []string{"acks"},
+		problems = append(problems, ConflictProblem(settings, []string{"acks"},
 			"acks must be all when enable.idempotence is true"))
 	}
 	// Disable idempotence unless acks is all. A real franz-go program with another acks value must
@@ -264,7 +259,7 @@ func finalizeFranzGoProducerConfig(c *ProducerConfig, settings, options []Settin
 	const inFlight = "max.in.flight.requests.per.connection"
 	switch {
 	case c.Idempotence && c.MaxInFlight != 5:
-		problems = append(problems, conflictProblem(settings, []string{inFlight},
+		problems = append(problems, ConflictProblem(settings, []string{inFlight},
 			"%s is always 5 in an idempotent franz-go producer; remove it, or set enable.idempotence to false",
 			inFlight))
 	case !c.Idempotence && !HasSetting(settings, inFlight):
@@ -282,7 +277,7 @@ func finalizeFranzGoProducerConfig(c *ProducerConfig, settings, options []Settin
 func finalizeFranzGoConsumerConfig(c *ConsumerConfig, _ RebalanceProtocol, settings, options []Setting) []diag.Problem {
 	var problems []diag.Problem
 	if c.HeartbeatInterval > c.SessionTimeout {
-		problems = append(problems, conflictProblem(settings, []string{"heartbeat.interval.ms", "session.timeout.ms"},
+		problems = append(problems, ConflictProblem(settings, []string{"heartbeat.interval.ms", "session.timeout.ms"},
 			"heartbeat.interval.ms (%v) must be at most session.timeout.ms (%v)",
 			c.HeartbeatInterval, c.SessionTimeout))
 	}
@@ -299,9 +294,9 @@ func checkMetadataAgeConflict(minAge, maxAge time.Duration, settings, options []
 	}
 	const format = "metadata.max.age.ms (%v) must be at least metadata_min_age (%v)"
 	if HasSetting(settings, "metadata.max.age.ms") {
-		return []diag.Problem{conflictProblem(settings, []string{"metadata.max.age.ms"}, format, maxAge, minAge)}
+		return []diag.Problem{ConflictProblem(settings, []string{"metadata.max.age.ms"}, format, maxAge, minAge)}
 	}
-	return []diag.Problem{conflictProblem(options, []string{"metadata_min_age"}, format, maxAge, minAge)}
+	return []diag.Problem{ConflictProblem(options, []string{"metadata_min_age"}, format, maxAge, minAge)}
 }
 
 // FilterFranzGoRules removes the rules for settings that franz-go lacks.

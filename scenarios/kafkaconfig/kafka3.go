@@ -96,18 +96,7 @@ func ClassifyKafka3Setting(name, value string) (c SettingClassification, ok bool
 	case name == "group.coordinator.rebalance.protocols" && value == "classic":
 		return SettingClassification{Status: ValueAssumedByModels, Reason: "It is the default in Kafka 3.x"}, true
 	}
-	group, e := findUnusedSetting(kafka3SettingGroups, BrokerScope, name)
-	if group == nil {
-		return c, false
-	}
-	if want := UnmetValueRequirement(e.ValueType, value); want != "" {
-		return InvalidValueClassification(want), true
-	}
-	c = SettingClassification{Status: NotModelled, Reason: group.Explanation}
-	if e.MatchesAssumedValue(value) {
-		c.Status = ValueAssumedByModels
-	}
-	return c, true
+	return classifyUnmodelled(kafka3SettingGroups, BrokerScope, name, value)
 }
 
 // earlierJavaDefaults lists the defaults of earlier Java producers and consumers. Version 3.0 changed

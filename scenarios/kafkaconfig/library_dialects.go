@@ -2,7 +2,6 @@ package kafkaconfig
 
 import (
 	"maps"
-	"math"
 	"slices"
 	"strconv"
 	"time"
@@ -21,6 +20,9 @@ type dialect struct {
 	newestMajor int // the major version that is modelled
 	// caveats returns the library's own warnings for ClientCatalog.Caveats. It may be nil.
 	caveats func(*ClientCatalog, []Setting) []diag.Warning
+	// unusedSettings returns the settings that do not affect the results, and those that can but are not modelled.
+	// Only the libraries with their own names have it.
+	unusedSettings func() (harmless, unmodelled []UnusedSettingGroup)
 	// synonyms are further names for Kafka's settings. They are converted like the common settings.
 	synonyms []commonSetting
 	// valueAliases maps NAME=VALUE, as the library also accepts it, to Kafka's value.
@@ -113,7 +115,6 @@ func mapInteger(convert func(int64) string) func(string) string {
 
 func librdkafkaDialect(scope SettingScope) dialect {
 	const bytesPerKiB = 1024
-	unlimited := strconv.Itoa(math.MaxInt32)
 	kibibytes := valueSyntax{
 		toKafka: mapInteger(func(v int64) string { return strconv.FormatInt(v*bytesPerKiB, 10) }),
 		toOwn:   mapInteger(func(v int64) string { return strconv.FormatInt(max(1, v/bytesPerKiB), 10) }),
@@ -126,7 +127,7 @@ func librdkafkaDialect(scope SettingScope) dialect {
 			"earliest", "largest", "latest", "end", "latest")},
 		{"batch.num.messages", BatchRecordsSetting, "", sameSyntax()},
 		{"linger.ms", "linger.ms", "", wholeMillis},
-		{"message.timeout.ms", "delivery.timeout.ms", "", namedValues("0", unlimited)},
+		{"message.timeout.ms", "delivery.timeout.ms", "", namedValues("0", javaIntMaxText)},
 		{"queue.buffering.max.kbytes", "buffer.memory", "", kibibytes},
 		{"queue.buffering.max.messages", BufferRecordsSetting, "", sameSyntax()},
 		{"socket.receive.buffer.bytes", "receive.buffer.bytes", "", namedValues("0", "-1")},
@@ -140,37 +141,32 @@ func librdkafkaDialect(scope SettingScope) dialect {
 	return d
 }
 
-var saramaDialect = buildSaramaDialect()
-
-func buildSaramaDialect() dialect {
-	never := strconv.Itoa(math.MaxInt32)
-	return dialect{
-		displayName: "Sarama", newestMajor: 1, caveats: saramaCaveats,
-		metricOfDefect: metricname.RecordsOutOfOrder,
-		synonyms: []commonSetting{
-			{"Consumer.Group.Rebalance.Strategy", assignorSetting, "", sameSyntax()},
-			{"Net.TLS.Enable", "security.protocol", "false", tlsOption("true", "false")},
-		},
-		valueAliases: map[string]string{
-			"Consumer.Offsets.Initial=-1": "latest", "Consumer.Offsets.Initial=-2": "earliest",
-			"Metadata.RefreshFrequency=0": never, "Metadata.RefreshFrequency=0s": never,
-		},
-		counterparts: []commonSetting{
-			{"Consumer.Group.Rebalance.Timeout", RebalanceTimeoutSetting, "", goDuration},
-			{"Metadata.Retry.Max", LookupRetriesSetting, "", sameSyntax()},
-			{"Net.ReadTimeout", "request.timeout.ms", "", goDuration},
-		},
-		assignors: map[string]string{
-			"range":           "NewBalanceStrategyRange",
-			"roundrobin":      "NewBalanceStrategyRoundRobin",
-			"sticky":          "NewBalanceStrategySticky",
-			cooperativeSticky: "NewBalanceStrategyCooperativeSticky",
-		},
-		hints: map[string]string{
-			"delivery.timeout.ms": "it gives up after Producer.Retry.Max retries, so set that instead",
-		},
-		zeroSelectsDefault: func(name string) bool { return name == "Producer.Flush.Bytes" },
-	}
+var saramaDialect = dialect{
+	displayName: "Sarama", newestMajor: 1, caveats: saramaCaveats, unusedSettings: unusedSaramaSettings,
+	metricOfDefect: metricname.RecordsOutOfOrder,
+	synonyms: []commonSetting{
+		{"Consumer.Group.Rebalance.Strategy", assignorSetting, "", sameSyntax()},
+		{"Net.TLS.Enable", "security.protocol", "false", tlsOption("true", "false")},
+	},
+	valueAliases: map[string]string{
+		"Consumer.Offsets.Initial=-1": "latest", "Consumer.Offsets.Initial=-2": "earliest",
+		"Metadata.RefreshFrequency=0": javaIntMaxText, "Metadata.RefreshFrequency=0s": javaIntMaxText,
+	},
+	counterparts: []commonSetting{
+		{"Consumer.Group.Rebalance.Timeout", RebalanceTimeoutSetting, "", goDuration},
+		{"Metadata.Retry.Max", LookupRetriesSetting, "", sameSyntax()},
+		{"Net.ReadTimeout", "request.timeout.ms", "", goDuration},
+	},
+	assignors: map[string]string{
+		"range":           "NewBalanceStrategyRange",
+		"roundrobin":      "NewBalanceStrategyRoundRobin",
+		"sticky":          "NewBalanceStrategySticky",
+		cooperativeSticky: "NewBalanceStrategyCooperativeSticky",
+	},
+	hints: map[string]string{
+		"delivery.timeout.ms": "it gives up after Producer.Retry.Max retries, so set that instead",
+	},
+	zeroSelectsDefault: func(name string) bool { return name == "Producer.Flush.Bytes" },
 }
 
 func saramaCaveats(c *ClientCatalog, settings []Setting) (all []diag.Warning) {
@@ -205,8 +201,9 @@ func kafkaGoDialect(scope SettingScope) dialect {
 				"Gzip.Codec", "gzip", "Snappy.Codec", "snappy", "Lz4.Codec", "lz4", "Zstd.Codec", "zstd")})
 	}
 	return dialect{
-		displayName: "kafka-go",
-		synonyms:    synonyms,
+		displayName:    "kafka-go",
+		unusedSettings: unusedKafkaGoSettings,
+		synonyms:       synonyms,
 		valueAliases: map[string]string{
 			"StartOffset=-1": "latest", "StartOffset=-2": "earliest",
 			"Balancer=LeastBytes":    "RoundRobin", // Both ignore keys and give every partition the same load.
@@ -232,7 +229,7 @@ func kafkaGoDialect(scope SettingScope) dialect {
 }
 
 var kafkaJSDialect = dialect{
-	displayName: "KafkaJS", newestMajor: 2,
+	displayName: "KafkaJS", newestMajor: 2, unusedSettings: unusedKafkaJSSettings,
 	synonyms: []commonSetting{{"ssl", "security.protocol", "false", tlsOption("true", "false")}},
 	valueAliases: map[string]string{
 		"compression=0": "none",
@@ -268,10 +265,11 @@ func buildKafkaPythonDialect() dialect {
 	transactions := LibraryVersion{2, 2}
 	assignors[cooperativeSticky] = "CooperativeStickyAssignor"
 	return dialect{
-		displayName: "kafka-python",
-		newestMajor: 3,
-		caveats:     kafkaPythonCaveats,
-		assignors:   assignors,
+		displayName:    "kafka-python",
+		newestMajor:    3,
+		caveats:        kafkaPythonCaveats,
+		unusedSettings: unusedKafkaPythonSettings,
+		assignors:      assignors,
 		lifetimes: []settingLifetime{
 			{kafkaName: "buffer.memory", removed: LibraryVersion{2, 1}},
 			{kafkaName: "client.rack", added: LibraryVersion{3}},
@@ -311,19 +309,17 @@ func kafkaPythonCaveats(c *ClientCatalog, settings []Setting) []diag.Warning {
 	}
 }
 
-var aiokafkaDialect = buildAiokafkaDialect()
+const aiokafkaRetryHint = "it retries a batch for request_timeout_ms, so set that instead"
 
-func buildAiokafkaDialect() dialect {
-	const retryHint = "it retries a batch for request_timeout_ms, so set that instead"
-	return dialect{
-		displayName:  "aiokafka",
-		counterparts: []commonSetting{{"rebalance_timeout_ms", RebalanceTimeoutSetting, "", sameSyntax()}},
-		substitutes: map[string]string{
-			"delivery.timeout.ms": "request.timeout.ms", "max.block.ms": "request.timeout.ms",
-		},
-		manualCommitHint: "set enable_auto_commit=False and call commit() after processing",
-		assignors:        pythonAssignors,
-		lifetimes:        []settingLifetime{{kafkaName: "client.rack", added: LibraryVersion{0, 14}}},
-		hints:            map[string]string{"delivery.timeout.ms": retryHint, "retries": retryHint},
-	}
+var aiokafkaDialect = dialect{
+	displayName:    "aiokafka",
+	unusedSettings: unusedAIOKafkaSettings,
+	counterparts:   []commonSetting{{"rebalance_timeout_ms", RebalanceTimeoutSetting, "", sameSyntax()}},
+	substitutes: map[string]string{
+		"delivery.timeout.ms": "request.timeout.ms", "max.block.ms": "request.timeout.ms",
+	},
+	manualCommitHint: "set enable_auto_commit=False and call commit() after processing",
+	assignors:        pythonAssignors,
+	lifetimes:        []settingLifetime{{kafkaName: "client.rack", added: LibraryVersion{0, 14}}},
+	hints:            map[string]string{"delivery.timeout.ms": aiokafkaRetryHint, "retries": aiokafkaRetryHint},
 }

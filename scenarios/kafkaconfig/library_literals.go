@@ -18,7 +18,7 @@ func normalizeLiteral(text string) string {
 		return strings.ToLower(text)
 	case "float('inf')", "math.inf", "inf", ".inf", "sys.maxsize", "infinity", "number.max_safe_integer", "math.maxint",
 		"math.maxint32":
-		return strconv.Itoa(math.MaxInt32)
+		return javaIntMaxText
 	}
 	if product, ok := evaluateProduct(text); ok {
 		return product

@@ -16,25 +16,6 @@ const (
 	arrivalsExplanation = "The scenario's arrivals key determines whether the application waits for each send"
 )
 
-// unusedSettings returns the library's settings that do not affect the results, and those that can
-// but are not modelled.
-func (l ClientLibrary) unusedSettings() (harmless, unmodelled []UnusedSettingGroup) {
-	switch l {
-	case Sarama:
-		return unusedSaramaSettings()
-	case KafkaGo:
-		return unusedKafkaGoSettings()
-	case KafkaJS:
-		return unusedKafkaJSSettings()
-	case KafkaPython:
-		return unusedKafkaPythonSettings()
-	case AIOKafka:
-		return unusedAIOKafkaSettings()
-	case Java, FranzGo, Librdkafka:
-	}
-	return nil, nil
-}
-
 func unusedSaramaSettings() (harmless, unmodelled []UnusedSettingGroup) {
 	harmless = []UnusedSettingGroup{
 		{

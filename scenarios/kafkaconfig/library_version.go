@@ -60,16 +60,12 @@ func (l ClientLibrary) WithVersionDefaults(scope SettingScope, version LibraryVe
 		for pair := range strings.FieldsSeq(e.settings) {
 			if name, value, _ := strings.Cut(pair, "="); !HasSetting(settings, name) {
 				settings = append(slices.Clip(settings), Setting{
-					Name: name, Value: value, DefaultSource: l.releaseName(version),
+					Name: name, Value: value, DefaultSource: l.DisplayName() + " " + version.String(),
 				})
 			}
 		}
 	}
 	return settings
-}
-
-func (l ClientLibrary) releaseName(v LibraryVersion) string {
-	return l.DisplayName() + " " + v.String()
 }
 
 // earlierDefaultsFor returns the earlier defaults that apply to a client with the given settings.

@@ -314,7 +314,7 @@ type conflictList struct {
 func (l *conflictList) addIf(isConflict bool, names, message string) {
 	if isConflict {
 		l.problems = append(l.problems,
-			conflictProblem(l.settings, strings.Fields(names), "%s requires %s", l.library, message))
+			ConflictProblem(l.settings, strings.Fields(names), "%s requires %s", l.library, message))
 	}
 }
 
@@ -385,7 +385,7 @@ func finalizeLibrdkafkaConsumerConfig(
 	}
 	l.checkReconnectBackoff(c.ReconnectBackoff, c.ReconnectBackoffMax)
 	if c.AutoCommitInterval == 0 {
-		l.problems = append(l.problems, conflictProblem(settings, []string{"auto.commit.interval.ms"},
+		l.problems = append(l.problems, ConflictProblem(settings, []string{"auto.commit.interval.ms"},
 			"auto.commit.interval.ms: 0 turns off librdkafka's periodic commits; if the application commits, "+
 				"replace it with commit: after_each_poll"))
 	}

@@ -91,9 +91,7 @@ var librdkafkaShareSettingTypes = map[string]string{
 // from those of TLS, SASL and the share consumer.
 func LibrdkafkaSettingNames() []string {
 	names := append(slices.Sorted(maps.Keys(librdkafkaSynonyms)), "enable.auto.commit", "group.protocol")
-	for _, rule := range append(Librdkafka.Rules(ProducerScope), Librdkafka.Rules(ConsumerScope)...) {
-		names = append(names, rule.Name)
-	}
+	names = slices.Concat(names, RuleNames(Librdkafka.Rules(ProducerScope)), RuleNames(Librdkafka.Rules(ConsumerScope)))
 	for _, group := range append(slices.Clip(harmlessLibrdkafkaSettings), ignoredLibrdkafkaSettings...) {
 		for e := range group.SettingsForScope(ProducerScope) {
 			names = append(names, e.Name)
@@ -105,27 +103,22 @@ func LibrdkafkaSettingNames() []string {
 // classifyUnusedLibrdkafkaSetting classifies a setting for which the scope's librdkafka client has
 // no rule. known is false if librdkafka has no such setting.
 func (s SettingScope) classifyUnusedLibrdkafkaSetting(name, value string) (c SettingClassification, known bool) {
-	if group, e := findUnusedSetting(ignoredLibrdkafkaSettings, s, name); group != nil {
-		if e.MatchesAssumedValue(strings.TrimSpace(value)) {
-			return SettingClassification{Status: ValueAssumedByModels, Reason: group.Explanation}, true
-		}
-		return SettingClassification{Status: NotModelled, Reason: group.Explanation}, true
+	if c, listed := classifyUnmodelled(ignoredLibrdkafkaSettings, s, name, strings.TrimSpace(value)); listed {
+		return c, true
 	}
 	if group, _ := findUnusedSetting(harmlessLibrdkafkaSettings, s, name); group != nil {
-		return SettingClassification{Status: NoEffectOnResults, Reason: group.Explanation}, true
+		return harmlessBecause(group.Explanation), true
 	}
 	if valueType := librdkafkaShareSettingTypes[name]; valueType != "" {
 		if want := UnmetValueRequirement(valueType, strings.TrimSpace(value)); want != "" {
 			return InvalidValueClassification(want), true
 		}
-		return SettingClassification{
-			Status: NoEffectOnResults, Reason: "Only librdkafka's share consumer reads it",
-		}, true
+		return harmlessBecause("Only librdkafka's share consumer reads it"), true
 	}
 	if IsPluginSetting(name) {
 		return s.ClassifyUnusedSetting(name, value), true
 	}
-	return SettingClassification{Status: NoEffectOnResults, Reason: "It does not apply to a librdkafka " + s.String()},
+	return harmlessBecause("It does not apply to a librdkafka " + s.String()),
 		slices.Contains(LibrdkafkaSettingNames(), name)
 }
 
@@ -158,10 +151,8 @@ func WriteLibrdkafkaReference(out *strings.Builder) {
 		fmt.Fprintf(out, "| Setting of a %s | Default | Description |\n|---|---|---|\n", scope)
 		for _, rule := range Librdkafka.Rules(scope) {
 			names := []string{rule.Name}
-			for _, synonym := range slices.Sorted(maps.Keys(librdkafkaSynonyms)) {
-				if librdkafkaSynonyms[synonym] == rule.Name {
-					names = append(names, synonym)
-				}
+			if synonym := LibrdkafkaSynonymOf(rule.Name); synonym != "" {
+				names = append(names, synonym)
 			}
 			fmt.Fprintf(out, "| `%s` | %s | %s |\n",
 				strings.Join(names, "`, `"), strings.TrimPrefix("`"+rule.Default+"`", "``"), rule.Description)

@@ -264,7 +264,7 @@ func finalizeJavaProducerConfig(c *ProducerConfig, settings, _ []Setting) []diag
 	linger := min(c.Linger, ScaleDuration(math.MaxInt32, time.Millisecond))
 	if least := linger + c.RequestTimeout; c.DeliveryTimeout < least {
 		if HasSetting(settings, "delivery.timeout.ms") {
-			problems = append(problems, conflictProblem(settings, []string{"delivery.timeout.ms"},
+			problems = append(problems, ConflictProblem(settings, []string{"delivery.timeout.ms"},
 				"delivery.timeout.ms (%v) must be at least linger.ms (%v) + request.timeout.ms (%v)",
 				c.DeliveryTimeout, c.Linger, c.RequestTimeout))
 		}
@@ -274,7 +274,7 @@ func finalizeJavaProducerConfig(c *ProducerConfig, settings, _ []Setting) []diag
 	// Reject a buffer.memory below batch.size. Kafka's BufferPool allocates at least batch.size
 	// bytes per batch, and fails any allocation that is larger than buffer.memory.
 	if c.BufferMemory < int64(c.BatchSize) {
-		problems = append(problems, conflictProblem(settings, []string{"buffer.memory", "batch.size"},
+		problems = append(problems, ConflictProblem(settings, []string{"buffer.memory", "batch.size"},
 			"buffer.memory (%d) must be at least batch.size (%d), or the producer cannot send anything",
 			c.BufferMemory, c.BatchSize))
 	}
@@ -303,7 +303,7 @@ func checkTransactionalIsIdempotent(c *ProducerConfig, settings []Setting) []dia
 		return nil
 	}
 	return []diag.Problem{
-		conflictProblem(settings, []string{"enable.idempotence", "acks", "retries", "transactional.id"},
+		ConflictProblem(settings, []string{"enable.idempotence", "acks", "retries", "transactional.id"},
 			"a producer with a transactional.id must be idempotent; set acks to all and enable.idempotence to true"),
 	}
 }
@@ -315,7 +315,7 @@ func CheckTransactionTimeout(broker *BrokerConfig, config *ProducerConfig, setti
 	if !config.Transactional || config.TransactionTimeout <= broker.TransactionTimeoutMax {
 		return nil
 	}
-	return []diag.Problem{conflictProblem(settings, []string{"transaction.timeout.ms", "transactional.id"},
+	return []diag.Problem{ConflictProblem(settings, []string{"transaction.timeout.ms", "transactional.id"},
 		"transaction.timeout.ms (%v) must be at most the cluster's transaction.max.timeout.ms (%v)",
 		config.TransactionTimeout, broker.TransactionTimeoutMax)}
 }
@@ -330,15 +330,15 @@ func resolveIdempotence(c *ProducerConfig, settings []Setting) []diag.Problem {
 	isExplicit := HasSetting(settings, "enable.idempotence")
 	var problems []diag.Problem
 	if isExplicit && c.Retries == 0 {
-		problems = append(problems, conflictProblem(settings, []string{"retries"},
+		problems = append(problems, ConflictProblem(settings, []string{"retries"},
 			"retries must not be 0 when enable.idempotence is true"))
 	}
 	if isExplicit && c.Acks != AcksAll {
-		problems = append(problems, conflictProblem(settings, []string{"acks"},
+		problems = append(problems, ConflictProblem(settings, []string{"acks"},
 			"acks must be all when enable.idempotence is true"))
 	}
 	if c.MaxInFlight > 5 {
-		problems = append(problems, conflictProblem(settings, []string{"max.in.flight.requests.per.connection"},
+		problems = append(problems, ConflictProblem(settings, []string{"max.in.flight.requests.per.connection"},
 			"max.in.flight.requests.per.connection must be at most 5 with an idempotent producer; "+
 				"lower it, or set enable.idempotence to false"))
 	}

@@ -110,14 +110,14 @@ func (s SettingScope) AffectsResults(name, value string, inFile bool) bool {
 			return r.affectsResults(strings.TrimSpace(value))
 		}
 	}
-	client := s == ProducerScope || s == ConsumerScope
 	switch {
 	case s.DefinesSetting(name) || s.hadSettingInKafka3(name) || IsPluginSetting(name) ||
-		(client && IsLibrdkafkaSetting(name)):
+		(s.isClient() && IsLibrdkafkaSetting(name)):
 		return false
 	case !inFile || ExplainAlias(s, name) != "":
 		return true
-	case client && (ProducerScope.DefinesSetting(name) || ConsumerScope.DefinesSetting(name)), IsRemovedInKafka4(name):
+	case s.isClient() && (ProducerScope.DefinesSetting(name) || ConsumerScope.DefinesSetting(name)),
+		IsRemovedInKafka4(name):
 		return false
 	}
 	return ScopeOfSetting(name) != 0 || diag.Suggest(name, strings.Fields(s.NamesAndRules().SettingNames)) != ""

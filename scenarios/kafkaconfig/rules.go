@@ -50,6 +50,8 @@ func (s SettingScope) NamesAndRules() ScopeSettings {
 
 func (s SettingScope) String() string { return s.NamesAndRules().ScopeName }
 
+func (s SettingScope) isClient() bool { return s == ProducerScope || s == ConsumerScope }
+
 // ConfigSectionDescription describes where in a scenario file the settings of this scope belong.
 func (s SettingScope) ConfigSectionDescription() string {
 	if s == BrokerScope {
@@ -109,6 +111,8 @@ type Binding struct {
 // JavaLongMaxText is Java's Long.MAX_VALUE, which Kafka uses to mean never or unlimited.
 const JavaLongMaxText = "9223372036854775807"
 
+const javaIntMaxText = "2147483647"
+
 // defaultConfig returns a config in which each rule's setting has Kafka's default value.
 func defaultConfig[C any](rules func(*C) []SettingRule) C {
 	var config C
@@ -131,15 +135,21 @@ func applyDefaults(rules []SettingRule) {
 // for a setting that is duplicated, unknown, misplaced or not modelled, or whose value Kafka would
 // reject.
 func applySettings(scope SettingScope, settings []Setting, rules []SettingRule) []diag.Problem {
+	return ApplyRules(settings, rules, func(s Setting) diag.Problem { return unusedSettingProblem(scope, s, rules) })
+}
+
+// ApplyRules applies each setting through its rule, and returns the problems. unknown returns the problem for a
+// setting without a rule.
+func ApplyRules(settings []Setting, rules []SettingRule, unknown func(Setting) diag.Problem) []diag.Problem {
 	var problems []diag.Problem
 	for i, s := range settings {
 		if first, isDuplicate := FindSetting(settings[:i], s.Name); isDuplicate {
-			problems = append(problems, DuplicateSettingProblem(first, s))
+			problems = append(problems, duplicateSettingProblem(first, s))
 			continue
 		}
 		rule, ok := FindRule(rules, s.Name)
 		if !ok {
-			problems = append(problems, unusedSettingProblem(scope, s, rules))
+			problems = append(problems, unknown(s))
 			continue
 		}
 		if err := rule.Set(strings.TrimSpace(s.Value)); err != nil {
@@ -149,8 +159,8 @@ func applySettings(scope SettingScope, settings []Setting, rules []SettingRule) 
 	return problems
 }
 
-// DuplicateSettingProblem returns the problem for a setting that is given twice.
-func DuplicateSettingProblem(first, second Setting) diag.Problem {
+// duplicateSettingProblem returns the problem for a setting that is given twice.
+func duplicateSettingProblem(first, second Setting) diag.Problem {
 	if first.Line > 0 {
 		return ProblemAtName(second, "%s appears twice, first on line %d; keep one", second.Name, first.Line)
 	}
@@ -163,7 +173,7 @@ func ExplainUnusedSetting(scope SettingScope, name string, rules []SettingRule) 
 	if instead := suggestReplacement(scope, name); instead != "" {
 		return fmt.Sprintf("%s is not valid here; %s", name, instead)
 	}
-	if (scope == ProducerScope || scope == ConsumerScope) && !scope.DefinesSetting(name) &&
+	if scope.isClient() && !scope.DefinesSetting(name) &&
 		slices.Contains(LibrdkafkaSettingNames(), name) {
 		if explanation := ExplainAlias(scope, name); explanation != "" || ScopeOfSetting(name) == 0 {
 			return cmp.Or(explanation, name+" exists only in librdkafka") +
@@ -186,14 +196,11 @@ func ExplainUnusedSetting(scope SettingScope, name string, rules []SettingRule) 
 	if other := ScopeOfSetting(name); other != 0 {
 		return fmt.Sprintf("%s is a %s setting; move it to %s", name, other, other.ConfigSectionDescription())
 	}
-	known := strings.Fields(scope.NamesAndRules().SettingNames)
-	for _, rule := range rules {
-		known = append(known, rule.Name)
-	}
+	known := append(strings.Fields(scope.NamesAndRules().SettingNames), RuleNames(rules)...)
 	if nearest := suggestSettings(name, known, scope.modelledNames(rules)); nearest != "" {
 		return fmt.Sprintf("unknown setting %q; did you mean %s?", name, nearest)
 	}
-	if scope == ProducerScope || scope == ConsumerScope {
+	if scope.isClient() {
 		if library, s := findInOtherLibraries(scope, name); s != nil {
 			return fmt.Sprintf("%s is a setting of %s; set client: %[2]s, or use %s", name, library.Name(), s.kafkaName)
 		}
@@ -232,6 +239,14 @@ func FindRule(rules []SettingRule, name string) (SettingRule, bool) {
 	return SettingRule{}, false
 }
 
+// RuleNames returns the names of the settings that rules describe.
+func RuleNames(rules []SettingRule) (names []string) {
+	for i := range rules {
+		names = append(names, rules[i].Name)
+	}
+	return names
+}
+
 // FindSetting returns the first setting with the given name and reports whether there is one.
 func FindSetting(settings []Setting, name string) (Setting, bool) {
 	for _, s := range settings {
@@ -248,9 +263,9 @@ func HasSetting(settings []Setting, name string) bool {
 	return ok
 }
 
-// conflictProblem returns a problem about conflicting settings, positioned at the value of the
+// ConflictProblem returns a problem about conflicting settings, positioned at the value of the
 // first of names that is set. If none is set, the problem has no position.
-func conflictProblem(settings []Setting, names []string, format string, args ...any) diag.Problem {
+func ConflictProblem(settings []Setting, names []string, format string, args ...any) diag.Problem {
 	for _, name := range names {
 		if s, ok := FindSetting(settings, name); ok {
 			return ProblemAtValue(s, format, args...)

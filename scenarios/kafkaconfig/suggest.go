@@ -44,10 +44,7 @@ func (s SettingScope) modelledNames(rules []SettingRule) []string {
 	names := strings.Fields(map[SettingScope]string{
 		BrokerScope: "default.replication.factor num.partitions", ConsumerScope: "enable.auto.commit group.protocol",
 	}[s])
-	for i := range rules {
-		names = append(names, rules[i].Name)
-	}
-	return names
+	return append(names, RuleNames(rules)...)
 }
 
 // completeSettingName returns the known names that contain every word of name and differ least from it.

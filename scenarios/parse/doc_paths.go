@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"cmp"
 	"strconv"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
@@ -19,11 +20,7 @@ func Paths(source []byte) []string {
 			walk(e.Value, path+e.Key+".")
 		}
 		for i, item := range n.Items {
-			name := scenariotree.EntryName(item)
-			if name == "" {
-				name = strconv.Itoa(i)
-			}
-			walk(item, path+name+".")
+			walk(item, path+cmp.Or(scenariotree.EntryName(item), strconv.Itoa(i))+".")
 		}
 		if len(n.Entries)+len(n.Items) == 0 && path != "" {
 			all = append(all, path[:len(path)-1])

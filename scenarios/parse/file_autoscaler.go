@@ -33,15 +33,7 @@ type rawAutoscaler struct {
 	yamlNode      *node
 }
 
-var autoscalerKindNames = buildAutoscalerKindNames()
-
-func buildAutoscalerKindNames() []string {
-	var names []string
-	for _, k := range autoscale.Kinds {
-		names = append(names, k.Name)
-	}
-	return names
-}
+var autoscalerKindNames = candidateNames(autoscale.Kinds, func(k *autoscale.Kind) string { return k.Name })
 
 // commonAutoscalerFields returns the keys that every kind of autoscaler accepts.
 func commonAutoscalerFields(f *rawAutoscaler) []mapField {

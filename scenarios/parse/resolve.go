@@ -146,13 +146,7 @@ func (s *resolver) checkUniqueNames(noun string, names []*yamlValue[string]) {
 }
 
 func (s *resolver) clusterNames() []string {
-	var names []string
-	for _, c := range s.spec.Clusters {
-		if c.Name != "" {
-			names = append(names, c.Name)
-		}
-	}
-	return names
+	return candidateNames(s.spec.Clusters, func(c *scenario.Cluster) string { return c.Name })
 }
 
 // lookupCluster returns the index of the named cluster, or -1 if the key is absent. ok is false if
@@ -164,8 +158,7 @@ func (s *resolver) lookupCluster(name *yamlValue[string]) (index int, ok bool) {
 	if !name.valid {
 		return -1, false
 	}
-	names := s.clusterNames()
-	if len(names) == 0 {
+	if len(s.clusterNames()) == 0 {
 		s.errorf(
 			name.node.Position,
 			"cluster: the scenario has a single unnamed cluster; remove this key, "+
@@ -173,13 +166,8 @@ func (s *resolver) lookupCluster(name *yamlValue[string]) (index int, ok bool) {
 		)
 		return -1, false
 	}
-	i := slices.Index(names, name.val)
-	if i < 0 {
-		s.errorf(name.node.Position, "cluster: unknown cluster %s; %s",
-			name.val, didYouMean(name.val, names, "clusters"))
-		return -1, false
-	}
-	return i, true
+	index = s.lookupRegion("cluster", name)
+	return index, index >= 0
 }
 
 // lookupTopic returns the index of the named topic in a cluster, or in any cluster if cluster is

@@ -270,8 +270,9 @@ func (s *resolver) resolveTopic(v *yamlValue[rawTopic]) scenario.Topic {
 		var problems []scenario.Problem
 		t.Settings = f.config.val
 		t.OtherSettings = unmodelledSettingsOf(f.config.node)
-		t.Config, problems = kafkaconfig.DecodeTopicConfig(kafkaconfig.ClusterTopicDefaults(s.clusterConfig(t.Cluster)),
-			f.config.val)
+		cluster := cmp.Or(s.rawClusterAt(t.Cluster), &yamlValue[rawCluster]{})
+		defaults := kafkaconfig.ClusterTopicDefaults(cluster.val.config.val)
+		t.Config, problems = kafkaconfig.DecodeTopicConfig(defaults, f.config.val)
 		s.addProblems(cmp.Or(f.config.node, v.node), problems)
 	}
 	return t
@@ -282,14 +283,6 @@ func describeTopic(f *rawTopic) string {
 		return "the topic " + f.name.val
 	}
 	return "a topic"
-}
-
-// clusterConfig returns the settings in a cluster's config: map, as written.
-func (s *resolver) clusterConfig(cluster int) []scenario.Setting {
-	if f := s.rawClusterAt(cluster); f != nil {
-		return f.val.config.val
-	}
-	return nil
 }
 
 // resolveAssignment validates an explicit replica assignment, and derives the partition count and

@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -12,13 +13,11 @@ import (
 // that Kubernetes reports for a pod whose threads all compute. Each of them uses one core.
 func deriveBusyPodCPUUtilization(g *scenario.Group) {
 	p := g.Autoscaler.Parameters
-	requests := p["requests"]
 	limits := p["limits"]
+	// Use the CPU limit as the missing request, as Kubernetes does (pkg/apis/core/v1/defaults.go).
+	requests := cmp.Or(p["requests"], limits)
 	delete(p, "requests")
 	delete(p, "limits")
-	if requests == 0 { // Use the CPU limit as the missing request, as Kubernetes does (pkg/apis/core/v1/defaults.go).
-		requests = limits
-	}
 	if requests == 0 || !slices.Contains(g.Autoscaler.Metrics(), "cpu") {
 		return
 	}

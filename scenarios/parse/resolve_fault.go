@@ -76,13 +76,12 @@ func (s *resolver) resolveFault(v *yamlValue[rawFault]) scenario.Fault {
 	}
 	out.Between = s.resolveNetworkSides(f, cluster)
 	out.Target = s.resolveFaultTarget(v, rule, cluster)
-	if f.kind.val == scenario.RollingRestart {
+	switch f.kind.val { //nolint:exhaustive // the other kinds have no further keys
+	case scenario.RollingRestart:
 		s.resolveProtocolMigration(&out, f)
-	}
-	if f.kind.val == scenario.ClusterEvacuation {
+	case scenario.ClusterEvacuation:
 		s.resolveEvacuation(&out, f)
-	}
-	if f.kind.val == scenario.GroupSwitchToMirror {
+	case scenario.GroupSwitchToMirror:
 		s.resolveGroupFailover(&out, f)
 	}
 	s.checkShareGroupFault(&out, v.node.Position)
@@ -339,15 +338,7 @@ func faultKindWithArticle(k scenario.FaultKind) string {
 }
 
 // faultKindChoices holds all fault kinds with their names in a scenario file.
-var faultKindChoices = buildFaultKindChoices()
-
-func buildFaultKindChoices() []enumChoice[scenario.FaultKind] {
-	var words []enumChoice[scenario.FaultKind]
-	for i, t := range scenario.AllFaultTraits {
-		words = append(words, enumChoice[scenario.FaultKind]{t.Name, scenario.FaultKind(i + 1)})
-	}
-	return words
-}
+var faultKindChoices = enumChoices(scenario.AllFaultKinds...)
 
 // resolveFaultTopic sets the topic that a fault changes, and reports whether it exists.
 func (s *resolver) resolveFaultTopic(out *scenario.Fault, name string, n *node, cluster int) bool {

@@ -1,22 +1,14 @@
 package parse
 
-import (
-	"slices"
-
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
-)
+import "github.com/kafkasim/kafkasim/scenarios/scenario"
 
 // expandFleetEntries replaces each "fleet:" entry of the faults list with the typical random faults
 // of its machine type. The generated faults are appended after all other faults, and keep the file
 // position of their "fleet:" entry.
 func (s *resolver) expandFleetEntries() {
-	isFleet := func(v yamlValue[rawFault]) bool { return v.val.fleetFailures.isSet() }
-	if !slices.ContainsFunc(s.file.faults.val, isFleet) {
-		return
-	}
 	var explicit, fleets []yamlValue[rawFault]
 	for _, v := range s.file.faults.val {
-		if isFleet(v) {
+		if v.val.fleetFailures.isSet() {
 			fleets = append(fleets, v)
 		} else {
 			explicit = append(explicit, v)

@@ -246,17 +246,17 @@ func (s *resolver) parseProbabilityObjective(o scenario.Objective, inner, rest s
 	return o, nil
 }
 
+var aggregatesByName = map[string]scenario.Aggregate{
+	"mean":   scenario.AggregateMean,
+	"min":    scenario.AggregateMin,
+	"max":    scenario.AggregateMax,
+	"median": scenario.AggregateMedian,
+}
+
 // parseAggregate parses the name of an aggregate, and returns its quantile if it is a percentile.
 func parseAggregate(name string) (scenario.Aggregate, float64, error) {
-	switch name {
-	case "mean":
-		return scenario.AggregateMean, 0, nil
-	case "min":
-		return scenario.AggregateMin, 0, nil
-	case "max":
-		return scenario.AggregateMax, 0, nil
-	case "median":
-		return scenario.AggregateMedian, 0, nil
+	if aggregate, found := aggregatesByName[name]; found {
+		return aggregate, 0, nil
 	}
 	if digits, ok := strings.CutPrefix(name, "p"); ok {
 		percent, rest := quantity.CutLeadingNumber(digits)
@@ -380,10 +380,7 @@ func (s *resolver) parseMetricRef(text string) (metricRef, error) {
 	name = strings.TrimSpace(name)
 	m, ok := scenario.MetricByName(name)
 	if !ok {
-		var names []string
-		for _, other := range scenario.Metrics {
-			names = append(names, other.Name)
-		}
+		names := candidateNames(scenario.Metrics, func(m *scenario.Metric) string { return m.Name })
 		if name == "" {
 			return metricRef{},
 				errors.New("the metric is missing; write an objective such as durability.stored.nines >= 5")

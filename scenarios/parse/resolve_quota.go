@@ -1,8 +1,7 @@
 package parse
 
 import (
-	"strings"
-
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -21,18 +20,11 @@ func (s *resolver) resolveUsers() {
 		}
 		q := scenario.Quota{Of: userQuotaPrefix + f.name.val}
 		rules := kafkaconfig.QuotaSettingRules(&q)
-		for _, x := range f.config.val {
-			if rule, known := kafkaconfig.FindRule(rules, x.Name); !known {
-				s.addProblems(f.config.node, []scenario.Problem{
-					kafkaconfig.ProblemAtName(x,
-						"%s", kafkaconfig.UnknownKeyMessage("quota "+quantity.Quote(x.Name), x.Name, []string{
-							rules[0].Name, rules[1].Name, rules[2].Name,
-						})),
-				})
-			} else if err := rule.Set(strings.TrimSpace(x.Value)); err != nil {
-				s.addProblems(f.config.node, []scenario.Problem{kafkaconfig.ProblemAtValue(x, "%s: %v", x.Name, err)})
-			}
-		}
+		s.addProblems(f.config.node, kafkaconfig.ApplyRules(f.config.val, rules, func(x scenario.Setting) diag.Problem {
+			what := "quota " + quantity.Quote(x.Name)
+			message := kafkaconfig.UnknownKeyMessage(what, x.Name, kafkaconfig.RuleNames(rules))
+			return kafkaconfig.ProblemAtName(x, "%s", message)
+		}))
 		if f.name.valid {
 			s.userQuotas[f.name.val] = q
 			s.userNames = append(s.userNames, f.name.val)

@@ -26,34 +26,16 @@ func (s *resolver) rejectCorrelatedFailureKeys(n *node) {
 	}
 }
 
-// randomFaultKeys returns the keys that a random fault with the given distribution requires, in
-// addition to the process: key.
-func randomFaultKeys(distribution scenario.FaultDistribution) []string {
-	switch distribution {
-	case scenario.WeibullFaults:
-		return []string{"mtbf", "shape", "each"}
-	case scenario.LognormalFaults:
-		return []string{"median", "p99", "each"}
-	case scenario.TraceFileFaults:
-		return []string{"file"}
-	case scenario.ExponentialFaults:
-	}
-	return []string{"mtbf", "each"}
-}
-
-// randomFaultExample returns the YAML of a sample random fault, for error messages.
-func randomFaultExample(distribution scenario.FaultDistribution) string {
-	times := "mtbf: 4000 h, each: broker"
-	switch distribution {
-	case scenario.WeibullFaults:
-		times = "mtbf: 4000 h, shape: 0.7, each: broker"
-	case scenario.LognormalFaults:
-		times = "median: 3000 h, p99: 20000 h, each: broker"
-	case scenario.TraceFileFaults:
-		times = "file: failures.csv"
-	case scenario.ExponentialFaults:
-	}
-	return fmt.Sprintf("{process: %s, %s, kind: broker_crash, duration: 10 min}", distribution, times)
+// randomFaultForms holds, for each distribution, the keys that a random fault requires in addition to the process
+// key, and sample values for error messages.
+var randomFaultForms = map[scenario.FaultDistribution]struct {
+	keys    []string
+	example string
+}{
+	scenario.ExponentialFaults: {[]string{"mtbf", "each"}, "mtbf: 4000 h, each: broker"},
+	scenario.WeibullFaults:     {[]string{"mtbf", "shape", "each"}, "mtbf: 4000 h, shape: 0.7, each: broker"},
+	scenario.LognormalFaults:   {[]string{"median", "p99", "each"}, "median: 3000 h, p99: 20000 h, each: broker"},
+	scenario.TraceFileFaults:   {[]string{"file"}, "file: failures.csv"},
 }
 
 // resolveFaultProcess resolves the random process, such as exponential or Weibull, that generates
@@ -65,21 +47,21 @@ func (s *resolver) resolveFaultProcess(
 	cluster int,
 ) *scenario.FaultProcess {
 	distribution := f.failureDistribution.val
+	form := randomFaultForms[distribution]
+	example := fmt.Sprintf("{process: %s, %s, kind: broker_crash, duration: 10 min}", distribution, form.example)
 	if !f.failureDistribution.isSet() {
-		s.errorf(n.Position, "process is missing in a random fault; write a fault such as %s",
-			randomFaultExample(distribution))
+		s.errorf(n.Position, "process is missing in a random fault; write a fault such as %s", example)
 	}
 	if f.failureDistribution.valid || !f.failureDistribution.isSet() {
 		for _, key := range []string{"mtbf", "shape", "median", "p99", "each", "file"} {
 			given := n.Use(key)
-			wanted := slices.Contains(randomFaultKeys(distribution), key)
+			wanted := slices.Contains(form.keys, key)
 			if given == nil && wanted {
-				s.errorf(n.Position, "%s is missing in a random fault; write a fault such as %s",
-					key, randomFaultExample(distribution))
+				s.errorf(n.Position, "%s is missing in a random fault; write a fault such as %s", key, example)
 			}
 			if given != nil && !wanted {
 				s.errorf(given.Position, "%s does not apply to process: %s; write a fault such as %s",
-					key, distribution, randomFaultExample(distribution))
+					key, distribution, example)
 			}
 		}
 	}

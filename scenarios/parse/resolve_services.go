@@ -139,7 +139,7 @@ func (s *resolver) resolveServiceProducer(v *scenario.Service, raw *yamlValue[ra
 // source's values are used.
 func (s *resolver) propagateRequestLoad(q *scenario.RequestSource, f *rawLoad) {
 	for _, i := range s.spec.ReachablePublishingServices(q.EntryServices()...) {
-		if p := &s.spec.Producers[*s.spec.Services[i].Publishes]; isZeroRate(&p.Rate) {
+		if p := &s.spec.Producers[*s.spec.Services[i].Publishes]; p.Rate.PeakWithoutBursts() == 0 {
 			p.Rate = q.Rate
 			p.RecordSize = q.RecordSize
 			s.checkRecordSizeLimit(f, p)

@@ -29,7 +29,7 @@ func offeredLoadsOf(spec *scenario.Spec) (all offeredLoads) {
 	}
 	// The highest rate stands for a producer without a rate, which only its acknowledgements limit.
 	return slices.DeleteFunc(all, func(l offeredLoad) bool {
-		return isZeroRate(l.curve) || l.curve.Peak == quantity.MaxRatePerSecond
+		return l.curve.PeakWithoutBursts() == 0 || l.curve.Peak == quantity.MaxRatePerSecond
 	})
 }
 

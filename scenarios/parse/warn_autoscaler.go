@@ -166,22 +166,18 @@ func minProducerRate(p *scenario.Producer) float64 {
 	if p.Arrivals == scenario.SendAfterAck {
 		return 0
 	}
-	return minCurveRate(&p.Rate)
-}
-
-func minCurveRate(c *scenario.RateCurve) float64 {
-	switch c.Shape {
+	switch c := &p.Rate; c.Shape {
 	case scenario.DiurnalRate:
 		return float64(c.Trough) * min(1, c.Weekend)
 	case scenario.StepRate, scenario.TraceRate:
 		least := math.Inf(1)
-		for _, p := range c.Points {
-			least = min(least, float64(p.Rate))
+		for _, point := range c.Points {
+			least = min(least, float64(point.Rate))
 		}
 		return least
 	case scenario.ConstantRate:
 	}
-	return float64(c.Peak)
+	return float64(p.Rate.Peak)
 }
 
 // warnAboutMetricSaturation warns if the autoscaler's CPU or throughput target is close to or above

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // peakDiskUsage returns the most bytes that one replica occupies after receiving rate bytes per
@@ -38,17 +39,13 @@ func (s *resolver) warnAboutSharedDisk(f *scenario.Fault, pos position) {
 	if f.Kind != scenario.SlowDisk || f.Target.Kind == scenario.TargetEachBroker {
 		return
 	}
-	sharers := 0
-	for _, b := range s.spec.Clusters[f.Target.Cluster].Brokers {
-		if b.Hardware.DiskShared {
-			sharers++
-		}
-	}
+	brokers := s.spec.Clusters[f.Target.Cluster].Brokers
+	sharers := stats.CountFunc(brokers, func(b scenario.Broker) bool { return b.Hardware.DiskShared })
 	if sharers > 1 {
 		s.warnCaveat("shared_disk", pos,
 			"the slow disk affects %d brokers, because they share one disk on this hardware (%s); "+
 				"if each has its own disk, set "+
 				"disk_shared: false, as in hardware: {profile: container, disk_shared: false}",
-			sharers, s.spec.Clusters[f.Target.Cluster].Brokers[0].Hardware.Name)
+			sharers, brokers[0].Hardware.Name)
 	}
 }

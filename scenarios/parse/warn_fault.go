@@ -9,12 +9,16 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
+
+func isClient(t scenario.Target) bool {
+	return t.IsSpecificClient() || t.Kind == scenario.TargetClients
+}
 
 // warnAboutServiceNetworkFault warns about a network fault between a service and clients. Only
 // connections to brokers and controllers are simulated, so service calls are unaffected.
 func (s *resolver) warnAboutServiceNetworkFault(f *scenario.Fault, pos position) {
-	isClient := func(t scenario.Target) bool { return t.IsSpecificClient() || t.Kind == scenario.TargetClients }
 	for side := range f.Between {
 		i := slices.IndexFunc(f.Between[side], func(t scenario.Target) bool { return t.Kind == scenario.TargetService })
 		if i >= 0 && slices.ContainsFunc(f.Between[1-side], isClient) {
@@ -31,7 +35,6 @@ func (s *resolver) warnAboutServiceNetworkFault(f *scenario.Fault, pos position)
 // the zone, unless the fault names clients itself.
 func (s *resolver) warnAboutClientsInCutZone(f *scenario.Fault, pos position) {
 	targets := slices.Concat(f.Between[0], f.Between[1])
-	isClient := func(t scenario.Target) bool { return t.IsSpecificClient() || t.Kind == scenario.TargetClients }
 	hasClients := func(t scenario.Target) bool {
 		return t.Kind == scenario.TargetRack &&
 			(slices.ContainsFunc(s.spec.Producers, func(p scenario.Producer) bool {
@@ -63,7 +66,7 @@ func (s *resolver) warnAboutConfigChangeDuration(f *scenario.Fault, pos position
 // entry generates in one run.
 func expectedFaultCount(s *scenario.Spec, f *scenario.Fault) float64 {
 	if f.Process.Law == scenario.TraceFileFaults {
-		return float64(len(tracedFailuresBefore(f.Process, s.Duration)))
+		return float64(countTracedFailures(f.Process, s.Duration))
 	}
 	failures := s.FailuresPerYear(f) * float64(s.Duration) / float64(scenario.Year)
 	if f.Process.Duration.Mean == scenario.Forever {
@@ -88,15 +91,9 @@ func brokersPerFailure(s *scenario.Spec, f *scenario.Fault) float64 {
 	return float64(max(1, t.Brokers))
 }
 
-// tracedFailuresBefore returns the failures of a trace that occur before end.
-func tracedFailuresBefore(p *scenario.FaultProcess, end time.Duration) []scenario.TracedFailure {
-	var all []scenario.TracedFailure
-	for _, x := range p.Failures {
-		if x.At < end {
-			all = append(all, x)
-		}
-	}
-	return all
+// countTracedFailures returns the number of failures of a trace that occur before end.
+func countTracedFailures(p *scenario.FaultProcess, end time.Duration) int {
+	return stats.CountFunc(p.Failures, func(x scenario.TracedFailure) bool { return x.At < end })
 }
 
 // rareFaultThreshold is the fraction of runs below which a random fault counts as rare and causes a
@@ -117,7 +114,7 @@ func (s *resolver) warnAboutRareFaults() {
 		}
 		pos := s.file.faults.val[i].node.Position
 		switch {
-		case len(f.Process.Failures) > 0 && len(tracedFailuresBefore(f.Process, s.spec.Duration)) == 0:
+		case len(f.Process.Failures) > 0 && countTracedFailures(f.Process, s.spec.Duration) == 0:
 			s.warn("fault_never_occurs", pos,
 				"no failure in the trace occurs within the scenario's duration of %s",
 				format.ExactDuration(s.spec.Duration))

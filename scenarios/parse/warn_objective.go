@@ -16,7 +16,7 @@ func (s *resolver) warnAboutVacuousObjectives() {
 		s.warnAboutFaultInWarmup(i)
 	}
 	for i := range s.spec.Producers {
-		if p := &s.spec.Producers[i]; isZeroRate(&p.Rate) && !s.publishesForGroup(i) {
+		if p := &s.spec.Producers[i]; p.Rate.PeakWithoutBursts() == 0 && !s.publishesForGroup(i) {
 			s.warn("producer_idle", s.file.producers.val[i].node.Position,
 				"producer %s writes nothing, because its rate is 0; set a higher rate", p.Name)
 		}
@@ -143,15 +143,6 @@ func metricCountsProducer(s *scenario.Spec, labels string, p *scenario.Producer)
 		}
 	}
 	return true
-}
-
-// isZeroRate reports whether a rate curve is always 0.
-func isZeroRate(c *scenario.RateCurve) bool {
-	maxRate := c.Peak
-	for _, p := range c.Points {
-		maxRate = max(maxRate, p.Rate)
-	}
-	return maxRate == 0
 }
 
 // publishesForGroup reports whether a producer belongs to a service that some group's calls reach.

@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -71,10 +72,7 @@ func (s *resolver) warnAboutSingleInstance(p *scenario.Producer, pos position) {
 // warnAboutRateUnit warns about a rate such as 60M/s that exceeds the brokers' total bandwidth,
 // where 60 MB/s was probably meant.
 func (s *resolver) warnAboutRateUnit(p *scenario.Producer, f *rawProducer) {
-	n := f.rate.node
-	if n == nil {
-		n = f.rateCurve.val.peakRate.node
-	}
+	n := cmp.Or(f.rate.node, f.rateCurve.val.peakRate.node)
 	if n == nil || !strings.ContainsAny(n.Text, "MG") || isByteRate(n.Text) {
 		return
 	}
@@ -103,9 +101,6 @@ func (s *resolver) warnAboutTraceStartTimes() {
 	for i := range s.spec.Producers {
 		startTime := s.spec.Producers[i].Rate.StartClockTime
 		file := &s.file.producers.val[i].val.rateCurve.val.traceFile
-		if startTime == "" {
-			continue
-		}
 		m, err := timeseries.ParseClockTime(startTime)
 		if err != nil { // Skip a trace whose start is not a valid wall-clock time.
 			continue

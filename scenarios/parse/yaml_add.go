@@ -27,9 +27,7 @@ func (r *parser) mergeAddedFile(root *node, added *scenario.File) {
 	for _, e := range extra.Entries {
 		switch existing := root.Use(e.Key); {
 		case !slices.Contains(addableListKeys, e.Key):
-			if !slices.ContainsFunc(scenarioSchema(&rawScenario{}).fields, func(f mapField) bool {
-				return f.key == e.Key
-			}) {
+			if !slices.Contains(scenarioSchema(&rawScenario{}).keyNames(), e.Key) {
 				r.errorf(e.Position, "%s",
 					kafkaconfig.UnknownKeyMessage("key "+quantity.Quote(e.Key), e.Key, addableListKeys))
 			}

@@ -333,8 +333,11 @@ func settingsDecoder(dst *yamlValue[[]scenario.Setting]) decoder {
 					continue
 				}
 				if e.Value.Kind != scalarNode {
-					r.errorf(e.Value.Position, "%s is %s; a setting must have a single value",
-						e.Key, describeSettingValue(e.Value))
+					description := "empty"
+					if e.Value.Kind != emptyNode {
+						description = scenariotree.Describe(e.Value)
+					}
+					r.errorf(e.Value.Position, "%s is %s; a setting must have a single value", e.Key, description)
 					continue
 				}
 				settings = append(settings, scenariotree.SettingOf(e))
@@ -351,13 +354,6 @@ func unmodelledSettingsOf(n *node) []scenario.Setting {
 		return nil
 	}
 	return scenariotree.AnnotationOf(n).ExtraSettings
-}
-
-func describeSettingValue(n *node) string {
-	if n.Kind == emptyNode {
-		return "empty"
-	}
-	return scenariotree.Describe(n)
 }
 
 // mapListDecoder decodes a list of at most maxLen maps with the same schema.

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -28,10 +29,7 @@ type Scrape struct {
 // EffectiveInterval returns the time between two scrapes. The default of 15 s comes from
 // Prometheus' example configuration.
 func (s *Scrape) EffectiveInterval() time.Duration {
-	if s.Interval == 0 {
-		return 15 * time.Second
-	}
-	return s.Interval
+	return cmp.Or(s.Interval, 15*time.Second)
 }
 
 // Default names of Prometheus scrape jobs.

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/scenarios/operator"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // FirstControllerID is the ID of a cluster's first dedicated controller. Brokers start at 1.
@@ -178,13 +179,7 @@ func (c *Cluster) VoterRacks() []string {
 
 // VoterCountInRack returns the number of controllers in a rack.
 func (c *Cluster) VoterCountInRack(rack string) int {
-	n := 0
-	for _, r := range c.VoterRacks() {
-		if r == rack {
-			n++
-		}
-	}
-	return n
+	return stats.CountFunc(c.VoterRacks(), func(r string) bool { return r == rack })
 }
 
 // RoundRobinRacks assigns n nodes to racks in round-robin order and returns each node's rack.

@@ -77,14 +77,11 @@ func (s *Spec) describeFaultTarget(f *Fault) string {
 			changes = append(changes, c.Name+"="+c.Value)
 		}
 		return strings.Join(changes, ", ") + " of " + s.Topics[f.Topic].Name
-	}
-	if f.Kind == AddPartitions {
+	case f.Kind == AddPartitions:
 		return fmt.Sprintf("%s to %d", s.Topics[f.Topic].Name, f.Partitions)
-	}
-	if f.Kind == Reassign || f.Kind == AddBrokers {
+	case f.Kind == Reassign || f.Kind == AddBrokers:
 		return s.describeReassignment(f)
-	}
-	if f.Kind == ClusterEvacuation {
+	case f.Kind == ClusterEvacuation:
 		return s.DescribeTarget(&f.Target) + " to cluster " + s.Clusters[f.To].Name
 	}
 	return s.DescribeTarget(&f.Target)

@@ -164,13 +164,8 @@ func (h *Hardware) machineKind() MachineKind {
 // ReReplicationRate returns the rate at which a broker copies missed or lost data from other
 // replicas, according to the cluster's failure preset. It returns 0 if the cluster has no preset.
 func (c *Cluster) ReReplicationRate() unit.ByteRate {
-	switch rates := c.Fleet.FailureRateLevel - LowFailureRates; c.Fleet.MachineKind {
-	case AWSNVMe:
-		return reReplicationRatesByDiskType().nvme[rates]
-	case AWSEBS:
-		return reReplicationRatesByDiskType().ebs[rates]
-	case OnPremisesHDD:
-		return reReplicationRatesByDiskType().hdd[rates]
+	if rates, hasPreset := reReplicationRates[c.Fleet.MachineKind]; hasPreset {
+		return rates[c.Fleet.FailureRateLevel-LowFailureRates]
 	}
 	return 0
 }

@@ -336,14 +336,13 @@ func lostFollowersMode(machines MachineKind, dataLossShare float64, downtime dow
 	}
 }
 
-// reReplicationRatesByDiskType returns a broker's estimated re-replication rate at the low, likely and high
+// reReplicationRates holds a broker's estimated re-replication rate at the low, likely and high
 // failure rate levels. For reference, one replaced broker re-replicated at 250 MB/s, and at 80 MB/s
 // after its operators throttled it (forum.confluent.io/t/4460).
-func reReplicationRatesByDiskType() (rates struct{ nvme, ebs, hdd [3]unit.ByteRate }) {
-	rates.nvme = [3]unit.ByteRate{400e6, 150e6, 50e6}
-	rates.ebs = [3]unit.ByteRate{200e6, 100e6, 50e6}
-	rates.hdd = [3]unit.ByteRate{150e6, 80e6, 30e6}
-	return rates
+var reReplicationRates = map[MachineKind][3]unit.ByteRate{
+	AWSNVMe:       {400e6, 150e6, 50e6},
+	AWSEBS:        {200e6, 100e6, 50e6},
+	OnPremisesHDD: {150e6, 80e6, 30e6},
 }
 
 // DataLossesPerYear returns how often per year a broker of the given machine kind loses its data,

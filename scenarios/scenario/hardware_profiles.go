@@ -3,7 +3,6 @@ package scenario
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/goccy/go-yaml"
@@ -70,12 +69,7 @@ func DecodeHardware(base *Hardware, settings []Setting) (*Hardware, []Problem) {
 		base = mustReadHardware("container")
 	}
 	h := *base
-	var overrides []Setting
-	for _, s := range settings {
-		if s.Name != "profile" {
-			overrides = append(overrides, s)
-		}
-	}
+	overrides := slices.DeleteFunc(slices.Clone(settings), func(s Setting) bool { return s.Name == "profile" })
 	if len(overrides) > 0 {
 		h.Name = base.Name + CustomizedHardwareSuffix
 	}
@@ -92,23 +86,10 @@ func DecodeHardware(base *Hardware, settings []Setting) (*Hardware, []Problem) {
 // applyHardwareSettings applies settings to a profile, and then derives the burst rates and 99th
 // percentiles that the settings omit.
 func applyHardwareSettings(h *Hardware, settings []Setting) []Problem {
-	before := *h
-	rules := hardwareRules(h)
-	var problems []Problem
-	for i, s := range settings {
-		if first, isDuplicate := kafkaconfig.FindSetting(settings[:i], s.Name); isDuplicate {
-			problems = append(problems, kafkaconfig.DuplicateSettingProblem(first, s))
-			continue
-		}
-		rule, ok := kafkaconfig.FindRule(rules, s.Name)
-		if !ok {
-			problems = append(problems, kafkaconfig.ProblemAtName(s, "%s", describeUnknownHardwareKey(s.Name)))
-			continue
-		}
-		if err := rule.Set(strings.TrimSpace(s.Value)); err != nil {
-			problems = append(problems, kafkaconfig.ProblemAtValue(s, "%s: %v", s.Name, err))
-		}
-	}
+	before := new(*h).latencies()
+	problems := kafkaconfig.ApplyRules(settings, hardwareRules(h), func(s Setting) Problem {
+		return kafkaconfig.ProblemAtName(s, "%s", describeUnknownHardwareKey(s.Name))
+	})
 	if kafkaconfig.HasSetting(settings, "network") && !kafkaconfig.HasSetting(settings, "network_burst") {
 		h.NetworkBurst = h.NetworkBase
 		h.NetworkCredit = 0
@@ -117,18 +98,33 @@ func applyHardwareSettings(h *Hardware, settings []Setting) []Problem {
 		h.DiskBurst = h.DiskWrite
 		h.DiskCredit = 0
 	}
-	scaleP99WithMedian(settings, "rtt_same_rack", before.RTTSameRack, &h.RTTSameRack, maxHardwareLatency)
-	scaleP99WithMedian(settings, "rtt_cross_rack", before.RTTCrossRack, &h.RTTCrossRack, maxHardwareLatency)
-	scaleP99WithMedian(settings, "fsync", before.Fsync, &h.Fsync, maxHardwareLatency)
-	scaleP99WithMedian(settings, "wakeup", before.Wakeup, &h.Wakeup, maxHardwareLatency)
-	scaleP99WithMedian(settings, "client_delay", before.ClientDelay, &h.ClientDelay, maxHardwareLatency)
-	scaleP99WithMedian(settings, "replica_delay", before.ReplicaDelay, &h.ReplicaDelay, maxHardwareLatency)
-	scaleP99WithMedian(settings, "metadata_apply", before.MetadataApply, &h.MetadataApply, maxHardwareLatency)
-	scaleP99WithMedian(settings, "gc_every", before.GCEvery, &h.GCEvery, maxHardwareLatency)
-	scaleP99WithMedian(settings, "gc_pause", before.GCPause, &h.GCPause, maxHardwareLatency)
-	scaleP99WithMedian(settings, "write_stall", before.WriteStall, &h.WriteStall, MaxWriteStall)
-	scaleP99WithMedian(settings, "clean_load", before.CleanLoad, &h.CleanLoad, maxStartupTime)
+	for i, l := range h.latencies() {
+		scaleP99WithMedian(settings, l.name, *before[i].Latency, l.Latency, l.longest)
+	}
 	return problems
+}
+
+// A namedLatency is a figure of a profile whose keys are name for the median and name_p99.
+type namedLatency struct {
+	name string
+	*Latency
+	longest time.Duration
+}
+
+func (h *Hardware) latencies() []namedLatency {
+	return []namedLatency{
+		{"rtt_same_rack", &h.RTTSameRack, maxHardwareLatency},
+		{"rtt_cross_rack", &h.RTTCrossRack, maxHardwareLatency},
+		{"fsync", &h.Fsync, maxHardwareLatency},
+		{"wakeup", &h.Wakeup, maxHardwareLatency},
+		{"client_delay", &h.ClientDelay, maxHardwareLatency},
+		{"replica_delay", &h.ReplicaDelay, maxHardwareLatency},
+		{"metadata_apply", &h.MetadataApply, maxHardwareLatency},
+		{"gc_every", &h.GCEvery, maxHardwareLatency},
+		{"gc_pause", &h.GCPause, maxHardwareLatency},
+		{"write_stall", &h.WriteStall, MaxWriteStall},
+		{"clean_load", &h.CleanLoad, maxStartupTime},
+	}
 }
 
 // scaleP99WithMedian updates a latency's 99th percentile if the settings override only its median.
@@ -148,13 +144,7 @@ func scaleP99WithMedian(settings []Setting, name string, before Latency, field *
 func hardwareConflicts(h *Hardware, settings []Setting) []Problem {
 	var problems []Problem
 	addConflict := func(names []string, format string, args ...any) {
-		for _, name := range names {
-			if s, ok := kafkaconfig.FindSetting(settings, name); ok {
-				problems = append(problems, kafkaconfig.ProblemAtValue(s, format, args...))
-				return
-			}
-		}
-		problems = append(problems, Problem{Message: fmt.Sprintf(format, args...)})
+		problems = append(problems, kafkaconfig.ConflictProblem(settings, names, format, args...))
 	}
 	for _, burst := range []struct {
 		name, base string
@@ -177,22 +167,7 @@ func hardwareConflicts(h *Hardware, settings []Setting) []Problem {
 			)
 		}
 	}
-	for _, latency := range []struct {
-		name string
-		Latency
-	}{
-		{"rtt_same_rack", h.RTTSameRack},
-		{"rtt_cross_rack", h.RTTCrossRack},
-		{"fsync", h.Fsync},
-		{"wakeup", h.Wakeup},
-		{"client_delay", h.ClientDelay},
-		{"replica_delay", h.ReplicaDelay},
-		{"metadata_apply", h.MetadataApply},
-		{"gc_every", h.GCEvery},
-		{"gc_pause", h.GCPause},
-		{"write_stall", h.WriteStall},
-		{"clean_load", h.CleanLoad},
-	} {
+	for _, latency := range h.latencies() {
 		if latency.P99 < latency.Median {
 			addConflict([]string{latency.name + "_p99", latency.name},
 				"%s_p99 (%v) must be at least the median, %s (%v)",

@@ -85,14 +85,7 @@ func hardwareRules(h *Hardware) []kafkaconfig.SettingRule {
 }
 
 // HardwareKeys holds the keys that override the values of a hardware profile.
-var HardwareKeys = buildHardwareKeys()
-
-func buildHardwareKeys() (names []string) {
-	for _, r := range hardwareRules(new(Hardware)) {
-		names = append(names, r.Name)
-	}
-	return names
-}
+var HardwareKeys = kafkaconfig.RuleNames(hardwareRules(new(Hardware)))
 
 func describeUnknownHardwareKey(name string) string {
 	what := fmt.Sprintf("hardware key %q", name)

@@ -30,12 +30,7 @@ func (s *Spec) FetchesFromFollowers(g *Group) bool {
 
 // HasFollowerFetching reports whether any group fetches from followers.
 func (s *Spec) HasFollowerFetching() bool {
-	for i := range s.Groups {
-		if s.FetchesFromFollowers(&s.Groups[i]) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(s.Groups, func(g Group) bool { return s.FetchesFromFollowers(&g) })
 }
 
 // ReportedRack returns the client.rack of a member that runs in the given rack, or "" if it has none.

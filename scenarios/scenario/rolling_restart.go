@@ -1,6 +1,10 @@
 package scenario
 
-import "github.com/kafkasim/kafkasim/scenarios/diag"
+import (
+	"slices"
+
+	"github.com/kafkasim/kafkasim/scenarios/diag"
+)
 
 // EarlyStopProblem follows the name of a rolling restart in a warning of kind diag.RestartDoesNotWait.
 const EarlyStopProblem = " stops a broker before the previous one is back in sync; " +
@@ -24,10 +28,7 @@ func (s *Spec) RestartsReplicasWithoutWaiting(f *Fault) bool {
 	if f.Target.Kind == TargetRack { // Whether its brokers share a partition depends on the placement.
 		return false
 	}
-	for i := range s.Topics {
-		if t := &s.Topics[i]; t.Cluster == f.Target.Cluster && t.ReplicationFactor > 1 {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(s.Topics, func(t Topic) bool {
+		return t.Cluster == f.Target.Cluster && t.ReplicationFactor > 1
+	})
 }

@@ -193,13 +193,9 @@ func (g *Group) settingRules() (simulated, defaults []kafkaconfig.SettingRule) {
 		if g.IsShareGroup() {
 			return kafkaconfig.IsRejectedByShareConsumer(r.Name)
 		}
-		return kafkaconfig.IsShareSetting(r.Name)
+		return kafkaconfig.IsShareSetting(r.Name) ||
+			(g.Protocol == ConsumerProtocol && kafkaconfig.IsBrokerControlledSetting(r.Name))
 	})
-	if g.Protocol == ConsumerProtocol {
-		simulated = slices.DeleteFunc(simulated, func(r kafkaconfig.SettingRule) bool {
-			return len(kafkaconfig.CheckBrokerControlledSettings([]Setting{{Name: r.Name}})) > 0
-		})
-	}
 	if g.Client != FranzGo {
 		return simulated, defaults
 	}

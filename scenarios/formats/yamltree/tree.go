@@ -137,6 +137,14 @@ func (n *Node) TrimmedText() string {
 // TextAt returns the trimmed text at a path of nested keys, or "".
 func (n *Node) TextAt(path ...string) string { return n.Get(path...).TrimmedText() }
 
+// EntriesOrNil returns the entries of a map. n may be nil.
+func (n *Node) EntriesOrNil() []Entry {
+	if n == nil {
+		return nil
+	}
+	return n.Entries
+}
+
 // ItemsOrNil returns the items of a list, or nil for any other value.
 func (n *Node) ItemsOrNil() []*Node {
 	if n == nil {
