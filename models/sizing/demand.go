@@ -5,7 +5,6 @@ package sizing
 
 import (
 	"math"
-	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/compaction"
@@ -94,12 +93,7 @@ func (d Demand) Scaled(f float64) Demand {
 // SetZoneCountFromCluster sets the zone count to the number of racks in a cluster. A cluster in a single rack
 // cannot tolerate the loss of a zone, so the tolerated failure is then reduced to one broker.
 func (d *Demand) SetZoneCountFromCluster(c *scenario.Cluster) {
-	var racks []string
-	for i := range c.Brokers {
-		racks = append(racks, c.Brokers[i].Rack)
-	}
-	slices.Sort(racks)
-	d.Zones = len(slices.Compact(racks))
+	d.Zones = len(c.Racks())
 	if d.Zones < 2 && d.ToleratedFailure == ZoneLost {
 		d.ToleratedFailure = BrokerLost
 	}

@@ -228,8 +228,7 @@ func (c *Catalogue) clientTLSConfig() []string {
 // workloadConflict returns a sentence on why the provider cannot run the demand's scenario, or "".
 func (c *Catalogue) workloadConflict(d *Demand) string {
 	shareGroups := ""
-	if c.Platform != nil && d.workload != nil &&
-		slices.ContainsFunc(d.workload.Groups, func(g scenario.Group) bool { return g.IsShareGroup() }) {
+	if c.Platform != nil && d.workload != nil && d.workload.HasShareGroup() {
 		shareGroups = c.Platform.ShareGroupConflict()
 	}
 	return cmp.Or(shareGroups, c.partitionQuotaConflict(d), d.Conflict)

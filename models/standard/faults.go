@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/failure"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // A standardFault is one of the common failures that every setup is tested against, such as a
@@ -127,13 +128,8 @@ func (fb *faultBuilder) rackLossFault(duration time.Duration) standardFault {
 		f.skipReason = "the brokers are not spread over racks; set cluster.racks"
 		return f
 	}
-	brokers := func(rack string) (n int) {
-		for i := range fb.cluster.Brokers {
-			if fb.cluster.Brokers[i].Rack == rack {
-				n++
-			}
-		}
-		return n
+	brokers := func(rack string) int {
+		return stats.CountFunc(fb.cluster.Brokers, func(b scenario.Broker) bool { return b.Rack == rack })
 	}
 	worst := slices.MaxFunc(racks, func(a, b string) int {
 		if d := fb.cluster.VoterCountInRack(a) - fb.cluster.VoterCountInRack(b); d != 0 {

@@ -12,6 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
+	"github.com/kafkasim/kafkasim/sim/stats"
 	"github.com/kafkasim/kafkasim/sim/work"
 )
 
@@ -51,13 +52,8 @@ func RulesOutLoss(spec *scenario.Spec, faults int, topic string, m result.LossMe
 	return bounds[m].Known && bounds[m].Value == 0
 }
 
-func (s *search) unprovenCount() (count int) {
-	for _, c := range s.copies {
-		if !c.isProven {
-			count++
-		}
-	}
-	return count
+func (s *search) unprovenCount() int {
+	return stats.CountFunc(s.copies, func(c *copySearch) bool { return !c.isProven })
 }
 
 // findOtherLosses simulates the few sequences of n faults that decide the total loss if acknowledged records are safe.

@@ -1,5 +1,7 @@
 package lossbound
 
+import "github.com/kafkasim/kafkasim/sim/stats"
+
 // A disruptionCase holds the disruptions of a cluster for one combination of targets, in time order.
 type disruptionCase struct {
 	disruptions []disruption
@@ -36,13 +38,8 @@ func (c *disruptionCase) roleOf(broker node) int {
 	return c.roleByBroker[broker]
 }
 
-func (c *disruptionCase) disruptedBrokerCount() (n int) {
-	for _, role := range c.roleByBroker {
-		if role != 0 {
-			n++
-		}
-	}
-	return n
+func (c *disruptionCase) disruptedBrokerCount() int {
+	return stats.CountFunc(c.roleByBroker, func(role int) bool { return role != 0 })
 }
 
 // A partitionClass is a set of partitions of one topic whose replicas have the same roles in the same order.

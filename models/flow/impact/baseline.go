@@ -25,7 +25,6 @@ type Baseline struct {
 	// end-to-end latency of each consumer group, in nanoseconds, excluding processing time
 	DeliveryLatencyByGroup []*stats.Sketch
 	LagTimeByGroup         []*stats.Sketch // time lag of each consumer group, in nanoseconds
-	MeanLagRecordsByGroup  []float64       // mean lag of each consumer group on one partition, in records
 	UnreplicatedRecords    pending.Unreplicated
 	LongestProduceStall    time.Duration    // far below the longest latency if records queue in the producer
 	LatencyWaitsByProducer []LatencyWaits   // explains ProduceLatencyByProducer; see selectWaits
@@ -185,7 +184,6 @@ func (b *Baseline) withEntryPerClient(factor float64, c *topicClients) Baseline 
 	for _, kind := range c.configIndexByGroup {
 		scaled.DeliveryLatencyByGroup = append(scaled.DeliveryLatencyByGroup, b.DeliveryLatencyByGroup[kind])
 		scaled.LagTimeByGroup = append(scaled.LagTimeByGroup, b.LagTimeByGroup[kind])
-		scaled.MeanLagRecordsByGroup = append(scaled.MeanLagRecordsByGroup, b.MeanLagRecordsByGroup[kind]*factor)
 		scaled.WaitsByGroup = append(scaled.WaitsByGroup, b.WaitsByGroup[kind].withNames(c.names))
 		unread := b.unconsumedRecordsByGroup[kind].MoreOften(factor)
 		scaled.unconsumedRecordsByGroup = append(scaled.unconsumedRecordsByGroup, unread)
@@ -269,8 +267,6 @@ func mergeBaselineRuns(spec *scenario.Spec, runs []baselineRun) *Baseline {
 			mergedDistribution(runs, metricname.DeliveryLatency+label))
 		b.LagTimeByGroup = append(b.LagTimeByGroup, mergedDistribution(runs, metricname.LagTime+label))
 		b.WaitsByGroup = append(b.WaitsByGroup, mergedGroupWaits(runs, i))
-		b.MeanLagRecordsByGroup = append(b.MeanLagRecordsByGroup,
-			mergedDistribution(runs, metricname.LagRecords+label).Mean()/float64(spec.Topics[0].Partitions))
 		b.unconsumedRecordsByGroup = append(b.unconsumedRecordsByGroup, pending.DistributionOf(partitions, period,
 			func(u *batch.InFlightRecords) []batch.InFlightInterval { return u.UnprocessedIntervalsByGroup[i] }))
 	}

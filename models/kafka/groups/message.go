@@ -71,16 +71,8 @@ type Subscription struct {
 // matches reports whether the metadata of two JoinGroup requests is identical
 // (ClassicGroupMember.matches). Timeouts are not compared.
 func (s *Subscription) matches(other *Subscription) bool {
-	if s.Protocol != other.Protocol || s.Generation != other.Generation ||
-		len(s.OwnedPartitions) != len(other.OwnedPartitions) {
-		return false
-	}
-	for i, p := range s.OwnedPartitions {
-		if p != other.OwnedPartitions[i] {
-			return false
-		}
-	}
-	return true
+	return s.Protocol == other.Protocol && s.Generation == other.Generation &&
+		slices.Equal(s.OwnedPartitions, other.OwnedPartitions)
 }
 
 // GroupRequestKind is the type of a request from a member to its coordinator.
