@@ -15,6 +15,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // A Severity ranks findings.
@@ -296,13 +297,8 @@ func (r *Report) ProductionEnvironments() (names []string) {
 }
 
 // Count returns the number of findings of a severity.
-func (r *Report) Count(s Severity) (n int) {
-	for i := range r.Findings {
-		if r.Findings[i].Severity == s {
-			n++
-		}
-	}
-	return n
+func (r *Report) Count(s Severity) int {
+	return stats.CountFunc(r.Findings, func(f Finding) bool { return f.Severity == s })
 }
 
 // A findingKey is the same for the findings that several environments have because they share a line.

@@ -18,6 +18,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // Options configure Evaluate. Its functions are required, except Announce.
@@ -78,12 +79,7 @@ func Evaluate(
 	o *Options,
 	report *gate.Report,
 ) ([]gate.BaselineEntry, error) {
-	changed := 0
-	for i := range candidates {
-		if b := &candidates[i]; b.baselineSpec != nil && !b.isUnchanged() {
-			changed++
-		}
-	}
+	changed := stats.CountFunc(candidates, func(b Scenario) bool { return b.baselineSpec != nil && !b.isUnchanged() })
 
 	ck := scenarioChecker{
 		opts:              o,

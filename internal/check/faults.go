@@ -45,7 +45,7 @@ func (ck *scenarioChecker) evaluateStandardFaults(
 			IsStandardFault:   true,
 			ComparisonScope:   in.ComparisonScope,
 		}
-		input.IsUnchanged = variant.baselineSpec != nil && gate.IsScenarioUnchanged(variant.baselineSpec, c.Spec)
+		input.IsUnchanged = variant.isUnchanged()
 
 		err := ck.simulateCurrentAndBaseline(ctx, &variant, &input)
 		var outcome gate.ScenarioReport

@@ -179,12 +179,9 @@ func (ck *scenarioChecker) simulateUntilConclusive(
 // areVerdictsFinal reports whether the verdicts are final after n runs, that is, whether no
 // inconclusive objective needs more than n runs to be decided.
 func areVerdictsFinal(objectives []result.ObjectiveResult, n int) bool {
-	for i := range objectives {
-		if o := &objectives[i]; o.Verdict == result.Inconclusive && o.Needs > n {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(objectives, func(o result.ObjectiveResult) bool {
+		return o.Verdict == result.Inconclusive && o.Needs > n
+	})
 }
 
 // pairedSimulation returns the request for a version of a scenario, with the random numbers of the current version.
@@ -204,11 +201,8 @@ func (ck *scenarioChecker) pairedSimulation(version scenario.Spec, current *scen
 // simulate returns errMaxTimeExceeded if no run finishes before the request's deadline.
 func (ck *scenarioChecker) simulate(ctx context.Context, request Simulation) (*result.Set, error) {
 	set, err := ck.opts.Simulate(ctx, request)
-	if err != nil {
-		return nil, err
-	}
-	if set == nil {
-		return nil, errMaxTimeExceeded
+	if err != nil || set == nil {
+		return nil, cmp.Or(err, errMaxTimeExceeded)
 	}
 	return set, nil
 }

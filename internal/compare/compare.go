@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 
@@ -181,12 +180,10 @@ func (m *selectedMetric) keepMatchingStatistics(patterns []string) {
 func isLabeledMetricShownByDefault(labels string, names []string) bool {
 	const maxLabelValues = 8
 	key := firstLabelKey(labels)
-	sameKeyCount := 0
-	for _, name := range names {
-		if _, other := result.SplitMetricName(name); firstLabelKey(other) == key {
-			sameKeyCount++
-		}
-	}
+	sameKeyCount := stats.CountFunc(names, func(name string) bool {
+		_, other := result.SplitMetricName(name)
+		return firstLabelKey(other) == key
+	})
 	return sameKeyCount > 1 && sameKeyCount <= maxLabelValues && key != "broker" && key != "resource"
 }
 
@@ -234,40 +231,34 @@ func (p *resultPair) metricNamesWithLabels(base string) []string {
 
 // reasonToSkipMetric returns the reason why a metric cannot be compared, or "" if it can.
 func (p *resultPair) reasonToSkipMetric(m selectedMetric) (reason string, isObservedByOne bool) {
-	a, b := p.metricPresenceIn(p.a, m), p.metricPresenceIn(p.b, m)
+	a, isInA := countObservedRuns(p.a, m)
+	b, isInB := countObservedRuns(p.b, m)
 	switch {
-	case !a.exists:
+	case !isInA:
 		return "only B has it", false
-	case !b.exists:
+	case !isInB:
 		return "only A has it", false
-	case a.observedRunCount == 0 && b.observedRunCount == 0:
+	case a == 0 && b == 0:
 		return "neither observed it", false
-	case a.observedRunCount == 0 && p.a.FindOmission(m.name) != nil:
+	case a == 0 && p.a.FindOmission(m.name) != nil:
 		return "not computed for A", true
-	case b.observedRunCount == 0 && p.b.FindOmission(m.name) != nil:
+	case b == 0 && p.b.FindOmission(m.name) != nil:
 		return "not computed for B", true
-	case a.observedRunCount == 0:
-		return fmt.Sprintf("observed in no run of A and in %d of %d of B", b.observedRunCount, p.b.Replications), true
-	case b.observedRunCount == 0:
-		return fmt.Sprintf("observed in %d of %d runs of A and in none of B",
-			a.observedRunCount, p.a.Replications), true
+	case a == 0:
+		return fmt.Sprintf("observed in no run of A and in %d of %d of B", b, p.b.Replications), true
+	case b == 0:
+		return fmt.Sprintf("observed in %d of %d runs of A and in none of B", a, p.a.Replications), true
 	}
 	return "", false
 }
 
-// metricPresence records whether a result contains a metric, and in how many replications the
-// metric was observed.
-type metricPresence struct {
-	exists           bool
-	observedRunCount int
-}
-
-func (p *resultPair) metricPresenceIn(s *result.Set, m selectedMetric) metricPresence {
+// countObservedRuns returns the number of runs that observed a metric, and whether the result has that metric.
+func countObservedRuns(s *result.Set, m selectedMetric) (count int, exists bool) {
 	found, ok := s.Metric(m.name)
 	if !ok || found.Kind != m.definition.Kind {
-		return metricPresence{}
+		return 0, false
 	}
-	return metricPresence{true, len(result.DropNaN(valuesPerRun(s, found, statisticNamesOf(m.definition)[0])))}
+	return len(result.DropNaN(valuesPerRun(s, found, statisticNamesOf(m.definition)[0]))), true
 }
 
 // statisticNamesOf returns the names of the per-replication statistics that are compared for a
@@ -294,15 +285,3 @@ func valuesPerRun(s *result.Set, m *result.Metric, statistic string) []float64 {
 
 // confidenceLevel is the confidence level of all intervals in a comparison.
 const confidenceLevel = 0.95
-
-// finiteBounds returns the ends of an interval, with NaN in place of an infinite end.
-func finiteBounds(i stats.Interval) (low, high float64) {
-	low, high = i.Low, i.High
-	if math.IsInf(low, -1) {
-		low = math.NaN()
-	}
-	if math.IsInf(high, 1) {
-		high = math.NaN()
-	}
-	return low, high
-}

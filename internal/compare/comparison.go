@@ -174,26 +174,25 @@ const (
 
 // ExitCode returns the process exit code for the regression check, or 0 if no check was requested.
 func (c *Comparison) ExitCode() int {
-	if c.RegressionCheck == nil {
+	switch {
+	case c.RegressionCheck == nil || c.RegressionCheck.Verdict == RegressionCheckPass:
 		return exitOK
-	}
-	switch c.RegressionCheck.Verdict {
-	case RegressionCheckPass:
-		return exitOK
-	case RegressionCheckFail:
+	case c.RegressionCheck.Verdict == RegressionCheckFail:
 		return exitFailed
-	case RegressionCheckNoData:
 	}
 	return exitNoData
 }
 
 // WriteJSON writes the comparison as JSON. Equal comparisons produce identical bytes.
-func (c *Comparison) WriteJSON(w io.Writer) error {
+func (c *Comparison) WriteJSON(w io.Writer) error { return WriteJSON(w, "comparison", c) }
+
+// WriteJSON writes the output of any form of `kafkasim compare`. noun names it in an error.
+func WriteJSON(w io.Writer, noun string, value any) error {
 	encoder := json.NewEncoder(w)
 	encoder.SetEscapeHTML(false)
 	encoder.SetIndent("", " ")
-	if err := encoder.Encode(c); err != nil {
-		return fmt.Errorf("writing the comparison: %w", err)
+	if err := encoder.Encode(value); err != nil {
+		return fmt.Errorf("writing the %s: %w", noun, err)
 	}
 	return nil
 }

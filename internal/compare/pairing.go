@@ -25,3 +25,20 @@ func Pairing(specs []*scenario.Spec, saved *result.Set) (seed uint64, runs int) 
 	}
 	return specs[0].Seed, runs
 }
+
+// A TableHeader identifies the simulations behind a table of several variants of a scenario.
+type TableHeader struct {
+	Version       string                `json:"version"` // kafkasim version that produced the table
+	Scenario      string                `json:"scenario"`
+	HardwareGuess *result.HardwareGuess `json:"hardware_guess,omitempty"` // of the first result that has one
+	Model         string                `json:"plane"`
+	Replications  int                   `json:"replications"`
+	Seed          uint64                `json:"seed"`
+}
+
+// NewTableHeader returns the header for the result of the first variant, without HardwareGuess.
+func NewTableHeader(s *result.Set) TableHeader {
+	return TableHeader{
+		Version: s.Version, Scenario: s.Scenario, Model: s.Plane, Replications: s.Replications, Seed: s.Seed,
+	}
+}

@@ -38,8 +38,8 @@ func (p *resultPair) newRow(m selectedMetric, statistic string) *rowWithSamples 
 			Unit:            m.definition.Unit,
 			MetricKind:      m.definition.Kind.String(),
 			BetterDirection: m.definition.Direction.String(),
-			PValue:          toFigure(math.NaN()),
-			AdjustedPValue:  toFigure(math.NaN()),
+			PValue:          result.UnknownFigure(),
+			AdjustedPValue:  result.UnknownFigure(),
 		},
 	}
 	if p.hasPairedReplications {
@@ -133,23 +133,24 @@ func estimateReportedByResult(m *result.Metric, observed int) Estimate {
 }
 
 func medianEstimate(values []float64) Estimate {
-	low, high := finiteBounds(stats.QuantileInterval(values, 0.5, confidenceLevel))
-	return Estimate{
-		Value: toFigure(stats.Median(values)), Low: toFigure(low), High: toFigure(high), ObservedRunCount: len(values),
-	}
+	return newEstimate(stats.Median(values), stats.QuantileInterval(values, 0.5, confidenceLevel), len(values))
 }
 
 func meanEstimate(values []float64) Estimate {
-	sum := 0.0
-	for _, v := range values {
-		sum += v
+	return newEstimate(stats.Mean(values), stats.MeanInterval(values, confidenceLevel), len(values))
+}
+
+// newEstimate returns an estimate with NaN in place of an infinite end of its interval.
+func newEstimate(value float64, ci stats.Interval, observed int) Estimate {
+	if math.IsInf(ci.Low, -1) {
+		ci.Low = math.NaN()
 	}
-	low, high := finiteBounds(stats.MeanInterval(values, confidenceLevel))
+	if math.IsInf(ci.High, 1) {
+		ci.High = math.NaN()
+	}
 	return Estimate{
-		Value:            toFigure(sum / float64(len(values))),
-		Low:              toFigure(low),
-		High:             toFigure(high),
-		ObservedRunCount: len(values),
+		Value: toFigure(value), Low: toFigure(ci.Low), High: toFigure(ci.High),
+		ObservedRunCount: observed,
 	}
 }
 
@@ -161,9 +162,9 @@ func isConstant(values []float64) bool {
 func (r *rowWithSamples) computeDifference() {
 	a, b := float64(r.EstimateA.Value), float64(r.EstimateB.Value)
 	r.Difference = toFigure(b - a)
-	r.RelativeChange = toFigure(math.NaN())
+	r.RelativeChange = result.UnknownFigure()
 	if r.EstimateA.IsOneSidedBound || r.EstimateB.IsOneSidedBound {
-		r.Difference = toFigure(math.NaN()) // The difference is unknown if either estimate is only a bound.
+		r.Difference = result.UnknownFigure() // The difference is unknown if either estimate is only a bound.
 	}
 	if a > 0 && b > 0 && r.Unit != "ratio" && r.Unit != "nines" {
 		r.RelativeChange = toFigure(b/a - 1)
@@ -176,13 +177,11 @@ func (r *rowWithSamples) computePairedDifference() {
 	if _, isNines := cutNinesSuffix(r.unlabeledMetricName); isNines || len(r.pairedDifferences) == 0 {
 		return
 	}
-	var v Estimate
+	estimate := meanEstimate
 	if r.Estimator == "median" {
-		v = medianEstimate(r.pairedDifferences)
-	} else {
-		v = meanEstimate(r.pairedDifferences)
+		estimate = medianEstimate
 	}
-	r.PairedDifference = &v
+	r.PairedDifference = new(estimate(r.pairedDifferences))
 }
 
 // toFigure converts v to a result.Figure, which is written to JSON as null if it is not finite.

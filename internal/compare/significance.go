@@ -119,12 +119,7 @@ func (r *rowWithSamples) runRankTest() {
 	if r.pairedDifferences != nil {
 		t := stats.WilcoxonSignedRank(r.pairedDifferences)
 		r.PValue = toFigure(t.P)
-		n := 0.0
-		for _, d := range r.pairedDifferences {
-			if d != 0 {
-				n++
-			}
-		}
+		n := float64(stats.CountFunc(r.pairedDifferences, func(d float64) bool { return d != 0 }))
 		r.rankShiftFromAToB = t.Statistic - n*(n+1)/4
 		if n == 0 { // Report no difference, because every pair with both values is equal.
 			r.PValue = toFigure(1)

@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -17,6 +18,7 @@ import (
 // describeMethodology records, in sentences, whether the results were paired and which test was
 // used.
 func (c *Comparison) describeMethodology(p *resultPair) {
+	addf := func(text string, args ...any) { c.Methodology = append(c.Methodology, fmt.Sprintf(text, args...)) }
 	a, b := p.a, p.b
 	test := "Mann-Whitney test"
 	switch {
@@ -26,36 +28,26 @@ func (c *Comparison) describeMethodology(p *resultPair) {
 		if a.Plane != b.Plane || a.Version != b.Version {
 			draws = "have the same seed"
 		}
-		c.Methodology = append(
-			c.Methodology,
-			fmt.Sprintf("Paired: corresponding runs of A and B %s (seed %d) and are compared with each other.",
-				draws, a.Seed),
-		)
+		addf("Paired: corresponding runs of A and B %s (seed %d) and are compared with each other.", draws, a.Seed)
 	case a.Origin != result.Simulated || b.Origin != result.Simulated:
-		c.Methodology = append(c.Methodology, "Not paired: measured runs have no seed.")
+		addf("Not paired: measured runs have no seed.")
 	case a.Seed != b.Seed:
-		c.Methodology = append(
-			c.Methodology,
-			fmt.Sprintf("Not paired: the seeds differ (%d and %d). Use the same seed and number of runs for a more "+
-				"sensitive comparison.", a.Seed, b.Seed),
-		)
+		addf("Not paired: the seeds differ (%d and %d). Use the same seed and number of runs for a more "+
+			"sensitive comparison.", a.Seed, b.Seed)
 	default:
-		c.Methodology = append(
-			c.Methodology,
-			fmt.Sprintf("Not paired: the numbers of runs differ (%d and %d). "+
-				"Use the same number for a more sensitive comparison.", a.Replications, b.Replications),
-		)
+		addf("Not paired: the numbers of runs differ (%d and %d). Use the same number for a more sensitive comparison.",
+			a.Replications, b.Replications)
 	}
 	if c.IsSameRun {
-		c.Methodology = append(c.Methodology, "A and B are the same run.")
+		addf("A and B are the same run.")
 	}
+
 	if c.TestedRowCount == 0 {
-		c.Methodology = append(c.Methodology, "No row differs, so no significance test was needed.")
+		addf("No row differs, so no significance test was needed.")
 		return
 	}
-	c.Methodology = append(c.Methodology,
-		fmt.Sprintf("%s; p is adjusted for %s (Holm); ~ marks a difference that is not significant at %s.",
-			test, format.Count(c.TestedRowCount, "tested row"), format.Percent(c.SignificanceLevel)))
+	addf("%s; p is adjusted for %s (Holm); ~ marks a difference that is not significant at %s.",
+		test, format.Count(c.TestedRowCount, "tested row"), format.Percent(c.SignificanceLevel))
 }
 
 // warnOfDifferentMethods warns if two results differ in their origin, model, version or duration.
@@ -69,7 +61,7 @@ func warnOfDifferentMethods(a, b *result.Set, warnf func(format string, args ...
 	}
 	if a.Version != b.Version {
 		warnf("A was created by kafkasim %s and B by %s, which may account for some of the difference",
-			describeVersion(a.Version), describeVersion(b.Version))
+			cmp.Or(a.Version, "(unknown version)"), cmp.Or(b.Version, "(unknown version)"))
 	}
 	durationA := a.About.Duration
 	durationB := b.About.Duration
@@ -85,7 +77,7 @@ func (c *Comparison) addWarnings(p *resultPair, rows []*rowWithSamples) {
 	warnf := func(format string, args ...any) { c.Warnings = append(c.Warnings, fmt.Sprintf(format, args...)) }
 	a, b := p.a, p.b
 	warnOfDifferentMethods(a, b, warnf)
-	x, y := meanRecordsGenerated(a), meanRecordsGenerated(b)
+	x, y := a.MeanOrZero(metricname.RecordsGenerated), b.MeanOrZero(metricname.RecordsGenerated)
 	onlyOneProduces := (x == 0) != (y == 0)
 	switch {
 	case x == 0 && onlyOneProduces:
@@ -97,12 +89,9 @@ func (c *Comparison) addWarnings(p *resultPair, rows []*rowWithSamples) {
 			"the load",
 			format.Number(x), format.Number(y))
 	}
-	for _, side := range []struct {
-		name string
-		set  *result.Set
-	}{{"A", a}, {"B", b}} {
-		if side.set.Partial {
-			warnf("%s is incomplete: it was stopped after %s", side.name, format.Count(side.set.Replications, "run"))
+	for i, set := range []*result.Set{a, b} {
+		if set.Partial {
+			warnf("%c is incomplete: it was stopped after %s", "AB"[i], format.Count(set.Replications, "run"))
 		}
 	}
 	if c.RunsNeeded > 0 {
@@ -132,22 +121,6 @@ func (c *Comparison) addWarnings(p *resultPair, rows []*rowWithSamples) {
 			c.ScenarioWarnings = append(c.ScenarioWarnings, warning)
 		}
 	}
-}
-
-func describeVersion(version string) string {
-	if version == "" {
-		return "(unknown version)"
-	}
-	return version
-}
-
-// meanRecordsGenerated returns the mean number of records generated per replication, or 0 if it is
-// unknown.
-func meanRecordsGenerated(s *result.Set) float64 {
-	if m, found := s.Metric(metricname.RecordsGenerated); found && !math.IsNaN(m.Mean) {
-		return m.Mean
-	}
-	return 0
 }
 
 // computeRunsNeeded returns the number of replications from which a row can be significant, or 0 if

@@ -74,7 +74,7 @@ func (c *ExistingCluster) sourceWith(text []byte) Source {
 // at that load.
 func (c *ExistingCluster) SearchToday() *peak.Search {
 	w := c.workload
-	search := newPeakSearch(w.Source.ParseWith, c.Cluster, c.catalogues, scenario.Traffic{Factor: 1})
+	search := c.newPeakSearch(scenario.Traffic{Factor: 1})
 	calculate := func(files [][]byte) (bool, error) {
 		spec, err := c.sourceWith(files[0]).ParseWith()
 		if err != nil {
@@ -91,7 +91,7 @@ func (c *ExistingCluster) SearchToday() *peak.Search {
 // for changes at that peak.
 func (c *ExistingCluster) SearchAtPeak(traffic scenario.Traffic) (*peak.Search, error) {
 	w := c.workload
-	search := newPeakSearch(w.Source.ParseWith, c.Cluster, c.catalogues, traffic)
+	search := c.newPeakSearch(traffic)
 	if len(c.Spec.Guesses) == 0 {
 		return search, nil
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/plan/planpage"
 	"github.com/kafkasim/kafkasim/models/sizing"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -43,18 +44,6 @@ func DefaultFlags() *Flags {
 	}
 }
 
-// NewProvider returns a Provider without a catalogue for the load that the flags describe.
-func (f *Flags) NewProvider() (p *Provider, err error) {
-	if f.IsSet("copies") && f.ReplicationFactor < 1 {
-		return nil, fmt.Errorf("--copies: %d is out of range; use a replication factor from 1 to 9",
-			f.ReplicationFactor)
-	}
-	p = new(Provider)
-	p.ObjectiveExpressions = f.Objectives
-	p.Request, p.DailyLoad, p.ReplicationFactorReason, err = f.request()
-	return p, err
-}
-
 // flagErrors collects errors in flag values, so that they can be reported together.
 type flagErrors []error
 
@@ -64,13 +53,18 @@ func (e *flagErrors) add(flag string, err error) {
 	}
 }
 
-// request builds the planning request and the load from the flags, and reports all invalid
-// flags together. If it chooses the replication factor itself, replicasReason explains the choice.
-func (f *Flags) request() (q *sizing.SizingRequest, l sizing.DailyLoad, replicasReason string, err error) {
+// NewProvider returns a Provider without a catalogue for the load that the flags describe. It reports all invalid
+// flags together.
+func (f *Flags) NewProvider() (*Provider, error) {
+	if f.IsSet("copies") && f.ReplicationFactor < 1 {
+		return nil, fmt.Errorf("--copies: %d is out of range; use a replication factor from 1 to 9",
+			f.ReplicationFactor)
+	}
+
 	var errs flagErrors
 	recordSize, err := quantity.ParseSize(f.RecordSize)
 	errs.add("record", err)
-	q = f.baseRequest(recordSize, &errs)
+	q := f.baseRequest(recordSize, &errs)
 	low, likely, high, err := parseRateRange(f.IngressRate, recordSize)
 	errs.add("in", err)
 	retention, err := quantity.ParseDuration(f.Retention)
@@ -92,13 +86,13 @@ func (f *Flags) request() (q *sizing.SizingRequest, l sizing.DailyLoad, replicas
 				"use --survive nothing or a higher replication factor"),
 		)
 	}
-	l = sizing.DailyLoad{Peak: likely, PeakToTrough: f.PeakToTroughRatio, Retention: retention}
+	l := sizing.DailyLoad{Peak: likely, PeakToTrough: f.PeakToTroughRatio, Retention: retention}
 	l.LocalRetention, err = f.parseLocalRetention()
 	errs.add("local-retention", err)
 	required, err := parseObjectives(f.Objectives, f.ConsumerGroupCount)
 	errs.add("objective", err)
 	if len(errs) > 0 {
-		return nil, l, "", errors.Join(errs...)
+		return nil, errors.Join(errs...)
 	}
 	q.Demand.ApplyObjectives(required)
 	q.Demand.ReplicationFactor = float64(f.ReplicationFactor)
@@ -107,12 +101,13 @@ func (f *Flags) request() (q *sizing.SizingRequest, l sizing.DailyLoad, replicas
 	q.UncompressedShare = 1
 	q.CanAutoscale = true
 	q.Demand.SetLoad(l)
+	p := &Provider{Planner: planpage.Planner{Request: q, DailyLoad: l, ObjectiveExpressions: f.Objectives}}
 	if f.ReplicationFactor == 0 {
-		replicasReason = q.Demand.ChooseReplicationFactor(required)
+		p.ReplicationFactorReason = q.Demand.ChooseReplicationFactor(required)
 	}
 	q.LowLoadFactor = float64(low / likely)
 	q.HighLoadFactor = float64(high / likely)
-	return q, l, replicasReason, nil
+	return p, nil
 }
 
 // parseLocalRetention returns the value of --local-retention, or 0 if it is not set.
@@ -220,19 +215,17 @@ func parseRateRange(text string, recordSize unit.Bytes) (low, likely, high unit.
 // multiplied by recordSize.
 func parseRate(text string, recordSize unit.Bytes) (unit.ByteRate, error) {
 	number, isRecords := strings.CutSuffix(strings.ReplaceAll(text, " ", ""), "/s")
+	throughput, scale := text, unit.ByteRate(1)
 	if isRecords && !strings.HasSuffix(number, "B") && !strings.HasSuffix(number, "bit") {
-		r, err := quantity.ParseThroughput(strings.ReplaceAll(number, "k", "K") + "B/s")
-		return r * unit.ByteRate(recordSize), requirePositiveRate(text, r, err)
+		throughput = strings.ReplaceAll(number, "k", "K") + "B/s"
+		scale = unit.ByteRate(recordSize)
 	}
-	r, err := quantity.ParseThroughput(text)
-	return r, requirePositiveRate(text, r, err)
-}
 
-func requirePositiveRate(text string, r unit.ByteRate, err error) error {
+	r, err := quantity.ParseThroughput(throughput)
 	if err == nil && r <= 0 {
-		return fmt.Errorf("%s is out of range; the rate must be greater than 0", text)
+		err = fmt.Errorf("%s is out of range; the rate must be greater than 0", text)
 	}
-	return err
+	return r * scale, err
 }
 
 // parseCatchUpTimes parses a --catch-up value such as "10min/30min": how long consumers are down, and

@@ -20,35 +20,29 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-// newPeakSearch returns a search that only calculates. The first catalogue is that of the cluster.
-// parseWith parses the cluster's scenario with further overrides.
-func newPeakSearch(
-	parseWith func(...scenario.Override) (*scenario.Spec, error),
-	cluster *planpage.Cluster,
-	catalogues []*sizing.Catalogue,
-	traffic scenario.Traffic,
-) *peak.Search {
+// newPeakSearch returns a search that only calculates.
+func (c *ExistingCluster) newPeakSearch(traffic scenario.Traffic) *peak.Search {
 	search := &peak.Search{
-		Traffic: traffic, Demand: cluster.PlanningRequest.Demand, Catalogue: catalogues[0], Others: catalogues[1:],
+		Traffic: traffic, Demand: c.PlanningRequest.Demand, Catalogue: c.catalogues[0], Others: c.catalogues[1:],
 	}
-	if size := cluster.BrokerCapacity.DiskSize; size != cluster.Spec.Clusters[0].Brokers[0].Hardware.Disk {
+	if size := c.BrokerCapacity.DiskSize; size != c.Spec.Clusters[0].Brokers[0].Hardware.Disk {
 		search.Overrides = []scenario.Override{
-			{Path: cluster.Spec.Clusters[0].OverridePath() + ".hardware.disk", Value: format.ExactBinaryBytes(size)},
+			{Path: c.Spec.Clusters[0].OverridePath() + ".hardware.disk", Value: format.ExactBinaryBytes(size)},
 		}
 	}
-	search.Overrides = append(search.Overrides, search.Demand.TieringOverrides(cluster.Spec)...)
+	search.Overrides = append(search.Overrides, search.Demand.TieringOverrides(c.Spec)...)
 
 	search.Parse = func(overrides ...scenario.Override) (*scenario.Spec, error) {
-		spec, err := parseWith(overrides...)
+		spec, err := c.workload.Source.ParseWith(overrides...)
 		if err == nil { // The rewritten source may have lost its comments.
-			spec.Guesses = slices.DeleteFunc(slices.Clone(cluster.Spec.Guesses), func(g scenario.Guess) bool {
+			spec.Guesses = slices.DeleteFunc(slices.Clone(c.Spec.Guesses), func(g scenario.Guess) bool {
 				return planpage.IsOverridden(g, overrides)
 			})
 		}
 		return spec, err
 	}
 	search.Limits = func(spec *scenario.Spec, b *sizing.BrokerCapacity) []sizing.Limit {
-		return cluster.LimitsOf(spec, b, traffic.For)
+		return c.LimitsOf(spec, b, traffic.For)
 	}
 	return search
 }

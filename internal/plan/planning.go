@@ -1,6 +1,6 @@
 // Package plan runs the steps of `kafkasim plan`: it derives the workload from flags or a scenario, chooses among
 // providers, verifies their plans by simulation, and tests an existing cluster at a peak or up to its ceiling. It also
-// prices and sizes clusters for audit and compare. Package models/sizing calculates the sizes, and package capacity
+// prices and sizes clusters for audit and compare. Package models/sizing calculates the sizes, and package planpage
 // writes the reports.
 package plan
 

@@ -152,10 +152,7 @@ func (r *Runner) Recommend(ctx context.Context, all []*Provider) (*Provider, err
 }
 
 // chooseProvider simulates the plans of each provider, cheapest first, and returns the best provider.
-func (r *Runner) chooseProvider(
-	ctx context.Context,
-	all []*Provider,
-) (best *Provider, err error) {
+func (r *Runner) chooseProvider(ctx context.Context, all []*Provider) (best *Provider, err error) {
 	for _, p := range all {
 		if p.BestPlan() != nil && !r.SkipsSimulation {
 			if err = r.verifyProvider(ctx, p); err != nil {

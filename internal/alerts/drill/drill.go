@@ -8,6 +8,7 @@
 package drill
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -114,10 +115,7 @@ func (d *Drill) runParallel(stage string, n int, do func(i int) error) error {
 			d.ReportProgress(stage, done, n)
 		}
 	})
-	if i := slices.IndexFunc(errs, func(err error) bool { return err != nil }); i >= 0 {
-		return errs[i]
-	}
-	return nil
+	return cmp.Or(errs...)
 }
 
 // optionsCollectingScrapes returns simulation options that append each run's scrapes to runs, in
@@ -158,11 +156,7 @@ func (d *Drill) runFailure(ctx context.Context, f *failure) error {
 		run.Spec = &spec
 		run.ScrapeCount = min(run.ScrapeCount, run.FirstScrapeAtOrAfter(spec.Duration))
 	}
-	for _, name := range result.LostRecordMetricNames {
-		if m, found := set.Metric(name); found && m.Mean > 0 {
-			f.meanLostRecordsPerRun += m.Mean
-		}
-	}
+	f.meanLostRecordsPerRun = set.SumOfMeans(result.LostRecordMetricNames, "")
 	for i, o := range objectives.Verdicts(set, f.spec) {
 		// A few runs rarely give a conclusive verdict on an objective. An objective on a duration
 		// therefore also counts as violated if the observed duration merely exceeds its limit.
@@ -251,15 +245,14 @@ func (d *Drill) EvaluateRules(ctx context.Context, rules *alerts.Rules) (*qualit
 		return nil, err
 	}
 	for i, f := range d.failures {
-		failureAlerts := fired[i]
-		for k := range failureAlerts {
+		for k := range fired[i] {
 			if f.isPermanent {
-				predictPendingFirings(&failureAlerts[k], d.DetectionDeadline)
+				predictPendingFirings(&fired[i][k], d.DetectionDeadline)
 			}
 		}
 		q.AddFailure(quality.Failure{
 			Name: f.name, Impact: f.describeImpact(), IsSignificant: f.isSignificant(), RunCount: len(f.scrapedRuns),
-		}, failureAlerts)
+		}, fired[i])
 	}
 	q.FindRedundantRules()
 	return q, nil

@@ -90,7 +90,7 @@ func (d *Drill) planFailures() {
 		consumerFaultBuilder(scenario.SlowDownstream, 0, forever, 0.7))
 	add(failure{name: "all consumers die", expectedAlertName: lagHighAlert}, peak,
 		consumerFaultBuilder(scenario.ConsumerCrash, 0, forever, 0))
-	if slices.ContainsFunc(allRateCurves(d.faultFreeSpec), func(c *scenario.RateCurve) bool {
+	if slices.ContainsFunc(d.faultFreeSpec.RateCurves(), func(c *scenario.RateCurve) bool {
 		return trough(c) > 0 && peak(c) > 1.5*trough(c)
 	}) {
 		add(failure{name: "all consumers die at the lowest load", expectedAlertName: lagHighAlert}, trough,
@@ -103,7 +103,7 @@ func (d *Drill) planFailures() {
 		startsAt:          at,
 		spec:              d.constantLoadSpec(at+d.observationPeriod(), peak),
 	}
-	for _, c := range allRateCurves(noTraffic.spec) {
+	for _, c := range noTraffic.spec.RateCurves() {
 		*c = scenario.RateCurve{
 			Shape: scenario.StepRate, Peak: c.Peak, Weekend: 1, Points: []scenario.RatePoint{{Rate: c.Peak}, {At: at}},
 		}
@@ -149,13 +149,9 @@ func (d *Drill) planUserDefinedFailures() {
 		faults = faults[n:]
 	}
 	if len(faults) > 0 {
-		d.skippedFailures = append(
-			d.skippedFailures,
-			fmt.Sprintf(
-				"%s from the scenario: only the first %d failures are tested, and only in scenarios of up to a week",
-				format.Count(len(faults), "fault"), maxUserDefinedFailures,
-			),
-		)
+		d.skippedFailures = append(d.skippedFailures, fmt.Sprintf(
+			"%s from the scenario: only the first %d failures are tested, and only in scenarios of up to a week",
+			format.Count(len(faults), "fault"), maxUserDefinedFailures))
 	}
 }
 
@@ -163,7 +159,7 @@ func (d *Drill) planUserDefinedFailures() {
 // returns.
 func (d *Drill) constantLoadSpec(duration time.Duration, level func(*scenario.RateCurve) unit.Rate) *scenario.Spec {
 	spec := d.cloneFaultFreeSpec(duration)
-	for _, c := range allRateCurves(spec) {
+	for _, c := range spec.RateCurves() {
 		*c = scenario.RateCurve{Shape: scenario.ConstantRate, Peak: level(c), Weekend: 1}
 	}
 	for i := range spec.Groups {
@@ -260,13 +256,8 @@ func rackLossFaults(spec *scenario.Spec) []scenario.Fault {
 		if all := c.Racks(); len(all) < 2 || c.Brokers[0].Rack == "" {
 			return nil
 		}
-		return []scenario.Fault{
-			{
-				Kind:     scenario.RackLoss,
-				Target:   scenario.Target{Kind: scenario.TargetRack, Cluster: leader.Cluster, Rack: c.Brokers[0].Rack},
-				Duration: scenario.Forever,
-			},
-		}
+		rack := scenario.Target{Kind: scenario.TargetRack, Cluster: leader.Cluster, Rack: c.Brokers[0].Rack}
+		return []scenario.Fault{{Kind: scenario.RackLoss, Target: rack, Duration: scenario.Forever}}
 	})
 }
 
@@ -282,18 +273,15 @@ func leaderIsolationFaults(spec *scenario.Spec) []scenario.Fault {
 			others = append(others, scenario.Target{Kind: scenario.TargetBroker, Cluster: leader.Cluster, Node: i + 1})
 		}
 		for i := range c.Controllers {
-			others = append(others, scenario.Target{
-				Kind: scenario.TargetController, Cluster: leader.Cluster, Node: scenario.FirstControllerID + i,
-			})
+			others = append(others, controllerTarget(leader.Cluster, i))
 		}
-		return []scenario.Fault{
-			{
-				Kind:     scenario.NetworkPartition,
-				Between:  [2][]scenario.Target{{leader}, others},
-				Duration: scenario.Forever,
-			},
-		}
+		sides := [2][]scenario.Target{{leader}, others}
+		return []scenario.Fault{{Kind: scenario.NetworkPartition, Between: sides, Duration: scenario.Forever}}
 	})
+}
+
+func controllerTarget(cluster, index int) scenario.Target {
+	return scenario.Target{Kind: scenario.TargetController, Cluster: cluster, Node: scenario.FirstControllerID + index}
 }
 
 // quorumLossFaults crashes enough dedicated controllers to lose the majority. In combined mode,
@@ -301,9 +289,7 @@ func leaderIsolationFaults(spec *scenario.Spec) []scenario.Fault {
 func quorumLossFaults(spec *scenario.Spec) []scenario.Fault {
 	return faultsPerCluster(spec, func(c *scenario.Cluster, leader scenario.Target) (all []scenario.Fault) {
 		for i := range (c.Controllers + 1) / 2 {
-			target := scenario.Target{
-				Kind: scenario.TargetController, Cluster: leader.Cluster, Node: scenario.FirstControllerID + i,
-			}
+			target := controllerTarget(leader.Cluster, i)
 			all = append(all, scenario.Fault{
 				Kind: scenario.ControllerCrash, Target: target, Duration: scenario.Forever,
 			})

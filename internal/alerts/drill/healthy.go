@@ -55,11 +55,7 @@ func (d *Drill) defaultHealthyDays() int {
 	if d.modelName == modelname.Batch {
 		return 3
 	}
-	partitions := 0
-	for t := range d.faultFreeSpec.Topics {
-		partitions += d.faultFreeSpec.Topics[t].Partitions
-	}
-	return min(max(quality.DaysPerMonth*150/partitions, 3), quality.DaysPerMonth)
+	return min(max(quality.DaysPerMonth*150/d.faultFreeSpec.TotalPartitions(), 3), quality.DaysPerMonth)
 }
 
 // cloneFaultFreeSpec returns a copy of the scenario without faults, whose producers, requests and groups
@@ -74,16 +70,6 @@ func (d *Drill) cloneFaultFreeSpec(duration time.Duration) *scenario.Spec {
 	spec.Requests = slices.Clone(spec.Requests)
 	spec.Groups = slices.Clone(spec.Groups)
 	return &spec
-}
-
-func allRateCurves(spec *scenario.Spec) (all []*scenario.RateCurve) {
-	for i := range spec.Producers {
-		all = append(all, &spec.Producers[i].Rate)
-	}
-	for i := range spec.Requests {
-		all = append(all, &spec.Requests[i].Rate)
-	}
-	return all
 }
 
 // recordRatesOverDay returns a load curve's rate at each loadChangeInterval of a day. A scenario
@@ -119,7 +105,7 @@ func (d *Drill) healthyDaySpec(number int) *scenario.Spec {
 		spec.Duration = batchModelDayLength
 	}
 	random := rng.New(spec.Seed, fmt.Sprint("healthy day/", number), "events")
-	for _, c := range allRateCurves(spec) {
+	for _, c := range spec.RateCurves() {
 		noisy := scenario.RateCurve{Shape: scenario.TraceRate, Weekend: 1}
 		noise := random.Norm()
 		for i, level := range d.recordRatesOverDay(c) {

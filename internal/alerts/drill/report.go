@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // WriteAlertQuality writes an assessment of alert rules as text: the verdict, the problems of the
@@ -78,16 +79,8 @@ func summarizeAlertRules(q *quality.Quality, showsEachRule bool) (lines render.S
 // SummarizeAlertQuality returns one sentence on how many significant failures the alert rules
 // detect and how many false alarms they raise.
 func SummarizeAlertQuality(q *quality.Quality) string {
-	significant := 0
-	detected := 0
-	for i := range q.Failures {
-		if f := &q.Failures[i]; f.IsSignificant {
-			significant++
-			if f.DetectedInTime {
-				detected++
-			}
-		}
-	}
+	significant := stats.CountFunc(q.Failures, func(f quality.Failure) bool { return f.IsSignificant })
+	detected := stats.CountFunc(q.Failures, func(f quality.Failure) bool { return f.IsSignificant && f.DetectedInTime })
 	falseAlarmText := "no false alarms in " + format.Count(q.HealthyDayCount, "healthy day")
 	if n := q.FalseAlarmsPerMonth(); n > 0 {
 		falseAlarmText = fmt.Sprintf("%s per month (estimated from %s)",

@@ -14,6 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/alerts"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // GenerateRules returns a Prometheus rule file fitted to the cluster, and a rating of how well its
@@ -182,15 +183,12 @@ func (d *Drill) describeFalseAlarmsNeededToDetect(all []*fittedRule, failure int
 	for _, x := range all {
 		for forScrapes := range x.peaksByHealthyDay[0] {
 			level := math.Inf(1)
-			noisy := 0
 			for _, p := range x.peaksByFailureRun[failure] {
 				level = min(level, p[forScrapes])
 			}
-			for _, p := range x.peaksByHealthyDay {
-				if minThresholdFactor*p[max(forScrapes-1, 0)] >= level {
-					noisy++
-				}
-			}
+			noisy := stats.CountFunc(x.peaksByHealthyDay, func(p sustainedPeaks) bool {
+				return minThresholdFactor*p[max(forScrapes-1, 0)] >= level
+			})
 			if level > x.minThreshold && noisy < fewest {
 				fewest = noisy
 				sentence = fmt.Sprintf("it looks like a restart, a deployment or a GC pause, "+

@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/audit"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // WriteAudit writes the result of `kafkasim audit` as text.
@@ -182,9 +183,9 @@ func shorten(all []string, format string) []string {
 
 // countBySeverity counts the findings of a severity, apart from the warnings about libraries' defaults.
 func countBySeverity(groups []audit.Group, s audit.Severity) int {
-	return len(slices.DeleteFunc(slices.Clone(groups), func(g audit.Group) bool {
-		return g.Findings[0].Severity != s || isLibraryDefault(g)
-	}))
+	return stats.CountFunc(groups, func(g audit.Group) bool {
+		return g.Findings[0].Severity == s && !isLibraryDefault(g)
+	})
 }
 
 // describeCritical summarizes the critical findings. An incompatible client fails without any fault.

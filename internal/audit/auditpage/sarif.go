@@ -57,6 +57,11 @@ func WriteAuditSARIF(w io.Writer, r *audit.Report) error {
 	for _, text := range r.Undecided {
 		notifications = append(notifications, sarifResult{Level: "warning", Message: sarifText{text}})
 	}
+	results := []sarifResult{}
+	for _, f := range productionFindings(r) {
+		results = append(results, newSARIFResult(f))
+	}
+
 	type object = map[string]any
 	encoder := json.NewEncoder(w)
 	encoder.SetIndent("", "  ")
@@ -65,20 +70,12 @@ func WriteAuditSARIF(w io.Writer, r *audit.Report) error {
 		"runs": []object{{
 			"tool":        object{"driver": object{"name": "kafkasim", "version": r.Version, "rules": rules}},
 			"invocations": []object{{"executionSuccessful": true, "toolExecutionNotifications": notifications}},
-			"results":     sarifResults(r),
+			"results":     results,
 		}},
 	}); err != nil {
 		return fmt.Errorf("writing SARIF: %w", err)
 	}
 	return nil
-}
-
-func sarifResults(r *audit.Report) []sarifResult {
-	results := []sarifResult{}
-	for _, f := range productionFindings(r) {
-		results = append(results, newSARIFResult(f))
-	}
-	return results
 }
 
 func newSARIFResult(f *audit.Finding) sarifResult {

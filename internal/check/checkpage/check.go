@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // WriteCheckReport writes the result of `kafkasim check` as text: the verdict, and one line per
@@ -126,13 +127,10 @@ func checkVerdict(r *gate.Report) render.Verdict {
 	if len(r.Scenarios) > 1 {
 		v.Details = format.Count(len(r.Scenarios), "scenario") + ": " + formatScenarioCountsByState(r) + "."
 	}
+	isWarning := func(f gate.Finding) bool { return f.Severity == gate.SeverityWarning }
 	warnings := 0
 	for i := range r.Scenarios {
-		for _, f := range r.Scenarios[i].Findings {
-			if f.Severity == gate.SeverityWarning {
-				warnings++
-			}
-		}
+		warnings += stats.CountFunc(r.Scenarios[i].Findings, isWarning)
 	}
 	v.Notice = render.CaveatNotice(warnings)
 	return v
@@ -147,7 +145,7 @@ func checkOutcomes(r *gate.Report, showsAllFindings bool) (list render.OutcomeLi
 	for _, c := range r.ScenariosWorstFirst() {
 		state := c.State()
 		o := render.Outcome{
-			Label: state.String(), Style: checkStateStyle(state), Name: c.Name, Evidence: describeCheckedScenario(&c),
+			Label: state.String(), Style: stateStyles[state], Name: c.Name, Evidence: describeCheckedScenario(&c),
 		}
 		if c.IsNew && state == gate.StateRegressed { // There is nothing to be worse than.
 			o.Label = "fails"
@@ -175,16 +173,13 @@ func checkFindingNote(f gate.Finding) render.OutcomeNote {
 	return note
 }
 
-func checkStateStyle(s gate.CheckState) render.Style {
-	switch s {
-	case gate.StateOK, gate.StateNew:
-		return render.StyleSuccess
-	case gate.StateInconclusive, gate.StateUnmet:
-		return render.StyleWarning
-	case gate.StateRegressed, gate.StateInvalid:
-		return render.StyleError
-	}
-	return render.StyleNormal
+var stateStyles = map[gate.CheckState]render.Style{
+	gate.StateOK:           render.StyleSuccess,
+	gate.StateNew:          render.StyleSuccess,
+	gate.StateUnmet:        render.StyleWarning,
+	gate.StateInconclusive: render.StyleWarning,
+	gate.StateRegressed:    render.StyleError,
+	gate.StateInvalid:      render.StyleError,
 }
 
 // describeCheckedScenario describes a scenario's outcome in `kafkasim check`: how many objectives

@@ -12,24 +12,22 @@ import (
 // These types model the JUnit XML elements that common CI servers read
 // (https://github.com/testmoapp/junitxml).
 type (
+	junitTotals struct {
+		Name     string `xml:"name,attr"`
+		Tests    int    `xml:"tests,attr"`
+		Failures int    `xml:"failures,attr"`
+		Errors   int    `xml:"errors,attr"`
+		Skipped  int    `xml:"skipped,attr"`
+		Time     string `xml:"time,attr"`
+	}
 	junitTestSuites struct {
-		XMLName  xml.Name       `xml:"testsuites"`
-		Name     string         `xml:"name,attr"`
-		Tests    int            `xml:"tests,attr"`
-		Failures int            `xml:"failures,attr"`
-		Errors   int            `xml:"errors,attr"`
-		Skipped  int            `xml:"skipped,attr"`
-		Time     string         `xml:"time,attr"`
-		Suite    junitTestSuite `xml:"testsuite"`
+		XMLName xml.Name `xml:"testsuites"`
+		junitTotals
+		Suite junitTestSuite `xml:"testsuite"`
 	}
 	junitTestSuite struct {
-		Name     string          `xml:"name,attr"`
-		Tests    int             `xml:"tests,attr"`
-		Failures int             `xml:"failures,attr"`
-		Errors   int             `xml:"errors,attr"`
-		Skipped  int             `xml:"skipped,attr"`
-		Time     string          `xml:"time,attr"`
-		Cases    []junitTestCase `xml:"testcase"`
+		junitTotals
+		Cases []junitTestCase `xml:"testcase"`
 	}
 	junitTestCase struct {
 		Class   string        `xml:"classname,attr"`
@@ -51,13 +49,13 @@ type (
 // WriteJUnit writes the result of `kafkasim check` as JUnit XML, with one test case per scenario.
 // An inconclusive scenario is reported as skipped. It fails only if writing to w fails.
 func WriteJUnit(w io.Writer, r *gate.Report) error {
-	suite := junitTestSuite{
+	suite := junitTestSuite{junitTotals: junitTotals{
 		Name:     "kafkasim check",
 		Tests:    len(r.Scenarios),
 		Failures: r.CountScenariosInState(gate.StateRegressed),
 		Errors:   r.CountScenariosInState(gate.StateInvalid),
 		Skipped:  r.CountScenariosInState(gate.StateInconclusive),
-	}
+	}}
 	seconds := 0.0
 	for i := range r.Scenarios {
 		c := &r.Scenarios[i]
@@ -65,15 +63,7 @@ func WriteJUnit(w io.Writer, r *gate.Report) error {
 		suite.Cases = append(suite.Cases, newJUnitTestCase(c))
 	}
 	suite.Time = fmt.Sprintf("%.3f", seconds)
-	all := junitTestSuites{
-		Name:     suite.Name,
-		Tests:    suite.Tests,
-		Failures: suite.Failures,
-		Errors:   suite.Errors,
-		Skipped:  suite.Skipped,
-		Time:     suite.Time,
-		Suite:    suite,
-	}
+	all := junitTestSuites{junitTotals: suite.junitTotals, Suite: suite}
 	text, err := xml.MarshalIndent(&all, "", "  ")
 	if err != nil {
 		return fmt.Errorf("encoding the JUnit file: %w", err)

@@ -28,10 +28,6 @@ func (c *ScenarioReport) checkAlerts(in *Input) {
 		return
 	}
 	now := result.MergeAlertsByName(in.Current.Set.Alerts)
-	byRule := make(map[string]int, len(now))
-	for i := range now {
-		byRule[now[i].Rule] = i
-	}
 	for _, was := range result.MergeAlertsByName(in.Baseline.Set.Alerts) {
 		if was.Blind || was.RunsWithFaultDetected() == 0 {
 			continue
@@ -39,8 +35,8 @@ func (c *ScenarioReport) checkAlerts(in *Input) {
 		f := Finding{Severity: SeverityInfo, Detail: fmt.Sprintf("it fired %s after the fault, in %d of %s",
 			format.SignificantQuantity(float64(was.After.P50), "s", 3), was.RunsWithFaultDetected(),
 			format.Count(was.Faulted, "run"))}
-		switch i, found := byRule[was.Rule]; {
-		case !found:
+		switch i := slices.IndexFunc(now, func(a result.Alert) bool { return a.Rule == was.Rule }); {
+		case i < 0:
 			f.Severity = SeverityFailure
 			f.Message = "the alert " + was.Rule + " no longer has a rule"
 		case now[i].Blind && in.ComparisonScope == ScopePerTopic:

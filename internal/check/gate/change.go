@@ -186,10 +186,7 @@ func describeGuaranteeChange(c guarantee.Change) string {
 func ReportDeleted(s StoredScenario) (ScenarioReport, bool) {
 	c := ScenarioReport{Name: s.Entry.Name, Source: s.Entry.ScenarioPath}
 	for i := range s.Spec.Objectives {
-		c.Findings = append(c.Findings, Finding{
-			Severity: SeverityFailure,
-			Message:  "objective removed with its scenario: " + s.Spec.Objectives[i].Expression,
-		})
+		c.addFinding(SeverityFailure, "objective removed with its scenario: "+s.Spec.Objectives[i].Expression)
 	}
 	return c, len(c.Findings) > 0
 }

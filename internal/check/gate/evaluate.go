@@ -90,10 +90,8 @@ func Evaluate(in *Input) (ScenarioReport, error) {
 		}
 	}
 	if in.IsUnfinished() {
-		c.Findings = append(c.Findings, Finding{
-			Severity: SeverityInconclusive,
-			Message:  "the simulation has not finished; if the time limit expired, raise --max-time",
-		})
+		c.addFinding(SeverityInconclusive,
+			"the simulation has not finished; if the time limit expired, raise --max-time")
 	}
 	c.sortFindings()
 	return c, nil
@@ -121,7 +119,9 @@ func (c *ScenarioReport) addVerdicts(in *Input) {
 	}
 	c.checkHardwareGuess(in)
 	c.checkObjectives(in)
-	c.noteAssumedELR(in)
+	if note := in.Current.Set.DescribeObjectivesAssumingELR(); note != "" {
+		c.addFinding(SeverityNotice, note)
+	}
 }
 
 // EvaluateWithoutRuns returns the findings that need no simulation: scenario warnings, changed
@@ -136,10 +136,10 @@ func EvaluateWithoutRuns(in *Input) ScenarioReport {
 	}
 	c.Findings = append(c.Findings, in.guaranteeFindings()...)
 	for _, message := range in.Notes {
-		c.Findings = append(c.Findings, Finding{Severity: SeverityNotice, Message: message})
+		c.addFinding(SeverityNotice, message)
 	}
 	for _, message := range in.StrengthenedGuarantees {
-		c.Findings = append(c.Findings, Finding{Severity: SeverityInfo, Message: "better: " + message})
+		c.addFinding(SeverityInfo, "better: "+message)
 	}
 	return c
 }
@@ -154,10 +154,7 @@ func EvaluateTimedOut(in *Input) ScenarioReport {
 		c.RunCount = in.Current.Set.Replications
 		unfinished = "the baseline was simulated"
 	}
-	c.Findings = append(c.Findings, Finding{
-		Severity: SeverityInconclusive,
-		Message:  "the time limit expired before " + unfinished + "; raise --max-time",
-	})
+	c.addFinding(SeverityInconclusive, "the time limit expired before "+unfinished+"; raise --max-time")
 	c.sortFindings()
 	return c
 }
@@ -220,13 +217,6 @@ func formatObserved(o *result.ObjectiveResult) string {
 	}
 	observed, _ := format.DistinctQuantities(o.Observed, o.Limit, o.Unit)
 	return observed
-}
-
-// noteAssumedELR adds one notice for the passes that need eligible leader replicas that the scenario does not state.
-func (c *ScenarioReport) noteAssumedELR(in *Input) {
-	if note := in.Current.Set.DescribeObjectivesAssumingELR(); note != "" {
-		c.Findings = append(c.Findings, Finding{Severity: SeverityNotice, Message: note})
-	}
 }
 
 // isPreexistingFailure reports whether an objective that does not pass now had an equally bad or worse

@@ -26,31 +26,31 @@ type metricStatistic struct {
 // keyMetricStatistics lists the statistics that a baseline file stores for each scenario: lost
 // and duplicated records, window results, producer stalls, latency, consumer lag and consumer cost.
 var keyMetricStatistics = []metricStatistic{
-	{metricname.RecordsGenerated, 0, ""},
-	{metricname.RecordsLostAcked, 0, ""},
-	{metricname.RecordsLostBuffer, 0, ""},
-	{metricname.RecordsLostExpired, 0, ""},
-	{metricname.RecordsLostUnconfirmed, 0, ""},
-	{metricname.RecordsLostClientCrash, 0, ""},
-	{metricname.RecordsLostRetention, 0, ""},
-	{metricname.RecordsLostSkipped, 0, ""},
-	{metricname.RecordsDuplicatedProduced, 0, ""},
-	{metricname.RecordsDuplicatedConsumed, 0, ""},
-	{metricname.RecordsOutOfOrder, 0, ""},
-	{metricname.RecordsLate, 0, ""},
-	{metricname.WindowsWrong, 0, ""},
-	{metricname.WindowsMissing, 0, ""},
-	{metricname.WindowsState, 0, ""},
+	{metric: metricname.RecordsGenerated},
+	{metric: metricname.RecordsLostAcked},
+	{metric: metricname.RecordsLostBuffer},
+	{metric: metricname.RecordsLostExpired},
+	{metric: metricname.RecordsLostUnconfirmed},
+	{metric: metricname.RecordsLostClientCrash},
+	{metric: metricname.RecordsLostRetention},
+	{metric: metricname.RecordsLostSkipped},
+	{metric: metricname.RecordsDuplicatedProduced},
+	{metric: metricname.RecordsDuplicatedConsumed},
+	{metric: metricname.RecordsOutOfOrder},
+	{metric: metricname.RecordsLate},
+	{metric: metricname.WindowsWrong},
+	{metric: metricname.WindowsMissing},
+	{metric: metricname.WindowsState},
 	{metricname.WindowsDelay, 0.99, "p99"},
-	{metricname.DurabilityAcked, 0, ""},
-	{metricname.DurabilityEndToEnd, 0, ""},
-	{metricname.ProduceAvailability, 0, ""},
-	{metricname.ProduceStall, 0, ""},
+	{metric: metricname.DurabilityAcked},
+	{metric: metricname.DurabilityEndToEnd},
+	{metric: metricname.ProduceAvailability},
+	{metric: metricname.ProduceStall},
 	{metricname.ProduceLatency, 0.99, "p99"},
 	{metricname.DeliveryLatency, 0.99, "p99"},
 	{metricname.LagTime, 1, "max"},
-	{metricname.LagDrain, 0, ""},
-	{metricname.ConsumersTime, 0, ""},
+	{metric: metricname.LagDrain},
+	{metric: metricname.ConsumersTime},
 }
 
 // storedStatistics lists the key statistics, and those that a baseline stores if the scenario has a year.
@@ -63,26 +63,16 @@ var storedStatistics = slices.Concat(keyMetricStatistics, []metricStatistic{
 	{metric: scenario.OneYear.Label(metricname.DurabilityEndToEndNines)},
 })
 
-// comparedRowTitles returns the titles of the comparison rows that are checked for regressions.
-func comparedRowTitles() []string {
-	titles := make([]string, 0, len(keyMetricStatistics))
-	for _, f := range keyMetricStatistics {
-		titles = append(titles, f.title())
-	}
-	return titles
-}
-
 const anyTopic = "{*topic=*}"
 
-// perTopicRowPatterns returns wildcard patterns that select the per-topic form of each key metric
-// for a comparison.
-func perTopicRowPatterns() []string {
-	titles := make([]string, 0, len(keyMetricStatistics))
+// keyRowPatterns returns the patterns of the comparison rows that are checked for regressions. labels is "" for the
+// totals, or anyTopic.
+func keyRowPatterns(labels string) (patterns []string) {
 	for _, f := range keyMetricStatistics {
-		f.metric += anyTopic
-		titles = append(titles, f.title())
+		f.metric += labels
+		patterns = append(patterns, f.title())
 	}
-	return titles
+	return patterns
 }
 
 func (f metricStatistic) title() string {

@@ -16,6 +16,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // CheckState is the overall outcome of checking one scenario.
@@ -32,22 +33,15 @@ const (
 )
 
 // String returns the one-word name of the state.
-func (s CheckState) String() string {
-	switch s {
-	case StateOK:
-		return "ok"
-	case StateNew:
-		return "new"
-	case StateUnmet:
-		return "unmet"
-	case StateInconclusive:
-		return "unsettled"
-	case StateRegressed:
-		return "worse"
-	case StateInvalid:
-		return "broken"
-	}
-	return "?"
+func (s CheckState) String() string { return stateNames[s] }
+
+var stateNames = map[CheckState]string{
+	StateOK:           "ok",
+	StateNew:          "new",
+	StateUnmet:        "unmet",
+	StateInconclusive: "unsettled",
+	StateRegressed:    "worse",
+	StateInvalid:      "broken",
 }
 
 // Severity determines how a finding affects the state of its scenario.
@@ -138,6 +132,10 @@ func (c *ScenarioReport) MarkFindingsPreexisting() {
 	}
 }
 
+func (c *ScenarioReport) addFinding(s Severity, message string) {
+	c.Findings = append(c.Findings, Finding{Severity: s, Message: message})
+}
+
 // sortFindings orders the findings by descending severity.
 func (c *ScenarioReport) sortFindings() {
 	slices.SortStableFunc(c.Findings, func(a, b Finding) int { return cmp.Compare(b.Severity, a.Severity) })
@@ -160,13 +158,7 @@ func (r *Report) LacksRequiredRuns() bool {
 
 // CountScenariosInState returns the number of scenarios in the given state.
 func (r *Report) CountScenariosInState(state CheckState) int {
-	n := 0
-	for i := range r.Scenarios {
-		if r.Scenarios[i].State() == state {
-			n++
-		}
-	}
-	return n
+	return stats.CountFunc(r.Scenarios, func(c ScenarioReport) bool { return c.State() == state })
 }
 
 // ScenariosWorstFirst returns the scenario reports ordered from the worst state to the best. Reports
@@ -188,21 +180,15 @@ const (
 
 // ExitCode returns the process exit code for the worst state in the report.
 func (r *Report) ExitCode() int {
-	worst := StateOK
-	for i := range r.Scenarios {
-		worst = max(worst, r.Scenarios[i].State())
-	}
-	switch worst {
-	case StateInvalid:
+	switch {
+	case r.CountScenariosInState(StateInvalid) > 0:
 		return exitInvalid
-	case StateRegressed:
+	case r.CountScenariosInState(StateRegressed) > 0:
 		return exitRegressed
-	case StateInconclusive:
-		if r.LacksRequiredRuns() {
-			return exitNoRuns
-		}
-		return exitInconclusive
-	case StateOK, StateNew, StateUnmet:
+	case r.CountScenariosInState(StateInconclusive) == 0:
+		return exitOK
+	case r.LacksRequiredRuns():
+		return exitNoRuns
 	}
-	return exitOK
+	return exitInconclusive
 }

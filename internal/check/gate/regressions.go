@@ -42,20 +42,15 @@ func (c *ScenarioReport) compareKeyMetrics(in *Input) error {
 func (c *ScenarioReport) compareAnalysis(in *Input, analysis scenario.Analysis) (areEqual bool, err error) {
 	before, after := in.Baseline.Set.OfAnalysis(analysis), in.Current.Set.OfAnalysis(analysis)
 	if before == nil || after == nil {
-		c.Findings = append(c.Findings, Finding{
-			Severity: SeverityInconclusive,
-			Message:  "figures with " + analysis.Label("") + " were not compared, because one version has none",
-		})
+		c.addFinding(SeverityInconclusive,
+			"figures with "+analysis.Label("")+" were not compared, because one version has none")
 		return false, nil
 	}
 	comparison, err := in.compareRows(analysis, before, after)
 	c.addLossChanges(in, analysis, comparison)
 	if in.ComparisonScope == ScopePerTopic &&
 		(errors.Is(err, compare.ErrNoMetric) || (err == nil && len(comparison.Rows) == 0)) {
-		c.Findings = append(c.Findings, Finding{
-			Severity: SeverityNotice,
-			Message:  "figures were not compared, because the baseline's totals cover other topics",
-		})
+		c.addFinding(SeverityNotice, "figures were not compared, because the baseline's totals cover other topics")
 		return false, nil
 	}
 	if err != nil {
@@ -70,9 +65,9 @@ func (c *ScenarioReport) compareAnalysis(in *Input, analysis scenario.Analysis) 
 
 // compareRows tests the key metrics and the selected metrics of an analysis.
 func (in *Input) compareRows(analysis scenario.Analysis, before, after *result.Set) (*compare.Comparison, error) {
-	metrics := comparedRowTitles()
+	metrics := keyRowPatterns("")
 	if in.ComparisonScope == ScopePerTopic {
-		metrics = perTopicRowPatterns()
+		metrics = keyRowPatterns(anyTopic)
 	}
 	if before.Years != nil && after.Years != nil {
 		metrics = slices.DeleteFunc(metrics, isCoveredByYearlyDurability)
@@ -131,7 +126,7 @@ func (c *ScenarioReport) addLossChanges(in *Input, analysis scenario.Analysis, c
 				Severity: SeverityFailure, Message: "worse: " + message, Detail: change.explainIncrease(before, after),
 			})
 		case change.verdict == lossBetter && isYear:
-			c.Findings = append(c.Findings, Finding{Severity: SeverityInfo, Message: "better: " + message})
+			c.addFinding(SeverityInfo, "better: "+message)
 		}
 	}
 }
@@ -228,14 +223,10 @@ func (c *ScenarioReport) addDifferences(in *Input, comparison *compare.Compariso
 		}
 	}
 	if len(better) > 0 {
-		c.Findings = append(c.Findings, Finding{
-			Severity: SeverityInfo, Message: "better: " + strings.Join(better, "; "),
-		})
+		c.addFinding(SeverityInfo, "better: "+strings.Join(better, "; "))
 	}
 	if comparison.RegressionCheck.Verdict == compare.RegressionCheckNoData && comparison.HardwareGuess == nil {
-		c.Findings = append(c.Findings, Finding{
-			Severity: SeverityInconclusive, Message: "too few runs to compare the figures with the baseline's",
-		})
+		c.addFinding(SeverityInconclusive, "too few runs to compare the figures with the baseline's")
 	}
 }
 

@@ -92,10 +92,8 @@ func (r *Report) AddUnusedPatterns() {
 			return c.IsTimedOut || (c.RunCount > 0 && !slices.Contains(c.unusedPatterns, pattern))
 		}
 		if !slices.ContainsFunc(r.Scenarios, mayUse) {
-			first.Findings = append(first.Findings, Finding{
-				Severity: SeverityInconclusive,
-				Message:  "--metric " + pattern + " matches no metric of any scenario; check its labels and statistic",
-			})
+			first.addFinding(SeverityInconclusive,
+				"--metric "+pattern+" matches no metric of any scenario; check its labels and statistic")
 		}
 	}
 	first.sortFindings()

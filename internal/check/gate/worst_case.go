@@ -18,17 +18,12 @@ func (c *ScenarioReport) compareWorstCases(in *Input) (areEqual bool) {
 	}
 	before := in.Baseline.Set.WorstCases
 	if len(before) < len(after) {
-		c.Findings = append(c.Findings, Finding{
-			Severity: SeverityInconclusive, Message: "the worst cases were not compared, because the baseline has none",
-		})
+		c.addFinding(SeverityInconclusive, "the worst cases were not compared, because the baseline has none")
 		return false
 	}
 	before = before[:len(after)]
 	if was, now := &before[0], &after[0]; now.FaultSeconds < was.FaultSeconds || (was.HasZoneLoss && !now.HasZoneLoss) {
-		c.Findings = append(c.Findings, Finding{
-			Severity: SeverityFailure,
-			Message:  "worst_case allows milder faults than before, which weakens its objectives",
-		})
+		c.addFinding(SeverityFailure, "worst_case allows milder faults than before, which weakens its objectives")
 		return false
 	}
 

@@ -170,10 +170,8 @@ func comparedResultMetadata(s *compare.ResultDescription) []string {
 // belong, in order of appearance. Each metric group gets its own table.
 func metricGroupNames(c *compare.Comparison) []string {
 	var out []string
-	seen := map[string]bool{}
 	for i := range c.Rows {
-		if g := c.Rows[i].CategoryHeading; !seen[g] {
-			seen[g] = true
+		if g := c.Rows[i].CategoryHeading; !slices.Contains(out, g) {
 			out = append(out, g)
 		}
 	}
@@ -206,7 +204,7 @@ func metricGroupComparisonTable(c *compare.Comparison, group string) *render.Tab
 			formatEstimate(&r.EstimateB, r.Unit), formatErrorMargin(&r.EstimateB, r.Unit),
 			formatChangeWithVerdict(r), formatPairedDifferenceInterval(r), format.PValue(float64(r.AdjustedPValue)),
 			formatSampleSizes(r),
-		}, Style: comparisonRowStyle(r)})
+		}, Style: rowStyles[r.Verdict]})
 	}
 	for _, m := range c.GeometricMeans {
 		if m.Category == group && len(t.Rows) > 0 {
@@ -343,28 +341,19 @@ func verdictLabel(r *compare.Row) string {
 	return string(r.Verdict)
 }
 
-func comparisonRowStyle(r *compare.Row) render.Style {
-	switch r.Verdict {
-	case compare.Better:
-		return render.StyleSuccess
-	case compare.Worse:
-		return render.StyleError
-	case compare.NotSignificant, compare.NoData, compare.Equal:
-		return render.StyleFaint
-	case compare.Differs:
-	}
-	return render.StyleNormal
+// rowStyles has the style of a row by its verdict. Other verdicts have the normal style.
+var rowStyles = map[compare.Verdict]render.Style{
+	compare.Better:         render.StyleSuccess,
+	compare.Worse:          render.StyleError,
+	compare.NotSignificant: render.StyleFaint,
+	compare.NoData:         render.StyleFaint,
+	compare.Equal:          render.StyleFaint,
 }
 
-func regressionCheckStyle(v compare.RegressionVerdict) render.Style {
-	switch v {
-	case compare.RegressionCheckPass:
-		return render.StyleSuccess
-	case compare.RegressionCheckFail:
-		return render.StyleError
-	case compare.RegressionCheckNoData:
-	}
-	return render.StyleWarning
+var regressionCheckStyles = map[compare.RegressionVerdict]render.Style{
+	compare.RegressionCheckPass:   render.StyleSuccess,
+	compare.RegressionCheckFail:   render.StyleError,
+	compare.RegressionCheckNoData: render.StyleWarning,
 }
 
 // describeOmittedComparisonRows returns up to four labelled lists of the metrics that appear in no comparison
@@ -403,19 +392,15 @@ func describeOmittedComparisonRows(c *compare.Comparison) []string {
 		absent = append(absent, strings.Join(byReason[reason], ", ")+" ("+reason+")")
 	}
 	var out []string
-	for _, list := range []struct {
-		label string
-		names []string
-	}{
-		{"always 0", zero},
-		{"equal in A and B in every run", same},
-		{"equal to another row", duplicates},
-		{"not compared", absent},
-	} {
-		if len(list.names) > 0 {
-			out = append(out, list.label+": "+strings.Join(list.names, ", "))
+	add := func(label string, names []string) {
+		if len(names) > 0 {
+			out = append(out, label+": "+strings.Join(names, ", "))
 		}
 	}
+	add("always 0", zero)
+	add("equal in A and B in every run", same)
+	add("equal to another row", duplicates)
+	add("not compared", absent)
 	return out
 }
 

@@ -13,19 +13,11 @@ import (
 // describeCrossRegionComparison returns a sentence for each compared result, with the records that it
 // loses and delays between regions. It returns nil if neither loses or delays any.
 func describeCrossRegionComparison(c *compare.Comparison) (sentences []string) {
-	var rows []*compare.Row
-	for _, key := range []struct{ metric, statistic string }{
-		{metricname.RegionsLost, "value"}, {metricname.RegionsLate, "value"}, {metricname.RegionsDelay, "max"},
-	} {
-		i := slices.IndexFunc(c.Rows, func(r compare.Row) bool {
-			return r.Metric == key.metric && r.Statistic == key.statistic
-		})
-		if i < 0 {
-			return nil
-		}
-		rows = append(rows, &c.Rows[i])
-	}
-	if !slices.ContainsFunc(rows[:2], func(r *compare.Row) bool { return r.EstimateA.Value+r.EstimateB.Value >= 1 }) {
+	lost := findRow(c, metricname.RegionsLost, "value")
+	late := findRow(c, metricname.RegionsLate, "value")
+	delay := findRow(c, metricname.RegionsDelay, "max")
+	hasRecords := func(r *compare.Row) bool { return r.EstimateA.Value+r.EstimateB.Value >= 1 }
+	if lost == nil || late == nil || delay == nil || (!hasRecords(lost) && !hasRecords(late)) {
 		return nil
 	}
 	describe := func(name string, lost, late, delay float64) string {
@@ -43,11 +35,9 @@ func describeCrossRegionComparison(c *compare.Comparison) (sentences []string) {
 	}
 	nameA, nameB := shortResultNames(c)
 	return append([]string{
-		describe(nameA, float64(rows[0].EstimateA.Value), float64(rows[1].EstimateA.Value),
-			float64(rows[2].EstimateA.Value)),
-		describe(nameB, float64(rows[0].EstimateB.Value), float64(rows[1].EstimateB.Value),
-			float64(rows[2].EstimateB.Value)),
-	}, describeLossesWithinRegions(c, rows[0])...)
+		describe(nameA, float64(lost.EstimateA.Value), float64(late.EstimateA.Value), float64(delay.EstimateA.Value)),
+		describe(nameB, float64(lost.EstimateB.Value), float64(late.EstimateB.Value), float64(delay.EstimateB.Value)),
+	}, describeLossesWithinRegions(c, lost)...)
 }
 
 // describeLossesWithinRegions returns a sentence on the lost records that the row for regions.lost does
@@ -57,11 +47,8 @@ func describeLossesWithinRegions(c *compare.Comparison, betweenRegions *compare.
 	b := -float64(betweenRegions.EstimateB.Value)
 	lostByKind := make([][2]float64, len(render.RecordLossKinds))
 	for k := range render.RecordLossKinds {
-		i := slices.IndexFunc(c.Rows, func(r compare.Row) bool {
-			return r.Metric == render.RecordLossKinds[k].MetricName && r.Statistic == "value"
-		})
-		if i >= 0 {
-			lostByKind[k] = [2]float64{float64(c.Rows[i].EstimateA.Value), float64(c.Rows[i].EstimateB.Value)}
+		if r := findRow(c, render.RecordLossKinds[k].MetricName, "value"); r != nil {
+			lostByKind[k] = [2]float64{float64(r.EstimateA.Value), float64(r.EstimateB.Value)}
 			a, b = a+lostByKind[k][0], b+lostByKind[k][1]
 		}
 	}
@@ -83,4 +70,14 @@ func describeLossesWithinRegions(c *compare.Comparison, betweenRegions *compare.
 		noun = render.RecordLossKinds[k].PluralDescription.String()
 	}
 	return []string{"Within a region, " + noun + " are also lost: " + count(a) + " in A and " + count(b) + " in B."}
+}
+
+// findRow returns nil if the comparison has no such row.
+func findRow(c *compare.Comparison, metric, statistic string) *compare.Row {
+	for i := range c.Rows {
+		if r := &c.Rows[i]; r.Metric == metric && r.Statistic == statistic {
+			return r
+		}
+	}
+	return nil
 }

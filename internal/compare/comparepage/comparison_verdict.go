@@ -244,7 +244,7 @@ func differencesTable(differences []difference) *render.Table {
 			change = format.RelativeChange(relative) + " " + change
 		}
 		t.Rows = append(t.Rows, render.TableRow{
-			Name: d.title, Style: comparisonRowStyle(d.Row), Cells: []string{a, b, change},
+			Name: d.title, Style: rowStyles[d.Verdict], Cells: []string{a, b, change},
 		})
 	}
 	return t
@@ -257,7 +257,7 @@ func differencesTable(differences []difference) *render.Table {
 func comparisonVerdict(c *compare.Comparison) (_ render.Verdict, notesTooFewRuns bool) {
 	losses := slices.Concat(describeAvailabilityComparison(c), describeSilentLossComparison(c))
 	if g := c.RegressionCheck; g != nil {
-		v := render.VerdictFromText(g.Message, regressionCheckStyle(g.Verdict))
+		v := render.VerdictFromText(g.Message, regressionCheckStyles[g.Verdict])
 		if differences, _ := notableDifferences(c); len(differences) == 0 {
 			var sentences []string
 			sentences, notesTooFewRuns = describeLackOfDifferences(c)
@@ -326,9 +326,9 @@ func describeBetterResult(c *compare.Comparison) (sentences []string, notesTooFe
 	case !isKey || len(winsOfA)+len(winsOfB) == 0:
 		return []string{"Neither A nor B is significantly better in losses, stalls, lag or latency."}, false
 	case len(winsOfA) == 0 || (bLosesLess && !aLosesLess):
-		return describeRecommendation(nameB, winsOfB, winsOfA, true), false
+		return describeGainAndDrawbacks(nameB+" is better: it", winsOfB, winsOfA, true), false
 	case len(winsOfB) == 0 || (aLosesLess && !bLosesLess):
-		return describeRecommendation(nameA, winsOfA, winsOfB, false), false
+		return describeGainAndDrawbacks(nameA+" is better: it", winsOfA, winsOfB, false), false
 	}
 	sentences = describeGainAndDrawbacks(nameB, winsOfB, winsOfA, true)
 	return append([]string{"Neither is better in every respect."}, sentences...), false
@@ -357,10 +357,6 @@ func describeRunsToConfirm(c *compare.Comparison) string {
 		return fmt.Sprintf("To confirm differences other than the loss statistically, use --runs %d.", c.RunsNeeded)
 	}
 	return fmt.Sprintf("To confirm the differences statistically, use --runs %d.", c.RunsNeeded)
-}
-
-func describeRecommendation(name string, wins, drawbacks []difference, isB bool) []string {
-	return describeGainAndDrawbacks(name+" is better: it", wins, drawbacks, isB)
 }
 
 // describeGainAndDrawbacks returns a sentence on the first win of A or B, and one on each of its
@@ -446,7 +442,7 @@ func comparisonKeyFigures(differences []difference) (figures []render.KeyFigure)
 		}
 		if isNotableDifference(d.Row) {
 			f.Note = "A → B: " + verdictLabel(d.Row)
-			f.Style = comparisonRowStyle(d.Row)
+			f.Style = rowStyles[d.Verdict]
 		} else if d.isUnconfirmed() {
 			f.Note = "A → B: unconfirmed"
 		}
@@ -470,21 +466,16 @@ func comparisonChart(c *compare.Comparison, differences []difference) *plot.Figu
 // describeAvailabilityComparison returns a sentence with the fraction of requests that each compared result
 // answered.
 func describeAvailabilityComparison(c *compare.Comparison) []string {
-	for i := range c.Rows {
-		r := &c.Rows[i]
-		if r.Metric != metricname.RequestsAvailability || r.Statistic != "value" {
-			continue
-		}
-		if r.EstimateA.Value == 1 && r.EstimateB.Value == 1 {
-			return []string{"Both answer all requests."}
-		}
-		return []string{
-			fmt.Sprintf("A answers %s of requests, and B answers %s.",
-				format.RoundedQuantity(float64(r.EstimateA.Value), "ratio"),
-				format.RoundedQuantity(float64(r.EstimateB.Value), "ratio")),
-		}
+	r := findRow(c, metricname.RequestsAvailability, "value")
+	switch {
+	case r == nil:
+		return nil
+	case r.EstimateA.Value == 1 && r.EstimateB.Value == 1:
+		return []string{"Both answer all requests."}
 	}
-	return nil
+	return []string{fmt.Sprintf("A answers %s of requests, and B answers %s.",
+		format.RoundedQuantity(float64(r.EstimateA.Value), "ratio"),
+		format.RoundedQuantity(float64(r.EstimateB.Value), "ratio"))}
 }
 
 // describeSilentLossComparison returns a sentence about the records that each compared result loses without

@@ -29,7 +29,7 @@ func MeasuredDayReport(d *realday.Comparison) *render.Document {
 		Title: d.Scenario + ": simulated vs. measured", Metadata: measuredDayMetadata(d),
 		Verdict: render.VerdictFromText(cmp.Or(d.Summary(), "No measured series can be compared with the simulation."),
 			render.StyleNormal),
-		Chart: func() *plot.Figure { return firstChart(charts()) },
+		Chart: func() *plot.Figure { return cmp.Or(charts()...) },
 	}
 	for i := range d.Series {
 		if l := &d.Series[i]; len(l.SummaryRows) > 0 && len(doc.KeyFigures) < render.MaxKeyFigures {
@@ -49,14 +49,6 @@ func MeasuredDayReport(d *realday.Comparison) *render.Document {
 			render.ChartGrid{Build: func() []*plot.Figure { return otherCharts(charts()) }}),
 	}
 	return doc
-}
-
-// firstChart returns the first of the charts, or nil if there are none.
-func firstChart(charts []*plot.Figure) *plot.Figure {
-	if len(charts) == 0 {
-		return nil
-	}
-	return charts[0]
 }
 
 // otherCharts returns all charts but the first.

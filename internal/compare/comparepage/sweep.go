@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/compare"
 	"github.com/kafkasim/kafkasim/internal/compare/vary"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/plot"
@@ -54,7 +55,7 @@ func SweepReport(t *vary.Table) *render.Document {
 		Verdict:    sweepVerdict(t, summary),
 		KeyFigures: sweepKeyFigures(t),
 		Chart:      func() *plot.Figure { return sweepChart(t) },
-		Metadata:   variantMetadata(t.Model, t.Replications, t.Seed, t.Version),
+		Metadata:   variantMetadata(&t.TableHeader),
 	}
 	sets := make([]*result.Set, len(t.Runs))
 	var guesses []scenario.LoadGuess
@@ -64,12 +65,8 @@ func SweepReport(t *vary.Table) *render.Document {
 	}
 	d.Guesses = render.DescribeGuesses(guesses)
 	d.Basis = render.DescribeBasis(sets...)
-	var lines render.SummaryList
 	for _, l := range summary.Lines {
-		lines = append(lines, render.SummaryLine{Label: l.Label, Text: l.Text})
-	}
-	if len(lines) > 0 {
-		d.Lead = []render.Block{lines}
+		d.AddLeadLine(l.Label, l.Text)
 	}
 	d.SetCaveats(t.ScenarioWarnings, t.HasModelCaveat)
 	d.AddHardwareGuess(t.HardwareGuess)
@@ -120,13 +117,10 @@ func sweepVerdict(t *vary.Table, s vary.Summary) render.Verdict {
 }
 
 // variantMetadata returns the metadata of a report that compares several variants of a scenario.
-func variantMetadata(model string, runs int, seed uint64, version string) []string {
+func variantMetadata(h *compare.TableHeader) []string {
 	return []string{
-		"simulated",
-		render.ModelName(model),
-		format.Count(runs, "run") + " each",
-		fmt.Sprintf("seed %d", seed),
-		render.PrefixIfAny("kafkasim ", version),
+		"simulated", render.ModelName(h.Model), format.Count(h.Replications, "run") + " each",
+		fmt.Sprintf("seed %d", h.Seed), render.PrefixIfAny("kafkasim ", h.Version),
 	}
 }
 

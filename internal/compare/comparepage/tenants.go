@@ -96,7 +96,7 @@ func TenantsReport(t *tenants.Table) *render.Document {
 		Title:    t.Scenario + ": comparing tenant isolation",
 		Verdict:  render.VerdictFromText(t.Summary(), render.StyleNormal),
 		Chart:    func() *plot.Figure { return tenantsChart(t) },
-		Metadata: variantMetadata(t.Model, t.Replications, t.Seed, t.Version),
+		Metadata: variantMetadata(&t.TableHeader),
 	}
 	for i := range t.ClusterLayouts {
 		layout := &t.ClusterLayouts[i]

@@ -84,11 +84,11 @@ func (c *runClock) offsetFromRunStart(t *timeseries.Times, end time.Duration) (o
 // outside the run.
 func (c *runClock) alignColumnWithRun(t *timeseries.Times, column *MeasuredColumn, end time.Duration) MeasuredColumn {
 	offset, wraps := c.offsetFromRunStart(t, end)
-	after := column.shiftAndClip(0, end, offset)
+	after := column.shiftAndClip(end, offset)
 	if !wraps {
 		return after
 	}
-	before := column.shiftAndClip(0, min(end, offset-1), offset-day)
+	before := column.shiftAndClip(min(end, offset-1), offset-day)
 	return before.concat(after)
 }
 

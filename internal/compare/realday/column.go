@@ -68,9 +68,9 @@ func detectGaps(at []time.Duration) []bool {
 }
 
 // shiftAndClip returns a copy of the column with offset added to its times, keeping only the values
-// that then fall between from and to.
-func (c *MeasuredColumn) shiftAndClip(from, to, offset time.Duration) MeasuredColumn {
-	first := sort.Search(len(c.times), func(i int) bool { return c.times[i]+offset >= from })
+// that then fall between 0 and to.
+func (c *MeasuredColumn) shiftAndClip(to, offset time.Duration) MeasuredColumn {
+	first := sort.Search(len(c.times), func(i int) bool { return c.times[i]+offset >= 0 })
 	end := max(first, sort.Search(len(c.times), func(i int) bool { return c.times[i]+offset > to }))
 	clipped := *c
 	clipped.times = slices.Clone(c.times[first:end])
@@ -139,12 +139,8 @@ func (c *MeasuredColumn) gapFreePeriods(from, to time.Duration) []timeSpan {
 		}
 		all[len(all)-1].to = at
 	}
-	var inside []timeSpan
-	for _, s := range all {
-		s = (timeSpan{max(s.from, from), min(s.to, to)})
-		if s.from <= s.to {
-			inside = append(inside, s)
-		}
+	for i, s := range all {
+		all[i] = timeSpan{max(s.from, from), min(s.to, to)}
 	}
-	return inside
+	return slices.DeleteFunc(all, func(s timeSpan) bool { return s.from > s.to })
 }

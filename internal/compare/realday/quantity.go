@@ -36,40 +36,29 @@ type quantityNames struct {
 	columnHeading string
 }
 
-func (q Quantity) names() quantityNames {
-	switch q {
-	case RecordRate:
-		return quantityNames{
-			metricname.RecordsGenerated, "records", "incoming records", "rate of incoming records",
-			"Incoming records per second", "records/s", "records/s",
-		}
-	case ByteRate:
-		// name: no metric counts the incoming bytes
-		return quantityNames{
-			"bytes", "bytes", "incoming bytes", "rate of incoming bytes", "Incoming bytes per second", "bytes/s",
-			"bytes/s",
-		}
-	case TotalLagRecords:
-		return quantityNames{metricname.LagRecords, "lag", "lag", "lag", "Lag, in records", "records", "lag"}
-	case MaxPartitionLag:
-		const name = "lag of the worst partition"
-		return quantityNames{
-			metricname.LagCommitted, "", name, name, "Lag of the worst partition, in records",
-			"records", "records_lag_max",
-		}
-	case LagTime:
-		return quantityNames{
-			metricname.LagTime, metricname.LagTime, "lag in time", "lag in time", "Lag, in time", "s",
-			"lag (seconds)",
-		}
-	case ConsumerCount:
-		return quantityNames{
-			metricname.ConsumersMembers, "members", "members", "number of members", "Members",
-			"members", "members",
-		}
-	}
-	return quantityNames{}
+var namesByQuantity = map[Quantity]quantityNames{
+	RecordRate: {
+		metricname.RecordsGenerated, "records", "incoming records", "rate of incoming records",
+		"Incoming records per second", "records/s", "records/s",
+	},
+	// name: no metric counts the incoming bytes
+	ByteRate: {
+		"bytes", "bytes", "incoming bytes", "rate of incoming bytes", "Incoming bytes per second", "bytes/s", "bytes/s",
+	},
+	TotalLagRecords: {metricname.LagRecords, "lag", "lag", "lag", "Lag, in records", "records", "lag"},
+	MaxPartitionLag: {
+		metricname.LagCommitted, "", "lag of the worst partition", "lag of the worst partition",
+		"Lag of the worst partition, in records", "records", "records_lag_max",
+	},
+	LagTime: {
+		metricname.LagTime, metricname.LagTime, "lag in time", "lag in time", "Lag, in time", "s", "lag (seconds)",
+	},
+	ConsumerCount: {
+		metricname.ConsumersMembers, "members", "members", "number of members", "Members", "members", "members",
+	},
 }
+
+func (q Quantity) names() quantityNames { return namesByQuantity[q] }
 
 // String returns the name of the quantity for use in a sentence.
 func (q Quantity) String() string { return q.names().nameInSentence }

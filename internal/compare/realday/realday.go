@@ -85,7 +85,7 @@ func Compare(set *result.Set, measured []Measurements, startTime string) (*Compa
 		Faults: set.About.Faults, Warnings: slices.Clone(set.About.Doubts), HasModelCaveat: set.HasModelCaveat(),
 	}
 	if d.OverlapEnd == 0 {
-		d.OverlapEnd = set.Grid.Start + time.Duration(set.Grid.Count)*set.Grid.Step
+		d.OverlapEnd = set.Grid.At(set.Grid.Count)
 	}
 	c := newRunClock(set.About.Begins, startTime)
 	t := simulatedTrafficOf(set, d.OverlapEnd)
@@ -178,30 +178,25 @@ func (d *Comparison) noOverlapError(m *Measurements, end time.Duration) error {
 // warnOfMeasurementGaps warns about periods of the run for which the files have no measurements, such as
 // monitoring outages.
 func (d *Comparison) warnOfMeasurementGaps(columns []MeasuredColumn) {
-	type gap struct {
-		description string
-		kinds       []string
-	}
-	var all []gap
+	var descriptions []string
+	quantities := map[string][]string{} // by description
 	for i := range columns {
 		spans := columns[i].gapFreePeriods(d.OverlapStart, d.OverlapEnd)
 		if len(spans) < 2 {
 			continue
 		}
 		description := d.describeMeasurementGaps(spans)
-		index := slices.IndexFunc(all, func(g gap) bool { return g.description == description })
-		if index < 0 {
-			index = len(all)
-			all = append(all, gap{description: description})
+		if quantities[description] == nil {
+			descriptions = append(descriptions, description)
 		}
-		all[index].kinds = append(all[index].kinds, columns[i].Quantity.String())
+		quantities[description] = append(quantities[description], columns[i].Quantity.String())
 	}
-	for _, g := range all {
-		what := "No " + strings.Join(g.kinds, " and no ")
-		if len(g.kinds) == len(columns) {
+	for _, description := range descriptions {
+		what := "No " + strings.Join(quantities[description], " and no ")
+		if len(quantities[description]) == len(columns) {
 			what = "Nothing"
 		}
-		d.addWarning(fmt.Sprintf("%s was measured %s. That time is excluded from the comparison.", what, g.description))
+		d.addWarning(fmt.Sprintf("%s was measured %s. That time is excluded from the comparison.", what, description))
 	}
 }
 

@@ -26,8 +26,8 @@ func (d *Comparison) compareColumnWithSimulation(set *result.Set, c *MeasuredCol
 	}
 	all := findSeries(set, c.Quantity, c.ConsumerGroup)
 	run := combineSeries(set, c.Quantity, all)
-	for _, at := range sampleTimes(set) {
-		series.SampleTimes = append(series.SampleTimes, at)
+	series.SampleTimes = sampleTimes(set)
+	for _, at := range series.SampleTimes {
 		series.MeasuredValues = append(series.MeasuredValues, c.valueAt(at))
 	}
 	spans := c.gapFreePeriods(d.OverlapStart, d.OverlapEnd)
@@ -67,7 +67,7 @@ func (d *Comparison) compareColumnWithSimulation(set *result.Set, c *MeasuredCol
 func sampleTimes(set *result.Set) []time.Duration {
 	var all []time.Duration
 	for k := range set.Grid.Count {
-		at := set.Grid.Start + time.Duration(k)*set.Grid.Step
+		at := set.Grid.At(k)
 		if at > set.About.Duration && set.About.Duration > 0 {
 			break
 		}

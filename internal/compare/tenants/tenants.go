@@ -4,17 +4,18 @@ package tenants
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"io"
 	"math"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/internal/compare"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // The cluster layouts: shared without isolation, shared with quotas, and one dedicated cluster per
@@ -38,12 +39,7 @@ type ClusterRun struct {
 // A Table compares the results of all layouts. `kafkasim compare --tenants --json` writes it as
 // JSON.
 type Table struct {
-	Version        string                `json:"version"` // kafkasim version that produced the table
-	Scenario       string                `json:"scenario"`
-	HardwareGuess  *result.HardwareGuess `json:"hardware_guess,omitempty"` // of the first result that has one
-	Model          string                `json:"plane"`
-	Replications   int                   `json:"replications"`
-	Seed           uint64                `json:"seed"`
+	compare.TableHeader
 	ClusterLayouts []ClusterLayoutResult `json:"ways"`
 	Notes          []string              `json:"notes"`
 	Warnings       []string              `json:"warnings"`
@@ -80,11 +76,7 @@ type TenantResult struct {
 func NewTable(all []scenario.Tenant, runs []ClusterRun, notes []string) *Table {
 	first := runs[0].Set
 	t := &Table{
-		Version:      first.Version,
-		Scenario:     first.Scenario,
-		Model:        first.Plane,
-		Replications: first.Replications,
-		Seed:         first.Seed,
+		TableHeader:  compare.NewTableHeader(first),
 		Notes:        append([]string{}, notes...),
 		Warnings:     []string{},
 		ScenarioText: first.About.Text,
@@ -120,7 +112,7 @@ func NewTable(all []scenario.Tenant, runs []ClusterRun, notes []string) *Table {
 }
 
 func tenantResultOf(x *scenario.Tenant, run *ClusterRun) TenantResult {
-	unknown := result.Figure(math.NaN())
+	unknown := result.UnknownFigure()
 	out := TenantResult{
 		Name:               x.Name,
 		ClusterBrokerCount: len(run.Spec.Clusters[0].Brokers),
@@ -155,16 +147,10 @@ func tenantResultOf(x *scenario.Tenant, run *ClusterRun) TenantResult {
 // meanOverRuns returns the mean of one per-run statistic of a metric, such as its p99. Runs without
 // a value are ignored, and the result is NaN if no run has one.
 func meanOverRuns(set *result.Set, metric, column string) float64 {
-	m, found := set.Metric(metric)
-	if !found {
-		return math.NaN()
+	if m, found := set.Metric(metric); found {
+		return stats.Mean(result.DropNaN(m.PerRunValues(column)))
 	}
-	sum := 0.0
-	values := slices.DeleteFunc(slices.Clone(m.PerRunValues(column)), math.IsNaN)
-	for _, v := range values {
-		sum += v
-	}
-	return sum / float64(len(values))
+	return math.NaN()
 }
 
 // A tenant suffers from noisy neighbors if its latency or lag on the shared cluster exceeds
@@ -214,12 +200,4 @@ func (t *Table) Summary() string {
 }
 
 // WriteJSON writes the table as JSON. Equal tables produce identical bytes.
-func (t *Table) WriteJSON(w io.Writer) error {
-	encoder := json.NewEncoder(w)
-	encoder.SetEscapeHTML(false)
-	encoder.SetIndent("", " ")
-	if err := encoder.Encode(t); err != nil {
-		return fmt.Errorf("writing the table: %w", err)
-	}
-	return nil
-}
+func (t *Table) WriteJSON(w io.Writer) error { return compare.WriteJSON(w, "table", t) }

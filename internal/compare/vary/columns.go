@@ -98,13 +98,8 @@ func defaultColumns(hoursUnit string) []Column {
 		newMeanColumn(metricname.RolloutUsersAffected, "users affected"),
 		newMeanColumn(metricname.RolloutDetectionTime, "time to alarm"),
 		newMeanColumn(metricname.RolloutShadowOverhead, "cost of shadowing"),
-		withNaNForIncompleteLossCounts(Column{
-			Name:    totalLostColumnName,
-			Title:   "records lost",
-			Metric:  totalLostColumnName,
-			Unit:    "records",
-			valueOf: totalLostRecords,
-		}),
+		withNaNForIncompleteLossCounts(
+			newDerivedColumn(totalLostColumnName, "records lost", "records", totalLostRecords)),
 		silentlyLostColumn,
 		rejectedRecordsColumn,
 		newMeanColumn(metricname.ProduceRate, "throughput"),
@@ -131,24 +126,17 @@ var windowDelayColumn = newMedianColumn(metricname.WindowsDelay, "result delay")
 // only in the JSON output.
 const totalLostColumnName = "records.lost"
 
-var silentlyLostColumn = Column{
-	Name:   "lost.in_silence",
-	Title:  "silently lost",
-	Metric: "lost.in_silence",
-	Unit:   "records",
-	valueOf: func(run *VariantRun) float64 {
-		return float64(lostRecordCountsOf(run).SilentlyLostRecords)
-	},
-}
+var silentlyLostColumn = newDerivedColumn("lost.in_silence", "silently lost", "records", func(run *VariantRun) float64 {
+	return float64(lostRecordCountsOf(run).SilentlyLostRecords)
+})
 
-var rejectedRecordsColumn = Column{
-	Name:   "lost.seen_to_fail",
-	Title:  "rejected",
-	Metric: "lost.seen_to_fail",
-	Unit:   "records",
-	valueOf: func(run *VariantRun) float64 {
-		return float64(lostRecordCountsOf(run).RejectedRecords)
-	},
+var rejectedRecordsColumn = newDerivedColumn("lost.seen_to_fail", "rejected", "records", func(run *VariantRun) float64 {
+	return float64(lostRecordCountsOf(run).RejectedRecords)
+})
+
+// newDerivedColumn returns a column for a figure that is not a metric of a result.
+func newDerivedColumn(name, title, unit string, valueOf func(*VariantRun) float64) Column {
+	return Column{Name: name, Title: title, Metric: name, Unit: unit, valueOf: valueOf}
 }
 
 // PriceColumnName and LatencyColumnName name two columns that are not simulated metrics: the monthly price,
@@ -163,13 +151,9 @@ const (
 var yearlyModelColumns = []Column{
 	silentlyLostColumn,
 	rejectedRecordsColumn,
-	{
-		Name:    PriceColumnName,
-		Title:   "monthly price",
-		Metric:  PriceColumnName,
-		Unit:    "USD",
-		valueOf: func(run *VariantRun) float64 { return nanIfZero(run.MonthlyPriceUSD) },
-	},
+	newDerivedColumn(PriceColumnName, "monthly price", "USD", func(run *VariantRun) float64 {
+		return nanIfZero(run.MonthlyPriceUSD)
+	}),
 	storedNinesColumn,
 	humanErrorColumn(false),
 	humanErrorColumn(true),
@@ -211,13 +195,7 @@ func candidateColumns(runs []VariantRun) (columns []Column, limit int) {
 }
 
 func totalLostRecords(run *VariantRun) float64 {
-	sum := 0.0
-	for _, name := range result.LostRecordMetricNames {
-		if m, found := run.Set.Metric(name); found && m.Mean > 0 {
-			sum += m.Mean
-		}
-	}
-	return sum
+	return run.Set.SumOfMeans(result.LostRecordMetricNames, "")
 }
 
 // noticeableDelaySeconds is the shortest stall or lag that is worth reporting.

@@ -12,21 +12,13 @@ import (
 // variesProtocolOrClient reports whether a key selects a group protocol or a client library. Those
 // choices trade throughput and lag against duplicates and ordering.
 func variesProtocolOrClient(keys []string) bool {
-	return slices.ContainsFunc(keys, func(key string) bool {
-		return strings.HasSuffix(key, ".protocol") || strings.HasSuffix(key, ".client")
-	})
+	return hasKeyEndingIn(keys, ".protocol") || hasKeyEndingIn(keys, ".client")
 }
 
 // consumptionColumns returns the columns of such a comparison.
 func consumptionColumns() []Column {
 	return alwaysShown(
-		Column{
-			Name:    deliveryRateColumnName,
-			Title:   "throughput (records/s)",
-			Metric:  deliveryRateColumnName,
-			Unit:    "records",
-			valueOf: deliveryRate,
-		},
+		newDerivedColumn(deliveryRateColumnName, "throughput (records/s)", "records", deliveryRate),
 		newMaxColumn(metricname.LagTime, "peak lag"),
 		newMeanColumn(metricname.RecordsDuplicatedConsumed, "processed twice"),
 		newMeanColumn(metricname.RecordsOutOfOrder, "out of order"),

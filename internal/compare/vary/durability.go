@@ -80,9 +80,7 @@ func (t *Table) describeSilentLoss(row int, rows []int) string {
 // together, or "" if it takes down a single broker or a random number.
 func describeBrokersDown(spec *scenario.Spec, cause string) string {
 	for i := range spec.Faults {
-		switch p := spec.Faults[i].Process; {
-		case p == nil || p.Cause != cause:
-		case p.Together.Brokers > 1:
+		if p := spec.Faults[i].Process; p != nil && p.Cause == cause && p.Together.Brokers > 1 {
 			return fmt.Sprintf(", which takes %d brokers down at once", p.Together.Brokers)
 		}
 	}

@@ -32,17 +32,14 @@ var rejectedLossMetrics = []string{
 
 func lostRecordCountsOf(run *VariantRun) LostRecordCounts {
 	if !HasCompleteLossCounts(run) {
-		return LostRecordCounts{result.Figure(math.NaN()), result.Figure(math.NaN())}
+		return LostRecordCounts{result.UnknownFigure(), result.UnknownFigure()}
 	}
 	l := LostRecordCounts{}
 	for _, name := range result.LostRecordMetricNames {
-		m, found := run.Set.Metric(name)
-		switch {
-		case !found || !(m.Mean > 0):
-		case slices.Contains(rejectedLossMetrics, name):
-			l.RejectedRecords += result.Figure(m.Mean)
-		default:
-			l.SilentlyLostRecords += result.Figure(m.Mean)
+		if lost := result.Figure(run.Set.MeanOrZero(name)); slices.Contains(rejectedLossMetrics, name) {
+			l.RejectedRecords += lost
+		} else {
+			l.SilentlyLostRecords += lost
 		}
 	}
 	return l

@@ -196,3 +196,12 @@ func TestSummaryStatesLongStallOfRecommendedOption(t *testing.T) {
 	run.Set.Metrics = resulttest.NewResultSet(t, resulttest.NewExampleHeader(), stall).Metrics
 	golden.NewMessages(t).Check(t, "1 h", NewTable([]string{"rf"}, []VariantRun{run}, nil).Summary().Reason)
 }
+
+// String returns the whole summary as one paragraph.
+func (s Summary) String() string {
+	parts := []string{strings.TrimSpace(s.Headline + " " + s.Reason)}
+	for _, l := range s.Lines {
+		parts = append(parts, l.Label+": "+l.Text)
+	}
+	return strings.Join(parts, " ")
+}

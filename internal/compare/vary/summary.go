@@ -52,14 +52,11 @@ func (t *Table) Summary() Summary {
 
 // summarizeCoverage returns a line for each distinct set of failures that the options' yearly results cover.
 func (t *Table) summarizeCoverage() (lines []SummaryLine) {
-	coverage := func(row int) string {
-		set := t.Runs[row].Set
-		return set.YearlyBreakdown().DescribeCoverage()
-	}
+	coverage := func(row int) string { return t.Runs[row].Set.YearlyBreakdown().DescribeCoverage() }
 	for i := range t.Runs {
 		text := coverage(i)
 		rows := t.rowsWhere(func(k int) bool { return coverage(k) == text })
-		if text == "" || len(rows) == 0 || rows[0] != i {
+		if text == "" || rows[0] != i {
 			continue
 		}
 		if len(rows) < len(t.Runs) {
@@ -68,15 +65,6 @@ func (t *Table) summarizeCoverage() (lines []SummaryLine) {
 		lines = append(lines, SummaryLine{"Scope", text})
 	}
 	return lines
-}
-
-// String returns the whole summary as one paragraph.
-func (s Summary) String() string {
-	parts := []string{strings.TrimSpace(s.Headline + " " + s.Reason)}
-	for _, l := range s.Lines {
-		parts = append(parts, l.Label+": "+l.Text)
-	}
-	return strings.Join(parts, " ")
 }
 
 // summarizeVerdict returns a summary without lines.
@@ -330,10 +318,6 @@ func (t *Table) summarizeUncountedLosses() []SummaryLine {
 	if len(rows) == 0 {
 		return nil
 	}
-	return []SummaryLine{
-		{
-			"Not counted",
-			"The losses of " + t.listOptions(rows) + " are unknown, because acks=0 hides them from the producer.",
-		},
-	}
+	text := "The losses of " + t.listOptions(rows) + " are unknown, because acks=0 hides them from the producer."
+	return []SummaryLine{{"Not counted", text}}
 }

@@ -15,7 +15,7 @@ func withColumnsOfKeys(candidates []Column, keys []string, first *VariantRun) []
 	if variesProtocolOrClient(keys) && len(first.Spec.Groups) > 0 && first.Set.Years == nil {
 		candidates = withConsumptionColumns(candidates, keys, first.Spec)
 	}
-	if variesUncleanElections(keys) {
+	if hasKeyEndingIn(keys, "unclean.leader.election.enable") {
 		candidates = slices.Concat(electionColumns, candidates)
 	}
 	if variesGroupSize(keys) && first.Set.Years == nil {
@@ -41,15 +41,11 @@ func scalingColumns(hoursUnit string) []Column {
 	)
 }
 
-// variesUncleanElections reports whether a key allows or forbids unclean elections. That choice trades truncated
-// records against time without a leader.
-func variesUncleanElections(keys []string) bool {
-	return slices.ContainsFunc(keys, func(key string) bool {
-		return strings.HasSuffix(key, "unclean.leader.election.enable")
-	})
+func hasKeyEndingIn(keys []string, suffix string) bool {
+	return slices.ContainsFunc(keys, func(key string) bool { return strings.HasSuffix(key, suffix) })
 }
 
-// electionColumns lists the columns of such a comparison.
+// electionColumns shows the trade-off of unclean elections: truncated records against time without a leader.
 var electionColumns = alwaysShown(
 	newMeanColumn(metricname.RecordsTruncated, "truncated"),
 	newMaxColumn(metricname.ProduceStall, "longest stall"),

@@ -43,7 +43,8 @@ func SplitValues(text string) ([]string, error) {
 		return nil, errors.New("a value is empty; write values between commas, as in 1,2,3")
 	}
 	for i := 1; i < len(values); i++ {
-		if number := values[i-1] + "," + values[i]; strings.Contains(text, number) && isSplitNumber(number) {
+		number := values[i-1] + "," + values[i]
+		if strings.Contains(text, number) && splitNumberRegex().MatchString(number) {
 			return nil, fmt.Errorf("the comma in %s separates two values; write numbers without thousands separators",
 				number)
 		}
@@ -51,13 +52,9 @@ func SplitValues(text string) ([]string, error) {
 	return values, nil
 }
 
-var groupedDigitsRegex = regex.Lazy(`^[1-9]\d{0,2},(0\d\d(\D.*)?|\d{3}(/| [A-Za-z]).*)$`)
-
-// isSplitNumber reports whether two values with a comma between them make sense only as one number, as
-// in 1,000 and 2,500/s.
-func isSplitNumber(text string) bool {
-	return groupedDigitsRegex().MatchString(text)
-}
+// splitNumberRegex matches two values with a comma between them that make sense only as one number, as in 1,000 and
+// 2,500/s.
+var splitNumberRegex = regex.Lazy(`^[1-9]\d{0,2},(0\d\d(\D.*)?|\d{3}(/| [A-Za-z]).*)$`)
 
 // maxValueNameLength is the length, in characters, of the longest value that a table shows verbatim.
 const maxValueNameLength = 26

@@ -5,12 +5,12 @@ package vary
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"io"
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/compare"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
@@ -29,15 +29,10 @@ type VariantRun struct {
 // A Table compares the results of several variants of a scenario, one per row. `kafkasim compare
 // --vary --json` writes it as JSON.
 type Table struct {
-	Version       string                `json:"version"` // kafkasim version that produced the table
-	Scenario      string                `json:"scenario"`
-	HardwareGuess *result.HardwareGuess `json:"hardware_guess,omitempty"` // of the first result that has one
-	Model         string                `json:"plane"`
-	Replications  int                   `json:"replications"`
-	Seed          uint64                `json:"seed"`
-	VariedKeys    []string              `json:"keys"`
-	Columns       []Column              `json:"columns"`
-	Rows          []Row                 `json:"rows"`
+	compare.TableHeader
+	VariedKeys []string `json:"keys"`
+	Columns    []Column `json:"columns"`
+	Rows       []Row    `json:"rows"`
 	// index of the first row that meets all objectives; nil if none
 	FirstPassingRowIndex *int `json:"first"`
 	// index of the best row that meets all objectives; nil if no row does
@@ -97,18 +92,13 @@ func NewTable(keys []string, runs []VariantRun, notes []string) *Table {
 		runs[i].Set = objectives.WithDecidingFigures(runs[i].Set)
 	}
 
-	first := runs[0].Set
 	t := &Table{
-		Version:      first.Version,
-		Scenario:     first.Scenario,
-		Model:        first.Plane,
-		Replications: first.Replications,
-		Seed:         first.Seed,
-		VariedKeys:   keys,
-		Rows:         []Row{},
-		Notes:        append([]string{}, notes...),
-		Warnings:     []string{},
-		Runs:         runs,
+		TableHeader: compare.NewTableHeader(runs[0].Set),
+		VariedKeys:  keys,
+		Rows:        []Row{},
+		Notes:       append([]string{}, notes...),
+		Warnings:    []string{},
+		Runs:        runs,
 	}
 	t.Columns = selectColumns(keys, runs)
 	t.Notes = append(t.Notes, scopeOf(keys, runs[0].Spec).notes(t.Columns)...)
@@ -134,8 +124,7 @@ func NewTable(keys []string, runs []VariantRun, notes []string) *Table {
 			verdict := combinedObjectiveVerdict(run)
 			row.Verdict = verdict.String()
 			if verdict == result.Pass && t.FirstPassingRowIndex == nil {
-				first := i
-				t.FirstPassingRowIndex = &first
+				t.FirstPassingRowIndex = new(i)
 			}
 		}
 		t.Rows = append(t.Rows, row)
@@ -166,21 +155,12 @@ func combinedObjectiveVerdict(run *VariantRun) result.Verdict {
 // worstVerdict returns the worst verdict among the objectives, in the order Fail, Inconclusive,
 // NoData, Pass.
 func worstVerdict(outcomes []result.ObjectiveResult) result.Verdict {
-	all := result.Pass
-	for i := range outcomes {
-		switch v := outcomes[i].Verdict; v {
-		case result.Fail:
-			return result.Fail
-		case result.Inconclusive:
-			all = v
-		case result.NoData:
-			if all == result.Pass {
-				all = v
-			}
-		case result.Pass:
+	for _, v := range []result.Verdict{result.Fail, result.Inconclusive, result.NoData} {
+		if slices.ContainsFunc(outcomes, func(o result.ObjectiveResult) bool { return o.Verdict == v }) {
+			return v
 		}
 	}
-	return all
+	return result.Pass
 }
 
 // collectWarnings gathers the warnings of all runs without duplicates. A warning that applies to
@@ -215,9 +195,7 @@ func (t *Table) collectWarnings() {
 // singleReplicaWarnings warns about an option that lowers min.insync.replicas to 1. Its risk needs
 // failures in a rare order, so the table may not show it.
 func (t *Table) singleReplicaWarnings(spec *scenario.Spec) []string {
-	isVaried := slices.ContainsFunc(t.VariedKeys, func(key string) bool {
-		return strings.HasSuffix(key, "min.insync.replicas")
-	})
+	isVaried := hasKeyEndingIn(t.VariedKeys, "min.insync.replicas")
 	for i := range spec.Topics {
 		if topic := &spec.Topics[i]; isVaried && topic.ReplicationFactor > 1 && topic.EffectiveMinISR() == 1 {
 			return []string{
@@ -252,12 +230,4 @@ func noSpareReplicaWarnings(spec *scenario.Spec) []string {
 }
 
 // WriteJSON writes the table as JSON. Equal tables produce identical bytes.
-func (t *Table) WriteJSON(w io.Writer) error {
-	encoder := json.NewEncoder(w)
-	encoder.SetEscapeHTML(false)
-	encoder.SetIndent("", " ")
-	if err := encoder.Encode(t); err != nil {
-		return fmt.Errorf("writing the table: %w", err)
-	}
-	return nil
-}
+func (t *Table) WriteJSON(w io.Writer) error { return compare.WriteJSON(w, "table", t) }

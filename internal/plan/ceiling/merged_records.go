@@ -19,7 +19,7 @@ const (
 // mergeRecords returns a cheaper trial, in which the same bytes arrive as fewer and larger records. A
 // broker's costs depend on batches and bytes, and producers fill their batches as soon as they fall
 // behind. Merging therefore preserves the highest throughput, but not the latency. Consumers take no
-// time, because plan.FindLimits covers their speed.
+// time, because sizing.FindLimits covers their speed.
 //
 // It returns spec itself if that is cheap enough or depends on individual records.
 func mergeRecords(spec *scenario.Spec) *scenario.Spec {

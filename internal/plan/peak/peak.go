@@ -1,7 +1,7 @@
 // Package peak checks whether an existing cluster holds at a multiple of today's traffic, and searches for the
 // cheapest changes that make it hold.
 //
-// The search raises each of plan.FindLimits above the traffic. A change is a list of overrides, and all its figures
+// The search raises each of sizing.FindLimits above the traffic. A change is a list of overrides, and all its figures
 // come from the scenario that they produce, so `kafkasim run` reproduces them. Only the results of the search are
 // simulated. No change deletes data or weakens durability. Only the processing threads for a hot key give up a
 // guarantee, which is the order of that key's records.
@@ -169,9 +169,8 @@ func (s *Search) Run() (*Answer, error) {
 // fail, it repairs the cheapest.
 func (s *Search) findChanges(a *Answer) {
 	failed := a.Today
-	margin := minMargin
 	if !failed.hasFailed() {
-		candidates := s.calculateChanges(margin)
+		candidates := s.calculateChanges(minMargin)
 		if len(candidates) == 0 {
 			return
 		}
@@ -188,11 +187,12 @@ func (s *Search) findChanges(a *Answer) {
 			a.Rejected = failed
 		}
 	}
-	s.repair(a, failed, margin)
+	s.repair(a, failed)
 }
 
 // repair fixes or enlarges a failed cluster while the answer has no change.
-func (s *Search) repair(a *Answer, failed *Cluster, margin float64) {
+func (s *Search) repair(a *Answer, failed *Cluster) {
+	margin := minMargin
 	for i := 0; i < maxRepairs && len(a.Changes) == 0 && !failed.Trial.missesWorstCase(); i++ {
 		repaired := s.applyFix(failed, margin)
 		if repaired == nil {

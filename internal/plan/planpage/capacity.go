@@ -7,7 +7,6 @@ import (
 	"github.com/kafkasim/kafkasim/internal/plan/proof"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/sizing"
-	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -72,15 +71,6 @@ func (p *Planner) PlatformNotes() []string {
 		return best.PlatformNotes(p.Spec, &p.DailyLoad, new(p.peakDemand()))
 	}
 	return nil
-}
-
-// addPlatformNotes adds a section with the PlatformNotes, if there are any.
-func (p *Planner) addPlatformNotes(r *Report) {
-	if notes := p.PlatformNotes(); len(notes) > 0 {
-		s := render.NewSection("Changes for " + p.InstanceCatalogue.Platform.Name)
-		s.AddNotes(notes...)
-		r.AddSections(s)
-	}
 }
 
 // peakDemand returns the demand at the top of the requested load range. Every planned cluster must

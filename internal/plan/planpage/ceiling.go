@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/plan/ceiling"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/sizing"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -52,13 +53,12 @@ func (c *Cluster) ReportOnCeiling(found ceiling.Result) (*Report, ClusterJSON) {
 		x.Evidence = ""
 		a.Verdict = result.Inconclusive
 		a.Headline = "The search for the ceiling did not finish."
-		a.Details = "Allow more time with --max-time 5m."
 		known := "below "
 		if found.Factor > 0 {
 			known = "between " + bytes + " and "
 		}
 		a.Details = "The ceiling is " + known + formatLoad(c.PlanningRequest.Demand.PeakIngress, found.FailedFactor) +
-			". " + a.Details
+			". Allow more time with --max-time 5m."
 	case found.Factor == 0:
 		a.Verdict = result.Fail
 		a.Headline = "No load passes: even a light load fails because of " + x.LimitedBy + "."
@@ -70,22 +70,21 @@ func (c *Cluster) ReportOnCeiling(found ceiling.Result) (*Report, ClusterJSON) {
 	default:
 		a.Details += " The ceiling is " + format.Significant(found.Factor, 2) + " times the scenario's peak load."
 	}
-	for _, warning := range describeUnsettled(found.Objectives.Results) {
-		if a.Verdict == result.Pass {
-			a.Verdict = result.Inconclusive
-		}
-		a.Details += " " + warning
-		x.Caveats = append(x.Caveats, warning)
+	warnings := describeUnsettled(found.Objectives.Results)
+	if len(warnings) > 0 && a.Verdict == result.Pass {
+		a.Verdict = result.Inconclusive
 	}
 	if len(c.Spec.Faults) > 0 && !found.TestsScenario {
-		const warning = "The scenario's faults were not tested; add an objective that must hold during them."
-		a.Details = a.Details + " " + warning
-		x.Caveats = append(x.Caveats, warning)
+		warnings = append(warnings,
+			"The scenario's faults were not tested; add an objective that must hold during them.")
 	}
-	if warning := c.describeDiskLimit(found); warning != "" {
-		a.Details = a.Details + " " + warning
-		x.Caveats = append(x.Caveats, warning)
+	isFullBelowCeiling := func(l sizing.Limit) bool { return l.IsDiskSpace() && l.Traffic < found.Factor }
+	if i := slices.IndexFunc(found.Bounds, isFullBelowCeiling); i >= 0 {
+		warnings = append(warnings, "A sustained load above "+c.formatCapacityAt(&found.Bounds[i])+
+			" needs larger disks or a shorter retention.")
 	}
+	a.Details += render.PrefixIfAny(" ", strings.Join(warnings, " "))
+	x.Caveats = append(x.Caveats, warnings...)
 	r := newReport("Ceiling of "+c.Spec.Name, a, inputWarnings(c.Spec, c.LoadAssumption))
 	r.AddSections(c.limitsSection("Calculated limits"), tested)
 	r.AddScenario(string(c.ScenarioSource))
@@ -151,14 +150,4 @@ func (c *Cluster) ceilingCaveats(found ceiling.Result) (caveats []string) {
 		}
 	}
 	return caveats
-}
-
-// describeDiskLimit returns a sentence if the disks fill up below the ceiling.
-func (c *Cluster) describeDiskLimit(found ceiling.Result) string {
-	for _, l := range found.Bounds {
-		if l.IsDiskSpace() && l.Traffic < found.Factor {
-			return "A sustained load above " + c.formatCapacityAt(&l) + " needs larger disks or a shorter retention."
-		}
-	}
-	return ""
 }

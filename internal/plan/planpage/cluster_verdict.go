@@ -127,7 +127,7 @@ func (c *Cluster) describeOtherConcerns(verdict result.Verdict) (text string) {
 	if replicas := replicaUsage(usages); replicas.FractionOfAllowedLoad() > 1 {
 		text += " " + describeExcessReplicas(replicas.Load, replicas.Capacity)
 	}
-	text += prefixed(" ", c.describeSingleInstance(c.assess().Limits[0].Traffic))
+	text += render.PrefixIfAny(" ", c.describeSingleInstance(c.assess().Limits[0].Traffic))
 	if c.hasUnknownDiskSize() {
 		text += " " + c.describeUnknownDiskSize()
 	}
@@ -186,10 +186,7 @@ func (c *Cluster) describeFixFor(u *sizing.ResourceUsage) string {
 func (c *Cluster) explainLimit(l *sizing.Limit) (cause, fix string) {
 	switch l.Kind {
 	case sizing.BrokerResource, sizing.ProviderQuota:
-		usages := slices.DeleteFunc(slices.Clone(c.assess().Usages), func(u sizing.ResourceUsage) bool {
-			return u.Resource != l.Resource || u.State.IsRecovery()
-		})
-		if len(usages) > 0 {
+		if usages := usagesOutsideRecovery(c.assess().Usages, l.Resource); len(usages) > 0 {
 			fix = c.describeFixFor(new(sizing.UsageClosestToLimit(usages)))
 		}
 		if !l.IsDiskSpace() {

@@ -210,10 +210,9 @@ func (p *Planner) plansJSON() (all []ClusterPlanJSON) {
 	for i := range a.Plans {
 		entry := newClusterPlanJSON(&a.Plans[i])
 		saturated := a.Plans[i].FirstToSaturate(&peak)
-		firstSaturated := newUtilizationJSON(&saturated)
-		entry.FirstSaturatedResource = &firstSaturated
-		for u := range a.Plans[i].ResourceUsages {
-			entry.Utilizations = append(entry.Utilizations, newUtilizationJSON(&a.Plans[i].ResourceUsages[u]))
+		entry.FirstSaturatedResource = new(newUtilizationJSON(&saturated))
+		for _, u := range a.Plans[i].ResourceUsages {
+			entry.Utilizations = append(entry.Utilizations, newUtilizationJSON(&u))
 		}
 		if i < len(p.SimulationOutcomes) {
 			x := &p.SimulationOutcomes[i]

@@ -115,7 +115,7 @@ func objectivesWithoutLimit(spec *scenario.Spec) (expressions []string) {
 			o.Aggregate != scenario.AggregateProbability
 		switch name, _ := result.SplitMetricName(o.Metric); name {
 		case metricname.DiskUsed:
-			isCovered = isUpperBound && o.Metric == name // See plan.MaxDiskUsage.
+			isCovered = isUpperBound && o.Metric == name // See sizing.MaxDiskUsage.
 		case metricname.LagTime:
 			// The limit of an autoscaled group is that of its largest size, which it may reach too late.
 			isCovered = isHealthy && isUpperBound && o.Value >= minSeconds && !isAutoscaled(spec)
@@ -263,7 +263,7 @@ func (p *PeakPage) details() (sentences []string) {
 	}
 	sentences = append(sentences, p.describeLostKeyOrder(a.Recommended())...)
 	if c := a.Recommended(); c != nil && c.Trial == nil {
-		add("This was calculated, not simulated%s.", prefixed(", because ", p.NotSimulatedReason))
+		add("This was calculated, not simulated%s.", render.PrefixIfAny(", because ", p.NotSimulatedReason))
 	}
 	return sentences
 }
@@ -296,13 +296,6 @@ func (p *PeakPage) describeConcerns() (sentences []string) {
 // peakDiskBytes returns what the fullest of today's disks needs at the requested traffic.
 func (p *PeakPage) peakDiskBytes() float64 {
 	return sizing.DiskBytesAt(p.Answer.Today.Spec, p.Answer.Traffic.Factor, p.Answer.Traffic.For)
-}
-
-func prefixed(prefix, text string) string {
-	if text == "" {
-		return ""
-	}
-	return prefix + text
 }
 
 // hardwareName returns the instance type of a cluster if its catalogue has it, and otherwise the name of its profile.

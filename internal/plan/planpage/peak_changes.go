@@ -237,7 +237,7 @@ func (p *PeakPage) comparisonSection(title string, names []string, clusters []*p
 	today := p.money(p.todaysPrice())
 	if p.Answer.Traffic.For > 0 {
 		row("month of the peak", today, func(c *peak.Cluster) string { return p.money(c.Price.WithPeak) })
-		row("  more than today", "", func(c *peak.Cluster) string { return p.formatExtraCost(c) })
+		row("  more than today", "", p.formatExtraCost)
 		row("each month afterwards", today, func(c *peak.Cluster) string { return p.money(c.Price.Afterwards) })
 	} else {
 		row("per month", today, func(c *peak.Cluster) string { return p.money(c.Price.WithPeak) })

@@ -78,13 +78,7 @@ func (p *PeakPage) outageSection() render.Section {
 	if len(outages) == 0 {
 		return s
 	}
-	row := func(name string, cell func(*peak.Outage) string) {
-		cells := []string{name}
-		for i := range outages {
-			cells = append(cells, cell(&outages[i]))
-		}
-		s.AddRows(cells)
-	}
+	row := func(name string, cell func(*peak.Outage) string) { s.AddRows(tableRow(name, outages, cell)) }
 	cluster := "with option 1"
 	if a.Holds {
 		cluster = ""

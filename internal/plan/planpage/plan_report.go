@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/plan/proof"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/sizing"
+	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -23,7 +24,10 @@ func (p *Planner) Report() *Report {
 		return r
 	}
 	best := &p.Recommendation.Plans[0]
-	p.addPlatformNotes(r)
+	if notes := p.PlatformNotes(); len(notes) > 0 {
+		r.AddSections(render.NewSection("Changes for "+p.InstanceCatalogue.Platform.Name,
+			render.Bullets(render.StyleNormal, notes...)))
+	}
 	switch {
 	case p.isDecisionPage:
 		p.fillDecisionPage(r)
@@ -63,21 +67,19 @@ func inputWarnings(spec *scenario.Spec, loadAssumption string) (warnings []strin
 	if spec != nil {
 		warnings = slices.Concat(spec.AmbiguityWarnings(), describeUntestedGuesses(spec, isHardwareProfile))
 		if HasGuessedConsumers(spec) {
-			warnings = append(
-				slices.Clip(warnings),
+			warnings = append(warnings,
 				"The consumers are a guess. Set the number of groups that read all topics with --groups, "+
-					"or edit the scenario and delete the guess mark.",
-			)
+					"or edit the scenario and delete the guess mark.")
 		}
 		if hasGuessedTopicRates(spec) {
-			warnings = append(slices.Clip(warnings),
+			warnings = append(warnings,
 				"The traffic is divided equally among the topics, which is a guess. "+
 					"Disk space and the limits of partitions depend on it. "+
 					"Give the busiest topics their own producers and rates in the scenario, and delete the guess mark.")
 		}
 	}
 	if loadAssumption != "" {
-		warnings = append(slices.Clip(warnings), format.Sentence(loadAssumption))
+		warnings = append(warnings, format.Sentence(loadAssumption))
 	}
 	return warnings
 }

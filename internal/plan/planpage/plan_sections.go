@@ -66,7 +66,7 @@ func (p *Planner) explainBrokerCount() string {
 	best := &p.Recommendation.Plans[0]
 	d := &p.Request.Demand
 	switch {
-	case len(p.SimulationOutcomes) > 0 && len(p.SimulationOutcomes[0].EarlierFailures) > 0:
+	case p.brokersRequiredBySimulation() > 0:
 		return fmt.Sprintf("Smaller %s clusters failed the simulation.", best.Machine.Name)
 	case best.Brokers == d.MinBalancedBrokers():
 		return fmt.Sprintf("A cluster with %s in %s needs at least %s.",

@@ -65,7 +65,7 @@ type Recovery struct {
 }
 
 func totalOutage() *Recovery {
-	unknown := result.Figure(math.NaN())
+	unknown := result.UnknownFigure()
 	return &Recovery{RPORecords: unknown, RPOSeconds: unknown, RTOSeconds: unknown}
 }
 
@@ -307,5 +307,5 @@ func metricMean(set *result.Set, name string) result.Figure {
 	if m, found := set.Metric(name); found {
 		return result.Figure(m.Mean)
 	}
-	return result.Figure(math.NaN())
+	return result.UnknownFigure()
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/sizing"
+	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -197,7 +198,7 @@ func describeUnsettled(objectives []result.ObjectiveResult) (sentences []string)
 		if o.Verdict == result.NoData {
 			text = "The simulation has no data for "
 		}
-		sentences = append(sentences, format.Sentence(text+o.Expression+prefixed(": ", o.Words)))
+		sentences = append(sentences, format.Sentence(text+o.Expression+render.PrefixIfAny(": ", o.Words)))
 	}
 	return sentences
 }

@@ -202,15 +202,12 @@ func verdictLabel(v result.Verdict) string {
 
 // formatWorstValue formats the highest value of a metric over all simulated runs of a plan.
 func formatWorstValue(x *proof.PlanVerification, metric string) string {
-	m, found := x.Results.Metric(metric)
-	if !found {
-		return format.Missing
+	if m, found := x.Results.Metric(metric); found {
+		if values := result.DropNaN(m.PerRunValues("value")); len(values) > 0 {
+			return format.ApproximateQuantity(slices.Max(values), m.Unit)
+		}
 	}
-	values := result.DropNaN(m.PerRunValues("value"))
-	if len(values) == 0 {
-		return format.Missing
-	}
-	return format.ApproximateQuantity(slices.Max(values), m.Unit)
+	return format.Missing
 }
 
 // durabilitySection returns the section with the yearly model's verdicts or, if that model was not

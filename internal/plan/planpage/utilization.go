@@ -20,7 +20,7 @@ func utilizationSection(title string, usages []sizing.ResourceUsage) render.Sect
 		for _, u := range quotas {
 			s.AddRows([]string{
 				u.Resource.Label(),
-				formatCapacity(u),
+				formatCapacity(&u),
 				format.WholePercent(u.Utilization()),
 				format.WholePercent(u.MaxUtilization),
 			})
@@ -28,19 +28,12 @@ func utilizationSection(title string, usages []sizing.ResourceUsage) render.Sect
 		return s
 	}
 	states := usagesByState(usages)
-	row := func(name string, state []sizing.ResourceUsage, cell func(sizing.ResourceUsage) string) []string {
-		cells := []string{name}
-		for _, u := range state {
-			cells = append(cells, cell(u))
-		}
-		return cells
-	}
 	s.AddRows(
-		row("", states[0], func(u sizing.ResourceUsage) string { return u.Resource.Label() }),
-		row("sustained capacity", states[0], formatCapacity),
+		tableRow("", states[0], func(u *sizing.ResourceUsage) string { return u.Resource.Label() }),
+		tableRow("sustained capacity", states[0], formatCapacity),
 	)
 	for i, state := range states {
-		s.AddRows(row(state[0].State.Label(), state, func(u sizing.ResourceUsage) string {
+		s.AddRows(tableRow(state[0].State.Label(), state, func(u *sizing.ResourceUsage) string {
 			return format.WholePercent(u.Utilization())
 		}))
 		if i+1 == len(states) || !slices.EqualFunc(state, states[i+1], func(a, b sizing.ResourceUsage) bool {
@@ -50,7 +43,7 @@ func utilizationSection(title string, usages []sizing.ResourceUsage) render.Sect
 			if state[0].State.IsRecovery() {
 				name = "  limit during recovery"
 			}
-			s.AddRows(row(name, state, func(u sizing.ResourceUsage) string {
+			s.AddRows(tableRow(name, state, func(u *sizing.ResourceUsage) string {
 				return format.WholePercent(u.MaxUtilization)
 			}))
 		}
@@ -94,7 +87,7 @@ func usagesByState(usages []sizing.ResourceUsage) [][]sizing.ResourceUsage {
 	return append(steady, recovery...)
 }
 
-func formatCapacity(u sizing.ResourceUsage) string {
+func formatCapacity(u *sizing.ResourceUsage) string {
 	if u.Resource == sizing.CPU {
 		if u.Capacity != math.Floor(u.Capacity) { // The brokers share the cores of one machine.
 			return format.Significant(u.Capacity, 2) + " cores"
@@ -141,14 +134,17 @@ func worstUsageByResource(usages []sizing.ResourceUsage) (worst []sizing.Resourc
 		return append(quotas, replicaUsage(usages))
 	}
 	for r := sizing.NetworkIn; r <= sizing.PartitionCount; r++ {
-		all := slices.DeleteFunc(slices.Clone(usages), func(u sizing.ResourceUsage) bool {
-			return u.Resource != r || u.State.IsRecovery()
-		})
-		if len(all) > 0 {
+		if all := usagesOutsideRecovery(usages, r); len(all) > 0 {
 			worst = append(worst, sizing.UsageClosestToLimit(all))
 		}
 	}
 	return worst
+}
+
+func usagesOutsideRecovery(usages []sizing.ResourceUsage, r sizing.Resource) []sizing.ResourceUsage {
+	return slices.DeleteFunc(slices.Clone(usages), func(u sizing.ResourceUsage) bool {
+		return u.Resource != r || u.State.IsRecovery()
+	})
 }
 
 // replicaUsage returns the number of partition replicas on a broker, including followers.

@@ -89,7 +89,7 @@ func (pv PlanVerification) markUnfixableByMoreBrokers(reason string) PlanVerific
 
 // BestPassingPlanIndex returns the index of the preferred plan among those that passed the
 // simulation. An earlier plan is preferred unless a later one is cheaper by more than
-// plan.MaxPriceRatioForFewerBrokers. It returns 0 if no plan passed.
+// sizing.MaxPriceRatioForFewerBrokers. It returns 0 if no plan passed.
 func BestPassingPlanIndex(all []PlanVerification) int {
 	best := 0
 	for i := range all {
@@ -164,7 +164,6 @@ func (pv *PlanVerification) PlannedEgressUtilization(d *sizing.Demand) float64 {
 // during the simulated outage, using the mean over all runs.
 func (pv *PlanVerification) SimulatedEgressUtilization(d *sizing.Demand) float64 {
 	from, to := d.OutageWindow()
-	grid := pv.Results.Grid
 	most := math.NaN()
 	for b := 1; b <= pv.Plan.Brokers; b++ {
 		series, found := pv.Results.SeriesByName(metricname.NetworkOut + metricname.OfBroker(b))
@@ -172,7 +171,7 @@ func (pv *PlanVerification) SimulatedEgressUtilization(d *sizing.Demand) float64
 			return most
 		}
 		for i, v := range series.Mean {
-			if at := grid.Start + grid.Step*time.Duration(i); at > from && at < to && !(v <= most) {
+			if at := pv.Results.Grid.At(i); at > from && at < to && !(v <= most) {
 				most = v
 			}
 		}
@@ -189,9 +188,8 @@ func (pv *PlanVerification) ResyncSeconds(d *sizing.Demand) float64 {
 	if !found {
 		return math.NaN()
 	}
-	grid := pv.Results.Grid
 	for i, v := range series.Mean {
-		if at := grid.Start + grid.Step*time.Duration(i); at >= to && v == 0 {
+		if at := pv.Results.Grid.At(i); at >= to && v == 0 {
 			return (at - to).Seconds()
 		}
 	}

@@ -39,29 +39,19 @@ const maxMemory = unit.GiB
 func FollowWorst(
 	ctx context.Context, spec *scenario.Spec, set *result.Set, cache *models.Cache,
 ) (*result.Continuation, error) {
-	kinds := kindsFor(spec)
-	switch {
-	case set.Years != nil:
+	if set.Years != nil {
 		return nil, nil //nolint:nilnil // a year has no end to continue
-	case len(kinds) == 0:
-		return new(result.Continuation), nil
 	}
 
 	worst := worstRun(set)
-	return followKinds(ctx, spec, rerun.Run{Set: set, Index: worst}, worst, cache, kinds)
+	return Follow(ctx, spec, rerun.Run{Set: set, Index: worst}, worst, cache)
 }
 
 // Follow continues a run, which has the given number among the scenario's, from 0.
 func Follow(
 	ctx context.Context, spec *scenario.Spec, run rerun.Run, number int, cache *models.Cache,
 ) (*result.Continuation, error) {
-	return followKinds(ctx, spec, run, number, cache, kindsFor(spec))
-}
-
-func followKinds(
-	ctx context.Context, spec *scenario.Spec, run rerun.Run, number int, cache *models.Cache, kinds []problemKind,
-) (*result.Continuation, error) {
-	s := follower{own: sample{spec, run}, number: number, cache: cache, kinds: kinds, isSteady: isSteady(spec)}
+	s := follower{own: sample{spec, run}, number: number, cache: cache, kinds: kindsFor(spec), isSteady: isSteady(spec)}
 	s.runsOut = s.isSteady && exhaustsResource(spec)
 	if len(s.kinds) == 0 || run.Set.HardwareGuess != nil || (!s.runsOut && !s.own.mayHaveOpenEnd()) {
 		return &s.found, nil

@@ -393,10 +393,8 @@ func describeClusterPrice(added float64) string {
 func (s *search) describeConsumerHours(st *step) string {
 	const digits = 3
 	hours := func(v *variant) float64 {
-		return format.RoundSignificant(v.estimate(rerun.Measure{
-			Metric: metricname.ConsumersTime, Statistic: wait.Mean,
-		})/
-			hour, digits)
+		seconds := v.estimate(rerun.Measure{Metric: metricname.ConsumersTime, Statistic: wait.Mean})
+		return format.RoundSignificant(seconds/hour, digits)
 	}
 
 	before, after := hours(s.original), hours(st.variant)

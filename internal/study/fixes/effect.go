@@ -156,7 +156,7 @@ func (s *search) predictionInterval(st *step, measure rerun.Measure) result.Inte
 
 	n := float64(len(values))
 	m := float64(s.set.Replications)
-	mean := stats.Sum(values) / n
+	mean := stats.Mean(values)
 	variance := 0.0
 	for _, v := range values {
 		variance += float64((v - mean) * (v - mean) / (n - 1))
@@ -202,7 +202,7 @@ func (s *search) predictionInterval(st *step, measure rerun.Measure) result.Inte
 // worstWithout, which is the worst value without the fix.
 func meanUpperBoundForSparseCount(values []float64, worstWithout float64) float64 {
 	n := len(values)
-	affected := len(slices.DeleteFunc(slices.Clone(values), func(v float64) bool { return v == 0 }))
+	affected := stats.CountFunc(values, func(v float64) bool { return v != 0 })
 	seen := stats.ClopperPearsonInterval(affected, n, confidenceLevel).High * slices.Max(values)
 	return max(seen, stats.Sum(values)/float64(n)+float64(stats.ZeroEventUpperBound(n, confidenceLevel)*worstWithout))
 }

@@ -2,7 +2,6 @@ package fixes
 
 import (
 	"context"
-	"math"
 	"slices"
 
 	"github.com/kafkasim/kafkasim/internal/study/rerun"
@@ -41,11 +40,7 @@ func (r *round) findPair(ctx context.Context) *step {
 	}
 
 	r.candidates = append(r.candidates, pairs...)
-	st := r.findFinalStep(ctx, important, math.Inf(1), func(c *candidate) bool { return c.halves != nil })
-	if st == nil || !st.isComplete() {
-		return nil
-	}
-	return st
+	return r.findCompleteStep(ctx, important, func(c *candidate) bool { return c.halves != nil })
 }
 
 // findPartners returns the best candidates for the problem that a change has left in its trial, unless the round

@@ -137,11 +137,15 @@ func (r *round) findSafeStep(ctx context.Context, u urgency) *step {
 
 // findSolution returns a change of one class that meets the goal completely, or nil.
 func (r *round) findSolution(ctx context.Context, class result.FixClass) *step {
-	st := r.findFinalStep(ctx, optional, math.Inf(1), func(c *candidate) bool { return c.class == class })
-	if st == nil || !st.isComplete() {
-		return nil
+	return r.findCompleteStep(ctx, optional, func(c *candidate) bool { return c.class == class })
+}
+
+// findCompleteStep returns an eligible change that meets the goal completely and ends its series, or nil.
+func (r *round) findCompleteStep(ctx context.Context, u urgency, isEligible func(*candidate) bool) *step {
+	if st := r.findFinalStep(ctx, u, math.Inf(1), isEligible); st != nil && st.isComplete() {
+		return st
 	}
-	return st
+	return nil
 }
 
 // findLastResort returns a change that weakens a guarantee, and meets the goal or removes most of the problem. It
@@ -155,7 +159,7 @@ func (r *round) findLastResort(ctx context.Context, u urgency) *step {
 func (r *round) findWaitFix(ctx context.Context, least result.FixClass) *step {
 	w := r.sites[0].wait
 	m := rerun.MeasureOf(w.Metric, wait.Max)
-	st := r.findFinalStep(ctx, required, math.Inf(1), func(c *candidate) bool {
+	st := r.findCompleteStep(ctx, required, func(c *candidate) bool {
 		t := c.trials[c.top]
 		if t != nil && t.run.Set != nil && isNearlyUnchanged(m.InOrZero(r.base), m.InOrZero(t.run)) {
 			return false
@@ -163,7 +167,7 @@ func (r *round) findWaitFix(ctx context.Context, least result.FixClass) *step {
 		return rankOf(c.class) >= rankOf(least) &&
 			slices.ContainsFunc(w.Parts, func(p wait.Part) bool { return c.governs(p.State) })
 	})
-	if st == nil || !st.isComplete() || r.leavesWait(st.variant) {
+	if st == nil || r.leavesWait(st.variant) {
 		return nil
 	}
 	return st

@@ -107,6 +107,7 @@ func faultTarget(spec *scenario.Spec, entry int, f *scenario.Fault) *target {
 // targetsIn returns the targets of a scope at a site. side is that of the waits that the setting governs.
 func (sc scope) targetsIn(s *site, side wait.Side) (all []*target) {
 	spec := s.spec
+	first := &spec.Clusters[0]
 	switch sc {
 	case ofProducer, ofBusyProducer, ofNeighbour:
 		for _, p := range s.producersIn(sc, side) {
@@ -125,23 +126,13 @@ func (sc scope) targetsIn(s *site, side wait.Side) (all []*target) {
 	case ofService:
 		for _, v := range s.services() {
 			all = append(all, &target{
-				spec:    spec,
-				noun:    "service",
-				name:    v.Name,
-				path:    "services." + v.Name,
-				cluster: &spec.Clusters[0],
-				service: v,
+				spec: spec, noun: "service", name: v.Name, path: "services." + v.Name, cluster: first, service: v,
 			})
 		}
 	case ofCaller:
 		for _, q := range s.callers {
 			all = append(all, &target{
-				spec:    spec,
-				noun:    "caller",
-				name:    q.Name,
-				path:    "requests." + q.Name,
-				cluster: &spec.Clusters[0],
-				caller:  q,
+				spec: spec, noun: "caller", name: q.Name, path: "requests." + q.Name, cluster: first, caller: q,
 			})
 		}
 	case ofSlowBroker:
@@ -162,10 +153,10 @@ func slowBrokers(spec *scenario.Spec) (all []*target) {
 		f := &spec.Faults[entry[0]]
 		if f.Process == nil && f.Kind.Traits().IsOngoing && f.Target.Kind == scenario.TargetBroker &&
 			len(f.Between[0]) == 0 {
-			all = append(all, &target{
-				spec: spec, noun: "broker", name: spec.DescribeTarget(&f.Target), path: "faults." + strconv.Itoa(i),
-				cluster: &spec.Clusters[f.Target.Cluster], fault: f,
-			})
+			t := faultTarget(spec, i, f)
+			t.noun = "broker"
+			t.name = spec.DescribeTarget(&f.Target)
+			all = append(all, t)
 		}
 	}
 	return all

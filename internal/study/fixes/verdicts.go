@@ -16,6 +16,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/progress"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // runInFull replaces the runs of a variant with those of the user's command and the variant's flags. It returns false
@@ -233,9 +234,7 @@ func (s *search) describeObjectives(series []*step) (text string) {
 
 // describeCaveats returns a sentence for each objective that a fix meets in the model, but may miss on real Kafka.
 func (s *search) describeCaveats(series []*step) (text string) {
-	missed := len(slices.DeleteFunc(slices.Clone(s.set.Objectives), func(o result.ObjectiveResult) bool {
-		return !o.IsBeyondLimit()
-	}))
+	missed := stats.CountFunc(s.set.Objectives, func(o result.ObjectiveResult) bool { return o.IsBeyondLimit() })
 	for i := range s.set.Objectives {
 		o := &s.set.Objectives[i]
 		if !o.IsBeyondLimit() {

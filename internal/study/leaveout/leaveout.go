@@ -17,6 +17,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/study/rerun"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 const (
@@ -177,13 +178,11 @@ func (s *study) find(ctx context.Context) Finding {
 }
 
 // countKeptTests returns the number of entries without which the explained run has already been repeated.
-func (s *study) countKeptTests() (count int) {
-	for e := range s.entries {
-		if _, isKept := s.runOf(s.explained([]int{e})); isKept {
-			count++
-		}
-	}
-	return count
+func (s *study) countKeptTests() int {
+	return stats.CountFunc(s.allExcept(), func(e int) bool {
+		_, isKept := s.runOf(s.explained([]int{e}))
+		return isKept
+	})
 }
 
 // withoutUnrelated returns the numbers of the faults that hit something that the subject uses, or nil. If a figure
