@@ -84,7 +84,6 @@ func (p *Project) noteNestedConfig(a *acceptor, file string) {
 	}
 }
 
-// acceptsAll reports whether a finding is accepted for all of its subjects.
 func (a *acceptor) acceptsAll(f *Finding) bool {
 	remaining, _ := a.split([]Finding{*f})
 	return len(remaining) == 0

@@ -409,7 +409,6 @@ func distinct(names []string) []string {
 	})
 }
 
-// withOverrides parses the setup's scenario again with further overrides.
 func (s *Setup) withOverrides(overrides ...scenario.Override) (*scenario.Spec, error) {
 	return parse.WithOverrides(s.Spec, overrides, s.ReadFile)
 }

@@ -127,7 +127,6 @@ func (p *Project) describeUncheckedGroups() []string {
 		", because the code that handles the records was not followed."}
 }
 
-// auditTargets returns the report of each environment.
 func (p *Project) auditTargets(ctx context.Context, simulate Simulator, a *acceptor) (reports []*Report, err error) {
 	p.sims = newSimulations(simulate, p.IsBrief)
 	var labs []*laboratory

@@ -165,7 +165,6 @@ func withSetting(settings map[string]string, name, value string) map[string]stri
 	return changed
 }
 
-// simulatedRate returns the rate at which the trial runs.
 func (t *trial) simulatedRate() float64 {
 	return min(max(t.recordsPerSecond, maxTrialRate/4), maxTrialRate)
 }
@@ -258,7 +257,6 @@ func (t *trial) harm(set *result.Set) []float64 {
 	return []float64{o.LostRecords, o.FailedSends, o.StallSeconds}
 }
 
-// describeOutcome describes the result of the trial as a clause.
 func (t *trial) describeOutcome(set *result.Set) string {
 	if t.describe != nil {
 		return t.describe(set)

@@ -61,7 +61,6 @@ func diskLoss() incident {
 		failure.New(scenario.DiskLoss, failure.Leader(trialTopic), p))
 }
 
-// brokerReplacement replaces a broker that has no persistent volume.
 func brokerReplacement() incident {
 	p := period(60, 20)
 	return incident{

@@ -148,7 +148,6 @@ func isGain(before, after []float64) bool {
 	return false
 }
 
-// parseTrial returns the scenario of a trial.
 func (s *Setup) parseTrial(t *trial, in *incident) (*scenario.Spec, error) {
 	return s.withOverrides(t.overrides(&s.Spec.Clusters[0], in)...)
 }

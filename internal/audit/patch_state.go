@@ -84,7 +84,6 @@ func (s *patchState) addScenario(spec *scenario.Spec) {
 	}
 }
 
-// hasApplied reports whether every change has reached its setting.
 func (s *patchState) hasApplied(changes []change) bool {
 	return !slices.ContainsFunc(changes, func(c change) bool {
 		value := s.settings[c.owner+" "+c.name].Value

@@ -15,7 +15,6 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-// hasOneBroker reports whether the cluster is known to have a single broker.
 func (in *inspector) hasOneBroker() bool {
 	return len(in.cluster.Brokers) == 1 && !in.isGuess(in.cluster.OverridePath(), "brokers")
 }

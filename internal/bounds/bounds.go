@@ -172,7 +172,6 @@ func boundSection(title string, bounds []guarantee.Bound, showsFormulas bool) (s
 	return s
 }
 
-// addBound adds the upper bound on one metric.
 func addBound(s *render.Section, b *guarantee.Bound) {
 	prefix := fmt.Sprintf("%-28s ", b.Metric)
 	switch {
@@ -213,7 +212,6 @@ func addBoundTerm(s *render.Section, t *guarantee.Term, unit string) {
 	}
 }
 
-// formatValueWithUnit formats a value with its unit.
 func formatValueWithUnit(value float64, unit string) string {
 	switch unit {
 	case "records":

@@ -145,7 +145,6 @@ func (o *Options) timeLimitFor(candidates []Scenario) time.Duration {
 // probability of falsely reporting a regression in at least one metric of any checked scenario.
 const familywiseAlpha = 0.05
 
-// A scenarioChecker evaluates the scenarios of one `kafkasim check` invocation.
 type scenarioChecker struct {
 	analyses          []scenario.Analysis // for both versions of the scenario being evaluated
 	searchesInFull    bool                // for both versions, so that their worst cases are comparable

@@ -121,7 +121,6 @@ func isSameRun(a, b *result.Set) bool {
 		slices.Equal(a.Fingerprints, b.Fingerprints)
 }
 
-// A resultPair holds the two results being compared.
 type resultPair struct {
 	a, b                  *result.Set
 	hasPairedReplications bool
@@ -283,5 +282,4 @@ func valuesPerRun(s *result.Set, m *result.Metric, statistic string) []float64 {
 	return m.PerRunValues(statistic)
 }
 
-// confidenceLevel is the confidence level of all intervals in a comparison.
 const confidenceLevel = 0.95

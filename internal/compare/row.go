@@ -51,7 +51,6 @@ func (p *resultPair) newRow(m selectedMetric, statistic string) *rowWithSamples 
 	return r
 }
 
-// categoryHeading returns the heading under which a metric is shown.
 func categoryHeading(m scenario.Metric) string {
 	switch {
 	case strings.HasPrefix(m.Name, "records."):

@@ -155,7 +155,6 @@ func (c *Comparison) TooFewRunsWarning() string {
 		subject, format.Count(min(c.A.Replications, c.B.Replications), "run"), c.RunsNeeded)
 }
 
-// minPValueFor returns the smallest p-value attainable with n replications of each result.
 func (p *resultPair) minPValueFor(n int) float64 {
 	if p.hasPairedReplications {
 		return stats.MinSignedRankP(n)

@@ -22,7 +22,6 @@ func assumeRate(spec *scenario.Spec) (total unit.ByteRate, note string) {
 		format.ByteRate(float64(total), 3), format.Count(topics, "topic"))
 }
 
-// guessedRates returns the rates that a scenario marks as guesses.
 func guessedRates(spec *scenario.Spec) []scenario.Guess {
 	return slices.DeleteFunc(slices.Clone(spec.Guesses), func(g scenario.Guess) bool {
 		isGuessedCurve := strings.HasSuffix(g.Path, ".rate.peak") &&

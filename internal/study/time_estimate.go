@@ -163,7 +163,6 @@ func (e *TimeEstimate) expectFix(failed Step) {
 	})
 }
 
-// begin notes that a step has started.
 func (e *TimeEstimate) begin(s Step) { e.update(func() { e.steps[s].isRunning = true }) }
 
 // observe notes the progress of a step's current phase.

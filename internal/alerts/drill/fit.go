@@ -57,7 +57,6 @@ type fittedRule struct {
 	threshold            float64 // fitted alert threshold; stored as its reciprocal if the rule alerts on low values
 }
 
-// A failureRun identifies one run of one failure.
 type failureRun struct{ failureIndex, runIndex int }
 
 // evaluateRuleTemplates evaluates the expression of every alert rule template on the healthy days

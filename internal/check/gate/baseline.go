@@ -139,7 +139,6 @@ func findConflictMarker(source []byte) int {
 	return 0
 }
 
-// hasTopLevelKey reports whether any line of source begins with key.
 func hasTopLevelKey(source []byte, key string) bool {
 	return bytes.HasPrefix(source, []byte(key)) || bytes.Contains(source, []byte("\n"+key))
 }

@@ -164,7 +164,6 @@ func addRemovalNotes(from *scenarioNode) {
 	}
 }
 
-// namesExcept returns the names that are not in others.
 func namesExcept(names, others []string) []string {
 	excluded := make(map[string]bool, len(others))
 	for _, name := range others {

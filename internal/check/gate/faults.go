@@ -148,7 +148,6 @@ func describeHiddenFault(l *scenarioLink, kind scenario.FaultKind, was, is fault
 	return ""
 }
 
-// hasObjectiveExcludingWarmup reports whether a scenario has an objective on a metric that excludes the warm-up.
 func hasObjectiveExcludingWarmup(spec *scenario.Spec) bool {
 	return slices.ContainsFunc(spec.Objectives, func(o scenario.Objective) bool {
 		name, _ := result.SplitMetricName(o.Metric)

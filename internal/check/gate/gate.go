@@ -136,7 +136,6 @@ func (c *ScenarioReport) addFinding(s Severity, message string) {
 	c.Findings = append(c.Findings, Finding{Severity: s, Message: message})
 }
 
-// sortFindings orders the findings by descending severity.
 func (c *ScenarioReport) sortFindings() {
 	slices.SortStableFunc(c.Findings, func(a, b Finding) int { return cmp.Compare(b.Severity, a.Severity) })
 }

@@ -70,7 +70,6 @@ const (
 	lossWorse
 )
 
-// A lossChange is the comparison of one loss with the baseline's.
 type lossChange struct {
 	kind    *lossKind
 	labels  string

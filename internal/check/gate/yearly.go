@@ -47,7 +47,6 @@ func summarizeYear(in *Input) *YearSummary {
 	return y
 }
 
-// findTrade sets Gains and Costs.
 func (y *YearSummary) findTrade(level float64) {
 	for _, metric := range []string{
 		metricname.RecordsTruncated, metricname.RecordsLostBuffer, metricname.RecordsLostExpired,

@@ -333,7 +333,6 @@ func formatSampleSizes(r *compare.Row) string {
 	return format.Number(float64(r.SampleSize))
 }
 
-// verdictLabel returns the verdict of a comparison row as text.
 func verdictLabel(r *compare.Row) string {
 	if r.IsRegression {
 		return "regression"

@@ -51,7 +51,6 @@ func MeasuredDayReport(d *realday.Comparison) *render.Document {
 	return doc
 }
 
-// otherCharts returns all charts but the first.
 func otherCharts(charts []*plot.Figure) []*plot.Figure { return charts[min(len(charts), 1):] }
 
 // measuredDayMetadata returns the measurement sources and the time range that were

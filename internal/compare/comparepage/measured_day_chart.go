@@ -47,7 +47,6 @@ func SimulatedVsMeasuredDayFigures(d *realday.Comparison) []*plot.Figure {
 	return figures
 }
 
-// timeSeriesFromComparison returns the simulated or measured values of a compared series as a TimeSeries.
 func timeSeriesFromComparison(l *realday.SeriesComparison, values []float64) *plot.TimeSeries {
 	t := &plot.TimeSeries{MinValues: values, MeanValues: values, MaxValues: values}
 	for _, at := range l.SampleTimes {

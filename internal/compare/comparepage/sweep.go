@@ -116,7 +116,6 @@ func sweepVerdict(t *vary.Table, s vary.Summary) render.Verdict {
 	return v
 }
 
-// variantMetadata returns the metadata of a report that compares several variants of a scenario.
 func variantMetadata(h *compare.TableHeader) []string {
 	return []string{
 		"simulated", render.ModelName(h.Model), format.Count(h.Replications, "run") + " each",
@@ -213,7 +212,6 @@ func sweepChart(t *vary.Table) *plot.Figure {
 	return chart.Figure()
 }
 
-// sweepObjectiveBlocks returns the objective verdicts of each option.
 func sweepObjectiveBlocks(t *vary.Table) (blocks []render.Block) {
 	for i := range t.Runs {
 		blocks = append(blocks, render.NewSection(t.OptionName(i)+": "+t.Rows[i].Verdict,

@@ -52,7 +52,6 @@ func (c *runClock) localTime(m timeseries.ClockTime) time.Duration {
 	return at
 }
 
-// startTimeOfDay returns the local time of day at which the run begins.
 func (c *runClock) startTimeOfDay() time.Duration { return timeOfDay(c.localTime(c.startTime)) }
 
 // timeOfDay returns the time since the most recent midnight.

@@ -41,7 +41,6 @@ func (c *sampledSeries) resample(at []time.Duration) sampledSeries {
 	return other
 }
 
-// A timeSpan is a continuous period of time.
 type timeSpan struct{ from, to time.Duration }
 
 // A seriesSummary holds the integral, mean and peak of a time series.

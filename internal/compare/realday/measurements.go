@@ -162,7 +162,6 @@ func CheckNoDuplicateQuantities(all []Measurements) error {
 	return nil
 }
 
-// groupColumnsByQuantity groups the value columns of a table by the quantity that they measure.
 func groupColumnsByQuantity(t *timeseries.Table) []quantityColumns {
 	var all []quantityColumns
 	for _, column := range t.ValueColumnIndexes() {

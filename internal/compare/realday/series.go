@@ -18,7 +18,6 @@ import (
 // missed.
 const minSamplesForPeaks = 48
 
-// compareColumnWithSimulation compares one measured column with the run's series of the same quantity.
 func (d *Comparison) compareColumnWithSimulation(set *result.Set, c *MeasuredColumn) SeriesComparison {
 	series := SeriesComparison{Quantity: c.Quantity}
 	if c.Quantity.isPerConsumerGroup() && len(ConsumerGroups(set)) > 1 {
@@ -63,7 +62,6 @@ func (d *Comparison) compareColumnWithSimulation(set *result.Set, c *MeasuredCol
 	return series
 }
 
-// sampleTimes returns the times at which a result's series have values.
 func sampleTimes(set *result.Set) []time.Duration {
 	var all []time.Duration
 	for k := range set.Grid.Count {

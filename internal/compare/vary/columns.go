@@ -77,7 +77,6 @@ func setsDeliverySemantics(run VariantRun) bool {
 	return slices.ContainsFunc(run.Spec.Groups, func(g scenario.Group) bool { return g.Delivery != 0 })
 }
 
-// isConstantAcrossRuns reports whether a column has the same value in all runs.
 func isConstantAcrossRuns(c *Column, runs []VariantRun) bool {
 	first := c.valueOf(&runs[0])
 	return !slices.ContainsFunc(runs, func(r VariantRun) bool { return c.valueOf(&r) != first })
@@ -216,7 +215,6 @@ func newMaxColumn(metric, title string) Column {
 	}
 }
 
-// newMedianColumn returns a column with the median of a distribution metric.
 func newMedianColumn(metric, title string) Column {
 	return Column{Name: "p50(" + metric + ")", Title: title, Metric: metric, valueOf: func(run *VariantRun) float64 {
 		return quantileOf(run, metric, 0.5)
@@ -249,7 +247,6 @@ func newMeanColumn(metric, title string) Column {
 	return c
 }
 
-// objectiveColumn returns a column with the observed value of an objective.
 func objectiveColumn(o *scenario.Objective, hoursUnit string) Column {
 	name := objectiveStatistic(o)
 	c := Column{
@@ -292,7 +289,6 @@ func objectiveColumnTitle(o *scenario.Objective, hoursUnit string) string {
 	return columnTitle(name, hoursUnit)
 }
 
-// columnTitle returns the human-readable heading for a column name.
 func columnTitle(name, hoursUnit string) string {
 	for _, c := range slices.Concat(defaultColumns(hoursUnit), yearlyModelColumns) {
 		if c.Name == name {

@@ -15,7 +15,6 @@ func variesProtocolOrClient(keys []string) bool {
 	return hasKeyEndingIn(keys, ".protocol") || hasKeyEndingIn(keys, ".client")
 }
 
-// consumptionColumns returns the columns of such a comparison.
 func consumptionColumns() []Column {
 	return alwaysShown(
 		newDerivedColumn(deliveryRateColumnName, "throughput (records/s)", "records", deliveryRate),

@@ -146,7 +146,6 @@ func (c *rankingCriterion) isWorseByFactor(a, b *VariantRun, factor float64) boo
 	return c.valueOf(a) > factor*max(c.valueOf(b), c.minComparedValue)
 }
 
-// hasObjective reports whether the scenario has an objective that limits the criterion.
 func (c *rankingCriterion) hasObjective(spec *scenario.Spec) bool {
 	return slices.ContainsFunc(spec.Objectives, func(o scenario.Objective) bool {
 		analysis, _ := scenario.AnalysisOf(o.Metric)

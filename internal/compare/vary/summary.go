@@ -105,7 +105,6 @@ func (t *Table) objectivesPhrase() string {
 	return "all objectives"
 }
 
-// rowsWhere returns the indexes of the rows that satisfy a condition.
 func (t *Table) rowsWhere(condition func(row int) bool) (rows []int) {
 	for i := range t.Rows {
 		if condition(i) {

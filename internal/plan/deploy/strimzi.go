@@ -152,7 +152,6 @@ func (c *Cluster) listeners() (text string) {
 	return text
 }
 
-// A nodePool is the set of nodes that have one role.
 type nodePool struct {
 	role     string
 	replicas int

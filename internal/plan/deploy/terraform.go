@@ -123,7 +123,6 @@ func (c *Cluster) mskStorage() string {
 	return fmt.Sprintf(mskStorageFormat, int64(disk.Size/unit.GiB), throughput)
 }
 
-// mskProperties returns the lines of the custom configuration.
 func (c *Cluster) mskProperties() string {
 	// This is MSK's default, and keeps the configuration from being empty.
 	s := settings{"auto.create.topics.enable": "false"}.configurable(&c.platform().Broker)

@@ -67,7 +67,6 @@ func (s *Search) Run() []Threshold {
 	return slices.Concat(found...)
 }
 
-// groupValues returns the values to vary, grouped by key.
 func (s *Search) groupValues() (groups [][]Value) {
 	for file := range s.Files {
 		for _, v := range s.valuesIn(file) {

@@ -234,7 +234,6 @@ func describeConnectionFix(spec *scenario.Spec, limit *sizing.Limit) string {
 	return "Raise num.replica.fetchers, and spread the load over more partitions."
 }
 
-// limitsSection lists the lowest limits.
 func (c *Cluster) limitsSection(title string) render.Section {
 	const maxRows = 6
 	s := render.NewSection(title)

@@ -8,7 +8,6 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// compactionSection describes the load of the log cleaner.
 func compactionSection(spec *scenario.Spec) (s render.Section) {
 	d := compaction.SteadyDemand(spec, 0)
 	if d.Passes == 0 {

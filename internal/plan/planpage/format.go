@@ -101,7 +101,6 @@ func describeBottleneck(u *sizing.ResourceUsage) string {
 	return u.Resource.Label()
 }
 
-// describeReassignment describes the duration and the throttle of a reassignment.
 func describeReassignment(m sizing.ReassignmentEstimate) string {
 	return fmt.Sprintf("%s at peak load, with a throttle of %s", format.RoundedDuration(m.Duration), formatThrottle(m))
 }

@@ -281,7 +281,6 @@ func (c *Cluster) capacityJSON() ClusterJSON {
 	return j
 }
 
-// durabilityVerdictsJSON returns the verdicts of the durability objectives in their JSON form.
 func (p *Planner) durabilityVerdictsJSON() []ObjectiveJSON {
 	var all []ObjectiveJSON
 	for i := range p.DurabilityVerdicts {

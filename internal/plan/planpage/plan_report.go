@@ -321,7 +321,6 @@ func (p *Planner) holds(x *proof.PlanVerification) bool {
 	return err == nil && len(DurabilityObjectives(spec)) == 0
 }
 
-// objectiveExpressions returns the objectives that have one of the verdicts.
 func objectiveExpressions(objectives []result.ObjectiveResult, verdicts ...result.Verdict) (expressions []string) {
 	for i := range objectives {
 		if slices.Contains(verdicts, objectives[i].Verdict) {

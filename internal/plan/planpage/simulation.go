@@ -191,7 +191,6 @@ func (p *Planner) HasUnsettledObjectives() bool {
 	return len(p.SimulationOutcomes) > 0 && len(p.unsettledObjectives(&p.SimulationOutcomes[0])) > 0
 }
 
-// describeUnsettled returns a sentence on each unsettled objective.
 func describeUnsettled(objectives []result.ObjectiveResult) (sentences []string) {
 	for _, o := range sizing.UnsettledObjectives(objectives) {
 		text := "The simulation cannot confirm "

@@ -133,7 +133,6 @@ func (p *Planner) inheritedGuesses() []scenario.Guess {
 	return slices.DeleteFunc(p.Spec.DecisiveGuesses(), func(g scenario.Guess) bool { return g.Key() == "racks" })
 }
 
-// addMetricRows adds table rows with the planned and simulated metrics of each plan.
 func (p *Planner) addMetricRows(addRow func(string, func(*proof.PlanVerification) string)) {
 	d := p.peakDemand()
 	addRow("acknowledged records lost", func(x *proof.PlanVerification) string {

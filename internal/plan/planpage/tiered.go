@@ -9,7 +9,6 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// uploadsSection describes the uploads to the object store.
 func uploadsSection(spec *scenario.Spec) (s render.Section) {
 	d := tiered.SteadyUploads(spec, 0)
 	if d.BytesPerSecond == 0 {

@@ -283,7 +283,6 @@ func describeAckLatency(st *step) string {
 	return "This adds " + format.List(items) + " produce latency"
 }
 
-// describeNoFix describes a round that has found no change.
 func (r *round) describeNoFix() *result.NoFix {
 	tried, untried := r.describeTried()
 	return &result.NoFix{

@@ -66,7 +66,6 @@ func topicsOverTime(spec *scenario.Spec, g *scenario.Group) (inputs, outputs []i
 	return slices.Concat(g.Topics, x.Topics), outputs
 }
 
-// readsOutputOf reports whether a group reads the records that another one forwards.
 func readsOutputOf(spec *scenario.Spec, reader, forwarder *scenario.Group) bool {
 	if forwarder.Forward == nil {
 		return false

@@ -214,7 +214,6 @@ type cost struct {
 	clusterPrice, podPrice float64
 }
 
-// clusterPriceOf returns what a change adds to the monthly price of the clusters.
 func clusterPriceOf(before, after *scenario.Spec) (added float64) {
 	for i := range before.Clusters {
 		if price := sizing.ScenarioClusterPrice(before, i); price > 0 {

@@ -321,7 +321,6 @@ func (s *setting) valueIn(t *target) float64 {
 	return n
 }
 
-// overridesFor returns the overrides that give the setting a value for a target.
 func (s *setting) overridesFor(t *target, v value) (all overrides) {
 	if s.key != "" {
 		all = overrides{t.override(s.key, s.unit, v)}

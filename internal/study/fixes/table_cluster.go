@@ -641,7 +641,6 @@ func socketSettings() []setting {
 	}
 }
 
-// quotaSetting returns the row that raises one limit of a client's quota.
 func quotaSetting(sc scope, name string, u valueUnit, limit func(*scenario.Quota) float64) setting {
 	quota := func(t *target) *scenario.Quota {
 		if t.producer != nil {

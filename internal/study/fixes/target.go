@@ -280,7 +280,6 @@ func (t *target) describeValue(key string, u valueUnit, v value) string {
 	return u.describe(v)
 }
 
-// isSetBy reports whether some overrides set one of the target's keys.
 func (t *target) isSetBy(all overrides, key string) bool {
 	return setsPath(all, t.path+"."+t.keyFor(key))
 }
@@ -298,12 +297,10 @@ func (t *target) keyOf(o scenario.Override) string {
 	return o.Path[strings.LastIndex(o.Path, ".")+1:]
 }
 
-// set is override for a text.
 func (t *target) set(key, text string) scenario.Override {
 	return t.override(key, count, value{text: text})
 }
 
-// setNumber is override for a number.
 func (t *target) setNumber(key string, u valueUnit, n float64) scenario.Override {
 	return t.override(key, u, value{number: n})
 }

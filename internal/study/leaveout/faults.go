@@ -34,7 +34,6 @@ func (s *study) hitsOnlyOtherClients(entry int) bool {
 	return false
 }
 
-// topicsOfSubject returns the indexes of the topics that the subject's label refers to.
 func (s *study) topicsOfSubject() (topics []int) {
 	hasLabel := func(key, name string) bool {
 		value, found := result.LabelValue(s.subject.Metric, key)

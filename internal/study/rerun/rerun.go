@@ -39,7 +39,6 @@ type Job struct {
 	IsQuick bool
 }
 
-// key identifies the result of a job.
 func (j *Job) key() string {
 	if j.Changed != nil {
 		return fmt.Sprint(j.Run, j.IsQuick, j.Changed.SHA256)

@@ -229,7 +229,6 @@ func (s *comparison) simulateWithoutFaults(ctx context.Context) (err error) {
 	return err
 }
 
-// optionsFor returns the options for a single run in a model.
 func (s *comparison) optionsFor(model string) models.Options {
 	options := s.options
 	options.Plane = model
@@ -243,7 +242,6 @@ func (s *comparison) optionsForPart() models.Options {
 	return options
 }
 
-// openWindows returns the windows that are not skipped.
 func (s *comparison) openWindows() []*window {
 	return slices.DeleteFunc(slices.Clone(s.windows), func(w *window) bool { return w.skip != nil })
 }

@@ -199,7 +199,6 @@ func warmupOf(f *scenario.Fault) time.Duration {
 	return longWarmup
 }
 
-// newExcerpt returns the excerpt for a window of the run.
 func (r *longRun) newExcerpt(measured span) *shortRun {
 	start := r.startOfExcerpt(measured)
 	whole := span{From: start, To: measured.To}

@@ -34,7 +34,6 @@ type view struct {
 	span
 }
 
-// atStart returns the value of a track at the start of the period.
 func (v view) atStart(t playback.Track) float64 { return float64(t.At(playback.MillisOf(v.From))) }
 
 // hasValue reports whether a track has one of the values at any time in the period.
@@ -42,7 +41,6 @@ func (v view) hasValue(t playback.Track, values ...int64) bool {
 	return slices.Contains(values, t.At(playback.MillisOf(v.From))) || v.changesTo(t, values...)
 }
 
-// changesTo reports whether a track changes to one of the values in the period.
 func (v view) changesTo(t playback.Track, values ...int64) bool {
 	from, to := playback.MillisOf(v.From), playback.MillisOf(v.To)
 	return slices.ContainsFunc(t, func(p playback.Point) bool {
