@@ -9,10 +9,13 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/compaction"
+	"github.com/kafkasim/kafkasim/models/kafka/tiered"
 	"github.com/kafkasim/kafkasim/models/sizing"
 	"github.com/kafkasim/kafkasim/reports/render"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
 // A Cluster is the existing cluster of a scenario, with the load on it.
@@ -270,6 +273,40 @@ func (c *Cluster) recoverySection(usages []sizing.ResourceUsage) render.Section 
 	if first := sizing.FirstToReachLimit(usages); first.State.IsRecovery() {
 		s.AddNotef("Above %s, %s takes longer than its target.",
 			formatLoad(c.PlanningRequest.Demand.PeakIngress, first.SafeGrowthFactor()), first.State.Label())
+	}
+	return s
+}
+
+func compactionSection(spec *scenario.Spec) (s render.Section) {
+	d := compaction.SteadyDemand(spec, 0)
+	if d.Passes == 0 {
+		return s
+	}
+	s = render.NewSection("Compaction")
+	s.AddNotef("The mean load needs %s of the log cleaner's capacity. On each broker, it reads %s and writes %s.",
+		format.WholePercent(d.Utilization()), formatLoad(unit.ByteRate(d.ReadBytes), 1),
+		formatLoad(unit.ByteRate(d.WrittenBytes), 1))
+	limit := compaction.Limits(spec, 0)[0]
+	if d.Utilization() > 1 {
+		s.AddNotef("It cannot keep up, because %s. %s", limit.Reason, format.Sentence(limit.Fix))
+	}
+	return s
+}
+
+func uploadsSection(spec *scenario.Spec) (s render.Section) {
+	d := tiered.SteadyUploads(spec, 0)
+	if d.BytesPerSecond == 0 {
+		return s
+	}
+	limit, setting := d.BrokerLimit()
+	s = render.NewSection("Tiered storage")
+	s.AddNotef("Each broker uploads %s on average, and can upload %s (%s).",
+		formatLoad(unit.ByteRate(d.BytesPerSecond), 1), formatLoad(unit.ByteRate(limit), 1), setting)
+	for _, warning := range diag.Texts(tiered.QuotaWarnings(spec)) {
+		s.AddNotef("%s", format.Sentence(warning))
+	}
+	if reason, _ := d.Overload(); reason != "" {
+		s.AddNotef("The disks fill up even without a failure, because %s.", reason)
 	}
 	return s
 }
