@@ -14,7 +14,6 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// addAlertsFlag registers the repeatable --alerts flag on cmd.
 func (s *session) addAlertsFlag(cmd *cobra.Command) {
 	cmd.Flags().StringArrayVar(&s.alertRuleFiles, "alerts", nil,
 		"evaluate the Prometheus alert rules in `FILE` (a rule file or a PrometheusRule) in each run; repeatable")

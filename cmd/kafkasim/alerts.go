@@ -2,9 +2,7 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
 	"time"
 
@@ -18,7 +16,6 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// alertsOptions holds the flags of `kafkasim alerts`.
 type alertsOptions struct {
 	drill.Options
 	overrides                  []string
@@ -67,21 +64,21 @@ func (o *alertsOptions) validate(spec *scenario.Spec) (err error) {
 	}
 	switch step := spec.Scrape.EffectiveInterval(); {
 	case err != nil:
-		return usageError(fmt.Errorf("--within %s %w", o.detectWithin, err))
+		return usageErrorf("--within %s %w", o.detectWithin, err)
 	case o.DetectionDeadline < step || o.DetectionDeadline > 6*time.Hour:
-		return usageError(fmt.Errorf("--within %s is out of range; use a time from %v (the scrape interval) to 6h",
-			o.detectWithin, step))
+		return usageErrorf("--within %s is out of range; use a time from %v (the scrape interval) to 6h",
+			o.detectWithin, step)
 	case o.HealthyDayCount < 0 || o.HealthyDayCount > 3660:
-		return usageError(fmt.Errorf("--days %d is out of range; use 1 to 3660", o.HealthyDayCount))
+		return usageErrorf("--days %d is out of range; use 1 to 3660", o.HealthyDayCount)
 	case o.RunsPerFailure < 1 || o.RunsPerFailure > 1000:
-		return usageError(fmt.Errorf("--runs %d is out of range; use 1 to 1000", o.RunsPerFailure))
+		return usageErrorf("--runs %d is out of range; use 1 to 1000", o.RunsPerFailure)
 	case o.shouldEvaluateRules && len(spec.Alerts) == 0:
-		return usageError(fmt.Errorf("--judge: %s has no alert rules; pass a rule file with --alerts FILE", spec.Name))
+		return usageErrorf("--judge: %s has no alert rules; pass a rule file with --alerts FILE", spec.Name)
 	case o.jsonPath == "-" && !o.shouldEvaluateRules:
-		return usageError(errors.New("--json - is not possible because the rules go to stdout; use --json FILE"))
+		return usageErrorf("--json - is not possible because the rules go to stdout; use --json FILE")
 	case len(spec.Topics) == 0 || len(spec.Producers) == 0:
-		return usageError(fmt.Errorf("scenario %s has no traffic to alert on; add a producer that writes to a topic",
-			spec.Name))
+		return usageErrorf("scenario %s has no traffic to alert on; add a producer that writes to a topic",
+			spec.Name)
 	}
 	return nil
 }
@@ -114,12 +111,7 @@ func (s *session) runAlerts(ctx context.Context, names []string, o *alertsOption
 	if err != nil {
 		return err
 	}
-	writeJSON := func(w io.Writer) error {
-		encoder := json.NewEncoder(w)
-		encoder.SetEscapeHTML(false)
-		encoder.SetIndent("", "  ")
-		return encoder.Encode(q)
-	}
+	writeJSON := func(w io.Writer) error { return writeIndentedJSON(w, q) }
 	switch {
 	case o.jsonPath == "-":
 		return writeJSON(s.stdout)

@@ -25,7 +25,6 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
-// auditOptions holds the flags of `kafkasim audit`.
 type auditOptions struct {
 	files                   fromFilesFlags
 	live                    fromClusterFlags
@@ -35,6 +34,8 @@ type auditOptions struct {
 	formats                 formatPaths
 	report                  reportFlag
 	quiet                   bool
+
+	scenarioFile, patchFile, sarifFile *outputFile
 }
 
 func (s *session) auditCommand() *cobra.Command {
@@ -71,14 +72,13 @@ func (s *session) auditCommand() *cobra.Command {
 		RunE: func(cmd *cobra.Command, paths []string) error {
 			switch isLive := o.live.isRequested(cmd); {
 			case isLive == (len(paths) > 0):
-				return usageError(errors.New(
-					"give either files and folders, as in `kafkasim audit .`, or --from-cluster HOST:PORT",
-				))
+				return usageErrorf("give either files and folders, as in `kafkasim audit .`, " +
+					"or --from-cluster HOST:PORT")
 			case isLive && o.patchPath+o.files.environment+o.files.cluster+o.files.profile != "":
-				return usageError(errors.New("--patch, --environment, --cluster and --profile apply to files; " +
-					"for a live cluster, the findings include the commands that fix them"))
+				return usageErrorf("--patch, --environment, --cluster and --profile apply to files; " +
+					"for a live cluster, the findings include the commands that fix them")
 			case o.patchPath == "-" || o.scenarioPath == "-" || o.sarifPath == "-":
-				return usageError(errors.New("--patch, --write and --sarif cannot write to stdout; give a file name"))
+				return usageErrorf("--patch, --write and --sarif cannot write to stdout; give a file name")
 			}
 			return s.runAudit(cmd.Context(), paths, &o)
 		},
@@ -127,8 +127,7 @@ func (s *session) runAudit(ctx context.Context, paths []string, o *auditOptions)
 	if err != nil {
 		return err
 	}
-	outputs, err := s.createAuditOutputs(o)
-	if err != nil {
+	if err := s.createAuditOutputs(o); err != nil {
 		return err
 	}
 	report, err := in.run(ctx, s.auditSimulator(steps, o.quiet))
@@ -137,7 +136,7 @@ func (s *session) runAudit(ctx context.Context, paths []string, o *auditOptions)
 		if len(paths) > 0 && o.formats.jsonPath != "-" && o.formats.markdownPath != "-" {
 			s.printUnsimulatedAudit(context.WithoutCancel(ctx), in)
 		}
-		return &exitError{exitInterrupted, errors.New("interrupted; no file was written")}
+		return interruptedErrorf("interrupted; no file was written")
 	}
 	if err != nil {
 		return err
@@ -148,10 +147,10 @@ func (s *session) runAudit(ctx context.Context, paths []string, o *auditOptions)
 	}
 	var patchErr error
 	if o.patchPath != "" {
-		patchErr = in.writePatch(report, outputs[o.patchPath])
+		patchErr = in.writePatch(report, o.patchFile)
 	}
-	if err := errors.Join(patchErr, outputs[o.scenarioPath].commit(in.text),
-		s.writeAudit(in.paths.inReport(report), o, outputs)); err != nil {
+	if err := errors.Join(patchErr, o.scenarioFile.commit(in.text),
+		s.writeAudit(in.paths.inReport(report), o)); err != nil {
 		return err
 	}
 	return silentExitError(
@@ -168,7 +167,7 @@ func (s *session) printUnsimulatedAudit(ctx context.Context, in *auditInput) {
 	}
 	report.Version = kafkasim.Version
 	report.MarkInterrupted()
-	_ = s.writeFormats(formatPaths{}, nil, formatWriters{ // The session reports an error of stdout.
+	_ = s.writeFormats(formatPaths{}, formatWriters{ // The session reports an error of stdout.
 		writeTable: func(w io.Writer, options render.TerminalOptions) error {
 			return auditpage.WriteAudit(w, in.paths.inReport(report), options)
 		},
@@ -184,22 +183,26 @@ func (s *session) isAuditBrief(o *auditOptions) bool {
 func (s *session) isInGitHubActions() bool { return s.getenv("GITHUB_ACTIONS") == "true" }
 
 // createAuditOutputs creates all output files, so that an unwritable path is reported early.
-func (s *session) createAuditOutputs(o *auditOptions) (map[string]*outputFile, error) {
-	outputs, err := s.createFormatOutputs(o.formats)
-	for _, path := range []string{o.patchPath, o.scenarioPath, o.sarifPath} {
+func (s *session) createAuditOutputs(o *auditOptions) error {
+	err := o.formats.createFiles(s)
+	create := func(path string) (f *outputFile) {
 		if err == nil {
-			outputs[path], err = s.files.createOutput(path)
+			f, err = s.files.createOutput(path)
 		}
+		return f
 	}
-	if err == nil {
-		err = o.report.createFile(s)
+	o.patchFile = create(o.patchPath)
+	o.scenarioFile = create(o.scenarioPath)
+	o.sarifFile = create(o.sarifPath)
+	if err != nil {
+		return err
 	}
-	return outputs, err
+	return o.report.createFile(s)
 }
 
-func (s *session) writeAudit(r *audit.Report, o *auditOptions, outputs map[string]*outputFile) error {
+func (s *session) writeAudit(r *audit.Report, o *auditOptions) error {
 	page := auditpage.Report(r)
-	err := s.writeFormats(o.formats, outputs, formatWriters{
+	err := s.writeFormats(o.formats, formatWriters{
 		writeJSON:     func(w io.Writer) error { return writeIndentedJSON(w, r) },
 		writeMarkdown: page.WriteMarkdown,
 		writeTable: func(w io.Writer, options render.TerminalOptions) error {
@@ -213,7 +216,7 @@ func (s *session) writeAudit(r *audit.Report, o *auditOptions, outputs map[strin
 		}
 		err = errors.Join(err, auditpage.WriteAuditAnnotations(verbatimWriter{log}, r))
 	}
-	err = errors.Join(err, outputs[o.sarifPath].commitWith(func(w io.Writer) error {
+	err = errors.Join(err, o.sarifFile.commitWith(func(w io.Writer) error {
 		return auditpage.WriteAuditSARIF(w, r)
 	}))
 	return errors.Join(err, o.report.write(s, o.quiet, page.WriteHTML))

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"io"
 
 	"github.com/kafkasim/kafkasim/internal/audit"
 	"github.com/kafkasim/kafkasim/internal/scanner/environment"
@@ -76,10 +75,7 @@ func (s *session) auditInputFromCluster(
 
 	in := &auditInput{run: live.Run, setup: live.Setup, text: live.Text}
 	if history != nil && o.scenarioPath != "" {
-		err = s.writeFile(history.csvPath, func(w io.Writer) error {
-			_, err := w.Write(cluster.HistoryCSV())
-			return err
-		})
+		err = s.writeBytes(history.csvPath, cluster.HistoryCSV())
 	}
 	return in, err
 }

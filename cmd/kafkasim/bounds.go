@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"maps"
 	"path/filepath"
@@ -45,9 +44,9 @@ func (s *session) boundsCommand() *cobra.Command {
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch {
 			case cmd.Flags().Changed("faults") && (o.faults < 1 || o.faults > scenario.MaxSearchedFaults):
-				return usageError(fmt.Errorf("--faults %d is not valid; use 1, 2 or 3", o.faults))
+				return usageErrorf("--faults %d is not valid; use 1, 2 or 3", o.faults)
 			case o.folder != "" && o.faults == 0:
-				return usageError(errors.New("--write saves the sequences of a search; add --faults 2"))
+				return usageErrorf("--write saves the sequences of a search; add --faults 2")
 			}
 			return s.runBounds(cmd.Context(), args, &o)
 		},
@@ -62,19 +61,13 @@ func (s *session) boundsCommand() *cobra.Command {
 
 // runBounds prints the bounds of a scenario as text, or as JSON if its path is "-".
 func (s *session) runBounds(ctx context.Context, names []string, o *boundsOptions) error {
-	texts, err := s.readScenarioTexts(names, o.overrides)
+	specs, err := s.readScenariosWith(names, o.overrides, scenarioText.parseForBounds)
 	if err != nil {
 		return err
 	}
-	specs, err := s.parseScenarios(texts, scenarioText.parseForBounds)
+	file, err := s.files.createOutput(o.jsonPath)
 	if err != nil {
 		return err
-	}
-	var file *outputFile
-	if o.jsonPath != "-" {
-		if file, err = s.files.createOutput(o.jsonPath); err != nil {
-			return err
-		}
 	}
 	var search *worstcase.Outcome
 	if o.faults > 0 {
@@ -118,11 +111,7 @@ func (s *session) writeSequences(folder string, spec *scenario.Spec, cases []res
 	texts := bounds.SequencesByName(cases)
 	for _, name := range slices.Sorted(maps.Keys(texts)) {
 		path := filepath.Join(folder, name+".yaml")
-		file, err := s.files.createOutput(path)
-		if err != nil {
-			return err
-		}
-		if err := file.commit([]byte(withPathsFrom(path, texts[name], spec.Source, spec.Files))); err != nil {
+		if err := s.writeBytes(path, []byte(withPathsFrom(path, texts[name], spec.Source, spec.Files))); err != nil {
 			return err
 		}
 	}

@@ -24,7 +24,6 @@ import (
 // A measureHealthyClusterFunc measures a real, fault-free Kafka cluster for a calibration.
 type measureHealthyClusterFunc func(ctx context.Context, spec *scenario.Spec, o realKafkaOptions) (calibrate.Measurement, error)
 
-// calibrateFlags holds the flags of `kafkasim calibrate`.
 type calibrateFlags struct {
 	// output files for the hardware profile, its plot and the measurement; "" if not requested
 	profilePath, plotPath, jsonPath string
@@ -97,17 +96,15 @@ func (s *session) calibrateCommand() *cobra.Command {
 func (o *calibrateFlags) validate() error {
 	switch {
 	case o.repetitions < 1:
-		return usageError(fmt.Errorf("--repetitions %d is out of range; use 1 or more", o.repetitions))
+		return usageErrorf("--repetitions %d is out of range; use 1 or more", o.repetitions)
 	case o.parallelism < 1:
-		return usageError(fmt.Errorf("--parallel %d is out of range; use 1 or more", o.parallelism))
+		return usageErrorf("--parallel %d is out of range; use 1 or more", o.parallelism)
 	case o.plotPath != "" && !strings.HasSuffix(o.plotPath, ".svg") && !strings.HasSuffix(o.plotPath, ".png"):
-		return usageError(fmt.Errorf("--plot %s: the file name must end in .svg or .png", o.plotPath))
+		return usageErrorf("--plot %s: the file name must end in .svg or .png", o.plotPath)
 	case o.jsonPath == "-":
-		return usageError(errors.New("--json cannot write measurements to stdout; use --json FILE"))
+		return usageErrorf("--json cannot write measurements to stdout; use --json FILE")
 	case len(o.measurementPaths) > 0 && o.jsonPath != "":
-		return usageError(
-			errors.New("--json cannot be combined with --from, which takes no new measurements; remove one of them"),
-		)
+		return usageErrorf("--json cannot be combined with --from, which takes no new measurements; remove one of them")
 	}
 	return nil
 }
@@ -177,10 +174,6 @@ func (s *session) profileToRefit(paths []string) (*calibrate.Profile, error) {
 // healthy cluster.
 func (s *session) readOrTakeMeasurements(ctx context.Context, o *calibrateFlags) ([]calibrate.Measurement, error) {
 	if len(o.measurementPaths) == 0 {
-		log := io.Writer(s.stderr)
-		if o.quiet {
-			log = io.Discard
-		}
 		defer s.useInterruptPolicy(awaitCleanup)()
 		m, err := s.measureHealthyCluster(ctx, calibrate.HealthyScenario(), realKafkaOptions{
 			image:              o.kafkaImage,
@@ -188,7 +181,7 @@ func (s *session) readOrTakeMeasurements(ctx context.Context, o *calibrateFlags)
 			seed:               o.seed,
 			includeJavaClients: true,
 			artifactDir:        o.artifactDir,
-			progressLog:        log,
+			progressLog:        s.progressLog(o.quiet),
 			imageWarningLog:    s.stderr,
 			progress:           s.newProgressDisplay(&scenario.Spec{Name: "calibration"}, o.quiet),
 		})
@@ -263,7 +256,7 @@ func (s *session) loadProfile(name string) (*calibrate.Profile, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		builtin, found := scenario.HardwareSource(name)
 		if !found {
-			return nil, usageError(fmt.Errorf("no file or built-in hardware profile is named %s", name))
+			return nil, usageErrorf("no file or built-in hardware profile is named %s", name)
 		}
 		source = builtin
 		err = nil
@@ -281,6 +274,9 @@ func (s *session) loadProfile(name string) (*calibrate.Profile, error) {
 // hardwareForVerify returns the hardware that `kafkasim verify` simulates: the profile named by
 // --hardware, or else the result of calibrating the local machine now.
 func (s *session) hardwareForVerify(ctx context.Context, o verifyCalibrationOptions) (*calibratedHardware, error) {
+	if s.calibrateHardware != nil {
+		return s.calibrateHardware(ctx, o)
+	}
 	if o.hardwareProfile != "" {
 		p, err := s.loadProfile(o.hardwareProfile)
 		if err != nil {

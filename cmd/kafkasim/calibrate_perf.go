@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 
@@ -12,13 +11,11 @@ import (
 // calibrateFromPerfTest fits the hardware of a scenario to the output of kafka-producer-perf-test.
 func (s *session) calibrateFromPerfTest(ctx context.Context, o *calibrateFlags, isFlagSet func(string) bool) error {
 	if o.perfTestPath == "" || o.scenarioPath == "" {
-		return usageError(
-			errors.New("--perf-test and --cluster need each other, as in --perf-test perf.txt --cluster prod.yaml"),
-		)
+		return usageErrorf("--perf-test and --cluster need each other, as in --perf-test perf.txt --cluster prod.yaml")
 	}
 	for _, flag := range []string{"plot", "json", "from", "base", "repetitions", "image", "keep", "seed"} {
 		if isFlagSet(flag) {
-			return usageError(fmt.Errorf("--%s cannot be combined with --perf-test; remove it", flag))
+			return usageErrorf("--%s cannot be combined with --perf-test; remove it", flag)
 		}
 	}
 	specs, err := s.readScenarios([]string{o.scenarioPath}, nil)

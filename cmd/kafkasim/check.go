@@ -26,7 +26,6 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-// checkOptions holds the flags of `kafkasim check`.
 type checkOptions struct {
 	overrides      []string
 	baselinePath   string
@@ -111,20 +110,19 @@ func (s *session) checkCommand() *cobra.Command {
 func (o *checkOptions) validate() error {
 	switch {
 	case o.faultSetName != "own" && o.faultSetName != "standard":
-		return usageError(fmt.Errorf("--faults %s is not valid; use own or standard", o.faultSetName))
+		return usageErrorf("--faults %s is not valid; use own or standard", o.faultSetName)
 	case o.baselinePath == "-" || o.junitPath == "-" || o.summaryPath == "-":
-		return usageError(errors.New(
-			"--baseline, --junit and --markdown cannot use stdout, which shows the text report; give a file name",
-		))
+		return usageErrorf("--baseline, --junit and --markdown cannot use stdout, which shows the text report; " +
+			"give a file name")
 	case o.maxTime <= 0:
-		return usageError(fmt.Errorf("--max-time %v is out of range; use a positive duration such as 60s", o.maxTime))
+		return usageErrorf("--max-time %v is out of range; use a positive duration such as 60s", o.maxTime)
 	case o.guaranteesOnly && o.faultSetName == "standard":
-		return usageError(errors.New("--guarantees does not simulate; remove --faults"))
+		return usageErrorf("--guarantees does not simulate; remove --faults")
 	case o.guaranteesOnly && o.baselinePath == "":
-		return usageError(errors.New("--guarantees needs a baseline to compare with; add --baseline FILE"))
+		return usageErrorf("--guarantees needs a baseline to compare with; add --baseline FILE")
 	case o.updateBaseline && o.faultSetName == "standard":
-		return usageError(errors.New("--update-baseline cannot be combined with --faults standard, " +
-			"because a baseline stores each scenario's own faults; remove one of them"))
+		return usageErrorf("--update-baseline cannot be combined with --faults standard, " +
+			"because a baseline stores each scenario's own faults; remove one of them")
 	}
 	if err := gate.CheckMetricPatterns(o.metricGlobs); err != nil {
 		return usageError(err)
@@ -304,14 +302,11 @@ func (s *session) createCheckOutputs(o *checkOptions) (out checkOutputs, err err
 // writeCheckReport writes the report to stdout and to the requested files. Under GitHub Actions it
 // also prints annotations.
 func (s *session) writeCheckReport(r *gate.Report, out checkOutputs) error {
-	var writeErr error
-	for _, format := range []struct {
-		file  *outputFile
-		write func(io.Writer, *gate.Report) error
-	}{{out.junitFile, checkpage.WriteJUnit}, {out.summaryFile, checkpage.WriteCheckMarkdown}} {
-		writeErr = errors.Join(writeErr, format.file.commitWith(func(w io.Writer) error { return format.write(w, r) }))
-	}
-	if s.getenv("GITHUB_ACTIONS") == "true" {
+	writeErr := errors.Join(
+		out.junitFile.commitWith(func(w io.Writer) error { return checkpage.WriteJUnit(w, r) }),
+		out.summaryFile.commitWith(func(w io.Writer) error { return checkpage.WriteCheckMarkdown(w, r) }),
+	)
+	if s.isInGitHubActions() {
 		writeErr = errors.Join(writeErr, checkpage.WriteGitHubAnnotations(verbatimWriter{s.stdout}, r))
 	}
 	return errors.Join(writeErr, checkpage.WriteCheckReport(s.stdout, r, render.TerminalOptions{

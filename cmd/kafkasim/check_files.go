@@ -56,8 +56,7 @@ func (s *session) findScenarios(names []string, baseline string) (found []string
 			return nil, 0, fmt.Errorf("cannot search for scenarios: %w", err)
 		}
 		if len(found) == before {
-			return nil, 0,
-				usageError(fmt.Errorf("no scenarios found in %s; a scenario file has a top-level scenario key", name))
+			return nil, 0, usageErrorf("no scenarios found in %s; a scenario file has a top-level scenario key", name)
 		}
 	}
 	return found, skippedFiles, nil
@@ -86,7 +85,7 @@ func isScenario(source []byte) bool {
 func (s *session) readBaseline(path string, update bool) (*gate.Baseline, error) {
 	if path == "" {
 		if update {
-			return nil, usageError(errors.New("--update-baseline needs a file to write; add --baseline FILE"))
+			return nil, usageErrorf("--update-baseline needs a file to write; add --baseline FILE")
 		}
 		return nil, nil
 	}
@@ -99,19 +98,18 @@ func (s *session) readBaseline(path string, update bool) (*gate.Baseline, error)
 	case errors.Is(err, fs.ErrNotExist) && update:
 		return nil, nil
 	case errors.Is(err, fs.ErrNotExist):
-		return nil, usageError(fmt.Errorf("baseline %s does not exist; create it with --update-baseline and commit it",
-			path))
+		return nil, usageErrorf("baseline %s does not exist; create it with --update-baseline and commit it",
+			path)
 	case err != nil:
 		return nil, fmt.Errorf("cannot read the baseline: %w", err)
 	}
 	b, err := gate.Read(source)
 	if err != nil {
-		return nil, usageError(fmt.Errorf("%s: %w", path, err))
+		return nil, usageErrorf("%s: %w", path, err)
 	}
 	return b, nil
 }
 
-// baselineEntrySpec parses the scenario stored in a baseline entry.
 func baselineEntrySpec(e *gate.BaselineEntry) (*scenario.Spec, error) {
 	spec, err := parseStoredSpec(e.ScenarioPath, e.ScenarioText, e.Overrides, e.Files)
 	if err != nil {

@@ -2,7 +2,6 @@ package main
 
 import (
 	"errors"
-	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -31,7 +30,7 @@ func (s *session) matchBaseline(
 	}
 	removed, err := matcher.Match(baseline, candidates)
 	if err != nil {
-		return nil, usageError(fmt.Errorf("%s: %w", o.baselinePath, err))
+		return nil, usageErrorf("%s: %w", o.baselinePath, err)
 	}
 	return removed, nil
 }

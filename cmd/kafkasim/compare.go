@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"runtime"
 	"strconv"
@@ -16,10 +15,10 @@ import (
 	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// compareOptions holds the flags of `kafkasim compare`.
 type compareOptions struct {
 	formatPaths
 	overrides, overridesA, overridesB []string
@@ -75,7 +74,7 @@ func (s *session) compareCommand() *cobra.Command {
 				o.seed = &seed
 			}
 			if cmd.Flags().Changed("runs") && o.runCount < 1 {
-				return usageError(fmt.Errorf("--runs %d is out of range; use 1 or more", o.runCount))
+				return usageErrorf("--runs %d is out of range; use 1 or more", o.runCount)
 			}
 			if o.shouldCompareTenants {
 				return s.compareTenants(cmd.Context(), args, &o)
@@ -101,8 +100,9 @@ func (s *session) compareCommand() *cobra.Command {
 	traffic.addFlags(cmd)
 	s.addAlertsFlag(cmd)
 	o.measuredDayOptions.addFlags(cmd)
-	addVaryFlag(cmd, &o.varyFlagValues)
 	flags := cmd.Flags()
+	flags.StringArrayVar(&o.varyFlagValues, "vary", nil,
+		"run A with each value in `PATH=V1,V2`; repeat to try all combinations; replaces B")
 	flags.BoolVar(&o.shouldCompareTenants, "tenants", false,
 		"compare A's tenants on a shared cluster, with and without quotas, and on dedicated clusters; replaces B")
 	flags.StringArrayVar(&o.overridesA, "set-a", nil, "override a key in A only, as `PATH=VALUE`; repeatable")
@@ -134,18 +134,17 @@ func (o *compareOptions) validate(names []string) (percent float64, err error) {
 	}
 	switch {
 	case names[0] == "-" && names[1] == "-":
-		return 0, usageError(errors.New("only one of A and B can be read from stdin"))
+		return 0, usageErrorf("only one of A and B can be read from stdin")
 	case !(o.significanceLevel > 0 && o.significanceLevel < 1):
-		return 0, usageError(fmt.Errorf("--alpha %v is out of range; use a value between 0 and 1, such as 0.05",
-			o.significanceLevel))
+		return 0, usageErrorf("--alpha %v is out of range; use a value between 0 and 1, such as 0.05",
+			o.significanceLevel)
 	case o.regressionThreshold == "":
 		return 0, nil
 	}
 	percent, err = strconv.ParseFloat(o.regressionThreshold, 64)
 	if err != nil || !(percent >= 0) {
-		return 0, usageError(fmt.Errorf(
-			"--fail-on-regression=%s is not valid; use a percentage of 0 or more, such as 5", o.regressionThreshold,
-		))
+		return 0, usageErrorf("--fail-on-regression=%s is not valid; use a percentage of 0 or more, such as 5",
+			o.regressionThreshold)
 	}
 	return percent, nil
 }
@@ -163,8 +162,7 @@ func (s *session) compareResults(ctx context.Context, names []string, o *compare
 	if err != nil {
 		return err
 	}
-	out, err := s.createFormatOutputs(o.formatPaths)
-	if err = errors.Join(err, o.measuredDayOptions.report.createFile(s)); err != nil {
+	if err := o.createOutputs(s); err != nil {
 		return err
 	}
 
@@ -193,20 +191,22 @@ func (s *session) compareResults(ctx context.Context, names []string, o *compare
 		return err
 	}
 
-	page := comparepage.Report(c)
-	if err := errors.Join(
-		o.measuredDayOptions.report.write(s, o.quiet, func(w io.Writer) error {
-			return comparepage.WriteComparisonHTML(w, c, sides[0].Set, sides[1].Set)
-		}),
-		s.writeFormats(o.formatPaths, out, formatWriters{
-			writeJSON:     c.WriteJSON,
-			writeMarkdown: page.WriteMarkdown,
-			writeTable:    page.WriteTerminal,
-		}),
-	); err != nil {
+	writeHTML := func(w io.Writer) error { return comparepage.WriteComparisonHTML(w, c, sides[0].Set, sides[1].Set) }
+	if err := o.writeOutputs(s, comparepage.Report(c), writeHTML, c.WriteJSON); err != nil {
 		return err
 	}
 	return silentExitError(c.ExitCode())
+}
+
+func (o *compareOptions) createOutputs(s *session) error {
+	return errors.Join(o.createFiles(s), o.measuredDayOptions.report.createFile(s))
+}
+
+func (o *compareOptions) writeOutputs(
+	s *session, page *render.Document, writeHTML, writeJSON func(io.Writer) error,
+) error {
+	writers := formatWriters{writeJSON: writeJSON, writeMarkdown: page.WriteMarkdown, writeTable: page.WriteTerminal}
+	return errors.Join(o.measuredDayOptions.report.write(s, o.quiet, writeHTML), s.writeFormats(o.formatPaths, writers))
 }
 
 // warnOfFewRuns warns, before the simulation, if --runs is probably too low to confirm a difference.

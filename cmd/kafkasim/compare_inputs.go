@@ -93,12 +93,11 @@ func (s *session) readComparisonInput(name string) (comparisonInput, error) {
 		return comparisonInput{text: s.withAlertRules(t), Input: in}, nil
 	}
 	if len(s.alertRuleFiles) > 0 {
-		return comparisonInput{},
-			usageError(fmt.Errorf("--alerts cannot be applied to the saved result %s; pass its scenario, "+
-				"or create the result with `kafkasim run --alerts`", name))
+		return comparisonInput{}, usageErrorf("--alerts cannot be applied to the saved result %s; pass its scenario, "+
+			"or create the result with `kafkasim run --alerts`", name)
 	}
 	if in.Set, err = result.Read(bytes.NewReader(textfile.Normalize(data))); err != nil {
-		return comparisonInput{}, usageError(fmt.Errorf("%s: %w", name, err))
+		return comparisonInput{}, usageErrorf("%s: %w", name, err)
 	}
 	return comparisonInput{Input: in}, nil
 }
@@ -113,13 +112,13 @@ func rejectOverridesOnResults(sides []comparisonInput, sideOverrides [][]string,
 		}
 		results++
 		if len(sideOverrides[i]) > 0 {
-			return usageError(fmt.Errorf("--set-%s cannot change the saved result %s; pass its scenario instead",
-				letter, sides[i].Source))
+			return usageErrorf("--set-%s cannot change the saved result %s; pass its scenario instead",
+				letter, sides[i].Source)
 		}
 	}
 	if results == len(sides) && (len(o.overrides) > 0 || o.seed != nil || o.runCount > 0) {
-		return usageError(errors.New("--set, --traffic, --seed and --runs apply only to scenarios, " +
-			"but A and B are saved results; remove these flags or pass the scenarios"))
+		return usageErrorf("--set, --traffic, --seed and --runs apply only to scenarios, " +
+			"but A and B are saved results; remove these flags or pass the scenarios")
 	}
 	return nil
 }

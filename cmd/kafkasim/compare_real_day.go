@@ -43,24 +43,22 @@ func (o *measuredDayOptions) validate(names []string, other *compareOptions) err
 	if len(o.measurementFiles) == 0 {
 		switch {
 		case len(names) < 2:
-			return usageError(errors.New("missing argument; usage: kafkasim compare A B, " +
-				"kafkasim compare A --vary PATH=VALUE,VALUE or kafkasim compare A --with FILE"))
+			return usageErrorf("missing argument; usage: kafkasim compare A B, " +
+				"kafkasim compare A --vary PATH=VALUE,VALUE or kafkasim compare A --with FILE")
 		case o.startTime != "":
-			return usageError(errors.New("--starts requires --with FILE"))
+			return usageErrorf("--starts requires --with FILE")
 		}
 		return nil
 	}
 	if len(names) > 1 {
-		return usageError(fmt.Errorf("unexpected argument %s; --with takes only one scenario or result", names[1]))
+		return usageErrorf("unexpected argument %s; --with takes only one scenario or result", names[1])
 	}
 	if other.jsonPath != "" || other.regressionThreshold != "" ||
 		len(other.metricGlobs)+len(other.overridesA)+len(other.overridesB) > 0 {
-		return usageError(
-			errors.New("--with cannot be combined with --json, --metric, --fail-on-regression, --set-a or --set-b"),
-		)
+		return usageErrorf("--with cannot be combined with --json, --metric, --fail-on-regression, --set-a or --set-b")
 	}
 	if err := realday.ValidateStartTime(o.startTime); err != nil {
-		return usageError(fmt.Errorf("--starts %s %w", o.startTime, err))
+		return usageErrorf("--starts %s %w", o.startTime, err)
 	}
 	return nil
 }
@@ -79,8 +77,7 @@ func (s *session) compareWithMeasuredDay(ctx context.Context, name string, o *co
 	if err != nil {
 		return err
 	}
-	out, err := s.createFormatOutputs(o.formatPaths)
-	if err = errors.Join(err, o.measuredDayOptions.report.createFile(s)); err != nil {
+	if err := o.createOutputs(s); err != nil {
 		return err
 	}
 
@@ -94,13 +91,7 @@ func (s *session) compareWithMeasuredDay(ctx context.Context, name string, o *co
 		return usageError(err)
 	}
 	page := comparepage.MeasuredDayReport(d)
-	return errors.Join(
-		o.measuredDayOptions.report.write(s, o.quiet, page.WriteHTML),
-		s.writeFormats(o.formatPaths, out, formatWriters{
-			writeMarkdown: page.WriteMarkdown,
-			writeTable:    page.WriteTerminal,
-		}),
-	)
+	return o.writeOutputs(s, page, page.WriteHTML, nil)
 }
 
 // readSimulatedInput reads the saved result or scenario to compare with real measurements. It
@@ -140,14 +131,13 @@ func (s *session) readMeasurementFiles(args, groups []string) ([]realday.Measure
 		kind, path := realday.CutQuantityPrefix(argument)
 		text, err := s.files.read(path, maxMeasurementFileBytes)
 		if exitCode(err) == exitInvalidInput {
-			return nil, usageError(fmt.Errorf(
-				"%w; export one value per minute, or only the columns for incoming records, lag and consumer count",
-				err,
-			))
+			return nil, usageErrorf("%w; export one value per minute, or only the columns for incoming records, "+
+				"lag and consumer count",
+				err)
 		}
 		if errors.Is(err, fs.ErrNotExist) && kind == 0 && strings.Contains(path, "=") {
-			return nil, usageError(fmt.Errorf("--with %s: no such file; to name the metric in a file, use %s",
-				path, realday.DescribeQuantityPrefixes()))
+			return nil, usageErrorf("--with %s: no such file; to name the metric in a file, use %s",
+				path, realday.DescribeQuantityPrefixes())
 		}
 		if err != nil {
 			return nil, fmt.Errorf("cannot read the measurements: %w", err)

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"github.com/kafkasim/kafkasim/internal/compare/comparepage"
@@ -24,8 +23,8 @@ func (s *session) compareTenants(ctx context.Context, names []string, o *compare
 	}
 	all := spec.Tenants()
 	if n := len(all); n < 2 || n > vary.MaxVariants {
-		return usageError(fmt.Errorf("--tenants: the number of tenants in %s is %d, but must be 2 to %d; "+
-			"a tenant is a set of topics with all their producers and consumers", spec.Name, n, vary.MaxVariants))
+		return usageErrorf("--tenants: the number of tenants in %s is %d, but must be 2 to %d; "+
+			"a tenant is a set of topics with all their producers and consumers", spec.Name, n, vary.MaxVariants)
 	}
 	// Choose one model for all cluster layouts, because only the batch model simulates queueing at brokers.
 	model, err := models.ChooseModel(spec, o.modelName)
@@ -35,9 +34,8 @@ func (s *session) compareTenants(ctx context.Context, names []string, o *compare
 	o.isModelAutomatic = o.modelName == modelname.Auto
 	o.modelName = model
 	if model == modelname.Yearly {
-		return usageError(errors.New(
-			"--tenants does not support the yearly model; shorten the scenario's duration to minutes or days",
-		))
+		return usageErrorf("--tenants does not support the yearly model; " +
+			"shorten the scenario's duration to minutes or days")
 	}
 	runs, notes := plan.TenantLayouts(base.planSource(), spec, all)
 	if model == modelname.Flow {
@@ -46,8 +44,7 @@ func (s *session) compareTenants(ctx context.Context, names []string, o *compare
 				"Simulate the minutes around a burst with --plane batch.",
 		)
 	}
-	out, err := s.createFormatOutputs(o.formatPaths)
-	if err = errors.Join(err, o.measuredDayOptions.report.createFile(s)); err != nil {
+	if err := o.createOutputs(s); err != nil {
 		return err
 	}
 	for i := range runs {
@@ -61,14 +58,7 @@ func (s *session) compareTenants(ctx context.Context, names []string, o *compare
 	}
 	t := tenants.NewTable(all, runs, notes)
 	page := comparepage.TenantsReport(t)
-	return errors.Join(
-		o.measuredDayOptions.report.write(s, o.quiet, page.WriteHTML),
-		s.writeFormats(o.formatPaths, out, formatWriters{
-			writeJSON:     t.WriteJSON,
-			writeMarkdown: page.WriteMarkdown,
-			writeTable:    page.WriteTerminal,
-		}),
-	)
+	return o.writeOutputs(s, page, page.WriteHTML, t.WriteJSON)
 }
 
 // readMultiTenantScenario validates the flags for --tenants and reads the scenario, which must have
@@ -76,14 +66,13 @@ func (s *session) compareTenants(ctx context.Context, names []string, o *compare
 func (s *session) readMultiTenantScenario(names []string, o *compareOptions) (scenarioText, *scenario.Spec, error) {
 	switch {
 	case len(names) > 1:
-		return scenarioText{}, nil,
-			usageError(fmt.Errorf("unexpected argument %s; --tenants takes only one scenario", names[1]))
+		return scenarioText{}, nil, usageErrorf("unexpected argument %s; --tenants takes only one scenario", names[1])
 	case len(o.varyFlagValues)+len(o.measuredDayOptions.measurementFiles)+len(o.metricGlobs)+len(o.overridesA)+
 		len(o.overridesB) > 0 || o.regressionThreshold != "" || o.measuredDayOptions.startTime != "" ||
 		o.yearsToSimulate != 0:
-		return scenarioText{},
-			nil, usageError(errors.New("--tenants cannot be combined with --vary, --with, --starts, --years, " +
-				"--metric, --fail-on-regression, --set-a or --set-b"))
+		return scenarioText{}, nil, usageErrorf("--tenants cannot be combined with --vary, --with, --starts, " +
+			"--years, " +
+			"--metric, --fail-on-regression, --set-a or --set-b")
 	}
 	if err := o.validateVaryFlags(names); err != nil {
 		return scenarioText{}, nil, err
@@ -97,8 +86,8 @@ func (s *session) readMultiTenantScenario(names []string, o *compareOptions) (sc
 	case err != nil:
 		return scenarioText{}, nil, err
 	case len(specs[0].Clusters) != 1 || len(specs[0].Services) > 0:
-		return scenarioText{}, nil,
-			usageError(errors.New("--tenants requires a scenario with exactly one cluster and no services"))
+		return scenarioText{}, nil, usageErrorf("--tenants requires a scenario with exactly one cluster and no " +
+			"services")
 	}
 	return texts[0], specs[0], nil
 }

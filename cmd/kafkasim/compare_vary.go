@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/spf13/cobra"
-
 	"github.com/kafkasim/kafkasim/internal/compare/comparepage"
 	"github.com/kafkasim/kafkasim/internal/compare/vary"
 	"github.com/kafkasim/kafkasim/internal/plan"
@@ -19,22 +17,15 @@ import (
 // maxProgressLabelLen is the maximum length in bytes of a variant's label in a progress line.
 const maxProgressLabelLen = 50
 
-func addVaryFlag(cmd *cobra.Command, vary *[]string) {
-	cmd.Flags().StringArrayVar(vary, "vary", nil,
-		"run A with each value in `PATH=V1,V2`; repeat to try all combinations; replaces B")
-}
-
 // validateVaryFlags returns a usage error if an argument or flag conflicts with --vary.
 func (o *compareOptions) validateVaryFlags(names []string) error {
 	switch {
 	case len(names) > 1:
-		return usageError(fmt.Errorf("unexpected argument %s; --vary takes only one scenario", names[1]))
+		return usageErrorf("unexpected argument %s; --vary takes only one scenario", names[1])
 	case len(o.measuredDayOptions.measurementFiles) > 0 || o.measuredDayOptions.startTime != "":
-		return usageError(errors.New("--vary cannot be combined with --with or --starts"))
+		return usageErrorf("--vary cannot be combined with --with or --starts")
 	case o.regressionThreshold != "" || len(o.metricGlobs)+len(o.overridesA)+len(o.overridesB) > 0:
-		return usageError(
-			errors.New("--vary cannot be combined with --metric, --fail-on-regression, --set-a or --set-b"),
-		)
+		return usageErrorf("--vary cannot be combined with --metric, --fail-on-regression, --set-a or --set-b")
 	}
 	return (&runOptions{modelName: o.modelName, parallelism: o.parallelism}).validate(1)
 }
@@ -54,7 +45,7 @@ func (s *session) compareScenarioVariants(ctx context.Context, names []string, o
 	case err != nil:
 		return err
 	case input.Set != nil:
-		return usageError(fmt.Errorf("--vary cannot change the saved result %s; pass its scenario instead", names[0]))
+		return usageErrorf("--vary cannot change the saved result %s; pass its scenario instead", names[0])
 	}
 	commonOverrides := o.commonOverrides()
 	changes, err := parseOverrides(commonOverrides)
@@ -70,8 +61,7 @@ func (s *session) compareScenarioVariants(ctx context.Context, names []string, o
 	if err := s.parseScenarioVariants(input.text, commonOverrides, variants, o); err != nil {
 		return err
 	}
-	out, err := s.createFormatOutputs(o.formatPaths)
-	if err = errors.Join(err, o.measuredDayOptions.report.createFile(s)); err != nil {
+	if err := o.createOutputs(s); err != nil {
 		return err
 	}
 	values := make([][]string, len(variants))
@@ -96,15 +86,7 @@ func (s *session) compareScenarioVariants(ctx context.Context, names []string, o
 	t := vary.NewTable(keys, runs, notes)
 	t.SkippedOptionCount = len(variants) - len(runs)
 	page := comparepage.SweepReport(t)
-	return errors.Join(
-		o.measuredDayOptions.report.write(s, o.quiet, page.WriteHTML),
-		s.writeFormats(o.formatPaths, out, formatWriters{
-			writeJSON:     t.WriteJSON,
-			writeMarkdown: page.WriteMarkdown,
-			writeTable:    page.WriteTerminal,
-		}),
-		interrupted,
-	)
+	return errors.Join(o.writeOutputs(s, page, page.WriteHTML, t.WriteJSON), interrupted)
 }
 
 // commonOverrides returns the PATH=VALUE overrides that result from --set, --seed and --runs.
@@ -140,10 +122,7 @@ func (s *session) simulateScenarioVariants(
 		if ctx.Err() == nil || len(judged) < 2 {
 			return nil, nil, err
 		}
-		interrupted = &exitError{
-			exitInterrupted,
-			fmt.Errorf("interrupted; showing the first %d of %d variants", len(judged), len(variants)),
-		}
+		interrupted = interruptedErrorf("interrupted; showing the first %d of %d variants", len(judged), len(variants))
 	}
 
 	for i, r := range judged {

@@ -2,6 +2,7 @@ package main
 
 import (
 	"errors"
+	"fmt"
 
 	"github.com/kafkasim/kafkasim/internal/plan"
 )
@@ -41,6 +42,12 @@ func usageError(err error) error {
 		return nil
 	}
 	return &exitError{exitUsage, err}
+}
+
+func usageErrorf(format string, args ...any) error { return usageError(fmt.Errorf(format, args...)) }
+
+func interruptedErrorf(format string, args ...any) error {
+	return &exitError{exitInterrupted, fmt.Errorf(format, args...)}
 }
 
 // silentExitError returns an error that makes the program exit with code and print no message. It

@@ -3,8 +3,6 @@ package main
 import (
 	"bytes"
 	"context"
-	"errors"
-	"fmt"
 
 	"github.com/spf13/cobra"
 
@@ -19,9 +17,10 @@ import (
 // replayOptions holds the flags of `kafkasim run` that replay one replication in detail: --trace,
 // --explain and --run.
 type replayOptions struct {
-	tracePath        string // output file for --trace; "" if no trace is requested
-	metricsToExplain string // value of --explain; "" if the flag is not set
-	runNumber        int    // run to replay, counted from 1; 0 selects the run with the longest wait or the first loss
+	traceFile        *outputFile // nil if no trace is requested
+	tracePath        string      // output file for --trace; "" if no trace is requested
+	metricsToExplain string      // value of --explain; "" if the flag is not set
+	runNumber        int         // counted from 1; 0 selects the run with the longest wait or the first loss
 }
 
 // addFlags registers --trace, --explain and --run on cmd.
@@ -46,25 +45,24 @@ func (o *replayOptions) isRequested() bool { return o.tracePath != "" || o.metri
 func (o *replayOptions) validate(disk *folder.Root, names []string, formats formatPaths) error {
 	switch {
 	case o.tracePath != "" && len(names) > 1:
-		return usageError(errors.New("--trace supports only one scenario; run them one at a time"))
+		return usageErrorf("--trace supports only one scenario; run them one at a time")
 	case o.metricsToExplain != "" && formats.jsonPath == "-":
-		return usageError(errors.New("--explain and --json - cannot both write to stdout; use --json FILE"))
+		return usageErrorf("--explain and --json - cannot both write to stdout; use --json FILE")
 	case o.metricsToExplain != "" && formats.markdownPath == "-":
-		return usageError(errors.New("--explain and --markdown - cannot both write to stdout; use --markdown FILE"))
+		return usageErrorf("--explain and --markdown - cannot both write to stdout; use --markdown FILE")
 	case o.tracePath == "-":
-		return usageError(errors.New("--trace cannot write to stdout; use a file, as in --trace run.trace.json"))
+		return usageErrorf("--trace cannot write to stdout; use a file, as in --trace run.trace.json")
 	case o.runNumber != 0 && !o.isRequested():
-		return usageError(errors.New(
-			"--run selects a run for --trace or --explain; add one of them, or use --runs to set the number of runs",
-		))
+		return usageErrorf("--run selects a run for --trace or --explain; add one of them, " +
+			"or use --runs to set the number of runs")
 	case o.runNumber < 0:
-		return usageError(fmt.Errorf("--run %d is out of range; runs are numbered from 1", o.runNumber))
+		return usageErrorf("--run %d is out of range; runs are numbered from 1", o.runNumber)
 	}
 	for _, name := range names {
 		topicErr := replay.ExplainRequest{MetricNames: name}.Validate()
 		_, statErr := disk.Stat(name)
 		if topicErr == nil && statErr != nil && o.metricsToExplain == replay.SelectWorstMetrics {
-			return usageError(fmt.Errorf("%s is a value for --explain, not a scenario; use --explain=%s", name, name))
+			return usageErrorf("%s is a value for --explain, not a scenario; use --explain=%s", name, name)
 		}
 	}
 	return usageError(o.replayRequest().Validate())
@@ -74,14 +72,8 @@ func (o *replayOptions) replayRequest() replay.ExplainRequest {
 	return replay.ExplainRequest{MetricNames: o.metricsToExplain, RunNumber: o.runNumber}
 }
 
-// explainAndTrace prints the explanation for --explain, and writes the trace for --trace if file is
-// not nil.
-func (s *session) explainAndTrace(
-	ctx context.Context,
-	replayer *replay.Replayer,
-	o *runOptions,
-	file *outputFile,
-) error {
+// explainAndTrace prints the explanation for --explain, and writes the trace for --trace.
+func (s *session) explainAndTrace(ctx context.Context, replayer *replay.Replayer, o *runOptions) error {
 	if o.replayFlags.metricsToExplain != "" {
 		entries, err := replayer.Timelines(ctx, o.replayFlags.replayRequest())
 		if err != nil {
@@ -91,14 +83,14 @@ func (s *session) explainAndTrace(
 			return err
 		}
 	}
-	if file == nil {
+	if o.replayFlags.traceFile == nil {
 		return nil
 	}
 	events, err := replayer.EventLogForTrace(ctx, o.replayFlags.replayRequest())
 	if err != nil || events == nil {
 		return err
 	}
-	return s.writeTrace(events, file, o.quiet)
+	return s.writeTrace(events, o.replayFlags.traceFile, o.quiet)
 }
 
 // writeTrace writes eventLog to file as a Perfetto trace. Unless quiet is set, it reports the

@@ -212,7 +212,7 @@ func (m *fileManager) checkReplaceable(name, target string) error {
 	info, err := os.Stat(target)
 	for _, t := range m.protectedFiles {
 		if err == nil && os.SameFile(t.info, info) {
-			return usageError(fmt.Errorf("%s %s", name, t.reason))
+			return usageErrorf("%s %s", name, t.reason)
 		}
 	}
 	return nil
@@ -301,7 +301,7 @@ func (m *fileManager) createTemp(name, target string) (*outputFile, error) {
 		case err == nil:
 			return &outputFile{targetPath: target, handle: created}, nil
 		case errors.Is(err, fs.ErrExist) && m.isUncommittedOutput(tempPath):
-			return nil, usageError(fmt.Errorf("%s %s", name, fileIsOutputMessage))
+			return nil, usageErrorf("%s %s", name, fileIsOutputMessage)
 		case errors.Is(err, fs.ErrExist) && attempt < 100:
 			// Try the next name, because a killed process left this temporary file behind.
 		case errors.As(err, &path):
@@ -313,7 +313,6 @@ func (m *fileManager) createTemp(name, target string) (*outputFile, error) {
 	}
 }
 
-// isUncommittedOutput reports whether an uncommitted output is being written to path.
 func (m *fileManager) isUncommittedOutput(path string) bool {
 	info, err := os.Stat(path)
 	if err != nil {

@@ -12,7 +12,7 @@ import (
 // stdout.
 func (m *fileManager) createDir(path string) error {
 	if path == "-" {
-		return usageError(errors.New("cannot write several files to stdout; give a directory instead of -"))
+		return usageErrorf("cannot write several files to stdout; give a directory instead of -")
 	}
 	if m.root != nil {
 		return errReadOnly

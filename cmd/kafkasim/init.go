@@ -64,9 +64,8 @@ func (s *session) initCommand() *cobra.Command {
 			}
 			if len(args) == 1 {
 				if args[0] == "" {
-					return usageError(errors.New(
-						"the file name is empty; give a name such as mine.yaml, or omit it to write to stdout",
-					))
+					return usageErrorf("the file name is empty; give a name such as mine.yaml, " +
+						"or omit it to write to stdout")
 				}
 				if err := checkNotExists(args[0]); err != nil {
 					return err
@@ -77,12 +76,12 @@ func (s *session) initCommand() *cobra.Command {
 			var err error
 			switch {
 			case (len(paths)+len(properties) > 0 && from.isRequested(cmd)) || (len(paths) > 0 && len(properties) > 0):
-				return usageError(errors.New("use only one of --from, --from-properties and --from-cluster"))
+				return usageErrorf("use only one of --from, --from-properties and --from-cluster")
 			case len(paths)+len(properties) > 0:
 				n, err = s.scenarioFromFiles(cmd.Context(), append(paths, properties...), &files, target)
 				err = shortenInitError(err)
 			case files != fromFilesFlags{}:
-				return usageError(errors.New("--environment, --cluster, --profile and --rate require --from PATH"))
+				return usageErrorf("--environment, --cluster, --profile and --rate require --from PATH")
 			case from.isRequested(cmd):
 				n, err = s.scenarioFromCluster(cmd.Context(), &from, target)
 			}
@@ -119,7 +118,7 @@ func (s *session) printNewScenario(n *newScenario) error {
 func checkNotExists(path string) error {
 	switch _, err := os.Lstat(path); {
 	case err == nil:
-		return usageError(fmt.Errorf("%s already exists and was not changed; delete it, or choose another name", path))
+		return usageErrorf("%s already exists and was not changed; delete it, or choose another name", path)
 	case !errors.Is(err, fs.ErrNotExist):
 		return fmt.Errorf("cannot write: %w", err)
 	}
@@ -152,11 +151,7 @@ func (s *session) writeSchemaIfMissing(path string) []string {
 		}
 	}
 
-	f, err := s.files.createOutput(path)
-	if err == nil {
-		err = f.commit(scenarios.Schema())
-	}
-	if err != nil {
+	if err := s.writeBytes(path, scenarios.Schema()); err != nil {
 		return []string{"warning: " + err.Error()}
 	}
 	return []string{"Wrote " + path + " for completion in editors."}
@@ -164,11 +159,7 @@ func (s *session) writeSchemaIfMissing(path string) []string {
 
 // writeNewScenario writes a scenario to a new file, and prints its messages and how to run it.
 func (s *session) writeNewScenario(path string, n *newScenario) error {
-	f, err := s.files.createOutput(path)
-	if err != nil {
-		return err
-	}
-	if err := f.commit(n.text); err != nil {
+	if err := s.writeBytes(path, n.text); err != nil {
 		return err
 	}
 

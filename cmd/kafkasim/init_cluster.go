@@ -104,7 +104,7 @@ func (s *session) readClientCredentials(config string) (login.Login, error) {
 	}
 	text, err := s.files.read(config, maxInputBytes)
 	if err != nil {
-		return login.Login{}, usageError(fmt.Errorf("cannot read the credentials: %w", err))
+		return login.Login{}, usageErrorf("cannot read the credentials: %w", err)
 	}
 	credentials, err := login.ParseClientProperties(config, text, func(path string) ([]byte, error) {
 		return s.files.read(path, maxInputBytes)
@@ -136,9 +136,7 @@ func (s *session) fetchCluster(
 		err = cluster.FetchHistory(limited, history.prometheus, flags.prometheusLabels, history.lookback)
 	}
 	if ctx.Err() != nil {
-		return nil, &exitError{
-			exitInterrupted, errors.New("interrupted while reading the cluster; nothing was written"),
-		}
+		return nil, interruptedErrorf("interrupted while reading the cluster; nothing was written")
 	}
 	return cluster, err
 }
@@ -184,11 +182,7 @@ func (s *session) scenarioFromCluster(
 		return n, nil
 	}
 
-	f, err := s.files.createOutput(history.csvPath)
-	if err != nil {
-		return nil, err
-	}
-	return n, f.commit(cluster.HistoryCSV())
+	return n, s.writeBytes(history.csvPath, cluster.HistoryCSV())
 }
 
 // A metricHistoryQuery describes the metric history to fetch from Prometheus and the CSV file to
@@ -206,8 +200,8 @@ func (s *session) newMetricHistoryQuery(flags *fromClusterFlags, target string) 
 		return nil, nil //nolint:nilnil // nil means that no Prometheus URL was given
 	}
 	if target == "" {
-		return nil, usageError(errors.New("--prometheus writes a CSV file next to the scenario, " +
-			"so the scenario needs a file name, such as mine.yaml"))
+		return nil, usageErrorf("--prometheus writes a CSV file next to the scenario, " +
+			"so the scenario needs a file name, such as mine.yaml")
 	}
 	p := &metricHistoryQuery{csvPath: strings.TrimSuffix(target, filepath.Ext(target)) + ".measured.csv"}
 	if err := checkNotExists(p.csvPath); err != nil {
@@ -216,13 +210,13 @@ func (s *session) newMetricHistoryQuery(flags *fromClusterFlags, target string) 
 	var err error
 	p.lookback, err = quantity.ParseDuration(cmp.Or(flags.historyLookback, "1d"))
 	if err != nil || p.lookback < time.Hour || p.lookback > 14*24*time.Hour {
-		return nil, usageError(fmt.Errorf("--past %q is not valid; use a duration from 1h to 14d",
-			flags.historyLookback))
+		return nil, usageErrorf("--past %q is not valid; use a duration from 1h to 14d",
+			flags.historyLookback)
 	}
 	var token []byte
 	if flags.prometheusCredentialsPath != "" {
 		if token, err = s.files.read(flags.prometheusCredentialsPath, maxInputBytes); err != nil {
-			return nil, usageError(fmt.Errorf("cannot read the credentials: %w", err))
+			return nil, usageErrorf("cannot read the credentials: %w", err)
 		}
 	}
 	if p.prometheus, err = monitor.NewPrometheus(flags.prometheusURL, string(token),

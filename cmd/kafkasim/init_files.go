@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"path"
 	"path/filepath"
@@ -49,7 +48,7 @@ func (f *fromFilesFlags) recordsPerSecond() (float64, error) {
 	}
 	rate, err := draft.ParseRate(f.rate)
 	if err != nil {
-		return 0, usageError(fmt.Errorf("--rate %w", err))
+		return 0, usageErrorf("--rate %w", err)
 	}
 	return rate, nil
 }

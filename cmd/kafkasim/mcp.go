@@ -2,8 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"io"
 	"runtime/debug"
 	"strings"
@@ -102,14 +100,13 @@ func (s *session) checkToolScenario() error {
 	name := strings.TrimSpace(string(s.toolScenario))
 	_, isBuiltIn := scenarios.ByName(name)
 	if _, err := s.files.root.Stat(name); isBuiltIn || err == nil {
-		return usageError(
-			fmt.Errorf(`the argument scenario takes YAML text; pass a built-in name or a path as {"file": %q}`, name),
-		)
+		return usageErrorf(`the argument scenario takes YAML text; pass a built-in name or a path as {"file": %q}`,
+			name)
 	}
 	if draft.IsManifest(s.toolScenario) {
-		return usageError(errors.New("the text is a cluster configuration, not a scenario; " +
+		return usageErrorf("the text is a cluster configuration, not a scenario; " +
 			"pass its file to the tool audit, " +
-			"or write a scenario with its values (lookup with the topic guide shows how)"))
+			"or write a scenario with its values (lookup with the topic guide shows how)")
 	}
 	return nil
 }

@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"strconv"
 
@@ -43,7 +42,6 @@ type testbedError struct{ error }
 
 func (e testbedError) Unwrap() error { return e.error }
 
-// measureOptions holds the flags of `kafkasim measure`.
 type measureOptions struct {
 	overrides   []string
 	seed        uint64
@@ -95,50 +93,38 @@ func (s *session) measureCommand() *cobra.Command {
 // `kafkasim run`.
 func (s *session) measureScenario(ctx context.Context, name string, o measureOptions) error {
 	if o.repetitions < 1 {
-		return usageError(fmt.Errorf("--repetitions %d is out of range; use 1 or more", o.repetitions))
+		return usageErrorf("--repetitions %d is out of range; use 1 or more", o.repetitions)
 	}
 	specs, err := s.readScenariosForRealKafka([]string{name}, o.overrides)
 	if err != nil {
 		return err
 	}
 	spec := specs[0]
-	files, err := s.createFormatOutputs(o.formats)
-	if err != nil {
-		return err
-	}
-	if err := o.report.createFile(s); err != nil {
+	if err := o.formats.createFilesAndReport(s, &o.report); err != nil {
 		return err
 	}
 	kafka := realKafkaOptions{
-		image: o.image, repetitions: o.repetitions, seed: spec.Seed, artifactDir: o.artifactDir, progressLog: s.stderr,
-		imageWarningLog: s.stderr, progress: s.newProgressDisplay(spec, o.quiet),
-	}
-	if o.quiet {
-		kafka.progressLog = io.Discard
+		image: o.image, repetitions: o.repetitions, seed: spec.Seed, artifactDir: o.artifactDir,
+		progressLog: s.progressLog(o.quiet), imageWarningLog: s.stderr, progress: s.newProgressDisplay(spec, o.quiet),
 	}
 	s.interruptPolicy.Store(awaitCleanup)
 	set, runError := s.measureOnRealKafka(ctx, spec, kafka)
 	interrupted := ctx.Err() != nil && errors.Is(runError, ctx.Err())
 	if set == nil || set.Replications == 0 {
 		if interrupted {
-			return &exitError{
-				exitInterrupted, fmt.Errorf("%s: interrupted before the first repetition finished", spec.Name),
-			}
+			return interruptedErrorf("%s: interrupted before the first repetition finished", spec.Name)
 		}
 		return runError
 	}
 	objectives.Evaluate(set, spec)
 	s.files.setResultPartial(set.Partial)
-	err = errors.Join(s.writeResult(set, o.formats, files), o.report.write(s, o.quiet, resultHTMLWriteFunc(set)))
+	err = errors.Join(s.writeResult(set, o.formats), o.report.write(s, o.quiet, resultHTMLWriteFunc(set)))
 	switch {
 	case err != nil:
 		return errors.Join(runError, err)
 	case interrupted:
-		return &exitError{
-			exitInterrupted,
-			fmt.Errorf("%s: interrupted after %d of %d repetitions; the result covers only the finished ones",
-				spec.Name, set.Replications, o.repetitions),
-		}
+		return interruptedErrorf("%s: interrupted after %d of %d repetitions; the result covers only the finished ones",
+			spec.Name, set.Replications, o.repetitions)
 	case runError != nil:
 		return runError
 	}

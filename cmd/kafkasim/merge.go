@@ -61,8 +61,7 @@ func (s *session) runMerge(ctx context.Context, names []string, o *runOptions) e
 	if err != nil {
 		return err
 	}
-	out, err := s.createRunOutputs(o)
-	if err != nil {
+	if err := s.createRunOutputs(o); err != nil {
 		return err
 	}
 
@@ -78,7 +77,7 @@ func (s *session) runMerge(ctx context.Context, names []string, o *runOptions) e
 		Runs:  set,
 		Model: models.Options{Plane: set.Plane},
 	}, s.newProgressDisplay(spec, o.quiet))
-	if err := errors.Join(err, s.writeRunOutputs(r.Set, o, out)); err != nil {
+	if err := errors.Join(err, s.writeRunOutputs(r.Set, o)); err != nil {
 		return err
 	}
 	return silentExitError(objectives.ExitCode(r.Set.Objectives))

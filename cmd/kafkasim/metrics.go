@@ -35,7 +35,7 @@ func (s *session) metricsCommand() *cobra.Command {
 				return !strings.Contains(m.Name, text)
 			})
 			if len(all) == 0 {
-				return usageError(fmt.Errorf("no metric has %q in its name; `kafkasim metrics` lists them all", text))
+				return usageErrorf("no metric has %q in its name; `kafkasim metrics` lists them all", text)
 			}
 			if asJSON {
 				return s.printJSON(all)

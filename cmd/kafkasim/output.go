@@ -90,6 +90,14 @@ func (s *session) writeFile(path string, content func(io.Writer) error) error {
 	return f.commitWith(content)
 }
 
+func (s *session) writeBytes(path string, content []byte) error {
+	f, err := s.files.createOutput(path)
+	if err != nil {
+		return err
+	}
+	return f.commit(content)
+}
+
 // sanitizeFileName turns a scenario or metric name into a portable file name. Every character other
 // than an ASCII letter, digit, dot, dash or underscore becomes a dash.
 func sanitizeFileName(name string) string {

@@ -13,7 +13,10 @@ import (
 
 // formatPaths holds the values of --json and --markdown. Each is a file, "-" for stdout, or "" if
 // the format was not requested.
-type formatPaths struct{ jsonPath, markdownPath string }
+type formatPaths struct {
+	jsonPath, markdownPath string
+	jsonFile, markdownFile *outputFile // nil unless the path names a file
+}
 
 // addFlags registers --json and --markdown. The subject names their content, as in "the result".
 func (o *formatPaths) addFlags(cmd *cobra.Command, subject string) {
@@ -22,20 +25,23 @@ func (o *formatPaths) addFlags(cmd *cobra.Command, subject string) {
 	flags.StringVar(&o.markdownPath, "markdown", "", "write "+subject+" as Markdown to `FILE` (- for stdout)")
 }
 
-// createFormatOutputs creates the files for --json and --markdown and returns them keyed by path.
-func (s *session) createFormatOutputs(o formatPaths) (out map[string]*outputFile, err error) {
+func (o *formatPaths) createFiles(s *session) (err error) {
 	if o.jsonPath == "-" && o.markdownPath == "-" {
-		return nil, usageError(
-			errors.New("--json and --markdown cannot both write to stdout; give one of them a file name"),
-		)
+		return usageErrorf("--json and --markdown cannot both write to stdout; give one of them a file name")
 	}
-	out = map[string]*outputFile{}
-	for _, path := range []string{o.jsonPath, o.markdownPath} {
-		if out[path], err = s.files.createOutput(path); err != nil {
-			return out, err
-		}
+	if o.jsonFile, err = s.files.createOutput(o.jsonPath); err != nil {
+		return err
 	}
-	return out, nil
+	o.markdownFile, err = s.files.createOutput(o.markdownPath)
+	return err
+}
+
+// createFilesAndReport also creates the file of --report.
+func (o *formatPaths) createFilesAndReport(s *session, report *reportFlag) error {
+	if err := o.createFiles(s); err != nil {
+		return err
+	}
+	return report.createFile(s)
 }
 
 // formatWriters holds one function for each output format of a result.
@@ -46,13 +52,14 @@ type formatWriters struct {
 
 // writeFormats writes the requested files and prints the table, unless another format was
 // directed to stdout. If one output fails, the remaining outputs are still written.
-func (s *session) writeFormats(o formatPaths, out map[string]*outputFile, f formatWriters) error {
+func (s *session) writeFormats(o formatPaths, f formatWriters) error {
 	var writeErr error
 	printTable := true
 	for _, format := range []struct {
 		path  string
+		file  *outputFile
 		write func(io.Writer) error
-	}{{o.jsonPath, f.writeJSON}, {o.markdownPath, f.writeMarkdown}} {
+	}{{o.jsonPath, o.jsonFile, f.writeJSON}, {o.markdownPath, o.markdownFile, f.writeMarkdown}} {
 		if format.path == "" {
 			continue
 		}
@@ -60,8 +67,8 @@ func (s *session) writeFormats(o formatPaths, out map[string]*outputFile, f form
 		if err := format.write(&text); err != nil {
 			return err
 		}
-		if f := out[format.path]; f != nil {
-			writeErr = errors.Join(writeErr, f.commit(text.Bytes()))
+		if format.file != nil {
+			writeErr = errors.Join(writeErr, format.file.commit(text.Bytes()))
 			continue
 		}
 		printTable = false

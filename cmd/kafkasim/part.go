@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"strconv"
 	"strings"
@@ -41,35 +40,31 @@ func (f *runRangeFlag) validate(o *runOptions) error {
 		f.runRange.First, _ = strconv.Atoi(match[1])
 		f.runRange.Last, _ = strconv.Atoi(match[2])
 	}
+	const useFewerRuns = "remove --part and use fewer --runs"
+	needsCompleteResult := func(flag, advice string) error {
+		return usageErrorf("%s needs the complete result and cannot be combined with --part; %s", flag, advice)
+	}
 	switch {
 	case f.runRange.First < 1 || f.runRange.Last < f.runRange.First:
-		return usageError(fmt.Errorf(
-			"--part %s is not valid; give the first and last run, counted from 1, as in 201..400", f.rawValue,
-		))
+		return usageErrorf("--part %s is not valid; give the first and last run, counted from 1, as in 201..400",
+			f.rawValue)
 	case o.jsonPath == "":
-		return usageError(errors.New("--part needs an output file for `kafkasim merge`; add --json PART.json"))
+		return usageErrorf("--part needs an output file for `kafkasim merge`; add --json PART.json")
 	case o.report.path != "":
-		return usageError(errors.New("--report needs the complete result and cannot be combined with --part; " +
-			"pass --report to `kafkasim merge`"))
+		return needsCompleteResult("--report", "pass --report to `kafkasim merge`")
 	case o.markdownPath != "":
-		return usageError(errors.New("--markdown needs the complete result and cannot be combined with --part; " +
-			"pass --markdown to `kafkasim merge`"))
+		return needsCompleteResult("--markdown", "pass --markdown to `kafkasim merge`")
 	case o.openMetricsOutput.path != "":
-		return usageError(errors.New("--metrics needs the complete result and cannot be combined with --part; " +
-			"pass --metrics to `kafkasim merge`"))
+		return needsCompleteResult("--metrics", "pass --metrics to `kafkasim merge`")
 	case o.replayFlags.metricsToExplain != "":
-		return usageError(errors.New("--explain needs the complete result and cannot be combined with --part; " +
-			"remove --part and use fewer --runs"))
+		return needsCompleteResult("--explain", useFewerRuns)
 	case o.isExact:
-		return usageError(errors.New("--exact needs the complete result and cannot be combined with --part; " +
-			"remove --part and use fewer --runs"))
+		return needsCompleteResult("--exact", useFewerRuns)
 	case o.addsNines:
-		return usageError(errors.New(
-			"--nines cannot be combined with --part; remove it, and run the scenario once more with --years 1",
-		))
+		return usageErrorf("--nines cannot be combined with --part; remove it, " +
+			"and run the scenario once more with --years 1")
 	case o.replayFlags.tracePath != "":
-		return usageError(errors.New("--trace needs the complete result and cannot be combined with --part; " +
-			"remove --part and use fewer --runs"))
+		return needsCompleteResult("--trace", useFewerRuns)
 	}
 	return nil
 }
@@ -79,15 +74,15 @@ func (f *runRangeFlag) validate(o *runOptions) error {
 func (f *runRangeFlag) validateForSpec(spec *scenario.Spec) error {
 	switch {
 	case spec.Precision != nil:
-		return usageError(fmt.Errorf("--part cannot split %s, because its precision key chooses the number of runs "+
+		return usageErrorf("--part cannot split %s, because its precision key chooses the number of runs "+
 			"from the complete "+
-			"result; remove precision and set --runs instead", spec.Name))
+			"result; remove precision and set --runs instead", spec.Name)
 	case len(spec.Alerts) > 0:
-		return usageError(fmt.Errorf("--part does not support alert rules; remove them, or run %s on one machine",
-			spec.Name))
+		return usageErrorf("--part does not support alert rules; remove them, or run %s on one machine",
+			spec.Name)
 	case f.runRange.Last > spec.Replications:
-		return usageError(fmt.Errorf("--part %s is out of range, because %s has %d runs; "+
-			"pass the total number of runs to every part with --runs", f.runRange, spec.Name, spec.Replications))
+		return usageErrorf("--part %s is out of range, because %s has %d runs; "+
+			"pass the total number of runs to every part with --runs", f.runRange, spec.Name, spec.Replications)
 	}
 	return nil
 }
@@ -99,8 +94,7 @@ func (s *session) runReplicationRange(ctx context.Context, spec *scenario.Spec, 
 	if err := o.runRange.validateForSpec(spec); err != nil {
 		return err
 	}
-	out, err := s.createRunOutputs(o)
-	if err != nil {
+	if err := s.createRunOutputs(o); err != nil {
 		return err
 	}
 	displayed := *spec
@@ -119,20 +113,18 @@ func (s *session) runReplicationRange(ctx context.Context, spec *scenario.Spec, 
 	}
 	write := func(w io.Writer) error { return recorder.Write(w, o.rerunCommand(name)) }
 	s.files.setResultPartial(interrupted)
+	var err error
 	if o.jsonPath == "-" {
 		err = write(s.stdout)
 	} else {
-		err = out.formatFiles[o.jsonPath].commitWith(write)
+		err = o.jsonFile.commitWith(write)
 	}
 	switch {
 	case err != nil:
 		return err
 	case interrupted:
-		return &exitError{
-			exitInterrupted,
-			fmt.Errorf("%s: interrupted after %s; run this part again",
-				spec.Name, formatRunCount(recorder.RunCount(), runRange.Count())),
-		}
+		return interruptedErrorf("%s: interrupted after %s; run this part again",
+			spec.Name, formatRunCount(recorder.RunCount(), runRange.Count()))
 	case !o.quiet:
 		s.logf("part: %s, runs %s of %d", o.jsonPath, runRange, spec.Replications)
 	}

@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
 	"path/filepath"
 	"strings"
 	"time"
@@ -16,7 +15,6 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// planOptions holds the flags of `kafkasim plan`.
 type planOptions struct {
 	formatPaths
 	costFlags
@@ -127,12 +125,12 @@ func (s *session) runPlan(ctx context.Context, args []string, o *planOptions) er
 	}
 	if o.existingClusterScenario != "" {
 		if len(args) > 0 {
-			return usageError(errors.New("--cluster takes the workload from its own scenario; " +
-				"remove the other scenario, or pass extra load with --add FILE"))
+			return usageErrorf("--cluster takes the workload from its own scenario; " +
+				"remove the other scenario, or pass extra load with --add FILE")
 		}
 		if o.scenarioOutPath != "" {
-			return usageError(errors.New("--write cannot be combined with --cluster; " +
-				"to write a planned cluster, use `kafkasim plan FILE --write NEW`"))
+			return usageErrorf("--write cannot be combined with --cluster; " +
+				"to write a planned cluster, use `kafkasim plan FILE --write NEW`")
 		}
 		if o.load.FindsCeiling && !o.load.IsSet("max-time") {
 			o.maxTime = defaultCeilingMaxTime
@@ -157,8 +155,7 @@ func (s *session) runPlan(ctx context.Context, args []string, o *planOptions) er
 
 // verifyAndWritePlans simulates the plans of each provider, and writes all outputs for the best one.
 func (s *session) verifyAndWritePlans(ctx context.Context, providers []*plan.Provider, o *planOptions) error {
-	out, err := s.createPlanOutputs(o)
-	if err != nil {
+	if err := o.createFilesAndReport(s, &o.report); err != nil {
 		return err
 	}
 	scenarioFile, err := s.files.createOutput(o.scenarioOutPath)
@@ -167,7 +164,7 @@ func (s *session) verifyAndWritePlans(ctx context.Context, providers []*plan.Pro
 	}
 	plan.Shortlist(providers)
 	if p := providers[0]; p.BestPlan() == nil {
-		return errors.Join(s.writeCapacityReport(o, out, p.Report(), p.JSON()), silentExitError(exitObjectiveFailed))
+		return errors.Join(s.writeCapacityReport(o, p.Report(), p.JSON()), silentExitError(exitObjectiveFailed))
 	}
 	if err := s.checkEmitDirectory(providers[0], o); err != nil {
 		return err
@@ -178,7 +175,7 @@ func (s *session) verifyAndWritePlans(ctx context.Context, providers []*plan.Pro
 	}
 	s.files.setResultPartial(p.Status.Outcome == plan.Interrupted)
 	return errors.Join(
-		s.writeCapacityReport(o, out, p.Report(), p.JSON()),
+		s.writeCapacityReport(o, p.Report(), p.JSON()),
 		s.writePlannedScenario(scenarioFile, p),
 		s.emitDeployment(p, o),
 		planExitError(p.Status),
@@ -189,19 +186,19 @@ func (s *session) verifyAndWritePlans(ctx context.Context, providers []*plan.Pro
 // --cluster.
 func (o *planOptions) validate(args []string) error {
 	if o.addedWorkloadPath != "" {
-		return usageError(errors.New("--add requires --cluster FILE, the scenario of the existing cluster"))
+		return usageErrorf("--add requires --cluster FILE, the scenario of the existing cluster")
 	}
 	if o.load.DiskSize != "" {
-		return usageError(errors.New("--disk requires --cluster FILE; for a new cluster, plan chooses the disk size"))
+		return usageErrorf("--disk requires --cluster FILE; for a new cluster, plan chooses the disk size")
 	}
 	if len(o.overrides) > 0 && len(args) == 0 {
-		return usageError(errors.New("--set requires a scenario, as in kafkasim plan mine.yaml --set PATH=VALUE"))
+		return usageErrorf("--set requires a scenario, as in kafkasim plan mine.yaml --set PATH=VALUE")
 	}
 	if o.scenarioOutPath == "-" {
-		return usageError(errors.New("--write cannot write to stdout; use --write FILE"))
+		return usageErrorf("--write cannot write to stdout; use --write FILE")
 	}
 	if o.maxTime <= 0 {
-		return usageError(fmt.Errorf("--max-time %v is out of range; use a positive duration such as 5m", o.maxTime))
+		return usageErrorf("--max-time %v is out of range; use a positive duration such as 5m", o.maxTime)
 	}
 	return nil
 }

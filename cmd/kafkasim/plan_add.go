@@ -1,8 +1,6 @@
 package main
 
 import (
-	"fmt"
-
 	"github.com/kafkasim/kafkasim/internal/plan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
@@ -12,12 +10,12 @@ import (
 // reportAddedWorkload reports whether the scenario's cluster can also handle the topics and clients
 // in the --add file. If it cannot, the returned error carries exitObjectiveFailed.
 func (s *session) reportAddedWorkload(
-	cluster *plan.ExistingCluster, base scenarioText, out map[string]*outputFile, o *planOptions,
+	cluster *plan.ExistingCluster, base scenarioText, o *planOptions,
 ) error {
 	name := o.addedWorkloadPath
 	source, err := s.readInput(name, maxInputBytes)
 	if err != nil {
-		return usageError(fmt.Errorf("--add: %w", err))
+		return usageErrorf("--add: %w", err)
 	}
 	combined, err := cluster.WithAddedLoad(source, func(added []byte) plan.ParseFunc {
 		return s.parserWithAddedWorkload(base, &scenario.File{Name: name, Text: string(added)})
@@ -26,7 +24,7 @@ func (s *session) reportAddedWorkload(
 		return s.reportPlanError(err)
 	}
 	report, fit := cluster.ReportOnAddedLoad(name, combined.Spec, combined.PlanningRequest)
-	err = s.writeCapacityReport(o, out, report, fit)
+	err = s.writeCapacityReport(o, report, fit)
 	if err == nil && report.Answer.Verdict == result.Inconclusive {
 		return silentExitError(exitInconclusive)
 	}

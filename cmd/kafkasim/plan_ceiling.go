@@ -18,7 +18,6 @@ func (s *session) reportCeiling(
 	ctx context.Context,
 	source plan.Source,
 	cluster *planpage.Cluster,
-	out map[string]*outputFile,
 	o *planOptions,
 ) error {
 	if err := ceiling.CheckSupported(cluster.Spec); err != nil {
@@ -30,5 +29,5 @@ func (s *session) reportCeiling(
 	}
 	s.files.setResultPartial(status.Outcome == plan.Interrupted)
 	report, jsonValue := cluster.ReportOnCeiling(found)
-	return errors.Join(s.writeCapacityReport(o, out, report, jsonValue), planExitError(status))
+	return errors.Join(s.writeCapacityReport(o, report, jsonValue), planExitError(status))
 }

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 
 	"github.com/kafkasim/kafkasim/internal/plan"
 	"github.com/kafkasim/kafkasim/internal/plan/peak"
@@ -21,7 +20,7 @@ func (s *session) reportClusterCapacity(ctx context.Context, o *planOptions) err
 		return err
 	}
 	if traffic != nil && w.Spec.Traffic != nil {
-		return usageError(errors.New("--traffic needs a scenario with today's traffic; remove its traffic key"))
+		return usageErrorf("--traffic needs a scenario with today's traffic; remove its traffic key")
 	}
 
 	catalogues, err := s.loadCatalogues(o, plan.ProviderOf(w.Spec))
@@ -35,20 +34,19 @@ func (s *session) reportClusterCapacity(ctx context.Context, o *planOptions) err
 	if err != nil {
 		return usageError(err)
 	}
-	out, err := s.createPlanOutputs(o)
-	if err != nil {
+	if err := o.createFilesAndReport(s, &o.report); err != nil {
 		return err
 	}
 
 	if o.addedWorkloadPath != "" {
-		return s.reportAddedWorkload(cluster, text, out, o)
+		return s.reportAddedWorkload(cluster, text, o)
 	}
 	cluster.AddBill()
 	if o.load.FindsCeiling {
-		return s.reportCeiling(ctx, w.Source, cluster.Cluster, out, o)
+		return s.reportCeiling(ctx, w.Source, cluster.Cluster, o)
 	}
 	if traffic == nil {
-		return s.reportTodaysCapacity(cluster.SearchToday(), cluster.Cluster, out, o)
+		return s.reportTodaysCapacity(cluster.SearchToday(), cluster.Cluster, o)
 	}
 
 	search, err := cluster.SearchAtPeak(*traffic)
@@ -56,18 +54,17 @@ func (s *session) reportClusterCapacity(ctx context.Context, o *planOptions) err
 		return err
 	}
 	page := &planpage.PeakPage{Cluster: cluster.Cluster, RunCommand: o.peakRunCommand(w.Overrides)}
-	return s.reportPeak(ctx, search, page, out, o)
+	return s.reportPeak(ctx, search, page, o)
 }
 
 // reportTodaysCapacity writes the report on a cluster. Only its JSON needs the search for changes.
 func (s *session) reportTodaysCapacity(
 	search *peak.Search,
 	cluster *planpage.Cluster,
-	out map[string]*outputFile,
 	o *planOptions,
 ) error {
 	if o.jsonPath == "" {
-		return s.writeCapacityReport(o, out, cluster.Report(), nil)
+		return s.writeCapacityReport(o, cluster.Report(), nil)
 	}
 	answer, err := search.Run()
 	if err != nil {
@@ -75,5 +72,5 @@ func (s *session) reportTodaysCapacity(
 	}
 	report := cluster.Report()
 	page := planpage.PeakPage{Cluster: cluster, Answer: answer, HardwareGuess: report.HardwareGuess}
-	return s.writeCapacityReport(o, out, report, page.JSON())
+	return s.writeCapacityReport(o, report, page.JSON())
 }

@@ -17,7 +17,6 @@ func (s *session) reportPeak(
 	ctx context.Context,
 	search *peak.Search,
 	page *planpage.PeakPage,
-	out map[string]*outputFile,
 	o *planOptions,
 ) error {
 	status, err := s.planRunner(o).AnswerPeak(ctx, search, page)
@@ -25,7 +24,7 @@ func (s *session) reportPeak(
 		return err
 	}
 	s.files.setResultPartial(status.Outcome == plan.Interrupted)
-	return errors.Join(s.writeCapacityReport(o, out, page.Report(), page.JSON()), planExitError(status))
+	return errors.Join(s.writeCapacityReport(o, page.Report(), page.JSON()), planExitError(status))
 }
 
 // peakRunCommand returns the command that simulates today's cluster at the requested traffic.

@@ -140,6 +140,14 @@ func (s *session) logWrapped(prefix, text string) {
 	s.logf("%s", strings.TrimRight(out.String(), "\n"))
 }
 
+// progressLog returns the destination of notes that --quiet hides.
+func (s *session) progressLog(quiet bool) io.Writer {
+	if quiet {
+		return io.Discard
+	}
+	return s.stderr
+}
+
 // print writes uncolored text to stdout, with control characters neutralized.
 func (s *session) print(text []byte) error {
 	_, err := io.WriteString(s.stdout, render.SanitizeLines(string(text)))
@@ -192,8 +200,8 @@ func rejectUnknownSubcommand(root *cobra.Command, args []string) error {
 	}
 	suggestions := root.SuggestionsFor(args[0])
 	if len(suggestions) > 0 {
-		return usageError(fmt.Errorf("unknown command %q; did you mean %s?",
-			args[0], strings.Join(suggestions, " or ")))
+		return usageErrorf("unknown command %q; did you mean %s?",
+			args[0], strings.Join(suggestions, " or "))
 	}
 	var all []string
 	for _, c := range root.Commands() {
@@ -201,7 +209,7 @@ func rejectUnknownSubcommand(root *cobra.Command, args []string) error {
 			all = append(all, c.Name())
 		}
 	}
-	return usageError(fmt.Errorf("unknown command %q; the commands are %s", args[0], strings.Join(all, ", ")))
+	return usageErrorf("unknown command %q; the commands are %s", args[0], strings.Join(all, ", "))
 }
 
 // argCountBetween returns a validator that requires between minArgs and maxArgs positional
@@ -210,12 +218,12 @@ func argCountBetween(minArgs, maxArgs int) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		switch {
 		case len(args) < minArgs && strings.Contains(cmd.Use, "FILE|NAME"):
-			return usageError(fmt.Errorf("%s needs a scenario: a file, or a name from `kafkasim list`; usage: %s",
-				cmd.Name(), cmd.UseLine()))
+			return usageErrorf("%s needs a scenario: a file, or a name from `kafkasim list`; usage: %s",
+				cmd.Name(), cmd.UseLine())
 		case len(args) < minArgs:
-			return usageError(fmt.Errorf("missing argument; usage: %s", cmd.UseLine()))
+			return usageErrorf("missing argument; usage: %s", cmd.UseLine())
 		case len(args) > maxArgs:
-			return usageError(fmt.Errorf("unexpected argument %q; usage: %s", args[maxArgs], cmd.UseLine()))
+			return usageErrorf("unexpected argument %q; usage: %s", args[maxArgs], cmd.UseLine())
 		}
 		return nil
 	}

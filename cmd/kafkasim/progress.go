@@ -63,7 +63,6 @@ type progressState struct {
 	laterTime time.Duration
 }
 
-// silentProgress returns a progressDisplay that shows nothing.
 func silentProgress() *progressDisplay { return &progressDisplay{} }
 
 // newProgressDisplay returns a display that draws a bar on a terminal, prints plain lines otherwise, and shows nothing
@@ -251,28 +250,21 @@ func (s *session) showLaterPhases(
 	return work(ctx)
 }
 
-// showSteps shows on a terminal the current step of a command whose amount of work is unknown, until stop is called.
-// The display is silent elsewhere.
-func (s *session) showSteps(
-	ctx context.Context,
-	command, firstStep string,
-	quiet bool,
-) (p *progressDisplay, stop func()) {
-	p = s.newProgressDisplay(&scenario.Spec{Name: command}, quiet)
+// showSteps shows on a terminal the current step of a command whose amount of work is unknown, until the returned
+// function is called. The display is silent elsewhere.
+func (s *session) showSteps(ctx context.Context, command, firstStep string, quiet bool) (*progressDisplay, func()) {
+	p := s.newProgressDisplay(&scenario.Spec{Name: command}, quiet)
 	if p.style == plainProgress {
 		p = silentProgress()
 	}
-	p.state.hasOnlySteps = true
-	p.state.phaseStartedAt = p.startedAt
 	p.setStep(firstStep)
-	_, stop = p.start(ctx)
-	return p, stop
+	return p, p.startSteps(ctx)
 }
 
 func (p *progressDisplay) setStep(step string) { p.setTimedStep(step, 0, 0) }
 
-// startMeasurement shows the steps of a measurement on real Kafka, until stop is called.
-func (p *progressDisplay) startMeasurement(ctx context.Context) (stop func()) {
+// startSteps shows steps instead of a bar, as for a measurement on real Kafka, until stop is called.
+func (p *progressDisplay) startSteps(ctx context.Context) (stop func()) {
 	p.state.hasOnlySteps = true
 	p.state.phaseStartedAt = p.startedAt
 	_, stop = p.start(ctx)

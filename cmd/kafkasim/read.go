@@ -41,22 +41,20 @@ func (s *session) readScenarioText(name string) (scenarioText, error) {
 	if name == "-" {
 		source, err := s.readInput(name, maxInputBytes)
 		if err == nil && isResultJSON(source) {
-			err = usageError(errors.New("stdin contains a result, not a scenario; view it with `kafkasim report -`"))
+			err = usageErrorf("stdin contains a result, not a scenario; view it with `kafkasim report -`")
 		}
 		return scenarioText{name: "stdin", source: source}, err
 	}
 	source, err := s.files.read(name, maxInputBytes)
 	if err == nil {
 		if isResultJSON(source) {
-			return scenarioText{},
-				usageError(fmt.Errorf("%s is a result, not a scenario; view it with `kafkasim report %s`",
-					name, result.ShellQuote(name)))
+			return scenarioText{}, usageErrorf("%s is a result, not a scenario; view it with `kafkasim report %s`",
+				name, result.ShellQuote(name))
 		}
 		if filepath.Ext(name) == ".properties" || draft.IsManifest(source) {
-			return scenarioText{},
-				usageError(fmt.Errorf("%s is a cluster configuration, not a scenario; "+
-					"%screate a scenario from it with `kafkasim init --from %s mine.yaml`", name,
-					s.toolAlternativeToInit(), result.ShellQuote(name)))
+			return scenarioText{}, usageErrorf("%s is a cluster configuration, not a scenario; "+
+				"%screate a scenario from it with `kafkasim init --from %s mine.yaml`", name,
+				s.toolAlternativeToInit(), result.ShellQuote(name))
 		}
 		return scenarioText{name: name, source: source, readFile: s.relativeFileReader(name)}, nil
 	}
@@ -69,10 +67,9 @@ func (s *session) readScenarioText(name string) (scenarioText, error) {
 		return scenarioText{name: name, source: embedded.Source, readFile: s.relativeFileReader(name)}, nil
 	}
 	if !errors.Is(err, fs.ErrNotExist) {
-		return scenarioText{},
-			usageError(fmt.Errorf("%s is a directory; pass a scenario file in it, "+
-				"or %screate one with `kafkasim init --from %s mine.yaml`", name, s.toolAlternativeToInit(),
-				result.ShellQuote(name)))
+		return scenarioText{}, usageErrorf("%s is a directory; pass a scenario file in it, "+
+			"or %screate one with `kafkasim init --from %s mine.yaml`", name, s.toolAlternativeToInit(),
+			result.ShellQuote(name))
 	}
 	return scenarioText{}, unknownScenarioError("no file or built-in scenario is named", name)
 }
@@ -81,9 +78,9 @@ func (s *session) readScenarioText(name string) (scenarioText, error) {
 // most similar embedded name.
 func unknownScenarioError(message, name string) error {
 	if suggestion := scenarios.SuggestName(name); suggestion != "" {
-		return usageError(fmt.Errorf("%s %s; did you mean %s?", message, name, suggestion))
+		return usageErrorf("%s %s; did you mean %s?", message, name, suggestion)
 	}
-	return usageError(fmt.Errorf("%s %s; `kafkasim list` shows the built-in scenarios", message, name))
+	return usageErrorf("%s %s; `kafkasim list` shows the built-in scenarios", message, name)
 }
 
 // isResultJSON reports whether source is a saved result. A complete result has a "metrics" key, and
@@ -145,20 +142,18 @@ func (s *session) readInput(name string, maxBytes int64) ([]byte, error) {
 	return s.files.read(name, maxBytes)
 }
 
-// parseOverrides parses the PATH=VALUE arguments of --set.
 func parseOverrides(setFlagValues []string) ([]scenario.Override, error) {
 	all := make([]scenario.Override, 0, len(setFlagValues))
 	for _, assignment := range setFlagValues {
 		override, err := parse.OverrideFlag(assignment)
 		if err != nil {
-			return nil, usageError(fmt.Errorf("--set %s: %w", assignment, err))
+			return nil, usageErrorf("--set %s: %w", assignment, err)
 		}
 		all = append(all, override)
 	}
 	return all, nil
 }
 
-// addOverrideFlag registers the repeatable --set flag on cmd.
 func addOverrideFlag(cmd *cobra.Command, setFlagValues *[]string) {
 	cmd.Flags().StringArrayVar(setFlagValues, "set", nil, "override a scenario key, as `PATH=VALUE`; repeatable")
 }
@@ -181,23 +176,26 @@ func (s *session) readScenarioTexts(names, setFlagValues []string) ([]scenarioTe
 	return texts, nil
 }
 
+// A parseFunc is a way to parse a scenario, such as scenarioText.parse.
+type parseFunc func(scenarioText) (*scenario.Spec, []scenario.Problem)
+
 // readScenarios reads and parses the named scenarios, and checks that they can be run.
 func (s *session) readScenarios(names, setFlagValues []string) ([]*scenario.Spec, error) {
+	return s.readScenariosWith(names, setFlagValues, scenarioText.parse)
+}
+
+func (s *session) readScenariosWith(names, setFlagValues []string, parseText parseFunc) ([]*scenario.Spec, error) {
 	texts, err := s.readScenarioTexts(names, setFlagValues)
 	if err != nil {
 		return nil, err
 	}
-	return s.parseScenarios(texts, scenarioText.parse)
+	return s.parseScenarios(texts, parseText)
 }
 
 // readScenariosForRealKafka is like readScenarios, but overrides logs: full, because brokers in new
 // containers have no data. It prints a note for each scenario that it changes.
 func (s *session) readScenariosForRealKafka(names, setFlagValues []string) ([]*scenario.Spec, error) {
-	texts, err := s.readScenarioTexts(names, setFlagValues)
-	if err != nil {
-		return nil, err
-	}
-	return s.parseScenarios(texts, func(t scenarioText) (*scenario.Spec, []scenario.Problem) {
+	return s.readScenariosWith(names, setFlagValues, func(t scenarioText) (*scenario.Spec, []scenario.Problem) {
 		spec, problems := t.parse()
 		if len(problems) > 0 || len(spec.Clusters) > 1 || !spec.Clusters[0].FullLogs {
 			return spec, problems
@@ -210,16 +208,13 @@ func (s *session) readScenariosForRealKafka(names, setFlagValues []string) ([]*s
 	})
 }
 
-// parseScenarios parses every text with parseFunc. If any is invalid, it prints the problems of all of
+// parseScenarios parses every text with parseText. If any is invalid, it prints the problems of all of
 // them and returns an error with exitInvalidInput.
-func (s *session) parseScenarios(
-	texts []scenarioText,
-	parseFunc func(scenarioText) (*scenario.Spec, []scenario.Problem),
-) ([]*scenario.Spec, error) {
+func (s *session) parseScenarios(texts []scenarioText, parseText parseFunc) ([]*scenario.Spec, error) {
 	var specs []*scenario.Spec
 	var messages strings.Builder
 	for _, t := range texts {
-		spec, problems := parseFunc(t)
+		spec, problems := parseText(t)
 		messages.WriteString(parse.RenderProblems(t.source, problems))
 		specs = append(specs, spec)
 	}

@@ -26,7 +26,7 @@ const clientSubcommand = "client-process"
 
 // measureKafka runs a scenario on real Kafka in containers.
 func measureKafka(ctx context.Context, spec *scenario.Spec, o realKafkaOptions) (*result.Set, error) {
-	defer o.progress.startMeasurement(ctx)()
+	defer o.progress.startSteps(ctx)()
 	options, err := o.harnessOptions(ctx, spec)
 	if err != nil {
 		return nil, err
@@ -40,7 +40,7 @@ const idleWaitTimeout = time.Minute
 // measureHealthy runs a fault-free scenario on real Kafka and returns the measurement for a
 // calibration.
 func measureHealthy(ctx context.Context, spec *scenario.Spec, o realKafkaOptions) (calibrate.Measurement, error) {
-	defer o.progress.startMeasurement(ctx)()
+	defer o.progress.startSteps(ctx)()
 	options, err := o.harnessOptions(ctx, spec)
 	if err != nil {
 		return calibrate.Measurement{}, err
@@ -56,17 +56,8 @@ func measureHealthy(ctx context.Context, spec *scenario.Spec, o realKafkaOptions
 	o.progress.setStep("waiting until the machine is idle")
 	busy := calibrate.AwaitIdle(ctx, idleWaitTimeout)
 	set, readings, err := measure.RunHealthyCluster(ctx, spec, options)
-	direct := calibrate.HardwareReadings{
-		BrokerStartToFirstFetchTimes: readings.BrokerStartTimes,
-		ClientCPUPerRequest:          readings.ClientCPUPerRequest,
-		JavaClientCPUPerRequest:      readings.JavaClientCPUPerRequest,
-		IdleBrokerCoresUsed:          readings.IdleBrokerCoresUsed,
-		BackgroundCoresUsed:          readings.OverheadCoresUsed,
-		GCIntervals:                  readings.GCIntervals,
-		GCPauses:                     readings.GCPauses,
-	}
 	return calibrate.Measurement{
-		Spec: spec, Results: set, HardwareReadings: direct, BackgroundCPUUtilization: busy,
+		Spec: spec, Results: set, HardwareReadings: readings, BackgroundCPUUtilization: busy,
 	}, err
 }
 
@@ -129,7 +120,6 @@ func (o *realKafkaOptions) resolveImage(ctx context.Context, e image.Engine, spe
 // checkMeasurable returns an error if spec cannot be run on real Kafka on any engine.
 func checkMeasurable(spec *scenario.Spec) error { return measure.Check(spec) }
 
-// findEngineSize connects to the container engine and returns its size.
 func findEngineSize(ctx context.Context, log io.Writer) (engineSize, error) {
 	e, err := engine.Connect(ctx, log)
 	if err != nil {

@@ -19,7 +19,6 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/formats/textfile"
 )
 
-// reportOptions holds the flags of `kafkasim report`.
 type reportOptions struct {
 	page         reportFlag
 	markdownPath string // output file for --markdown; "-" for stdout, "" if not requested

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"errors"
 	"io"
 	"path/filepath"
 
@@ -25,7 +24,7 @@ func (f *reportFlag) addFlags(cmd *cobra.Command) {
 // validate returns a usage error if --report is used with more than one scenario.
 func (f *reportFlag) validate(scenarioCount int) error {
 	if f.path != "" && scenarioCount > 1 {
-		return usageError(errors.New("--report supports only one scenario; run them one at a time"))
+		return usageErrorf("--report supports only one scenario; run them one at a time")
 	}
 	return nil
 }
@@ -34,7 +33,7 @@ func (f *reportFlag) validate(scenarioCount int) error {
 // simulation.
 func (f *reportFlag) createFile(s *session) (err error) {
 	if f.path == "-" {
-		return usageError(errors.New("--report cannot write to stdout; use --report FILE"))
+		return usageErrorf("--report cannot write to stdout; use --report FILE")
 	}
 	f.file, err = s.files.createOutput(f.path)
 	return err

@@ -22,7 +22,6 @@ import (
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
-// runOptions holds the flags of `kafkasim run`.
 type runOptions struct {
 	overrides []string
 	seed      uint64
@@ -68,7 +67,7 @@ func (s *session) runCommand() *cobra.Command {
 			}
 			if cmd.Flags().Changed("runs") {
 				if o.runCount < 1 {
-					return usageError(fmt.Errorf("--runs %d is out of range; use 1 or more", o.runCount))
+					return usageErrorf("--runs %d is out of range; use 1 or more", o.runCount)
 				}
 				o.overrides = append(o.overrides, "replications="+strconv.Itoa(o.runCount))
 			}
@@ -106,16 +105,16 @@ func (o *runOptions) validate(scenarioCount int) error {
 	switch o.modelName {
 	case modelname.Auto, modelname.Batch, modelname.Flow, modelname.Yearly:
 	default:
-		return usageError(fmt.Errorf("--plane %s is not valid; use auto, batch, flow or years", o.modelName))
+		return usageErrorf("--plane %s is not valid; use auto, batch, flow or years", o.modelName)
 	}
 	if o.parallelism < 1 {
-		return usageError(fmt.Errorf("--parallel %d is out of range; use 1 or more", o.parallelism))
+		return usageErrorf("--parallel %d is out of range; use 1 or more", o.parallelism)
 	}
 	if o.jsonPath != "" && scenarioCount > 1 {
-		return usageError(errors.New("--json supports only one scenario; run them one at a time"))
+		return usageErrorf("--json supports only one scenario; run them one at a time")
 	}
 	if o.markdownPath != "" && scenarioCount > 1 {
-		return usageError(errors.New("--markdown supports only one scenario; run them one at a time"))
+		return usageErrorf("--markdown supports only one scenario; run them one at a time")
 	}
 	if err := o.runRange.validate(o); err != nil {
 		return err
@@ -133,12 +132,18 @@ func (s *session) runScenarios(ctx context.Context, names []string, o runOptions
 	if err != nil {
 		return err
 	}
-	specs, err := s.readScenariosToRun(names, &o)
+	parseText := scenarioText.parse
+	if o.runRange.rawValue != "" { // A part divides all default runs, even of a large scenario.
+		parseText = scenarioText.parseWithAllRuns
+	}
+	specs, err := s.readScenariosWith(names, o.overrides, parseText)
 	if err != nil {
 		return err
 	}
-	if err := o.yearsToSimulate.applyToSpecs(specs); err != nil {
-		return err
+	for i := range specs {
+		if err := o.yearsToSimulate.applyToSpec(&specs[i]); err != nil {
+			return err
+		}
 	}
 	if err := checkModelSupport(specs, o.modelName, o.requestedAnalyses()...); err != nil {
 		return err
@@ -149,12 +154,11 @@ func (s *session) runScenarios(ctx context.Context, names []string, o runOptions
 	}
 	for _, spec := range specs {
 		if n := o.replayFlags.runNumber; n > spec.Replications {
-			return usageError(fmt.Errorf("--run %d is out of range; the last run of %s is %d",
-				n, spec.Name, spec.Replications))
+			return usageErrorf("--run %d is out of range; the last run of %s is %d",
+				n, spec.Name, spec.Replications)
 		}
 	}
-	out, err := s.createRunOutputs(&o)
-	if err != nil {
+	if err := s.createRunOutputs(&o); err != nil {
 		return err
 	}
 	code := exitOK
@@ -164,7 +168,7 @@ func (s *session) runScenarios(ctx context.Context, names []string, o runOptions
 				return err
 			}
 		}
-		scenarioCode, err := s.runScenario(ctx, spec, o, out)
+		scenarioCode, err := s.runScenario(ctx, spec, o)
 		if err != nil {
 			return err
 		}
@@ -174,39 +178,21 @@ func (s *session) runScenarios(ctx context.Context, names []string, o runOptions
 	return silentExitError(code)
 }
 
-// readScenariosToRun is like readScenarios, but a part divides all default runs even of a large scenario.
-func (s *session) readScenariosToRun(names []string, o *runOptions) ([]*scenario.Spec, error) {
-	if o.runRange.rawValue == "" {
-		return s.readScenarios(names, o.overrides)
-	}
-	texts, err := s.readScenarioTexts(names, o.overrides)
-	if err != nil {
-		return nil, err
-	}
-	return s.parseScenarios(texts, scenarioText.parseWithAllRuns)
-}
-
-// runOutputs holds the output files of `kafkasim run`. A file is nil if it was not requested.
-type runOutputs struct {
-	formatFiles map[string]*outputFile // files of --json and --markdown, keyed by path
-	traceFile   *outputFile
-}
-
 // createRunOutputs creates the output files up front, so that an unwritable path is reported before
 // a long simulation.
-func (s *session) createRunOutputs(o *runOptions) (out runOutputs, err error) {
-	if out.formatFiles, err = s.createFormatOutputs(o.formatPaths); err != nil {
-		return out, err
+func (s *session) createRunOutputs(o *runOptions) (err error) {
+	if err := o.createFiles(s); err != nil {
+		return err
 	}
-	if out.traceFile, err = s.files.createOutput(o.replayFlags.tracePath); err != nil {
-		return out, err
+	if o.replayFlags.traceFile, err = s.files.createOutput(o.replayFlags.tracePath); err != nil {
+		return err
 	}
-	return out, errors.Join(o.openMetricsOutput.createFile(s), o.report.createFile(s))
+	return errors.Join(o.openMetricsOutput.createFile(s), o.report.createFile(s))
 }
 
 // runScenario simulates one scenario, reports the result and returns the exit code for its
 // objectives. After an interrupt or a failed step, it reports what has finished and returns an error.
-func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOptions, out runOutputs) (int, error) {
+func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOptions) (int, error) {
 	if o.replayFlags.isRequested() || spec.HasExpensiveFlowRuns() {
 		collectGarbageEagerly()
 	}
@@ -235,7 +221,7 @@ func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOpt
 	if runError == nil && o.addsNines {
 		s.noteUnusedNinesFlag(set)
 	}
-	if err := s.writeRunOutputs(set, &o, out); err != nil {
+	if err := s.writeRunOutputs(set, &o); err != nil {
 		return exitRuntimeError, err
 	}
 	if interrupted {
@@ -246,7 +232,7 @@ func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOpt
 	}
 
 	if o.replayFlags.isRequested() {
-		explain := func(ctx context.Context) error { return s.explainAndTrace(ctx, &r.Replayer, &o, out.traceFile) }
+		explain := func(ctx context.Context) error { return s.explainAndTrace(ctx, &r.Replayer, &o) }
 		if err := s.showLaterPhases(ctx, spec, o.quiet, explain); err != nil {
 			return exitRuntimeError, err
 		}
@@ -273,16 +259,16 @@ func (o *runOptions) model() models.Options {
 }
 
 func interruptedBeforeFirstRun(spec *scenario.Spec) error {
-	return &exitError{exitInterrupted, fmt.Errorf("%s: interrupted before the first run finished", spec.Name)}
+	return interruptedErrorf("%s: interrupted before the first run finished", spec.Name)
 }
 
 // writeRunOutputs writes a result in every requested format.
-func (s *session) writeRunOutputs(set *result.Set, o *runOptions, out runOutputs) error {
+func (s *session) writeRunOutputs(set *result.Set, o *runOptions) error {
 	s.files.setResultPartial(set.Partial)
 	if !set.Partial {
 		defer s.useInterruptPolicy(awaitOutput)()
 	}
-	return errors.Join(s.writeResult(set, o.formatPaths, out.formatFiles), o.openMetricsOutput.write(set),
+	return errors.Join(s.writeResult(set, o.formatPaths), o.openMetricsOutput.write(set),
 		o.report.write(s, o.quiet, resultHTMLWriteFunc(set)))
 }
 
@@ -300,34 +286,27 @@ func (s *session) renderResult(w io.Writer, set *result.Set) error {
 
 // writeResult is writeFormats for a result. Its JSON can be large, so it is streamed, and a JSON
 // file is written concurrently with the other formats.
-func (s *session) writeResult(set *result.Set, paths formatPaths, files map[string]*outputFile) error {
+func (s *session) writeResult(set *result.Set, paths formatPaths) error {
 	writers := formatWriters{
 		writeMarkdown: func(w io.Writer) error { return render.WriteMarkdown(w, set) },
 		writeTable:    func(w io.Writer, _ render.TerminalOptions) error { return s.renderResult(w, set) },
 	}
 	if paths.jsonPath == "-" {
-		return errors.Join(set.WriteJSON(s.stdout), files[paths.markdownPath].commitWith(writers.writeMarkdown))
+		return errors.Join(set.WriteJSON(s.stdout), paths.markdownFile.commitWith(writers.writeMarkdown))
 	}
 	jsonErr := make(chan error, 1)
 	go func() {
-		jsonErr <- bug.Catch(func() error { return files[paths.jsonPath].commitWith(set.WriteJSON) })
+		jsonErr <- bug.Catch(func() error { return paths.jsonFile.commitWith(set.WriteJSON) })
 	}()
-	err := s.writeFormats(formatPaths{markdownPath: paths.markdownPath}, files, writers)
+	err := s.writeFormats(formatPaths{markdownPath: paths.markdownPath, markdownFile: paths.markdownFile}, writers)
 	return errors.Join(<-jsonErr, err)
 }
 
-// interruptedAfterRuns returns the error for an interrupt after the given number of runs.
 func interruptedAfterRuns(spec *scenario.Spec, finished int) error {
 	if finished == spec.Replications {
-		return &exitError{
-			exitInterrupted,
-			fmt.Errorf("%s: interrupted after the simulation had finished; the figures are complete, "+
-				"but the year, the worst case, the cause and the fixes may be missing", spec.Name),
-		}
+		return interruptedErrorf("%s: interrupted after the simulation had finished; the figures are complete, "+
+			"but the year, the worst case, the cause and the fixes may be missing", spec.Name)
 	}
-	return &exitError{
-		exitInterrupted,
-		fmt.Errorf("%s: interrupted after %s; the result covers only the finished runs",
-			spec.Name, formatRunCount(finished, spec.Replications)),
-	}
+	return interruptedErrorf("%s: interrupted after %s; the result covers only the finished runs",
+		spec.Name, formatRunCount(finished, spec.Replications))
 }

@@ -1,8 +1,6 @@
 package main
 
 import (
-	"errors"
-	"fmt"
 	"io"
 	"time"
 
@@ -40,14 +38,14 @@ func (m *metricsFlag) validate(scenarioCount int) (err error) {
 	case m.path == "":
 		return nil
 	case scenarioCount > 1:
-		return usageError(errors.New("--metrics supports only one scenario; run them one at a time"))
+		return usageErrorf("--metrics supports only one scenario; run them one at a time")
 	case m.path == "-":
-		return usageError(errors.New("--metrics cannot write to stdout; use --metrics FILE"))
+		return usageErrorf("--metrics cannot write to stdout; use --metrics FILE")
 	}
 	m.startTime, err = time.Parse(time.RFC3339, m.startTimeText)
 	if err != nil || m.startTime.Unix() < 0 || m.startTime.Year() > maxMetricsStartYear {
-		return usageError(fmt.Errorf("--metrics-epoch %s is not valid; use a time from 1970 to %d, such as %s",
-			m.startTimeText, maxMetricsStartYear, defaultMetricsStartTime))
+		return usageErrorf("--metrics-epoch %s is not valid; use a time from 1970 to %d, such as %s",
+			m.startTimeText, maxMetricsStartYear, defaultMetricsStartTime)
 	}
 	return nil
 }

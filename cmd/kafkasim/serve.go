@@ -17,7 +17,6 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// serveOptions holds the flags of `kafkasim serve`.
 type serveOptions struct {
 	port      int
 	noOpen    bool
@@ -45,7 +44,7 @@ func (s *session) serveCommand() *cobra.Command {
 
 func (s *session) serve(ctx context.Context, names []string, o serveOptions) error {
 	if o.port < 0 || o.port > math.MaxUint16 {
-		return usageError(fmt.Errorf("--port %d is out of range; use 1 to 65535", o.port))
+		return usageErrorf("--port %d is out of range; use 1 to 65535", o.port)
 	}
 	if err := checkTimeLimit(o.timeLimit); err != nil {
 		return err
@@ -89,7 +88,7 @@ func (s *session) serve(ctx context.Context, names []string, o serveOptions) err
 // checkTimeLimit returns a usage error if the --max-time of a server is not positive.
 func checkTimeLimit(limit time.Duration) error {
 	if limit <= 0 {
-		return usageError(fmt.Errorf("--max-time %s is out of range; use a duration such as 10m", limit))
+		return usageErrorf("--max-time %s is out of range; use a duration such as 10m", limit)
 	}
 	return nil
 }

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"fmt"
 	"math"
 
 	"github.com/spf13/cobra"
@@ -35,23 +34,19 @@ func (s *session) settingsCommand() *cobra.Command {
 }
 
 func (s *session) runSettings(name string, filters, overrides []string, asJSON bool) error {
-	texts, err := s.readScenarioTexts([]string{name}, overrides)
-	if err != nil {
-		return err
-	}
-	specs, err := s.parseScenarios(texts, func(t scenarioText) (*scenario.Spec, []scenario.Problem) {
-		// Only parse the scenario, because listing its settings does not require that a model can run it.
+	// Only parse the scenario, because listing its settings does not require that a model can run it.
+	parseOnly := func(t scenarioText) (*scenario.Spec, []scenario.Problem) {
 		return parse.Scenario(t.name, t.source, parse.Options{Overrides: t.overrides, ReadFile: t.readFile})
-	})
+	}
+	specs, err := s.readScenariosWith([]string{name}, overrides, parseOnly)
 	if err != nil {
 		return err
 	}
 	all := specs[0].EffectiveSettings()
 	for _, w := range filters {
 		if len(settings.Filter(all, []string{w})) == 0 {
-			return usageError(fmt.Errorf(
-				"no setting or path in %s matches %s; `kafkasim settings %s` lists all settings", name, w, name,
-			))
+			return usageErrorf("no setting or path in %s matches %s; `kafkasim settings %s` lists all settings", name,
+				w, name)
 		}
 	}
 	if len(filters) > 0 {

@@ -1,8 +1,6 @@
 package main
 
 import (
-	"errors"
-	"fmt"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -26,23 +24,23 @@ func (f *trafficFlags) addFlags(cmd *cobra.Command) {
 func (f *trafficFlags) parse() (*scenario.Traffic, error) {
 	if f.factor == "" {
 		if f.duration != "" {
-			return nil, usageError(errors.New("--for requires --traffic, as in --traffic 3x --for 4d"))
+			return nil, usageErrorf("--for requires --traffic, as in --traffic 3x --for 4d")
 		}
 		return nil, nil //nolint:nilnil // the flag is optional
 	}
 	var t scenario.Traffic
 	var err error
 	if t.Factor, err = quantity.ParseFactor(f.factor); err != nil {
-		return nil, usageError(fmt.Errorf("--traffic %s %w; use a factor from %vx to %vx, such as 3x",
-			f.factor, err, quantity.MinFactor, quantity.MaxFactor))
+		return nil, usageErrorf("--traffic %s %w; use a factor from %vx to %vx, such as 3x",
+			f.factor, err, quantity.MinFactor, quantity.MaxFactor)
 	}
 	if f.duration != "" {
 		if t.For, err = quantity.ParseDuration(f.duration); err != nil {
-			return nil, usageError(fmt.Errorf("--for %w", err))
+			return nil, usageErrorf("--for %w", err)
 		}
 		if t.For < time.Second {
-			return nil, usageError(fmt.Errorf("--for %s is too short; use at least 1s, such as 90min or 4d",
-				f.duration))
+			return nil, usageErrorf("--for %s is too short; use at least 1s, such as 90min or 4d",
+				f.duration)
 		}
 	}
 	return &t, nil

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"math"
 	"path/filepath"
 	"runtime"
@@ -29,7 +28,6 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
-// verifyOptions holds the flags of `kafkasim verify`.
 type verifyOptions struct {
 	overrides []string
 	// scenario suite to verify, from scenarios.Suites; "" to verify the scenarios in the arguments
@@ -160,10 +158,8 @@ func (s *session) runVerify(cmd *cobra.Command, args []string, o *verifyOptions)
 	}
 	for _, name := range []string{"repetitions", "image"} {
 		if o.savedMeasurementDir != "" && isSet(name) {
-			return usageError(fmt.Errorf(
-				"--%s cannot be combined with --measured %s, which reuses earlier measurements",
-				name, o.savedMeasurementDir,
-			))
+			return usageErrorf("--%s cannot be combined with --measured %s, which reuses earlier measurements",
+				name, o.savedMeasurementDir)
 		}
 	}
 	switch {
@@ -171,9 +167,7 @@ func (s *session) runVerify(cmd *cobra.Command, args []string, o *verifyOptions)
 		o.setSeriesDefaults(isSet)
 		return s.verifySeries(cmd.Context(), o)
 	case isSet("count"):
-		return usageError(
-			errors.New("--count applies only to generated scenarios; add --suite generated, loaded or losses"),
-		)
+		return usageErrorf("--count applies only to generated scenarios; add --suite generated, loaded or losses")
 	case isSet("seed"):
 		o.overrides = append(o.overrides, "seed="+strconv.FormatUint(o.seed, 10))
 	}
@@ -184,19 +178,17 @@ func (s *session) runVerify(cmd *cobra.Command, args []string, o *verifyOptions)
 func (o *verifyOptions) scenarioNames(args []string) ([]string, error) {
 	switch {
 	case o.suiteName != "" && len(args) > 0:
-		return nil, usageError(fmt.Errorf("--suite %s cannot be combined with scenario names; use one or the other",
-			o.suiteName))
+		return nil, usageErrorf("--suite %s cannot be combined with scenario names; use one or the other",
+			o.suiteName)
 	case o.suiteName != "":
 		if names := scenarios.Suites()[o.suiteName]; names != nil || o.isSeries() {
 			return names, nil
 		}
-		return nil, usageError(fmt.Errorf(
-			"--suite %s is not valid; use short, clients, cloud, day, generated, java, kafka3, librdkafka, loaded, "+
-				"losses, regions, share, streams or all", o.suiteName))
+		return nil, usageErrorf("--suite %s is not valid; use short, clients, cloud, day, generated, java, kafka3, "+
+			"librdkafka, loaded, "+
+			"losses, regions, share, streams or all", o.suiteName)
 	case len(args) == 0:
-		return nil, usageError(
-			errors.New("missing argument; usage: kafkasim verify FILE|NAME...|--suite SUITE [flags]"),
-		)
+		return nil, usageErrorf("missing argument; usage: kafkasim verify FILE|NAME...|--suite SUITE [flags]")
 	}
 	return args, nil
 }
@@ -206,26 +198,26 @@ func (o *verifyOptions) scenarioNames(args []string) ([]string, error) {
 func (o *verifyOptions) validate() error {
 	switch method := verify.DefaultTestParameters(); {
 	case o.measuredRepetitions < 1:
-		return usageError(fmt.Errorf("--repetitions %d is out of range; use 1 or more, and at least %d for a verdict",
-			o.measuredRepetitions, method.MinRepetitions))
+		return usageErrorf("--repetitions %d is out of range; use 1 or more, and at least %d for a verdict",
+			o.measuredRepetitions, method.MinRepetitions)
 	case o.model != modelname.Batch && o.model != modelname.Flow:
-		return usageError(fmt.Errorf("--plane %s cannot be verified; use batch or flow", o.model))
+		return usageErrorf("--plane %s cannot be verified; use batch or flow", o.model)
 	case o.requiredCoveragePercent != "" && o.suiteName == string(suite.Losses):
-		return usageError(errors.New("--pooled does not apply to --suite losses, which judges only lost records"))
+		return usageErrorf("--pooled does not apply to --suite losses, which judges only lost records")
 	case o.isLoadedSuite() && (o.requiredCoveragePercent != "" || o.model != modelname.Batch):
-		return usageError(errors.New("--suite loaded scores the default answer and the batch model; " +
-			"remove --pooled and --plane"))
+		return usageErrorf("--suite loaded scores the default answer and the batch model; " +
+			"remove --pooled and --plane")
 	case o.seriesCount < 1:
-		return usageError(fmt.Errorf("--count %d is out of range; use 1 or more", o.seriesCount))
+		return usageErrorf("--count %d is out of range; use 1 or more", o.seriesCount)
 	case o.maxRetries < 0:
-		return usageError(fmt.Errorf("--repeat-disturbed %d is out of range; use 0 or more", o.maxRetries))
+		return usageErrorf("--repeat-disturbed %d is out of range; use 0 or more", o.maxRetries)
 	case o.simulatedRunCount < 1:
-		return usageError(fmt.Errorf("--runs %d is out of range; use 1 or more", o.simulatedRunCount))
+		return usageErrorf("--runs %d is out of range; use 1 or more", o.simulatedRunCount)
 	case o.simulatedRunCount < method.MinReplications && !o.isLoadedSuite():
-		return usageError(fmt.Errorf("--runs %d is too low; a 95 %% prediction interval needs at least %d runs",
-			o.simulatedRunCount, method.MinReplications))
+		return usageErrorf("--runs %d is too low; a 95 %% prediction interval needs at least %d runs",
+			o.simulatedRunCount, method.MinReplications)
 	case o.parallelism < 1:
-		return usageError(fmt.Errorf("--parallel %d is out of range; use 1 or more", o.parallelism))
+		return usageErrorf("--parallel %d is out of range; use 1 or more", o.parallelism)
 	}
 	_, err := o.requiredIntervalCoverage()
 	return err
@@ -241,8 +233,8 @@ func (o *verifyOptions) requiredIntervalCoverage() (coverage float64, err error)
 	maxPercent := 100 * verify.DefaultTestParameters().Confidence
 	percent, err := strconv.ParseFloat(o.requiredCoveragePercent, 64)
 	if err != nil || !(percent > 0 && percent <= maxPercent) {
-		return 0, usageError(fmt.Errorf("--pooled=%s is not valid; use a percentage above 0 and at most %g",
-			o.requiredCoveragePercent, maxPercent))
+		return 0, usageErrorf("--pooled=%s is not valid; use a percentage above 0 and at most %g",
+			o.requiredCoveragePercent, maxPercent)
 	}
 	return percent / 100, nil
 }
@@ -258,12 +250,11 @@ func (s *session) verifyScenarios(ctx context.Context, names []string, o *verify
 		return err
 	}
 	specs := in.specs
-	out, err := s.createVerifyOutputs(o)
-	if err != nil {
+	if err := s.createVerifyOutputs(o); err != nil {
 		return err
 	}
 	o.logLimits(s, in)
-	hardware, err := s.resolveHardware(ctx, verifyCalibrationOptions{
+	hardware, err := s.hardwareForVerify(ctx, verifyCalibrationOptions{
 		hardwareProfile:     o.hardwareProfile,
 		hardwareSampleCount: hardwareSampleCount,
 		seed:                specs[0].Seed,
@@ -291,7 +282,7 @@ func (s *session) verifyScenarios(ctx context.Context, names []string, o *verify
 		return err
 	}
 	defer s.useInterruptPolicy(awaitOutput)() // The measurements may have taken hours.
-	code, reportError := v.writeReport(out, len(specs))
+	code, reportError := v.writeReport(len(specs))
 	if err != nil || reportError != nil {
 		return errors.Join(err, reportError)
 	}
@@ -330,7 +321,7 @@ func (o *verifyOptions) logLimits(s *session, in *verifyInputs) {
 func checkUniqueNames(specs []*scenario.Spec) error {
 	for i, spec := range specs {
 		if slices.ContainsFunc(specs[:i], func(other *scenario.Spec) bool { return other.Name == spec.Name }) {
-			return usageError(fmt.Errorf("scenario %s is listed twice", spec.Name))
+			return usageErrorf("scenario %s is listed twice", spec.Name)
 		}
 	}
 	return nil
@@ -387,7 +378,7 @@ func (s *session) readVerifyInputs(ctx context.Context, names []string, o *verif
 // newVerifiableCheck returns a check of whether the batch model can simulate a scenario, and real Kafka can run it on
 // this machine. Only the first scenario that passes the other checks connects to the engine.
 func (s *session) newVerifiableCheck(ctx context.Context, o *verifyOptions) func(*scenario.Spec) error {
-	findSize := sync.OnceValues(func() (engineSize, error) { return s.findEngineSize(ctx, o.progressLog(s)) })
+	findSize := sync.OnceValues(func() (engineSize, error) { return s.findEngineSize(ctx, s.progressLog(o.quiet)) })
 	return func(spec *scenario.Spec) error {
 		if err := models.CheckBatchModelSupport(spec); err != nil {
 			return err
@@ -450,25 +441,17 @@ func (v *predictionVerifier) measureOrReuse(ctx context.Context, spec *scenario.
 	return v.measureOnRealKafka(ctx, spec, kafka)
 }
 
-// realKafkaOptions returns the options for measuring a scenario.
 func (o *verifyOptions) realKafkaOptions(s *session, spec *scenario.Spec) realKafkaOptions {
 	return realKafkaOptions{
 		image:           o.kafkaImage,
 		repetitions:     o.measuredRepetitions,
 		maxRetries:      o.maxRetries,
 		artifactDir:     joinOptionalDir(o.artifactDir, sanitizeFileName(spec.Name)),
-		progressLog:     o.progressLog(s),
+		progressLog:     s.progressLog(o.quiet),
 		imageWarningLog: s.stderr,
 		progress:        s.newProgressDisplay(spec, o.quiet),
 		seed:            verifier.MeasurementSeed(spec),
 	}
-}
-
-func (o *verifyOptions) progressLog(s *session) io.Writer {
-	if o.quiet {
-		return io.Discard
-	}
-	return s.stderr
 }
 
 // predict simulates a scenario on each hardware configuration that was drawn from the calibrated

@@ -35,12 +35,3 @@ type calibratedHardware struct {
 	// origin of the hardware profile; its HardwareProfileCount is set by newPredictionVerifier
 	provenance verify.Calibration
 }
-
-// resolveHardware returns the hardware that a verification simulates. It uses the injected
-// calibrateFunc if there is one.
-func (s *session) resolveHardware(ctx context.Context, o verifyCalibrationOptions) (*calibratedHardware, error) {
-	if s.calibrateHardware != nil {
-		return s.calibrateHardware(ctx, o)
-	}
-	return s.hardwareForVerify(ctx, o)
-}

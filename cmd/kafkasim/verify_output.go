@@ -18,37 +18,27 @@ import (
 // daySuite is the shipped suite that is also scored like a series of generated scenarios.
 const daySuite = "day"
 
-// verifyOutputs holds the output files of `kafkasim verify`. They are created before anything runs,
-// so that an unwritable path is reported before the long measurement starts.
-type verifyOutputs struct {
-	paths formatPaths
-	files map[string]*outputFile // keyed by path
-}
-
-func (s *session) createVerifyOutputs(o *verifyOptions) (*verifyOutputs, error) {
+// createVerifyOutputs is called before anything runs, so that an unwritable path is reported before the long
+// measurement starts.
+func (s *session) createVerifyOutputs(o *verifyOptions) error {
 	for _, dir := range []string{o.plotDir, o.artifactDir} {
 		if dir == "" {
 			continue
 		}
 		if err := s.files.createDir(dir); err != nil {
-			return nil, err
+			return err
 		}
 	}
-	paths := o.formats
-	if o.artifactDir != "" && filepath.Clean(paths.jsonPath) == filepath.Join(o.artifactDir, "verification.json") {
-		paths.jsonPath = "" // Skip the --json file, because saveArtifacts writes the same JSON to the same path.
+	if o.artifactDir != "" && filepath.Clean(o.formats.jsonPath) == filepath.Join(o.artifactDir, "verification.json") {
+		o.formats.jsonPath = "" // Skip the --json file, because saveArtifacts writes the same JSON to the same path.
 	}
-	files, err := s.createFormatOutputs(paths)
-	if err != nil {
-		return nil, err
-	}
-	return &verifyOutputs{paths, files}, o.report.createFile(s)
+	return o.formats.createFilesAndReport(s, &o.report)
 }
 
 // writeReport compares the predictions with the measurements collected so far, writes every
 // requested output and returns the exit code. If one output fails, the remaining outputs are still
 // written.
-func (v *predictionVerifier) writeReport(out *verifyOutputs, scenarioCount int) (code int, err error) {
+func (v *predictionVerifier) writeReport(scenarioCount int) (code int, err error) {
 	compared, err := v.Compare(scenarioCount)
 	if err != nil {
 		return exitRuntimeError, err
@@ -69,7 +59,7 @@ func (v *predictionVerifier) writeReport(out *verifyOutputs, scenarioCount int) 
 	writeErr := errors.Join(v.saveArtifacts(compared), v.writePlots(compared))
 	v.files.setResultPartial(compared.Partial)
 	writeErr = errors.Join(writeErr, v.options.report.write(v.session, v.options.quiet, page.WriteHTML))
-	err = v.writeFormats(out.paths, out.files, formatWriters{
+	err = v.writeFormats(v.options.formats, formatWriters{
 		writeJSON:     compared.WriteJSON,
 		writeMarkdown: page.WriteMarkdown,
 		writeTable: func(w io.Writer, o render.TerminalOptions) error {

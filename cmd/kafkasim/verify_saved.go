@@ -2,7 +2,6 @@ package main
 
 import (
 	"errors"
-	"fmt"
 	"io/fs"
 	"path/filepath"
 	"slices"
@@ -22,9 +21,9 @@ func (s *session) findSavedProfile(o *verifyOptions) error {
 	}
 	o.hardwareProfile = filepath.Join(o.savedMeasurementDir, "calibration", "profile.yaml")
 	if _, err := s.files.readUnprotected(o.hardwareProfile); errors.Is(err, fs.ErrNotExist) {
-		return usageError(fmt.Errorf("--measured %s: %s does not exist; "+
+		return usageErrorf("--measured %s: %s does not exist; "+
 			"pass the profile of the machine that took the measurements with --hardware FILE", o.savedMeasurementDir,
-			o.hardwareProfile))
+			o.hardwareProfile)
 	}
 	return nil
 }
@@ -77,7 +76,6 @@ func (s *session) readSavedMeasurements(names []string, o *verifyOptions) (*veri
 	return in, checkModelSupport(specs, modelname.Auto)
 }
 
-// newArchive returns the reader of the measurements in dir.
 func (s *session) newArchive(dir string) *verifier.Archive {
 	return &verifier.Archive{
 		FolderOf:   func(name string) string { return filepath.Join(dir, sanitizeFileName(name)) },

@@ -85,24 +85,21 @@ func (s *session) verifySeries(ctx context.Context, o *verifyOptions) error {
 	}
 	if x.Dir == "" {
 		if len(o.overrides) > 0 {
-			return usageError(errors.New("--set cannot change the scenarios of a generated series; " +
-				"add --measured DIR to change only its predictions"))
+			return usageErrorf("--set cannot change the scenarios of a generated series; " +
+				"add --measured DIR to change only its predictions")
 		}
 		o.artifactDir = cmp.Or(o.artifactDir, fmt.Sprintf("%s-%d", x.Suite, o.seed))
 		x.Dir = o.artifactDir
 	}
-	out, err := s.createVerifyOutputs(o)
-	if err != nil {
+	if err := s.createVerifyOutputs(o); err != nil {
 		return err
 	}
 	if err := x.Load(ctx, o.seriesCount, o.savedMeasurementDir == ""); err != nil {
 		return err
 	}
 	if x.ScenarioCount() == 0 {
-		return usageError(
-			fmt.Errorf("--measured %s has no folder %s; pass the directory and the --seed of a kept series",
-				x.Dir, x.Suite.Names(o.seed, 1)[0]),
-		)
+		return usageErrorf("--measured %s has no folder %s; pass the directory and the --seed of a kept series",
+			x.Dir, x.Suite.Names(o.seed, 1)[0])
 	}
 	hardware, err := x.hardware(ctx)
 	if err != nil {
@@ -121,7 +118,7 @@ func (s *session) verifySeries(ctx context.Context, o *verifyOptions) error {
 	}
 	defer s.useInterruptPolicy(awaitOutput)()
 	missErr := x.keepMisses(v.series)
-	code, err := v.writeReport(out, x.ScenarioCount())
+	code, err := v.writeReport(x.ScenarioCount())
 	return cmp.Or(errors.Join(missErr, err), silentExitError(code))
 }
 
@@ -172,11 +169,9 @@ func (x *series) measureUntilInterrupted(ctx context.Context) error {
 		return err
 	}
 	command := x.commandFor("--suite", string(x.Suite), "--seed", strconv.FormatUint(x.Seed, 10), "--measured", x.Dir)
-	return &exitError{
-		exitInterrupted,
-		fmt.Errorf("interrupted after %d of %d repetitions; repeat the command to resume, or score them with: %s",
-			x.FinishedRepetitions(), x.PlannedRepetitions(), command),
-	}
+	return interruptedErrorf("interrupted after %d of %d repetitions; repeat the command to resume, "+
+		"or score them with: %s",
+		x.FinishedRepetitions(), x.PlannedRepetitions(), command)
 }
 
 // loadSavedScenario reads the scenario at path, and selects its saved measurement for reuse.
@@ -211,7 +206,7 @@ func (x *series) hardware(ctx context.Context) (*calibratedHardware, error) {
 	} else if err != nil {
 		saved.hardwareProfile = ""
 	}
-	return x.resolveHardware(ctx, verifyCalibrationOptions{
+	return x.hardwareForVerify(ctx, verifyCalibrationOptions{
 		hardwareProfile:     saved.hardwareProfile,
 		hardwareSampleCount: min(hardwareSampleCount, o.simulatedRunCount),
 		seed:                o.seed,

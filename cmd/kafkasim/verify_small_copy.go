@@ -18,11 +18,7 @@ func (v *predictionVerifier) saveSmallCopy(dir, name string) error {
 		return nil
 	}
 	spec := v.specs[slices.IndexFunc(v.specs, func(s *scenario.Spec) bool { return s.Name == name })]
-	writeText := func(w io.Writer) error {
-		_, err := io.WriteString(w, spec.Text)
-		return err
-	}
 	writeOrigin := func(w io.Writer) error { return json.NewEncoder(w).Encode(origin) }
-	return errors.Join(v.writeFile(filepath.Join(dir, verifier.SmallCopyScenarioFile), writeText),
+	return errors.Join(v.writeBytes(filepath.Join(dir, verifier.SmallCopyScenarioFile), []byte(spec.Text)),
 		v.writeFile(filepath.Join(dir, verifier.SmallCopyOriginFile), writeOrigin))
 }

@@ -49,19 +49,16 @@ func buildCommitLine() string {
 	if !ok {
 		return ""
 	}
-	var revision, changed string
+	values := map[string]string{}
 	for _, setting := range info.Settings {
-		switch setting.Key {
-		case "vcs.revision":
-			revision = setting.Value
-		case "vcs.modified":
-			if setting.Value == "true" {
-				changed = " with uncommitted changes"
-			}
-		}
+		values[setting.Key] = setting.Value
 	}
-	if revision == "" {
+	switch revision := values["vcs.revision"]; {
+	case revision == "":
 		return ""
+	case values["vcs.modified"] == "true":
+		return "commit " + revision + " with uncommitted changes\n"
+	default:
+		return "commit " + revision + "\n"
 	}
-	return fmt.Sprintf("commit %s%s\n", revision, changed)
 }

@@ -1,8 +1,6 @@
 package main
 
 import (
-	"fmt"
-
 	"github.com/spf13/cobra"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -18,25 +16,15 @@ func (y *yearsFlag) addFlags(cmd *cobra.Command) {
 			"typical hardware failures")
 }
 
-// applyToSpecs replaces each spec with one that lasts y years, unless y is 0. It returns a usage
-// error if y is out of range.
-func (y yearsFlag) applyToSpecs(specs []*scenario.Spec) error {
+// applyToSpec replaces a spec with one that lasts y years, unless y is 0.
+func (y yearsFlag) applyToSpec(spec **scenario.Spec) error {
 	if y < 0 || y > 100 {
-		return usageError(fmt.Errorf("--years %d is out of range; use 1 to 100", int(y)))
+		return usageErrorf("--years %d is out of range; use 1 to 100", int(y))
 	}
-	for i := range specs {
-		if y > 0 {
-			specs[i] = specs[i].ExtendedToYears(int(y))
-		}
+	if y > 0 {
+		*spec = (*spec).ExtendedToYears(int(y))
 	}
 	return nil
-}
-
-func (y yearsFlag) applyToSpec(spec **scenario.Spec) error {
-	one := []*scenario.Spec{*spec}
-	err := y.applyToSpecs(one)
-	*spec = one[0]
-	return err
 }
 
 // applyToComparisonInputs applies --years to each input of a comparison that is a scenario, and

@@ -6,6 +6,7 @@ package calibrate
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	_ "embed" // the scenario that is measured
@@ -14,6 +15,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"time"
 
 	"gonum.org/v1/gonum/mat"
 
@@ -21,6 +23,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // currentRevision is that of healthy.yaml. If you change what it measures, keep the former file in upgrade.go.
@@ -76,21 +79,16 @@ func Fit(ctx context.Context, measurements []Measurement, o Options) (*Profile, 
 	if len(measurements) == 0 {
 		return nil, errors.New("there are no measurements to fit a profile to")
 	}
-	if o.ReportProgress == nil {
-		o.ReportProgress = func(int) {}
-	}
 	p := &Profile{Hardware: o.InitialHardware, Provenance: o.Provenance}
 	p.Provenance.InitialProfileName = o.InitialHardware.Name
 	p.Provenance.Seed = o.Seed
-	if p.Provenance.Date == "" {
-		p.Provenance.Date = today()
-	}
+	p.Provenance.Date = cmp.Or(p.Provenance.Date, time.Now().UTC().Format(time.DateOnly))
 	var readings HardwareReadings
 	for _, m := range measurements {
 		if err := checkHealthy(m.Spec, m.Results); err != nil {
 			return nil, err
 		}
-		readings.merge(m.HardwareReadings)
+		readings.Merge(m.HardwareReadings)
 		p.Provenance.Machine.BackgroundCPUUtilization = max(p.Provenance.Machine.BackgroundCPUUtilization,
 			m.BackgroundCPUUtilization)
 		p.Provenance.Measurements = append(p.Provenance.Measurements, newMeasurementInfo(m))
@@ -132,7 +130,11 @@ func (s *hardwareProfileSearch) fitHardwareProfile(
 	directParams []EstimatedParameter,
 	before, stdErrors []float64,
 ) (*Profile, error) {
-	found, jacobian, err := s.findBestCandidate(ctx)
+	rough, err := s.searchEnsemble(ctx)
+	if err != nil {
+		return nil, err
+	}
+	found, jacobian, err := s.refineCandidate(ctx, rough)
 	if err != nil {
 		return nil, err
 	}
@@ -157,7 +159,6 @@ func (s *hardwareProfileSearch) fitHardwareProfile(
 	return p, nil
 }
 
-// newMeasurementInfo returns the provenance entry for a measurement.
 func newMeasurementInfo(m Measurement) MeasurementInfo {
 	r := MeasurementInfo{
 		Scenario: m.Spec.Name, SpecSHA256: m.Spec.SHA256, Repetitions: m.Results.Replications,
@@ -207,29 +208,19 @@ func (s *hardwareProfileSearch) estimateTargetWeights(
 // measurement i. sd is the standard deviation of the statistic's logarithm between single runs.
 func (s *hardwareProfileSearch) addTargetWeight(i int, f fitTarget, sd float64) {
 	// Count the measurements of this scenario; they share one model error and so split one weight.
-	measurementCount := 0.0
-	for k := range s.specs {
-		if s.firstIndexOfSameScenario(k) == s.firstIndexOfSameScenario(i) {
-			measurementCount++
-		}
-	}
+	measurementCount := stats.CountFunc(s.specs, func(o *scenario.Spec) bool { return o.SHA256 == s.specs[i].SHA256 })
 	s.residualStdDevs = append(
 		s.residualStdDevs,
 		math.Sqrt(sd*sd/float64(s.repetitionsBySpec[i])+sd*sd/refinementRunCount+
 			f.modelErrorLogStdDev*f.modelErrorLogStdDev),
 	)
-	s.targetWeights = append(s.targetWeights, f.weight/measurementCount)
+	s.targetWeights = append(s.targetWeights, f.weight/float64(measurementCount))
 }
 
 // checkEnoughMeasuredValues returns an error if there are fewer measured statistics than hardware
 // parameters to fit.
 func (s *hardwareProfileSearch) checkEnoughMeasuredValues() error {
-	available := 0
-	for _, v := range s.measuredLogValues {
-		if !math.IsNaN(v) {
-			available++
-		}
-	}
+	available := len(result.DropNaN(s.measuredLogValues))
 	if available < len(s.fittedParams) {
 		return fmt.Errorf("the measurement has only %d data points, but the fit needs %d",
 			available, len(s.fittedParams))
@@ -312,10 +303,8 @@ const highCorrelationThreshold = 0.9
 // addMeasurementWarnings adds warnings about problems that occurred while the cluster was measured.
 func (p *Profile) addMeasurementWarnings(measurements []Measurement) {
 	if busy := p.Provenance.Machine.BackgroundCPUUtilization; busy > 1-minIdleFraction {
-		p.Warnings = append(
-			p.Warnings, fmt.Sprintf("other processes used %.0f %% of the CPU when the measurement began, "+
-				"so the profile describes a busy machine", 100*busy),
-		)
+		p.warnf("other processes used %.0f %% of the CPU when the measurement began, "+
+			"so the profile describes a busy machine", 100*busy)
 	}
 	for _, m := range measurements {
 		var disturbances []string
@@ -327,13 +316,14 @@ func (p *Profile) addMeasurementWarnings(measurements []Measurement) {
 			}
 		}
 		if n := len(disturbances); n > 0 {
-			p.Warnings = append(p.Warnings,
-				fmt.Sprintf(
-					"the measurement of %s was disturbed, %s%s; stop other work on this machine and calibrate again",
-					m.Spec.Name, disturbances[0], andMoreSuffix(n-1),
-				))
+			p.warnf("the measurement of %s was disturbed, %s%s; stop other work on this machine and calibrate again",
+				m.Spec.Name, disturbances[0], andMoreSuffix(n-1))
 		}
 	}
+}
+
+func (p *Profile) warnf(format string, args ...any) {
+	p.Warnings = append(p.Warnings, fmt.Sprintf(format, args...))
 }
 
 // addCPUContentionWarning adds a warning if the machine is too slow for the calibration load.
@@ -346,10 +336,9 @@ func (p *Profile) addCPUContentionWarning() {
 		}
 	}
 	if peakCores > cpuContentionThreshold*cores {
-		p.Warnings = append(p.Warnings,
-			fmt.Sprintf("the brokers alone used %.1f of %.0f cores, so latencies are mostly CPU waits, "+
-				"which are predicted "+
-				"less accurately; use a faster machine or one with more cores", peakCores, cores))
+		p.warnf("the brokers alone used %.1f of %.0f cores, so latencies are mostly CPU waits, "+
+			"which are predicted "+
+			"less accurately; use a faster machine or one with more cores", peakCores, cores)
 	}
 }
 
@@ -369,28 +358,22 @@ func (p *Profile) addFitWarnings() {
 	}
 	if poorCount > 0 {
 		w := &p.MetricComparisons[worst]
-		p.Warnings = append(p.Warnings,
-			fmt.Sprintf("the fit is poor: %d of %d values are more than %.0f %% off; the worst is the %s of %s, "+
-				"measured %s "+
-				"and simulated %s", poorCount, len(p.MetricComparisons), 100*poorFitRelativeError, w.Statistic,
-				w.Metric,
-				w.formatValue(w.Measured), w.formatValue(w.FittedPrediction)))
+		p.warnf("the fit is poor: %d of %d values are more than %.0f %% off; the worst is the %s of %s, "+
+			"measured %s "+
+			"and simulated %s", poorCount, len(p.MetricComparisons), 100*poorFitRelativeError, w.Statistic,
+			w.Metric,
+			w.formatValue(w.Measured), w.formatValue(w.FittedPrediction))
 	}
 	for i := range p.Parameters {
 		a := &p.Parameters[i]
 		if !a.DeterminedByData {
-			p.Warnings = append(
-				p.Warnings, fmt.Sprintf(
-					"the measurements do not determine %s, so its value comes mostly from the profile %s",
-					a.Name, p.Provenance.InitialProfileName,
-				),
-			)
+			p.warnf("the measurements do not determine %s, so its value comes mostly from the profile %s",
+				a.Name, p.Provenance.InitialProfileName)
 		}
 		for k := range i {
 			b := &p.Parameters[k]
 			if r := p.Covariance[i][k] / (a.LogStdError * b.LogStdError); math.Abs(r) > highCorrelationThreshold {
-				p.Warnings = append(p.Warnings,
-					fmt.Sprintf("%s and %s cannot be estimated separately (correlation %.2f)", b.Name, a.Name, r))
+				p.warnf("%s and %s cannot be estimated separately (correlation %.2f)", b.Name, a.Name, r)
 			}
 		}
 	}

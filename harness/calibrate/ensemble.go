@@ -27,6 +27,7 @@ const (
 // are also noisy. A Jacobian estimated over the whole ensemble is robust to both problems, unlike
 // one estimated around a single point.
 func (s *hardwareProfileSearch) searchEnsemble(ctx context.Context) (best []float64, err error) {
+	s.runsPerSimulation = ensembleSearchRunCount
 	stream := rng.New(s.seed, "calibration", "flock")
 	points := make([][]float64, ensembleSize)
 	for j := range points {

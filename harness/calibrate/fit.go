@@ -128,7 +128,6 @@ func (s *hardwareProfileSearch) simulateScenarios(
 	return sets, nil
 }
 
-// firstIndexOfSameScenario returns the index of the first spec that is the same scenario as spec i.
 func (s *hardwareProfileSearch) firstIndexOfSameScenario(i int) int {
 	return slices.IndexFunc(s.specs, func(o *scenario.Spec) bool { return o.SHA256 == s.specs[i].SHA256 })
 }
@@ -167,7 +166,9 @@ func (s *hardwareProfileSearch) simulateCandidates(ctx context.Context, points [
 	close(next)
 	workers.Wait()
 	s.simulationCount += len(points)
-	s.reportProgress(s.simulationCount)
+	if s.reportProgress != nil {
+		s.reportProgress(s.simulationCount)
+	}
 	return found, cmp.Or(errs...) // An interrupt gives every candidate the same error.
 }
 
@@ -185,17 +186,6 @@ type fitCandidate struct {
 	logParams          []float64
 	simulatedLogValues []float64
 	loss               float64
-}
-
-// findBestCandidate runs the whole search and returns the best hardware parameters and the Jacobian
-// near them.
-func (s *hardwareProfileSearch) findBestCandidate(ctx context.Context) (fitCandidate, *mat.Dense, error) {
-	s.runsPerSimulation = ensembleSearchRunCount
-	found, err := s.searchEnsemble(ctx)
-	if err != nil {
-		return fitCandidate{}, nil, err
-	}
-	return s.refineCandidate(ctx, found)
 }
 
 // refineCandidate simulates the parameter vector x with more runs and estimates the Jacobian there.

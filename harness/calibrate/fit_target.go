@@ -97,12 +97,7 @@ func latencyFitTargets(metric string) []fitTarget {
 			return math.NaN()
 		}
 	}
-	mean := func(set *result.Set) float64 {
-		if m, found := set.Metric(metric); found {
-			return m.Mean
-		}
-		return math.NaN()
-	}
+	mean := func(set *result.Set) float64 { return meanOrNaN(set, metric) }
 	scatterOf := func(name string) func(*result.Set) float64 {
 		return func(set *result.Set) float64 {
 			if m, found := set.Metric(metric); found {
@@ -123,17 +118,19 @@ func latencyFitTargets(metric string) []fitTarget {
 	}
 }
 
+func meanOrNaN(set *result.Set, metric string) float64 {
+	if m, found := set.Metric(metric); found {
+		return m.Mean
+	}
+	return math.NaN()
+}
+
 // coresInUse returns the mean number of cores that a scenario's brokers used under load, or NaN if
 // the result lacks the utilization metrics. A measured result reports each broker's utilization
 // separately. A simulation of brokers that share a machine reports one utilization for all of them.
 func coresInUse(spec *scenario.Spec, set *result.Set) float64 {
 	brokers := spec.Clusters[0].Brokers
-	utilization := func(label string) float64 {
-		if m, found := set.Metric(metricname.BrokerUtilization + label); found {
-			return m.Mean
-		}
-		return math.NaN()
-	}
+	utilization := func(label string) float64 { return meanOrNaN(set, metricname.BrokerUtilization+label) }
 	h := brokers[0].Hardware
 	if set.Origin != result.Measured && h.CPUShared {
 		return utilization(metricname.OfResource("cpu")) * float64(h.Cores)

@@ -21,6 +21,9 @@ type logScaleParameter struct {
 	setLogValue func(h *scenario.Hardware, x float64)
 }
 
+// A hardwareField returns a pointer to one field of a profile.
+type hardwareField[T any] func(*scenario.Hardware) *T
+
 // These factors give the prior uncertainty of a hardware parameter: one standard deviation
 // multiplies or divides the value by the factor. The built-in hardware profiles are estimates
 // within a factor of 2 to 3, and that range is assumed to cover at most 90% of real machines. The
@@ -111,11 +114,7 @@ func logScaleParameterByName(name string) (logScaleParameter, bool) {
 func sameRackRTT(h *scenario.Hardware) *scenario.Latency  { return &h.RTTSameRack }
 func crossRackRTT(h *scenario.Hardware) *scenario.Latency { return &h.RTTCrossRack }
 
-func newDurationParameter(
-	name string,
-	priorSD float64,
-	field func(*scenario.Hardware) *time.Duration,
-) logScaleParameter {
+func newDurationParameter(name string, priorSD float64, field hardwareField[time.Duration]) logScaleParameter {
 	return logScaleParameter{
 		name: name, priorStdDev: priorSD,
 		getLogValue: func(h *scenario.Hardware) float64 { return logDuration(*field(h)) },
@@ -125,11 +124,7 @@ func newDurationParameter(
 
 // newMedianParameter returns a parameter that changes the median of a lognormal latency
 // distribution and keeps its sigma. The parameter is read from fields[0] and written to all fields.
-func newMedianParameter(
-	name string,
-	priorSD float64,
-	fields ...func(*scenario.Hardware) *scenario.Latency,
-) logScaleParameter {
+func newMedianParameter(name string, priorSD float64, fields ...hardwareField[scenario.Latency]) logScaleParameter {
 	return logScaleParameter{
 		name: name, priorStdDev: priorSD,
 		getLogValue: func(h *scenario.Hardware) float64 { return logDuration(fields[0](h).Median) },
@@ -144,11 +139,8 @@ func newMedianParameter(
 
 // newLognormalSigmaParameter returns a parameter that changes the sigma of a lognormal latency
 // distribution and keeps its median.
-func newLognormalSigmaParameter(
-	name string,
-	priorSD float64,
-	fields ...func(*scenario.Hardware) *scenario.Latency,
-) logScaleParameter {
+func newLognormalSigmaParameter(name string, priorSD float64,
+	fields ...hardwareField[scenario.Latency]) logScaleParameter {
 	return logScaleParameter{
 		name: name, priorStdDev: priorSD,
 		getLogValue: func(h *scenario.Hardware) float64 { return math.Log(lognormalSigma(*fields[0](h))) },
@@ -206,7 +198,6 @@ func durationFromLog(x float64) time.Duration {
 	)
 }
 
-// hardwareToLogValues returns the logarithm of each of the given parameters of hardware profile h.
 func hardwareToLogValues(h *scenario.Hardware, params []logScaleParameter) []float64 {
 	x := make([]float64, len(params))
 	for i, c := range params {

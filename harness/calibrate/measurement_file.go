@@ -10,7 +10,6 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// measurementFile is the JSON form of a Measurement.
 type measurementFile struct {
 	Format                   int              `json:"format"`
 	Revision                 int              `json:"revision"` // of the calibration scenario

@@ -64,36 +64,27 @@ func (p *Profile) Write(w io.Writer) error {
 // calibrationJSON returns the calibration data as JSON, with one list entry per line.
 func (p *Profile) calibrationJSON() (string, error) {
 	var out strings.Builder
-	var marshalErr error
-	writeList := func(name string, entries ...any) {
-		fmt.Fprintf(&out, ",\n%q: [\n", name)
-		for i, entry := range entries {
-			text, err := json.Marshal(entry)
-			marshalErr = errors.Join(marshalErr, err)
-			out.WriteString(" " + string(text))
-			if i < len(entries)-1 {
-				out.WriteByte(',')
-			}
-			out.WriteByte('\n')
-		}
-		out.WriteByte(']')
-	}
 	fmt.Fprintf(&out, "{\"format\": %d", fileFormat)
-	writeList("parameters", toAnySlice(p.Parameters)...)
-	writeList("covariance", toAnySlice(p.Covariance)...)
-	writeList("points", toAnySlice(p.MetricComparisons)...)
-	writeList("warnings", toAnySlice(p.Warnings)...)
+	listErr := errors.Join(
+		writeJSONList(&out, "parameters", p.Parameters),
+		writeJSONList(&out, "covariance", p.Covariance),
+		writeJSONList(&out, "points", p.MetricComparisons),
+		writeJSONList(&out, "warnings", p.Warnings),
+	)
 	provenance, err := json.Marshal(p.Provenance)
 	fmt.Fprintf(&out, ",\n\"life_spread\": %g,\n\"provenance\": %s}\n", p.RunToRunLogStdDev, provenance)
-	return out.String(), errors.Join(marshalErr, err)
+	return out.String(), errors.Join(listErr, err)
 }
 
-func toAnySlice[T any](list []T) []any {
-	all := make([]any, len(list))
-	for i := range list {
-		all[i] = list[i]
+func writeJSONList[T any](out *strings.Builder, name string, entries []T) (listErr error) {
+	var lines []string
+	for _, entry := range entries {
+		text, err := json.Marshal(entry)
+		listErr = errors.Join(listErr, err)
+		lines = append(lines, "\n "+string(text))
 	}
-	return all
+	fmt.Fprintf(out, ",\n%q: [%s\n]", name, strings.Join(lines, ","))
+	return listErr
 }
 
 // commentsByHardwareKey returns, for each hardware key, a comment that gives the source and the
@@ -205,7 +196,6 @@ func (c *calibrationData) validate(h *scenario.Hardware) error {
 // can cause. Durations are at least a microsecond and are rounded to nanoseconds.
 const roundTripLogTolerance = 2e-3
 
-// formatParameter formats a parameter's value for display.
 func formatParameter(parameter string, value float64) string {
 	if strings.HasSuffix(parameter, "_spread") || parameter == "cpu_idle" || parameter == "cpu_other" {
 		return fmt.Sprintf("%.3g", value)

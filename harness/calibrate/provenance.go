@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 )
 
 // Provenance records where, how and when a profile was calibrated.
@@ -132,6 +131,3 @@ func readProcField(path, name string) string {
 	}
 	return ""
 }
-
-// today returns the current UTC date in the format of Provenance.Date.
-func today() string { return time.Now().UTC().Format(time.DateOnly) }

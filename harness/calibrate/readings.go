@@ -46,8 +46,8 @@ type HardwareReadings struct {
 	RoundTripTimes []time.Duration `json:"rtt_ns,omitempty"`
 }
 
-// merge appends the readings from another measurement of the same machine.
-func (d *HardwareReadings) merge(o HardwareReadings) {
+// Merge appends the readings from another measurement of the same machine.
+func (d *HardwareReadings) Merge(o HardwareReadings) {
 	d.BrokerStartToFirstFetchTimes = append(d.BrokerStartToFirstFetchTimes, o.BrokerStartToFirstFetchTimes...)
 	d.ClientCPUPerRequest = append(d.ClientCPUPerRequest, o.ClientCPUPerRequest...)
 	d.JavaClientCPUPerRequest = append(d.JavaClientCPUPerRequest, o.JavaClientCPUPerRequest...)

@@ -15,9 +15,6 @@ func Refit(ctx context.Context, old *Profile, o Options) (*Profile, error) {
 	if len(old.MetricComparisons) == 0 {
 		return nil, errors.New("the profile does not contain the measurements that it was fitted to")
 	}
-	if o.ReportProgress == nil {
-		o.ReportProgress = func(int) {}
-	}
 	p := &Profile{Hardware: old.Hardware, Provenance: old.Provenance}
 	p.Provenance.ProgramVersion = o.Provenance.ProgramVersion
 	p.Provenance.Seed = o.Seed

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -86,15 +87,12 @@ func orphanedRunIDs(ctx context.Context, e *engine.Engine) ([]string, error) {
 		return nil, err
 	}
 	var orphans []string
-	seen := make(map[string]bool)
 	for _, labels := range found.labelsByResource {
 		runID := labels[runIDLabel]
 		process, ok := parseOwnerLabel(labels[ownerLabel])
-		if runID == "" || seen[runID] || !ok || !process.hasExited() {
-			continue
+		if runID != "" && !slices.Contains(orphans, runID) && ok && process.hasExited() {
+			orphans = append(orphans, runID)
 		}
-		seen[runID] = true
-		orphans = append(orphans, runID)
 	}
 	return orphans, nil
 }

@@ -12,6 +12,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	_ "embed"
@@ -129,9 +130,7 @@ func newCluster(spec *scenario.Spec, clusterIndex int, o Options) (*Cluster, err
 	if o.ProgressLog == nil {
 		o.ProgressLog = io.Discard
 	}
-	if o.ReadyTimeout == 0 {
-		o.ReadyTimeout = 2 * time.Minute
-	}
+	o.ReadyTimeout = cmp.Or(o.ReadyTimeout, 2*time.Minute)
 	process, err := currentOwnerProcess()
 	if err != nil {
 		return nil, err
@@ -171,19 +170,16 @@ func (c *Cluster) start(ctx context.Context) error {
 }
 
 // BootstrapServers returns the address of every broker for clients on the host.
-func (c *Cluster) BootstrapServers() []string {
-	var addresses []string
-	for _, n := range c.nodes {
-		if n.config.isBroker {
-			addresses = append(addresses, n.Address())
-		}
+func (c *Cluster) BootstrapServers() (addresses []string) {
+	for _, n := range c.Brokers() {
+		addresses = append(addresses, n.Address())
 	}
 	return addresses
 }
 
 // ObserverServers returns the ObserverAddress of every broker.
 func (c *Cluster) ObserverServers() (addresses []string) {
-	for _, n := range c.brokers() {
+	for _, n := range c.Brokers() {
 		addresses = append(addresses, n.ObserverAddress())
 	}
 	return addresses
@@ -202,12 +198,13 @@ func (c *Cluster) Node(id int) (*Node, bool) {
 // Nodes returns the brokers in ID order, followed by the dedicated controllers.
 func (c *Cluster) Nodes() []*Node { return append([]*Node(nil), c.nodes...) }
 
-func (c *Cluster) brokers() []*Node { return c.nodes[:len(c.layout.spec.Brokers)] }
+// Brokers returns the brokers in ID order. The caller must not modify the slice.
+func (c *Cluster) Brokers() []*Node { return c.nodes[:len(c.layout.spec.Brokers)] }
 
 // runOnBrokers runs a shell script in all brokers' sidecars at once, and returns their outputs.
 func (c *Cluster) runOnBrokers(ctx context.Context, script string) ([]string, error) {
-	outputs := make([]string, len(c.brokers()))
-	err := forEachNode(c.brokers(), func(n *Node) error {
+	outputs := make([]string, len(c.Brokers()))
+	err := forEachNode(c.Brokers(), func(n *Node) error {
 		out, err := n.execInSidecar(ctx, "sh", "-c", script)
 		outputs[slices.Index(c.nodes, n)] = string(out)
 		return err
@@ -228,7 +225,7 @@ func (c *Cluster) RoutesAroundProxy() map[string]string {
 	}
 
 	routes := map[string]string{}
-	for _, n := range c.brokers() {
+	for _, n := range c.Brokers() {
 		routes[n.Address()] = netip.AddrPortFrom(nodeAddress(c.layout.clientSubnet, n.config.id), clientPort).String()
 	}
 	return routes

@@ -58,7 +58,7 @@ func (c *Cluster) ZoneBootstrapServers() (producers, consumers map[string][]stri
 		if z.isForProducer {
 			byRack = producers
 		}
-		for _, n := range c.brokers() {
+		for _, n := range c.Brokers() {
 			byRack[z.rack] = append(byRack[z.rack], c.layout.zoneAddress(n.config, z))
 		}
 	}
@@ -90,7 +90,7 @@ func (c *Cluster) installCrossZoneCounters(ctx context.Context) error {
 	if !c.IsCountingCrossZone() {
 		return nil
 	}
-	return forEachNode(c.brokers(), func(n *Node) error {
+	return forEachNode(c.Brokers(), func(n *Node) error {
 		_, err := n.updateIptables(ctx, iptablesCounterTable, c.layout.crossZoneRules(n.config), "-A")
 		return err
 	})
@@ -121,8 +121,7 @@ var portCounterPattern = regex.Lazy(`(?m)^\[(\d+):(\d+)\] .* --[sd]port (\d+)`)
 
 // parseCrossZoneCounters sums the output of iptables-save, whose rules start with [PACKETS:BYTES].
 func (l *clusterLayout) parseCrossZoneCounters(rules string) (traffic tally.CrossZoneTraffic) {
-	for _, match := range portCounterPattern().FindAllStringSubmatch(rules,
-		-1) {
+	for _, match := range portCounterPattern().FindAllStringSubmatch(rules, -1) {
 		packets, _ := strconv.ParseFloat(match[1], 64) // The pattern matches only valid numbers.
 		bytes, _ := strconv.ParseFloat(match[2], 64)
 		payload := max(0, bytes-packetHeaderBytes*packets)

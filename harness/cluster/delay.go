@@ -52,7 +52,7 @@ func (c *Cluster) delayMatchingPackets(
 		rules[q.node] = append(rules[q.node], q.iptablesRule())
 	}
 	if err == nil {
-		_, _, err = c.applyIptablesRules(ctx, iptablesDelayTable, rules, "-A")
+		_, err = c.applyIptablesRules(ctx, iptablesDelayTable, rules, "-A")
 	}
 	if err != nil {
 		return nil, errors.Join(err, c.releaseDelayQueues(queues))
@@ -65,7 +65,7 @@ func (c *Cluster) delayMatchingPackets(
 		q.updateDelay(added.plus)
 	}
 	var endedAt time.Time
-	return &NetworkFault{StartedAt: at, FullyAppliedAt: at, removeFault: func(ctx context.Context) (time.Time, error) {
+	return &NetworkFault{FullyAppliedAt: at, removeFault: func(ctx context.Context) (time.Time, error) {
 		if endedAt.IsZero() {
 			endedAt = time.Now()
 			for _, q := range queues {
@@ -100,7 +100,7 @@ func (c *Cluster) removeDelay(
 	}
 	c.delayMu.Lock()
 	defer c.delayMu.Unlock()
-	if _, _, err := c.applyIptablesRules(ctx, iptablesDelayTable, rules, "-D"); err != nil {
+	if _, err := c.applyIptablesRules(ctx, iptablesDelayTable, rules, "-D"); err != nil {
 		return time.Time{}, err
 	}
 	var errs []error

@@ -64,7 +64,7 @@ func (c *Cluster) clientAddress(lastOctet byte) netip.Addr {
 func (c *Cluster) linkMatches() map[*Node][]string {
 	remote := netip.PrefixFrom(c.clientAddress(firstRemoteOctet), remotePrefixLength)
 	matches := map[*Node][]string{}
-	for _, n := range c.brokers() {
+	for _, n := range c.Brokers() {
 		matches[n] = []string{
 			fmt.Sprintf("INPUT -s %v", remote), fmt.Sprintf("%s -d %v", outboundClientTrafficMatch, remote),
 		}

@@ -26,8 +26,7 @@ var segmentSizePattern = regex.Lazy(`(?m)^(\d{1,18}) .*/(.+)-\d+/\d+\.log$`)
 // partitions, whose directories Kafka renames and keeps for a minute.
 func sumSegmentSizes(listing string) map[string]int64 {
 	sizes := map[string]int64{}
-	for _, match := range segmentSizePattern().FindAllStringSubmatch(listing,
-		-1) {
+	for _, match := range segmentSizePattern().FindAllStringSubmatch(listing, -1) {
 		size, _ := strconv.ParseInt(match[1], 10, 64) // The pattern matches only valid numbers.
 		sizes[match[2]] += size
 	}

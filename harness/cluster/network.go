@@ -41,7 +41,6 @@ type FaultEndpoint struct {
 // A NetworkFault is an injected partition, packet loss, delay or outage of the object store. It
 // lasts until Heal is called.
 type NetworkFault struct {
-	StartedAt      time.Time // when the fault took effect on the first node
 	FullyAppliedAt time.Time // when the fault had taken effect on all nodes
 
 	// removeFault removes the network fault and returns the time at which it ended, or the zero
@@ -118,14 +117,14 @@ func (c *Cluster) installDropRules(
 		}
 	}
 	f := &NetworkFault{removeFault: func(ctx context.Context) (time.Time, error) {
-		_, last, err := c.applyIptablesRules(ctx, iptablesFilterTable, rules, "-D")
+		last, err := c.applyIptablesRules(ctx, iptablesFilterTable, rules, "-D")
 		if err != nil {
 			return time.Time{}, err
 		}
 		return last, nil
 	}}
 	var err error
-	f.StartedAt, f.FullyAppliedAt, err = c.applyIptablesRules(ctx, iptablesFilterTable, rules, "-A")
+	f.FullyAppliedAt, err = c.applyIptablesRules(ctx, iptablesFilterTable, rules, "-A")
 	if err != nil {
 		_, healErr := f.Heal(context.WithoutCancel(ctx))
 		return nil, errors.Join(err, healErr)
@@ -204,7 +203,6 @@ func endpointPairs(a, b []FaultEndpoint) (all [][2]FaultEndpoint) {
 	return all
 }
 
-// nodeOf returns the node that an endpoint refers to.
 func (c *Cluster) nodeOf(p FaultEndpoint) (*Node, error) {
 	if n, ok := c.Node(p.NodeID); ok {
 		return n, nil
@@ -213,13 +211,13 @@ func (c *Cluster) nodeOf(p FaultEndpoint) (*Node, error) {
 }
 
 // applyIptablesRules adds (-A) or deletes (-D) iptables rules, atomically within each node and concurrently
-// across nodes. It returns the host times at which the first and the last node finished.
+// across nodes. It returns the host time at which the last node finished.
 func (c *Cluster) applyIptablesRules(
 	ctx context.Context,
 	table string,
 	rules map[*Node][]string,
 	action string,
-) (first, last time.Time, err error) {
+) (last time.Time, err error) {
 	var mu sync.Mutex
 	err = forEachNode(c.nodes, func(n *Node) error {
 		if len(rules[n]) == 0 {
@@ -231,15 +229,12 @@ func (c *Cluster) applyIptablesRules(
 		}
 		mu.Lock()
 		defer mu.Unlock()
-		if first.IsZero() || at.Before(first) {
-			first = at
-		}
 		if at.After(last) {
 			last = at
 		}
 		return nil
 	})
-	return first, last, err
+	return last, err
 }
 
 // updateIptables atomically changes an iptables table in the pod's network namespace and returns

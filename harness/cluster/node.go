@@ -230,7 +230,6 @@ func (n *Node) settledContainerState(ctx context.Context) (*container.State, err
 	return n.containerState(ctx)
 }
 
-// containerState returns the state of the Kafka container.
 func (n *Node) containerState(ctx context.Context) (*container.State, error) {
 	state, err := n.kafkaContainer.State(ctx)
 	if err != nil {

@@ -73,7 +73,6 @@ func (c *Cluster) BlockObjectStore(ctx context.Context) (*NetworkFault, error) {
 		return nil, err
 	}
 	return &NetworkFault{
-		StartedAt:      at,
 		FullyAppliedAt: at,
 		removeFault:    func(ctx context.Context) (time.Time, error) { return addOutages(ctx, -1) },
 	}, nil

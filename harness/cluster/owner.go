@@ -16,7 +16,6 @@ type ownerProcess struct {
 	startTimeTicks string // process start time in clock ticks; guards against PID reuse
 }
 
-// currentOwnerProcess returns the identity of the current process.
 func currentOwnerProcess() (ownerProcess, error) {
 	host, err := os.Hostname()
 	if err != nil {
@@ -31,7 +30,6 @@ func (o ownerProcess) String() string {
 	return strings.Join([]string{o.host, o.bootID, o.pid, o.startTimeTicks}, " ")
 }
 
-// parseOwnerLabel parses the value of an owner label, as written by ownerProcess.String.
 func parseOwnerLabel(text string) (ownerProcess, bool) {
 	parts := strings.Split(text, " ")
 	if len(parts) != 4 {

@@ -24,10 +24,8 @@ func (d packetDelay) minus(other packetDelay) packetDelay {
 	return packetDelay{d.delay - other.delay, d.jitter - other.jitter, d.lossExponent - other.lossExponent}
 }
 
-// isLost decides at random whether one packet is lost.
 func (d packetDelay) isLost(random *rand.Rand) bool { return random.ExpFloat64() < d.lossExponent }
 
-// randomDelay returns a random delay for one packet.
 func (d packetDelay) randomDelay(random *rand.Rand) time.Duration {
 	if d.jitter == 0 {
 		return d.delay
@@ -91,7 +89,6 @@ func (s *packetSchedule) add(p delayedPacket) bool {
 	return at == 0
 }
 
-// popDuePackets removes and returns the packets that are due at now.
 func (s *packetSchedule) popDuePackets(now time.Time) []delayedPacket {
 	n := 0
 	for ; n < len(s.packets) && !s.packets[n].releaseAt.After(now); n++ {

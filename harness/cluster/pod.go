@@ -33,7 +33,6 @@ func detachedContext(ctx context.Context) (context.Context, context.CancelFunc) 
 	return context.WithTimeout(context.WithoutCancel(ctx), time.Minute)
 }
 
-// labels returns the labels for a resource of this cluster.
 func (c *Cluster) labels() map[string]string {
 	return map[string]string{runIDLabel: c.runID, ownerLabel: c.ownerProcess.String()}
 }
@@ -193,7 +192,6 @@ func (n *Node) inspectSidecar(ctx context.Context) error {
 	return nil
 }
 
-// createKafkaContainer creates and starts the container that runs Kafka.
 func (n *Node) createKafkaContainer(ctx context.Context) error {
 	if ctx.Err() != nil {
 		return ctx.Err()
@@ -208,7 +206,6 @@ func (n *Node) createKafkaContainer(ctx context.Context) error {
 	return err
 }
 
-// kafkaContainerRequest returns the request for the container that runs Kafka.
 func (n *Node) kafkaContainerRequest() testcontainers.ContainerRequest {
 	c := n.cluster
 	elr := "0"
@@ -256,7 +253,6 @@ func (n *Node) baseContainerRequest(name, image string, command ...string) testc
 	}
 }
 
-// memoryVolume returns a mount of the cluster's in-memory volume with the given name.
 func (c *Cluster) memoryVolume(
 	name string,
 	target testcontainers.ContainerMountTarget,
@@ -275,7 +271,6 @@ func (c *Cluster) memoryVolume(
 // engine's default log driver.
 func readableLogConfig() container.LogConfig { return container.LogConfig{Type: "json-file"} }
 
-// labels returns the labels for a node's containers and volume.
 func (n *Node) labels() map[string]string {
 	labels := n.cluster.labels()
 	labels[nodeIDLabel] = strconv.Itoa(n.config.id)
@@ -286,16 +281,10 @@ func (n *Node) labels() map[string]string {
 // any broker is listening, when only a proxy would accept a connection.
 func (c *Cluster) detectPortProxy(ctx context.Context) bool {
 	dialer := net.Dialer{Timeout: time.Second}
-	for _, n := range c.nodes {
-		if !n.config.isBroker {
-			continue
-		}
-		conn, err := dialer.DialContext(ctx, "tcp4", n.Address())
-		if err != nil {
-			return false
-		}
-		_ = conn.Close()
-		return true
+	conn, err := dialer.DialContext(ctx, "tcp4", c.Brokers()[0].Address())
+	if err != nil {
+		return false
 	}
-	return false
+	_ = conn.Close()
+	return true
 }

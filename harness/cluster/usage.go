@@ -82,7 +82,6 @@ func (n *Node) ResourceUsage(ctx context.Context) (ResourceUsage, error) {
 	return u, nil
 }
 
-// errProcessGone indicates that a process has already exited.
 var errProcessGone = errors.New("the process has exited")
 
 // readInterfaceBytes reads a node's network byte counters from /proc/PID/net/dev. In that file,

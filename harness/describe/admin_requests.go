@@ -14,16 +14,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// userTopicNames returns the names of the non-internal topics that have partitions.
-func (f *clusterFetcher) userTopicNames() (names []string) {
-	for i := range f.cluster.Topics {
-		if t := &f.cluster.Topics[i]; !t.Internal && len(t.Partitions) > 0 {
-			names = append(names, t.Name)
-		}
-	}
-	return names
-}
-
 // fetchQuorumVoters reads the node IDs of the KRaft quorum's voters.
 func (f *clusterFetcher) fetchQuorumVoters(ctx context.Context) error {
 	req := kmsg.NewPtrDescribeQuorumRequest()
@@ -89,7 +79,7 @@ func (f *clusterFetcher) fetchBrokerConfigs(ctx context.Context) error {
 
 // fetchTopicConfigs reads the topic-level overrides of each user topic.
 func (f *clusterFetcher) fetchTopicConfigs(ctx context.Context) error {
-	names := f.userTopicNames()
+	names := f.cluster.userTopicNames()
 	if len(names) == 0 {
 		return nil
 	}
@@ -131,7 +121,7 @@ func filterByConfigSource(all []kadm.Config, sources ...kmsg.ConfigSource) (sett
 
 // fetchLogOffsets reads the log start and end offsets of every partition of the user topics.
 func (f *clusterFetcher) fetchLogOffsets(ctx context.Context) error {
-	names := f.userTopicNames()
+	names := f.cluster.userTopicNames()
 	if len(names) == 0 {
 		return nil
 	}

@@ -282,7 +282,7 @@ func (f *clusterFetcher) resampleEndOffsets(ctx context.Context, sampleInterval 
 	case <-time.After(sampleInterval - time.Since(f.endOffsetsFirstReadAt)):
 	}
 	elapsed := time.Since(f.endOffsetsFirstReadAt)
-	ends, err := f.admin.ListEndOffsets(ctx, f.userTopicNames()...)
+	ends, err := f.admin.ListEndOffsets(ctx, f.cluster.userTopicNames()...)
 	if err != nil {
 		return f.handleRequestError(ctx, "the second sample of the log end offsets", err)
 	}

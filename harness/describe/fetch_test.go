@@ -139,9 +139,6 @@ func TestFetchSendsOnlyReadRequests(t *testing.T) {
 	}
 }
 
-// userTopics returns the cluster's non-internal topics.
-func (c *Cluster) userTopics() []*Topic { return (&scenarioWriter{cluster: c}).userTopics() }
-
 // TestProduceRatesAreDerivedFromTwoEndOffsetReadings checks that produce rates are computed from
 // the growth of the log end offsets, and that the generated scenario is valid without edits.
 func TestProduceRatesAreDerivedFromTwoEndOffsetReadings(t *testing.T) {

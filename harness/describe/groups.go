@@ -35,14 +35,8 @@ func (w *scenarioWriter) writeConsumers() {
 // userTopicsOfGroup returns the topics that a consumer group reads and that the generated scenario
 // includes.
 func (w *scenarioWriter) userTopicsOfGroup(g *Group) []string {
-	userTopics := w.userTopics()
-	var names []string
-	for _, name := range g.Topics {
-		if slices.ContainsFunc(userTopics, func(t *Topic) bool { return t.Name == name }) {
-			names = append(names, name)
-		}
-	}
-	return names
+	included := w.cluster.userTopicNames()
+	return slices.DeleteFunc(slices.Clone(g.Topics), func(name string) bool { return !slices.Contains(included, name) })
 }
 
 // omittedGroupComment returns a YAML comment that explains why a group is left out of the scenario.
@@ -61,7 +55,6 @@ func (w *scenarioWriter) omittedGroupComment(g *Group, topics []string) string {
 	return text + "."
 }
 
-// consumerGroupYAMLLines returns the YAML lines for one consumer group.
 func (w *scenarioWriter) consumerGroupYAMLLines(g *Group, topics []string) []string {
 	name := w.sanitizeName("group", g.Name)
 	var lines []string

@@ -13,7 +13,9 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/harness/monitor"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // maxTopicsWithRateSeries is the maximum number of topics whose produce rate in the generated
@@ -79,14 +81,8 @@ func (c *Cluster) HistoryCSV() []byte {
 
 // meanIgnoringNaN returns the mean of the values that are not NaN. known is false if there are none.
 func meanIgnoringNaN(values []float64) (m float64, known bool) {
-	n := 0
-	for _, v := range values {
-		if !math.IsNaN(v) {
-			m += v
-			n++
-		}
-	}
-	return m / float64(max(1, n)), n > 0
+	values = result.DropNaN(values)
+	return stats.Sum(values) / float64(max(1, len(values))), len(values) > 0
 }
 
 // rateLineFromHistory returns the YAML line that sets a topic's produce rate, based on Prometheus
@@ -129,7 +125,7 @@ func (w *scenarioWriter) processingTimeYAMLLine(g *Group, topics []string) strin
 		return guess
 	}
 	partitions := 0
-	for _, t := range w.userTopics() {
+	for _, t := range w.cluster.userTopics() {
 		if slices.Contains(topics, t.Name) {
 			partitions += len(t.Partitions)
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/regex"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // RatePlaceholder is written in place of a produce rate that the user must fill in. Until it is
@@ -226,7 +227,6 @@ func (w *scenarioWriter) writeBrokers() {
 	}
 }
 
-// hasRacks reports whether any broker has a rack.
 func (w *scenarioWriter) hasRacks() bool {
 	return slices.ContainsFunc(w.cluster.Brokers, func(b Broker) bool { return b.Rack != "" })
 }
@@ -252,12 +252,7 @@ func (w *scenarioWriter) writeControllers() {
 		w.Lines("  controllers: 1  # guess: the number of dedicated controllers, or 0 for combined mode")
 		return
 	}
-	combined := 0
-	for _, id := range voters {
-		if slices.Contains(w.brokerIDs, id) {
-			combined++
-		}
-	}
+	combined := stats.CountFunc(voters, func(id int32) bool { return slices.Contains(w.brokerIDs, id) })
 	switch {
 	case combined == 0:
 		guess := ""
@@ -321,7 +316,7 @@ func (w *scenarioWriter) sanitizeName(kind, name string) string {
 func (w *scenarioWriter) writeExampleFaults() {
 	target := failure.RandomBroker
 	period := failure.Period{At: "20 s", Duration: "20 s"}
-	if topics := w.userTopics(); len(topics) > 0 {
+	if topics := w.cluster.userTopics(); len(topics) > 0 {
 		target = failure.Leader(topics[0].Name)
 	}
 	if history := w.cluster.MetricHistory; history != nil {
@@ -337,12 +332,18 @@ func (w *scenarioWriter) writeExampleFaults() {
 }
 
 // userTopics returns the non-internal topics that have partitions.
-func (w *scenarioWriter) userTopics() []*Topic {
-	var topics []*Topic
-	for i := range w.cluster.Topics {
-		if t := &w.cluster.Topics[i]; !t.Internal && len(t.Partitions) > 0 {
+func (c *Cluster) userTopics() (topics []*Topic) {
+	for i := range c.Topics {
+		if t := &c.Topics[i]; !t.Internal && len(t.Partitions) > 0 {
 			topics = append(topics, t)
 		}
 	}
 	return topics
+}
+
+func (c *Cluster) userTopicNames() (names []string) {
+	for _, t := range c.userTopics() {
+		names = append(names, t.Name)
+	}
+	return names
 }

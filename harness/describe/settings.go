@@ -1,6 +1,7 @@
 package describe
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -67,25 +68,16 @@ func (w *scenarioWriter) brokerSettingYAMLLines(name string) []string {
 		}
 		counts[values[i]]++
 	}
-	mostCommon := values[0]
-	for _, v := range values {
-		if counts[v] > counts[mostCommon] {
-			mostCommon = v
-		}
-	}
+	mostCommon := slices.MaxFunc(values, func(a, b string) int { return counts[a] - counts[b] })
 	line := "# " + name + " is Kafka's default"
 	if mostCommon != "" {
 		line = settingYAMLLine(name, mostCommon, kafkaconfig.ValidateBrokerSetting(name, mostCommon))
 	}
 	var others []string
 	for i, v := range values {
-		switch {
-		case v == mostCommon:
-		case v == "":
-			others = append(others,
-				fmt.Sprintf("broker %d has Kafka's default", w.scenarioBrokerNumber(w.cluster.Brokers[i].ID)))
-		default:
-			others = append(others, fmt.Sprintf("broker %d has %s", w.scenarioBrokerNumber(w.cluster.Brokers[i].ID), v))
+		if v != mostCommon {
+			number := w.scenarioBrokerNumber(w.cluster.Brokers[i].ID)
+			others = append(others, fmt.Sprintf("broker %d has %s", number, cmp.Or(v, "Kafka's default")))
 		}
 	}
 	if len(others) > 0 {

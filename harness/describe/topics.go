@@ -3,6 +3,7 @@ package describe
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/formats/writer"
@@ -12,7 +13,7 @@ import (
 
 func (w *scenarioWriter) writeTopics() {
 	w.Lines("", "topics:")
-	userTopics := w.userTopics()
+	userTopics := w.cluster.userTopics()
 	if len(userTopics) == 0 {
 		w.Lines("  # The cluster has no user topics. This one is an example.")
 		w.Linef("  - {name: events, partitions: 6, replication_factor: %d}", min(3, max(1, len(w.brokerIDs))))
@@ -43,11 +44,9 @@ func (w *scenarioWriter) writeReplicaAssignment(t *Topic) {
 			)
 			return
 		}
-		row := make([]string, rf)
-		for i, id := range p.Replicas {
-			row[i] = fmt.Sprint(w.scenarioBrokerNumber(id))
-		}
-		rows = append(rows, "["+strings.Join(row, ", ")+"]")
+		rows = append(rows, writer.FlowList(p.Replicas, func(id int32) string {
+			return strconv.Itoa(w.scenarioBrokerNumber(id))
+		}))
 	}
 	const width = 110
 	text := "    assignment: ["
@@ -93,7 +92,7 @@ func (w *scenarioWriter) writeTopicConfig(t *Topic) {
 func (w *scenarioWriter) writeProducers() {
 	w.Lines("", "# Kafka does not list active producers, so each topic gets one producer for all its traffic.")
 	var lines []string
-	for _, t := range w.userTopics() {
+	for _, t := range w.cluster.userTopics() {
 		lines = append(lines, w.producerYAMLLines(t)...)
 	}
 	if !slices.ContainsFunc(lines, func(l string) bool { return strings.HasPrefix(l, "  - ") }) {

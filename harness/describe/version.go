@@ -1,6 +1,7 @@
 package describe
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -31,10 +32,7 @@ func detectVersion(software string, metadata int16) (version, why string) {
 	}
 	if metadata > 0 {
 		version, why = nearestSupportedVersion(release)
-		if why == "" {
-			why = "inferred from metadata.version"
-		}
-		return version, why + metadataNote
+		return version, cmp.Or(why, "inferred from metadata.version") + metadataNote
 	}
 	return scenario.V43.String(), "guess: the version could not be detected"
 }

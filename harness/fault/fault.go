@@ -321,7 +321,6 @@ func (e *Executor) runFault(ctx context.Context, i int) error {
 	return err
 }
 
-// isHealedByRestart reports whether a kind of fault is healed by restarting processes.
 func isHealedByRestart(kind scenario.FaultKind) bool {
 	return kind == scenario.BrokerCrash || kind == scenario.BrokerStop || kind == scenario.DiskLoss ||
 		kind == scenario.ControllerCrash || kind == scenario.RackLoss

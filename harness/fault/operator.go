@@ -19,7 +19,6 @@ func (e *Executor) OperatorLog() []operator.Entry {
 	return e.operator.Log
 }
 
-// requestOperatorRollingRestart asks the operator to perform a rolling restart of nodes.
 func (e *Executor) requestOperatorRollingRestart(i int, f *scenario.Fault, nodes []int) {
 	e.recordFaultInjected(i, time.Now(), nodes)
 	roll := operator.RollingRestart{

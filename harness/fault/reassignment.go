@@ -200,7 +200,6 @@ func (e *Executor) isBrokerRemoved(node int) bool {
 	return slices.Contains(e.removedBrokerIDs, node)
 }
 
-// injectBrokerReplacement replaces the broker that a fault targets.
 func (e *Executor) injectBrokerReplacement(ctx context.Context, i int, f *scenario.Fault) error {
 	nodes, why, err := e.resolveTargetNodes(ctx, f, &f.Target)
 	if why != "" {

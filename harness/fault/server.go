@@ -264,7 +264,6 @@ func (e *Executor) healAtRestore(networkFault NetworkFault) healFunc {
 	}
 }
 
-// nodeIDsAmong returns the IDs of the endpoints that are among the given nodes.
 func nodeIDsAmong(endpoints []NetworkEndpoint, ids []int) (nodes []int) {
 	for _, p := range endpoints {
 		if !p.IsAllClients && slices.Contains(ids, p.NodeID) {

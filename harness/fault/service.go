@@ -9,7 +9,6 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// targetServiceInstances returns the service instances that a target selects.
 func (e *Executor) targetServiceInstances(t *scenario.Target) (refs []ClientRef) {
 	for n := 1; n <= e.spec.Services[t.Service].Instances; n++ {
 		if t.Node == 0 || t.Node == n {

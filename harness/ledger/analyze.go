@@ -131,7 +131,6 @@ func (a *runAnalyzer) partitionName(p Partition) string {
 	return fmt.Sprintf("%s-%d", TopicName(a.spec, int(p.Topic)), p.Partition)
 }
 
-// hasPartition reports whether p is one of the scenario's partitions.
 func (a *runAnalyzer) hasPartition(p Partition) bool {
 	return int(p.Topic) < len(a.spec.Topics) && p.Partition >= 0 && int(p.Partition) < a.spec.Topics[p.Topic].Partitions
 }

@@ -55,7 +55,6 @@ func (l *finalLog) isCompactedRange(from, to int64) bool {
 	return from < to
 }
 
-// countSuperseded counts a compacted record for each group in groupMask.
 func (a *runAnalyzer) countSuperseded(topic uint16, groupMask uint32) {
 	for g := range a.groupLedgers {
 		if b := &a.groupLedgers[g]; groupMask&b.groupMaskBit != 0 {

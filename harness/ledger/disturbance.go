@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -216,7 +217,7 @@ func (a *runAnalyzer) longestWatermarkGap(p *partitionLedger) (longest, from sce
 			}
 		}
 		k, _ := slices.BinarySearchFunc(p.watermarks, s.startTime, func(m observedWatermark, at scenarioTime) int {
-			return compareTimes(m.at, at)
+			return cmp.Compare(m.at, at)
 		})
 		for _, m := range p.watermarks[k:] {
 			if m.at < until && m.leader == s.leader && !m.inferredFromPoll {

@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -66,7 +67,7 @@ func (a *runAnalyzer) readFaultHistory() error {
 			a.addFaultToHistory(f, &a.spec.Faults[f.FaultIndex])
 		}
 	}
-	slices.SortStableFunc(h.healthChanges, func(x, y brokerHealthChange) int { return compareTimes(x.at, y.at) })
+	slices.SortStableFunc(h.healthChanges, func(x, y brokerHealthChange) int { return cmp.Compare(x.at, y.at) })
 	for _, c := range h.outages {
 		h.stateChangeTimes = append(h.stateChangeTimes, c.startTime, c.endTime, c.registeredAt)
 	}
@@ -347,7 +348,6 @@ func (h *faultHistory) isReachable(x, y int, at scenarioTime) bool {
 	return true
 }
 
-// minISRAt returns a topic's min.insync.replicas at the given time.
 func (a *runAnalyzer) minISRAt(topic int, at scenarioTime) int {
 	value := a.spec.Topics[topic].Config.MinInsyncReplicas
 	for _, s := range a.faults.minISRChanges {

@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -169,7 +170,7 @@ func longestProduceStall(changes []pendingRecordEvent, warmupEnd, end scenarioTi
 			}
 			return 1
 		}
-		return compareTimes(x.at, y.at)
+		return cmp.Compare(x.at, y.at)
 	})
 	from := scenarioTime(0)
 	pending := 0
@@ -341,7 +342,6 @@ func (a *runAnalyzer) isInAbortedTransaction(r *trackedRecord) bool {
 		log.skipTransactionMarkers(r.offset) == r.offset
 }
 
-// producerCountsOf returns the record counts of the producer that sent r.
 func (a *runAnalyzer) producerCountsOf(r *trackedRecord) *tally.RecordCounts {
 	return &a.producerLedgers[r.producerIndex].recordCounts
 }

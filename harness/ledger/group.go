@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -72,12 +73,10 @@ type partitionConsumptionState struct {
 	share                sharePartition    // zero in a consumer group
 }
 
-// A consumerIncarnation describes one incarnation of a consumer process.
 type consumerIncarnation struct {
 	startedAt, endedAt scenarioTime // times at which the consumer process started and ended
 }
 
-// A groupEventKind identifies the type of a groupEvent.
 type groupEventKind uint8
 
 const (
@@ -87,7 +86,6 @@ const (
 	eventMemberPause
 )
 
-// A groupEvent is an event in the history of a consumer group.
 type groupEvent struct {
 	at          scenarioTime
 	kind        groupEventKind
@@ -169,7 +167,7 @@ func (a *runAnalyzer) addBrokerObservations(b *groupLedger) {
 			entry:       &commits[i],
 		})
 	}
-	slices.SortStableFunc(b.events, func(x, y groupEvent) int { return compareTimes(x.at, y.at) })
+	slices.SortStableFunc(b.events, func(x, y groupEvent) int { return cmp.Compare(x.at, y.at) })
 	b.share = a.runObservations.ShareGroups[b.groupIndex]
 	if b.share != nil {
 		a.readShareDeliveries(b)
@@ -184,7 +182,6 @@ type consumerJournalReader struct {
 	currentPoll *pollResult
 }
 
-// readConsumerJournal adds the events from the journal of one consumer incarnation to the group's ledger.
 func (a *runAnalyzer) readConsumerJournal(b *groupLedger, member int, file *journal.File) error {
 	r := consumerJournalReader{runAnalyzer: a, group: b, memberIndex: len(b.members)}
 	m := consumerIncarnation{startedAt: a.runEnd, endedAt: a.runEnd}

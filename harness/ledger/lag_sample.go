@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -41,7 +42,7 @@ func (a *runAnalyzer) collectWatermarkSamples() {
 			}
 		}
 	})
-	slices.SortStableFunc(a.watermarkSamples, func(x, y watermarkSample) int { return compareTimes(x.at, y.at) })
+	slices.SortStableFunc(a.watermarkSamples, func(x, y watermarkSample) int { return cmp.Compare(x.at, y.at) })
 }
 
 // updateLagSamples processes the watermark samples up to now, pairing each with the offsets that

@@ -8,7 +8,6 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A logPosition is an offset in a partition.
 type logPosition struct {
 	Partition
 
@@ -52,7 +51,6 @@ type groupVisit struct {
 	firstSentAt scenarioTime // of those copies
 }
 
-// readRoutes finds the routes of all producers.
 func (a *runAnalyzer) readRoutes() error {
 	l := &a.lineage
 	paths := a.spec.Paths()

@@ -15,9 +15,6 @@ import (
 // 32-bit mask.
 const maxConsumerGroups = 32
 
-// compareTimes orders two times for sorting and binary search.
-func compareTimes(x, y scenarioTime) int { return cmp.Compare(x, y) }
-
 // A topicLedger holds the observed history and the statistics of one topic.
 type topicLedger struct {
 	partitions         []partitionLedger
@@ -111,7 +108,7 @@ func (a *runAnalyzer) readPartitions() error {
 		}
 	}
 	a.forEachPartition(func(_ Partition, b *partitionLedger) {
-		slices.SortStableFunc(b.watermarks, func(x, y observedWatermark) int { return compareTimes(x.at, y.at) })
+		slices.SortStableFunc(b.watermarks, func(x, y observedWatermark) int { return cmp.Compare(x.at, y.at) })
 	})
 	return nil
 }
@@ -318,7 +315,7 @@ func (p *partitionLedger) advanceWatermark(now scenarioTime) {
 // records between two queries. An inferred value is discarded if the current leader next reports a
 // lower one, because the consumer then read from a former leader.
 func (p *partitionLedger) mergeInferredWatermarks() {
-	byTime := func(x, y observedWatermark) int { return compareTimes(x.at, y.at) }
+	byTime := func(x, y observedWatermark) int { return cmp.Compare(x.at, y.at) }
 	slices.SortStableFunc(p.inferredWatermarks, byTime)
 	var accepted []observedWatermark
 	next := 0

@@ -47,7 +47,6 @@ type trackedRecord struct {
 	processedByGroupMask uint32 // bit mask of the groups that processed the record
 }
 
-// A producerLedger holds the records and the statistics of one producer.
 type producerLedger struct {
 	recordsByInstance [][]trackedRecord // all generated records, indexed by producer instance and sequence number
 	recordCounts      tally.RecordCounts

@@ -15,8 +15,7 @@ func (a *runAnalyzer) replayTimeline() []result.Series {
 		for g := range a.groupLedgers {
 			a.sampleConsumerGroup(&a.groupLedgers[g], now)
 		}
-		if point < a.runObservations.TimeSeriesGrid.Count &&
-			now >= a.runObservations.TimeSeriesGrid.Start+scenarioTime(point)*a.runObservations.TimeSeriesGrid.Step {
+		if point < a.runObservations.TimeSeriesGrid.Count && now >= a.seriesPointTime(point) {
 			a.sampleSeries(series, point, now)
 			point++
 		}

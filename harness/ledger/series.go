@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -13,10 +14,7 @@ import (
 func (a *runAnalyzer) newSeries() (series []result.Series) {
 	a.seriesLayout = tally.NewTimeSeriesLayout(a.spec)
 	for _, name := range a.seriesLayout.Names {
-		values := make([]float64, a.runObservations.TimeSeriesGrid.Count)
-		for i := range values {
-			values[i] = math.NaN()
-		}
+		values := slices.Repeat([]float64{math.NaN()}, a.runObservations.TimeSeriesGrid.Count)
 		series = append(series, result.Series{Name: name, Values: values})
 	}
 	return series
@@ -76,32 +74,19 @@ func (a *runAnalyzer) sampleCommittedLag(series []result.Series, point, group in
 // series. Each value is the average rate over the preceding time step.
 func (a *runAnalyzer) fillRateSeries(series []result.Series, points int) {
 	generatedTimes, ackTimes, deliveryTimes := a.sortedRecordEventTimes()
-	for _, l := range []struct {
-		seriesIndex int
-		times       []scenarioTime
-	}{
-		{tally.GeneratedRateSeriesIndex, generatedTimes},
-		{tally.AckedRateSeriesIndex, ackTimes},
-		{a.seriesLayout.DeliveredSeriesIndex(), deliveryTimes},
-	} {
-		a.fillEventRates(series[l.seriesIndex].Values[:points], l.times)
-	}
+	a.fillEventRates(series[tally.GeneratedRateSeriesIndex].Values[:points], generatedTimes)
+	a.fillEventRates(series[tally.AckedRateSeriesIndex].Values[:points], ackTimes)
+	a.fillEventRates(series[a.seriesLayout.DeliveredSeriesIndex()].Values[:points], deliveryTimes)
 	for b := range a.seriesLayout.BrokerCount() {
 		samples := a.resourceUsageSamplesOfNode(b + 1)
-		for _, l := range []struct {
-			seriesIndex int
-			byteCount   func(s *ResourceUsageSample) int64
-		}{
-			{tally.SeriesNetworkIn, func(s *ResourceUsageSample) int64 { return s.ClientBytesIn + s.InternalBytesIn }},
-			{
-				tally.SeriesNetworkOut,
-				func(s *ResourceUsageSample) int64 { return s.ClientBytesOut + s.InternalBytesOut },
-			},
-			{tally.SeriesDiskWrite, func(s *ResourceUsageSample) int64 { return s.DiskBytesWritten }},
-		} {
-			a.fillByteRates(series[a.seriesLayout.BrokerSeriesIndex(b, l.seriesIndex)].Values[:points], samples,
-				l.byteCount)
+		fill := func(kind int, byteCount func(*ResourceUsageSample) int64) {
+			a.fillByteRates(series[a.seriesLayout.BrokerSeriesIndex(b, kind)].Values[:points], samples, byteCount)
 		}
+		fill(tally.SeriesNetworkIn, func(s *ResourceUsageSample) int64 { return s.ClientBytesIn + s.InternalBytesIn })
+		fill(tally.SeriesNetworkOut, func(s *ResourceUsageSample) int64 {
+			return s.ClientBytesOut + s.InternalBytesOut
+		})
+		fill(tally.SeriesDiskWrite, func(s *ResourceUsageSample) int64 { return s.DiskBytesWritten })
 	}
 }
 
@@ -136,7 +121,7 @@ func (a *runAnalyzer) fillByteRates(
 	for point := range values {
 		middle := a.seriesPointTime(point) - a.runObservations.TimeSeriesGrid.Step/2
 		next, _ := slices.BinarySearchFunc(samples, middle, func(s ResourceUsageSample, t scenarioTime) int {
-			return compareTimes(a.toScenarioTime(s.At), t)
+			return cmp.Compare(a.toScenarioTime(s.At), t)
 		})
 		if point == 0 || next == 0 || next == len(samples) {
 			continue

@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -23,7 +24,6 @@ type serviceLedger struct {
 	originByRecordID       map[journal.RecordID]recordOrigin
 }
 
-// A busyThreadCountChange is a change in the number of busy threads of a service.
 type busyThreadCountChange struct {
 	at    scenarioTime
 	delta int
@@ -53,7 +53,7 @@ func (a *runAnalyzer) readServices() error {
 		for _, file := range a.journalsOf(journal.RoleService, i, 0) {
 			steps = a.appendBusyThreadChanges(file, steps)
 		}
-		slices.SortStableFunc(steps, func(x, y busyThreadCountChange) int { return compareTimes(x.at, y.at) })
+		slices.SortStableFunc(steps, func(x, y busyThreadCountChange) int { return cmp.Compare(x.at, y.at) })
 		b.threadChangesByService = append(b.threadChangesByService, steps)
 		if len(steps) > 0 {
 			b.idleSince = max(b.idleSince, steps[len(steps)-1].at)
@@ -167,7 +167,6 @@ func (s *serviceLedger) recordRequestToProcessingTime(id journal.RecordID, at sc
 	}
 }
 
-// addServiceCounts adds the statistics of the services and their callers to s.
 func (a *runAnalyzer) addServiceCounts(s *tally.Counts) {
 	s.RequestCountsByCaller = a.serviceHistory.requestCountsByCaller
 	for i, steps := range a.serviceHistory.threadChangesByService {

@@ -54,7 +54,6 @@ func (s *preciseSleeper) sleepPrecisely(d time.Duration) {
 	s.alarm.Wait()
 }
 
-// close releases the sleeper's timer.
 func (s *preciseSleeper) close() {
 	if s.alarm != nil {
 		_ = s.alarm.Close() // Ignore the error, because a failure to close the timer is harmless.

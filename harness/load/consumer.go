@@ -116,9 +116,7 @@ func (p *ClientProcessConfig) startDelay() time.Duration {
 // started to join its group.
 func (m *consumer) signalWhenReady(ctx context.Context) {
 	for m.client.Ping(ctx) != nil {
-		select {
-		case <-time.After(connectBackoff):
-		case <-ctx.Done():
+		if !service.Sleep(ctx, connectBackoff) {
 			return
 		}
 	}

@@ -17,6 +17,7 @@ func journalErrorCode(err error) int16 {
 	var kafkaErr *kerr.Error
 	var loss *kgo.ErrDataLoss
 	var opErr *net.OpError
+	var closedBeforeResponse *kgo.ErrFirstReadEOF
 	switch {
 	case err == nil:
 		return 0
@@ -35,14 +36,8 @@ func journalErrorCode(err error) int16 {
 		return journal.CodeDataLoss
 	case errors.As(err, &kafkaErr):
 		return kafkaErr.Code
-	case kgo.IsRetryableBrokerErr(err), errors.As(err, &opErr), isFirstReadEOF(err):
+	case kgo.IsRetryableBrokerErr(err), errors.As(err, &opErr), errors.As(err, &closedBeforeResponse):
 		return journal.CodeConnectionFailed
 	}
 	return journal.CodeOtherError
-}
-
-// isFirstReadEOF reports whether the broker closed the connection before it sent any response.
-func isFirstReadEOF(err error) bool {
-	var first *kgo.ErrFirstReadEOF
-	return errors.As(err, &first)
 }

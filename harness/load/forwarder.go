@@ -15,7 +15,7 @@ import (
 // A forwarder produces one output record for each record that a consumer reads, using the
 // consumer's own client.
 type forwarder struct {
-	producerInstance // the producer that writes this consumer's output records
+	*producerInstance // the producer that writes this consumer's output records
 
 	commitInterval time.Duration // how long each transaction stays open before it is committed
 	// the kgo session that runs the transactions; nil unless delivery is exactly-once
@@ -37,16 +37,11 @@ func newForwarder(r *clientRunner, g *scenario.Group) *forwarder {
 	if g.Writer == nil {
 		return nil
 	}
-	f := &forwarder{
-		commitInterval: g.Writer.CommitEvery,
-		nextSequence:   uint64(r.processConfig.Life) * sequenceNumbersPerIncarnation,
+	return &forwarder{
+		producerInstance: r.newProducerInstance(g.Writer, r.processConfig.Member-1),
+		commitInterval:   g.Writer.CommitEvery,
+		nextSequence:     uint64(r.processConfig.Life) * sequenceNumbersPerIncarnation,
 	}
-	f.clientRunner = r
-	f.spec = g.Writer
-	f.instanceIndex = r.processConfig.Member - 1
-	f.metadataProbeRecord = &kgo.Record{}
-	f.incompressibleFraction = incompressibleFractionFor(g.Writer)
-	return f
 }
 
 // createClient creates the consumer's Kafka client, which its forwarder also uses to produce.

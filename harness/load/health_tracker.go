@@ -53,7 +53,6 @@ type brokerHealth struct {
 	responsesSeenBeforeWriteHook int
 }
 
-// clearInFlight discards the broker's in-flight requests.
 func (b *brokerHealth) clearInFlight() {
 	b.inFlightSendTimes = b.inFlightSendTimes[:0]
 	b.responsesSeenBeforeWriteHook = 0

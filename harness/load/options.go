@@ -30,10 +30,7 @@ type clientOptions struct {
 // set adds a kgo option and records its value under its kgo name.
 func (s *clientOptions) set(name string, value any, o kgo.Opt) {
 	s.options = append(s.options, o)
-	if s.settingDescriptionsByName == nil {
-		s.settingDescriptionsByName = map[string]string{}
-	}
-	s.settingDescriptionsByName[name] = fmt.Sprint(value)
+	s.addJournalNote(name, fmt.Sprint(value))
 }
 
 // addJournalNote adds a named description of a client setting to the journal header, without adding

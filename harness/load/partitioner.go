@@ -12,7 +12,6 @@ import (
 // another (config.go defaultCfg).
 const stickyPartitionBytes = 64 * unit.KiB
 
-// setPartitioner configures the producer's partitioner.
 func (in *producerInstance) setPartitioner(s *clientOptions, name string) {
 	defaultPartitioner := kgo.UniformBytesPartitioner(int(stickyPartitionBytes), true, true, nil)
 	if in.spec.Partitioner == scenario.DefaultPartitioner {

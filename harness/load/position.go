@@ -61,7 +61,6 @@ func (p *positionTracker) markFirstFetch(topic string, partition int32) bool {
 	return true
 }
 
-// unassign stops tracking partitions.
 func (p *positionTracker) unassign(partitions map[string][]int32) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()

@@ -72,7 +72,6 @@ func CommandLauncher(argv []string) ProcessLauncher {
 	}
 }
 
-// A localChildProcess is a ChildProcess that runs on the local host.
 type localChildProcess struct{ *exec.Cmd }
 
 // Signal implements ChildProcess.
@@ -133,10 +132,8 @@ func (p *Process) readStatusUntilExit(out io.Reader, files []string) {
 
 // WaitReady waits until the process's clients are connected.
 func (p *Process) WaitReady(ctx context.Context) error {
-	select {
-	case <-p.ready:
+	if isClosed(p.ready) {
 		return nil
-	default:
 	}
 	select {
 	case <-p.ready:
@@ -154,10 +151,8 @@ func (p *Process) WaitReady(ctx context.Context) error {
 // Wait waits for the process to exit. It returns an error unless the process shut down gracefully
 // or was stopped by Kill.
 func (p *Process) Wait(ctx context.Context) error {
-	select {
-	case <-p.exited:
+	if p.HasExited() {
 		return p.exitErr
-	default:
 	}
 	select {
 	case <-p.exited:
@@ -168,27 +163,13 @@ func (p *Process) Wait(ctx context.Context) error {
 }
 
 // IsReady reports whether the process has become ready and is still running.
-func (p *Process) IsReady() bool {
-	select {
-	case <-p.ready:
-		return !p.HasExited()
-	default:
-		return false
-	}
-}
+func (p *Process) IsReady() bool { return isClosed(p.ready) && !p.HasExited() }
 
 // HasJoinedGroup reports whether a consumer has received an assignment, even an empty one.
 func (p *Process) HasJoinedGroup() bool { return p.hasJoinedGroup.Load() }
 
 // HasExited reports whether the process has exited.
-func (p *Process) HasExited() bool {
-	select {
-	case <-p.exited:
-		return true
-	default:
-		return false
-	}
-}
+func (p *Process) HasExited() bool { return isClosed(p.exited) }
 
 // Kill sends SIGKILL, which also ends a paused process, and returns the time of the signal.
 func (p *Process) Kill() (time.Time, error) {

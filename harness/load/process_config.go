@@ -11,6 +11,7 @@ package load
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -103,10 +104,7 @@ func (p *ClientProcessConfig) Placement() (cluster, region int) {
 
 // groupID returns the group.id that a consumer uses on the cluster.
 func (p *ClientProcessConfig) groupID() string {
-	if p.GroupID != "" {
-		return p.GroupID
-	}
-	return p.Spec.Groups[p.Index].Name
+	return cmp.Or(p.GroupID, p.Spec.Groups[p.Index].Name)
 }
 
 // simulatedClientName returns the name that the simulator uses for a producer instance or consumer.
@@ -129,7 +127,6 @@ func simulatedProducerName(spec *scenario.Spec, producer, instance int) string {
 // unixNanosAt converts a time since the start of the scenario to wall-clock Unix nanoseconds.
 func (p *ClientProcessConfig) unixNanosAt(d time.Duration) int64 { return p.Zero.UnixNano() + int64(d) }
 
-// journalHeader returns the header for the process's journal.
 func (p *ClientProcessConfig) journalHeader(notes map[string]string) journal.Header {
 	return journal.Header{
 		Role:           p.Role,

@@ -3,6 +3,7 @@ package load
 import (
 	"context"
 	"math"
+	"slices"
 	"strconv"
 	"time"
 
@@ -27,7 +28,6 @@ const (
 	maxOversleepCompensation = 2 * time.Millisecond
 )
 
-// A polledRecord is a record that a poll has returned to the application.
 type polledRecord struct {
 	topicIndex uint16
 	record     *kgo.Record
@@ -74,7 +74,6 @@ func (w *recordProcessor) sampleLognormal() time.Duration {
 	return time.Duration(float64(w.config.Time) * math.Exp(sigma*w.random.Norm()-sigma*sigma/2))
 }
 
-// A processingTask is a record that is being processed.
 type processingTask struct {
 	polledRecord
 	endNanos int64 // when the record's processing finishes, in Unix nanoseconds
@@ -104,7 +103,7 @@ func (m *consumer) processRecords(ctx context.Context, polledAt int64, records [
 	last := start
 	for next := 0; next < len(records) || len(running) > 0; {
 		for next < len(records) && len(running) < threads {
-			free := earliestFreeThread(w.threadFreeAtNanos)
+			free := slices.Index(w.threadFreeAtNanos, slices.Min(w.threadFreeAtNanos))
 			w.threadFreeAtNanos[free] += int64(w.sampleProcessingTime(m.slowdownFactor()))
 			running = append(running, processingTask{records[next], w.threadFreeAtNanos[free]})
 			next++
@@ -130,18 +129,6 @@ func (m *consumer) processRecords(ctx context.Context, polledAt int64, records [
 		m.journalProcessedRecord(t.polledRecord, t.endNanos)
 	}
 	w.oversleepInLastPoll = min(maxOversleepCompensation, max(0, time.Duration(nowNanos()-last)))
-}
-
-// earliestFreeThread returns the index of the thread that becomes free first. Ties go to the lowest
-// index.
-func earliestFreeThread(ends []int64) int {
-	first := 0
-	for k := range ends {
-		if ends[k] < ends[first] {
-			first = k
-		}
-	}
-	return first
 }
 
 // journalProcessedRecord writes a RecordProcessed journal entry. The entry's time is the planned

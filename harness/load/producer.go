@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/kafkasim/kafkasim/harness/journal"
+	"github.com/kafkasim/kafkasim/harness/service"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -45,6 +46,16 @@ type producerInstance struct {
 	sleeper             preciseSleeper // sleeps until the next record is due
 }
 
+func (r *clientRunner) newProducerInstance(spec *scenario.Producer, index int) *producerInstance {
+	return &producerInstance{
+		clientRunner:           r,
+		spec:                   spec,
+		instanceIndex:          index,
+		metadataProbeRecord:    &kgo.Record{},
+		incompressibleFraction: incompressibleFractionFor(spec),
+	}
+}
+
 // runProducer runs a producer process, which hosts all instances of one producer.
 func (r *clientRunner) runProducer(ctx context.Context) error {
 	startedAt := nowNanos()
@@ -52,14 +63,8 @@ func (r *clientRunner) runProducer(ctx context.Context) error {
 	instances := make([]*producerInstance, spec.Instances)
 	recordSources := newRecordSchedules(r.processConfig.Spec, r.processConfig.Index, r.processConfig.Seed)
 	for i := range instances {
-		instances[i] = &producerInstance{
-			clientRunner:           r,
-			spec:                   spec,
-			instanceIndex:          i,
-			recordSchedule:         recordSources[i],
-			metadataProbeRecord:    &kgo.Record{},
-			incompressibleFraction: incompressibleFractionFor(spec),
-		}
+		instances[i] = r.newProducerInstance(spec, i)
+		instances[i].recordSchedule = recordSources[i]
 		if err := instances[i].createClient(); err != nil {
 			return fmt.Errorf("load: producer %s: %w", spec.Name, err)
 		}
@@ -114,9 +119,7 @@ func (in *producerInstance) createClient() error {
 func (r *clientRunner) warmUpAndSignalReady(ctx context.Context, instances []*producerInstance) {
 	for _, in := range instances {
 		for in.warmUpClient(ctx) != nil {
-			select {
-			case <-time.After(connectBackoff):
-			case <-ctx.Done():
+			if !service.Sleep(ctx, connectBackoff) {
 				return
 			}
 		}

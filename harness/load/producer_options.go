@@ -83,19 +83,14 @@ func compressionCodec(p *scenario.Producer, groups []scenario.Group) string {
 }
 
 func (s *clientOptions) setCompression(name string, incompressibleFraction float64) error {
-	var codec kgo.CompressionCodec
-	switch name {
-	case "none":
-		codec = kgo.NoCompression()
-	case "gzip":
-		codec = kgo.GzipCompression()
-	case "snappy":
-		codec = kgo.SnappyCompression()
-	case "lz4":
-		codec = kgo.Lz4Compression()
-	case "zstd":
-		codec = kgo.ZstdCompression()
-	default:
+	codec, found := map[string]kgo.CompressionCodec{
+		"none":   kgo.NoCompression(),
+		"gzip":   kgo.GzipCompression(),
+		"snappy": kgo.SnappyCompression(),
+		"lz4":    kgo.Lz4Compression(),
+		"zstd":   kgo.ZstdCompression(),
+	}[name]
+	if !found {
 		return fmt.Errorf("unknown compression type %q", name)
 	}
 	s.set("ProducerBatchCompression", name, kgo.ProducerBatchCompression(codec))

@@ -138,9 +138,11 @@ func (r *clientRunner) slowdownFactor() float64 {
 }
 
 // isShuttingDown reports whether a graceful shutdown has been requested.
-func (r *clientRunner) isShuttingDown() bool {
+func (r *clientRunner) isShuttingDown() bool { return isClosed(r.shutdownRequested) }
+
+func isClosed(c <-chan struct{}) bool {
 	select {
-	case <-r.shutdownRequested:
+	case <-c:
 		return true
 	default:
 		return false
@@ -154,7 +156,6 @@ func (r *clientRunner) createJournal(notes map[string]string) (err error) {
 	return err
 }
 
-// journalWithCurrentTime appends an entry to the journal, stamped with the current time.
 func (r *clientRunner) journalWithCurrentTime(e journal.Entry) {
 	e.AtUnixNanos = nowNanos()
 	r.journal.Append(e)

@@ -42,7 +42,7 @@ func (r *clientRunner) runService(ctx context.Context) error {
 			return fmt.Errorf("load: service %s: %w", s.Name, err)
 		}
 		in.Publish = sp.publish
-		producers = []*producerInstance{&sp.producerInstance}
+		producers = []*producerInstance{sp.producerInstance}
 	}
 	defer closeProducersWithTimeout(producers)
 	stop, err := in.Listen(ctx)
@@ -77,9 +77,8 @@ func (r *clientRunner) journalThreadUsage(acquired bool) {
 	}
 }
 
-// A serviceProducer is the Kafka producer of a service instance.
 type serviceProducer struct {
-	producerInstance
+	*producerInstance
 
 	service      *scenario.Service
 	mutex        sync.Mutex // guards the fields below and keeps records in sequence order
@@ -94,16 +93,12 @@ type serviceProducer struct {
 func (r *clientRunner) newServiceProducer(s *scenario.Service) (*serviceProducer, error) {
 	spec := &r.processConfig.Spec.Producers[*s.Publishes]
 	sp := &serviceProducer{
+		producerInstance:    r.newProducerInstance(spec, r.processConfig.Member-1),
 		service:             s,
 		nextSequence:        r.processConfig.Published,
 		random:              r.newServiceRNG("records"),
 		sizeSamplerByCaller: []workload.SizeSampler{workload.NewSizeSampler(spec.RecordSize)},
 	}
-	sp.clientRunner = r
-	sp.spec = spec
-	sp.instanceIndex = r.processConfig.Member - 1
-	sp.metadataProbeRecord = &kgo.Record{}
-	sp.incompressibleFraction = incompressibleFractionFor(spec)
 	for i := range r.processConfig.Spec.Requests {
 		sp.sizeSamplerByCaller = append(sp.sizeSamplerByCaller,
 			workload.NewSizeSampler(r.processConfig.Spec.Requests[i].RecordSize))

@@ -55,7 +55,6 @@ func newRecordSchedule(
 	}
 }
 
-// newRecordSchedules returns a record schedule for each instance of a producer.
 func newRecordSchedules(spec *scenario.Spec, producer int, seed uint64) []*recordSchedule {
 	all := newSchedulesWithoutSessions(spec, producer, seed)
 	for i, ids := range SessionIDs(spec, producer, seed) {

@@ -4,33 +4,34 @@ import (
 	"cmp"
 	"os"
 	"strings"
-)
 
-// awsCredentials are the keys that sign an IAM login to Amazon MSK.
-type awsCredentials struct{ accessKeyID, secretAccessKey, sessionToken string }
+	"github.com/twmb/franz-go/pkg/sasl/aws"
+)
 
 // loadAWSCredentials reads credentials from the environment or from the file named by
 // AWS_SHARED_CREDENTIALS_FILE. It uses no other source: neither instance metadata nor any service
 // that issues role credentials.
-func (f *propertiesFile) loadAWSCredentials(options map[string]string) awsCredentials {
+func (f *propertiesFile) loadAWSCredentials(options map[string]string) aws.Auth {
 	for option := range options {
 		if option != "awsProfileName" && option != "awsDebugCreds" {
 			f.addProblem(jaasConfigKey, "has an option that is not supported; only awsProfileName is")
 			break
 		}
 	}
-	keys := awsCredentials{
-		os.Getenv("AWS_ACCESS_KEY_ID"), os.Getenv("AWS_SECRET_ACCESS_KEY"), os.Getenv("AWS_SESSION_TOKEN"),
+	keys := aws.Auth{
+		AccessKey:    os.Getenv("AWS_ACCESS_KEY_ID"),
+		SecretKey:    os.Getenv("AWS_SECRET_ACCESS_KEY"),
+		SessionToken: os.Getenv("AWS_SESSION_TOKEN"),
 	}
 	path := os.Getenv("AWS_SHARED_CREDENTIALS_FILE")
 	profile := options["awsProfileName"]
-	if path != "" && (profile != "" || keys.accessKeyID == "") {
+	if path != "" && (profile != "" || keys.AccessKey == "") {
 		keys = parseAWSProfile(string(f.readFile(jaasConfigKey, path)),
 			cmp.Or(profile, os.Getenv("AWS_PROFILE"), "default"))
 	} else if profile != "" {
-		keys = awsCredentials{}
+		keys = aws.Auth{}
 	}
-	if keys.accessKeyID == "" || keys.secretAccessKey == "" {
+	if keys.AccessKey == "" || keys.SecretKey == "" {
 		f.addProblem(
 			jaasConfigKey,
 			"needs AWS credentials; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, "+
@@ -40,8 +41,7 @@ func (f *propertiesFile) loadAWSCredentials(options map[string]string) awsCreden
 	return keys
 }
 
-// parseAWSProfile extracts one profile from the text of an AWS credentials file.
-func parseAWSProfile(text, profile string) (keys awsCredentials) {
+func parseAWSProfile(text, profile string) (keys aws.Auth) {
 	inProfile := false
 	for line := range strings.Lines(text) {
 		line = strings.TrimSpace(line)
@@ -56,11 +56,11 @@ func parseAWSProfile(text, profile string) (keys awsCredentials) {
 		}
 		switch strings.ToLower(strings.TrimSpace(name)) {
 		case "aws_access_key_id":
-			keys.accessKeyID = value
+			keys.AccessKey = value
 		case "aws_secret_access_key":
-			keys.secretAccessKey = value
+			keys.SecretKey = value
 		case "aws_session_token":
-			keys.sessionToken = value
+			keys.SessionToken = value
 		}
 	}
 	return keys

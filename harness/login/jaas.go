@@ -5,7 +5,6 @@ import (
 	"strings"
 )
 
-// A jaasLoginModule is a JAAS login module class and its options.
 type jaasLoginModule struct {
 	class   string
 	options map[string]string

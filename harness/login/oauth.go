@@ -1,6 +1,7 @@
 package login
 
 import (
+	"cmp"
 	"context"
 	"encoding/base64"
 	"encoding/json"
@@ -42,19 +43,11 @@ func (f *propertiesFile) newTokenSource(options map[string]string) oauthTokenSou
 	return cachedTokenSource(f.endpointTokenSource(tokenURL, options))
 }
 
-// settingOrJAASOption returns the value of a setting or, if that is empty, the value of a JAAS option.
-func (f *propertiesFile) settingOrJAASOption(setting string, options map[string]string, option string) string {
-	if value := f.valueBySetting[setting]; value != "" {
-		return value
-	}
-	return options[option]
-}
-
 // endpointTokenSource returns a source that requests tokens with the client credentials grant (RFC
 // 6749, 4.4).
 func (f *propertiesFile) endpointTokenSource(tokenURL *url.URL, options map[string]string) oauthTokenSource {
-	id := f.settingOrJAASOption("sasl.oauthbearer.client.credentials.client.id", options, "clientId")
-	secret := f.settingOrJAASOption("sasl.oauthbearer.client.credentials.client.secret", options, "clientSecret")
+	id := cmp.Or(f.valueBySetting["sasl.oauthbearer.client.credentials.client.id"], options["clientId"])
+	secret := cmp.Or(f.valueBySetting["sasl.oauthbearer.client.credentials.client.secret"], options["clientSecret"])
 	if id == "" || secret == "" {
 		f.addProblem(jaasConfigKey, `needs clientId="…" and clientSecret="…"`)
 	}
@@ -62,7 +55,7 @@ func (f *propertiesFile) endpointTokenSource(tokenURL *url.URL, options map[stri
 		id, secret = url.QueryEscape(id), url.QueryEscape(secret)
 	}
 	form := url.Values{"grant_type": {"client_credentials"}}
-	if scope := f.settingOrJAASOption("sasl.oauthbearer.scope", options, "scope"); scope != "" {
+	if scope := cmp.Or(f.valueBySetting["sasl.oauthbearer.scope"], options["scope"]); scope != "" {
 		form.Set("scope", scope)
 	}
 	client := &http.Client{Timeout: dialTimeout, CheckRedirect: func(*http.Request, []*http.Request) error {

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/sasl"
-	"github.com/twmb/franz-go/pkg/sasl/aws"
 	"github.com/twmb/franz-go/pkg/sasl/oauth"
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
@@ -125,10 +124,6 @@ func (f *propertiesFile) oauthMechanism(options map[string]string) sasl.Mechanis
 
 func (f *propertiesFile) awsIAMMechanism(options map[string]string) sasl.Mechanism {
 	keys := f.loadAWSCredentials(options)
-	return aws.Auth{
-		AccessKey:    keys.accessKeyID,
-		SecretKey:    keys.secretAccessKey,
-		SessionToken: keys.sessionToken,
-		UserAgent:    "kafkasim",
-	}.AsManagedStreamingIAMMechanism()
+	keys.UserAgent = "kafkasim"
+	return keys.AsManagedStreamingIAMMechanism()
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -158,7 +159,6 @@ func (a *admin) checkFullISR(details kadm.TopicDetails) error {
 	return nil
 }
 
-// topicIndexes returns the scenario's topics in this cluster.
 func (a *admin) topicIndexes() (indexes []int) {
 	for i := range a.spec.Topics {
 		if a.spec.Topics[i].Cluster == a.clusterIndex {
@@ -176,16 +176,18 @@ func (a *admin) controllerIDs() []int {
 	return nodeid.Brokers(a.spec, a.clusterIndex)
 }
 
-func (a *admin) topicNames() (names []string) {
-	for _, i := range a.topicIndexes() {
+func (a *admin) topicNames() []string { return a.namesOfTopics(a.topicIndexes()) }
+
+func (a *admin) namesOfTopics(indexes []int) (names []string) {
+	for _, i := range indexes {
 		names = append(names, a.spec.Topics[i].Name)
 	}
 	return names
 }
 
-// leaderAndReplicas returns a partition's current leader (0 if it has none) and its replicas. It asks all
+// LeaderAndReplicas returns a partition's current leader (0 if it has none) and its replicas. It asks all
 // brokers and uses the newest response, because an earlier fault may have paused or isolated some.
-func (a *admin) leaderAndReplicas(ctx context.Context, topic, partition int) (int, []int, error) {
+func (a *admin) LeaderAndReplicas(ctx context.Context, topic, partition int) (int, []int, error) {
 	name := a.spec.Topics[topic].Name
 	ctx, cancel := context.WithTimeout(ctx, adminTimeout)
 	var requests bug.WaitGroup
@@ -213,11 +215,7 @@ func (a *admin) leaderAndReplicas(ctx context.Context, topic, partition int) (in
 	if newest == nil {
 		return 0, nil, fmt.Errorf("no broker reported the leader of %s-%d", name, partition)
 	}
-	replicas := make([]int, len(newest.Replicas))
-	for i, b := range newest.Replicas {
-		replicas[i] = int(b)
-	}
-	return max(0, int(newest.Leader)), replicas, nil
+	return max(0, int(newest.Leader)), convertInts[int](newest.Replicas), nil
 }
 
 // describePartition returns one broker's metadata of a partition.
@@ -240,18 +238,18 @@ func describePartition(
 	return p, false
 }
 
-// activeController returns the leader of the metadata quorum, or 0 if there is none.
-func (a *admin) activeController(ctx context.Context) (int, error) {
+// ActiveController returns the leader of the metadata quorum, or 0 if there is none.
+func (a *admin) ActiveController(ctx context.Context) (int, error) {
 	request := kmsg.NewPtrDescribeQuorumRequest()
 	topic := kmsg.NewDescribeQuorumRequestTopic()
 	topic.Topic = "__cluster_metadata"
 	topic.Partitions = append(topic.Partitions, kmsg.NewDescribeQuorumRequestTopicPartition())
 	request.Topics = append(request.Topics, topic)
 	response, err := request.RequestWith(ctx, a.client)
-	if err != nil {
-		return 0, fmt.Errorf("look up the active controller: %w", err)
+	if err == nil {
+		err = responseError(response.ErrorCode, response.ErrorMessage)
 	}
-	if err := responseError(response.ErrorCode, response.ErrorMessage); err != nil {
+	if err != nil {
 		return 0, fmt.Errorf("look up the active controller: %w", err)
 	}
 	for _, t := range response.Topics {
@@ -262,25 +260,21 @@ func (a *admin) activeController(ctx context.Context) (int, error) {
 	return 0, nil
 }
 
-// isBrokerServing reports whether a broker is registered and unfenced. It sends a raw metadata
+// IsServing reports whether a broker is registered and unfenced. It sends a raw metadata
 // request each time because kgo and kadm answer broker queries from their cache.
-func (a *admin) isBrokerServing(ctx context.Context, node int) (bool, error) {
+func (a *admin) IsServing(ctx context.Context, node int) (bool, error) {
 	request := kmsg.NewPtrMetadataRequest()
 	request.Topics = []kmsg.MetadataRequestTopic{}
 	response, err := request.RequestWith(ctx, a.client)
 	if err != nil {
 		return false, err
 	}
-	for _, b := range response.Brokers {
-		if int(b.NodeID) == node {
-			return true, nil
-		}
-	}
-	return false, nil
+	isNode := func(b kmsg.MetadataResponseBroker) bool { return int(b.NodeID) == node }
+	return slices.ContainsFunc(response.Brokers, isNode), nil
 }
 
-// alterTopicConfig changes a topic's configuration and returns the time of the change.
-func (a *admin) alterTopicConfig(
+// AlterTopicConfig changes a topic's configuration and returns the time of the change.
+func (a *admin) AlterTopicConfig(
 	ctx context.Context,
 	topic int,
 	values []scenario.ConfigChangeValue,

@@ -23,10 +23,7 @@ func (r *repetition) recordGCStats(ctx context.Context) error {
 		return nil
 	}
 	r.recordOverheadCPU()
-	for _, n := range r.testbed.cluster.Nodes() {
-		if !n.IsBroker() {
-			continue
-		}
+	for _, n := range r.testbed.cluster.Brokers() {
 		log, err := n.Logs(ctx)
 		if err != nil {
 			return err
@@ -37,8 +34,8 @@ func (r *repetition) recordGCStats(ctx context.Context) error {
 			used, known := cpuTimeAt(r.observations.UsageSamples, n.ID(), c.End)
 			if known && lastKnown && c.End.After(r.observations.ScenarioStart.Add(r.spec.Warmup)) &&
 				c.End.Before(r.observations.LoadEnd) {
-				r.hostMeasurements.GCIntervals = append(r.hostMeasurements.GCIntervals, max(0, used-last-c.Duration))
-				r.hostMeasurements.GCPauses = append(r.hostMeasurements.GCPauses, c.Duration)
+				r.readings.GCIntervals = append(r.readings.GCIntervals, max(0, used-last-c.Duration))
+				r.readings.GCPauses = append(r.readings.GCPauses, c.Duration)
 			}
 			last = used
 			lastKnown = known
@@ -52,10 +49,7 @@ func (r *repetition) recordGCStats(ctx context.Context) error {
 // idle code paths, which doubles the usage.
 func (r *repetition) recordIdleCPU(ctx context.Context) error {
 	sampleBrokers := func() (all []cluster.ResourceUsage, err error) {
-		for _, n := range r.testbed.cluster.Nodes() {
-			if !n.IsBroker() {
-				continue
-			}
+		for _, n := range r.testbed.cluster.Brokers() {
 			usage, err := n.ResourceUsage(ctx)
 			if err != nil {
 				return nil, err
@@ -75,7 +69,7 @@ func (r *repetition) recordIdleCPU(ctx context.Context) error {
 	for i := range before {
 		used := after[i].CPUTime - before[i].CPUTime
 		elapsed := after[i].At.Sub(before[i].At)
-		r.hostMeasurements.IdleBrokerCoresUsed = append(r.hostMeasurements.IdleBrokerCoresUsed,
+		r.readings.IdleBrokerCoresUsed = append(r.readings.IdleBrokerCoresUsed,
 			used.Seconds()/elapsed.Seconds())
 	}
 	return nil
@@ -124,7 +118,7 @@ func (r *repetition) recordOverheadCPU() {
 	overhead := last.machine - first.machine - (last.brokers - first.brokers)
 	cores := overhead.Seconds()/last.at.Sub(first.at).Seconds() -
 		clients.Seconds()/r.observations.LoadEnd.Sub(r.observations.ScenarioStart).Seconds()
-	r.hostMeasurements.OverheadCoresUsed = append(r.hostMeasurements.OverheadCoresUsed, max(0, cores))
+	r.readings.BackgroundCoresUsed = append(r.readings.BackgroundCoresUsed, max(0, cores))
 }
 
 // cpuTimeAt returns a node's cumulative CPU time at the given instant, interpolated linearly

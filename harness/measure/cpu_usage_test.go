@@ -64,7 +64,7 @@ func TestOverheadCPUExcludesBrokersAndClients(t *testing.T) {
 	}
 	r.observations.Journals = []journal.File{client, client}
 	r.recordOverheadCPU()
-	if got := r.hostMeasurements.OverheadCoresUsed; len(got) != 1 || !(math.Abs(got[0]-0.1) <= 1e-9) {
+	if got := r.readings.BackgroundCoresUsed; len(got) != 1 || !(math.Abs(got[0]-0.1) <= 1e-9) {
 		t.Errorf("%v processors, want 0.1", got)
 	}
 	// No overhead is recorded if the host does not report its CPU time.
@@ -72,7 +72,7 @@ func TestOverheadCPUExcludesBrokersAndClients(t *testing.T) {
 		r.observations.ClockSamples[i].TotalCPUTime = 0
 	}
 	r.recordOverheadCPU()
-	if len(r.hostMeasurements.OverheadCoresUsed) != 1 {
-		t.Errorf("%v processors of a machine that does not say", r.hostMeasurements.OverheadCoresUsed)
+	if len(r.readings.BackgroundCoresUsed) != 1 {
+		t.Errorf("%v processors of a machine that does not say", r.readings.BackgroundCoresUsed)
 	}
 }

@@ -2,6 +2,7 @@ package measure
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -126,10 +127,7 @@ func (r *repetition) isDrained(ctx context.Context, faults injectedFaults) (bool
 		return false, nil
 	}
 	r.pollShareProgress(ctx)
-	var all []*client
-	for _, c := range r.testbed.clients {
-		all = append(all, c)
-	}
+	all := slices.Collect(maps.Values(r.testbed.clients))
 	if err := r.progressTracker.poll(all); err != nil {
 		return false, err
 	}
@@ -206,7 +204,6 @@ func (r *repetition) isFullyConsumed(at ledger.Partition, faults injectedFaults)
 	return true
 }
 
-// hasOnlyTransactionalProducers reports whether all of a topic's records come from transactional producers.
 func hasOnlyTransactionalProducers(spec *scenario.Spec, topic int) bool {
 	return !slices.ContainsFunc(spec.Producers, func(p scenario.Producer) bool {
 		return p.Topic == topic && !p.Config.Transactional

@@ -9,35 +9,13 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
+	"github.com/kafkasim/kafkasim/harness/calibrate"
 	"github.com/kafkasim/kafkasim/harness/cluster"
 	"github.com/kafkasim/kafkasim/harness/fault"
 	"github.com/kafkasim/kafkasim/harness/metadatalog"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
-
-// HostMeasurements holds the properties of a machine that can be measured directly on a healthy
-// cluster, without fitting a model.
-type HostMeasurements struct {
-	// time from a broker's process start until it follows its partitions' leaders
-	BrokerStartTimes        []time.Duration
-	ClientCPUPerRequest     []time.Duration // CPU time per request, one value per client process
-	JavaClientCPUPerRequest []time.Duration // CPU time per request, one value per Java client process
-	IdleBrokerCoresUsed     []float64       // cores used while no records were sent, one value per broker
-	OverheadCoresUsed       []float64       // cores used during the load by neither brokers nor clients
-	GCIntervals             []time.Duration // broker CPU time between consecutive garbage collections
-	GCPauses                []time.Duration // duration of each broker garbage collection pause
-}
-
-// add appends the measurements of another repetition.
-func (m *HostMeasurements) add(o *HostMeasurements) {
-	m.BrokerStartTimes = append(m.BrokerStartTimes, o.BrokerStartTimes...)
-	m.ClientCPUPerRequest = append(m.ClientCPUPerRequest, o.ClientCPUPerRequest...)
-	m.IdleBrokerCoresUsed = append(m.IdleBrokerCoresUsed, o.IdleBrokerCoresUsed...)
-	m.OverheadCoresUsed = append(m.OverheadCoresUsed, o.OverheadCoresUsed...)
-	m.GCIntervals = append(m.GCIntervals, o.GCIntervals...)
-	m.GCPauses = append(m.GCPauses, o.GCPauses...)
-}
 
 // RunHealthyCluster measures a scenario without faults, like Measure, and then measures broker startup
 // time by gracefully restarting each broker of the idle cluster in turn. The generic warm-up is
@@ -46,7 +24,7 @@ func RunHealthyCluster(
 	ctx context.Context,
 	spec *scenario.Spec,
 	o Options,
-) (set *result.Set, measured HostMeasurements, err error) {
+) (set *result.Set, measured calibrate.HardwareReadings, err error) {
 	o.specIncludesWarmup = true
 	restartTime := time.Duration(len(spec.Clusters[0].Brokers)) * typicalRestart
 	o.finalStepTime = restartTime
@@ -55,14 +33,14 @@ func RunHealthyCluster(
 	}
 	set, err = measureWithFinalStep(ctx, spec, o, func(ctx context.Context, m *measurement) (err error) {
 		l := m.cluster
-		measured = l.hostMeasurements
+		measured = l.readings
 		if o.JavaCalibrationSpec != nil {
 			if measured.JavaClientCPUPerRequest, err = l.measureJavaCPU(ctx, *m.options, restartTime); err != nil {
 				return err
 			}
 		}
 		m.options.OnProgress(Progress{Step: "restarting brokers", StepTime: restartTime})
-		measured.BrokerStartTimes, err = l.measureBrokerStartupTimes(ctx)
+		measured.BrokerStartToFirstFetchTimes, err = l.measureBrokerStartupTimes(ctx)
 		return err
 	})
 	return set, measured, err
@@ -82,7 +60,7 @@ func (l *liveCluster) measureJavaCPU(ctx context.Context, o Options, laterTime t
 		_, err := r.run(ctx, newLiveCluster([]region{{a, l.cluster}}))
 		return err
 	})
-	return r.hostMeasurements.ClientCPUPerRequest, err
+	return r.readings.ClientCPUPerRequest, err
 }
 
 // restartTimeout limits how long a broker may take to stop or to start again.
@@ -98,10 +76,7 @@ const startupPollInterval = 250 * time.Millisecond
 func (l *liveCluster) measureBrokerStartupTimes(ctx context.Context) (startupTimes []time.Duration, err error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Duration(len(l.cluster.Nodes()))*restartTimeout)
 	defer cancel()
-	for _, n := range l.cluster.Nodes() {
-		if !n.IsBroker() {
-			continue
-		}
+	for _, n := range l.cluster.Brokers() {
 		if err := l.waitUntilSafeToStop(ctx, n); err != nil {
 			return nil, err
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"github.com/kafkasim/kafkasim/harness/calibrate"
 	"github.com/kafkasim/kafkasim/harness/cluster"
 	"github.com/kafkasim/kafkasim/harness/fault"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -22,10 +23,10 @@ const resetTimeout = 30 * time.Second
 // keep running, so each repetition's injected faults occur at a different point in the cycle of
 // heartbeats and periodic checks.
 type liveCluster struct {
-	region                            // the first cluster, to which the features that need a single cluster apply
-	regions          []region         // indexed like Spec.Clusters
-	isOwnedByCaller  bool             // true if the caller supplied the cluster, which must then be left running
-	hostMeasurements HostMeasurements // host measurements of all repetitions so far
+	region                                     // the first cluster, which features that need a single cluster use
+	regions         []region                   // indexed like Spec.Clusters
+	isOwnedByCaller bool                       // the caller supplied the cluster, so it must be left running
+	readings        calibrate.HardwareReadings // host measurements of all repetitions so far
 }
 
 func newLiveCluster(regions []region) *liveCluster {

@@ -31,12 +31,11 @@ const (
 )
 
 // unsupportedRateReasons describes each client whose program cannot keep up with its traffic.
-func unsupportedRateReasons(spec *scenario.Spec) (reasons []string) {
+func unsupportedRateReasons(spec *scenario.Spec) (reasons reasonList) {
 	check := func(client string, library scenario.Client, rate, limit float64, advice string) {
 		if rate > limit {
-			reasons = append(reasons, fmt.Sprintf(
-				"%s has up to %s records/s, and the limit for %s is %s records/s; %s",
-				client, format.Number(rate), library.Name(), format.Number(limit), advice))
+			reasons.addf("%s has up to %s records/s, and the limit for %s is %s records/s; %s",
+				client, format.Number(rate), library.Name(), format.Number(limit), advice)
 		}
 	}
 
@@ -96,7 +95,6 @@ func peakRateOf(spec *scenario.Spec, p *scenario.Producer) float64 {
 	return reduction.PeakRate(&p.Rate, spec.Duration)
 }
 
-// countRecordsOf returns the number of a producer's scheduled records.
 func countRecordsOf(spec *scenario.Spec, p *scenario.Producer) float64 {
 	if !p.Arrivals.IsOpenLoop() {
 		return 0

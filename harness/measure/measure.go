@@ -70,31 +70,31 @@ func (r *UnsupportedError) Error() string {
 	return "this scenario cannot be measured:" + separator + strings.Join(r.Reasons, separator)
 }
 
+// A reasonList collects the reasons why a scenario cannot be measured.
+type reasonList []string
+
+func (l *reasonList) addf(format string, args ...any) { *l = append(*l, fmt.Sprintf(format, args...)) }
+
 // Check returns an UnsupportedError if the scenario cannot be measured.
 func Check(spec *scenario.Spec) error {
-	reasons := unsupportedClientReasons(spec)
-	reasons = append(reasons, fault.UnsupportedFaultReasons(spec)...)
-	reasons = append(reasons, unsupportedRegionReasons(spec)...)
+	reasons := slices.Concat(unsupportedClientReasons(spec), fault.UnsupportedFaultReasons(spec),
+		unsupportedRegionReasons(spec))
 	for i := range spec.Groups {
-		if g := &spec.Groups[i]; g.IsShareGroup() {
+		g := &spec.Groups[i]
+		if g.IsShareGroup() {
 			if reason := unsupportedShareReason(g); reason != "" {
 				reasons = append(reasons, "group "+g.Name+" is a share group, which "+reason)
 			}
 		} else if g.Processing.Failing != nil {
-			reasons = append(reasons,
-				"group "+spec.Groups[i].Name+" has processing failures; remove processing.failures")
+			reasons.addf("group %s has processing failures; remove processing.failures", g.Name)
 		}
 		if spec.Groups[i].Nodes != nil {
-			reasons = append(reasons,
-				"the consumers of group "+spec.Groups[i].Name+" run as local processes, not on nodes; remove nodes")
+			reasons.addf("the consumers of group %s run as local processes, not on nodes; remove nodes", g.Name)
 		}
 	}
-	reasons = append(reasons, unsupportedLibraryReasons(spec)...)
-	reasons = append(reasons, unsupportedRateReasons(spec)...)
-	reasons = append(reasons, unsupportedCompactionReasons(spec)...)
-	reasons = append(reasons, unsupportedBufferReasons(spec)...)
-	reasons = append(reasons, unsupportedWindowReasons(spec)...)
-	reasons = append(reasons, unsupportedServiceReasons(spec)...)
+	reasons = slices.Concat(reasons, unsupportedLibraryReasons(spec), unsupportedRateReasons(spec),
+		unsupportedCompactionReasons(spec), unsupportedBufferReasons(spec), unsupportedWindowReasons(spec),
+		unsupportedServiceReasons(spec))
 	// Features that the batch model does not support cannot be measured either.
 	for _, p := range spec.UnsupportedBy(scenario.BatchModel) {
 		reasons = append(reasons, p.Message)
@@ -232,7 +232,7 @@ func (m *measurement) runRepetition(ctx context.Context, i int) (replication res
 			return err
 		}
 		replication, err = r.run(ctx, m.cluster)
-		m.cluster.hostMeasurements.add(&r.hostMeasurements)
+		m.cluster.readings.Merge(r.readings)
 		return err
 	})
 	return replication, err

@@ -19,7 +19,6 @@ import (
 // mirrorStartTimeout limits how long MirrorMaker 2 may take to create its topics and start its tasks.
 const mirrorStartTimeout = 2 * time.Minute
 
-// mirrorGroups returns the indexes of the groups that run as MirrorMaker 2.
 func mirrorGroups(spec *scenario.Spec) (indexes []int) {
 	for g := range spec.Groups {
 		if spec.IsMirror(&spec.Groups[g]) {
@@ -115,7 +114,6 @@ func (a *admin) mirrorTopicNames(ctx context.Context) ([]string, error) {
 	}), err
 }
 
-// isTargetOfMirror reports whether a group is a mirror that writes to this cluster.
 func (a *admin) isTargetOfMirror(group int) bool {
 	g := &a.spec.Groups[group]
 	return a.spec.IsMirror(g) && a.spec.Topics[*g.Forward].Cluster == a.clusterIndex

@@ -2,7 +2,6 @@ package measure
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"github.com/kafkasim/kafkasim/harness/fault"
@@ -20,13 +19,11 @@ const (
 )
 
 // unsupportedBufferReasons returns a reason for each franz-go client that sets a socket buffer.
-func unsupportedBufferReasons(spec *scenario.Spec) (reasons []string) {
+func unsupportedBufferReasons(spec *scenario.Spec) (reasons reasonList) {
 	check := func(name string, client scenario.Client, buffer kafkaconfig.SocketBuffer, setting string) {
 		if client == scenario.FranzGo && buffer > 0 {
-			reasons = append(
-				reasons, fmt.Sprintf("%s sets %s, for which franz-go has no option; remove it or use client: java",
-					name, setting),
-			)
+			reasons.addf("%s sets %s, for which franz-go has no option; remove it or use client: java",
+				name, setting)
 		}
 	}
 	for i := range spec.Producers {

@@ -12,7 +12,6 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// quotasOf returns the distinct quotas of a scenario's clients.
 func quotasOf(spec *scenario.Spec) (all []scenario.Quota) {
 	add := func(q *scenario.Quota) {
 		if q.Of != "" && !slices.Contains(all, *q) {

@@ -36,7 +36,6 @@ func forEachRegion(regions []region, work func(*region) error) error {
 	return errors.Join(failures...)
 }
 
-// allNodes returns the brokers and controllers of all regions.
 func allNodes(regions []region) (nodes []*cluster.Node) {
 	for _, x := range regions {
 		nodes = append(nodes, x.cluster.Nodes()...)
@@ -79,7 +78,7 @@ func unsupportedRegionReasons(spec *scenario.Spec) (reasons []string) {
 }
 
 // unsupportedLocationReasons describes each client that cannot use the clusters as the scenario specifies.
-func unsupportedLocationReasons(spec *scenario.Spec) (reasons []string) {
+func unsupportedLocationReasons(spec *scenario.Spec) (reasons reasonList) {
 	const needsContainer = " is in another region than its cluster, which needs a client that runs in a container; " +
 		"use client: java"
 	remoteProcesses := 0
@@ -108,8 +107,8 @@ func unsupportedLocationReasons(spec *scenario.Spec) (reasons []string) {
 		}
 	}
 	if remoteProcesses > cluster.MaxRemoteClients {
-		reasons = append(reasons, fmt.Sprintf("%d processes use the link, but at most %d can; use fewer members",
-			remoteProcesses, cluster.MaxRemoteClients))
+		reasons.addf("%d processes use the link, but at most %d can; use fewer members",
+			remoteProcesses, cluster.MaxRemoteClients)
 	}
 	return reasons
 }
@@ -194,12 +193,8 @@ func (a *admin) resetStandbyOffsets(ctx context.Context, failover *scenario.Fail
 func (a *admin) commitListedOffsets(
 	ctx context.Context, group int, topics []int, list func(context.Context, ...string) (kadm.ListedOffsets, error),
 ) error {
-	var names []string
-	for _, t := range topics {
-		names = append(names, a.spec.Topics[t].Name)
-	}
 	err := retryAdminRequest(ctx, func(ctx context.Context) error {
-		listed, err := list(ctx, names...)
+		listed, err := list(ctx, a.namesOfTopics(topics)...)
 		if err = errors.Join(err, listed.Error()); err != nil {
 			return err
 		}

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kafkasim/kafkasim/harness/calibrate"
 	"github.com/kafkasim/kafkasim/harness/fault"
 	"github.com/kafkasim/kafkasim/harness/journal"
 	"github.com/kafkasim/kafkasim/harness/ledger"
@@ -75,7 +76,7 @@ type repetition struct {
 	observations     ledger.RunObservations
 	tempDir          string
 	warnings         []diag.Warning
-	hostMeasurements HostMeasurements
+	readings         calibrate.HardwareReadings
 	scalingDecisions []result.Decision
 	operatorLog      []operator.Entry
 	faultLog         bytes.Buffer
@@ -150,10 +151,7 @@ func (r *repetition) run(ctx context.Context, l *liveCluster) (replication resul
 	replication.AddWarnings(r.warnings...)
 	replication.Decisions = r.scalingDecisions
 	replication.Operator = r.operatorLog
-	if saveErr := r.saveRawData(ctx); saveErr != nil {
-		err = errors.Join(err, saveErr)
-	}
-	return replication, err
+	return replication, errors.Join(err, r.saveRawData(ctx))
 }
 
 // tempRootDir returns a memory-backed directory if one exists, and otherwise the default temporary
@@ -372,7 +370,7 @@ func (r *repetition) collectObservations(ctx context.Context, faults *fault.Exec
 			file.OutlivedRun = liveJournals[path]
 			r.observations.Journals = append(r.observations.Journals, file)
 			r.recordClosedLoopArrivalTimes(&file)
-			r.hostMeasurements.ClientCPUPerRequest = append(r.hostMeasurements.ClientCPUPerRequest,
+			r.readings.ClientCPUPerRequest = append(r.readings.ClientCPUPerRequest,
 				cpuPerRequest(&file)...)
 		}
 	}
@@ -448,9 +446,7 @@ func (r *repetition) readMetadataLog(ctx context.Context, x *region) (longest me
 		if err != nil {
 			return longest, err
 		}
-		if r.options.RawDataDir != "" {
-			r.saveRawFile(fmt.Sprintf("metadata-%d.log", id), raw)
-		}
+		r.saveRawFile(fmt.Sprintf("metadata-%d.log", id), raw)
 		h, err := metadatalog.Decode(raw)
 		if err != nil {
 			return longest, fmt.Errorf("read the metadata log of node %d: %w", id, err)
@@ -507,9 +503,11 @@ func (r *repetition) rawDataDir() string {
 	return filepath.Join(r.options.RawDataDir, r.spec.Name, fmt.Sprintf("repetition-%d", r.index+1))
 }
 
-// saveRawFile writes one file to the raw data directory. A failure is logged and does not end the
-// run.
+// saveRawFile writes one file to the raw data directory, if there is one. A failure is logged and does not end the run.
 func (r *repetition) saveRawFile(name string, content []byte) {
+	if r.options.RawDataDir == "" {
+		return
+	}
 	err := os.MkdirAll(r.rawDataDir(), 0o755)
 	if err == nil {
 		err = os.WriteFile(filepath.Join(r.rawDataDir(), name), content, 0o644)

@@ -16,6 +16,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/bug"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // A groupAutoscaler runs a consumer group's autoscaler against real processes. It reads offsets
@@ -56,7 +57,6 @@ const (
 	groupOffsetsTimeout = time.Second
 )
 
-// newGroupAutoscaler returns the autoscaler for a consumer group.
 func newGroupAutoscaler(s *testbed, group int, loadStart time.Time, seed uint64) *groupAutoscaler {
 	g := &s.spec.Groups[group]
 	x := &groupAutoscaler{
@@ -194,12 +194,7 @@ func (s *groupAutoscaler) startDueMembers() error {
 func (s *groupAutoscaler) observeGroupState(ctx context.Context) (autoscale.GroupState, error) {
 	g := s.group
 	v := autoscale.GroupState{RequestedMembers: g.PodCountForConsumers(s.desiredMemberCount)}
-	for _, c := range s.members {
-		if c.isReady() {
-			v.ReadyMembers++
-		}
-	}
-	v.ReadyMembers = g.PodCountForConsumers(v.ReadyMembers)
+	v.ReadyMembers = g.PodCountForConsumers(stats.CountFunc(s.members, (*client).isReady))
 	now := time.Now()
 	if err := s.progressTracker.poll(s.members); err != nil {
 		return v, err
@@ -217,10 +212,7 @@ func (s *groupAutoscaler) observeGroupState(ctx context.Context) (autoscale.Grou
 func (a *admin) groupOffsets(ctx context.Context, group int) (all []autoscale.PartitionOffsets, hasMissing bool) {
 	ctx, cancel := context.WithTimeout(ctx, groupOffsetsTimeout)
 	defer cancel()
-	var names []string
-	for _, t := range a.spec.Groups[group].Topics {
-		names = append(names, a.spec.Topics[t].Name)
-	}
+	names := a.namesOfTopics(a.spec.Groups[group].Topics)
 	// Each request may wait for a dead broker until the timeout. Partitions missing from a
 	// response are left out of the result.
 	var starts, ends kadm.ListedOffsets

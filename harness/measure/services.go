@@ -2,7 +2,6 @@ package measure
 
 import (
 	"errors"
-	"fmt"
 
 	"github.com/kafkasim/kafkasim/harness/journal"
 	"github.com/kafkasim/kafkasim/harness/service"
@@ -19,8 +18,7 @@ const socketDir = "sockets"
 
 // unsupportedServiceReasons describes each service feature in the scenario that the harness cannot
 // run.
-func unsupportedServiceReasons(spec *scenario.Spec) []string {
-	var reasons []string
+func unsupportedServiceReasons(spec *scenario.Spec) (reasons reasonList) {
 	instances := 0
 	for i := range spec.Services {
 		s := &spec.Services[i]
@@ -29,32 +27,21 @@ func unsupportedServiceReasons(spec *scenario.Spec) []string {
 			continue
 		}
 		if p := &spec.Producers[*s.Publishes]; p.Client != scenario.FranzGo {
-			reasons = append(
-				reasons, fmt.Sprintf(
-					"service %s can publish only with franz-go; add producers: [{name: %s, client: franz-go}]",
-					s.Name, s.Name,
-				),
-			)
+			reasons.addf("service %s can publish only with franz-go; add producers: [{name: %s, client: franz-go}]",
+				s.Name, s.Name)
 		} else if p.Config.Transactional {
-			reasons = append(
-				reasons, fmt.Sprintf(
-					"service %s publishes in transactions, which cannot be measured; remove the transactions", s.Name,
-				),
-			)
+			reasons.addf("service %s publishes in transactions, which cannot be measured; remove the transactions",
+				s.Name)
 		}
 	}
 	if instances > maxServiceInstances {
-		reasons = append(
-			reasons, fmt.Sprintf(
-				"its services have %d instances, but the limit is %d; reduce instances and rates by the same factor",
-				instances, maxServiceInstances,
-			),
-		)
+		reasons.addf("its services have %d instances, but the limit is %d; "+
+			"reduce instances and rates by the same factor",
+			instances, maxServiceInstances)
 	}
 	for i := range spec.Groups {
 		if g := &spec.Groups[i]; len(g.Processing.Calls) > 0 && g.Client != scenario.FranzGo {
-			reasons = append(reasons,
-				fmt.Sprintf("group %s calls services, which requires franz-go; add client: franz-go", g.Name))
+			reasons.addf("group %s calls services, which requires franz-go; add client: franz-go", g.Name)
 		}
 	}
 	return reasons

@@ -69,9 +69,7 @@ func (r *repetition) observeObjectStore(ctx context.Context) error {
 		return nil
 	}
 	log, readErr := r.testbed.cluster.FinishObjectStoreRun(ctx)
-	if r.options.RawDataDir != "" {
-		r.saveRawFile("object-store.log", log)
-	}
+	r.saveRawFile("object-store.log", log)
 	transfers, err := ledger.ParseTransfers(string(log))
 	r.observations.Transfers = transfers
 	return errors.Join(readErr, err)

@@ -344,16 +344,6 @@ func (s *testbed) Controllers() (ids []int) {
 	return ids
 }
 
-func (s *testbed) LeaderAndReplicas(ctx context.Context, topic, partition int) (int, []int, error) {
-	return s.leaderAndReplicas(ctx, topic, partition)
-}
-
-func (s *testbed) ActiveController(ctx context.Context) (int, error) { return s.activeController(ctx) }
-
-func (s *testbed) IsServing(ctx context.Context, node int) (bool, error) {
-	return s.isBrokerServing(ctx, node)
-}
-
 // node returns the node with the given ID, or an error if there is none.
 func (s *testbed) node(id int) (*cluster.Node, error) {
 	n, found := s.clusterOfNode(id).Node(id)
@@ -459,14 +449,6 @@ type networkFault struct{ *cluster.NetworkFault }
 
 // ActiveSince returns the time at which the fault had taken effect on all nodes.
 func (f networkFault) ActiveSince() time.Time { return f.FullyAppliedAt }
-
-func (s *testbed) AlterTopicConfig(
-	ctx context.Context,
-	topic int,
-	values []scenario.ConfigChangeValue,
-) (time.Time, error) {
-	return s.alterTopicConfig(ctx, topic, values)
-}
 
 func (s *testbed) ClientProcess(ref fault.ClientRef) (fault.Process, error) {
 	c, found := s.clients[ref]

@@ -231,39 +231,28 @@ func isLatencyStable(p95 []time.Duration) bool {
 
 // unsupportedClientReasons describes each producer or consumer feature in the scenario that the
 // harness cannot run.
-func unsupportedClientReasons(spec *scenario.Spec) []string {
-	var reasons []string
+func unsupportedClientReasons(spec *scenario.Spec) (reasons reasonList) {
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
 		if p.HasOutbox {
-			reasons = append(
-				reasons, fmt.Sprintf("producer %s has source: outbox, "+
-					"but the harness has no store that outlasts its producers; remove source", p.Name),
-			)
+			reasons.addf("producer %s has source: outbox, "+
+				"but the harness has no store that outlasts its producers; remove source", p.Name)
 		}
 		if p.Config.Transactional && !p.Config.Idempotence {
-			reasons = append(
-				reasons, fmt.Sprintf("producer %s has transactions without idempotence, which %s rejects; "+
-					"set acks to all and enable.idempotence to true", p.Name, p.Client.DisplayName()),
-			)
+			reasons.addf("producer %s has transactions without idempotence, which %s rejects; "+
+				"set acks to all and enable.idempotence to true", p.Name, p.Client.DisplayName())
 		}
 		if p.Arrivals != scenario.SendAfterAck {
 			continue
 		}
 		if p.Client != scenario.FranzGo {
-			reasons = append(
-				reasons, fmt.Sprintf(
-					"producer %s has arrivals: after_ack, which requires franz-go; add client: franz-go", p.Name,
-				),
-			)
+			reasons.addf("producer %s has arrivals: after_ack, which requires franz-go; add client: franz-go", p.Name)
 		}
 		if slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool {
 			return f.Kind == scenario.ProducerCrash && f.Target.Producer == i
 		}) {
-			reasons = append(
-				reasons, fmt.Sprintf("producer %s has arrivals: after_ack and crashes, "+
-					"so its unsent records cannot be counted; remove the fault or change arrivals", p.Name),
-			)
+			reasons.addf("producer %s has arrivals: after_ack and crashes, "+
+				"so its unsent records cannot be counted; remove the fault or change arrivals", p.Name)
 		}
 	}
 	for i := range spec.Groups {
@@ -272,10 +261,10 @@ func unsupportedClientReasons(spec *scenario.Spec) []string {
 				" deduplicates, which the test consumers do only in windows; remove deduplicate")
 		}
 		if reason := unsupportedScalerReason(spec, i); reason != "" {
-			reasons = append(reasons, fmt.Sprintf("group %s: %s", spec.Groups[i].Name, reason))
+			reasons.addf("group %s: %s", spec.Groups[i].Name, reason)
 		}
 		if reason := unsupportedForwardingReason(spec, &spec.Groups[i]); reason != "" {
-			reasons = append(reasons, fmt.Sprintf("group %s %s", spec.Groups[i].Name, reason))
+			reasons.addf("group %s %s", spec.Groups[i].Name, reason)
 		}
 	}
 	return reasons

@@ -63,12 +63,8 @@ func startClusterMonitor(ctx context.Context, regions []region, loadStart time.T
 	return m, nil
 }
 
-// watchBrokers starts polling every broker of a region.
 func (m *clusterMonitor) watchBrokers(ctx context.Context, x *region, loadStart time.Time) error {
-	for _, n := range x.cluster.Nodes() {
-		if !n.IsBroker() {
-			continue
-		}
+	for _, n := range x.cluster.Brokers() {
 		client, err := kgo.NewClient(
 			kgo.SeedBrokers(n.ObserverAddress()), kgo.ClientID("kafkasim-watch"),
 			kgo.RequestTimeoutOverhead(time.Second), kgo.DialTimeout(watermarkPollTimeout),

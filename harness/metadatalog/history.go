@@ -4,6 +4,7 @@
 package metadatalog
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -40,31 +41,19 @@ const (
 
 // String returns a human-readable name for the kind.
 func (k ChangeKind) String() string {
-	switch k {
-	case TopicCreated:
-		return "topic created"
-	case TopicRemoved:
-		return "topic removed"
-	case PartitionRegistered:
-		return "partition registered"
-	case PartitionChanged:
-		return "partition changed"
-	case BrokerRegistered:
-		return "broker registered"
-	case BrokerUnregistered:
-		return "broker unregistered"
-	case BrokerFenced:
-		return "broker fenced"
-	case BrokerUnfenced:
-		return "broker unfenced"
-	case BrokerInControlledShutdown:
-		return "broker stopping"
-	case ControllerElected:
-		return "controller elected"
-	case FeatureLevelSet:
-		return "feature set"
-	}
-	return "unknown"
+	return cmp.Or(map[ChangeKind]string{
+		TopicCreated:               "topic created",
+		TopicRemoved:               "topic removed",
+		PartitionRegistered:        "partition registered",
+		PartitionChanged:           "partition changed",
+		BrokerRegistered:           "broker registered",
+		BrokerUnregistered:         "broker unregistered",
+		BrokerFenced:               "broker fenced",
+		BrokerUnfenced:             "broker unfenced",
+		BrokerInControlledShutdown: "broker stopping",
+		ControllerElected:          "controller elected",
+		FeatureLevelSet:            "feature set",
+	}[k], "unknown")
 }
 
 // A TopicID is a topic's UUID.
@@ -139,12 +128,7 @@ func (c *MetadataChange) ExpandsISR() bool {
 // isMissingAnyOf reports whether at least one broker ID in the second slice is missing from the
 // first.
 func isMissingAnyOf(list, others []int32) bool {
-	for _, b := range others {
-		if !slices.Contains(list, b) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(others, func(b int32) bool { return !slices.Contains(list, b) })
 }
 
 // A History is the sequence of changes decoded from a metadata log.

@@ -91,7 +91,6 @@ func (d *decoder) applyRemoveTopic(r *protocolReader, c MetadataChange) error {
 	return nil
 }
 
-// applyPartitionRecord decodes a PartitionRecord and registers the partition.
 func (d *decoder) applyPartitionRecord(r *protocolReader, version uint32, c MetadataChange) error {
 	const recoveringTag, elrTag, lastKnownTag = 0, 1, 2
 	c.Kind = PartitionRegistered
@@ -221,7 +220,6 @@ func (d *decoder) clearELR(name string, c MetadataChange) {
 	}
 }
 
-// applyRegisterBroker decodes a RegisterBrokerRecord and registers the broker.
 func (d *decoder) applyRegisterBroker(r *protocolReader, version uint32, c MetadataChange) {
 	c.Kind = BrokerRegistered
 	c.NodeID = r.Int32()

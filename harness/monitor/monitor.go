@@ -222,10 +222,7 @@ func (m exporterMetric) selector(labels string) string {
 
 // alignSamples returns one value per step of the range, with NaN where there is no sample.
 func (r timeRange) alignSamples(samples []timeseries.Sample) []float64 {
-	all := make([]float64, r.to.Sub(r.from)/r.step+1)
-	for i := range all {
-		all[i] = math.NaN()
-	}
+	all := slices.Repeat([]float64{math.NaN()}, int(r.to.Sub(r.from)/r.step+1))
 	for _, sample := range samples {
 		if at := int(math.Round((sample.At - float64(r.from.Unix())) / r.step.Seconds())); at >= 0 && at < len(all) {
 			all[at] = parseSampleValue(sample)

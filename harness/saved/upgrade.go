@@ -25,7 +25,6 @@ const FirstRecordingFormat = 2
 
 func currentFormat() int { return FirstRecordingFormat + len(changedDefaults) }
 
-// defaultsChangedSince returns the defaults of a format that have since changed.
 func defaultsChangedSince(format int) []formerDefault {
 	return changedDefaults[max(0, format-FirstRecordingFormat):]
 }

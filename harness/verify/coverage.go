@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/sim/rng"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // A nullDistribution describes how many measured values fall outside their prediction intervals by
@@ -33,12 +34,7 @@ func (n nullDistribution) pValue(values, misses int) float64 {
 		return math.NaN()
 	}
 	excess := float64(misses) - n.expectedUncoveredFraction*float64(values)
-	atLeast := 1
-	for _, e := range n.excessUncoveredCounts {
-		if e >= excess-roundingEpsilon {
-			atLeast++
-		}
-	}
+	atLeast := 1 + stats.CountFunc(n.excessUncoveredCounts, func(e float64) bool { return e >= excess-roundingEpsilon })
 	return float64(atLeast) / float64(len(n.excessUncoveredCounts)+1)
 }
 

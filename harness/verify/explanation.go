@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // describeValuesOutsideInterval describes which measured values of the metric lie outside the
@@ -32,9 +33,11 @@ func (r *metricRowState) describeValuesOutsideInterval() string {
 	if below+above == 0 {
 		return figures + "; significantly biased to one side"
 	}
-	return fmt.Sprintf("%s; %s, by %s%s",
-		figures, describeCountsOutsideInterval(below, above, len(values)), upToPrefix(below+above > 1),
-		format.Quantity(maxDistance, r.Unit))
+	distance := format.Quantity(maxDistance, r.Unit)
+	if below+above > 1 {
+		distance = "up to " + distance
+	}
+	return figures + "; " + describeCountsOutsideInterval(below, above, len(values)) + ", by " + distance
 }
 
 // describeCountsOutsideInterval describes how many of n repetitions fell below and above the interval.
@@ -52,13 +55,6 @@ func describeCountsOutsideInterval(below, above, n int) string {
 		return "above it in " + many(above)
 	}
 	return fmt.Sprintf("below it in %d and above it in %s", below, many(above))
-}
-
-func upToPrefix(several bool) string {
-	if several {
-		return "up to "
-	}
-	return ""
 }
 
 // formatValues lists up to three measured values, or gives the range of a longer list.
@@ -169,7 +165,7 @@ func (v *Verification) explain() []string {
 		case Pass, Inconclusive:
 		}
 	}
-	if n := v.countRows(func(r *MetricRow) bool { return r.Verdict == Fail }); n > 0 {
+	if n := v.countRows(func(r MetricRow) bool { return r.Verdict == Fail }); n > 0 {
 		out = append(
 			out, fmt.Sprintf(
 				"%s far off, which happens by chance in at most 1 of 100 verifications of a correct model.",
@@ -177,7 +173,7 @@ func (v *Verification) explain() []string {
 			),
 		)
 	}
-	n := v.countRows(func(r *MetricRow) bool {
+	n := v.countRows(func(r MetricRow) bool {
 		return r.Verdict == Pass && r.AdjustedPValue <= metricSignificanceLevel
 	})
 	if n > 0 {
@@ -207,14 +203,9 @@ func (v *Verification) explain() []string {
 }
 
 // countRows returns the number of metric rows in all scenarios for which match returns true.
-func (v *Verification) countRows(match func(*MetricRow) bool) int {
-	n := 0
+func (v *Verification) countRows(match func(MetricRow) bool) (n int) {
 	for i := range v.Scenarios {
-		for k := range v.Scenarios[i].Rows {
-			if match(&v.Scenarios[i].Rows[k]) {
-				n++
-			}
-		}
+		n += stats.CountFunc(v.Scenarios[i].Rows, match)
 	}
 	return n
 }

@@ -101,13 +101,7 @@ func newLoadedValue(in *ScenarioInput, answer *result.Set, name string, repetiti
 	}
 
 	column := scoredStatistic(metric.Kind)
-	var simulated []float64
-	for _, set := range in.Predicted {
-		for run := range set.Replications {
-			simulated = append(simulated, statisticInRun(set, name, column, run))
-		}
-	}
-	v.Batch = stats.Median(simulated)
+	v.Batch = stats.Median(in.predictedValues(name, column))
 	v.Measured = statisticInRun(in.Measured, name, column, repetition)
 	return v
 }
@@ -146,7 +140,10 @@ func (c *Closeness) add(r *LoadedRun, v *LoadedValue, predicted float64) {
 func (c Closeness) Share() float64 { return float64(c.Close) / float64(c.Values) }
 
 func summarizeLoadedRuns(runs []LoadedRun) *LoadedSummary {
-	s := &LoadedSummary{}
+	s := &LoadedSummary{
+		Bounded:    stats.CountFunc(runs, func(r LoadedRun) bool { return r.HasBound }),
+		AboveBound: stats.CountFunc(runs, func(r LoadedRun) bool { return len(r.AboveBounds) > 0 }),
+	}
 	for i := range runs {
 		r := &runs[i]
 		for k := range r.Values {
@@ -155,12 +152,6 @@ func summarizeLoadedRuns(runs []LoadedRun) *LoadedSummary {
 			s.Batch.add(r, v, v.Batch)
 		}
 
-		if r.HasBound {
-			s.Bounded++
-		}
-		if len(r.AboveBounds) > 0 {
-			s.AboveBound++
-		}
 	}
 	return s
 }

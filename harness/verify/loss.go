@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // lossProbabilityRows compares the fraction of runs that lost acknowledged records on real Kafka
@@ -22,9 +23,9 @@ func (s *comparedScenario) lossProbabilityRows() []*metricRowState {
 			predicted = append(predicted, result.DropNaN(statisticValuesPerRun(set, name, "value"))...)
 		}
 		measured := result.DropNaN(statisticValuesPerRun(s.input.Measured, name, "value"))
-		share := sum(predicted) / float64(len(predicted))
-		observed := sum(measured) / float64(len(measured))
-		low, high := proportionPredictionInterval(int(sum(predicted)), len(predicted), len(measured))
+		share := stats.Mean(predicted)
+		observed := stats.Mean(measured)
+		low, high := proportionPredictionInterval(int(stats.Sum(predicted)), len(predicted), len(measured))
 		r := &metricRowState{baseMetricName: metricname.LossProbability, MetricRow: MetricRow{
 			Metric:                     name,
 			Statistic:                  "share",
@@ -86,12 +87,4 @@ func logBeta(a, b float64) float64 {
 	y, _ := math.Lgamma(b)
 	z, _ := math.Lgamma(a + b)
 	return x + y - z
-}
-
-func sum(values []float64) float64 {
-	total := 0.0
-	for _, v := range values {
-		total += v
-	}
-	return total
 }

@@ -88,7 +88,7 @@ func lossLimits(spec *scenario.Spec) []lossLimit {
 // sequence has the runs of its sequence.
 func NewLossRuns(spec *scenario.Spec, in *ScenarioInput, isControl bool, sequence []LossRun) (runs []LossRun) {
 	hasSequenceLost := slices.ContainsFunc(sequence, func(r LossRun) bool { return r.Measured > 0 })
-	predicted := in.predictedCounts(metricname.RecordsLostAcked)
+	predicted := in.predictedValues(metricname.RecordsLostAcked, "value")
 	limits := lossLimits(spec)
 	for i, measured := range statisticValuesPerRun(in.Measured, metricname.RecordsLostAcked, "value") {
 		r := LossRun{
@@ -108,7 +108,7 @@ func NewLossRuns(spec *scenario.Spec, in *ScenarioInput, isControl bool, sequenc
 		}
 		for _, name := range slices.Concat(result.LostRecordMetricNames, result.Truncation.CountedMetrics()) {
 			lost := countInRun(in.Measured, i, name)
-			if most := slices.Max(in.predictedCounts(name)); lost > most && !areLossesSimilar(lost, most) {
+			if most := slices.Max(in.predictedValues(name, "value")); lost > most && !areLossesSimilar(lost, most) {
 				r.Unpredicted = append(r.Unpredicted, fmt.Sprintf("%s was %s, and at most %s in the simulated runs",
 					name, format.Number(lost), format.Number(most)))
 			}
@@ -129,15 +129,15 @@ func (r *LossRun) checkLimit(l *lossLimit, lost, generated float64) {
 	}
 }
 
-// predictedCounts returns a metric's value in each simulated run, in ascending order.
-func (in *ScenarioInput) predictedCounts(metric string) (counts []float64) {
+// predictedValues returns a metric's statistic in each simulated run, in ascending order.
+func (in *ScenarioInput) predictedValues(metric, column string) (values []float64) {
 	for _, set := range in.Predicted {
 		for run := range set.Replications {
-			counts = append(counts, countInRun(set, run, metric))
+			values = append(values, statisticInRun(set, metric, column, run))
 		}
 	}
-	slices.Sort(counts)
-	return counts
+	slices.Sort(values)
+	return values
 }
 
 // countInRun returns the sum of those metrics that a run has.
@@ -188,13 +188,8 @@ func (s *LossSummary) HasEnoughConfirmed() bool {
 }
 
 func summarizeLosses(runs []LossRun) *LossSummary {
-	count := func(matches func(*LossRun) bool) (n int) {
-		for i := range runs {
-			if matches(&runs[i]) {
-				n++
-			}
-		}
-		return n
+	count := func(matches func(*LossRun) bool) int {
+		return stats.CountFunc(runs, func(r LossRun) bool { return matches(&r) })
 	}
 	return &LossSummary{
 		Certain:        count((*LossRun).IsCertain),

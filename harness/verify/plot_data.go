@@ -67,7 +67,6 @@ func (p *PlotData) About() result.About {
 	}
 }
 
-// newPlotData extracts the data that a report plots from an input.
 func newPlotData(in *ScenarioInput) *PlotData {
 	about := &in.Measured.About
 	grid := in.Measured.Grid
@@ -155,11 +154,10 @@ func newSeriesWithRange(s *result.SeriesSummary) SeriesWithRange {
 	return SeriesWithRange{Low: roundAllForPlot(s.Min), Mean: roundAllForPlot(s.Mean), High: roundAllForPlot(s.Max)}
 }
 
-// roundAllForPlot rounds each value to plotSignificantDigits significant digits.
 func roundAllForPlot(values []float64) []result.Figure {
 	out := make([]result.Figure, len(values))
 	for i, v := range values {
-		out[i] = result.Figure(roundForPlot(v))
+		out[i] = roundForPlot(v)
 	}
 	return out
 }
@@ -167,8 +165,8 @@ func roundAllForPlot(values []float64) []result.Figure {
 // plotSignificantDigits is the number of significant digits kept, which is more than a plot can resolve.
 const plotSignificantDigits = 5
 
-func roundForPlot(v float64) float64 {
-	return format.RoundSignificantToEven(v, plotSignificantDigits)
+func roundForPlot(v float64) result.Figure {
+	return result.Figure(format.RoundSignificantToEven(v, plotSignificantDigits))
 }
 
 // pooledQuantiles compares the percentiles of a distribution metric, computed over all
@@ -199,10 +197,10 @@ func pooledQuantiles(in *ScenarioInput, measured *result.Metric) (PooledDistribu
 		}
 		slices.Sort(values)
 		out.QuantileLevels = append(out.QuantileLevels, q.P)
-		out.Low = append(out.Low, result.Figure(roundForPlot(values[0])))
-		out.Predicted = append(out.Predicted, result.Figure(roundForPlot(stats.Median(values))))
-		out.High = append(out.High, result.Figure(roundForPlot(values[len(values)-1])))
-		out.Measured = append(out.Measured, result.Figure(roundForPlot(q.Value)))
+		out.Low = append(out.Low, roundForPlot(values[0]))
+		out.Predicted = append(out.Predicted, roundForPlot(stats.Median(values)))
+		out.High = append(out.High, roundForPlot(values[len(values)-1]))
+		out.Measured = append(out.Measured, roundForPlot(q.Value))
 	}
 	return out, len(out.QuantileLevels) > 0
 }

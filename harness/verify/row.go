@@ -1,6 +1,7 @@
 package verify
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"sort"
@@ -105,11 +106,7 @@ func statisticValuesPerRun(set *result.Set, name, column string) []float64 {
 			return values
 		}
 	}
-	values := make([]float64, set.Replications)
-	for i := range values {
-		values[i] = math.NaN()
-	}
-	return values
+	return slices.Repeat([]float64{math.NaN()}, set.Replications)
 }
 
 // statisticInRun returns a metric's statistic in one run, or 0 if the run has none.
@@ -169,15 +166,7 @@ func (r *metricRowState) computeRanks(seed uint64, scenario string) {
 		}
 	}
 	slices.SortFunc(ranked, func(a, b rankedSample) int {
-		switch {
-		case a.value < b.value:
-			return -1
-		case a.value > b.value:
-			return 1
-		case a.tieBreaker < b.tieBreaker:
-			return -1
-		}
-		return 1
+		return cmp.Or(cmp.Compare(a.value, b.value), cmp.Compare(a.tieBreaker, b.tieBreaker))
 	})
 	for i, p := range ranked {
 		r.predictedRanks[p.set][p.index] = i + 1
@@ -206,18 +195,11 @@ func countBelowAndUpTo(sorted []float64, v float64) (below, upTo int) {
 	return below, upTo
 }
 
-// constantPrediction returns the predicted value and true if every simulated run produced the same
-// value.
-func (r *metricRowState) constantPrediction() (float64, bool) {
-	return r.sortedPredictedValues[0],
-		r.sortedPredictedValues[0] == r.sortedPredictedValues[len(r.sortedPredictedValues)-1]
-}
-
 // matchesConstantPrediction reports whether all simulated runs and all measured runs produced one
 // and the same value.
 func (r *metricRowState) matchesConstantPrediction() bool {
-	value, constant := r.constantPrediction()
-	return constant &&
+	value := r.sortedPredictedValues[0]
+	return value == r.sortedPredictedValues[len(r.sortedPredictedValues)-1] &&
 		!slices.ContainsFunc(r.measuredValues, func(v float64) bool { return !math.IsNaN(v) && v != value })
 }
 

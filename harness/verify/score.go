@@ -105,11 +105,7 @@ func medianTolerance(median float64, unit string) float64 {
 // √(2/(n−1)) Γ(n/2)/Γ((n−1)/2) makes the estimate unbiased for a normal distribution.
 func unbiasedStdDev(values []float64) float64 {
 	n := float64(len(values))
-	mean := 0.0
-	for _, v := range values {
-		mean += v
-	}
-	mean /= n
+	mean := stats.Mean(values)
 	squares := 0.0
 	for _, v := range values {
 		squares += float64((v - mean) * (v - mean))

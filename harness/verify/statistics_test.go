@@ -244,8 +244,8 @@ func TestIntervalScoreRatioGrowsWithIntervalWidth(t *testing.T) {
 			scores = append(scores, float64(r.IntervalScore/r.ReferenceIntervalScore))
 			widths = append(widths, float64(r.IntervalWidthToSpreadRatio))
 		}
-		if got := sum(scores) /
-			500; !(math.Abs(got-map[float64]float64{1: 1.2, 3: 3}[widthFactor]) <= 0.15*widthFactor) {
+		got := stats.Sum(scores) / 500
+		if !(math.Abs(got-map[float64]float64{1: 1.2, 3: 3}[widthFactor]) <= 0.15*widthFactor) {
 			t.Errorf("%v times as wide scores %.3f", widthFactor, got)
 		}
 		slices.Sort(widths)

@@ -43,7 +43,7 @@ func (c *comparison) buildVerification(resamples int) *Verification {
 	}
 	c.assignRowVerdicts()
 	v.OverallSummary = summarizeCoverageAndErrors(rowsCountedInVerdict(c.scenarios, includeAllRows),
-		c.pooledNullDistribution, pooledSignificanceLevel)
+		c.pooledNullDistribution)
 	v.OverallSummary.CoverageWithoutDisturbedRuns = coverageWithoutDisturbedRuns(c.scenarios)
 	v.AccuracyGoals = evaluateAccuracyGoals(&v.OverallSummary)
 	for _, metric := range scenario.Metrics {
@@ -52,7 +52,7 @@ func (c *comparison) buildVerification(resamples int) *Verification {
 				return r.baseMetricName == metric.Name
 			})
 			v.Metrics = append(v.Metrics, MetricSummary{
-				metric.Name, summarizeCoverageAndErrors(rows, nullDist, pooledSignificanceLevel),
+				metric.Name, summarizeCoverageAndErrors(rows, nullDist),
 			})
 		}
 	}
@@ -120,7 +120,6 @@ func (r *metricRowState) isHypothesisTested() bool {
 	return (r.CountsInVerdict || r.NotCountedReason == ReasonCertain) && r.MeasuredValueCount >= minRepetitions
 }
 
-// assignScenarioVerdicts returns the result of every scenario with its verdict.
 func (c *comparison) assignScenarioVerdicts() []ScenarioResult {
 	out := make([]ScenarioResult, 0, len(c.scenarios))
 	var ps []float64
@@ -174,8 +173,7 @@ func (s *comparedScenario) buildResult() ScenarioResult {
 		o.Rows = append(o.Rows, r.MetricRow)
 	}
 	alone := []*comparedScenario{s}
-	o.Summary = summarizeCoverageAndErrors(rowsCountedInVerdict(alone, includeAllRows), s.coverageNullDistribution,
-		pooledSignificanceLevel)
+	o.Summary = summarizeCoverageAndErrors(rowsCountedInVerdict(alone, includeAllRows), s.coverageNullDistribution)
 	o.Summary.CoverageWithoutDisturbedRuns = coverageWithoutDisturbedRuns(alone)
 	for _, set := range append([]*result.Set{measured}, predicted...) {
 		for _, w := range set.About.Doubts {

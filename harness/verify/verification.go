@@ -292,7 +292,6 @@ func (v *Verification) ExitCode() int {
 // Format is the number of the format that WriteJSON writes (CONTRIBUTING.md).
 const Format = 2
 
-// A verificationFile is the JSON form of a Verification.
 type verificationFile struct {
 	Format int `json:"format"`
 	*Verification

@@ -129,7 +129,7 @@ func rowsCountedInVerdict(all []*comparedScenario, include func(*metricRowState)
 // summarizeCoverageAndErrors returns the combined coverage and error statistics of the metric rows.
 // It also tests whether more measured values lie outside their prediction intervals than chance
 // explains.
-func summarizeCoverageAndErrors(rows []*metricRowState, nullDist nullDistribution, level float64) Summary {
+func summarizeCoverageAndErrors(rows []*metricRowState, nullDist nullDistribution) Summary {
 	s := Summary{RowCount: len(rows), IntervalCoverage: result.UnknownFigure()}
 	var errors, scores, widths []float64
 	for _, r := range rows {
@@ -147,15 +147,11 @@ func summarizeCoverageAndErrors(rows []*metricRowState, nullDist nullDistributio
 	}
 	if s.MeasuredValueCount > 0 {
 		s.IntervalCoverage = result.Figure(float64(s.ValuesInsideInterval) / float64(s.MeasuredValueCount))
-		s.MinCoveredValues = nullDist.minCoveredValuesToPass(s.MeasuredValueCount, level)
+		s.MinCoveredValues = nullDist.minCoveredValuesToPass(s.MeasuredValueCount, pooledSignificanceLevel)
 	}
 	s.PValue = result.Figure(nullDist.pValue(s.MeasuredValueCount, s.MeasuredValueCount-s.ValuesInsideInterval))
-	mean := 0.0
-	for _, v := range scores {
-		mean += v
-	}
 	// The mean is 0/0, which is NaN, if there are no scores.
-	s.MeanIntervalScoreRatio = result.Figure(mean / float64(len(scores)))
+	s.MeanIntervalScoreRatio = result.Figure(stats.Mean(scores))
 	s.RelativeError = finiteMedian(errors)
 	s.MedianIntervalScoreRatio = finiteMedian(scores)
 	s.IntervalWidthToSpreadRatio = finiteMedian(widths)

@@ -36,9 +36,9 @@ func (e *ruleSetEvaluation) newFiringClassifier(ctx context.Context) (*firingCla
 		faultPeriods:          e.exposition.DegradedPeriods(),
 		firedWithoutFaults:    map[string]bool{},
 		fireTimeWithoutFaults: map[string]time.Duration{},
+		problemMatcher:        &problemMatcher{evaluation: e, componentsByRule: map[*rule]*monitoredComponents{}},
+		problemWithoutFaults:  map[string]string{},
 	}
-	c.problemMatcher = newProblemMatcher(e)
-	c.problemWithoutFaults = map[string]string{}
 	active := map[string]bool{} // set of the names of rules that have a pending alert or have fired
 	for _, ev := range e.evaluators {
 		if len(ev.activeAlerts) > 0 ||
@@ -141,7 +141,6 @@ func (c *firingClassifier) alertCause(ev *ruleEvaluator, a *alert, pending, fire
 	return cause
 }
 
-// toAlertInstance converts an alert to its representation in the result.
 func (ev *ruleEvaluator) toAlertInstance(a *alert, cause result.AlertCause) result.AlertInstance {
 	withoutName := labels.NewBuilder(a.labels).Del(model.AlertNameLabel).Labels()
 	return result.AlertInstance{

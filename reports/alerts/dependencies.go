@@ -46,7 +46,6 @@ func (x *ruleNameIndex) find(matchers []*labels.Matcher, label string) (found []
 	return found
 }
 
-// equalityMatcherValue returns the value of an equality matcher for a label.
 func equalityMatcherValue(matchers []*labels.Matcher, label string) (string, bool) {
 	for _, m := range matchers {
 		if m.Name == label && m.Type == labels.MatchEqual {

@@ -1,6 +1,7 @@
 package alerts
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -169,9 +170,7 @@ func (ev *ruleEvaluator) evalsUntilFiring() int {
 }
 
 func (ev *ruleEvaluator) recordError(err error) {
-	if ev.errorText == "" {
-		ev.errorText = err.Error()
-	}
+	ev.errorText = cmp.Or(ev.errorText, err.Error())
 }
 
 func (ev *ruleEvaluator) evaluate(ctx context.Context, to int) error {

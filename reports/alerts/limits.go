@@ -62,7 +62,6 @@ func checkSubquerySizes(expr parser.Expr, span, defaultStep time.Duration) (err 
 	return err
 }
 
-// executeWithSampleLimits runs a query and enforces the sample limits.
 func (qe *queryEngine) executeWithSampleLimits(ctx context.Context, q promql.Query) *promql.Result {
 	if s, ok := q.Statement().(*parser.EvalStmt); ok {
 		if err := checkSubquerySizes(s.Expr, s.End.Sub(s.Start), qe.exposition.ScrapeInterval); err != nil {

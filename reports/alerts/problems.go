@@ -174,10 +174,6 @@ type problemMatcher struct {
 	componentsByRule map[*rule]*monitoredComponents
 }
 
-func newProblemMatcher(e *ruleSetEvaluation) *problemMatcher {
-	return &problemMatcher{evaluation: e, componentsByRule: map[*rule]*monitoredComponents{}}
-}
-
 // findReportedProblem returns the description of a problem that an alert reports, or "" if there is none. The
 // alert was pending or firing during the evaluations from..to.
 func (m *problemMatcher) findReportedProblem(ev *ruleEvaluator, a *alert, from, to int) string {

@@ -104,7 +104,6 @@ type queryKey struct {
 	from, to int
 }
 
-// clearCache releases all cached query results.
 func (qe *queryEngine) clearCache() {
 	for _, q := range qe.openQueries {
 		q.Close()

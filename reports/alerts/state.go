@@ -22,7 +22,6 @@ const alertsMetricName = "ALERTS"
 
 var errDuplicateLabels = errors.New("two series have the same labels after the rule's labels are applied")
 
-// An alertingRuleState holds the alerts of one Prometheus alerting rule.
 type alertingRuleState struct {
 	alertsByLabels    map[string]*alert // all alerts of the rule, keyed by their encoded label set
 	activeAlerts      []*alert
@@ -112,7 +111,6 @@ func (ev *ruleEvaluator) updateAlerts(
 	return nil
 }
 
-// timeBetweenEvals returns the time between two evaluations.
 func (ev *ruleEvaluator) timeBetweenEvals(from, to int) model.Duration {
 	return model.Duration(time.Duration(int64(to-from)*ev.evalTimes.stepMillis) * time.Millisecond)
 }

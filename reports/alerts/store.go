@@ -24,7 +24,6 @@ type timeGrid struct{ startMillis, stepMillis int64 }
 
 func (g timeGrid) timeAt(k int) int64 { return g.startMillis + int64(k)*g.stepMillis }
 
-// indexAtOrAfter returns the index of the first grid point at or after time t.
 func (g timeGrid) indexAtOrAfter(t int64) int {
 	return int(math.Ceil(float64(t-g.startMillis) / float64(g.stepMillis)))
 }
@@ -163,7 +162,6 @@ func newSeriesStore(run *scrape.Run, epoch, past time.Duration) *seriesStore {
 	}
 }
 
-// acceptsLabelValue reports whether all matchers for the label name accept the value v.
 func acceptsLabelValue(matchers []*labels.Matcher, name, v string) bool {
 	return !slices.ContainsFunc(matchers, func(m *labels.Matcher) bool { return m.Name == name && !m.Matches(v) })
 }

@@ -38,7 +38,6 @@ func (e *ruleSetEvaluation) suggestSimilarSeries(matchers []*labels.Matcher) []s
 	return e.similarMetricNames(byName[0].Value)
 }
 
-// similarMetricNames returns the names of existing metrics that resemble name.
 func (e *ruleSetEvaluation) similarMetricNames(name string) (found []string) {
 	// With these similarity thresholds, a metric name is suggested despite a typo, a missing word
 	// or a different suffix. Sharing only a unit, such as _bytes, is not enough.

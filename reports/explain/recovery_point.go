@@ -103,7 +103,6 @@ func (s situation) mirrorLag() (longest *wait.Wait) {
 	return longest
 }
 
-// peakLags returns the peak lag of each group.
 func (s situation) peakLags() (all []*wait.Wait) {
 	for i := range s.spec.Groups {
 		lag := s.set.MeasuredWait(metricname.LagTime+metricname.OfGroup(s.spec.Groups[i].Name), wait.Max)

@@ -267,7 +267,6 @@ func toDuration(seconds float64) time.Duration {
 // maxYears keeps a duration within the range of time.Duration.
 const maxYears = 100
 
-// textIf returns text if a condition holds, and otherwise "".
 func textIf(condition bool, text string) string {
 	if condition {
 		return text

@@ -75,29 +75,18 @@ func (ev *objectiveEvaluator) evaluateAlertDelay(a *result.Alert) objectiveOutco
 	}
 	e := result.Estimate{Value: float64(a.After.Max), CI95: result.UnknownInterval(), RunCount: a.Faulted}
 	runs := format.Count(a.Faulted, "run")
+	fail := func(format string, args ...any) objectiveOutcome {
+		return objectiveOutcome{verdict: result.Fail, estimate: e, reason: fmt.Sprintf(format, args...)}
+	}
 	switch missed := a.Faulted - a.RunsWithFaultDetected() - pending; {
 	case missed > 0 && (a.False > 0 || a.DescribeProblemsWithoutFault() != ""):
-		return objectiveOutcome{
-			verdict:  result.Fail,
-			estimate: e,
-			reason: fmt.Sprintf("the fault did not trigger it in %d of %s; %s",
-				missed, runs, describeUnrelatedAlertFiring(a)),
-		}
+		return fail("the fault did not trigger it in %d of %s; %s", missed, runs, describeUnrelatedAlertFiring(a))
 	case missed > 0 && a.Error != "":
-		return objectiveOutcome{
-			verdict:  result.Fail,
-			estimate: e,
-			reason: fmt.Sprintf("it did not fire in %d of %s; the rule cannot be evaluated: %s",
-				missed, runs, a.Error),
-		}
+		return fail("it did not fire in %d of %s; the rule cannot be evaluated: %s", missed, runs, a.Error)
 	case missed > 0:
-		return objectiveOutcome{
-			verdict: result.Fail, estimate: e, reason: fmt.Sprintf("it did not fire in %d of %s", missed, runs),
-		}
+		return fail("it did not fire in %d of %s", missed, runs)
 	case late > 0:
-		return objectiveOutcome{
-			verdict: result.Fail, estimate: e, reason: fmt.Sprintf("too late in %d of %s", late, runs),
-		}
+		return fail("too late in %d of %s", late, runs)
 	case pending > 0:
 		return objectiveOutcome{
 			verdict: result.Inconclusive,

@@ -18,7 +18,7 @@ func (ev *objectiveEvaluator) needsAssumedELR(o *scenario.Objective, r *result.O
 		return false
 	}
 	evaluateOn := func(set *result.Set) result.ObjectiveResult {
-		other := objectiveEvaluator{results: set, trafficCoverage: new(newTrafficCoverage(set, upgraded))}
+		other := objectiveEvaluator{results: set, trafficCoverage: newTrafficCoverage(set, upgraded)}
 		return other.evaluate(o)
 	}
 	switch {
@@ -102,7 +102,7 @@ func hasZeroLossBound(set *result.Set, spec *scenario.Spec) bool {
 	if records, isKnown := guarantee.LossBound(set); !isKnown || records > 0 {
 		return false
 	}
-	ev := objectiveEvaluator{results: set, trafficCoverage: new(newTrafficCoverage(set, spec))}
+	ev := objectiveEvaluator{results: set, trafficCoverage: newTrafficCoverage(set, spec)}
 	return slices.ContainsFunc(lossbound.ForScenario(ev.specWithoutRoomyDisks()), func(b guarantee.Bound) bool {
 		return b.Metric == metricname.RecordsLostAcked && b.Known && b.Value == 0
 	})

@@ -39,8 +39,7 @@ func HighestRealLatency(set *result.Set, predicted float64, isTail bool) float64
 // model. Measurements and calibrated hardware need no caveat.
 func addLatencyCaveat(r *result.ObjectiveResult, o *scenario.Objective, set *result.Set, spec *scenario.Spec) {
 	name, _, _ := strings.Cut(o.Metric, "{")
-	isLatencyLimit := (name == metricname.ProduceLatency || name == metricname.DeliveryLatency) &&
-		(o.Op == scenario.OpLess || o.Op == scenario.OpLessEqual)
+	isLatencyLimit := (name == metricname.ProduceLatency || name == metricname.DeliveryLatency) && isUpperLimit(o.Op)
 	if !isLatencyLimit || r.Verdict != result.Pass || set.Origin == result.Measured ||
 		!slices.ContainsFunc(spec.Clusters, hasUncalibratedBroker) {
 		return

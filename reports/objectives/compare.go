@@ -7,11 +7,6 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-func unknownValueAndInterval() (float64, result.Interval) {
-	return math.NaN(), result.UnknownInterval()
-}
-
-// satisfiesLimit reports whether `value op limit` is true.
 func satisfiesLimit(value float64, op scenario.ComparisonOp, limit float64) bool {
 	switch op {
 	case scenario.OpLess:

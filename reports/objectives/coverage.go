@@ -24,8 +24,8 @@ type trafficCoverage struct {
 	bounds []guarantee.Bound // nil until provenZeroReason needs them
 }
 
-func newTrafficCoverage(set *result.Set, spec *scenario.Spec) trafficCoverage {
-	c := trafficCoverage{
+func newTrafficCoverage(set *result.Set, spec *scenario.Spec) *trafficCoverage {
+	c := &trafficCoverage{
 		results:                  set,
 		spec:                     spec,
 		producerGeneratedRecords: make([]bool, len(spec.Producers)),
@@ -50,21 +50,14 @@ func newTrafficCoverage(set *result.Set, spec *scenario.Spec) trafficCoverage {
 type metricScope struct{ cluster, topic, producer, group string }
 
 func parseMetricScope(labels string) metricScope {
-	var scope metricScope
+	values := map[string]string{}
 	for pair := range strings.SplitSeq(strings.Trim(labels, "{}"), ",") {
 		key, value, _ := strings.Cut(pair, "=")
-		switch key {
-		case "cluster":
-			scope.cluster = value
-		case "topic":
-			scope.topic = value
-		case "producer":
-			scope.producer = value
-		case "group":
-			scope.group = value
-		}
+		values[key] = value
 	}
-	return scope
+	return metricScope{
+		cluster: values["cluster"], topic: values["topic"], producer: values["producer"], group: values["group"],
+	}
 }
 
 // topicsInScope returns the indexes of the topics that a metric's labels select.
@@ -111,11 +104,8 @@ func (c *trafficCoverage) activeProducersInScope(scope metricScope) []*scenario.
 		if !c.producerGeneratedRecords[i] || (scope.producer != "" && scope.producer != x.Name) {
 			continue
 		}
-		for _, t := range x.TopicIndexes() {
-			if written[t] {
-				out = append(out, x)
-				break
-			}
+		if slices.ContainsFunc(x.TopicIndexes(), func(t int) bool { return written[t] }) {
+			out = append(out, x)
 		}
 	}
 	return out

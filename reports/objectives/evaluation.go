@@ -26,7 +26,6 @@ type objectiveEvaluator struct {
 
 const nothingObservedReason = "no run has a value for this metric"
 
-// evaluateWithoutAggregate evaluates an objective without an aggregate function.
 func (ev *objectiveEvaluator) evaluateWithoutAggregate() objectiveOutcome {
 	if ev.metric.Kind == result.Distribution {
 		return objectiveOutcome{
@@ -69,7 +68,7 @@ func (ev *objectiveEvaluator) evaluateMean() objectiveOutcome {
 		return objectiveOutcome{reason: nothingObservedReason}
 	case ev.isPerfectionRefuted():
 		return ev.evaluateValueInEveryRun(e, ev.objective.Value)
-	case ev.areRunsIdentical(e):
+	case e.RunCount > 1 && e.CI95.Low == e.CI95.High: // All runs with an observation have the same value.
 		return ev.evaluateIdenticalRuns(e)
 	}
 	return ev.evaluateByConfidenceInterval(e, 2)
@@ -92,12 +91,6 @@ func (ev *objectiveEvaluator) meanOfEachRun() []float64 {
 		return ev.metric.PerRunValues("mean")
 	}
 	return ev.results.Values(ev.metric)
-}
-
-// areRunsIdentical reports whether all runs with an observation have the same value, so that the
-// interval has zero width.
-func (ev *objectiveEvaluator) areRunsIdentical(e result.Estimate) bool {
-	return e.RunCount > 1 && e.CI95.Low == e.CI95.High
 }
 
 // evaluateValueInEveryRun evaluates a metric that must have the required value in every run.
@@ -160,7 +153,6 @@ func (ev *objectiveEvaluator) evaluateIdenticalRuns(e result.Estimate) objective
 	return out
 }
 
-// evaluateMaxOrMin evaluates an objective on a maximum or a minimum.
 func (ev *objectiveEvaluator) evaluateMaxOrMin(e result.Estimate, isMax bool) objectiveOutcome {
 	if e.RunCount == 0 {
 		return objectiveOutcome{reason: nothingObservedReason}
@@ -170,7 +162,12 @@ func (ev *objectiveEvaluator) evaluateMaxOrMin(e result.Estimate, isMax bool) ob
 	}
 	op := ev.objective.Op
 	limit := ev.objective.Value
-	if final, verdict := isDecidedByObservedMaxOrMin(e.Value, isMax, op, limit); final {
+	// Further runs can only raise a maximum or lower a minimum, so the observed one may already decide.
+	possible := result.Interval{Low: e.Value, High: math.Inf(1)}
+	if !isMax {
+		possible = result.Interval{Low: math.Inf(-1), High: e.Value}
+	}
+	if verdict := intervalVerdict(possible, op, limit); verdict != result.Inconclusive {
 		reason, basis := ev.describeDecidingRuns(e, isMax, verdict)
 		return objectiveOutcome{verdict: verdict, estimate: e, reason: reason, basis: basis}
 	}
@@ -187,23 +184,6 @@ func (ev *objectiveEvaluator) evaluateMaxOrMin(e result.Estimate, isMax bool) ob
 		out.markNeedsExactRunCount(result.MinRunsForQuantileInterval)
 	}
 	return out
-}
-
-// isDecidedByObservedMaxOrMin reports whether an observed maximum or minimum already decides an
-// objective, whatever further runs would show, and returns the verdict. Further runs can only raise
-// a maximum or lower a minimum.
-func isDecidedByObservedMaxOrMin(
-	observed float64,
-	isMax bool,
-	op scenario.ComparisonOp,
-	limit float64,
-) (bool, result.Verdict) {
-	possible := result.Interval{Low: observed, High: math.Inf(1)}
-	if !isMax {
-		possible = result.Interval{Low: math.Inf(-1), High: observed}
-	}
-	v := intervalVerdict(possible, op, limit)
-	return v != result.Inconclusive, v
 }
 
 // describeDecidingRuns describes in how many runs the maximum or minimum was far enough past the
@@ -235,19 +215,15 @@ func (ev *objectiveEvaluator) describeDecidingRuns(
 	if ev.metric.Kind == result.Distribution && isMax {
 		values = ev.metric.PerRunValues("max")
 	}
-	runs := 0
-	for _, v := range result.DropNaN(values) {
-		if satisfiesLimit(v, op, ev.objective.Value) == (verdict == result.Pass) {
-			runs++
-		}
-	}
+	runs := stats.CountFunc(result.DropNaN(values), func(v float64) bool {
+		return satisfiesLimit(v, op, ev.objective.Value) == (verdict == result.Pass)
+	})
 	if runs == 0 { // Omit the run count, which is unknown because a distribution's per-run minimums are not stored.
 		return verb + " in at least one run", basis
 	}
 	return fmt.Sprintf("%s in %d of %s", verb, runs, format.Count(e.RunCount, "run")), basis
 }
 
-// evaluateQuantile evaluates an objective on the q-quantile.
 func (ev *objectiveEvaluator) evaluateQuantile(q float64) objectiveOutcome {
 	e := ev.results.EstimateQuantile(ev.metric, q)
 	distribution := ev.metric.Kind == result.Distribution

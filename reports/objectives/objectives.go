@@ -71,7 +71,6 @@ func Verdicts(set *result.Set, spec *scenario.Spec) []result.ObjectiveResult {
 // A judge returns the verdict on an objective, whose metric has no label of an analysis.
 type judge func(*scenario.Objective) result.ObjectiveResult
 
-// newJudge returns the judge for the objectives of one analysis of a scenario.
 func newJudge(whole *result.Set, spec *scenario.Spec, analysis scenario.Analysis) judge {
 	set := whole.OfAnalysis(analysis)
 	if set == nil || (set == whole && !spec.IsAnalysis(analysis)) {
@@ -87,7 +86,7 @@ func newJudge(whole *result.Set, spec *scenario.Spec, analysis scenario.Analysis
 		results:           set,
 		ignoreMinRunCount: set.Origin == result.Measured,
 
-		trafficCoverage: new(newTrafficCoverage(set, spec)),
+		trafficCoverage: newTrafficCoverage(set, spec),
 	}
 	return func(o *scenario.Objective) result.ObjectiveResult {
 		verdict := ev.evaluate(o)
@@ -104,7 +103,7 @@ func newJudge(whole *result.Set, spec *scenario.Spec, analysis scenario.Analysis
 // approximations.
 func EvaluateExpectations(set *result.Set, spec *scenario.Spec) []result.ObjectiveResult {
 	ev := objectiveEvaluator{
-		results: set, ignoreMinRunCount: true, isExpectation: true, trafficCoverage: new(newTrafficCoverage(set, spec)),
+		results: set, ignoreMinRunCount: true, isExpectation: true, trafficCoverage: newTrafficCoverage(set, spec),
 	}
 	verdicts := make([]result.ObjectiveResult, len(spec.Expectations))
 	for i := range spec.Expectations {
@@ -292,7 +291,8 @@ func (out objectiveOutcome) toResult(o *scenario.Objective, unit string) result.
 		Window:           out.window,
 	}
 	if out.estimate.RunCount == 0 {
-		r.Observed, r.CI95 = unknownValueAndInterval()
+		r.Observed = math.NaN()
+		r.CI95 = result.UnknownInterval()
 	}
 	r.IsMissedByEstimate = r.Verdict == result.Inconclusive && o.Alert == nil && !math.IsNaN(r.Observed) &&
 		!r.RestsOnGuesses() && !satisfiesLimit(r.Observed, o.Op, o.Value)

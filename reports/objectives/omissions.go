@@ -24,21 +24,13 @@ func (ev *objectiveEvaluator) omissions() []limitation {
 		}
 	}
 	omission := ev.results.FindOmission(append(losses, ev.metric.Name)...)
-	if omission == nil && comparesWithZero(ev.objective) {
+	if _, limit := limitOnMetric(ev.objective); omission == nil && limit == 0 {
 		omission = ev.results.FindNegligibleOmission(ev.metric.Name)
 	}
 	if omission == nil {
 		return nil
 	}
 	return []limitation{{status: notComputed, reason: omission.Reason + ev.batchModelAdvice()}}
-}
-
-// comparesWithZero reports whether an objective compares its metric with 0.
-func comparesWithZero(o *scenario.Objective) bool {
-	if o.Aggregate == scenario.AggregateProbability {
-		return o.InnerValue == 0
-	}
-	return o.Value == 0
 }
 
 func isUpperLimit(op scenario.ComparisonOp) bool {

@@ -65,7 +65,7 @@ func (c *trafficCoverage) provenZeroReason(name string) string {
 // IsProvenLossless reports whether no seed can lose an acknowledged record of the topic or producer with the given
 // labels, or of any if they are "".
 func IsProvenLossless(set *result.Set, spec *scenario.Spec, labels string) bool {
-	ev := objectiveEvaluator{results: set, trafficCoverage: new(newTrafficCoverage(set, spec))}
+	ev := objectiveEvaluator{results: set, trafficCoverage: newTrafficCoverage(set, spec)}
 	return ev.isProvenLossless(labels)
 }
 

@@ -87,19 +87,12 @@ func (ev *objectiveEvaluator) runsNeededWithZeroObservedLoss(e result.Estimate, 
 	return roundUpRunCount(math.Log(0.05) / math.Log1p(-share))
 }
 
-// runsNeededForProbability estimates how many runs are needed to distinguish a probability from the
-// limit.
+// runsNeededForProbability estimates how many runs are needed to distinguish a probability from the limit. If it stays
+// at 0 or 1, the Clopper-Pearson interval ends at 1 − 0.025^(1/n), or begins at 0.025^(1/n).
 func runsNeededForProbability(e result.Estimate, limit float64) int {
-	if e.Value == 0 || e.Value == 1 {
-		return runsNeededForProbabilityZeroOrOne(e, limit)
+	if e.Value != 0 && e.Value != 1 {
+		return runsToNarrowInterval(e, limit)
 	}
-	return runsToNarrowInterval(e, limit)
-}
-
-// runsNeededForProbabilityZeroOrOne returns how many runs are needed to distinguish an observed
-// probability that stays at 0 or 1 from the limit. The Clopper-Pearson interval then ends at 1 −
-// 0.025^(1/n), or begins at 0.025^(1/n).
-func runsNeededForProbabilityZeroOrOne(e result.Estimate, limit float64) int {
 	distance := math.Abs(limit - e.Value)
 	if !(distance > 0) || distance >= 1 {
 		return infiniteRunsNeeded
@@ -160,7 +153,7 @@ func (ev *objectiveEvaluator) minRunsForQuantile(e result.Estimate, q float64) i
 	if intervalVerdict(e.CI95, ev.objective.Op, ev.objective.Value) != result.Inconclusive {
 		return 0
 	}
-	upper := ev.objective.Op == scenario.OpLess || ev.objective.Op == scenario.OpLessEqual
+	upper := isUpperLimit(ev.objective.Op)
 	if open := (upper && math.IsNaN(e.CI95.High)) || (!upper && math.IsNaN(e.CI95.Low)); !open {
 		return 0
 	}

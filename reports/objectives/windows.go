@@ -120,7 +120,7 @@ func (ev *objectiveEvaluator) projections(h *harmLimit) []limitation {
 // WantedBatchRuns returns how many runs of the windows the objectives need, given those in set.BatchCheck. It is 0 if
 // each objective is proven, or has failed in a window. The flow model's figure alone never settles one.
 func WantedBatchRuns(set *result.Set, spec *scenario.Spec) (wanted int) {
-	coverage := sync.OnceValue(func() *trafficCoverage { return new(newTrafficCoverage(set, spec)) })
+	coverage := sync.OnceValue(func() *trafficCoverage { return newTrafficCoverage(set, spec) })
 	for i := range spec.Objectives {
 		o := &spec.Objectives[i]
 		if metric, found := set.Metric(o.Metric); found && CanWindowsDecide(o) {

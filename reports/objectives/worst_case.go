@@ -24,7 +24,7 @@ func newWorstCaseJudge(set *result.Set, spec *scenario.Spec, whole *result.Worst
 		// The worst loss has the limitations of the metric that it counts in each run.
 		counted := *o
 		counted.Metric = metricname.RecordsLostAcked + w.Labels()
-		ev := objectiveEvaluator{results: set, trafficCoverage: &coverage, objective: &counted}
+		ev := objectiveEvaluator{results: set, trafficCoverage: coverage, objective: &counted}
 		limitations := ev.findGuesses()
 		if measure != result.TotalLoss {
 			if reason := coverage.noDataReason(counted.Metric); reason != "" {

@@ -71,10 +71,7 @@ func (t LinearTicks) Ticks(low, high float64) []plot.Tick {
 	if !(high > low) || math.IsInf(high-low, 0) {
 		return []plot.Tick{{Value: low, Label: format.Number(low)}}
 	}
-	wanted := t.TargetIntervalCount
-	if wanted == 0 {
-		wanted = 5
-	}
+	wanted := cmp.Or(t.TargetIntervalCount, 5)
 	step := math.Pow(10, math.Floor(math.Log10((high-low)/wanted)))
 	// Widen the tick spacing to 2, 5 or 10 times the power of ten until few enough ticks remain.
 	for _, factor := range []float64{2, 2.5, 2} {

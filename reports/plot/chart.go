@@ -86,6 +86,14 @@ type ChartLine struct {
 	DashPattern    []vg.Length
 }
 
+// addRangeOverRuns gives the line a band if the result has several runs.
+func (l *ChartLine) addRangeOverRuns(set *result.Set, colour color.NRGBA) {
+	if set.Replications > 1 {
+		l.BandColour = colour
+		l.BandLegendNoun = runNoun(set) + "s"
+	}
+}
+
 // yAxisHeadroomFactor is the height of the y axis relative to the highest value.
 const yAxisHeadroomFactor = 1.05
 
@@ -193,7 +201,7 @@ func (ch *TimeChart) BuildPanel() *plot.Plot {
 	yMax := p.Y.Max
 	for i := range ch.Lines {
 		if l := &ch.Lines[i]; l.BandColour.A > 0 {
-			p.Add(l.TimeSeries.toRangeBand(m.ConversionFactor, l.BandColour))
+			p.Add(&rangeBand{TimeSeries: l.TimeSeries, scale: m.ConversionFactor, colour: l.BandColour})
 		}
 	}
 	for i := range ch.Lines {
@@ -215,9 +223,6 @@ func (ch *TimeChart) tooltips(p *plot.Plot, c draw.Canvas) []tooltip {
 		last++
 	}
 	stride := (last + maxTooltips) / maxTooltips
-	if stride == 0 {
-		stride = 1
-	}
 	var out []tooltip
 	for i := 0; i <= last; i += stride {
 		at := first.TimesSeconds[i]
@@ -269,12 +274,15 @@ func formatChartValue(v float64, unit string) string {
 
 // drawLabel draws text on a translucent background, so that it stays legible on top of lines.
 func drawLabel(c draw.Canvas, style draw.TextStyle, at vg.Point, text string) {
-	c.SetColor(labelBackground)
-	c.Fill(vg.Rectangle{
-		Min: vg.Point{X: at.X - 1, Y: at.Y - style.Font.Size},
-		Max: vg.Point{X: at.X + style.Width(text) + 1, Y: at.Y + 1},
-	}.Path())
+	FillRectangle(c, labelBackground,
+		vg.Point{X: at.X - 1, Y: at.Y - style.Font.Size}, vg.Point{X: at.X + style.Width(text) + 1, Y: at.Y + 1})
 	c.FillText(style, at, text)
+}
+
+// FillRectangle fills the rectangle between two corners.
+func FillRectangle(c draw.Canvas, colour color.Color, low, high vg.Point) {
+	c.SetColor(colour)
+	c.Fill(vg.Rectangle{Min: low, Max: high}.Path())
 }
 
 // A verticalLine marks a value in a distribution plot, with an optional label.
@@ -307,7 +315,6 @@ func (v *verticalLine) Plot(c draw.Canvas, p *plot.Plot) {
 	}
 }
 
-// histogramBars draws the bars of a histogram.
 type histogramBars struct {
 	binEdges, heights []float64
 	colour            color.Color

@@ -21,16 +21,9 @@ func ComparisonFigures(a, b *result.Set) []*Figure {
 	} {
 		for i := range a.Series {
 			name := a.Series[i].Name
-			base := name
-			group := ""
-			if cut, _, labelled := strings.Cut(name, "{"); labelled {
-				base = cut
-				group = LineLabel(name, "group")
-				if group == "" {
-					continue
-				}
-			}
-			if base != metric.base {
+			base, _, isLabelled := strings.Cut(name, "{")
+			group := LineLabel(name, "group")
+			if base != metric.base || (isLabelled && group == "") {
 				continue
 			}
 			title := metric.title

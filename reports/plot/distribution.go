@@ -16,9 +16,6 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-// lengthFromPoints converts a number of typographic points to a vg.Length.
-func lengthFromPoints(n float64) vg.Length { return vg.Points(n) }
-
 // A distribution holds the histogram and quantiles of one metric. It is drawn as a histogram above
 // a plot of the cumulative distribution function.
 type distribution struct {
@@ -38,8 +35,7 @@ type limitLine struct {
 
 // distributionOverRuns bins the values of a metric that has one value per replication.
 func distributionOverRuns(values []float64, m *result.Metric) *distribution {
-	sorted := slices.Clone(values)
-	slices.Sort(sorted)
+	sorted := slices.Sorted(slices.Values(values))
 	low, high := sorted[0], sorted[len(sorted)-1]
 	const maxBins = 24
 	bins := min(maxBins, max(int(math.Sqrt(float64(len(sorted)))*2), 5))
@@ -129,7 +125,6 @@ func (d *distribution) buildAxis() valueAxis {
 	return a
 }
 
-// coordinateOf returns the axis coordinate of a value.
 func (a *valueAxis) coordinateOf(v float64) float64 {
 	if v == 0 && a.zeroPosition > 0 {
 		return a.zeroPosition
@@ -186,7 +181,6 @@ func (d *distribution) toFigure(set *result.Set, m *result.Metric) *Figure {
 	}
 }
 
-// metricDescription returns the description of a metric from the metric catalogue.
 func metricDescription(name string) string {
 	base, _ := result.SplitMetricName(name)
 	definition, _ := scenario.MetricByName(base)
@@ -283,21 +277,13 @@ func (d *distribution) drawLimitLines(a *valueAxis, p *plot.Plot, withLabels boo
 	}
 }
 
-// markedQuantiles returns the quantiles that are marked with a vertical line.
 func (d *distribution) markedQuantiles() []result.Quantile {
-	var out []result.Quantile
-	for _, q := range d.quantiles {
-		switch q.P {
-		case 0.5, 0.9, 0.99, 0.999:
-			out = append(out, q)
-		case 0.95:
-			// Mark p95 only for a metric with one value per replication, which has no higher quantiles.
-			if d.sortedValuesPerRun != nil {
-				out = append(out, q)
-			}
+	return slices.DeleteFunc(slices.Clone(d.quantiles), func(q result.Quantile) bool {
+		if q.P == 0.95 { // Mark it only for a metric with one value per replication, which has no higher quantiles.
+			return d.sortedValuesPerRun == nil
 		}
-	}
-	return out
+		return !slices.Contains([]float64{0.5, 0.9, 0.99, 0.999}, q.P)
+	})
 }
 
 func percentileName(p float64) string { return fmt.Sprintf("p%.5g", 100*p) }

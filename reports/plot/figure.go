@@ -213,7 +213,7 @@ var SeriesPalette = []color.NRGBA{
 // LineLegend returns a legend entry for a line.
 func LineLegend(text string, colour color.Color, dashes ...vg.Length) LegendEntry {
 	return LegendEntry{text, func(c draw.Canvas, box vg.Rectangle) {
-		y := (box.Min.Y + box.Max.Y) / 2
+		y := centerOf(box).Y
 		c.StrokeLine2(draw.LineStyle{Color: colour, Width: 1.6, Dashes: dashes}, box.Min.X, y, box.Max.X, y)
 	}}
 }
@@ -229,7 +229,7 @@ func AreaLegend(text string, colour color.Color) LegendEntry {
 // DotLegend returns a legend entry for point markers.
 func DotLegend(text string, style draw.GlyphStyle) LegendEntry {
 	return LegendEntry{text, func(c draw.Canvas, box vg.Rectangle) {
-		c.DrawGlyph(style, vg.Point{X: (box.Min.X + box.Max.X) / 2, Y: (box.Min.Y + box.Max.Y) / 2})
+		c.DrawGlyph(style, centerOf(box))
 	}}
 }
 

@@ -64,10 +64,6 @@ func (a AgreementChart) Figure(fitPoints []CalibrationPoint) *Figure {
 	p.X.Tick.Marker = LogTicks{a.Unit}
 	p.Y.Tick.Marker = LogTicks{a.Unit}
 	low, high = low/1.3, high*1.3
-	p.X.Min = low
-	p.X.Max = high
-	p.Y.Min = low
-	p.Y.Max = high
 	band := a.BandFactor
 	p.Add(
 		NewGrid(),
@@ -87,7 +83,7 @@ func (a AgreementChart) Figure(fitPoints []CalibrationPoint) *Figure {
 			LineStyle: draw.LineStyle{Color: MutedColour, Width: 0.8},
 		},
 	)
-	// Restore the axis ranges, because adding the band widened them.
+	// Set the axis ranges last, because adding the band widens them.
 	p.X.Min = low
 	p.X.Max = high
 	p.Y.Min = low

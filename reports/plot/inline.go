@@ -5,7 +5,6 @@ import (
 	"html"
 	"image/color"
 	"io"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -135,10 +134,7 @@ func CSSVariables() []CSSVariable {
 		{"green", green, "#2BC79A"},
 		{"yellow", SeriesPalette[4], "#F0B93A"},
 	} {
-		light := hexColour(v.light.R, v.light.G, v.light.B)
-		if !slices.ContainsFunc(out, func(o CSSVariable) bool { return o.LightThemeColour == light }) {
-			out = append(out, CSSVariable{v.name, light, v.dark})
-		}
+		out = append(out, CSSVariable{v.name, hexColour(v.light.R, v.light.G, v.light.B), v.dark})
 	}
 	return out
 }

@@ -145,10 +145,7 @@ func LagLeadChart(set *result.Set, label string) *Figure {
 	if line.TimeSeries == nil || !line.hasValues() {
 		return nil
 	}
-	if set.Replications > 1 {
-		line.BandColour = TranslucentBlue
-		line.BandLegendNoun = runNoun(set) + "s"
-	}
+	line.addRangeOverRuns(set, TranslucentBlue)
 	ch := newLeadChart(set, "s", line)
 	peak := maxOrZero(line.MeanValues)
 	if limit := visibleLagLimit(set, name, peak); limit > 0 {

@@ -106,10 +106,8 @@ func (m *Marker) Plot(c draw.Canvas, p *plot.Plot) {
 	x, _ := p.Transforms(&c)
 	at := x(max(m.startSeconds, p.X.Min))
 	if !math.IsInf(m.endSeconds, 1) {
-		c.SetColor(m.shade)
-		c.Fill(vg.Rectangle{
-			Min: vg.Point{X: at, Y: c.Min.Y}, Max: vg.Point{X: x(min(m.endSeconds, p.X.Max)), Y: c.Max.Y},
-		}.Path())
+		FillRectangle(c, m.shade,
+			vg.Point{X: at, Y: c.Min.Y}, vg.Point{X: x(min(m.endSeconds, p.X.Max)), Y: c.Max.Y})
 	}
 	c.StrokeLine2(m.lineStyle(), at, c.Min.Y, at, c.Max.Y)
 }
@@ -216,10 +214,8 @@ func (lane *labelLane) draw(area draw.Canvas) {
 		l := &lane.labels[i]
 		left := area.Min.X + l.left + labelPadding
 		right := area.Min.X + l.right - labelPadding
-		area.SetColor(backgroundColour)
-		area.Fill(vg.Rectangle{
-			Min: vg.Point{X: left - 1, Y: top(l) - labelRowHeight + 2}, Max: vg.Point{X: right + 1, Y: top(l)},
-		}.Path())
+		FillRectangle(area, backgroundColour,
+			vg.Point{X: left - 1, Y: top(l) - labelRowHeight + 2}, vg.Point{X: right + 1, Y: top(l)})
 		area.FillText(TextStyle(TickFontSize, l.marker.colour, false), vg.Point{X: left, Y: top(l)}, l.text)
 	}
 }

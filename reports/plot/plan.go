@@ -49,13 +49,12 @@ func ResourceLimitFigures(set *result.Set, limits []ResourceLimit) []*Figure {
 // result has no per-broker series.
 func busiestBrokerLoad(set *result.Set, limit *ResourceLimit) *TimeSeries {
 	var busiest *TimeSeries
-	times := &timeChartBuilder{set: set}
-	first := SeriesWithLabel(times.set, limit.SeriesNames[0], "broker")
+	first := SeriesWithLabel(set, limit.SeriesNames[0], "broker")
 	for b := range first {
 		line := SeriesFromResult(set, first[b])
 		load := make([]float64, len(line.MeanValues))
 		for _, metric := range limit.SeriesNames {
-			for i, v := range SeriesFromResult(set, SeriesWithLabel(times.set, metric, "broker")[b]).MeanValues {
+			for i, v := range SeriesFromResult(set, SeriesWithLabel(set, metric, "broker")[b]).MeanValues {
 				load[i] += limit.LoadPerBytePerSecond * v
 			}
 		}

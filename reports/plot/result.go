@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"gonum.org/v1/plot/vg"
+
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -52,11 +54,8 @@ type timeChartBuilder struct {
 
 // chartLineForSeries returns a chart line for the named series. The line has no data if the result lacks the
 // series.
-func (b *timeChartBuilder) chartLineForSeries(name, label string, colour color.NRGBA, dashes ...float64) ChartLine {
-	l := ChartLine{Label: label, Colour: colour}
-	for _, n := range dashes {
-		l.DashPattern = append(l.DashPattern, lengthFromPoints(n))
-	}
+func (b *timeChartBuilder) chartLineForSeries(name, label string, colour color.NRGBA, dashes ...vg.Length) ChartLine {
+	l := ChartLine{Label: label, Colour: colour, DashPattern: dashes}
 	if at, found := b.set.SeriesByName(name); found {
 		l.TimeSeries = SeriesFromResult(b.set, at)
 	}
@@ -82,10 +81,7 @@ func (b *timeChartBuilder) requestLines() []ChartLine {
 // wrongResultsLine returns the rate of wrong results, with its range over the runs.
 func (b *timeChartBuilder) wrongResultsLine() ChartLine {
 	line := b.chartLineForSeries(metricname.RequestsWrong, "wrong results", Orange)
-	if b.set.Replications > 1 {
-		line.BandColour = TranslucentOrange
-		line.BandLegendNoun = runNoun(b.set) + "s"
-	}
+	line.addRangeOverRuns(b.set, TranslucentOrange)
 	return line
 }
 
@@ -111,15 +107,13 @@ func (b *timeChartBuilder) addChartByLabel(base, key, name, title, unit string) 
 	all := SeriesWithLabel(b.set, base, key)
 	for n, s := range seriesWithHighestPeaks(all) {
 		l := b.chartLineForSeries(s.Name, LineLabel(s.Name, key), SeriesPalette[n%len(SeriesPalette)])
-		l.Colour.A = 0xff
 		if n >= len(SeriesPalette) {
-			l.DashPattern = append(l.DashPattern, lengthFromPoints(float64(1+n/len(SeriesPalette))), 2)
+			l.DashPattern = append(l.DashPattern, vg.Length(1+n/len(SeriesPalette)), 2)
 		}
 		lines = append(lines, l)
 	}
-	if len(lines) == 1 && b.set.Replications > 1 {
-		lines[0].BandColour = TranslucentBlue
-		lines[0].BandLegendNoun = runNoun(b.set) + "s"
+	if len(lines) == 1 {
+		lines[0].addRangeOverRuns(b.set, TranslucentBlue)
 	}
 	f := b.addChart(name, title, unit, lines...)
 	if f != nil && len(lines) < len(all) {
@@ -261,15 +255,10 @@ func theoreticalBound(set *result.Set, m *result.Metric) float64 {
 	if m.Name != metricname.RecordsLostAcked {
 		return math.NaN()
 	}
-	b, found := set.Metric(metricname.LossBoundAcked)
-	if !found {
-		return math.NaN()
-	}
-	maxBound := math.NaN()
-	for _, v := range result.DropNaN(b.PerRunValues("value")) {
-		if !(v <= maxBound) {
-			maxBound = v
+	if b, found := set.Metric(metricname.LossBoundAcked); found {
+		if bounds := result.DropNaN(b.PerRunValues("value")); len(bounds) > 0 {
+			return slices.Max(bounds)
 		}
 	}
-	return maxBound
+	return math.NaN()
 }

@@ -54,10 +54,8 @@ func (s *StackedBarChart) draw(c draw.Canvas) {
 		for k, part := range row.Parts {
 			if part.Value > 0 {
 				right := left + (c.Size().X-labelWidth-2*barColumnInset)*vg.Length(part.Value/scale)
-				c.SetColor(SeriesPalette[k])
-				c.Fill(vg.Rectangle{
-					Min: vg.Point{X: left, Y: top - barRowHeight + 4}, Max: vg.Point{X: right, Y: top},
-				}.Path())
+				FillRectangle(c, SeriesPalette[k], vg.Point{X: left, Y: top - barRowHeight + 4},
+					vg.Point{X: right, Y: top})
 				left = right
 			}
 		}

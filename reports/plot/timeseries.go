@@ -34,7 +34,6 @@ func SeriesFromResult(set *result.Set, s *result.SeriesSummary) *TimeSeries {
 	return t
 }
 
-// lastTimeWithValue returns the last sample time that has a value.
 func (t *TimeSeries) lastTimeWithValue() float64 {
 	last := t.TimesSeconds[0]
 	for i, v := range t.MeanValues {
@@ -54,22 +53,6 @@ func maxOrZero(values []float64) float64 {
 		}
 	}
 	return m
-}
-
-func (t *TimeSeries) toRangeBand(scale float64, colour color.Color) *rangeBand {
-	scaled := func(values []float64) []float64 {
-		out := make([]float64, len(values))
-		for i, v := range values {
-			out[i] = v * scale
-		}
-		return out
-	}
-	return &rangeBand{
-		xValues:       t.TimesSeconds,
-		lowerYValues:  scaled(t.MinValues),
-		upperYValues:  scaled(t.MaxValues),
-		setFillColour: func(c draw.Canvas) { c.SetColor(colour) },
-	}
 }
 
 // lineSegments returns one line for each contiguous range in which the mean has values.
@@ -99,26 +82,26 @@ func (t *TimeSeries) constantLike(value float64) *TimeSeries {
 	return &TimeSeries{TimesSeconds: t.TimesSeconds, MinValues: flat, MeanValues: flat, MaxValues: flat}
 }
 
-// A rangeBand fills the area between a lower and an upper line that share their x values.
+// A rangeBand fills the area between the minimum and the maximum of a series.
 type rangeBand struct {
-	xValues                    []float64
-	lowerYValues, upperYValues []float64
-	setFillColour              func(c draw.Canvas)
+	*TimeSeries
+	scale  float64 // converts the values to the unit of the y axis
+	colour color.Color
 }
 
 // Plot implements plot.Plotter. It fills each contiguous range of points that have values.
 func (b *rangeBand) Plot(c draw.Canvas, p *plot.Plot) {
 	x, y := p.Transforms(&c)
-	b.setFillColour(c)
-	for i := 0; i < len(b.xValues); {
-		if math.IsNaN(b.lowerYValues[i]) {
+	c.SetColor(b.colour)
+	for i := 0; i < len(b.TimesSeconds); {
+		if math.IsNaN(b.MinValues[i]) {
 			i++
 			continue
 		}
 		n := i
 		var path vg.Path
-		for ; n < len(b.xValues) && !math.IsNaN(b.lowerYValues[n]); n++ {
-			point := vg.Point{X: x(b.xValues[n]), Y: y(b.upperYValues[n])}
+		for ; n < len(b.TimesSeconds) && !math.IsNaN(b.MinValues[n]); n++ {
+			point := vg.Point{X: x(b.TimesSeconds[n]), Y: y(float64(b.MaxValues[n] * b.scale))}
 			if n == i {
 				path.Move(point)
 			} else {
@@ -126,7 +109,7 @@ func (b *rangeBand) Plot(c draw.Canvas, p *plot.Plot) {
 			}
 		}
 		for k := n - 1; k >= i; k-- {
-			path.Line(vg.Point{X: x(b.xValues[k]), Y: y(b.lowerYValues[k])})
+			path.Line(vg.Point{X: x(b.TimesSeconds[k]), Y: y(float64(b.MinValues[k] * b.scale))})
 		}
 		path.Close()
 		c.Fill(path)

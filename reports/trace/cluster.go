@@ -43,16 +43,14 @@ func (t *tracer) traceServerEvents() {
 			eventlog.DisksLost:          "disks lost",
 		}[c.Reason]
 		t.addInstantEvent(t.serverPID(c.Broker), partitionThreadID(c.Partition), c.At, name, "log",
-			eventArg{name: "from offset", value: c.FromOffset}, eventArg{
-				name: "records", value: c.ToOffset - c.FromOffset,
-			})
+			eventArg{name: "from offset", value: c.FromOffset},
+			eventArg{name: "records", value: c.ToOffset - c.FromOffset})
 	}
 	for i := range t.RetentionDeletions {
 		r := &t.RetentionDeletions[i]
 		t.addInstantEvent(t.serverPID(r.Broker), partitionThreadID(r.Partition), r.At, "deleted by retention", "log",
-			eventArg{name: "from offset", value: r.FromOffset}, eventArg{
-				name: "records", value: r.ToOffset - r.FromOffset,
-			})
+			eventArg{name: "from offset", value: r.FromOffset},
+			eventArg{name: "records", value: r.ToOffset - r.FromOffset})
 	}
 	for i := range t.ReplicaRoleChanges {
 		r := &t.ReplicaRoleChanges[i]
@@ -61,9 +59,8 @@ func (t *tracer) traceServerEvents() {
 			name = "leads"
 		}
 		t.addInstantEvent(t.serverPID(r.Broker), partitionThreadID(r.Partition), r.At, name, "log",
-			eventArg{name: "leader epoch", value: int64(r.LeaderEpoch)}, eventArg{
-				name: "log end", value: r.LogEndOffset,
-			})
+			eventArg{name: "leader epoch", value: int64(r.LeaderEpoch)},
+			eventArg{name: "log end", value: r.LogEndOffset})
 	}
 }
 
@@ -192,17 +189,8 @@ func (t *tracer) tracePartitionChange(p int32, e *eventlog.PartitionChange) {
 	}
 }
 
-// addFaultTraceEvents adds the trace events of all injected faults, with one trace thread per
-// fault.
-func (t *tracer) addFaultTraceEvents() {
-	for index := range t.Spec.Faults {
-		t.addTraceEventsForFault(int32(index))
-	}
-}
-
-// addTraceEventsForFault adds the trace events of one injected fault. Each node that the fault hits
-// gets an instant event. Each period in which the fault is active on any node gets a duration
-// event.
+// addTraceEventsForFault adds the thread of one injected fault. Each node that the fault hits gets an instant event,
+// and each period in which it is active on any node gets a duration event.
 func (t *tracer) addTraceEventsForFault(index int32) {
 	since := time.Duration(0)
 	open := 0

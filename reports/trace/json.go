@@ -2,6 +2,7 @@ package trace
 
 import (
 	"bufio"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -31,7 +32,6 @@ func (t *tracer) writeJSON(out io.Writer) error {
 	return w.Flush()
 }
 
-// quoteJSON returns s as a JSON string literal.
 func quoteJSON(s string) string {
 	text, err := json.Marshal(s)
 	if err != nil {
@@ -40,7 +40,6 @@ func quoteJSON(s string) string {
 	return string(text)
 }
 
-// appendJSON appends the JSON encoding of the event to line.
 func (e *event) appendJSON(line []byte) []byte {
 	line = append(line, `{"ph":"`...)
 	line = append(line, e.phase)
@@ -110,12 +109,7 @@ func (t *tracer) appendProcessAndThreadNames(line []byte) []byte {
 			used = append(used, k)
 		}
 	}
-	slices.SortFunc(used, func(a, b thread) int {
-		if a.pid != b.pid {
-			return int(a.pid - b.pid)
-		}
-		return int(a.tid - b.tid)
-	})
+	slices.SortFunc(used, func(a, b thread) int { return cmp.Or(cmp.Compare(a.pid, b.pid), cmp.Compare(a.tid, b.tid)) })
 	comma := func() {
 		if len(line) > 0 {
 			line = append(line, ',', '\n')
@@ -139,7 +133,6 @@ func (t *tracer) appendProcessAndThreadNames(line []byte) []byte {
 	return line
 }
 
-// processName returns the display name of a trace process.
 func (t *tracer) processName(pid int32) string {
 	switch {
 	case pid < t.firstPIDs.metadata:

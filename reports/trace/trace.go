@@ -80,7 +80,9 @@ func writeWithLimit(w io.Writer, log *eventlog.Log, limit int) (events int, err 
 	t.assignPIDs()
 	t.traceServerEvents()
 	t.traceClusterMetadata()
-	t.addFaultTraceEvents()
+	for index := range t.Spec.Faults {
+		t.addTraceEventsForFault(int32(index))
+	}
 	t.traceProducers()
 	t.traceLogAppends()
 	t.traceConsumerGroups()
@@ -114,7 +116,6 @@ const (
 	firstPartitionThreadID = 2
 )
 
-// partitionThreadID returns the trace thread ID of partition p.
 func partitionThreadID(p int32) int32 { return firstPartitionThreadID + p }
 
 // controllersThreadID returns the trace thread ID of a cluster's controllers. Those of all clusters
@@ -140,14 +141,12 @@ func (t *tracer) add(e event) {
 	t.events = append(t.events, e)
 }
 
-// addDurationEvent adds an event that lasts from one time to another.
 func (t *tracer) addDurationEvent(pid, tid int32, from, to time.Duration, name, category string, args ...eventArg) {
 	t.add(event{
 		at: from, duration: to - from, phase: 'X', pid: pid, tid: tid, name: name, category: category, args: args,
 	})
 }
 
-// addInstantEvent adds an event without a duration.
 func (t *tracer) addInstantEvent(pid, tid int32, at time.Duration, name, category string, args ...eventArg) {
 	t.add(event{at: at, phase: 'i', pid: pid, tid: tid, name: name, category: category, args: args})
 }

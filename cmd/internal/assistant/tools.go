@@ -50,8 +50,8 @@ type scenarioInput struct {
 	Full     bool     `json:"full,omitempty" jsonschema:"add all tables to the result"`
 }
 
-// newCommandLine returns the command with the flags that the tools run and plan share. The operand is the scenario's
-// path, "-" for text that is passed on stdin, or "" if the input has no scenario. The caller appends it.
+// newCommandLine returns the command with the flags that run and plan share. It returns the scenario's operand
+// separately, because plan may pass it as a flag: a path, "-" for text on stdin, or "" if there is no scenario.
 func (in scenarioInput) newCommandLine(command string) (c commandLine, operand string, err error) {
 	c = commandLine{command, "--quiet"}
 	c.add("set", in.Set...)

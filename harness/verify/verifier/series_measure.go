@@ -21,6 +21,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/bug"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // MaxFailuresPerScenario is how often one invocation lets a scenario fail before it goes on to the next.
@@ -45,13 +46,8 @@ func (c *seriesScenario) nextDiscardedPath() string {
 	return filepath.Join(c.dir, fmt.Sprintf("discarded-%d.json", len(c.discarded)+1))
 }
 
-func (c *seriesScenario) countDiscarded(kind verify.DiscardKind) (n int) {
-	for _, d := range c.discarded {
-		if d.Kind == kind {
-			n++
-		}
-	}
-	return n
+func (c *seriesScenario) countDiscarded(kind verify.DiscardKind) int {
+	return stats.CountFunc(c.discarded, func(d verify.DiscardedRun) bool { return d.Kind == kind })
 }
 
 // loadAttempts reads the repetitions and the discarded runs that c does not have yet.

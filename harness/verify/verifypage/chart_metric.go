@@ -61,7 +61,7 @@ func MetricFigure(s *verify.ScenarioResult, rows []verify.MetricRow) *plot.Figur
 		LegendEntries: []plot.LegendEntry{
 			plot.LineLegend("predicted", plot.Blue),
 			plot.AreaLegend("95 % interval for one repetition", plot.TranslucentBlue),
-			plot.DotLegend("measured", measuredDotStyle()),
+			plot.DotLegend("measured", measuredDotStyle),
 		},
 	}
 	if len(panels) == 1 {

@@ -8,6 +8,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/kafkasim/kafkasim/harness/verify"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -16,28 +17,28 @@ import (
 // verification verdict, relative to the metric's prediction interval. It returns nil if there is no
 // such metric.
 func VerificationOverviewFigure(s *verify.ScenarioResult) *plot.Figure {
-	o := overviewChart{}
+	var rows []*verify.MetricRow
 	for i := range s.Rows {
 		if s.Rows[i].CountsInVerdict {
-			o.rows = append(o.rows, &s.Rows[i])
+			rows = append(rows, &s.Rows[i])
 		}
 	}
-	if len(o.rows) == 0 {
+	if len(rows) == 0 {
 		return nil
 	}
 	f := &plot.Figure{
 		Name: "overview", Title: s.Name + ": " + string(s.Verdict),
 		Subtitle: fmt.Sprintf("%d of %d measured values are inside their 95 %% interval",
 			s.Summary.ValuesInsideInterval, s.Summary.MeasuredValueCount),
-		Width: plot.FigureWidth, Height: vg.Length(128 + overviewRowHeight*len(o.rows)),
+		Width: plot.FigureWidth, Height: vg.Length(128 + overviewRowHeight*len(rows)),
 		LegendEntries: []plot.LegendEntry{
 			plot.AreaLegend("95 % interval for one repetition", plot.TranslucentBlue),
 			plot.LineLegend("predicted median", plot.Blue),
-			plot.DotLegend("measured, inside", insideIntervalDotStyle()),
-			plot.DotLegend("outside", outsideIntervalDotStyle()),
-			plot.DotLegend("off scale", offScaleDotStyle()),
+			plot.DotLegend("measured, inside", insideIntervalDotStyle),
+			plot.DotLegend("outside", outsideIntervalDotStyle),
+			plot.DotLegend("off scale", offScaleDotStyle),
 		},
-		Draw: o.draw,
+		Draw: func(c draw.Canvas) { drawOverview(c, rows) },
 	}
 	return f
 }
@@ -46,30 +47,19 @@ func VerificationOverviewFigure(s *verify.ScenarioResult) *plot.Figure {
 // it.
 const overviewRowHeight = 27
 
-// An overviewChart draws verification rows one below the other.
-type overviewChart struct {
-	rows []*verify.MetricRow
-}
-
-func insideIntervalDotStyle() draw.GlyphStyle {
-	return draw.GlyphStyle{Color: plot.TextColour, Radius: 2.2, Shape: draw.CircleGlyph{}}
-}
-
-func outsideIntervalDotStyle() draw.GlyphStyle {
-	return draw.GlyphStyle{Color: plot.Orange, Radius: 2.8, Shape: draw.BoxGlyph{}}
-}
-
-func offScaleDotStyle() draw.GlyphStyle {
-	return draw.GlyphStyle{Color: plot.Orange, Radius: 3.6, Shape: draw.PyramidGlyph{}}
-}
+var (
+	insideIntervalDotStyle  = draw.GlyphStyle{Color: plot.TextColour, Radius: 2.2, Shape: draw.CircleGlyph{}}
+	outsideIntervalDotStyle = draw.GlyphStyle{Color: plot.Orange, Radius: 2.8, Shape: draw.BoxGlyph{}}
+	offScaleDotStyle        = draw.GlyphStyle{Color: plot.Orange, Radius: 3.6, Shape: draw.PyramidGlyph{}}
+)
 
 // overviewAxisLimitInHalfWidths is how far the overview figure's axis extends on each side of a
 // prediction interval's midpoint. The unit is half the width of the interval.
 const overviewAxisLimitInHalfWidths = 3.0
 
-// draw draws each row's name and values, and below them its prediction interval with a dot for each
+// drawOverview draws each row's name and values, and below them its prediction interval with a dot for each
 // measurement.
-func (o *overviewChart) draw(c draw.Canvas) {
+func drawOverview(c draw.Canvas, rows []*verify.MetricRow) {
 	name := plot.TextStyle(plot.LabelFontSize, plot.TextColour, false)
 	figure := plot.TextStyle(plot.LabelFontSize-0.5, plot.MutedColour, false)
 	x := func(v float64) vg.Length {
@@ -80,10 +70,10 @@ func (o *overviewChart) draw(c draw.Canvas) {
 	head.XAlign = draw.XRight
 	c.FillText(head, vg.Point{X: c.Max.X, Y: c.Max.Y}, "interval → measured median")
 	top := c.Max.Y - overviewRowHeight/2
-	bottom := top - vg.Length(overviewRowHeight*len(o.rows))
-	for i, r := range o.rows {
+	bottom := top - vg.Length(overviewRowHeight*len(rows))
+	for i, r := range rows {
 		y := top - vg.Length(overviewRowHeight*i)
-		text := formatIntervalAndMedian(r)
+		text := r.FormatInterval() + " → " + format.Quantity(float64(r.MeasuredMedian), r.Unit)
 		c.FillText(name, vg.Point{X: c.Min.X, Y: y},
 			plot.Ellipsize(name, r.Title(), c.Max.X-c.Min.X-figure.Width(text)-8))
 		right := figure
@@ -93,7 +83,7 @@ func (o *overviewChart) draw(c draw.Canvas) {
 		for v := -overviewAxisLimitInHalfWidths; v <= overviewAxisLimitInHalfWidths; v++ {
 			c.StrokeLine2(draw.LineStyle{Color: plot.GridColour, Width: 0.4}, x(v), middle-5, x(v), middle+5)
 		}
-		o.drawRow(c, r, x, middle)
+		drawOverviewRow(c, r, x, middle)
 	}
 	foot := plot.TextStyle(plot.TickFontSize, plot.MutedColour, false)
 	foot.XAlign = draw.XCenter
@@ -101,7 +91,7 @@ func (o *overviewChart) draw(c draw.Canvas) {
 		"Each row is scaled to the width of its interval.")
 }
 
-func (o *overviewChart) drawRow(c draw.Canvas, r *verify.MetricRow, x func(float64) vg.Length, y vg.Length) {
+func drawOverviewRow(c draw.Canvas, r *verify.MetricRow, x func(float64) vg.Length, y vg.Length) {
 	low, high := float64(r.IntervalLow), float64(r.IntervalHigh)
 	middle := (low + high) / 2
 	half := (high - low) / 2
@@ -114,25 +104,19 @@ func (o *overviewChart) drawRow(c draw.Canvas, r *verify.MetricRow, x func(float
 		}
 		return math.Copysign(math.Inf(1), v-middle)
 	}
-	c.SetColor(plot.TranslucentBlue)
-	c.Fill(vg.Rectangle{Min: vg.Point{X: x(-1), Y: y - 4.5}, Max: vg.Point{X: x(1), Y: y + 4.5}}.Path())
+	plot.FillRectangle(c, plot.TranslucentBlue, vg.Point{X: x(-1), Y: y - 4.5}, vg.Point{X: x(1), Y: y + 4.5})
 	c.StrokeLine2(draw.LineStyle{Color: plot.Blue, Width: 1.6}, x(position(float64(r.PredictedMedian))), y-4.5,
 		x(position(float64(r.PredictedMedian))), y+4.5)
-	for _, v := range measuredValues(r) {
+	for _, v := range result.DropNaN(toFloats(r.Measured)) {
 		at := position(v)
-		style := insideIntervalDotStyle()
+		style := insideIntervalDotStyle
 		switch {
 		case math.Abs(at) > overviewAxisLimitInHalfWidths:
 			at = math.Copysign(overviewAxisLimitInHalfWidths, at)
-			style = offScaleDotStyle()
+			style = offScaleDotStyle
 		case v < low || v > high:
-			style = outsideIntervalDotStyle()
+			style = outsideIntervalDotStyle
 		}
 		c.DrawGlyph(style, vg.Point{X: x(at), Y: y})
 	}
-}
-
-// formatIntervalAndMedian formats a row's prediction interval and measured median.
-func formatIntervalAndMedian(r *verify.MetricRow) string {
-	return r.FormatInterval() + " → " + format.Quantity(float64(r.MeasuredMedian), r.Unit)
 }

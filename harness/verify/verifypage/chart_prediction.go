@@ -19,7 +19,7 @@ import (
 // latency. It shows the prediction interval as a band, and each run measured on real Kafka as a
 // dot.
 func predictionPanel(row *verify.MetricRow) *gonumplot.Plot {
-	measured := measuredValues(row)
+	measured := result.DropNaN(toFloats(row.Measured))
 	all := slices.Clone(measured)
 	for _, q := range row.Quantiles {
 		all = append(all, float64(q.Value))
@@ -50,30 +50,15 @@ func predictionPanel(row *verify.MetricRow) *gonumplot.Plot {
 	for i, v := range measured {
 		dots[i] = plotter.XY{X: v * m.ConversionFactor, Y: (float64(i) + 0.5) / float64(len(measured))}
 	}
-	p.Add(&plotter.Scatter{XYs: dots, GlyphStyle: measuredDotStyle()})
+	p.Add(&plotter.Scatter{XYs: dots, GlyphStyle: measuredDotStyle})
 	return p
 }
 
-// measuredValues returns the values of a verification row that were measured on real Kafka,
-// skipping runs that have no value.
-func measuredValues(row *verify.MetricRow) []float64 {
-	var out []float64
-	for _, v := range row.Measured {
-		if !math.IsNaN(float64(v)) {
-			out = append(out, float64(v))
-		}
-	}
-	return out
-}
-
-func measuredDotStyle() draw.GlyphStyle {
-	return draw.GlyphStyle{Color: plot.Orange, Radius: 2.6, Shape: draw.CircleGlyph{}}
-}
+var measuredDotStyle = draw.GlyphStyle{Color: plot.Orange, Radius: 2.6, Shape: draw.CircleGlyph{}}
 
 // A verticalBand fills the plot between two x values.
 type verticalBand struct {
 	minX, maxX float64
-	style      plotter.Polygon
 }
 
 // newIntervalBand returns the band for a prediction interval. A very narrow interval is widened to
@@ -83,7 +68,7 @@ func newIntervalBand(low, high, axisRange float64) *verticalBand {
 		middle := (low + high) / 2
 		low, high = middle-0.002*axisRange, middle+0.002*axisRange
 	}
-	return &verticalBand{minX: low, maxX: high, style: plotter.Polygon{Color: plot.TranslucentBlue}}
+	return &verticalBand{minX: low, maxX: high}
 }
 
 // Plot implements gonumplot.Plotter.
@@ -93,8 +78,7 @@ func (b *verticalBand) Plot(c draw.Canvas, p *gonumplot.Plot) {
 	if high <= low {
 		return
 	}
-	c.SetColor(b.style.Color)
-	c.Fill(vg.Rectangle{Min: vg.Point{X: low, Y: c.Min.Y}, Max: vg.Point{X: high, Y: c.Max.Y}}.Path())
+	plot.FillRectangle(c, plot.TranslucentBlue, vg.Point{X: low, Y: c.Min.Y}, vg.Point{X: high, Y: c.Max.Y})
 }
 
 // cdfLine returns the cumulative distribution function defined by quantiles, as a line from one end
@@ -141,13 +125,10 @@ func pooledPercentilePanel(data *verify.PlotData, metric string) *gonumplot.Plot
 	}
 	p.Add(plot.NewGrid())
 	if !slices.Equal(d.Low, d.High) {
-		p.Add(&plotter.Polygon{
-			XYs: []plotter.XYs{
-				append(percentileCurve(d.QuantileLevels, d.High, scale),
-					reverseInPlace(percentileCurve(d.QuantileLevels, d.Low, scale))...),
-			},
-			Color: plot.TranslucentBlue,
-		})
+		lower := percentileCurve(d.QuantileLevels, d.Low, scale)
+		slices.Reverse(lower)
+		outline := append(percentileCurve(d.QuantileLevels, d.High, scale), lower...)
+		p.Add(&plotter.Polygon{XYs: []plotter.XYs{outline}, Color: plot.TranslucentBlue})
 	}
 	p.Add(
 		&plotter.Line{
@@ -184,11 +165,6 @@ func percentileCurve(p []float64, values []result.Figure, scale float64) plotter
 		out[i] = plotter.XY{X: plot.PercentilePosition(p[i]), Y: float64(v) * scale}
 	}
 	return out
-}
-
-func reverseInPlace(line plotter.XYs) plotter.XYs {
-	slices.Reverse(line)
-	return line
 }
 
 // padAxis extends both ends of an axis by a fraction of its range. An axis with a single value is

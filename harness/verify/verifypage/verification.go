@@ -89,16 +89,11 @@ func verifiedPathTables(s *verify.ScenarioResult) (tables []render.Block) {
 
 // formatMeasuredRange formats the range from the lowest to the highest measured value of a row.
 func formatMeasuredRange(r *verify.MetricRow) string {
-	low, high := math.Inf(1), math.Inf(-1)
-	for _, v := range r.Measured {
-		if v := float64(v); !math.IsNaN(v) {
-			low, high = min(low, v), max(high, v)
-		}
-	}
-	if low > high {
+	values := result.DropNaN(toFloats(r.Measured))
+	if len(values) == 0 {
 		return format.Missing
 	}
-	return format.Range(low, high, r.Unit)
+	return format.Range(slices.Min(values), slices.Max(values), r.Unit)
 }
 
 // describeScenarioAccuracy is like describeAccuracy, but counts the rows of a scenario that has no verdict.
@@ -188,7 +183,8 @@ func verificationFindings(s *verify.ScenarioResult) []render.Block {
 	}
 	warnings := render.Bullets(render.StyleWarning, s.Notes...)
 	for _, d := range s.DisturbedRepetitions {
-		warnings = append(warnings, render.Bullet{Text: describeDisturbedMeasurement(d), Style: render.StyleWarning})
+		text := fmt.Sprintf("repetition %d was disturbed but is still counted: %s", d.Repetition, d.Reason)
+		warnings = append(warnings, render.Bullet{Text: text, Style: render.StyleWarning})
 	}
 	for i, w := range s.Warnings {
 		if !slices.Contains(facts.Disturbances, i) {
@@ -212,10 +208,6 @@ func verificationFindings(s *verify.ScenarioResult) []render.Block {
 			Visibility: render.InFullOutputAndPages, Blocks: []render.Block{slices.Concat(mispredictions, warnings)},
 		},
 	}
-}
-
-func describeDisturbedMeasurement(d verify.DisturbedRepetition) string {
-	return fmt.Sprintf("repetition %d was disturbed but is still counted: %s", d.Repetition, d.Reason)
 }
 
 func accuracyByMetricTable(v *verify.Verification) *render.Table {

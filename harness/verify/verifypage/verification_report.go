@@ -12,6 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // Report compares simulated predictions with measurements of real Kafka. The verdict comes first. Each scenario then
@@ -146,12 +147,7 @@ func verificationKeyFigures(v *verify.Verification) []render.KeyFigure {
 	if s.MeasuredValueCount == 0 {
 		return nil
 	}
-	passed := 0
-	for i := range v.Scenarios {
-		if v.Scenarios[i].Verdict == verify.Pass {
-			passed++
-		}
-	}
+	passed := stats.CountFunc(v.Scenarios, func(s verify.ScenarioResult) bool { return s.Verdict == verify.Pass })
 	return []render.KeyFigure{
 		{
 			Label: "Inside the 95 % interval",
@@ -212,7 +208,6 @@ func verificationChart(v *verify.Verification) *plot.Figure {
 	return chart.Figure()
 }
 
-// describeAccuracyGoal states a goal as a sentence.
 func describeAccuracyGoal(g verify.AccuracyGoal) string {
 	limit := format.Number(float64(g.Limit))
 	switch g.Name {

@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/evidence"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // seriesSections returns the figures of a series, and its misses.
@@ -142,16 +143,8 @@ func seriesGoals(s *verify.Series) (goals render.OutcomeList) {
 	goals = append(goals, goalOutcomeIfTested(width.Known(), width <= verify.MaxSeriesWidthRatio,
 		describeAccuracyGoal(verify.AccuracyGoal{Name: verify.WidthGoal, Limit: verify.MaxSeriesWidthRatio}),
 		"observed "+format.RoundedQuantity(float64(width), "")))
-	count := 0
-	inside := 0
-	for i := range s.Misses {
-		if m := &s.Misses[i]; m.IsUnderestimate {
-			count++
-			if m.IsInside {
-				inside++
-			}
-		}
-	}
+	count := stats.CountFunc(s.Misses, func(m verify.Miss) bool { return m.IsUnderestimate })
+	inside := stats.CountFunc(s.Misses, func(m verify.Miss) bool { return m.IsUnderestimate && m.IsInside })
 	add(count == 0, "no stall or lag is above "+format.Number(verify.MaxUnderestimate)+" times the predicted median",
 		fmt.Sprintf("observed %d, of which %d inside their intervals", count, inside))
 	return goals

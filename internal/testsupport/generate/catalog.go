@@ -108,7 +108,6 @@ func (c *FeatureCatalog) setFeatures(features []scenarioFeature) {
 	}
 }
 
-// patchForValue returns the patch for one value of the enum.
 func (e enumFeatureTemplate) patchForValue(value string) yamlMapping {
 	replacements := []string{"$value", value}
 	for name, byValue := range e.Variables {

@@ -31,7 +31,6 @@ type Scenario struct {
 	yamlDocument yamlMapping
 }
 
-// scenarioWithFeatures generates the scenario that has the features with the given indexes.
 func (c *FeatureCatalog) scenarioWithFeatures(target TestTarget, seed uint64, features []int) Scenario {
 	var s Scenario
 	patch := yamlMapping{}

@@ -8,6 +8,8 @@ import (
 	"math"
 	"slices"
 	"strings"
+
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // largeFactor is the error at which a limit of two thirds of the true figure is met.
@@ -70,11 +72,7 @@ func describeRuns(values []float64) string {
 }
 
 func mean(values []float64) float64 {
-	sum := 0.0
-	for _, v := range values {
-		sum += v
-	}
-	return sum / float64(max(1, len(values)))
+	return stats.Sum(values) / float64(max(1, len(values)))
 }
 
 // LargeErrors returns the comparisons that differ by a factor of 1.5 or more, the largest first.

@@ -169,7 +169,6 @@ func (tl *builder) wasLeaderInSameEpoch(i int) bool {
 	return start.Leader == r.Broker && start.LeaderEpoch == r.LeaderEpoch
 }
 
-// clusterOf returns the cluster of a partition.
 func (tl *builder) clusterOf(p int32) *scenario.Cluster {
 	return &tl.Spec.Clusters[tl.clusterIndexOf(p)]
 }
@@ -320,7 +319,6 @@ func (tl *builder) affectsPartitionLinks(p, index int32) bool {
 	return false
 }
 
-// hasFaultEnded reports whether the fault that begins with Faults[i] has ended by the given time.
 func (tl *builder) hasFaultEnded(i int, at time.Duration) bool {
 	f := &tl.Faults[i]
 	kind := tl.Spec.Faults[f.ScenarioFaultIndex].Kind

@@ -47,7 +47,6 @@ func formatTime(at time.Duration) string {
 	return format.DurationInSeconds(at, decimals)
 }
 
-// addStallStartStep adds the event that marks the start of a stall.
 func (tl *builder) addStallStartStep(p int32, s eventlog.ProduceStall) {
 	for i := range tl.BatchCompletions {
 		e := &tl.BatchCompletions[i]
@@ -63,7 +62,6 @@ func (tl *builder) addStallStartStep(p int32, s eventlog.ProduceStall) {
 	tl.addStep(s.From, "a record is waiting for %s, and the stall begins", tl.Partitions[p].Name)
 }
 
-// addStallEndStep adds the event that ended a stall.
 func (tl *builder) addStallEndStep(p int32, s eventlog.ProduceStall) {
 	failed := false
 	for i := range tl.BatchCompletions {

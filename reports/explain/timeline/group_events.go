@@ -116,7 +116,6 @@ func (tl *builder) addOffsetCommitSteps(group, p int32, until time.Duration) {
 	}
 }
 
-// groupReadsPartition reports whether a group subscribes to a partition's topic.
 func (tl *builder) groupReadsPartition(group int, p int32) bool {
 	for _, topic := range tl.Spec.Groups[group].Topics {
 		if int32(topic) == tl.Partitions[p].Topic {

@@ -11,7 +11,6 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-// producerOf returns the specification of a record's producer.
 func (tl *builder) producerOf(id int32) *scenario.Producer {
 	return &tl.Spec.Producers[tl.Producers[tl.Records[id].Producer].ScenarioProducerIndex]
 }
@@ -92,7 +91,6 @@ func (tl *builder) findBatchCompletion(batch int32) (eventlog.BatchCompletion, b
 	return eventlog.BatchCompletion{}, false
 }
 
-// leaderAppendsOfBatch returns the events in which a leader appended a batch.
 func (tl *builder) leaderAppendsOfBatch(batch int32) []eventlog.LeaderAppend {
 	var out []eventlog.LeaderAppend
 	for i := range tl.LeaderAppends {
@@ -237,7 +235,6 @@ func (tracker *batchReplicaTracker) markBatchRemoved(
 	tracker.offsetsByBroker[broker] = kept
 }
 
-// brokerHadBatch reports whether a broker had the tracked batch in its log at the given time.
 func brokerHadBatch(changes []batchReplicaChange, broker int32, at time.Duration) bool {
 	n := 0
 	for _, h := range changes {
