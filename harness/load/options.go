@@ -17,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/kafkasim/kafkasim/internal/system"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -105,12 +106,8 @@ func (s *clientOptions) setRetryBackoff(base, maxBackoff time.Duration, stream r
 // settingValue returns the value that the scenario gives for a Kafka setting, or "" if it is not
 // set.
 func settingValue(settings []scenario.Setting, name string) string {
-	for _, s := range settings {
-		if s.Name == name {
-			return strings.TrimSpace(s.Value)
-		}
-	}
-	return ""
+	s, _ := kafkaconfig.FindSetting(settings, name)
+	return strings.TrimSpace(s.Value)
 }
 
 // addScenarioSettingsNote records the scenario's Kafka settings in the journal header.

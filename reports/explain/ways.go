@@ -369,8 +369,7 @@ func requestWays() map[way.Way]wayRow {
 		way.ServiceDown:      ofService("an instance of ", " was down"),
 		way.ThreadsExhausted: how(situation.describeExhaustedService, threadRule),
 		way.SlowService: how(func(s situation) string {
-			return "calls timed out " +
-				"in " + s.describeService(s.way.Where)
+			return "calls timed out in " + s.describeService(s.way.Where)
 		}, threadRule),
 		way.PublishTimeout: ofService("calls timed out while ", " waited for Kafka").afterStall(),
 		way.PublishFailed:  ofService("", " failed to publish its records").afterStall(),

@@ -30,8 +30,7 @@ func OfAutoscaler(set *result.Set, group string, at time.Duration) (decisions []
 	for i := range decisions {
 		d := &decisions[i]
 		steps = append(steps, Step{At: d.At, Description: describeAutoscalerDecision(d)})
-		from = min(from,
-			d.At)
+		from = min(from, d.At)
 		to = max(to, d.At)
 	}
 	for i, f := range set.About.Faults {

@@ -1,6 +1,7 @@
 package timeline
 
 import (
+	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
@@ -117,12 +118,7 @@ func (tl *builder) addOffsetCommitSteps(group, p int32, until time.Duration) {
 }
 
 func (tl *builder) groupReadsPartition(group int, p int32) bool {
-	for _, topic := range tl.Spec.Groups[group].Topics {
-		if int32(topic) == tl.Partitions[p].Topic {
-			return true
-		}
-	}
-	return false
+	return slices.Contains(tl.Spec.Groups[group].Topics, int(tl.Partitions[p].Topic))
 }
 
 // findProcessingFailure returns a group's failure to process a record, or nil if there was none.
