@@ -14,7 +14,7 @@ import (
 // This example is quoted in docs/library.md, as is the rest of this file.
 
 func ExampleRun() {
-	spec, err := kafkasim.Load("testdata/orders.yaml", "replications=8")
+	spec, err := kafkasim.Load("testdata/orders.yaml", "runs=8")
 	if err != nil {
 		log.Fatal(err)
 	}

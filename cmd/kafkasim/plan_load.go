@@ -25,7 +25,7 @@ func (s *session) readPlanWorkload(name string, o *planOptions) (*plan.Workload,
 	return w, texts[0], s.reportPlanError(err)
 }
 
-// planSource returns the scenario in the form that package planning changes and parses.
+// planSource returns the scenario in the form that package plan changes and parses.
 func (t scenarioText) planSource() plan.Source {
 	parseVersion := func(text []byte, overrides []scenario.Override) (*scenario.Spec, []scenario.Problem) {
 		version := t

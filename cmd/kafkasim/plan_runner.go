@@ -10,7 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// planRunner connects package planning to the session's simulator and progress display.
+// planRunner connects package plan to the session's simulator and progress display.
 func (s *session) planRunner(o *planOptions) *plan.Runner {
 	return &plan.Runner{
 		SkipsSimulation: o.skipSimulation,

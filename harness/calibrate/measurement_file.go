@@ -39,16 +39,18 @@ func ReadMeasurement(text []byte) (Measurement, error) {
 	decoder := json.NewDecoder(bytes.NewReader(text))
 	decoder.DisallowUnknownFields()
 	var k measurementFile
-	if err := decoder.Decode(&k); err != nil || len(k.Result) == 0 {
+	err := decoder.Decode(&k) // It reads the known fields in any case.
+	if newer := checkFormat(k.Format); newer != nil && len(k.Result) > 0 {
+		return Measurement{}, newer
+	}
+	if err != nil || len(k.Result) == 0 {
 		return Measurement{}, errors.New("this file was not written by calibrate --json")
 	}
 	set, err := result.Read(bytes.NewReader(k.Result))
 	if err != nil {
 		return Measurement{}, err
 	}
-	if err := k.upgrade(set); err != nil {
-		return Measurement{}, err
-	}
+	k.upgrade(set)
 	spec := scenarioOfRevision(k.Revision)
 	switch {
 	case set.Scenario != HealthyScenario().Name || set.Origin != result.Measured:

@@ -2,9 +2,9 @@ package calibrate
 
 import (
 	_ "embed" // for the former calibration scenario
-	"fmt"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -55,17 +55,15 @@ func (c *calibrationData) upgrade() error {
 }
 
 // upgrade completes a file whose measured result is set.
-func (f *measurementFile) upgrade(set *result.Set) error {
+func (f *measurementFile) upgrade(set *result.Set) {
 	if f.Format == 0 {
 		f.Revision = revisionsByHash[set.SpecSHA256]
 	}
-	return checkFormat(f.Format)
 }
 
 func checkFormat(format int) error {
 	if format > fileFormat {
-		return fmt.Errorf("the calibration has format %d, and this version reads format %d; use a newer kafkasim",
-			format, fileFormat)
+		return diag.NewerFormatError("calibration", format, fileFormat)
 	}
 	return nil
 }

@@ -1,7 +1,6 @@
 package saved
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -36,8 +35,7 @@ func ParseWithDefaultsOf(format int, source Source) (*scenario.Spec, error) {
 
 func checkFormat(format, current int) error {
 	if format > current {
-		return fmt.Errorf("the file has format %d, and this version reads format %d; use a newer kafkasim",
-			format, current)
+		return diag.NewerFormatError("file", format, current)
 	}
 	return nil
 }

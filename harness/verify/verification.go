@@ -7,6 +7,7 @@ import (
 	"io"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
 // A Verification is the result of comparing predictions with measurements. `kafkasim verify --json`
@@ -322,8 +323,7 @@ func Read(r io.Reader) (*Verification, error) {
 	}
 	switch {
 	case f.Format > Format:
-		return nil, fmt.Errorf("the verification has format %d, and this version reads up to %d; use a newer kafkasim",
-			f.Format, Format)
+		return nil, diag.NewerFormatError("verification", f.Format, Format)
 	case err != nil:
 		return nil, fmt.Errorf("this is not a verification: %w", err)
 	case f.Verdict == "" || f.TestParameters.Confidence == 0:

@@ -20,7 +20,7 @@
 // # Stages
 //
 // A stage uses only those before it: setup, faults, cleaners, load, uploads, disks, catchup, effects, incidents,
-// degradation, overload, producers, transactions, standby, calls, consumers, latency, regions, lineage, windowing,
+// degradation, overload, producers, transactions, standby, calls, consumers, latency, regions, lineage, aggregating,
 // results, scraping. These are the exceptions to the pattern:
 //
 //   - Instead of a Stage, setup has a Run, effects a Log, lineage a Graph, and scraping a Scraper and a
@@ -28,7 +28,7 @@
 //   - uploads gets the sizes of logs from the later stage disks, through a callback.
 //   - incidents moves records away from unhealthy partitions after degradation, which adds to them.
 //   - cleaners runs when another stage first reads its logs.
-//   - producers runs overload, and results runs lineage, windowing and the counts of regions.
+//   - producers runs overload, and results runs lineage, aggregating and the counts of regions.
 //   - scraping observes the groups of consumers while they run, through a consumers.View.
 //
 // A stage that creates a write stall or a write limit attaches a breakdown.Cause, which later stages charge to the

@@ -47,7 +47,7 @@ type simulation struct {
 	consumers    consumers.Stage
 	latency      latency.Stage
 	regions      regions.Stage
-	windowing    aggregating.Stage
+	aggregating  aggregating.Stage
 	results      results.Stage
 	scraping     scraping.Input
 }
@@ -89,14 +89,14 @@ func (s *simulation) connect() {
 		Run: &s.Run, Faults: &s.faults, Effects: &s.effects, Producers: &s.producers, Standby: &s.standby,
 		Consumers: &s.consumers, Latency: &s.latency,
 	}
-	s.windowing.Input = aggregating.Input{
+	s.aggregating.Input = aggregating.Input{
 		Run: &s.Run, Effects: &s.effects, Producers: &s.producers, Consumers: &s.consumers, Latency: &s.latency,
 	}
 	s.results.Input = results.Input{
 		Run: &s.Run, Faults: &s.faults, Cleaners: &s.cleaners, Load: &s.load, Disks: &s.disks,
 		CatchUp: &s.catchUp, Effects: &s.effects, Incidents: &s.incidents, Degradation: &s.degradation,
 		Overload: &s.overload, Producers: &s.producers, Calls: &s.calls, Consumers: &s.consumers, Latency: &s.latency,
-		Regions: &s.regions, Windowing: &s.windowing,
+		Regions: &s.regions, Aggregating: &s.aggregating,
 	}
 	s.scraping = scraping.Input{
 		Run: &s.Run, Faults: &s.faults, Cleaners: &s.cleaners, Disks: &s.disks, Effects: &s.effects,

@@ -138,6 +138,7 @@ type CauseForm string
 const (
 	CauseOnly  CauseForm = ""      // the words do not state the problem
 	NamesStall CauseForm = "stall" // they state that writes stalled
+	NamesLag   CauseForm = "lag"   // they state that a group fell behind
 )
 
 // A Machine is a broker or a dedicated controller, together with what happened to it in the

@@ -83,8 +83,7 @@ func Read(r io.Reader) (*Set, error) {
 	case f.PartFormat > 0:
 		return nil, errors.New("this is a partial result; combine all parts with `kafkasim merge`")
 	case f.Format > Format:
-		return nil, fmt.Errorf("the result has format %d, and this version reads up to %d; use a newer kafkasim",
-			f.Format, Format)
+		return nil, diag.NewerFormatError("result", f.Format, Format)
 	case err != nil && f.Origin == "":
 		return nil, errors.New("this is not a result file: " + describeDecodeError(err))
 	case err != nil:

@@ -184,10 +184,10 @@ func (f *Fault) parseWords() {
 // cause's words. Only format 1 has causes whose words state that a group fell behind.
 func upgradeCauseFacts(stored *CauseFacts, why string) CauseFacts {
 	switch {
-	case stored != nil:
+	case stored != nil && (stored.Form == CauseOnly || stored.Form == NamesStall):
 		return *stored
-	case strings.Contains(why, " fell behind"):
-		return CauseFacts{Form: "lag"}
+	case stored != nil, strings.Contains(why, " fell behind"): // Format 1 has two forms for lag.
+		return CauseFacts{Form: NamesLag}
 	case strings.HasPrefix(why, "writes stalled"):
 		return CauseFacts{Form: NamesStall}
 	}

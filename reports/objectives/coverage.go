@@ -25,6 +25,16 @@ type trafficCoverage struct {
 }
 
 func newTrafficCoverage(set *result.Set, spec *scenario.Spec) *trafficCoverage {
+	return coverageOfProducers(set, spec, func(p *scenario.Producer) bool { return hasGeneratedRecords(set, p) })
+}
+
+func hasGeneratedRecords(set *result.Set, p *scenario.Producer) bool {
+	m, found := set.Metric(metricname.RecordsGenerated + metricname.OfProducer(p.Name))
+	return !found || m.Mean > 0
+}
+
+// coverageOfProducers returns the coverage if only the active producers generate records.
+func coverageOfProducers(set *result.Set, spec *scenario.Spec, isActive func(*scenario.Producer) bool) *trafficCoverage {
 	c := &trafficCoverage{
 		results:                  set,
 		spec:                     spec,
@@ -32,8 +42,7 @@ func newTrafficCoverage(set *result.Set, spec *scenario.Spec) *trafficCoverage {
 		topicHasConsumers:        make([]bool, len(spec.Topics)),
 	}
 	for i := range spec.Producers {
-		m, found := set.Metric(metricname.RecordsGenerated + metricname.OfProducer(spec.Producers[i].Name))
-		c.producerGeneratedRecords[i] = !found || m.Mean > 0
+		c.producerGeneratedRecords[i] = isActive(&spec.Producers[i])
 	}
 	c.topicReceivedRecords = spec.TopicsReceivingRecords(func(producer int) bool {
 		return c.producerGeneratedRecords[producer]

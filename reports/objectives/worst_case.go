@@ -13,7 +13,10 @@ import (
 // was found and the bound, so a pass is a proof only if the bound meets the limit too. A limit that allows no loss
 // passes only then.
 func newWorstCaseJudge(set *result.Set, spec *scenario.Spec, whole *result.WorstCase) judge {
-	coverage := newTrafficCoverage(set, spec)
+	// The search also covers a producer that is too slow to send a record in the scenario's own runs.
+	coverage := coverageOfProducers(set, spec, func(p *scenario.Producer) bool {
+		return p.Rate.PeakWithoutBursts() > 0 || hasGeneratedRecords(set, p)
+	})
 	return func(o *scenario.Objective) result.ObjectiveResult {
 		w := whole.ScopeOf(o.Metric)
 		if w == nil {

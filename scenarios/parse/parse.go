@@ -34,8 +34,8 @@ type Options struct {
 	// and a trace's file: key is listed as unsupported.
 	ReadFile ReadFile
 	// KeepsAllRuns gives a large scenario the default number of runs instead of
-	// Spec.AffordableRuns. Parts and baselines need it, because they are combined or compared with
-	// the files of other releases.
+	// Spec.AffordableRuns. Parts and baselines need it, because all of their sides must have the
+	// same number of runs.
 	KeepsAllRuns bool
 }
 

@@ -104,7 +104,7 @@ func (p *panel) addGroup(spec *scenario.Spec, g *scenario.Group) {
 	}
 	p.addIfWritten("Time per record", "processing")
 	p.addIfWritten("Time per record", "processing.time")
-	if !g.Protocol.IsBrokerAssigned() {
+	if !g.Protocol.IsBrokerAssigned() && !spec.IsMirrorMaker(g) { // MirrorMaker's workers have their own default.
 		p.addSettings(g.Client.Catalog(kafkaconfig.ConsumerScope, g.ClientVersion),
 			g.Client.ConsumerRules(g.Protocol, &g.Config), "session.timeout.ms")
 	}

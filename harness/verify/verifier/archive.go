@@ -3,7 +3,6 @@ package verifier
 import (
 	"bytes"
 	"compress/gzip"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -142,11 +141,12 @@ func ReadDiscardedRuns(read func(path string) ([]byte, error), dir string) ([]ve
 	if err != nil {
 		return nil, err
 	}
-	var stored struct {
-		Series verify.Series `json:"series"`
-	}
-	if err := json.Unmarshal(text, &stored); err != nil {
+	stored, err := verify.Read(bytes.NewReader(text))
+	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	if stored.Series == nil {
+		return nil, nil
 	}
 	return stored.Series.Discarded, nil
 }

@@ -127,7 +127,7 @@ func (x *Series) runRepetitions(ctx context.Context, c *seriesScenario, p *serie
 	}
 	if len(c.repetitions) > 0 {
 		var err error
-		if spec, err = c.restoreDefaults(); err != nil {
+		if spec, err = x.restoreDefaults(c); err != nil {
 			return err
 		}
 	}
@@ -143,7 +143,7 @@ func (x *Series) runRepetitions(ctx context.Context, c *seriesScenario, p *serie
 }
 
 // restoreDefaults returns the scenario with the defaults of its finished repetitions, so that all have the same.
-func (c *seriesScenario) restoreDefaults() (*scenario.Spec, error) {
+func (x *Series) restoreDefaults(c *seriesScenario) (*scenario.Spec, error) {
 	set, err := part.Merge(c.repetitions, result.ForEachSequential)
 	if err != nil {
 		return nil, err
@@ -151,6 +151,9 @@ func (c *seriesScenario) restoreDefaults() (*scenario.Spec, error) {
 	measured, err := saved.Open(set, nil)
 	if err != nil {
 		return nil, err
+	}
+	for _, w := range measured.Warnings {
+		x.LogError("warning: %s: %s", c.name, w)
 	}
 	return measured.Match(saved.Source{Name: c.scenarioPath(), Text: c.text})
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/formats/textfile"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/regex"
@@ -107,8 +108,7 @@ func Read(source []byte) (*Baseline, error) {
 	case !hasTopLevelKey(source, "baseline:"):
 		return nil, errors.New("this is not a baseline file; create one under another name with --update-baseline")
 	case (err == nil && b.FormatVersion < 1) || b.FormatVersion > FormatVersion:
-		return nil, fmt.Errorf("the baseline has format %d, and this version reads format %d; use a newer kafkasim",
-			b.FormatVersion, FormatVersion)
+		return nil, diag.NewerFormatError("baseline", b.FormatVersion, FormatVersion)
 	case err != nil && !hasTopLevelKey(source, "complete:"), err == nil && !b.IsComplete:
 		return nil, errors.New("the file is truncated; restore it from version control, " +
 			"or delete it and recreate it with --update-baseline")

@@ -85,7 +85,7 @@ func (s *Search) groupValues() (groups [][]Value) {
 }
 
 func (s *Search) textOf(file int) string {
-	return textfile.NormalizeLines(string(textfile.Normalize(s.Files[file])))
+	return scenario.UpgradeComments(textfile.NormalizeLines(string(s.Files[file])))
 }
 
 func (s *Search) valuesIn(file int) (values []Value) {

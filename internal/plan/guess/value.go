@@ -51,7 +51,7 @@ type Value struct {
 func newValue(g *parse.MarkedGuess, file int, lines []string) (Value, bool) {
 	v := Value{Guess: g.Guess, file: file, kind: g.Keys, node: g.Entry.Value}
 	if rate := g.Owner.Get("rate"); rate != nil && strings.HasPrefix(g.Keys, "producers.") {
-		v.RateLine = scenario.UpgradeComments(lines[rate.Line-1])
+		v.RateLine = lines[rate.Line-1]
 	}
 	text := quantity.StripThousandsSeparators(v.node.Text)
 	digits, _ := quantity.CutLeadingNumber(text)

@@ -1,6 +1,6 @@
 // Package aggregating estimates the results of groups with Kafka Streams windows. It describes what the run did
-// to the records on their way to each group as windows.Disturbances: losses, delays and repeats. Package
-// windows then applies these to a sample of sessions.
+// to the records on their way to each group as aggregation.Disturbances: losses, delays and repeats. Package
+// aggregation then applies these to a sample of sessions.
 //
 // It reads the record streams, the write stalls and partition losses in the effects log, the outcomes of
 // producers and groups, and the groups' lag series. It has no state, and changes only the tally.Counts that it

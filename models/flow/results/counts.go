@@ -44,7 +44,7 @@ func (st *Stage) RecordCounts() *tally.Counts {
 		counts.Groups = append(counts.Groups,
 			g.Counts(&st.Latency.OfGroup(i).LagAndLatencyDistributions, graph.ProcessedTwice(i)))
 	}
-	st.Windowing.AddToCounts(counts)
+	st.Aggregating.AddToCounts(counts)
 	counts.Tiered = st.tieredCounts()
 	st.fillServiceResults(counts)
 	_, last := st.LoadAndRunEnd()

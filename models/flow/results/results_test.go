@@ -35,7 +35,7 @@ func newStage(t *testing.T, s *stagetest.Stages) *Stage {
 		Regions: &regions.Stage{Input: regions.Input{
 			Run: s.Run, Faults: s.Faults, Effects: s.Effects, Producers: s.Producers, Consumers: s.Consumers,
 		}},
-		Windowing: &aggregating.Stage{Input: aggregating.Input{Run: s.Run, Consumers: s.Consumers}},
+		Aggregating: &aggregating.Stage{Input: aggregating.Input{Run: s.Run, Consumers: s.Consumers}},
 	}}
 }
 

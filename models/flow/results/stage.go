@@ -1,7 +1,7 @@
 // Package results assembles the result of a run: the counts, in the same tally.Counts that the batch model
 // fills, the time series, the warnings and the omissions.
 //
-// It runs packages lineage and windowing and the counts of package regions, and reads the other stages in its
+// It runs packages lineage and aggregating and the counts of package regions, and reads the other stages in its
 // Input. It owns the intervals of steady broker load, and notes whether traffic that package overload does not
 // simulate overloaded a broker. Outside itself, it warns about that overload, moves the topology's time cursor
 // to compute the load, and closes the metrics of the groups (consumers.Outcome.Counts).
@@ -57,7 +57,7 @@ type Input struct {
 	Consumers   *consumers.Stage
 	Latency     *latency.Stage
 	Regions     *regions.Stage
-	Windowing   *aggregating.Stage
+	Aggregating *aggregating.Stage
 }
 
 // A Stage assembles the result of one run. Call one of Replication, SummaryCounts and RecordCounts.

@@ -12,6 +12,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
 // partialResultJSON is the JSON form of a partial result file. The leading members describe the
@@ -184,8 +185,7 @@ func Read(name string, text []byte) (*PartialResult, error) {
 	case isSyntaxError && syntaxErr.Offset >= int64(len(text)):
 		return nil, errors.New("the file is truncated; copy it again, or rerun this part")
 	case f.FormatVersion > FormatVersion:
-		return nil, fmt.Errorf("the part has format %d, and this version reads up to %d; use a newer kafkasim",
-			f.FormatVersion, FormatVersion)
+		return nil, diag.NewerFormatError("part", f.FormatVersion, FormatVersion)
 	case f.FormatVersion < 1:
 		return nil, errors.New(
 			"this is not a partial result; create one with `kafkasim run FILE --part FIRST..LAST --json PART.json`",

@@ -35,7 +35,7 @@ func (s *LoadState) CacheKey(acks [][]time.Duration) string {
 		}
 	}
 	for _, f := range s.faults {
-		effect := services.InstanceFaultOf(f) // The key also seeds the simulation, so its format must not change.
+		effect := services.InstanceFaultOf(f) // The key also seeds the simulation.
 		parts = append(parts, f.Target.Service, f.Target.Node, struct{ slowdown, errors, down any }{
 			effect.SlowdownFactor, effect.ErrorRate, effect.Down,
 		})
