@@ -171,7 +171,10 @@ const maxBrokersPerSharedDisk = 64
 func checkSharedDiskLimit(spec *scenario.Spec) error {
 	shared := 0
 	for i := range spec.Clusters {
-		inCluster := stats.CountFunc(spec.Clusters[i].Brokers, func(b scenario.Broker) bool { return b.Hardware.DiskShared })
+		inCluster := stats.CountFunc(
+			spec.Clusters[i].Brokers,
+			func(b scenario.Broker) bool { return b.Hardware.DiskShared },
+		)
 		shared = max(shared, inCluster)
 	}
 	if shared > maxBrokersPerSharedDisk {

@@ -132,11 +132,7 @@ func (s *session) runScenarios(ctx context.Context, names []string, o runOptions
 	if err != nil {
 		return err
 	}
-	parseText := scenarioText.parse
-	if o.runRange.rawValue != "" { // A part divides all default runs, even of a large scenario.
-		parseText = scenarioText.parseWithAllRuns
-	}
-	specs, err := s.readScenariosWith(names, o.overrides, parseText)
+	specs, err := s.readScenariosToRun(names, &o)
 	if err != nil {
 		return err
 	}
@@ -176,6 +172,14 @@ func (s *session) runScenarios(ctx context.Context, names []string, o runOptions
 		code = max(code, scenarioCode)
 	}
 	return silentExitError(code)
+}
+
+// readScenariosToRun is like readScenarios, but a part divides all default runs even of a large scenario.
+func (s *session) readScenariosToRun(names []string, o *runOptions) ([]*scenario.Spec, error) {
+	if o.runRange.rawValue == "" {
+		return s.readScenarios(names, o.overrides)
+	}
+	return s.readScenariosWith(names, o.overrides, scenarioText.parseWithAllRuns)
 }
 
 // createRunOutputs creates the output files up front, so that an unwritable path is reported before

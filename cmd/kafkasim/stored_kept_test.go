@@ -12,23 +12,22 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 )
 
-// forEachKeptFormat runs a test on a copy of each folder of samples. Commit 93c981f wrote those of format 1. All have
-// the same measured figures, which come from the fake Kafka of these tests.
-func forEachKeptFormat(t *testing.T, test func(t *testing.T, dir string)) {
+// copyKeptFormats returns a copy of each folder of samples. Commit 93c981f wrote those of format 1. All have the same
+// measured figures, which come from the fake Kafka of these tests.
+func copyKeptFormats(t *testing.T) (dirs []string) {
 	t.Helper()
 	for _, name := range []string{"kept-1", "kept-2"} {
-		t.Run(name, func(t *testing.T) {
-			dir := t.TempDir()
-			if err := os.CopyFS(dir, os.DirFS(filepath.Join("testdata", name))); err != nil {
-				t.Fatal(err)
-			}
-			test(t, dir)
-		})
+		dir := filepath.Join(t.TempDir(), name)
+		if err := os.CopyFS(dir, os.DirFS(filepath.Join("testdata", name))); err != nil {
+			t.Fatal(err)
+		}
+		dirs = append(dirs, dir)
 	}
+	return dirs
 }
 
 func TestStoredMeasurementOfSmallCopyIsScored(t *testing.T) {
-	forEachKeptFormat(t, func(t *testing.T, dir string) {
+	for _, dir := range copyKeptFormats(t) {
 		p := fakeProgram()
 		p.measureOnRealKafka = nil
 		got, _ := executeVerify(t, p, "--measured", dir, "--hardware", "any", "--runs", "40", "--json", "-")
@@ -37,11 +36,11 @@ func TestStoredMeasurementOfSmallCopyIsScored(t *testing.T) {
 			!strings.Contains(got.stdout, "8.108834022247363") || !strings.Contains(got.stdout, "9.587867352822654") {
 			t.Errorf("the stalls or the origin have changed: %+v", got)
 		}
-	})
+	}
 }
 
 func TestStoredSeriesGetsAnotherRepetition(t *testing.T) {
-	forEachKeptFormat(t, func(t *testing.T, dir string) {
+	for _, dir := range copyKeptFormats(t) {
 		kafka := &fakeSeriesKafka{before: func(string) error { return nil }}
 		got := executeSeries(t.Context(), 9, kafka, "--count", "1", "--keep", dir, "--json", "-")
 		if !slices.Equal(kafka.attempts, []string{"generated-5-01/2"}) ||
@@ -49,11 +48,11 @@ func TestStoredSeriesGetsAnotherRepetition(t *testing.T) {
 			!strings.Contains(got.stdout, "8.88279732329902") {
 			t.Errorf("measured %v: %+v", kafka.attempts, got)
 		}
-	})
+	}
 }
 
 func TestStoredCalibrationIsFittedAgain(t *testing.T) {
-	forEachKeptFormat(t, func(t *testing.T, dir string) {
+	for _, dir := range copyKeptFormats(t) {
 		p, err := calibrate.Read("profile.yaml", []byte(mustReadFile(t, filepath.Join(dir, "profile.yaml"))))
 		if err != nil {
 			t.Fatal(err)
@@ -67,11 +66,11 @@ func TestStoredCalibrationIsFittedAgain(t *testing.T) {
 				t.Errorf("%s: %+v", name, got)
 			}
 		}
-	})
+	}
 }
 
 func TestStoredBaselineKeepsItsFiguresAndFiles(t *testing.T) {
-	forEachKeptFormat(t, func(t *testing.T, dir string) {
+	for _, dir := range copyKeptFormats(t) {
 		path := filepath.Join(dir, "baseline.yaml")
 		b, err := gate.Read([]byte(mustReadFile(t, path)))
 		if err != nil {
@@ -84,5 +83,5 @@ func TestStoredBaselineKeepsItsFiguresAndFiles(t *testing.T) {
 		if got.exitCode != exitOK || !strings.Contains(got.stdout, "unchanged") {
 			t.Errorf("%+v", got)
 		}
-	})
+	}
 }

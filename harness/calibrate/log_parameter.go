@@ -140,7 +140,8 @@ func newMedianParameter(name string, priorSD float64, fields ...hardwareField[sc
 // newLognormalSigmaParameter returns a parameter that changes the sigma of a lognormal latency
 // distribution and keeps its median.
 func newLognormalSigmaParameter(name string, priorSD float64,
-	fields ...hardwareField[scenario.Latency]) logScaleParameter {
+	fields ...hardwareField[scenario.Latency],
+) logScaleParameter {
 	return logScaleParameter{
 		name: name, priorStdDev: priorSD,
 		getLogValue: func(h *scenario.Hardware) float64 { return math.Log(lognormalSigma(*fields[0](h))) },

@@ -8,7 +8,7 @@ import (
 
 func TestNewerMeasurementWithUnknownKeyNamesItsFormat(t *testing.T) {
 	t.Parallel()
-	_, err := ReadMeasurement([]byte(`{"new_key": 1, "format": 99, "result": {}}`))
+	_, err := ReadMeasurement([]byte(`{"new_key": 1, "format": 99, "measured": {}}`))
 	if want := diag.NewerFormatError("calibration", 99, fileFormat); err == nil || err.Error() != want.Error() {
 		t.Errorf("got %v, want %v", err, want)
 	}

@@ -2,7 +2,6 @@ package measure
 
 import (
 	"context"
-	"maps"
 	"slices"
 	"time"
 
@@ -127,7 +126,10 @@ func (r *repetition) isDrained(ctx context.Context, faults injectedFaults) (bool
 		return false, nil
 	}
 	r.pollShareProgress(ctx)
-	all := slices.Collect(maps.Values(r.testbed.clients))
+	var all []*client
+	for _, c := range r.testbed.clients {
+		all = append(all, c)
+	}
 	if err := r.progressTracker.poll(all); err != nil {
 		return false, err
 	}

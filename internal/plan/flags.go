@@ -124,7 +124,7 @@ func (f *Flags) parseLocalRetention() (time.Duration, error) {
 }
 
 // requestFor builds the planning request for the load and objectives of a scenario.
-func (f *Flags) requestFor(spec *scenario.Spec) (*sizing.SizingRequest, error) {
+func (f *Flags) requestFor(spec *scenario.Spec) (*sizing.Request, error) {
 	var errs flagErrors
 	q := f.baseRequest(unit.KiB, &errs)
 	local, err := f.parseLocalRetention()
@@ -142,7 +142,7 @@ func (f *Flags) requestFor(spec *scenario.Spec) (*sizing.SizingRequest, error) {
 }
 
 // requestForCluster is requestFor with the zones of the scenario's cluster.
-func (f *Flags) requestForCluster(spec *scenario.Spec) (*sizing.SizingRequest, error) {
+func (f *Flags) requestForCluster(spec *scenario.Spec) (*sizing.Request, error) {
 	q, err := f.requestFor(spec)
 	if err == nil {
 		q.Demand.SetZoneCountFromCluster(&spec.Clusters[0])
@@ -152,8 +152,8 @@ func (f *Flags) requestForCluster(spec *scenario.Spec) (*sizing.SizingRequest, e
 
 // baseRequest returns a planning request with the flags that apply whether the load comes from
 // flags or from a scenario. It appends invalid flags to errs.
-func (f *Flags) baseRequest(recordSize unit.Bytes, errs *flagErrors) *sizing.SizingRequest {
-	q := &sizing.SizingRequest{
+func (f *Flags) baseRequest(recordSize unit.Bytes, errs *flagErrors) *sizing.Request {
+	q := &sizing.Request{
 		LowLoadFactor:  1,
 		HighLoadFactor: 1,
 		MonthlyGrowth:  f.MonthlyGrowthPercent / 100,

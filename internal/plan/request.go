@@ -15,7 +15,7 @@ import (
 
 // setWorkload sets the load and the objectives of a request to those of a scenario. A localRetention
 // of 0 keeps the scenario's.
-func setWorkload(q *sizing.SizingRequest, spec *scenario.Spec, localRetention time.Duration) error {
+func setWorkload(q *sizing.Request, spec *scenario.Spec, localRetention time.Duration) error {
 	if err := q.Demand.SetLoadFromScenario(spec); err != nil {
 		return fmt.Errorf("%s: %w", spec.Name, err)
 	}
@@ -102,6 +102,9 @@ func WithOwnCatalogueFirst(catalogues []*sizing.Catalogue, h *scenario.Hardware)
 	}
 	own := sizing.ProviderCatalogue(provider)
 	own.Discounts = catalogues[0].Discounts
-	return slices.Insert(slices.DeleteFunc(catalogues, func(c *sizing.Catalogue) bool { return c.Provider == provider }),
-		0, own)
+	return slices.Insert(
+		slices.DeleteFunc(catalogues, func(c *sizing.Catalogue) bool { return c.Provider == provider }),
+		0,
+		own,
+	)
 }

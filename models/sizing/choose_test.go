@@ -113,7 +113,7 @@ func BenchmarkRecommendWithFiftyInstanceTypes(b *testing.B) {
 	}
 	for _, times := range []float64{1, 50, 2500} {
 		b.Run(fmt.Sprintf("%.0fMBps", 200*times), func(b *testing.B) {
-			q := &SizingRequest{
+			q := &Request{
 				Demand: typicalDemand().Scaled(times), LowLoadFactor: 0.5, HighLoadFactor: 1, MonthlyGrowth: 0.05,
 			}
 			for b.Loop() {

@@ -149,7 +149,7 @@ func TestSavingStepsReachCheapestCombination(t *testing.T) {
 	t.Parallel()
 	for _, provider := range hardware.Providers {
 		c := ProviderCatalogue(provider)
-		req := &SizingRequest{
+		req := &Request{
 			Demand: *typicalDemand(), HighLoadFactor: 1, UncompressedShare: 1, CompressionRatio: 2, CanAutoscale: true,
 		}
 		req.Demand.SetLoad(DailyLoad{Peak: 100 * mbPerSecond, PeakToTrough: 4, Retention: 3 * day})

@@ -6,8 +6,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// A SizingRequest describes the load for which a capacity plan is wanted.
-type SizingRequest struct {
+// A Request describes the load for which a capacity plan is wanted.
+type Request struct {
 	Demand         Demand  // the expected demand
 	LowLoadFactor  float64 // lowest demand as a multiple of Demand; 1 if Demand is certain
 	HighLoadFactor float64
@@ -25,17 +25,17 @@ const DefaultLoadUncertaintyFactor = 2
 
 // UsesDefaultLoadRange reports whether the request gives no load range, so that DefaultLoadUncertaintyFactor
 // applies.
-func (req *SizingRequest) UsesDefaultLoadRange() bool { return req.LowLoadFactor == req.HighLoadFactor }
+func (req *Request) UsesDefaultLoadRange() bool { return req.LowLoadFactor == req.HighLoadFactor }
 
 // loadFactors returns the low, expected and high loads as multiples of the expected load.
-func (req *SizingRequest) loadFactors() []float64 {
+func (req *Request) loadFactors() []float64 {
 	if req.UsesDefaultLoadRange() {
 		return []float64{1. / DefaultLoadUncertaintyFactor, 1, DefaultLoadUncertaintyFactor}
 	}
 	return []float64{req.LowLoadFactor, 1, req.HighLoadFactor}
 }
 
-// A Recommendation holds the capacity plans for a SizingRequest and the analysis of the best plan.
+// A Recommendation holds the capacity plans for a Request and the analysis of the best plan.
 type Recommendation struct {
 	Plans        []Plan            // plans to compare side by side: the best one, then up to two runners-up
 	Alternatives []AlternativePlan // plans for the remaining instance types, sorted by price
@@ -72,7 +72,7 @@ type AlternativePlan struct {
 }
 
 // A CheapestForLoadLevel is the cheapest capacity plan for the low, expected or high load of a
-// SizingRequest.
+// Request.
 type CheapestForLoadLevel struct {
 	LoadFactor    float64 // load as a multiple of the expected demand
 	Plan          Plan
@@ -89,7 +89,7 @@ type Tradeoff struct {
 const maxDisplayedPlans = 3
 
 // Recommend finds the plans for a request.
-func (c *Catalogue) Recommend(req *SizingRequest) Recommendation {
+func (c *Catalogue) Recommend(req *Request) Recommendation {
 	high := req.Demand.Scaled(req.HighLoadFactor)
 	plans, rejected := ChoosePlans(c, &high)
 	a := Recommendation{Rejected: rejected}
@@ -115,7 +115,7 @@ func (c *Catalogue) Recommend(req *SizingRequest) Recommendation {
 
 // AnalyzeBestPlan fills in the fields of a recommendation that depend on its first plan, such as
 // the bottleneck, the trade-offs and the vendors' broker counts.
-func (c *Catalogue) AnalyzeBestPlan(a *Recommendation, req *SizingRequest) {
+func (c *Catalogue) AnalyzeBestPlan(a *Recommendation, req *Request) {
 	high := req.Demand.Scaled(req.HighLoadFactor)
 	best := &a.Plans[0]
 	b := best.BrokerCapacity()
@@ -176,7 +176,7 @@ func selectPlansToDisplay(plans []Plan, d *Demand) (first, others []Plan) {
 }
 
 // findTradeoffs returns the cheaper plans that result from relaxing one requirement at a time.
-func (c *Catalogue) findTradeoffs(req *SizingRequest, d *Demand, best *Plan) []Tradeoff {
+func (c *Catalogue) findTradeoffs(req *Request, d *Demand, best *Plan) []Tradeoff {
 	var all []Tradeoff
 	try := func(change string, less Demand) {
 		if p := c.BestPlan(&less); p != nil && p.Cost.Total() < best.Cost.Total()*(1-minSavingFraction) {

@@ -86,7 +86,7 @@ func UncompressedShare(spec *scenario.Spec) float64 {
 }
 
 // ApplySaving returns the demand with a saving applied. It is unchanged if the saving does not apply.
-func (c *Catalogue) ApplySaving(req *SizingRequest, d Demand, kind SavingKind) Demand {
+func (c *Catalogue) ApplySaving(req *Request, d Demand, kind SavingKind) Demand {
 	switch kind {
 	case FollowerFetching:
 		d.FetchesFromFollowers = true
@@ -184,7 +184,7 @@ func bufferSettingsFor(spec *scenario.Spec, brokers int, loadFactor float64) (se
 
 // findSavings returns the steps from a plan to the cheapest safe one. Each step that changes the load
 // on the brokers chooses them anew. No saving makes an earlier one unprofitable, so one pass suffices.
-func (c *Catalogue) findSavings(req *SizingRequest, best *Plan) []SavingStep {
+func (c *Catalogue) findSavings(req *Request, best *Plan) []SavingStep {
 	s := savingSearch{demand: req.Demand.Scaled(req.HighLoadFactor), cost: best.Cost}
 	for _, kind := range []SavingKind{FollowerFetching, Autoscaling} {
 		if d := c.ApplySaving(req, s.demand, kind); d != s.demand {
@@ -204,7 +204,7 @@ func (c *Catalogue) findSavings(req *SizingRequest, best *Plan) []SavingStep {
 // FindClusterSavings returns the steps from an existing cluster, as priced by PriceCluster, to the
 // cheapest safe one. The last step may move to one of the other providers.
 func (c *Catalogue) FindClusterSavings(
-	req *SizingRequest,
+	req *Request,
 	spec *scenario.Spec,
 	today *Plan,
 	others []*Catalogue,

@@ -34,7 +34,11 @@ func hasGeneratedRecords(set *result.Set, p *scenario.Producer) bool {
 }
 
 // coverageOfProducers returns the coverage if only the active producers generate records.
-func coverageOfProducers(set *result.Set, spec *scenario.Spec, isActive func(*scenario.Producer) bool) *trafficCoverage {
+func coverageOfProducers(
+	set *result.Set,
+	spec *scenario.Spec,
+	isActive func(*scenario.Producer) bool,
+) *trafficCoverage {
 	c := &trafficCoverage{
 		results:                  set,
 		spec:                     spec,

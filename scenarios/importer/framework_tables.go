@@ -341,11 +341,20 @@ func kafkaConnectFramework() clientFramework {
 			`connector.class config.storage.topic offset.storage.topic offset.storage.file.filename status.storage.topic
 			offset.flush.interval.ms plugin.path key.converter producer.override.* consumer.override.*`)...)
 		f.settingMappings = append(f.settingMappings, settingMapping{prefix + "*", 0, noEffectMarker})
-		f.settingMappings = slices.Concat(f.settingMappings,
-			missingClientPrefix(producerScope, prefix, `acks batch.size buffer.memory compression.type delivery.timeout.ms
-				enable.idempotence linger.ms max.in.flight.requests.per.connection retries`),
-			missingClientPrefix(consumerScope, prefix, `auto.offset.reset fetch.max.bytes fetch.max.wait.ms fetch.min.bytes
-				max.partition.fetch.bytes max.poll.interval.ms max.poll.records`),
+		f.settingMappings = slices.Concat(
+			f.settingMappings,
+			missingClientPrefix(
+				producerScope,
+				prefix,
+				`acks batch.size buffer.memory compression.type delivery.timeout.ms
+				enable.idempotence linger.ms max.in.flight.requests.per.connection retries`,
+			),
+			missingClientPrefix(
+				consumerScope,
+				prefix,
+				`auto.offset.reset fetch.max.bytes fetch.max.wait.ms fetch.min.bytes
+				max.partition.fetch.bytes max.poll.interval.ms max.poll.records`,
+			),
 			clientPrefixMappings(prefix),
 			mappingsUnder(consumerScope, prefix, namePairs{
 				{"consumer.enable.auto.commit", noEffectMarker},
@@ -371,7 +380,10 @@ func kafkaConnectFramework() clientFramework {
 // missingClientPrefix returns the mappings for settings that have an effect only after producer. or consumer.
 func missingClientPrefix(scope kafkaconfig.SettingScope, prefix, names string) (all []settingMapping) {
 	for name := range strings.FieldsSeq(names) {
-		all = append(all, settingMapping{prefix + name, scope, unknownNamePrefix + prefix + scope.String() + "." + name})
+		all = append(
+			all,
+			settingMapping{prefix + name, scope, unknownNamePrefix + prefix + scope.String() + "." + name},
+		)
 	}
 	return all
 }

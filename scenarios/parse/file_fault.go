@@ -280,33 +280,38 @@ var optionalFailureChoices = []enumChoice[scenario.OptionalFailures]{
 }
 
 func fleetSchema(f *rawFleetFailures) mapSchema {
-	return mapSchema{"a fleet", []mapField{
-		{
-			"fleet",
-			"adds the typical random failures of a type of machine, such as aws_ebs (see docs/years.md)",
-			enumDecoder(&f.machineKind, namedChoices(scenario.AllMachineKinds, scenario.MachineKind.Name)...).required(),
+	return mapSchema{
+		"a fleet",
+		[]mapField{
+			{
+				"fleet",
+				"adds the typical random failures of a type of machine, such as aws_ebs (see docs/years.md)",
+				enumDecoder(
+					&f.machineKind,
+					namedChoices(scenario.AllMachineKinds, scenario.MachineKind.Name)...).required(),
+			},
+			{
+				"rates",
+				"which estimate of the failure rates to use (default: likely)",
+				enumDecoder(&f.failureRateLevel, failureRateChoices...),
+			},
+			{
+				"include",
+				"further failures: network cuts brokers off from their cluster, and producers crashes producer instances",
+				listDecoder(&f.included, maxListEntries, func(v *yamlValue[scenario.OptionalFailures]) decoder {
+					return enumDecoder(v, optionalFailureChoices...)
+				}),
+			},
+			{
+				"exclude",
+				"failures that objectives leave out: human_error wipes three brokers, which hides the effect of most settings",
+				listDecoder(&f.excluded, maxListEntries, func(v *yamlValue[scenario.OptionalFailures]) decoder {
+					return enumDecoder(v, choice("human_error", scenario.HumanErrors))
+				}),
+			},
+			{"cluster", "the affected cluster (default: all)", nameDecoder(&f.cluster)},
 		},
-		{
-			"rates",
-			"which estimate of the failure rates to use (default: likely)",
-			enumDecoder(&f.failureRateLevel, failureRateChoices...),
-		},
-		{
-			"include",
-			"further failures: network cuts brokers off from their cluster, and producers crashes producer instances",
-			listDecoder(&f.included, maxListEntries, func(v *yamlValue[scenario.OptionalFailures]) decoder {
-				return enumDecoder(v, optionalFailureChoices...)
-			}),
-		},
-		{
-			"exclude",
-			"failures that objectives leave out: human_error wipes three brokers, which hides the effect of most settings",
-			listDecoder(&f.excluded, maxListEntries, func(v *yamlValue[scenario.OptionalFailures]) decoder {
-				return enumDecoder(v, choice("human_error", scenario.HumanErrors))
-			}),
-		},
-		{"cluster", "the affected cluster (default: all)", nameDecoder(&f.cluster)},
-	}}
+	}
 }
 
 // rawRandomDuration is a fault duration that is drawn from a distribution.

@@ -24,7 +24,12 @@ func (v *Verifier) defaultAnswer(ctx context.Context, spec *scenario.Spec, isCoa
 
 	// A coarse copy scores the windows that a larger cluster gets.
 	set := judged.Set
-	set.Exact, set.BatchCheck, err = windows.Compare(ctx, spec, set, windows.Options{ForcesCoarse: isCoarse, Model: model})
+	set.Exact, set.BatchCheck, err = windows.Compare(
+		ctx,
+		spec,
+		set,
+		windows.Options{ForcesCoarse: isCoarse, Model: model},
+	)
 	if err != nil {
 		return nil, err
 	}

@@ -64,7 +64,9 @@ func TestCeilingsMatchClosedForms(t *testing.T) {
 			t.Fatal(problems)
 		}
 		s := Search{
-			Spec: spec, Demand: &sizing.Demand{}, Capacity: new(sizing.CapacityOf(spec.Clusters[0].Brokers[0].Hardware)),
+			Spec:     spec,
+			Demand:   &sizing.Demand{},
+			Capacity: new(sizing.CapacityOf(spec.Clusters[0].Brokers[0].Hardware)),
 		}
 		s.Simulate = func(spec *scenario.Spec, model string) (*result.Set, error) {
 			if work := batch.EstimateWork(spec); model != modelname.Batch || !(work <= maxWork) {

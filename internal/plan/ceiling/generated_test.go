@@ -180,7 +180,9 @@ func TestGeneratedClustersHaveOneCapacity(t *testing.T) {
 			spec := parseWithTraffic(t, source, scenario.Traffic{Factor: 1})
 			h := spec.Clusters[0].Brokers[0].Hardware
 			s := Search{
-				Spec: spec, Demand: &sizing.Demand{}, Capacity: new(sizing.CapacityWithLimits(sizing.AWSCatalogue(), h)),
+				Spec:     spec,
+				Demand:   &sizing.Demand{},
+				Capacity: new(sizing.CapacityWithLimits(sizing.AWSCatalogue(), h)),
 			}
 			s.WithEmptyLogs = parseWithTraffic(t, strings.Replace(source, "logs: full", "logs: empty", 1),
 				scenario.Traffic{Factor: 1})

@@ -41,7 +41,11 @@ func (s *step) multiply(path string, current, factor float64) {
 }
 
 // buildStep calls raise for each limit that misses the goal, with the factor by which it must grow.
-func buildStep(c *Cluster, g goal, raise func(s *step, l *sizing.Limit, factor float64)) (overrides []scenario.Override) {
+func buildStep(
+	c *Cluster,
+	g goal,
+	raise func(s *step, l *sizing.Limit, factor float64),
+) (overrides []scenario.Override) {
 	s := &step{cluster: c, spec: c.Spec, values: map[string]float64{}}
 	for i := range c.Limits {
 		if l := &c.Limits[i]; g.isMissedBy(l) && l.Traffic > 0 {

@@ -130,8 +130,10 @@ func (s *Search) fitNewCluster(base *Cluster, c *sizing.Catalogue, g goal) *Clus
 	today := c.AdaptDemand(s.Demand).WithoutPartitionQuota()
 	d := today.Scaled(g.traffic)
 	if permanent := sizing.DiskBytesAt(base.Spec, g.traffic, 0); s.Traffic.For > 0 && permanent > 0 {
-		d.RetainedBytes = unit.Bytes(float64(d.RetainedBytes) * sizing.DiskBytesAt(base.Spec, g.traffic, s.Traffic.For) /
-			permanent)
+		d.RetainedBytes = unit.Bytes(
+			float64(d.RetainedBytes) * sizing.DiskBytesAt(base.Spec, g.traffic, s.Traffic.For) /
+				permanent,
+		)
 	}
 	plans, _ := sizing.ChoosePlans(c, &d)
 	fitted := make([]*Cluster, min(len(plans), maxShortlist))

@@ -15,7 +15,7 @@ import (
 
 // A Bill is the monthly cost of an existing cluster, with the steps that would lower it.
 type Bill struct {
-	request     sizing.SizingRequest
+	request     sizing.Request
 	today       *sizing.Plan
 	savings     []sizing.SavingStep
 	assumptions []string // the first is pricedLoad, followed by any reason why no other size is suggested
@@ -24,7 +24,7 @@ type Bill struct {
 
 // NewBill prices the cluster of a scenario. diskSize is 0 if it is unknown. The result is nil if the
 // catalogue has neither the cluster's instance type nor another that could carry the load.
-func NewBill(c *sizing.Catalogue, spec *scenario.Spec, req *sizing.SizingRequest, diskSize unit.Bytes) *Bill {
+func NewBill(c *sizing.Catalogue, spec *scenario.Spec, req *sizing.Request, diskSize unit.Bytes) *Bill {
 	b := &Bill{request: *req}
 	cluster := &spec.Clusters[0]
 	d := &b.request.Demand
@@ -74,7 +74,10 @@ func NewBill(c *sizing.Catalogue, spec *scenario.Spec, req *sizing.SizingRequest
 
 // DropResizingAdvice removes the savings that change the cluster. reason is a clause on what is unknown.
 func (b *Bill) DropResizingAdvice(reason string) {
-	b.savings = slices.DeleteFunc(b.savings, func(s sizing.SavingStep) bool { return s.Kind != sizing.FollowerFetching })
+	b.savings = slices.DeleteFunc(
+		b.savings,
+		func(s sizing.SavingStep) bool { return s.Kind != sizing.FollowerFetching },
+	)
 	b.assumptions[0] = b.pricedLoad + " No other cluster size is suggested, because " + reason + "."
 }
 

@@ -21,7 +21,7 @@ import (
 // A Cluster is the existing cluster of a scenario, with the load on it.
 type Cluster struct {
 	Spec            *scenario.Spec
-	PlanningRequest *sizing.SizingRequest  // the load that Spec puts on the cluster
+	PlanningRequest *sizing.Request        // the load that Spec puts on the cluster
 	BrokerCapacity  *sizing.BrokerCapacity // the capacity of each broker
 	ScenarioSource  []byte                 // YAML text from which Spec was parsed
 	// sentence on what was assumed when the load was derived from the scenario; may be empty

@@ -33,9 +33,11 @@ func (c *Cluster) formatCapacityAt(l *sizing.Limit) string {
 
 // tightestUsage returns the usage with the least headroom, outside of recovery.
 func (c *Cluster) tightestUsage() sizing.ResourceUsage {
-	return sizing.UsageClosestToLimit(slices.DeleteFunc(slices.Clone(c.assess().Usages), func(u sizing.ResourceUsage) bool {
-		return u.State.IsRecovery() || u.Resource == sizing.PartitionCount
-	}))
+	return sizing.UsageClosestToLimit(
+		slices.DeleteFunc(slices.Clone(c.assess().Usages), func(u sizing.ResourceUsage) bool {
+			return u.State.IsRecovery() || u.Resource == sizing.PartitionCount
+		}),
+	)
 }
 
 // isOverloadedByFailure reports whether the failure that the cluster must tolerate saturates a resource.

@@ -17,7 +17,7 @@ import (
 func (c *Cluster) ReportOnAddedLoad(
 	name string,
 	spec *scenario.Spec,
-	after *sizing.SizingRequest,
+	after *sizing.Request,
 ) (*Report, AddedLoadJSON) {
 	before := &c.PlanningRequest.Demand
 	b := c.BrokerCapacity

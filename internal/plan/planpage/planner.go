@@ -15,7 +15,7 @@ import (
 // verify them.
 type Planner struct {
 	InstanceCatalogue *sizing.Catalogue
-	Request           *sizing.SizingRequest
+	Request           *sizing.Request
 	Recommendation    sizing.Recommendation
 
 	// Spec is the scenario that supplies the load for which a cluster is planned. If it is nil, the

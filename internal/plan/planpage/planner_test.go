@@ -119,8 +119,12 @@ func (s *script) cluster(t *testing.T, d *datadriven.TestData, set string) *Clus
 	}
 	survive := "zone"
 	d.MaybeScanArgs(t, "survive", &survive)
-	failures := map[string]sizing.ClusterState{"nothing": sizing.Healthy, "broker": sizing.BrokerLost, "zone": sizing.ZoneLost}
-	request := &sizing.SizingRequest{LowLoadFactor: 1, HighLoadFactor: 1, MonthlyGrowth: 0.05, Demand: sizing.Demand{
+	failures := map[string]sizing.ClusterState{
+		"nothing": sizing.Healthy,
+		"broker":  sizing.BrokerLost,
+		"zone":    sizing.ZoneLost,
+	}
+	request := &sizing.Request{LowLoadFactor: 1, HighLoadFactor: 1, MonthlyGrowth: 0.05, Demand: sizing.Demand{
 		RecordSize:              unit.KiB,
 		Zones:                   3,
 		ToleratedFailure:        failures[survive],

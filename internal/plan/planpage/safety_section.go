@@ -128,8 +128,14 @@ func (p *Planner) safetyMethodSection() render.Section {
 		)
 		s.AddNotef("The human error wipes three brokers. Its rate is a guess, so the other figures leave it out.")
 	}
-	s.AddNotef("The round trip to the standby region takes %s, and transfer to it costs %g %s per GiB.",
-		format.RoundedDuration(sizing.StandbyRTT), p.InstanceCatalogue.RegionTransferPrice, p.InstanceCatalogue.Currency)
+	s.AddNotef(
+		"The round trip to the standby region takes %s, and transfer to it costs %g %s per GiB.",
+		format.RoundedDuration(
+			sizing.StandbyRTT,
+		),
+		p.InstanceCatalogue.RegionTransferPrice,
+		p.InstanceCatalogue.Currency,
+	)
 	return s
 }
 

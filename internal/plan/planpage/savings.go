@@ -11,7 +11,7 @@ import (
 )
 
 // describeSaving returns an instruction for the last of the steps, and its drawback, as sentences.
-func describeSaving(req *sizing.SizingRequest, steps []sizing.SavingStep) (action, drawback string) {
+func describeSaving(req *sizing.Request, steps []sizing.SavingStep) (action, drawback string) {
 	action, drawback = describeSavingKind(req, steps)
 	settings := steps[len(steps)-1].BufferSettings
 	if settings != "" && !slices.ContainsFunc(steps[:len(steps)-1], func(s sizing.SavingStep) bool {
@@ -26,7 +26,7 @@ func describeSaving(req *sizing.SizingRequest, steps []sizing.SavingStep) (actio
 	return action, drawback
 }
 
-func describeSavingKind(req *sizing.SizingRequest, steps []sizing.SavingStep) (action, drawback string) {
+func describeSavingKind(req *sizing.Request, steps []sizing.SavingStep) (action, drawback string) {
 	step := &steps[len(steps)-1]
 	cluster := describeCluster(&step.Plan)
 	outcome := " The cluster is then " + cluster + "."
@@ -68,7 +68,7 @@ func describeSavingKind(req *sizing.SizingRequest, steps []sizing.SavingStep) (a
 }
 
 // stepsSection lists savings that add up. Its title has the monthly cost before and after them.
-func stepsSection(title string, req *sizing.SizingRequest, steps []sizing.SavingStep) (s render.Section) {
+func stepsSection(title string, req *sizing.Request, steps []sizing.SavingStep) (s render.Section) {
 	if len(steps) == 0 {
 		return s
 	}
@@ -86,7 +86,7 @@ func stepsSection(title string, req *sizing.SizingRequest, steps []sizing.Saving
 }
 
 // describeStep returns the amount that steps[i] saves, and its action and drawback.
-func describeStep(req *sizing.SizingRequest, steps []sizing.SavingStep, i int) (label, text string) {
+func describeStep(req *sizing.Request, steps []sizing.SavingStep, i int) (label, text string) {
 	action, drawback := describeSaving(req, steps[:i+1])
 	after := steps[i].Plan.Cost.Total()
 	saving := math.Round(after+steps[i].Saving) - math.Round(after) // The rounded steps then add up.
@@ -100,7 +100,7 @@ func describeStep(req *sizing.SizingRequest, steps []sizing.SavingStep, i int) (
 	return label + format.Money(math.Abs(saving), steps[0].Plan.Catalogue.Currency), action + " Drawback: " + drawback
 }
 
-func savingsJSON(req *sizing.SizingRequest, steps []sizing.SavingStep) (all []ClusterPlanJSON) {
+func savingsJSON(req *sizing.Request, steps []sizing.SavingStep) (all []ClusterPlanJSON) {
 	for i := range steps {
 		entry := newClusterPlanJSON(&steps[i].Plan)
 		entry.Step = i + 1

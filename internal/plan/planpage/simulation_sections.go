@@ -153,7 +153,9 @@ func (p *Planner) addMetricRows(addRow func(string, func(*proof.PlanVerification
 		})
 		addRow("  planned", func(x *proof.PlanVerification) string {
 			b := x.Plan.BrokerCapacity()
-			return format.RoundedDuration(d.ResyncTime(&b, x.Plan.Brokers, d.ToleratedFailure, sizing.ZoneOutageDuration))
+			return format.RoundedDuration(
+				d.ResyncTime(&b, x.Plan.Brokers, d.ToleratedFailure, sizing.ZoneOutageDuration),
+			)
 		})
 	}
 	if d.ConsumerGroupsPerByte == 0 {

@@ -76,7 +76,10 @@ func utilizationSection(title string, usages []sizing.ResourceUsage) render.Sect
 // recovery states last.
 func usagesByState(usages []sizing.ResourceUsage) [][]sizing.ResourceUsage {
 	var steady, recovery [][]sizing.ResourceUsage
-	rates := slices.DeleteFunc(slices.Clone(usages), func(u sizing.ResourceUsage) bool { return u.Resource > sizing.CPU })
+	rates := slices.DeleteFunc(
+		slices.Clone(usages),
+		func(u sizing.ResourceUsage) bool { return u.Resource > sizing.CPU },
+	)
 	for state := range slices.Chunk(rates, int(sizing.CPU)+1) {
 		if state[0].State.IsRecovery() {
 			recovery = append(recovery, state)

@@ -45,8 +45,12 @@ func TestBrokersAreAddedOnlyIfTheyFixTheFailure(t *testing.T) {
 			return proof.Simulation{Results: set}, nil
 		}
 		larger := func(p *sizing.Plan) sizing.Plan { return sizing.Plan{Brokers: p.Brokers + 1, Machine: p.Machine} }
-		found, err := proof.FindPassingPlan(sizing.Plan{Brokers: 3, Machine: &sizing.InstanceType{Name: "m7g.large"}}, 2,
-			simulate, larger)
+		found, err := proof.FindPassingPlan(
+			sizing.Plan{Brokers: 3, Machine: &sizing.InstanceType{Name: "m7g.large"}},
+			2,
+			simulate,
+			larger,
+		)
 		if err != nil || found.Plan.Brokers != c.want || (found.FailureReason != "") != c.fails {
 			t.Errorf("%s: %d brokers are left (%v), want %d: %q",
 				c.name, found.Plan.Brokers, err, c.want, found.FailureReason)

@@ -143,7 +143,13 @@ func jvmLibraries() []library {
 			imports: importsOf(`springframework\.kafka`),
 			patterns: []pattern{
 				{role: producer, names: "DefaultKafkaProducerFactory", parameters: "*"},
-				{role: consumer, names: "DefaultKafkaConsumerFactory", parameters: "*", traits: managed, defaults: commits},
+				{
+					role:       consumer,
+					names:      "DefaultKafkaConsumerFactory",
+					parameters: "*",
+					traits:     managed,
+					defaults:   commits,
+				},
 				{
 					role:       producer,
 					names:      "template|kafka.send template|kafka.sendDefault",

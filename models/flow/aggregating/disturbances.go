@@ -32,7 +32,12 @@ func (st *Stage) pathDisturbances(g consumers.Outcome, path streamPath) []aggreg
 		if s.ForwardingGroupIndex != setup.NoIndex {
 			forwarder := st.Consumers.Outcome(s.ForwardingGroupIndex)
 			overtaken := forwarder.OvertakenRecords(&st.Streams[s.SourceStreamIndex], sim.Time(st.Spec.Duration))
-			all = slices.Concat(all, forwarder.DropsAndReplays(aggregation.Repeat), st.forwardingDelays(path, s), overtaken)
+			all = slices.Concat(
+				all,
+				forwarder.DropsAndReplays(aggregation.Repeat),
+				st.forwardingDelays(path, s),
+				overtaken,
+			)
 		}
 	}
 	return slices.Concat(all, g.DropsAndReplays(aggregation.Replay), g.PendingAtEnd(st.Spec.Duration))
@@ -71,11 +76,19 @@ func (st *Stage) producerDisturbances(path streamPath) (all []aggregation.Distur
 // written when it ends. Producer instances find a new leader at different times. The first one to
 // send its buffer advances stream time to the end of the stall, so the records of all other instances
 // are out of order. If the leader stays, they all resume at once.
-func (st *Stage) stallDisturbances(path streamPath, x *effects.StreamStall, position float64) []aggregation.Disturbance {
+func (st *Stage) stallDisturbances(
+	path streamPath,
+	x *effects.StreamStall,
+	position float64,
+) []aggregation.Disturbance {
 	loadEnd, last := st.LoadAndRunEnd()
 	lost := aggregation.Disturbance{
-		Kind: aggregation.Loss, From: x.From, To: x.From, FirstPosition: position, SessionShare: min(1, x.RecordFraction),
-		RecordShare: 1,
+		Kind:          aggregation.Loss,
+		From:          x.From,
+		To:            x.From,
+		FirstPosition: position,
+		SessionShare:  min(1, x.RecordFraction),
+		RecordShare:   1,
 	}
 	// Transactions stall whole instances, which serve all sessions.
 	if x.Kind == effects.WaitsForCommit || x.Kind == effects.FailsInTransaction {

@@ -117,7 +117,11 @@ func (pm *partitionMerger) forward(g *group, p int32, events timespan.Span, at s
 }
 
 // delays returns one disturbance for each series of overtaken records of a stream that g forwards.
-func (pm *partitionMerger) delays(g *group, input *recordstream.Stream, loadEnd sim.Time) (all []aggregation.Disturbance) {
+func (pm *partitionMerger) delays(
+	g *group,
+	input *recordstream.Stream,
+	loadEnd sim.Time,
+) (all []aggregation.Disturbance) {
 	for p := 0; pm != nil && p < len(pm.overtakenByInput); p++ {
 		x := &g.partitions[p]
 		if g.spec.Topics[x.topicIndex] != input.TopicIndex {

@@ -111,5 +111,11 @@ func FixedStreamTime(at sim.Time) func(sim.Time, *rng.Stream) sim.Time {
 
 // DisturbRecords returns a disturbance of a share of the records of all sessions.
 func DisturbRecords(kind aggregation.DisturbanceKind, span timespan.Span, share float64) aggregation.Disturbance {
-	return aggregation.Disturbance{Kind: kind, From: span.From, To: span.To, SessionShare: 1, RecordShare: min(1, share)}
+	return aggregation.Disturbance{
+		Kind:         kind,
+		From:         span.From,
+		To:           span.To,
+		SessionShare: 1,
+		RecordShare:  min(1, share),
+	}
 }

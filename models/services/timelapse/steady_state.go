@@ -167,7 +167,11 @@ func (m *Model) SimulateSteadyState(s *LoadState, acks [][]time.Duration) *Stead
 	// queue grows.
 	out.keepsUpWithLoad = 4*slices.Max(queued) < 3*ticks && !m.hasLagOnSharedService(tb) &&
 		!tb.exceedsQuota(time.Duration(ticks)*m.tickInterval)
-	m.convertTotalsToAverages(out, tb, stats.Sum(s.requestAndRecordRates)*(time.Duration(ticks)*m.tickInterval).Seconds())
+	m.convertTotalsToAverages(
+		out,
+		tb,
+		stats.Sum(s.requestAndRecordRates)*(time.Duration(ticks)*m.tickInterval).Seconds(),
+	)
 	return out
 }
 

@@ -16,7 +16,7 @@ func TestFilesThatExpandTooFarAreRejected(t *testing.T) {
 		"long aliased text": "a: &a " + long + "\nb: [" + strings.Repeat("*a,", 1000) + "]",
 		"long names":        "? " + long + "\n: [" + strings.Repeat("{a: 1},", 1000) + "]",
 	} {
-		if all, err := Read(text, Location{"a.yaml", 1}); err == nil {
+		if all, err := Read(text, Location{File: "a.yaml", Line: 1}); err == nil {
 			t.Errorf("%s: got %d properties, want an error", name, len(all))
 		}
 	}
@@ -31,7 +31,7 @@ func TestEmbeddedFilesShareTheLimitsOfTheirFile(t *testing.T) {
 	for i := range 40 {
 		text += fmt.Sprintf("f%d.yaml: *file\n", i)
 	}
-	if all, err := Read(text, Location{"a.yaml", 1}); err != nil || len(all) > maxNodes {
+	if all, err := Read(text, Location{File: "a.yaml", Line: 1}); err != nil || len(all) > maxNodes {
 		t.Errorf("got %d properties and %v", len(all), err)
 	}
 }
@@ -69,7 +69,7 @@ func FuzzRead(f *testing.F) {
 		if body, err := ReadTerraform(name, text); (body == nil) == (err == nil) {
 			t.Errorf("ReadTerraform returned %v and %v", body, err)
 		}
-		all, _ := Read(text, Location{name, 1})
+		all, _ := Read(text, Location{File: name, Line: 1})
 		for _, profile := range CandidateProfiles(all, "") {
 			ProfileFileNames(name, profile)
 		}

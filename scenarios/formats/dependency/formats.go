@@ -110,7 +110,10 @@ func buildFormats() []format {
 		newFormat(python, lock, "Pipfile.lock", "", jsonLockEntry),
 
 		newFormat(
-			jvm, manifest, "pom.xml", xmlComment+`|(?s:<exclusions>.*?</exclusions>)`,
+			jvm,
+			manifest,
+			"pom.xml",
+			xmlComment+`|(?s:<exclusions>.*?</exclusions>)`,
 			`<artifactId>PACKAGE</artifactId>(?:\s*<version>(V:[^<]*)</version>)?(?:\s*<classifier>\w*</classifier>)?(?P<test>\s*<scope>test)?`,
 			`<PACKAGE>(V:[^<]*)<`,
 		),
