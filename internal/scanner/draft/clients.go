@@ -13,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/formats/writer"
 	"github.com/kafkasim/kafkasim/scenarios/importer"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -56,6 +57,7 @@ func (b *builder) collectClients() {
 		}
 	}
 	b.applyAutoscalers()
+	b.dropUnknownGroups()
 	b.noteDroppedClients()
 }
 
@@ -270,16 +272,20 @@ func (c *client) addTopic(name string) {
 const maxCitedLines = 3
 
 func (b *builder) writeClientTopics(c *client) {
-	guessed := slices.IndexFunc(c.Topics, importer.IsGuessedTopic)
 	switch list := writer.FlowList(c.topics, writer.Value); {
 	case c.topicDoubt != "":
 		b.guess("    topics", list, c.topicDoubt)
-	case guessed >= 0:
-		b.imply("    topics: "+list, "only a name suggests this use", c.Topics[guessed].Location)
 	case len(c.Topics) > 0:
 		var lines []string
 		isCited := map[string]bool{}
 		for _, p := range c.Topics {
+			if importer.IsGuessedTopic(p) {
+				p.Basis = "only a name suggests this use"
+			}
+			if comment := b.commentOn(p); !strings.HasPrefix(comment, scenario.SourceComment) {
+				b.out.Commented("    topics: "+list, comment)
+				return
+			}
 			if !isCited[p.Value] && !slices.Contains(lines, p.Location.String()) {
 				lines = append(lines, p.Location.String())
 			}
@@ -358,9 +364,10 @@ func (b *builder) writeProducers() {
 	}
 }
 
-// writeInstances writes the number of a producer's pods, each of which has its own buffer and batches.
+// writeInstances writes the number of a producer's pods, each of which has its own buffer and batches. Of
+// several workloads, the smallest counts, because the others may run the same image only to consume.
 func (b *builder) writeInstances(p *client) {
-	pods, doubt := p.countPods()
+	pods, doubt := p.countPods(kafkaconfig.ProducerScope)
 	switch count, _ := inventory.Count(pods); {
 	case count > 1 && doubt != "":
 		b.guess("    instances", count, doubt)
@@ -415,7 +422,7 @@ func (b *builder) writeGroupSize(g *client) {
 		b.markOptional("autoscaler "+a.Location.String(), a.Location)
 		return
 	}
-	if pods, doubt := g.countPods(); doubt != "" && g.Members.Value == "" {
+	if pods, doubt := g.countPods(kafkaconfig.ConsumerScope); doubt != "" && g.Members.Value == "" {
 		b.guess("    members", pods.Value, doubt)
 	} else {
 		b.count("    members", cmp.Or(g.Members, pods), usualNodeCount,
@@ -433,7 +440,7 @@ func (b *builder) writeAutoscaler(a *inventory.Autoscaler) {
 	for _, p := range a.Settings {
 		keys = append(keys, p.Name+": "+p.Value)
 	}
-	b.cite("    autoscaler: {"+strings.Join(keys, ", ")+"}", a.Location.String())
+	b.imply("    autoscaler: {"+strings.Join(keys, ", ")+"}", "the output of a template", a.Location)
 }
 
 func (b *builder) writeAlerts() {

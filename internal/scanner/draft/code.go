@@ -132,19 +132,6 @@ func (b *builder) applyCode(
 	if isOwn {
 		markEarlyChannels(s.clients, p)
 	}
-	if isOwn && b.IsDay && len(inCode) == 0 && len(p.Clients) > 0 {
-		doubtLibraries(s.clients, scope)
-	}
-}
-
-// doubtLibraries marks the libraries of clients that the code of their project does not create. Their settings may be
-// for another program.
-func doubtLibraries(clients []importer.ApplicationClient, scope kafkaconfig.SettingScope) {
-	for i := range clients {
-		if c := &clients[i]; c.Framework == "" && c.Library.Package != "" {
-			c.Library.Doubt = c.Library.Location.String() + " lists it, but the code creates no " + scope.String()
-		}
-	}
 }
 
 // markEarlyChannels marks the consumers whose channels a program acknowledges first.
@@ -319,7 +306,12 @@ func (b *builder) clientsOfProgram(
 			return t.Name == importer.DefaultTopic && len(b.topics) > 0 && b.topicIndex(t.Value) < 0 &&
 				!inventory.IsTopicPattern(t.Value)
 		})
-		k := slices.IndexFunc(all, func(other importer.ApplicationClient) bool { return isSameClient(&c, &other) })
+		k := slices.IndexFunc(all, func(other importer.ApplicationClient) bool {
+			// In a day, a producer does not cite the topics of another.
+			isApart := c.Location != other.Location && len(c.Topics) > 0 && len(other.Topics) > 0 &&
+				!(c.Topics[0].IsGuess && other.Topics[0].IsGuess)
+			return isSameClient(&c, &other) && !(isApart && b.IsDay && scope == kafkaconfig.ProducerScope)
+		})
 		if k >= 0 {
 			same := &all[k]
 			same.Topics = mergeTopics(same.Topics, c.Topics)

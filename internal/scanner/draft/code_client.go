@@ -99,6 +99,7 @@ func (c *codeImporter) importSetting(s *inventory.CodeSetting) {
 	case inFiles != nil && (!isKnown || s.IsOverridable):
 		c.Settings = append(c.Settings, *inFiles)
 		c.FindSetting(name).IsPassedOn = inFiles.IsPassedOn && isKnown
+		c.FindSetting(name).IsGuess = inFiles.IsGuess || !isKnown || c.code.Source != inventory.SettingsFiles
 	case isKnown && len(values) > 0:
 		c.Settings = append(c.Settings, importer.ClientSetting{Property: values[0]})
 	case !isKnown:
@@ -276,6 +277,7 @@ func (c *codeImporter) doubtDefaults() {
 func (c *codeImporter) inherit() {
 	for _, s := range c.files.Settings {
 		if c.FindSetting(s.Name) == nil && c.catalog.IsModelled(s.Name) && !s.IsDefault {
+			s.IsGuess = s.IsGuess || c.code.Source != inventory.SettingsFiles
 			c.Settings = append(c.Settings, s)
 		}
 	}
@@ -292,7 +294,7 @@ func (c *codeImporter) importTopicsAndGroup() {
 			name.Name = importer.ExplicitTopic
 			if name.Location == p.Location && name.Value != p.Value {
 				name.Name = importer.DefaultTopic
-			} else if p.Name == inventory.PossibleTopic {
+			} else if p.IsGuess {
 				name.Name = importer.DirectedTopic
 			}
 			c.Topics = append(c.Topics, name)

@@ -92,6 +92,7 @@ type builder struct {
 	brokerCount       int
 	topicCount        int // in all parts together
 	topics            []topic
+	unnamedTopics     []inventory.Topic // those that a day leaves out
 	producers, groups []client
 	groupIDs          []inventory.Property // all that settings files and containers have
 	brokerOverrides   []string             // settings that turn off features of a manifest that are not modelled

@@ -73,7 +73,7 @@ func (b *builder) workloadsOf(s *source, c *importer.ApplicationClient) []*inven
 			continue
 		}
 		if slices.ContainsFunc(a.Properties, func(p inventory.Property) bool {
-			return p.Value == c.Group.Value && strings.Contains(strings.ToLower(p.Name), "group")
+			return p.Value != "" && p.Value == c.Group.Value && strings.Contains(strings.ToLower(p.Name), "group")
 		}) {
 			withID = append(withID, a)
 		} else if a.Owners.IsCertain {
@@ -96,7 +96,7 @@ func (c *client) hasWorkload() bool {
 
 // countPods returns the number of a client's processes, and why it is a guess. The number is missing if no
 // container is known.
-func (c *client) countPods() (pods inventory.Property, doubt string) {
+func (c *client) countPods(scope kafkaconfig.SettingScope) (pods inventory.Property, doubt string) {
 	var names []string
 	total := 0
 	for _, a := range c.workloads {
@@ -107,7 +107,11 @@ func (c *client) countPods() (pods inventory.Property, doubt string) {
 		}
 		names = append(names, a.Name)
 		count, _ := inventory.Count(a.Replicas)
-		total += max(1, count)
+		if scope == kafkaconfig.ProducerScope && total > 0 {
+			total = min(total, max(1, count))
+		} else {
+			total += max(1, count)
+		}
 		pods = a.Replicas
 		if a.ReplicasDoubt != "" || pods.Value == "" {
 			doubt = fmt.Sprintf("%s (%s) %s", a.Name, cmp.Or(pods.Location, a.Location),
@@ -151,6 +155,17 @@ func (b *builder) applyAutoscalers() {
 		text := fmt.Sprintf("the ScaledObject watches group %s, but scales %s, which does not run that group; "+
 			"it is not simulated", a.Group, a.Workload)
 		b.addNotes(inventory.Note{Location: a.Location, Text: text, NeedsAction: true})
+	}
+}
+
+// dropUnknownGroups removes the consumers with neither a known ID nor a topic from a day that has other groups.
+func (b *builder) dropUnknownGroups() {
+	isKnown := func(g client) bool { return !g.isNamedAfterApplication || len(g.Topics) > 0 }
+	for i, g := range slices.Backward(b.groups) {
+		if b.IsDay && !isKnown(g) && slices.ContainsFunc(b.groups, isKnown) {
+			b.note(g.Location, true, "this consumer is left out, because neither its group nor its topics are known")
+			b.groups = slices.Delete(b.groups, i, i+1)
+		}
 	}
 }
 

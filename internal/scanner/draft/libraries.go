@@ -51,8 +51,12 @@ func (b *builder) collectDependencies() {
 
 // writeClientLibrary writes the library and its version, unless they are the defaults.
 func (b *builder) writeClientLibrary(c *client) {
-	library := &c.Library
+	library := c.Library
 	name, version := library.ScenarioKeys()
+	isOnlyNearby := library.Package != "" && c.Framework == "" && !inventory.IsSourceFile(c.application.File)
+	if b.IsDay && library.Doubt == "" && (isOnlyNearby || library.HasSeveralFiles) {
+		library.Doubt = "the files do not show that this client is built with " + library.Location.String()
+	}
 	switch {
 	case name == "":
 	case library.Doubt != "":

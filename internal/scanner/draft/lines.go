@@ -58,6 +58,10 @@ func (b *builder) commentOn(p inventory.Property) string {
 		p.Basis = cmp.Or(p.Basis, "default of "+inventory.FormatMSK)
 	}
 
+	if p.Basis == "" && b.IsDay && (p.IsGuess || slices.Contains(b.PresumedLines, p.Location)) {
+		p.Basis = "the files do not show that the line applies here"
+		p.IsGuess = true
+	}
 	if p.Basis == "" && b.IsTemplateLine != nil && b.IsTemplateLine(p.Location) {
 		p.Basis = "the output of a template"
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/internal/scanner/sourcecode"
+	"github.com/kafkasim/kafkasim/scenarios/formats/configfile"
 	"github.com/kafkasim/kafkasim/scenarios/formats/dependency"
 	"github.com/kafkasim/kafkasim/scenarios/formats/inventory"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -56,9 +57,9 @@ func generateDay(t *testing.T, archive *txtar.Archive) *draft.Draft {
 		if dependency.IsFile(f.Name) {
 			roots = append(roots, path.Dir(f.Name))
 		}
-		if sourcecode.IsFile(f.Name) {
+		if sourcecode.IsFile(f.Name) && sourcecode.IsRelevant(file) {
 			sources = append(sources, file)
-		} else if inventory.IsRelevant(file) {
+		} else if !sourcecode.IsFile(f.Name) && inventory.IsRelevant(file) {
 			others = append(others, file)
 		}
 	}
@@ -67,7 +68,10 @@ func generateDay(t *testing.T, archive *txtar.Archive) *draft.Draft {
 		t.Fatal(err)
 	}
 	d, err := draft.Generate(inventory.Read(append(others, code...)), draft.Options{
-		IsDay:     true,
+		IsDay: true,
+		IsTemplateLine: func(at configfile.Location) bool {
+			return at.Line > 0 && strings.Contains(strings.Split(string(texts[at.File]), "\n")[at.Line-1], "{{")
+		},
 		Reference: func(name string) string { return name },
 		ReadFile:  func(name string) ([]byte, error) { return texts[name], nil },
 	})

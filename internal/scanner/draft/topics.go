@@ -33,6 +33,11 @@ func (b *builder) collectTopics() {
 	indexBySpelling := map[string]int{}
 	isTaken := map[string]bool{}
 	add := func(t inventory.Topic) {
+		if b.IsDay && t.IsUnnamed {
+			b.unnamedTopics = append(b.unnamedTopics, t)
+			b.note(cmp.Or(t.ReplicationFactor.Location, t.Location), true, "topics with unknown names are left out")
+			return
+		}
 		spelling := t.Name
 		base := toName(t.Name)
 		t.Name = base
@@ -56,9 +61,7 @@ func (b *builder) collectTopics() {
 		}
 	}
 	for _, t := range b.topicsOfApplications() {
-		if b.IsDay && t.IsUnnamed && t.Partitions.Value == "" { // As in Kafka Streams.
-			b.note(t.ReplicationFactor.Location, true, "the unnamed topics with this replication factor are left out")
-		} else if i, isKnown := indexBySpelling[t.Name]; !isKnown {
+		if i, isKnown := indexBySpelling[t.Name]; !isKnown {
 			add(t)
 		} else if hasOneReplica(&t) && !hasOneReplica(&b.topics[i].Topic) { // The application may create it first.
 			b.noteOtherDefinition(&t, b.topics[i].Location)
@@ -95,12 +98,7 @@ func minISROf(t *inventory.Topic) string {
 }
 
 func (b *builder) topicIndex(name string) int {
-	for i := range b.topics {
-		if b.topics[i].Name == name {
-			return i
-		}
-	}
-	return -1
+	return slices.IndexFunc(b.topics, func(t topic) bool { return t.Name == name })
 }
 
 // isSet reports whether a topic has its own value for a size. -1 selects the brokers' default.
@@ -174,8 +172,8 @@ func (b *builder) guessCreatedSize(key string, t *topic, size string) bool {
 	for i := range b.found.Applications {
 		p = cmp.Or(p, b.found.Applications[i].FindSizeOfTopic(t.Name, size, b.Profile))
 	}
-	for i := range b.topics {
-		if other := &b.topics[i]; other.IsUnnamed && other.Partitions.Value != "" {
+	for i := range b.unnamedTopics {
+		if other := &b.unnamedTopics[i]; other.Partitions.Value != "" { // Those of Kafka Streams have none.
 			p = cmp.Or(p, other.Size(size))
 		}
 	}

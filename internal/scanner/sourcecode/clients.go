@@ -193,11 +193,10 @@ func alternatives(v value) (all []configfile.Property) {
 func (e *evaluator) topics(config value) (all []configfile.Property) {
 	for _, b := range config.bindings {
 		if syntax.HasWord(topicKeys, b.key) {
-			v := e.evaluate(b.node, b.frame)
+			own := newEvaluator(e.index, e.callers) // Its guesses concern only the topic.
+			v := own.evaluate(b.node, b.frame)
 			for _, p := range alternatives(v) {
-				if len(v.texts) > 1 && !v.isList {
-					p.Name = inventory.PossibleTopic
-				}
+				p.IsGuess = v.isOneOf || (len(v.texts) > 1 && !v.isList) || own.hasGuessedField
 				all = append(all, p)
 			}
 		}

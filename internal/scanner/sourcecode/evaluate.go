@@ -27,9 +27,10 @@ type evaluator struct {
 	assumed *comparison
 	tests   []expression
 
-	values       map[expression]value
-	frames       map[frame]*frame
-	steps, depth int
+	values          map[expression]value
+	frames          map[frame]*frame
+	steps, depth    int
+	hasGuessedField bool // a member of an unknown object got the values of other fields with its name
 }
 
 func newEvaluator(x *index, callers map[*syntax.Node]*syntax.Node) *evaluator {
@@ -309,6 +310,9 @@ func (e *evaluator) member(n *syntax.Node, f *frame) value {
 
 var configNameRegex = regex.Lazy(`(?i)conf|cfg|setting`)
 
+// namedValueRegex matches the path of a setting, a constant or a static member.
+var namedValueRegex = regex.Lazy(`(?i:conf|cfg|setting|propert)|\.[A-Z][A-Z\d_]*$|^[A-Z]\w*\.`)
+
 // memberOf returns a member of an object. If the object does not show it, the nearest fields with the name do.
 func (e *evaluator) memberOf(object value, name string, n *syntax.Node) value {
 	found := e.find(object.bindings, normalize(name))
@@ -318,6 +322,7 @@ func (e *evaluator) memberOf(object value, name string, n *syntax.Node) value {
 		// Too many objects have such a field.
 	case found.node == nil || found.mayBeUnset:
 		v = v.or(e.field(name, n.Receiver().Name(), n))
+		e.hasGuessedField = e.hasGuessedField || !namedValueRegex().MatchString(n.Receiver().Path()+"."+name)
 	case !found.isOverridable && !configNameRegex().MatchString(n.Receiver().Path()):
 		// Reflection may fill a configuration from a file.
 		return v

@@ -50,7 +50,7 @@ func IsRelevant(f inventory.File) bool {
 	return clue.ContainsAny(inFolder, "conf", "setting", "const", "env", "topic", "propert", "option", "default",
 		"param") ||
 		mentionsClient(f.Text) || mentionsDecisiveSetting(f.Text) || hasRiskySetting(f) ||
-		clue.FindCluster(f.Text) > 0
+		strings.Contains(f.Text, "TOPIC") || clue.FindCluster(f.Text) > 0
 }
 
 // mentionsClient reports whether code may use a client library.

@@ -75,10 +75,10 @@ func (s *search) addUse(at site) (variants []*client) {
 	if at.role == subscribe && !config.hasKeys() {
 		topics = alternatives(config)
 	}
-	if !isOwn && slices.ContainsFunc(clients, func(c *client) bool {
-		return c.node != clients[0].node || !slices.Equal(c.Group, clients[0].Group)
-	}) {
-		topics = nil
+	// Receivers are not followed, so a call certainly belongs only to the sole client of its file or project.
+	isSole := len(clients) == 1 && (isOwn || clients[0].project == s.projectOf(at.node.File.Path))
+	for i := range topics {
+		topics[i].IsGuess = topics[i].IsGuess || config.isOneOf || !isSole
 	}
 	for _, c := range clients {
 		var settings []inventory.CodeSetting

@@ -23,6 +23,7 @@ type value struct {
 	isUnknown    bool // it may also be something that the texts do not include
 	isNull       bool
 	isList       bool
+	isOneOf      bool // the texts come from alternatives, such as the lists that several callers pass
 	isRandom     bool // it certainly differs in each process
 	isBuilder    bool // a method that is not recognized returns the same settings
 	usesSettings bool // a framework fills it from the application's settings files
@@ -114,6 +115,7 @@ func (v value) merge(other value) value {
 	v.isUnknown = v.isUnknown || other.isUnknown
 	v.isNull = v.isNull || other.isNull
 	v.isList = v.isList || other.isList
+	v.isOneOf = v.isOneOf || other.isOneOf
 	v.isRandom = v.isRandom || other.isRandom
 	v.isBuilder = v.isBuilder || other.isBuilder
 	v.usesSettings = v.usesSettings || other.usesSettings
@@ -169,6 +171,7 @@ func (v value) or(other value) value {
 			}
 		}
 	}
+	both.isOneOf = both.isOneOf || len(both.texts) > max(1, min(len(v.texts), len(other.texts)))
 	return both
 }
 

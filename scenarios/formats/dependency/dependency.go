@@ -22,6 +22,8 @@ type Client struct {
 	Versions      Range               // the versions of Library that the files allow
 	VersionSource configfile.Location // the line that determines Versions, which may be in a lock file
 	IsBundled     bool                // VersionSource has a framework's version
+	// HasSeveralFiles reports that other manifests in the folder declare the library, perhaps for other programs.
+	HasSeveralFiles bool
 	// Doubt says why the application may not use the library itself; "" if it does.
 	Doubt string
 
@@ -139,6 +141,7 @@ func (f *Finder) resolve(folders []string) (clients []Client) {
 			k = len(clients)
 			clients = append(clients, f.newClient(&e, folders))
 		}
+		clients[k].HasSeveralFiles = clients[k].HasSeveralFiles || e.at.File != clients[k].File
 		if e.pkg.defaults != "" {
 			clients[k].framework = framework{e.pkg.name, e.pkg.defaults}
 		}

@@ -41,17 +41,13 @@ type CodeClient struct {
 	Settings            []CodeSetting
 	// Defaults holds the settings in which Framework differs from the library, as NAME=VALUE under Kafka's names.
 	Defaults, Framework          string
-	ID, Group, Topics            []Property // all values that they may have
+	ID, Group, Topics            []Property // all values that they may have; a guess may be for another object
 	BrokerVersion, SASLMechanism Property   // missing unless the code gives exactly one value
 	IsImplicit                   bool       // a framework creates the client from the settings files alone
 	IsHandlerRead                bool       // the order of processing and commit was checked
 	EarlyCommit                  EarlyCommit
 	UncommittedPoll              configfile.Location // a handler for which no commit was found
 }
-
-// PossibleTopic names those of a CodeClient's Topics that are one of several values of an expression. Types are not
-// resolved, so some may belong to another object.
-const PossibleTopic = "possibleTopic"
 
 // An EarlyCommit is a line because of which a consumer commits records that it has not processed. The zero value
 // stands for none.

@@ -183,6 +183,8 @@ func (r *Resolver) lookUp(name string, hasWeakDefault bool) (Property, bool) {
 		return guessed("only the key's name links it to the code", chosen), true
 	case slices.ContainsFunc(variables, func(p Property) bool { return p.Value != chosen.Value }):
 		return guessed("the variable has several values", chosen), true
+	case slices.ContainsFunc(variables, func(p Property) bool { return p.Location != chosen.Location }):
+		return implied("one of several lines with this value", chosen), true
 	}
 	return chosen, true
 }
