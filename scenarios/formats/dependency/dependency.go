@@ -19,11 +19,10 @@ type Client struct {
 	Package string // the declared package, which may be a binding or a framework
 	// Location is the line that declares the package.
 	configfile.Location
-	Versions      Range               // the versions of Library that the files allow
-	VersionSource configfile.Location // the line that determines Versions, which may be in a lock file
-	IsBundled     bool                // VersionSource has a framework's version
-	// HasSeveralFiles reports that other manifests in the folder declare the library, perhaps for other programs.
-	HasSeveralFiles bool
+	Versions        Range               // the versions of Library that the files allow
+	VersionSource   configfile.Location // the line that determines Versions, which may be in a lock file
+	IsBundled       bool                // VersionSource has a framework's version
+	HasSeveralFiles bool                // other manifests in the folder declare it too, perhaps for other programs
 	// Doubt says why the application may not use the library itself; "" if it does.
 	Doubt string
 
