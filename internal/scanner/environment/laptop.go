@@ -102,9 +102,6 @@ func markServers(members, composeFiles []*member, clusters []*inventory.Cluster)
 	}
 }
 
-// restartPolicyRegex matches a Compose file that restarts any of its services.
-var restartPolicyRegex = regex.Lazy(`(?m)^[^#\n]*(restart: *["']?(always|unless-stopped)|restart_policy:)`)
-
 var (
 	onLaptopRegex = regex.Lazy(
 		`(?im)^[^#\n]*(advertise.*` + localAddress + `|host\.docker\.internal|image:.*redpanda)`,

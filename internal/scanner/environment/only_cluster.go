@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/formats/configfile"
 	"github.com/kafkasim/kafkasim/scenarios/formats/inventory"
 	"github.com/kafkasim/kafkasim/scenarios/formats/stage"
+	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
 // doubtOnlyClusters sets the doubt of the clusters for development that may be deployed, if the files define no other.
@@ -33,9 +34,13 @@ func (m *member) mayServe(c *inventory.Cluster, members []*member) bool {
 	address := configfile.WithDefaults(advertised.Value)
 	return m.mayBeServer && c.File == m.Path && !localAddressRegex().MatchString(address) &&
 		(c.IsLasting || strings.Contains(address, ".") ||
-			(restartPolicyRegex().MatchString(m.Text) &&
-				(strings.Contains(address, "$") || m.hasDevelopmentSibling(members))))
+			(m.isRestarted() && (strings.Contains(address, "$") || m.hasDevelopmentSibling(members))))
 }
+
+var restartPolicyRegex = regex.Lazy(`(?m)^[^#\n]*(restart: *["']?(always|unless-stopped)|restart_policy:)`)
+
+// isRestarted reports whether a Compose file restarts any of its services.
+func (m *member) isRestarted() bool { return restartPolicyRegex().MatchString(m.Text) }
 
 // hasDevelopmentSibling reports whether the folder also has a file such as compose.dev.yml that concerns Kafka.
 func (m *member) hasDevelopmentSibling(members []*member) bool {

@@ -35,8 +35,10 @@ const (
 	always
 )
 
-// accessoryRegex matches the name of something which is installed beside Kafka, and defines no cluster.
 var accessoryRegex = regex.Lazy(`(?i)operator|crds?\b|exporter|secret|sops|decrypt|vault|-ui\b|/releases/|/install\b`)
+
+// isAccessory reports whether a name is that of something which is installed beside Kafka, and defines no cluster.
+func isAccessory(name string) bool { return accessoryRegex().MatchString(name) }
 
 // omitMissing describes a reference that is not among the files. It is not quoted, because it may contain a token.
 func omitMissing(at configfile.Location, r render.Reference) omission {
@@ -48,7 +50,7 @@ func omitMissing(at configfile.Location, r render.Reference) omission {
 	switch {
 	case r.Role == render.SecretData:
 		o.blocks = never
-	case accessoryRegex().MatchString(r.Path):
+	case isAccessory(r.Path):
 		o.blocks = ifPatched
 	case clue.ContainsAny(strings.ToLower(r.Path), "kafka", "topic"):
 		o.blocks = always
@@ -68,7 +70,7 @@ func omitPlugin(at configfile.Location, plugin render.File) omission {
 	o := omission{at, "not built: this generator or transformer needs a plugin", ifDurability}
 	if mayDecideDurability(plugin) {
 		o.blocks = always
-	} else if accessoryRegex().MatchString(plugin.Text) {
+	} else if isAccessory(plugin.Text) {
 		o.blocks = never
 	}
 	return o
@@ -84,7 +86,7 @@ func (in *buildInputs) addHelmCharts(own render.File, k render.Kustomization, ch
 		for _, name := range c.ValuesFiles {
 			files = append(files, path.Join(folder, name))
 		}
-		if !accessoryRegex().MatchString(c.Name) && (clue.ConcernsKafka(text) || slices.ContainsFunc(files, in.mentionsKafka)) {
+		if !isAccessory(c.Name) && (clue.ConcernsKafka(text) || slices.ContainsFunc(files, in.mentionsKafka)) {
 			in.kafkaCharts++
 			in.concernsKafka = true
 		}
@@ -99,7 +101,7 @@ func (in *buildInputs) addHelmCharts(own render.File, k render.Kustomization, ch
 		never,
 	}
 	if slices.ContainsFunc(in.patches[patches:], func(f render.File) bool {
-		return mayPatchDurability(helmChartsSectionRegex().ReplaceAllString(f.Text, ""))
+		return mayPatchDurability(withoutHelmCharts(f.Text))
 	}) {
 		o.blocks = always
 	}
@@ -109,6 +111,11 @@ func (in *buildInputs) addHelmCharts(own render.File, k render.Kustomization, ch
 func (s *resolution) mentionsKafka(name string) bool { return clue.ConcernsKafka(s.Text(name)) }
 
 var helmChartsSectionRegex = regex.Lazy(`(?m)^helmCharts:.*(\n([ #-].*)?$)*`)
+
+// withoutHelmCharts removes that field from the text of a kustomization.
+func withoutHelmCharts(text string) string {
+	return helmChartsSectionRegex().ReplaceAllString(text, "")
+}
 
 // mayPatchDurability reports whether patches for unknown manifests may change a setting, a count or a volume.
 func mayPatchDurability(text string) bool {

@@ -60,7 +60,9 @@ func (c *buildSelection) addEach(names iter.Seq2[int, string], isWanted func(nam
 
 func (c *buildSelection) add(b build) {
 	in := c.collectInputs(b, nil)
-	c.builds = append(c.builds, plannedBuild{b, in, in, c.stageOf(b.entry).Kind != environment.Production})
+	c.builds = append(c.builds, plannedBuild{
+		build: b, related: in, used: in, isDeferred: c.stageOf(b.entry).Kind != environment.Production,
+	})
 	c.isBuilt[b.folder] = true
 	for _, f := range in.patches {
 		c.usedBy[f.Path] = append(c.usedBy[f.Path], b.entry)
