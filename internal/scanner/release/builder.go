@@ -31,6 +31,8 @@ type builder struct {
 	hasDurabilityFile bool
 	// whether the release is only a trial on the side, so that its chart and values are still variants
 	isTrial bool
+	// keepsDefaults reports that a script installs the chart outside production, which may still use its defaults.
+	keepsDefaults bool
 }
 
 // A gap is a part of a release's values that could not be read.

@@ -213,7 +213,7 @@ func keyOf(dependency *yamltree.Node) string {
 
 // resolveChart adds the files and the dependencies of the release's own chart.
 func (b *builder) resolveChart(c *chart) {
-	b.search.isUsed[c.folder] = b.search.isUsed[c.folder] || !b.isTrial
+	b.search.isUsed[c.folder] = b.search.isUsed[c.folder] || !b.keepsDefaults
 	b.IsParent = c.isParent
 	if c.isIncompleteBitnamiKafka() {
 		version := cmp.Or(c.metadata.Get("version"), c.metadata)

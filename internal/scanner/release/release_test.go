@@ -137,3 +137,24 @@ func printInventory(out *strings.Builder, f inventory.File) {
 		}
 	}
 }
+
+func TestScriptForDevelopmentKeepsTheDefaultsOfItsChart(t *testing.T) {
+	t.Parallel()
+	for values, want := range map[string]bool{"values-dev.yaml": true, "values-eu.yaml": false} {
+		got := describe(fmt.Sprintf(`-- shop/Chart.yaml --
+name: shop
+dependencies: [{name: kafka, version: 26.0.0, repository: "https://charts.bitnami.com/bitnami"}]
+-- shop/templates/app.yaml --
+kind: Deployment
+-- shop/values.yaml --
+kafka: {controller: {replicaCount: 1}}
+-- shop/%[1]s --
+kafka: {controller: {replicaCount: 2}}
+-- install.sh --
+helm install shop ./shop -f shop/%[1]s
+`, values))
+		if strings.Contains(got, "brokers=1") != want || strings.Count(got, "brokers=2") != 1 {
+			t.Errorf("with %s, the presence of the defaults must be %t in\n%s", values, want, got)
+		}
+	}
+}

@@ -202,6 +202,7 @@ func (b *builder) finishLocalCommand(c *helmCommand, hasLiteral, hasVariableFile
 		if b.isTrial {
 			b.Entry = c.File
 		}
+		b.keepsDefaults = stage.IsNonProduction(ownPart(b.Entry, b.Chart))
 		b.finish()
 	}
 }
