@@ -300,3 +300,20 @@ spec: {minReplicas: 5, scaleTargetRef: {name: billing, kind: %s}}
 		}
 	}
 }
+
+func TestNodePoolThatNamesAnotherClusterIsReported(t *testing.T) {
+	t.Parallel()
+	for label, want := range map[string]int{"shop": 0, "store": 1} {
+		notes := Read([]File{{Path: "kafka.yaml", Text: `kind: Kafka
+metadata: {name: shop}
+spec: {kafka: {config: {min.insync.replicas: 2}}}
+---
+kind: KafkaNodePool
+metadata: {name: nodes, labels: {strimzi.io/cluster: ` + label + `}}
+spec: {replicas: 3, roles: [broker, controller]}
+`}}).Notes
+		if len(notes) != want || (want > 0 && (!notes[0].NeedsAction || notes[0].Line != 5)) {
+			t.Errorf("the label %s has the notes %v, want %d at the pool", label, notes, want)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/kafkasim/kafkasim/scenarios/formats/configfile"
@@ -20,6 +21,7 @@ func (r *reader) importStrimziClusters() {
 	for _, n := range r.resourceIndex[resourceKey{kind: "KafkaNodePool"}] {
 		owners := nearestClusters(clusters, strimzi.ClusterOf(n), n.File)
 		if len(owners) == 0 {
+			r.noteUnmatchedPool(n)
 			owners = []*Cluster{{Name: strimzi.ClusterOf(n), Format: Strimzi, Location: n.Location()}}
 			clusters = append(clusters, owners...)
 		}
@@ -38,6 +40,15 @@ func (r *reader) importStrimziClusters() {
 		r.describeRenderedZones(c, pools[c])
 		c.Files = slices.Compact(slices.Sorted(slices.Values(c.Files)))
 		r.addCluster(c)
+	}
+}
+
+// noteUnmatchedPool reports a node pool whose label names none of the Kafka resources, if the files have any.
+func (r *reader) noteUnmatchedPool(pool *yamltree.Node) {
+	if kafka := r.nearestResource("Kafka", "", pool.File); kafka != nil {
+		text := fmt.Sprintf("this node pool has the label strimzi.io/cluster: %s, so the settings of the Kafka "+
+			"resource %s do not apply to it; make the two names match", strimzi.ClusterOf(pool), nameOf(kafka))
+		r.Notes = append(r.Notes, Note{Location: pool.Location(), Text: text, NeedsAction: true})
 	}
 }
 
