@@ -85,6 +85,7 @@ const (
 	LogsStartEmpty     Kind = "logs_start_empty"
 	RareRandomFault    Kind = "rare_random_fault"
 	ZonesNotListed     Kind = "zones_not_listed"
+	RecordTooLarge     Kind = "record_too_large"
 )
 
 // Kinds of warnings about a client library.

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/formats/timeseries"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -18,7 +19,7 @@ func (s *resolver) warnAboutProducer(p *scenario.Producer, f *yamlValue[rawProdu
 	for _, t := range p.TopicIndexes() {
 		topic := &s.spec.Topics[t]
 		if limit := topic.Config.MaxMessageBytes; size > int64(limit) {
-			s.warn("record_too_large", f.node.Position,
+			s.warn(diag.RecordTooLarge, f.node.Position,
 				"the brokers reject records of %s, because topic %s accepts batches of at most %s; "+
 					"set its max.message.bytes, or the cluster's message.max.bytes, to %d or more",
 				format.ExactBytes(p.RecordSize.Mean), topic.Name, format.ExactBytes(limit), size)

@@ -349,7 +349,7 @@ func (b *builder) writeProducers() {
 		} else {
 			b.guess("    rate", b.formatRate(rate), traffic.source)
 		}
-		b.guess("    record_size", "1 KiB", "the files do not give it")
+		b.writeRecordSize(p)
 		b.writeKeys(p)
 
 		settings := b.settingsOfClient(p)
@@ -362,6 +362,20 @@ func (b *builder) writeProducers() {
 		b.writeDefaultAcks(p, settings)
 		b.writeConfig("    ", kafkaconfig.ProducerScope, b.withRequiredTLS(p, settings))
 	}
+}
+
+// writeRecordSize guesses 1 KiB, or the first smaller size that fits the limits in the files.
+func (b *builder) writeRecordSize(p *client) {
+	const rejection = "a guessed record of 1 KiB exceeds a size limit, so a smaller one is used if it fits"
+	for _, size := range []string{"1 KiB", "512 B", "256 B", "64 B"} {
+		if id := p.name + " " + size; !b.rejected[id] {
+			b.guess("    record_size", size, "the files do not give it")
+			b.origins[b.out.Len()] = origin{id: id, source: p.Location, rejection: rejection}
+			b.entries[len(b.entries)-1].recordSizeLine = b.out.Len()
+			return
+		}
+	}
+	b.guess("    record_size", "1 KiB", "the files do not give it")
 }
 
 // writeInstances writes the number of a producer's pods, each of which has its own buffer and batches. Of

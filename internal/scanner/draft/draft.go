@@ -145,12 +145,12 @@ func Generate(found *inventory.Inventory, o Options) (*Draft, error) {
 func (b *builder) generate() error {
 	for {
 		b.write()
-		spec, problems := parse.Scenario("scenario", b.Text, parse.Options{ReadFile: b.ReadFile})
+		spec, problems := b.parse(b.Text)
 		switch {
-		case len(problems) > 0 && !b.reject(problems) && !b.simplify(problems):
+		case len(problems) > 0 && !b.reject(problems) && !b.reject(b.findCause(problems)) && !b.simplify(problems):
 			return fmt.Errorf("cannot create a scenario from these files: %s", problems[0].Message)
 		case len(problems) > 0:
-		case b.addNeeds(spec):
+		case b.reject(b.findOversizedGuesses(spec)), b.addNeeds(spec):
 		default:
 			b.Spec = spec
 			b.describeStandIns()
@@ -158,6 +158,10 @@ func (b *builder) generate() error {
 			return nil
 		}
 	}
+}
+
+func (b *builder) parse(text []byte) (*scenario.Spec, []scenario.Problem) {
+	return parse.Scenario("scenario", text, parse.Options{ReadFile: b.ReadFile})
 }
 
 // needs lists the lines whose need shows only once the scenario is parsed.

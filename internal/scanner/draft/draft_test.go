@@ -11,6 +11,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/scenarios/formats/inventory"
+	"github.com/kafkasim/kafkasim/scenarios/importer"
 )
 
 // Each archive in testdata/repositories starts with the settings that its files must produce. A line
@@ -140,5 +141,49 @@ func TestBrokersOfMSKMustFitTheSubnets(t *testing.T) {
 		if slices.ContainsFunc(notes, func(n inventory.Note) bool { return n.NeedsAction }) != want {
 			t.Errorf("3 brokers in %s have the notes %v", subnets, notes)
 		}
+	}
+}
+
+func TestSizeLimitDoesNotRemoveOtherSettings(t *testing.T) {
+	t.Parallel()
+	// The guessed record size yields to the first limit. No record fits the second, so only the limit is left out.
+	for limit, want := range map[string]string{"1024": "1024", "50": "1048576"} {
+		d, err := generateFromFiles([]inventory.File{{
+			Path: "producer.properties",
+			Text: "bootstrap.servers=kafka:9092\nacks=1\nmax.request.size=" + limit + "\nlinger.ms=7\n",
+		}}, Options{IsDay: true})
+		if err != nil {
+			t.Fatal(err)
+		}
+		checkSettings(t, d.Spec,
+			"producers.producer.acks=1 producers.producer.linger.ms=7 producers.producer.max.request.size="+want)
+		if len(d.Notes) == 0 {
+			t.Errorf("the limit %s has no note", limit)
+		}
+	}
+}
+
+func TestGuessedRecordSizeFitsTheTopic(t *testing.T) {
+	t.Parallel()
+	d, err := generateFromFiles([]inventory.File{{
+		Path: "create.sh",
+		Text: "kafka-topics --create --topic a --partitions 1 --replication-factor 3 --config max.message.bytes=400\n",
+	}}, Options{IsDay: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := d.Spec.Producers[0].RecordSize.Mean; got != 256 {
+		t.Errorf("got records of %d bytes, want 256", got)
+	}
+}
+func TestClientWithoutItsSettingsKeepsAcks(t *testing.T) {
+	t.Parallel()
+	var c client
+	for _, name := range []string{"acks", "linger.ms"} {
+		c.Settings = append(c.Settings, importer.ClientSetting{Property: inventory.Property{Name: name, Value: "1"}})
+	}
+	c.removeSettings()
+	if len(c.Settings) != 1 || c.Settings[0].Name != "acks" {
+		t.Errorf("got %v, want only acks", c.Settings)
 	}
 }

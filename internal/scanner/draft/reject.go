@@ -1,10 +1,13 @@
 package draft
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/formats/configfile"
 	"github.com/kafkasim/kafkasim/scenarios/formats/inventory"
 	"github.com/kafkasim/kafkasim/scenarios/importer"
@@ -37,7 +40,8 @@ func (b *builder) reject(problems []scenario.Problem) (changed bool) {
 
 // An entry is the cluster, a topic or a client in the text of the scenario. It ends where the next one starts.
 type entry struct {
-	firstLine int
+	firstLine      int
+	recordSizeLine int // of a producer
 	// removeSettings reduces the entry to a form that is always valid, and returns its location. It is nil for
 	// the lines after the last client.
 	removeSettings func() configfile.Location
@@ -45,14 +49,46 @@ type entry struct {
 
 // startEntry starts an entry with the next line.
 func (b *builder) startEntry(removeSettings func() configfile.Location) {
-	b.entries = append(b.entries, entry{b.out.Len() + 1, removeSettings})
+	b.entries = append(b.entries, entry{firstLine: b.out.Len() + 1, removeSettings: removeSettings})
+}
+
+// entryAt returns the index of the entry that contains a line. It is negative if there is none.
+func (b *builder) entryAt(line int) int {
+	return slices.IndexFunc(b.entries, func(e entry) bool { return e.firstLine > line }) - 1
+}
+
+// findCause returns the first problem that leaving out one Kafka setting of its entry solves, at that setting's line.
+func (b *builder) findCause(problems []scenario.Problem) []scenario.Problem {
+	for _, p := range problems {
+		for _, line := range slices.Backward(slices.Sorted(maps.Keys(b.origins))) {
+			if b.origins[line].rejection != "" || b.entryAt(line) != b.entryAt(p.Line) {
+				continue
+			}
+			_, left := b.parse(bytes.Join(slices.Delete(bytes.SplitAfter(b.Text, []byte("\n")), line-1, line), nil))
+			if len(left) < len(problems) {
+				p.Line = line
+				return []scenario.Problem{p}
+			}
+		}
+	}
+	return nil
+}
+
+// findOversizedGuesses returns a problem at each record size that the brokers reject. The parser only warns about it.
+func (b *builder) findOversizedGuesses(spec *scenario.Spec) (problems []scenario.Problem) {
+	for _, p := range spec.Warnings {
+		if i := b.entryAt(p.Line); p.Kind == diag.RecordTooLarge && i >= 0 {
+			problems = append(problems, scenario.Problem{Line: b.entries[i].recordSizeLine})
+		}
+	}
+	return problems
 }
 
 // simplify handles the problems that leaving out single lines does not solve. It removes the settings of each
 // topic, client or cluster that has one, and reports whether the next attempt will differ.
 func (b *builder) simplify(problems []scenario.Problem) (changed bool) {
 	for _, p := range problems {
-		i := slices.IndexFunc(b.entries, func(e entry) bool { return e.firstLine > p.Line }) - 1
+		i := b.entryAt(p.Line)
 		id := fmt.Sprint("entry ", i)
 		if i < 0 || b.rejected[id] {
 			continue
@@ -84,7 +120,11 @@ func (t *topic) removeSettings() configfile.Location {
 	return t.Location
 }
 
+// removeSettings keeps acks, and the library that supplies its default, because they decide whether records are lost.
 func (c *client) removeSettings() configfile.Location {
-	c.ApplicationClient = importer.ApplicationClient{Location: c.Location}
+	acks := slices.DeleteFunc(slices.Clone(c.Settings), func(s importer.ClientSetting) bool { return s.Name != "acks" })
+	c.ApplicationClient = importer.ApplicationClient{
+		Location: c.Location, Library: c.Library, Framework: c.Framework, Settings: acks,
+	}
 	return c.Location
 }
