@@ -242,7 +242,7 @@ func (d *discovery) findEnvironments(ctx context.Context, files []inventory.File
 // shareProfileFiles lets every environment use the files of all profiles if the user has chosen among them.
 func (d *discovery) shareProfileFiles() {
 	for _, m := range d.members {
-		if _, isProfile := configfile.ProfileOfFile(m.Path); isProfile && d.Profile != "" && m.label.path == m.Path {
+		if configfile.IsFrameworkFile(m.Path) && d.Profile != "" && m.label.path == m.Path {
 			m.label = label{}
 		}
 	}
@@ -277,7 +277,6 @@ func (d *discovery) findGroups() []*group {
 	return groups
 }
 
-// addGroups appends a group for each new label.
 func (d *discovery) addGroups(groups []*group, labels []label) []*group {
 	isKnown := map[string]bool{}
 	for _, g := range groups {

@@ -323,7 +323,6 @@ func labelName(name, file string, isVariant bool) (l label) {
 	return l
 }
 
-// qualify narrows a label by further words.
 func (l *label) qualify(file string, words []string) {
 	l.isImplied = l.isShared()
 	l.isVariant = true

@@ -93,8 +93,8 @@ func (m *member) markAsLaptop() {
 // application that a developer could run against it.
 func markServers(members, composeFiles []*member, clusters []*inventory.Cluster) {
 	hasApplication := slices.ContainsFunc(members, func(m *member) bool {
-		_, isSettings := configfile.ProfileOfFile(m.Path)
-		return m.kind == Production && m.isAboutKafka && (m.Code != nil || isSettings || dependency.IsFile(m.Path))
+		return m.kind == Production && m.isAboutKafka &&
+			(m.Code != nil || configfile.IsFrameworkFile(m.Path) || dependency.IsFile(m.Path))
 	})
 	for _, m := range composeFiles {
 		m.isServer = !hasApplication && m.isShared() &&

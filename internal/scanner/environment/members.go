@@ -55,7 +55,7 @@ func (b *labeller) labelFiles(files []inventory.File) []*member {
 		m := &member{File: f}
 		m.isAboutKafka = f.Code != nil || concernsKafka(f.Path+"\n") || concernsKafka(f.Text) || m.installsKafkaChart()
 		m.IsNamed = m.IsNamed || slices.Contains(b.roots, m.entry())
-		switch _, isProfile := configfile.ProfileOfFile(f.Path); {
+		switch {
 		case m.IsNamed:
 		case f.Code != nil:
 			m.label = b.label(f.Path, sourceFile)
@@ -63,7 +63,8 @@ func (b *labeller) labelFiles(files []inventory.File) []*member {
 			m.label = b.labelRendering(f.Rendering)
 		case inventory.IsAnsibleInventory(f) && b.label(f.Path, variantFile).hasStage:
 			m.label = b.label(f.Path, variantFile)
-		case isProfile: // A profile adds to the other files of its application, and does not replace any.
+		case configfile.IsFrameworkFile(f.Path):
+			// A profile adds to the other files of its application, and does not replace any.
 			m.label = b.label(f.Path, settingsFile)
 			if m.label.path == f.Path {
 				profile, _ := configfile.ProfileOfFile(f.Path)
@@ -86,7 +87,6 @@ func (b *labeller) labelFiles(files []inventory.File) []*member {
 
 func concernsKafka(text string) bool { return clue.ConcernsKafka(text) || len(clue.Settings(text)) > 0 }
 
-// isKafkaSetting reports whether the name of a property concerns Kafka.
 func isKafkaSetting(p inventory.Property) bool { return concernsKafka(p.Name + "=" + p.Value) }
 
 func (m *member) installsKafkaChart() bool {
@@ -185,12 +185,7 @@ func namesIn(text string, pattern regex.Pattern) (names []string) {
 func bestModule(file string, variables, folders []string, declared map[string]map[string]bool) (best string) {
 	var bestScore []int
 	for _, folder := range folders {
-		count := 0
-		for _, name := range variables {
-			if declared[folder][name] {
-				count++
-			}
-		}
+		count := len(without(variables, func(name string) bool { return !declared[folder][name] }))
 		score := []int{count, clue.Nearness(folder, file), -len(folder)}
 		if 2*count > len(variables) && slices.Compare(score, bestScore) > 0 {
 			best = folder
@@ -220,7 +215,7 @@ func separateVariants(members []*member) {
 		}
 		var rivals []*member
 		for i, m := range all {
-			repeated := slices.DeleteFunc(slices.Clone(names[i]), func(name string) bool { return count[name] == 1 })
+			repeated := without(names[i], func(name string) bool { return count[name] == 1 })
 			if 2*len(repeated) > len(names[i]) {
 				rivals = append(rivals, m)
 			}
@@ -272,9 +267,8 @@ func qualifyByDifference(variants []*member) {
 // isDefaultVariant reports whether the member is a chart with its own values, or a kustomization without an overlay.
 func (m *member) isDefaultVariant() bool {
 	folder := path.Dir(m.entry())
-	name := path.Base(m.entry())
 	return (folder == m.base() || m.entry() == m.base()) &&
-		slices.Contains([]string{"values", "Chart", "kustomization"}, strings.TrimSuffix(name, path.Ext(name)))
+		slices.Contains([]string{"values", "Chart", "kustomization"}, clue.Stem(m.entry()))
 }
 
 // selectMembers returns the files of an environment. A file gives way to an alternative with a narrower label.
@@ -315,7 +309,7 @@ func selectMembers(environment *label, all []*member) []*member {
 func withoutUnusedTools(members []*member) []*member {
 	toolOf := func(m *member) string {
 		switch extension := path.Ext(m.Path); {
-		case extension == ".tf" || extension == ".tfvars":
+		case inventory.IsTerraformFile(m.Path):
 			return "Terraform"
 		case m.Rendering != nil ||
 			((extension == ".yaml" || extension == ".yml") && strings.Contains(m.Text, "apiVersion:")):

@@ -40,7 +40,6 @@ func labelUncalledModules(members []*member) {
 // UnusedName is the environment of the files that nothing deploys.
 const UnusedName = "unused"
 
-// labelUnusedFiles takes the files that nothing deploys out of production.
 func labelUnusedFiles(members []*member) {
 	isInput := map[string]bool{}
 	for _, m := range members {

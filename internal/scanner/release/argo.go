@@ -106,7 +106,6 @@ func (b *builder) useArgoChart(source *yamltree.Node) bool {
 	return true
 }
 
-// resolveArgoFile returns the path of an entry of valueFiles.
 func (b *builder) resolveArgoFile(name string) string {
 	// The path starts at the root of this source, or of another one.
 	if first, rest, _ := strings.Cut(name, "/"); first == "" || first[0] == '$' {

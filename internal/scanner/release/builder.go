@@ -51,7 +51,6 @@ func newGap(at configfile.Location, format string, args ...any) gap {
 	return gap{Location: at, reason: "not read: " + fmt.Sprintf(format, args...)}
 }
 
-// unreadFile returns the gap for a whole file.
 func unreadFile(name string, err error) gap {
 	return newGap(configfile.Location{File: name}, "%v", err)
 }
@@ -251,7 +250,6 @@ func (b *builder) finish() {
 	}
 }
 
-// noteGaps reports the parts of the release that were not read.
 func (b *builder) noteGaps() {
 	mayDecide := len(b.gaps) > 0 && b.ConcernsKafka && b.mayDecideDurability()
 	for _, g := range b.gaps {

@@ -198,7 +198,6 @@ func (c *chart) remoteDependency(dependency *yamltree.Node) inventory.RemoteChar
 	return remote
 }
 
-// findNamed returns the first item with a name, or nil.
 func findNamed(items []*yamltree.Node, name string) *yamltree.Node {
 	if i := slices.IndexFunc(items, func(n *yamltree.Node) bool { return n.Get("name").HasText(name) }); i >= 0 {
 		return items[i]

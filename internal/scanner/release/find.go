@@ -64,7 +64,6 @@ func Find(files *FileSet, manifests []inventory.File, execute Executor) ([]Relea
 	return s.releases, s.notes
 }
 
-// noteSkipped records a part of a release that was not read.
 func (s *search) noteSkipped(g gap, mayHideFinding bool) {
 	at := s.onDisk(g.Location)
 	if mayHideFinding {

@@ -120,14 +120,10 @@ func isInNamespace(n, reference, release *yamltree.Node) bool {
 func (s *search) definesResource(reference, release *yamltree.Node) bool {
 	name := reference.TextAt("name")
 	return slices.ContainsFunc(s.names, func(file string) bool {
-		if !isYAML(file) {
+		if !isYAML(file) || !strings.Contains(s.Text(file), name) {
 			return false
 		}
-		text := s.Text(file)
-		if !strings.Contains(text, name) {
-			return false
-		}
-		documents, _ := s.Parse(file, text)
+		documents, _ := s.Parse(file, s.Text(file))
 		return slices.ContainsFunc(documents, func(n *yamltree.Node) bool {
 			isKind := strings.HasSuffix(n.TextAt("kind"), reference.TextAt("kind"))
 			return (isKind && nameOf(n) == name && isInNamespace(n, reference, release)) ||

@@ -24,8 +24,7 @@ const (
 )
 
 func isHelmfile(name string) bool {
-	extension := path.Ext(strings.TrimSuffix(name, ".gotmpl"))
-	return (extension == ".yaml" || extension == ".yml") && (strings.Contains(path.Base(name), "helmfile") ||
+	return isYAML(strings.TrimSuffix(name, ".gotmpl")) && (strings.Contains(path.Base(name), "helmfile") ||
 		slices.Contains([]string{"helmfile.d", "helmfiles", "helmfile", "releases"}, path.Base(path.Dir(name))))
 }
 

@@ -44,17 +44,13 @@ const (
 
 // UnknownEntries returns the entries of a map that have an effect, and whose keys are not in a list of words.
 func UnknownEntries(n *yamltree.Node, known string) []yamltree.Entry {
-	if !n.IsMap() {
-		return nil
-	}
 	keys := strings.Fields(known)
-	return slices.DeleteFunc(slices.Clone(n.Entries), func(e yamltree.Entry) bool {
+	return slices.DeleteFunc(slices.Clone(n.EntriesOrNil()), func(e yamltree.Entry) bool {
 		return slices.Contains(keys, e.Key) || e.Value == nil || e.Value.HasText("false") ||
 			(e.Value.Kind != yamltree.Scalar && len(e.Value.Values()) == 0)
 	})
 }
 
-// gapsOf returns a gap for each unknown key of a map.
 func gapsOf(n *yamltree.Node, known string) (gaps []gap) {
 	for _, e := range UnknownEntries(n, known) {
 		gaps = append(gaps, unappliedGap(e.Key, e.Value))

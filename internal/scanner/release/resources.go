@@ -46,7 +46,6 @@ func (s *search) findResources() {
 	}
 }
 
-// newResourceBuilder starts the release that a resource defines.
 func (s *search) newResourceBuilder(tool string, n *yamltree.Node, name, namespace string) *builder {
 	b := s.newBuilder(tool, n.Location(), cmp.Or(name, nameOf(n)), namespace)
 	b.consume(n)
@@ -70,7 +69,6 @@ func (b *builder) consume(n *yamltree.Node) {
 	}
 }
 
-// addK3sChart adds a HelmChart resource of K3s or RKE2.
 func (s *search) addK3sChart(n *yamltree.Node) {
 	spec := n.Get("spec")
 	b := s.newResourceBuilder("K3s", n, "", spec.TextAt("targetNamespace"))
@@ -88,7 +86,6 @@ func (s *search) addK3sChart(n *yamltree.Node) {
 	b.finish()
 }
 
-// findKustomizeReleases adds the helmCharts of a kustomization.
 func (s *search) findKustomizeReleases(name string) {
 	if !strings.Contains(s.Text(name), "helmCharts") {
 		return

@@ -76,16 +76,13 @@ func (s *search) evaluate(t Template, state *yamltree.Node) (e evaluated, err er
 	root, err := firstMap(s.Parse(t.File, out.Text))
 	e.root = replaceText(root, UnknownOutput, unknownValue)
 	lineOf := func(line int) TemplateLine { return out.Lines[min(max(line, 1), len(out.Lines))-1] }
-	supplied := map[*yamltree.Node]*yamltree.Node{}
-	findSupplied(e.root, "", func(n *yamltree.Node, key string) bool {
-		supplied[n] = sourceInState(state, n, key, lineOf(n.Line))
-		return supplied[n] != nil
-	})
 	moved := relocated(e.root, func(at configfile.Location) configfile.Location {
 		at.Line = lineOf(at.Line).Line
 		return at
 	})
-	e.root = withSupplied(e.root, moved, supplied)
+	e.root = withSupplied(e.root, moved, "", func(n *yamltree.Node, key string) *yamltree.Node {
+		return sourceInState(state, n, key, lineOf(n.Line))
+	})
 	return e, err
 }
 
@@ -107,34 +104,27 @@ func replaceText(root *yamltree.Node, from, to string) *yamltree.Node {
 	return root.Transformed(func(n *yamltree.Node) { n.Text = strings.ReplaceAll(n.Text, from, to) })
 }
 
-// findSupplied calls isSupplied for the values below n, except those below a value for which it is true.
-func findSupplied(n *yamltree.Node, key string, isSupplied func(n *yamltree.Node, key string) bool) {
-	if n == nil || isSupplied(n, key) {
-		return
-	}
-	for i, child := range n.Values() {
-		key = ""
-		if n.IsMap() {
-			key = n.Entries[i].Key
-		}
-		findSupplied(child, key, isSupplied)
-	}
-}
-
 // withSupplied returns moved, which is a copy of n, with the values that the environment has supplied.
-func withSupplied(n, moved *yamltree.Node, supplied map[*yamltree.Node]*yamltree.Node) *yamltree.Node {
-	if source := supplied[n]; source != nil && n.Kind == yamltree.Scalar {
+func withSupplied(
+	n, moved *yamltree.Node,
+	key string,
+	find func(*yamltree.Node, string) *yamltree.Node,
+) *yamltree.Node {
+	if n == nil {
+		return nil
+	}
+	if source := find(n, key); source != nil && n.Kind == yamltree.Scalar {
 		// The template decides whether it is quoted.
 		moved.Position = source.Position
 		moved.IsBlock = source.IsBlock
-	} else if source != nil || n == nil {
+	} else if source != nil {
 		return source
 	}
-	for i := range n.Items {
-		moved.Items[i] = withSupplied(n.Items[i], moved.Items[i], supplied)
+	for i, item := range n.Items {
+		moved.Items[i] = withSupplied(item, moved.Items[i], "", find)
 	}
-	for i := range n.Entries {
-		moved.Entries[i].Value = withSupplied(n.Entries[i].Value, moved.Entries[i].Value, supplied)
+	for i, e := range n.Entries {
+		moved.Entries[i].Value = withSupplied(e.Value, moved.Entries[i].Value, e.Key, find)
 	}
 	return moved
 }

@@ -158,7 +158,7 @@ func (s *search) readCandidate(name string) *yamltree.Node {
 	if !isYAML(name) || s.isUsed[name] || hasAnyWord(path.Base(name), "secret", "secrets", "compose") {
 		return nil
 	}
-	if _, isApplication := configfile.ProfileOfFile(name); isApplication || s.isChartFile(name) {
+	if configfile.IsFrameworkFile(name) || s.isChartFile(name) {
 		return nil
 	}
 	c := s.enclosingChart(name)
@@ -204,7 +204,6 @@ func (s *search) enclosingChart(name string) *chart {
 	}
 }
 
-// ownersOf returns the charts for which a file has values.
 func (s *search) ownersOf(name string, values *yamltree.Node, charts []*chart) (owners []*chart) {
 	if c := s.enclosingChart(name); c != nil {
 		isNamedValues := hasAnyWord(strings.TrimPrefix(name, c.folder), "values")

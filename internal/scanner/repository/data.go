@@ -24,8 +24,7 @@ func isData(ctx context.Context, f inventory.File, isInGivenFolder bool) bool {
 		return !isInGivenFolder &&
 			!clue.ContainsAny(start, "traffic", "throughput", "kafka", "messages", "records", "bytes", "/s,", "/s\n")
 	case ".json":
-		_, isApplication := configfile.ProfileOfFile(f.Path)
-		return !isApplication && !dependency.IsFile(f.Path) &&
+		return !configfile.IsFrameworkFile(f.Path) && !dependency.IsFile(f.Path) &&
 			(isJSONSchema(f.Text) || (len(f.Text) > longBytes && !clue.MayHideFinding(ctx, strings.NewReader(f.Text))))
 	}
 	return false

@@ -23,7 +23,6 @@ import (
 // maxRounds limits how often the output of a chart is searched for further releases, as in an app of apps.
 const maxRounds = 3
 
-// maxArchiveBytes is the size of the largest chart archive that is read.
 const maxArchiveBytes = 16 << 20
 
 // A deploymentCache holds what the stage keeps between calls of Resolve.
@@ -51,7 +50,6 @@ type result struct {
 	notes    []inventory.Note
 }
 
-// stopRenderer ends the processes that render charts and kustomizations.
 func (c *deploymentCache) stopRenderer() {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()

@@ -90,13 +90,8 @@ func (s *resolution) buildsOf(n *yamltree.Node) (builds []build) {
 
 // selectFields returns a map with some of the entries of n, which may be nil.
 func selectFields(n *yamltree.Node, keys []string) *yamltree.Node {
-	selected := &yamltree.Node{Kind: yamltree.Map}
-	if n != nil {
-		selected.Entries = slices.DeleteFunc(slices.Clone(n.Entries), func(e yamltree.Entry) bool {
-			return !slices.Contains(keys, e.Key)
-		})
-	}
-	return selected
+	isOther := func(e yamltree.Entry) bool { return !slices.Contains(keys, e.Key) }
+	return yamltree.NewMap(yamltree.Position{}, slices.DeleteFunc(slices.Clone(n.EntriesOrNil()), isOther)...)
 }
 
 // collectVariables returns the variables of a postBuild section. Of several ConfigMaps with the same name, it

@@ -90,13 +90,10 @@ func (s *resolution) buildKustomizations(ctx context.Context, nested []inventory
 
 // isKustomization reports whether a file is a kustomization, and not a Flux resource or a template with its name.
 func (s *resolution) isKustomization(name string) bool {
-	if !render.IsKustomization(name) {
-		return false
-	}
-	return !strings.Contains("\n"+s.Text(name), "\napiVersion: kustomize.toolkit.fluxcd.io")
+	return render.IsKustomization(name) &&
+		!strings.Contains("\n"+s.Text(name), "\napiVersion: kustomize.toolkit.fluxcd.io")
 }
 
-// kustomizationIn returns the kustomization file of a folder, or "".
 func (s *resolution) kustomizationIn(folder string) string {
 	for _, base := range render.KustomizationNames {
 		if name := path.Join(folder, base); folder != "" && s.Exists(name) && s.isKustomization(name) {

@@ -153,10 +153,10 @@ func isTemplate(f render.File) bool {
 func (s *resolution) newHelmJob(rel *release.Release, r *result) (job render.Job, chartFiles []string) {
 	job.Helm = &render.HelmJob{
 		Chart: rel.Chart, Name: cmp.Or(rel.Name, "release"), Namespace: cmp.Or(rel.Namespace, "default"),
+		LinkedCharts: rel.LinkedCharts,
 	}
 	var folders []string
 	for _, link := range rel.LinkedCharts {
-		job.Helm.LinkedCharts = append(job.Helm.LinkedCharts, render.LinkedChart(link))
 		folders = append(folders, link.Folder)
 	}
 	isSeen := map[string]bool{}

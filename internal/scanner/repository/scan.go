@@ -194,7 +194,6 @@ func (sc *scanner) checkLink(name string) {
 	}
 }
 
-// addNamedFile adds a file that the user gave.
 func (sc *scanner) addNamedFile(name string) error {
 	if sc.seen[name] {
 		return nil

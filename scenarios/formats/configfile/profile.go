@@ -240,3 +240,9 @@ func (e *profileEvaluator) operand() bool {
 		return slices.Contains(e.active, token)
 	}
 }
+
+// IsFrameworkFile reports whether a file configures an application that has profiles.
+func IsFrameworkFile(name string) bool {
+	_, ok := ProfileOfFile(name)
+	return ok
+}

@@ -15,7 +15,7 @@ const ansibleFormat = "Ansible"
 // importAnsible imports the variables of a Kafka role, from a variables file, an inventory or a
 // playbook. It reports whether it found broker settings, hosts or containers that use Kafka.
 func (r *reader) importAnsible(f File, n *yamltree.Node) bool {
-	c := &Cluster{Name: f.Path, Format: ansibleFormat, Location: configfile.Location{File: f.Path}}
+	c := &Cluster{Name: f.Path, Format: ansibleFormat, Location: f.At(0)}
 	var all []Property
 	hasContainers := false
 	if !n.IsMap() {
@@ -60,7 +60,7 @@ func (r *reader) applyAnsibleBases() {
 	for _, base := range r.ansibleBases {
 		isUsed := false
 		for _, c := range r.Clusters {
-			if r.shareAnsibleProject(c, base) {
+			if shareAnsibleProject(c, base) {
 				c.Settings = configfile.Override(base.Settings, c.Settings)
 				isUsed = true
 				r.completeAnsibleCluster(c, base)
@@ -72,8 +72,7 @@ func (r *reader) applyAnsibleBases() {
 	}
 }
 
-// shareAnsibleProject reports whether two definitions are in one project.
-func (r *reader) shareAnsibleProject(c, other *Cluster) bool {
+func shareAnsibleProject(c, other *Cluster) bool {
 	a, b := ansibleProjectOf(c.File), ansibleProjectOf(other.File)
 	return c.Format == ansibleFormat && (strings.HasPrefix(a, b) || strings.HasPrefix(b, a))
 }
@@ -115,7 +114,7 @@ func (r *reader) addAnsibleCluster(c *Cluster) {
 	for _, other := range r.Clusters {
 		hasOwnSettings := len(c.Settings) > 0 && len(other.Settings) > 0 &&
 			(!isJinjaFile(c.File) || slices.ContainsFunc(other.Files, isJinjaFile))
-		if !r.shareAnsibleProject(other, c) || hasOwnSettings ||
+		if !shareAnsibleProject(other, c) || hasOwnSettings ||
 			(c.Brokers.Value != "" && other.Brokers.Value != "" && !slices.Equal(c.hosts, other.hosts)) {
 			continue
 		}

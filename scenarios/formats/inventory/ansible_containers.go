@@ -12,9 +12,10 @@ import (
 
 // This file reads the containers that Ansible's docker_container and podman_container modules run.
 
-// A containerTask is a task that runs a container on each host of a group.
-type containerTask struct {
+// An ansibleTask calls a module on each host of a group.
+type ansibleTask struct {
 	task, arguments *yamltree.Node
+	module          string // without its collection
 	group           string // "" outside a play
 }
 
@@ -25,23 +26,27 @@ type brokerTasks struct {
 	isPerHost bool
 }
 
-func findContainerTasks(list *yamltree.Node, group string) (found []containerTask) {
+// findTasks returns the tasks of a playbook or a list of tasks. Any key of a task may be its module, so each gives one.
+func findTasks(list *yamltree.Node, group string) (found []ansibleTask) {
 	for _, task := range list.ItemsOrNil() {
-		for _, key := range task.Keys() {
-			switch module, value := key[strings.LastIndex(key, ".")+1:], task.Get(key); {
-			case strings.HasSuffix(module, "tasks") || module == "block":
-				found = append(found, findContainerTasks(value, cmp.Or(task.TextAt("hosts"), group))...)
-			case (module == "docker_container" || module == "podman_container") && value.Get("image") != nil &&
-				!value.Get("state").HasText("absent"):
-				found = append(found, containerTask{task, value, group})
+		for _, e := range task.EntriesOrNil() {
+			module := e.Key[strings.LastIndex(e.Key, ".")+1:]
+			found = append(found, ansibleTask{task: task, arguments: e.Value, module: module, group: group})
+			if strings.HasSuffix(module, "tasks") || module == "block" {
+				found = append(found, findTasks(e.Value, cmp.Or(task.TextAt("hosts"), group))...)
 			}
 		}
 	}
 	return found
 }
 
+func (t ansibleTask) runsContainer() bool {
+	return (t.module == "docker_container" || t.module == "podman_container") && t.arguments.Get("image") != nil &&
+		!t.arguments.Get("state").HasText("absent")
+}
+
 // readContainerTask returns the container of a task, and whether the task shows all of its settings.
-func (r *reader) readContainerTask(t containerTask) (s composeService, isComplete bool) {
+func (r *reader) readContainerTask(t ansibleTask) (s composeService, isComplete bool) {
 	s.name = r.resolveVariables(configfile.ValueAt(t.arguments, "name"), nil).Value
 	s.Location, s.image = t.arguments.Location(),
 		r.resolveVariables(configfile.ValueAt(t.arguments, "image"), nil)
@@ -63,7 +68,7 @@ func (r *reader) importContainerTasks(list *yamltree.Node) (found bool) {
 	c := &Cluster{Format: ansibleFormat, hasContainer: true}
 	var brokers []node
 	isPerHost := true
-	for _, t := range findContainerTasks(list, "") {
+	for _, t := range filter(findTasks(list, ""), ansibleTask.runsContainer) {
 		s, isComplete := r.readContainerTask(t)
 		if !s.isBroker() {
 			if slices.ContainsFunc(s.variables, func(p Property) bool { return clue.ConcernsKafka(p.Name) }) {
@@ -104,8 +109,8 @@ func (r *reader) countHosts(group string) Property {
 func (r *reader) applyBrokerTasks() {
 	for _, tasks := range r.brokerTasks {
 		own := tasks.cluster
-		clusters := slices.DeleteFunc(slices.Clone(r.Clusters), func(c *Cluster) bool {
-			return c.hasContainer || !r.shareAnsibleProject(c, own)
+		clusters := filter(r.Clusters, func(c *Cluster) bool {
+			return !c.hasContainer && shareAnsibleProject(c, own)
 		})
 		for _, c := range clusters {
 			r.completeAnsibleCluster(c, own)

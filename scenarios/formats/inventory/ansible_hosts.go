@@ -7,7 +7,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/formats/clue"
 	"github.com/kafkasim/kafkasim/scenarios/formats/configfile"
 	"github.com/kafkasim/kafkasim/scenarios/formats/yamltree"
 	"github.com/kafkasim/kafkasim/sim/regex"
@@ -103,7 +102,7 @@ func readINIInventory(f File) (groups []hostGroup, variables []Property) {
 	if extension := path.Ext(f.Path); extension == ".toml" || IsScript(f.Path) {
 		return nil, nil
 	}
-	at := configfile.Location{File: f.Path}
+	at := f.At(0)
 	section := []string{"", "", "none"}
 	for line := range strings.Lines(f.Text) {
 		at.Line++
@@ -137,10 +136,7 @@ func yamlGroups(n *yamltree.Node, isInventory bool) []hostGroup {
 	var groups []hostGroup
 	var add func(n *yamltree.Node)
 	add = func(n *yamltree.Node) {
-		if !n.IsMap() {
-			return
-		}
-		for _, e := range n.Entries {
+		for _, e := range n.EntriesOrNil() {
 			list := e.Value.Get("hosts")
 			children := e.Value.Get("children")
 			if list == nil && children == nil {
@@ -228,9 +224,7 @@ func findGroup(groups []hostGroup, pattern regex.Pattern) (found hostGroup) {
 		return []int{min(1, len(g.hosts)), strings.Count(g.name, "broker"), len(g.hosts)}
 	}
 	for _, g := range groups {
-		if clue.ContainsAny(g.name, "kafka", "kraft", "zookeeper", "zk") &&
-			pattern().MatchString(g.name) &&
-			(found.name == "" || slices.Compare(rank(g), rank(found)) > 0) {
+		if pattern().MatchString(g.name) && (found.name == "" || slices.Compare(rank(g), rank(found)) > 0) {
 			found = g
 		}
 	}

@@ -33,33 +33,21 @@ func (r *reader) loopItems(task *yamltree.Node) []*yamltree.Node {
 	return loop.ItemsOrNil()
 }
 
-// findLoopTasks returns the tasks of a file in the order of their lines, if any of them has a loop.
-func (r *reader) findLoopTasks(f File) (tasks []*yamltree.Node) {
+// findLoopTasks returns the tasks of a file if any of them has a loop.
+func (r *reader) findLoopTasks(f File) []ansibleTask {
 	if !strings.Contains(f.Text, "{{") || !clue.ContainsAny(f.Text, "loop:", "with_") {
 		return nil
 	}
-	var add func(list *yamltree.Node)
-	add = func(list *yamltree.Node) {
-		for _, task := range list.ItemsOrNil() {
-			tasks = append(tasks, task)
-			for _, key := range task.Keys() {
-				if strings.HasSuffix(key, "tasks") || key == "block" {
-					add(task.Get(key))
-				}
-			}
-		}
-	}
-	add(r.documentAt(f.Path))
-	return tasks
+	return findTasks(r.documentAt(f.Path), "")
 }
 
 // importLoopedCommand adds a topic for each item of the loop around a kafka-topics command. It reports whether the
 // command is in a loop whose items are known.
-func (r *reader) importLoopedCommand(command Property, tasks []*yamltree.Node, variables []Property) bool {
+func (r *reader) importLoopedCommand(command Property, tasks []ansibleTask, variables []Property) bool {
 	var task *yamltree.Node
 	for _, other := range tasks {
-		if other.Line <= command.Line {
-			task = other
+		if other.task.Line <= command.Line && (task == nil || other.task.Line >= task.Line) {
+			task = other.task
 		}
 	}
 	items := r.loopItems(task)

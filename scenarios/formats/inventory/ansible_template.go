@@ -16,12 +16,12 @@ func (r *reader) importAnsibleTemplate(f File) bool {
 	if !isJinjaFile(f.Path) || strings.Contains(path.Base(f.Path), ".y") {
 		return false
 	}
-	all, err := configfile.ReadProperties(r.withoutJinjaBlocks(f.Text), f.At(1))
+	all, err := configfile.ReadProperties(withoutJinjaBlocks(f.Text), f.At(1))
 	if err != nil || !isBrokerConfig(all) {
 		return false
 	}
 	if generatesSettings(f.Text) {
-		r.note(configfile.Location{File: f.Path}, false,
+		r.note(f.At(0), false,
 			"the template generates settings from a variable; they are read only if its name starts with kafka_")
 	}
 	r.addServerProperties(f, r.resolveAll(all))
@@ -41,7 +41,7 @@ func generatesSettings(template string) bool {
 
 // withoutJinjaBlocks removes the statements of a template, and makes the value of each setting
 // inside a condition or loop unresolved. It keeps the line numbers.
-func (r *reader) withoutJinjaBlocks(text string) string {
+func withoutJinjaBlocks(text string) string {
 	lines := strings.Split(text, "\n")
 	depth := 0
 	for i, line := range lines {

@@ -21,7 +21,7 @@ func (r *reader) addApplicationFile(f File, all []Property) {
 	}
 	a := Application{
 		Name:       clue.Stem(f.Path),
-		Location:   configfile.Location{File: f.Path},
+		Location:   f.At(0),
 		Properties: all,
 	}
 	a.Libraries = r.dependencies.ClientsOfSettings(f.Path)
@@ -35,7 +35,7 @@ func (r *reader) addApplicationFile(f File, all []Property) {
 	if (isGenericName || isUnnamed) && len(r.files) > 1 {
 		a.Name = cmp.Or(folder, a.Name)
 	}
-	if _, ok := configfile.ProfileOfFile(f.Path); !ok || len(r.files) == 1 {
+	if !configfile.IsFrameworkFile(f.Path) || len(r.files) == 1 {
 		r.addApplication(a)
 		return
 	}
@@ -51,7 +51,7 @@ func (r *reader) addApplicationFile(f File, all []Property) {
 		if otherDirectory, _ := path.Split(other.File); otherDirectory != directory {
 			continue
 		}
-		if _, ok := configfile.ProfileOfFile(other.File); ok {
+		if configfile.IsFrameworkFile(other.File) {
 			other.Properties = configfile.Override(other.Properties, a.Properties)
 			return
 		}
@@ -67,8 +67,7 @@ func mayConfigureClient(f File, all []Property) bool {
 			"kafka", "acks", "bootstrap", "broker", "topic", "produc", "consum", "connector", "messaging", "stream",
 			"sarama", "group", "offset", "idempot", "linger")
 	}
-	_, isApplication := configfile.ProfileOfFile(f.Path)
-	return isApplication || f.IsNamed || isEnvFile(f.Path) || concernsClient(path.Base(f.Path)) ||
+	return configfile.IsFrameworkFile(f.Path) || f.IsNamed || isEnvFile(f.Path) || concernsClient(path.Base(f.Path)) ||
 		slices.ContainsFunc(all, func(p Property) bool { return concernsClient(p.Name) })
 }
 
@@ -82,7 +81,6 @@ func (r *reader) addApplication(a Application) {
 // mergeDeployments adds the environment and the replicas of each container to the application
 // whose source has the same name, because the environment overrides the packaged files.
 func (r *reader) mergeDeployments() {
-	var merged []Application
 	for i := range r.Applications {
 		a := &r.Applications[i]
 		name, found := configfile.Find(a.Properties, "spring.application.name", "quarkus.application.name")
@@ -91,11 +89,7 @@ func (r *reader) mergeDeployments() {
 			a.Name = name.Value
 		}
 	}
-	for _, a := range r.Applications {
-		if a.Line == 0 {
-			merged = append(merged, a)
-		}
-	}
+	merged := filter(r.Applications, func(a Application) bool { return a.Line == 0 })
 	fileCount := len(merged)
 	isDeployed := make([]bool, fileCount)
 	for _, a := range r.Applications {
@@ -128,12 +122,7 @@ func (r *reader) mergeDeployments() {
 // may define channels too.
 func (a *Application) findSourceOfChannels(sources []Application) int {
 	found := -1
-	frameworks := 0
-	for i := range sources {
-		if _, ok := configfile.ProfileOfFile(sources[i].File); ok {
-			frameworks++
-		}
-	}
+	frameworks := len(filter(sources, func(s Application) bool { return configfile.IsFrameworkFile(s.File) }))
 	for i := range sources {
 		isNamed := frameworks == 1 || strings.Contains("-"+a.Name+"-"+a.Image+"-", "-"+sources[i].Name+"-")
 		if isNamed && a.overridesChannelOf(&sources[i]) {

@@ -117,13 +117,13 @@ func isTypicalOfBrokers(name string) bool {
 
 // describeNodes fills in a cluster from all of its brokers and controllers.
 func (c *Cluster) describeNodes(nodes []node) {
-	brokers := nodesWith(nodes, node.isBroker)
+	brokers := filter(nodes, node.isBroker)
 	if len(brokers) == 0 {
 		return
 	}
 	c.Brokers = countAt(len(brokers), brokers[0].Location)
 	c.describeSettings(brokers)
-	controllers := nodesWith(nodes, node.isController)
+	controllers := filter(nodes, node.isController)
 	c.controllers = controllers
 	if len(controllers) > 0 {
 		c.setControllers(countAt(len(controllers),
@@ -211,15 +211,9 @@ func (c *Cluster) setControllers(count Property, isCombined bool) {
 	}
 }
 
-// A brokerSet holds the nodes that belong to the same cluster.
-type brokerSet struct {
-	key   string
-	nodes []node
-}
-
 func (r *reader) addServerProperties(f File, all []Property) {
 	n := node{
-		Location: configfile.Location{File: f.Path}, settings: brokerSettings(all), ineffective: findMisnamed(all),
+		Location: f.At(0), settings: brokerSettings(all), ineffective: findMisnamed(all),
 	}
 	r.imported[f.Path] = true
 	if strings.HasPrefix(path.Base(f.Path), "meta.properties") { // It has a broker's ID, but no settings.
@@ -246,7 +240,7 @@ func (n node) canJoin(others []node) bool {
 // serves as the template for all brokers, so it does not give their number.
 func (r *reader) importServerProperties() {
 	for _, nodes := range r.serverSets {
-		brokers := nodesWith(nodes, node.isBroker)
+		brokers := filter(nodes, node.isBroker)
 		if len(brokers) == 0 && len(r.files) == 1 {
 			brokers = nodes
 		}
@@ -258,7 +252,7 @@ func (r *reader) importServerProperties() {
 		}
 		c := &Cluster{Name: path.Base(brokers[0].File), Format: ServerProperties, Location: brokers[0].Location}
 		c.describeSettings(brokers)
-		c.controllers = nodesWith(nodes, node.isController)
+		c.controllers = filter(nodes, node.isController)
 		if len(brokers) > 1 {
 			quorum := firstPresent(c.Voters, c.Controllers)
 			c.describeNodes(nodes)
@@ -268,7 +262,7 @@ func (r *reader) importServerProperties() {
 			c.Files = append(c.Files, n.File)
 		}
 		c.MinBrokers, _ = Count(c.Voters)
-		if path.Ext(c.File) != ".j2" {
+		if !isJinjaFile(c.File) {
 			r.addCluster(c)
 			continue
 		}
@@ -295,8 +289,4 @@ func sumOfSizes(sizes ...Property) Property {
 		}
 	}
 	return total
-}
-
-func nodesWith(all []node, hasRole func(node) bool) []node {
-	return slices.DeleteFunc(slices.Clone(all), func(n node) bool { return !hasRole(n) })
 }

@@ -135,7 +135,6 @@ func LanguageOf(name string) string {
 // IsSourceFile reports whether a path is that of source code in a language that is read.
 func IsSourceFile(name string) bool { return LanguageOf(name) != "" }
 
-// addCode adds a source file to the program of its project.
 func (r *reader) addCode(f File) {
 	r.imported[f.Path] = true
 	r.Notes = append(r.Notes, f.Code.Notes...)
@@ -148,7 +147,7 @@ func (r *reader) addCode(f File) {
 	if i < 0 {
 		a := Application{
 			Name:      strings.Trim(path.Base(root), "./"),
-			Location:  configfile.Location{File: f.Path},
+			Location:  f.At(0),
 			Libraries: libraries,
 		}
 		i = len(r.Programs)

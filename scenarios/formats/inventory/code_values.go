@@ -161,9 +161,7 @@ func (r *Resolver) lookUp(name string, hasWeakDefault bool) (Property, bool) {
 		found = r.withSuffix(simplifyName(rest), false)
 		_, rest, hasMore = strings.Cut(rest, ".")
 	}
-	variables := slices.DeleteFunc(slices.Clone(found), func(p Property) bool {
-		return !configfile.IsEnvVarName(p.Name)
-	})
+	variables := filter(found, func(p Property) bool { return configfile.IsEnvVarName(p.Name) })
 	if len(variables) > 0 {
 		found = variables
 	}

@@ -1,7 +1,6 @@
 package inventory
 
 import (
-	"iter"
 	"slices"
 	"strings"
 
@@ -11,16 +10,10 @@ import (
 
 // This file reads the settings in the commands that start a broker. The commands are never run.
 
-// linesOf yields the lines of all scalars below some values.
-func linesOf(values ...*yamltree.Node) iter.Seq2[configfile.Location, string] {
-	return func(yield func(configfile.Location, string) bool) { yieldLines(values, yield) }
-}
-
-func yieldLines(values []*yamltree.Node, yield func(configfile.Location, string) bool) bool {
+// linesOf returns the lines of all scalars below some values.
+func linesOf(values ...*yamltree.Node) (lines []Property) {
 	for _, n := range values {
-		if !yieldLines(n.Values(), yield) {
-			return false
-		}
+		lines = append(lines, linesOf(n.Values()...)...)
 		if n == nil || n.Kind != yamltree.Scalar {
 			continue
 		}
@@ -29,19 +22,17 @@ func yieldLines(values []*yamltree.Node, yield func(configfile.Location, string)
 			if n.IsBlock {
 				at.Line++
 			}
-			if !yield(at, strings.TrimSpace(line)) {
-				return false
-			}
+			lines = append(lines, Property{Value: strings.TrimSpace(line), Location: at})
 		}
 	}
-	return true
+	return lines
 }
 
 // wordsOf returns the text of all scalars below some values, separated by spaces.
 func wordsOf(values ...*yamltree.Node) string {
 	var text strings.Builder
 	for _, line := range linesOf(values...) {
-		text.WriteString(line + " ")
+		text.WriteString(line.Value + " ")
 	}
 	return text.String()
 }
@@ -49,7 +40,8 @@ func wordsOf(values ...*yamltree.Node) string {
 // overrideArguments returns the settings that a command passes to kafka-server-start with --override.
 func overrideArguments(command ...*yamltree.Node) (found []Property) {
 	follows := false
-	for at, line := range linesOf(command...) {
+	for _, source := range linesOf(command...) {
+		line := source.Value
 		if follows {
 			line = "--override " + line
 		}
@@ -58,7 +50,7 @@ func overrideArguments(command ...*yamltree.Node) (found []Property) {
 			continue
 		}
 		for _, parts := range overrideFlagRegex().FindAllStringSubmatch(line, -1) {
-			found = append(found, Property{Name: parts[1], Value: parts[2], Location: at})
+			found = append(found, Property{Name: parts[1], Value: parts[2], Location: source.Location})
 		}
 	}
 	return found
@@ -68,7 +60,8 @@ func overrideArguments(command ...*yamltree.Node) (found []Property) {
 // that gets a second value is unresolved, unless that value is only a default.
 func withExports(variables []Property, command ...*yamltree.Node) []Property {
 	previous := ""
-	for at, line := range linesOf(command...) {
+	for _, source := range linesOf(command...) {
+		line := source.Value
 		for strings.Contains(line, "export") {
 			parts := exportedVariableRegex().FindStringSubmatch(line)
 			if parts == nil {
@@ -77,12 +70,13 @@ func withExports(variables []Property, command ...*yamltree.Node) []Property {
 			guard := defaultExportRegex().FindStringSubmatch(previous + " " + parts[0])
 			line = line[len(parts[0]):]
 			p := Property{
-				Name: parts[1], Value: interpolateCommand(strings.Trim(parts[2], `"'`), variables), Location: at,
+				Name: parts[1], Value: interpolateCommand(strings.Trim(parts[2], `"'`), variables),
+				Location: source.Location,
 			}
 			if old, isSet := configfile.Find(variables, p.Name); !isSet {
 				variables = configfile.Override(variables, []Property{p})
 			} else if old.Value != p.Value && !slices.Contains(guard, p.Name) {
-				variables = configfile.Override(variables, unresolvedSettings(at, p.Name))
+				variables = configfile.Override(variables, unresolvedSettings(p.Location, p.Name))
 			}
 		}
 		previous = line

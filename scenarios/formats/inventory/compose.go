@@ -25,7 +25,7 @@ func (r *reader) importCompose(f File, n *yamltree.Node) bool {
 		return false
 	}
 	variables, _ := r.fileAt(f.Path, ".env")
-	var clusters []brokerSet
+	var clusters [][]node
 	brokers := map[configfile.Location]Cluster{} // the name and version for each broker
 	for _, s := range r.composeServices(f, services, variables) {
 		replicas := firstPresent(s.valueAt("deploy", "replicas"), s.valueAt("scale"))
@@ -50,14 +50,14 @@ func (r *reader) importCompose(f File, n *yamltree.Node) bool {
 		}
 		brokers[s.Location] = Cluster{Name: s.name, Version: versionOfImage(s.image), IsLasting: s.isLasting()}
 	}
-	for _, set := range clusters {
-		c := brokers[set.nodes[0].Location]
+	for _, nodes := range clusters {
+		c := brokers[nodes[0].Location]
 		c.Format = Compose
-		c.Location = set.nodes[0].Location
+		c.Location = nodes[0].Location
 		if len(clusters) == 1 {
 			c.Name = f.Path
 		}
-		r.addComposeCluster(&c, set.nodes)
+		r.addComposeCluster(&c, nodes)
 	}
 	return true
 }
@@ -235,21 +235,19 @@ func (s *composeService) isBroker() bool {
 }
 
 // addToQuorum adds a node to the cluster whose controllers or ZooKeeper servers it lists.
-func addToQuorum(clusters []brokerSet, n node) []brokerSet {
+func addToQuorum(clusters [][]node, n node) [][]node {
 	servers := splitList(n.quorumList().Value)
-	for i := range clusters {
-		if clusters[i].key == "" || len(servers) == 0 ||
-			slices.ContainsFunc(splitList(clusters[i].key), func(s string) bool {
-				return slices.Contains(servers, s)
-			}) {
-			clusters[i].nodes = append(clusters[i].nodes, n)
+	for i, nodes := range clusters {
+		listed := splitList(nodes[0].quorumList().Value)
+		if len(listed) == 0 || len(servers) == 0 ||
+			slices.ContainsFunc(listed, func(s string) bool { return slices.Contains(servers, s) }) {
+			clusters[i] = append(nodes, n)
 			return clusters
 		}
 	}
-	return append(clusters, brokerSet{strings.Join(servers, ","), []node{n}})
+	return append(clusters, []node{n})
 }
 
-// readEnvFile returns the variables of one entry of env_file.
 func (r *reader) readEnvFile(entry *yamltree.Node, image string) []Property {
 	name := cmp.Or(entry.TrimmedText(), entry.TextAt("path"))
 	if name == "" {

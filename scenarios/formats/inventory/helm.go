@@ -132,7 +132,6 @@ func (r *reader) importChartAsApplication(remote *RemoteChart, name string) {
 	}
 }
 
-// chartNamed returns the well-known chart that a release names, or nil.
 func chartNamed(remote *RemoteChart) *knownChart {
 	// A mirror of Bitnami's chart is recognized by its version, which is above those of Kafka and Confluent Platform.
 	isHighVersion := dependency.ParseRange(remote.Version).Min[0] >= 10
@@ -199,11 +198,8 @@ func (r *reader) splitUmbrella(n *yamltree.Node, key string) *yamltree.Node {
 		switch chart := n.Get(other); {
 		case other == key || chart == nil || isFalse(configfile.ValueAt(chart, "enabled")):
 		case other == "cp-zookeeper":
-			values = (&yamltree.Node{
-				Kind:     yamltree.Map,
-				Position: cmp.Or(values, n).Position,
-				Entries:  []yamltree.Entry{{Key: other, Value: chart}},
-			}).MergedOver(values)
+			entry := yamltree.Entry{Key: other, Value: chart}
+			values = yamltree.NewMap(cmp.Or(values, n).Position, entry).MergedOver(values)
 		default:
 			r.addApplication(Application{
 				Name:       other,
@@ -224,23 +220,22 @@ func recognizeValues(n *yamltree.Node, isNamedKafka bool) *chartValues {
 		return nil
 	}
 	v := &chartValues{values: n, pin: n.Location()}
-	has := func(path string) bool { return v.at(path) != nil }
 	charts := []*knownChart{bitnamiChart, confluentChart, incubatorChart}
 	i := v.findMarked(charts)
 	v.hasDefaults = i >= 0
 	if i < 0 && (isNamedKafka || image != "") {
 		i = slices.IndexFunc(charts, func(c *knownChart) bool { return v.countWeakMarks(c) > 0 })
 	}
-	hasPlainCount := (has("replicaCount") || has("replicas")) && !has("controller") && !has("broker")
+	hasPlainCount := (v.has("replicaCount") || v.has("replicas")) && !v.has("controller") && !v.has("broker")
 	switch {
 	case i == 0 && !v.hasDefaults && hasPlainCount: // Many charts have borrowed some of Bitnami's keys.
 		v.knownChart = unknownChart(settingKeysOf(n))
 	case i >= 0:
 		v.knownChart = charts[i]
 		v.hasDefaults = v.hasDefaults || v.countWeakMarks(v.knownChart) > 1 ||
-			(v.at("replicas") != nil && v.hasKey("replicas"))
+			(v.has("replicas") && v.hasKey("replicas"))
 		v.chooseVersion(dependency.Range{})
-	case has("image.repository") || (isNamedKafka && hasPlainCount && (has("zookeeper") || has("persistence"))):
+	case v.has("image.repository") || (isNamedKafka && hasPlainCount && (v.has("zookeeper") || v.has("persistence"))):
 		v.knownChart = unknownChart(settingKeysOf(n))
 	default:
 		return nil
@@ -250,12 +245,11 @@ func recognizeValues(n *yamltree.Node, isNamedKafka bool) *chartValues {
 
 // findMarked returns the index of the chart that a key or the image identifies, or -1. Bitnami's is the first.
 func (v *chartValues) findMarked(charts []*knownChart) int {
-	has := func(path string) bool { return v.at(path) != nil }
-	if (has("controller.replicaCount") && has("broker.replicaCount")) ||
+	if (v.has("controller.replicaCount") && v.has("broker.replicaCount")) ||
 		strings.Contains(v.at("image.repository").TrimmedText(), "bitnami") {
 		return 0
 	}
-	return slices.IndexFunc(charts, func(c *knownChart) bool { return slices.ContainsFunc(c.marks, has) })
+	return slices.IndexFunc(charts, func(c *knownChart) bool { return slices.ContainsFunc(c.marks, v.has) })
 }
 
 // countWeakMarks returns how many of a chart's weak marks the values have. Clients have keys with the same
@@ -273,7 +267,7 @@ func (v *chartValues) countWeakMarks(c *knownChart) int {
 			return c.keys[i].role != roleVariables || isBrokerConfig(configfile.Flatten(n))
 		}
 	}
-	return len(slices.DeleteFunc(slices.Clone(c.weakMarks), func(path string) bool { return !isPresent(path) }))
+	return len(filter(c.weakMarks, isPresent))
 }
 
 // chooseVersion sets the chart version to the newest in a range. If the range is open, it takes the version that
@@ -322,7 +316,7 @@ func (v *chartValues) rankVersion() []int {
 	}
 	for _, k := range v.keys {
 		switch {
-		case k.path == "" || v.at(k.path) == nil:
+		case !v.has(k.path):
 		case v.isActive(k):
 			effective++
 			if k.role == roleNodes || k.role == roleControllers {

@@ -42,6 +42,8 @@ func (v *chartValues) at(path string) *yamltree.Node {
 	return cmp.Or(v.values.Get("broker").Get(keys[1:]...), v.values.Get("controller").Get(keys[1:]...))
 }
 
+func (v *chartValues) has(path string) bool { return v.at(path) != nil }
+
 // locate returns where the user would add a key: at the longest part of its path that the values have.
 func (v *chartValues) locate(path string) configfile.Location {
 	if v.values == nil {
@@ -68,7 +70,7 @@ func (v *chartValues) hasKey(path string) bool {
 }
 
 func (v *chartValues) keysWith(role keyRole) []chartKey {
-	return slices.DeleteFunc(slices.Clone(v.keys), func(k chartKey) bool { return k.role != role || !v.isActive(k) })
+	return filter(v.keys, func(k chartKey) bool { return k.role == role && v.isActive(k) })
 }
 
 // written returns the value that the user gives to a role.
@@ -88,7 +90,6 @@ func (v *chartValues) scalarAt(path, name string) Property {
 	return p
 }
 
-// asDefault marks a value as the chart's default.
 func (v *chartValues) asDefault(p Property) Property {
 	p.IsGuess = !v.hasDefaults
 	return defaultOf(cmp.Or(v.title, "Kafka"), p)
@@ -132,7 +133,6 @@ func (v *chartValues) versionOfTag() Property {
 	return versionOfImage(tag)
 }
 
-// importChartValues adds the cluster and the topics that a chart installs.
 func (r *reader) importChartValues(v *chartValues) {
 	c := &Cluster{Name: v.name, Format: helmValuesFormat, Location: v.pin, Version: v.versionOfTag()}
 	if v.isPinned && v.written(roleImageTag).Value == "" {
@@ -316,7 +316,7 @@ func (v *chartValues) passedToKafka(all []Property) []Property {
 // describeChartSettings fills in the broker settings, followed by the defaults for those that are not set.
 func (r *reader) describeChartSettings(v *chartValues, c *Cluster) {
 	defaults := []Property{{Name: defaultReplicasSetting, Value: "1"}} // Kafka's own default
-	for _, k := range slices.DeleteFunc(slices.Clone(v.keys), func(k chartKey) bool { return !v.isApplied(k) }) {
+	for _, k := range filter(v.keys, v.isApplied) {
 		all, ok := v.settingsAt(k)
 		if n := v.at(k.path); !ok || (k.role == roleExternalConfig && n.TrimmedText() != "") {
 			v.hasDefaults = false
@@ -359,7 +359,7 @@ func (v *chartValues) findIneffective(c *Cluster) (found []IneffectiveSetting) {
 			settingKeysOf(v.values))
 	}
 	for _, k := range keys {
-		if seen[k.path] || v.at(k.path) == nil || v.isUsedByTemplates(k) {
+		if seen[k.path] || !v.has(k.path) || v.isUsedByTemplates(k) {
 			continue
 		}
 		seen[k.path] = true
@@ -435,7 +435,7 @@ func (v *chartValues) keyFor(setting string) (found chartKey) {
 		case k.setting == setting:
 			return k
 		case k.role != roleSettings && k.role != roleConfigFile && k.role != roleVariables:
-		case found.path == "", k.role == roleSettings && v.at(k.path) != nil:
+		case found.path == "", k.role == roleSettings && v.has(k.path):
 			found = k
 		}
 	}

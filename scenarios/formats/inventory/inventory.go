@@ -261,7 +261,6 @@ func Count(p Property) (n int, ok bool) {
 	return n, err == nil && n >= 0
 }
 
-// countAt returns a number as a property.
 func countAt(n int, at configfile.Location) Property {
 	return Property{Value: strconv.Itoa(n), Location: at}
 }
@@ -281,7 +280,6 @@ func guessed(basis string, p Property) Property {
 	return implied(basis, p)
 }
 
-// firstPresent returns the first property that has a value.
 func firstPresent(all ...Property) Property {
 	for _, p := range all {
 		if p.Value != "" {
@@ -289,6 +287,11 @@ func firstPresent(all ...Property) Property {
 		}
 	}
 	return Property{}
+}
+
+// filter returns a new list with the wanted items.
+func filter[T any](all []T, isWanted func(T) bool) []T {
+	return slices.DeleteFunc(slices.Clone(all), func(item T) bool { return !isWanted(item) })
 }
 
 // ClusterNames returns a unique name for each cluster. Clusters with the same name are told apart
@@ -310,9 +313,9 @@ func (v *Inventory) ClusterNames() (names []string) {
 
 // TopicsOf returns the topics that belong to a cluster.
 func (v *Inventory) TopicsOf(c *Cluster) []Topic {
-	return slices.DeleteFunc(slices.Clone(v.Topics), func(t Topic) bool {
-		return strings.HasPrefix(t.Name, "__") ||
-			(c != nil && !slices.Contains(nearestClusters(v.Clusters, t.ClusterName, t.File), c))
+	return filter(v.Topics, func(t Topic) bool {
+		return !strings.HasPrefix(t.Name, "__") &&
+			(c == nil || slices.Contains(nearestClusters(v.Clusters, t.ClusterName, t.File), c))
 	})
 }
 

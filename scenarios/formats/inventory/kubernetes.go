@@ -176,7 +176,6 @@ func confluentOverrides(n *yamltree.Node) (all []Property) {
 	return all
 }
 
-// importConfluentCluster imports a Kafka resource of Confluent for Kubernetes.
 func (r *reader) importConfluentCluster(n *yamltree.Node) {
 	spec := n.Get("spec")
 	c := &Cluster{

@@ -91,7 +91,7 @@ func (r *reader) addDefaultVariables(f File, variables []Property) {
 	isDeployed := false
 	for i := range r.Applications {
 		switch c := &r.Applications[i]; {
-		case c.Line == 0 || IsDockerfile(c.File) || IsScript(c.File):
+		case !c.IsContainer():
 		case c.runs(a.Name):
 			c.Properties = configfile.Override(variables, c.Properties)
 			isDeployed = true
@@ -110,7 +110,7 @@ func (r *reader) addDefaultVariables(f File, variables []Property) {
 // isProject reports whether a name is that of a folder with a dependency on a Kafka client.
 func (r *reader) isProject(name string) bool {
 	return slices.ContainsFunc(r.projectRoots, func(root string) bool {
-		return (&Application{Name: path.Base(root)}).isCalled(name)
+		return isSameWorkloadName(name, path.Base(root))
 	})
 }
 
@@ -121,8 +121,7 @@ func (r *reader) applicationAround(file string) string {
 	var names []string
 	for i := range r.Applications {
 		a := &r.Applications[i]
-		_, ok := configfile.ProfileOfFile(a.File)
-		if ok && a.Line == 0 && (root == "." || strings.HasPrefix(a.File, root+"/")) {
+		if configfile.IsFrameworkFile(a.File) && a.Line == 0 && (root == "." || strings.HasPrefix(a.File, root+"/")) {
 			names = append(names, a.Name)
 		}
 	}

@@ -77,8 +77,7 @@ func (r *reader) importVirtualMachines(m *terraformModule, b *hclsyntax.Block) {
 	}
 	found.count, found.zone = m.describeInstances(b)
 	if list == &r.machines {
-		size := m.attribute(&hclsyntax.Body{Attributes: b.Body.Attributes},
-			"instance_type", "machine_type", "vm_size", "size")
+		size := m.attribute(withoutBlocks(b), "instance_type", "machine_type", "vm_size", "size")
 		r.machineTypes = append(r.machineTypes, guessed("the type of the machines named "+found.name, size))
 	}
 	*list = append(*list, found)
@@ -141,15 +140,13 @@ func (m *terraformModule) findStartScripts(b *hclsyntax.Block) (files []string) 
 	if startsBroker(m.textOfBlock(b)) {
 		files = append(files, b.TypeRange.Filename)
 	}
-	_ = hclsyntax.VisitAll(b, func(node hclsyntax.Node) hcl.Diagnostics { // The function reports no problems.
-		call, isCall := node.(*hclsyntax.FunctionCallExpr)
-		if isCall && len(call.Args) > 0 && strings.Contains(call.Name, "file") {
+	for _, call := range nodesIn[*hclsyntax.FunctionCallExpr](b) {
+		if len(call.Args) > 0 && strings.Contains(call.Name, "file") {
 			if f := m.files.byPath[m.pathOf(textOf(m.evaluate(call.Args[0])))]; startsBroker(f.Text) {
 				files = append(files, f.Path)
 			}
 		}
-		return nil
-	})
+	}
 	return files
 }
 
@@ -209,17 +206,15 @@ func (r *reader) countBrokers() {
 	for i := range r.machines {
 		if root := r.machines[i].root; !isUsed[root] {
 			isUsed[root] = true
-			r.noteMachines(slices.DeleteFunc(slices.Clone(r.machines), func(m virtualMachines) bool {
-				return m.root != root
-			}))
+			r.noteMachines(filter(r.machines, func(m virtualMachines) bool { return m.root == root }))
 		}
 	}
 }
 
 // machinesOf returns the machines to whose root module a cluster is nearer than any other.
 func (r *reader) machinesOf(c *Cluster, all []virtualMachines) []virtualMachines {
-	return slices.DeleteFunc(slices.Clone(all), func(m virtualMachines) bool {
-		return !slices.Equal(nearestClusters(r.Clusters, "", m.root+"/"), []*Cluster{c})
+	return filter(all, func(m virtualMachines) bool {
+		return slices.Equal(nearestClusters(r.Clusters, "", m.root+"/"), []*Cluster{c})
 	})
 }
 

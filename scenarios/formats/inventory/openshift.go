@@ -149,14 +149,14 @@ func findTemplates(files []File) (all []*openShiftTemplate) {
 // templatesOf returns the templates that declare a key of a parameter file. The file is in or below their folder,
 // or, if it has no other keys, in a folder beside it. A file that is named after templates is only for them.
 func templatesOf(file string, parameters []Property, templates []*openShiftTemplate) []*openShiftTemplate {
-	owners := slices.DeleteFunc(slices.Clone(templates), func(t *openShiftTemplate) bool {
+	owners := filter(templates, func(t *openShiftTemplate) bool {
 		isBeside := clue.Nearness(file, t.Path) == strings.Count(t.Path, "/")-1 &&
 			strings.HasPrefix(path.Ext(file), ".param") &&
 			!slices.ContainsFunc(parameters, func(p Property) bool { return !t.declares(p) })
-		return !slices.ContainsFunc(parameters, t.declares) || (!isNextTo(file, t.Path) && !isBeside)
+		return slices.ContainsFunc(parameters, t.declares) && (isNextTo(file, t.Path) || isBeside)
 	})
-	named := slices.DeleteFunc(slices.Clone(owners), func(t *openShiftTemplate) bool {
-		return !strings.HasPrefix(path.Base(file), t.stem())
+	named := filter(owners, func(t *openShiftTemplate) bool {
+		return strings.HasPrefix(path.Base(file), clue.Stem(t.Path))
 	})
 	if len(named) > 0 {
 		return named
@@ -166,14 +166,12 @@ func templatesOf(file string, parameters []Property, templates []*openShiftTempl
 
 func (t *openShiftTemplate) declares(p Property) bool { return slices.Contains(t.declared, p.Name) }
 
-func (t *openShiftTemplate) stem() string {
-	return clue.Stem(t.Path)
-}
-
 func (t *openShiftTemplate) variant(entry string, parameters []Property) File {
-	r := &Rendering{Tool: "OpenShift", Entry: entry, Base: t.Path, Names: []string{t.stem()}, Inputs: []string{t.Path}}
+	r := &Rendering{
+		Tool: "OpenShift", Entry: entry, Base: t.Path, Names: []string{clue.Stem(t.Path)}, Inputs: []string{t.Path},
+	}
 	for line := range strings.Count(t.Text, "\n") + 1 {
-		r.Origins = append(r.Origins, configfile.Location{File: t.Path, Line: line + 1})
+		r.Origins = append(r.Origins, t.At(line+1))
 	}
 	return File{Text: t.Text, Rendering: r, Parameters: parameters}
 }

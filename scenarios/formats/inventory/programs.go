@@ -57,9 +57,7 @@ func (a *Application) belongTo(programs []*Program, isCertain bool) {
 		}
 	}
 	if a.Line > 0 && len(a.Libraries) == 0 && len(programs) == 1 && isCertain {
-		a.Libraries = slices.DeleteFunc(slices.Clone(programs[0].Libraries), func(c dependency.Client) bool {
-			return c.Doubt != ""
-		})
+		a.Libraries = filter(programs[0].Libraries, func(c dependency.Client) bool { return c.Doubt == "" })
 	}
 }
 
@@ -92,7 +90,7 @@ func (a *Application) runsCommand(command string) bool {
 // programsNamedBy returns the programs that have a container's name, or else lie in a folder with that name, as the
 // modules of one service do. Of several programs with one name, it returns the nearest.
 func (r *reader) programsNamedBy(a *Application) []*Program {
-	found := r.programsWith(func(p *Program) bool {
+	found := filter(r.Programs, func(p *Program) bool {
 		return a.runs(p.Name) || a.runs(path.Base(p.Root)) || a.runs(r.projectNames[p.Root])
 	})
 	nearness := 0
@@ -101,7 +99,9 @@ func (r *reader) programsNamedBy(a *Application) []*Program {
 	}
 	found = slices.DeleteFunc(found, func(p *Program) bool { return clue.Nearness(p.File, a.File) < nearness })
 	if len(found) == 0 {
-		found = r.programsWith(func(p *Program) bool { return slices.ContainsFunc(strings.Split(p.Root, "/"), a.runs) })
+		found = filter(r.Programs, func(p *Program) bool {
+			return slices.ContainsFunc(strings.Split(p.Root, "/"), a.runs)
+		})
 		if len(found) == 1 { // Its own folder has a name such as app.
 			found[0].Name = a.Name
 		}
@@ -139,7 +139,7 @@ func (r *reader) programsAround(a *Application) []*Program {
 	if p := r.programAround(files[1]); p != nil {
 		return []*Program{p}
 	}
-	return r.programsWith(func(*Program) bool { return len(r.Programs) == 1 })
+	return filter(r.Programs, func(*Program) bool { return len(r.Programs) == 1 })
 }
 
 // programsLoading returns the program that has a settings file in its folder. For the file of a shared module, it
@@ -147,7 +147,7 @@ func (r *reader) programsAround(a *Application) []*Program {
 func (r *reader) programsLoading(file string) []*Program {
 	own := r.programAround(file)
 	root := r.projectOf(file)
-	return r.programsWith(func(p *Program) bool {
+	return filter(r.Programs, func(p *Program) bool {
 		return p == own || (root != "" && slices.ContainsFunc(p.Clients, func(c CodeClient) bool {
 			return strings.HasPrefix(c.File, root+"/") && r.projectOf(c.File) == root
 		}))
@@ -173,10 +173,6 @@ func (r *reader) projectOf(file string) string {
 		return path.Clean(module)
 	}
 	return root
-}
-
-func (r *reader) programsWith(isWanted func(*Program) bool) []*Program {
-	return slices.DeleteFunc(slices.Clone(r.Programs), func(p *Program) bool { return !isWanted(p) })
 }
 
 // imageName returns an image without its registry, its owner and its tag, or "" if that is a variable.

@@ -32,7 +32,6 @@ type reader struct {
 	projectNames map[string]string // by the folder of each dependency file, the name that it declares, or ""
 	projectRoots []string          // the folders of the applications that depend on a Kafka client
 
-	topicFormats      []topicFormat
 	topicSettingNames map[string]string // by their letters
 
 	filesByPath   map[string]File
@@ -122,7 +121,6 @@ func newReader(files []File) *reader {
 	return &reader{
 		files:         slices.Clone(files),
 		ledger:        newLedger(),
-		topicFormats:  topicFormats,
 		imported:      map[string]bool{},
 		isNoted:       map[Note]bool{},
 		filesByPath:   map[string]File{},
@@ -172,7 +170,7 @@ func isEnvFile(name string) bool {
 
 // IsRelevant reports whether a candidate file may concern Kafka, or supply values to a file that does.
 func IsRelevant(f File) bool {
-	if _, ok := configfile.ProfileOfFile(f.Path); ok || isEnvFile(f.Path) || dependency.IsFile(f.Path) ||
+	if configfile.IsFrameworkFile(f.Path) || isEnvFile(f.Path) || dependency.IsFile(f.Path) ||
 		strings.Contains(f.Path, "group_vars/") ||
 		slices.Contains([]string{".tf", ".tfvars", ".csv"}, path.Ext(f.Path)) {
 		return true
@@ -237,13 +235,13 @@ func (r *reader) readFile(f File) error {
 
 func (r *reader) readProperties(f File) error {
 	all, err := configfile.Read(f.Text, f.At(1))
-	switch _, isApplication := configfile.ProfileOfFile(f.Path); {
+	switch {
 	case err != nil:
 		return err
 	case templateLineRegex().MatchString(f.Text):
 		return configfile.ErrTemplate
 	case isEnvFile(f.Path) && isBrokerConfig(all) && r.isNextToComposeFile(f): // It only supplies variables.
-	case !isApplication && isBrokerConfig(all):
+	case !configfile.IsFrameworkFile(f.Path) && isBrokerConfig(all):
 		r.addServerProperties(f, all)
 	default:
 		r.addApplicationFile(f, all)
@@ -263,7 +261,7 @@ func (r *reader) readYAML(f File) error {
 		return err
 	}
 	isApplication := len(documents) > 0
-	if _, ok := configfile.ProfileOfFile(f.Path); !ok || (isApplication && documents[0].Get("apiVersion") != nil) {
+	if !configfile.IsFrameworkFile(f.Path) || (isApplication && documents[0].Get("apiVersion") != nil) {
 		for _, document := range documents {
 			isApplication = !r.importDocument(f, document) && isApplication
 		}

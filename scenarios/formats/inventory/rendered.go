@@ -41,7 +41,6 @@ func (r *reader) isRendered(file string) bool {
 	return r.renderings[file] != nil || slices.Contains(r.templateFiles, file)
 }
 
-// describeRenderedZones sets the racks of a rendered Strimzi cluster.
 func (r *reader) describeRenderedZones(c *Cluster, pools []strimzi.NodePool) {
 	c.IsRendered = slices.ContainsFunc(append([]string{c.File}, c.Files...), r.isRendered)
 	if !c.IsRendered {
@@ -137,7 +136,7 @@ func (r *reader) relocate() {
 		}
 	})
 	for _, c := range r.Clusters {
-		files := slices.DeleteFunc(slices.Clone(c.Files), func(file string) bool { return r.renderings[file] != nil })
+		files := filter(c.Files, func(file string) bool { return r.renderings[file] == nil })
 		if len(files) == len(c.Files) {
 			continue
 		}

@@ -91,7 +91,6 @@ func (r *reader) notePassedCommands(words []shell.Word, file string, isRead map[
 	}
 }
 
-// deletedTopic returns the topic that a command deletes, or "".
 func deletedTopic(options []Property) string {
 	if _, found := configfile.Find(options, "delete"); !found {
 		return ""
@@ -207,7 +206,6 @@ func hasUnknownOptions(words []shell.Word) bool {
 	return false
 }
 
-// applyTopicCommand creates or alters a topic.
 func (r *reader) applyTopicCommand(options []Property) {
 	name, _ := configfile.Find(options, "entity-name", "topic")
 	_, creates := configfile.Find(options, "create")

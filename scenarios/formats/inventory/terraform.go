@@ -54,7 +54,7 @@ func (r *reader) findTerraformModules() (roots, modules []*terraformModule) {
 			isCalled[m.calledModule(b, modules)] = true
 		}
 	}
-	return slices.DeleteFunc(slices.Clone(modules), func(m *terraformModule) bool { return isCalled[m] }), modules
+	return filter(modules, func(m *terraformModule) bool { return !isCalled[m] }), modules
 }
 
 // importModuleCall imports each instance of a local module. Its clusters get the name of the call.
@@ -82,7 +82,6 @@ func (r *reader) importModuleCall(
 	}
 }
 
-// resourceType returns the type of a resource block, or "".
 func resourceType(b *hclsyntax.Block) string {
 	if b.Type != "resource" || len(b.Labels) != 2 {
 		return ""
@@ -127,9 +126,9 @@ func (r *reader) importTerraformModule(m *terraformModule, modules []*terraformM
 
 // isOptional reports whether the number of instances of a block is computed, and no caller has turned it off.
 func (m *terraformModule) isOptional(b *hclsyntax.Block) bool {
-	instances := cmp.Or(b.Body.Attributes["count"], b.Body.Attributes["for_each"])
-	return instances != nil && len(instances.Expr.Variables()) > 0 &&
-		!m.usesFalseArgument(instances.Expr, map[hclsyntax.Expression]bool{})
+	instances := findAttribute(withoutBlocks(b), "count", "for_each")
+	return instances != nil && len(instances.Variables()) > 0 &&
+		!m.usesFalseArgument(instances, map[hclsyntax.Expression]bool{})
 }
 
 // usesFalseArgument reports whether an expression depends on an input for which a caller passes a literal false.
@@ -168,7 +167,7 @@ func (r *reader) importOptionalClusters() {
 
 // importTerraformBlock imports a block that does not depend on others.
 func (r *reader) importTerraformBlock(m *terraformModule, b *hclsyntax.Block) {
-	format, isTopic := r.terraformTopicFormat(resourceType(b))
+	format, isTopic := terraformTopicFormat(resourceType(b))
 	switch kind := resourceType(b); {
 	case m.isDisabled(b):
 	case b.Type == "module":
@@ -187,8 +186,7 @@ func (r *reader) importTerraformBlock(m *terraformModule, b *hclsyntax.Block) {
 	case kind == "aws_msk_serverless_cluster":
 		r.note(locationOf(b.TypeRange), false, "MSK Serverless is not supported, because its brokers are not visible")
 	case isTopic && !m.forEachInstance(b, func() { r.importTerraformTopic(m, b, format.platform) }):
-		r.note(locationOf(b.TypeRange), format.platform.fixed == "",
-			"the topics depend on values that are not in the files; pass the output of `kafka-topics --describe`")
+		r.note(locationOf(b.TypeRange), format.platform.fixed == "", unknownTopicsText)
 	}
 }
 
@@ -226,7 +224,6 @@ func (m *terraformModule) isDisabled(b *hclsyntax.Block) bool {
 	return m.attribute(withoutBlocks(b), "count").Value == "0"
 }
 
-// importAivenService imports an aiven_kafka resource.
 func (r *reader) importAivenService(m *terraformModule, b *hclsyntax.Block) {
 	var settings []Property
 	for _, config := range b.Body.Blocks {
@@ -390,7 +387,6 @@ func unresolvedSettings(at configfile.Location, names ...string) (all []Property
 	return all
 }
 
-// importTerraformTopic imports one instance of a topic resource.
 func (r *reader) importTerraformTopic(m *terraformModule, b *hclsyntax.Block, p platform) {
 	own := withoutBlocks(b)
 	t := Topic{

@@ -44,13 +44,15 @@ const unresolvedValue = "${unknown}"
 
 // newTerraformModule parses the files of a module, and reports those that are invalid.
 func (r *reader) newTerraformModule(directory string, inputs *terraformFiles) *terraformModule {
-	files := slices.DeleteFunc(slices.Clone(r.terraform), func(f File) bool {
-		return cmp.Or(f.Module, path.Dir(f.Path)) != directory
+	files := filter(r.terraform, func(f File) bool {
+		return cmp.Or(f.Module, path.Dir(f.Path)) == directory
 	})
 	m := &terraformModule{
-		directory:   directory,
-		root:        directory,
-		meter:       r.newTerraformMeter(),
+		directory: directory,
+		root:      directory,
+		meter: &terraformMeter{
+			moduleSteps: maxModuleSteps, copies: map[hclsyntax.Expression]hclsyntax.Expression{}, reader: r,
+		},
 		files:       inputs,
 		constraints: map[string]hclsyntax.Expression{},
 	}
@@ -70,7 +72,7 @@ func (r *reader) newTerraformModule(directory string, inputs *terraformFiles) *t
 			assignments = append(assignments, sortedAttributes(body)...)
 			m.hasOwnVariables = m.hasOwnVariables || f.Module != ""
 		case clue.ContainsAny(f.Text, "kafka", "broker"):
-			r.note(configfile.Location{File: f.Path}, false,
+			r.note(f.At(0), false,
 				"the variables are not applied; to apply them, pass only this .tfvars file with the .tf files")
 		}
 	}
@@ -100,15 +102,10 @@ func (m *terraformModule) calledModule(b *hclsyntax.Block, modules []*terraformM
 
 // newInstance returns a copy of the module whose definitions can be changed, and must then be evaluated.
 func (m *terraformModule) newInstance() *terraformModule {
-	return &terraformModule{
-		directory:   m.directory,
-		root:        m.root,
-		blocks:      m.blocks,
-		definitions: maps.Clone(m.definitions),
-		constraints: m.constraints,
-		meter:       m.meter,
-		files:       m.files,
-	}
+	instance := *m
+	instance.definitions = maps.Clone(m.definitions)
+	instance.documents = nil
+	return &instance
 }
 
 // withInputs returns a copy of the module whose variables have the values that a call passes.
@@ -162,25 +159,26 @@ func (m *terraformModule) copyAsConstant(e hclsyntax.Expression) hclsyntax.Expre
 // addDefinitions records the locals or the variable that a block defines. A variable without a default
 // is unknown.
 func (m *terraformModule) addDefinitions(b *hclsyntax.Block) {
-	if a := b.Body.Attributes["type"]; a != nil && b.Type == "variable" && len(b.Labels) == 1 &&
-		hasOptionalAttributes(a.Expr) {
-		m.constraints["var."+b.Labels[0]] = a.Expr
-	}
-	switch {
-	case b.Type == "locals":
+	if b.Type == "locals" {
 		for _, a := range sortedAttributes(b.Body) {
 			m.definitions["local."+a.Name] = a.Expr
 		}
-	case b.Type != "variable" || len(b.Labels) != 1:
-	case b.Body.Attributes["default"] != nil:
-		m.definitions["var."+b.Labels[0]] = b.Body.Attributes["default"].Expr
-	default:
-		m.definitions["var."+b.Labels[0]] = &hclsyntax.LiteralValueExpr{Val: cty.DynamicVal, SrcRange: b.TypeRange}
+	}
+	if b.Type != "variable" || len(b.Labels) != 1 {
+		return
+	}
+	name := "var." + b.Labels[0]
+	if a := b.Body.Attributes["type"]; a != nil && hasOptionalAttributes(a.Expr) {
+		m.constraints[name] = a.Expr
+	}
+	m.definitions[name] = literalAt(cty.DynamicVal, locationOf(b.TypeRange))
+	if a := b.Body.Attributes["default"]; a != nil {
+		m.definitions[name] = a.Expr
 	}
 }
 
 func isOnlyVariablesFile(files []File) bool {
-	return len(slices.DeleteFunc(slices.Clone(files), func(f File) bool { return path.Ext(f.Path) != ".tfvars" })) == 1
+	return len(filter(files, func(f File) bool { return path.Ext(f.Path) == ".tfvars" })) == 1
 }
 
 func sortedAttributes(body *hclsyntax.Body) (all []*hclsyntax.Attribute) {
@@ -264,12 +262,11 @@ func (m *terraformModule) definitionOf(e hclsyntax.Expression) hclsyntax.Express
 		if wrapped, ok := e.(*hclsyntax.TemplateWrapExpr); ok {
 			e = wrapped.Wrapped
 		}
-		reference := referenceOf(e)
-		if len(reference) != 2 || m.definitions[reference[0]+"."+reference[1]] == nil ||
-			m.constraints[reference[0]+"."+reference[1]] != nil {
+		reference := strings.Join(referenceOf(e), ".")
+		if m.definitions[reference] == nil || m.constraints[reference] != nil {
 			break
 		}
-		e = m.definitions[reference[0]+"."+reference[1]]
+		e = m.definitions[reference]
 	}
 	return e
 }
@@ -372,7 +369,7 @@ func settingsOfValue(value cty.Value, at configfile.Location) (all []Property, o
 	case !value.IsKnown():
 		return nil, false
 	case value.IsNull():
-	case value.Type().IsObjectType() || value.Type().IsMapType():
+	case isMap(value):
 		for key, item := range value.Elements() {
 			if !item.IsNull() {
 				all = append(all, Property{Name: textOf(key), Value: textOf(item), Location: at})

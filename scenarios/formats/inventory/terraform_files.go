@@ -46,7 +46,6 @@ type terraformDocument struct {
 	lines valueIndex
 }
 
-// addFileFunctions adds the functions that read and decode files.
 func (m *terraformModule) addFileFunctions(functions map[string]function.Function) {
 	define := func(name string, impl func(text string, more []cty.Value) cty.Value, more ...function.Parameter) {
 		functions[name] = function.New(&function.Spec{

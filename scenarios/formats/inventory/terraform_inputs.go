@@ -16,14 +16,20 @@ import (
 
 // This file handles the inputs of Terraform modules that no file supplies.
 
-// hasOptionalAttributes reports whether a variable's type uses optional().
-func hasOptionalAttributes(constraint hclsyntax.Expression) (found bool) {
-	_ = hclsyntax.VisitAll(constraint, func(node hclsyntax.Node) hcl.Diagnostics { // The function reports no problems.
-		call, isCall := node.(*hclsyntax.FunctionCallExpr)
-		found = found || (isCall && call.Name == "optional")
+// nodesIn returns the nodes of one type in a tree, in the order of the source.
+func nodesIn[T hclsyntax.Node](root hclsyntax.Node) (found []T) {
+	_ = hclsyntax.VisitAll(root, func(node hclsyntax.Node) hcl.Diagnostics { // The function reports no problems.
+		if typed, ok := node.(T); ok {
+			found = append(found, typed)
+		}
 		return nil
 	})
 	return found
+}
+
+func hasOptionalAttributes(constraint hclsyntax.Expression) bool {
+	isOptional := func(call *hclsyntax.FunctionCallExpr) bool { return call.Name == "optional" }
+	return slices.ContainsFunc(nodesIn[*hclsyntax.FunctionCallExpr](constraint), isOptional)
 }
 
 // withDefaults fills in the optional attributes that a value of some type omits. owners are the names above the

@@ -33,21 +33,7 @@ type terraformMeter struct {
 	expressionSteps, moduleSteps int // what remains
 	// copies holds the metered copy of each expression, or nil if it has exceeded the limit.
 	copies map[hclsyntax.Expression]hclsyntax.Expression
-	report func(at hcl.Range, isWholeModule bool)
-}
-
-func (r *reader) newTerraformMeter() *terraformMeter {
-	report := func(at hcl.Range, isWholeModule bool) {
-		// The value of one expression becomes unknown, and the importers report that where it matters.
-		text := "not read: the expression takes too long to evaluate, or its value is too large"
-		if isWholeModule {
-			text = "not read from here on: the module takes too long to evaluate, or has too many instances"
-		}
-		r.note(locationOf(at), isWholeModule, "%s", text)
-	}
-	return &terraformMeter{
-		moduleSteps: maxModuleSteps, copies: map[hclsyntax.Expression]hclsyntax.Expression{}, report: report,
-	}
+	reader *reader
 }
 
 // evaluate returns the value of an expression, which is unknown if it exceeds a limit.
@@ -65,7 +51,9 @@ func (m *terraformMeter) evaluate(e hclsyntax.Expression, context *hcl.EvalConte
 	m.chargeModule(maxExpressionSteps-max(0, m.expressionSteps), e.Range())
 	if m.expressionSteps < 0 {
 		m.copies[e] = nil
-		m.report(e.Range(), false)
+		// The value becomes unknown, and the importers report that where it matters.
+		m.reader.note(locationOf(e.Range()), false,
+			"not read: the expression takes too long to evaluate, or its value is too large")
 		return cty.DynamicVal, nil
 	}
 	return value, problems
@@ -79,7 +67,8 @@ func (m *terraformMeter) addInstance(b *hclsyntax.Block) bool {
 
 func (m *terraformMeter) chargeModule(steps int, at hcl.Range) {
 	if m.moduleSteps >= 0 && m.moduleSteps < steps {
-		m.report(at, true)
+		m.reader.note(locationOf(at), true,
+			"not read from here on: the module takes too long to evaluate, or has too many instances")
 	}
 	m.moduleSteps -= steps
 }

@@ -145,12 +145,11 @@ func (m *terraformModule) locate(e hclsyntax.Expression, value string, keys ...s
 	const maxNames = 12
 	e = m.definitionOf(e)
 	var names []string
-	_ = hclsyntax.VisitAll(e, func(node hclsyntax.Node) hcl.Diagnostics { // The function reports no problems.
-		if part, isExpression := node.(hclsyntax.Expression); isExpression && len(names) < maxNames {
+	for _, part := range nodesIn[hclsyntax.Expression](e) {
+		if len(names) < maxNames {
 			names = append(names, namesIn(part)...)
 		}
-		return nil
-	})
+	}
 	owners := append(slices.Clone(names), "")
 	if slices.Contains(names, "each") {
 		owners = m.instanceNames()

@@ -48,7 +48,6 @@ func definesEKSNodes(text string) bool {
 
 var localModuleSourceRegex = regex.Lazy(`(?m)^[^#/\n]*\bsource\s*=\s*"(\.[^"]*)"`)
 
-// localModulesIn returns the folders of the local modules that a file calls.
 func localModulesIn(f File) (folders []string) {
 	for _, parts := range localModuleSourceRegex().FindAllStringSubmatch(f.Text, -1) {
 		folders = append(folders, path.Join(path.Dir(f.Path), parts[1]))
@@ -91,11 +90,8 @@ func findOnlySubnet(files []File) Property {
 			continue
 		}
 		for i, line := range strings.Split(f.Text, "\n") {
-			parts := subnetsAssignmentRegex().FindStringSubmatch(line)
-			if parts != nil {
-				lists = append(lists, Property{
-					Value: parts[1], Location: f.At(i + 1),
-				})
+			if parts := subnetsAssignmentRegex().FindStringSubmatch(line); parts != nil {
+				lists = append(lists, Property{Value: parts[1], Location: f.At(i + 1)})
 			}
 		}
 	}

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hashicorp/hcl/v2"
 	"github.com/hashicorp/hcl/v2/hclsyntax"
 	"github.com/zclconf/go-cty/cty"
 
@@ -38,8 +37,8 @@ var workspaceSelectorRegex = regex.Lazy(
 // Workspaces returns a file for each environment of the Terraform modules that define a cluster or a topic. Like a
 // tfvars file, it selects that environment if it is passed to Read.
 func Workspaces(files []File) (found []File) {
-	terraform := slices.DeleteFunc(slices.Clone(files), func(f File) bool {
-		return !IsTerraformFile(f.Path) || len(f.Text) > configfile.MaxBytes
+	terraform := filter(files, func(f File) bool {
+		return IsTerraformFile(f.Path) && len(f.Text) <= configfile.MaxBytes
 	})
 	if !slices.ContainsFunc(terraform, func(f File) bool { return workspaceSelectorRegex().MatchString(f.Text) }) {
 		return nil
@@ -100,7 +99,6 @@ func (r *reader) importRootModule(m *terraformModule, modules []*terraformModule
 	}
 }
 
-// withWorkspace returns a copy of the module in which a selector has a value.
 func (m *terraformModule) withWorkspace(selector, name string) *terraformModule {
 	instance := m.newInstance()
 	instance.workspace = name
@@ -174,10 +172,9 @@ type selectorUses struct {
 // collect adds the uses in a module whose selector is selectorMark, and in the modules that it calls.
 func (u *selectorUses) collect(m *terraformModule, modules []*terraformModule, depth int) {
 	for _, b := range m.blocks {
-		_ = hclsyntax.VisitAll(b, func(node hclsyntax.Node) hcl.Diagnostics { // The function reports no problems.
+		for _, node := range nodesIn[hclsyntax.Node](b) {
 			u.addNode(m, node, b.Type == "variable")
-			return nil
-		})
+		}
 		if called := m.calledModule(b, modules); called != nil && depth < maxModuleDepth && m.meter.addInstance(b) {
 			u.collect(called.withInputs(m, b), modules, depth+1)
 		}

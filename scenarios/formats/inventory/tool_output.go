@@ -22,8 +22,7 @@ var (
 // importToolOutput imports the output of kafka-topics, kafka-configs, kafka-consumer-groups and
 // kafka-share-groups with --describe. It reports whether the file contains any.
 func (r *reader) importToolOutput(f File) bool {
-	if !clue.ContainsAny(f.Text, "PartitionCount:", " sensitive=") &&
-		!clue.ContainsAny(f.Text, "CURRENT-OFFSET", " START-OFFSET") {
+	if !clue.ContainsAny(f.Text, "PartitionCount:", " sensitive=", "CURRENT-OFFSET", " START-OFFSET") {
 		return false
 	}
 	var settings []Property
@@ -87,7 +86,7 @@ func (r *reader) addDescribedCluster(f File, brokerIDCount int, settings []Prope
 	i := slices.IndexFunc(r.Clusters, func(c *Cluster) bool { return c.Format == ToolOutput })
 	if i < 0 && brokerIDCount+len(settings) > 0 {
 		i = len(r.Clusters)
-		r.addCluster(&Cluster{Name: f.Path, Format: ToolOutput, Location: configfile.Location{File: f.Path}})
+		r.addCluster(&Cluster{Name: f.Path, Format: ToolOutput, Location: f.At(0)})
 	}
 	if i < 0 {
 		return

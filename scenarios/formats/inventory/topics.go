@@ -41,51 +41,47 @@ const (
 )
 
 // topicFormats holds the formats. The first that matches applies.
-var topicFormats = buildTopicFormats()
-
-func buildTopicFormats() []topicFormat {
-	google := googleManagedKafka
-	redpanda := platform{usesMajority: true}
-	return []topicFormat{
-		// Config.ApplyDefaults in nais/liberator.
-		{
-			group: "kafka.nais.io", kinds: "Topic", fields: "spec/config",
-			platform: platform{defaults: "num.partitions=1 default.replication.factor=3 min.insync.replicas=2"},
-		},
-		// processTopicValues in RedHatInsights/clowder.
-		{
-			group: "cloud.redhat.com", kinds: "ClowdApp", definitions: "spec/kafkaTopics/*",
-			platform: platform{defaults: "num.partitions=3 default.replication.factor=3"},
-		},
-		{group: "redpanda.com", kinds: "Topic", terraform: "redpanda_topic", fields: "spec", platform: redpanda},
-		{
-			group:     "confluent.crossplane.io",
-			kinds:     "KafkaTopic Topic",
-			terraform: "confluent_kafka_topic",
-			fields:    "spec/forProvider",
-			platform:  confluentCloud,
-		},
-		{
-			group:     "managedkafka.cnrm",
-			kinds:     "ManagedKafkaTopic",
-			terraform: "google_managed_kafka_topic",
-			fields:    "spec",
-			platform:  google,
-		},
-		{group: "managedkafka.gcp", kinds: "Topic", fields: "spec/forProvider", platform: google},
-		{group: "knative.dev", kinds: "KafkaChannel KafkaSink", fields: "spec"},
-		// Crossplane and AWS Controllers for Kubernetes.
-		{group: "kafka", kinds: "Topic", terraform: "aws_msk_topic", fields: "spec/forProvider spec"},
-		// Strimzi, Confluent, Aiven, Koperator and Jikkou.
-		{kinds: "KafkaTopic", fields: "spec/forProvider spec"},
-		{marker: "meta/cluster", name: "meta/name", fields: "spec"},               // topicctl.
-		{marker: "context", definitions: "projects/*/topics/*", fields: "config"}, // JulieOps.
-		// kafka-gitops, and many scripts.
-		{marker: "topics", definitions: "topics/*", inherited: "settings/topics/defaults defaults"},
-	}
+var topicFormats = []topicFormat{
+	// Config.ApplyDefaults in nais/liberator.
+	{
+		group: "kafka.nais.io", kinds: "Topic", fields: "spec/config",
+		platform: platform{defaults: "num.partitions=1 default.replication.factor=3 min.insync.replicas=2"},
+	},
+	// processTopicValues in RedHatInsights/clowder.
+	{
+		group: "cloud.redhat.com", kinds: "ClowdApp", definitions: "spec/kafkaTopics/*",
+		platform: platform{defaults: "num.partitions=3 default.replication.factor=3"},
+	},
+	{
+		group: "redpanda.com", kinds: "Topic", terraform: "redpanda_topic", fields: "spec",
+		platform: platform{usesMajority: true},
+	},
+	{
+		group:     "confluent.crossplane.io",
+		kinds:     "KafkaTopic Topic",
+		terraform: "confluent_kafka_topic",
+		fields:    "spec/forProvider",
+		platform:  confluentCloud,
+	},
+	{
+		group:     "managedkafka.cnrm",
+		kinds:     "ManagedKafkaTopic",
+		terraform: "google_managed_kafka_topic",
+		fields:    "spec",
+		platform:  googleManagedKafka,
+	},
+	{group: "managedkafka.gcp", kinds: "Topic", fields: "spec/forProvider", platform: googleManagedKafka},
+	{group: "knative.dev", kinds: "KafkaChannel KafkaSink", fields: "spec"},
+	// Crossplane and AWS Controllers for Kubernetes.
+	{group: "kafka", kinds: "Topic", terraform: "aws_msk_topic", fields: "spec/forProvider spec"},
+	// Strimzi, Confluent, Aiven, Koperator and Jikkou.
+	{kinds: "KafkaTopic", fields: "spec/forProvider spec"},
+	{marker: "meta/cluster", name: "meta/name", fields: "spec"},               // topicctl.
+	{marker: "context", definitions: "projects/*/topics/*", fields: "config"}, // JulieOps.
+	// kafka-gitops, and many scripts.
+	{marker: "topics", definitions: "topics/*", inherited: "settings/topics/defaults defaults"},
 }
 
-// matches reports whether a document has the format.
 func (f *topicFormat) matches(n *yamltree.Node) bool {
 	kind := n.TextAt("kind")
 	if f.marker == "" {
@@ -127,13 +123,12 @@ func entriesAt(n *yamltree.Node, path string) []yamltree.Entry {
 	return slices.DeleteFunc(found, func(e yamltree.Entry) bool { return !e.Value.IsMap() })
 }
 
-// importTopics imports the topics of a document that has one of the formats.
 func (r *reader) importTopics(n *yamltree.Node) {
-	i := slices.IndexFunc(r.topicFormats, func(f topicFormat) bool { return f.matches(n) })
+	i := slices.IndexFunc(topicFormats, func(f topicFormat) bool { return f.matches(n) })
 	if i < 0 {
 		return
 	}
-	f := &r.topicFormats[i]
+	f := &topicFormats[i]
 	for _, e := range entriesAt(n, f.definitions) {
 		t := r.readTopic(f, e.Value, nil)
 		t.Name = cmp.Or(t.Name, e.Key, nameOf(n))
@@ -208,10 +203,10 @@ func (r *reader) asTopicSetting(p Property) (setting Property, ok bool) {
 }
 
 // terraformTopicFormat returns the format of a Terraform resource. ok is false if it defines no topic.
-func (r *reader) terraformTopicFormat(resource string) (f topicFormat, ok bool) {
-	i := slices.IndexFunc(r.topicFormats, func(f topicFormat) bool { return f.terraform == resource })
+func terraformTopicFormat(resource string) (f topicFormat, ok bool) {
+	i := slices.IndexFunc(topicFormats, func(f topicFormat) bool { return f.terraform == resource })
 	if i >= 0 && resource != "" {
-		return r.topicFormats[i], true
+		return topicFormats[i], true
 	}
 	return topicFormat{}, strings.HasSuffix(resource, "kafka_topic")
 }
@@ -219,30 +214,25 @@ func (r *reader) terraformTopicFormat(resource string) (f topicFormat, ok bool) 
 // importTopicTasks imports the Ansible tasks that call a module such as kafka_topic, in a playbook or a
 // list of tasks.
 func (r *reader) importTopicTasks(list *yamltree.Node) {
-	for _, task := range entriesAt(list, "*") {
-		for _, e := range task.Value.Entries {
-			switch module := e.Key[strings.LastIndex(e.Key, ".")+1:]; {
-			case module == "tasks" || module == "block" || module == "post_tasks" || module == "pre_tasks":
-				r.importTopicTasks(e.Value)
-			case module == "kafka_topic" || (module == "kafka_lib" && e.Value.Get("resource").HasText("topic")):
-				r.importTopicTask(e.Value, task.Value)
-			case module == "kafka_topics":
-				r.importAnsibleTopics(cmp.Or(r.findVariable(variableIn(e.Value.TextAt("topics")), e.File,
-					nil), e.Value.Get("topics")))
-			}
+	for _, t := range findTasks(list, "") {
+		if t.module == "kafka_topic" || (t.module == "kafka_lib" && t.arguments.Get("resource").HasText("topic")) {
+			r.importTopicTask(t.arguments, t.task)
+		} else if topics := t.arguments.Get("topics"); t.module == "kafka_topics" {
+			r.importAnsibleTopics(cmp.Or(r.findVariable(variableIn(topics.TrimmedText()), t.task.File, nil), topics))
 		}
 	}
 }
 
-// importTopicTask imports the topics of one task.
+const unknownTopicsText = "the topics depend on values that are not in the files; " +
+	"pass the output of `kafka-topics --describe`"
+
 func (r *reader) importTopicTask(arguments, task *yamltree.Node) {
 	if !arguments.IsMap() || arguments.Get("state").HasText("absent") {
 		return
 	}
 	items := r.loopItems(task)
 	if len(items) == 0 {
-		r.note(arguments.Location(), true,
-			"the topics depend on values that are not in the files; pass the output of `kafka-topics --describe`")
+		r.note(arguments.Location(), true, unknownTopicsText)
 	}
 	for _, item := range items {
 		if t := r.readTopic(&topicFormat{}, arguments, item); t.Name != "" {

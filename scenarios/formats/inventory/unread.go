@@ -39,7 +39,7 @@ func (r *reader) noteUnreadable(f File, err error) {
 		(!isTemplate &&
 			(kafkaAssignmentRegex().MatchString(f.Text) || clue.DefinesClient(f.Text)))
 	if mayHide := mayHideCriticalFinding(f); mayHide || isRelated || f.IsNamed || len(r.files) == 1 {
-		r.note(configfile.Location{File: f.Path}, mayHide, "not read: %v", err)
+		r.note(f.At(0), mayHide, "not read: %v", err)
 	}
 }
 
@@ -166,18 +166,6 @@ func untilClosingBrace(text string) string {
 	return text
 }
 
-// brokerSettingLines finds the lines that seem to set min.insync.replicas or unclean.leader.election.enable.
-func brokerSettingLines(f File) (found []Property) {
-	for _, s := range clue.Settings(f.Text) {
-		if s.Name == clue.MinISR || s.Name == clue.UncleanElection {
-			found = append(found, Property{
-				Name: s.Name, Value: s.Value, Location: f.At(s.Line),
-			})
-		}
-	}
-	return found
-}
-
 // markUnreadBrokerSettings gives a cluster an unresolved value for each durability setting that its
 // files mention although it was not imported, as when a start script or an unknown image sets it.
 func (r *reader) markUnreadBrokerSettings() {
@@ -185,19 +173,20 @@ func (r *reader) markUnreadBrokerSettings() {
 		return
 	}
 	isRead := r.readSettings()
-	mentions := map[string][]Property{}
+	mentions := map[string][]clue.Setting{}
 	for _, c := range r.Clusters {
 		for _, file := range c.Files {
+			f := r.filesByPath[path.Clean(file)]
 			if _, isCached := mentions[file]; !isCached {
-				mentions[file] = slices.DeleteFunc(brokerSettingLines(r.filesByPath[path.Clean(file)]),
-					func(p Property) bool {
-						return isRead[Property{Location: p.Location}] ||
-							isRead[Property{Name: p.Name, Location: configfile.Location{File: file}}]
-					})
+				mentions[file] = filter(clue.Settings(f.Text), func(s clue.Setting) bool {
+					return (s.Name == clue.MinISR || s.Name == clue.UncleanElection) &&
+						!isRead[Property{Location: f.At(s.Line)}] &&
+						!isRead[Property{Name: s.Name, Location: configfile.Location{File: file}}]
+				})
 			}
-			for _, p := range mentions[file] {
-				if _, isSet := configfile.Find(c.Settings, p.Name); !isSet && c.Format != ToolOutput {
-					c.Settings = append(c.Settings, unresolvedSettings(p.Location, p.Name)...)
+			for _, s := range mentions[file] {
+				if _, isSet := configfile.Find(c.Settings, s.Name); !isSet && c.Format != ToolOutput {
+					c.Settings = append(c.Settings, unresolvedSettings(f.At(s.Line), s.Name)...)
 				}
 			}
 		}
@@ -212,8 +201,7 @@ func (r *reader) markUnreadDefaultReplication(c *Cluster, isRead map[Property]bo
 	if isSet || c.Format == ToolOutput {
 		return
 	}
-	if c.Format == ansibleFormat && !c.hasContainer &&
-		!slices.ContainsFunc(c.Files, func(file string) bool { return path.Ext(file) == ".j2" }) {
+	if c.Format == ansibleFormat && !c.hasContainer && !slices.ContainsFunc(c.Files, isJinjaFile) {
 		c.Settings = append(c.Settings, unresolvedSettings(c.Location, defaultReplicasSetting)...)
 		return
 	}

@@ -29,7 +29,7 @@ func (r *reader) parseYAML(f File) ([]*yamltree.Node, error) {
 	if !errors.Is(err, configfile.ErrTemplate) {
 		return documents, err
 	}
-	text, ok := r.withoutTemplateSyntax(f.Text)
+	text, ok := withoutTemplateSyntax(f.Text)
 	if !ok {
 		return nil, err
 	}
@@ -44,7 +44,7 @@ func (r *reader) parseYAML(f File) ([]*yamltree.Node, error) {
 
 // withoutTemplateSyntax turns a template into YAML with the same line numbers. It removes conditions and
 // loops with their content. ok is false if that could remove a setting, or if the template generates structure.
-func (r *reader) withoutTemplateSyntax(template string) (text string, ok bool) {
+func withoutTemplateSyntax(template string) (text string, ok bool) {
 	lines := strings.Split(template, "\n")
 	depth := 0
 	for i, line := range lines {
@@ -123,7 +123,6 @@ func (r *reader) resolveVariables(p Property, item *yamltree.Node) Property {
 	return expander.Expand(p)
 }
 
-// resolveAll resolves the variables in each property.
 func (r *reader) resolveAll(all []Property) []Property {
 	for i := range all {
 		all[i] = r.resolveVariables(all[i], nil)

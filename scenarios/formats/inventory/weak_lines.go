@@ -96,7 +96,7 @@ func (r *reader) noteWeakLines() {
 	}
 	needsThree := len(r.Clusters) == 0 || slices.ContainsFunc(r.Clusters, (*Cluster).MayRequireTwoReplicas)
 	for _, f := range r.files {
-		if isConsumed[f.Path] || isNoted[configfile.Location{File: f.Path}] || r.isProse(f) ||
+		if isConsumed[f.Path] || isNoted[f.At(0)] || r.isProse(f) ||
 			slices.Contains(r.ScenarioFiles, f.Path) {
 			continue
 		}
@@ -179,8 +179,7 @@ func (r *reader) noteUnreadLines(f File, weak []clue.Setting, replicas string, i
 }
 
 func isApplicationFile(name string) bool {
-	_, ok := configfile.ProfileOfFile(name)
-	return ok || path.Ext(name) == ".properties" || isEnvFile(name)
+	return configfile.IsFrameworkFile(name) || path.Ext(name) == ".properties" || isEnvFile(name)
 }
 
 // IsTerraformFile reports whether a file has Terraform's definitions or variables.

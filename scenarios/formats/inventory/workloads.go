@@ -23,7 +23,6 @@ type workload struct {
 	missingConfig Property
 }
 
-// workloadsOf returns the workloads that a resource defines.
 func workloadsOf(n *yamltree.Node) (found []workload) {
 	kind := kindOf(n)
 	one := defaultOf("Kubernetes", countAt(1, n.Location()))
@@ -101,7 +100,6 @@ func (r *reader) variablesOf(container *yamltree.Node) (found []Property) {
 	return found
 }
 
-// importApplicationWorkload imports a workload that runs no broker.
 func (r *reader) importApplicationWorkload(w *workload) {
 	var all []Property
 	for _, configMap := range w.configMaps {
@@ -231,9 +229,7 @@ func (w *workload) selectFiles(files []yamltree.Entry) []yamltree.Entry {
 		return files
 	}
 	text := wordsOf(w.pod)
-	named := slices.DeleteFunc(slices.Clone(files), func(e yamltree.Entry) bool {
-		return !strings.Contains(text, e.Key)
-	})
+	named := filter(files, func(e yamltree.Entry) bool { return strings.Contains(text, e.Key) })
 	if len(named) > 0 {
 		return named
 	}
@@ -274,9 +270,9 @@ func (r *reader) contentsOf(configMap *yamltree.Node) configMapContents {
 
 // findRackInScripts returns the line of a script that sets broker.rack, as an init container does with its zone.
 func findRackInScripts(scripts []*yamltree.Node) Property {
-	for at, line := range linesOf(scripts...) {
-		if strings.Contains(line, "broker.rack") && !strings.HasPrefix(strings.TrimSpace(line), "#") {
-			return Property{Value: "true", Location: at}
+	for _, line := range linesOf(scripts...) {
+		if strings.Contains(line.Value, "broker.rack") && !strings.HasPrefix(line.Value, "#") {
+			return Property{Value: "true", Location: line.Location}
 		}
 	}
 	return Property{}
@@ -457,22 +453,18 @@ func (r *reader) zooKeeperReplicas(brokers *workload, address string) Property {
 	if service := r.nearestResource("Service", cmp.Or(host, "?"), file); service != nil {
 		file = service.File
 	}
-	found := slices.DeleteFunc(slices.Clone(r.zooKeepers), func(w workload) bool {
-		return serviceSuffixRegex().ReplaceAllString(host, "") != w.name &&
-			host != w.name && !w.resource.Get("spec", "serviceName").HasText(cmp.Or(host, "?"))
+	found := filter(r.zooKeepers, func(w workload) bool {
+		return serviceSuffixRegex().ReplaceAllString(host, "") == w.name || host == w.name ||
+			w.resource.Get("spec", "serviceName").HasText(cmp.Or(host, "?"))
 	})
+	isNear := func(w workload) bool { return isNextTo(w.resource.File, file) }
 	if len(found) == 0 {
-		found = slices.DeleteFunc(slices.Clone(r.zooKeepers), func(w workload) bool {
-			return !isNextTo(w.resource.File, file)
-		})
+		found = filter(r.zooKeepers, isNear)
+	} else if len(found) > 1 {
+		found = filter(found, isNear)
 	}
 	if len(found) > 1 {
-		found = slices.DeleteFunc(slices.Clone(found), func(w workload) bool {
-			return !isNextTo(w.resource.File, file)
-		})
-	}
-	if len(found) > 1 {
-		found = slices.DeleteFunc(found, func(w workload) bool { return w.resource.File != file })
+		found = filter(found, func(w workload) bool { return w.resource.File == file })
 	}
 	if len(found) != 1 {
 		return Property{}

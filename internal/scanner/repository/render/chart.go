@@ -8,12 +8,12 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/scanner/release"
+	"github.com/kafkasim/kafkasim/scenarios/formats/configfile"
+	"github.com/kafkasim/kafkasim/sim/regex"
 	"helm.sh/helm/v3/pkg/chart"
 	"helm.sh/helm/v3/pkg/chart/loader"
 	"helm.sh/helm/v3/pkg/chartutil"
-
-	"github.com/kafkasim/kafkasim/scenarios/formats/configfile"
-	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
 // A VendoredChart is a copy of a chart that `helm dependency build` or `helm pull` would replace.
@@ -198,6 +198,7 @@ func (l *chartLoader) addDependency(parent, sub *chart.Chart, subPath string) {
 	parent.AddDependency(sub)
 	key := sub.Name()
 	isVendored := l.isArchive(subPath)
+	isLinked := slices.ContainsFunc(l.job.LinkedCharts, func(c release.LinkedChart) bool { return c.Folder == subPath })
 	for _, d := range parent.Metadata.Dependencies {
 		if d.Name != sub.Name() {
 			continue
@@ -206,7 +207,7 @@ func (l *chartLoader) addDependency(parent, sub *chart.Chart, subPath string) {
 		isVendored = isVendored ||
 			(d.Repository != "" && !strings.HasPrefix(d.Repository, "file:") &&
 				path.Base(path.Dir(subPath)) == "charts" &&
-				!slices.ContainsFunc(l.job.LinkedCharts, func(link LinkedChart) bool { return link.Folder == subPath }))
+				!isLinked)
 		if !l.isArchive(subPath) && !chartutil.IsCompatibleRange(d.Version, sub.Metadata.Version) {
 			d.Version = sub.Metadata.Version
 		}

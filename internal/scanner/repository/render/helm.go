@@ -14,6 +14,7 @@ import (
 	"helm.sh/helm/v3/pkg/chartutil"
 	"helm.sh/helm/v3/pkg/engine"
 
+	"github.com/kafkasim/kafkasim/internal/scanner/release"
 	"github.com/kafkasim/kafkasim/scenarios/formats/clue"
 	"github.com/kafkasim/kafkasim/scenarios/formats/configfile"
 	"github.com/kafkasim/kafkasim/sim/regex"
@@ -24,12 +25,9 @@ import (
 type HelmJob struct {
 	Chart           string // a folder or an archive
 	Name, Namespace string
-	LinkedCharts    []LinkedChart
+	LinkedCharts    []release.LinkedChart
 	Values          []string // paths of values files, in increasing order of precedence
 }
-
-// A LinkedChart is a dependency that is not in the charts folder of its parent.
-type LinkedChart struct{ Parent, Folder string }
 
 // kubernetesMinor is the minor version of Kubernetes that templates see. Helm's default of 1.20 selects APIs
 // that no supported cluster has.

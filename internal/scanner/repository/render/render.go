@@ -67,7 +67,6 @@ type Output struct {
 	OtherDigest           uint32                 // of all that Text leaves out, in any order
 }
 
-// leaveOut adds a text to OtherDigest.
 func (o *Output) leaveOut(text string) {
 	var sum uint32
 	for line := range strings.Lines(text) {
@@ -76,7 +75,6 @@ func (o *Output) leaveOut(text string) {
 	o.OtherDigest += sum
 }
 
-// keepOnly leaves out the other documents.
 func (r *response) keepOnly(isKept func(text string) bool) {
 	r.Documents = slices.DeleteFunc(r.Documents, func(d document) bool {
 		if isKept(d.Text) {
@@ -225,7 +223,6 @@ func (j Job) encode() []byte {
 	return out.Bytes()
 }
 
-// texts returns the text of each file by its path.
 func (j Job) texts() map[string]string {
 	texts := make(map[string]string, len(j.Files))
 	for _, f := range j.Files {
