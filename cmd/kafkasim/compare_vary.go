@@ -83,6 +83,7 @@ func (s *session) compareScenarioVariants(ctx context.Context, names []string, o
 		return err
 	}
 
+	s.files.setResultPartial(interrupted != nil)
 	t := vary.NewTable(keys, runs, notes)
 	t.SkippedOptionCount = len(variants) - len(runs)
 	page := comparepage.SweepReport(t)

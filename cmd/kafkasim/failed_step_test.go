@@ -50,3 +50,26 @@ func TestFailedStepKeepsTheOtherVerdicts(t *testing.T) {
 		t.Errorf("an incomplete check has written the baseline: %v", err)
 	}
 }
+
+func TestInterruptDuringYearKeepsCompleteResult(t *testing.T) {
+	simulate := func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
+		if o.Plane != modelname.Yearly {
+			return models.Simulate(ctx, spec, o)
+		}
+		sendInterrupt(t)
+		<-ctx.Done()
+		return nil, ctx.Err()
+	}
+	chdirToTempDirWith(t, map[string]string{
+		"s.yaml":      tinyCheckedScenario + `objectives: ["durability.stored.nines{period=year} >= 2"]`,
+		"result.json": "whole",
+	})
+
+	got := executeCommand(simulate, "run", "s.yaml", "--json", "result.json")
+	if got.exitCode != exitInterrupted || mustReadFile(t, "result.json") != "whole" {
+		t.Errorf("the complete result was replaced, or the exit code is wrong: %+v", got)
+	}
+	if _, err := result.Read(strings.NewReader(mustReadFile(t, "result.partial.json"))); err != nil {
+		t.Error(err)
+	}
+}

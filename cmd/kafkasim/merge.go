@@ -77,7 +77,7 @@ func (s *session) runMerge(ctx context.Context, names []string, o *runOptions) e
 		Runs:  set,
 		Model: models.Options{Plane: set.Plane},
 	}, s.newProgressDisplay(spec, o.quiet))
-	if err := errors.Join(err, s.writeRunOutputs(r.Set, o)); err != nil {
+	if err := errors.Join(err, s.writeRunOutputs(r.Set, o, err)); err != nil {
 		return err
 	}
 	return silentExitError(objectives.ExitCode(r.Set.Objectives))

@@ -225,7 +225,7 @@ func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOpt
 	if runError == nil && o.addsNines {
 		s.noteUnusedNinesFlag(set)
 	}
-	if err := s.writeRunOutputs(set, &o); err != nil {
+	if err := s.writeRunOutputs(set, &o, runError); err != nil {
 		return exitRuntimeError, err
 	}
 	if interrupted {
@@ -266,10 +266,11 @@ func interruptedBeforeFirstRun(spec *scenario.Spec) error {
 	return interruptedErrorf("%s: interrupted before the first run finished", spec.Name)
 }
 
-// writeRunOutputs writes a result in every requested format.
-func (s *session) writeRunOutputs(set *result.Set, o *runOptions) error {
-	s.files.setResultPartial(set.Partial)
-	if !set.Partial {
+// writeRunOutputs writes a result in every requested format. studyError is the error that ended the study early, or nil.
+func (s *session) writeRunOutputs(set *result.Set, o *runOptions, studyError error) error {
+	isPartial := set.Partial || studyError != nil
+	s.files.setResultPartial(isPartial)
+	if !isPartial {
 		defer s.useInterruptPolicy(awaitOutput)()
 	}
 	return errors.Join(s.writeResult(set, o.formatPaths), o.openMetricsOutput.write(set),

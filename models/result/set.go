@@ -277,6 +277,10 @@ type ObjectiveResult struct {
 	Basis    VerdictBasis `json:"basis"` // what Words cites as the reason for the verdict
 	// GuessedKeys holds the paths of the guessed rates and processing times that make a lag inconclusive.
 	GuessedKeys []string `json:"guesses,omitempty"`
+	// WeakestTopic is the topic that decided the verdict, if the objective limits the durability of several topics.
+	WeakestTopic string `json:"weakest_topic,omitempty"`
+	// ImpliesYear is true if the objective names no period, and must hold in the runs and over a year.
+	ImpliesYear bool `json:"implies_year,omitempty"`
 	// WorstGroup is the group that decided the verdict, if the objective limits the lag of each of several groups.
 	WorstGroup string `json:"-"`
 	// IsMissedByEstimate is true if the verdict is inconclusive although Observed misses the limit.

@@ -19,6 +19,7 @@ type trafficCoverage struct {
 	spec                     *scenario.Spec
 	producerGeneratedRecords []bool // whether each producer generated records, by index into Spec.Producers
 	topicReceivedRecords     []bool // whether records were written to each topic, by index into Spec.Topics
+	topicHasActiveProducer   []bool // like topicReceivedRecords, but without forwarded records
 	topicHasConsumers        []bool // whether a consumer group reads each topic, by index into Spec.Topics
 
 	bounds []guarantee.Bound // nil until provenZeroReason needs them
@@ -43,10 +44,14 @@ func coverageOfProducers(
 		results:                  set,
 		spec:                     spec,
 		producerGeneratedRecords: make([]bool, len(spec.Producers)),
+		topicHasActiveProducer:   make([]bool, len(spec.Topics)),
 		topicHasConsumers:        make([]bool, len(spec.Topics)),
 	}
 	for i := range spec.Producers {
 		c.producerGeneratedRecords[i] = isActive(&spec.Producers[i])
+		for _, t := range spec.Producers[i].TopicIndexes() {
+			c.topicHasActiveProducer[t] = c.topicHasActiveProducer[t] || c.producerGeneratedRecords[i]
+		}
 	}
 	c.topicReceivedRecords = spec.TopicsReceivingRecords(func(producer int) bool {
 		return c.producerGeneratedRecords[producer]
@@ -136,7 +141,7 @@ func (c *trafficCoverage) noDataReason(metric string) string {
 	isIdleProducer := scope.producer != "" && len(c.activeProducersInScope(scope)) == 0
 	for _, t := range topics {
 		if !isIdleProducer && c.topicReceivedRecords[t] && (c.topicHasConsumers[t] || s != needsConsumedRecords) {
-			if scope.topic != "" && c.isCountedUpstream(metricName, labels) {
+			if scope.topic != "" && c.isCountedUpstream(metricName, topics) {
 				return "forwarded records count under the topic that their producer wrote to; remove the label, " +
 					"or name that topic"
 			}
@@ -184,10 +189,10 @@ func (c *trafficCoverage) unacknowledgedProducers(metric string) []limitation {
 
 // isCountedUpstream reports whether a metric counts the records of producers, but its topic receives
 // records only from forwarding groups. All models count such records under their first topic.
-func (c *trafficCoverage) isCountedUpstream(metricName, labels string) bool {
+func (c *trafficCoverage) isCountedUpstream(metricName string, topics []int) bool {
 	metric, _ := scenario.MetricByName(metricName)
-	generated, found := c.results.Metric(metricname.RecordsGenerated + labels)
-	return found && generated.Mean == 0 && slices.Contains(metric.AllowedLabels, "producer")
+	hasProducer := slices.ContainsFunc(topics, func(t int) bool { return c.topicHasActiveProducer[t] })
+	return !hasProducer && slices.Contains(metric.AllowedLabels, "producer")
 }
 
 // A metricTrafficRequirement is the traffic that a metric needs in order to be meaningful.

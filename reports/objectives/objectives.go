@@ -19,6 +19,8 @@
 //     zero-loss rule in package result. To require that no record is ever lost, write
 //     `records.lost.acked == 0`.
 //   - An upper limit on the lag without a label must hold for every consumer group (lag.go).
+//   - A limit on durability without a label must hold for every topic (topics.go).
+//   - A limit on nines without a period may have to hold over a year too (period.go).
 //   - If runs were added because of an earlier verdict, the interval is wider (runs_needed.go).
 //   - In a result of the flow model, the batch model decides wherever it has simulated the faults (windows.go).
 //
@@ -52,18 +54,26 @@ func Evaluate(set *result.Set, spec *scenario.Spec) []result.ObjectiveResult {
 func Verdicts(set *result.Set, spec *scenario.Spec) []result.ObjectiveResult {
 	verdicts := make([]result.ObjectiveResult, len(spec.Objectives))
 	judges := map[scenario.Analysis]judge{}
-	for i, o := range spec.Objectives {
-		analysis, name := scenario.AnalysisOf(o.Metric)
+	judgeBy := func(analysis scenario.Analysis, o *scenario.Objective) result.ObjectiveResult {
 		if judges[analysis] == nil {
 			judges[analysis] = newJudge(set, spec, analysis)
 		}
-		o.Metric = name
-		verdict := judges[analysis](&o)
+		verdict := judges[analysis](o)
 		verdict.Metric = analysis.Label(verdict.Metric)
-		if analysis == scenario.OwnRuns {
-			addPeriodOfNines(&verdict, &o, set, spec)
+		return verdict
+	}
+
+	for i, o := range spec.Objectives {
+		impliesYear := spec.ImpliesYear(&o) && set.Origin != result.Measured
+		analysis, name := scenario.AnalysisOf(o.Metric)
+		o.Metric = name
+		verdicts[i] = judgeBy(analysis, &o)
+		switch {
+		case impliesYear:
+			verdicts[i] = combineRunAndYear(&verdicts[i], judgeBy(scenario.OneYear, &o))
+		case analysis == scenario.OwnRuns:
+			addPeriodOfNines(&verdicts[i], &o, set, spec)
 		}
-		verdicts[i] = verdict
 	}
 	return verdicts
 }
@@ -89,7 +99,7 @@ func newJudge(whole *result.Set, spec *scenario.Spec, analysis scenario.Analysis
 		trafficCoverage: newTrafficCoverage(set, spec),
 	}
 	return func(o *scenario.Objective) result.ObjectiveResult {
-		verdict := ev.evaluate(o)
+		verdict := ev.evaluateForEachTopic(o)
 		addLatencyCaveat(&verdict, o, set, spec)
 		ev.addStoredNinesCaveat(&verdict, o)
 		verdict.AssumesELR = ev.needsAssumedELR(o, &verdict)
@@ -156,9 +166,13 @@ func (ev *objectiveEvaluator) evaluate(o *scenario.Objective) result.ObjectiveRe
 	own.addGuessedSetupCaveat(&r)
 	if out.worstGroup != "" && out.verdict != result.NoData {
 		r.WorstGroup = out.worstGroup
-		r.Words = strings.TrimPrefix(r.Words+"; the worst group is "+r.WorstGroup, "; ")
+		addWords(&r, "the worst group is "+r.WorstGroup)
 	}
 	return r
+}
+
+func addWords(r *result.ObjectiveResult, words string) {
+	r.Words = strings.TrimPrefix(r.Words+"; "+words, "; ")
 }
 
 // forObjective returns an evaluator of the same results for one objective.

@@ -28,16 +28,24 @@ func describeMissingAnalysis(set *result.Set, analysis scenario.Analysis) string
 	return "the " + noun + " was not simulated"
 }
 
+// combineRunAndYear returns the verdict on a limit that must hold in the scenario's own runs and over a year.
+func combineRunAndYear(inRun *result.ObjectiveResult, inYear result.ObjectiveResult) result.ObjectiveResult {
+	weaker := inYear
+	if inRun.Verdict == result.Fail || severityOf(inRun.Verdict) > severityOf(inYear.Verdict) {
+		weaker = *inRun
+	}
+	weaker.ImpliesYear = true
+	addWords(&weaker, "must hold in the run and over a year")
+	return weaker
+}
+
 // addPeriodOfNines states that a verdict on nines covers only the scenario's duration, because nines are usually
 // quoted per year. A pass gets a caveat if the year was simulated too and misses the limit.
 func addPeriodOfNines(r *result.ObjectiveResult, o *scenario.Objective, set *result.Set, spec *scenario.Spec) {
 	if r.Unit != "nines" || r.Verdict == result.NoData || set.Years != nil {
 		return
 	}
-	if r.Words != "" {
-		r.Words += "; "
-	}
-	r.Words += "covers this run of " + format.ExactDuration(spec.Duration) + ", not a year"
+	addWords(r, "covers this run of "+format.ExactDuration(spec.Duration)+", not a year")
 	if r.Verdict != result.Pass {
 		return
 	}

@@ -114,7 +114,16 @@ func describePeriodOfNines(set *result.Set, o *result.ObjectiveResult) string {
 		return ""
 	}
 	source, _ := set.Source(o.Metric)
-	return describePeriod(source) + unreadSuffix(o.Metric)
+	return describePeriod(source) + PrefixIfAny(" in topic ", o.WeakestTopic) + unreadSuffix(o.Metric)
+}
+
+// impliedScopeSuffix returns the period and the topic of an objective's figure, unless the objective names them.
+func impliedScopeSuffix(set *result.Set, o *result.ObjectiveResult) (suffix string) {
+	if o.ImpliesYear {
+		source, _ := set.Source(o.Metric)
+		suffix = " " + describePeriod(source)
+	}
+	return suffix + PrefixIfAny(" in topic ", o.WeakestTopic)
 }
 
 // unreadSuffix returns the words that follow a figure of durability.acked, or "" for any other metric.

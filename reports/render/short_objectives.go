@@ -75,5 +75,5 @@ func describeObservedBriefly(set *result.Set, o *result.ObjectiveResult) string 
 	case o.Basis == result.ByOpenEnd:
 		return rounded + " so far"
 	}
-	return rounded
+	return rounded + impliedScopeSuffix(set, o)
 }

@@ -69,7 +69,7 @@ func (s *resolver) collectWarnings() {
 	s.warnAboutUnusedQuotas()
 	s.warnAboutTraceStartTimes()
 	s.warnAboutVacuousObjectives()
-	s.warnAboutRatiosAsNines()
+	s.checkLimitsOnNines()
 	s.warnAboutCappedMinISR()
 	s.warnAboutRareFaults()
 	slices.SortStableFunc(s.spec.Warnings, compareByPosition)

@@ -1,9 +1,11 @@
 package parse
 
 import (
+	"fmt"
 	"math"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -93,8 +95,9 @@ func (s *resolver) warnAboutAcksZeroObjective() {
 	}
 }
 
-// warnAboutRatiosAsNines warns about objectives that compare nines with what looks like a fraction or a percentage.
-func (s *resolver) warnAboutRatiosAsNines() {
+// checkLimitsOnNines rejects a limit that looks like a fraction, which any cluster would meet. It warns about one that
+// looks like a percentage.
+func (s *resolver) checkLimitsOnNines() {
 	const maxPlausibleNines = 30
 	for i := range s.spec.Objectives {
 		o := &s.spec.Objectives[i]
@@ -112,9 +115,10 @@ func (s *resolver) warnAboutRatiosAsNines() {
 			if fraction < 0.9 {
 				fraction = 0.99999 // Give an example, because the converted limit would also be below one nine.
 			}
-			s.warnCaveat("fraction_as_nines", s.file.objectives.val[i].node.Position,
+			// The scenario cannot run, but a stored result that contains it still opens.
+			s.markUnsupportedByModels(diag.AllModels, s.file.objectives.val[i].node, fmt.Sprintf(
 				"%s is compared with %v, but is a number of nines, not a fraction; for %v, write %.3g",
-				name, limit, fraction, -math.Log10(1-fraction))
+				name, limit, fraction, -math.Log10(1-fraction)))
 			continue
 		}
 		percent := limit

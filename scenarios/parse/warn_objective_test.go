@@ -89,8 +89,6 @@ func TestWarnsAboutUnreachableLimits(t *testing.T) {
 		{"objectives.0=durability.acked.nines{period=year} >= 99.999", "percentage_as_nines"},
 		{"objectives.0=durability.end_to_end.nines >= 100", "percentage_as_nines"},
 		{"objectives.0=P(durability.acked.nines < 99.95) < 0.1", "percentage_as_nines"},
-		{"objectives.0=durability.acked.nines{period=year} >= 0.99999", "fraction_as_nines"},
-		{"objectives.0=P(durability.acked.nines < 0.5) < 0.1", "fraction_as_nines"},
 		{"objectives.0=P(durability.acked.nines < 1) < 0.1", ""},
 		{"objectives.0=durability.acked.nines >= 11", ""},
 		{"objectives.0=records.lost.acked < 99", ""},
@@ -98,6 +96,18 @@ func TestWarnsAboutUnreachableLimits(t *testing.T) {
 		{"topics.orders.config.min.insync.replicas=3", ""},
 	} {
 		checkSingleWarning(t, messages, c.set, mustParse(t, objectivesScenario, c.set).Warnings, c.want)
+	}
+}
+
+func TestFractionAsNinesBlocksTheScenario(t *testing.T) {
+	t.Parallel()
+	messages := golden.NewMessages(t)
+	for _, objective := range []string{
+		"durability.acked.nines{period=year} >= 0.99999",
+		"P(durability.acked.nines < 0.5) < 0.1",
+	} {
+		spec := mustParse(t, objectivesScenario, "objectives.0="+objective)
+		checkProblems(t, messages, objective, spec.BlockingProblems())
 	}
 }
 

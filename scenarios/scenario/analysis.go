@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // An Analysis is a computation that answers objectives. Most objectives are answered by the scenario's own runs. A
@@ -68,13 +70,29 @@ func IsOfOwnRuns(metric string) bool {
 	return analysis == OwnRuns
 }
 
+// ImpliesYear reports whether an objective without a period must also hold over a year. That applies to a limit
+// on stored or acknowledged nines, if the scenario describes a year or has no fault that could test the limit.
+func (s *Spec) ImpliesYear(o *Objective) bool {
+	name, _, _ := strings.Cut(o.Metric, "{")
+	isNines := name == metricname.DurabilityStoredNines || name == metricname.DurabilityAckedNines
+	return isNines && IsOfOwnRuns(o.Metric) && (s.YearFaults != nil || len(s.Faults) == 0)
+}
+
+// furtherAnalysisOf returns the analysis that an objective needs, which is OwnRuns if it needs no other.
+func (s *Spec) furtherAnalysisOf(o *Objective) Analysis {
+	if s.ImpliesYear(o) {
+		return OneYear
+	}
+	analysis, _ := AnalysisOf(o.Metric)
+	return analysis
+}
+
 // FurtherAnalyses returns the analyses that must run in addition to the scenario's own runs, for its objectives or
 // because they are requested. It leaves out an analysis that the scenario already is.
 func (s *Spec) FurtherAnalyses(requested ...Analysis) []Analysis {
 	all := slices.Clone(requested)
 	for i := range s.Objectives {
-		analysis, _ := AnalysisOf(s.Objectives[i].Metric)
-		all = append(all, analysis)
+		all = append(all, s.furtherAnalysisOf(&s.Objectives[i]))
 	}
 	slices.Sort(all)
 	return slices.DeleteFunc(slices.Compact(all), s.IsAnalysis)
@@ -101,8 +119,7 @@ func (s *Spec) ForAnalysis(a Analysis) *Spec {
 	year.Alerts = nil
 	year.Precision = nil
 	year.Objectives = slices.DeleteFunc(slices.Clone(s.Objectives), func(o Objective) bool {
-		analysis, _ := AnalysisOf(o.Metric)
-		return analysis != a
+		return s.furtherAnalysisOf(&o) != a
 	})
 	return year
 }

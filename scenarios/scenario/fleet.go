@@ -87,9 +87,9 @@ func (s *Spec) WithFailureRates(r FailureRateLevel) *Spec {
 }
 
 // WithDefaultFailurePreset returns the scenario with the typical random faults of its hardware, at the
-// likely rates. It returns s itself if the scenario already has random faults.
+// likely rates. It returns s itself if the scenario already has a fleet.
 func (s *Spec) WithDefaultFailurePreset() *Spec {
-	if slices.ContainsFunc(s.Faults, func(f Fault) bool { return f.Process != nil }) {
+	if s.HasFailurePreset() {
 		return s
 	}
 	return s.withFailurePresets(func(c *Cluster) FailurePreset {

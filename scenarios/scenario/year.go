@@ -31,8 +31,9 @@ type YearFaults struct {
 const minYearlyModelRuns = 200
 
 // ExtendedToYears returns the scenario extended to n years of 8,760 hours with unchanged load. It
-// has the faults of the key year, or else the scenario's random faults. If there are none, it adds
-// the default failure preset for the scenario's hardware. Faults with a fixed time are dropped with a warning.
+// has the faults of the key year, or else the scenario's random faults and the typical failures of its hardware. A
+// fleet replaces the latter, and a scenario that the yearly model already runs keeps exactly its faults. Faults with a
+// fixed time are dropped with a warning.
 func (s *Spec) ExtendedToYears(n int) *Spec {
 	yearly := *s
 	yearly.Duration = time.Duration(n) * simulatedYear
@@ -52,6 +53,9 @@ func (s *Spec) ExtendedToYears(n int) *Spec {
 	yearly.applyYearFaults()
 	yearly.Warnings = append(yearly.Warnings, yearly.missingCrashWarnings()...)
 	yearly.SHA256 = yearly.ComputeHash()
+	if s.YearFaults != nil || s.NeedsYearlyModel() {
+		return &yearly
+	}
 	return yearly.WithDefaultFailurePreset()
 }
 
