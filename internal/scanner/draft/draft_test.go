@@ -176,6 +176,7 @@ func TestGuessedRecordSizeFitsTheTopic(t *testing.T) {
 		t.Errorf("got records of %d bytes, want 256", got)
 	}
 }
+
 func TestClientWithoutItsSettingsKeepsAcks(t *testing.T) {
 	t.Parallel()
 	var c client

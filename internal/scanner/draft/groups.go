@@ -162,11 +162,29 @@ func (b *builder) applyAutoscalers() {
 func (b *builder) dropUnknownGroups() {
 	isKnown := func(g client) bool { return !g.isNamedAfterApplication || len(g.Topics) > 0 }
 	for i, g := range slices.Backward(b.groups) {
-		if b.IsDay && !isKnown(g) && slices.ContainsFunc(b.groups, isKnown) {
+		if b.IsDay && (b.repeatsGuessedTopic(i) || (!isKnown(g) && slices.ContainsFunc(b.groups, isKnown))) {
 			b.note(g.Location, true, "this consumer is left out, because neither its group nor its topics are known")
 			b.groups = slices.Delete(b.groups, i, i+1)
 		}
 	}
+}
+
+// repeatsGuessedTopic reports whether a group rests only on a line that suggests the topic of another, as in an env_file
+// that all services share. Such a line belongs to the consumer in source code, or else to the first one.
+func (b *builder) repeatsGuessedTopic(i int) bool {
+	g := &b.groups[i]
+	if !g.isNamedAfterApplication || inventory.IsSourceFile(g.File) || len(g.Topics) == 0 ||
+		!importer.IsGuessedTopic(g.Topics[0]) {
+		return false
+	}
+	for k := range b.groups {
+		other := &b.groups[k]
+		if (k < i || inventory.IsSourceFile(other.File)) && len(other.Topics) > 0 &&
+			other.Topics[0].Location == g.Topics[0].Location {
+			return true
+		}
+	}
+	return false
 }
 
 // noteDroppedClients lists the groups in settings that the scenario does not have, and the containers that connect

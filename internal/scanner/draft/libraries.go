@@ -75,6 +75,8 @@ func (b *builder) writeClientLibrary(c *client) {
 			library.VersionSource.String()+" also allows older versions with other defaults")
 	case library.IsBundled:
 		b.imply("    client_version: "+strconv.Quote(version), "bundled with a dependency", library.VersionSource)
+	case !library.Versions.IsExact():
+		b.imply("    client_version: "+strconv.Quote(version), "one of the allowed versions", library.VersionSource)
 	default:
 		b.cite("    client_version: "+strconv.Quote(version), library.VersionSource.String())
 	}

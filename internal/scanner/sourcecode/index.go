@@ -216,7 +216,7 @@ func (x *index) rankSources(name, qualifier string, from *source) (all []rankedS
 	if !x.spend(len(candidates) * (1 + len(from.text)/bytesPerStep)) {
 		return nil
 	}
-	for _, s := range candidates {
+	for _, s := range withoutNamesakes(candidates, from) {
 		if s.language.Platform() != from.language.Platform() || (s.isolated != "" && s.isolated != from.isolated) {
 			continue
 		}
@@ -231,6 +231,26 @@ func (x *index) rankSources(name, qualifier string, from *source) (all []rankedS
 	}
 	slices.SortStableFunc(all, func(a, b rankedSource) int { return cmp.Compare(b.rank, a.rank) })
 	return all[:min(len(all), maxFilesPerName)]
+}
+
+// withoutNamesakes leaves out api/config.py for a file that imports workers/config.py.
+func withoutNamesakes(candidates []*source, from *source) []*source {
+	var imported []*source
+	for _, s := range candidates {
+		folder, stem := path.Base(path.Dir(s.path)), clue.Stem(s.path)
+		if from.tree != nil && slices.ContainsFunc(from.tree.Imports, func(line string) bool {
+			return containsWord(line, folder+"."+stem) || containsWord(line, folder+"/"+stem)
+		}) {
+			imported = append(imported, s)
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(candidates), func(s *source) bool {
+		return s != from && !slices.Contains(imported, s) &&
+			slices.ContainsFunc(
+				imported,
+				func(other *source) bool { return path.Base(other.path) == path.Base(s.path) },
+			)
+	})
 }
 
 // scopeRank counts the scopes that two files share: a project, a package and a file.

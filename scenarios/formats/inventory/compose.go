@@ -36,6 +36,7 @@ func (r *reader) importCompose(f File, n *yamltree.Node) bool {
 				Properties: s.properties,
 				Replicas:   replicas,
 				Image:      imageName(s.image.Value),
+				Command:    strings.Fields(s.script),
 			})
 			continue
 		}
@@ -68,6 +69,7 @@ type composeService struct {
 	name       string
 	layers     []*yamltree.Node // its definitions, with later ones taking precedence
 	properties []Property       // its environment and its command
+	envFiles   []string
 }
 
 // get returns the value at a path in the last definition that has one.
@@ -165,7 +167,10 @@ func (r *reader) readComposeService(name string, layers []*yamltree.Node, variab
 	s.image.Value = configfile.Interpolate(s.image.Value, variables)
 	for _, layer := range layers {
 		for _, file := range append([]*yamltree.Node{layer.Get("env_file")}, layer.Get("env_file").Values()...) {
-			s.variables = configfile.Override(s.variables, r.readEnvFile(file, s.image.Value))
+			if inFile := r.readEnvFile(file, s.image.Value); len(inFile) > 0 {
+				s.variables = configfile.Override(s.variables, inFile)
+				s.envFiles = append(s.envFiles, inFile[0].File)
+			}
 		}
 		s.variables = configfile.Override(s.variables, configfile.FlattenAs(layer.Get("environment"), "environment"))
 		r.readMountedConfig(&s, layer.Get("volumes"))
@@ -230,9 +235,16 @@ func (s *composeService) isBroker() bool {
 	if strings.EqualFold(id.Value, "ignored") || strings.Contains(s.script, "zookeeper-server-start") {
 		return false
 	}
-	return s.hasSetting("node.id", "broker.id", "process.roles", "listeners", "advertised.listeners") ||
+
+	own := s.brokerContainer
+	if !isBrokerImage(image) && !brokerServiceRegex().MatchString(s.name) { // All services may share one env_file.
+		own.variables = filter(s.variables, func(p Property) bool { return !slices.Contains(s.envFiles, p.File) })
+	}
+	return own.hasSetting("node.id", "broker.id", "process.roles", "listeners", "advertised.listeners") ||
 		(isBrokerImage(image) && s.script == "")
 }
+
+var brokerServiceRegex = regex.Lazy(`(?i)(kafka|broker|controller)[-_\d]*$`)
 
 // addToQuorum adds a node to the cluster whose controllers or ZooKeeper servers it lists.
 func addToQuorum(clusters [][]node, n node) [][]node {

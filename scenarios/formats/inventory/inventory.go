@@ -202,9 +202,10 @@ type Topic struct {
 // An Application is a program that may have Kafka clients.
 type Application struct {
 	Name      string
-	Alias     string // name of the application's directory, if it differs from Name
-	Namespace string // of its workload in Kubernetes, if that has one
-	Image     string // the name of its container's image, without registry and tag; "" if it is unknown
+	Alias     string   // name of the application's directory, if it differs from Name
+	Namespace string   // of its workload in Kubernetes, if that has one
+	Image     string   // the name of its container's image, without registry and tag; "" if it is unknown
+	Command   []string // the words of its container's command and arguments
 	Owners    Owners
 	// Location is where a container is defined. For an application's own files, it has no line.
 	configfile.Location

@@ -82,9 +82,10 @@ func (p *Program) commandOf(file string) string {
 	return ""
 }
 
-// runsCommand reports whether a container is named after a binary, as api and shop-api are after api.
+// runsCommand reports whether a container starts a binary or subcommand, or is named after it, as shop-api is after api.
 func (a *Application) runsCommand(command string) bool {
-	return command != "" && a.Line > 0 && (a.runs(command) || strings.HasSuffix(a.Name, "-"+command))
+	return command != "" && a.Line > 0 &&
+		(a.runs(command) || strings.HasSuffix(a.Name, "-"+command) || slices.Contains(a.Command, command))
 }
 
 // programsNamedBy returns the programs that have a container's name, or else lie in a folder with that name, as the

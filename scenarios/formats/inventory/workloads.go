@@ -121,6 +121,7 @@ func (r *reader) importApplicationWorkload(w *workload) {
 		ReplicasDoubt: doubt,
 		IsWorkload:    true,
 		Image:         imageName(w.containers[0].TextAt("image")),
+		Command:       strings.Fields(wordsOf(w.containers[0].Get("command"), w.containers[0].Get("args"))),
 	})
 }
 
@@ -348,9 +349,13 @@ func (b *brokerWorkload) canJoin(others []brokerWorkload) bool {
 	first := &others[0]
 	quorum := b.quorumList().Value
 	sharesQuorum := quorum != "" && !isLocalAddress(quorum) && quorum == first.quorumList().Value
+	id := b.get("node.id", "broker.id")
+	_, hasFixedID := Count(id)
+	isAlternative := func(other brokerWorkload) bool {
+		return other.name == b.name || (hasFixedID && other.get("node.id", "broker.id").Value == id.Value)
+	}
 	return (sharesQuorum || (stem(b.name) == stem(first.name) && b.isController() != first.isController())) &&
-		isNextTo(first.resource.File, b.resource.File) &&
-		!slices.ContainsFunc(others, func(other brokerWorkload) bool { return other.name == b.name })
+		isNextTo(first.resource.File, b.resource.File) && !slices.ContainsFunc(others, isAlternative)
 }
 
 // importBrokerWorkloads adds a cluster for each set of workloads that belong together.

@@ -8,12 +8,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/internal/scanner/release"
-	"github.com/kafkasim/kafkasim/scenarios/formats/configfile"
-	"github.com/kafkasim/kafkasim/sim/regex"
 	"helm.sh/helm/v3/pkg/chart"
 	"helm.sh/helm/v3/pkg/chart/loader"
 	"helm.sh/helm/v3/pkg/chartutil"
+
+	"github.com/kafkasim/kafkasim/internal/scanner/release"
+	"github.com/kafkasim/kafkasim/scenarios/formats/configfile"
+	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
 // A VendoredChart is a copy of a chart that `helm dependency build` or `helm pull` would replace.
