@@ -13,7 +13,7 @@ import (
 func TestYearlyModelAcceptsExactlyOnceGroup(t *testing.T) {
 	t.Parallel()
 	spec := loadTestdataScenario(t, "years-exactly-once",
-		"faults=[{process: exponential, mtbf: 876000 h, each: cluster, kind: disk_loss, duration: 1 h}]")
+		"year={faults: [{process: exponential, mtbf: 876000 h, each: cluster, kind: disk_loss, duration: 1 h}]}")
 	set := simulateWithModel(t, spec.ExtendedToYears(1), "years", nil)
 	if got, want := set.MeanOrZero("durability.acked.nines"), -math.Log10(0.01*7/365); !(math.Abs(got-want) <= 0.05) {
 		t.Errorf("%.2f nines, want %.2f", got, want)

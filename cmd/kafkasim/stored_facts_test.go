@@ -113,7 +113,8 @@ func checkWritesEveryValue(t *testing.T, stored string, write func(io.Writer) er
 	if err := write(&rewritten); err != nil {
 		t.Fatal(err)
 	}
-	// The upgrade of format 1 drops these facts, which repeat parts of the cause's words.
+	// The upgrade of format 1 joins its two forms of lag, and drops the facts that repeat parts of the cause's words.
+	stored = strings.ReplaceAll(stored, `"form": "group_lag"`, `"form": "lag"`)
 	dropped := []string{
 		".cause.facts.groups[0]", ".cause.facts.topic", ".cause.facts.without_topic",
 		".cause.facts.names_fault",

@@ -15,7 +15,7 @@ import (
 func parseTwoRegions(t *testing.T, faults string, overrides ...scenario.Override) *scenario.Spec {
 	t.Helper()
 	spec, problems := parse.Scenario("test.yaml", fmt.Appendf(nil, `scenario: regions
-duration: 1 h
+duration: 8760 h
 clusters: {east: {brokers: 3, racks: 3, hardware: m7g.2xlarge}, west: {brokers: 3, hardware: m7g.2xlarge}}
 topics:
   - {name: in, cluster: east, partitions: 1, replication_factor: 3}

@@ -204,7 +204,10 @@ func TestProvenLosslessScenarioNeedsFewRuns(t *testing.T) {
 			if c.proven {
 				want = []result.Verdict{result.Pass, result.Pass, result.Pass, result.Pass, result.Fail}[i]
 			}
-			if o.Verdict != want || (o.Basis == result.ByProof) != c.proven {
+			if o.Metric == "durability.acked.nines{period=year}" && len(c.spec.Faults) == 0 {
+				want = result.NoData // Without a fault, the nines also need a year.
+			}
+			if o.Verdict != want || (o.Basis == result.ByProof) != (c.proven && want != result.NoData) {
 				t.Errorf("%s: %s: %v: %s; want %v", c.name, o.Metric, o.Verdict, o.Words, want)
 			}
 		}

@@ -114,7 +114,7 @@ func TestPassWithinTheMarginOfItsModelHasACaveat(t *testing.T) {
 		}
 		set := resulttest.NewResultSet(t, h, runs...)
 		set.BatchCheck = c.windows
-		got := objectives.Evaluate(set, &scenario.Spec{Objectives: []scenario.Objective{c.objective}})[0]
+		got := objectives.Evaluate(set, specWithCrash(c.objective))[0]
 		if got.Verdict != result.Pass || (got.Caveat != "") != c.hasCaveat {
 			t.Errorf("%s: %v (%s) with the caveat %q", c.name, got.Verdict, got.Words, got.Caveat)
 		}

@@ -30,7 +30,7 @@ func runVerdictCases(t *testing.T, cases []verdictCase) {
 	var words explanations
 	for _, c := range cases {
 		set := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), c.runs...)
-		got := objectives.Evaluate(set, &scenario.Spec{Objectives: []scenario.Objective{c.objective}})[0]
+		got := objectives.Evaluate(set, specWithCrash(c.objective))[0]
 		hasWantedNeeds := format.RoundUpToTwoDigits(got.Needs) == format.RoundUpToTwoDigits(c.wantNeeds)
 		if c.wantNeeds == someRuns {
 			hasWantedNeeds = got.Needs > len(c.runs)
@@ -48,6 +48,11 @@ func runVerdictCases(t *testing.T, cases []verdictCase) {
 		words.add(c.name, &got)
 	}
 	words.checkGolden(t)
+}
+
+// specWithCrash returns a scenario with a fault, so that a limit on nines covers only its runs.
+func specWithCrash(o scenario.Objective) *scenario.Spec {
+	return &scenario.Spec{Objectives: []scenario.Objective{o}, Faults: []scenario.Fault{{Kind: scenario.BrokerCrash}}}
 }
 
 func objectiveWithoutAggregate(metric string, op scenario.ComparisonOp, value float64) scenario.Objective {
@@ -763,9 +768,7 @@ func TestYearlyLossDoesNotAskForMoreRuns(t *testing.T) {
 	t.Parallel()
 	set := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), runsWithLoss(20, 1000)...)
 	set.Years = &result.YearlyResult{}
-	spec := &scenario.Spec{
-		Objectives: []scenario.Objective{objectiveWithoutAggregate("durability.acked.nines", opGreaterEqual, 5)},
-	}
+	spec := specWithCrash(objectiveWithoutAggregate("durability.acked.nines", opGreaterEqual, 5))
 	got := objectives.Evaluate(set, spec)[0]
 	if got.Verdict != result.Inconclusive || got.Needs != 0 {
 		t.Errorf("%v, needs %d runs: %s", got.Verdict, got.Needs, got.Words)

@@ -13,7 +13,8 @@ import (
 func (ev *objectiveEvaluator) evaluateForEachTopic(o *scenario.Objective) result.ObjectiveResult {
 	pooled := ev.evaluate(o)
 	_, labels := result.SplitMetricName(o.Metric)
-	if result.DurabilityOf(o.Metric) == nil || labels != "" || isUpperLimitOnMetric(o) || pooled.Basis == result.ByProof {
+	if result.DurabilityOf(o.Metric) == nil || labels != "" || isUpperLimitOnMetric(o) ||
+		pooled.Basis == result.ByProof {
 		return pooled
 	}
 

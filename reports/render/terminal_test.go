@@ -74,7 +74,8 @@ func leaderCrashResult(t *testing.T) *result.Set {
 		runs = append(runs, r)
 	}
 	set := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), runs...)
-	objectives.Evaluate(set, &scenario.Spec{Objectives: []scenario.Objective{
+	crash := []scenario.Fault{{Kind: scenario.BrokerCrash}}
+	objectives.Evaluate(set, &scenario.Spec{Faults: crash, Objectives: []scenario.Objective{
 		{
 			Expression: "durability.acked.nines >= 5",
 			Metric:     "durability.acked.nines",
