@@ -42,6 +42,8 @@ type formerDefault struct {
 	pattern string
 	value   string
 	client  scenario.Client // limits it to the producers or groups of one library; 0 for all
+	// startsAtZero stands instead of a pattern for parse.Options.StartsAtZero, because no key can pin a trace's start.
+	startsAtZero bool
 }
 
 // defaults are those that applied to a measurement.
@@ -52,6 +54,7 @@ type defaults struct {
 
 // parse parses a scenario with further overrides that restore the defaults, wherever it sets no value itself.
 func (d defaults) parse(source Source, overrides []scenario.Override) (*scenario.Spec, error) {
+	source.startsAtZero = slices.ContainsFunc(d.former, func(f formerDefault) bool { return f.startsAtZero })
 	spec, err := source.parse(overrides)
 	if err != nil {
 		return nil, err
@@ -93,6 +96,9 @@ func (f formerDefault) isSetting() bool {
 // findUnset returns the paths that match f, and that have no value in a scenario. spec is the parsed source.
 func (f formerDefault) findUnset(source Source, spec *scenario.Spec, overrides []scenario.Override) (paths []string) {
 	pattern := f.pattern
+	if pattern == "" {
+		return nil
+	}
 	if spec.Clusters[0].Name == "" {
 		pattern = strings.Replace(pattern, "clusters.*", "cluster", 1)
 	}

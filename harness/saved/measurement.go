@@ -22,10 +22,14 @@ type Source struct {
 	Name     string
 	Text     []byte
 	ReadFile parse.ReadFile // reads the files that it imports; may be nil
+
+	startsAtZero bool // see formerDefault
 }
 
 func (s Source) parse(overrides []scenario.Override) (*scenario.Spec, error) {
-	spec, problems := parse.Scenario(s.Name, s.Text, parse.Options{Overrides: overrides, ReadFile: s.ReadFile})
+	spec, problems := parse.Scenario(s.Name, s.Text, parse.Options{
+		Overrides: overrides, ReadFile: s.ReadFile, StartsAtZero: s.startsAtZero,
+	})
 	if len(problems) > 0 {
 		return nil, errors.New(problems[0].Message)
 	}

@@ -111,14 +111,14 @@ func TestFormerDefaultAppliesOnlyWhereNoValueIsSet(t *testing.T) {
 		overrides []string
 		want      []string
 	}{
-		{formerDefault{"clusters.*.logs", "full", 0}, nil, []string{"cluster.logs=full"}},
-		{formerDefault{"clusters.*.logs", "full", 0}, []string{"cluster.logs=empty"}, nil},
-		{formerDefault{"producers.*.zones", "all", 0}, nil, []string{"producers.go-*.zones=all"}},
-		{formerDefault{"consumers.*.zones", "all", 0}, []string{"consumers.*.zones=[b]"}, nil},
-		{formerDefault{"consumers.*.processing.threads", "2", 0}, nil, []string{"consumers.g.processing.threads=2"}},
-		{formerDefault{"drain", "3 s", 0}, nil, []string{"drain=3 s"}},
+		{formerDefault{pattern: "clusters.*.logs", value: "full"}, nil, []string{"cluster.logs=full"}},
+		{formerDefault{pattern: "clusters.*.logs", value: "full"}, []string{"cluster.logs=empty"}, nil},
+		{formerDefault{pattern: "producers.*.zones", value: "all"}, nil, []string{"producers.go-*.zones=all"}},
+		{formerDefault{pattern: "consumers.*.zones", value: "all"}, []string{"consumers.*.zones=[b]"}, nil},
+		{formerDefault{pattern: "consumers.*.processing.threads", value: "2"}, nil, []string{"consumers.g.processing.threads=2"}},
+		{formerDefault{pattern: "drain", value: "3 s"}, nil, []string{"drain=3 s"}},
 		{
-			formerDefault{"producers.*.config.linger.ms", "9", scenario.Java},
+			formerDefault{pattern: "producers.*.config.linger.ms", value: "9", client: scenario.Java},
 			nil,
 			[]string{"producers.g.config.linger.ms=9"},
 		},
@@ -198,5 +198,21 @@ producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KB, client: librdkafka
 	spec := must(must(Open(set, nil)).Match(newSource(source, "")))
 	if spec.Clusters[0].Version != scenario.V40 {
 		t.Errorf("got Kafka %v", spec.Clusters[0].Version)
+	}
+}
+
+// A measurement of format 2 ran in the trough of a daily curve, so its prediction must too.
+func TestOldMeasurementKeepsTheStartOfItsTraffic(t *testing.T) {
+	t.Parallel()
+	source := Source{Name: "s", Text: []byte(`scenario: s
+duration: 1 min
+cluster: {brokers: 3}
+topics: [{name: t, partitions: 3, replication_factor: 3}]
+producers: [{name: p, topic: t, rate: {shape: diurnal, peak: 50/s, peak_to_trough: 5}, record_size: 1 KB}]
+`)}
+	old := must(ParseWithDefaultsOf(FirstRecordingFormat, source)).Producers[0].Rate.Phase
+	current := must(ParseWithDefaultsOf(currentFormat(), source)).Producers[0].Rate.Phase
+	if old != 0 || current == 0 {
+		t.Errorf("the phase is %v in format 2 and %v today", old, current)
 	}
 }

@@ -17,7 +17,9 @@ import (
 //	{pattern: "clusters.*.logs", value: "empty"},
 //
 // Each line starts a new format, and applies to the measurements of all earlier ones. Never remove or reorder lines.
-var changedDefaults = []formerDefault{}
+var changedDefaults = []formerDefault{
+	{startsAtZero: true},
+}
 
 // FirstRecordingFormat is the first format that records the settings that applied. Format 1 has no number in its files.
 const FirstRecordingFormat = 2
@@ -56,8 +58,8 @@ func (m *Measurement) upgrade(set *result.Set) error {
 
 // franzGoDefaults applied until 2026-12-20, when franz-go was updated to v1.22.
 var franzGoDefaults = []formerDefault{
-	{"producers.*.client_options.max_buffered_records", "10000", scenario.FranzGo},
-	{"consumers.*.config.auto.offset.reset", "earliest", scenario.FranzGo},
+	{pattern: "producers.*.client_options.max_buffered_records", value: "10000", client: scenario.FranzGo},
+	{pattern: "consumers.*.config.auto.offset.reset", value: "earliest", client: scenario.FranzGo},
 }
 
 // upgradeFormat1 handles the defaults that changed within format 1. Its versions do not identify a build, so a
@@ -94,12 +96,16 @@ func (m *Measurement) upgradeFormat1(set *result.Set) error {
 
 // oldClientDefaults applied until 2026-12-31 to the old versions of a library.
 var oldClientDefaults = []formerDefault{
-	{"producers.*.config.retries", "2147483647", scenario.Java},
-	{"producers.*.config.enable.idempotence", "true", scenario.Java}, // from version 3.0 on, with acks=all
-	{"producers.*.config.acks", "all", scenario.Librdkafka},
-	{"producers.*.config.retries", "2147483647", scenario.Librdkafka},
-	{"consumers.*.config.session.timeout.ms", "45000", scenario.Librdkafka},
-	{"*.config.requestTimeout", "30000", scenario.KafkaJS},
+	{pattern: "producers.*.config.retries", value: "2147483647", client: scenario.Java},
+	{
+		pattern: "producers.*.config.enable.idempotence",
+		value:   "true",
+		client:  scenario.Java,
+	}, // from version 3.0 on, with acks=all
+	{pattern: "producers.*.config.acks", value: "all", client: scenario.Librdkafka},
+	{pattern: "producers.*.config.retries", value: "2147483647", client: scenario.Librdkafka},
+	{pattern: "consumers.*.config.session.timeout.ms", value: "45000", client: scenario.Librdkafka},
+	{pattern: "*.config.requestTimeout", value: "30000", client: scenario.KafkaJS},
 }
 
 // warnAboutUndatedChanges names the settings that may have had other values, if nothing in a measurement decides it.

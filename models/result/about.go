@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // About holds the facts about a scenario that a report shows next to the results. It is stored in
@@ -29,7 +30,7 @@ type About struct {
 	Settings string `json:"settings,omitempty"`
 	// sentence that states which clients go down with a lost zone; "" if no client has zones or no zone is lost
 	ZoneClients string  `json:"zone_clients,omitempty"`
-	Traffic     string  `json:"traffic,omitempty"` // the scenario's traffic factor in words; "" if it has none
+	Traffic     string  `json:"traffic,omitempty"` // see describeTraffic
 	Faults      []Fault `json:"faults"`            // scheduled faults, in scenario order
 	// one description per randomly timed fault, such as "broker crash: each broker, at random"
 	Random []string `json:"random_faults,omitempty"`
@@ -117,9 +118,7 @@ func NewAbout(spec *scenario.Spec) About {
 			a.Settings = sources
 		}
 	}
-	if spec.Traffic != nil {
-		a.Traffic = spec.Traffic.String()
-	}
+	a.Traffic = describeTraffic(spec)
 	a.Settings = appendPodCountsToSummary(a.Settings, spec)
 	a.StrandedGroups = spec.StrandedGroups()
 	for _, end := range spec.PipelineEnds() {
@@ -204,4 +203,16 @@ func commonRecordSize(spec *scenario.Spec) float64 {
 		return 0
 	}
 	return size(spec.Producers[0])
+}
+
+// describeTraffic returns the factor of the traffic, and the part of it that a run covers if that is not its start.
+func describeTraffic(spec *scenario.Spec) string {
+	var parts []string
+	if spec.Traffic != nil {
+		parts = append(parts, spec.Traffic.String())
+	}
+	if skipped := spec.SkippedTraffic(); skipped > 0 {
+		parts = append(parts, "the run covers the peak, and starts after the first "+format.DurationInTwoUnits(skipped))
+	}
+	return strings.Join(parts, "; ")
 }

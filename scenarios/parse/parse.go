@@ -37,6 +37,8 @@ type Options struct {
 	// Spec.AffordableRuns. Parts and baselines need it, because all of their sides must have the
 	// same number of runs.
 	KeepsAllRuns bool
+	// StartsAtZero starts daily curves and traces at their beginning, even if the run then misses their peak.
+	StartsAtZero bool
 }
 
 // Scenario parses and validates a scenario file. It returns either a complete and valid Spec, or
@@ -91,8 +93,9 @@ func (r *parser) parseScenario(source []byte, o Options) (*scenario.Spec, []scen
 	}
 	r.root = root
 	s := &resolver{
-		parser: r,
-		file:   &rawScenario{},
+		parser:       r,
+		file:         &rawScenario{},
+		startsAtZero: o.StartsAtZero,
 		spec: &scenario.Spec{
 			Source: r.fileName, Text: diag.RedactYAML(string(source)), Overrides: scenario.RedactOverrides(o.Overrides),
 		},

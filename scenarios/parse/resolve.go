@@ -19,6 +19,8 @@ type resolver struct {
 	*parser
 	file *rawScenario
 	spec *scenario.Spec
+	// startsAtZero is Options.StartsAtZero.
+	startsAtZero bool
 	// topicIndexesByName maps a topic name to its indexes in Spec.Topics. The maps for producers,
 	// groups and services hold one index per name; if a producer or group name is duplicated, the
 	// first entry wins.
@@ -72,6 +74,8 @@ func (s *resolver) resolve() {
 	s.resolveConsumerGroups()
 	s.resolveBackoffModes()
 	s.resolveRequestSources()
+	s.moveTracesToPeak()
+	s.moveSchedules()
 	s.placeTemporaryTraffic()
 	s.warnAboutServices()
 	s.resolveFaults()

@@ -316,13 +316,16 @@ func (s *resolver) resolveWrittenRateCurve(f *rawLoad) scenario.RateCurve {
 		out.Trough = unit.Rate(float64(c.peakRate.val) / c.peakToTroughRatio.orDefault(1))
 		out.Period = c.period.orDefault(scenario.Day)
 		out.Phase = c.phaseShift.val
+		if !c.phaseShift.isSet() {
+			s.centreOnPeak(&out)
+		}
 		out.Weekend = c.weekendFactor.orDefault(1)
 		if period := max(1, out.Period); (out.Phase < 0 || out.Phase >= period) && c.phaseShift.valid {
 			s.errorf(
 				c.phaseShift.node.Position,
 				"phase: must be at least 0 and less than the period of %s; write %s, "+
 					"which puts the peak at the same time",
-				format.ExactDuration(period), format.ExactDuration((out.Phase%period+period)%period),
+				format.ExactDuration(period), format.ExactDuration(modulo(out.Phase, period)),
 			)
 		}
 		if weeks := s.spec.Duration / (7 * max(1, out.Period)); out.Weekend != 1 && weeks > maxWeeksWithWeekendFactor {

@@ -62,9 +62,9 @@ func TestColumnKeySelectsTraceColumn(t *testing.T) {
 		return Scenario("test.yaml", []byte(strings.Replace(smallScenario, "rate: 10/s", "rate: "+rate, 1)),
 			Options{ReadFile: read})
 	}
-	for column, want := range map[string]float64{"EU": 100, "us": 200} {
+	for column, want := range map[string]float64{"EU": 300, "us": 400} {
 		s, problems := parse("{shape: trace, file: day.csv, column: " + column + "}")
-		if len(problems) > 0 || float64(s.Producers[0].Rate.Points[0].Rate) != want {
+		if len(problems) > 0 || s.Producers[0].Rate.PeakWithoutBursts() != want {
 			t.Errorf("column %s: %v", column, problems)
 		}
 	}

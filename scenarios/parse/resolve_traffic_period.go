@@ -79,11 +79,14 @@ func burstFactorAt(bursts []scenario.Burst, t time.Duration) float64 {
 
 // BusiestTime returns the first time after the warmup at which producers and requests send about the most bytes.
 func BusiestTime(spec *scenario.Spec) time.Duration {
+	return offeredLoadsOf(spec).busiestTime(spec.Warmup, spec.Duration)
+}
+
+func (all offeredLoads) busiestTime(from, to time.Duration) time.Duration {
 	const samples, tolerance = 1440, 0.999
-	all := offeredLoadsOf(spec)
-	times := []time.Duration{spec.Warmup}
+	times := []time.Duration{from}
 	for k := range samples {
-		times = append(times, spec.Duration/samples*time.Duration(k))
+		times = append(times, to/samples*time.Duration(k))
 	}
 	for _, l := range all { // A short peak can fall between the samples.
 		for _, b := range l.curve.Bursts {
@@ -97,7 +100,7 @@ func BusiestTime(spec *scenario.Spec) time.Duration {
 	}
 	slices.Sort(times)
 	times = slices.DeleteFunc(slices.Compact(times), func(t time.Duration) bool {
-		return t < spec.Warmup || t > max(spec.Warmup, spec.Duration)
+		return t < from || t > max(from, to)
 	})
 	rates := make([]float64, len(times))
 	for i, t := range times {

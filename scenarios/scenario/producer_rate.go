@@ -30,7 +30,10 @@ type RateCurve struct {
 	Points  []RatePoint // points of a step or trace curve, in time order
 	// wall-clock time of a trace's first point, formatted by timeseries.ClockTime; "" if unknown
 	StartClockTime string `json:"-"`
-	Bursts         []Burst
+	// Skipped is the first part of the written curve, which the run leaves out to cover the peak. Phase and Points
+	// already allow for it.
+	Skipped time.Duration `json:"-"`
+	Bursts  []Burst
 }
 
 // A RatePoint is the rate from At onwards in a step curve, or the rate at At in a trace.

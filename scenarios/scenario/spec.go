@@ -111,6 +111,17 @@ func (s *Spec) FinalPartitionCount(topic int) int {
 	return n
 }
 
+// SkippedTraffic returns how long after the start of its written traffic the run begins (RateCurve.Skipped).
+func (s *Spec) SkippedTraffic() (skipped time.Duration) {
+	for i := range s.Producers {
+		skipped = max(skipped, s.Producers[i].Rate.Skipped)
+	}
+	for i := range s.Requests {
+		skipped = max(skipped, s.Requests[i].Rate.Skipped)
+	}
+	return skipped
+}
+
 // StartClockTime returns the wall-clock time at which the run starts, taken from the first trace
 // with timestamps. It returns "" if no trace has timestamps.
 func (s *Spec) StartClockTime() string {

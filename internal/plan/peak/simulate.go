@@ -200,8 +200,14 @@ func (s *Search) simulateProviders(a *Answer) {
 
 // outageOverrides replaces the scenario's faults with the outage, and ends the run and the peak recoveryTime after it.
 func (s *Search) outageOverrides(spec *scenario.Spec, o *Outage) []scenario.Override {
-	at := max(parse.BusiestTime(spec).Round(time.Minute), spec.Warmup+5*time.Minute)
+	// The new run includes the peak of each curve, so it starts where the written traffic does.
+	at := max((spec.SkippedTraffic() + parse.BusiestTime(spec)).Round(time.Minute), spec.Warmup+5*time.Minute)
 	end := at + o.Duration + recoveryTime
+	for i := range spec.Producers {
+		if c := &spec.Producers[i].Rate; c.Shape == scenario.DiurnalRate && c.Phase == 0 {
+			end = max(end, c.Period/2)
+		}
+	}
 	period := failure.Period{At: failure.WholeSeconds(at), Duration: failure.Minutes(o.Duration)}
 	rates := spec.PartitionWriteRatesByTopic(0)
 	fault := failure.New(scenario.BrokerStop, failure.Leader(spec.Topics[slices.Index(rates, slices.Max(rates))].Name),

@@ -47,6 +47,15 @@ func (c ClockTime) TimeOfDaySince(other ClockTime) time.Duration {
 	return (diff%day + day) % day
 }
 
+// Add returns the time that is d later.
+func (c ClockTime) Add(d time.Duration) ClockTime {
+	if c.Date != 0 {
+		c.Date += (c.TimeOfDay + d).Truncate(day)
+	}
+	c.TimeOfDay = (c.TimeOfDay + d) % day
+	return c
+}
+
 // ParseClockTime parses a time of day with an optional date and time zone, such as 14:30,
 // 2026-03-31 14:30 or 14:30+02:00.
 func ParseClockTime(text string) (ClockTime, error) {
