@@ -27,14 +27,18 @@ func (p *Project) PreferredTarget() *Target {
 	return all[0]
 }
 
-// describesProduction reports whether an environment is for production, and has a name or deploys something.
+// describesProduction reports whether an environment is for production, and has a name or deploys something. Every
+// environment has the topics that source code creates, and a Compose service may only join a cluster for development.
 func (t *Target) describesProduction() bool {
 	if t.Err != nil || t.Kind != environment.Production {
 		return false
 	}
-	return t.Name != environment.DefaultName || t.Cluster() != nil ||
-		len(t.Inventory.Topics)+len(t.Inventory.Autoscalers) > 0 ||
-		slices.ContainsFunc(t.Inventory.Applications, func(a inventory.Application) bool { return a.IsContainer() })
+	return t.Name != environment.DefaultName || t.Cluster() != nil || len(t.Inventory.Autoscalers) > 0 ||
+		slices.ContainsFunc(
+			t.Inventory.Topics,
+			func(t inventory.Topic) bool { return !inventory.IsSourceFile(t.File) },
+		) ||
+		slices.ContainsFunc(t.Inventory.Applications, func(a inventory.Application) bool { return a.IsWorkload })
 }
 
 // hasOwnCluster reports whether an environment has a cluster that is neither an example nor unused.

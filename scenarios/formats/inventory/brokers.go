@@ -231,9 +231,13 @@ func (r *reader) addServerProperties(f File, all []Property) {
 // canJoin reports whether a node lists the same quorum as other nodes, and has an ID of its own.
 func (n node) canJoin(others []node) bool {
 	quorum := n.quorumList().Value
-	id := n.get("node.id", "broker.id").Value
-	return quorum != "" && id != "" && quorum == others[0].quorumList().Value &&
-		!slices.ContainsFunc(others, func(other node) bool { return other.get("node.id", "broker.id").Value == id })
+	id, isNumber := Count(n.get("node.id", "broker.id"))
+	mayHaveSameID := func(other node) bool {
+		otherID, isKnown := Count(other.get("node.id", "broker.id"))
+		return !isKnown || otherID == id
+	}
+	return quorum != "" && isNumber && quorum == others[0].quorumList().Value &&
+		!slices.ContainsFunc(others, mayHaveSameID)
 }
 
 // importServerProperties adds a cluster for each set of server.properties files. One file usually

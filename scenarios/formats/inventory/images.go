@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/formats/clue"
@@ -95,8 +96,8 @@ func isBrokerImage(image string) bool {
 
 var imageVersionRegex = regex.Lazy(`:(?:.*kafka-|2\.1[1-3]-)?v?(\d)\.(\d+)[^/:]*$`)
 
-// versionOfImage returns the Kafka version that an image tag implies. Confluent Platform 7.x
-// contains Kafka 3.x, and 8.x contains 4.x (docs.confluent.io, "Supported Versions and Interoperability").
+// versionOfImage returns the Kafka version that an image tag implies. Confluent Platform 6.0 contains Kafka 2.6,
+// 7.x contains 3.x, and 8.x contains 4.x (docs.confluent.io, "Supported Versions and Interoperability").
 func versionOfImage(image Property) Property {
 	reference, _, _ := strings.Cut(configfile.WithDefaults(image.Value), "@")
 	parts := imageVersionRegex().FindStringSubmatch(reference)
@@ -107,6 +108,9 @@ func versionOfImage(image Property) Property {
 	switch _, isKnown := findImage(reference); {
 	case strings.Contains(image.Value, "confluent"):
 		version.Value = cmp.Or(map[string]string{"7": "3", "8": "4"}[parts[1]], "2") + "." + parts[2]
+		if minor, _ := strconv.Atoi(parts[2]); parts[1] == "6" {
+			version.Value = "2." + strconv.Itoa(6+minor)
+		}
 		return implied("Confluent Platform "+parts[1]+"."+parts[2], version)
 	case !isKnown:
 		return guessed("the tag of an unknown image", version)
