@@ -45,9 +45,15 @@ func TestWholeJob(t *testing.T) {
 			j.checkVerdicts()
 			j.checkWorstCase()
 			j.checkRandomSequences()
+			if seed < worsenedInCI || effort.IsMeasuring() {
+				j.checkWorseClusterStillFails()
+			}
 		})
 	}
 }
+
+// worsenedInCI is the number of seeds whose clusters are also judged after a change, which covers each change once.
+const worsenedInCI = 4
 
 // A job is the answer for one generated cluster.
 type job struct {
@@ -151,6 +157,39 @@ func (j *job) checkWorstCase() {
 		gap = fmt.Sprintf("the bound is %g", loss.Bound)
 	}
 	j.survey.Check(j, j.seed, "the worst case is decided", gap)
+}
+
+// checkWorseClusterStillFails checks that a change for the worse turns no failure into a pass.
+func (j *job) checkWorseClusterStillFails() {
+	worse := *j
+	var change string
+	// The second term gives each change both ordinary and degenerate clusters.
+	worse.cluster, change = j.cluster.Worsened(j.seed + j.seed/worsenedInCI)
+	if worse.cluster.YAML == j.cluster.YAML {
+		j.Fatal(change, "does not change the file")
+	}
+
+	var failed []string
+	for i := range j.set.Objectives {
+		if o := &j.set.Objectives[i]; o.Verdict == fail {
+			failed = append(failed, strconv.Quote(o.Expression))
+		}
+	}
+	if len(failed) == 0 {
+		return
+	}
+
+	r, err := study.Judge(j.Context(), worse.parse("objectives=["+strings.Join(failed, ", ")+"]"), study.Options{})
+	if err != nil {
+		j.Fatal(change, err)
+	}
+	gap := ""
+	for i := range r.Set.Objectives {
+		if o := &r.Set.Objectives[i]; o.Verdict == pass {
+			gap += o.Expression + " passes with " + change + "; "
+		}
+	}
+	j.survey.Check(j, j.seed, "a change for the worse turns no failure into a pass", gap)
 }
 
 // checkRandomSequences compares the worst case with random faults within its limits.
