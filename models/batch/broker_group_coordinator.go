@@ -71,6 +71,7 @@ func (s *servers) onGroupRequest(now sim.Time, id msgID) {
 		return
 	}
 	g.pendingRequests = append(g.pendingRequests, id)
+	g.lastRequestAt = now
 	s.runCoordinatorStateMachine(now, group,
 		func(machine *groups.Group, out []groups.GroupEffect) []groups.GroupEffect {
 			return machine.OnRequest(now, call.request, out)
@@ -140,6 +141,9 @@ func (s *servers) runCoordinatorStateMachine(
 		}
 	}
 	s.cluster.consumers.groupEffectsBuffer = out
+	if g := &s.cluster.consumers.groups[group]; g.offsetExpiry.Observe(now, g.stateMachine, g.lastRequestAt) {
+		s.scheduleOffsetExpiry(group)
+	}
 	s.cluster.countRebalances(now, group)
 	s.logGroupState(now, group)
 }
@@ -273,6 +277,9 @@ func (s *servers) onGroupLoaded(now sim.Time, group int, load int64) {
 		}
 	}
 	g.restoreImpliedCommits(log.endOffset)
+	if now >= sim.Time(prologueDuration) { // The first coordinator stands for one that has been running.
+		s.restartOffsetChecks(now, group)
+	}
 	s.runCoordinatorStateMachine(now, group,
 		func(machine *groups.Group, out []groups.GroupEffect) []groups.GroupEffect {
 			return machine.Load(now, out)

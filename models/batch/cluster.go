@@ -113,7 +113,7 @@ func (c *cluster) processedOffset(g *groupState, partitionIndex int32) kafka.Off
 // committedLag returns a partition's high watermark minus the group's committed offset.
 func (c *cluster) committedLag(group, partitionIndex int) int64 {
 	rep, hasLeader := c.leaderOf(c.topology.groups[group].partitions[partitionIndex].partition)
-	committed := max(c.consumers.groups[group].committedOffsets[partitionIndex], 0)
+	committed := max(c.consumers.groups[group].lastCommittedOffset(groupPartitionID(partitionIndex)), 0)
 	if hasLeader && rep.highWatermark > committed {
 		return int64(rep.highWatermark - committed)
 	}

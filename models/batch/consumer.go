@@ -59,6 +59,9 @@ type groupState struct {
 	offsetsPartition  kafka.PartitionID
 	pendingRequests   []msgID // requests that the coordinator has not answered yet
 	committedOffsets  []kafka.Offset
+	offsetExpiry      groups.OffsetExpiry
+	lastRequestAt     sim.Time        // when the coordinator last received a membership request
+	expiredOffsets    []kafka.Offset  // the offsets that were last deleted, or -1; nil before the first expiry
 	impliedCommits    []impliedCommit // indexed by groupPartitionID; nil if every commit is simulated
 	// high watermark of the offsets partition after the latest sampled commit
 	sampledCommitsEnd kafka.Offset

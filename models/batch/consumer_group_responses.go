@@ -227,6 +227,7 @@ func (cl *clients) onOffsetFetchReply(now sim.Time, id msgID) {
 			}
 		} else {
 			cl.noteMissingOffset(m.groupIndex, p.groupPartition)
+			cl.warnIfRereadIsShortened(now, m, p.groupPartition)
 			cl.resetPosition(now, i, &m.ownedPartitions[at])
 		}
 	}

@@ -1,6 +1,7 @@
 package batch
 
 import (
+	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
@@ -49,6 +50,21 @@ func (cl *clients) resetPosition(now sim.Time, i memberID, o *ownedPartition) {
 		o.fetchOffset = positionEarliest
 	default:
 		o.fetchOffset = positionLatest
+	}
+}
+
+// warnIfRereadIsShortened warns if a group whose offset has expired would also read the records from before the run.
+// Only the size of those records is simulated.
+func (cl *clients) warnIfRereadIsShortened(now sim.Time, m *memberState, p groupPartitionID) {
+	c := &m.config.Config
+	startsBeforeRun := c.ResetEarliest || c.ResetDuration > timeSinceScenarioStart(now)
+	hasOldRecords := slices.ContainsFunc(
+		m.config.Topics,
+		func(t int) bool { return cl.topology.spec.InitialLogAge(t) > 0 },
+	)
+	if startsBeforeRun && hasOldRecords && cl.cluster.consumers.groups[m.groupIndex].hasExpiredOffset(p) {
+		cl.addWarning(diag.RereadShortened.Warningf("after its offsets expired, group %s reread only the records of "+
+			"this run, although the logs start full; use --plane flow to include the older ones", m.config.Name))
 	}
 }
 

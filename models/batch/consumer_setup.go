@@ -35,6 +35,7 @@ func (cl *clients) resetConsumers() {
 			consumptionStoppedAt:          make([]sim.Time, n),
 			lastNumberByProducerPartition: make([]int64, gp.partitionProducerPairCount),
 		}
+		state.offsetExpiry = groups.NewOffsetExpiry(p.spec, &p.spec.Groups[g], cl.seed, sim.Time(prologueDuration))
 		state.waits = newGroupWaits(&p.spec.Groups[g], n)
 		if combinesCalls(&p.spec.Groups[g]) && p.spec.Groups[g].CommitTiming() != scenario.CommitAfterProcessing {
 			state.impliedCommits = make([]impliedCommit, n)

@@ -84,6 +84,7 @@ const (
 	evGroupRequestTimeout
 	evFindCoordinatorRetry // a FindCoordinator request is retried (member, request number)
 	evGroupLoaded          // a coordinator finishes loading a group (group, load number)
+	evOffsetExpiry         // a coordinator checks whether the offsets of an empty group have expired (group)
 	evCommitTimeout        // an offset commit times out (member, request ID)
 	// evCommitBeforeProcessing fires when an at-most-once consumer retries its offset commit before
 	// processing (member, poll generation).

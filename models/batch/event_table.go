@@ -217,6 +217,10 @@ var eventDispatchRules = [eventKindCount]eventDispatchRule{
 			w.servers.onGroupLoaded(now, int(id), arg)
 		},
 	},
+	evOffsetExpiry: {
+		runsInProcess: runsOnGroupCoordinator,
+		handle:        func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.onOffsetExpiry(now, int(id)) },
+	},
 	evMemberStart: {
 		handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.clients.startMember(now, w.memberOf(id)) },
 	},

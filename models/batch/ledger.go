@@ -338,7 +338,7 @@ func (w *world) nextOffsetToProcess(g int, groupPartition int32) kafka.Offset {
 			}
 		}
 	}
-	return max(gs.committedOffsets[groupPartition], 0)
+	return max(gs.lastCommittedOffset(groupPartition), 0)
 }
 
 // determineBatchOutcomes counts a batch's acknowledged records and, if the batch is not in the final log,

@@ -246,11 +246,11 @@ func (w *world) fateOfUnwritten(r *route, x *finalPlace, s topicSubscriber, fail
 	isAborted := failed.isLoss() && w.cluster.batches[w.finalPlaces[failed.record].batch].aborted &&
 		spec.Delivery != scenario.ExactlyOnce
 	index := int(s.firstPartitionIndexInGroup) + w.topology.partitions[x.partition].numberInTopic
+	committed := w.cluster.consumers.groups[s.groupIndex].lastCommittedOffset(groupPartitionID(index))
 	switch v := w.verdictOf(x, bit, bit); {
 	case isAborted && failed.outcome == eventlog.LostExpired:
 		return failed
-	case x.isInLog() &&
-		(spec.IsShareGroup() || w.cluster.consumers.groups[s.groupIndex].committedOffsets[index] <= x.offset):
+	case x.isInLog() && (spec.IsShareGroup() || committed <= x.offset):
 		return w.fateFrom(r,
 			x, w.verdictAfterFailover(x, s.groupIndex,
 				w.verdictUnlessDestroyed(x, bit, verdict{outcome: eventlog.InFlight})))

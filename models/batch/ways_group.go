@@ -86,11 +86,14 @@ func (cl *clients) noteHandover(now sim.Time, m *memberState, p groupPartitionID
 
 // noteMissingOffset notes why a partition has no committed offset.
 func (cl *clients) noteMissingOffset(group int, p groupPartitionID) {
-	h := &cl.cluster.consumers.groups[group].positionHistories[p]
+	g := &cl.cluster.consumers.groups[group]
+	h := &g.positionHistories[p]
 	x := &cl.topology.partitions[cl.topology.groups[group].partitions[p].partition]
 	switch {
 	case h.switched.way != way.None:
 		h.reset = way.UntranslatedOffsets
+	case g.hasExpiredOffset(p):
+		h.reset = way.OffsetsExpired
 	case x.numberInTopic >= cl.topology.topics[x.topicIndex].initialPartitionCount && h.handover.way == way.None:
 		h.reset = way.NewPartitions
 	default:

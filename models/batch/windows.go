@@ -1,8 +1,6 @@
 package batch
 
 import (
-	"slices"
-
 	"github.com/kafkasim/kafkasim/models/aggregation"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/models/workload"
@@ -17,7 +15,7 @@ type windowTracker struct {
 	aggregators           []*aggregation.Aggregator   // by group; nil for a group without windows
 	aggregatorsByProducer [][]*aggregation.Aggregator // the aggregators that each producer's records can reach
 	eventByRecord         []aggregation.Event         // a forwarded copy has the event of its source record
-	canRewind             bool                        // whether a fault can move a group back behind its committed offsets
+	canRewind             bool                        // whether a group can move back behind its committed offsets
 }
 
 // noSession is the key of a record that belongs to no session.
@@ -28,9 +26,7 @@ func newWindowTracker(spec *scenario.Spec, seed uint64) *windowTracker {
 		generators:            make([]*aggregation.Generator, len(spec.Producers)),
 		aggregators:           make([]*aggregation.Aggregator, len(spec.Groups)),
 		aggregatorsByProducer: make([][]*aggregation.Aggregator, len(spec.Producers)),
-		canRewind: slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool {
-			return f.Kind == scenario.GroupSwitchToMirror
-		}),
+		canRewind:             spec.HasFaultOfKind(scenario.GroupSwitchToMirror),
 	}
 	isNeeded := spec.HasWindows()
 	for i := range spec.Producers {
@@ -45,6 +41,7 @@ func newWindowTracker(spec *scenario.Spec, seed uint64) *windowTracker {
 	for i := range spec.Groups {
 		if g := &spec.Groups[i]; g.Windows != nil {
 			t.aggregators[i] = aggregation.NewAggregator(g.Windows, spec.Duration)
+			t.canRewind = t.canRewind || spec.MayRereadAfterExpiry(g)
 			for _, p := range spec.ProducersReaching(g) {
 				t.aggregatorsByProducer[p] = append(t.aggregatorsByProducer[p], t.aggregators[i])
 			}

@@ -276,7 +276,7 @@ func (s *scraper) scrapeGroup(w *world, now sim.Time, g int) {
 		scrape.BoolToFloat(state.coordinator >= 0 && w.cluster.isUpAndNotPaused(state.coordinator)))
 	group.MemberCount.Add(k, float64(state.stateMachine.MemberCount()))
 	for groupPartition := range group.Offsets {
-		committed := float64(max(state.committedOffsets[groupPartition], 0))
+		committed := float64(max(state.lastCommittedOffset(groupPartitionID(groupPartition)), 0))
 		if w.isPartitionNotYetCreated(kafka.PartitionID(group.Offsets[groupPartition].PartitionIndex)) {
 			committed = math.NaN()
 		}

@@ -167,6 +167,9 @@ const (
 		"applies. With latest, the consumer skips all existing records." + definedIn +
 		"clients/.../consumer/internals/SubscriptionState.java; ConsumerCoordinator.java, " +
 		"refreshCommittedOffsetsIfNeeded"
+	offsetExpiryRule rule = "The coordinator deletes the committed offsets of a group that has had no members for " +
+		"offsets.retention.minutes." + definedIn +
+		"group-coordinator/.../OffsetMetadataManager.java, cleanupExpiredOffsets; KIP-211"
 	reusedOffsetRule rule = "If a log is truncated below a group's committed offset and then grows again, " +
 		"new records " +
 		"get offsets that the group has already passed. A consumer cannot detect this if the offset was committed " +

@@ -285,6 +285,12 @@ func (s situation) describeResetAfterRetention() string {
 	return clusterLossWays[deletion].sentence(s) + ofGroup(", and $reset then made $group skip the remaining ones")(s)
 }
 
+func (s situation) describeExpiredOffsets() string {
+	retention := setting("offsets.retention.minutes", duration(s.spec.OffsetsRetentionOf(s.group)))
+	return ofGroup("$group had no consumers for longer than " + retention +
+		", so its committed offsets expired and $reset decided where it resumed")(s)
+}
+
 // ofGroup returns a sentence in which $group stands for the group, and $reset for its auto.offset.reset.
 func ofGroup(text string) func(situation) string {
 	return func(s situation) string {
@@ -307,6 +313,7 @@ var skipWays = map[way.Way]wayRow{
 	}, newPartitionRule, offsetResetRule).like(wait.UnknownPartition),
 	way.NoCommittedOffset: how(ofGroup("$group had no committed offset for a partition, so $reset decided "+
 		"where it started"), offsetResetRule),
+	way.OffsetsExpired: how(situation.describeExpiredOffsets, offsetExpiryRule, offsetResetRule),
 	way.OffsetOutOfRange: how(ofGroup("the position of $group was no longer in the log, so $reset moved it"),
 		offsetResetRule),
 	way.ResetAfterRetention: how(situation.describeResetAfterRetention, retentionRule, offsetResetRule).afterLag(),

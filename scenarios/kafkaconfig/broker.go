@@ -46,18 +46,18 @@ type BrokerConfig struct {
 	// the cluster's log.flush.interval.messages, which __consumer_offsets inherits; Unbounded by default
 	OffsetsFlushMessages int64
 	// the cluster's log.flush.interval.ms, which __consumer_offsets inherits; Forever by default
-	OffsetsFlushTime       time.Duration
-	FlushCheckInterval     time.Duration
-	TransactionTimeoutMax  time.Duration
-	TransactionsReplicated int // replication factor of __transaction_state
-	TransactionsMinISR     int
-	TransactionsPartitions int
-	// offsets.retention.minutes; used only for a warning, not simulated
-	OffsetsRetention         time.Duration `json:"-"`
-	TransactionCheckInterval time.Duration
-	SendBuffer               SocketBuffer
-	ReceiveBuffer            SocketBuffer
-	ReplicaReceiveBuffer     SocketBuffer
+	OffsetsFlushTime              time.Duration
+	FlushCheckInterval            time.Duration
+	TransactionTimeoutMax         time.Duration
+	TransactionsReplicated        int // replication factor of __transaction_state
+	TransactionsMinISR            int
+	TransactionsPartitions        int
+	OffsetsRetention              time.Duration
+	OffsetsRetentionCheckInterval time.Duration
+	TransactionCheckInterval      time.Duration
+	SendBuffer                    SocketBuffer
+	ReceiveBuffer                 SocketBuffer
+	ReplicaReceiveBuffer          SocketBuffer
 	// whether replica.selector.class is RackAwareReplicaSelector
 	RackAwareSelector      bool
 	RetentionCheckInterval time.Duration
@@ -253,9 +253,15 @@ func BrokerSettingRules(c *BrokerConfig) []SettingRule {
 			bindMillis(intRangeAtLeast(1), &c.OffsetsCommitTimeout),
 		},
 		{
+			"offsets.retention.check.interval.ms",
+			"600000",
+			"how often a group coordinator deletes expired offsets",
+			bindMillis(longRangeAtLeast(1), &c.OffsetsRetentionCheckInterval),
+		},
+		{
 			"offsets.retention.minutes",
 			"10080",
-			"how long the committed offsets of an empty group are kept",
+			"how long an empty group keeps its committed offsets; afterwards auto.offset.reset applies",
 			bindDuration(intRangeAtLeast(1), time.Minute, &c.OffsetsRetention),
 		},
 		// kafkasim limits offsets.topic.num.partitions to 100,000, because more partitions would

@@ -160,11 +160,6 @@ var unmodelledCoordinatorSettings = []UnusedSettingGroup{
 				transaction.state.log.load.buffer.size:int(1,)=5242880 transaction.state.log.segment.bytes:int(1,)=104857600`,
 	},
 	{
-		Explanation: "Committed offsets do not expire in the simulation. " +
-			"This interval changes when an empty group loses them",
-		brokerSettings: `offsets.retention.check.interval.ms:long(1,)=600000`,
-	},
-	{
 		Explanation: "Producer IDs and transactional IDs do not expire in the simulation. " +
 			"An earlier expiry can duplicate the " +
 			"records that a producer retries, or make an idle producer fail",

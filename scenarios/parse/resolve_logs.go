@@ -127,7 +127,7 @@ func (s *resolver) warnAboutFullLogs(cluster int, pos position, sizeMatters bool
 	if slices.ContainsFunc(s.spec.Faults, func(f scenario.Fault) bool {
 		return f.Switch != nil && f.Switch.Offsets == scenario.EarliestOffsets
 	}) {
-		s.warnCaveat("reread_shortened", pos,
+		s.warnCaveat(diag.RereadShortened, pos,
 			"in the batch model, a group_switch with offsets: earliest rereads only the records of this run, "+
 				"although the logs start full; use --plane flow to include the older ones")
 	}

@@ -55,7 +55,6 @@ func (s *resolver) collectWarnings() {
 		pos := s.file.faults.val[i].node.Position
 		s.warnAboutSlowRollingRestart(f, pos)
 		s.warnAboutRestartWithoutWaiting(f, pos)
-		s.warnAboutExpiredOffsets(f, pos)
 		s.warnAboutGroupSwitch(i, pos)
 		s.warnAboutConfigChangeDuration(f, pos)
 		s.warnAboutServiceNetworkFault(f, pos)

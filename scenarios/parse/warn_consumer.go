@@ -138,26 +138,6 @@ func (s *resolver) warnAboutOffsetsTopic(cluster int, f *yamlValue[rawCluster]) 
 		format.Count(c.Config.OffsetsReplicationFactor, "broker"), len(c.InitialBrokers()), len(c.InitialBrokers()))
 }
 
-// warnAboutExpiredOffsets warns if a group is empty for so long that Kafka would delete its
-// committed offsets (OffsetMetadataManager.cleanupExpiredOffsets). The simulation never deletes
-// them.
-func (s *resolver) warnAboutExpiredOffsets(f *scenario.Fault, pos position) {
-	if (f.Kind != scenario.ConsumerStop && f.Kind != scenario.ConsumerCrash) ||
-		f.Target.Kind != scenario.TargetGroupMember || f.Duration == scenario.Forever {
-		return
-	}
-	g := &s.spec.Groups[f.Target.Group]
-	retention := s.spec.Clusters[g.Cluster].Config.OffsetsRetention
-	if f.Duration <= retention || g.IsShareGroup() || (g.Members > 1 && !targetsAllMembers(f.Target)) {
-		return
-	}
-	s.warn("offsets_expire", pos,
-		"group %s has no consumers for %s, so Kafka would delete its committed offsets after %s "+
-			"(offsets.retention.minutes) and apply "+
-			"auto.offset.reset; the simulation resumes from the committed offsets instead",
-		g.Name, format.ExactDuration(f.Duration), format.ExactDuration(retention))
-}
-
 // warnAboutStandby warns if a producer fails over only after its delivery timeout, or if no group
 // consumes its standby topic.
 func (s *resolver) warnAboutStandby(p *scenario.Producer, f *rawProducer, consumed []bool) {

@@ -432,12 +432,23 @@ func offsetSettings() []setting {
 	resets := ways{
 		way.NewPartitions,
 		way.NoCommittedOffset,
+		way.OffsetsExpired,
 		way.OffsetOutOfRange,
 		way.ResetAfterRetention,
 		way.UntranslatedOffsets,
 	}
 
+	const minutesPerDay = 24 * 60
+
 	return []setting{
+		{
+			ways:     ways{way.OffsetsExpired},
+			scope:    ofCluster,
+			key:      "config.offsets.retention.minutes",
+			ladder:   up(7*minutesPerDay, 14*minutesPerDay, 30*minutesPerDay, 90*minutesPerDay),
+			benefit:  "a group keeps its offsets through a longer outage",
+			tradeOff: "coordinators keep the offsets of unused groups for longer",
+		},
 		{
 			ways:     resets,
 			scope:    ofGroup,

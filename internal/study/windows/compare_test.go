@@ -176,6 +176,12 @@ func TestWindowThatCannotBeReproducedHasNoFigures(t *testing.T) {
 			"cluster.brokers=4",
 			"faults=[{at: 170 min, kind: reassign, to: [2, 3, 4], throttle: 50 KB/s}, " + pause + "]",
 		},
+		// The excerpt shortens the outage, so its group would keep its offsets.
+		result.SkipGroupState: {
+			"cluster.config={offsets.retention.minutes: 5, offsets.retention.check.interval.ms: 1000}",
+			"producers.app.rate=1/s",
+			"faults=[{at: 3 h, kind: consumer_stop, target: members of readers, duration: 10 min}]",
+		},
 		result.SkipFullDisk: {"cluster.hardware={profile: m7g.xlarge, disk: 500 MB}", "faults=[" + pause + "]"},
 		result.SkipUnsupported: {
 			"consumers.readers.state={size: 1 GB, checkpoint: 1 min}", "faults=[" + pause + "]",

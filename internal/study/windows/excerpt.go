@@ -42,14 +42,15 @@ const (
 
 // A longRun is one run of the whole scenario in the flow model.
 type longRun struct {
-	number     int
-	spec       *scenario.Spec // with the random faults and the targets of this run
-	scene      *playback.Scene
-	decisions  []result.Decision
-	choices    result.Choices
-	account    *work.Account
-	diskFullAt time.Duration // scenario.Forever if no disk fills up
-	work       work.Units    // of repeating the run
+	number          int
+	spec            *scenario.Spec // with the random faults and the targets of this run
+	scene           *playback.Scene
+	decisions       []result.Decision
+	choices         result.Choices
+	account         *work.Account
+	diskFullAt      time.Duration // scenario.Forever if no disk fills up
+	offsetsExpireAt time.Duration // see firstResetAfterExpiry
+	work            work.Units    // of repeating the run
 
 	producerRates []*workload.Curve
 }
@@ -63,14 +64,15 @@ func (s *comparison) recordLongRun(ctx context.Context, spec *scenario.Spec, num
 
 	out := &recording.Replication
 	run := &longRun{
-		number:     number,
-		spec:       new(*spec),
-		scene:      recording.Scene,
-		decisions:  out.Decisions,
-		choices:    out.Choices,
-		account:    account,
-		diskFullAt: scenario.Forever,
-		work:       account.Own(),
+		number:          number,
+		spec:            new(*spec),
+		scene:           recording.Scene,
+		decisions:       out.Decisions,
+		choices:         out.Choices,
+		account:         account,
+		diskFullAt:      scenario.Forever,
+		offsetsExpireAt: firstResetAfterExpiry(out),
+		work:            account.Own(),
 	}
 	run.spec.Faults, _ = models.FaultsOfRun(spec, number, out.Choices)
 

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/playback"
+	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -190,11 +191,16 @@ func (s *comparison) reproduce(ctx context.Context, run *longRun, x *shortRun) (
 		return skipf(result.SkipReassignment, "A reassignment is in progress"), nil
 	case x.hasOldData() && run.diskFullAt < long.To:
 		return skipf(result.SkipFullDisk, "A full disk has stopped a broker"), nil
+	case run.offsetsExpireAt < long.To:
+		return skipForExpiredOffsets(), nil
 	}
 
 	recording, err := models.RecordScene(progress.NextPart(ctx), x.spec, s.optionsForPart(), run.number)
 	if err != nil {
 		return nil, err
+	}
+	if firstResetAfterExpiry(&recording.Replication) != scenario.Forever {
+		return skipForExpiredOffsets(), nil
 	}
 	control := view{recording.Scene, x.measured()}
 
@@ -217,6 +223,26 @@ func skipf(kind result.ExactSkipKind, clause string, args ...any) *result.ExactS
 	return &result.ExactSkip{
 		Kind: kind, Words: fmt.Sprintf(clause, args...) + ", which a short run cannot reproduce. " + nextStep,
 	}
+}
+
+// firstResetAfterExpiry returns when a group first skips or repeats records because its offsets have expired, or
+// scenario.Forever.
+func firstResetAfterExpiry(run *result.Replication) time.Duration {
+	first := scenario.Forever
+	for i := range run.Ways {
+		for _, c := range run.Ways[i].Counts {
+			if c.Way == way.OffsetsExpired {
+				first = min(first, c.First)
+			}
+		}
+	}
+	return first
+}
+
+// skipForExpiredOffsets applies because an excerpt has other times of the coordinator's checks, and lacks most of the
+// records that a reset skips or repeats.
+func skipForExpiredOffsets() *result.ExactSkip {
+	return skipf(result.SkipGroupState, "The expiry of committed offsets depends on earlier events")
 }
 
 func findOtherNodes(long, control view) *result.ExactSkip {

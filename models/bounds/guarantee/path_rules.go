@@ -207,6 +207,8 @@ func (r *route) groupDuplication(step scenario.Step) (out risk) {
 	if len(out.causes) == 0 {
 		out.addIf(slices.ContainsFunc(r.topicsReadBy(step.Index), r.mayTruncateCommitted),
 			"a truncation may move its position back")
+		out.addIf(r.spec.MayRereadAfterExpiry(g),
+			"it reads records again if it has no consumers until its offsets expire (offsets.retention.minutes)")
 		if g.Writer != nil {
 			out.causes = append(out.causes, r.writerDuplication(step, r.writerOf(step)).causes...)
 		}

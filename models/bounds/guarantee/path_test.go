@@ -53,6 +53,8 @@ func TestEachSettingPutsOnlyItsStepAtRisk(t *testing.T) {
 		{[]string{plainLast, "consumers.last.config.isolation.level=read_committed"}, "p", "last"},
 		{[]string{plainLast}, "p", "first last"},
 		{[]string{"consumers.last.topics=[a, b]"}, "p", "last"},
+		{[]string{"duration=6 d"}, "p", ""},
+		{[]string{"duration=8 d"}, "p", "first last"}, // Offsets expire after 7 days.
 		{[]string{"faults=[{at: 9 s, kind: machine_loss, target: broker 1}]"}, "p", "p"},
 		{
 			[]string{"faults=[{at: 9 s, kind: group_switch, target: members of last, offsets: latest, duration: 5 s}]"},

@@ -178,6 +178,7 @@ func (g *group) meanSlowdownFactor() float64 {
 // partition's share of its owner's backlog plus the records processed since the owner's last
 // commit.
 func (s *autoscalerState) observeOffsets(g *group) {
+	g.expiry.check(g.now)
 	for i := range g.members {
 		s.secondsSinceCommitByMember[i] = g.now.Sub(g.members[i].lastCommitTime(g, g.now)).Seconds()
 	}
@@ -229,6 +230,9 @@ func (s *autoscalerState) observeTopicOffsets(g *group, topic, from, to int) {
 		}
 		s.observedState.Partitions[p] = autoscale.PartitionOffsets{
 			LogEnd: int64(end), Committed: int64(max(0, end-behind)),
+		}
+		if x.hasExpiredOffset {
+			s.observedState.Partitions[p].Committed = autoscale.NotCommitted
 		}
 	}
 }

@@ -26,6 +26,7 @@
 //   - poll.go, long_polls.go, librdkafka.go, single_records.go and identical_members.go: the polls of lagging members.
 //   - slow_commits.go: synchronous commits on busy brokers.
 //   - ownership.go and commits.go: partitions that move or are blocked, and uncommitted records.
+//   - seek.go: positions that move forward or back while a partition is blocked.
 //   - share_step.go: the steps of a share group, whose backlog belongs to partitions instead of members.
 //   - producer_crash.go, read_replica.go and link.go: outages that depend on crashed producers, followers and links.
 //   - metrics.go, delivered.go, unprocessed.go, service_activity.go and window_history.go: measurements.
@@ -65,6 +66,7 @@
 //   - metadataRefresher (deposed_leader.go) and staleMetadata (stale_metadata.go): their own events, and
 //     readyTime. They decide when an owner can read a partition.
 //   - groupSwitch (group_switch.go): its own events. It restarts members and moves their offsets.
+//   - offsetExpiry (offset_expiry.go): check and resetPosition. It deletes offsets and moves positions.
 //   - departure (failover.go) and arrival (failover_arrival.go): their own events. They limit the group's residence,
 //     stop or start all members, and pass the positions of a group that fails over to its standby group.
 //

@@ -160,7 +160,7 @@ func (a *arrival) moveOffset(p int) {
 		a.skipUncopiedRecords(p, logStart, log.DeletionWay())
 		a.rewindTo(p, logStart, how)
 		if a.processedRecords(p) > 0 {
-			a.rewindBeforeRun(int32(p))
+			a.rewindBeforeRun(int32(p), startOfLog, how)
 		}
 	case hasCheckpoint && translated >= logStart:
 		a.skipUncopiedRecords(p, translated, how)

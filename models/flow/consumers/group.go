@@ -88,6 +88,7 @@ type group struct {
 	pods             podPlacement
 	connectivity     groupConnectivity
 	staleMetadata    *staleMetadata // nil before the first zone outage
+	expiry           offsetExpiry
 	growth           groupGrowth
 	uneven           unevenArrivals
 	drawn            drawnArrivals
@@ -152,7 +153,8 @@ type groupPartition struct {
 	// records of the backlog that would be in flight anyway and so do not count as lag
 	baselineInFlightRecords float64
 	// why the consumer has no valid offset and skips to the log end; None if it does not
-	resetToLatest way.Way
+	resetToLatest    way.Way
+	hasExpiredOffset bool // the next owner finds no committed offset
 	// the next owner skips the backlog up to this time; 0 if it skips nothing
 	skipsUntil    sim.Time
 	fetchesToSkip int // number of the owner's next fetches that will omit this partition

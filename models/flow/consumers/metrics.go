@@ -33,7 +33,7 @@ type groupMetrics struct {
 	duplicateWaysByTopic          []effects.History
 	keepsTimes                    bool                 // see effects.History.Note
 	rewoundAt                     map[way.Way]sim.Time // when records were last returned for redelivery in each way
-	// committed records that a group_switch makes the group process again, by topic
+	// committed records that a group_switch or an expiry of offsets makes the group process again, by topic
 	rewoundByTopic []float64
 	// number of identical members that the member being simulated stands for
 	identicalMemberCount  float64

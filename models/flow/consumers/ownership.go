@@ -43,11 +43,12 @@ func (g *group) applyOwnershipChanges() {
 		case v.IsAssignment && x.ownerIndex == noOwner:
 			x.ownerIndex = v.Member
 			x.endReplicaWait()
-			g.applySeek(x)
+			g.applySeek(x, way.ClusterSwitch)
 			// The new owner fetches the committed offset and then records, which takes two round
 			// trips.
 			readyAt := g.staleMetadata.readyTime(v.Partition, v.Member, v.At)
 			g.delayUntilRestored(v.Partition, v.Member, readyAt.Add(4*g.oneWayNetworkDelay), readyAt > v.At)
+			g.expiry.resetPosition(v.Partition)
 		case !v.IsAssignment && x.ownerIndex == v.Member:
 			g.revokePartition(v)
 		}

@@ -61,6 +61,7 @@ func (st *Stage) attachFeatures(g *group) error {
 	st.attachCompactedLogs(g)
 	st.attachChangelog(g)
 	st.attachMissingOffsets(g)
+	st.attachOffsetExpiry(g)
 	return st.attachServiceLatency(g)
 }
 

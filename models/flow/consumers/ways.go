@@ -56,13 +56,13 @@ func (g *group) handoverWay(v *rebalance.OwnershipChange) way.Way {
 }
 
 // Rereads returns the records of one of its topics that the group has processed again. An exactly-once group undoes the
-// first attempt with its transaction, so only the committed records that a group_switch repeats count for it.
+// first attempt with its transaction, so only the committed records that it repeats count for it.
 func (o Outcome) Rereads(topicPosition int) effects.History {
 	v := &o.group.metrics
 	ways := v.duplicateWaysByTopic[topicPosition]
 	records := v.duplicatesByTopic[topicPosition]
 	if o.Spec.Delivery == scenario.ExactlyOnce {
-		ways = slices.DeleteFunc(slices.Clone(ways), func(c way.Count) bool { return !c.Way.IsSwitch() })
+		ways = slices.DeleteFunc(slices.Clone(ways), func(c way.Count) bool { return !c.Way.CanRepeatCommitted() })
 		records = min(records, v.rewoundByTopic[topicPosition])
 	}
 	return ways.ScaledTo(records)
@@ -79,7 +79,7 @@ func (o Outcome) AbortedCopies(topicPosition int) (copies effects.History) {
 		if x.Way == way.ConsumerCrash {
 			x.Records *= o.group.sentFraction(sim.Time(x.First))
 		}
-		if !x.Way.IsSwitch() {
+		if !x.Way.CanRepeatCommitted() {
 			copies.Add(x)
 		}
 	}

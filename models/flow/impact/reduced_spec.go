@@ -303,6 +303,8 @@ func (s *Sampler) reducedCluster(clusterIndex, brokers int) scenario.Cluster {
 	}
 	c.Config.OffsetsReplicationFactor = min(c.Config.OffsetsReplicationFactor, brokers)
 	c.Config.AutoLeaderRebalance = false // Disable preferred leader election here, because the flow model schedules it.
+	// The flow model expires committed offsets itself.
+	c.Config.OffsetsRetention = scenario.Forever
 	// Groups must have formed when the sample begins. The flow model applies a longer delay itself.
 	c.Config.GroupInitialRebalance = min(c.Config.GroupInitialRebalance, defaultInitialRebalanceDelay)
 	c.Config = WithLongPollFollowers(c.Config, defaultFetchMaxWait)

@@ -2,7 +2,7 @@
 // model. It runs Kafka's state machines (models/kafka/groups) only while the membership is
 // changing.
 //
-// A Group reads the group's settings, and calls AssignStreamsTasks and SessionEnd if they are set. It owns the
+// A Group reads the group's settings, and calls those of its function fields that are set. It owns the
 // members and the assignment, and changes nothing else. Its caller applies and clears the OwnershipChanges.
 package rebalance
 
@@ -57,6 +57,9 @@ type Group struct {
 	AssignStreamsTasks func(now sim.Time, roster *groups.GroupMemberList) *groups.GroupAssignment
 	// SessionEnd, if not nil, returns when the session of an unresponsive member expires.
 	SessionEnd func(group *scenario.Group, lastContact sim.Time, timeout time.Duration) sim.Time
+	// ObserveCoordinator, if not nil, is called after each input to the coordinator. lastContact is the time of the
+	// latest request from a member.
+	ObserveCoordinator func(now sim.Time, coordinator *groups.Group, lastContact sim.Time)
 }
 
 // An unresponsiveMember is a crashed, paused or closed member that sends no heartbeats but is still
@@ -199,8 +202,10 @@ func (g *Group) RunUntil(until sim.Time) {
 			g.ResumeClock(g.now().Sub(x.lastHeartbeat))
 			// Simulate the session timeout as a LeaveGroup request, which has the same effect on
 			// the other members.
-			g.applyGroupEffects(g.coordinator.OnRequest(g.queue.now,
-				groups.GroupRequest{Kind: groups.LeaveGroup, Key: x.key}, g.groupEffects[:0]))
+			effects := g.coordinator.OnRequest(g.queue.now,
+				groups.GroupRequest{Kind: groups.LeaveGroup, Key: x.key}, g.groupEffects[:0])
+			g.notifyObserver(x.sessionEnd.Add(-g.Members[x.key.Member].config.SessionTimeout()))
+			g.applyGroupEffects(effects)
 			g.notifySessionTimeout(int32(x.key.Member))
 		}
 	}
@@ -567,6 +572,7 @@ func (g *Group) recordOwnership(i int32, partitions []int32, assigned bool, comm
 // applyGroupEffects executes the effects that the coordinator's state machine has returned.
 func (g *Group) applyGroupEffects(effects []groups.GroupEffect) {
 	g.groupEffects = effects
+	g.notifyObserver(g.now())
 	for len(g.RebalanceTimes) < g.RebalanceCount() {
 		g.RebalanceTimes = append(g.RebalanceTimes, g.now())
 	}
@@ -582,6 +588,12 @@ func (g *Group) applyGroupEffects(effects []groups.GroupEffect) {
 		case groups.ScheduleGroupTimer:
 			g.queue.schedule(max(e.Timer.At, g.queue.now), evTimer, 0, g.storePayload(eventPayload{timer: e.Timer}))
 		}
+	}
+}
+
+func (g *Group) notifyObserver(lastContact sim.Time) {
+	if g.ObserveCoordinator != nil {
+		g.ObserveCoordinator(g.now(), g.coordinator, lastContact)
 	}
 }
 

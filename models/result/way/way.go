@@ -71,8 +71,8 @@ const (
 	RetentionTime // retention.ms deleted the record
 	RetentionSize // retention.bytes deleted the record
 
-	// These are the ways of records.lost.skipped. ClusterSwitch, UntranslatedOffsets and OffsetOutOfRange
-	// cause duplicates instead if they move the position back.
+	// These are the ways of records.lost.skipped. ClusterSwitch, UntranslatedOffsets, OffsetOutOfRange and
+	// OffsetsExpired cause duplicates instead if they move the position back.
 
 	CommittedBeforeProcessing // a consumer committed the offset, and stopped before it had processed the record
 	StoredBeforeProcessing    // the same, because of librdkafka's enable.auto.offset.store
@@ -80,6 +80,7 @@ const (
 	DeliveryLimit             // a share group archived the record after its last delivery
 	NewPartitions             // auto.offset.reset applied to an added partition that already had records
 	NoCommittedOffset         // auto.offset.reset applied because the group had never committed
+	OffsetsExpired            // auto.offset.reset applied because the group had been empty until its offsets expired
 	OffsetOutOfRange          // auto.offset.reset applied because the position was no longer in the log
 	ResetAfterRetention       // the same, because retention had deleted the record at that position
 	OffsetsReused             // after a truncation, new records got offsets that the group had already passed
@@ -166,6 +167,7 @@ var names = [end]string{
 	DeliveryLimit:             "delivery_limit",
 	NewPartitions:             "new_partitions",
 	NoCommittedOffset:         "no_committed_offset",
+	OffsetsExpired:            "offsets_expired",
 	OffsetOutOfRange:          "offset_out_of_range",
 	ResetAfterRetention:       "reset_after_retention",
 	OffsetsReused:             "offsets_reused",
@@ -224,6 +226,10 @@ func (w Way) IsRetention() bool { return w == RetentionTime || w == RetentionSiz
 
 // IsSwitch reports whether w is a way in which a group_switch moves a group's position.
 func (w Way) IsSwitch() bool { return w == ClusterSwitch || w == UntranslatedOffsets }
+
+// CanRepeatCommitted reports whether w can move a group back behind its committed offsets, so that even exactly-once
+// delivery processes records twice.
+func (w Way) CanRepeatCommitted() bool { return w.IsSwitch() || w == OffsetsExpired }
 
 // MarshalText returns the way's name.
 func (w Way) MarshalText() ([]byte, error) { return []byte(w.String()), nil }

@@ -355,6 +355,17 @@ consumers: [{group: g, topics: [t], members: 1, processing: 1 ms, config: {sessi
 faults:
   - {at: 2 s, kind: consumer_crash, target: member 1 of g, duration: 3 s}
 ---
+# offsets_expired records.lost.skipped batch,flow g
+duration: 90 s
+drain: 30 s
+runs: 1
+cluster: {brokers: 3, controllers: 1, hardware: container, config: {offsets.retention.minutes: 1, offsets.retention.check.interval.ms: 1000}}
+topics: [{name: t, partitions: 1, replication_factor: 3}]
+producers: [{name: p, topic: t, rate: 10/s, record_size: 200 B}]
+consumers: [{group: g, topics: [t], members: 1, processing: 1 ms}]
+faults:
+  - {at: 10 s, kind: consumer_stop, target: members of g, duration: 70 s}
+---
 # reset_after_retention records.lost.skipped batch,flow g
 duration: 45 s
 drain: 30 s
