@@ -71,8 +71,8 @@ func FindWorstCases(ctx context.Context, spec *scenario.Spec, o worstcase.Option
 	return outcome, nil
 }
 
-// explainWorstLoss returns the cause of most of a loss. The run does not contain the stored records, so its own largest
-// loss can have another cause.
+// explainWorstLoss returns the cause of most of a loss. The run contains neither the stored records nor a backlog, so its
+// own largest loss can have another cause.
 func explainWorstLoss(
 	outcome *worstcase.Outcome, scope *result.WorstCase, m result.LossMeasure, loss *result.WorstLoss,
 ) string {
@@ -84,10 +84,15 @@ func explainWorstLoss(
 		return explainWorstLoss(outcome, scope, result.Truncation, &scope.Truncated)
 	}
 
-	if loss.OlderRecords > loss.Found/2 {
+	switch {
+	case loss.Backlog != nil && loss.Backlog.Expired > loss.Found/2:
+		return "the faults stalled consumers that were already behind, until retention deleted unread records"
+	case loss.OlderRecords <= loss.Found/2:
+		return explainLoss(run, m, scope.Labels())
+	case loss.DestroysOlderRecords:
 		return explainWipe(run, scope)
 	}
-	return explainLoss(run, m, scope.Labels())
+	return explainLoss(run, result.Truncation, scope.Labels()) // With a backlog, those records are unread.
 }
 
 // explainWipe returns the cause of the loss of stored records.

@@ -75,7 +75,7 @@ type WorstCase struct {
 // A WorstLoss is the largest loss of one measure, in records.
 type WorstLoss struct {
 	Found         float64 `json:"found"`
-	OlderRecords  float64 `json:"older_records"` // the part of Found that was stored before the run
+	OlderRecords  float64 `json:"older_records"` // the part of Found that was written before the run
 	Bound         Figure  `json:"bound"`         // holds for every sequence
 	NoBoundReason string  `json:"reason,omitempty"`
 	// BoundWithoutELR is 0 unless the bound is higher without eligible leader replicas that the scenario only assumes.
@@ -96,8 +96,9 @@ type WorstLoss struct {
 
 	// If the sequence destroys the disk of every replica, Other is the worst one that does not.
 	Other *WorstLoss `json:"other,omitempty"`
-	// Older has the parts of OlderRecords.
-	Older OlderLosses `json:"-"`
+	// Older and Backlog are the parts of OlderRecords.
+	Older   OlderLosses  `json:"-"`
+	Backlog *BacklogLoss `json:"backlog,omitempty"`
 
 	Unconfirmed *UnconfirmedLoss `json:"unconfirmed,omitempty"`
 
@@ -119,7 +120,8 @@ func (w *WorstCase) AtShorterRetention(loss *WorstLoss, other *WorstCase) *Worst
 		}
 	}
 	if u := loss.Unconfirmed; u != nil {
-		shorter.Unconfirmed = &UnconfirmedLoss{Estimate: max(shorter.Found, u.Estimate-excess(u.Older)), Story: u.Story}
+		shorter.Unconfirmed = new(*u)
+		shorter.Unconfirmed.Estimate = max(shorter.Found, u.Estimate-excess(u.Older))
 	}
 	return &shorter
 }
@@ -181,12 +183,24 @@ func WorstCasesIn(cases []WorstCase, labels string) (selected []WorstCase) {
 	return selected
 }
 
-// An UnconfirmedLoss is a loss in the search's small copy of the cluster that is far above any at full size.
+// A BacklogLoss is the part of a worst loss that is unread because groups lag without any fault.
+type BacklogLoss struct {
+	Records    float64              `json:"records"`
+	Expired    float64              `json:"expired,omitempty"` // the part of Records that is lost to retention
+	Groups     []string             `json:"groups"`
+	LagSeconds float64              `json:"lag"`               // the highest of those groups when the faults strike
+	IsGrowing  bool                 `json:"growing,omitempty"` // whether a backlog grows from day to day
+	Guesses    []scenario.LoadGuess `json:"guesses,omitempty"` // on which a backlog rests
+}
+
+// An UnconfirmedLoss is a loss in the search's small copy of the cluster that is far above any at full size, or the loss
+// of a backlog that rests on guesses or is still growing.
 type UnconfirmedLoss struct {
 	Estimate float64  `json:"estimate"` // scaled to the user's size
 	Story    []string `json:"story"`
 	// Older holds the stored records in Estimate, like WorstLoss.Older.
-	Older OlderLosses `json:"-"`
+	Older   OlderLosses  `json:"-"`
+	Backlog *BacklogLoss `json:"backlog,omitempty"` // nil for a loss in the small copy
 }
 
 // Loss returns the largest loss of a measure.
@@ -194,7 +208,15 @@ func (w *WorstCase) Loss(m LossMeasure) *WorstLoss {
 	return [...]*WorstLoss{&w.Acked, &w.Truncated, &w.Total}[m]
 }
 
-// Suspected returns the largest loss at full size or, if that does not confirm it, in the small copy.
+// BacklogRecords returns the part of Found that a backlog adds.
+func (l *WorstLoss) BacklogRecords() float64 {
+	if l.Backlog == nil {
+		return 0
+	}
+	return l.Backlog.Records
+}
+
+// Suspected returns the largest loss, including an unconfirmed one.
 func (l *WorstLoss) Suspected() float64 {
 	if l.Unconfirmed != nil {
 		return l.Unconfirmed.Estimate

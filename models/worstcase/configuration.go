@@ -47,12 +47,15 @@ type configurationKey struct {
 	version                    kafkaconfig.LibraryVersion
 	partitioner                scenario.Partitioner
 	hasKeys, hasOutbox, isRead bool
+	hasBacklog                 bool
 	namedTopic                 string
 }
 
-// findConfigurations returns the configurations of a scenario with constant rates. The named topics get their own, so
-// that the faults are aimed at them.
-func findConfigurations(peak *scenario.Spec, limits scenario.WorstCaseLimits, named []string) (all []*configuration) {
+// findConfigurations returns the configurations of a scenario with constant rates. The named topics and those with a
+// backlog get their own, so that the faults are aimed at them.
+func findConfigurations(
+	peak *scenario.Spec, limits scenario.WorstCaseLimits, named []string, lagging backlogs,
+) (all []*configuration) {
 	readers := make([]*scenario.Group, len(peak.Topics))
 	for i := range slices.Backward(peak.Groups) {
 		for _, t := range peak.Groups[i].Topics {
@@ -65,7 +68,8 @@ func findConfigurations(peak *scenario.Spec, limits scenario.WorstCaseLimits, na
 		settings := impact.WithoutUnusedSettings(withoutSlowCleanup(t.Config, limits.Duration), *p)
 		key := configurationKey{
 			t.Cluster, t.ReplicationFactor, settings, impact.WithoutBatching(p.Config), p.Client,
-			p.ClientVersion, p.Partitioner, p.Keys.Count > 0, p.HasOutbox, readers[s.topicIndex] != nil, "",
+			p.ClientVersion, p.Partitioner, p.Keys.Count > 0, p.HasOutbox, readers[s.topicIndex] != nil,
+			len(lagging.byTopic[s.topicIndex]) > 0, "",
 		}
 		if slices.Contains(named, t.Name) {
 			key.namedTopic = t.Name
@@ -156,6 +160,10 @@ func (c *configuration) chooseTargets(peak *scenario.Spec, limits scenario.Worst
 		}
 		return c.targetCount(e.role) == 0 || e.spared > len(c.brokers) || (e.cutFrom&consumers != 0 && c.reader == nil)
 	})
+}
+
+func (c *configuration) hasTopic(index int) bool {
+	return slices.ContainsFunc(c.streams, func(s stream) bool { return s.topicIndex == index })
 }
 
 func (c *configuration) targetCount(r role) int {

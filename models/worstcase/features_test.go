@@ -46,7 +46,7 @@ func TestEveryFeatureCanBeSearched(t *testing.T) {
 // tryFaults simulates one fault in each small copy, and writes its scenario. The kinds of fault take turns.
 func tryFaults(t *testing.T, spec *scenario.Spec, turn int) error {
 	t.Helper()
-	s, err := newSearch(spec, storedIn(spec, nil), Options{Faults: 1})
+	s, err := newSearch(spec, storedIn(spec, nil), backlogs{}, Options{Faults: 1})
 	if err != nil {
 		return err
 	}

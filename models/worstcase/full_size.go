@@ -145,6 +145,6 @@ func (s *search) simulateAtFullSize(ctx context.Context, q sequence) (t trial, e
 	if t.set, err = models.Rerun(ctx, t.spec, options, 0); err != nil {
 		return t, err
 	}
-	t.losses, t.older = s.lossesOf(t.set, "")
+	t.losses, t.older = s.lossesOf(&t, "")
 	return t, nil
 }

@@ -37,7 +37,8 @@ func drawPlacements(spec *scenario.Spec) *placements {
 // A layout is the distribution of a configuration's traffic over the brokers, with one seed.
 type layout struct {
 	seed         uint64
-	activeVoter  int // the index among the voters
+	activeVoter  int                  // the index among the voters
+	replicas     [][][]kafka.BrokerID // of all topics, by topic and partition
 	partitions   []partition
 	rateByLeader map[int]float64
 	leaders      []int // the busiest first
@@ -69,10 +70,10 @@ func (p *placements) mostUnevenFor(streams []stream, c *scenario.Cluster) *layou
 }
 
 func (p *placements) layoutOf(streams []stream, draw int) *layout {
-	l := &layout{seed: p.firstSeed + uint64(draw), rateByLeader: map[int]float64{}}
+	l := &layout{seed: p.firstSeed + uint64(draw), replicas: p.replicas[draw], rateByLeader: map[int]float64{}}
 	for i := range streams {
 		s := &streams[i]
-		placed := p.replicas[draw][s.topicIndex]
+		placed := l.replicas[s.topicIndex]
 		for k, replicas := range placed {
 			one := partition{rate: s.rate / float64(len(placed))}
 			if s.writer.Keys.Count > 0 {

@@ -15,7 +15,7 @@ import (
 
 // ExpectedWork estimates the work of Search. It is 0 if the search cannot start.
 func ExpectedWork(spec *scenario.Spec, o Options) work.Units {
-	s, err := newSearch(spec, storedIn(spec, o.Lags), o)
+	s, err := newSearch(spec, storedIn(spec, o.Lags), backlogs{}, o)
 	if err != nil {
 		return 0
 	}

@@ -33,7 +33,7 @@ func FindReplay(ctx context.Context, spec *scenario.Spec, o ReplayOptions) (Repl
 	// A run on real Kafka starts with empty logs, and counts the losses of all topics.
 	unjudged := *spec
 	unjudged.Objectives = nil
-	s, err := newSearch(&unjudged, make(lossbound.Stored, len(spec.Topics)), Options{Faults: o.Faults})
+	s, err := newSearch(&unjudged, make(lossbound.Stored, len(spec.Topics)), backlogs{}, Options{Faults: o.Faults})
 	if err != nil {
 		return Replay{}, err
 	}

@@ -8,10 +8,11 @@
 //  2. The worst are extended to the full duration, varied one choice at a time, and stripped of unneeded faults.
 //  3. The worst of all configurations are measured at the user's size (full_size.go). Only these give figures.
 //
-// A sequence that wipes a partition also loses the records that were stored before the run (stored.go). A loss that
-// depends on the moment of a single record is calculated too (timing.go).
+// A sequence that wipes a partition also loses the records that were stored before the run (stored.go). If a group
+// lags without any fault, the sequence strikes during its largest backlog (backlog.go). A loss that depends on the
+// moment of a single record is calculated too (timing.go).
 //
-// Unless Options.TrustsBounds is set (proven.go), the search consults no bound or guarantee, so it can test them.
+// Unless Options.TrustsBounds is set (proven.go), no bound or guarantee limits the sequences, so the search can test them.
 package worstcase
 
 import (
@@ -85,6 +86,7 @@ type search struct {
 	full     stage
 	allDisks stage // at full size too
 	stored   lossbound.Stored
+	backlogs backlogs
 	topics   []string // those that an objective names
 
 	startsInSync bool // false until checkReplicasKeepUp has shown it
@@ -107,11 +109,17 @@ type copySearch struct {
 // Search returns the worst sequences that it finds within its budget. It ignores the scenario's own faults. The result
 // is the same on every machine.
 func Search(ctx context.Context, spec *scenario.Spec, o Options) (*Outcome, error) {
-	s, err := newSearch(spec, storedIn(spec, o.Lags), o)
+	ctx = progress.BeginPhase(ctx, "searching for the worst faults")
+	stored := storedIn(spec, o.Lags)
+	lagging, err := findBacklogs(ctx, spec, stored, o)
+	if err != nil {
+		return nil, fmt.Errorf("simulating %s without faults: %w", spec.Name, err)
+	}
+	s, err := newSearch(spec, stored, lagging, o)
 	if err != nil {
 		return nil, err
 	}
-	ctx = progress.BeginPhase(ctx, "searching for the worst faults")
+
 	for n := 1; n <= o.Faults; n++ {
 		b := s.budgetFor(n)
 		s.searchCopies(ctx, n, b)
@@ -127,7 +135,7 @@ func Search(ctx context.Context, spec *scenario.Spec, o Options) (*Outcome, erro
 	return outcome, nil
 }
 
-func newSearch(spec *scenario.Spec, stored lossbound.Stored, o Options) (*search, error) {
+func newSearch(spec *scenario.Spec, stored lossbound.Stored, lagging backlogs, o Options) (*search, error) {
 	peak, err := atPeak(spec)
 	if err != nil {
 		return nil, err
@@ -138,12 +146,13 @@ func newSearch(spec *scenario.Spec, stored lossbound.Stored, o Options) (*search
 	s := &search{Options: o, peak: peak, limits: spec.WorstCase.OrDefault(), tried: map[string]sequence{}}
 	s.changedTrials = map[string]trial{}
 	s.stored = stored
+	s.backlogs = lagging
 	s.original = spec
 	s.topics = namedTopics(spec, peak)
 	s.full = stage{search: s, batchSize: 2, isAtFullSize: true, simulate: s.simulateAtFullSize}
 	s.allDisks = stage{search: s, batchSize: 2, isAtFullSize: true, isOfAllDisks: true, simulate: s.simulateLossOfDisks}
 
-	for _, c := range findConfigurations(peak, s.limits, s.topics) {
+	for _, c := range findConfigurations(peak, s.limits, s.topics, lagging) {
 		small := c.newSmallCopy(s.stored)
 		s.copies = append(s.copies, &copySearch{
 			configuration: c,
@@ -265,7 +274,7 @@ func (s *search) otherRequiredSequences(n int) []sequence {
 	for _, topic := range s.topics {
 		all = append(all, worstShapes(s.estimates(topic), n, 1)...)
 	}
-	return append(all, s.worstOfEachConfiguration(n)...)
+	return slices.Concat(all, s.worstOfEachConfiguration(n), s.worstForBacklogs(n))
 }
 
 // worstOfOtherConfigurations returns the worst sequences of a few configurations whose estimates come close to the

@@ -32,7 +32,7 @@ func countLosses(valueOf func(metric string) float64) (l losses) {
 type trial struct {
 	sequence
 	losses losses
-	older  losses // the part of losses that was stored before the run
+	older  losses // the part of losses that was written before the run
 	spec   *scenario.Spec
 	set    *result.Set // nil unless the stage is at full size
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/overlap"
-	"github.com/kafkasim/kafkasim/models/placement"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -20,8 +19,12 @@ import (
 // losses.
 func storedIn(spec *scenario.Spec, lags []time.Duration) lossbound.Stored {
 	return lossbound.StoredIn(spec, func(p *scenario.Producer) float64 {
-		return min(p.Rate.MeanRate(0, spec.Duration), float64(impact.EstimatePeakRate(spec, p))) * spec.PriorRateShare()
+		return meanRate(spec, p) * spec.PriorRateShare()
 	}, lags)
+}
+
+func meanRate(spec *scenario.Spec, p *scenario.Producer) float64 {
+	return min(p.Rate.MeanRate(0, spec.Duration), float64(impact.EstimatePeakRate(spec, p)))
 }
 
 // storedAtRate returns the part of a configuration's stored records that corresponds to some of its peak rate.
@@ -109,23 +112,25 @@ func (s *search) olderLosses(
 }
 
 // lossesOf returns all records that a run at full size loses, and the older ones among them. An empty topic selects all.
-func (s *search) lossesOf(set *result.Set, topic string) (all, older losses) {
+func (s *search) lossesOf(t *trial, topic string) (all, older losses) {
 	labels := (&result.WorstCase{Topic: topic}).Labels()
-	all = countLosses(func(metric string) float64 { return set.MaxOrZero(metric + labels) })
+	all = countLosses(func(metric string) float64 { return t.set.MaxOrZero(metric + labels) })
 	for m := range result.LossMeasureCount {
-		_, older[m] = s.olderLosses(set, topic, m)
+		_, older[m] = s.olderLosses(t.set, topic, m)
+		older[m] += s.backlogLoss(t, topic, m, simulated).Records
 		all[m] += older[m]
 	}
 	return all, older
 }
 
 // lossesOfAllDisks returns the sequences of up to n faults that destroy the disks of all replicas under each named topic,
-// and under the configurations that store the most.
+// and under the configurations that store the most or have the largest backlogs.
 func (s *search) lossesOfAllDisks(n int) (all []sequence) {
 	const maxConfigurations = 3
 	exposed := slices.DeleteFunc(slices.Clone(s.copies), func(c *copySearch) bool {
 		return c.topic.ReplicationFactor > n
 	})
+	lagging := s.laggingCopies()
 
 	for m := range result.LossMeasureCount {
 		onBusiestLeader := func(c *copySearch) float64 {
@@ -139,7 +144,7 @@ func (s *search) lossesOfAllDisks(n int) (all []sequence) {
 			isNamed := slices.ContainsFunc(s.topics, func(topic string) bool {
 				return s.carries(c.configuration, topic)
 			})
-			if i < maxConfigurations || isNamed {
+			if i < maxConfigurations || isNamed || slices.Contains(lagging, c) {
 				all = append(all, c.lossOfDisks(n))
 				if c.topic.ReplicationFactor < n {
 					all = append(all, c.lossOfDisks(n-1).whileUnread())
@@ -162,9 +167,8 @@ func (s *search) simulateLossOfDisks(ctx context.Context, q sequence) (trial, er
 			return a.kind == scenario.DiskLoss && q.on.brokers[a.target] == int(id)
 		})
 	}
-	placed := placement.Replicas(s.peak, seedOfFirstRun(q.on.layout.seed))
 	for topic := range s.peak.Topics {
-		for number, replicas := range placed[topic] {
+		for number, replicas := range q.on.layout.replicas[topic] {
 			p := result.TopicPartition{Topic: topic, Number: number}
 			isWiped := s.peak.Topics[topic].Cluster == q.on.cluster && !slices.ContainsFunc(replicas, keepsDisk)
 			if isWiped && !slices.Contains(t.set.Wiped, p) {

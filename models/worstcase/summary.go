@@ -121,7 +121,7 @@ func (s *search) describeWorst(
 	loss, t := s.full.worstLoss(w, m, outcome.Runs)
 	topic := w.Topic
 	if t != nil {
-		topic = cmp.Or(topic, s.worstTopic(t.set, m))
+		topic = cmp.Or(topic, s.worstTopic(t, m))
 	} else {
 		loss, t = s.lossOfRareRecords(ctx, w, m, outcome)
 	}
@@ -145,6 +145,9 @@ func (s *search) describeWorst(
 			Older: s.divideOlder(&estimated[0], m),
 		}
 	}
+	if u := s.suspectedLoss(w, m); u != nil && u.Estimate > loss.Suspected() {
+		loss.Unconfirmed = u
+	}
 	return loss
 }
 
@@ -152,7 +155,7 @@ func (s *search) describeWorst(
 func (s *stage) worstLoss(w *result.WorstCase, m result.LossMeasure, runs map[string]Run) (result.WorstLoss, *trial) {
 	measured := slices.Clone(s.trials)
 	for i := range measured {
-		measured[i].losses, measured[i].older = s.lossesOf(measured[i].set, w.Topic)
+		measured[i].losses, measured[i].older = s.lossesOf(&measured[i], w.Topic)
 	}
 	measured = rank(measured, m, w.Faults)
 	if len(measured) == 0 {
@@ -170,6 +173,10 @@ func (s *stage) worstLoss(w *result.WorstCase, m result.LossMeasure, runs map[st
 		Margin:   math.Ceil(marginOf(t, m, w.Labels())),
 	}
 	loss.Older, loss.OlderRecords = s.olderLosses(t.set, w.Topic, m)
+	if unread := s.backlogLoss(t, w.Topic, m, simulated); unread.Records > 0 {
+		loss.Backlog = &unread
+		loss.OlderRecords += unread.Records
+	}
 	_, truncated := s.olderLosses(t.set, w.Topic, result.Truncation)
 	loss.DestroysOlderRecords = truncated > 0
 	return loss, t

@@ -61,10 +61,10 @@ func (s *search) sequencesForPrevention(q sequence, topic string) (all []sequenc
 }
 
 // worstTopic returns the topic that loses the most in a run.
-func (s *search) worstTopic(set *result.Set, m result.LossMeasure) (name string) {
+func (s *search) worstTopic(t *trial, m result.LossMeasure) (name string) {
 	most := 0.0
 	for i := range s.peak.Topics {
-		if lost, _ := s.lossesOf(set, s.peak.Topics[i].Name); lost[m] > most {
+		if lost, _ := s.lossesOf(t, s.peak.Topics[i].Name); lost[m] > most {
 			most = lost[m]
 			name = s.peak.Topics[i].Name
 		}
@@ -108,9 +108,9 @@ func (s *search) lossesByTopic(n int) map[string][result.LossMeasureCount]float6
 		for k := range trials {
 			set := trials[k].set
 			losses := countLosses(func(metric string) float64 { return set.MaxOrZero(metric + labels[i]) })
+			_, older := s.lossesOf(&trials[k], topic)
 			for m := range result.LossMeasureCount {
-				_, older := s.olderLosses(set, topic, m)
-				worst[m] = max(worst[m], math.Ceil(losses[m]+older))
+				worst[m] = max(worst[m], math.Ceil(losses[m]+older[m]))
 			}
 		}
 		byTopic[reported] = s.withWorstTiming(worst, topic, n)

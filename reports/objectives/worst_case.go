@@ -69,16 +69,33 @@ func newWorstCaseJudge(set *result.Set, spec *scenario.Spec, whole *result.Worst
 // limitationsOfSearch returns the reasons why the sequences that were tried cannot pass an objective by themselves.
 func limitationsOfSearch(o *scenario.Objective, loss *result.WorstLoss) (all []limitation) {
 	if !satisfiesLimit(loss.Suspected(), o.Op, o.Value) {
-		all = append(all, limitation{
-			status: guessed,
-			reason: "a small copy of the cluster suggests a loss of about " +
-				format.ApproximateQuantity(loss.Suspected(), "records") + ", which no run at full size confirmed",
-		})
+		all = append(all, limitationOfSuspectedLoss(o, loss))
 	}
 	if !satisfiesLimit(1, o.Op, o.Value) {
 		all = append(all, limitation{status: guessed, reason: describeMissingProof(loss)})
 	}
 	return all
+}
+
+func limitationOfSuspectedLoss(o *scenario.Objective, loss *result.WorstLoss) limitation {
+	records := format.ApproximateQuantity(loss.Suspected(), "records")
+	if loss.Unconfirmed == nil || loss.Unconfirmed.Backlog == nil {
+		return limitation{
+			status: guessed,
+			reason: "a small copy of the cluster suggests a loss of about " + records +
+				", which no run at full size confirmed",
+		}
+	}
+
+	backlog := loss.Unconfirmed.Backlog
+	subject := "the backlog of " + format.Names("group", backlog.Groups)
+	if len(backlog.Guesses) == 0 {
+		return limitation{status: guessed, reason: subject + " keeps growing, and can raise the loss to " + records}
+	}
+	l := guessedLag(subject+" rests on guesses, and would raise the loss to "+records, backlog.Guesses)
+	// The loss that was found does not include that backlog, but the loss of the scenario's own faults does.
+	l.mayOverstate = satisfiesLimit(loss.Found, o.Op, o.Value)
+	return l
 }
 
 func describeMissingProof(loss *result.WorstLoss) string {
@@ -90,7 +107,7 @@ func describeMissingProof(loss *result.WorstLoss) string {
 }
 
 // lossOfOwnFaults returns the most acknowledged records that a run lost, if the worst case covers its faults. The search
-// starts without a backlog, so it can find less.
+// can find less, because it tries only some sequences and takes its backlog from the flow model.
 func lossOfOwnFaults(set *result.Set, spec *scenario.Spec, w *result.WorstCase, measure result.LossMeasure) float64 {
 	name := metricname.RecordsLostAcked
 	if measure == result.Truncation {

@@ -1,6 +1,7 @@
 package render
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -35,7 +36,10 @@ func WorstCaseSection(cases []result.WorstCase) Section {
 
 	lead := PlainParagraph(describeFewestFaults(cases) + describeSafeTopics(cases))
 	s.Blocks = slices.Concat([]Block{lead}, s.Blocks, worstSequenceBlocks(all))
-	notes := Bullets(StyleNormal, append(slices.Compact(unbounded), describeSearch(&cases[len(cases)-1])...)...)
+	last := &cases[len(cases)-1]
+	notes := Bullets(
+		StyleNormal,
+		slices.Concat(slices.Compact(unbounded), describeSuspectedBacklog(last), describeSearch(last))...)
 	s.Blocks = append(s.Blocks, Section{Blocks: []Block{notes}})
 	return s
 }
@@ -156,7 +160,7 @@ func worstSequenceBlocks(cases []result.WorstCase) (blocks []Block) {
 			for l := loss; l != nil; l = l.Other {
 				add(l.Story, "can "+describeWorstLoss(l.Found, m)+inTopic(&cases[i]), summarizeSequence(l))
 			}
-			if u := loss.Unconfirmed; u != nil {
+			if u := loss.Unconfirmed; u != nil && u.Backlog == nil {
 				add(u.Story, "may "+describeWorstLoss(u.Estimate, m)+inTopic(&cases[i]), SummaryList{
 					{Label: "Sequence", Text: joinStory(u.Story)},
 					{
@@ -173,11 +177,15 @@ func worstSequenceBlocks(cases []result.WorstCase) (blocks []Block) {
 
 func summarizeSequence(l *result.WorstLoss) []SummaryLine {
 	story := joinStory(l.Story)
-	if l.OlderRecords > 0 {
-		stored := format.ApproximateQuantity(l.OlderRecords, "records")
+	if records := l.OlderRecords - l.BacklogRecords(); records > 0 {
+		stored := format.ApproximateQuantity(records, "records")
 		story += " This wipes whole partitions, which had stored " + withNoun(stored, "record") + "."
-	} else if l.DestroysOlderRecords {
+	} else if l.DestroysOlderRecords && l.Backlog == nil {
 		story += " This also destroys the older records of the affected partitions, which the figure leaves out."
+	}
+	if b := l.Backlog; b != nil {
+		unread := format.ApproximateQuantity(b.Records, "records")
+		story += " The figure includes " + withNoun(unread, "unread record") + " from " + describeBacklog(b) + "."
 	}
 	if l.NeedsTiming {
 		story += " The faults must strike just as a record is written, so a run rarely shows this loss."
@@ -193,12 +201,38 @@ func summarizeSequence(l *result.WorstLoss) []SummaryLine {
 	}
 }
 
+func describeBacklog(b *result.BacklogLoss) string {
+	return "a backlog of " + format.RoundedQuantity(b.LagSeconds, "s") + " in " + format.Names("group", b.Groups) +
+		", which builds up without any fault"
+}
+
+// describeSuspectedBacklog returns a note on the first loss that would be higher with a guessed or a growing backlog.
+func describeSuspectedBacklog(w *result.WorstCase) []string {
+	for m := range result.LossMeasureCount {
+		u := w.Loss(m).Unconfirmed
+		if u == nil || u.Backlog == nil {
+			continue
+		}
+
+		backlog := "the further growth of the backlog of " + format.Names("group", u.Backlog.Groups)
+		if len(u.Backlog.Guesses) > 0 {
+			backlog = "the backlog of " + format.Names("group", u.Backlog.Groups) + ", which rests on guesses"
+		}
+		return []string{"Not counted: " + backlog + ". With it, " + format.Count(w.Faults, "fault") + " may " +
+			describeWorstLoss(u.Estimate, m) + "."}
+	}
+	return nil
+}
+
 func describeSearch(w *result.WorstCase) []string {
 	omitted := "slow or lossy machines and links, most cuts from only some brokers, and faults of consumers"
 	if !w.HasZoneLoss {
 		omitted = "zone outages, " + omitted
 	}
 	logs := "Logs hold what retention keeps at the mean rate, and consumers have read those records."
+	if cmp.Or(w.Acked.Backlog, w.Total.Backlog) != nil {
+		logs = "Logs hold what retention keeps at the mean rate, and consumers have their largest backlog."
+	}
 	if !w.HasFullLogs {
 		logs = "Logs start empty, and the loss of all replicas' disks is left out."
 	}
@@ -230,6 +264,9 @@ func failedWorstCaseFindings(set *result.Set) []finding {
 	topics := slices.Sorted(maps.Keys(loss.Case.ByTopic))
 	if len(topics) > 1 && !slices.ContainsFunc(topics, hasWholeLoss) {
 		where = " in several topics together"
+	}
+	if loss.Backlog != nil {
+		where += ", including the backlog of " + format.Names("group", loss.Backlog.Groups)
 	}
 	return []finding{{
 		clause: format.Count(loss.Case.Faults, "fault") + " at the peak can " +

@@ -104,7 +104,7 @@ func (in *Input) compareWorstLosses(before, after []result.WorstCase, m result.L
 		if !result.IsClearlyAbove(now.Found, was.Suspected()) {
 			f = Finding{
 				Severity: SeverityInconclusive, Message: "possibly worse: " + change,
-				Detail: "a figure is an estimate from a small copy of the cluster, which no run at full size confirmed",
+				Detail: describeUncertainty(now, was),
 			}
 		}
 		if !in.isWorstLossSelected(metric, i+1) {
@@ -116,6 +116,15 @@ func (in *Input) compareWorstLosses(before, after []result.WorstCase, m result.L
 		}
 	}
 	return findings
+}
+
+// describeUncertainty returns why the first unconfirmed one of some losses is only an estimate.
+func describeUncertainty(losses ...*result.WorstLoss) string {
+	i := slices.IndexFunc(losses, func(l *result.WorstLoss) bool { return l.Unconfirmed != nil })
+	if i >= 0 && losses[i].Unconfirmed.Backlog != nil {
+		return "a figure includes a backlog that rests on guesses, or is still growing"
+	}
+	return "a figure is an estimate from a small copy of the cluster, which no run at full size confirmed"
 }
 
 // isWorstLossSelected reports whether --metric selects a loss with at least the given number of faults.

@@ -14,8 +14,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// promptLag is the most that a group which keeps up lags without a fault. latestFirstFault covers those records.
-const promptLag = time.Minute
+// PromptLag is the most that a group which keeps up lags without a fault. latestFirstFault covers those records.
+const PromptLag = time.Minute
 
 // A reading holds the groups for which it is established that they have read a run's earlier records.
 type reading struct {
@@ -34,7 +34,7 @@ func newReading(
 	r := &reading{spec, writers, readersByTopic(spec), keyShares, map[*scenario.Group]bool{}}
 	for i := range spec.Groups {
 		g := &spec.Groups[i]
-		hasLagged := i < len(lags) && lags[i] > promptLag
+		hasLagged := i < len(lags) && lags[i] > PromptLag
 		r.keepsUp[g] = !hasLagged && r.isLimitedOnlyByProcessing(g) && r.canKeepUpWhileScaling(g)
 	}
 	return r
@@ -107,7 +107,7 @@ func (r *reading) isLimitedOnlyByProcessing(g *scenario.Group) bool {
 		len(p.Calls) == 0 && p.Failing == nil
 	isThrottled := c.Quota.LimitsConsumers() || (g.Writer != nil && g.Writer.Config.Quota.LimitsProducers())
 
-	fetchesPromptly := c.FetchMinBytes <= 1 || (c.FetchMaxWait < min(c.RequestTimeout, promptLag/2) &&
+	fetchesPromptly := c.FetchMinBytes <= 1 || (c.FetchMaxWait < min(c.RequestTimeout, PromptLag/2) &&
 		!r.spec.EstimateFetchWait(g, g.MaxMembers()).LimitsThroughput)
 
 	// Half of the interval is left for slow records.
@@ -172,7 +172,7 @@ func (w *writer) largestRise(period time.Duration) (rise float64) {
 	return float64(w.fraction * rise)
 }
 
-// hasCapacity reports whether the member with the busiest partitions stays within promptLag at a share of the peak.
+// hasCapacity reports whether the member with the busiest partitions stays within PromptLag at a share of the peak.
 func (r *reading) hasCapacity(g *scenario.Group, members int, shareOfPeak float64) bool {
 	if members == 0 {
 		return false
@@ -195,7 +195,7 @@ func (r *reading) hasCapacity(g *scenario.Group, members int, shareOfPeak float6
 	}
 
 	// The wait in a queue has an exponential tail with about the scale burst / (1 − utilization), as in M/M/1.
-	return -math.Log(maxChance)*burst < (1-utilization)*promptLag.Seconds()
+	return -math.Log(maxChance)*burst < (1-utilization)*PromptLag.Seconds()
 }
 
 // secondsPerRecord returns a member's time for one record, with its part of the round trips for fetches and commits.

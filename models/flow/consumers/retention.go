@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/retention"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -86,8 +87,7 @@ func (g *group) meanPartitionBytes(topic int, from, to sim.Time) float64 {
 // at the new log start, except that a Java client with auto.offset.reset=latest skips to the log
 // end (kafka.md B.3, position lost).
 func (g *group) deleteUnreadRecordsBefore(topic int, start sim.Time) {
-	resetToLatest := !g.rules.ValidatesPositions && !g.spec.Config.ResetEarliest
-	resetToLatest = resetToLatest && !g.spec.IsShareGroup() // A share group continues at the log start.
+	resetToLatest := clientrules.SkipsBacklogAfterRetention(g.spec)
 	g.identical.isStale = true
 	for _, i := range g.laggingMembers {
 		m := &g.members[i]

@@ -175,6 +175,12 @@ func (c *Consumer) AwaitsEarlyCommit(timing scenario.CommitMode) bool {
 	return timing == scenario.CommitBeforeProcessing && c.ReturnsSingleRecords
 }
 
+// SkipsBacklogAfterRetention reports whether a group continues at the log end once retention has deleted the records at
+// its position. That is auto.offset.reset=latest, except in a share group or a client with its own rules for resets.
+func SkipsBacklogAfterRetention(g *scenario.Group) bool {
+	return !OfConsumer(g.Client).ValidatesPositions && !g.Config.ResetEarliest && !g.IsShareGroup()
+}
+
 // CommitsPerBatch reports whether a group's library commits after each partition's part of a fetch response.
 func CommitsPerBatch(g *scenario.Group) bool {
 	return OfConsumer(g.Client).ProcessesFetchedBatches && g.Commit == scenario.CommitAfterProcessing &&
