@@ -234,7 +234,7 @@ func (u unreadRecords) in(partitions []int, b *backlog) float64 {
 	if u.certainty == suspected && b.isGrowing {
 		written = max(written, u.storedIn(partitions))
 	}
-	return written * min(1, b.records[u.point]/ofAllOrigins)
+	return float64(written * min(1, b.records[u.point]/ofAllOrigins))
 }
 
 // lostToRetention returns what a group misses because a stall lets retention overtake it. In the worst case, a segment
@@ -259,7 +259,7 @@ func (u unreadRecords) lostToRetention(d *damage, b *backlog) float64 {
 	deleted, _ := u.writtenTo(d.stalled, guarantee.TimeWindow{
 		From: max(period.From, oldest), To: min(period.To, oldest+d.stall),
 	})
-	return deleted * unreadShare
+	return float64(deleted * unreadShare)
 }
 
 // writtenTo returns the records that some partitions receive in a period: those that count, and all.

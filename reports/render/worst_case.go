@@ -1,7 +1,6 @@
 package render
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -229,10 +228,7 @@ func describeSearch(w *result.WorstCase) []string {
 	if !w.HasZoneLoss {
 		omitted = "zone outages, " + omitted
 	}
-	logs := "Logs hold what retention keeps at the mean rate, and consumers have read those records."
-	if cmp.Or(w.Acked.Backlog, w.Total.Backlog) != nil {
-		logs = "Logs hold what retention keeps at the mean rate, and consumers have their largest backlog."
-	}
+	logs := "Logs hold what retention keeps at the mean rate, and consumers have read all but their largest backlog."
 	if !w.HasFullLogs {
 		logs = "Logs start empty, and the loss of all replicas' disks is left out."
 	}
