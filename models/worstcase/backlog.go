@@ -77,14 +77,11 @@ func (all *backlogs) peaksNearRetention(topic int, stall time.Duration) (peaks [
 	return peaks
 }
 
-// findBacklogs simulates a scenario without its faults for at least a day, and raises the bounds of the stored records
-// of each topic with a backlog. It always uses the first run of the flow model, so that all commands agree.
+// findBacklogs simulates a scenario without its faults, and raises the bounds of the stored records of each topic
+// with a backlog. It always uses the first run of the flow model, so that all commands agree.
 func findBacklogs(ctx context.Context, spec *scenario.Spec, stored lossbound.Stored, o Options) (backlogs, error) {
-	duration := max(spec.Duration, day)
-	if spec.NeedsYearlyModel() {
-		duration = 7 * day // Without its random faults, each week is the same.
-	}
-	longestLag := duration + day + scenario.MaxSearchedFaults*spec.WorstCase.OrDefault().Duration
+	duration, extension := durationsWithoutFaults(spec)
+	longestLag := duration + extension + scenario.MaxSearchedFaults*spec.WorstCase.OrDefault().Duration
 	mayExpire := func(topic int) bool {
 		config := &spec.Topics[topic].Config
 		return config.RetentionTime < longestLag || config.RetentionBytes != scenario.Unbounded
@@ -95,8 +92,8 @@ func findBacklogs(ctx context.Context, spec *scenario.Spec, stored lossbound.Sto
 	}
 
 	run, err := simulateWithoutFaults(ctx, spec, duration, o.Cache)
-	if err == nil && run.endsWithBacklog() { // The next day starts with that backlog.
-		run, err = simulateWithoutFaults(ctx, spec, duration+day, o.Cache)
+	if err == nil && extension > 0 && run.endsWithBacklog() { // The next day starts with that backlog.
+		run, err = simulateWithoutFaults(ctx, spec, duration+extension, o.Cache)
 	}
 	if err != nil {
 		return backlogs{}, err
@@ -116,6 +113,20 @@ func findBacklogs(ctx context.Context, spec *scenario.Spec, stored lossbound.Sto
 		}
 	}
 	return all, nil
+}
+
+// durationsWithoutFaults returns how long the run without faults lasts, and how much longer if it ends with a backlog.
+func durationsWithoutFaults(spec *scenario.Spec) (duration, extension time.Duration) {
+	hasFailingRecords := func(g scenario.Group) bool {
+		return g.Processing.Failing != nil && g.Processing.Failing.Share > 0
+	}
+	switch {
+	case spec.NeedsYearlyModel():
+		return 7 * day, day // Without its random faults, each week is the same.
+	case slices.ContainsFunc(spec.Groups, hasFailingRecords):
+		return spec.Duration, 0 // The flow model simulates each failure, so a day would take longer than the search.
+	}
+	return max(spec.Duration, day), day
 }
 
 // readersOfExposedTopics returns, by the index of a group, the topics in which a sequence may destroy its backlog.
