@@ -12,7 +12,7 @@ type yearsFlag int
 
 func (y *yearsFlag) addFlags(cmd *cobra.Command) {
 	cmd.Flags().IntVar((*int)(y), "years",
-		0, "simulate `N` years instead of the scenario's duration, with its random faults or, if it has none, "+
+		0, "simulate `N` years instead of the scenario's duration, with the faults of year, or else its random faults and "+
 			"typical hardware failures")
 }
 
