@@ -107,7 +107,7 @@ func (ev *objectiveEvaluator) evaluateValueInEveryRun(e result.Estimate, require
 		}
 	}
 	if exceptions == 0 {
-		return ev.outcomeIfHeldInEveryRun(e, stats.MinRunsWithoutViolation)
+		return ev.outcomeIfHeldInEveryRun(e, ev.runsToRuleOutViolation())
 	}
 	reason := "exceeded"
 	basis := result.ByExceedingRuns

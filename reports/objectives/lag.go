@@ -29,7 +29,7 @@ func (ev *objectiveEvaluator) evaluateWorstGroup(groups []result.Metric) objecti
 		}
 		own := *ev
 		own.metric = &groups[i]
-		outcomes[i] = own.evaluateAggregate()
+		outcomes[i] = own.passFarWithinLimit(own.evaluateAggregate())
 		outcomes[i].worstGroup, _ = result.LabelValue(groups[i].Name, "group")
 	}
 	severity := []result.Verdict{result.NoData, result.Pass, result.Inconclusive, result.Fail}

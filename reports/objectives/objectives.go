@@ -10,6 +10,8 @@
 //     than 1 in 10 differ (29 runs), and is inconclusive until then.
 //   - A single exception also fails any other mean that must be 0, and a ratio that must be 100 %.
 //   - If a calculated bound proves that a metric is 0, any number of runs is enough (proof.go).
+//   - A delay far within its limit needs only three runs, and so does a loss that only an overload can cause
+//     (few_runs.go).
 //   - A maximum or minimum that is already beyond the limit fails even if its interval straddles
 //     the limit, because further runs cannot undo it.
 //   - Identical values in every run give Student's interval zero width. They are a property of the
@@ -244,7 +246,7 @@ func (ev *objectiveEvaluator) evaluateRuns() objectiveOutcome {
 	if groups := ev.results.LabelledMetrics(ev.metric.Name); len(groups) > 1 && limitsLagOfEachGroup(ev.objective) {
 		return ev.evaluateWorstGroup(groups)
 	}
-	return ev.includeElapsedTime(ev.evaluateAggregate())
+	return ev.includeElapsedTime(ev.passFarWithinLimit(ev.evaluateAggregate()))
 }
 
 // evaluateAggregate evaluates the objective on the runs, according to its aggregate function.

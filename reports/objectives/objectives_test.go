@@ -604,7 +604,8 @@ func TestObjectivesOnDistributions(t *testing.T) {
 			0,
 		},
 		{"no share of it", probabilityObjective("produce.latency", opLess, 1, opGreater, 0.5), runs, result.NoData, 0},
-		{"of few runs", quantileObjective(0.99, "produce.latency", opLess, 9), runs[:5], result.Inconclusive, 6},
+		{"of few runs", quantileObjective(0.99, "produce.latency", opLess, 0.2), runs[:5], result.Inconclusive, 6},
+		{"of few runs, far within", quantileObjective(0.99, "produce.latency", opLess, 9), runs[:5], result.Pass, 0},
 		{
 			"of none",
 			quantileObjective(0.5, "produce.latency", opLess, 9),

@@ -48,7 +48,25 @@ func (ev *objectiveEvaluator) provenValue() (value float64, reason string) {
 		ev.results.Continuation.MissOf(ev.objective.Expression) != nil {
 		return 0, ""
 	}
+	if base == metricname.RecordsLostUnconfirmed && ev.trafficCoverage.waitsForAcks(parseMetricScope(labels)) {
+		return 0, "no record is sent with acks=0"
+	}
 	return 0, ev.trafficCoverage.provenZeroReason(base)
+}
+
+// waitsForAcks reports whether neither a producer in the scope nor the writer of any group has acks=0.
+func (c *trafficCoverage) waitsForAcks(scope metricScope) bool {
+	writers := c.activeProducersInScope(scope)
+	for i := range c.spec.Groups {
+		g := &c.spec.Groups[i]
+		writers = append(writers, g.Writer)
+		if g.Processing.Failing != nil {
+			writers = append(writers, g.Processing.Failing.Writer)
+		}
+	}
+	return len(writers) > 0 && !slices.ContainsFunc(writers, func(p *scenario.Producer) bool {
+		return p != nil && p.Config.Acks == scenario.AcksNone
+	})
 }
 
 // provenZeroReason returns why `kafkasim bounds` gives 0 for a metric, or "" if it does not.
