@@ -46,8 +46,6 @@ type Options struct {
 	DesiredRunCount func(done *result.Set) int
 	// KeepsSamples lets the flow model continue too, so that the result equals one with that many runs from the start.
 	KeepsSamples bool
-	// OmitsMargins leaves the margins out of a result of the flow model.
-	OmitsMargins bool
 	// OmitsHealthyLatency makes the flow model faster. Its latencies and lags then cover only delayed records.
 	OmitsHealthyLatency bool
 	// RefinesFailedSends makes the yearly model estimate them precisely even if no objective depends on them.
@@ -131,7 +129,7 @@ func newHeader(spec *scenario.Spec, model string, options Options, grid result.G
 		Guarantees: guarantee.ForScenario(spec), Paths: guarantee.ForPaths(spec),
 		Evidence: evidence.For(spec, model),
 	}
-	if model == modelname.Flow && !options.OmitsMargins {
+	if model == modelname.Flow {
 		h.Approximations = margins.For(spec)
 	}
 	return h

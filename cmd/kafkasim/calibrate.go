@@ -58,7 +58,7 @@ func (s *session) calibrateCommand() *cobra.Command {
 			"idle and takes about two minutes. Do not run other work in the meantime.\n\n" +
 			"With --perf-test, it instead fits the latencies of your own cluster to the output of " +
 			"kafka-producer-perf-test, and needs no Docker. Run that test for some minutes at a fixed --throughput, " +
-			"with the settings of the scenario's first producer. Latency objectives then pass without a caveat.",
+			"with the settings of the scenario's first producer. Limits on tail latency can then pass.",
 		Example: "  kafkasim calibrate --out profile.yaml --plot fitted.svg\n" +
 			"  kafkasim calibrate --perf-test perf.txt --cluster prod.yaml --out profile.yaml",
 		Args: argCountBetween(0, 0),

@@ -162,7 +162,7 @@ func TestNewPlanIsSimulatedLikeItsWrittenScenario(t *testing.T) {
 	t.Parallel()
 	var requests []string
 	simulate := func(_ context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
-		requests = append(requests, fmt.Sprint(spec.Seed, spec.Replications, o.SamplesPerIncident, o.OmitsMargins))
+		requests = append(requests, fmt.Sprint(spec.Seed, spec.Replications, o.SamplesPerIncident))
 		return healthyDay(spec, spec.Replications), nil
 	}
 

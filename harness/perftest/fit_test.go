@@ -61,7 +61,7 @@ func verdicts(t *testing.T, spec *scenario.Spec, model string) string {
 func TestCalibrationReplacesTheCaveatWithTheMeasuredTail(t *testing.T) {
 	messages := golden.NewMessages(t)
 	spec := testedCluster(t)
-	if got := verdicts(t, spec, "batch"); got != "pass* pass* pass pass" {
+	if got := verdicts(t, spec, "batch"); got != "inconclusive inconclusive pass pass" {
 		t.Errorf("before the calibration: %s", got)
 	}
 	summary, err := ParseSummary(summaryLine("30000 steady state", "13 ms 50th, 14 ms 95th, 114 ms 99th, 190"))

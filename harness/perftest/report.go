@@ -22,7 +22,7 @@ func (c *Calibration) WriteProfile(w io.Writer) error {
 		"wakeup":         median,
 		"client_delay":   median,
 		"write_stall":    tail,
-		"calibrated":     "latency objectives get no caveat",
+		"calibrated":     "limits on tail latency can pass",
 	})
 }
 

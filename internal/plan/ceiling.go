@@ -39,7 +39,7 @@ func (r *Runner) FindCeiling(
 		}
 
 		spec.Name = format.ByteRate(bytes, 3)
-		judged, err := r.judgeWithoutMargins(ctx, spec, model, samplesPerComparedIncident)
+		judged, err := r.judgeWithoutWindows(ctx, spec, model, samplesPerComparedIncident)
 		return judged.Set, cmp.Or(err, ctx.Err())
 	}
 

@@ -30,14 +30,14 @@ type Runner struct {
 // samplesPerComparedIncident is below the default, because a ceiling and the safety options need many simulations.
 const samplesPerComparedIncident = 12
 
-// judgeWithoutMargins judges a fixed number of a scenario's own runs. A ceiling is next to a limit, so it is always
-// within the flow model's margins. samples is the number of simulations of each incident, or 0 for the default.
-func (r *Runner) judgeWithoutMargins(
+// judgeWithoutWindows judges a fixed number of a scenario's own runs, so a figure within the flow model's margin is
+// inconclusive. samples is the number of simulations of each incident, or 0 for the default.
+func (r *Runner) judgeWithoutWindows(
 	ctx context.Context, spec *scenario.Spec, model string, samples int,
 ) (*study.Result, error) {
 	options := study.Options{
 		Skip:  study.FurtherAnalyses(),
-		Model: models.Options{Plane: model, SamplesPerIncident: samples, OmitsMargins: true},
+		Model: models.Options{Plane: model, SamplesPerIncident: samples},
 	}
 	options.Skip[study.Windows] = true
 	return r.Judge(ctx, spec.WithRuns(spec.Replications), options)

@@ -115,7 +115,7 @@ func (r *Runner) verifyYearlyObjectives(ctx context.Context, p *Provider) error 
 		p.DurabilityCoverage = p.SimulationOutcomes[0].Results.Years.DescribeCoverage()
 	} else if !r.SkipsSimulation && p.Status.Outcome == Passed {
 		year := p.OneYearDurabilitySpec(spec)
-		judged, err := r.judgeWithoutMargins(ctx, year, modelname.Yearly, 0)
+		judged, err := r.judgeWithoutWindows(ctx, year, modelname.Yearly, 0)
 		switch {
 		case ctx.Err() != nil:
 			p.Status = earlyStopStatus(ctx, "the yearly simulation did not finish")

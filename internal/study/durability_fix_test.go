@@ -113,6 +113,7 @@ func TestFixIsRejectedIfItFailsAnotherObjective(t *testing.T) {
 	set := explainTwoTopics(
 		t,
 		"faults=[{at: 0 s, kind: network_delay, between: [[broker 1], [other brokers]], delay: 20 ms}]",
+		"cluster.hardware.calibrated=true", // Only then can so short a tail pass.
 		"objectives=['loss.worst.acked{faults=1} == 0', 'p99(produce.latency{topic=clicks}) < 15 ms']",
 	)
 	if loss := set.MainWorstLoss(); set.Objectives[1].Verdict != result.Pass || len(loss.Cures) > 0 ||

@@ -89,6 +89,24 @@ func TestUnfinishedWindowsLeaveAResultWithAWarning(t *testing.T) {
 	}
 }
 
+func TestWindowsWithoutMemoryWithholdThePassesThatTheyCheck(t *testing.T) {
+	t.Parallel()
+	spec := loadOrders(t, "runs=6", "objectives=[max(produce.stall) < 1 h, records.lost.client_crash == 0]")
+	judged, err := study.Judge(t.Context(), spec, study.Options{
+		Model:       models.Options{Plane: modelname.Flow},
+		MemoryGuard: func(unit.Bytes, int) (int, error) { return 0, errors.New("no memory") },
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	stall := judged.Set.Objectives[0]
+	proven := judged.Set.Objectives[1]
+	if stall.Verdict != result.Inconclusive || stall.Withheld != result.Pass || proven.Verdict != result.Pass {
+		t.Errorf("got %+v, want a withheld pass and a proof", judged.Set.Objectives)
+	}
+}
+
 func TestDeadlineLeavesTheLastCompleteRound(t *testing.T) {
 	t.Parallel()
 	options := study.Options{Model: models.Options{DesiredRunCount: func(*result.Set) int { return 2 }}}

@@ -88,7 +88,8 @@ func TestWindowsGiveTheFiguresOfTheWholeRun(t *testing.T) {
 func TestWindowsDoNotClearALongSlowdown(t *testing.T) {
 	t.Parallel()
 	set := runWith(t, flowCase("flow-misses-slow-records"), study.Options{Skip: withoutCause},
-		"runs=6", "faults.0.duration=3 h", "objectives=[p99(delivery.latency) < 150 ms]")
+		"runs=6", "faults.0.duration=3 h", "cluster.hardware.calibrated=true",
+		"objectives=[p99(delivery.latency) < 150 ms]")
 	if o := set.Objectives[0]; o.Verdict == pass {
 		t.Errorf("it passes: %+v", o)
 	}

@@ -43,7 +43,7 @@ func decide(o *scenario.Objective, out objectiveOutcome, limitations []limitatio
 				return objectiveOutcome{reason: l.reason}
 			}
 		case guessed:
-			if out.isMetSoFar() || (l.mayOverstate && out.verdict != result.NoData) {
+			if out.isMetSoFar() || out.lacksOnlyRuns(o) || (l.mayOverstate && out.verdict != result.NoData) {
 				out = withhold(out, l)
 			}
 		}
@@ -74,6 +74,12 @@ func decideOpenEnd(o *scenario.Objective, out objectiveOutcome, l limitation) ob
 // isMetSoFar reports whether an objective passes, or has held in each of too few runs.
 func (out *objectiveOutcome) isMetSoFar() bool {
 	return out.verdict == result.Pass || (out.verdict == result.Inconclusive && out.basis == result.ByRuns)
+}
+
+// lacksOnlyRuns reports whether an estimate meets its limit, and further runs would confirm that.
+func (out *objectiveOutcome) lacksOnlyRuns(o *scenario.Objective) bool {
+	return out.verdict == result.Inconclusive && out.runsNeeded > 0 && o.Alert == nil &&
+		satisfiesLimit(out.estimate.Value, o.Op, o.Value)
 }
 
 // withhold makes a verdict inconclusive for a reason that more runs do not change.

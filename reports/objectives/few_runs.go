@@ -33,10 +33,8 @@ func (ev *objectiveEvaluator) passFarWithinLimit(out objectiveOutcome) objective
 		return out
 	}
 
-	isRandom := func(f scenario.Fault) bool { return f.Process != nil }
 	values := result.DropNaN(ev.metric.PerRunValues(highestStatistic(o, ev.metric.Kind)))
-	if len(values) < max(minRunsForPrediction, ev.results.Replications) ||
-		slices.ContainsFunc(ev.trafficCoverage.spec.Faults, isRandom) {
+	if len(values) < max(minRunsForPrediction, ev.results.Replications) || ev.hasRandomFault() {
 		return out
 	}
 

@@ -3,12 +3,9 @@ package objectives
 import (
 	"fmt"
 	"math"
-	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
@@ -37,22 +34,6 @@ func (ev *objectiveEvaluator) findGuesses() (all []limitation) {
 	case isInvented && (isLag(name) || ev.isDurableOnlyByReads(name)):
 		add(reason)
 	}
-	if ev.results.HardwareGuess != nil { // The result then does not describe the user's cluster.
-		all = append(all, limitation{
-			status: guessed, reason: "the default hardware is the bottleneck", mayOverstate: true,
-		})
-	}
-	if ev.results.HasWarning(diag.ProviderQuotaExceeded) { // The models do not simulate the provider's throttling.
-		add("the traffic exceeds a quota of the provider")
-	}
-	for _, d := range spec.ClientDefects {
-		affects := name == d.Metric || (d.Metric == "" && trafficRequirementOf(name) != needsNoRecords)
-		if affects && ev.results.Origin != result.Measured &&
-			result.IsCovered(ev.objective.Metric, []string{name}, tally.RelatedLabels(spec, d.Client)) {
-			add(d.Reason)
-			break
-		}
-	}
 	return all
 }
 
@@ -78,12 +59,5 @@ func (ev *objectiveEvaluator) isDurableOnlyByReads(name string) bool {
 }
 
 func dependsOnDurabilitySettings(name string) bool {
-	prefixes := []string{
-		metricname.RecordsLostAcked,
-		metricname.RecordsLostUnconfirmed,
-		metricname.RecordsTruncated,
-		"durability.",
-		"loss.",
-	}
-	return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
+	return hasPrefixIn(ackedLosses, name) || name == metricname.RecordsLostUnconfirmed
 }

@@ -28,8 +28,9 @@
 //
 // These rules assume that the figure is complete. Function decide then applies its status: it may be a lower bound or
 // endless (unfinished.go), not computed (omissions.go, coverage.go), or rest on a guess (guesses.go, guessed_lag.go,
-// margin.go). The status of a metric without labels is the weakest among its topics and clients. A pass
-// within the model's margin against real Kafka stays a pass, and gets a caveat.
+// margin.go, latency.go). It may also lack an effect that a warning describes (warning_table.go).
+// The status of a metric without labels is the weakest among its topics and clients. A pass within the model's margin
+// against real Kafka stays a pass, and gets a caveat.
 //
 // Real Kafka is measured in only a few runs. An objective that holds in every measured run passes,
 // and the verdict states the number of runs.
@@ -189,7 +190,8 @@ func (ev *objectiveEvaluator) forObjective(o *scenario.Objective) *objectiveEval
 func (ev *objectiveEvaluator) decideOutcome() objectiveOutcome {
 	observed, limitations := ev.observe()
 	if !ev.isExpectation {
-		limitations = append(limitations, ev.findGuesses()...)
+		limitations = slices.Concat(limitations, ev.findGuesses(), ev.findUnderminingWarnings(observed),
+			ev.findUncalibratedTail(observed))
 	}
 	if ev.results.IsScreening {
 		limitations = append(limitations, limitation{status: guessed, reason: "the scenario was only screened"})

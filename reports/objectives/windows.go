@@ -293,6 +293,7 @@ func EvaluateBeforeWindows(set *result.Set, spec *scenario.Spec) []result.Object
 	if set.Plane == modelname.Flow {
 		unlimited.Omissions = nil
 		unlimited.Approximations = nil
+		unlimited.Warnings = slices.DeleteFunc(slices.Clone(set.Warnings), isOfFlowModel)
 	}
 	return Verdicts(unlimited, spec)
 }

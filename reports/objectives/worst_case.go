@@ -1,6 +1,8 @@
 package objectives
 
 import (
+	"slices"
+
 	"github.com/kafkasim/kafkasim/models/bounds/lossbound"
 	"github.com/kafkasim/kafkasim/models/evidence"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -28,7 +30,7 @@ func newWorstCaseJudge(set *result.Set, spec *scenario.Spec, whole *result.Worst
 		counted := *o
 		counted.Metric = metricname.RecordsLostAcked + w.Labels()
 		ev := objectiveEvaluator{results: set, trafficCoverage: coverage, objective: &counted}
-		limitations := ev.findGuesses()
+		limitations := slices.Concat(ev.findGuesses(), ev.findUnderminingWarnings(objectiveOutcome{}))
 		if measure != result.TotalLoss {
 			if reason := coverage.noDataReason(counted.Metric); reason != "" {
 				return objectiveOutcome{reason: reason}.toResult(o, "records")

@@ -1,7 +1,8 @@
 // Package diag provides the building blocks of diagnostics for scenarios and runs: the Problem and Warning
 // types and their kinds, suggestions for misspelled names, and the redaction of secrets.
 //
-// A new warning needs a kind in kinds.go, and is raised with Kind.Warning.
+// A new warning needs a kind in kinds.go, and is raised with Kind.Warning. Its entry in
+// reports/objectives/warning_table.go states which passes it withholds.
 //
 // # Where code reads words
 //

@@ -50,9 +50,9 @@ const (
 	FewerRuns                Kind = "fewer_runs" // the default number of runs was reduced
 	TrafficNotApplied        Kind = "traffic_not_applied"
 	FaultDuringDegradation   Kind = "fault_during_degradation"
-	StreamsPartitionsAdded   Kind = "streams_partitions_added"
-	RequestQuotaIgnored      Kind = "request_quota_ignored"
-	QuotaDuringOutage        Kind = "quota_during_outage"
+	StreamsPartitionsAdded   Kind = "streams_partitions_added" // Subject is the client's label
+	RequestQuotaIgnored      Kind = "request_quota_ignored"    // Subject is the client's label
+	QuotaDuringOutage        Kind = "quota_during_outage"      // Subject is the client's label
 	CombinationIgnored       Kind = "combination_ignored"
 	RecoveryNotReported      Kind = "recovery_not_reported"
 	WindowsNotReported       Kind = "windows_not_reported"
@@ -77,16 +77,127 @@ const (
 	ShareLagOverstated      Kind = "share_lag_overstated"
 )
 
-// Kinds of warnings about a scenario that code outside the parser inspects. The parser names its other
-// kinds where it raises them.
+// Kinds of warnings about a scenario's cluster and topics.
 const (
-	ThrottleTooLow     Kind = "throttle_too_low"
-	DisksTooSmall      Kind = "disks_too_small"
-	BurstCreditsRunOut Kind = "burst_credits_run_out"
-	LogsStartEmpty     Kind = "logs_start_empty"
-	RareRandomFault    Kind = "rare_random_fault"
-	ZonesNotListed     Kind = "zones_not_listed"
-	RecordTooLarge     Kind = "record_too_large"
+	ThrottleTooLow              Kind = "throttle_too_low"
+	DisksTooSmall               Kind = "disks_too_small"
+	BurstCreditsRunOut          Kind = "burst_credits_run_out"
+	LogsStartEmpty              Kind = "logs_start_empty"
+	LogSizeAssumed              Kind = "log_size_assumed"
+	LogsExceedDisk              Kind = "logs_exceed_disk"
+	ZonesNotListed              Kind = "zones_not_listed"
+	QuorumInOneRack             Kind = "quorum_in_one_rack"
+	MinISRCapped                Kind = "min_isr_capped"
+	TimeoutsConflict            Kind = "timeouts_conflict"
+	SocketBuffersTooSmall       Kind = "socket_buffers_too_small"
+	KafkaVersionTooOld          Kind = "kafka_version_too_old"
+	KafkaVersionTooNew          Kind = "kafka_version_too_new"
+	SettingNeedsNewerKafka      Kind = "setting_needs_newer_kafka"
+	CompactionIgnored           Kind = "compaction_ignored"
+	CleanerOff                  Kind = "cleaner_off"
+	TieringSavesNothing         Kind = "tiering_saves_nothing"
+	ObjectStoreUnused           Kind = "object_store_unused"
+	QuotaUnused                 Kind = "quota_unused"
+	OffsetsTopicUnavailable     Kind = "offsets_topic_unavailable"
+	TransactionTopicUnavailable Kind = "transaction_topic_unavailable"
+)
+
+// Kinds of warnings about a scenario's producers and their traffic.
+const (
+	RecordTooLarge             Kind = "record_too_large"
+	ProducerIdle               Kind = "producer_idle"
+	CustomPartitioner          Kind = "custom_partitioner"
+	CompressionRatioUnused     Kind = "compression_ratio_unused"
+	RequestsMayQueue           Kind = "requests_may_queue"
+	JavaTransactionsAssumed    Kind = "java_transactions_assumed"
+	TransactionIntervalAssumed Kind = "transaction_interval_assumed"
+	TransactionTooLong         Kind = "transaction_too_long"
+	SingleInstanceInZones      Kind = "single_instance_in_zones"
+	StandbyTooLate             Kind = "standby_too_late"
+	StandbyNotConsumed         Kind = "standby_not_consumed"
+	RateUnitSuspect            Kind = "rate_unit_suspect"
+	ScheduleOffset             Kind = "schedule_offset"
+	TraceNote                  Kind = "trace_note"
+	TraceCaveat                Kind = "trace_caveat"
+	TraceStartsDiffer          Kind = "trace_starts_differ"
+)
+
+// Kinds of warnings about a scenario's consumer groups.
+const (
+	TopicNotWritten            Kind = "topic_not_written"
+	GroupCannotStart           Kind = "group_cannot_start"
+	GroupSizeRounded           Kind = "group_size_rounded"
+	ConcurrencyIgnored         Kind = "concurrency_ignored"
+	FetchTimesOut              Kind = "fetch_times_out"
+	FetchWaitTooLong           Kind = "fetch_wait_too_long"
+	BackoffExceedsPollInterval Kind = "backoff_exceeds_poll_interval"
+	BackoffPauseAssumed        Kind = "backoff_pause_assumed"
+	OffsetStoreAssumed         Kind = "offset_store_assumed"
+	ClientRackUnknown          Kind = "client_rack_unknown"
+	ClientRackUnused           Kind = "client_rack_unused"
+	ClientRackShared           Kind = "client_rack_shared"
+	RackAssignmentIgnored      Kind = "rack_assignment_ignored"
+	ForwardedRecordTooLarge    Kind = "forwarded_record_too_large"
+	ChangelogEmpty             Kind = "changelog_empty"
+	StreamsSettingUnused       Kind = "streams_setting_unused"
+	SessionGapTooShort         Kind = "session_gap_too_short"
+	ShareLocksExpire           Kind = "share_locks_expire"
+)
+
+// Kinds of warnings about a scenario's autoscalers.
+const (
+	AutoscalerTopicsDiffer  Kind = "autoscaler_topics_differ"
+	AutoscalerNeverStarts   Kind = "autoscaler_never_starts"
+	AutoscalerOscillates    Kind = "autoscaler_oscillates"
+	AutoscalerMaxTooHigh    Kind = "autoscaler_max_too_high"
+	AutoscalerMayStick      Kind = "autoscaler_may_stick"
+	AutoscalerTargetTooLow  Kind = "autoscaler_target_too_low"
+	AutoscalerTargetTooHigh Kind = "autoscaler_target_too_high"
+	ShareAutoscalerCapped   Kind = "share_autoscaler_capped"
+	ShareLagAssumed         Kind = "share_lag_assumed"
+)
+
+// Kinds of warnings about a scenario's faults and failovers.
+const (
+	RareRandomFault          Kind = "rare_random_fault"
+	FaultNeverOccurs         Kind = "fault_never_occurs"
+	FaultWithoutEffect       Kind = "fault_without_effect"
+	FaultInWarmup            Kind = "fault_in_warmup"
+	FaultMissesWindow        Kind = "fault_misses_window"
+	FaultDurationIgnored     Kind = "fault_duration_ignored"
+	FaultSparesClients       Kind = "fault_spares_clients"
+	FaultSparesServices      Kind = "fault_spares_services"
+	TraceStartAssumed        Kind = "trace_start_assumed"
+	SharedDisk               Kind = "shared_disk"
+	RestartTooSlow           Kind = "restart_too_slow"
+	EvacuationIncomplete     Kind = "evacuation_incomplete"
+	RereadShortened          Kind = "reread_shortened"
+	SwitchStaysInCluster     Kind = "switch_stays_in_cluster"
+	SwitchWithoutStandby     Kind = "switch_without_standby"
+	SwitchWithoutCheckpoints Kind = "switch_without_checkpoints"
+	SwitchWithoutOutput      Kind = "switch_without_output"
+	SwitchWithoutState       Kind = "switch_without_state"
+	SwitchWithSeveralMirrors Kind = "switch_with_several_mirrors"
+)
+
+// Kinds of warnings about a scenario's services and objectives.
+const (
+	ServiceNeverCalled    Kind = "service_never_called"
+	RetryBufferUnused     Kind = "retry_buffer_unused"
+	ValidatorInactive     Kind = "validator_inactive"
+	RolloutShareLowered   Kind = "rollout_share_lowered"
+	ObjectiveMissesLosses Kind = "objective_misses_losses"
+	PercentageAsNines     Kind = "percentage_as_nines"
+)
+
+// Kinds of warnings about settings and imported files.
+const (
+	SettingIgnored      Kind = "setting_ignored"
+	SettingHarmless     Kind = "setting_harmless"
+	ImportCaveat        Kind = "import_caveat" // the simulation may differ from the file
+	ImportNote          Kind = "import_note"   // a less important remark on how the file was read
+	ManifestKeyIgnored  Kind = "manifest_key_ignored"
+	ManifestKeysIgnored Kind = "manifest_keys_ignored"
 )
 
 // Kinds of warnings about a client library.

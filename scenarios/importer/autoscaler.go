@@ -63,7 +63,7 @@ func (m *manifestImport) handleKeys(n *node, path string, handlers map[string]ke
 		switch {
 		case !known:
 			w := positionedMessage{
-				pos: e.Position, kind: manifestKeyIgnored, text: path + e.Key + " is not modelled and is ignored",
+				pos: e.Position, kind: diag.ManifestKeyIgnored, text: path + e.Key + " is not modelled and is ignored",
 			}
 			if near := diag.Suggest(e.Key, slices.Sorted(maps.Keys(handlers))); near != "" {
 				w.text += "; did you mean " + near + "?"

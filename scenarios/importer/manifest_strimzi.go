@@ -449,11 +449,11 @@ func (r *Importer) reportUnmodelledKeys(m *manifestImport, from *node) {
 	pos.ImportedFrom = append(slices.Clone(from.Items), from)[0].Text
 	for _, name := range unknown {
 		i := slices.IndexFunc(r.caveats, func(n positionedMessage) bool {
-			return n.pos == pos && n.kind == manifestKeysIgnored
+			return n.pos == pos && n.kind == diag.ManifestKeysIgnored
 		})
 		if i < 0 {
 			i = len(r.caveats)
-			r.caveats = append(r.caveats, positionedMessage{pos: pos, kind: manifestKeysIgnored})
+			r.caveats = append(r.caveats, positionedMessage{pos: pos, kind: diag.ManifestKeysIgnored})
 		}
 		if n := &r.caveats[i]; !slices.Contains(n.listedKeys, name) {
 			n.listedKeys = append(n.listedKeys, name)

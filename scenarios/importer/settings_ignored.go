@@ -223,7 +223,7 @@ func warnAboutSettingsWithSameReason(group []*ignoredSetting) (all []Warning) {
 		} else if len(chunk) > 1 {
 			predicate = "are not modelled"
 		}
-		all = append(all, Warning{pos, subject + " " + predicate + ". " + part[0].Reason, "setting_ignored", true})
+		all = append(all, Warning{pos, subject + " " + predicate + ". " + part[0].Reason, diag.SettingIgnored, true})
 	}
 	return all
 }
@@ -309,7 +309,7 @@ func (r *Importer) warnAboutHarmlessSettings() []Warning {
 	case 1:
 		text = "1 setting does not affect the results: " + harmless[0]
 	}
-	return []Warning{{Text: text, Kind: "setting_harmless"}}
+	return []Warning{{Text: text, Kind: diag.SettingHarmless}}
 }
 
 // noteIfCompacted adds the configs of a topic and its cluster to compactedConfigs if the topic is

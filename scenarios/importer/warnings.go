@@ -28,24 +28,16 @@ func (l *messageList) add(pos position, text string) {
 type positionedMessage struct {
 	pos  position
 	text string
-	kind diag.Kind // "" for ImportCaveat or ImportNote
+	kind diag.Kind // "" for diag.ImportCaveat or diag.ImportNote
 	key  string    // an ignored key that can be listed with others in one message
 
-	listedKeys []string // the keys that a message of kind manifestKeysIgnored lists
+	listedKeys []string // the keys that a message of kind diag.ManifestKeysIgnored lists
 	isAboutTLS bool     // whether the message is about a listener with TLS
 }
 
-// Kinds of warnings about imported files.
-const (
-	ImportCaveat        diag.Kind = "import_caveat" // the simulation may differ from the file
-	ImportNote          diag.Kind = "import_note"   // a less important remark on how the file was read
-	manifestKeyIgnored  diag.Kind = "manifest_key_ignored"
-	manifestKeysIgnored diag.Kind = "manifest_keys_ignored"
-)
-
 func (l messageList) asNotes() (all []Warning) {
 	for _, n := range l {
-		all = append(all, Warning{n.pos, n.text, cmp.Or(n.kind, ImportNote), false})
+		all = append(all, Warning{n.pos, n.text, cmp.Or(n.kind, diag.ImportNote), false})
 	}
 	return all
 }
@@ -75,7 +67,7 @@ func (r *Importer) Warnings(isTLSKnown bool) (all []Warning) {
 		if count == 0 || (n.isAboutTLS && isTLSKnown) {
 			continue
 		}
-		w := Warning{n.pos, n.text, cmp.Or(n.kind, ImportCaveat), true}
+		w := Warning{n.pos, n.text, cmp.Or(n.kind, diag.ImportCaveat), true}
 		if count > maxRepeats {
 			w.Text += fmt.Sprintf(" (also in %d other places)", count-1)
 			delete(repeats, n.text)

@@ -11,7 +11,6 @@ import (
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
-	"github.com/kafkasim/kafkasim/scenarios/importer"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -169,7 +168,7 @@ func TestLibrdkafkaConsumerGroupIgnoresMaxPollRecords(t *testing.T) {
 	if with.Groups[0].Config != without.Groups[0].Config {
 		t.Errorf("got %+v, want %+v", with.Groups[0].Config, without.Groups[0].Config)
 	}
-	checkWarning(t, messages, "max.poll.records: 50", with.Warnings, importer.ImportNote)
+	checkWarning(t, messages, "max.poll.records: 50", with.Warnings, diag.ImportNote)
 }
 
 func TestFrameworkNamesAreAcceptedInline(t *testing.T) {
@@ -198,7 +197,7 @@ func TestFrameworkNamesAreAcceptedInline(t *testing.T) {
 	if spec.Groups[0].Members != 2 {
 		t.Errorf("next to members: 2, there are %d consumers", spec.Groups[0].Members)
 	}
-	checkWarning(t, messages, "num.stream.threads next to members", spec.Warnings, importer.ImportCaveat)
+	checkWarning(t, messages, "num.stream.threads next to members", spec.Warnings, diag.ImportCaveat)
 }
 
 func TestOverriddenProtocolIgnoresTheSettingsThatItRejects(t *testing.T) {
@@ -209,25 +208,25 @@ func TestOverriddenProtocolIgnoresTheSettingsThatItRejects(t *testing.T) {
 		warning   diag.Kind
 		want      scenario.Protocol
 	}{
-		{"config: {session.timeout.ms: 10000}", "protocol=consumer", importer.ImportCaveat, scenario.ConsumerProtocol},
-		{"config: {file: session.properties}", "protocol=consumer", importer.ImportCaveat, scenario.ConsumerProtocol},
+		{"config: {session.timeout.ms: 10000}", "protocol=consumer", diag.ImportCaveat, scenario.ConsumerProtocol},
+		{"config: {file: session.properties}", "protocol=consumer", diag.ImportCaveat, scenario.ConsumerProtocol},
 		{
 			"config: {group.protocol: classic, heartbeat.interval.ms: 1000}",
 			"protocol=consumer",
-			importer.ImportCaveat,
+			diag.ImportCaveat,
 			scenario.ConsumerProtocol,
 		},
 		{
 			"protocol: eager, config: {session.timeout.ms: 10000}",
 			"config.group.protocol=consumer",
-			importer.ImportCaveat,
+			diag.ImportCaveat,
 			scenario.ConsumerProtocol,
 		},
-		{"config: {partition.assignment.strategy: range}", "protocol=cooperative", importer.ImportCaveat, scenario.Cooperative},
+		{"config: {partition.assignment.strategy: range}", "protocol=cooperative", diag.ImportCaveat, scenario.Cooperative},
 		{
 			"config: {group.protocol: consumer, group.remote.assignor: range}",
 			"protocol=eager",
-			importer.ImportCaveat,
+			diag.ImportCaveat,
 			scenario.Eager,
 		},
 	} {

@@ -7,7 +7,7 @@ import (
 	"unicode/utf16"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
-	"github.com/kafkasim/kafkasim/scenarios/importer"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
 // basicScenario is a small scenario that the tests rewrite in different encodings and spellings.
@@ -82,7 +82,7 @@ func TestCommonMistakesGetHints(t *testing.T) {
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	checkWarning(t, messages, "1.000/s", spec.Warnings, importer.ImportNote)
+	checkWarning(t, messages, "1.000/s", spec.Warnings, diag.ImportNote)
 	for _, set := range []string{"objectives=[100 ms > p99(produce.latency)]", "objectives=[0 == records.lost.acked]"} {
 		checkProblems(t, messages, set, mustReject(t, basicScenario, set))
 	}

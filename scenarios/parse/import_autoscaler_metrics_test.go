@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
-	"github.com/kafkasim/kafkasim/scenarios/importer"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -46,7 +46,7 @@ func checkImportedAutoscaler(t *testing.T, file, extraKeys, equivalent string, a
 		t.Errorf("%s: got the warnings %#v, want the caveats %v", file, importWarnings, areCaveats)
 	}
 	for _, w := range importWarnings {
-		if w.Kind == importer.ImportCaveat && !w.Doubt {
+		if w.Kind == diag.ImportCaveat && !w.Doubt {
 			t.Errorf("%s: a minor warning has the kind of a caveat: %s", file, w.Message)
 		}
 	}

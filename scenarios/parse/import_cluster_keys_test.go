@@ -6,7 +6,6 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
-	"github.com/kafkasim/kafkasim/scenarios/importer"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 )
@@ -107,21 +106,21 @@ func TestWarnsWhenClusterConfigIsOnlyApproximated(t *testing.T) {
 		{
 			"{brokers: 3, config: {file: x}}",
 			"process.roles=broker\ncontroller.quorum.bootstrap.servers=kafka-controllers:9093",
-			importer.ImportCaveat,
+			diag.ImportCaveat,
 			1,
 			9 * time.Second,
 		},
 		{
 			"{brokers: 3, config: {file: x}}",
 			"zookeeper.connect=a:2181,b:2181,c:2181/kafka",
-			importer.ImportCaveat,
+			diag.ImportCaveat,
 			3,
 			18 * time.Second,
 		},
 		{
 			"{brokers: 3, config: {file: x}}",
 			"zookeeper.connect=a:2181\nzookeeper.session.timeout.ms=6000",
-			importer.ImportCaveat,
+			diag.ImportCaveat,
 			1,
 			6 * time.Second,
 		},

@@ -190,8 +190,8 @@ func TestWarnsAboutInvalidAndUnmodelledSettings(t *testing.T) {
 			`listeners: "PLAINTEXT://:9092", listener.security.protocol.map: "PLAINTEXT:PLAINTEXT,SSL:SSL"`,
 			"",
 		},
-		{kafkaconfig.BrokerScope, "num.partitions: many", importer.ImportCaveat},
-		{kafkaconfig.BrokerScope, "process.roles: banana", importer.ImportCaveat},
+		{kafkaconfig.BrokerScope, "num.partitions: many", diag.ImportCaveat},
+		{kafkaconfig.BrokerScope, "process.roles: banana", diag.ImportCaveat},
 		{kafkaconfig.BrokerScope, "listener.name.external.max.connections: 10", "setting_ignored"},
 		{kafkaconfig.BrokerScope, "listener.name.external.num.network.threads: 10", "setting_ignored"},
 		{

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
-	"github.com/kafkasim/kafkasim/scenarios/importer"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -222,7 +222,7 @@ func TestImportNamesASettingThatTheLibraryLacks(t *testing.T) {
 			{Name: "go.mod", Text: "require github.com/segmentio/kafka-go v0.4.50"},
 		}))
 	timeout, _ := kafkaconfig.FindSetting(s.Producers[0].Settings, "WriteTimeout")
-	if !hasWarningOfKind(s, importer.ImportCaveat) || timeout.Value != "5000ms" {
+	if !hasWarningOfKind(s, diag.ImportCaveat) || timeout.Value != "5000ms" {
 		t.Errorf("%v with the warnings %v", s.Producers[0].Settings, s.Warnings)
 	}
 }
@@ -326,7 +326,7 @@ func TestSwitchNamesWhatItChanges(t *testing.T) {
 	s := mustParseClients(t, "client: kafka-python, config: {enable_idempotence: True, linger_ms: 9}", "",
 		"producers.p.client_version=2.0.2")
 	c := s.Producers[0].Config
-	if c.Idempotence || c.Linger != 9*time.Millisecond || !hasWarningOfKind(s, importer.ImportCaveat) {
+	if c.Idempotence || c.Linger != 9*time.Millisecond || !hasWarningOfKind(s, diag.ImportCaveat) {
 		t.Errorf("kafka-python 2.0.2: %+v", c)
 	}
 	_, problems := parseClients("config: {acks: many}", "", "", mustParseOverrides(t, "producers.p.client=sarama")...)

@@ -8,7 +8,6 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
-	"github.com/kafkasim/kafkasim/scenarios/importer"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -102,7 +101,7 @@ func TestScenarioWithJavaSettingsAndLibrdkafkaFileStillRuns(t *testing.T) {
 	if p := &s.Producers[0]; p.Client != scenario.Java || p.Config.Acks != scenario.AcksLeader {
 		t.Errorf("client %s, acks %v", p.Client.Name(), p.Config.Acks)
 	}
-	checkWarning(t, messages, "request.required.acks=1", caveatsOf(s), importer.ImportCaveat)
+	checkWarning(t, messages, "request.required.acks=1", caveatsOf(s), diag.ImportCaveat)
 }
 
 // Each of the 3 connections carries one partition, and therefore at most 1,000 / linger.ms requests per second.
@@ -159,13 +158,13 @@ func TestFileIsReadWithItsProfileFilesAndDependencies(t *testing.T) {
 		"{file: net/appsettings.json}":                      {"librdkafka true 7ms", ""},
 		"{file: net/appsettings.json, profile: Production}": {"librdkafka true 7ms", ""},
 		"{file: net/appsettings.Production.json}":           {"librdkafka true 7ms", ""},
-		"{file: net/appsettings.json, profile: Prodution}":  {"librdkafka false 7ms", importer.ImportCaveat},
+		"{file: net/appsettings.json, profile: Prodution}":  {"librdkafka false 7ms", diag.ImportCaveat},
 		"{file: application.properties, profile: eu}":       {"java true 7ms", ""},
 		"{file: js/config/default.json}":                    {"librdkafka true 7ms", ""},
 		"{file: py/config.ini}":                             {"librdkafka true 7ms", ""},
 		"{file: go/config.yaml}":                            {"sarama true 7ms", "client_version_differs"},
 		"{file: old/settings/kafka.env}":                    {"kafka-python true 7ms", ""},
-		"{file: any/config.yaml}":                           {"kafka-python false 7ms", importer.ImportCaveat},
+		"{file: any/config.yaml}":                           {"kafka-python false 7ms", diag.ImportCaveat},
 	} {
 		s := parseProducerConfig(t, config, files)
 		p := &s.Producers[0]
@@ -193,7 +192,7 @@ func TestOverriddenClientConvertsSettings(t *testing.T) {
 	if c := &s.Producers[0].Config; c.DeliveryTimeout != 4*time.Second || c.BufferMemory != 2<<20 {
 		t.Errorf("java: %+v", c)
 	}
-	checkWarning(t, messages, "java", caveatsOf(s), importer.ImportCaveat)
+	checkWarning(t, messages, "java", caveatsOf(s), diag.ImportCaveat)
 	s = switchTo("franz-go", producer, group)
 	if s.Producers[0].Config.Acks != scenario.AcksLeader {
 		t.Errorf("franz-go: %v", s.Producers[0].Settings)

@@ -109,7 +109,7 @@ func (s *resolver) resolveProducerConfig(p *scenario.Producer, v *yamlValue[rawP
 	s.resolveQuota(&p.Config.Quota, "producer "+p.Name, &f.user)
 	if p.Config.Transactional {
 		if p.Client == scenario.Librdkafka {
-			s.warnCaveat("java_transactions_assumed", v.node.Position,
+			s.warnCaveat(diag.JavaTransactionsAssumed, v.node.Position,
 				"the transactions of %s follow the Java client's rules. "+
 					"librdkafka needs one more round trip per transaction, so its latency is a little higher", p.Name)
 		}

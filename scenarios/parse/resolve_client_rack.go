@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
@@ -41,7 +42,7 @@ func (s *resolver) resolveClientRack(g *scenario.Group, f *rawConsumerGroup) {
 	}
 	if correction != "" {
 		g.Config.Rack = ""
-		s.warnCaveat("client_rack_unknown", pos,
+		s.warnCaveat(diag.ClientRackUnknown, pos,
 			"%s=%s matches no rack of the cluster, so group %s fetches from leaders. %s",
 			name, written, g.Name, correction)
 		return
@@ -59,23 +60,23 @@ func (s *resolver) resolveClientRack(g *scenario.Group, f *rawConsumerGroup) {
 func (s *resolver) warnAboutClientRack(g *scenario.Group, pos position, rackCount int) {
 	switch name := s.groupCatalog(g).OwnName("client.rack"); {
 	case g.IsShareGroup():
-		s.warn("client_rack_unused", pos,
+		s.warn(diag.ClientRackUnused, pos,
 			"group %s sets client.rack, but a share group always fetches from leaders", g.Name)
 		return
 	case !s.spec.FetchesFromFollowers(g):
-		s.warn("client_rack_unused", pos,
+		s.warn(diag.ClientRackUnused, pos,
 			"group %s sets %s, but fetches from leaders; add replica.selector.class: %s to the cluster's config",
 			g.Name, name, kafkaconfig.RackAwareReplicaSelector)
 	case g.Location == nil &&
 		slices.ContainsFunc(g.Zones, func(zone string) bool { return g.ReportedRack(zone) != zone }):
-		s.warn("client_rack_shared", pos,
+		s.warn(diag.ClientRackShared, pos,
 			"all consumers of group %s fetch from rack %s, although some run in other zones; write %s: own",
 			g.Name, g.Config.Rack, name)
 	}
 	// Assignors consider racks only if some partition has no replica in some rack (KIP-881).
 	i := slices.IndexFunc(g.Topics, func(t int) bool { return s.spec.Topics[t].ReplicationFactor < rackCount })
 	if i >= 0 && g.Config.Rack == kafkaconfig.OwnRack {
-		s.warnCaveat("rack_assignment_ignored", pos,
+		s.warnCaveat(diag.RackAssignmentIgnored, pos,
 			"rack-aware partition assignment is not modelled. Topic %s has fewer replicas than there are racks, "+
 				"so the traffic of group %s between zones may be overestimated",
 			s.spec.Topics[g.Topics[i]].Name, g.Name)

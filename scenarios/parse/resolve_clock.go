@@ -4,6 +4,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/formats/timeseries"
 	"github.com/kafkasim/kafkasim/scenarios/importer"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
@@ -128,7 +129,7 @@ func (s *resolver) warnAboutScheduleOffset(at *yamlValue[time.Duration]) {
 	if err != nil || start.TimeOfDay < time.Minute || isClockTime(at.node) {
 		return
 	}
-	s.warnCaveat("schedule_offset", at.node.Position,
+	s.warnCaveat(diag.ScheduleOffset, at.node.Position,
 		"the steps of the schedule count from the start of the run at %s; for a time of day, write at: %q",
 		start.FormatTimeOfDay(), timeseries.ClockTime{TimeOfDay: at.val}.FormatTimeOfDay())
 }

@@ -116,7 +116,6 @@ func (s *resolver) resolveRacks(f *rawCluster, brokers int) []string {
 // resolveHardware returns the hardware that f specifies. If f is empty, it returns fallback, or the
 // default profile if fallback is nil.
 func (s *resolver) resolveHardware(f *rawHardware, fallback *scenario.Hardware) *scenario.Hardware {
-	const defaultProfile = "container"
 	switch {
 	case f.profileName.valid:
 		return s.lookupProfile(f.profileName.val, f.profileName.node.Position)
@@ -133,7 +132,7 @@ func (s *resolver) resolveHardware(f *rawHardware, fallback *scenario.Hardware) 
 	case fallback != nil:
 		return fallback
 	}
-	return s.lookupProfile(defaultProfile, position{})
+	return s.lookupProfile(scenario.ContainerProfile, position{})
 }
 
 // omitted returns which of the inherited omissions f leaves open.

@@ -3,8 +3,10 @@ package parse
 import (
 	"slices"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -22,7 +24,7 @@ func (s *resolver) warnAboutCompaction() {
 		}
 	}
 	if len(withoutKeys) > 0 {
-		s.warnCaveat("compaction_ignored", position{},
+		s.warnCaveat(diag.CompactionIgnored, position{},
 			"compaction of %s is not simulated, because the number of keys is unknown, so disk usage, "+
 				"re-replication time and backlogs are too high; "+
 				"give each producer a key count, such as keys: {count: 1000000}",
@@ -30,7 +32,7 @@ func (s *resolver) warnAboutCompaction() {
 	}
 	for i := range s.spec.Clusters {
 		if !s.spec.Clusters[i].Config.Cleaner.IsRunning() {
-			s.warnCaveat("cleaner_off", s.rawClusterAt(i).node.Position,
+			s.warnCaveat(diag.CleanerOff, s.rawClusterAt(i).node.Position,
 				"the log cleaner is off, so nothing is compacted; __consumer_offsets then grows without limit, "+
 					"which is not simulated; "+
 					"set log.cleaner.enable=true and log.cleaner.threads to at least 1")
@@ -61,16 +63,18 @@ func (s *resolver) resolveChangelog(g *scenario.Group, state *yamlValue[rawConsu
 func (s *resolver) warnAboutChangelogs() {
 	for i := range s.spec.Groups {
 		g := &s.spec.Groups[i]
+		first := len(s.spec.Warnings)
 		switch {
 		case g.State == nil || g.State.Changelog == nil:
 		case len(s.spec.TopicInflows(*g.State.Changelog)) == 0:
-			s.warnCaveat("changelog_empty", position{},
+			s.warnCaveat(diag.ChangelogEmpty, position{},
 				"nothing writes to the changelog of group %s, so its state is empty; add a producer for topic %s, "+
 					"or forward to it", g.Name, s.spec.Topics[*g.State.Changelog].Name)
 		case !s.rawClusterAt(g.Cluster).val.hasFullLogs.isSet() && !s.spec.NeedsYearlyModel():
-			s.warnCaveat("changelog_empty", position{},
+			s.warnCaveat(diag.ChangelogEmpty, position{},
 				"the changelog of group %s starts empty, so restores finish too soon; "+
 					"add logs: full to the cluster, or logs: empty if it is new", g.Name)
 		}
+		s.assignWarnings(first, metricname.OfGroup(g.Name))
 	}
 }

@@ -3,6 +3,7 @@ package parse
 import (
 	"slices"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -25,7 +26,7 @@ func (s *resolver) resolveCompression(p *scenario.Producer, f *rawProducer) {
 		p.Config.CompressionRatio = 1 / ratio.val
 		p.Compression.RatioSourceLine = ratio.node.Line
 	case ratio.val != 1:
-		s.warn("compression_ratio_unused", ratio.node.Position,
+		s.warn(diag.CompressionRatioUnused, ratio.node.Position,
 			"compression_ratio has no effect because producer %s does not compress; set %s in its config, "+
 				"or remove compression_ratio",
 			p.Name, s.producerCatalog(p).OwnName("compression.type"))

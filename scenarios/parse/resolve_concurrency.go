@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -60,7 +61,7 @@ func (s *resolver) resolveGroupSize(g *scenario.Group, v *yamlValue[rawConsumerG
 	}
 	g.Members = pods * g.ConsumersPerPod()
 	if g.MembersAreConsumers && f.memberCount.valid && g.Members != f.memberCount.val {
-		s.warn("group_size_rounded", f.memberCount.node.Position,
+		s.warn(diag.GroupSizeRounded, f.memberCount.node.Position,
 			"members counts consumers and each pod runs %d, so the group starts with %s; if members counts pods, "+
 				"add concurrency: %d next to it",
 			g.Concurrency, g.FormatPodCount(pods), g.Concurrency)
@@ -104,7 +105,7 @@ func (s *resolver) resolveConcurrency(g *scenario.Group, f *rawConsumerGroup) {
 		g.Concurrency = f.membersPerPod.val
 		g.MembersAreConsumers = imported
 	case imported:
-		s.warnCaveat("concurrency_ignored", pos,
+		s.warnCaveat(diag.ConcurrencyIgnored, pos,
 			tooMany+", so each pod is simulated with 1 consumer; lower the autoscaler's max", size,
 			format.Int(maxClients))
 	default:

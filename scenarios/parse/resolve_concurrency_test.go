@@ -7,7 +7,6 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
-	"github.com/kafkasim/kafkasim/scenarios/importer"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -37,12 +36,12 @@ func TestConcurrencySetsConsumersPerPod(t *testing.T) {
 		{keda + "config: {file: streams.properties}", 3, 6, 3, ""},
 		{keda + "config: {file: quarkus.properties}", 3, 6, 3, ""},
 		{keda + "config: {file: connect.properties}", 1, 2, 1, ""},
-		{keda + "config: {file: unknown.properties}", 1, 2, 1, importer.ImportCaveat},
+		{keda + "config: {file: unknown.properties}", 1, 2, 1, diag.ImportCaveat},
 		{keda + "concurrency: 2, config: {file: spring.properties}", 2, 4, 2, ""},
 		{keda + "members: 6, config: {file: spring.properties}", 6, 6, 3, ""},
 		{keda + "members: 2, config: {file: spring.properties}", 3, 6, 3, "group_size_rounded"},
-		{"members: 2, config: {file: spring.properties}", 2, 2, 1, importer.ImportCaveat},
-		{"config: {file: spring.properties}", 3, 3, 1, importer.ImportNote},
+		{"members: 2, config: {file: spring.properties}", 2, 2, 1, diag.ImportCaveat},
+		{"config: {file: spring.properties}", 3, 3, 1, diag.ImportNote},
 		{"config: {file: deployment.yaml}", 6, 6, 3, ""},
 		{"concurrency: 3, autoscaler: {kind: keda, min: 1, max: 16}", 3, 48, 3, "autoscaler_max_too_high"},
 	} {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -41,7 +42,7 @@ func (s *resolver) resolveEvacuation(out *scenario.Fault, f *rawFault) {
 				"standby topic; add the topics there", from, to,
 		)
 	case len(x.topicsWithoutDestination) > 0:
-		s.warn("evacuation_incomplete", f.destination.node.Position,
+		s.warn(diag.EvacuationIncomplete, f.destination.node.Position,
 			"traffic to %s stays in cluster %s, because %s has neither a topic with the same name nor the "+
 				"producers' standby topic; add the topics there",
 			strings.Join(x.topicsWithoutDestination, ", "), from, to)

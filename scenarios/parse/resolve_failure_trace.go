@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/formats/timeseries"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -38,7 +39,7 @@ func (s *resolver) importFailureTrace(f *rawFault, rule scenario.FaultSyntax, cl
 		s.errorf(f.traceFile.node.Position, "file: %s, %v", f.traceFile.val, err)
 	}
 	if assumedStart != "" {
-		s.warnCaveat("trace_start_assumed", f.traceFile.node.Position,
+		s.warnCaveat(diag.TraceStartAssumed, f.traceFile.node.Position,
 			"%s contains clock times, so the run is assumed to start at %s; for a different start, "+
 				"use times since the start of the run, such as 3 h", f.traceFile.val, assumedStart)
 	}

@@ -44,10 +44,11 @@ func (s *resolver) warnAboutClientLibraries() {
 	isReported := map[diag.Kind]bool{}
 	check := func(c *kafkaconfig.ClientCatalog, settings []scenario.Setting, client string, n *node) {
 		for _, w := range c.Caveats(settings) {
+			ofClient := scenario.ClientWarning{Warning: w.About(client)}
 			if w.Kind == diag.ClientVersionDiffers {
-				defect := scenario.ClientDefect{Client: client, Metric: c.MetricOfDefect(), Reason: w.Text}
-				s.spec.ClientDefects = append(s.spec.ClientDefects, defect)
+				ofClient.Metric = c.MetricOfDefect()
 			}
+			s.spec.ClientWarnings = append(s.spec.ClientWarnings, ofClient)
 			if !isReported[w.Kind] {
 				isReported[w.Kind] = true
 				s.warnCaveat(w.Kind, n.Position, "%s", w.Text)

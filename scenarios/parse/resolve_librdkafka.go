@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -32,7 +33,7 @@ func (s *resolver) resolveOffsetStore(g *scenario.Group, delivery *yamlValue[sce
 		return
 	}
 	if !g.Config.Librdkafka.AutoOffsetStore {
-		s.warnCaveat("offset_store_assumed", delivery.node.Position,
+		s.warnCaveat(diag.OffsetStoreAssumed, delivery.node.Position,
 			"delivery: at_least_once is not %s's default. The simulation assumes that group %s commits its offsets "+
 				"itself, after processing",
 			g.Client.Name(), g.Name)
@@ -47,7 +48,7 @@ func (s *resolver) resolveOffsetStore(g *scenario.Group, delivery *yamlValue[sce
 		)
 		return
 	}
-	s.warnCaveat("offset_store_assumed", delivery.node.Position,
+	s.warnCaveat(diag.OffsetStoreAssumed, delivery.node.Position,
 		"delivery: at_least_once is not librdkafka's default. The simulation assumes that group %s sets %s=false "+
 			"and stores each offset after processing", g.Name, name)
 	g.Config.Librdkafka.AutoOffsetStore = false
@@ -58,7 +59,7 @@ func (s *resolver) resolveOffsetStore(g *scenario.Group, delivery *yamlValue[sce
 func (s *resolver) warnAboutQueuingRequests() {
 	for i := range s.file.producers.val {
 		if p := &s.spec.Producers[i]; s.spec.HasQueuingRequests(p) {
-			s.warnCaveat("requests_may_queue", s.file.producers.val[i].node.Position,
+			s.warnCaveat(diag.RequestsMayQueue, s.file.producers.val[i].node.Position,
 				"the requests of producer %s may queue for seconds, because librdkafka sends one per partition. "+
 					"A longer linger.ms avoids this", p.Name)
 			return

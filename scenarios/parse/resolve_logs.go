@@ -117,7 +117,7 @@ func (s *resolver) warnAboutFullLogs(cluster int, pos position, sizeMatters bool
 		if !sizeMatters || s.spec.Topics[i].Cluster != cluster || s.spec.InitialLogAge(i) != scenario.UnlimitedLogAge {
 			continue
 		}
-		s.warnCaveat("log_size_assumed", pos,
+		s.warnCaveat(diag.LogSizeAssumed, pos,
 			"topic %s has unlimited retention, so logs: full assumes that it holds %s of records; "+
 				"set retention.ms to the age of its oldest record",
 			s.spec.Topics[i].Name, format.ExactDuration(scenario.UnlimitedLogAge))
@@ -141,7 +141,7 @@ func (s *resolver) warnIfLogsExceedLocalDisk(cluster int, pos position) {
 	used := slices.Max(usage)
 	b := &s.spec.Clusters[cluster].Brokers[slices.Index(usage, used)]
 	if size := b.Hardware.LocalDiskSize(); b.Hardware.Disk == 0 && size > 0 && used > float64(size) {
-		s.warnCaveat("logs_exceed_disk", pos,
+		s.warnCaveat(diag.LogsExceedDisk, pos,
 			"the full logs need %.1f TB on broker %d, but its instance type has only %.1f TB, "+
 				"and the simulation assumes that they fit; "+
 				"lower retention.ms or retention.bytes, add brokers, or set hardware.disk to the real size", used/1e12,

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -88,11 +89,11 @@ func (s *resolver) rolloutStepNumbers() (numbers []string) {
 func (s *resolver) warnAboutRollout(f *rawRollout) {
 	switch sample := &f.validator.val.sample; {
 	case f.validator.valid && f.shadow.valid && f.shadow.val == 0:
-		s.warn("validator_inactive", f.shadow.node.Position,
+		s.warn(diag.ValidatorInactive, f.shadow.node.Position,
 			"the validator can never raise its alarm, because there are no shadow requests to compare; "+
 				"raise shadow above 0 %%")
 	case sample.valid && sample.val == 0:
-		s.warn("validator_inactive", sample.node.Position,
+		s.warn(diag.ValidatorInactive, sample.node.Position,
 			"the validator can never raise its alarm, because it compares none of the shadow requests; "+
 				"raise sample above 0 %%")
 	}
@@ -100,12 +101,12 @@ func (s *resolver) warnAboutRollout(f *rawRollout) {
 		switch before, after := &f.steps.val[i-1].val.share, &f.steps.val[i].val.share; {
 		case !before.valid || !after.valid || after.val >= before.val || after.val == 0:
 		case !strings.Contains(before.node.Text, "%"):
-			s.warn("rollout_share_lowered", before.node.Position,
+			s.warn(diag.RolloutShareLowered, before.node.Position,
 				"share: %[1]s means %[2]s %% of users, and the next step lowers that to %[3]s; "+
 					"if you meant a percentage, write %[1]s %%",
 				before.node.Text, strconv.FormatFloat(100*before.val, 'g', 6, 64), after.node.Text)
 		default:
-			s.warn("rollout_share_lowered", after.node.Position,
+			s.warn(diag.RolloutShareLowered, after.node.Position,
 				"this step lowers the share of users on the new path from %s to %s; each share is the total, "+
 					"not an increase, so list them in ascending order",
 				before.node.Text, after.node.Text)
@@ -119,7 +120,7 @@ func (s *resolver) warnAboutUnseenWrongResults(entryServices []int) {
 	for i := range s.spec.Services {
 		isWrong := func(f scenario.Fault) bool { return f.Kind == scenario.ServiceWrong && f.Target.Service == i }
 		if calls[i] == 0 && slices.ContainsFunc(s.spec.Faults, isWrong) {
-			s.warn("fault_without_effect", s.file.services.val[i].pos,
+			s.warn(diag.FaultWithoutEffect, s.file.services.val[i].pos,
 				"service_wrong on %s has no effect: only responses to requests are checked, "+
 					"and no request calls it; target a service that requests reach", s.spec.Services[i].Name)
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -169,7 +170,7 @@ func (s *resolver) warnAboutShareGroup(g *scenario.Group, pos position) {
 	fullPoll := min(int(g.Config.MaxPollRecords), partitions*g.Config.Share.MaxRecordLocks)
 	fits := lock.Seconds() * float64(g.Processing.Threads) / g.Processing.TotalTimePerRecord().Seconds()
 	if fits <= float64(fullPoll) {
-		s.warnCaveat("share_locks_expire", pos,
+		s.warnCaveat(diag.ShareLocksExpire, pos,
 			"group %s may never recover from a backlog, even a random one, "+
 				"because a full poll outlasts its locks (%s) and is then delivered again; "+
 				"lower max.poll.records or raise share.record.lock.duration.ms",
@@ -177,12 +178,12 @@ func (s *resolver) warnAboutShareGroup(g *scenario.Group, pos position) {
 	}
 	a := g.Autoscaler
 	if a != nil && isCappedByPartitions(a) && a.Max > partitions {
-		s.warn("share_autoscaler_capped", pos,
+		s.warn(diag.ShareAutoscalerCapped, pos,
 			"the autoscaler of %s stops at %s, although a share group can use more; set allow_idle_consumers: true",
 			g.Name, g.FormatPodCount(partitions))
 	}
 	if len(s.spec.Alerts) > 0 || (a != nil && a.Kind == "keda") {
-		s.warnCaveat("share_lag_assumed", pos,
+		s.warnCaveat(diag.ShareLagAssumed, pos,
 			"autoscalers and exporters are assumed to see the lag of share group %s; check that yours do, "+
 				"because a share group has no committed offsets", g.Name)
 	}

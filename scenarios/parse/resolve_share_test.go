@@ -7,7 +7,6 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
-	"github.com/kafkasim/kafkasim/scenarios/importer"
 )
 
 func shareScenario(clusterKeys, groupKeys string) string {
@@ -45,7 +44,7 @@ func TestShareGroupProblems(t *testing.T) {
 		{[]string{"cluster.kafka=4.2", "consumers.g.config.share.delivery.count.limit=3"}, ""},
 		{[]string{"consumers.g.members=201"}, ""},
 		{[]string{"consumers.g.client=franz-go", "consumers.g.protocol=share"}, ""},
-		{[]string{"consumers.g.client=franz-go"}, importer.ImportCaveat},
+		{[]string{"consumers.g.client=franz-go"}, diag.ImportCaveat},
 		{[]string{"consumers.g.framework=streams"}, ""},
 		{[]string{"consumers.g.commit=before_processing"}, ""},
 		{[]string{"consumers.g.config.share.record.lock.duration.ms=5000"}, ""},
@@ -53,11 +52,11 @@ func TestShareGroupProblems(t *testing.T) {
 		{[]string{"consumers.g.config.share.auto.offset.reset=none"}, ""},
 		{[]string{"cluster.config.share.coordinator.state.topic.replication.factor=4"}, ""},
 		{[]string{"faults=[{at: 1 s, kind: rolling_restart, target: members of g, protocol: consumer}]"}, ""},
-		{[]string{"consumers.g.config.session.timeout.ms=1000"}, importer.ImportCaveat},
+		{[]string{"consumers.g.config.session.timeout.ms=1000"}, diag.ImportCaveat},
 		{[]string{"consumers.g.config.share.acquire.mode=fast"}, "setting_ignored"},
-		{[]string{"cluster.config.share.coordinator.threads=4"}, importer.ImportCaveat},
-		{[]string{fails, "consumers.g.config.share.acknowledgement.mode=implicit"}, importer.ImportCaveat},
-		{[]string{fails, "consumers.g.processing.retries={after: [1 s], then: skip}"}, importer.ImportCaveat},
+		{[]string{"cluster.config.share.coordinator.threads=4"}, diag.ImportCaveat},
+		{[]string{fails, "consumers.g.config.share.acknowledgement.mode=implicit"}, diag.ImportCaveat},
+		{[]string{fails, "consumers.g.processing.retries={after: [1 s], then: skip}"}, diag.ImportCaveat},
 	} {
 		spec, problems := parseWithFiles(shareScenario("", "protocol: share"), nil,
 			mustParseOverrides(t, c.flags...)...)

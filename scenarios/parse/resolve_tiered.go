@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -73,7 +74,7 @@ func (s *resolver) warnAboutTieredStorage(cluster int, f *yamlValue[rawCluster])
 		if t := &s.spec.Topics[i]; t.Cluster == cluster {
 			isUsed = isUsed || s.spec.IsEverTiered(i)
 			if t.IsTieredWithoutLocalRetention() {
-				s.warn("tiering_saves_nothing", s.file.topics.val[i].node.Position,
+				s.warn(diag.TieringSavesNothing, s.file.topics.val[i].node.Position,
 					"tiered storage saves no disk space for this topic, "+
 						"because its local retention equals its total retention; set local.retention.ms")
 			}
@@ -82,17 +83,17 @@ func (s *resolver) warnAboutTieredStorage(cluster int, f *yamlValue[rawCluster])
 	c := &s.spec.Clusters[cluster]
 	if isUsed {
 		if c.Config.Tiered.FetchFromLastTieredOffset && c.Version.IsBefore(scenario.V43) {
-			s.warnCaveat(needsNewerKafka, f.node.Position,
+			s.warnCaveat(diag.SettingNeedsNewerKafka, f.node.Position,
 				"follower.fetch.last.tiered.offset.enable has no effect before Kafka 4.3")
 		}
 		return
 	}
 	if f.val.objectStore.isSet() {
-		s.warn("object_store_unused", f.val.objectStore.node.Position, "object_store has no effect, because "+enable)
+		s.warn(diag.ObjectStoreUnused, f.val.objectStore.node.Position, "object_store has no effect, because "+enable)
 	}
 	for i := range s.spec.Faults {
 		if x := &s.spec.Faults[i]; x.Kind == scenario.ObjectStoreOutage && x.Target.Cluster == cluster {
-			s.warnCaveat("fault_without_effect", s.file.faults.val[i].node.Position,
+			s.warnCaveat(diag.FaultWithoutEffect, s.file.faults.val[i].node.Position,
 				"this object_store_outage has no effect, because "+enable)
 		}
 	}

@@ -3,6 +3,7 @@ package parse
 import (
 	"errors"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/importer"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -39,10 +40,10 @@ func (s *resolver) resolveRateTrace(c *rawRateCurve, n *node) (points []scenario
 			return nil, ""
 		}
 		for _, note := range t.Notes {
-			s.warn("trace_note", c.traceFile.node.Position, "%s: %s", c.traceFile.val, note)
+			s.warn(diag.TraceNote, c.traceFile.node.Position, "%s: %s", c.traceFile.val, note)
 		}
 		for _, caveat := range append(t.Caveats, t.CaveatsIfTraceEndsEarly(s.spec.Duration)...) {
-			s.warnCaveat("trace_caveat", c.traceFile.node.Position, "%s: %s", c.traceFile.val, caveat)
+			s.warnCaveat(diag.TraceCaveat, c.traceFile.node.Position, "%s: %s", c.traceFile.val, caveat)
 		}
 		c.isTraceInBytes = t.IsSourceInBytes
 		return t.Points, t.StartTime

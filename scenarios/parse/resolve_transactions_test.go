@@ -8,7 +8,6 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
-	"github.com/kafkasim/kafkasim/scenarios/importer"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -54,7 +53,7 @@ func TestWarnsAboutIgnoredProcessingGuarantee(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	for keys, want := range map[string]diag.Kind{
-		"config: {processing.guarantee: exactly_once_v2}":                   importer.ImportCaveat,
+		"config: {processing.guarantee: exactly_once_v2}":                   diag.ImportCaveat,
 		"forward: u, config: {processing.guarantee: exactly_once_v3}":       "setting_ignored",
 		`forward: u, config: {processing.guarantee: "\"exactly_once_v2\""}`: "setting_ignored",
 		"forward: u, config: {processing.guarantee: exactly_once_v2}":       "",

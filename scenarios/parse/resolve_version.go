@@ -15,8 +15,6 @@ import (
 // This file applies the version of a cluster to the rest of the scenario. A feature that the version
 // lacks causes a warning and not an error, so that one file can compare several versions.
 
-const needsNewerKafka diag.Kind = "setting_needs_newer_kafka"
-
 // resolveVersion sets a cluster's version and the features that depend on it.
 func (s *resolver) resolveVersion(c *scenario.Cluster, f *rawCluster) {
 	kafka := &f.kafkaVersion
@@ -24,17 +22,17 @@ func (s *resolver) resolveVersion(c *scenario.Cluster, f *rawCluster) {
 	c.UsesZooKeeper = s.imports.Cluster(c.Name).UsesZooKeeper
 	c.HasZooKeeperSession = c.Version.IsKafka3() && s.imports.Cluster(c.Name).HasZooKeeperSession
 	if c.Version == scenario.V37 && !strings.HasPrefix(strings.TrimSpace(kafka.node.Text), c.Version.String()) {
-		s.warnCaveat("kafka_version_too_old", kafka.node.Position,
+		s.warnCaveat(diag.KafkaVersionTooOld, kafka.node.Position,
 			"Kafka %s is simulated as %s, the oldest version that is modelled", kafka.node.Text, c.Version)
 	}
 	if kafka.valid && scenariotree.IsLaterRelease(kafka.node.Text, c.Version) {
-		s.warnCaveat("kafka_version_too_new", kafka.node.Position,
+		s.warnCaveat(diag.KafkaVersionTooNew, kafka.node.Position,
 			"Kafka %s is simulated as %s, the newest version that is modelled", kafka.node.Text, c.Version)
 	}
 	c.ELR = f.features.val.isELREnabled(c.Version)
 	if c.ELR && c.Version.IsKafka3() {
 		c.ELR = false
-		s.warnCaveat(needsNewerKafka, f.features.node.Position,
+		s.warnCaveat(diag.SettingNeedsNewerKafka, f.features.node.Position,
 			"eligible leader replicas need Kafka 4.0 or later, so they are off")
 	}
 	// A metadata.version does not state the feature, because an upgrade can raise it alone.
@@ -86,11 +84,11 @@ func (s *resolver) applyVersionLimits() {
 			s.limitUncleanElections(i, s.rawClusterAt(i).val.kafkaVersion.node)
 		}
 		if s.usesConsumerProtocol(i) {
-			s.warnCaveat(needsNewerKafka, pos,
+			s.warnCaveat(diag.SettingNeedsNewerKafka, pos,
 				"protocol: consumer is not ready for production before Kafka 4.0, and is simulated as in 4.0")
 		}
 		if c.Version.IsBefore(scenario.V39) && c.Config.Tiered.Enabled {
-			s.warnCaveat(needsNewerKafka, pos,
+			s.warnCaveat(diag.SettingNeedsNewerKafka, pos,
 				"tiered storage is in early access before Kafka 3.9, and is simulated as in 3.9")
 		}
 	}
@@ -133,9 +131,15 @@ func (s *resolver) limitUncleanElections(cluster int, version *node) {
 	}
 	switch {
 	case wasEnabled && usesKRaft:
-		s.warnCaveat(needsNewerKafka, version.Position, "%s %s, so it is off", uncleanElectionSetting, reason)
+		s.warnCaveat(
+			diag.SettingNeedsNewerKafka,
+			version.Position,
+			"%s %s, so it is off",
+			uncleanElectionSetting,
+			reason,
+		)
 	case wasEnabled:
-		s.warnCaveat(needsNewerKafka, version.Position,
+		s.warnCaveat(diag.SettingNeedsNewerKafka, version.Position,
 			"%s is simulated as with ZooKeeper, but it %s. Add process.roles: broker to the cluster's config "+
 				"for KRaft, or %s: %s for ZooKeeper", uncleanElectionSetting, reason,
 			kafkaconfig.ZooKeeperSessionSetting,

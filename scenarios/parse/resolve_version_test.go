@@ -7,7 +7,6 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
-	"github.com/kafkasim/kafkasim/scenarios/importer"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -68,10 +67,11 @@ func TestFeaturesThatKafka3LacksCauseWarnings(t *testing.T) {
 		"faults=[{at: 1 s, kind: config_change, topic: t, config: {unclean.leader.election.enable: true}}]",
 	} {
 		s := mustParse(t, kafka3Scenario, "cluster.kafka=3.8", "cluster.config.process.roles=broker", feature)
-		if !hasWarningOfKind(s, needsNewerKafka) || s.Clusters[0].ELR || s.Topics[0].Config.UncleanElection {
+		if !hasWarningOfKind(s, diag.SettingNeedsNewerKafka) || s.Clusters[0].ELR ||
+			s.Topics[0].Config.UncleanElection {
 			t.Errorf("%s: the feature is on, or there is no warning in %v", feature, s.Warnings)
 		}
-		if hasWarningOfKind(mustParse(t, kafka3Scenario, "cluster.kafka=4.0", feature), needsNewerKafka) {
+		if hasWarningOfKind(mustParse(t, kafka3Scenario, "cluster.kafka=4.0", feature), diag.SettingNeedsNewerKafka) {
 			t.Errorf("%s causes a warning in 4.0", feature)
 		}
 	}
@@ -100,7 +100,7 @@ func TestUncleanElectionsStayOnUnlessTheScenarioShowsKRaft(t *testing.T) {
 	} {
 		s := mustParse(t, kafka3Scenario, "cluster.kafka=3.7", "cluster.config.unclean.leader.election.enable=true",
 			evidence)
-		if s.Topics[0].Config.UncleanElection != want || !hasWarningOfKind(s, needsNewerKafka) {
+		if s.Topics[0].Config.UncleanElection != want || !hasWarningOfKind(s, diag.SettingNeedsNewerKafka) {
 			t.Errorf("%s: unclean elections are %t, with the warnings %v", evidence, !want, s.Warnings)
 		}
 	}
@@ -110,7 +110,7 @@ func TestInvalidZooKeeperSessionFallsBackToTheDefault(t *testing.T) {
 	t.Parallel()
 	s := mustParse(t, kafka3Scenario, "cluster.config.zookeeper.session.timeout.ms=abc")
 	if got := s.Clusters[0].Config.SessionTimeout; got != 18*time.Second ||
-		!hasWarningOfKind(s, importer.ImportCaveat) {
+		!hasWarningOfKind(s, diag.ImportCaveat) {
 		t.Errorf("a session of %v, with the warnings %v", got, s.Warnings)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/importer"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // consumedTopics reports, for each topic, whether any group consumes it.
@@ -39,16 +40,20 @@ func (s *resolver) collectWarnings() {
 	withStandbyGroups, _ := s.spec.WithStandbyGroups()
 	consumed := consumedTopics(withStandbyGroups)
 	for i := range s.spec.Producers {
+		first := len(s.spec.Warnings)
 		s.warnAboutProducer(&s.spec.Producers[i], &s.file.producers.val[i])
 		s.warnAboutRateUnit(&s.spec.Producers[i], &s.file.producers.val[i].val)
 		s.warnAboutStandby(&s.spec.Producers[i], &s.file.producers.val[i].val, consumed)
+		s.assignWarnings(first, metricname.OfProducer(s.spec.Producers[i].Name))
 	}
 	for i := range s.spec.Groups {
+		first := len(s.spec.Warnings)
 		s.warnAboutConsumer(&s.spec.Groups[i], &s.file.consumers.val[i])
 		s.warnAboutForwarding(&s.spec.Groups[i], &s.file.consumers.val[i])
 		s.warnAboutStreamsSettings(&s.spec.Groups[i], s.file.consumers.val[i].node.Position)
 		s.warnAboutSessionGap(&s.spec.Groups[i], &s.file.consumers.val[i].val.windows.val)
 		s.warnAboutAutoscaler(&s.spec.Groups[i], &s.file.consumers.val[i].val.autoscaler.val)
+		s.assignWarnings(first, metricname.OfGroup(s.spec.Groups[i].Name))
 	}
 	for i := range s.spec.Faults {
 		f := &s.spec.Faults[i]
@@ -80,6 +85,16 @@ func (s *resolver) warn(kind diag.Kind, pos position, format string, args ...any
 	for _, p := range s.describeOnce(pos, format, args...) {
 		p.Kind = kind
 		s.spec.Warnings = append(s.spec.Warnings, p)
+	}
+}
+
+// assignWarnings records that the warnings from index first on concern only the client with the given label.
+func (s *resolver) assignWarnings(first int, client string) {
+	for _, p := range s.spec.Warnings[first:] {
+		s.spec.ClientWarnings = append(
+			s.spec.ClientWarnings,
+			scenario.ClientWarning{Warning: p.Warning().About(client)},
+		)
 	}
 }
 
@@ -147,7 +162,7 @@ func (s *resolver) warnAboutQuorumPlacement(c *scenario.Cluster, f *yamlValue[ra
 			if voters > 1 {
 				gone = fmt.Sprintf("%d of %d controllers go down", lost, voters)
 			}
-			s.warn("quorum_in_one_rack", pos,
+			s.warn(diag.QuorumInOneRack, pos,
 				"if rack %s is lost, %s with it, and no leaders can be elected until it returns; %s",
 				rack, gone, suggestQuorumFix(c, racks))
 			return
@@ -172,7 +187,7 @@ func suggestQuorumFix(c *scenario.Cluster, racks []string) string {
 func (s *resolver) warnAboutCappedMinISR() {
 	for i := range s.spec.Topics {
 		if t := &s.spec.Topics[i]; t.Config.MinInsyncReplicas > t.ReplicationFactor {
-			s.warn("min_isr_capped", s.file.topics.val[i].node.Position,
+			s.warn(diag.MinISRCapped, s.file.topics.val[i].node.Position,
 				"topic %s has min.insync.replicas=%d, which is capped at its replication factor of %d; "+
 					"lower min.insync.replicas, or raise replication_factor",
 				t.Name, t.Config.MinInsyncReplicas, t.ReplicationFactor)

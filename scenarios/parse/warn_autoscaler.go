@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -22,12 +23,12 @@ func (s *resolver) warnAboutAutoscaler(g *scenario.Group, f *rawAutoscaler) {
 		if len(g.Topics) > 1 { // Use the more prominent warning, because the group reads other topics too.
 			report = s.warnCaveat
 		}
-		report("autoscaler_topics_differ", f.manifestPath.node.Position,
+		report(diag.AutoscalerTopicsDiffer, f.manifestPath.node.Position,
 			"the file scales on the lag of topic %s only, but the simulation uses the lag of all of the group's topics",
 			topic)
 	}
 	if name := "scale_to_zero_on_invalid_offset"; g.Members == 0 && g.Autoscaler.Flags[name] {
-		s.warn("autoscaler_never_starts", f.keyPosition(name),
+		s.warn(diag.AutoscalerNeverStarts, f.keyPosition(name),
 			"%s: the group never starts, because it has no consumers and no committed offsets, "+
 				"which counts as no lag; set members: 1 in the group, or remove this key", name)
 	}
@@ -53,7 +54,7 @@ func (s *resolver) warnAboutOscillatingAutoscaler(a *autoscale.Config, f *rawAut
 	if description == "" || !multiplied {
 		return
 	}
-	s.warn("autoscaler_oscillates", f.keyPosition("target"),
+	s.warn(diag.AutoscalerOscillates, f.keyPosition("target"),
 		"the autoscaler will oscillate: %s is not divided by the number of consumers, "+
 			"so consumers keep being added while it is above "+
 			"the target and are removed once it clears; scale on a per-consumer metric, such as lag, "+
@@ -75,7 +76,7 @@ func (s *resolver) warnAboutPartitionLimit(g *scenario.Group, f *rawAutoscaler) 
 		maxMembers = min(maxMembers, all)
 	}
 	if useful := g.PodCountForConsumers(usable); maxMembers > useful && !g.IsShareGroup() {
-		s.warn("autoscaler_max_too_high", f.keyPosition("max"),
+		s.warn(diag.AutoscalerMaxTooHigh, f.keyPosition("max"),
 			"the maximum of %s is more than the group's %s can keep busy, so %s would be idle; set max: %d",
 			g.FormatPodCount(maxMembers), format.Count(usable, "partition"), g.FormatPodCount(maxMembers-useful),
 			useful)
@@ -88,7 +89,7 @@ func (s *resolver) warnAboutPartitionLimit(g *scenario.Group, f *rawAutoscaler) 
 	tolerance := a.Behavior.Up.Tolerance
 	stallSize := int(math.Ceil(float64(all) / (1 + tolerance)))
 	if stallSize < min(g.PodCountForConsumers(all), a.Max) {
-		s.warn("autoscaler_may_stick", f.keyPosition("behavior"),
+		s.warn(diag.AutoscalerMayStick, f.keyPosition("behavior"),
 			"the group may stop growing at %s for %s, however large the lag: with a behavior block, "+
 				"a tolerance of %s %% blocks the last steps; set tolerance: %.2g under scaleUp, or remove the block",
 			g.FormatPodCount(stallSize), format.Count(all, "partition"), format.ExactNumber(tolerance*100),
@@ -138,7 +139,7 @@ func (s *resolver) warnAboutSteadyStateLagAboveThreshold(g *scenario.Group, f *r
 		return
 	}
 	const load = 0.7 // Recommended utilization of one consumer, as a fraction of its capacity.
-	s.warn("autoscaler_target_too_low", f.keyPosition(name),
+	s.warn(diag.AutoscalerTargetTooLow, f.keyPosition(name),
 		"%s is too low, so the group scales to its maximum even when it keeps up: it commits every %s, "+
 			"so %s processed records still count as lag; for a consumer that processes %s/s, use %s or more",
 		name, format.ExactDuration(commitInterval), format.Int(int64(uncommitted)), format.Int(int64(capacity)),
@@ -227,11 +228,11 @@ func (s *resolver) warnAboutMetricSaturation(g *scenario.Group, f *rawAutoscaler
 	switch {
 	case target == 0:
 	case capacity <= trigger:
-		s.warn("autoscaler_target_too_high", f.keyPosition(name),
+		s.warn(diag.AutoscalerTargetTooHigh, f.keyPosition(name),
 			"%s is too high, so the group never scales up: a fully loaded consumer reports at most %s; use %s, "+
 				"or scale on lag", name, withUnit(capacity), withUnit(recommendedLoad*capacity))
 	case a.Kind != "threshold" && capacity/target < minGrowthFactor:
-		s.warn("autoscaler_target_too_high", f.keyPosition(name),
+		s.warn(diag.AutoscalerTargetTooHigh, f.keyPosition(name),
 			"%s is so high that the group scales up slowly: a fully loaded consumer reports at most %s, "+
 				"however large the lag, so each "+
 				"step adds at most %.0f %% more consumers; use %s or less, or scale on lag",

@@ -7,7 +7,6 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
-	"github.com/kafkasim/kafkasim/scenarios/importer"
 )
 
 func TestEachAmbiguityWarningAppearsOnce(t *testing.T) {
@@ -32,7 +31,7 @@ consumers: [{group: g, topics: [a], members: 3, processing: {time: 0.1 ms}, conf
 	for _, w := range spec.Caveats() {
 		kinds = append(kinds, w.Kind)
 	}
-	if want := []diag.Kind{diag.DisksTooSmall, "setting_ignored", importer.ImportCaveat}; !slices.Equal(kinds, want) {
+	if want := []diag.Kind{diag.DisksTooSmall, "setting_ignored", diag.ImportCaveat}; !slices.Equal(kinds, want) {
 		t.Errorf("got the kinds %q, want %q", kinds, want)
 	}
 	messages.Check(t, "caveats", strings.Join(spec.AmbiguityWarnings(), "\n"))

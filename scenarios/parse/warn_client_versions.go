@@ -19,7 +19,8 @@ func (s *resolver) warnAboutIncompatibleClients() {
 		if text == "" {
 			return
 		}
-		s.spec.ClientDefects = append(s.spec.ClientDefects, scenario.ClientDefect{Client: client, Reason: text})
+		s.spec.ClientWarnings = append(s.spec.ClientWarnings,
+			scenario.ClientWarning{Warning: diag.ClientIncompatible.Warning(text).About(client)})
 		if !isReported[text] {
 			isReported[text] = true
 			s.warnCaveat(diag.ClientIncompatible, n.Position, "%s", text)

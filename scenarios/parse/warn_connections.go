@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -19,7 +20,7 @@ func (s *resolver) warnAboutSocketBuffers() {
 	if worst == nil || len(s.spec.AutotuningOverrides(worst)) == 0 {
 		return
 	}
-	s.warnCaveat("socket_buffers_too_small", s.rawClusterAt(worst.Cluster).node.Position,
+	s.warnCaveat(diag.SocketBuffersTooSmall, s.rawClusterAt(worst.Cluster).node.Position,
 		"a connection of %s needs %.0f MB/s, but its socket buffers carry about %.0f MB/s, "+
 			"depending on rtt_cross_rack and tcp_window_ratio. "+
 			"To remove this limit, set %s",

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -19,11 +20,11 @@ func (s *resolver) warnAboutConsumer(g *scenario.Group, f *yamlValue[rawConsumer
 	s.warnAboutShareGroup(g, f.node.Position)
 	switch c := &g.Config; {
 	case c.ResetNone:
-		s.warn("group_cannot_start", f.node.Position,
+		s.warn(diag.GroupCannotStart, f.node.Position,
 			"group %s cannot consume: it starts without committed offsets, and %s is none; use earliest or latest",
 			g.Name, s.groupCatalog(g).OwnName("auto.offset.reset"))
 	case g.Client.HasFixedFetchTimeout() && c.FetchMinBytes > 1 && c.FetchMaxWait >= c.RequestTimeout:
-		s.warn("fetch_times_out", f.node.Position,
+		s.warn(diag.FetchTimesOut, f.node.Position,
 			"group %s consumes nothing unless fetch.min.bytes arrive within request.timeout.ms (%s), "+
 				"because its fetches time out; set fetch.max.wait.ms (%s) below that timeout",
 			g.Name, format.ExactDuration(c.RequestTimeout), format.ExactDuration(c.FetchMaxWait))
@@ -53,12 +54,12 @@ func (s *resolver) warnAboutRetryBackoff(g *scenario.Group, pos position) {
 	fix := "raise " + name + ", shorten retries.after, or use on_failure: retry_topic"
 	switch {
 	case f.Backoff == scenario.SleepBetweenPolls && longest >= limit:
-		s.warnCaveat("backoff_exceeds_poll_interval", pos,
+		s.warnCaveat(diag.BackoffExceedsPollInterval, pos,
 			"a consumer of group %s leaves the group when it retries a record: Spring sleeps for %s without "+
 				"polling, and max.poll.interval.ms is %s; %s",
 			g.Name, format.ExactDuration(longest), format.ExactDuration(limit), fix)
 	case f.Backoff != scenario.SleepBetweenPolls && (calls || f.BackoffBlocksConsumer()) && total >= limit:
-		s.warnCaveat("backoff_exceeds_poll_interval", pos,
+		s.warnCaveat(diag.BackoffExceedsPollInterval, pos,
 			"a consumer of group %s leaves the group when it retries a record: its backoffs add up to %s without a "+
 				"poll, and %s is %s; %s",
 			g.Name, format.ExactDuration(total), name, format.ExactDuration(limit), fix)
@@ -67,7 +68,7 @@ func (s *resolver) warnAboutRetryBackoff(g *scenario.Group, pos position) {
 		if g.Client == scenario.Java {
 			alternative = ", which framework: spring simulates"
 		}
-		s.warnCaveat("backoff_pause_assumed", pos,
+		s.warnCaveat(diag.BackoffPauseAssumed, pos,
 			"group %s is assumed to pause the partition and keep polling during its retry backoff of %s; "+
 				"a consumer that sleeps instead leaves the group after %s (%s)%s",
 			g.Name, format.ExactDuration(longest), name, format.ExactDuration(limit), alternative)
@@ -89,7 +90,7 @@ func (s *resolver) warnAboutSlowRollingRestart(f *scenario.Fault, pos position) 
 	remaining := s.spec.Duration - f.At
 	perPod := f.Duration + g.Startup + f.Pause
 	if float64(g.InitialPodCount())*perPod.Seconds() > remaining.Seconds() {
-		s.warn("restart_too_slow", pos,
+		s.warn(diag.RestartTooSlow, pos,
 			"the rolling restart does not finish: %s restart one at a time and take %s each, "+
 				"but only %s of the scenario remain; start it earlier, or shorten pause or startup",
 			g.FormatPodCount(g.InitialPodCount()), format.ExactDuration(perPod.Round(time.Millisecond)),
@@ -100,7 +101,7 @@ func (s *resolver) warnAboutSlowRollingRestart(f *scenario.Fault, pos position) 
 // warnAboutFetchWait warns about a group that cannot keep up because of its fetch settings.
 func (s *resolver) warnAboutFetchWait(g *scenario.Group, pos position) {
 	if s.spec.EstimateFetchWait(g, g.Members).LimitsThroughput {
-		s.warnCaveat("fetch_wait_too_long", pos, s.groupCatalog(g).InOwnNames(
+		s.warnCaveat(diag.FetchWaitTooLong, pos, s.groupCatalog(g).InOwnNames(
 			"group %s cannot keep up: a fetch never reaches fetch.min.bytes, "+
 				"so it waits for %s (fetch.max.wait.ms), and a partition receives more than "+
 				"max.partition.fetch.bytes in that time; only the batch model shows the growing lag; "+
@@ -116,7 +117,7 @@ func (s *resolver) warnAboutForwarding(g *scenario.Group, f *yamlValue[rawConsum
 		s.warnAboutTransactionTimeout("group "+g.Name, g.Writer, f.node)
 	}
 	if record, settings := s.spec.UnforwardableRecordSize(g); record > 0 {
-		s.warn("forwarded_record_too_large", f.node.Position,
+		s.warn(diag.ForwardedRecordTooLarge, f.node.Position,
 			"group %s stops at its first record, because it cannot write %s to topic %s; set %s to %d or more",
 			g.Name, format.ExactBytes(record), s.spec.Topics[*g.Forward].Name, strings.Join(settings, " and "),
 			record+scenario.BatchOverheadBytes)
@@ -132,7 +133,7 @@ func (s *resolver) warnAboutOffsetsTopic(cluster int, f *yamlValue[rawCluster]) 
 		return
 	}
 	pos := cmp.Or(f.val.brokerList.node, f.val.brokerCount.node, f.node).Position
-	s.warn("offsets_topic_unavailable", pos,
+	s.warn(diag.OffsetsTopicUnavailable, pos,
 		"no consumer group can start: __consumer_offsets needs %s, but the cluster has %d; "+
 			"set offsets.topic.replication.factor: %d in the cluster's config",
 		format.Count(c.Config.OffsetsReplicationFactor, "broker"), len(c.InitialBrokers()), len(c.InitialBrokers()))
@@ -146,13 +147,13 @@ func (s *resolver) warnAboutStandby(p *scenario.Producer, f *rawProducer, consum
 	}
 	pos := f.standbyTarget.node.Position
 	if p.Standby.After > p.Config.DeliveryTimeout && !p.HasOutbox {
-		s.warn("standby_too_late", pos,
+		s.warn(diag.StandbyTooLate, pos,
 			"producer %s expires records after %s but fails over to its standby only after %s, "+
 				"so records are lost in between; lower standby.after",
 			p.Name, format.ExactDuration(p.Config.DeliveryTimeout), format.ExactDuration(p.Standby.After))
 	}
 	if consumed[p.Topic] && !consumed[p.Standby.Topic] {
-		s.warn("standby_not_consumed", pos,
+		s.warn(diag.StandbyNotConsumed, pos,
 			"no group consumes %s in cluster %s, so records that fail over to it are never processed; "+
 				"add a group for that topic, or move one there with a group_switch",
 			s.spec.Topics[p.Standby.Topic].Name, s.spec.Clusters[s.spec.Topics[p.Standby.Topic].Cluster].Name)
@@ -170,11 +171,11 @@ func (s *resolver) warnAboutStreamsSettings(g *scenario.Group, pos position) {
 	switch {
 	case i < 0 || g.UsesWarmupReplicas():
 	case g.State == nil:
-		s.warn("streams_setting_unused", pos,
+		s.warn(diag.StreamsSettingUnused, pos,
 			"%s applies to stateful tasks, and group %s is simulated without state; add the size of its stores, "+
 				"as in state: {size: 20 GB}", g.Settings[i].Name, g.Name)
 	default:
-		s.warnCaveat("streams_setting_unused", pos,
+		s.warnCaveat(diag.StreamsSettingUnused, pos,
 			"%s has no effect with protocol: consumer, where tasks move before their state is restored; "+
 				"use protocol: cooperative", g.Settings[i].Name)
 	}

@@ -3,6 +3,7 @@ package parse
 import (
 	"time"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
@@ -42,7 +43,7 @@ func (s *resolver) warnAboutSharedDisk(f *scenario.Fault, pos position) {
 	brokers := s.spec.Clusters[f.Target.Cluster].Brokers
 	sharers := stats.CountFunc(brokers, func(b scenario.Broker) bool { return b.Hardware.DiskShared })
 	if sharers > 1 {
-		s.warnCaveat("shared_disk", pos,
+		s.warnCaveat(diag.SharedDisk, pos,
 			"the slow disk affects %d brokers, because they share one disk on this hardware (%s); "+
 				"if each has its own disk, set "+
 				"disk_shared: false, as in hardware: {profile: container, disk_shared: false}",

@@ -22,7 +22,7 @@ func (s *resolver) warnAboutServiceNetworkFault(f *scenario.Fault, pos position)
 	for side := range f.Between {
 		i := slices.IndexFunc(f.Between[side], func(t scenario.Target) bool { return t.Kind == scenario.TargetService })
 		if i >= 0 && slices.ContainsFunc(f.Between[1-side], isClient) {
-			s.warnCaveat("fault_spares_services", pos,
+			s.warnCaveat(diag.FaultSparesServices, pos,
 				"this %s does not affect calls to or from %s, because network faults apply only to connections to "+
 					"Kafka; use service_slow or service_errors for calls",
 				f.Kind, s.spec.DescribeTarget(&f.Between[side][i]))
@@ -46,7 +46,7 @@ func (s *resolver) warnAboutClientsInCutZone(f *scenario.Fault, pos position) {
 	}
 	if f.Kind == scenario.NetworkPartition && slices.ContainsFunc(targets, hasClients) &&
 		!slices.ContainsFunc(targets, isClient) {
-		s.warn("fault_spares_clients", pos,
+		s.warn(diag.FaultSparesClients, pos,
 			"this partition cuts off only brokers and controllers, "+
 				"and the clients in its zones still reach both sides; "+
 				"add clients to a side, as in `member 1 of GROUP`, or use zone_loss")
@@ -56,7 +56,7 @@ func (s *resolver) warnAboutClientsInCutZone(f *scenario.Fault, pos position) {
 // warnAboutConfigChangeDuration warns that the duration of a config_change is ignored.
 func (s *resolver) warnAboutConfigChangeDuration(f *scenario.Fault, pos position) {
 	if f.Kind == scenario.ConfigChange && f.Duration != scenario.Forever {
-		s.warnCaveat("fault_duration_ignored", pos,
+		s.warnCaveat(diag.FaultDurationIgnored, pos,
 			"the duration of this config_change is ignored, and the settings stay until the end; "+
 				"add a second config_change that restores them")
 	}
@@ -115,11 +115,11 @@ func (s *resolver) warnAboutRareFaults() {
 		pos := s.file.faults.val[i].node.Position
 		switch {
 		case len(f.Process.Failures) > 0 && countTracedFailures(f.Process, s.spec.Duration) == 0:
-			s.warn("fault_never_occurs", pos,
+			s.warn(diag.FaultNeverOccurs, pos,
 				"no failure in the trace occurs within the scenario's duration of %s",
 				format.ExactDuration(s.spec.Duration))
 		case f.Process.Law != scenario.TraceFileFaults && len(s.spec.IndependentFailureTargets(f)) == 0:
-			s.warn("fault_never_occurs", pos,
+			s.warn(diag.FaultNeverOccurs, pos,
 				"this fault never occurs, because the scenario has no %s that a %s can affect", f.Process.Each, f.Kind)
 		}
 		if f.Process.Law == scenario.TraceFileFaults {

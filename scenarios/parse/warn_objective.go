@@ -19,7 +19,7 @@ func (s *resolver) warnAboutVacuousObjectives() {
 	}
 	for i := range s.spec.Producers {
 		if p := &s.spec.Producers[i]; p.Rate.PeakWithoutBursts() == 0 && !s.publishesForGroup(i) {
-			s.warn("producer_idle", s.file.producers.val[i].node.Position,
+			s.warn(diag.ProducerIdle, s.file.producers.val[i].node.Position,
 				"producer %s writes nothing, because its rate is 0; set a higher rate", p.Name)
 		}
 	}
@@ -40,7 +40,7 @@ func (s *resolver) warnAboutFaultInWarmup(fault int) {
 		((f.At == 0 || f.Kind.Traits().IsOngoing) && (f.Duration == scenario.Forever || f.At+f.Duration > warmup)) {
 		return
 	}
-	s.warn("fault_in_warmup", s.file.faults.val[fault].node.Position,
+	s.warn(diag.FaultInWarmup, s.file.faults.val[fault].node.Position,
 		"fault %d (%s) starts at %s, during the warm-up of %s, which is excluded from latency, "+
 			"lag and stall figures; start it later, or shorten warmup",
 		fault+1, s.spec.DescribeFault(f), format.ExactDuration(f.At), format.ExactDuration(warmup))
@@ -58,7 +58,7 @@ func (s *resolver) warnAboutTopicsWithoutProducers(group int, written []bool) {
 			names = append(names, s.spec.Topics[t].Name)
 		}
 	}
-	s.warn("topic_not_written", s.file.consumers.val[group].node.Position,
+	s.warn(diag.TopicNotWritten, s.file.consumers.val[group].node.Position,
 		"group %s consumes %s, but no producer writes to it; add a producer",
 		s.spec.Groups[group].Name, strings.Join(names, ", "))
 }
@@ -85,7 +85,7 @@ func (s *resolver) warnAboutAcksZeroObjective() {
 		}
 		for _, p := range acksZero {
 			if metricCountsProducer(s.spec, strings.TrimSuffix(labels, "}"), p) {
-				s.warn("objective_misses_losses", s.file.objectives.val[i].node.Position,
+				s.warn(diag.ObjectiveMissesLosses, s.file.objectives.val[i].node.Position,
 					"%s does not count the losses of producer %s, which uses acks=0; "+
 						"add an objective for records.lost.unconfirmed",
 					name, p.Name)
@@ -125,7 +125,7 @@ func (s *resolver) checkLimitsOnNines() {
 		if percent >= 100 {
 			percent = 99.999 // Give an example, because 100 % has no number of nines.
 		}
-		s.warnCaveat("percentage_as_nines", s.file.objectives.val[i].node.Position,
+		s.warnCaveat(diag.PercentageAsNines, s.file.objectives.val[i].node.Position,
 			"%s is compared with %v, but is a number of nines, not a percentage; for %v %%, write %.3g",
 			name, limit, percent, -math.Log10(1-percent/100))
 	}

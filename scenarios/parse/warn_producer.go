@@ -29,12 +29,12 @@ func (s *resolver) warnAboutProducer(p *scenario.Producer, f *yamlValue[rawProdu
 	s.warnAboutTransactionTimeout("producer "+p.Name, p, f.node)
 	s.warnAboutSingleInstance(p, f.node.Position)
 	if p.Partitioner != scenario.DefaultPartitioner {
-		s.warn("custom_partitioner", f.node.Position,
+		s.warn(diag.CustomPartitioner, f.node.Position,
 			"no Kafka client ships the partitioner of producer %s, so the application must supply it as code", p.Name)
 	}
 	if p.Config.Transactional {
 		if !f.val.transactions.val.commitInterval.isSet() {
-			s.warn("transaction_interval_assumed", f.node.Position,
+			s.warn(diag.TransactionIntervalAssumed, f.node.Position,
 				"producer %s is assumed to commit a transaction every 100 ms; "+
 					"longer transactions delay read_committed consumers more and "+
 					"lose more records in a crash; set the interval, such as transactions: {every: 1 s}",
@@ -44,7 +44,7 @@ func (s *resolver) warnAboutProducer(p *scenario.Producer, f *yamlValue[rawProdu
 		// initTransactions blocks until it exists.
 		c := &s.spec.Clusters[s.spec.Topics[p.TopicIndexes()[0]].Cluster]
 		if c.Config.TransactionsReplicated > len(c.Brokers) {
-			s.warn("transaction_topic_unavailable", f.node.Position,
+			s.warn(diag.TransactionTopicUnavailable, f.node.Position,
 				"producer %s could not write to a real cluster: __transaction_state needs %s, "+
 					"but the cluster has %d; set "+
 					"transaction.state.log.replication.factor: %d in the cluster's config, "+
@@ -64,7 +64,7 @@ func (s *resolver) warnAboutSingleInstance(p *scenario.Producer, pos position) {
 		!s.spec.HasFaultOfKind(scenario.RackLoss) {
 		return
 	}
-	s.warnCaveat("single_instance_in_zones", pos,
+	s.warnCaveat(diag.SingleInstanceInZones, pos,
 		"producer %s lists %d zones but has one instance, which runs in zone %s; "+
 			"add instances: %d to every producer that runs in all of them",
 		p.Name, len(p.Zones), p.Zones[0], len(p.Zones))
@@ -84,7 +84,7 @@ func (s *resolver) warnAboutRateUnit(p *scenario.Producer, f *rawProducer) {
 	offered := float64(p.Rate.Peak) * float64(p.RecordSize.Mean) * p.Config.CompressionRatio
 	if offered > bandwidth {
 		i := strings.IndexAny(n.Text, "MG")
-		s.warn("rate_unit_suspect", n.Position,
+		s.warn(diag.RateUnitSuspect, n.Position,
 			"%s is a number of records, which amounts to %.3g GB/s and exceeds the brokers' total network bandwidth "+
 				"of %.3g GB/s; if you mean bytes, write %s %cB/s",
 			n.Text, offered/1e9, bandwidth/1e9, strings.TrimSpace(n.Text[:i]), n.Text[i])
@@ -112,7 +112,7 @@ func (s *resolver) warnAboutTraceStartTimes() {
 		}
 		offset := m.TimeOfDaySince(first)
 		if m.HasZone == first.HasZone && offset >= tolerance && offset <= scenario.Day-tolerance {
-			s.warnCaveat("trace_starts_differ", file.node.Position,
+			s.warnCaveat(diag.TraceStartsDiffer, file.node.Position,
 				"%s starts at %s and %s at %s, but both are aligned with the start of the run; "+
 					"export both from the same time of day", name, first.FormatTimeOfDay(), file.val,
 				m.FormatTimeOfDay())
@@ -131,7 +131,7 @@ func (s *resolver) warnAboutTransactionTimeout(subject string, p *scenario.Produ
 	if p.AbortedRecordFraction(&s.spec.Clusters[s.spec.Topics[p.TopicIndexes()[0]].Cluster].Config) == 1 {
 		which = "all of its transactions"
 	}
-	s.warn("transaction_too_long", n.Position,
+	s.warn(diag.TransactionTooLong, n.Position,
 		"%s commits every %s, but %s is %s, so the brokers abort %s and read_committed consumers never get those "+
 			"records; "+
 			"commit more often with transactions.every, or raise %[3]s",

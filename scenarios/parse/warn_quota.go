@@ -3,6 +3,8 @@ package parse
 import (
 	"slices"
 	"strings"
+
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
 // userQuotaPrefix starts Quota.Of if the quota belongs to a user.
@@ -17,7 +19,7 @@ func (s *resolver) warnAboutUnusedQuotas() {
 		if q := &p.Config.Quota; strings.HasPrefix(q.Of, userQuotaPrefix) {
 			used = true
 		} else if q.Fetch > 0 {
-			s.warnCaveat("quota_unused", s.file.producers.val[i].node.Position,
+			s.warnCaveat(diag.QuotaUnused, s.file.producers.val[i].node.Position,
 				"consumer_byte_rate has no effect on producer %s; move it to the config of a consumer group", p.Name)
 		}
 	}
@@ -26,7 +28,7 @@ func (s *resolver) warnAboutUnusedQuotas() {
 		if q := &g.Config.Quota; strings.HasPrefix(q.Of, userQuotaPrefix) {
 			used = true
 		} else if q.Produce > 0 && g.Writer == nil && g.Processing.Failing == nil {
-			s.warnCaveat("quota_unused", s.file.consumers.val[i].node.Position,
+			s.warnCaveat(diag.QuotaUnused, s.file.consumers.val[i].node.Position,
 				"producer_byte_rate has no effect on group %s, which writes nothing; "+
 					"move it to the config of a producer", g.Name)
 		}
@@ -36,7 +38,7 @@ func (s *resolver) warnAboutUnusedQuotas() {
 		return q.LimitsProducers() || q.LimitsConsumers()
 	})
 	if !used && limited >= 0 {
-		s.warnCaveat("quota_unused", s.file.users.node.Position,
+		s.warnCaveat(diag.QuotaUnused, s.file.users.node.Position,
 			"these quotas have no effect, because no producer or group refers to a user that has one; "+
 				"add user: %s to the clients of that user", s.userNames[limited])
 	}

@@ -1,5 +1,7 @@
 package parse
 
+import "github.com/kafkasim/kafkasim/scenarios/diag"
+
 // warnAboutServices warns about services that are never called and retry buffers that are never
 // used.
 func (s *resolver) warnAboutServices() {
@@ -14,7 +16,7 @@ func (s *resolver) warnAboutServices() {
 			s.warnAboutRollout(&s.file.requestSources.val[i].val.rollout.val)
 		}
 		if f := &s.file.requestSources.val[i].val; f.retryBufferSize.isSet() && (q.Retries == 0 || q.Backoff == 0) {
-			s.warn("retry_buffer_unused", f.retryBufferSize.node.Position,
+			s.warn(diag.RetryBufferUnused, f.retryBufferSize.node.Position,
 				"the buffer of %s has no effect: it holds requests that wait for a retry, "+
 					"which requires both retries and backoff", q.Name)
 		}
@@ -25,7 +27,7 @@ func (s *resolver) warnAboutServices() {
 	}
 	for i, calls := range s.spec.CallFanOut(called...) {
 		if calls == 0 {
-			s.warn("service_never_called", s.file.services.val[i].pos,
+			s.warn(diag.ServiceNeverCalled, s.file.services.val[i].pos,
 				"the service %s is never called; add it to the calls of a service or group, or send requests to it",
 				s.spec.Services[i].Name)
 		}

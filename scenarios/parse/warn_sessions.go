@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -15,7 +16,7 @@ func (s *resolver) warnAboutSessionGap(g *scenario.Group, f *rawWindows) {
 	}
 	for _, i := range s.spec.ProducersReaching(g) {
 		if p := &s.spec.Producers[i]; p.Sessions != nil && g.Windows.Gap <= p.Sessions.Every {
-			s.warn("session_gap_too_short", f.gap.node.Position,
+			s.warn(diag.SessionGapTooShort, f.gap.node.Position,
 				"the session gap of %s is not longer than the %s between two events of %s, "+
 					"so sessions fall apart into single events, which count as correct results; "+
 					"use a gap of several times that interval", format.ExactDuration(g.Windows.Gap),
@@ -37,12 +38,12 @@ func (s *resolver) warnAboutWindowBoundary(f *scenario.Fault, pos position) {
 		const prefix = "this fault starts exactly with a window of group %s, which is the best case: "
 		switch delay := s.writeDelayOf(f, g); {
 		case w.Grace < delay && delay < w.Size:
-			s.warn("fault_misses_window", pos,
+			s.warn(diag.FaultMissesWindow, pos,
 				prefix+"no window closes while records are delayed; to see late records, use at: %s", g.Name,
 				format.ExactDuration(f.At-((delay-w.Grace)/2).Round(100*time.Millisecond)))
 		case f.Kind == scenario.ConsumerCrash && f.Target.Group == i && w.Deduplicate && w.Retention() == 0 &&
 			w.Size > time.Second:
-			s.warn("fault_misses_window", pos,
+			s.warn(diag.FaultMissesWindow, pos,
 				prefix+"the records that are processed again belong to a window that is still open; "+
 					"to see a replay into a closed window, use at: %s", g.Name, format.ExactDuration(f.At+time.Second))
 		}

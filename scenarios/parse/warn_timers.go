@@ -3,6 +3,7 @@ package parse
 import (
 	"time"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -15,7 +16,7 @@ const raftMaxFetchWait = 500 * time.Millisecond
 func (s *resolver) warnAboutConflictingTimeouts(c *scenario.Cluster, pos position) {
 	t := &c.Config
 	if t.QuorumFetchTimeout <= raftMaxFetchWait && c.VoterCount() > 1 {
-		s.warnCaveat("timeouts_conflict", pos,
+		s.warnCaveat(diag.TimeoutsConflict, pos,
 			"controller.quorum.fetch.timeout.ms (%g s) expires before the active controller responds to an idle "+
 				"fetch (%g s), so real "+
 				"Kafka would hold controller elections constantly, which is not simulated; use the default of 2 s",
@@ -23,7 +24,7 @@ func (s *resolver) warnAboutConflictingTimeouts(c *scenario.Cluster, pos positio
 	}
 	// Warn, because followers that wait this long leave the ISR (Replica.updateFetchStateOrThrow).
 	if t.ReplicaFetchMinBytes > 1 && 2*t.ReplicaFetchWaitMax >= t.ReplicaLagTimeMax {
-		s.warnCaveat("timeouts_conflict", pos,
+		s.warnCaveat(diag.TimeoutsConflict, pos,
 			"replica.fetch.wait.max.ms (%g s) is too close to replica.lag.time.max.ms (%g s), "+
 				"so followers drop out of the ISR while they "+
 				"wait for replica.fetch.min.bytes; set it to less than half of replica.lag.time.max.ms",

@@ -6,6 +6,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
+// ContainerProfile names the hardware of the containers in which kafkasim measures real Kafka. It is the default.
+const ContainerProfile = "container"
+
 // Hardware is a machine profile. The profile's file cites a source for each figure. All rates are
 // per machine.
 type Hardware struct {

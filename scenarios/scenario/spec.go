@@ -51,14 +51,13 @@ type Spec struct {
 	Guesses     []Guess   `json:"-"` // values that the user's files did not determine
 	Sizes       []Size    `json:"-"` // the sizes of clusters, topics and groups, with their sources
 
-	ClientDefects []ClientDefect `json:"-"`
+	ClientWarnings []ClientWarning `json:"-"`
 }
 
-// A ClientDefect is a known defect of a client's version that at least one model omits.
-type ClientDefect struct {
-	Client string // the label of the producer or group, such as {producer=shop}
-	Metric string // the only metric that it affects; "" if it affects all that describe the client's records
-	Reason string
+// A ClientWarning names a client that one of Spec.Warnings concerns. Several clients can share a warning.
+type ClientWarning struct {
+	diag.Warning        // Subject is the label of the producer or group, such as {producer=shop}
+	Metric       string // the only metric that it affects; "" if its kind determines them
 }
 
 // A PrecisionTarget requests more replications (runs with other seeds) until the confidence

@@ -420,7 +420,7 @@ func mutations() []mutation {
 		{
 			description: "a pass that rests on a guess is not withheld",
 			file:        "reports/objectives/decide.go",
-			old:         "if out.isMetSoFar() || (l.may",
+			old:         "if out.isMetSoFar() || out.lacksOnlyRuns(o) || (l.may",
 			new:         "if (l.may",
 			pkg:         "./reports/objectives",
 		},

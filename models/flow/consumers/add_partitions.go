@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -59,7 +60,7 @@ func (st *Stage) scheduleAddedPartitions(g *group) {
 			st.Warn(diag.StreamsPartitionsAdded.Warning(
 				"group " + g.spec.Name +
 					" is assumed to own the added partitions from the start, but a stateful Kafka Streams " +
-					"application stops when its input topic has more partitions than its changelog topics"))
+					"application stops when its input topic has more partitions than its changelog topics").About(metricname.OfGroup(g.spec.Name)))
 		}
 	}
 	for k := range g.streams {

@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // AddQuotas computes the allowance of every client with a quota and throttles the producers that
@@ -15,14 +16,17 @@ func AddQuotas(p *setup.Scenario) {
 	registry := NewQuotaRegistry(p)
 	for i := range p.Clients {
 		if a := registry.ProducerAllowance(i); a != nil {
-			p.QuotaWarnings = append(p.QuotaWarnings, registry.Warnings("producer "+p.Clients[i].Spec.Name, a)...)
+			name := p.Clients[i].Spec.Name
+			p.QuotaWarnings = append(p.QuotaWarnings,
+				registry.Warnings("producer "+name, metricname.OfProducer(name), a)...)
 			Throttle(p, i, a)
 		}
 	}
 	p.GroupQuotas = make([]*quota.Allowance, len(p.Spec.Groups))
 	for g := range p.Spec.Groups {
 		if a := registry.GroupAllowance(g); a != nil {
-			p.QuotaWarnings = append(p.QuotaWarnings, registry.Warnings("group "+p.Spec.Groups[g].Name, a)...)
+			name := p.Spec.Groups[g].Name
+			p.QuotaWarnings = append(p.QuotaWarnings, registry.Warnings("group "+name, metricname.OfGroup(name), a)...)
 			p.GroupQuotas[g] = a
 		}
 	}

@@ -13,8 +13,8 @@ import (
 const requestPercentageQuota = "request_percentage"
 
 // Warnings returns a warning for each quota of an allowance that throttles its client in a way that the
-// flow model does not simulate. client names the client in the warnings.
-func (r *Registry) Warnings(client string, a *Allowance) (warnings []diag.Warning) {
+// flow model does not simulate. client names the client in their text, and label is that of its metrics.
+func (r *Registry) Warnings(client, label string, a *Allowance) (warnings []diag.Warning) {
 	for _, c := range a.usages {
 		cluster := &r.spec.Clusters[c.key.cluster]
 		brokers := float64(len(cluster.InitialBrokers()))
@@ -32,12 +32,12 @@ func (r *Registry) Warnings(client string, a *Allowance) (warnings []diag.Warnin
 			warnings = append(warnings, diag.RequestQuotaIgnored.Warning(
 				client+" is throttled by request_percentage at peak load until its requests grow larger; "+
 					"the flow model does not count the added latency and lag, so simulate a few minutes with "+
-					"--plane batch"))
+					"--plane batch").About(label))
 		case hasBrokerFault && peak > c.maxRecordsPerSecond*(brokers-1)/brokers:
 			warnings = append(warnings, diag.QuotaDuringOutage.Warning(
 				client+" reaches its "+c.key.settingName+
 					" while a broker is down, because the quota applies per broker; "+
-					"the flow model assumes the quota of all brokers, so simulate the fault with --plane batch"))
+					"the flow model assumes the quota of all brokers, so simulate the fault with --plane batch").About(label))
 		}
 	}
 	return warnings

@@ -18,7 +18,8 @@ warmup: 1 min
 replications: 6
 seed: 1
 
-cluster: {brokers: 6, controllers: 3, racks: 3, hardware: m7g.xlarge}
+# Assumes that the latencies were measured. For your cluster, use kafkasim calibrate instead.
+cluster: {brokers: 6, controllers: 3, racks: 3, hardware: {profile: m7g.xlarge, calibrated: true}}
 
 topics:
   - {name: events, partitions: 120, replication_factor: 3, config: {min.insync.replicas: 2, retention.ms: 43200000}}

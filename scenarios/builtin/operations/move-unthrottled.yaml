@@ -21,7 +21,8 @@ seed: 1
 cluster:
   brokers: 4
   logs: empty
-  hardware: {profile: m5.large-gp3, network_burst: 100 MB/s}
+  # Assumes that the latencies were measured. For your cluster, use kafkasim calibrate instead.
+  hardware: {profile: m5.large-gp3, network_burst: 100 MB/s, calibrated: true}
 
 topics:
   - {name: orders, partitions: 6, replication_factor: 3, config: {min.insync.replicas: 2}}

@@ -1,0 +1,171 @@
+package objectives
+
+import (
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
+)
+
+// An effect states which figures a kind of warning undermines. It withholds nothing unless it has metrics.
+type effect struct {
+	// reason explains a withheld pass, or else why none is withheld. The warning's own text replaces "".
+	reason  string
+	metrics []string // prefixes of the names of the metrics whose real values can be worse
+	// overturnsProofs is true if the scenario differs so much from the real system that no calculation applies to it.
+	overturnsProofs bool
+	mayOverstate    bool // see limitation
+	isOfFlowModel   bool // the batch model simulates the effect
+	// canReachLimit reports whether the effect can overturn a pass that has the given figure. nil means that it can.
+	canReachLimit func(ev *objectiveEvaluator, figure float64) bool
+}
+
+// findUnderminingWarnings returns a limitation for each warning whose effect can overturn a pass. out is the outcome
+// of the figure.
+func (ev *objectiveEvaluator) findUnderminingWarnings(out objectiveOutcome) (all []limitation) {
+	if ev.results.Origin == result.Measured {
+		return nil
+	}
+	for _, w := range ev.results.Warnings {
+		e := effectOfWarning[w.Kind]
+		if !ev.isUnderminedBy(&e, out) {
+			continue
+		}
+		text, isInScope := ev.findInScope(w)
+		if !isInScope {
+			continue
+		}
+
+		l := limitation{status: guessed, reason: text, mayOverstate: e.mayOverstate}
+		if e.reason != "" {
+			l.reason = e.reason
+		}
+		if e.isOfFlowModel {
+			l.reason += ev.batchModelAdvice()
+		}
+		all = append(all, l)
+	}
+	return all
+}
+
+// isUnderminedBy reports whether an effect can overturn a pass, whichever clients it concerns.
+func (ev *objectiveEvaluator) isUnderminedBy(e *effect, out objectiveOutcome) bool {
+	o := ev.objective
+	isOfRuns := ev.metric != nil && o.Alert == nil && out.basis != result.ByProof
+	switch {
+	case !hasPrefixIn(e.metrics, o.Metric):
+		return false
+	case !e.overturnsProofs && (!isOfRuns || holdsAtWorst(o)):
+		return false
+	case e.isOfFlowModel && ev.isMeasuredByBatchModel():
+		return false
+	}
+	return e.canReachLimit == nil || e.canReachLimit(ev, out.estimate.Value)
+}
+
+func hasPrefixIn(prefixes []string, metric string) bool {
+	return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(metric, prefix) })
+}
+
+// isMeasuredByBatchModel reports whether the batch model has simulated the runs, or windows that contain all the harm.
+func (ev *objectiveEvaluator) isMeasuredByBatchModel() bool {
+	if ev.results.Plane == modelname.Batch {
+		return true
+	}
+	h := ev.newHarmLimit()
+	if h == nil {
+		return false
+	}
+	b := ev.collectBatchRuns(h)
+	return b != nil && b.coversEachFault && b.isComplete
+}
+
+// findInScope returns the text of a warning of w's kind that concerns the records of the objective's metric.
+func (ev *objectiveEvaluator) findInScope(w diag.Warning) (text string, found bool) {
+	spec := ev.trafficCoverage.spec
+	candidates := slices.DeleteFunc(slices.Clone(spec.ClientWarnings), func(c scenario.ClientWarning) bool {
+		return c.Kind != w.Kind
+	})
+	if len(candidates) == 0 {
+		candidates = []scenario.ClientWarning{{Warning: w}}
+	}
+
+	metric := ev.objective.Metric
+	name, _ := result.SplitMetricName(metric)
+	for _, c := range candidates {
+		if c.Metric != "" && c.Metric != name {
+			continue
+		}
+		if c.Subject == "" || result.IsCovered(metric, []string{name}, tally.RelatedLabels(spec, c.Subject)) {
+			return c.TextWithoutRunCount(), true
+		}
+	}
+	return "", false
+}
+
+// isOfFlowModel reports whether windows of the batch model can lift the effect of a warning.
+func isOfFlowModel(w diag.Warning) bool { return effectOfWarning[w.Kind].isOfFlowModel }
+
+// The following are values of effect.canReachLimit.
+
+func (ev *objectiveEvaluator) dependsOnRecords(float64) bool {
+	name, _ := result.SplitMetricName(ev.objective.Metric)
+	return trafficRequirementOf(name) != needsNoRecords
+}
+
+func (ev *objectiveEvaluator) needsWindows(float64) bool { return CanWindowsDecide(ev.objective) }
+
+func (ev *objectiveEvaluator) isOfBatchModel(float64) bool {
+	return ev.results.Plane == modelname.Batch
+}
+
+// hasOnlyScheduledFaults excludes scenarios with random faults, which often strike a broker that is already down.
+func (ev *objectiveEvaluator) hasOnlyScheduledFaults(float64) bool { return !ev.hasRandomFault() }
+
+func (ev *objectiveEvaluator) hasRandomFault() bool {
+	return slices.ContainsFunc(ev.trafficCoverage.spec.Faults, func(f scenario.Fault) bool { return f.Process != nil })
+}
+
+// dependsOnCopyTime reports whether a longer copy of the logs changes the metric. It affects clients only if another
+// fault can strike meanwhile.
+func (ev *objectiveEvaluator) dependsOnCopyTime(float64) bool {
+	return hasPrefixIn(logSizeMetrics, ev.objective.Metric) || len(ev.trafficCoverage.spec.Faults) > 1 ||
+		ev.hasRandomFault()
+}
+
+// canRestoreState reports whether anything moves a task after the start.
+func (ev *objectiveEvaluator) canRestoreState(float64) bool {
+	spec := ev.trafficCoverage.spec
+	isAutoscaled := func(g scenario.Group) bool { return g.State != nil && g.Autoscaler != nil }
+	return len(spec.Faults) > 0 || slices.ContainsFunc(spec.Groups, isAutoscaled)
+}
+
+// hasSkippingGroup reports whether a group that can skip records in a crash reads those of the metric.
+func (ev *objectiveEvaluator) hasSkippingGroup(float64) bool {
+	_, labels := result.SplitMetricName(ev.objective.Metric)
+	topics := ev.trafficCoverage.topicsInScope(parseMetricScope(labels))
+	return slices.ContainsFunc(ev.trafficCoverage.spec.Groups, func(g scenario.Group) bool {
+		return g.SkipsRecordsByDefault() &&
+			slices.ContainsFunc(g.Topics, func(t int) bool { return slices.Contains(topics, t) })
+	})
+}
+
+// failsWithTwiceTheLoss applies to an estimate whose error is not known. The factor is a judgement call.
+func (ev *objectiveEvaluator) failsWithTwiceTheLoss(figure float64) bool {
+	const factor = 2
+	o := ev.objective
+	worse := factor * figure
+	switch {
+	case o.Aggregate == scenario.AggregateProbability && isUpperLimit(o.Op):
+	case ev.metric.Unit == "nines" && o.Aggregate != scenario.AggregateProbability:
+		worse = figure - math.Log10(factor)
+	case !isUpperLimit(o.Op) && o.Op != scenario.OpEqual:
+		worse = 1 - float64(factor*(1-figure))
+	}
+	return !satisfiesLimit(worse, o.Op, o.Value)
+}
