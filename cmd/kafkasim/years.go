@@ -11,9 +11,13 @@ import (
 type yearsFlag int
 
 func (y *yearsFlag) addFlags(cmd *cobra.Command) {
-	cmd.Flags().IntVar((*int)(y), "years",
-		0, "simulate `N` years instead of the scenario's duration, with the faults of year, or else its random faults and "+
-			"typical hardware failures")
+	cmd.Flags().IntVar(
+		(*int)(y),
+		"years",
+		0,
+		"simulate `N` years instead of the scenario's duration, with the faults of year, or else its random faults and "+
+			"typical hardware failures",
+	)
 }
 
 // applyToSpec replaces a spec with one that lasts y years, unless y is 0.

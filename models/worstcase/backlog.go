@@ -171,7 +171,7 @@ func simulateWithoutFaults(
 ) (*faultFreeRun, error) {
 	spec := withoutFaults(original, duration)
 	set, err := models.Rerun(progress.Silence(ctx), spec, models.Options{
-		Plane: modelname.Flow, Workers: 1, Cache: cache, OmitsHealthyLatency: true, OmitsMargins: true,
+		Plane: modelname.Flow, Workers: 1, Cache: cache, OmitsHealthyLatency: true,
 	}, 0)
 	if err != nil {
 		return nil, err

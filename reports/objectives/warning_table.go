@@ -128,7 +128,6 @@ var effectOfWarning = map[diag.Kind]effect{
 		metrics:       []string{metricname.RecordsLostSkipped, metricname.DurabilityEndToEnd},
 		canReachLimit: (*objectiveEvaluator).hasSkippingGroup,
 	},
-	"offsets_expire": {metrics: []string{metricname.RecordsLostSkipped, metricname.RecordsDuplicatedConsumed}},
 
 	// No model simulates the effect, or the metric does not count it.
 	diag.FlushWithoutTimer:      {metrics: []string{"produce.", metricname.DeliveryLatency, "lag."}},

@@ -28,7 +28,6 @@ const (
 	TransactionTimedOut   Kind = "transaction_timed_out"
 	ConsumerLeftGroup     Kind = "consumer_left_group"
 	NoValidOffset         Kind = "no_valid_offset"
-	RereadShortened       Kind = "reread_shortened" // the parser raises it for a group_switch
 	FlushIneffective      Kind = "flush_ineffective"
 	ValidatorMissedErrors Kind = "validator_missed_errors"
 	RestartDoesNotWait    Kind = "restart_does_not_wait" // the parser raises it if there is no pause
