@@ -231,6 +231,7 @@ func newGroup(run *setup.Run, index int) *group {
 		processingCost: newProcessingCost(config, cluster, delay),
 		remoteReads:    new(remotereads.Reader),
 	}
+	g.expiry = offsetExpiry{rewinder: rewinder{group: g}, rule: groups.NewOffsetExpiry(spec, config, run.Seed, 0)}
 	g.timeline.loadEnd, g.timeline.runEnd = run.LoadAndRunEnd()
 	g.residence = wholeRun()
 	if run.StandbyGroups.WithIndex(index) != nil {

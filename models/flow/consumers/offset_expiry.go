@@ -20,7 +20,6 @@ type offsetExpiry struct {
 func (st *Stage) attachOffsetExpiry(g *group) {
 	e := &g.expiry
 	e.rewinder = st.newRewinder(g)
-	e.rule = groups.NewOffsetExpiry(st.Spec, g.spec, st.Seed, 0)
 	g.membership.ObserveCoordinator = func(now sim.Time, coordinator *groups.Group, lastContact sim.Time) {
 		e.check(now)
 		e.rule.Observe(now, coordinator, lastContact)
