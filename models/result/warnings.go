@@ -70,7 +70,19 @@ func (w *warningCollector) add(warnings []diag.Warning) {
 			w.runCounts = append(w.runCounts, 1)
 		default:
 			w.overflowCount++
+			w.addStandIn(warning)
 		}
+	}
+}
+
+// addStandIn keeps one dropped warning of each kind that names a client, for all clients, because it may withhold a pass.
+func (w *warningCollector) addStandIn(dropped diag.Warning) {
+	hasStandIn := slices.ContainsFunc(w.warnings, func(kept diag.Warning) bool {
+		return kept.Kind == dropped.Kind && kept.Subject == ""
+	})
+	if dropped.Subject != "" && !hasStandIn {
+		w.warnings = append(w.warnings, dropped.About(""))
+		w.runCounts = append(w.runCounts, 1)
 	}
 }
 

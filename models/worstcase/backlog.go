@@ -18,8 +18,6 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-const day = 24 * time.Hour
-
 // backlogs holds the groups that lag in a run without faults. The runs of the search start without a backlog, so these
 // records are added to their losses (backlog_loss.go). The zero value has no such group.
 type backlogs struct {
@@ -122,11 +120,11 @@ func durationsWithoutFaults(spec *scenario.Spec) (duration, extension time.Durat
 	}
 	switch {
 	case spec.NeedsYearlyModel():
-		return 7 * day, day // Without its random faults, each week is the same.
+		return 7 * scenario.Day, scenario.Day // Without its random faults, each week is the same.
 	case slices.ContainsFunc(spec.Groups, hasFailingRecords):
 		return spec.Duration, 0 // The flow model simulates each failure, so a day would take longer than the search.
 	}
-	return max(spec.Duration, day), day
+	return max(spec.Duration, scenario.Day), scenario.Day
 }
 
 // readersOfExposedTopics returns, by the index of a group, the topics in which a sequence may destroy its backlog.
@@ -184,8 +182,8 @@ func simulateWithoutFaults(
 	return run, nil
 }
 
-// withoutFaults returns a scenario with empty logs, no faults and another duration. A trace that has ended continues at
-// its mean rate, because its last rate may be close to its peak.
+// withoutFaults returns a scenario with empty logs, no faults and another duration. Steps or a trace that have ended continue
+// at their mean rate, because the last one may be close to its peak.
 func withoutFaults(original *scenario.Spec, duration time.Duration) *scenario.Spec {
 	spec := excerpt.WithoutFaults(original)
 	spec.Duration = duration
@@ -196,7 +194,7 @@ func withoutFaults(original *scenario.Spec, duration time.Duration) *scenario.Sp
 	spec.Producers = slices.Clone(spec.Producers)
 	spec.Requests = slices.Clone(spec.Requests)
 	for _, rate := range spec.RateCurves() {
-		if rate.Shape != scenario.TraceRate {
+		if len(rate.Points) == 0 {
 			continue
 		}
 		last := rate.Points[len(rate.Points)-1]

@@ -3,6 +3,7 @@ package objectives
 import (
 	"math"
 	"slices"
+	"time"
 
 	"github.com/kafkasim/kafkasim/models/bounds/guarantee"
 	"github.com/kafkasim/kafkasim/models/bounds/lossbound"
@@ -18,8 +19,7 @@ const (
 	minRunsForPrediction = 3
 	// A delay is not log-normal if a further run waits for a longer timeout. The factor is the ratio of Kafka's
 	// defaults for session.timeout.ms (45 s) and broker.session.timeout.ms.
-	timeoutFactor   = 5
-	failoverSeconds = 9 // the default of broker.session.timeout.ms
+	timeoutFactor = 5
 )
 
 // passFarWithinLimit passes an upper limit on a delay or a lag that lacks only the usual number of runs, if a
@@ -71,14 +71,30 @@ func (ev *objectiveEvaluator) leastAssumedDelay() float64 {
 		return trivial
 	}
 	if ev.metric.Unit == "s" {
-		return failoverSeconds
+		return longestOutage(spec)
 	}
 
 	rate := 0.0
 	for i := range spec.Producers {
 		rate += spec.Producers[i].Rate.PeakWithoutBursts()
 	}
-	return max(trivial, failoverSeconds*rate)
+	return max(trivial, longestOutage(spec)*rate)
+}
+
+// longestOutage returns the seconds for which a fault stalls a partition that it hits. That is until the broker's
+// session ends, or the whole fault if the partition needs that broker.
+func longestOutage(spec *scenario.Spec) float64 {
+	var longest time.Duration
+	for i := range spec.Clusters {
+		longest = max(longest, spec.Clusters[i].Config.SessionTimeout)
+	}
+	needsEachReplica := func(t scenario.Topic) bool { return t.EffectiveMinISR() == t.ReplicationFactor }
+	if slices.ContainsFunc(spec.Topics, needsEachReplica) {
+		for i := range spec.Faults {
+			longest = max(longest, spec.Faults[i].Duration)
+		}
+	}
+	return longest.Seconds()
 }
 
 // highestStatistic returns the highest of the ClosestStatistics.

@@ -72,6 +72,13 @@ func TestFewRunsPassOnlyWhatChanceCannotOverturn(t *testing.T) {
 		{"two runs", "max(lag.time) < 5 min", nil, runsWithLag(10, 10), result.Inconclusive},
 		{"a random fault", "max(lag.time) < 5 min", random, runsWithLag(10, 10, 10, 10), result.Inconclusive},
 		{"a fault without effect", "max(lag.time) < 30 s", nil, runsWithLag(0, 0, 0), result.Inconclusive},
+		// The crash lasts 30 s, and three runs can miss the partition's only replica.
+		{
+			"no failover", "max(lag.time) < 2 min",
+			[]string{"topics.views.replication_factor", "1"},
+			runsWithLag(0, 0, 0), result.Inconclusive,
+		},
+		{"a failover", "max(lag.time) < 2 min", nil, runsWithLag(0, 0, 0), result.Pass},
 		{"no fault", "max(lag.time) < 30 s", []string{"faults", "[]"}, runsWithLag(0, 0, 0), result.Pass},
 		{
 			"a possible loss", "max(records.lost.acked) < 1000000",

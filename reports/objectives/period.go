@@ -34,6 +34,9 @@ func combineRunAndYear(inRun *result.ObjectiveResult, inYear result.ObjectiveRes
 	if inRun.Verdict == result.Fail || severityOf(inRun.Verdict) > severityOf(inYear.Verdict) {
 		weaker = *inRun
 	}
+	if weaker.Verdict == result.NoData { // Runs are added before the year is simulated.
+		weaker.Needs = inRun.Needs
+	}
 	weaker.ImpliesYear = true
 	addWords(&weaker, "must hold in the run and over a year")
 	return weaker

@@ -39,7 +39,9 @@ func (ev *objectiveEvaluator) evaluateForEachTopic(o *scenario.Objective) result
 		}
 		return cmp.Or(severityOf(a.Verdict)-severityOf(b.Verdict), weakness)
 	})
-	if severityOf(pooled.Verdict) > severityOf(weakest.Verdict) && pooled.Verdict != result.Inconclusive {
+	// Windows measure only the pooled losses. Any other doubt about those is settled by the topics.
+	isSettled := pooled.Verdict == result.Inconclusive && pooled.Basis != result.ByBatchModel
+	if severityOf(pooled.Verdict) > severityOf(weakest.Verdict) && !isSettled {
 		return pooled
 	}
 	weakest.WeakestTopic, _ = result.LabelValue(weakest.Metric, "topic")

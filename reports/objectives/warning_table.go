@@ -111,7 +111,7 @@ var effectOfWarning = map[diag.Kind]effect{
 	},
 
 	// The figures lack a fault, or some of its effects.
-	diag.FaultSkipped: {metrics: allMetrics, canReachLimit: (*objectiveEvaluator).hasOnlyScheduledFaults},
+	diag.FaultSkipped: {metrics: allMetrics},
 	diag.FaultInWarmup: {
 		reason: "a fault starts during the warm-up, which the figure excludes. Start it later, or shorten warmup",
 		metrics: []string{
@@ -284,6 +284,7 @@ var effectOfWarning = map[diag.Kind]effect{
 	diag.SettingIgnored:      unknownEffect,
 	diag.ManifestKeyIgnored:  unknownEffect,
 	diag.ManifestKeysIgnored: unknownEffect,
+	diag.RandomFaultSkipped:  {reason: "a real fault cannot strike a broker that is down either"},
 	diag.MoreWarnings:        unknownEffect,
 	diag.Unclassified:        unknownEffect,
 

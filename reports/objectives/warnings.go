@@ -124,9 +124,6 @@ func (ev *objectiveEvaluator) isOfBatchModel(float64) bool {
 	return ev.results.Plane == modelname.Batch
 }
 
-// hasOnlyScheduledFaults excludes scenarios with random faults, which often strike a broker that is already down.
-func (ev *objectiveEvaluator) hasOnlyScheduledFaults(float64) bool { return !ev.hasRandomFault() }
-
 func (ev *objectiveEvaluator) hasRandomFault() bool {
 	return slices.ContainsFunc(ev.trafficCoverage.spec.Faults, func(f scenario.Fault) bool { return f.Process != nil })
 }

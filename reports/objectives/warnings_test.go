@@ -20,7 +20,7 @@ func calmResult(t *testing.T, spec *scenario.Spec, runCount int) *result.Set {
 	for _, r := range runs {
 		r.WithValue("produce.stall", 9).WithValue("disk.used", 0.29).WithValue("under_replicated.time", 60)
 		r.WithDistribution("produce.latency", 5e6)
-		for _, label := range []string{"", "{group=billing}", "{group=stats}"} {
+		for _, label := range []string{"", "{group=billing}", "{group=stats}", "{group=g-2}"} {
 			r.WithDistribution("lag.time"+label, 9e9)
 		}
 	}
@@ -45,6 +45,10 @@ func TestWarningWithholdsOnlyThePassesThatItUndermines(t *testing.T) {
 		"consumers.billing.config",
 		"{fetch.min.bytes: 10000000, fetch.max.wait.ms: 10000, max.partition.fetch.bytes: 2048}",
 	}
+	repeatedGroup := []string{
+		"consumers",
+		"[{group: g-*, count: 2, topics: [orders], members: 2, processing: 1 ms, config: " + slowFetches[1] + "}]",
+	}
 	for _, c := range []struct {
 		kind       diag.Kind
 		overrides  []string
@@ -61,6 +65,7 @@ func TestWarningWithholdsOnlyThePassesThatItUndermines(t *testing.T) {
 		{diag.LogsStartEmpty, []string{"faults", "[" + diskLoss + ", " + stop + "]"}, modelname.Batch, stall, withheld},
 		{diag.FaultInWarmup, []string{"warmup", "1 min"}, modelname.Batch, stall, withheld},
 		{diag.FetchWaitTooLong, slowFetches, modelname.Flow, "max(lag.time) < 1 min", withheld},
+		{diag.FetchWaitTooLong, repeatedGroup, modelname.Flow, "max(lag.time{group=g-2}) < 1 min", withheld},
 		{diag.FetchWaitTooLong, slowFetches, modelname.Flow, "max(lag.time{group=billing}) < 1 min", withheld},
 		{diag.FetchWaitTooLong, slowFetches, modelname.Flow, "max(lag.time{group=stats}) < 1 min", passes},
 		{diag.FetchWaitTooLong, slowFetches, modelname.Batch, "max(lag.time) < 1 min", passes},

@@ -21,6 +21,7 @@ const (
 // Kinds of warnings about events in a run.
 const (
 	FaultSkipped          Kind = "fault_skipped"
+	RandomFaultSkipped    Kind = "random_fault_skipped"
 	ConfigChangeRejected  Kind = "config_change_rejected"
 	QuorumLost            Kind = "quorum_lost"
 	BrokerNotRegistered   Kind = "broker_not_registered"

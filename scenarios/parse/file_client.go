@@ -475,59 +475,57 @@ func rateCurveSchema(f *rawRateCurve) mapSchema {
 	point := func(p *yamlValue[rawRatePoint]) decoder {
 		return mapDecoder(p, func(p *rawRatePoint) mapSchema { return ratePointSchema(p, f.meanRecordSize) })
 	}
-	return mapSchema{
-		"a rate",
-		[]mapField{
-			{"shape", "one of constant, diurnal, steps, trace", enumDecoder(&f.shape,
-				choice("constant", scenario.ConstantRate),
-				choice("diurnal", scenario.DiurnalRate),
-				choice("steps", scenario.StepRate),
-				choice("trace", scenario.TraceRate)).required()},
-			{"rate", "constant: the rate, such as 2000/s", recordRateDecoder(&f.rate, f.meanRecordSize)},
-			{"peak", "diurnal: the peak rate, such as 1M/s", recordRateDecoder(&f.peakRate, f.meanRecordSize)},
-			{
-				"peak_to_trough",
-				"diurnal: the peak rate divided by the lowest rate",
-				floatDecoder(&f.peakToTroughRatio, 1, 1e6),
-			},
-			{"period", "diurnal: the time between two peaks (default: 24 h)", durationDecoder(&f.period, time.Second)},
-			{
-				"phase",
-				"diurnal: shifts the peak, which is at period/2 + phase (default: 0 h, or the middle of a run that would miss the peak)",
-				phaseDecoder(&f.phaseShift),
-			},
-			{
-				"weekend",
-				"diurnal: factor applied to the rate on days 6 and 7 of each week (default: 1)",
-				ratioDecoder(&f.weekendFactor, 0, 100),
-			},
-			{
-				"steps",
-				"steps: rates that apply until the next step, such as [{at: 0 s, rate: 100/s}, {at: 1 min, rate: 200/s}]",
-				listDecoder(&f.rateSteps, importer.MaxTracePoints, point),
-			},
-			{
-				"points",
-				"trace: points in the same form as steps, with linear interpolation between them",
-				listDecoder(&f.tracePoints, importer.MaxTracePoints, point),
-			},
-			{
-				"file",
-				"trace: a CSV file with a time and a rate on each line, or a Prometheus query_range response",
-				stringDecoder(&f.traceFile),
-			},
-			{
-				"column",
-				"trace: the heading of the column to read (default: the only column with a rate)",
-				stringDecoder(&f.traceColumn),
-			},
-			{
-				"bursts",
-				"short spikes on top of the curve, such as [{at: 3 h, factor: 3, rise: 1 min, hold: 10 min, decay: 5 min}]",
-				mapListDecoder(&f.bursts, maxListEntries, burstSchema),
-			},
+	return mapSchema{"a rate", []mapField{
+		{"shape", "one of constant, diurnal, steps, trace", enumDecoder(&f.shape,
+			choice("constant", scenario.ConstantRate),
+			choice("diurnal", scenario.DiurnalRate),
+			choice("steps", scenario.StepRate),
+			choice("trace", scenario.TraceRate)).required()},
+		{"rate", "constant: the rate, such as 2000/s", recordRateDecoder(&f.rate, f.meanRecordSize)},
+		{"peak", "diurnal: the peak rate, such as 1M/s", recordRateDecoder(&f.peakRate, f.meanRecordSize)},
+		{
+			"peak_to_trough",
+			"diurnal: the peak rate divided by the lowest rate",
+			floatDecoder(&f.peakToTroughRatio, 1, 1e6),
 		},
-	}
+		{"period", "diurnal: the time between two peaks (default: 24 h)", durationDecoder(&f.period, time.Second)},
+		{
+			"phase",
+			"diurnal: shifts the peak, which is at period/2 + phase " +
+				"(default: 0 h, or the middle of a run that would miss the peak)",
+			phaseDecoder(&f.phaseShift),
+		},
+		{
+			"weekend",
+			"diurnal: factor applied to the rate on days 6 and 7 of each week (default: 1)",
+			ratioDecoder(&f.weekendFactor, 0, 100),
+		},
+		{
+			"steps",
+			"steps: rates that apply until the next step, such as [{at: 0 s, rate: 100/s}, {at: 1 min, rate: 200/s}]",
+			listDecoder(&f.rateSteps, importer.MaxTracePoints, point),
+		},
+		{
+			"points",
+			"trace: points in the same form as steps, with linear interpolation between them",
+			listDecoder(&f.tracePoints, importer.MaxTracePoints, point),
+		},
+		{
+			"file",
+			"trace: a CSV file with a time and a rate on each line, or a Prometheus query_range response",
+			stringDecoder(&f.traceFile),
+		},
+		{
+			"column",
+			"trace: the heading of the column to read (default: the only column with a rate)",
+			stringDecoder(&f.traceColumn),
+		},
+		{
+			"bursts",
+			"short spikes on top of the curve, such as [{at: 3 h, factor: 3, rise: 1 min, hold: 10 min, decay: 5 min}]",
+			mapListDecoder(&f.bursts, maxListEntries, burstSchema),
+		},
+	}}
 }
 
 type rawRatePoint struct {

@@ -21,6 +21,7 @@ type resolver struct {
 	spec *scenario.Spec
 	// startsAtZero is Options.StartsAtZero.
 	startsAtZero bool
+	warnedClient string // the label of the only client that new warnings concern, or ""
 	// topicIndexesByName maps a topic name to its indexes in Spec.Topics. The maps for producers,
 	// groups and services hold one index per name; if a producer or group name is duplicated, the
 	// first entry wins.

@@ -317,7 +317,7 @@ func (s *resolver) resolveWrittenRateCurve(f *rawLoad) scenario.RateCurve {
 		out.Period = c.period.orDefault(scenario.Day)
 		out.Phase = c.phaseShift.val
 		if !c.phaseShift.isSet() {
-			s.centreOnPeak(&out)
+			s.centreOnPeak(&out, len(c.bursts.val) > 0)
 		}
 		out.Weekend = c.weekendFactor.orDefault(1)
 		if period := max(1, out.Period); (out.Phase < 0 || out.Phase >= period) && c.phaseShift.valid {

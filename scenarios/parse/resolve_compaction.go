@@ -63,7 +63,7 @@ func (s *resolver) resolveChangelog(g *scenario.Group, state *yamlValue[rawConsu
 func (s *resolver) warnAboutChangelogs() {
 	for i := range s.spec.Groups {
 		g := &s.spec.Groups[i]
-		first := len(s.spec.Warnings)
+		s.warnedClient = metricname.OfGroup(g.Name)
 		switch {
 		case g.State == nil || g.State.Changelog == nil:
 		case len(s.spec.TopicInflows(*g.State.Changelog)) == 0:
@@ -75,6 +75,6 @@ func (s *resolver) warnAboutChangelogs() {
 				"the changelog of group %s starts empty, so restores finish too soon; "+
 					"add logs: full to the cluster, or logs: empty if it is new", g.Name)
 		}
-		s.assignWarnings(first, metricname.OfGroup(g.Name))
 	}
+	s.warnedClient = ""
 }

@@ -97,7 +97,7 @@ func (s *resolver) warnAboutInitialLogs(cluster int, f *yamlValue[rawCluster]) {
 	}
 	// A file that names the container profile describes the test clusters of kafkasim verify, which
 	// are always new.
-	if cause == "" || f.val.hasFullLogs.isSet() || f.val.hardware.profileName.val == "container" {
+	if cause == "" || f.val.hasFullLogs.isSet() || f.val.hardware.profileName.val == scenario.ContainerProfile {
 		return
 	}
 	for i, rate := range s.spec.PartitionWriteRatesByTopic(0) {

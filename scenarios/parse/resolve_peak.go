@@ -14,18 +14,24 @@ import (
 // This file moves a run that would miss the peak of its traffic. Faults, bursts and steps keep their times in the run.
 
 // centreOnPeak gives a daily curve the phase that puts its peak in the middle of the run, if the run would miss it.
-func (s *resolver) centreOnPeak(c *scenario.RateCurve) {
+// A backlog grows until the rate has fallen to its mean, a quarter period later. That is part of the peak, unless the
+// file has timed its events for the written curve.
+func (s *resolver) centreOnPeak(c *scenario.RateCurve, hasBursts bool) {
 	if s.startsAtZero || c.Period <= 0 || c.Peak == c.Trough {
 		return
 	}
-	untilPeak := modulo(c.Period/2-s.spec.Warmup, c.Period)
-	if s.spec.Warmup+untilPeak <= s.spec.Duration {
+	peakEnd := s.spec.Warmup + modulo(c.Period/2-s.spec.Warmup, c.Period)
+	isScheduled := func(f yamlValue[rawFault]) bool { return f.val.startTime.isSet() }
+	if !hasBursts && !slices.ContainsFunc(s.file.faults.val, isScheduled) {
+		peakEnd += c.Period / 4
+	}
+	if peakEnd <= s.spec.Duration {
 		return
 	}
 
 	middle := s.spec.Warmup + (s.spec.Duration-s.spec.Warmup)/2
 	c.Phase = modulo(middle-c.Period/2, c.Period)
-	c.Skipped = c.Period - c.Phase
+	c.Skipped = modulo(-c.Phase, c.Period)
 }
 
 // moveTracesToPeak starts all traces at their busiest part, if the run would miss it. A file that names the time of
@@ -60,6 +66,7 @@ func (s *resolver) moveTracesToPeak() {
 	peak := withoutBursts.busiestTime(warmup, end)
 	start := max(0, min(end-duration, peak-warmup-(duration-warmup)/2))
 	for _, l := range traces {
+		l.curve.WholeMean = unit.Rate(l.curve.MeanRate(0, end))
 		skipStart(l.curve, start)
 	}
 }

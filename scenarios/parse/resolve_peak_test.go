@@ -2,6 +2,7 @@ package parse
 
 import (
 	"math"
+	"strings"
 	"testing"
 	"time"
 
@@ -44,7 +45,9 @@ func TestRunCoversThePeak(t *testing.T) {
 	}{
 		{"short day", "duration: 20 min", daily, 10 * time.Minute, 710 * time.Minute, 90, 8, ""},
 		{"warmup", "duration: 20 min\nwarmup: 10 min", daily, 15 * time.Minute, 705 * time.Minute, 90, 8, ""},
-		{"half a day", "duration: 12 h", daily, 12 * time.Hour, 0, 90, 2, ""},
+		{"half a day", "duration: 12 h", daily, 6 * time.Hour, 6 * time.Hour, 90, 8, ""},
+		{"fault at the peak", "duration: 13 h" + strings.Replace(crash, `"05:10"`, "12 h", 1), daily, 12 * time.Hour, 0, 90, 2, ""},
+		{"most of a day", "duration: 18 h", daily, 12 * time.Hour, 0, 90, 2, ""},
 		{"own phase", "duration: 20 min", "{shape: diurnal, peak: 90/s, peak_to_trough: 9, phase: 0 h}", 0, 0, 10, 2, ""},
 		{"short trace", "duration: 20 min", morning, 10 * time.Minute, 110 * time.Minute, 90, 8, "06:50:00"},
 		{"trace with its peak", "duration: 3 h", morning, 2 * time.Hour, 0, 90, 2, "05:00:00"},
@@ -60,5 +63,13 @@ func TestRunCoversThePeak(t *testing.T) {
 			t.Errorf("%s: skips %v, and begins at %q with %d members",
 				c.name, spec.SkippedTraffic(), spec.StartClockTime(), spec.Groups[0].Members)
 		}
+	}
+}
+
+func TestBusiestPartOfATraceKeepsItsMeanRate(t *testing.T) {
+	t.Parallel()
+	spec := parseWithRate(t, "duration: 20 min", "{shape: trace, file: morning.csv}")
+	if got := spec.Producers[0].Rate.MeanRate(0, spec.Duration); got != (10+10+90+10)/4 {
+		t.Errorf("logs fill at %v records/s, want the mean of the four hours", got)
 	}
 }

@@ -40,21 +40,20 @@ func (s *resolver) collectWarnings() {
 	withStandbyGroups, _ := s.spec.WithStandbyGroups()
 	consumed := consumedTopics(withStandbyGroups)
 	for i := range s.spec.Producers {
-		first := len(s.spec.Warnings)
+		s.warnedClient = metricname.OfProducer(s.spec.Producers[i].Name)
 		s.warnAboutProducer(&s.spec.Producers[i], &s.file.producers.val[i])
 		s.warnAboutRateUnit(&s.spec.Producers[i], &s.file.producers.val[i].val)
 		s.warnAboutStandby(&s.spec.Producers[i], &s.file.producers.val[i].val, consumed)
-		s.assignWarnings(first, metricname.OfProducer(s.spec.Producers[i].Name))
 	}
 	for i := range s.spec.Groups {
-		first := len(s.spec.Warnings)
+		s.warnedClient = metricname.OfGroup(s.spec.Groups[i].Name)
 		s.warnAboutConsumer(&s.spec.Groups[i], &s.file.consumers.val[i])
 		s.warnAboutForwarding(&s.spec.Groups[i], &s.file.consumers.val[i])
 		s.warnAboutStreamsSettings(&s.spec.Groups[i], s.file.consumers.val[i].node.Position)
 		s.warnAboutSessionGap(&s.spec.Groups[i], &s.file.consumers.val[i].val.windows.val)
 		s.warnAboutAutoscaler(&s.spec.Groups[i], &s.file.consumers.val[i].val.autoscaler.val)
-		s.assignWarnings(first, metricname.OfGroup(s.spec.Groups[i].Name))
 	}
+	s.warnedClient = ""
 	for i := range s.spec.Faults {
 		f := &s.spec.Faults[i]
 		pos := s.file.faults.val[i].node.Position
@@ -86,15 +85,9 @@ func (s *resolver) warn(kind diag.Kind, pos position, format string, args ...any
 		p.Kind = kind
 		s.spec.Warnings = append(s.spec.Warnings, p)
 	}
-}
-
-// assignWarnings records that the warnings from index first on concern only the client with the given label.
-func (s *resolver) assignWarnings(first int, client string) {
-	for _, p := range s.spec.Warnings[first:] {
-		s.spec.ClientWarnings = append(
-			s.spec.ClientWarnings,
-			scenario.ClientWarning{Warning: p.Warning().About(client)},
-		)
+	if s.warnedClient != "" { // Each copy of a repeated entry is affected, although they share one message.
+		w := kind.Warningf(format, args...).About(s.warnedClient)
+		s.spec.ClientWarnings = append(s.spec.ClientWarnings, scenario.ClientWarning{Warning: w})
 	}
 }
 

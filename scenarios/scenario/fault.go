@@ -85,7 +85,7 @@ func (f *Fault) label(i int) string {
 // they are numerous and do not appear in the scenario file.
 func (f *Fault) SkipWarning(i int, reason string) diag.Warning {
 	if f.IsSampled {
-		return diag.FaultSkipped.Warning(SkippedRandomFaultsWarning)
+		return diag.RandomFaultSkipped.Warning(SkippedRandomFaultsWarning)
 	}
 	return diag.FaultSkipped.Warningf("%s at %s was skipped: %s", f.label(i), f.At, reason)
 }

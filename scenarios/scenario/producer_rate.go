@@ -33,7 +33,9 @@ type RateCurve struct {
 	// Skipped is the first part of the written curve, which the run leaves out to cover the peak. Phase and Points
 	// already allow for it.
 	Skipped time.Duration `json:"-"`
-	Bursts  []Burst
+	// WholeMean is the mean rate of a whole trace whose start is skipped, or else 0.
+	WholeMean unit.Rate `json:",omitzero"`
+	Bursts    []Burst
 }
 
 // A RatePoint is the rate from At onwards in a step curve, or the rate at At in a trace.
@@ -50,12 +52,15 @@ type Burst struct {
 }
 
 // MeanRate returns the approximate mean rate between two times, ignoring bursts. For a diurnal
-// curve it returns the mean over a whole day.
+// curve it returns the mean over a whole day, and for the busiest part of a trace that of the whole trace.
 func (c *RateCurve) MeanRate(from, to time.Duration) float64 {
 	switch c.Shape {
 	case DiurnalRate:
 		return float64(c.Peak+c.Trough) / 2
 	case StepRate, TraceRate:
+		if c.WholeMean > 0 {
+			return float64(c.WholeMean)
+		}
 		sum := 0.0
 		for i, p := range c.Points {
 			until := to

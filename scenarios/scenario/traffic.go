@@ -41,6 +41,7 @@ func (c *RateCurve) Scale(factor float64) {
 	scale := func(rate unit.Rate) unit.Rate { return min(rate*unit.Rate(factor), quantity.MaxRatePerSecond) }
 	c.Peak = scale(c.Peak)
 	c.Trough = scale(c.Trough)
+	c.WholeMean = scale(c.WholeMean)
 	c.Points = slices.Clone(c.Points)
 	for i := range c.Points {
 		c.Points[i].Rate = scale(c.Points[i].Rate)
