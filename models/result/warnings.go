@@ -78,10 +78,10 @@ func (w *warningCollector) add(warnings []diag.Warning) {
 // addStandIn keeps one dropped warning of each kind that names a client, for all clients, because it may withhold a pass.
 func (w *warningCollector) addStandIn(dropped diag.Warning) {
 	hasStandIn := slices.ContainsFunc(w.warnings, func(kept diag.Warning) bool {
-		return kept.Kind == dropped.Kind && kept.Subject == ""
+		return kept.Kind == dropped.Kind && kept.Client == ""
 	})
-	if dropped.Subject != "" && !hasStandIn {
-		w.warnings = append(w.warnings, dropped.About(""))
+	if dropped.Client != "" && !hasStandIn {
+		w.warnings = append(w.warnings, dropped.OfClient(""))
 		w.runCounts = append(w.runCounts, 1)
 	}
 }

@@ -101,7 +101,7 @@ func (ev *objectiveEvaluator) findInScope(w diag.Warning) (text string, found bo
 		if c.Metric != "" && c.Metric != name {
 			continue
 		}
-		if c.Subject == "" || result.IsCovered(metric, []string{name}, tally.RelatedLabels(spec, c.Subject)) {
+		if c.Client == "" || result.IsCovered(metric, []string{name}, tally.RelatedLabels(spec, c.Client)) {
 			return c.TextWithoutRunCount(), true
 		}
 	}

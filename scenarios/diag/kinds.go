@@ -50,9 +50,9 @@ const (
 	FewerRuns                Kind = "fewer_runs" // the default number of runs was reduced
 	TrafficNotApplied        Kind = "traffic_not_applied"
 	FaultDuringDegradation   Kind = "fault_during_degradation"
-	StreamsPartitionsAdded   Kind = "streams_partitions_added" // Subject is the client's label
-	RequestQuotaIgnored      Kind = "request_quota_ignored"    // Subject is the client's label
-	QuotaDuringOutage        Kind = "quota_during_outage"      // Subject is the client's label
+	StreamsPartitionsAdded   Kind = "streams_partitions_added" // it has a Client
+	RequestQuotaIgnored      Kind = "request_quota_ignored"    // it has a Client
+	QuotaDuringOutage        Kind = "quota_during_outage"      // it has a Client
 	CombinationIgnored       Kind = "combination_ignored"
 	RecoveryNotReported      Kind = "recovery_not_reported"
 	WindowsNotReported       Kind = "windows_not_reported"

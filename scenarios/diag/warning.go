@@ -18,6 +18,8 @@ type Warning struct {
 	Subject string `json:"subject,omitempty"`
 	Number  int    `json:"number,omitempty"`
 	Detail  string `json:"detail,omitempty"` // a part of Text that reports quote in their own sentences
+	// Client is the label of the only producer or group that is affected, such as {producer=shop}, or "".
+	Client string `json:"-"`
 	// RunCountSuffix is the end of Text that counts the affected runs, such as " (in 1 of 3 runs)". It
 	// is set only in the aggregate of several runs.
 	RunCountSuffix string `json:"runs_suffix,omitempty"`
@@ -34,6 +36,12 @@ func (k Kind) Warningf(format string, args ...any) Warning {
 // About returns w with the given Subject.
 func (w Warning) About(subject string) Warning {
 	w.Subject = subject
+	return w
+}
+
+// OfClient returns w with the given Client.
+func (w Warning) OfClient(label string) Warning {
+	w.Client = label
 	return w
 }
 

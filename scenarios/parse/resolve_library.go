@@ -44,7 +44,7 @@ func (s *resolver) warnAboutClientLibraries() {
 	isReported := map[diag.Kind]bool{}
 	check := func(c *kafkaconfig.ClientCatalog, settings []scenario.Setting, client string, n *node) {
 		for _, w := range c.Caveats(settings) {
-			ofClient := scenario.ClientWarning{Warning: w.About(client)}
+			ofClient := scenario.ClientWarning{Warning: w.OfClient(client)}
 			if w.Kind == diag.ClientVersionDiffers {
 				ofClient.Metric = c.MetricOfDefect()
 			}

@@ -86,7 +86,7 @@ func (s *resolver) warn(kind diag.Kind, pos position, format string, args ...any
 		s.spec.Warnings = append(s.spec.Warnings, p)
 	}
 	if s.warnedClient != "" { // Each copy of a repeated entry is affected, although they share one message.
-		w := kind.Warningf(format, args...).About(s.warnedClient)
+		w := kind.Warningf(format, args...).OfClient(s.warnedClient)
 		s.spec.ClientWarnings = append(s.spec.ClientWarnings, scenario.ClientWarning{Warning: w})
 	}
 }

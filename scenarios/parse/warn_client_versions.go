@@ -20,7 +20,7 @@ func (s *resolver) warnAboutIncompatibleClients() {
 			return
 		}
 		s.spec.ClientWarnings = append(s.spec.ClientWarnings,
-			scenario.ClientWarning{Warning: diag.ClientIncompatible.Warning(text).About(client)})
+			scenario.ClientWarning{Warning: diag.ClientIncompatible.Warning(text).OfClient(client)})
 		if !isReported[text] {
 			isReported[text] = true
 			s.warnCaveat(diag.ClientIncompatible, n.Position, "%s", text)

@@ -56,8 +56,8 @@ type Spec struct {
 
 // A ClientWarning names a client that one of Spec.Warnings concerns. Several clients can share a warning.
 type ClientWarning struct {
-	diag.Warning        // Subject is the label of the producer or group, such as {producer=shop}
-	Metric       string // the only metric that it affects; "" if its kind determines them
+	diag.Warning
+	Metric string // the only metric that it affects; "" if its kind determines them
 }
 
 // A PrecisionTarget requests more replications (runs with other seeds) until the confidence

@@ -308,9 +308,8 @@ func (b *builder) clientsOfProgram(
 		})
 		k := slices.IndexFunc(all, func(other importer.ApplicationClient) bool {
 			// In a day, a producer does not cite the topics of another.
-			isApart := c.Location != other.Location && len(c.Topics) > 0 && len(other.Topics) > 0 &&
-				!(c.Topics[0].IsGuess && other.Topics[0].IsGuess)
-			return isSameClient(&c, &other) && !(isApart && b.IsDay && scope == kafkaconfig.ProducerScope)
+			isApart := b.IsDay && scope == kafkaconfig.ProducerScope && haveOwnTopics(&c, &other)
+			return isSameClient(&c, &other) && !isApart
 		})
 		if k >= 0 {
 			same := &all[k]
@@ -325,6 +324,12 @@ func (b *builder) clientsOfProgram(
 		}
 	}
 	return all
+}
+
+// haveOwnTopics reports whether two constructors each have topics, of which some are stated.
+func haveOwnTopics(a, b *importer.ApplicationClient) bool {
+	return a.Location != b.Location && len(a.Topics) > 0 && len(b.Topics) > 0 &&
+		!(a.Topics[0].IsGuess && b.Topics[0].IsGuess)
 }
 
 // clientsByGroup returns a client in code once for each group ID that it gets from a container, or from a section

@@ -60,7 +60,7 @@ func (st *Stage) scheduleAddedPartitions(g *group) {
 			st.Warn(diag.StreamsPartitionsAdded.Warning(
 				"group " + g.spec.Name +
 					" is assumed to own the added partitions from the start, but a stateful Kafka Streams " +
-					"application stops when its input topic has more partitions than its changelog topics").About(metricname.OfGroup(g.spec.Name)))
+					"application stops when its input topic has more partitions than its changelog topics").OfClient(metricname.OfGroup(g.spec.Name)))
 		}
 	}
 	for k := range g.streams {
