@@ -199,7 +199,7 @@ func ParseRate(text string) (float64, error) {
 func parseRateCurve(rate string, read parse.ReadFile) (curve scenario.RateCurve, problem string) {
 	text := "{scenario: s, duration: 1 s, cluster: {brokers: 1}, topics: [{name: t, partitions: 1, " +
 		"replication_factor: 1}], producers: [{name: p, topic: t, record_size: 1 KiB, rate: " + rate + "}]}"
-	spec, problems := parse.Scenario("rate", []byte(text), parse.Options{ReadFile: read})
+	spec, problems := parse.Scenario("rate", []byte(text), parse.Options{ReadFile: read, StartsAtZero: true})
 	if spec == nil {
 		return curve, problems[0].MessageWithoutKey()
 	}
