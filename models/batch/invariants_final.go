@@ -108,8 +108,10 @@ func (w *world) markEventMessages() {
 			continue
 		}
 		for _, waiting := range q.waitersByNode {
-			for _, t := range waiting {
-				w.markReferenced(t.message)
+			for _, t := range waiting.entries {
+				if !t.isRemoved {
+					w.markReferenced(t.message)
+				}
 			}
 		}
 	}

@@ -362,7 +362,7 @@ func TestCPUSchedulingIsWorkConservingAndFair(t *testing.T) {
 			if w.net.isClient(nodeID(node)) {
 				kind = 1
 			}
-			waited[kind] += time.Duration(len(waiting)) * e.At.Sub(last)
+			waited[kind] += time.Duration(waiting.count) * e.At.Sub(last)
 		}
 		last = e.At
 	})

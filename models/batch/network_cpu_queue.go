@@ -16,17 +16,10 @@ import (
 // 0.9 the latency tails are too short.
 const runNewestMessageFirstProbability = 0.98
 
-// A cpuWaiter is a message waiting for a CPU core, and the event to dispatch when it gets one.
-type cpuWaiter struct {
-	message   msgID
-	eventKind sim.Kind
-	since     sim.Time
-}
-
 // A cpuRunQueue holds the work waiting for CPU cores that several processes share.
 type cpuRunQueue struct {
 	fairScheduler  host.FairScheduler
-	waitersByNode  [][]cpuWaiter // each node's messages that are waiting for a CPU core, in arrival order
+	waitersByNode  []waiterQueue // each node's messages that are waiting for a CPU core
 	waitingNodes   []int32       // nodes that have queued work
 	nextDispatchAt sim.Time      // time at which queued work next gets a CPU core; Never if the queue is empty
 	random         rng.Stream
@@ -36,7 +29,7 @@ type cpuRunQueue struct {
 func newCPURunQueue(nodes int, random rng.Stream) *cpuRunQueue {
 	return &cpuRunQueue{
 		fairScheduler:  host.NewFairScheduler(nodes),
-		waitersByNode:  make([][]cpuWaiter, nodes),
+		waitersByNode:  make([]waiterQueue, nodes),
 		nextDispatchAt: sim.Never,
 		random:         random,
 		resetRetryAt:   map[connectionReset]sim.Time{},
@@ -67,10 +60,11 @@ func (n *network) enqueueIfCPUBusy(now sim.Time, b int, id msgID, kind sim.Kind,
 	if freeAt == now && len(q.waitingNodes) == 0 {
 		return false
 	}
-	if len(q.waitersByNode[node]) == 0 {
+	if q.waitersByNode[node].count == 0 {
 		q.waitingNodes = append(q.waitingNodes, int32(node))
 	}
-	q.waitersByNode[node] = append(q.waitersByNode[node], cpuWaiter{id, kind, now})
+	m := &n.messages[id]
+	q.waitersByNode[node].push(cpuWaiter{message: id, eventKind: kind, since: now, lane: waiterLane{m.kind, m.from, m.to}})
 	if freeAt < q.nextDispatchAt {
 		q.nextDispatchAt = freeAt
 		n.engine.Schedule(freeAt, evCPUAvailable, sim.Entity(b), 0)
@@ -86,7 +80,7 @@ func (n *network) onCPUAvailable(now sim.Time, b nodeID) {
 	}
 	freeAt := n.machines.host.CPUAvailableAt(now, int(b))
 	for len(q.waitingNodes) > 0 && freeAt == now {
-		node, t := n.popCPUWaiter(q)
+		node, t := q.popWaiter()
 		n.traceCPUDelay(&n.messages[t.message], t.since, now, n.brokerOf(&n.messages[t.message], node))
 		n.messages[t.message].wasGrantedCPUCore = !n.processes[node].paused
 		n.handler.dispatch(sim.Event{At: now, Kind: t.eventKind, Entity: node, Arg: int64(t.message)})
@@ -107,26 +101,20 @@ func (n *network) brokerOf(m *message, node nodeID) nodeID {
 	return node
 }
 
-// popCPUWaiter removes and returns the message that runs next. A message never overtakes an older
+// popWaiter removes and returns the message that runs next. A message never overtakes an older
 // one with the same kind, sender and receiver.
-func (n *network) popCPUWaiter(q *cpuRunQueue) (node nodeID, next cpuWaiter) {
+func (q *cpuRunQueue) popWaiter() (node nodeID, next cpuWaiter) {
 	index := q.fairScheduler.PickNext(q.waitingNodes)
 	node = nodeID(q.waitingNodes[index])
-	waiting := q.waitersByNode[node]
-	i := len(waiting) - 1
+	waiting := &q.waitersByNode[node]
+	lane := waiting.newestLane()
 	// Leader changes run on a thread that is already awake, so they get no wake-up priority.
-	isCPUBound := n.messages[waiting[i].message].kind == msgLeaderChange
-	if i > 0 && (isCPUBound || !q.random.Bernoulli(runNewestMessageFirstProbability)) {
-		i = q.random.IntN(len(waiting))
+	isCPUBound := lane.kind == msgLeaderChange
+	if waiting.count > 1 && (isCPUBound || !q.random.Bernoulli(runNewestMessageFirstProbability)) {
+		lane = waiting.laneAt(q.random.IntN(waiting.count))
 	}
-	chosen := &n.messages[waiting[i].message]
-	i = slices.IndexFunc(waiting, func(t cpuWaiter) bool {
-		m := &n.messages[t.message]
-		return m.kind == chosen.kind && m.from == chosen.from && m.to == chosen.to
-	})
-	next = waiting[i]
-	q.waitersByNode[node] = slices.Delete(waiting, i, i+1)
-	if len(waiting) == 1 {
+	next = waiting.pop(lane)
+	if waiting.count == 0 {
 		q.waitingNodes = slices.Delete(q.waitingNodes, index, index+1)
 	}
 	return node, next
@@ -136,8 +124,7 @@ func (n *network) popCPUWaiter(q *cpuRunQueue) (node nodeID, next cpuWaiter) {
 // client's process.
 func (n *network) hasResponseWaitingForCPU(b, client nodeID) bool {
 	q := n.machines.runQueues[b]
-	return q != nil &&
-		slices.ContainsFunc(q.waitersByNode[client], func(t cpuWaiter) bool { return n.messages[t.message].from == b })
+	return q != nil && slices.ContainsFunc(q.waitersByNode[client].lanes, func(l laneEnds) bool { return l.from == b })
 }
 
 // deferResetUntilCPUAvailable retries a reset when a core is next idle. Each request on a closed connection causes a
