@@ -72,7 +72,7 @@ func hasPrefixIn(prefixes []string, metric string) bool {
 	return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(metric, prefix) })
 }
 
-// isMeasuredByBatchModel reports whether the batch model has simulated the runs, or windows that contain all the harm.
+// isMeasuredByBatchModel reports whether the batch model has simulated the runs, or windows around each fault.
 func (ev *objectiveEvaluator) isMeasuredByBatchModel() bool {
 	if ev.results.Plane == modelname.Batch {
 		return true
@@ -82,7 +82,7 @@ func (ev *objectiveEvaluator) isMeasuredByBatchModel() bool {
 		return false
 	}
 	b := ev.collectBatchRuns(h)
-	return b != nil && b.coversEachFault && b.isComplete
+	return b != nil && b.coversEachFault
 }
 
 // findInScope returns the text of a warning of w's kind that concerns the records of the objective's metric.
