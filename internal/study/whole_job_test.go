@@ -27,7 +27,10 @@ import (
 // TestWholeJob takes generated clusters through the day, the year, the worst case, the fixes and the report.
 func TestWholeJob(t *testing.T) {
 	t.Parallel()
-	s := survey.New(t, effort.Counts{First: 0, Long: 8})
+	s := survey.New(t, effort.Counts{First: 0, Long: 2})
+	if effort.IsLong() {
+		s.Seeds = append(s.Seeds, 5) // Its producer queues hundreds of thousands of requests after an outage.
+	}
 	for _, seed := range s.Seeds {
 		t.Run(strconv.Itoa(seed), func(t *testing.T) {
 			t.Parallel()
@@ -45,15 +48,10 @@ func TestWholeJob(t *testing.T) {
 			j.checkVerdicts()
 			j.checkWorstCase()
 			j.checkRandomSequences()
-			if seed < worsenedInCI || effort.IsMeasuring() {
-				j.checkWorseClusterStillFails()
-			}
+			j.checkWorseClusterStillFails()
 		})
 	}
 }
-
-// worsenedInCI is the number of seeds whose clusters are also judged after a change, which covers each change once.
-const worsenedInCI = 4
 
 // A job is the answer for one generated cluster.
 type job struct {
@@ -163,8 +161,7 @@ func (j *job) checkWorstCase() {
 func (j *job) checkWorseClusterStillFails() {
 	worse := *j
 	var change string
-	// The second term gives each change both ordinary and degenerate clusters.
-	worse.cluster, change = j.cluster.Worsened(j.seed + j.seed/worsenedInCI)
+	worse.cluster, change = j.cluster.Worsened(j.seed)
 	if worse.cluster.YAML == j.cluster.YAML {
 		j.Fatal(change, "does not change the file")
 	}

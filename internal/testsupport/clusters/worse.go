@@ -6,7 +6,7 @@ import "strings"
 // change. The changes take turns.
 //
 // No objective is a mean or a ratio of the run, which a longer run or more records could improve.
-func (c *Cluster) Worsened(turn int) (worse *Cluster, change string) {
+func (c *Cluster) Worsened(seed int) (worse *Cluster, change string) {
 	changes := []struct {
 		name         string
 		replacements []string
@@ -21,7 +21,7 @@ func (c *Cluster) Worsened(turn int) (worse *Cluster, change string) {
 			"\nproducers:\n", "\nproducers:\n  - {name: to-weak, topic: weak, rate: 1/s, record_size: 1 KiB}\n",
 		}},
 	}
-	chosen := changes[turn%len(changes)]
+	chosen := changes[(seed+seed/len(changes))%len(changes)] // Each change gets both odd and even seeds.
 
 	worse = new(*c)
 	worse.YAML = strings.NewReplacer(chosen.replacements...).Replace(c.YAML)
