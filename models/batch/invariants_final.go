@@ -108,11 +108,7 @@ func (w *world) markEventMessages() {
 			continue
 		}
 		for _, waiting := range q.waitersByNode {
-			for _, t := range waiting.entries {
-				if !t.isRemoved {
-					w.markReferenced(t.message)
-				}
-			}
+			waiting.forEachMessage(w.markReferenced)
 		}
 	}
 }

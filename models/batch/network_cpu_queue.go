@@ -64,7 +64,8 @@ func (n *network) enqueueIfCPUBusy(now sim.Time, b int, id msgID, kind sim.Kind,
 		q.waitingNodes = append(q.waitingNodes, int32(node))
 	}
 	m := &n.messages[id]
-	q.waitersByNode[node].push(cpuWaiter{message: id, eventKind: kind, since: now, lane: waiterLane{m.kind, m.from, m.to}})
+	lane := waiterLane{m.kind, m.from, m.to}
+	q.waitersByNode[node].push(cpuWaiter{message: id, eventKind: kind, since: now, lane: lane})
 	if freeAt < q.nextDispatchAt {
 		q.nextDispatchAt = freeAt
 		n.engine.Schedule(freeAt, evCPUAvailable, sim.Entity(b), 0)

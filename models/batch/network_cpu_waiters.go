@@ -90,6 +90,14 @@ func (q *waiterQueue) pop(lane waiterLane) cpuWaiter {
 	return w
 }
 
+func (q *waiterQueue) forEachMessage(visit func(msgID)) {
+	for _, w := range q.entries {
+		if !w.isRemoved {
+			visit(w.message)
+		}
+	}
+}
+
 // compact drops the removed entries.
 func (q *waiterQueue) compact() {
 	entries := q.entries
