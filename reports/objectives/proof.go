@@ -115,10 +115,15 @@ func (ev *objectiveEvaluator) isProvenLossless(labels string) bool {
 	if !found {
 		return false
 	}
+	spec := ev.specWithoutRoomyDisks()
+	if below, isKnown := ev.results.Metric(metricname.UnderMinISRTime); isKnown && below.Mean == 0 {
+		spec = guarantee.WithHealthyISR(spec)
+	}
+
 	bounds := ev.results.Values(m)
 	// An unknown loss bound (NaN) counts as nonzero and so prevents the proof.
 	return len(bounds) > 0 && !slices.ContainsFunc(bounds, func(b float64) bool { return b != 0 }) &&
-		(ev.trafficCoverage.guaranteesNoAckedLoss(ev.specWithoutRoomyDisks(), parseMetricScope(labels)) ||
+		(ev.trafficCoverage.guaranteesNoAckedLoss(spec, parseMetricScope(labels)) ||
 			ev.trafficCoverage.provenZeroReason(metricname.RecordsLostAcked) != "")
 }
 

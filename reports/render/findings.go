@@ -193,7 +193,7 @@ func riskFindings(set *result.Set) []finding {
 			title, value,
 			"after they were read", StyleNormal,
 		}}
-	case set.MaxOrZero(metricname.LossBoundAcked) > 0 && !guarantee.LacksOnlyELR(set):
+	case set.MaxOrZero(metricname.LossBoundAcked) > 0:
 		atRisk, topics, isFromAcksOne := guarantee.RecordsAtRisk(set)
 		clause := "acknowledged records might be lost"
 		remedy := ""

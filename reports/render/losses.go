@@ -163,8 +163,6 @@ func describeLossCertainty(set *result.Set) (sentences []string) {
 		return append(sentences, "The faults in these runs cannot lose an acknowledged record (loss.bound.acked is 0).")
 	case set.MeanOrZero(metricname.RecordsLostAcked) > 0:
 		// The simulated loss answers the question better than its upper bound.
-	case guarantee.LacksOnlyELR(set):
-		return append(sentences, missingELRNote+".")
 	default:
 		worst, _, _ := guarantee.RecordsAtRisk(set)
 		sentences = append(sentences, "In the worst case, these faults could have lost "+

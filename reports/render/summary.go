@@ -123,12 +123,6 @@ func summarizeLosses(set *result.Set) []SummaryLine {
 	lost := summarizeEachLoss(set, RecordLossKinds, format.RoundedQuantity)
 	if len(lost) > 0 {
 		lost[0].Text += set.DescribeTruncatedRecords()
-		if guarantee.LacksOnlyELR(set) && set.MeanOrZero(metricname.RecordsLostAcked) == 0 &&
-			set.MaxOrZero(metricname.LossBoundAcked) > 0 {
-			lost = append(lost, SummaryLine{
-				Label: "Lost", Text: "no acknowledged records" + runCountSuffix(set) + ". " + missingELRNote,
-			})
-		}
 		return lost
 	}
 	if unknown := summarizeUnknownLoss(set); unknown != nil {
@@ -244,17 +238,11 @@ func countNonZeroRuns(m *result.Metric) int {
 	return n
 }
 
-const missingELRNote = "A loss is still possible if replicas are already out of sync when the zone fails. " +
-	"To prevent it, set min.insync.replicas as a cluster-wide default, and then enable eligible leader replicas"
-
 // recordsAtRiskSuffix returns a phrase such as "; up to 12 acknowledged records were at
 // risk", or "" if none were. The number is the upper bound on the loss that the injected faults
 // could have caused in the worst run. Runs with other seeds may put more records at risk.
 func recordsAtRiskSuffix(set *result.Set) string {
 	if bound, _ := guarantee.LossBound(set); bound > 0 {
-		if guarantee.LacksOnlyELR(set) {
-			return ". " + missingELRNote
-		}
 		return "; up to " + format.Number(bound) + " acknowledged records were at risk"
 	}
 	return ""

@@ -177,19 +177,6 @@ func TestVerdictNamesTopicsAtRiskAndAcksOne(t *testing.T) {
 	}
 }
 
-func TestVerdictOmitsRiskIfOnlyELRIsMissing(t *testing.T) {
-	t.Parallel()
-	messages := golden.NewMessages(t)
-	for racksLost, name := range []string{"a rack loss can lose records", "only ELR is missing"} {
-		set := zoneLossResult(map[string]float64{"produce.stall": 9, "loss.bound.acked": 2044})
-		set.Guarantees = []result.Guarantee{
-			{Kind: "racks.lost", Level: racksLost},
-			{Kind: "on_disk", Settings: []string{"eligible_leader_replicas=false"}},
-		}
-		messages.Check(t, name, verdictText(set)+"\n"+summaryText(summarizeLosses(set)))
-	}
-}
-
 func TestReportUsesScenarioTermForRacks(t *testing.T) {
 	t.Parallel()
 	set := zoneLossResult(map[string]float64{"produce.stall": 9, "records.lost.acked": 5000})

@@ -7,7 +7,6 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
@@ -57,17 +56,4 @@ func matchesAnyPattern(patterns []string, name string) bool {
 		matches, err := path.Match(pattern, name)
 		return matches && err == nil
 	})
-}
-
-// LacksOnlyELR reports whether the settings protect all acknowledged records against the result's single
-// fault, and a proof fails only for want of eligible leader replicas. A loss would then also need
-// followers that fall out of the ISR without a fault (KIP-966, "last replica standing").
-func LacksOnlyELR(set *result.Set) bool {
-	isWeak := func(g result.Guarantee) bool {
-		return g.Level == 0 && (g.Kind == RackLossTolerance || g.Kind == CleanElections)
-	}
-	lacksELR := func(g result.Guarantee) bool { return slices.Contains(g.Settings, "eligible_leader_replicas=false") }
-	faults := set.About.Faults
-	return len(faults) == 1 && faults[0].Kind == scenario.RackLoss && len(set.About.Random) == 0 &&
-		slices.ContainsFunc(set.Guarantees, lacksELR) && !slices.ContainsFunc(set.Guarantees, isWeak)
 }

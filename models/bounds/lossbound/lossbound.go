@@ -22,6 +22,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/bounds/guarantee"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
@@ -52,14 +53,22 @@ type Outage struct {
 	IsRunning                    bool // the broker was fenced, but its process did not stop
 }
 
-// Fill sets the bound of each producer in counts. It reads only the number of generated records and the lag.
+// Fill sets the bound of each producer in counts. It reads only the number of generated records, the lag, and the time
+// below min.insync.replicas.
 func (r *Run) Fill(counts *tally.Counts) {
 	counts.HasMaxPossibleLoss = true
 	generated := make([]int64, len(counts.Spec.Producers))
 	for i := range generated {
 		generated[i] = counts.Producers[i].Generated
 	}
-	for i, byTopic := range r.recordsAtRisk(counts.Spec, generated, counts.Groups) {
+
+	spec := counts.Spec
+	if !r.isIncident() &&
+		!slices.ContainsFunc(counts.Topics, func(t tally.Topic) bool { return t.UnderMinISRTime > 0 }) {
+		spec = guarantee.WithHealthyISR(spec)
+	}
+
+	for i, byTopic := range r.recordsAtRisk(spec, generated, counts.Groups) {
 		p := &counts.Producers[i]
 		if p.ByTopic == nil {
 			p.MaxPossibleAckedLoss = r.boundOf(byTopic[0], p.Generated)
