@@ -205,7 +205,7 @@ func (ck *scenarioChecker) newInput(b *Scenario) gate.Input {
 		in.IsUnchanged = b.isUnchanged()
 		in.BaselineKeyMetrics = b.changeFromBaseline.Entry.KeyMetricsByName
 		if !ck.opts.UpdatesBaseline {
-			in.StoredPasses = b.changeFromBaseline.Entry.ListPasses(b.baselineSpec)
+			in.StoredEntry = b.changeFromBaseline.Entry
 		}
 		// Treat injected faults that are no longer tested as a regression, unless --faults standard
 		// replaces them anyway.
@@ -258,11 +258,7 @@ func (ck *scenarioChecker) evaluateScenario(
 		return []gate.ScenarioReport{report}, gate.BaselineEntry{}, err
 	}
 	entry := b.newEntry(in.Current.Set.Plane, in.CurrentKeyMetrics)
-	for i := range in.Current.Set.Objectives {
-		if o := &in.Current.Set.Objectives[i]; o.Verdict != result.Pass {
-			entry.UnmetObjectives = append(entry.UnmetObjectives, o.Expression)
-		}
-	}
+	entry.StoreUnmet(in.Current.Set.Objectives)
 	if ck.opts.UpdatesBaseline {
 		entry.StoreVerdicts(&in, ck.opts.conditions(), checkpage.SummarizeCheckedYear)
 	}

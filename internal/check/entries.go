@@ -50,6 +50,7 @@ func (b *Scenario) entryWithoutRuns(requestedModel string) gate.BaselineEntry {
 	entry.Model = stored.Model
 	entry.KeyMetricsByName = stored.KeyMetricsByName
 	entry.UnmetObjectives = stored.UnmetObjectives
+	entry.Undecided = stored.Undecided
 	if stored.HasInputsOf(b.Spec) {
 		entry.Verdicts = stored.Verdicts
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/formats/textfile"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -38,9 +39,10 @@ type BaselineEntry struct {
 	// of the key metrics; "" if it is not known
 	Model            string            `yaml:"model,omitempty"`
 	KeyMetricsByName map[string]string `yaml:"figures,omitempty"`
-	UnmetObjectives  []string          `yaml:"unmet,omitempty"`    // those that did not pass; known only with figures
-	Verdicts         *Verdicts         `yaml:"verdicts,omitempty"` // may be nil
-	Overrides        []string          `yaml:"set,omitempty"`      // the scenario's --set overrides, each as PATH=VALUE
+	UnmetObjectives  []string          `yaml:"unmet,omitempty"`     // those that did not pass; known only with figures
+	Undecided        []string          `yaml:"undecided,omitempty"` // those of UnmetObjectives that did not fail either
+	Verdicts         *Verdicts         `yaml:"verdicts,omitempty"`  // may be nil
+	Overrides        []string          `yaml:"set,omitempty"`       // the scenario's --set overrides, each as PATH=VALUE
 	ScenarioText     string            `yaml:"text"`
 	Files            []scenario.File   `yaml:"files,omitempty"` // files that the scenario reads, such as Kafka settings
 	// NeedsUpgrade is true until StoredScenario.Upgrade, which needs the current scenario, has completed the entry.
@@ -64,14 +66,26 @@ func NewEntry(source string, spec *scenario.Spec, guarantees []string, figures [
 	return e
 }
 
-// ListPasses returns the indexes of the objectives that passed when the entry was written. spec is its scenario.
-func (e *BaselineEntry) ListPasses(spec *scenario.Spec) (indexes []int) {
-	for i := range spec.Objectives {
-		if len(e.KeyMetricsByName) > 0 && !slices.Contains(e.UnmetObjectives, spec.Objectives[i].Expression) {
-			indexes = append(indexes, i)
+// StoreUnmet lists the objectives that did not pass.
+func (e *BaselineEntry) StoreUnmet(all []result.ObjectiveResult) {
+	for i := range all {
+		o := &all[i]
+		if o.Verdict != result.Pass {
+			e.UnmetObjectives = append(e.UnmetObjectives, o.Expression)
+		}
+		if o.Verdict != result.Pass && o.Verdict != result.Fail {
+			e.Undecided = append(e.Undecided, o.Expression)
 		}
 	}
-	return indexes
+}
+
+// hadBetterVerdict reports whether an objective that does not pass did better when the entry was written. e may be nil.
+func (e *BaselineEntry) hadBetterVerdict(o *result.ObjectiveResult) bool {
+	if e == nil || len(e.KeyMetricsByName) == 0 {
+		return false
+	}
+	return !slices.Contains(e.UnmetObjectives, o.Expression) ||
+		(o.Verdict == result.Fail && slices.Contains(e.Undecided, o.Expression))
 }
 
 // FindEntry returns the entry of the named scenario, or nil if the baseline has none.

@@ -31,7 +31,7 @@ type Input struct {
 	Baseline           *ScenarioResult
 	IsUnchanged        bool
 	BaselineKeyMetrics map[string]string // key metric values stored in the baseline file, by metric name
-	StoredPasses       []int             // see BaselineEntry.ListPasses
+	StoredEntry        *BaselineEntry    // nil if its verdicts do not count, as in an update
 	// WeakenedGuarantees, StrengthenedGuarantees, Notes and ComparisonScope describe how the
 	// scenario differs from its baseline version. They are copied from the ScenarioChange that
 	// MatchWithBaseline returned.
@@ -173,8 +173,8 @@ func (c *ScenarioReport) checkHardwareGuess(in *Input) {
 	}
 }
 
-const judgedDifferently = "the baseline does not list this objective as unmet, but its scenario now misses it too, " +
-	"as when a new version of kafkasim judges it differently; to accept that, use --update-baseline"
+const judgedDifferently = "the baseline has a better verdict, but its scenario now misses this objective too, as when " +
+	"another version of kafkasim, --seed or --plane judges it differently; to accept that, use --update-baseline"
 
 // checkObjectives adds a finding for each objective that does not pass. If the objective did no
 // better in the baseline, both when that was written and now, the finding has SeverityPreexisting.
@@ -208,8 +208,7 @@ func (c *ScenarioReport) checkObjectives(in *Input) {
 			f.Severity = SeverityInconclusive
 		}
 		isKnown := in.Baseline != nil && isPreexistingFailure(in.Baseline.Set.Objectives, o)
-		hasPassed := func(k int) bool { return in.Baseline.Set.Objectives[k].Expression == o.Expression }
-		if isKnown && slices.ContainsFunc(in.StoredPasses, hasPassed) {
+		if isKnown && in.StoredEntry.hadBetterVerdict(o) {
 			f.Detail = strings.TrimPrefix(f.Detail+"; "+judgedDifferently, "; ")
 		} else if isKnown {
 			f.Severity = SeverityPreexisting
