@@ -201,6 +201,15 @@ producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KB, client: librdkafka
 	}
 }
 
+func TestOldOverrideWithAFractionOfANineOpens(t *testing.T) {
+	t.Parallel()
+	set := readStudy(t, "2026-12-30-network/lossy-broker")
+	set.About.Overrides = []string{"objectives=[durability.acked.nines >= 0.99999]"}
+	if got := must(must(Open(set, nil)).Spec()).Objectives[0].Value; got != 1 {
+		t.Errorf("the limit is %v", got)
+	}
+}
+
 // A measurement of format 2 ran in the trough of a daily curve, so its prediction must too.
 func TestOldMeasurementKeepsTheStartOfItsTraffic(t *testing.T) {
 	t.Parallel()

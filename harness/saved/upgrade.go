@@ -63,6 +63,10 @@ var franzGoDefaults = []formerDefault{
 // measurement is dated by its contents.
 func (m *Measurement) upgradeFormat1(set *result.Set) error {
 	m.source.Text = []byte(result.UpgradeScenario(set.About.Text, nil, nil))
+	for i := range m.overrides {
+		m.overrides[i].Value = result.UpgradeScenario(m.overrides[i].Value, nil, nil)
+	}
+
 	// This metric was added an hour after the update of franz-go.
 	if _, isLater := set.Metric(metricname.BrokerUtilizationPeak); !isLater {
 		m.defaults.former = slices.Concat(franzGoDefaults, m.defaults.former)
