@@ -77,7 +77,7 @@ func guessSection(guesses []scenario.LoadGuess) Section {
 	}
 	s.Blocks = []Block{
 		PlainParagraph(strings.Join([]string{
-			"Counts of records and lags rest on these guesses.",
+			"The figures rest on these guesses.",
 			"A value stays a guess while its line has a `" + scenario.GuessComment + "` comment, even if you edit it.",
 			"`--set KEY=VALUE` replaces a guess too.",
 		}, " ")),

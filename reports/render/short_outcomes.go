@@ -32,7 +32,7 @@ func shortOutcomes(set *result.Set, b brevity) SummaryList {
 		truncation = omitsSideOutcomes
 	}
 	diskSpace := omitsSettings
-	if len(set.About.Guesses) > 0 { // The line states up to which rate the answer holds.
+	if hasLoadGuess(set.About.Guesses) { // The line states up to which rate the answer holds.
 		diskSpace = always
 	}
 	add(always, leadingFeatureLineBuilders...)

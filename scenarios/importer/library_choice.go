@@ -94,7 +94,7 @@ func (c *LibraryChoice) doubtSharedName(all []property) {
 	if _, isCertain := findLibrdkafkaEvidence(others); isCertain {
 		return
 	}
-	c.Doubt = "only the name of a setting in " + c.Location.String() + " suggests it, and no dependency on it was found"
+	c.Doubt = "only the name of a setting suggests it, and no dependency on it was found"
 	if slices.ContainsFunc(all, func(p property) bool {
 		return strings.Contains(strings.ToLower(p.name), "zookeeper") ||
 			classNameRegex().MatchString(p.value)

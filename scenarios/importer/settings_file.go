@@ -79,10 +79,11 @@ func (r *Importer) importConfigFile(
 }
 
 // rejectGarbledNames reports text that was appended in another encoding. It starts with a byte order mark, or is ASCII
-// that was decoded as UTF-16, whose lowest byte is a tab.
+// that was decoded as UTF-16, whose lowest byte is a tab. That also hides the separator before a value.
 func (s *settingsImporter) rejectGarbledNames() {
 	for _, p := range s.view.properties {
-		if first, _ := utf8.DecodeRuneInString(p.name); p.name != "" && first >= '\t'<<8 {
+		first, _ := utf8.DecodeRuneInString(p.name)
+		if first == '\uFEFF' || (p.name != "" && first >= '\t'<<8 && p.value == "") {
 			s.errorf(s.positionOf(p), "this line does not start with the name of a setting, "+
 				"as when text was appended in another encoding; retype it, and save the whole file as UTF-8")
 		}

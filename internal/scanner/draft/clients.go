@@ -224,9 +224,8 @@ func (b *builder) linkBySettings(c *client) {
 	for _, p := range c.Topics {
 		// The findings of an audit need a location, and are about the settings rather than the topic.
 		if p.Name == importer.LikelyTopic || ((p.Name == importer.DirectedTopic || p.IsGuess) && b.IsDay) {
-			c.topicDoubt = b.Paths.Show(
-				p.Location,
-			) + " names a topic, but it was not traced to this client with certainty"
+			source := b.Paths.Show(p.Location)
+			c.topicDoubt = source + " names a topic, but it was not traced to this client with certainty"
 		}
 		if inventory.IsTopicPattern(p.Value) {
 			continue

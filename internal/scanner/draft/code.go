@@ -183,9 +183,8 @@ func (b *builder) isOverruled(c *importer.ApplicationClient, a *inventory.Applic
 	if len(constants) == 0 || slices.Contains(constants, inventory.Property{}) {
 		return false
 	}
-	text := "this value of acks is not applied, because the code has a constant in " + b.Paths.Show(
-		constants[0].Location,
-	)
+	source := b.Paths.Show(constants[0].Location)
+	text := "this value of acks is not applied, because the code has a constant in " + source
 	b.addNotes(inventory.Note{Location: acks.Location, Text: text, NeedsAction: true})
 	return true
 }

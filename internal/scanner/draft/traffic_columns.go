@@ -84,13 +84,9 @@ func readRateColumns(text string, isTopic func(string) bool) (export, error) {
 		}
 	}
 	if len(unknown) > 0 {
-		x.warnings = append(
-			x.warnings,
-			"no definition was found for "+format.Names(
-				"topic",
-				unknown,
-			)+", so that traffic is divided among the other topics",
-		)
+		names := format.Names("topic", unknown)
+		x.warnings = append(x.warnings,
+			"no definition was found for "+names+", so that traffic is divided among the other topics")
 	}
 	if len(unused) > 0 {
 		x.warnings = append(x.warnings,

@@ -173,7 +173,7 @@ func (f *Finder) newClient(declared *entry, folders []string) Client {
 		Library: declared.pkg.library, Package: declared.pkg.name, Location: declared.at, VersionSource: declared.at,
 	}
 	if declared.isIndirect {
-		c.Doubt = declared.at.String() + " lists " + c.Package + " only as an indirect dependency"
+		c.Doubt = path.Base(declared.at.File) + " lists " + c.Package + " only as an indirect dependency"
 	}
 	c.Versions = declared.pkg.libraryVersions(Range{})
 	for _, p := range packagesOf(declared.pkg.ecosystem) {

@@ -74,9 +74,8 @@ func (c *Cluster) completeWithTemplate(template *Cluster, showsAllSettings bool)
 		_, isUsed := configfile.Find(template.Settings, p.Name)
 		if !isUsed && kafkaconfig.IsDurabilitySetting(p.Name) {
 			c.Settings = slices.DeleteFunc(c.Settings, func(other Property) bool { return other == p })
-			c.addIneffective(IneffectiveSetting{
-				Property: p, KafkaName: p.Name, Reason: "the template " + template.File + " does not have this setting",
-			})
+			reason := "the template " + path.Base(template.File) + " does not have this setting"
+			c.addIneffective(IneffectiveSetting{Property: p, KafkaName: p.Name, Reason: reason})
 		}
 	}
 }

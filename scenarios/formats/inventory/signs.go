@@ -21,8 +21,8 @@ var (
 	clientVariableRegex = regex.Lazy(`(?i)kafka.*(topic|broker|group|server|host|url)|bootstrap.?server|broker.?list`)
 	brokerPortRegex     = regex.Lazy(`\b9092\b`)
 	// toolImageRegex matches the images of Kafka's tools, and of servers that often share an env_file with clients.
-	toolImageRegex = regex.Lazy(`ui$|kafdrop|akhq|kafkahq|console$|control-center|exporter|manager|operator|registry|` +
-		`^(cp-)?(zookeeper|postgres|mysql|mongo|redis)$`)
+	toolImageRegex = regex.Lazy(`(kafka|kafbat|topics|schema).*(ui|console|exporter|manager|operator|registry)$|` +
+		`kafdrop|akhq|kafkahq|control-center|^(cp-)?(console|operator|zookeeper|postgres|mysql|mongo|redis)$`)
 )
 
 // addContainer adds a workload that is no known broker. ports holds the text of the ports that it exposes.

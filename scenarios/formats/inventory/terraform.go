@@ -161,7 +161,7 @@ func (r *reader) importOptionalClusters() {
 	}
 	for _, c := range r.Clusters {
 		c.Assumptions = append(c.Assumptions,
-			"The cluster in "+c.File+" is optional and has a count of 0. It is audited as if it were turned on.")
+			"The cluster is optional and has a count of 0. It is audited as if it were turned on.")
 	}
 }
 

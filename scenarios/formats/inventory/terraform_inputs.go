@@ -101,6 +101,6 @@ func (r *reader) checkModuleSource(m *terraformModule, call *hclsyntax.Block) {
 	if folder := path.Join(m.directory, source.Value); strings.HasPrefix(source.Value, ".") &&
 		len(r.folders[folder]) == 0 &&
 		(clue.NamesKafka(path.Base(folder)) || strings.Contains(path.Base(folder), "msk")) {
-		r.note(source.Location, true, "not read: the module %s is not among the files", folder)
+		r.note(source.Location, true, "not read: the module %s is not among the files", source.Value)
 	}
 }
