@@ -60,6 +60,11 @@ func TestWhatIsOpenAtTheEndDoesNotPass(t *testing.T) {
 	const stall, lag, crash = "stall-never-ends", "lag-grows-forever", "consumers-never-return"
 	const evacuated = "evacuated-without-consumers"
 	const onlyStall, generousLag = "objectives=[max(produce.stall) < 20 min]", "objectives=[max(lag.time) < 10 h]"
+	const noSkips, noRepeats = "objectives=[mean(records.lost.skipped) < 10]", "objectives=[mean(records.duplicated.consumed) < 10]"
+	const earliest = "consumers.billing.config.auto.offset.reset=earliest"
+	stopFor := func(duration string) string {
+		return "faults=[{at: 15 s, kind: consumer_stop, target: members of billing, duration: " + duration + "}]"
+	}
 	// The group of lag-grows-forever handles 16.7 records/s. These days end at their peak.
 	day := func(peak int) string {
 		return fmt.Sprintf("producers.shop.rate={shape: diurnal, peak: %d/s, peak_to_trough: 5, period: 2 min}", peak)
@@ -93,6 +98,11 @@ func TestWhatIsOpenAtTheEndDoesNotPass(t *testing.T) {
 			},
 		},
 		{"no consumer returns", crash, fail, nil},
+		{"an overloaded group will skip records", lag, inconclusive, []string{noSkips}},
+		{"it will reset to the start", lag, pass, []string{noSkips, earliest}},
+		{"offsets expire after the end", crash, inconclusive, []string{noSkips, stopFor("8 d"), day(20)}},
+		{"the log is then read again", crash, inconclusive, []string{noRepeats, stopFor("8 d"), day(20), earliest}},
+		{"the group returns in time", crash, pass, []string{noSkips, stopFor("1 h"), day(20)}},
 		{"no consumer returns before the traffic stops", crash, fail, []string{steps("20/s", "1 h", "0/s")}},
 		{
 			"consumers get no records",

@@ -21,7 +21,8 @@ var metricsThatDependOnEnd = []string{
 	metricname.LagTime, metricname.LagRecords, metricname.LagCommitted, metricname.LagDrain, metricname.RebalancePause,
 	metricname.DeliveryLatency, metricname.WindowsDelay, metricname.ViewAge,
 	metricname.RecordsLostBuffer, metricname.RecordsLostExpired, metricname.RecordsLostUnconfirmed,
-	metricname.RecordsLostRetention, metricname.RecordsInFlightAtEnd,
+	metricname.RecordsLostRetention, metricname.RecordsLostSkipped, metricname.RecordsDuplicatedConsumed,
+	metricname.RecordsInFlightAtEnd,
 	metricname.DurabilityEndToEnd, metricname.DurabilityEndToEndNines,
 	metricname.RequestsLatency, metricname.RequestsAvailability, metricname.RequestsFailed, metricname.RequestsDropped,
 }

@@ -99,7 +99,7 @@ func (s *follower) follow(ctx context.Context) error {
 	isDisturbed := hasFaultAtEnd(spec) || lastBurstEnd(spec) > spec.Duration
 	isSamePeriod := s.isSteady || (isDisturbed && !spec.HasRandomFault())
 	if isSamePeriod {
-		s.addMisses(first)
+		s.addMisses(first, s.isOfThisPeriod)
 		s.hasSeenRecovery = recoversAfterEnd(spec) && lastRecovery(spec) < first.after.spec.Duration
 	}
 
@@ -108,7 +108,7 @@ func (s *follower) follow(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		s.addMisses(interval{s.own, runs[0]})
+		s.addMisses(interval{s.own, runs[0]}, s.isOfThisPeriod)
 	}
 
 	ongoing, outages := s.findProblems(first, false)
@@ -153,7 +153,9 @@ func (s *follower) followUntilSettled(ctx context.Context) (model string, err er
 		isFinal := !slices.ContainsFunc(runs, sample.isRecovering) && lastChange(s.steady) < settled.Duration
 		s.found.Problems, _ = s.findProblems(interval{runs[0], runs[1]}, isFinal)
 		if s.isSteady && model == s.own.Set.Plane {
-			s.addMisses(interval{s.own, runs[1]})
+			s.addMisses(interval{s.own, runs[1]}, s.isOfThisPeriod)
+		} else if recoversAfterEnd(s.own.spec) {
+			s.addMisses(interval{s.own, runs[1]}, isOutcomeOfLongAbsence)
 		}
 
 		settled, later = settledSpecs(withDuration(s.steady, growthPerAttempt*later.Duration))
@@ -234,13 +236,28 @@ func (s *follower) simulate(ctx context.Context, model string, specs ...*scenari
 	return runs, nil
 }
 
-// addMisses records the objectives that the longer run misses, with a figure that none of the shorter runs reaches.
-func (s *follower) addMisses(in interval) {
+// isOfThisPeriod reports whether the growth of a metric in a longer run is due to what was open at the end. Rebalances
+// repeat records in any period, so duplicates count only after a fault that had not ended.
+func (s *follower) isOfThisPeriod(metric string) bool {
+	return metric != metricname.RecordsDuplicatedConsumed || recoversAfterEnd(s.own.spec)
+}
+
+// isOutcomeOfLongAbsence reports whether a metric counts what happens once a group's records or offsets have expired.
+// That depends on the length of a fault, so either model shows it, even at the mean of the traffic.
+func isOutcomeOfLongAbsence(metric string) bool {
+	return metric == metricname.RecordsLostRetention || metric == metricname.RecordsLostSkipped ||
+		metric == metricname.RecordsDuplicatedConsumed
+}
+
+// addMisses records the objectives on the selected metrics that the longer run misses, with a figure that none of the
+// shorter runs reaches.
+func (s *follower) addMisses(in interval, isSelected func(metric string) bool) {
 	const minGrowth = 1.05 // Quantiles and sampled peaks are accurate to a few percent.
 	for i := range s.own.spec.Objectives {
 		o := &s.own.spec.Objectives[i]
 		limit, ok := rerun.LimitOf(o)
-		if !ok || !objectives.DependsOnEnd(o.Metric) || s.found.MissOf(o.Expression) != nil {
+		if !ok || !objectives.DependsOnEnd(o.Metric) || !isSelected(limit.Name()) ||
+			s.found.MissOf(o.Expression) != nil {
 			continue
 		}
 

@@ -219,6 +219,9 @@ func (s *follower) findProblem(in interval, kind *problemKind, isEndless bool) *
 		}
 		if isEndless && kind.metric == metricname.LagTime && hasRetention(spec, &spec.Groups[entry.index]) {
 			p.Worsens = append(p.Worsens, metricname.RecordsLostRetention)
+			if !spec.Groups[entry.index].Config.ResetEarliest { // The reset then skips what is left in the log.
+				p.Threatens = append(p.Threatens, metricname.RecordsLostSkipped)
+			}
 		}
 	}
 

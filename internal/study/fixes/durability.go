@@ -64,8 +64,8 @@ func SearchDurability(
 	for _, i := range s.analysedObjectives(isMissed) {
 		if s.isMissedByHumanError(i) {
 			outcomes[i].NoFix = &result.NoFix{
-				Advice: "no Kafka setting helps, because a human error that wipes disks " +
-					"misses the limit by itself. Keep a copy outside the cluster",
+				Advice: "replication alone cannot meet the limit, because a human error that wipes disks " +
+					"misses it by itself. Keep a copy outside the cluster",
 			}
 		} else {
 			s.missed = append(s.missed, i)
