@@ -98,6 +98,7 @@ func TestWhatIsOpenAtTheEndDoesNotPass(t *testing.T) {
 			},
 		},
 		{"no consumer returns", crash, fail, nil},
+		{"a deposed leader goes on losing records", "deposed-leader-at-the-end", inconclusive, nil},
 		{"an overloaded group will skip records", lag, inconclusive, []string{noSkips}},
 		{"it will reset to the start", lag, pass, []string{noSkips, earliest}},
 		{"offsets expire after the end", crash, inconclusive, []string{noSkips, stopFor("8 d"), day(20)}},

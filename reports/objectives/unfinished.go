@@ -21,16 +21,29 @@ var metricsThatDependOnEnd = []string{
 	metricname.LagTime, metricname.LagRecords, metricname.LagCommitted, metricname.LagDrain, metricname.RebalancePause,
 	metricname.DeliveryLatency, metricname.WindowsDelay, metricname.ViewAge,
 	metricname.RecordsLostBuffer, metricname.RecordsLostExpired, metricname.RecordsLostUnconfirmed,
-	metricname.RecordsLostRetention, metricname.RecordsLostSkipped, metricname.RecordsDuplicatedConsumed,
-	metricname.RecordsInFlightAtEnd,
+	metricname.RecordsLostRetention, metricname.RecordsLostSkipped, metricname.RecordsInFlightAtEnd,
 	metricname.DurabilityEndToEnd, metricname.DurabilityEndToEndNines,
 	metricname.RequestsLatency, metricname.RequestsAvailability, metricname.RequestsFailed, metricname.RequestsDropped,
+}
+
+// outcomesOfFaults get worse after the end only if a fault is still in effect.
+var outcomesOfFaults = []string{
+	metricname.RecordsLostAcked, metricname.RecordsTruncated,
+	metricname.RecordsDuplicatedProduced, metricname.RecordsDuplicatedConsumed,
+	metricname.DurabilityAcked, metricname.DurabilityAckedNines,
+	metricname.DurabilityStored, metricname.DurabilityStoredNines,
+}
+
+// IsOutcomeOfFault reports whether a metric depends on the end only if a fault is still in effect.
+func IsOutcomeOfFault(metric string) bool {
+	name, _ := result.SplitMetricName(metric)
+	return slices.Contains(outcomesOfFaults, name)
 }
 
 // DependsOnEnd reports whether the figure of an objective's metric can be too good because the runs end too early.
 func DependsOnEnd(metric string) bool {
 	name, _ := result.SplitMetricName(metric)
-	return scenario.IsOfOwnRuns(metric) && slices.Contains(metricsThatDependOnEnd, name)
+	return scenario.IsOfOwnRuns(metric) && (slices.Contains(metricsThatDependOnEnd, name) || IsOutcomeOfFault(name))
 }
 
 // openProblems returns the limitations that follow from continuing a run beyond its end.
@@ -42,7 +55,8 @@ func (ev *objectiveEvaluator) openProblems(out objectiveOutcome) (all []limitati
 		return nil
 	}
 	if c == nil { // Nothing is known about the time after the end, as in a measurement.
-		if out.verdict == result.Pass && ev.results.MaxOrZero(metricname.RecordsInFlightAtEnd) > 0 {
+		if out.verdict == result.Pass && !IsOutcomeOfFault(o.Metric) &&
+			ev.results.MaxOrZero(metricname.RecordsInFlightAtEnd) > 0 {
 			return []limitation{{status: lowerBound, reason: "records were still in flight when the run ended"}}
 		}
 		return nil

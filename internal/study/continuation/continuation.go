@@ -99,7 +99,7 @@ func (s *follower) follow(ctx context.Context) error {
 	isDisturbed := hasFaultAtEnd(spec) || lastBurstEnd(spec) > spec.Duration
 	isSamePeriod := s.isSteady || (isDisturbed && !spec.HasRandomFault())
 	if isSamePeriod {
-		s.addMisses(first, s.isOfThisPeriod)
+		s.addMisses(first, isAnyMetric)
 		s.hasSeenRecovery = recoversAfterEnd(spec) && lastRecovery(spec) < first.after.spec.Duration
 	}
 
@@ -108,7 +108,7 @@ func (s *follower) follow(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		s.addMisses(interval{s.own, runs[0]}, s.isOfThisPeriod)
+		s.addMisses(interval{s.own, runs[0]}, isAnyMetric)
 	}
 
 	ongoing, outages := s.findProblems(first, false)
@@ -153,7 +153,7 @@ func (s *follower) followUntilSettled(ctx context.Context) (model string, err er
 		isFinal := !slices.ContainsFunc(runs, sample.isRecovering) && lastChange(s.steady) < settled.Duration
 		s.found.Problems, _ = s.findProblems(interval{runs[0], runs[1]}, isFinal)
 		if s.isSteady && model == s.own.Set.Plane {
-			s.addMisses(interval{s.own, runs[1]}, s.isOfThisPeriod)
+			s.addMisses(interval{s.own, runs[1]}, isAnyMetric)
 		} else if recoversAfterEnd(s.own.spec) {
 			s.addMisses(interval{s.own, runs[1]}, isOutcomeOfLongAbsence)
 		}
@@ -236,11 +236,12 @@ func (s *follower) simulate(ctx context.Context, model string, specs ...*scenari
 	return runs, nil
 }
 
-// isOfThisPeriod reports whether the growth of a metric in a longer run is due to what was open at the end. Rebalances
-// repeat records in any period, so duplicates count only after a fault that had not ended.
-func (s *follower) isOfThisPeriod(metric string) bool {
-	return metric != metricname.RecordsDuplicatedConsumed || recoversAfterEnd(s.own.spec)
+// canWorsen reports whether what is open at the end of a scenario can make an objective's metric worse.
+func canWorsen(spec *scenario.Spec, metric string) bool {
+	return objectives.DependsOnEnd(metric) && (!objectives.IsOutcomeOfFault(metric) || hasFaultAtEnd(spec))
 }
+
+func isAnyMetric(string) bool { return true }
 
 // isOutcomeOfLongAbsence reports whether a metric counts what happens once a group's records or offsets have expired.
 // That depends on the length of a fault, so either model shows it, even at the mean of the traffic.
@@ -256,7 +257,7 @@ func (s *follower) addMisses(in interval, isSelected func(metric string) bool) {
 	for i := range s.own.spec.Objectives {
 		o := &s.own.spec.Objectives[i]
 		limit, ok := rerun.LimitOf(o)
-		if !ok || !objectives.DependsOnEnd(o.Metric) || !isSelected(limit.Name()) ||
+		if !ok || !canWorsen(s.own.spec, o.Metric) || !isSelected(limit.Name()) ||
 			s.found.MissOf(o.Expression) != nil {
 			continue
 		}

@@ -7,7 +7,6 @@ import (
 	"github.com/kafkasim/kafkasim/internal/study/rerun"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -151,7 +150,7 @@ func kindsFor(spec *scenario.Spec) []problemKind {
 	return slices.DeleteFunc(slices.Clone(problemKinds), func(k problemKind) bool {
 		return !slices.ContainsFunc(spec.Objectives, func(o scenario.Objective) bool {
 			name, _ := result.SplitMetricName(o.Metric)
-			return objectives.DependsOnEnd(o.Metric) && (!k.isHarmless || name == k.metric)
+			return canWorsen(spec, o.Metric) && (!k.isHarmless || name == k.metric)
 		})
 	})
 }
