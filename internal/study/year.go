@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/budget"
+	"github.com/kafkasim/kafkasim/models/flow/pending"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -47,6 +48,9 @@ func (r *Result) simulateYear(ctx context.Context) (set *result.Set, whyNot stri
 	options := o.modelOptions(modelname.Yearly)
 	options.SamplingProgress = o.Model.SamplingProgress
 	options.RefinesFailedSends = o.Model.RefinesFailedSends
+	if pending.HaveEqualPeaks(r.Spec, year) { // The scenario's own runs may have measured it.
+		options.PeakOf = r.Spec
+	}
 	var previous *result.Set
 	options.DesiredRunCount = func(done *result.Set) int {
 		// The model reads the stored verdicts to choose what it refines.

@@ -53,6 +53,14 @@ func NewPeak(long *scenario.Spec) *Peak {
 	return &Peak{Key: string(key), spec: spec, rates: brokerload.RecordRatesByTopic(spec)}
 }
 
+// HaveEqualPeaks reports whether two scenarios with the same topics reach nearly the same traffic in each, so that the
+// Peak of one can serve both.
+func HaveEqualPeaks(a, b *scenario.Spec) bool {
+	const tolerance = 0.02 // Tail.At scales the records to the exact rate.
+	ratesOf := func(spec *scenario.Spec) []float64 { return brokerload.RecordRatesByTopic(steadyPeakOf(spec)) }
+	return slices.EqualFunc(ratesOf(a), ratesOf(b), func(x, y float64) bool { return math.Abs(x-y) <= tolerance*x })
+}
+
 // steadyPeakOf returns a scenario with only the clusters and the clients of long, at their highest traffic.
 func steadyPeakOf(long *scenario.Spec) *scenario.Spec {
 	at := excerpt.FindPeak(long).At

@@ -11,6 +11,11 @@ import (
 
 func peakWith(t *testing.T, overrides ...string) *Peak {
 	t.Helper()
+	return NewPeak(specWith(t, overrides...))
+}
+
+func specWith(t *testing.T, overrides ...string) *scenario.Spec {
+	t.Helper()
 	var options parse.Options
 	for i := 0; i < len(overrides); i += 2 {
 		options.Overrides = append(options.Overrides, scenario.Override{Path: overrides[i], Value: overrides[i+1]})
@@ -25,7 +30,19 @@ producers: [{name: app, topic: events, instances: 6, rate: 20000/s, record_size:
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	return NewPeak(spec)
+	return spec
+}
+
+// The first hour of a daily curve has less than a quarter of its peak rate.
+func TestYearSharesPeakOnlyWithRunThatReachesIt(t *testing.T) {
+	t.Parallel()
+	for duration, want := range map[string]bool{"24 h": true, "1 h": false} {
+		spec := specWith(t, "duration", duration,
+			"producers.app.rate", "{shape: diurnal, peak: 20000/s, peak_to_trough: 5, phase: 0 h}")
+		if got := HaveEqualPeaks(spec, spec.ExtendedToYears(1)); got != want {
+			t.Errorf("a run of %s: got %t", duration, got)
+		}
+	}
 }
 
 func TestKeyDependsOnlyOnClustersAndClients(t *testing.T) {
