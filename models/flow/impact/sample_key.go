@@ -138,6 +138,9 @@ func (s *Sampler) recordRateBracketFor(incident *Incident, t *compressedTimeline
 		if s.needsOnlyMeans && clients.canOnlyStall() {
 			low.log2Rate = min(low.log2Rate, meanStallLog2Rate)
 		}
+		if s.needsOnlyMeans && s.losesInProportionToRate(incident) {
+			low.log2Rate = min(low.log2Rate, minLog2Rate)
+		}
 		s.scaleUpShutdown(incident, &low)
 		s.matchConnectionLoad(incident, &low)
 		low.log2ConnectionLoad, low.log2PartitionLoad = s.log2ConnectionLoad(incident, &low),
@@ -147,6 +150,9 @@ func (s *Sampler) recordRateBracketFor(incident *Incident, t *compressedTimeline
 		}
 	}
 	even := low
+	if s.needsOnlyMeans { // It provides only the times of stalls.
+		even.log2Rate = min(even.log2Rate, meanStallLog2Rate)
+	}
 	// Each producer instance of the reduced scenario writes to a partition at the same rate as an
 	// instance of the full scenario.
 	exact := clients.log2Rate(incident.RatePerPartition * unit.Rate(clients.simulatedProducerFraction()))
@@ -333,7 +339,28 @@ func (s *Sampler) isRateSensitive(incident *Incident) bool {
 	losesLeader := slices.ContainsFunc(incident.PlacementClasses, func(c PlacementClass) bool { return c[0] != 0 })
 	paused := losesLeader && slices.ContainsFunc(incident.Faults, isPause)
 	clients := &s.topicClientsByIndex[incident.TopicIndex]
-	return paused && (clients.canAvoidSlowPartitions() || clients.sendsBacklogSlowly())
+	return paused && (clients.canAvoidSlowPartitions() || clients.sendsBacklogSlowly()) &&
+		(!s.needsOnlyMeans || s.canAcknowledgeAfterPause(incident))
+}
+
+// canAcknowledgeAfterPause reports whether a paused leader can resume before the requests to it have timed out. An
+// instance sends the first one once it chooses that leader, unless a periodic refresh has shown it the successor.
+func (s *Sampler) canAcknowledgeAfterPause(incident *Incident) bool {
+	clients := &s.topicClientsByIndex[incident.TopicIndex]
+	session := s.spec.Clusters[s.spec.Topics[incident.TopicIndex].Cluster].Config.SessionTimeout
+	return slices.ContainsFunc(incident.Faults, func(f scenario.Fault) bool {
+		return isPause(f) &&
+			f.Duration-session-clients.maxRequestTimeout <= s.timeToChooseLeader(incident, clients.maxMetadataAge)
+	})
+}
+
+// losesInProportionToRate reports whether the mean losses of an incident can be scaled from a low record rate. Those of
+// a controlled shutdown, a short pause and a producer without retries depend on the requests in flight instead.
+func (s *Sampler) losesInProportionToRate(incident *Incident) bool {
+	isStop := func(f scenario.Fault) bool { return f.Kind == scenario.BrokerStop }
+	losesRequests := func(p scenario.Producer) bool { return clientrules.LosesFailedRequests(&p) }
+	return !slices.ContainsFunc(incident.Faults, isStop) && !s.canAcknowledgeAfterPause(incident) &&
+		!slices.ContainsFunc(s.topicClientsByIndex[incident.TopicIndex].distinctProducerConfigs, losesRequests)
 }
 
 // simulatedPlacementClasses returns the replica placements that are simulated together. If one

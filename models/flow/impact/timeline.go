@@ -97,12 +97,22 @@ func warmupFor(incident *Incident) time.Duration {
 // timeToConnect returns how long producers without keys must run before a pause, so that they are connected to
 // the leader as they are in the full scenario. Without a connection, they would give up after the connection
 // setup timeout instead of the request timeout. It returns 0 if the incident is sampled with keys.
-func (s *Sampler) timeToConnect(incident *Incident) (longest time.Duration) {
-	const choices = 3 // After three times the mean wait for a choice, 95 % of the instances have made one.
+func (s *Sampler) timeToConnect(incident *Incident) time.Duration {
 	const limit = 2 * time.Minute
 	if !s.isRateSensitive(incident) {
 		return 0
 	}
+	longest := s.timeToChooseLeader(incident, limit)
+	if incident.ClientAge > 0 {
+		longest = min(longest, incident.ClientAge)
+	}
+	return longest.Round(incidentWarmup)
+}
+
+// timeToChooseLeader returns the time, at most limit, in which nearly all producer instances without keys choose a
+// partition of one leader.
+func (s *Sampler) timeToChooseLeader(incident *Incident, limit time.Duration) (longest time.Duration) {
+	const choices = 3 // After three times the mean wait for a choice, 95 % of the instances have made one.
 	clients := &s.topicClientsByIndex[incident.TopicIndex]
 	instances := float64(clients.producerInstanceCount) * clients.simulatedProducerFraction()
 	log2Rate := s.sampledLog2RateBelow(
@@ -115,10 +125,7 @@ func (s *Sampler) timeToConnect(incident *Incident) (longest time.Duration) {
 			longest = max(longest, time.Duration(min(choices*run/rate, limit.Seconds())*float64(time.Second)))
 		}
 	}
-	if incident.ClientAge > 0 {
-		longest = min(longest, incident.ClientAge)
-	}
-	return longest.Round(incidentWarmup)
+	return longest
 }
 
 // metadataAge returns the rounded time since the producers' last periodic metadata refresh, or 0 if it
