@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"sync"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/calls"
@@ -33,7 +34,7 @@ func NewWithKeyDistributionCache(spec *scenario.Spec, keyShares *workload.Partit
 	p.BusyConnectionsByCluster = degradation.EstimateBusyConnections(p)
 	producers.FindProducersLimitedByRequests(p)
 	calls.ConfigureServiceModel(p)
-	p.ScenarioOmissions = limitations.Omissions(spec, false)
+	p.ScenarioOmissions = sync.OnceValue(func() []result.Omission { return limitations.Omissions(spec, false) })
 	return &Model{*p}
 }
 
@@ -54,6 +55,14 @@ func (m *Model) WithScaledPeriods(periods map[int]timespan.Span) *Model {
 	limited := *m
 	limited.precomputed.ScaledPeriodByGroup = periods
 	return &limited
+}
+
+// WithoutDistributions returns a model whose groups record no distributions of lag and delivery latency. It is for
+// Runner.Summarize, whose counts and times remain the same.
+func (m *Model) WithoutDistributions() *Model {
+	faster := *m
+	faster.precomputed.OmitsDistributions = true
+	return &faster
 }
 
 // TimeGrid returns the time grid that all time series share.

@@ -4,11 +4,13 @@ import (
 	"context"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/consumers"
 	"github.com/kafkasim/kafkasim/models/flow/topology"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/models/result/way"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -20,6 +22,9 @@ type Summary struct {
 	Outages   []Outage      // broker outages of the run, sorted by time
 	Overloads []result.Overload
 	Decisions []result.Decision
+	// LagSeriesByGroup has the lag that backlogs cause, at the points of TimeGrid.
+	LagSeriesByGroup [][]consumers.LagPoint
+	TimeGrid         result.Grid
 	// RecordsPerAveragedLoss is the size of the occasional losses that Counts has as their mean, or 0 if there are none.
 	RecordsPerAveragedLoss float64
 	LossWays               [][]way.Writes // not rounded; indexed like Counts.Producers and their ByTopic
@@ -42,10 +47,16 @@ func (r *Runner) Summarize(ctx context.Context, number, sample int) (Summary, er
 	}
 	s.latency.Collect()
 
+	var lags [][]consumers.LagPoint
+	for _, g := range s.consumers.Outcomes() {
+		lags = append(lags, g.LagSeries())
+	}
 	return Summary{
 		Counts: s.results.SummaryCounts(), Outages: s.outages(), Overloads: s.overload.Overloads(),
 		RecordsPerAveragedLoss: s.incidents.RecordsPerAveragedLoss(),
 		Decisions:              s.consumers.ScalingDecisions(),
+		LagSeriesByGroup:       lags,
+		TimeGrid:               s.TimeGrid,
 		LossWays:               s.effects.LossWays(),
 		TransitTimes:           s.regions.TransitTimes,
 	}, nil
@@ -89,7 +100,7 @@ func (s *simulation) outages() (all []Outage) {
 
 // ReplicaPlacement returns the replicas of every partition in a replication, topic by topic, with the
 // preferred leader first. Brokers are numbered consecutively across all clusters.
-func (m *Model) ReplicaPlacement(number int) [][]kafka.BrokerID {
-	initial := topology.New(m.precomputed.Spec, rng.DeriveSeed(m.precomputed.Spec.Seed, uint64(number)))
+func ReplicaPlacement(spec *scenario.Spec, number int) [][]kafka.BrokerID {
+	initial := topology.New(spec, rng.DeriveSeed(spec.Seed, uint64(number)))
 	return initial.Placement()
 }

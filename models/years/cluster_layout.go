@@ -85,7 +85,7 @@ func (l *clusterLayout) oldestRecordAge() time.Duration {
 // replicaPlacementOfRun returns the brokers of each partition in a run. Brokers are numbered consecutively
 // across all clusters.
 func (l *clusterLayout) replicaPlacementOfRun(number int) [][]int {
-	placed := flow.NewWithKeyDistributionCache(l.spec, l.partitionShareCache).ReplicaPlacement(number)
+	placed := flow.ReplicaPlacement(l.spec, number)
 	sets := make([][]int, len(placed))
 	for i, replicas := range placed {
 		for _, b := range replicas {

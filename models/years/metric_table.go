@@ -117,7 +117,8 @@ func (s *Study) simulateBaseline(ctx context.Context) error {
 	for i := range observed {
 		s.metrics.ratioDenominators[i] = observed[i].Denominator * periods
 	}
-	return nil
+	s.skipOutagesOfSafeGroups()
+	return s.findLongestRebalance(ctx)
 }
 
 // A metricTable lists the metrics that are counted for a run.

@@ -87,6 +87,36 @@ func (g *group) isAssumedToKeepUp() bool {
 		len(g.laggingMembers)+len(g.blockedPartitions) == 0
 }
 
+// longestAutoscalerSleep limits how old the observations of a sleeping autoscaler are. It also wakes up that long
+// before its period, to fill its stabilization window.
+const longestAutoscalerSleep = 10 * time.Minute
+
+// nextAutoscalerWakeUp returns when the group must stop for its autoscaler. Outside its period, the decisions have no
+// effect, so the autoscaler sleeps through many evaluations.
+func (g *group) nextAutoscalerWakeUp() sim.Time {
+	next := g.autoscaler.nextEvaluation()
+	if !g.isAssumedToKeepUp() || !g.membership.IsQuiescent() {
+		return next
+	}
+	wakeUp := g.now.Add(longestAutoscalerSleep)
+	if from := g.autoscaler.period.From; g.now < from {
+		wakeUp = min(wakeUp, from.Add(-longestAutoscalerSleep))
+	}
+	return max(next, wakeUp)
+}
+
+// skipMissedEvaluations runs the evaluations that a sleeping autoscaler has missed, all on one observation. It ignores
+// their decisions.
+func (s *autoscalerState) skipMissedEvaluations(g *group) {
+	if s.nextEvaluation() >= g.now || s.period.To == sim.Never {
+		return
+	}
+	s.observeGroup(g)
+	for s.nextEvaluation() < g.now {
+		s.scaler.Evaluate(&s.observedState)
+	}
+}
+
 // evaluate runs the autoscaler once and starts or stops pods according to its decision.
 func (s *autoscalerState) evaluate(g *group) {
 	s.observeGroup(g)

@@ -277,12 +277,13 @@ func (g *group) nextEventTime() sim.Time {
 	if len(g.pendingEvents) > 0 {
 		next = min(next, g.pendingEvents[0].at)
 	}
-	return min(next, g.autoscaler.nextEvaluation(), g.state.NextProbingRebalance(g.now))
+	return min(next, g.nextAutoscalerWakeUp(), g.state.NextProbingRebalance(g.now))
 }
 
 // advanceAndApplyEvents advances the group to the given time and applies all events that are due.
 func (g *group) advanceAndApplyEvents(next sim.Time) {
 	g.advanceTo(next)
+	g.autoscaler.skipMissedEvaluations(g)
 	for len(g.pendingEvents) > 0 && g.pendingEvents[0].at <= g.now {
 		f := g.pendingEvents[0]
 		g.pendingEvents = g.pendingEvents[1:]

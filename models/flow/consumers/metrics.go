@@ -22,6 +22,7 @@ import (
 // groupMetrics accumulates the measurements of one consumer group during a run.
 type groupMetrics struct {
 	warmupEnd            sim.Time // end of the warm-up; latency and lag before this time are not measured
+	omitsDistributions   bool     // see flow.Model.WithoutDistributions
 	lagFreeLoadHistogram baseline.LoadHistogram
 	LagAndLatencyDistributions
 	pendingLatencies backlog.UniformBuffer // reach DeliveryLatencyByTopic at the end of the run
@@ -204,7 +205,7 @@ func (gm *groupMetrics) recordStep(g *group, next sim.Time, laggingArrivals floa
 	age := oldest.age
 	before := gm.previousStepLag
 	gm.appendTimeSeriesPoints(g, next, lag, age)
-	if next <= gm.warmupEnd {
+	if next <= gm.warmupEnd || gm.omitsDistributions {
 		g.waits.noteOldest(g, oldest)
 		return
 	}
@@ -346,6 +347,7 @@ func (gm *groupMetrics) recordPoll(g *group, member int32, at sim.Time) {
 		}
 		processed := timespan.Span{From: at, To: end}
 		switch {
+		case gm.omitsDistributions:
 		case l.From >= gm.warmupEnd:
 			gm.addDeliveryLatency(g, l, member, processed, at.Sub(l.From), l.Count*gm.identicalMemberCount)
 		case l.To > gm.warmupEnd: // Measure only the records that were created after the warm-up.
@@ -379,6 +381,7 @@ func (gm *groupMetrics) initialize(run *setup.Run, group int) {
 	spec := &run.Spec.Groups[group]
 	gm.random = rng.New(run.Seed, "group/"+spec.Name, "samples")
 	gm.warmupEnd = sim.Time(run.Spec.Warmup)
+	gm.omitsDistributions = run.OmitsDistributions
 	gm.identicalMemberCount = 1
 	gm.timeSeriesInterval = run.TimeGrid.Step
 	gm.tracksLagByPartition = run.SeriesLayout.HasLagPerPartition()

@@ -151,5 +151,5 @@ func (st *Stage) omissions() []result.Omission {
 			facts.ClustersFailingInOverload = append(facts.ClustersFailingInOverload, o.Cluster)
 		}
 	}
-	return append(slices.Clone(st.ScenarioOmissions), limitations.RunOmissions(st.Spec, facts)...)
+	return append(slices.Clone(st.ScenarioOmissions()), limitations.RunOmissions(st.Spec, facts)...)
 }

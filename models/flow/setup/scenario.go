@@ -52,7 +52,7 @@ type Scenario struct {
 	QuotaWarnings              []diag.Warning     // warnings about effects of quotas that the flow model ignores
 	BusyConnectionsByCluster   []BusyConnections
 	ProducersLimitedByRequests []*scenario.Producer
-	ScenarioOmissions          []result.Omission // what no run computes
+	ScenarioOmissions          func() []result.Omission // what no run computes; summaries do not need it
 
 	// These fields are set only in copies: by Model.WithHistory, and for the second pass of a run.
 
@@ -61,6 +61,7 @@ type Scenario struct {
 	ClusterLifetime time.Duration
 	// ScaledPeriodByGroup, if not nil, has the only period in which each autoscaled group is simulated.
 	ScaledPeriodByGroup map[int]timespan.Span
+	OmitsDistributions  bool                        // of the groups' lag and delivery latency
 	ActivityByGroup     [][]timelapse.GroupActivity // how the groups called services in the previous pass; nil in the first
 }
 
