@@ -184,7 +184,7 @@ func newYearlyStudy(
 	return years.New(ctx, spec, years.Options{
 		Sampler: impact.NewSampler(spec, impact.Options{
 			Workers:            options.Workers,
-			SamplesPerIncident: math.MaxInt32, // Samples are simulated on demand, and no two draws may share one.
+			SamplesPerIncident: math.MaxInt32, // Samples are simulated on demand, and each draw needs its own.
 			Progress:           options.SamplingProgress,
 			Cache:              options.Cache,
 			PeakOf:             options.PeakOf,

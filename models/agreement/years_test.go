@@ -54,12 +54,22 @@ faults: [{process: exponential, mtbf: 1000 h, each: broker, kind: broker_pause, 
 // mean of all estimates. With 200 estimates, a correct interval fails this check once in 300 times.
 func TestYearlyIntervalCoverage(t *testing.T) {
 	effort.MeasureOnce(t)
+	t.Run("one stratum", func(t *testing.T) { checkIntervalCoverage(t, "15 s", 0.99) })
+	// Durations are spread evenly, but count as independent, so these intervals may be wider than necessary.
+	t.Run("strata that share samples", func(t *testing.T) {
+		checkIntervalCoverage(t, "{lognormal: {median: 15 s, p99: 5 min}}", 1)
+	})
+}
+
+func checkIntervalCoverage(t *testing.T, downtime string, maxCoverage float64) {
+	t.Helper()
 	const n = 200
 	names := []string{"records.lost.acked", "durability.acked.nines", "produce.availability"}
 	found := make([][]result.Metric, len(names))
 	means := make([]float64, len(names))
 	for seed := range n {
-		set := runYearlyModel(t, brokerPauseScenario, scenario.Override{Path: "seed", Value: fmt.Sprint(seed + 1)})
+		set := runYearlyModel(t, brokerPauseScenario, scenario.Override{Path: "seed", Value: fmt.Sprint(seed + 1)},
+			scenario.Override{Path: "faults.0.duration", Value: downtime})
 		for i, name := range names {
 			m, _ := set.Metric(name)
 			found[i] = append(found[i], *m)
@@ -74,7 +84,7 @@ func TestYearlyIntervalCoverage(t *testing.T) {
 			}
 		}
 		t.Logf("%s: %.5g on average; %d of %d intervals hold it", name, means[i], covered, n)
-		if float64(covered) < 0.9*float64(n) || float64(covered) > 0.99*float64(n) {
+		if float64(covered) < 0.9*float64(n) || float64(covered) > maxCoverage*float64(n) {
 			t.Errorf("%s: %d of %d intervals hold what all come to", name, covered, n)
 		}
 	}

@@ -129,7 +129,7 @@ func (s *Study) measureImpact(ctx context.Context, x *incident) error {
 	charged, account := work.Open(ctx)
 	work.Use(ctx, account)
 	x.work = account
-	c, values, err := s.summarize(charged, s.flowModelAround(x.faults, duration, periods), x.runIndex, x.draw())
+	c, values, err := s.summarize(charged, s.flowModelAround(x.faults, duration, periods), x.runIndex, x.draw)
 	if err != nil {
 		return err
 	}

@@ -91,7 +91,7 @@ func (s *Study) shortestDiskHeadroom(ctx context.Context, fault int, longest tim
 	}
 	headrooms := slices.Repeat([]time.Duration{scenario.Forever}, s.SamplesPerIncidentClass)
 	s.ParallelFor(len(headrooms), func(n int) {
-		p := samplePoint{ordinal: n, quantile: 0.5, phase: float64(n) / float64(len(headrooms))}
+		p := samplePoint{draw: n, quantile: 0.5, phase: float64(n) / float64(len(headrooms))}
 		x := s.sampleOutage(fault, p, longest)
 		used, fullAt := s.layout.flowModelWithFaults(x.faults, x.simulationDuration()).DiskUsage(ctx, x.runIndex)
 		if used >= 1 {

@@ -120,7 +120,7 @@ func (s *Study) sampleFailuresWithoutQuorum(cluster int) (found []doubleFailure)
 	draws := rng.New(l.spec.Seed, fmt.Sprintf("year/cluster %d", cluster), "without a quorum")
 	for trial := range trials {
 		class := pickWeightedRandomIndex(rates, total, &draws)
-		x := s.incidentClasses[class].incidentAt(samplePoint{ordinal: trial, quantile: draws.Float64InOpenInterval()})
+		x := s.incidentClasses[class].incidentAt(samplePoint{draw: trial, quantile: draws.Float64InOpenInterval()})
 		if len(x.faults) == 0 || x.faults[0].TargetsOnSide(0)[0].Cluster != cluster {
 			continue
 		}

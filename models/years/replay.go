@@ -40,7 +40,7 @@ func (s *Study) ReplayTypicalIncident(ctx context.Context, metric string) (*Repl
 		}, nil
 	}
 	drawn, err := s.layout.flowModelWithFaults(x.faults,
-		x.simulationDuration()).NewRunner(s.Sampler).FirstIncidentOfSummarizedRun(ctx, x.runIndex, x.draw())
+		x.simulationDuration()).NewRunner(s.Sampler).FirstIncidentOfSummarizedRun(ctx, x.runIndex, x.draw)
 	if err != nil || drawn == nil {
 		return nil, err
 	}

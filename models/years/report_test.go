@@ -25,7 +25,7 @@ func TestEachStratumAllowsForUnseenLosses(t *testing.T) {
 		k := incidentClass{strata: []stratum{{to: 0.5}, {from: 0.5, to: 1}}, simulatedIncidents: make([]incident, 4)}
 		for i := range k.simulatedIncidents {
 			x := &k.simulatedIncidents[i]
-			x.samplePoint = samplePoint{stratum: i % 2, ordinal: i / 2}
+			x.samplePoint = samplePoint{stratum: i % 2, draw: i / 2}
 			x.metricImpacts = s.metrics.newValues()
 			x.metricImpacts[column] = float64(100 * (1 - x.stratum))
 		}
@@ -49,7 +49,7 @@ func TestReportIncludesPossibleButUnobservedLosses(t *testing.T) {
 	incidents := func(lost float64) []incident {
 		all := make([]incident, 12)
 		for i := range all {
-			all[i].ordinal = i
+			all[i].draw = i
 			all[i].exposure.leaderRates = []float64{100}
 			all[i].metricImpacts = make(metricValues, len(s.metrics.columns))
 			all[i].metricImpacts[s.metrics.indexOf(metricname.RecordsLostAcked)] = lost

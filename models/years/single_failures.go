@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"sort"
 	"strings"
 	"time"
@@ -57,7 +58,7 @@ func (s *Study) sampleSingleFailures(ctx context.Context) error {
 	}
 	const manyClasses = 5
 	count := s.SamplesPerIncidentClass
-	if len(s.incidentClasses) >= manyClasses {
+	if len(s.incidentClasses) >= manyClasses && !s.limitsMaximum() {
 		count /= 2
 	}
 	sizes := sampleSizes{}
@@ -65,6 +66,16 @@ func (s *Study) sampleSingleFailures(ctx context.Context) error {
 		sizes[i] = s.incidentClasses[i].proportionalCounts(count)
 	}
 	return s.extendSamples(ctx, "single failures", sizes)
+}
+
+// limitsMaximum reports whether an objective is about the worst incident of a run. Few draws understate it, and its
+// interval does not show that.
+func (s *Study) limitsMaximum() bool {
+	return slices.ContainsFunc(s.layout.spec.Objectives, func(o scenario.Objective) bool {
+		_, name := scenario.AnalysisOf(o.Metric)
+		i := s.metrics.indexOf(name)
+		return i >= 0 && s.metrics.columns[i].aggregation == aggregateMax
+	})
 }
 
 // incidentClassOfFault returns the name and frequency of the incidents in which the random fault
@@ -115,8 +126,8 @@ func (l *clusterLayout) singleFailureAt(fault int, p samplePoint) incident {
 
 // failureAmong returns an incident in which a random fault hits one of the given targets.
 func (l *clusterLayout) failureAmong(targets []scenario.Target, fault int, p samplePoint) incident {
-	draws := rng.New(l.spec.Seed, fmt.Sprintf("year/incident %d", p.draw()), "targets")
-	x := incident{runIndex: p.draw(), faultIndexes: []int{fault}}
+	draws := rng.New(l.spec.Seed, fmt.Sprintf("year/incident %d", p.draw), "targets")
+	x := incident{runIndex: p.draw, faultIndexes: []int{fault}}
 	if len(targets) > 0 {
 		x.faults = l.faultsOfFailure(fault, l.targetInTurn(targets, p), l.startOf(p), p, &draws)
 	}
@@ -138,8 +149,8 @@ func (l *clusterLayout) targetsOf(fault int) (targets []scenario.Target) {
 // targetInTurn returns the target of an incident. Targets take turns in random order, because racks differ in their
 // clients, and a few independent draws could miss the one that matters.
 func (l *clusterLayout) targetInTurn(targets []scenario.Target, p samplePoint) scenario.Target {
-	draws := rng.New(l.spec.Seed, fmt.Sprintf("year/stratum %d/%d", p.stratum, p.ordinal/len(targets)), "turns")
-	return targets[rand.New(&draws).Perm(len(targets))[p.ordinal%len(targets)]]
+	draws := rng.New(l.spec.Seed, fmt.Sprintf("year/round %d", p.draw/len(targets)), "turns")
+	return targets[rand.New(&draws).Perm(len(targets))[p.draw%len(targets)]]
 }
 
 // faultsOfFailure returns the concrete faults of one occurrence of a random fault, with the downtime and size of a point.

@@ -44,9 +44,6 @@ var sizeStrata = []stratum{
 // farTailQuantile starts a further stratum of single failures. Often only their longest downtimes outlast a timeout.
 const farTailQuantile = 0.997
 
-// maxStrata is the number of durationStrata after all splits of strataOfFault.
-const maxStrata = 6
-
 // strataOfFault returns the strata of a random fault's downtime. A leader that stays alive loses records only once its
 // session has expired, and a paused one only until its producers' requests time out. That can be a small share of the
 // downtimes, so it gets strata of its own.
@@ -101,23 +98,24 @@ func shareUpTo(quantile func(float64) float64, limit time.Duration) float64 {
 // A samplePoint selects one incident of a class. It depends only on the seed and on its place in its stratum, so two
 // versions of a scenario get the same incidents, and classes can share simulations.
 type samplePoint struct {
-	stratum, ordinal int
-	quantile         float64 // of the duration
-	size             float64 // the quantile of the number of failed brokers; with 0, they are drawn at random
-	phase            float64 // the start, as a fraction of the load period
+	stratum int
+	// draw is the point's number in its stratum. It selects the target, the placement and the run of the batch model.
+	// Points of different strata share them, because long downtimes differ only in a wait that the batch model skips.
+	// Intervals count each draw once.
+	draw     int
+	quantile float64 // of the duration
+	size     float64 // the quantile of the number of failed brokers; with 0, they are drawn at random
+	phase    float64 // the start, as a fraction of the load period
 }
 
-// draw returns the number of the point's random numbers and of its run of the batch model. It is unique in its class.
-func (p samplePoint) draw() int { return p.ordinal*maxStrata + p.stratum }
-
 // pointOf returns a point of a stratum. However many are taken, they cover its durations and the times of day evenly.
-func (l *clusterLayout) pointOf(k *incidentClass, stratum, ordinal int) samplePoint {
+func (l *clusterLayout) pointOf(k *incidentClass, stratum, draw int) samplePoint {
 	seeds := rng.New(rng.DeriveSeed(l.spec.Seed, uint64(stratum)), "year", "sample points")
-	p := samplePoint{stratum: stratum, ordinal: ordinal}
-	p.phase = scrambledHalton(seeds.Uint64(), 2, ordinal)
-	p.quantile = k.strata[stratum].quantileAt(scrambledHalton(seeds.Uint64(), 3, ordinal))
+	p := samplePoint{stratum: stratum, draw: draw}
+	p.phase = scrambledHalton(seeds.Uint64(), 2, draw)
+	p.quantile = k.strata[stratum].quantileAt(scrambledHalton(seeds.Uint64(), 3, draw))
 	h := k.strata[stratum]
-	p.size = h.fromSize + float64((h.toSize-h.fromSize)*scrambledHalton(seeds.Uint64(), 5, ordinal))
+	p.size = h.fromSize + float64((h.toSize-h.fromSize)*scrambledHalton(seeds.Uint64(), 5, draw))
 	return p
 }
 
@@ -191,11 +189,12 @@ func (k *incidentClass) meanOf(value func(*incident) float64) float64 {
 }
 
 // trialCount returns the size of an unstratified sample that covers the class as densely as its sparsest stratum.
+// It does not exceed the number of draws.
 func (k *incidentClass) trialCount() int {
 	if len(k.simulatedIncidents) == 0 {
 		return 0
 	}
-	return int(math.Round(1 / slices.Max(k.weights())))
+	return min(int(math.Round(1/slices.Max(k.weights()))), slices.Max(k.countsByStratum()))
 }
 
 // proportionalCounts divides about total incidents among the strata. A variance needs two in each.

@@ -221,11 +221,7 @@ func (k *incidentClass) estimate(q impactMeasure, unseenByStratum []float64) (e 
 		if hasImpact {
 			e = e.Plus(h.share(), k.meanOfStratum(i, q))
 		}
-		if len(k.simulatedIncidents) == 0 { // These bounds are no confidence limits, so all can be reached at once.
-			bound += float64(h.share() * unseen)
-		} else {
-			bound = math.Hypot(bound, h.share()*unseen)
-		}
+		bound += float64(h.share() * unseen) // The strata share their draws, so all can reach their bounds at once.
 	}
 	return e, bound
 }
@@ -236,7 +232,7 @@ func (k *incidentClass) meanOfStratum(stratum int, q impactMeasure) stratified.E
 	var sample []stratified.Observation
 	for i := range k.simulatedIncidents {
 		if x := &k.simulatedIncidents[i]; x.stratum == stratum {
-			sample = append(sample, stratified.Observation{Value: q.valueOf(x.metricImpacts), Draw: x.draw()})
+			sample = append(sample, stratified.Observation{Value: q.valueOf(x.metricImpacts), Draw: x.draw})
 		}
 	}
 	if len(sample) == 0 {

@@ -50,8 +50,8 @@ func TestAdaptiveSampleCoversTrueLoss(t *testing.T) {
 		covered := 0
 		mean := 0.0
 		for seed := range uint64(seeds) {
-			draws := rng.New(seed, "losses", "test")
 			e := sampleWithoutSimulation(seed, func(p samplePoint) float64 {
+				draws := rng.New(rng.DeriveSeed(seed, uint64(p.draw)), "losses", "test") // The strata share this noise.
 				return ofDuration(p.quantile) * (1 + math.Cos(2*math.Pi*p.phase)*2/3) * (draws.Exp() + draws.Exp()) / 2
 			})
 			mean += e.mean / seeds
@@ -63,6 +63,30 @@ func TestAdaptiveSampleCoversTrueLoss(t *testing.T) {
 		if covered < 0.9*seeds || !(math.Abs(mean-1) <= 0.05) {
 			t.Errorf("%s: the estimate is biased, or its interval is too narrow", name)
 		}
+	}
+}
+
+// Both strata lose 1 or 3 records in the same two samples, so their mean has the standard error of one stratum, 1.
+// Independent samples would give 1/√2.
+func TestSharedSamplesCountOnce(t *testing.T) {
+	t.Parallel()
+	s := Study{
+		layout:  clusterLayout{spec: new(scenario.Spec)},
+		metrics: metricTable{columns: make([]metricColumn, 1)},
+	}
+	k := incidentClass{strata: []stratum{{to: 0.5}, {from: 0.5, to: 1}}}
+	k.incidentAt = func(p samplePoint) (x incident) {
+		x.metricImpacts = metricValues{float64(1 + 2*p.draw)}
+		return x
+	}
+	k.simulatedIncidents = s.layout.missingIncidents(&k, []int{2, 2})
+
+	e, _ := s.estimateImpact(&k, s.metrics.measureOfColumn(0))
+	if !(math.Abs(e.Variance()-1) < 1e-9) || k.trialCount() != 2 {
+		t.Errorf("got a variance of %g from %d trials, want 1 from 2", e.Variance(), k.trialCount())
+	}
+	if _, bound := k.estimate(s.metrics.measureOfColumn(0), []float64{4, 4}); bound != 4 {
+		t.Errorf("the bound of both strata is %g, want that of each, 4", bound)
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 )
 
 // A sampleWeightSummary measures how much an estimated total depends on a few of the simulated
-// incidents.
+// incidents. Those of one class and draw count as one.
 type sampleWeightSummary struct {
 	sampleCount          int     // number of simulated incidents
 	effectiveSampleSize  float64 // effective sample size (Σw)²/Σw², as in markov.Estimate
@@ -33,8 +33,12 @@ func (s *Study) sampleWeightSummaryOf(q impactMeasure) sampleWeightSummary {
 			continue
 		}
 		w.sampleCount += len(k.simulatedIncidents)
+		costsByDraw := make([]float64, len(k.simulatedIncidents))
 		for n, weight := range k.weights() {
-			cost := k.expectedCountPerRun * weight * max(0, q.valueOf(k.simulatedIncidents[n].metricImpacts))
+			x := &k.simulatedIncidents[n]
+			costsByDraw[x.draw] += float64(k.expectedCountPerRun * weight * max(0, q.valueOf(x.metricImpacts)))
+		}
+		for _, cost := range costsByDraw {
 			all += cost
 			squares += square(cost)
 			w.largestIncidentShare = max(w.largestIncidentShare, cost)

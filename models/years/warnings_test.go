@@ -24,7 +24,7 @@ func TestWarnsWhenFewIncidentsDominate(t *testing.T) {
 		k := incidentClass{name: "a broker dies", expectedCountPerRun: 10, simulatedIncidents: make([]incident, 12)}
 		for i := range k.simulatedIncidents {
 			k.simulatedIncidents[i].metricImpacts = losing(10)
-			k.simulatedIncidents[i].ordinal = i
+			k.simulatedIncidents[i].draw = i
 		}
 		k.strata = []stratum{{to: 1}}
 		k.simulatedIncidents[7].metricImpacts = losing(largest)
