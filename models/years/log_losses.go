@@ -20,6 +20,9 @@ import (
 
 const lostInSuccession = "all replicas lost in succession"
 
+// firstDrawnFailures gives the nines of the main example to ± 0.1, in a quarter of the time of budget.DrawnFailures.
+const firstDrawnFailures = budget.DrawnFailures / 4
+
 // A logCalculation finds the losses that need a failure of every replica, with models/years/logloss.
 type logCalculation struct {
 	*Study
@@ -57,13 +60,30 @@ func (s *Study) addLogLosses(ctx context.Context) error {
 		return s.addRoughLogLosses(ctx)
 	}
 
-	s.logLosses = s.newLogCalculation(budget.DrawnFailures).run(ctx)
-	s.comparedLogLosses = s.logLosses
+	if s.onlyDecidesNines() {
+		s.calculateLogLosses(ctx, firstDrawnFailures)
+	} else {
+		s.calculateLogLosses(ctx, budget.DrawnFailures)
+	}
 
 	upgraded := s.newLogCalculation(budget.RoughDrawnFailures)
 	upgraded.spec = guarantee.WithoutAssumedELR(upgraded.spec)
 	if upgraded.spec != nil {
 		s.logLossesWithoutELR = upgraded.run(ctx)
+	}
+	return nil
+}
+
+func (s *Study) calculateLogLosses(ctx context.Context, maxFailures int) {
+	s.maxDrawnFailures = maxFailures
+	s.logLosses = s.newLogCalculation(maxFailures).run(ctx)
+	s.comparedLogLosses = s.logLosses
+}
+
+// refineLogLosses replaces a first calculation whose error might change a verdict.
+func (s *Study) refineLogLosses(ctx context.Context) error {
+	if s.maxDrawnFailures == firstDrawnFailures && !s.mayBeRough() {
+		s.calculateLogLosses(ctx, budget.DrawnFailures)
 	}
 	return nil
 }

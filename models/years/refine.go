@@ -17,6 +17,9 @@ import (
 // targetRelativeError is the margin of the lost records at which the nines are known to ± 0.1.
 const targetRelativeError = 0.2
 
+// roughRelativeError replaces it while the nines are well above their objectives. They are then known to ± 0.2.
+const roughRelativeError = 0.4
+
 // Limits of the first round. Each added round doubles them.
 const (
 	// incidentsPerStep is how many incidents are simulated before the variances are estimated again.
@@ -41,6 +44,9 @@ func (s *Study) refineLosses(ctx context.Context) error {
 		if mean <= 0 {
 			return s.negligibleRecords()
 		}
+		if s.mayBeRough() {
+			return roughRelativeError * mean
+		}
 		return targetRelativeError * mean
 	}
 	var targets []precisionTarget
@@ -51,10 +57,29 @@ func (s *Study) refineLosses(ctx context.Context) error {
 	}
 
 	limit := budget.Year
-	if !s.isFarAboveObjectives() { // Otherwise only a cheap year is worth refining.
+	const farLead = 2
+	if !s.exceedsObjectivesBy(farLead) { // Otherwise only a cheap year is worth refining.
 		limit += s.spentWork()
 	}
 	return s.sampleUntilPrecise(ctx, targets, limit)
+}
+
+// onlyDecidesNines reports whether the scenario has objectives, all are on nines, and neither a regression check nor
+// the key precision uses the estimates.
+func (s *Study) onlyDecidesNines() bool {
+	spec := s.layout.spec
+	isOther := func(o scenario.Objective) bool {
+		d, _ := s.limitedNines(&o)
+		return d == nil
+	}
+	return !s.RefinesFailedSends && spec.Precision == nil && len(spec.Objectives) > 0 &&
+		!slices.ContainsFunc(spec.Objectives, isOther)
+}
+
+// mayBeRough reports whether the verdicts are so clear that the nines need only half of their usual precision.
+func (s *Study) mayBeRough() bool {
+	const lead = 1
+	return s.onlyDecidesNines() && s.exceedsObjectivesBy(lead)
 }
 
 // limitsOnlyAckedLosses reports whether the scenario has objectives, and all are about acknowledged records.
@@ -67,14 +92,22 @@ func (s *Study) limitsOnlyAckedLosses() bool {
 	return len(s.layout.spec.Objectives) > 0 && !slices.ContainsFunc(s.layout.spec.Objectives, isOther)
 }
 
-// isFarAboveObjectives reports whether the scenario has objectives on nines, and exceeds each by two nines.
-func (s *Study) isFarAboveObjectives() (isFar bool) {
-	const lead = 2
+// limitedNines returns the durability whose nines an objective limits, or nil if it limits another metric.
+func (s *Study) limitedNines(o *scenario.Objective) (d *result.Durability, labels string) {
+	_, name := scenario.AnalysisOf(o.Metric)
+	base, labels := result.SplitMetricName(name)
+	d = result.DurabilityOf(base)
+	if d == nil || base != d.Nines || s.metrics.indexOf(d.Total+labels) < 0 {
+		return nil, ""
+	}
+	return d, labels
+}
+
+// exceedsObjectivesBy reports whether the scenario has objectives on nines, and exceeds each by a lead in nines.
+func (s *Study) exceedsObjectivesBy(lead float64) (isFar bool) {
 	for _, o := range s.layout.spec.Objectives {
-		_, name := scenario.AnalysisOf(o.Metric)
-		base, labels := result.SplitMetricName(name)
-		d := result.DurabilityOf(base)
-		if d == nil || base != d.Nines || s.metrics.indexOf(d.Total+labels) < 0 {
+		d, labels := s.limitedNines(&o)
+		if d == nil {
 			continue
 		}
 		if s.estimateNines(d, labels).Mean < o.Value+lead {
@@ -170,7 +203,7 @@ func (s *Study) reducibleError(q impactMeasure) (margin float64, sources []error
 			deviation := max(normalQuantile*math.Abs(e.Mean), normalQuantile*own.Mean,
 				bounds[h]*float64(max(1, n)))
 			unseen := square(frequency * deviation / float64(max(1, n)))
-			seen := float64(square(frequency*normalQuantile) * own.Variance())
+			seen := square(frequency * own.SamplingMargin(tailProbability))
 			total += unseen
 			sources = append(sources, errorSource{c, h, seen + unseen})
 		}

@@ -17,8 +17,8 @@ import (
 
 // Options configures a Study.
 type Options struct {
-	// Sampler simulates incidents in the batch model on behalf of the flow model. Each incident of a class needs a
-	// sample of its own.
+	// Sampler simulates incidents in the batch model on behalf of the flow model. Each draw needs a sample of its
+	// own.
 	Sampler *impact.Sampler
 	// SamplesPerIncidentClass is about how many incidents of each kind are simulated at first. A scenario with many
 	// random faults starts with half as many.
@@ -52,6 +52,7 @@ type Study struct {
 	// Simulated incidents leave out the losses that are calculated.
 	logLosses, logLossesWithoutELR []*logLoss
 	comparedLogLosses              []*logLoss // see WithComparedRetentions
+	maxDrawnFailures               int        // of logLosses; 0 in a study with a BaseStudy
 	logLossesByRates               *sync.Map  // of the studies based on this one, which its refinements share
 	unreadSeconds                  []float64  // see unreadSecondsByTopic
 	view                           humanErrorView
@@ -119,7 +120,8 @@ func New(ctx context.Context, spec *scenario.Spec, options Options) (*Study, err
 		{s.addFailuresWithoutQuorum, 0.02},
 		{s.addAllReplicasLostIncidents, 0.04},
 		{s.addObjectStoreOutages, 0.01},
-		{s.refineLosses, 0.18},
+		{s.refineLosses, 0.16},
+		{s.refineLogLosses, 0.02},
 	} {
 		ofStep := progress.Part(ctx, step.share)
 		if err := cmp.Or(step.run(ofStep), ctx.Err()); err != nil {

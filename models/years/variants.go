@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/bounds/lossbound"
-	"github.com/kafkasim/kafkasim/models/budget"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -90,7 +89,7 @@ func (s *Study) WithComparedRetentions(ctx context.Context, retentions result.Re
 		return &compared, nil
 	}
 
-	c := s.newLogCalculation(budget.DrawnFailures)
+	c := s.newLogCalculation(s.maxDrawnFailures)
 	c.stored = make(lossbound.Stored, len(s.layout.stored))
 	for t, records := range s.layout.stored {
 		if len(records) == 0 {
