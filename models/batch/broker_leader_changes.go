@@ -102,6 +102,7 @@ func (s *servers) scheduleNextLeaderChange(now sim.Time, b nodeID) {
 // onLeaderChangeStep completes one step of a broker's leader change queue. The partition is chosen
 // at random, because Kafka iterates over hash maps.
 func (s *servers) onLeaderChangeStep(now sim.Time, id msgID) {
+	s.net.lean.expectRace(now)
 	b := s.net.messages[id].to
 	s.net.freeMessage(id)
 	queue := &s.net.brokers[b].leaderChanges

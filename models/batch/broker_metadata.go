@@ -51,6 +51,7 @@ func (s *servers) drawMetadataPropagationDelay(b nodeID) time.Duration {
 // served to clients, and then applies the changes to the local replicas
 // (BrokerMetadataPublisher.onMetadataUpdate, metadataCache.setImage).
 func (s *servers) onMetadataApply(now sim.Time, b nodeID, batchIndex int) {
+	s.net.lean.expectRace(now)
 	br := &s.net.brokers[b]
 	if !br.logsLoaded || br.metadataStalled {
 		return

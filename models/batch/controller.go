@@ -180,6 +180,7 @@ func (s *servers) onMetadataCommit(now sim.Time, c *controllerQuorum, batchIndex
 
 // commitBatchesThrough commits and publishes all metadata batches up to and including batchIndex.
 func (s *servers) commitBatchesThrough(now sim.Time, c *controllerQuorum, batchIndex int) {
+	s.net.lean.expectRace(now)
 	for ; c.committedBatchCount <= batchIndex; c.committedBatchCount++ {
 		f := &c.metadataBatches[c.committedBatchCount]
 		for i := f.firstChangeIndex; i < f.endChangeIndex; i++ {

@@ -47,6 +47,7 @@
 //	lineage     the identity of records across their copies, and the duplicates that groups process
 //	ledger      the final outcome of every record, on each of its routes
 //	ways        how records come to be lost or duplicated
+//	lean        when a run may skip the brokers' NICs and threads
 //	meter       optional measurements per partition and of records in flight
 //	wait        the stages and meters that all accounting of waits shares
 //	write       the accounting of the time that writes wait; write_waits.go describes the method
@@ -134,6 +135,12 @@
 // no state. It takes the outcome of each record from the ledger, so an explanation cannot
 // contradict the ledger. The event log keeps every batch and range, up to maxEventLogEntries. The scene
 // of a replay is recorded without them, and dates the losses of merged batches (playback_losses.go).
+//
+// # Lean runs
+//
+// A caller that needs only losses and long stalls sets scenario.Spec.Lean. Messages then skip the brokers' NICs and
+// threads, except where those can decide the outcome (lean.go). All other code is that of a full run, and a lean run is
+// charged the work of a full one.
 //
 // # Busy producers
 //

@@ -130,6 +130,7 @@ const (
 	evRelayRecords
 	// evTCPStep fires when a packet or timer of a lossy connection is due (client node, connection ID).
 	evTCPStep
+	evFaultApproaches // in a lean run, a fault starts or ends after faultLeadTime
 
 	eventKindCount // number of event kinds, including the unused kind 0
 )

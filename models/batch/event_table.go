@@ -276,6 +276,9 @@ var eventDispatchRules = [eventKindCount]eventDispatchRule{
 	evFaultEnd: {
 		handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.injector.onFaultEnd(now, int32(id)) },
 	},
+	evFaultApproaches: {
+		handle: func(w *world, now sim.Time, _ nodeID, _ int64) { w.net.lean.expectRace(now.Add(faultLeadTime)) },
+	},
 	evRollingRestartStep: {
 		handle: func(w *world, now sim.Time, id nodeID, _ int64) {
 			w.injector.onRollingRestartStep(now, int32(id))

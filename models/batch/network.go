@@ -111,12 +111,8 @@ func (n *network) transmit(id msgID, ready sim.Time) {
 	m.sentAt = ready
 	m.leftMachineAt = ready
 	n.inFlightMeter.onSend(m)
-	if m.from < n.brokerCount && !m.isControlPlane() {
-		m.leftMachineAt = n.machines.SendOnNIC(int(m.from), ready, m.bytes)
-		n.brokers[m.from].bytesOut += m.bytes
-		n.traceDelay(m, ready, m.leftMachineAt, stageNetwork, m.from)
-	}
-	arrive := m.leftMachineAt.Add(n.drawMessageDelay(m))
+	skippedTime := n.leaveMachine(m)
+	arrive := m.leftMachineAt.Add(skippedTime + n.drawMessageDelay(m))
 	if m.trace != nil {
 		n.traceDelay(m, arrive.Add(-n.linkDelay(m.from, m.to)), arrive, stageLinkDelay, m.brokerEnd())
 	}
@@ -163,6 +159,28 @@ func (n *network) transmit(id msgID, ready sim.Time) {
 		path.noteTransit(m, arrive, windowDelay, lossDelay)
 	}
 	n.scheduleArrival(arrive, id)
+}
+
+// leaveMachine passes a message through the NIC of its sender, if that is a broker. In a lean run, it may return the
+// time of the stages that the message skips instead.
+func (n *network) leaveMachine(m *message) (skippedTime time.Duration) {
+	if m.isControlPlane() {
+		return 0
+	}
+	isFromBroker := m.from < n.brokerCount
+	if isFromBroker {
+		n.brokers[m.from].bytesOut += m.bytes
+	}
+	if n.lean.isOn {
+		if delay, isSkipping := n.chargeLeanMessage(m); isSkipping {
+			return delay
+		}
+	}
+	if isFromBroker {
+		m.leftMachineAt = n.machines.SendOnNIC(int(m.from), m.sentAt, m.bytes)
+		n.traceDelay(m, m.sentAt, m.leftMachineAt, stageNetwork, m.from)
+	}
+	return 0
 }
 
 // blockMessage holds a message back from the given time until its network partition heals.
@@ -404,25 +422,7 @@ func (n *network) onMessageArrival(now sim.Time, id msgID) {
 		return
 	}
 	if m.to < n.brokerCount && !m.isControlPlane() {
-		b := int(m.to)
-		in := n.machines.ReceiveOnNIC(b, now, m.bytes)
-		n.brokers[b].bytesIn += m.bytes
-		if m.conn >= 0 {
-			// Keep messages in order on each connection. A small message can overtake large ones
-			// only if they use other connections.
-			c := &n.connections.all[m.conn]
-			in = max(in, c.lastReceivedAt)
-			c.lastReceivedAt = in
-		}
-		n.traceDelay(m, now, in, stageNetwork, m.to)
-		if n.isClient(m.from) {
-			n.traceClientRequest(m, now, in)
-		}
-		if in > now {
-			n.engine.Schedule(in, evTakeRequestFromSocket, m.to, int64(id))
-			return
-		}
-		n.receiveAtBroker(now, id)
+		n.enterMachine(now, id)
 		return
 	}
 	switch {
@@ -433,6 +433,33 @@ func (n *network) onMessageArrival(now sim.Time, id msgID) {
 	default:
 		n.handler.handleMessage(now, id)
 	}
+}
+
+// enterMachine passes a message through the NIC of the broker that receives it.
+func (n *network) enterMachine(now sim.Time, id msgID) {
+	m := &n.messages[id]
+	b := int(m.to)
+	in := now
+	if !n.lean.skipsHardware(now) {
+		in = n.machines.ReceiveOnNIC(b, now, m.bytes)
+	}
+	n.brokers[b].bytesIn += m.bytes
+	if m.conn >= 0 {
+		// Keep messages in order on each connection. A small message can overtake large ones
+		// only if they use other connections.
+		c := &n.connections.all[m.conn]
+		in = max(in, c.lastReceivedAt)
+		c.lastReceivedAt = in
+	}
+	n.traceDelay(m, now, in, stageNetwork, m.to)
+	if n.isClient(m.from) {
+		n.traceClientRequest(m, now, in)
+	}
+	if in > now {
+		n.engine.Schedule(in, evTakeRequestFromSocket, m.to, int64(id))
+		return
+	}
+	n.receiveAtBroker(now, id)
 }
 
 // receiveAtClient charges a client the CPU time for a response and then passes the response to its

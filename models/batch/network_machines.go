@@ -124,6 +124,7 @@ func (n *network) chargeExtraRequestLoad(now sim.Time, b int, count, in, out flo
 	m := &n.machines
 	broker := &n.brokers[b]
 	work := time.Duration(count * float64(m.host.RequestCPUTime(b, unit.Bytes(in+out))))
+	n.lean.addLoad(now, work)
 	_, end := m.host.RunOnBackgroundThread(now, b, work)
 	m.chargeCPU(b, end, work)
 	received := int64(count * in)

@@ -30,6 +30,7 @@ func (n *network) resetNetwork() {
 	n.connections = newConnectionPool(len(p.producers)+len(p.members), p.brokerCount)
 	n.windowBounds = newWindowBounds(p)
 	n.resetLatencyRNGs()
+	n.resetLeanState()
 }
 
 // resetLatencyRNGs creates the network's random streams: one per node, followed by one per fetcher.

@@ -62,6 +62,10 @@ func (n *network) deferIfThreadCannotRun(now sim.Time, b int, id msgID, kind sim
 // network thread, and evPassRequestToIOThread follows.
 func (n *network) runNetworkThread(now sim.Time, id msgID) {
 	m := &n.messages[id]
+	if n.skipsThreads(now, m) {
+		n.handleWithoutThreads(now, id)
+		return
+	}
 	b := int(m.to)
 	if n.machines.mayDelayThreads(now, b) && n.deferIfThreadCannotRun(now, b, id, evNetworkThreadRead) {
 		return
@@ -137,6 +141,10 @@ func (n *network) replyToRequest(id msgID, kind messageKind, bytes int64, ready 
 // sendResponse hands a response to the network thread that sends it.
 func (n *network) sendResponse(now sim.Time, id msgID) {
 	m := &n.messages[id]
+	if n.skipsThreads(now, m) {
+		n.transmitResponse(id, now)
+		return
+	}
 	b := int(m.from)
 	if n.machines.mayDelayThreads(now, b) && n.deferIfThreadCannotRun(now, b, id, evSendResponse) {
 		return

@@ -164,7 +164,10 @@ func (r *Runner) workOfRun() work.Units {
 	perRange := w.preparedScenario.recordsPerRange
 	now := w.engine.Now()
 	simulatedPart := min(1, float64(now)/float64(w.loadEndTime))
-	events := max(float64(r.EventCount()), simulatedPart*estimateKeyedBatchWork(spec, perRange))
+	events := max(
+		float64(r.EventCount()+w.net.lean.skippedEvents),
+		simulatedPart*estimateKeyedBatchWork(spec, perRange),
+	)
 	return work.Units(events*workPerEvent(spec)) + work.Units(estimateWorkBesideEvents(spec, perRange, now.Sub(0)))
 }
 

@@ -45,7 +45,8 @@ type topology struct {
 	subscriptionCount        int // number of (group, topic) pairs
 	// whether tracked records keep their sizes, for splitting and forwarding
 	keepsRecordSizes       bool
-	ticksPerInvariantCheck int64 // sampling ticks between two invariant checks
+	leanMode               scenario.LeanMode // see leanModeOf
+	ticksPerInvariantCheck int64             // sampling ticks between two invariant checks
 	// at least one client or the replica traffic is encrypted
 	usesTLS       bool
 	hasDiskLimits bool                                    // at least one broker has a disk of limited size
@@ -180,6 +181,10 @@ func newTopology(spec *scenario.Spec) (*topology, error) {
 	ticks := int64((spec.Duration + spec.Drain) / metricSampleInterval)
 	skipped := max(ticks/maxInvariantChecks, ticks*int64(len(p.partitions))/maxPartitionInvariantChecks)
 	p.ticksPerInvariantCheck = min(1+skipped, int64(time.Second/metricSampleInterval))
+	p.leanMode = leanModeOf(spec)
+	if p.leanMode != scenario.NotLean {
+		p.ticksPerInvariantCheck = int64(maxTimeBetweenFullChecks / metricSampleInterval)
+	}
 	return p, nil
 }
 

@@ -73,9 +73,9 @@ func (c *cluster) emptyObservation(at sim.Time) *wait.Observation {
 	return &c.observation
 }
 
-// explainsOnlyStalls reports whether the run is a sample of an incident. Such a run returns the phases of its write
-// stalls and no other waits, so it does not account for reads or slow writes.
-func (e *env) explainsOnlyStalls() bool { return e.partitionMeter != nil }
+// explainsOnlyStalls reports whether the run is a sample of an incident, or only counts losses. Such a run returns at
+// most the phases of its write stalls and no other waits, so it does not account for reads or slow writes.
+func (e *env) explainsOnlyStalls() bool { return e.partitionMeter != nil || e.countsOnlyLosses() }
 
 // explainWaits returns the waits behind the figures of a finished run.
 func (c *cluster) explainWaits(observations []result.Observation) []wait.Wait {

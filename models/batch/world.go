@@ -119,6 +119,7 @@ type network struct {
 	lastRetransmitAt   sim.Time // when the last message that a healed network partition had blocked is sent again
 	connections        connectionPool
 	machines           machines
+	lean               leanState
 	usage              usageMeter
 	appliedFaults      []appliedFault
 	brokers            []broker

@@ -13,18 +13,41 @@ func (w *world) onSamplingTick(now sim.Time) {
 	o := &w.cluster.metrics
 	o.samplingTickCount++
 	w.clients.advanceFailovers(now)
+	if now >= o.warmupEnd { // The loss bound of a run depends on its lags.
+		for g := range w.topology.originalSpec.Groups {
+			w.sampleLag(now, w.cluster.presentGroup(g))
+		}
+	}
+
+	interval := metricSampleInterval
+	if w.countsOnlyLosses() {
+		interval = lossCheckInterval
+		w.net.lean.skippedEvents += uint64(lossCheckInterval/metricSampleInterval) - 1
+	} else {
+		w.takeSamples(now)
+	}
+	if w.countsOnlyLosses() || o.samplingTickCount%w.topology.ticksPerInvariantCheck == 0 {
+		w.checkInvariantsAtTick(now)
+	}
+	if (w.producerLoadEnded && w.isDrained() && !w.cluster.hasUnfinishedShareRecords()) ||
+		w.partitionMeter.sampleAndCheckRecovery(w, now) {
+		w.runFinished = true
+		return
+	}
+	w.mergeIfDue(now)
+	w.engine.Schedule(now.Add(interval), evSampleMetrics, 0, 0)
+}
+
+// takeSamples samples the other metrics, the time series and the waits, and stops the brokers whose disks are full.
+func (w *world) takeSamples(now sim.Time) {
+	o := &w.cluster.metrics
 	isUnderLoad := now < w.loadEndTime
 	if now >= o.warmupEnd && now <= w.loadEndTime {
 		o.utilization.sampleUsage(now, &w.net.machines.host, len(w.net.brokers),
 			now.Add(metricSampleInterval) >= w.loadEndTime)
 	}
-	if now >= o.warmupEnd {
-		for g := range w.topology.originalSpec.Groups {
-			w.sampleLag(now, w.cluster.presentGroup(g))
-		}
-		if o.samplingTickCount%int64(time.Second/metricSampleInterval) == 0 && isUnderLoad {
-			w.sampleBrokerThroughput()
-		}
+	if now >= o.warmupEnd && o.samplingTickCount%int64(time.Second/metricSampleInterval) == 0 && isUnderLoad {
+		w.sampleBrokerThroughput()
 	}
 	if o.samplingTickCount%int64(time.Second/metricSampleInterval) == 0 {
 		w.cluster.checkShareOrder(false)
@@ -59,16 +82,6 @@ func (w *world) onSamplingTick(now sim.Time) {
 		}
 	}
 	w.sampleActivity(now, consumers)
-	if o.samplingTickCount%w.topology.ticksPerInvariantCheck == 0 {
-		w.checkInvariantsAtTick(now)
-	}
-	if (w.producerLoadEnded && w.isDrained() && !w.cluster.hasUnfinishedShareRecords()) ||
-		w.partitionMeter.sampleAndCheckRecovery(w, now) {
-		w.runFinished = true
-		return
-	}
-	w.mergeIfDue(now)
-	w.engine.Schedule(now.Add(metricSampleInterval), evSampleMetrics, 0, 0)
 }
 
 // sampleLag records one sample of a group's lag.

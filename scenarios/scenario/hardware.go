@@ -79,6 +79,14 @@ type Latency struct {
 	P99    time.Duration
 }
 
+// Mean returns the mean of the delay.
+func (l Latency) Mean() time.Duration {
+	if l.Median <= 0 || l.P99 <= l.Median {
+		return l.Median
+	}
+	return time.Duration(lognormalMean(l.Median, l.P99))
+}
+
 // BrokersWithSameHardware finds all brokers with the same hardware profile as brokers[b]. It
 // returns the index of the first such broker, their count, and the position of b among them, from
 // 0. If the profile marks the CPU, network or disk as shared, these are the brokers that share it.

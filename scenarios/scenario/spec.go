@@ -44,6 +44,9 @@ type Spec struct {
 	Alerts       []RuleFile
 	Scrape       Scrape
 
+	// Lean lets the batch model omit details that the caller does not need. No scenario file can set it.
+	Lean LeanMode `json:",omitempty"`
+
 	// AssumesDataFits is true if it depends on a guessed rate whether the disks fill up. Their sizes are then ignored.
 	AssumesDataFits bool
 	// DiskAssumption states under which condition the retained data fits, if that is not checked.
@@ -60,6 +63,18 @@ type Spec struct {
 
 	ClientWarnings []ClientWarning `json:"-"`
 }
+
+// A LeanMode states which results of the batch model a caller needs. The model ignores it wherever the hardware can
+// decide those results. Both lean modes simulate the same course of events for a seed, which differs from that of a
+// full run as another seed's does.
+type LeanMode uint8
+
+// Lean modes.
+const (
+	NotLean       LeanMode = iota
+	LeanForStalls          // latencies below a second and the brokers' utilization are not valid
+	LeanForLosses          // also, lag is sampled once a second, and there are no other samples and no waits
+)
 
 // A ClientWarning names a client that one of Spec.Warnings concerns. Several clients can share a warning.
 type ClientWarning struct {
