@@ -65,6 +65,7 @@ func (c *configuration) newSmallCopy(stored lossbound.Stored) *smallCopy {
 	}
 	s.spec = &scenario.Spec{
 		Name: c.spec.Name, Source: c.spec.Source, Drain: time.Minute, Replications: 1, Seed: c.layout.seed,
+		Lean:     scenario.LeanForLosses,
 		Clusters: []scenario.Cluster{c.copyCluster(kept)},
 		Topics: []scenario.Topic{{
 			Name: c.topic.Name, Partitions: len(assignment), ReplicationFactor: c.topic.ReplicationFactor,

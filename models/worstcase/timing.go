@@ -38,7 +38,8 @@ func (s *search) lossOfRareRecords(
 		return result.WorstLoss{}, nil
 	}
 
-	repeated := s.simulateChanged(ctx, s.copies[t.on.index].small, t.sequence, func(*scenario.Spec) {})
+	withWaits := func(small *scenario.Spec) { small.Lean = scenario.LeanForStalls } // The same records are lost.
+	repeated := s.simulateChanged(ctx, s.copies[t.on.index].small, t.sequence, withWaits)
 	outcome.RunsOfCopies[spec.Text] = Run{repeated.spec, repeated.set}
 	return result.WorstLoss{
 		Found:                math.Ceil(t.losses[m]),
