@@ -28,6 +28,7 @@ type Options struct {
 	CoarseStalls bool
 	// NeedsOnlyMeans is for callers that need only mean losses, and whose network partitions cut off one broker or
 	// include the clients. It averages over the age of metadata (stale_metadata.go), and samples fewer records.
+	// Its incidents, but not its baselines or degradations, run in the lean mode of the batch model.
 	NeedsOnlyMeans bool
 	Cache          *Cache // simulation results shared with other samplers; may be nil
 	// PeakOf is the scenario whose peak provides the unreplicated records. If it is nil, that is the sampled scenario.
@@ -265,6 +266,9 @@ func (s *Sampler) getOrSimulateIncident(
 		k.applyConfigChanges(spec)
 		s.postponeRefreshes(&k, spec.Producers)
 		s.topicClientsByIndex[k.topicIndex].removeTransactions(spec.Producers)
+		if s.needsOnlyMeans {
+			spec.Lean = scenario.LeanForStalls
+		}
 		return s.sampleSets.get(ctx, cacheKey(spec), func(context.Context) (*incidentSampleSet, error) {
 			model, err := batch.New(spec)
 			return &incidentSampleSet{key: k, spec: spec, model: model}, err
