@@ -43,6 +43,7 @@ const (
 	OneWindow        = 8 * second  // for one run of it, unless a fault's window is extended or has no cheaper version
 	WindowsOfVerdict = 27 * second // the peak and the faults
 	SettledWindows   = 2 * second  // for the faults, if no objective depends on them
+	CoarseWindow     = second / 2  // for a first try of one window, which is not counted if a limit turns out to be near
 
 	Year       = 12 * second // doubles with each added round
 	YearRounds = 2           // added for undecided objectives

@@ -6,7 +6,6 @@ import (
 	"math"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/shrink/coarse"
@@ -42,6 +41,8 @@ const (
 	minRunsToReplaceFlowModel = result.MinRunsForQuantileInterval
 	// A peak that holds with this factor needs no further run to pass. A closer one gets runsNearLimit.
 	safeFactor, runsNearLimit = 2, 3
+	// similarFactor is how far the batch model's figure must exceed the flow model's to replace it in a failure.
+	similarFactor = 1.25
 )
 
 // batchRuns holds the harm of the runs in which the batch model has simulated the windows.
@@ -120,13 +121,8 @@ func (ev *objectiveEvaluator) projections(h *harmLimit) []limitation {
 // WantedBatchRuns returns how many runs of the windows the objectives need, given those in set.BatchCheck. It is 0 if
 // each objective is proven, or has failed in a window. The flow model's figure alone never settles one.
 func WantedBatchRuns(set *result.Set, spec *scenario.Spec) (wanted int) {
-	coverage := sync.OnceValue(func() *trafficCoverage { return newTrafficCoverage(set, spec) })
-	for i := range spec.Objectives {
-		o := &spec.Objectives[i]
-		if metric, found := set.Metric(o.Metric); found && CanWindowsDecide(o) {
-			ev := objectiveEvaluator{results: set, trafficCoverage: coverage(), objective: o, metric: metric}
-			wanted = max(wanted, ev.wantedBatchRuns())
-		}
+	for _, ev := range evaluatorsForWindows(set, spec) {
+		wanted = max(wanted, ev.wantedBatchRuns())
 	}
 	return wanted
 }
@@ -260,7 +256,6 @@ func (ev *objectiveEvaluator) applyViolation(
 	b *batchRuns,
 	flow, batch objectiveOutcome,
 ) objectiveOutcome {
-	const similarFactor = 1.25
 	worstInFlow := slices.Max(append(ev.harmOfEachRun(h), 0))
 	least, worst := slices.Min(b.harms), slices.Max(b.harms)
 	// A few runs give no useful interval, but the flow model's runs show how far chance reaches.

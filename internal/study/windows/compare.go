@@ -13,7 +13,7 @@
 // peak.go has the window at the peak, and arithmetic.go replaces it where it cannot run. windows.go chooses the windows
 // of faults, order.go ranks them, excerpt.go builds their scenarios, and state.go compares the state of the long run
 // with that of the control. trials.go simulates them, figures.go and growth.go compare the models, and whole_run.go
-// combines the windows for the objectives.
+// combines the windows for the objectives. coarse_first.go tries cheaper copies first if all limits are far away.
 package windows
 
 import (
@@ -112,6 +112,7 @@ type comparison struct {
 
 	spent         work.Units
 	wantedRuns    int // of the windows; 0 if proofs and windows have settled the objectives
+	coarseRuns    int // in which discarded coarse copies have met the limits
 	peak          peakWindow
 	withoutFaults *result.Set // one run of the flow model; nil until it is needed
 	firstRun      *longRun    // determines the windows
@@ -132,9 +133,13 @@ func (s *comparison) result() *result.BatchCheck {
 
 // evaluateObjectives updates wantedRuns. It must follow each simulation in the batch model.
 func (s *comparison) evaluateObjectives() {
-	soFar := *s.set
-	soFar.BatchCheck = s.result()
-	s.wantedRuns = objectives.WantedBatchRuns(&soFar, s.spec)
+	s.wantedRuns = objectives.WantedBatchRuns(s.resultSoFar(), s.spec)
+}
+
+func (s *comparison) resultSoFar() *result.Set {
+	set := new(*s.set)
+	set.BatchCheck = s.result()
+	return set
 }
 
 // workLimit returns the limit for all windows together.
@@ -162,7 +167,12 @@ func (s *comparison) checkFaults(ctx context.Context, onProgress func(done, tota
 	if s.isRequested {
 		return s.simulateAllWindows(ctx, onProgress)
 	}
-	return s.simulateUntilSettled(progress.BeginSearch(ctx, "checking the faults"))
+
+	ctx = progress.BeginSearch(ctx, "checking the faults")
+	if isEnough, err := s.simulateCoarseFirst(ctx); isEnough {
+		return err
+	}
+	return s.simulateUntilSettled(ctx)
 }
 
 // simulateAllWindows gives each model as many runs as budget.ExactWindows allows.
@@ -204,10 +214,8 @@ func (s *comparison) simulateUntilSettled(ctx context.Context) error {
 
 	windows := s.openWindows()
 	for done := 1; len(windows) > 0; {
-		perRun := batchWorkOf(windows) + s.firstRun.work*work.Units(1+len(windows))
-		cheap := int(budget.SettledWindows / perRun)
-		affordable := done + int((budget.WindowsOfVerdict-s.spent)/perRun)
-		runs := min(s.maxRuns(), affordable, max(cheap, s.wantedRuns))
+		cheap := int(budget.SettledWindows / s.workPerRun())
+		runs := min(s.maxRuns(), s.affordableRuns(done), max(cheap, s.neededRuns()))
 		if runs <= done {
 			break
 		}
@@ -218,6 +226,17 @@ func (s *comparison) simulateUntilSettled(ctx context.Context) error {
 		done = runs
 	}
 	return nil
+}
+
+// workPerRun returns the estimated work of one more run of all windows, in both models.
+func (s *comparison) workPerRun() work.Units {
+	windows := s.openWindows()
+	return batchWorkOf(windows) + s.firstRun.work*work.Units(1+len(windows))
+}
+
+// affordableRuns returns how many runs of the windows fit into the budget, including those that are done.
+func (s *comparison) affordableRuns(done int) int {
+	return done + int((budget.WindowsOfVerdict-s.spent)/s.workPerRun())
 }
 
 func (s *comparison) maxRuns() int { return min(s.set.Replications, stats.MinRunsWithoutViolation) }

@@ -188,9 +188,13 @@ func (s *comparison) extendWindows(ctx context.Context) error {
 	return nil
 }
 
+func (w *window) hasFasterGrowth() bool {
+	return slices.ContainsFunc(w.trials, func(t *trial) bool { return t.growth.isFaster() })
+}
+
 // extensionOf returns the longer version of a window, or nil.
 func (s *comparison) extensionOf(w *window) *window {
-	if !slices.ContainsFunc(w.trials, func(t *trial) bool { return t.growth.isFaster() }) || s.wantedRuns == 0 {
+	if !w.hasFasterGrowth() || s.wantedRuns == 0 {
 		return nil
 	}
 
