@@ -33,7 +33,9 @@ func RecordScene(ctx context.Context, spec *scenario.Spec, options Options, numb
 		return recordBatchScene(ctx, &impact.Replay{Spec: spec, SpecWithOriginalNames: spec, RunIndex: number})
 	}
 	sampler := newSampler(spec, options)
-	replication, run, err := newFlowModel(spec, sampler).NewRunner(sampler).RecordScene(ctx, number)
+	runner := newFlowModel(spec, sampler).NewRunner(sampler)
+	runner.OmitsHealthyLatency = options.OmitsHealthyLatency
+	replication, run, err := runner.RecordScene(ctx, number)
 	if err != nil {
 		return nil, err
 	}

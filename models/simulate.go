@@ -37,7 +37,7 @@ type Options struct {
 	// has its own.
 	Cache *Cache
 	// PeakOf is the whole scenario if the simulated one is only a part of it, with the same clusters and clients. Its
-	// peak provides the records that a crash loses with acks=1. If it is nil, the simulated scenario's peak does.
+	// peak provides the records that a crash loses with acks=1, and its duration limits that of samples. It may be nil.
 	PeakOf *scenario.Spec
 	// DesiredRunCount is called with the result once all runs are done, and returns the total
 	// number of runs wanted. If that is more than are done, the simulation continues. The flow

@@ -152,7 +152,9 @@ func (s *comparison) simulatePeak(ctx context.Context, length time.Duration) err
 	if !p.growth.isFaster() {
 		return nil
 	}
-	control, err := models.Rerun(progress.Silence(ctx), spec, s.optionsFor(modelname.Flow), 0)
+	options := s.optionsFor(modelname.Flow)
+	options.OmitsHealthyLatency = true // It does not grow, and the peak's hardware would need samples of its own.
+	control, err := models.Rerun(progress.Silence(ctx), spec, options, 0)
 	if err != nil {
 		return err
 	}

@@ -195,7 +195,9 @@ func (s *comparison) reproduce(ctx context.Context, run *longRun, x *shortRun) (
 		return skipForExpiredOffsets(), nil
 	}
 
-	recording, err := models.RecordScene(progress.NextPart(ctx), x.spec, s.optionsForPart(), run.number)
+	options := s.optionsForPart()
+	options.OmitsHealthyLatency = true // A scene does not have it.
+	recording, err := models.RecordScene(progress.NextPart(ctx), x.spec, options, run.number)
 	if err != nil {
 		return nil, err
 	}

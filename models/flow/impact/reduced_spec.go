@@ -124,7 +124,7 @@ func (s *Sampler) reducedSpec(k *sampleKey) *scenario.Spec {
 		}
 	}
 	if instants := batch.FaultBoundaryTimes(spec.Faults); len(instants) > 0 {
-		spec.Duration = instants[len(instants)-1] + min(maxRecoveryTime, s.spec.Duration+s.spec.Drain)
+		spec.Duration = instants[len(instants)-1] + min(maxRecoveryTime, s.wholeLength)
 	}
 	return spec
 }

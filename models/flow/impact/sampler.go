@@ -58,6 +58,7 @@ const (
 // first use, and does not depend on which goroutine requested it.
 type Sampler struct {
 	spec                *scenario.Spec
+	wholeLength         time.Duration // of a run with its drain; of Options.PeakOf, so that its parts share its samples
 	sampleCount         int
 	hasCoarseStalls     bool
 	needsOnlyMeans      bool
@@ -106,6 +107,7 @@ func NewSampler(spec *scenario.Spec, options Options) *Sampler {
 		keptWaits:           selectWaits(spec),
 		topicClientsByIndex: clientsByTopic(spec),
 		spec:                spec,
+		wholeLength:         whole.Duration + whole.Drain,
 		sampleCount:         max(minSampleCount, sampleCount),
 		unroundedWaitTimes:  configuredFaultIntervals(spec),
 		peak:                sync.OnceValue(func() *pending.Peak { return pending.NewPeak(whole) }),

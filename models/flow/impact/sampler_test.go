@@ -95,6 +95,25 @@ func TestBrokerCrashLeaderlessAndStallTimes(t *testing.T) {
 	}
 }
 
+// A minute is shorter than the recovery that a sample allows for.
+func TestShortPartOfAScenarioSharesItsSamples(t *testing.T) {
+	t.Parallel()
+	whole := mustParse(t, lowLoadScenario)
+	part := new(*whole)
+	part.Duration = time.Minute
+
+	cache := new(Cache)
+	for _, spec := range []*scenario.Spec{whole, part} {
+		sampler := NewSampler(spec, Options{Cache: cache, PeakOf: whole})
+		if _, err := sampler.Outcomes(t.Context(), crashIncident(0, 1, time.Minute), 0); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if sets := len(cache.sampleSets.values()); sets != 1 {
+		t.Errorf("got %d sets of samples, want 1", sets)
+	}
+}
+
 func checkDurationBetween(t *testing.T, what string, got, low, high time.Duration) {
 	t.Helper()
 	if got < low || got > high {
