@@ -59,6 +59,7 @@ const (
 // first use, and does not depend on which goroutine requested it.
 type Sampler struct {
 	spec                *scenario.Spec
+	wholeLength         time.Duration // of a run with its drain; at least that of Options.PeakOf, to share its samples
 	sampleCount         int
 	hasCoarseStalls     bool
 	needsOnlyMeans      bool
@@ -107,6 +108,7 @@ func NewSampler(spec *scenario.Spec, options Options) *Sampler {
 		keptWaits:           selectWaits(spec),
 		topicClientsByIndex: clientsByTopic(spec),
 		spec:                spec,
+		wholeLength:         max(whole.Duration, spec.Duration) + whole.Drain,
 		sampleCount:         max(minSampleCount, sampleCount),
 		unroundedWaitTimes:  configuredFaultIntervals(spec),
 		peak:                sync.OnceValue(func() *pending.Peak { return pending.NewPeak(whole) }),
