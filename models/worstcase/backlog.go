@@ -84,7 +84,7 @@ func findBacklogs(ctx context.Context, spec *scenario.Spec, stored lossbound.Sto
 		config := &spec.Topics[topic].Config
 		return config.RetentionTime < longestLag || config.RetentionBytes != scenario.Unbounded
 	}
-	readers := readersOfExposedTopics(spec, stored, o.Faults, mayExpire)
+	readers := readersOfExposedTopics(spec, stored, o, mayExpire)
 	if len(readers) == 0 {
 		return backlogs{}, nil
 	}
@@ -129,11 +129,11 @@ func durationsWithoutFaults(spec *scenario.Spec) (duration, extension time.Durat
 
 // readersOfExposedTopics returns, by the index of a group, the topics in which a sequence may destroy its backlog.
 func readersOfExposedTopics(
-	spec *scenario.Spec, stored lossbound.Stored, faults int, mayExpire func(topic int) bool,
+	spec *scenario.Spec, stored lossbound.Stored, o Options, mayExpire func(topic int) bool,
 ) map[int][]int {
 	limits := spec.WorstCase.OrDefault()
 	safe := lossbound.ForAnyFaults(cmp.Or(guarantee.WithoutAssumedELR(spec), spec), lossbound.FaultBudget{
-		Faults: faults, Duration: limits.Duration, Zones: limits.Zones,
+		Faults: o.Faults, Duration: limits.Duration, Zones: limits.Zones, KeyShares: &o.Cache.KeyShares,
 	}).SafeTopics
 	isAtRisk := func(r lossbound.StoredRecords) bool { return !slices.Contains(safe, spec.Topics[r.Origin].Name) }
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/impact"
 	"github.com/kafkasim/kafkasim/models/shrink/reduction"
+	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -55,6 +56,7 @@ type configurationKey struct {
 // backlog get their own, so that the faults are aimed at them.
 func findConfigurations(
 	peak *scenario.Spec, limits scenario.WorstCaseLimits, named []string, lagging backlogs,
+	keyShares *workload.PartitionFractionCache,
 ) (all []*configuration) {
 	readers := make([]*scenario.Group, len(peak.Topics))
 	for i := range slices.Backward(peak.Groups) {
@@ -85,7 +87,7 @@ func findConfigurations(
 			c.busiest = &s
 		}
 	}
-	placements := drawPlacements(peak)
+	placements := drawPlacements(peak, keyShares)
 	for _, c := range all {
 		c.chooseTargets(peak, limits, placements.mostUnevenFor(c.streams, &peak.Clusters[c.topic.Cluster]))
 	}

@@ -46,7 +46,8 @@ func TestEveryFeatureCanBeSearched(t *testing.T) {
 // tryFaults simulates one fault in each small copy, and writes its scenario. The kinds of fault take turns.
 func tryFaults(t *testing.T, spec *scenario.Spec, turn int) error {
 	t.Helper()
-	s, err := newSearch(spec, storedIn(spec, nil), backlogs{}, Options{Faults: 1})
+	o := Options{Faults: 1, Cache: new(models.Cache)}
+	s, err := newSearch(spec, storedIn(spec, o), backlogs{}, o)
 	if err != nil {
 		return err
 	}

@@ -20,14 +20,14 @@ import (
 type placements struct {
 	firstSeed uint64
 	replicas  [][][][]kafka.BrokerID // by seed, topic and partition
-	keyShares workload.PartitionFractionCache
+	keyShares *workload.PartitionFractionCache
 }
 
 func seedOfFirstRun(seed uint64) uint64 { return rng.DeriveSeed(seed, 0) }
 
-func drawPlacements(spec *scenario.Spec) *placements {
+func drawPlacements(spec *scenario.Spec, keyShares *workload.PartitionFractionCache) *placements {
 	const maxPartitions = 50_000 // in all placements together
-	p := &placements{firstSeed: spec.Seed}
+	p := &placements{firstSeed: spec.Seed, keyShares: keyShares}
 	for i := range min(scenario.DefaultRuns, 1+maxPartitions/max(1, spec.TotalPartitions())) {
 		p.replicas = append(p.replicas, placement.Replicas(spec, seedOfFirstRun(spec.Seed+uint64(i))))
 	}

@@ -1,6 +1,7 @@
 package worstcase
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -15,7 +16,8 @@ import (
 
 // ExpectedWork estimates the work of Search. It is 0 if the search cannot start.
 func ExpectedWork(spec *scenario.Spec, o Options) work.Units {
-	s, err := newSearch(spec, storedIn(spec, o.Lags), backlogs{}, o)
+	o.Cache = cmp.Or(o.Cache, new(models.Cache))
+	s, err := newSearch(spec, storedIn(spec, o), backlogs{}, o)
 	if err != nil {
 		return 0
 	}

@@ -47,7 +47,8 @@ func (s *search) checkReplicasKeepUp(ctx context.Context) {
 // RulesOutLoss reports whether the bound of a loss is 0 for up to the given number of faults, if no group or replica lags.
 // An empty topic stands for all. It simulates nothing.
 func RulesOutLoss(spec *scenario.Spec, faults int, topic string, m result.LossMeasure) bool {
-	s := &search{limits: spec.WorstCase.OrDefault(), stored: storedIn(spec, nil), startsInSync: true}
+	o := Options{Cache: new(models.Cache)}
+	s := &search{Options: o, limits: spec.WorstCase.OrDefault(), stored: storedIn(spec, o), startsInSync: true}
 	bounds, _ := s.calculateBounds(spec, &result.WorstCase{Faults: faults, Topic: topic})
 	return bounds[m].Known && bounds[m].Value == 0
 }

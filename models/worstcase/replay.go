@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/bounds/lossbound"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -33,7 +34,8 @@ func FindReplay(ctx context.Context, spec *scenario.Spec, o ReplayOptions) (Repl
 	// A run on real Kafka starts with empty logs, and counts the losses of all topics.
 	unjudged := *spec
 	unjudged.Objectives = nil
-	s, err := newSearch(&unjudged, make(lossbound.Stored, len(spec.Topics)), backlogs{}, Options{Faults: o.Faults})
+	options := Options{Faults: o.Faults, Cache: new(models.Cache)}
+	s, err := newSearch(&unjudged, make(lossbound.Stored, len(spec.Topics)), backlogs{}, options)
 	if err != nil {
 		return Replay{}, err
 	}

@@ -110,7 +110,8 @@ type copySearch struct {
 // is the same on every machine.
 func Search(ctx context.Context, spec *scenario.Spec, o Options) (*Outcome, error) {
 	ctx = progress.BeginPhase(ctx, "searching for the worst faults")
-	stored := storedIn(spec, o.Lags)
+	o.Cache = cmp.Or(o.Cache, new(models.Cache))
+	stored := storedIn(spec, o)
 	lagging, err := findBacklogs(ctx, spec, stored, o)
 	if err != nil {
 		return nil, fmt.Errorf("simulating %s without faults: %w", spec.Name, err)
@@ -140,9 +141,6 @@ func newSearch(spec *scenario.Spec, stored lossbound.Stored, lagging backlogs, o
 	if err != nil {
 		return nil, err
 	}
-	if o.Cache == nil {
-		o.Cache = new(models.Cache)
-	}
 	s := &search{Options: o, peak: peak, limits: spec.WorstCase.OrDefault(), tried: map[string]sequence{}}
 	s.changedTrials = map[string]trial{}
 	s.stored = stored
@@ -152,7 +150,7 @@ func newSearch(spec *scenario.Spec, stored lossbound.Stored, lagging backlogs, o
 	s.full = stage{search: s, batchSize: 2, isAtFullSize: true, simulate: s.simulateAtFullSize}
 	s.allDisks = stage{search: s, batchSize: 2, isAtFullSize: true, isOfAllDisks: true, simulate: s.simulateLossOfDisks}
 
-	for _, c := range findConfigurations(peak, s.limits, s.topics, lagging) {
+	for _, c := range findConfigurations(peak, s.limits, s.topics, lagging, &o.Cache.KeyShares) {
 		small := c.newSmallCopy(s.stored)
 		s.copies = append(s.copies, &copySearch{
 			configuration: c,

@@ -5,7 +5,6 @@ import (
 	"context"
 	"math"
 	"slices"
-	"time"
 
 	"github.com/kafkasim/kafkasim/models/bounds/lossbound"
 	"github.com/kafkasim/kafkasim/models/flow/impact"
@@ -17,10 +16,10 @@ import (
 
 // storedIn returns what the logs of a scenario hold. Runs start with empty logs, and these records are added to their
 // losses.
-func storedIn(spec *scenario.Spec, lags []time.Duration) lossbound.Stored {
+func storedIn(spec *scenario.Spec, o Options) lossbound.Stored {
 	return lossbound.StoredIn(spec, func(p *scenario.Producer) float64 {
 		return meanRate(spec, p) * spec.PriorRateShare()
-	}, lags)
+	}, o.Lags, &o.Cache.KeyShares)
 }
 
 func meanRate(spec *scenario.Spec, p *scenario.Producer) float64 {

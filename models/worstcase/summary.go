@@ -81,7 +81,7 @@ func (s *search) summarizeScope(
 func (s *search) calculateBounds(spec *scenario.Spec, w *result.WorstCase) ([]guarantee.Bound, []string) {
 	b := lossbound.ForAnyFaults(spec, lossbound.FaultBudget{
 		Faults: w.Faults, Duration: s.limits.Duration, Zones: s.limits.Zones, Stored: s.stored, Topic: w.Topic,
-		StartsInSync: s.startsInSync,
+		StartsInSync: s.startsInSync, KeyShares: &s.Cache.KeyShares,
 	})
 	return []guarantee.Bound{
 		result.AckedLoss:  b.Acked,

@@ -143,7 +143,7 @@ func (l *clusterLayout) computeTraffic() {
 func (l *clusterLayout) computeStoredRecords() {
 	period := *l.spec
 	period.Duration = l.loadCyclePeriod
-	l.stored = lossbound.StoredIn(&period, l.meanRate, nil)
+	l.stored = lossbound.StoredIn(&period, l.meanRate, nil, l.partitionShareCache)
 }
 
 // meanRate returns a producer's records per second over the period of the load.

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 	"github.com/kafkasim/kafkasim/models/bounds/lossbound"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -81,7 +82,7 @@ func LossOf(spec *scenario.Spec, set *result.Set, m result.LossMeasure) (sum flo
 
 	stored := lossbound.StoredIn(spec, func(p *scenario.Producer) float64 {
 		return p.Rate.MeanRate(0, spec.Duration)
-	}, nil)
+	}, nil, new(workload.PartitionFractionCache))
 	for _, p := range set.Wiped {
 		for _, r := range stored[p.Topic] {
 			if r.CountsAs[m] {

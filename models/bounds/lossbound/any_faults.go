@@ -1,6 +1,7 @@
 package lossbound
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -24,6 +25,8 @@ type FaultBudget struct {
 
 	Stored Stored // what the logs hold at the start
 	Topic  string // if set, only the records that are sent to this topic count
+
+	KeyShares *workload.PartitionFractionCache // may be nil
 }
 
 // A WorstCase holds the bounds on records.lost.acked, records.truncated and the sum of records.lost.*.
@@ -44,7 +47,7 @@ func ForAnyFaults(spec *scenario.Spec, budget FaultBudget) WorstCase {
 	healthy := *spec
 	healthy.Faults = nil
 	spreads := spreadCache{}
-	keyShares := new(workload.PartitionFractionCache)
+	keyShares := cmp.Or(budget.KeyShares, new(workload.PartitionFractionCache))
 	readers := readersByTopic(spec)
 
 	var terms [result.LossMeasureCount][]guarantee.Term

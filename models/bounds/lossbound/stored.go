@@ -54,10 +54,12 @@ func (r *StoredRecords) Rate() float64 { return r.Records / max(1, r.Age).Second
 // StoredIn returns what retention keeps at the mean rates, or 7 days if it is unlimited. Compaction removes nothing, so
 // that it never improves durability. meanRate returns the records per second of a producer. lags has the
 // UnexplainedLag of each group, and may be nil.
-func StoredIn(spec *scenario.Spec, meanRate func(*scenario.Producer) float64, lags []time.Duration) Stored {
+func StoredIn(
+	spec *scenario.Spec, meanRate func(*scenario.Producer) float64, lags []time.Duration,
+	keyShares *workload.PartitionFractionCache,
+) Stored {
 	healthy := *spec
 	healthy.Faults = nil // as in ForAnyFaults, which must find the same writers
-	keyShares := new(workload.PartitionFractionCache)
 	stored := make(Stored, len(spec.Topics))
 	byTopic := writersByTopic(&healthy, make([]int64, len(spec.Producers)))
 	read := newReading(spec, byTopic, lags, keyShares)

@@ -19,7 +19,7 @@ import (
 func boundsForAsManyFaults(spec *scenario.Spec, lags ...time.Duration) lossbound.WorstCase {
 	limits := spec.WorstCase.OrDefault()
 	meanRate := func(p *scenario.Producer) float64 { return p.Rate.MeanRate(0, spec.Duration) }
-	stored := lossbound.StoredIn(spec, meanRate, lags)
+	stored := lossbound.StoredIn(spec, meanRate, lags, new(workload.PartitionFractionCache))
 	return lossbound.ForAnyFaults(spec, lossbound.FaultBudget{
 		Faults: len(spec.Faults), Duration: limits.Duration, Zones: limits.Zones, Stored: stored,
 	})
