@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/compare/comparepage"
 	"github.com/kafkasim/kafkasim/internal/compare/vary"
 	"github.com/kafkasim/kafkasim/internal/plan"
+	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -118,7 +119,7 @@ func (s *session) simulateScenarioVariants(
 		variants[i].Label += fmt.Sprintf(" (%d of %d)", i+1, len(variants))
 	}
 
-	judged, err := s.judgeVariants(ctx, variants, nil, o)
+	judged, err := s.judgeVariants(ctx, variants, nil, study.ForObjectiveValues, o)
 	if err != nil {
 		if ctx.Err() == nil || len(judged) < 2 {
 			return nil, nil, err

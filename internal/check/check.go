@@ -148,6 +148,7 @@ const familywiseAlpha = 0.05
 type scenarioChecker struct {
 	analyses          []scenario.Analysis // for both versions of the scenario being evaluated
 	searchesInFull    bool                // for both versions, so that their worst cases are comparable
+	worstCaseUse      study.WorstCaseUse  // likewise
 	opts              *Options
 	deadline          time.Time
 	significanceLevel float64

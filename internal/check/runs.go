@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/study"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/worstcase"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
@@ -32,6 +33,7 @@ func (ck *scenarioChecker) simulateCurrentAndBaseline(ctx context.Context, b *Sc
 	ck.modelName = ck.chooseModel(b, paired)
 	ck.analyses = b.Spec.FurtherAnalyses()
 	ck.searchesInFull = paired && (study.LimitsWorstTotal(b.Spec) || study.LimitsWorstTotal(b.baselineSpec))
+	ck.worstCaseUse = chooseWorstCaseUse(b, paired)
 
 	start := ck.opts.Now()
 	// Give this scenario an equal share of the time that is left for all remaining simulations.
@@ -62,6 +64,29 @@ func (ck *scenarioChecker) simulateCurrentAndBaseline(ctx context.Context, b *Sc
 	return nil
 }
 
+// chooseWorstCaseUse asks for the full search if a change can alter which sequences are the worst.
+func chooseWorstCaseUse(b *Scenario, isPaired bool) study.WorstCaseUse {
+	if !isPaired || b.Spec.SearchedFaults() == 0 {
+		return study.ForVerdicts
+	}
+	before := *b.baselineSpec
+	before.Seed = b.Spec.Seed
+	if worstcase.HaveSameSmallCopies(b.Spec, &before) {
+		return study.ForVerdicts
+	}
+	return study.ForComparison
+}
+
+// hasFullSearch reports whether any topic was searched in full. A lower bound is not comparable with its losses.
+func hasFullSearch(set *result.Set) bool {
+	return slices.ContainsFunc(set.WorstCases, func(whole result.WorstCase) bool {
+		return slices.ContainsFunc(
+			whole.Scopes(),
+			func(w *result.WorstCase) bool { return !w.Total.IsLowerBound && w.Total.Bound != 0 },
+		)
+	})
+}
+
 // simulateBaseline simulates the baseline's version of a scenario with the current seed and the
 // current topic and client names. Random numbers are derived from the seed and these names, so both
 // versions get the same random numbers.
@@ -76,6 +101,9 @@ func (ck *scenarioChecker) simulateBaseline(
 		request := ck.pairedSimulation(spec, b.Spec, current.Replications)
 		request.DisplayName += " (baseline)"
 		request.Options.Analyses = ck.analyses
+		if hasFullSearch(current) {
+			request.Options.WorstCaseUse = study.ForComparison
+		}
 		if !needsWindowsOfBaseline(current) {
 			request.Options.Skip[study.Windows] = true
 		}
@@ -191,6 +219,7 @@ func (ck *scenarioChecker) pairedSimulation(version scenario.Spec, current *scen
 	request.Options.Model.Plane = ck.modelName
 	request.Options.Model.RefinesFailedSends = true // A rise is a regression, with or without an objective.
 	request.Options.SearchesInFull = ck.searchesInFull
+	request.Options.WorstCaseUse = ck.worstCaseUse
 	request.Options.Skip[study.Windows] = study.IsModelFixed(ck.opts.ModelName)
 	if runs > current.Replications { // The flow model has added samples with the runs.
 		request.Options.Model.SamplesPerIncident = runs

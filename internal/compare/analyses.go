@@ -53,6 +53,14 @@ func (p *resultPair) rowsOfFurtherAnalyses(o *Options) (rows []*rowWithSamples, 
 			heading += " at the shorter retention"
 		}
 		if row := pair.newRowOfExpectedValues(name); row != nil {
+			if a != nil {
+				m := result.LossMeasureOf(name)
+				if restsOnLowerBound(row, a.Loss(m), b.Loss(m)) {
+					missing = append(missing, SkippedMetric{Metric: metric, Reason: onlyLowerBound})
+					continue
+				}
+				heading += describeLowerBounds(a.Loss(m), b.Loss(m))
+			}
 			row.Metric = metric
 			row.CategoryHeading = heading
 			row.IsAtShorterRetention = isShortened
@@ -60,6 +68,26 @@ func (p *resultPair) rowsOfFurtherAnalyses(o *Options) (rows []*rowWithSamples, 
 		}
 	}
 	return append(rows, p.rowsByHumanError(o)...), missing
+}
+
+const onlyLowerBound = "the smaller loss was not searched in full; compare the scenario files instead"
+
+// restsOnLowerBound reports whether a clear difference between two worst losses might vanish in a full search.
+func restsOnLowerBound(row *rowWithSamples, a, b *result.WorstLoss) bool {
+	return (row.rankShiftFromAToB > 0 && a.IsLowerBound) || (row.rankShiftFromAToB < 0 && b.IsLowerBound)
+}
+
+// describeLowerBounds returns the end of the heading for two worst losses.
+func describeLowerBounds(a, b *result.WorstLoss) string {
+	switch {
+	case a.IsLowerBound && b.IsLowerBound:
+		return ", at least"
+	case a.IsLowerBound:
+		return ", at least in A"
+	case b.IsLowerBound:
+		return ", at least in B"
+	}
+	return ""
 }
 
 // shortenRetention scales a worst loss in the sets of two searches to the shorter retention, and reports whether that

@@ -25,7 +25,8 @@ type Options struct {
 
 	Analyses       []scenario.Analysis // to run even if no objective needs them
 	SearchesInFull bool                // for the worst case, also where the bound of a loss is 0
-	WorstCaseShare float64             // of the usual budget for the worst case; 0 means all of it
+	WorstCaseUse   WorstCaseUse
+	WorstCaseShare float64 // of the usual budget for the worst case; 0 means all of it
 
 	// Simulate is called for the scenario's own runs, and then for the year. The default is models.Simulate, which
 	// ignores alert rules.

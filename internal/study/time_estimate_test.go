@@ -80,21 +80,24 @@ func TestFixOfTheBatchModelIsExpectedToRepeatItsRuns(t *testing.T) {
 
 func TestProvenWorstCaseIsExpectedToBeQuick(t *testing.T) {
 	t.Parallel()
-	expect := func(acks string) work.Units {
+	expect := func(acks, limit string) work.Units {
 		spec, problems := parse.Scenario("s.yaml", []byte(`
 scenario: s
 duration: 10 s
 cluster: {brokers: 3, controllers: 3}
 topics: [{name: t, partitions: 3, replication_factor: 3, config: {min.insync.replicas: 2}}]
 producers: [{name: p, topic: t, rate: 5/s, record_size: 1 KiB, config: {acks: `+acks+`}}]
-objectives: ["loss.worst.acked{faults=1} == 0"]`), parse.Options{})
+objectives: ["loss.worst.acked{faults=1} `+limit+`"]`), parse.Options{})
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}
 		return expectedWork(spec, modelname.Batch, &Options{Model: models.Options{Workers: 1}})[WorstCase]
 	}
 
-	if proven, searched := expect("all"), expect("1"); proven > budget.OneFault/10 || searched < budget.OneFault {
-		t.Errorf("expected %d units with a proof, and %d without", proven, searched)
+	proven := expect("all", "== 0")
+	failed := expect("1", "== 0")
+	searched := expect("1", "< 2000") // The producer sends 3,000 records during a fault, so the bound is higher.
+	if proven > budget.OneFault/10 || failed > budget.OneFault/2 || searched < budget.OneFault {
+		t.Errorf("expected %d units with a proof, %d for a likely failure, and %d otherwise", proven, failed, searched)
 	}
 }

@@ -10,9 +10,31 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/models/worstcase"
 	"github.com/kafkasim/kafkasim/reports/explain"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
+
+// A WorstCaseUse selects the worst losses that need the full search. The others may be lower bounds.
+type WorstCaseUse uint8
+
+// The values of WorstCaseUse.
+const (
+	ForVerdicts        WorstCaseUse = iota // those on which a verdict depends
+	ForObjectiveValues                     // those that an objective limits
+	ForComparison                          // all
+)
+
+func (u WorstCaseUse) settlementRule() func(*scenario.Objective, result.Interval) bool {
+	switch u {
+	case ForVerdicts:
+		return objectives.IsWorstLossSettled
+	case ForObjectiveValues:
+		return func(_ *scenario.Objective, possible result.Interval) bool { return possible.High == 0 }
+	case ForComparison:
+	}
+	return nil
+}
 
 func (r *Result) worstCasePart(ctx context.Context) (part, error) {
 	o := r.options.worstCaseOptions(r.Spec)
@@ -41,10 +63,11 @@ func (o *Options) worstCaseOptions(spec *scenario.Spec) worstcase.Options {
 		Workers:      o.Model.Workers,
 		BudgetShare:  o.WorstCaseShare,
 		TrustsBounds: !o.SearchesInFull && !LimitsWorstTotal(spec),
+		IsSettled:    o.WorstCaseUse.settlementRule(),
 	}
 }
 
-// LimitsWorstTotal reports whether an objective needs the whole search, because no bound rules out failed sends.
+// LimitsWorstTotal reports whether an objective counts failed sends, which the bound on acknowledged records does not rule out.
 func LimitsWorstTotal(spec *scenario.Spec) bool {
 	return slices.ContainsFunc(spec.Objectives, func(o scenario.Objective) bool {
 		base, _ := result.SplitMetricName(o.Metric)

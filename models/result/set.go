@@ -278,6 +278,8 @@ type ObjectiveResult struct {
 	WeakestTopic string `json:"weakest_topic,omitempty"`
 	// ImpliesYear is true if the objective names no period, and must hold in the runs and over a year.
 	ImpliesYear bool `json:"implies_year,omitempty"`
+	// IsLowerBound is the WorstLoss.IsLowerBound of an objective on the worst case.
+	IsLowerBound bool `json:"at_least,omitempty"`
 	// WorstGroup is the group that decided the verdict, if the objective limits the lag of each of several groups.
 	WorstGroup string `json:"-"`
 	// IsMissedByEstimate is true if the verdict is inconclusive although Observed misses the limit.

@@ -1,6 +1,7 @@
 package result
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"strings"
@@ -80,6 +81,8 @@ type WorstLoss struct {
 	NoBoundReason string  `json:"reason,omitempty"`
 	// BoundWithoutELR is 0 unless the bound is higher without eligible leader replicas that the scenario only assumes.
 	BoundWithoutELR float64 `json:"bound_without_elr,omitempty"`
+	// IsLowerBound is true if only the sequences that usually lose the most were tried, so the full search may find more.
+	IsLowerBound bool `json:"at_least,omitempty"`
 
 	// The following fields describe the sequence. They are empty if Found is 0.
 	Scenario             string   `json:"scenario,omitempty"`
@@ -149,6 +152,14 @@ func (w *WorstCase) LossOfTopic(labels string, m LossMeasure) (records float64, 
 	}
 	return math.NaN(), false
 }
+
+// IsLowerBoundOfTopic returns WorstLoss.IsLowerBound for the figure of LossOfTopic.
+func (w *WorstCase) IsLowerBoundOfTopic(labels string, m LossMeasure) bool {
+	return cmp.Or(w.ScopeOf(labels), w).Loss(m).IsLowerBound
+}
+
+// HasTraffic reports whether a producer sends records to the topics of w. Those of a proven topic may have no sequence.
+func (w *WorstCase) HasTraffic() bool { return w.Tried > 0 || w.Configurations > 0 }
 
 // Scopes returns w and its Topics.
 func (w *WorstCase) Scopes() []*WorstCase {

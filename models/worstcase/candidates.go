@@ -73,9 +73,12 @@ const rankOfSymmetry = 2
 
 // enumerate returns the sequences of n faults with the lowest ranks, in that order.
 func (c *configuration) enumerate(n int, small *smallCopy) []sequence {
-	maxRank := [...]int{1: 5, 2: 4, 3: 2}[n]
+	return c.enumerateUpTo([...]int{1: 5, 2: 4, 3: 2}[n], n, c.allSteps(), small)
+}
+
+// enumerateUpTo is enumerate for a given highest rank and a selection of steps.
+func (c *configuration) enumerateUpTo(maxRank, n int, all []step, small *smallCopy) []sequence {
 	isNew := findNewRoles(n, small)
-	all := c.allSteps()
 	byRank := make([][]sequence, maxRank+1)
 	var extend func(steps []step, rank int)
 	extend = func(steps []step, rank int) {

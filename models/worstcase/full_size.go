@@ -137,7 +137,8 @@ func (s *search) simulateAtFullSize(ctx context.Context, q sequence) (t trial, e
 	if t.spec, err = q.fullSize(); err != nil {
 		return t, err
 	}
-	options := models.Options{Plane: s.modelFor(t.spec), Workers: 1, Cache: s.Cache, OmitsHealthyLatency: true}
+	model := modelFor(t.spec, s.failsOnlySends(q))
+	options := models.Options{Plane: model, Workers: 1, Cache: s.Cache, OmitsHealthyLatency: true}
 	if t.set, err = models.Rerun(ctx, t.spec, options, 0); err != nil {
 		return t, err
 	}

@@ -81,7 +81,7 @@ func remediesFor(c *configuration) []remedy {
 // addPrevention gives a loss the prevention of the first sequence that has one.
 func (s *search) addPrevention(ctx context.Context, loss *result.WorstLoss, all []sequence, m result.LossMeasure) {
 	for _, q := range all {
-		if remedies := s.findPrevention(ctx, s.copies[q.on.index].small, q, m); len(remedies) > 0 {
+		if remedies := s.findPrevention(ctx, q, m); len(remedies) > 0 {
 			loss.Prevention = namesOf(remedies)
 			loss.Subject = q.on.describeStreams()
 			return
@@ -91,9 +91,14 @@ func (s *search) addPrevention(ctx context.Context, loss *result.WorstLoss, all 
 
 // findPrevention returns the settings with which a sequence loses nothing in the small copy, or nil if it finds none. It
 // adds remedies until nothing is lost, and then removes those that are not needed.
-func (s *search) findPrevention(ctx context.Context, small *smallCopy, q sequence, m result.LossMeasure) []remedy {
+func (s *search) findPrevention(ctx context.Context, q sequence, m result.LossMeasure) []remedy {
+	c := s.copies[q.on.index]
+	unchanged := slices.IndexFunc(c.extension.trials, func(t trial) bool { return slices.Equal(t.steps, q.steps) })
 	simulate := func(remedies []remedy) trial {
-		return s.simulateChanged(ctx, small, q, func(spec *scenario.Spec) {
+		if len(remedies) == 0 && unchanged >= 0 {
+			return c.extension.trials[unchanged]
+		}
+		return s.simulateChanged(ctx, c.small, q, func(spec *scenario.Spec) {
 			for _, r := range remedies {
 				r.apply(spec)
 			}
@@ -105,7 +110,7 @@ func (s *search) findPrevention(ctx context.Context, small *smallCopy, q sequenc
 	var applied []remedy
 	last := simulate(nil)
 	for _, r := range remediesFor(q.on) {
-		isLost := func(metric string) bool { return last.set.MaxOrZero(metric) > 0 }
+		isLost := func(metric string) bool { return slices.Contains(last.lostMetrics, metric) }
 		if last.losses[m] > 0 && slices.ContainsFunc(r.metrics, isLost) {
 			applied = append(applied, r)
 			last = simulate(applied)

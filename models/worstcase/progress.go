@@ -25,14 +25,23 @@ func ExpectedWork(spec *scenario.Spec, o Options) work.Units {
 }
 
 func (s *search) expectedWork() (total work.Units) {
-	const perProvenCopy = work.PerCPUSecond / 4
+	const perShortList = work.PerCPUSecond / 4
 	const requiredRuns = 3 // at full size, whatever the budget: one for each measure
 
-	unproven := work.Units(s.unprovenCount())
+	listed := s.shortListed()
 	for n := 1; n <= s.Faults; n++ {
-		total += (work.Units(len(s.copies)) - unproven) * perProvenCopy
-		if b := s.budgetFor(n); unproven > 0 {
-			total += unproven*(b.screening+b.extension) + max(b.fullSize, requiredRuns*s.workOfLongRun(n))
+		b := s.budgetFor(n)
+		var atFullSize work.Units
+		for _, c := range s.copies {
+			if c.needsFullSearch && !c.isProven {
+				total += b.screening + b.extension
+				atFullSize = b.fullSize
+			} else if c.needsFullSearch || slices.Contains(listed, c) {
+				total += perShortList
+			}
+		}
+		if !s.isAllProven() {
+			total += max(atFullSize, requiredRuns*s.workOfLongRun(n))
 		}
 	}
 	return total
@@ -42,7 +51,7 @@ func (s *search) expectedWork() (total work.Units) {
 func (s *search) workOfLongRun(n int) work.Units {
 	spec := s.peak.WithRuns(1)
 	spec.Duration = time.Duration(n) * s.limits.Duration
-	return s.workInBatchModel(spec)
+	return workInBatchModel(spec, s.isAllProven())
 }
 
 // workOfSequence is workInBatchModel for a sequence.
@@ -51,7 +60,7 @@ func (s *search) workOfSequence(q sequence) work.Units {
 	if err != nil {
 		return 0 // The run reports the error.
 	}
-	return s.workInBatchModel(spec)
+	return workInBatchModel(spec, s.failsOnlySends(q))
 }
 
 // workOfUntried sums workOfSequence over the distinct candidates that the stage would simulate.
@@ -68,8 +77,8 @@ func (s *stage) workOfUntried(candidates []sequence) (total work.Units) {
 
 // workInBatchModel estimates one run at full size, which can exceed the whole budget. It is 0 if the flow model
 // simulates the run.
-func (s *search) workInBatchModel(spec *scenario.Spec) work.Units {
-	if model, _ := models.ChooseModel(spec, s.modelFor(spec)); model != modelname.Batch {
+func workInBatchModel(spec *scenario.Spec, onlySendsFail bool) work.Units {
+	if model, _ := models.ChooseModel(spec, modelFor(spec, onlySendsFail)); model != modelname.Batch {
 		return 0
 	}
 	return work.Units(batch.EstimateWork(spec))
@@ -82,12 +91,12 @@ func (s *search) beginPhaseOfLongRuns(ctx context.Context, n int) context.Contex
 
 	required := s.full.workOfUntried(slices.Concat(worstShapes(s.estimates(""), n, 1), s.otherRequiredSequences(n)))
 	required += s.allDisks.workOfUntried(s.lossesOfAllDisks(n))
-	left := max(0, s.expected-s.spent)
-	if required < left+minExcess {
+	left := s.expected - s.spent // It is negative if earlier runs have exceeded the estimate.
+	if required == 0 || required < left+minExcess {
 		return ctx
 	}
 	s.spent = 0
-	s.expected = required + left
+	s.expected = required + max(0, left)
 	return progress.BeginSearch(ctx, "continuing the search for the worst faults")
 }
 

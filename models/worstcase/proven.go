@@ -12,7 +12,6 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
-	"github.com/kafkasim/kafkasim/sim/stats"
 	"github.com/kafkasim/kafkasim/sim/work"
 )
 
@@ -53,13 +52,13 @@ func RulesOutLoss(spec *scenario.Spec, faults int, topic string, m result.LossMe
 	return bounds[m].Known && bounds[m].Value == 0
 }
 
-func (s *search) unprovenCount() int {
-	return stats.CountFunc(s.copies, func(c *copySearch) bool { return !c.isProven })
+// isAllProven reports whether the search trusts that no configuration loses an acknowledged record.
+func (s *search) isAllProven() bool {
+	return !slices.ContainsFunc(s.copies, func(c *copySearch) bool { return !c.isProven })
 }
 
-// findOtherLosses simulates the few sequences of n faults that decide the total loss if acknowledged records are safe.
-func (c *copySearch) findOtherLosses(ctx context.Context, n int) {
-	var candidates []sequence
+// otherLosses returns the few sequences of n faults that decide the total loss if acknowledged records are safe.
+func (c *copySearch) otherLosses(n int) (candidates []sequence) {
 	for _, e := range c.events {
 		if !c.canLoseWithoutTruncation(e) {
 			continue
@@ -86,7 +85,7 @@ func (c *copySearch) findOtherLosses(ctx context.Context, n int) {
 		steps := slices.Concat(singles[i].steps, slices.Repeat([]step{outage}, n-1))
 		candidates = append(candidates, c.newSequence(steps...))
 	}
-	c.extension.run(ctx, candidates)
+	return candidates
 }
 
 // canLoseWithoutTruncation reports whether an event makes sends fail, or lets retention overtake a consumer. Sends fail
@@ -101,10 +100,21 @@ func (c *copySearch) canLoseWithoutTruncation(e event) bool {
 	return e.role == producer || e.role == zone || (c.fencesSeveralBrokers(e) && e.spared <= 1)
 }
 
+// failsOnlySends reports whether a sequence runs at full size only for a total loss on which no objective depends.
+func (s *search) failsOnlySends(q sequence) bool {
+	if s.isAllProven() {
+		return true
+	}
+	destroysData := func(a step) bool { return a.kind.Traits().DestroysData }
+	truncates := func(t trial) bool { return t.losses[result.Truncation] > 0 && slices.Equal(t.steps, q.steps) }
+	return s.isOnShortList && s.TrustsBounds && !slices.ContainsFunc(q.steps, destroysData) &&
+		!slices.ContainsFunc(s.copies[q.on.index].extension.trials, truncates)
+}
+
 // modelFor returns the model for a sequence at full size. It is the one that `kafkasim run` chooses, unless that is slow
 // and only sends can fail: their number over minutes is a matter of rates.
-func (s *search) modelFor(spec *scenario.Spec) string {
-	if s.unprovenCount() > 0 || batch.EstimateWork(spec) <= float64(work.PerCPUSecond) {
+func modelFor(spec *scenario.Spec, onlySendsFail bool) string {
+	if !onlySendsFail || batch.EstimateWork(spec) <= float64(work.PerCPUSecond) {
 		return modelname.Auto
 	}
 	if _, err := models.ChooseModel(spec, modelname.Flow); err != nil {

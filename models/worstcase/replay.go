@@ -56,7 +56,7 @@ func FindReplay(ctx context.Context, spec *scenario.Spec, o ReplayOptions) (Repl
 		return Replay{}, s.err
 	}
 	q := worst[0].sequence
-	remedies := s.findPrevention(ctx, s.copies[q.on.index].small, q, result.AckedLoss)
+	remedies := s.findPrevention(ctx, q, result.AckedLoss)
 	replay := Replay{Faults: worst[0].spec.Faults, Story: q.story(), Prevention: namesOf(remedies)}
 	for _, r := range remedies {
 		if r.override != nil {

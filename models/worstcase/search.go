@@ -8,6 +8,8 @@
 //  2. The worst are extended to the full duration, varied one choice at a time, and stripped of unneeded faults.
 //  3. The worst of all configurations are measured at the user's size (full_size.go). Only these give figures.
 //
+// A first pass through these stages tries only a short list (short_list.go). Options.IsSettled can end the search there.
+//
 // A sequence that wipes a partition also loses the records that were stored before the run (stored.go). If a group
 // lags without any fault, the sequence strikes during its largest backlog (backlog.go). A loss that depends on the
 // moment of a single record is calculated too (timing.go).
@@ -42,6 +44,9 @@ type Options struct {
 	Lags []time.Duration
 	// TrustsBounds skips the search for losses whose bound is 0.
 	TrustsBounds bool
+	// IsSettled reports whether an objective needs no more search, given the interval from the loss of the short list to
+	// the bound, which may be NaN. If it is set, only the topics of the other objectives are searched in full.
+	IsSettled func(*scenario.Objective, result.Interval) bool
 	// BudgetShare is the fraction of the usual budget to spend; 0 means all of it.
 	BudgetShare float64
 	// OnRun, if set, receives each run of each stage, from one goroutine at a time.
@@ -89,7 +94,8 @@ type search struct {
 	backlogs backlogs
 	topics   []string // those that an objective names
 
-	startsInSync bool // false until checkReplicasKeepUp has shown it
+	isOnShortList bool // during the first pass
+	startsInSync  bool // false until checkReplicasKeepUp has shown it
 
 	meter           work.Meter
 	spent, expected work.Units          // in the current phase of the progress
@@ -104,6 +110,7 @@ type copySearch struct {
 	small                *smallCopy
 	screening, extension stage
 	isProven             bool // the search trusts that no acknowledged record is lost
+	needsFullSearch      bool // false if the short list will do
 }
 
 // Search returns the worst sequences that it finds within its budget. It ignores the scenario's own faults. The result
@@ -121,14 +128,18 @@ func Search(ctx context.Context, spec *scenario.Spec, o Options) (*Outcome, erro
 		return nil, err
 	}
 
-	for n := 1; n <= o.Faults; n++ {
-		b := s.budgetFor(n)
-		s.searchCopies(ctx, n, b)
-		ctx = s.beginPhaseOfLongRuns(ctx, n)
-		s.measure(ctx, n, b)
-		s.allDisks.run(ctx, s.lossesOfAllDisks(n))
-	}
+	ctx = s.tryShortLists(ctx)
 	s.checkReplicasKeepUp(ctx)
+
+	if s.selectForFullSearch(s.largestFound) {
+		s.expected = max(s.expected, s.expectedWork())
+		for n := 1; n <= o.Faults; n++ {
+			b := s.budgetFor(n)
+			s.searchCopies(ctx, n, b)
+			ctx = s.beginPhaseOfLongRuns(ctx, n)
+			s.measure(ctx, n, b)
+		}
+	}
 	outcome := s.summarize(progress.Silence(ctx))
 	if s.err != nil {
 		return nil, fmt.Errorf("searching for the worst faults of %s: %w", spec.Name, s.err)
@@ -162,16 +173,26 @@ func newSearch(spec *scenario.Spec, stored lossbound.Stored, lagging backlogs, o
 	if o.TrustsBounds {
 		s.markProven()
 	}
+	// Until the short list has run, the estimate assumes that it loses a record wherever the bound allows that.
+	s.selectForFullSearch(func(w *result.WorstCase, m result.LossMeasure) float64 {
+		bounds, _ := s.calculateBounds(peak, w)
+		if bounds[m].Known && bounds[m].Value == 0 {
+			return 0
+		}
+		return 1
+	})
 	s.expected = s.expectedWork()
 	return s, nil
 }
 
-// searchCopies runs the stages in the small copies for the sequences of n faults.
+// searchCopies runs the stages in the small copies that need the full search, for the sequences of n faults.
 func (s *search) searchCopies(ctx context.Context, n int, b stageBudget) {
 	for _, c := range s.copies {
-		if c.isProven {
-			c.findOtherLosses(ctx, n)
-		} else {
+		switch {
+		case !c.needsFullSearch:
+		case c.isProven:
+			c.extension.run(ctx, c.otherLosses(n))
+		default:
 			c.search(ctx, n, b)
 		}
 	}
@@ -203,11 +224,17 @@ func (c *copySearch) search(ctx context.Context, n int, b stageBudget) {
 		return short.hasBudget() || len(short.trials)-earlier < n*minScreened
 	})
 
-	long.run(ctx, worstShapes(short.trials[earlier:], n, 1))
-	extended := worstShapes(short.trials[earlier:], n, extendedShapes)
+	screened := c.screened(n)
+	long.run(ctx, worstShapes(screened, n, 1))
+	extended := worstShapes(screened, n, extendedShapes)
 	long.runWhile(ctx, interleave(extended, c.extendWorst(n)), long.hasBudget)
-	long.explore(ctx, n, sequence.neighbours, worstShapes(short.trials[earlier:], n, 1))
+	long.explore(ctx, n, sequence.neighbours, worstShapes(screened, n, 1))
 	long.improve(ctx, n, sequence.simplifications, func() bool { return true })
+}
+
+// screened returns the trials with exactly n short faults.
+func (c *copySearch) screened(n int) []trial {
+	return slices.DeleteFunc(slices.Clone(c.screening.trials), func(t trial) bool { return len(t.steps) != n })
 }
 
 // extendWorst returns the worst sequences of n−1 faults, each followed by the worst single fault, and each after a
@@ -248,7 +275,7 @@ func (s *search) estimates(topic string) (all []trial) {
 func (s *search) measure(ctx context.Context, n int, b stageBudget) {
 	const measuredShapes = 4
 	s.full.budget = b.fullSize
-	if s.unprovenCount() == 0 {
+	if s.isAllProven() {
 		s.full.budget = 0
 	}
 
@@ -280,7 +307,7 @@ func (s *search) otherRequiredSequences(n int) []sequence {
 func (s *search) worstOfOtherConfigurations(n int) (all []sequence) {
 	const maxConfigurations, minShare = 3, 0.25
 	for m := range result.LossMeasureCount {
-		least := minShare * largestLoss(s.full.trials, m)
+		least := minShare * largestLoss(rank(s.full.trials, m, n), m)
 		isTaken := map[int]bool{}
 		for _, t := range rank(s.estimates(""), m, n) {
 			if len(isTaken) < maxConfigurations && !isTaken[t.on.index] && t.losses[m] >= least {

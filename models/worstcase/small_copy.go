@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/bounds/lossbound"
 	"github.com/kafkasim/kafkasim/models/flow/impact"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/shrink/reduction"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -64,7 +65,7 @@ func (c *configuration) newSmallCopy(stored lossbound.Stored) *smallCopy {
 		s.stripes = append(s.stripes, c.stripes[id-1])
 	}
 	s.spec = &scenario.Spec{
-		Name: c.spec.Name, Source: c.spec.Source, Drain: time.Minute, Replications: 1, Seed: c.layout.seed,
+		Name: c.spec.Name, Drain: time.Minute, Replications: 1, Seed: c.layout.seed,
 		Clusters: []scenario.Cluster{c.copyCluster(kept)},
 		Topics: []scenario.Topic{{
 			Name: c.topic.Name, Partitions: len(assignment), ReplicationFactor: c.topic.ReplicationFactor,
@@ -190,6 +191,11 @@ func (s *smallCopy) simulate(ctx context.Context, q sequence) (t trial, err erro
 		}
 		return t.set.MaxOrZero(metric) * s.scale
 	})
+	for _, metric := range slices.Concat(result.Truncation.CountedMetrics(), result.TotalLoss.CountedMetrics()) {
+		if t.set.MaxOrZero(metric) > 0 {
+			t.lostMetrics = append(t.lostMetrics, metric)
+		}
+	}
 	for m, records := range s.olderPerPartition {
 		t.older[m] = float64(records * float64(len(t.set.Wiped)))
 		t.losses[m] += t.older[m]

@@ -33,8 +33,10 @@ type trial struct {
 	sequence
 	losses losses
 	older  losses // the part of losses that was written before the run
-	spec   *scenario.Spec
-	set    *result.Set // nil unless the stage is at full size
+	// lostMetrics are the kinds of loss that occurred. It is set only in a small copy.
+	lostMetrics []string
+	spec        *scenario.Spec
+	set         *result.Set // nil unless the stage is at full size
 }
 
 // A stage simulates sequences at one level of detail, each at most once.

@@ -21,7 +21,7 @@ func (s *search) summarize(ctx context.Context) *Outcome {
 		for _, topic := range s.topics {
 			ofTopic, _ := s.summarizeScope(ctx, n, topic, outcome)
 			ofTopic.Topic = translateTopic(topic, s.peak, s.original)
-			if ofTopic.Tried > 0 {
+			if ofTopic.Configurations > 0 {
 				w.Topics = append(w.Topics, ofTopic)
 			}
 		}
@@ -69,7 +69,9 @@ func (s *search) summarizeScope(
 			loss.Bound = result.UnknownFigure()
 			loss.NoBoundReason = bounds[m].None
 		}
+		loss.IsLowerBound = loss.Bound != 0 && s.isOnlyShortListed(topic, m)
 		if loss.Other != nil {
+			loss.Other.IsLowerBound = loss.IsLowerBound
 			loss.Other.Bound = loss.Bound
 			loss.Other.NoBoundReason = loss.NoBoundReason
 		}

@@ -63,9 +63,15 @@ func newWorstCaseJudge(set *result.Set, spec *scenario.Spec, whole *result.Worst
 		if r.Verdict == result.Pass && !satisfiesLimit(highest, o.Op, o.Value) {
 			r.Caveat = DescribeRealFigure(highest, "records")
 		}
+		r.IsLowerBound = loss.IsLowerBound
 		r.AssumesELR = coverage.worstLossNeedsAssumedELR(o, &r, w)
 		return r
 	}
+}
+
+// IsWorstLossSettled reports whether an objective has the same verdict for every worst loss in an interval.
+func IsWorstLossSettled(o *scenario.Objective, possible result.Interval) bool {
+	return intervalVerdict(possible, o.Op, o.Value) != result.Inconclusive
 }
 
 // limitationsOfSearch returns the reasons why the sequences that were tried cannot pass an objective by themselves.
@@ -131,13 +137,17 @@ func evaluateWorstLoss(o *scenario.Objective, w *result.WorstCase, loss *result.
 	}
 	possible := result.Interval{Low: loss.Found, High: float64(loss.Bound)}
 	switch {
-	case w.Tried == 0:
+	case !w.HasTraffic():
 		return objectiveOutcome{reason: "no producer sends records"}
 	case !satisfiesLimit(loss.Found, o.Op, o.Value):
 		out.verdict = result.Fail
 	case possible.Low <= possible.High && intervalVerdict(possible, o.Op, o.Value) == result.Pass:
 		out.basis = result.ByProof
-		out.reason += "; proven by the bound of " + format.RoundedQuantity(possible.High, "records")
+		proof := "proven by the bound of " + format.RoundedQuantity(possible.High, "records")
+		out.reason += "; " + proof
+		if w.Tried == 0 {
+			out.reason = proof
+		}
 	default:
 		out.reason += "; a worse one may exist"
 		if w.FewestReplicas <= w.Faults {

@@ -66,6 +66,30 @@ func TestWorstCaseDoesNotHideRecordsThatWereRead(t *testing.T) {
 	}
 }
 
+func TestLowerBoundOfTheWorstCaseSaysSoEverywhere(t *testing.T) {
+	t.Parallel()
+	set := zoneLossResult(map[string]float64{"records.generated{topic=payments}": 1})
+	set.Objectives = []result.ObjectiveResult{{
+		Expression: "loss.worst.acked{faults=1} == 0", Metric: "loss.worst.acked{faults=1}", Verdict: result.Fail,
+		Observed: 9000, Unit: "records", IsLowerBound: true,
+	}}
+	loss := result.WorstLoss{Found: 9000, Bound: 1e6, IsLowerBound: true, Story: []string{"broker 1 freezes"}}
+	set.WorstCases = []result.WorstCase{{
+		Faults: 1, Tried: 1, Acked: loss, Truncated: loss, Total: loss,
+		ByTopic: map[string][result.LossMeasureCount]float64{"{topic=payments}": {9000, 9000, 9000}},
+	}}
+
+	for _, text := range []string{
+		shortText(t, set), string(PlainText(200, WorstCaseSection(set.WorstCases))),
+		describeEvidence(&set.Objectives[0]),
+	} {
+		text = strings.Join(strings.Fields(text), " ")
+		if n := strings.Count(text, "9,000"); n == 0 || strings.Count(text, "at least 9,000") != n {
+			t.Errorf("got: %s", text)
+		}
+	}
+}
+
 func TestTopicWithoutGroupIsNamedBesideALossOfUnreadRecords(t *testing.T) {
 	t.Parallel()
 	set := zoneLossResult(map[string]float64{

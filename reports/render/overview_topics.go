@@ -90,7 +90,8 @@ func worstLossColumn(w *result.WorstCase, m result.LossMeasure) overviewColumn {
 		case math.IsNaN(records):
 			return "", 0
 		case records > 0:
-			return format.ApproximateQuantity(records, "records"), records
+			text := format.ApproximateQuantity(records, "records")
+			return format.AtLeastIf(w.IsLowerBoundOfTopic(labels, m), text), records
 		case isProven:
 			return "0 (proven)", 0
 		}
@@ -172,20 +173,23 @@ func describeWorstTruncation(set *result.Set) string {
 	}
 
 	w := &set.WorstCases[len(set.WorstCases)-1]
-	var topic string
+	var topic, records string
 	var most float64
 	for _, labels := range labelsWithKey(set, metricname.RecordsGenerated, "topic") {
 		unread, _ := w.LossOfTopic(labels, result.AckedLoss)
 		if all, _ := w.LossOfTopic(labels, result.Truncation); all > minFactor*unread && all > most {
 			topic, _ = result.LabelValue(labels, "topic")
+			records = format.AtLeastIf(
+				w.IsLowerBoundOfTopic(labels, result.Truncation),
+				format.ApproximateQuantity(all, "records"),
+			)
 			most = all
 		}
 	}
 	if most == 0 {
 		return ""
 	}
-	return "Counting records already read, the worst faults remove " + format.ApproximateQuantity(most, "records") +
-		" from " + topic + "."
+	return "Counting records already read, the worst faults remove " + records + " from " + topic + "."
 }
 
 // describeUnreadTopics returns a note on the topics without a group, if other topics have one and the table shows a

@@ -63,6 +63,8 @@ func describeObservedBriefly(set *result.Set, o *result.ObjectiveResult) string 
 	}
 	if rounded == limit || o.Unit == "ratio" {
 		rounded = FormatObserved(o)
+	} else {
+		rounded = format.AtLeastIf(o.IsLowerBound, rounded)
 	}
 
 	analysis, name := scenario.AnalysisOf(o.Metric)
@@ -70,7 +72,7 @@ func describeObservedBriefly(set *result.Set, o *result.ObjectiveResult) string 
 	switch {
 	case o.Observed == 0 && (o.Basis == result.ByProof || (worst != nil && worst.Loss(result.LossMeasureOf(name)).Bound == 0)):
 		return rounded + " (proven)"
-	case worst != nil && (o.Verdict == result.Pass || o.Withheld == result.Pass):
+	case worst != nil && !o.IsLowerBound && (o.Verdict == result.Pass || o.Withheld == result.Pass):
 		return rounded + " found"
 	case o.Basis == result.ByOpenEnd:
 		return rounded + " so far"

@@ -268,9 +268,9 @@ func FormatObserved(o *result.ObjectiveResult) string {
 		return objectives.FormatNines(o.Observed, false)
 	}
 	if text := format.RoundedQuantity(o.Observed, o.Unit); text != format.RoundedQuantity(o.Limit, o.Unit) {
-		return text
+		return format.AtLeastIf(o.IsLowerBound, text)
 	}
-	return format.Quantity(o.Observed, o.Unit)
+	return format.AtLeastIf(o.IsLowerBound, format.Quantity(o.Observed, o.Unit))
 }
 
 // describeFindings returns at least one sentence on what happens in a result, regardless of its

@@ -19,7 +19,7 @@ func WorstCaseSection(cases []result.WorstCase) Section {
 	if len(cases) == 0 {
 		return s
 	}
-	if cases[0].Tried == 0 {
+	if !cases[0].HasTraffic() {
 		s.Blocks = []Block{PlainParagraph("No producer sends records, so there is nothing to search.")}
 		return s
 	}
@@ -96,10 +96,13 @@ func worstReplaySection(set *result.Set) Section {
 }
 
 func formatWorstLoss(l *result.WorstLoss) string {
-	if l.Found == 0 {
-		return "none"
+	switch {
+	case l.Found > 0:
+		return format.AtLeastIf(l.IsLowerBound, format.ApproximateQuantity(l.Found, "records"))
+	case l.IsLowerBound:
+		return "unknown"
 	}
-	return format.ApproximateQuantity(l.Found, "records")
+	return "none"
 }
 
 func formatWorstBound(l *result.WorstLoss) string {
@@ -112,19 +115,25 @@ func formatWorstBound(l *result.WorstLoss) string {
 func joinStory(story []string) string { return format.Capitalize(strings.Join(story, "; ")) + "." }
 
 // describeWorstLoss returns a phrase that follows "can", such as "lose 12 acknowledged records".
-func describeWorstLoss(records float64, m result.LossMeasure) string {
-	count := format.ApproximateQuantity(records, "records")
+func describeWorstLoss(records float64, isLowerBound bool, m result.LossMeasure) string {
+	count := func(noun string) string {
+		return format.AtLeastIf(isLowerBound, withNoun(format.ApproximateQuantity(records, "records"), noun))
+	}
 	return [...]string{
-		"lose " + withNoun(count, "acknowledged record"),
-		"remove " + withNoun(count, "acknowledged record") + " from the log",
-		"keep " + withNoun(count, "record") + " from being delivered",
+		"lose " + count("acknowledged record"),
+		"remove " + count("acknowledged record") + " from the log",
+		"keep " + count("record") + " from being delivered",
 	}[m]
 }
 
 func describeFewestFaults(cases []result.WorstCase) string {
 	last := &cases[len(cases)-1]
 	if n := result.FewestFaults(cases, result.Truncation); n > 0 {
-		return "It takes " + format.Count(n, "fault") + " to remove an acknowledged record from the log."
+		faults := format.Count(n, "fault")
+		if n > 1 && cases[n-2].Truncated.IsLowerBound {
+			faults = "at most " + faults
+		}
+		return "It takes " + faults + " to remove an acknowledged record from the log."
 	}
 	text := "No sequence of up to " + format.Count(last.Faults, "fault") +
 		" that was tried removes an acknowledged record from the log"
@@ -158,10 +167,14 @@ func worstSequenceBlocks(cases []result.WorstCase) (blocks []Block) {
 		for i := range slices.Backward(cases) {
 			loss := cases[i].Loss(m)
 			for l := loss; l != nil; l = l.Other {
-				add(l.Story, "can "+describeWorstLoss(l.Found, m)+inTopic(&cases[i]), summarizeSequence(l))
+				add(
+					l.Story,
+					"can "+describeWorstLoss(l.Found, l.IsLowerBound, m)+inTopic(&cases[i]),
+					summarizeSequence(l),
+				)
 			}
 			if u := loss.Unconfirmed; u != nil && u.Backlog == nil {
-				add(u.Story, "may "+describeWorstLoss(u.Estimate, m)+inTopic(&cases[i]), SummaryList{
+				add(u.Story, "may "+describeWorstLoss(u.Estimate, false, m)+inTopic(&cases[i]), SummaryList{
 					{Label: "Sequence", Text: joinStory(u.Story)},
 					{
 						Label: "Unconfirmed",
@@ -219,7 +232,7 @@ func describeSuspectedBacklog(w *result.WorstCase) []string {
 			backlog = "the backlog of " + format.Names("group", u.Backlog.Groups) + ", which rests on guesses"
 		}
 		return []string{"Not counted: " + backlog + ". With it, " + format.Count(w.Faults, "fault") + " may " +
-			describeWorstLoss(u.Estimate, m) + "."}
+			describeWorstLoss(u.Estimate, false, m) + "."}
 	}
 	return nil
 }
@@ -238,12 +251,20 @@ func describeSearch(w *result.WorstCase) []string {
 		logs = "Logs start empty, and the loss of all replicas' disks is left out."
 	}
 
-	return []string{
+	notes := []string{
 		fmt.Sprintf("Tried %s for %s of topic and producer, with faults of up to %s on the busiest brokers. %s",
 			format.Count(w.Tried, "sequence"),
 			format.Count(w.Configurations, "configuration"), format.Seconds(w.FaultSeconds), logs),
 		"Not tried: " + format.ApproximateQuantity(w.Untried, "records") + " other combinations, " + omitted + ".",
 	}
+	if w.Total.IsLowerBound { // Every configuration adds to the total.
+		notes = append(
+			notes,
+			fmt.Sprintf("Where no verdict needed more, only the sequences that usually lose the most "+
+				"were tried. `kafkasim bounds --faults %d` searches in full.", w.Faults),
+		)
+	}
+	return notes
 }
 
 // failedWorstLoss is like Set.MainWorstLoss, but returns nil unless a sequence fails an objective.
@@ -271,7 +292,7 @@ func failedWorstCaseFindings(set *result.Set) []finding {
 	}
 	return []finding{{
 		clause: format.Count(loss.Case.Faults, "fault") + " at the peak can " +
-			describeWorstLoss(loss.Found, loss.Measure) + where,
+			describeWorstLoss(loss.Found, loss.IsLowerBound, loss.Measure) + where,
 		metrics:             []string{loss.Measure.Metric()},
 		labels:              scenario.WorstOf(loss.Case.Faults).Label(loss.Case.Labels()),
 		hasOutcomeLine:      true,

@@ -152,6 +152,14 @@ func joinEnds(low, high string) string {
 	return low + " … " + high
 }
 
+// AtLeastIf marks a formatted figure that is only a lower bound.
+func AtLeastIf(isLowerBound bool, figure string) string {
+	if isLowerBound {
+		return "at least " + figure
+	}
+	return figure
+}
+
 // UpperBound is like ApproximateQuantity for a count or a time, but never shows less than the value.
 func UpperBound(value float64, unit string) string {
 	if !(value > 0) || math.IsInf(value, 0) {

@@ -202,7 +202,7 @@ func (c *ScenarioReport) checkObjectives(in *Input) {
 		if o.Verdict == result.Fail {
 			f.Message = o.Expression + " does not hold"
 			if !math.IsNaN(o.Observed) && o.Basis != result.ByOpenEnd {
-				f.Message += ": it is " + formatObserved(o)
+				f.Message += ": it is " + format.AtLeastIf(o.IsLowerBound, formatObserved(o))
 			}
 		} else {
 			f.Severity = SeverityInconclusive

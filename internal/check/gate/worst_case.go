@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // compareWorstCases fails a change after which fewer faults lose a record, or the worst loss is clearly larger. It
@@ -79,21 +80,21 @@ func (in *Input) compareWorstLosses(before, after []result.WorstCase, m result.L
 		was := before[i].AtShorterRetention(before[i].Loss(m), &after[i])
 		now := after[i].AtShorterRetention(after[i].Loss(m), &before[i])
 		metric := m.Metric() + after[i].Labels()
-		change := scenario.WorstOf(i+1).Label(metric) + " " + formatChange(was.Suspected(), now.Suspected(), "records")
+		change := scenario.WorstOf(i+1).Label(metric) + " " + formatWorstChange(was, now)
 		if m == result.TotalLoss { // It can be large although no acknowledged record is lost.
 			change += " including failed sends"
 		}
 
 		// With fewer replicas, a smaller loss comes only from another placement.
 		hasFewerReplicas := after[i].FewestReplicas < before[i].FewestReplicas
-		if !hasFewerReplicas && result.IsClearlyAbove(was.Suspected(), now.Suspected()) {
+		if !hasFewerReplicas && canExceed(was, now) && result.IsClearlyAbove(was.Suspected(), now.Suspected()) {
 			findings[SeverityInfo] = Finding{Severity: SeverityInfo, Message: "better: " + change}
 		}
 		// A baseline with other topics has another total, but zero stays comparable.
 		isComparable := in.ComparisonScope != ScopePerTopic || after[i].Topic != "" || was.Suspected() == 0
 		mayBeWorse := result.IsClearlyAbove(now.Suspected(), was.Suspected()) ||
 			result.IsClearlyAbove(now.Found, was.Found)
-		if !isComparable || !mayBeWorse {
+		if !isComparable || !mayBeWorse || !canExceed(now, was) {
 			continue
 		}
 
@@ -116,6 +117,16 @@ func (in *Input) compareWorstLosses(before, after []result.WorstCase, m result.L
 		}
 	}
 	return findings
+}
+
+// canExceed reports whether a loss can be shown to be above another. The loss of a short list may be below that of a full
+// search for no other reason. Two short lists are comparable, because the check uses them only if they select the same
+// sequences.
+func canExceed(loss, other *result.WorstLoss) bool { return loss.IsLowerBound || !other.IsLowerBound }
+
+func formatWorstChange(was, now *result.WorstLoss) string {
+	before, after := format.DistinctQuantities(was.Suspected(), now.Suspected(), "records")
+	return format.AtLeastIf(was.IsLowerBound, before) + " → " + format.AtLeastIf(now.IsLowerBound, after)
 }
 
 // describeUncertainty returns why the first unconfirmed one of some losses is only an estimate.

@@ -20,6 +20,24 @@ func TestFewerReplicasNeverImproveTheWorstCase(t *testing.T) {
 	}
 }
 
+func TestFullSearchIsNotAboveALowerBound(t *testing.T) {
+	t.Parallel()
+	in := Input{Current: ScenarioResult{Spec: new(scenario.Spec)}}
+	for _, c := range []struct{ isSmallBound, isLargeBound, differs bool }{
+		{false, false, true}, {false, true, true}, {true, true, true}, {true, false, false},
+	} {
+		versions := [][]result.WorstCase{
+			{{Acked: result.WorstLoss{Found: 100, IsLowerBound: c.isSmallBound}}},
+			{{Acked: result.WorstLoss{Found: 1000, IsLowerBound: c.isLargeBound}}},
+		}
+		for i := range versions {
+			if f, differs := in.compareSequences(versions[i], versions[1-i], result.AckedLoss); differs != c.differs {
+				t.Errorf("%+v: got %+v", c, f)
+			}
+		}
+	}
+}
+
 func TestNoOtherFindingHidesAWorseSequence(t *testing.T) {
 	t.Parallel()
 	withOther := func(ofDisks, other float64) []result.WorstCase {

@@ -85,7 +85,7 @@ func describeFailure(set *result.Set) string {
 		if !o.IsBeyondLimit() || (set.IsScreening && !o.IsMissed()) {
 			continue
 		}
-		value := format.Quantity(o.Observed, o.Unit)
+		value := format.AtLeastIf(o.IsLowerBound, format.Quantity(o.Observed, o.Unit))
 		if o.WorstGroup != "" {
 			value += " in group " + o.WorstGroup
 		}

@@ -134,7 +134,8 @@ func DescribeFailure(set *result.Set) string {
 		return set.Warnings[i].Text
 	}
 	if o := firstFailedObjective(set); o != nil {
-		return fmt.Sprintf("%s failed with %s", o.Expression, format.Quantity(o.Observed, o.Unit))
+		value := format.AtLeastIf(o.IsLowerBound, format.Quantity(o.Observed, o.Unit))
+		return fmt.Sprintf("%s failed with %s", o.Expression, value)
 	}
 	return ""
 }

@@ -396,14 +396,14 @@ func describeActions(steps []*step) string {
 func (s *durabilitySearch) describe(t *safeguardTest) result.Fix {
 	v := t.variant
 	o := &s.set.Objectives[s.missed[0]]
-	after := v.verdictOn(s.missed[0]).Observed
+	after := v.verdictOn(s.missed[0])
 	name, _ := result.SplitMetricName(o.Metric)
 	fix := result.Fix{
 		Setting: describeActions(t.steps), Overrides: flagsOf(s.spec, v), StepNumber: 1, Class: highestClass(t.steps),
 		Improvement: describeAnalysedEffect(o, after) + s.describeObjectives(t.steps),
 		Effect: &result.FixEffect{
 			Metric: name, Subject: o.Metric, Statistic: "mean", Runs: len(v.runs),
-			ValueBeforeFix: result.Figure(o.Observed), ValueAfterFix: result.Figure(after),
+			ValueBeforeFix: result.Figure(o.Observed), ValueAfterFix: result.Figure(after.Observed),
 			PredictionInterval: [2]result.Figure{result.UnknownFigure(), result.UnknownFigure()},
 			FailsObjective:     !s.meetsObjectives(t), MetObjectives: s.metObjectives(v),
 		},
@@ -433,15 +433,17 @@ func (s *durabilitySearch) describe(t *safeguardTest) result.Fix {
 }
 
 // describeAnalysedEffect states the figure of an objective on the year or the worst case after a fix.
-func describeAnalysedEffect(o *result.ObjectiveResult, after float64) string {
+func describeAnalysedEffect(o, after *result.ObjectiveResult) string {
 	analysis, name := scenario.AnalysisOf(o.Metric)
-	before := format.ApproximateQuantity(o.Observed, o.Unit)
+	figureOf := func(r *result.ObjectiveResult) string {
+		return format.AtLeastIf(r.IsLowerBound, format.ApproximateQuantity(r.Observed, o.Unit))
+	}
 	switch {
 	case o.Unit == "nines":
 		return fmt.Sprintf("the nines rise from %s to %s", objectives.FormatRoundedNines(o.Observed, false),
-			objectives.FormatRoundedNines(after, false))
+			objectives.FormatRoundedNines(after.Observed, false))
 	case analysis.SearchedFaults() > 0:
 		name = "the worst loss"
 	}
-	return fmt.Sprintf("%s goes from %s to %s", name, before, format.ApproximateQuantity(after, o.Unit))
+	return fmt.Sprintf("%s goes from %s to %s", name, figureOf(o), figureOf(after))
 }
