@@ -236,6 +236,9 @@ func TestBoundForFewerFaultsDoesNotEndTheSearch(t *testing.T) {
 	if got := result.FewestFaults(cases, result.Truncation); got != 2 || cases[0].Truncated.Bound != 0 {
 		t.Errorf("it takes %d faults, and the bound for one is %g", got, cases[0].Truncated.Bound)
 	}
+	if pairs := cases[1].Tried - cases[0].Tried; pairs < 64 { // The full search screens 64 with any budget.
+		t.Errorf("only %d pairs were tried", pairs)
+	}
 }
 
 func BenchmarkSearch(b *testing.B) {
