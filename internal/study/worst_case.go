@@ -67,7 +67,7 @@ func (o *Options) worstCaseOptions(spec *scenario.Spec) worstcase.Options {
 	}
 }
 
-// LimitsWorstTotal reports whether an objective counts failed sends, which the bound on acknowledged records does not rule out.
+// LimitsWorstTotal reports whether an objective counts failed sends, which no bound rules out.
 func LimitsWorstTotal(spec *scenario.Spec) bool {
 	return slices.ContainsFunc(spec.Objectives, func(o scenario.Objective) bool {
 		base, _ := result.SplitMetricName(o.Metric)

@@ -31,8 +31,8 @@ func (s *search) tryShortLists(ctx context.Context) context.Context {
 	return ctx
 }
 
-// shortListed returns the configurations whose short list is tried. Proven ones add only to the total loss, so all but the
-// busiest configuration are left out.
+// shortListed returns the configurations whose short list is tried. A proven one adds only to the total loss, so it is
+// left out unless it is the busiest.
 func (s *search) shortListed() []*copySearch {
 	return slices.DeleteFunc(slices.Clone(s.copies), func(c *copySearch) bool {
 		return c.isProven && c != slices.MaxFunc(s.copies, func(a, b *copySearch) int {
@@ -59,7 +59,7 @@ func (c *copySearch) tryShortList(ctx context.Context, n int) {
 	c.extension.run(ctx, worstShapes(c.screened(n), n, 1))
 }
 
-// truncationsWhileUnread returns the sequence that removes the most from the log, with each cut extended to the consumers.
+// truncationsWhileUnread returns the sequence that truncates the most, with each cut extended to the consumers.
 func (c *copySearch) truncationsWhileUnread(n int) (all []sequence) {
 	worst := rank(c.screened(n), result.Truncation, n)
 	if len(worst) == 0 {
