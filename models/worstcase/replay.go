@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/bounds/lossbound"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -33,7 +34,8 @@ func FindReplay(ctx context.Context, spec *scenario.Spec, o ReplayOptions) (Repl
 	// A run on real Kafka starts with empty logs, and counts the losses of all topics.
 	unjudged := *spec
 	unjudged.Objectives = nil
-	s, err := newSearch(&unjudged, make(lossbound.Stored, len(spec.Topics)), backlogs{}, Options{Faults: o.Faults})
+	options := Options{Faults: o.Faults, Cache: new(models.Cache)}
+	s, err := newSearch(&unjudged, make(lossbound.Stored, len(spec.Topics)), backlogs{}, options)
 	if err != nil {
 		return Replay{}, err
 	}
@@ -54,7 +56,7 @@ func FindReplay(ctx context.Context, spec *scenario.Spec, o ReplayOptions) (Repl
 		return Replay{}, s.err
 	}
 	q := worst[0].sequence
-	remedies := s.findPrevention(ctx, s.copies[q.on.index].small, q, result.AckedLoss)
+	remedies := s.findPrevention(ctx, q, result.AckedLoss)
 	replay := Replay{Faults: worst[0].spec.Faults, Story: q.story(), Prevention: namesOf(remedies)}
 	for _, r := range remedies {
 		if r.override != nil {
