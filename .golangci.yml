@@ -154,8 +154,12 @@ linters:
           allow: [$gostd, github.com/kafkasim/kafkasim, github.com/prometheus/prometheus, github.com/prometheus/common/model, go.yaml.in/yaml/v3]
         command:
           list-mode: original
-          files: ["**/cmd/**/*.go", "**/internal/scanner/repository/*.go", "**/internal/scanner/folder/*.go", "!**/cmd/internal/assistant/*.go", "!$test"]
+          files: ["**/cmd/**/*.go", "**/internal/scanner/repository/*.go", "**/internal/scanner/folder/*.go", "!**/cmd/internal/assistant/*.go", "!**/cmd/internal/diskcache/*.go", "!$test"]
           allow: [$gostd, github.com/kafkasim/kafkasim, github.com/spf13/cobra, github.com/spf13/pflag, golang.org/x/term, github.com/clipperhouse/displaywidth, github.com/bmatcuk/doublestar]
+        disk-cache:
+          list-mode: original
+          files: ["**/cmd/internal/diskcache/*.go", "!$test"]
+          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/rogpeppe/go-internal/cache, github.com/rogpeppe/go-internal/lockedfile]
         assistant:
           list-mode: original
           files: ["**/cmd/internal/assistant/*.go", "!$test"]
@@ -184,8 +188,8 @@ linters:
       # The command line, the harness and the reader of repositories are the impure shell: they read the clock and the environment.
       - {path: ^(cmd|harness|internal/scanner/repository)/, linters: [forbidigo], text: (wall clock|environment)}
       - {path: '^(cmd/kafkasim|harness/clients/goclient|harness/image/prebuild)/main\.go$', linters: [forbidigo], text: only main may exit}
-      # Commands access users' files only in files.go, files_dirs.go and package folder.
-      - {path: '^(harness/|internal/scanner/folder/|cmd/kafkasim/files(_dirs)?\.go$)', linters: [forbidigo], text: by session.files alone}
+      # Commands access users' files only in files.go, files_dirs.go and package folder. The cache has its own.
+      - {path: '^(harness/|cmd/internal/diskcache/|internal/scanner/folder/|cmd/kafkasim/files(_dirs)?\.go$)', linters: [forbidigo], text: by session.files alone}
       # The browser driver, the checks of pages and the runner of tests are test code.
       - {path: ^internal/testsupport/(browser|pagetest|suite)/, linters: [forbidigo]}
       # Sorting the keys of a map makes their order deterministic.

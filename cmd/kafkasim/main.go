@@ -9,6 +9,7 @@ import (
 	"runtime/debug"
 	"time"
 
+	"github.com/kafkasim/kafkasim/cmd/internal/diskcache"
 	"github.com/kafkasim/kafkasim/cmd/internal/memory"
 	"github.com/kafkasim/kafkasim/internal/scanner/repository/render"
 	"github.com/kafkasim/kafkasim/models"
@@ -38,6 +39,7 @@ func newProgram() program {
 		findEngineSize:        findEngineSize,
 		measureHealthyCluster: measureHealthy,
 		getenv:                os.Getenv,
+		cacheFolder:           diskcache.Folder(),
 		signalEchoPeriod:      signalEchoPeriod,
 		startGracePeriod:      func() <-chan time.Time { return time.After(interruptGracePeriod) },
 	}

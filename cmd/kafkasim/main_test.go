@@ -13,6 +13,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"github.com/kafkasim/kafkasim"
+	"github.com/kafkasim/kafkasim/cmd/internal/diskcache"
 	"github.com/kafkasim/kafkasim/internal/scanner/repository/render"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
@@ -21,10 +22,20 @@ import (
 
 func TestMain(m *testing.M) {
 	render.ServeIfChild()
+	turnOffCache()
 	kafkasim.Version = "0.2.0" // Docs and golden files must not depend on the tag or commit.
 	testscript.Main(m, map[string]func(){
 		"kafkasim": mainForDocCommands, "kafkasim-fake": fakeMain, "kafkasim-measured": mainWithPeakMemory,
 	})
+}
+
+// turnOffCache keeps the tests and their subprocesses from using the developer's cache. A test can still give a
+// subprocess a folder.
+func turnOffCache() {
+	isSubprocess := !strings.HasSuffix(os.Args[0], ".test")
+	if !isSubprocess || os.Getenv(diskcache.Variable) == "" {
+		_ = os.Setenv(diskcache.Variable, diskcache.Off) // The name and the value are valid.
+	}
 }
 
 // skipSearchVariable is set for the subprocesses whose output is checked for neither the faults that matter nor the

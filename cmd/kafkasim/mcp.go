@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"io"
 	"runtime/debug"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/cmd/internal/assistant"
+	"github.com/kafkasim/kafkasim/cmd/internal/diskcache"
 	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 	"github.com/kafkasim/kafkasim/internal/scanner/folder"
 	"github.com/kafkasim/kafkasim/scenarios"
@@ -31,7 +33,7 @@ func (s *session) mcpCommand() *cobra.Command {
 			"and can then " +
 			"call the tools run, audit, plan and lookup.\n\n" +
 			"The server reads only below the folder in which it was started. " +
-			"It writes no files and makes no network connections.",
+			"It writes only to kafkasim's cache, and makes no network connections.",
 		Example: "  kafkasim mcp --max-time 5m\n  kafkasim mcp --skill > SKILL.md",
 		Args:    argCountBetween(0, 0),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -49,6 +51,7 @@ func (s *session) mcpCommand() *cobra.Command {
 				)
 			}
 			config.Home = s.getenv("HOME")
+			config.ChildEnvironment = []string{diskcache.Variable + "=" + cmp.Or(s.cacheFolder, diskcache.Off)}
 			s.interruptPolicy.Store(awaitNormalEnd)
 			return assistant.Serve(cmd.Context(), config, s.stdin, s.stdout)
 		},
@@ -68,8 +71,8 @@ func (s *session) mcpCallCommand() *cobra.Command {
 	}
 }
 
-// executeToolCall runs the command line on stdin. The command can write no file, and reads only
-// below the working directory.
+// executeToolCall runs the command line on stdin. Apart from the cache, the command can write no file, and
+// reads only below the working directory.
 func (s *session) executeToolCall(ctx context.Context) error {
 	debug.SetTraceback("single") // A crash must not write a core file.
 	ctx, call, err := assistant.ReadCall(ctx, s.stdin)

@@ -16,12 +16,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafkasim/kafkasim"
+	"github.com/kafkasim/kafkasim/cmd/internal/diskcache"
 	"github.com/kafkasim/kafkasim/cmd/internal/memory"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result/part"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/bug"
+	"github.com/kafkasim/kafkasim/sim/cache"
 )
 
 // A simulateRunRangeFunc simulates a range of a scenario's replications. See models.SimulateRunRange.
@@ -44,6 +46,7 @@ type program struct {
 	measureHealthyCluster measureHealthyClusterFunc // measures a healthy cluster for a calibration
 	process               *memory.Process           // if nil, memory is not guarded
 	getenv                func(string) string
+	cacheFolder           string  // of the cache on disk; "" if there is none
 	skipSearch            bool    // for tests; skips study.Fixes
 	worstCaseShare        float64 // for tests; see study.Options.WorstCaseShare
 	checkedVersion        string  // for tests; replaces kafkasim.Version in the verdicts that check stores
@@ -90,6 +93,10 @@ func (p program) run(ctx context.Context, args []string, stdin io.Reader, stdout
 	s.guardSimulators()
 	s.files.logf = s.logf
 	s.files.protectStdStreams(stdin, stdout, stderr)
+	if store := diskcache.Open(p.cacheFolder); store != nil {
+		defer store.Close()
+		ctx = cache.With(ctx, store)
+	}
 	return s.executeUntilInterrupted(ctx, args)
 }
 

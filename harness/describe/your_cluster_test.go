@@ -124,7 +124,9 @@ func startSecuredCluster(t *testing.T, o cluster.Options) *securedCluster {
 // password.
 func (s *securedCluster) runKafkasim(arguments ...string) {
 	s.Helper()
-	out, err := exec.CommandContext(s.Context(), s.binaryPath, arguments...).CombinedOutput()
+	command := exec.CommandContext(s.Context(), s.binaryPath, arguments...)
+	command.Env = append(command.Environ(), "KAFKASIM_CACHE=off")
+	out, err := command.CombinedOutput()
 	s.Logf("%s", out)
 	if err != nil || strings.Contains(string(out), "hunter2") {
 		s.Fatalf("kafkasim %s: %v", strings.Join(arguments, " "), err)

@@ -24,10 +24,8 @@ type Flush struct {
 	BatchInterval time.Duration // median time between two appends; 0 if there was only one
 }
 
-// StallBacklogs returns one StallBacklog for each of the given partitions, which must be the result of
-// the runner's latest call of MeasureImpact.
-func (r *Runner) StallBacklogs(partitions []PartitionImpact) []StallBacklog {
-	w := &r.world
+// stallBacklogs returns one StallBacklog for each partition of a finished run.
+func (w *world) stallBacklogs(partitions []PartitionImpact) []StallBacklog {
 	backlogs := make([]StallBacklog, len(partitions))
 	appendTimes := make([][]time.Duration, len(partitions)*len(w.topology.producers)) // by partition and instance
 	for id := range w.cluster.batches {

@@ -37,11 +37,25 @@ type InFlightInterval struct {
 // for each partition of the scenario's topics, when records were unreplicated or unprocessed. A
 // single run without faults therefore shows which records a fault at any instant would affect.
 func (r *Runner) MeasureInFlight(ctx context.Context, runIndex int) (result.Replication, []InFlightRecords, error) {
+	m, err := loadOrSimulate(
+		ctx,
+		r,
+		runIndex,
+		nil,
+		func(ctx context.Context) (m meteredRun[InFlightRecords], err error) {
+			m.replication, m.partitions, err = r.measureInFlight(ctx, runIndex)
+			return m, err
+		},
+	)
+	return m.replication, m.partitions, err
+}
+
+func (r *Runner) measureInFlight(ctx context.Context, runIndex int) (result.Replication, []InFlightRecords, error) {
 	r.inFlightMeter = &inFlightMeter{
 		world: &r.world, processedAt: make([][]sim.Time, len(r.model.prepared.topology.groups)),
 	}
 	defer func() { r.inFlightMeter = nil }()
-	out, err := r.Run(ctx, runIndex)
+	out, err := r.run(ctx, runIndex, recorderHooks{})
 	if err != nil {
 		return out, nil, err
 	}

@@ -16,6 +16,7 @@ import (
 // measured from the start of the scenario.
 type FaultImpact struct {
 	Partitions         []PartitionImpact // partitions of the scenario's topics, without internal ones
+	Backlogs           []StallBacklog    // indexed like Partitions
 	BrokerFencingCount int64
 	RecoveredAt        time.Duration // when the cluster and its clients had fully recovered
 }
@@ -101,14 +102,22 @@ func (i Interval) length() time.Duration { return i.To - i.From }
 // each partition has a leader and all live replicas in its ISR, producers get acknowledgements, and
 // consumers have caught up.
 func (r *Runner) MeasureImpact(ctx context.Context, runIndex int) (FaultImpact, error) {
+	return loadOrSimulate(ctx, r, runIndex, nil, func(ctx context.Context) (FaultImpact, error) {
+		return r.measureImpact(ctx, runIndex)
+	})
+}
+
+func (r *Runner) measureImpact(ctx context.Context, runIndex int) (FaultImpact, error) {
 	r.partitionMeter = newPartitionMeter(r.model.prepared.topology)
 	defer func() { r.partitionMeter = nil }()
-	if _, err := r.Run(ctx, runIndex); err != nil {
+	if _, err := r.run(ctx, runIndex, recorderHooks{}); err != nil {
 		return FaultImpact{}, err
 	}
 	w := &r.world
+	partitions := r.partitionMeter.partitionImpacts(w)
 	return FaultImpact{
-		Partitions:         r.partitionMeter.partitionImpacts(w),
+		Partitions:         partitions,
+		Backlogs:           w.stallBacklogs(partitions),
 		BrokerFencingCount: w.cluster.metrics.brokerFencingCount,
 		RecoveredAt:        timeSinceScenarioStart(w.engine.Now()),
 	}, nil

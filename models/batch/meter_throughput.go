@@ -73,6 +73,17 @@ func (r *Runner) MeasureThroughput(
 	runIndex int,
 	throttledBrokerIDs []int,
 ) (result.Replication, []PartitionThroughput, error) {
+	m, err := loadOrSimulate(ctx, r, runIndex, throttledBrokerIDs,
+		func(ctx context.Context) (m meteredRun[PartitionThroughput], err error) {
+			m.replication, m.partitions, err = r.measureThroughput(ctx, runIndex, throttledBrokerIDs)
+			return m, err
+		})
+	return m.replication, m.partitions, err
+}
+
+func (r *Runner) measureThroughput(
+	ctx context.Context, runIndex int, throttledBrokerIDs []int,
+) (result.Replication, []PartitionThroughput, error) {
 	t := r.model.prepared.topology
 	r.keptWaits.Lag = true
 	m := &throughputMeter{
@@ -91,7 +102,7 @@ func (r *Runner) MeasureThroughput(
 	m.offsets = make([]replicationOffsets, len(m.partitions))
 	r.throughputMeter = m
 	defer func() { r.throughputMeter = nil }()
-	out, err := r.Run(ctx, runIndex)
+	out, err := r.run(ctx, runIndex, recorderHooks{})
 	if err != nil {
 		return out, nil, err
 	}

@@ -48,7 +48,8 @@ type Runner struct {
 	throughputMeter *throughputMeter
 	scraper         *scraper
 
-	keptWaits WaitSelection // of the next run
+	keptWaits   WaitSelection // of the next run
+	latestWaits measuredWaits
 }
 
 // NewRunner returns a Runner for the model's scenario.
@@ -64,11 +65,13 @@ const eventsPerContextCheck = 1 << 6
 
 // Run simulates the replication with the given zero-based index. It returns the context's error if
 // ctx is canceled first, and an *InvariantError if the model violates an invariant or panics.
-func (r *Runner) Run(ctx context.Context, index int) (out result.Replication, err error) {
-	return r.run(ctx, index, recorderHooks{})
+func (r *Runner) Run(ctx context.Context, index int) (result.Replication, error) {
+	return loadOrSimulate(ctx, r, index, nil, func(ctx context.Context) (result.Replication, error) {
+		return r.run(ctx, index, recorderHooks{})
+	})
 }
 
-// run implements Run. The recorders in hooks, if any, receive its events.
+// run implements Run, without the cache. The recorders in hooks, if any, receive its events.
 func (r *Runner) run(ctx context.Context, index int, hooks recorderHooks) (out result.Replication, err error) {
 	w := &r.world
 	defer func() {
@@ -168,7 +171,7 @@ func (r *Runner) workOfRun() work.Units {
 	return work.Units(events*workPerEvent(spec)) + work.Units(estimateWorkBesideEvents(spec, perRange, now.Sub(0)))
 }
 
-// EventCount returns the number of events in the most recent replication.
+// EventCount returns the number of events in the most recent replication that did not come from a cache.
 func (r *Runner) EventCount() uint64 { return r.world.engine.FiredCount() }
 
 // dispatchNextEvent dispatches the next event. It returns false if no events remain.

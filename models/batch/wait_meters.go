@@ -118,23 +118,44 @@ func (c *cluster) keepWaits(selection WaitSelection) {
 // LatencyWaits returns the produce latencies of one producer in the latest run, or nil unless KeepWaits selected
 // them. Each observation has the mean parts of records with similar latencies, and their number as its weight.
 func (r *Runner) LatencyWaits(producer int) []wait.Observation {
-	return r.world.cluster.writes.keptLatencies.observationsOf(producer)
+	return r.latestWaits.latency.of(producer)
 }
 
 // DeliveryWaits is LatencyWaits for the delivery latency of one group.
 func (r *Runner) DeliveryWaits(group int) []wait.Observation {
-	return r.world.cluster.metrics.readWaits.keptDeliveries.observationsOf(group)
+	return r.latestWaits.delivery.of(group)
 }
 
 // LagWaits is LatencyWaits for the time lag of one group, and also works after MeasureThroughput. The weights
 // are numbers of samples, including those without any lag.
 func (r *Runner) LagWaits(group int) []wait.Observation {
-	return r.world.cluster.metrics.readWaits.lagByGroup.observationsOf(group)
+	return r.latestWaits.lag.of(group)
 }
 
-func (meters waitMeters) observationsOf(i int) []wait.Observation {
-	if len(meters) == 0 {
+// measuredWaits holds the waits that a finished run has kept.
+type measuredWaits struct{ latency, delivery, lag waitsByClient }
+
+func (c *cluster) measuredWaits() measuredWaits {
+	return measuredWaits{
+		latency:  c.writes.keptLatencies.observations(),
+		delivery: c.metrics.readWaits.keptDeliveries.observations(),
+		lag:      c.metrics.readWaits.lagByGroup.observations(),
+	}
+}
+
+// waitsByClient is indexed by producer or group. It is empty if the waits were not selected.
+type waitsByClient [][]wait.Observation
+
+func (meters waitMeters) observations() (all waitsByClient) {
+	for _, m := range meters {
+		all = append(all, m.Observations())
+	}
+	return all
+}
+
+func (w waitsByClient) of(client int) []wait.Observation {
+	if len(w) == 0 {
 		return nil
 	}
-	return meters[i].Observations()
+	return w[client]
 }

@@ -21,7 +21,7 @@ func (r *Runner) RunWithScrapes(ctx context.Context, runIndex int) (result.Repli
 	s := &scraper{}
 	r.scraper = s
 	defer func() { r.scraper = nil }()
-	out, err := r.Run(ctx, runIndex)
+	out, err := r.run(ctx, runIndex, recorderHooks{})
 	return out, &s.scrapedMetrics, err
 }
 

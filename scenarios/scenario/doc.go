@@ -6,7 +6,7 @@
 //
 // Spec.SHA256 is a hash of the JSON encoding of a Spec, and is valid only within one version. Stored files
 // contain a scenario's text instead, so its fields can be renamed and reordered freely. Tag a field
-// `json:"-"` if it does not affect results.
+// `json:"-"` if it does not affect results. If it describes the file, also remove it in Spec.RunInputs.
 //
 // # Changing a default
 //

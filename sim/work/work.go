@@ -23,6 +23,7 @@ const PerCPUSecond Units = 2_000_000
 
 // An Account holds the work of one computation. It is safe for concurrent use.
 type Account struct {
+	name  name // set only by OpenShared
 	mutex sync.Mutex
 	own   Units
 	uses  map[*Account]struct{} // the computations whose results this one has read
@@ -59,6 +60,10 @@ func Charge(ctx context.Context, n Units) {
 	if spend, ok := ctx.Value(limitKey{}).(func(Units)); ok {
 		spend(n)
 	}
+	addToAccount(ctx, n)
+}
+
+func addToAccount(ctx context.Context, n Units) {
 	if a, ok := ctx.Value(accountKey{}).(*Account); ok {
 		a.mutex.Lock()
 		defer a.mutex.Unlock()
@@ -95,7 +100,10 @@ func (a *Account) Total() Units { return new(Meter).Add(a) }
 
 // A Meter adds up the work of computations that share a cache. The zero value is ready to use. It is not
 // safe for concurrent use.
-type Meter struct{ isCounted map[*Account]bool }
+type Meter struct {
+	isCounted     map[*Account]bool
+	isNameCounted map[name]bool
+}
 
 // Add returns the work of a finished computation, except for the cached values that earlier calls have
 // counted. It returns 0 for a nil account.
@@ -105,11 +113,16 @@ func (m *Meter) Add(a *Account) Units {
 	}
 	if m.isCounted == nil {
 		m.isCounted = map[*Account]bool{}
+		m.isNameCounted = map[name]bool{}
 	}
 	m.isCounted[a] = true
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
-	sum := a.own
+	var sum Units
+	if !m.isNameCounted[a.name] {
+		sum = a.own
+	}
+	m.isNameCounted[a.name] = a.name != name{}
 	for used := range a.uses { // order: the sum is of integers
 		sum += m.Add(used)
 	}

@@ -20,3 +20,47 @@ func TestLimitCountsAllAccounts(t *testing.T) {
 		t.Errorf("beyond the limit, the cause is %v", err)
 	}
 }
+
+// A stored computation and a new one both read a value with 100 units, which a meter must count once.
+func TestReceiptSharesWorkWithLaterComputations(t *testing.T) {
+	compute := func(ctx context.Context, own Units) {
+		Charge(ctx, own)
+		ofRequest, request := Open(ctx)
+		Use(ctx, request)
+		ofValue, value := OpenShared(ctx, "value")
+		Charge(ofValue, 100)
+		Use(ofRequest, value)
+	}
+
+	ctx, original := Open(t.Context())
+	recorded, finish := Record(ctx)
+	compute(recorded, 7)
+	receipt, isComplete := finish()
+	if !isComplete || original.Own() != 7 || original.Total() != 107 {
+		t.Fatalf(
+			"complete: %v; %d of %d units are its own, want 7 of 107",
+			isComplete,
+			original.Own(),
+			original.Total(),
+		)
+	}
+
+	ctx, loaded := Open(t.Context())
+	receipt.Charge(ctx)
+	ctx, later := Open(t.Context())
+	compute(ctx, 20)
+	var meter Meter
+	if got := [3]Units{loaded.Own(), meter.Add(loaded), meter.Add(later)}; got != [3]Units{7, 107, 20} {
+		t.Errorf("the work is %v, want [7 107 20]", got)
+	}
+}
+
+func TestReceiptIsIncompleteWithUnnamedWork(t *testing.T) {
+	recorded, finish := Record(t.Context())
+	ofValue, value := Open(recorded)
+	Charge(ofValue, 1)
+	Use(recorded, value)
+	if _, isComplete := finish(); isComplete {
+		t.Error("the receipt is complete, although another process cannot identify the value")
+	}
+}

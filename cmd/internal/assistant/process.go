@@ -85,7 +85,7 @@ func (s *server) execute(ctx context.Context, call Call, adviceIfSlow string) (s
 	call.Deadline = deadline.Add(killDelay)
 	stdout := &limitedText{maxBytes: maxOutputBytes}
 	stderr := &limitedText{maxBytes: maxMessageBytes}
-	code, err := runChild(ctx, call, stdout, stderr)
+	code, err := s.runChild(ctx, call, stdout, stderr)
 	output := stdout.String()
 	messages := stderr.String()
 	switch {
@@ -109,7 +109,7 @@ func (s *server) execute(ctx context.Context, call Call, adviceIfSlow string) (s
 }
 
 // runChild returns the exit code of a child process, or an error if it did not start.
-func runChild(ctx context.Context, call Call, stdout, stderr io.Writer) (exitCode int, err error) {
+func (s *server) runChild(ctx context.Context, call Call, stdout, stderr io.Writer) (exitCode int, err error) {
 	executable, exeErr := os.Executable()
 	folder, folderErr := os.Getwd()
 	if err := errors.Join(exeErr, folderErr); err != nil {
@@ -118,6 +118,7 @@ func runChild(ctx context.Context, call Call, stdout, stderr io.Writer) (exitCod
 	cmd := exec.CommandContext(ctx, executable, ChildCommand)
 	cmd.Args[0] = "kafkasim"
 	cmd.Env = []string{"PWD=" + folder, "COLUMNS=" + outputColumns} // The server's variables may hold secrets.
+	cmd.Env = append(cmd.Env, s.ChildEnvironment...)
 	cmd.Stdout = stdout
 	cmd.Stderr = stderr
 	stdin, err := cmd.StdinPipe()

@@ -39,6 +39,8 @@ type Config struct {
 	Version   string
 	TimeLimit time.Duration // for one call, including the time that it waits for others
 	Home      string        // the user's home folder, which a child cannot find without the server's environment
+	// ChildEnvironment has the only variables of the server that a child gets, as NAME=VALUE.
+	ChildEnvironment []string
 	// IsResult reports whether a command that ends with an exit code has answered, even if an objective has failed.
 	IsResult func(exitCode int) bool
 }

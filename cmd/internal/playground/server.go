@@ -102,6 +102,7 @@ func (s *Server) Serve(ctx context.Context, listener net.Listener) error {
 		ReadHeaderTimeout: 10 * time.Second,
 		WriteTimeout:      s.config.TimeLimit + time.Minute,
 		IdleTimeout:       time.Minute,
+		BaseContext:       func(net.Listener) context.Context { return context.WithoutCancel(ctx) }, // for its cache
 	}
 	defer context.AfterFunc(ctx, func() { _ = server.Close() })()
 	if err := server.Serve(listener); !errors.Is(err, http.ErrServerClosed) {

@@ -10,10 +10,7 @@ import (
 )
 
 // A sample is the result of one simulation of an incident.
-type sample struct {
-	batch.FaultImpact
-	backlogs []batch.StallBacklog // indexed like Partitions
-}
+type sample = batch.FaultImpact
 
 // A Backlog describes how the records that wait in a partition's longest write stall reach the log.
 type Backlog struct {

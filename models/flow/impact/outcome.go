@@ -52,7 +52,7 @@ func (set *incidentSampleSet) outcomePerGroupConfig(
 	end := first + set.key.partitionCountForPlacement(class)
 	o := mergePartitionImpacts(measured.Partitions[first:end], t, float64(set.key.rate()))
 	o.failedSends = mergeFailedSends(set.spec, measured.Partitions[first:end], t)
-	o.Backlog = mergeBacklogs(measured.Partitions[first:end], measured.backlogs[first:end], t)
+	o.Backlog = mergeBacklogs(measured.Partitions[first:end], measured.Backlogs[first:end], t)
 	return o
 }
 

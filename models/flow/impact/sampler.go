@@ -282,9 +282,9 @@ func (s *Sampler) getOrSimulateIncident(
 		if err != nil {
 			return sample{}, err
 		}
-		backlogs := runner.StallBacklogs(measured.Partitions)
 		measured.Partitions = inPlacementOrder(&set.key, measured.Partitions)
-		return sample{measured, inPlacementOrder(&set.key, backlogs)}, nil
+		measured.Backlogs = inPlacementOrder(&set.key, measured.Backlogs)
+		return measured, nil
 	})
 	if err != nil {
 		return nil, nil, err

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/cache"
 )
 
 // A Loss is what one combination of faults costs a partition, either by wiping its log or by losing its tail.
@@ -46,6 +47,14 @@ func (p *Partition) Estimate(ctx context.Context, all []Failure, seed uint64, ma
 		return nil
 	}
 
+	// The function returns no error. A canceled estimate is not stored.
+	losses, _ := cache.Get(ctx, []any{p, all, seed, maxFailures}, func(ctx context.Context) ([]Loss, error) {
+		return p.sampleLosses(ctx, all, seed, maxFailures), nil
+	})
+	return losses
+}
+
+func (p *Partition) sampleLosses(ctx context.Context, all []Failure, seed uint64, maxFailures int) []Loss {
 	s := newSampler(p, all, seed)
 	for n := firstRoundFailures; ; n *= 2 {
 		r := newRound()

@@ -1,0 +1,99 @@
+package scenario
+
+import "slices"
+
+// RunInputs returns a copy of the scenario without the fields that cannot affect a run of the batch or flow model. It
+// is the key of a cached run, so an edit of those fields keeps the run. A new field counts as an input until it is
+// removed here.
+//
+// A run's warnings can quote the line of a fault, and its alerts depend on the rules. A cache must handle both itself.
+func (s *Spec) RunInputs() *Spec {
+	in := *s
+	in.removeFileDetails()
+	in.removeQuestions()
+
+	in.Clusters = editEach(s.Clusters, func(c *Cluster) {
+		c.Settings = nil
+		c.OtherSettings = nil
+		c.Fleet.SourceLine = 0
+	})
+	in.Topics = editEach(s.Topics, func(t *Topic) {
+		t.Settings = nil
+		t.OtherSettings = nil
+	})
+	in.Producers = editEach(s.Producers, (*Producer).removeFileDetails)
+	in.Groups = editEach(s.Groups, func(g *Group) {
+		g.Settings = nil
+		g.ClientOptions = nil
+		g.OtherSettings = nil
+		if g.Writer != nil {
+			g.Writer = new(*g.Writer)
+			g.Writer.removeFileDetails()
+		}
+	})
+	in.Faults = editEach(s.Faults, func(f *Fault) { f.Line = 0 })
+	return &in
+}
+
+// FaultLines returns the line of each fault in the scenario's file.
+func (s *Spec) FaultLines() (lines []int) {
+	for i := range s.Faults {
+		lines = append(lines, s.Faults[i].Line)
+	}
+	return lines
+}
+
+// removeFileDetails removes what describes the file rather than the system.
+func (s *Spec) removeFileDetails() {
+	s.Name = ""
+	s.Description = ""
+	s.Source = ""
+	s.Text = ""
+	s.Overrides = nil
+	s.Files = nil
+	s.SHA256 = ""
+	s.DiskAssumption = ""
+	s.Warnings = nil
+	s.ClientWarnings = nil
+	s.Guesses = nil
+	s.Sizes = nil
+	s.Unsupported = editEach(s.Unsupported, func(p *Problem) { *p = Problem{Planes: p.Planes} })
+}
+
+func (p *Producer) removeFileDetails() {
+	p.Settings = nil
+	p.Options = nil
+	p.OtherSettings = nil
+	p.Compression.RatioSourceLine = 0
+}
+
+// removeQuestions removes the limits and the further analyses. The metrics of the other objectives remain, because they
+// select the waits that a run measures.
+func (s *Spec) removeQuestions() {
+	s.ReducedRuns = 0
+	s.MayAddRuns = false
+	s.Precision = nil
+	s.YearFaults = nil
+	s.WorstCase = WorstCaseLimits{}
+	s.Alerts = nil
+	s.Objectives = measuredPartOf(s.Objectives)
+	s.Expectations = measuredPartOf(s.Expectations)
+}
+
+func measuredPartOf(objectives []Objective) (measured []Objective) {
+	for _, o := range objectives {
+		if IsOfOwnRuns(o.Metric) {
+			measured = append(measured, Objective{Aggregate: o.Aggregate, Quantile: o.Quantile, Metric: o.Metric})
+		}
+	}
+	return measured
+}
+
+// editEach returns a copy of list in which edit has changed each element.
+func editEach[T any](list []T, edit func(*T)) []T {
+	list = slices.Clone(list)
+	for i := range list {
+		edit(&list[i])
+	}
+	return list
+}
