@@ -17,7 +17,10 @@ import (
 
 // A Model runs one scenario in the flow model, any number of times with different seeds. It is
 // immutable, so several runners may share it.
-type Model struct{ precomputed setup.Scenario }
+type Model struct {
+	precomputed setup.Scenario
+	spec        *scenario.Spec
+}
 
 // New returns the flow model for a scenario.
 func New(spec *scenario.Spec) *Model {
@@ -34,7 +37,7 @@ func NewWithKeyDistributionCache(spec *scenario.Spec, keyShares *workload.Partit
 	producers.FindProducersLimitedByRequests(p)
 	calls.ConfigureServiceModel(p)
 	p.ScenarioOmissions = limitations.Omissions(spec, false)
-	return &Model{*p}
+	return &Model{*p, spec}
 }
 
 // WithHistory returns a model whose clusters are not new. They have already carried their mean load

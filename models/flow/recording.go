@@ -19,7 +19,7 @@ func (r *Runner) RecordScene(ctx context.Context, number int) (result.Replicatio
 		recorder = scraping.NewSceneRecorder(pass.scraping)
 		pass.consumers.Observe(recorder.ObserveGroup)
 	}
-	out, err := observed.Run(ctx, number)
+	out, err := observed.run(ctx, number)
 	if err != nil {
 		return out, nil, err
 	}
@@ -36,7 +36,7 @@ func (r *Runner) RunWithScrapes(ctx context.Context, number int) (result.Replica
 		latest = pass
 		pass.consumers.Observe(scraper.ObserveGroup)
 	}
-	out, err := observed.Run(ctx, number)
+	out, err := observed.run(ctx, number)
 	if err != nil {
 		return out, nil, err
 	}

@@ -2,9 +2,11 @@ package flow
 
 import (
 	"context"
+	"slices"
 
 	"github.com/kafkasim/kafkasim/models/flow/impact"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/sim/cache"
 )
 
 // A Runner runs a Model repeatedly with different seeds. All runners of a scenario share one
@@ -26,10 +28,49 @@ func (m *Model) NewRunner(sampler *impact.Sampler) *Runner {
 	return &Runner{model: m, sampler: sampler}
 }
 
+// Inputs returns all that the runner's results depend on, as the key of a cached run. It must include every setting
+// that a method of Model changes.
+func (r *Runner) Inputs() any {
+	options := *r
+	options.model = nil
+	options.sampler = nil
+
+	p := &r.model.precomputed
+	return []any{
+		r.model.spec.RunInputs(), p.PriorUptime, p.ClusterLifetime, p.ScaledPeriodByGroup, r.sampler.Inputs(), options,
+	}
+}
+
 // Run simulates the replication with the given number (from 0) to its end. A replication is one run
 // of the scenario with its own seed. Run returns an error if ctx is canceled or if the batch model
 // cannot simulate a fault.
 func (r *Runner) Run(ctx context.Context, number int) (result.Replication, error) {
+	lines := r.model.spec.FaultLines()
+	isValid := func(run *cachedRun) bool {
+		return len(run.replication.TypedWarnings) == 0 || slices.Equal(run.faultLines, lines)
+	}
+
+	isCached := true
+	run, err := cache.GetValid(ctx, []any{r.Inputs(), number}, isValid, func(ctx context.Context) (cachedRun, error) {
+		isCached = false
+		ctx, incidents := r.sampler.TrackIncidents(ctx)
+		replication, err := r.run(ctx, number)
+		return cachedRun{replication, incidents(), lines}, err
+	})
+	if isCached {
+		r.sampler.AddIncidents(run.incidents)
+	}
+	return run.replication, err
+}
+
+type cachedRun struct {
+	replication result.Replication
+	incidents   []result.Incident // that it has sampled
+	faultLines  []int             // which its warnings can quote
+}
+
+// run implements Run, without the cache.
+func (r *Runner) run(ctx context.Context, number int) (result.Replication, error) {
 	measuring := *r
 	measuring.measuresWaits = true
 	s, err := measuring.simulate(ctx, number, 0)

@@ -49,19 +49,6 @@ func (x *incidentImpact) chanceOfLoss(records float64) float64 {
 	return min(records, 1-math.Pow(1-1/max(1, x.recordsPerAveragedLoss), records))
 }
 
-// summarize runs a flow model once, and returns the run's summary and metric values.
-func (s *Study) summarize(
-	ctx context.Context,
-	model *flow.Model,
-	number, sample int,
-) (flow.Summary, metricValues, error) {
-	c, err := model.NewRunner(s.Sampler).Summarize(ctx, number, sample)
-	if err != nil {
-		return c, nil, err
-	}
-	return c, s.metrics.valuesOf(c.Counts.MetricObservations()), nil
-}
-
 // calculatedWays are the losses that models/years/logloss covers.
 var calculatedWays = []way.Way{way.ShrunkenISR, way.UncleanElection, way.LastKnownLeader, way.MachineLoss, way.DiskLoss}
 

@@ -74,7 +74,7 @@ func (s *Study) simulateBaseline(ctx context.Context) error {
 		return nil
 	}
 
-	c, _, err := s.summarize(ctx, s.layout.flowModelWithFaults(nil, s.layout.loadCyclePeriod), 0, 0)
+	c, err := s.layout.flowModelWithFaults(nil, s.layout.loadCyclePeriod).NewRunner(s.Sampler).Summarize(ctx, 0, 0)
 	if err != nil {
 		return err
 	}

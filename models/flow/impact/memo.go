@@ -3,8 +3,7 @@ package impact
 import (
 	"context"
 	"errors"
-	"maps"
-	"slices"
+	"fmt"
 	"sync"
 
 	"github.com/kafkasim/kafkasim/sim/bug"
@@ -28,11 +27,35 @@ type memoEntry[T any] struct {
 // get returns the value for key, computing it if necessary. A canceled computation is not cached:
 // the next caller, or one that is waiting, computes the value again.
 func (m *memo[T]) get(ctx context.Context, key string, compute func(context.Context) (T, error)) (T, error) {
+	return m.getWithAccount(ctx, key, work.Open, compute)
+}
+
+// A sharedMemo is a memo whose keys describe the simulation, and so mean the same in every process. A result in the
+// cache on disk can therefore refer to the work of its values.
+type sharedMemo[T any] struct {
+	memo[T]
+	scope string // distinguishes memos with the same type
+}
+
+func (m *sharedMemo[T]) get(ctx context.Context, key string, compute func(context.Context) (T, error)) (T, error) {
+	open := func(ctx context.Context) (context.Context, *work.Account) {
+		return work.OpenShared(ctx, fmt.Sprintf("%T %s %s", m, m.scope, key))
+	}
+	return m.getWithAccount(ctx, key, open, compute)
+}
+
+// getWithAccount implements get. It calls open for the account of a new value.
+func (m *memo[T]) getWithAccount(
+	ctx context.Context,
+	key string,
+	open func(context.Context) (context.Context, *work.Account),
+	compute func(context.Context) (T, error),
+) (T, error) {
 	for {
 		e, created := m.getOrCreateEntry(key)
 		if created {
 			var charged context.Context
-			charged, e.work = work.Open(ctx)
+			charged, e.work = open(ctx)
 			work.Use(ctx, e.work)
 			// Convert a panic to an error, so that other callers do not wait forever.
 			e.err = bug.Catch(func() (err error) {
@@ -79,24 +102,6 @@ func (m *memo[T]) completeEntry(key string, e *memoEntry[T]) {
 		delete(m.entries, key)
 	}
 	close(e.ready)
-}
-
-// values returns the successfully computed values in ascending order of key.
-func (m *memo[T]) values() []T {
-	m.mutex.Lock()
-	defer m.mutex.Unlock()
-	var values []T
-	for _, key := range slices.Sorted(maps.Keys(m.entries)) {
-		e := m.entries[key]
-		select {
-		case <-e.ready:
-			if e.err == nil {
-				values = append(values, e.value)
-			}
-		default:
-		}
-	}
-	return values
 }
 
 // isCanceled reports whether err comes from a canceled or expired context.

@@ -95,8 +95,8 @@ func TestManyDistinctTopicsShareFewSamples(t *testing.T) {
 			t.Fatalf("group %d has no latency: %v", i/4, err)
 		}
 	}
-	incidents, baselines, groups := len(s.sampleSets.values()), len(s.baselines.values()),
-		len(s.groupBaselines.values())
+	incidents, baselines, groups := len(s.sampleSets.entries), len(s.baselines.entries),
+		len(s.groupBaselines.entries)
 	if incidents > maxIncidentRepresentatives || baselines > maxBaselineRepresentatives ||
 		groups > maxGroupRepresentatives {
 		t.Errorf("%d incidents, %d baselines and %d groups were sampled", incidents, baselines, groups)

@@ -19,6 +19,7 @@ import (
 type incidentSampleTracker struct {
 	mutex              sync.Mutex
 	impactsBySampleSet map[*incidentSampleSet]map[int]*sample
+	ofCachedRuns       []result.Incident
 }
 
 func (t *incidentSampleTracker) add(set *incidentSampleSet, number int, measured *sample) {
@@ -35,23 +36,58 @@ func (t *incidentSampleTracker) add(set *incidentSampleSet, number int, measured
 
 // SampledIncidents returns the simulated incidents that the Sampler has used so far. It does not
 // include baseline runs, which have no faults.
-func (s *Sampler) SampledIncidents() []result.Incident {
+func (s *Sampler) SampledIncidents() []result.Incident { return s.usedSamples.incidents() }
+
+// A trackerKey finds the tracker of one run in a context.
+type trackerKey struct{ sampler *Sampler }
+
+// TrackIncidents returns a context for one run, and a function that is like SampledIncidents for that run alone.
+func (s *Sampler) TrackIncidents(ctx context.Context) (context.Context, func() []result.Incident) {
+	t := new(incidentSampleTracker)
+	return context.WithValue(ctx, trackerKey{s}, t), t.incidents
+}
+
+// AddIncidents adds the incidents of a run to SampledIncidents. A run that comes from a cache has not requested them.
+func (s *Sampler) AddIncidents(incidents []result.Incident) {
 	s.usedSamples.mutex.Lock()
 	defer s.usedSamples.mutex.Unlock()
-	var sampled []result.Incident
-	// Iterate in key order, so that the result does not depend on other cache entries.
-	for _, set := range s.sampleSets.values() {
-		if impactsByRun := s.usedSamples.impactsBySampleSet[set]; len(impactsByRun) > 0 {
-			sampled = append(sampled, set.summarize(impactsByRun))
-		}
+	s.usedSamples.ofCachedRuns = append(s.usedSamples.ofCachedRuns, incidents...)
+}
+
+func (s *Sampler) trackSample(ctx context.Context, set *incidentSampleSet, number int, measured *sample) {
+	s.usedSamples.add(set, number, measured)
+	if ofRun, ok := ctx.Value(trackerKey{s}).(*incidentSampleTracker); ok {
+		ofRun.add(set, number, measured)
 	}
-	return sampled
+}
+
+// incidents returns the tracked incidents in the order of their keys, each with its draws in ascending order.
+func (t *incidentSampleTracker) incidents() (merged []result.Incident) {
+	t.mutex.Lock()
+	defer t.mutex.Unlock()
+	all := slices.Clone(t.ofCachedRuns)
+	for set, impactsByRun := range t.impactsBySampleSet { // order: sorted below
+		all = append(all, set.summarize(impactsByRun))
+	}
+	slices.SortFunc(all, func(a, b result.Incident) int { return strings.Compare(a.Key, b.Key) })
+
+	for _, x := range all {
+		if len(merged) == 0 || merged[len(merged)-1].Key != x.Key {
+			merged = append(merged, x)
+			continue
+		}
+		last := &merged[len(merged)-1]
+		draws := slices.Concat(last.Draws, x.Draws)
+		slices.SortFunc(draws, func(a, b result.Draw) int { return a.Number - b.Number })
+		last.Draws = slices.Compact(draws)
+	}
+	return merged
 }
 
 // summarize returns, for each simulated run of the incident, how long records waited for an
 // acknowledgement and for a consumer in the partitions whose leader failed.
 func (set *incidentSampleSet) summarize(impactsByRun map[int]*sample) result.Incident {
-	sampled := result.Incident{What: DescribeFaults(set.key.faults), Key: cacheKey(set.spec)}
+	sampled := result.Incident{What: DescribeFaults(set.key.faults), Key: set.impactsByRun.scope}
 	if set.key.isRateSensitive {
 		sampled.Rate = float64(set.key.rate())
 	}

@@ -38,12 +38,12 @@ type Options struct {
 // scenarios can reuse them. It is safe for concurrent use.
 type Cache struct {
 	sampleSets     memo[*incidentSampleSet]
-	baselines      memo[*Baseline]
-	groupBaselines memo[*GroupBaseline]
-	degradations   memo[*degradationSample]
-	saturations    memo[baselineRun]
-	steadyStates   memo[*timelapse.SteadyState]
-	tails          memo[[]*pending.Tail]
+	baselines      sharedMemo[*Baseline]
+	groupBaselines sharedMemo[*GroupBaseline]
+	degradations   sharedMemo[*degradationSample]
+	saturations    sharedMemo[baselineRun]
+	steadyStates   memo[*timelapse.SteadyState] // Its keys include the hash of the whole scenario.
+	tails          sharedMemo[[]*pending.Tail]
 
 	KeyShares workload.PartitionFractionCache
 }
@@ -58,6 +58,7 @@ const (
 // first use, and does not depend on which goroutine requested it.
 type Sampler struct {
 	spec                *scenario.Spec
+	options             Options
 	sampleCount         int
 	hasCoarseStalls     bool
 	needsOnlyMeans      bool
@@ -83,7 +84,7 @@ type incidentSampleSet struct {
 	key          sampleKey // key of the first request for this set; later requests have the same partition layout
 	spec         *scenario.Spec
 	model        *batch.Model
-	impactsByRun memo[sample] // result of each simulation, keyed by run number
+	impactsByRun sharedMemo[sample] // result of each simulation, keyed by run number
 }
 
 // NewSampler returns a Sampler for spec. It does not modify spec.
@@ -101,6 +102,7 @@ func NewSampler(spec *scenario.Spec, options Options) *Sampler {
 	}
 	s := &Sampler{
 		Cache:               cache,
+		options:             options,
 		hasCoarseStalls:     options.CoarseStalls,
 		needsOnlyMeans:      options.NeedsOnlyMeans,
 		keptWaits:           selectWaits(spec),
@@ -116,6 +118,18 @@ func NewSampler(spec *scenario.Spec, options Options) *Sampler {
 	s.representatives = s.findRepresentatives()
 	s.transactionState = s.newTransactionStateSampler(options)
 	return s
+}
+
+// Inputs returns all that the sampler's results depend on, for the key of a cached run.
+func (s *Sampler) Inputs() any {
+	options := s.options
+	options.Workers = 0
+	options.Progress = nil
+	options.Cache = nil
+	if options.PeakOf != nil {
+		options.PeakOf = options.PeakOf.RunInputs()
+	}
+	return []any{s.spec.RunInputs(), options}
 }
 
 // withoutInitialAges lets an excerpt share the samples of its long run. The flow model copies old data itself.
@@ -265,9 +279,15 @@ func (s *Sampler) getOrSimulateIncident(
 		k.applyConfigChanges(spec)
 		s.postponeRefreshes(&k, spec.Producers)
 		s.topicClientsByIndex[k.topicIndex].removeTransactions(spec.Producers)
-		return s.sampleSets.get(ctx, cacheKey(spec), func(context.Context) (*incidentSampleSet, error) {
+		key := cacheKey(spec)
+		return s.sampleSets.get(ctx, key, func(context.Context) (*incidentSampleSet, error) {
 			model, err := batch.New(spec)
-			return &incidentSampleSet{key: k, spec: spec, model: model}, err
+			return &incidentSampleSet{
+				key:          k,
+				spec:         spec,
+				model:        model,
+				impactsByRun: sharedMemo[sample]{scope: key},
+			}, err
 		})
 	})
 	if err != nil {
@@ -289,6 +309,6 @@ func (s *Sampler) getOrSimulateIncident(
 	if err != nil {
 		return nil, nil, err
 	}
-	s.usedSamples.add(set, number, &measured)
+	s.trackSample(ctx, set, number, &measured)
 	return set, &measured, nil
 }
