@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/cache"
 	"github.com/kafkasim/kafkasim/sim/progress"
 )
@@ -31,7 +32,7 @@ func loadOrSimulate[T any](
 	ctx context.Context, r *Runner, index int, arguments any, simulate func(context.Context) (T, error),
 ) (T, error) {
 	spec := r.model.prepared.topology.originalSpec
-	inputs := []any{spec.RunInputs(), index, r.keptWaits, arguments}
+	inputs := []any{runInputsOf(spec), index, r.keptWaits, arguments}
 	isValid := func(run *cachedRun[T]) bool {
 		return run.faultLines == nil || slices.Equal(run.faultLines, spec.FaultLines())
 	}
@@ -53,4 +54,14 @@ func loadOrSimulate[T any](
 		progress.Finish(ctx)
 	}
 	return run.value, err
+}
+
+// runInputsOf also removes the fleets, whose rate of re-replication only the flow model uses. A scenario and its year
+// then share their samples.
+func runInputsOf(spec *scenario.Spec) *scenario.Spec {
+	inputs := spec.RunInputs()
+	for i := range inputs.Clusters {
+		inputs.Clusters[i].Fleet = scenario.FailurePreset{}
+	}
+	return inputs
 }
