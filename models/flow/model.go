@@ -18,7 +18,10 @@ import (
 
 // A Model runs one scenario in the flow model, any number of times with different seeds. It is
 // immutable, so several runners may share it.
-type Model struct{ precomputed setup.Scenario }
+type Model struct {
+	precomputed setup.Scenario
+	spec        *scenario.Spec
+}
 
 // New returns the flow model for a scenario.
 func New(spec *scenario.Spec) *Model {
@@ -35,7 +38,7 @@ func NewWithKeyDistributionCache(spec *scenario.Spec, keyShares *workload.Partit
 	producers.FindProducersLimitedByRequests(p)
 	calls.ConfigureServiceModel(p)
 	p.ScenarioOmissions = sync.OnceValue(func() []result.Omission { return limitations.Omissions(spec, false) })
-	return &Model{*p}
+	return &Model{*p, spec}
 }
 
 // WithHistory returns a model whose clusters are not new. They have already carried their mean load

@@ -39,12 +39,12 @@ type Options struct {
 // scenarios can reuse them. It is safe for concurrent use.
 type Cache struct {
 	sampleSets     memo[*incidentSampleSet]
-	baselines      memo[*Baseline]
-	groupBaselines memo[*GroupBaseline]
-	degradations   memo[*degradationSample]
-	saturations    memo[baselineRun]
-	steadyStates   memo[*timelapse.SteadyState]
-	tails          memo[[]*pending.Tail]
+	baselines      sharedMemo[*Baseline]
+	groupBaselines sharedMemo[*GroupBaseline]
+	degradations   sharedMemo[*degradationSample]
+	saturations    sharedMemo[baselineRun]
+	steadyStates   memo[*timelapse.SteadyState] // Its keys include the hash of the whole scenario.
+	tails          sharedMemo[[]*pending.Tail]
 
 	KeyShares workload.PartitionFractionCache
 }
@@ -60,6 +60,7 @@ const (
 type Sampler struct {
 	spec                *scenario.Spec
 	wholeLength         time.Duration // of a run with its drain; at least that of Options.PeakOf, to share its samples
+	options             Options
 	sampleCount         int
 	hasCoarseStalls     bool
 	needsOnlyMeans      bool
@@ -85,7 +86,7 @@ type incidentSampleSet struct {
 	key          sampleKey // key of the first request for this set; later requests have the same partition layout
 	spec         *scenario.Spec
 	model        *batch.Model
-	impactsByRun memo[sample] // result of each simulation, keyed by run number
+	impactsByRun sharedMemo[sample] // result of each simulation, keyed by run number
 }
 
 // NewSampler returns a Sampler for spec. It does not modify spec.
@@ -103,6 +104,7 @@ func NewSampler(spec *scenario.Spec, options Options) *Sampler {
 	}
 	s := &Sampler{
 		Cache:               cache,
+		options:             options,
 		hasCoarseStalls:     options.CoarseStalls,
 		needsOnlyMeans:      options.NeedsOnlyMeans,
 		keptWaits:           selectWaits(spec),
@@ -119,6 +121,18 @@ func NewSampler(spec *scenario.Spec, options Options) *Sampler {
 	s.representatives = s.findRepresentatives()
 	s.transactionState = s.newTransactionStateSampler(options)
 	return s
+}
+
+// Inputs returns all that the sampler's results depend on, for the key of a cached run.
+func (s *Sampler) Inputs() any {
+	options := s.options
+	options.Workers = 0
+	options.Progress = nil
+	options.Cache = nil
+	if options.PeakOf != nil {
+		options.PeakOf = options.PeakOf.RunInputs()
+	}
+	return []any{s.spec.RunInputs(), options}
 }
 
 // withoutInitialAges lets an excerpt share the samples of its long run. The flow model copies old data itself.
@@ -271,9 +285,15 @@ func (s *Sampler) getOrSimulateIncident(
 		if s.needsOnlyMeans {
 			spec.Lean = scenario.LeanForStalls
 		}
-		return s.sampleSets.get(ctx, cacheKey(spec), func(context.Context) (*incidentSampleSet, error) {
+		key := cacheKey(spec)
+		return s.sampleSets.get(ctx, key, func(context.Context) (*incidentSampleSet, error) {
 			model, err := batch.New(spec)
-			return &incidentSampleSet{key: k, spec: spec, model: model}, err
+			return &incidentSampleSet{
+				key:          k,
+				spec:         spec,
+				model:        model,
+				impactsByRun: sharedMemo[sample]{scope: key},
+			}, err
 		})
 	})
 	if err != nil {
@@ -288,13 +308,13 @@ func (s *Sampler) getOrSimulateIncident(
 		if err != nil {
 			return sample{}, err
 		}
-		backlogs := runner.StallBacklogs(measured.Partitions)
 		measured.Partitions = inPlacementOrder(&set.key, measured.Partitions)
-		return sample{measured, inPlacementOrder(&set.key, backlogs)}, nil
+		measured.Backlogs = inPlacementOrder(&set.key, measured.Backlogs)
+		return measured, nil
 	})
 	if err != nil {
 		return nil, nil, err
 	}
-	s.usedSamples.add(set, number, &measured)
+	s.trackSample(ctx, set, number, &measured)
 	return set, &measured, nil
 }
