@@ -147,7 +147,7 @@ const familywiseAlpha = 0.05
 
 type scenarioChecker struct {
 	analyses          []scenario.Analysis // for both versions of the scenario being evaluated
-	searchesInFull    bool                // for both versions, so that their worst cases are comparable
+	distrustsBounds   bool                // for both versions, so that their worst cases are comparable
 	worstCaseUse      study.WorstCaseUse  // likewise
 	opts              *Options
 	deadline          time.Time
@@ -206,7 +206,7 @@ func (ck *scenarioChecker) newInput(b *Scenario) gate.Input {
 		in.IsUnchanged = b.isUnchanged()
 		in.BaselineKeyMetrics = b.changeFromBaseline.Entry.KeyMetricsByName
 		if !ck.opts.UpdatesBaseline {
-			in.StoredEntry = b.changeFromBaseline.Entry
+			in.StoredVerdicts = b.changeFromBaseline.Entry.ListVerdicts(b.baselineSpec)
 		}
 		// Treat injected faults that are no longer tested as a regression, unless --faults standard
 		// replaces them anyway.

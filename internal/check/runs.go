@@ -32,9 +32,18 @@ func (ck *scenarioChecker) simulateCurrentAndBaseline(ctx context.Context, b *Sc
 	paired := b.baselineSpec != nil && !in.IsUnchanged && !ck.opts.UpdatesBaseline
 	ck.modelName = ck.chooseModel(b, paired)
 	ck.analyses = b.Spec.FurtherAnalyses()
-	ck.searchesInFull = paired && (study.LimitsWorstTotal(b.Spec) || study.LimitsWorstTotal(b.baselineSpec))
+	ck.distrustsBounds = paired && (study.LimitsWorstTotal(b.Spec) || study.LimitsWorstTotal(b.baselineSpec))
 	ck.worstCaseUse = chooseWorstCaseUse(b, paired)
 
+	err := ck.simulateVersions(ctx, b, in, paired)
+	if err == nil && paired && mixesSearches(in.Current.Set, in.Baseline.Set) {
+		ck.worstCaseUse = study.ForComparison
+		return ck.simulateVersions(ctx, b, in, paired)
+	}
+	return err
+}
+
+func (ck *scenarioChecker) simulateVersions(ctx context.Context, b *Scenario, in *gate.Input, paired bool) error {
 	start := ck.opts.Now()
 	// Give this scenario an equal share of the time that is left for all remaining simulations.
 	share := ck.deadline.Sub(start) / time.Duration(ck.remainingEvaluationCount)
@@ -77,14 +86,18 @@ func chooseWorstCaseUse(b *Scenario, isPaired bool) study.WorstCaseUse {
 	return study.ForComparison
 }
 
-// hasFullSearch reports whether any topic was searched in full. A lower bound is not comparable with its losses.
-func hasFullSearch(set *result.Set) bool {
-	return slices.ContainsFunc(set.WorstCases, func(whole result.WorstCase) bool {
-		return slices.ContainsFunc(
-			whole.Scopes(),
-			func(w *result.WorstCase) bool { return !w.Total.IsLowerBound && w.Total.Bound != 0 },
-		)
-	})
+// mixesSearches reports whether some worst losses come from the full search and others from the short list, which would
+// hide a regression.
+func mixesSearches(current, baseline *result.Set) bool {
+	hasFull := false
+	hasShort := false
+	for _, whole := range slices.Concat(current.WorstCases, baseline.WorstCases) {
+		for _, w := range whole.Scopes() {
+			hasFull = hasFull || (!w.Total.IsLowerBound && w.Total.Bound != 0)
+			hasShort = hasShort || w.Total.IsLowerBound
+		}
+	}
+	return hasFull && hasShort
 }
 
 // simulateBaseline simulates the baseline's version of a scenario with the current seed and the
@@ -101,9 +114,6 @@ func (ck *scenarioChecker) simulateBaseline(
 		request := ck.pairedSimulation(spec, b.Spec, current.Replications)
 		request.DisplayName += " (baseline)"
 		request.Options.Analyses = ck.analyses
-		if hasFullSearch(current) {
-			request.Options.WorstCaseUse = study.ForComparison
-		}
 		if !needsWindowsOfBaseline(current) {
 			request.Options.Skip[study.Windows] = true
 		}
@@ -218,7 +228,7 @@ func (ck *scenarioChecker) pairedSimulation(version scenario.Spec, current *scen
 	request := Simulation{Spec: version.WithRuns(runs), DisplayName: current.Name, Deadline: ck.deadline}
 	request.Options.Model.Plane = ck.modelName
 	request.Options.Model.RefinesFailedSends = true // A rise is a regression, with or without an objective.
-	request.Options.SearchesInFull = ck.searchesInFull
+	request.Options.DistrustsBounds = ck.distrustsBounds
 	request.Options.WorstCaseUse = ck.worstCaseUse
 	request.Options.Skip[study.Windows] = study.IsModelFixed(ck.opts.ModelName)
 	if runs > current.Replications { // The flow model has added samples with the runs.

@@ -23,10 +23,10 @@ type Options struct {
 	Runs    *result.Set // the scenario's own runs, if they have already been simulated
 	Extends *Result     // the same scenario with fewer runs, whose year and worst case are reused
 
-	Analyses       []scenario.Analysis // to run even if no objective needs them
-	SearchesInFull bool                // for the worst case, also where the bound of a loss is 0
-	WorstCaseUse   WorstCaseUse
-	WorstCaseShare float64 // of the usual budget for the worst case; 0 means all of it
+	Analyses        []scenario.Analysis // to run even if no objective needs them
+	DistrustsBounds bool                // makes the worst case search also where the bound of a loss is 0
+	WorstCaseUse    WorstCaseUse
+	WorstCaseShare  float64 // of the usual budget for the worst case; 0 means all of it
 
 	// Simulate is called for the scenario's own runs, and then for the year. The default is models.Simulate, which
 	// ignores alert rules.

@@ -62,7 +62,7 @@ func (o *Options) worstCaseOptions(spec *scenario.Spec) worstcase.Options {
 		Cache:        o.Model.Cache,
 		Workers:      o.Model.Workers,
 		BudgetShare:  o.WorstCaseShare,
-		TrustsBounds: !o.SearchesInFull && !LimitsWorstTotal(spec),
+		TrustsBounds: !o.DistrustsBounds && !LimitsWorstTotal(spec),
 		IsSettled:    o.WorstCaseUse.settlementRule(),
 	}
 }

@@ -79,13 +79,23 @@ func (e *BaselineEntry) StoreUnmet(all []result.ObjectiveResult) {
 	}
 }
 
-// hadBetterVerdict reports whether an objective that does not pass did better when the entry was written. e may be nil.
-func (e *BaselineEntry) hadBetterVerdict(o *result.ObjectiveResult) bool {
-	if e == nil || len(e.KeyMetricsByName) == 0 {
-		return false
+// ListVerdicts returns the verdict that each objective of spec, the entry's scenario, had when the entry was written. It
+// returns nil if they are not known.
+func (e *BaselineEntry) ListVerdicts(spec *scenario.Spec) (verdicts []result.Verdict) {
+	if len(e.KeyMetricsByName) == 0 {
+		return nil
 	}
-	return !slices.Contains(e.UnmetObjectives, o.Expression) ||
-		(o.Verdict == result.Fail && slices.Contains(e.Undecided, o.Expression))
+	for i := range spec.Objectives {
+		switch expression := spec.Objectives[i].Expression; {
+		case slices.Contains(e.Undecided, expression):
+			verdicts = append(verdicts, result.Inconclusive)
+		case slices.Contains(e.UnmetObjectives, expression):
+			verdicts = append(verdicts, result.Fail)
+		default:
+			verdicts = append(verdicts, result.Pass)
+		}
+	}
+	return verdicts
 }
 
 // FindEntry returns the entry of the named scenario, or nil if the baseline has none.

@@ -31,7 +31,7 @@ type Input struct {
 	Baseline           *ScenarioResult
 	IsUnchanged        bool
 	BaselineKeyMetrics map[string]string // key metric values stored in the baseline file, by metric name
-	StoredEntry        *BaselineEntry    // nil if its verdicts do not count, as in an update
+	StoredVerdicts     []result.Verdict  // see BaselineEntry.ListVerdicts
 	// WeakenedGuarantees, StrengthenedGuarantees, Notes and ComparisonScope describe how the
 	// scenario differs from its baseline version. They are copied from the ScenarioChange that
 	// MatchWithBaseline returned.
@@ -208,13 +208,24 @@ func (c *ScenarioReport) checkObjectives(in *Input) {
 			f.Severity = SeverityInconclusive
 		}
 		isKnown := in.Baseline != nil && isPreexistingFailure(in.Baseline.Set.Objectives, o)
-		if isKnown && in.StoredEntry.hadBetterVerdict(o) {
+		if isKnown && in.hadBetterVerdict(o) {
 			f.Detail = strings.TrimPrefix(f.Detail+"; "+judgedDifferently, "; ")
 		} else if isKnown {
 			f.Severity = SeverityPreexisting
 		}
 		c.Findings = append(c.Findings, f)
 	}
+}
+
+// hadBetterVerdict reports whether an objective that does not pass did better when the baseline was written. It matches
+// them by their position, because a rename changes the expression.
+func (in *Input) hadBetterVerdict(now *result.ObjectiveResult) bool {
+	for i, was := range in.StoredVerdicts {
+		if in.Baseline.Set.Objectives[i].Expression == now.Expression {
+			return was == result.Pass || (was != result.Fail && now.Verdict == result.Fail)
+		}
+	}
+	return false
 }
 
 // formatObserved rounds the figure of an objective only as far as it can still be compared with the limit.
