@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
@@ -58,5 +59,23 @@ func TestSingleOutageIsProvenWithoutELR(t *testing.T) {
 				t.Errorf("%s, %s model: %v (%s), with a bound of %v", c.name, model, o.Verdict, o.Words, bound)
 			}
 		}
+	}
+}
+
+// The flow model assumes that the followers of an overloaded broker stay in the ISR, which proves nothing.
+func TestOverloadKeepsTheLossBound(t *testing.T) {
+	t.Parallel()
+	overload := []scenario.Override{{Path: "producers.shop.rate", Value: "500000/s"}}
+	spec, problems := parse.Scenario("no-elr", []byte(clusterWithoutELR), parse.Options{Overrides: overload})
+	if len(problems) > 0 {
+		t.Fatal(problems)
+	}
+
+	set, err := models.RerunCountsOnly(t.Context(), spec, models.Options{Plane: modelname.Flow}, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if bound := set.MaxOrZero(metricname.LossBoundAcked); !(bound > 0) {
+		t.Errorf("the bound is %v", bound)
 	}
 }

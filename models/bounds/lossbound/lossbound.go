@@ -38,6 +38,8 @@ type Run struct {
 	// determine: an outage without a fault, such as that of a full disk, and a long catch-up.
 	Outages   []Outage
 	KeyShares *workload.PartitionFractionCache
+	// HasUnknownISR is true if the model has not computed whether an ISR falls below min.insync.replicas.
+	HasUnknownISR bool
 
 	// LagSeries has the lag.time of each declared group, in seconds at the points of Grid.
 	LagSeries [][]float64
@@ -63,8 +65,8 @@ func (r *Run) Fill(counts *tally.Counts) {
 	}
 
 	spec := counts.Spec
-	if !r.isIncident() &&
-		!slices.ContainsFunc(counts.Topics, func(t tally.Topic) bool { return t.UnderMinISRTime > 0 }) {
+	isBelowMinISR := func(t tally.Topic) bool { return t.UnderMinISRTime > 0 }
+	if !r.HasUnknownISR && !slices.ContainsFunc(counts.Topics, isBelowMinISR) {
 		spec = guarantee.WithHealthyISR(spec)
 	}
 

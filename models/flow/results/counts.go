@@ -10,9 +10,11 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -195,6 +197,11 @@ func (st *Stage) fillLossBound(counts *tally.Counts) {
 			})
 		}
 	}
+
+	// The year's incidents do not list their omissions.
+	run.HasUnknownISR = st.PriorUptime > 0 || slices.ContainsFunc(st.omissions(), func(o result.Omission) bool {
+		return slices.Contains(o.Metrics, metricname.UnderMinISRTime)
+	})
 
 	run.Grid = st.TimeGrid
 	for g := range st.DeclaredSpec().Groups {
