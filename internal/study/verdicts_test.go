@@ -103,6 +103,7 @@ func TestWhatIsOpenAtTheEndDoesNotPass(t *testing.T) {
 		{"it will reset to the start", lag, pass, []string{noSkips, earliest}},
 		{"offsets expire after the end", crash, inconclusive, []string{noSkips, stopFor("8 d"), day(20)}},
 		{"the log is then read again", crash, inconclusive, []string{noRepeats, stopFor("8 d"), day(20), earliest}},
+		{"that lowers the nines", crash, inconclusive, []string{"objectives=[durability.end_to_end > 99 %]", stopFor("8 d"), day(20)}},
 		{"the group returns in time", crash, pass, []string{noSkips, stopFor("1 h"), day(20)}},
 		{"no consumer returns before the traffic stops", crash, fail, []string{steps("20/s", "1 h", "0/s")}},
 		{

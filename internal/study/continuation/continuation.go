@@ -155,7 +155,7 @@ func (s *follower) followUntilSettled(ctx context.Context) (model string, err er
 		if s.isSteady && model == s.own.Set.Plane {
 			s.addMisses(interval{s.own, runs[1]}, isAnyMetric)
 		} else if recoversAfterEnd(s.own.spec) {
-			s.addMisses(interval{s.own, runs[1]}, isOutcomeOfLongAbsence)
+			s.addMisses(interval{s.own, runs[1]}, runs[1].isOutcomeOfLongAbsence)
 		}
 
 		settled, later = settledSpecs(withDuration(s.steady, growthPerAttempt*later.Duration))
@@ -245,9 +245,19 @@ func isAnyMetric(string) bool { return true }
 
 // isOutcomeOfLongAbsence reports whether a metric counts what happens once a group's records or offsets have expired.
 // That depends on the length of a fault, so either model shows it, even at the mean of the traffic.
-func isOutcomeOfLongAbsence(metric string) bool {
-	return metric == metricname.RecordsLostRetention || metric == metricname.RecordsLostSkipped ||
-		metric == metricname.RecordsDuplicatedConsumed
+func (s sample) isOutcomeOfLongAbsence(metric string) bool {
+	switch metric {
+	case metricname.RecordsLostRetention, metricname.RecordsLostSkipped:
+		return true
+	case metricname.DurabilityEndToEnd, metricname.DurabilityEndToEndNines:
+		return s.value(metricname.RecordsLostRetention)+s.value(metricname.RecordsLostSkipped) > 0
+	case metricname.RecordsDuplicatedConsumed: // Otherwise only the further rebalances repeat more records.
+		return slices.ContainsFunc(
+			s.spec.Groups,
+			func(g scenario.Group) bool { return s.spec.MayRereadAfterExpiry(&g) },
+		)
+	}
+	return false
 }
 
 // addMisses records the objectives on the selected metrics that the longer run misses, with a figure that none of the
