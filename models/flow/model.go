@@ -60,8 +60,8 @@ func (m *Model) WithScaledPeriods(periods map[int]timespan.Span) *Model {
 	return &limited
 }
 
-// WithoutDistributions returns a model whose groups record no distributions of lag and delivery latency. It is for
-// Runner.Summarize, whose counts and times remain the same.
+// WithoutDistributions returns a model whose groups record only the peak of their lag, and no delivery latency. It
+// is for Runner.Summarize, whose counts and times remain the same.
 func (m *Model) WithoutDistributions() *Model {
 	faster := *m
 	faster.precomputed.OmitsDistributions = true

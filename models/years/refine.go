@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/budget"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/progress"
@@ -110,8 +111,15 @@ func (s *Study) exceedsObjectivesBy(lead float64) (isFar bool) {
 		if d == nil {
 			continue
 		}
-		if s.estimateNines(d, labels).Mean < o.Value+lead {
-			return false
+
+		scopes := []string{labels}
+		if labels == "" { // Every topic must meet it.
+			scopes = append(scopes, tally.TopicLabels(s.layout.spec)...)
+		}
+		for _, scope := range scopes {
+			if s.metrics.indexOf(d.Total+scope) >= 0 && s.estimateNines(d, scope).Mean < o.Value+lead {
+				return false
+			}
 		}
 		isFar = true
 	}

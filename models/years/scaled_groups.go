@@ -75,7 +75,7 @@ func (s *Study) skipOutagesOfSafeGroups() {
 		return scope == nil || !scope.usesAcksAll
 	}
 	for i, group := range s.scaling { // order: the groups are independent
-		group.skipsOutages = s.limitsOnlyAckedLosses() &&
+		group.skipsOutages = s.limitsOnlyAckedLosses() && !s.RefinesFailedSends &&
 			!slices.ContainsFunc(s.layout.spec.Groups[i].Topics, canLoseRecords)
 		s.scaling[i] = group
 	}

@@ -150,7 +150,11 @@ func (l *clusterLayout) targetsOf(fault int) (targets []scenario.Target) {
 // clients, and a few independent draws could miss the one that matters.
 func (l *clusterLayout) targetInTurn(targets []scenario.Target, p samplePoint) scenario.Target {
 	draws := rng.New(l.spec.Seed, fmt.Sprintf("year/round %d", p.draw/len(targets)), "turns")
-	return targets[rand.New(&draws).Perm(len(targets))[p.draw%len(targets)]]
+	turn := p.draw
+	if targets[0].Kind == scenario.TargetRack { // Strata with fewer draws than racks must not all miss the same one.
+		turn += p.stratum
+	}
+	return targets[rand.New(&draws).Perm(len(targets))[turn%len(targets)]]
 }
 
 // faultsOfFailure returns the concrete faults of one occurrence of a random fault, with the downtime and size of a point.

@@ -14,8 +14,8 @@ type cachedSummary struct {
 	observations []result.Observation // of its Counts
 }
 
-// summarize runs a flow model once, and returns the run's metric values, and its summary without Counts and
-// TransitTimes.
+// summarize runs a flow model once, and returns the run's metric values, and its summary without Counts,
+// TransitTimes and LagSeriesByGroup.
 func (s *Study) summarize(
 	ctx context.Context,
 	model *flow.Model,
@@ -30,6 +30,7 @@ func (s *Study) summarize(
 		observations := summary.Counts.MetricObservations()
 		summary.Counts = nil
 		summary.TransitTimes = nil
+		summary.LagSeriesByGroup = nil
 		return cachedSummary{summary, observations}, nil
 	})
 	if err != nil {

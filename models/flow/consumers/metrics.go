@@ -205,6 +205,9 @@ func (gm *groupMetrics) recordStep(g *group, next sim.Time, laggingArrivals floa
 	age := oldest.age
 	before := gm.previousStepLag
 	gm.appendTimeSeriesPoints(g, next, lag, age)
+	if peak := int64(max(age, before.OldestRecordAge)); gm.omitsDistributions && peak > gm.LagTime.Max() {
+		gm.LagTime.Add(peak, peakWeight) // It decides whether a group misses a tombstone.
+	}
 	if next <= gm.warmupEnd || gm.omitsDistributions {
 		g.waits.noteOldest(g, oldest)
 		return

@@ -109,7 +109,7 @@ func TestShortPartOfAScenarioSharesItsSamples(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if sets := len(cache.sampleSets.values()); sets != 1 {
+	if sets := len(cache.sampleSets.entries); sets != 1 {
 		t.Errorf("got %d sets of samples, want 1", sets)
 	}
 }
