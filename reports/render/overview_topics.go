@@ -94,6 +94,8 @@ func worstLossColumn(w *result.WorstCase, m result.LossMeasure) overviewColumn {
 			return format.AtLeastIf(w.IsLowerBoundOfTopic(labels, m), text), records
 		case isProven:
 			return "0 (proven)", 0
+		case w.IsLowerBoundOfTopic(labels, m):
+			return "unknown", 0
 		}
 		return "0 found", 0
 	}

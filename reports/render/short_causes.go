@@ -39,20 +39,9 @@ func causesOfMissedObjectives(set *result.Set) (all []listedCause) {
 		if len(c.Cures) > 0 { // A tested fix replaces the prevention.
 			lines = lines[:len(lines)-1]
 		}
-		brief := format.Count(
-			len(loss.Story),
-			"fault",
-		) + " can " + describeWorstLoss(
-			loss.Found,
-			loss.IsLowerBound,
-			loss.Measure,
-		) +
-			inTopic(
-				loss.Case,
-			) + PrefixIfAny(
-			". Cause: ",
-			firstSentence(loss.Cause),
-		)
+		faults := format.Count(len(loss.Story), "fault")
+		outcome := describeWorstLoss(loss.Found, loss.IsLowerBound, loss.Measure) + inTopic(loss.Case)
+		brief := faults + " can " + outcome + PrefixIfAny(". Cause: ", firstSentence(loss.Cause))
 		all = append(all, listedCause{c, set, lines, brief})
 	}
 	return all

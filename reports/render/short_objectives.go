@@ -69,8 +69,9 @@ func describeObservedBriefly(set *result.Set, o *result.ObjectiveResult) string 
 
 	analysis, name := scenario.AnalysisOf(o.Metric)
 	worst := set.WorstCaseOf(analysis).ScopeOf(name)
+	isProven := o.Basis == result.ByProof || (worst != nil && worst.Loss(result.LossMeasureOf(name)).Bound == 0)
 	switch {
-	case o.Observed == 0 && (o.Basis == result.ByProof || (worst != nil && worst.Loss(result.LossMeasureOf(name)).Bound == 0)):
+	case o.Observed == 0 && isProven && !o.IsLowerBound:
 		return rounded + " (proven)"
 	case worst != nil && !o.IsLowerBound && (o.Verdict == result.Pass || o.Withheld == result.Pass):
 		return rounded + " found"
