@@ -19,6 +19,8 @@ import (
 //   - around the start and end of each fault, and after each change of the metadata, where requests race with a
 //     crash or with a new leader epoch, and
 //   - while the load could form a queue (addLoad).
+//
+// Skipped messages do not advance a broker's garbage collection, whose short pauses therefore fall into those periods.
 
 const (
 	// faultLeadTime is how long before a fault starts or ends the stages are simulated. It covers the messages that are

@@ -47,7 +47,7 @@ func (s testScenario) newLeanRunner(t *testing.T, mode scenario.LeanMode) *testR
 
 var leanCounts = []string{
 	"records.lost.acked", "records.truncated", "records.lost.unconfirmed", "records.lost.expired",
-	"records.lost.buffer", "records.duplicated.produced",
+	"records.lost.buffer", "records.lost.skipped", "records.duplicated.produced",
 }
 
 func TestLeanRunsAgreeWithFullRuns(t *testing.T) {

@@ -98,10 +98,17 @@ func (n *network) sendFromClient(now sim.Time, id msgID) {
 		return
 	}
 	m.wasGrantedCPUCore = false
-	n.transmit(
-		id, n.machines.SpendClientCPU(int(m.to), m.from, now,
-			n.clientCPUTime(m.to, m.from)).Add(n.drawClientDelay(m.to, m.rngIndex)),
-	)
+	done := n.spendClientCPU(now, m.to, m.from)
+	n.transmit(id, done.Add(n.drawClientDelay(m.to, m.rngIndex)))
+}
+
+// spendClientCPU charges a broker's machine for one message of a client that shares it, and returns when that is done.
+func (n *network) spendClientCPU(now sim.Time, broker, client nodeID) sim.Time {
+	roundTrip := n.clientCPUTime(broker, client)
+	if n.lean.isOn {
+		n.lean.addLoad(now, roundTrip/clientCPUPerDirectionDivisor)
+	}
+	return n.machines.SpendClientCPU(int(broker), client, now, roundTrip)
 }
 
 // transmit puts a message on the network. The message leaves the process at ready, leaves the
@@ -470,7 +477,7 @@ func (n *network) receiveAtClient(now sim.Time, id msgID) {
 		return
 	}
 	m.wasGrantedCPUCore = false
-	done := n.machines.SpendClientCPU(int(m.from), m.to, now, n.clientCPUTime(m.from, m.to))
+	done := n.spendClientCPU(now, m.from, m.to)
 	if m.conn >= 0 {
 		last := n.connections.lastArrival(m, true)
 		*last = max(*last, done)

@@ -92,6 +92,7 @@ func (r *Runner) run(ctx context.Context, index int, hooks recorderHooks) (out r
 	w.throughputMeter = r.throughputMeter
 	w.cluster.keepWaits(r.keptWaits)
 	r.keptWaits = WaitSelection{}
+	r.latestWaits = measuredWaits{}
 	w.scraper.begin(w)
 	if rec := hooks.recorder; rec != nil {
 		rec.begin(w)

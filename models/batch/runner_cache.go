@@ -57,7 +57,7 @@ func loadOrSimulate[T any](
 }
 
 // runInputsOf also removes the fleets, whose rate of re-replication only the flow model uses. A scenario and its year
-// then share their samples.
+// then share their samples without faults.
 func runInputsOf(spec *scenario.Spec) *scenario.Spec {
 	inputs := spec.RunInputs()
 	for i := range inputs.Clusters {

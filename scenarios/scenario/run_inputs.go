@@ -26,9 +26,10 @@ func (s *Spec) RunInputs() *Spec {
 		g.Settings = nil
 		g.ClientOptions = nil
 		g.OtherSettings = nil
-		if g.Writer != nil {
-			g.Writer = new(*g.Writer)
-			g.Writer.removeFileDetails()
+		g.Writer = withoutFileDetails(g.Writer)
+		if failing := g.Processing.Failing; failing != nil {
+			g.Processing.Failing = new(*failing)
+			g.Processing.Failing.Writer = withoutFileDetails(failing.Writer)
 		}
 	})
 	in.Faults = editEach(s.Faults, func(f *Fault) { f.Line = 0 })
@@ -65,6 +66,16 @@ func (p *Producer) removeFileDetails() {
 	p.Options = nil
 	p.OtherSettings = nil
 	p.Compression.RatioSourceLine = 0
+}
+
+// withoutFileDetails returns a copy of a group's writer, which may be nil.
+func withoutFileDetails(writer *Producer) *Producer {
+	if writer == nil {
+		return nil
+	}
+	writer = new(*writer)
+	writer.removeFileDetails()
+	return writer
 }
 
 // removeQuestions removes the limits and the further analyses. The metrics of the other objectives remain, because they

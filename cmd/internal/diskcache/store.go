@@ -1,7 +1,7 @@
 // Package diskcache implements cache.Store in a folder, with the store of Go's build cache. That store verifies each
 // entry with a checksum, and is safe for concurrent processes and after a kill.
 //
-// No failure is reported, because a missing entry only costs time. Inputs are stored only as a hash.
+// No failure is reported, because a missing entry only costs time. A key is a hash, and no result has the text of a file.
 package diskcache
 
 import (
