@@ -52,20 +52,23 @@ func (p *resultPair) rowsOfFurtherAnalyses(o *Options) (rows []*rowWithSamples, 
 		if isShortened {
 			heading += " at the shorter retention"
 		}
-		if row := pair.newRowOfExpectedValues(name); row != nil {
-			if a != nil {
-				m := result.LossMeasureOf(name)
-				if restsOnLowerBound(row, a.Loss(m), b.Loss(m)) {
-					missing = append(missing, SkippedMetric{Metric: metric, Reason: onlyLowerBound})
-					continue
-				}
-				heading += describeLowerBounds(a.Loss(m), b.Loss(m))
-			}
-			row.Metric = metric
-			row.CategoryHeading = heading
-			row.IsAtShorterRetention = isShortened
-			rows = append(rows, row)
+		row := pair.newRowOfExpectedValues(name)
+		if row == nil {
+			continue
 		}
+
+		if a != nil {
+			m := result.LossMeasureOf(name)
+			if restsOnLowerBound(row, a.Loss(m), b.Loss(m)) {
+				missing = append(missing, SkippedMetric{Metric: metric, Reason: onlyLowerBound})
+				continue
+			}
+			heading += describeLowerBounds(a.Loss(m), b.Loss(m))
+		}
+		row.Metric = metric
+		row.CategoryHeading = heading
+		row.IsAtShorterRetention = isShortened
+		rows = append(rows, row)
 	}
 	return append(rows, p.rowsByHumanError(o)...), missing
 }

@@ -40,7 +40,7 @@ func (d *decoder) read(v reflect.Value) {
 	case kind == reflect.Array:
 		d.readElements(v)
 	case kind == reflect.Struct:
-		for i := range v.NumField() {
+		for i := range v.NumField() { //nolint:modernize // Value.Fields builds a StructField for each, which is slow
 			d.read(settable(v.Field(i)))
 		}
 	case d.readUint() != 0:

@@ -31,7 +31,7 @@ func appendValue(data []byte, v reflect.Value) []byte {
 	case kind == reflect.Array:
 		return appendElements(data, v)
 	case kind == reflect.Struct:
-		for i := range v.NumField() {
+		for i := range v.NumField() { //nolint:modernize // Value.Fields builds a StructField for each, which is slow
 			data = appendValue(data, v.Field(i))
 		}
 		return data
