@@ -80,9 +80,9 @@ func (s *Study) calculateLogLosses(ctx context.Context, maxFailures int) {
 	s.comparedLogLosses = s.logLosses
 }
 
-// refineLogLosses replaces a first calculation whose error might change a verdict.
+// refineLogLosses replaces a first calculation whose error might change a verdict, or leaves the nines too uncertain.
 func (s *Study) refineLogLosses(ctx context.Context) error {
-	if s.maxDrawnFailures == firstDrawnFailures && !s.mayBeRough() {
+	if s.maxDrawnFailures == firstDrawnFailures && (!s.mayBeRough() || s.hasImpreciseNines()) {
 		s.calculateLogLosses(ctx, budget.DrawnFailures)
 	}
 	return nil

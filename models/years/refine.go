@@ -83,6 +83,19 @@ func (s *Study) mayBeRough() bool {
 	return s.onlyDecidesNines() && s.exceedsObjectivesBy(lead)
 }
 
+// hasImpreciseNines reports whether the nines of an objective are not even known to ± 0.2.
+func (s *Study) hasImpreciseNines() bool {
+	const roughMargin = 0.2
+	return slices.ContainsFunc(s.layout.spec.Objectives, func(o scenario.Objective) bool {
+		d, labels := s.limitedNines(&o)
+		if d == nil {
+			return false
+		}
+		e := s.estimateNines(d, labels)
+		return e.CI95.Low <= result.MaxMeaningfulNines && max(e.Mean-e.CI95.Low, e.CI95.High-e.Mean) > roughMargin
+	})
+}
+
 // limitsOnlyAckedLosses reports whether the scenario has objectives, and all are about acknowledged records.
 func (s *Study) limitsOnlyAckedLosses() bool {
 	isOther := func(o scenario.Objective) bool {
