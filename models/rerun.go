@@ -6,6 +6,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
+	"github.com/kafkasim/kafkasim/sim/cache"
 	"github.com/kafkasim/kafkasim/sim/work"
 )
 
@@ -41,14 +42,20 @@ func RerunCountsOnly(ctx context.Context, spec *scenario.Spec, options Options, 
 	ctx, account := work.Open(ctx)
 	sampler := newSampler(spec, options)
 	flowModel := newFlowModel(spec, sampler)
-	counts, err := flowModel.NewRunner(sampler).SimulateRecordCounts(ctx, number)
+	runner := flowModel.NewRunner(sampler)
+	run, err := cache.Get(ctx, []any{runner.Inputs(), number}, func(ctx context.Context) (result.Replication, error) {
+		counts, err := runner.SimulateRecordCounts(ctx, number)
+		if err != nil {
+			return result.Replication{}, err
+		}
+		return result.Replication{Index: number, Observations: counts.MetricObservations(), Ways: counts.Ways()}, nil
+	})
 	if err != nil {
 		return nil, err
 	}
+
 	builder := result.NewBuilder(newHeader(spec, name, options, flowModel.TimeGrid()))
-	if err := builder.Add(result.Replication{
-		Index: number, Observations: counts.MetricObservations(), Ways: counts.Ways(),
-	}); err != nil {
+	if err := builder.Add(run); err != nil {
 		return nil, err
 	}
 	set := builder.Build()
