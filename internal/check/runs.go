@@ -36,10 +36,19 @@ func (ck *scenarioChecker) simulateCurrentAndBaseline(ctx context.Context, b *Sc
 	ck.worstCaseUse = chooseWorstCaseUse(b, paired)
 
 	err := ck.simulateVersions(ctx, b, in, paired)
-	if err == nil && paired && mixesSearches(in.Current.Set, in.Baseline.Set) {
-		ck.worstCaseUse = study.ForComparison
-		return ck.simulateVersions(ctx, b, in, paired)
+	if err != nil || !paired || in.IsUnfinished() || !mixesSearches(in.Current.Set, in.Baseline.Set) {
+		return err
 	}
+
+	ck.worstCaseUse = study.ForComparison
+	again := *in
+	err = ck.simulateVersions(ctx, b, &again, paired)
+	if errors.Is(err, errMaxTimeExceeded) || (err == nil && again.IsUnfinished()) {
+		in.Baseline.Set = new(*in.Baseline.Set)
+		in.Baseline.Set.Partial = true // The verdicts remain, but the comparison is inconclusive.
+		return nil
+	}
+	*in = again
 	return err
 }
 
@@ -86,18 +95,18 @@ func chooseWorstCaseUse(b *Scenario, isPaired bool) study.WorstCaseUse {
 	return study.ForComparison
 }
 
-// mixesSearches reports whether some worst losses come from the full search and others from the short list, which would
-// hide a regression.
+// mixesSearches reports whether a worst loss comes from the full search in one version and from the short list in the
+// other, which could hide a regression.
 func mixesSearches(current, baseline *result.Set) bool {
-	hasFull := false
-	hasShort := false
-	for _, whole := range slices.Concat(current.WorstCases, baseline.WorstCases) {
-		for _, w := range whole.Scopes() {
-			hasFull = hasFull || (!w.Total.IsLowerBound && w.Total.Bound != 0)
-			hasShort = hasShort || w.Total.IsLowerBound
+	for i := range min(len(current.WorstCases), len(baseline.WorstCases)) {
+		for _, now := range current.WorstCases[i].Scopes() {
+			was := baseline.WorstCases[i].ScopeOf(now.Labels())
+			if was != nil && was.Total.IsLowerBound != now.Total.IsLowerBound {
+				return true
+			}
 		}
 	}
-	return hasFull && hasShort
+	return false
 }
 
 // simulateBaseline simulates the baseline's version of a scenario with the current seed and the
