@@ -79,13 +79,12 @@ func withoutFileDetails(writer *Producer) *Producer {
 }
 
 // removeQuestions removes the limits and the further analyses. The metrics of the other objectives remain, because they
-// select the waits that a run measures.
+// select the waits that a run measures. So do the limits of the worst case, which can lower a run's loss bound.
 func (s *Spec) removeQuestions() {
 	s.ReducedRuns = 0
 	s.MayAddRuns = false
 	s.Precision = nil
 	s.YearFaults = nil
-	s.WorstCase = WorstCaseLimits{}
 	s.Alerts = nil
 	s.Objectives = measuredPartOf(s.Objectives)
 	s.Expectations = measuredPartOf(s.Expectations)

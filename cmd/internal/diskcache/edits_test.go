@@ -220,6 +220,17 @@ func TestEditedLimitSimulatesNothing(t *testing.T) {
 	}
 }
 
+// They decide whether the bound for any few faults lowers a run's own loss bound.
+func TestLimitsOfTheWorstCaseAreInTheKey(t *testing.T) {
+	t.Parallel()
+	store := mustOpen(t, t.TempDir())
+	original := file{text: smallText}.with("cluster.zones=3")
+	edited := original.with("worst_case={zones: true}")
+	if store.KeyOf(original.mustParse(t).RunInputs()) == store.KeyOf(edited.mustParse(t).RunInputs()) {
+		t.Error("the keys are equal")
+	}
+}
+
 // The second crash is skipped, because its broker is down.
 func TestWarningQuotesTheCurrentLineOfAFault(t *testing.T) {
 	t.Parallel()
