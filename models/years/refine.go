@@ -86,14 +86,27 @@ func (s *Study) mayBeRough() bool {
 // hasImpreciseNines reports whether the nines of an objective are not even known to ± 0.2.
 func (s *Study) hasImpreciseNines() bool {
 	const roughMargin = 0.2
+	isImprecise := func(e result.NinesEstimate) bool {
+		return e.CI95.Low <= result.MaxMeaningfulNines && max(e.Mean-e.CI95.Low, e.CI95.High-e.Mean) > roughMargin
+	}
 	return slices.ContainsFunc(s.layout.spec.Objectives, func(o scenario.Objective) bool {
 		d, labels := s.limitedNines(&o)
-		if d == nil {
-			return false
-		}
-		e := s.estimateNines(d, labels)
-		return e.CI95.Low <= result.MaxMeaningfulNines && max(e.Mean-e.CI95.Low, e.CI95.High-e.Mean) > roughMargin
+		return d != nil && slices.ContainsFunc(s.judgedNines(d, labels), isImprecise)
 	})
+}
+
+// judgedNines returns the estimates that must meet an objective. Without labels, those of all topics must too.
+func (s *Study) judgedNines(d *result.Durability, labels string) (all []result.NinesEstimate) {
+	scopes := []string{labels}
+	if labels == "" {
+		scopes = append(scopes, tally.TopicLabels(s.layout.spec)...)
+	}
+	for _, scope := range scopes {
+		if s.metrics.indexOf(d.Total+scope) >= 0 {
+			all = append(all, s.estimateNines(d, scope))
+		}
+	}
+	return all
 }
 
 // limitsOnlyAckedLosses reports whether the scenario has objectives, and all are about acknowledged records.
@@ -124,15 +137,9 @@ func (s *Study) exceedsObjectivesBy(lead float64) (isFar bool) {
 		if d == nil {
 			continue
 		}
-
-		scopes := []string{labels}
-		if labels == "" { // Every topic must meet it.
-			scopes = append(scopes, tally.TopicLabels(s.layout.spec)...)
-		}
-		for _, scope := range scopes {
-			if s.metrics.indexOf(d.Total+scope) >= 0 && s.estimateNines(d, scope).Mean < o.Value+lead {
-				return false
-			}
+		isNear := func(e result.NinesEstimate) bool { return e.Mean < o.Value+lead }
+		if slices.ContainsFunc(s.judgedNines(d, labels), isNear) {
+			return false
 		}
 		isFar = true
 	}
