@@ -121,7 +121,7 @@ func TestAutoscaledGroupHasItsUsualBacklogAtAnIncident(t *testing.T) {
 	const at = 15 * time.Hour
 	x := &incident{faults: []scenario.Fault{{Kind: scenario.BrokerCrash, At: at}}}
 	model := s.flowModelAround(nil, 24*time.Hour, s.scaling.periodsAround(s.layout.spec, x, 0))
-	run, _, err := s.summarize(t.Context(), model, 0, 0)
+	run, err := model.NewRunner(s.Sampler).Summarize(t.Context(), 0, 0)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,11 +10,13 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/latency"
 	"github.com/kafkasim/kafkasim/models/flow/regions"
 	"github.com/kafkasim/kafkasim/models/flow/stagetest"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 )
 
 func newStage(t *testing.T, s *stagetest.Stages) *Stage {
 	t.Helper()
+	s.Run.ScenarioOmissions = func() []result.Omission { return nil }
 	s.SimulateClients(t)
 	lag := &latency.Stage{Input: latency.Input{Run: s.Run, Producers: s.Producers, Consumers: s.Consumers}}
 	lag.Collect()
