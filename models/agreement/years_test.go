@@ -84,7 +84,7 @@ func checkIntervalCoverage(t *testing.T, downtime string, maxCoverage float64) {
 			}
 		}
 		t.Logf("%s: %.5g on average; %d of %d intervals hold it", name, means[i], covered, n)
-		if float64(covered) < 0.9*float64(n) || float64(covered) > maxCoverage*float64(n) {
+		if float64(covered) < 0.9*float64(n) || !(float64(covered) <= maxCoverage*float64(n)) {
 			t.Errorf("%s: %d of %d intervals hold what all come to", name, covered, n)
 		}
 	}

@@ -74,7 +74,7 @@ func TestOnlyAnOpenVerdictGetsTheFullSearch(t *testing.T) {
 	// The short list meets this limit, and the bound does not.
 	w := search("loss.worst.acked{topic=u,faults=1} <= " + strconv.Itoa(int(failed.Acked.Found)))
 	if open := w.Topics[0]; open.Acked.IsLowerBound || open.Tried <= failed.Tried ||
-		open.Acked.Found < failed.Acked.Found {
+		!(open.Acked.Found >= failed.Acked.Found) {
 		t.Errorf("%d sequences give %+v, and the %d of the short list lose %g records",
 			open.Tried, open.Acked, failed.Tried, failed.Acked.Found)
 	}
