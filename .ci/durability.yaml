@@ -815,14 +815,14 @@ scenarios:
   figures:
     consumers.time: 567,648,000 member-s
     durability.acked.nines: "15"
-    durability.end_to_end.nines: "7.433"
+    durability.end_to_end.nines: "7.697"
     durability.stored.nines: "8.835"
-    produce.availability: 99.999936 %
-    produce.stall: 9.839 s
+    produce.availability: 99.999934 %
+    produce.stall: 10.12 s
     records.generated: 378,432,000,000
     records.lost.acked: "5.0e-07"
-    records.lost.buffer: 10,281
-    records.lost.expired: 3,672
+    records.lost.buffer: 4,004
+    records.lost.expired: 3,606
   text: |
     # Question: How durable is a cluster over a year?
     #
