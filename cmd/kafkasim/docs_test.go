@@ -159,11 +159,6 @@ func commandStubs() []commandStub {
 			"it takes a minute; costs.txtar calculates the same page",
 			"",
 		},
-		{
-			`^bin/kafkasim run payments-across-regions --report `,
-			"it takes half a minute; pipeline_job.txtar writes the page at a low rate",
-			"",
-		},
 		{`^kafka-producer-perf-test.sh `, "it needs a cluster", ""},
 		{`^promtool `, "it needs Prometheus", ""},
 		{`^curl .* http://prometheus:9090/`, "it needs a cluster's Prometheus", ""},

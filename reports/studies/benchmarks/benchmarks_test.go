@@ -5,7 +5,6 @@ import (
 	"math"
 	"os"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -20,11 +19,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-const (
-	pagePath    = "../../../docs/benchmarks.md"
-	tableHeader = "| Source | Case | Figure | Published | Predicted | Ratio | Flow ratio | Note |\n" +
-		"|---|---|---|--:|--:|--:|--:|---|\n"
-)
+const pagePath = "../../../docs/benchmarks.md"
 
 // A benchmark is one entry of published.yaml.
 type benchmark struct {
@@ -116,8 +111,22 @@ func (f *figure) predict(spec *scenario.Spec, set *result.Set) (label string, va
 	return label, value, math.Abs(value/f.Published-1) <= 0.25
 }
 
-// compare checks a benchmark against its targets, and returns its rows of the table.
-func (b *benchmark) compare(t *testing.T) string {
+// A score is one model's prediction divided by the published figure.
+type score struct {
+	ratio       float64
+	meetsTarget bool
+}
+
+// A comparison holds the scores of both models for one published figure.
+type comparison struct {
+	source, name, label string
+	isFitted            bool
+	batch, flow         score
+	note                string // the explanation of the batch model's miss
+}
+
+// compare checks a benchmark against its targets, and returns the scores of its figures.
+func (b *benchmark) compare(t *testing.T) []comparison {
 	t.Helper()
 	var spec, flowSpec *scenario.Spec
 	var set, flowSet *result.Set
@@ -129,7 +138,7 @@ func (b *benchmark) compare(t *testing.T) string {
 		spec, set = b.simulate(t, "batch")
 		flowSpec, flowSet = b.simulate(t, "flow", "duration=120s")
 	}
-	var rows strings.Builder
+	var all []comparison
 	for _, f := range b.Figures {
 		label, value, meetsTarget := f.predict(spec, set)
 		_, flowValue, flowMeetsTarget := f.predict(flowSpec, flowSet)
@@ -137,26 +146,18 @@ func (b *benchmark) compare(t *testing.T) string {
 			t.Errorf("the caveats on %.3g ms and %.3g ms do not both cover the published p99 of %g ms",
 				value, flowValue, f.Published)
 		}
-		var notes []string
-		if f.Fitted {
-			notes = append(notes, "fitted")
+		c := comparison{
+			source: b.Source, name: b.Case, label: label, isFitted: f.Fitted,
+			batch: score{value / f.Published, meetsTarget},
+			flow:  score{flowValue / f.Published, flowMeetsTarget},
 		}
 		if !meetsTarget {
-			notes = append(notes, b.explainMiss(t, &f, value))
+			c.note = b.explainMiss(t, &f, value)
 		}
-		rounded, _ := strconv.ParseFloat(fmt.Sprintf("%.3g", value), 64)
-		fmt.Fprintf(&rows, "| %s | %s | %s | %g | %g | %s | %s | %s |\n", b.Source, b.Case, label, f.Published, rounded,
-			f.formatRatio(value, meetsTarget), f.formatRatio(flowValue, flowMeetsTarget), strings.Join(notes, "; "))
+		t.Logf("%s: published %g, batch model %.3g, flow model %.3g", label, f.Published, value, flowValue)
+		all = append(all, c)
 	}
-	t.Log(rows.String())
-	return rows.String()
-}
-
-func (f *figure) formatRatio(value float64, meetsTarget bool) string {
-	if meetsTarget {
-		return fmt.Sprintf("%.2f", value/f.Published)
-	}
-	return fmt.Sprintf("**%.2f**", value/f.Published)
+	return all
 }
 
 // explainMiss checks that the page explains a miss, and that the explanation narrows it.
@@ -190,12 +191,79 @@ func TestQuickBenchmarks(t *testing.T) {
 
 func TestBenchmarkTable(t *testing.T) {
 	effort.Long(t)
-	var table strings.Builder
+	var all []comparison
 	for _, b := range readBenchmarks(t) {
-		t.Run(b.Source+" "+b.Case, func(t *testing.T) { table.WriteString(b.compare(t)) })
+		t.Run(b.Source+" "+b.Case, func(t *testing.T) { all = append(all, b.compare(t)...) })
 	}
-	page := string(readFile(t, pagePath))
-	before, rest, _ := strings.Cut(page, tableHeader)
-	_, after, _ := strings.Cut(rest, "\n\n")
-	golden.File(t, pagePath, before+tableHeader+table.String()+"\n"+after)
+	golden.Section(
+		t,
+		pagePath,
+		"ratios",
+		summaryTable(all)+"\nThe batch model misses these figures:\n\n"+missTable(all),
+	)
+}
+
+// summaryTable returns a Markdown table with one row for each kind of figure.
+func summaryTable(all []comparison) string {
+	var labels []string
+	for _, c := range all {
+		if !slices.Contains(labels, c.label) {
+			labels = append(labels, c.label)
+		}
+	}
+
+	var table strings.Builder
+	table.WriteString(
+		"| Figure | Cases | Fitted | Batch model: on target | Ratios | Flow model: on target | Ratios |\n",
+	)
+	table.WriteString("|---|--:|--:|--:|--:|--:|--:|\n")
+	for _, label := range labels {
+		var batch, flow []score
+		fitted := 0
+		for _, c := range all {
+			if c.label != label {
+				continue
+			}
+			batch = append(batch, c.batch)
+			flow = append(flow, c.flow)
+			if c.isFitted {
+				fitted++
+			}
+		}
+		fmt.Fprintf(
+			&table,
+			"| %s | %d | %d | %s | %s |\n",
+			label,
+			len(batch),
+			fitted,
+			scoreCells(batch),
+			scoreCells(flow),
+		)
+	}
+	return table.String()
+}
+
+// scoreCells returns two table cells: how many scores meet their target, and the range of their ratios.
+func scoreCells(scores []score) string {
+	var ratios []float64
+	met := 0
+	for _, s := range scores {
+		ratios = append(ratios, s.ratio)
+		if s.meetsTarget {
+			met++
+		}
+	}
+	return fmt.Sprintf("%d | %.2f to %.2f", met, slices.Min(ratios), slices.Max(ratios))
+}
+
+// missTable returns a Markdown table of the figures for which the batch model misses its target.
+func missTable(all []comparison) string {
+	var table strings.Builder
+	table.WriteString("| Source | Case | Figure | Ratio | Note |\n|---|---|---|--:|---|\n")
+	for _, c := range all {
+		if !c.batch.meetsTarget {
+			fmt.Fprintf(&table, "| %s | %s | %s | %.2f | %s |\n", c.source, c.name, c.label, c.batch.ratio, c.note)
+		}
+	}
+	return table.String()
 }

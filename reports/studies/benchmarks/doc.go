@@ -1,3 +1,3 @@
 // Package benchmarks holds published Kafka benchmarks as scenarios. Its test compares them with the
-// models and generates the table in docs/benchmarks.md (make golden).
+// models and generates the tables in docs/benchmarks.md (make golden).
 package benchmarks
