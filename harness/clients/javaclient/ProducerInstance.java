@@ -3,6 +3,7 @@ package kafkasim;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -14,7 +15,8 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * One producer instance: a KafkaProducer and its scheduled records. The load is open-loop: a record is due at its
- * scheduled time even if the client is blocked.
+ * scheduled time even if the client is blocked. As in the models, each record has its own caller, who waits for
+ * max.block.ms from that time. One thread stands for all callers, so that the records stay in order.
  */
 final class ProducerInstance {
 	/** The shortest sleep of the generator thread. Records that become due within it are sent together. */
@@ -44,11 +46,16 @@ final class ProducerInstance {
 	private long commitDeadline;
 	/** When the generator thread became ready for the next record. */
 	private long idleSince;
+	private final long maxBlockNanos;
+	/** The client's total wait for buffer space, and that total when no record was overdue. */
+	private long bufferWaitNanos;
+	private long bufferWaitOnSchedule;
 	private Thread generator;
 	private int nextIndex;
 
-	ProducerInstance(KafkaProducer<byte[], byte[]> client, int instanceIndex, Plan plan, Journal journal, BooleanSupplier stopping) {
+	ProducerInstance(KafkaProducer<byte[], byte[]> client, long maxBlockMillis, int instanceIndex, Plan plan, Journal journal, BooleanSupplier stopping) {
 		this.client = client;
+		this.maxBlockNanos = TimeUnit.MILLISECONDS.toNanos(maxBlockMillis);
 		this.partitioner = plan.partitioner() == null ? null : new HealthAwarePartitioner(plan.partitioner());
 		this.producer = plan.index();
 		this.instanceIndex = instanceIndex;
@@ -100,6 +107,9 @@ final class ProducerInstance {
 				endTransaction();
 			}
 			long now = Clock.now();
+			if (scheduled.intended > now) {
+				bufferWaitOnSchedule = bufferWaitNanos;
+			}
 			if (scheduled.intended > now && !Clock.sleepUntil(Math.max(scheduled.intended, now + MIN_SLEEP_NANOS), stopping) || stopping.getAsBoolean()) {
 				break;
 			}
@@ -126,6 +136,7 @@ final class ProducerInstance {
 			client.abortTransaction();
 		}
 		commitDeadline = 0;
+		bufferWaitOnSchedule = bufferWaitNanos;
 		idleSince = Clock.now();
 	}
 
@@ -135,6 +146,9 @@ final class ProducerInstance {
 		sent.late = sent.at - Math.max(scheduled.intended, idleSince);
 		journal.append(sent);
 		try {
+			if (Math.min(sent.at - scheduled.intended, bufferWaitNanos - bufferWaitOnSchedule) > maxBlockNanos) {
+				throw new TimeoutException("the record has waited for max.block.ms behind earlier ones");
+			}
 			partitionAndSend(record, (metadata, failure) -> recordOutcome(scheduled, metadata, failure));
 		} catch (KafkaException failure) {
 			recordOutcome(scheduled, null, failure);
@@ -142,6 +156,7 @@ final class ProducerInstance {
 		JournalEntry admitted = new JournalEntry(JournalEntry.Kind.ADMITTED, scheduled);
 		if (admitted.at - sent.at > BLOCKED_SEND_NANOS) {
 			journal.append(admitted);
+			bufferWaitNanos = maxBlockNanos > 0 ? (long) metric("bufferpool-wait-time-ns-total") : 0;
 		}
 		idleSince = admitted.at;
 	}
@@ -195,7 +210,11 @@ final class ProducerInstance {
 	}
 
 	double requestCount() {
-		return client.metrics().values().stream().filter(m -> m.metricName().name().equals("request-total") && m.metricName().group().equals("producer-metrics"))
+		return metric("request-total");
+	}
+
+	private double metric(String name) {
+		return client.metrics().values().stream().filter(m -> m.metricName().name().equals(name) && m.metricName().group().equals("producer-metrics"))
 			.mapToDouble(m -> (double) m.metricValue()).sum();
 	}
 

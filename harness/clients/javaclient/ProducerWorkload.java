@@ -3,10 +3,13 @@ package kafkasim;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /** Runs all instances of one producer. */
 final class ProducerWorkload implements Main.Workload {
+	private static final String DEFAULT_MAX_BLOCK_MILLIS = ProducerConfig.configDef().defaultValues().get(ProducerConfig.MAX_BLOCK_MS_CONFIG).toString();
+
 	private final Journal journal;
 	private final List<ProducerInstance> instances = new ArrayList<>();
 	private final boolean transactional;
@@ -17,7 +20,8 @@ final class ProducerWorkload implements Main.Workload {
 		transactional = plan.transactionNanos() > 0;
 		for (var settings : plan.clientConfigs()) {
 			var client = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
-			instances.add(new ProducerInstance(client, instances.size(), plan, journal, () -> stopping));
+			long maxBlockMillis = Long.parseLong(String.valueOf(settings.getOrDefault(ProducerConfig.MAX_BLOCK_MS_CONFIG, DEFAULT_MAX_BLOCK_MILLIS)));
+			instances.add(new ProducerInstance(client, maxBlockMillis, instances.size(), plan, journal, () -> stopping));
 		}
 	}
 
