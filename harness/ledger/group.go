@@ -67,6 +67,7 @@ type partitionConsumptionState struct {
 	committedOffset      int64 // committed offset, or unknownOffsetOrPartition if there is none
 	isConsumptionStopped bool  // true if the partition has not been consumed since stoppedAt
 	stoppedAt            scenarioTime
+	assignedAt           scenarioTime
 	lastLagSample        lagSample         // the high watermark and the group's offsets at the latest watermark sample
 	uncommittedEntries   []*journal.Entry  // records processed in transactions that are still open
 	standby              *standbyPartition // nil unless the partition is in the standby of a failover

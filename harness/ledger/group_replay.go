@@ -48,6 +48,7 @@ func (a *runAnalyzer) applyJournalEntry(b *groupLedger, e *groupEvent) {
 	switch e.entry.Kind { //nolint:exhaustive // other entries do not change a partition's consumption state
 	case journal.PartitionAssigned:
 		s.ownerMemberIndex = e.memberIndex
+		s.assignedAt = e.at
 		s.needsPosition = true
 		s.position = max(s.committedOffset, a.partitionLedgerOf(b.partitions[partitionIndex]).log.startOffset)
 	case journal.PartitionRevoked, journal.PartitionLost:
@@ -226,7 +227,7 @@ func (g *groupLedger) finalPosition(at Partition) int64 {
 	return max(committed, 0)
 }
 
-// markResumed ends a partition's consumption pause, because its owner has received records from it.
+// markResumed ends a partition's consumption pause, because its owner is reading it.
 func (g *groupLedger) markResumed(s *partitionConsumptionState, at scenarioTime) {
 	if !s.isConsumptionStopped {
 		return
@@ -235,5 +236,14 @@ func (g *groupLedger) markResumed(s *partitionConsumptionState, at scenarioTime)
 	if s.stoppedAt >= 0 {
 		g.hasConsumptionPause = true
 		g.longestConsumptionPause = max(g.longestConsumptionPause, at-s.stoppedAt)
+	}
+}
+
+// resumeIfNothingToRead ends a pause at the partition's assignment, if a high watermark that was certainly read after it
+// shows no record for the new owner. No client reports an empty fetch.
+func (g *groupLedger) resumeIfNothingToRead(s *partitionConsumptionState, sample *watermarkSample) {
+	hasNewOwner := s.ownerMemberIndex != noOwner && s.assignedAt >= s.stoppedAt
+	if hasNewOwner && sample.at-s.assignedAt > maxLagSampleAge && sample.highWatermark <= s.position {
+		g.markResumed(s, s.assignedAt)
 	}
 }

@@ -57,6 +57,7 @@ func (a *runAnalyzer) updateLagSamples(now scenarioTime) {
 				a.applyGroupEventsUntil(b, l.at)
 				s := &b.partitionStates[partitionIndex]
 				s.lastLagSample = lagSample{true, l.at, l.highWatermark, s.position, max(s.committedOffset, 0)}
+				b.resumeIfNothingToRead(s, l)
 			}
 		}
 	}

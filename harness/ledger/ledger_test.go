@@ -250,6 +250,21 @@ func TestRebalancePauseStartsWhenConsumerIsPaused(t *testing.T) {
 	}
 }
 
+// The owner of an empty partition gives it up at 2 s, and another member gets it at 5 s.
+func TestRebalancePauseEndsIfTheNewOwnerHasNothingToRead(t *testing.T) {
+	t.Parallel()
+	s := newBasicRun(t, "all", "[]")
+	s.addProducer(0).shutDown()
+	former := s.addConsumer(1, 0)
+	former.addEntry(-2*time.Second, journal.Entry{Kind: journal.FirstFetchAfterAssignment, Partition: 0})
+	former.addEntry(millis(2000), journal.Entry{Kind: journal.PartitionRevoked, Partition: 0, GroupGeneration: 1})
+	former.shutDown()
+	successor := s.addConsumer(2)
+	successor.addEntry(millis(5000), journal.Entry{Kind: journal.PartitionAssigned, Partition: 0, GroupGeneration: 2})
+	successor.shutDown()
+	s.analyzeWithIdleClients().checkMetricValues(map[string]float64{"rebalance.pause{group=g}": 3})
+}
+
 // The only owner of partition 0 gives it up at 2 s, and no member takes it over.
 func TestRebalancePauseThatOutlastsTheRunCountsIfRecordsWait(t *testing.T) {
 	t.Parallel()

@@ -170,7 +170,8 @@ func (cl *clients) bufferFetchedData(now sim.Time, i memberID, o *ownedPartition
 
 // endRebalancePause ends the pause of a partition whose owner has fetched from it successfully. A fetch
 // that had to wait for a new record ends the pause when it was sent, because the partition was being
-// consumed from then on.
+// consumed from then on. A former leader that has not learned of its successor answers without the
+// partition's new records, which does not end the pause.
 func (cl *clients) endRebalancePause(
 	now sim.Time,
 	m *memberState,
@@ -180,6 +181,11 @@ func (cl *clients) endRebalancePause(
 ) {
 	since := &cl.cluster.consumers.groups[m.groupIndex].consumptionStoppedAt[o.groupPartitionIndex]
 	if *since == sim.Never || o.isConsumptionStopped {
+		return
+	}
+	leader, hasLeader := cl.cluster.leaderOf(o.partition)
+	knowsLeader := hasLeader && leader.broker == m.leaderByPartition[o.groupPartitionIndex]
+	if p.endEntryIndex == p.firstEntryIndex && !knowsLeader {
 		return
 	}
 	end := now
