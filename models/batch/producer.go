@@ -555,17 +555,18 @@ func (cl *clients) wouldMissDisconnect(i producerID, broker nodeID) bool {
 		!p.stateMachine.HasRequestsInFlight(kafka.BrokerID(broker+1))
 }
 
-// closeUnlistedProducerConns closes a producer's idle connections to dead brokers that are
-// missing from a metadata response (client.go updateBrokers). responder is the broker that sent the
-// response.
+// closeUnlistedProducerConns closes a producer's idle connections to dead brokers that are missing from the metadata
+// sent by responder. franz-go also closes those to a running broker, which fails their requests in flight (client.go
+// updateBrokers, stopForever).
 func (cl *clients) closeUnlistedProducerConns(now sim.Time, i producerID, responder nodeID) {
 	for b := range cl.topology.clusterOf(responder).brokerNodes() {
 		p := &cl.cluster.producers[i]
 		inc := p.connectedIncarnationByBroker[b]
 		isDead := inc == closedByBroker || (inc != notConnected && cl.net.processes[b].lastDeadIncarnation >= inc)
-		if isDead && !cl.isBrokerInMetadata(responder, b) && cl.wouldMissDisconnect(i, b) {
+		closesAny := inc != notConnected && cl.kgoClientOf(cl.producerNode(i)) != nil
+		if !cl.isBrokerInMetadata(responder, b) && (closesAny || (isDead && cl.wouldMissDisconnect(i, b))) {
 			cl.closeProducerConnection(i, b)
-			cl.logProducerDisconnect(now, i, b, false)
+			cl.logProducerDisconnect(now, i, b, !isDead)
 			cl.applyProducerEffects(now, i,
 				p.stateMachine.OnDisconnected(now, kafka.BrokerID(b+1), cl.producerEffectBuffer[:0]))
 		}
