@@ -113,7 +113,7 @@ func (s *session) verifyCommand() *cobra.Command {
 			"regions (two clusters and MirrorMaker 2), share (share groups), streams (Kafka Streams) or all")
 	flags.IntVar(&o.seriesCount, "count", defaultSeriesCount,
 		fmt.Sprintf("draw `N` cases for --suite generated; the default is %d for --suite loaded, and %d for losses",
-			verify.MinLoadedScenarios, defaultLossCount))
+			suite.LoadedCaseCount, defaultLossCount))
 	flags.IntVar(&o.measuredRepetitions, "repetitions", defaultMeasuredRepetitions,
 		"run each scenario `N` times on real Kafka")
 	flags.IntVar(&o.maxRetries, "repeat-disturbed", 2,

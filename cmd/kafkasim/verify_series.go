@@ -51,7 +51,7 @@ func (o *verifyOptions) setSeriesDefaults(isSet func(flag string) bool) {
 		setDefault("runs", &o.simulatedRunCount, defaultLossRunCount)
 	}
 	if o.isLoadedSuite() {
-		setDefault("count", &o.seriesCount, verify.MinLoadedScenarios)
+		setDefault("count", &o.seriesCount, suite.LoadedCaseCount)
 		setDefault("repetitions", &o.measuredRepetitions, 1)
 		setDefault("repeat-disturbed", &o.maxRetries, 0) // The load itself delays the clients.
 		setDefault("runs", &o.simulatedRunCount, defaultLoadedRunCount)

@@ -26,16 +26,42 @@ const (
 // An incident is the kind of failure in a loaded scenario.
 type incident int
 
-// The incidents take turns. Their number is odd, so each gets both kinds of windows.
 const (
 	crash incident = iota
 	cutOffLeader
 	lostDisk
 	rollingRestart
 	uncleanElection
+	slowNetwork
+	noIncident
+	deployment // of the consumers
 )
 
-const incidentCount = int(uncleanElection) + 1
+// A loadedCase is an incident, and the acks of the large topic.
+type loadedCase struct {
+	incident incident
+	acks     string
+}
+
+// loadedCases take turns. Those that can lose records come with both acks, and so with both kinds of windows.
+var loadedCases = [...]loadedCase{
+	{crash, "1"},
+	{cutOffLeader, "1"},
+	{lostDisk, "1"},
+	{rollingRestart, "1"},
+	{uncleanElection, "1"},
+	{crash, "all"},
+	{cutOffLeader, "all"},
+	{lostDisk, "all"},
+	{rollingRestart, "all"},
+	{uncleanElection, "all"},
+	{slowNetwork, "all"},
+	{noIncident, "all"},
+	{deployment, "all"},
+}
+
+// LoadedCaseCount is the length of a series that has each case of the loaded suite once.
+const LoadedCaseCount = len(loadedCases)
 
 // HasCoarseWindows reports whether the default answer for a loaded case must use a coarse copy, as it would at a
 // higher load.
@@ -45,7 +71,7 @@ func HasCoarseWindows(number int) bool { return number%2 == 0 }
 // and a busy group for each.
 func drawLoaded(seed uint64, number int, check func(*scenario.Spec) error) (string, error) {
 	g := &generator{random: rng.New(rng.DeriveSeed(seed, uint64(number)), "suite", "loaded"), check: check}
-	kind := incident((number - 1) % incidentCount)
+	c := loadedCases[(number-1)%LoadedCaseCount]
 	base := draft{
 		name: Loaded.Names(seed, number)[0], seed: seed, warmup: loadedWarmup, recovery: loadedRecovery,
 		drain: "2 min", runs: 6,
@@ -54,24 +80,22 @@ func drawLoaded(seed uint64, number int, check func(*scenario.Spec) error) (stri
 	}
 
 	d, err := g.drawUntilAccepted(base, maxLoadedDraws, func(d *draft) {
-		g.addLoadedWorkload(d, kind, number)
-		g.addIncident(d, kind)
+		g.addLoadedWorkload(d, c, number)
+		g.addIncident(d, c.incident)
 	})
 	return d.text(), err
 }
 
-// addLoadedWorkload keeps Kafka's default timeouts, and changes acks with each round of incidents. Every third case has
-// an autoscaler on lag, and every third has clicks without keys, which move to the other partitions while a
-// broker is unavailable.
-func (g *generator) addLoadedWorkload(d *draft, kind incident, number int) {
+// addLoadedWorkload keeps Kafka's default timeouts. Every third case has an autoscaler on lag, and every third has
+// clicks without keys, which move to the other partitions while a broker is unavailable.
+func (g *generator) addLoadedWorkload(d *draft, c loadedCase, number int) {
 	const paymentsRate = 1000
 	clicksRate := minLoadedRate - paymentsRate + 1000*g.random.IntN((maxLoadedRate-minLoadedRate)/1000+1)
 
 	d.cluster = mapOf("brokers: 3, controllers: 1, hardware: container", "features: {eligible_leader_replicas: true}",
 		configOf("min.insync.replicas: 2", "offsets.topic.num.partitions: 3"))
-	acks := []string{"1", "all"}[(number-1)/incidentCount%2]
 	clicksConfig := ""
-	if kind == uncleanElection {
+	if c.incident == uncleanElection {
 		clicksConfig = configOf("min.insync.replicas: 1", "unclean.leader.election.enable: true")
 	}
 	d.topics = []string{
@@ -81,20 +105,21 @@ func (g *generator) addLoadedWorkload(d *draft, kind incident, number int) {
 
 	routing := "client: " + pick(g, "java", "franz-go") + ", keys: {count: 100000}"
 	timeout := ""
-	if number%3 == 0 {
+	if number%3 == 0 || c.incident == noIncident {
 		routing = "client: java"
 		timeout = "partitioner.availability.timeout.ms: 1000"
 	}
 	d.producers = []string{
 		mapOf("name: web, topic: clicks, instances: 2", fmt.Sprintf("rate: %d/s", clicksRate), "record_size: 100 B",
-			routing, configOf("acks: "+acks, "linger.ms: "+pick(g, "20", "50"), timeout)),
+			routing, configOf("acks: "+c.acks, "linger.ms: "+pick(g, "20", "50"), timeout)),
 		mapOf("name: checkout, topic: payments", fmt.Sprintf("rate: %d/s", paymentsRate), "record_size: 200 B",
 			"client: "+pick(g, "java", "franz-go", "librdkafka"), "keys: {count: 10000}",
 			configOf("acks: all", "linger.ms: 20")),
 	}
 
 	autoscaler := ""
-	if number%3 == 1 { // Automatic commits leave up to 5 s of traffic as lag, which must not add a consumer.
+	if number%3 == 1 && c.incident != deployment { // The harness cannot restart autoscaled consumers.
+		// Automatic commits leave up to 5 s of traffic as lag, which must not add a consumer.
 		autoscaler = fmt.Sprintf("autoscaler: {kind: keda, lag_threshold: %d, min: 2, max: 4}", 3*clicksRate)
 	}
 	d.groups = []string{
@@ -137,5 +162,10 @@ func (g *generator) addIncident(d *draft, kind incident) {
 		const alone = 60
 		add(0, "kind: partition, between: [[%s], [other brokers]], duration: %d s", broker, alone)
 		add(alone, "kind: broker_crash, target: %s, duration: %d s", broker, seconds-alone)
+	case slowNetwork:
+		add(0, "kind: network_delay, target: %s, delay: %d ms, duration: %d s", broker, pick(g, 25, 50, 100), seconds)
+	case deployment: // Each of the two consumers restarts in its half of the time.
+		add(0, "kind: rolling_restart, target: members of sessions, duration: 5 s, pause: %d s", seconds/2-15)
+	case noIncident:
 	}
 }

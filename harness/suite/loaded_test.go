@@ -8,12 +8,13 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/harness/smallcopy"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 func TestLoadedScenariosAreBusyAndRunAtFullSize(t *testing.T) {
 	t.Parallel()
 	seen := map[string]bool{}
-	for number := 1; number <= 10; number++ {
+	for number := 1; number <= LoadedCaseCount; number++ {
 		text, err := drawLoaded(7, number, checkVerifiable)
 		if err != nil {
 			t.Fatal(err)
@@ -38,15 +39,21 @@ func TestLoadedScenariosAreBusyAndRunAtFullSize(t *testing.T) {
 			}
 		}
 
-		last := spec.Faults[len(spec.Faults)-1].Kind
+		last := "quiet"
+		for _, f := range spec.Faults {
+			last = fmt.Sprint(f.Kind, f.Target.Kind == scenario.TargetGroupMember)
+		}
+		if last == "quiet" && spec.Producers[0].Keys.Count > 0 {
+			t.Errorf("the quiet scenario %s has keys", spec.Name)
+		}
 		seen[fmt.Sprint(len(spec.Faults), last, HasCoarseWindows(number))] = true
 		seen[fmt.Sprint(len(spec.Faults), last, " acks ", spec.Producers[0].Config.Acks)] = true
 		seen[fmt.Sprint("autoscaler ", spec.Groups[0].Autoscaler != nil)] = true
 		seen[fmt.Sprint("keys ", spec.Producers[0].Keys.Count > 0)] = true
 	}
 
-	// Each incident has both kinds of windows and both acks.
-	if want := 4*incidentCount + 4; len(seen) != want {
+	// Each case has its own incident and windows, and its own incident and acks.
+	if want := 2*LoadedCaseCount + 4; len(seen) != want {
 		t.Errorf("the series has %d combinations, want %d: %v", len(seen), want, seen)
 	}
 }

@@ -13,10 +13,12 @@ import (
 
 // A prediction under load is close if it is within CloseFactor of real Kafka, within CloseSeconds, or within one second
 // of traffic. A pass needs MinCloseShare of the default answer's values to be close, in MinLoadedScenarios.
+// Real Kafka may be clearly above the highest simulated peak in at most MaxExceededShare of the peaks.
 const (
 	CloseFactor        = 1.5
 	CloseSeconds       = 5
-	MinCloseShare      = 0.85
+	MinCloseShare      = 0.9
+	MaxExceededShare   = 0.05
 	MinLoadedScenarios = 10
 )
 
@@ -41,14 +43,17 @@ type LoadedValue struct {
 	Group    string  `json:"group"` // as in SeriesGroup
 	Unit     string  `json:"unit"`
 	Measured float64 `json:"measured"`
-	// Answer is what `kafkasim run` shows: the mean of a loss, and the highest peak of its runs.
+	// Answer is the figure of a typical run of `kafkasim run`, because real Kafka ran only once too.
 	Answer float64 `json:"default_answer"`
-	Batch  float64 `json:"batch_median"`
+	// Highest is the highest peak of those runs, which a limit on max() judges. It is nil for a loss.
+	Highest *float64 `json:"highest_peak,omitempty"`
+	Batch   float64  `json:"batch_median"`
 }
 
 // A LoadedSummary counts the values and runs of the loaded suite.
 type LoadedSummary struct {
 	Answer     Closeness `json:"default_answer"`
+	Highest    Closeness `json:"highest_peak,omitzero"`
 	Batch      Closeness `json:"batch"`
 	Bounded    int       `json:"bounded"`
 	AboveBound int       `json:"above_bound"`
@@ -95,15 +100,26 @@ func NewLoadedRuns(spec *scenario.Spec, in *ScenarioInput, answer *result.Set) (
 
 func newLoadedValue(in *ScenarioInput, answer *result.Set, name string, repetition int) LoadedValue {
 	metric, _ := scenario.MetricByName(name)
-	v := LoadedValue{Metric: name, Unit: metric.Unit, Answer: answer.MaxOrZero(name)}
-	if metric.Kind == result.Count {
-		v.Answer = answer.MeanOrZero(name)
+	column := scoredStatistic(metric.Kind)
+	v := LoadedValue{Metric: name, Unit: metric.Unit, Answer: typicalRun(answer, name, column)}
+	if metric.Kind != result.Count {
+		v.Highest = new(answer.MaxOrZero(name))
 	}
 
-	column := scoredStatistic(metric.Kind)
 	v.Batch = stats.Median(in.predictedValues(name, column))
 	v.Measured = statisticInRun(in.Measured, name, column, repetition)
 	return v
+}
+
+// typicalRun returns the figure of the median run. Of two middle runs it takes the higher one, because their mean can
+// lie between two outcomes, such as a group that loses its coordinator and one that does not.
+func typicalRun(set *result.Set, name, column string) float64 {
+	values := make([]float64, set.Replications)
+	for run := range values {
+		values[run] = statisticInRun(set, name, column, run)
+	}
+	slices.Sort(values)
+	return values[len(values)/2]
 }
 
 // InSeconds converts a figure of v to seconds. Records count as the time in which the producers generate them.
@@ -139,6 +155,11 @@ func (c *Closeness) add(r *LoadedRun, v *LoadedValue, predicted float64) {
 // Share returns the fraction of the values that are close, or NaN if there are none.
 func (c Closeness) Share() float64 { return float64(c.Close) / float64(c.Values) }
 
+// IsRarelyTooLow reports whether at most MaxExceededShare of the predictions are too low.
+func (c Closeness) IsRarelyTooLow() bool {
+	return float64(c.TooLow) <= MaxExceededShare*float64(c.Values)
+}
+
 func summarizeLoadedRuns(runs []LoadedRun) *LoadedSummary {
 	s := &LoadedSummary{
 		Bounded:    stats.CountFunc(runs, func(r LoadedRun) bool { return r.HasBound }),
@@ -150,6 +171,9 @@ func summarizeLoadedRuns(runs []LoadedRun) *LoadedSummary {
 			v := &r.Values[k]
 			s.Answer.add(r, v, v.Answer)
 			s.Batch.add(r, v, v.Batch)
+			if v.Highest != nil {
+				s.Highest.add(r, v, *v.Highest)
+			}
 		}
 
 	}
@@ -169,7 +193,7 @@ func (v *Verification) judgeLoadedSuite(series *Series) {
 	case gap != "":
 		v.Verdict = NoData
 		v.Explanation = []string{gap}
-	case s.Answer.Share() >= MinCloseShare:
+	case s.Answer.Share() >= MinCloseShare && s.Highest.IsRarelyTooLow():
 		v.Verdict = Pass
 	default:
 		v.Verdict = Fail

@@ -24,6 +24,7 @@ func TestDefaultAnswerDecidesTheLoadedSuite(t *testing.T) {
 	for _, c := range []struct {
 		name, metric      string
 		measured, answer  float64
+		otherRuns         []float64
 		scenarios, tooLow int
 		want              Verdict
 	}{
@@ -35,24 +36,22 @@ func TestDefaultAnswerDecidesTheLoadedSuite(t *testing.T) {
 		{name: "an unpredicted loss", metric: lost, measured: rate + 1, tooLow: MinLoadedScenarios, want: Fail},
 		{name: "a loss that did not occur", metric: lost, answer: rate + 1, want: Fail},
 		{name: "above the bound", metric: lost, measured: 30_000, answer: 30_000, want: Fail},
+		{name: "one far higher run", metric: stall, measured: 20, answer: 20, otherRuns: []float64{90, 19}, want: Pass},
+		{name: "no run is the mean", metric: stall, measured: 50, answer: 100, otherRuns: []float64{1}, want: Fail},
 		{name: "too few scenarios", metric: stall, measured: 20, answer: 20, scenarios: 9, want: NoData},
 	} {
-		setWith := func(origin result.Origin, value float64) *result.Set {
+		setWith := func(origin result.Origin, runs ...float64) *result.Set {
 			values := map[string][][]float64{
 				lost: {{0}}, metricname.RecordsGenerated: {{rate * spec.Duration.Seconds()}},
 			}
-			values[c.metric] = [][]float64{{value}}
-			set := newResultSetFromSamples(t, origin, 1, 1, values)
-			for i := range set.Metrics {
-				set.Metrics[i].Mean = set.Metrics[i].Samples[0].Values[0]
-			}
-			return set
+			values[c.metric] = [][]float64{runs}
+			return newResultSetFromSamples(t, origin, 1, len(runs), values)
 		}
 
 		// The batch model is exactly right, which must not help the default answer.
 		in := NewInput([]*result.Set{setWith(result.Simulated, c.measured)}, setWith(result.Measured, c.measured))
 		count := cmp.Or(c.scenarios, MinLoadedScenarios)
-		runs := NewLoadedRuns(spec, &in, setWith(result.Simulated, c.answer))
+		runs := NewLoadedRuns(spec, &in, setWith(result.Simulated, append(c.otherRuns, c.answer)...))
 		series := Series{ScenarioCount: count, Loaded: slices.Repeat(runs, count)}
 
 		var v Verification
@@ -61,6 +60,23 @@ func TestDefaultAnswerDecidesTheLoadedSuite(t *testing.T) {
 		if v.Verdict != c.want || s.Answer.Values != count || s.Answer.TooLow != c.tooLow ||
 			s.Batch.Close != s.Batch.Values {
 			t.Errorf("%s: the verdict is %s, want %s: %+v", c.name, v.Verdict, c.want, s)
+		}
+	}
+}
+
+func TestLoadedSuiteFailsIfTheHighestPeakIsOftenExceeded(t *testing.T) {
+	t.Parallel()
+	// Both series have enough close values, but only 5 of 100 peaks may be exceeded.
+	for exceeded, want := range map[int]Verdict{5: Pass, 6: Fail} {
+		values := slices.Repeat([]LoadedValue{{Unit: "s", Measured: 20, Answer: 20, Highest: new(25.0)}}, 100)
+		for i := range exceeded {
+			values[i].Measured = 60
+		}
+
+		var v Verification
+		v.SetSeries(&Series{ScenarioCount: MinLoadedScenarios, Loaded: []LoadedRun{{Values: values, HasBound: true}}})
+		if v.Verdict != want {
+			t.Errorf("with %d exceeded peaks, the verdict is %s, want %s", exceeded, v.Verdict, want)
 		}
 	}
 }

@@ -39,15 +39,24 @@ func loadedRunTable(r *verify.LoadedRun) *render.Table {
 	t := &render.Table{
 		Title: "total or peak",
 		Headers: []render.ColumnHeader{
-			{Text: "real Kafka"}, {Text: "default answer"}, {Text: "batch model", DropPriority: 1}, {Text: "answer is"},
+			{Text: "real Kafka"},
+			{Text: "typical run"},
+			{Text: "highest run"},
+			{Text: "batch model", DropPriority: 1},
+			{Text: "typical is"},
 		},
 	}
 	for i := range r.Values {
 		v := &r.Values[i]
 		label, rowStyle := judgeLoadedValue(r, v)
+		highest := ""
+		if v.Highest != nil {
+			highest = format.RoundedQuantity(*v.Highest, v.Unit)
+		}
 		t.Rows = append(t.Rows, render.TableRow{Name: v.Metric, Style: rowStyle, Cells: []string{
 			format.RoundedQuantity(v.Measured, v.Unit),
 			format.RoundedQuantity(v.Answer, v.Unit),
+			highest,
 			format.RoundedQuantity(v.Batch, v.Unit),
 			label,
 		}})
@@ -70,7 +79,7 @@ func loadedSuiteGoals(series *verify.Series) render.OutcomeList {
 	return render.OutcomeList{
 		goalOutcome(
 			s.Answer.Share() >= verify.MinCloseShare,
-			fmt.Sprintf("%s of the default answer's losses, stalls and peak lags are within a factor of %g, "+
+			fmt.Sprintf("%s of a typical run's losses, stalls and peak lags are within a factor of %g, "+
 				"%d s or one second of traffic",
 				format.WholePercent(verify.MinCloseShare), verify.CloseFactor, verify.CloseSeconds),
 			fmt.Sprintf(
@@ -78,6 +87,12 @@ func loadedSuiteGoals(series *verify.Series) render.OutcomeList {
 				describeCloseness(s.Answer),
 				describeCloseness(s.Batch),
 			),
+		),
+		goalOutcome(
+			s.Highest.IsRarelyTooLow(),
+			"real Kafka is further than that above the highest run in at most "+
+				format.WholePercent(verify.MaxExceededShare)+" of the peaks",
+			fmt.Sprintf("observed %d of %d", s.Highest.TooLow, s.Highest.Values),
 		),
 		boundGoal(s.AboveBound, s.Bounded),
 		comparedGoal(series),
