@@ -22,64 +22,16 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// layoutInspectionScript is appended to a copy of a report page to find elements that overflow,
-// chart labels that overlap, and headings that break inside a word. The page
-// is shown in an iframe, because Chromium's window cannot be narrower than 500 pixels. The script
-// writes its findings as JSON into the parent page.
+// layoutInspectionScript is appended to a copy of a report page, and writes its browser.Layout as JSON into the parent
+// page. The page is shown in an iframe, because Chromium's window cannot be narrower than 500 pixels.
 const layoutInspectionScript = `<script type="module">
-const found = [];
-const name = e => e.tagName + (e.id ? "#" + e.id : "") + " " + JSON.stringify((e.textContent || "").trim().slice(0, 60));
-const width = document.documentElement.clientWidth;
-if (document.documentElement.scrollWidth > width) found.push("the page is " + document.documentElement.scrollWidth + " wide, its window " + width);
-for (const e of document.querySelectorAll("details")) e.open = true;
-for (const e of document.querySelectorAll("body *:not(svg *):not(script)")) {
-  const box = e.getBoundingClientRect();
-  if (box.width === 0) continue;
-  if (box.right > width + 1 || box.left < -1) found.push(name(e) + " reaches from " + box.left + " to " + box.right + " in a window of " + width);
-  if (e.matches(".replay-timeline *")) continue; // Its marks are centred on the ends of the axis.
-  if (e.tagName !== "svg" && getComputedStyle(e).display !== "inline" && e.scrollWidth > e.clientWidth + 1) found.push(name(e) + " needs " + e.scrollWidth + " and has " + e.clientWidth);
-}
-let texts = 0;
-for (const svg of document.querySelectorAll("svg:not(.replay svg)")) {
-  const paper = svg.getBoundingClientRect();
-  if (paper.width === 0) found.push("a figure without a width");
-  const placed = [];
-  for (const e of svg.querySelectorAll("text")) {
-    const box = e.getBoundingClientRect();
-    if (!e.textContent) continue;
-    texts++;
-    for (const [other, o] of placed) {
-      if (Math.min(box.right, o.right) - Math.max(box.left, o.left) > 1 && Math.min(box.bottom, o.bottom) - Math.max(box.top, o.top) > 3) found.push("in a figure, " + name(e) + " overlaps " + name(other));
-    }
-    placed.push([e, box]);
-    if (box.left < paper.left - 1 || box.right > paper.right + 1 || box.top < paper.top - 1 || box.bottom > paper.bottom + 1) found.push("in a figure, " + name(e) + " leaves the paper");
-  }
-}
-for (const e of document.querySelectorAll("h1, h2, h3, th, dt, figcaption b")) {
-  for (const node of e.childNodes) {
-    for (const word of (node.data || "").matchAll(/[A-Za-z]+/g)) {
-      const range = document.createRange();
-      range.setStart(node, word.index);
-      range.setEnd(node, word.index + word[0].length);
-      if (range.getClientRects().length > 1) found.push(name(e) + " breaks inside " + word[0]);
-    }
-  }
-}
-const told = parent.document.getElementById("found");
-told.textContent += JSON.stringify({width: width, figures: document.querySelectorAll("figure svg").length, texts: texts, spots: document.querySelectorAll(".spots title").length, found: found.slice(0, 20)});
+parent.document.getElementById("found").textContent += JSON.stringify(` + browser.InspectLayout + `);
 </script>
 `
 
-// A pageInspection holds what layoutInspectionScript found at one window width: the counts of figures,
-// text labels and tooltips (Spots), and the layout problems (Found).
-type pageInspection struct {
-	Width, Figures, Texts, Spots int
-	Found                        []string
-}
-
 // inspectPage renders a page in Chromium at phone and desktop widths and returns the findings by
 // width.
-func inspectPage(t *testing.T, chromium, page string) map[int]pageInspection {
+func inspectPage(t *testing.T, chromium, page string) map[int]browser.Layout {
 	t.Helper()
 	widths := []int{400, 1280}
 	text := mustReadFile(t, page)
@@ -115,9 +67,9 @@ func inspectPage(t *testing.T, chromium, page string) map[int]pageInspection {
 	}
 	_, after, ok := strings.Cut(stdout.String(), `<pre id="found">`)
 	findings, _, _ := strings.Cut(after, "</pre>")
-	inspections := map[int]pageInspection{}
+	inspections := map[int]browser.Layout{}
 	for decoder := json.NewDecoder(strings.NewReader(html.UnescapeString(findings))); decoder.More(); {
-		var s pageInspection
+		var s browser.Layout
 		if err := decoder.Decode(&s); err != nil {
 			t.Fatalf("the page tells nothing: %v\n%s", err, findings)
 		}
