@@ -26,9 +26,13 @@ func (p *Profile) Plot() *plot.Figure {
 			})
 		}
 	}
-	title := "Latencies of a healthy cluster: measured, and simulated with the fitted profile"
 	m := &p.Provenance.Machine
 	subtitle := fmt.Sprintf("%s, %d cores, %s; kafkasim %s",
 		m.CPUModel, m.Cores, p.Provenance.Date, p.Provenance.ProgramVersion)
-	return plot.FittedVsMeasured(title, strings.TrimPrefix(subtitle, ", "), "s", pairs)
+	return plot.AgreementChart{
+		Name:     "fitted",
+		Title:    "Latencies of a healthy cluster: measured, and simulated with the fitted profile",
+		Subtitle: strings.TrimPrefix(subtitle, ", "),
+		Unit:     "s", XLabel: "measured", YLabel: "fitted", BandFactor: 1.1, BandLabel: "within 10 %",
+	}.Figure(pairs)
 }

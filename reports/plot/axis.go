@@ -3,22 +3,24 @@ package plot
 import (
 	"cmp"
 	"math"
+	"slices"
 	"strconv"
 	"time"
 
 	"gonum.org/v1/plot"
 
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/lists"
 )
 
 // A DisplayUnit is the unit in which an axis shows its values.
 type DisplayUnit struct {
-	ConversionFactor float64 // factor that converts base units to the displayed unit
+	factor float64 // factor that converts base units to the displayed unit
 	symbol           string  // unit symbol; "" for a plain number
 }
 
-// DisplayUnitFor returns the most readable display unit for values up to maxValue.
-func DisplayUnitFor(unit string, maxValue float64) DisplayUnit {
+// displayUnitFor returns the most readable display unit for values up to maxValue.
+func displayUnitFor(unit string, maxValue float64) DisplayUnit {
 	switch unit {
 	case "s":
 		switch {
@@ -59,18 +61,75 @@ func (u DisplayUnit) AxisLabel() string {
 	return "[" + u.symbol + "]"
 }
 
-// LinearTicks places ticks at round numbers on a linear axis. It divides the axis into about
+// FitAxis is like FitLinearAxis, but makes the axis logarithmic if the positive values differ widely. Such an axis has a
+// place for 0, and its ticks name their unit. A linear axis of durations starts at 0.
+func FitAxis(a *plot.Axis, unit string, values []float64) DisplayUnit {
+	const minLogRatio = 20 // of the largest to the smallest value
+	high := slices.Max(values)
+	low := slices.Min(append(lists.Filter(values, func(v float64) bool { return v > 0 }), high))
+	if high <= minLogRatio*low || high <= 0 {
+		if unit == "s" {
+			values = []float64{0, high}
+		}
+		return FitLinearAxis(a, unit, values)
+	}
+
+	margin := math.Pow(high/low, axisMargin)
+	scale := logScale{left: low / margin, zero: low / margin}
+	a.Min = scale.left
+	a.Max = high * margin
+	a.Tick.Marker = LogTicks{Unit: unit}
+	if slices.Min(values) <= 0 {
+		scale.zero = low / math.Pow(margin, 3)
+		scale.left = scale.zero / margin
+		ticks := append([]plot.Tick{{Value: 0, Label: "0"}}, a.Tick.Marker.Ticks(a.Min, a.Max)...)
+		a.Tick.Marker = plot.ConstantTicks(ticks)
+		a.Min = 0
+	}
+	a.Scale = scale
+	return DisplayUnit{}
+}
+
+// axisMargin is the space beyond the extreme values of an axis, as a fraction of their distance.
+const axisMargin = 0.05
+
+// FitLinearAxis sets the range and ticks of an axis for values in base units, and returns the unit of its ticks.
+// Adding a line to the panel afterwards can widen the range.
+func FitLinearAxis(a *plot.Axis, unit string, values []float64) DisplayUnit {
+	low, high := slices.Min(values), slices.Max(values)
+	margin := axisMargin * cmp.Or(high-low, math.Abs(high), 10)
+	a.Min = low - margin
+	a.Max = high + margin
+	shown := displayUnitFor(unit, high)
+	a.Tick.Marker = LinearTicks{Unit: shown}
+	return shown
+}
+
+// A logScale is logarithmic from the value at its left end. It draws smaller values, such as 0, at the value zero.
+type logScale struct{ left, zero float64 }
+
+// Normalize implements plot.Normalizer.
+func (s logScale) Normalize(_, high, v float64) float64 {
+	return plot.LogScale{}.Normalize(s.left, high, max(v, s.zero))
+}
+
+// LinearTicks places ticks at round numbers of a unit, on a linear axis of base units. It divides the axis into about
 // TargetIntervalCount intervals, and never more than one extra. A TargetIntervalCount of 0 means 5.
-type LinearTicks struct{ TargetIntervalCount float64 }
+type LinearTicks struct {
+	TargetIntervalCount float64
+	Unit                DisplayUnit
+}
 
 // NarrowPanelTickCount is the target number of ticks for a small panel next to others.
 const NarrowPanelTickCount = 3
 
 // Ticks implements plot.Ticker. Ticks are spaced by 1, 2 or 5 times a power of ten.
-func (t LinearTicks) Ticks(low, high float64) []plot.Tick {
+func (t LinearTicks) Ticks(low, high float64) (ticks []plot.Tick) {
 	if !(high > low) || math.IsInf(high-low, 0) {
 		return []plot.Tick{{Value: low, Label: format.Number(low)}}
 	}
+	scale := cmp.Or(t.Unit.factor, 1)
+	low, high = low*scale, high*scale
 	wanted := cmp.Or(t.TargetIntervalCount, 5)
 	step := math.Pow(10, math.Floor(math.Log10((high-low)/wanted)))
 	// Widen the tick spacing to 2, 5 or 10 times the power of ten until few enough ticks remain.
@@ -79,114 +138,54 @@ func (t LinearTicks) Ticks(low, high float64) []plot.Tick {
 			step *= factor
 		}
 	}
-	digits := max(0, int(math.Ceil(-math.Log10(step)-1e-9)))
-	var ticks []plot.Tick
+
+	digits := int(math.Ceil(-math.Log10(step) - 1e-9))
 	for i := math.Ceil(low/step - 1e-9); i*step <= high+1e-9*step; i++ {
-		ticks = append(ticks, plot.Tick{Value: i * step, Label: tickLabel(i*step+0, digits)})
-	}
-	return ticks
-}
-
-// tickLabel formats a tick value with the given number of decimals.
-func tickLabel(v float64, digits int) string {
-	if digits == 0 {
-		return format.WholeNumber(v)
-	}
-	return strconv.FormatFloat(v, 'f', digits, 64)
-}
-
-// hourTicks places ticks at multiples of whole hours on an axis whose values are in seconds.
-type hourTicks struct{}
-
-// Ticks implements plot.Ticker.
-func (hourTicks) Ticks(low, high float64) []plot.Tick {
-	const maxTicks = 9
-	step := 3600.0
-	for _, hours := range []float64{1, 2, 3, 6, 12, 24, 48, 168} {
-		step = hours * 3600
-		if (high-low)/step <= maxTicks {
-			break
+		v := i*step + 0 // Adding 0 removes the sign of -0.
+		label := format.WholeNumber(v)
+		if digits > 0 {
+			label = strconv.FormatFloat(v, 'f', digits, 64)
 		}
-	}
-	var ticks []plot.Tick
-	for at := math.Ceil(low/step-1e-9) * step; at <= high+1e-9*step; at += step {
-		ticks = append(ticks, plot.Tick{Value: at, Label: format.Number(at/3600 + 0)})
+		ticks = append(ticks, plot.Tick{Value: v / scale, Label: label})
 	}
 	return ticks
 }
 
-// LogTicks places ticks on a logarithmic axis at 1, 2 and 5 times each power of ten. Values are in
-// base units and are labeled with their unit. The 2 and 5 ticks are labeled only if the axis spans
-// less than two decades.
+// LogTicks places ticks on a logarithmic axis at 1, 2 and 5 times each power of ten, and labels them with their unit.
+// The 2 and 5 ticks are labeled only if the axis spans less than two decades, and a long axis skips decades.
 type LogTicks struct{ Unit string }
 
 // Ticks implements plot.Ticker.
-func (t LogTicks) Ticks(low, high float64) []plot.Tick {
+func (t LogTicks) Ticks(low, high float64) (ticks []plot.Tick) {
+	const maxLabels = 6
 	decades := math.Log10(high / low)
-	var ticks []plot.Tick
-	for e := math.Floor(math.Log10(low)); e <= math.Ceil(math.Log10(high)); e++ {
+	stride := max(1, int(math.Ceil(decades/maxLabels)))
+	for e := int(math.Floor(math.Log10(low))); e <= int(math.Ceil(math.Log10(high))); e++ {
 		for _, factor := range []float64{1, 2, 5} {
-			v := factor * math.Pow(10, e)
-			if v < low*(1-1e-9) || v > high*(1+1e-9) {
-				continue
+			tick := plot.Tick{Value: factor * t.decade(e)}
+			if (factor == 1 && e%stride == 0) || decades < 2 {
+				tick.Label = format.Quantity(tick.Value, t.Unit)
 			}
-			tick := plot.Tick{Value: v}
-			if factor == 1 || decades < 2 {
-				tick.Label = format.Quantity(v, t.Unit)
+			if tick.Value >= low*(1-1e-9) && tick.Value <= high*(1+1e-9) {
+				ticks = append(ticks, tick)
 			}
-			ticks = append(ticks, tick)
 		}
 	}
 	return ticks
 }
 
-// PercentileTicks places ticks on a percentile axis, on which quantile p is at −log10(1−p).
-type PercentileTicks struct{}
-
-// Ticks implements plot.Ticker.
-func (PercentileTicks) Ticks(_, high float64) []plot.Tick {
-	ticks := []plot.Tick{{Value: 0, Label: "0 %"}, {Value: PercentilePosition(0.5), Label: "50"}}
-	for _, t := range []plot.Tick{
-		{Value: 1, Label: "90"},
-		{Value: 2, Label: "99"},
-		{Value: 3, Label: "99.9"},
-		{Value: 4, Label: "99.99"},
-		{Value: maxPercentilePosition, Label: "max"},
-	} {
-		if t.Value <= high+1e-9 {
-			ticks = append(ticks, t)
-		}
+// decade returns a power of ten or, for seconds, a nearby round number of minutes, hours or days.
+func (t LogTicks) decade(exponent int) float64 {
+	switch {
+	case t.Unit != "s" || exponent < 2:
+		return math.Pow10(exponent)
+	case exponent < 4:
+		return 60 * math.Pow10(exponent-2)
+	case exponent == 4:
+		return 3600
 	}
-	return ticks
+	return 86400 * math.Pow10(exponent-5)
 }
-
-// maxPercentilePosition is the x coordinate at which a percentile axis shows the maximum (the 100th
-// percentile), which would otherwise lie at infinity.
-const maxPercentilePosition = 4.7
-
-// PercentilePosition returns the position of quantile p on a percentile axis.
-func PercentilePosition(p float64) float64 {
-	if p >= 1 {
-		return maxPercentilePosition
-	}
-	return -math.Log10(1 - p)
-}
-
-// minuteTicks labels an axis of seconds at round numbers of minutes.
-type minuteTicks struct{}
-
-// Ticks implements plot.Ticker.
-func (minuteTicks) Ticks(low, high float64) []plot.Tick {
-	ticks := LinearTicks{}.Ticks(low/60, high/60)
-	for i := range ticks {
-		ticks[i].Value *= 60
-	}
-	return ticks
-}
-
-// LogScaleThresholdRatio is the ratio of the largest to the smallest value above which an axis becomes
-// logarithmic.
-const LogScaleThresholdRatio = 20
 
 func secondsToDuration(s float64) time.Duration { return time.Duration(math.Round(s * 1e9)) }
 

@@ -51,7 +51,7 @@ func TestDisplayUnitMatchesMagnitude(t *testing.T) {
 		{"records", 5, "records"},
 		{"", 5, ""},
 	} {
-		if got := DisplayUnitFor(c.unit, c.maxValue).symbol; got != c.want {
+		if got := displayUnitFor(c.unit, c.maxValue).symbol; got != c.want {
 			t.Errorf("%v %s are measured in %q, want %q", c.maxValue, c.unit, got, c.want)
 		}
 	}

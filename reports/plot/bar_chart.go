@@ -1,6 +1,7 @@
 package plot
 
 import (
+	"cmp"
 	"image/color"
 	"math"
 	"slices"
@@ -16,6 +17,7 @@ import (
 type BarChart struct {
 	Title   string
 	Caption string // shown below the title on an HTML page; may be empty
+	Parts []string // names of the parts of stacked bars; at most six, which is the number of colors
 	Rows    []BarRow
 	Columns []BarColumn // most important first, because columns that do not fit are omitted
 }
@@ -41,6 +43,7 @@ type BarColumn struct {
 	Title     string
 	FullScale float64 // value of a bar of full length, unless a bar has a larger value
 	Bars      []Bar   // one per row
+	baseline float64 // value that a line marks
 }
 
 func (c BarColumn) hasLowerBound() bool {
@@ -53,6 +56,8 @@ type Bar struct {
 	Label string  // the formatted value
 	// IsLowerBound marks a value that may really be higher. Its bar is hollow and ends in an arrowhead.
 	IsLowerBound bool
+	Parts []Bar // of a stacked bar, one for each part of the chart
+	start float64 // value at which the bar begins
 }
 
 const (
@@ -84,12 +89,15 @@ func (b *BarChart) Figure() *Figure {
 		}
 	}
 	f := &Figure{
-		Name: "bars", Title: b.Title, HTMLCaption: b.Caption, Width: FigureWidth, Draw: l.draw, tooltips: l.tooltips,
+		Name: "bars", Title: b.Title, HTMLCaption: b.Caption, Width: FigureWidth, Height: l.rowOffset(len(b.Rows)),
+		Draw: l.draw,
+	}
+	for i, name := range b.Parts {
+		f.LegendEntries = append(f.LegendEntries, AreaLegend(name, SeriesPalette[i]))
 	}
 	if slices.ContainsFunc(l.Columns, BarColumn.hasLowerBound) {
 		f.HTMLCaption = strings.TrimSpace(b.Caption + " An arrow is a lower bound: the true value may be higher.")
 	}
-	f.Height = f.titleHeight() + 2*marginPoints + 6 + l.rowOffset(len(b.Rows))
 	return f
 }
 
@@ -154,6 +162,7 @@ func (l *barLayout) draw(c draw.Canvas) {
 		style := barNameStyle(row)
 		c.StrokeLine2(draw.LineStyle{Color: GridColour, Width: 0.6}, c.Min.X, top, c.Max.X, top)
 		c.FillText(style, vg.Point{X: c.Min.X, Y: top - 4.5}, Ellipsize(style, row.Name, c.Size().X))
+		addTooltip(draw.Crop(c, 0, 0, c.Size().Y-l.rowOffset(i+1), -l.rowOffset(i)), l.describeRow(i))
 	}
 	for k := range l.Columns {
 		left := c.Min.X + l.nameWidth + l.columnWidth*vg.Length(k)
@@ -165,7 +174,7 @@ func (l *barLayout) draw(c draw.Canvas) {
 	}
 }
 
-// drawBars draws the bars of one column. Each has a baseline at zero and its value at its end.
+// drawBars draws the bars of one column. Each has a baseline, and its label at its end.
 func (l *barLayout) drawBars(c draw.Canvas, column *BarColumn, left vg.Length) {
 	style := TextStyle(TickFontSize, TextColour, false)
 	scale := column.FullScale
@@ -177,26 +186,36 @@ func (l *barLayout) drawBars(c draw.Canvas, column *BarColumn, left vg.Length) {
 		}
 	}
 	fullLength := max(l.columnWidth-labelWidth-3*barColumnInset, 0)
+	x := func(value float64) vg.Length { return left + fullLength*vg.Length(min(value/cmp.Or(scale, 1), 1)) }
 	for i, bar := range column.Bars {
 		bottom := c.Max.Y - l.rowOffset(i+1) + 2
-		length := vg.Length(0)
-		if bar.Value > 0 {
-			length = max(fullLength*vg.Length(min(bar.Value/scale, 1)), 1)
-			bar.draw(c, vg.Rectangle{
-				Min: vg.Point{X: left, Y: bottom + 3.5},
-				Max: vg.Point{X: left + length, Y: bottom + barRowHeight - 3.5},
-			}, l.Rows[i].Emphasis.colour())
+		box := vg.Rectangle{
+			Min: vg.Point{X: x(bar.start), Y: bottom + 3.5},
+			Max: vg.Point{X: left, Y: bottom + barRowHeight - 3.5},
 		}
-		c.StrokeLine2(draw.LineStyle{Color: MutedColour, Width: 0.6}, left, bottom+1, left, bottom+barRowHeight-1)
-		c.FillText(style, vg.Point{X: left + length + barColumnInset, Y: bottom + barRowHeight - 3},
+		if bar.Value > 0 {
+			box.Max.X = max(x(bar.Value), box.Min.X+1)
+			bar.draw(c, box, l.Rows[i].Emphasis.colour())
+		}
+		baseline := x(column.baseline)
+		c.StrokeLine2(draw.LineStyle{Color: TextColour, Width: 0.6}, baseline, bottom+1, baseline, bottom+barRowHeight-1)
+		c.FillText(style, vg.Point{X: box.Max.X + barColumnInset, Y: bottom + barRowHeight - 3},
 			Ellipsize(style, bar.Label, l.columnWidth-2*barColumnInset))
 	}
 }
 
 func (b Bar) draw(c draw.Canvas, box vg.Rectangle, colour color.NRGBA) {
+	if len(b.Parts) > 0 {
+		length := box.Size().X
+		for i, part := range b.Parts {
+			box.Max.X = box.Min.X + length*vg.Length(part.Value/b.Value)
+			part.draw(c, box, SeriesPalette[i])
+			box.Min.X = box.Max.X
+		}
+		return
+	}
 	if !b.IsLowerBound {
-		c.SetColor(colour)
-		c.Fill(box.Path())
+		FillRectangle(c, colour, box.Min, box.Max)
 		return
 	}
 	neck := max(box.Min.X, box.Max.X-box.Size().Y/2)
@@ -220,18 +239,14 @@ func (e Emphasis) colour() color.NRGBA {
 	return Blue
 }
 
-// tooltips returns a tooltip for each row, with its full name and its values.
-func (l *barLayout) tooltips(c draw.Canvas) (all []tooltip) {
-	for i, row := range l.Rows {
-		lines := []string{row.Name}
-		for _, column := range l.Columns {
-			lines = append(lines, column.Title+": "+column.Bars[i].Label)
+// describeRow returns the tooltip of a row, with its full name and its values.
+func (l *barLayout) describeRow(row int) string {
+	lines := []string{l.Rows[row].Name}
+	for _, column := range l.Columns {
+		lines = append(lines, column.Title+": "+column.Bars[row].Label)
+		for i, part := range column.Bars[row].Parts {
+			lines = append(lines, l.Parts[i]+": "+part.Label)
 		}
-		box := vg.Rectangle{
-			Min: vg.Point{X: c.Min.X, Y: c.Max.Y - l.rowOffset(i+1)},
-			Max: vg.Point{X: c.Max.X, Y: c.Max.Y - l.rowOffset(i)},
-		}
-		all = append(all, tooltip{box, strings.Join(lines, "\n")})
 	}
-	return all
+	return strings.Join(lines, "\n")
 }

@@ -1,6 +1,7 @@
 package plot
 
 import (
+	"cmp"
 	"fmt"
 	"image/color"
 	"math"
@@ -9,11 +10,13 @@ import (
 	"time"
 
 	"gonum.org/v1/plot"
+	"gonum.org/v1/plot/plotter"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/lists"
 )
 
 // A TimeChart plots several time series in one figure, with markers for faults and other events.
@@ -56,11 +59,11 @@ func TimeAxisOf(clock result.Clock) TimeAxis {
 	case clock.HasTimeOfDay && clock.RunLength >= minClockAxisLength:
 		return TimeOfDayAxis(clock.StartTimeOfDay, clock.Format)
 	case clock.RunLength > 24*time.Hour:
-		return TimeAxis{"time since start [h]", hourTicks{}, label}
+		return TimeAxis{"time since start [h]", LinearTicks{Unit: DisplayUnit{1. / 3600, "h"}}, label}
 	case clock.RunLength >= time.Hour:
 		return TimeAxis{"time since start [hh:mm]", timeOfDayTicks{}, label}
 	case clock.RunLength >= format.MinRunLengthInMinutes:
-		return TimeAxis{"time since start [min]", minuteTicks{}, label}
+		return TimeAxis{"time since start [min]", LinearTicks{Unit: DisplayUnit{1. / 60, "min"}}, label}
 	}
 	return TimeAxis{
 		"time since start [s]",
@@ -94,6 +97,9 @@ func (l *ChartLine) addRangeOverRuns(set *result.Set, colour color.NRGBA) {
 	}
 }
 
+// timeChartHeight is the height of a time chart's panel, in points.
+const timeChartHeight = 145
+
 // yAxisHeadroomFactor is the height of the y axis relative to the highest value.
 const yAxisHeadroomFactor = 1.05
 
@@ -102,19 +108,13 @@ const maxTooltips = 120
 
 // ToFigure returns the chart as a Figure, or nil if none of its lines has a value.
 func (ch *TimeChart) ToFigure(name, title, subtitle string) *Figure {
-	shown := ch.Lines[:0]
-	for _, l := range ch.Lines {
-		if l.TimeSeries != nil && l.hasValues() {
-			shown = append(shown, l)
-		}
-	}
-	ch.Lines = shown
-	if len(shown) == 0 {
+	ch.Lines = slices.DeleteFunc(ch.Lines, func(l ChartLine) bool { return !l.hasValues() })
+	if len(ch.Lines) == 0 {
 		return nil
 	}
 	f := &Figure{Name: name, Title: title, Subtitle: subtitle, Width: FigureWidth, Height: timeChartHeight}
 	f.LegendEntries = ch.Legend()
-	ch.attachPanel(f, ch.BuildPanel(), ch.tooltips)
+	f.StackPanels([]*plot.Plot{ch.BuildPanel()}, ch.Markers)
 	return f
 }
 
@@ -129,113 +129,61 @@ func (ch *TimeChart) Legend() (entries []LegendEntry) {
 	return entries
 }
 
-// attachPanel makes a figure draw a panel below the labels of the chart's markers. The figure must
-// already have its legend.
-func (ch *TimeChart) attachPanel(f *Figure, p *plot.Plot, tooltips func(*plot.Plot, draw.Canvas) []tooltip) {
-	lane := newLabelLane(p, ch.Markers)
-	f.Height += lane.height() + f.extraLegendHeight()
-	f.Draw = func(c draw.Canvas) {
-		body := draw.Crop(c, 0, 0, 0, -lane.height())
-		p.Draw(body)
-		area := p.DataCanvas(body)
-		lane.draw(area)
-		f.setTimeAxis(p, area)
-	}
-	f.tooltips = func(c draw.Canvas) []tooltip {
-		return tooltips(p, p.DataCanvas(draw.Crop(c, 0, 0, 0, -lane.height())))
-	}
+// linkTimeAxis records where the time axis of p is drawn, for the cursor of the replay.
+func linkTimeAxis(area draw.Canvas, p *plot.Plot) {
+	sheetOf(area).timeAxis = fmt.Sprintf("%g %g %.5g %.5g", p.X.Min, p.X.Max, area.Min.X, area.Max.X)
 }
 
-// setTimeAxis records where the time axis of p was drawn.
-func (f *Figure) setTimeAxis(p *plot.Plot, area draw.Canvas) {
-	f.timeAxis = fmt.Sprintf("%g %g %.5g %.5g", p.X.Min, p.X.Max, area.Min.X.Points(), area.Max.X.Points())
-}
-
-// yAxisUnitAndMax returns the display unit of the y axis and the largest value drawn. A line's
-// min-max band is included only if the band is visible.
-func (ch *TimeChart) yAxisUnitAndMax() (m DisplayUnit, maxValue float64) {
-	for i := range ch.Lines {
-		if l := &ch.Lines[i]; l.BandColour.A > 0 {
-			maxValue = max(maxValue, maxOrZero(l.MaxValues))
-		} else {
-			maxValue = max(maxValue, maxOrZero(l.MeanValues))
-		}
-	}
-	if ch.yLimit > 0 {
-		maxValue = min(maxValue, ch.yLimit)
-	}
-	return DisplayUnitFor(ch.Unit, maxValue), maxValue
-}
-
-// newTimePanel returns a panel with the chart's axes, grid and markers, but without ranges or data.
-func (ch *TimeChart) newTimePanel(yUnit DisplayUnit) *plot.Plot {
+// newTimePanel returns a panel with the chart's time axis and markers, but without ranges or data.
+func (ch *TimeChart) newTimePanel() *plot.Plot {
 	p := NewPanel()
 	p.X.Label.Text = ch.XAxis.label
-	p.Y.Label.Text = yUnit.name()
 	p.X.Tick.Marker = ch.XAxis.ticker
-	p.Y.Tick.Marker = LinearTicks{}
-	p.Add(NewGrid())
-	for i := range ch.Markers {
-		p.Add(&ch.Markers[i])
-	}
+	p.Add(markerList(ch.Markers), PlotterFunc(linkTimeAxis))
 	return p
+}
+
+// fitValueAxis makes the y axis reach from 0 to just above a peak. Adding a line afterwards can extend it.
+func (ch *TimeChart) fitValueAxis(p *plot.Plot, peak float64) {
+	unit := displayUnitFor(ch.Unit, peak)
+	p.Y.Label.Text = unit.name()
+	p.Y.Tick.Marker = LinearTicks{Unit: unit}
+	p.Y.Min = 0
+	p.Y.Max = cmp.Or(peak*yAxisHeadroomFactor, 1/unit.factor)
+	if ch.Unit == "partitions" || ch.Unit == "records" || ch.Unit == "members" {
+		p.Y.Max = max(p.Y.Max, 5) // Extend the axis to at least 5, so that a count gets whole-number ticks.
+	}
 }
 
 // BuildPanel returns the axes, markers and lines of the chart, which must have a line.
 func (ch *TimeChart) BuildPanel() *plot.Plot {
-	m, maxValue := ch.yAxisUnitAndMax()
-	p := ch.newTimePanel(m)
-	first := &ch.Lines[0]
-	p.X.Min, p.X.Max = first.TimesSeconds[0], first.TimesSeconds[0]
-	for i := range ch.Lines {
-		p.X.Min = min(p.X.Min, ch.Lines[i].TimesSeconds[0])
-		p.X.Max = max(p.X.Max, ch.Lines[i].lastTimeWithValue())
-	}
-	p.Y.Min, p.Y.Max = 0, maxValue*m.ConversionFactor*yAxisHeadroomFactor
-	if p.Y.Max == 0 {
-		p.Y.Max = 1
-	}
-	if m.symbol == "partitions" || m.symbol == "records" || m.symbol == "members" {
-		p.Y.Max = max(p.Y.Max, 5) // Extend the axis to at least 5, so that a count gets whole-number ticks.
-	}
-	yMax := p.Y.Max
-	for i := range ch.Lines {
-		if l := &ch.Lines[i]; l.BandColour.A > 0 {
-			p.Add(&rangeBand{TimeSeries: l.TimeSeries, scale: m.ConversionFactor, colour: l.BandColour})
+	p := ch.newTimePanel()
+	for _, l := range ch.Lines {
+		if l.BandColour.A > 0 {
+			p.Add(&plotter.Polygon{XYs: l.bandOutlines(), Color: l.BandColour})
 		}
 	}
-	for i := range ch.Lines {
-		l := &ch.Lines[i]
-		p.Add(l.TimeSeries.lineSegments(m.ConversionFactor, draw.LineStyle{
-			Color: l.Colour, Width: 1.4, Dashes: l.DashPattern,
-		})...)
+	for _, l := range ch.Lines {
+		p.X.Min = min(p.X.Min, l.TimesSeconds[0])
+		for _, segment := range l.segments(l.MeanValues) {
+			p.Add(&plotter.Line{XYs: segment, Color: l.Colour, Width: 1.4, Dashes: l.DashPattern})
+		}
 	}
-	p.Y.Max = yMax // Restore the limit, because adding a line extends the axis to its highest value.
+	p.Add(PlotterFunc(ch.addTooltips))
+
+	peak := max(0, p.Y.Max)
+	ch.fitValueAxis(p, min(peak, cmp.Or(ch.yLimit, peak)))
 	return p
 }
 
-// tooltips divides the chart into vertical strips and returns a tooltip with the values in each.
-func (ch *TimeChart) tooltips(p *plot.Plot, c draw.Canvas) []tooltip {
-	x, _ := p.Transforms(&c)
-	first := &ch.Lines[0]
-	last := 0
-	for last+1 < len(first.TimesSeconds) && first.TimesSeconds[last+1] <= p.X.Max {
-		last++
+// addTooltips divides the chart into vertical strips, and gives each a tooltip with its values.
+func (ch *TimeChart) addTooltips(area draw.Canvas, p *plot.Plot) {
+	times := lists.Filter(ch.Lines[0].TimesSeconds, func(at float64) bool { return at <= p.X.Max })
+	stride := (len(times) + maxTooltips - 1) / maxTooltips
+	step := (p.X.Max - p.X.Min) / float64(max(len(times)-1, 1)) * float64(stride)
+	for i := 0; i < len(times); i += stride {
+		addTooltip(Strip(area, p, times[i]-step/2, times[i]+step/2), ch.tooltipText(i, times[i], step))
 	}
-	stride := (last + maxTooltips) / maxTooltips
-	var out []tooltip
-	for i := 0; i <= last; i += stride {
-		at := first.TimesSeconds[i]
-		step := (p.X.Max - p.X.Min) / math.Max(float64(last), 1) * float64(stride)
-		box := vg.Rectangle{
-			Min: vg.Point{X: max(x(at-step/2), c.Min.X), Y: c.Min.Y},
-			Max: vg.Point{X: min(x(at+step/2), c.Max.X), Y: c.Max.Y},
-		}
-		if text := ch.tooltipText(i, at, step); box.Max.X > box.Min.X && text != "" {
-			out = append(out, tooltip{box, text})
-		}
-	}
-	return out
 }
 
 // tooltipText returns the tooltip for sample i, with one line per series and per fault or alert
@@ -248,7 +196,7 @@ func (ch *TimeChart) tooltipText(i int, at, step float64) string {
 			continue
 		}
 		text := l.Label + " " + formatChartValue(l.MeanValues[i], ch.Unit)
-		if l.MinValues[i] < l.MaxValues[i] {
+		if l.MinValues != nil && l.MinValues[i] < l.MaxValues[i] {
 			text += " (" + format.Interval(l.MinValues[i], l.MaxValues[i], ch.Unit) + ")"
 		}
 		lines = append(lines, text)
@@ -256,12 +204,21 @@ func (ch *TimeChart) tooltipText(i int, at, step float64) string {
 	if len(lines) == 1 {
 		return ""
 	}
-	for k := range ch.Markers {
-		if event := ch.Markers[k].describeEventAt(at, step, ch.XAxis.formatTime); event != "" {
-			lines = append(lines, event)
+	return strings.Join(append(lines, ch.describeEvents(at, step)...), "\n")
+}
+
+// describeEvents returns a line for each marked event that began or ended in the interval (at−step, at], in seconds.
+func (ch *TimeChart) describeEvents(at, step float64) (lines []string) {
+	for _, m := range ch.Markers {
+		switch {
+		case m.description == "":
+		case m.start > at-step && m.start <= at:
+			lines = append(lines, m.description+" begins at "+ch.XAxis.formatTime(m.start))
+		case m.end > at-step && m.end <= at:
+			lines = append(lines, m.description+" ends at "+ch.XAxis.formatTime(m.end))
 		}
 	}
-	return strings.Join(lines, "\n")
+	return lines
 }
 
 // formatChartValue formats a value with its unit, shortening "records/s" to "/s".
@@ -270,90 +227,4 @@ func formatChartValue(v float64, unit string) string {
 		return format.Number(v) + "/s"
 	}
 	return format.Quantity(v, unit)
-}
-
-// drawLabel draws text on a translucent background, so that it stays legible on top of lines.
-func drawLabel(c draw.Canvas, style draw.TextStyle, at vg.Point, text string) {
-	FillRectangle(c, labelBackground,
-		vg.Point{X: at.X - 1, Y: at.Y - style.Font.Size}, vg.Point{X: at.X + style.Width(text) + 1, Y: at.Y + 1})
-	c.FillText(style, at, text)
-}
-
-// FillRectangle fills the rectangle between two corners.
-func FillRectangle(c draw.Canvas, colour color.Color, low, high vg.Point) {
-	c.SetColor(colour)
-	c.Fill(vg.Rectangle{Min: low, Max: high}.Path())
-}
-
-// A verticalLine marks a value in a distribution plot, with an optional label.
-type verticalLine struct {
-	x        float64
-	label    string
-	labelRow int // text row of the label: 0 is the top row; negative rows count from the bottom
-	style    draw.LineStyle
-}
-
-// Plot implements plot.Plotter.
-func (v *verticalLine) Plot(c draw.Canvas, p *plot.Plot) {
-	if v.x < p.X.Min || v.x > p.X.Max {
-		return
-	}
-	x, _ := p.Transforms(&c)
-	at := x(v.x)
-	c.StrokeLine2(v.style, at, c.Min.Y, at, c.Max.Y)
-	style := TextStyle(TickFontSize, v.style.Color, false)
-	left := at + 3
-	if width := style.Width(v.label); left+width > c.Max.X {
-		left = max(at-3-width, c.Min.X)
-	}
-	top := c.Max.Y - vg.Length(1+10*v.labelRow)
-	if v.labelRow < 0 {
-		top = c.Min.Y - vg.Length(10*v.labelRow) + 1
-	}
-	if v.label != "" {
-		drawLabel(c, style, vg.Point{X: left, Y: top}, v.label)
-	}
-}
-
-type histogramBars struct {
-	binEdges, heights []float64
-	colour            color.Color
-}
-
-// Plot implements plot.Plotter.
-func (b *histogramBars) Plot(c draw.Canvas, p *plot.Plot) {
-	x, y := p.Transforms(&c)
-	c.SetColor(b.colour)
-	for i, share := range b.heights {
-		if share <= 0 {
-			continue
-		}
-		left, right := x(b.binEdges[i]), x(b.binEdges[i+1])
-		if right-left < 1.5 { // Widen a very narrow bar so that it stays visible.
-			left, right = (left+right)/2-0.75, (left+right)/2+0.75
-		}
-		c.Fill(vg.Rectangle{
-			Min: vg.Point{X: left, Y: c.Min.Y}, Max: vg.Point{X: right, Y: max(y(share), c.Min.Y+0.5)},
-		}.Path())
-	}
-}
-
-// StackPanels makes a figure draw panels one below the other, with the time axis of the last.
-func (f *Figure) StackPanels(panels []*plot.Plot, markers []Marker) {
-	const panelGapPoints = 6
-	last := panels[len(panels)-1]
-	for _, p := range panels[:len(panels)-1] {
-		p.X = last.X
-		p.X.Label.Text = ""
-	}
-	lane := newLabelLane(panels[0], markers)
-	f.Height += lane.height() + f.extraLegendHeight()
-	f.Draw = func(c draw.Canvas) {
-		tiles := draw.Tiles{Rows: len(panels), Cols: 1, PadTop: lane.height(), PadY: panelGapPoints}
-		rows := plot.Align(slices.Collect(slices.Chunk(panels, 1)), tiles, c)
-		for i, p := range panels {
-			p.Draw(rows[i][0])
-		}
-		lane.draw(panels[0].DataCanvas(rows[0][0]))
-	}
 }

@@ -1,7 +1,6 @@
 package plot
 
 import (
-	"fmt"
 	"math"
 	"strings"
 
@@ -20,7 +19,7 @@ const (
 	dayCurveHeight  = 32
 	dayEventsHeight = 9
 	dayPanelHeight  = dayTitleHeight + dayCurveHeight + dayEventsHeight
-	dayAxisHeight   = 27
+	dayAxisHeight   = 19 // The title of the axis also uses the margin.
 	dayLeftMargin   = 43
 	dayRightMargin  = 4
 )
@@ -63,32 +62,17 @@ func (ch *dayChart) figure(name, title, caption string, from float64) *Figure {
 	ch.scale = plot.New()
 	ch.scale.X.Min = from
 	ch.scale.X.Max = ch.timeOf(ch.grid.Count - 1)
-	ch.lane = newLabelLaneOfWidth(ch.scale, ch.Markers, FigureWidth-2*marginPoints-dayLeftMargin-dayRightMargin)
+	ch.lane = newLabelLane(ch.scale, ch.Markers, FigureWidth-2*marginPoints-dayLeftMargin-dayRightMargin)
 
-	f := &Figure{
+	return &Figure{
 		Name:        name,
 		Title:       title,
 		Subtitle:    caption,
 		HTMLCaption: caption,
 		Width:       FigureWidth,
-		tooltips:    ch.tooltipsOfSteps,
+		Height:      ch.lane.height() + dayPanelHeight*vg.Length(len(ch.panels)) + dayAxisHeight,
+		Draw:        ch.draw,
 	}
-	f.Height = f.titleHeight() + marginPoints + ch.lane.height() + ch.panelsHeight() + dayAxisHeight
-	f.Draw = func(c draw.Canvas) {
-		area := ch.areaOfPanels(c)
-		ch.draw(area)
-		f.setTimeAxis(ch.scale, area)
-	}
-	return f
-}
-
-func (ch *dayChart) panelsHeight() vg.Length { return dayPanelHeight * vg.Length(len(ch.panels)) }
-
-func (ch *dayChart) areaOfPanels(c draw.Canvas) draw.Canvas {
-	// The chart has no legend, so the labels of its markers can use the top margin.
-	area := draw.Crop(c, dayLeftMargin, -dayRightMargin, 0, marginPoints-ch.lane.height())
-	area.Min.Y = area.Max.Y - ch.panelsHeight()
-	return area
 }
 
 // timeOf returns the time of a point of the grid, in seconds.
@@ -98,11 +82,12 @@ func (ch *dayChart) xOf(c draw.Canvas, point int) vg.Length {
 	return c.X(max(0, ch.scale.X.Norm(ch.timeOf(point))))
 }
 
-func (ch *dayChart) draw(area draw.Canvas) {
+func (ch *dayChart) draw(body draw.Canvas) {
+	area := draw.Crop(body, dayLeftMargin, -dayRightMargin, dayAxisHeight, -ch.lane.height())
 	ch.drawTimeAxis(area)
-	for i := range ch.Markers {
-		ch.Markers[i].Plot(area, ch.scale)
-	}
+	ch.addTooltips(area)
+	linkTimeAxis(area, ch.scale)
+	markerList(ch.Markers).Plot(area, ch.scale)
 	ch.lane.draw(area)
 	for i := range ch.panels {
 		c := area
@@ -118,7 +103,7 @@ func (ch *dayChart) drawTimeAxis(area draw.Canvas) {
 	for _, tick := range ch.XAxis.ticker.Ticks(ch.scale.X.Min, ch.scale.X.Max) {
 		x := area.X(ch.scale.X.Norm(tick.Value))
 		area.StrokeLine2(draw.LineStyle{Color: GridColour, Width: 0.4}, x, area.Min.Y, x, area.Max.Y)
-		area.FillText(style, vg.Point{X: min(x, FigureWidth-style.Width(tick.Label)/2), Y: area.Min.Y - 1}, tick.Label)
+		area.FillText(style, vg.Point{X: x, Y: area.Min.Y - 1}, tick.Label)
 	}
 	area.FillText(style, vg.Point{X: area.Center().X, Y: area.Min.Y - 15}, ch.XAxis.label)
 }
@@ -215,41 +200,30 @@ func (e *dayEvents) drawSymbol(c draw.Canvas, at vg.Point) {
 	c.StrokeLine2(draw.LineStyle{Color: TextColour, Width: 0.5}, at.X, at.Y-2.5, at.X, at.Y+2.5)
 }
 
-// tooltipsOfSteps divides the chart into vertical strips, and returns a tooltip with the peaks and events of each.
-func (ch *dayChart) tooltipsOfSteps(c draw.Canvas) (all []tooltip) {
-	area := ch.areaOfPanels(c)
+// addTooltips divides the chart into vertical strips, and gives each a tooltip with its peaks and events.
+func (ch *dayChart) addTooltips(area draw.Canvas) {
 	last := ch.grid.Count - 1
 	stride := (last + maxTooltips - 1) / maxTooltips
 	for from := 0; from < last; from += stride {
 		to := min(from+stride, last)
-		box := area.Rectangle
-		box.Min.X = ch.xOf(area, from)
-		box.Max.X = ch.xOf(area, to)
-		all = append(all, tooltip{box, ch.describeSteps(from, to)})
+		addTooltip(Strip(area, ch.scale, ch.timeOf(from), ch.timeOf(to)), ch.describeSteps(from, to))
 	}
-	return all
 }
 
 // describeSteps returns the tooltip for the time between two points.
 func (ch *dayChart) describeSteps(from, to int) string {
 	start, end := ch.timeOf(from), ch.timeOf(to)
-	var text strings.Builder
-	text.WriteString(ch.XAxis.formatTime(start) + " to " + ch.XAxis.formatTime(end))
+	lines := []string{ch.XAxis.formatTime(start) + " to " + ch.XAxis.formatTime(end)}
 	for i := range ch.panels {
 		p := &ch.panels[i]
-		fmt.Fprintf(&text, "\n%s: %s", p.title, formatChartValue(maxOrZero(p.values[from+1:to+1]), p.unit))
+		lines = append(lines, p.title+": "+formatChartValue(maxOrZero(p.values[from+1:to+1]), p.unit))
 		count := 0
 		for k := from + 1; k <= to && k < len(p.events.counts); k++ {
 			count += p.events.counts[k]
 		}
 		if count > 0 {
-			fmt.Fprintf(&text, "\n%s: up to %s", format.Capitalize(p.events.name), format.Int(count))
+			lines = append(lines, format.Capitalize(p.events.name)+": up to "+format.Int(count))
 		}
 	}
-	for i := range ch.Markers {
-		if event := ch.Markers[i].describeEventAt(end, end-start, ch.XAxis.formatTime); event != "" {
-			text.WriteString("\n" + event)
-		}
-	}
-	return text.String()
+	return strings.Join(append(lines, ch.describeEvents(end, end-start)...), "\n")
 }

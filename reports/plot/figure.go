@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"image/color"
 	"io"
+	"slices"
 	"strings"
 
 	"gonum.org/v1/plot"
@@ -14,6 +15,7 @@ import (
 	"gonum.org/v1/plot/plotter"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
+	"gonum.org/v1/plot/vg/recorder"
 	"gonum.org/v1/plot/vg/vgimg"
 	"gonum.org/v1/plot/vg/vgsvg"
 )
@@ -25,12 +27,10 @@ type Figure struct {
 	Subtitle       string // smaller text below the title; may be empty
 	HTMLCaption    string // caption shown with the figure on an HTML page; may be empty
 	ShowsOnlyInput bool   // whether all curves merely follow the load that the scenario specifies
-	Width, Height  vg.Length
-	LegendEntries  []LegendEntry
-	Draw           func(draw.Canvas)           // draws the area below the title and legend
-	tooltips       func(draw.Canvas) []tooltip // returns the tooltips for the drawn area; may be nil
-	// after drawing a time chart: the first and last time in seconds, and their x coordinates
-	timeAxis string
+	// Height is that of the area that Draw fills. The title, the legend and the margins add to it.
+	Width, Height vg.Length
+	LegendEntries []LegendEntry
+	Draw          func(draw.Canvas)
 }
 
 // A LegendEntry is one item in a figure's legend.
@@ -42,23 +42,18 @@ type LegendEntry struct {
 // svgFont is the font declaration that vgsvg writes for each text.
 const svgFont = "font-family:Liberation Sans;"
 
-// svgText returns the SVG document of a canvas on which the figure was drawn.
-func (f *Figure) svgText(c *vgsvg.Canvas) (string, error) {
+// renderSVG returns the figure as an SVG document, and the sheet on which it was drawn.
+func (f *Figure) renderSVG(withTitle bool) (string, *sheet) {
+	c := vgsvg.New(f.Width, f.fullHeight(withTitle))
+	s := f.render(c, withTitle)
 	var svg strings.Builder
-	if _, err := c.WriteTo(&svg); err != nil {
-		return "", fmt.Errorf("drawing %s: %w", f.Name, err)
-	}
-	return svg.String(), nil
+	_, _ = c.WriteTo(&svg) // Writing to memory cannot fail.
+	return svg.String(), s
 }
 
 // WriteSVG writes the figure as SVG. It fails only if writing to w fails.
 func (f *Figure) WriteSVG(w io.Writer) error {
-	c := vgsvg.New(f.Width, f.Height)
-	f.render(c, true)
-	text, err := f.svgText(c)
-	if err != nil {
-		return err
-	}
+	text, _ := f.renderSVG(true)
 
 	// The layout uses the metrics of Liberation Sans, which Arial and Helvetica share.
 	text = strings.ReplaceAll(text, svgFont, "font-family:Liberation Sans,Arial,Helvetica,sans-serif;")
@@ -73,7 +68,7 @@ const pngDPI = 144
 
 // WritePNG writes the figure as PNG. It fails only if writing to w fails.
 func (f *Figure) WritePNG(w io.Writer) error {
-	c := vgimg.NewWith(vgimg.UseWH(f.Width, f.Height), vgimg.UseDPI(pngDPI))
+	c := vgimg.NewWith(vgimg.UseWH(f.Width, f.fullHeight(true)), vgimg.UseDPI(pngDPI))
 	f.render(c, true)
 	if _, err := (vgimg.PngCanvas{Canvas: c}).WriteTo(w); err != nil {
 		return fmt.Errorf("writing %s: %w", f.Name, err)
@@ -90,84 +85,77 @@ const (
 	TickFontSize     = 10
 )
 
-// render draws the optional title, the legend and the body of the figure, and returns its tooltips.
-func (f *Figure) render(canvas vg.CanvasSizer, withTitle bool) []tooltip {
-	c := draw.New(canvas)
-	c.SetColor(backgroundColour)
-	c.Fill(c.Rectangle.Path())
+// render draws the optional title, the legend and the body of the figure.
+func (f *Figure) render(canvas vg.CanvasSizer, withTitle bool) *sheet {
+	s := &sheet{CanvasSizer: canvas}
+	c := draw.New(s)
+	FillRectangle(c, backgroundColour, c.Min, c.Max)
 	c = draw.Crop(c, marginPoints, -marginPoints, marginPoints, -marginPoints)
-	top := c.Max.Y
-	if withTitle {
-		c.FillText(TextStyle(titleFontSize, TextColour, true), vg.Point{X: c.Min.X, Y: top}, f.Title)
-		top -= titleFontSize + 5
-		if f.Subtitle != "" {
-			c.FillText(TextStyle(subtitleFontSize, MutedColour, false), vg.Point{X: c.Min.X, Y: top}, f.Subtitle)
-			top -= subtitleFontSize + 7
+	f.drawHeader(c, withTitle)
+	c.Max.Y = c.Min.Y + f.Height
+	f.Draw(c)
+	return s
+}
+
+// fullHeight returns the height with the header and the margins.
+func (f *Figure) fullHeight(withTitle bool) vg.Length {
+	return f.drawHeader(draw.NewCanvas(&recorder.Canvas{}, 0, 0), withTitle) + f.Height + 2*marginPoints
+}
+
+// drawHeader draws the optional title and the legend at the top of c, and returns their height.
+func (f *Figure) drawHeader(c draw.Canvas, withTitle bool) vg.Length {
+	const symbolWidth, textIndent, entryGap, lineGap = 18, 22, 14, 5
+	width := f.Width - 2*marginPoints
+	at := vg.Point{X: c.Min.X, Y: c.Max.Y}
+	writeLine := func(style draw.TextStyle, text string) {
+		if withTitle && text != "" {
+			c.FillText(style, at, Ellipsize(style, text, width))
+			at.Y -= style.Font.Size + lineGap
 		}
+	}
+	writeLine(TextStyle(titleFontSize, TextColour, true), f.Title)
+	writeLine(TextStyle(subtitleFontSize, MutedColour, false), f.Subtitle)
+
+	style := TextStyle(LabelFontSize, TextColour, false)
+	for _, entry := range f.LegendEntries {
+		text := Ellipsize(style, entry.text, width-textIndent)
+		if at.X > c.Min.X && at.X+textIndent+style.Width(text) > c.Min.X+width {
+			at = vg.Point{X: c.Min.X, Y: at.Y - LabelFontSize - lineGap}
+		}
+		entry.drawSymbol(c, vg.Rectangle{Min: vg.Point{Y: -LabelFontSize - 1}, Max: vg.Point{X: symbolWidth}}.Add(at))
+		c.FillText(style, at.Add(vg.Point{X: textIndent}), text)
+		at.X += textIndent + style.Width(text) + entryGap
 	}
 	if len(f.LegendEntries) > 0 {
-		top = f.drawLegend(c, top) - LabelFontSize - 7
+		at.Y -= LabelFontSize + 2*lineGap
 	}
-	c.Max.Y = top - 6
-	f.Draw(c)
-	if f.tooltips == nil {
-		return nil
-	}
-	return f.tooltips(c)
+	return c.Max.Y - at.Y
 }
 
-// titleHeight returns the height taken by the title and subtitle.
-func (f *Figure) titleHeight() vg.Length {
-	if f.Subtitle == "" {
-		return titleFontSize + 5
+// StackPanels makes a figure draw panels one below the other, with the x axis of the last, and the labels of their
+// markers above them.
+func (f *Figure) StackPanels(panels []*plot.Plot, markers []Marker) {
+	const panelGapPoints = 6
+	last := panels[len(panels)-1]
+	for _, p := range panels[:len(panels)-1] {
+		p.X = last.X
+		p.X.Label.Text = ""
 	}
-	return titleFontSize + subtitleFontSize + 12
-}
+	align := func(c draw.Canvas) []draw.Canvas {
+		tiles := draw.Tiles{Rows: len(panels), Cols: 1, PadY: panelGapPoints}
+		return slices.Concat(plot.Align(slices.Collect(slices.Chunk(panels, 1)), tiles, c)...)
+	}
 
-// legendLineHeight is the distance between two lines of a legend, in points.
-const legendLineHeight = LabelFontSize + 5
-
-// A legendPosition is the place of a legend entry, with its text shortened to fit the figure.
-type legendPosition struct {
-	x    vg.Length // distance from the left margin
-	line int
-	text string
-}
-
-// layOutLegend places the legend entries side by side, wrapping as needed.
-func (f *Figure) layOutLegend() []legendPosition {
-	style := TextStyle(LabelFontSize, TextColour, false)
-	width := f.Width - 2*marginPoints
-	var positions []legendPosition
-	var next legendPosition
-	for _, k := range f.LegendEntries {
-		next.text = Ellipsize(style, k.text, width-22)
-		if next.x > 0 && next.x+22+style.Width(next.text) > width {
-			next.x = 0
-			next.line++
+	area := panels[0].DataCanvas(align(draw.NewCanvas(nil, f.Width-2*marginPoints, f.Height))[0])
+	lane := newLabelLane(panels[0], markers, area.Size().X)
+	f.Height += lane.height()
+	f.Draw = func(c draw.Canvas) {
+		rows := align(draw.Crop(c, 0, 0, 0, -lane.height()))
+		for i, p := range panels {
+			p.Draw(rows[i])
 		}
-		positions = append(positions, next)
-		next.x += 22 + style.Width(next.text) + 14
+		lane.draw(panels[0].DataCanvas(rows[0]))
 	}
-	return positions
-}
-
-// extraLegendHeight returns the height of the legend's lines after the first. The legend must not be
-// empty.
-func (f *Figure) extraLegendHeight() vg.Length {
-	return legendLineHeight * vg.Length(f.layOutLegend()[len(f.LegendEntries)-1].line)
-}
-
-// drawLegend draws the legend and returns the top of its last line.
-func (f *Figure) drawLegend(c draw.Canvas, top vg.Length) vg.Length {
-	for i, at := range f.layOutLegend() {
-		x, y := c.Min.X+at.x, top-legendLineHeight*vg.Length(at.line)
-		f.LegendEntries[i].drawSymbol(c, vg.Rectangle{
-			Min: vg.Point{X: x, Y: y - LabelFontSize - 1}, Max: vg.Point{X: x + 18, Y: y},
-		})
-		c.FillText(TextStyle(LabelFontSize, TextColour, false), vg.Point{X: x + 22, Y: y}, at.text)
-	}
-	return top - f.extraLegendHeight()
 }
 
 // TextStyle returns a sans-serif text style anchored at the upper left corner.
@@ -221,8 +209,7 @@ func LineLegend(text string, colour color.Color, dashes ...vg.Length) LegendEntr
 // AreaLegend returns a legend entry for a filled area.
 func AreaLegend(text string, colour color.Color) LegendEntry {
 	return LegendEntry{text, func(c draw.Canvas, box vg.Rectangle) {
-		c.SetColor(colour)
-		c.Fill(box.Path())
+		FillRectangle(c, colour, box.Min, box.Max)
 	}}
 }
 
@@ -233,7 +220,7 @@ func DotLegend(text string, style draw.GlyphStyle) LegendEntry {
 	}}
 }
 
-// NewPanel returns an empty plot in the style shared by all figures, with thin axes and no frame.
+// NewPanel returns an empty plot in the style shared by all figures, with thin axes, a light grid and no frame.
 func NewPanel() *plot.Plot {
 	p := plot.New()
 	p.Title.TextStyle = TextStyle(LabelFontSize+0.5, TextColour, true)
@@ -249,8 +236,11 @@ func NewPanel() *plot.Plot {
 		a.LineStyle.Width = 0.5
 		a.Tick.LineStyle.Width = 0.5
 		a.Tick.Length = 3
+		a.Tick.Marker = LinearTicks{}
 		a.Padding = 2
 	}
+	line := draw.LineStyle{Color: GridColour, Width: 0.4}
+	p.Add(&plotter.Grid{Vertical: line, Horizontal: line})
 	return p
 }
 
@@ -265,12 +255,4 @@ func Ellipsize(style draw.TextStyle, text string, width vg.Length) string {
 		text = string(runes[:n/2]) + "…" + string(runes[len(runes)-n/2:])
 	}
 	return text
-}
-
-// NewGrid returns the light background grid of a panel.
-func NewGrid() *plotter.Grid {
-	g := plotter.NewGrid()
-	g.Vertical = draw.LineStyle{Color: GridColour, Width: 0.4}
-	g.Horizontal = g.Vertical
-	return g
 }

@@ -20,17 +20,7 @@ type CalibrationPoint struct {
 	LogStdErr float64
 }
 
-// FittedVsMeasured plots fitted against measured values on logarithmic axes. The diagonal marks
-// equality, and the band around it a difference of at most 10 %. Points that are not positive and
-// finite are omitted. It returns nil if no points remain.
-func FittedVsMeasured(title, subtitle, unit string, fitPoints []CalibrationPoint) *Figure {
-	return AgreementChart{
-		Name: "fitted", Title: title, Subtitle: subtitle, Unit: unit, XLabel: "measured", YLabel: "fitted",
-		BandFactor: 1.1, BandLabel: "within 10 %",
-	}.Figure(fitPoints)
-}
-
-// An AgreementChart plots predictions against measurements, with a band around the diagonal.
+// An AgreementChart plots predictions against measurements on logarithmic axes, with a band around the diagonal.
 type AgreementChart struct {
 	Name, Title, Subtitle string
 	Unit, XLabel, YLabel  string
@@ -65,7 +55,6 @@ func (a AgreementChart) Figure(fitPoints []CalibrationPoint) *Figure {
 	low, high = low/1.3, high*1.3
 	band := a.BandFactor
 	p.Add(
-		NewGrid(),
 		&plotter.Polygon{
 			XYs: []plotter.XYs{
 				{
@@ -88,9 +77,9 @@ func (a AgreementChart) Figure(fitPoints []CalibrationPoint) *Figure {
 	p.Y.Min = low
 	p.Y.Max = high
 	f := &Figure{
-		Name: a.Name, Title: a.Title, Subtitle: a.Subtitle, Width: 560, Height: 560,
+		Name: a.Name, Title: a.Title, Subtitle: a.Subtitle, Width: 560, Height: 480,
 		LegendEntries: []LegendEntry{AreaLegend(a.BandLabel, TranslucentBlue)},
-		Draw:          func(c draw.Canvas) { p.Draw(c) },
+		Draw:          p.Draw,
 	}
 	for i, g := range groups {
 		style := categoryMarkerStyle(i)

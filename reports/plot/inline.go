@@ -4,75 +4,38 @@ import (
 	"fmt"
 	"html"
 	"image/color"
-	"io"
-	"strconv"
 	"strings"
-
-	"gonum.org/v1/plot/vg"
-	"gonum.org/v1/plot/vg/vgsvg"
-
-	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
-// A tooltip is a region of a figure that shows text when the pointer hovers over it.
-type tooltip struct {
-	box  vg.Rectangle
-	text string
-}
-
-// WriteInlineSVG writes the figure as an svg element for an HTML page. The element scales to the
+// InlineSVG returns the figure as an svg element for an HTML page. The element scales to the
 // available width, uses the page's colors (see CSSVariables) and includes tooltips. It omits the
-// title, which the page provides. WriteInlineSVG fails only if writing to w fails.
-func (f *Figure) WriteInlineSVG(w io.Writer) error {
-	height := f.Height - f.titleHeight()
-	c := vgsvg.New(f.Width, height)
-	tooltips := f.render(c, false)
-	text, err := f.svgText(c)
-	if err != nil {
-		return err
-	}
+// title, which the page provides.
+func (f *Figure) InlineSVG() string {
+	text, s := f.renderSVG(false)
+	text = inlineStyleReplacer().Replace(text[strings.Index(text, "<g"):strings.LastIndex(text, "</svg>")])
+	width, height := s.Size()
 
-	text = text[strings.Index(text, "<g"):strings.LastIndex(text, "</svg>")]
 	var b strings.Builder
 	fmt.Fprintf(&b, `<svg viewBox="0 0 %.5g %.5g" role="img" aria-label="%s" xmlns="http://www.w3.org/2000/svg">`+"\n",
-		f.Width.Points(), height.Points(), html.EscapeString(f.Title))
-	b.WriteString(inlineStyleReplacer().Replace(addTextLengths(text)))
-	if len(tooltips) > 0 {
-		b.WriteString("<g class=\"spots\">\n")
-		for _, s := range tooltips {
-			size := s.box.Size()
-			fmt.Fprintf(&b, `<rect x="%.5g" y="%.5g" width="%.4g" height="%.4g"><title>%s</title></rect>`+"\n",
-				s.box.Min.X.Points(), (height - s.box.Max.Y).Points(), size.X.Points(), size.Y.Points(),
-				html.EscapeString(s.text))
-		}
-		b.WriteString("</g>\n")
-	}
-	if f.timeAxis != "" { // The replay draws its cursor in this group.
-		fmt.Fprintf(&b, "<g data-time-axis=\"%s\"></g>\n", f.timeAxis)
-	}
-	b.WriteString("</svg>\n")
-	if _, err := io.WriteString(w, b.String()); err != nil {
-		return fmt.Errorf("writing %s: %w", f.Name, err)
-	}
-	return nil
-}
+		width, height, html.EscapeString(f.Title))
 
-var svgTextPattern = regex.Lazy(`<text ([^>]*?font-weight:(\w+);[^>]*?font-size:([0-9.]+)px[^>]*)>([^<]*)</text>`)
+	// With the length that the layout assumed, a label fits in whichever font the browser substitutes.
+	parts := strings.Split(text, "<text ")
+	b.WriteString(parts[0])
+	for i, l := range s.labels {
+		fmt.Fprintf(&b, `<text textLength="%.4g" lengthAdjust="spacingAndGlyphs" %s`, l.length, parts[i+1])
+	}
 
-// addTextLengths sets the textLength of each SVG text element to the width used for layout, so that
-// the text fits whichever font the browser substitutes.
-func addTextLengths(svg string) string {
-	texts := svgTextPattern()
-	return texts.ReplaceAllStringFunc(svg, func(element string) string {
-		part := texts.FindStringSubmatch(element)
-		size, err := strconv.ParseFloat(part[3], 64)
-		if err != nil || len(part[4]) < 2 {
-			return element
-		}
-		width := TextStyle(vg.Length(size), TextColour, part[2] == "bold").Width(html.UnescapeString(part[4]))
-		return fmt.Sprintf(`<text textLength="%.4g" lengthAdjust="spacingAndGlyphs" %s>%s</text>`,
-			width.Points(), part[1], part[4])
-	})
+	b.WriteString("<g class=\"spots\">\n")
+	for _, t := range s.tooltips {
+		fmt.Fprintf(&b, `<rect x="%.5g" y="%.5g" width="%.4g" height="%.4g"><title>%s</title></rect>`+"\n",
+			t.box.Min.X, height-t.box.Max.Y, t.box.Size().X, t.box.Size().Y, html.EscapeString(t.text))
+	}
+	b.WriteString("</g>\n")
+	if s.timeAxis != "" { // The replay draws its cursor in this group.
+		fmt.Fprintf(&b, "<g data-time-axis=\"%s\"></g>\n", s.timeAxis)
+	}
+	return b.String() + "</svg>\n"
 }
 
 // inlineStyleReplacer returns a replacer that substitutes CSS variables for colors, and removes
@@ -84,12 +47,8 @@ func inlineStyleReplacer() *strings.Replacer {
 	}
 	for _, v := range CSSVariables() {
 		pairs = append(pairs, v.LightThemeColour, "var(--"+v.Name+")")
-	}
-	// vgsvg may write a translucent color slightly darker, so replace that form too.
-	for _, c := range []color.NRGBA{
-		warmupShade, TranslucentOrange, TranslucentBlue, faultShade, labelBackground,
-	} {
-		for _, v := range CSSVariables() {
+		// vgsvg may write a translucent color slightly darker, so replace that form too.
+		for _, c := range []color.NRGBA{warmupShade, TranslucentOrange, TranslucentBlue, faultShade, labelBackground} {
 			if v.LightThemeColour == hexColour(c.R, c.G, c.B) {
 				pairs = append(pairs, unpremultipliedHex(c), "var(--"+v.Name+")")
 			}
@@ -116,25 +75,18 @@ type CSSVariable struct {
 // CSSVariables returns the colors used by figures. For dark themes, the Okabe-Ito colors are
 // lightened where needed to reach a contrast ratio of at least 4.5.
 func CSSVariables() []CSSVariable {
-	var out []CSSVariable
-	for _, v := range []struct {
-		name  string
-		light color.NRGBA
-		dark  string
-	}{
-		{"paper", backgroundColour, "#15181C"},
-		{"ink", TextColour, "#E8E8E8"},
-		{"faint", MutedColour, "#A9AEB5"},
-		{"hair", GridColour, "#343A42"},
-		{"blue", Blue, "#5BB0F0"},
-		{"sky", TranslucentBlue, "#56B4E9"},
-		{"orange", Orange, "#FF8C42"},
-		{"violet", violet, "#D69AC3"},
-		{"mauve", faultShade, "#CC79A7"},
-		{"green", green, "#2BC79A"},
-		{"yellow", SeriesPalette[4], "#F0B93A"},
-	} {
-		out = append(out, CSSVariable{v.name, hexColour(v.light.R, v.light.G, v.light.B), v.dark})
+	light := func(c color.NRGBA) string { return hexColour(c.R, c.G, c.B) }
+	return []CSSVariable{
+		{"paper", light(backgroundColour), "#15181C"},
+		{"ink", light(TextColour), "#E8E8E8"},
+		{"faint", light(MutedColour), "#A9AEB5"},
+		{"hair", light(GridColour), "#343A42"},
+		{"blue", light(Blue), "#5BB0F0"},
+		{"sky", light(TranslucentBlue), "#56B4E9"},
+		{"orange", light(Orange), "#FF8C42"},
+		{"violet", light(violet), "#D69AC3"},
+		{"mauve", light(faultShade), "#CC79A7"},
+		{"green", light(green), "#2BC79A"},
+		{"yellow", light(SeriesPalette[4]), "#F0B93A"},
 	}
-	return out
 }

@@ -6,8 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"gonum.org/v1/plot/vg"
-
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -37,9 +35,6 @@ func RequestsLeadChart(set *result.Set) *Figure {
 // has no such series.
 func WrongResultsLeadChart(set *result.Set) *Figure {
 	line := (&timeChartBuilder{set: set}).wrongResultsLine()
-	if line.TimeSeries == nil {
-		return nil
-	}
 	return newLeadChart(set, "requests/s", line).toLeadFigure(set, "Wrong results that reach users")
 }
 
@@ -142,19 +137,14 @@ func shortfallEnd(offered, served *TimeSeries, loadEndSeconds float64) (atSecond
 func LagLeadChart(set *result.Set, label string) *Figure {
 	name := metricname.LagTime + label
 	line := (&timeChartBuilder{set: set}).chartLineForSeries(name, LineLabel(name, "group"), Blue)
-	if line.TimeSeries == nil || !line.hasValues() {
+	if !line.hasValues() {
 		return nil
 	}
 	line.addRangeOverRuns(set, TranslucentBlue)
 	ch := newLeadChart(set, "s", line)
 	peak := maxOrZero(line.MeanValues)
 	if limit := visibleLagLimit(set, name, peak); limit > 0 {
-		ch.Lines = append(ch.Lines, ChartLine{
-			TimeSeries:  line.constantLike(limit),
-			Label:       "objective",
-			Colour:      Orange,
-			DashPattern: []vg.Length{5, 2},
-		})
+		ch.Lines = append(ch.Lines, line.limitLine("objective", limit))
 	}
 	if at, found := CatchUpTime(set, label); found {
 		ch.addEvent(at.Seconds(), "caught up", green)

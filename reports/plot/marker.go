@@ -14,18 +14,18 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A Marker shows an event on a time chart, such as a fault or an alert: a vertical line, shading
+// A Marker shows an event on a time chart, such as a fault, or a value of a distribution: a vertical line, shading
 // while the event lasts, and a label above the chart.
 type Marker struct {
-	startSeconds, endSeconds float64 // an event without a duration or without an end has an infinite end
+	start, end float64 // in base units; an event without a duration or without an end has an infinite end
 	label                    string
 	description              string // subject of the tooltip; "" for no tooltip
 	colour, shade            color.NRGBA
 }
 
 // instantMarker returns a marker for an event that has no duration.
-func instantMarker(atSeconds float64, label string, colour color.NRGBA) Marker {
-	return Marker{startSeconds: atSeconds, endSeconds: math.Inf(1), label: label, colour: colour}
+func instantMarker(at float64, label string, colour color.NRGBA) Marker {
+	return Marker{start: at, end: math.Inf(1), label: label, colour: colour}
 }
 
 // FaultMarkers returns a marker for each fault. If there are several faults, their labels omit the
@@ -43,7 +43,7 @@ func FaultMarkers(faults []result.Fault) []Marker {
 			}
 		}
 		if f.Until != result.NoEndTime {
-			m.endSeconds = f.Until.Seconds()
+			m.end = f.Until.Seconds()
 		}
 		markers = append(markers, m)
 	}
@@ -55,7 +55,7 @@ func FaultMarkers(faults []result.Fault) []Marker {
 func phaseMarkers(about *result.About) (markers []Marker) {
 	if about.Warmup > 0 {
 		markers = append(markers, Marker{
-			endSeconds: about.Warmup.Seconds(), label: "warm-up", colour: MutedColour, shade: warmupShade,
+			end: about.Warmup.Seconds(), label: "warm-up", colour: MutedColour, shade: warmupShade,
 		})
 	}
 	if about.Duration > 0 {
@@ -94,35 +94,26 @@ func (m *Marker) lineStyle() draw.LineStyle {
 // isVisible reports whether the marker starts within the time axis of p. The end of the load is not
 // visible in a chart that ends with it.
 func (m *Marker) isVisible(p *plot.Plot) bool {
-	return m.startSeconds < p.X.Max &&
-		(m.startSeconds >= p.X.Min || (m.endSeconds > p.X.Min && !math.IsInf(m.endSeconds, 1)))
+	return m.start < p.X.Max &&
+		(m.start >= p.X.Min || (m.end > p.X.Min && !math.IsInf(m.end, 1)))
 }
 
-// Plot implements plot.Plotter. The label is drawn by a labelLane.
-func (m *Marker) Plot(c draw.Canvas, p *plot.Plot) {
-	if !m.isVisible(p) {
-		return
-	}
+// A markerList draws the lines and shades of markers. A labelLane draws their labels.
+type markerList []Marker
+
+// Plot implements plot.Plotter.
+func (list markerList) Plot(c draw.Canvas, p *plot.Plot) {
 	x, _ := p.Transforms(&c)
-	at := x(max(m.startSeconds, p.X.Min))
-	if !math.IsInf(m.endSeconds, 1) {
-		FillRectangle(c, m.shade,
-			vg.Point{X: at, Y: c.Min.Y}, vg.Point{X: x(min(m.endSeconds, p.X.Max)), Y: c.Max.Y})
+	for _, m := range list {
+		if !m.isVisible(p) {
+			continue
+		}
+		at := x(max(m.start, p.X.Min))
+		if !math.IsInf(m.end, 1) {
+			FillRectangle(c, m.shade, vg.Point{X: at, Y: c.Min.Y}, vg.Point{X: x(min(m.end, p.X.Max)), Y: c.Max.Y})
+		}
+		c.StrokeLine2(m.lineStyle(), at, c.Min.Y, at, c.Max.Y)
 	}
-	c.StrokeLine2(m.lineStyle(), at, c.Min.Y, at, c.Max.Y)
-}
-
-// describeEventAt returns tooltip text if the event began or ended in the interval (at−step, at],
-// in seconds, and "" otherwise.
-func (m *Marker) describeEventAt(at, step float64, formatTime func(float64) string) string {
-	switch {
-	case m.description == "":
-	case m.startSeconds > at-step && m.startSeconds <= at:
-		return m.description + " begins at " + formatTime(m.startSeconds)
-	case m.endSeconds > at-step && m.endSeconds <= at:
-		return m.description + " ends at " + formatTime(m.endSeconds)
-	}
-	return ""
 }
 
 // A labelLane holds the labels of a chart's markers. It lies above the plot area, so that no label
@@ -142,22 +133,14 @@ type placedLabel struct {
 }
 
 const (
-	maxLabelRows   = 5 // a label that fits in no row is omitted, and remains in the tooltip
+	maxLabelRows   = 7 // a label that fits in no row is omitted, and remains in the tooltip
 	labelRowHeight = 12
 	labelPadding   = 3
 )
 
-// newLabelLane places the labels of the markers of a panel that is as wide as a figure.
-func newLabelLane(p *plot.Plot, markers []Marker) *labelLane {
-	area := p.DataCanvas(draw.Canvas{
-		Max: vg.Point{X: FigureWidth - 2*marginPoints, Y: timeChartHeight},
-	})
-	return newLabelLaneOfWidth(p, markers, area.Size().X)
-}
-
-// newLabelLaneOfWidth places labels above a plot area of the given width. It works from right to left and prefers a
+// newLabelLane places labels above a plot area of the given width. It works from right to left and prefers a
 // row above all labels in the way, so that a marker's line does not cross the labels below its own.
-func newLabelLaneOfWidth(p *plot.Plot, markers []Marker, width vg.Length) *labelLane {
+func newLabelLane(p *plot.Plot, markers []Marker, width vg.Length) *labelLane {
 	style := TextStyle(TickFontSize, TextColour, false)
 	var labels []placedLabel
 	for i := range markers {
@@ -165,7 +148,7 @@ func newLabelLaneOfWidth(p *plot.Plot, markers []Marker, width vg.Length) *label
 		if !m.isVisible(p) {
 			continue
 		}
-		l := placedLabel{marker: m, lineX: width * vg.Length(p.X.Norm(max(m.startSeconds, p.X.Min)))}
+		l := placedLabel{marker: m, lineX: width * vg.Length(p.X.Norm(max(m.start, p.X.Min)))}
 		l.text = Ellipsize(style, m.label, max(l.lineX, width-l.lineX)-2*labelPadding)
 		size := style.Width(l.text) + 2*labelPadding
 		l.left = l.lineX

@@ -16,7 +16,8 @@ func TestMarkerLabelsDoNotOverlap(t *testing.T) {
 	for _, at := range []float64{0, 10, 11, 12, 50, 51, 97, 98, 99} {
 		markers = append(markers, instantMarker(at, "broker crash", violet))
 	}
-	lane := newLabelLane(p, append(markers, instantMarker(60, strings.Repeat("long ", 50), violet)))
+	lane := newLabelLane(p, append(markers, instantMarker(60, strings.Repeat("long ", 50), violet)),
+		FigureWidth-2*marginPoints)
 	if len(lane.labels) != len(markers)+1 {
 		t.Fatalf("%d labels are placed, want %d", len(lane.labels), len(markers)+1)
 	}
@@ -26,7 +27,7 @@ func TestMarkerLabelsDoNotOverlap(t *testing.T) {
 		}
 		for _, b := range lane.labels[:i] {
 			if a.row == b.row && a.left < b.right && !(b.left >= a.right) {
-				t.Errorf("the labels at %v s and %v s overlap", a.marker.startSeconds, b.marker.startSeconds)
+				t.Errorf("the labels at %v s and %v s overlap", a.marker.start, b.marker.start)
 			}
 		}
 	}

@@ -4,8 +4,6 @@ import (
 	"math"
 	"slices"
 
-	"gonum.org/v1/plot/vg"
-
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
@@ -32,12 +30,7 @@ func ResourceLimitFigures(set *result.Set, limits []ResourceLimit) []*Figure {
 		}
 		ch := NewTimeChart(&set.About, limit.Unit,
 			ChartLine{TimeSeries: busiest, Label: "busiest broker", Colour: Blue},
-			ChartLine{
-				TimeSeries:  busiest.constantLike(limit.Capacity),
-				Label:       "sustained capacity",
-				Colour:      Orange,
-				DashPattern: []vg.Length{3, 2},
-			})
+			busiest.limitLine("sustained capacity", limit.Capacity))
 		if f := ch.ToFigure("plan-"+limit.Name, limit.Title, set.Scenario); f != nil {
 			figures = append(figures, f)
 		}
@@ -49,25 +42,19 @@ func ResourceLimitFigures(set *result.Set, limits []ResourceLimit) []*Figure {
 // result has no per-broker series.
 func busiestBrokerLoad(set *result.Set, limit *ResourceLimit) *TimeSeries {
 	var busiest *TimeSeries
-	first := SeriesWithLabel(set, limit.SeriesNames[0], "broker")
-	for b := range first {
-		line := SeriesFromResult(set, first[b])
-		load := make([]float64, len(line.MeanValues))
+	for b, first := range SeriesWithLabel(set, limit.SeriesNames[0], "broker") {
+		load := slices.Repeat([]float64{limit.IdleLoad}, len(first.Mean))
 		for _, metric := range limit.SeriesNames {
-			for i, v := range SeriesFromResult(set, SeriesWithLabel(set, metric, "broker")[b]).MeanValues {
+			for i, v := range SeriesWithLabel(set, metric, "broker")[b].Mean {
 				load[i] += limit.LoadPerBytePerSecond * v
 			}
 		}
 		if busiest == nil {
-			busiest = &TimeSeries{
-				TimesSeconds: line.TimesSeconds, MeanValues: slices.Repeat([]float64{math.NaN()}, len(load)),
-			}
-			busiest.MinValues = busiest.MeanValues
-			busiest.MaxValues = busiest.MeanValues
+			busiest = SeriesFromResult(set, &result.SeriesSummary{Mean: load})
 		}
 		for i, v := range load {
-			if math.IsNaN(busiest.MeanValues[i]) || limit.IdleLoad+v > busiest.MeanValues[i] {
-				busiest.MeanValues[i] = limit.IdleLoad + v
+			if math.IsNaN(busiest.MeanValues[i]) || v > busiest.MeanValues[i] {
+				busiest.MeanValues[i] = v
 			}
 		}
 	}

@@ -14,7 +14,7 @@ import (
 
 func TestNoFigureWithoutPlottableData(t *testing.T) {
 	t.Parallel()
-	f := plot.FittedVsMeasured("t", "", "s", []plot.CalibrationPoint{
+	f := plot.AgreementChart{Unit: "s", BandFactor: 1.1}.Figure([]plot.CalibrationPoint{
 		{Measured: 0, Fitted: 1}, {Measured: math.NaN(), Fitted: 1},
 	})
 	if f != nil {
@@ -38,7 +38,10 @@ func TestFittedVsMeasuredHasAxesAndLegend(t *testing.T) {
 			})
 		}
 	}
-	f := plot.FittedVsMeasured("Latencies of a healthy cluster", "a machine", "s", pairs)
+	f := plot.AgreementChart{
+		Name: "fitted", Title: "Latencies of a healthy cluster", Subtitle: "a machine",
+		Unit: "s", XLabel: "measured", YLabel: "fitted", BandFactor: 1.1, BandLabel: "within 10 %",
+	}.Figure(pairs)
 	svg := pagetest.CheckValidImages(t, f)
 	pagetest.CheckContains(t, svg, "delivery.latency of group 6", "1 ms")
 	messages.Check(t, "labels", pagetest.WordLabels(svg))
@@ -46,7 +49,7 @@ func TestFittedVsMeasuredHasAxesAndLegend(t *testing.T) {
 
 func TestWriteErrorsAreReturned(t *testing.T) {
 	t.Parallel()
-	f := plot.FittedVsMeasured("t", "", "s", []plot.CalibrationPoint{{Measured: 1, Fitted: 1}})
+	f := plot.AgreementChart{Unit: "s", BandFactor: 1.1}.Figure([]plot.CalibrationPoint{{Measured: 1, Fitted: 1}})
 	if err := f.WriteSVG(pagetest.FailingWriter{}); !errors.Is(err, pagetest.ErrDiskFull) {
 		t.Errorf("SVG: %v", err)
 	}

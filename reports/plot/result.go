@@ -15,10 +15,6 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-// timeChartHeight is the height of a time chart including its title, in points. Marker labels
-// and further legend lines add to it.
-const timeChartHeight = 220
-
 // ResultTimeCharts plots a result over time: record rates, lag, partition health, leaders and
 // broker load. Each chart marks the injected faults.
 func ResultTimeCharts(set *result.Set) []*Figure {
@@ -133,7 +129,7 @@ func (b *timeChartBuilder) addChartByLabel(base, key, name, title, unit string) 
 func SeriesWithLabel(set *result.Set, base, key string) (all []*result.SeriesSummary) {
 	for i := range set.Series {
 		s := &set.Series[i]
-		if name, _, _ := strings.Cut(s.Name, "{"); name == base && LineLabel(s.Name, key) != "" {
+		if result.BaseName(s.Name) == base && LineLabel(s.Name, key) != "" {
 			all = append(all, s)
 		}
 	}
@@ -218,35 +214,21 @@ func distributionFigure(set *result.Set, name string) *Figure {
 	if !found {
 		return nil
 	}
-	d := distributionOf(set, m)
-	if d == nil {
-		return nil
-	}
-	d.addLimitLines(set, m)
-	return d.toFigure(set, m)
-}
 
-// distributionOf returns the distribution to plot for a metric, or nil if the plot would be
-// uninformative.
-func distributionOf(set *result.Set, m *result.Metric) *distribution {
 	if m.Kind == result.Distribution {
 		if m.Histogram == nil || len(m.Histogram.Shares) < 2 {
 			return nil
 		}
-		return &distribution{
-			unit: m.Unit, binEdges: m.Histogram.Edges, binFractions: m.Histogram.Shares, quantiles: m.Quantiles,
-		}
+		d := distribution{unit: m.Unit, binEdges: m.Histogram.Edges, binFractions: m.Histogram.Shares}
+		return d.toFigure(set, m)
 	}
+
+	// Equal values are worth showing only next to a bound.
 	values := result.DropNaN(m.PerRunValues("value"))
-	bound := theoreticalBound(set, m)
-	if len(values) < 2 || (m.Mean == 0 && !(bound > 0)) || (m.Mean == 0 && set.Replications < 2) {
+	if len(values) < 2 || (slices.Min(values) == slices.Max(values) && !(theoreticalBound(set, m) > 0)) {
 		return nil
 	}
-	d := distributionOverRuns(values, m)
-	if len(d.binFractions) < 2 && !(bound > 0) {
-		return nil
-	}
-	return d
+	return distributionOverRuns(values, m).toFigure(set, m)
 }
 
 // theoreticalBound returns the closed-form upper bound of a metric in the worst replication, or NaN

@@ -5,9 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
-
-	"gonum.org/v1/plot/vg"
-	"gonum.org/v1/plot/vg/draw"
+	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/objectives"
@@ -67,11 +65,28 @@ func (t *tornado) add(name string, nines [2]result.Figure) {
 
 func (t *tornado) figure(name, title string) *Figure {
 	slices.SortStableFunc(t.bars, func(a, b tornadoBar) int { return cmp.Compare(b.to-b.from, a.to-a.from) })
-	f := &Figure{
-		Name: name, Title: title, Width: FigureWidth, Draw: t.draw,
-		HTMLCaption: "Each bar varies one rate from its low to its high estimate. Measure the top one first.",
+	const minSpan = 0.1 // nines
+	origin := t.estimate - minSpan/2
+	for _, bar := range t.bars {
+		origin = min(origin, bar.from)
 	}
-	f.Height = f.titleHeight() + 2*marginPoints + 6 + vg.Length(barRowHeight*(len(t.bars)+1))
+
+	chart := BarChart{
+		Title:   title,
+		Caption: "Each bar varies one rate from its low to its high estimate. Measure the top one first.",
+	}
+	column := BarColumn{
+		Title: "the line is at " + ninesLabel(t.estimate) + " nines", FullScale: minSpan, baseline: t.estimate - origin,
+	}
+	for _, bar := range t.bars {
+		label := strings.Join(slices.Compact([]string{ninesLabel(bar.from), ninesLabel(bar.to)}), " to ")
+		chart.Rows = append(chart.Rows, BarRow{Name: bar.name})
+		column.Bars = append(column.Bars, Bar{start: bar.from - origin, Value: bar.to - origin, Label: label})
+	}
+	chart.Columns = []BarColumn{column}
+
+	f := chart.Figure()
+	f.Name = name
 	return f
 }
 
@@ -80,39 +95,4 @@ func ninesLabel(nines float64) string {
 		return objectives.FormatNines(nines, false)
 	}
 	return fmt.Sprintf("%.2f", nines)
-}
-
-func (t *tornado) draw(c draw.Canvas) {
-	const minSpan = 0.1 // nines
-	names := barNameStyle(BarRow{})
-	values := TextStyle(TickFontSize, TextColour, false)
-	low, high := t.estimate-minSpan/2, t.estimate+minSpan/2
-	nameWidth := vg.Length(0)
-	for _, bar := range t.bars {
-		low, high = min(low, bar.from), max(high, bar.to)
-		nameWidth = max(nameWidth, names.Width(bar.name))
-	}
-	valueWidth := values.Width(ninesLabel(max(10, high))) + 2*barColumnInset
-	left := c.Min.X + nameWidth + valueWidth
-	xOf := func(nines float64) vg.Length {
-		return left + (c.Max.X-valueWidth-left)*vg.Length((nines-low)/(high-low))
-	}
-	top := c.Max.Y
-	for _, bar := range t.bars {
-		top -= barRowHeight
-		c.StrokeLine2(draw.LineStyle{Color: GridColour, Width: 0.6}, c.Min.X, top, c.Max.X, top)
-		c.FillText(names, vg.Point{X: c.Min.X, Y: top - 2.5}, bar.name)
-		box := vg.Rectangle{
-			Min: vg.Point{X: xOf(bar.from), Y: top - barRowHeight + 3.5}, Max: vg.Point{X: xOf(bar.to), Y: top - 3.5},
-		}
-		Bar{}.draw(c, box, Blue)
-		if from, to := ninesLabel(bar.from), ninesLabel(bar.to); from != to {
-			c.FillText(values, vg.Point{X: box.Min.X - barColumnInset - values.Width(from), Y: top - 3}, from)
-			c.FillText(values, vg.Point{X: box.Max.X + barColumnInset, Y: top - 3}, to)
-		}
-	}
-	centre := xOf(t.estimate)
-	heading := ninesLabel(t.estimate) + " nines"
-	c.FillText(barHeadingStyle(), vg.Point{X: centre - barHeadingStyle().Width(heading)/2, Y: c.Max.Y - 3}, heading)
-	c.StrokeLine2(draw.LineStyle{Color: TextColour, Width: 0.8}, centre, c.Max.Y-barRowHeight, centre, top-barRowHeight)
 }

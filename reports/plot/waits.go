@@ -32,21 +32,20 @@ func WaitChart(about *result.About, t *wait.Timeline, name, title, caption strin
 	if stack == nil {
 		return nil
 	}
-	f := &Figure{Name: name, Title: title, HTMLCaption: caption, Width: FigureWidth, Height: timeChartHeight}
-	f.Subtitle = Ellipsize(TextStyle(subtitleFontSize, MutedColour, false), caption, FigureWidth-2*marginPoints)
+	f := &Figure{
+		Name: name, Title: title, Subtitle: caption, HTMLCaption: caption, Width: FigureWidth, Height: timeChartHeight,
+	}
 	for i := range stack.bands {
 		f.LegendEntries = append(f.LegendEntries, numberedLegend(i+1, stack.bands[i].Label, stack.bands[i].Colour))
 	}
-	ch := NewTimeChart(about, "s", stack.bands...)
-	unit := DisplayUnitFor("s", stack.peakSeconds)
-	stack.scale = unit.ConversionFactor
-	p := ch.newTimePanel(unit)
+
+	stack.chart = NewTimeChart(about, "s", stack.bands...)
+	p := stack.chart.newTimePanel()
 	p.X.Min = 0
 	p.X.Max = max(about.Duration.Seconds(), stack.step*float64(stack.intervalCount))
-	p.Y.Min = 0
-	p.Y.Max = stack.peakSeconds * stack.scale * yAxisHeadroomFactor
+	stack.chart.fitValueAxis(p, stack.peakSeconds)
 	p.Add(stack)
-	ch.attachPanel(f, p, func(p *plot.Plot, c draw.Canvas) []tooltip { return stack.tooltips(ch, p, c) })
+	f.StackPanels([]*plot.Plot{p}, stack.chart.Markers)
 	return f
 }
 
@@ -56,7 +55,7 @@ type waitStack struct {
 	step          float64     // the length of an interval in seconds
 	intervalCount int
 	peakSeconds   float64
-	scale         float64 // converts seconds to the unit of the y axis
+	chart *TimeChart // has the bands as its lines
 }
 
 // newWaitStack returns nil if there is nothing to draw.
@@ -79,7 +78,7 @@ func newWaitStack(t *wait.Timeline) *waitStack {
 		}
 		style := StyleOfReason(series.Reason)
 		s.bands = append(s.bands, ChartLine{
-			TimeSeries: &TimeSeries{MinValues: values, MeanValues: values, MaxValues: values},
+			TimeSeries: &TimeSeries{MeanValues: values},
 			Label:      style.Label, Colour: style.colour,
 		})
 	}
@@ -101,75 +100,48 @@ func (s *waitStack) Plot(c draw.Canvas, p *plot.Plot) {
 	totals := make([]float64, s.intervalCount)
 	bands := make([][]vg.Rectangle, len(s.bands))
 	for b := range s.bands {
+		var path vg.Path // Rectangles that are filled one by one would show seams.
 		for i, seconds := range s.bands[b].MeanValues {
-			bottom := totals[i]
+			column := vg.Rectangle{
+				Min: vg.Point{X: x(s.step * float64(i)), Y: y(totals[i])},
+				Max: vg.Point{X: x(s.step * float64(i+1)), Y: y(totals[i])},
+			}
 			if seconds > 0 {
 				totals[i] += seconds
+				column.Max.Y = y(totals[i])
+				path = append(path, column.Path()...)
 			}
-			bands[b] = append(bands[b], vg.Rectangle{
-				Min: vg.Point{X: x(s.step * float64(i)), Y: y(bottom * s.scale)},
-				Max: vg.Point{X: x(s.step * float64(i+1)), Y: y(totals[i] * s.scale)},
-			})
+			bands[b] = append(bands[b], column)
 		}
 		c.SetColor(s.bands[b].Colour)
-		c.Fill(outlineOfColumns(bands[b]))
+		c.Fill(path)
 	}
-	drawBandNumbers(c, bands)
-}
 
-// drawBandNumbers numbers each band that has room. The number of a narrow spike is beside it, unless it
-// would cover another number.
-func drawBandNumbers(c draw.Canvas, bands [][]vg.Rectangle) {
-	var taken []vg.Point
-	var narrow []int
 	for b, columns := range bands {
-		if at, fits := placeBandNumber(columns); fits {
-			drawBandNumber(c, at, b+1)
-			taken = append(taken, at)
-		} else {
-			narrow = append(narrow, b)
-		}
+		numberBand(c, columns, b+1)
 	}
-	for _, b := range narrow {
-		spike := slices.MaxFunc(bands[b], func(a, b vg.Rectangle) int { return cmp.Compare(a.Size().Y, b.Size().Y) })
-		at := vg.Point{X: spike.Max.X + bandNumberSize/2, Y: centerOf(spike).Y}
-		if at.X+bandNumberSize > c.Max.X {
-			at.X = spike.Min.X - bandNumberSize/2
-		}
-		isNear := func(p vg.Point) bool { return max(p.X-at.X, at.X-p.X, p.Y-at.Y, at.Y-p.Y) < bandNumberSize }
-		if spike.Size().Y > bandNumberSize && !slices.ContainsFunc(taken, isNear) {
-			style := TextStyle(TickFontSize, TextColour, false)
-			text := strconv.Itoa(b + 1)
-			drawLabel(c, style, vg.Point{X: at.X - style.Width(text)/2, Y: at.Y + TickFontSize/2}, text)
-			taken = append(taken, at)
-		}
+	for i := range s.intervalCount {
+		end := s.step * float64(i+1)
+		addTooltip(Strip(c, p, end-s.step, end), s.chart.tooltipText(i, end, s.step))
 	}
 }
 
-// outlineOfColumns returns one closed path around each run of adjacent columns that have a height.
-// Separate rectangles would show seams.
-func outlineOfColumns(columns []vg.Rectangle) (path vg.Path) {
-	for start := 0; start < len(columns); start++ {
-		end := start
-		for end < len(columns) && columns[end].Size().Y > 0 {
-			end++
-		}
-		if end == start {
-			continue
-		}
-		path.Move(columns[start].Min)
-		for _, r := range columns[start:end] {
-			path.Line(vg.Point{X: r.Min.X, Y: r.Max.Y})
-			path.Line(r.Max)
-		}
-		for _, r := range slices.Backward(columns[start:end]) {
-			path.Line(vg.Point{X: r.Max.X, Y: r.Min.Y})
-			path.Line(r.Min)
-		}
-		path.Close()
-		start = end
+// numberBand draws the number of a band inside it or, for a narrow spike, beside it.
+func numberBand(c draw.Canvas, columns []vg.Rectangle, number int) {
+	if at, fits := placeBandNumber(columns); fits {
+		drawBandNumber(c, at, number)
+		return
 	}
-	return path
+
+	spike := slices.MaxFunc(columns, func(a, b vg.Rectangle) int { return cmp.Compare(a.Size().Y, b.Size().Y) })
+	at := vg.Point{X: spike.Max.X + 2, Y: centerOf(spike).Y + TickFontSize/2}
+	if at.X+bandNumberSize > c.Max.X {
+		at.X = spike.Min.X - bandNumberSize
+	}
+	style, text := TextStyle(TickFontSize, TextColour, false), strconv.Itoa(number)
+	if spike.Size().Y > bandNumberSize && sheetOf(c).isFree(style.Rectangle(text).Add(at)) {
+		drawLabel(c, style, at, text)
+	}
 }
 
 // placeBandNumber returns the center of the tallest rectangle within a band that is wide enough for a
@@ -210,17 +182,4 @@ func numberedLegend(number int, text string, colour color.Color) LegendEntry {
 		AreaLegend(text, colour).drawSymbol(c, box)
 		drawBandNumber(c, centerOf(box), number)
 	}}
-}
-
-// tooltips returns a tooltip for each interval in which a record waited.
-func (s *waitStack) tooltips(ch *TimeChart, p *plot.Plot, c draw.Canvas) (all []tooltip) {
-	x, _ := p.Transforms(&c)
-	for i := range s.intervalCount {
-		start, end := s.step*float64(i), s.step*float64(i+1)
-		if text := ch.tooltipText(i, end, s.step); text != "" {
-			box := vg.Rectangle{Min: vg.Point{X: x(start), Y: c.Min.Y}, Max: vg.Point{X: x(end), Y: c.Max.Y}}
-			all = append(all, tooltip{box, text})
-		}
-	}
-	return all
 }

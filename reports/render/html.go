@@ -378,9 +378,5 @@ func (h *htmlWriter) writeFigure(f *plot.Figure) {
 	if f.HTMLCaption != "" {
 		h.writef(" <span>%s</span>", f.HTMLCaption)
 	}
-	h.writef("</figcaption>\n")
-	if err := f.WriteInlineSVG(h); err != nil {
-		panic(fmt.Sprintf("render: drawing into memory: %v", err))
-	}
-	h.writef("</figure>\n")
+	h.WriteString("</figcaption>\n" + f.InlineSVG() + "</figure>\n")
 }

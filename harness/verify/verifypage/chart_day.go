@@ -13,7 +13,7 @@ import (
 )
 
 // verifiedDayHeight is the height of a verified day, in points.
-const verifiedDayHeight = 400
+const verifiedDayHeight = 320
 
 // verifiedDayFigures plots the predicted and measured traffic, consumers and lag of each group on one time axis.
 // Only scenarios with an autoscaler have these series.

@@ -57,7 +57,7 @@ func MetricFigure(s *verify.ScenarioResult, rows []verify.MetricRow) *plot.Figur
 		Name: first.Metric, Title: first.Metric,
 		Subtitle: fmt.Sprintf("%s; %s predicted, %s measured", s.Name,
 			format.Count(first.PredictedValueCount, "run"), format.Count(repetitions, "repetition")),
-		Width: plot.FigureWidth, Height: 270,
+		Width: plot.FigureWidth, Height: 190,
 		LegendEntries: []plot.LegendEntry{
 			plot.LineLegend("predicted", plot.Blue),
 			plot.AreaLegend("95 % interval for one repetition", plot.TranslucentBlue),
@@ -65,13 +65,13 @@ func MetricFigure(s *verify.ScenarioResult, rows []verify.MetricRow) *plot.Figur
 		},
 	}
 	if len(panels) == 1 {
-		f.Draw = func(c draw.Canvas) { panels[0].Draw(c) }
+		f.Draw = panels[0].Draw
 		return f
 	}
-	f.Height = 370
+	f.Height = 290
 	pooled := pooledPercentilePanel(s.PlotData, first.Metric)
 	if pooled != nil {
-		f.Height = 570
+		f.Height = 480
 		f.LegendEntries = append(f.LegendEntries, plot.LineLegend("measured, pooled", plot.Orange, 5, 2))
 	}
 	f.Draw = func(c draw.Canvas) {

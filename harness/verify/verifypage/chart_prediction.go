@@ -24,31 +24,29 @@ func predictionPanel(row *verify.MetricRow) *gonumplot.Plot {
 	for _, q := range row.Quantiles {
 		all = append(all, float64(q.Value))
 	}
-	m := plot.DisplayUnitFor(row.Unit, slices.Max(all))
 	p := plot.NewPanel()
-	p.X.Label.Text = m.AxisLabel()
+	unit := plot.FitLinearAxis(&p.X, row.Unit, all)
+	p.X.Label.Text = unit.AxisLabel()
 	p.Y.Label.Text = "cumulative probability"
-	p.X.Tick.Marker = plot.LinearTicks{TargetIntervalCount: plot.NarrowPanelTickCount}
-	p.Y.Tick.Marker = plot.LinearTicks{}
-	p.Title.Text = fmt.Sprintf("%s: %d of %d inside", row.Statistic, row.ValuesInsideInterval, row.MeasuredValueCount)
-	if row.Statistic == "value" {
-		p.X.Tick.Marker = plot.LinearTicks{}
-		p.Title.Text = fmt.Sprintf("%d of %d inside", row.ValuesInsideInterval, row.MeasuredValueCount)
+	p.Title.Text = fmt.Sprintf("%d of %d inside", row.ValuesInsideInterval, row.MeasuredValueCount)
+	if row.Statistic != "value" {
+		p.X.Tick.Marker = plot.LinearTicks{TargetIntervalCount: plot.NarrowPanelTickCount, Unit: unit}
+		p.Title.Text = row.Statistic + ": " + p.Title.Text
 	}
 	if row.ValuesInsideInterval < row.MeasuredValueCount {
 		p.Title.TextStyle.Color = plot.Orange
 	}
-	p.X.Min = slices.Min(all) * m.ConversionFactor
-	p.X.Max = slices.Max(all) * m.ConversionFactor
 	p.Y.Min, p.Y.Max = 0, 1
-	padAxis(&p.X, 0.04)
-	p.Add(newIntervalBand(float64(row.IntervalLow)*m.ConversionFactor, float64(row.IntervalHigh)*m.ConversionFactor,
-		p.X.Max-p.X.Min), plot.NewGrid())
-	p.Add(cdfLine(row.Quantiles, m.ConversionFactor, p.X.Min, p.X.Max, draw.LineStyle{Color: plot.Blue, Width: 1.6}))
+	p.Add(plot.PlotterFunc(func(area draw.Canvas, p *gonumplot.Plot) {
+		if band := plot.Strip(area, p, float64(row.IntervalLow), float64(row.IntervalHigh)); band.Size().X > 0 {
+			plot.FillRectangle(area, plot.TranslucentBlue, band.Min, band.Max)
+		}
+	}))
+	p.Add(&plotter.Line{XYs: cumulativeCurve(row.Quantiles, p.X.Min, p.X.Max), Color: plot.Blue, Width: 1.6})
 	dots := make(plotter.XYs, len(measured))
 	slices.Sort(measured)
 	for i, v := range measured {
-		dots[i] = plotter.XY{X: v * m.ConversionFactor, Y: (float64(i) + 0.5) / float64(len(measured))}
+		dots[i] = plotter.XY{X: v, Y: (float64(i) + 0.5) / float64(len(measured))}
 	}
 	p.Add(&plotter.Scatter{XYs: dots, GlyphStyle: measuredDotStyle})
 	return p
@@ -56,43 +54,17 @@ func predictionPanel(row *verify.MetricRow) *gonumplot.Plot {
 
 var measuredDotStyle = draw.GlyphStyle{Color: plot.Orange, Radius: 2.6, Shape: draw.CircleGlyph{}}
 
-// A verticalBand fills the plot between two x values.
-type verticalBand struct {
-	minX, maxX float64
-}
-
-// newIntervalBand returns the band for a prediction interval. A very narrow interval is widened to
-// 0.4 % of the axis so that it stays visible.
-func newIntervalBand(low, high, axisRange float64) *verticalBand {
-	if high-low < 0.004*axisRange {
-		middle := (low + high) / 2
-		low, high = middle-0.002*axisRange, middle+0.002*axisRange
-	}
-	return &verticalBand{minX: low, maxX: high}
-}
-
-// Plot implements gonumplot.Plotter.
-func (b *verticalBand) Plot(c draw.Canvas, p *gonumplot.Plot) {
-	x, _ := p.Transforms(&c)
-	low, high := max(x(b.minX), c.Min.X), min(x(b.maxX), c.Max.X)
-	if high <= low {
-		return
-	}
-	plot.FillRectangle(c, plot.TranslucentBlue, vg.Point{X: low, Y: c.Min.Y}, vg.Point{X: high, Y: c.Max.Y})
-}
-
-// cdfLine returns the cumulative distribution function defined by quantiles, as a line from one end
-// of the axis to the other.
-func cdfLine(quantiles []verify.Quantile, scale, low, high float64, style draw.LineStyle) *plotter.Line {
+// cumulativeCurve returns the cumulative distribution function defined by quantiles, from one end of the axis to the
+// other.
+func cumulativeCurve(quantiles []verify.Quantile, low, high float64) plotter.XYs {
 	line := plotter.XYs{{X: low, Y: 0}}
 	for i, q := range quantiles {
 		if i == 0 {
-			line = append(line, plotter.XY{X: float64(q.Value) * scale, Y: 0})
+			line = append(line, plotter.XY{X: float64(q.Value), Y: 0})
 		}
-		line = append(line, plotter.XY{X: float64(q.Value) * scale, Y: q.P})
+		line = append(line, plotter.XY{X: float64(q.Value), Y: q.P})
 	}
-	line = append(line, plotter.XY{X: high, Y: 1})
-	return &plotter.Line{XYs: line, LineStyle: style}
+	return append(line, plotter.XY{X: high, Y: 1})
 }
 
 // pooledPercentilePanel plots a metric's predicted and measured percentiles, pooled over all
@@ -110,70 +82,35 @@ func pooledPercentilePanel(data *verify.PlotData, metric string) *gonumplot.Plot
 	p := plot.NewPanel()
 	p.Title.Text = "all observations, pooled"
 	p.X.Label.Text = "percentile"
-	p.X.Tick.Marker = plot.PercentileTicks{}
-	lowest, highest := valueRange(d.Low, d.High, d.Measured)
-	scale := 1.0
-	logarithmic := lowest > 0 && highest > plot.LogScaleThresholdRatio*lowest
-	if logarithmic {
-		p.Y.Scale = gonumplot.LogScale{}
-		p.Y.Tick.Marker = plot.LogTicks{Unit: d.Unit}
-	} else {
-		m := plot.DisplayUnitFor(d.Unit, highest)
-		scale = m.ConversionFactor
-		p.Y.Label.Text = m.AxisLabel()
-		p.Y.Tick.Marker = plot.LinearTicks{}
+	p.X.Tick.Marker = gonumplot.ConstantTicks{
+		{Value: 0, Label: "0 %"},
+		{Value: percentilePosition(0.5), Label: "50"},
+		{Value: 1, Label: "90"},
+		{Value: 2, Label: "99"},
+		{Value: 3, Label: "99.9"},
+		{Value: 4, Label: "99.99"},
+		{Value: percentilePosition(1), Label: "max"},
 	}
-	p.Add(plot.NewGrid())
-	if !slices.Equal(d.Low, d.High) {
-		lower := percentileCurve(d.QuantileLevels, d.Low, scale)
-		slices.Reverse(lower)
-		outline := append(percentileCurve(d.QuantileLevels, d.High, scale), lower...)
-		p.Add(&plotter.Polygon{XYs: []plotter.XYs{outline}, Color: plot.TranslucentBlue})
-	}
-	p.Add(
-		&plotter.Line{
-			XYs:   percentileCurve(d.QuantileLevels, d.Predicted, scale),
-			Color: plot.Blue, Width: 1.6,
-		},
-		&plotter.Line{
-			XYs:   percentileCurve(d.QuantileLevels, d.Measured, scale),
-			Color: plot.Orange, Width: 1.6, Dashes: []vg.Length{5, 2},
-		},
-	)
-	if !logarithmic {
-		p.Y.Min = min(p.Y.Min, 0)
-		if p.Y.Max == p.Y.Min {
-			p.Y.Max = 1
+	p.Y.Label.Text = plot.FitAxis(&p.Y, d.Unit, toFloats(slices.Concat(d.Low, d.High, d.Measured))).AxisLabel()
+
+	curve := func(values []result.Figure) (points plotter.XYs) {
+		for i, v := range values {
+			points = append(points, plotter.XY{X: percentilePosition(d.QuantileLevels[i]), Y: float64(v)})
 		}
+		return points
 	}
+	lower := curve(d.Low)
+	slices.Reverse(lower)
+	p.Add(
+		&plotter.Polygon{XYs: []plotter.XYs{append(curve(d.High), lower...)}, Color: plot.TranslucentBlue},
+		&plotter.Line{XYs: curve(d.Predicted), Color: plot.Blue, Width: 1.6},
+		&plotter.Line{XYs: curve(d.Measured), Color: plot.Orange, Width: 1.6, Dashes: []vg.Length{5, 2}},
+	)
 	return p
 }
 
-func valueRange(curves ...[]result.Figure) (low, high float64) {
-	low, high = math.Inf(1), math.Inf(-1)
-	for _, c := range curves {
-		for _, v := range c {
-			low, high = min(low, float64(v)), max(high, float64(v))
-		}
-	}
-	return low, high
-}
-
-func percentileCurve(p []float64, values []result.Figure, scale float64) plotter.XYs {
-	out := make(plotter.XYs, len(values))
-	for i, v := range values {
-		out[i] = plotter.XY{X: plot.PercentilePosition(p[i]), Y: float64(v) * scale}
-	}
-	return out
-}
-
-// padAxis extends both ends of an axis by a fraction of its range. An axis with a single value is
-// also padded.
-func padAxis(a *gonumplot.Axis, fraction float64) {
-	padding := fraction * (a.Max - a.Min)
-	if padding <= 0 {
-		padding = max(math.Abs(a.Max)*0.05, 0.5)
-	}
-	a.Min -= padding
-	a.Max += padding
+// percentilePosition returns the position of quantile p on a percentile axis, which counts its nines.
+func percentilePosition(p float64) float64 {
+	const positionOfMaximum = 4.7 // It would otherwise lie at infinity.
+	return min(-math.Log10(1-min(p, 1)), positionOfMaximum)
 }

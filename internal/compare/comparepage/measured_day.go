@@ -157,7 +157,7 @@ func SimulatedVsMeasuredDayFigures(d *realday.Comparison) []*plot.Figure {
 }
 
 func timeSeriesFromComparison(l *realday.SeriesComparison, values []float64) *plot.TimeSeries {
-	t := &plot.TimeSeries{MinValues: values, MeanValues: values, MaxValues: values}
+	t := &plot.TimeSeries{MeanValues: values}
 	for _, at := range l.SampleTimes {
 		t.TimesSeconds = append(t.TimesSeconds, at.Seconds())
 	}

@@ -13,7 +13,6 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/reports/render"
-	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/lists"
 )
 
@@ -47,7 +46,7 @@ func glyphOf(kind string) draw.GlyphStyle {
 
 // tradeOffFigure plots the options and the tried settings. It returns nil if fewer than two have both figures.
 func tradeOffFigure(t *options.Table) *plot.Figure {
-	const height = 270
+	const height = 215
 	tradeOff := t.TradeOff()
 	if tradeOff == nil {
 		return nil
@@ -58,10 +57,11 @@ func tradeOffFigure(t *options.Table) *plot.Figure {
 	}
 
 	p := plot.NewPanel()
-	p.Add(plot.NewGrid(), s)
-	s.x = fitAxis(&p.X, tradeOff.X, lists.Map(s.points, func(p point) float64 { return p.x }))
-	s.y = fitAxis(&p.Y, tradeOff.Y,
-		result.DropNaN(append(lists.Map(s.points, func(p point) float64 { return p.y }), s.limit)))
+	p.Add(s)
+	p.X.Label.Text = tradeOff.X.Title +
+		render.PrefixIfAny(" ", fitAxis(&p.X, tradeOff.X, lists.Map(s.points, func(p point) float64 { return p.x })))
+	p.Y.Label.Text = fitAxis(&p.Y, tradeOff.Y, // The chart's title names this figure.
+		append(lists.Map(s.points, func(p point) float64 { return p.y }), s.limit))
 
 	f := &plot.Figure{
 		Name: "trade-off", Title: render.CapitalizeWords(tradeOff.Y.Title) + " against " + tradeOff.X.Title,
@@ -116,53 +116,13 @@ func pointsOf(t *options.Table, tradeOff *options.TradeOff) (points []point) {
 	return slices.DeleteFunc(points, func(p point) bool { return math.IsNaN(p.x+p.y) || math.IsInf(p.x+p.y, 0) })
 }
 
-// fitAxis sets the title, the range and the ticks of an axis, and returns the position of a value on it.
-func fitAxis(axis *gonum.Axis, c *options.Column, values []float64) (position func(float64) float64) {
-	const margin, minLogRange = 0.1, 50
-	low, high := slices.Min(values), slices.Max(values)
-	lowestPositive := slices.Min(append(lists.Filter(values, func(v float64) bool { return v > 0 }), high))
-	axis.Label.Text = c.Title
-
-	if high > minLogRange*lowestPositive {
-		zero := lowestPositive / 10 // where 0 is drawn
-		position = func(v float64) float64 { return math.Log10(max(v, zero)) }
-		var ticks []gonum.Tick
-		if low <= 0 {
-			ticks = append(ticks, gonum.Tick{Value: position(0), Label: "0"})
-		}
-		for _, v := range logTickValues(lowestPositive/2, 2*high, c.Unit) {
-			ticks = append(ticks, gonum.Tick{Value: position(v), Label: format.ApproximateQuantity(v, c.Unit)})
-		}
-		axis.Tick.Marker = gonum.ConstantTicks(ticks)
-	} else {
-		unit := plot.DisplayUnitFor(c.Unit, high)
-		position = func(v float64) float64 { return v * unit.ConversionFactor }
-		if c.Unit == "s" {
-			low = 0
-		}
-		if c.Unit != "records" && c.Unit != "nines" && c.Unit != "factor" {
-			axis.Label.Text += " " + unit.AxisLabel()
-		}
-		axis.Tick.Marker = plot.LinearTicks{TargetIntervalCount: 4}
+// fitAxis sets the range and the ticks of an axis, and returns its unit unless the column's title has that.
+func fitAxis(axis *gonum.Axis, c *options.Column, values []float64) string {
+	unit := plot.FitAxis(axis, c.Unit, result.DropNaN(values))
+	if c.Unit == "records" || c.Unit == "nines" || c.Unit == "factor" {
+		return ""
 	}
-
-	span := cmp.Or(position(high)-position(low), position(high), 1)
-	axis.Min = position(low) - margin*span
-	axis.Max = position(high) + margin*span
-	return position
-}
-
-// logTickValues returns at most about six round values in a range.
-func logTickValues(low, high float64, unit string) (values []float64) {
-	if unit == "s" {
-		values = []float64{0.001, 0.01, 0.1, 1, 10, 60, 600, 3600, 36000}
-		return lists.Filter(values, func(v float64) bool { return v >= low && v <= high })
-	}
-	step := math.Ceil(math.Log10(high/low) / 5)
-	for e := math.Ceil(math.Log10(low)); e <= math.Log10(high); e += step {
-		values = append(values, math.Pow(10, e))
-	}
-	return values
+	return unit.AxisLabel()
 }
 
 // A scatter draws points with their frontier and a limit.
@@ -170,7 +130,6 @@ type scatter struct {
 	points         []point
 	limit          float64
 	isHigherBetter bool
-	x, y           func(float64) float64 // from fitAxis
 }
 
 // frontier returns the points that no other point beats in both figures, from left to right.
@@ -194,45 +153,31 @@ func (s *scatter) frontier() (best []point) {
 // Plot implements plot.Plotter.
 func (s *scatter) Plot(c draw.Canvas, panel *gonum.Plot) {
 	x, y := panel.Transforms(&c)
-	locate := func(p point) vg.Point { return vg.Point{X: x(s.x(p.x)), Y: y(s.y(p.y))} }
+	locate := func(p point) vg.Point { return vg.Point{X: x(p.x), Y: y(p.y)} }
 
 	if !math.IsNaN(s.limit) {
-		at := y(s.y(s.limit))
+		at := y(s.limit)
 		c.StrokeLine2(draw.LineStyle{Color: plot.Orange, Width: 1, Dashes: []vg.Length{4, 3}}, c.Min.X, at, c.Max.X, at)
 	}
 	c.StrokeLines(draw.LineStyle{Color: plot.MutedColour, Width: 0.8}, lists.Map(s.frontier(), locate))
 
-	var labels []vg.Rectangle
 	for _, p := range s.points {
 		c.DrawGlyph(glyphOf(p.kind), locate(p))
 		if p.label != "" {
-			labels = append(labels, drawPointLabel(c, locate(p), &p, labels))
+			drawPointLabel(c, locate(p), &p)
 		}
 	}
 }
 
-// drawPointLabel draws a label towards the middle of the canvas, where it covers none of the others.
-func drawPointLabel(c draw.Canvas, at vg.Point, p *point, others []vg.Rectangle) vg.Rectangle {
-	const gap, lineHeight = 7, plot.TickFontSize + 2
+// drawPointLabel draws a label beside a point, towards the middle of the canvas.
+func drawPointLabel(c draw.Canvas, at vg.Point, p *point) {
+	const gap = 7
 	style := plot.TextStyle(plot.TickFontSize, plot.TextColour, p.kind == recommended)
-	text := plot.Ellipsize(style, p.label, c.Size().X/2-gap)
-	size := vg.Point{X: style.Width(text), Y: lineHeight}
-
-	corner := vg.Point{X: at.X + gap, Y: at.Y}
+	style.YAlign = draw.YBottom
+	offset := vg.Point{X: gap}
 	if at.X > c.Center().X {
-		corner.X = at.X - gap - size.X
+		style.XAlign = draw.XRight
+		offset.X = -gap
 	}
-	step := vg.Length(lineHeight)
-	if at.Y > c.Center().Y {
-		step = -step
-	}
-
-	covers := func(o vg.Rectangle) bool {
-		return corner.X < o.Max.X && o.Min.X < corner.X+size.X && corner.Y < o.Max.Y && o.Min.Y < corner.Y+size.Y
-	}
-	for slices.ContainsFunc(others, covers) {
-		corner.Y += step
-	}
-	c.FillText(style, vg.Point{X: corner.X, Y: corner.Y + size.Y}, text)
-	return vg.Rectangle{Min: corner, Max: corner.Add(size)}
+	plot.PlaceLabel(c, style, at.Add(offset), plot.Ellipsize(style, p.label, c.Size().X/2-gap))
 }

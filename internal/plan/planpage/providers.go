@@ -253,16 +253,17 @@ func costRows(plans []sizing.Plan) (rows [][]string) {
 	return rows
 }
 
-func costChart(plans []sizing.Plan) *plot.StackedBarChart {
-	chart := &plot.StackedBarChart{Title: "Cost per month"}
+func costChart(plans []sizing.Plan) *plot.BarChart {
+	chart := &plot.BarChart{Title: "Cost per month"}
+	var totals []plot.Bar
 	bar := func(price float64) plot.Bar {
 		return plot.Bar{Value: price, Label: format.Money(price, plans[0].Catalogue.Currency)}
 	}
 	for i := range plans {
-		chart.Rows = append(chart.Rows, plot.StackedBar{
-			Name: plans[i].Catalogue.Title, Total: bar(plans[i].Cost.Total()),
-		})
+		chart.Rows = append(chart.Rows, plot.BarRow{Name: plans[i].Catalogue.Title})
+		totals = append(totals, bar(plans[i].Cost.Total()))
 	}
+	chart.Columns = []plot.BarColumn{{Title: "total", Bars: totals}}
 	chart.Rows[0].Emphasis = plot.EmphasisRecommended
 	for _, category := range costCategories {
 		if !slices.ContainsFunc(category.items, func(item string) bool { return hasCostItem(plans, item) }) {
@@ -271,7 +272,7 @@ func costChart(plans []sizing.Plan) *plot.StackedBarChart {
 		chart.Parts = append(chart.Parts, category.name)
 		for i := range plans {
 			price := lists.Sum(category.items, plans[i].Cost.PriceOf)
-			chart.Rows[i].Parts = append(chart.Rows[i].Parts, bar(price))
+			totals[i].Parts = append(totals[i].Parts, bar(price))
 		}
 	}
 	return chart

@@ -73,11 +73,7 @@ func WordLabels(svg string) string {
 // RenderInline returns a figure as an HTML page contains it.
 func RenderInline(t *testing.T, f *plot.Figure) string {
 	t.Helper()
-	var b bytes.Buffer
-	if err := f.WriteInlineSVG(&b); err != nil {
-		t.Fatal(err)
-	}
-	return b.String()
+	return f.InlineSVG()
 }
 
 // CheckContains checks that an SVG contains each of the texts.
