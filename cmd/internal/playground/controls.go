@@ -85,7 +85,7 @@ func (p *panel) addTopic(t *scenario.Topic) {
 }
 
 func (p *panel) addCluster(c *scenario.Cluster) {
-	if count, err := strconv.Atoi(scalarAt(p.written, "brokers")); err == nil {
+	if count, err := strconv.Atoi(p.written.TextAt("brokers")); err == nil {
 		p.addNumber("Brokers", "brokers", count)
 	}
 	p.addTimeout(c.SessionTimeoutSetting(), c.Config.SessionTimeout)
@@ -132,7 +132,7 @@ func (p *panel) addAutoscaler(spec *scenario.Spec, g *scenario.Group) {
 		strconv.Itoa(g.MembersKeyValueForPods(max(1, g.InitialPodCount()))))
 	withoutAutoscaler.Remove = path
 	selected := kind
-	if scalarAt(p.written, "autoscaler.from") != "" { // It is not the starting point of the same kind.
+	if p.written.TextAt("autoscaler", "from") != "" { // It is not the starting point of the same kind.
 		selected = "file"
 	}
 	p.addChoice("Autoscaler", "autoscaler", selected, []choice{

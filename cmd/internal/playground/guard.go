@@ -30,8 +30,8 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case origin != "" && origin != "http://"+r.Host:
 		http.Error(w, "The playground does not accept requests from other sites.", http.StatusForbidden)
 	case subtle.ConstantTimeCompare([]byte(requestToken(r)), []byte(s.token)) != 1:
-		http.Error(w, "The token is missing or out of date. Open the full address that kafkasim serve printed.",
-			http.StatusForbidden)
+		http.Error(w, "The token is missing or out of date. Open the full address that kafkasim serve printed. "+
+			"To keep your work, append the part of this address from # on.", http.StatusForbidden)
 	default:
 		s.routes.ServeHTTP(w, r)
 	}

@@ -40,14 +40,14 @@ type choice struct {
 
 func buildPanels(spec *scenario.Spec) (panels []panel) {
 	root, _ := yamltree.Read([]byte(spec.Text), true) // The text has been parsed before.
-	for i, fault := range listItems(root, "faults") {
+	for i, fault := range root.ItemsAt("faults") {
 		p := panel{
 			Kind:    "Fault",
-			Name:    strings.ReplaceAll(scalarAt(fault, "kind"), "_", " "),
+			Name:    strings.ReplaceAll(fault.TextAt("kind"), "_", " "),
 			prefix:  fmt.Sprintf("faults.%d.", i),
 			written: fault,
 		}
-		if target := scalarAt(fault, "target"); target != "" {
+		if target := fault.TextAt("target"); target != "" {
 			p.Name += ": " + target
 		}
 		p.addIfWritten("Starts at", "at")
@@ -102,31 +102,19 @@ func buildPanels(spec *scenario.Spec) (panels []panel) {
 // a count share one panel, which is named after their pattern, such as events-*.
 func newEntryPanel(root *yamltree.Node, list, name, cluster string) panel {
 	p := panel{Name: name, prefix: list + "." + name + "."}
-	for i, item := range listItems(root, list) {
-		written := cmp.Or(scalarAt(item, "name"), scalarAt(item, "group"))
+	for i, item := range root.ItemsAt(list) {
+		written := cmp.Or(item.TextAt("name"), item.TextAt("group"))
 		matches, _ := path.Match(strings.Replace(written, "*", "[1-9]*", 1), name)
 		isCopy := matches && item.Get("count") != nil && p.written == nil
 		switch {
 		case written != name && !isCopy:
 		case cluster == "" || item.Get("cluster") == nil:
 			p = panel{Name: written, prefix: list + "." + written + ".", written: item}
-		case scalarAt(item, "cluster") == cluster: // Another cluster may use the same name, so the path has the index.
+		case item.TextAt("cluster") == cluster: // Another cluster may use the same name, so the path has the index.
 			p = panel{Name: written + " in " + cluster, prefix: fmt.Sprintf("%s.%d.", list, i), written: item}
 		}
 	}
 	return p
-}
-
-func listItems(n *yamltree.Node, key string) []*yamltree.Node {
-	return cmp.Or(n.Get(key), &yamltree.Node{}).Items
-}
-
-// scalarAt returns the text at a dotted path, or "" if there is no scalar.
-func scalarAt(n *yamltree.Node, keys string) string {
-	for key := range strings.SplitSeq(keys, ".") {
-		n = n.Get(key)
-	}
-	return cmp.Or(n, &yamltree.Node{}).Text
 }
 
 func (p *panel) addText(label, key, value string) {
@@ -134,7 +122,7 @@ func (p *panel) addText(label, key, value string) {
 }
 
 func (p *panel) addIfWritten(label, key string) {
-	if value := scalarAt(p.written, key); value != "" {
+	if value := p.written.TextAt(strings.Split(key, ".")...); value != "" {
 		p.addText(label, key, value)
 	}
 }

@@ -71,6 +71,9 @@ func (s *Server) runWhenFree(ctx context.Context, req *request, out *stream) err
 		return ctx.Err()
 	}
 	spec, view := s.prepare(ctx, req)
+	if ctx.Err() != nil { // Some edits may be missing, so the page must keep them.
+		return ctx.Err()
+	}
 	out.send(event{Scenario: view})
 	if spec == nil {
 		return nil
@@ -141,6 +144,9 @@ func (s *Server) judge(ctx context.Context, spec *scenario.Spec, out *stream) (*
 func (s *Server) compareWithPrevious(current storedResult, ids []string) (render.Section, storedResult) {
 	for _, id := range ids {
 		previous := s.cache.find(id)
+		if id != "" && id != current.id && previous.set == nil {
+			return missingComparison(), storedResult{}
+		}
 		if previous.set == nil || previous.set.SpecSHA256 == current.set.SpecSHA256 {
 			continue
 		}
@@ -155,6 +161,12 @@ func (s *Server) compareWithPrevious(current storedResult, ids []string) (render
 		return comparepage.PreviousRunSection(t, compare.SettingsChangedBetween(previous.spec, current.spec)), previous
 	}
 	return render.Section{}, storedResult{}
+}
+
+// missingComparison replaces the comparison if the cache no longer has the previous result.
+func missingComparison() render.Section {
+	return render.NewAnchoredSection("comparison", "Compared with the previous run", render.PlainParagraph(
+		"The previous result is no longer available. To compare with it, choose Undo and repeat your change."))
 }
 
 func suggestedFix(set *result.Set) *fixView {

@@ -10,7 +10,8 @@ import (
 // These are the claims of the explanations. count(SELECTOR) counts elements, and value(SERIES) reads the timeline.
 func keyEvents(lessonName string) []string {
 	const resumedWithoutLoss = `value("lost") === 0 && count(".replay-producer[data-state=up]") && latest.includes("stall")`
-	const takenOver = `count(".replay-consumer[data-state=down]") && latest.includes("rebalancing")`
+	const takenOver = `count(".replay-consumer[data-state=down]") && latest.includes("rebalancing") &&
+		!player.innerText.includes("idle")`
 	return map[string][]string{
 		"one-record": {
 			`value("buffered") === 1 && value("lag") === 0 && count(".replay-broker [data-role=leader]") === 1`,

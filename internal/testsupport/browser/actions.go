@@ -12,11 +12,22 @@ import (
 func (p *Page) Open(url string) {
 	p.t.Helper()
 	for _, target := range []string{"about:blank", url} {
-		p.isLoaded = false
-		p.Call("Page.navigate", params{"url": target}, nil)
-		for !p.isLoaded {
-			p.receive()
-		}
+		p.load("Page.navigate", params{"url": target})
+	}
+}
+
+// Reload loads the current page again, as the user does.
+func (p *Page) Reload() {
+	p.t.Helper()
+	p.load("Page.reload", params{})
+}
+
+func (p *Page) load(method string, arguments params) {
+	p.t.Helper()
+	p.isLoaded = false
+	p.Call(method, arguments, nil)
+	for !p.isLoaded {
+		p.receive()
 	}
 }
 

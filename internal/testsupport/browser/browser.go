@@ -28,6 +28,8 @@ func Require(t *testing.T) string {
 // A Page is a browser tab. Its methods end the test on failure, so they must be called from the
 // test's goroutine. An uncaught exception or an error in the console also fails the test.
 type Page struct {
+	ExpectedError string // if not empty, an error in the console that contains it is ignored
+
 	t        *testing.T
 	commands *os.File
 	replies  *os.File
@@ -123,6 +125,7 @@ func (p *Page) receive() (m message) {
 	switch details := string(m.Params); {
 	case m.Method == "Page.loadEventFired":
 		p.isLoaded = true
+	case p.ExpectedError != "" && strings.Contains(details, p.ExpectedError):
 	case m.Method == "Runtime.exceptionThrown",
 		m.Method == "Runtime.consoleAPICalled" && strings.Contains(details, `"type":"error"`),
 		m.Method == "Log.entryAdded" && strings.Contains(details, `"level":"error"`):

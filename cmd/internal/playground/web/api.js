@@ -19,7 +19,7 @@ async function send(path, options) {
 
 /** @returns {never} */
 function reportDisconnection() {
-  throw new Error("Cannot reach kafkasim serve. You can still download your scenario.");
+  throw new Error("Cannot reach kafkasim serve. Your changes are kept in this tab, and you can download them.");
 }
 
 /** @returns {Promise<Catalog>} */

@@ -1,4 +1,5 @@
 /** @import {Control, Edit, Panel} from "./types.js" */
+import { readDraft } from "./address.js";
 import { create, find } from "./dom.js";
 
 /** Shows the controls that the server derives from the scenario. */
@@ -26,16 +27,23 @@ export class Controls {
     this.#root.disabled = !panels;
     this.#panels = panels ?? this.#panels;
     this.#rejection.remove();
-    // Rebuilding would interrupt a click or a selection, so it is skipped if only values have changed.
+    this.update();
+  }
+
+  /** Shows the values of the scenario, with the edits that the server has yet to apply. */
+  update() {
+    // Rebuilding would interrupt a click or a selection, so it is skipped if only values have changed. It would also
+    // discard the text that is being typed, so it waits for that.
     const layout = JSON.stringify([this.#panels, ...this.#selected], ["name", "controls", "path", "label", "choices"]);
-    if (layout !== this.#layout) {
+    if (layout !== this.#layout && !this.#typingIn && this.#panels.length > 0) {
       this.#layout = layout;
       this.#rebuild();
     }
+    const edits = readDraft()?.edits ?? [];
     for (const control of this.#controls) {
       const field = this.#fields.get(control.path);
       if (field && control.path !== this.#typingIn) {
-        field.value = control.value;
+        field.value = edits.reduce((value, edit) => valueAfter(edit, control) ?? value, control.value);
       }
     }
   }
@@ -59,7 +67,6 @@ export class Controls {
     const kinds = new Set(this.#panels.map((panel) => panel.kind));
     kinds.delete("Fault");
     this.#fields.clear();
-    this.#typingIn = "";
     this.#root.replaceChildren(this.#faultSection(), ...[...kinds].map((kind) => this.#section(kind)));
     this.#fields.get(focused)?.focus();
   }
@@ -109,7 +116,10 @@ export class Controls {
       this.#typingIn = path;
     };
     field.onblur = () => {
-      this.#typingIn = "";
+      if (this.#typingIn === path) {
+        this.#typingIn = "";
+        setTimeout(() => this.update());
+      }
     };
     field.onchange = () => {
       this.#typingIn = "";
@@ -120,4 +130,13 @@ export class Controls {
     this.#fields.set(path, field);
     return field;
   }
+}
+
+/**
+ * Returns the value that an edit gives a control, or undefined if it does not change the control.
+ * @type {(edit: Edit, control: Control) => string | undefined}
+ */
+function valueAfter(edit, { path, choices }) {
+  const choice = choices?.find((c) => JSON.stringify(c.edit) === JSON.stringify(edit));
+  return choice?.label ?? (edit.remove === path ? "" : edit.set?.find((override) => override.path === path)?.value);
 }

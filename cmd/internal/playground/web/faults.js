@@ -22,7 +22,8 @@ const faultKinds = {
  * Asks how the target that was clicked in the replay should fail.
  * @param {{kind: keyof typeof faultKinds, target: string, cluster: string, time: number}} selection
  * @param {number} duration of the scenario in seconds
- * @param {(fault: Fault, seconds: number) => void} onAdd also receives the suggested start time
+ * @param {(fault: Fault, seconds: number) => Promise<string>} onAdd also receives the suggested start time, and
+ *   returns why the fault was rejected
  */
 export function askForFault({ kind, target, cluster, time }, duration, onAdd) {
   const name = target.replace(/^rack /, "zone ");
@@ -42,11 +43,27 @@ export function askForFault({ kind, target, cluster, time }, duration, onAdd) {
   lasts.value = formatDuration(Math.min(duration / 2, 600));
 
   const form = find("fault-form", HTMLFormElement);
-  form.onsubmit = () => {
+  const dialog = find("fault-dialog", HTMLDialogElement);
+  const submit = find("add-fault", HTMLButtonElement);
+  const problem = byID("fault-problem");
+  problem.hidden = true;
+  form.onsubmit = async (event) => {
+    event.preventDefault(); // The dialog keeps its values until the server has accepted them.
     const chosen = String(new FormData(form).get("kind"));
-    onAdd({ at: at.value.trim(), kind: chosen, target: name, cluster, duration: lasts.value.trim() }, start);
+    const fault = { at: at.value.trim(), kind: chosen, target: name, cluster, duration: lasts.value.trim() };
+    submit.disabled = true;
+    problem.textContent = await onAdd(fault, start);
+    problem.hidden = !problem.textContent;
+    submit.disabled = false;
+    if (problem.hidden) {
+      dialog.close();
+    }
   };
-  find("fault-dialog", HTMLDialogElement).showModal();
+  dialog.showModal();
+}
+
+export function isAskingForFault() {
+  return find("fault-dialog", HTMLDialogElement).open;
 }
 
 /** @param {number} seconds */

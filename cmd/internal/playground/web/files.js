@@ -1,4 +1,4 @@
-/** @import {Catalog} from "./types.js" */
+/** @import {Catalog, Edit} from "./types.js" */
 import { endpoint, openFile } from "./api.js";
 import { byID, create, find } from "./dom.js";
 import { showError, showNotes } from "./status.js";
@@ -53,11 +53,31 @@ export function showScenarioName(name) {
   byID("command").textContent = `kafkasim run ${base}.yaml`;
 }
 
-/** @param {string} text */
-export function offerScenario(text) {
+/**
+ * Offers the scenario for download. Only the server can apply edits, so those that wait for it follow as comments.
+ * @type {(text: string, edits: Edit[]) => void}
+ */
+export function offerScenario(text, edits) {
+  const waiting = edits.flatMap(describeEdit);
+  const comments = ["These changes are not applied yet:", ...waiting].map((line) => `# ${line}\n`);
+  const parts = waiting.length > 0 ? [text.trimEnd(), "\n\n", ...comments] : [text];
   const link = find("download-yaml", HTMLAnchorElement);
   URL.revokeObjectURL(link.href);
-  link.href = URL.createObjectURL(new Blob([text], { type: "application/yaml" }));
+  link.href = URL.createObjectURL(new Blob(parts, { type: "application/yaml" }));
+
+  byID("download-waiting").hidden = waiting.length === 0;
+  byID("download-waiting-edits").textContent = waiting.join("\n");
+  byID("download-command").hidden = waiting.length > 0;
+}
+
+/** @type {(edit: Edit) => string[]} */
+function describeEdit({ set = [], remove, addFault }) {
+  const fields = Object.entries(addFault ?? {}).flatMap(([key, value]) => (value ? `${key}: ${value}` : []));
+  return [
+    ...set.map(({ path, value }) => `set ${path}=${value}`),
+    ...(remove ? [`remove ${remove}`] : []),
+    ...(addFault ? [`add to faults: {${fields.join(", ")}}`] : []),
+  ].map((line) => line.replaceAll("\n", " "));
 }
 
 /** @param {string} id of a finished result, or "" to disable the links */

@@ -1,4 +1,4 @@
-import { canUndo, readAddress, updateAddress } from "./address.js";
+import { canUndo, onNavigation, readAddress, readDraft, undo, updateAddress } from "./address.js";
 import { fetchCatalog } from "./api.js";
 import { byID, find } from "./dom.js";
 import { showTab } from "./editor.js";
@@ -12,10 +12,12 @@ import { Tour } from "./tour.js";
 function setUpToolbar(session) {
   byID("cancel").onclick = () => session.cancel();
   byID("retry").onclick = () => session.run();
-  byID("undo").onclick = () => history.back();
+  byID("undo").onclick = undo;
   byID("show-tour").onclick = () => find("tour-dialog", HTMLDialogElement).showModal();
   byID("show-downloads").onclick = () => find("download-dialog", HTMLDialogElement).showModal();
-  session.addEventListener("change", () => byID("undo").toggleAttribute("disabled", !canUndo()));
+  for (const type of ["run", "change"]) {
+    session.addEventListener(type, () => byID("undo").toggleAttribute("disabled", !canUndo()));
+  }
 }
 
 /** @param {Session} session */
@@ -26,7 +28,9 @@ function setUpSidebar(session) {
       showTab(tab);
     };
   }
-  session.addEventListener("change", () => showTab(readAddress().tab));
+  for (const type of ["run", "change"]) {
+    session.addEventListener(type, () => showTab(readAddress().tab));
+  }
   const wide = matchMedia("(width >= 900px)");
   const openIfRoom = () => byID("sidebar").toggleAttribute("open", wide.matches && Boolean(byID("lesson").hidden));
   wide.addEventListener("change", openIfRoom);
@@ -57,15 +61,15 @@ async function start() {
   const tour = new Tour(catalog.lessons, session);
   setUpPickers(catalog, (text) => session.open({ text }));
   const restore = () => {
-    if (readAddress().text) {
-      session.open(readAddress());
+    if (readDraft() || readAddress().text) {
+      session.restore();
     } else if (catalog.served) {
       session.open({ text: catalog.served.text });
     } else {
       tour.start(0);
     }
   };
-  addEventListener("popstate", restore);
+  onNavigation(restore);
   restore();
 }
 

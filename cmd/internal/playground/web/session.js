@@ -1,9 +1,10 @@
-/** @import {State} from "./address.js" */
+/** @import {Draft, State} from "./address.js" */
 /** @import {Edit, Result, RunEvent, Scenario} from "./types.js" */
-import { readAddress, updateAddress } from "./address.js";
+import { acceptDraft, readAddress, readDraft, saveDraft, updateAddress } from "./address.js";
 import { streamRun } from "./api.js";
 import { Controls } from "./controls.js";
 import { Editor } from "./editor.js";
+import { isAskingForFault } from "./faults.js";
 import { offerResult, offerScenario, showScenarioName } from "./files.js";
 import { ResultView } from "./result.js";
 import { showError, showNotes, showProgress, showStatus } from "./status.js";
@@ -11,8 +12,8 @@ import { showError, showNotes, showProgress, showStatus } from "./status.js";
 const typingPauseMilliseconds = 400;
 
 /**
- * Runs the scenario whenever it changes. It dispatches "change" after it has updated the address, "result"
- * when the replay is shown, and "done" when the verdict is final.
+ * Runs the scenario whenever it changes. It dispatches "run" when a run begins, "change" after it has updated the
+ * address, "result" when the replay is shown, and "done" when the verdict is final.
  */
 export class Session extends EventTarget {
   /** The scenario's duration in seconds. */
@@ -22,14 +23,12 @@ export class Session extends EventTarget {
   #view = new ResultView();
   #request = new AbortController();
   #timer = 0;
-  /** @type {Edit[]} edits that the server has not yet applied; a newer request repeats them */
-  #edits = [];
-  /** @type {Partial<State>} is stored in the address together with the next text */
-  #nextState = {};
   /** @type {string[]} IDs of the shown result and the one before it */
   #results = [];
   /** @type {number | undefined} the time from which to play the next result */
   #playFrom;
+  /** @type {(rejection: string) => void} settles the promise of the latest edit */
+  #answer = () => {};
   #isStale = true;
 
   /** The replay, unless the scenario has changed since it was recorded. */
@@ -41,23 +40,47 @@ export class Session extends EventTarget {
    * Replaces the scenario.
    * @param {Partial<State> & {text: string}} state
    */
-  open(state) {
-    this.#editor.text = state.text;
-    this.#edits = [];
-    this.#results = [state.previous ?? ""];
-    this.#nextState = { lesson: "", step: 0, phase: "", guess: 0, time: 0, incident: 0, previous: "", ...state };
+  open({ text, ...state }) {
+    const start = { lesson: "", step: 0, phase: "", guess: 0, time: 0, incident: 0, previous: "" };
+    saveDraft({ text, edits: [], state: { ...start, ...state } });
+    this.restore();
+  }
+
+  /** Shows the version that the browser's history points at. */
+  restore() {
+    const draft = readDraft();
+    const { text, previous } = { ...readAddress(), ...draft?.state };
+    this.#editor.text = draft?.text ?? text;
+    this.#controls.update();
+    this.#results = [previous];
     this.#playFrom = undefined;
     this.#view.clear();
     showNotes([]);
     this.run();
   }
 
-  /** @type {(edit: Edit, playFrom?: number, state?: Partial<State>) => void} */
-  edit(edit, playFrom, state) {
-    this.#edits.push(edit);
+  /**
+   * Changes the scenario. The promise has the server's reason for rejecting the edit, or "" if the edit is kept.
+   * @type {(edit: Edit, playFrom?: number, state?: Partial<State>) => Promise<string>}
+   */
+  edit(edit, playFrom, state = afterOwnChange()) {
+    this.#save([edit], state);
     this.#playFrom = playFrom;
-    Object.assign(this.#nextState, state ?? afterOwnChange());
     this.run();
+    return new Promise((resolve) => {
+      this.#answer = resolve;
+    });
+  }
+
+  /** @type {(edits: Edit[], state: Draft["state"]) => void} */
+  #save(edits, state) {
+    const earlier = readDraft();
+    saveDraft({
+      text: this.#editor.text,
+      edits: [...(earlier?.edits ?? []), ...edits],
+      state: { ...earlier?.state, ...state },
+      isTyped: edits.length === 0,
+    });
   }
 
   /** Stores the position of the replay in the address. */
@@ -70,6 +93,7 @@ export class Session extends EventTarget {
   cancel() {
     clearTimeout(this.#timer);
     this.#request.abort();
+    this.#answer("");
     showStatus("stopped", "Cancelled");
   }
 
@@ -78,7 +102,7 @@ export class Session extends EventTarget {
     this.#request = new AbortController();
     const { signal } = this.#request;
     try {
-      const request = { text: this.#editor.text, edits: this.#edits, previous: this.#results };
+      const request = { text: this.#editor.text, edits: readDraft()?.edits ?? [], previous: this.#results };
       await streamRun(request, signal, (event) => this.#handle(event));
     } catch (error) {
       if (!signal.aborted) {
@@ -88,7 +112,7 @@ export class Session extends EventTarget {
   }
 
   #runAfterTyping() {
-    Object.assign(this.#nextState, afterOwnChange());
+    this.#save([], afterOwnChange());
     this.#invalidate();
     this.#timer = setTimeout(() => this.run(), typingPauseMilliseconds);
   }
@@ -99,8 +123,9 @@ export class Session extends EventTarget {
     this.#view.markStale();
     showStatus("running", "Simulating");
     showError("");
-    offerScenario(this.#editor.text);
+    offerScenario(this.#editor.text, readDraft()?.edits ?? []);
     offerResult("");
+    this.dispatchEvent(new Event("run"));
   }
 
   /** @param {RunEvent} event */
@@ -119,6 +144,7 @@ export class Session extends EventTarget {
       showStatus("done");
       this.dispatchEvent(new Event("done"));
     } else if (error) {
+      this.#answer("");
       showError(error);
       showStatus("stopped", "Stopped");
     }
@@ -126,28 +152,40 @@ export class Session extends EventTarget {
 
   /** @param {Scenario} scenario */
   #showScenario({ text, rejection, problems, name, duration, panels }) {
-    const lastEdit = this.#edits.splice(0).at(-1);
-    if (lastEdit) {
+    const edits = readDraft()?.edits ?? [];
+    acceptDraft(text, Boolean(rejection) && edits.length === 1);
+    if (edits.length > 0) {
       this.#editor.text = text;
     }
-    offerScenario(text);
+    offerScenario(text, []);
     this.#controls.show(panels);
-    const message = `Not applied: ${rejection}`;
-    if (rejection && !this.#controls.reject(lastEdit?.remove ?? lastEdit?.set?.[0].path ?? "", message)) {
-      showError(message);
+    if (rejection) {
+      this.#playFrom = undefined;
+      this.#showRejection(edits, `Not applied: ${rejection}`);
     }
+    this.#answer("");
     if (problems) {
       this.#editor.showProblems(problems);
-      this.#nextState.tab = "yaml";
+      updateAddress({ tab: "yaml" });
       showStatus("invalid");
       showError("The scenario has errors. Correct the YAML, or undo your change.");
     } else {
       this.duration = duration;
       showScenarioName(name);
     }
-    updateAddress({ ...(rejection ? {} : this.#nextState), text });
-    this.#nextState = {};
     this.dispatchEvent(new Event("change"));
+  }
+
+  /**
+   * Shows a message where the edit was made. With several edits, that place is unknown.
+   * @type {(edits: Edit[], message: string) => void}
+   */
+  #showRejection([edit, ...others], message) {
+    if (others.length === 0 && edit.addFault && isAskingForFault()) {
+      this.#answer(message);
+    } else if (others.length > 0 || !this.#controls.reject(edit.remove ?? edit.set?.[0].path ?? "", message)) {
+      showError(message);
+    }
   }
 
   /** @param {Result} result */
