@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"image/color"
 	"math"
-	"slices"
 	"strings"
 
 	"gonum.org/v1/plot/vg"
@@ -46,16 +45,10 @@ type BarColumn struct {
 	baseline float64 // value that a line marks
 }
 
-func (c BarColumn) hasLowerBound() bool {
-	return slices.ContainsFunc(c.Bars, func(b Bar) bool { return b.IsLowerBound })
-}
-
 // A Bar is one value in a BarChart.
 type Bar struct {
 	Value float64 // NaN if unknown
 	Label string  // the formatted value
-	// IsLowerBound marks a value that may really be higher. Its bar is hollow and ends in an arrowhead.
-	IsLowerBound bool
 	Parts []Bar // of a stacked bar, one for each part of the chart
 	start float64 // value at which the bar begins
 }
@@ -94,9 +87,6 @@ func (b *BarChart) Figure() *Figure {
 	}
 	for i, name := range b.Parts {
 		f.LegendEntries = append(f.LegendEntries, AreaLegend(name, SeriesPalette[i]))
-	}
-	if slices.ContainsFunc(l.Columns, BarColumn.hasLowerBound) {
-		f.HTMLCaption = strings.TrimSpace(b.Caption + " An arrow is a lower bound: the true value may be higher.")
 	}
 	return f
 }
@@ -205,27 +195,15 @@ func (l *barLayout) drawBars(c draw.Canvas, column *BarColumn, left vg.Length) {
 }
 
 func (b Bar) draw(c draw.Canvas, box vg.Rectangle, colour color.NRGBA) {
-	if len(b.Parts) > 0 {
-		length := box.Size().X
-		for i, part := range b.Parts {
-			box.Max.X = box.Min.X + length*vg.Length(part.Value/b.Value)
-			part.draw(c, box, SeriesPalette[i])
-			box.Min.X = box.Max.X
-		}
-		return
-	}
-	if !b.IsLowerBound {
+	if len(b.Parts) == 0 {
 		FillRectangle(c, colour, box.Min, box.Max)
-		return
 	}
-	neck := max(box.Min.X, box.Max.X-box.Size().Y/2)
-	c.StrokeLines(draw.LineStyle{Color: colour, Width: 1.2}, []vg.Point{
-		box.Min,
-		{X: neck, Y: box.Min.Y},
-		{X: box.Max.X, Y: box.Min.Y + box.Size().Y/2},
-		{X: neck, Y: box.Max.Y},
-		{X: box.Min.X, Y: box.Max.Y},
-	})
+	length := box.Size().X
+	for i, part := range b.Parts {
+		box.Max.X = box.Min.X + length*vg.Length(part.Value/b.Value)
+		FillRectangle(c, SeriesPalette[i], box.Min, box.Max)
+		box.Min.X = box.Max.X
+	}
 }
 
 func (e Emphasis) colour() color.NRGBA {

@@ -26,7 +26,7 @@ func (n *narrator) addProducer(p *playback.Producer) {
 	name := "producer " + p.Name
 	for _, x := range p.BufferPercent {
 		if x.Value >= 99 { // The last percent may be too small for another batch.
-			n.add(x.At, effect("The buffer of {} filled up, so new records are blocked or dropped."), "producers", name)
+			n.add(x.At, effect("The buffer of {} filled up, so new records are blocked or their sends fail."), "producers", name)
 			break
 		}
 	}
@@ -111,10 +111,10 @@ func (n *narrator) addLoss(l playback.Loss) {
 
 func describeLoss(metric string) string {
 	return map[string]string{
-		"acked":        "silently lost: acknowledged to the producer, but missing from the surviving log",
-		"buffer":       "dropped because the producer had no buffer space or metadata",
-		"expired":      "lost because the producer gave up on delivery",
-		"unconfirmed":  "silently lost, because with acks=0 the producer does not wait for the broker",
+		"acked":        "acknowledged and then lost, missing from the surviving log",
+		"buffer":       "lost in failed sends, because the producer had no buffer space or metadata",
+		"expired":      "lost in failed sends, because the producer ran out of time or retries",
+		"unconfirmed":  "lost unnoticed, because with acks=0 the producer does not wait for the broker",
 		"client_crash": "lost with a producer that went down",
 		"retention":    "deleted by retention before being consumed",
 		"skipped":      "skipped by a consumer group and never processed",

@@ -128,17 +128,17 @@ func TestRecordsAreShownAsLostWhenTheyAreLost(t *testing.T) {
 	}{
 		{
 			"a replaced leader resumes", "batch", "acks: 1",
-			"{at: 10 s, kind: broker_pause, target: leader of t-0, duration: 12 s}", "silently lost", 22_000, 23_000,
+			"{at: 10 s, kind: broker_pause, target: leader of t-0, duration: 12 s}", "acknowledged and then lost", 22_000, 23_000,
 		},
 		{
 			"a follower takes over", "batch", "acks: 1",
 			"{at: 8 s, kind: partition, between: [[broker 1, broker 2], [broker 3]], duration: 3 s}, " +
 				"{at: 8 s, kind: partition, between: [[broker 1], [broker 2]], duration: 3 s}, " + crash,
-			"silently lost",
+			"acknowledged and then lost",
 			17_000, 20_200,
 		},
-		{"the delivery timeout expires", "batch", timeout, crash, "gave up", 13_900, 15_000},
-		{"the delivery timeout expires", "flow", timeout, crash, "gave up", 13_900, 15_000},
+		{"the delivery timeout expires", "batch", timeout, crash, "ran out of time", 13_900, 15_000},
+		{"the delivery timeout expires", "flow", timeout, crash, "ran out of time", 13_900, 15_000},
 		{
 			"the producer dies", "batch", "acks: all",
 			crash + ", {at: 15 s, kind: producer_crash, target: producer p, duration: 1 s}", "with a producer", 15_000,

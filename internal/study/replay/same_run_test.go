@@ -86,7 +86,7 @@ func checkUncleanLoss(t *testing.T, s *playback.Scene, total int64) {
 	// The session of 9 s began at the last heartbeat, up to 2 s before the crash, and is checked every 1.125 s.
 	from, to := noon+67_000-s.StartedAt, noon+70_200-s.StartedAt
 	previous := -1
-	for _, text := range []string{"fenced broker 1", "An unclean election gave clicks-", "silently lost"} {
+	for _, text := range []string{"fenced broker 1", "An unclean election gave clicks-", "acknowledged and then lost"} {
 		checkEvent(t, s, text, from, to)
 		i := slices.IndexFunc(s.Events, func(e playback.Event) bool { return strings.Contains(e.Text, text) })
 		if i <= previous {
