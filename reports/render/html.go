@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"html"
 	"io"
-	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/reports/plot"
@@ -42,17 +41,19 @@ func (h *htmlWriter) writef(format string, args ...any) {
 // escapedHTML is escaped text that writef inserts as it is.
 type escapedHTML string
 
+// minLongWordWidth is the number of characters from which a word may be broken.
+const minLongWordWidth = 20
+
 var wordBreakPattern = regex.Lazy(`([.,={_/]|\b\()(\pL)`)
 
 // breakableHeading escapes a heading and allows line breaks after the punctuation in its long words,
 // so that a narrow screen does not break a metric or key name between two letters.
 func breakableHeading(text string) escapedHTML {
-	const minLength = 20
 	var escaped htmlWriter
 	escaped.writef("%s", text)
 	words := strings.Split(escaped.String(), " ")
 	for i, word := range words {
-		if displayWidth(word) >= minLength {
+		if displayWidth(word) >= minLongWordWidth {
 			words[i] = `<span class="long-word">` +
 				wordBreakPattern().ReplaceAllString(word, "$1<wbr>$2") + "</span>"
 		}
@@ -311,48 +312,6 @@ func (s SourceText) writeHTML(h *htmlWriter) {
 	if s != "" {
 		h.WriteString("<pre>" + html.EscapeString(SanitizeLines(string(s))) + "</pre>\n")
 	}
-}
-
-// writeHTML writes the table. A phone shows each row of a wide table as a card, and a column with
-// long cells is left-aligned and wraps.
-func (t *Table) writeHTML(h *htmlWriter) {
-	const maxNumberWidth, maxPhoneWidth = 26, 42 // in characters
-	if len(t.Rows) == 0 {
-		return
-	}
-	classes := make([]string, len(t.Headers))
-	for i := range t.Headers {
-		if slices.ContainsFunc(t.Rows, func(r TableRow) bool { return displayWidth(r.Cells[i]) > maxNumberWidth }) {
-			classes[i] = ` class="text"`
-		}
-	}
-	layout := "narrow"
-	if t.StaysTableOnPhone {
-		layout = "compact"
-	} else if t.width() > maxPhoneWidth {
-		layout = "wide"
-	}
-	h.writef("<div class=\"table %s\"><table>\n<thead><tr><th>%s</th>", layout, t.Title)
-	for i, header := range t.Headers {
-		h.writef("<th"+classes[i]+">%s</th>", header.Text)
-	}
-	h.writef("</tr></thead>\n<tbody>\n")
-	for _, r := range t.Rows {
-		h.writef("<tr class=\"%s\"><th", r.Style.cssClass())
-		if r.IndentWidth > 0 {
-			h.writef(" class=\"indent\"")
-		}
-		h.writef(">%s</th>", r.Name)
-		for i, cell := range r.Cells {
-			class := classes[i]
-			if s := r.styleOf(i); s != r.Style {
-				class = ` class="` + s.cssClass() + `"`
-			}
-			h.writef("<td"+class+" data-of=\"%s\">%s</td>", t.Headers[i].Text, cell)
-		}
-		h.writef("</tr>\n")
-	}
-	h.writef("</tbody>\n</table></div>\n")
 }
 
 // writeHTML lays out the charts side by side where there is room: in rows, or in columns if their

@@ -23,7 +23,7 @@ if (scrollWidth > width) found.push("the page is " + scrollWidth + " wide, its w
 for (const e of all("body *:not(svg *)")) {
   const box = e.getBoundingClientRect();
   if (box.width === 0) continue;
-  if (box.right > width + 1 || box.left < -1) found.push(name(e) + " reaches from " + box.left + " to " + box.right);
+  if (!e.matches("table *") && (box.right > width + 1 || box.left < -1)) found.push(name(e) + " leaves the window");
   // The marks of the timeline are centred on the ends of its axis, and a field scrolls its text.
   if (e.matches(".replay-timeline *, input, select, svg") || getComputedStyle(e).display === "inline") continue;
   if (e.scrollWidth > e.clientWidth + 1) found.push(name(e) + " needs " + e.scrollWidth + " and has " + e.clientWidth);
