@@ -16,7 +16,7 @@ import (
 // A DisplayUnit is the unit in which an axis shows its values.
 type DisplayUnit struct {
 	factor float64 // factor that converts base units to the displayed unit
-	symbol           string  // unit symbol; "" for a plain number
+	symbol string  // unit symbol; "" for a plain number
 }
 
 // displayUnitFor returns the most readable display unit for values up to maxValue.
@@ -97,7 +97,10 @@ const axisMargin = 0.05
 // Adding a line to the panel afterwards can widen the range.
 func FitLinearAxis(a *plot.Axis, unit string, values []float64) DisplayUnit {
 	low, high := slices.Min(values), slices.Max(values)
-	margin := axisMargin * cmp.Or(high-low, math.Abs(high), 10)
+	if low == 0 && high == 0 {
+		high = 1
+	}
+	margin := axisMargin * cmp.Or(high-low, math.Abs(high))
 	a.Min = low - margin
 	a.Max = high + margin
 	shown := displayUnitFor(unit, high)

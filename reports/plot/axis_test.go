@@ -56,3 +56,19 @@ func TestDisplayUnitMatchesMagnitude(t *testing.T) {
 		}
 	}
 }
+
+func TestLogarithmicTimeAxisHasRoundLabels(t *testing.T) {
+	t.Parallel()
+	var labels []string
+	for _, tick := range (LogTicks{"s"}).Ticks(0.5, 4000) {
+		labels = append(labels, tick.Label)
+	}
+	if got, want := strings.Fields(
+		strings.Join(labels, " "),
+	), "1 s 10 s 60 s 10 min 60 min"; strings.Join(
+		got,
+		" ",
+	) != want {
+		t.Errorf("the labels are %v, want %s", got, want)
+	}
+}

@@ -15,8 +15,8 @@ import (
 // their values.
 type BarChart struct {
 	Title   string
-	Caption string // shown below the title on an HTML page; may be empty
-	Parts []string // names of the parts of stacked bars; at most six, which is the number of colors
+	Caption string   // shown below the title on an HTML page; may be empty
+	Parts   []string // names of the parts of stacked bars; at most six, which is the number of colors
 	Rows    []BarRow
 	Columns []BarColumn // most important first, because columns that do not fit are omitted
 }
@@ -42,14 +42,14 @@ type BarColumn struct {
 	Title     string
 	FullScale float64 // value of a bar of full length, unless a bar has a larger value
 	Bars      []Bar   // one per row
-	baseline float64 // value that a line marks
+	baseline  float64 // value that a line marks
 }
 
 // A Bar is one value in a BarChart.
 type Bar struct {
 	Value float64 // NaN if unknown
 	Label string  // the formatted value
-	Parts []Bar // of a stacked bar, one for each part of the chart
+	Parts []Bar   // of a stacked bar, one for each part of the chart
 	start float64 // value at which the bar begins
 }
 
@@ -188,7 +188,13 @@ func (l *barLayout) drawBars(c draw.Canvas, column *BarColumn, left vg.Length) {
 			bar.draw(c, box, l.Rows[i].Emphasis.colour())
 		}
 		baseline := x(column.baseline)
-		c.StrokeLine2(draw.LineStyle{Color: TextColour, Width: 0.6}, baseline, bottom+1, baseline, bottom+barRowHeight-1)
+		c.StrokeLine2(
+			draw.LineStyle{Color: TextColour, Width: 0.6},
+			baseline,
+			bottom+1,
+			baseline,
+			bottom+barRowHeight-1,
+		)
 		c.FillText(style, vg.Point{X: box.Max.X + barColumnInset, Y: bottom + barRowHeight - 3},
 			Ellipsize(style, bar.Label, l.columnWidth-2*barColumnInset))
 	}

@@ -55,21 +55,21 @@ func distributionOverRuns(values []float64, m *result.Metric) *distribution {
 
 // markers returns a marker for the main quantiles, the metric's theoretical bound and its objectives.
 func (d *distribution) markers(set *result.Set, m *result.Metric) (markers []Marker) {
-	add := func(name string, value float64, colour color.NRGBA) {
-		markers = append(markers, instantMarker(value, name+" "+format.Quantity(value, d.unit), colour))
+	add := func(name string, value float64, text func(float64, string) string, colour color.NRGBA) {
+		markers = append(markers, instantMarker(value, name+" "+text(value, d.unit), colour))
 	}
 	if bound := theoreticalBound(set, m); bound > 0 {
-		add("bound", bound, Orange)
+		add("bound", bound, format.Quantity, Orange)
 	}
 	for i := range set.Objectives {
 		if o := &set.Objectives[i]; o.Metric == m.Name && o.Limit > 0 {
-			add("objective", o.Limit, Orange)
+			add("objective", o.Limit, format.Quantity, Orange)
 		}
 	}
 	for _, q := range m.Quantiles {
 		// A metric with one value per replication has no quantile above p95.
 		if slices.Contains([]float64{0.5, 0.9, 0.99, 0.999}, q.P) || (q.P == 0.95 && d.sortedValuesPerRun != nil) {
-			add(fmt.Sprintf("p%.5g", 100*q.P), q.Value, MutedColour)
+			add(fmt.Sprintf("p%.5g", 100*q.P), q.Value, format.RoundedQuantity, MutedColour)
 		}
 	}
 	return markers

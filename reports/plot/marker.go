@@ -17,10 +17,10 @@ import (
 // A Marker shows an event on a time chart, such as a fault, or a value of a distribution: a vertical line, shading
 // while the event lasts, and a label above the chart.
 type Marker struct {
-	start, end float64 // in base units; an event without a duration or without an end has an infinite end
-	label                    string
-	description              string // subject of the tooltip; "" for no tooltip
-	colour, shade            color.NRGBA
+	start, end    float64 // in base units; an event without a duration or without an end has an infinite end
+	label         string
+	description   string // subject of the tooltip; "" for no tooltip
+	colour, shade color.NRGBA
 }
 
 // instantMarker returns a marker for an event that has no duration.
@@ -138,9 +138,10 @@ const (
 	labelPadding   = 3
 )
 
-// newLabelLane places labels above a plot area of the given width. It works from right to left and prefers a
-// row above all labels in the way, so that a marker's line does not cross the labels below its own.
+// newLabelLane places labels above a plot area of the given width. It starts with those that the others point at, and
+// prefers a row above all labels in the way, so that a marker's line does not cross the labels below its own.
 func newLabelLane(p *plot.Plot, markers []Marker, width vg.Length) *labelLane {
+	const turningPoint = 0.6 // Beyond this share of the width, all labels point to the left.
 	style := TextStyle(TickFontSize, TextColour, false)
 	var labels []placedLabel
 	for i := range markers {
@@ -152,13 +153,20 @@ func newLabelLane(p *plot.Plot, markers []Marker, width vg.Length) *labelLane {
 		l.text = Ellipsize(style, m.label, max(l.lineX, width-l.lineX)-2*labelPadding)
 		size := style.Width(l.text) + 2*labelPadding
 		l.left = l.lineX
-		if l.left+size > width {
+		if l.left+size > width || l.lineX > turningPoint*width {
 			l.left -= size
 		}
 		l.right = l.left + size
 		labels = append(labels, l)
 	}
-	slices.SortStableFunc(labels, func(a, b placedLabel) int { return cmp.Compare(b.left, a.left) })
+
+	roomAhead := func(l placedLabel) vg.Length {
+		if l.left < l.lineX {
+			return l.lineX
+		}
+		return width - l.lineX
+	}
+	slices.SortStableFunc(labels, func(a, b placedLabel) int { return cmp.Compare(roomAhead(a), roomAhead(b)) })
 	lane := &labelLane{}
 	for _, l := range labels {
 		lane.add(l)

@@ -55,7 +55,7 @@ type waitStack struct {
 	step          float64     // the length of an interval in seconds
 	intervalCount int
 	peakSeconds   float64
-	chart *TimeChart // has the bands as its lines
+	chart         *TimeChart // has the bands as its lines
 }
 
 // newWaitStack returns nil if there is nothing to draw.

@@ -44,9 +44,9 @@ type escapedHTML string
 // minLongWordWidth is the number of characters from which a word may be broken.
 const minLongWordWidth = 20
 
-var wordBreakPattern = regex.Lazy(`([.,={_/]|\b\()(\pL)`)
+var wordBreakPattern = regex.Lazy(`([.,={_/]|\b\()(\pL)|(\p{Ll})(\p{Lu})`)
 
-// breakableHeading escapes a heading and allows line breaks after the punctuation in its long words,
+// breakableHeading escapes a heading and allows line breaks between the parts of its long words,
 // so that a narrow screen does not break a metric or key name between two letters.
 func breakableHeading(text string) escapedHTML {
 	var escaped htmlWriter
@@ -55,7 +55,7 @@ func breakableHeading(text string) escapedHTML {
 	for i, word := range words {
 		if displayWidth(word) >= minLongWordWidth {
 			words[i] = `<span class="long-word">` +
-				wordBreakPattern().ReplaceAllString(word, "$1<wbr>$2") + "</span>"
+				wordBreakPattern().ReplaceAllString(word, "$1$3<wbr>$2$4") + "</span>"
 		}
 	}
 	return escapedHTML(strings.Join(words, " "))

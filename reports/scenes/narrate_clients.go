@@ -26,7 +26,12 @@ func (n *narrator) addProducer(p *playback.Producer) {
 	name := "producer " + p.Name
 	for _, x := range p.BufferPercent {
 		if x.Value >= 99 { // The last percent may be too small for another batch.
-			n.add(x.At, effect("The buffer of {} filled up, so new records are blocked or their sends fail."), "producers", name)
+			n.add(
+				x.At,
+				effect("The buffer of {} filled up, so new records are blocked or their sends fail."),
+				"producers",
+				name,
+			)
 			break
 		}
 	}

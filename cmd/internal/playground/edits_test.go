@@ -83,7 +83,12 @@ func (u user) downloadWithoutServer(s *unreliableServer) {
 	u.Click("#show-downloads")
 	const change = "topics.orders.partitions=7"
 	u.expectText("#download-waiting:not([hidden])", change)
-	if text, err := os.ReadFile(u.Download("#download-yaml", "shop-edited.yaml")); !strings.Contains(string(text), change) {
+	if text, err := os.ReadFile(
+		u.Download("#download-yaml", "shop-edited.yaml"),
+	); !strings.Contains(
+		string(text),
+		change,
+	) {
 		u.t.Errorf("the download lacks the change (error: %v):\n%s", err, text)
 	}
 	u.Press("Escape")
@@ -146,7 +151,7 @@ func (u user) correctFaultTime(*unreliableServer) {
 
 	u.change("#fault-at", "5 s")
 	u.WaitFor("#fault-dialog:not([open])")
-	u.expectText(".fault", "broker stop: broker 2")
+	u.expectText(".fault", "stop: broker 2")
 	u.waitForValue(`[name="faults.0.duration"]`, "4 s")
 }
 

@@ -30,7 +30,7 @@ func VerificationOverviewFigure(s *verify.ScenarioResult) *plot.Figure {
 		Name: "overview", Title: s.Name + ": " + string(s.Verdict),
 		Subtitle: fmt.Sprintf("%d of %d measured values are inside their 95 %% interval",
 			s.Summary.ValuesInsideInterval, s.Summary.MeasuredValueCount),
-		Width: plot.FigureWidth, Height: vg.Length(overviewRowHeight*(len(rows)+1)),
+		Width: plot.FigureWidth, Height: vg.Length(overviewRowHeight * (len(rows) + 1)),
 		LegendEntries: []plot.LegendEntry{
 			plot.AreaLegend("95 % interval for one repetition", plot.TranslucentBlue),
 			plot.LineLegend("predicted median", plot.Blue),

@@ -1,5 +1,5 @@
 /** @import {Group, Member, Producer, Scene, Stage} from "./types.js" */
-import { create, liveAttribute, liveText, meter, targetElement } from "./dom.js";
+import { create, liveAttribute, liveText, meter, targetElement, withLineBreaks } from "./dom.js";
 import { formatCount, formatNumber, partitionName } from "./format.js";
 import { blockerOf } from "./partitions.js";
 import { peakOf, processStateAt, valueAt } from "./track.js";
@@ -44,7 +44,7 @@ function producerView(stage, producer) {
   const card = create(
     "div",
     "producer",
-    create("b", "", producer.name),
+    create("b", "", ...withLineBreaks(producer.name)),
     liveText(stage, "status", (t) => describeProblem(scene, producer, t) || `writes to ${producer.topic}`),
     meter(stage, (t) => valueAt(producer.buffer_percent, t) / 100),
     create(
@@ -72,7 +72,7 @@ function groupView(stage, group) {
   return create(
     "div",
     "group",
-    create("b", "", group.name),
+    create("b", "", ...withLineBreaks(group.name)),
     meter(stage, (t) => valueAt(group.lag, t) / fullBar),
     create("span", "row", lag, status),
     create("div", "members", ...members),

@@ -94,9 +94,9 @@ export function targetElement(stage, target, ...children) {
 }
 
 /**
- * Allows a long name to wrap after its dots and underscores rather than inside a word.
+ * Allows a long name to wrap between its parts rather than inside a word.
  * @type {(name: string) => (Node | string)[]}
  */
 export function withLineBreaks(name) {
-  return name.split(/(?<=[._])/).flatMap((part) => [part, create("wbr", "")]);
+  return name.split(/(?<=[._])|(?<=\p{Ll})(?=\p{Lu})/u).flatMap((part) => [part, create("wbr", "")]);
 }
