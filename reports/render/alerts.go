@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -13,18 +12,19 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-// maxSummaryAlerts is the number of alerts that get their own line in a report's summary.
-// maxRuleNamesPerLine is the number of alert rule names that one summary line may list.
-const maxSummaryAlerts, maxRuleNamesPerLine = 4, 6
-
-// maxAlertInstancesInSummary is the number of alert instances (label sets) that a summary line
-// lists. maxAlertInstancesInNote is the number that a note below the alerts table lists.
-const maxAlertInstancesInSummary, maxAlertInstancesInNote = 3, 20
+const (
+	alertsTitle         = "Alerts"
+	maxSummaryAlerts    = 4 // the alerts that get their own lines in the summary
+	maxRuleNamesPerLine = 6
+	maxAlertInstances   = 3 // the label sets that a line lists
+)
 
 // summarizeAlerts returns summary lines about which alert rules fired and when, which stayed
 // silent, and which could not be evaluated.
-func summarizeAlerts(set *result.Set) (lines []SummaryLine) {
-	add := func(s Style, text string) { lines = append(lines, SummaryLine{Label: "Alerts", Text: text, Style: s}) }
+func summarizeAlerts(set *result.Set) (lines SummaryList) {
+	add := func(s Style, text string) {
+		lines = append(lines, SummaryLine{Label: alertsTitle, Text: text, Style: s})
+	}
 	var fired, rest []result.Alert
 	for _, a := range result.MergeAlertsByName(set.Alerts) {
 		if !a.Blind && (a.Fired > 0 || len(result.DropNaN(a.Due)) > 0) {
@@ -34,17 +34,12 @@ func summarizeAlerts(set *result.Set) (lines []SummaryLine) {
 		}
 	}
 	slices.SortStableFunc(fired, func(a, b result.Alert) int { return cmp.Compare(alertSortKey(&a), alertSortKey(&b)) })
-	for i := range fired[:min(len(fired), maxSummaryAlerts)] {
-		lines = append(lines, describeAlertFirings(&fired[i], describeTriggeringFault(&set.About, i == 0))...)
+	shown, others := splitAt(fired, maxSummaryAlerts)
+	for i := range shown {
+		lines = append(lines, describeAlertFirings(&shown[i], describeTriggeringFault(&set.About, i == 0))...)
 	}
-	others := fired[min(len(fired), maxSummaryAlerts):]
-	if genuine := slices.DeleteFunc(slices.Clone(others), hasOnlyFalseAlarms); len(genuine) > 0 {
-		add(StyleNormal, "also firing or pending: "+joinRuleNames(genuine))
-	}
-	noisy := slices.DeleteFunc(slices.Clone(others), func(a result.Alert) bool { return !hasOnlyFalseAlarms(a) })
-	if len(noisy) > 0 {
-		add(StyleWarning, "only false alarms: "+joinRuleNames(noisy))
-	}
+	lines = append(lines, lineIfAny(alertsTitle, referTo(alertsTitle, len(others)))...)
+
 	silent := slices.DeleteFunc(slices.Clone(rest), func(a result.Alert) bool { return a.Blind || a.Error != "" })
 	for _, forConsumerGroups := range []bool{true, false} {
 		matching := slices.DeleteFunc(slices.Clone(silent), func(a result.Alert) bool {
@@ -68,22 +63,17 @@ func summarizeAlerts(set *result.Set) (lines []SummaryLine) {
 // fault, those caused by another problem in the scenario, and false alarms.
 func describeAlertFirings(a *result.Alert, fault string) (lines []SummaryLine) {
 	if text := describeFaultDetection(a, fault); text != "" {
-		lines = append(lines, SummaryLine{Label: "Alerts", Text: text})
+		lines = append(lines, SummaryLine{Label: alertsTitle, Text: text})
 	}
 	if text := a.DescribeProblemsWithoutFault(); text != "" {
 		lines = append(lines, SummaryLine{
-			Label: "Alerts", Text: buildAlertSentence(a, result.CausedByOtherProblem, text, maxAlertInstancesInSummary),
+			Label: alertsTitle, Text: buildAlertSentence(a, result.CausedByOtherProblem, text),
 		})
 	}
-	for _, text := range describeFalseAlarms(a, maxAlertInstancesInSummary) {
-		lines = append(lines, SummaryLine{Label: "Alerts", Text: text, Style: StyleWarning})
+	for _, text := range describeFalseAlarms(a) {
+		lines = append(lines, SummaryLine{Label: alertsTitle, Text: text, Style: StyleWarning})
 	}
 	return lines
-}
-
-func hasOnlyFalseAlarms(a result.Alert) bool {
-	return a.False > 0 && a.RunsWithFaultDetected() == 0 && len(result.DropNaN(a.Due)) == 0 &&
-		a.DescribeProblemsWithoutFault() == ""
 }
 
 // alertSortKey returns the key by which the summary orders alerts. Alerts triggered by an injected
@@ -124,20 +114,20 @@ func describeFaultDetection(a *result.Alert, cause string) string {
 			format.RoundedSeconds(float64(a.After.P50)) {
 			text += " (at most " + latest + ")"
 		}
-		return buildAlertSentence(a, result.CausedByFault, text, maxAlertInstancesInSummary)
+		return buildAlertSentence(a, result.CausedByFault, text)
 	}
 	if due := result.SummarizeAlertDelays(a.Due); due.P50.Known() {
 		text := "was still pending when the load ended; it would fire " + format.RoundedSeconds(float64(due.P50)) +
 			" after " + cause + " if the problem persisted"
-		return buildAlertSentence(a, result.PendingAfterFault, text, maxAlertInstancesInSummary)
+		return buildAlertSentence(a, result.PendingAfterFault, text)
 	}
 	return ""
 }
 
 // buildAlertSentence builds a sentence about the instances (label sets) of an alert that have the given
 // cause. A single instance becomes the grammatical subject. Several instances are listed at the end
-// of the sentence, up to limit.
-func buildAlertSentence(a *result.Alert, cause result.AlertCause, predicate string, limit int) string {
+// of the sentence.
+func buildAlertSentence(a *result.Alert, cause result.AlertCause, predicate string) string {
 	switch names := a.InstanceNames(cause); len(names) {
 	case 0:
 		return a.Title() + " " + predicate
@@ -147,49 +137,26 @@ func buildAlertSentence(a *result.Alert, cause result.AlertCause, predicate stri
 		for i := range names {
 			names[i] = "{" + names[i] + "}"
 		}
-		return a.Title() + " " + predicate + "; instances: " + joinWithLimit(names, limit)
+		return a.Title() + " " + predicate + "; instances: " + joinWithLimit(names, maxAlertInstances)
 	}
 }
 
 // describeFalseAlarms returns a sentence for each reason why an alert was a false alarm.
-func describeFalseAlarms(a *result.Alert, limit int) (sentences []string) {
+func describeFalseAlarms(a *result.Alert) (sentences []string) {
 	for _, cause := range []result.AlertCause{result.FiresWithoutFault, result.PendingBeforeFault} {
 		if len(a.InstanceNames(cause)) > 0 {
 			sentences = append(sentences,
-				buildAlertSentence(a, cause, "is a false alarm: "+cause.FalseAlarmReason(), limit))
+				buildAlertSentence(a, cause, "is a false alarm: "+cause.FalseAlarmReason()))
 		}
 	}
 	switch {
 	case a.False > 0 && len(sentences) == 0:
 		text := fmt.Sprintf("fired %s in %s while nothing was broken",
 			format.Times(a.False), format.Count(a.Runs, "run"))
-		sentences = append(sentences, buildAlertSentence(a, result.FiredWhileHealthy, text, limit))
+		sentences = append(sentences, buildAlertSentence(a, result.FiredWhileHealthy, text))
 	case len(a.InstanceNames(result.FiredWhileHealthy)) > 0:
 		sentences = append(sentences,
-			buildAlertSentence(a, result.FiredWhileHealthy, "fired while nothing was broken", limit))
-	}
-	return sentences
-}
-
-// describeAlertInstances returns the notes that are printed below the alerts table. They list the
-// alert instances (label sets) that the table rows do not name, and the reasons for false alarms.
-func describeAlertInstances(alerts []result.Alert) (sentences []string) {
-	for i := range alerts {
-		a := &alerts[i]
-		if a.Blind {
-			continue
-		}
-		if slices.ContainsFunc(a.InstanceNames(result.CausedByFault), func(name string) bool {
-			return name != a.Stream
-		}) {
-			sentences = append(sentences,
-				buildAlertSentence(a, result.CausedByFault, "detected the fault", maxAlertInstancesInNote))
-		}
-		if text := a.DescribeProblemsWithoutFault(); text != "" {
-			sentences = append(sentences,
-				buildAlertSentence(a, result.CausedByOtherProblem, text, maxAlertInstancesInNote))
-		}
-		sentences = append(sentences, describeFalseAlarms(a, maxAlertInstancesInNote)...)
+			buildAlertSentence(a, result.FiredWhileHealthy, "fired while nothing was broken"))
 	}
 	return sentences
 }
@@ -199,13 +166,9 @@ func describeAlertInstances(alerts []result.Alert) (sentences []string) {
 // stalled writes. It returns "" if there was no significant problem.
 func describeUndetectedProblem(set *result.Set, forConsumerGroups bool) string {
 	const pagingThresholdSeconds = 10 // A lag or write stall that is shorter than this is not worth an alert.
-	if groups := set.LabelledMetrics(metricname.LagTime); forConsumerGroups && len(groups) > 0 &&
-		set.MaxOrZero(metricname.LagTime) >= pagingThresholdSeconds {
-		worst := slices.MaxFunc(groups, func(a, b result.Metric) int {
-			return cmp.Compare(set.EstimateMax(&a).Value, set.EstimateMax(&b).Value)
-		})
-		_, group, _ := strings.Cut(strings.TrimSuffix(worst.Name, "}"), "group=")
-		return group + " was " + format.RoundedSeconds(set.MaxOrZero(worst.Name)) + " behind"
+	group, hasGroup := result.LabelValue(mostLaggingGroupLabel(set), "group")
+	if lag := set.MaxOrZero(metricname.LagTime); forConsumerGroups && hasGroup && lag >= pagingThresholdSeconds {
+		return group + " was " + format.RoundedSeconds(lag) + " behind"
 	}
 	if forConsumerGroups ||
 		slices.ContainsFunc(set.Alerts, func(a result.Alert) bool {
@@ -213,7 +176,7 @@ func describeUndetectedProblem(set *result.Set, forConsumerGroups bool) string {
 		}) {
 		return ""
 	}
-	if hasLostRecords(set) {
+	if lostFraction(set) > 0 {
 		return "records were lost"
 	}
 	if stall := set.MaxOrZero(metricname.ProduceStall); stall >= pagingThresholdSeconds {
@@ -333,17 +296,13 @@ func alertsTable(alerts []result.Alert) *Table {
 	return t
 }
 
-// alertSection returns the alerts table with its notes and warnings.
+// alertSection returns the table of all alerts, with the rules that could not be evaluated.
 func alertSection(set *result.Set) Section {
-	s := Section{ID: "alerts", Title: "Alerts", Visibility: InFullOutputAndPages}
-	if len(set.Alerts) > 0 {
-		s.Blocks = []Block{
-			alertsTable(set.Alerts),
-			FaintParagraph("Times are measured from the start of the first fault. " +
-				"A false alarm is a firing without a fault or other problem, counted over all runs."),
-			append(Bullets(StyleNormal, describeAlertInstances(set.Alerts)...),
-				Bullets(StyleWarning, DescribeUnevaluatedRules(set.Alerts)...)...),
-		}
+	if len(set.Alerts) == 0 {
+		return Section{}
 	}
-	return s
+	return foldedSection("alerts", alertsTitle, alertsTable(set.Alerts),
+		FaintParagraph("Times are measured from the start of the first fault. "+
+			"A false alarm is a firing without a fault or other problem, counted over all runs."),
+		Bullets(StyleWarning, DescribeUnevaluatedRules(set.Alerts)...))
 }

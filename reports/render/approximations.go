@@ -20,27 +20,17 @@ func approximationSection(set *result.Set) Section {
 	if set.Plane == modelname.Flow {
 		advice = "The batch model has no such margins or omissions. Use --plane batch on a few minutes of the scenario."
 	}
-	return Section{Visibility: InFullOutputAndPages, Blocks: []Block{
-		Section{
-			ID:          "incidents",
-			Title:       "Samples of incidents (long outages are shortened)",
-			IsCollapsed: true,
-			Blocks:      []Block{Bullets(StyleNormal, set.Incidents...)},
-		},
-		Section{
-			ID:          "approximations",
-			Title:       "Margins",
-			IsCollapsed: true,
-			Blocks:      []Block{Bullets(StyleNormal, approximations...)},
-		},
-		Section{
-			ID:          "not-computed",
-			Title:       "Not computed",
-			IsCollapsed: true,
-			Blocks:      []Block{Bullets(StyleNormal, omissions...)},
-		},
+	return NewSection(
+		"",
+		foldedSection(
+			"incidents",
+			"Samples of incidents (long outages are shortened)",
+			Bullets(StyleNormal, set.Incidents...),
+		),
+		foldedSection("approximations", "Margins", Bullets(StyleNormal, approximations...)),
+		foldedSection("not-computed", "Not computed", Bullets(StyleNormal, omissions...)),
 		Section{Visibility: InFullTerminalOnly, Blocks: []Block{FaintParagraph(advice)}},
-	}}
+	)
 }
 
 // DescribeOrigin states whether a result was measured or simulated.

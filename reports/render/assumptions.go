@@ -13,6 +13,12 @@ import (
 
 const assumedLabel = "Assumed"
 
+// summarizeAssumptions returns the lines on what the result takes for granted, because the scenario does not state it.
+func summarizeAssumptions(set *result.Set) SummaryList {
+	return slices.Concat(summarizeAssumedELR(set), summarizeZoneLossAssumption(set),
+		lineIfAny(assumedLabel, set.About.InstanceIDs))
+}
+
 // summarizeZoneLossAssumption returns a summary line that states what happens to clients when an
 // availability zone is lost. It returns nil if no zone is lost.
 func summarizeZoneLossAssumption(set *result.Set) []SummaryLine {
@@ -29,31 +35,21 @@ func summarizeZoneLossAssumption(set *result.Set) []SummaryLine {
 	return []SummaryLine{{Label: assumedLabel, Text: text}}
 }
 
-// summarizeAssumedInstanceIDs returns a line if static members are assumed to keep their IDs when they restart.
-func summarizeAssumedInstanceIDs(set *result.Set) []SummaryLine {
-	if set.About.InstanceIDs == "" {
-		return nil
-	}
-	return []SummaryLine{{Label: assumedLabel, Text: set.About.InstanceIDs}}
-}
-
 // summarizeAssumedELR returns a line if a pass or a proof needs eligible leader replicas that the scenario does not
 // state.
-func summarizeAssumedELR(set *result.Set, showsLossBound bool) SummaryList {
+func summarizeAssumedELR(set *result.Set) []SummaryLine {
 	assumesELR := func(f result.Fix) bool { return f.Effect != nil && f.Effect.AssumesELR }
 	text := set.DescribeObjectivesAssumingELR()
 	switch {
 	case text != "":
-	case set.LossBoundAssumesELR && ((isDay(set) && showsLossBound) || len(set.Paths) > 0):
+	case set.LossBoundAssumesELR && len(set.Paths) > 0:
 		text = result.DescribeAssumedELR("the loss bound of 0")
 	case set.MainWorstLoss() != nil && set.WorstCases[len(set.WorstCases)-1].SafeTopicsAssumeELR:
 		text = result.DescribeAssumedELR("a proven loss of 0")
-	case set.Cause != nil && slices.ContainsFunc(reportableFixes(set, set.Cause), assumesELR):
+	case slices.ContainsFunc(SuggestedFix(set), assumesELR):
 		text = result.DescribeAssumedELR("the proof of the fix")
-	default:
-		return nil
 	}
-	return SummaryList{{Label: assumedLabel, Text: text}}
+	return lineIfAny(assumedLabel, text)
 }
 
 // summarizeLeaderImbalance returns a summary line if a cluster's busiest broker starts with far

@@ -43,7 +43,7 @@ func TestSummaryReportsTruncatedRecords(t *testing.T) {
 	for _, c := range []struct{ lost, truncated float64 }{{0, 0}, {0, 7}, {5, 5}, {5, 7}} {
 		set := resultWithMetrics(gaugeMetric("records.generated", 100), gaugeMetric("records.lost.acked", c.lost),
 			gaugeMetric("records.truncated", c.truncated))
-		messages.Check(t, fmt.Sprintf("%+v", c), summaryText(summarizeLosses(set)))
+		messages.Check(t, fmt.Sprintf("%+v", c), labelledLines(findingLines(set)))
 	}
 }
 
@@ -53,7 +53,7 @@ func TestSummaryExplainsLowConsumerLagDuringLongOutage(t *testing.T) {
 	for _, c := range []struct{ outage, expired float64 }{{4 * 3600, 10}, {4 * 3600, 0}, {120, 10}} {
 		set := resultWithMetrics(gaugeMetric("lag.time", 113), gaugeMetric("leader.failover", c.outage),
 			gaugeMetric("records.lost.expired", c.expired))
-		messages.Check(t, fmt.Sprintf("%+v", c), summaryText(summarizeLag(set)))
+		messages.Check(t, fmt.Sprintf("%+v", c), lagFinding(set, "").details)
 	}
 }
 
@@ -79,7 +79,7 @@ func TestSummaryReportsTimeOfPeakLag(t *testing.T) {
 		set.Series = []result.SeriesSummary{
 			timeSeriesOf("lag.records{group=g}", c.lagRecords...), timeSeriesOf("lag.time{group=g}", c.lagSeconds...),
 		}
-		messages.Check(t, fmt.Sprint(c.model, " ", c.lagSeconds), summaryText(summarizeLag(set)))
+		messages.Check(t, fmt.Sprint(c.model, " ", c.lagSeconds), groupTable(set).Rows[0].Cells[0])
 	}
 }
 

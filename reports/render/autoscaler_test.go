@@ -1,13 +1,12 @@
 package render
 
 import (
-	"regexp"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/wait"
 )
 
 // hourlyScalingResult returns a result in which an autoscaler adds one consumer every hour, and 50
@@ -50,57 +49,32 @@ func hourlyScalingResult(hours int) *result.Set {
 	return set
 }
 
-func TestSummaryReportsAutoscalerChanges(t *testing.T) {
-	t.Parallel()
-	messages := golden.NewMessages(t)
-	twoGroups := hourlyScalingResult(3)
-	twoGroups.Decisions = append(twoGroups.Decisions, result.Decision{
-		Group: "h", From: 4, To: 4, Wanted: 9, Held: "maximum",
-	})
-	manyGroups := hourlyScalingResult(3)
-	for _, g := range []string{"a", "b", "c"} {
-		manyGroups.Decisions = append(manyGroups.Decisions, result.Decision{Group: g, From: 4, To: 5, Wanted: 9})
-	}
-	for name, set := range map[string]*result.Set{
-		"one group":    hourlyScalingResult(23),
-		"two groups":   twoGroups,
-		"four groups":  manyGroups,
-		"no decisions": {Replications: 1},
-	} {
-		messages.Check(t, name, summaryAsOneLine(set))
-	}
-}
-
-// TestReportListsLargestAutoscalerChanges checks that a report lists 30 of 48 decisions, prefers
-// those that changed the group size, and counts the omitted ones.
-func TestReportListsLargestAutoscalerChanges(t *testing.T) {
-	t.Parallel()
-	messages := golden.NewMessages(t)
-	var page strings.Builder
-	if err := WriteMarkdown(&page, hourlyScalingResult(24)); err != nil {
-		t.Fatal(err)
-	}
-	section := page.String()[strings.LastIndex(page.String(), "\n## ")+1:]
-	row := regexp.MustCompile(`(?m)^\| (\d\d:\d\d):00 \|.*\n`)
-	if n := len(row.FindAllString(section, -1)); n != maxListedScalingDecisions {
-		t.Errorf("%d decisions are listed, want %d", n, maxListedScalingDecisions)
-	}
-	messages.Check(t, "with the rows of 00:30 and 12:00", row.ReplaceAllStringFunc(section, func(line string) string {
-		if strings.HasPrefix(line, "| 00:30") || strings.HasPrefix(line, "| 12:00") {
-			return line
-		}
-		return ""
-	}))
-}
-
-func TestChangesAreSelectedAroundPeak(t *testing.T) {
+func TestDecisionsAreSelectedAroundPeak(t *testing.T) {
 	t.Parallel()
 	all := hourlyScalingResult(100).Decisions
 	for peak, first := range map[time.Duration]time.Duration{
-		0: 0, 50 * time.Hour: 30 * time.Hour, 99 * time.Hour: 70 * time.Hour,
+		0: 0, 50*time.Hour + time.Minute: 43 * time.Hour, 99 * time.Hour: 85 * time.Hour,
 	} {
-		if got := selectChangesAround(all, peak); len(got) != 30 || got[0].At != first {
-			t.Errorf("peak at %v: %d changes from %v, want 30 from %v", peak, len(got), got[0].At, first)
+		if got := selectDecisionsNear(all, peak); len(got) != 30 || got[0].At != first {
+			t.Errorf("peak at %v: %d decisions from %v, want 30 from %v", peak, len(got), got[0].At, first)
+		}
+	}
+}
+
+// An autoscaler at its maximum decides nothing new, so the table may end long before the peak.
+func TestTableOfDecisionsStatesItsPeriodAndThePeak(t *testing.T) {
+	t.Parallel()
+	set := hourlyScalingResult(16)
+	peak := (20 * time.Hour).Seconds()
+	set.Waits = []wait.Wait{{Metric: "lag.time{group=g}", Statistic: wait.Max, Run: 1, Seconds: 300, At: peak}}
+
+	var page strings.Builder
+	if err := WriteMarkdown(&page, set); err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{"32 decisions", "the 30 from 01:00 to 15:30", "peaks at 20:00", "14 → 64"} {
+		if !strings.Contains(page.String(), want) {
+			t.Errorf("the page lacks %q:\n%s", want, &page)
 		}
 	}
 }

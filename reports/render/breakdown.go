@@ -42,15 +42,6 @@ func (b *breakdown) tableBlocks() []Block {
 	return append([]Block{t}, Paragraphs(PlainParagraph, b.remarks...)...)
 }
 
-// tableSection returns the breakdowns as tables, for Markdown.
-func (l breakdownList) tableSection() Section {
-	s := Section{Title: waitsTitle}
-	for i := range l {
-		s.Blocks = append(s.Blocks, l[i].tableBlocks()...)
-	}
-	return s
-}
-
 func (l breakdownList) writeHTML(h *htmlWriter) {
 	if len(l) == 0 {
 		return

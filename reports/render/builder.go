@@ -32,7 +32,8 @@ func (d *Document) AddLeadLine(label, text string) {
 
 // AddRootCause adds the cause and the fixes of a result below the verdict.
 func (d *Document) AddRootCause(set *result.Set) {
-	d.Lead = appendToList(d.Lead, buildSummary(set, []summaryLineBuilder{summarizeRootCause}))
+	causes, _ := listCauses(set)
+	d.Lead = append(d.Lead, causes)
 }
 
 // AddKeyFigure adds a prominent number to the first screen of a page. note may be empty.
@@ -91,7 +92,7 @@ func (s *Section) MarkAsDetail() {
 }
 
 // AddRows extends the table at the top of the section. The first row that is added holds the column headers. Each
-// row starts with its name, and a name that starts with a space is indented. A narrow terminal omits the last columns.
+// row starts with its name, and a name that starts with a space is indented.
 func (s *Section) AddRows(rows ...[]string) {
 	t := s.topTable()
 	for _, cells := range rows {
@@ -110,9 +111,6 @@ func (s *Section) AddRows(rows ...[]string) {
 		t.Rows = append(t.Rows, row)
 	}
 }
-
-// SplitTableToFit makes the terminal continue the section's table below, instead of omitting columns.
-func (s *Section) SplitTableToFit() { s.topTable().IsSplitToFit = true }
 
 // topTable returns the table at the top of the section, which it inserts if there is none.
 func (s *Section) topTable() *Table {

@@ -17,7 +17,7 @@ func TestSuggestedFlagsAreShellQuoted(t *testing.T) {
 		Overrides: []string{"consumers.g.members=3", "consumers.$(it's).processing.time=250 ms"},
 	}
 	var got []string
-	for _, s := range summarizeRootCause(&result.Set{Cause: &result.Cause{Why: "it broke", Cures: []result.Fix{fix}}}) {
+	for _, s := range causeLines(&result.Set{Cause: &result.Cause{Why: "it broke", Cures: []result.Fix{fix}}}) {
 		if s.Label == SuggestedFlagLabel {
 			got = append(got, s.Text)
 		}

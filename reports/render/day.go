@@ -23,14 +23,3 @@ func dayCharts(set *result.Set) []*plot.Figure {
 	charts := []*plot.Figure{plot.DayChart(set, reportedLagLabel(set)), plot.IncidentChart(set), weakestTopicChart(set)}
 	return slices.DeleteFunc(charts, func(f *plot.Figure) bool { return f == nil })
 }
-
-// styleOfObjectives returns the style of the worst verdict on a metric of source, which is set or its yearly result. It
-// returns StyleNormal if the metric has no objective.
-func styleOfObjectives(set, source *result.Set, metric string) Style {
-	for _, o := range objectivesByUrgency(set.Objectives) {
-		if from, name := set.Source(o.Metric); from == source && name == metric {
-			return verdictStyle(o.Verdict)
-		}
-	}
-	return StyleNormal
-}

@@ -8,22 +8,15 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
 	"github.com/kafkasim/kafkasim/models/result/wait"
+	"github.com/kafkasim/kafkasim/reports/plot"
 )
-
-func TestSummaryReportsCatchUpTimeOfNamedGroup(t *testing.T) {
-	t.Parallel()
-	set := resultWithMetrics(
-		gaugeMetric("lag.drain", 116), gaugeMetric("lag.drain{group=a}", 19), gaugeMetric("lag.drain{group=b}", 116),
-		gaugeMetric("lag.time", 70), gaugeMetric("lag.time{group=a}", 70), gaugeMetric("lag.time{group=b}", 40))
-	golden.NewMessages(t).Check(t, "group a lags most", summaryText(summarizeLag(set)))
-}
 
 func TestSummaryDistinguishesSlowWritesFromStalls(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	for name, latency := range map[string]float64{"stalled": 4, "slow": 100} {
 		set := resultWithMetrics(gaugeMetric("produce.latency", latency), gaugeMetric("produce.stall", 3))
-		messages.Check(t, name, summaryText(summarizeWriteStalls(set)))
+		messages.Check(t, name, delayFindings(set)[0].summaryLine().Text)
 	}
 }
 
@@ -37,8 +30,8 @@ func TestOverloadIsReportedAsLossAndNotAsOutage(t *testing.T) {
 	set.Objectives = []result.ObjectiveResult{
 		{Expression: "max(lag.time) < 60 s", Metric: "lag.time", Verdict: result.Fail},
 	}
-	messages.Check(t, "writes", summaryText(summarizeWriteStalls(set)))
-	messages.Check(t, "headline", resultVerdict(set, collectFindings(set)).Headline)
+	messages.Check(t, "writes", delayFindings(set)[0].summaryLine().Text)
+	messages.Check(t, "headline", resultReport(set).Verdict.Headline)
 }
 
 // The time series has the peak between 300 s and 600 s, and the end of the backlog between 600 s and 900 s.
@@ -58,25 +51,8 @@ func TestTimesOfPeakAndCatchUpAreMeasured(t *testing.T) {
 		if at, known := timeOfPeakLag(set, label); !known || at != 310*time.Second {
 			t.Errorf("the peak is at %v, want 310 s", at)
 		}
-		if at, found := catchUpTime(set, label); !found || at != want {
+		if at, found := plot.CatchUpTime(set, label); !found || at != want {
 			t.Errorf("with a drain time of %g s, the group catches up at %v, want %v", drainSeconds, at, want)
-		}
-	}
-}
-
-func TestPeakIsNotPairedWithCatchUpOfLaterBacklog(t *testing.T) {
-	t.Parallel()
-	const label = "{group=g}"
-	header := resulttest.NewExampleHeader()
-	header.Grid = result.Grid{Step: time.Hour, Count: 6}
-	header.About = result.About{}
-	set := resulttest.NewResultSet(t, header,
-		resulttest.NewRunBuilder().WithSeries("lag.time"+label, 0, 30, 0, 40, 0, 0))
-
-	for hour, want := range map[float64]bool{1: false, 3: true} {
-		set.Waits = []wait.Wait{{Metric: "lag.time" + label, Statistic: wait.Max, Run: 1, Seconds: 43, At: hour * 3600}}
-		if at, found := catchUpTime(set, label); found != want {
-			t.Errorf("after a peak at %g h, got %v, %t", hour, at, found)
 		}
 	}
 }

@@ -9,11 +9,16 @@
 // knowledge of Kafka. A section's visibility selects the outputs that include it. Each command builds its
 // own documents in its own package, from the blocks in document.go and with the functions in builder.go.
 //
-// The report of a result (report.go) derives its verdict, key figures and lead chart from a ranked
-// list of findings (findings.go, verdict.go). summary.go lists the functions that produce the lines
-// below the verdict. The root cause is stored in the result. It comes from a single run, which the
-// `run` and `merge` commands replay (internal/study/replay). waits.go shows where the time of a lag, stall
-// or latency went, with the labels and colours of plot.StyleOfReason.
+// The report of a result (report.go) is its summary, followed by sections that --full and the folds of a page show.
+// Those add tables and charts, and continue the summary's lists, but do not word its facts again. The summary
+// (summary.go) is the same in every output, and each of its lists has a fixed limit:
+//
+//   - The verdict (verdict.go) and the lead chart come from a ranked list of findings (findings.go).
+//   - The tables of topics and groups (overview*.go) have the main figures.
+//   - Each other finding gets a line, followed by the notes of notes.go.
+//   - The objectives (objectives.go) precede the causes and their fixes (causes.go, fix.go), which the result stores.
+//
+// waits.go shows where the time of a lag, stall or latency went, with the labels and colours of plot.StyleOfReason.
 //
 // An HTML report is a single file whose only script is the replay (package player). Its figures are
 // SVG with CSS variables as colours, so that they follow the light or dark theme. Each text in a
@@ -22,8 +27,5 @@
 // size, and a desktop shows two side by side. TestReportsRenderInBrowser (cmd/kafkasim) opens every
 // kind of page in Chromium at widths of 400 and 1280 pixels.
 //
-// The terminal shows a shortReport (short_*.go), while --full and the pages show a resultReport. Both start with the
-// tables of topics and groups (overview*.go). A short report leaves out lines until it fits on a screen (brevity).
-// day.go has the first charts of runs of an hour or more, and lead_chart.go chooses
-// that of shorter ones.
+// day.go has the first charts of runs of an hour or more, and lead_chart.go chooses that of shorter ones.
 package render

@@ -20,13 +20,12 @@ type Document struct {
 	// where the figures come from; only on the first screen of an HTML page
 	Basis      string
 	overview   []Section           // the tables of topics and groups
-	breakdowns breakdownList       // not shown in the terminal, where the lead has the first of them
+	breakdowns breakdownList       // only in HTML; other outputs have them as tables in a section
 	KeyFigures []KeyFigure         // not shown in the terminal, where the details fit on the same screen
 	Chart      func() *plot.Figure // builds the chart on the first screen of an HTML page; may be nil or return nil
 	Lead       []Block             // what follows from the verdict, such as the cause and the fix
 	caveats    []string            // warnings that the result may not apply, such as unread settings
 	Sections   []Section
-	footnote   string   // precedes the footer in a terminal
 	Metadata   []string // how the result was produced, such as the run count and seed
 	// If leadCharts is set, an HTML page shows them below the lead instead of Chart, followed by the breakdowns.
 	leadCharts func() []*plot.Figure
@@ -206,8 +205,7 @@ const LocationLabel = "Where"
 
 // labelAt returns the label of line i, or "" if it repeats the label of the line before.
 func (l SummaryList) labelAt(i int) string {
-	// Other causes are long and unrelated, so each needs a label.
-	if i > 0 && l[i].Label == l[i-1].Label && l[i].Label != otherCauseLabel {
+	if i > 0 && l[i].Label == l[i-1].Label {
 		return ""
 	}
 	return l[i].Label

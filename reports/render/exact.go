@@ -3,7 +3,6 @@ package render
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -12,7 +11,7 @@ import (
 )
 
 // exactSection shows the figures of the flow and batch models side by side, for each window. Without
-// `run --exact`, only --full has it.
+// `run --exact`, it is folded.
 func exactSection(set *result.Set) Section {
 	s := Section{ID: "exact", Title: "Detailed runs around each fault"}
 	isAutomatic := set.BatchCheck != nil && !set.BatchCheck.IsRequested
@@ -20,7 +19,7 @@ func exactSection(set *result.Set) Section {
 		return s
 	}
 	if isAutomatic {
-		s.Visibility = InFullTerminalOnly
+		s.MarkAsDetail()
 	}
 	var windows [][]result.ExactWindow // the entries of the faults that share each window
 	for i := range set.Exact {
@@ -45,13 +44,13 @@ func exactSection(set *result.Set) Section {
 	return s
 }
 
-// describeExtrapolation returns a sentence if a loss was scaled up from a few seconds at the peak, or else "".
-func describeExtrapolation(set *result.Set) string {
-	isScaledLoss := func(f result.BatchFigure) bool { return f.AtPeak > 0 && strings.HasPrefix(f.Metric, "records.") }
-	if set.BatchCheck == nil || !slices.ContainsFunc(set.BatchCheck.Figures, isScaledLoss) {
+// describeExtrapolation returns a sentence if a count was scaled up from a few seconds at the peak, or else "".
+func describeExtrapolation(set *result.Set, metric string) string {
+	isScaled := func(f result.BatchFigure) bool { return f.AtPeak > 0 && result.BaseName(f.Metric) == metric }
+	if set.BatchCheck == nil || !slices.ContainsFunc(set.BatchCheck.Figures, isScaled) {
 		return ""
 	}
-	return "Dropped records are extrapolated for the peak hours only."
+	return "The count is extrapolated for the peak hours only."
 }
 
 // exactMetricsWith returns the metrics of a window that have an outcome, in the order of the catalogue.

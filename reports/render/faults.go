@@ -42,7 +42,22 @@ func DescribeFaults(about *result.About, first ...int) string {
 	}
 	all = slices.Concat(leading, all)
 	if len(all) > maxSummaryFaults {
-		all = append(all[:maxSummaryFaults-1], fmt.Sprintf("%d more faults", len(all)-maxSummaryFaults+1))
+		all = append(
+			all[:maxSummaryFaults-1],
+			fmt.Sprintf("%d more faults in the scenario", len(all)-maxSummaryFaults+1),
+		)
 	}
 	return strings.Join(all, "; ")
+}
+
+// summarizeFaults returns a line with the faults of a scenario, starting with those that cause its problem.
+func summarizeFaults(set *result.Set) []SummaryLine {
+	if set.Years != nil {
+		return nil
+	}
+	var blamed []int
+	if set.Cause != nil && set.Cause.Without != nil {
+		blamed = set.Cause.Without.Scheduled
+	}
+	return lineIfAny("Fault", DescribeFaults(&set.About, blamed...))
 }

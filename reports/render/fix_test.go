@@ -28,17 +28,15 @@ func TestRemainingLossIsShownAfterLastFixStep(t *testing.T) {
 	set := &result.Set{
 		Replications: 20,
 		Metrics:      []result.Metric{{Name: "records.generated{topic=a}"}, {Name: "records.generated{topic=b}"}},
-		Cause: &result.Cause{Cures: []result.Fix{
+		Cause: &result.Cause{Metric: "records.lost.acked", Cures: []result.Fix{
 			{Setting: "first", StepNumber: 1, Effect: effectWithLoss(9)},
 			{Setting: "in addition, second", StepNumber: 2, Effect: effectWithLoss(3)},
 			{Setting: "third", StepNumber: 1, NeedsHardware: true, Effect: &result.FixEffect{}},
 		}},
 	}
 	var lines []string
-	for _, s := range summarizeFixes(set, set.Cause) {
-		if s.Label != tradeOffLabel {
-			lines = append(lines, s.Label+": "+s.Text)
-		}
+	for _, s := range fixLines(set) {
+		lines = append(lines, s.Label+": "+s.Text)
 		if highlighted := s.Style == StyleSuccess; highlighted != strings.HasSuffix(s.Text, "third") {
 			t.Errorf("%q is highlighted: %v", s.Text, highlighted)
 		}
@@ -56,7 +54,7 @@ func TestFixThatFailsAnObjectiveIsNotHighlighted(t *testing.T) {
 				},
 			},
 		}
-		if highlighted := summarizeFixes(set, set.Cause)[0].Style == StyleSuccess; highlighted == fails {
+		if highlighted := fixLines(set)[0].Style == StyleSuccess; highlighted == fails {
 			t.Errorf("the objective fails: %v, and the fix is highlighted: %v", fails, highlighted)
 		}
 	}
@@ -68,39 +66,22 @@ func TestFixFlagsEndWithTheRunsThatAPassNeeds(t *testing.T) {
 		set := &result.Set{Cause: &result.Cause{Cures: []result.Fix{
 			{StepNumber: 1, Overrides: []string{"a=1"}, Effect: &result.FixEffect{RunsNeeded: runs}},
 		}}}
-		lines := summarizeFixes(set, set.Cause)
+		lines := fixLines(set)
 		if got := lines[len(lines)-1].Text; got != want {
 			t.Errorf("%d runs needed: the last line is %q, want %q", runs, got, want)
 		}
 	}
 }
 
-func TestLagIsWithinItsObjectiveIfOnlyRunsAreLacking(t *testing.T) {
+func TestFixListsEachOfManyFlagsOnce(t *testing.T) {
 	t.Parallel()
-	for basis, want := range map[result.VerdictBasis]bool{result.ByRuns: true, result.ByEstimate: false} {
-		set := &result.Set{Objectives: []result.ObjectiveResult{{
-			Metric: "lag.time", Verdict: result.Inconclusive, Needs: 6, Basis: basis, CI95: result.Interval{High: 9},
-		}}}
-		if got := isLagWithinObjective(set); got != want {
-			t.Errorf("basis %v: got %v, want %v", basis, got, want)
-		}
-	}
-}
-
-func TestFixListsItsFlagsOnceAndShortensLongLists(t *testing.T) {
-	t.Parallel()
-	messages := golden.NewMessages(t)
+	overrides := strings.Fields("a=1 b=1 c=1 d=1 e=1 f=1 g=1 h=1 i=1 j=1")
 	set := &result.Set{Cause: &result.Cause{Cures: []result.Fix{
-		{StepNumber: 1, Overrides: []string{"a=1"}},
-		{StepNumber: 2, Overrides: strings.Fields("a=1 b=1 c=1 d=1 e=1 f=1 g=1 h=1 i=1 j=1")},
+		{StepNumber: 1, Overrides: overrides[:1]}, {StepNumber: 2, Overrides: overrides},
 	}}}
-	var lines []string
-	for _, s := range summarizeFixes(set, set.Cause) {
-		if s.Text != "" {
-			lines = append(lines, s.Text)
-		}
+	if got, want := summaryText(fixLines(set)), "--set "+strings.Join(overrides, " --set "); got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
-	messages.Check(t, "ten flags", strings.Join(lines, " "))
 }
 
 func TestAllStepsOfSuccessfulFixAreHighlighted(t *testing.T) {
@@ -109,7 +90,7 @@ func TestAllStepsOfSuccessfulFixAreHighlighted(t *testing.T) {
 		{Setting: "first", StepNumber: 1, Effect: &result.FixEffect{FailsObjective: true}},
 		{Setting: "in addition, second", StepNumber: 2, Effect: &result.FixEffect{}},
 	}}}
-	lines := summarizeFixes(set, set.Cause)
+	lines := fixLines(set)
 	for _, step := range set.Cause.Cures {
 		isHighlighted := false
 		for _, line := range lines {

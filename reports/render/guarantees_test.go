@@ -8,11 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/render"
 )
 
-// TestTerminalShowsWeakestGuaranteeOfEachKind checks the terminal's list of configuration
-// guarantees, such as "no duplicates". If clients differ in a guarantee, only the weakest is shown.
-// Unmet guarantees are grouped by reason, and name the affected clients unless all are affected. A
-// guarantee that fails only because another one fails is omitted.
-func TestTerminalShowsWeakestGuaranteeOfEachKind(t *testing.T) {
+func TestUnmetGuaranteesAreListedFirst(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	guarantee := func(kind, subject string, level int, settings ...string) result.Guarantee {

@@ -66,7 +66,7 @@ func hasLoadGuess(guesses []scenario.LoadGuess) bool {
 
 // guessSection lists the key of each guess.
 func guessSection(guesses []scenario.LoadGuess) Section {
-	s := Section{ID: "guesses", Title: "Guessed values", Visibility: InFullOutputAndPages, IsCollapsed: true}
+	s := foldedSection("guesses", "Guessed values")
 	if len(guesses) == 0 {
 		return s
 	}

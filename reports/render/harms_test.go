@@ -27,7 +27,7 @@ faults: [{at: 20 s, kind: broker_crash, target: broker 2, duration: 90 s}]
 `
 	for model, labels := range map[string][]string{"batch": {"Reordered", "Commits"}, "flow": {"Commits"}} {
 		set := reruntest.Simulate(t, text, model).Set
-		lines := shortOutcomes(set, complete)
+		lines := findingLines(set)
 		for _, label := range labels {
 			if !slices.ContainsFunc(lines, func(l SummaryLine) bool { return l.Label == label }) {
 				t.Errorf("%s model: the summary has no line %q: %v", model, label, lines)

@@ -15,17 +15,37 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-// summarizeLag returns a summary line with the peak consumer lag, and one on the groups that never read again.
-func summarizeLag(set *result.Set) []SummaryLine {
-	lines := summarizePeakLag(set)
-	if len(set.About.StrandedGroups) == 0 {
-		return lines
+// reportedLagLabel returns the label of the group whose lag fails an objective, or else of the group
+// with the highest lag.
+func reportedLagLabel(set *result.Set) string {
+	for _, o := range objectivesWithVerdict(set, result.Fail) {
+		if name, labels := result.SplitMetricName(o.Metric); name == metricname.LagTime && labels != "" {
+			return labels
+		}
 	}
-	if len(lines) > 0 && set.MaxOrZero(metricname.LagTime) < minNoticeableSeconds &&
-		set.FindOmission(metricname.LagTime) == nil {
-		lines[0].Text = "lag stayed below 1 s while the groups were reading"
+	return mostLaggingGroupLabel(set)
+}
+
+func lagFinding(set *result.Set, label string) finding {
+	lag := set.MaxOrZero(metricname.LagTime + label)
+	group, _ := result.LabelValue(label, "group")
+	details := explainLagShorterThanOutage(set, lag)
+	f := finding{
+		label: "Lag", clause: "consumer lag" + PrefixIfAny(" of group ", group) + " peaks at " + formatDelay(lag),
+		details: details, isInTable: details == "" && group != "",
+		metrics: []string{metricname.LagTime}, labels: label, style: StyleWarning,
 	}
-	return append(lines, summarizeStrandedGroups(set)...)
+
+	// If the samples miss the peak, a chart of the writes shows a fault better.
+	_, isPeakSampled := timeOfPeakValue(set, metricname.LagTime+label)
+	if isPeakSampled || len(set.About.Faults) == 0 {
+		f.chart = lagChart(label)
+	}
+	return f
+}
+
+func lagChart(label string) chartBuilder {
+	return func(set *result.Set) *plot.Figure { return plot.LagLeadChart(set, label) }
 }
 
 func summarizeStrandedGroups(set *result.Set) []SummaryLine {
@@ -51,45 +71,6 @@ func describeStrandedGroups(about *result.About) string {
 			cmp.Or(PrefixIfAny("cluster ", first.Cluster), "the cluster")+" at "+about.Clock().Format(first.At))
 	}
 	return strings.Join(clauses, "; ") + ". Lag excludes the records that a stranded group misses"
-}
-
-// summarizePeakLag returns a summary line with the peak consumer lag, when it occurred, and when
-// the consumers caught up.
-func summarizePeakLag(set *result.Set) []SummaryLine {
-	lag := set.MaxOrZero(metricname.LagTime)
-	if _, hasLag := set.Metric(metricname.LagTime); !hasLag || lag == 0 {
-		return nil
-	}
-	if lag < minNoticeableSeconds {
-		if o := set.FindOmission(metricname.LagTime); o != nil {
-			return []SummaryLine{{Label: "Consumers", Text: "lag is unknown, because " + o.Reason, Style: StyleWarning}}
-		}
-		return []SummaryLine{{Label: "Consumers", Text: "lag stayed below 1 s" + lagShorterThanOutageNote(set, lag)}}
-	}
-	label := mostLaggingGroupLabel(set)
-	group, _ := result.LabelValue(label, "group")
-	text := "lag" + PrefixIfAny(" of group ", group) + " reached " + format.RoundedQuantity(lag, "s")
-	if peak, known := timeOfPeakLag(set, label); known {
-		text += describePeakTime(set, peak, plot.PeakLagWait(set, label) != nil)
-	}
-	if at, found := catchUpTime(set, label); found {
-		text += "; the group caught up at " + formatSampledTime(set, at)
-	} else if drain := catchUpSeconds(set, label); drain >= minNoticeableSeconds/10. {
-		text += "; clearing most of the backlog took " + format.RoundedQuantity(drain, "s")
-	}
-	return []SummaryLine{{Label: "Consumers", Text: text + lagShorterThanOutageNote(set, lag)}}
-}
-
-// catchUpSeconds returns the longest time that the consumer group with the given label took to catch
-// up. If the result has no such metric per group, it returns the longest time of any group.
-func catchUpSeconds(set *result.Set, label string) float64 {
-	if plot.IsStranded(set, label) {
-		return 0
-	}
-	if _, found := set.Metric(metricname.LagDrain + label); !found {
-		label = ""
-	}
-	return set.MaxOrZero(metricname.LagDrain + label)
 }
 
 // mostLaggingGroupLabel returns the label of the consumer group with the highest lag, as in
@@ -148,69 +129,16 @@ func timeOfPeakValue(set *result.Set, name string) (at time.Duration, known bool
 	return at, true
 }
 
-// formatSampledTime formats a time that was found in a time series. It is approximate in a long run, whose time series
-// have a coarse resolution.
-func formatSampledTime(set *result.Set, at time.Duration) string {
-	clock := set.About.Clock()
-	if clock.RunLength >= time.Hour {
-		return "about " + clock.Format(at)
-	}
-	return clock.Format(at)
-}
-
-// describePeakTime returns a suffix such as " at 09:48" or " (211 s into the run)".
-func describePeakTime(set *result.Set, at time.Duration, isMeasured bool) string {
-	text := set.About.Clock().Format(at)
-	if !isMeasured {
-		text = formatSampledTime(set, at)
-	}
-	if strings.Contains(text, ":") {
-		return " at " + text
-	}
-	return " (" + text + " into the run)" // Without a clock time, "at 211 s" could be mistaken for a lag.
-}
-
-// catchUpTime returns the time at which the lag chart marks that a consumer group has caught up. It
-// returns false unless the samples show the peak lag before that time.
-func catchUpTime(set *result.Set, label string) (time.Duration, bool) {
-	if lagOfWindow(set, label) != nil { // The window may end before the recovery.
-		return 0, false
-	}
-	_, isPeakSampled := timeOfPeakValue(set, metricname.LagTime+label)
-	peak, _ := timeOfPeakLag(set, label)
-	at, found := plot.CatchUpTime(set, label)
-	return at, isPeakSampled && found && at >= peak && !hasEndlessLag(set, label) && !hasLaterBacklog(set, label, peak)
-}
-
-// hasLaterBacklog reports whether the mean lag is low after the peak of the worst run, and is highest only later. The
-// chart then marks the end of another backlog.
-func hasLaterBacklog(set *result.Set, label string, peak time.Duration) bool {
-	lag, _ := set.SeriesByName(metricname.LagTime + label)
-	highest := slices.Max(append(result.DropNaN(lag.Mean), 0))
-	for i := range slices.Index(lag.Mean, highest) {
-		if set.Grid.At(i) > peak && lag.Mean[i] < highest/2 {
-			return true
-		}
-	}
-	return false
-}
-
-// hasEndlessLag reports whether the lag of a group peaks only because the load ends.
-func hasEndlessLag(set *result.Set, label string) bool {
-	return set.Continuation.EndlessProblemOf("", metricname.LagTime+label) != nil
-}
-
-// lagShorterThanOutageNote returns a note that explains why consumer lag is much shorter than an
-// outage, or "" if it is not or if no record was dropped. Lag measures only the age of records in the
-// partition log, which dropped records never reach.
-func lagShorterThanOutageNote(set *result.Set, lag float64) string {
+// explainLagShorterThanOutage returns a sentence if consumer lag is much shorter than an outage with failed sends, and
+// otherwise "". Lag measures only the age of records in the partition log, which failed sends never reach.
+func explainLagShorterThanOutage(set *result.Set, lag float64) string {
 	const minOutageSeconds = 60 // Ignore shorter outages, because a normal leader failover takes less than a minute.
 	outage := max(set.MaxOrZero(metricname.ProduceStall), set.MaxOrZero(metricname.LeaderFailover))
 	if outage < minOutageSeconds || outage < 2*lag ||
 		set.MeanOrZero(metricname.RecordsLostBuffer)+set.MeanOrZero(metricname.RecordsLostExpired) == 0 {
 		return ""
 	}
-	return ". Lag excludes records that producers failed to write"
+	return "Lag excludes failed sends, which never reach the log."
 }
 
 // peakLagTimeSuffix returns a phrase such as " at 12:01", or "" if the peak has no time on a clock.

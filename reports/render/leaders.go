@@ -63,64 +63,40 @@ func offlineFindings(set *result.Set) []finding {
 	for _, topic := range topics {
 		longest = max(longest, min(seconds, longestFailover(set, topic)))
 	}
-	names := format.Names("topic", topics)
-	value := format.ApproximateQuantity(longest, "s")
 	return []finding{{
-		clause:               "partitions of " + names + " are offline for " + offlineBound(set, topics) + value,
-		metrics:              []string{metricname.LeaderlessTime, metricname.LeaderFailover},
-		style:                StyleWarning,
-		hasOutcomeLine:       true,
-		isAboutOfflineTopics: true,
-		figures:              []KeyFigure{{"Longest time offline", value, names, StyleNormal}},
+		label: "Leaders",
+		clause: "partitions of " + format.Names("topic", topics) + " are offline for " + offlineBound(set, topics) +
+			formatDelay(longest),
+		metrics: []string{metricname.LeaderlessTime, metricname.LeaderFailover},
+		style:   StyleWarning,
 	}}
 }
 
-// describeOfflineTopics describes the offline topics separately from the normal failovers of the other
-// topics, because a mean over both would fit neither. It returns "" unless some of several topics
-// were offline.
-func describeOfflineTopics(set *result.Set) string {
-	offline, seconds := offlineTopics(set)
-	names := formatTopicNames(set, offline)
-	if names == "" {
-		return ""
-	}
-	text := "partitions of " + names + " had no leader for " + offlineBound(set, offline) +
-		format.RoundedQuantity(seconds, "s")
-	longestElsewhere := 0.0
-	for _, topic := range result.TopicsWithNonzeroMetric(metricname.LeaderlessTime, set) {
-		if !slices.Contains(offline, topic) {
-			longestElsewhere = max(longestElsewhere, longestFailover(set, topic))
-		}
-	}
-	if longestElsewhere >= minNoticeableSeconds {
-		text += "; in other topics, a failover took up to " + format.RoundedQuantity(longestElsewhere, "s")
-	}
-	return text
-}
-
-// summarizeUncleanElections explains unclean elections that occur although no topic enables them.
+// summarizeUncleanElections counts the unclean elections, and explains those that occur although no topic enables them.
 //
 // Source: docs/kafka.md A.9 (PartitionChangeBuilder.canElectLastKnownLeader).
 func summarizeUncleanElections(set *result.Set) []SummaryLine {
 	const kind = "clean_leaders"
-	count := set.MeanOrZero(metricname.ElectionsUnclean)
-	isKnown := slices.ContainsFunc(set.Guarantees, func(g result.Guarantee) bool { return g.Kind == kind })
-	isEnabled := slices.ContainsFunc(set.Guarantees, func(g result.Guarantee) bool {
-		return g.Kind == kind && g.Level == 0
-	}) ||
-		slices.ContainsFunc(set.About.Faults, func(f result.Fault) bool { return f.SetsUncleanElection })
-	if count == 0 || !isKnown || isEnabled {
+	m, found := set.Metric(metricname.ElectionsUnclean)
+	if !found || !(m.Mean > 0) || set.Years != nil {
 		return nil
 	}
-	return []SummaryLine{
-		{
-			Label: "Elections",
-			Text: "up to " +
-				format.Count(int(math.Ceil(set.MaxOrZero(metricname.ElectionsUnclean))), "unclean election") +
-				lossTopicsSuffix(set, metricname.ElectionsUnclean) +
-				". If a partition's last in-sync replica crashes, Kafka may re-elect the last known leader and " +
-				"count that " +
-				"as unclean, even with unclean.leader.election.enable=false",
-		},
+
+	text := "up to " + format.Count(int(math.Ceil(set.MaxOrZero(m.Name))), "unclean election") +
+		PrefixIfAny(" in ", formatTopicNames(set, set.TopicsWithLoss(m.Name)))
+	if n := countNonZeroRuns(m); n < set.Replications {
+		text += ", in " + format.Int(n) + " of " + format.Count(set.Replications, "run")
 	}
+
+	isKnown := slices.ContainsFunc(set.Guarantees, func(g result.Guarantee) bool { return g.Kind == kind })
+	isEnabled := slices.ContainsFunc(
+		set.Guarantees,
+		func(g result.Guarantee) bool { return g.Kind == kind && g.Level == 0 },
+	) ||
+		slices.ContainsFunc(set.About.Faults, func(f result.Fault) bool { return f.SetsUncleanElection })
+	if isKnown && !isEnabled {
+		text += ". If a partition's last in-sync replica crashes, Kafka may re-elect the last known leader and count " +
+			"that as unclean, even with unclean.leader.election.enable=false"
+	}
+	return lineIfAny("Elections", text)
 }

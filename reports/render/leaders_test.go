@@ -1,6 +1,7 @@
 package render
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
@@ -22,9 +23,9 @@ func TestOfflineTopicWithoutClientsIsNamed(t *testing.T) {
 		t.Errorf("the verdict is %+v, want a warning", v)
 	}
 	messages.Check(t, "headline", v.Headline)
-	messages.Check(t, "details", summaryAsOneLine(set))
+	messages.Check(t, "details", labelledLines(findingLines(set)))
 	set.Guarantees[0].Level = 0
-	if summarizeUncleanElections(set) != nil {
+	if strings.Contains(summaryText(summarizeUncleanElections(set)), "last known leader") {
 		t.Error("enabled unclean elections are attributed to the last known leader")
 	}
 }

@@ -2,209 +2,255 @@ package render
 
 import (
 	"fmt"
-	"math"
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/bounds/guarantee"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// A RecordLossKind is a metric of lost records and the ways to describe it.
-type RecordLossKind struct {
-	MetricName                             string
-	Title                                  string // label of a key figure or table row
-	singularDescription, PluralDescription nounPhrase
-	// its arguments are the count, "record" or "records", and "is" or "are"
-	clauseFormat string
-	explanation  string // how this kind of loss occurs in Kafka
+// A countKind is a metric that counts records, and the words for it.
+type countKind struct {
+	metric, label string
+	clauseFormat  string // its arguments are the count, the plural ending, and "is" or "are"
 }
 
-// A nounPhrase is a noun with an optional relative clause.
-type nounPhrase struct{ noun, clause string }
+const (
+	lostLabel        = "Lost"
+	failedSendsLabel = "Failed sends"
+)
 
-func (p nounPhrase) String() string { return p.noun + PrefixIfAny(" ", p.clause) }
-
-// perRun returns a phrase such as "records per run that were lost". It omits "per run" if there is only
-// one run.
-func (p nounPhrase) perRun(set *result.Set) string {
-	return nounPhrase{p.noun + perRunSuffix(set), p.clause}.String()
+// lossKinds lists all kinds of record loss, most severe first.
+var lossKinds = []countKind{
+	{metricname.RecordsLostAcked, lostLabel, "%[1]s acknowledged record%[2]s %[3]s lost"},
+	{metricname.RecordsLostBuffer, failedSendsLabel, "full producer buffers cause %[1]s failed send%[2]s"},
+	{metricname.RecordsLostExpired, failedSendsLabel, "timeouts or errors cause %[1]s failed send%[2]s"},
+	{metricname.RecordsLostUnconfirmed, lostLabel, "%[1]s record%[2]s sent with acks=0 %[3]s lost"},
+	{metricname.RecordsLostClientCrash, lostLabel, "producers that go down lose %[1]s unsent record%[2]s"},
+	{metricname.RecordsLostRetention, lostLabel, "retention deletes %[1]s unread record%[2]s"},
+	{metricname.RecordsLostSkipped, lostLabel, "consumers skip %[1]s record%[2]s"},
 }
 
-// RecordLossKinds lists all kinds of record loss, most severe first.
-var RecordLossKinds = []RecordLossKind{
-	{
-		metricname.RecordsLostAcked, "Acknowledged records lost",
-		nounPhrase{"acknowledged record", ""},
-		nounPhrase{"acknowledged records", ""},
-		"%[1]s acknowledged %[2]s %[3]s lost",
-		"The producer received an acknowledgement, but the next leader did not have the records. In general, " +
-			"this can happen with acks=1, " +
-			"after an unclean leader election, or when a machine loses power before it has flushed the records " +
-			"to disk.",
-	},
-	{
-		metricname.RecordsLostBuffer, "Records dropped by full buffers",
-		nounPhrase{"record", "that a full producer buffer dropped"},
-		nounPhrase{"records", "that a full producer buffer dropped"},
-		"full producer buffers drop %[1]s %[2]s",
-		"Writes stalled or were too slow until the producer's buffer was full. " +
-			"The application dropped records that found no space within max.block.ms.",
-	},
-	{
-		metricname.RecordsLostExpired, "Records expired or rejected",
-		nounPhrase{"record", "that its producer gave up on"},
-		nounPhrase{"records", "that producers gave up on"},
-		"producers give up on %[1]s %[2]s",
-		"The producer reached delivery.timeout.ms or received a non-retriable error, " +
-			"and the records are not in the log.",
-	},
-	{
-		metricname.RecordsLostUnconfirmed, "Records lost with acks=0",
-		nounPhrase{"record", "that was sent with acks=0"},
-		nounPhrase{"records", "that were sent with acks=0"},
-		"%[1]s %[2]s sent with acks=0 %[3]s lost",
-		"The records did not reach the log. With acks=0, the producer cannot detect this.",
-	},
-	{
-		metricname.RecordsLostClientCrash, "Unsent records lost",
-		nounPhrase{"record", "that was still unsent when its producer crashed"},
-		nounPhrase{"records", "that were still unsent when their producers crashed"},
-		"some producer instances go down and lose %[1]s unsent %[2]s",
-		"The producer crashed with these records in memory, or was down when the application generated them.",
-	},
-	{
-		metricname.RecordsLostRetention, "Records deleted unread",
-		nounPhrase{"record", "that was deleted before it was read"},
-		nounPhrase{"records", "that were deleted before they were read"},
-		"retention deletes %[1]s unread %[2]s",
-		"Retention deleted these records before a consumer group had read them.",
-	},
-	{
-		metricname.RecordsLostSkipped, "Records skipped by consumers",
-		nounPhrase{"record", "that a group never processed"},
-		nounPhrase{"records", "that a group never processed"},
-		"consumers skip %[1]s %[2]s",
-		"A consumer committed its offsets before processing these records, " +
-			"and then crashed or lost the partition. The next consumer started after them.",
-	},
+func lossKindOf(metric string) *countKind {
+	return &lossKinds[slices.IndexFunc(lossKinds, func(k countKind) bool { return k.metric == metric })]
 }
 
-// clause returns a clause such as "about 5 acknowledged records are lost". qualifier precedes any
-// count except 1.
-func (k *RecordLossKind) clause(qualifier string, count float64) string {
-	text := format.ApproximateQuantity(count, "records")
-	if text == "1" {
-		return fmt.Sprintf(k.clauseFormat, "a single", "record", "is")
+// otherCountKinds lists what else can happen to records.
+var otherCountKinds = []countKind{
+	{metricname.RecordsSuperseded, "Superseded", "compaction removes %[1]s unread record%[2]s"},
+	{metricname.RecordsDuplicatedProduced, "Duplicates", "%[1]s record%[2]s %[3]s written twice"},
+	{metricname.RecordsDuplicatedConsumed, "Duplicates", "%[1]s record%[2]s %[3]s processed twice"},
+	{metricname.RecordsLate, "Late", "%[1]s record%[2]s %[3]s dropped after the grace period"},
+	{metricname.RecordsOutOfOrder, "Reordered", "%[1]s record%[2]s %[3]s processed out of order"},
+	{metricname.RecordsRetried, "Failures", "%[1]s record%[2]s %[3]s retried after failing in a consumer"},
+	{metricname.RecordsDeadLettered, "Failures", "%[1]s record%[2]s %[3]s dead-lettered"},
+}
+
+// clause returns a clause such as "about 5 acknowledged records are lost". qualifier precedes a count above 1.
+func (k *countKind) clause(qualifier string, count float64) string {
+	switch text := formatCount(count); {
+	case text == "1":
+		return fmt.Sprintf(k.clauseFormat, "a single", "", "is")
+	case count < 1: // A fraction of a record would only confuse.
+		return fmt.Sprintf(k.clauseFormat, "a few", "s", "are") + " in some runs"
+	default:
+		return fmt.Sprintf(k.clauseFormat, qualifier+text, "s", "are")
 	}
-	return fmt.Sprintf(k.clauseFormat, qualifier+text, "records", "are")
 }
 
-func hasLostRecords(set *result.Set) bool {
-	return slices.ContainsFunc(result.LostRecordMetricNames, func(name string) bool {
-		return set.MeanOrZero(name) > 0
-	})
-}
-
-// lossSection returns the section on lost records and on how certain those figures are. It is
-// collapsed if no records were lost.
-func lossSection(set *result.Set) Section {
-	t := &Table{
-		Title: "lost records",
-		Headers: []ColumnHeader{
-			{"mean per run", 0},
-			{"95 % interval", 0},
-			{"worst run", 0},
-			{"share of all records", 0},
-			{"runs with a loss", 0},
-		},
+// findingIn returns the finding on a count, unless that is 0. It has the worst run of a rare count, whose mean is not
+// typical of any run.
+func (k *countKind) findingIn(set *result.Set, topics string) (f finding, found bool) {
+	m, found := set.Metric(k.metric)
+	if !found || !(m.Mean > 0) {
+		return f, false
 	}
-	var explanations []Block
-	for _, kind := range RecordLossKinds {
-		m, found := set.Metric(kind.MetricName)
-		if !found || !(m.Mean > 0) || (set.Years != nil && m.Mean < MinShownRecords) {
+
+	where := PrefixIfAny(" on ", topics)
+	f = finding{label: k.label, clause: k.clause("about ", m.Mean) + where, metrics: []string{k.metric}}
+	if isRare(set, m) {
+		runs := fmt.Sprintf(" in %d of %d runs", countNonZeroRuns(m), set.Replications)
+		f.clause = k.clause("up to ", worstRunValue(m, false)) + where + runs
+	}
+	return f, true
+}
+
+// lossFindings returns a finding for each kind of record loss that occurred. The one that the result explains comes
+// first if it is skipped records, which are the consequence of a smaller loss.
+func lossFindings(set *result.Set) (all []finding) {
+	for _, kind := range lossKinds {
+		f, found := kind.findingIn(set, formatTopicNames(set, set.TopicsWithLoss(kind.metric)))
+		if !found {
 			continue
 		}
-		t.Rows = append(t.Rows, TableRow{Name: kind.MetricName, Cells: []string{
-			format.RoundedQuantity(m.Mean, m.Unit),
-			format.RoundedInterval(m.CI95.Low, m.CI95.High, m.Unit),
-			format.RoundedQuantity(worstRunValue(m, false), m.Unit),
-			format.Share(m.Mean / set.MeanOrZero(metricname.RecordsGenerated)),
-			fmt.Sprintf("%d of %d", countNonZeroRuns(m), set.Replications),
-		}})
-		explanations = append(explanations, Paragraph{kind.Title + ": ", StyleNormal, kind.explanation})
+
+		f.style = StyleError
+		f.isAboutLoss = true
+		f.chart = plot.WritesLeadChart
+		f.metrics = append(f.metrics, metricname.DurabilityEndToEnd, metricname.DurabilityEndToEndNines)
+		position := len(all)
+		switch kind.metric {
+		case metricname.RecordsLostAcked:
+			f.isInTable = len(topicLabels(set)) > 0
+			f.metrics = append(f.metrics, ackedLossMetrics...)
+			if set.TruncatedAfterReading() == 0 {
+				f.metrics = append(f.metrics, removalMetrics...)
+			}
+		case metricname.RecordsLostBuffer, metricname.RecordsLostExpired:
+			f.details = describeExtrapolation(set, kind.metric)
+		case metricname.RecordsLostRetention:
+			f.chart = lagChart(mostLaggingGroupLabel(set))
+		case metricname.RecordsLostSkipped:
+			if set.Cause != nil && set.Cause.Metric == kind.metric {
+				position = 0
+			}
+		}
+		all = slices.Insert(all, position, f)
 	}
-	blocks := slices.Concat([]Block{t}, explanations, Paragraphs(PlainParagraph, describeLossCertainty(set)...))
-	return Section{
-		ID: "losses", Title: "Data loss", Visibility: InPagesOnly, IsCollapsed: len(t.Rows) == 0, Blocks: blocks,
-	}
+	return all
 }
 
-// describeLossCertainty returns sentences on whether acknowledged records were lost and how certain
-// that result is. Some may be empty.
-func describeLossCertainty(set *result.Set) (sentences []string) {
-	if set.Years != nil { // The summary has the year's nines and its chance of a loss.
+// The metrics that count the acknowledged records that are lost before being read, and all that leave the log.
+var (
+	ackedLossMetrics = []string{
+		metricname.RecordsLostAcked, metricname.DurabilityAcked, metricname.DurabilityAckedNines,
+		metricname.LossProbability,
+	}
+	removalMetrics = []string{
+		metricname.RecordsTruncated,
+		metricname.DurabilityStored,
+		metricname.DurabilityStoredNines,
+	}
+)
+
+// removalFindings reports the acknowledged records that leave the log after consumers have read them.
+func removalFindings(set *result.Set) []finding {
+	const negligibleShare = 0.001
+	count := set.TruncatedAfterReading()
+	lost := set.MeanOrZero(metricname.RecordsLostAcked)
+	if count <= negligibleShare*lost {
 		return nil
 	}
-	if set.Replications > 0 && set.MeanOrZero(metricname.RecordsLostAcked) == 0 {
-		sentences = append(
-			sentences,
-			"No acknowledged records were lost"+runCountSuffix(set)+set.DescribeTruncatedRecords()+".",
-		)
+
+	kind := countKind{clauseFormat: "%[1]s acknowledged record%[2]s %[3]s removed from the log"}
+	if set.HasDestroyedPrimary() {
+		kind.clauseFormat += " with the primary cluster"
 	}
-	bound, found := set.Metric(metricname.LossBoundAcked)
-	switch {
-	case !found || math.IsNaN(bound.Mean):
-	case worstRunValue(bound, false) == 0 && len(set.About.Faults)+len(set.About.Random) == 0:
-		return append(sentences, "The scenario has no faults, so it does not test whether a failure can lose them.")
-	case worstRunValue(bound, false) == 0: // Omit the statistical estimates, because they add nothing to a proof.
-		return append(sentences, "The faults in these runs cannot lose an acknowledged record (loss.bound.acked is 0).")
-	case set.MeanOrZero(metricname.RecordsLostAcked) > 0:
-		// The simulated loss answers the question better than its upper bound.
-	default:
-		worst, _, _ := guarantee.RecordsAtRisk(set)
-		sentences = append(sentences, "In the worst case, these faults could have lost "+
-			format.ApproximateQuantity(worst, "records")+" acknowledged records. Real losses are usually far smaller.")
+	f := finding{
+		label: "Removed", clause: kind.clause("about ", count) + " after being read",
+		style: StyleWarning, isAboutLoss: true, chart: plot.WritesLeadChart,
 	}
-	const maxUsefulProbability = 0.2 // A higher upper limit reflects only the small number of runs.
-	if m, found := set.Metric(metricname.LossProbability); found && m.Mean == 0 && m.CI95.High > maxUsefulProbability {
-		return append(sentences, "It takes more runs to estimate how likely such a loss is.")
+	if lost == 0 { // Otherwise the count is only a part of these metrics.
+		f.metrics = removalMetrics
 	}
-	return append(sentences, describeLossProbability(set), describeDurabilityNines(set))
+	return []finding{f}
 }
 
-// describeLossProbability returns a sentence with the probability that a run loses an acknowledged
-// record.
-func describeLossProbability(set *result.Set) string {
-	const subject = "The probability that a run loses an acknowledged record is "
-	switch m, found := set.Metric(metricname.LossProbability); {
-	case !found || !m.CI95.Known():
-		return ""
-	case m.Mean == 0:
-		return subject + "at most " + format.RoundedQuantity(m.CI95.High, "ratio") + ", with 95 % confidence."
-	default:
-		return subject + format.RoundedQuantity(m.Mean, "ratio") + " (95 % interval " +
-			format.RoundedInterval(m.CI95.Low, m.CI95.High, "ratio") + ")."
+// riskFindings reports acknowledged records that were not lost, but could have been with another timing.
+func riskFindings(set *result.Set) []finding {
+	hasLoss := set.MeanOrZero(metricname.RecordsLostAcked)+set.MeanOrZero(metricname.RecordsTruncated) > 0
+	if hasLoss || set.MaxOrZero(metricname.LossBoundAcked) == 0 {
+		return nil
 	}
+
+	atRisk, topics, isFromAcksOne := guarantee.RecordsAtRisk(set)
+	clause := "acknowledged records might be lost"
+	details := "No run lost any, but up to " + format.UpperBound(atRisk, "records") + " were at risk."
+	if isFromAcksOne {
+		clause = "producers with acks=1 can lose acknowledged records"
+		if set.Cause == nil || set.Cause.Metric != metricname.LossBoundAcked { // Otherwise a tested fix follows.
+			details += " To protect them, use acks=all with three replicas and min.insync.replicas=2."
+		}
+	} else if set.MaxOrZero(metricname.DiskUsed) >= 1 {
+		details += " Full disks can stop every replica of a partition, which leaves its records unreadable."
+	}
+	return []finding{{
+		label: "At risk", clause: clause + PrefixIfAny(" on ", formatTopicNames(set, topics)), details: details,
+		metrics: []string{metricname.LossBoundAcked}, style: StyleWarning, chart: plot.WritesLeadChart,
+		isAboutLoss: true, isOnlyRisk: true,
+	}}
 }
 
-// describeDurabilityNines returns a sentence with the durability of acknowledged records, in nines.
-func describeDurabilityNines(set *result.Set) string {
-	name := objectives.LeadingDurability(set).Nines
-	subject := "The durability of acknowledged records" + unreadSuffix(name) + " " + describePeriod(set) + " is "
-	switch m, found := set.Metric(name); {
-	case !found || math.IsNaN(m.Mean):
-		return ""
-	case m.Bound:
-		return subject + "at least " + format.RoundedQuantity(m.Mean, "") + " nines. More runs may raise this bound."
-	case math.IsNaN(m.CI95.High) && !math.IsNaN(m.CI95.Low):
-		return subject + format.RoundedQuantity(m.Mean, "") +
-			" nines. Allowing for statistical error, it may be as low as " + format.RoundedQuantity(m.CI95.Low, "") +
-			" nines."
-	default:
-		return subject + format.RoundedQuantity(m.Mean, "") + " nines (95 % interval " +
-			format.RoundedInterval(m.CI95.Low, m.CI95.High, m.Unit) + ")."
+// countFindings reports otherCountKinds. Only superseded records and several duplicates are worth a headline.
+func countFindings(set *result.Set) (all []finding) {
+	for _, kind := range otherCountKinds {
+		f, found := kind.findingIn(set, "")
+		if !found {
+			continue
+		}
+		isMajor := kind.metric == metricname.RecordsSuperseded || result.HasPrefix(kind.metric, "records.duplicated.")
+		f.isMinor = !isMajor || set.MeanOrZero(kind.metric) < 1.5
+		f.isInTable = kind.metric == metricname.RecordsDuplicatedConsumed && len(groupLabels(set)) > 0
+		f.style = StyleWarning
+		all = append(all, f)
 	}
+	return all
+}
+
+// summarizeUnknownLoss returns a line if the result lacks a kind of loss.
+func summarizeUnknownLoss(set *result.Set) []SummaryLine {
+	reason := ""
+	if o := set.FindOmission(result.LostRecordMetricNames...); o != nil {
+		reason = o.Reason
+	}
+	if set.HasUnsimulatedOverload() {
+		reason = "the effect of the overload on producers is not simulated"
+	}
+	if reason == "" || set.Years != nil {
+		return nil
+	}
+
+	subject := "unknown"
+	if lostFraction(set) > 0 {
+		subject = "possibly more"
+	}
+	return []SummaryLine{{Label: lostLabel, Text: subject + ", because " + reason, Style: StyleWarning}}
+}
+
+// lostFraction returns the fraction of the generated records that were lost in any way.
+func lostFraction(set *result.Set) float64 {
+	lost := 0.0
+	for _, kind := range lossKinds {
+		lost += set.MeanOrZero(kind.metric)
+	}
+	return min(1, lost/max(1, set.MeanOrZero(metricname.RecordsGenerated)))
+}
+
+// isRare reports whether the mean of a count is not typical of any run.
+func isRare(set *result.Set, m *result.Metric) bool {
+	n := countNonZeroRuns(m)
+	return n > 0 && (2*n < set.Replications || m.Mean < 1)
+}
+
+// countNonZeroRuns returns the number of runs in which a metric is positive.
+func countNonZeroRuns(m *result.Metric) int {
+	return stats.CountFunc(m.PerRunValues("value"), func(v float64) bool { return v > 0 })
+}
+
+func formatCount(n float64) string { return format.ApproximateQuantity(n, "records") }
+
+// formatCountOf returns a rounded count with a noun, such as "1,200 users".
+func formatCountOf(n float64, noun string) string {
+	if count := formatCount(n); count != "1" {
+		return count + " " + noun + "s"
+	}
+	return "1 " + noun
+}
+
+// formatTopicNames formats topics as in "topics a and b". It returns "" if the scenario has only one topic.
+func formatTopicNames(set *result.Set, topics []string) string {
+	const maxWidth = 60 // Longer lists would fill the headline.
+	names := format.Names("topic", topics)
+	switch count := len(labelsWithKey(set, metricname.RecordsGenerated, "topic")); {
+	case count < 2:
+		return ""
+	case len(topics) == count && count > 3:
+		return fmt.Sprintf("all %d topics", count)
+	case len(topics) > 1 && displayWidth(names) > maxWidth:
+		return "topic " + topics[0] + " and " + format.Count(len(topics)-1, "other")
+	}
+	return names
 }

@@ -39,8 +39,7 @@ func (d *Document) WriteMarkdown(w io.Writer) error {
 		s.writeMarkdown(m)
 	}
 	m.writeKeyFigures(d.KeyFigures)
-	for _, s := range append([]Section{d.caveatSection(), {Blocks: d.Lead}, d.breakdowns.tableSection()},
-		d.Sections...) {
+	for _, s := range append([]Section{d.caveatSection(), {Blocks: d.Lead}}, d.Sections...) {
 		s.writeMarkdown(m)
 	}
 	m.writeParagraph(EscapeMarkdown(JoinNonEmpty(d.Metadata, " · ")))

@@ -1,7 +1,6 @@
 package render
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/result"
@@ -10,31 +9,33 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-// ninesSection shows the yearly result that `run --nines` has added to a result. It repeats no warning of that result.
-func ninesSection(set *result.Set) Section {
-	s := Section{ID: "nines", Title: "Durability over a year", IsCollapsed: true}
-	yearly := set.Yearly
-	if yearly == nil {
+// yearSection returns the tables of a yearly result, or of the year beside a result.
+func yearSection(set *result.Set) Section {
+	s := foldedSection("nines", "Durability over a year")
+	year := yearOf(set)
+	if year == nil {
 		return s
 	}
-	v := resultVerdict(yearly, collectFindings(yearly))
-	tables := yearlyModelSection(yearly)
-	tables.Visibility = InFullOutputAndPages
-	tables.IsCollapsed = true
-	basis := yearlyFootnote(set) + groupFailoverNote(set)
-	s.Blocks = []Block{
-		PlainParagraph(JoinNonEmpty([]string{v.Headline, v.Details}, " ")),
-		buildSummary(yearly, []summaryLineBuilder{summarizeYearlyModelResult}),
-		Bullets(StyleWarning, yearlyWarnings(set)...),
-		FaintParagraph(basis),
-		tables,
-		Section{
-			Title:       "Root cause",
-			Visibility:  InPagesOnly,
-			IsCollapsed: true,
-			Blocks:      RootCauseBlocks(yearly),
-		},
+
+	if hasAckedProducers, hasAcksZeroProducers := year.ProducerAckModes(); hasAckedProducers || !hasAcksZeroProducers {
+		s.Blocks = []Block{
+			lossByCauseTable("removed from the log", year.Years.Truncations),
+			lossByCauseTable("losses and failed sends", year.Years.Parts),
+			sensitivityTable(year.Years, judgedDurability(set)),
+		}
 	}
+	if year == set { // Its metrics and its root cause have their own sections.
+		return s
+	}
+
+	notes := []string{format.Sentence(describeYearlyDowntime(year)), year.Years.DescribeCoverage()}
+	if hasGroupFailover(set) {
+		notes = append(notes, "Groups do not fail over in the yearly estimate, but wait for their own cluster.")
+	}
+	counts, _ := recordCountsTable(year)
+	s.Blocks = append(s.Blocks, counts, durabilityTable(year),
+		NewSection("", FaintParagraph(JoinNonEmpty(notes, " "))),
+		rootCauseSection("", year))
 	return s
 }
 
@@ -51,29 +52,19 @@ func yearlyWarnings(set *result.Set) []string {
 	return diag.Texts(warnings)
 }
 
-func groupFailoverNote(set *result.Set) string {
-	if !hasGroupFailover(set) {
-		return ""
-	}
-	return " Groups do not fail over in the yearly estimate, but wait for their own cluster."
-}
-
-const ninesHint = "add an objective on nines with {period=year}"
-
 // failedYearlyFindings returns the findings of the year beside a result that explain a failed objective.
 func failedYearlyFindings(set *result.Set) (all []finding) {
 	if set.Yearly == nil {
 		return nil
 	}
-	for _, f := range yearlyFindings(set.Yearly) {
+	for _, f := range yearlyFindings(set.Yearly, judgedDurability(set)) {
 		for _, o := range objectivesWithVerdict(set, result.Fail) {
-			if source, name := set.Source(o.Metric); source != set.Yearly || !slices.Contains(f.metrics, name) {
+			if source, name := set.Source(o.Metric); source != set.Yearly || !f.isAbout(name) {
 				continue
 			}
 			_, f.labels = result.SplitMetricName(o.Metric)
 			f.isOfFurtherAnalysis = true
-			f.figures = nil // The table of topics has them.
-			f.chart = nil   // It would be built from the wrong result.
+			f.chart = nil // It would be built from the wrong result.
 			all = append(all, f)
 			break
 		}
@@ -81,70 +72,15 @@ func failedYearlyFindings(set *result.Set) (all []finding) {
 	return all
 }
 
-// summarizeYearlyCause returns the lines on why the year beside a result misses an objective, and on the fix.
-func summarizeYearlyCause(set *result.Set) []SummaryLine {
-	if set.Yearly == nil || set.Yearly.Cause == nil {
-		return nil
-	}
-	return append(listYearlyCause(set.Yearly), summarizeFixes(set.Yearly, set.Yearly.Cause)...)
-}
-
-func listYearlyCause(yearly *result.Set) []SummaryLine {
-	text := "in one simulated incident, " + cmp.Or(yearly.Cause.Why, "the cause is unknown")
-	if causes := describeLargestYearlyCauses(yearly, true); causes != "" {
-		text += ". Share of the year's losses: " + causes
-	}
-	return []SummaryLine{{Label: "Why (year)", Text: text}}
-}
-
-// describePeriod returns the period that the nines of a result cover, as in "per year" or "over the simulated 24 h".
-func describePeriod(set *result.Set) string {
-	switch {
-	case set.Years != nil:
-		return set.Years.DescribePeriod()
-	case set.About.Duration == 0:
-		return "per run"
-	}
-	return "over the " + string(set.Origin) + " " + format.DurationInTwoUnits(set.About.Duration)
-}
-
-// describePeriodOfNines returns the period of an objective on nines, or "" for any other objective.
-func describePeriodOfNines(set *result.Set, o *result.ObjectiveResult) string {
-	if o.Unit != "nines" {
-		return ""
-	}
-	source, _ := set.Source(o.Metric)
-	return describePeriod(source) + PrefixIfAny(" in topic ", o.WeakestTopic) + unreadSuffix(o.Metric)
-}
-
-// impliedScopeSuffix returns the period and the topic of an objective's figure, unless the objective names them.
-func impliedScopeSuffix(set *result.Set, o *result.ObjectiveResult) (suffix string) {
-	if o.ImpliesYear {
-		source, _ := set.Source(o.Metric)
-		suffix = " " + describePeriod(source)
-	}
-	return suffix + PrefixIfAny(" in topic ", o.WeakestTopic)
-}
-
-// unreadSuffix returns the words that follow a figure of durability.acked, or "" for any other metric.
-func unreadSuffix(metric string) string {
-	if result.DurabilityOf(metric) == result.AckedDurability {
-		return " " + BeforeBeingRead
-	}
-	return ""
-}
-
-// hasCappedNines reports whether an objective's nines can print as "over 12". A higher limit needs the digits.
-func hasCappedNines(o *result.ObjectiveResult) bool {
-	return o.Unit == "nines" && o.Limit <= result.MaxMeaningfulNines
-}
-
-// needsNinesHint reports whether a result without a year could have one, and is long enough for readers to expect it.
-func needsNinesHint(set *result.Set) bool {
-	isYearly := func(o result.ObjectiveResult) bool {
+// summarizeMissingNines returns a line if a result without a year could have one, and is long enough for readers to
+// expect it.
+func summarizeMissingNines(set *result.Set) []SummaryLine {
+	hasObjective := slices.ContainsFunc(set.Objectives, func(o result.ObjectiveResult) bool {
 		analysis, _ := scenario.AnalysisOf(o.Metric)
 		return analysis == scenario.OneYear
+	})
+	if set.Yearly != nil || hasObjective || !isDay(set) || set.Origin != result.Simulated || set.HardwareGuess != nil {
+		return nil
 	}
-	return isDay(set) && set.Origin == result.Simulated && set.HardwareGuess == nil &&
-		!slices.ContainsFunc(set.Objectives, isYearly)
+	return lineIfAny("Nines", "not estimated; add an objective on nines with {period=year}")
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/operator"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -13,29 +14,34 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-// summarizeOperations returns summary lines on the duration of partition reassignments and rolling
-// restarts, the actions of the simulated cluster operator, and a full disk.
-func summarizeOperations(set *result.Set) (lines []SummaryLine) {
-	if text, ok := describeOperationDuration(set, metricname.ReassignTime); ok {
-		_, label := replicaMoveNames(set)
-		lines = append(lines, SummaryLine{Label: label, Text: text + describeReassignment(set)})
-	}
-	if text, ok := describeOperationDuration(set, metricname.RestartTime); ok {
-		lines = append(lines, SummaryLine{Label: "Restart", Text: text})
-	}
-	if text := describeOperatorActions(set); text != "" {
-		lines = append(lines, SummaryLine{Label: "Operator", Text: text})
-	}
-	lines = append(lines, summarizeTieredStorage(set)...)
-	if m, found := set.Metric(metricname.DiskFullAfter); found && m.Mean == m.Mean {
-		lines = append(lines, SummaryLine{
-			Label: "Disk",
-			Text: "the first disk filled up after " + format.RoundedQuantity(m.Mean, "s") + observedRunsSuffix(set, m) +
-				", and its broker stopped",
-			Style: StyleError,
+// operationFindings reports a full disk and the duration of reassignments and rolling restarts.
+func operationFindings(set *result.Set) (all []finding) {
+	if m, found := set.Metric(metricname.DiskFullAfter); found && !math.IsNaN(m.Mean) {
+		all = append(all, finding{
+			label:   "Disk",
+			clause:  "a full disk stops a broker " + formatDelay(m.Mean) + " into the run" + observedRunsSuffix(set, m),
+			metrics: []string{m.Name, metricname.DiskUsed}, style: StyleError, chart: plot.WritesLeadChart,
 		})
 	}
-	return lines
+
+	move, label := replicaMoveNames(set)
+	for _, op := range []struct{ metric, name, label, details string }{
+		{metricname.ReassignTime, move, label, describeReassignment(set)},
+		{metricname.RestartTime, "rolling restart", "Restart", ""},
+	} {
+		f := finding{label: op.label, details: op.details, metrics: []string{op.metric}}
+		switch m, found := set.Metric(op.metric); {
+		case found && !math.IsNaN(m.Mean):
+			f.clause = "the " + op.name + " takes " + formatDelay(m.Mean) + observedRunsSuffix(set, m)
+		case isOperationUnfinished(set, op.metric):
+			f.clause = "the " + op.name + " does not finish within " + formatDelay(set.About.Duration.Seconds())
+			f.style = StyleWarning
+		default:
+			continue
+		}
+		all = append(all, f)
+	}
+	return all
 }
 
 // summarizeDiskSpace returns a line on the usage of disks that did not fill up, or on the space that they need.
@@ -45,10 +51,10 @@ func summarizeDiskSpace(set *result.Set) []SummaryLine {
 	if used >= 0.01 { // Less shows only that the run was short.
 		text = "usage peaked at " + format.ApproximateQuantity(used, "ratio") + PrefixIfAny("; ", text)
 	}
-	if text == "" || used >= 1 {
+	if used >= 1 || set.Years != nil {
 		return nil
 	}
-	return []SummaryLine{{Label: "Disk", Text: text}}
+	return lineIfAny("Disk", text)
 }
 
 // replicaMoveNames returns the noun and the summary label for the operation that reassign.time measures.
@@ -58,19 +64,6 @@ func replicaMoveNames(set *result.Set) (noun, label string) {
 		return "broker replacement", "Replace"
 	}
 	return "reassignment", "Reassign"
-}
-
-// describeOperationDuration describes how long a cluster operation such as a partition reassignment
-// took, or that it did not finish. It returns false if the operation never ran.
-func describeOperationDuration(set *result.Set, metric string) (string, bool) {
-	m, found := set.Metric(metric)
-	if found && m.Mean == m.Mean {
-		return "took " + format.RoundedQuantity(m.Mean, "s") + observedRunsSuffix(set, m), true
-	}
-	if isOperationUnfinished(set, metric) {
-		return "had not finished when the load ended", true
-	}
-	return "", false
 }
 
 // isOperationUnfinished reports whether the operation that a duration metric measures was still in
@@ -83,51 +76,46 @@ func isOperationUnfinished(set *result.Set, metric string) bool {
 		(metric == metricname.RestartTime && set.HasWarning(diag.RestartUnfinished))
 }
 
-// describeReassignment returns the progress of an unfinished reassignment and the limit of its speed,
-// as a suffix for the summary line. It returns "" if the result has no such details.
-func describeReassignment(set *result.Set) (suffix string) {
+// describeReassignment returns sentences on the progress of an unfinished reassignment and on the limit of its speed.
+// It returns "" if the result has no such details.
+func describeReassignment(set *result.Set) string {
 	r := set.Reassignment
 	if r == nil {
 		return ""
 	}
+	progress := ""
 	if m, found := set.Metric(metricname.ReassignTime); found && math.IsNaN(m.Mean) {
-		suffix = fmt.Sprintf(", with %.0f %% of the data copied", math.Floor(100*r.CopiedFraction))
+		progress = fmt.Sprintf("it copies %.0f %% of the data", math.Floor(100*r.CopiedFraction))
 		if r.ProjectedSeconds > 0 {
-			suffix += " (about " + format.ApproximateQuantity(r.ProjectedSeconds, "s") + " in total at that pace)"
+			progress += ", and needs about " + formatDelay(r.ProjectedSeconds) + " in total at that pace"
 		}
 	}
-	if r.LimitedBy != "" {
-		suffix += "; limited by " + r.LimitedBy
-	}
-	return suffix
+	return JoinNonEmpty(
+		[]string{format.Sentence(progress), format.Sentence(PrefixIfAny("it is limited by ", r.LimitedBy))},
+		" ",
+	)
 }
 
-// observedRunsSuffix returns a phrase such as ", in 3 of 20 runs", or "" if the metric has a value
-// in every run.
-func observedRunsSuffix(set *result.Set, m *result.Metric) string {
-	if n := set.EstimateMax(m).RunCount; n < set.Replications {
-		return fmt.Sprintf(", in %d of %d runs", n, set.Replications)
-	}
-	return ""
-}
-
-// describeOperatorActions lists the brokers that the simulated cluster operator replaced. If the
+// summarizeOperator lists the brokers that the simulated cluster operator replaced. If the
 // operator was still working when the first run ended, it adds the operator's last action.
-func describeOperatorActions(set *result.Set) string {
+func summarizeOperator(set *result.Set) []SummaryLine {
+	const maxReplacements = 3
 	var actions []string
 	for _, e := range set.Operator {
-		if e.Facts.Step == operator.Replacement && len(actions) < maxAutoscalersInSummary {
+		if e.Facts.Step == operator.Replacement {
 			actions = append(actions,
 				fmt.Sprintf("replaced broker %d at %s", e.Facts.ReplacedBroker, set.About.Clock().Format(e.At)))
 		}
 	}
+	actions = format.Abbreviate(actions, maxReplacements, maxReplacements)
+
 	n := len(set.Operator)
 	if n > 0 && !set.Operator[n-1].Facts.IsHealthy && set.Operator[n-1].Facts.Step != operator.Idle {
 		last := set.Operator[n-1]
 		actions = append(actions, fmt.Sprintf("unfinished at %s (%s); its last step was to %s",
 			set.About.Clock().Format(last.At), last.State, last.Step))
 	}
-	return strings.Join(actions, "; ")
+	return lineIfAny("Operator", strings.Join(actions, "; "))
 }
 
 // operatorLogSection returns the action log of the simulated cluster operator, with a timeline for

@@ -11,12 +11,6 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-// The rows that the first screen has for topics and for groups.
-const (
-	maxTopicRows = 8
-	maxGroupRows = 5
-)
-
 // An overviewColumn is one figure of each topic or group.
 type overviewColumn struct {
 	header string
@@ -119,55 +113,65 @@ func (c *overviewColumn) styleOf(set *result.Set, labels string, decidesWhole bo
 	return StyleNormal
 }
 
-// folded returns the table with at most the given number of lines. The last of them then counts the remaining rows.
-func (t *overviewTable) folded(maxRows int) *Table {
-	short := t.Table
-	if len(t.Rows) > maxRows {
-		rest := TableRow{Name: "and " + format.Int(len(t.Rows)-maxRows+1) + " more", Style: StyleFaint}
-		rest.Cells = make([]string, len(t.Headers))
-		short.Rows = append(slices.Clone(t.Rows[:maxRows-1]), rest)
+// showChangesFrom puts the earlier figure in front of each one that has changed.
+func (t *overviewTable) showChangesFrom(previous *overviewTable) {
+	for i, labels := range t.labels {
+		row := slices.Index(previous.labels, labels)
+		for k, cell := range t.Rows[i].Cells {
+			column := slices.IndexFunc(
+				previous.Headers,
+				func(h ColumnHeader) bool { return h.Text == t.Headers[k].Text },
+			)
+			if row >= 0 && column >= 0 && previous.Rows[row].Cells[column] != cell {
+				t.Rows[i].Cells[k] = previous.Rows[row].Cells[column] + " → " + cell
+			}
+		}
 	}
-	return &short
 }
 
-// OverviewSection returns a result's tables of topics and groups, with short notes.
+// section returns the first rows of the table, followed by notes.
+func (t *overviewTable) section(maxRows int, notes ...string) Section {
+	shown := t.Table
+	var rest []TableRow
+	shown.Rows, rest = splitAt(t.Rows, maxRows)
+	notes = slices.Insert(notes, 0, format.Sentence(referTo(allRowsTitle, len(rest))))
+	return NewSection("", &shown, FaintParagraph(JoinNonEmpty(notes, " ")))
+}
+
+// OverviewSection returns a result's tables of topics and groups, with their notes.
 func OverviewSection(title string, set *result.Set) Section {
 	s := Section{Title: title}
-	for _, part := range overviewSections(set, shortensLag) {
+	for _, part := range overviewSections(set, nil) {
 		s.Blocks = append(s.Blocks, part)
 	}
 	return s
 }
 
-// overviewSections returns the tables of topics and groups with their notes.
-func overviewSections(set *result.Set, b brevity) (all []Section) {
-	add := func(t *overviewTable, maxRows int, note Paragraph) {
-		if len(t.Rows) > 0 && set.Replications > 0 {
-			all = append(all, Section{Blocks: []Block{t.folded(maxRows), note}})
-		}
+// overviewSections returns the tables of topics and groups with their notes. previous is an earlier result, or nil.
+func overviewSections(set, previous *result.Set) (all []Section) {
+	if set.Replications == 0 {
+		return nil
+	}
+	topics := topicTable(set)
+	groups := groupTable(set)
+	if previous != nil {
+		topics.showChangesFrom(topicTable(previous))
+		groups.showChangesFrom(groupTable(previous))
 	}
 
-	groupRows := maxGroupRows
-	if b.has(foldsLists) {
-		groupRows = fewTopics
+	if len(topics.Rows) > 0 {
+		all = append(all, topics.section(maxTopicRows, describePeriods(set), describeNines(set, topics.labels),
+			describeUnreadTopics(set), describeWorstTruncation(set)))
 	}
-
-	// These notes always stay, because the rows cannot be compared without them.
-	topicNote := JoinNonEmpty([]string{describeUnreadTopics(set), describeWorstTruncation(set)}, " ")
-	var groupNote Paragraph
-	if !b.has(omitsNotes) {
-		topicNote = JoinNonEmpty([]string{describeNines(set), topicNote}, " ")
-		groupNote = Paragraph{Label: "Lag: ", Text: describeHighestLag(set, b)}
+	if len(groups.Rows) > 0 {
+		all = append(all, groups.section(maxGroupRows, describeHighestLag(set)))
 	}
-
-	add(topicTable(set), maxTopicRows, FaintParagraph(topicNote))
-	add(groupTable(set), groupRows, groupNote)
 	return all
 }
 
-// allRowsSection has the tables that the first screen folds.
+// allRowsSection has the tables of which the summary shows only the first rows.
 func allRowsSection(set *result.Set) Section {
-	s := Section{ID: "all-rows", Title: "All topics and groups", Visibility: InFullOutputAndPages, IsCollapsed: true}
+	s := foldedSection("all-rows", allRowsTitle)
 	if t := topicTable(set); len(t.Rows) > maxTopicRows {
 		s.Blocks = append(s.Blocks, &t.Table)
 	}
@@ -186,13 +190,7 @@ func countCell(set *result.Set, metric string) (text string, harm float64) {
 	case m.Mean == 0 && set.FindOmission(metric) != nil:
 		return "unknown", 0
 	case isRare(set, m):
-		return "up to " + format.ApproximateQuantity(worstRunValue(m, false), "records"), m.Mean
+		return "up to " + formatCount(worstRunValue(m, false)), m.Mean
 	}
-	return format.ApproximateQuantity(m.Mean, "records"), m.Mean
-}
-
-// isRare reports whether the mean of a count is not typical of any run.
-func isRare(set *result.Set, m *result.Metric) bool {
-	n := countNonZeroRuns(m)
-	return n > 0 && (2*n < set.Replications || m.Mean < 1)
+	return formatCount(m.Mean), m.Mean
 }

@@ -2,6 +2,7 @@ package render
 
 import (
 	"math"
+	"slices"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/plot"
@@ -18,11 +19,13 @@ func groupTable(set *result.Set) *overviewTable {
 		cell := func(labels string) (string, float64) { return countCell(set, metric+labels) }
 		return overviewColumn{header: header, metric: metric, cell: cell}
 	}
-	return newOverviewTable(set, "group", labelsWithKey(set, metricname.LagTime, "group"), []overviewColumn{
+	return newOverviewTable(set, "group", groupLabels(set), []overviewColumn{
 		lagColumn(set), membersColumn(set), count("rebalances", metricname.Rebalances),
 		count("processed twice", metricname.RecordsDuplicatedConsumed),
 	})
 }
+
+func groupLabels(set *result.Set) []string { return labelsWithKey(set, metricname.LagTime, "group") }
 
 func lagColumn(set *result.Set) overviewColumn {
 	cell := func(labels string) (string, float64) {
@@ -61,33 +64,18 @@ func membersColumn(set *result.Set) overviewColumn {
 	return overviewColumn{header: "members", cell: cell}
 }
 
-// lagCause returns the cause of the lag of the group that lags most, or nil.
-func lagCause(set *result.Set) *result.Cause {
-	if set.Cause == nil {
-		return nil
-	}
-	for _, c := range set.Cause.WithOthers() {
-		if c.Subject == metricname.LagTime+mostLaggingGroupLabel(set) {
-			return c
-		}
-	}
-	return nil
-}
-
-// describeHighestLag returns why the first group of the table lags, unless the report leads with that.
-func describeHighestLag(set *result.Set, b brevity) string {
-	c := lagCause(set)
+// describeHighestLag returns a sentence on what the group that lags most waits for, unless the summary has its cause.
+func describeHighestLag(set *result.Set) string {
 	labels := mostLaggingGroupLabel(set)
+	causes, _ := selectCauses(set)
+	isExplained := slices.ContainsFunc(
+		causes,
+		func(c listedCause) bool { return c.Subject == metricname.LagTime+labels },
+	)
 	w := plot.PeakLagWait(set, labels)
-
-	switch {
-	case c != nil && leadsWith(set, c):
-		return ""
-	case c != nil && !b.has(shortensLag):
-		return c.Why
-	case w == nil || len(w.Parts) == 0:
+	if isExplained || w == nil || len(w.Parts) == 0 {
 		return ""
 	}
-	longest := w.Parts.ByReason()[0].Reason
-	return nameInLabels(labels, "group") + " falls behind mainly while " + plot.StyleOfReason(longest).Label
+	longest := plot.StyleOfReason(w.Parts.ByReason()[0].Reason)
+	return "Group " + nameInLabels(labels, "group") + " falls behind mainly while " + longest.Label + "."
 }

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
 func TestWorstTopicComesFirstAndOnlyJudgedCellsHaveColour(t *testing.T) {
@@ -42,9 +41,10 @@ func TestLongListIsFoldedOnlyOnTheFirstScreen(t *testing.T) {
 	}
 	set := zoneLossResult(values)
 
-	short := shortText(t, set)
-	if !strings.Contains(short, "\ng19 ") || strings.Contains(short, "g00") || !strings.Contains(short, "and 16 more") {
-		t.Errorf("want the four groups that lag most:\n%s", short)
+	short := terminalText(t, set)
+	if !strings.Contains(short, "\ng19 ") || strings.Contains(short, "g00") ||
+		!strings.Contains(short, "15 more under") {
+		t.Errorf("want the five groups that lag most:\n%s", short)
 	}
 	if all := sectionText(t, allRowsSection(set), TerminalOptions{ShowAllTables: true}); !strings.Contains(all, "g00") {
 		t.Errorf("the full list lacks a group:\n%s", all)
@@ -80,8 +80,8 @@ func TestLowerBoundOfTheWorstCaseSaysSoEverywhere(t *testing.T) {
 	}}
 
 	for _, text := range []string{
-		shortText(t, set), string(PlainText(200, WorstCaseSection(set.WorstCases))),
-		describeEvidence(&set.Objectives[0]),
+		terminalText(t, set), string(PlainText(200, WorstCaseSection(set.WorstCases))),
+		describeObserved(set, &set.Objectives[0]),
 	} {
 		text = strings.Join(strings.Fields(text), " ")
 		if n := strings.Count(text, "9,000"); n == 0 || strings.Count(text, "at least 9,000") != n {
@@ -104,7 +104,7 @@ func TestTopicWithoutGroupIsNamedBesideALossOfUnreadRecords(t *testing.T) {
 		set.Objectives = []result.ObjectiveResult{
 			{Metric: "loss.worst." + measure + "{faults=1}", Verdict: result.Pass},
 		}
-		if text := shortText(t, set); strings.Contains(text, "No group reads topic payments in west") != isNamed {
+		if text := terminalText(t, set); strings.Contains(text, "No group reads topic payments in west") != isNamed {
 			t.Errorf("with a limit on the %s loss, got:\n%s", measure, text)
 		}
 	}
@@ -117,9 +117,6 @@ func TestSecondFailedObjectiveHasItsCauseAndEffect(t *testing.T) {
 	}
 	set := dayWithYear(result.Fail)
 	set.Yearly.Cause.Cures = fixWith("a=1")
-	for range maxLines { // The cause stays although the report cannot fit.
-		set.Objectives = append(set.Objectives, result.ObjectiveResult{Metric: "rebalances", Verdict: result.Fail})
-	}
 	set.Objectives = append(set.Objectives,
 		result.ObjectiveResult{Metric: "loss.worst.acked{faults=1}", Verdict: result.Fail})
 
@@ -128,41 +125,40 @@ func TestSecondFailedObjectiveHasItsCauseAndEffect(t *testing.T) {
 			Found: 9000, Story: []string{"broker 1 freezes"}, Cause: "the leader was paused", Cures: fixWith(flag),
 		}}}
 
-		text := strings.Join(strings.Fields(shortText(t, set)), " ")
-		hasCause := strings.Contains(
-			text,
-			"Also 1 fault can lose 9,000 acknowledged records. Cause: the leader was paused",
-		)
+		text := strings.Join(strings.Fields(terminalText(t, set)), " ")
+		hasCause := strings.Contains(text, "Sequence Broker 1 freezes. Why the leader was paused")
 		if strings.Count(text, "Effect it helps") != want || hasCause != (want == 2) {
 			t.Errorf("with the fix %s, got: %s", flag, text)
 		}
 	}
 }
 
-func TestShortEffectDoesNotPromiseAnObjectiveThatItLeaves(t *testing.T) {
+func TestMetObjectivesDoNotHideALoss(t *testing.T) {
 	t.Parallel()
-	judged := []result.ObjectiveResult{
-		{Expression: "lag", Metric: "lag.time", Verdict: result.Fail},
-		{Expression: "stall", Metric: "produce.stall", Verdict: result.Fail},
-	}
-	for want, met := range map[string][]string{
-		"45 s instead of 241 s, which leaves its objective inconclusive and meets stall": {"stall"},
-		"45 s instead of 241 s, which meets the objective":                               {"lag"},
-		"45 s instead of 241 s, which meets 2 objectives":                                {"stall", "lag"},
-	} {
-		effect := result.FixEffect{Metric: "lag.time", ValueBeforeFix: 241, ValueAfterFix: 45, MetObjectives: met}
-		if got := withShortEffect([]result.Fix{{Effect: &effect}}, judged, shortensEffect)[0].Improvement; got != want {
-			t.Errorf("got %q, want %q", got, want)
-		}
+	headline := resultReport(dayWithYear(result.Pass)).Verdict.Headline
+	if !strings.Contains(headline, "met, although about 120 acknowledged records are lost") {
+		t.Errorf("got the headline %q", headline)
 	}
 }
 
-func TestMetObjectivesDoNotHideALoss(t *testing.T) {
+func TestPlaygroundShowsThePreviousFigureOfAChangedCell(t *testing.T) {
 	t.Parallel()
-	for _, d := range []*Document{shortReport(dayWithYear(result.Pass)), resultReport(dayWithYear(result.Pass))} {
-		if !strings.Contains(d.Verdict.Headline, "met, although about 120 acknowledged records are lost") {
-			t.Errorf("got the headline %q", d.Verdict.Headline)
-		}
+	previous := zoneLossResult(map[string]float64{"records.lost.acked{topic=payments}": 20, "lag.time{group=g}": 5})
+	set := zoneLossResult(map[string]float64{"records.lost.acked{topic=payments}": 0, "lag.time{group=g}": 5})
+	if page := SummaryHTML(set, previous); !strings.Contains(page, ">20 → 0<") || strings.Count(page, "→") != 1 {
+		t.Errorf("got:\n%s", page)
+	}
+}
+
+func TestSummaryStatesWhatPreventsAWorstCaseWithoutObjective(t *testing.T) {
+	t.Parallel()
+	set := zoneLossResult(nil)
+	set.Objectives = []result.ObjectiveResult{{Metric: "loss.worst.acked{faults=1}", Verdict: result.Pass}}
+	set.WorstCases = []result.WorstCase{{
+		Faults: 1, Acked: result.WorstLoss{Found: 9000, Prevention: []string{"acks=all"}, Subject: "topic clickstream"},
+	}}
+	if text := terminalText(t, set); !strings.Contains(text, "acks=all, for topic clickstream") {
+		t.Errorf("got:\n%s", text)
 	}
 }
 
@@ -173,30 +169,13 @@ func TestSummaryHasNoFixIfAllObjectivesPass(t *testing.T) {
 		Metric: "records.lost.acked", Why: "the leader died",
 		Cures: []result.Fix{{Setting: "use acks=all", Overrides: []string{"producers.app.config.acks=all"}}},
 	}
-	if text := shortText(t, set); strings.Contains(text, "acks=all") || !strings.Contains(text, "the leader died") {
+	if text := terminalText(t, set); strings.Contains(text, "acks=all") || !strings.Contains(text, "the leader died") {
 		t.Errorf("want the cause without its fix:\n%s", text)
 	}
 
 	set.Objectives = nil
-	if text := shortText(t, set); !strings.Contains(text, "--set producers.app.config.acks=all") {
+	if text := terminalText(t, set); !strings.Contains(text, "--set producers.app.config.acks=all") {
 		t.Errorf("want the fix if there are no objectives:\n%s", text)
-	}
-}
-
-func TestCrowdedSummaryKeepsItsFailureAndFitsTheScreen(t *testing.T) {
-	t.Parallel()
-	set := dayWithYear(result.Fail)
-	for i := range 20 {
-		set.Warnings = append(set.Warnings, diag.FaultSkipped.Warningf("fault %d was skipped", i))
-		set.Objectives = append(set.Objectives, result.ObjectiveResult{
-			Expression: fmt.Sprint("rebalances < ", 10+i), Metric: "rebalances", Verdict: result.Pass,
-		})
-	}
-
-	text := shortText(t, set)
-	if strings.Count(text, "\n") > maxLines || !strings.Contains(text, "fail  "+set.Objectives[0].Expression) ||
-		!strings.Contains(text, "20 other objectives") || !strings.Contains(text, "20 warnings") {
-		t.Errorf("got:\n%s", text)
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/objectives"
@@ -22,14 +23,23 @@ func topicTable(set *result.Set) *overviewTable {
 	if loss := set.MainWorstLoss(); loss != nil {
 		columns = append(columns, worstLossColumn(&set.WorstCases[len(set.WorstCases)-1], loss.Measure))
 	}
+	// The latencies are of interest, and have room, only beside a run of minutes in which no writes stall.
+	showsLatency := len(columns) == 0 && !isDay(set) && set.MaxOrZero(metricname.ProduceStall) < minNoticeableSeconds
 	if set.Years == nil {
 		columns = append(columns, ackedLossColumn(set), stallColumn(set))
 	}
+	if showsLatency {
+		columns = append(columns, latencyColumn(set, "p99 write", metricname.ProduceLatency),
+			latencyColumn(set, "p99 end to end", metricname.DeliveryLatency))
+	}
+	return newOverviewTable(set, "topic", topicLabels(set), columns)
+}
 
-	labels := slices.DeleteFunc(labelsWithKey(set, metricname.RecordsGenerated, "topic"), func(l string) bool {
+// topicLabels returns the labels of the topics that producers send to.
+func topicLabels(set *result.Set) []string {
+	return slices.DeleteFunc(labelsWithKey(set, metricname.RecordsGenerated, "topic"), func(l string) bool {
 		return set.MeanOrZero(metricname.RecordsGenerated+l) == 0
 	})
-	return newOverviewTable(set, "topic", labels, columns)
 }
 
 // yearOf returns the result of the yearly model, which is set or the year beside it. It returns nil if there is none.
@@ -79,7 +89,7 @@ func failedSendsColumn(year *result.Set) overviewColumn {
 		if failed > 0 && failed < 1 {
 			return "< 1", 0
 		}
-		return format.ApproximateQuantity(failed, "records"), 0 // The loss of acknowledged records orders the rows.
+		return formatCount(failed), 0 // The loss of acknowledged records orders the rows.
 	}
 	return overviewColumn{header: "failed sends " + year.Years.DescribePeriod(), cell: cell}
 }
@@ -90,8 +100,7 @@ func worstLossColumn(w *result.WorstCase, m result.LossMeasure) overviewColumn {
 		case math.IsNaN(records):
 			return "", 0
 		case records > 0:
-			text := format.ApproximateQuantity(records, "records")
-			return format.AtLeastIf(w.IsLowerBoundOfTopic(labels, m), text), records
+			return format.AtLeastIf(w.IsLowerBoundOfTopic(labels, m), formatCount(records)), records
 		case isProven:
 			return "0 (proven)", 0
 		case w.IsLowerBoundOfTopic(labels, m):
@@ -113,13 +122,22 @@ func ackedLossColumn(set *result.Set) overviewColumn {
 		}
 		return text, harm
 	}
-	period := perRunSuffix(set)
-	if set.About.Duration == scenario.Day {
-		period = " per day"
-	}
 	return overviewColumn{
-		header: "acked records lost" + period, metric: metricname.RecordsLostAcked, cell: cell,
+		header: "acked records lost" + perRunSuffix(set),
+		metric: metricname.RecordsLostAcked,
+		cell:   cell,
 	}
+}
+
+func latencyColumn(set *result.Set, header, metric string) overviewColumn {
+	cell := func(labels string) (string, float64) {
+		m, found := set.Metric(metric + labels)
+		if !found || math.IsNaN(m.StoredQuantile(0.99)) {
+			return "", 0
+		}
+		return format.ApproximateQuantity(m.StoredQuantile(0.99), "s"), 0
+	}
+	return overviewColumn{header: header, cell: cell}
 }
 
 func stallColumn(set *result.Set) overviewColumn {
@@ -141,8 +159,17 @@ func formatDelay(seconds float64) string {
 	return format.ApproximateQuantity(seconds, "s")
 }
 
-// describeNines returns the note on what the nines of the topics count. It is empty without a year.
-func describeNines(set *result.Set) string {
+// describePeriods returns a note on the columns of a year and of a run, if the table has both.
+func describePeriods(set *result.Set) string {
+	if set.Yearly == nil || len(set.About.Faults) == 0 {
+		return ""
+	}
+	return "A run is " + format.DurationInTwoUnits(set.About.Duration) +
+		" with the scenario's faults. The year has random failures instead."
+}
+
+// describeNines returns a note on what the nines of some topics count. It is empty without a year.
+func describeNines(set *result.Set, labels []string) string {
 	const minEffect = 0.3 // in nines, a factor of 2
 	year := yearOf(set)
 	if year == nil {
@@ -153,17 +180,39 @@ func describeNines(set *result.Set) string {
 		return "These nines count only the records that are lost before being read."
 	}
 
-	with, found := year.NinesByHumanError(d.Nines, true)
-	without, _ := year.NinesByHumanError(d.Nines, false)
-	switch {
-	case !found || without == nil || !(without.Mean-with.Mean >= minEffect):
-		return ""
-	case year.Years.HumanError.IsExcluded:
-		return "A human error that wipes disks would limit the cluster to " +
-			objectives.FormatRoundedNines(with.SingleValue()) + " nines."
+	// The other nines are those with the human error if the year excludes it, and vice versa.
+	var topics []string
+	var other []float64
+	for _, l := range labels {
+		with, hasWith := year.NinesByHumanError(d.Nines+l, true)
+		without, hasWithout := year.NinesByHumanError(d.Nines+l, false)
+		if !hasWith || !hasWithout || !(min(without.Mean, result.MaxMeaningfulNines)-with.Mean >= minEffect) {
+			continue
+		}
+		topics = append(topics, nameInLabels(l, "topic"))
+		if year.Years.HumanError.IsExcluded {
+			other = append(other, with.Mean)
+		} else {
+			other = append(other, without.Mean)
+		}
 	}
-	return "Without a human error that wipes disks, the cluster has " +
-		objectives.FormatRoundedNines(without.SingleValue()) + " nines."
+	if len(topics) == 0 {
+		return ""
+	}
+
+	least := objectives.FormatRoundedNines(slices.Min(other), false)
+	most := objectives.FormatRoundedNines(slices.Max(other), false)
+	outcome := format.Names(
+		"topic",
+		topics,
+	) + " would have " + strings.Join(
+		slices.Compact([]string{least, most}),
+		" to ",
+	)
+	if year.Years.HumanError.IsExcluded {
+		return "With human errors that wipe disks, " + outcome + " nines."
+	}
+	return "Without human errors that wipe disks, " + outcome + " nines."
 }
 
 // describeWorstTruncation returns a note if the column of the worst case omits most of a topic's loss, because the
@@ -181,10 +230,7 @@ func describeWorstTruncation(set *result.Set) string {
 		unread, _ := w.LossOfTopic(labels, result.AckedLoss)
 		if all, _ := w.LossOfTopic(labels, result.Truncation); all > minFactor*unread && all > most {
 			topic, _ = result.LabelValue(labels, "topic")
-			records = format.AtLeastIf(
-				w.IsLowerBoundOfTopic(labels, result.Truncation),
-				format.ApproximateQuantity(all, "records"),
-			)
+			records = format.AtLeastIf(w.IsLowerBoundOfTopic(labels, result.Truncation), formatCount(all))
 			most = all
 		}
 	}
@@ -201,7 +247,7 @@ func describeUnreadTopics(set *result.Set) string {
 	hasWorstLoss := loss != nil && loss.Measure != result.Truncation &&
 		set.WorstCases[len(set.WorstCases)-1].Loss(loss.Measure).Found > 0
 	hasNines := yearOf(set) != nil && judgedDurability(set) == result.AckedDurability
-	if len(set.About.UnreadTopics) == 0 || len(groupTable(set).Rows) == 0 || (!hasWorstLoss && !hasNines) {
+	if len(set.About.UnreadTopics) == 0 || len(groupLabels(set)) == 0 || (!hasWorstLoss && !hasNines) {
 		return ""
 	}
 

@@ -10,71 +10,52 @@ import (
 )
 
 const (
-	maxExpandedPaths = 3
 	maxPathsInReport = 50 // A scenario can have thousands of paths, which only the JSON lists.
 	maxSimilarTopics = 3  // More topics in the same position of a path share one row.
 )
 
-// pathSection shows where the records of each path were lost or duplicated, and where they can be. The worst path
-// comes first.
-func pathSection(set *result.Set) Section {
-	s := Section{ID: "paths", Title: "Where records are lost or duplicated"}
+// listPaths shows where the records of the worst path were lost or duplicated, and where they can be. The second
+// section has the other paths.
+func listPaths(set *result.Set) (worst, more Section) {
 	paths := shownPaths(set)
 	if len(paths) == 0 {
-		return s
+		return worst, more
 	}
-	more := Section{ID: "more-paths", Title: "More paths", Visibility: InFullOutputAndPages, IsCollapsed: true}
-	for i := range paths[:min(len(paths), maxPathsInReport)] {
-		view := Section{Blocks: []Block{pathView{Path: mergeSimilarTopics(paths[i])}}}
-		if i < maxExpandedPaths {
-			s.Blocks = append(s.Blocks, view)
-		} else {
-			more.Blocks = append(more.Blocks, view)
-		}
+
+	worst = NewAnchoredSection(
+		"paths",
+		"Where records can be lost or duplicated",
+		pathView{mergeSimilarTopics(paths[0])},
+	)
+	if paths[0].IsCounted() {
+		worst.Title = "Where records are lost or duplicated"
+		worst.Blocks = append(worst.Blocks, FaintParagraph(explainUnknownCounts(&paths[0])))
 	}
-	if n := len(paths) - maxPathsInReport; n > 0 {
-		more.Blocks = append(more.Blocks, Section{
-			Blocks: []Block{FaintParagraph("The JSON result has " + format.Count(n, "more path") + ".")},
-		})
+	assumptions := Section{Visibility: InFullOutputAndPages, Blocks: []Block{
+		FaintParagraph("\"No\" follows from the settings. " + guarantee.PathAssumptions),
+	}}
+	worst.Blocks = append(worst.Blocks, FaintParagraph(referTo(morePathsTitle, len(paths)-1)), assumptions)
+
+	more = foldedSection("more-paths", morePathsTitle)
+	listed, unlisted := splitAt(paths[1:], maxPathsInReport)
+	for i := range listed {
+		more.Blocks = append(more.Blocks, NewSection("", pathView{mergeSimilarTopics(listed[i])}))
 	}
-	note := "\"No\" follows from the settings. " + guarantee.PathAssumptions
-	if slices.ContainsFunc(paths, func(p result.Path) bool { return p.IsCounted() }) {
-		note = "Counts are records" + perRunSuffix(set) + ". " + explainUnknownCounts(paths) + note
-	} else {
-		s.Title = "Where records can be lost or duplicated"
+	if len(unlisted) > 0 {
+		more.Blocks = append(
+			more.Blocks,
+			FaintParagraph("The JSON result has "+format.Count(len(unlisted), "more path")+"."),
+		)
 	}
-	notes := []Block{FaintParagraph(note)}
-	s.Blocks = append(s.Blocks, more, Section{Blocks: notes})
-	return s
+	return worst, more
 }
 
-// worstPathSection is the short form of pathSection.
-func worstPathSection(set *result.Set) Section {
-	paths := shownPaths(set)
-	if len(paths) == 0 {
-		return Section{}
-	}
-	note := explainUnknownCounts(paths[:1])
-	if !paths[0].IsCounted() {
-		note = ""
-	}
-	if len(paths) > 1 {
-		note += "This is the worst of " + format.Count(len(paths), "path") + ". "
-	}
-	note += "Add --full for the reasons, and for what \"no\" assumes."
-	return Section{
-		Title:  pathSection(set).Title,
-		Blocks: []Block{pathView{mergeSimilarTopics(paths[0])}, FaintParagraph(note)},
-	}
-}
-
-// explainUnknownCounts returns a sentence and a space if a step has a count that is unknown, and otherwise "".
-func explainUnknownCounts(paths []result.Path) string {
-	isUnknown := func(s result.PathStep) bool { return !s.Lost.Known() || !s.Duplicated.Known() }
-	if !slices.ContainsFunc(paths, func(p result.Path) bool { return slices.ContainsFunc(p.Steps, isUnknown) }) {
+// explainUnknownCounts returns a sentence if a step has a count that is unknown, and otherwise "".
+func explainUnknownCounts(p *result.Path) string {
+	if !slices.ContainsFunc(p.Steps, func(s result.PathStep) bool { return !s.Lost.Known() || !s.Duplicated.Known() }) {
 		return ""
 	}
-	return "\"No data\" means that none were counted, but not every way in which they can occur is simulated. "
+	return "\"No data\" means that none were counted, but not every way in which they can occur is simulated."
 }
 
 // shownPaths returns the paths of a report, the worst first.
@@ -157,7 +138,7 @@ func FormatPathCount(count result.Figure) string {
 	if !count.Known() {
 		return "no data"
 	}
-	return format.ApproximateQuantity(float64(count), "records")
+	return formatCount(float64(count))
 }
 
 // styleOfCounts returns the style of a step or a path with the given counts.
@@ -182,7 +163,7 @@ func (v pathView) table(withReasons bool) *Table {
 		HasTwoLineHeaders: true,
 	}
 	answer := func(isPossible bool, reason string) string {
-		text := map[bool]string{true: "yes", false: "no"}[isPossible]
+		text := formatYesOrNo(isPossible)
 		if withReasons {
 			text += PrefixIfAny(": ", reason)
 		}

@@ -47,6 +47,11 @@ func resultWithPath(t *testing.T) *result.Set {
 	return set
 }
 
+func pathSection(set *result.Set) Section {
+	worst, more := listPaths(set)
+	return NewSection("", worst, more)
+}
+
 func sectionText(t *testing.T, s Section, options TerminalOptions) string {
 	t.Helper()
 	var text strings.Builder
@@ -67,7 +72,7 @@ func TestPathInEachFormat(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	golden.File(t, "testdata/path-80.txt", sectionText(t, worstPathSection(set), TerminalOptions{}))
+	golden.File(t, "testdata/path-80.txt", sectionText(t, pathSection(set), TerminalOptions{}))
 	golden.File(t, "testdata/path-full-40.txt", sectionText(t, pathSection(set), TerminalOptions{
 		Width: 40, ShowAllTables: true,
 	}))
@@ -93,18 +98,14 @@ func TestSummaryShowsTheWorstPaths(t *testing.T) {
 		set.Paths[i].Duplicated = counts[1]
 	}
 	for isFull, want := range map[bool][]string{false: {"p4"}, true: {"p4", "p2", "p1", "p3", "p0"}} {
-		s := worstPathSection(set)
-		if isFull {
-			s = pathSection(set)
-		}
-		text := sectionText(t, s, TerminalOptions{ShowAllTables: isFull})
+		text := sectionText(t, pathSection(set), TerminalOptions{ShowAllTables: isFull})
 		got := []string{}
 		for line := range strings.Lines(text) {
 			if producer, _, isTitle := strings.Cut(line, " → "); isTitle {
 				got = append(got, producer)
 			}
 		}
-		if !slices.Equal(got, want) || strings.Contains(text, "--full") == isFull {
+		if !slices.Equal(got, want) || !strings.Contains(text, "4 more under") {
 			t.Errorf("got %v, want %v:\n%s", got, want, text)
 		}
 	}

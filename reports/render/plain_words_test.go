@@ -68,7 +68,7 @@ func TestSummaryNamesNoModel(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		for _, text := range []string{shortText(t, set), markdown.String()} {
+		for _, text := range []string{terminalText(t, set), markdown.String()} {
 			text = strings.Join(strings.Fields(text), " ")
 			for _, want := range []string{"may miss the limit", "a queue grows", "this simulation omits"} {
 				if !strings.Contains(text, want) {

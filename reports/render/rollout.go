@@ -19,6 +19,7 @@ func rolloutFindings(set *result.Set) []finding {
 		return nil
 	}
 	f := finding{
+		label: "Rollout",
 		metrics: []string{
 			metricname.RequestsWrong, metricname.RolloutUsersAffected, metricname.RolloutDetectionTime,
 			metricname.RolloutAlarms, metricname.RolloutShare,
@@ -29,9 +30,6 @@ func rolloutFindings(set *result.Set) []finding {
 	case wrong > 0:
 		f.clause = "users get " + formatMeanCount(wrong, "wrong result")
 		f.chart = plot.WrongResultsLeadChart
-		f.figures = []KeyFigure{
-			{"Wrong results", format.ApproximateQuantity(wrong, "records"), "reached users", StyleNormal},
-		}
 	case users > 0:
 		f.clause = "the new path fails to answer " + formatMeanCount(users, "user")
 	case set.MeanOrZero(metricname.RolloutAlarms) > 0:
@@ -43,49 +41,17 @@ func rolloutFindings(set *result.Set) []finding {
 			" of users without a wrong result or an alarm"
 		f.style = StyleSuccess
 		if set.MeanOrZero(metricname.RequestsFailed)+set.MeanOrZero(metricname.RequestsDropped) > 0 {
-			f.nextSentence = "It answers all of their requests, so any failures are on the old path."
+			f.details = "It answers all of their requests, so any failures are on the old path."
 		}
 	}
 	if hasRollout && f.style != StyleSuccess {
-		f.nextSentence = format.Capitalize(describeAlarm(set)) + "."
-	}
-	if hasRollout {
-		f.figures = append(f.figures, rolloutFigures(set, f.style)...)
+		f.details = format.Capitalize(describeAlarm(set)) + "."
 	}
 	return []finding{f}
 }
 
-func rolloutFigures(set *result.Set, s Style) []KeyFigure {
-	figures := []KeyFigure{
-		{
-			"Users affected",
-			format.ApproximateQuantity(set.MeanOrZero(metricname.RolloutUsersAffected), "records"),
-			"on the new path",
-			s,
-		},
-	}
-	if set.MeanOrZero(metricname.RolloutAlarms) > 0 {
-		figures = append(figures, KeyFigure{
-			Label: "Time to alarm",
-			Value: format.ApproximateQuantity(set.MeanOrZero(metricname.RolloutDetectionTime), "s"),
-		})
-	}
-	if overhead := set.MeanOrZero(metricname.RolloutShadowOverhead); overhead > 0 {
-		figures = append(figures, KeyFigure{
-			"Cost of shadowing", format.ApproximateQuantity(overhead, "ratio"), "more thread time", StyleNormal,
-		})
-	}
-	return figures
-}
-
 // formatMeanCount returns a phrase such as "about 1,200 users" for a mean over the runs.
-func formatMeanCount(mean float64, noun string) string {
-	value := format.ApproximateQuantity(mean, "records")
-	if value != "1" {
-		noun += "s"
-	}
-	return "about " + value + " " + noun
-}
+func formatMeanCount(mean float64, noun string) string { return "about " + formatCountOf(mean, noun) }
 
 // describeAlarm returns a clause on whether and when the validator notices a problem.
 func describeAlarm(set *result.Set) string {
@@ -97,12 +63,8 @@ func describeAlarm(set *result.Set) string {
 		observedRunsSuffix(set, m)
 }
 
-// summarizeRollout returns summary lines on the validator, on each step and on the cost of shadowing.
-func summarizeRollout(set *result.Set) []SummaryLine {
-	if _, hasRollout := set.Metric(metricname.RolloutAlarms); !hasRollout {
-		return nil
-	}
-	lines := []SummaryLine{{Label: "Rollout", Text: describeAlarm(set)}}
+// summarizeRolloutSteps returns summary lines on each step of a rollout and on the cost of shadowing.
+func summarizeRolloutSteps(set *result.Set) (lines []SummaryLine) {
 	for step := 1; ; step++ {
 		label := metricname.OfStep(step)
 		share, found := set.Metric(metricname.RolloutShare + label)

@@ -27,7 +27,7 @@ func rolloutResult(t *testing.T) *result.Set {
 
 func TestStepImpactIgnoresRunsThatNeverReachedIt(t *testing.T) {
 	t.Parallel()
-	golden.NewMessages(t).Check(t, "step 1", summarizeRollout(rolloutResult(t))[1].Text)
+	golden.NewMessages(t).Check(t, "step 1", summarizeRolloutSteps(rolloutResult(t))[0].Text)
 }
 
 func TestLeadChartShowsWrongResults(t *testing.T) {

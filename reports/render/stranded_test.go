@@ -1,7 +1,6 @@
 package render
 
 import (
-	"strings"
 	"testing"
 	"time"
 
@@ -25,9 +24,5 @@ func TestSummaryNamesStrandedGroups(t *testing.T) {
 	}
 	set.About.StrandedGroups = []scenario.StrandedGroup{{Name: "audit", Cluster: "east", At: 10 * time.Second}}
 	set.About.UnrecoverableGroups = []string{"audit"}
-	var text strings.Builder
-	for _, line := range append(summarizeRegions(set), summarizeLag(set)...) {
-		text.WriteString(line.Label + ": " + line.Text + "\n")
-	}
-	golden.File(t, "testdata/stranded.txt", text.String())
+	golden.File(t, "testdata/stranded.txt", labelledLines(findingLines(set)))
 }

@@ -1,8 +1,6 @@
 package render
 
 import (
-	"fmt"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -10,64 +8,29 @@ import (
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
-	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// summaryAsOneLine returns the summary lines of a result, joined into one string.
-func summaryAsOneLine(set *result.Set) string {
-	var all []string
-	for _, s := range slices.Concat(buildSummary(set, detailLineBuilders(set)),
-		buildSummary(set, causeLineBuilders)) {
-		all = append(all, s.Label+": "+s.Text)
+// findingLines returns the lines on all findings and notes of a result, including those of the verdict and the tables.
+func findingLines(set *result.Set) (lines []SummaryLine) {
+	for _, f := range collectFindings(set) {
+		lines = append(lines, f.summaryLine())
 	}
-	return strings.Join(all, ". ")
+	return append(lines, buildNotes(set)...)
 }
 
-func TestSummaryReportsLossLagAndCost(t *testing.T) {
-	messages := golden.NewMessages(t)
-	lag := new(stats.Sketch)
-	lag.Add(int64(4*time.Minute), 1)
-	for _, c := range []struct {
-		model string
-		lost  float64
-	}{
-		{"flow", 0},
-		{"flow", 12},
-		{"batch", 0},
-	} {
-		b := result.NewBuilder(result.Header{Plane: c.model, Origin: result.Simulated, Guarantees: []result.Guarantee{
-			{Kind: "copies", Subjects: []string{"web → clicks", "web → views"}, Level: 1, Settings: []string{"acks=1"}},
-			{
-				Kind:     "copies",
-				Subjects: []string{"shop → orders"},
-				Level:    2,
-				Settings: []string{"acks=all", "min.insync.replicas=2"},
-			},
-		}})
-		observation := func(name string, v float64) result.Observation {
-			return result.Observation{Name: name, Observed: true, Value: v}
-		}
-		observations := []result.Observation{
-			observation("consumers.time", 1200*3600), {Name: "lag.time", Observed: true, Distribution: lag},
-		}
-		outcomes := map[string]float64{
-			"records.generated": 1000, "records.delivered": 1000 - c.lost, "records.lost.acked": c.lost,
-		}
-		for _, name := range result.RecordCountMetricNames {
-			observations = append(observations, observation(name, outcomes[name]))
-		}
-		if err := b.Add(result.Replication{Observations: observations}); err != nil {
-			t.Fatal(err)
-		}
-		messages.Check(t, fmt.Sprintf("%+v", c), summaryAsOneLine(b.Build()))
+// causeLines returns the lines of the causes in the summary.
+func causeLines(set *result.Set) (lines []SummaryLine) {
+	shown, _ := listCauses(set)
+	for _, cause := range shown.Blocks {
+		lines = append(lines, cause.(Section).Blocks[0].(SummaryList)...)
 	}
+	return lines
 }
 
-func TestPerRunSuffixIsInsertedBeforeRelativeClause(t *testing.T) {
-	messages := golden.NewMessages(t)
-	messages.Check(t, "noun", nounPhrase{"records", ""}.perRun(&result.Set{Replications: 12}))
-	messages.Check(t, "relative clause",
-		nounPhrase{"records", "that nobody read"}.perRun(&result.Set{Replications: 12}))
+// fixLines returns the lines of all fixes for the root cause.
+func fixLines(set *result.Set) []SummaryLine {
+	c := listedCause{Cause: set.Cause, source: set}
+	return c.summarizeFixes(c.fixes())
 }
 
 // A warning that the user's files may have been misinterpreted is announced before the verdict,

@@ -3,8 +3,6 @@ package render
 import (
 	"slices"
 	"strings"
-
-	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A Table is a block with a column of row names on the left, followed by right-aligned value columns.
@@ -13,12 +11,10 @@ type Table struct {
 	Headers           []ColumnHeader
 	Rows              []TableRow
 	HasTwoLineHeaders bool // if true, terminal output splits multi-word column headers over two lines
-	IsSplitToFit      bool // if true, terminal output continues columns that do not fit in a further table
 	StaysTableOnPhone bool // if true, a narrow page wraps the cells instead of showing each row as a card
 }
 
-// A ColumnHeader is the heading of a table column. If the table is too wide, the columns with the
-// highest DropPriority are omitted first. A column with DropPriority 0 is always shown.
+// A ColumnHeader is the heading of a table column. The terminal omits an empty column, unless its DropPriority is 0.
 type ColumnHeader struct {
 	Text         string
 	DropPriority int
@@ -69,45 +65,41 @@ func (t *Table) writeTerminal(out *terminalWriter) {
 			clean.Rows[i].Cells = append(clean.Rows[i].Cells, sanitizeLine(cell))
 		}
 	}
-	if t.IsSplitToFit {
-		out.writeSplitTable(&clean)
-	} else {
-		out.writeTable(&clean)
+	clean.HasTwoLineHeaders = t.HasTwoLineHeaders || clean.width() > out.Width
+
+	for _, columns := range clean.splitColumns(out.Width) {
+		out.writeTable(&clean, columns)
 	}
 }
 
-// writeSplitTable writes a wide table as several narrower tables. Each narrower table has as many
-// columns as fit in the terminal, and only the rows that have a value in those columns.
-func (out *terminalWriter) writeSplitTable(wideTable *Table) {
-	for from := 0; from < len(wideTable.Headers); {
-		t := &Table{Title: wideTable.Title, HasTwoLineHeaders: from == 0}
-		wideTable.HasTwoLineHeaders = t.HasTwoLineHeaders
-		to := from
-		width := min(wideTable.rowNameColumnWidth(), out.Width*9/20)
-		for ; to < len(wideTable.Headers); to++ {
-			width += spacesBetweenColumns + wideTable.columnWidths([]int{to})[0]
-			if width > out.Width && to > from {
-				break
-			}
+// splitColumns divides the columns that have content among as many tables as the given width requires. Row names get
+// up to 45 % of the width; longer ones are shortened so that they do not displace a column.
+func (t *Table) splitColumns(width int) [][]int {
+	nameWidth := min(t.rowNameColumnWidth(), width*9/20)
+	parts := [][]int{nil}
+	used := nameWidth
+	for i := range t.Headers {
+		hasContent := slices.ContainsFunc(t.Rows, func(r TableRow) bool { return r.Cells[i] != "" })
+		if !hasContent && t.Headers[i].DropPriority > 0 {
+			continue
 		}
-		t.Headers = wideTable.Headers[from:to]
-		for _, r := range wideTable.Rows {
-			r.Cells = r.Cells[from:to]
-			if slices.ContainsFunc(r.Cells, func(text string) bool { return text != format.Missing }) {
-				t.Rows = append(t.Rows, r)
-			}
+
+		needed := spacesBetweenColumns + t.columnWidths([]int{i})[0]
+		if used+needed > width && used > nameWidth {
+			parts = append(parts, nil)
+			used = nameWidth
 		}
-		out.writeTable(t)
-		from = to
+		parts[len(parts)-1] = append(parts[len(parts)-1], i)
+		used += needed
 	}
+	return parts
 }
 
-// writeTable writes a sanitized table after a blank line. It writes nothing if the table has no rows.
-func (out *terminalWriter) writeTable(t *Table) {
+// writeTable writes some columns of a sanitized table after a blank line. It writes nothing if the table has no rows.
+func (out *terminalWriter) writeTable(t *Table, shown []int) {
 	if len(t.Rows) == 0 {
 		return
 	}
-	shown, omitted := out.fitColumns(t)
 	widths := t.columnWidths(shown)
 	cellsWidth := 0
 	for _, width := range widths {
@@ -117,7 +109,11 @@ func (out *terminalWriter) writeTable(t *Table) {
 	out.writeBlankLine()
 	var b strings.Builder
 	title := elideMiddle(t.Title, nameWidth)
-	if t.HasTwoLineHeaders {
+	hasUpperLine := slices.ContainsFunc(shown, func(column int) bool {
+		upper, _ := t.Headers[column].splitInTwoLines()
+		return upper != ""
+	})
+	if t.HasTwoLineHeaders && hasUpperLine {
 		b.WriteString(spaces(nameWidth))
 		for i, column := range shown {
 			upper, _ := t.Headers[column].splitInTwoLines()
@@ -146,43 +142,6 @@ func (out *terminalWriter) writeTable(t *Table) {
 			)
 		}
 		out.writeLine(b.String())
-	}
-	if len(omitted) > 0 {
-		out.writeParagraph("", StyleNormal, "(widen the terminal to see: "+strings.Join(omitted, ", ")+")")
-	}
-}
-
-// fitColumns returns the indexes of the columns that fit in the terminal next to the row names, and
-// the headings of the omitted columns. Columns with identical headings are omitted together. Row
-// names get up to 45 % of the width; longer row names are shortened so that they do not displace a
-// column.
-func (out *terminalWriter) fitColumns(t *Table) (shown []int, omitted []string) {
-	for i := range t.Headers {
-		if slices.ContainsFunc(t.Rows, func(r TableRow) bool { return r.Cells[i] != "" }) ||
-			t.Headers[i].DropPriority == 0 {
-			shown = append(shown, i)
-		}
-	}
-	for {
-		need := min(t.rowNameColumnWidth(), out.Width*9/20)
-		for _, width := range t.columnWidths(shown) {
-			need += spacesBetweenColumns + width
-		}
-		if need <= out.Width {
-			return shown, omitted
-		}
-		dropIndex := 0
-		for i := range shown {
-			if t.Headers[shown[i]].DropPriority >= t.Headers[shown[dropIndex]].DropPriority {
-				dropIndex = i
-			}
-		}
-		if t.Headers[shown[dropIndex]].DropPriority == 0 {
-			return shown, omitted
-		}
-		dropped := t.Headers[shown[dropIndex]]
-		omitted = append([]string{dropped.Text}, omitted...)
-		shown = slices.DeleteFunc(shown, func(column int) bool { return t.Headers[column] == dropped })
 	}
 }
 

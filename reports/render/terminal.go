@@ -48,13 +48,13 @@ func (d *Document) WriteTerminal(w io.Writer, options TerminalOptions) error {
 		!slices.ContainsFunc(d.Sections, func(s Section) bool { return s.Visibility == InFullOutputAndPages }) {
 		options.Footer = ""
 	}
-	if len(d.Metadata) > 0 || d.footnote != "" || options.Footer != "" {
+	if len(d.Metadata) > 0 || options.Footer != "" {
 		out.writeBlankLine()
 	}
 	for _, line := range joinAndWrap(d.Metadata, " · ", out.Width) {
 		out.writeLine(out.colourize(StyleFaint, line))
 	}
-	out.writeStyled("", StyleFaint, JoinNonEmpty([]string{d.footnote, options.Footer}, " "))
+	out.writeStyled("", StyleFaint, options.Footer)
 	if _, err := io.WriteString(w, out.text.String()); err != nil {
 		return fmt.Errorf("writing the report: %w", err)
 	}

@@ -1,56 +1,65 @@
 package render
 
 import (
+	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-// resultVerdict returns the verdict on a result. If the scenario tests one outage, the headline states
-// whether the cluster survives it. Otherwise it states whether the objectives are met or, without
-// objectives, the most important finding.
-func resultVerdict(set *result.Set, findings []finding) Verdict {
+// An answer is a verdict, and the finding that it reports.
+type answer struct {
+	Verdict
+	finding *finding // may be nil
+}
+
+// answerWith returns an answer whose headline ends with a finding.
+func answerWith(start string, f *finding, end string) answer {
+	return answer{NewVerdict(f.style, format.Capitalize(start+f.clause+end+"."), f.details), f}
+}
+
+func plainAnswer(s Style, headline string) answer {
+	return answer{Verdict: NewVerdict(s, headline, "")}
+}
+
+func (a *answer) addDetail(sentence string) {
+	a.Details = JoinNonEmpty([]string{a.Details, sentence}, " ")
+}
+
+// resultVerdict returns the verdict on a result, and the findings that it does not report. If the scenario tests one
+// outage, the headline states whether the cluster survives it. Otherwise it states whether the objectives are met or,
+// without objectives, the most important finding.
+func resultVerdict(set *result.Set, findings []finding) (v Verdict, unreported []finding) {
 	if set.Replications == 0 {
-		return Verdict{Headline: "No run finished, so there is no result.", Style: StyleWarning}
+		return NewVerdict(StyleWarning, "No run finished, so there is no result.", ""), nil
 	}
-	var sentences []string
-	var s Style
-	stall := slices.IndexFunc(findings, func(f finding) bool {
-		return slices.Contains(f.metrics,
-			metricname.ProduceStall)
-	})
-	if headline := describeEndlessFailure(set); headline != "" {
-		sentences = append([]string{headline}, findingSentences(findings)...)
-		s = StyleError
-	} else if stall >= 0 && set.UnsurvivedFault() != "" {
-		sentences, s = describeUnsurvivedFault(set, findings, stall)
-	} else if failed := objectivesWithVerdict(set, result.Fail); len(failed) > 0 {
-		sentences = describeFailedObjectives(set, failed, findings)
-		s = StyleError
-	} else if len(findings) > 0 && findings[0].isAboutWindows {
-		sentences, s = describeWindowVerdict(set, findings)
-	} else {
-		sentences, s = describeFindings(set, findings)
-		if len(set.Objectives) > 0 && set.HardwareGuess == nil {
-			sentences, s = addUnfailedObjectives(set, findings, sentences, s)
-		}
+
+	var a answer
+	switch failed := objectivesWithVerdict(set, result.Fail); {
+	case len(failed) > 0:
+		a = describeFailure(set, failed, findings)
+	case len(set.Objectives) > 0 && set.HardwareGuess == nil:
+		a = describeUnfailedObjectives(set, findings)
+	default:
+		a = describeOutcome(set, findings)
 	}
-	if coverage := set.Years.DescribeCoverage(); coverage != "" {
-		sentences = slices.Insert(sentences, 1, coverage)
-	}
+	a.addDetail(set.Years.DescribeCoverage())
+
 	if w := fullDiskWarning(set); w != "" { // It explains whatever else goes wrong.
 		headline, advice, _ := strings.Cut(format.Capitalize(w), ". ")
-		sentences = []string{headline + ".", sentences[0], advice + "."}
-		s = StyleError
+		a.Verdict = NewVerdict(StyleError, headline+".", a.Headline+" "+advice+".")
 	}
-	return Verdict{Headline: sentences[0], Details: strings.Join(sentences[1:], " "), Style: s}
+	for i := range findings {
+		if &findings[i] != a.finding {
+			unreported = append(unreported, findings[i])
+		}
+	}
+	return a.Verdict, unreported
 }
 
 // fullDiskWarning returns the text of the first warning that the retained data does not fit on the disks, or "".
@@ -63,89 +72,112 @@ func fullDiskWarning(set *result.Set) string {
 	return ""
 }
 
-// describeEndlessFailure returns a headline if an objective fails on a problem that never ends, and otherwise "".
-func describeEndlessFailure(set *result.Set) string {
-	failed := objectivesWithVerdict(set, result.Fail)
+// describeFailure returns the answer if objectives fail. The headline has the reason for one of the failures.
+func describeFailure(set *result.Set, failed []result.ObjectiveResult, findings []finding) answer {
+	const minLostFraction = 0.001 // from which a loss precedes a failure on lag or latency
+	count := describeObjectiveCount(len(failed), len(set.Objectives), "fails", "fail")
+	if problem := describeEndlessProblem(set, failed); problem != "" {
+		return plainAnswer(StyleError, count+": "+problem+".")
+	}
+	if a, found := describeUnsurvivedFault(set, findings); found {
+		a.addDetail(count + ".")
+		a.Style = StyleError
+		return a
+	}
+
+	start := count + ": "
+	survived := set.SurvivedFault()
+	if lost := lostFraction(set); survived != "" {
+		start = "The cluster survives " + survived + ", but " + lowerFirst(start)
+	} else if set.Years == nil && lost >= minLostFraction && areAboutLagOrLatency(failed) {
+		start = format.SignificantQuantity(lost, "ratio", 2) + " of the records are lost, and " + lowerFirst(start)
+	}
+
+	switch {
+	case len(findings) == 0 || !slices.ContainsFunc(failed, findings[0].explains):
+		return plainAnswer(StyleError, start+describeMissedLimit(set, &failed[0])+".")
+	case survived != "":
+		return answerWith(start, &findings[0], "")
+	}
+	return answerWith(start, &findings[0], faultClause(set, &findings[0]))
+}
+
+// describeEndlessProblem returns a clause if an objective fails on a problem that never ends, and otherwise "".
+func describeEndlessProblem(set *result.Set, failed []result.ObjectiveResult) string {
 	for i := range failed {
 		o := &failed[i]
-		start := describeObjectiveCount(len(failed), len(set.Objectives), "fails: ", "fail: ")
 		if p := set.Continuation.EndlessProblemOf(o.Expression, o.Metric); p != nil {
-			return start + p.Words + "."
+			return p.Words
 		}
 		if o.Basis == result.ByOpenEnd {
-			return start + o.Words + "."
+			return o.Words
 		}
 	}
 	return ""
 }
 
-// addUnfailedObjectives adds the sentence on objectives of which none failed to the result of describeFindings. It
-// comes first, unless the verdict states that the cluster survives an outage, or describes an outage for which the
-// objectives give no answer.
-func addUnfailedObjectives(set *result.Set, findings []finding, sentences []string, s Style) ([]string, Style) {
-	sentence, objectivesStyle := describeUnfailedObjectives(set)
-	if set.Years != nil && objectivesStyle == StyleSuccess { // The first sentence gives the durability.
-		sentences[0] = strings.TrimSuffix(sentence, ".") + ": " + strings.ToLower(sentences[0][:1]) + sentences[0][1:]
-		return sentences, objectivesStyle
+// describeUnsurvivedFault returns an answer if the scenario tests one outage, and writes stall for most of it.
+func describeUnsurvivedFault(set *result.Set, findings []finding) (a answer, found bool) {
+	stall := firstFinding(findings, func(f *finding) bool { return f.isAbout(metricname.ProduceStall) })
+	if stall == nil || set.UnsurvivedFault() == "" {
+		return a, false
 	}
-	isLoss := func(f finding) bool { return f.isAboutLoss && f.hasOutcomeLine }
-	if i := slices.IndexFunc(findings, isLoss); i >= 0 && objectivesStyle == StyleSuccess {
-		headline := strings.TrimSuffix(sentence, ".") + ", although " + findings[i].clause + "."
-		return append([]string{headline}, findingSentences(slices.Delete(slices.Clone(findings), i, i+1))...),
-			objectivesStyle
-	}
-	if set.SurvivedFault() != "" || isOutageUndecided(set) {
-		return colourByObjectives(set, sentences, s)
-	}
-	if len(findings) > 0 && findings[0].isOnlyForHeadline {
-		sentences = findingSentences(findings)
-	}
-	return slices.Insert(sentences, 0, sentence), objectivesStyle
+	return answerWith("The cluster does not survive "+set.UnsurvivedFault()+": ", stall, ""), true
 }
 
-// isOutageUndecided reports whether a scenario without a failed objective tests one outage, and not all objectives pass.
-func isOutageUndecided(set *result.Set) bool {
+// describeUnfailedObjectives returns the answer if no objective fails. It has the style of the objectives. They come
+// first, unless the scenario asks whether the cluster survives an outage, or whether a stream's results are correct.
+func describeUnfailedObjectives(set *result.Set, findings []finding) answer {
+	a := describeOutcome(set, findings)
+	objectives, style := countUnfailedObjectives(set)
+	isMet := style == StyleSuccess
 	outage, _ := set.DescribeOnlyOutage()
-	return outage != "" && len(objectivesWithVerdict(set, result.Pass)) < len(set.Objectives)
+	isAskedFor := set.SurvivedFault() != "" || (outage != "" && !isMet) ||
+		(a.finding != nil && a.finding.isAboutWindows)
+	loss := firstFinding(findings, func(f *finding) bool { return f.isAboutLoss && !f.isOnlyRisk })
+
+	switch {
+	case isMet && set.Years != nil:
+		a.Headline = objectives + ": " + lowerFirst(a.Headline)
+	case isMet && set.UnsurvivedFault() != "":
+		a.Headline = objectives + ", although " + lowerFirst(a.Headline)
+	case isMet && loss != nil:
+		a = answerWith(objectives+", although ", loss, "")
+	case isAskedFor && (!isMet || a.Style == StyleSuccess):
+		a.addDetail(objectives + ".")
+	case !isAskedFor && a.finding != nil && a.finding.isInTable:
+		a = plainAnswer(style, objectives+".")
+	default:
+		a.Verdict = NewVerdict(style, objectives+".", JoinNonEmpty([]string{a.Headline, a.Details}, " "))
+	}
+	a.Style = style
+	return a
 }
 
-// colourByObjectives adds the sentence on objectives of which none failed to a verdict in style s, and returns their
-// style. If they are met although the headline reports a problem, that sentence becomes the headline.
-func colourByObjectives(set *result.Set, sentences []string, s Style) ([]string, Style) {
-	if len(set.Objectives) == 0 {
-		return sentences, s
-	}
-	sentence, objectivesStyle := describeUnfailedObjectives(set)
-	if objectivesStyle == StyleSuccess && set.UnsurvivedFault() != "" {
-		outage := strings.ToLower(sentences[0][:1]) + sentences[0][1:]
-		sentences[0] = strings.TrimSuffix(sentence, ".") + ", although " + outage
-		return sentences, objectivesStyle
-	}
-	if objectivesStyle == StyleSuccess && s != StyleSuccess {
-		return slices.Insert(sentences, 0, sentence), objectivesStyle
-	}
-	return append(sentences, sentence), objectivesStyle
-}
-
-// describeUnsurvivedFault returns a headline with the write stall findings[stall], followed by
-// sentences on the objectives and on the other findings.
-func describeUnsurvivedFault(set *result.Set, findings []finding, stall int) ([]string, Style) {
-	headline := "The cluster does not survive " + set.UnsurvivedFault() + ": " + findings[stall].clause + "."
-	sentences := []string{headline}
-	s := StyleWarning
-	if failed := objectivesWithVerdict(set, result.Fail); len(failed) > 0 {
-		sentences = append(sentences, describeObjectiveCount(len(failed), len(set.Objectives), "fails.", "fail."))
-		s = StyleError
-	} else {
-		sentences, s = colourByObjectives(set, sentences, s)
-	}
-	return append(sentences, findingSentences(slices.Delete(slices.Clone(findings), stall, stall+1))...), s
-}
-
-func objectivesWithVerdict(set *result.Set, v result.Verdict) []result.ObjectiveResult {
-	return slices.DeleteFunc(slices.Clone(set.Objectives), func(o result.ObjectiveResult) bool {
-		return o.Verdict != v
+// countUnfailedObjectives returns a sentence, without its period, on objectives of which none fails.
+func countUnfailedObjectives(set *result.Set) (string, Style) {
+	total := len(set.Objectives)
+	inconclusive := len(objectivesWithVerdict(set, result.Inconclusive))
+	noData := len(objectivesWithVerdict(set, result.NoData))
+	needsMoreThanRuns := slices.ContainsFunc(set.Objectives, func(o result.ObjectiveResult) bool {
+		return o.Withheld != result.NoData || o.RestsOnGuesses() || o.Basis == result.ByOpenEnd ||
+			o.Basis == result.ByBatchModel
 	})
+
+	switch {
+	case inconclusive > 0 && noData > 0:
+		return describeObjectiveCount(inconclusive+noData, total, "", "are inconclusive or have no data"), StyleWarning
+	case inconclusive > 0 && needsMoreThanRuns:
+		return describeObjectiveCount(inconclusive, total, "is", "are") + " inconclusive", StyleWarning
+	case inconclusive > 0:
+		return describeObjectiveCount(inconclusive, total, "is", "are") + " inconclusive after " +
+			format.Count(set.Replications, "run"), StyleWarning
+	case noData > 0:
+		return describeObjectiveCount(noData, total, "has", "have") + " no data", StyleWarning
+	case slices.ContainsFunc(set.Objectives, func(o result.ObjectiveResult) bool { return o.Caveat != "" }):
+		return describeObjectiveCount(total, total, "is", "are") + " met, with a caveat", StyleSuccess
+	}
+	return describeObjectiveCount(total, total, "is", "are") + " met", StyleSuccess
 }
 
 // describeObjectiveCount returns the subject and verb of a sentence about n of the objectives, such
@@ -164,165 +196,59 @@ func describeObjectiveCount(n, total int, singular, plural string) string {
 	return fmt.Sprintf("%d of %d objectives %s", n, total, plural)
 }
 
-// describeUnfailedObjectives returns the sentence on the objectives of a result in which no objective failed.
-func describeUnfailedObjectives(set *result.Set) (string, Style) {
-	total := len(set.Objectives)
-	inconclusive := len(objectivesWithVerdict(set, result.Inconclusive))
-	noData := len(objectivesWithVerdict(set, result.NoData))
-	switch {
-	case inconclusive > 0 && noData > 0:
-		return describeObjectiveCount(inconclusive+noData, total, "", "are inconclusive or have no data."), StyleWarning
-	case slices.ContainsFunc(set.Objectives, func(o result.ObjectiveResult) bool {
-		return o.Withheld != result.NoData || o.RestsOnGuesses() || o.Basis == result.ByOpenEnd ||
-			o.Basis == result.ByBatchModel
-	}):
-		return describeObjectiveCount(inconclusive, total, "is", "are") + " inconclusive.", StyleWarning
-	case inconclusive > 0:
-		return describeObjectiveCount(inconclusive, total, "is", "are") + " inconclusive after " +
-			format.Count(set.Replications, "run") + ".", StyleWarning
-	case noData > 0:
-		return describeObjectiveCount(noData, total, "has", "have") + " no data.", StyleWarning
-	}
-	if slices.ContainsFunc(set.Objectives, func(o result.ObjectiveResult) bool { return o.Caveat != "" }) {
-		return describeObjectiveCount(total, total, "is", "are") + " met, with a caveat.", StyleSuccess
-	}
-	return describeObjectiveCount(total, total, "is", "are") + " met.", StyleSuccess
-}
-
-// minHeadlineLossFraction is the loss from which the headline reports it beside failed objectives on lag or latency.
-const minHeadlineLossFraction = 0.001
-
 func areAboutLagOrLatency(verdicts []result.ObjectiveResult) bool {
 	return !slices.ContainsFunc(verdicts, func(o result.ObjectiveResult) bool {
-		name, _ := result.SplitMetricName(o.Metric)
+		name := result.BaseName(o.Metric)
 		return !strings.HasPrefix(name, "lag.") && !strings.HasSuffix(name, ".latency")
 	})
 }
 
-// lostFraction returns the fraction of the generated records that were lost in any way.
-func lostFraction(set *result.Set) float64 {
-	lost := 0.0
-	for _, kind := range RecordLossKinds {
-		lost += set.MeanOrZero(kind.MetricName)
+// describeOutcome returns what happens in a result, regardless of its objectives.
+func describeOutcome(set *result.Set, findings []finding) answer {
+	if a, found := describeUnsurvivedFault(set, findings); found {
+		return a
 	}
-	return min(1, lost/max(1, set.MeanOrZero(metricname.RecordsGenerated)))
-}
 
-// describeFailedObjectives returns a headline with the reason for the first failure, followed by
-// sentences on the other findings.
-func describeFailedObjectives(set *result.Set, failed []result.ObjectiveResult, findings []finding) []string {
-	headline := describeObjectiveCount(len(failed), len(set.Objectives), "fails", "fail") + ": "
+	first := firstFinding(findings, func(f *finding) bool { return !f.isMinor })
+	harm := cmp.Or(
+		firstFinding(findings, func(f *finding) bool { return f.isAboutLoss }),
+		firstFinding(findings, func(f *finding) bool { return f.isAbout(metricname.LeaderlessTime) }),
+	)
+	if harm == nil && set.Years == nil && set.FindOmission(result.LostRecordMetricNames...) != nil {
+		harm = &finding{clause: "not all kinds of loss were computed", style: StyleWarning}
+	}
+
 	survived := set.SurvivedFault()
-	if survived != "" {
-		headline = "The cluster survives " + survived + ", but " + strings.ToLower(headline)
-	} else if lost := lostFraction(set); set.Years == nil && lost >= minHeadlineLossFraction &&
-		areAboutLagOrLatency(failed) {
-		headline = format.SignificantQuantity(lost, "ratio", 2) + " of the records are lost, and " +
-			strings.ToLower(headline)
+	if first != nil && (survived == "" || first.isAboutWindows) {
+		return answerWith("", first, faultClause(set, first))
 	}
-	if len(findings) == 0 || !slices.ContainsFunc(failed, findings[0].explains) {
-		return append([]string{headline + describeObservedValue(set, &failed[0]) + "."}, findingSentences(findings)...)
-	}
-	headline += findings[0].clause
-	if survived == "" {
-		headline += faultClause(set, &findings[0])
-	}
-	return sentencesAfterHeadline(headline, findings)
-}
-
-// sentencesAfterHeadline returns a headline that reports findings[0], followed by sentences on the rest
-// of that finding and on the other findings.
-func sentencesAfterHeadline(headline string, findings []finding) []string {
-	sentences := []string{headline + "."}
-	if findings[0].nextSentence != "" {
-		sentences = append(sentences, findings[0].nextSentence)
-	}
-	return append(sentences, findingSentences(findings[1:])...)
-}
-
-// splitObjective splits an objective into its statistic and its condition, such as "max(lag.time)"
-// and "< 5 s". The condition is "" if the text has no comparison operator.
-func splitObjective(expression string) (statistic, condition string) {
-	end := strings.LastIndexAny(expression, "<>=")
-	if end < 0 {
-		return expression, ""
-	}
-	statistic = strings.TrimRight(expression[:end], "<>=!")
-	return strings.TrimSpace(statistic), expression[len(statistic):]
-}
-
-// describeObservedValue returns a clause such as "max(rebalances) is 44, but must be < 10".
-func describeObservedValue(set *result.Set, o *result.ObjectiveResult) string {
-	statistic, condition := splitObjective(o.Expression)
-	if math.IsNaN(o.Observed) || condition == "" {
-		return o.Expression
-	}
-	observed := formatObserved(o)
-	if rounded := format.ApproximateQuantity(o.Observed, ""); o.Unit == "" && !o.IsLowerBound &&
-		rounded != format.ApproximateQuantity(o.Limit, "") {
-		observed = rounded // The tables round a count of events in this way.
-	}
-	return statistic + " is " + observed + PrefixIfAny(" ", describePeriodOfNines(set, o)) + ", but must be " +
-		strings.TrimSpace(strings.TrimPrefix(condition, "=="))
-}
-
-// formatObserved formats an objective's observed value. It keeps more digits if rounding would make
-// the value look equal to the limit.
-func formatObserved(o *result.ObjectiveResult) string {
-	if hasCappedNines(o) && o.Observed > result.MaxMeaningfulNines {
-		return objectives.FormatNines(o.Observed, false)
-	}
-	if text := format.RoundedQuantity(o.Observed, o.Unit); text != format.RoundedQuantity(o.Limit, o.Unit) {
-		return format.AtLeastIf(o.IsLowerBound, text)
-	}
-	return format.AtLeastIf(o.IsLowerBound, format.Quantity(o.Observed, o.Unit))
-}
-
-// describeFindings returns at least one sentence on what happens in a result, regardless of its
-// objectives, and the style of the first sentence.
-func describeFindings(set *result.Set, findings []finding) ([]string, Style) {
-	findings = slices.DeleteFunc(slices.Clone(findings), func(f finding) bool { return f.isMinor })
-	survived := set.SurvivedFault()
-	caveat := slices.IndexFunc(findings, func(f finding) bool { return f.isAboutLoss })
-	if caveat < 0 {
-		caveat = slices.IndexFunc(findings, func(f finding) bool { return f.isAboutOfflineTopics })
-	}
-	o := set.FindOmission(result.LostRecordMetricNames...)
-	if o != nil && set.Years == nil && caveat < 0 && (survived != "" || len(findings) == 0) {
-		caveat = len(findings)
-		findings = append(findings, finding{clause: "not all kinds of loss were computed", style: StyleWarning})
-	}
+	survival := PrefixIfAny("The cluster survives ", survived)
 	switch {
-	case survived != "" && caveat >= 0:
-		findings = slices.Concat(findings[caveat:caveat+1], findings[:caveat], findings[caveat+1:])
-		return sentencesAfterHeadline("The cluster survives "+survived+", but "+findings[0].clause,
-			findings), findings[0].style
+	case harm != nil && survived != "":
+		return answerWith(survival+", but ", harm, "")
+	case harm != nil:
+		return answerWith("", harm, "")
 	case survived != "" && losesRecordsInFurtherAnalysis(set):
-		return append([]string{"The cluster survives " + survived + " without loss" + otherFailuresClause},
-			findingSentences(findings)...), StyleSuccess
+		return plainAnswer(StyleSuccess, survival+" without loss, but other failures can lose records.")
 	case survived != "":
-		return append([]string{"The cluster survives " + survived + ", and no records are lost."},
-			findingSentences(findings)...), StyleSuccess
-	case len(findings) > 0:
-		first := &findings[0]
-		return sentencesAfterHeadline(format.Capitalize(first.clause)+faultClause(set, first), findings), first.style
-	case set.MeanOrZero(metricname.RequestsTotal) > 0:
-		return []string{"All requests are answered."}, StyleSuccess
-	case set.MeanOrZero(metricname.RecordsGenerated) == 0:
-		return []string{"No records were produced."}, StyleWarning
-	case losesRecordsInFurtherAnalysis(set):
-		return []string{losslessRunsSentence}, StyleSuccess
-	case set.MaxOrZero(metricname.LagTime) > 0 && !hasLoadGuess(set.About.Guesses):
-		return []string{"No records are lost, and consumers keep up."}, StyleSuccess
+		return plainAnswer(StyleSuccess, survival+", and no records are lost.")
 	}
-	return []string{"No records are lost."}, StyleSuccess
+	return describeUneventfulResult(set)
 }
 
-// These replace the statement that no records are lost if losesRecordsInFurtherAnalysis holds.
-const (
-	otherFailuresClause  = ", but other failures can lose records."
-	losslessRunsSentence = "These runs lose nothing" + otherFailuresClause
-)
+func describeUneventfulResult(set *result.Set) answer {
+	switch {
+	case set.MeanOrZero(metricname.RequestsTotal) > 0:
+		return plainAnswer(StyleSuccess, "All requests are answered.")
+	case set.MeanOrZero(metricname.RecordsGenerated) == 0:
+		return plainAnswer(StyleWarning, "No records were produced.")
+	case losesRecordsInFurtherAnalysis(set):
+		return plainAnswer(StyleSuccess, "These runs lose nothing, but other failures can lose records.")
+	case set.MaxOrZero(metricname.LagTime) > 0 && !hasLoadGuess(set.About.Guesses):
+		return plainAnswer(StyleSuccess, "No records are lost, and consumers keep up.")
+	}
+	return plainAnswer(StyleSuccess, "No records are lost.")
+}
 
 // losesRecordsInFurtherAnalysis reports whether the year or a worst case beside a result loses records.
 func losesRecordsInFurtherAnalysis(set *result.Set) bool {
@@ -334,30 +260,16 @@ func losesRecordsInFurtherAnalysis(set *result.Set) bool {
 	})
 }
 
-// findingSentences returns a sentence for each of the first two findings that are not minor. A
-// risk of data loss is always reported.
-func findingSentences(findings []finding) (sentences []string) {
-	const maxSentences = 2
-	for i := range findings {
-		if f := &findings[i]; !f.isMinor && !f.isOnlyForHeadline && (len(sentences) < maxSentences ||
-			slices.Contains(f.metrics, metricname.LossBoundAcked)) {
-			sentences = append(sentences, format.Capitalize(f.clause)+"."+PrefixIfAny(" ", f.nextSentence))
-		}
-	}
-	return sentences
-}
-
 // faultClause returns a clause such as " when broker 1 is killed". It returns "" unless the root
 // cause analysis explains the finding and attributes it to the scenario's only fault.
 func faultClause(set *result.Set, f *finding) string {
 	fault, _ := set.About.OnlyFault()
 	c := set.Cause
-	if fault == nil || c == nil || len(c.Faults) == 0 || f.isOfFurtherAnalysis ||
-		!slices.Contains(f.metrics, c.Metric) {
+	if fault == nil || c == nil || len(c.Faults) == 0 || f.isOfFurtherAnalysis || !f.isAbout(c.Metric) {
 		return ""
 	}
-	if present := fault.WithRackNoun(set.About.RackNoun()).DescribeInPresent(); present != "" {
-		return " when " + present
-	}
-	return ""
+	return PrefixIfAny(" when ", fault.WithRackNoun(set.About.RackNoun()).DescribeInPresent())
 }
+
+// lowerFirst lets a sentence that starts with a common word continue another.
+func lowerFirst(sentence string) string { return strings.ToLower(sentence[:1]) + sentence[1:] }

@@ -47,8 +47,14 @@ func zoneLossResult(values map[string]float64) *result.Set {
 }
 
 func verdictText(set *result.Set) string {
-	v := resultReport(set).Verdict
-	return strings.TrimSpace(v.Headline + " " + v.Details)
+	v, unreported := resultVerdict(set, collectFindings(set))
+	text := strings.TrimSpace(v.Headline + " " + v.Details)
+	for i := range unreported {
+		if f := &unreported[i]; !f.isInTable {
+			text += "\n" + f.label + ": " + f.summaryLine().Text
+		}
+	}
+	return text
 }
 
 func TestVerdictWithoutObjectivesStatesWhetherClusterSurvives(t *testing.T) {
@@ -199,17 +205,6 @@ func TestReportUsesScenarioTermForRacks(t *testing.T) {
 	}
 }
 
-func TestLossProbabilityIsOmittedForFewRuns(t *testing.T) {
-	t.Parallel()
-	messages := golden.NewMessages(t)
-	for name, high := range map[string]float64{"few runs": 0.708, "many runs": 0.04} {
-		set := zoneLossResult(map[string]float64{"loss.bound.acked": 600, "loss.probability": 0})
-		m, _ := set.Metric("loss.probability")
-		m.CI95 = result.Interval{High: high}
-		messages.Check(t, name, strings.Join(describeLossCertainty(set), " "))
-	}
-}
-
 func TestLagReportOpensWithLagAtTimeOfDay(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
@@ -220,8 +215,8 @@ func TestLagReportOpensWithLagAtTimeOfDay(t *testing.T) {
 	d := resultReport(set)
 	messages.Check(t, "headline", d.Verdict.Headline)
 	messages.Check(t, "chart", d.Chart().Title)
-	if d.KeyFigures[0].Value != "34 min" || d.Verdict.Style == StyleSuccess {
-		t.Errorf("the first screen has %+v and the verdict %+v", d.KeyFigures, d.Verdict)
+	if cell := groupTable(set).Rows[0].Cells[0]; cell != "34 min at 08:00" || d.Verdict.Style == StyleSuccess {
+		t.Errorf("the first screen has %q and the verdict %+v", cell, d.Verdict)
 	}
 }
 

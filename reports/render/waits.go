@@ -16,11 +16,8 @@ import (
 
 const (
 	waitsTitle = "Where the time went"
-	// waitLabel is the label of the summary lines that stand in for the bars of a page.
-	waitLabel = "Time"
 
 	maxWaitsOnFirstScreen = 3
-	maxReasonsInSummary   = 3
 	maxUsersInSummary     = 3
 	// minShownShare is the smallest share that rounds to 1 %. Only the complete tables show less.
 	minShownShare = 0.005
@@ -48,48 +45,6 @@ func mainReasons(w *wait.Wait) []wait.ReasonPart {
 	return slices.DeleteFunc(w.Parts.ByReason(), func(p wait.ReasonPart) bool { return p.Seconds < least })
 }
 
-// summarizeRootCauseWithWait returns the lines of the root cause, with those of the first wait between
-// the cause and its fixes. It leaves a wait that belongs to another problem to summarizeOtherCauses.
-func summarizeRootCauseWithWait(set *result.Set) []SummaryLine {
-	lines := summarizeRootCause(set)
-	at := len(lines)
-	if c := set.Cause; c != nil {
-		if c.Subject != "" && !isExplainedByFirstWait(set, c.Subject, c.Wait) {
-			return lines
-		}
-		at -= len(summarizeFixes(set, c))
-	}
-	return slices.Insert(lines, at, summarizeFirstWait(set)...)
-}
-
-// isExplainedByFirstWait reports whether the subject of a cause is the first wait, or follows from it. behind is the
-// metric of the cause's wait.
-func isExplainedByFirstWait(set *result.Set, subject, behind string) bool {
-	return len(set.Waits) > 0 && (subject == set.Waits[0].Metric || behind == set.Waits[0].Metric)
-}
-
-// summarizeFirstWait returns summary lines with the largest reasons of the first wait, and the users of
-// the resources among them.
-func summarizeFirstWait(set *result.Set) []SummaryLine {
-	waits := explainedWaits(set)
-	if len(waits) == 0 {
-		return nil
-	}
-	w := waits[0]
-	reasons := mainReasons(waits[0])
-	reasons = reasons[:min(len(reasons), maxReasonsInSummary)]
-	figure := format.RoundedSeconds(w.Seconds) + PrefixIfAny(" in ", describeWaitRun(set, w))
-	lines := []SummaryLine{{Label: waitLabel, Text: nameWaitFigure(w) + " (" + figure + "):"}}
-	for _, r := range reasons {
-		text := formatWaitShare(w.ShareOf(r.Seconds)) + " " + plot.StyleOfReason(r.Reason).Label
-		lines = append(lines, SummaryLine{Label: waitLabel, Text: text})
-	}
-	for _, text := range describeUsers(w, reasons, maxUsersInSummary) {
-		lines = append(lines, SummaryLine{Label: waitLabel, Text: text})
-	}
-	return lines
-}
-
 // mainBreakdowns returns the bars below the verdict of a page.
 func mainBreakdowns(set *result.Set) (all breakdownList) {
 	for _, w := range mainWaits(set) {
@@ -98,21 +53,14 @@ func mainBreakdowns(set *result.Set) (all breakdownList) {
 	return all
 }
 
-// allWaitsSection returns the tables of all waits with all their reasons and users. Pages include them
-// only if their first screen has no room for some of the waits.
+// allWaitsSection returns the tables of all waits with all their reasons and users.
 func allWaitsSection(set *result.Set) Section {
-	waits := explainedWaits(set)
-	tables := Section{
-		ID: "all-waits", Title: waitsTitle + ", in full", Visibility: InFullOutputAndPages, IsCollapsed: true,
-	}
-	for _, w := range waits {
+	s := foldedSection("all-waits", waitsTitle+", in full")
+	for _, w := range explainedWaits(set) {
 		b := newBreakdown(set, w, w.Parts.ByReason(), len(w.Users))
-		tables.Blocks = append(tables.Blocks, b.tableBlocks()...)
+		s.Blocks = append(s.Blocks, b.tableBlocks()...)
 	}
-	if len(waits) > maxWaitsOnFirstScreen {
-		return tables
-	}
-	return Section{Visibility: InTerminalOnly, Blocks: []Block{tables}}
+	return s
 }
 
 // newBreakdown describes the given reasons of a wait.

@@ -69,26 +69,6 @@ func TestWaitsMatchGoldenFiles(t *testing.T) {
 	checkGoldenFile(t, "waits.md", addedLines(renderMarkdown(t, set), markdown))
 	belowVerdict := regexp.MustCompile(`(?s)<p class="basis">.*<div class="lead`).FindString(page)
 	checkGoldenFile(t, "waits.html", belowVerdict+"\n")
-	if strings.Contains(page, "<dt>Time</dt>") {
-		t.Error("the page repeats the first bar in its summary")
-	}
-}
-
-func TestWaitOfOtherProblemFollowsItsCause(t *testing.T) {
-	t.Parallel()
-	set := resultWithWaits(t)
-	set.Cause.Subject = "records.lost.acked"
-	set.Cause.Metric = "records.lost.acked"
-	set.Cause.Others = nil
-	full := render.TerminalOptions{ShowAllTables: true}
-	if text := renderTerminal(t, set, full); strings.Contains(text, "\n  Time ") {
-		t.Errorf("the summary has a wait that no cause refers to:\n%s", text)
-	}
-	set.Cause.Others = []result.OtherCause{{Subject: set.Waits[0].Metric, Kind: "commit", Why: "slow"}}
-	text := renderTerminal(t, set, full)
-	if !regexp.MustCompile(`\n  Also .*\n  Time `).MatchString(text) || strings.Count(text, "\n  Time ") != 1 {
-		t.Errorf("the wait does not follow its cause:\n%s", text)
-	}
 }
 
 func TestWaitsFitNarrowTerminal(t *testing.T) {
@@ -101,8 +81,8 @@ func TestWaitsFitNarrowTerminal(t *testing.T) {
 			t.Errorf("too wide: %s", line)
 		}
 	}
-	if n := strings.Count(text, "bulk-load"); n != 2 {
-		t.Errorf("the largest user is named %d times, want once in the summary and once below the table", n)
+	if n := strings.Count(text, "bulk-load"); n != 1 {
+		t.Errorf("the largest user is named %d times, want once below the table", n)
 	}
 }
 

@@ -76,31 +76,13 @@ func TestSummaryStatesWhatHappensWithoutFaultsAndWhatWasTried(t *testing.T) {
 		{Why: "advice", NoFix: &result.NoFix{Advice: "use an outbox"}},
 		{Why: "skipped", NoFix: &result.NoFix{IsSkipped: true}},
 	} {
-		for _, line := range summarizeRootCause(&result.Set{Cause: &c}) {
-			text.WriteString(line.Label + ": " + line.Text + "\n")
-		}
+		set := &result.Set{Cause: &c}
+		set.About.Faults = make([]result.Fault, 2)
+		c.Run = 3
+		text.WriteString(labelledLines(causeLines(set)))
+		text.Write(PlainText(defaultWidth, leftOutFaultsSection(set)))
 	}
 	golden.File(t, "testdata/without-faults.txt", text.String())
-}
-
-func TestFigureWithoutFaultsNamesItsRunIfTheVerdictDiffers(t *testing.T) {
-	t.Parallel()
-	const metric = "records.duplicated.consumed{group=ledger}"
-	for observed, namesRun := range map[float64]bool{16: false, 64: true} {
-		set := &result.Set{
-			Objectives: []result.ObjectiveResult{{Metric: metric, Verdict: result.Fail, Observed: observed}},
-			Cause: &result.Cause{
-				Subject: metric,
-				Run:     3,
-				Faults:  []int{},
-				Without: &result.FiguresWithoutFaults{Statistic: "mean", WithAll: 16, WithoutAny: 15},
-			},
-		}
-		set.Replications = 6
-		if text := summarizeFaultsLeftOut(set, set.Cause)[0].Text; strings.Contains(text, "run 3") != namesRun {
-			t.Errorf("with a verdict of %g: %s", observed, text)
-		}
-	}
 }
 
 func TestCausesOfSeveralObjectives(t *testing.T) {
@@ -129,7 +111,9 @@ func TestCausesOfSeveralObjectives(t *testing.T) {
 	untested.NoFix = &result.NoFix{Untried: 3}
 	set := &result.Set{
 		Objectives: []result.ObjectiveResult{
-			{Expression: "p99(produce.latency) < 5 ms", Verdict: result.Inconclusive}, {}, {},
+			{Expression: "p99(produce.latency) < 5 ms", Verdict: result.Inconclusive},
+			{Expression: "max(lag.time{group=a}) < 5 s", Verdict: result.Fail},
+			{Expression: "max(lag.time{group=b}) < 5 s", Verdict: result.Fail},
 		},
 		Cause: &result.Cause{
 			Metric:    "produce.latency",
@@ -141,7 +125,7 @@ func TestCausesOfSeveralObjectives(t *testing.T) {
 	}
 	set.About.Faults = []result.Fault{{}}
 	var text strings.Builder
-	for _, line := range append(summarizeRootCause(set), summarizeOtherCauses(set)...) {
+	for _, line := range causeLines(set) {
 		text.WriteString(line.Label + "\t" + line.Text + "\n")
 	}
 	golden.File(t, "testdata/several-objectives.txt", text.String())

@@ -47,7 +47,7 @@ func WorstCaseSection(cases []result.WorstCase) Section {
 // addWorstLossRows returns a note for each loss without a bound.
 func addWorstLossRows(s *Section, cases []result.WorstCase) (notes []string) {
 	for m := range result.LossMeasureCount {
-		name := [...]string{"removed before being read", "removed from the log", "never delivered"}[m]
+		name := [...]string{"lost before being read", "removed from the log", "never delivered"}[m]
 		name = JoinNonEmpty([]string{cases[0].Topic, name}, ": ")
 		for i := range cases {
 			loss := cases[i].Loss(m)
@@ -117,7 +117,7 @@ func joinStory(story []string) string { return format.Capitalize(strings.Join(st
 // describeWorstLoss returns a phrase that follows "can", such as "lose 12 acknowledged records".
 func describeWorstLoss(records float64, isLowerBound bool, m result.LossMeasure) string {
 	count := func(noun string) string {
-		return format.AtLeastIf(isLowerBound, withNoun(format.ApproximateQuantity(records, "records"), noun))
+		return format.AtLeastIf(isLowerBound, formatCountOf(records, noun))
 	}
 	return [...]string{
 		"lose " + count("acknowledged record"),
@@ -178,7 +178,7 @@ func worstSequenceBlocks(cases []result.WorstCase) (blocks []Block) {
 					{Label: "Sequence", Text: joinStory(u.Story)},
 					{
 						Label: "Unconfirmed",
-						Text:  "the figure is scaled up from a small copy; no run at full size shows it",
+						Text:  "the figure is scaled up from a smaller cluster; no run at full size shows it",
 						Style: StyleWarning,
 					},
 				})
@@ -191,27 +191,46 @@ func worstSequenceBlocks(cases []result.WorstCase) (blocks []Block) {
 func summarizeSequence(l *result.WorstLoss) []SummaryLine {
 	story := joinStory(l.Story)
 	if records := l.OlderRecords - l.BacklogRecords(); records > 0 {
-		stored := format.ApproximateQuantity(records, "records")
-		story += " This wipes whole partitions, which had stored " + withNoun(stored, "record") + "."
+		story += " This wipes whole partitions, which had stored " + formatCountOf(records, "record") + "."
 	} else if l.DestroysOlderRecords && l.Backlog == nil {
 		story += " This also destroys the older records of the affected partitions, which the figure leaves out."
 	}
 	if b := l.Backlog; b != nil {
-		unread := format.ApproximateQuantity(b.Records, "records")
-		story += " The figure includes " + withNoun(unread, "unread record") + " from " + describeBacklog(b) + "."
+		story += " The figure includes " + formatCountOf(
+			b.Records,
+			"unread record",
+		) + " from " + describeBacklog(
+			b,
+		) + "."
 	}
 	if l.NeedsTiming {
 		story += " The faults must strike just as a record is written, so a run rarely shows this loss."
 	}
-	prevention := "no setting that was tested prevents all of it"
-	if len(l.Prevention) > 0 {
-		prevention = format.List(l.Prevention) + ", for " + l.Subject
-	}
 	return []SummaryLine{
 		{Label: "Sequence", Text: story},
-		{Label: "Why", Text: l.Cause},
-		{Label: "Prevention", Text: prevention},
+		{Label: whyLabel, Text: l.Cause},
+		{Label: "Prevention", Text: describePrevention(l)},
 	}
+}
+
+func describePrevention(l *result.WorstLoss) string {
+	if len(l.Prevention) == 0 {
+		return "no setting that was tested prevents all of it"
+	}
+	return "prevented by " + format.List(l.Prevention) + ", for " + l.Subject
+}
+
+// summarizeWorstCase returns a line on what prevents the largest loss in the table, unless a cause and a fix follow.
+func summarizeWorstCase(set *result.Set) []SummaryLine {
+	judged := set.MainWorstLoss()
+	if judged == nil {
+		return nil
+	}
+	loss := set.WorstCases[len(set.WorstCases)-1].Loss(judged.Measure)
+	if failed := failedWorstLoss(set); loss.Found == 0 || (failed != nil && failed.Found >= loss.Found) {
+		return nil
+	}
+	return lineIfAny("Worst loss", describePrevention(loss))
 }
 
 func describeBacklog(b *result.BacklogLoss) string {
@@ -295,34 +314,7 @@ func failedWorstCaseFindings(set *result.Set) []finding {
 			describeWorstLoss(loss.Found, loss.IsLowerBound, loss.Measure) + where,
 		metrics:             []string{loss.Measure.Metric()},
 		labels:              scenario.WorstOf(loss.Case.Faults).Label(loss.Case.Labels()),
-		hasOutcomeLine:      true,
+		isInTable:           true,
 		isOfFurtherAnalysis: true,
 	}}
-}
-
-// worstCaseCause returns the sequence that fails an objective as a cause with its fixes, or nil.
-func worstCaseCause(set *result.Set) *result.Cause {
-	loss := failedWorstLoss(set)
-	if loss == nil {
-		return nil
-	}
-	return &result.Cause{Metric: loss.Measure.Metric(), Why: loss.Cause, Cures: loss.Cures, NoFix: loss.NoFix}
-}
-
-// summarizeWorstCaseFix returns the lines on the fix of a failed worst case, unless the year has the same.
-func summarizeWorstCaseFix(set *result.Set) []SummaryLine {
-	c := worstCaseCause(set)
-	if year := yearOf(set); c == nil || (year != nil && year.Cause != nil && len(year.Cause.Cures) > 0) {
-		return nil
-	}
-	return summarizeFixes(set, c)
-}
-
-// worstCaseSectionWithFix is WorstCaseSection, followed in pages by the whole fix of a failed objective.
-func worstCaseSectionWithFix(set *result.Set) Section {
-	s := WorstCaseSection(set.WorstCases)
-	if c := worstCaseCause(set); c != nil {
-		s.Blocks = append(s.Blocks, Section{Title: "Fix", Visibility: InPagesOnly, Blocks: fixParagraphs(set, c)})
-	}
-	return s
 }

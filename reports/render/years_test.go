@@ -3,7 +3,6 @@ package render
 import (
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -17,7 +16,7 @@ import (
 func TestYearlySummaryReportsPartitionDowntime(t *testing.T) {
 	t.Parallel()
 	available := result.Metric{Name: "produce.availability", Mean: 0.5, CI95: result.Interval{Low: 0.4, High: 0.6}}
-	lines := summarizeYearlyModelResult(&result.Set{
+	lines := findingLines(&result.Set{
 		Years: &result.YearlyResult{Span: 1}, Metrics: []result.Metric{available},
 	})
 	golden.NewMessages(t).Check(t, "available half of the time", labelledLines(lines))
@@ -31,9 +30,9 @@ func TestYearlyVerdictStatesWhatIsLeftOut(t *testing.T) {
 		Covered:             []result.FailureScope{{Failure: result.DiskFailure}},
 		LeftOut:             []result.FailureScope{{Failure: result.RegionLoss}},
 	}}
-	v := resultVerdict(set, yearlyFindings(set))
+	v := resultReport(set).Verdict
 	golden.NewMessages(t).Check(t, "disks only",
-		v.Headline+"\n"+v.Details+"\n"+labelledLines(summarizeYearlyModelResult(set)))
+		v.Headline+"\n"+v.Details+"\n"+labelledLines(buildNotes(set)))
 }
 
 func TestNinesBesideFailoverStateWhatTheyLeaveOut(t *testing.T) {
@@ -57,7 +56,7 @@ func TestNinesBesideFailoverStateWhatTheyLeaveOut(t *testing.T) {
 		if name == "all regions" {
 			set.About.Faults = []result.Fault{{Kind: scenario.GroupSwitchToMirror, Peers: "cluster west"}}
 		}
-		messages.Check(t, name, sectionText(t, ninesSection(set), TerminalOptions{}))
+		messages.Check(t, name, sectionText(t, yearSection(set), TerminalOptions{ShowAllTables: true}))
 	}
 }
 
@@ -70,7 +69,7 @@ func TestYearlySummaryOmitsUntestedFixes(t *testing.T) {
 			Cause: &result.Cause{Why: "it broke", Cures: []result.Fix{{Setting: "another one", TradeOff: "more"}}},
 		}
 		set.Plane = model
-		if got := strings.Contains(summaryText(summarizeRootCause(set)), "another one"); got != want {
+		if got := strings.Contains(summaryText(causeLines(set)), "another one"); got != want {
 			t.Errorf("%s shows advice: %v", model, got)
 		}
 	}
@@ -83,31 +82,15 @@ func TestYearlyDurabilityIsUnknownWithAcksZero(t *testing.T) {
 	messages := golden.NewMessages(t)
 	for _, settings := range []string{"acks=0", "acks=0 acks=1", "acks=1"} {
 		set := &result.Set{
-			Years:   &result.YearlyResult{Span: 1},
-			Metrics: []result.Metric{{Name: "durability.acked.nines", Mean: 9, Bound: true}},
+			Replications: 1,
+			Years:        &result.YearlyResult{Span: 1},
+			Metrics:      []result.Metric{{Name: "durability.acked.nines", Mean: 9, Bound: true}},
 		}
 		for acks := range strings.FieldsSeq(settings) {
 			set.Guarantees = append(set.Guarantees, result.Guarantee{Kind: "copies", Settings: []string{acks}})
 		}
-		messages.Check(t, settings, labelledLines(summarizeYearlyModelResult(set)))
+		messages.Check(t, settings, verdictText(set)+"\n"+labelledLines(buildNotes(set)))
 	}
-}
-
-// If all replicas of twelve partitions are down for 5 min, the leaderless time summed over
-// partitions is one hour. A few other partitions fail over in 8 s. The summary must not divide the
-// hour by 8 s and report 450 leaderless partitions.
-func TestLeaderlessPartitionCountNeverExceedsElections(t *testing.T) {
-	t.Parallel()
-	messages := golden.NewMessages(t)
-	set := &result.Set{Replications: 1, Metrics: []result.Metric{
-		{Name: "elections.clean", Mean: 28}, {Name: "elections.unclean", Mean: 0}, {Name: "leader.failover", Mean: 8},
-	}}
-	messages.Check(t, "1 h, unknown duration", describeLeaderlessTime(set, 3600))
-	set.About.Duration = 5 * time.Minute
-	messages.Check(t, "1 h within 5 min", describeLeaderlessTime(set, 3600))
-	messages.Check(t, "32 s", describeLeaderlessTime(set, 32))
-	set.About.Faults = make([]result.Fault, 2) // The same partitions may fail over twice.
-	messages.Check(t, "32 s in two faults", describeLeaderlessTime(set, 32))
 }
 
 // The mean of an event that happens once in centuries must not read like a loss in every year.
@@ -125,7 +108,7 @@ func TestYearlyTruncationIsCalledRareIfTypicalYearHasNone(t *testing.T) {
 		}
 		set := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), runs...)
 		set.Years = &result.YearlyResult{Span: 1}
-		messages.Check(t, name, describeYearlyTruncation(set))
+		messages.Check(t, name, verdictText(set))
 	}
 }
 
@@ -148,16 +131,23 @@ func TestYearLeadsWithStoredNines(t *testing.T) {
 			Metrics: []result.Metric{
 				{Name: "durability.acked.nines", Mean: 13.8},
 				{Name: "durability.stored.nines", Mean: 6.1},
+				{Name: "durability.stored.nines{topic=clicks}", Mean: 4.3},
+				{Name: "durability.stored.nines{topic=orders}", Mean: 6.1},
 			},
 			Years: &result.YearlyResult{Span: 1, HumanError: &result.HumanErrorEffect{
 				IsExcluded: isExcluded,
 				OtherNines: map[string]result.NinesEstimate{
-					"durability.stored.nines": {Mean: other, CI95: result.Interval{Low: other, High: other}},
+					"durability.stored.nines{topic=clicks}": {Mean: 4.3},
+					"durability.stored.nines{topic=orders}": {Mean: other},
 				},
 			}},
 		}
 		yearly.Guarantees = []result.Guarantee{{Kind: "copies", Settings: []string{"acks=all"}}}
-		messages.Check(t, name, describeNines(&result.Set{Yearly: yearly}))
+		messages.Check(
+			t,
+			name,
+			describeNines(&result.Set{Yearly: yearly}, []string{"{topic=clicks}", "{topic=orders}"}),
+		)
 	}
 }
 

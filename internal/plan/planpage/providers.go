@@ -136,7 +136,6 @@ func billsSection(title string, headers []string, plans []sizing.Plan) render.Se
 		return format.Money(x.Cost.Total(), x.Catalogue.Currency)
 	})
 	s := render.NewDetailSection(title)
-	s.SplitTableToFit()
 	s.AddRows(headers, total)
 	s.AddRows(costRows(plans)...)
 	return s

@@ -15,7 +15,6 @@ import (
 // safetySection shows the price, durability, RPO and RTO of the safety options side by side.
 func (p *Planner) safetySection() render.Section {
 	s := render.NewSection("The price of safety")
-	s.SplitTableToFit()
 	options := p.SafetyOptions
 	if len(options) == 0 {
 		return s
