@@ -13,7 +13,7 @@ import (
 // equals the "Why" line of the result summary. If the explanation has a section on the autoscaler,
 // that section must give the same cause for the lag.
 func TestSummaryAndExplainGiveSameRootCause(t *testing.T) {
-	whyLine := regexp.MustCompile(`\n  Why(?: lost)? +(.*(?:\n {4,}.*)*)`)
+	whyLine := regexp.MustCompile(`\n  Why(?: lost| failed| slow| twice)?  +(.*(?:\n {4,}.*)*)`)
 	rootCause := regexp.MustCompile(`\nRoot cause: (.*(?:\n  \S.*)*)`)
 	unwrapped := func(text string) string { return strings.Join(strings.Fields(text), " ") }
 	for _, c := range []struct {

@@ -20,9 +20,6 @@ func Causes(spec *scenario.Spec, set *result.Set) (all []*Explanation) {
 		s.omitsChain = slices.ContainsFunc(all, func(e *Explanation) bool {
 			return isSameWait(e.Subject.Wait, subject.Wait)
 		})
-		if len(all) > 0 && subject.Objective < 0 {
-			s.givenCauses = all[0].causes
-		}
 		e := s.explain()
 		isRepeated := func(earlier *Explanation) bool {
 			return earlier.isSameAs(e) || (subject.Objective < 0 && (hasSameCause(&earlier.Subject, &subject) ||

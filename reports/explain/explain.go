@@ -34,7 +34,6 @@ type Explanation struct {
 	Fixes         []result.Fix // the caller sets them
 
 	wait           *wait.Wait // the wait that Why describes, or nil
-	causes         []string   // see description
 	startsWithName bool       // see description
 	rules          []rule
 	situation      situation
@@ -96,7 +95,6 @@ func (s situation) explain() *Explanation {
 	e.Why = d.why
 	e.Kind = d.kind
 	e.rules = d.rules
-	e.causes = d.causes
 	e.startsWithName = d.startsWithName
 	if e.wait != nil && e.wait.Statistic == wait.LeadUp {
 		e.wait = nil // Reports show only waits whose parts add up to a figure.
@@ -113,13 +111,12 @@ func (s situation) explain() *Explanation {
 type description struct {
 	why, kind string
 	rules     []rule
-	causes    []string // the clauses that give the cause of the largest event of each wait
 	// startsWithName is set if why may start with the name of a group, metric or setting, which is never capitalized.
 	startsWithName bool
 }
 
 func (e *Explanation) description() description {
-	return description{e.Why, e.Kind, e.rules, e.causes, e.startsWithName}
+	return description{e.Why, e.Kind, e.rules, e.startsWithName}
 }
 
 // after returns the text of the description after another sentence, which may be empty.
@@ -137,7 +134,6 @@ func (d *description) add(sentence string, rules []rule) {
 
 func (d *description) append(next description) {
 	d.why = next.after(d.why)
-	d.causes = append(d.causes, next.causes...)
 	for _, r := range next.rules {
 		if !slices.Contains(d.rules, r) {
 			d.rules = append(d.rules, r)

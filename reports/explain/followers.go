@@ -55,15 +55,15 @@ func (s situation) describeFollowerWait() description {
 			" of their time "
 	}
 	cause, rules := s.describeEvent(parts[0].State)
-	d := description{kind: string(parts[0].Event.Reason()), causes: []string{cause}}
+	d := description{kind: string(parts[0].Event.Reason())}
 	if e := parts[0].Event; s.wait.Statistic == wait.LeadUp && (e == wait.FollowerDown || e == wait.FollowerCutOff) {
 		// These are states at the time of the shrink. The models do not measure how long they had lasted.
 		hasOtherCauses := s.wait.ShareOf(parts[0].Seconds) <= 1-minSecondShare
-		d.add("followers of "+s.topic.Name+textIf(hasOtherCauses, " most often")+" leave the ISR"+s.giveCause(cause),
+		d.add("followers of "+s.topic.Name+textIf(hasOtherCauses, " most often")+" leave the ISR, because "+cause,
 			rules)
 		return d
 	}
-	d.add(opening+activity(parts[0])+s.giveCause(cause), rules)
+	d.add(opening+activity(parts[0])+", because "+cause, rules)
 	if second := wait.Parts(parts[1:]).Largest(); s.wait.ShareOf(second.Seconds) >= minSecondShare {
 		d.add("another "+share(second)+" is spent "+activity(second), nil)
 	}

@@ -115,7 +115,7 @@ func (s situation) describeRebalances() description {
 		hasRebalanced := s.set.MaxOrZero(metricname.Rebalances+metricname.OfGroup(s.group.Name)) > 0
 		return description{why: figure + textIf(hasRebalanced, s.describeRebalanceCost()), startsWithName: true}
 	}
-	return description{why: figure + conjunction + cause, rules: rules, causes: []string{cause}, startsWithName: true}
+	return description{why: figure + conjunction + cause, rules: rules, startsWithName: true}
 }
 
 // describeRebalanceFigure rounds a count as tables do. They show its mean, so it adds that if the runs differ.

@@ -147,8 +147,8 @@ const (
 		"even if " +
 		"the application empties the queue sooner." + definedIn + "CONFIGURATION.md of librdkafka"
 	oneConsumerRule rule = "Each partition is assigned to one consumer of a group, except in a share group. " +
-		"Consumers " +
-		"beyond the partition count stay idle." + definedIn + "clients/.../consumer/KafkaConsumer.java, Consumer Groups"
+		"Its lag grows while records arrive faster than that consumer processes them." +
+		definedIn + "clients/.../consumer/KafkaConsumer.java, Consumer Groups"
 	commitRule rule = "A synchronous commit blocks the consumer until the coordinator has replicated the " +
 		"offsets to the " +
 		"ISR of __consumer_offsets." + definedIn +

@@ -33,8 +33,6 @@ type situation struct {
 	groupNoun  string // refers to the group: its name, or "it" once a sentence has begun with the name
 	isSample   bool   // the run is a separate simulation of one incident, whose times mean nothing to the reader
 	omitsChain bool   // the wait behind a loss has been described before
-
-	givenCauses []string // the clauses that the root cause has printed; see description.causes
 }
 
 func newSituation(spec *scenario.Spec, set *result.Set, subject result.Subject) situation {

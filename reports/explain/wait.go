@@ -43,9 +43,8 @@ func (s situation) describeWait(only []wait.Reason, withSecond bool) description
 	}
 	d := description{kind: string(first.Reason), startsWithName: startsWithGroup}
 	cause, rules := s.describeEvent(first.Events[0].State)
-	d.add(opening+" "+activities[first.Reason]+s.giveCause(cause), rules)
-	d.causes = []string{cause}
-	if first.Events[0].Side != wait.Forwarder && !slices.Contains(s.givenCauses, cause) {
+	d.add(opening+" "+activities[first.Reason]+", because "+cause, rules)
+	if first.Events[0].Side != wait.Forwarder {
 		d.append(s.describeMissingReplicas(first.Events[0].Event))
 	}
 
@@ -62,16 +61,8 @@ func (s situation) describeWait(only []wait.Reason, withSecond bool) description
 	text := "another " + format.WholePercent(s.wait.ShareOf(second.Seconds)) + " is spent " +
 		activities[second.Reason]
 	cause, rules = s.describeEvent(second.Events[0].State)
-	d.add(text+textIf(eviction >= 0 || len(d.why) <= maxLengthForDetails, s.giveCause(cause)), rules)
+	d.add(text+textIf(eviction >= 0 || len(d.why) <= maxLengthForDetails, ", because "+cause), rules)
 	return d
-}
-
-// giveCause returns the end of a sentence with the cause of an event. It does not repeat that of the root cause.
-func (s situation) giveCause(cause string) string {
-	if slices.Contains(s.givenCauses, cause) {
-		return ", as explained above"
-	}
-	return ", because " + cause
 }
 
 // beforeOutage returns the part of a lag that is not due to an outage of the cluster, or nil if that is too short

@@ -90,7 +90,7 @@ func limitationOfSuspectedLoss(o *scenario.Objective, loss *result.WorstLoss) li
 	if loss.Unconfirmed == nil || loss.Unconfirmed.Backlog == nil {
 		return limitation{
 			status: guessed,
-			reason: "a small copy of the cluster suggests a loss of about " + records +
+			reason: "a simulation of a smaller cluster suggests a loss of about " + records +
 				", which no run at full size confirmed",
 		}
 	}

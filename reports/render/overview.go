@@ -135,7 +135,7 @@ func (t *overviewTable) section(maxRows int, notes ...string) Section {
 	var rest []TableRow
 	shown.Rows, rest = splitAt(t.Rows, maxRows)
 	notes = slices.Insert(notes, 0, format.Sentence(referTo(allRowsTitle, len(rest))))
-	return NewSection("", &shown, FaintParagraph(JoinNonEmpty(notes, " ")))
+	return NewSection("", append([]Block{&shown}, Paragraphs(FaintParagraph, notes...)...)...)
 }
 
 // OverviewSection returns a result's tables of topics and groups, with their notes.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/objectives"
@@ -171,6 +170,7 @@ func describePeriods(set *result.Set) string {
 // describeNines returns a note on what the nines of some topics count. It is empty without a year.
 func describeNines(set *result.Set, labels []string) string {
 	const minEffect = 0.3 // in nines, a factor of 2
+	const maxTopics = 3
 	year := yearOf(set)
 	if year == nil {
 		return ""
@@ -180,39 +180,32 @@ func describeNines(set *result.Set, labels []string) string {
 		return "These nines count only the records that are lost before being read."
 	}
 
-	// The other nines are those with the human error if the year excludes it, and vice versa.
-	var topics []string
-	var other []float64
+	var parts []string
 	for _, l := range labels {
 		with, hasWith := year.NinesByHumanError(d.Nines+l, true)
 		without, hasWithout := year.NinesByHumanError(d.Nines+l, false)
 		if !hasWith || !hasWithout || !(min(without.Mean, result.MaxMeaningfulNines)-with.Mean >= minEffect) {
 			continue
 		}
-		topics = append(topics, nameInLabels(l, "topic"))
+		other := without
 		if year.Years.HumanError.IsExcluded {
-			other = append(other, with.Mean)
-		} else {
-			other = append(other, without.Mean)
+			other = with
 		}
+		parts = append(parts, objectives.FormatRoundedNines(other.SingleValue())+" for "+nameInLabels(l, "topic"))
 	}
-	if len(topics) == 0 {
+	if len(parts) == 0 {
 		return ""
 	}
 
-	least := objectives.FormatRoundedNines(slices.Min(other), false)
-	most := objectives.FormatRoundedNines(slices.Max(other), false)
-	outcome := format.Names(
-		"topic",
-		topics,
-	) + " would have " + strings.Join(
-		slices.Compact([]string{least, most}),
-		" to ",
-	)
+	condition := "Without"
 	if year.Years.HumanError.IsExcluded {
-		return "With human errors that wipe disks, " + outcome + " nines."
+		condition = "With"
 	}
-	return "Without human errors that wipe disks, " + outcome + " nines."
+	parts, rest := splitAt(parts, maxTopics)
+	if len(rest) > 0 {
+		parts = append(parts, "would change for "+format.Count(len(rest), "more topic")+" (see --json)")
+	}
+	return condition + " human errors that wipe disks, the nines would be " + format.List(parts) + "."
 }
 
 // describeWorstTruncation returns a note if the column of the worst case omits most of a topic's loss, because the

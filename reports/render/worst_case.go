@@ -217,7 +217,7 @@ func describePrevention(l *result.WorstLoss) string {
 	if len(l.Prevention) == 0 {
 		return "no setting that was tested prevents all of it"
 	}
-	return "prevented by " + format.List(l.Prevention) + ", for " + l.Subject
+	return format.List(l.Prevention) + ", for " + l.Subject
 }
 
 // summarizeWorstCase returns a line on what prevents the largest loss in the table, unless a cause and a fix follow.
@@ -230,7 +230,11 @@ func summarizeWorstCase(set *result.Set) []SummaryLine {
 	if failed := failedWorstLoss(set); loss.Found == 0 || (failed != nil && failed.Found >= loss.Found) {
 		return nil
 	}
-	return lineIfAny("Worst loss", describePrevention(loss))
+	text := describePrevention(loss)
+	if len(loss.Prevention) > 0 {
+		text = "prevented by " + text
+	}
+	return lineIfAny("Worst loss", text)
 }
 
 func describeBacklog(b *result.BacklogLoss) string {

@@ -63,7 +63,6 @@ func yearlyFindings(set *result.Set, d *result.Durability) []finding {
 	if d == result.AckedDurability {
 		slices.Reverse(all)
 	}
-	all[0].clause += ninesSuffix(set, d)
 	all[1].isMinor = true
 	switch {
 	case hasAcksZeroProducers && !hasAckedProducers:
@@ -107,15 +106,20 @@ func yearlyFindings(set *result.Set, d *result.Durability) []finding {
 // yearlyRemovalFinding reports the acknowledged records that leave the log, whether or not they were read.
 func yearlyRemovalFinding(set *result.Set) finding {
 	period := " " + set.Years.DescribePeriod()
+	nines := describePooledNines(set, result.StoredDurability)
+	if nines == "" {
+		return finding{clause: "no record is acknowledged", style: StyleWarning}
+	}
+
 	f := finding{
-		clause:  "failures remove less than one acknowledged record from the log" + period,
+		clause:  "the durability" + period + " is " + nines,
 		metrics: removalMetrics, style: StyleSuccess, chart: lossByCauseChart,
 	}
 	if m, found := set.Metric(metricname.RecordsTruncated); found && m.Mean >= 1 {
 		f.clause = "failures remove an average of " + formatCountOf(
 			m.Mean,
 			"acknowledged record",
-		) + " from the log" + period
+		) + " from the log" + period + " (" + nines + ")"
 		f.style = StyleError
 		if 2*countNonZeroRuns(m) <= set.Replications {
 			f.details = "A typical year loses none, because the average comes from rare incidents."
@@ -141,20 +145,23 @@ func yearlyUnreadLossFinding(set *result.Set) finding {
 		f.clause = "the chance that records are lost " + BeforeBeingRead + " is " + formatChance(probability) + period
 		f.style = StyleWarning
 	}
+	if nines := describePooledNines(set, result.AckedDurability); nines != "" {
+		f.clause += " (" + nines + ")"
+	}
 	return f
 }
 
-// ninesSuffix returns a durability of all topics together, in parentheses. It returns "" if that is unknown.
-func ninesSuffix(set *result.Set, d *result.Durability) string {
+// describePooledNines returns a durability of all topics together. It returns "" if that is unknown.
+func describePooledNines(set *result.Set, d *result.Durability) string {
 	m, found := set.Metric(d.Nines)
 	if !found || math.IsNaN(m.Mean) {
 		return ""
 	}
 	nines := objectives.FormatRoundedNines(m.SingleValue()) + " nines"
 	if len(topicLabels(set)) > 1 {
-		nines += " over all topics"
+		nines += " across all topics"
 	}
-	return " (" + nines + ")"
+	return nines
 }
 
 // describeYearlyDowntime returns a clause on how long partitions reject writes, or "" if they never do.

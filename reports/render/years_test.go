@@ -19,7 +19,7 @@ func TestYearlySummaryReportsPartitionDowntime(t *testing.T) {
 	lines := findingLines(&result.Set{
 		Years: &result.YearlyResult{Span: 1}, Metrics: []result.Metric{available},
 	})
-	golden.NewMessages(t).Check(t, "available half of the time", labelledLines(lines))
+	golden.NewMessages(t).Check(t, "available half of the time", labelledLines(lines[len(lines)-1:]))
 }
 
 func TestYearlyVerdictStatesWhatIsLeftOut(t *testing.T) {

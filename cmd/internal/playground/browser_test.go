@@ -140,7 +140,7 @@ func (u user) stepAndRestoreAddress() {
 	u.Open(address)
 	u.waitForRun()
 	u.WaitUntil(lost + " > 0")
-	u.expectText(".key-figures", "0 → ")
+	u.expectText(".overview", "0 → ")
 	u.checkLayout("result")
 }
 
@@ -151,7 +151,7 @@ func (u user) fixLoss() {
 	u.waitForRun()
 	u.checkMessage(".verdict.good h1")
 	u.WaitFor(`.replay-lost[data-count="0"]`)
-	u.expectText(".key-figures", " → 0")
+	u.expectText(".overview", " → 0")
 	u.expectText("#comparison", "acks: 1 → all")
 
 	u.Click("#undo")

@@ -129,7 +129,7 @@ func simulatedFailureBlocks(q *quality.Quality) (blocks []render.Block) {
 // width.
 func detectionMatrixBlocks(q *quality.Quality) []render.Block {
 	matrix := &render.Table{
-		Title: "rule", Headers: []render.ColumnHeader{{Text: "false alarms per\u00a0month"}}, IsSplitToFit: true,
+		Title: "rule", Headers: []render.ColumnHeader{{Text: "false alarms per\u00a0month"}},
 	}
 	var detected []*quality.Failure
 	for i := range q.Failures {

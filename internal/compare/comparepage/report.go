@@ -92,7 +92,7 @@ func optionBlocks(t *options.Table) (blocks []render.Block) {
 
 func optionTable(t *options.Table, rows []int) *render.Table {
 	const maxOnPhone = 4
-	table := &render.Table{IsSplitToFit: true, StaysTableOnPhone: len(rows) <= maxOnPhone}
+	table := &render.Table{StaysTableOnPhone: len(rows) <= maxOnPhone}
 	add := func(name string, indent int, cellOf func(row int) (string, render.Style)) {
 		line := render.TableRow{Name: name, IndentWidth: indent}
 		for _, i := range rows {

@@ -89,7 +89,7 @@ func checkLatencyCoversLag(set *result.Set) error {
 }
 
 var (
-	statedGroupSizes   = regex.Lazy(`(?:-hours,|between)\s+(\d+)\s+(?:to|and)\s+(\d+)\s+members`)
+	statedGroupSizes   = regex.Lazy(`\bmembers  .*\n.*  (\d+) to (\d+)  `)
 	mentionedGroupSize = regex.Lazy(`(?:but|down\s+to|stays\s+at)\s+(\d+)\s+(?:consumers?\s+can\s+handle|members?\b)`)
 )
 
