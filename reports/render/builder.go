@@ -32,8 +32,8 @@ func (d *Document) AddLeadLine(label, text string) {
 
 // AddRootCause adds the cause and the fixes of a result below the verdict.
 func (d *Document) AddRootCause(set *result.Set) {
-	causes, _ := listCauses(set)
-	d.Lead = append(d.Lead, causes)
+	causes, more := listCauses(set)
+	d.Lead = append(d.Lead, causes, more)
 }
 
 // AddKeyFigure adds a prominent number to the first screen of a page. note may be empty.

@@ -159,7 +159,8 @@ func labelOfCause(metric string) string {
 
 func isLoss(metric string) bool { return slices.Contains(result.LostRecordMetricNames, metric) }
 
-// firstMissedObjective returns the most urgent objective that a figure of source misses, or nil. source is set or its year.
+// firstMissedObjective returns the most urgent objective that a figure of source misses, or nil. source is set or its
+// year.
 func firstMissedObjective(set, source *result.Set) *result.ObjectiveResult {
 	for _, o := range objectivesByUrgency(set.Objectives) {
 		isMissed := o.Verdict == result.Fail || (source == set.Yearly && o.Verdict == result.Inconclusive)

@@ -15,8 +15,9 @@
 //
 //   - The verdict (verdict.go) and the lead chart come from a ranked list of findings (findings.go).
 //   - The tables of topics and groups (overview*.go) have the main figures.
-//   - Each other finding gets a line, followed by the notes of notes.go.
+//   - Each other finding gets a line.
 //   - The objectives (objectives.go) precede the causes and their fixes (causes.go, fix.go), which the result stores.
+//   - The notes (notes.go), the worst path of a pipeline and the warnings come last.
 //
 // waits.go shows where the time of a lag, stall or latency went, with the labels and colours of plot.StyleOfReason.
 //

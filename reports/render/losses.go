@@ -158,13 +158,18 @@ func riskFindings(set *result.Set) []finding {
 
 	atRisk, topics, isFromAcksOne := guarantee.RecordsAtRisk(set)
 	clause := "acknowledged records might be lost"
-	details := "No run lost any, but up to " + format.UpperBound(atRisk, "records") + " were at risk."
 	if isFromAcksOne {
 		clause = "producers with acks=1 can lose acknowledged records"
-		if set.Cause == nil || set.Cause.Metric != metricname.LossBoundAcked { // Otherwise a tested fix follows.
-			details += " To protect them, use acks=all with three replicas and min.insync.replicas=2."
-		}
-	} else if set.MaxOrZero(metricname.DiskUsed) >= 1 {
+	}
+
+	details := "No run lost any, but up to " + format.UpperBound(atRisk, "records") + " were at risk."
+	isOnBound := func(o result.ObjectiveResult) bool { return result.BaseName(o.Metric) == metricname.LossBoundAcked }
+	switch {
+	case slices.ContainsFunc(objectivesWithVerdict(set, result.Fail), isOnBound): // It has the figure, and gets a fix.
+		details = "No run lost any, but another timing could."
+	case isFromAcksOne:
+		details += " To protect them, use acks=all with three replicas and min.insync.replicas=2."
+	case set.MaxOrZero(metricname.DiskUsed) >= 1:
 		details += " Full disks can stop every replica of a partition, which leaves its records unreadable."
 	}
 	return []finding{{

@@ -33,6 +33,7 @@ func yearSection(set *result.Set) Section {
 		notes = append(notes, "Groups do not fail over in the yearly estimate, but wait for their own cluster.")
 	}
 	counts, _ := recordCountsTable(year)
+	counts.Title += " " + year.Years.DescribePeriod()
 	s.Blocks = append(s.Blocks, counts, durabilityTable(year),
 		NewSection("", FaintParagraph(JoinNonEmpty(notes, " "))),
 		rootCauseSection("", year))

@@ -16,19 +16,16 @@ import (
 // A lineBuilder returns any number of summary lines about one aspect of a result.
 type lineBuilder func(*result.Set) []SummaryLine
 
-// noteBuilders produce the lines that follow the findings, the most important first. Unlike a finding, such a note is
-// never the headline. Most are about a feature that only some scenarios use.
+// noteBuilders produce the lines that follow the causes, the most important first. Unlike a finding, a note is never
+// the headline. Most are about a feature that only some scenarios use.
 var noteBuilders = []lineBuilder{
-	summarizeUnknownLoss,
-	summarizeUncountedRecords,
-	summarizeStrandedGroups,
+	summarizeYearlyCauses,
+	summarizeWorstCase,
 	summarizeRolloutSteps,
 	summarizeLink,
 	summarizeWindows,
 	summarizeOperator,
 	summarizeProduceRate,
-	summarizeYearlyCauses,
-	summarizeWorstCase,
 	summarizeCommitOutage,
 	summarizeThrottling,
 	summarizeWaitsForNodes,

@@ -27,7 +27,8 @@ func listObjectives(set *result.Set) (shown OutcomeList, all Section) {
 	return shown, foldedSection("objectives", allObjectivesTitle, ObjectiveOutcomes(set, set.Objectives))
 }
 
-// ObjectiveOutcomes lists verdicts on a result, each with its interval and its basis. Those that did not pass come first.
+// ObjectiveOutcomes lists verdicts on a result, each with its interval and its basis. Those that did not pass come
+// first.
 func ObjectiveOutcomes(set *result.Set, verdicts []result.ObjectiveResult) (list OutcomeList) {
 	for _, o := range objectivesByUrgency(verdicts) {
 		item := newObjectiveOutcome(set, &o)
@@ -44,7 +45,8 @@ func ObjectiveOutcomes(set *result.Set, verdicts []result.ObjectiveResult) (list
 	return list
 }
 
-// newObjectiveOutcome returns an objective with its observed value, and with what else decides or qualifies its verdict.
+// newObjectiveOutcome returns an objective with its observed value, and with what else decides or qualifies its
+// verdict.
 func newObjectiveOutcome(set *result.Set, o *result.ObjectiveResult) Outcome {
 	evidence := PrefixIfAny("caveat: ", o.Caveat)
 	if !isDecidedByValue(o) {
@@ -101,7 +103,8 @@ func isDecidedByValue(o *result.ObjectiveResult) bool {
 	return o.Observed >= o.Limit && o.Observed > 0
 }
 
-// describeObserved returns the observed value of an objective with its unit and its scope, or "" if there is none to show.
+// describeObserved returns the observed value of an objective with its unit and its scope, or "" if there is none to
+// show.
 func describeObserved(set *result.Set, o *result.ObjectiveResult) string {
 	if !hasShownValue(o) {
 		return ""

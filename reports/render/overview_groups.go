@@ -77,5 +77,5 @@ func describeHighestLag(set *result.Set) string {
 		return ""
 	}
 	longest := plot.StyleOfReason(w.Parts.ByReason()[0].Reason)
-	return "Group " + nameInLabels(labels, "group") + " falls behind mainly while " + longest.Label + "."
+	return "The lag of " + nameInLabels(labels, "group") + " is mainly spent " + longest.Label + "."
 }

@@ -170,7 +170,7 @@ func describePeriods(set *result.Set) string {
 // describeNines returns a note on what the nines of some topics count. It is empty without a year.
 func describeNines(set *result.Set, labels []string) string {
 	const minEffect = 0.3 // in nines, a factor of 2
-	const maxTopics = 3
+	const maxTopics = 4
 	year := yearOf(set)
 	if year == nil {
 		return ""
@@ -202,10 +202,11 @@ func describeNines(set *result.Set, labels []string) string {
 		condition = "With"
 	}
 	parts, rest := splitAt(parts, maxTopics)
+	text := condition + " human errors that wipe disks, the nines would be " + format.List(parts) + "."
 	if len(rest) > 0 {
-		parts = append(parts, "would change for "+format.Count(len(rest), "more topic")+" (see --json)")
+		text += " The JSON result has " + format.Count(len(rest), "more topic") + "."
 	}
-	return condition + " human errors that wipe disks, the nines would be " + format.List(parts) + "."
+	return text
 }
 
 // describeWorstTruncation returns a note if the column of the worst case omits most of a topic's loss, because the

@@ -25,10 +25,18 @@ func regionFindings(set *result.Set) []finding {
 
 func recoveryFindings(set *result.Set) (all []finding) {
 	if m, found := set.Metric(metricname.RPOTime); found && !math.IsNaN(m.Mean) {
-		period := format.ApproximateQuantity(set.MaxOrZero(metricname.RPOTime), "s")
-		records := formatCountOf(set.MaxOrZero(metricname.RPORecords), "record")
+		rpo := format.ApproximateQuantity(set.MaxOrZero(metricname.RPOTime), "s")
+		if records := set.MaxOrZero(
+			metricname.RPORecords,
+		); formatCount(
+			records,
+		) != formatCount(
+			set.MaxOrZero(metricname.RPOAcked),
+		) {
+			rpo += " (" + formatCountOf(records, "record") + ")" // Otherwise the details have the count.
+		}
 		all = append(all, finding{
-			label: "RPO", clause: "the standby takes over with an RPO of " + period + " (" + records + ")",
+			label: "RPO", clause: "the standby takes over with an RPO of " + rpo,
 			details: describeMissingAckedRecords(set), style: StyleWarning, chart: plot.WritesLeadChart,
 			metrics: []string{metricname.RPOTime, metricname.RPORecords, metricname.RPOAcked, metricname.RPONoMirror},
 		})

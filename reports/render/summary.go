@@ -15,6 +15,7 @@ const (
 	maxTopicRows  = 8
 	maxGroupRows  = 5
 	maxFindings   = 6
+	maxNotes      = 6
 	maxObjectives = 8
 	maxCauses     = 3
 	maxWarnings   = 3
@@ -64,7 +65,7 @@ func summarize(set *result.Set, findings []finding) (d *Document, continued []Se
 		Metadata:    runMetadata(set),
 	}
 
-	lines, moreFindings := listFindings(set, unreported)
+	lines, notes, moreFindings := listFindings(set, unreported)
 	outcomes, allObjectives := listObjectives(set)
 	causes, moreCauses := listCauses(set)
 	worstPath, morePaths := listPaths(set)
@@ -73,7 +74,8 @@ func summarize(set *result.Set, findings []finding) (d *Document, continued []Se
 	d.overview = overviewSections(set, nil)
 	d.Lead = []Block{
 		NewSection("", NewSection("", lines), NewSection("", summarizeAlerts(set)), NewSection("", outcomes)),
-		NewSection("", causes, NewSection("", summarizeAssumptions(set))),
+		causes,
+		NewSection("", append(notes, summarizeAssumptions(set)...)),
 	}
 	d.Sections = []Section{worstPath, warnings}
 
@@ -85,23 +87,34 @@ func summarize(set *result.Set, findings []finding) (d *Document, continued []Se
 	return d, []Section{moreWarnings, allObjectives, allRowsSection(set), moreFindings, moreCauses, morePaths}
 }
 
-// listFindings returns the lines on the faults, and on what happened that neither the verdict nor the tables report.
-func listFindings(set *result.Set, findings []finding) (lines SummaryList, more Section) {
+// listFindings returns the lines on the faults and on what happened that neither the verdict nor the tables report, and
+// the lines of the notes.
+func listFindings(set *result.Set, findings []finding) (lines, notes SummaryList, more Section) {
 	if set.Replications == 0 {
-		return nil, more
+		return nil, nil, more
 	}
 
-	var all SummaryList
+	var rest SummaryList
+	shorten := func(all SummaryList, limit int) SummaryList {
+		first, others := splitAt(all, limit)
+		rest = append(rest, others...)
+		return append(first, lineIfAny("More", referTo(moreFindingsTitle, len(others)))...)
+	}
 	for i := range findings {
 		if f := &findings[i]; !f.isInTable {
-			all = append(all, f.summaryLine())
+			lines = append(lines, f.summaryLine())
 		}
 	}
-	shown, rest := splitAt(append(all, buildNotes(set)...), maxFindings)
+	lines = shorten(append(lines, summarizeGaps(set)...), maxFindings)
+	notes = shorten(buildNotes(set), maxNotes)
 
-	lines = slices.Concat(SummarizeTraffic(&set.About), summarizeFaults(set), shown)
-	lines = append(lines, lineIfAny("More", referTo(moreFindingsTitle, len(rest)))...)
-	return lines, foldedSection("more-findings", moreFindingsTitle, rest)
+	lines = slices.Concat(SummarizeTraffic(&set.About), summarizeFaults(set), lines)
+	return lines, notes, foldedSection("more-findings", moreFindingsTitle, rest)
+}
+
+// summarizeGaps returns the lines on what the figures leave out.
+func summarizeGaps(set *result.Set) []SummaryLine {
+	return slices.Concat(summarizeUnknownLoss(set), summarizeUncountedRecords(set), summarizeStrandedGroups(set))
 }
 
 // listWarnings sets the caveats of the summary, which may change the result, and returns the other warnings.

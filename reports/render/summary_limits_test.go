@@ -167,7 +167,8 @@ func TestNarrowTerminalLosesNoColumn(t *testing.T) {
 	var s Section
 	s.AddRows([]string{"name", "first", "second", "third"})
 	s.AddRows([]string{"row", strings.Repeat("1", 20), strings.Repeat("2", 20), strings.Repeat("3", 20)})
-	want := "name first row 11111111111111111111 name second row 22222222222222222222 name third row 33333333333333333333"
+	want := "name first row 11111111111111111111 name second row 22222222222222222222 " +
+		"name third row 33333333333333333333"
 	if got := oneLine(string(PlainText(40, s))); got != want {
 		t.Errorf("got %q", got)
 	}

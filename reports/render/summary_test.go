@@ -1,6 +1,7 @@
 package render
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -15,7 +16,7 @@ func findingLines(set *result.Set) (lines []SummaryLine) {
 	for _, f := range collectFindings(set) {
 		lines = append(lines, f.summaryLine())
 	}
-	return append(lines, buildNotes(set)...)
+	return slices.Concat(lines, summarizeGaps(set), buildNotes(set))
 }
 
 // causeLines returns the lines of the causes in the summary.

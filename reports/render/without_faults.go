@@ -50,7 +50,8 @@ func leftOutFaultsTable(set *result.Set, c *result.Cause) Section {
 }
 
 // subjectWithoutMisleadingTopic returns the subject of a cause. It removes the label if the subject counts all losses,
-// but names only the first of the topics in which they occurred. A loss counts under the topic of the record's producer.
+// but names only the first of the topics in which they occurred. A loss counts under the topic of the record's
+// producer.
 func subjectWithoutMisleadingTopic(set *result.Set, c *result.Cause) string {
 	name := result.BaseName(c.Subject)
 	topic, hasTopic := result.LabelValue(c.Subject, "topic")

@@ -309,7 +309,7 @@ func lossByCauseTable(title string, causes []result.LossByCause) *Table {
 	const minShare = 0.01
 	t := &Table{
 		Title:   title,
-		Headers: []ColumnHeader{{"incidents", 1}, {"records lost", 0}, {"95 % interval", 2}, {"share", 0}},
+		Headers: []ColumnHeader{{"incidents", 1}, {"records", 0}, {"95 % interval", 2}, {"share", 0}},
 	}
 	total := sumLosses(causes)
 	for i := range causes {

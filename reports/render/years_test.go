@@ -32,7 +32,7 @@ func TestYearlyVerdictStatesWhatIsLeftOut(t *testing.T) {
 	}}
 	v := resultReport(set).Verdict
 	golden.NewMessages(t).Check(t, "disks only",
-		v.Headline+"\n"+v.Details+"\n"+labelledLines(buildNotes(set)))
+		v.Headline+"\n"+v.Details+"\n"+labelledLines(summarizeGaps(set)))
 }
 
 func TestNinesBesideFailoverStateWhatTheyLeaveOut(t *testing.T) {
@@ -89,7 +89,7 @@ func TestYearlyDurabilityIsUnknownWithAcksZero(t *testing.T) {
 		for acks := range strings.FieldsSeq(settings) {
 			set.Guarantees = append(set.Guarantees, result.Guarantee{Kind: "copies", Settings: []string{acks}})
 		}
-		messages.Check(t, settings, verdictText(set)+"\n"+labelledLines(buildNotes(set)))
+		messages.Check(t, settings, verdictText(set)+"\n"+labelledLines(summarizeGaps(set)))
 	}
 }
 
