@@ -25,10 +25,8 @@ func (s *session) addAlertsFlag(cmd *cobra.Command) {
 func (s *session) withAlertRules(t scenarioText) scenarioText {
 	var names []string
 	for _, name := range s.alertRuleFiles {
-		folder, _ := filepath.Abs(filepath.Dir(t.name))
-		file, _ := filepath.Abs(name)
-		if relative, err := filepath.Rel(folder, file); err == nil && !filepath.IsAbs(name) {
-			name = filepath.ToSlash(relative)
+		if !filepath.IsAbs(name) {
+			name = pathRelativeToScenario(t.name, name)
 		}
 		names = append(names, name)
 		t.alertOverrides = append(t.alertOverrides, scenario.Override{

@@ -94,8 +94,7 @@ func (s *session) runAlerts(ctx context.Context, names []string, o *alertsOption
 	if err := o.validate(spec); err != nil {
 		return err
 	}
-	file, err := s.files.createOutput(o.jsonPath)
-	if err != nil {
+	if err := s.files.reserveOutputs(o.jsonPath); err != nil {
 		return err
 	}
 	if !o.quiet {
@@ -111,10 +110,8 @@ func (s *session) runAlerts(ctx context.Context, names []string, o *alertsOption
 	if err != nil {
 		return err
 	}
-	writeJSON := func(w io.Writer) error { return writeIndentedJSON(w, q) }
 	switch {
 	case o.jsonPath == "-":
-		return writeJSON(s.stdout)
 	case o.shouldEvaluateRules:
 		err = drill.WriteAlertQuality(s.stdout, q, s.terminalOptions())
 	case o.quiet:
@@ -123,7 +120,7 @@ func (s *session) runAlerts(ctx context.Context, names []string, o *alertsOption
 		_, err = io.WriteString(s.stdout, text)
 		err = errors.Join(err, drill.WriteAlertQuality(s.stderr, q, render.TerminalOptions{Width: s.outputWidth()}))
 	}
-	return errors.Join(err, file.commitWith(writeJSON))
+	return errors.Join(err, s.writeJSON(o.jsonPath, q))
 }
 
 // generateOrEvaluateRules generates alert rules for spec, or evaluates the scenario's own rules if

@@ -34,8 +34,6 @@ type auditOptions struct {
 	formats                 formatPaths
 	report                  reportFlag
 	quiet                   bool
-
-	scenarioFile, patchFile, sarifFile *outputFile
 }
 
 func (s *session) auditCommand() *cobra.Command {
@@ -107,7 +105,7 @@ type auditInput struct {
 
 	isMSK bool
 	// writePatch writes the fixes and marks the findings that they cover. It is nil for a live cluster.
-	writePatch func(*audit.Report, *outputFile) error
+	writePatch func(*audit.Report) error
 }
 
 func (s *session) runAudit(ctx context.Context, paths []string, o *auditOptions) error {
@@ -126,13 +124,13 @@ func (s *session) runAudit(ctx context.Context, paths []string, o *auditOptions)
 	if err != nil {
 		return err
 	}
-	if err := s.createAuditOutputs(o); err != nil {
+	if err := s.reserveOutputs(o.formats, o.report, o.patchPath, o.scenarioPath, o.sarifPath); err != nil {
 		return err
 	}
 	report, err := in.run(ctx, s.auditSimulator(steps, o.quiet))
 	stopSteps()
 	if ctx.Err() != nil {
-		if len(paths) > 0 && o.formats.jsonPath != "-" && o.formats.markdownPath != "-" {
+		if len(paths) > 0 && !o.formats.usesStdout() {
 			s.printUnsimulatedAudit(context.WithoutCancel(ctx), in)
 		}
 		return interruptedErrorf("interrupted; no file was written")
@@ -146,10 +144,10 @@ func (s *session) runAudit(ctx context.Context, paths []string, o *auditOptions)
 	}
 	var patchErr error
 	if o.patchPath != "" {
-		patchErr = in.writePatch(report, o.patchFile)
+		patchErr = in.writePatch(report)
 	}
-	if err := errors.Join(patchErr, o.scenarioFile.commit(in.text),
-		s.writeAudit(report.WithPaths(), o)); err != nil {
+	err = errors.Join(patchErr, s.writeBytes(o.scenarioPath, in.text), s.writeAudit(report.WithPaths(), o))
+	if err != nil {
 		return err
 	}
 	return silentExitError(
@@ -181,24 +179,6 @@ func (s *session) isAuditBrief(o *auditOptions) bool {
 
 func (s *session) isInGitHubActions() bool { return s.getenv("GITHUB_ACTIONS") == "true" }
 
-// createAuditOutputs creates all output files, so that an unwritable path is reported early.
-func (s *session) createAuditOutputs(o *auditOptions) error {
-	err := o.formats.createFiles(s)
-	create := func(path string) (f *outputFile) {
-		if err == nil {
-			f, err = s.files.createOutput(path)
-		}
-		return f
-	}
-	o.patchFile = create(o.patchPath)
-	o.scenarioFile = create(o.scenarioPath)
-	o.sarifFile = create(o.sarifPath)
-	if err != nil {
-		return err
-	}
-	return o.report.createFile(s)
-}
-
 func (s *session) writeAudit(r *audit.Report, o *auditOptions) error {
 	page := auditpage.Report(r)
 	err := s.writeFormats(o.formats, formatWriters{
@@ -210,12 +190,12 @@ func (s *session) writeAudit(r *audit.Report, o *auditOptions) error {
 	})
 	if s.isInGitHubActions() {
 		log := s.stdout
-		if o.formats.jsonPath == "-" || o.formats.markdownPath == "-" { // GitHub also reads commands from stderr.
+		if o.formats.usesStdout() { // GitHub also reads commands from stderr.
 			log = s.stderr
 		}
 		err = errors.Join(err, auditpage.WriteAuditAnnotations(verbatimWriter{log}, r))
 	}
-	err = errors.Join(err, o.sarifFile.commitWith(func(w io.Writer) error {
+	err = errors.Join(err, s.writeFile(o.sarifPath, func(w io.Writer) error {
 		return auditpage.WriteAuditSARIF(w, r)
 	}))
 	return errors.Join(err, o.report.write(s, o.quiet, page.WriteHTML))

@@ -26,7 +26,7 @@ func (s *session) auditInputFromFiles(
 	}
 	project.IsBrief = s.isAuditBrief(o)
 	in := &auditInput{run: project.Run}
-	in.writePatch = func(r *audit.Report, out *outputFile) error { return s.writePatch(ctx, project, r, out) }
+	in.writePatch = func(r *audit.Report) error { return s.writePatch(ctx, project, r, o.patchPath) }
 	if first := project.Targets[0]; first.Err == nil && first.Kind == environment.Production {
 		in.setup = first.Setup
 		in.isMSK = first.Draft.Cluster.Format == inventory.FormatMSK

@@ -13,7 +13,7 @@ import (
 )
 
 // writePatch writes the fixes as a diff, and prints how to apply it.
-func (s *session) writePatch(ctx context.Context, project *loadedProject, r *audit.Report, out *outputFile) error {
+func (s *session) writePatch(ctx context.Context, project *loadedProject, r *audit.Report, path string) error {
 	edited, err := project.Patch(ctx, r)
 	if err != nil {
 		return err
@@ -22,22 +22,22 @@ func (s *session) writePatch(ctx context.Context, project *loadedProject, r *aud
 	r = r.WithPaths()
 
 	command := "git apply "
-	name := out.displayName
+	name := path
 	if folder := patchFolder(project.tree.Given); folder != "" {
 		inFolder := func(path string) string { return pathRelativeToScenario(filepath.Join(folder, "patch"), path) }
 		edited, command, name = edited.Renamed(inFolder), "git -C "+result.ShellQuote(folder)+" apply ", inFolder(name)
 	}
 	diff, needsUnidiffZero := edited.Diff()
-	if err := out.commit(diff); err != nil {
+	if err := s.writeBytes(path, diff); err != nil {
 		return err
 	}
 	if needsUnidiffZero {
 		command += "--unidiff-zero "
 	}
 	if len(diff) == 0 {
-		s.logWrapped("", out.displayName+" is empty.")
+		s.logWrapped("", path+" is empty.")
 	} else {
-		s.logf("Wrote %s. To apply it, run:\n  %s%s", out.displayName, command, result.ShellQuote(name))
+		s.logf("Wrote %s. To apply it, run:\n  %s%s", path, command, result.ShellQuote(name))
 	}
 	for _, text := range r.PatchAdvice {
 		s.logWrapped("", text)
@@ -52,10 +52,7 @@ func patchFolder(paths []string) string {
 	if !slices.ContainsFunc(paths, func(name string) bool { return !filepath.IsLocal(name) }) {
 		return ""
 	}
-	folder, err := filepath.Abs(paths[0])
-	if err != nil {
-		return ""
-	}
+	folder := absolutePath(paths[0])
 	if info, err := os.Stat(folder); err != nil || !info.IsDir() {
 		folder = filepath.Dir(folder)
 	}

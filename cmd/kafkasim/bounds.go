@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"errors"
-	"io"
 	"maps"
 	"path/filepath"
 	"slices"
@@ -65,8 +64,7 @@ func (s *session) runBounds(ctx context.Context, names []string, o *boundsOption
 	if err != nil {
 		return err
 	}
-	file, err := s.files.createOutput(o.jsonPath)
-	if err != nil {
+	if err := s.files.reserveOutputs(o.jsonPath); err != nil {
 		return err
 	}
 	var search *worstcase.Outcome
@@ -76,10 +74,8 @@ func (s *session) runBounds(ctx context.Context, names []string, o *boundsOption
 		}
 	}
 	report := bounds.Compute(specs[0], search)
-	if o.jsonPath == "-" {
-		err = s.printJSON(report)
-	} else {
-		err = file.commitWith(func(w io.Writer) error { return writeIndentedJSON(w, report) })
+	err = s.writeJSON(o.jsonPath, report)
+	if o.jsonPath != "-" {
 		err = errors.Join(err, s.print(report.Text(s.outputWidth(), o.isFull)))
 	}
 	if o.folder != "" {

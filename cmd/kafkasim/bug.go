@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/sim/bug"
+	"github.com/kafkasim/kafkasim/sim/lists"
 )
 
 // reportBug prints a one-line summary of an internal kafkasim error and the command that reproduces
@@ -31,9 +32,13 @@ func formatCommandLine(args []string) string {
 			flag = name + "="
 			arg = value
 		}
-		words = append(words, result.ShellQuote(flag+maskSecrets(arg)))
+		words = append(words, flag+maskSecrets(arg))
 	}
-	return strings.Join(words, " ")
+	return shellCommand(words)
+}
+
+func shellCommand(words []string) string {
+	return strings.Join(lists.Map(words, result.ShellQuote), " ")
 }
 
 // maskSecrets hides the credentials in a URL, and the value of an override that sets a secret.

@@ -1,11 +1,9 @@
 package main
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"path/filepath"
 	"runtime"
@@ -123,11 +121,8 @@ func (s *session) runCalibrate(ctx context.Context, o *calibrateFlags) error {
 	if err != nil {
 		return err
 	}
-	outputs := map[string]*outputFile{}
-	for _, path := range []string{o.profilePath, o.plotPath, o.jsonPath} {
-		if outputs[path], err = s.files.createOutput(path); err != nil {
-			return err
-		}
+	if err := s.files.reserveOutputs(o.profilePath, o.plotPath, o.jsonPath); err != nil {
+		return err
 	}
 	options := profileFitOptions(base.Hardware, s.simulate, o.seed, o.parallelism, o.kafkaImage)
 	var measured []calibrate.Measurement
@@ -137,8 +132,7 @@ func (s *session) runCalibrate(ctx context.Context, o *calibrateFlags) error {
 		}
 		// Save the measurement before fitting, so that a failed fit can be repeated without
 		// measuring again.
-		err := outputs[o.jsonPath].commitWith(func(w io.Writer) error { return measured[0].WriteJSON(w) })
-		if err != nil {
+		if err := s.writeFile(o.jsonPath, measured[0].WriteJSON); err != nil {
 			return err
 		}
 	}
@@ -158,7 +152,7 @@ func (s *session) runCalibrate(ctx context.Context, o *calibrateFlags) error {
 	if err != nil {
 		return fmt.Errorf("calibration: %w", err)
 	}
-	return s.writeProfile(p, o, outputs)
+	return s.writeProfile(p, o)
 }
 
 // profileToRefit returns the hardware profile to fit again if paths names exactly one YAML file.
@@ -224,29 +218,21 @@ func profileFitOptions(
 
 // writeProfile writes the hardware profile in every requested format. If one output fails, the
 // remaining outputs are still written.
-func (s *session) writeProfile(p *calibrate.Profile, o *calibrateFlags, outputs map[string]*outputFile) error {
-	var profile, summary bytes.Buffer
-	if err := errors.Join(p.Write(&profile), p.WriteText(&summary)); err != nil {
-		return err
+func (s *session) writeProfile(p *calibrate.Profile, o *calibrateFlags) error {
+	err := s.writeAtOnce(o.profilePath, p.Write)
+	if o.plotPath != "" {
+		err = errors.Join(err, s.writeFigure(o.plotPath, p.Plot()))
 	}
-	var writeErrs []error
-	writeErrs = append(writeErrs,
-		outputs[o.profilePath].commitWith(p.Write),
-		outputs[o.plotPath].commitWith(func(w io.Writer) error {
-			if strings.HasSuffix(o.plotPath, ".png") {
-				return p.Plot().WritePNG(w)
-			}
-			return p.Plot().WriteSVG(w)
-		}))
-	output := summary.Bytes()
-	if o.profilePath == "-" {
-		output = profile.Bytes()
-		if !o.quiet {
-			s.logf("%s", strings.TrimRight(summary.String(), "\n"))
-		}
+	if o.profilePath != "-" {
+		return errors.Join(err, s.writeAtOnce("-", p.WriteText))
 	}
-	_, err := s.stdout.Write(output)
-	return errors.Join(append(writeErrs, err)...)
+
+	var summary strings.Builder
+	err = errors.Join(err, p.WriteText(&summary))
+	if !o.quiet {
+		s.logf("%s", strings.TrimRight(summary.String(), "\n"))
+	}
+	return err
 }
 
 // loadProfile reads the hardware profile from the named file, or falls back to the built-in profile

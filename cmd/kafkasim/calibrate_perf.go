@@ -30,18 +30,14 @@ func (s *session) calibrateFromPerfTest(ctx context.Context, o *calibrateFlags, 
 	if err != nil {
 		return &exitError{exitInvalidInput, fmt.Errorf("%s: %w", o.perfTestPath, err)}
 	}
-	output, err := s.files.createOutput(o.profilePath)
-	if err != nil {
+	if err := s.files.reserveOutputs(o.profilePath); err != nil {
 		return err
 	}
 	fit, err := perftest.Fit(ctx, specs[0], summary)
 	if err != nil {
 		return &exitError{exitInvalidInput, err}
 	}
-	if o.profilePath == "-" {
-		return fit.WriteProfile(s.stdout)
-	}
-	if err := output.commitWith(fit.WriteProfile); err != nil {
+	if err := s.writeFile(o.profilePath, fit.WriteProfile); err != nil || o.profilePath == "-" {
 		return err
 	}
 	next := "To use the profile, add --set cluster.hardware=" + o.profilePath

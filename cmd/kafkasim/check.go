@@ -146,15 +146,18 @@ func (s *session) runCheck(ctx context.Context, names []string, o *checkOptions)
 			format.Count(skippedFiles, "other YAML file")+" skipped (no top-level scenario key)")
 	}
 	candidates, invalid, problems := parseCheckedScenarios(texts)
-	out, err := s.createCheckOutputs(o)
-	if err != nil {
+	outputs := []string{o.junitPath, o.summaryPath}
+	if o.updateBaseline {
+		outputs = slices.Insert(outputs, 0, o.baselinePath)
+	}
+	if err := s.files.reserveOutputs(outputs...); err != nil {
 		return err
 	}
 	if len(invalid) > 0 {
 		report.Scenarios = invalid
 		report.Notes = append(report.Notes, "Nothing was run. Fix the errors first.")
 		s.logProblems(problems)
-		return errors.Join(s.writeCheckReport(report, out), silentExitError(report.ExitCode()))
+		return errors.Join(s.writeCheckReport(report, o), silentExitError(report.ExitCode()))
 	}
 	removed, err := s.matchBaseline(baseline, o, names, candidates)
 	if err != nil {
@@ -167,13 +170,13 @@ func (s *session) runCheck(ctx context.Context, names []string, o *checkOptions)
 			s.files.setResultPartial(true)
 			report.Notes = append(report.Notes, fmt.Sprintf("Interrupted after checking %d of %s.",
 				len(report.Scenarios), format.Count(len(candidates), "scenario")))
-			return errors.Join(s.writeCheckReport(report, out), err)
+			return errors.Join(s.writeCheckReport(report, o), err)
 		}
 		return err
 	}
 	reportOnLinkedScenarios(report, baseline, texts, candidates)
 	if o.updateBaseline {
-		return s.updateBaseline(removed.NamesToDrop, entries, o, report, out)
+		return s.updateBaseline(removed.NamesToDrop, entries, o, report)
 	}
 	removed.AddToReport(report)
 	if o.baselinePath != "" && report.CountScenariosInState(gate.StateRegressed) > 0 {
@@ -183,7 +186,7 @@ func (s *session) runCheck(ctx context.Context, names []string, o *checkOptions)
 		report.Notes = append(report.Notes,
 			"Only guarantees were compared, and the capacity calculated. Nines, stalls and lag were not simulated.")
 	}
-	return errors.Join(s.writeCheckReport(report, out), silentExitError(report.ExitCode()))
+	return errors.Join(s.writeCheckReport(report, o), silentExitError(report.ExitCode()))
 }
 
 // parseCheckedScenarios parses the scenario texts and returns the valid scenarios as candidates.
@@ -276,29 +279,12 @@ func (s *session) simulateForCheck(ctx context.Context, run check.Simulation, o 
 	return r.Set, nil
 }
 
-// checkOutputs holds the output files of `kafkasim check`, which are created before the simulation
-// starts. A file is nil if it was not requested.
-type checkOutputs struct{ baselineFile, junitFile, summaryFile *outputFile }
-
-func (s *session) createCheckOutputs(o *checkOptions) (out checkOutputs, err error) {
-	if o.updateBaseline {
-		if out.baselineFile, err = s.files.createOutput(o.baselinePath); err != nil {
-			return out, err
-		}
-	}
-	if out.junitFile, err = s.files.createOutput(o.junitPath); err != nil {
-		return out, err
-	}
-	out.summaryFile, err = s.files.createOutput(o.summaryPath)
-	return out, err
-}
-
 // writeCheckReport writes the report to stdout and to the requested files. Under GitHub Actions it
 // also prints annotations.
-func (s *session) writeCheckReport(r *gate.Report, out checkOutputs) error {
+func (s *session) writeCheckReport(r *gate.Report, o *checkOptions) error {
 	writeErr := errors.Join(
-		out.junitFile.commitWith(func(w io.Writer) error { return checkpage.WriteJUnit(w, r) }),
-		out.summaryFile.commitWith(func(w io.Writer) error { return checkpage.WriteCheckMarkdown(w, r) }),
+		s.writeFile(o.junitPath, func(w io.Writer) error { return checkpage.WriteJUnit(w, r) }),
+		s.writeFile(o.summaryPath, func(w io.Writer) error { return checkpage.WriteCheckMarkdown(w, r) }),
 	)
 	if s.isInGitHubActions() {
 		writeErr = errors.Join(writeErr, checkpage.WriteGitHubAnnotations(verbatimWriter{s.stdout}, r))
@@ -312,25 +298,25 @@ func (s *session) writeCheckReport(r *gate.Report, out checkOutputs) error {
 // and then writes the check report. It rereads the file under a lock, because another `kafkasim
 // check` process may have changed the file in the meantime.
 func (s *session) updateBaseline(
-	removed []string,
-	entries []gate.BaselineEntry,
-	o *checkOptions,
-	report *gate.Report,
-	out checkOutputs,
+	removed []string, entries []gate.BaselineEntry, o *checkOptions, report *gate.Report,
 ) error {
 	if slices.ContainsFunc(entries, func(e gate.BaselineEntry) bool { return e.Name == "" }) {
 		report.Notes = append(report.Notes,
 			o.baselinePath+" was not written because the simulation has not finished.")
-		return errors.Join(s.writeCheckReport(report, out), silentExitError(report.ExitCode()))
+		return errors.Join(s.writeCheckReport(report, o), silentExitError(report.ExitCode()))
+	}
+	file, err := s.files.takeOutput(o.baselinePath)
+	if err != nil {
+		return err
 	}
 	var next *gate.Baseline
-	if err := out.baselineFile.withLock(func() error {
+	if err := file.withLock(func() error {
 		current, err := s.readBaseline(o.baselinePath, true)
 		if err != nil {
 			return err
 		}
 		next = check.MergeBaseline(current, removed, entries)
-		return out.baselineFile.commitWith(next.Write)
+		return file.commitWith(next.Write)
 	}); err != nil {
 		return err
 	}
@@ -341,5 +327,5 @@ func (s *session) updateBaseline(
 		note += " Removed because they were deleted or renamed: " + strings.Join(removed, ", ")
 	}
 	report.Notes = append(report.Notes, note)
-	return s.writeCheckReport(report, out)
+	return s.writeCheckReport(report, o)
 }

@@ -248,7 +248,7 @@ func (s *session) compareFiles(ctx context.Context, names []string, o *compareOp
 }
 
 func (o *compareOptions) createOutputs(s *session) error {
-	return errors.Join(o.createFiles(s), o.measuredDayOptions.report.createFile(s))
+	return s.reserveOutputs(o.formatPaths, o.measuredDayOptions.report)
 }
 
 func (o *compareOptions) writeOutputs(

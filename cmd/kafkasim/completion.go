@@ -15,14 +15,11 @@ import (
 // it also completes embedded scenario names and file names.
 func (s *session) registerCompletions(root *cobra.Command) {
 	for _, c := range root.Commands() {
+		// Registering fails only if the command lacks the flag.
 		for _, flag := range []string{"set", "set-a", "set-b"} {
-			if c.Flags().Lookup(flag) != nil {
-				registerFlagCompletion(c, flag, s.completeOverridePaths)
-			}
+			_ = c.RegisterFlagCompletionFunc(flag, s.completeOverridePaths)
 		}
-		if c.Flags().Lookup("metric") != nil {
-			registerFlagCompletion(c, "metric", completeMetrics)
-		}
+		_ = c.RegisterFlagCompletionFunc("metric", completeMetrics)
 		switch {
 		case strings.Contains(c.Use, "FILE|NAME"), c.Name() == "compare":
 			// The default directive makes the shell complete file names as well.
@@ -37,14 +34,6 @@ func completeScenarioNames(directive cobra.ShellCompDirective) cobra.CompletionF
 	return func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 		names := lists.Map(scenarios.Embedded(), func(e scenarios.EmbeddedScenario) string { return e.Name })
 		return names, directive
-	}
-}
-
-// registerFlagCompletion registers shell completion for the value of a flag. It panics if the flag
-// does not exist.
-func registerFlagCompletion(cmd *cobra.Command, name string, complete cobra.CompletionFunc) {
-	if err := cmd.RegisterFlagCompletionFunc(name, complete); err != nil {
-		panic("kafkasim: " + err.Error())
 	}
 }
 

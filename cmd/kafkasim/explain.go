@@ -17,10 +17,9 @@ import (
 // replayOptions holds the flags of `kafkasim run` that replay one replication in detail: --trace,
 // --explain and --run.
 type replayOptions struct {
-	traceFile        *outputFile // nil if no trace is requested
-	tracePath        string      // output file for --trace; "" if no trace is requested
-	metricsToExplain string      // value of --explain; "" if the flag is not set
-	runNumber        int         // counted from 1; 0 selects the run with the longest wait or the first loss
+	tracePath        string // output file for --trace; "" if no trace is requested
+	metricsToExplain string // value of --explain; "" if the flag is not set
+	runNumber        int    // counted from 1; 0 selects the run with the longest wait or the first loss
 }
 
 // addFlags registers --trace, --explain and --run on cmd.
@@ -44,8 +43,6 @@ func (o *replayOptions) isRequested() bool { return o.tracePath != "" || o.metri
 // or the output formats.
 func (o *replayOptions) validate(disk *folder.Root, names []string, formats formatPaths) error {
 	switch {
-	case o.tracePath != "" && len(names) > 1:
-		return usageErrorf("--trace supports only one scenario; run them one at a time")
 	case o.metricsToExplain != "" && formats.jsonPath == "-":
 		return usageErrorf("--explain and --json - cannot both write to stdout; use --json FILE")
 	case o.metricsToExplain != "" && formats.markdownPath == "-":
@@ -83,30 +80,30 @@ func (s *session) explainAndTrace(ctx context.Context, replayer *replay.Replayer
 			return err
 		}
 	}
-	if o.replayFlags.traceFile == nil {
+	if o.replayFlags.tracePath == "" {
 		return nil
 	}
 	events, err := replayer.EventLogForTrace(ctx, o.replayFlags.replayRequest())
 	if err != nil || events == nil {
 		return err
 	}
-	return s.writeTrace(events, o.replayFlags.traceFile, o.quiet)
+	return s.writeTrace(events, o.replayFlags.tracePath, o.quiet)
 }
 
-// writeTrace writes eventLog to file as a Perfetto trace. Unless quiet is set, it reports the
+// writeTrace writes eventLog as a Perfetto trace. Unless quiet is set, it reports the
 // number of events and the size.
-func (s *session) writeTrace(eventLog *eventlog.Log, file *outputFile, quiet bool) error {
+func (s *session) writeTrace(eventLog *eventlog.Log, path string, quiet bool) error {
 	var text bytes.Buffer
 	events, err := trace.Write(&text, eventLog)
 	if err != nil {
 		return err
 	}
-	if err := file.commit(text.Bytes()); err != nil {
+	if err := s.writeBytes(path, text.Bytes()); err != nil {
 		return err
 	}
 	if !quiet {
 		s.logf("trace of run %d: %s events, %s in %s; open it at ui.perfetto.dev", eventLog.RunIndex+1,
-			format.Number(float64(events)), format.Bytes(float64(text.Len())), file.displayName)
+			format.Number(float64(events)), format.Bytes(float64(text.Len())), path)
 		if eventLog.Incomplete {
 			s.logf("the trace is incomplete: the run exceeded the event limit, so the traffic at its end is missing")
 		}

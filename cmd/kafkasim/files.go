@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -37,11 +38,13 @@ type fileManager struct {
 	protectedFiles   []protectedFile
 	createdDirs      []string   // each before its subdirectories
 	stdStreams       []*os.File // files behind stdout and stderr
-	isResultPartial  bool       // true if the output files hold an incomplete result, as after an interrupt
+	// isResultPartial is true if the files that are committed from now on hold an incomplete result. Such a file never
+	// replaces a non-empty file; it is saved next to it under a ".partial" name.
+	isResultPartial atomic.Bool
 	// skipSync disables fsync after an interrupt, when the user is waiting for the program to exit.
 	// The operating system flushes the files shortly afterwards; a power failure before then may
 	// lose a file.
-	skipSync bool
+	skipSync atomic.Bool
 }
 
 // A protectedFile is a file that no output may overwrite, with the reason to show in the error
@@ -152,27 +155,7 @@ func fileTooLargeError(prefix string, maxBytes int64) error {
 	return &exitError{exitInvalidInput, fmt.Errorf("%s; the limit is %d MiB", prefix, maxBytes>>20)}
 }
 
-// disableSync makes later commits skip fsync, so that the program can exit quickly.
-func (m *fileManager) disableSync() {
-	m.mutex.Lock()
-	defer m.mutex.Unlock()
-	m.skipSync = true
-}
-
-// shouldSync reports whether a commit should wait for fsync.
-func (m *fileManager) shouldSync() bool {
-	m.mutex.Lock()
-	defer m.mutex.Unlock()
-	return !m.skipSync
-}
-
-// setResultPartial sets whether files committed from now on hold an incomplete result. Such a file never
-// replaces a non-empty file; it is saved next to it under a ".partial" name.
-func (m *fileManager) setResultPartial(partial bool) {
-	m.mutex.Lock()
-	defer m.mutex.Unlock()
-	m.isResultPartial = partial
-}
+func (m *fileManager) setResultPartial(isPartial bool) { m.isResultPartial.Store(isPartial) }
 
 // An outputFile is a file that is being written and has not been committed yet.
 type outputFile struct {
@@ -182,14 +165,42 @@ type outputFile struct {
 	handle           *os.File
 	isWrittenInPlace bool // true for a device, pipe or append-only file, which needs no temporary file
 	isStdStream      bool // true if the file is stdout or stderr, which must stay open
+	isReserved       bool // true from reserveOutputs until takeOutput
 }
 
-// createOutput opens an output file for path. Call it before a long simulation, so that an unwritable
-// path is reported early. It returns nil if path is empty or "-" (stdout).
-func (m *fileManager) createOutput(path string) (*outputFile, error) {
-	if path == "" || path == "-" {
-		return nil, nil //nolint:nilnil // nil means that the path names no file
+// reserveOutputs opens output files before a long simulation, so that an unwritable path is reported early. It skips
+// "" (not requested) and "-" (stdout).
+func (m *fileManager) reserveOutputs(paths ...string) error {
+	for _, path := range paths {
+		if path == "" || path == "-" {
+			continue
+		}
+		f, err := m.createOutput(path)
+		if err != nil {
+			return err
+		}
+		m.mutex.Lock()
+		f.isReserved = true
+		m.mutex.Unlock()
 	}
+	return nil
+}
+
+// takeOutput returns the file that is reserved for path, or else creates one.
+func (m *fileManager) takeOutput(path string) (*outputFile, error) {
+	m.mutex.Lock()
+	for f := range m.uncommittedFiles {
+		if f.isReserved && f.displayName == path {
+			f.isReserved = false
+			m.mutex.Unlock()
+			return f, nil
+		}
+	}
+	m.mutex.Unlock()
+	return m.createOutput(path)
+}
+
+func (m *fileManager) createOutput(path string) (*outputFile, error) {
 	if m.root != nil {
 		return nil, errReadOnly
 	}
@@ -331,21 +342,19 @@ func (m *fileManager) isUncommittedOutput(path string) bool {
 }
 
 // commit writes content and moves the file to its final path.
-func (f *outputFile) commit(content []byte) error {
-	return f.commitWith(func(w io.Writer) error {
+func (f *outputFile) commit(content []byte) error { return f.commitWith(writerOf(content)) }
+
+func writerOf(content []byte) func(io.Writer) error {
+	return func(w io.Writer) error {
 		_, err := w.Write(content)
 		return err
-	})
+	}
 }
 
-// commitWith calls write to produce the content, then moves the file to its final path. It does
-// nothing if f is nil, which means that the output was not requested.
+// commitWith calls write to produce the content, then moves the file to its final path.
 func (f *outputFile) commitWith(write func(w io.Writer) error) error {
-	if f == nil {
-		return nil
-	}
 	err := write(f.handle)
-	if err == nil && f.manager.shouldSync() && !f.isWrittenInPlace {
+	if err == nil && !f.manager.skipSync.Load() && !f.isWrittenInPlace {
 		err = f.handle.Sync()
 	}
 	f.manager.mutex.Lock()
@@ -374,7 +383,7 @@ func (f *outputFile) commitWith(write func(w io.Writer) error) error {
 // instead if the target is a non-empty file.
 func (f *outputFile) moveIntoPlace() error {
 	originalName := f.displayName
-	if info, err := os.Stat(f.targetPath); err == nil && info.Size() > 0 && f.manager.isResultPartial {
+	if info, err := os.Stat(f.targetPath); err == nil && info.Size() > 0 && f.manager.isResultPartial.Load() {
 		f.displayName = partialResultPath(f.displayName)
 		f.targetPath = partialResultPath(f.targetPath)
 	}

@@ -147,9 +147,7 @@ func displayPaths(paths []string) (names []string) {
 func (s *session) readAuditConfig(config *auditconfig.Config, paths []string) error {
 	names := []string{auditconfig.FileName}
 	for _, given := range paths {
-		if name := path.Join(given, auditconfig.FileName); !slices.Contains(names, name) {
-			names = append(names, name)
-		}
+		names = lists.AppendNew(names, path.Join(given, auditconfig.FileName))
 	}
 	for _, name := range names {
 		if info, err := s.files.root.Lstat(name); err != nil || !info.Mode().IsRegular() {
@@ -273,14 +271,8 @@ func describeDecisiveGuesses(spec *scenario.Spec) (messages []initMessage) {
 
 // splitUrgentNotes separates the notes on durability and on likely mistakes from the others.
 func splitUrgentNotes(notes []inventory.Note) (urgent, others []inventory.Note) {
-	for _, n := range notes {
-		if n.AffectsDurability || n.NeedsAction {
-			urgent = append(urgent, n)
-		} else {
-			others = append(others, n)
-		}
-	}
-	return urgent, others
+	isUrgent := func(n inventory.Note) bool { return n.AffectsDurability || n.NeedsAction }
+	return lists.Filter(notes, isUrgent), slices.DeleteFunc(slices.Clone(notes), isUrgent)
 }
 
 // describeNotes returns a warning for each note.
@@ -310,15 +302,8 @@ func foldNotes(notes []inventory.Note) (messages []initMessage) {
 // pathRelativeToScenario returns path relative to the directory of the scenario file target, or an
 // absolute path if that is not possible.
 func pathRelativeToScenario(target, path string) string {
-	absolute, err := filepath.Abs(path)
-	if err != nil {
-		return path
-	}
-	folder, err := filepath.Abs(filepath.Dir(target))
-	if err != nil {
-		return path
-	}
-	if relative, err := filepath.Rel(folder, absolute); err == nil {
+	absolute := absolutePath(path)
+	if relative, err := filepath.Rel(absolutePath(filepath.Dir(target)), absolute); err == nil {
 		return filepath.ToSlash(relative)
 	}
 	return absolute

@@ -69,7 +69,7 @@ func (s *session) executeUntilInterrupted(ctx context.Context, args []string) in
 		}
 	}
 	echoEnd := time.Now().Add(s.signalEchoPeriod)
-	s.files.disableSync()
+	s.files.skipSync.Store(true)
 	cancel()
 	// Scanning a large heap can take as long as writing the partial results. GOMEMLIMIT still applies.
 	defer debug.SetGCPercent(debug.SetGCPercent(-1))

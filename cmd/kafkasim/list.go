@@ -37,7 +37,7 @@ func (s *session) listCommand() *cobra.Command {
 		RunE: func(*cobra.Command, []string) error {
 			all := embeddedScenarios()
 			if asJSON {
-				return s.printJSON(all)
+				return s.writeJSON("-", all)
 			}
 			if showAll {
 				return s.print(formatScenarioList(all, s.outputWidth()))

@@ -96,7 +96,7 @@ func (s *session) measureScenario(ctx context.Context, name string, o measureOpt
 		return err
 	}
 	spec := specs[0]
-	if err := o.formats.createFilesAndReport(s, &o.report); err != nil {
+	if err := s.reserveOutputs(o.formats, o.report); err != nil {
 		return err
 	}
 	kafka := realKafkaOptions{

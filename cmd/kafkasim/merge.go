@@ -46,7 +46,7 @@ func (s *session) mergeCommand() *cobra.Command {
 // runMerge merges the partial results written by `kafkasim run --part` into one result, and reports
 // it in the same formats as `kafkasim run`.
 func (s *session) runMerge(ctx context.Context, names []string, o *runOptions) error {
-	if err := o.openMetricsOutput.validate(1); err != nil {
+	if err := o.openMetricsOutput.validate(); err != nil {
 		return err
 	}
 	parts, err := s.readPartialResults(names)

@@ -38,7 +38,7 @@ func (s *session) metricsCommand() *cobra.Command {
 				return usageErrorf("no metric has %q in its name; `kafkasim metrics` lists them all", text)
 			}
 			if asJSON {
-				return s.printJSON(all)
+				return s.writeJSON("-", all)
 			}
 			_, err := s.stdout.Write(formatMetricList(all, s.outputWidth()))
 			return err

@@ -81,9 +81,15 @@ func (w *stickyErrorWriter) firstError() error {
 	return w.err
 }
 
-// writeFile atomically writes the file at path with the output of content.
+// writeFile writes an output: atomically to a file, to stdout if path is "-", or not at all if it is "".
 func (s *session) writeFile(path string, content func(io.Writer) error) error {
-	f, err := s.files.createOutput(path)
+	switch path {
+	case "":
+		return nil
+	case "-":
+		return content(s.stdout)
+	}
+	f, err := s.files.takeOutput(path)
 	if err != nil {
 		return err
 	}
@@ -91,11 +97,7 @@ func (s *session) writeFile(path string, content func(io.Writer) error) error {
 }
 
 func (s *session) writeBytes(path string, content []byte) error {
-	f, err := s.files.createOutput(path)
-	if err != nil {
-		return err
-	}
-	return f.commit(content)
+	return s.writeFile(path, writerOf(content))
 }
 
 // sanitizeFileName turns a scenario or metric name into a portable file name. Every character other

@@ -13,10 +13,7 @@ import (
 
 // formatPaths holds the values of --json and --markdown. Each is a file, "-" for stdout, or "" if
 // the format was not requested.
-type formatPaths struct {
-	jsonPath, markdownPath string
-	jsonFile, markdownFile *outputFile // nil unless the path names a file
-}
+type formatPaths struct{ jsonPath, markdownPath string }
 
 // addFlags registers --json and --markdown. The subject names their content, as in "the result".
 func (o *formatPaths) addFlags(cmd *cobra.Command, subject string) {
@@ -25,23 +22,17 @@ func (o *formatPaths) addFlags(cmd *cobra.Command, subject string) {
 	flags.StringVar(&o.markdownPath, "markdown", "", "write "+subject+" as Markdown to `FILE` (- for stdout)")
 }
 
-func (o *formatPaths) createFiles(s *session) (err error) {
-	if o.jsonPath == "-" && o.markdownPath == "-" {
-		return usageErrorf("--json and --markdown cannot both write to stdout; give one of them a file name")
-	}
-	if o.jsonFile, err = s.files.createOutput(o.jsonPath); err != nil {
-		return err
-	}
-	o.markdownFile, err = s.files.createOutput(o.markdownPath)
-	return err
-}
+func (o *formatPaths) usesStdout() bool { return o.jsonPath == "-" || o.markdownPath == "-" }
 
-// createFilesAndReport also creates the file of --report.
-func (o *formatPaths) createFilesAndReport(s *session, report *reportFlag) error {
-	if err := o.createFiles(s); err != nil {
-		return err
+// reserveOutputs is fileManager.reserveOutputs for the formats, the report and further files.
+func (s *session) reserveOutputs(o formatPaths, report reportFlag, others ...string) error {
+	switch {
+	case o.jsonPath == "-" && o.markdownPath == "-":
+		return usageErrorf("--json and --markdown cannot both write to stdout; give one of them a file name")
+	case report.path == "-":
+		return usageErrorf("--report cannot write to stdout; use --report FILE")
 	}
-	return report.createFile(s)
+	return s.files.reserveOutputs(append([]string{o.jsonPath, o.markdownPath, report.path}, others...)...)
 }
 
 // formatWriters holds one function for each output format of a result.
@@ -53,37 +44,27 @@ type formatWriters struct {
 // writeFormats writes the requested files and prints the table, unless another format was
 // directed to stdout. If one output fails, the remaining outputs are still written.
 func (s *session) writeFormats(o formatPaths, f formatWriters) error {
-	var writeErr error
-	printTable := true
-	for _, format := range []struct {
-		path  string
-		file  *outputFile
-		write func(io.Writer) error
-	}{{o.jsonPath, o.jsonFile, f.writeJSON}, {o.markdownPath, o.markdownFile, f.writeMarkdown}} {
-		if format.path == "" {
-			continue
-		}
-		var text bytes.Buffer
-		if err := format.write(&text); err != nil {
-			return err
-		}
-		if format.file != nil {
-			writeErr = errors.Join(writeErr, format.file.commit(text.Bytes()))
-			continue
-		}
-		printTable = false
-		_, err := s.stdout.Write(text.Bytes())
-		writeErr = errors.Join(writeErr, err)
-	}
-	if !printTable {
-		return writeErr
-	}
-	var text bytes.Buffer
-	if err := f.writeTable(&text, s.terminalOptions()); err != nil {
+	err := errors.Join(s.writeAtOnce(o.jsonPath, f.writeJSON), s.writeAtOnce(o.markdownPath, f.writeMarkdown))
+	if o.usesStdout() {
 		return err
 	}
-	_, err := s.stdout.Write(text.Bytes())
-	return errors.Join(writeErr, err)
+	return errors.Join(err, s.writeAtOnce("-", func(w io.Writer) error { return f.writeTable(w, s.terminalOptions()) }))
+}
+
+// writeAtOnce is writeFile with a single write, in which stickyErrorWriter can recognize JSON and whole lines.
+func (s *session) writeAtOnce(path string, content func(io.Writer) error) error {
+	if path == "" {
+		return nil
+	}
+	var text bytes.Buffer
+	if err := content(&text); err != nil {
+		return err
+	}
+	return s.writeBytes(path, text.Bytes())
+}
+
+func (s *session) writeJSON(path string, v any) error {
+	return s.writeFile(path, func(w io.Writer) error { return writeIndentedJSON(w, v) })
 }
 
 func writeIndentedJSON(w io.Writer, v any) error {

@@ -113,13 +113,7 @@ func (s *session) runReplicationRange(ctx context.Context, spec *scenario.Spec, 
 	}
 	write := func(w io.Writer) error { return recorder.Write(w, o.rerunCommand(name)) }
 	s.files.setResultPartial(interrupted)
-	var err error
-	if o.jsonPath == "-" {
-		err = write(s.stdout)
-	} else {
-		err = o.jsonFile.commitWith(write)
-	}
-	switch {
+	switch err := s.writeFile(o.jsonPath, write); {
 	case err != nil:
 		return err
 	case interrupted:

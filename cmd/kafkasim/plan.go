@@ -155,11 +155,7 @@ func (s *session) runPlan(ctx context.Context, args []string, o *planOptions) er
 
 // verifyAndWritePlans simulates the plans of each provider, and writes all outputs for the best one.
 func (s *session) verifyAndWritePlans(ctx context.Context, providers []*plan.Provider, o *planOptions) error {
-	if err := o.createFilesAndReport(s, &o.report); err != nil {
-		return err
-	}
-	scenarioFile, err := s.files.createOutput(o.scenarioOutPath)
-	if err != nil {
+	if err := s.reserveOutputs(o.formatPaths, o.report, o.scenarioOutPath); err != nil {
 		return err
 	}
 	plan.Shortlist(providers)
@@ -176,7 +172,7 @@ func (s *session) verifyAndWritePlans(ctx context.Context, providers []*plan.Pro
 	s.files.setResultPartial(p.Status.Outcome == plan.Interrupted)
 	return errors.Join(
 		s.writeCapacityReport(o, p.Report(), p.JSON()),
-		s.writePlannedScenario(scenarioFile, p),
+		s.writePlannedScenario(o.scenarioOutPath, p),
 		s.emitDeployment(p, o),
 		planExitError(p.Status),
 	)
@@ -203,10 +199,10 @@ func (o *planOptions) validate(args []string) error {
 	return nil
 }
 
-// writePlannedScenario saves the recommended cluster as a scenario, unless file is nil. Overrides
+// writePlannedScenario saves the recommended cluster as a scenario, unless path is "". Overrides
 // that the file cannot hold are listed in a comment and in a warning.
-func (s *session) writePlannedScenario(file *outputFile, p *plan.Provider) error {
-	if file == nil {
+func (s *session) writePlannedScenario(path string, p *plan.Provider) error {
+	if path == "" {
 		return nil
 	}
 	text := p.ScenarioYAML(&p.Recommendation.Plans[0])
@@ -219,7 +215,7 @@ func (s *session) writePlannedScenario(file *outputFile, p *plan.Provider) error
 		s.logf("kafkasim: settings of imported or repeated entries cannot be saved; "+
 			"run the plan with `kafkasim run %s %s`", result.ShellQuote(p.OutputPath), flags)
 	}
-	return file.commit([]byte(text))
+	return s.writeBytes(path, []byte(text))
 }
 
 // withPathsFrom returns the text of the scenario file source, with references to its files that resolve from path.

@@ -34,7 +34,7 @@ func (s *session) reportClusterCapacity(ctx context.Context, o *planOptions) err
 	if err != nil {
 		return usageError(err)
 	}
-	if err := o.createFilesAndReport(s, &o.report); err != nil {
+	if err := s.reserveOutputs(o.formatPaths, o.report); err != nil {
 		return err
 	}
 

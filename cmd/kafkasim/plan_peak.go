@@ -3,12 +3,10 @@ package main
 import (
 	"context"
 	"errors"
-	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/plan"
 	"github.com/kafkasim/kafkasim/internal/plan/peak"
 	"github.com/kafkasim/kafkasim/internal/plan/planpage"
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -36,8 +34,5 @@ func (o *planOptions) peakRunCommand(overrides []scenario.Override) string {
 	for _, override := range overrides {
 		words = append(words, "--set", override.String())
 	}
-	for i := range words {
-		words[i] = result.ShellQuote(words[i])
-	}
-	return strings.Join(words, " ")
+	return shellCommand(words)
 }

@@ -81,17 +81,13 @@ func (s *session) runReport(ctx context.Context, name string, o *reportOptions) 
 	case err != nil:
 		return fmt.Errorf("%s: %w", name, err)
 	}
-	if err := o.page.createFile(s); err != nil {
-		return err
-	}
-	markdown, err := s.files.createOutput(o.markdownPath)
-	if err != nil {
+	if err := s.reserveOutputs(formatPaths{}, o.page, o.markdownPath); err != nil {
 		return err
 	}
 	steps.setStep("writing the report")
 	writeErr := o.page.write(s, o.quiet, r.writeHTML)
-	if markdown != nil {
-		writeErr = errors.Join(writeErr, (&reportFlag{file: markdown}).write(s, o.quiet, r.writeMarkdown))
+	if o.markdownPath != "-" {
+		writeErr = errors.Join(writeErr, (&reportFlag{o.markdownPath}).write(s, o.quiet, r.writeMarkdown))
 	}
 	if o.pngDir != "" {
 		steps.setStep("drawing the charts")
@@ -106,10 +102,7 @@ func (s *session) runReport(ctx context.Context, name string, o *reportOptions) 
 func (s *session) writePNGFigures(o *reportOptions, r *reportRenderers) error {
 	for _, folder := range r.figureFolders {
 		dir := filepath.Join(o.pngDir, sanitizeFileName(folder.name))
-		if err := s.files.createDir(dir); err != nil {
-			return err
-		}
-		if err := s.writeFigures(dir, folder.figures, formatPNG); err != nil {
+		if err := s.writeFigures(dir, folder.figures, ".png"); err != nil {
 			return err
 		}
 		if !o.quiet {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -97,16 +98,18 @@ func (o *runOptions) validate(scenarioCount int) error {
 	if err := o.validateSimulationFlags(); err != nil {
 		return err
 	}
-	if o.jsonPath != "" && scenarioCount > 1 {
-		return usageErrorf("--json supports only one scenario; run them one at a time")
+	for _, output := range []struct{ flag, path string }{
+		{"json", o.jsonPath},
+		{"markdown", o.markdownPath},
+		{"metrics", o.openMetricsOutput.path},
+		{"report", o.report.path},
+		{"trace", o.replayFlags.tracePath},
+	} {
+		if output.path != "" && scenarioCount > 1 {
+			return usageErrorf("--%s supports only one scenario; run them one at a time", output.flag)
+		}
 	}
-	if o.markdownPath != "" && scenarioCount > 1 {
-		return usageErrorf("--markdown supports only one scenario; run them one at a time")
-	}
-	if err := o.runRange.validate(o); err != nil {
-		return err
-	}
-	return errors.Join(o.openMetricsOutput.validate(scenarioCount), o.report.validate(scenarioCount))
+	return cmp.Or(o.runRange.validate(o), o.openMetricsOutput.validate())
 }
 
 // needsReplay reports whether a requested output contains the replay.
@@ -170,14 +173,8 @@ func (s *session) readScenariosToRun(names []string, o *runOptions) ([]*scenario
 
 // createRunOutputs creates the output files up front, so that an unwritable path is reported before
 // a long simulation.
-func (s *session) createRunOutputs(o *runOptions) (err error) {
-	if err := o.createFiles(s); err != nil {
-		return err
-	}
-	if o.replayFlags.traceFile, err = s.files.createOutput(o.replayFlags.tracePath); err != nil {
-		return err
-	}
-	return errors.Join(o.openMetricsOutput.createFile(s), o.report.createFile(s))
+func (s *session) createRunOutputs(o *runOptions) error {
+	return s.reserveOutputs(o.formatPaths, o.report, o.replayFlags.tracePath, o.openMetricsOutput.path)
 }
 
 // runScenario simulates one scenario, reports the result and returns the exit code for its
@@ -256,7 +253,7 @@ func (s *session) writeRunOutputs(set *result.Set, o *runOptions, studyError err
 	if !isPartial {
 		defer s.useInterruptPolicy(awaitOutput)()
 	}
-	return errors.Join(s.writeResult(set, o.formatPaths), o.openMetricsOutput.write(set),
+	return errors.Join(s.writeResult(set, o.formatPaths), o.openMetricsOutput.write(s, set),
 		o.report.write(s, o.quiet, resultHTMLWriteFunc(set)))
 }
 
@@ -281,13 +278,13 @@ func resultWriters(set *result.Set) formatWriters {
 func (s *session) writeResult(set *result.Set, paths formatPaths) error {
 	writers := resultWriters(set)
 	if paths.jsonPath == "-" {
-		return errors.Join(set.WriteJSON(s.stdout), paths.markdownFile.commitWith(writers.writeMarkdown))
+		return errors.Join(set.WriteJSON(s.stdout), s.writeFile(paths.markdownPath, writers.writeMarkdown))
 	}
 	jsonErr := make(chan error, 1)
 	go func() {
-		jsonErr <- bug.Catch(func() error { return paths.jsonFile.commitWith(set.WriteJSON) })
+		jsonErr <- bug.Catch(func() error { return s.writeFile(paths.jsonPath, set.WriteJSON) })
 	}()
-	err := s.writeFormats(formatPaths{markdownPath: paths.markdownPath, markdownFile: paths.markdownFile}, writers)
+	err := s.writeFormats(formatPaths{markdownPath: paths.markdownPath}, writers)
 	return errors.Join(<-jsonErr, err)
 }
 

@@ -15,8 +15,6 @@ type metricsFlag struct {
 	path          string
 	startTimeText string
 	startTime     time.Time // the wall-clock time of simulated time 0
-	// OpenMetrics output file, created before the simulation starts; nil if --metrics is not set
-	file *outputFile
 }
 
 // defaultMetricsStartTime is the default wall-clock time of simulated time 0. It is a fixed date that is easy
@@ -33,12 +31,10 @@ func (m *metricsFlag) addFlags(cmd *cobra.Command) {
 }
 
 // validate checks --metrics and parses --metrics-epoch.
-func (m *metricsFlag) validate(scenarioCount int) (err error) {
+func (m *metricsFlag) validate() (err error) {
 	switch {
 	case m.path == "":
 		return nil
-	case scenarioCount > 1:
-		return usageErrorf("--metrics supports only one scenario; run them one at a time")
 	case m.path == "-":
 		return usageErrorf("--metrics cannot write to stdout; use --metrics FILE")
 	}
@@ -54,14 +50,8 @@ func (m *metricsFlag) validate(scenarioCount int) (err error) {
 // but dashboards handle such dates poorly.
 const maxMetricsStartYear = 2200
 
-// createFile creates the metrics file before the simulation starts.
-func (m *metricsFlag) createFile(s *session) (err error) {
-	m.file, err = s.files.createOutput(m.path)
-	return err
-}
-
 // write writes the result's time series to the file in OpenMetrics format. It does nothing if
 // --metrics is not set.
-func (m *metricsFlag) write(set *result.Set) error {
-	return m.file.commitWith(func(w io.Writer) error { return render.WriteOpenMetrics(w, set, m.startTime) })
+func (m *metricsFlag) write(s *session, set *result.Set) error {
+	return s.writeFile(m.path, func(w io.Writer) error { return render.WriteOpenMetrics(w, set, m.startTime) })
 }

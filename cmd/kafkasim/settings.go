@@ -53,5 +53,5 @@ func (s *session) runSettings(name string, filters, overrides []string, asJSON b
 		}
 		return s.print(settings.Text(specs[0].Name+": "+basis, all, len(filters) == 0, s.outputWidth()))
 	}
-	return s.printJSON(settings.Rows(all))
+	return s.writeJSON("-", settings.Rows(all))
 }

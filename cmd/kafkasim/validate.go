@@ -2,7 +2,6 @@ package main
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -20,6 +19,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/lists"
 )
 
 // A validationResult is the output of `kafkasim validate --json` for one file.
@@ -53,16 +53,6 @@ func asWarnings(problems []scenario.Problem) []scenario.Problem {
 		out[i].Message = "warning: " + out[i].Message
 	}
 	return out
-}
-
-func compareLikelyMistakesFirst(a, b scenario.Problem) int {
-	switch {
-	case a.Doubt == b.Doubt:
-		return 0
-	case a.Doubt:
-		return -1
-	}
-	return 1
 }
 
 func (s *session) validateCommand() *cobra.Command {
@@ -127,7 +117,7 @@ func (s *session) runValidate(names, overrides []string, asJSON bool) error {
 		}
 	}
 	if asJSON {
-		if err := s.printJSON(all); err != nil {
+		if err := s.writeJSON("-", all); err != nil {
 			return err
 		}
 	}
@@ -171,8 +161,8 @@ func warningsOf(spec *scenario.Spec) []scenario.Problem {
 	if err := study.CheckYear(spec); err != nil {
 		warnings = append(warnings, scenario.Problem{Kind: "year_not_simulated", Message: err.Error(), Doubt: true})
 	}
-	slices.SortStableFunc(warnings, compareLikelyMistakesFirst)
-	return warnings
+	isLikely := func(p scenario.Problem) bool { return p.Doubt }
+	return append(lists.Filter(warnings, isLikely), slices.DeleteFunc(warnings, isLikely)...)
 }
 
 // problemsPreventingRun returns the reason why `kafkasim run` would reject a scenario that parses
@@ -189,16 +179,6 @@ func problemsPreventingRun(spec *scenario.Spec) []scenario.Problem {
 		return []scenario.Problem{p}
 	}
 	return []scenario.Problem{{Message: err.Error()}}
-}
-
-// printJSON writes v to stdout, indented.
-func (s *session) printJSON(v any) error {
-	text, err := json.MarshalIndent(v, "", "  ")
-	if err != nil {
-		return fmt.Errorf("cannot write JSON: %w", err)
-	}
-	_, err = s.stdout.Write(append(text, '\n'))
-	return err
 }
 
 // formatTracePeaks returns one line with the peak rate of each producer that follows a trace, so that

@@ -32,7 +32,7 @@ func (s *session) createVerifyOutputs(o *verifyOptions) error {
 	if o.artifactDir != "" && filepath.Clean(o.formats.jsonPath) == filepath.Join(o.artifactDir, "verification.json") {
 		o.formats.jsonPath = "" // Skip the --json file, because saveArtifacts writes the same JSON to the same path.
 	}
-	return o.formats.createFilesAndReport(s, &o.report)
+	return s.reserveOutputs(o.formats, o.report)
 }
 
 // writeReport compares the predictions with the measurements collected so far, writes every
@@ -112,18 +112,15 @@ func (v *predictionVerifier) writePlots(compared *verify.Verification) error {
 	}
 	for i := range v.Inputs() {
 		dir := filepath.Join(v.options.plotDir, sanitizeFileName(v.Inputs()[i].Measured.Scenario))
-		if err := v.files.createDir(dir); err != nil {
-			return err
-		}
 		v.files.setResultPartial(compared.Scenarios[i].Partial)
 		if err := v.writeFigures(dir, verifypage.VerificationFigures(&compared.Scenarios[i]),
-			formatSVG|formatPNG); err != nil {
+			".svg", ".png"); err != nil {
 			return err
 		}
 	}
 
 	if figure := verifypage.DefaultAnswerFigure(compared.Series); figure != nil {
-		return v.writeFigures(v.options.plotDir, []*plot.Figure{figure}, formatSVG|formatPNG)
+		return v.writeFigures(v.options.plotDir, []*plot.Figure{figure}, ".svg", ".png")
 	}
 	return nil
 }

@@ -9,12 +9,10 @@ import (
 	"math"
 	"path/filepath"
 	"strconv"
-	"strings"
 
 	"github.com/kafkasim/kafkasim/harness/suite"
 	"github.com/kafkasim/kafkasim/harness/verify"
 	"github.com/kafkasim/kafkasim/harness/verify/verifier"
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
@@ -228,8 +226,5 @@ func (x *series) commandFor(args ...string) string {
 	if x.options.model != modelname.Batch {
 		args = append(args, "--plane", x.options.model)
 	}
-	for i := range args {
-		args[i] = result.ShellQuote(args[i])
-	}
-	return "kafkasim verify " + strings.Join(args, " ")
+	return "kafkasim verify " + shellCommand(args)
 }
