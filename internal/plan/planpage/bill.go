@@ -74,16 +74,13 @@ func NewBill(c *sizing.Catalogue, spec *scenario.Spec, req *sizing.Request, disk
 
 // DropResizingAdvice removes the savings that change the cluster. reason is a clause on what is unknown.
 func (b *Bill) DropResizingAdvice(reason string) {
-	b.savings = slices.DeleteFunc(
-		b.savings,
-		func(s sizing.SavingStep) bool { return s.Kind != sizing.FollowerFetching },
-	)
+	b.savings = slices.DeleteFunc(b.savings, changesCluster)
 	b.assumptions[0] = b.pricedLoad + " No other cluster size is suggested, because " + reason + "."
 }
 
-func (b *Bill) advisesResizing() bool {
-	return slices.ContainsFunc(b.savings, func(s sizing.SavingStep) bool { return s.Kind != sizing.FollowerFetching })
-}
+func (b *Bill) advisesResizing() bool { return slices.ContainsFunc(b.savings, changesCluster) }
+
+func changesCluster(s sizing.SavingStep) bool { return s.Kind != sizing.FollowerFetching }
 
 // HasGuessedConsumers reports whether the only group of a scenario is a placeholder from init or audit.
 func HasGuessedConsumers(spec *scenario.Spec) bool {

@@ -15,6 +15,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/lists"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -293,9 +294,7 @@ func uploadsSection(spec *scenario.Spec) (s render.Section) {
 	s = render.NewSection("Tiered storage")
 	s.AddNotef("Each broker uploads %s on average, and can upload %s (%s).",
 		formatLoad(unit.ByteRate(d.BytesPerSecond), 1), formatLoad(unit.ByteRate(limit), 1), setting)
-	for _, warning := range diag.Texts(tiered.QuotaWarnings(spec)) {
-		s.AddNotef("%s", format.Sentence(warning))
-	}
+	s.AddNotes(lists.Map(diag.Texts(tiered.QuotaWarnings(spec)), format.Sentence)...)
 	if reason, _ := d.Overload(); reason != "" {
 		s.AddNotef("The disks fill up even without a failure, because %s.", reason)
 	}

@@ -17,6 +17,8 @@ import (
 // spareFactor makes advice hold after rounding and a little growth.
 const spareFactor = 1.1
 
+const unknownDiskSizeNote = "Disk space was not checked; set the disk size with --disk."
+
 // firstClusterLimit returns the lowest limit that does not belong to a client. The network always is one.
 func firstClusterLimit(limits []sizing.Limit) *sizing.Limit {
 	return &limits[slices.IndexFunc(limits, func(l sizing.Limit) bool { return !l.IsOfClient() })]
@@ -131,7 +133,7 @@ func (c *Cluster) describeOtherConcerns(verdict result.Verdict) (text string) {
 	}
 	text += render.PrefixIfAny(" ", c.describeSingleInstance(c.assess().Limits[0].Traffic))
 	if c.hasUnknownDiskSize() {
-		text += " " + c.describeUnknownDiskSize()
+		text += " " + unknownDiskSizeNote
 	}
 	return text
 }
@@ -154,10 +156,6 @@ func (c *Cluster) describeSingleInstance(traffic float64) string {
 
 func (c *Cluster) hasUnknownDiskSize() bool {
 	return c.BrokerCapacity.DiskSize == 0 && !c.BrokerCapacity.HasManagedStorage
-}
-
-func (c *Cluster) describeUnknownDiskSize() string {
-	return "Disk space was not checked; set the disk size with --disk."
 }
 
 // describeFixFor returns the change that gives a resource its recommended headroom.

@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/lists"
 )
 
 // ReportOnAddedLoad reports whether the cluster can sustain additional load, which is described in
@@ -127,9 +128,7 @@ func (c *Cluster) headroomSection(
 		s.AddNotef("Above %s times the added load, %s is saturated, so recovery takes longer than its target.",
 			format.NumberRoundedDown(room), describeBottleneck(&fit.RecoveryBottleneck))
 	}
-	for _, warning := range sizing.QuotaWarnings(spec) {
-		s.AddNotes(format.Sentence(warning))
-	}
+	s.AddNotes(lists.Map(sizing.QuotaWarnings(spec), format.Sentence)...)
 	n := c.brokerCount()
 	if c.BrokerCapacity.DiskSize == 0 {
 		s.AddNotef(

@@ -3,12 +3,12 @@ package planpage
 import (
 	"fmt"
 	"math"
-	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/sizing"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/lists"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -74,9 +74,8 @@ func describeToleratedFailure(spec *scenario.Spec, s sizing.ClusterState) (claus
 		p := &spec.Producers[i]
 		for _, index := range p.TopicIndexes() {
 			t := &spec.Topics[index]
-			if (t.ReplicationFactor == 1 || (t.NeedsAllReplicasForMinISR() && p.Config.Acks == scenario.AcksAll)) &&
-				!slices.Contains(topics, t.Name) {
-				topics = append(topics, t.Name)
+			if t.ReplicationFactor == 1 || (t.NeedsAllReplicasForMinISR() && p.Config.Acks == scenario.AcksAll) {
+				topics = lists.AppendNew(topics, t.Name)
 			}
 		}
 	}

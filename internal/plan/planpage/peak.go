@@ -56,15 +56,19 @@ func (p *PeakPage) uncertainties() []string {
 	if !a.Holds {
 		return sentences
 	}
-	if p.hasUnknownDiskSize() {
-		sentences = append(sentences, p.describeUnknownDiskSize())
-	}
-	if mean, recommended := a.Today.ReplicasPerBroker(); mean > recommended {
-		sentences = append(sentences, describeExcessReplicas(mean, recommended))
-	}
-	sentences = append(sentences, p.describeMissingData()...)
+	sentences = append(sentences, slices.Concat(p.describeUncheckedLimits(), p.describeMissingData())...)
 	if a.Today.Trial == nil && p.NotSimulatedReason != "" {
 		sentences = append(sentences, "The peak was not simulated, because "+p.NotSimulatedReason+".")
+	}
+	return sentences
+}
+
+func (p *PeakPage) describeUncheckedLimits() (sentences []string) {
+	if p.hasUnknownDiskSize() {
+		sentences = append(sentences, unknownDiskSizeNote)
+	}
+	if mean, recommended := p.Answer.Today.ReplicasPerBroker(); mean > recommended {
+		sentences = append(sentences, describeExcessReplicas(mean, recommended))
 	}
 	return sentences
 }
@@ -277,12 +281,7 @@ func (p *PeakPage) describeConcerns() (sentences []string) {
 				"The fullest disk reaches "+format.WholePercent(used)+", which leaves almost no margin.")
 		}
 	}
-	if p.hasUnknownDiskSize() {
-		sentences = append(sentences, p.describeUnknownDiskSize())
-	}
-	if mean, recommended := a.Today.ReplicasPerBroker(); mean > recommended {
-		sentences = append(sentences, describeExcessReplicas(mean, recommended))
-	}
+	sentences = append(sentences, p.describeUncheckedLimits()...)
 	if text := p.describeSingleInstance(a.Traffic.Factor); text != "" {
 		sentences = append(sentences, text)
 	}

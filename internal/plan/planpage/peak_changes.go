@@ -225,11 +225,7 @@ func (p *PeakPage) comparisonSection(title string, names []string, clusters []*p
 		return s
 	}
 	row := func(name, today string, cell func(*peak.Cluster) string) {
-		cells := []string{name, today}
-		for _, c := range clusters {
-			cells = append(cells, cell(c))
-		}
-		s.AddRows(cells)
+		s.AddRows(append([]string{name, today}, lists.Map(clusters, cell)...))
 	}
 	s.AddRows(slices.Concat([]string{"", "today"}, names))
 	today := p.money(p.todaysPrice())
@@ -343,7 +339,7 @@ func (p *PeakPage) providerSection() render.Section {
 func (p *PeakPage) commandSection() render.Section {
 	s := render.NewDetailSection("Commands that simulate each option")
 	add := func(name string, c *peak.Cluster) {
-		fix := result.Fix{Overrides: overrideTexts(c)}
+		fix := result.Fix{Overrides: lists.Map(c.Overrides, scenario.Override.String)}
 		s.AddNotef("%s: `%s %s`", name, p.RunCommand, strings.Join(fix.OverrideFlags(), " "))
 	}
 	for i, c := range p.Answer.Changes {
@@ -355,12 +351,4 @@ func (p *PeakPage) commandSection() render.Section {
 		}
 	}
 	return s
-}
-
-func overrideTexts(c *peak.Cluster) []string {
-	texts := make([]string, len(c.Overrides))
-	for i, o := range c.Overrides {
-		texts[i] = o.String()
-	}
-	return texts
 }

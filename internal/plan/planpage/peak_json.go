@@ -6,6 +6,8 @@ import (
 	"github.com/kafkasim/kafkasim/internal/plan/peak"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/sizing"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/lists"
 )
 
 // PeakJSON is the --json output of `plan --cluster`. The keys of ClusterJSON describe today's traffic.
@@ -101,7 +103,7 @@ func (p *PeakPage) changeJSON(c *peak.Cluster) ChangeJSON {
 	j := ChangeJSON{
 		Provider:       c.Catalogue.Provider,
 		Words:          strings.Join(p.describeChange(c), " "),
-		Overrides:      overrideTexts(c),
+		Overrides:      lists.Map(c.Overrides, scenario.Override.String),
 		Price:          c.Price.WithPeak,
 		AddedConsumers: c.Price.AddedConsumers,
 		IsConfirmed:    p.isConfirmed(c.Trial),

@@ -105,18 +105,13 @@ func (p *PeakPage) outageSection() render.Section {
 		if o := &outages[i]; o.Trial.Failure != "" {
 			s.AddNotef("If %s, %s.", outageName(o), strings.TrimSuffix(o.Trial.Failure, "."))
 		}
-		for _, w := range p.outageWarnings(&outages[i]) {
-			s.AddNotef("%s.", format.Capitalize(w.Message))
+		for _, w := range outages[i].Trial.Spec.Warnings {
+			if w.Kind == "quorum_in_one_rack" && outages[i].State == sizing.ZoneLost {
+				s.AddNotef("%s.", format.Capitalize(w.Message))
+			}
 		}
 	}
 	return s
-}
-
-// outageWarnings returns the warning that the loss of a zone stops all elections, if it applies.
-func (p *PeakPage) outageWarnings(o *peak.Outage) []scenario.Problem {
-	return slices.DeleteFunc(slices.Clone(o.Trial.Spec.Warnings), func(w scenario.Problem) bool {
-		return w.Kind != "quorum_in_one_rack" || o.State != sizing.ZoneLost
-	})
 }
 
 // describeResync calculates how long the returning brokers need to catch up if the load stays at its peak.

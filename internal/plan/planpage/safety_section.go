@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/lists"
 )
 
 // safetySection shows the price, durability, RPO and RTO of the safety options side by side.
@@ -56,9 +57,8 @@ func (p *Planner) safetySection() render.Section {
 	}
 	var problems []string
 	for i := range options {
-		note := "Some figures are missing: " + options[i].Problem + "."
-		if options[i].Problem != "" && !slices.Contains(problems, note) {
-			problems = append(problems, note)
+		if options[i].Problem != "" {
+			problems = lists.AppendNew(problems, "Some figures are missing: "+options[i].Problem+".")
 		}
 	}
 	s.AddNotes(problems...)

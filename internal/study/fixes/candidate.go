@@ -52,10 +52,14 @@ type change struct {
 
 func (c *change) valueAt(rung int) value { return c.values[min(rung, len(c.values)-1)] }
 
+func newCandidate(row int) *candidate {
+	return &candidate{setting: &settings[row], row: row, class: settings[row].class(), hasTarget: map[string]bool{}}
+}
+
 // findCandidates returns the candidates for the problem at some sites, the most promising first.
 func findCandidates(sites []*site, g *goal) (all []*candidate) {
 	for i := range settings {
-		c := &candidate{setting: &settings[i], row: i, class: settings[i].class(), hasTarget: map[string]bool{}}
+		c := newCandidate(i)
 		for _, s := range sites {
 			// A change that does not help the worst site would not improve the goal's figure.
 			c.addSite(s, g)

@@ -13,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/lists"
 )
 
 // describeSeries converts steps to fixes. Each fix has the flags of the earlier ones too.
@@ -78,18 +79,16 @@ func (c *candidate) describeFurtherFlags(rung int, flags, described []string) st
 	for i := range c.changes {
 		edit := &c.changes[i]
 		for _, key := range c.namedKeys {
-			if own := edit.target.vocabulary().Cite(key); !slices.Contains(described, own) {
-				described = append(described, own)
-			}
+			described = lists.AppendNew(described, edit.target.vocabulary().Cite(key))
 		}
 
 		for k, o := range edit.row.overridesFor(edit.target, edit.valueAt(rung)) {
 			key := edit.target.keyOf(o)
 			isKept := func(flag string) bool { return strings.HasSuffix(flag, "."+key+"="+o.Value) }
 			switch {
-			case k == 0 && !slices.Contains(described, key):
-				described = append(described, key)
-			case k > 0 && !slices.Contains(valuesByKey[key], o.Value) && slices.ContainsFunc(flags, isKept):
+			case k == 0:
+				described = lists.AppendNew(described, key)
+			case !slices.Contains(valuesByKey[key], o.Value) && slices.ContainsFunc(flags, isKept):
 				valuesByKey[key] = append(valuesByKey[key], o.Value)
 				if len(valuesByKey[key]) == 1 {
 					keys = append(keys, key)
@@ -124,13 +123,14 @@ func (c *candidate) describe(rung int, before, after *scenario.Spec) (text, trad
 	namedKeys = slices.Clone(c.namedKeys)
 
 	brokers, addition := describeAddedBrokers(before, after)
-	if brokers > 0 && setsKey(c.overridesAt(rung), "replication_factor") {
+	addsReplicas := setsKey(c.overridesAt(rung), "replication_factor")
+	if brokers > 0 && addsReplicas {
 		namedKeys = append(namedKeys, "brokers", "racks")
 		text += addition
 		tradeOff += ". You also run and pay for " + format.Count(brokers, "more broker")
 	}
 
-	if setsKey(c.overridesAt(rung), "replication_factor") && c.tradeOff != extraReplica {
+	if addsReplicas && c.tradeOff != extraReplica {
 		tradeOff = joinSentences(tradeOff, "Another replica needs a reassignment, and more disk space")
 	}
 
@@ -448,16 +448,13 @@ func describeAggregationCosts(st *step) string {
 }
 
 func describeSideEffects(all []result.SideEffect) string {
-	var clauses []string
-	for _, e := range all {
-		clauses = append(clauses, fmt.Sprintf("%s rises from %s to %s",
-			result.DescribeFigure(e.Metric, e.Statistic), result.FormatFigure(e.Metric, e.Before),
-			result.FormatFigure(e.Metric, e.After)))
-	}
-	if len(clauses) == 0 {
+	if len(all) == 0 {
 		return ""
 	}
-	return "Side effect: " + format.List(clauses)
+	return "Side effect: " + format.List(lists.Map(all, func(e result.SideEffect) string {
+		return fmt.Sprintf("%s rises from %s to %s", result.DescribeFigure(e.Metric, e.Statistic),
+			result.FormatFigure(e.Metric, e.Before), result.FormatFigure(e.Metric, e.After))
+	}))
 }
 
 // describeTestRuns names the runs behind a step's figure, and their model if the figure before it is from another.

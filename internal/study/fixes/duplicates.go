@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/sim/lists"
 )
 
 // This file handles duplicates that are created in one step of a pipeline and counted in another.
@@ -33,7 +34,7 @@ func (s *site) findCreatorsOfDuplicates() {
 
 	for _, g := range s.readers {
 		for _, p := range s.spec.ProducersReaching(g) {
-			s.addProducer(&s.spec.Producers[p])
+			s.producers = lists.AppendNew(s.producers, &s.spec.Producers[p])
 		}
 	}
 	s.producers = slices.DeleteFunc(s.producers, func(p *scenario.Producer) bool {
@@ -42,14 +43,8 @@ func (s *site) findCreatorsOfDuplicates() {
 
 	for _, g := range s.groups {
 		if g.Writer != nil && explain.IsForwardedDuplicate(s.spec, s.metric, way.Count{Where: g.Name}) {
-			s.addProducer(g.Writer)
+			s.producers = lists.AppendNew(s.producers, g.Writer)
 		}
-	}
-}
-
-func (s *site) addProducer(p *scenario.Producer) {
-	if !slices.Contains(s.producers, p) {
-		s.producers = append(s.producers, p)
 	}
 }
 

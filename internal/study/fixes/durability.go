@@ -16,6 +16,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/lists"
 	"github.com/kafkasim/kafkasim/sim/progress"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
@@ -175,11 +176,10 @@ func (s *durabilitySearch) topicsAtRisk() (topics []int) {
 	for _, objective := range s.missed {
 		o := &s.set.Objectives[objective]
 		losses := make([]float64, len(s.spec.Topics))
-		order := make([]int, len(losses))
 		for i, labels := range tally.TopicLabels(s.spec) {
 			losses[i] = s.lossOfTopic(o, i, labels)
-			order[i] = i
 		}
+		order := lists.Indexes(len(losses))
 		slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(losses[b], losses[a]) })
 
 		rest := stats.Sum(losses)
@@ -265,10 +265,7 @@ func (s *durabilitySearch) addStages(ctx context.Context) (best *safeguardTest, 
 		last = t
 	}
 
-	for _, st := range last.steps {
-		tried = append(tried, st.candidate.describeAction(st.rung))
-	}
-	return best, tried, nil
+	return best, lists.Map(last.steps, (*step).describeAction), nil
 }
 
 // removeNeedless leaves out each of the first changes of a complete fix, if the objectives still pass without it.
@@ -325,7 +322,7 @@ func (s *durabilitySearch) losesProof(whole, fewer *safeguardTest) bool {
 func (s *durabilitySearch) apply(rows []int) *safeguardTest {
 	t := &safeguardTest{variant: s.original}
 	for _, row := range rows {
-		c := &candidate{setting: &settings[row], row: row, class: settings[row].class(), hasTarget: map[string]bool{}}
+		c := newCandidate(row)
 		for _, target := range s.targetsOf(c.scope, t.variant.spec) {
 			target.maxDelay = math.Inf(1)
 			c.addTarget(target)
@@ -412,11 +409,10 @@ func (s *durabilitySearch) testOwnRuns(ctx context.Context, v *variant) error {
 	return ctx.Err()
 }
 
+func (st *step) describeAction() string { return st.candidate.describeAction(st.rung) }
+
 func describeActions(steps []*step) string {
-	var actions []string
-	for _, st := range steps {
-		actions = append(actions, st.candidate.describeAction(st.rung))
-	}
+	actions := lists.Map(steps, (*step).describeAction)
 	_, addition := describeAddedBrokers(steps[0].round.from.spec, steps[len(steps)-1].variant.spec)
 	return strings.Join(actions, ", and ") + addition
 }
@@ -426,13 +422,13 @@ func (s *durabilitySearch) describe(t *safeguardTest) result.Fix {
 	v := t.variant
 	o := &s.set.Objectives[s.missed[0]]
 	after := v.verdictOn(s.missed[0])
-	name, _ := result.SplitMetricName(o.Metric)
 	fix := result.Fix{
 		Setting: describeActions(t.steps), Overrides: flagsOf(s.spec, v), StepNumber: 1,
 		Class:       rankOfSeries(t.steps).class(),
 		Improvement: describeAnalysedEffect(o, after) + s.describeObjectives(t.steps),
 		Effect: &result.FixEffect{
-			Metric: name, Subject: o.Metric, Statistic: "mean", Runs: len(v.runs),
+			Metric:  result.BaseName(o.Metric),
+			Subject: o.Metric, Statistic: "mean", Runs: len(v.runs),
 			ValueBeforeFix: result.Figure(o.Observed), ValueAfterFix: result.Figure(after.Observed),
 			PredictionInterval: [2]result.Figure{result.UnknownFigure(), result.UnknownFigure()},
 			FailsObjective:     !s.meetsObjectives(t), MetObjectives: s.metObjectives(v),

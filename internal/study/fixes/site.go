@@ -127,9 +127,8 @@ func appendSites(
 // losesOnlyRecordsInTransit reports whether the site's loss comes from a destroyed cluster, and amounts to less than
 // negligibleDelay of its traffic at that time.
 func (s *site) losesOnlyRecordsInTransit(set *result.Set) bool {
-	name, _ := result.SplitMetricName(s.metric)
 	isOtherWay := func(c way.Count) bool { return c.Way != way.NotMirrored && c.Way != way.UnreadInLostCluster }
-	if !isLoss(name) || len(s.ways) == 0 || slices.ContainsFunc(s.ways, isOtherWay) {
+	if !isLoss(s.metric) || len(s.ways) == 0 || slices.ContainsFunc(s.ways, isOtherWay) {
 		return false
 	}
 
