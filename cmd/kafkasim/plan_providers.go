@@ -17,6 +17,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/sizing"
 	"github.com/kafkasim/kafkasim/scenarios/hardware"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/lists"
 )
 
 // defaultLongMaxTime replaces the default of --max-time with --safety and --traffic, which judge several clusters.
@@ -155,9 +156,7 @@ func (o *planOptions) formatNewClusterArgs() string {
 
 // loadCatalogues returns the user's catalogue, those of --provider, or else that of defaultProvider.
 func (s *session) loadCatalogues(o *planOptions, defaultProvider string) (all []*sizing.Catalogue, err error) {
-	for _, provider := range o.providers {
-		all = append(all, sizing.ProviderCatalogue(provider))
-	}
+	all = lists.Map(o.providers, sizing.ProviderCatalogue)
 	if o.cataloguePath != "" {
 		text, err := s.files.read(o.cataloguePath, maxInputBytes)
 		if err != nil {

@@ -96,9 +96,7 @@ func (in *inspector) newTrial(index int, p *scenario.Producer) trial {
 			tr.recordsPerSecond += other.Rate.PeakWithoutBursts() / float64(len(other.TopicIndexes()))
 		}
 	}
-	if tr.recordsPerSecond == 0 { // The topic was idle when its traffic was measured.
-		tr.recordsPerSecond = maxTrialRate
-	}
+	tr.recordsPerSecond = cmp.Or(tr.recordsPerSecond, maxTrialRate)
 	if p != nil {
 		tr.client = clientKeys(p.Client, p.ClientVersion)
 		for _, s := range p.Settings {

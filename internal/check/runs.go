@@ -198,9 +198,7 @@ func (ck *scenarioChecker) simulateUntilConclusive(
 
 	nextRunCount := func(done *result.Set) int {
 		objectives.Evaluate(done, spec)
-		if first == nil {
-			first = done
-		}
+		first = cmp.Or(first, done)
 
 		n := done.Replications
 		enough := !paired || n >= minPairedRuns

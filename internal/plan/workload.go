@@ -14,6 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/lists"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -172,13 +173,8 @@ func (w *Workload) assignTopicRates() error {
 
 // addObjectives adds the objectives of --objective to those of the scenario.
 func (w *Workload) addObjectives(added []string) error {
-	var quoted []string
-	for i := range w.Spec.Objectives {
-		quoted = append(quoted, strconv.Quote(w.Spec.Objectives[i].Expression))
-	}
-	for _, expression := range added {
-		quoted = append(quoted, strconv.Quote(expression))
-	}
+	quoted := lists.Map(w.Spec.Objectives, func(o scenario.Objective) string { return strconv.Quote(o.Expression) })
+	quoted = append(quoted, lists.Map(added, strconv.Quote)...)
 	w.Source.Overrides = append(w.Source.Overrides, scenario.Override{
 		Path: "objectives", Value: "[" + strings.Join(quoted, ", ") + "]",
 	})

@@ -13,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/sim/lists"
 )
 
 // A WorstCaseUse selects the worst losses that need the full search. The others may be lower bounds.
@@ -70,8 +71,7 @@ func (o *Options) worstCaseOptions(spec *scenario.Spec) worstcase.Options {
 // LimitsWorstTotal reports whether an objective counts failed sends, which no bound rules out.
 func LimitsWorstTotal(spec *scenario.Spec) bool {
 	return slices.ContainsFunc(spec.Objectives, func(o scenario.Objective) bool {
-		base, _ := result.SplitMetricName(o.Metric)
-		return base == metricname.LossWorstTotal
+		return result.BaseName(o.Metric) == metricname.LossWorstTotal
 	})
 }
 
@@ -135,10 +135,7 @@ func explainWipe(run worstcase.Run, scope *result.WorstCase) string {
 // explainLoss returns the cause that a run would report for a failed objective on its largest loss.
 func explainLoss(run worstcase.Run, m result.LossMeasure, labels string) string {
 	spec, set := *run.Spec, *run.Set
-	var counted []string
-	for _, name := range m.CountedMetrics() {
-		counted = append(counted, name+labels)
-	}
+	counted := lists.Map(m.CountedMetrics(), func(name string) string { return name + labels })
 	metric := cmp.Or(explain.MetricWithLargestMean(&set, counted), metricname.RecordsTruncated)
 
 	spec.Objectives = []scenario.Objective{{Metric: metric, Op: scenario.OpEqual}}

@@ -90,11 +90,7 @@ func (b *Builder) AddWarnings(warnings []diag.Warning) {
 
 // ScenarioWarnings returns a scenario's warnings without their positions.
 func ScenarioWarnings(spec *scenario.Spec) []diag.Warning {
-	var warnings []diag.Warning
-	for i := range spec.Warnings {
-		warnings = append(warnings, spec.Warnings[i].Warning())
-	}
-	return warnings
+	return lists.Map(spec.Warnings, scenario.Problem.Warning)
 }
 
 // Add adds the next run, whose index must be greater than that of the previous run. It returns an
@@ -128,9 +124,7 @@ func (b *Builder) Add(r Replication) error {
 	b.runFingerprints = append(b.runFingerprints, r.Fingerprint)
 	b.runWarnings.add(r.TypedWarnings)
 	for _, o := range r.Overloads {
-		if !slices.Contains(b.overloads, o) {
-			b.overloads = append(b.overloads, o)
-		}
+		b.overloads = lists.AppendNew(b.overloads, o)
 	}
 	b.omissions = AppendOmissions(b.omissions, r.Omissions...)
 	b.alerts.addRun(r.Alerts)

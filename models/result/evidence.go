@@ -1,6 +1,6 @@
 package result
 
-import "slices"
+import "github.com/kafkasim/kafkasim/sim/lists"
 
 // Evidence divides the faults, clients and features of a scenario by whether stored measurements of real
 // Kafka cover them. It does not state how well the predictions matched.
@@ -22,9 +22,7 @@ func ListUnmeasured(sets ...*Set) (words []string) {
 			continue
 		}
 		for _, entry := range set.Evidence.Unmeasured {
-			if !slices.Contains(words, entry.Words) {
-				words = append(words, entry.Words)
-			}
+			words = lists.AppendNew(words, entry.Words)
 		}
 	}
 	return words

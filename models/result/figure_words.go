@@ -87,8 +87,7 @@ func DescribeFigure(metric, statistic string) string {
 
 // FormatFigure rounds a value of a metric for a sentence.
 func FormatFigure(metric string, value Figure) string {
-	name, _ := SplitMetricName(metric)
-	switch definition, _ := scenario.MetricByName(name); {
+	switch definition, _ := scenario.MetricByName(BaseName(metric)); {
 	case definition.Unit == "s":
 		return format.RoundedSeconds(float64(value))
 	case definition.Kind == scenario.CountMetric || definition.Unit == "records":

@@ -99,8 +99,7 @@ func (s *Set) SetOmissions(omissions []Omission) {
 		metricname.RecordsInFlightAtEnd)
 	for i := range s.Metrics {
 		m := &s.Metrics[i]
-		name, _ := SplitMetricName(m.Name)
-		if m.Mean != 0 || slices.Contains(outcomes, name) || !s.isOmittedTotal(m) {
+		if m.Mean != 0 || slices.Contains(outcomes, BaseName(m.Name)) || !s.isOmittedTotal(m) {
 			continue
 		}
 		m.SetValues(slices.Repeat([]float64{math.NaN()}, s.Replications))

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/operator"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/lists"
 	"github.com/kafkasim/kafkasim/sim/regex"
 )
 
@@ -99,11 +100,8 @@ func UpgradeScenario(text string, overrides []string, files []scenario.File) str
 
 // UpgradeWarnings returns the warnings for sentences that were stored without their fields. It derives only the kinds
 // that code inspects. The others are diag.Unclassified.
-func UpgradeWarnings(texts []string) (warnings []diag.Warning) {
-	for _, text := range texts {
-		warnings = append(warnings, parseStoredWarning(text))
-	}
-	return warnings
+func UpgradeWarnings(texts []string) []diag.Warning {
+	return lists.Map(texts, parseStoredWarning)
 }
 
 func parseStoredWarning(text string) diag.Warning {

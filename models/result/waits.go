@@ -48,8 +48,7 @@ func (x *waitIndex) merge(list []wait.Wait, run int, waits []wait.Wait, decision
 // lag. The wait of that lag then explains it.
 func withWaitOfPeakLag(w wait.Wait, ofRun []wait.Wait) wait.Wait {
 	isPeakOf := func(w *wait.Wait, metric string) bool {
-		name, _ := SplitMetricName(w.Metric)
-		return name == metric && w.Statistic == wait.Max
+		return BaseName(w.Metric) == metric && w.Statistic == wait.Max
 	}
 	if !isPeakOf(&w, metricname.DeliveryLatency) {
 		return w

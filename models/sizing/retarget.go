@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/formats/rewrite"
 	"github.com/kafkasim/kafkasim/scenarios/formats/yamltree"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/lists"
 )
 
 // plannedRackNames returns the rack names of a planned cluster. It keeps the names of the
@@ -19,9 +20,7 @@ func plannedRackNames(was *scenario.Cluster, zones int) []string {
 		names = was.AllRacks()
 	}
 	for i := 1; len(names) < zones; i++ {
-		if name := strconv.Itoa(i); !slices.Contains(names, name) {
-			names = append(names, name)
-		}
+		names = lists.AppendNew(names, strconv.Itoa(i))
 	}
 	return names[:zones]
 }

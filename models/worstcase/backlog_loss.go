@@ -280,11 +280,8 @@ func (u unreadRecords) counts(r *lossbound.StoredRecords) bool {
 	return r.Origin == u.origin && (u.measure == result.TotalLoss || r.Acks != scenario.AcksNone)
 }
 
-func shareOf(r *lossbound.StoredRecords, partitions []int) (share float64) {
-	for _, p := range partitions {
-		share += r.Shares[p]
-	}
-	return share
+func shareOf(r *lossbound.StoredRecords, partitions []int) float64 {
+	return lists.Sum(partitions, func(p int) float64 { return r.Shares[p] })
 }
 
 // laggingCopies returns the few configurations with the largest backlogs.
@@ -302,11 +299,8 @@ func (s *search) laggingCopies() []*copySearch {
 	return lagging[:min(len(lagging), maxConfigurations)]
 }
 
-func (s *search) backlogsOf(c *configuration) (all []*backlog) {
-	for i := range c.streams {
-		all = append(all, s.backlogs.byTopic[c.streams[i].topicIndex]...)
-	}
-	return all
+func (s *search) backlogsOf(c *configuration) []*backlog {
+	return lists.FlatMap(c.streams, func(x stream) []*backlog { return s.backlogs.byTopic[x.topicIndex] })
 }
 
 // worstForBacklogs returns the sequences of up to n faults that can destroy the most of a backlog. The small copies have

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/lists"
 )
 
 // A site is a cluster into which a sequence is injected: the user's, or the small copy.
@@ -63,9 +64,7 @@ func (s *site) broker(id int) scenario.Target {
 // voters returns the dedicated controllers, or the brokers that are also controllers.
 func (s *site) voters() (voters []scenario.Target) {
 	c := &s.spec.Clusters[s.cluster]
-	for _, id := range voterBrokers(c) {
-		voters = append(voters, s.broker(id))
-	}
+	voters = lists.Map(voterBrokers(c), s.broker)
 	for i := range c.Controllers {
 		voters = append(voters, scenario.Target{
 			Kind: scenario.TargetController, Cluster: s.cluster, Node: scenario.FirstControllerID + i,
@@ -75,14 +74,11 @@ func (s *site) voters() (voters []scenario.Target) {
 }
 
 // voterBrokers returns the IDs of the brokers that are also controllers.
-func voterBrokers(c *scenario.Cluster) (ids []int) {
+func voterBrokers(c *scenario.Cluster) []int {
 	if c.Controllers > 0 {
 		return nil
 	}
-	for _, i := range c.VoterBrokerIndexes() {
-		ids = append(ids, i+1)
-	}
-	return ids
+	return lists.Map(c.VoterBrokerIndexes(), func(i int) int { return i + 1 })
 }
 
 // serversCutOff returns the brokers and controllers from which a server is cut off. In combined mode, a cut from the

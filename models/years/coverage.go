@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/lists"
 )
 
 // coverageOf returns the classes of failures that a scenario's random faults cover, and those that they leave out
@@ -72,9 +73,7 @@ func failuresByCluster(spec *scenario.Spec) [][]result.Failure {
 				t.Cluster = spec.Groups[t.Group].Cluster
 			}
 			failure := classifyFailure(f, t.Kind, &spec.Clusters[t.Cluster])
-			if !slices.Contains(byCluster[t.Cluster], failure) {
-				byCluster[t.Cluster] = append(byCluster[t.Cluster], failure)
-			}
+			byCluster[t.Cluster] = lists.AppendNew(byCluster[t.Cluster], failure)
 		}
 	}
 	return byCluster

@@ -8,6 +8,7 @@
 package alerts
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -119,10 +120,7 @@ func mappingValue(n *yaml.Node, key string) *yaml.Node {
 }
 
 func resolveAlias(n *yaml.Node) *yaml.Node {
-	if n.Alias != nil {
-		return n.Alias
-	}
-	return n
+	return cmp.Or(n.Alias, n)
 }
 
 // parseDocument parses a rule file, a PrometheusRule, or a list of PrometheusRules as printed by

@@ -1,6 +1,7 @@
 package alerts
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -121,9 +122,7 @@ func (ev *ruleEvaluator) tryResolve(a *alert, k int) bool {
 	if a.lastSeenEval == k+1 {
 		return false
 	}
-	if a.firstMissedEval == 0 {
-		a.firstMissedEval = k + 1
-	}
+	a.firstMissedEval = cmp.Or(a.firstMissedEval, k+1)
 	if !a.firing || ev.timeBetweenEvals(a.firstMissedEval-1, k) >= ev.KeepFiringFor {
 		a.active = false
 		a.firing = false

@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenariotree"
+	"github.com/kafkasim/kafkasim/sim/lists"
 )
 
 // An importedFile is a file that a scenario refers to, together with the parts of it that were
@@ -128,9 +129,7 @@ func (r *Importer) ReduceFile(name string, reduce func(text string) string) stri
 }
 
 func (r *Importer) recordFileName(name string) {
-	if base := path.Base(name); !slices.Contains(r.FileNames, base) {
-		r.FileNames = append(r.FileNames, base)
-	}
+	r.FileNames = lists.AppendNew(r.FileNames, path.Base(name))
 }
 
 // importedFileByName returns the file with the given name, or nil if it has not been read.

@@ -24,9 +24,7 @@ func (r *Importer) translateHPA(m *manifestImport, n *node) {
 		"behavior":                       m.copyToKeyHandler("behavior"),
 		"targetCPUUtilizationPercentage": func(n *node) { cpuPercent = n },
 		"metrics": func(metrics *node) {
-			for _, metric := range metrics.Items {
-				all = append(all, r.parseHPAMetric(metric))
-			}
+			all = append(all, lists.Map(metrics.Items, r.parseHPAMetric)...)
 		},
 	})
 	names := lists.Map(all, func(x hpaMetric) *node { return x.name })

@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -63,14 +64,9 @@ func (r *Importer) clientOfProducer(root, producer *node, producerName string) c
 			}
 		})
 	}
-	if client.library == nil {
-		client.library = inherited.library
-	}
+	client.library = cmp.Or(client.library, inherited.library)
 	dropVersionOfReplacedLibrary(producer, client.library)
-	client.version = producer.Use("client_version")
-	if client.version == nil {
-		client.version = inherited.version
-	}
+	client.version = cmp.Or(producer.Use("client_version"), inherited.version)
 	return client
 }
 

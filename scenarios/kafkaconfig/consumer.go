@@ -1,6 +1,7 @@
 package kafkaconfig
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -297,9 +298,7 @@ func ParseAssignors(text string) (first Assignor, eager bool, err error) {
 			return 0, false,
 				fmt.Errorf("%q is not an assignor; use range, roundrobin, sticky or cooperative-sticky", word)
 		}
-		if first == 0 {
-			first = assignor
-		}
+		first = cmp.Or(first, assignor)
 	}
 	return first, eager, nil
 }

@@ -237,11 +237,8 @@ func FindRule(rules []SettingRule, name string) (SettingRule, bool) {
 }
 
 // RuleNames returns the names of the settings that rules describe.
-func RuleNames(rules []SettingRule) (names []string) {
-	for i := range rules {
-		names = append(names, rules[i].Name)
-	}
-	return names
+func RuleNames(rules []SettingRule) []string {
+	return lists.Map(rules, func(r SettingRule) string { return r.Name })
 }
 
 // FindSetting returns the first setting with the given name and reports whether there is one.

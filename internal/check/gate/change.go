@@ -52,9 +52,7 @@ func changeFromBaseline(to *scenarioNode) *ScenarioChange {
 	}
 	for _, l := range to.links {
 		c.MatchedBaselineNames = append(c.MatchedBaselineNames, l.baseline.baselineEntry.Name)
-		for _, change := range l.guaranteeDiff.Weaker {
-			c.WeakenedGuarantees = append(c.WeakenedGuarantees, c.newWeakening(change))
-		}
+		c.WeakenedGuarantees = append(c.WeakenedGuarantees, lists.Map(l.guaranteeDiff.Weaker, c.newWeakening)...)
 		for _, change := range l.guaranteeDiff.Stronger {
 			c.StrengthenedGuarantees = append(c.StrengthenedGuarantees, describeGuaranteeChange(change))
 		}
@@ -202,10 +200,7 @@ func addRemovalNotes(from *scenarioNode) {
 		}
 		c.addNote("removed", kind, namesExcept(entityNamesOf(from.spec, kind), kept))
 	}
-	faults := 0
-	for _, l := range from.links {
-		faults += len(l.current.spec.Faults)
-	}
+	faults := lists.Sum(from.links, func(l *scenarioLink) int { return len(l.current.spec.Faults) })
 	if n := len(from.spec.Faults) - faults; n > 0 {
 		c.Notes = append(c.Notes,
 			format.Count(n, "fault")+" removed, so the objectives are tested against fewer failures")

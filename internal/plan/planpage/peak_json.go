@@ -71,9 +71,7 @@ func (p *PeakPage) JSON() PeakJSON {
 	for _, l := range a.Today.Limits {
 		j.Limits = append(j.Limits, LimitJSON{l.Name, l.Kind, l.Traffic, l.Evidence})
 	}
-	for _, c := range a.Changes {
-		j.Changes = append(j.Changes, p.changeJSON(c))
-	}
+	j.Changes = append(j.Changes, lists.Map(a.Changes, p.changeJSON)...)
 	for _, other := range a.Providers {
 		if other.Cluster != nil {
 			j.Providers = append(j.Providers, p.changeJSON(other.Cluster))

@@ -139,10 +139,7 @@ func (p *Planner) safetyMethodSection() render.Section {
 }
 
 func (p *Planner) safetyBillsSection() render.Section {
-	var plans []sizing.Plan
-	for i := range p.SafetyOptions {
-		plans = append(plans, *p.SafetyOptions[i].planner.BestPlan())
-	}
+	plans := lists.Map(p.SafetyOptions, func(o SafetyOption) sizing.Plan { return *o.planner.BestPlan() })
 	return billsSection("Monthly bills by safety option",
 		tableRow("", p.SafetyOptions, func(o *SafetyOption) string { return o.Name }), plans)
 }

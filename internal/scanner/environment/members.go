@@ -173,9 +173,7 @@ var assignmentRegex = regex.Lazy(`(?m)^([\w-]+)\s*=`)
 
 // namesIn returns the distinct texts that the first group of a pattern matches.
 func namesIn(text string, pattern regex.Pattern) (names []string) {
-	for _, parts := range pattern().FindAllStringSubmatch(text, -1) {
-		names = append(names, parts[1])
-	}
+	names = lists.Map(pattern().FindAllStringSubmatch(text, -1), func(parts []string) string { return parts[1] })
 	slices.Sort(names)
 	return slices.Compact(names)
 }

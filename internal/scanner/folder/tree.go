@@ -1,6 +1,7 @@
 package folder
 
 import (
+	"cmp"
 	"io/fs"
 	"os"
 	"path"
@@ -31,9 +32,7 @@ func NewTree(disk *Root, paths []string) Tree {
 			folder = target
 		}
 		resolved = append(resolved, filepath.Join(folder, file))
-		if root == "" {
-			root = folder
-		}
+		root = cmp.Or(root, folder)
 		for root != filepath.Dir(root) && !filepath.IsLocal(relativePath(root, folder)) {
 			root = filepath.Dir(root)
 		}

@@ -149,8 +149,7 @@ func lossKind(metric string, of subjectKind, lost, outcome string, delays ...str
 func kindsFor(spec *scenario.Spec) []problemKind {
 	return slices.DeleteFunc(slices.Clone(problemKinds), func(k problemKind) bool {
 		return !slices.ContainsFunc(spec.Objectives, func(o scenario.Objective) bool {
-			name, _ := result.SplitMetricName(o.Metric)
-			return canWorsen(spec, o.Metric) && (!k.isHarmless || name == k.metric)
+			return canWorsen(spec, o.Metric) && (!k.isHarmless || result.BaseName(o.Metric) == k.metric)
 		})
 	})
 }

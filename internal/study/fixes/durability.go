@@ -222,10 +222,7 @@ func (s *durabilitySearch) lossOfTopic(o *result.ObjectiveResult, topic int, lab
 
 // stages returns the safeguards for the kinds of loss that the missed objectives count.
 func (s *durabilitySearch) stages() (all []safeguard) {
-	var counted []string
-	for _, i := range s.missed {
-		counted = append(counted, countedLosses(&s.set.Objectives[i])...)
-	}
+	counted := lists.FlatMap(s.missed, func(i int) []string { return countedLosses(&s.set.Objectives[i]) })
 	isAcked := func(name string) bool { return countsAckedLoss(rerun.Measure{Metric: name}) }
 
 	switch {

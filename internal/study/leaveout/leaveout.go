@@ -17,6 +17,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/study/rerun"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/lists"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -187,13 +188,8 @@ func (s *study) countKeptTests() int {
 
 // withoutUnrelated returns the numbers of the faults that hit something that the subject uses, or nil. If a figure
 // is close to its limit, removing any other fault can meet the objective by chance.
-func (s *study) withoutUnrelated(numbers []int) (related []int) {
-	for _, number := range numbers {
-		if !s.hitsOnlyOtherClients(number - 1) {
-			related = append(related, number)
-		}
-	}
-	return related
+func (s *study) withoutUnrelated(numbers []int) []int {
+	return lists.Filter(numbers, func(number int) bool { return !s.hitsOnlyOtherClients(number - 1) })
 }
 
 // numbersOfFaultsThatMatter is for a problem that does not occur without faults. It returns nil if none of the
@@ -212,10 +208,7 @@ func (s *study) numbersOfFaultsThatMatter(ctx context.Context, tested []int) (nu
 		return []int{candidates[0] + 1}
 	}
 
-	var alone []trial
-	for _, e := range candidates {
-		alone = append(alone, s.explained(s.allExcept(e)))
-	}
+	alone := lists.Map(candidates, func(e int) trial { return s.explained(s.allExcept(e)) })
 	s.simulate(ctx, alone...)
 	for i, e := range candidates {
 		if s.hasProblem(alone[i]) || (slices.Contains(helping, e) && s.doesImprovementRecur(ctx, e)) {

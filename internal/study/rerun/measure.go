@@ -39,8 +39,7 @@ func MeasureOf(metric string, statistic wait.Statistic) Measure {
 
 // Name returns the metric without its labels.
 func (m Measure) Name() string {
-	name, _ := result.SplitMetricName(m.Metric)
-	return name
+	return result.BaseName(m.Metric)
 }
 
 // Definition returns the metric's entry in the catalogue of metrics.

@@ -7,6 +7,7 @@
 package golden
 
 import (
+	"cmp"
 	"errors"
 	"flag"
 	"io/fs"
@@ -93,10 +94,7 @@ func (m *Messages) KeepUnchecked() {
 // example by its input.
 func (m *Messages) Check(tb testing.TB, name, got string) {
 	tb.Helper()
-	name = strings.Join(strings.Fields(strings.ToValidUTF8(name, "?")), " ")
-	if name == "" {
-		name = "(empty)"
-	}
+	name = cmp.Or(strings.Join(strings.Fields(strings.ToValidUTF8(name, "?")), " "), "(empty)")
 	got = strings.TrimSuffix(got, "\n") + "\n"
 	m.mutex.Lock()
 	defer m.mutex.Unlock()

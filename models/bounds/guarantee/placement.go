@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/lists"
 )
 
 // clusterTraits holds the properties of a cluster that guarantees depend on: its racks and the
@@ -43,10 +44,8 @@ func clusterTraitsOf(c *scenario.Cluster) clusterTraits {
 		out.brokersPerRack[rack]++
 	}
 	slices.SortFunc(out.brokersPerRack, compareDescending)
-	var voters []int // number of controller voters per rack
-	for _, rack := range slices.Compact(slices.Sorted(slices.Values(c.VoterRacks()))) {
-		voters = append(voters, c.VoterCountInRack(rack))
-	}
+	// number of controller voters per rack
+	voters := lists.Map(slices.Compact(slices.Sorted(slices.Values(c.VoterRacks()))), c.VoterCountInRack)
 	slices.SortFunc(voters, compareDescending)
 	for lost, all := 0, c.VoterCount(); out.maxRacksDown < len(voters); out.maxRacksDown++ {
 		lost += voters[out.maxRacksDown]

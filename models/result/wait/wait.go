@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/lists"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -265,9 +266,7 @@ func Requests(spec *scenario.Spec, metric string) (all []Request) {
 			all = append(all, Request{Metric: labelled})
 			indexOf[labelled] = r
 		}
-		if !slices.Contains(all[r].Statistics, statistic) {
-			all[r].Statistics = append(all[r].Statistics, statistic)
-		}
+		all[r].Statistics = lists.AppendNew(all[r].Statistics, statistic)
 	}
 	for i := range spec.Objectives {
 		o := &spec.Objectives[i]

@@ -1,6 +1,7 @@
 package timeseries
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -234,9 +235,7 @@ func parseQuantity(cell string, decimal byte, heading HeadingInfo) (float64, Hea
 	if err != nil {
 		return 0, info, err
 	}
-	if info.RatePeriod == 0 {
-		info.RatePeriod = heading.RatePeriod
-	}
+	info.RatePeriod = cmp.Or(info.RatePeriod, heading.RatePeriod)
 	// Take the byte unit from the heading if the cell has only a magnitude, such as 14.9K under "bytes/s".
 	if info.Unit == Records && heading.Unit == Bytes && info.Quantity == UnknownQuantity {
 		info.Unit = Bytes

@@ -34,9 +34,7 @@ func (t *Table) SumMatchingColumns(choice string) (HeadingInfo, []float64, error
 		return HeadingInfo{}, nil, err
 	}
 	info, values, err := t.sumColumns(columns)
-	if info.Warning == "" {
-		info.Warning = warning
-	}
+	info.Warning = cmp.Or(info.Warning, warning)
 	return info, values, err
 }
 

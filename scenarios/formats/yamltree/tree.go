@@ -159,14 +159,11 @@ func (n *Node) ItemsOrNil() []*Node {
 func (n *Node) ItemsAt(path ...string) []*Node { return n.Get(path...).ItemsOrNil() }
 
 // Keys returns the keys of a map in the order of the file.
-func (n *Node) Keys() (keys []string) {
+func (n *Node) Keys() []string {
 	if n == nil {
 		return nil
 	}
-	for _, e := range n.Entries {
-		keys = append(keys, e.Key)
-	}
-	return keys
+	return lists.Map(n.Entries, func(e Entry) string { return e.Key })
 }
 
 // Values returns the items of a list or the values of a map.
